@@ -4,7 +4,7 @@
 //
 //	go run . -n 10000000                      everything, with ten million rows
 //	go run . -n 1000000 -only '^q'            the group-by queries; '^j' are the joins
-//	go run . -only '^null'                    groupings and scans with one NULL in seven values
+//	go run . -only '^null'                    groupings, scans and joins with one NULL in seven values
 //	GODEBUG=cpu.avx512f=off go run .          eau2 with AVX2, on a processor that has AVX-512
 //	go run . -only '^tpch' -scale 0.1         TPC-H with a tenth of a gigabyte
 //	go run . -only '^tpch' -parameters 7      TPC-H with other parameters than the usual ones
@@ -39,8 +39,8 @@
 //
 // # TPC-H
 //
-// The program in ../tpch makes the data. Both systems read dates as strings and decimals as
-// floating-point numbers. So the times say nothing about
+// The program in ../tpch makes the data. Both systems get dates as strings, in which eau2 finds
+// the dates, and decimals as floating-point numbers. So the times say nothing about
 // DuckDB with its own types, and are no results in the sense of the TPC. With the usual parameters
 // and scale 1 the answers are those of the specification.
 //

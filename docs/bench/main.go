@@ -128,6 +128,9 @@ func (o options) bench(ctx context.Context, out io.Writer) error {
 	if err := o.queries(ctx, r, "Scans", scans); err != nil {
 		return err
 	}
+	if err := o.queries(ctx, r, "Joins within that table", selfJoins); err != nil {
+		return err
+	}
 	one := func(context.Context, options) ([]dataset, error) { return []dataset{table}, nil }
 	if err := o.parquet(ctx, r, "A Parquet file", groupings[:5], one); err != nil {
 		return err
@@ -202,7 +205,7 @@ func (o options) loads(ctx context.Context, r *report, datasets ...dataset) erro
 			if err := o.load(ctx, r, d); err != nil {
 				return err
 			}
-		} else if d.Table == last.Table && len(o.chosen(slices.Concat(groupings, scans))) > 0 {
+		} else if d.Table == last.Table && len(o.chosen(slices.Concat(groupings, scans, selfJoins))) > 0 {
 			for _, s := range r.systems {
 				if err := s.Load(ctx, d); err != nil {
 					return err

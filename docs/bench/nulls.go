@@ -7,10 +7,16 @@ import (
 	"strings"
 )
 
-// nullQueries returns the groupings and scans again, for nullTables. Those that order rows are left
-// out, because the two systems put NULLs at different ends.
+// selfJoins join the table of h2o with a part of itself, so that they can run with NULLs, too.
+var selfJoins = []query{
+	{Name: "self_small", SQL: "SELECT s.k, SUM(v3) FROM x JOIN (SELECT id4, id4 % 10 AS k FROM x GROUP BY id4) s USING (id4) GROUP BY s.k"},
+	{Name: "self_large", SQL: "SELECT s.k, SUM(v3) FROM x JOIN (SELECT id6, id6 % 10 AS k FROM x GROUP BY id6) s USING (id6) GROUP BY s.k"},
+}
+
+// nullQueries returns the queries of that table again, for nullTables. Those that order rows are
+// left out, because the two systems put NULLs at different ends.
 func nullQueries() (queries []query) {
-	for _, q := range slices.Concat(groupings, scans) {
+	for _, q := range slices.Concat(groupings, scans, selfJoins) {
 		if !strings.Contains(q.SQL, "ORDER BY") && !strings.Contains(q.SQL, "LARGEST") {
 			q.Name = "null_" + q.Name
 			queries = append(queries, q)

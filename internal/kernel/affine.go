@@ -104,8 +104,13 @@ func MulInt8(dst []int16, a, b []int8) {
 
 // Gather sets dst[i] = src[sel[i]] for every i of sel.
 func Gather[T any](dst, src []T, sel []int32) {
-	dst = dst[:len(sel)]
-	for i, s := range sel {
-		dst[i] = src[s]
+	i := 0
+	for ; i+8 <= len(sel); i += 8 {
+		d, s := (*[8]T)(dst[i:]), (*[8]int32)(sel[i:])
+		d[0], d[1], d[2], d[3] = src[s[0]], src[s[1]], src[s[2]], src[s[3]]
+		d[4], d[5], d[6], d[7] = src[s[4]], src[s[5]], src[s[6]], src[s[7]]
+	}
+	for ; i < len(sel); i++ {
+		dst[i] = src[sel[i]]
 	}
 }

@@ -1,6 +1,9 @@
 package vector
 
-import "github.com/eau2db/eau2/column"
+import (
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/kernel"
+)
 
 // Batch is up to Size rows on their way through a pipeline. A column is either a computed vector or
 // an array: a column of a chunk, or one that a join keeps in memory. The batch has some rows of it:
@@ -368,9 +371,8 @@ func (s *selection) compose(old, sel []int32) {
 	if old == nil {
 		buf = append(buf, sel...)
 	} else {
-		for _, k := range sel { // sel ascends, so a row is read before it is overwritten
-			buf = append(buf, old[k])
-		}
+		buf = resize(buf, len(sel))
+		kernel.Gather(buf, old, sel) // sel ascends, so a row is read before it is overwritten
 	}
 	s.rows, s.buf = buf, buf
 }

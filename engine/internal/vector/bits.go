@@ -37,9 +37,10 @@ func allSet(src []byte, lo, n int) bool {
 // set, it sets dst[i] to the opposite.
 func LoadBits(dst []bool, bits []byte, lo int, sel []int32, invert bool) {
 	if sel != nil {
+		dst = dst[:len(sel)]
 		for i, s := range sel {
-			k := lo + int(s)
-			dst[i] = bits[k>>3]&(1<<(k&7)) != 0 != invert
+			k := uint(lo + int(s))
+			dst[i] = (spread[bits[k>>3]][k&7] != 0) != invert
 		}
 		return
 	}
@@ -56,19 +57,22 @@ func LoadBits(dst []bool, bits []byte, lo int, sel []int32, invert bool) {
 			}
 			return
 		}
-		for i := 0; i < 64; i += 8 {
-			binary.LittleEndian.PutUint64(bytes[i:], spread(byte(w>>i)))
-		}
+		to := (*[8][8]byte)(unsafe.Pointer(&bytes[0]))
+		to[0], to[1], to[2], to[3] = spread[byte(w)], spread[byte(w>>8)], spread[byte(w>>16)], spread[byte(w>>24)]
+		to[4], to[5], to[6], to[7] = spread[byte(w>>32)], spread[byte(w>>40)], spread[byte(w>>48)], spread[w>>56]
 		bytes, lo = bytes[64:], lo+64
 	}
 }
 
-// spread returns the bits of b, each in its own byte.
-func spread(b byte) uint64 {
-	const ones = 0x0101010101010101
-	w := uint64(b) * ones & 0x8040201008040201 // byte i has bit i of b, where it was
-	return (w + 0x7f*ones) >> 7 & ones
-}
+// spread has the bits of each byte, each in its own byte.
+var spread = func() (all [256][8]byte) {
+	for b := range all {
+		for i := range 8 {
+			all[b][i] = byte(b >> i & 1)
+		}
+	}
+	return all
+}()
 
 // BoolBytes returns b as bytes that are 0 or 1, without copying.
 func BoolBytes(b []bool) []uint8 {

@@ -102,7 +102,7 @@ func joinArrays(bs []*Batch, i int, t column.Type) *column.Array {
 }
 
 func joinRanges[T any](bs []*Batch, i, n int, values func(*column.Array) []T) []T {
-	all := make([]T, 0, n)
+	all := column.MakeHuge[T](n)[:0]
 	for _, b := range bs {
 		a, lo, _, _ := b.Array(i)
 		all = append(all, values(a)[lo:lo+b.Len()]...)

@@ -59,9 +59,13 @@ func widen[D, S number](dst []D, src []S, sel []int32, dense func(dst []D, src [
 		dense(dst, src[:len(dst)])
 		return
 	}
-	dst = dst[:len(sel)]
-	for i, s := range sel {
-		dst[i] = D(src[s])
+	i := 0
+	for ; i+4 <= len(sel); i += 4 {
+		d, s := (*[4]D)(dst[i:]), (*[4]int32)(sel[i:])
+		d[0], d[1], d[2], d[3] = D(src[s[0]]), D(src[s[1]]), D(src[s[2]]), D(src[s[3]])
+	}
+	for ; i < len(sel); i++ {
+		dst[i] = D(src[sel[i]])
 	}
 }
 

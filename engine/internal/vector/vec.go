@@ -65,7 +65,7 @@ func resize[T any](s []T, n int) []T {
 	if cap(s) >= n {
 		return s[:n]
 	}
-	return make([]T, n, max(n, min(2*n, Size)))
+	return column.MakeHuge[T](max(n, min(2*n, Size)))[:n]
 }
 
 // Len returns the number of rows.
@@ -234,31 +234,25 @@ func fill[T any](s []T, x T) {
 func (v *Vec) Gather(src *Vec, sel []int32) {
 	if src.Dict != nil {
 		v.SetDict(src.Dict, len(sel))
-		gather(v.Code, src.Code, sel)
+		kernel.Gather(v.Code, src.Code, sel)
 	} else {
 		v.Reset(src.Type, len(sel))
 		switch src.Type {
 		case column.Bool:
-			gather(v.Bool, src.Bool, sel)
+			kernel.Gather(v.Bool, src.Bool, sel)
 		case column.Int:
-			gather(v.Int, src.Int, sel)
+			kernel.Gather(v.Int, src.Int, sel)
 		case column.Float:
-			gather(v.Float, src.Float, sel)
+			kernel.Gather(v.Float, src.Float, sel)
 		case column.String:
-			gather(v.Str, src.Str, sel)
+			kernel.Gather(v.Str, src.Str, sel)
 		}
 	}
 	v.Const = src.Const
 	if src.Null != nil {
 		v.nulls = resize(v.nulls, len(sel))
-		gather(v.nulls, src.Null, sel)
+		kernel.Gather(v.nulls, src.Null, sel)
 		v.Null = v.nulls
-	}
-}
-
-func gather[T any](dst, src []T, sel []int32) {
-	for i, s := range sel {
-		dst[i] = src[s]
 	}
 }
 

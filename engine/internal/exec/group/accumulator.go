@@ -58,22 +58,19 @@ type countValues struct {
 func (*countValues) words() int { return 1 }
 
 func (f *countValues) update(w *Worker, state []uint64, off []uint32) error {
-	_, off = w.args(f.args, off)
-	p := state[f.at:]
-	for _, o := range off {
-		p[o]++
+	null := vector.BoolBytes(w.nulls(f.args))
+	if null == nil {
+		return (&countRows{f.slot}).update(w, state, off)
+	}
+	p, null := state[f.at:], null[:len(off)]
+	for i, o := range off {
+		p[o] += uint64(null[i] ^ 1)
 	}
 	return nil
 }
 
 func (f *countValues) updateOne(w *Worker, rec []uint64) {
-	if len(f.args) == 1 {
-		o := w.operands[f.args[0]]
-		rec[f.at] += uint64(int64(o.All.N) - kernel.Sum(vector.BoolBytes(o.Null)))
-		return
-	}
-	v, _ := w.args(f.args, nil)
-	rec[f.at] += uint64(v[0].N)
+	rec[f.at] += uint64(int64(w.rows) - kernel.Sum(vector.BoolBytes(w.nulls(f.args))))
 }
 
 func (f *countValues) merge(_ *Aggregation, dst, src []uint64) { dst[f.at] += src[f.at] }

@@ -36,6 +36,7 @@ type hotField struct {
 	operand int // operand that is added, or -1 to add 1 for each row
 	times   int // operand by which it is multiplied, or -1
 	ones    bool
+	args    []int // rows in which one of these operands is NULL add nothing
 	bias    int64
 	perRow  uint64 // largest number that a row can add
 	word    int
@@ -111,10 +112,10 @@ func (p *program) hotField(f accumulator) (hotField, bool) {
 	case *countRows:
 		return h, true
 	case *countValues:
-		h.operand, h.ones = f.args[0], true
-		return h, len(f.args) == 1
+		h.operand, h.ones, h.args = f.args[0], true, f.args
+		return h, true
 	case *sumInt:
-		h.operand = f.args[0]
+		h.operand, h.args = f.args[0], f.args
 		b := p.bounds[h.operand]
 		if !b.Min.Valid { // a BOOL
 			b.Min.Int, b.Max.Int = 0, 1
@@ -123,16 +124,11 @@ func (p *program) hotField(f accumulator) (hotField, bool) {
 			h.bias = b.Min.Int
 		}
 		h.perRow = uint64(b.Max.Int - h.bias)
-		return h, len(f.args) == 1 && (h.bias == 0 || b.NonNull)
+		return h, h.bias == 0 || len(f.args) == 1 && b.NonNull
 	case *sumProductInt:
-		h.operand, h.times = f.args[f.x], f.args[f.y]
+		h.operand, h.times, h.args = f.args[f.x], f.args[f.y], f.args
 		x, y := p.bounds[h.operand], p.bounds[h.times]
 		h.perRow = p.magnitude(h.operand) * p.magnitude(h.times)
-		for _, o := range f.args {
-			if !p.bounds[o].NonNull {
-				return h, false
-			}
-		}
 		return h, x.Min.Valid && y.Min.Valid && x.Min.Int >= 0 && y.Min.Int >= 0
 	}
 	return h, false
@@ -193,8 +189,7 @@ func (g *grouping) addHot(w *Worker) error {
 		h.add(w, word, g.hot, off)
 	}
 	for k, f := range h.floats {
-		vs, off := w.summands(f.args, off)
-		addFloats(g.hot[h.words+k:], off, vs[0].F64)
+		addFloats(g.hot[h.words+k:], off, w.summands(f.args[0], f.args).F64)
 	}
 	if len(h.rest) == 0 {
 		return nil
@@ -262,7 +257,6 @@ func shiftInto[T kernel.Integer](dst []uint64, v []T, shift uint, add uint64, se
 
 // hotValues returns the numbers that the rows add to a field. They are 0 for NULL.
 func (w *Worker) hotValues(f *hotField) *key.Values {
-	o := w.operands[f.operand]
 	v := &w.hotValue
 	switch {
 	case f.ones:
@@ -270,29 +264,29 @@ func (w *Worker) hotValues(f *hotField) *key.Values {
 			w.hotOnes = bytes.Repeat([]byte{1}, w.rows)
 		}
 		*v = key.Values{Form: key.Bool, N: w.rows, U8: w.hotOnes[:w.rows]}
-		if o.Null != nil {
+		if null := w.nulls(f.args); null != nil {
 			w.hotBytes = key.Resize(w.hotBytes, w.rows)
-			kernel.Fill(w.hotBytes, v.U8, o.Null, 0)
+			kernel.Fill(w.hotBytes, v.U8, null, 0)
 			v.U8 = w.hotBytes
 		}
 	case f.times >= 0:
-		return w.hotProducts(o, w.operands[f.times])
+		return w.hotProducts(w.summands(f.operand, f.args), &w.operands[f.times].All)
 	default:
-		return o.Zeroed()
+		return w.summands(f.operand, f.args)
 	}
 	return v
 }
 
-func (w *Worker) hotProducts(x, y *key.Operand) *key.Values {
+func (w *Worker) hotProducts(x, y *key.Values) *key.Values {
 	v := &w.hotValue
-	if x.All.Form == key.Int8 && y.All.Form == key.Int8 {
+	if x.Form == key.Int8 && y.Form == key.Int8 {
 		w.hotShorts = key.Resize(w.hotShorts, w.rows)
-		kernel.MulInt8(w.hotShorts, x.All.I8, y.All.I8)
+		kernel.MulInt8(w.hotShorts, x.I8, y.I8)
 		*v = key.Values{Form: key.Int16, N: w.rows, I16: w.hotShorts}
 		return v
 	}
 	w.hotInts = key.Resize(w.hotInts, w.rows)
-	a, b := x.All.Ints(&w.intBuf[0]), y.All.Ints(&w.intBuf[1])
+	a, b := x.Ints(&w.intBuf[0]), y.Ints(&w.intBuf[1])
 	for i := range w.hotInts {
 		w.hotInts[i] = a[i] * b[i]
 	}

@@ -8,13 +8,10 @@ import (
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
-// summands is args for a sum, which may take a 0 in place of a NULL.
-func (w *Worker) summands(operands []int, off []uint32) ([]*key.Values, []uint32) {
-	if len(operands) > 1 {
-		return w.args(operands, off)
-	}
-	w.vals = append(w.vals[:0], w.operands[operands[0]].Zeroed())
-	return w.vals, off
+// summands returns the values of an operand, with 0 in the rows in which one of operands is NULL.
+// For a sum that is cheaper than args.
+func (w *Worker) summands(operand int, operands []int) *key.Values {
+	return w.operands[operand].Zeroed(w.nulls(operands))
 }
 
 // sumInt is a sum of INTs that fits in 64 bits, as statistics say.
@@ -26,9 +23,8 @@ type sumInt struct {
 func (*sumInt) words() int { return 1 }
 
 func (f *sumInt) update(w *Worker, state []uint64, off []uint32) error {
-	vs, off := w.summands(f.args, off)
 	p := state[f.at:]
-	switch v := vs[0]; v.Form {
+	switch v := w.summands(f.args[0], f.args); v.Form {
 	case key.Int8:
 		addInts(p, off, v.I8)
 	case key.Int16:
@@ -51,8 +47,7 @@ func addInts[T kernel.Integer](p []uint64, off []uint32, v []T) {
 }
 
 func (f *sumInt) updateOne(w *Worker, rec []uint64) {
-	vs, _ := w.summands(f.args, nil)
-	switch v := vs[0]; v.Form {
+	switch v := w.summands(f.args[0], f.args); v.Form {
 	case key.Int8:
 		rec[f.at] += uint64(kernel.Sum(v.I8))
 	case key.Int16:
@@ -77,9 +72,8 @@ type sumWide struct {
 func (*sumWide) words() int { return 2 }
 
 func (f *sumWide) update(w *Worker, state []uint64, off []uint32) error {
-	vs, off := w.summands(f.args, off)
 	p := state[f.at:]
-	switch v := vs[0]; v.Form {
+	switch v := w.summands(f.args[0], f.args); v.Form {
 	case key.Int8:
 		addWide(p, off, v.I8)
 	case key.Int16:
@@ -105,9 +99,12 @@ func addWide[T kernel.Integer](p []uint64, off []uint32, v []T) {
 }
 
 func (f *sumWide) updateOne(w *Worker, rec []uint64) {
-	vs, _ := w.summands(f.args, nil)
-	v := vs[0]
-	if v.Form != key.Int64 { // a sum of 2^31 values with 32 bits fits in 64 bits
+	v := w.summands(f.args[0], f.args)
+	var least, most int64
+	if v.Form == key.Int64 && v.N > 0 {
+		least, most = kernel.MinMax(v.I64)
+	}
+	if limit := math.MaxInt64 / int64(v.N+1); -limit <= least && most <= limit {
 		sum := (&sumInt{slot: slot{0}, args: f.args})
 		var s [1]uint64
 		sum.updateOne(w, s[:])
@@ -145,9 +142,8 @@ type sumFloat struct {
 func (*sumFloat) words() int { return 2 }
 
 func (f *sumFloat) update(w *Worker, state []uint64, off []uint32) error {
-	vs, off := w.summands(f.args, off)
 	p := state[f.at:]
-	v := vs[0].Floats(&w.floatBuf[0])[:len(off)]
+	v := w.summands(f.args[0], f.args).Floats(&w.floatBuf[0])[:len(off)]
 	for i, o := range off {
 		q := p[o : o+2 : o+2]
 		s, e := twoSum(math.Float64frombits(q[0]), v[i])
@@ -158,8 +154,7 @@ func (f *sumFloat) update(w *Worker, state []uint64, off []uint32) error {
 }
 
 func (f *sumFloat) updateOne(w *Worker, rec []uint64) {
-	vs, _ := w.summands(f.args, nil)
-	s, c := kernel.SumFloat(vs[0].Floats(&w.floatBuf[0]))
+	s, c := kernel.SumFloat(w.summands(f.args[0], f.args).Floats(&w.floatBuf[0]))
 	addPair(rec[f.at:], s, c)
 }
 

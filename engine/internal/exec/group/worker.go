@@ -259,14 +259,7 @@ func (w *Worker) join(operands []int) {
 		return
 	}
 	if !slices.Equal(w.jointOf, operands) {
-		w.nullBuf = key.Resize(w.nullBuf, w.rows)
-		clear(w.nullBuf)
-		for _, i := range operands {
-			for r, isNull := range w.operands[i].Null {
-				w.nullBuf[r] = w.nullBuf[r] || isNull
-			}
-		}
-		w.jointRow = key.NotNull(w.jointRow, w.nullBuf)
+		w.jointRow = key.NotNull(w.jointRow, w.nulls(operands))
 		for len(w.joint) < len(operands) {
 			w.joint, w.store = append(w.joint, key.Values{}), append(w.store, key.Buffers{})
 		}
@@ -279,6 +272,20 @@ func (w *Worker) join(operands []int) {
 		w.vals[k] = &w.joint[k]
 	}
 	w.argRow = w.jointRow
+}
+
+// nulls returns the rows in which one of the operands is NULL, or nil if there are none.
+func (w *Worker) nulls(operands []int) (null []bool) {
+	for _, i := range operands {
+		if more := w.operands[i].Null; null == nil {
+			null = more
+		} else if more != nil {
+			w.nullBuf = key.Resize(w.nullBuf, w.rows)
+			kernel.Fill(vector.BoolBytes(w.nullBuf), vector.BoolBytes(null), more, 1)
+			null = w.nullBuf
+		}
+	}
+	return null
 }
 
 // rowInBatch returns the row of the batch for value i of the last args.

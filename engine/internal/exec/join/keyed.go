@@ -109,7 +109,7 @@ func (j *Join) newKeyed(ctx context.Context, all []*vector.Batch, n int) (*keyed
 		return nil, err
 	}
 	if x.layout.Dense {
-		if x.only, err = newOnly(ctx, at, int(slots)); x.only != nil || err != nil {
+		if x.only, err = newOnly(ctx, at, int(slots), j.threads); x.only != nil || err != nil {
 			return x, err
 		}
 	}

@@ -2,6 +2,7 @@ package join
 
 import (
 	"context"
+	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
@@ -10,17 +11,27 @@ import (
 
 // newOnly returns by slot one more than the number of its row, or 0 for an empty slot. It returns
 // nil if a slot has several rows. The slots of the rows are at, each below slots or noSlot.
-func newOnly(ctx context.Context, at []uint32, slots int) ([]int32, error) {
-	only, several := column.MakeHuge[int32](slots+1), false
-	err := inSteps(ctx, len(at), func(lo, hi int) {
-		for i := lo; i < hi && !several; i++ {
-			if s := at[i]; s != noSlot {
-				several = only[s] != 0
-				only[s] = int32(i + 1)
+func newOnly(ctx context.Context, at []uint32, slots, threads int) ([]int32, error) {
+	only := column.MakeHuge[int32](slots + 1)
+	var several atomic.Bool
+	err := bySlots(ctx, at, slots, threads, func(rows []uint32, first int, lo, hi uint32) {
+		var mine [256]int32 // listed first, so that many reads of slots are under way at once
+		for from := 0; from < len(rows) && !several.Load(); from += len(mine) {
+			n, before := 0, int32(0)
+			for i, s := range rows[from:min(from+len(mine), len(rows))] {
+				mine[uint8(n)] = int32(from + i)
+				n += int((uint64(s-lo) - uint64(hi-lo)) >> 63)
+			}
+			for _, i := range mine[:n] {
+				before |= only[rows[i]]
+				only[rows[i]] = int32(first) + i + 1
+			}
+			if before != 0 {
+				several.Store(true)
 			}
 		}
 	})
-	if several {
+	if several.Load() {
 		return nil, err
 	}
 	return only, err
@@ -40,13 +51,20 @@ func (s *onlySearch) begin(b *vector.Batch) error {
 }
 
 func (s *onlySearch) next(p, k []int32) int {
-	n := 0
+	// One loop for both steps would be slower: each read would wait for the one before.
+	n, only := 0, s.only
+	p, k = p[:len(s.slots)], k[:len(s.slots)]
 	for i, slot := range s.slots {
-		row := s.only[slot]
-		p[n], k[n] = int32(i), row-1
-		if row != 0 {
-			n++
-		}
+		k[i] = only[slot] - 1
+	}
+	for n < len(k) && k[n] >= 0 {
+		n++
+	}
+	copy(p, each[:n])
+	for i := n; i < len(k); i++ {
+		row := k[i]
+		p[n], k[n] = int32(i), row
+		n += int(^uint32(row) >> 31) // a branch would often be mispredicted
 	}
 	s.slots = nil
 	return n

@@ -2,6 +2,7 @@ package join
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
@@ -164,16 +165,10 @@ func (p *Prober) matches(rows, kept []int32, pairs *vector.Batch) error {
 
 // isEach reports whether rows are the numbers of n rows in their order.
 func isEach(rows []int32, n int) bool {
-	if len(rows) != n {
-		return false
-	}
-	for i, r := range rows {
-		if int(r) != i {
-			return false
-		}
-	}
-	return true
+	return len(rows) == n && (n == vector.Size && *(*[vector.Size]int32)(rows) == each || slices.Equal(rows, each[:n]))
 }
+
+var each = [vector.Size]int32(vector.Range(0, vector.Size))
 
 // rest passes on the rows of b that are part of the result because they have a match, or none.
 func (p *Prober) rest(b *vector.Batch) error {
@@ -222,11 +217,13 @@ func (p *Prober) marked(b *vector.Batch) error {
 func rowsWhere(rows []int32, found []bool, want bool) []int32 {
 	rows = key.Resize(rows, len(found))
 	n := 0
-	for i, f := range found {
+	flip := uint8(1)
+	if want {
+		flip = 0
+	}
+	for i, f := range vector.BoolBytes(found) {
 		rows[n] = int32(i)
-		if f == want {
-			n++
-		}
+		n += int(f ^ flip)
 	}
 	return rows[:n]
 }

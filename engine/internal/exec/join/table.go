@@ -40,28 +40,29 @@ func inSteps(ctx context.Context, n int, do func(lo, hi int)) error {
 	return nil
 }
 
+// bySlots gives each worker a range of slots, from lo to hi, and calls do with it for all parts of
+// at. So the order of equal rows does not depend on the number of workers, and no two of them write
+// to the same slot.
+func bySlots(ctx context.Context, at []uint32, slots, workers int, do func(rows []uint32, first int, lo, hi uint32)) error {
+	if len(at) <= 1<<16 {
+		workers = 1
+	}
+	g, ctx := task.WithContext(ctx)
+	for w := range workers {
+		g.Go(func() error {
+			return inSteps(ctx, len(at), func(first, last int) {
+				do(at[first:last], first, uint32(slots*w/workers), uint32(slots*(w+1)/workers))
+			})
+		})
+	}
+	return g.Wait()
+}
+
 // newTable returns the table of rows with these slots, each below slots or noSlot.
 func newTable(ctx context.Context, at []uint32, slots, threads int) (t table, err error) {
 	t.start = column.MakeHuge[uint32](slots + 3)
-	// Each worker places the rows of a range of slots. So the order of equal rows does not depend on
-	// the number of workers, and no two of them write to the same slot.
-	workers := 1
-	if len(at) > 1<<16 {
-		workers = threads
-	}
-	each := func(do func(rows []uint32, first int, lo, hi uint32)) error {
-		g, ctx := task.WithContext(ctx)
-		for w := range workers {
-			g.Go(func() error {
-				return inSteps(ctx, len(at), func(first, last int) {
-					do(at[first:last], first, uint32(slots*w/workers), uint32(slots*(w+1)/workers))
-				})
-			})
-		}
-		return g.Wait()
-	}
 	next := t.start[1:]
-	err = each(func(rows []uint32, _ int, lo, hi uint32) {
+	err = bySlots(ctx, at, slots, threads, func(rows []uint32, _ int, lo, hi uint32) {
 		for _, s := range rows {
 			if s-lo < hi-lo {
 				next[s+1]++
@@ -80,7 +81,7 @@ func newTable(ctx context.Context, at []uint32, slots, threads int) (t table, er
 		return t, nil
 	}
 	t.rows = column.MakeHuge[int32](int(n))
-	return t, each(func(rows []uint32, first int, lo, hi uint32) {
+	return t, bySlots(ctx, at, slots, threads, func(rows []uint32, first int, lo, hi uint32) {
 		for i, s := range rows {
 			if s-lo < hi-lo {
 				t.rows[next[s]] = int32(first + i)

@@ -24,6 +24,7 @@ type Encoder struct {
 	interns   []*internWorker
 	numbers   [][]uint32
 	misfitBuf []bool
+	part      []uint32
 	ints      []int64
 	buf       []int64
 	t32       target32
@@ -44,9 +45,8 @@ func (e *Encoder) Encode(l *Layout, b *vector.Batch) error {
 		return nil
 	}
 	e.Index(l, b.Len(), 1)
-	for r, misfit := range vector.BoolBytes(e.Misfit) {
-		mask := -uint32(misfit)
-		e.Off[r] = e.Off[r]&^mask | uint32(l.Slots)&mask
+	if e.Misfit != nil {
+		kernel.Fill(e.Off, e.Off, e.Misfit, uint32(l.Slots))
 	}
 	return nil
 }
@@ -85,9 +85,7 @@ func (e *Encoder) Check(l *Layout, n int) error {
 		o := e.Operands[c.operand]
 		if o.Null != nil && !c.nullable {
 			misfit := e.misfits(n)
-			for r, null := range vector.BoolBytes(o.Null) {
-				misfit[r] |= null
-			}
+			kernel.Fill(misfit, misfit, o.Null, 1)
 		}
 		switch c.typ {
 		case column.String:
@@ -175,8 +173,19 @@ func (e *Encoder) Index(l *Layout, n, stride int) {
 	}
 	for i := range l.Comps {
 		c := &l.Comps[i]
+		null := e.Operands[c.operand].Null
 		e.t32 = target32{e.Off, c.mult * uint32(stride), i > 0}
-		e.component(c, i, n, &e.t32)
+		apart := null != nil && i > 0
+		if apart {
+			e.part = Resize(e.part, n)
+			e.t32.dst, e.t32.behind = e.part, false
+		}
+		if e.component(c, i, &e.t32, false); null != nil {
+			kernel.Fill(e.t32.dst, e.t32.dst, null, 0)
+		}
+		if apart {
+			affine(&target32{e.Off, 1, true}, e.part, 0)
+		}
 	}
 }
 
@@ -198,7 +207,7 @@ func (e *Encoder) Pack(l *Layout, n int) {
 			continue
 		}
 		e.t64 = target64{e.Keys[c.word], c.shift}
-		e.component(c, i, n, &e.t64)
+		e.component(c, i, &e.t64, o.Null != nil)
 		if c.split && o.Null != nil {
 			dst := e.Keys[c.nullWord]
 			for r, null := range vector.BoolBytes(o.Null) {
@@ -208,8 +217,9 @@ func (e *Encoder) Pack(l *Layout, n int) {
 	}
 }
 
-// component adds the codes of a key to a target. The key must not be a FLOAT.
-func (e *Encoder) component(c *Component, i, n int, t target) {
+// component adds the codes of a key to a target. The key must not be a FLOAT. The code of a NULL
+// is 0 if nulls is set, and else has no meaning.
+func (e *Encoder) component(c *Component, i int, t target, nulls bool) {
 	o := e.Operands[c.operand]
 	add := -uint64(c.lo)
 	if c.nullable {
@@ -218,7 +228,7 @@ func (e *Encoder) component(c *Component, i, n int, t target) {
 	if c.split {
 		add = 0
 	}
-	if o.Null != nil {
+	if nulls {
 		t.i64(e.patched(c, i), add)
 		return
 	}

@@ -202,25 +202,25 @@ func ifAny(null []bool) []bool {
 	return null
 }
 
-// Zeroed returns the numbers of all rows, with 0 for NULL. For a sum that is cheaper than Compact.
-func (o *Operand) Zeroed() *Values {
-	if o.Null == nil {
+// Zeroed returns the numbers of all rows, with 0 where null is true. null may be nil.
+func (o *Operand) Zeroed(null []bool) *Values {
+	if null == nil {
 		return &o.All
 	}
 	o.zeroed = o.All
 	switch v, s := &o.zeroed, &o.buf[2]; v.Form {
 	case Int8:
-		v.I8 = zeroed(&s.i8, v.I8, o.Null)
+		v.I8 = zeroed(&s.i8, v.I8, null)
 	case Int16:
-		v.I16 = zeroed(&s.i16, v.I16, o.Null)
+		v.I16 = zeroed(&s.i16, v.I16, null)
 	case Int32:
-		v.I32 = zeroed(&s.i32, v.I32, o.Null)
+		v.I32 = zeroed(&s.i32, v.I32, null)
 	case Int64:
-		v.I64 = zeroed(&s.i64, v.I64, o.Null)
+		v.I64 = zeroed(&s.i64, v.I64, null)
 	case Float64:
-		v.F64 = zeroed(&s.f64, v.F64, o.Null)
+		v.F64 = zeroed(&s.f64, v.F64, null)
 	case Bool:
-		v.U8 = zeroed(&s.u8, v.U8, o.Null)
+		v.U8 = zeroed(&s.u8, v.U8, null)
 	}
 	return &o.zeroed
 }
