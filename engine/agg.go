@@ -7,10 +7,11 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// Agg is an aggregate for Grouped.Agg. Name its column with As.
+// Agg is an aggregate for Grouped.Agg and DataFrame.Over. Name its column with As.
 type Agg struct {
-	name string
-	bind func(fields []plan.Column) (plan.Agg, error)
+	name        string
+	ignoreNulls bool
+	bind        func(fields []plan.Column) (plan.Agg, error)
 }
 
 // to returns a as an aggregate over columns.

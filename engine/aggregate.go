@@ -40,7 +40,7 @@ func RegisterAggregate[A Native, S any, R Native](name string, a Aggregate[A, S,
 		Name: strings.ToUpper(name), Usage: name + "(" + nativeType[A]().String() + ")", Doc: "an aggregate of the program, " + nativeType[R]().String(),
 		Types: function.Types{nativeType[A](): nativeType[R]()}, Args: 1, User: true,
 	}
-	f.New = func() function.State { return &userState[A, S, R]{of: &a, in: "aggregate " + name} }
+	f.New = func() function.PortableState { return &userState[A, S, R]{of: &a, in: "aggregate " + name} }
 	err := sql.FreeName(name)
 	if err == nil {
 		err = travels[S]()

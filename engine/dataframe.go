@@ -149,16 +149,23 @@ func Desc(e Expr) Order { return Order{expr: e, desc: true} }
 // OrderBy sorts the rows. Rows that are equal in all of by keep their order.
 func (d *DataFrame) OrderBy(by ...Order) *DataFrame {
 	return d.then(func(in plan.Node) (plan.Node, error) {
-		s := &plan.Sort{Input: in, Limit: -1}
-		for _, o := range by {
-			e, err := o.expr.to(columnsOf(in))
-			if err != nil {
-				return nil, fmt.Errorf("OrderBy: %w", err)
-			}
-			s.Keys = append(s.Keys, plan.SortKey{Expr: plan.KeyOf(e), Desc: o.desc})
+		keys, err := sortKeys(by, in)
+		if err != nil {
+			return nil, fmt.Errorf("OrderBy: %w", err)
 		}
-		return s, nil
+		return &plan.Sort{Input: in, Keys: keys, Limit: -1}, nil
 	})
+}
+
+func sortKeys(by []Order, in plan.Node) (keys []plan.SortKey, err error) {
+	for _, o := range by {
+		e, err := o.expr.to(columnsOf(in))
+		if err != nil {
+			return nil, err
+		}
+		keys = append(keys, plan.SortKey{Expr: plan.KeyOf(e), Desc: o.desc})
+	}
+	return keys, nil
 }
 
 // Limit keeps the first n rows.
@@ -205,19 +212,23 @@ type Grouped struct {
 
 // GroupBy groups the rows by columns, given as names or Exprs. Without any, all rows are one group.
 func (d *DataFrame) GroupBy(keys ...any) *Grouped {
-	g := &Grouped{frame: d}
+	return &Grouped{frame: d, keys: keysOf("GroupBy", keys)}
+}
+
+// keysOf returns the arguments of a method that takes names of columns and Exprs.
+func keysOf(method string, keys []any) (exprs []Expr) {
 	for _, k := range keys {
 		switch k := k.(type) {
 		case Expr:
-			g.keys = append(g.keys, k)
+			exprs = append(exprs, k)
 		case string:
-			g.keys = append(g.keys, Col(k))
+			exprs = append(exprs, Col(k))
 		default:
-			err := fmt.Errorf("GroupBy takes column names and Exprs, not %T", k)
-			g.keys = append(g.keys, Expr{bind: func([]plan.Column) (plan.Expr, error) { return nil, err }})
+			err := fmt.Errorf("%s takes column names and Exprs, not %T", method, k)
+			exprs = append(exprs, Expr{bind: func([]plan.Column) (plan.Expr, error) { return nil, err }})
 		}
 	}
-	return g
+	return exprs
 }
 
 // Agg computes aggregates for each group: the result has the grouping columns, then one column for
@@ -237,6 +248,9 @@ func (g *Grouped) Agg(aggs ...Agg) *DataFrame {
 			b, err := a.to(columnsOf(in))
 			if err != nil {
 				return nil, fmt.Errorf("Agg: %w", err)
+			}
+			if b.Func.OnlyOver() {
+				return nil, fmt.Errorf("Agg: %s is a window function: use Over", b.Func.Name)
 			}
 			if b.Func.Param == function.RowLimit {
 				several++

@@ -131,6 +131,9 @@ func (o options) bench(ctx context.Context, out io.Writer) error {
 	if err := o.queries(ctx, r, "Joins within that table", selfJoins); err != nil {
 		return err
 	}
+	if err := o.queries(ctx, r, "Windows", windows); err != nil {
+		return err
+	}
 	one := func(context.Context, options) ([]dataset, error) { return []dataset{table}, nil }
 	if err := o.parquet(ctx, r, "A Parquet file", groupings[:5], one); err != nil {
 		return err
@@ -150,6 +153,12 @@ func (o options) bench(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	if err := o.withTables(ctx, r, "TPC-H", tpchQueries(o.scale, parametersOf(o.parameters)), tpchTables); err != nil {
+		return err
+	}
+	if err := o.withTables(ctx, r, "Reports from the tables of TPC-H", reports, tpchTables); err != nil {
+		return err
+	}
+	if err := o.withTables(ctx, r, "Recursion", recursions, graphTables); err != nil {
 		return err
 	}
 	if _, err := os.Stat(o.eau2sh); err == nil {
@@ -205,7 +214,7 @@ func (o options) loads(ctx context.Context, r *report, datasets ...dataset) erro
 			if err := o.load(ctx, r, d); err != nil {
 				return err
 			}
-		} else if d.Table == last.Table && len(o.chosen(slices.Concat(groupings, scans, selfJoins))) > 0 {
+		} else if d.Table == last.Table && len(o.chosen(slices.Concat(groupings, scans, selfJoins, windows))) > 0 {
 			for _, s := range r.systems {
 				if err := s.Load(ctx, d); err != nil {
 					return err

@@ -51,7 +51,7 @@ func (s *service) execute(ctx context.Context, st sql.Statement, text string, pa
 // the client.
 func readsOnly(st sql.Statement) bool {
 	switch st.(type) {
-	case *sql.Select, *sql.Pivot, *sql.Unneeded, *sql.SetTimes, *sql.Explain, *sql.Describe, *sql.Summarize, *sql.Copy, *sql.Backup, *sql.ShowTables, *sql.ShowFunctions, *sql.ShowNodes, *sql.ShowReplicas, *sql.ShowChunks, *sql.ShowQueries:
+	case *sql.Select, *sql.Unneeded, *sql.SetTimes, *sql.Explain, *sql.Describe, *sql.Summarize, *sql.Copy, *sql.Backup, *sql.ShowTables, *sql.ShowFunctions, *sql.ShowNodes, *sql.ShowReplicas, *sql.ShowChunks, *sql.ShowQueries:
 		return true
 	}
 	return false

@@ -44,6 +44,9 @@ func minMaxBlocks(variant int, n int, src *byte, least *byte, most *byte)
 func fallsBlocks(variant int, n int, src *byte) (found uint64)
 
 //go:noescape
+func memberBlocks(variant int, n int, m *byte, src *byte, set *byte, base uint64, last uint64)
+
+//go:noescape
 func withinBlocks(variant int, n int, m *byte, src *byte, lo uint64, span uint64, flip uint64)
 
 //go:noescape

@@ -3805,6 +3805,188 @@ variant32_loop:
 	VZEROUPPER
 	RET
 
+// func memberBlocks(variant int, n int, m *byte, src *byte, set *byte, base uint64, last uint64)
+// Requires: AVX, AVX2
+TEXT ·memberBlocks(SB), NOSPLIT, $0-56
+	MOVQ variant+0(FP), AX
+	CMPQ AX, $0x00000012
+	JEQ  variant18
+	CMPQ AX, $0x00000032
+	JEQ  variant50
+	CMPQ AX, $0x00000014
+	JEQ  variant20
+	CMPQ AX, $0x00000034
+	JEQ  variant52
+	UD2
+
+variant18:
+	XORQ         AX, AX
+	MOVQ         src+24(FP), CX
+	MOVQ         set+32(FP), DX
+	MOVQ         base+40(FP), BX
+	VMOVQ        BX, X0
+	VPBROADCASTD X0, Y0
+	MOVQ         last+48(FP), BX
+	VMOVQ        BX, X1
+	VPBROADCASTD X1, Y1
+	MOVQ         $0x000000000000001f, BX
+	VMOVQ        BX, X2
+	VPBROADCASTD X2, Y2
+	MOVQ         n+8(FP), BX
+	MOVQ         m+16(FP), SI
+
+variant18_word:
+	XORQ DI, DI
+
+variant18_loop:
+	VPMOVSXWD  (CX)(AX*2), Y3
+	VPSUBD     Y0, Y3, Y3
+	VPMINUD    Y1, Y3, Y4
+	VPCMPEQD   Y3, Y4, Y4
+	VPSRLD     $0x05, Y3, Y5
+	VPXOR      Y2, Y2, Y6
+	VPGATHERDD Y4, (DX)(Y5*4), Y6
+	VPANDN     Y2, Y3, Y3
+	VPSLLVD    Y3, Y6, Y3
+	VMOVMSKPS  Y3, R8
+	ORQ        R8, DI
+	ADDQ       $0x00000008, AX
+	RORQ       $0x08, DI
+	TESTQ      $0x0000003f, AX
+	JNE        variant18_loop
+	ANDQ       DI, (SI)
+	ADDQ       $0x08, SI
+	CMPQ       AX, BX
+	JLT        variant18_word
+	VZEROUPPER
+	RET
+
+variant50:
+	XORQ         AX, AX
+	MOVQ         src+24(FP), CX
+	MOVQ         set+32(FP), DX
+	MOVQ         base+40(FP), BX
+	VMOVQ        BX, X0
+	VPBROADCASTD X0, Y0
+	MOVQ         last+48(FP), BX
+	VMOVQ        BX, X1
+	VPBROADCASTD X1, Y1
+	MOVQ         $0x000000000000001f, BX
+	VMOVQ        BX, X2
+	VPBROADCASTD X2, Y2
+	MOVQ         n+8(FP), BX
+	MOVQ         m+16(FP), SI
+
+variant50_word:
+	XORQ DI, DI
+
+variant50_loop:
+	VPMOVSXWD  (CX)(AX*2), Y3
+	VPSUBD     Y0, Y3, Y3
+	VPMINUD    Y1, Y3, Y4
+	VPCMPEQD   Y3, Y4, Y4
+	VPSRLD     $0x05, Y3, Y5
+	VPXOR      Y2, Y2, Y6
+	VPGATHERDD Y4, (DX)(Y5*4), Y6
+	VPANDN     Y2, Y3, Y3
+	VPSLLVD    Y3, Y6, Y3
+	VMOVMSKPS  Y3, R8
+	ORQ        R8, DI
+	ADDQ       $0x00000008, AX
+	RORQ       $0x08, DI
+	TESTQ      $0x0000003f, AX
+	JNE        variant50_loop
+	ANDQ       DI, (SI)
+	ADDQ       $0x08, SI
+	CMPQ       AX, BX
+	JLT        variant50_word
+	VZEROUPPER
+	RET
+
+variant20:
+	XORQ         AX, AX
+	MOVQ         src+24(FP), CX
+	MOVQ         set+32(FP), DX
+	MOVQ         base+40(FP), BX
+	VMOVQ        BX, X0
+	VPBROADCASTD X0, Y0
+	MOVQ         last+48(FP), BX
+	VMOVQ        BX, X1
+	VPBROADCASTD X1, Y1
+	MOVQ         $0x000000000000001f, BX
+	VMOVQ        BX, X2
+	VPBROADCASTD X2, Y2
+	MOVQ         n+8(FP), BX
+	MOVQ         m+16(FP), SI
+
+variant20_word:
+	XORQ DI, DI
+
+variant20_loop:
+	VMOVUPS    (CX)(AX*4), Y3
+	VPSUBD     Y0, Y3, Y3
+	VPMINUD    Y1, Y3, Y4
+	VPCMPEQD   Y3, Y4, Y4
+	VPSRLD     $0x05, Y3, Y5
+	VPXOR      Y2, Y2, Y6
+	VPGATHERDD Y4, (DX)(Y5*4), Y6
+	VPANDN     Y2, Y3, Y3
+	VPSLLVD    Y3, Y6, Y3
+	VMOVMSKPS  Y3, R8
+	ORQ        R8, DI
+	ADDQ       $0x00000008, AX
+	RORQ       $0x08, DI
+	TESTQ      $0x0000003f, AX
+	JNE        variant20_loop
+	ANDQ       DI, (SI)
+	ADDQ       $0x08, SI
+	CMPQ       AX, BX
+	JLT        variant20_word
+	VZEROUPPER
+	RET
+
+variant52:
+	XORQ         AX, AX
+	MOVQ         src+24(FP), CX
+	MOVQ         set+32(FP), DX
+	MOVQ         base+40(FP), BX
+	VMOVQ        BX, X0
+	VPBROADCASTD X0, Y0
+	MOVQ         last+48(FP), BX
+	VMOVQ        BX, X1
+	VPBROADCASTD X1, Y1
+	MOVQ         $0x000000000000001f, BX
+	VMOVQ        BX, X2
+	VPBROADCASTD X2, Y2
+	MOVQ         n+8(FP), BX
+	MOVQ         m+16(FP), SI
+
+variant52_word:
+	XORQ DI, DI
+
+variant52_loop:
+	VMOVUPS    (CX)(AX*4), Y3
+	VPSUBD     Y0, Y3, Y3
+	VPMINUD    Y1, Y3, Y4
+	VPCMPEQD   Y3, Y4, Y4
+	VPSRLD     $0x05, Y3, Y5
+	VPXOR      Y2, Y2, Y6
+	VPGATHERDD Y4, (DX)(Y5*4), Y6
+	VPANDN     Y2, Y3, Y3
+	VPSLLVD    Y3, Y6, Y3
+	VMOVMSKPS  Y3, R8
+	ORQ        R8, DI
+	ADDQ       $0x00000008, AX
+	RORQ       $0x08, DI
+	TESTQ      $0x0000003f, AX
+	JNE        variant52_loop
+	ANDQ       DI, (SI)
+	ADDQ       $0x08, SI
+	CMPQ       AX, BX
+	JLT        variant52_word
+	VZEROUPPER
+	RET
+
 // func withinBlocks(variant int, n int, m *byte, src *byte, lo uint64, span uint64, flip uint64)
 // Requires: AVX, AVX2, AVX512BW, AVX512F
 TEXT ·withinBlocks(SB), NOSPLIT, $0-56

@@ -65,3 +65,7 @@ func decimalsBlocks(variant int, n int, dst *byte, m *byte, whole *byte, fractio
 }
 
 func fillBlocks(variant int, n int, dst *byte, src *byte, null *byte, value *byte) { panic(noAssembly) }
+
+func memberBlocks(variant int, n int, m *byte, src *byte, set *byte, base uint64, last uint64) {
+	panic(noAssembly)
+}

@@ -67,6 +67,15 @@ func ofIntegers[T Integer](r *rand.Rand, n int) []any {
 	return []any{a, b, lo, hi, Sum(v), converted[int8](v), converted[uint16](v), converted[int32](v), converted[int64](v), converted[float64](v)}
 }
 
+func ofMembers[T int16 | int32](r *rand.Rand, n int) []any {
+	m, v := randomBitmap(r, n), mixed[T](r, n)
+	for i := range n / 64 {
+		m[i] |= r.Uint64() | r.Uint64()
+	}
+	Member(m, v, mixed[uint64](r, 1+r.Intn(40)), int64(v[r.Intn(n)])-r.Int63n(200))
+	return []any{m}
+}
+
 func ofRanges[U Unsigned](r *rand.Rand, n int) []any {
 	m, v, rows := randomBitmap(r, n), mixed[U](r, n), make([]int32, n+64+RowsSlack)
 	lo := v[r.Intn(n)]
@@ -78,6 +87,7 @@ func TestIntegersAgree(t *testing.T) {
 	for name, f := range map[string]func(*rand.Rand, int) []any{
 		"int8": ofIntegers[int8], "int16": ofIntegers[int16], "int32": ofIntegers[int32], "int64": ofIntegers[int64],
 		"uint8": ofIntegers[uint8], "uint16": ofIntegers[uint16], "uint32": ofIntegers[uint32],
+		"member 16": ofMembers[int16], "member 32": ofMembers[int32],
 		"range 8": ofRanges[uint8], "range 16": ofRanges[uint16], "range 32": ofRanges[uint32], "range 64": ofRanges[uint64],
 	} {
 		agree(t, name, f)

@@ -138,3 +138,39 @@ func bit64(b bool) uint64 {
 	}
 	return 0
 }
+
+// Member clears the bits of m whose values are not in a set. Bit i of words stands for first+i.
+func Member[T int8 | int16 | int32 | int64](m []uint64, vals []T, words []uint64, first int64) {
+	base, size := uint64(first), 64*int64(len(words))
+	if n := blocks(len(vals)); n > 0 && (sizeOf[T]() == 2 || sizeOf[T]() == 4) && size > 0 && first >= math.MinInt32 && first <= math.MaxInt32-size &&
+		bits.OnesCount64(m[0])+bits.OnesCount64(m[n/64-1]) > 3*Sparse {
+		memberBlocks(variantOf[T](), n, start(m), start(vals), start(words), base, uint64(size-1))
+		m, vals = m[n/64:], vals[n:]
+	}
+	for i, w := range m {
+		if w == 0 {
+			continue
+		}
+		block := vals[64*i : min(64*i+64, len(vals))]
+		var keep uint64
+		switch {
+		case bits.OnesCount64(w) <= Sparse:
+			for rest := w; rest != 0; rest &= rest - 1 {
+				k := bits.TrailingZeros64(rest)
+				if at := uint64(int64(block[k])) - base; at>>6 < uint64(len(words)) {
+					keep |= words[at>>6] >> (at & 63) & 1 << k
+				}
+			}
+		default:
+			for _, x := range block {
+				var bit uint64
+				if at := uint64(int64(x)) - base; at>>6 < uint64(len(words)) {
+					bit = words[at>>6] >> (at & 63) & 1
+				}
+				keep = keep>>1 | bit<<63
+			}
+			keep >>= 64 - len(block)
+		}
+		m[i] = w & keep
+	}
+}

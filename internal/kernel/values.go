@@ -63,3 +63,16 @@ func SortFunc[T any](s []T, stop func() error, cmp func(a, b T) int) error {
 	})
 	return err
 }
+
+// InsertTop inserts x into q, which is in descending order, and drops the last word.
+func InsertTop(q []uint64, x uint64) {
+	last := len(q) - 1
+	if x <= q[last] {
+		return
+	}
+	for last > 0 && q[last-1] < x {
+		q[last] = q[last-1]
+		last--
+	}
+	q[last] = x
+}

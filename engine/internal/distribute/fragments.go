@@ -243,7 +243,7 @@ func (d distributor) Units(ctx context.Context, n *plan.Remote, what plan.Node) 
 	if d.runs != nil {
 		d.runs[n] = r
 	}
-	chunks := scan.WithLate().ChunkList()
+	chunks := scan.WithRuntimeFilter().ChunkList()
 	if sh := (&plan.Remote{Fragment: what}).Shuffles(); sh != nil {
 		return r.shuffled(ctx, sh)
 	}
@@ -253,7 +253,7 @@ func (d distributor) Units(ctx context.Context, n *plan.Remote, what plan.Node) 
 			return nil, err
 		}
 	default:
-		if scan.Late != nil {
+		if scan.RuntimeFilter != nil {
 			if r.planned, err = r.grouped(chunks); err != nil {
 				return nil, err
 			}

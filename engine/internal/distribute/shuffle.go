@@ -100,7 +100,7 @@ func (r *fragmentRun) shuffled(ctx context.Context, shuffles []*plan.Shuffle) ([
 				return nil, err
 			}
 		}
-		s.inputs = append(s.inputs, shuffleInput{at, scan.WithLate().ChunkList()})
+		s.inputs = append(s.inputs, shuffleInput{at, scan.WithRuntimeFilter().ChunkList()})
 	}
 	planned, err := r.assign(s.inputs[0].chunks)
 	if err != nil {

@@ -41,33 +41,7 @@ func lookupSet[T int8 | int16 | int32 | int64](m bitmap, vals []T, t *set.Table)
 		lookupSparse(m, vals, t)
 		return
 	}
-	words, base := t.Words, uint64(t.Base)
-	for i, w := range m {
-		if w == 0 {
-			continue
-		}
-		block := vals[64*i : min(64*i+64, len(vals))]
-		var keep uint64
-		switch {
-		case bits.OnesCount64(w) <= kernel.Sparse:
-			for rest := w; rest != 0; rest &= rest - 1 {
-				k := bits.TrailingZeros64(rest)
-				if at := uint64(int64(block[k])) - base; at>>6 < uint64(len(words)) {
-					keep |= words[at>>6] >> (at & 63) & 1 << k
-				}
-			}
-		default:
-			for _, x := range block {
-				var bit uint64
-				if at := uint64(int64(x)) - base; at>>6 < uint64(len(words)) {
-					bit = words[at>>6] >> (at & 63) & 1
-				}
-				keep = keep>>1 | bit<<63
-			}
-			keep >>= 64 - len(block)
-		}
-		m[i] = w & keep
-	}
+	kernel.Member(m, vals, t.Words, t.Base)
 }
 
 // lookupSparse is lookupSet for a table without Words. The filter leaves few values to look up.

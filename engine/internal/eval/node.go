@@ -231,7 +231,7 @@ func (n *constant) eval(b *vector.Batch) (*vector.Vec, error) {
 	if !n.full.Const || n.full.Len() < b.Len() {
 		n.full.Fill(n.value, max(b.Len(), 1))
 	}
-	n.view.Head(&n.full, b.Len())
+	n.view.Slice(&n.full, 0, b.Len())
 	return &n.view, nil
 }
 

@@ -6,9 +6,9 @@
 // or the result of a pipeline breaker. The source is cut into morsels. Workers take the morsels in
 // order, turn each into [vector.Batch]es of up to vector.Size rows, pass them through the streaming
 // operators (Filter, Project) and push them into a [sink]. The sinks that keep their rows are the
-// breakers: an aggregate, a sort, a limit. When all workers are done, the result of the breaker is
-// the source of the next pipeline. The last sink hands batches to the reader of the [Stream], in
-// the order of the rows.
+// breakers: an aggregate, a sort, a window, a limit. When all workers are done, the result of the
+// breaker is the source of the next pipeline. The last sink hands batches to the reader of the
+// [Stream], in the order of the rows.
 //
 // Every batch has Seq, the number of its morsel. The sinks that need the order of the rows restore
 // it by Seq: the stream, LIMIT, and ORDER BY for rows with equal keys.

@@ -8,25 +8,32 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// join keeps the rows of one input of n, passes those of the other by, and then adds the kept rows
+// join keeps the rows of one input of n, passes those of the other by, and then adds the build rows
 // that are part of the result.
 func (q *query) join(n *plan.Join, s sink) error {
 	memory := q.memory(n)
-	j := join.New(n, q.threads, memory)
-	defer j.Release()
-	kept, passing := join.Sides(n)
-	if err := q.feed(kept, q.observe(kept, n, keepSink{j})); err != nil {
-		return err
+	build, probe := join.Sides(n)
+	j, stays := q.builds[n]
+	if !stays {
+		j = join.New(n, q.threads, memory)
+		if stays = q.builds != nil && j.Reusable() && plan.ReadsWorking(probe) && !plan.ReadsWorking(build) && !q.narrows(build); stays {
+			q.builds[n] = j
+		} else {
+			defer j.Release()
+		}
+		if err := q.feed(build, q.observe(build, n, buildSink{j})); err != nil {
+			return err
+		}
 	}
 	u := &seqSink{down: s, workers: make([]sinkWorker, q.threads)}
-	if !j.Settled() {
-		if q.opt.Chunks == nil && q.opt.Shuffled == nil { // else the scan is in another plan
+	if !j.NeedsNoProbe() {
+		if !stays && q.opt.Chunks == nil && q.opt.Shuffled == nil { // else the scan is in another plan
 			filters := memory.own()
 			defer filters.close()
-			q.narrow(j, passing, filters)
+			q.narrow(j, probe, filters)
 		}
-		c := &countSink{sink: q.observe(passing, n, probeSink{j, u})}
-		if err := q.feed(passing, c); err != nil {
+		c := &countSink{sink: q.observe(probe, n, probeSink{j, u})}
+		if err := q.feed(probe, c); err != nil {
 			return err
 		}
 		if c.stopped.Load() {
@@ -40,19 +47,19 @@ func (q *query) join(n *plan.Join, s sink) error {
 	return s.finish(q.ctx)
 }
 
-// keepSink keeps rows for a join.
-type keepSink struct{ j *join.Join }
+// buildSink keeps rows for a join.
+type buildSink struct{ j *join.Join }
 
-func (k keepSink) worker(w int) (sinkWorker, error) { return keepWorker{k.j, w}, nil }
-func (k keepSink) finish(ctx context.Context) error { return k.j.Finish(ctx) }
+func (k buildSink) worker(w int) (sinkWorker, error) { return buildWorker{k.j, w}, nil }
+func (k buildSink) finish(ctx context.Context) error { return k.j.Finish(ctx) }
 
-type keepWorker struct {
+type buildWorker struct {
 	j *join.Join
 	w int
 }
 
-func (k keepWorker) push(b *vector.Batch) error { return k.j.Keep(k.w, b) }
-func (k keepWorker) morselDone(uint64) error    { return nil }
+func (k buildWorker) push(b *vector.Batch) error { return k.j.Build(k.w, b) }
+func (k buildWorker) morselDone(uint64) error    { return nil }
 
 // probeSink passes on the matches of its rows.
 type probeSink struct {
@@ -77,7 +84,7 @@ type probeWorker struct {
 
 func (p probeWorker) push(b *vector.Batch) error { return p.prober.Push(b) }
 
-// restSource has the kept rows that are part of the result.
+// restSource has the build rows that are part of the result.
 type restSource struct {
 	j *join.Join
 	n int

@@ -2,6 +2,7 @@ package exec
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/join"
@@ -11,8 +12,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// When a join has its kept rows, it knows which rows of the other side can have a match. So the
-// scans of that side get another condition, which drops the other rows early, and leaves out
+// When a join has its build rows, it knows which rows of the other side can have a match. So the
+// scans of that side get a runtime filter, which drops the other rows early, and leaves out
 // chunks.
 
 const (
@@ -20,25 +21,25 @@ const (
 	usefulFilter = 0.7
 	// maxFilterStrings is the largest number of strings in a condition.
 	maxFilterStrings = 1 << 16
-	// maxFarApart is the largest number of kept rows from which a condition is made if their numbers
-	// are far apart. To make a larger set takes longer than the join.
+	// maxFarApart is the largest number of build rows from which a condition is made if their
+	// numbers are far apart. To make a larger set takes longer than the join.
 	maxFarApart = 1 << 12
 	// setBytes and sparseBytes are the most memory for a number in a set, if the numbers are close
 	// together, and if they are far apart.
 	setBytes, sparseBytes = 8, 160
 )
 
-// narrow gives the scans below passing the conditions that follow from the kept rows of j. It
+// narrow gives the scans below probe the conditions that follow from the build rows of j. It
 // leaves out those that do not fit in memory.
-func (q *query) narrow(j *join.Join, passing plan.Node, memory *Memory) {
-	kept, by := j.Needed()
+func (q *query) narrow(j *join.Join, probe plan.Node, memory *Memory) {
+	build, by := j.Needed()
 	for _, k := range by {
 		var in *plan.In
-		plan.Sink(passing, k.Passing, func(s *plan.Scan, col int) {
+		plan.Sink(probe, k.Probe, func(s *plan.Scan, col int) {
 			c := &plan.Column{Index: col, Name: s.Fields()[col].Name, T: s.Fields()[col].Type}
 			useful := cmp.Or(q.opt.Trial.Useful, usefulFilter) * plan.Distinct(s, c)
 			if in == nil {
-				in = valuesOf(kept, k, useful, memory)
+				in = valuesOf(build, k, useful, memory)
 			}
 			if in.List == nil && in.Set == nil || in.Set != nil && float64(in.Set.Len()) > useful {
 				return
@@ -57,11 +58,11 @@ func (q *query) narrow(j *join.Join, passing plan.Node, memory *Memory) {
 	}
 }
 
-// valuesOf returns an In with the values of a kept column, which may be an INT or have a
+// valuesOf returns an In with the values of a build column, which may be an INT or have a
 // dictionary. It returns an empty In for other columns, if there are too many values, and if memory
 // has no room for them.
-func valuesOf(kept *vector.Batch, k join.KeyColumns, most float64, memory *Memory) *plan.In {
-	a, _, _, encoded := kept.Array(k.Kept)
+func valuesOf(build *vector.Batch, k join.KeyColumns, most float64, memory *Memory) *plan.In {
+	a, _, _, encoded := build.Array(k.Build)
 	switch {
 	case encoded && a.Type == column.Int:
 		lo, hi, size := k.Lo, k.Hi, int64(setBytes)
@@ -75,10 +76,10 @@ func valuesOf(kept *vector.Batch, k join.KeyColumns, most float64, memory *Memor
 			break
 		}
 		numbers := set.NewCollector(lo, hi)
-		CollectInts(numbers, kept, k.Kept)
+		CollectInts(numbers, build, k.Build)
 		return &plan.In{Set: set.Union(numbers)}
 	case encoded && a.Dict != nil:
-		return &plan.In{List: usedStrings(kept, k.Kept, a, int(min(most, maxFilterStrings)))}
+		return &plan.In{List: usedStrings(build, k.Build, a, int(min(most, maxFilterStrings)))}
 	}
 	return &plan.In{}
 }
@@ -109,6 +110,12 @@ func (q *query) narrowed(n *plan.Scan) *plan.Scan {
 		return n
 	}
 	s := *n
-	s.Late = plan.And(append([]plan.Expr{n.Late}, q.also[n]...)...)
+	s.RuntimeFilter = plan.And(append([]plan.Expr{n.RuntimeFilter}, q.also[n]...)...)
 	return &s
+}
+
+// narrows reports whether a scan in n has got a runtime filter.
+func (q *query) narrows(n plan.Node) bool {
+	s, ok := n.(*plan.Scan)
+	return ok && q.also[s] != nil || slices.ContainsFunc(n.Inputs(), q.narrows)
 }

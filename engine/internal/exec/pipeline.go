@@ -19,8 +19,8 @@ func (q *query) pipeline(src source, s sink) error {
 	ctx, cancel := context.WithCancelCause(q.ctx)
 	defer cancel(nil)
 	ended := func(err error) {
-		// After the end of ctx, errors only follow from that of another worker, from errStop, or from
-		// the end of the query.
+		// After the end of ctx, errors only follow from that of another worker, from errStop, or
+		// from the end of the query.
 		if err == nil || ctx.Err() != nil {
 			return
 		}
@@ -31,7 +31,7 @@ func (q *query) pipeline(src source, s sink) error {
 	var next atomic.Int64
 	var all sync.WaitGroup
 	for w := range workers {
-		task.Go(&all, func() error {
+		work := func() error {
 			sw, err := s.worker(w)
 			if err != nil {
 				return err
@@ -42,7 +42,12 @@ func (q *query) pipeline(src source, s sink) error {
 				}
 			}
 			return nil
-		}, ended)
+		}
+		if workers == 1 && q.rounds != nil { // a goroutine would take longer than a small round
+			ended(task.Run(work))
+		} else {
+			task.Go(&all, work, ended)
+		}
 	}
 	all.Wait()
 	if err := context.Cause(ctx); err != nil && !errors.Is(err, errStop) {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/group"
+	"github.com/eau2db/eau2/engine/internal/exec/join"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/task"
@@ -29,8 +30,12 @@ type query struct {
 	background sync.WaitGroup // goroutines besides the pipelines; they end with ctx
 
 	place func(m uint64) uint64      // number of a morsel in a run over all chunks; nil if this is one
-	also  map[*plan.Scan][]plan.Expr // conditions from joins that have their kept rows
+	also  map[*plan.Scan][]plan.Expr // runtime filters, from joins that are built
 	best  *best                      // the ORDER BY with a limit for which the next scan reads
+
+	// While a recursion runs: its last round, and the joins whose build sides are the same in all.
+	rounds map[*plan.Working]*round
+	builds map[*plan.Join]*join.Join
 }
 
 // newQuery returns a query. The caller must end it.
@@ -224,7 +229,7 @@ func (c *chanSink) push(b *vector.Batch) error {
 func (q *query) feed(n plan.Node, s sink) error {
 	switch n := n.(type) {
 	case *plan.Scan:
-		src := newScan(q.narrowed(n).WithLate(), q.threads, q.opt.Rows)
+		src := newScan(q.narrowed(n).WithRuntimeFilter(), q.threads, q.opt.Rows)
 		src.step, src.memory = q.rows, q.opt.Memory
 		if q.opt.Chunks != nil {
 			src.keep(q.opt.Chunks)
@@ -255,6 +260,12 @@ func (q *query) feed(n plan.Node, s sink) error {
 			return err
 		}
 		return q.broken(n, n.Input, b, s)
+	case *plan.Window:
+		return q.window(n, s)
+	case *plan.Recursion:
+		return q.recursion(n, s)
+	case *plan.Working:
+		return q.run(n, q.rounds[n], s)
 	case *plan.Union:
 		return q.union(n, s)
 	case *plan.Join:
@@ -363,7 +374,8 @@ type Options struct {
 	Rows    *atomic.Int64 // counts the scanned rows, for progress; may be nil
 	Remote  Distributor   // runs the Remotes of the plan; nil runs them here
 
-	// Shuffled has the rows of the Shuffles of the plan. One that is not in it runs here, completely.
+	// Shuffled has the rows of the Shuffles of the plan. One that is not in it runs here,
+	// completely.
 	Shuffled map[*plan.Shuffle]Shuffled
 
 	// Chunks are the chunks that the only Scan of the plan should read, from those that it lists;

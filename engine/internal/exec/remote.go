@@ -16,10 +16,10 @@ import (
 
 // Distributor decides where the fragments of a plan run.
 type Distributor interface {
-	// Units cuts a fragment into parts that can run separately. It is that of n, but has the rows of
-	// each plan.Sent, and its Scan may have a condition in Late. Without one, and if the rows of the
-	// fragment stream, each part has consecutive rows of the table, and the parts are in the order of
-	// the rows.
+	// Units cuts a fragment into parts that can run separately. It is that of n, but has the rows
+	// of each plan.Sent, and its Scan may have a condition in RuntimeFilter. Without one, and if
+	// the rows of the fragment stream, each part has consecutive rows of the table, and the parts
+	// are in the order of the rows.
 	Units(ctx context.Context, n *plan.Remote, fragment plan.Node) ([]Unit, error)
 }
 

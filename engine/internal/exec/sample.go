@@ -19,9 +19,14 @@ const sampleRoom = 1 << 20
 // Sample is a plan.Sampler. It runs the filter of s over rows from all parts of the table, but only
 // from chunks that are on this node. It does not run functions of the user's program.
 func Sample(ctx context.Context, s *plan.Scan) (part float64, ok bool) {
+	var read []int
 	plan.Walk(s.Filter, func(e plan.Expr) bool {
 		c, is := e.(*plan.Call)
-		ok = ok || is && (c.Func.IsUser() || c.Func.Varies != function.Never)
+		_, subquery := e.(*plan.Subquery)
+		if x, is := e.(*plan.Column); is {
+			read = append(read, x.Index)
+		}
+		ok = ok || subquery || is && (c.Func.IsUser() || c.Func.Varies != function.Never)
 		return !ok
 	})
 	if ok {
@@ -37,7 +42,7 @@ func Sample(ctx context.Context, s *plan.Scan) (part float64, ok bool) {
 		if partly && !here.Has(chunk) {
 			continue
 		}
-		for i := range s.Cols {
+		for _, i := range read {
 			var err error
 			if arrays[i], err = s.Column(ctx, chunk, i); err != nil {
 				return 0, false
@@ -46,7 +51,12 @@ func Sample(ctx context.Context, s *plan.Scan) (part float64, ok bool) {
 		all := s.Table.ChunkRows(chunk)
 		lo := all * (at % (2 * sampleWindows)) / (2 * sampleWindows)
 		var b vector.Batch
-		b.SetWindow(arrays, lo, min(vector.Size, all-lo))
+		if b.SetWindow(arrays, lo, min(vector.Size, all-lo)); len(chunks) <= sampleWindows/2 && all > 0 {
+			// A small table is often sorted, as a calendar is. Windows would miss most of its
+			// ranges.
+			b.SetWindow(arrays, 0, all)
+			b.Select(scattered(all, min(all, max(1, len(chunks)*all*vector.Size/2/int(s.Rows())), vector.Size), w))
+		}
 		b.Stop = ctx.Err
 		b.Within(vector.ShortRoom(sampleRoom))
 		n, err := filter.Count(&b)
@@ -56,4 +66,13 @@ func Sample(ctx context.Context, s *plan.Scan) (part float64, ok bool) {
 		rows, passed = rows+b.Len(), passed+n
 	}
 	return max(0.5, float64(passed)) / float64(rows), rows > 0
+}
+
+// scattered returns n of the rows below all, at equal distances, and others for each window.
+func scattered(all, n, window int) []int32 {
+	rows := make([]int32, n)
+	for i := range rows {
+		rows[i] = int32(i*all/n + (window*5+i)%sampleWindows*(all/n)/sampleWindows)
+	}
+	return rows
 }

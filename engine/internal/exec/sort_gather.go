@@ -2,6 +2,7 @@ package exec
 
 import (
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -64,12 +65,12 @@ func (c *comparer) decodes(i int) bool {
 
 // decoder returns column col, the first sort key, computed from its words.
 func (c *comparer) decoder(col int) sortedColumn {
-	key := c.keys[0]
+	by := c.keys[0]
 	var flip uint64
-	if key.Desc {
+	if by.Desc {
 		flip = ^uint64(0)
 	}
-	s := sortedColumn{typ: key.Expr.Type()}
+	s := sortedColumn{typ: by.Expr.Type()}
 	s.fill = func(v *vector.Vec, order []sortEntry) {
 		for i, e := range order {
 			v.Int[i] = int64(e.word ^ flip ^ 1<<63)
@@ -78,7 +79,7 @@ func (c *comparer) decoder(col int) sortedColumn {
 	if s.typ == column.Float {
 		s.fill = func(v *vector.Vec, order []sortEntry) {
 			for i, e := range order {
-				f := wordFloat(e.word ^ flip)
+				f := key.WordFloat(e.word ^ flip)
 				if f == 0 { // 0 and -0 have the same word
 					f = c.rows.parts[e.row/sortStride].float(col, int(e.row%sortStride))
 				}

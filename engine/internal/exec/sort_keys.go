@@ -2,10 +2,10 @@ package exec
 
 import (
 	"cmp"
-	"math"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/task"
@@ -60,7 +60,7 @@ func (c *comparer) makeWords(k, threads int, stop func() error) error {
 		if !exact {
 			c.vecs[k][p] = v
 		}
-		words := wordsOf(v, dict)
+		words := key.OrderedWords(make([]uint64, v.Len()), v, dict)
 		if c.keys[k].Desc {
 			for i, w := range words {
 				words[i] = ^w
@@ -122,70 +122,6 @@ func inParallel(threads, n int, stop func() error, f func(i int)) error {
 		})
 	}
 	return g.Wait()
-}
-
-// wordsOf returns unsigned words that have the same order as the values of v. NULL is 0. The word
-// of a string is its rank in dict, or its first 8 bytes if dict is nil.
-func wordsOf(v *vector.Vec, dict *column.Dict) []uint64 {
-	w := make([]uint64, v.Len())
-	switch v.Type {
-	case column.Bool:
-		for i, b := range v.Bool {
-			if b {
-				w[i] = 1
-			}
-		}
-	case column.Int:
-		for i, x := range v.Int {
-			w[i] = uint64(x) ^ 1<<63
-		}
-	case column.Float:
-		for i, x := range v.Float {
-			w[i] = floatWord(x)
-		}
-	case column.String:
-		if dict != nil {
-			rank := dict.Rank()
-			for i, c := range v.Code {
-				w[i] = uint64(rank[c])
-			}
-			break
-		}
-		for i, s := range v.Strings() {
-			w[i] = prefixWord(s)
-		}
-	}
-	if v.Null != nil {
-		for i, null := range v.Null {
-			if null {
-				w[i] = 0
-			}
-		}
-	}
-	return w
-}
-
-// floatWord returns a word with the order of the float. The words of 0 and -0 are the same.
-func floatWord(x float64) uint64 {
-	b := math.Float64bits(x + 0)
-	return b ^ (uint64(int64(b)>>63) | 1<<63)
-}
-
-// wordFloat is the inverse of floatWord.
-func wordFloat(w uint64) float64 {
-	return math.Float64frombits(w ^ (uint64(int64(^w)>>63) | 1<<63))
-}
-
-// prefixWord returns the first 8 bytes of s as a number with the same order.
-func prefixWord(s string) uint64 {
-	var w uint64
-	for i := range 8 {
-		w <<= 8
-		if i < len(s) {
-			w |= uint64(s[i])
-		}
-	}
-	return w
 }
 
 // entries returns all rows in the order of their numbers.

@@ -3,6 +3,8 @@ package exec
 import (
 	"math/bits"
 	"slices"
+
+	"github.com/eau2db/eau2/engine/internal/exec/key"
 )
 
 // wordPlace says by which words the rows are compared. If from is 0, these are the words of key
@@ -90,7 +92,7 @@ func (c *comparer) tailWord(at wordPlace, row uint32) uint64 {
 		w = 1
 	default:
 		s := stringAt(v, i)
-		w = prefixWord(s[min(at.from, len(s)):])&^0xff | uint64(max(0, min(len(s)-at.from, 8)+8)+1)
+		w = key.PrefixWord(s[min(at.from, len(s)):])&^0xff | uint64(max(0, min(len(s)-at.from, 8)+8)+1)
 	}
 	if c.keys[at.key].Desc {
 		return ^w

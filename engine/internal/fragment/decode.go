@@ -83,6 +83,8 @@ func (d planDecoder) node() plan.Node {
 		n = s
 	case nodeJoin:
 		n = d.join()
+	case nodeWindow:
+		n = d.window()
 	case nodeSent:
 		n = d.sent()
 	case nodeSort:
@@ -136,7 +138,7 @@ func (d planDecoder) scan() plan.Node {
 		s.Filter = d.cond(s.Fields())
 	}
 	if d.Flag() && d.Err == nil {
-		s.Late = d.cond(s.Fields())
+		s.RuntimeFilter = d.cond(s.Fields())
 	}
 	return s
 }
@@ -267,15 +269,20 @@ func (d planDecoder) aggregate() plan.Node {
 	fields := a.Input.Fields()
 	a.Keys = d.exprs(fields)
 	for n := d.count(); n > 0 && d.Err == nil; n-- {
-		a.Aggs = append(a.Aggs, d.agg(fields))
+		a.Aggs = append(a.Aggs, d.agg(fields, false))
 	}
 	a.Names = d.names(len(a.Keys) + len(a.Aggs))
 	return a
 }
 
-func (d planDecoder) agg(fields []column.Field) plan.Agg {
+// agg reads an aggregate, or with onlyOver one of function.Windows.
+func (d planDecoder) agg(fields []column.Field, onlyOver bool) plan.Agg {
 	name := d.shared()
 	f, ok := function.LookupAggregate(name)
+	if onlyOver {
+		f = function.LookupWindow(name)
+		ok = f != nil
+	}
 	if !ok {
 		d.Fail(fmt.Errorf("aggregate %q: %w", name, function.ErrUnknown))
 		return plan.Agg{}

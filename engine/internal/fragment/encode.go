@@ -46,6 +46,7 @@ const (
 	nodeFlatMap
 	nodeJoin
 	nodeSent
+	nodeWindow
 )
 
 const (
@@ -211,6 +212,9 @@ func (e *encoder) node(n plan.Node) {
 	case *plan.Join:
 		e.byte(nodeJoin)
 		e.join(n)
+	case *plan.Window:
+		e.byte(nodeWindow)
+		e.window(n)
 	case *plan.Sent:
 		e.byte(nodeSent)
 		e.sent(n)
@@ -285,9 +289,9 @@ func (e *encoder) scan(n *plan.Scan) {
 	if n.Filter != nil {
 		e.expr(n.Filter)
 	}
-	e.flag(n.Late != nil)
-	if n.Late != nil {
-		e.expr(n.Late)
+	e.flag(n.RuntimeFilter != nil)
+	if n.RuntimeFilter != nil {
+		e.expr(n.RuntimeFilter)
 	}
 }
 
@@ -319,18 +323,22 @@ func (e *encoder) aggregate(n *plan.Aggregate) {
 	e.exprs(n.Keys)
 	e.count(len(n.Aggs))
 	for _, a := range n.Aggs {
-		e.shared(a.Func.Name)
-		if a.Func.User {
-			e.program()
-		}
-		e.exprs(a.Args)
-		e.flag(a.Distinct)
-		e.word(math.Float64bits(a.Param))
-		e.number(int64(a.K))
-		e.shared(a.Separator)
-		e.keys(a.OrderBy)
+		e.agg(a)
 	}
 	e.names(n.Names, len(n.Keys)+len(n.Aggs))
+}
+
+func (e *encoder) agg(a plan.Agg) {
+	e.shared(a.Func.Name)
+	if a.Func.User {
+		e.program()
+	}
+	e.exprs(a.Args)
+	e.flag(a.Distinct)
+	e.word(math.Float64bits(a.Param))
+	e.number(int64(a.K))
+	e.shared(a.Separator)
+	e.keys(a.OrderBy)
 }
 
 func (e *encoder) keys(ks []plan.SortKey) {

@@ -5,8 +5,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// worthExchanging is the number of kept rows from which a join should run on all nodes, though both
-// of its sides must be shuffled for it.
+// worthExchanging is the number of build rows from which a join should run on all nodes, though
+// both of its sides must be shuffled for it.
 const worthExchanging = 1 << 20
 
 // exchanged returns n as a part of a fragment, if it has a join of which both sides should be
@@ -40,6 +40,6 @@ func (s *splitter) exchanged(n plan.Node) (plan.Node, bool) {
 // exchanges reports whether n keeps many rows, and most of the others have a match: the rest does
 // not leave its nodes if n runs on one node.
 func (s *splitter) exchanges(n *plan.Join) bool {
-	kept, passing := join.Sides(n)
-	return s.opt.Always || plan.Rows(kept) >= worthExchanging && 2*plan.Rows(n) >= plan.Rows(passing)
+	build, probe := join.Sides(n)
+	return s.opt.Always || plan.Rows(build) >= worthExchanging && 2*plan.Rows(n) >= plan.Rows(probe)
 }

@@ -217,14 +217,14 @@ func TestSentRowsSurvive(t *testing.T) {
 
 func TestLateConditionsSurvive(t *testing.T) {
 	s := scan(storedT)
-	s.Late = &plan.In{X: col(0, column.Int), Set: set.Of(1, 1<<40)}
+	s.RuntimeFilter = &plan.In{X: col(0, column.Int), Set: set.Of(1, 1<<40)}
 	b, err := Encode(s)
 	if err != nil {
 		t.Fatal(err)
 	}
 	back, err := Decode(b, resolve)
-	if err != nil || !back.(*plan.Scan).Late.(*plan.In).Set.Equal(set.Of(1, 1<<40)) {
-		t.Errorf("%v came back as %v, %v", s.Late, back, err)
+	if err != nil || !back.(*plan.Scan).RuntimeFilter.(*plan.In).Set.Equal(set.Of(1, 1<<40)) {
+		t.Errorf("%v came back as %v, %v", s.RuntimeFilter, back, err)
 	}
 }
 
@@ -284,7 +284,7 @@ func TestBadPlansAreRefused(t *testing.T) {
 		{"CASE gives INT and BOOL", filter(&plan.Case{Whens: []plan.When{{Cond: yes, Then: col(0, column.Int)}}, Else: yes, T: column.Bool})},
 		{"= does not take [STRING INT]", filter(call("=", 0, col(2, column.String), col(0, column.Int)))},
 		{"ABS does not take []", filter(call("ABS", 0))},
-		{"a condition of type STRING", &plan.Scan{Table: storedT, Cols: []int{2}, Late: col(0, column.String)}},
+		{"a condition of type STRING", &plan.Scan{Table: storedT, Cols: []int{2}, RuntimeFilter: col(0, column.String)}},
 		{"column 7 of 4", &plan.Scan{Table: storedT, Cols: []int{7}}},
 		{"chunk 5 of 4", &plan.Scan{Table: storedT, Chunks: []int{5}}},
 		{"length of a run of chunks", &plan.Scan{Table: storedT, Chunks: []int{3, 4}}},

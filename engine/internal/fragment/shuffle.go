@@ -29,8 +29,8 @@ func (s *splitter) shuffles(n *plan.Aggregate) bool {
 	return s.opt.Always || e.Rows >= worthShuffling && (e.Grows || e.Groups*leastReduction >= e.Rows/nodes)
 }
 
-// grouped returns n with a Shuffle, if n is an aggregation that should have one. n may have filters
-// and projections above the aggregation, which then run on the same nodes.
+// grouped returns n with a Shuffle, if n is an aggregation or a window that should have one. n may
+// have filters and projections above that, which then run on the same nodes.
 func (s *splitter) grouped(n plan.Node) (plan.Node, bool) {
 	switch n := n.(type) {
 	case *plan.Aggregate:
@@ -38,6 +38,8 @@ func (s *splitter) grouped(n plan.Node) (plan.Node, bool) {
 			return nil, false
 		}
 		return shuffle(n), true
+	case *plan.Window:
+		return s.windowed(n)
 	case *plan.Filter, *plan.Project:
 		if !portable(n) {
 			return nil, false

@@ -21,19 +21,19 @@ func (s *splitter) joined(n plan.Node) (plan.Node, bool) {
 		}
 		return n.WithInputs([]plan.Node{in}), true
 	case *plan.Join:
-		kept, passing := join.Sides(n)
-		if !portable(n) || !s.sends(n) {
+		build, probe := join.Sides(n)
+		if !portable(n) || !s.sends(n) || plan.ReadsWorking(build) {
 			return nil, false
 		}
-		in, ok := s.joined(passing)
+		in, ok := s.joined(probe)
 		if !ok {
-			in, ok = passing, s.streams(passing)
+			in, ok = probe, s.streams(probe)
 		}
 		if !ok {
 			return nil, false
 		}
-		sent := plan.Send(kept)
-		sent.Input = s.split(kept)
+		sent := plan.Send(build)
+		sent.Input = s.split(build)
 		if n.BuildLeft {
 			return n.WithInputs([]plan.Node{sent, in}), true
 		}
@@ -42,15 +42,15 @@ func (s *splitter) joined(n plan.Node) (plan.Node, bool) {
 	return nil, false
 }
 
-// sends reports whether the kept side of n should be sent. This is not possible if its rows are
+// sends reports whether the build side of n should be sent. This is not possible if its rows are
 // part of the result because they have a match somewhere, or none.
 func (s *splitter) sends(n *plan.Join) bool {
 	if s.opt.Nodes < 2 || n.KeepRight && !n.BuildLeft || n.BuildLeft && (n.KeepLeft || n.Kind == plan.Semi || n.Kind == plan.Anti) {
 		return false
 	}
-	// Without this, only the passing rows with a match travel: see plan.Scan.Late.
-	kept, passing := join.Sides(n)
-	return s.opt.Always || plan.Rows(kept)*width(kept)*float64(s.opt.Nodes) < min(plan.Rows(n), plan.Rows(passing))*width(passing)
+	// Without this, only the probe rows with a match travel: see plan.Scan.RuntimeFilter.
+	build, probe := join.Sides(n)
+	return s.opt.Always || plan.Rows(build)*width(build)*float64(s.opt.Nodes) < min(plan.Rows(n), plan.Rows(probe))*width(probe)
 }
 
 func width(n plan.Node) float64 { return float64(1 + len(n.Fields())) }

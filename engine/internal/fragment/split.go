@@ -161,7 +161,7 @@ func portableExpr(e plan.Expr) bool {
 		case *plan.Call:
 			ok = ok && overload(e) >= 0
 		case *plan.Subquery:
-			ok = false
+			ok = ok && e.Step != "" // it would be a constant
 		}
 		return ok
 	})

@@ -33,22 +33,27 @@ type Aggregate struct {
 	User       bool // the user's program has registered it
 
 	// New returns the state of a group without rows. It is nil for the functions that package
-	// exec/group computes by itself, several at a time and without a State.
-	New func() State
+	// exec/group computes by itself, several at a time and in a few words: see NewState.
+	New func() PortableState
 }
 
-// State is what an aggregate knows about a group. Several workers, perhaps on several nodes, have a
-// state of the same group. These states are merged in any order.
+// State is what an aggregate knows about a group, or about a frame of a window. Several workers,
+// perhaps on several nodes, have a state of the same group. These states are merged in any order.
 type State interface {
 	// Add adds row i of the arguments. None of them is NULL. If the function is Ordered, the last
 	// of args is an INT with the position of the row in the input.
 	Add(args []*vector.Vec, i int) error
-	// Merge adds the rows of other, which has the same type and is not used afterwards.
+	// Merge adds the rows of other, which has the same type. Only a state of the user's program
+	// may change other or share its memory.
 	Merge(other State)
 	// Result sets value i of out, a vector of the result's type.
 	Result(out *vector.Vec, i int) error
-	// A state travels between nodes as bytes. UnmarshalBinary is called on a state that New
-	// returned.
+}
+
+// PortableState is a State that travels between nodes as bytes. UnmarshalBinary is called on a
+// state without rows.
+type PortableState interface {
+	State
 	encoding.BinaryAppender
 	encoding.BinaryUnmarshaler
 }

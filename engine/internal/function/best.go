@@ -20,7 +20,9 @@ type best struct {
 	paid       int64 // bytes of text that Grown has reported
 }
 
-func newBest(greatest bool) func() State { return func() State { return &best{greatest: greatest} } }
+func newBest(greatest bool) func() PortableState {
+	return func() PortableState { return &best{greatest: greatest} }
+}
 
 // Add takes the value, its key and its position. LAST has no key, so its position is the key.
 func (s *best) Add(args []*vector.Vec, i int) error {

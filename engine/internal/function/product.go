@@ -15,7 +15,7 @@ type product struct {
 	exponent  int64
 }
 
-func newProduct() State { return &product{high: 1} }
+func newProduct() PortableState { return &product{high: 1} }
 
 func (s *product) Add(args []*vector.Vec, i int) error {
 	s.Merge(&product{high: args[0].Float[i]})

@@ -76,7 +76,7 @@ func forRows[T value](b *vector.Batch, push func(rows []int32, values *vector.Ve
 	rows, values := make([]int32, 0, vector.Size), make([]T, 0, vector.Size)
 	for row := range b.Len() {
 		known := true
-		for c := range b.Width() {
+		for c := range 3 { // from, to and step
 			known = known && !b.Col(c).IsNull(row)
 		}
 		if !known {

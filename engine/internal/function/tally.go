@@ -20,8 +20,8 @@ type tally struct {
 	result func(s *tally) (column.Value, error)
 }
 
-func newTally(result func(s *tally) (column.Value, error)) func() State {
-	return func() State { return &tally{rows: map[column.Value]int64{}, result: result} }
+func newTally(result func(s *tally) (column.Value, error)) func() PortableState {
+	return func() PortableState { return &tally{rows: map[column.Value]int64{}, result: result} }
 }
 
 // tallySize is roughly the number of bytes that a map takes for a value, besides its text.

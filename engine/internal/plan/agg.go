@@ -47,6 +47,8 @@ func NewAgg(a Agg) (Agg, error) {
 		switch {
 		case !ok && x.Type() == column.String:
 			return a, fmt.Errorf("%s takes numbers, but %s is STRING: use CAST(%s AS FLOAT)", f.Name, x, x)
+		case !ok && f == function.Ntile:
+			return a, fmt.Errorf("the n of %s must be an INT", f.Usage)
 		case !ok:
 			return a, fmt.Errorf("%s takes BOOL, but %s is %s", f.Name, x, x.Type())
 		}
@@ -62,7 +64,7 @@ func NewAgg(a Agg) (Agg, error) {
 // String returns the aggregate as SQL.
 func (a Agg) String() string {
 	args := list(a.Args)
-	if len(a.Args) == 0 {
+	if len(a.Args) == 0 && a.Func == function.Count {
 		args = "*"
 	}
 	switch a.Func.Param {

@@ -264,18 +264,10 @@ func Grouped(a *Aggregate) Node {
 		p.Exprs[col] = WithKind(internal(function.Written, &Column{Index: from, Name: a.Names[col], T: column.String}), KindOf(p.Exprs[col]))
 	}
 	for i, agg := range a.Aggs {
-		args := slices.Clone(agg.Args)
-		for j, x := range args {
-			switch f := agg.Func; {
-			case !needsKey(x):
-			case f == function.Count && agg.Distinct, f == function.ApproxCountDistinct, f.Picks() && j == 1:
-				args[j] = KeyOf(x)
-			case f.Picks() && !f.Ordered:
-				args[j] = wrap(function.Sortable, x, KindOf(x))
-				written(len(a.Keys)+i, len(a.Keys)+i)
-			}
+		var sortable bool
+		if g.Aggs[i], sortable = keyed(agg); sortable {
+			written(len(a.Keys)+i, len(a.Keys)+i)
 		}
-		g.Aggs[i].Args = args
 	}
 	for i, x := range a.Keys {
 		if needsKey(x) {
@@ -285,6 +277,22 @@ func Grouped(a *Aggregate) Node {
 		}
 	}
 	return p
+}
+
+// keyed returns a with keys for the arguments that it compares. sortable means that its result is
+// then one of function.Sortable.
+func keyed(a Agg) (_ Agg, sortable bool) {
+	a.Args = slices.Clone(a.Args)
+	for j, x := range a.Args {
+		switch f := a.Func; {
+		case !needsKey(x):
+		case f == function.Count && a.Distinct, f == function.ApproxCountDistinct, f.Picks() && j == 1:
+			a.Args[j] = KeyOf(x)
+		case f.Picks() && !f.Ordered:
+			a.Args[j], sortable = wrap(function.Sortable, x, KindOf(x)), true
+		}
+	}
+	return a, sortable
 }
 
 // DistinctRows returns n without repeated rows.

@@ -59,10 +59,21 @@ func pruneColumns(n Node, need []bool) (Node, []int) {
 		return pruneUnion(n, need)
 	case *Join:
 		return pruneJoin(n, need)
-	case *FlatMap: // Func may use any column
-		return n.WithInputs([]Node{PruneColumns(n.Input)}), identity(len(need))
+	case *Window:
+		return pruneWindow(n, need)
 	}
-	return n, identity(len(need))
+	return mapInputs(n, PruneColumns), identity(len(need)) // it may use any column
+}
+
+// placesOf returns the index of each needed column among all needed ones.
+func placesOf(need []bool) []int {
+	at, next := make([]int, len(need)), 0
+	for i, b := range need {
+		if at[i] = next; b {
+			next++
+		}
+	}
+	return at
 }
 
 func identity(n int) []int {
@@ -161,13 +172,7 @@ func pruneJoin(n *Join, need []bool) (Node, []int) {
 	for _, e := range Exprs(n) {
 		eachColumn(e, func(c *Column) { all[c.Index] = true })
 	}
-	at, next := make([]int, left+right+1), 0
-	for i, b := range all {
-		at[i] = next
-		if b {
-			next++
-		}
-	}
+	at := append(placesOf(all), 0)
 	j := MapExprs(n, func(e Expr) Expr { return remap(e, at) })
 	j = j.WithInputs([]Node{exactly(n.Left, all[:left]), exactly(n.Right, all[left:])})
 	if n.Kind == Mark {
@@ -190,12 +195,5 @@ func pruneUnion(n *Union, need []bool) (Node, []int) {
 	for i, in := range n.Ins {
 		u.Ins[i] = exactly(in, need)
 	}
-	at, next := make([]int, len(need)), 0
-	for i, b := range need {
-		at[i] = next
-		if b {
-			next++
-		}
-	}
-	return u, at
+	return u, placesOf(need)
 }

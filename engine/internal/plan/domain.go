@@ -3,6 +3,8 @@ package plan
 import (
 	"errors"
 	"slices"
+
+	"github.com/eau2db/eau2/engine/internal/function"
 )
 
 // domain has a row for each different combination of the values that a subquery uses of the rows
@@ -87,8 +89,10 @@ func (d *domain) each(n Node) Node {
 	case *Union:
 		return mapInputs(n, d.each)
 	case *FlatMap:
-		d.fail("INTERSECT ALL and EXCEPT ALL cannot use columns of the query around a subquery")
-		return d.nothing(n)
+		if n.Func == function.Repeat { // it reads the last column
+			d.fail("INTERSECT ALL and EXCEPT ALL cannot use columns of the query around a subquery")
+			return d.nothing(n)
+		}
 	}
 	in := d.each(n.Inputs()[0])
 	width := len(n.Inputs()[0].Fields())
@@ -103,19 +107,15 @@ func (d *domain) each(n Node) Node {
 			return d.all(groups, n.Aggs)
 		}
 		return groups
-	case *Sort:
-		if n.Limit < 0 && n.Offset == 0 {
-			return n.WithInputs([]Node{in})
-		}
 	case *Limit:
-		if n.Limit == 1 && n.Offset == 0 {
-			return FirstRows(in, width, cols)
-		}
-	case *Filter:
-		return n.WithInputs([]Node{in})
+		return limitEach(n, in, cols)
+	case *Window:
+		return n.within(in, cols)
+	case *FlatMap:
+		out := n.WithInputs([]Node{in})
+		return choose(out, ColumnsOf(in)[:width], ColumnsOf(out)[widthOf(in):], cols)
 	}
-	d.fail("a subquery that uses the query around it can have LIMIT 1, but no other LIMIT or OFFSET")
-	return d.nothing(n)
+	return bound.WithInputs([]Node{in}) // a Filter, or a Sort, which has no limit yet
 }
 
 // nothing returns no rows with the columns of each, for a plan that is not used because of an

@@ -42,6 +42,8 @@ func Equal(a, b Expr) bool {
 	case *Param:
 		b, ok := b.(*Param)
 		return ok && a.Index == b.Index && a.T == b.T
+	case interface{ Equal(Expr) bool }:
+		return a.Equal(b)
 	}
 	return false
 }
@@ -76,6 +78,9 @@ func equalNodes(a, b Node) bool {
 	case *Limit:
 		b, ok := b.(*Limit)
 		same = ok && a.Limit == b.Limit && a.Offset == b.Offset
+	case *Window:
+		b, ok := b.(*Window)
+		same = ok && a.SortsAs(b) && slices.EqualFunc(a.Calls, b.Calls, WindowCall.equal)
 	case *Union:
 		_, same = b.(*Union)
 	case *Join:

@@ -34,23 +34,17 @@ func Distinct(n Node, e Expr) float64 {
 		return unknownDistinct
 	}
 	switch n := n.(type) {
-	case *Filter, *Sort, *Limit, *Shuffle, *FlatMap:
-		if in := n.Inputs()[0]; c.Index < widthOf(in) {
-			return Distinct(in, e)
-		}
-	case *Project:
-		return Distinct(n.Input, n.Exprs[c.Index])
-	case *Aggregate:
-		if c.Index < len(n.Keys) {
-			return Distinct(n.Input, n.Keys[c.Index])
-		}
-	case *Join:
-		if width := widthOf(n.Left); c.Index >= width {
-			return Distinct(n.Right, shift(c, -width))
-		}
-		return Distinct(n.Left, c)
 	case *Scan:
 		return n.distinct(c.Index)
+	case *Union:
+		most := 1.0
+		for _, in := range n.Ins {
+			most = max(most, Distinct(in, e))
+		}
+		return most
+	}
+	if s := Origin(n, c); s.Input != nil {
+		return Distinct(s.Input, s.Expr)
 	}
 	return unknownDistinct
 }
@@ -188,6 +182,10 @@ func (s *estimator) estimate(n Node) float64 {
 			rows += s.rows(in)
 		}
 		return rows
+	case *Working:
+		return unknownDistinct
+	case *Recursion:
+		return s.rows(n.First) + 10*s.rows(n.Next)
 	case *Join:
 		return s.joined(n)
 	case *FlatMap:
@@ -222,7 +220,8 @@ func (s *estimator) joined(n *Join) float64 {
 	match := 1.0 // part of the left rows with a match
 	l, r := composite{rows: float64(MaxRows(n.Left))}, composite{rows: float64(MaxRows(n.Right))}
 	for _, k := range keys {
-		l.keys, r.keys = append(l.keys, s.domain(n.Left, k.Left)), append(r.keys, s.domain(n.Right, k.Right))
+		both := overlap(BoundsOf(n.Left, k.Left), BoundsOf(n.Right, k.Right))
+		l.keys, r.keys = append(l.keys, s.domainIn(n.Left, k.Left, both)), append(r.keys, s.domainIn(n.Right, k.Right, both))
 		match *= min(1, r.keys[len(r.keys)-1]/l.keys[len(l.keys)-1])
 	}
 	match = min(match, right/r.distinct())
@@ -266,6 +265,32 @@ func (s *estimator) domain(n Node, e Expr) float64 {
 		d *= Selectivity(n, cond)
 	}
 	return max(1, d)
+}
+
+// overlap returns how many INTs lie within all bounds, as far as these are known.
+func overlap(bounds ...Bounds) float64 {
+	lo, hi := math.Inf(-1), math.Inf(1)
+	for _, b := range bounds {
+		if b.Min.Valid && b.Min.Type == column.Int {
+			lo, hi = max(lo, float64(b.Min.Int)), min(hi, float64(b.Max.Int))
+		}
+	}
+	return max(hi-lo+1, 1)
+}
+
+// domainIn is domain for the key of a join, of which only some values can match. Conditions usually
+// choose among those: a calendar has 200 years, but a query asks for one of the five with sales.
+func (s *estimator) domainIn(n Node, e Expr, matching float64) float64 {
+	d := s.domain(n, e)
+	if scan, ok := n.(*Scan); ok && d > matching {
+		return max(matching, min(d, Distinct(n, e)*s.rows(n)/float64(max(1, scan.Rows()))))
+	}
+	if c, ok := e.(*Column); ok && d > matching {
+		if from := Origin(n, c); from.Input != nil {
+			return min(d, s.domainIn(from.Input, from.Expr, matching))
+		}
+	}
+	return d
 }
 
 // composite has the numbers of different values of the columns that are the key of a join on one

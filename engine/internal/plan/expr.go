@@ -110,6 +110,7 @@ type Subquery struct {
 	Args []Expr // over the columns of the query around it
 	Plan Node
 	T    column.Type
+	Step string            // for EXPLAIN, which does not run it: the name of its plan
 	At   func(error) error // adds the place of the subquery in the statement to an error
 }
 

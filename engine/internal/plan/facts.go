@@ -19,8 +19,8 @@ func eachFact(n Node, by int, f func(Expr)) {
 	case *Filter:
 		conds(n.Cond)
 		eachFact(n.Input, by, f)
-	case *Sort, *Limit:
-		eachFact(n.Inputs()[0], by, f)
+	case passing:
+		eachFact(n.passes(), by, f)
 	case *Project:
 		factsOfProject(n, by, f)
 	case *Join:
@@ -180,18 +180,6 @@ func partOf(e Expr, is func(col int) bool) Expr {
 // nullable reports whether a column of n can be NULL because n has a join that keeps rows without a
 // match.
 func nullable(n Node, col int) bool {
-	switch n := n.(type) {
-	case *Filter, *Sort:
-		return nullable(n.Inputs()[0], col)
-	case *Project:
-		c, ok := n.Exprs[col].(*Column)
-		return ok && nullable(n.Input, c.Index)
-	case *Join:
-		width := widthOf(n.Left)
-		if col < width {
-			return n.KeepRight || nullable(n.Left, col)
-		}
-		return n.Kind != Mark && (n.KeepLeft || nullable(n.Right, col-width))
-	}
-	return false
+	s := Origin(n, &Column{Index: col})
+	return s.Padded || s.Column() >= 0 && nullable(s.Input, s.Column())
 }

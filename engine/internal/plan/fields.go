@@ -108,6 +108,8 @@ func widthOf(n Node) int {
 		return len(n.Exprs)
 	case *Filter, *Sort, *Limit:
 		return widthOf(n.Inputs()[0])
+	case *Window:
+		return widthOf(n.Input) + len(n.Calls)
 	case *Join:
 		switch n.Kind {
 		case Semi, Anti:

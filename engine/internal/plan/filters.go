@@ -69,6 +69,8 @@ func (p *pusher) push(n Node, conds []Expr) Node {
 			u.Ins[i] = p.push(in, through)
 		}
 		return filter(u, stay)
+	case *Window:
+		return p.pushWindow(n, conds)
 	case *Join:
 		return p.pushJoin(n, conds)
 	}

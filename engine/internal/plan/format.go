@@ -14,14 +14,9 @@ func format(b *strings.Builder, n Node, depth int) {
 	b.WriteString(strings.Repeat("  ", depth))
 	b.WriteString(n.String())
 	b.WriteByte('\n')
-	for _, e := range Exprs(n) {
-		Walk(e, func(e Expr) bool {
-			if s, ok := e.(*Subquery); ok {
-				b.WriteString(strings.Repeat("  ", depth+1) + "Subquery\n")
-				format(b, s.Plan, depth+2)
-			}
-			return true
-		})
+	for _, s := range Subqueries(n) {
+		b.WriteString(strings.Repeat("  ", depth+1) + "Subquery\n")
+		format(b, s.Plan, depth+2)
 	}
 	for _, in := range n.Inputs() {
 		format(b, in, depth+1)
@@ -43,6 +38,9 @@ func Exprs(n Node) []Expr {
 func MapExprs(n Node, f func(Expr) Expr) Node {
 	changed := false
 	one := func(e Expr) Expr {
+		if e == nil {
+			return nil
+		}
 		r := f(e)
 		changed = changed || r != e
 		return r
@@ -65,9 +63,7 @@ func MapExprs(n Node, f func(Expr) Expr) Node {
 	switch n := n.(type) {
 	case *Scan:
 		s := *n
-		if n.Filter != nil {
-			s.Filter = one(n.Filter)
-		}
+		s.Filter = one(n.Filter)
 		c = &s
 	case *Filter:
 		c = &Filter{Input: n.Input, Cond: one(n.Cond)}
@@ -82,14 +78,17 @@ func MapExprs(n Node, f func(Expr) Expr) Node {
 		c = a
 	case *Sort:
 		c = &Sort{Input: n.Input, Keys: keys(n.Keys), Limit: n.Limit, Offset: n.Offset}
+	case *Window:
+		w := &Window{Input: n.Input, Partition: each(n.Partition), Order: keys(n.Order), Top: n.Top}
+		for _, g := range n.Calls {
+			g.Args, g.OrderBy, g.Only = each(g.Args), keys(g.OrderBy), one(g.Only)
+			g.Frame.From.Value, g.Frame.To.Value = one(g.Frame.From.Value), one(g.Frame.To.Value)
+			w.Calls = append(w.Calls, g)
+		}
+		c = w
 	case *Join:
 		j := *n
-		if n.On != nil {
-			j.On = one(n.On)
-		}
-		if n.Test != nil {
-			j.Test = one(n.Test)
-		}
+		j.On, j.Test = one(n.On), one(n.Test)
 		c = &j
 	}
 	if !changed {

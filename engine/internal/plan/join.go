@@ -36,8 +36,8 @@ type Join struct {
 	Test        Expr   // of a Mark, over the same columns; nil is true
 	Name        string // of a Mark's BOOL
 
-	// BuildLeft says that the rows of Left are kept in memory while those of Right pass by, and not
-	// the other way round.
+	// BuildLeft says that Left is the build side, whose rows are kept in memory, and Right the
+	// probe side. Otherwise it is the other way round.
 	BuildLeft bool
 }
 

@@ -64,8 +64,17 @@ func Kinds(n Node) (kinds collate.Kinds) {
 		}
 	case *Values:
 		return n.Kinds
-	case *Filter, *Sort, *Limit, *FlatMap:
-		return Kinds(n.Inputs()[0])
+	case *Working:
+		return n.Kinds
+	case *Recursion:
+		return n.Working.Kinds
+	case *Window:
+		kinds = slices.Clone(Kinds(n.Input))
+		for i, c := range n.Calls {
+			kinds.Set(widthOf(n.Input)+i, c.Kind())
+		}
+	case passing:
+		return Kinds(n.passes())
 	case *Project:
 		for i, e := range n.Exprs {
 			kinds.Set(i, KindOf(e))

@@ -49,13 +49,9 @@ func lift(n Node) (Node, []Expr, bool) {
 			}
 		}
 	case *Limit:
-		if n.Limit != 1 || n.Offset > 0 {
-			break
-		}
 		if in, conds, ok := lift(n.Input); ok {
-			width := len(n.Fields())
-			keys, conds, ok := keysOf(conds, width)
-			return FirstRows(in, width, keys), conds, ok
+			keys, conds, ok := keysOf(conds, widthOf(n))
+			return limitEach(n, in, keys), conds, ok
 		}
 	case *Aggregate:
 		if len(n.Keys) == 0 || slices.ContainsFunc(Exprs(n), hasParam) {

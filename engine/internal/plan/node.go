@@ -44,9 +44,10 @@ type Scan struct {
 	Views  []View        // how each of Cols is read; nil reads all as they are
 	Kinds  collate.Kinds // of the columns of Table; see KindOf
 
-	// Late is a further condition. It became known while the query ran, so nothing else in the plan
-	// may follow from it. All parts of a fragment must choose the same layout for their groups.
-	Late Expr
+	// RuntimeFilter is a further condition. It became known while the query ran, so nothing else in
+	// the plan may follow from it. All parts of a fragment must choose the same layout for their
+	// groups.
+	RuntimeFilter Expr
 }
 
 // Values returns literal rows. SELECT without FROM reads one row without columns.

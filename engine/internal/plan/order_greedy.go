@@ -41,10 +41,14 @@ func newGraph(r *region, s *estimator) *graph {
 	}
 	for _, class := range r.classes {
 		var c classRows
+		var bounds []Bounds
+		local := func(col int) Expr { return shift(r.columns[col], -slices.Index(r.owners, r.owners[col])) }
+		for _, col := range class {
+			bounds = append(bounds, BoundsOf(r.relations[r.owners[col]], local(col)))
+		}
 		for _, col := range class {
 			owner := r.owners[col]
-			local := shift(r.columns[col], -slices.Index(r.owners, owner))
-			values := math.Log(s.domain(r.relations[owner], local))
+			values := math.Log(s.domainIn(r.relations[owner], local(col), overlap(bounds...)))
 			if c.uses&(1<<owner) != 0 {
 				values = min(values, c.values[owner])
 			}

@@ -50,13 +50,14 @@ func Prune(s *Scan) *Scan {
 	return &r
 }
 
-// WithLate returns n with Late as a part of its Filter, and without the chunks that this excludes.
-func (n *Scan) WithLate() *Scan {
-	if n.Late == nil {
+// WithRuntimeFilter returns n with RuntimeFilter as a part of its Filter, and without the chunks
+// that this excludes.
+func (n *Scan) WithRuntimeFilter() *Scan {
+	if n.RuntimeFilter == nil {
 		return n
 	}
-	s := n.Narrow(Conjuncts(n.Late)...)
-	s.Late = nil
+	s := n.Narrow(Conjuncts(n.RuntimeFilter)...)
+	s.RuntimeFilter = nil
 	return Prune(s)
 }
 

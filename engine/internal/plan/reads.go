@@ -1,33 +1,24 @@
 package plan
 
+import "slices"
+
 // ReadChunks returns the chunks of t in which a plan needs rows. The plan need not be optimized.
 func ReadChunks(n Node, t Table) (chunks []int) {
-	read := make([]bool, t.Chunks())
-	var scans func(n Node)
-	all := func(n Node) { scans(PruneChunks(PushFilters(SimplifyAll(n)))) }
-	scans = func(n Node) {
+	eachScan(n, t, func(s *Scan) { chunks = append(chunks, Prune(s).ChunkList()...) })
+	slices.Sort(chunks)
+	return slices.Compact(chunks)
+}
+
+// eachScan calls f for the scans of t in a plan that is not optimized, and in its subqueries, with
+// the conditions and columns that they would get.
+func eachScan(n Node, t Table, f func(*Scan)) {
+	Transform(PruneColumns(PushFilters(SimplifyAll(n))), func(n Node) Node {
 		if s, ok := n.(*Scan); ok && s.Table == t {
-			for _, c := range s.ChunkList() {
-				read[c] = true
-			}
+			f(s)
 		}
-		for _, e := range Exprs(n) {
-			Walk(e, func(e Expr) bool {
-				if s, ok := e.(*Subquery); ok {
-					all(s.Plan)
-				}
-				return true
-			})
+		for _, q := range Subqueries(n) {
+			eachScan(q.Plan, t, f)
 		}
-		for _, in := range n.Inputs() {
-			scans(in)
-		}
-	}
-	all(n)
-	for c, ok := range read {
-		if ok {
-			chunks = append(chunks, c)
-		}
-	}
-	return chunks
+		return n
+	})
 }

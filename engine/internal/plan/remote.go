@@ -70,15 +70,15 @@ func Send(n Node) *Sent {
 }
 
 // Shuffles returns the Shuffles in the fragment. There may be none, or one, or two if both sides of
-// a Join are shuffled. Then the kept side comes last.
+// a Join are shuffled. Then the build side comes last.
 func (n *Remote) Shuffles() []*Shuffle {
 	for at := n.Fragment; at != nil; at = AtData(at) {
 		switch at := at.(type) {
 		case *Shuffle:
 			return []*Shuffle{at}
 		case *Join:
-			if kept, passing, ok := at.shuffled(); ok {
-				return []*Shuffle{passing, kept}
+			if build, probe, ok := at.shuffled(); ok {
+				return []*Shuffle{probe, build}
 			}
 		}
 	}
@@ -86,7 +86,7 @@ func (n *Remote) Shuffles() []*Shuffle {
 }
 
 // shuffled returns the sides of n if both are Shuffles.
-func (n *Join) shuffled() (kept, passing *Shuffle, ok bool) {
+func (n *Join) shuffled() (build, probe *Shuffle, ok bool) {
 	l, left := n.Left.(*Shuffle)
 	r, right := n.Right.(*Shuffle)
 	if n.BuildLeft {
@@ -111,8 +111,8 @@ func (n *Remote) Scan() *Scan {
 // passes by counts.
 func AtData(n Node) (in Node) {
 	if j, ok := n.(*Join); ok {
-		if _, passing, ok := j.shuffled(); ok {
-			return passing
+		if _, probe, ok := j.shuffled(); ok {
+			return probe
 		}
 	}
 	for _, i := range n.Inputs() {

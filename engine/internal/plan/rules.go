@@ -11,9 +11,10 @@ func OptimizeWith(n Node, s Sampler) Node {
 	e := newEstimator(s)
 	n = UseScales(optimizeSubqueries(n))
 	n = SimplifyAll(n)
-	n = PushFilters(n)
+	n = Transform(PushFilters(n), e.joinTotals)
 	n = e.order(n)
 	n = MergeProjects(n)
+	n = e.groupEarly(n)
 	n = PushLimits(n)
 	n = DropEmpty(PruneChunks(n))
 	n = PruneColumns(n)
@@ -26,7 +27,7 @@ func optimizeSubqueries(n Node) Node {
 		return MapExprs(n, func(e Expr) Expr {
 			return rewrite(e, func(e Expr) Expr {
 				s, ok := e.(*Subquery)
-				if !ok {
+				if !ok || s.Step != "" {
 					return e
 				}
 				c := *s

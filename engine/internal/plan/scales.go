@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // UseScales makes a plan work with the numbers of times, for the columns that have a times.Scale.
@@ -38,6 +39,10 @@ func useScales(n Node) (Node, []Expr) {
 	case *Aggregate:
 		m, _ := overScales(n)
 		return m.(*Aggregate).useScales()
+	case *Window:
+		return n.useScales()
+	case *Union:
+		return n.useScales()
 	case *Join:
 		return n.useScales()
 	}
@@ -59,7 +64,7 @@ func over(n Node, columns []Expr) Node {
 		return Simplify(rewrite(e, func(e Expr) Expr {
 			old, ok := e.(*Column)
 			if !ok {
-				return e
+				return caseOfScaled(e)
 			}
 			return rewrite(columns[old.Index], func(e Expr) Expr { // it keeps its name, for EXPLAIN
 				if c, ok := e.(*Column); ok {
@@ -123,6 +128,83 @@ func (n *Project) useScales() (Node, []Expr) {
 		columns[i] = t.text()
 	}
 	return &p, columns
+}
+
+func (n *Union) useScales() (Node, []Expr) {
+	u, ins := &Union{}, make([]*Project, len(n.Ins))
+	for i, in := range n.Ins {
+		m, columns := useScales(in)
+		if columns == nil {
+			columns = ColumnsOf(m)
+		}
+		ins[i] = &Project{Input: m, Exprs: slices.Clone(columns), Names: NamesOf(in)}
+		u.Ins = append(u.Ins, ins[i])
+	}
+	columns := ColumnsOf(n)
+	for col, c := range columns {
+		var values []*Expr
+		for _, p := range ins {
+			if below, ok := p.Input.(*Project); ok && isNull(substitute(p.Exprs[col], below.Exprs)) {
+				p.Exprs[col] = &Const{Value: column.Null(c.Type())}
+			}
+			values = append(values, &p.Exprs[col])
+		}
+		if s := toOneScale(values); s != nil {
+			columns[col] = scaled{Scale: s, n: &Column{Index: col, Name: c.String(), T: column.Int}}.text()
+		}
+	}
+	for i, p := range ins {
+		if trivial(p, true) {
+			u.Ins[i] = p.Input
+		}
+	}
+	if equalAll(columns, ColumnsOf(u)) {
+		return u, nil
+	}
+	return u, columns
+}
+
+func isNull(e Expr) bool {
+	c, ok := e.(*Const)
+	return ok && !c.Value.Valid
+}
+
+// toOneScale replaces texts by their numbers if all that are not NULL have one scale and form, and
+// returns that. Otherwise it changes nothing, and returns nil.
+func toOneScale(texts []*Expr) (all *times.Scale) {
+	numbers := make([]Expr, len(texts))
+	for i, e := range texts {
+		switch t, ok := scaledOf(*e); {
+		case isNull(*e):
+			numbers[i] = &Const{Value: column.Null(column.Int)}
+		case !ok || t.code != nil || all != nil && all.Encode() != t.Encode():
+			return nil
+		default:
+			numbers[i], all = t.n, t.Scale
+		}
+	}
+	for i := 0; i < len(texts) && all != nil; i++ {
+		*texts[i] = numbers[i]
+	}
+	return all
+}
+
+// caseOfScaled returns a CASE of times as the text of a CASE of their numbers, and anything else as
+// it is.
+func caseOfScaled(e Expr) Expr {
+	old, ok := e.(*Case)
+	if !ok || old.T != column.String {
+		return e
+	}
+	c := &Case{Whens: slices.Clone(old.Whens), Else: old.Else, T: column.Int}
+	results := []*Expr{&c.Else}
+	for i := range c.Whens {
+		results = append(results, &c.Whens[i].Then)
+	}
+	if s := toOneScale(results); s != nil {
+		return scaled{Scale: s, n: c}.text()
+	}
+	return e
 }
 
 func (n *Join) useScales() (Node, []Expr) {

@@ -1,53 +1,172 @@
 package plan
 
 import (
+	"context"
+	"errors"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 )
 
-// Unsteady returns an operator that runs more than once, but may return other rows each time. Its
-// callers would see different rows, for example where a query uses a WITH query twice. Unsteady
-// returns nil if there is none. It looks at subqueries, too, but not for operators that use the
-// query around them.
-func Unsteady(n Node) Node {
-	visits, free := map[Node]int{}, map[Node]bool{} // free: it has a Param of a query around it
-	var found Node
-	var visit func(n Node, again bool)
-	visit = func(n Node, again bool) {
-		if visits[n] == 2 || found != nil {
-			return
+// Shared returns an operator of n that is used in several places, and should run only once, or nil.
+// It returns the innermost first, and none of those in skip. It looks at subqueries, too, but not
+// for operators that use the query around them.
+//
+// An operator must run once if it may return other rows each time, which its readers would notice.
+// Others should if they have groups, windows or joins, but only if costly is set.
+func Shared(n Node, costly bool, skip []Node) (part Node, must bool) {
+	s := sharing{uses: map[Node]*use{}}
+	s.visit(n)
+	for _, n := range s.order {
+		u := s.uses[n]
+		if u.free {
+			continue
 		}
-		visits[n]++
-		again = again || visits[n] == 2
-		for _, in := range n.Inputs() {
-			visit(in, again)
-			free[n] = free[n] || free[in]
-		}
-		for _, e := range Exprs(n) {
-			Walk(e, func(e Expr) bool {
-				switch e := e.(type) {
-				case *Param:
-					free[n] = true
-				case *Subquery:
-					visit(e.Plan, again)
-				}
-				return true
-			})
-		}
-		if again && !free[n] && found == nil && unsteady(n) {
-			found = n
+		if u.readers > 1 && !slices.Contains(skip, n) && (u.unsteady || costly && u.costly) {
+			return n, u.unsteady
 		}
 	}
-	visit(n, false)
-	return found
+	return nil, false
+}
+
+// use describes an operator and all below it.
+type use struct {
+	readers          int
+	free             bool // it has a Param of a query around it, or reads a round of a recursion
+	unsteady, costly bool
+}
+
+type sharing struct {
+	uses  map[Node]*use
+	order []Node // each after its inputs
+}
+
+func (s *sharing) visit(n Node) *use {
+	u := s.uses[n]
+	if u != nil {
+		if u.readers++; u.free && u.readers == 2 { // it cannot run first, so its inputs run again
+			s.below(n, u)
+		}
+		return u
+	}
+	u = &use{readers: 1, unsteady: unsteady(n)}
+	s.below(n, u)
+	switch n.(type) {
+	case *Aggregate, *Window, *Join:
+		u.costly = true
+	case *Working:
+		u.free = true
+	case *Recursion: // not costly, because it may need the LIMIT of its reader to end
+		u.free, u.costly = ReadsWorking(n), false
+	}
+	s.uses[n], s.order = u, append(s.order, n)
+	return u
+}
+
+// below visits the inputs and the subqueries of n.
+func (s *sharing) below(n Node, u *use) {
+	add := func(v *use) { u.unsteady, u.costly = u.unsteady || v.unsteady, u.costly || v.costly }
+	for _, in := range n.Inputs() {
+		v := s.visit(in)
+		add(v)
+		u.free = u.free || v.free
+	}
+	u.free = u.free || slices.ContainsFunc(Exprs(n), hasParam)
+	for _, q := range Subqueries(n) {
+		add(s.visit(q.Plan))
+	}
+}
+
+// Subqueries returns the subqueries in the expressions of n itself.
+func Subqueries(n Node) (all []*Subquery) {
+	for _, e := range Exprs(n) {
+		Walk(e, func(e Expr) bool {
+			if s, ok := e.(*Subquery); ok && !slices.Contains(all, s) {
+				all = append(all, s)
+			}
+			return true
+		})
+	}
+	return all
+}
+
+// Needed returns the rows and columns of part, an operator of n, that some of its readers need. as
+// returns an operator with the columns of part for one that has them. fold folds constants.
+func Needed(n, part Node, fold func(Node) Node) (needed Node, as func(Node) Node) {
+	t := &Pending{Schema: part.Fields(), Estimate: 1}
+	all, used := ColumnsOf(part), make([]bool, widthOf(part))
+	var conds []Expr
+	eachScan(fold(Replace(n, part, NewScan(t))), t, func(s *Scan) {
+		for _, c := range s.Cols {
+			used[c] = true
+		}
+		plain, _ := split(Conjuncts(s.Filter), func(e Expr) bool { return cost(e) == 0 })
+		conds = append(conds, remap(And(append(plain, boolean(true))...), s.Cols))
+	})
+	if len(conds) > maxReaders {
+		conds = nil
+	}
+	// The OR of the readers' conditions, and what follows for single columns, which can sink
+	// deeper.
+	wanted := []Expr{Or(conds...)}
+	for i := range all {
+		wanted = append(wanted, partOf(wanted[0], func(c int) bool { return c == i }))
+	}
+	p := &Project{Input: filter(part, wanted)}
+	used[0] = used[0] || !slices.Contains(used, true)
+	for i, c := range all {
+		if used[i] {
+			p.Exprs, p.Names = append(p.Exprs, c), append(p.Names, c.String())
+		}
+	}
+	return p, func(rows Node) Node {
+		out := &Project{Input: rows, Exprs: nulls(part), Names: NamesOf(part)}
+		for i, at := range placesOf(used) {
+			if used[i] {
+				out.Exprs[i] = ColumnFor(all[i], at, out.Names[i])
+			}
+		}
+		return out
+	}
+}
+
+// Stored returns an optimized plan with numbers in place of the texts of its times, and the columns
+// of n as expressions over those of that plan.
+func Stored(n Node) (Node, []Expr) {
+	if p, ok := n.(*Project); ok {
+		if m, columns := p.useScales(); columns != nil {
+			return m, columns
+		}
+	}
+	return n, ColumnsOf(n)
+}
+
+// maxReaders is the largest number of readers whose conditions Needed combines.
+const maxReaders = 32
+
+// Pending is a Table that stands for rows that have not been computed. It cannot be read.
+type Pending struct {
+	Title    string
+	Schema   []column.Field
+	Estimate int64 // of its rows
+}
+
+func (t *Pending) Name() string                     { return t.Title }
+func (t *Pending) Fields() []column.Field           { return t.Schema }
+func (t *Pending) Rows() int64                      { return t.Estimate }
+func (t *Pending) Chunks() int                      { return 1 }
+func (t *Pending) ChunkStats(_, _ int) column.Stats { return column.Stats{} }
+func (t *Pending) ChunkRows(int) int                { return int(t.Estimate) }
+
+func (t *Pending) Column(context.Context, int, int) (*column.Array, error) {
+	return nil, errors.New("the rows have not been computed")
 }
 
 // unsteady reports whether n may return other rows for the same input.
 func unsteady(n Node) bool {
 	switch n := n.(type) {
-	case *Limit:
+	case *Limit, *Window:
 		return true
 	case *Aggregate:
 		for _, a := range n.Aggs {

@@ -4,43 +4,25 @@ package plan
 // index of the column among those that the scan reads. The caller may drop rows there if it would
 // drop every row of n with such a value, and with NULL. Sink finds no scan if that is not possible.
 func Sink(n Node, col int, f func(s *Scan, col int)) {
-	through := func(in Node, e Expr) {
-		if c, ok := e.(*Column); ok {
-			Sink(in, c.Index, f)
-		}
-	}
+	s, passes := Origin(n, &Column{Index: col}), true
 	switch n := n.(type) {
 	case *Scan:
 		f(n, col)
-	case *Filter, *Remote, *Shuffle:
-		Sink(n.Inputs()[0], col, f)
-	case *Sort:
-		if n.Limit < 0 && n.Offset == 0 {
-			Sink(n.Input, col, f)
-		}
-	case *Project:
-		through(n.Input, n.Exprs[col])
-	case *Aggregate:
-		if col < len(n.Keys) {
-			through(n.Input, n.Keys[col])
-		}
-	case *Sent:
-		if n.Input != nil {
-			Sink(n.Input, col, f)
-		}
-	case *Merge:
-		Sink(n.Aggregate, col, f)
 	case *Union:
 		for _, in := range n.Ins {
 			Sink(in, col, f)
 		}
-	case *Join:
-		// A row that loses its match in an outer join gets NULLs instead, so it is dropped, too.
-		if width := len(n.Left.Fields()); col < width {
-			Sink(n.Left, col, f)
-		} else if n.Kind == Inner {
-			Sink(n.Right, col-width, f)
-		}
+	case *Limit, *Top, *FlatMap:
+		passes = false
+	case *Sort:
+		passes = n.Limit < 0 && n.Offset == 0
+	case *Window:
+		passes = n.byPartition(ColumnsOf(n)[col])
+	case *Join: // a row that loses its match in an outer join gets NULLs, so it is dropped, too
+		passes = n.Kind == Inner || col < widthOf(n.Left)
+	}
+	if passes && s.Column() >= 0 {
+		Sink(s.Input, s.Column(), f)
 	}
 }
 

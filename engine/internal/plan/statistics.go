@@ -63,40 +63,17 @@ func BoundsOf(n Node, e Expr) Bounds {
 		return Bounds{}
 	}
 	switch n := n.(type) {
-	case *Filter, *Sort, *Limit, *Shuffle, *Top, *Remote:
-		return BoundsOf(n.Inputs()[0], e)
-	case *Merge:
-		return BoundsOf(n.Aggregate, e)
 	case *Sent:
 		return n.Limits[c.Index]
-	case *Project:
-		return BoundsOf(n.Input, n.Exprs[c.Index])
-	case *Aggregate:
-		if c.Index < len(n.Keys) {
-			return BoundsOf(n.Input, n.Keys[c.Index])
-		}
-	case *Join:
-		return boundsOfJoin(n, c)
 	case *Scan:
 		return n.bounds(c.Index)
 	}
-	return Bounds{}
-}
-
-// boundsOfJoin returns the bounds of a column of n. Those of the one side can be NULL if the rows
-// of the other are kept.
-func boundsOfJoin(n *Join, c *Column) Bounds {
-	width := widthOf(n.Left)
-	if c.Index < width {
-		b := BoundsOf(n.Left, c)
-		b.NonNull = b.NonNull && !n.KeepRight
-		return b
-	}
-	if n.Kind == Mark {
+	s := Origin(n, c)
+	if s.Input == nil {
 		return Bounds{}
 	}
-	b := BoundsOf(n.Right, shift(c, -width))
-	b.NonNull = b.NonNull && !n.KeepLeft
+	b := BoundsOf(s.Input, s.Expr)
+	b.NonNull = b.NonNull && !s.Padded
 	return b
 }
 
@@ -140,7 +117,7 @@ func MaxRows(n Node) int64 {
 		return n.Rows()
 	case *Values:
 		return int64(len(n.Rows))
-	case *Filter, *Project, *Shuffle, *Top, *Remote:
+	case *Filter, *Project, *Window, *Shuffle, *Top, *Remote:
 		return MaxRows(n.Inputs()[0])
 	case *Merge:
 		return MaxRows(n.Aggregate)
@@ -155,7 +132,7 @@ func MaxRows(n Node) int64 {
 	case *Union:
 		rows := int64(0)
 		for _, in := range n.Ins {
-			rows = min(unknownRows, rows+MaxRows(in))
+			rows += min(unknownRows-rows, MaxRows(in))
 		}
 		return rows
 	case *Join:

@@ -111,15 +111,16 @@ func (e *In) String() string {
 
 // String returns how the subquery is used.
 func (e *Subquery) String() string {
+	name := "(" + cmp.Or(e.Step, "subquery") + ")"
 	switch e.Kind {
 	case Exists:
-		return "EXISTS (subquery)"
+		return "EXISTS " + name
 	case InRows:
-		return e.X.String() + " IN (subquery)"
+		return e.X.String() + " IN " + name
 	case AnyRow:
-		return e.Test.String() + " for any row of (subquery)"
+		return e.Test.String() + " for any row of " + name
 	}
-	return "(subquery)"
+	return name
 }
 
 func list(es []Expr) string {

@@ -15,6 +15,16 @@ func Unnest(n Node) (Node, error) {
 	return u.plan(n), u.err
 }
 
+// Lateral returns an inner or left join whose right side has Params for args, which are expressions
+// over the left side. at adds the place to an error.
+func Lateral(n *Join, args []Expr, at func(error) error) (Node, error) {
+	u := &unnester{}
+	right, conds := u.outer(n.Left).separate(u.plan(n.Right), &Subquery{Args: args, At: at})
+	j := *n
+	j.Right, j.On = right, And(append(conds, n.On)...)
+	return &Project{Input: &j, Exprs: ColumnsOf(n), Names: NamesOf(n)}, u.err
+}
+
 type unnester struct {
 	err  error
 	size int // operators that were written a second time
@@ -40,6 +50,9 @@ func (u *unnester) node(n Node) Node {
 	o := u.outer(n.Inputs()[0])
 	width := len(o.rows.Fields())
 	n = MapExprs(n, o.replace)
+	if w, ok := n.(*Window); ok {
+		return firstColumns(w.within(o.rows, nil), widthOf(w))
+	}
 	n = n.WithInputs([]Node{o.rows})
 	if _, ok := n.(*Sort); ok {
 		return firstColumns(n, width)

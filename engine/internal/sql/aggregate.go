@@ -1,9 +1,9 @@
 package sql
 
 import (
-	"strings"
+	"slices"
 
-	"github.com/xwb1989/sqlparser"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -17,17 +17,17 @@ var severalHints = map[*function.Aggregate]string{
 }
 
 // aggregate binds a call of an aggregate function.
-func (b *binder) aggregate(f *function.Aggregate, e *sqlparser.FuncExpr, sc *scope) (plan.Expr, error) {
-	tok := index(e.Name.String())
+func (b *binder) aggregate(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Expr, error) {
+	tok := e.Lo
 	inner, err := b.aggScope(sc, f.Name, tok)
 	if err != nil {
 		return nil, err
 	}
 	g := plan.Agg{Func: f, Distinct: e.Distinct && !f.Idempotent}
-	if f == function.Count && !e.Distinct && (len(e.Exprs) == 0 || isStar(e.Exprs[0]) && len(e.Exprs) == 1) {
+	if f == function.Count && !e.Distinct && (len(e.Args) == 0 || isStar(e.Args[0]) && len(e.Args) == 1) {
 		return b.addAggregate(g, tok, sc)
 	}
-	ast, err := b.callArgs(e.Exprs, f.Name, tok)
+	written, err := b.callArgs(e.Args, f.Name, tok)
 	if err != nil {
 		return nil, err
 	}
@@ -36,21 +36,21 @@ func (b *binder) aggregate(f *function.Aggregate, e *sqlparser.FuncExpr, sc *sco
 		n++
 	}
 	switch {
-	case f == function.Count && len(ast) > 1 && !e.Distinct:
-		return nil, b.errorf(tok, "COUNT(DISTINCT a, b) counts different pairs", "COUNT does not take %s: %s", count(len(ast), "argument"), f.Usage)
-	case len(ast) != n && n != function.Several, len(ast) == 0:
-		return nil, b.errorf(tok, severalHints[f], "%s does not take %s: %s", f.Name, count(len(ast), "argument"), f.Usage)
+	case f == function.Count && len(written) > 1 && !e.Distinct:
+		return nil, b.errorf(tok, "COUNT(DISTINCT a, b) counts different pairs", "COUNT does not take %s: %s", count(len(written), "argument"), f.Usage)
+	case len(written) != n && n != function.Several, len(written) == 0:
+		return nil, b.errorf(tok, severalHints[f], "%s does not take %s: %s", f.Name, count(len(written), "argument"), f.Usage)
 	case g.Distinct && f.Args > 1:
 		return nil, b.errorf(tok, "", "%s does not take DISTINCT", f.Name)
 	}
 	if f.Param != function.NoParam {
 		n--
-		if err := b.aggParam(&g, ast[n], inner); err != nil {
+		if err := b.aggParam(&g, written[n], inner); err != nil {
 			return nil, err
 		}
-		ast = ast[:n]
+		written = written[:n]
 	}
-	if g.Args, err = b.aggArgs(f, ast, inner); err != nil {
+	if g.Args, err = b.aggArgs(f, written, inner); err != nil {
 		return nil, err
 	}
 	if f == function.Count && !g.Distinct {
@@ -64,33 +64,23 @@ func (b *binder) aggregate(f *function.Aggregate, e *sqlparser.FuncExpr, sc *sco
 	return b.addAggregate(g, tok, sc)
 }
 
-func isStar(e sqlparser.SelectExpr) bool {
-	_, ok := e.(*sqlparser.StarExpr)
+func isStar(e ast.Expr) bool {
+	_, ok := e.(*ast.Star)
 	return ok
 }
 
-// isFilter reports whether token i is the FILTER of SUM(x) FILTER (WHERE c). No other call follows
-// a parenthesis.
-func (b *binder) isFilter(i int) bool {
-	return b.is(i, "filter") && b.kind(i-1) == closed && b.kind(i+1) == open
-}
-
-// filter binds SUM(x) FILTER (WHERE c), whose arguments are SUM(x) and c.
-func (b *binder) filter(tok int, args []sqlparser.Expr, sc *scope) (plan.Expr, error) {
-	at := b.at(args[0])
-	name := strings.ToUpper(b.value(at))
-	if _, ok := function.LookupAggregate(name); !ok {
-		return nil, b.errorf(tok, "", "FILTER works only with aggregates, and %s is not one", name)
+// filtered returns the scope for SUM(x) FILTER (WHERE c).
+func (b *binder) filtered(e *ast.Call, sc *scope) (*scope, error) {
+	if e.Filter == nil {
+		return sc, nil
 	}
-	inner, err := b.aggScope(sc, name, at)
+	inner, err := b.aggScope(sc, e.Name, e.Lo)
 	if err != nil {
 		return nil, err
 	}
 	filtered := *sc
-	if filtered.filter, err = b.cond(args[1], inner); err != nil {
-		return nil, err
-	}
-	return b.expr(args[0], &filtered)
+	filtered.filter, err = b.cond(e.Filter, inner)
+	return &filtered, err
 }
 
 // onlyIf returns x where the condition is true, and else NULL, which aggregates ignore.
@@ -102,7 +92,7 @@ func (b *binder) addAggregate(g plan.Agg, tok int, sc *scope) (plan.Expr, error)
 	if g.Func.Is != nil {
 		g.Func, g.Param = g.Func.Is, g.Func.At
 	}
-	if len(g.Args) > 0 && onlyOuter(g.Args) {
+	if sc.over == nil && onlyOuter(g.Args) {
 		return nil, b.errorf(tok, "join the tables, or compute it in a derived table in FROM", "%s is an aggregate of the outer query, which a subquery cannot use", g)
 	}
 	if sc.filter != nil {
@@ -110,6 +100,9 @@ func (b *binder) addAggregate(g plan.Agg, tok int, sc *scope) (plan.Expr, error)
 			g.Args = []plan.Expr{&plan.Const{Value: column.BoolValue(true)}}
 		}
 		g.Args = append([]plan.Expr{onlyIf(sc.filter, g.Args[0])}, g.Args[1:]...)
+	}
+	if sc.over != nil {
+		return b.addCall(g, nil, sc.over, tok)
 	}
 	g, err := plan.NewAgg(g)
 	if err != nil {
@@ -143,8 +136,8 @@ func onlyOuter(es []plan.Expr) bool {
 }
 
 // aggArgs binds the arguments of f, and checks their types.
-func (b *binder) aggArgs(f *function.Aggregate, ast []sqlparser.Expr, sc *scope) ([]plan.Expr, error) {
-	args, err := b.exprs(ast, sc)
+func (b *binder) aggArgs(f *function.Aggregate, written []ast.Expr, sc *scope) ([]plan.Expr, error) {
+	args, err := b.exprs(written, sc)
 	if err != nil {
 		return nil, err
 	}
@@ -159,9 +152,9 @@ func (b *binder) aggArgs(f *function.Aggregate, ast []sqlparser.Expr, sc *scope)
 			continue
 		}
 		if _, condition := f.Types[column.Bool]; !condition {
-			return nil, b.errorf(b.at(ast[i]), "turn text into numbers with CAST(x AS FLOAT), and take out commas first: REPLACE(x, ',', '')", "%s takes numbers, not STRING", f.Name)
+			return nil, b.errorf(start(written[i]), "turn text into numbers with CAST(x AS FLOAT), and take out commas first: REPLACE(x, ',', '')", "%s takes numbers, not STRING", f.Name)
 		}
-		if args[i], err = b.truth(x, ast[i]); err != nil {
+		if args[i], err = b.truth(x, written[i]); err != nil {
 			return nil, err
 		}
 	}
@@ -169,21 +162,21 @@ func (b *binder) aggArgs(f *function.Aggregate, ast []sqlparser.Expr, sc *scope)
 }
 
 // aggParam sets the parameter of g. It must be a constant.
-func (b *binder) aggParam(g *plan.Agg, e sqlparser.Expr, sc *scope) error {
+func (b *binder) aggParam(g *plan.Agg, e ast.Expr, sc *scope) error {
 	v, err := b.constant(e, sc)
 	if err != nil {
 		return err
 	}
 	if g.Func.Param == function.RowLimit {
 		if !v.Valid || v.Type != column.Int || v.Int < 1 || v.Int > function.MaxRows {
-			return b.errorf(b.at(e), "", "the k of %s must be a whole number from 1 to %d", g.Func.Usage, function.MaxRows)
+			return b.errorf(start(e), "", "the k of %s must be a whole number from 1 to %d", g.Func.Usage, function.MaxRows)
 		}
 		g.K = int(v.Int)
 		return nil
 	}
 	p, ok := plan.Convert(&plan.Const{Value: v}, column.Float).(*plan.Const)
 	if !v.Valid || v.Type == column.String || !ok || p.Value.Float < 0 || p.Value.Float > 1 {
-		return b.errorf(b.at(e), "", "the p of %s must be a number from 0 to 1", g.Func.Usage)
+		return b.errorf(start(e), "", "the p of %s must be a number from 0 to 1", g.Func.Usage)
 	}
 	g.Param = p.Value.Float
 	return nil
@@ -192,7 +185,11 @@ func (b *binder) aggParam(g *plan.Agg, e sqlparser.Expr, sc *scope) error {
 // aggScope returns the scope for the arguments of an aggregate, or an error if an aggregate is not
 // allowed here.
 func (b *binder) aggScope(sc *scope, name string, tok int) (*scope, error) {
+	inner := *sc
+	inner.over, inner.filter, inner.windows = nil, nil, nil
 	switch {
+	case sc.over != nil: // its arguments may be aggregates
+		return &inner, nil
 	case sc.inAgg:
 		return nil, b.errorf(tok, "use a derived table: SELECT MAX(n) FROM (SELECT COUNT(*) n …) x", "aggregates cannot be nested")
 	case sc.aggs == nil && sc.place == "WHERE":
@@ -200,26 +197,17 @@ func (b *binder) aggScope(sc *scope, name string, tok int) (*scope, error) {
 	case sc.aggs == nil:
 		return nil, b.errorf(tok, "", "%s is an aggregate and not allowed in %s", name, sc.place)
 	}
-	inner := *sc
 	inner.inAgg = true
 	return &inner, nil
 }
 
-// callArgs returns the arguments of a call. It returns an error if one is * or has an alias.
-func (b *binder) callArgs(exprs sqlparser.SelectExprs, name string, tok int) ([]sqlparser.Expr, error) {
-	args := make([]sqlparser.Expr, len(exprs))
-	for i, x := range exprs {
-		a, ok := x.(*sqlparser.AliasedExpr)
-		if !ok && name == "COUNT" {
-			return nil, b.errorf(tok, "", "COUNT needs the columns to count: COUNT(DISTINCT x, …)")
-		}
-		if !ok {
-			return nil, b.errorf(tok, "", "%s(*) is not possible: only COUNT takes *", name)
-		}
-		if !a.As.IsEmpty() {
-			return nil, b.errorf(index(a.As.String()), "a comma or an operator may be missing", "an argument of %s cannot have an alias", name)
-		}
-		args[i] = a.Expr
+// callArgs returns the arguments of a call, or an error if one is *.
+func (b *binder) callArgs(args []ast.Expr, name string, tok int) ([]ast.Expr, error) {
+	switch {
+	case !slices.ContainsFunc(args, isStar):
+		return slices.Clip(args), nil
+	case name == "COUNT":
+		return nil, b.errorf(tok, "", "COUNT needs the columns to count: COUNT(DISTINCT x, …)")
 	}
-	return args, nil
+	return nil, b.errorf(tok, "", "%s(*) is not possible: only COUNT takes *", name)
 }

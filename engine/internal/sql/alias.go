@@ -9,7 +9,7 @@ import (
 // joinElsewhere has the words before JOIN in other databases, with what to write instead. Here they
 // would be taken for another name of the table before them.
 var joinElsewhere = map[string]string{
-	"all": oneMatch, "any": oneMatch, "apply": lateralHint, "array": "UNNEST([1, 2]) makes rows of values", "asof": joinsHint,
+	"all": oneMatch, "any": oneMatch, "apply": lateralHint, "array": "UNNEST([1, 2]) makes rows of values",
 	"broadcast": noJoinHints, "global": noJoinHints, "hash": noJoinHints, "lateral": lateralHint, "local": noJoinHints, "loop": noJoinHints,
 	"merge": noJoinHints, "paste": noPositions, "positional": noPositions, "remote": noJoinHints, "shuffle": noJoinHints,
 }
@@ -19,16 +19,16 @@ var tableElsewhere = map[string]string{
 	"connect": noRecursion, "distribute": sortHint, "final": "leave it out: rows never change, so there are no older ones", "indexed": "there are no indexes",
 	"match_recognize": "", "nolock": noLocks, "option": noJoinHints, "partition": "write a condition in WHERE", "prewhere": "write WHERE",
 	"returning": "", "sort": sortHint, "start": noRecursion, "unpivot": "the statement is " + unpivotUsage,
-	"window": "window functions (OVER) are not supported", "with": "",
+	"with": "",
 }
 
 const (
-	joinsHint   = "the joins are [INNER], CROSS, LEFT, RIGHT, FULL, NATURAL, SEMI and ANTI JOIN"
-	lateralHint = "for one value, write the subquery in the SELECT list; for the first rows of groups, SELECT DISTINCT ON"
+	joinsHint   = "the joins are [INNER], CROSS, LEFT, RIGHT, FULL, NATURAL, SEMI, ANTI and ASOF JOIN"
+	lateralHint = "write CROSS JOIN LATERAL (SELECT …)"
 	noJoinHints = "leave it out: the order and the way of joins are chosen from the data"
 	noLocks     = "a statement sees one version of each table, so there is nothing to lock"
 	noPositions = "the rows of a table have no numbers: join by a column that both tables have"
-	noRecursion = "join the table with itself, once for each step"
+	noRecursion = "write WITH RECURSIVE"
 	oneMatch    = "for rows with a match, write SEMI JOIN; for one match of each, a derived table with SELECT DISTINCT ON"
 	sortHint    = "write ORDER BY"
 )
@@ -36,29 +36,29 @@ const (
 // checkAlias returns an error if the word at token i, which follows a table in FROM, is probably no
 // other name for the table: it means something in other databases, or is a misspelt word of a join.
 // If the statement uses the word, it is a name.
-func (r *rewriter) checkAlias(i int) error {
-	if r.is(i+1, "apply") { // CROSS APPLY
+func (s *source) checkAlias(i int) error {
+	if s.is(i+1, "apply") { // CROSS APPLY
 		i++
 	}
-	word := strings.ToLower(r.raw(i))
-	if r.joinWord(i+1) < 0 && word != "apply" {
+	word := strings.ToLower(s.raw(i))
+	if s.joinWord(i+1) < 0 && word != "apply" {
 		hint, known := tableElsewhere[word]
-		if !known || r.kind(i-1) == closed && word != "with" || r.uses(i) { // any word can be the name of a subquery
+		if !known || s.kind(i-1) == closed && word != "with" || s.uses(i) { // any word can be the name of a subquery
 			return nil
 		}
-		return r.errorf(i, hint, "%s is not supported here", strings.ToUpper(word))
+		return s.errorf(i, hint, "%s is not supported here", strings.ToUpper(word))
 	}
 	hint, known := joinElsewhere[word]
-	if !known && r.kind(i-1) != closed {
+	if !known && s.kind(i-1) != closed {
 		hint, known = tableElsewhere[word]
 	}
 	if near := match.Nearest(word, joinWords); !known && near != "" && strings.Trim(word, near)+strings.Trim(near, word) == "" { // the same letters
 		hint, known = "did you mean "+strings.ToUpper(near)+" JOIN?", true
 	}
-	if !known || r.uses(i) {
+	if !known || s.uses(i) {
 		return nil
 	}
-	return r.errorf(i, hint, "there is no %s JOIN", strings.ToUpper(word))
+	return s.errorf(i, hint, "there is no %s JOIN", strings.ToUpper(word))
 }
 
 // joinWords has the words before JOIN.

@@ -4,9 +4,8 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strconv"
 
-	"github.com/xwb1989/sqlparser"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -100,7 +99,7 @@ func (b *binder) bind(args []Arg) (*Bound, error) {
 
 func newBinder(ctx context.Context, q *Query, cat Catalogue) *binder {
 	return &binder{Query: q, ctx: ctx, cat: cat, tokens: map[plan.Expr]int{}, tables: map[string]plan.Table{},
-		once: map[*function.Func]plan.Expr{}, params: map[int]Arg{}, bodies: map[int]body{}, sizes: map[plan.Expr]int{}, left: maxSize}
+		once: map[*function.Func]plan.Expr{}, params: map[int]Arg{}, bodies: map[*ast.With]body{}, sizes: map[plan.Expr]int{}, left: maxSize}
 }
 
 // unique checks that all columns have different names, as a new table requires.
@@ -132,8 +131,8 @@ type binder struct {
 	tokens   map[plan.Expr]int            // the token of each column in an expression
 	once     map[*function.Func]plan.Expr // values of functions such as NOW(): one in a statement
 	warnings []string
-	bodies   map[int]body // bound queries of WITH, by the token of their names
-	column   plan.Expr    // what COLUMNS(…) stands for, or nil
+	bodies   map[*ast.With]body // bound queries of WITH
+	column   plan.Expr          // what COLUMNS(…) stands for, or nil
 	depth    int
 	untyped  bool              // STRING columns of tables that have no values fit any type
 	digits   bool              // see beside
@@ -194,22 +193,10 @@ func (r *rel) shown() []int {
 	return all
 }
 
-// index returns the token for a name that the rewriter has written, and -1 for other names.
-func index(name string) int {
-	if len(name) < 2 || name[0] != 't' {
-		return -1
-	}
-	i, err := strconv.Atoi(name[1:])
-	if err != nil {
-		return -1
-	}
-	return i
-}
-
-// query binds a SELECT or UNION. outer is the scope around a subquery, or nil.
-func (b *binder) query(stmt sqlparser.SelectStatement, outer *scope) (*rel, error) {
+// query binds a query or its body. outer is the scope around a subquery, or nil.
+func (b *binder) query(n ast.Node, outer *scope) (*rel, error) {
 	if b.depth++; b.depth > maxDepth {
-		return nil, b.errorf(b.selectToken(stmt), "", "the query is nested too deeply")
+		return nil, b.errorf(start(n), "", "the query is nested too deeply")
 	}
 	defer func() { b.depth-- }()
 	if err := b.ctx.Err(); err != nil {
@@ -217,13 +204,24 @@ func (b *binder) query(stmt sqlparser.SelectStatement, outer *scope) (*rel, erro
 	}
 	defer func(in bool) { b.inExpr = in }(b.inExpr)
 	b.inExpr = false
-	switch s := stmt.(type) {
-	case *sqlparser.Select:
-		return b.selectStmt(s, outer)
-	case *sqlparser.ParenSelect:
-		return b.query(s.Select, outer)
-	case *sqlparser.Union:
-		return b.union(s, outer)
+	q, ok := n.(*ast.Query)
+	if !ok {
+		q = &ast.Query{Body: n}
 	}
-	return nil, b.errorf(b.lo, "", "unsupported query")
+	var r *rel
+	var err error
+	switch body := q.Body.(type) {
+	case *ast.Select:
+		return b.selectStmt(body, q, outer)
+	case *ast.Pivot:
+		return b.pivot(body, q, outer)
+	case *ast.Set:
+		r, err = b.union(body, outer)
+	default:
+		r, err = b.query(body, outer)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return b.orderUnion(r, q, outer)
 }

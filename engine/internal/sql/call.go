@@ -2,10 +2,10 @@ package sql
 
 import (
 	"fmt"
-	"strconv"
+	"slices"
 	"strings"
 
-	"github.com/xwb1989/sqlparser"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
@@ -16,61 +16,66 @@ import (
 
 // call binds a function call. The function is an aggregate, a form such as CAST or IF, or a scalar
 // function.
-func (b *binder) call(e *sqlparser.FuncExpr, sc *scope) (plan.Expr, error) {
-	tok := index(e.Name.String())
-	if tok < 0 {
-		return nil, b.errorf(b.lo, "", "unsupported function %s", e.Name.String())
-	}
-	name := strings.ToUpper(b.value(tok))
-	if q := index(e.Qualifier.String()); q >= 0 {
-		return nil, b.errorf(q, "", "unknown function %s.%s", b.value(q), b.value(tok))
+func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
+	tok, name := e.Lo, e.Name
+	if e.Over != nil {
+		return b.over(e, sc)
 	}
 	if name == "COLUMNS" {
 		return b.columnsCall(tok)
 	}
 	if a, ok := function.LookupAggregate(name); ok {
-		return b.aggregate(a, e, sc)
+		return b.ordered(a, e, sc)
+	}
+	if w := function.LookupWindow(name); w != nil && !isFunction(name) {
+		return nil, b.errorf(tok, "", "%s is a window function and needs OVER: %s", name, w.Usage)
+	}
+	if e.IgnoreNulls {
+		return nil, b.errorf(tok, "", "%s does not take IGNORE NULLS", name)
+	}
+	if e.Filter != nil {
+		return nil, b.errorf(start(e.Filter)-3, "", "FILTER works only with aggregates, and %s is not one", name)
 	}
 	if e.Distinct {
 		return nil, b.errorf(tok+2, "", "DISTINCT works only with aggregates, and %s is not one", name)
 	}
-	ast, err := b.callArgs(e.Exprs, name, tok)
+	written, err := b.callArgs(e.Args, name, tok)
 	if err != nil {
 		return nil, err
 	}
-	if b.isFilter(tok) {
-		return b.filter(tok, ast, sc)
+	if e.Side != "" {
+		return b.trim(e, sc)
 	}
 	if form, ok := forms[name]; ok {
-		return form(b, tok, ast, sc)
+		return form(b, tok, written, sc)
 	}
 	f, ok := function.Lookup(name)
 	if !ok {
 		return nil, b.unknownFunction(name, tok)
 	}
-	if n := len(ast); n > 0 {
-		if iv, ok := ast[n-1].(*sqlparser.IntervalExpr); ok && n == 2 && (f.Name == "DATE_ADD" || f.Name == "DATE_SUB") {
-			return b.shiftDate(f.Name, ast[0], iv, tok, sc)
+	if n := len(written); n > 0 {
+		if iv, ok := written[n-1].(*ast.Interval); ok && n == 2 && (f.Name == "DATE_ADD" || f.Name == "DATE_SUB") {
+			return b.shiftDate(f.Name, written[0], iv, tok, sc)
 		}
-		unit := b.bareUnit(f.Name, ast)
-		if iv, ok := ast[0].(*sqlparser.IntervalExpr); ok && (f.Name == "TIME_BUCKET" || f.Name == "DATE_BIN") {
+		unit := b.bareUnit(f.Name, written)
+		if iv, ok := written[0].(*ast.Interval); ok && (f.Name == "TIME_BUCKET" || f.Name == "DATE_BIN") {
 			unit, err = b.width(iv, sc)
 		} else if f.Name == "AGE" && n == 1 && !f.IsUser() {
 			unit, err = b.apply(tok, "CURDATE")
-			ast = append(ast, ast[0])
+			written = append(written, written[0])
 		}
 		if err != nil {
 			return nil, err
 		}
 		if unit != nil {
-			args, err := b.exprs(ast[1:], sc)
+			args, err := b.exprs(written[1:], sc)
 			if err != nil {
 				return nil, err
 			}
 			return b.applyFunc(f, tok, append([]plan.Expr{unit}, args...))
 		}
 	}
-	args, err := b.exprs(ast, sc)
+	args, err := b.exprs(written, sc)
 	if err != nil {
 		return nil, err
 	}
@@ -119,56 +124,47 @@ func (b *binder) applyFunc(f *function.Func, tok int, args []plan.Expr) (plan.Ex
 
 // bareUnit returns the unit of a call such as TIMESTAMPDIFF(MONTH, a, b), where it has no quotes.
 // For other calls it returns nil.
-func (b *binder) bareUnit(name string, args []sqlparser.Expr) plan.Expr {
-	c, ok := args[0].(*sqlparser.ColName)
+func (b *binder) bareUnit(name string, args []ast.Expr) plan.Expr {
+	c, ok := args[0].(*ast.Name)
 	if !ok || name != "TIMESTAMPDIFF" && name != "TIMESTAMPADD" && (name != "DATEDIFF" || len(args) != 3) {
 		return nil
 	}
-	return &plan.Const{Value: column.StringValue(strings.ToUpper(b.value(index(c.Name.String()))))}
+	return &plan.Const{Value: column.StringValue(strings.ToUpper(c.Name))}
 }
 
 // forms are calls that look like functions but are not. They evaluate only the arguments that they
 // need, take special arguments, or stand for other expressions.
-var forms map[string]func(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr, error)
+var forms map[string]func(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 
 func init() {
-	forms = map[string]func(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr, error){
-		"CAST": castForm, "TRY_CAST": castForm, "CONVERT": castForm, "EXTRACT": extractForm, "DATE_PART": datePartForm, "DATEPART": datePartForm, "TRIM": trimForm,
+	forms = map[string]func(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error){
+		"EXTRACT": extractForm, "DATE_PART": datePartForm, "DATEPART": datePartForm,
 		"IF": ifForm, "IFNULL": coalesceForm, "NVL": coalesceForm, "COALESCE": coalesceForm, "NULLIF": nullIfForm, "ISNULL": isNullForm,
 		"GROUPING": groupingForm, "CONCAT": concatForm, "TYPEOF": typeForm, "DECODE": decodeForm, "DATE": dateForm, "DATETIME": dateForm,
 		"JSON_OBJECT": jsonForm, "JSON_BUILD_OBJECT": jsonForm, "JSON_ARRAY": jsonForm, "JSON_BUILD_ARRAY": jsonForm,
 	}
 }
 
+var castNames = []string{"CAST", "TRY_CAST", "CONVERT"}
+
 // wantArgs returns an error if a form has too few or too many arguments.
-func (b *binder) wantArgs(tok, min, max int, args []sqlparser.Expr, usage string) error {
+func (b *binder) wantArgs(tok, min, max int, args []ast.Expr, usage string) error {
 	if len(args) < min || len(args) > max {
 		return b.errorf(tok, "", "%s does not take %s: %s", strings.ToUpper(b.value(tok)), count(len(args), "argument"), usage)
 	}
 	return nil
 }
 
-func castForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr, error) {
-	if err := b.wantArgs(tok, 2, 2, args, "CAST(x AS type)"); err != nil {
-		return nil, err
-	}
-	v, ok := args[1].(*sqlparser.SQLVal)
-	if !ok {
-		return nil, b.errorf(tok, "", "CAST needs a type: CAST(x AS type)")
-	}
-	c, ok := b.castTypes[literalIndex(v)]
-	if !ok {
-		return nil, b.errorf(tok, "", "CAST needs a type: CAST(x AS type)")
-	}
-	x, err := b.expr(args[0], sc)
+func (b *binder) cast(e *ast.Cast, sc *scope) (plan.Expr, error) {
+	x, err := b.expr(e.X, sc)
 	if err != nil {
 		return nil, err
 	}
-	return b.cast(tok, x, c)
-}
-
-// cast returns x as c. Errors refer to token tok.
-func (b *binder) cast(tok int, x plan.Expr, c castType) (plan.Expr, error) {
+	tok := e.Lo
+	if b.isOp(e.Type-1, "::") {
+		tok = e.Type
+	}
+	c, _, _ := b.parseCastType(e.Type) // the parser has checked it
 	if c.date != "" {
 		return b.apply(tok, c.date, x)
 	}
@@ -189,23 +185,24 @@ func (b *binder) cast(tok int, x plan.Expr, c castType) (plan.Expr, error) {
 	return x, nil
 }
 
-func extractForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr, error) {
+func extractForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
 	if err := b.wantArgs(tok, 2, 2, args, "EXTRACT(unit FROM date)"); err != nil {
 		return nil, err
 	}
 	unit := ""
-	if v, ok := args[0].(*sqlparser.SQLVal); ok {
-		unit = b.value(literalIndex(v))
+	switch args[0].(type) {
+	case *ast.Literal, *ast.Value:
+		unit = b.value(start(args[0]))
 	}
 	return b.partOf(tok, unit, args, sc)
 }
 
 // datePartForm binds DATE_PART('year', date), which is EXTRACT with the weeks of ISO.
-func datePartForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr, error) {
+func datePartForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
 	if err := b.wantArgs(tok, 2, 2, args, "DATE_PART(unit, date)"); err != nil {
 		return nil, err
 	}
-	unit := b.value(b.at(args[0]))
+	unit := b.value(start(args[0]))
 	if strings.EqualFold(unit, "week") {
 		unit = "isoweek"
 	}
@@ -216,21 +213,21 @@ func datePartForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Ex
 var namedParts = map[string]string{"DOW": "DAYOFWEEK", "DOY": "DAYOFYEAR", "EPOCH": "UNIX_TIMESTAMP", "ISODOW": "ISODOW", "ISOWEEK": "WEEKOFYEAR"}
 
 // partOf binds the part of the date args[1] that unit, which is args[0], names.
-func (b *binder) partOf(tok int, unit string, args []sqlparser.Expr, sc *scope) (plan.Expr, error) {
+func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.Expr, error) {
 	unit = strings.ToUpper(unit)
 	parts := function.Parts(unit)
 	if name := namedParts[unit]; name != "" {
 		parts = []string{name}
 	}
 	if parts == nil {
-		return nil, b.errorf(b.at(args[0]), "the units are YEAR, QUARTER, MONTH, WEEK, DAY, DOW, DOY, HOUR, MINUTE, SECOND, MICROSECOND, EPOCH and pairs such as DAY_HOUR", "unknown unit in %s", strings.ToUpper(b.value(tok)))
+		return nil, b.errorf(start(args[0]), "the units are YEAR, QUARTER, MONTH, WEEK, DAY, DOW, DOY, HOUR, MINUTE, SECOND, MICROSECOND, EPOCH and pairs such as DAY_HOUR", "unknown unit in %s", strings.ToUpper(b.value(tok)))
 	}
 	x, err := b.expr(args[1], sc)
 	if err != nil {
 		return nil, err
 	}
 	if x.Type() != column.String && !plan.IsAlwaysNull(x) {
-		return nil, b.errorf(b.at(args[1]), "a date - a date is a number of days; TIMESTAMPDIFF(SECOND, a, b) counts seconds", "%s needs a date, not %s", strings.ToUpper(b.value(tok)), x.Type())
+		return nil, b.errorf(start(args[1]), "a date - a date is a number of days; TIMESTAMPDIFF(SECOND, a, b) counts seconds", "%s needs a date, not %s", strings.ToUpper(b.value(tok)), x.Type())
 	}
 	call := func(name string, args ...plan.Expr) (r plan.Expr) {
 		if err == nil {
@@ -252,23 +249,19 @@ func (b *binder) partOf(tok int, unit string, args []sqlparser.Expr, sc *scope) 
 	return sum, err
 }
 
-// trimForm binds TRIM(s), TRIM(s, characters) and TRIM(BOTH part FROM s).
-func trimForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr, error) {
-	xs, err := b.exprs(args, sc)
+// trim binds TRIM(BOTH part FROM s).
+func (b *binder) trim(e *ast.Call, sc *scope) (plan.Expr, error) {
+	xs, err := b.exprs(e.Args, sc)
 	if err != nil {
 		return nil, err
 	}
-	name := "TRIM"
-	if side := b.trimSide[tok]; side != "" {
-		name = map[string]string{"both": "TRIM", "leading": "LTRIM", "trailing": "RTRIM"}[side]
-		if len(xs) == 2 {
-			xs = []plan.Expr{xs[1], xs[0], &plan.Const{Value: column.BoolValue(true)}}
-		}
+	if len(xs) == 2 {
+		xs = []plan.Expr{xs[1], xs[0], &plan.Const{Value: column.BoolValue(true)}}
 	}
-	return b.apply(tok, name, xs...)
+	return b.apply(e.Lo, map[string]string{"BOTH": "TRIM", "LEADING": "LTRIM", "TRAILING": "RTRIM"}[e.Side], xs...)
 }
 
-func ifForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr, error) {
+func ifForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
 	if err := b.wantArgs(tok, 3, 3, args, "IF(condition, a, b)"); err != nil {
 		return nil, err
 	}
@@ -281,13 +274,13 @@ func ifForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr, er
 		return nil, err
 	}
 	c := &plan.Case{Whens: []plan.When{{Cond: cond, Then: xs[0]}}, Else: xs[1]}
-	return b.unifyCase(c, func(i int) int { return b.at(args[i+1]) })
+	return b.unifyCase(c, func(i int) int { return start(args[i+1]) })
 }
 
 // coalesceForm binds COALESCE(a, …) and IFNULL(a, b). If an argument after the first is not a
 // column or constant, it returns a CASE, which evaluates the argument only if needed. The argument
 // could fail or take long.
-func coalesceForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr, error) {
+func coalesceForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
 	minArgs, most := 1, 1<<20
 	usage := "COALESCE(a, …)"
 	if !b.is(tok, "coalesce") {
@@ -302,7 +295,7 @@ func coalesceForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Ex
 	}
 	t, bad, ok := plan.Unify(xs...)
 	if !ok {
-		return nil, b.errorf(b.at(args[bad]), "CAST one of them", "one argument is %s and another %s", t, xs[bad].Type())
+		return nil, b.errorf(start(args[bad]), "CAST one of them", "one argument is %s and another %s", t, xs[bad].Type())
 	}
 	plain := true
 	for i := range xs {
@@ -326,7 +319,7 @@ func coalesceForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Ex
 	return c, nil
 }
 
-func nullIfForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr, error) {
+func nullIfForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
 	if err := b.wantArgs(tok, 2, 2, args, "NULLIF(a, b)"); err != nil {
 		return nil, err
 	}
@@ -342,7 +335,7 @@ func nullIfForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr
 	return &plan.Case{Whens: []plan.When{{Cond: eq, Then: &plan.Const{Value: column.Null(t)}}}, Else: xs[0], T: t}, nil
 }
 
-func isNullForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr, error) {
+func isNullForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
 	if err := b.wantArgs(tok, 1, 1, args, "ISNULL(x)"); err != nil {
 		return nil, err
 	}
@@ -354,7 +347,7 @@ func isNullForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr
 }
 
 // typeForm binds TYPEOF(x), which does not depend on the value.
-func typeForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr, error) {
+func typeForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
 	if err := b.wantArgs(tok, 1, 1, args, "TYPEOF(x)"); err != nil {
 		return nil, err
 	}
@@ -365,23 +358,12 @@ func typeForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr, 
 	return &plan.Const{Value: column.StringValue(x.Type().String())}, nil
 }
 
-// separatorToken returns the token of GROUP_CONCAT's separator. sqlparser returns the separator as
-// text.
-func separatorToken(s string) int {
-	_, s, _ = strings.Cut(s, "'")
-	i, err := strconv.Atoi(strings.TrimSuffix(s, "'"))
-	if err != nil {
-		return -1
-	}
-	return i
-}
-
 // FreeName returns an error if name cannot be the name of a registered Go function, because SQL
 // uses it for something else.
 func FreeName(name string) error {
 	upper := strings.ToUpper(name)
 	_, aggregate := function.LookupAggregate(upper)
-	if _, form := forms[upper]; form || aggregate {
+	if _, form := forms[upper]; form || aggregate || slices.Contains(castNames, upper) {
 		return fmt.Errorf("%s is a function of SQL", upper)
 	}
 	if _, err := Parse("SELECT " + name + "(1)"); err != nil {

@@ -19,7 +19,6 @@ type castType struct {
 	unsigned bool // INT that must not be negative
 	decimal  bool // FLOAT that is rounded to size digits
 
-	last int // the last token of the type
 }
 
 const typesHint = "the types are BOOL, INT, FLOAT and STRING"
@@ -79,7 +78,6 @@ func (s *source) parseCastType(lo int) (c castType, next int, err error) {
 		c.size = n
 		next += 3
 	}
-	c.last = next - 1
 	return c, next, nil
 }
 
@@ -105,21 +103,4 @@ func (s *source) decimals(i int) (digits, next int) {
 		return -1, i
 	}
 	return numbers[1], i + 1
-}
-
-// castType writes a comma, and then the type of a CAST as a literal.
-func (r *rewriter) castType(i int) (int, error) {
-	end := r.mate(r.top().tok)
-	t, next, err := r.parseCastType(i + 1)
-	if err == nil && next != end {
-		err = r.errorf(next, typesHint, "unexpected %s after the type", r.raw(next))
-	}
-	if err != nil {
-		return 0, err
-	}
-	r.q.castTypes[i+1] = t
-	r.top().done = true
-	r.write(i, ",", false)
-	r.literal(i + 1)
-	return end - i, nil
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/xwb1989/sqlparser"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -13,38 +13,21 @@ import (
 )
 
 // comparison binds the comparison operators, IN, LIKE, REGEXP and IS DISTINCT FROM.
-func (b *binder) comparison(e *sqlparser.ComparisonExpr, sc *scope) (plan.Expr, error) {
-	x, err := b.compared(e, sc)
-	if e.Operator == sqlparser.NullSafeEqualStr && err == nil {
-		at := b.opAfter(e.Left)
-		return negate(x, b.is(at, "is") && !b.is(at+1, "not"), nil)
+func (b *binder) comparison(e *ast.Compare, sc *scope) (plan.Expr, error) {
+	if q, ok := e.Right.(*ast.Quantified); ok {
+		return b.quantified(e, q, sc)
 	}
-	return x, err
+	x, err := b.compared(e, sc)
+	return negate(x, e.Not, err)
 }
 
-func (b *binder) compared(e *sqlparser.ComparisonExpr, sc *scope) (plan.Expr, error) {
-	switch e.Operator {
-	case sqlparser.InStr, sqlparser.NotInStr:
-		x, err := b.in(e, sc)
-		return negate(x, e.Operator == sqlparser.NotInStr, err)
-	}
-	if list, all, ok := b.listed(e.Right); ok {
-		return b.compareEach(e, list, all, sc)
-	}
-	switch e.Operator {
-	case sqlparser.LikeStr, sqlparser.NotLikeStr:
-		x, err := b.match("LIKE", e, sc)
-		return negate(x, e.Operator == sqlparser.NotLikeStr, err)
-	case sqlparser.RegexpStr, sqlparser.NotRegexpStr:
-		x, err := b.match("REGEXP", e, sc)
-		return negate(x, e.Operator == sqlparser.NotRegexpStr, err)
-	}
-	name := e.Operator
-	if name == sqlparser.NotEqualStr {
-		name = "<>"
-	}
-	if q, ok := e.Right.(*sqlparser.Subquery); ok && b.quantifier(q) != "" {
-		return b.quantified(name, e.Left, q, sc)
+func (b *binder) compared(e *ast.Compare, sc *scope) (plan.Expr, error) {
+	name := e.Op
+	switch name {
+	case "IN":
+		return b.in(e, sc)
+	case "LIKE", "REGEXP":
+		return b.match(name, e, sc)
 	}
 	lt, lok := tuple(e.Left)
 	rt, rok := tuple(e.Right)
@@ -60,7 +43,7 @@ func (b *binder) compared(e *sqlparser.ComparisonExpr, sc *scope) (plan.Expr, er
 	if err != nil {
 		return nil, err
 	}
-	return b.compare(name, l, r, b.opAfter(e.Left))
+	return b.compare(name, l, r, opAfter(e.Left))
 }
 
 func negate(x plan.Expr, not bool, err error) (plan.Expr, error) {
@@ -119,21 +102,16 @@ func bareDate(e plan.Expr) string {
 }
 
 // tuple returns the elements of a row such as (a, b).
-func tuple(e sqlparser.Expr) (sqlparser.ValTuple, bool) {
-	for {
-		p, ok := e.(*sqlparser.ParenExpr)
-		if !ok {
-			break
-		}
-		e = p.Expr
+func tuple(e ast.Expr) ([]ast.Expr, bool) {
+	if r, ok := ast.Bare(e).(*ast.Row); ok && len(r.Items) > 1 {
+		return r.Items, true
 	}
-	t, ok := e.(sqlparser.ValTuple)
-	return t, ok && len(t) > 1
+	return nil, false
 }
 
 // compareRows binds (a, b) op (c, d). Rows are ordered by their first values that differ.
-func (b *binder) compareRows(name string, l, r sqlparser.ValTuple, e *sqlparser.ComparisonExpr, sc *scope) (plan.Expr, error) {
-	at := b.opAfter(e.Left)
+func (b *binder) compareRows(name string, l, r []ast.Expr, e *ast.Compare, sc *scope) (plan.Expr, error) {
+	at := opAfter(e.Left)
 	if len(l) != len(r) {
 		return nil, b.errorf(at, "", "both rows of a comparison need the same number of values")
 	}
@@ -196,8 +174,8 @@ func (b *binder) rows(name string, l, r []plan.Expr, at int) (plan.Expr, error) 
 }
 
 // match binds LIKE and REGEXP.
-func (b *binder) match(name string, e *sqlparser.ComparisonExpr, sc *scope) (plan.Expr, error) {
-	operands := []sqlparser.Expr{e.Left, e.Right}
+func (b *binder) match(name string, e *ast.Compare, sc *scope) (plan.Expr, error) {
+	operands := []ast.Expr{e.Left, e.Right}
 	if e.Escape != nil {
 		operands = append(operands, e.Escape)
 	}
@@ -207,16 +185,16 @@ func (b *binder) match(name string, e *sqlparser.ComparisonExpr, sc *scope) (pla
 	}
 	for i, a := range args {
 		if a.Type() != column.String && !plan.IsAlwaysNull(a) {
-			return nil, b.errorf(b.at(operands[i]), "turn it into text with CAST(x AS STRING)", "%s takes strings, not %s", name, a.Type())
+			return nil, b.errorf(start(operands[i]), "turn it into text with CAST(x AS STRING)", "%s takes strings, not %s", name, a.Type())
 		}
 	}
-	at := b.opAfter(e.Left)
-	switch ignore := b.ignoresCase(at); {
-	case ignore && name == "REGEXP":
+	at := opAfter(e.Left)
+	switch {
+	case e.Fold && name == "REGEXP":
 		if args[1], err = b.apply(at, "CONCAT", &plan.Const{Value: column.StringValue("(?i)")}, args[1]); err != nil {
 			return nil, err
 		}
-	case ignore:
+	case e.Fold:
 		for i := range args {
 			if args[i], err = b.apply(at, "LOWER", args[i]); err != nil {
 				return nil, err
@@ -227,12 +205,12 @@ func (b *binder) match(name string, e *sqlparser.ComparisonExpr, sc *scope) (pla
 }
 
 // between binds x BETWEEN a AND b as two comparisons.
-func (b *binder) between(e *sqlparser.RangeCond, sc *scope) (plan.Expr, error) {
-	args, err := b.exprs([]sqlparser.Expr{e.Left, e.From, e.To}, sc)
+func (b *binder) between(e *ast.Between, sc *scope) (plan.Expr, error) {
+	args, err := b.exprs([]ast.Expr{e.X, e.From, e.To}, sc)
 	if err != nil {
 		return nil, err
 	}
-	at := b.opAfter(e.Left)
+	at := opAfter(e.X)
 	lo, err := b.compare(">=", args[0], args[1], at)
 	if err != nil {
 		return nil, err
@@ -241,14 +219,14 @@ func (b *binder) between(e *sqlparser.RangeCond, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	return negate(plan.And(lo, hi), e.Operator == sqlparser.NotBetweenStr, nil)
+	return negate(plan.And(lo, hi), e.Not, nil)
 }
 
 // in binds x IN (list) and x IN (SELECT …). The caller handles NOT.
-func (b *binder) in(e *sqlparser.ComparisonExpr, sc *scope) (plan.Expr, error) {
-	at := b.opAfter(e.Left)
-	if q, ok := e.Right.(*sqlparser.Subquery); ok {
-		return b.anyRow("=", false, e.Left, q, sc)
+func (b *binder) in(e *ast.Compare, sc *scope) (plan.Expr, error) {
+	at := opAfter(e.Left)
+	if q, ok := e.Right.(*ast.Subquery); ok {
+		return b.anyRow("IN", "=", false, e.Left, q, sc)
 	}
 	if t, ok := tuple(e.Left); ok {
 		return b.rowIn(t, e.Right, sc)
@@ -258,39 +236,39 @@ func (b *binder) in(e *sqlparser.ComparisonExpr, sc *scope) (plan.Expr, error) {
 		return nil, err
 	}
 	defer b.beside(x)()
-	if r, ok := e.Right.(sqlparser.ValTuple); ok {
-		if s := b.set(r); s != nil {
-			return b.inSet(x, s, at)
-		}
-		if list, toks, err := b.inConstants(r); err != nil || list != nil {
-			if err != nil {
-				return nil, err
-			}
-			if len(list) == 0 { // of an empty slice
-				return &plan.Const{Value: column.BoolValue(false)}, nil
-			}
-			return b.inList(x, list, func(i int) int { return toks[i] }, at)
-		}
-		list, err := b.exprs(r, sc)
-		if err != nil {
-			return nil, err
-		}
-		return b.inList(x, list, func(i int) int { return b.at(r[i]) }, at)
+	items := []ast.Expr{e.Right}
+	if r, ok := e.Right.(*ast.Row); ok {
+		items = r.Items
 	}
-	return nil, b.errorf(at, "", "IN needs a list of values or a subquery")
+	if s := b.set(items); s != nil {
+		return b.inSet(x, s, at)
+	}
+	switch list, toks, err := b.inConstants(items); {
+	case err != nil:
+		return nil, err
+	case len(list) > 0:
+		return b.inList(x, list, func(i int) int { return toks[i] }, at)
+	case list != nil: // of an empty slice
+		return &plan.Const{Value: column.BoolValue(false)}, nil
+	}
+	list, err := b.exprs(items, sc)
+	if err != nil {
+		return nil, err
+	}
+	return b.inList(x, list, func(i int) int { return start(items[i]) }, at)
 }
 
 // set returns the set if the list is a single parameter with a set as its value, or else nil.
-func (b *binder) set(list sqlparser.ValTuple) *set.Set {
+func (b *binder) set(list []ast.Expr) *set.Set {
 	if len(list) != 1 {
 		return nil
 	}
-	v, ok := list[0].(*sqlparser.SQLVal)
+	v, ok := list[0].(*ast.Literal)
 	if !ok {
 		return nil
 	}
-	i := literalIndex(v)
-	if i < 0 || b.kind(i) != param {
+	i := v.Hi
+	if b.kind(i) != param {
 		return nil
 	}
 	return b.params[i].Set
@@ -376,26 +354,26 @@ func unique(vs []column.Value) []column.Value {
 }
 
 // rowIn binds (a, b) IN ((1, 2), …).
-func (b *binder) rowIn(left sqlparser.ValTuple, right sqlparser.Expr, sc *scope) (plan.Expr, error) {
-	list, ok := right.(sqlparser.ValTuple)
+func (b *binder) rowIn(left []ast.Expr, right ast.Expr, sc *scope) (plan.Expr, error) {
+	list, ok := right.(*ast.Row)
 	if !ok {
-		return nil, b.errorf(b.at(left), "", "IN needs a list of rows or a subquery")
+		return nil, b.errorf(start(right), "", "IN needs a list of rows or a subquery")
 	}
 	ls, err := b.exprs(left, sc)
 	if err != nil {
 		return nil, err
 	}
 	var ors []plan.Expr
-	for _, e := range list {
+	for _, e := range list.Items {
 		t, ok := tuple(e)
 		if !ok || len(t) != len(left) {
-			return nil, b.errorf(b.at(e), "", "the list needs rows of %s", count(len(left), "value"))
+			return nil, b.errorf(start(e), "", "the list needs rows of %s", count(len(left), "value"))
 		}
 		rs, err := b.exprs(t, sc)
 		if err != nil {
 			return nil, err
 		}
-		c, err := b.rows("=", ls, rs, b.at(e))
+		c, err := b.rows("=", ls, rs, start(e))
 		if err != nil {
 			return nil, err
 		}

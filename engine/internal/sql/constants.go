@@ -6,17 +6,17 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/xwb1989/sqlparser"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// Long lists of constants do not pass through sqlparser, whose tree would take many times their
+// Long lists of constants get no nodes in the syntax tree, which would take many times their
 // size. Their values are read from the tokens: those of IN, and the rows of INSERT.
 
-// longList is the smallest number of tokens of a list in IN that does not pass through sqlparser.
+// longList is the smallest number of tokens of a list in IN that is read so.
 const longList = 200
 
 // constants reports whether the parentheses that open at token i have only constants and
@@ -100,18 +100,15 @@ func (b *binder) literalAt(i int) (column.Value, error) {
 
 // inConstants returns the values of the right side of IN, and the token of each, if it has a long
 // list or a parameter with several values.
-func (b *binder) inConstants(right sqlparser.ValTuple) (list []plan.Expr, toks []int, err error) {
+func (b *binder) inConstants(right []ast.Expr) (list []plan.Expr, toks []int, err error) {
 	several := false
 	var values []column.Value
 	for _, e := range right {
-		i := -1
-		if v, ok := e.(*sqlparser.SQLVal); ok {
-			i = literalIndex(v)
-		}
-		switch {
-		case i < 0 || b.typedLiteral[i] != "":
+		i := start(e)
+		switch e.(type) {
+		default:
 			return nil, nil, nil // an expression
-		case b.kind(i) == open:
+		case *ast.Constants:
 			several = true
 			values = slices.Grow(values, (b.mate(i)-i)/2)
 			toks = slices.Grow(toks, (b.mate(i)-i)/2)
@@ -125,7 +122,7 @@ func (b *binder) inConstants(right sqlparser.ValTuple) (list []plan.Expr, toks [
 				}
 				i = b.afterConstant(i)
 			}
-		default:
+		case *ast.Literal:
 			several = several || b.kind(i) == param && b.params[i].List != nil
 			if values, toks, err = b.appendConstant(values, toks, i); err != nil {
 				return nil, nil, err

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/xwb1989/sqlparser"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -13,7 +13,7 @@ import (
 )
 
 // expr binds an expression. Its names are columns of sc.
-func (b *binder) expr(e sqlparser.Expr, sc *scope) (plan.Expr, error) {
+func (b *binder) expr(e ast.Expr, sc *scope) (plan.Expr, error) {
 	if b.depth++; b.depth > maxDepth {
 		b.depth--
 		return nil, b.errorf(b.lo, "", "an expression is nested too deeply")
@@ -27,72 +27,54 @@ func (b *binder) expr(e sqlparser.Expr, sc *scope) (plan.Expr, error) {
 	x, err := b.form(e, sc)
 	b.inExpr = part
 	if err == nil && (!part || b.size(x) > b.left) {
-		err = b.take(b.at(e), b.size(x))
+		err = b.take(start(e), b.size(x))
 	}
 	return x, err
 }
 
 // form binds an expression according to its kind.
-func (b *binder) form(e sqlparser.Expr, sc *scope) (plan.Expr, error) {
+func (b *binder) form(e ast.Expr, sc *scope) (plan.Expr, error) {
 	switch e := e.(type) {
-	case *sqlparser.SQLVal:
+	case *ast.Literal:
 		return b.literal(e)
-	case *sqlparser.ColName:
+	case *ast.Name:
 		return b.columnName(sc, e)
-	case *sqlparser.ParenExpr:
-		return b.expr(e.Expr, sc)
-	case *sqlparser.AndExpr, *sqlparser.OrExpr:
+	case *ast.Value:
+		return &plan.Const{Value: e.Value}, nil
+	case *ast.Paren:
+		return b.expr(e.X, sc)
+	case *ast.Logic:
 		return b.logic(e, sc)
-	case *sqlparser.NotExpr:
-		return b.not(e.Expr, sc)
-	case *sqlparser.UnaryExpr:
+	case *ast.Unary:
 		return b.unary(e, sc)
-	case *sqlparser.BinaryExpr:
+	case *ast.Binary:
 		return b.binary(e, sc)
-	case *sqlparser.ComparisonExpr:
+	case *ast.Compare:
 		return b.comparison(e, sc)
-	case *sqlparser.RangeCond:
+	case *ast.Between:
 		return b.between(e, sc)
-	case *sqlparser.IsExpr:
+	case *ast.Is:
 		return b.is_(e, sc)
-	case *sqlparser.CaseExpr:
+	case *ast.Case:
 		return b.caseExpr(e, sc)
-	case *sqlparser.CollateExpr:
-		x, err := b.expr(e.Expr, sc)
-		if err != nil {
-			return nil, err
-		}
-		tok := index(e.Charset)
-		if t, ok := b.castTypes[tok]; ok {
-			return b.cast(tok, x, t)
-		}
-		if b.isZone(tok-3) || b.isZone(tok-5) && b.kind(tok-1) == dot {
-			return b.atZone(x, tok, sc)
-		}
-		return b.jsonPart(x, tok)
-	case *sqlparser.FuncExpr:
+	case *ast.Cast:
+		return b.cast(e, sc)
+	case *ast.Call:
 		return b.call(e, sc)
-	case *sqlparser.GroupConcatExpr:
-		return b.ordered(e, sc)
-	case *sqlparser.Subquery:
-		return b.scalarSubquery(e, sc)
-	case *sqlparser.ExistsExpr:
-		around := sc.around()
-		r, err := b.query(e.Subquery.Select, around)
-		if err != nil {
-			return nil, err
-		}
-		return &plan.Subquery{Kind: plan.Exists, Args: around.args, Plan: r.node, T: column.Bool, At: b.placed(e.Subquery)}, nil
-	case sqlparser.ValTuple:
-		return nil, b.errorf(b.at(e), "", "a row (a, b) can only be compared, or looked up with IN")
-	case *sqlparser.IntervalExpr:
-		return nil, b.errorf(b.at(e), "write date + INTERVAL n unit, or DATE_ADD(date, INTERVAL n unit)", "INTERVAL must be added to a date or subtracted from one")
+	case *ast.Subquery:
+		return b.subquery(e, sc)
+	case *ast.Quantified:
+		return nil, b.errorf(e.Lo, "put the comparison in parentheses", "%s (SELECT …) must be the whole right side of a comparison", e.Word)
+	case *ast.Row:
+		return nil, b.errorf(start(e), "", "a row (a, b) can only be compared, or looked up with IN")
+	case *ast.Interval:
+		return nil, b.errorf(start(e), "write date + INTERVAL n unit, or DATE_ADD(date, INTERVAL n unit)", "INTERVAL must be added to a date or subtracted from one")
 	}
-	return nil, b.errorf(b.at(e), "", "unsupported expression")
+	return nil, b.errorf(start(e), "", "unsupported expression")
 }
 
 // exprs binds several expressions.
-func (b *binder) exprs(es []sqlparser.Expr, sc *scope) ([]plan.Expr, error) {
+func (b *binder) exprs(es []ast.Expr, sc *scope) ([]plan.Expr, error) {
 	r := make([]plan.Expr, len(es))
 	for i, e := range es {
 		x, err := b.expr(e, sc)
@@ -105,7 +87,7 @@ func (b *binder) exprs(es []sqlparser.Expr, sc *scope) ([]plan.Expr, error) {
 }
 
 // cond binds a condition.
-func (b *binder) cond(e sqlparser.Expr, sc *scope) (plan.Expr, error) {
+func (b *binder) cond(e ast.Expr, sc *scope) (plan.Expr, error) {
 	x, err := b.expr(e, sc)
 	if err != nil {
 		return nil, err
@@ -114,71 +96,38 @@ func (b *binder) cond(e sqlparser.Expr, sc *scope) (plan.Expr, error) {
 }
 
 // truth turns a bound expression into a condition. A number is true unless it is 0.
-func (b *binder) truth(x plan.Expr, e sqlparser.Expr) (plan.Expr, error) {
+func (b *binder) truth(x plan.Expr, e ast.Expr) (plan.Expr, error) {
 	switch x = plan.AsNumber(x); {
 	case plan.IsAlwaysNull(x):
 		return plan.Convert(x, column.Bool), nil
 	case x.Type() == column.Bool:
 		return x, nil
 	case x.Type() == column.String:
-		return nil, b.errorf(b.at(e), "compare it: s <> ''", "a STRING is not a condition")
+		return nil, b.errorf(start(e), "compare it: s <> ''", "a STRING is not a condition")
 	}
 	return plan.NewCall("<>", x, plan.Convert(&plan.Const{Value: column.IntValue(0)}, x.Type()))
 }
 
-// logic binds AND and OR. It uses a loop for chains such as a AND b AND c, because they can be
-// long.
-func (b *binder) logic(e sqlparser.Expr, sc *scope) (plan.Expr, error) {
-	_, or := e.(*sqlparser.OrExpr)
-	var operands []sqlparser.Expr
-	for {
-		l, r, ok := logicOperands(e, or)
-		if !ok {
-			operands = append(operands, e)
-			break
+// logic binds AND and OR.
+func (b *binder) logic(e *ast.Logic, sc *scope) (plan.Expr, error) {
+	conds := make([]plan.Expr, len(e.Args))
+	for i, x := range e.Args {
+		var err error
+		if conds[i], err = b.cond(x, sc); err == nil {
+			continue
 		}
-		operands = append(operands, r)
-		e = l
-	}
-	conds := make([]plan.Expr, 0, len(operands))
-	for i := len(operands) - 1; i >= 0; i-- {
-		c, err := b.cond(operands[i], sc)
-		if err != nil {
-			return nil, b.concatHint(err, operands, i, or)
+		if bound, ok := err.(*Error); ok && strings.Contains(bound.Msg, "STRING is not a condition") && b.isOp(opAfter(e.Args[max(i-1, 0)]), "||") {
+			bound.Hint = "|| is OR in the dialect of MySQL: use CONCAT(a, b), or SET dialect = 'standard'"
 		}
-		conds = append(conds, c)
+		return nil, err
 	}
-	if or {
+	if e.Or {
 		return plan.Or(conds...), nil
 	}
 	return plan.And(conds...), nil
 }
 
-func logicOperands(e sqlparser.Expr, or bool) (l, r sqlparser.Expr, ok bool) {
-	switch e := e.(type) {
-	case *sqlparser.AndExpr:
-		return e.Left, e.Right, !or
-	case *sqlparser.OrExpr:
-		return e.Left, e.Right, or
-	}
-	return nil, nil, false
-}
-
-// concatHint adds a hint to the error for a || b with strings, because || means OR here. operands
-// are in reverse order.
-func (b *binder) concatHint(err error, operands []sqlparser.Expr, i int, or bool) error {
-	e, ok := err.(*Error)
-	if !ok || !or || !strings.Contains(e.Msg, "STRING is not a condition") {
-		return err
-	}
-	j := min(i, len(operands)-2)
-	if at := b.opAfter(operands[j+1]); b.isOp(at, "||") {
-		e.Hint = "|| is OR in the dialect of MySQL: use CONCAT(a, b), or SET dialect = 'standard'"
-	}
-	return e
-}
-
-func (b *binder) not(e sqlparser.Expr, sc *scope) (plan.Expr, error) {
+func (b *binder) not(e ast.Expr, sc *scope) (plan.Expr, error) {
 	x, err := b.cond(e, sc)
 	if err != nil {
 		return nil, err
@@ -207,37 +156,37 @@ func (b *binder) callError(at int, err error) *Error {
 	return e
 }
 
-func (b *binder) unary(e *sqlparser.UnaryExpr, sc *scope) (plan.Expr, error) {
-	at := b.at(e)
-	switch e.Operator {
-	case sqlparser.BangStr:
-		return b.not(e.Expr, sc)
-	case sqlparser.UMinusStr:
-		if v, ok := e.Expr.(*sqlparser.SQLVal); ok {
-			if i := literalIndex(v); b.kind(i) == number {
+func (b *binder) unary(e *ast.Unary, sc *scope) (plan.Expr, error) {
+	at := start(e)
+	switch e.Op {
+	case "NOT":
+		return b.not(e.X, sc)
+	case "-":
+		if v, ok := e.X.(*ast.Literal); ok {
+			if i := v.Hi; b.kind(i) == number {
 				n, err := b.number(i, "-")
 				return &plan.Const{Value: n}, err
 			}
 		}
 	}
-	x, err := b.expr(e.Expr, sc)
+	x, err := b.expr(e.X, sc)
 	if err != nil {
 		return nil, err
 	}
-	switch e.Operator {
-	case sqlparser.UMinusStr:
+	switch e.Op {
+	case "-":
 		return b.sign(at, "NEG", x)
-	case sqlparser.TildaStr:
+	case "~":
 		return b.sign(at, "~", x)
-	case sqlparser.UPlusStr:
+	case "+":
 		if x.Type() == column.Bool {
 			return plan.Convert(x, column.Int), nil
 		}
 		return x, nil
-	case sqlparser.BinaryStr, sqlparser.UBinaryStr:
+	case "BINARY":
 		return x, nil // strings are always compared by their bytes
 	}
-	return nil, b.errorf(at, "", "unsupported operator %s", e.Operator)
+	return nil, b.errorf(at, "", "unsupported operator %s", e.Op)
 }
 
 // sign binds an operator before its operand, at token at.
@@ -251,58 +200,58 @@ func (b *binder) sign(at int, name string, x plan.Expr) (plan.Expr, error) {
 	return r, nil
 }
 
-func (b *binder) is_(e *sqlparser.IsExpr, sc *scope) (plan.Expr, error) {
-	if e.Operator == sqlparser.IsNullStr || e.Operator == sqlparser.IsNotNullStr {
-		x, err := b.expr(e.Expr, sc)
+func (b *binder) is_(e *ast.Is, sc *scope) (plan.Expr, error) {
+	if e.What == "NULL" {
+		x, err := b.expr(e.X, sc)
 		if err != nil {
 			return nil, err
 		}
-		return &plan.IsNull{X: x, Negate: e.Operator == sqlparser.IsNotNullStr}, nil
+		return &plan.IsNull{X: x, Negate: e.Not}, nil
 	}
-	x, err := b.cond(e.Expr, sc)
+	x, err := b.cond(e.X, sc)
 	if err != nil {
 		return nil, err
 	}
-	want := e.Operator == sqlparser.IsTrueStr || e.Operator == sqlparser.IsNotTrueStr
-	c, err := b.apply(b.opAfter(e.Expr), "<=>", x, &plan.Const{Value: column.BoolValue(want)})
+	want := e.What == "TRUE"
+	c, err := b.apply(opAfter(e.X), "<=>", x, &plan.Const{Value: column.BoolValue(want)})
 	if err != nil {
 		return nil, err
 	}
-	if e.Operator == sqlparser.IsNotTrueStr || e.Operator == sqlparser.IsNotFalseStr {
+	if e.Not {
 		return &plan.Not{X: c}, nil
 	}
 	return c, nil
 }
 
 // caseExpr binds CASE. CASE x WHEN a compares x = a.
-func (b *binder) caseExpr(e *sqlparser.CaseExpr, sc *scope) (plan.Expr, error) {
+func (b *binder) caseExpr(e *ast.Case, sc *scope) (plan.Expr, error) {
 	var subject plan.Expr
 	var err error
-	if e.Expr != nil {
-		if subject, err = b.expr(e.Expr, sc); err != nil {
+	if e.X != nil {
+		if subject, err = b.expr(e.X, sc); err != nil {
 			return nil, err
 		}
 	}
 	c := &plan.Case{}
-	results := make([]sqlparser.Expr, 0, len(e.Whens)+1)
-	for _, w := range e.Whens {
+	results := make([]ast.Expr, 0, len(e.Whens)+1)
+	for i, w := range e.Whens {
 		var when plan.When
 		if subject == nil {
-			when.Cond, err = b.cond(w.Cond, sc)
+			when.Cond, err = b.cond(w, sc)
 		} else {
 			var x plan.Expr
-			if x, err = b.expr(w.Cond, sc); err == nil {
-				when.Cond, err = b.compare("=", subject, x, b.at(w.Cond))
+			if x, err = b.expr(w, sc); err == nil {
+				when.Cond, err = b.compare("=", subject, x, start(w))
 			}
 		}
 		if err != nil {
 			return nil, err
 		}
-		if when.Then, err = b.expr(w.Val, sc); err != nil {
+		if when.Then, err = b.expr(e.Thens[i], sc); err != nil {
 			return nil, err
 		}
 		c.Whens = append(c.Whens, when)
-		results = append(results, w.Val)
+		results = append(results, e.Thens[i])
 	}
 	c.Else = &plan.Const{Value: column.Null(column.Bool)}
 	if e.Else != nil {
@@ -311,7 +260,7 @@ func (b *binder) caseExpr(e *sqlparser.CaseExpr, sc *scope) (plan.Expr, error) {
 		}
 		results = append(results, e.Else)
 	}
-	return b.unifyCase(c, func(i int) int { return b.at(results[i]) })
+	return b.unifyCase(c, func(i int) int { return start(results[i]) })
 }
 
 // unifyCase converts the results of a Case to one type. at returns the token of result i.

@@ -3,7 +3,7 @@ package sql
 import (
 	"strings"
 
-	"github.com/xwb1989/sqlparser"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -11,7 +11,7 @@ import (
 )
 
 // concatForm binds CONCAT, which leaves out NULLs, except in the dialect of MySQL.
-func concatForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr, error) {
+func concatForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
 	if err := b.wantArgs(tok, 1, 1<<20, args, "CONCAT(a, …)"); err != nil {
 		return nil, err
 	}
@@ -27,7 +27,7 @@ func concatForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr
 
 // decodeForm binds DECODE(x, a, b, …, otherwise) of Oracle, which is CASE x WHEN a THEN b … ELSE
 // otherwise END, but finds NULL, too.
-func decodeForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr, error) {
+func decodeForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
 	if err := b.wantArgs(tok, 3, 1<<20, args, "DECODE(x, value, result, …[, otherwise])"); err != nil {
 		return nil, err
 	}
@@ -37,7 +37,7 @@ func decodeForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr
 	}
 	c, results := &plan.Case{Else: &plan.Const{Value: column.Null(column.Bool)}}, []int{}
 	for i := 1; i+1 < len(xs); i += 2 {
-		equal, err := b.compare("<=>", xs[0], xs[i], b.at(args[i]))
+		equal, err := b.compare("<=>", xs[0], xs[i], start(args[i]))
 		if err != nil {
 			return nil, err
 		}
@@ -46,7 +46,7 @@ func decodeForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr
 	if last := len(xs) - 1; last%2 == 1 {
 		c.Else, results = xs[last], append(results, last)
 	}
-	return b.unifyCase(c, func(i int) int { return b.at(args[results[i]]) })
+	return b.unifyCase(c, func(i int) int { return start(args[results[i]]) })
 }
 
 // now returns the time of the statement if x is the text 'now', and else x.
@@ -63,7 +63,7 @@ func (b *binder) now(x plan.Expr) plan.Expr {
 
 // dateForm binds DATE(x) and DATETIME(x), also with the modifiers of SQLite, such as '-7 days' and
 // 'start of month'.
-func dateForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr, error) {
+func dateForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
 	name := strings.ToUpper(b.value(tok))
 	if err := b.wantArgs(tok, 1, 1<<20, args, name+"(date)"); err != nil {
 		return nil, err
@@ -74,8 +74,8 @@ func dateForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr, 
 	}
 	x = b.now(x)
 	for _, e := range args[1:] {
-		at := b.at(e)
-		if v, ok := e.(*sqlparser.SQLVal); !ok || !b.isText(literalIndex(v)) {
+		at := start(e)
+		if v, ok := e.(*ast.Literal); !ok || !b.isText(v.Hi) {
 			return nil, b.errorf(at, "write date + INTERVAL n unit", "%s takes a date, and texts such as '-7 days'", name)
 		}
 		if unit, ok := strings.CutPrefix(strings.ToLower(b.value(at)), "start of "); ok {
@@ -91,7 +91,7 @@ func dateForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr, 
 }
 
 // jsonForm binds JSON_OBJECT(name, value, …) and JSON_ARRAY(value, …).
-func jsonForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr, error) {
+func jsonForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
 	marks, between := "{}", []string{": ", ", "}
 	if b.is(tok, "json_array", "json_build_array") {
 		marks, between = "[]", []string{", "}
@@ -119,22 +119,19 @@ func jsonForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr, 
 }
 
 // toJSON returns x, the bound e, in JSON.
-func (b *binder) toJSON(e sqlparser.Expr, x plan.Expr) (plan.Expr, error) {
+func (b *binder) toJSON(e ast.Expr, x plan.Expr) (plan.Expr, error) {
 	if b.isJSON(e) {
-		return b.apply(b.at(e), "COALESCE", x, &plan.Const{Value: column.StringValue("null")})
+		return b.apply(start(e), "COALESCE", x, &plan.Const{Value: column.StringValue("null")})
 	}
-	return b.apply(b.at(e), "TO_JSON", x)
+	return b.apply(start(e), "TO_JSON", x)
 }
 
 // isJSON reports whether e is a call that returns an object or an array in JSON.
-func (b *binder) isJSON(e sqlparser.Expr) bool {
-	if p, ok := e.(*sqlparser.ParenExpr); ok {
-		return b.isJSON(p.Expr)
+func (b *binder) isJSON(e ast.Expr) bool {
+	c, ok := ast.Bare(e).(*ast.Call)
+	if !ok {
+		return false
 	}
-	if g, ok := e.(*sqlparser.GroupConcatExpr); ok {
-		f, _ := function.LookupAggregate(b.value(b.groupConcatToken(g)))
-		return f == function.ArrayAgg
-	}
-	f, ok := e.(*sqlparser.FuncExpr)
-	return ok && b.is(index(f.Name.String()), "json_object", "json_build_object", "json_array", "json_build_array", "json_keys")
+	f, _ := function.LookupAggregate(c.Name)
+	return f == function.ArrayAgg || b.is(c.Lo, "json_object", "json_build_object", "json_array", "json_build_array", "json_keys")
 }

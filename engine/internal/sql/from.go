@@ -1,84 +1,64 @@
 package sql
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path"
 	"slices"
 	"strings"
 
-	"github.com/xwb1989/sqlparser"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// from binds the FROM clause. A comma joins the tables on its sides, but binds weaker than JOIN.
-func (b *binder) from(exprs sqlparser.TableExprs, outer *scope) (*rel, error) {
-	r, err := b.tableExpr(exprs[0], outer)
-	for _, e := range exprs[1:] {
+// from binds the FROM clause or a part of it.
+func (b *binder) from(n ast.Node, outer *scope) (*rel, error) {
+	switch n := n.(type) {
+	case *ast.Join:
+		return b.join(n, outer)
+	case *ast.Values:
+		return b.values(n.Rows)
+	case *ast.Source:
+		r, err := b.table(n, outer)
+		if err == nil {
+			r, err = b.rename(r, n.Alias, n.Columns)
+		}
 		if err != nil {
 			return nil, err
 		}
-		r, err = b.join(r, &sqlparser.JoinTableExpr{RightExpr: e}, outer)
+		return sampled(r, n.Sample)
 	}
-	return r, err
+	// A SELECT without FROM reads one row without columns.
+	return &rel{node: &plan.Values{Rows: [][]column.Value{{}}}}, nil
 }
 
-// tableExpr binds a table, derived table or join.
-func (b *binder) tableExpr(e sqlparser.TableExpr, outer *scope) (*rel, error) {
-	switch e := e.(type) {
-	case *sqlparser.ParenTableExpr:
-		return b.from(e.Exprs, outer)
-	case *sqlparser.JoinTableExpr:
-		return b.joinChain(e, outer)
-	case *sqlparser.AliasedTableExpr:
-		r, err := b.aliased(e, outer)
-		if err != nil {
-			return nil, err
+// table binds a table, function or derived table.
+func (b *binder) table(e *ast.Source, outer *scope) (*rel, error) {
+	switch of := e.Of.(type) {
+	case *ast.Name:
+		return b.tableName(e, of)
+	case *ast.Call:
+		name := aliasOf(e, strings.ToLower(of.Name))
+		if of.Name == "UNNEST" {
+			return b.unnest(of.Args[0].(*ast.Row), name)
 		}
-		at := index(e.As.String())
-		if r, err = b.rename(r, at, b.columns[at]); err != nil {
-			return nil, err
-		}
-		if n, ok := e.Expr.(sqlparser.TableName); ok { // TABLESAMPLE may follow either name
-			if r, err = b.sampled(r, index(n.Name.String())); err != nil {
-				return nil, err
-			}
-		}
-		return b.sampled(r, at)
+		return b.series(of, name, outer)
 	}
-	return nil, b.errorf(b.tableToken(e), "", "unsupported table in FROM")
-}
-
-// aliased binds a table or derived table with an alias, if it has one.
-func (b *binder) aliased(e *sqlparser.AliasedTableExpr, outer *scope) (*rel, error) {
-	q, ok := e.Expr.(*sqlparser.Subquery)
-	if !ok {
-		return b.tableName(e)
-	}
-	if at := b.selectToken(q.Select); b.isSeries(at) {
-		s, name := q.Select.(*sqlparser.Select), b.aliasOf(e, strings.ToLower(b.value(at)))
-		if b.is(at, "unnest") {
-			return b.unnest(s, name)
-		}
-		return b.series(s, at, name)
-	}
-	r, err := b.query(q.Select, outer)
+	r, err := b.query(e.Of, outer)
 	if err != nil {
 		return nil, err
 	}
-	return r.as(b.aliasOf(e, "")), nil
+	return r.as(aliasOf(e, "")), nil
 }
 
-// isSeries reports whether token i is a function that returns rows.
-func (b *binder) isSeries(i int) bool { return b.is(i, "generate_series", "range", "unnest") }
-
 // aliasOf returns the alias of a table in FROM, or name if it has none.
-func (b *binder) aliasOf(e *sqlparser.AliasedTableExpr, name string) string {
-	if i := index(e.As.String()); i >= 0 && b.kind(i) != closed {
-		return b.value(i)
+func aliasOf(e *ast.Source, name string) string {
+	if e.Alias != nil {
+		return cmp.Or(e.Alias.Name, name)
 	}
 	return name
 }
@@ -94,21 +74,18 @@ func (r *rel) as(alias string) *rel {
 	return &c
 }
 
-func (b *binder) tableName(e *sqlparser.AliasedTableExpr) (*rel, error) {
-	n := e.Expr.(sqlparser.TableName)
-	at := index(n.Name.String())
-	if at < 0 {
-		// A SELECT without FROM reads one row without columns.
-		return &rel{node: &plan.Values{Rows: [][]column.Value{{}}}}, nil
+func (b *binder) tableName(e *ast.Source, n *ast.Name) (*rel, error) {
+	at, q := n.Hi, -1
+	if n.Qualifiers != nil {
+		q = n.Lo
 	}
-	q := index(n.Qualifier.String())
-	if q >= 0 && !b.is(q, "main", "public", "pg_catalog") {
+	if len(n.Qualifiers) > 1 || q >= 0 && !b.is(q, "main", "public", "pg_catalog") {
 		if strings.EqualFold(b.value(q), "information_schema") {
 			r, err := b.schemaTable(at)
 			if err != nil {
 				return nil, err
 			}
-			return r.as(b.aliasOf(e, b.value(at))), nil
+			return r.as(aliasOf(e, b.value(at))), nil
 		}
 		full, hint := b.value(q)+"."+b.value(at), "write the name of the table alone"
 		if format.OfFile(full) != nil {
@@ -121,11 +98,11 @@ func (b *binder) tableName(e *sqlparser.AliasedTableExpr) (*rel, error) {
 	}
 	name := b.value(at)
 	if q < 0 && !b.isFile(at) { // main.t is never a query of WITH
-		if r, err := b.cte(at, name); r != nil || err != nil {
+		if r, err := b.with(e.With, n); r != nil || err != nil {
 			if err != nil {
 				return nil, err
 			}
-			return r.as(b.aliasOf(e, name)), nil
+			return r.as(aliasOf(e, name)), nil
 		}
 	}
 	// FROM "sales.csv" is a file, too, if no table has that name.
@@ -133,7 +110,7 @@ func (b *binder) tableName(e *sqlparser.AliasedTableExpr) (*rel, error) {
 		return nil, b.errorf(at, "", "the name of a file is a STRING, not %s", b.args[at].Value.Type)
 	}
 	if b.isFile(at) || b.kind(at) == either && strings.Contains(name, ".") && !slices.Contains(b.cat.Names(), name) {
-		t, err := b.find(fmt.Sprintf("'%s%+v", name, b.files[at]), func() (plan.Table, error) { return b.cat.File(b.ctx, name, b.files[at]) })
+		t, err := b.find(fmt.Sprintf("'%s%+v", name, e.Options), func() (plan.Table, error) { return b.cat.File(b.ctx, name, e.Options) })
 		if err != nil {
 			hint := ""
 			if strings.Contains(name, "://") {
@@ -145,7 +122,7 @@ func (b *binder) tableName(e *sqlparser.AliasedTableExpr) (*rel, error) {
 		for i := range r.cols { // nobody has said the type of a column without values
 			r.cols[i].null = isEmpty(t, i)
 		}
-		return r.as(b.aliasOf(e, baseName(name))), b.take(at, len(t.Fields()))
+		return r.as(aliasOf(e, baseName(name))), b.take(at, len(t.Fields()))
 	}
 	t, err := b.find(name, func() (plan.Table, error) { return b.cat.Table(b.ctx, name) })
 	switch {
@@ -159,25 +136,28 @@ func (b *binder) tableName(e *sqlparser.AliasedTableExpr) (*rel, error) {
 		if err != nil {
 			return nil, err
 		}
-		return r.as(b.aliasOf(e, name)), nil
+		return r.as(aliasOf(e, name)), nil
 	}
 	r := scanOf(t)
 	for i := range r.cols {
 		r.cols[i].null = b.untyped && r.cols[i].t == column.String && isEmpty(t, i)
 	}
-	return r.as(b.aliasOf(e, name)), b.take(at, len(t.Fields()))
+	return r.as(aliasOf(e, name)), b.take(at, len(t.Fields()))
 }
 
 // noTable returns what a name in FROM means if no table has it. The name is token at.
-func (b *binder) noTable(e *sqlparser.AliasedTableExpr, at int, err error) (*rel, error) {
+func (b *binder) noTable(e *ast.Source, at int, err error) (*rel, error) {
 	name := b.value(at)
 	if strings.EqualFold(name, "dual") {
 		return &rel{node: &plan.Values{Rows: [][]column.Value{{}}}}, nil
 	}
 	if columns := tableLists[strings.ToLower(name)]; columns != nil {
-		return b.tableList(columns).as(b.aliasOf(e, name)), nil
+		return b.tableList(columns).as(aliasOf(e, name)), nil
 	}
-	names := b.tableNames(at)
+	names := b.cat.Names()
+	for w := e.With; w != nil; w = w.Before {
+		names = append(names, w.Name.Name)
+	}
 	hint := DidYouMean(name, names)
 	if hint == "" {
 		hint = listing("tables", names)
@@ -231,12 +211,4 @@ func baseName(file string) string {
 		return name
 	}
 	return base
-}
-
-func (b *binder) tableNames(at int) []string {
-	names := b.cat.Names()
-	for _, c := range b.visible(at) {
-		names = append(names, b.value(c.name))
-	}
-	return names
 }

@@ -32,6 +32,12 @@ func (r *aggRef) Kind() collate.Kind { return r.agg.Kind() }
 // String returns the aggregate as SQL.
 func (r *aggRef) String() string { return r.agg.String() }
 
+// Equal reports whether e refers to the same aggregate.
+func (r *aggRef) Equal(e plan.Expr) bool {
+	o, ok := e.(*aggRef)
+	return ok && r.i == o.i
+}
+
 // addKey returns the index of the key k.
 func (a *aggregates) addKey(k plan.Expr) int {
 	if i := indexOf(a.keys, k); i >= 0 {
@@ -55,11 +61,7 @@ func (a *aggregates) add(g plan.Agg) *aggRef {
 // node returns the groups of in: their keys, and then the aggregates.
 func (a *aggregates) node(in plan.Node) plan.Node {
 	if a.sets != nil {
-		u := &plan.Union{}
-		for _, set := range a.sets {
-			u.Ins = append(u.Ins, a.groupsOf(in, set))
-		}
-		return u
+		return a.allSets(in)
 	}
 	if slices.ContainsFunc(a.list, func(g plan.Agg) bool { return g.Func == grouping }) {
 		all := make([]int, len(a.keys))
@@ -75,10 +77,13 @@ func (a *aggregates) node(in plan.Node) plan.Node {
 	return plan.Grouped(n)
 }
 
-func hasAggregate(e plan.Expr) bool {
+func hasAggregate(e plan.Expr) bool { return has[*aggRef](e) }
+
+// has reports whether a part of e is a T.
+func has[T plan.Expr](e plan.Expr) bool {
 	found := false
 	plan.Walk(e, func(e plan.Expr) bool {
-		_, ok := e.(*aggRef)
+		_, ok := e.(T)
 		found = found || ok
 		return !found
 	})

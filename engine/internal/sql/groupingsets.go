@@ -2,28 +2,27 @@ package sql
 
 import (
 	"slices"
-	"strings"
 
-	"github.com/xwb1989/sqlparser"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// maxSets is the largest number of grouping sets. Each reads the input of the SELECT again.
+// maxSets is the largest number of grouping sets. Each may read the input of the SELECT again.
 const maxSets = 256
 
 // groupBy binds GROUP BY.
 func (s *selection) groupBy() error {
-	es := s.stmt.GroupBy
-	if len(es) == 0 {
+	es := s.stmt.Group
+	if len(es) == 0 && !s.stmt.GroupAll {
 		return nil
 	}
 	s.aggs.grouped = true
-	if len(es) == 1 && s.isAll(es[0]) {
+	if s.stmt.GroupAll {
 		for _, it := range s.items {
-			if !hasAggregate(it.expr) {
+			if !hasAggregate(it.expr) && !has[*windowRef](it.expr) {
 				s.aggs.addKey(it.expr)
 			}
 		}
@@ -31,10 +30,6 @@ func (s *selection) groupBy() error {
 	}
 	sc := s.scope("GROUP BY")
 	sc.aliases, sc.order = s.items, columnFirst
-	if _, last := s.span(es[len(es)-1]); s.is(last+1, "with") { // WITH ROLLUP
-		sets, err := s.rollup(es, last+2, sc)
-		return s.group(sets, err)
-	}
 	// GROUP BY a, ROLLUP(b, c) has the sets (a, b, c), (a, b) and (a).
 	all := [][]int{nil}
 	for _, e := range es {
@@ -43,7 +38,7 @@ func (s *selection) groupBy() error {
 			return err
 		}
 		if len(all)*len(sets) > maxSets {
-			return s.tooManySets(s.binder.at(e))
+			return s.tooManySets(start(e))
 		}
 		var next [][]int
 		for _, x := range all {
@@ -70,27 +65,23 @@ func (s *selection) tooManySets(at int) error {
 }
 
 // groupingSets returns the sets that an element of GROUP BY stands for, as indexes of keys.
-func (s *selection) groupingSets(e sqlparser.Expr, sc *scope) ([][]int, error) {
-	call, ok := e.(*sqlparser.FuncExpr)
-	tok := -1
-	if ok {
-		tok = index(call.Name.String())
-	}
-	several := s.is(tok, "sets") && s.is(tok-1, "grouping")
-	if s.kind(tok) == open { // ()
+func (s *selection) groupingSets(e ast.Expr, sc *scope) ([][]int, error) {
+	if r, ok := e.(*ast.Row); ok && r.Items == nil {
 		return [][]int{nil}, nil
 	}
-	if !several && !s.is(tok, "rollup", "cube") {
+	call, ok := e.(*ast.Call)
+	if !ok || !keywordIn(call.Name, "rollup", "cube", "grouping sets") {
 		set, err := s.set(e, sc)
 		return [][]int{set}, err
 	}
-	args, err := s.callArgs(call.Exprs, strings.ToUpper(s.value(tok)), tok)
+	tok := call.Lo
+	args, err := s.callArgs(call.Args, call.Name, tok)
 	switch {
 	case err != nil:
 		return nil, err
-	case s.is(tok, "rollup"):
+	case call.Name == "ROLLUP":
 		return s.rollup(args, tok, sc)
-	case s.is(tok, "cube"):
+	case call.Name == "CUBE":
 		return s.cube(args, tok, sc)
 	}
 	var all [][]int
@@ -105,10 +96,10 @@ func (s *selection) groupingSets(e sqlparser.Expr, sc *scope) ([][]int, error) {
 }
 
 // set returns the keys of an expression or a row (a, b).
-func (s *selection) set(e sqlparser.Expr, sc *scope) ([]int, error) {
+func (s *selection) set(e ast.Expr, sc *scope) ([]int, error) {
 	row, ok := tuple(e)
 	if !ok {
-		row = sqlparser.ValTuple{e}
+		row = []ast.Expr{e}
 	}
 	var set []int
 	for _, e := range row {
@@ -122,8 +113,11 @@ func (s *selection) set(e sqlparser.Expr, sc *scope) ([]int, error) {
 		} else if key, err = s.expr(e, sc); err != nil {
 			return nil, err
 		}
+		if has[*windowRef](key) {
+			return nil, s.noWindow(start(e), key.String(), sc)
+		}
 		if hasAggregate(key) {
-			return nil, s.errorf(s.binder.at(e), "", "aggregates are not allowed in GROUP BY")
+			return nil, s.errorf(start(e), "", "aggregates are not allowed in GROUP BY")
 		}
 		set = append(set, s.aggs.addKey(key))
 	}
@@ -131,7 +125,7 @@ func (s *selection) set(e sqlparser.Expr, sc *scope) ([]int, error) {
 }
 
 // rollup returns the sets of ROLLUP(a, b): (a, b), (a) and (). tok is its place.
-func (s *selection) rollup(es []sqlparser.Expr, tok int, sc *scope) ([][]int, error) {
+func (s *selection) rollup(es []ast.Expr, tok int, sc *scope) ([][]int, error) {
 	if len(es) >= maxSets {
 		return nil, s.tooManySets(tok)
 	}
@@ -148,7 +142,7 @@ func (s *selection) rollup(es []sqlparser.Expr, tok int, sc *scope) ([][]int, er
 }
 
 // cube returns the sets of CUBE(a, b): (a, b), (a), (b) and (). tok is its place.
-func (s *selection) cube(es []sqlparser.Expr, tok int, sc *scope) ([][]int, error) {
+func (s *selection) cube(es []ast.Expr, tok int, sc *scope) ([][]int, error) {
 	sets := [][]int{nil}
 	for _, e := range es {
 		keys, err := s.set(e, sc)
@@ -171,7 +165,7 @@ var grouping = &function.Aggregate{Name: "GROUPING"}
 
 // groupingForm binds GROUPING(a, b), a number with a bit for each argument. The last argument has
 // the lowest bit. A bit is 1 if the argument is not in the set of the group, and so NULL.
-func groupingForm(b *binder, tok int, args []sqlparser.Expr, sc *scope) (plan.Expr, error) {
+func groupingForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
 	if err := b.wantArgs(tok, 1, 63, args, "GROUPING(a, …)"); err != nil {
 		return nil, err
 	}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/xwb1989/sqlparser"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
@@ -46,7 +46,7 @@ func (p *parser) insert() (Statement, error) {
 		st.Query, err = p.query(insertUsage)
 		return st, err
 	}
-	q := newQuery(p.source, p.i, p.end)
+	q := &Query{source: p.source, lo: p.i, hi: p.end}
 	st.Values = &Values{query: q}
 	for {
 		if p.i >= p.end || p.kind(p.i) != open {
@@ -59,9 +59,6 @@ func (p *parser) insert() (Statement, error) {
 			break
 		}
 	}
-	if err := st.Values.parse(); err != nil {
-		return nil, err
-	}
 	if p.is(p.i, "on") {
 		return nil, p.errorf(p.i, "there are no keys: INSERT INTO adds all rows", "ON CONFLICT is not supported")
 	}
@@ -72,53 +69,26 @@ func (p *parser) insert() (Statement, error) {
 type Values struct {
 	query *Query
 	rows  []row
-	from  int // the first row that is to be parsed
 }
 
 // row is a row of VALUES: the token of its parenthesis, and its expressions, or nil if it has only
 // constants.
 type row struct {
 	at    int
-	exprs sqlparser.ValTuple
+	exprs []ast.Expr
 }
-
-// mostRows is the largest number of rows that sqlparser reads at once.
-const mostRows = 1000
 
 // add adds the row that opens at token i.
 func (v *Values) add(i int) error {
-	constant := v.query.constants(i) && v.query.mate(i) > i+1
-	if constant || len(v.rows)-v.from == mostRows {
-		if err := v.parse(); err != nil {
+	r := row{at: i}
+	if end := v.query.mate(i); end == i+1 || !v.query.constants(i) {
+		parsed, err := readTree(v.query.source, i, end+1, (*tree).row)
+		if err != nil {
 			return err
 		}
+		r.exprs = parsed.Items
 	}
-	v.rows = append(v.rows, row{at: i})
-	if constant {
-		v.from++
-	}
-	return nil
-}
-
-// parse parses the rows from v.from on. They are read as a SELECT list.
-func (v *Values) parse() error {
-	rows := v.rows[v.from:]
-	v.from = len(v.rows)
-	if len(rows) == 0 {
-		return nil
-	}
-	body, err := v.query.parseAfter("select ", rows[0].at, v.query.mate(rows[len(rows)-1].at)+1)
-	if err != nil {
-		return err
-	}
-	for i, e := range body.(*sqlparser.Select).SelectExprs {
-		x := e.(*sqlparser.AliasedExpr).Expr
-		cells, several := x.(sqlparser.ValTuple)
-		if !several {
-			cells = sqlparser.ValTuple{x}
-		}
-		rows[i].exprs = cells
-	}
+	v.rows = append(v.rows, r)
 	return nil
 }
 
@@ -158,14 +128,14 @@ func (v *Values) Bind(ctx context.Context, cat Catalogue, args []Arg, columns []
 }
 
 // insertedValue computes a value of a column.
-func (b *binder) insertedValue(e sqlparser.Expr, of column.Field, kind collate.Kind) (v column.Value, err error) {
+func (b *binder) insertedValue(e ast.Expr, of column.Field, kind collate.Kind) (v column.Value, err error) {
 	x, err := b.expr(e, &scope{place: "VALUES"})
 	if err != nil {
 		return v, err
 	}
 	plan.Walk(x, func(x plan.Expr) bool {
 		if _, ok := x.(*plan.Subquery); ok {
-			err = b.errorf(b.at(e), "write INSERT INTO t SELECT …", "VALUES cannot have a subquery")
+			err = b.errorf(start(e), "write INSERT INTO t SELECT …", "VALUES cannot have a subquery")
 		}
 		return err == nil
 	})
@@ -176,7 +146,7 @@ func (b *binder) insertedValue(e sqlparser.Expr, of column.Field, kind collate.K
 		v, err = kind.Stored(v, of.Type)
 	}
 	if err != nil {
-		return v, b.wrap(b.at(e), "", fmt.Errorf("column %s: %w", of.Name, err))
+		return v, b.wrap(start(e), "", fmt.Errorf("column %s: %w", of.Name, err))
 	}
 	return v, nil
 }

@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/xwb1989/sqlparser"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
@@ -14,45 +14,20 @@ import (
 // shifts has the functions that add an interval to a date or subtract it.
 var shifts = map[string]string{"+": "DATE_ADD", "-": "DATE_SUB"}
 
-// hasUnit reports whether an interval such as '7 days' has its unit in the text.
-func hasUnit(s string) bool {
-	return strings.ContainsFunc(s, func(r rune) bool { return r|0x20 >= 'a' && r|0x20 <= 'z' })
-}
-
-// interval reports whether the word INTERVAL at i starts an interval such as INTERVAL 1 DAY.
-func (r *rewriter) interval(i int) bool {
-	if r.after {
-		return false
-	}
-	j := i + 1
-	for r.isOp(j, "-") || r.isOp(j, "+") {
-		j++
-	}
-	switch r.kind(j) {
-	case open:
-		return r.isName(r.mate(j) + 1)
-	case number, text, either, param:
-		return r.kind(j+1) == word
-	case word, quoted:
-		return j == i+1 && !r.is(j, "from", "as", "and", "or", "is", "in", "like", "between", "order", "group", "where", "not", "asc", "desc", "div", "limit", "having", "union")
-	}
-	return false
-}
-
 // shiftDate binds date + INTERVAL n unit. The operator or function is token at.
-func (b *binder) shiftDate(name string, date sqlparser.Expr, iv *sqlparser.IntervalExpr, at int, sc *scope) (plan.Expr, error) {
+func (b *binder) shiftDate(name string, date ast.Expr, iv *ast.Interval, at int, sc *scope) (plan.Expr, error) {
 	d, err := b.expr(date, sc)
 	if err != nil {
 		return nil, err
 	}
 	if d.Type() != column.String && !plan.IsAlwaysNull(d) {
-		return nil, b.errorf(b.at(date), "", "INTERVAL needs a date, which is a STRING such as '2020-12-31', not %s", d.Type())
+		return nil, b.errorf(start(date), "", "INTERVAL needs a date, which is a STRING such as '2020-12-31', not %s", d.Type())
 	}
-	unit := index(iv.Unit)
-	if b.isText(unit) {
+	unit := iv.Hi
+	if iv.X == nil {
 		return b.shiftByText(name, d, unit, at)
 	}
-	n, err := b.expr(iv.Expr, sc)
+	n, err := b.expr(iv.X, sc)
 	if err != nil {
 		return nil, err
 	}

@@ -5,44 +5,31 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/xwb1989/sqlparser"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// joinChain binds joins. It uses a loop for a JOIN b JOIN c, because such chains can be long.
-func (b *binder) joinChain(e *sqlparser.JoinTableExpr, outer *scope) (*rel, error) {
-	chain := []*sqlparser.JoinTableExpr{e}
-	for {
-		left, ok := e.LeftExpr.(*sqlparser.JoinTableExpr)
-		if !ok {
-			break
-		}
-		chain, e = append(chain, left), left
+// join binds a join and its sides.
+func (b *binder) join(e *ast.Join, outer *scope) (*rel, error) {
+	l, err := b.from(e.Left, outer)
+	if err != nil {
+		return nil, err
 	}
-	r, err := b.tableExpr(e.LeftExpr, outer)
-	for i := len(chain) - 1; i >= 0 && err == nil; i-- {
-		r, err = b.join(r, chain[i], outer)
+	around := outer
+	if isLateral(e.Right) {
+		around = (&scope{outer: outer, cols: l.cols, place: "FROM"}).around()
 	}
-	return r, err
-}
-
-// join joins l with the right side of e.
-func (b *binder) join(l *rel, e *sqlparser.JoinTableExpr, outer *scope) (*rel, error) {
-	r, err := b.tableExpr(e.RightExpr, outer)
+	r, err := b.from(e.Right, around)
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range tablesOf(r.cols) {
 		if (&scope{cols: l.cols}).hasTable(name) {
-			return nil, b.errorf(b.tableToken(e.RightExpr), "give one of them another name: "+name+" AS x", "two tables in FROM are called %s", name)
+			return nil, b.errorf(start(e.Right), "give one of them another name: "+name+" AS x", "two tables in FROM are called %s", name)
 		}
 	}
-	tok := b.tableToken(e.RightExpr)
-	t, found := b.joins[tok]
-	for ; !found && tok > 0; t, found = b.joins[tok] { // the last JOIN or comma before the right side
-		tok--
-	}
+	tok, t := e.At, joinTypes[e.Kind]
 	width := len(l.cols)
 	if err := b.take(tok, width+len(r.cols)); err != nil {
 		return nil, err
@@ -53,18 +40,40 @@ func (b *binder) join(l *rel, e *sqlparser.JoinTableExpr, outer *scope) (*rel, e
 		both.star = append(both.star, width+i)
 	}
 	switch {
-	case e.Condition.On != nil:
-		n.On, err = b.cond(e.Condition.On, &scope{outer: outer, cols: both.cols, place: "ON"})
-	case t.natural || len(e.Condition.Using) > 0:
+	case e.On != nil:
+		n.On, err = b.cond(e.On, &scope{outer: outer, cols: both.cols, place: "ON"})
+	case t.natural || len(e.Using) > 0:
 		var same []pair
 		if same, err = b.pairs(l, r, e, tok); err == nil {
-			err = b.merge(both, n, same)
+			err = b.merge(both, n, same, t.asOf)
+		}
+	}
+	lateral := around != outer && around.args != nil
+	switch {
+	case err != nil:
+	case lateral && (t.keepRight || t.asOf):
+		err = b.errorf(tok, "", "the right side of a %s JOIN cannot use columns of the left side", strings.ToUpper(e.Kind))
+	case lateral:
+		both.node, err = plan.Lateral(n, around.args, func(err error) error { return b.wrap(tok, "", err) })
+	case t.asOf:
+		if both.node, err = plan.AsOf(n); err != nil {
+			err = b.wrap(tok, "", err)
 		}
 	}
 	if t.kind != plan.Inner {
-		return &rel{node: n, cols: l.cols, star: l.star}, err
+		both.cols, both.star = l.cols, l.star
 	}
 	return both, err
+}
+
+// isLateral reports whether the right side of a join sees the columns of the left side: it has a
+// LATERAL or a function.
+func isLateral(n ast.Node) bool {
+	if j, ok := n.(*ast.Join); ok {
+		return isLateral(j.Left) || isLateral(j.Right)
+	}
+	_, call := n.(*ast.Source).Of.(*ast.Call)
+	return call || n.(*ast.Source).Lateral
 }
 
 // pair is a column of the left side and one of the right side that USING or NATURAL merges. Both
@@ -73,7 +82,7 @@ type pair struct{ left, right, tok int }
 
 // pairs returns the columns that the join e of l and r merges, in the order of l. tok is the word
 // JOIN.
-func (b *binder) pairs(l, r *rel, e *sqlparser.JoinTableExpr, tok int) ([]pair, error) {
+func (b *binder) pairs(l, r *rel, e *ast.Join, tok int) ([]pair, error) {
 	ls, rs := &scope{cols: l.cols}, &scope{cols: r.cols}
 	var ps []pair
 	add := func(name string, at int) error {
@@ -88,9 +97,8 @@ func (b *binder) pairs(l, r *rel, e *sqlparser.JoinTableExpr, tok int) ([]pair, 
 		ps = append(ps, pair{left, len(l.cols) + right, at})
 		return err
 	}
-	for _, c := range e.Condition.Using {
-		at := index(c.String())
-		if err := add(b.value(at), at); err != nil {
+	for _, c := range e.Using {
+		if err := add(c.Name, c.Lo); err != nil {
 			return nil, err
 		}
 	}
@@ -120,22 +128,27 @@ func (b *binder) oneColumn(sc *scope, name string, at int) (int, error) {
 	case ambiguous:
 		return 0, b.ambiguous(sc, name, at)
 	case i < 0:
-		return 0, b.errorf(at, "USING needs columns that both sides have", "there is no column %s in %s", name, strings.Join(tablesOf(sc.cols), ", "))
+		return 0, b.errorf(at, "USING needs columns that both sides have", "there is no column %s in %s", name, cmp.Or(strings.Join(tablesOf(sc.cols), ", "), "one side"))
 	}
 	return i, nil
 }
 
 // merge adds to n that the columns of the pairs are equal. r is the relation of n. Of each pair one
 // column remains, which comes first in *: that of a side whose rows are kept, or a new one if both
-// are. The others can only be used with the names of their tables.
-func (b *binder) merge(r *rel, n *plan.Join, pairs []pair) error {
+// are. The others can only be used with the names of their tables. With asOf, the pair that
+// is named last is compared with >=.
+func (b *binder) merge(r *rel, n *plan.Join, pairs []pair, asOf bool) error {
 	full := n.KeepLeft && n.KeepRight
 	width := len(r.cols)
 	first := make([]int, 0, len(r.star))
 	var equal, merged []plan.Expr
 	for _, p := range pairs {
 		left, right := columnOf(r.cols, p.left), columnOf(r.cols, p.right)
-		eq, err := b.compare("=", left, right, p.tok)
+		sign := "="
+		if asOf && b.kind(p.tok+1) == closed {
+			sign = ">="
+		}
+		eq, err := b.compare(sign, left, right, p.tok)
 		if err != nil {
 			return err
 		}

@@ -1,8 +1,6 @@
 package sql
 
 import (
-	"strings"
-
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -10,7 +8,7 @@ import (
 type joinType struct {
 	kind                plan.JoinKind
 	keepLeft, keepRight bool
-	natural             bool
+	natural, asOf       bool
 }
 
 // joinTypes has the words before JOIN, without OUTER.
@@ -19,6 +17,7 @@ var joinTypes = map[string]joinType{
 	"left": {keepLeft: true}, "right": {keepRight: true}, "full": {keepLeft: true, keepRight: true},
 	"natural": {natural: true}, "natural inner": {natural: true}, "natural left": {natural: true, keepLeft: true},
 	"natural right": {natural: true, keepRight: true}, "natural full": {natural: true, keepLeft: true, keepRight: true},
+	"asof": {asOf: true}, "asof inner": {asOf: true}, "asof left": {asOf: true, keepLeft: true}, "left asof": {asOf: true, keepLeft: true},
 	"semi": {kind: plan.Semi}, "left semi": {kind: plan.Semi},
 	"anti": {kind: plan.Anti}, "left anti": {kind: plan.Anti},
 }
@@ -26,7 +25,9 @@ var joinTypes = map[string]joinType{
 func (t joinType) outer() bool { return t.keepLeft || t.keepRight }
 
 // needsCondition reports whether ON or USING must follow.
-func (t joinType) needsCondition() bool { return !t.natural && (t.outer() || t.kind != plan.Inner) }
+func (t joinType) needsCondition() bool {
+	return !t.natural && (t.outer() || t.asOf || t.kind != plan.Inner)
+}
 
 // isCondition reports whether token i, which follows a table in FROM, starts the condition of a
 // join.
@@ -47,65 +48,4 @@ func (s *source) joinWord(i int) int {
 		return -1
 	}
 	return i
-}
-
-// join writes the words of a join that start at token i, behind a table or a condition in FROM:
-// JOIN with the words before it, ON or USING. It returns 0 if there are none. sqlparser does not
-// know all joins, so it gets one with the same grammar, and the binder looks at Query.joins.
-func (r *rewriter) join(i int) (int, error) {
-	if r.isCondition(i) {
-		r.write(i, r.raw(i), false)
-		return 1, nil
-	}
-	at := r.joinWord(i)
-	if at < 0 {
-		return 0, r.checkAlias(i)
-	}
-	var words []string
-	for j := i; j < at; j++ {
-		words = append(words, strings.ToLower(r.raw(j)))
-	}
-	name, outer := strings.CutSuffix(strings.Join(words, " "), "outer")
-	t, ok := joinTypes[strings.TrimSpace(name)]
-	if !ok || outer && !t.outer() {
-		return 0, r.errorf(i, joinsHint,
-			"there is no %s JOIN", strings.ToUpper(strings.Join(words, " ")))
-	}
-	switch {
-	case t.natural:
-		r.write(at, "natural join", false)
-	case t.needsCondition():
-		r.write(at, "left join", false)
-	default:
-		r.write(at, "join", false)
-	}
-	return at + 1 - i, r.addJoin(at, t)
-}
-
-// addJoin notes the join at token i, a JOIN or a comma in FROM. A table follows.
-func (r *rewriter) addJoin(i int, t joinType) error {
-	r.table = true
-	if r.q.joins[i] = t; len(r.q.joins) > r.maxJoins {
-		return r.errorf(i, storeFirst, "more than %d joins in a statement", r.maxJoins)
-	}
-	return nil
-}
-
-// lacksCondition reports whether a join before token i needs an ON or USING that it does not have.
-func (r *rewriter) lacksCondition(i int) bool {
-	conditions := 0
-	for i--; i >= 0 && r.kind(i) != open && !r.is(i, "from"); i-- {
-		t, join := r.q.joins[i]
-		switch {
-		case r.kind(i) == closed:
-			i = r.mate(i)
-		case r.is(i, "on", "using"):
-			conditions++
-		case join && conditions > 0:
-			conditions--
-		case join && t.needsCondition():
-			return true
-		}
-	}
-	return false
 }

@@ -2,10 +2,9 @@ package sql
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
 
-	"github.com/xwb1989/sqlparser"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
@@ -15,15 +14,15 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// kindAt returns the kind of the constant or parameter that begins at token i, or whose text it is.
+// kindAt returns the kind of the constant or parameter that begins at token i.
 func (b *binder) kindAt(i int) collate.Kind {
-	word := b.typedLiteral[i]
+	word := ""
 	switch {
 	case b.kind(i) == param:
 		return b.params[i].Kind
 	case b.kind(i) == number: // if it is a STRING at all
 		return collate.Kind{Of: column.LongDigits}
-	case word == "" && b.kind(i+1) == text:
+	case b.kind(i+1) == text:
 		word = b.raw(i)
 	}
 	return collate.Kind{Of: castTypes[strings.ToUpper(word)].kind}
@@ -68,32 +67,9 @@ func (b *binder) beside(x plan.Expr) (end func()) {
 	return func() { b.digits = before }
 }
 
-// isZone reports whether AT TIME ZONE begins at token i.
-func (s *source) isZone(i int) bool { return s.is(i, "at") && s.is(i+1, "time") && s.is(i+2, "zone") }
-
-// zoneOperator writes x AT TIME ZONE z as castOperator writes x::type.
-func (r *rewriter) zoneOperator(i int) (int, error) {
-	zone := i + 3
-	if r.kind(zone+1) == dot {
-		zone += 2
-	}
-	if !r.isText(zone) && r.kind(zone) != param && !r.isName(zone) || r.kind(zone+1) == open {
-		return 0, r.errorf(i+3, "", "expected a zone such as 'Europe/Berlin', or a column, after AT TIME ZONE")
-	}
-	r.write(i, "collate", false)
-	r.name(zone)
-	return zone + 1 - i, nil
-}
-
-// atZone binds x AT TIME ZONE z. The zone ends with token tok.
-func (b *binder) atZone(x plan.Expr, tok int, sc *scope) (plan.Expr, error) {
-	var written sqlparser.Expr = sqlparser.NewValArg([]byte(":t" + strconv.Itoa(tok)))
-	if b.isName(tok) {
-		name := &sqlparser.ColName{Name: sqlparser.NewColIdent("t" + strconv.Itoa(tok))}
-		if written = name; b.kind(tok-1) == dot {
-			name.Qualifier.Name = sqlparser.NewTableIdent("t" + strconv.Itoa(tok-2))
-		}
-	}
+// atZone binds x AT TIME ZONE z.
+func (b *binder) atZone(x plan.Expr, written ast.Expr, sc *scope) (plan.Expr, error) {
+	tok := written.Place().Hi
 	zone, err := b.expr(written, sc)
 	if err != nil {
 		return nil, err
@@ -117,11 +93,11 @@ func (b *binder) atZone(x plan.Expr, tok int, sc *scope) (plan.Expr, error) {
 }
 
 // width binds the INTERVAL of TIME_BUCKET as a text such as '15 MINUTE'.
-func (b *binder) width(iv *sqlparser.IntervalExpr, sc *scope) (plan.Expr, error) {
-	unit := index(iv.Unit)
-	if b.isText(unit) {
+func (b *binder) width(iv *ast.Interval, sc *scope) (plan.Expr, error) {
+	unit := iv.Hi
+	if iv.X == nil {
 		return &plan.Const{Value: column.StringValue(b.value(unit))}, nil
 	}
-	n, err := b.constant(iv.Expr, sc)
+	n, err := b.constant(iv.X, sc)
 	return &plan.Const{Value: column.StringValue(n.String() + " " + b.value(unit))}, err
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/xwb1989/sqlparser"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
@@ -16,29 +16,15 @@ import (
 )
 
 // literal binds a literal or parameter.
-func (b *binder) literal(v *sqlparser.SQLVal) (*plan.Const, error) {
-	i := literalIndex(v)
-	if i < 0 {
-		return nil, b.errorf(b.lo, "", "unsupported literal")
-	}
-	x, err := column.Value{}, error(nil)
-	switch kind := b.typedLiteral[i]; {
-	case kind != "" && b.isText(i):
-		x, err = b.dateLiteral(i, kind, b.value(i))
-	case b.is(i, "for"):
-		x = column.IntValue(1) // SUBSTRING(s FOR n) starts at 1
-	case b.kind(i) == word && !b.is(i, "true", "false", "null"):
-		x = column.StringValue(strings.ToUpper(b.raw(i))) // the unit of EXTRACT
-	default:
-		x, err = b.literalAt(i)
-	}
+func (b *binder) literal(v *ast.Literal) (*plan.Const, error) {
+	x, err := b.constantAt(v.Lo)
 	if err != nil {
 		return nil, err
 	}
 	if x.Type != column.String {
 		return &plan.Const{Value: x}, nil
 	}
-	return &plan.Const{Value: x, Kind: b.kindAt(i)}, nil
+	return &plan.Const{Value: x, Kind: b.kindAt(v.Lo)}, nil
 }
 
 // number returns the value of token i, a number, with the given sign.
@@ -110,7 +96,7 @@ func (b *binder) warn(w string) {
 }
 
 // constant binds an argument that must be a constant.
-func (b *binder) constant(e sqlparser.Expr, sc *scope) (column.Value, error) {
+func (b *binder) constant(e ast.Expr, sc *scope) (column.Value, error) {
 	x, err := b.expr(e, sc)
 	if err != nil {
 		return column.Value{}, err
@@ -118,17 +104,17 @@ func (b *binder) constant(e sqlparser.Expr, sc *scope) (column.Value, error) {
 	constant := !plan.VariesPerRow(x)
 	plan.Walk(x, func(x plan.Expr) bool {
 		switch x.(type) {
-		case *plan.Column, *plan.Param, *plan.Subquery, *aggRef:
+		case *plan.Column, *plan.Param, *plan.Subquery, *aggRef, *windowRef:
 			constant = false
 		}
 		return constant
 	})
 	if !constant {
-		return column.Value{}, b.errorf(b.at(e), "", "this argument must be a constant")
+		return column.Value{}, b.errorf(start(e), "", "this argument must be a constant")
 	}
 	v, err := eval.Constant(x)
 	if err != nil {
-		return v, b.wrap(b.at(e), "", err)
+		return v, b.wrap(start(e), "", err)
 	}
 	return v, nil
 }

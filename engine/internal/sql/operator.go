@@ -1,9 +1,7 @@
 package sql
 
 import (
-	"strings"
-
-	"github.com/xwb1989/sqlparser"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
@@ -11,125 +9,46 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// signs has the operators that sqlparser lacks, with one of the same precedence. The binder looks
-// at the sign in the text.
-var signs = map[string]string{"==": "=", "//": "div", "**": "^"}
-
-// operator writes the operator at token i, and returns the number of tokens that it has read.
-func (r *rewriter) operator(i int) (int, error) {
-	sign := r.raw(i)
-	if n := r.anyOf(i); n > 0 {
-		return n, nil
-	}
-	switch {
-	case sign == "::":
-		return r.castOperator(i)
-	case sign == "->" || sign == "->>":
-		return r.jsonOperator(i)
-	case sign == "*" && !r.after:
-		if n, err := r.changedStar(i, i); n > 0 || err != nil {
-			return n, err
-		}
-		r.write(i, sign, true)
-		return 1, nil
-	case sign == "||" && r.dialect == Standard:
-		sign = "|"
-	case r.after && (sign == "~" || sign == "!" && r.isOp(i+1, "~")):
-		return r.tildes(i)
-	case signs[sign] != "":
-		sign = signs[sign]
-	}
-	r.write(i, sign, false)
-	return 1, nil
-}
-
-// tildes writes the operators ~, !~, ~~ and !~~ of PostgreSQL at token i as REGEXP and LIKE. A *
-// after them ignores upper and lower case.
-func (r *rewriter) tildes(i int) (int, error) {
-	at, text := i, ""
-	if r.isOp(at, "!") {
-		at, text = at+1, "not "
-	}
-	at++
-	word := "regexp"
-	if r.isOp(at, "~") && r.tok(at).pos == r.tok(at-1).end {
-		word = "like"
-		at++
-	}
-	if r.isOp(at, "*") {
-		at++ // the binder looks at the sign
-	}
-	r.write(i, text+word, false)
-	return at - i, nil
-}
-
-// ignoresCase reports whether the operator at token i is ILIKE, ~*, ~~* or one of these with a NOT.
-func (s *source) ignoresCase(i int) bool {
-	for s.is(i, "not") || s.isOp(i, "!") || s.isOp(i, "~") {
-		i++
-	}
-	return s.is(i, "ilike") || s.isOp(i, "*") && s.isOp(i-1, "~")
-}
-
-// castOperator writes x::type as x COLLATE t12, where token 12 is the type. This is the only
-// operator of sqlparser that follows its operand, and eau2 does not use it otherwise.
-func (r *rewriter) castOperator(i int) (int, error) {
-	t, end, err := r.parseCastType(i + 1)
-	if err != nil {
-		return 0, err
-	}
-	r.q.castTypes[i+1] = t
-	r.write(i, "collate", false)
-	r.name(i + 1)
-	return end - i, nil
-}
-
-// distinctFrom writes IS [NOT] DISTINCT FROM at token i as <=>, and returns the number of tokens.
-// It returns 0 for any other IS.
-func (r *rewriter) distinctFrom(i int) int {
-	at := i + 1
-	if r.is(at, "not") {
-		at++
-	}
-	if !r.is(at, "distinct") || !r.is(at+1, "from") {
-		return 0
-	}
-	r.write(i, "<=>", false)
-	return at + 2 - i
-}
-
 // binary binds a calculation, ||, and dates with INTERVAL.
-func (b *binder) binary(e *sqlparser.BinaryExpr, sc *scope) (plan.Expr, error) {
-	name := strings.ToUpper(e.Operator)
-	if iv, ok := e.Right.(*sqlparser.IntervalExpr); ok && (name == "+" || name == "-") {
-		return b.shiftDate(shifts[name], e.Left, iv, b.opAfter(e.Left), sc)
+func (b *binder) binary(e *ast.Binary, sc *scope) (plan.Expr, error) {
+	name := e.Op
+	if zone := name == "AT TIME ZONE"; zone || name == "->" || name == "->>" {
+		x, err := b.expr(e.Left, sc)
+		if err != nil {
+			return nil, err
+		}
+		if zone {
+			return b.atZone(x, e.Right, sc)
+		}
+		return b.jsonPart(x, e.Right.(*ast.Literal))
 	}
-	if iv, ok := e.Left.(*sqlparser.IntervalExpr); ok && name == "+" {
-		return b.shiftDate(shifts[name], e.Right, iv, b.opAfter(e.Left), sc)
+	if iv, ok := e.Right.(*ast.Interval); ok && (name == "+" || name == "-") {
+		return b.shiftDate(shifts[name], e.Left, iv, opAfter(e.Left), sc)
 	}
-	args, err := b.exprs([]sqlparser.Expr{e.Left, e.Right}, sc)
+	if iv, ok := e.Left.(*ast.Interval); ok && name == "+" {
+		return b.shiftDate(shifts[name], e.Right, iv, opAfter(e.Left), sc)
+	}
+	args, err := b.exprs([]ast.Expr{e.Left, e.Right}, sc)
 	if err != nil {
 		return nil, err
 	}
 	l, r := args[0], args[1]
-	if name == "|" || name == "^" {
-		switch at := b.opAfter(e.Left); {
-		case b.isOp(at, "**"), name == "^" && b.dialect == Standard:
-			return b.apply(at, "POWER", l, r)
-		case b.isOp(at, "||"):
-			return b.concat(at, l, r)
-		}
+	switch name {
+	case "POWER":
+		return b.apply(opAfter(e.Left), name, l, r)
+	case "||":
+		return b.concat(opAfter(e.Left), l, r)
 	}
 	x, err := plan.ApplyNamed(name, l, r)
 	if err != nil {
-		bound := b.callError(b.opAfter(e.Left), err)
+		bound := b.callError(opAfter(e.Left), err)
 		bound.Msg = "there is no " + l.Type().String() + " " + name + " " + r.Type().String()
 		if name == "+" && l.Type() == column.String && r.Type() == column.String {
 			bound.Hint = joinHint
 		}
 		return nil, bound
 	}
-	return x, b.checkDates(args, b.opAfter(e.Left))
+	return x, b.checkDates(args, opAfter(e.Left))
 }
 
 // checkDates returns an error at token at if a constant operand of + or - is a string, but no date.

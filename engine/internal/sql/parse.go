@@ -55,7 +55,7 @@ func (s *source) statement() (Statement, error) {
 	return p.statement()
 }
 
-// parser reads the statements that sqlparser does not know. i is the current token.
+// parser reads a statement. i is the current token.
 type parser struct {
 	*source
 	i, end int
@@ -133,9 +133,7 @@ func (p *parser) query(usage string) (*Query, error) {
 var firstWords = []string{"SELECT", "WITH", "LOAD", "COPY", "BACKUP", "EXPLAIN", "DESCRIBE", "SUMMARIZE", "SHOW", "CREATE", "INSERT", "DROP", "ALTER", "SET", "KILL", "LEAVE"}
 
 func (p *parser) statement() (Statement, error) {
-	if text, err := p.rewritten(); err != nil {
-		return nil, err
-	} else if text != "" {
+	if text := p.rewritten(); text != "" {
 		return p.instead(text)
 	}
 	if p.kind(0) == open || p.startsQuery(0) {
@@ -185,10 +183,6 @@ func (p *parser) statement() (Statement, error) {
 		return p.insert()
 	case "update", "delete", "truncate", "replace", "merge":
 		return nil, p.change(first)
-	case "pivot":
-		return p.pivot()
-	case "unpivot":
-		return p.unpivot()
 	default:
 		if why := unneeded[first]; why != "" {
 			return &Unneeded{strings.ToUpper(first), why}, nil

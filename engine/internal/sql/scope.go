@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/xwb1989/sqlparser"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -19,6 +19,8 @@ type scope struct {
 	place string // the clause, for messages
 
 	aggs    *aggregates // collects the aggregates; nil if they are not allowed
+	windows *windows    // collects the calls with OVER; nil if they are not allowed
+	over    *over       // of the aggregate that is being bound, or nil
 	inAgg   bool        // inside the arguments of an aggregate
 	filter  plan.Expr   // the condition of FILTER, for the aggregate that it follows, or nil
 	aliases []item      // items of the SELECT list that can be used
@@ -56,20 +58,19 @@ type item struct {
 	tok   int
 	expr  plan.Expr
 
-	written sqlparser.Expr // the expression if it is not bound yet
+	written ast.Expr // the expression if it is not bound yet
 }
 
 // columnName resolves the name of a column, with or without a table.
-func (b *binder) columnName(sc *scope, n *sqlparser.ColName) (plan.Expr, error) {
-	table, at := "", index(n.Name.String())
-	name := b.value(at)
-	if q := index(n.Qualifier.Qualifier.String()); q >= 0 {
-		return nil, b.errorf(q, "write table.column", "eau2 has no databases: only a table can stand before a column")
+func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
+	table, name, at := "", n.Name, n.Hi
+	if len(n.Qualifiers) > 1 {
+		return nil, b.errorf(n.Lo, "write table.column", "eau2 has no databases: only a table can stand before a column")
 	}
-	if q := index(n.Qualifier.Name.String()); q >= 0 {
-		table = b.value(q)
+	if n.Qualifiers != nil {
+		table = n.Qualifiers[0]
 		if !sc.hasTable(table) && !sc.outer.has(table, name) {
-			return nil, b.unknownQualifier(sc, table, name, q)
+			return nil, b.unknownQualifier(sc, table, name, n.Lo)
 		}
 	}
 	i, ambiguous := sc.find(table, name)
@@ -132,6 +133,8 @@ func (b *binder) namedItem(sc *scope, name string, at int) (plan.Expr, error) {
 		switch {
 		case hasAggregate(x) && (sc.inAgg || sc.aggs == nil):
 			return nil, b.errorf(at, "filter in HAVING, or use a derived table", "%s is an aggregate, which cannot be used here", name)
+		case sc.windows == nil && has[*windowRef](x):
+			return nil, b.noWindow(at, name, sc)
 		case plan.VariesPerRow(x):
 			return nil, b.errorf(at, "use a derived table: SELECT … FROM (SELECT …)", "%s would have another value each time that it is used", name)
 		}
@@ -230,6 +233,9 @@ func (b *binder) alias(sc *scope, name string, i, at int) (plan.Expr, error) {
 	}
 	if found == nil {
 		return nil, nil
+	}
+	if sc.windows == nil && has[*windowRef](found.expr) {
+		return nil, b.noWindow(at, name, sc)
 	}
 	return found.expr, nil
 }

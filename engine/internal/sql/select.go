@@ -1,40 +1,35 @@
 package sql
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
-	"github.com/xwb1989/sqlparser"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
 // selectStmt binds a SELECT. It binds the clauses in the order FROM, WHERE, the list, GROUP BY,
-// HAVING, ORDER BY and LIMIT, and adds their operators to the plan.
-func (b *binder) selectStmt(s *sqlparser.Select, outer *scope) (*rel, error) {
-	before, at := b.left, b.selectToken(s)
-	on, list, err := b.splitOn(s.SelectExprs)
-	if err != nil {
-		return nil, err
-	}
-	var in *rel
-	if b.is(at, "values") {
-		in, err = b.values(list)
-		list = sqlparser.SelectExprs{&sqlparser.StarExpr{}}
-	} else if in, err = b.from(s.From, outer); err == nil {
-		in, err = b.sampled(in, at)
+// HAVING, ORDER BY, QUALIFY and LIMIT, and adds their operators to the plan.
+func (b *binder) selectStmt(s *ast.Select, around *ast.Query, outer *scope) (*rel, error) {
+	before := b.left
+	in, err := b.from(s.From, outer)
+	if err == nil {
+		in, err = sampled(in, s.Sample)
 	}
 	if err != nil {
 		return nil, err
 	}
-	sel := &selection{binder: b, stmt: s, on: on, exprs: list, node: in.node, cols: in.cols, shown: in.shown(), outer: outer, at: at, before: before}
-	steps := []func() error{sel.where, sel.list, sel.groupBy, sel.having, sel.orderBy, sel.aggregate, sel.project}
+	sel := &selection{binder: b, stmt: s, around: around, node: in.node, cols: in.cols, shown: in.shown(), outer: outer, at: s.Lo, before: before}
+	sel.windows.named = s.Windows
+	steps := []func() error{sel.where, sel.list, sel.groupBy, sel.having, sel.orderBy, sel.qualify, sel.aggregate, sel.addWindows, sel.project}
 	for _, step := range steps {
 		if err := step(); err != nil {
 			return nil, err
 		}
 	}
-	if err := sel.limit(s.Limit); err != nil {
+	if err := sel.limit(around.Limit); err != nil {
 		return nil, err
 	}
 	sel.dropHidden()
@@ -44,21 +39,22 @@ func (b *binder) selectStmt(s *sqlparser.Select, outer *scope) (*rel, error) {
 // selection is the state of binding one SELECT.
 type selection struct {
 	*binder
-	stmt   *sqlparser.Select
-	on     []sqlparser.Expr      // of DISTINCT ON
-	exprs  sqlparser.SelectExprs // the SELECT list
+	stmt   *ast.Select
+	around *ast.Query // has its ORDER BY and LIMIT
 	outer  *scope
 	at     int // the token SELECT
 	before int // the rest of maxSize before this SELECT
 
-	node    plan.Node // the plan so far
-	cols    []scopeCol
-	shown   []int // the columns of *
-	items   []item
-	aggs    aggregates
-	filter  plan.Expr // the condition of HAVING
-	order   []orderKey
-	visible int // number of columns of the result; node may have more, for ORDER BY
+	node      plan.Node // the plan so far
+	cols      []scopeCol
+	shown     []int // the columns of *
+	items     []item
+	aggs      aggregates
+	filter    plan.Expr // the condition of HAVING
+	windows   windows
+	qualified plan.Expr // the condition of QUALIFY
+	order     []orderKey
+	visible   int // number of columns of the result; node may have more, for ORDER BY
 }
 
 func (s *selection) scope(place string) *scope {
@@ -71,7 +67,7 @@ func (s *selection) where() error {
 	}
 	sc := s.scope("WHERE")
 	sc.named = s.aliases()
-	cond, err := s.cond(s.stmt.Where.Expr, sc)
+	cond, err := s.cond(s.stmt.Where, sc)
 	if err != nil {
 		return err
 	}
@@ -82,9 +78,9 @@ func (s *selection) where() error {
 // aliases returns the aliases of the SELECT list. Their expressions are not bound yet.
 func (s *selection) aliases() []item {
 	var items []item
-	for _, e := range s.exprs {
-		if a, ok := e.(*sqlparser.AliasedExpr); ok && !a.As.IsEmpty() {
-			items = append(items, item{name: s.value(index(a.As.String())), alias: true, written: a.Expr})
+	for _, e := range s.stmt.Items {
+		if e.Alias != nil {
+			items = append(items, item{name: e.Alias.Name, alias: true, written: e.X})
 		}
 	}
 	return items
@@ -93,8 +89,8 @@ func (s *selection) aliases() []item {
 // list binds the SELECT list, and replaces * by columns.
 func (s *selection) list() error {
 	sc := s.scope("the SELECT list")
-	sc.aggs = &s.aggs
-	for _, e := range s.exprs {
+	sc.aggs, sc.windows = &s.aggs, &s.windows
+	for _, e := range s.stmt.Items {
 		sc.named = s.items
 		items, err := s.listItems(e, sc)
 		if err != nil {
@@ -111,31 +107,27 @@ func (s *selection) list() error {
 }
 
 // listItems binds an element of the SELECT list. It returns several items for * and COLUMNS.
-func (s *selection) listItems(e sqlparser.SelectExpr, sc *scope) ([]item, error) {
-	a, ok := e.(*sqlparser.AliasedExpr)
-	if !ok {
-		return s.starColumns(e, sc)
+func (s *selection) listItems(a *ast.Item, sc *scope) ([]item, error) {
+	if star, ok := a.X.(*ast.Star); ok {
+		return s.starColumns(star, sc)
 	}
-	if f, ok := a.Expr.(*sqlparser.FuncExpr); ok && s.isStarCall(index(f.Name.String())) {
-		return s.starColumns(e, sc)
+	if a.Columns != nil {
+		return s.eachColumn(a, sc)
 	}
-	if call := s.findColumns(a.Expr); call != nil {
-		return s.eachColumn(a, call, sc)
-	}
-	x, err := s.expr(a.Expr, sc)
+	x, err := s.expr(a.X, sc)
 	if err != nil {
 		return nil, err
 	}
-	it := item{expr: x, tok: s.binder.at(a.Expr)}
-	if i := index(a.As.String()); i >= 0 {
-		it.name, it.alias = s.value(i), true
-	} else if c, ok := a.Expr.(*sqlparser.ColName); ok {
-		it.name = s.value(index(c.Name.String()))
+	it := item{expr: x, tok: start(a.X)}
+	if a.Alias != nil {
+		it.name, it.alias = a.Alias.Name, true
+	} else if c, ok := a.X.(*ast.Name); ok {
+		it.name = c.Name
 		if col, ok := x.(*plan.Column); ok && strings.EqualFold(it.name, s.cols[col.Index].name) {
 			it.name = s.cols[col.Index].name
 		}
 	} else {
-		it.name = s.textOf(a.Expr)
+		it.name = s.textOf(a.X)
 	}
 	return []item{it}, nil
 }
@@ -150,14 +142,8 @@ func (s *selection) add(it item) error {
 }
 
 // star returns the columns of * or t.* as items.
-func (s *selection) star(e *sqlparser.StarExpr) ([]item, error) {
-	table, tok := "", s.at+1
-	if q := index(e.TableName.Qualifier.String()); q >= 0 {
-		return nil, s.errorf(q, "write table.*", "eau2 has no databases: only a table can stand before *")
-	}
-	if i := index(e.TableName.Name.String()); i >= 0 {
-		table, tok = s.value(i), i
-	}
+func (s *selection) star(e *ast.Star) ([]item, error) {
+	table, tok := e.Table, e.Lo
 	cols := s.shown
 	if table != "" {
 		cols = nil
@@ -187,21 +173,19 @@ func (s *selection) star(e *sqlparser.StarExpr) ([]item, error) {
 
 // ordinal returns the index of the item to which a number in GROUP BY or ORDER BY refers, in
 // parentheses or not. It returns -1 if e is not a number.
-func (s *selection) ordinal(e sqlparser.Expr, clause string) (int, error) {
-	enclosed := false
-	for p, ok := e.(*sqlparser.ParenExpr); ok; p, ok = e.(*sqlparser.ParenExpr) {
-		e, enclosed = p.Expr, true
-	}
-	if u, ok := e.(*sqlparser.UnaryExpr); ok && clause == "ORDER BY" {
-		if v, ok := u.Expr.(*sqlparser.SQLVal); ok && s.kind(literalIndex(v)) == number {
-			s.warn("ORDER BY " + u.Operator + s.raw(literalIndex(v)) + " does not sort: write DESC after the column")
+func (s *selection) ordinal(e ast.Expr, clause string) (int, error) {
+	_, enclosed := e.(*ast.Paren)
+	e = ast.Bare(e)
+	if u, ok := e.(*ast.Unary); ok && clause == "ORDER BY" {
+		if v, ok := u.X.(*ast.Literal); ok && s.kind(v.Hi) == number {
+			s.warn("ORDER BY " + u.Op + s.raw(v.Hi) + " does not sort: write DESC after the column")
 		}
 	}
-	v, ok := e.(*sqlparser.SQLVal)
+	v, ok := e.(*ast.Literal)
 	if !ok {
 		return -1, nil
 	}
-	i := literalIndex(v)
+	i := v.Hi
 	if clause == "ORDER BY" && (s.kind(i) == text || s.kind(i) == param) {
 		s.warn(clause + " " + s.raw(i) + " does not sort: a text or parameter is no column")
 	}
@@ -223,7 +207,7 @@ func (s *selection) having() error {
 	if s.stmt.Having == nil {
 		return nil
 	}
-	e := s.stmt.Having.Expr
+	e := s.stmt.Having
 	sc := s.scope("HAVING")
 	sc.aggs, sc.aliases, sc.order = &s.aggs, s.items, keyFirst
 	cond, err := s.cond(e, sc)
@@ -231,7 +215,7 @@ func (s *selection) having() error {
 		return err
 	}
 	if !s.aggs.grouped && len(s.aggs.list) == 0 {
-		return s.errorf(s.binder.at(e), "use WHERE", "HAVING needs GROUP BY or an aggregate")
+		return s.errorf(start(e), "use WHERE", "HAVING needs GROUP BY or an aggregate")
 	}
 	s.filter = cond
 	return nil
@@ -243,30 +227,35 @@ func (s *selection) aggregate() error {
 	if !s.aggs.grouped && len(s.aggs.list) == 0 {
 		return nil
 	}
-	a := &s.aggs
-	lift := func(e plan.Expr) (plan.Expr, error) { return s.lift(e, a) }
-	var err error
+	var failed error
+	lift := func(e plan.Expr) plan.Expr {
+		x, err := s.lift(e, &s.aggs)
+		failed = cmp.Or(failed, err)
+		return x
+	}
+	s.mapResults(lift)
+	for _, w := range s.windows.list {
+		*w = *plan.MapExprs(w, lift).(*plan.Window)
+	}
+	if s.node = s.aggs.node(s.node); s.filter != nil {
+		s.node = &plan.Filter{Input: s.node, Cond: lift(s.filter)}
+	}
+	return failed
+}
+
+// mapResults applies f to the expressions of the list, of ORDER BY and of QUALIFY.
+func (s *selection) mapResults(f func(plan.Expr) plan.Expr) {
 	for i := range s.items {
-		if s.items[i].expr, err = lift(s.items[i].expr); err != nil {
-			return err
+		s.items[i].expr = f(s.items[i].expr)
+	}
+	for i, k := range s.order {
+		if k.item < 0 {
+			s.order[i].expr = f(k.expr)
 		}
 	}
-	for i := range s.order {
-		if s.order[i].item < 0 {
-			if s.order[i].expr, err = lift(s.order[i].expr); err != nil {
-				return err
-			}
-		}
+	if s.qualified != nil {
+		s.qualified = f(s.qualified)
 	}
-	s.node = a.node(s.node)
-	if s.filter != nil {
-		cond, err := lift(s.filter)
-		if err != nil {
-			return err
-		}
-		s.node = &plan.Filter{Input: s.node, Cond: cond}
-	}
-	return nil
 }
 
 // project adds the SELECT list, DISTINCT and ORDER BY. Keys of ORDER BY that are not in the list
@@ -287,25 +276,25 @@ func (s *selection) project() error {
 			at = indexOf(p.Exprs, k.expr)
 		}
 		if at < 0 {
-			if s.stmt.Distinct != "" {
+			if s.stmt.Distinct {
 				return s.errorf(k.tok, "", "with DISTINCT, ORDER BY can only use what is in the SELECT list")
 			}
 			at = len(p.Exprs)
 			p.Exprs, p.Names = append(p.Exprs, k.expr), append(p.Names, k.expr.String())
 		}
 		x := plan.ColumnFor(p.Exprs[at], at, p.Names[at])
-		if k.on {
+		if k.by == nil {
 			on = append(on, plan.KeyOf(x))
 			continue
 		}
 		s.warnIfUnclear(x)
-		keys = append(keys, k.keys(x)...)
+		keys = append(keys, sortKeys(k.by, x)...)
 	}
 	s.node = p
 	switch {
-	case s.stmt.Distinct != "":
+	case s.stmt.Distinct:
 		s.node = plan.DistinctRows(s.node)
-	case s.on != nil:
+	case s.stmt.On != nil:
 		s.node = firstRows(s.node, keys, on)
 	}
 	if len(keys) > 0 {
@@ -324,13 +313,13 @@ func indexOf(es []plan.Expr, e plan.Expr) int {
 }
 
 // limit adds the LIMIT at the end, or the TOP after SELECT.
-func (s *selection) limit(l *sqlparser.Limit) error {
+func (s *selection) limit(l *ast.Limit) error {
 	var err error
-	if s.startsTop(s.at + 1) {
+	if s.stmt.Top != nil {
 		if l != nil {
-			return s.errorf(s.at+1, "leave out one of them", "a SELECT cannot have TOP and LIMIT")
+			return s.errorf(start(s.stmt.Top)-1, "leave out one of them", "a SELECT cannot have TOP and LIMIT")
 		}
-		l = &sqlparser.Limit{Rowcount: sqlparser.NewValArg([]byte(":t" + strconv.Itoa(s.at+2)))}
+		l = &ast.Limit{Rows: s.stmt.Top}
 	}
 	s.node, err = s.binder.limit(s.node, l, s.outer)
 	return err

@@ -4,62 +4,33 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/xwb1989/sqlparser"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// tableFunction writes a call in FROM as a derived table, (SELECT f(…)), whose first token is f.
-func (r *rewriter) tableFunction(i int) (int, error) {
-	name := strings.ToUpper(r.raw(i))
-	switch name {
-	case "GENERATE_SERIES", "RANGE":
-	case "UNNEST":
-		if list := i + 2; r.isList(list) || r.is(list, "array") && r.isList(list+1) {
-			break
-		}
-		return 0, r.errorf(i, "write the values: UNNEST([1, 2]). For an array x in JSON: JOIN RANGE(100) AS i ON i < JSON_LENGTH(x), and JSON_EXTRACT_STRING(x, '$[' || i || ']')", "UNNEST needs a list")
-	default:
-		if tableLists[strings.ToLower(name)] != nil && r.kind(i+2) == closed { // duckdb_tables()
-			r.name(i)
-			return 3, nil
-		}
-		hint := "a file is read with FROM 'file'; the functions in FROM are GENERATE_SERIES and RANGE"
-		if elsewhere[name] != "" {
-			hint = elsewhere[name]
-		}
-		return 0, r.errorf(i, hint, "unknown function %s in FROM", name)
-	}
-	r.frames = append(r.frames, frame{tok: i, series: true})
-	r.write(i, "( select /*"+strconv.Itoa(i)+"*/", false)
-	r.name(i)
-	r.fn, r.after = strings.ToLower(name), false
-	return 1, nil
-}
-
 // series binds GENERATE_SERIES or RANGE in FROM. A row with the arguments becomes one for each
 // value. The column has the name of the table.
-func (b *binder) series(s *sqlparser.Select, tok int, name string) (*rel, error) {
-	f := strings.ToUpper(b.value(tok))
+func (b *binder) series(call *ast.Call, name string, outer *scope) (*rel, error) {
+	f, tok := call.Name, call.Lo
 	usage := f + "(from, to[, step])"
-	call := s.SelectExprs[0].(*sqlparser.AliasedExpr).Expr.(*sqlparser.FuncExpr)
-	ast, err := b.callArgs(call.Exprs, f, tok)
+	written, err := b.callArgs(call.Args, f, tok)
 	if err != nil {
 		return nil, err
 	}
-	if err := b.wantArgs(tok, 1, 3, ast, usage); err != nil {
+	if err := b.wantArgs(tok, 1, 3, written, usage); err != nil {
 		return nil, err
 	}
 	constant := func(v column.Value) plan.Expr { return &plan.Const{Value: v} }
-	sc := &scope{place: "FROM"}
+	sc := &scope{outer: outer, place: "FROM"}
 	var unit, step plan.Expr
-	if iv, ok := ast[len(ast)-1].(*sqlparser.IntervalExpr); ok {
-		name := b.value(index(iv.Unit))
-		if n, rest, ok := strings.Cut(name, " "); ok { // INTERVAL '1 day'
+	if iv, ok := written[len(written)-1].(*ast.Interval); ok {
+		name := b.value(iv.Hi)
+		if n, rest, _ := strings.Cut(name, " "); iv.X == nil { // INTERVAL '1 day'
 			step, name = constant(column.StringValue(n)), rest
-		} else if step, err = b.expr(iv.Expr, sc); err != nil {
+		} else if step, err = b.expr(iv.X, sc); err != nil {
 			return nil, err
 		}
 		if c, ok := step.(*plan.Const); ok && c.Type() == column.String {
@@ -67,9 +38,9 @@ func (b *binder) series(s *sqlparser.Select, tok int, name string) (*rel, error)
 				step = constant(column.IntValue(n))
 			}
 		}
-		unit, ast = constant(column.StringValue(strings.ToUpper(name))), ast[:len(ast)-1]
+		unit, written = constant(column.StringValue(strings.ToUpper(name))), written[:len(written)-1]
 	}
-	args, err := b.exprs(ast, sc)
+	args, err := b.exprs(written, sc)
 	if err != nil {
 		return nil, err
 	}
@@ -88,7 +59,7 @@ func (b *binder) series(s *sqlparser.Select, tok int, name string) (*rel, error)
 	of, t := function.Series, column.Int
 	if args[0].Type() == column.String {
 		of, t = function.Dates, column.String
-		if unit == nil && len(ast) == 2 {
+		if unit == nil && len(written) == 2 {
 			unit = constant(column.StringValue("DAY"))
 		}
 	}
@@ -109,4 +80,15 @@ func (b *binder) series(s *sqlparser.Select, tok int, name string) (*rel, error)
 		value.Kind.Of = function.KindOfShift(plan.KnownOf([]plan.Expr{args[0], unit}))
 	}
 	return relOf(&plan.Project{Input: flat, Exprs: []plan.Expr{value}, Names: []string{name}}).as(name), nil
+}
+
+// unnest binds UNNEST([1, 2]) in FROM, which has a row for each value.
+func (b *binder) unnest(list *ast.Row, name string) (*rel, error) {
+	r, err := b.values(list.Items)
+	if err != nil {
+		return nil, err
+	}
+	r = r.as(name)
+	r.cols[0].name = name
+	return r, nil
 }

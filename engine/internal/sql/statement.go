@@ -9,7 +9,7 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// Statement is a parsed statement: *Select, *Pivot, *Load, *Copy, *Backup, *Explain, *Describe,
+// Statement is a parsed statement: *Select, *Load, *Copy, *Backup, *Explain, *Describe,
 // *Summarize, *ShowTables, *ShowFunctions, *ShowNodes, *ShowReplicas, *ShowChunks, *ShowQueries,
 // *Kill, *LeaveCluster, *CreateTable, *CreateTableAs, *CreateView, *Insert, *Drop, *Rename,
 // *Unneeded, *SetTimes or *SetDialect.

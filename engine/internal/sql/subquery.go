@@ -2,9 +2,8 @@ package sql
 
 import (
 	"strconv"
-	"strings"
 
-	"github.com/xwb1989/sqlparser"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -17,56 +16,69 @@ func (sc *scope) around() *scope {
 	return &c
 }
 
-// scalarSubquery binds a (SELECT …) that is used as a value.
-func (b *binder) scalarSubquery(e *sqlparser.Subquery, sc *scope) (plan.Expr, error) {
-	if word := b.quantifier(e); word != "" {
-		return nil, b.errorf(b.at(e)-1, "put the comparison in parentheses", "%s (SELECT …) must be the whole right side of a comparison", word)
-	}
+// subquery binds EXISTS, or a (SELECT …) that is used as a value.
+func (b *binder) subquery(e *ast.Subquery, sc *scope) (plan.Expr, error) {
 	around := sc.around()
-	r, err := b.query(e.Select, around)
+	r, err := b.inner(e, around)
 	if err != nil {
 		return nil, err
 	}
+	if e.Exists {
+		return &plan.Subquery{Kind: plan.Exists, Args: around.args, Plan: r.node, T: column.Bool, At: b.placed(e)}, nil
+	}
 	if len(r.cols) != 1 {
-		return nil, b.errorf(b.at(e), "", "a subquery used as a value must have one column, not %s", strconv.Itoa(len(r.cols)))
+		return nil, b.errorf(start(e), "", "a subquery used as a value must have one column, not %s", strconv.Itoa(len(r.cols)))
 	}
 	return &plan.Subquery{Kind: plan.Scalar, Args: around.args, Plan: r.node, T: r.cols[0].t, At: b.placed(e)}, nil
 }
 
+// inner binds the query of a subquery.
+func (b *binder) inner(e *ast.Subquery, around *scope) (*rel, error) {
+	r, err := b.query(e.Query, around)
+	if err == nil && plan.ReadsWorking(r.node) {
+		err = b.errorf(e.Lo, "join it in FROM", "a recursive query cannot use itself in a subquery")
+	}
+	return r, err
+}
+
 // placed returns a function that adds the place of q to an error.
-func (b *binder) placed(q *sqlparser.Subquery) func(error) error {
-	return func(err error) error { return b.wrap(b.at(q), "", err) }
+func (b *binder) placed(q *ast.Subquery) func(error) error {
+	return func(err error) error { return b.wrap(q.Query.Lo, "", err) }
 }
 
-// quantifier returns ANY, SOME or ALL if q follows this word in a comparison, and else "".
-func (b *binder) quantifier(q *sqlparser.Subquery) string {
-	if at := b.at(q); b.isQuantifier(at - 1) {
-		return strings.ToUpper(b.raw(at - 1))
+// quantified binds a comparison with ANY or ALL of the rows of a subquery, or the values of a list.
+func (b *binder) quantified(e *ast.Compare, q *ast.Quantified, sc *scope) (plan.Expr, error) {
+	one, all := *e, q.Word == "ALL"
+	in := all && e.Op == "<>" || !all && e.Op == "="
+	if rows, ok := q.X.(*ast.Subquery); ok { // true for all means false for none
+		if in {
+			one.Op = "="
+		}
+		x, err := b.anyRow(q.Word, one.Op, all && !in, e.Left, rows, sc)
+		return negate(x, all, err)
 	}
-	return ""
-}
-
-// isQuantifier reports whether token i is the ANY, SOME or ALL of x < ANY (SELECT …).
-func (s *source) isQuantifier(i int) bool {
-	return s.is(i, "any", "some", "all") && s.kind(i-1) == op && comparison[s.raw(i-1)] && s.kind(i+1) == open && s.startsQuery(i+2)
-}
-
-// quantified binds x op ANY (SELECT …) and x op ALL (SELECT …). The latter is NOT (NOT (x op y) for
-// any row).
-func (b *binder) quantified(name string, left sqlparser.Expr, q *sqlparser.Subquery, sc *scope) (plan.Expr, error) {
-	all := b.quantifier(q) == "ALL"
-	if all && name == "<>" {
-		x, err := b.anyRow("=", false, left, q, sc)
-		return negate(x, true, err)
+	if in {
+		one.Op, one.Not, one.Right = "IN", all, q.X
+		return b.comparison(&one, sc)
 	}
-	x, err := b.anyRow(name, all, left, q, sc)
-	return negate(x, all, err)
+	var conds []plan.Expr
+	for _, one.Right = range q.X.(*ast.Row).Items {
+		cond, err := b.comparison(&one, sc)
+		if err != nil {
+			return nil, err
+		}
+		conds = append(conds, cond)
+	}
+	if all {
+		return plan.And(conds...), nil
+	}
+	return plan.Or(conds...), nil
 }
 
 // anyRow binds x IN (SELECT …) and other comparisons with any row of a subquery. If not is set,
-// they are negated. x can be a row such as (a, b).
-func (b *binder) anyRow(name string, not bool, left sqlparser.Expr, q *sqlparser.Subquery, sc *scope) (plan.Expr, error) {
-	operands := []sqlparser.Expr{left}
+// they are negated. x can be a row such as (a, b). word is the one before the subquery.
+func (b *binder) anyRow(word, name string, not bool, left ast.Expr, q *ast.Subquery, sc *scope) (plan.Expr, error) {
+	operands := []ast.Expr{left}
 	if t, ok := tuple(left); ok {
 		operands = t
 	}
@@ -75,21 +87,18 @@ func (b *binder) anyRow(name string, not bool, left sqlparser.Expr, q *sqlparser
 	if err != nil {
 		return nil, err
 	}
-	r, err := b.query(q.Select, around)
+	r, err := b.inner(q, around)
 	if err != nil {
 		return nil, err
 	}
 	if len(r.cols) != len(xs) {
-		word, want := b.quantifier(q), "one column"
-		if word == "" {
-			word = "IN"
-		}
+		want := "one column"
 		if len(xs) > 1 {
 			want = count(len(xs), "column")
 		}
-		return nil, b.errorf(b.at(q), "", "%s (SELECT …) needs %s, not %d", word, want, len(r.cols))
+		return nil, b.errorf(start(q), "", "%s (SELECT …) needs %s, not %d", word, want, len(r.cols))
 	}
-	at := b.opAfter(left)
+	at := opAfter(left)
 	cols := plan.ColumnsOf(r.node)
 	for i := range cols {
 		if r.cols[i].null {

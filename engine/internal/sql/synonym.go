@@ -22,17 +22,17 @@ var synonyms = map[string]string{
 }
 
 // rewritten returns another way to write the statement, which has fewer forms, or "".
-func (p *parser) rewritten() (string, error) {
+func (p *parser) rewritten() string {
 	if same := p.synonym(); same != "" {
-		return same, nil
+		return same
 	}
 	if p.is(0, "table") { // TABLE t is FROM t
-		return "FROM " + p.rest(1), nil
+		return "FROM " + p.rest(1)
 	}
 	if p.selectsSeries() {
-		return "SELECT * FROM " + p.rest(1), nil
+		return "SELECT * FROM " + p.rest(1)
 	}
-	return p.pivotInFrom()
+	return ""
 }
 
 // longestSynonym is the largest number of tokens in a key of synonyms.

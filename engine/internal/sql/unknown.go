@@ -1,6 +1,8 @@
 package sql
 
 import (
+	"slices"
+
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/match"
 )
@@ -61,12 +63,13 @@ func nearestFunction(name string) string {
 			add(f.Aliases...)
 		}
 	}
-	for _, a := range function.Aggregates() {
+	for _, a := range slices.Concat(function.Aggregates(), function.Windows) {
 		add(a.Name)
 		add(a.Aliases...)
 	}
 	for n := range forms {
 		add(n)
 	}
+	add(castNames...)
 	return match.Nearest(name, names)
 }

@@ -3,27 +3,22 @@ package sql
 import (
 	"strconv"
 
-	"github.com/xwb1989/sqlparser"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// values binds VALUES (a, b), …, of which the rewriter has made a SELECT of rows, as a table with
-// the columns col0, col1, ….
-func (b *binder) values(list sqlparser.SelectExprs) (*rel, error) {
+// values binds VALUES (a, b), … as a table with the columns col0, col1, ….
+func (b *binder) values(list []ast.Expr) (*rel, error) {
 	v, consts := &plan.Values{}, [][]plan.Expr{}
 	for _, x := range list {
-		a, ok := x.(*sqlparser.AliasedExpr)
-		if !ok || !a.As.IsEmpty() {
-			return nil, b.errorf(b.lo, "", "VALUES takes rows: VALUES (1, 'a'), (2, 'b')")
-		}
-		row, ok := tuple(a.Expr)
+		row, ok := tuple(x)
 		if !ok {
-			row = sqlparser.ValTuple{a.Expr}
+			row = []ast.Expr{x}
 		}
-		at := b.at(a.Expr)
+		at := start(x)
 		if len(consts) > 0 && len(row) != len(consts[0]) {
 			return nil, b.errorf(at, "", "the rows of VALUES need the same number of values: %d and %d", len(consts[0]), len(row))
 		}
@@ -48,8 +43,7 @@ func (b *binder) values(list sqlparser.SelectExprs) (*rel, error) {
 		}
 		t, bad, ok := plan.Unify(all...)
 		if !ok {
-			row, _ := list[bad].(*sqlparser.AliasedExpr)
-			return nil, b.errorf(b.at(row.Expr), "CAST one of them", "column %d of VALUES is %s and %s", i+1, t, all[bad].Type())
+			return nil, b.errorf(start(list[bad]), "CAST one of them", "column %d of VALUES is %s and %s", i+1, t, all[bad].Type())
 		}
 		v.Schema = append(v.Schema, column.Field{Name: "col" + strconv.Itoa(i), Type: t})
 		if t == column.String {
@@ -67,7 +61,7 @@ func (b *binder) values(list sqlparser.SelectExprs) (*rel, error) {
 }
 
 // cell returns a value of VALUES as a constant.
-func (b *binder) cell(e sqlparser.Expr) (plan.Expr, error) {
+func (b *binder) cell(e ast.Expr) (plan.Expr, error) {
 	x, err := b.expr(e, &scope{place: "VALUES"})
 	if err != nil {
 		return nil, err
@@ -80,11 +74,11 @@ func (b *binder) cell(e sqlparser.Expr) (plan.Expr, error) {
 		return closed
 	})
 	if !closed {
-		return nil, b.errorf(b.at(e), "write SELECT … UNION ALL SELECT …", "VALUES takes no subqueries")
+		return nil, b.errorf(start(e), "write SELECT … UNION ALL SELECT …", "VALUES takes no subqueries")
 	}
 	v, err := eval.Constant(x)
 	if err != nil {
-		return nil, b.wrap(b.at(e), "", err)
+		return nil, b.wrap(start(e), "", err)
 	}
 	return &plan.Const{Value: v, Kind: plan.KindOf(x)}, nil
 }

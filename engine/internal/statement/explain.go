@@ -6,8 +6,6 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/distribute"
-	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -17,29 +15,50 @@ import (
 // ANALYZE it runs the query, and adds the number of rows from each operator, the time it took, and
 // the memory for the rows that it kept.
 func (s *statement) explain(st *sql.Explain) (*Result, error) {
-	s.planOnly = !st.Analyze
+	s.planOnly, s.tables.planOnly, s.tables.explains = !st.Analyze, !st.Analyze, true
+	start := time.Now()
 	n, err := s.bind(st.Query)
 	if err != nil {
 		return nil, err
 	}
-	trace := s.Trace()
+	last, total := s.tables.addStep(n), int64(0)
 	if st.Analyze {
-		return s.analyze(n, trace)
+		err = s.runStep(s.ctx, last, func(b *vector.Batch) error {
+			total += int64(b.Len())
+			return nil
+		})
+	}
+	elapsed, columns := time.Since(start), analyzed
+	if !st.Analyze {
+		columns = analyzed[:1:1]
 	}
 	var rows [][]any
-	walkPlan(n, 0, func(n plan.Node, depth int) {
-		text := strings.Repeat("  ", depth) + n.String()
-		if r, ok := n.(*plan.Remote); ok && err == nil {
-			var where string
-			where, err = trace.Planned(s.ctx, r)
-			text += where
+	for _, step := range s.tables.steps {
+		depth := 0
+		if step != last {
+			rows, depth = append(rows, []any{"First, as " + step.name, nil, nil, nil}[:len(columns)]), 1
 		}
-		rows = append(rows, []any{text})
-	})
+		walkPlan(step.plan, depth, func(n plan.Node, depth int) {
+			text := strings.Repeat("  ", depth) + n.String()
+			if st.Analyze {
+				rows = append(rows, step.figures(n, text))
+				return
+			}
+			where := ""
+			if r, ok := n.(*plan.Remote); ok && err == nil {
+				where, err = step.trace.Planned(s.ctx, r)
+			}
+			rows = append(rows, []any{text + where})
+		})
+	}
 	if err != nil {
 		return nil, err
 	}
-	return table(analyzed[:1:1], rows...), nil
+	r := table(columns, rows...)
+	if st.Analyze {
+		r.Message = fmt.Sprintf("%s in %.3f ms on %d threads", plan.Plural(total, "row"), milliseconds(elapsed), s.Options(s.ctx).ThreadCount())
+	}
+	return r, nil
 }
 
 // analyzed are the columns of EXPLAIN ANALYZE. EXPLAIN has the first.
@@ -47,46 +66,24 @@ var analyzed = []column.Field{
 	{Name: "plan", Type: column.String}, {Name: "rows", Type: column.Int}, {Name: "cpu_ms", Type: column.Float}, {Name: "memory", Type: column.Int},
 }
 
-// analyze runs a query for EXPLAIN ANALYZE.
-func (s *statement) analyze(n plan.Node, trace distribute.Trace) (*Result, error) {
-	var stats exec.Stats
-	o := s.Options(s.ctx)
-	o.Stats, o.Remote = &stats, trace
-	running, stop := s.report(s.ctx, n, &o)
-	defer stop()
-	start := time.Now()
-	total := int64(0)
-	err := exec.InOrder(running, n, o, func(b *vector.Batch) error {
-		total += int64(b.Len())
-		return nil
-	})
-	if err != nil {
-		return nil, err
+// figures returns the row of EXPLAIN ANALYZE for an operator of s, whose line is text.
+func (s *step) figures(n plan.Node, text string) []any {
+	if r, ok := n.(*plan.Remote); ok {
+		text += s.trace.Ran(r)
 	}
-	elapsed := time.Since(start)
-	var rows [][]any
-	walkPlan(n, 0, func(n plan.Node, depth int) {
-		text := strings.Repeat("  ", depth) + n.String()
-		if r, ok := n.(*plan.Remote); ok {
-			text += trace.Ran(r)
+	f := s.stats.Node(n)
+	for _, in := range f.Narrowed {
+		values := int64(len(in.List))
+		if in.Set != nil {
+			values = in.Set.Len()
 		}
-		f := stats.Node(n)
-		for _, in := range f.Narrowed {
-			values := int64(len(in.List))
-			if in.Set != nil {
-				values = in.Set.Len()
-			}
-			text += fmt.Sprintf(", narrowed by %s to %s", in.X, plan.Plural(values, "value"))
-		}
-		var memory any // NULL if it took none
-		if b := f.Memory.Load(); b > 0 {
-			memory = b
-		}
-		rows = append(rows, []any{text, f.Rows.Load(), milliseconds(time.Duration(max(0, f.Busy.Load()))), memory})
-	})
-	r := table(analyzed, rows...)
-	r.Message = fmt.Sprintf("%s in %.3f ms on %d threads", plan.Plural(total, "row"), milliseconds(elapsed), o.ThreadCount())
-	return r, nil
+		text += fmt.Sprintf(", narrowed by %s to %s", in.X, plan.Plural(values, "value"))
+	}
+	var memory any // NULL if it took none
+	if b := f.Memory.Load(); b > 0 {
+		memory = b
+	}
+	return []any{text, f.Rows.Load(), milliseconds(time.Duration(max(0, f.Busy.Load()))), memory}
 }
 
 func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }

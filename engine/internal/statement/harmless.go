@@ -23,7 +23,7 @@ func CheckHarmless(ctx context.Context, st sql.Statement) error {
 		return nil
 	}
 	switch st.(type) {
-	case *sql.Select, *sql.Pivot, *sql.Unneeded, *sql.Explain, *sql.Describe, *sql.Summarize,
+	case *sql.Select, *sql.Unneeded, *sql.Explain, *sql.Describe, *sql.Summarize,
 		*sql.ShowTables, *sql.ShowFunctions, *sql.ShowNodes, *sql.ShowReplicas, *sql.ShowChunks:
 		return nil
 	}

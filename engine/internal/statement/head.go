@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -53,7 +52,7 @@ func (s *statement) bindTables(q *sql.Query) (*sql.Bound, error) {
 func (s *statement) headDecides(n plan.Node, warned bool) (decides, more bool) {
 	limit, filtered := (*plan.Limit)(nil), false
 	for at := n; ; at = at.Inputs()[0] {
-		if slices.ContainsFunc(plan.Exprs(at), hasSubquery) {
+		if plan.Subqueries(at) != nil {
 			return false, false
 		}
 		switch at := at.(type) {
@@ -82,20 +81,11 @@ func (s *statement) headDecides(n plan.Node, warned bool) (decides, more bool) {
 	}
 }
 
-func hasSubquery(e plan.Expr) (has bool) {
-	plan.Walk(e, func(e plan.Expr) bool {
-		_, sub := e.(*plan.Subquery)
-		has = has || sub
-		return !has
-	})
-	return has
-}
-
 // returns reports whether n returns so many rows.
 func (s *statement) returns(n plan.Node, rows int64) bool {
-	n, err := s.prepare(s.ctx, n, s.tables)
+	st, err := s.newStep(s.ctx, n, s.tables)
 	if err == nil {
-		err = exec.InOrder(s.ctx, n, s.Options(s.ctx), func(b *vector.Batch) error {
+		err = s.runStep(s.ctx, st, func(b *vector.Batch) error {
 			rows -= int64(b.Len())
 			return nil
 		})

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -30,12 +29,16 @@ func (c *Core) countPercent(ctx context.Context, n plan.Node, tables *Tables) (p
 		return n, nil
 	}
 	count := &plan.Aggregate{Input: l.Input, Aggs: []plan.Agg{{Func: function.Count, T: column.Int}}, Names: []string{"rows"}}
-	run, err := c.prepare(ctx, count, tables)
+	s, err := c.newStep(ctx, count, tables)
 	if err != nil {
 		return nil, err
 	}
 	limit := &plan.Limit{Input: l.Input, Offset: l.Offset}
-	return limit, exec.InOrder(ctx, run, c.Options(ctx), func(b *vector.Batch) error {
+	if tables.planOnly {
+		limit.Limit = int64(min(1+plan.Rows(l.Input)*l.Percent/100, 1e15))
+		return limit, nil
+	}
+	return limit, c.runStep(ctx, s, func(b *vector.Batch) error {
 		limit.Limit = int64(float64(b.Col(0).Value(0).Int) * l.Percent / 100)
 		return nil
 	})

@@ -118,7 +118,7 @@ func (c *Core) prepare(ctx context.Context, n plan.Node, tables *Tables) (plan.N
 func (c *Core) optimize(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
 	n, err := c.countPercent(ctx, n, tables)
 	if err == nil {
-		n, err = c.settle(ctx, n, tables)
+		n, err = c.runShared(ctx, n, true, tables)
 	}
 	if err == nil {
 		n, err = c.runSubqueries(ctx, n, tables)
@@ -127,13 +127,26 @@ func (c *Core) optimize(ctx context.Context, n plan.Node, tables *Tables) (plan.
 		n, err = plan.Unnest(n)
 	}
 	if err == nil {
-		n, err = c.settle(ctx, n, tables) // Unnest writes operators twice
+		n, err = c.runShared(ctx, n, false, tables) // Unnest writes operators twice
 	}
 	if err != nil {
 		return nil, err
 	}
+	n = fold(ctx, n)
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	sample := func(s *plan.Scan) (float64, bool) { return exec.Sample(ctx, s) }
+	if c.Optimize != nil {
+		return c.Optimize(n), ctx.Err()
+	}
+	return plan.OptimizeWith(n, sample), ctx.Err()
+}
+
+// fold replaces the constant expressions of n by their values.
+func fold(ctx context.Context, n plan.Node) plan.Node {
 	long := 0 // constants that were too long, which takes time to find out
-	n = plan.FoldConstants(n, func(e plan.Expr) (column.Value, error) {
+	return plan.FoldConstants(n, func(e plan.Expr) (column.Value, error) {
 		if err := ctx.Err(); err != nil || long > 10 {
 			return column.Value{}, cmp.Or(err, vector.ErrRoom)
 		}
@@ -143,14 +156,6 @@ func (c *Core) optimize(ctx context.Context, n plan.Node, tables *Tables) (plan.
 		}
 		return v, err
 	})
-	if err := ctx.Err(); err != nil {
-		return nil, err
-	}
-	sample := func(s *plan.Scan) (float64, bool) { return exec.Sample(ctx, s) }
-	if c.Optimize != nil {
-		return c.Optimize(n), ctx.Err()
-	}
-	return plan.OptimizeWith(n, sample), ctx.Err()
 }
 
 // runSubqueries replaces the subqueries in the expressions of n by their results, except for those
@@ -174,7 +179,7 @@ func (c *Core) runSubqueries(ctx context.Context, n plan.Node, tables *Tables) (
 	n = plan.MapExprs(n, func(x plan.Expr) plan.Expr {
 		y, err := plan.Map(x, func(x plan.Expr) (plan.Expr, error) {
 			q, ok := x.(*plan.Subquery)
-			if !ok {
+			if !ok || q.Step != "" {
 				return x, nil
 			}
 			if !q.Nested() && needless {
@@ -214,22 +219,25 @@ func (c *Core) runSubquery(ctx context.Context, q *plan.Subquery, tables *Tables
 	case plan.Scalar:
 		n = &plan.Limit{Input: n, Limit: 2}
 	}
-	n, err := c.prepare(ctx, n, tables)
+	s, err := c.newStep(ctx, n, tables)
 	if err != nil {
 		return nil, err
 	}
+	if tables.planOnly {
+		planned := *q
+		planned.Step, planned.Plan = s.name, plan.NewScan(&plan.Pending{Schema: n.Fields()})
+		return &planned, nil
+	}
 	o := c.Options(ctx)
-	running, stop := c.report(ctx, n, &o)
-	defer stop()
 	var values []column.Value
 	var numbers *set.Collector // INTs of an IN, instead of values
 	if q.Kind == plan.InRows && q.X.Type() == column.Int {
-		numbers = set.NewCollector(exec.IntBounds(n))
+		numbers = set.NewCollector(exec.IntBounds(s.plan))
 	}
 	hasNull := false
 	held := int64(0) // bytes of memory for values
 	defer func() { o.Memory.Shrink(held) }()
-	err = exec.InOrder(running, n, o, func(b *vector.Batch) error {
+	err = c.runStep(ctx, s, func(b *vector.Batch) error {
 		if numbers != nil {
 			exec.CollectInts(numbers, b, 0)
 			hasNull = hasNull || slices.Contains(b.Col(0).Null, true)

@@ -306,6 +306,9 @@ func Functions() []FunctionInfo {
 	for _, a := range function.Aggregates() {
 		fs = append(fs, FunctionInfo{a.Name, "aggregate", a.Usage, a.Doc})
 	}
+	for _, w := range function.Windows {
+		fs = append(fs, FunctionInfo{w.Name, "window", w.Usage, w.Doc})
+	}
 	for _, f := range sql.Forms() {
 		name := f.Name
 		if name == "NEG" {

@@ -130,7 +130,7 @@ func (c *Core) Fields(ctx context.Context, text string, args []sql.Arg) (*Result
 			return &Result{Columns: analyzed}, nil
 		}
 		return &Result{Columns: analyzed[:1:1]}, nil
-	case *sql.Pivot, *sql.Describe, *sql.ShowTables, *sql.ShowFunctions, *sql.ShowNodes, *sql.ShowReplicas, *sql.ShowChunks, *sql.ShowQueries:
+	case *sql.Describe, *sql.ShowTables, *sql.ShowFunctions, *sql.ShowNodes, *sql.ShowReplicas, *sql.ShowChunks, *sql.ShowQueries:
 		r, err := c.Run(ctx, st, text, args, &ClientFiles{}) // only it knows them, and it is short
 		if err != nil {
 			return nil, err
@@ -178,13 +178,6 @@ type statement struct {
 }
 
 func (s *statement) run(st sql.Statement) (*Result, error) {
-	if p, ok := st.(*sql.Pivot); ok {
-		q, err := s.pivot(p)
-		if err != nil {
-			return nil, err
-		}
-		st = &sql.Select{Query: q}
-	}
 	if q, ok := st.(*sql.Select); ok {
 		n, err := s.written(q.Query)
 		if err != nil {

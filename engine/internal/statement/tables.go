@@ -33,6 +33,10 @@ type Tables struct {
 	heads  int      // File returns the first rows of large files, from so many bytes, unless it is 0
 	headOf []string // keys of these in named
 
+	explains bool // the statement is EXPLAIN, and wants its steps
+	planOnly bool // they do not run
+	steps    []*step
+
 	noFiles  error    // why File fails, or nil
 	warnings []string // about what was lost when files were read
 }

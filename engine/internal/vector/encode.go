@@ -184,3 +184,28 @@ func (v *Vec) AppendTo(b *column.Builder, lo, hi int) {
 		}
 	}
 }
+
+// Concat returns a new batch with the rows of a and then those of b.
+func Concat(a, b *Batch) *Batch {
+	cols := make([]*Vec, a.Width())
+	for i := range cols {
+		cols[i], _ = concat(a.Col(i).Type, []*Vec{a.Col(i), b.Col(i)}, func() error { return nil })
+	}
+	return NewBatch(a.n+b.n, cols)
+}
+
+// Coded returns the strings of v with a dictionary of their own.
+func (v *Vec) Coded() *column.Array {
+	coded, known := &Vec{Type: column.String, Null: v.Null, Code: make([]uint32, v.Len())}, make(map[string]uint32, v.Len())
+	var texts []string
+	for i, s := range v.Strings() {
+		code, ok := known[s]
+		if !ok {
+			code = uint32(len(texts))
+			known[s], texts = code, append(texts, s)
+		}
+		coded.Code[i] = code
+	}
+	coded.Dict = column.NewDict(texts)
+	return coded.Encode()
+}

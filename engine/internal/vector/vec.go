@@ -256,26 +256,6 @@ func (v *Vec) Gather(src *Vec, sel []int32) {
 	}
 }
 
-// Head makes v the first n rows of src. They share memory, so v is valid until src changes.
-func (v *Vec) Head(src *Vec, n int) {
-	*v = Vec{Type: src.Type, Const: src.Const, Dict: src.Dict}
-	if src.Null != nil {
-		v.Null = src.Null[:n]
-	}
-	switch {
-	case src.Type == column.Bool:
-		v.Bool = src.Bool[:n]
-	case src.Type == column.Int:
-		v.Int = src.Int[:n]
-	case src.Type == column.Float:
-		v.Float = src.Float[:n]
-	case src.Dict != nil:
-		v.Code = src.Code[:n]
-	default:
-		v.Str = src.Str[:n]
-	}
-}
-
 // Clone returns a copy that shares no slice with v (strings and the dictionary are shared).
 func (v *Vec) Clone() *Vec {
 	w := &Vec{Type: v.Type, Const: v.Const, Dict: v.Dict}
@@ -331,4 +311,24 @@ func FirstText(text []string, most int) int {
 		}
 	}
 	return len(text)
+}
+
+// Slice makes v the rows lo to hi of src. They share memory, so v is valid until src changes.
+func (v *Vec) Slice(src *Vec, lo, hi int) {
+	*v = Vec{Type: src.Type, Const: src.Const, Dict: src.Dict}
+	if src.Null != nil {
+		v.Null = src.Null[lo:hi]
+	}
+	switch {
+	case src.Type == column.Bool:
+		v.Bool = src.Bool[lo:hi]
+	case src.Type == column.Int:
+		v.Int = src.Int[lo:hi]
+	case src.Type == column.Float:
+		v.Float = src.Float[lo:hi]
+	case src.Dict != nil:
+		v.Code = src.Code[lo:hi]
+	default:
+		v.Str = src.Str[lo:hi]
+	}
 }

@@ -220,7 +220,7 @@ func TestHeadSharesMemory(t *testing.T) {
 		for i := range rows {
 			rows[i] = i
 		}
-		head.Head(&v, 30)
+		head.Slice(&v, 0, 30)
 		checkColumn(t, fmt.Sprintf("head of layout %d", a.Layout), &head, a, rows)
 	}
 }

@@ -7,6 +7,7 @@ import (
 )
 
 func filters() {
+	function("member", "m, src, set *byte, base, last uint64)", []int{2 | signed, 4 | signed}, 1, member)
 	function("within", "m, src *byte, lo, span, flip uint64)", []int{1, 2, 4, 8}, 1, within)
 	function("withinFloats", "m, src *byte, lo, hi, flip uint64)", only, 1, func(v *variant) {
 		src, lo, hi := v.values("src", 8), v.all(8, argument("lo")), v.all(8, argument("hi"))
@@ -104,4 +105,19 @@ func between(v *variant) {
 	})
 	Store(kept, ReturnIndex(0))
 	Store(below, ReturnIndex(1))
+}
+
+// member has the same code for both widths, because a gather reads one value at a time anyway.
+func member(v *variant) {
+	v.wide, v.bytes = false, 32
+	src, set := v.values("src", v.size), argument("set")
+	base, last, low := v.all(4, argument("base")), v.all(4, argument("last")), v.constant(4, 31)
+	v.wordLoop(8, func() reg.Register {
+		at := v.do(VPSUBD, base, v.load32(src))
+		inside := v.do(VPCMPEQD, at, v.do(VPMINUD, last, at))
+		index, words, r := v.do(VPSRLD, U8(5), at), v.do(v.xor, low, low), GP64()
+		VPGATHERDD(inside, Mem{Base: set, Index: index, Scale: 4}, words)
+		VMOVMSKPS(v.do(VPSLLVD, v.do(three(VPANDN), low, at), words), r.As32())
+		return r
+	}, func(bits, word Op) { ANDQ(bits, word) })
 }

@@ -228,27 +228,14 @@ func (f *top) update(w *Worker, state []uint64, off []uint32) error {
 		}
 	default:
 		for i, o := range off {
-			insertTop(p[o:int(o)+f.k], words[i])
+			kernel.InsertTop(p[o:int(o)+f.k], words[i])
 		}
 	}
 	return nil
 }
 
-// insertTop inserts x into q, which is in descending order, and drops the last word.
-func insertTop(q []uint64, x uint64) {
-	last := len(q) - 1
-	if x <= q[last] {
-		return
-	}
-	for last > 0 && q[last-1] < x {
-		q[last] = q[last-1]
-		last--
-	}
-	q[last] = x
-}
-
 func (f *top) merge(_ *Aggregation, dst, src []uint64) {
 	for _, x := range src[f.at : f.at+f.k] {
-		insertTop(dst[f.at:f.at+f.k], x)
+		kernel.InsertTop(dst[f.at:f.at+f.k], x)
 	}
 }

@@ -66,7 +66,7 @@ func (f *own) update(w *Worker, state []uint64, off []uint32) error {
 }
 
 // state returns the state for a word. If the word is 0, this is a new state of the worker.
-func (f *own) state(w *Worker, word *uint64) (function.State, error) {
+func (f *own) state(w *Worker, word *uint64) (function.PortableState, error) {
 	if *word == 0 {
 		if err := w.memory.Use(f.size); err != nil {
 			return nil, err
@@ -78,7 +78,7 @@ func (f *own) state(w *Worker, word *uint64) (function.State, error) {
 }
 
 // pay takes memory for what the state s has grown.
-func (f *own) pay(w *Worker, s function.State) error {
+func (f *own) pay(w *Worker, s function.PortableState) error {
 	if s, ok := s.(function.GrowingState); ok {
 		if n := s.Grown(); n > 0 {
 			return w.memory.Use(n)
@@ -88,7 +88,7 @@ func (f *own) pay(w *Worker, s function.State) error {
 }
 
 // ownState returns the state for a word that is not 0.
-func (a *Aggregation) ownState(word uint64) function.State {
+func (a *Aggregation) ownState(word uint64) function.PortableState {
 	return a.workers[word>>workerShift].states[word&(1<<workerShift-1)-1]
 }
 

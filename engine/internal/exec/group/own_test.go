@@ -11,7 +11,7 @@ import (
 
 // checksum is an aggregate with its own state type. It returns the sum of a number for each value,
 // plus the number of values.
-var checksum = &function.Aggregate{Name: "CHECKSUM", Args: 1, New: func() function.State { return new(checksumState) }}
+var checksum = &function.Aggregate{Name: "CHECKSUM", Args: 1, New: func() function.PortableState { return new(checksumState) }}
 
 type checksumState int64
 

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
@@ -13,7 +14,7 @@ import (
 func (s *selector) quantile(v []float64, p float64) float64 {
 	k, f := rankOf(p, len(v))
 	lo, hi := s.pair(v, k)
-	return interpolate(lo, hi, f)
+	return function.Interpolate(lo, hi, f)
 }
 
 // rankOf returns where the p-quantile of n sorted values is: at k, and the part f of the way on.
@@ -21,16 +22,6 @@ func rankOf(p float64, n int) (k int, f float64) {
 	at := p * float64(n-1)
 	k = min(int(at), n-1)
 	return k, at - float64(k)
-}
-
-func interpolate(lo, hi, f float64) float64 {
-	if f == 0 || lo == hi {
-		return lo
-	}
-	if d := hi - lo; finite(d) {
-		return lo + d*f
-	}
-	return lo*(1-f) + hi*f
 }
 
 const (
@@ -87,7 +78,7 @@ func (s *selector) quantileOfRuns(runs [][]float64, n int, p float64) (x float64
 		return 0, false
 	}
 	lo, hi := s.pair(near, k-below)
-	return interpolate(lo, hi, f), true
+	return function.Interpolate(lo, hi, f), true
 }
 
 // pair returns the values that would be at k and k+1 if v were sorted. If k is the last, it returns

@@ -4,6 +4,8 @@ import (
 	"math/rand"
 	"slices"
 	"testing"
+
+	"github.com/eau2db/eau2/engine/internal/function"
 )
 
 func TestSelectingAgreesWithSorting(t *testing.T) {
@@ -50,7 +52,7 @@ func TestQuantilesOfRunsAreThoseOfSortedValues(t *testing.T) {
 		var s selector
 		for _, p := range []float64{0, 1e-4, .25, .5, .99, 1} {
 			k, f := rankOf(p, len(v))
-			want := interpolate(sorted[k], sorted[min(k+1, len(v)-1)], f)
+			want := function.Interpolate(sorted[k], sorted[min(k+1, len(v)-1)], f)
 			if got, ok := s.quantileOfRuns(runs, len(v), p); !ok || got != want {
 				t.Errorf("%s, %v: %v, %v, want %v", c.name, p, got, ok, want)
 			}

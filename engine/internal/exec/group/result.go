@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -48,7 +49,7 @@ func (s sum) wide(state []uint64, o uint32) (hi int64, lo uint64) {
 func (s sum) float(state []uint64, o uint32) (x, rest float64) {
 	p := state[s.at+int(o):]
 	if s.kind == floatSum {
-		return twoSum(math.Float64frombits(p[0]), math.Float64frombits(p[1]))
+		return function.TwoSum(math.Float64frombits(p[0]), math.Float64frombits(p[1]))
 	}
 	hi, lo := s.wide(state, o)
 	if hi == int64(lo)>>63 {
@@ -58,7 +59,7 @@ func (s sum) float(state []uint64, o uint32) (x, rest float64) {
 		}
 		return x, rest
 	}
-	return twoSum(float64(hi)*(1<<64), float64(lo))
+	return function.TwoSum(float64(hi)*(1<<64), float64(lo))
 }
 
 type sumResult struct {

@@ -24,7 +24,7 @@ func centered(state []uint64, o uint32, n float64, xy, x, y sum) float64 {
 	prest := math.FMA(a, b, -p) + float64(a*brest) + float64(b*arest)
 	m := p / n
 	mrest := (math.FMA(-m, n, p) + prest) / n
-	d, drest := twoSum(q, -m)
+	d, drest := function.TwoSum(q, -m)
 	c := d + (drest + qrest - mrest)
 	if math.Abs(c) <= 8*n*0x1p-106*max(math.Abs(q), math.Abs(m)) {
 		return 0
@@ -70,7 +70,7 @@ func (s *varResult) emit(_ *reader, state []uint64, off []uint32, out *vector.Ve
 			setNull(out, i)
 			continue
 		}
-		v, ok := deviation(s.agg.Func, max(0, centered(state, o, n, s.squares, s.sum, s.sum)), n)
+		v, ok := function.Deviation(s.agg.Func, max(0, centered(state, o, n, s.squares, s.sum, s.sum)), n)
 		switch {
 		case !ok:
 			setNull(out, i)
@@ -81,22 +81,6 @@ func (s *varResult) emit(_ *reader, state []uint64, off []uint32, out *vector.Ve
 		}
 	}
 	return nil
-}
-
-// deviation returns the variance or the standard deviation of n values. squares is the sum of their
-// squared distances from the mean. ok is false if the result is NULL.
-func deviation(f *function.Aggregate, squares, n float64) (v float64, ok bool) {
-	if f == function.VarSamp || f == function.StddevSamp {
-		if n == 1 {
-			return 0, false
-		}
-		n--
-	}
-	v = squares / n
-	if f == function.StddevSamp || f == function.StddevPop {
-		v = math.Sqrt(v)
-	}
-	return v, true
 }
 
 // momentOf returns the sum, the mean or the deviation of values. ok is false if the result is NULL.
@@ -112,7 +96,7 @@ func momentOf(f *function.Aggregate, v []float64) (x float64, ok bool) {
 		if lo, hi := kernel.MinMax(v); lo != hi {
 			squares = kernel.SumSquares(v, (sum+rest)/n)
 		}
-		return deviation(f, squares, n)
+		return function.Deviation(f, squares, n)
 	}
 }
 
@@ -134,7 +118,7 @@ func (s *corrResult) emit(_ *reader, state []uint64, off []uint32, out *vector.V
 		}
 		xy := centered(state, o, n, s.xy, s.x, s.y)
 		if s.agg.Func != function.Corr {
-			v, ok := covariance(s.agg.Func, xy, n)
+			v, ok := function.Covariance(s.agg.Func, xy, n)
 			if out.Float[i] = v; !ok {
 				setNull(out, i)
 			} else if !finite(v) {
@@ -153,13 +137,4 @@ func (s *corrResult) emit(_ *reader, state []uint64, off []uint32, out *vector.V
 		out.Float[i] = max(-1, min(1, xy/math.Sqrt(xx)/math.Sqrt(yy)))
 	}
 	return nil
-}
-
-// covariance returns the covariance of n pairs. products is the sum of the products of their
-// distances from the means. ok is false if the result is NULL.
-func covariance(f *function.Aggregate, products, n float64) (v float64, ok bool) {
-	if f == function.CovarSamp {
-		n--
-	}
-	return products / max(n, 1), n > 0
 }

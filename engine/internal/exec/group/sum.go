@@ -5,6 +5,7 @@ import (
 	"math/bits"
 
 	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
@@ -146,7 +147,7 @@ func (f *sumFloat) update(w *Worker, state []uint64, off []uint32) error {
 	v := w.summands(f.args[0], f.args).Floats(&w.floatBuf[0])[:len(off)]
 	for i, o := range off {
 		q := p[o : o+2 : o+2]
-		s, e := twoSum(math.Float64frombits(q[0]), v[i])
+		s, e := function.TwoSum(math.Float64frombits(q[0]), v[i])
 		q[0] = math.Float64bits(s)
 		q[1] = math.Float64bits(math.Float64frombits(q[1]) + e)
 	}
@@ -162,16 +163,9 @@ func (f *sumFloat) merge(_ *Aggregation, dst, src []uint64) {
 	addPair(dst[f.at:], math.Float64frombits(src[f.at]), math.Float64frombits(src[f.at+1]))
 }
 
-// twoSum returns the rounded sum of a and b, and the exact rounding error.
-func twoSum(a, b float64) (s, e float64) {
-	s = a + b
-	t := s - a
-	return s, (a - (s - t)) + (b - t)
-}
-
 // addPair adds the sum s and its correction c to the two words of a float sum.
 func addPair(p []uint64, s, c float64) {
-	t, e := twoSum(math.Float64frombits(p[0]), s)
+	t, e := function.TwoSum(math.Float64frombits(p[0]), s)
 	p[0] = math.Float64bits(t)
 	p[1] = math.Float64bits(math.Float64frombits(p[1]) + (e + c))
 }
@@ -235,7 +229,7 @@ func (f *sumProduct) update(w *Worker, state []uint64, off []uint32) error {
 		q := p[o : o+2 : o+2]
 		x := float64(a[i] * b[i])
 		lost := math.FMA(a[i], b[i], -x)
-		s, e := twoSum(math.Float64frombits(q[0]), x)
+		s, e := function.TwoSum(math.Float64frombits(q[0]), x)
 		q[0] = math.Float64bits(s)
 		q[1] = math.Float64bits(math.Float64frombits(q[1]) + (e + lost))
 	}
@@ -249,7 +243,7 @@ func (f *sumProduct) updateOne(w *Worker, rec []uint64) {
 	var sum, lost [4]float64
 	for i, x := range a {
 		p := float64(x * b[i])
-		s, e := twoSum(sum[i&3], p)
+		s, e := function.TwoSum(sum[i&3], p)
 		sum[i&3] = s
 		lost[i&3] += e + math.FMA(x, b[i], -p)
 	}

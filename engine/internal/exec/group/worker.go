@@ -23,7 +23,7 @@ type Worker struct {
 	children []*Worker    // by phase - 1
 	strs     []*stringHandles
 	pool     pool
-	states   []function.State // for accumulators with their own state type
+	states   []function.PortableState // for accumulators with their own state type
 
 	rows  int    // of the current batch
 	seq   uint64 // morsel of the current batch

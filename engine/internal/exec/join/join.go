@@ -22,21 +22,21 @@ type Join struct {
 	threads  int
 	memory   column.Budget
 	taken    atomic.Int64 // bytes of memory
-	keepers  []keeper     // by worker
-	kept     *vector.Batch
+	builders []builder    // by worker
+	build    *vector.Batch
 	index    index
 	on, test *eval.Program // conditions for candidates; nil if there are none
 	missing  [2]*vector.Batch
-	matched  []bitmap // by worker: kept rows that had a match; nil if nobody needs them
+	matched  []bitmap // by worker: build rows that had a match; nil if nobody needs them
 
-	survey                *key.Survey // of the keys; nil if there are none
-	keptKeys, passingKeys *operands
-	equal                 []KeyColumns
+	survey               *key.Survey // of the keys; nil if there are none
+	buildKeys, probeKeys *operands
+	equal                []KeyColumns
 }
 
 // New returns a Join that takes its memory from budget, which may be nil.
 func New(n *plan.Join, threads int, budget column.Budget) *Join {
-	j := &Join{node: n, threads: threads, memory: budget, keepers: make([]keeper, threads)}
+	j := &Join{node: n, threads: threads, memory: budget, builders: make([]builder, threads)}
 	keys, rest := n.Keys()
 	if len(keys) > 0 {
 		j.prepareKeys(keys)
@@ -48,11 +48,11 @@ func New(n *plan.Join, threads int, budget column.Budget) *Join {
 		j.test = eval.Prepare(n.Test)
 	}
 	j.missing = [2]*vector.Batch{nulls(n.Left), nulls(n.Right)}
-	for w := range j.keepers {
-		k := &j.keepers[w]
+	for w := range j.builders {
+		k := &j.builders[w]
 		k.memory = key.NewAccount(budget, what, &j.taken)
 		if j.survey != nil {
-			k.enc = j.keptKeys.encoder(&k.memory)
+			k.enc = j.buildKeys.encoder(&k.memory)
 			k.room = vector.NewRoom(budget, func(b *vector.Batch) error { return j.survey.Add(&k.enc, b) })
 		}
 	}
@@ -60,7 +60,7 @@ func New(n *plan.Join, threads int, budget column.Budget) *Join {
 }
 
 func (j *Join) prepareKeys(keys []plan.JoinKey) {
-	var kept, passing []plan.Expr
+	var build, probe []plan.Expr
 	var types []column.Type
 	var nullSafe []bool
 	for i, k := range keys {
@@ -68,15 +68,15 @@ func (j *Join) prepareKeys(keys []plan.JoinKey) {
 		if j.node.BuildLeft {
 			l, r = r, l
 		}
-		kept, passing = append(kept, r), append(passing, l)
+		build, probe = append(build, r), append(probe, l)
 		types, nullSafe = append(types, l.Type()), append(nullSafe, k.NullSafe)
 		from, fromPlain := r.(*plan.Column)
 		to, toPlain := l.(*plan.Column)
 		if fromPlain && toPlain && !k.NullSafe {
-			j.equal = append(j.equal, KeyColumns{Kept: from.Index, Passing: to.Index, key: i})
+			j.equal = append(j.equal, KeyColumns{Build: from.Index, Probe: to.Index, key: i})
 		}
 	}
-	j.keptKeys, j.passingKeys = newOperands(kept), newOperands(passing)
+	j.buildKeys, j.probeKeys = newOperands(build), newOperands(probe)
 	j.survey = key.NewSurvey(types, nullSafe)
 }
 
@@ -91,15 +91,15 @@ func nulls(n plan.Node) *vector.Batch {
 	return vector.NewBatch(1, row)
 }
 
-// Sides returns the input whose rows are kept, and the one whose rows pass by.
-func Sides(n *plan.Join) (kept, passing plan.Node) {
+// Sides returns the build side and the probe side.
+func Sides(n *plan.Join) (build, probe plan.Node) {
 	if n.BuildLeft {
 		return n.Left, n.Right
 	}
 	return n.Right, n.Left
 }
 
-// Finish makes the kept rows ready for Probers.
+// Finish makes the build rows ready for Probers.
 func (j *Join) Finish(ctx context.Context) error {
 	all := j.batches()
 	n := 0
@@ -111,8 +111,8 @@ func (j *Join) Finish(ctx context.Context) error {
 	}
 	if j.memory != nil {
 		// Until the index is made, there are two copies of the rows.
-		_, kept := j.missingSides()
-		copied := 8 * int64(n) * int64(kept.Width())
+		_, build := j.missingSides()
+		copied := 8 * int64(n) * int64(build.Width())
 		if err := j.memory.Grow(copied, what); err != nil {
 			return err
 		}
@@ -130,8 +130,8 @@ func (j *Join) Finish(ctx context.Context) error {
 		}
 		j.index = x
 	}
-	if j.wantsKept() {
-		if err := j.keepers[0].memory.Use(int64(j.threads+1) * int64(n) / 8); err != nil {
+	if j.wantsBuild() {
+		if err := j.builders[0].memory.Use(int64(j.threads+1) * int64(n) / 8); err != nil {
 			return err
 		}
 		j.matched = make([]bitmap, j.threads)
@@ -139,54 +139,57 @@ func (j *Join) Finish(ctx context.Context) error {
 	return nil
 }
 
-// Settled reports whether the result is known to have no more rows than Read returns, whatever the
-// rows of the other side are.
-func (j *Join) Settled() bool {
-	if j.kept.Len() > 0 {
+// NeedsNoProbe reports whether the result is known to have no more rows than Read returns, whatever
+// the rows of the other side are.
+func (j *Join) NeedsNoProbe() bool {
+	if j.build.Len() > 0 {
 		return false
 	}
-	return !j.keepsPassing() && (j.node.Kind == plan.Inner || j.node.Kind == plan.Semi || j.node.BuildLeft)
+	return !j.keepsProbe() && (j.node.Kind == plan.Inner || j.node.Kind == plan.Semi || j.node.BuildLeft)
 }
 
-// KeyColumns are a column of the kept rows and one of the passing rows that are equal in a match.
+// KeyColumns are a column of the build rows and one of the probe rows that are equal in a match.
 type KeyColumns struct {
-	Kept, Passing int
-	Lo, Hi        int64 // the smallest and the largest kept value of an INT
-	key           int
+	Build, Probe int
+	Lo, Hi       int64 // the smallest and the largest build value of an INT
+	key          int
 }
 
-// Needed returns the kept rows, and the columns that a passing row must share with one of them to
+// Needed returns the build rows, and the columns that a probe row must share with one of them to
 // be of any use. There are none if rows without a match are part of the result.
-func (j *Join) Needed() (kept *vector.Batch, by []KeyColumns) {
-	if j.keepsPassing() {
-		return j.kept, nil
+func (j *Join) Needed() (build *vector.Batch, by []KeyColumns) {
+	if j.keepsProbe() {
+		return j.build, nil
 	}
 	for i := range j.equal {
 		k := &j.equal[i]
 		k.Lo, k.Hi = j.survey.Range(k.key)
 	}
-	return j.kept, j.equal
+	return j.build, j.equal
 }
 
-// keepsPassing reports whether passing rows without a match are part of the result.
-func (j *Join) keepsPassing() bool {
+// keepsProbe reports whether probe rows without a match are part of the result.
+func (j *Join) keepsProbe() bool {
 	if j.node.BuildLeft {
 		return j.node.KeepRight
 	}
 	return j.node.KeepLeft || j.node.Kind == plan.Mark || j.node.Kind == plan.Anti
 }
 
-// wantsKept reports whether Read returns rows.
-func (j *Join) wantsKept() bool {
+// Reusable reports whether new Probers may follow those that are done.
+func (j *Join) Reusable() bool { return !j.wantsBuild() }
+
+// wantsBuild reports whether Read returns rows.
+func (j *Join) wantsBuild() bool {
 	if j.node.BuildLeft {
 		return j.node.KeepLeft || j.node.Kind == plan.Semi || j.node.Kind == plan.Anti
 	}
 	return j.node.KeepRight
 }
 
-// missingSides returns the rows of NULLs that stand for a missing row of the passing side, and of
-// the kept side.
-func (j *Join) missingSides() (passing, kept *vector.Batch) {
+// missingSides returns the rows of NULLs that stand for a missing row of the probe side, and of
+// the build side.
+func (j *Join) missingSides() (probe, build *vector.Batch) {
 	if j.node.BuildLeft {
 		return j.missing[1], j.missing[0]
 	}
@@ -198,14 +201,14 @@ func (j *Join) Release() {
 	if j.memory != nil {
 		j.memory.Shrink(j.taken.Swap(0))
 	}
-	j.kept, j.keepers, j.index, j.matched = nil, nil, nil, nil
+	j.build, j.builders, j.index, j.matched = nil, nil, nil, nil
 }
 
-// combine makes b the rows p of the passing side next to the rows k of the kept side.
-func (j *Join) combine(b, passing *vector.Batch, p []int32, kept *vector.Batch, k []int32) {
+// combine makes b the rows p of the probe side next to the rows k of the build side.
+func (j *Join) combine(b, probe *vector.Batch, p []int32, build *vector.Batch, k []int32) {
 	if j.node.BuildLeft {
-		b.Join(kept, k, passing, p)
+		b.Join(build, k, probe, p)
 	} else {
-		b.Join(passing, p, kept, k)
+		b.Join(probe, p, build, k)
 	}
 }

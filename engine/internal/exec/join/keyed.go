@@ -14,14 +14,14 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// keyed is the index of kept rows by their keys.
+// keyed is the index of build rows by their keys.
 type keyed struct {
-	layout  *key.Layout
-	only    []int32 // if no two rows share a key, the table is this: see newOnly
-	table   table
-	keys    [][]uint64 // packed: the words of the keys, by word and position in the table
-	shift   uint       // packed: the slot is the hash shifted by it
-	passing *operands
+	layout *key.Layout
+	only   []int32 // if no two rows share a key, the table is this: see newOnly
+	table  table
+	keys   [][]uint64 // packed: the words of the keys, by word and position in the table
+	shift  uint       // packed: the slot is the hash shifted by it
+	probe  *operands
 }
 
 // operands are the keys of one side.
@@ -53,7 +53,7 @@ const sparse = 8
 // newKeyed returns the index of the rows of all, which have n rows together.
 func (j *Join) newKeyed(ctx context.Context, all []*vector.Batch, n int) (*keyed, error) {
 	comps := j.survey.Components()
-	x := &keyed{passing: j.passingKeys}
+	x := &keyed{probe: j.probeKeys}
 	slots, _ := key.Slots(comps)
 	if slots != 0 && slots <= min(uint64(sparse*n+1<<16), math.MaxUint32) {
 		x.layout = key.DenseLayout(comps)
@@ -62,7 +62,7 @@ func (j *Join) newKeyed(ctx context.Context, all []*vector.Batch, n int) (*keyed
 		width := max(bits.Len(uint(n)), 1)
 		x.shift, slots = uint(64-width), 1<<width
 	}
-	if err := j.keepers[0].memory.Use(4*int64(slots) + int64(n)*int64(8+16*x.layout.Words)); err != nil {
+	if err := j.builders[0].memory.Use(4*int64(slots) + int64(n)*int64(8+16*x.layout.Words)); err != nil {
 		return nil, err
 	}
 	at := column.MakeHuge[uint32](n)
@@ -78,7 +78,7 @@ func (j *Join) newKeyed(ctx context.Context, all []*vector.Batch, n int) (*keyed
 	g, running := task.WithContext(ctx)
 	for w := range j.threads {
 		g.Go(func() error {
-			enc := &j.keepers[w].enc
+			enc := &j.builders[w].enc
 			row := 0 // the next
 			room := vector.NewRoom(j.memory, func(b *vector.Batch) error {
 				if err := enc.Encode(x.layout, b); err != nil {
@@ -140,9 +140,9 @@ func (x *keyed) slots(enc *key.Encoder, at []uint32) {
 
 func (x *keyed) search(m *key.Account) search {
 	if x.only != nil {
-		return &onlySearch{keyed: x, enc: x.passing.encoder(m)}
+		return &onlySearch{keyed: x, enc: x.probe.encoder(m)}
 	}
-	return &keySearch{keyed: x, enc: x.passing.encoder(m)}
+	return &keySearch{keyed: x, enc: x.probe.encoder(m)}
 }
 
 // keySearch finds the rows with the same key.

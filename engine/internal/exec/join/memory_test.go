@@ -62,13 +62,13 @@ func TestJoinsAskForTheirMemory(t *testing.T) {
 						cols[c].Set(i, value(lo+i))
 					}
 				}
-				if err := j.Keep(lo/vector.Size%2, vector.NewBatch(vector.Size, cols)); err != nil {
+				if err := j.Build(lo/vector.Size%2, vector.NewBatch(vector.Size, cols)); err != nil {
 					t.Fatal(err)
 				}
 			}
-			kept := live() - before
-			if asked := b.taken.Load(); kept > asked+slack {
-				t.Errorf("%s with %d keys: the rows take %d bytes, but the join asked for %d", name, keys, kept, asked)
+			build := live() - before
+			if asked := b.taken.Load(); build > asked+slack {
+				t.Errorf("%s with %d keys: the rows take %d bytes, but the join asked for %d", name, keys, build, asked)
 			}
 			if err := j.Finish(t.Context()); err != nil {
 				t.Fatal(err)

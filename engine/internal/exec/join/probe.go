@@ -11,20 +11,20 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// Prober finds the matches of passing rows, for one worker.
+// Prober finds the matches of probe rows, for one worker.
 type Prober struct {
 	j        *Join
 	push     func(*vector.Batch) error
 	search   search
 	on, test *eval.Evaluator
-	matched  bitmap       // kept rows that had a match; nil if nobody needs them
+	matched  bitmap       // build rows that had a match; nil if nobody needs them
 	room     *vector.Room // for texts in the keys
 	pairRoom *vector.Room // for texts in the conditions
 
-	p, k  []int32      // candidates, and then matches: numbers of passing and of kept rows
+	p, k  []int32      // candidates, and then matches: numbers of probe and of build rows
 	at    int          // the next candidate to look at
-	found []bool       // passing rows that had a match
-	null  []bool       // of a Mark: passing rows with a match for which Test is NULL
+	found []bool       // probe rows that had a match
+	null  []bool       // of a Mark: probe rows with a match for which Test is NULL
 	pairs vector.Batch // candidates with the columns of both sides
 	part  vector.Batch // those for which on is true
 	out   vector.Batch
@@ -37,7 +37,7 @@ var errSecondRow = errors.New("a subquery used as a value returned more than one
 
 // Prober returns the Prober of worker w, which passes its rows to push.
 func (j *Join) Prober(w int, push func(*vector.Batch) error) *Prober {
-	p := &Prober{j: j, push: push, search: j.index.search(&j.keepers[w].memory), zeros: make([]int32, vector.Size)}
+	p := &Prober{j: j, push: push, search: j.index.search(&j.builders[w].memory), zeros: make([]int32, vector.Size)}
 	p.room, p.pairRoom = vector.NewRoom(j.memory, p.probe), vector.NewRoom(j.memory, p.match)
 	if j.on != nil {
 		p.on = j.on.New()
@@ -46,7 +46,7 @@ func (j *Join) Prober(w int, push func(*vector.Batch) error) *Prober {
 		p.test = j.test.New()
 	}
 	if j.matched != nil {
-		p.matched = newBitmap(j.kept.Len())
+		p.matched = newBitmap(j.build.Len())
 		j.matched[w] = p.matched
 	}
 	return p
@@ -86,11 +86,11 @@ func (p *Prober) candidates(b *vector.Batch) error {
 	if !p.inner() && p.on == nil && p.test == nil {
 		return p.matches(p.p, p.k, nil)
 	}
-	passing := p.p
-	if isEach(passing, b.Len()) {
-		passing = nil
+	probe := p.p
+	if isEach(probe, b.Len()) {
+		probe = nil
 	}
-	p.j.combine(&p.pairs, b, passing, p.j.kept, p.k)
+	p.j.combine(&p.pairs, b, probe, p.j.build, p.k)
 	p.pairs.Seq, p.pairs.Stop, p.pairs.Place = b.Seq, b.Stop, b.Place
 	p.at = 0
 	return p.pairRoom.Run(&p.pairs)
@@ -101,7 +101,7 @@ func (p *Prober) inner() bool { return p.j.node.Kind == plan.Inner || p.j.node.K
 
 // match looks at the next candidates, which are the rows of pairs.
 func (p *Prober) match(pairs *vector.Batch) error {
-	rows, kept := p.p[p.at:p.at+pairs.Len()], p.k[p.at:p.at+pairs.Len()]
+	rows, build := p.p[p.at:p.at+pairs.Len()], p.k[p.at:p.at+pairs.Len()]
 	var sel []int32
 	if p.on != nil {
 		var err error
@@ -123,15 +123,15 @@ func (p *Prober) match(pairs *vector.Batch) error {
 	p.at += len(rows) // from here on there is room
 	if p.on != nil {
 		for i, s := range sel {
-			rows[i], kept[i] = rows[s], kept[s]
+			rows[i], build[i] = rows[s], build[s]
 		}
-		rows, kept = rows[:len(sel)], kept[:len(sel)]
+		rows, build = rows[:len(sel)], build[:len(sel)]
 	}
 	if len(rows) == 0 {
 		return nil
 	}
 	if test == nil {
-		return p.matches(rows, kept, pairs)
+		return p.matches(rows, build, pairs)
 	}
 	for i, r := range rows {
 		null := test.IsNull(i)
@@ -142,9 +142,10 @@ func (p *Prober) match(pairs *vector.Batch) error {
 }
 
 // matches notes that rows match, and passes on their pairs if the result has them.
-func (p *Prober) matches(rows, kept []int32, pairs *vector.Batch) error {
+func (p *Prober) matches(rows, build []int32, pairs *vector.Batch) error {
 	kind := p.j.node.Kind
-	if kind != plan.Inner || p.j.keepsPassing() {
+	_, unique := p.search.(*onlySearch)
+	if kind != plan.Inner && (kind != plan.Single || !unique) || p.j.keepsProbe() {
 		for _, r := range rows {
 			if kind == plan.Single && p.found[r] {
 				return errSecondRow
@@ -153,7 +154,7 @@ func (p *Prober) matches(rows, kept []int32, pairs *vector.Batch) error {
 		}
 	}
 	if p.matched != nil {
-		for _, k := range kept {
+		for _, k := range build {
 			p.matched.set(int(k))
 		}
 	}
@@ -182,7 +183,7 @@ func (p *Prober) rest(b *vector.Batch) error {
 		}
 		b.Select(p.rows)
 		return p.push(b)
-	case !p.j.keepsPassing():
+	case !p.j.keepsProbe():
 		return nil
 	}
 	if p.rows = rowsWhere(p.rows, p.found, false); len(p.rows) == 0 {

@@ -5,7 +5,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// bitmap has a bit for each kept row.
+// bitmap has a bit for each build row.
 type bitmap []uint64
 
 func newBitmap(n int) bitmap { return make(bitmap, (n+63)/64) }
@@ -13,25 +13,25 @@ func newBitmap(n int) bitmap { return make(bitmap, (n+63)/64) }
 func (m bitmap) set(i int)      { m[i/64] |= 1 << (i % 64) }
 func (m bitmap) has(i int) bool { return m[i/64]&(1<<(i%64)) != 0 }
 
-// restRows is the number of kept rows that one call of Read looks at.
+// restRows is the number of build rows that one call of Read looks at.
 const restRows = 16 * vector.Size
 
 // Morsels returns the number of morsels that Read has. All Probers must be done.
 func (j *Join) Morsels() int {
-	if !j.wantsKept() {
+	if !j.wantsBuild() {
 		return 0
 	}
-	all := newBitmap(j.kept.Len())
+	all := newBitmap(j.build.Len())
 	for _, m := range j.matched {
 		for i, w := range m {
 			all[i] |= w
 		}
 	}
 	j.matched = []bitmap{all}
-	return (j.kept.Len() + restRows - 1) / restRows
+	return (j.build.Len() + restRows - 1) / restRows
 }
 
-// Read passes on those kept rows of morsel m that are part of the result because they had a match,
+// Read passes on those build rows of morsel m that are part of the result because they had a match,
 // or none.
 func (j *Join) Read(m int, push func(*vector.Batch) error) error {
 	want := j.node.Kind == plan.Semi
@@ -43,15 +43,15 @@ func (j *Join) Read(m int, push func(*vector.Batch) error) error {
 		b := &vector.Batch{}
 		if j.node.Kind == plan.Inner {
 			missing, _ := j.missingSides()
-			j.combine(b, missing, make([]int32, len(rows)), j.kept, rows)
+			j.combine(b, missing, make([]int32, len(rows)), j.build, rows)
 		} else {
-			b.Sub(j.kept, rows)
+			b.Sub(j.build, rows)
 		}
 		err := push(b)
 		rows = rows[:0]
 		return err
 	}
-	for i := m * restRows; i < min((m+1)*restRows, j.kept.Len()); i++ {
+	for i := m * restRows; i < min((m+1)*restRows, j.build.Len()); i++ {
 		if j.matched[0].has(i) != want {
 			continue
 		}

@@ -8,7 +8,7 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// table has the kept rows by slot. The slot of a row is its key, if the possible keys are few, and
+// table has the build rows by slot. The slot of a row is its key, if the possible keys are few, and
 // else the first bits of a hash of the key. The rows of a slot lie side by side, in their order.
 type table struct {
 	start []uint32 // by slot: the first position in rows; an empty slot follows the last

@@ -7,21 +7,22 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// keeper keeps the rows of one worker.
-type keeper struct {
+// builder keeps the rows of one worker.
+type builder struct {
 	batches []*vector.Batch
 	enc     key.Encoder
 	memory  key.Account
 	room    *vector.Room // for texts in the keys
 }
 
-// Keep keeps the rows of b, a batch of worker w.
-func (j *Join) Keep(w int, b *vector.Batch) error {
-	k := &j.keepers[w]
+// Build keeps the rows of b, a batch of worker w.
+func (j *Join) Build(w int, b *vector.Batch) error {
+	k := &j.builders[w]
 	d := b.Retain()
 	d.Stop = b.Stop
 	if err := k.memory.Use(d.Bytes()); err != nil {
@@ -34,20 +35,23 @@ func (j *Join) Keep(w int, b *vector.Batch) error {
 	return k.room.Run(d)
 }
 
-// batches returns the kept batches in the order of the input.
+// batches returns the build batches in the order of the input.
 func (j *Join) batches() (all []*vector.Batch) {
-	for w := range j.keepers {
-		all = append(all, j.keepers[w].batches...)
-		j.keepers[w].batches = nil
+	for w := range j.builders {
+		all = append(all, j.builders[w].batches...)
+		j.builders[w].batches = nil
 	}
 	slices.SortStableFunc(all, func(a, b *vector.Batch) int { return cmp.Compare(a.Seq, b.Seq) })
 	return all
 }
 
-// gather makes one batch of all kept rows, of which there are n.
+// mostCoded is the number of rows up to which texts get a dictionary if each has several matches.
+const mostCoded = 1 << 18
+
+// gather makes one batch of all build rows, of which there are n.
 func (j *Join) gather(ctx context.Context, all []*vector.Batch, n int) error {
-	kept, _ := Sides(j.node)
-	fields := kept.Fields()
+	build, _ := Sides(j.node)
+	fields := build.Fields()
 	arrays, vecs := make([]*column.Array, len(fields)), make([]*vector.Vec, len(fields))
 	g, ctx := task.WithContext(ctx)
 	g.SetLimit(j.threads)
@@ -55,12 +59,15 @@ func (j *Join) gather(ctx context.Context, all []*vector.Batch, n int) error {
 		g.Go(func() error {
 			var err error
 			arrays[i], vecs[i], err = vector.Gather(all, i, f.Type, ctx.Err)
+			if vecs[i] != nil && n > 0 && n <= mostCoded && vecs[i].TextLen() <= 64*mostCoded && plan.Rows(j.node) >= 3*float64(n) {
+				arrays[i], vecs[i] = vecs[i].Coded(), nil // cheaper to pass on, and to group by
+			}
 			return err
 		})
 	}
 	if err := g.Wait(); err != nil {
 		return err
 	}
-	j.kept = vector.NewRows(n, arrays, vecs)
+	j.build = vector.NewRows(n, arrays, vecs)
 	return nil
 }

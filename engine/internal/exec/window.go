@@ -1,0 +1,30 @@
+package exec
+
+import (
+	"context"
+
+	"github.com/eau2db/eau2/engine/internal/exec/window"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+)
+
+// window keeps all rows of the input of n, and then passes them on with the results of its calls.
+func (q *query) window(n *plan.Window, s sink) error {
+	w, columns := window.New(n, q.threads, q.memory(n))
+	keep := &projectSink{columns, q.opt.Memory, eachSink(w.Keep)}
+	return q.broken(n, n.Input, windowed{keep, w}, s)
+}
+
+// windowed is the breaker of a plan.Window.
+type windowed struct {
+	sink
+	w *window.Window
+}
+
+func (b windowed) finish(ctx context.Context) error { return b.w.Finish(ctx) }
+func (b windowed) morsels() int                     { return b.w.Morsels() }
+func (b windowed) release()                         { b.w.Release() }
+
+func (b windowed) read(_ context.Context, _, m int, push func(*vector.Batch) error) error {
+	return b.w.Read(m, push)
+}

@@ -1,0 +1,76 @@
+package window
+
+import (
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+)
+
+// picks reports whether pick computes c.
+func picks(c *plan.WindowCall) bool { return c.Func.OnlyOver() && c.Func.Picks() }
+
+// pick sets from to the rows whose values LAG, FIRST_VALUE and the like return.
+func (r *run) pick() {
+	c, rows := r.call, r.numbers // those that count
+	var counts counter
+	if c.Only != nil {
+		counts, rows = r.counterOf(r.values(c.Only)), make([]int32, 0, len(rows))
+		for i, row := range r.numbers {
+			if counts.has(int32(i)) {
+				rows = append(rows, row)
+			}
+		}
+	}
+	r.from = r.sized(r.from)
+	fill(r.from, -1)
+	var n *vector.Vec
+	if len(c.Args) == 2 {
+		n = r.values(c.Args[1])
+	}
+	if !c.Func.Framed() {
+		r.neighbours(n, counts, rows)
+		return
+	}
+	for i, frame := range r.pieces {
+		k := int64(1)
+		if c.Func == function.LastValue {
+			k = int64(counts.in(frame))
+		} else if n != nil && n.IsNull(int(i)) {
+			continue
+		} else if n != nil {
+			k = n.Int[i]
+		}
+		for ; k > 0 && len(frame) > 0; frame = frame[1:] {
+			has := int64(counts.in(frame[:1]))
+			if k <= has {
+				r.from[i] = rows[int64(counts.before(frame[0].lo))+k-1]
+			}
+			k -= has
+		}
+	}
+}
+
+// neighbours is pick for LAG and LEAD.
+func (r *run) neighbours(n *vector.Vec, counts counter, rows []int32) {
+	sign := int64(1)
+	if r.call.Func == function.Lag {
+		sign = -1
+	}
+	for lo, hi := range r.partitions {
+		first, end := int64(counts.before(lo)), int64(counts.before(hi))
+		for i := lo; i < hi; i++ {
+			by := sign * min(max(n.Int[i], -plan.Unbounded), plan.Unbounded)
+			at := int64(counts.before(i)) + by
+			if by > 0 {
+				at = int64(counts.before(i+1)) + by - 1
+			}
+			switch {
+			case n.IsNull(int(i)):
+			case by == 0:
+				r.from[i] = r.numbers[i]
+			case first <= at && at < end:
+				r.from[i] = rows[at]
+			}
+		}
+	}
+}

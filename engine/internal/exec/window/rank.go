@@ -1,0 +1,59 @@
+package window
+
+import (
+	"fmt"
+
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/vector"
+)
+
+// rank computes a function that numbers rows.
+func (r *run) rank() {
+	f, out := r.call.Func, &r.out
+	switch f {
+	case function.RowNumber:
+		for lo, hi := range r.partitions {
+			for i := lo; i < hi; i++ {
+				out.Int[i] = int64(i - lo + 1)
+			}
+		}
+		return
+	case function.Ntile:
+		r.tiles(r.values(r.call.Args[0]))
+		return
+	}
+	for starts := range r.groups {
+		first, n := starts[0], starts[len(starts)-1]-starts[0]
+		for g, hi := range starts[1:] {
+			switch lo := starts[g]; f {
+			case function.Rank:
+				fill(out.Int[lo:hi], int64(lo-first+1))
+			case function.DenseRank:
+				fill(out.Int[lo:hi], int64(g+1))
+			case function.PercentRank:
+				fill(out.Float[lo:hi], float64(lo-first)/float64(max(n-1, 1)))
+			case function.CumeDist:
+				fill(out.Float[lo:hi], float64(hi-first)/float64(n))
+			}
+		}
+	}
+}
+
+// tiles computes NTILE. The first tiles have one row more than the others.
+func (r *run) tiles(tiles *vector.Vec) {
+	for lo, hi := range r.partitions {
+		for i, n := int(lo), int64(hi-lo); i < int(hi); i++ {
+			switch k, at := tiles.Int[i], int64(i)-int64(lo); {
+			case tiles.IsNull(i):
+				r.out.SetNull(i)
+			case k < 1:
+				r.fail(fmt.Errorf("the number of groups must be at least 1, not %d", k))
+				return
+			case at < n%k*(n/k+1):
+				r.out.Int[i] = at/(n/k+1) + 1
+			default:
+				r.out.Int[i] = (at-n%k)/(n/k) + 1
+			}
+		}
+	}
+}

@@ -1,0 +1,147 @@
+package window
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/kernel"
+)
+
+func (r *run) newState() function.State { return r.call.Func.NewState(r.call.Param, r.call.Separator) }
+
+// forStates returns the arguments as function.State.Add wants them.
+func (r *run) forStates(args []*vector.Vec) []*vector.Vec {
+	for i, v := range args {
+		if v.Dict != nil {
+			args[i] = &vector.Vec{Type: column.String, Str: v.Strings()}
+		}
+	}
+	if r.call.Func.Ordered {
+		positions := vector.Make(column.Int, len(r.entries))
+		for i := range positions.Int {
+			positions.Int[i] = int64(i)
+		}
+		args = append(args, positions)
+	}
+	return args
+}
+
+// merge computes an aggregate whose states are small, by merging those of parts of the frames.
+func (r *run) merge(args []*vector.Vec, counts counter) {
+	args = r.forStates(args)
+	add := func(s function.State, i int32) function.State {
+		if counts.has(i) && !r.stopped(i) && r.err == nil {
+			if s == nil {
+				s = r.newState()
+			}
+			r.fail(s.Add(args, int(i)))
+		}
+		return s
+	}
+	plus := func(a, b function.State) function.State {
+		if a == nil || b == nil {
+			return cmp.Or(a, b)
+		}
+		s := r.newState()
+		s.Merge(a)
+		s.Merge(b)
+		return s
+	}
+	slide(r, counts, monoid[function.State]{add, plus}, func(i int, s function.State, _ int32) {
+		if r.err == nil {
+			r.fail(s.Result(&r.out, i))
+		}
+	})
+}
+
+// recompute computes any aggregate. It adds rows to a state as long as the frames only grow, and
+// else begins with a new one.
+func (r *run) recompute(args []*vector.Vec, counts counter) {
+	var ids, seen []int32 // for DISTINCT: the last state that got each value
+	if r.call.Distinct {
+		ids, seen = r.identify(args, counts), make([]int32, len(r.entries))
+	}
+	args, order := r.forStates(args), r.innerOrder()
+	var state function.State
+	var last [3]span
+	var rows []int32
+	states, held := int32(0), 0
+	for i, frame := range r.pieces {
+		n := counts.in(frame)
+		if n == 0 {
+			r.out.Set(int(i), column.Null(r.call.T))
+			state = nil
+			continue
+		}
+		if state != nil && slices.Equal(frame, last[:len(frame)]) {
+			r.out.Set(int(i), r.out.Value(int(i-1)))
+			continue
+		}
+		done := last[0].hi
+		if state == nil || len(frame) > 1 || order != nil || frame[0].lo != last[0].lo || frame[0].hi < done {
+			r.shrink(held)
+			state, states, done, held = r.newState(), states+1, 0, 0
+		}
+		rows = rows[:0]
+		for k, s := range frame {
+			for row := max(s.lo, done); row < s.hi; row++ {
+				if counts.has(row) {
+					rows = append(rows, row)
+				}
+			}
+			last[k] = s
+		}
+		if order != nil {
+			r.fail(kernel.SortFunc(rows, r.ctx.Err, order))
+		}
+		for _, row := range rows {
+			if ids != nil && seen[ids[row]] == states {
+				continue
+			} else if ids != nil {
+				seen[ids[row]] = states
+			}
+			if r.fail(r.ctx.Err()) || r.fail(state.Add(args, int(row))) || r.fail(r.pay(state, &held)) {
+				return
+			}
+		}
+		if r.fail(state.Result(&r.out, int(i))) || r.call.T == column.String && r.fail(r.grow(len(r.out.Str[i]))) {
+			return
+		}
+	}
+	r.shrink(held)
+}
+
+// pay takes memory for what a state has grown, and adds it to held.
+func (r *run) pay(state function.State, held *int) error {
+	if s, ok := state.(function.GrowingState); ok {
+		if n := int(s.Grown()); n > 0 {
+			*held += n
+			return r.grow(n)
+		}
+	}
+	return nil
+}
+
+// innerOrder returns the comparison of two rows by the ORDER BY in the call, or nil if it has none.
+func (r *run) innerOrder() func(a, b int32) int {
+	var keys []*vector.Vec
+	for _, k := range r.call.OrderBy {
+		keys = append(keys, r.values(k.Expr))
+	}
+	if keys == nil {
+		return nil
+	}
+	return func(a, b int32) int {
+		for k, v := range keys {
+			if c := v.Value(int(a)).Compare(v.Value(int(b))); c != 0 && r.call.OrderBy[k].Desc {
+				return -c
+			} else if c != 0 {
+				return c
+			}
+		}
+		return cmp.Compare(a, b)
+	}
+}

@@ -1,0 +1,245 @@
+package window
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"sync/atomic"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// what is the name of the operator in errors about memory.
+const what = "a window function"
+
+// Window is a running plan.Window.
+type Window struct {
+	node    *plan.Window // its expressions are constants, or columns of the batches
+	width   int          // columns of the input, which come first
+	threads int
+	memory  column.Budget
+	taken   atomic.Int64
+
+	kept    [][]*vector.Batch // by worker
+	batches []*vector.Batch   // all, in the order of the input
+	first   []int             // the number of the first row of each, and then the number of all rows
+	columns map[int]whole     // those that the calls read
+	results []result          // by call
+	partial bool              // only some rows have results; the others have 0
+}
+
+// whole is a column of all rows.
+type whole struct {
+	array *column.Array
+	vec   *vector.Vec // if there is no array
+}
+
+// result has the values of a call by row, or for a call that picks, the rows to take them from.
+type result struct {
+	values *vector.Vec
+	from   []int32 // -1 for NULL
+}
+
+// New returns a Window, and the expressions over the input of n that Keep wants as columns.
+func New(n *plan.Window, threads int, memory column.Budget) (*Window, []plan.Expr) {
+	columns := plan.ColumnsOf(n.Input)
+	w := &Window{width: len(columns), threads: threads, memory: memory, kept: make([][]*vector.Batch, threads)}
+	w.node = plan.MapExprs(n, func(e plan.Expr) plan.Expr {
+		switch e.(type) {
+		case *plan.Const, *plan.Column:
+			return e
+		}
+		i := slices.IndexFunc(columns, func(c plan.Expr) bool { return plan.Equal(c, e) })
+		if i < 0 {
+			i, columns = len(columns), append(columns, e)
+		}
+		return plan.ColumnFor(e, i, e.String())
+	}).(*plan.Window)
+	return w, columns
+}
+
+// grow takes memory until Release or shrink.
+func (w *Window) grow(bytes int) error {
+	err := w.memory.Grow(int64(bytes), what)
+	if err == nil {
+		w.taken.Add(int64(bytes))
+	}
+	return err
+}
+
+func (w *Window) shrink(bytes int) {
+	w.memory.Shrink(int64(bytes))
+	w.taken.Add(-int64(bytes))
+}
+
+// Release gives back the memory.
+func (w *Window) Release() { w.memory.Shrink(w.taken.Swap(0)) }
+
+// Keep keeps the rows of b, a batch of a worker.
+func (w *Window) Keep(worker int, b *vector.Batch) error {
+	b = b.Retain()
+	w.kept[worker] = append(w.kept[worker], b)
+	bytes := 0
+	for i := range b.Width() {
+		if _, _, _, stored := b.Array(i); !stored {
+			bytes += 12*b.Len() + int(b.Col(i).TextLen())
+		}
+	}
+	return w.grow(bytes + 256*b.Width())
+}
+
+func (w *Window) rows() int { return w.first[len(w.batches)] }
+
+// Finish computes the calls. All workers must be done.
+func (w *Window) Finish(ctx context.Context) error {
+	w.batches, w.first = slices.Concat(w.kept...), []int{0}
+	slices.SortStableFunc(w.batches, func(a, b *vector.Batch) int { return cmp.Compare(a.Seq, b.Seq) })
+	for i, b := range w.batches {
+		w.first = append(w.first, w.first[i]+b.Len())
+	}
+	switch n := w.rows(); {
+	case n == 0:
+		w.batches = nil
+		return nil
+	case n >= math.MaxInt32:
+		return fmt.Errorf("%s cannot keep %d rows at once", what, n)
+	}
+	sorted, err := w.sorted(ctx)
+	if err == nil {
+		err = w.prepare(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	defer w.shrink(entryBytes * len(sorted))
+	w.partial = len(sorted) < w.rows()
+	runs, workers := runsOf(sorted), make([]run, w.threads)
+	return w.each(ctx, len(runs), func(ctx context.Context, worker, i int) error {
+		return workers[worker].compute(ctx, w, runs[i])
+	})
+}
+
+// prepare gathers the columns that the calls read, and makes room for their results.
+func (w *Window) prepare(ctx context.Context) (err error) {
+	read := plan.Exprs(&plan.Window{Calls: w.node.Calls})
+	for _, c := range w.node.Calls {
+		if c.Frame.From.Value != nil || c.Frame.To.Value != nil {
+			read = append(read, w.node.Order[len(w.node.Order)-1].Expr)
+		}
+		if err := w.grow(9 * w.rows()); err != nil {
+			return err
+		}
+		var r result
+		if picks(&c) {
+			r.from = column.MakeHuge[int32](w.rows())
+		} else if r.values = vector.Make(c.T, w.rows()); !c.Func.Counts && len(c.Args) > 0 {
+			r.values.Nulls()
+		}
+		w.results = append(w.results, r)
+	}
+	w.columns = map[int]whole{}
+	for _, e := range read {
+		c, ok := e.(*plan.Column)
+		if !ok || w.columns[c.Index] != (whole{}) {
+			continue
+		}
+		var all whole
+		if err = w.grow(16 * w.rows()); err == nil {
+			all.array, all.vec, err = vector.Gather(w.batches, c.Index, c.T, ctx.Err)
+		}
+		if w.columns[c.Index] = all; err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// load sets v to the values of e in some rows.
+func (w *Window) load(v *vector.Vec, e plan.Expr, rows []int32) {
+	if c, ok := e.(*plan.Const); ok {
+		v.Fill(c.Value, len(rows))
+	} else if all := w.columns[e.(*plan.Column).Index]; all.array != nil {
+		vector.Load(v, all.array, 0, len(rows), rows)
+	} else {
+		v.Gather(all.vec, rows)
+	}
+}
+
+// each calls f for the numbers below n, with all workers, until one returns an error.
+func (w *Window) each(ctx context.Context, n int, f func(ctx context.Context, worker, i int) error) error {
+	var next atomic.Int64
+	g, ctx := task.WithContext(ctx)
+	for worker := range min(w.threads, n) {
+		g.Go(func() (err error) {
+			for i := int(next.Add(1)) - 1; i < n && err == nil; i = int(next.Add(1)) - 1 {
+				if err = ctx.Err(); err == nil {
+					err = f(ctx, worker, i)
+				}
+			}
+			return err
+		})
+	}
+	return g.Wait()
+}
+
+// morselBatches is the number of batches that a worker takes at a time.
+const morselBatches = 16
+
+// Morsels returns the number of morsels that Read has.
+func (w *Window) Morsels() int { return (len(w.batches) + morselBatches - 1) / morselBatches }
+
+// Read passes on the rows of morsel m.
+func (w *Window) Read(m int, push func(*vector.Batch) error) error {
+	cols, from := make([]*vector.Vec, w.width+len(w.results)), make([]int, w.width+len(w.results))
+	for i := range cols {
+		if from[i] = i; i >= w.width {
+			cols[i] = &vector.Vec{}
+		}
+	}
+	var out vector.Batch
+	rows := make([]int32, vector.Size)
+	for i := m * morselBatches; i < min((m+1)*morselBatches, len(w.batches)); i++ {
+		lo, hi := w.first[i], w.first[i+1]
+		for k, r := range w.results {
+			if v := cols[w.width+k]; r.from == nil {
+				v.Slice(r.values, lo, hi)
+			} else {
+				w.picked(v, w.node.Calls[k].Args[0], r.from[lo:hi], rows[:hi-lo])
+			}
+		}
+		if out.Project(w.batches[i], cols, from); w.partial {
+			n := 0
+			for row, rank := range cols[w.width].Int {
+				rows[n] = int32(row)
+				n += int(uint64(-rank) >> 63)
+			}
+			out.Select(rows[:n])
+		}
+		if out.Len() == 0 {
+			continue
+		}
+		if err := push(&out); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// picked sets v to the values of e in the rows from. rows is as long, and is overwritten.
+func (w *Window) picked(v *vector.Vec, e plan.Expr, from, rows []int32) {
+	for i, row := range from {
+		rows[i] = max(row, 0)
+	}
+	w.load(v, e, rows)
+	v.Const = false
+	for i, row := range from {
+		if row < 0 {
+			v.SetNull(i)
+		}
+	}
+}

@@ -1,0 +1,186 @@
+package function
+
+import (
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
+)
+
+// NewState returns the state of f without rows. p and separator are for the functions that take
+// them. It returns nil for LARGEST and SMALLEST, which have several results.
+//
+// These states define the aggregates. Groups and windows have faster ways for the most common ones,
+// which tests compare with them. States of GROUP_CONCAT must be merged in the order of their rows.
+func (f *Aggregate) NewState(p float64, separator string) State {
+	switch f {
+	case Largest, Smallest:
+		return nil
+	case Count, Sum, Avg:
+		return &total{of: f}
+	case Min, BoolAnd, Max, BoolOr:
+		return &outermost{best{greatest: f == Max || f == BoolOr}}
+	case AnyValue:
+		return &best{}
+	case StddevPop, StddevSamp, VarPop, VarSamp, CovarPop, CovarSamp, Corr:
+		return &spread{of: f}
+	case ApproxCountDistinct:
+		return newTally(func(s *tally) (column.Value, error) { return column.IntValue(int64(len(s.rows))), nil })()
+	case Quantile:
+		return &quantile{p: p}
+	case GroupConcat:
+		return &joined{separator: separator}
+	}
+	return f.New()
+}
+
+// floatAt returns value i of INTs or FLOATs.
+func floatAt(v *vector.Vec, i int) float64 {
+	if v.Type == column.Int {
+		return float64(v.Int[i])
+	}
+	return v.Float[i]
+}
+
+// total is the state of COUNT, SUM and AVG.
+type total struct {
+	of     *Aggregate
+	n      int64
+	ints   IntSum
+	floats FloatSum
+}
+
+func (s *total) Add(args []*vector.Vec, i int) error {
+	switch s.n++; {
+	case s.of == Count:
+	case args[0].Type == column.Int:
+		s.ints = s.ints.Plus(IntSumOf(args[0].Int[i]))
+	default:
+		s.floats = s.floats.Plus(FloatSum{Sum: args[0].Float[i]})
+	}
+	return nil
+}
+
+func (s *total) Merge(other State) {
+	o := other.(*total)
+	s.n, s.ints, s.floats = s.n+o.n, s.ints.Plus(o.ints), s.floats.Plus(o.floats)
+}
+
+func (s *total) Result(out *vector.Vec, i int) error {
+	sum, fits := s.ints.Float()+s.floats.Sum+s.floats.Lost, true
+	switch {
+	case s.of == Count:
+		out.Int[i] = s.n
+	case s.of == Avg:
+		return SetFinite(out, i, sum/float64(s.n))
+	case out.Type == column.Float:
+		return SetFinite(out, i, sum)
+	default:
+		out.Int[i], fits = s.ints.Int()
+	}
+	if !fits {
+		return RangeError(column.Int)
+	}
+	return nil
+}
+
+// outermost is the state of MIN and MAX: each value is its own key.
+type outermost struct{ best }
+
+func (s *outermost) Add(args []*vector.Vec, i int) error {
+	if x := args[0].Value(i); s.loses(x, 0) {
+		s.value, s.key = x, x
+	}
+	return nil
+}
+
+func (s *outermost) Merge(other State) { s.best.Merge(&other.(*outermost).best) }
+
+// spread is the state of variances, covariances and CORR: the means of x and y, and the sums of the
+// products of the distances from them (Chan, Golub and LeVeque, 1979). The means are distances from
+// the first row, so that large numbers lose no digits.
+type spread struct {
+	of                          *Aggregate
+	n, x0, y0, x, y, xx, yy, xy float64
+}
+
+func (s *spread) Add(args []*vector.Vec, i int) error {
+	s.add(&spread{of: s.of, n: 1, x0: floatAt(args[0], i), y0: floatAt(args[len(args)-1], i)})
+	return nil
+}
+
+func (s *spread) Merge(other State) { s.add(other.(*spread)) }
+
+func (s *spread) add(o *spread) {
+	if s.n == 0 {
+		*s = *o
+		return
+	}
+	dx, dy, part := o.x0-s.x0+(o.x-s.x), o.y0-s.y0+(o.y-s.y), o.n/(s.n+o.n)
+	s.xx += o.xx + dx*dx*s.n*part
+	s.yy += o.yy + dy*dy*s.n*part
+	s.xy += o.xy + dx*dy*s.n*part
+	s.n, s.x, s.y = s.n+o.n, s.x+dx*part, s.y+dy*part
+}
+
+func (s *spread) Result(out *vector.Vec, i int) error {
+	x, ok := Deviation(s.of, s.xx, s.n)
+	switch s.of {
+	case CovarPop, CovarSamp:
+		x, ok = Covariance(s.of, s.xy, s.n)
+	case Corr:
+		x, ok = max(-1, min(1, s.xy/math.Sqrt(s.xx)/math.Sqrt(s.yy))), s.xx > 0 && s.yy > 0
+	}
+	if !ok {
+		out.SetNull(i)
+		return nil
+	}
+	return SetFinite(out, i, x)
+}
+
+// quantile is the state of QUANTILE.
+type quantile struct {
+	p      float64
+	values []float64
+}
+
+func (s *quantile) Add(args []*vector.Vec, i int) error {
+	s.values = append(s.values, floatAt(args[0], i))
+	return nil
+}
+
+func (s *quantile) Merge(other State) { s.values = append(s.values, other.(*quantile).values...) }
+
+func (s *quantile) Result(out *vector.Vec, i int) error {
+	slices.Sort(s.values)
+	out.Float[i] = QuantileOf(s.p, len(s.values), func(k int) float64 { return s.values[k] })
+	return nil
+}
+
+// QuantileOf returns the quantile p of n values, of which nth returns the one at index k of their
+// order.
+func QuantileOf(p float64, n int, nth func(k int) float64) float64 {
+	k, part := math.Modf(p * float64(n-1))
+	return Interpolate(nth(int(k)), nth(min(int(k)+1, n-1)), part)
+}
+
+// joined is the state of GROUP_CONCAT. Its text has a separator before each value.
+type joined struct {
+	separator string
+	text      strings.Builder
+}
+
+func (s *joined) Add(args []*vector.Vec, i int) error {
+	s.text.WriteString(s.separator)
+	s.text.WriteString(args[0].Text(i))
+	return column.CheckString(s.text.Len())
+}
+
+func (s *joined) Merge(other State) { s.text.WriteString(other.(*joined).text.String()) }
+
+func (s *joined) Result(out *vector.Vec, i int) error {
+	out.Str[i] = s.text.String()[len(s.separator):]
+	return nil
+}

@@ -1,0 +1,55 @@
+package plan
+
+// passing is an operator with one input, whose columns are its own first columns.
+type passing interface{ passes() Node }
+
+func (n *Filter) passes() Node  { return n.Input }
+func (n *Sort) passes() Node    { return n.Input }
+func (n *Limit) passes() Node   { return n.Input }
+func (n *Top) passes() Node     { return n.Input }
+func (n *FlatMap) passes() Node { return n.Input }
+func (n *Window) passes() Node  { return n.Input }
+func (n *Shuffle) passes() Node { return n.Input }
+func (n *Remote) passes() Node  { return n.Fragment }
+
+// Source says where the values of a column come from.
+type Source struct {
+	Input  Node // nil if the operator makes the values itself, or has them from several inputs
+	Expr   Expr // over Input
+	Padded bool // an outer join adds NULLs
+}
+
+// Origin returns the expression over an input of n that makes column c of n.
+func Origin(n Node, c *Column) Source {
+	switch n := n.(type) {
+	case passing:
+		if in := n.passes(); c.Index < widthOf(in) {
+			return Source{Input: in, Expr: c}
+		}
+	case *Sent:
+		return Source{Input: n.Input, Expr: c}
+	case *Project:
+		return Source{Input: n.Input, Expr: n.Exprs[c.Index]}
+	case *Merge:
+		return Origin(n.Aggregate, c)
+	case *Aggregate:
+		if c.Index < len(n.Keys) {
+			return Source{Input: n.Input, Expr: n.Keys[c.Index]}
+		}
+	case *Join:
+		if width := widthOf(n.Left); c.Index < width {
+			return Source{n.Left, c, n.KeepRight}
+		} else if n.Kind != Mark {
+			return Source{n.Right, shift(c, -width), n.KeepLeft}
+		}
+	}
+	return Source{}
+}
+
+// Column returns the index of the column of Input whose values are taken as they are, or -1.
+func (s Source) Column() int {
+	if c, ok := s.Expr.(*Column); ok && s.Input != nil {
+		return c.Index
+	}
+	return -1
+}

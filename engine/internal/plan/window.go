@@ -1,0 +1,192 @@
+package plan
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+)
+
+// Window returns the rows of its input in their order, with one more column for each call. A call
+// sees the rows with the same Partition, sorted by Order. Rows that are equal in Order are peers,
+// and keep their order.
+type Window struct {
+	Input     Node
+	Partition []Expr
+	Order     []SortKey
+	Calls     []WindowCall
+	// Top says that nothing needs the rows whose RANK is above it, so they may be left out. All
+	// calls are then ROW_NUMBER or RANK. It is 0 if all rows are needed.
+	Top int64
+}
+
+// WindowCall is an aggregate over a frame, or a call of one of function.Windows.
+type WindowCall struct {
+	Agg
+	Frame Frame
+	Only  Expr // for LAG, FIRST_VALUE and the like: they skip the rows in which it is NULL; may be nil
+}
+
+// Frame says which rows of its partition a row sees.
+type Frame struct {
+	Unit     FrameUnit
+	From, To Bound
+	Exclude  Exclusion
+}
+
+// FrameUnit is what the bounds of a Frame count.
+type FrameUnit uint8
+
+// The units. RANGE is ByPeers, with a Value in the bounds that have a distance.
+const (
+	ByPeers FrameUnit = iota
+	ByRows
+)
+
+// Exclusion says which rows around the current one are left out of its Frame.
+type Exclusion uint8
+
+// The exclusions.
+const (
+	NoOthers Exclusion = iota
+	ExcludeRow
+	ExcludeGroup // the row and its peers
+	ExcludeTies  // its peers
+)
+
+// Exclusions has the words for each Exclusion.
+var Exclusions = []string{"", "CURRENT ROW", "GROUP", "TIES"}
+
+// Unbounded is the Offset of the end of a partition, and -Unbounded that of its start.
+const Unbounded = 1 << 40
+
+// Bound is the first or the last row of a Frame.
+type Bound struct {
+	Offset int64 // from the current row, in the unit of the frame
+	// Value is used instead of Offset unless it is nil. It is the limit for the last key of the
+	// order, an INT or FLOAT. A row whose key is NULL has its peers as the bound.
+	Value Expr
+}
+
+// UpToPeers is the frame that a window has unless it names one.
+var UpToPeers = Frame{From: Bound{Offset: -Unbounded}}
+
+// Add adds a call unless n has it already, and returns its result. result returns the column for
+// the call with an index. Add heeds the kinds of the arguments.
+func (n *Window) Add(c WindowCall, result func(i int) Expr) Expr {
+	kind, sortable := c.Kind(), false
+	if c.Agg, sortable = keyed(c.Agg); !c.Func.Framed() {
+		c.Frame = UpToPeers
+	}
+	i := slices.IndexFunc(n.Calls, c.equal)
+	if i < 0 {
+		i, n.Calls = len(n.Calls), append(n.Calls, c)
+	}
+	if sortable {
+		return WithKind(internal(function.Written, result(i)), kind)
+	}
+	return result(i)
+}
+
+// Result returns the column with the result of call i.
+func (n *Window) Result(i int) Expr {
+	c := n.Calls[i]
+	return &Column{Index: widthOf(n.Input) + i, Name: c.Agg.String(), T: c.T, Kind: c.Kind()}
+}
+
+func (c WindowCall) equal(o WindowCall) bool {
+	same := func(a, b Bound) bool { return a.Offset == b.Offset && Equal(a.Value, b.Value) }
+	f, g := c.Frame, o.Frame
+	return EqualAgg(c.Agg, o.Agg) && Equal(c.Only, o.Only) && f.Unit == g.Unit && f.Exclude == g.Exclude && same(f.From, g.From) && same(f.To, g.To)
+}
+
+// SortsAs reports whether two windows have the same partitions and order.
+func (n *Window) SortsAs(o *Window) bool {
+	return equalAll(n.Partition, o.Partition) && slices.EqualFunc(n.Order, o.Order, equalKey)
+}
+
+// Check returns an error if c cannot be computed in a window with the given order.
+func (c WindowCall) Check(order []SortKey) error {
+	f := c.Func
+	if f.Param == function.RowLimit || f.Is != nil || f == function.CountIf || f == function.ArrayAgg {
+		return fmt.Errorf("%s does not work with OVER", f.Name)
+	}
+	if f.OnlyOver() && f.Args == 2 && c.Args[1].Type() != column.Int {
+		return fmt.Errorf("the n of %s must be an INT", f.Usage)
+	}
+	for _, b := range []Bound{c.Frame.From, c.Frame.To} {
+		if b.Offset < -Unbounded || b.Offset > Unbounded || c.Frame.Unit > ByRows || c.Frame.Exclude > ExcludeTies {
+			return errors.New("no frame is of this kind")
+		}
+		if b.Value == nil {
+			continue
+		}
+		if t := b.Value.Type(); len(order) == 0 || t != order[len(order)-1].Expr.Type() || t != column.Int && t != column.Float {
+			return errors.New("RANGE with a distance needs an order by one number or time")
+		}
+	}
+	return nil
+}
+
+// Fields returns the input's columns, and then those of the calls.
+func (n *Window) Fields() []column.Field {
+	fields := slices.Clip(n.Input.Fields())
+	for _, c := range n.Calls {
+		fields = append(fields, column.Field{Name: c.Agg.String(), Type: c.T})
+	}
+	return fields
+}
+
+// Inputs returns the one input.
+func (n *Window) Inputs() []Node { return []Node{n.Input} }
+
+// WithInputs returns a copy of n over in[0].
+func (n *Window) WithInputs(in []Node) Node { c := *n; c.Input = in[0]; return &c }
+
+// String returns the calls, the partitions and the order.
+func (n *Window) String() string {
+	calls := make([]string, len(n.Calls))
+	for i, c := range n.Calls {
+		if calls[i] = c.Agg.String() + c.Frame.String(); c.Only != nil {
+			calls[i] += " ignoring NULLs"
+		}
+	}
+	s := "Window " + strings.Join(calls, ", ")
+	if len(n.Partition) > 0 {
+		s += " for each " + list(n.Partition)
+	}
+	if len(n.Order) > 0 {
+		s += " in the order of " + keys(n.Order)
+	}
+	if n.Top > 0 {
+		s += fmt.Sprintf(", the first %d", n.Top)
+	}
+	return s
+}
+
+// String returns the bounds after a blank, or nothing for UpToPeers.
+func (f Frame) String() string {
+	if f == UpToPeers {
+		return ""
+	}
+	s := fmt.Sprintf(" of %s from %s to %s", [...]string{"peers", "rows"}[f.Unit], f.From, f.To)
+	if f.Exclude != NoOthers {
+		s += " without " + Exclusions[f.Exclude]
+	}
+	return s
+}
+
+func (b Bound) String() string {
+	switch {
+	case b.Value != nil:
+		return b.Value.String()
+	case b.Offset == -Unbounded:
+		return "the start"
+	case b.Offset == Unbounded:
+		return "the end"
+	}
+	return fmt.Sprintf("%+d", b.Offset)
+}

@@ -1,0 +1,163 @@
+package plan
+
+import (
+	"math"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+)
+
+// pushWindow is push for a Window. Only a condition that removes whole partitions can pass it.
+func (p *pusher) pushWindow(n *Window, conds []Expr) Node {
+	through, stay := split(conds, n.byPartition)
+	w := *n
+	w.Input = p.push(n.Input, through)
+	for _, c := range stay {
+		if k := n.topOf(c); k > 0 && (w.Top == 0 || k < w.Top) {
+			w.Top = k
+		}
+	}
+	return filter(&w, stay)
+}
+
+// byPartition reports whether e has one value for all rows of a partition.
+func (n *Window) byPartition(e Expr) bool {
+	if contains(n.Partition, e) {
+		return true
+	}
+	_, other := e.(*Column)
+	return !other && !slices.ContainsFunc(Children(e), func(c Expr) bool { return !n.byPartition(c) })
+}
+
+// topOf returns the Top that follows from a condition such as ROW_NUMBER() <= 3, or 0.
+func (n *Window) topOf(cond Expr) int64 {
+	call, ok := cond.(*Call)
+	if x := comparedColumn(cond); !ok || x == nil || x.Index < widthOf(n.Input) ||
+		slices.ContainsFunc(n.Calls, func(c WindowCall) bool { return c.Func != function.RowNumber && c.Func != function.Rank }) {
+		return 0
+	}
+	switch k := call.Args[1].(*Const).Value.Int; call.Func.Name {
+	case "<":
+		return k - 1
+	case "<=", "=":
+		return k
+	}
+	return 0
+}
+
+func pruneWindow(n *Window, need []bool) (Node, []int) {
+	w, width := *n, widthOf(n.Input)
+	w.Calls = nil
+	for i, c := range n.Calls {
+		if need[width+i] {
+			w.Calls = append(w.Calls, c)
+		}
+	}
+	if w.Calls == nil {
+		return pruneColumns(n.Input, need[:width])
+	}
+	all := slices.Clone(need)
+	for _, e := range Exprs(&w) {
+		eachColumn(e, func(c *Column) { all[c.Index] = true })
+	}
+	at := placesOf(all)
+	w.Input = exactly(n.Input, all[:width])
+	return MapExprs(&w, func(e Expr) Expr { return remap(e, at) }), at
+}
+
+func (n *Window) useScales() (Node, []Expr) {
+	m, columns := overScales(n)
+	if columns == nil {
+		return m, nil
+	}
+	w := m.(*Window)
+	w.Partition, w.Order, w.Calls = slices.Clone(w.Partition), slices.Clone(w.Order), slices.Clone(w.Calls)
+	for i, e := range w.Partition {
+		w.Partition[i] = inOrder(e)
+	}
+	for i, k := range w.Order {
+		w.Order[i].Expr = inOrder(k.Expr)
+	}
+	for i := range w.Calls {
+		c, result := &w.Calls[i], w.Result(i)
+		if c.Func.Picks() {
+			if number, back := packed(c.Args[0], !c.Func.Ordered); number != nil {
+				c.Args, c.T = append([]Expr{number}, c.Args[1:]...), column.Int
+				result = back(w.Result(i))
+			}
+		}
+		columns = append(columns, result)
+	}
+	return w, columns
+}
+
+// within returns n over in, which has the columns of its input and then others, with more keys of
+// its partitions. The result has the columns of n and then the others.
+func (n *Window) within(in Node, more []Expr) Node {
+	w := *n
+	w.Input, w.Partition = in, slices.Concat(more, n.Partition)
+	cols, old, all := ColumnsOf(&w), widthOf(n.Input), widthOf(in)
+	return choose(&w, cols[:old], cols[all:], cols[old:all])
+}
+
+// limitEach applies l to the rows of in for each value of keys. Its columns are those of l and then
+// the keys.
+func limitEach(l *Limit, in Node, keys []Expr) Node {
+	width := widthOf(l)
+	if l.Limit == 1 && l.Offset == 0 {
+		return FirstRows(in, width, keys)
+	}
+	w := &Window{Input: in, Partition: keys}
+	if s, ok := in.(*Sort); ok && s.Limit < 0 && s.Offset == 0 {
+		w.Input, w.Order = s.Input, s.Keys
+	}
+	number := w.Add(WindowCall{Agg: Agg{Func: function.RowNumber, T: column.Int}}, w.Result)
+	conds := []Expr{operator(">", number, integer(l.Offset))}
+	if l.Limit >= 0 && l.Limit <= math.MaxInt64-l.Offset {
+		conds = append(conds, operator("<=", number, integer(l.Offset+l.Limit)))
+	}
+	return choose(&Sort{Input: filter(w, conds), Keys: []SortKey{{Expr: number}}, Limit: -1}, ColumnsOf(in)[:width], keys)
+}
+
+// mostTotals is the number of partitions up to which joinTotals pays.
+const mostTotals = 1 << 20
+
+// joinTotals replaces a Window whose calls are aggregates of whole partitions by a join with their
+// groups, if its input is cheap to read twice. Then no rows are kept or sorted.
+func (s *estimator) joinTotals(n Node) Node {
+	w, ok := n.(*Window)
+	if !ok || len(w.Order) > 0 || !rereads(w.Input) || slices.ContainsFunc(w.Partition, changing) {
+		return n
+	}
+	a, width := &Aggregate{Input: w.Input, Keys: w.Partition}, widthOf(w.Input)
+	j := &Join{Kind: Single, Left: w.Input, Right: a} // which keeps the order of its left side
+	for i, k := range w.Partition {
+		a.Names, j.On = append(a.Names, k.String()), And(j.On, operator("<=>", k, ColumnFor(k, width+i, k.String())))
+	}
+	for _, c := range w.Calls {
+		if c.Func.OnlyOver() || c.Frame != UpToPeers {
+			return n
+		}
+		a.Aggs, a.Names = append(a.Aggs, c.Agg), append(a.Names, c.Agg.String())
+	}
+	if s.rows(a) > mostTotals {
+		return n
+	}
+	cols := ColumnsOf(j)
+	return choose(j, cols[:width], cols[width+len(a.Keys):])
+}
+
+// rereads reports whether n only scans, filters and projects, with the same result each time.
+func rereads(n Node) bool {
+	switch n.(type) {
+	case *Scan, *Filter, *Project:
+		return !slices.ContainsFunc(Exprs(n), changing) && (len(n.Inputs()) == 0 || rereads(n.Inputs()[0]))
+	}
+	return false
+}
+
+// changing reports whether e may have another value when it is computed again.
+func changing(e Expr) bool {
+	return VariesPerRow(e) || anyPart(e, func(e Expr) bool { c, ok := e.(*Call); return ok && c.Func.IsUser() })
+}

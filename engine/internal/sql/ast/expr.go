@@ -1,0 +1,154 @@
+package ast
+
+import "github.com/eau2db/eau2/column"
+
+// Expr is one of the nodes in this file.
+type Expr = Node
+
+// Name is the name of a column, table or anything else. Qualifiers are the names before it.
+type Name struct {
+	Span
+	Qualifiers []string
+	Name       string
+}
+
+// Literal is a number, string, parameter, TRUE, FALSE, NULL or DATE '…'. Its tokens have the value.
+type Literal struct{ Span }
+
+// Value is a constant that the text implies, such as the 1 of FETCH FIRST ROW ONLY.
+type Value struct {
+	Span
+	Value column.Value
+}
+
+// Constants is a long list of constants in parentheses. Its tokens have the values.
+type Constants struct{ Span }
+
+// Star is *, t.*, or * EXCLUDE (a) REPLACE (x AS b).
+type Star struct {
+	Span
+	Table   string
+	Changes []Change
+}
+
+// Change is one element of EXCLUDE, EXCEPT, REPLACE or RENAME, which is Op. Without Op, it
+// excludes a column if there is one of that name.
+type Change struct {
+	Op string
+	*Item
+}
+
+// Paren is (x).
+type Paren struct {
+	Span
+	X Expr
+}
+
+// Row is (x, y), (), or the list of IN.
+type Row struct {
+	Span
+	Items []Expr
+}
+
+// Unary is an operator before its operand: NOT, -, +, ~ or BINARY.
+type Unary struct {
+	Span
+	Op string
+	X  Expr
+}
+
+// Binary is a calculation, ||, ->, ->> or AT TIME ZONE. The operator is the token after Left.
+type Binary struct {
+	Span
+	Op          string
+	Left, Right Expr
+}
+
+// Logic is a chain of ANDs, or of ORs.
+type Logic struct {
+	Span
+	Or   bool
+	Args []Expr
+}
+
+// Compare is a comparison, IN, LIKE or REGEXP. IS DISTINCT FROM is <=> with Not.
+type Compare struct {
+	Span
+	Op          string
+	Not         bool
+	Fold        bool // upper and lower case are the same
+	Left, Right Expr
+	Escape      Expr // of LIKE, or nil
+}
+
+// Quantified is the right side of a comparison with ANY, SOME or ALL, which is Word.
+type Quantified struct {
+	Span
+	Word string
+	X    Expr // *Subquery or *Row
+}
+
+// Between is x BETWEEN a AND b.
+type Between struct {
+	Span
+	Not         bool
+	X, From, To Expr
+}
+
+// Is is x IS NULL, TRUE or FALSE, which is What.
+type Is struct {
+	Span
+	Not  bool
+	What string
+	X    Expr
+}
+
+// Case is CASE … END. X and Else may be nil.
+type Case struct {
+	Span
+	X            Expr
+	Whens, Thens []Expr
+	Else         Expr
+}
+
+// Call is a call of a function. The words in EXTRACT, TRIM and the like stand for commas.
+type Call struct {
+	Span
+	Name        string // in upper case
+	Distinct    bool
+	Args        []Expr
+	Side        string // of TRIM with FROM: BOTH, LEADING or TRAILING
+	Order       []*Key // in the parentheses, or WITHIN GROUP
+	Separator   *Literal
+	IgnoreNulls bool
+	Filter      Expr
+	Over        *Window
+}
+
+// Cast is CAST(x AS t), TRY_CAST, CONVERT, or x::t. Type is the first token of t.
+type Cast struct {
+	Span
+	X    Expr
+	Type int
+}
+
+// Interval is INTERVAL x unit, whose last token is the unit. X is nil in INTERVAL '7 days'.
+type Interval struct {
+	Span
+	X Expr
+}
+
+// Subquery is (SELECT …), or EXISTS (SELECT …).
+type Subquery struct {
+	Span
+	Exists bool
+	Query  *Query
+}
+
+// Bare returns e without the parentheses around it.
+func Bare(e Expr) Expr {
+	for p, ok := e.(*Paren); ok; p, ok = e.(*Paren) {
+		e = p.X
+	}
+	return e
+}

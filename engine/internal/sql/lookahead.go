@@ -1,0 +1,198 @@
+package sql
+
+import (
+	"slices"
+	"strings"
+)
+
+// startsQuery reports whether a query without parentheses starts at token i.
+func (s *source) startsQuery(i int) bool {
+	return s.is(i, "select", "with", "from") || s.is(i, "values") && s.kind(i+1) == open || s.startsPivot(i)
+}
+
+// startsClause reports whether token i ends a SELECT list or FROM clause.
+func (s *source) startsClause(i int) bool {
+	switch {
+	case s.is(i, "group", "order"):
+		return s.is(i+1, "by")
+	case s.is(i, "using"):
+		return s.is(i+1, "sample")
+	case s.is(i, "window"):
+		return s.isName(i+1) && s.is(i+2, "as") && s.kind(i+3) == open
+	case s.is(i, "qualify"):
+		return s.isOperandEnd(i-1) && s.startsOperand(i+1) && !s.is(i+1, "from")
+	}
+	return s.is(i, "from", "where", "having") || s.startsLimit(i) || s.isSetOperator(i)
+}
+
+// startsPath reports whether token i starts the name of a file without quotes, such as ./x.csv.
+func (s *source) startsPath(i int) bool {
+	if s.kind(i) == dot {
+		return s.kind(i+1) == dot || s.isOp(i+1, "/")
+	}
+	return s.isOp(i, "/") || s.isOp(i, "~")
+}
+
+// reserved has the words that are always keywords, except after a dot or AS.
+var reserved = map[string]bool{
+	"where": true, "having": true, "distinct": true, "and": true, "or": true, "not": true, "in": true, "is": true,
+	"like": true, "regexp": true, "rlike": true, "between": true, "as": true, "from": true, "select": true,
+	"union": true, "ilike": true, "null": true, "true": true, "false": true,
+}
+
+// isSetOperator reports whether token i is a UNION, INTERSECT, EXCEPT or MINUS between two queries.
+func (s *source) isSetOperator(i int) bool {
+	if !s.is(i, "intersect", "except", "minus") {
+		return s.is(i, "union")
+	}
+	if i++; s.is(i, "all", "distinct") {
+		i++
+	}
+	for s.kind(i) == open {
+		i++
+	}
+	return s.startsQuery(i) && !s.is(i, "from") // SELECT a except FROM t
+}
+
+// startsOperand reports whether an expression can start at token i.
+func (s *source) startsOperand(i int) bool {
+	switch s.kind(i) {
+	case word:
+		return !infix[strings.ToLower(s.raw(i))] && !s.is(i, "div", "mod")
+	case op:
+		return s.isSign(i)
+	}
+	return !slices.Contains([]kind{closed, comma, dot, semi, eof}, s.kind(i))
+}
+
+// startsLimit reports whether token i is the LIMIT, OFFSET or FETCH FIRST at the end of a query.
+func (s *source) startsLimit(i int) bool {
+	if s.is(i, "fetch") {
+		return s.is(i+1, "first", "next")
+	}
+	k := s.kind(i + 1)
+	return s.is(i, "limit", "offset") && (k == number || k == param || k == text || s.isOp(i+1, "-") || s.is(i+1, "all", "null"))
+}
+
+// startsTop reports whether token i is the TOP of SELECT TOP 3 *, and not a column.
+func (s *source) startsTop(i int) bool {
+	k := s.kind(i + 2)
+	return s.is(i, "top") && s.kind(i+1) == number && (k == word || k == quoted || k == either || s.isOp(i+2, "*"))
+}
+
+// isStarChange reports whether token i, which follows *, changes its columns.
+func (s *source) isStarChange(i int) bool {
+	if s.is(i, "replace", "rename") {
+		return s.kind(i+1) == open
+	}
+	return s.is(i, "exclude", "except") && (s.kind(i+1) == open || s.isName(i+1)) && !s.isSetOperator(i)
+}
+
+// startsInterval reports whether the word INTERVAL at i begins something like INTERVAL 1 DAY.
+func (s *source) startsInterval(i int) bool {
+	j := i + 1
+	for s.isOp(j, "-") || s.isOp(j, "+") {
+		j++
+	}
+	switch s.kind(j) {
+	case open:
+		return s.isName(s.mate(j) + 1)
+	case number, text, either, param:
+		return s.kind(j+1) == word
+	case word, quoted:
+		return j == i+1 && !s.is(j, "from", "as", "and", "or", "is", "in", "like", "between", "order", "group", "where", "not", "asc", "desc", "div", "limit", "having", "union")
+	}
+	return false
+}
+
+// hasUnit reports whether an interval such as '7 days' has its unit in the text.
+func hasUnit(s string) bool {
+	return strings.ContainsFunc(s, func(r rune) bool { return r|0x20 >= 'a' && r|0x20 <= 'z' })
+}
+
+// startsList reports whether a list such as [1, 2] may start at token i. There are no lists as
+// values, but IN [1, 2], = ANY (ARRAY[1, 2]) and FROM UNNEST([1, 2]) have the same meaning as
+// something else.
+func (s *source) startsList(i int) bool {
+	if s.is(i-1, "array") {
+		i--
+	}
+	return s.is(i-1, "in") || s.kind(i-1) == open && s.is(i-2, "unnest", "any", "some", "all")
+}
+
+// isList reports whether token i is the [ or ] of a list.
+func (s *source) isList(i int) bool {
+	k := s.kind(i)
+	return k == open && s.raw(i) == "[" || k == closed && s.raw(i) == "]"
+}
+
+// selectsSeries reports whether the statement is SELECT UNNEST([1, 2]) or SELECT GENERATE_SERIES(1,
+// 9) without FROM, which returns the rows of SELECT * FROM the call.
+func (p *parser) selectsSeries() bool {
+	if !p.is(0, "select") || !p.is(1, "unnest", "generate_series") || p.kind(2) != open {
+		return false
+	}
+	end := p.mate(2) + 1
+	return end == p.end || p.is(end, "as") && end+2 == p.end
+}
+
+// skip returns the token after token i, or after the parentheses that open there.
+func (s *source) skip(i int) int {
+	if s.kind(i) == open {
+		return s.mate(i) + 1
+	}
+	return i + 1
+}
+
+// next returns the next token from i on that is word, outside of parentheses, before those around
+// token i close. If there is none, it returns the end of the statement.
+func (s *source) next(i int, word string) int {
+	for s.kind(i) != eof && s.kind(i) != closed && !s.is(i, word) {
+		i = s.skip(i)
+	}
+	return i
+}
+
+func (s *source) isOperandEnd(i int) bool {
+	switch s.kind(i) {
+	case word:
+		return !reserved[strings.ToLower(s.raw(i))] || s.is(i, "null", "true", "false")
+	case quoted, either, text, number, hexa, param, closed:
+		return true
+	}
+	return false
+}
+
+// isReserved reports whether token i cannot be a name, unless it follows a dot or AS.
+func (s *source) isReserved(i int) bool {
+	return s.kind(i) == word && s.kind(i+1) != dot && reserved[strings.ToLower(s.raw(i))]
+}
+
+// isSign reports whether token i is an operator that can stand before an operand.
+func (s *source) isSign(i int) bool { return s.kind(i) == op && strings.Contains("+-~!", s.raw(i)) }
+
+// startsBinary reports whether token i is the operator of BINARY 'a', and not a column.
+func (s *source) startsBinary(i int) bool {
+	return s.is(i, "binary") && s.kind(i+1) != op && s.startsOperand(i+1) && !s.is(i+1, "from")
+}
+
+// startsStar reports whether * or t.* begins at token i, where an operand may stand.
+func (s *source) startsStar(i int) bool {
+	for s.isName(i) && s.kind(i+1) == dot {
+		i += 2
+	}
+	return s.isOp(i, "*")
+}
+
+// isQuery reports whether token i opens the parentheses of a query. In ((SELECT 1) + 2), only the
+// inner ones do. twice says whether both do in ((SELECT 1)).
+func (s *source) isQuery(i int, twice bool) bool {
+	if s.kind(i) != open {
+		return false
+	}
+	if s.kind(i+1) != open {
+		return s.startsQuery(i+1) && s.kind(i+2) != dot
+	}
+	after := s.mate(i+1) + 1
+	return (twice && s.kind(after) == closed || s.startsClause(after)) && s.isQuery(i+1, true)
+}

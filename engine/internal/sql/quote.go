@@ -1,0 +1,28 @@
+package sql
+
+import (
+	"strings"
+	"unicode/utf8"
+)
+
+// QuoteName returns a name in backticks, for SQL.
+func QuoteName(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
+
+// Name returns a name for SQL, in backticks if it needs them.
+func Name(name string) string {
+	for i := range len(name) {
+		if c := name[i]; c >= utf8.RuneSelf || !isWordByte(c) || i == 0 && isDigit(c) {
+			return QuoteName(name)
+		}
+	}
+	return name
+}
+
+// QuoteText returns a string in quotes, for SQL in any dialect.
+func QuoteText(s string) string {
+	text := "'" + strings.NewReplacer(`\`, `\\`, "'", "''", "\x00", `\0`).Replace(s) + "'"
+	if strings.ContainsAny(s, "\\\x00") {
+		text = "E" + text
+	}
+	return text
+}

@@ -1,0 +1,159 @@
+package sql
+
+import (
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+)
+
+// tree reads the tokens of a query by recursive descent, and builds its syntax tree. Its methods do
+// not return errors: fail ends the reading at the first one.
+type tree struct {
+	parser
+	pending
+	with     *ast.With   // the innermost query of WITH that names can mean
+	current  *ast.Select // the last SELECT in these parentheses, for USING SAMPLE
+	columns  *ast.Call   // the first COLUMNS(…) of the item that is being read
+	joins    int
+	operands int
+}
+
+// failure carries the error of fail to readTree.
+type failure struct{ err error }
+
+// readTree returns what read makes of the tokens from lo up to, but not including, hi.
+func readTree[T any](s *source, lo, hi int, read func(*tree) T) (result T, err error) {
+	defer func() {
+		switch r := recover().(type) {
+		case nil:
+		case failure:
+			err = r.err
+		default:
+			panic(r)
+		}
+	}()
+	p := &tree{parser: parser{source: s, i: lo, end: hi}}
+	if result = read(p); p.i < hi {
+		p.unexpected("")
+	}
+	p.parseOperators()
+	return result, nil
+}
+
+// fail ends the reading with an error at token i.
+func (p *tree) fail(i int, hint, format string, args ...any) {
+	p.check(p.errorf(i, hint, format, args...))
+}
+
+// check ends the reading if err is not nil.
+func (p *tree) check(err error) {
+	if err != nil {
+		panic(failure{err})
+	}
+}
+
+// unexpected ends the reading, because the grammar does not allow the next token.
+func (p *tree) unexpected(hint string) {
+	p.check(p.unsupported(p.isOperandEnd(p.i - 1)))
+	p.check(p.syntaxError(p.i, hint))
+}
+
+// sees reports whether the next token is one of words. Before a dot, every word is a name.
+func (p *tree) sees(words ...string) bool {
+	return p.i < p.end && p.is(p.i, words...) && p.kind(p.i+1) != dot
+}
+
+// skips skips the next tokens if they are all of words, and reports whether they are.
+func (p *tree) skips(words ...string) bool {
+	for k, w := range words {
+		if p.i+k >= p.end || !p.is(p.i+k, w) || p.kind(p.i+k+1) == dot {
+			return false
+		}
+	}
+	p.i += len(words)
+	return true
+}
+
+// want skips the next token, which must be the given word.
+func (p *tree) want(word string) {
+	if !p.skips(word) {
+		p.unexpected("")
+	}
+}
+
+// wantKind skips the next token, which must be of kind k.
+func (p *tree) wantKind(k kind) {
+	if !p.acceptKind(k) {
+		p.unexpected("")
+	}
+}
+
+// upper skips the next token, and returns it in upper case.
+func (p *tree) upper() string {
+	p.i++
+	return strings.ToUpper(p.value(p.i - 1))
+}
+
+// span returns the tokens from lo to the last one that was read.
+func (p *tree) span(lo int) ast.Span { return ast.Span{Lo: lo, Hi: p.i - 1} }
+
+// each calls read for the elements of a list. A comma may follow the last one, too.
+func (p *tree) each(read func()) {
+	for read(); p.acceptKind(comma) && p.i < p.end && p.kind(p.i) != closed && !p.startsClause(p.i); {
+		read()
+	}
+}
+
+// name reads one token as a name.
+func (p *tree) name() *ast.Name {
+	if p.i >= p.end || !p.isName(p.i) {
+		p.unexpected("")
+	}
+	return p.anyName()
+}
+
+// anyName is name for a token of any kind.
+func (p *tree) anyName() *ast.Name {
+	p.i++
+	return &ast.Name{Span: p.span(p.i - 1), Name: p.value(p.i - 1)}
+}
+
+// qualified reads a, a.b or a.b.c.
+func (p *tree) qualified() *ast.Name {
+	n := p.name()
+	for len(n.Qualifiers) < 2 && p.acceptKind(dot) {
+		last := p.name()
+		n.Qualifiers, n.Name, n.Hi = append(n.Qualifiers, n.Name), last.Name, last.Hi
+	}
+	return n
+}
+
+// columnNames reads (a, b) after the name of a table, if it is there.
+func (p *tree) columnNames() (names []*ast.Name) {
+	of := p.value(p.i - 1)
+	for more := p.acceptKind(open); more; more = p.acceptKind(comma) {
+		if !p.isName(p.i) {
+			p.fail(p.i, "", "a column name is missing")
+		}
+		names = append(names, p.name())
+	}
+	if names != nil && !p.acceptKind(closed) {
+		p.fail(p.i, "", "expected , or ) in the column list of %s", of)
+	}
+	return names
+}
+
+// alias reads [AS] name after an expression or table, or returns nil.
+func (p *tree) alias() *ast.Name {
+	if p.skips("as") {
+		if p.kind(p.i) == text {
+			return p.anyName()
+		}
+		return p.name()
+	}
+	if p.i >= p.end || !p.isName(p.i) || p.isReserved(p.i) || p.startsClause(p.i) || p.sees("asc", "desc", "limit") {
+		return nil
+	}
+	p.check(p.unsupported(true))
+	return p.name()
+}

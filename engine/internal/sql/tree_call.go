@@ -1,0 +1,180 @@
+package sql
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+)
+
+// call reads a call of a function, with all that may follow it.
+func (p *tree) call() *ast.Call {
+	lo := p.i
+	c := &ast.Call{Name: p.upper()}
+	if c.Name == "COLUMNS" && p.columns == nil {
+		p.columns = c
+	}
+	_, aggregate := function.LookupAggregate(c.Name)
+	p.i++
+	if c.Distinct = p.skips("distinct"); aggregate && !c.Distinct && p.startsOperand(p.i+1) {
+		p.skips("all") // the default
+	}
+	if p.kind(p.i) != closed || c.Distinct {
+		p.arguments(c)
+	}
+	if p.nulls(c); aggregate {
+		c.Order = p.orderBy()
+	}
+	if c.Name == "GROUP_CONCAT" && p.isText(p.i+1) && p.skips("separator") {
+		c.Separator = p.literal()
+	}
+	if alias := p.alias(); alias != nil {
+		if k := p.kind(p.i); k != comma && k != closed {
+			p.unexpected("")
+		}
+		p.fail(alias.Lo, "a comma or an operator may be missing", "an argument of %s cannot have an alias", c.Name)
+	}
+	p.wantKind(closed)
+	if aggregate && c.Order == nil && p.kind(p.i+2) == open && p.skips("within", "group") {
+		p.withinGroup(c, lo)
+	}
+	if p.kind(p.i+1) == open && p.is(p.i+2, "where") && p.skips("filter") {
+		p.i += 2
+		p.expr(&c.Filter)
+		p.wantKind(closed)
+	}
+	if p.nulls(c); (p.kind(p.i+1) == open || p.isName(p.i+1)) && p.skips("over") {
+		c.Over = p.window()
+	}
+	c.Span = p.span(lo)
+	return c
+}
+
+func (p *tree) nulls(c *ast.Call) {
+	c.IgnoreNulls = c.IgnoreNulls || !p.skips("respect", "nulls") && p.skips("ignore", "nulls")
+}
+
+// withinGroup reads the (ORDER BY x) of the call at token lo.
+func (p *tree) withinGroup(c *ast.Call, lo int) {
+	if p.i++; c.Args == nil && p.skips("order", "by") { // MODE() WITHIN GROUP (ORDER BY x) is MODE(x)
+		p.exprs(&c.Args)
+	} else if c.Order = p.orderBy(); c.Order == nil {
+		p.fail(lo, "write "+c.Name+"(p) WITHIN GROUP (ORDER BY x)", "%s needs an expression after ORDER BY", c.Name)
+	}
+	p.wantKind(closed)
+}
+
+// arguments reads one or more arguments.
+func (p *tree) arguments(c *ast.Call) {
+	switch {
+	case c.Name == "TRIM" && p.sees("both", "leading", "trailing"):
+		c.Side = p.upper()
+		p.skips("from")
+	case c.Name == "EXTRACT" && p.kind(p.i) == word && p.is(p.i+1, "from"):
+		c.Args = append(c.Args, &ast.Value{Value: column.StringValue(p.upper()), Span: p.span(p.i - 1)})
+		p.i++
+	case c.Name == "POSITION" && p.is(p.next(p.i, "in"), "in"):
+		p.upTo(p.next(p.i, "in"), func() { p.appendExpr(&c.Args) })
+		p.want("in")
+	}
+	part := c.Name == "SUBSTRING" || c.Name == "SUBSTR" || c.Name == "MID"
+	for {
+		if p.startsStar(p.i) {
+			c.Args = append(c.Args, p.star())
+		} else {
+			p.appendExpr(&c.Args)
+		}
+		switch {
+		case p.acceptKind(comma), (part || c.Name == "EXTRACT") && p.skips("from"):
+		case c.Name == "TRIM" && p.skips("from"):
+			c.Side = cmp.Or(c.Side, "BOTH")
+		case !part || !p.skips("for"):
+			return
+		case len(c.Args) == 1: // SUBSTRING(s FOR n) starts at 1
+			c.Args = append(c.Args, &ast.Value{Span: p.span(p.i - 1), Value: column.IntValue(1)})
+		}
+	}
+}
+
+const maxWindows = 200
+
+// windowClause reads WINDOW w AS (…), …, if it is there.
+func (p *tree) windowClause(s *ast.Select) {
+	if !p.skips("window") {
+		return
+	}
+	p.each(func() {
+		name := p.name()
+		if len(s.Windows) == maxWindows {
+			p.fail(name.Lo, "", "more than %d named windows", maxWindows)
+		}
+		if slices.ContainsFunc(s.Windows, func(w *ast.Window) bool { return strings.EqualFold(w.Name.Name, name.Name) }) {
+			p.fail(name.Lo, "", "WINDOW defines %s twice", name.Name)
+		}
+		p.want("as")
+		w := p.window()
+		w.Name, s.Windows = name, append(s.Windows, w)
+	})
+}
+
+// window reads the name of a window, or ([name] PARTITION BY … ORDER BY … ROWS …).
+func (p *tree) window() *ast.Window {
+	w := &ast.Window{Span: ast.Span{Lo: p.i, Hi: p.mate(p.i)}}
+	if p.isReserved(p.i) {
+		p.unexpected("")
+	}
+	if !p.acceptKind(open) {
+		w.Base = p.name()
+		return w
+	}
+	if p.isName(p.i) && !p.sees("partition", "order", "rows", "range", "groups") {
+		w.Base = p.name()
+	}
+	if p.skips("partition", "by") {
+		p.exprs(&w.Partition)
+	}
+	if w.Order = p.orderBy(); p.sees("rows", "range", "groups") {
+		w.Frame = p.frame()
+	}
+	if !p.acceptKind(closed) {
+		p.unexpected("a window has partitions, an order and a frame, in this sequence")
+	}
+	return w
+}
+
+func (p *tree) frame() *ast.Frame {
+	lo := p.i
+	f := &ast.Frame{Unit: p.upper()}
+	between := p.skips("between")
+	if p.bound(&f.From); between {
+		p.want("and")
+		p.bound(&f.To)
+	}
+	switch {
+	case !p.skips("exclude"), p.skips("no", "others"):
+	case p.skips("current", "row"):
+		f.Exclude = "CURRENT ROW"
+	case p.sees("group", "ties"):
+		f.Exclude = p.upper()
+	default:
+		p.unexpected("")
+	}
+	f.Span = p.span(lo)
+	return f
+}
+
+func (p *tree) bound(b *ast.Bound) {
+	if p.skips("current", "row") {
+		return
+	}
+	if !p.skips("unbounded") {
+		p.expr(&b.X)
+	}
+	if b.Side = -1; !p.skips("preceding") {
+		b.Side = 1
+		p.want("following")
+	}
+}

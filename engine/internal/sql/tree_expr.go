@@ -1,0 +1,369 @@
+package sql
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+)
+
+// expr reads an expression. It is in *x when the whole query has been read.
+func (p *tree) expr(x *ast.Expr) { p.read(slot{one: x}) }
+
+// appendExpr is expr for one more element of a list.
+func (p *tree) appendExpr(list *[]ast.Expr) {
+	*list = append(*list, nil)
+	p.read(slot{list: list, at: len(*list) - 1})
+}
+
+// exprs reads expressions with commas between them.
+func (p *tree) exprs(list *[]ast.Expr) { p.each(func() { p.appendExpr(list) }) }
+
+// upTo calls read, for which the tokens end before token end.
+func (p *tree) upTo(end int, read func()) {
+	all := p.end
+	p.end = min(all, end)
+	read()
+	p.end = all
+}
+
+// read reads operands with operators between them.
+func (p *tree) read(to slot) {
+	start := len(p.parts)
+	for more := true; more; more = p.infix() {
+		for p.sees("not") || p.i < p.end && (p.isSign(p.i) || p.startsBinary(p.i)) {
+			p.operator(p.raw(p.i), 1)
+		}
+		x := p.operand()
+		p.parts = append(p.parts, part{":n", x.Place().Lo, x})
+	}
+	p.complete(start, to)
+}
+
+// operator skips the n tokens of an operator, which sqlparser gets as text.
+func (p *tree) operator(text string, n int) {
+	p.parts = append(p.parts, part{text: text, tok: p.i})
+	p.i += n
+}
+
+// infix reads the operators after an operand, and reports whether another operand must follow.
+func (p *tree) infix() bool {
+	for p.i < p.end {
+		if p.kind(p.i) == op {
+			p.sign()
+			return true
+		}
+		if p.sees("not") {
+			if p.operator("not", 1); !p.sees("in", "like", "ilike", "regexp", "rlike", "between") {
+				p.unexpected("")
+			}
+		}
+		switch next := p.kind(p.i + 1); {
+		case p.sees("and", "or", "like", "regexp", "rlike", "between", "div", "mod"),
+			p.sees("escape") && (next == text || next == either || next == param):
+			p.operator(p.raw(p.i), 1)
+			return true
+		case p.sees("ilike"):
+			p.operator("like", 1)
+			return true
+		case p.sees("in"):
+			p.operator("in", 1)
+			x := p.inList()
+			p.parts = append(p.parts, part{"::n", x.Place().Lo, x}) // a list, for sqlparser
+		case p.sees("is"):
+			n, text := 1, "is "
+			if p.is(p.i+1, "not") {
+				n, text = 2, "is not "
+			}
+			if p.is(p.i+n, "distinct") && p.is(p.i+n+1, "from") {
+				p.operator("<=>", n+2)
+				return true
+			}
+			if p.operator(text+p.raw(p.i+n), n); !p.accept("null", "true", "false") {
+				p.unexpected("")
+			}
+		default:
+			return false
+		}
+	}
+	return false
+}
+
+// signs has the operators that sqlparser lacks, with one of the same precedence.
+var signs = map[string]string{"==": "=", "//": "div", "**": "^"}
+
+// sign reads an operator that is no word.
+func (p *tree) sign() {
+	if p.isOp(p.i, "!") && p.isOp(p.i+1, "~") {
+		p.operator("not", 1)
+	}
+	switch sign := p.raw(p.i); {
+	case sign == "~": // of PostgreSQL. A * after it ignores upper and lower case.
+		if p.isOp(p.i+1, "~") && p.tok(p.i+1).pos == p.tok(p.i).end {
+			p.operator("like", 2)
+		} else {
+			p.operator("regexp", 1)
+		}
+		if p.isOp(p.i, "*") {
+			p.i++
+		}
+	case sign == "||" && p.dialect == Standard:
+		p.operator("|", 1)
+	case sign == "::" || sign == "->" || sign == "->>":
+		p.unexpected("")
+	default:
+		p.operator(cmp.Or(signs[sign], sign), 1)
+	}
+}
+
+// inList reads the right side of IN.
+func (p *tree) inList() ast.Expr {
+	if p.isList(p.i + 1) {
+		p.skips("array")
+	}
+	switch lo := p.i; {
+	case p.kind(lo) == param:
+		x := p.literal()
+		return &ast.Row{Span: x.Span, Items: []ast.Expr{x}}
+	case p.isQuery(lo, false):
+		return p.subquery()
+	case p.mate(lo)-lo > longList && p.constants(lo):
+		p.i = p.mate(lo) + 1
+		return &ast.Constants{Span: p.span(lo)}
+	}
+	return p.row()
+}
+
+// maxOperands is the largest number of operands in a query. Long lists of constants count once.
+const maxOperands = 1 << 18
+
+// operand reads a name, literal, call or the like, and the operators after it that bind closest.
+func (p *tree) operand() ast.Expr {
+	if p.operands++; p.operands > maxOperands {
+		p.fail(0, "load long lists of values as a table", "the statement is too long")
+	}
+	lo := p.i
+	x := p.primary()
+	for p.i < p.end {
+		switch at := p.i; {
+		case p.isOp(at, "::"):
+			p.castType()
+			x = &ast.Cast{Span: p.span(lo), X: x, Type: at + 1}
+		case p.isOp(at, "->"), p.isOp(at, "->>"):
+			if p.i++; p.isOp(p.i, "-") {
+				p.i++
+			}
+			if k := p.kind(p.i); !p.isText(p.i) && k != number && k != param {
+				p.fail(p.i, "write json -> 'name', json -> 0 or json -> '$.list[0].name'", "expected a path after %s", p.raw(at))
+			}
+			x = &ast.Binary{Op: p.raw(at), Left: x, Right: p.literal(), Span: p.span(lo)}
+		case p.skips("at", "time", "zone"):
+			if !p.isFile(p.i) && !p.isName(p.i) {
+				p.fail(p.i, "", "expected a zone such as 'Europe/Berlin', or a column, after AT TIME ZONE")
+			}
+			x = &ast.Binary{Op: "AT TIME ZONE", Left: x, Right: p.primary(), Span: p.span(lo)}
+		default:
+			return x
+		}
+	}
+	return x
+}
+
+// castType skips ::, AS or a comma, and the type after it.
+func (p *tree) castType() {
+	_, next, err := p.parseCastType(p.i + 1)
+	p.check(err)
+	p.i = next
+}
+
+// literal reads one token as a literal.
+func (p *tree) literal() *ast.Literal {
+	p.i++
+	return &ast.Literal{Span: p.span(p.i - 1)}
+}
+
+// primary reads an operand without operators.
+func (p *tree) primary() ast.Expr {
+	lo := p.i
+	switch k := p.kind(lo); {
+	case lo >= p.end:
+		p.unexpected("")
+	case k == text, k == number, k == hexa, k == param:
+		return p.literal()
+	case p.isQuery(lo, false):
+		return p.subquery()
+	case k == open:
+		return p.parens()
+	case k == word && p.kind(lo+1) != dot:
+		if x := p.keyword(); x != nil {
+			return x
+		}
+	}
+	if p.isName(lo) && p.kind(lo+1) == open {
+		if keywordIn(p.value(lo), castNames...) {
+			return p.cast()
+		}
+		return p.call()
+	}
+	n := p.qualified()
+	if p.kind(p.i) == open {
+		p.fail(lo, "", "unknown function %s.%s", p.value(lo), n.Name)
+	}
+	return n
+}
+
+// parens reads (x), (x, y), or the () of GROUP BY.
+func (p *tree) parens() ast.Expr {
+	lo, end := p.i, p.mate(p.i)
+	if end == lo+1 {
+		p.i += 2
+		return &ast.Row{Span: p.span(lo)}
+	}
+	for i := lo + 1; i < end-1; i = p.skip(i) {
+		if p.kind(i) == comma {
+			return p.row()
+		}
+	}
+	x := &ast.Paren{Span: ast.Span{Lo: lo, Hi: end}}
+	p.i++
+	p.expr(&x.X)
+	p.acceptKind(comma)
+	p.wantKind(closed)
+	return x
+}
+
+// row reads (a, …) or [a, …].
+func (p *tree) row() *ast.Row {
+	r := &ast.Row{Span: ast.Span{Lo: p.i, Hi: p.mate(p.i)}}
+	p.wantKind(open)
+	p.exprs(&r.Items)
+	p.wantKind(closed)
+	return r
+}
+
+func (p *tree) subquery() *ast.Subquery {
+	lo := p.i
+	return &ast.Subquery{Exists: p.skips("exists"), Query: p.inParens(), Span: p.span(lo)}
+}
+
+// keyword reads an operand that starts with a word. It returns nil if that is the name of a column
+// or function.
+func (p *tree) keyword() ast.Expr {
+	lo, next := p.i, p.kind(p.i+1)
+	w := strings.ToLower(p.raw(lo))
+	switch w {
+	case "null", "true", "false":
+		return p.literal()
+	case "case":
+		if lo+1 < p.end && next != comma && next != closed && !p.is(lo+1, "from") {
+			return p.caseExpr()
+		}
+	case "interval":
+		return p.interval()
+	case "exists":
+		if next == open {
+			return p.subquery()
+		}
+	case "any", "some", "all":
+		if next == open && (p.kind(lo-1) == op || p.is(lo-1, patternWords...)) {
+			return p.quantified()
+		}
+	case "date", "time", "timestamp", "timestamptz", "datetime":
+		if next == text {
+			p.i += 2
+			return &ast.Literal{Span: p.span(lo)}
+		}
+	case "grouping":
+		if p.is(lo+1, "sets") && p.kind(lo+2) == open {
+			p.i++
+			c := p.call()
+			c.Lo, c.Name = lo, "GROUPING SETS"
+			return c
+		}
+	case "current_date", "current_time", "current_timestamp", "localtime", "localtimestamp", "utc_date", "utc_time", "utc_timestamp":
+		if next != open {
+			return &ast.Call{Name: p.upper(), Span: p.span(lo)}
+		}
+	}
+	if reserved[w] || (w == "order" || w == "group") && p.is(lo+1, "by") {
+		p.unexpected("")
+	}
+	return nil
+}
+
+func (p *tree) caseExpr() *ast.Case {
+	c, lo := &ast.Case{}, p.i
+	if p.i++; !p.sees("when") {
+		p.expr(&c.X)
+	}
+	p.want("when")
+	for more := true; more; more = p.skips("when") {
+		p.appendExpr(&c.Whens)
+		p.want("then")
+		p.appendExpr(&c.Thens)
+	}
+	if p.skips("else") {
+		p.expr(&c.Else)
+	}
+	p.want("end")
+	c.Span = p.span(lo)
+	return c
+}
+
+// interval reads INTERVAL 1 DAY or INTERVAL '7 days'. It returns nil if the word is a name.
+func (p *tree) interval() ast.Expr {
+	v, lo := &ast.Interval{}, p.i
+	switch {
+	case p.isText(lo+1) && hasUnit(p.value(lo+1)):
+		p.i += 2
+	case p.startsInterval(lo):
+		p.i++
+		if p.expr(&v.X); p.isReserved(p.i) {
+			p.unexpected("")
+		}
+		p.name()
+	default:
+		return nil
+	}
+	v.Span = p.span(lo)
+	return v
+}
+
+func (p *tree) cast() *ast.Cast {
+	c := &ast.Cast{Span: ast.Span{Lo: p.i, Hi: p.mate(p.i + 1)}}
+	name := p.upper()
+	p.i++
+	if p.expr(&c.X); !p.sees("as") && (name != "CONVERT" || p.kind(p.i) != comma) {
+		p.fail(c.Hi, "write CAST(x AS type); "+typesHint, "%s needs a type", name)
+	}
+	c.Type = p.i + 1
+	if p.castType(); !p.acceptKind(closed) {
+		p.fail(p.i, typesHint, "unexpected %s after the type", p.raw(p.i))
+	}
+	return c
+}
+
+// patternWords are the operators that take ANY and ALL of several patterns.
+var patternWords = []string{"like", "ilike", "regexp", "rlike"}
+
+// quantified reads the right side of x < ANY (SELECT …), x < ALL (ARRAY[1, 2]), x = ANY (?) or
+// x LIKE ANY ('a%', 'b%').
+func (p *tree) quantified() *ast.Quantified {
+	lo := p.i
+	q := &ast.Quantified{Span: ast.Span{Lo: lo, Hi: p.mate(lo + 1)}, Word: p.upper()}
+	pattern := p.is(lo-1, patternWords...) || p.isOp(lo-1, "~") || p.isOp(lo-1, "*") && p.isOp(lo-2, "~")
+	switch query := p.isQuery(p.i, true); {
+	case p.isList(p.i + 1), p.is(p.i+1, "array") && p.isList(p.i+2):
+		p.i++
+		p.skips("array")
+		q.X = p.row()
+		p.wantKind(closed)
+	case query && comparison[p.raw(lo-1)]:
+		q.X = p.subquery()
+	case p.kind(p.i+1) == param, pattern && !query && !strings.HasPrefix(p.value(p.i+1), "{"):
+		q.X = p.row()
+	default:
+		p.fail(lo, "write a comparison with "+q.Word+" (ARRAY['a', 'b'])", "%s needs a list, or after = and < a subquery", q.Word)
+	}
+	return q
+}

@@ -1,0 +1,214 @@
+package sql
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+)
+
+// from reads what follows FROM. A comma joins the tables on its sides, but binds weaker than JOIN.
+func (p *tree) from() ast.Node {
+	lo := p.i
+	if p.startsPath(lo) {
+		p.fail(lo, "the name of a file needs quotes: FROM 'x.csv'", "unexpected %s after FROM", p.raw(lo))
+	}
+	left := p.joined()
+	for p.acceptKind(comma) {
+		j := p.newJoin(left)
+		j.Right = p.joined()
+		j.Span, left = p.span(lo), j
+	}
+	return left
+}
+
+// newJoin returns the join whose JOIN or comma was read last.
+func (p *tree) newJoin(left ast.Node) *ast.Join {
+	if p.joins++; p.joins > p.maxJoins {
+		p.fail(p.i-1, storeFirst, "more than %d joins in a statement", p.maxJoins)
+	}
+	return &ast.Join{At: p.i - 1, Left: left}
+}
+
+// joined reads a table and the joins after it.
+func (p *tree) joined() ast.Node {
+	lo := p.i
+	left := p.table()
+	for p.usingSample(); p.i < p.end && p.joinWord(p.i) >= 0; p.usingSample() {
+		kind := p.joinKind()
+		j, t := p.newJoin(left), joinTypes[kind]
+		if j.Kind = kind; t.needsCondition() {
+			j.Right = p.joined() // a LEFT JOIN b JOIN c ON … ON …
+		} else {
+			j.Right = p.table()
+		}
+		switch {
+		case t.natural:
+		case p.skips("on"):
+			p.expr(&j.On)
+		case p.isCondition(p.i):
+			p.i++
+			j.Using = p.columnNames()
+		case t.needsCondition():
+			p.unexpected("LEFT, RIGHT, FULL, SEMI, ANTI and ASOF JOIN need ON or USING")
+		}
+		if p.kind(p.i) == word && p.joinWord(p.i) < 0 && !p.startsClause(p.i) {
+			p.check(p.checkAlias(p.i))
+		}
+		j.Span, left = p.span(lo), j
+	}
+	return left
+}
+
+// joinKind reads the words up to JOIN, and returns their key in joinTypes.
+func (p *tree) joinKind() string {
+	var words []string
+	lo := p.i
+	for at := p.joinWord(lo); p.i < at; {
+		words = append(words, p.upper())
+	}
+	p.i++
+	kind, outer := strings.CutSuffix(strings.ToLower(strings.Join(words, " ")), " outer")
+	if t, ok := joinTypes[kind]; !ok || outer && !t.outer() {
+		p.fail(lo, joinsHint, "there is no %s JOIN", strings.Join(words, " "))
+	}
+	return kind
+}
+
+// table reads an operand of JOIN.
+func (p *tree) table() ast.Node {
+	t, lo := &ast.Source{With: p.with}, p.i
+	t.Lateral = (p.kind(lo+1) == open || p.is(lo+1, "generate_series", "range") && p.kind(lo+2) == open) && p.skips("lateral")
+	switch {
+	case p.i >= p.end || p.isReserved(p.i):
+		p.unexpected("")
+	case p.isQuery(p.i, true):
+		t.Of = p.inParens()
+	case p.acceptKind(open):
+		inner := p.from()
+		if p.wantKind(closed); !p.isPivot(p.i) {
+			return inner
+		}
+		t.Of = p.pivotOf(inner)
+	case p.isFile(p.i):
+		t.Of = p.anyName()
+	case p.kind(p.i) == word && p.kind(p.i+1) == open:
+		p.tableFunction(t)
+	default:
+		t.Of = p.qualified()
+	}
+	for p.afterTable(t, lo); p.isPivot(p.i); p.afterTable(t, lo) {
+		t = &ast.Source{Of: p.pivotOf(t)}
+	}
+	return t
+}
+
+// afterTable reads the alias and the sample of t, which begins at token lo.
+func (p *tree) afterTable(t *ast.Source, lo int) {
+	for p.i < p.end && p.joinWord(p.i) < 0 && !p.isCondition(p.i) && !p.isPivot(p.i) && !p.startsClause(p.i) {
+		if p.skips("tablesample") {
+			t.Sample = p.sample()
+			continue
+		}
+		if p.kind(p.i) == word {
+			p.check(p.checkAlias(p.i))
+		}
+		if t.Alias != nil {
+			break
+		}
+		if t.Alias = p.alias(); t.Alias == nil && p.kind(p.i) != open {
+			break
+		}
+		t.Alias, t.Columns = cmp.Or(t.Alias, &ast.Name{}), p.columnNames()
+	}
+	t.Span = p.span(lo)
+}
+
+// tableFunction reads a call in FROM.
+func (p *tree) tableFunction(t *ast.Source) {
+	lo := p.i
+	switch name := strings.ToUpper(p.raw(lo)); {
+	case readers[strings.ToLower(name)]:
+		p.reader(t)
+	case name == "GENERATE_SERIES", name == "RANGE":
+		t.Of = p.call()
+	case name == "UNNEST":
+		p.i += 2
+		if p.skips("array"); !p.isList(p.i) {
+			p.fail(lo, "write the values: UNNEST([1, 2]). For an array x in JSON: JOIN RANGE(100) AS i ON i < JSON_LENGTH(x), and JSON_EXTRACT_STRING(x, '$[' || i || ']')", "UNNEST needs a list")
+		}
+		if p.kind(p.i+1) == closed {
+			p.fail(lo, "", "UNNEST needs at least one value")
+		}
+		list := p.row()
+		p.wantKind(closed)
+		t.Of = &ast.Call{Span: p.span(lo), Name: name, Args: []ast.Expr{list}}
+	case tableLists[strings.ToLower(name)] != nil && p.kind(lo+2) == closed: // duckdb_tables()
+		t.Of = p.name()
+		p.i += 2
+	default:
+		p.fail(lo, cmp.Or(elsewhere[name], "a file is read with FROM 'file'; the functions in FROM are GENERATE_SERIES and RANGE"), "unknown function %s in FROM", name)
+	}
+}
+
+// readers has the functions of DuckDB that read a file in FROM.
+var readers = wordSet("read_csv", "read_csv_auto", "read_parquet", "parquet_scan", "read_json", "read_json_auto", "read_ndjson", "read_ndjson_auto")
+
+// reader reads read_csv('x.csv', …) as 'x.csv' with options.
+func (p *tree) reader(t *ast.Source) {
+	end, name := p.mate(p.i+1), p.upper()
+	p.i++
+	switch more := p.kind(p.i+1) == comma; {
+	case p.isFile(p.i) && more && !strings.Contains(name, "PARQUET"):
+		var err error
+		t.Options, err = p.readOptions(p.i+2, end)
+		p.check(err)
+	case !p.isFile(p.i) || p.i+1 != end:
+		hint := "write FROM 'file', or LOAD 'file' INTO t WITH (…), which has options"
+		if p.kind(p.i) == text && more {
+			hint = "such a file needs no options: write FROM " + p.raw(p.i)
+		}
+		p.fail(p.i, hint, "%s takes only the name of a file", name)
+	}
+	t.Of = p.anyName()
+	p.i = end + 1
+}
+
+const sampleHint = "write USING SAMPLE 10% or USING SAMPLE 100 ROWS"
+
+// usingSample reads USING SAMPLE, which may follow any clause of a SELECT.
+func (p *tree) usingSample() {
+	if p.current == nil || !p.skips("using", "sample") {
+		return
+	}
+	if p.current.Sample = p.sample(); p.isName(p.i) && !p.startsClause(p.i) && !p.sees("select") {
+		p.fail(p.i, sampleHint, "unexpected %s", p.raw(p.i))
+	}
+}
+
+// sample reads what follows TABLESAMPLE or USING SAMPLE.
+func (p *tree) sample() *ast.Sample {
+	s := &ast.Sample{Share: !p.accept("reservoir") && p.accept("bernoulli", "system")}
+	inside := p.acceptKind(open)
+	var err error
+	if s.Size, err = strconv.ParseFloat(p.value(p.i), 64); err != nil || !p.acceptKind(number) {
+		p.fail(p.i, sampleHint, "a sample needs a number")
+	}
+	if p.isOp(p.i, "%") || p.sees("percent", "rows") {
+		s.Share = p.upper() != "ROWS"
+	}
+	if s.Share {
+		s.Size /= 100
+	}
+	if inside && !p.acceptKind(closed) {
+		p.fail(p.i, sampleHint, "unexpected %s", p.raw(p.i))
+	}
+	if !inside && p.kind(p.i) == open && p.is(p.i+1, "bernoulli", "system", "reservoir") && p.kind(p.i+2) == closed {
+		p.i += 3
+	}
+	if p.sees("repeatable") {
+		p.fail(p.i, "store the sample as a table: CREATE TABLE … AS SELECT …", "REPEATABLE is not supported")
+	}
+	return s
+}

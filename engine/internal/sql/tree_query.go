@@ -1,0 +1,293 @@
+package sql
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+)
+
+// query reads a query with its WITH, ORDER BY and LIMIT.
+func (p *tree) query() *ast.Query {
+	defer func(w *ast.With, s *ast.Select, c *ast.Call) { p.with, p.current, p.columns = w, s, c }(p.with, p.current, p.columns)
+	q, lo := &ast.Query{}, p.i
+	if p.current = nil; p.skips("with") {
+		p.withClause()
+	}
+	q.Body = p.set(false, func() ast.Node { return p.set(true, p.term) })
+	last := p.i
+	q.Order = p.orderBy()
+	p.usingSample()
+	q.Limit = p.limit()
+	p.usingSample()
+	if p.i < p.end && p.isSetOperator(p.i) {
+		what, op := "LIMIT", p.setOperator().Op
+		if q.Order != nil {
+			what = "ORDER BY"
+		}
+		p.fail(last, "put the SELECT in parentheses, or move the clause to the end if it is for the whole "+op, "%s is not allowed before %s", what, op)
+	}
+	q.Span = p.span(lo)
+	return q
+}
+
+// withClause reads the queries after WITH.
+func (p *tree) withClause() {
+	recursive := p.isName(p.i+1) && !p.is(p.i+1, "as") && p.skips("recursive")
+	names := map[string]bool{}
+	for more := true; more; more = p.acceptKind(comma) {
+		if !p.isName(p.i) {
+			p.fail(p.i, "", "WITH needs a name: WITH x AS (SELECT …) SELECT …")
+		}
+		w := &ast.With{Name: p.name(), Columns: p.columnNames(), Recursive: recursive, Before: p.with}
+		if names[strings.ToLower(w.Name.Name)] {
+			p.fail(w.Name.Lo, "", "WITH defines %s twice", w.Name.Name)
+		}
+		names[strings.ToLower(w.Name.Name)] = true
+		at := p.i
+		as := p.skips("as")
+		for p.accept("not", "materialized") { // this changes no result
+		}
+		if !as || p.kind(p.i) != open {
+			p.fail(at, "", "expected AS (SELECT …) after the name %s", w.Name.Name)
+		}
+		if recursive {
+			p.with = w
+		}
+		w.Query = p.inParens()
+		p.with = w
+	}
+	if !p.startsQuery(p.i) && p.kind(p.i) != open {
+		p.fail(p.i, "", "a SELECT must follow WITH … AS (…)")
+	}
+}
+
+// inParens reads a query in parentheses.
+func (p *tree) inParens() *ast.Query {
+	lo := p.i
+	p.wantKind(open)
+	q := p.query()
+	p.wantKind(closed)
+	q.Span = p.span(lo)
+	return q
+}
+
+// set reads terms with INTERSECT between them, or with the other operators, which bind weaker.
+func (p *tree) set(intersect bool, term func() ast.Node) ast.Node {
+	lo := p.i
+	first := term()
+	var rest []ast.SetOperand
+	for p.i < p.end && p.isSetOperator(p.i) && p.is(p.i, "intersect") == intersect {
+		o := p.setOperator()
+		o.Body = term()
+		rest = append(rest, o)
+	}
+	if rest == nil {
+		return first
+	}
+	return &ast.Set{Span: p.span(lo), First: first, Rest: rest}
+}
+
+func (p *tree) setOperator() (o ast.SetOperand) {
+	if o.Op = p.upper(); o.Op == "MINUS" {
+		o.Op = "EXCEPT"
+	}
+	o.All = !p.skips("distinct") && p.skips("all")
+	o.ByName = p.skips("by", "name")
+	return o
+}
+
+// term reads an operand of UNION.
+func (p *tree) term() ast.Node {
+	switch {
+	case p.i >= p.end || p.kind(p.i) == closed:
+		if p.kind(p.i-1) != open {
+			p.unexpected("")
+		}
+		p.fail(p.i, "", "a SELECT is missing")
+	case p.kind(p.i) == open:
+		return p.inParens()
+	case p.sees("pivot"):
+		return p.pivot()
+	case p.sees("unpivot"):
+		return p.unpivot()
+	case !p.startsQuery(p.i) || p.is(p.i, "with"):
+		p.fail(p.i, "", "expected SELECT, not %s", p.raw(p.i))
+	}
+	return p.selectBody()
+}
+
+// selectBody reads SELECT …, FROM t [SELECT …] or VALUES …, up to ORDER BY.
+func (p *tree) selectBody() *ast.Select {
+	s, lo := &ast.Select{}, p.i
+	if p.current = s; p.accept("values") {
+		v := &ast.Values{}
+		p.exprs(&v.Rows)
+		v.Span, s.From = p.span(lo), v
+	} else if p.accept("from") {
+		s.From = p.from()
+	}
+	if p.accept("select") {
+		p.selectList(s)
+	} else {
+		s.Items = []*ast.Item{{X: &ast.Star{Span: p.span(lo)}}}
+	}
+	if s.From == nil && p.accept("from") {
+		s.From = p.from()
+	}
+	if p.usingSample(); p.skips("where") {
+		p.expr(&s.Where)
+	}
+	if p.usingSample(); p.skips("group", "by") {
+		p.groupBy(s)
+	}
+	if p.usingSample(); p.skips("having") {
+		p.expr(&s.Having)
+	}
+	if p.windowClause(s); p.skips("qualify") {
+		p.expr(&s.Qualify)
+		p.windowClause(s)
+	}
+	p.usingSample()
+	s.Span = p.span(lo)
+	return s
+}
+
+func (p *tree) selectList(s *ast.Select) {
+	if p.startsTop(p.i) {
+		p.i++
+		s.Top = p.literal()
+	}
+	if p.kind(p.i+2) == open && p.skips("distinct", "on") {
+		p.i++
+		p.exprs(&s.On)
+		p.wantKind(closed)
+	} else if !p.skips("all") {
+		s.Distinct = p.skips("distinct")
+	}
+	s.Items = p.items()
+}
+
+func (p *tree) groupBy(s *ast.Select) {
+	lo, keys := p.i, &s.Group
+	if k := p.kind(lo + 1); p.sees("all") && (lo+1 == p.end || k == closed || p.startsClause(lo+1)) {
+		s.GroupAll = p.skips("all")
+		return
+	}
+	end := lo
+	for end < p.end && p.kind(end) != closed && !p.startsClause(end) && !p.is(end, "with") {
+		end = p.skip(end)
+	}
+	if p.is(end, "with") && p.is(end+1, "rollup") {
+		rollup := &ast.Call{Span: ast.Span{Lo: end + 1, Hi: end + 1}, Name: "ROLLUP"}
+		s.Group, keys = []ast.Expr{rollup}, &rollup.Args
+	}
+	if p.exprs(keys); keys != &s.Group {
+		p.skips("with", "rollup")
+	}
+}
+
+// items reads expressions and stars with their names.
+func (p *tree) items() (all []*ast.Item) {
+	p.each(func() {
+		defer func(c *ast.Call) { p.columns = c }(p.columns)
+		it := &ast.Item{}
+		if all = append(all, it); !p.startsStar(p.i) {
+			p.columns = nil
+			p.expr(&it.X)
+			it.Alias, it.Columns = p.alias(), p.columns
+			return
+		}
+		star := p.star()
+		if it.X = star; star.Changes != nil && p.alias() != nil {
+			p.fail(p.i-1, "write * RENAME (a AS b)", "%s cannot be the name of several columns", p.value(p.i-1))
+		}
+	})
+	return all
+}
+
+// star reads * or t.*, and what changes its columns.
+func (p *tree) star() *ast.Star {
+	s, lo := &ast.Star{}, p.i
+	if p.isName(p.i) {
+		s.Table = p.value(p.i)
+		p.i += 2
+	}
+	if !p.isOp(p.i, "*") {
+		p.fail(lo, "write table.*", "eau2 has no databases: only a table can stand before *")
+	}
+	for p.i++; p.i < p.end && p.isStarChange(p.i); {
+		op := p.upper()
+		if !p.acceptKind(open) { // EXCLUDE a
+			s.Changes = append(s.Changes, ast.Change{Op: op, Item: &ast.Item{X: p.qualified()}})
+			continue
+		}
+		for _, it := range p.items() {
+			s.Changes = append(s.Changes, ast.Change{Op: op, Item: it})
+		}
+		p.wantKind(closed)
+	}
+	s.Span = p.span(lo)
+	return s
+}
+
+// orderBy reads ORDER BY, if it is there.
+func (p *tree) orderBy() (keys []*ast.Key) {
+	if !p.skips("order", "by") {
+		return nil
+	}
+	p.each(func() {
+		k := &ast.Key{}
+		p.expr(&k.X)
+		k.Desc = !p.skips("asc") && p.skips("desc")
+		k.NullsFirst = p.skips("nulls", "first") || !p.skips("nulls", "last") && !k.Desc
+		keys = append(keys, k)
+	})
+	return keys
+}
+
+// limit reads LIMIT, OFFSET and FETCH FIRST, which may come in any order. It returns nil if there
+// are none.
+func (p *tree) limit() (l *ast.Limit) {
+	for seen := map[bool]bool{}; p.sees("limit") || p.i < p.end && p.startsLimit(p.i); {
+		l = cmp.Or(l, &ast.Limit{})
+		word := p.upper()
+		if seen[word == "OFFSET"] {
+			p.fail(p.i-1, "leave out one of them", "a query cannot have two of LIMIT, OFFSET or FETCH")
+		}
+		seen[word == "OFFSET"] = true
+		switch {
+		case word == "OFFSET":
+			l.Offset = p.rowCount(word)
+		case word == "FETCH" && p.accept("first", "next") && p.sees("row", "rows", "only"):
+			l.Rows = &ast.Value{Span: p.span(p.i - 1), Value: column.IntValue(1)}
+		default:
+			l.Rows = p.rowCount(word)
+			if l.Percent = p.kind(p.i-1) == number && (p.isOp(p.i, "%") || p.sees("percent")); l.Percent {
+				p.i++
+			} else if p.acceptKind(comma) {
+				l.Offset, l.Rows = l.Rows, p.rowCount(word)
+				seen[true] = true
+			}
+		}
+		if p.accept("row", "rows"); p.sees("with") {
+			p.fail(p.i, "", "WITH TIES is not supported")
+		}
+		p.accept("only")
+	}
+	return l
+}
+
+// rowCount reads the number after the word of a clause. It returns nil for ALL and NULL.
+func (p *tree) rowCount(clause string) ast.Expr {
+	switch k := p.kind(p.i); {
+	case p.i >= p.end:
+		p.unexpected("")
+	case p.accept("all", "null"):
+		return nil
+	case k != number && k != param && k != text, p.kind(p.i+1) == op && !p.isOp(p.i+1, "%"):
+		p.fail(p.i, "", needsNumber, clause)
+	}
+	return p.literal()
+}

@@ -1,0 +1,125 @@
+package statement
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/distribute"
+	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+)
+
+// step is a plan that runs before that of its statement, which uses its rows: as a table, as a
+// constant, or to know its columns. EXPLAIN shows the steps.
+type step struct {
+	name  string
+	plan  plan.Node
+	stats *exec.Stats // for EXPLAIN ANALYZE, or nil
+	trace distribute.Trace
+}
+
+// newStep prepares n as the next step of a statement.
+func (c *Core) newStep(ctx context.Context, n plan.Node, tables *Tables) (*step, error) {
+	n, err := c.prepare(ctx, n, tables)
+	if err != nil {
+		return nil, err
+	}
+	return tables.addStep(n), nil
+}
+
+// addStep returns the step for a prepared plan.
+func (s *Tables) addStep(n plan.Node) *step {
+	st := &step{name: fmt.Sprint("step ", len(s.steps)+1), plan: n}
+	if s.explains {
+		st.stats, st.trace, s.steps = &exec.Stats{}, s.core.Trace(), append(s.steps, st)
+	}
+	return st
+}
+
+// runStep passes the rows of a step to push, in their order.
+func (c *Core) runStep(ctx context.Context, s *step, push func(*vector.Batch) error) error {
+	o := c.Options(ctx)
+	if s.stats != nil {
+		o.Stats, o.Remote = s.stats, s.trace
+	}
+	running, stop := c.report(ctx, s.plan, &o)
+	defer stop()
+	return exec.InOrder(running, s.plan, o, push)
+}
+
+// Values runs a plan for the binder, and returns its first column.
+func (s *Tables) Values(ctx context.Context, n plan.Node) (values []column.Value, err error) {
+	if len(s.surveys)+len(s.headOf) > 0 { // bindTables then binds the query to all rows
+		return nil, errors.New("the files have not been read")
+	}
+	defer func(was bool) { s.planOnly = was }(s.planOnly)
+	s.planOnly = false
+	st, err := s.core.newStep(ctx, n, s)
+	if err != nil {
+		return nil, err
+	}
+	err = s.core.runStep(ctx, st, func(b *vector.Batch) error {
+		for row := range b.Len() {
+			values = append(values, b.Col(0).Value(row))
+		}
+		return nil
+	})
+	return values, err
+}
+
+// mostShared is the number of rows up to which a part of a plan is kept only to save time.
+const mostShared = 1 << 20
+
+// runShared runs those parts of n once that plan.Shared names. Their rows become tables in memory,
+// until the statement ends.
+func (c *Core) runShared(ctx context.Context, n plan.Node, costly bool, tables *Tables) (plan.Node, error) {
+	var skip []plan.Node
+	for {
+		part, must := plan.Shared(n, costly, skip)
+		if part == nil || ctx.Err() != nil {
+			return n, ctx.Err()
+		}
+		if skip = append(skip, part); len(part.Fields()) == 0 {
+			continue
+		}
+		needed, as := plan.Needed(n, part, func(n plan.Node) plan.Node { return fold(ctx, n) })
+		if !must && plan.Rows(plan.OrderJoins(plan.PushFilters(fold(ctx, needed)), nil)) > mostShared {
+			continue
+		}
+		if rows, err := c.keepRows(ctx, needed, tables); err == nil {
+			n = plan.Replace(n, part, as(rows))
+		} else if must || !errors.Is(err, exec.ErrOutOfMemory) {
+			return nil, err
+		}
+	}
+}
+
+// keepRows runs n as a step, and returns a plan that reads its rows from memory.
+func (c *Core) keepRows(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
+	rows := &plan.Project{Names: plan.NamesOf(n)}
+	n, err := c.optimize(ctx, n, tables)
+	if err != nil {
+		return nil, err
+	}
+	n, rows.Exprs = plan.Stored(n)
+	if n, err = c.Split(n); err != nil {
+		return nil, err
+	}
+	s := tables.addStep(n)
+	if tables.planOnly {
+		rows.Input = plan.NewScan(&plan.Pending{Title: s.name, Schema: n.Fields(), Estimate: int64(min(plan.Rows(n), 1e15))})
+		return rows, nil
+	}
+	t := exec.NewTable(s.name, n.Fields(), c.Options(ctx).Memory)
+	tables.hold(t)
+	if err := c.runStep(ctx, s, t.Add); err != nil {
+		return nil, cmp.Or(t.Release(), err)
+	}
+	t.Flush()
+	rows.Input = plan.NewScan(t)
+	return rows, nil
+}
