@@ -46,7 +46,7 @@ var common = grammar{
 	"agg":       "COUNT(*) | COUNT({any}) | SUM({number}) | AVG({number}) | MIN({any}) | MAX({any})",
 	"filtered":  "{agg} | {agg} | SUM({number}) {filter}", // SQLite 3.40 keeps rows that have left the frame of a MAX with FILTER
 	"filter":    "| | | FILTER (WHERE k > 1)",
-	"partition": "| PARTITION BY k | PARTITION BY {any} | PARTITION BY s, {any}",
+	"partition": "| PARTITION BY k | PARTITION BY {any} | PARTITION BY s, {number}", // DuckDB 1.5 takes s, s for the same as s, k
 	"order":     "ORDER BY {any} {way} | ORDER BY {any} {way}, {any} {way}",
 	"total":     "{order}, id | ORDER BY id DESC",
 	"way":       "NULLS FIRST | NULLS LAST | DESC NULLS FIRST | DESC NULLS LAST",

@@ -29,6 +29,12 @@ const (
 	setBytes, sparseBytes = 8, 160
 )
 
+// runtimeFilter is a condition for a scan, and the part of the values that passes it.
+type runtimeFilter struct {
+	cond plan.Expr
+	part float64
+}
+
 // narrow gives the scans below probe the conditions that follow from the build rows of j. It
 // leaves out those that do not fit in memory.
 func (q *query) narrow(j *join.Join, probe plan.Node, memory *Memory) {
@@ -37,7 +43,8 @@ func (q *query) narrow(j *join.Join, probe plan.Node, memory *Memory) {
 		var in *plan.In
 		plan.Sink(probe, k.Probe, func(s *plan.Scan, col int) {
 			c := &plan.Column{Index: col, Name: s.Fields()[col].Name, T: s.Fields()[col].Type}
-			useful := cmp.Or(q.opt.Trial.Useful, usefulFilter) * plan.Distinct(s, c)
+			all := plan.Distinct(s, c)
+			useful := cmp.Or(q.opt.Trial.Useful, usefulFilter) * all
 			if in == nil {
 				in = valuesOf(build, k, useful, memory)
 			}
@@ -47,9 +54,14 @@ func (q *query) narrow(j *join.Join, probe plan.Node, memory *Memory) {
 			cond := *in
 			cond.X = c
 			if q.also == nil {
-				q.also = map[*plan.Scan][]plan.Expr{}
+				q.also = map[*plan.Scan][]runtimeFilter{}
 			}
-			q.also[s] = append(q.also[s], &cond)
+			values := float64(len(in.List))
+			if in.Set != nil {
+				values = float64(in.Set.Len())
+			}
+			q.also[s] = append(slices.Clip(q.also[s]), runtimeFilter{&cond, values / all})
+			slices.SortStableFunc(q.also[s], func(a, b runtimeFilter) int { return cmp.Compare(a.part, b.part) })
 			if q.opt.Stats != nil {
 				f := q.opt.Stats.Node(s)
 				f.Narrowed = append(f.Narrowed, &cond)
@@ -110,7 +122,9 @@ func (q *query) narrowed(n *plan.Scan) *plan.Scan {
 		return n
 	}
 	s := *n
-	s.RuntimeFilter = plan.And(append([]plan.Expr{n.RuntimeFilter}, q.also[n]...)...)
+	for _, f := range q.also[n] {
+		s.RuntimeFilter = plan.And(s.RuntimeFilter, f.cond)
+	}
 	return &s
 }
 

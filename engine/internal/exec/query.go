@@ -29,9 +29,9 @@ type query struct {
 	rows       int            // rows of a batch; fewer than vector.Size for a large plan
 	background sync.WaitGroup // goroutines besides the pipelines; they end with ctx
 
-	place func(m uint64) uint64      // number of a morsel in a run over all chunks; nil if this is one
-	also  map[*plan.Scan][]plan.Expr // runtime filters, from joins that are built
-	best  *best                      // the ORDER BY with a limit for which the next scan reads
+	place func(m uint64) uint64          // number of a morsel in a run over all chunks; nil if this is one
+	also  map[*plan.Scan][]runtimeFilter // runtime filters, from joins that are built
+	best  *best                          // the ORDER BY with a limit for which the next scan reads
 
 	// While a recursion runs: its last round, and the joins whose build sides are the same in all.
 	rounds map[*plan.Working]*round

@@ -131,7 +131,7 @@ func (p *tree) qualified() *ast.Name {
 // columnNames reads (a, b) after the name of a table, if it is there.
 func (p *tree) columnNames() (names []*ast.Name) {
 	of := p.value(p.i - 1)
-	for more := p.acceptKind(open); more; more = p.acceptKind(comma) {
+	for more := p.acceptKind(open); more; more = p.acceptKind(comma) && p.kind(p.i) != closed {
 		if !p.isName(p.i) {
 			p.fail(p.i, "", "a column name is missing")
 		}

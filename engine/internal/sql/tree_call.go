@@ -46,7 +46,10 @@ func (p *tree) call() *ast.Call {
 		p.expr(&c.Filter)
 		p.wantKind(closed)
 	}
-	if p.nulls(c); (p.kind(p.i+1) == open || p.isName(p.i+1)) && p.skips("over") {
+	if p.is(p.i+2, "over") { // else the words belong to a call around this one
+		p.nulls(c)
+	}
+	if (p.kind(p.i+1) == open || p.isName(p.i+1)) && p.skips("over") {
 		c.Over = p.window()
 	}
 	c.Span = p.span(lo)

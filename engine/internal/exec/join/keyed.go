@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -20,6 +21,7 @@ type keyed struct {
 	only   []int32 // if no two rows share a key, the table is this: see newOnly
 	table  table
 	keys   [][]uint64 // packed: the words of the keys, by word and position in the table
+	tags   []uint8    // packed: by slot, a bit for three more bits of the hash of each of its rows
 	shift  uint       // packed: the slot is the hash shifted by it
 	probe  *operands
 }
@@ -62,7 +64,7 @@ func (j *Join) newKeyed(ctx context.Context, all []*vector.Batch, n int) (*keyed
 		width := max(bits.Len(uint(n)), 1)
 		x.shift, slots = uint(64-width), 1<<width
 	}
-	if err := j.builders[0].memory.Use(4*int64(slots) + int64(n)*int64(8+16*x.layout.Words)); err != nil {
+	if err := j.builders[0].memory.Use(5*int64(slots) + int64(n)*int64(8+16*x.layout.Words)); err != nil {
 		return nil, err
 	}
 	at := column.MakeHuge[uint32](n)
@@ -116,8 +118,20 @@ func (j *Join) newKeyed(ctx context.Context, all []*vector.Batch, n int) (*keyed
 	if x.table, err = newTable(ctx, at, int(slots), j.threads); err != nil {
 		return nil, err
 	}
-	x.keys, err = x.table.sort(ctx, words)
-	return x, err
+	if x.keys, err = x.table.sort(ctx, words); err != nil || x.layout.Dense {
+		return x, err
+	}
+	x.tags = column.MakeHuge[uint8](int(slots))
+	hashes, part := make([]uint64, min(n, step)), make([][]uint64, len(x.keys))
+	return x, inSteps(ctx, len(x.keys[0]), func(lo, hi int) {
+		for w := range part {
+			part[w] = x.keys[w][lo:hi]
+		}
+		key.HashKeys(hashes[:hi-lo], part)
+		for _, h := range hashes[:hi-lo] {
+			x.tags[h>>x.shift] |= 1 << (h >> (x.shift - 3) & 7)
+		}
+	})
 }
 
 // slots sets at to the slots of the rows that enc has encoded.
@@ -150,9 +164,10 @@ type keySearch struct {
 	*keyed
 	enc    key.Encoder
 	hashes []uint64
-	from   []uint32 // by row: the range of positions in the table
+	rows   []int32  // those that may have a match
+	from   []uint32 // for each of them: the range of positions in the table
 	to     []uint32
-	row    int // the next row to look at
+	row    int // the index of the next one to look at
 }
 
 func (s *keySearch) begin(b *vector.Batch) error {
@@ -160,7 +175,7 @@ func (s *keySearch) begin(b *vector.Batch) error {
 	if err := s.enc.Encode(s.layout, b); err != nil {
 		return err
 	}
-	s.row = 0
+	s.row, s.rows = 0, append(s.rows[:0], each[:n]...)
 	s.from, s.to = key.Resize(s.from, n), key.Resize(s.to, n)
 	start := s.table.start
 	if s.layout.Dense {
@@ -171,14 +186,22 @@ func (s *keySearch) begin(b *vector.Batch) error {
 	}
 	s.hashes = key.Resize(s.hashes, n)
 	key.HashKeys(s.hashes, s.enc.Keys[:s.layout.Words])
+	tagged, shift := s.to, s.shift&63
 	for i, h := range s.hashes {
-		slot := h >> s.shift
-		s.from[i], s.to[i] = start[slot], start[slot+1]
+		tagged[i] = uint32(s.tags[h>>shift] >> (h >> (shift - 3) & 7) & 1)
 	}
-	for i, misfit := range s.enc.Misfit {
-		if misfit {
-			s.to[i] = s.from[i]
-		}
+	if s.enc.Misfit != nil {
+		kernel.Fill(tagged, tagged, s.enc.Misfit, 0)
+	}
+	n = 0
+	for i, is := range tagged {
+		s.rows[n] = int32(i)
+		n += int(is)
+	}
+	s.from = s.from[:n]
+	for i, row := range s.rows[:n] {
+		slot := s.hashes[row] >> shift
+		s.from[i], s.to[i] = start[slot], start[slot+1]
 	}
 	return nil
 }
@@ -194,7 +217,7 @@ func (s *keySearch) next(p, k []int32) int {
 				s.from[s.row] = at
 				return n
 			}
-			p[n], k[n] = int32(s.row), s.table.row(at)
+			p[n], k[n] = s.rows[s.row], s.table.row(at)
 			n++
 		}
 	}
@@ -204,7 +227,7 @@ func (s *keySearch) next(p, k []int32) int {
 // equal reports whether the current row has the key at a position of the table.
 func (s *keySearch) equal(at int) bool {
 	for w, words := range s.keys {
-		if words[at] != s.enc.Keys[w][s.row] {
+		if words[at] != s.enc.Keys[w][s.rows[s.row]] {
 			return false
 		}
 	}
