@@ -240,7 +240,7 @@ func TestDirectoriesThatCannotBeOpened(t *testing.T) {
 }
 
 func TestMemoryBudget(t *testing.T) {
-	e := OpenEngine(t, Options{Threads: 2, Memory: 1 << 19})
+	e := OpenEngine(t, Options{TempLimit: -1, Threads: 2, Memory: 1 << 19})
 	table := RandomTable(NewRand(8), 60000)
 	LoadTable(t, e, "t", WriteSoR(t, table), table.Columns)
 	for _, stmt := range []string{

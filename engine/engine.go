@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/statement"
 )
@@ -30,6 +31,13 @@ type Options struct {
 	Memory  int64
 	Threads int          // workers a statement; 0 is one per core
 	Logger  *slog.Logger // nil logs nothing
+
+	// TempDir is the folder for rows that do not fit in Memory. "" is Dir if that can be written,
+	// and else the system's folder for temporary files.
+	TempDir string
+	// TempLimit is how many bytes these rows may take for all queries together. 0 is 64 times
+	// Memory. If it is negative, nothing goes to disk.
+	TempLimit int64
 
 	// Dialect decides what quotes, backslashes and || mean. "standard", as "", is that of DuckDB
 	// and PostgreSQL; "mysql" is the other one. SET dialect = 'mysql' changes it for all later
@@ -85,7 +93,7 @@ func Open(ctx context.Context, o Options) (*Engine, error) {
 	if !ok {
 		return nil, fmt.Errorf("there is no dialect %q, only standard and mysql", o.Dialect)
 	}
-	core, err := statement.Open(ctx, statement.Options{Dir: o.Dir, ReadOnly: o.ReadOnly, Memory: o.Memory, Threads: o.Threads, Logger: o.Logger, Dialect: dialect, Times: o.Times})
+	core, err := statement.Open(ctx, statement.Options{Space: o.space(), Dir: o.Dir, ReadOnly: o.ReadOnly, Memory: o.Memory, Threads: o.Threads, Logger: o.Logger, Dialect: dialect, Times: o.Times})
 	if err != nil {
 		return nil, err
 	}
@@ -149,3 +157,13 @@ func (e *Engine) Tables(ctx context.Context) ([]TableInfo, error) {
 // MemoryUsed returns the bytes that statements and tables in memory use now, with the files kept
 // for the next statement, and the most they may use.
 func (e *Engine) MemoryUsed() (used, limit int64) { return e.core.Memory.Used(), e.core.Memory.Limit() }
+
+func (o Options) space() *spool.Space {
+	if o.TempLimit < 0 {
+		return nil
+	}
+	if o.TempDir == "" && !o.ReadOnly {
+		o.TempDir = o.Dir
+	}
+	return &spool.Space{Dir: o.TempDir, Limit: cmp.Or(o.TempLimit, 64*min(o.Memory, 1<<56))}
+}

@@ -177,7 +177,7 @@ func TestJoinsWithoutAConditionAreWarnedOf(t *testing.T) {
 // take up to 3 MB, and an eighth of the budget is left to them.
 func TestOthersRunBesideAJoinThatNeedsTooMuchMemory(t *testing.T) {
 	t.Parallel()
-	e := Large(t, 60_000, Options{Threads: 2, Memory: 40 << 20})
+	e := Large(t, 60_000, Options{TempLimit: -1, Threads: 2, Memory: 40 << 20})
 	used := Core(e).Memory.Used()
 	failed := make(chan error, 1)
 	for range 5 {

@@ -13,7 +13,7 @@ import (
 
 // TestEveryPlanGivesTheSameAnswer runs each random query by several plans: with the joins in a
 // random order, with either side in memory, without keys, with and without conditions from joins on
-// scans, and in batches of few rows.
+// scans, in batches of few rows, and with all rows on disk.
 func TestEveryPlanGivesTheSameAnswer(t *testing.T) {
 	t.Parallel()
 	s := newSeveral(t)
@@ -37,7 +37,7 @@ func TestEveryPlanGivesTheSameAnswer(t *testing.T) {
 func vary(nodes []*Engine, r *rand.Rand) *string {
 	latest := ""
 	keys := r.IntN(3) > 0
-	trial := exec.Trial{BatchRows: []int{1, 3, 0}[r.IntN(3)], Useful: []float64{1e-9, 1e9, 0}[r.IntN(3)]}
+	trial := exec.Trial{BatchRows: []int{1, 3, 0}[r.IntN(3)], Useful: []float64{1e-9, 1e9, 0}[r.IntN(3)], Spill: []int{0, 0, 0, 0, 1, 2}[r.IntN(6)]}
 	for _, e := range nodes {
 		Core(e).Trial = trial
 		Core(e).Optimize = func(n plan.Node) plan.Node {

@@ -95,6 +95,9 @@ func (w naiveWindow) of(t *testing.T, row []Value, table [][]Value) Value {
 	for i := 1; i < len(rows); i++ {
 		groups[i] = groups[i-1] + w.compare(w.order, rows[i], rows[i-1])
 	}
+	if w.unit == "RANGE" && !row[w.order[0]].Valid { // each distance from NULL ends at its peers
+		w.from, w.to = w.from/99*99, w.to/99*99
+	}
 	var frame []Value
 	for i, o := range rows {
 		distance := float64(groups[i] - groups[at])

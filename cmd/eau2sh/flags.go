@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/eau2db/eau2/engine"
 )
@@ -116,6 +117,7 @@ func (o *options) flags(c *cobra.Command) {
 	f.BoolVar(&o.timing, "timing", false, "show how long each statement takes")
 	f.Var(maxRowsFlag{&o.maxRows}, "max-rows", "show at most `N` rows of a result; 0 is all (default 40 in a terminal without a pager, all elsewhere)")
 	f.Var(sizeFlag{&o.engine.Memory}, "memory", "`SIZE` for queries, and for tables in memory, such as 4GB (default 70% of the machine or container)")
+	tempFlags(f, &o.engine)
 	f.IntVar(&o.engine.Threads, "threads", 0, "`N` threads for a query (default one per core)")
 	f.StringVar(&o.engine.Dialect, "dialect", "", "`NAME` of the dialect of SQL, standard or mysql (default standard)")
 	f.DurationVar(&o.timeout, "timeout", 0, "end a statement after `TIME`, such as 30s or 5m")
@@ -255,4 +257,15 @@ func (f sizeFlag) Set(s string) error {
 	n, err := engine.ParseSize(s)
 	*f.to = n
 	return err
+}
+
+// tempFlags adds the flags for rows that do not fit in memory.
+func tempFlags(f *pflag.FlagSet, o *engine.Options) {
+	f.StringVar(&o.TempDir, "temp-dir", "", "`FOLDER` for rows that do not fit in --memory (default --dir, or the system's temporary folder)")
+	f.Func("temp-limit", "`SIZE` that these rows may take; 0 keeps them off the disk (default 64 times --memory)", func(v string) (err error) {
+		if o.TempLimit = -1; v != "0" {
+			o.TempLimit, err = engine.ParseSize(v)
+		}
+		return err
+	})
 }

@@ -30,7 +30,7 @@ func limitGarbage(e *engine.Engine) {
 	if os.Getenv("GOMEMLIMIT") == "" {
 		_, budget := e.MemoryUsed()
 		memory := machine.Memory()
-		debug.SetMemoryLimit(min(machine.Process(budget), memory-memory/16))
+		debug.SetMemoryLimit(min(machine.Process(budget)-budget/6, memory-memory/16)) // the collector overshoots
 	}
 }
 

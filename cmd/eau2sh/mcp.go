@@ -47,6 +47,7 @@ themselves. The model can list the tables and query them. It can change nothing,
 	f.StringVar(&o.engine.Dir, "dir", "", "offer the tables in `DIR`, even while another process has it open")
 	f.StringArrayVar(&o.loads, "load", nil, "load a table: `NAME=FILE[:column,column,…]`")
 	f.Var(sizeFlag{&o.engine.Memory}, "memory", "`SIZE` for queries, and for tables in memory")
+	tempFlags(f, &o.engine)
 	f.DurationVar(&o.timeout, "timeout", time.Minute, "end a query after `TIME`")
 	o.node.flags(f)
 	return c

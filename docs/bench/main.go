@@ -28,6 +28,7 @@ type options struct {
 	cpuprofile string
 	scale      float64
 	parameters int
+	beyondRows int
 	nodes      int
 	idle       time.Duration
 }
@@ -36,6 +37,7 @@ func main() {
 	var o options
 	only := flag.String("only", "", "regular expression for the names of queries and loads to run")
 	flag.IntVar(&o.rows, "n", 10_000_000, "rows")
+	flag.IntVar(&o.beyondRows, "beyond", 0, "rows of the tables beyond memory; 0 is four times -n")
 	flag.IntVar(&o.runs, "runs", 5, "timed runs of each; their median counts")
 	flag.StringVar(&o.systems, "systems", "eau2,duckdb", "systems to run")
 	flag.StringVar(&o.data, "data", "data", "folder of the data")
@@ -159,6 +161,9 @@ func (o options) bench(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	if err := o.withTables(ctx, r, "Recursion", recursions, graphTables); err != nil {
+		return err
+	}
+	if err := o.beyond(ctx, *r); err != nil {
 		return err
 	}
 	if _, err := os.Stat(o.eau2sh); err == nil {

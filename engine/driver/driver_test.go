@@ -303,7 +303,7 @@ func TestADataSourceHasADialect(t *testing.T) {
 func TestWrongSources(t *testing.T) {
 	for source, want := range map[string]string{
 		"tables":           `it must be "" for memory, "dir=DIR" for a directory, or "eau2://HOST:PORT" for a node`,
-		"dir=t&cores=2":    `no option is called "cores", only dialect, dir, memory, read-only, threads`,
+		"dir=t&cores=2":    `no option is called "cores", only dialect, dir, memory, read-only, temp-dir, temp-limit, threads`,
 		"dir=":             "option dir has no value",
 		"dir=100%":         "a % is written as %25",
 		"memory=much":      `"much" is not a size such as 512MB`,

@@ -42,9 +42,11 @@ func parseSource(name string) (s source, err error) {
 		return s, errors.New(`it must be "" for memory, "dir=DIR" for a directory, or "eau2://HOST:PORT" for a node`)
 	}
 	err = setters{
-		"dialect": dialect(&s.engine.Dialect),
-		"dir":     text(&s.engine.Dir),
-		"memory":  func(v string) (err error) { s.engine.Memory, err = engine.ParseSize(v); return err },
+		"dialect":    dialect(&s.engine.Dialect),
+		"dir":        text(&s.engine.Dir),
+		"temp-dir":   func(v string) error { s.engine.TempDir = v; return nil },
+		"temp-limit": func(v string) (err error) { s.engine.TempLimit, err = engine.ParseSize(v); return err },
+		"memory":     func(v string) (err error) { s.engine.Memory, err = engine.ParseSize(v); return err },
 		"threads": func(v string) (err error) {
 			if s.engine.Threads, err = strconv.Atoi(v); err != nil || s.engine.Threads < 1 {
 				return fmt.Errorf("%q is not a number of threads", v)

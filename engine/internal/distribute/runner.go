@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -17,7 +18,8 @@ import (
 type Runner struct {
 	Node    *cluster.Node
 	Memory  *exec.Memory
-	Threads int // 0 means one per core
+	Space   *spool.Space // nil if nothing goes to disk
+	Threads int          // 0 means one per core
 	// Begin starts a statement. end must be called before the engine closes.
 	Begin func(context.Context) (_ context.Context, end func(), err error)
 	// ShuffleAlways shuffles rows for every GROUP BY that allows it, for tests.
@@ -57,7 +59,11 @@ func (r *Runner) Serve() {
 
 // Options returns the options with which exec runs a plan.
 func (r *Runner) Options(ctx context.Context) exec.Options {
-	return exec.Options{Threads: r.Threads, Memory: exec.MemoryOf(ctx, r.Memory), Remote: distributor{runner: r}, Trial: r.Trial}
+	o := exec.Options{Space: r.Space, Threads: r.Threads, Memory: exec.MemoryOf(ctx, r.Memory), Remote: distributor{runner: r}, Trial: r.Trial}
+	if r.Space != nil {
+		o.Gather = gathered
+	}
+	return o
 }
 
 // Split cuts out of a plan what should run on the nodes that have the data. With one node it
@@ -68,6 +74,8 @@ func (r *Runner) Split(n plan.Node) (plan.Node, error) {
 	}
 	return fragment.Split(n, fragment.Options{Remote: shared, Nodes: len(r.Node.Members()), Always: r.ShuffleAlways})
 }
+
+func gathered(n plan.Node) plan.Node { return fragment.Gather(n, shared) }
 
 // shared reports whether a scan may read chunks of other nodes.
 func shared(s *plan.Scan) bool {

@@ -11,7 +11,7 @@ import (
 // join keeps the rows of one input of n, passes those of the other by, and then adds the build rows
 // that are part of the result.
 func (q *query) join(n *plan.Join, s sink) error {
-	memory := q.memory(n)
+	memory := q.budget(n)
 	build, probe := join.Sides(n)
 	j, stays := q.builds[n]
 	if !stays {
@@ -21,8 +21,11 @@ func (q *query) join(n *plan.Join, s sink) error {
 		} else {
 			defer j.Release()
 		}
-		if err := q.feed(build, q.observe(build, n, buildSink{j})); err != nil {
+		if fits, err := q.fill(n, build, buildSink{j}, memory); err != nil {
 			return err
+		} else if !fits {
+			j.Release()
+			return q.spill(n, s)
 		}
 	}
 	u := &seqSink{down: s, workers: make([]sinkWorker, q.threads)}

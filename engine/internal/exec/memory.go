@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync/atomic"
+	"time"
 
 	"github.com/eau2db/eau2/internal/config"
 )
@@ -17,6 +18,14 @@ type Memory struct {
 	spare  func() bool
 	most   *atomic.Int64 // is set to the largest number of bytes that were taken; may be nil
 	query  bool          // it is the budget of one query; see grow
+
+	// leave is above 0 for an operator that can go to disk instead. It must then leave this part of
+	// its own bytes to the operators around it, and keep its query within its share.
+	leave   int64
+	rivals  atomic.Int64    // of a budget without a parent: the queries that need much of it
+	rival   atomic.Bool     // of a query: it counts among those
+	patient atomic.Bool     // of a query: it has rows on disk, and waits for memory that rivals have
+	ended   <-chan struct{} // of a query
 }
 
 // NewMemory returns a budget of limit bytes.
@@ -58,6 +67,7 @@ func (e *ErrMemory) Is(target error) bool { return target == ErrOutOfMemory }
 type ErrMemory struct {
 	What        string
 	Want, Limit int64
+	Disk        string `json:",omitempty"` // why the rows could not go to disk instead, or ""
 }
 
 // Unwrap returns the option that raises the limit.
@@ -65,6 +75,9 @@ func (e *ErrMemory) Unwrap() error { return config.Option("Memory") }
 
 // Error returns a message that names the operator.
 func (e *ErrMemory) Error() string {
+	if e.Disk != "" {
+		return fmt.Sprintf("out of memory: %s does not fit in the budget of %d MB, nor on disk: %s", e.What, e.Limit>>20, e.Disk)
+	}
 	more := "more"
 	if mb := e.Want >> 20; mb > 0 {
 		more = fmt.Sprintf("%d MB more", mb)
@@ -73,20 +86,26 @@ func (e *ErrMemory) Error() string {
 }
 
 // Grow takes n more bytes for what, or returns an *ErrMemory. A nil Memory has no limit.
-func (m *Memory) Grow(n int64, what string) error { return m.grow(n, what, false) }
+func (m *Memory) Grow(n int64, what string) error { return m.grow(n, what, false, 0) }
 
 // fairPart is the part of a budget that large queries leave to others.
 const fairPart = 8
 
 // grow is Grow for a query that may be large. A large query has more than an eighth of the budget.
 // It leaves the last eighth free, so that small queries run beside it, whatever it needs.
-func (m *Memory) grow(n int64, what string, large bool) error {
+func (m *Memory) grow(n int64, what string, large bool, room int64) error {
 	if m == nil {
 		return nil
 	}
-	limit := m.limit
+	if m.leave > 0 {
+		room = 1 + max((m.used.Load()+n)/m.leave, min(m.used.Load()+n, m.limit/5, 32<<20))
+	}
+	if m.query && m.exceedsShare(n) && room > 0 {
+		return &ErrMemory{What: what, Want: n, Limit: m.limit}
+	}
+	limit := m.limit - room
 	if large {
-		limit -= limit / fairPart
+		limit -= m.limit / fairPart
 	}
 	for !m.take(n, limit) {
 		if m.spare != nil && m.spare() {
@@ -98,7 +117,11 @@ func (m *Memory) grow(n int64, what string, large bool) error {
 		return &ErrMemory{What: what, Want: n, Limit: m.limit}
 	}
 	large = large || m.query && m.used.Load() > m.limit/fairPart
-	if err := m.parent.grow(n, what, large); err != nil {
+	err := m.parent.grow(n, what, large, room)
+	for tries := 0; err != nil && m.waits(tries); tries++ {
+		err = m.parent.grow(n, what, large, room)
+	}
+	if err != nil {
 		m.used.Add(-n)
 		return err
 	}
@@ -153,8 +176,58 @@ func (m *Memory) ahead(most int64) int64 {
 func (m *Memory) close() {
 	if m != nil {
 		m.Shrink(m.used.Load())
+		if m.rival.Swap(false) {
+			m.root().rivals.Add(-1)
+		}
 	}
 }
 
 // Used returns the number of bytes that are taken.
 func (m *Memory) Used() int64 { return m.used.Load() }
+
+func (m *Memory) root() *Memory {
+	for m.parent != nil {
+		m = m.parent
+	}
+	return m
+}
+
+// compete counts m, the budget of a query, among the rivals.
+func (m *Memory) compete() {
+	if !m.rival.Load() && !m.rival.Swap(true) {
+		m.root().rivals.Add(1)
+	}
+}
+
+// share returns what each rival can count on.
+func (m *Memory) share() int64 { return m.limit / 4 * 3 / max(m.root().rivals.Load(), 1) }
+
+// exceedsShare reports whether n more bytes for m, the budget of a query, are unfair to its rivals.
+func (m *Memory) exceedsShare(n int64) bool {
+	used := m.used.Load() + n
+	if used < m.limit/32 {
+		return false
+	}
+	m.compete()
+	root := m.root()
+	return root.rivals.Load() > 1 && used > m.share() && root.used.Load()+n > root.limit/2
+}
+
+// waits lets a query that was refused memory within its share wait for a moment, and reports
+// whether it should ask again. It gives up after a while, because a rival may wait for a slow
+// reader.
+func (m *Memory) waits(tries int) bool {
+	const moment, patience = 5 * time.Millisecond, 30 * time.Second
+	if !m.patient.Load() || m.root().rivals.Load() < 2 || m.used.Load() > m.share() {
+		return false
+	}
+	if tries >= int(patience/moment) {
+		m.patient.Store(false)
+	}
+	select {
+	case <-m.ended:
+		return false
+	case <-time.After(moment):
+		return true
+	}
+}

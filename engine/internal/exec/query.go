@@ -5,19 +5,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"runtime"
 	"sync"
 	"sync/atomic"
 
-	"golang.org/x/sync/semaphore"
-
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/group"
 	"github.com/eau2db/eau2/engine/internal/exec/join"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/task"
 )
 
 // query is a running plan.
@@ -26,12 +22,13 @@ type query struct {
 	cancel     context.CancelCauseFunc
 	opt        Options
 	threads    int
-	rows       int            // rows of a batch; fewer than vector.Size for a large plan
-	background sync.WaitGroup // goroutines besides the pipelines; they end with ctx
+	rows       int             // rows of a batch; fewer than vector.Size for a large plan
+	background *sync.WaitGroup // goroutines besides the pipelines; they end with ctx
 
 	place func(m uint64) uint64          // number of a morsel in a run over all chunks; nil if this is one
 	also  map[*plan.Scan][]runtimeFilter // runtime filters, from joins that are built
 	best  *best                          // the ORDER BY with a limit for which the next scan reads
+	disk  *disk                          // nil without a budget
 
 	// While a recursion runs: its last round, and the joins whose build sides are the same in all.
 	rounds map[*plan.Working]*round
@@ -40,9 +37,10 @@ type query struct {
 
 // newQuery returns a query. The caller must end it.
 func newQuery(ctx context.Context, cancel context.CancelCauseFunc, o Options) *query {
-	q := &query{ctx: ctx, cancel: cancel, opt: o, threads: o.ThreadCount()}
+	q := &query{ctx: ctx, cancel: cancel, opt: o, threads: o.ThreadCount(), background: &sync.WaitGroup{}}
 	if q.opt.Memory = o.Memory.own(); q.opt.Memory != nil {
-		q.opt.Memory.query = true
+		q.opt.Memory.query, q.opt.Memory.ended = true, ctx.Done()
+		q.disk = &disk{memory: q.opt.Memory}
 	}
 	return q
 }
@@ -73,158 +71,6 @@ func (q *query) end() {
 	q.opt.Memory.close()
 }
 
-// Stream is the result of a running plan, in batches in the order of the rows. It must be
-// closed, and only one goroutine may use it.
-type Stream struct {
-	fields []column.Field
-	cancel context.CancelCauseFunc
-	ch     chan waiting
-	most   int64               // number of bytes that may wait in ch
-	bytes  *semaphore.Weighted // counts the bytes that wait in ch
-	memory *Memory
-	begun  bool  // a batch has been written to ch
-	err    error // set before ch is closed
-
-	running sync.WaitGroup // the goroutine that writes to ch
-}
-
-// waiting is a batch that waits for the reader of a Stream.
-type waiting struct {
-	*vector.Batch
-	bytes int64 // in Stream.bytes
-	taken int64 // from the memory budget
-}
-
-// These limits are for the batches that wait in a Stream.
-const (
-	waitingBytes = 64 << 20
-	freeBytes    = 64 << 10 // a single batch up to this size may wait even if the budget is used up
-)
-
-// Start runs n. The rows wait in the Stream until they are read. The query pauses when it is far
-// ahead of the reader. It ends when ctx ends or the Stream is closed.
-//
-// If a mapped file cannot be read any more, and the reader has got no rows yet, Start runs n once
-// more. Its tables then find the values elsewhere, or say what is damaged.
-func Start(ctx context.Context, n plan.Node, o Options) *Stream {
-	ctx, cancel := context.WithCancelCause(ctx)
-	s := &Stream{fields: n.Fields(), cancel: cancel, ch: make(chan waiting, 16), memory: o.Memory}
-	s.most = o.Memory.ahead(waitingBytes)
-	s.bytes = semaphore.NewWeighted(s.most)
-	run := func() error {
-		ctx, cancel := context.WithCancelCause(ctx)
-		q := newQuery(ctx, cancel, o)
-		defer q.end()
-		return task.Run(func() error {
-			return q.start(n, newOrdered(q, -1, 0, q.observe(n, nil, &chanSink{q, s})))
-		})
-	}
-	task.Go(&s.running, func() error {
-		err := run()
-		if task.IsFault(err) && !s.begun {
-			err = run()
-		}
-		return err
-	}, func(err error) {
-		if s.err = err; errors.Is(err, context.Canceled) && ctx.Err() != nil {
-			s.err = context.Cause(ctx)
-		}
-		cancel(nil)
-		if o.Done != nil {
-			o.Done()
-		}
-		close(s.ch) // last, so that the query has ended when its reader sees the end
-	})
-	return s
-}
-
-// InOrder runs n and passes its rows to push, in their order. push may keep the batches.
-func InOrder(ctx context.Context, n plan.Node, o Options, push func(*vector.Batch) error) error {
-	s := Start(ctx, n, o)
-	defer s.Close()
-	for {
-		b, err := s.Next()
-		if err == io.EOF { // a wrapped one is an error of the user's program
-			return nil
-		}
-		if err == nil {
-			err = push(b)
-		}
-		if err != nil {
-			return err
-		}
-	}
-}
-
-// Fields returns the names and types of the columns.
-func (s *Stream) Fields() []column.Field { return s.fields }
-
-// Next returns the next batch, or io.EOF after the last. The caller may keep the batch.
-func (s *Stream) Next() (*vector.Batch, error) {
-	if w, ok := <-s.ch; ok {
-		s.release(w)
-		return w.Batch, nil
-	}
-	if s.err != nil {
-		return nil, s.err
-	}
-	return nil, io.EOF
-}
-
-// Close ends the query if it still runs, and waits for its goroutines.
-func (s *Stream) Close() error {
-	s.cancel(context.Canceled)
-	for w := range s.ch {
-		s.release(w)
-	}
-	return nil
-}
-
-// release gives back the memory of a batch that no longer waits.
-func (s *Stream) release(w waiting) {
-	s.bytes.Release(w.bytes)
-	s.memory.Shrink(w.taken)
-}
-
-// chanSink is the end of the last pipeline. It is below an ordered sink, so only one goroutine
-// pushes, and the batches may be kept.
-type chanSink struct {
-	q *query
-	*Stream
-}
-
-func (c *chanSink) worker(int) (sinkWorker, error) { return c, nil }
-func (c *chanSink) finish(context.Context) error   { return nil }
-func (c *chanSink) morselDone(uint64) error        { return nil }
-
-func (c *chanSink) push(b *vector.Batch) error {
-	n := b.Bytes()
-	w := waiting{c.q.placed(b), min(n, c.most), n}
-	refused := c.memory.Grow(n, "the result")
-	if refused != nil {
-		w.bytes, w.taken = c.most, 0 // wait until no other batch waits
-	}
-	if c.bytes.Acquire(c.q.ctx, w.bytes) != nil {
-		c.memory.Shrink(w.taken)
-		return context.Cause(c.q.ctx)
-	}
-	if refused != nil && n > freeBytes {
-		if err := c.memory.Grow(n, "the result"); err != nil {
-			c.bytes.Release(w.bytes)
-			return err
-		}
-		w.taken = n
-	}
-	select {
-	case c.ch <- w:
-		c.begun = true
-		return nil
-	case <-c.q.ctx.Done():
-		c.release(w)
-		return context.Cause(c.q.ctx)
-	}
-}
-
 // feed runs n, pushes its rows into s, and finishes s.
 func (q *query) feed(n plan.Node, s sink) error {
 	switch n := n.(type) {
@@ -251,15 +97,13 @@ func (q *query) feed(n plan.Node, s sink) error {
 	case *plan.Limit:
 		return q.feed(n.Input, q.observe(n.Input, n, newOrdered(q, n.Limit, n.Offset, s)))
 	case *plan.Sort:
-		b := newSort(n, q.threads, q.memory(n))
-		q.best = newBest(b, n.Input)
-		return q.broken(n, n.Input, b, s)
+		return q.keeping(n, s, func(m *Memory) (breaker, error) {
+			b := newSort(n, q.threads, m)
+			q.best = newBest(b, n.Input)
+			return b, nil
+		})
 	case *plan.Aggregate:
-		b, err := newAggregate(n, q.threads, q.memory(n))
-		if err != nil {
-			return err
-		}
-		return q.broken(n, n.Input, b, s)
+		return q.keeping(n, s, func(m *Memory) (breaker, error) { return newAggregate(n, q.threads, m) })
 	case *plan.Window:
 		return q.window(n, s)
 	case *plan.Recursion:
@@ -267,7 +111,9 @@ func (q *query) feed(n plan.Node, s sink) error {
 	case *plan.Working:
 		return q.run(n, q.rounds[n], s)
 	case *plan.Union:
-		return q.union(n, s)
+		return q.union(n, s, true)
+	case inParts:
+		return q.union(n.Union, s, false)
 	case *plan.Join:
 		return q.join(n, s)
 	case *plan.Remote:
@@ -280,6 +126,9 @@ func (q *query) feed(n plan.Node, s sink) error {
 		}
 		return q.run(n, r, s)
 	case *plan.Sent:
+		if p := q.partOf(n); p != nil {
+			return q.run(n, p, s)
+		}
 		if n.Input != nil {
 			return q.feed(n.Input, q.observe(n.Input, n, s))
 		}
@@ -320,10 +169,13 @@ func (q *query) run(n plan.Node, src source, s sink) error {
 
 // union runs the inputs one after the other. The morsels of each input are numbered after those of
 // the inputs before.
-func (q *query) union(n *plan.Union, s sink) error {
+func (q *query) union(n *plan.Union, s sink, observed bool) error {
 	u := &seqSink{down: s, workers: make([]sinkWorker, q.threads)}
 	for _, in := range n.Ins {
-		c := &countSink{sink: q.observe(in, n, u)}
+		c := &countSink{sink: u}
+		if observed {
+			c.sink = q.observe(in, n, u)
+		}
 		if err := q.feed(in, c); err != nil {
 			return err
 		}
@@ -370,10 +222,14 @@ var (
 type Options struct {
 	Threads int           // 0 means one for each core
 	Memory  *Memory       // nil means no limit
+	Space   *spool.Space  // for rows that do not fit in Memory; nil makes that an error
 	Stats   *Stats        // filled for EXPLAIN ANALYZE; may be nil
 	Rows    *atomic.Int64 // counts the scanned rows, for progress; may be nil
 	Remote  Distributor   // runs the Remotes of the plan; nil runs them here
 
+	// Gather returns a plan in which other nodes keep no rows, or nil if that is so already. Start
+	// runs it if the memory of a node ends. Gather may be nil.
+	Gather func(plan.Node) plan.Node
 	// Shuffled has the rows of the Shuffles of the plan. One that is not in it runs here,
 	// completely.
 	Shuffled map[*plan.Shuffle]Shuffled
@@ -390,6 +246,7 @@ type Options struct {
 // Trial has settings that change how a query runs, but not its result. Only tests change them.
 type Trial struct {
 	BatchRows int     // the most rows of a batch; 0 means vector.Size
+	Spill     int     // how often each operator cuts its rows into parts on disk, even if they fit
 	Useful    float64 // the part of a column's values up to which joins give a condition to scans; 0 means usefulFilter
 }
 

@@ -135,7 +135,7 @@ func (r *remote) start(m int) {
 	for ; r.started < min(m+unitsAhead, len(r.units)); r.started++ {
 		unit, result := r.units[r.started], r.results[r.started]
 		var res unitResult
-		task.Go(&r.q.background, func() (err error) {
+		task.Go(r.q.background, func() (err error) {
 			res, err = r.run(unit)
 			return err
 		}, func(err error) {

@@ -14,15 +14,18 @@ import (
 // Stats has the figures of each operator, for EXPLAIN ANALYZE. The zero value is ready for one
 // query.
 type Stats struct {
+	Instead plan.Node // the plan of Options.Gather, if it ran
+
 	mu    sync.Mutex
 	nodes map[plan.Node]*NodeStats
 }
 
 // NodeStats has the figures of one operator.
 type NodeStats struct {
-	Rows   atomic.Int64 // rows of the result
-	Busy   atomic.Int64 // nanoseconds of its own work, summed over the workers
-	Memory atomic.Int64 // the most bytes that it had at a time, for rows that it kept
+	Rows    atomic.Int64 // rows of the result
+	Busy    atomic.Int64 // nanoseconds of its own work, summed over the workers
+	Memory  atomic.Int64 // the most bytes that it had at a time, for rows that it kept
+	Spilled atomic.Int64 // bytes that it wrote to disk
 	// Narrowed are the conditions that joins gave to a scan. They do not change after the query.
 	Narrowed []*plan.In
 }
@@ -38,6 +41,27 @@ func (s *Stats) Node(n plan.Node) *NodeStats {
 		s.nodes[n] = &NodeStats{}
 	}
 	return s.nodes[n]
+}
+
+// same lets the figures of part count as those of n.
+func (s *Stats) same(part, n plan.Node) {
+	if s != nil {
+		figures := s.Node(n)
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.nodes[part] = figures
+	}
+}
+
+// forget clears what n and its inputs have returned, because they run again.
+func (s *Stats) forget(n plan.Node) {
+	if s == nil {
+		return
+	}
+	s.Node(n).Rows.Store(0)
+	for _, in := range n.Inputs() {
+		s.forget(in)
+	}
 }
 
 // memory returns the budget for the rows that n keeps. With statistics, it notes how much n takes.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -16,18 +17,29 @@ type Table struct {
 	name   string
 	fields []column.Field
 	memory *Memory
-	chunks [][]*column.Array
+	space  *spool.Space
+	file   *spool.File // for the chunks beyond a quarter of the budget, or nil
+	chunks [][]tableColumn
 
 	waiting           []*vector.Batch
 	rows, bytes, held int64 // of these, and the bytes of all
 }
 
+// tableColumn is a column of a chunk, in memory or in the file.
+type tableColumn struct {
+	stats column.Stats
+	array *column.Array
+	block spool.Block
+}
+
 // A chunk of a Table ends with the batch that passes one of these limits.
 const tableChunkRows, tableChunkBytes = 1 << 17, 64 << 20
 
+const sharedRows = "a query that is used several times" // in errors about memory
+
 // NewTable returns a table without rows. It must have a column.
-func NewTable(name string, fields []column.Field, memory *Memory) *Table {
-	return &Table{name: name, fields: fields, memory: memory}
+func NewTable(name string, fields []column.Field, o Options) *Table {
+	return &Table{name: name, fields: fields, memory: o.Memory, space: o.Space}
 }
 
 // Add keeps b. Flush must follow the last batch.
@@ -36,29 +48,39 @@ func (t *Table) Add(b *vector.Batch) error {
 	if half := b.Len() / 2; bytes > tableChunkBytes && half > 0 {
 		return cmp.Or(t.Add(b.Part(0, half)), t.Add(b.Part(half, b.Len())))
 	}
-	if err := t.memory.Grow(bytes, "a query that is used several times"); err != nil {
+	if err := t.memory.Grow(bytes, sharedRows); err != nil {
 		return err
 	}
 	t.waiting, t.rows, t.bytes, t.held = append(t.waiting, b), t.rows+int64(b.Len()), t.bytes+bytes, t.held+bytes
-	if t.rows >= tableChunkRows || t.bytes >= tableChunkBytes {
-		t.Flush()
+	if t.rows >= tableChunkRows || t.bytes >= t.memory.ahead(tableChunkBytes) {
+		return t.Flush()
 	}
 	return nil
 }
 
 // Flush makes a chunk of the rows that were added since the last one.
-func (t *Table) Flush() {
+func (t *Table) Flush() (err error) {
 	if t.rows == 0 {
-		return
+		return nil
 	}
-	chunk, size := make([]*column.Array, len(t.fields)), int64(0)
-	for i := range chunk {
-		chunk[i] = t.column(i)
-		size += chunk[i].Size()
+	if t.file == nil && t.space != nil && t.memory != nil && t.held > min(t.memory.limit/4, t.memory.limit-t.memory.Used()) {
+		t.file, err = t.space.NewFile()
 	}
-	saved := max(t.bytes-size, 0)
+	chunk, saved := make([]tableColumn, len(t.fields)), t.bytes
+	for i := 0; i < len(chunk) && err == nil; i++ {
+		a := t.column(i)
+		if chunk[i].stats = a.Stats; t.file != nil {
+			chunk[i].block, err = t.file.Write([]*column.Array{a}, new([]byte))
+		} else {
+			chunk[i].array, saved = a, max(saved-a.Size(), 0)
+		}
+	}
+	if err != nil {
+		return &ErrMemory{What: sharedRows, Limit: t.memory.limit, Disk: err.Error()}
+	}
 	t.memory.Shrink(saved)
 	t.chunks, t.waiting, t.rows, t.bytes, t.held = append(t.chunks, chunk), nil, 0, 0, t.held-saved
+	return nil
 }
 
 func (t *Table) column(i int) *column.Array {
@@ -79,7 +101,10 @@ func (t *Table) column(i int) *column.Array {
 // Release gives back the memory.
 func (t *Table) Release() error {
 	t.memory.Shrink(t.held)
-	t.chunks, t.waiting, t.held = nil, nil, 0
+	if t.file != nil {
+		t.file.Close()
+	}
+	t.chunks, t.waiting, t.file, t.held = nil, nil, nil, 0
 	return nil
 }
 
@@ -87,16 +112,24 @@ func (t *Table) Name() string                           { return t.name }
 func (t *Table) Fields() []column.Field                 { return t.fields }
 func (t *Table) Kinds() collate.Kinds                   { return nil }
 func (t *Table) Chunks() int                            { return len(t.chunks) }
-func (t *Table) ChunkRows(chunk int) int                { return t.chunks[chunk][0].N }
-func (t *Table) ChunkStats(chunk, col int) column.Stats { return t.chunks[chunk][col].Stats }
+func (t *Table) ChunkRows(chunk int) int                { return int(t.chunks[chunk][0].stats.Rows) }
+func (t *Table) ChunkStats(chunk, col int) column.Stats { return t.chunks[chunk][col].stats }
 
 func (t *Table) Rows() (rows int64) {
 	for _, c := range t.chunks {
-		rows += int64(c[0].N)
+		rows += c[0].stats.Rows
 	}
 	return rows
 }
 
 func (t *Table) Column(_ context.Context, chunk, col int) (*column.Array, error) {
-	return t.chunks[chunk][col], nil
+	c := t.chunks[chunk][col]
+	if c.array != nil {
+		return c.array, nil
+	}
+	arrays, err := t.file.Read(c.block, []column.Type{t.fields[col].Type})
+	if err != nil {
+		return nil, err
+	}
+	return arrays[0], nil
 }

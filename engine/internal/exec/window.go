@@ -10,9 +10,10 @@ import (
 
 // window keeps all rows of the input of n, and then passes them on with the results of its calls.
 func (q *query) window(n *plan.Window, s sink) error {
-	w, columns := window.New(n, q.threads, q.memory(n))
-	keep := &projectSink{columns, q.opt.Memory, eachSink(w.Keep)}
-	return q.broken(n, n.Input, windowed{keep, w}, s)
+	return q.keeping(n, s, func(m *Memory) (breaker, error) {
+		w, columns := window.New(n, q.threads, m)
+		return windowed{&projectSink{columns, q.opt.Memory, eachSink(w.Keep)}, w}, nil
+	})
 }
 
 // windowed is the breaker of a plan.Window.

@@ -22,6 +22,29 @@ func Split(n plan.Node, o Options) (plan.Node, error) {
 	return n, s.err
 }
 
+// Gather returns a plan that was split as one in which other nodes only scan, filter and project.
+// It returns nil if that is so already.
+func Gather(n plan.Node, remote func(*plan.Scan) bool) plan.Node {
+	s, changed := splitter{opt: Options{Remote: remote}, gathers: true}, false
+	n = plan.Transform(n, func(n plan.Node) plan.Node {
+		switch n := n.(type) {
+		case *plan.Remote:
+			changed = changed || !s.streams(n.Fragment)
+			return n.Fragment
+		case *plan.Partial:
+			return n.Aggregate
+		case *plan.Merge, *plan.Shuffle, *plan.Sent, *plan.Top:
+			changed = true
+			return n.Inputs()[0]
+		}
+		return n
+	})
+	if !changed {
+		return nil
+	}
+	return s.split(n)
+}
+
 // Streams reports whether all of n can run at the data, row by row. n must not be split yet.
 func Streams(n plan.Node, remote func(*plan.Scan) bool) bool {
 	s := splitter{opt: Options{Remote: remote}}
@@ -29,8 +52,9 @@ func Streams(n plan.Node, remote func(*plan.Scan) bool) bool {
 }
 
 type splitter struct {
-	opt Options
-	err error
+	opt     Options
+	err     error
+	gathers bool // see Gather
 }
 
 // split returns n with its lower part in a plan.Remote.
@@ -47,6 +71,9 @@ func (s *splitter) split(n plan.Node) plan.Node {
 			return withoutFilter(n)
 		}
 	case *plan.Aggregate:
+		if s.gathers {
+			break
+		}
 		if s.streams(n.Input) && portable(n) {
 			return s.aggregate(n)
 		}
@@ -58,7 +85,7 @@ func (s *splitter) split(n plan.Node) plan.Node {
 			return s.aggregate(n.WithInputs([]plan.Node{in}).(*plan.Aggregate))
 		}
 	case *plan.Sort:
-		if in, k, ok := s.first(n.Input, n.Limit, n.Offset); ok && portable(n) {
+		if in, k, ok := s.first(n.Input, n.Limit, n.Offset); ok && !s.gathers && portable(n) {
 			top := &plan.Top{Input: in, Keys: n.Keys, K: k}
 			return n.WithInputs([]plan.Node{&plan.Remote{Fragment: top}})
 		}

@@ -127,7 +127,7 @@ const mostTotals = 1 << 20
 // groups, if its input is cheap to read twice. Then no rows are kept or sorted.
 func (s *estimator) joinTotals(n Node) Node {
 	w, ok := n.(*Window)
-	if !ok || len(w.Order) > 0 || !rereads(w.Input) || slices.ContainsFunc(w.Partition, changing) {
+	if !ok || len(w.Order) > 0 || !Rereads(w.Input) || slices.ContainsFunc(w.Partition, changing) {
 		return n
 	}
 	a, width := &Aggregate{Input: w.Input, Keys: w.Partition}, widthOf(w.Input)
@@ -148,11 +148,11 @@ func (s *estimator) joinTotals(n Node) Node {
 	return choose(j, cols[:width], cols[width+len(a.Keys):])
 }
 
-// rereads reports whether n only scans, filters and projects, with the same result each time.
-func rereads(n Node) bool {
+// Rereads reports whether n only scans, filters and projects, with the same result each time.
+func Rereads(n Node) bool {
 	switch n.(type) {
 	case *Scan, *Filter, *Project:
-		return !slices.ContainsFunc(Exprs(n), changing) && (len(n.Inputs()) == 0 || rereads(n.Inputs()[0]))
+		return !slices.ContainsFunc(Exprs(n), changing) && (len(n.Inputs()) == 0 || Rereads(n.Inputs()[0]))
 	}
 	return false
 }

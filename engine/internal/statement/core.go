@@ -14,16 +14,18 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/machine"
 )
 
 // Options are the options of a Core.
 type Options struct {
-	Dir      string // "" is in memory
-	ReadOnly bool   // change nothing in Dir
-	Memory   int64  // bytes for all statements together, and for tables in memory
-	Threads  int    // workers a statement; 0 is one per core
+	Space    *spool.Space // nil if nothing goes to disk
+	Dir      string       // "" is in memory
+	ReadOnly bool         // change nothing in Dir
+	Memory   int64        // bytes for all statements together, and for tables in memory
+	Threads  int          // workers a statement; 0 is one per core
 	Logger   *slog.Logger
 	Times    bool        // see Result.Times; until a SET changes it
 	Dialect  sql.Dialect // until a SET changes it
@@ -69,7 +71,7 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	c := &Core{Logger: o.Logger, running: map[*running]bool{}}
 	c.times.Store(o.Times)
 	c.dialect.Store(uint32(o.Dialect))
-	r := &distribute.Runner{Node: node, Memory: memory, Threads: o.Threads, Begin: c.Begin}
+	r := &distribute.Runner{Node: node, Memory: memory, Space: o.Space, Threads: o.Threads, Begin: c.Begin}
 	c.Loader = &load.Loader{Runner: r}
 	if !o.ReadOnly {
 		c.Loader.Dir = o.Dir

@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -38,7 +39,7 @@ func (s *statement) explain(st *sql.Explain) (*Result, error) {
 		if step != last {
 			rows, depth = append(rows, []any{"First, as " + step.name, nil, nil, nil}[:len(columns)]), 1
 		}
-		walkPlan(step.plan, depth, func(n plan.Node, depth int) {
+		walkPlan(cmp.Or(step.stats.Instead, step.plan), depth, func(n plan.Node, depth int) {
 			text := strings.Repeat("  ", depth) + n.String()
 			if st.Analyze {
 				rows = append(rows, step.figures(n, text))
@@ -78,6 +79,9 @@ func (s *step) figures(n plan.Node, text string) []any {
 			values = in.Set.Len()
 		}
 		text += fmt.Sprintf(", narrowed by %s to %s", in.X, plan.Plural(values, "value"))
+	}
+	if b := f.Spilled.Load(); b > 0 {
+		text += fmt.Sprintf(", %.1f MB to disk", float64(b)/1e6)
 	}
 	var memory any // NULL if it took none
 	if b := f.Memory.Load(); b > 0 {

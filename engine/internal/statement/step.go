@@ -114,12 +114,14 @@ func (c *Core) keepRows(ctx context.Context, n plan.Node, tables *Tables) (plan.
 		rows.Input = plan.NewScan(&plan.Pending{Title: s.name, Schema: n.Fields(), Estimate: int64(min(plan.Rows(n), 1e15))})
 		return rows, nil
 	}
-	t := exec.NewTable(s.name, n.Fields(), c.Options(ctx).Memory)
+	t := exec.NewTable(s.name, n.Fields(), c.Options(ctx))
 	tables.hold(t)
-	if err := c.runStep(ctx, s, t.Add); err != nil {
+	if err = c.runStep(ctx, s, t.Add); err == nil {
+		err = t.Flush()
+	}
+	if err != nil {
 		return nil, cmp.Or(t.Release(), err)
 	}
-	t.Flush()
 	rows.Input = plan.NewScan(t)
 	return rows, nil
 }

@@ -5,6 +5,14 @@ import "github.com/eau2db/eau2/column"
 // Encode returns the values of v in the narrowest layout that holds them, or nil for strings
 // without a dictionary. It may keep the memory of v, and changes the values of rows that are NULL.
 func (v *Vec) Encode() *column.Array {
+	if v.Type == column.String && v.Dict == nil {
+		return nil
+	}
+	return v.Array()
+}
+
+// Array is like Encode, but copies strings without a dictionary. They must have less than 2 GB.
+func (v *Vec) Array() *column.Array {
 	var valid []byte
 	if v.Null != nil {
 		valid = make([]byte, (len(v.Null)+7)/8)
@@ -33,7 +41,14 @@ func (v *Vec) Encode() *column.Array {
 	case v.Dict != nil:
 		return column.NarrowCodes(v.Code, valid, v.Dict)
 	}
-	return nil
+	off, text := make([]int32, len(v.Str)+1), make([]byte, 0, v.TextLen())
+	for i, s := range v.Str {
+		if !v.IsNull(i) {
+			text = append(text, s...)
+		}
+		off[i+1] = int32(len(text))
+	}
+	return column.Texts(off, text, valid)
 }
 
 // Gather returns column i of some batches, one after the other, in the narrowest layout that holds

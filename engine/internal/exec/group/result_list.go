@@ -71,6 +71,11 @@ func (s *listResults) compute(r *reader, state []uint64, off []uint32, out []*ve
 		if n >= longFrom && s.fromRuns(r, runs, n, out, i) {
 			continue
 		}
+		if more := n - cap(r.floats); more > longFrom {
+			if err := r.memory.Use(8 * int64(more)); err != nil {
+				return err
+			}
+		}
 		values := slices.Grow(r.floats[:0], n)
 		for _, run := range runs {
 			values = append(values, run...)

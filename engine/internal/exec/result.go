@@ -1,0 +1,175 @@
+package exec
+
+import (
+	"context"
+	"errors"
+	"io"
+	"sync"
+
+	"golang.org/x/sync/semaphore"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// Stream is the result of a running plan, in batches in the order of the rows. It must be
+// closed, and only one goroutine may use it.
+type Stream struct {
+	fields []column.Field
+	cancel context.CancelCauseFunc
+	ch     chan waiting
+	most   int64               // number of bytes that may wait in ch
+	bytes  *semaphore.Weighted // counts the bytes that wait in ch
+	memory *Memory
+	begun  bool  // a batch has been written to ch
+	err    error // set before ch is closed
+
+	running sync.WaitGroup // the goroutine that writes to ch
+}
+
+// waiting is a batch that waits for the reader of a Stream.
+type waiting struct {
+	*vector.Batch
+	bytes int64 // in Stream.bytes
+	taken int64 // from the memory budget
+}
+
+// These limits are for the batches that wait in a Stream.
+const (
+	waitingBytes = 64 << 20
+	freeBytes    = 64 << 10 // a single batch up to this size may wait even if the budget is used up
+)
+
+// Start runs n. The rows wait in the Stream until they are read. The query pauses when it is far
+// ahead of the reader. It ends when ctx ends or the Stream is closed.
+//
+// If a mapped file cannot be read any more, and the reader has got no rows yet, Start runs n once
+// more. Its tables then find the values elsewhere, or say what is damaged.
+func Start(ctx context.Context, n plan.Node, o Options) *Stream {
+	ctx, cancel := context.WithCancelCause(ctx)
+	s := &Stream{fields: n.Fields(), cancel: cancel, ch: make(chan waiting, 16), memory: o.Memory}
+	s.most = o.Memory.ahead(waitingBytes)
+	s.bytes = semaphore.NewWeighted(s.most)
+	run := func() error {
+		ctx, cancel := context.WithCancelCause(ctx)
+		q := newQuery(ctx, cancel, o)
+		defer q.end()
+		return task.Run(func() error {
+			return q.start(n, newOrdered(q, -1, 0, q.observe(n, nil, &chanSink{q, s})))
+		})
+	}
+	task.Go(&s.running, func() error {
+		err := run()
+		if task.IsFault(err) && !s.begun {
+			err = run()
+		}
+		if errors.Is(err, ErrOutOfMemory) && !s.begun && o.Gather != nil {
+			if n = o.Gather(n); n != nil {
+				if o.Stats != nil {
+					o.Stats.Instead = n
+				}
+				err = run()
+			}
+		}
+		return err
+	}, func(err error) {
+		if s.err = err; errors.Is(err, context.Canceled) && ctx.Err() != nil {
+			s.err = context.Cause(ctx)
+		}
+		cancel(nil)
+		if o.Done != nil {
+			o.Done()
+		}
+		close(s.ch) // last, so that the query has ended when its reader sees the end
+	})
+	return s
+}
+
+// InOrder runs n and passes its rows to push, in their order. push may keep the batches.
+func InOrder(ctx context.Context, n plan.Node, o Options, push func(*vector.Batch) error) error {
+	s := Start(ctx, n, o)
+	defer s.Close()
+	for {
+		b, err := s.Next()
+		if err == io.EOF { // a wrapped one is an error of the user's program
+			return nil
+		}
+		if err == nil {
+			err = push(b)
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// Fields returns the names and types of the columns.
+func (s *Stream) Fields() []column.Field { return s.fields }
+
+// Next returns the next batch, or io.EOF after the last. The caller may keep the batch.
+func (s *Stream) Next() (*vector.Batch, error) {
+	if w, ok := <-s.ch; ok {
+		s.release(w)
+		return w.Batch, nil
+	}
+	if s.err != nil {
+		return nil, s.err
+	}
+	return nil, io.EOF
+}
+
+// Close ends the query if it still runs, and waits for its goroutines.
+func (s *Stream) Close() error {
+	s.cancel(context.Canceled)
+	for w := range s.ch {
+		s.release(w)
+	}
+	return nil
+}
+
+// release gives back the memory of a batch that no longer waits.
+func (s *Stream) release(w waiting) {
+	s.bytes.Release(w.bytes)
+	s.memory.Shrink(w.taken)
+}
+
+// chanSink is the end of the last pipeline. It is below an ordered sink, so only one goroutine
+// pushes, and the batches may be kept.
+type chanSink struct {
+	q *query
+	*Stream
+}
+
+func (c *chanSink) worker(int) (sinkWorker, error) { return c, nil }
+func (c *chanSink) finish(context.Context) error   { return nil }
+func (c *chanSink) morselDone(uint64) error        { return nil }
+
+func (c *chanSink) push(b *vector.Batch) error {
+	n := b.Bytes()
+	w := waiting{c.q.placed(b), min(n, c.most), n}
+	refused := c.memory.Grow(n, "the result")
+	if refused != nil {
+		w.bytes, w.taken = c.most, 0 // wait until no other batch waits
+	}
+	if c.bytes.Acquire(c.q.ctx, w.bytes) != nil {
+		c.memory.Shrink(w.taken)
+		return context.Cause(c.q.ctx)
+	}
+	if refused != nil && n > freeBytes {
+		if err := c.memory.Grow(n, "the result"); err != nil {
+			c.bytes.Release(w.bytes)
+			return err
+		}
+		w.taken = n
+	}
+	select {
+	case c.ch <- w:
+		c.begun = true
+		return nil
+	case <-c.q.ctx.Done():
+		c.release(w)
+		return context.Cause(c.q.ctx)
+	}
+}

@@ -1,0 +1,129 @@
+package exec
+
+import (
+	"math"
+	"math/bits"
+	"math/rand/v2"
+	"slices"
+	"sort"
+	"strings"
+	"sync"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+)
+
+// byRange writes the input of a sort in parts that follow each other in its order, and returns the
+// plan for all parts. Each odd part has the rows that equal one of the borders, and needs no sort.
+func (p *spilling) byRange() (plan.Node, error) {
+	n := p.node.(*plan.Sort)
+	in, keys := n.Input, plan.Exprs(n)
+	if p.partOf(in) == nil && !plan.Rereads(in) {
+		whole, err := p.write(in, nil, 1, true, func(*Memory) router { return func([]*vector.Vec, []uint8) error { return nil } })
+		if err != nil {
+			return nil, err
+		}
+		in = whole[0]
+	}
+	borders, err := p.borders(in, n.Keys)
+	if err != nil {
+		return nil, err
+	}
+	parts, err := p.write(in, keys, 2*len(borders)+1, true, func(*Memory) router { return rangeRouter(n.Keys, borders) })
+	for i := 0; i < len(parts); i += 2 {
+		parts[i] = &plan.Sort{Input: parts[i], Keys: n.Keys, Limit: -1}
+	}
+	all := p.counted(&plan.Union{Ins: parts})
+	if n.Limit >= 0 || n.Offset > 0 {
+		all = &plan.Limit{Input: all, Limit: n.Limit, Offset: n.Offset}
+	}
+	return all, err
+}
+
+// compareKeys compares the keys that value returns with those of a border.
+func compareKeys(keys []plan.SortKey, value func(k int) column.Value, border []column.Value) int {
+	for k, key := range keys {
+		if c := value(k).Compare(border[k]); c != 0 && key.Desc {
+			return -c
+		} else if c != 0 {
+			return c
+		}
+	}
+	return 0
+}
+
+// borders returns the keys of some rows of in that cut it into parts of about the same size.
+func (p *spilling) borders(in plan.Node, keys []plan.SortKey) (borders [][]column.Value, err error) {
+	const sampleRows, longestText = 1 << 12, 1 << 10
+	var mu sync.Mutex
+	var sample [][]column.Value
+	skip, step := 0, 1 // on average, one row in step is in the sample
+	take := eachSink(func(_ int, b *vector.Batch) error {
+		mu.Lock()
+		defer mu.Unlock()
+		for ; skip < b.Len(); skip += 1 + rand.IntN(2*step) {
+			one, row := b.Part(skip, skip+1), make([]column.Value, len(keys))
+			for k := range row {
+				row[k] = one.Col(k).Value(0)
+				row[k].Str = strings.Clone(row[k].Str[:min(len(row[k].Str), longestText)])
+			}
+			if sample = append(sample, row); len(sample) == sampleRows {
+				sample, step = slices.DeleteFunc(sample, func([]column.Value) bool { return rand.IntN(2) == 0 }), 2*step
+			}
+		}
+		skip -= b.Len()
+		return nil
+	})
+	err = p.apart(func(q *query) error {
+		q.opt.Stats, q.opt.Rows = nil, nil
+		return q.feed(in, &projectSink{plan.Exprs(p.node), q.opt.Memory, take})
+	})
+	slices.SortFunc(sample, func(a, b []column.Value) int { return compareKeys(keys, func(k int) column.Value { return a[k] }, b) })
+	for i := 1; i < p.parts && sample != nil; i++ {
+		borders = append(borders, sample[i*len(sample)/p.parts])
+	}
+	return slices.CompactFunc(borders, slices.Equal), err
+}
+
+// rangeRouter returns the router for byRange. The word of the first key decides for most rows.
+func rangeRouter(keys []plan.SortKey, borders [][]column.Value) router {
+	flip, first := uint64(0), vector.Make(keys[0].Expr.Type(), len(borders))
+	if keys[0].Desc {
+		flip = math.MaxUint64
+	}
+	for i, b := range borders {
+		first.Set(i, b[0])
+	}
+	var limits [mostParts]uint64
+	key.OrderedWords(limits[:len(borders)], first, nil)
+	for i := range limits {
+		if limits[i] ^= flip; i >= len(borders) {
+			limits[i] = math.MaxUint64
+		}
+	}
+	words := make([]uint64, vector.Size)
+	return func(values []*vector.Vec, parts []uint8) error {
+		for i, word := range key.OrderedWords(words[:len(parts)], values[0], nil) {
+			at := uint64(0)
+			for step := uint64(mostParts / 2); step > 0; step /= 2 {
+				_, below := bits.Sub64(limits[(at+step-1)%mostParts], word^flip, 0)
+				at += step & -below
+			}
+			if parts[i] = uint8(2 * at); limits[at] != word^flip {
+				continue
+			}
+			more, equal := sort.Find(len(borders)-int(at), func(k int) int {
+				if limits[int(at)+k] != word^flip {
+					return -1
+				}
+				return compareKeys(keys, func(k int) column.Value { return values[k].Value(i) }, borders[int(at)+k])
+			})
+			if parts[i] += uint8(2 * more); equal {
+				parts[i]++
+			}
+		}
+		return nil
+	}
+}

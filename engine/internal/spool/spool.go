@@ -1,0 +1,194 @@
+package spool
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
+)
+
+// Spool has rows in up to 256 parts. The rows that one Writer adds to a part keep their order.
+type Spool struct {
+	*File
+	types []column.Type
+
+	mu     sync.Mutex
+	blocks [][]Block // by part
+	rows   []int64
+	dicts  map[*column.Dict]bool // those that blocks may refer to
+}
+
+// mostDicts is the number of dictionaries for each column that a Spool keeps alive.
+const mostDicts = 8
+
+// New returns a Spool without rows, which must be closed. Rows must have at least one column.
+func (s *Space) New(fields []column.Field, parts int) (*Spool, error) {
+	f, err := s.NewFile()
+	p := &Spool{File: f, blocks: make([][]Block, parts), rows: make([]int64, parts), dicts: map[*column.Dict]bool{}}
+	for _, field := range fields {
+		p.types = append(p.types, field.Type)
+	}
+	return p, err
+}
+
+// Rows returns the number of rows of each part. All Writers must be done.
+func (s *Spool) Rows() []int64 { return s.rows }
+
+// Blocks returns the number of blocks of a part.
+func (s *Spool) Blocks(part int) int { return len(s.blocks[part]) }
+
+// ReadBlock passes on the rows of a block of a part, as copies. So whoever keeps them counts their
+// memory, which nobody does for references into arrays.
+func (s *Spool) ReadBlock(part, block int, push func(*vector.Batch) error) error {
+	arrays, err := s.Read(s.blocks[part][block], s.types)
+	var b vector.Batch
+	for lo := 0; err == nil && lo < arrays[0].N; lo += vector.Size {
+		b.SetWindow(arrays, lo, min(vector.Size, arrays[0].N-lo))
+		err = push(b.Detach())
+	}
+	return err
+}
+
+// keeps reports whether blocks may have codes of d.
+func (s *Spool) keeps(d *column.Dict) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if d != nil && len(s.dicts) < mostDicts*len(s.types) {
+		s.dicts[d] = true
+	}
+	return s.dicts[d]
+}
+
+// Writer adds rows to a Spool, for one goroutine.
+type Writer struct {
+	spool       *Spool
+	most, bytes int64
+	columns     []vector.Vec // the rows that wait
+	parts       []uint8
+	places      []int32
+	spare       vector.Vec
+	frame       []byte
+}
+
+// Writer returns a Writer that takes about the given memory.
+func (s *Spool) Writer(memory int64) *Writer {
+	return &Writer{spool: s, most: memory / 2, columns: make([]vector.Vec, len(s.types))}
+}
+
+// Add adds the first columns of each row of b to its part. Flush must follow the last call.
+func (w *Writer) Add(b *vector.Batch, parts []uint8) error {
+	for i := range w.columns {
+		to, v := &w.columns[i], b.Col(i)
+		if len(w.parts) == 0 {
+			if to.Reset(v.Type, 0); w.spool.keeps(v.Dict) {
+				to.SetDict(v.Dict, 0)
+			}
+		}
+		w.bytes += appendTo(to, v)
+	}
+	if w.parts, w.bytes = append(w.parts, parts...), w.bytes+5*int64(len(parts)); w.bytes >= w.most {
+		return w.Flush()
+	}
+	return nil
+}
+
+// appendTo appends the values of v, and returns about how many bytes they take.
+func appendTo(to, v *vector.Vec) (bytes int64) {
+	if to.Null != nil || v.Null != nil {
+		to.Null = append(to.Nulls(), make([]bool, v.Len())...)
+		copy(to.Null[to.Len():], v.Null)
+	}
+	switch {
+	case v.Type == column.Bool:
+		to.Bool = append(to.Bool, v.Bool...)
+	case v.Type == column.Int:
+		to.Int = append(to.Int, v.Int...)
+	case v.Type == column.Float:
+		to.Float = append(to.Float, v.Float...)
+	case to.Dict != nil && to.Dict == v.Dict:
+		to.Code = append(to.Code, v.Code...)
+	default:
+		counted := len(to.Str)
+		for _, code := range to.Code {
+			to.Str = append(to.Str, to.Dict.Value(code))
+		}
+		to.Str, to.Code, to.Dict = append(to.Str, v.Strings()...), to.Code[:0], nil
+		for _, s := range to.Str[counted:] {
+			bytes += 8 + int64(len(s))
+		}
+	}
+	return bytes + 8*int64(v.Len())
+}
+
+// Flush writes the rows that wait, in a block for each part.
+func (w *Writer) Flush() error {
+	var ends [257]int32
+	for _, p := range w.parts {
+		ends[int(p)+1]++
+	}
+	for p := range 256 {
+		ends[p+1] += ends[p]
+	}
+	w.places = slices.Grow(w.places[:0], len(w.parts))[:len(w.parts)]
+	for i, p := range w.parts {
+		w.places[i] = ends[p]
+		ends[p]++
+	}
+	for i := range w.columns {
+		v, spare := &w.columns[i], &w.spare
+		move(&v.Bool, &spare.Bool, w.places)
+		move(&v.Int, &spare.Int, w.places)
+		move(&v.Float, &spare.Float, w.places)
+		move(&v.Code, &spare.Code, w.places)
+		move(&v.Str, &spare.Str, w.places)
+		move(&v.Null, new([]bool), w.places)
+	}
+	w.parts, w.bytes = w.parts[:0], 0
+	for p, lo := 0, 0; lo < len(w.places); p, lo = p+1, int(ends[p]) {
+		if err := w.write(p, lo, int(ends[p])); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// move puts each value of *v at its place. It exchanges the memory of *v and *spare.
+func move[T any](v, spare *[]T, places []int32) {
+	if len(*v) != len(places) {
+		return
+	}
+	to := slices.Grow((*spare)[:0], len(places))[:len(places)]
+	for i, x := range *v {
+		to[places[i]] = x
+	}
+	*v, *spare = to, *v
+}
+
+// A block has at most blockRows rows, and blockText bytes in a column unless it has one row.
+const blockRows, blockText = 1 << 15, 4 << 20
+
+// write adds the rows from lo to hi to a part.
+func (w *Writer) write(part, lo, hi int) error {
+	for s := w.spool; lo < hi; {
+		n, arrays := min(hi-lo, blockRows), make([]*column.Array, len(w.columns))
+		for _, v := range w.columns {
+			if len(v.Str) > 0 {
+				n = vector.FirstText(v.Str[lo:lo+n], blockText)
+			}
+		}
+		for i := range arrays {
+			var v vector.Vec
+			v.Slice(&w.columns[i], lo, lo+n)
+			arrays[i] = v.Array()
+		}
+		b, err := s.Write(arrays, &w.frame)
+		if err != nil {
+			return err
+		}
+		s.mu.Lock()
+		s.blocks[part], s.rows[part], lo = append(s.blocks[part], b), s.rows[part]+int64(n), lo+n
+		s.mu.Unlock()
+	}
+	return nil
+}

@@ -1,0 +1,119 @@
+package engine_test
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+
+	. "github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/internal/spool"
+)
+
+// tooLarge are queries of table w that need more than littleMemory.
+var tooLarge = []string{
+	"SELECT COUNT(*), SUM(m), SUM(LENGTH(g)), SUM(a) FROM (SELECT MEDIAN(f) m, GROUP_CONCAT(s) g, FIRST(id) a FROM w GROUP BY id % 100003, s || i)",
+	"SELECT k, COUNT(DISTINCT id || ' of the rows'), SUM(i) FROM w GROUP BY k ORDER BY k",
+	"SELECT * FROM w ORDER BY k DESC, s || i OFFSET 299990",
+	"SELECT id FROM (FROM w UNION FROM w) ORDER BY f DESC, id LIMIT 5 OFFSET 250000",
+	"SELECT COUNT(*), SUM(a.f * b.i), MAX(a.s || b.s) FROM w a FULL JOIN w b ON a.id * 1000 = b.id * 2000 AND a.k = b.k",
+	"SELECT SUM(id * n), SUM(l) FROM (SELECT id, ROW_NUMBER() OVER v n, LAG(i) OVER v l FROM w WINDOW v AS (PARTITION BY f ORDER BY k))",
+	"WITH r AS (SELECT id, RAND() x, RAND() y, RAND() z FROM w) SELECT COUNT(*) FROM r JOIN r o USING (id, x, y, z)",
+}
+
+const littleMemory, spilledRows = 12 << 20, 300_000
+
+func withLittleMemory(t *testing.T, o Options) *Engine {
+	o.Dir, o.Threads, o.Memory = t.TempDir(), 2, cmp.Or(o.Memory, littleMemory)
+	e := OpenEngine(t, o)
+	makeWindowTable(t, e, spilledRows)
+	return e
+}
+
+func checkNothingLeft(t *testing.T, e *Engine, memory int64) {
+	t.Helper()
+	left, _ := filepath.Glob(filepath.Join(Core(e).Space.Dir, "eau2-spool-*"))
+	if now, disk := Core(e).Memory.Used(), Core(e).Space.Used(); now != memory || disk != 0 || left != nil {
+		t.Errorf("%d bytes of memory, %d of disk and files %v are left", now-memory, disk, left)
+	}
+}
+
+func TestRowsBeyondMemoryGiveTheSameAnswers(t *testing.T) {
+	t.Parallel()
+	large, small := withLittleMemory(t, Options{Memory: 1 << 30}), withLittleMemory(t, Options{})
+	shared, nodes := withLittleMemory(t, Options{Memory: 4 * littleMemory}), OpenNodes(t, 2, 1, Options{Memory: 2 * littleMemory, Threads: 2})
+	Core(nodes[0]).ChunkRows = 10_000
+	makeWindowTable(t, nodes[0], spilledRows)
+	want, before := map[string]string{}, Core(small).Memory.Used()
+	check := func(name string, e *Engine, q string) {
+		if got := Text(t, e, q, false); got != want[q] || strings.Contains(got, "error") {
+			t.Errorf("%s: %s\n%.200s\nwant %.200s", name, q, got, want[q])
+		}
+	}
+	for _, q := range tooLarge {
+		want[q] = Text(t, large, q, false)
+		check("alone", small, q)
+		if plan := Text(t, small, "EXPLAIN ANALYZE "+q, false); !strings.Contains(plan, "MB to disk") {
+			t.Errorf("%s did not use the disk:\n%s", q, plan)
+		}
+		if !strings.Contains(q, "OVER") { // on several nodes peers have no order
+			check("2 nodes", nodes[0], q)
+		}
+	}
+	checkNothingLeft(t, small, before)
+	var all sync.WaitGroup
+	for _, q := range tooLarge {
+		all.Go(func() { check("all at once", shared, q) })
+	}
+	all.Wait()
+}
+
+// failingDisk calls fault after each write to a file.
+type failingDisk struct {
+	*os.File
+	fault func(f *os.File, at int64) error
+}
+
+func (d failingDisk) WriteAt(b []byte, at int64) (int, error) {
+	n, err := d.File.WriteAt(b, at)
+	return n, cmp.Or(err, d.fault(d.File, at+int64(n/2)))
+}
+
+func TestTroubleWithTheDiskLeavesNothingBehind(t *testing.T) {
+	t.Parallel()
+	e := withLittleMemory(t, Options{TempLimit: 1 << 20})
+	space, before, dir := Core(e).Space, Core(e).Memory.Used(), t.TempDir()
+	ctx, cancel := context.WithCancel(t.Context())
+	fails := func(want string) {
+		t.Helper()
+		rows, err := e.Query(ctx, tooLarge[2])
+		if err == nil {
+			rows.Next()
+			err = rows.Close()
+		}
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %s", err, want)
+		}
+		checkNothingLeft(t, e, before)
+	}
+	with := func(fault func(*os.File, int64) error) {
+		space.Create = func() (spool.Storage, error) {
+			f, err := os.CreateTemp(dir, "")
+			return failingDisk{f, fault}, err
+		}
+	}
+	fails("their limit of 1 MB")
+	space.Limit, space.Dir = 1<<30, filepath.Join(dir, "missing")
+	fails("missing")
+	with(func(*os.File, int64) error { return syscall.ENOSPC })
+	fails("no space left")
+	with(func(f *os.File, at int64) error { _, err := f.WriteAt([]byte("damage"), at); return err })
+	fails("checksum")
+	with(func(*os.File, int64) error { cancel(); return nil })
+	fails("cancel")
+}
