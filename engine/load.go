@@ -112,7 +112,11 @@ func (e *Engine) Load(ctx context.Context, name, path string, o LoadOptions) (*L
 	for name := range o.Kinds {
 		types = append(types, sor.Column{Name: name, Type: String, Typed: true})
 	}
-	report, _, err := e.core.Load(ctx, name, load.File(path), load.Options{Home: o.Home, FromAll: o.FromAll, Options: sor.Options{
+	in, err := load.File(ctx, path)
+	if err != nil {
+		return nil, err
+	}
+	report, _, err := e.core.Load(ctx, name, in, load.Options{Home: o.Home, FromAll: o.FromAll, Options: sor.Options{
 		Format: o.Format, Delimiter: o.Delimiter, Header: o.Header, CSV: o.CSV, Types: types, Kinds: o.Kinds, Dates: o.Dates,
 		Columns: columns, OnError: o.OnError, OnMismatch: o.OnMismatch, Sample: o.Sample, From: o.From, Len: o.Len,
 	}})

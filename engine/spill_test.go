@@ -9,6 +9,7 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+	"time"
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
@@ -116,4 +117,17 @@ func TestTroubleWithTheDiskLeavesNothingBehind(t *testing.T) {
 	fails("checksum")
 	with(func(*os.File, int64) error { cancel(); return nil })
 	fails("cancel")
+}
+
+func TestAQueryThatEndsEarlyReadsTheBeginningOfAFile(t *testing.T) {
+	t.Parallel()
+	e := OpenEngine(t, Options{})
+	path := WriteFile(t, "long.csv", "id\n"+strings.Repeat("1000000\n", 100_000)+"7\n"+strings.Repeat("1000000\n", 2_100_000)+"8\n")
+	for _, id := range []string{"7", "8"} {
+		time.Sleep(60 * time.Millisecond) // a file that has just changed is not kept
+		got := Text(t, e, "FROM '"+path+"' WHERE id = "+id+" LIMIT 1", false)
+		if whole := Core(e).Keeps(path); !strings.Contains(got, "\n"+id) || whole != (id == "8") {
+			t.Errorf("row %s: %q; the whole file was read: %v", id, got, whole)
+		}
+	}
 }

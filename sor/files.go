@@ -13,16 +13,24 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+
+	"github.com/eau2db/eau2/internal/elsewhere"
 )
 
 // Files returns the paths of the files that path stands for: itself, the files that match a pattern
 // such as 2024-*.csv or logs/**/*.csv, or those in a folder whose names end like .csv, .sor.gz or
-// .parquet. The folder may have others that are named by a value, such as year=2024. There may be no
-// files.
+// .parquet. The folder may have others that are named by a value, such as year=2024. There may be
+// no files.
 func Files(path string) []string {
+	var paths []string
+	for _, o := range elsewhere.Found(path) {
+		paths = append(paths, o.Address)
+	}
+	if paths != nil {
+		return paths
+	}
 	info, err := os.Stat(path)
 	folder := err == nil && info.IsDir()
-	var paths []string
 	switch {
 	case path == "-" || err == nil && !folder || err != nil && !strings.ContainsAny(path, "*?["):
 		return []string{path}

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/zeebo/xxh3"
+
+	"github.com/eau2db/eau2/internal/elsewhere"
 )
 
 // Fingerprint identifies a file by its size and some of its blocks. Two files with the same
@@ -72,12 +74,15 @@ func StampOf(path string) (Stamp, error) {
 			}
 			fmt.Fprintln(h, p, s)
 			all.Regular = all.Regular && s.Regular
-			all.changed = max(all.changed, s.changed)
+			all.changed, all.size = max(all.changed, s.changed), all.size+s.size
 		}
 		all.modified = int64(h.Sum64())
 		return all, nil
 	} else if len(paths) == 1 {
 		path = paths[0]
+	}
+	if found := elsewhere.Found(path); found != nil {
+		return Stamp{Regular: true, size: found[0].Size, modified: int64(xxh3.HashString(path + found[0].Version))}, nil
 	}
 	s, err := stat(path)
 	if err != nil {
@@ -92,3 +97,6 @@ func (s Stamp) SameFile(o Stamp) bool { return s.device == o.device && s.inode =
 // Settled reports whether the next change of the file will change its Stamp. Right after a change
 // it may not, because the clocks of file systems advance in steps of up to 10 ms.
 func (s Stamp) Settled() bool { return time.Since(time.Unix(0, s.changed)) > 50*time.Millisecond }
+
+// Size returns the number of bytes in the file, or in all files of a pattern.
+func (s Stamp) Size() int64 { return s.size }

@@ -10,6 +10,8 @@ import (
 	"os"
 	"strings"
 	"sync/atomic"
+
+	"github.com/eau2db/eau2/internal/elsewhere"
 )
 
 // Input is SoR text from a file or a stream. Only one goroutine may use it at a time.
@@ -40,6 +42,9 @@ func Open(path string) (*Input, error) { return OpenFiles(path, Files(path)) }
 
 // openOne opens a single file.
 func openOne(path string) (*Input, error) {
+	if found := elsewhere.Found(path); found != nil {
+		return (&Input{name: elsewhere.Name(path), close: func() error { return nil }}).reading(found[0].Open()), nil
+	}
 	f, name := os.Stdin, "standard input"
 	if path != "-" {
 		name = path
@@ -119,18 +124,23 @@ func fromFile(name string, f *os.File) (*Input, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open %s: %w", name, err)
 	}
-	section := unmarked(io.NewSectionReader(f, start, max(info.Size()-start, 0)))
+	return in.reading(io.NewSectionReader(f, start, max(info.Size()-start, 0))), nil
+}
+
+// reading makes in read a file that may be compressed, and returns in.
+func (in *Input) reading(file Source) *Input {
+	name, section := in.name, unmarked(file)
 	magic := make([]byte, magicBytes)
 	n, _ := section.ReadAt(magic, 0) // reading the text will give the same error
 	if packing(name, magic[:n]) == "" {
 		in.source = section
-		return in, nil
+		return in
 	}
 	in.size, in.again = section.Size(), true
 	in.stream = func(ctx context.Context, read *atomic.Int64) (io.ReadCloser, error) {
 		return unpack(name, &counter{r: &interrupted{ctx, io.NewSectionReader(section, 0, section.Size())}, n: read})
 	}
-	return in, nil
+	return in
 }
 
 // byteOrderMark is what some programs write before a text in UTF-8.

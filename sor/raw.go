@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+
+	"github.com/eau2db/eau2/internal/elsewhere"
 )
 
 // Raw is a file whose bytes are sent elsewhere as they are, compressed or not.
@@ -26,6 +28,9 @@ func OpenRaw(path string) (*Raw, error) {
 		path = paths[0]
 	default:
 		return nil, fmt.Errorf("open %s: it stands for %d files, and only one can be sent at a time", path, len(paths))
+	}
+	if found := elsewhere.Found(path); found != nil {
+		return &Raw{Name: elsewhere.Name(path), Size: found[0].Size, text: found[0].Open()}, nil
 	}
 	if path != "-" {
 		r.Name, r.own = path, true

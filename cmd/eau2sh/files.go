@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/eau2db/eau2/internal/elsewhere"
 )
 
 // load is a file that is loaded as a table before anything else runs.
@@ -25,7 +27,7 @@ func parseLoad(arg string) (load, error) {
 	}
 	l := load{path: path, table: name}
 	i := strings.LastIndexByte(path, ':')
-	if i < 0 || fileExists(path) {
+	if i < 0 || fileExists(path) || elsewhere.Is(path) && strings.Contains(path[i:], "/") {
 		return l, nil
 	}
 	var columns []string

@@ -4,6 +4,8 @@ import (
 	"io"
 	"os"
 
+	_ "github.com/eau2db/eau2/engine/web" // files at https:// and s3://
+
 	"golang.org/x/term"
 )
 

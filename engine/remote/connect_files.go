@@ -15,12 +15,18 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/internal/elsewhere"
 	"github.com/eau2db/eau2/sor"
 )
 
 // load sends a file to the node, which makes a table from it.
 func (c *Client) load(ctx context.Context, st *sql.Load, q query) (*statement.Result, error) {
 	at := func(err error) error { return sql.NewError(string(q.Text), st.Path.Pos, err.Error(), "", err) }
+	finding, forget := context.WithCancel(ctx)
+	defer forget()
+	if err := elsewhere.Find(finding, st.Path.Name); err != nil {
+		return nil, at(err)
+	}
 	f, err := sor.OpenRaw(st.Path.Name)
 	if err != nil {
 		return nil, at(err)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/elsewhere"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -58,7 +59,7 @@ func Named(name string) (*Format, error) {
 // OfFile returns the format for the ending of a file's name, before that of its compression. It
 // returns nil if there is none.
 func OfFile(name string) *Format {
-	name = strings.ToLower(name)
+	name = strings.ToLower(elsewhere.Name(name))
 	for ending := range compressions {
 		name = strings.TrimSuffix(name, ending)
 	}

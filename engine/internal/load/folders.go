@@ -1,6 +1,7 @@
 package load
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -8,7 +9,9 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/internal/config"
+	"github.com/eau2db/eau2/internal/elsewhere"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -20,6 +23,10 @@ type Folders []string
 func NewFolders(paths []string) (Folders, error) {
 	var f Folders
 	for _, path := range paths {
+		if elsewhere.Is(path) {
+			f = append(f, path)
+			continue
+		}
 		info, err := os.Stat(path)
 		if err == nil && !info.IsDir() {
 			err = errors.New("it is not a folder")
@@ -40,11 +47,14 @@ var errNoFolders = config.With(errors.New("this node reads none of its files for
 // Open opens a file below one of the Folders. It looks for a relative path in each folder in turn.
 // It refuses every path that leads out of the folder, also through a link, and even if somebody
 // changes the path meanwhile: the system resolves it, beginning at the folder.
-func (f Folders) Open(path string) (*sor.Input, error) {
+func (f Folders) Open(ctx context.Context, path string) (*sor.Input, error) {
 	if len(f) == 0 {
 		return nil, errNoFolders
 	}
 	for _, folder := range f {
+		if elsewhere.Below(folder, path) {
+			return openAddress(ctx, path)
+		}
 		name, ok := below(folder, path)
 		if !ok {
 			continue
@@ -75,6 +85,9 @@ func (f Folders) refuse(path string) error {
 // below returns a path relative to a folder, or false if the path is not below it. It does not look
 // at the file.
 func below(folder, path string) (string, bool) {
+	if elsewhere.Is(folder) || elsewhere.Is(path) {
+		return "", false
+	}
 	if !filepath.IsAbs(path) {
 		path = filepath.Clean(path)
 		return path, filepath.IsLocal(path)
@@ -106,4 +119,16 @@ func reason(err error) error {
 		return at.Err
 	}
 	return err
+}
+
+func openAddress(ctx context.Context, address string) (*sor.Input, error) {
+	content, err := elsewhere.OpenDirect(ctx, address)
+	if err != nil {
+		return nil, err
+	}
+	name := elsewhere.Name(address)
+	if format.CompressionOf(name) != "" {
+		return sor.FromReader(name, content), nil
+	}
+	return sor.FromSource(name, content), nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/elsewhere"
 	"github.com/eau2db/eau2/internal/times"
 	"github.com/eau2db/eau2/sor"
 )
@@ -59,9 +60,10 @@ type Input struct {
 	Partitions *format.Partitions
 }
 
-// File returns a file of this computer as an Input.
-func File(path string) Input {
-	return Input{Name: path, Partitions: PartitionsOf(path), Open: func() (*sor.Input, error) { return sor.Open(path) }}
+// File returns a file of this computer, or one at an address, as an Input.
+func File(ctx context.Context, path string) (Input, error) {
+	err := elsewhere.Find(ctx, path)
+	return Input{Name: elsewhere.Name(path), Partitions: PartitionsOf(path), Open: func() (*sor.Input, error) { return sor.Open(path) }}, err
 }
 
 // PartitionsOf returns the columns that folders give to the files of a pattern or a folder, or nil.

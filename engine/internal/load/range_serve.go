@@ -78,7 +78,7 @@ func (l *Loader) serveRange(ctx context.Context, request []byte, out func([]byte
 // open opens the file, and returns an error if it is not the file that the asking node sees.
 func (q *rangeRequest) open(ctx context.Context, f Folders) (*sor.Input, error) {
 	path := string(q.Path)
-	in, err := f.Open(path)
+	in, err := f.Open(ctx, path)
 	if err != nil {
 		return nil, err
 	}

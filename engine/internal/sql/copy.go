@@ -3,6 +3,8 @@ package sql
 import (
 	"strings"
 
+	address "github.com/eau2db/eau2/internal/elsewhere"
+
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/internal/destination"
 )
@@ -39,7 +41,7 @@ func (p *parser) copy() (Statement, error) {
 	} else if st.Path, err = p.file(copyUsage); err != nil {
 		return nil, err
 	}
-	st.Format, st.Options.Compression = format.OfFile(st.Path.Name), format.CompressionOf(st.Path.Name)
+	st.Format, st.Options.Compression = format.OfFile(st.Path.Name), format.CompressionOf(address.Name(st.Path.Name))
 	if err := p.copyOptions(copyUsage, func(o option) error { return p.copyOption(st, o) }); err != nil {
 		return nil, err
 	}

@@ -112,11 +112,7 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name) (*rel, error) {
 	if b.isFile(at) || b.kind(at) == either && strings.Contains(name, ".") && !slices.Contains(b.cat.Names(), name) {
 		t, err := b.find(fmt.Sprintf("'%s%+v", name, e.Options), func() (plan.Table, error) { return b.cat.File(b.ctx, name, e.Options) })
 		if err != nil {
-			hint := ""
-			if strings.Contains(name, "://") {
-				hint = "only files of this machine can be read: download it first"
-			}
-			return nil, b.wrap(at, hint, err)
+			return nil, b.wrap(at, "", err)
 		}
 		r := scanOf(t)
 		for i := range r.cols { // nobody has said the type of a column without values

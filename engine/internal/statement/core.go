@@ -21,6 +21,7 @@ import (
 
 // Options are the options of a Core.
 type Options struct {
+	TempDir  string       // for files that do not fit in memory as tables
 	Space    *spool.Space // nil if nothing goes to disk
 	Dir      string       // "" is in memory
 	ReadOnly bool         // change nothing in Dir
@@ -37,7 +38,9 @@ type Core struct {
 	Logger *slog.Logger
 	// Ended is called when a statement of SQL has ended, and its rows have been read or closed. It
 	// may be nil.
-	Ended func(text string, elapsed time.Duration, err error)
+	Ended   func(text string, elapsed time.Duration, err error)
+	tempDir string
+
 	// Optimize replaces plan.OptimizeWith, for tests that run a query by many plans.
 	Optimize func(plan.Node) plan.Node
 
@@ -72,6 +75,7 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	c.times.Store(o.Times)
 	c.dialect.Store(uint32(o.Dialect))
 	r := &distribute.Runner{Node: node, Memory: memory, Space: o.Space, Threads: o.Threads, Begin: c.Begin}
+	c.tempDir = o.TempDir
 	c.Loader = &load.Loader{Runner: r}
 	if !o.ReadOnly {
 		c.Loader.Dir = o.Dir

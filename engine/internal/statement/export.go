@@ -3,8 +3,13 @@ package statement
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
@@ -12,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/destination"
+	"github.com/eau2db/eau2/internal/elsewhere"
 )
 
 // Export writes the rows, which are those of a COPY, to its file. It returns the Result of the
@@ -34,6 +40,9 @@ func (r *Result) Export(ctx context.Context, st *sql.Copy) (*Result, error) {
 }
 
 func (r *Result) export(ctx context.Context, st *sql.Copy) (rows int64, err error) {
+	if elsewhere.Is(st.Path.Name) {
+		return r.upload(ctx, *st)
+	}
 	o := st.Options
 	o.Nested, o.Times = r.AllNested(), r.TypedTimes(st.Times)
 	if st.PartitionBy != nil {
@@ -60,4 +69,39 @@ func write(f io.Writer, columns []column.Field, in *format.Format, o format.Opti
 		return 0, err
 	}
 	return rows, b.Flush()
+}
+
+// upload is export for an address. It writes temporary files first, so that a query that fails
+// changes nothing, and a request can be tried again.
+func (r *Result) upload(ctx context.Context, st sql.Copy) (rows int64, err error) {
+	address := strings.TrimSuffix(st.Path.Name, "/")
+	store, err := elsewhere.StoreOf(address)
+	if err != nil {
+		return 0, err
+	}
+	if st.PartitionBy != nil {
+		if old, err := store.List(ctx, address+"/", false); err == nil && len(old) > 0 {
+			return 0, errors.New("it has files already")
+		}
+	}
+	dir, err := os.MkdirTemp("", "eau2-*")
+	if err != nil {
+		return 0, err
+	}
+	defer os.RemoveAll(dir)
+	st.Path.Name = filepath.Join(dir, "copy")
+	if rows, err = r.export(ctx, &st); err != nil || r.err != nil {
+		return 0, err
+	}
+	return rows, filepath.Walk(st.Path.Name, func(path string, info fs.FileInfo, err error) error {
+		if err != nil || info.IsDir() {
+			return err
+		}
+		f, err := os.Open(path)
+		if err != nil {
+			return err
+		}
+		defer f.Close()
+		return store.Put(ctx, address+filepath.ToSlash(strings.TrimPrefix(path, st.Path.Name)), io.NewSectionReader(f, 0, info.Size()))
+	})
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/elsewhere"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -48,12 +49,16 @@ func (t fileSetTable) Files([]int) (some, all int) {
 	return len(t.some), t.all
 }
 
-// key returns what tells the files, and how they are read, from all others. For a single file it is its absolute path.
+// key returns what tells the files, and how they are read, from all others. For a single file it is
+// its absolute path.
 func (f fileSet) key() (string, error) {
 	if f.path == "-" {
 		return f.path + f.options(), nil
 	}
 	path, err := filepath.Abs(f.path)
+	if elsewhere.Is(f.path) {
+		path = f.path
+	}
 	return strings.Join(append([]string{path}, f.some...), "\n") + f.options(), err
 }
 

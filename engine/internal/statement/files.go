@@ -115,7 +115,7 @@ func (c *Core) readFile(ctx context.Context, k *keptTable, name string, set file
 	if !errors.As(err, new(*exec.ErrMemory)) || !k.stamp.Regular {
 		return err
 	}
-	dir, err := os.MkdirTemp("", "eau2-*")
+	dir, err := os.MkdirTemp(c.tempDir, "eau2-*")
 	if err != nil {
 		return err
 	}
@@ -136,8 +136,8 @@ func (c *Core) readFileTo(ctx context.Context, n *cluster.Node, k *keptTable, na
 	return err
 }
 
-// readOnce returns a table of an input on node n, read with o, which may be nil. The table has no name, and stays until it is
-// released.
+// readOnce returns a table of an input on node n, read with o, which may be nil. The table has no
+// name, and stays until it is released.
 func (c *Core) readOnce(ctx context.Context, n *cluster.Node, name string, in load.Input, o *sor.Options) (*cluster.Table, *sor.Report, error) {
 	w, err := n.Create(ctx, name)
 	if err != nil {
@@ -272,8 +272,8 @@ func (f *fileTables) close() error {
 type ClientFiles struct {
 	Addr string // of the client
 
-	// Load opens what LOAD reads. Reading fails when ctx ends. It is nil if the client has not sent a
-	// file.
+	// Load opens what LOAD reads. Reading fails when ctx ends. It is nil if the client has not sent
+	// a file.
 	Load func(ctx context.Context) (*sor.Input, error)
 	Name string
 	Size int64
@@ -293,11 +293,11 @@ func (c *ClientFiles) input(ctx context.Context) (load.Input, error) {
 }
 
 // nodeInput returns the file of the node that LOAD reads.
-func (c *ClientFiles) nodeInput(path string) (load.Input, error) {
+func (c *ClientFiles) nodeInput(ctx context.Context, path string) (load.Input, error) {
 	if path == "-" {
 		return load.Input{}, errors.New("- is standard input, and a node has none: name a file")
 	}
-	return load.Input{Name: path, Path: path, Open: func() (*sor.Input, error) { return c.Node.Open(path) }}, nil
+	return load.Input{Name: path, Path: path, Open: func() (*sor.Input, error) { return c.Node.Open(ctx, path) }}, nil
 }
 
 // Keeps reports whether the engine still has the table made from a file, for the next statement.

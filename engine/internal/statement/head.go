@@ -12,9 +12,12 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// headBytes are the lengths of text that are read for a look at the first rows of a file: a short
-// one, and a longer one if it has too few rows.
-var headBytes = []int{64 << 10, 256 << 10}
+// headBytes are the lengths of text that are read for a look at the first rows of a file, until one
+// has enough. Beyond shortHead they are at most a sixteenth of the file, so little time is lost if
+// none has.
+var headBytes = []int{64 << 10, shortHead, 1 << 20, 3 << 20, 8 << 20, 24 << 20, 80 << 20, 256 << 20}
+
+const shortHead = 256 << 10
 
 // bindTables binds q. If the first rows of a large file are all that q needs, only they are read.
 func (s *statement) bindTables(q *sql.Query) (*sql.Bound, error) {
@@ -105,6 +108,9 @@ func (c *Core) head(ctx context.Context, f fileSet, size int) (*cluster.Table, e
 		return nil, err
 	}
 	defer in.Close()
+	if size > shortHead && int64(size) > min(stamp.Size(), c.Memory.Limit())/16 {
+		return nil, nil
+	}
 	head, err := in.Head(ctx, size)
 	if head == nil || err != nil {
 		return nil, err

@@ -373,13 +373,15 @@ func (s *statement) rowsOf(bound plan.Node, end func()) (*Result, error) {
 }
 
 func (s *statement) loadFile(st *sql.Load) (*Result, error) {
-	in := load.File(st.Path.Name)
+	var in load.Input
 	var err error
 	switch {
 	case s.client != nil && st.FromNode:
-		in, err = s.client.nodeInput(st.Path.Name)
+		in, err = s.client.nodeInput(s.ctx, st.Path.Name)
 	case s.client != nil:
 		in, err = s.client.input(s.ctx)
+	default:
+		in, err = load.File(s.ctx, st.Path.Name)
 	}
 	if err != nil {
 		return nil, s.at(st.Path, err)

@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/elsewhere"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -148,12 +150,20 @@ func nameIn(now cluster.Moment, name string) (string, error) {
 }
 
 // File returns a file as a table. o says how to read it, and may be nil.
-func (s *Tables) File(ctx context.Context, path string, o *sor.Options) (plan.Table, error) {
+func (s *Tables) File(ctx context.Context, path string, o *sor.Options) (_ plan.Table, err error) {
+	defer func() {
+		if err != nil && elsewhere.Is(path) { // after a cancel, the file is no longer found
+			err = cmp.Or(ctx.Err(), err)
+		}
+	}()
 	if s.noFiles != nil {
 		return nil, fmt.Errorf("file %s: %w", path, s.noFiles)
 	}
 	key := "file " + path + fileSet{how: o}.options()
 	return s.lookup(key, func() (heldTable, error) {
+		if err := elsewhere.Find(ctx, path); err != nil {
+			return nil, err
+		}
 		if format.HasColumns(path) {
 			return s.core.columns.open(ctx, path)
 		}

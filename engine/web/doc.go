@@ -1,0 +1,8 @@
+// Package web lets statements read and write files at https://, http:// and s3:// addresses. A
+// program imports it for this effect alone:
+//
+//	import _ "github.com/eau2db/eau2/engine/web"
+//
+// Statements can then make requests with the credentials of the process, as they can read its
+// files. See docs/formats.md.
+package web

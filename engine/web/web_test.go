@@ -1,0 +1,212 @@
+package web_test
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os/exec"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/remote"
+	_ "github.com/eau2db/eau2/engine/web"
+)
+
+// server is the standard library's server of files, with PUT, and with trouble on demand.
+type server struct {
+	url     string
+	sent    atomic.Int64
+	trouble atomic.Value // func(http.ResponseWriter, *http.Request) (answered bool)
+}
+
+type counted struct {
+	http.ResponseWriter
+	n *atomic.Int64
+}
+
+func (c counted) Write(b []byte) (int, error) {
+	c.n.Add(int64(len(b)))
+	return c.ResponseWriter.Write(b)
+}
+
+func serve(t *testing.T) *server {
+	s, files := &server{}, sync.Map{}
+	h := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if trouble, ok := s.trouble.Load().(func(http.ResponseWriter, *http.Request) bool); ok && trouble(w, r) {
+			return
+		}
+		if r.Method == http.MethodPut {
+			b, _ := io.ReadAll(r.Body)
+			files.Store(r.URL.Path, b)
+		} else if b, ok := files.Load(r.URL.Path); ok {
+			w.Header().Set("ETag", fmt.Sprintf(`"%p%s"`, b, r.Header.Get("Version")))
+			http.ServeContent(counted{w, &s.sent}, r, "", time.Time{}, bytes.NewReader(b.([]byte)))
+		} else {
+			http.NotFound(w, r)
+		}
+	}))
+	t.Cleanup(h.Close)
+	s.url = h.URL
+	return s
+}
+
+const (
+	rows = "(SELECT i, i % 3 AS k, MD5(i::TEXT) AS s FROM RANGE(100000) i)"
+	sum  = "99999" // of k
+)
+
+// asker returns a function that runs a statement, with root in place of @, and checks its output.
+func asker(t *testing.T, e Querier, root string) func(statement, want string) {
+	return func(statement, want string) {
+		t.Helper()
+		if got := Text(t, e, strings.ReplaceAll(statement, "@", root), false); !strings.Contains(got, want) {
+			t.Errorf("%s: %.300s, want %s", statement, got, want)
+		}
+	}
+}
+
+func writeAndRead(ask func(statement, want string)) {
+	for i, name := range []string{"a.parquet", "a.csv", "a.jsonl.gz", "a.arrow"} {
+		ask("COPY "+rows+" TO '@/"+name+"'", "written")
+		ask("SELECT SUM(k) FROM '@/"+name+"'", sum)
+		ask(fmt.Sprintf("LOAD '@/%s' INTO t%d", name, i), "100,000 rows")
+		ask("COPY (SELECT 4242 AS k) TO '@/"+name+"'", "written")
+		ask("SELECT SUM(k) FROM '@/"+name+"'", "4242")
+	}
+	ask("FROM '@/missing.csv'", "does not exist")
+}
+
+func TestOnlyWhatIsNeededTravels(t *testing.T) {
+	s := serve(t)
+	ask := asker(t, OpenEngine(t, engine.Options{}), s.url)
+	writeAndRead(ask)
+	ask("COPY "+rows+" TO '@/b.parquet'", "written")
+	ask("COPY "+rows+" TO '@/b.csv'", "written")
+	for _, c := range []struct {
+		query, want string
+		most        int64 // of some 4 MB
+	}{
+		{"SELECT SUM(k) FROM '@/b.parquet?signed=1'", sum, 400e3},
+		{"SELECT SUM(k) FROM '@/b.parquet?signed=1'", sum, 1},
+		{"SELECT i * 2 FROM '@/b.csv' WHERE i > 776 LIMIT 1", "1554", 400e3},
+	} {
+		s.sent.Store(0)
+		if ask(c.query, c.want); s.sent.Load() > c.most {
+			t.Errorf("%s: %d bytes", c.query, s.sent.Load())
+		}
+	}
+}
+
+func TestServersWithTrouble(t *testing.T) {
+	s, e, requests := serve(t), OpenEngine(t, engine.Options{}), atomic.Int64{}
+	ask := asker(t, e, s.url)
+	ask("COPY "+rows+" TO '@/a.csv'", "written")
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	s.trouble.Store(func(w http.ResponseWriter, r *http.Request) bool {
+		switch n, kind := requests.Add(1), r.URL.RawQuery; {
+		case kind == "busy" && n < 3:
+			w.WriteHeader(http.StatusServiceUnavailable)
+			return true
+		case kind == "broken" && n == 3, kind == "gone" && n > 2:
+			panic(http.ErrAbortHandler)
+		case kind == "whole":
+			r.Header.Del("Range")
+		case kind == "changing" && n > 2:
+			r.Header.Set("Version", fmt.Sprint(n))
+		case kind == "silent" && n > 1:
+			cancel()
+			<-r.Context().Done()
+		}
+		return false
+	})
+	for kind, want := range map[string]string{"busy": sum, "broken": sum, "whole": sum, "changing": "has changed", "gone": "broke off"} {
+		requests.Store(0)
+		ask("SELECT SUM(k) FROM '@/a.csv?"+kind+"'", want)
+	}
+	requests.Store(0)
+	start := time.Now()
+	if _, err := e.Query(ctx, "FROM '"+s.url+"/a.csv?silent'"); !errors.Is(err, context.Canceled) || time.Since(start) > 10*time.Second {
+		t.Errorf("a cancel gave %v after %v", err, time.Since(start))
+	}
+}
+
+func TestANodeFetchesOnlyWhatItsOperatorLists(t *testing.T) {
+	s := serve(t)
+	ask := asker(t, ServeTo(t, OpenEngine(t, engine.Options{}), remote.ServeOptions{Files: []string{s.url + "/open"}}), s.url)
+	for _, name := range []string{"open/a.csv.gz", "open/a.parquet", "opener/a.csv"} {
+		ask("COPY (SELECT 1 AS k) TO '@/"+name+"'", "written")
+	}
+	ask("LOAD '@/opener/a.csv' INTO by_client", "1 row")
+	ask("LOAD '@/open/a.csv.gz' INTO a WITH (from_node=true)", "1 row")
+	ask("LOAD '@/open/a.parquet' INTO b WITH (from_node=true)", "1 row")
+	s.trouble.Store(func(w http.ResponseWriter, r *http.Request) bool {
+		if r.URL.Path != "/open/moved.csv" {
+			t.Errorf("the node asks for %s", r.URL)
+		}
+		http.Redirect(w, r, "/opener/a.csv", http.StatusFound)
+		return true
+	})
+	for _, name := range []string{"opener/a.csv", "open/../opener/a.csv", "open/%2e%2e/opener/a.csv", "open/moved.csv"} {
+		ask("LOAD '@/"+name+"' INTO c WITH (from_node=true)", "error")
+	}
+	ask("FROM '@/opener/a.csv'", "error")
+}
+
+// TestS3 needs weed, the program of SeaweedFS.
+func TestS3(t *testing.T) {
+	if _, err := exec.LookPath("weed"); err != nil {
+		t.Skip(err)
+	}
+	users := WriteFile(t, "s3.json", `{"identities": [{"name": "t", "credentials": [{"accessKey": "key", "secretKey": "secret"}], "actions": ["Admin"]}]}`)
+	args := []string{"server", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-dir=" + t.TempDir(), "-s3", "-s3.config=" + users, "-master.volumeSizeLimitMB=64", "-volume.max=50",
+		"-master.telemetry=false", "-s3.port.iceberg=0"}
+	port := 0
+	for _, name := range []string{"master", "volume", "filer", "s3"} {
+		for _, kind := range []string{".port.grpc", ".port"} {
+			l, err := net.Listen("tcp", "127.0.0.1:0")
+			if err != nil {
+				t.Fatal(err)
+			}
+			port = l.Addr().(*net.TCPAddr).Port
+			args = append(args, fmt.Sprintf("-%s%s=%d", name, kind, port))
+			l.Close()
+		}
+	}
+	weed := exec.CommandContext(t.Context(), "weed", args...)
+	if err := weed.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = weed.Wait() }) // it is killed
+	for name, value := range map[string]string{"ENDPOINT_URL_S3": fmt.Sprint("http://127.0.0.1:", port), "EC2_METADATA_DISABLED": "true", "REGION": "us-east-1", "ACCESS_KEY_ID": "", "SECRET_ACCESS_KEY": "",
+		"PROFILE": "p", "SHARED_CREDENTIALS_FILE": WriteFile(t, "credentials", "[p]\naws_access_key_id = key\naws_secret_access_key = secret\n")} {
+		t.Setenv("AWS_"+name, value)
+	}
+	e := OpenEngine(t, engine.Options{})
+	for start := time.Now(); strings.Contains(Text(t, e, "COPY (SELECT 1) TO 's3://bucket/first.csv'", false), "error"); time.Sleep(time.Second / 4) {
+		if time.Since(start) > time.Minute {
+			t.Fatal("the server has not made the bucket")
+		}
+	}
+	ask := asker(t, e, "s3://bucket")
+	writeAndRead(ask)
+	for _, format := range []string{"parquet", "csv"} {
+		ask("COPY "+rows+" TO '@/"+format+"' (FORMAT "+format+", PARTITION_BY (k))", "written")
+		ask("COPY "+rows+" TO '@/"+format+"' (FORMAT "+format+", PARTITION_BY (k))", "files already")
+		ask("SELECT SUM(k) FROM '@/"+format+"/'", sum)
+		ask("SELECT COUNT(s) FROM '@/"+format+"/*/*."+format+"' WHERE k = 0", "33334")
+	}
+	t.Setenv("AWS_ACCESS_KEY_ID", "key")
+	t.Setenv("AWS_SECRET_ACCESS_KEY", "wrong")
+	ask("FROM '@/a.csv'", "AWS_PROFILE")
+}

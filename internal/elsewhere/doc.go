@@ -1,0 +1,9 @@
+// Package elsewhere reads and writes files that have an address, such as https://… or s3://….
+//
+// It knows no protocol. A package such as engine/web registers a [Store] for each scheme, so only
+// programs that import it link its libraries.
+//
+// A statement calls [Find] once for an address. Until its context ends, [Found] returns the files
+// without asking a server, so code that knows only paths treats them as local ones. Reads end when
+// all statements that have found a file have ended.
+package elsewhere
