@@ -248,3 +248,14 @@ func TestWindowsAndRecursionsEndWithinTheirMemory(t *testing.T) {
 		}
 	}
 }
+
+func TestLateralsNameOneValueAfterTheOther(t *testing.T) {
+	t.Parallel()
+	q := "SELECT SUM(x30) FROM RANGE(3) x0"
+	for i := range 30 {
+		q += fmt.Sprintf(", LATERAL (SELECT x%d + 1 AS x%d)", i, i+1)
+	}
+	if got := RowsOf(t, OpenEngine(t, Options{}), q)[0][0].Int; got != 93 {
+		t.Errorf("got %d, want 93", got)
+	}
+}

@@ -18,6 +18,11 @@ func Unnest(n Node) (Node, error) {
 // Lateral returns an inner or left join whose right side has Params for args, which are expressions
 // over the left side. at adds the place to an error.
 func Lateral(n *Join, args []Expr, at func(error) error) (Node, error) {
+	if p, ok := n.Right.(*Project); ok && n.Kind == Inner && !n.KeepLeft {
+		if v, ok := p.Input.(*Values); ok && len(v.Rows) == 1 && len(v.Schema) == 0 { // LATERAL (SELECT x + 1)
+			return filter(&Project{Input: n.Left, Exprs: append(ColumnsOf(n.Left), bindAll(p.Exprs, args, 0)...), Names: NamesOf(n)}, Conjuncts(n.On)), nil
+		}
+	}
 	u := &unnester{}
 	right, conds := u.outer(n.Left).separate(u.plan(n.Right), &Subquery{Args: args, At: at})
 	j := *n

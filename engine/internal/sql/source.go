@@ -231,9 +231,6 @@ func (s *source) mate(i int) int {
 	return i
 }
 
-// up returns the open parenthesis around token i, or -1 if there is none.
-func (s *source) up(i int) int { return int(s.tok(i).up) }
-
 // is reports whether token i is one of the words, ignoring case.
 func (s *source) is(i int, words ...string) bool {
 	return s.kind(i) == word && keywordIn(s.raw(i), words...)
