@@ -36,6 +36,9 @@ func (t *Table) Declared() []collate.Declaration {
 	return all
 }
 
+// Declaration returns what the maker of t has said about a column.
+func (t *Table) Declaration(col int) collate.Declaration { return t.content.manifest.declaration(col) }
+
 // Kinds returns the kinds of the columns. The rows with which the table was made decide for good,
 // if they have values.
 func (t *Table) Kinds() (kinds collate.Kinds) {

@@ -29,7 +29,7 @@ func failure(rows *Rows, err error) error {
 // Every error of a statement is an Error that wraps its cause, whatever the cause, here and over a
 // connection.
 func TestErrorsOfStatementsAreErrors(t *testing.T) {
-	e := Sample(t, 20000, Options{Memory: 1 << 20})
+	e := Sample(t, 20000, Options{Memory: 1 << 20, TempLimit: -1})
 	QueryAll(t, e, "CREATE TABLE u AS SELECT 1 x")
 	client := ServeTo(t, e, ServeOptions{ClientMemory: 1 << 20})
 	is := func(cause error) func(error) bool { return func(err error) bool { return errors.Is(err, cause) } }

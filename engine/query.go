@@ -87,6 +87,11 @@ var _ DB = (*Engine)(nil)
 // files. It is for SQL that comes from people or programs that you do not trust.
 func Harmless(ctx context.Context) context.Context { return statement.Harmless(ctx) }
 
+// Once returns a context for statements whose text files no later statement needs. A query that
+// filters, groups or limits the rows of one such file then takes them as they are read, with little
+// memory, and makes no table for the next question.
+func Once(ctx context.Context) context.Context { return statement.Once(ctx) }
+
 // Split cuts a script at its semicolons into statements, leaving out blank and comment-only pieces.
 // rest is the last piece, if no semicolon ends it; a shell reads on, or runs it at the end of the
 // input.

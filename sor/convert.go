@@ -150,6 +150,10 @@ func (w *worker) floats(j int) {
 // strings reads a STRING column.
 func (w *worker) strings(j int) {
 	v := &w.scanner.vector
+	if w.ignores(j) {
+		w.builders[j].ExtendBools(v.n)
+		return
+	}
 	starts, ends := w.starts[:v.n], w.ends[:v.n]
 	place, stride, json := v.column(j), 2*v.stride, w.rd.layout.Format == JSON
 	if w.giveUp = w.empty(j) && !w.absent(j); w.giveUp {
@@ -172,6 +176,10 @@ func (w *worker) strings(j int) {
 		starts[i], ends[i] = s, e
 	}
 	if w.giveUp = w.kinds[j].IsNumber() && !w.checkDigits(j, starts, ends); w.giveUp {
+		return
+	}
+	if w.unused[j] {
+		w.builders[j].ExtendBools(v.n)
 		return
 	}
 	text := v.buf
@@ -247,6 +255,15 @@ func (w *worker) digitsAreBools(j int) bool {
 
 // value returns a field as a value of column j.
 func (w *worker) value(j int, text []byte, quoted bool) (column.Value, fit) {
+	v, fit := w.typed(j, text, quoted)
+	if fit == misfits && w.ignores(j) {
+		return column.Null(w.types[j]), fits
+	}
+	return v, fit
+}
+
+// typed is value for a column that is used.
+func (w *worker) typed(j int, text []byte, quoted bool) (column.Value, fit) {
 	if w.kinds[j].IsNumber() {
 		return w.asDigits(j, text, quoted)
 	}

@@ -62,7 +62,7 @@ func (o *Options) kindOf(name string) column.TextKind {
 
 // losesZeros reports whether a zero in front would show that column j is no INT.
 func (w *worker) losesZeros(j int) bool {
-	return w.open(j) && w.rd.schema.Kinds != nil && w.scanner.format != sorFormat
+	return w.open(j) && !w.unused[j] && w.rd.schema.Kinds != nil && w.scanner.format != sorFormat
 }
 
 // leastOf has the least number with n digits and no zero in front.

@@ -109,6 +109,7 @@ type reader struct {
 	report *Report
 	dicts  []*column.DictBuilder // nil for columns that are not STRING
 	files  fileColumns
+	soFar  dictsSoFar
 	sample *sample
 	spread bool // objects of a JSON go on after their lines, as only a look at all lines shows
 
@@ -229,7 +230,11 @@ func (rd *reader) head(ctx context.Context) error {
 	rd.dicts = make([]*column.DictBuilder, len(s.Fields))
 	for i, f := range s.Fields {
 		if f.Type == column.String {
-			rd.dicts[i] = column.NewDictBuilder(0)
+			limit := 0
+			if rd.o.Use != nil {
+				limit = column.ChunkRows // it is copied whenever it has grown
+			}
+			rd.dicts[i] = column.NewDictBuilder(limit)
 			if rd.o.Memory != nil {
 				rd.dicts[i].Ask(rd.growDict)
 			}

@@ -88,6 +88,9 @@ type Options struct {
 	// slice, and [Input.Join] joins the reports.
 	Schema *Schema
 
+	// Use, if not nil, says that the caller uses each chunk at once, and which of its columns.
+	Use *Use
+
 	partial  bool // the text may end within a row, which does not count
 	comments bool // see Layout.Comments
 
@@ -125,7 +128,7 @@ type Progress struct{ Bytes, Total, Rows int64 }
 // of their rows.
 type Chunk struct {
 	Seq    int
-	Arrays []*column.Array // those with codes have no Dict until Read returns
+	Arrays []*column.Array // those with codes have no Dict until Read returns, except with a Use
 }
 
 // Budget limits the memory for data. A Read asks it before it takes memory, and tells it when it
@@ -161,6 +164,9 @@ func (o Options) filled() (Options, error) {
 	setDefault(&o.ChunkRows, column.ChunkRows)
 	setDefault(&o.block, blockBytes)
 	setDefault(&o.vector, vectorRows)
+	if o.Use != nil {
+		setDefault(&o.head, max(o.Use.First, 0))
+	}
 	setDefault(&o.head, DefaultSample)
 	if o.MaxRow > maxMaxRow {
 		return o, fmt.Errorf("a limit of %d bytes for a row is too high: it can be at most %d", o.MaxRow, maxMaxRow)

@@ -65,6 +65,7 @@ type worker struct {
 	most     int   // greatest number of rows in a chunk
 	types    []column.Type
 	kinds    []column.TextKind
+	unused   []bool // see Use
 	builders []*column.Builder
 	files    []*column.Builder // of the columns whose values depend on the file
 	lines    *lineReader
@@ -98,6 +99,9 @@ func newWorker(rd *reader) *worker {
 		b := column.NewBuilder(f.Type, rd.dicts[i]).AllowTimes()
 		if rd.schema.Kinds != nil {
 			b.FindTimes(rd.schema.Kinds[i])
+		}
+		if w.unused = append(w.unused, rd.o.unused(i)); w.unused[i] && f.Type == column.String {
+			b = column.NewBuilder(column.Bool, nil) // it only counts the rows
 		}
 		w.builders, w.kinds = append(w.builders, b), append(w.kinds, rd.schema.Kinds[i])
 	}
@@ -195,6 +199,9 @@ func (w *worker) finish(ctx context.Context, p part) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
+		if w.o.Use != nil {
+			w.rd.complete(c)
+		}
 		if err := w.rd.emit(c); err != nil {
 			return err
 		}
@@ -213,6 +220,11 @@ func (w *worker) cut() {
 	}
 	c := Chunk{Arrays: make([]*column.Array, len(w.builders))}
 	for i, b := range w.builders {
+		if w.unused[i] {
+			c.Arrays[i] = &column.Array{N: b.Len()}
+			b.Truncate(0)
+			continue
+		}
 		c.Arrays[i] = b.Finish()
 		w.made += c.Arrays[i].Size()
 	}
@@ -307,7 +319,7 @@ func (w *worker) row(at int, line []byte) {
 			continue
 		}
 		text := line[fields[i].start:fields[i].end]
-		if w.empty(i) && w.scanner.format.parse(text, fields[i].quoted).Valid {
+		if w.empty(i) && !w.ignores(i) && w.scanner.format.parse(text, fields[i].quoted).Valid {
 			w.err = ErrWider
 			return
 		}
@@ -332,6 +344,9 @@ func (w *worker) row(at int, line []byte) {
 		w.problem(at, -1, w.extra(len(fields)))
 	}
 	for i, b := range w.builders {
+		if w.unused[i] {
+			w.values[i] = column.Null(b.Type())
+		}
 		b.Append(w.values[i])
 	}
 	w.addFiles(1, func(int) int { return at })

@@ -135,11 +135,14 @@ func start(o options, env environment, open opener) (err error) {
 // runSteps runs the steps of -e and -f and returns the first error.
 func (sh *shell) runSteps(ctx context.Context, steps []step) error {
 	var first error
-	for _, s := range steps {
+	for i, s := range steps {
 		var err error
-		if s.file != "" {
+		switch {
+		case s.file != "":
 			err = sh.readFile(ctx, s.file)
-		} else {
+		case i == len(steps)-1:
+			err = sh.runLast(ctx, s.text)
+		default:
 			err = sh.runScript(ctx, strings.NewReader(s.text), "")
 		}
 		if first == nil {

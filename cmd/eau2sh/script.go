@@ -13,6 +13,7 @@ type statement struct {
 	at       place // of its first character
 	vertical bool  // ended with \G or \gx: shown with a line for each value
 	dot      bool  // a dot command
+	final    bool  // the shell ends after it
 }
 
 // place is the position of a character in a script: line and column, counted from 1 in characters.

@@ -89,6 +89,19 @@ func (sh *shell) interrupt(cause error) bool {
 // runScript runs the statements in r as they arrive. It reports errors, with name if it is not "",
 // and returns the first. Unless keepGoing is set, it stops at the first error.
 func (sh *shell) runScript(ctx context.Context, r io.Reader, name string) error {
+	return sh.runLines(ctx, r, name, func(*bufio.Reader) bool { return false })
+}
+
+// runLast is runScript for the text after which the shell ends.
+func (sh *shell) runLast(ctx context.Context, text string) error {
+	r := strings.NewReader(text)
+	return sh.runLines(ctx, r, "", func(in *bufio.Reader) bool {
+		return strings.TrimSpace(text[len(text)-r.Len()-in.Buffered():]) == ""
+	})
+}
+
+// runLines does the work of runScript. ends reports whether the shell ends after the lines so far.
+func (sh *shell) runLines(ctx context.Context, r io.Reader, name string, ends func(*bufio.Reader) bool) error {
 	s := sh.newScript()
 	var first error
 	in := bufio.NewReaderSize(r, 1<<16)
@@ -108,6 +121,9 @@ func (sh *shell) runScript(ctx context.Context, r io.Reader, name string) error 
 		}
 		if err != nil {
 			stmts = append(stmts, s.finish()...)
+		}
+		if len(stmts) > 0 && s.blank() && ends(in) {
+			stmts[len(stmts)-1].final = true
 		}
 		if failed := sh.runAll(ctx, stmts, name); failed != nil {
 			if first == nil {
@@ -178,7 +194,9 @@ func (sh *shell) run(ctx context.Context, st statement) error {
 	if st.dot {
 		return sh.runDot(ctx, st.text)
 	}
-	sh.last = st
+	if sh.last = st; st.final {
+		ctx = engine.Once(ctx)
+	}
 	return sh.execute(ctx, st)
 }
 

@@ -37,7 +37,9 @@ func (q *query) pipeline(src source, s sink) error {
 				return err
 			}
 			for m := next.Add(1) - 1; m < morsels; m = next.Add(1) - 1 {
-				if err := readMorsel(ctx, src, sw, w, int(m), q.rows); err != nil {
+				if err := readMorsel(ctx, src, sw, w, int(m), q.rows); err == errNoMorsel {
+					break
+				} else if err != nil {
 					return err
 				}
 			}

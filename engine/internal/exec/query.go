@@ -86,6 +86,8 @@ func (q *query) feed(n plan.Node, s sink) error {
 			q.best.order(src.parts)
 		}
 		return q.run(n, src, s)
+	case *plan.Read:
+		return q.read(n, s)
 	case *plan.Values:
 		return q.run(n, &values{fields: n.Schema, rows: n.Rows}, s)
 	case *plan.Filter:

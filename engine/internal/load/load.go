@@ -5,12 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/distribute"
-	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/elsewhere"
@@ -145,17 +143,7 @@ func (l *Loader) Read(ctx context.Context, w *cluster.Writer, from Input, o Opti
 
 // readAlone reads an open input into w on this node, and commits the table.
 func (l *Loader) readAlone(ctx context.Context, w *cluster.Writer, in *sor.Input, from Input, o Options) (*sor.Report, *cluster.Table, error) {
-	progress := exec.ProgressOf(ctx)
-	start := time.Now()
-	if p := from.Partitions; p != nil {
-		if o.Columns, p = p.Among(o.Columns); p != nil {
-			o.FileFields, o.FileValues = p.Fields, p.Values
-		}
-	}
-	so := l.readOptions(o)
-	so.Progress = func(p sor.Progress) {
-		progress(exec.Progress{Statement: "LOAD", Bytes: p.Bytes, Total: max(p.Total, from.Size), Rows: p.Rows, Elapsed: time.Since(start)})
-	}
+	so := l.textOptions(ctx, from, o)
 	so.Restart = func() error { return w.Restart(ctx) }
 	report, dicts, err := in.Read(ctx, so, func(c sor.Chunk) error { return w.Write(ctx, c.Seq, c.Arrays) })
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"sync"
+	"sync/atomic"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
@@ -30,8 +31,9 @@ type fileTables struct {
 type fileTable struct {
 	turn  chan struct{} // has one element while a statement looks for the table and reads the file
 	reads int
-	how   string     // the options of the last read
-	lost  *sor.Stamp // the pipe, if reading it has failed
+	how   string      // the options of the last read
+	lost  *sor.Stamp  // the pipe, if reading it has failed
+	asked atomic.Bool // a query has read it without a table
 
 	kept *keptTable // nil if there is none; guarded by the mu of fileTables
 }

@@ -2,6 +2,7 @@ package statement
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
@@ -9,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/elsewhere"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -20,34 +22,99 @@ var headBytes = []int{64 << 10, shortHead, 1 << 20, 3 << 20, 8 << 20, 24 << 20, 
 const shortHead = 256 << 10
 
 // bindTables binds q. If the first rows of a large file are all that q needs, only they are read.
+// If q needs no table of the file, it has run when bindTables returns.
 func (s *statement) bindTables(q *sql.Query) (*sql.Bound, error) {
+	streams := false
 	for _, size := range headBytes {
-		warnings := s.tables.warnings
-		s.tables.heads = size
-		b, err := s.tables.bind(s.ctx, q, s.args)
-		if s.tables.chooseFiles(b) {
-			b, err = s.tables.bind(s.ctx, q, s.args)
-		}
-		s.tables.heads = 0
-		if len(s.tables.headOf) == 0 {
+		b, undo, err := s.bindHeads(q, size)
+		if undo == nil {
 			return b, err
 		}
 		decides, more := false, false
 		if err == nil {
 			decides, more = s.headDecides(b.Plan, len(b.Warnings) > 0)
+			streams = !s.planOnly && reducedScan(b.Plan) != nil && (s.isOnce() || s.isLarge(s.tables.firsts[0].fileSet))
 		}
 		if decides {
 			return b, nil
 		}
-		for _, key := range s.tables.headOf {
-			delete(s.tables.named, key)
-		}
-		s.tables.headOf, s.tables.warnings = nil, warnings
-		if !more {
+		if undo(); !more {
 			break
 		}
 	}
+	if streams {
+		b, undo, err := s.bindHeads(q, shortHead)
+		if undo == nil {
+			return b, err
+		}
+		if err == nil {
+			if b.Plan = s.stream(b); b.Plan != nil {
+				return b, nil
+			}
+		}
+		undo()
+	}
 	return s.tables.bind(s.ctx, q, s.args)
+}
+
+// bindHeads binds q to the first rows of large files, from size bytes of each. undo forgets these
+// rows. It is nil if all tables are whole.
+func (s *statement) bindHeads(q *sql.Query, size int) (b *sql.Bound, undo func(), err error) {
+	t, warnings := s.tables, s.tables.warnings
+	t.heads = size
+	b, err = t.bind(s.ctx, q, s.args)
+	if t.chooseFiles(b) {
+		b, err = t.bind(s.ctx, q, s.args)
+	}
+	if t.heads = 0; len(t.firsts) == 0 {
+		return b, nil, err
+	}
+	return b, func() {
+		t.forgetFirsts()
+		t.warnings = warnings
+	}, err
+}
+
+// estimatedSize is the size of text files above which DESCRIBE looks only at their first rows.
+const estimatedSize = 16 << 20
+
+// estimating calls look, which asks for tables. Large text files are then their first rows, and
+// estimating warns of that and returns true.
+func (s *statement) estimating(look func() error) (estimated bool, err error) {
+	s.tables.estimates = true
+	err = look()
+	if s.tables.estimates = false; err != nil && len(s.tables.firsts) > 0 { // later rows may have what is missing
+		s.tables.forgetFirsts()
+		err = look()
+	}
+	for _, f := range s.tables.firsts {
+		s.warnings = append(s.warnings, fmt.Sprintf("%s: the columns are estimated from its first %s; SUMMARIZE reads all",
+			elsewhere.Name(f.path), plan.Plural(f.Rows(), "row")))
+	}
+	return len(s.tables.firsts) > 0, err
+}
+
+// headOf returns the first rows of the files if the statement should begin with these, or nil.
+func (s *Tables) headOf(ctx context.Context, f fileSet) *cluster.Table {
+	size := s.heads
+	if s.estimates {
+		if stamp, err := sor.StampOf(f.path); err == nil && stamp.Size() > estimatedSize {
+			size = shortHead
+		}
+	}
+	if size == 0 {
+		return nil
+	}
+	t, _ := s.core.head(ctx, f, size) // an error comes again when all is read
+	return t
+}
+
+// forgetFirsts lets the next look at files find more than the first rows.
+func (s *Tables) forgetFirsts() {
+	for _, first := range s.firsts {
+		delete(s.named, first.key)
+	}
+	s.firsts = nil
 }
 
 // headDecides reports whether n has the same result on whole files as on their first rows, and if

@@ -23,10 +23,16 @@ import (
 
 func (s *statement) describe(st *sql.Describe) (*Result, error) {
 	if st.Query != nil {
-		n, err := s.written(st.Query)
+		var b *sql.Bound
+		_, err := s.estimating(func() (err error) {
+			b, err = s.tables.bind(s.ctx, st.Query, s.args)
+			return err
+		})
 		if err != nil {
 			return nil, err
 		}
+		n := b.Plan
+		s.warnings = append(append(s.warnings, b.Warnings...), s.tables.warnings...)
 		var rows [][]any
 		kinds := plan.Kinds(n)
 		for i, f := range n.Fields() {
@@ -34,7 +40,12 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 		}
 		return table([]column.Field{{Name: "column", Type: column.String}, {Name: "type", Type: column.String}, {Name: "kind", Type: column.String}}, rows...), nil
 	}
-	t, n, err := s.scan(st.Table)
+	var t plan.Table
+	var n plan.Node
+	estimated, err := s.estimating(func() (err error) {
+		t, n, err = s.scan(st.Table)
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -45,6 +56,9 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 	}
 	rows := make([][]any, len(fields))
 	for i, f := range fields {
+		if rows[i] = []any{f.Name, f.Type.String(), nil, nil, nil, kindName(kinds.At(i))}; estimated {
+			continue
+		}
 		lo, hi, nulls := column.Null(f.Type), column.Null(f.Type), int64(0)
 		least, most := true, true // false if the value is not known, for example because strings are long
 		counted := true           // false if a file does not tell the number of NULLs
@@ -70,7 +84,6 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 				least, most = true, true
 			}
 		}
-		rows[i] = []any{f.Name, f.Type.String(), nil, nil, nil, kindName(kinds.At(i))}
 		if counted && scan { // nobody knows what is in a view
 			rows[i][2] = nulls
 		}

@@ -53,7 +53,7 @@ func (c *Core) runStep(ctx context.Context, s *step, push func(*vector.Batch) er
 
 // Values runs a plan for the binder, and returns its first column.
 func (s *Tables) Values(ctx context.Context, n plan.Node) (values []column.Value, err error) {
-	if len(s.surveys)+len(s.headOf) > 0 { // bindTables then binds the query to all rows
+	if len(s.surveys)+len(s.firsts) > 0 { // bindTables then binds the query to all rows
 		return nil, errors.New("the files have not been read")
 	}
 	defer func(was bool) { s.planOnly = was }(s.planOnly)
@@ -114,14 +114,24 @@ func (c *Core) keepRows(ctx context.Context, n plan.Node, tables *Tables) (plan.
 		rows.Input = plan.NewScan(&plan.Pending{Title: s.name, Schema: n.Fields(), Estimate: int64(min(plan.Rows(n), 1e15))})
 		return rows, nil
 	}
-	t := exec.NewTable(s.name, n.Fields(), c.Options(ctx))
+	t, err := c.fill(ctx, s, tables)
+	if err != nil {
+		return nil, err
+	}
+	rows.Input = plan.NewScan(t)
+	return rows, nil
+}
+
+// fill runs a step, and returns a table with its rows, until the statement ends.
+func (c *Core) fill(ctx context.Context, s *step, tables *Tables) (*exec.Table, error) {
+	t := exec.NewTable(s.name, s.plan.Fields(), c.Options(ctx))
 	tables.hold(t)
-	if err = c.runStep(ctx, s, t.Add); err == nil {
+	err := c.runStep(ctx, s, t.Add)
+	if err == nil {
 		err = t.Flush()
 	}
 	if err != nil {
 		return nil, cmp.Or(t.Release(), err)
 	}
-	rows.Input = plan.NewScan(t)
-	return rows, nil
+	return t, nil
 }

@@ -32,8 +32,9 @@ type Tables struct {
 	surveys map[string]*survey // those in named
 	chosen  map[string]fileSet // the files that the query needs, by their key in named
 
-	heads  int      // File returns the first rows of large files, from so many bytes, unless it is 0
-	headOf []string // keys of these in named
+	heads     int         // File returns the first rows of large files, from so many bytes, unless it is 0
+	estimates bool        // the same for DESCRIBE
+	firsts    []firstRows // those in named
 
 	explains bool // the statement is EXPLAIN, and wants its steps
 	planOnly bool // they do not run
@@ -171,20 +172,18 @@ func (s *Tables) File(ctx context.Context, path string, o *sor.Options) (_ plan.
 		if !known {
 			files = fileSet{path: path, partitions: load.PartitionsOf(path), how: o}
 		}
-		if s.heads > 0 {
-			if !known {
-				if v := s.core.newSurvey(ctx, files); v != nil {
-					if s.surveys == nil {
-						s.surveys = map[string]*survey{}
-					}
-					s.surveys[key] = v
-					return v, nil
+		if s.heads > 0 && !known {
+			if v := s.core.newSurvey(ctx, files); v != nil {
+				if s.surveys == nil {
+					s.surveys = map[string]*survey{}
 				}
+				s.surveys[key] = v
+				return v, nil
 			}
-			if t, err := s.core.head(ctx, files, s.heads); t != nil && err == nil {
-				s.headOf = append(s.headOf, key)
-				return files.counted(t), nil
-			}
+		}
+		if t := s.headOf(ctx, files); t != nil {
+			s.firsts = append(s.firsts, firstRows{t, files, key})
+			return files.counted(t), nil
 		}
 		t, warnings, err := s.core.fileTable(ctx, files)
 		s.warnings = append(s.warnings, warnings...)

@@ -1,0 +1,89 @@
+package exec
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math"
+	"sync"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// errNoMorsel says that a source, which could not know their number, has no further morsel.
+var errNoMorsel = errors.New("exec: no more morsels")
+
+// reading is the source of a plan.Read. Each chunk is a morsel. The goroutine that has made it
+// waits until a worker takes it, so few chunks are in memory.
+type reading struct {
+	mu     sync.Mutex
+	chunks map[int]chan readChunk
+	ended  chan struct{}
+	err    error // set before ended is closed
+}
+
+type readChunk struct {
+	rows   int
+	arrays []*column.Array
+}
+
+// read runs n into s.
+func (q *query) read(n *plan.Read, s sink) error {
+	ctx, cancel := context.WithCancel(q.ctx)
+	r := &reading{chunks: map[int]chan readChunk{}, ended: make(chan struct{})}
+	var running sync.WaitGroup
+	defer running.Wait()
+	defer cancel()
+	task.Go(&running, func() error {
+		return n.Chunks(ctx, func(number, rows int, arrays []*column.Array) error {
+			select {
+			case r.chunk(number) <- readChunk{rows, arrays}:
+				return nil
+			case <-ctx.Done():
+				return ctx.Err()
+			}
+		})
+	}, func(err error) {
+		r.err = err
+		close(r.ended)
+	})
+	return q.run(n, r, s)
+}
+
+// chunk returns the channel through which a chunk comes.
+func (r *reading) chunk(number int) chan readChunk {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.chunks[number] == nil {
+		r.chunks[number] = make(chan readChunk)
+	}
+	return r.chunks[number]
+}
+
+func (r *reading) morsels() int { return math.MaxInt32 }
+
+func (r *reading) read(ctx context.Context, _, m int, push func(*vector.Batch) error) error {
+	var c readChunk
+	select {
+	case c = <-r.chunk(m):
+	case <-r.ended:
+		return cmp.Or(r.err, errNoMorsel)
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	r.mu.Lock()
+	delete(r.chunks, m)
+	r.mu.Unlock()
+	var b vector.Batch
+	for lo := 0; lo < c.rows; lo += vector.Size {
+		// Operators count the memory of copies, but not that of the arrays which they refer to.
+		b.SetWindow(c.arrays, lo, min(vector.Size, c.rows-lo))
+		if err := push(b.Detach()); err != nil {
+			return err
+		}
+	}
+	return nil
+}

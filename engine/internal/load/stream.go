@@ -1,0 +1,129 @@
+package load
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/sor"
+)
+
+// ErrMisled means that the first rows of a file have other types or kinds than all rows.
+var ErrMisled = errors.New("the first rows of the file are not like the others")
+
+// Stream is a text file that a query reads without making a table of it.
+type Stream struct {
+	*Loader
+	From    Input
+	Options sor.Options
+	Head    *cluster.Table // its first rows, to which the query is bound
+
+	Report *sor.Report // of the last read that reached the end, or nil
+}
+
+// Read returns the operator that reads some columns of Head from the whole file. It fails with
+// ErrMisled as soon as the rows show that a table of the file would have other columns.
+func (s *Stream) Read(cols []int) *plan.Read {
+	n := &plan.Read{Name: s.From.Name}
+	for _, c := range cols {
+		n.Schema = append(n.Schema, s.Head.Fields()[c])
+	}
+	n.Chunks = func(ctx context.Context, emit func(number, rows int, arrays []*column.Array) error) error {
+		return s.read(ctx, cols, emit)
+	}
+	return n
+}
+
+func (s *Stream) read(ctx context.Context, cols []int, emit func(number, rows int, arrays []*column.Array) error) error {
+	in, err := s.From.Open()
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+	o := s.textOptions(ctx, s.From, Options{Options: s.Options})
+	o.Restart = func() error { return ErrMisled }
+	o.Use = &sor.Use{Columns: cols, First: int(s.Head.Rows())}
+	seen := &seenChunks{Stream: s, cols: cols, stats: map[int][]column.Stats{}}
+	report, _, err := in.Read(ctx, o, func(c sor.Chunk) error {
+		if !seen.add(c) {
+			return ErrMisled
+		}
+		arrays := make([]*column.Array, len(cols))
+		for i, col := range cols {
+			arrays[i] = c.Arrays[col].Texts()
+		}
+		return emit(c.Seq, c.Arrays[0].N, arrays)
+	})
+	if err != nil {
+		return err
+	}
+	if len(report.Fields) != len(s.Head.Fields()) || !seen.sameKinds() {
+		return ErrMisled
+	}
+	for _, c := range cols {
+		if report.Fields[c] != s.Head.Fields()[c] || report.Kinds[c] != s.Head.Declaration(c).Of || s.Head.Nested(c) && !report.Nested[c] {
+			return ErrMisled
+		}
+	}
+	s.Report = report
+	return nil
+}
+
+// seenChunks has the statistics of the chunks of a Stream so far.
+type seenChunks struct {
+	*Stream
+	cols []int
+
+	mu    sync.Mutex
+	stats map[int][]column.Stats // by the number of the chunk, for each of cols
+}
+
+// add notes a chunk, and reports whether the rows so far are like the first.
+func (s *seenChunks) add(c sor.Chunk) bool {
+	fields, stats := s.Head.Fields(), make([]column.Stats, len(s.cols))
+	for i, col := range s.cols {
+		if len(c.Arrays) != len(fields) || c.Arrays[col].Type != fields[col].Type {
+			return false
+		}
+		a := c.Arrays[col].Stats
+		stats[i] = column.Stats{Rows: a.Rows, Nulls: a.Nulls, Times: a.Times}
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.stats[c.Seq] = stats
+	return c.Seq&(c.Seq-1) != 0 || s.sameKinds() // each look goes through all chunks
+}
+
+// sameKinds reports whether the chunks before the first missing one have the kinds of the Head.
+func (s *seenChunks) sameKinds() bool {
+	kinds := s.Head.Kinds()
+	return s.stats[0] == nil || !slices.ContainsFunc(s.cols, func(col int) bool {
+		i := slices.Index(s.cols, col)
+		all := func(yield func(column.Stats) bool) {
+			for n := 0; s.stats[n] != nil && yield(s.stats[n][i]); n++ {
+			}
+		}
+		return s.Head.Fields()[col].Type == column.String && s.Head.Declaration(col).Decide(all, all) != kinds.At(col)
+	})
+}
+
+// textOptions returns the options with which a text is read on this node alone.
+func (l *Loader) textOptions(ctx context.Context, from Input, o Options) sor.Options {
+	progress, start := exec.ProgressOf(ctx), time.Now()
+	if p := from.Partitions; p != nil {
+		if o.Columns, p = p.Among(o.Columns); p != nil {
+			o.FileFields, o.FileValues = p.Fields, p.Values
+		}
+	}
+	so := l.readOptions(o)
+	so.Progress = func(p sor.Progress) {
+		progress(exec.Progress{Statement: "LOAD", Bytes: p.Bytes, Total: max(p.Total, from.Size), Rows: p.Rows, Elapsed: time.Since(start)})
+	}
+	return so
+}

@@ -1,0 +1,126 @@
+package engine_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	. "github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/enginetest"
+)
+
+// orders returns a file of some hundred kilobytes. late replaces values in a row near its end.
+func orders(t *testing.T, format string, late map[string]string) string {
+	names := []string{"id", "units", "price", "shop", "note", "zip", "empty"}
+	r := rand.New(rand.NewPCG(1, 2))
+	var text strings.Builder
+	if format == "csv" {
+		text.WriteString(strings.Join(names, ",") + "\n")
+	}
+	const rows = 30_000
+	for i := range rows {
+		values := []string{fmt.Sprint(i), fmt.Sprint(r.IntN(9) + 2), fmt.Sprintf("%d.25", r.IntN(100)), fmt.Sprintf(`"shop %d"`, r.IntN(1+i/100)),
+			fmt.Sprintf(`"note %x"`, r.Uint64()), fmt.Sprint(10000 + r.IntN(500)), ""}
+		if i%7 == 3 {
+			values[1] = ""
+		}
+		for c, name := range names {
+			if v, ok := late[name]; ok && i == rows-5 {
+				values[c] = v
+			}
+			if format == "jsonl" {
+				values[c] = fmt.Sprintf("%q:%s", name, map[bool]string{true: "null", false: values[c]}[values[c] == ""])
+			}
+		}
+		switch format {
+		case "csv":
+			text.WriteString(strings.Join(values, ",") + "\n")
+		case "jsonl":
+			text.WriteString("{" + strings.Join(values, ",") + "}\n")
+		default:
+			text.WriteString("<" + strings.Join(values, "><") + ">\n")
+		}
+	}
+	return WriteFile(t, "orders."+format, text.String())
+}
+
+// outcome returns all that a user sees of a query.
+func outcome(rows *Rows, err error) string {
+	if err != nil {
+		return err.Error()
+	}
+	var out strings.Builder
+	_, err = rows.Write(&out, WriteOptions{Format: "jsonl"})
+	for i := range rows.Columns() {
+		fmt.Fprintln(&out, rows.Columns()[i], rows.Kind(i))
+	}
+	return fmt.Sprint(out.String(), rows.Warnings(), err, rows.Close())
+}
+
+func TestQueriesOfTextsNeedNoTable(t *testing.T) {
+	t.Parallel()
+	queries := []struct{ text, uses string }{
+		{"SELECT SUM(units), COUNT(*) FROM $", "units"},
+		{"SELECT COUNT(*) FROM $", ""},
+		{"SELECT shop, SUM(price * units), COUNT(DISTINCT zip) FROM $ GROUP BY shop ORDER BY shop", "shop price units zip"},
+		{"SELECT id, note FROM $ WHERE id % 5000 = 4995", "id note"},
+		{"SELECT id, shop FROM $ ORDER BY shop DESC, id LIMIT 7", "id shop"},
+		{"SELECT MAX(units) FROM $ WHERE units LIKE 'ma%'", "units"},
+		{"SELECT MAX(empty) FROM $", "empty"},
+	}
+	for _, format := range []string{"csv", "sor", "jsonl"} {
+		for _, late := range []map[string]string{nil, {"units": `"many"`, "empty": "7"}, {"price": "1e999"}, {"zip": "01234", "id": "0.5"}} {
+			if format != "csv" && late["zip"] != "" {
+				continue
+			}
+			file, whole := orders(t, format, late), OpenEngine(t, Options{})
+			from := "'" + file + "'"
+			if format == "sor" {
+				from += " t(id, units, price, shop, note, zip, empty)"
+			}
+			RowsOf(t, whole, "SELECT COUNT(*) FROM "+from)
+			for _, q := range queries {
+				e, text := OpenEngine(t, Options{}), strings.ReplaceAll(q.text, "$", from)
+				if got, want := outcome(e.Query(Once(t.Context()), text)), outcome(whole.Query(t.Context(), text)); got != want {
+					t.Errorf("%s with %v: %s returns\n%s\nwant\n%s", format, late, q.text, head(got), head(want))
+				}
+				misled := late["price"] != "" || format == "jsonl" && late != nil || strings.Contains(q.text, "LIKE") ||
+					slices.ContainsFunc(strings.Fields(q.uses), func(c string) bool { return late[c] != "" })
+				if !misled && Core(e).Keeps(file) {
+					t.Errorf("%s with %v: %s makes a table", format, late, q.text)
+				}
+			}
+		}
+	}
+}
+
+// A file that does not fit in memory becomes a table on disk for its second question.
+func TestALargeFileIsStreamedOnce(t *testing.T) {
+	t.Parallel()
+	var text strings.Builder
+	text.WriteString("day,units\n")
+	for i := range 1_200_000 {
+		fmt.Fprintf(&text, "2024-01-%02d,%d\n", 1+i%28, i)
+	}
+	file, e := WriteFile(t, "days.csv", text.String()), OpenEngine(t, Options{Memory: 32 << 20, Threads: 2})
+	described := outcome(e.Query(t.Context(), "DESCRIBE '"+file+"'"))
+	if !strings.Contains(described, `"type":"INT","nulls":null,"min":null`) || !strings.Contains(described, "estimated from its first") || Core(e).Keeps(file) {
+		t.Errorf("DESCRIBE returns %s", described)
+	}
+	for question := range 2 {
+		if got := answer(t, e, "SELECT COUNT(*) FROM '"+file+"' WHERE day > '2024-1-27'"); got != "42857" {
+			t.Errorf("got %s rows", got)
+		}
+		if Core(e).Keeps(file) != (question == 1) {
+			t.Errorf("question %d: there is a table: %v", question, Core(e).Keeps(file))
+		}
+	}
+	// A time of day at the end makes the column one of timestamps.
+	file = WriteFile(t, "times.csv", text.String()+"2024-02-01 10:00:00,1\n")
+	rows, err := e.Query(t.Context(), "SELECT MAX(day) FROM '"+file+"'")
+	if got := outcome(rows, err); !strings.Contains(got, "10:00:00") || !strings.Contains(got, "TIMESTAMP") {
+		t.Errorf("got %s", got)
+	}
+}

@@ -1,0 +1,54 @@
+package sor
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/eau2db/eau2/column"
+)
+
+// Use describes a read whose chunks are used at once, and not kept. Their Arrays with codes then
+// have a Dict when they are emitted, which extends those of earlier chunks.
+type Use struct {
+	// Columns are the positions of the columns that the caller needs. The Arrays of the others have
+	// nothing but N, and their types in the Report may be too narrow.
+	Columns []int
+	// First is the number of rows from which the types come at first; 0 means DefaultSample.
+	First int
+}
+
+// unused reports whether the caller has no use for column j.
+func (o *Options) unused(j int) bool { return o.Use != nil && !slices.Contains(o.Use.Columns, j) }
+
+// ignores reports whether any value fits column j, because its type would only become wider, and
+// nobody sees it. A JSON may have words that fit no type.
+func (w *worker) ignores(j int) bool {
+	return w.unused[j] && w.open(j) && w.rd.layout.Format != JSON
+}
+
+// dictsSoFar has the dictionaries for the chunks of a read with a Use.
+type dictsSoFar struct {
+	mu     sync.Mutex
+	latest map[*column.DictBuilder]*column.Dict
+}
+
+// complete gives the Arrays of c their dictionaries.
+func (rd *reader) complete(c Chunk) {
+	builders := put(&rd.files, slices.Clone(rd.dicts), func(i int) *column.DictBuilder { return rd.files.dicts[i] })
+	d := &rd.soFar
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.latest == nil {
+		d.latest = map[*column.DictBuilder]*column.Dict{}
+	}
+	for i, a := range c.Arrays {
+		if a.Layout < column.Code8 || a.Layout > column.Code32 {
+			continue
+		}
+		b := builders[i]
+		if d.latest[b] == nil || d.latest[b].Len() < b.Len() {
+			d.latest[b] = b.Partial()
+		}
+		a.Dict = d.latest[b]
+	}
+}
