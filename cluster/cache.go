@@ -3,6 +3,7 @@ package cluster
 import (
 	"container/list"
 	"context"
+	"errors"
 	"sync"
 
 	"github.com/eau2db/eau2/column"
@@ -39,6 +40,8 @@ func newCache(limit int64, b column.Budget) *cache {
 	return &cache{limit: limit, budget: b, all: map[cacheKey]*cached{}}
 }
 
+var errFetch = errors.New("the array was not fetched")
+
 type onceKey struct{}
 
 // Once returns a context for those who read tables from beginning to end, and only once. The node
@@ -63,8 +66,9 @@ func (c *cache) get(ctx context.Context, key cacheKey, fetch func() (*column.Arr
 		}
 		c.mu.Unlock()
 		if !known {
+			defer c.fetched(e)
+			e.err = errFetch // if fetch panics
 			e.array, e.size, e.err = fetch()
-			c.fetched(e)
 			return e.array, e.err
 		}
 		select {

@@ -24,6 +24,7 @@ type directory struct {
 	lock io.Closer // nil if the node only reads
 	// A pack is full at this size. A single chunk may exceed it.
 	packSize int64
+	unpacked *cache
 
 	entries []Entry           // of the catalogue, when the directory was opened
 	damaged map[string]damage // tables, by id, when the directory was opened
@@ -63,7 +64,7 @@ func openDirectory(fs vfs.FS, path string) (*directory, error) {
 
 func newDirectory(fs vfs.FS, path string) *directory {
 	return &directory{
-		fs: fs, path: path, packSize: packSize, packs: map[string][]string{}, open: map[string]*packWriter{}, known: map[string]bool{}, damaged: map[string]damage{},
+		fs: fs, path: path, packSize: packSize, unpacked: newCache(0, noLimit{}), packs: map[string][]string{}, open: map[string]*packWriter{}, known: map[string]bool{}, damaged: map[string]damage{},
 	}
 }
 

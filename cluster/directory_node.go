@@ -15,7 +15,7 @@ import (
 // The node file marks the directory as one of eau2. It is text:
 //
 //	eau2 store
-//	format 3
+//	format 5
 //	node vhkq3bd6nfx2jza5yrt4cwmeso
 //	cluster 3wz5r6mbqk…                 once it is one of several
 //	xxh3 0123456789abcdef
@@ -30,7 +30,7 @@ import (
 const (
 	nodeCopy        = nodeFile + ".copy"
 	nodeTitle       = "eau2 store"
-	directoryFormat = 4 // 1 had no appended rows and no times as numbers, 2 no droppedFile, 3 no kinds
+	directoryFormat = 5 // 1 had no appended rows and no times as numbers, 2 no droppedFile, 3 no kinds, 4 nothing packed
 )
 
 // writeNode writes the node file and its copy, unless they are up to date.

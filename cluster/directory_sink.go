@@ -95,11 +95,14 @@ func appendArrays(b []byte, arrays []*column.Array) (sizes []int64, _ []byte, er
 }
 
 func (s *directorySink) writeFrames(chunk int, sizes []int64, frames []byte) error {
+	buf := buffers.Get().(*[]byte)
+	defer buffers.Put(buf)
+	sizes, *buf = appendPacked((*buf)[:0], sizes, frames)
 	entries := make([]packEntry, len(sizes))
 	for col, size := range sizes {
 		entries[col] = packEntry{part{chunk: chunk, col: col}.name(s.id), size}
 	}
-	return s.store(entries, frames)
+	return s.store(entries, *buf)
 }
 
 // store writes values, each with its padding, into the pack that is being filled.
@@ -215,7 +218,7 @@ func (s *directorySink) writeTail(m *manifest, dicts []*column.Dict) error {
 		if err != nil {
 			return fmt.Errorf("dictionary of column %s: %w", m.fields[col].Name, err)
 		}
-		if err := s.storeOne(part{kind: partDict, col: col}, b); err != nil {
+		if err := s.storeOne(part{kind: partDict, col: col}, column.AppendPacked(nil, b)); err != nil {
 			return err
 		}
 	}

@@ -12,22 +12,27 @@ import (
 )
 
 // directoryValues are the values of a table in packs. Each value is checked and decoded when it is
-// first read, and then kept. It stays in place: an array is little more than pointers into the
-// mapped file.
+// first read. Unless it is packed, it is then kept, and stays in place: such an array is little more
+// than pointers into the mapped file.
 type directoryValues struct {
 	manifest *manifest
 	packs    []*pack
 	at       location             // of the manifest
 	arrays   []lazy[column.Array] // by chunk, then column
 	dicts    []lazy[column.Dict]  // by column
+
+	unpacked      *cache
+	cached        atomic.Uint64 // part of the keys there; 0 before the first
+	unpackedDicts []unpackedDict
 }
 
 // lazy is a value that is read when it is first needed.
 type lazy[T any] struct {
-	at    location
-	mu    sync.Mutex
-	value atomic.Pointer[T]
-	doubt atomic.Bool // the next reader must check the bytes again
+	at     location
+	mu     sync.Mutex
+	value  atomic.Pointer[T]
+	doubt  atomic.Bool // the next reader must check the bytes again
+	packed atomic.Bool
 }
 
 func (l *lazy[T]) get(read func([]byte) (*T, error)) (*T, error) {
@@ -68,7 +73,7 @@ func (d *directory) load(id string) (*content, error) {
 	if len(files) == 0 {
 		return nil, inFile(d.file(id+"-*"+packSuffix), fmt.Errorf("%w: no pack of table %s is there", ErrNoValue, id))
 	}
-	v := &directoryValues{}
+	v := &directoryValues{unpacked: d.unpacked}
 	if err := v.open(d, id, files); err != nil {
 		return nil, also(err, v.close())
 	}
@@ -132,6 +137,7 @@ func (v *directoryValues) readManifest(id string) error {
 func (v *directoryValues) place(all []placed) error {
 	m := v.manifest
 	v.arrays, v.dicts = make([]lazy[column.Array], len(m.chunks)*len(m.fields)), make([]lazy[column.Dict], len(m.fields))
+	v.unpackedDicts = make([]unpackedDict, len(m.fields))
 	for _, p := range all {
 		at := v.slot(p.part)
 		if at == nil || at.pack != nil && *at != p.at {
@@ -213,12 +219,12 @@ func (v *directoryValues) has(i int) bool {
 	return len(v.manifest.fields) == 0 || v.arrays[i*len(v.manifest.fields)].at.pack != nil
 }
 
-func (v *directoryValues) array(i, col int) (*column.Array, error) {
+func (v *directoryValues) array(ctx context.Context, i, col int) (*column.Array, error) {
 	if !v.has(i) {
 		return nil, ErrNoValue
 	}
-	return v.arrays[i*len(v.manifest.fields)+col].get(func(b []byte) (*column.Array, error) {
-		d, err := v.dict(context.Background(), col)
+	read := func(b []byte) (*column.Array, error) {
+		d, err := v.dict(ctx, col)
 		if err != nil {
 			return nil, err
 		}
@@ -227,12 +233,20 @@ func (v *directoryValues) array(i, col int) (*column.Array, error) {
 			return nil, err
 		}
 		return a, v.manifest.checkArray(a, i, col)
-	})
+	}
+	l := &v.arrays[i*len(v.manifest.fields)+col]
+	if l.isPacked() {
+		return v.unpackedArray(ctx, part{chunk: i, col: col}, l.at, read)
+	}
+	return l.get(read)
 }
 
-func (v *directoryValues) dict(_ context.Context, col int) (*column.Dict, error) {
-	if !v.manifest.dicts[col] {
+func (v *directoryValues) dict(ctx context.Context, col int) (*column.Dict, error) {
+	switch {
+	case !v.manifest.dicts[col]:
 		return nil, nil
+	case v.dicts[col].isPacked():
+		return v.unpackedDict(ctx, col)
 	}
 	return v.dicts[col].get(column.ReadDict)
 }
@@ -245,7 +259,11 @@ func (v *directoryValues) raw(p part) ([]byte, error) {
 	var copied []byte
 	err := at.read(func(b []byte) error {
 		_, err := column.ReadFrame(b, p.frame())
-		copied = slices.Clone(b)
+		if err == nil && column.IsPacked(b) {
+			copied, err = column.AppendUnpacked(nil, b)
+		} else {
+			copied = slices.Clone(b)
+		}
 		return err
 	})
 	if err != nil {
@@ -263,6 +281,9 @@ func (v *directoryValues) bytes() int64 {
 }
 
 func (v *directoryValues) close() error {
+	if id := v.cached.Load(); id != 0 {
+		v.unpacked.forget(map[uint64]bool{id: true})
+	}
 	var errs []error
 	for _, p := range v.packs {
 		errs = append(errs, p.close())

@@ -270,7 +270,7 @@ func (v *memoryValues) has(i int) bool {
 	return len(v.manifest.fields) == 0 || v.arrays[i] != nil
 }
 
-func (v *memoryValues) array(i, col int) (*column.Array, error) {
+func (v *memoryValues) array(_ context.Context, i, col int) (*column.Array, error) {
 	if !v.has(i) {
 		return nil, ErrNoValue
 	}

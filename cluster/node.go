@@ -50,6 +50,7 @@ type Node struct {
 	remote     *remote // reads what other nodes have
 	memory     column.Budget
 	recoded    *cache // arrays of additions, with the codes of the whole table
+	unpacked   *cache // arrays and dictionaries of a directory
 	placements placements
 	withdrawn  withdrawals
 	damaged    map[string]damage // tables, by id, when the node was opened
@@ -89,7 +90,7 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 	if n.memory = o.Memory; n.memory == nil {
 		n.memory = noLimit{}
 	}
-	n.recoded = newCache(recodedBytes, n.memory)
+	n.recoded, n.unpacked = newCache(recodedBytes, n.memory), newCache(unpackedBytes(n.memory), n.memory)
 	if o.Dir == "" && o.ReadOnly {
 		return nil, errors.New("ReadOnly is for tables in a directory, and Dir names none")
 	}
@@ -108,7 +109,7 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 		if err != nil {
 			return nil, fail(Error{Op: "open", Chunk: -1, File: o.Dir}, err)
 		}
-		n.id, n.place = d.node, d
+		n.id, n.place, d.unpacked = d.node, d, n.unpacked
 		if o.ReadOnly {
 			n.reader = d
 		}
@@ -119,7 +120,7 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 
 // Spare frees some memory that the node can do without. It returns false if there is none.
 func (n *Node) Spare() bool {
-	return n.recoded.spare() || n.remote != nil && n.remote.cache.spare() || n.spareGone()
+	return n.unpacked.spare() || n.recoded.spare() || n.remote != nil && n.remote.cache.spare() || n.spareGone()
 }
 
 // ID returns the id of the node. A directory keeps the id of its node.

@@ -85,7 +85,7 @@ type sink interface {
 type values interface {
 	// array returns the array of the i-th chunk in the manifest and of column col. If only other
 	// nodes have it the error is ErrNoValue.
-	array(i, col int) (*column.Array, error)
+	array(ctx context.Context, i, col int) (*column.Array, error)
 	// has reports whether the arrays of the i-th chunk are here.
 	has(i int) bool
 	dict(ctx context.Context, col int) (*column.Dict, error)

@@ -155,11 +155,13 @@ func (v *remoteValues) dict(ctx context.Context, col int) (*column.Dict, error) 
 	return d.dict, err
 }
 
-func (v *remoteValues) array(int, int) (*column.Array, error) { return nil, ErrNoValue }
-func (v *remoteValues) has(int) bool                          { return false }
-func (v *remoteValues) bytes() int64                          { return 0 }
-func (v *remoteValues) close() error                          { return nil }
-func (v *remoteValues) raw(part) ([]byte, error)              { return nil, ErrNoValue }
+func (v *remoteValues) array(context.Context, int, int) (*column.Array, error) {
+	return nil, ErrNoValue
+}
+func (v *remoteValues) has(int) bool             { return false }
+func (v *remoteValues) bytes() int64             { return 0 }
+func (v *remoteValues) close() error             { return nil }
+func (v *remoteValues) raw(part) ([]byte, error) { return nil, ErrNoValue }
 
 // Holders returns the live nodes that have each chunk: first this node, then the homes of the
 // chunk, then others. Nodes that cannot be reached are left out.

@@ -139,7 +139,7 @@ func (t *Table) array(ctx context.Context, chunk, col int) (*column.Array, error
 	if t.grown != nil {
 		return t.grown.array(ctx, chunk, col)
 	}
-	a, err := t.content.values.array(chunk, col)
+	a, err := t.content.values.array(ctx, chunk, col)
 	r := t.stored.node.remote
 	if errors.Is(err, ErrCorrupt) && r != nil {
 		t.content.spoiled(r, err)

@@ -50,6 +50,9 @@ type writtenColumn struct {
 // Fields returns the columns that the rows must have, or nil if the table is new.
 func (w *Writer) Fields() []column.Field { return w.fields }
 
+// Of returns the id of the table to which w appends, or "" if the table is new.
+func (w *Writer) Of() string { return w.entry.Of }
+
 // begin starts an empty table with a new id.
 func (w *Writer) begin(ctx context.Context) error {
 	id := newID() + w.home

@@ -50,6 +50,10 @@ type Array struct {
 	Stats Stats
 
 	Forms []int8 // with the numbers of times in several forms: the code of each row's form
+
+	// Transient means that the array was decoded for its readers, and that no table has its memory.
+	// Whoever keeps some of its values must count them, or copy them.
+	Transient bool
 }
 
 // Stats describes the values of an Array. Min and Max are NULL if there is no value, and may be

@@ -77,26 +77,34 @@ func textType(text []byte) arrow.DataType {
 	return arrow.BinaryTypes.Binary
 }
 
-// ReadArray reads the frame b, which Array.AppendBytes wrote. An array with codes needs their
-// dictionary d. The array points into b, which must not change afterwards. The error wraps
-// ErrCorrupt or ErrVersion.
+// ReadArray reads the frame b, which Array.AppendBytes or AppendPacked wrote. An array with codes
+// needs their dictionary d. Unless it was packed, the array points into b, which must not change
+// afterwards. The error wraps ErrCorrupt or ErrVersion.
 func ReadArray(b []byte, d *Dict) (*Array, error) {
-	payload, err := ReadFrame(b, KindArray)
+	a, err := readArray(b)
 	if err != nil {
 		return nil, err
 	}
-	a, err := readArray(payload, d)
+	if err := a.setDict(d); err != nil {
+		return nil, fmt.Errorf("read array: %w", err)
+	}
+	return a, nil
+}
+
+// readArray is ReadArray without the dictionary.
+func readArray(b []byte) (*Array, error) {
+	r, err := readBatch(b, KindArray)
+	if err != nil {
+		return nil, err
+	}
+	a, err := r.array()
 	if err != nil {
 		return nil, fmt.Errorf("read array: %w", err)
 	}
 	return a, nil
 }
 
-func readArray(payload []byte, d *Dict) (*Array, error) {
-	r, err := readStream(payload)
-	if err != nil {
-		return nil, err
-	}
+func (r *batch) array() (*Array, error) {
 	if len(r.columns) == 0 {
 		return nil, fmt.Errorf("%w: no column", ErrCorrupt)
 	}
@@ -110,10 +118,7 @@ func readArray(payload []byte, d *Dict) (*Array, error) {
 	if err := a.setBuffers(&r.columns[0]); err != nil {
 		return nil, err
 	}
-	if err := a.setForms(r.columns[1:]); err != nil {
-		return nil, err
-	}
-	return a, a.setDict(d)
+	return a, a.setForms(r.columns[1:])
 }
 
 // setForms sets Forms to the only one of the other columns, if the array has several forms.

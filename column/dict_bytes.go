@@ -25,25 +25,22 @@ func (d *Dict) AppendBytes(dst []byte) ([]byte, error) {
 	return dst, nil
 }
 
-// ReadDict reads the frame b, which Dict.AppendBytes wrote. The strings point into b, which must
-// not change afterwards. The error wraps ErrCorrupt or ErrVersion.
+// ReadDict reads the frame b, which Dict.AppendBytes or AppendPacked wrote. Unless they were packed,
+// the strings point into b, which must not change afterwards. The error wraps ErrCorrupt or
+// ErrVersion.
 func ReadDict(b []byte) (*Dict, error) {
-	payload, err := ReadFrame(b, KindDict)
+	r, err := readBatch(b, KindDict)
 	if err != nil {
 		return nil, err
 	}
-	d, err := readDict(payload)
+	d, err := r.dict()
 	if err != nil {
 		return nil, fmt.Errorf("read dictionary: %w", err)
 	}
 	return d, nil
 }
 
-func readDict(payload []byte) (*Dict, error) {
-	r, err := readStream(payload)
-	if err != nil {
-		return nil, err
-	}
+func (r *batch) dict() (*Dict, error) {
 	if len(r.columns) != 2 || r.columns[1].typ != arrow.UINT32 ||
 		r.columns[0].typ != arrow.STRING && r.columns[0].typ != arrow.BINARY {
 		return nil, fmt.Errorf("%w: the columns are not strings and ranks", ErrCorrupt)

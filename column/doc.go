@@ -36,5 +36,6 @@
 // Arrow tool can read it. [ReadArray] and [ReadDict] read frames in place, for example from a
 // mapped file, whose memory must then outlive the Array. They return [ErrCorrupt] for damaged
 // bytes, and [ErrVersion] for bytes of a later format. [AppendFrame] and [ReadFrame] do the same
-// for other values.
+// for other values. [AppendPacked] makes the frame of an array or a dictionary smaller, for a file:
+// numbers take as few bits as they need, prices are whole cents, and text is compressed.
 package column

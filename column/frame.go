@@ -65,9 +65,10 @@ func (k Kind) String() string {
 // Later format versions must keep the header and the checksum as they are, so that readers can tell
 // damage from a newer version.
 const (
-	FrameHeader  = 64 // bytes before the payload
-	frameVersion = 1
-	frameMagic   = "EAU2"
+	FrameHeader   = 64 // bytes before the payload
+	frameVersion  = 1
+	packedVersion = 2 // of arrays and dictionaries; see AppendPacked
+	frameMagic    = "EAU2"
 )
 
 // AppendFrame appends payload to dst as a frame.
@@ -85,9 +86,11 @@ func beginFrame(dst []byte) ([]byte, int) {
 }
 
 // endFrame fills in the header of the whole frame b.
-func endFrame(b []byte, kind Kind) {
+func endFrame(b []byte, kind Kind) { endFrameOf(b, kind, frameVersion) }
+
+func endFrameOf(b []byte, kind Kind, version uint16) {
 	copy(b, frameMagic)
-	binary.LittleEndian.PutUint16(b[4:], frameVersion)
+	binary.LittleEndian.PutUint16(b[4:], version)
 	b[6] = byte(kind)
 	binary.LittleEndian.PutUint64(b[16:], uint64(len(b)-FrameHeader))
 	binary.LittleEndian.PutUint64(b[8:], frameSum(b))
@@ -128,9 +131,9 @@ func ReadFrame(b []byte, kind Kind) (payload []byte, err error) {
 	if sum := binary.LittleEndian.Uint64(b[8:]); sum != frameSum(b) {
 		return nil, fmt.Errorf("read %v: %w: wrong checksum over %d bytes", kind, ErrCorrupt, len(b))
 	}
-	if v := binary.LittleEndian.Uint16(b[4:]); v > frameVersion {
+	if v := binary.LittleEndian.Uint16(b[4:]); v > frameVersion && !IsPacked(b) {
 		return nil, fmt.Errorf("read %v: %w: it has format %d, and this program reads up to format %d",
-			kind, ErrVersion, v, frameVersion)
+			kind, ErrVersion, v, packedVersion)
 	}
 	if n := binary.LittleEndian.Uint64(b[16:]); n != uint64(len(b)-FrameHeader) {
 		return nil, fmt.Errorf("read %v: %w: the payload has %d bytes instead of %d",

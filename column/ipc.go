@@ -263,3 +263,9 @@ func values[T number](b []byte, n int) ([]T, error) {
 	}
 	return unsafe.Slice((*T)(p), n), nil
 }
+
+// bytesOf is the inverse of values.
+func bytesOf[T number | uint64](v []T) []byte {
+	var t T
+	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(v))), len(v)*int(unsafe.Sizeof(t)))
+}

@@ -70,13 +70,13 @@ func newBatchWriter(fields []column.Field, dicts map[*column.Dict]int, out func(
 	return &batchWriter{fields: fields, dicts: dicts, out: out, rows: blockRows}
 }
 
-// tableDicts returns the columns of t by their dictionaries. It leaves out dictionaries that this
-// node does not have.
-func tableDicts(ctx context.Context, t plan.Table) (map[*column.Dict]int, error) {
+// tableDicts returns the columns of a table by their dictionaries, for those that s reads. It leaves
+// out dictionaries that this node does not have.
+func tableDicts(ctx context.Context, s *plan.Scan) (map[*column.Dict]int, error) {
 	dicts := map[*column.Dict]int{}
-	if t, ok := t.(*cluster.Table); ok {
-		for i, f := range t.Fields() {
-			if f.Type != column.String {
+	if t, ok := s.Table.(*cluster.Table); ok {
+		for _, i := range s.Cols {
+			if t.Fields()[i].Type != column.String {
 				continue
 			}
 			d, err := t.Dict(ctx, i)

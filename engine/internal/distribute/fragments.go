@@ -154,7 +154,7 @@ func leaf(n plan.Node) *plan.Scan {
 
 // writer returns a writer for the rows of a fragment.
 func (f *fragmentTables) writer(ctx context.Context, n plan.Node, out func([]byte) error) (*batchWriter, error) {
-	dicts, err := tableDicts(ctx, (&plan.Remote{Fragment: n}).Scan().Table)
+	dicts, err := tableDicts(ctx, (&plan.Remote{Fragment: n}).Scan())
 	if err != nil {
 		return nil, err
 	}

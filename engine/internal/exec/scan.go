@@ -24,6 +24,7 @@ type scan struct {
 	best    *best    // the ORDER BY that wants only the first rows; may be nil
 	workers []scanWorker
 	rows    *atomic.Int64
+	unpacks bool // see ahead
 }
 
 type scanMorsel struct {
@@ -42,6 +43,9 @@ type scanWorker struct {
 
 func newScan(n *plan.Scan, threads int, rows *atomic.Int64) *scan {
 	s := &scan{node: n, step: vector.Size, workers: make([]scanWorker, threads), rows: rows}
+	if t, ok := n.Table.(interface{ Unpacks() bool }); ok {
+		s.unpacks = t.Unpacks() && threads > 1
+	}
 	most := morselRows
 	if _, ok := n.Table.(interface{ Decodes() }); ok {
 		most = column.ChunkRows // each chunk is decoded by one worker, while the others decode the next
@@ -67,6 +71,9 @@ func (s *scan) read(ctx context.Context, w, m int, push func(*vector.Batch) erro
 	if s.best != nil && s.best.tooLate(w, p) {
 		return nil
 	}
+	if s.unpacks && s.best == nil && p.lo == 0 {
+		s.ahead(ctx, m)
+	}
 	if err := s.open(ctx, sw, p.chunk); err != nil {
 		return err
 	}
@@ -81,6 +88,21 @@ func (s *scan) read(ctx context.Context, w, m int, push func(*vector.Batch) erro
 		}
 	}
 	return nil
+}
+
+// ahead reads a chunk that comes soon after that of morsel m, so that its table unpacks it. The
+// workers share each chunk, and would else all wait for the one that unpacks it.
+func (s *scan) ahead(ctx context.Context, m int) {
+	for chunks := len(s.workers); chunks > 0; {
+		if m++; m == len(s.parts) {
+			return
+		} else if s.parts[m].lo == 0 {
+			chunks--
+		}
+	}
+	for _, col := range s.node.Cols {
+		_, _ = s.node.Table.Column(ctx, s.parts[m].chunk, col) // an error comes again
+	}
 }
 
 // pass pushes the rows of b that pass the filter.

@@ -38,7 +38,9 @@ func (r *sortedRows) add(b *vector.Batch, keys []*vector.Vec) (bytes int64) {
 	for i := range p.arrays {
 		a, lo, sel, stored := b.Array(i)
 		if stored && sel == nil {
-			p.arrays[i], p.lo = a, lo
+			if p.arrays[i], p.lo = a, lo; a.Transient {
+				bytes += a.Size() * int64(p.n) / int64(a.N)
+			}
 			continue
 		}
 		if p.vecs == nil {
@@ -46,7 +48,7 @@ func (r *sortedRows) add(b *vector.Batch, keys []*vector.Vec) (bytes int64) {
 		}
 		p.vecs[i] = b.Take(i)
 		bytes += 12 * int64(p.n)
-		if !stored { // the strings of a stored column belong to the chunk
+		if !stored || a.Transient { // the strings of a stored column belong to the chunk
 			bytes += p.vecs[i].TextLen()
 		}
 	}

@@ -145,6 +145,7 @@ func (f *ColumnFile) Column(ctx context.Context, chunk, col int) (*column.Array,
 		return nil, fmt.Errorf("read %s: %w", f.name, err)
 	}
 	c.builders.Put(b)
+	a.Transient = true
 	if size := a.Size(); f.keep(c, size) == nil {
 		c.mu.Lock()
 		if !c.gone {

@@ -61,7 +61,7 @@ func (v View) array(a *column.Array) (*column.Array, error) {
 		return a.Texts(), nil
 	}
 	n := collate.NotesOf(a.Stats)
-	r := &column.Array{Type: column.Int, Layout: column.Int8, N: a.N, Valid: a.Valid, Stats: v.stats(a.Stats)}
+	r := &column.Array{Type: column.Int, Layout: column.Int8, N: a.N, Valid: a.Valid, Stats: v.stats(a.Stats), Transient: a.Transient}
 	switch {
 	case a.Stats.Nulls == int64(a.N):
 		r.I8 = make([]int8, a.N)

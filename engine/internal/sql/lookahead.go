@@ -45,13 +45,26 @@ func (s *source) isSetOperator(i int) bool {
 	if !s.is(i, "intersect", "except", "minus") {
 		return s.is(i, "union")
 	}
+	if s.is(i+1, "from") {
+		return s.afterFrom(i) // not in SELECT a except FROM t
+	}
 	if i++; s.is(i, "all", "distinct") {
 		i++
 	}
 	for s.kind(i) == open {
 		i++
 	}
-	return s.startsQuery(i) && !s.is(i, "from") // SELECT a except FROM t
+	return s.startsQuery(i)
+}
+
+// afterFrom reports whether a FROM clause has begun between the last SELECT and token i.
+func (s *source) afterFrom(i int) bool {
+	for i--; i >= 0 && s.kind(i) != open && !s.is(i, "select"); i = min(i, s.mate(i)) - 1 {
+		if s.is(i, "from") && !s.is(i-1, "distinct") {
+			return true
+		}
+	}
+	return false
 }
 
 // startsOperand reports whether an expression can start at token i.

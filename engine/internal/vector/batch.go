@@ -1,6 +1,8 @@
 package vector
 
 import (
+	"strings"
+
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/kernel"
 )
@@ -345,13 +347,25 @@ func (b *Batch) Take(i int) *Vec {
 	if b.fresh {
 		return b.Col(i)
 	}
-	if b.cols[i] == nil {
-		v := &Vec{}
-		if b.fill(i, v) == v {
-			return v
-		}
+	v := &Vec{}
+	if b.cols[i] != nil || b.fill(i, v) != v {
+		v = b.Col(i).Clone()
 	}
-	return b.Col(i).Clone()
+	if a, _, sel, ok := b.Array(i); ok && sel != nil && a.Transient && a.Layout == column.Plain {
+		ownStrings(v.Str) // a few of them would keep the text of the whole array
+	}
+	return v
+}
+
+// ownStrings replaces strings by copies.
+func ownStrings(all []string) {
+	text := strings.Join(all, "")
+	if len(all) == 1 {
+		text = strings.Clone(text)
+	}
+	for i, s := range all {
+		all[i], text = text[:len(s)], text[len(s):]
+	}
 }
 
 // selection says which rows of arrays or vectors a batch has: row k is row lo+rows[k], or lo+k if

@@ -1,0 +1,242 @@
+package column
+
+import (
+	"encoding/binary"
+	"math"
+	"math/bits"
+
+	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/kernel"
+)
+
+// Numbers are packed in blocks. A block has as many bits for each value as its range needs:
+//
+//	width    a byte; plus deltaBlock if the values are the differences between neighbours
+//	first    with deltaBlock: the first value, as a varint
+//	least    a varint, which is subtracted from each value
+//	bits     their length in bytes, and then width bits for each value, the lowest first
+const (
+	packedBlock = 1024
+	deltaBlock  = 0x80
+	widestBits  = 56 // that one load of eight bytes gets wherever they begin; wider values take 64
+)
+
+// numberBlock has the values of a block.
+type numberBlock [packedBlock]int64
+
+func widthOf(lo, hi int64) int {
+	if w := bits.Len64(uint64(hi - lo)); w <= widestBits {
+		return w
+	}
+	return 64
+}
+
+// appendBlock appends the values v, which it overwrites.
+func appendBlock(dst []byte, v []int64) []byte {
+	lo, hi := kernel.MinMax(v)
+	width := widthOf(lo, hi)
+	if n := len(v); n > 16 && deltaWidth(v[:16]) < width-1 && deltaWidth(v) < width {
+		first := v[0]
+		for i := n - 1; i > 0; i-- {
+			v[i] -= v[i-1]
+		}
+		v[0] = v[1]
+		lo, hi = kernel.MinMax(v)
+		width = widthOf(lo, hi)
+		dst = binary.AppendVarint(append(dst, byte(width)|deltaBlock), first)
+	} else {
+		dst = append(dst, byte(width))
+	}
+	size := (len(v)*width + 7) / 8
+	dst = binary.AppendUvarint(binary.AppendVarint(dst, lo), uint64(size))
+	if width == 0 {
+		return dst
+	}
+	var words [packedBlock + 1]uint64
+	word, used, k := uint64(0), uint(0), 0
+	for _, x := range v {
+		u := uint64(x - lo)
+		word |= u << (used & 63)
+		if used += uint(width); used >= 64 {
+			words[k], k, used = word, k+1, used-64
+			word = u >> 1 >> ((uint(width) - used - 1) & 63)
+		}
+	}
+	words[k] = word
+	return append(dst, bytesOf(words[:])[:size]...)
+}
+
+// deltaWidth returns the width of the differences between neighbours.
+func deltaWidth(v []int64) int {
+	lo, hi := int64(math.MaxInt64), int64(math.MinInt64)
+	for i, x := range v[1:] {
+		lo, hi = min(lo, x-v[i]), max(hi, x-v[i])
+	}
+	return widthOf(lo, hi)
+}
+
+// readBlock fills v with a block.
+func readBlock(r *codec.Reader, v []int64) {
+	head, first := r.Byte(), int64(0)
+	if head&deltaBlock != 0 {
+		first = r.Varint()
+	}
+	width, least, packed := uint(head&^deltaBlock), r.Varint(), r.Bytes()
+	if r.Err != nil || width > widestBits && width != 64 || len(packed) != (len(v)*int(width)+7)/8 {
+		r.Failf("a block of %d bytes for %d numbers of %d bits", len(packed), len(v), width)
+		return
+	}
+	var padded [8*packedBlock + 8]byte // so that every load has eight bytes, and needs no check
+	copy(padded[:], packed)
+	mask, at := uint64(1)<<width-1, uint(0)
+	for i := range v {
+		v[i] = least + int64(binary.LittleEndian.Uint64(padded[at/8%(8*packedBlock):])>>(at%8)&mask)
+		at += width
+	}
+	if head&deltaBlock != 0 {
+		v[0] = first
+		for i, x := range v[1:] {
+			first += x
+			v[i+1] = first
+		}
+	}
+}
+
+// appendIntegers appends numbers in blocks. The values of NULL rows get lost.
+func appendIntegers[T kernel.Integer](dst []byte, numbers []T, valid []byte) []byte {
+	var block numberBlock
+	for lo := 0; lo < len(numbers); lo += packedBlock {
+		v := block[:min(packedBlock, len(numbers)-lo)]
+		kernel.Convert(v, numbers[lo:lo+len(v)])
+		dst = appendBlock(dst, withoutGaps(v, valid, lo))
+	}
+	return dst
+}
+
+// readIntegers returns n numbers that appendIntegers has written, with zeros in NULL rows.
+func readIntegers[T kernel.Integer](r *codec.Reader, n int, valid []byte) []T {
+	var block numberBlock
+	numbers := make([]T, n)
+	for lo := 0; lo < n && r.Err == nil; lo += packedBlock {
+		v := block[:min(packedBlock, n-lo)]
+		readBlock(r, v)
+		eachNull(valid, lo, len(v), func(i int) { v[i] = 0 })
+		kernel.Convert(numbers[lo:], v)
+	}
+	return numbers
+}
+
+// withoutGaps gives the NULL rows of v, which are those from lo on, the values of their neighbours.
+// Their zeros would make the range wider.
+func withoutGaps(v []int64, valid []byte, lo int) []int64 {
+	leading := 0
+	eachNull(valid, lo, len(v), func(i int) {
+		if i == leading {
+			leading++
+		} else {
+			v[i] = v[i-1]
+		}
+	})
+	for i := 0; i < leading && leading < len(v); i++ {
+		v[i] = v[leading]
+	}
+	return v
+}
+
+// eachNull calls f for the NULLs among n rows from lo on, a multiple of 8, counted from there.
+func eachNull(valid []byte, lo, n int, f func(i int)) {
+	for k := 0; k < n && valid != nil; k += 8 {
+		for nulls := ^valid[(lo+k)/8]; nulls != 0; nulls &= nulls - 1 {
+			if i := k + bits.TrailingZeros8(nulls); i < n {
+				f(i)
+			}
+		}
+	}
+}
+
+// A FLOAT such as a price is a whole number divided by a power of ten. A column of these is packed as
+// its number of digits, the whole numbers, and the rows and bits of the values that are no such
+// quotient.
+
+var powersOfTen = [...]float64{1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12}
+
+// scaled returns the whole number that gives x when it is divided by scale, if there is one.
+func scaled(x, scale float64) (n int64, ok bool) {
+	const rounds = 3 << 51 // a sum with it has no fraction
+	whole := float64(x*scale) + rounds - rounds
+	if !(math.Abs(whole) < 1<<51) {
+		return 0, false
+	}
+	n = int64(whole)
+	return n, math.Float64bits(float64(n)/scale) == math.Float64bits(x)
+}
+
+// digitsOf returns the fewest digits after the point that nearly all of a sample of v have, or -1.
+func digitsOf(v []float64) int {
+	const sample = 256
+	for digits, scale := range powersOfTen {
+		odd := 0
+		for i := 0; i < sample && odd <= sample/64; i++ {
+			if _, ok := scaled(v[(i*len(v)/sample+i%7)%len(v)], scale); !ok {
+				odd++
+			}
+		}
+		if odd <= sample/64 {
+			return digits
+		}
+	}
+	return -1
+}
+
+// appendDecimals appends floats as decimals. ok is false if too many of them are none.
+func appendDecimals(dst []byte, floats []float64, valid []byte) (_ []byte, ok bool) {
+	digits := digitsOf(floats)
+	if digits < 0 {
+		return dst, false
+	}
+	dst = append(dst, byte(digits))
+	var block numberBlock
+	var odd []int
+	for lo, scale := 0, powersOfTen[digits]; lo < len(floats); lo += packedBlock {
+		v, last := block[:min(packedBlock, len(floats)-lo)], int64(0)
+		for i, x := range floats[lo : lo+len(v)] {
+			if n, ok := scaled(x, scale); ok {
+				last = n
+			} else {
+				odd = append(odd, lo+i)
+			}
+			v[i] = last
+		}
+		if dst = appendBlock(dst, withoutGaps(v, valid, lo)); len(odd) > len(floats)/8 {
+			return dst, false
+		}
+	}
+	dst = binary.AppendUvarint(dst, uint64(len(odd)))
+	for _, row := range odd {
+		dst = binary.LittleEndian.AppendUint64(binary.AppendUvarint(dst, uint64(row)), math.Float64bits(floats[row]))
+	}
+	return dst, true
+}
+
+// readDecimals returns n floats that appendDecimals has written.
+func readDecimals(r *codec.Reader, n int, valid []byte) []float64 {
+	var block numberBlock
+	var scales [packedBlock]float64
+	for i, scale := 0, powersOfTen[r.Count(len(powersOfTen)-1)]; i < len(scales); i++ {
+		scales[i] = scale
+	}
+	floats := make([]float64, n)
+	for lo := 0; lo < n && r.Err == nil; lo += packedBlock {
+		v := block[:min(packedBlock, n-lo)]
+		readBlock(r, v)
+		eachNull(valid, lo, len(v), func(i int) { v[i] = 0 })
+		to := floats[lo : lo+len(v)]
+		kernel.Convert(to, v)
+		kernel.DivFloats(to, to, scales[:len(v)])
+	}
+	for odd := r.Count(n); odd > 0 && r.Err == nil; odd-- {
+		row := r.Count(n - 1)
+		floats[row] = math.Float64frombits(r.Uint64())
+	}
+	return floats
+}
