@@ -79,7 +79,8 @@ func loaded(b *vector.Batch) *vector.Batch {
 	return vector.NewBatch(b.Len(), cols)
 }
 
-// unitsAhead is the number of units that run or wait to be read at the same time.
+// unitsAhead is the number of units that run or wait to be read at the same time. They are
+// fewer if their rows would take much of the memory.
 const unitsAhead = 16
 
 // remote is the source of a plan.Remote. Each unit is a morsel. Units run ahead of their readers,
@@ -90,6 +91,7 @@ type remote struct {
 	node  *plan.Remote
 	units []Unit
 	own   bool // the batches have their own Seq
+	ahead int  // see unitsAhead
 
 	mu      sync.Mutex
 	started int
@@ -113,6 +115,12 @@ func newRemoteSource(q *query, n *plan.Remote) (*remote, error) {
 	}
 	_, top := n.Fragment.(*plan.Top)
 	r := &remote{q: q, node: n, units: units, own: top && n.Shuffles() == nil, results: make([]chan unitResult, len(units))}
+	r.ahead = unitsAhead
+	if _, state := n.Fragment.(*plan.Partial); !state && !top && n.Shuffles() == nil && len(units) > 0 {
+		const valueBytes = 16
+		unit := 1 + n.Scan().Rows()/int64(len(units))*int64(len(n.Fields()))*valueBytes
+		r.ahead = int(max(q.opt.Memory.ahead(unitsAhead*unit)/unit, 1))
+	}
 	for i := range r.results {
 		r.results[i] = make(chan unitResult, 1)
 	}
@@ -132,7 +140,7 @@ func (r *remote) numbered() bool { return r.own }
 func (r *remote) start(m int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for ; r.started < min(m+unitsAhead, len(r.units)); r.started++ {
+	for ; r.started < min(m+r.ahead, len(r.units)); r.started++ {
 		unit, result := r.units[r.started], r.results[r.started]
 		var res unitResult
 		task.Go(r.q.background, func() (err error) {
