@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"strings"
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/load"
@@ -50,13 +51,45 @@ type Options struct {
 	// OnStatement is called when a statement of SQL has ended, one of a client, too, and its rows
 	// have been read or closed. Any number of goroutines may call it at a time. It may be nil.
 	OnStatement func(StatementInfo)
+
+	// Trace is called when a statement begins: one of SQL, a DataFrame, a Load, or the TableWriter
+	// of Create or Append. Only Kind and Text are known then. It returns the context for the
+	// statement, which must be made of ctx, and a function for its end, which may be nil. Any number
+	// of goroutines may call both at a time. Trace may be nil.
+	Trace func(ctx context.Context, s StatementInfo) (_ context.Context, end func(StatementInfo))
 }
 
-// StatementInfo describes a statement that has ended.
+// StatementInfo describes a statement.
 type StatementInfo struct {
-	Text    string
+	Text    string        // the SQL, or the name of the table for Load, Create and Append
 	Elapsed time.Duration // with the time that the reader of its rows took
 	Err     error         // nil if it did what it should
+	// Kind is SELECT, INSERT and so on, or "" for SQL that cannot be parsed. Calls in Go are
+	// DataFrame, Load, Create and Append.
+	Kind   string
+	Rows   int64 // that it returned or wrote; 0 for a DataFrame that folds them
+	Memory int64 // the most bytes of Options.Memory that its operators had on this node
+}
+
+// watcher returns what calls the hooks, or nil if there are none.
+func (o Options) watcher() statement.Watcher {
+	if o.OnStatement == nil && o.Trace == nil {
+		return nil
+	}
+	return func(ctx context.Context, info statement.Info) (_ context.Context, _ func(statement.Info)) {
+		var end func(StatementInfo)
+		if o.Trace != nil {
+			ctx, end = o.Trace(ctx, StatementInfo(info))
+		}
+		return ctx, func(info statement.Info) {
+			if info.Err = asError(info.Err); end != nil {
+				end(StatementInfo(info))
+			}
+			if isSQL := info.Kind != "" && info.Kind == strings.ToUpper(info.Kind); isSQL && o.OnStatement != nil {
+				o.OnStatement(StatementInfo(info))
+			}
+		}
+	}
 }
 
 // Engine is a set of tables that runs statements over them.
@@ -67,7 +100,7 @@ func init() {
 	statement.Inside.Rows = func(r *statement.Result) any { return &Rows{result: r} }
 	statement.Inside.Error = asError
 	statement.Inside.Writer = func(ctx context.Context, name string, columns []Column, open func([]Column) (load.Sink, error)) (any, error) {
-		return newTableWriter(ctx, name, columns, open, func() {})
+		return newTableWriter(ctx, name, columns, open, func(int64, error) {})
 	}
 	statement.Inside.Arg = inner
 }
@@ -97,11 +130,7 @@ func Open(ctx context.Context, o Options) (*Engine, error) {
 	if err != nil {
 		return nil, err
 	}
-	if o.OnStatement != nil {
-		core.Ended = func(text string, elapsed time.Duration, err error) {
-			o.OnStatement(StatementInfo{text, elapsed, asError(err)})
-		}
-	}
+	core.Watcher = o.watcher()
 	core.Handle(kindFold, func(ctx context.Context, request []byte, out func([]byte) error) error {
 		return foldRequested(ctx, core, request, out)
 	})
@@ -122,6 +151,20 @@ func (e *Engine) Close() error {
 func (e *Engine) begin(ctx context.Context) (_ context.Context, end func(), err error) {
 	ctx, end, err = e.inside().Begin(ctx)
 	return ctx, end, asError(err)
+}
+
+// beginWatched is begin for a statement that the hooks see.
+func (e *Engine) beginWatched(ctx context.Context, kind, table string) (_ context.Context, end func(rows int64, err error), err error) {
+	ctx, ended := e.inside().Watch(ctx, kind, table)
+	ctx, over, err := e.begin(ctx)
+	if err != nil {
+		ended(0, err)
+		return nil, nil, err
+	}
+	return ctx, func(rows int64, err error) {
+		over()
+		ended(rows, err)
+	}, nil
 }
 
 // refine returns what ended a statement as an *Error in the user's words.

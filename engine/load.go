@@ -96,12 +96,13 @@ type LoadProblem struct {
 
 // Load reads a SoR, CSV or JSON file (plain, .gz or .zst; "-" is standard input) into a new table.
 // The table appears whole or not at all.
-func (e *Engine) Load(ctx context.Context, name, path string, o LoadOptions) (*LoadReport, error) {
-	ctx, end, err := e.begin(ctx)
+func (e *Engine) Load(ctx context.Context, name, path string, o LoadOptions) (_ *LoadReport, err error) {
+	ctx, end, err := e.beginWatched(ctx, "Load", name)
 	if err != nil {
 		return nil, err
 	}
-	defer end()
+	var rows int64
+	defer func() { end(rows, err) }()
 	var columns, types []sor.Column
 	for _, c := range o.Columns {
 		columns = append(columns, sor.Column(c))
@@ -123,6 +124,7 @@ func (e *Engine) Load(ctx context.Context, name, path string, o LoadOptions) (*L
 	if err != nil {
 		return nil, refine(ctx, err)
 	}
+	rows = report.Rows
 	return loadReport(report), nil
 }
 

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,13 +22,14 @@ type TableWriter struct {
 	columns []Column
 	kinds   collate.Kinds
 	ctx     context.Context
-	end     func()      // the engine need not wait for it any more
-	ended   func() bool // forgets to abort when ctx ends
+	end     func(rows int64, err error) // the engine need not wait for it any more
+	ended   func() bool                 // forgets to abort when ctx ends
 
 	mu   sync.Mutex
 	w    load.Sink
 	row  []column.Value // the next
-	err  error          // the first, which is that of Commit, too
+	rows int64
+	err  error // the first, which is that of Commit, too
 	done bool
 }
 
@@ -41,7 +43,7 @@ func (e *Engine) Create(ctx context.Context, name string, columns []Column) (*Ta
 // it lives, so that Local reads all of the table there. home is the node's id, as app.Node.ID
 // returns it. With "" the rows are spread over the nodes.
 func (e *Engine) CreateAt(ctx context.Context, name, home string, columns []Column) (*TableWriter, error) {
-	ctx, end, err := e.begin(ctx)
+	ctx, end, err := e.beginWatched(ctx, "Create", name)
 	if err != nil {
 		return nil, err
 	}
@@ -49,7 +51,7 @@ func (e *Engine) CreateAt(ctx context.Context, name, home string, columns []Colu
 		return e.core.NewWriter(ctx, name, home, columns)
 	}, end)
 	if err != nil {
-		end()
+		end(0, err)
 		return nil, refine(ctx, err)
 	}
 	return w, nil
@@ -59,25 +61,25 @@ func (e *Engine) CreateAt(ctx context.Context, name, home string, columns []Colu
 // Commit returns. The table keeps its columns, which the rows must have. The end of ctx, or of the
 // engine, aborts it. Append and Commit return ErrNoTable if there is no such table.
 func (e *Engine) Append(ctx context.Context, name string) (*TableWriter, error) {
-	ctx, end, err := e.begin(ctx)
+	ctx, end, err := e.beginWatched(ctx, "Append", name)
 	if err != nil {
 		return nil, err
 	}
 	sink, err := e.core.Append(ctx, name)
 	if err != nil {
-		end()
+		end(0, err)
 		return nil, refine(ctx, err)
 	}
 	w, err := newTableWriter(ctx, name, sink.Fields(), func([]Column) (load.Sink, error) { return sink, nil }, end)
 	if err != nil {
-		end()
+		end(0, err)
 		return nil, errors.Join(refine(ctx, err), sink.Abort())
 	}
 	return w, nil
 }
 
 // newTableWriter returns a TableWriter for what open returns. end is called when it is over.
-func newTableWriter(ctx context.Context, name string, columns []Column, open func([]Column) (load.Sink, error), end func()) (*TableWriter, error) {
+func newTableWriter(ctx context.Context, name string, columns []Column, open func([]Column) (load.Sink, error), end func(int64, error)) (*TableWriter, error) {
 	if err := checkColumns(columns); err != nil {
 		return nil, fmt.Errorf("create table %s: %w", name, err)
 	}
@@ -128,6 +130,7 @@ func (w *TableWriter) Row(values ...any) error {
 				return fmt.Errorf("column %s: %w", w.columns[i].Name, err)
 			}
 		}
+		w.rows++
 		return w.w.Row(w.ctx, w.row)
 	})
 }
@@ -152,6 +155,7 @@ func (w *TableWriter) Slices(slices ...ColumnSlice) error {
 				texts = append(texts, s.text)
 			}
 		}
+		w.rows += int64(n)
 		return w.w.Rows(w.ctx, n, texts, func(i int, b *column.Builder, lo, hi int) { slices[i].add(b, lo, hi) })
 	})
 }
@@ -192,7 +196,7 @@ func (w *TableWriter) Commit(ctx context.Context) error {
 	if err == nil {
 		err = refine(ctx, w.w.Commit(ctx))
 	}
-	return errors.Join(err, w.finish(errWritten))
+	return errors.Join(err, w.finish(errWritten, err))
 }
 
 // Abort removes all that was written. After Commit it does nothing.
@@ -204,16 +208,20 @@ func (w *TableWriter) abort(why error) error {
 	if w.w == nil || w.done {
 		return nil
 	}
-	return w.finish(why)
+	return w.finish(why, cmp.Or(w.err, why))
 }
 
-// finish removes what has not been committed; why is what rows get from now on. w.mu is held.
-func (w *TableWriter) finish(why error) error {
+// finish removes what has not been committed; why is what rows get from now on. failed is nil
+// after a commit. w.mu is held.
+func (w *TableWriter) finish(why, failed error) error {
 	w.done = true
 	w.fail(why)
 	err := w.w.Abort()
 	w.ended()
-	w.end()
+	if failed != nil {
+		w.rows = 0
+	}
+	w.end(w.rows, failed)
 	return err
 }
 

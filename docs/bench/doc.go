@@ -7,6 +7,7 @@
 //	go run . -only '^null'                    groupings, scans and joins with one NULL in seven values
 //	go run . -only '^(window|recursion)'      window functions and WITH RECURSIVE
 //	go run . -only beyond -beyond 100000000   a hundred million rows with 1 GB of memory
+//	go run . -only '^(small|sizes)'           what a service asks, and the bytes on disk
 //	GODEBUG=cpu.avx512f=off go run .          eau2 with AVX2, on a processor that has AVX-512
 //	go run . -only '^tpch' -scale 0.1         TPC-H with a tenth of a gigabyte
 //	go run . -only '^tpch' -parameters 7      TPC-H with other parameters than the usual ones

@@ -163,6 +163,12 @@ func (o options) bench(ctx context.Context, out io.Writer) error {
 	if err := o.withTables(ctx, r, "Recursion", recursions, graphTables); err != nil {
 		return err
 	}
+	if err := o.small(ctx, r); err != nil {
+		return err
+	}
+	if err := o.sizes(ctx, r); err != nil {
+		return err
+	}
 	if err := o.beyond(ctx, *r); err != nil {
 		return err
 	}

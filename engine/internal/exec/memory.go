@@ -39,6 +39,11 @@ func (m *Memory) Spare(f func() bool) { m.spare = f }
 // Part returns a budget of limit bytes. Its bytes also count in m.
 func (m *Memory) Part(limit int64) *Memory { return &Memory{limit: limit, parent: m} }
 
+// Measured returns a budget within m that sets most to the largest number of bytes that it had.
+func (m *Memory) Measured(most *atomic.Int64) *Memory {
+	return &Memory{limit: m.limit, parent: m, most: most}
+}
+
 type memoryKey struct{}
 
 // WithMemory returns a context whose statements take their memory from m.

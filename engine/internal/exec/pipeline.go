@@ -36,8 +36,9 @@ func (q *query) pipeline(src source, s sink) error {
 			if err != nil {
 				return err
 			}
+			pacer := &pacer{before: q.before}
 			for m := next.Add(1) - 1; m < morsels; m = next.Add(1) - 1 {
-				if err := readMorsel(ctx, src, sw, w, int(m), q.rows); err == errNoMorsel {
+				if err := readMorsel(ctx, src, sw, pacer, w, int(m), q.rows); err == errNoMorsel {
 					break
 				} else if err != nil {
 					return err
@@ -61,7 +62,7 @@ func (q *query) pipeline(src source, s sink) error {
 	return nil
 }
 
-func readMorsel(ctx context.Context, src source, sw sinkWorker, w, m, rows int) error {
+func readMorsel(ctx context.Context, src source, sw sinkWorker, p *pacer, w, m, rows int) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
@@ -73,6 +74,7 @@ func readMorsel(ctx context.Context, src source, sw sinkWorker, w, m, rows int) 
 		if err := ctx.Err(); err != nil {
 			return err
 		}
+		p.pace()
 		b.Stop = stop
 		if !keep {
 			b.Seq = uint64(m)

@@ -22,6 +22,7 @@ type query struct {
 	cancel     context.CancelCauseFunc
 	opt        Options
 	threads    int
+	before     uint64          // see pacer
 	rows       int             // rows of a batch; fewer than vector.Size for a large plan
 	background *sync.WaitGroup // goroutines besides the pipelines; they end with ctx
 
@@ -37,7 +38,7 @@ type query struct {
 
 // newQuery returns a query. The caller must end it.
 func newQuery(ctx context.Context, cancel context.CancelCauseFunc, o Options) *query {
-	q := &query{ctx: ctx, cancel: cancel, opt: o, threads: o.ThreadCount(), background: &sync.WaitGroup{}}
+	q := &query{ctx: ctx, cancel: cancel, opt: o, threads: o.ThreadCount(), before: begun.Load(), background: &sync.WaitGroup{}}
 	if q.opt.Memory = o.Memory.own(); q.opt.Memory != nil {
 		q.opt.Memory.query, q.opt.Memory.ended = true, ctx.Done()
 		q.disk = &disk{memory: q.opt.Memory}

@@ -27,13 +27,13 @@ func commit(ctx context.Context, w *cluster.Writer, r *sor.Report, dicts []*colu
 	return w.Commit(ctx, r.Fields, dicts)
 }
 
-// oddTexts returns a warning for each column of times in which t, the new rows of w, has a text
-// that is none.
-func oddTexts(w *cluster.Writer, t *cluster.Table) (warnings []string) {
+// oddTexts returns a warning for each column of times in which the new chunks of w have a text that
+// is none.
+func oddTexts(w *cluster.Writer, fields []column.Field, chunks int, stats func(chunk, col int) column.Stats) (warnings []string) {
 	for col, k := range w.Kinds() {
-		for c := 0; k.Of.IsTime() && c < t.Chunks(); c++ {
-			if n := t.ChunkStats(c, col).Times; n != nil && n.Odd != "" {
-				warnings = append(warnings, fmt.Sprintf("column %s: %s is no %s, and stays as it is", t.Fields()[col].Name, n.Odd, k.Of))
+		for c := 0; k.Of.IsTime() && c < chunks; c++ {
+			if n := stats(c, col).Times; n != nil && n.Odd != "" {
+				warnings = append(warnings, fmt.Sprintf("column %s: %s is no %s, and stays as it is", fields[col].Name, n.Odd, k.Of))
 				break
 			}
 		}

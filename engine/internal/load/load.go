@@ -28,6 +28,7 @@ type Loader struct {
 	RangeBytes int64 // least part of a file to ask another node for
 	LineBytes  int64 // text at which a chunk of lines is full
 
+	queues queues
 	ranges rangeLoads // loads by several nodes that this node leads
 }
 
@@ -96,7 +97,7 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 		return nil, nil, err
 	}
 	defer t.Release()
-	return report, append(warnings, oddTexts(w, t)...), nil
+	return report, append(warnings, oddTexts(w, t.Fields(), t.Chunks(), t.ChunkStats)...), nil
 }
 
 // begin starts the table, or the addition to one. The rows of an addition get the columns of the

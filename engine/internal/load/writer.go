@@ -42,6 +42,7 @@ type Writer struct {
 	chunk     int
 	chunkRows int // most rows of a chunk, or 0
 	chunkText int // bytes of plain strings in a column at which a chunk is full, or 0
+	queues    *queues
 	memory    *exec.Memory
 	held      int64 // bytes of memory, until the end
 	rows      int64 // the part of held for rows of the current chunk
@@ -77,7 +78,7 @@ func (l *Loader) Append(ctx context.Context, name string) (*Writer, error) {
 }
 
 func (l *Loader) writer(ctx context.Context, w *cluster.Writer, fields []column.Field) *Writer {
-	t := &Writer{w: w, fields: fields, builders: make([]*column.Builder, len(fields)), dicts: make([]*column.DictBuilder, len(fields)), chunkRows: l.ChunkRows, chunkText: l.ChunkText, memory: exec.MemoryOf(ctx, l.Memory)}
+	t := &Writer{w: w, queues: &l.queues, fields: fields, builders: make([]*column.Builder, len(fields)), dicts: make([]*column.DictBuilder, len(fields)), chunkRows: l.ChunkRows, chunkText: l.ChunkText, memory: exec.MemoryOf(ctx, l.Memory)}
 	kinds := w.Kinds()
 	for i, f := range fields {
 		if f.Type == column.String {
@@ -177,33 +178,46 @@ func (t *Writer) added(ctx context.Context) error {
 }
 
 func (t *Writer) flush(ctx context.Context) error {
+	t.chunk++
+	return t.w.Write(ctx, t.chunk-1, t.finish())
+}
+
+// finish returns the rows of the current chunk, and begins the next.
+func (t *Writer) finish() []*column.Array {
 	arrays := make([]*column.Array, len(t.builders))
 	for i, b := range t.builders {
 		arrays[i] = b.Finish()
 	}
-	t.chunk++
-	return t.w.Write(ctx, t.chunk-1, arrays)
+	return arrays
 }
 
-// Commit writes the remaining rows and makes the table visible.
-func (t *Writer) Commit(ctx context.Context) error {
-	defer t.release()
-	if len(t.builders) > 0 && t.builders[0].Len() > 0 {
-		if err := t.flush(ctx); err != nil {
-			return err
-		}
-	}
+// dictionaries returns the dictionary of each column so far, or nil.
+func (t *Writer) dictionaries() []*column.Dict {
 	dicts := make([]*column.Dict, len(t.dicts))
 	for i, d := range t.dicts {
 		if d != nil {
 			dicts[i] = d.Dict()
 		}
 	}
-	table, err := t.w.Commit(ctx, t.fields, dicts)
+	return dicts
+}
+
+// Commit writes the remaining rows and makes the table visible.
+func (t *Writer) Commit(ctx context.Context) error {
+	defer t.release()
+	if t.isSmall() {
+		return t.commitTogether(ctx)
+	}
+	if len(t.builders) > 0 && t.builders[0].Len() > 0 {
+		if err := t.flush(ctx); err != nil {
+			return err
+		}
+	}
+	table, err := t.w.Commit(ctx, t.fields, t.dictionaries())
 	if err != nil {
 		return err
 	}
-	t.Warnings = oddTexts(t.w, table)
+	t.Warnings = oddTexts(t.w, t.fields, table.Chunks(), table.ChunkStats)
 	return table.Release()
 }
 

@@ -37,6 +37,8 @@ type Arg struct {
 	Kind  collate.Kind   // of Value, or of the values of List
 	Set   *set.Set       // the right side of IN; used instead of Value
 	List  []column.Value // values in the right side of IN; not nil means that it is used instead of Value
+
+	index int // among the values of the statement
 }
 
 // Bound is a query with resolved names and types.
@@ -44,6 +46,12 @@ type Bound struct {
 	Plan     plan.Node
 	Nulls    []bool // columns that are the constant NULL, which fits any type; or nil
 	Warnings []string
+
+	// Varies means that the plan may have values that are others the next time, as that of NOW().
+	Varies bool
+	// Args has the constants that were made of the values of parameters, with the index of each
+	// value. It is nil if a value was used in another way.
+	Args map[*plan.Const]int
 }
 
 // Bind resolves the names of a query with a catalogue, and returns its typed plan. The plan is not
@@ -94,12 +102,13 @@ func (b *binder) bind(args []Arg) (*Bound, error) {
 	for i, c := range r.cols {
 		nulls[i] = c.null
 	}
-	return &Bound{Plan: r.node, Nulls: nulls, Warnings: b.warnings}, nil
+	return &Bound{Plan: r.node, Nulls: nulls, Warnings: b.warnings, Varies: *b.varies, Args: b.argConstants()}, nil
 }
 
 func newBinder(ctx context.Context, q *Query, cat Catalogue) *binder {
 	return &binder{Query: q, ctx: ctx, cat: cat, tokens: map[plan.Expr]int{}, tables: map[string]plan.Table{},
-		once: map[*function.Func]plan.Expr{}, params: map[int]Arg{}, bodies: map[*ast.With]body{}, sizes: map[plan.Expr]int{}, left: maxSize}
+		once: map[*function.Func]plan.Expr{}, params: map[int]Arg{}, bodies: map[*ast.With]body{}, sizes: map[plan.Expr]int{}, left: maxSize,
+		varies: new(bool), fromArgs: map[*plan.Const]int{}}
 }
 
 // unique checks that all columns have different names, as a new table requires.
@@ -130,6 +139,8 @@ type binder struct {
 	tables   map[string]plan.Table        // the tables found so far; a file has the key '+name
 	tokens   map[plan.Expr]int            // the token of each column in an expression
 	once     map[*function.Func]plan.Expr // values of functions such as NOW(): one in a statement
+	varies   *bool                        // see Bound
+	fromArgs map[*plan.Const]int          // the token of each constant that a parameter has become
 	warnings []string
 	bodies   map[*ast.With]body // bound queries of WITH
 	column   plan.Expr          // what COLUMNS(…) stands for, or nil

@@ -99,6 +99,7 @@ func (b *binder) withMode(name string, args []plan.Expr) []plan.Expr {
 // applyFunc returns a call of f. If f has one value in a statement, such as NOW(), it returns this
 // value instead.
 func (b *binder) applyFunc(f *function.Func, tok int, args []plan.Expr) (plan.Expr, error) {
+	*b.varies = *b.varies || f.Varies != function.Never || f.IsUser()
 	if f.Varies == function.PerStatement && len(args) == 0 {
 		if x, ok := b.once[f]; ok {
 			return x, nil

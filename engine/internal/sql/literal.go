@@ -21,10 +21,14 @@ func (b *binder) literal(v *ast.Literal) (*plan.Const, error) {
 	if err != nil {
 		return nil, err
 	}
-	if x.Type != column.String {
-		return &plan.Const{Value: x}, nil
+	c := &plan.Const{Value: x}
+	if x.Type == column.String {
+		c.Kind = b.kindAt(v.Lo)
 	}
-	return &plan.Const{Value: x, Kind: b.kindAt(v.Lo)}, nil
+	if b.kind(v.Lo) == param {
+		b.fromArgs[c] = v.Lo
+	}
+	return c, nil
 }
 
 // number returns the value of token i, a number, with the given sign.

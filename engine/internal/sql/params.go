@@ -54,7 +54,7 @@ func (s *source) assign(args []Arg) (map[int]Arg, error) {
 		case n < 0:
 			return nil, s.errorf(t, "", "parameters are counted from 1")
 		case n < len(args):
-			of[t], used[n] = args[n], true
+			of[t], used[n] = args[n].at(n), true
 		case len(numbers) > 0:
 			return nil, s.errorf(t, "", "no value was given for %s: there are %d", s.raw(t), len(args))
 		}
@@ -72,6 +72,11 @@ func (s *source) assign(args []Arg) (map[int]Arg, error) {
 	return of, nil
 }
 
+func (a Arg) at(index int) Arg {
+	a.index = index
+	return a
+}
+
 // kindOfParam returns ?, $1 or :name.
 func kindOfParam(raw string) string {
 	switch {
@@ -86,11 +91,11 @@ func kindOfParam(raw string) string {
 // assignNames is assign for parameters with names, at the tokens names.
 func (s *source) assignNames(names []int, args []Arg) (map[int]Arg, error) {
 	named := map[string]Arg{}
-	for _, a := range args {
+	for i, a := range args {
 		if a.Name == "" {
 			return nil, s.errorf(names[0], "", "the parameters have names, so the values need names too")
 		}
-		named[a.Name] = a
+		named[a.Name] = a.at(i)
 	}
 	of, used := map[int]Arg{}, map[string]bool{}
 	for _, t := range names {
@@ -126,6 +131,9 @@ const unknownText = "?.csv"
 func (s *source) paramText(i int) (text string, ok bool) {
 	if s.args == nil {
 		return unknownText, true
+	}
+	if !s.parsed {
+		s.parsedArgs = true
 	}
 	a := s.args[i]
 	return a.Value.Str, a.Value.Valid && a.Value.Type == column.String && a.Set == nil && a.List == nil

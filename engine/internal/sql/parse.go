@@ -52,6 +52,7 @@ func (s *source) statement() (Statement, error) {
 	if p.end == 0 {
 		return nil, s.errorf(-1, "", "the statement is empty")
 	}
+	defer func() { s.parsed = true }()
 	return p.statement()
 }
 

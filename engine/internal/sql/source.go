@@ -19,6 +19,9 @@ type source struct {
 	escapes  bool        // how strings are read; see reading
 	args     map[int]Arg // of the parameters, by token; nil while they are unknown
 	given    *[]Arg      // the same in their order
+
+	parsed     bool
+	parsedArgs bool // the parser has looked at the value of a parameter
 }
 
 // Limits limit a statement, so that hostile or generated text fails fast. A field that is 0 has its

@@ -27,7 +27,10 @@ type Ref struct {
 }
 
 // Select is a query: [WITH …] SELECT …
-type Select struct{ Query *Query }
+type Select struct {
+	Query *Query
+	Kept  any // belongs to whoever keeps the statement: see Reusable.Select
+}
 
 // Load is LOAD 'path' INTO table [(columns)] [WITH (options)].
 type Load struct {

@@ -51,7 +51,7 @@ func (b *binder) view(at int, name, text string) (*rel, error) {
 	}
 	v := newBinder(b.ctx, q, b.cat)
 	v.tables, v.once, v.left, v.views = b.tables, b.once, b.left, append(slices.Clone(b.views), name)
-	v.untyped = b.untyped
+	v.untyped, v.varies = b.untyped, b.varies
 	if err := v.bindParams(nil); err != nil {
 		return nil, b.inView(at, name, err)
 	}

@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
@@ -35,10 +34,8 @@ type Options struct {
 // Core is an engine without its public API. Its Loader makes tables, and its Runner runs plans.
 type Core struct {
 	*load.Loader
-	Logger *slog.Logger
-	// Ended is called when a statement of SQL has ended, and its rows have been read or closed. It
-	// may be nil.
-	Ended   func(text string, elapsed time.Duration, err error)
+	Logger  *slog.Logger
+	Watcher Watcher // may be nil
 	tempDir string
 
 	// Optimize replaces plan.OptimizeWith, for tests that run a query by many plans.
@@ -57,6 +54,7 @@ type Core struct {
 	running  map[*running]bool
 	numbered int            // statements that have got a number
 	active   sync.WaitGroup // counts the running statements
+	kept     keptStatements
 	files    fileTables
 	columns  columnFiles
 	closing  []func() // the functions given to OnClose

@@ -102,7 +102,7 @@ func (s *statement) addLater(r *cluster.Replacement, w *load.Writer) error {
 	}
 	tables := s.newTables()
 	tables.hold(t)
-	rows := s.start(s.ctx, plan.NewScan(t), tables, func() {})
+	rows := s.start(s.ctx, plan.NewScan(t), nil, tables, func() {})
 	defer rows.Close()
 	if !slices.Equal(rows.Columns, w.Fields()) {
 		return cluster.ErrReplaced

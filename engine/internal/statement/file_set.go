@@ -145,6 +145,9 @@ func (s *Tables) chooseFiles(b *sql.Bound) bool {
 				}
 			}
 		}
+		if s.chosen == nil {
+			s.chosen = map[string]fileSet{}
+		}
 		s.chosen[key] = f
 		delete(s.named, key)
 	}

@@ -25,10 +25,23 @@ func Parse(ctx context.Context, m *exec.Memory, d sql.Dialect, text string, args
 	return st, release, err
 }
 
-// Parse parses a statement, with memory from the budget of c. See Parse.
+// Parse parses a statement for Run, with memory from the budget of c, unless c has kept it. See
+// Parse.
 func (c *Core) Parse(ctx context.Context, d sql.Dialect, text string, args []sql.Arg) (st sql.Statement, release func(), err error) {
 	if c == nil {
 		return Parse(ctx, nil, d, text, args)
 	}
-	return Parse(ctx, exec.MemoryOf(ctx, c.Memory), d, text, args)
+	key := statementKey{d, text}
+	if k := c.kept.find(key); k == nil {
+		if st, release, err = Parse(ctx, exec.MemoryOf(ctx, c.Memory), d, text, args); err == nil {
+			c.kept.keep(key, st, args)
+		}
+	} else if st, release = k.Select(), func() {}; k.Select() == nil {
+		st, err = k.With(args)
+	}
+	if err != nil {
+		_, ended := c.Watch(ctx, "", text)
+		ended(0, err)
+	}
+	return st, release, err
 }

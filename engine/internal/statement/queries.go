@@ -47,6 +47,7 @@ func (c *Core) begin(ctx context.Context, text string, client *ClientFiles) (_ c
 	if err := c.Node.Refresh(); err != nil {
 		return nil, nil, asError(err)
 	}
+	exec.Begun()
 	r := &running{text: text}
 	if text != "" {
 		r.begun, r.client = time.Now(), "local"

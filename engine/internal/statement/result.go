@@ -35,10 +35,11 @@ type Result struct {
 	// none has.
 	Nested func(col int) bool
 
-	Batches Batches           // the rows; nil if there are no more
-	Refine  func(error) error // puts an error of Batches into the user's words; may be nil
-	End     func()            // called once, when the statement is over; may be nil
-	err     error
+	Batches  Batches           // the rows; nil if there are no more
+	Refine   func(error) error // puts an error of Batches into the user's words; may be nil
+	End      func()            // called once, when the statement is over; may be nil
+	err      error
+	returned int64 // rows
 }
 
 // Batches is the source of rows: a running plan, or a connection.
@@ -57,6 +58,7 @@ func (r *Result) Next() *vector.Batch {
 	}
 	b, err := r.Batches.Next()
 	if err == nil {
+		r.returned += int64(b.Len())
 		return b
 	}
 	if err != io.EOF { // a wrapped one is an error of the user's program

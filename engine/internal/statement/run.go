@@ -33,10 +33,14 @@ func (s *Tables) plan(ctx context.Context, build Build) (n plan.Node, err error)
 }
 
 // dataFrame is what SHOW QUERIES shows for a plan that does not come from SQL.
-const dataFrame = "a DataFrame"
+const dataFrame, dataFrameKind = "a DataFrame", "DataFrame"
 
 // Collect runs a plan and returns its rows.
-func (c *Core) Collect(ctx context.Context, build Build) (result *Result, err error) {
+func (c *Core) Collect(ctx context.Context, build Build) (*Result, error) {
+	return c.watched(ctx, dataFrameKind, dataFrame, func(ctx context.Context) (*Result, error) { return c.collect(ctx, build) })
+}
+
+func (c *Core) collect(ctx context.Context, build Build) (result *Result, err error) {
 	ctx, end, err := c.begin(ctx, dataFrame, nil)
 	if err != nil {
 		return nil, err
@@ -60,13 +64,13 @@ func (c *Core) Collect(ctx context.Context, build Build) (result *Result, err er
 	if err != nil {
 		return nil, c.refine(ctx, err)
 	}
-	result = c.start(ctx, n, tables, end)
-	result.Kinds = kinds
-	return result, nil
+	return c.start(ctx, n, kinds, tables, end), nil
 }
 
 // Do calls f with an optimized plan that is not yet cut for several nodes.
-func (c *Core) Do(ctx context.Context, build Build, f func(ctx context.Context, n plan.Node, kinds collate.Kinds) error) error {
+func (c *Core) Do(ctx context.Context, build Build, f func(ctx context.Context, n plan.Node, kinds collate.Kinds) error) (err error) {
+	ctx, ended := c.Watch(ctx, dataFrameKind, dataFrame)
+	defer func() { ended(0, err) }()
 	ctx, end, err := c.begin(ctx, dataFrame, nil)
 	if err != nil {
 		return err
@@ -90,12 +94,13 @@ func (c *Core) Do(ctx context.Context, build Build, f func(ctx context.Context, 
 
 // start runs a prepared plan. It calls end when the plan has stopped. The tables are released when
 // the Result is closed.
-func (c *Core) start(ctx context.Context, n plan.Node, tables *Tables, end func()) *Result {
+func (c *Core) start(ctx context.Context, n plan.Node, kinds collate.Kinds, tables *Tables, end func()) *Result {
 	o := c.Options(ctx)
 	ctx, stop := c.report(ctx, n, &o)
 	o.Done = func() { stop(); end() }
 	return &Result{
 		Columns: n.Fields(),
+		Kinds:   kinds,
 		Times:   c.times.Load(),
 		Nested:  func(col int) bool { return plan.Nested(n, col) },
 		Batches: exec.Start(ctx, n, o),

@@ -22,7 +22,11 @@ import (
 // Run runs a parsed statement of any kind. A query still runs while its rows are read. A statement
 // without rows is complete when Run returns. client is nil if the statement comes from this
 // process.
-func (c *Core) Run(ctx context.Context, st sql.Statement, text string, args []sql.Arg, client *ClientFiles) (result *Result, err error) {
+func (c *Core) Run(ctx context.Context, st sql.Statement, text string, args []sql.Arg, client *ClientFiles) (*Result, error) {
+	return c.watched(ctx, st.Kind(), text, func(ctx context.Context) (*Result, error) { return c.run(ctx, st, text, args, client) })
+}
+
+func (c *Core) run(ctx context.Context, st sql.Statement, text string, args []sql.Arg, client *ClientFiles) (result *Result, err error) {
 	ctx, end, err := c.begin(ctx, text, client)
 	if err != nil {
 		return nil, err
@@ -31,23 +35,6 @@ func (c *Core) Run(ctx context.Context, st sql.Statement, text string, args []sq
 		end()
 		return nil, err
 	}
-	start := time.Now()
-	defer func() {
-		if c.Ended == nil {
-			return
-		}
-		if err != nil || result == nil || result.Batches == nil {
-			c.Ended(text, time.Since(start), err)
-			return
-		}
-		release := result.End
-		result.End = func() {
-			if release != nil {
-				release()
-			}
-			c.Ended(text, time.Since(start), result.err)
-		}
-	}()
 	late := new(warnings)
 	ctx = context.WithValue(ctx, warningsKey{}, late)
 	s := &statement{Core: c, ctx: ctx, text: text, args: args, tables: c.newTables(), end: end, client: client}
@@ -122,6 +109,13 @@ func (c *Core) Fields(ctx context.Context, text string, args []sql.Arg) (*Result
 	}
 	switch st := st.(type) {
 	case *sql.Select:
+		if k, ok := st.Kept.(*keptStatement); ok {
+			with, err := k.With(args)
+			if err != nil {
+				return nil, err
+			}
+			st = with.(*sql.Select)
+		}
 		return c.selected(ctx, st, args)
 	case *sql.Summarize:
 		return &Result{Columns: summaryFields()}, nil
@@ -179,6 +173,9 @@ type statement struct {
 
 func (s *statement) run(st sql.Statement) (*Result, error) {
 	if q, ok := st.(*sql.Select); ok {
+		if k, ok := q.Kept.(*keptStatement); ok {
+			return s.runKept(k)
+		}
 		n, err := s.written(q.Query)
 		if err != nil {
 			return nil, err
@@ -321,12 +318,20 @@ const manyPairs = 1e10
 
 // written returns the plan of a query as it was written.
 func (s *statement) written(q *sql.Query) (plan.Node, error) {
-	b, err := s.bindTables(q)
+	b, err := s.bindWarning(q)
 	if err != nil {
 		return nil, err
 	}
-	s.warnings = append(append(s.warnings, b.Warnings...), s.tables.warnings...)
 	return b.Plan, nil
+}
+
+// bindWarning is bindTables, and adds the warnings to those of s.
+func (s *statement) bindWarning(q *sql.Query) (*sql.Bound, error) {
+	b, err := s.bindTables(q)
+	if err == nil {
+		s.warnings = append(append(s.warnings, b.Warnings...), s.tables.warnings...)
+	}
+	return b, err
 }
 
 // bind returns the prepared plan of a query.
@@ -340,6 +345,15 @@ func (s *statement) bind(q *sql.Query) (plan.Node, error) {
 
 // finish prepares a bound plan.
 func (s *statement) finish(n plan.Node) (plan.Node, error) {
+	n, err := s.optimized(n)
+	if err != nil {
+		return nil, err
+	}
+	return s.Split(n)
+}
+
+// optimized does what finish does, but does not cut the plan.
+func (s *statement) optimized(n plan.Node) (plan.Node, error) {
 	n, err := s.optimize(s.ctx, n, s.tables)
 	if err != nil {
 		return nil, err
@@ -347,7 +361,7 @@ func (s *statement) finish(n plan.Node) (plan.Node, error) {
 	if rows := plan.CrossRows(n); rows > manyPairs {
 		s.warnings = append(s.warnings, fmt.Sprintf("a join without a condition makes about %.2g rows: is an ON missing?", rows))
 	}
-	return s.Split(n)
+	return n, nil
 }
 
 // query runs q for a statement that uses its rows.
@@ -361,15 +375,23 @@ func (s *statement) query(q *sql.Query) (*Result, error) {
 
 // rowsOf runs a bound plan. It calls end when the rows are computed.
 func (s *statement) rowsOf(bound plan.Node, end func()) (*Result, error) {
-	n, err := bound, error(nil)
-	if _, whole := bound.(*plan.Scan); !whole {
-		if n, err = s.finish(bound); err != nil {
-			return nil, err
-		}
+	if _, whole := bound.(*plan.Scan); whole {
+		return s.start(s.ctx, bound, plan.Kinds(bound), s.tables, end), nil
 	}
-	r := s.start(s.ctx, n, s.tables, end)
-	r.Kinds = plan.Kinds(bound)
-	return r, nil
+	n, err := s.optimized(bound)
+	if err != nil {
+		return nil, err
+	}
+	return s.startSplit(n, plan.Kinds(bound), end)
+}
+
+// startSplit cuts an optimized plan for several nodes, and runs it.
+func (s *statement) startSplit(n plan.Node, kinds collate.Kinds, end func()) (*Result, error) {
+	n, err := s.Split(n)
+	if err != nil {
+		return nil, err
+	}
+	return s.start(s.ctx, n, kinds, s.tables, end), nil
 }
 
 func (s *statement) loadFile(st *sql.Load) (*Result, error) {

@@ -33,6 +33,7 @@ func (c *Core) newStep(ctx context.Context, n plan.Node, tables *Tables) (*step,
 
 // addStep returns the step for a prepared plan.
 func (s *Tables) addStep(n plan.Node) *step {
+	s.unsteady = true
 	st := &step{name: fmt.Sprint("step ", len(s.steps)+1), plan: n}
 	if s.explains {
 		st.stats, st.trace, s.steps = &exec.Stats{}, s.core.Trace(), append(s.steps, st)

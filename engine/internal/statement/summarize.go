@@ -62,7 +62,7 @@ func (s *statement) summarize(st *sql.Summarize) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := s.start(s.ctx, n, s.tables, func() {})
+	r := s.start(s.ctx, n, nil, s.tables, func() {})
 	defer r.Close()
 	b := r.Next()
 	if b == nil {

@@ -29,6 +29,9 @@ type Tables struct {
 	named  map[string]heldTable
 	held   []heldTable
 
+	asked    []askedTable
+	unsteady bool // the plan depends on more than these tables: on files, steps or what is missing
+
 	surveys map[string]*survey // those in named
 	chosen  map[string]fileSet // the files that the query needs, by their key in named
 
@@ -44,6 +47,12 @@ type Tables struct {
 	warnings []string // about what was lost when files were read
 }
 
+// askedTable is a table of the engine, with the name that the statement has for it.
+type askedTable struct {
+	name  string
+	table *cluster.Table
+}
+
 // heldTable is a table that a statement reads.
 type heldTable interface {
 	plan.Table
@@ -51,12 +60,22 @@ type heldTable interface {
 	Release() error
 }
 
-func (c *Core) newTables() *Tables {
-	return &Tables{core: c, named: map[string]heldTable{}, chosen: map[string]fileSet{}}
-}
+func (c *Core) newTables() *Tables { return &Tables{core: c, named: map[string]heldTable{}} }
 
 // Table returns a table of the engine.
 func (s *Tables) Table(ctx context.Context, name string) (plan.Table, error) {
+	t, err := s.table(ctx, name)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err != nil {
+		s.unsteady = true
+		return nil, err
+	}
+	s.asked = append(s.asked, askedTable{name, t.(*cluster.Table)})
+	return t, nil
+}
+
+func (s *Tables) table(ctx context.Context, name string) (plan.Table, error) {
 	now := s.now()
 	name, err := nameIn(now, name)
 	if err != nil {
@@ -101,7 +120,7 @@ func (s *Tables) lookUp(f func() error) error {
 				t.Release()
 			}
 		}
-		s.moment, s.past = nil, false
+		s.moment, s.past, s.asked = nil, false, nil
 		s.mu.Unlock()
 	}
 }
@@ -160,6 +179,7 @@ func (s *Tables) File(ctx context.Context, path string, o *sor.Options) (_ plan.
 	if s.noFiles != nil {
 		return nil, fmt.Errorf("file %s: %w", path, s.noFiles)
 	}
+	s.unsteady = true
 	key := "file " + path + fileSet{how: o}.options()
 	return s.lookup(key, func() (heldTable, error) {
 		if err := elsewhere.Find(ctx, path); err != nil {
@@ -225,7 +245,10 @@ func (s *Tables) hold(t heldTable) {
 }
 
 // Names returns the names of all tables of the engine.
-func (s *Tables) Names() []string { return s.now().Tables() }
+func (s *Tables) Names() []string {
+	s.unsteady = true
+	return s.now().Tables()
+}
 
 func (s *Tables) release() {
 	s.mu.Lock()

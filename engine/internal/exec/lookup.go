@@ -1,0 +1,245 @@
+package exec
+
+import (
+	"context"
+	"errors"
+	"math"
+	"math/bits"
+	"slices"
+	"sync"
+	"unsafe"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/kernel"
+)
+
+// Lookup runs a template that finds a few rows by a key, such as SELECT … WHERE id = ?, in the
+// goroutine of its caller. Workers and their buffers would cost ten times as much. Any number of
+// goroutines may use a Lookup.
+type Lookup struct {
+	scan    *plan.Scan
+	key     int         // a column of the scan
+	value   plan.Expr   // that it must equal: a Const or a Param
+	rest    plan.Expr   // of the filter, or nil
+	exprs   []plan.Expr // of the result
+	limit   int64
+	workers sync.Pool
+}
+
+// A Lookup leaves a query to the workers if it goes beyond one of these.
+const (
+	lookupSearched = 1 << 21   // rows
+	lookupFound    = 256       // rows
+	lookupText     = 256 << 10 // bytes that functions make for the rows of a chunk
+)
+
+// ErrNoLookup means that a query is too large for its Lookup.
+var ErrNoLookup = errors.New("exec: too many rows for a lookup")
+
+// NewLookup returns the Lookup for a template, or nil if it has another shape.
+func NewLookup(n plan.Node) *Lookup {
+	l := &Lookup{limit: math.MaxInt64}
+	for l.scan == nil {
+		switch at := n.(type) {
+		case *plan.Scan:
+			l.scan = at
+		case *plan.Limit:
+			if at.Offset > 0 || at.Limit < 0 {
+				return nil
+			}
+			l.limit, n = min(l.limit, at.Limit), at.Input
+		case *plan.Project:
+			if l.exprs != nil || len(at.Exprs) == 0 {
+				return nil
+			}
+			l.exprs, n = at.Exprs, at.Input
+		default:
+			return nil
+		}
+	}
+	if l.exprs == nil {
+		l.exprs = plan.ColumnsOf(l.scan)
+	}
+	conds := plan.Conjuncts(l.scan.Filter)
+	for i, cond := range conds {
+		if l.key, l.value = keyOf(cond); l.value != nil {
+			l.rest = plan.And(slices.Delete(slices.Clone(conds), i, i+1)...)
+			return l
+		}
+	}
+	return nil
+}
+
+// keyOf returns the sides of a condition such as id = 7. value is nil for other conditions.
+func keyOf(cond plan.Expr) (key int, value plan.Expr) {
+	call, ok := cond.(*plan.Call)
+	if !ok || call.Func.Name != "=" {
+		return 0, nil
+	}
+	for i, x := range call.Args {
+		if c, ok := x.(*plan.Column); ok && (c.T == column.Int || c.T == column.String) {
+			switch value := call.Args[1-i].(type) {
+			case *plan.Const, *plan.Param:
+				return c.Index, value
+			}
+		}
+	}
+	return 0, nil
+}
+
+// lookupWorker has the memory of one run of a Lookup, for the next.
+type lookupWorker struct {
+	rows   []int32
+	arrays []*column.Array
+	batch  vector.Batch
+	exprs  []*eval.Evaluator
+}
+
+// Run returns the rows for a table and the values of the Params. After an error, the plan must run
+// as any other: it may be ErrNoLookup, or one that workers avoid.
+func (l *Lookup) Run(ctx context.Context, t plan.Table, values []column.Value) (result []*vector.Batch, err error) {
+	var key column.Value
+	if p, ok := l.value.(*plan.Param); ok {
+		key = values[p.Index]
+	} else {
+		key = l.value.(*plan.Const).Value
+	}
+	w, _ := l.workers.Get().(*lookupWorker)
+	if w == nil {
+		w = &lookupWorker{arrays: make([]*column.Array, len(l.scan.Cols)), exprs: make([]*eval.Evaluator, len(l.exprs))}
+	}
+	scan := *l.scan
+	scan.Table = t
+	left, searched, found := l.limit, 0, 0
+	for chunk, chunks := 0, t.Chunks(); chunk < chunks && left > 0 && key.Valid; chunk++ {
+		if _, listed := slices.BinarySearch(scan.Chunks, chunk); !listed && scan.Chunks != nil {
+			continue
+		}
+		if s := scan.Stats(chunk, l.key); s.Min.Valid && key.Compare(s.Min) < 0 || s.Max.Valid && key.Compare(s.Max) > 0 {
+			continue
+		}
+		if searched += t.ChunkRows(chunk); searched > lookupSearched {
+			return nil, ErrNoLookup
+		}
+		keys, err := scan.Column(ctx, chunk, l.key)
+		if err != nil {
+			return nil, err
+		}
+		w.rows = equalRows(w.rows[:0], keys, key)
+		if found += len(w.rows); found > lookupFound {
+			return nil, ErrNoLookup
+		}
+		if len(w.rows) == 0 {
+			continue
+		}
+		for i := range w.arrays {
+			if w.arrays[i], err = scan.Column(ctx, chunk, i); err != nil {
+				return nil, err
+			}
+		}
+		b, err := l.result(w, values, left)
+		if err != nil {
+			return nil, err
+		}
+		if b != nil {
+			result, left = append(result, b), left-int64(b.Len())
+		}
+	}
+	l.workers.Put(w)
+	return result, nil
+}
+
+// result returns up to most of the rows that w has found in a chunk, or nil if none passes.
+func (l *Lookup) result(w *lookupWorker, values []column.Value, most int64) (*vector.Batch, error) {
+	b := &w.batch
+	b.SetWindow(w.arrays, 0, w.arrays[0].N)
+	b.Select(w.rows)
+	b.Within(vector.ShortRoom(lookupText))
+	if l.rest != nil {
+		rows, err := eval.New(plan.FillExpr(l.rest, values)).Filter(b)
+		if err != nil || len(rows) == 0 {
+			return nil, err
+		}
+		b.Select(rows)
+	}
+	if int64(b.Len()) > most {
+		b.Select(vector.Range(0, int(most)))
+	}
+	cols := make([]*vector.Vec, len(l.exprs))
+	for i, e := range l.exprs {
+		if c, ok := e.(*plan.Column); ok {
+			cols[i] = b.Take(c.Index)
+			continue
+		}
+		if w.exprs[i] == nil {
+			w.exprs[i] = eval.New(e)
+		}
+		v, err := w.exprs[i].Eval(b)
+		if err != nil {
+			return nil, err
+		}
+		cols[i] = v.Clone()
+	}
+	return vector.NewBatch(b.Len(), cols), nil
+}
+
+// equalRows appends the rows of a that equal key. It stops when they are more than lookupFound.
+func equalRows(rows []int32, a *column.Array, key column.Value) []int32 {
+	x := key.Int
+	if a.Dict != nil && a.Layout != column.Plain {
+		code, ok := a.Dict.Find(key.Str)
+		if x = int64(code); !ok {
+			return rows
+		}
+	}
+	switch a.Layout {
+	case column.Int8:
+		return equalIn[uint8](rows, a, a.I8, x)
+	case column.Int16:
+		return equalIn[uint16](rows, a, a.I16, x)
+	case column.Int32:
+		return equalIn[uint32](rows, a, a.I32, x)
+	case column.Int64:
+		return equalIn[uint64](rows, a, a.I64, x)
+	case column.Code8:
+		return equalIn[uint8](rows, a, a.C8, x)
+	case column.Code16:
+		return equalIn[uint16](rows, a, a.C16, x)
+	case column.Code32:
+		return equalIn[uint32](rows, a, a.C32, x)
+	}
+	for i := 0; i < a.N && len(rows) <= lookupFound; i++ {
+		if string(a.Data[a.Off[i]:a.Off[i+1]]) == key.Str && !a.IsNull(i) {
+			rows = append(rows, int32(i))
+		}
+	}
+	return rows
+}
+
+// equalIn is equalRows for the numbers of a. U has the size of T.
+func equalIn[U kernel.Unsigned, T kernel.Integer](rows []int32, a *column.Array, numbers []T, x int64) []int32 {
+	if int64(T(x)) != x {
+		return rows
+	}
+	all := unsafe.Slice((*U)(unsafe.Pointer(unsafe.SliceData(numbers))), len(numbers))
+	var mask [128]uint64
+	for lo := 0; lo < len(all) && len(rows) <= lookupFound; lo += 64 * len(mask) {
+		block := all[lo:min(lo+64*len(mask), len(all))]
+		m := mask[:(len(block)+63)/64]
+		for i := range m {
+			m[i] = math.MaxUint64
+		}
+		kernel.Within(m, block, U(x), 0, true)
+		for i, word := range m {
+			for ; word != 0; word &= word - 1 {
+				if row := lo + 64*i + bits.TrailingZeros64(word); row < len(all) && !a.IsNull(row) {
+					rows = append(rows, int32(row))
+				}
+			}
+		}
+	}
+	return rows
+}

@@ -1,0 +1,171 @@
+package load
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// Small additions to a table that wait at the same time become one. So they share its file, its
+// syncs and its messages, and succeed or fail together.
+
+// Limits of the additions that commit together.
+const (
+	smallRows    = 2048    // of each
+	smallText    = 1 << 20 // bytes of each
+	mostTogether = 256
+)
+
+// queues has the commits that wait for each table, by its id. A table is listed while one of its
+// commits runs.
+type queues struct {
+	mu      sync.Mutex
+	waiting map[string][]*waitingCommit
+}
+
+// waitingCommit is a Writer that waits for its turn, or until another has committed its rows.
+type waitingCommit struct {
+	*Writer
+	ctx    context.Context
+	arrays []*column.Array
+	dicts  []*column.Dict
+	woken  chan struct{}
+	leads  bool // set before woken is closed, as err is
+	err    error
+}
+
+// isSmall reports whether t is an addition that may commit with others.
+func (t *Writer) isSmall() bool {
+	text := 0
+	for _, b := range t.builders {
+		text += b.TextLen()
+	}
+	return t.w.Of() != "" && len(t.builders) > 0 && t.chunk == 0 && text <= smallText && t.builders[0].Len() > 0 && t.builders[0].Len() <= smallRows
+}
+
+// commitTogether commits the rows of t, and maybe those of others.
+func (t *Writer) commitTogether(ctx context.Context) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	me, table, q := &waitingCommit{Writer: t, ctx: ctx, arrays: t.finish(), woken: make(chan struct{})}, t.w.Of(), t.queues
+	me.dicts = t.dictionaries()
+	for i, d := range me.dicts {
+		if a := me.arrays[i]; a.Layout >= column.Code8 && a.Layout <= column.Code32 {
+			a.Dict = d
+		}
+	}
+	if q.add(table, me) {
+		select {
+		case <-me.woken:
+		case <-ctx.Done():
+			if q.remove(table, me) {
+				return ctx.Err()
+			}
+			<-me.woken // its rows are on their way
+		}
+	}
+	if me.leads {
+		others := q.take(table)
+		me.err = task.Run(func() error { return me.lead(others) })
+		for _, o := range others {
+			o.err = me.err
+			close(o.woken)
+		}
+		q.pass(table)
+	}
+	_ = t.w.Abort() // of a Writer that has not led: it has stored nothing
+	if me.err == nil {
+		t.Warnings = oddTexts(t.w, t.fields, 1, func(_, col int) column.Stats { return me.arrays[col].Stats })
+	}
+	return me.err
+}
+
+// lead commits the rows of c and of the others. It gives up only when none of them waits any more.
+func (c *waitingCommit) lead(others []*waitingCommit) error {
+	ctx, arrays, dicts := c.ctx, c.arrays, c.dicts
+	if len(others) > 0 {
+		all := append([]*waitingCommit{c}, others...)
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithCancel(context.WithoutCancel(ctx))
+		defer cancel()
+		var gone atomic.Int64
+		for _, o := range all {
+			defer context.AfterFunc(o.ctx, func() {
+				if gone.Add(1) == int64(len(all)) {
+					cancel()
+				}
+			})()
+			for col, a := range o.arrays {
+				for row := range a.N {
+					c.builders[col].Append(a.Value(row))
+				}
+			}
+		}
+		arrays = c.finish()
+		dicts = c.dictionaries()
+	}
+	if err := c.w.Write(ctx, 0, arrays); err != nil {
+		return err
+	}
+	table, err := c.w.Commit(ctx, c.fields, dicts)
+	if err != nil {
+		return err
+	}
+	return table.Release()
+}
+
+// add reports whether c must wait. If not, it leads.
+func (q *queues) add(table string, c *waitingCommit) (waits bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.waiting == nil {
+		q.waiting = map[string][]*waitingCommit{}
+	}
+	others, waits := q.waiting[table]
+	if c.leads = !waits; waits {
+		others = append(others, c)
+	}
+	q.waiting[table] = others
+	return waits
+}
+
+// remove reports whether c was still waiting.
+func (q *queues) remove(table string, c *waitingCommit) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	i := slices.Index(q.waiting[table], c)
+	if i >= 0 {
+		q.waiting[table] = slices.Delete(q.waiting[table], i, i+1)
+	}
+	return i >= 0
+}
+
+// take returns the first commits that wait, for the one that leads.
+func (q *queues) take(table string) []*waitingCommit {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	all, n := q.waiting[table], 0
+	for rows := 0; n < min(len(all), mostTogether) && rows < column.ChunkRows/2; n++ {
+		rows += all[n].arrays[0].N
+	}
+	q.waiting[table] = all[n:]
+	return all[:n:n]
+}
+
+// pass lets the next commit lead.
+func (q *queues) pass(table string) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	all := q.waiting[table]
+	if len(all) == 0 {
+		delete(q.waiting, table)
+		return
+	}
+	q.waiting[table], all[0].leads = all[1:], true
+	close(all[0].woken)
+}

@@ -1,0 +1,102 @@
+package plan
+
+import (
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// A template is an optimized plan that is kept for later statements. A Slot stands for each of its
+// tables, so that it keeps none alive, and a Param for each value that may change.
+
+// Slot stands for one of the tables that Fill gets.
+type Slot struct {
+	Pending
+	Index int
+}
+
+// WithParams returns a bound plan with a Param in place of each of the constants, which have the
+// index of their values. It returns nil unless the same plan is right and good for all values of
+// their types: it must read one table, and only compare the constants in its filters.
+func WithParams(n Node, constants map[*Const]int) Node {
+	replaced := map[*Const]bool{}
+	param := func(e Expr) Expr {
+		call, ok := e.(*Call)
+		if !ok || flipped[call.Func.Name] == "" || len(call.Args) != 2 {
+			return e
+		}
+		for i, x := range call.Args {
+			c, _ := x.(*Const)
+			index, isArg := constants[c]
+			other := call.Args[1-i]
+			if _, both := other.(*Const); isArg && !both && c.Value.Valid && CommonKind(c, other) == (collate.Kind{}) {
+				args := []Expr{other, other}
+				args[i], replaced[c] = &Param{Index: index, Name: "?", T: c.Type()}, true
+				return withChildren(call, args)
+			}
+		}
+		return e
+	}
+	fits := true
+	n = Transform(n, func(n Node) Node {
+		if _, ok := n.(*Filter); ok {
+			n = MapExprs(n, func(e Expr) Expr { return rewrite(e, param) })
+		}
+		limit, _ := n.(*Limit)
+		fits = fits && len(n.Inputs()) < 2 && Subqueries(n) == nil && (limit == nil || limit.Percent == 0)
+		for _, e := range Exprs(n) {
+			fits = fits && !anyPart(e, func(e Expr) bool {
+				c, _ := e.(*Const)
+				_, left := constants[c]
+				return left
+			})
+		}
+		return n
+	})
+	if !fits || len(replaced) < len(constants) {
+		return nil
+	}
+	return n
+}
+
+// Template returns an optimized plan as a template. index returns the number of a table.
+func Template(n Node, index func(Table) int) Node {
+	return Transform(n, func(n Node) Node {
+		s, ok := n.(*Scan)
+		if !ok {
+			return n
+		}
+		c := *s
+		c.Table = &Slot{Pending{Title: s.Table.Name(), Schema: s.Table.Fields()}, index(s.Table)}
+		return &c
+	})
+}
+
+// Fill returns a plan that can run. The tables must have the rows of those that the template was
+// made for. values are those of its Params.
+func Fill(template Node, tables []Table, values []column.Value) Node {
+	n := Transform(template, func(n Node) Node {
+		if s, ok := n.(*Scan); ok {
+			c := *s
+			c.Table = tables[s.Table.(*Slot).Index]
+			n = &c
+		}
+		if len(values) == 0 {
+			return n
+		}
+		return MapExprs(n, func(e Expr) Expr { return FillExpr(e, values) })
+	})
+	if len(values) == 0 {
+		return n
+	}
+	return AnswerFromStats(DropEmpty(PruneChunks(SimplifyAll(n))))
+}
+
+// FillExpr returns e with values in place of its Params.
+func FillExpr(e Expr, values []column.Value) Expr {
+	return rewrite(e, func(e Expr) Expr {
+		if p, ok := e.(*Param); ok {
+			return &Const{Value: values[p.Index]}
+		}
+		return e
+	})
+}

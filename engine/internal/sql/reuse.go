@@ -1,0 +1,76 @@
+package sql
+
+import "github.com/eau2db/eau2/engine/internal/plan"
+
+// Reusable is a parsed query or INSERT that can run any number of times, with other values of its
+// parameters. Any number of goroutines may use it.
+type Reusable struct{ st Statement }
+
+// Reuse returns st without its values. ok is false for other kinds of statements, and if a value
+// had a say in how st was parsed.
+func Reuse(st Statement) (r Reusable, ok bool) {
+	q := queryOf(st)
+	if q == nil || q.parsedArgs || q.origin != "" && len(q.args) > 0 {
+		return r, false
+	}
+	return Reusable{withSource(st, func(s *source) { s.args, s.given = nil, nil })}, true
+}
+
+// With returns the statement as ParseWithin returns it for these values.
+func (r Reusable) With(args []Arg) (Statement, error) {
+	assigned, err := queryOf(r.st).assign(args)
+	if err != nil {
+		return nil, err
+	}
+	return withSource(r.st, func(s *source) { s.args = assigned }), nil
+}
+
+// Select returns the statement without values if it is a query, and else nil. It is always the same.
+func (r Reusable) Select() *Select {
+	s, _ := r.st.(*Select)
+	return s
+}
+
+func queryOf(st Statement) *Query {
+	switch st := st.(type) {
+	case *Select:
+		return st.Query
+	case *Insert:
+		if st.Values != nil {
+			return st.Values.query
+		}
+		return st.Query
+	}
+	return nil
+}
+
+// withSource returns a copy of a query or INSERT, with a source of its own that change has changed.
+func withSource(st Statement, change func(*source)) Statement {
+	q := *queryOf(st)
+	s := *q.source
+	q.source = &s
+	change(&s)
+	old, ok := st.(*Insert)
+	if !ok {
+		return &Select{Query: &q}
+	}
+	insert := *old
+	if old.Values != nil {
+		insert.Values = &Values{query: &q, rows: old.Values.rows}
+	} else {
+		insert.Query = &q
+	}
+	return &insert
+}
+
+// argConstants returns Bound.Args.
+func (b *binder) argConstants() map[*plan.Const]int {
+	of, seen := map[*plan.Const]int{}, map[int]bool{}
+	for c, tok := range b.fromArgs {
+		of[c], seen[tok] = b.params[tok].index, true
+	}
+	if len(seen) < len(b.params) {
+		return nil
+	}
+	return of
+}

@@ -1,0 +1,227 @@
+package statement
+
+import (
+	"io"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// Statements that come again are not parsed again, and queries keep their plans. Nobody tells a plan
+// that it is stale: it names the versions of its tables, and each use compares them.
+
+// Limits of the statements that are kept, in bytes of their texts.
+const (
+	keptText  = 32 << 10
+	keptTexts = 256 << 10
+	leastText = 256 // that a statement counts for
+)
+
+// keptStatements has the statements that were parsed last.
+type keptStatements struct {
+	mu    sync.RWMutex
+	all   map[statementKey]*keptStatement
+	bytes int
+}
+
+type statementKey struct {
+	dialect sql.Dialect
+	text    string
+}
+
+func (k statementKey) bytes() int { return max(len(k.text), leastText) }
+
+// keptStatement is a parsed statement.
+type keptStatement struct {
+	sql.Reusable
+	template atomic.Pointer[template]
+}
+
+func (k *keptStatements) find(key statementKey) *keptStatement {
+	k.mu.RLock()
+	defer k.mu.RUnlock()
+	return k.all[key]
+}
+
+// keep keeps a statement if that is possible and may pay. It drops others at random.
+func (k *keptStatements) keep(key statementKey, st sql.Statement, args []sql.Arg) {
+	if _, inserts := st.(*sql.Insert); len(key.text) > keptText || inserts && len(args) == 0 {
+		return
+	}
+	r, ok := sql.Reuse(st)
+	if !ok {
+		return
+	}
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.all[key] != nil {
+		return
+	}
+	if k.all == nil {
+		k.all = map[statementKey]*keptStatement{}
+	}
+	k.bytes += key.bytes()
+	for old := range k.all {
+		if k.bytes <= keptTexts {
+			break
+		}
+		k.bytes -= old.bytes()
+		delete(k.all, old)
+	}
+	k.all[key] = &keptStatement{Reusable: r}
+	if q := r.Select(); q != nil {
+		q.Kept = k.all[key]
+	}
+}
+
+// template is the plan of a query for some versions of its tables.
+type template struct {
+	plan     plan.Node
+	lookup   *exec.Lookup // nil if the plan has another shape
+	tables   []tableVersion
+	args     []argType
+	fields   []column.Field
+	kinds    collate.Kinds
+	warnings []string
+}
+
+// tableVersion is all that a plan assumes about a table or view.
+type tableVersion struct {
+	name, id  string // the name as the query has it
+	onlyTexts bool
+}
+
+func versionOf(name string, t *cluster.Table) tableVersion {
+	return tableVersion{name, t.ID(), t.OnlyTexts()}
+}
+
+// argType is all that a plan assumes about the value of a parameter.
+type argType struct {
+	name  string
+	typ   column.Type
+	plain bool // it is one value without a kind, and not NULL
+}
+
+func typeOf(a sql.Arg) argType {
+	return argType{a.Name, a.Value.Type, a.Value.Valid && a.Kind == collate.Kind{} && a.Set == nil && a.List == nil}
+}
+
+// runKept runs a query that has come before.
+func (s *statement) runKept(k *keptStatement) (*Result, error) {
+	if t := k.template.Load(); t != nil {
+		if tables := s.tablesOf(t); tables != nil {
+			return s.runTemplate(t, tables)
+		}
+		s.tables.asked = nil
+	}
+	st, err := k.With(s.args)
+	if err != nil {
+		return nil, err
+	}
+	b, err := s.bindWarning(st.(*sql.Select).Query)
+	if err != nil {
+		return nil, err
+	}
+	var n plan.Node
+	switch _, whole := b.Plan.(*plan.Scan); {
+	case whole, b.Varies, b.Args == nil, s.tables.unsteady, s.Optimize != nil:
+	case len(s.args) == 0:
+		if n, err = s.optimized(b.Plan); err != nil {
+			return nil, err
+		}
+		if s.tables.unsteady { // it has the results of steps
+			return s.startSplit(n, plan.Kinds(b.Plan), s.end)
+		}
+	default:
+		if n = plan.WithParams(b.Plan, b.Args); n != nil {
+			n = plan.Optimize(fold(s.ctx, n))
+		}
+	}
+	if n == nil || s.ctx.Err() != nil {
+		return s.rowsOf(b.Plan, s.end)
+	}
+	t, tables := s.newTemplate(n, plan.Kinds(b.Plan))
+	k.template.Store(t)
+	return s.runTemplate(t, tables)
+}
+
+// newTemplate returns an optimized plan of s as a template, and its tables. It takes over the
+// warnings of s.
+func (s *statement) newTemplate(n plan.Node, kinds collate.Kinds) (t *template, tables []plan.Table) {
+	t = &template{fields: n.Fields(), kinds: kinds, warnings: s.warnings}
+	s.warnings = nil
+	for _, a := range s.tables.asked {
+		t.tables, tables = append(t.tables, versionOf(a.name, a.table)), append(tables, a.table)
+	}
+	for _, a := range s.args {
+		t.args = append(t.args, typeOf(a))
+	}
+	t.plan = plan.Template(n, func(table plan.Table) int { return slices.Index(tables, table) })
+	if len(tables) == 1 {
+		t.lookup = exec.NewLookup(t.plan)
+	}
+	return t, tables
+}
+
+// tablesOf returns the tables for a template, or nil if it is not right for s.
+func (s *statement) tablesOf(t *template) []plan.Table {
+	if !slices.EqualFunc(t.args, s.args, func(t argType, a sql.Arg) bool { return t == typeOf(a) }) {
+		return nil
+	}
+	tables := make([]plan.Table, len(t.tables))
+	for i, v := range t.tables {
+		table, err := s.tables.Table(s.ctx, v.name)
+		if err != nil || versionOf(v.name, table.(*cluster.Table)) != v {
+			return nil
+		}
+		tables[i] = table
+	}
+	return tables
+}
+
+// runTemplate runs a template with the values of s.
+func (s *statement) runTemplate(t *template, tables []plan.Table) (*Result, error) {
+	s.warnings = append(s.warnings, t.warnings...)
+	values := make([]column.Value, len(s.args))
+	for i, a := range s.args {
+		values[i] = a.Value
+	}
+	if t.lookup != nil && !tables[0].(*cluster.Table).Shared() {
+		var found []*vector.Batch
+		err := task.Run(func() (err error) {
+			found, err = t.lookup.Run(s.ctx, tables[0], values)
+			return err
+		})
+		if err == nil {
+			s.end()
+			return &Result{
+				Columns: slices.Clone(t.fields), Kinds: t.kinds, Times: s.times.Load(), Batches: (*batchList)(&found), End: s.tables.release,
+				Nested: func(col int) bool { return plan.Nested(plan.Fill(t.plan, tables, nil), col) },
+			}, nil
+		}
+	}
+	return s.startSplit(plan.Fill(t.plan, tables, values), t.kinds, s.end)
+}
+
+// batchList is Batches that are all there.
+type batchList []*vector.Batch
+
+func (l *batchList) Next() (*vector.Batch, error) {
+	if len(*l) == 0 {
+		return nil, io.EOF
+	}
+	b := (*l)[0]
+	*l = (*l)[1:]
+	return b, nil
+}
+
+func (l *batchList) Close() error { return nil }
