@@ -104,6 +104,27 @@ func TestLongTextsStayWithinTheBudget(t *testing.T) {
 	}
 }
 
+// The columns of a directory are unpacked for their readers. An operator that refers to them keeps
+// them in memory.
+func TestUnpackedColumnsStayWithinTheBudget(t *testing.T) {
+	const budget = 96 << 20
+	dir := t.TempDir()
+	e := OpenEngine(t, Options{Dir: dir, Threads: 2, Memory: 1 << 30})
+	RowsOf(t, e, "CREATE TABLE t AS SELECT i, "+many(16, "i %% 1000 / 10 + %d AS c%[1]d")+", REPEAT('long ', 30) || i AS s FROM RANGE(1000000) r(i)")
+	e.Close()
+	e = OpenEngine(t, Options{Dir: dir, Threads: 2, Memory: budget})
+	before := heldWhile(func() {})
+	for _, q := range []string{
+		"SELECT " + many(16, "SUM(c%d * r)") + " FROM (SELECT *, RANK() OVER (PARTITION BY c0 ORDER BY i) r FROM t)",
+		"SELECT " + many(16, "c%d") + " FROM t ORDER BY c1, i DESC OFFSET 999999",
+		"SELECT s FROM t WHERE i % 100 = 0 ORDER BY s OFFSET 9999",
+	} {
+		if held := heldWhile(func() { RowsOf(t, e, q) }) - before; held > budget+budget/2 {
+			t.Errorf("%.60s: %d MB were held", q, held>>20)
+		}
+	}
+}
+
 // hostile makes statements that are deep or wide, whose texts are long, and whose operators keep
 // all rows. The columns of each query begin with an INT i and a STRING s.
 type hostile struct{ *rand.Rand }

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"context"
 	"runtime"
 	"sync/atomic"
 	"time"
@@ -18,24 +19,27 @@ func Begun() { begun.Add(1) }
 // turnTime is how long a worker runs at least before it steps aside.
 const turnTime = 300 * time.Microsecond
 
-// pacer decides when a worker steps aside.
-type pacer struct {
-	before uint64 // begun, when the query began
-	next   time.Time
+// paced is the context of a worker. Every long loop calls Err, which is where the worker steps aside.
+type paced struct {
+	context.Context
+	before uint64       // begun, when the query began
+	next   atomic.Int64 // the end of the turn, as the time since epoch; 0 before the first
 }
 
-// pace lets other goroutines run if the turn of the worker is over. The longer they take, the longer
-// is its next turn, so it keeps a share of its thread.
-func (p *pacer) pace() {
-	if begun.Load() == p.before {
-		return
+var epoch = time.Now()
+
+// Err first lets other goroutines run if the turn of the worker is over. The longer they take, the
+// longer is its next turn, so it keeps a share of its thread.
+func (p *paced) Err() error {
+	if begun.Load() != p.before {
+		switch now, next := time.Since(epoch), time.Duration(p.next.Load()); {
+		case next == 0:
+			p.next.Store(int64(now + turnTime))
+		case now > next:
+			runtime.Gosched()
+			back := time.Since(epoch)
+			p.next.Store(int64(back + max(turnTime, (back-now)/2)))
+		}
 	}
-	switch now := time.Now(); {
-	case p.next.IsZero():
-		p.next = now.Add(turnTime)
-	case now.After(p.next):
-		runtime.Gosched()
-		back := time.Now()
-		p.next = back.Add(max(turnTime, back.Sub(now)/2))
-	}
+	return p.Context.Err()
 }

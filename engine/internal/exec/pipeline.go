@@ -36,9 +36,9 @@ func (q *query) pipeline(src source, s sink) error {
 			if err != nil {
 				return err
 			}
-			pacer := &pacer{before: q.before}
+			ctx := &paced{Context: ctx, before: q.before}
 			for m := next.Add(1) - 1; m < morsels; m = next.Add(1) - 1 {
-				if err := readMorsel(ctx, src, sw, pacer, w, int(m), q.rows); err == errNoMorsel {
+				if err := readMorsel(ctx, src, sw, w, int(m), q.rows); err == errNoMorsel {
 					break
 				} else if err != nil {
 					return err
@@ -56,13 +56,13 @@ func (q *query) pipeline(src source, s sink) error {
 	if err := context.Cause(ctx); err != nil && !errors.Is(err, errStop) {
 		return cmp.Or(context.Cause(q.ctx), err)
 	}
-	if err := s.finish(q.ctx); err != nil {
+	if err := s.finish(&paced{Context: q.ctx, before: q.before}); err != nil {
 		return cmp.Or(context.Cause(q.ctx), err)
 	}
 	return nil
 }
 
-func readMorsel(ctx context.Context, src source, sw sinkWorker, p *pacer, w, m, rows int) error {
+func readMorsel(ctx context.Context, src source, sw sinkWorker, w, m, rows int) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
@@ -74,7 +74,6 @@ func readMorsel(ctx context.Context, src source, sw sinkWorker, p *pacer, w, m, 
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		p.pace()
 		b.Stop = stop
 		if !keep {
 			b.Seq = uint64(m)

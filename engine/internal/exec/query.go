@@ -22,7 +22,7 @@ type query struct {
 	cancel     context.CancelCauseFunc
 	opt        Options
 	threads    int
-	before     uint64          // see pacer
+	before     uint64          // see paced
 	rows       int             // rows of a batch; fewer than vector.Size for a large plan
 	background *sync.WaitGroup // goroutines besides the pipelines; they end with ctx
 

@@ -38,9 +38,7 @@ func (r *sortedRows) add(b *vector.Batch, keys []*vector.Vec) (bytes int64) {
 	for i := range p.arrays {
 		a, lo, sel, stored := b.Array(i)
 		if stored && sel == nil {
-			if p.arrays[i], p.lo = a, lo; a.Transient {
-				bytes += a.Size() * int64(p.n) / int64(a.N)
-			}
+			p.arrays[i], p.lo, bytes = a, lo, bytes+vector.KeptBytes(a, p.n)
 			continue
 		}
 		if p.vecs == nil {

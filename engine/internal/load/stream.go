@@ -17,12 +17,19 @@ import (
 // ErrMisled means that the first rows of a file have other types or kinds than all rows.
 var ErrMisled = errors.New("the first rows of the file are not like the others")
 
+// ErrFar means that a query needs more rows than Stream.Most.
+var ErrFar = errors.New("the rows are far from the start of the file")
+
+// streamRows is the number of rows in a chunk of a Stream. They are few, so that a LIMIT ends it soon.
+const streamRows = 1 << 14
+
 // Stream is a text file that a query reads without making a table of it.
 type Stream struct {
 	*Loader
 	From    Input
 	Options sor.Options
 	Head    *cluster.Table // its first rows, to which the query is bound
+	Most    int64          // rows to read, about; 0 for all
 
 	Report *sor.Report // of the last read that reached the end, or nil
 }
@@ -48,11 +55,15 @@ func (s *Stream) read(ctx context.Context, cols []int, emit func(number, rows in
 	defer in.Close()
 	o := s.textOptions(ctx, s.From, Options{Options: s.Options})
 	o.Restart = func() error { return ErrMisled }
+	o.ChunkRows = streamRows
 	o.Use = &sor.Use{Columns: cols, First: int(s.Head.Rows())}
 	seen := &seenChunks{Stream: s, cols: cols, stats: map[int][]column.Stats{}}
 	report, _, err := in.Read(ctx, o, func(c sor.Chunk) error {
 		if !seen.add(c) {
 			return ErrMisled
+		}
+		if s.Most > 0 && int64(c.Seq)*streamRows > s.Most {
+			return ErrFar
 		}
 		arrays := make([]*column.Array, len(cols))
 		for i, col := range cols {

@@ -29,11 +29,11 @@ type fileTables struct {
 
 // fileTable is a file that has been used as a table.
 type fileTable struct {
-	turn  chan struct{} // has one element while a statement looks for the table and reads the file
-	reads int
-	how   string      // the options of the last read
-	lost  *sor.Stamp  // the pipe, if reading it has failed
-	asked atomic.Bool // a query has read it without a table
+	turn     chan struct{} // has one element while a statement looks for the table and reads the file
+	reads    int
+	how      string      // the options of the last read
+	lost     *sor.Stamp  // the pipe, if reading it has failed
+	streamed atomic.Bool // see wasStreamed
 
 	kept *keptTable // nil if there is none; guarded by the mu of fileTables
 }

@@ -2,10 +2,12 @@ package statement
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -24,8 +26,7 @@ const shortHead = 256 << 10
 // bindTables binds q. If the first rows of a large file are all that q needs, only they are read.
 // If q needs no table of the file, it has run when bindTables returns.
 func (s *statement) bindTables(q *sql.Query) (*sql.Bound, error) {
-	streams := false
-	for _, size := range headBytes {
+	for i, size := range headBytes {
 		b, undo, err := s.bindHeads(q, size)
 		if undo == nil {
 			return b, err
@@ -33,7 +34,10 @@ func (s *statement) bindTables(q *sql.Query) (*sql.Bound, error) {
 		decides, more := false, false
 		if err == nil {
 			decides, more = s.headDecides(b.Plan, len(b.Warnings) > 0)
-			streams = !s.planOnly && reducedScan(b.Plan) != nil && (s.isOnce() || s.isLarge(s.tables.firsts[0].fileSet))
+			if !decides && i == 0 {
+				rows, err := s.stream(b.Plan, more)
+				b.Plan, decides, more = rows, rows != nil, more && !errors.Is(err, load.ErrFar)
+			}
 		}
 		if decides {
 			return b, nil
@@ -41,18 +45,6 @@ func (s *statement) bindTables(q *sql.Query) (*sql.Bound, error) {
 		if undo(); !more {
 			break
 		}
-	}
-	if streams {
-		b, undo, err := s.bindHeads(q, shortHead)
-		if undo == nil {
-			return b, err
-		}
-		if err == nil {
-			if b.Plan = s.stream(b); b.Plan != nil {
-				return b, nil
-			}
-		}
-		undo()
 	}
 	return s.tables.bind(s.ctx, q, s.args)
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -33,6 +34,9 @@ type running struct {
 	number int // of the id; 0 until SHOW QUERIES first lists the statement, so that ids stay short
 }
 
+// crowd is the number of running statements above which they take turns.
+var crowd = runtime.GOMAXPROCS(0)
+
 // Begin starts a statement that SHOW QUERIES does not list. Its context ends with ctx or when the
 // Core closes. Call end when the statement is over.
 func (c *Core) Begin(ctx context.Context) (_ context.Context, end func(), err error) {
@@ -58,9 +62,15 @@ func (c *Core) begin(ctx context.Context, text string, client *ClientFiles) (_ c
 		r.memory = all.Part(all.Limit())
 		ctx = exec.WithMemory(ctx, r.memory)
 	}
+	crowded := false
+	defer func() {
+		if crowded { // a goroutine that asks without a pause would keep its thread for 10 ms
+			runtime.Gosched()
+		}
+	}()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.stopped != nil {
+	if crowded = len(c.running) > crowd; c.stopped != nil {
 		return nil, nil, asError(c.stopped)
 	}
 	if err := context.Cause(ctx); err != nil {

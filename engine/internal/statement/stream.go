@@ -2,13 +2,12 @@ package statement
 
 import (
 	"context"
-	"slices"
+	"sync/atomic"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/sor"
 )
@@ -51,62 +50,62 @@ func reducedScan(n plan.Node) *plan.Scan {
 	return nil
 }
 
-// stream runs a query that is bound to the first rows of a file over all of its rows. It returns a
-// plan with the rows of the result, or nil if the file should become a table.
-func (s *statement) stream(b *sql.Bound) plan.Node {
-	scan := reducedScan(b.Plan)
-	if scan == nil || len(s.tables.firsts) != 1 {
-		return nil
-	}
-	head := s.tables.firsts[0]
-	if scan.Table != plan.Table(s.tables.named[head.key]) {
-		return nil
+// farSize is the size from which a query with a LIMIT streams the first sixteenth of a file, before
+// it makes a table for the next questions.
+const farSize = 32 << 20
+
+// stream runs a plan that is bound to the first rows of a file over all of its rows. early means
+// that a LIMIT may end it before the file ends. It returns a plan with the rows of the result, or nil
+// if the file should become a table, also after an error.
+func (s *statement) stream(bound plan.Node, early bool) (plan.Node, error) {
+	scan, head := reducedScan(bound), s.tables.firsts[0]
+	stamp, err := sor.StampOf(head.path)
+	if err != nil || s.planOnly || scan == nil || scan.Table != plan.Table(s.tables.named[head.key]) {
+		return nil, err
 	}
 	file := &load.Stream{Loader: s.Loader, From: head.input(), Head: head.Table}
 	if head.how != nil {
 		file.Options = *head.how
 	}
-	var cols []int
-	n := plan.ReadInstead(b.Plan, scan, func(used []int) *plan.Read {
-		cols = used
+	times, unclear := false, false
+	n := plan.ReadInstead(bound, scan, func(cols []int) *plan.Read {
+		for _, c := range cols {
+			times, unclear = times || scan.Kinds.At(c).Of.IsTime(), unclear || scan.Kinds.At(c).Unclear()
+		}
 		return file.Read(cols)
 	})
-	if slices.ContainsFunc(cols, func(c int) bool { return scan.Kinds.At(c).Unclear() }) {
-		return nil // later rows may show the order of day and month
-	}
-	if s.isLarge(head.fileSet) {
-		if !s.isOnce() && s.Space != nil && s.askedBefore(head.fileSet) {
-			return nil // a table on disk makes the next questions fast
-		}
-	} else if slices.ContainsFunc(cols, func(c int) bool { return scan.Kinds.At(c).Of.IsTime() }) {
-		return nil // a table has their numbers, which are faster
+	large := stamp.Size() > s.files.budget.Limit() // for a table in memory
+	switch {
+	case unclear: // later rows may show the order of day and month
+		return nil, nil
+	case s.isOnce() && (large || !times): // a table has the numbers of times, which are faster
+	case large && (s.Space == nil || !s.wasStreamed(head.fileSet).Load()): // the second question gets a table on disk
+	case early && stamp.Size() >= farSize:
+		file.Most = stamp.Size() / 16 / int64(headBytes[0]) * head.Rows()
+	default:
+		return nil, nil
 	}
 	steps := s.tables.steps
-	rows, err := s.keepResult(n, b.Plan)
+	rows, err := s.keepResult(n, bound)
 	if err != nil { // if it does not come from the types, it comes again
 		s.tables.steps = steps
-		return nil
+		return nil, err
 	}
 	if file.Report != nil {
+		s.wasStreamed(head.fileSet).Store(true)
 		s.tables.warnings = append(s.tables.warnings, load.Warnings(head.path, file.Report)...)
 	}
-	return plan.NewScan(rows)
+	return plan.NewScan(rows), nil
 }
 
-// isLarge reports whether the files may be too large for a table in memory.
-func (c *Core) isLarge(f fileSet) bool {
-	stamp, err := sor.StampOf(f.path)
-	return err == nil && stamp.Size() > c.files.budget.Limit()
-}
-
-// askedBefore reports whether it has been called for the files before.
-func (s *statement) askedBefore(f fileSet) bool {
-	key, err := f.key()
-	if err != nil {
-		return false
+// wasStreamed returns the flag that says that a query has read the files to their end.
+func (s *statement) wasStreamed(f fileSet) *atomic.Bool {
+	if key, err := f.key(); err == nil {
+		if t, err := s.files.file(s.ctx, key); err == nil {
+			return &t.streamed
+		}
 	}
-	t, err := s.files.file(s.ctx, key)
-	return err == nil && t.asked.Swap(true)
+	return new(atomic.Bool)
 }
 
 // keptResult is a table with the rows of a plan, and what the binder knows of them.

@@ -342,6 +342,14 @@ func (b *Batch) Retain() *Batch {
 	return k
 }
 
+// KeptBytes returns the memory that a reference to a range of n rows of a keeps from being freed.
+func KeptBytes(a *column.Array, n int) int64 {
+	if !a.Transient {
+		return 0 // its table has it anyway
+	}
+	return a.Size() * int64(n) / int64(a.N)
+}
+
 // Take returns column i as a vector that the caller may keep.
 func (b *Batch) Take(i int) *Vec {
 	if b.fresh {

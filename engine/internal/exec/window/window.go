@@ -86,7 +86,9 @@ func (w *Window) Keep(worker int, b *vector.Batch) error {
 	w.kept[worker] = append(w.kept[worker], b)
 	bytes := 0
 	for i := range b.Width() {
-		if _, _, _, stored := b.Array(i); !stored {
+		if a, _, _, stored := b.Array(i); stored {
+			bytes += int(vector.KeptBytes(a, b.Len()))
+		} else {
 			bytes += 12*b.Len() + int(b.Col(i).TextLen())
 		}
 	}
