@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"runtime"
 	"sync"
 	"weak"
 
@@ -40,6 +41,18 @@ func (l *lazy[T]) isPacked() bool {
 		})
 	}
 	return l.packed.Load()
+}
+
+// touch returns an error if the value is mapped and its file has lost it. Codes from the cache would
+// not show that of their dictionary before it is too late to ask another node.
+func (l *lazy[T]) touch() error {
+	if l.value.Load() == nil {
+		return nil
+	}
+	return l.at.read(func(b []byte) error {
+		runtime.KeepAlive(b[len(b)-1])
+		return nil
+	})
 }
 
 // unpackedArray returns the packed array at a location. read reads its bytes.

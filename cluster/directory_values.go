@@ -196,6 +196,7 @@ func (v *directoryValues) complete() error {
 
 // doubt lets the next readers of all values check them again.
 func (v *directoryValues) doubt() {
+	v.unpacked.forget(map[uint64]bool{v.cached.Load(): true})
 	for i := range v.arrays {
 		v.arrays[i].doubt.Store(true)
 	}
@@ -235,10 +236,13 @@ func (v *directoryValues) array(ctx context.Context, i, col int) (*column.Array,
 		return a, v.manifest.checkArray(a, i, col)
 	}
 	l := &v.arrays[i*len(v.manifest.fields)+col]
-	if l.isPacked() {
-		return v.unpackedArray(ctx, part{chunk: i, col: col}, l.at, read)
+	if !l.isPacked() {
+		return l.get(read)
 	}
-	return l.get(read)
+	if err := v.dicts[col].touch(); err != nil {
+		return nil, err
+	}
+	return v.unpackedArray(ctx, part{chunk: i, col: col}, l.at, read)
 }
 
 func (v *directoryValues) dict(ctx context.Context, col int) (*column.Dict, error) {

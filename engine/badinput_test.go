@@ -262,7 +262,7 @@ func TestMemoryBudget(t *testing.T) {
 		if !errors.As(err, &full) || !strings.Contains(err.Error(), "budget") {
 			t.Errorf("%s: %v", stmt, err)
 		}
-		if n := Core(e).Memory.Used(); n != 0 {
+		if n := MemoryUsed(e); n != 0 {
 			t.Errorf("%s: %d bytes are still taken", stmt, n)
 		}
 		if _, got := QueryAll(t, e, "SELECT COUNT(*) FROM t"); got[0][0].Int != 60000 {

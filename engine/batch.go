@@ -148,7 +148,7 @@ func (b Batch) checked(i int, v *vector.Vec) []string {
 	runtime.KeepAlive(seen)
 	if err != nil {
 		b.use.err = cmp.Or(b.use.err, err)
-		clear(v.Strings())
+		v.Dict, v.Code, v.Str = nil, nil, make([]string, b.Len())
 	}
 	return v.Strings()
 }

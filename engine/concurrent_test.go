@@ -117,7 +117,7 @@ func TestManyUsersOfOneEngine(t *testing.T) {
 		if err := Core(e).Memory.Grow(Core(e).Memory.Limit()+1, "all"); err == nil { // files in place are kept until memory is needed
 			t.Error("there is more memory than the limit")
 		}
-		if n := Core(e).Memory.Used(); n != 0 {
+		if n := MemoryUsed(e); n != 0 {
 			t.Errorf("%d bytes of the budget are still taken", n)
 		}
 	}

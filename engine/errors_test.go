@@ -122,7 +122,7 @@ func TestEndedStatementsGiveErrors(t *testing.T) {
 
 // Pipelines fail as statements do.
 func TestErrorsOfPipelinesAreErrors(t *testing.T) {
-	e := Sample(t, 20000, Options{Memory: 1 << 20})
+	e := Sample(t, 20000, Options{Memory: 1 << 20, TempLimit: -1})
 	d := e.Table("t")
 	count := func(d *DataFrame) error { _, err := countRows.Run(t.Context(), d, struct{}{}); return err }
 	for name, c := range map[string]struct {

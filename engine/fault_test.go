@@ -49,15 +49,26 @@ var faultyQueries = []string{
 	"CREATE TABLE u AS SELECT * FROM t",
 }
 
+// openWide opens an engine with the table wide. In small chunks its values are read where they are
+// mapped, and in large ones they are unpacked.
+func openWide(t *testing.T, small bool) (_ *Engine, dir string) {
+	dir = t.TempDir()
+	e := OpenEngine(t, Options{Dir: dir, Threads: 2})
+	if small {
+		Core(e).ChunkRows = 100
+	}
+	RowsOf(t, e, wide)
+	return e, dir
+}
+
 func TestFilesThatAreCutShortAreDamage(t *testing.T) {
-	for _, part := range []float64{0, 0.5, 0.9} {
-		dir := t.TempDir()
-		e := OpenEngine(t, Options{Dir: dir, Threads: 2})
-		RowsOf(t, e, wide)
+	for i, part := range []float64{0, 0.5, 0.9, 0} {
+		e, dir := openWide(t, i == 3)
 		for _, q := range faultyQueries[:len(faultyQueries)-1] {
 			RowsOf(t, e, q) // everything is mapped and checked
 		}
 		cutShort(t, dir, part)
+		Uncache(e)
 		failed := 0
 		for _, q := range faultyQueries {
 			_, err := e.Exec(t.Context(), q)
@@ -113,17 +124,17 @@ func TestRowsOfAFileThatIsCutShort(t *testing.T) {
 		"Write": func(r *Rows) error { _, err := r.Write(io.Discard, WriteOptions{}); return err },
 		"JSON":  func(r *Rows) error { _, err := r.Write(io.Discard, WriteOptions{Format: "json"}); return err },
 	} {
-		dir := t.TempDir()
-		e := OpenEngine(t, Options{Dir: dir, Threads: 2})
-		RowsOf(t, e, wide)
-		rows, err := e.Query(t.Context(), "SELECT text FROM t")
-		if err != nil || !rows.More() { // the first rows are there, but not their texts
-			t.Fatal(err)
-		}
-		cutShort(t, dir, 0)
-		err = errors.Join(read(rows), rows.Close())
-		if !errors.Is(err, cluster.ErrCorrupt) || !strings.Contains(err.Error(), ".pack") {
-			t.Errorf("%s: %v", name, err)
+		for _, query := range []string{"SELECT text FROM t", "SELECT kind FROM t"} { // kind has a dictionary
+			e, dir := openWide(t, true)
+			rows, err := e.Query(t.Context(), query)
+			if err != nil || !rows.More() { // the first rows are there, but not their texts
+				t.Fatal(err)
+			}
+			cutShort(t, dir, 0)
+			err = errors.Join(read(rows), rows.Close())
+			if !errors.Is(err, cluster.ErrCorrupt) || !strings.Contains(err.Error(), ".pack") {
+				t.Errorf("%s of %s: %v", name, query, err)
+			}
 		}
 	}
 }

@@ -345,12 +345,12 @@ func TestLongResultsGoInBlocks(t *testing.T) {
 			})
 		})
 	}
-	before := Core(nodes[0]).Memory.Used() // by the table
+	before := MemoryUsed(nodes[0]) // by the table
 	got, err := testLong.Run(t.Context(), nodes[0].Table("t"), size)
 	if err != nil || got != strings.Repeat("x", size) {
 		t.Errorf("%d bytes, %v", len(got), err)
 	}
-	if used := Core(nodes[0]).Memory.Used(); used != before {
+	if used := MemoryUsed(nodes[0]); used != before {
 		t.Errorf("%d bytes of the budget are left taken", used-before)
 	}
 	if got, err := testLong.Run(t.Context(), nodes[0].Table("t"), 0); err != nil || got != "" {

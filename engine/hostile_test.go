@@ -211,7 +211,7 @@ func FuzzHostileStatements(f *testing.F) {
 		if err != nil && strings.Contains(err.Error(), "internal error") {
 			t.Errorf("seed %d: %v\n%.300s", seed, err, stmt)
 		}
-		if used := Core(e).Memory.Used(); used != 0 && !errors.As(err, new(*exec.ErrMemory)) {
+		if used := MemoryUsed(e); used != 0 && !errors.As(err, new(*exec.ErrMemory)) {
 			t.Errorf("%d bytes are still taken after seed %d:\n%.300s", used, seed, stmt)
 		}
 	})

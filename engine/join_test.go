@@ -178,7 +178,7 @@ func TestJoinsWithoutAConditionAreWarnedOf(t *testing.T) {
 func TestOthersRunBesideAJoinThatNeedsTooMuchMemory(t *testing.T) {
 	t.Parallel()
 	e := Large(t, 60_000, Options{TempLimit: -1, Threads: 2, Memory: 40 << 20})
-	used := Core(e).Memory.Used()
+	used := MemoryUsed(e)
 	failed := make(chan error, 1)
 	for range 5 {
 		go func() {
@@ -204,7 +204,7 @@ func TestOthersRunBesideAJoinThatNeedsTooMuchMemory(t *testing.T) {
 			}
 		}
 	}
-	if now := Core(e).Memory.Used(); now != used {
+	if now := MemoryUsed(e); now != used {
 		t.Errorf("%d bytes are taken, %d were", now, used)
 	}
 }

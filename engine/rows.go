@@ -109,15 +109,16 @@ func (r *Rows) Value(i int) Value {
 	if !r.atRow() {
 		return Value{Type: r.inside().Columns[i].Type}
 	}
-	v := r.batch.Col(i).Value(r.row)
-	if v.Str == "" {
-		return Value(v)
+	col := r.batch.Col(i)
+	if col.Type != String || col.IsNull(r.row) {
+		return Value(col.Value(r.row))
 	}
-	if err := task.Read(func() error { v.Str = strings.Clone(v.Str); return nil }); err != nil {
+	v := column.StringValue("")
+	if err := task.Read(func() error { v.Str = strings.Clone(col.Text(r.row)); return nil }); err != nil {
 		r.inside().Fail(err)
-		r.batch, v = nil, column.Null(v.Type)
+		r.batch, v = nil, column.Null(String)
 	}
-	if k := r.inside().Kinds.At(i); k.Of.IsNumber() {
+	if k := r.inside().Kinds.At(i); k.Of.IsNumber() && v.Str != "" {
 		n := numberOf(Value(v), k)
 		v.Int, v.Float = n.Int, n.Float
 	}

@@ -39,7 +39,7 @@ func withLittleMemory(t *testing.T, o Options) *Engine {
 func checkNothingLeft(t *testing.T, e *Engine, memory int64) {
 	t.Helper()
 	left, _ := filepath.Glob(filepath.Join(Core(e).Space.Dir, "eau2-spool-*"))
-	if now, disk := Core(e).Memory.Used(), Core(e).Space.Used(); now != memory || disk != 0 || left != nil {
+	if now, disk := MemoryUsed(e), Core(e).Space.Used(); now != memory || disk != 0 || left != nil {
 		t.Errorf("%d bytes of memory, %d of disk and files %v are left", now-memory, disk, left)
 	}
 }
@@ -50,7 +50,7 @@ func TestRowsBeyondMemoryGiveTheSameAnswers(t *testing.T) {
 	shared, nodes := withLittleMemory(t, Options{Memory: 4 * littleMemory}), OpenNodes(t, 2, 1, Options{Memory: 2 * littleMemory, Threads: 2})
 	Core(nodes[0]).ChunkRows = 10_000
 	makeWindowTable(t, nodes[0], spilledRows)
-	want, before := map[string]string{}, Core(small).Memory.Used()
+	want, before := map[string]string{}, MemoryUsed(small)
 	check := func(name string, e *Engine, q string) {
 		if got := Text(t, e, q, false); got != want[q] || strings.Contains(got, "error") {
 			t.Errorf("%s: %s\n%.200s\nwant %.200s", name, q, got, want[q])
@@ -88,7 +88,7 @@ func (d failingDisk) WriteAt(b []byte, at int64) (int, error) {
 func TestTroubleWithTheDiskLeavesNothingBehind(t *testing.T) {
 	t.Parallel()
 	e := withLittleMemory(t, Options{TempLimit: 1 << 20})
-	space, before, dir := Core(e).Space, Core(e).Memory.Used(), t.TempDir()
+	space, before, dir := Core(e).Space, MemoryUsed(e), t.TempDir()
 	ctx, cancel := context.WithCancel(t.Context())
 	fails := func(want string) {
 		t.Helper()

@@ -243,8 +243,8 @@ func TestWindowsAndRecursionsEndWithinTheirMemory(t *testing.T) {
 		"SELECT MAX(s) FROM (SELECT GROUP_CONCAT(i) OVER (ROWS 9000 PRECEDING) s FROM RANGE(10000) i)",
 		"WITH RECURSIVE c(n) AS (SELECT 1 UNION SELECT 2 * n + i FROM c, RANGE(2) i) SELECT COUNT(*) FROM c",
 	} {
-		if got := Text(t, e, q, false); !strings.Contains(got, "memory") || Core(e).Memory.Used() != 0 {
-			t.Errorf("%s: %.200s, and %d bytes are in use", q, got, Core(e).Memory.Used())
+		if got := Text(t, e, q, false); !strings.Contains(got, "memory") || MemoryUsed(e) != 0 {
+			t.Errorf("%s: %.200s, and %d bytes are in use", q, got, MemoryUsed(e))
 		}
 	}
 }

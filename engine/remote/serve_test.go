@@ -91,7 +91,7 @@ func TestAClientsMemoryIsBounded(t *testing.T) {
 	if !errors.As(err, &memory) {
 		t.Errorf("error %v", err)
 	}
-	if used, _ := e.MemoryUsed(); used != 0 {
+	if used := MemoryUsed(e); used != 0 {
 		t.Errorf("%d bytes stay taken", used)
 	}
 	RowsOf(t, e, "SELECT u, row, COUNT(*) FROM t GROUP BY u, row")

@@ -177,3 +177,15 @@ func TablesOf(t testing.TB, e *engine.Engine) []engine.TableInfo {
 	}
 	return tables
 }
+
+// Uncache makes an engine forget the values that it can read again.
+func Uncache(e *engine.Engine) {
+	for Core(e).Node.Spare() {
+	}
+}
+
+// MemoryUsed returns the bytes that an engine has taken and cannot do without.
+func MemoryUsed(e *engine.Engine) int64 {
+	Uncache(e)
+	return Core(e).Memory.Used()
+}

@@ -128,7 +128,7 @@ func (l *Lookup) Run(ctx context.Context, t plan.Table, values []column.Value) (
 		if err != nil {
 			return nil, err
 		}
-		w.rows = equalRows(w.rows[:0], keys, key)
+		w.rows = rowsWithKey(w.rows[:0], keys, key)
 		if found += len(w.rows); found > lookupFound {
 			return nil, ErrNoLookup
 		}
@@ -186,8 +186,8 @@ func (l *Lookup) result(w *lookupWorker, values []column.Value, most int64) (*ve
 	return vector.NewBatch(b.Len(), cols), nil
 }
 
-// equalRows appends the rows of a that equal key. It stops when they are more than lookupFound.
-func equalRows(rows []int32, a *column.Array, key column.Value) []int32 {
+// rowsWithKey appends the rows of a that equal key. It stops when they are more than lookupFound.
+func rowsWithKey(rows []int32, a *column.Array, key column.Value) []int32 {
 	x := key.Int
 	if a.Dict != nil && a.Layout != column.Plain {
 		code, ok := a.Dict.Find(key.Str)
@@ -219,7 +219,7 @@ func equalRows(rows []int32, a *column.Array, key column.Value) []int32 {
 	return rows
 }
 
-// equalIn is equalRows for the numbers of a. U has the size of T.
+// equalIn is rowsWithKey for the numbers of a. U has the size of T.
 func equalIn[U kernel.Unsigned, T kernel.Integer](rows []int32, a *column.Array, numbers []T, x int64) []int32 {
 	if int64(T(x)) != x {
 		return rows

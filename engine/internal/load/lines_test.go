@@ -98,7 +98,7 @@ func TestALongLineStaysInTheBudget(t *testing.T) {
 		t.Errorf("error is %v", err)
 	}
 	e := OpenEngine(t, Options{Memory: 64 << 20})
-	if _, err := e.LoadLines(t.Context(), "t", path); err != nil || Core(e).Memory.Used() != 0 {
-		t.Errorf("error is %v, %d bytes are taken", err, Core(e).Memory.Used())
+	if _, err := e.LoadLines(t.Context(), "t", path); err != nil || MemoryUsed(e) != 0 {
+		t.Errorf("error is %v, %d bytes are taken", err, MemoryUsed(e))
 	}
 }
