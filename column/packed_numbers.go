@@ -15,7 +15,11 @@ import (
 //	first    with deltaBlock: the first value, as a varint
 //	least    a varint, which is subtracted from each value
 //	bits     their length in bytes, and then width bits for each value, the lowest first
+//
+// If most values repeat the one before, a block is the byte runsBlock, the length and the bytes of a
+// bitmap with the rows that begin a run, and a block as above with the values of these rows.
 const (
+	runsBlock   = 0x7f
 	packedBlock = 1024
 	deltaBlock  = 0x80
 	widestBits  = 56 // that one load of eight bytes gets wherever they begin; wider values take 64
@@ -34,6 +38,35 @@ func widthOf(lo, hi int64) int {
 // appendBlock appends the values v, which it overwrites.
 func appendBlock(dst []byte, v []int64) []byte {
 	lo, hi := kernel.MinMax(v)
+	if width := widthOf(lo, hi); width < 3 || !hasRuns(v[:min(len(v), 32)]) || !hasRuns(v) {
+		return appendBits(dst, v, lo, hi)
+	}
+	var begins [packedBlock / 8]byte
+	runs := 0
+	for i, x := range v {
+		if i == 0 || x != v[runs-1] {
+			begins[i/8] |= 1 << (i % 8)
+			v[runs], runs = x, runs+1
+		}
+	}
+	size := (len(v) + 7) / 8
+	dst = append(binary.AppendUvarint(append(dst, runsBlock), uint64(size)), begins[:size]...)
+	return appendBits(dst, v[:runs], lo, hi)
+}
+
+// hasRuns reports whether more than half of the values repeat the one before.
+func hasRuns(v []int64) bool {
+	same := 0
+	for i, x := range v[1:] {
+		if x == v[i] {
+			same++
+		}
+	}
+	return 2*same > len(v)
+}
+
+// appendBits is appendBlock without runs. The values are from lo to hi.
+func appendBits(dst []byte, v []int64, lo, hi int64) []byte {
 	width := widthOf(lo, hi)
 	if n := len(v); n > 16 && deltaWidth(v[:16]) < width-1 && deltaWidth(v) < width {
 		first := v[0]
@@ -77,7 +110,26 @@ func deltaWidth(v []int64) int {
 
 // readBlock fills v with a block.
 func readBlock(r *codec.Reader, v []int64) {
-	head, first := r.Byte(), int64(0)
+	if head := r.Byte(); head != runsBlock {
+		readBits(r, head, v)
+		return
+	}
+	begins := r.Bytes()
+	runs := onesCount(begins)
+	if len(begins) != (len(v)+7)/8 || begins[0]&1 == 0 || runs > len(v) {
+		r.Failf("%d runs in %d numbers", runs, len(v))
+		return
+	}
+	readBits(r, r.Byte(), v[:runs])
+	for i := len(v) - 1; i >= 0; i-- {
+		v[i] = v[runs-1]
+		runs -= int(begins[i/8] >> (i % 8) & 1)
+	}
+}
+
+// readBits is readBlock without runs. head is the first byte.
+func readBits(r *codec.Reader, head byte, v []int64) {
+	first := int64(0)
 	if head&deltaBlock != 0 {
 		first = r.Varint()
 	}

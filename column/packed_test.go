@@ -54,6 +54,7 @@ func TestPackedValuesStayTheSameToTheLastBit(t *testing.T) {
 		"the same":    {func(int) Value { return IntValue(1 << 40) }, 0.5},
 		"ascending":   {func(i int) Value { return IntValue(1<<50 + 1000*int64(i) + r.Int64N(4)) }, 3.5},
 		"overflowing": {func(i int) Value { return IntValue(math.MaxInt64 - 5000 + int64(i)) }, 0.5},
+		"runs":        {func(i int) Value { return IntValue(int64(i / 11 * 7919 % 100003)) }, 3},
 		"cents":       {func(int) Value { return FloatValue(float64(r.IntN(100_000)-500) / 100) }, 17.5},
 		"odd cents": {func(i int) Value {
 			if i%200 == 5 {
@@ -106,6 +107,7 @@ func TestPackedCodesAndDictionaries(t *testing.T) {
 func FuzzReadPacked(f *testing.F) {
 	for _, value := range []func(i int) Value{
 		func(i int) Value { return IntValue(1<<40 + int64(i)) },
+		func(i int) Value { return IntValue(1<<40 + int64(i/9*7919%1009)) },
 		func(i int) Value { return FloatValue(float64(i%4) / 10) },
 		func(i int) Value { return StringValue(fmt.Sprint("text ", i%3)) },
 	} {
