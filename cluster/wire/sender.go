@@ -69,6 +69,15 @@ func (s *Sender) Block(b, metadata []byte) error {
 	return s.write(&frame{metadata: metadata, body: [][]byte{b}})
 }
 
+// Lend is Block without metadata, for long blocks whose memory the caller wants to use again. It may
+// do so when returned is closed, which never happens for a short block.
+func (s *Sender) Lend(b []byte) (returned <-chan struct{}, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	f := &frame{body: [][]byte{b}, gone: make(gone)}
+	return f.gone, s.write(f)
+}
+
 // Metadata sends a message that has only metadata.
 func (s *Sender) Metadata(metadata []byte) error { return s.Block(nil, metadata) }
 

@@ -77,11 +77,22 @@ const sendBytes = 1 << 20
 // returns those of the node.
 func copyFile(ctx context.Context, put *wire.Put, f *sor.Raw) error {
 	r := f.Reader(ctx)
-	for {
-		block := make([]byte, sendBytes)
-		n, err := io.ReadAtLeast(r, block, 1)
+	type lent struct {
+		block    []byte
+		returned <-chan struct{}
+	}
+	var ring [4]lent
+	for i := 0; ; i++ {
+		l := &ring[i%len(ring)]
+		select {
+		case <-l.returned:
+		default:
+			l.block = make([]byte, sendBytes)
+		}
+		n, err := io.ReadAtLeast(r, l.block, 1)
 		if n > 0 {
-			if put.Block(block[:n], nil) != nil {
+			var failed error
+			if l.returned, failed = put.Lend(l.block[:n]); failed != nil {
 				return nil
 			}
 		}
