@@ -24,6 +24,8 @@ const (
 	// maxFarApart is the largest number of build rows from which a condition is made if their
 	// numbers are far apart. To make a larger set takes longer than the join.
 	maxFarApart = 1 << 12
+	// maxToSend is the same for a scan on other nodes, whose dropped rows need not travel.
+	maxToSend = 1 << 19
 	// setBytes and sparseBytes are the most memory for a number in a set, if the numbers are close
 	// together, and if they are far apart.
 	setBytes, sparseBytes = 8, 160
@@ -46,7 +48,11 @@ func (q *query) narrow(j *join.Join, probe plan.Node, memory *Memory) {
 			all := plan.Distinct(s, c)
 			useful := cmp.Or(q.opt.Trial.Useful, usefulFilter) * all
 			if in == nil {
-				in = valuesOf(build, k, useful, memory)
+				apart := maxFarApart
+				if hasRemote(probe) {
+					apart = max(apart, int(min(s.Rows()/16, maxToSend)))
+				}
+				in = valuesOf(build, k, useful, apart, memory)
 			}
 			if in.List == nil && in.Set == nil || in.Set != nil && float64(in.Set.Len()) > useful {
 				return
@@ -70,18 +76,25 @@ func (q *query) narrow(j *join.Join, probe plan.Node, memory *Memory) {
 	}
 }
 
+func hasRemote(n plan.Node) bool {
+	_, ok := n.(*plan.Remote)
+	return ok || slices.ContainsFunc(n.Inputs(), hasRemote)
+}
+
 // valuesOf returns an In with the values of a build column, which may be an INT or have a
 // dictionary. It returns an empty In for other columns, if there are too many values, and if memory
-// has no room for them.
-func valuesOf(build *vector.Batch, k join.KeyColumns, most float64, memory *Memory) *plan.In {
+// has no room for them. apart limits the rows if their numbers are far apart.
+func valuesOf(build *vector.Batch, k join.KeyColumns, most float64, apart int, memory *Memory) *plan.In {
 	a, _, _, encoded := build.Array(k.Build)
 	switch {
 	case encoded && a.Type == column.Int:
 		lo, hi, size := k.Lo, k.Hi, int64(setBytes)
-		if (uint64(hi)-uint64(lo))/bitsPerRow > uint64(a.N) {
-			lo, hi, size = 1, 0, sparseBytes
-			if a.N > maxFarApart {
+		if words := (uint64(hi) - uint64(lo)) / bitsPerRow; words > uint64(a.N) {
+			if size = sparseBytes; a.N > apart {
 				break
+			}
+			if words > sparseBytes/16*uint64(a.N) { // else a window is faster, and fits in that size
+				lo, hi = 1, 0
 			}
 		}
 		if memory.Grow(size*int64(a.N), "a join") != nil {

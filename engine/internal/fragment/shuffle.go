@@ -26,7 +26,19 @@ func (s *splitter) shuffles(n *plan.Aggregate) bool {
 	if e.Order || e.Groups < 2*nodes && !s.opt.Always {
 		return false
 	}
-	return s.opt.Always || e.Rows >= worthShuffling && (e.Grows || e.Groups*leastReduction >= e.Rows/nodes)
+	return s.opt.Always || e.Rows >= worthShuffling && (e.Grows || e.Groups*leastReduction >= e.Rows/nodes && !together(n, e))
+}
+
+// mostMerged is the number of groups up to which one node merges them to save a Shuffle.
+const mostMerged = 1 << 22
+
+// together reports whether the rows of a group lie side by side, so that each chunk has few groups.
+func together(n *plan.Aggregate, e group.Estimate) bool {
+	if len(n.Keys) > 1 {
+		return false
+	}
+	groups := plan.DistinctByChunk(n.Input, n.Keys[0])
+	return groups <= min(mostMerged, e.Rows/(leastReduction-1))
 }
 
 // grouped returns n with a Shuffle, if n is an aggregation or a window that should have one. n may

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"math"
 
 	"github.com/eau2db/eau2/column"
@@ -68,6 +69,27 @@ func (n *Scan) distinct(i int) float64 {
 		d = min(d, span)
 	}
 	return max(min(d, sum), 1)
+}
+
+// DistinctByChunk returns the sum of the different values that e has in each chunk, or infinity if
+// that is not known.
+func DistinctByChunk(n Node, e Expr) (sum float64) {
+	c, ok := e.(*Column)
+	if !ok {
+		return math.Inf(1)
+	}
+	scan, ok := n.(*Scan)
+	if !ok {
+		if s := Origin(n, c); s.Input != nil {
+			return DistinctByChunk(s.Input, s.Expr)
+		}
+		return math.Inf(1)
+	}
+	for _, chunk := range scan.ChunkList() {
+		s := scan.Stats(chunk, c.Index)
+		sum += float64(cmp.Or(s.Distinct, int64(scan.Table.ChunkRows(chunk))))
+	}
+	return sum
 }
 
 // population estimates the number of values from which rows were drawn at random, if distinct of

@@ -2,10 +2,9 @@ package key
 
 import (
 	"errors"
+	"hash/maphash"
 	"strings"
 	"sync"
-
-	"github.com/zeebo/xxh3"
 
 	"github.com/eau2db/eau2/column"
 )
@@ -17,6 +16,9 @@ const (
 	unknownID    = 1<<32 - 1
 	stringCost   = 72 // bytes for an interned string, besides its text
 )
+
+// stringSeed keeps anybody from choosing strings that collide.
+var stringSeed = maphash.MakeSeed()
 
 var errTooManyStrings = errors.New("more than 4 billion different strings in one key")
 
@@ -47,13 +49,48 @@ func newStringIDs(home *column.Dict) *stringIDs {
 	return s
 }
 
+// internShard is a hash table with linear probing. A slot has the upper half of the hash of a string,
+// and its number plus 1. So a table grows without a look at its strings, unlike a map.
 type internShard struct {
-	mu   sync.Mutex
-	ids  map[string]uint32
-	strs []string // by number
+	mu    sync.Mutex
+	slots []uint64
+	used  int
+	strs  []string // by number
 }
 
-// value returns the string with a number. No worker may add strings at the same time.
+// add notes the number of a string whose hash is h.
+func (sh *internShard) add(h uint64, id uint32) {
+	if sh.used++; 2*sh.used > len(sh.slots) {
+		old := sh.slots
+		sh.slots = make([]uint64, max(16, 2*len(old)))
+		for _, slot := range old {
+			if slot != 0 {
+				sh.put(slot)
+			}
+		}
+	}
+	sh.put(h>>32<<32 | uint64(id+1))
+}
+
+func (sh *internShard) put(slot uint64) {
+	at, mask := slot>>32, uint64(len(sh.slots)-1)
+	for sh.slots[at&mask] != 0 {
+		at++
+	}
+	sh.slots[at&mask] = slot
+}
+
+// find returns the number of str, whose hash is h, or unknownID.
+func (s *stringIDs) find(sh *internShard, str string, h uint64) uint32 {
+	for at, mask := h>>32, uint64(len(sh.slots)-1); sh.slots != nil && sh.slots[at&mask] != 0; at++ {
+		if slot := sh.slots[at&mask]; slot>>32 == h>>32 && s.value(uint32(slot)-1) == str {
+			return uint32(slot) - 1
+		}
+	}
+	return unknownID
+}
+
+// value returns the string with a number. No worker may add strings to its shard at the same time.
 func (s *stringIDs) value(id uint32) string {
 	if id >= s.codes {
 		id -= s.codes
@@ -91,14 +128,12 @@ func (s *stringIDs) start(memory *Account) (err error) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.seeded = true
-		for i := range s.shards {
-			s.shards[i].ids = map[string]uint32{}
-		}
 		if err = memory.Use(stringCost * int64(s.known())); err != nil || s.latest == nil {
 			return
 		}
-		for c, str := range s.latest.Strings() {
-			s.shards[xxh3.HashString(str)%internShards].ids[str] = uint32(c)
+		for c := range uint32(s.latest.Len()) {
+			h := maphash.String(stringSeed, s.latest.Value(c))
+			s.shards[h%internShards].add(h, c)
 		}
 	})
 	return err
@@ -122,14 +157,11 @@ func (s *stringIDs) span() uint64 {
 func (s *stringIDs) id(str string, h uint64, foreign bool) (id uint32, isNew bool, err error) {
 	sh := &s.shards[h%internShards]
 	if s.complete {
-		if id, ok := sh.ids[str]; ok {
-			return id, false, nil
-		}
-		return unknownID, false, nil
+		return s.find(sh, str, h), false, nil
 	}
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
-	if id, ok := sh.ids[str]; ok {
+	if id := s.find(sh, str, h); id != unknownID {
 		return id, false, nil
 	}
 	n := uint64(s.codes) + uint64(len(sh.strs))*internShards + h%internShards
@@ -140,7 +172,7 @@ func (s *stringIDs) id(str string, h uint64, foreign bool) (id uint32, isNew boo
 		str = strings.Clone(str)
 	}
 	sh.strs = append(sh.strs, str)
-	sh.ids[str] = uint32(n)
+	sh.add(h, uint32(n))
 	return uint32(n), true, nil
 }
 
@@ -185,7 +217,7 @@ func (w *internWorker) numbers(v *Values, null []bool, foreign bool) ([]uint32, 
 			w.buf[i] = 0
 			continue
 		}
-		h := xxh3.HashString(str)
+		h := maphash.String(stringSeed, str)
 		if foreign {
 			id, err := w.intern(str, h, true)
 			if err != nil {
@@ -241,7 +273,7 @@ func (w *internWorker) translation(d *column.Dict) ([]uint32, error) {
 				t[c] = uint32(c)
 				continue
 			}
-			id, err := w.intern(str, xxh3.HashString(str), false)
+			id, err := w.intern(str, maphash.String(stringSeed, str), false)
 			if err != nil {
 				return nil, err
 			}
