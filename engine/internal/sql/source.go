@@ -150,6 +150,7 @@ func scan(text string, limits Limits, d Dialect, escapes bool) (*source, error) 
 			"load long lists of values as a table", nil)
 	}
 	s := &source{text: text, maxJoins: limits.Joins, dialect: d, escapes: escapes}
+	s.toks = make([]token, 0, min(len(text)/3+2, checked))
 	l, g := &lexer{text: text, escapes: escapes}, guard{Limits: limits, dialect: d}
 	up := int32(-1)
 	for {
