@@ -19,7 +19,7 @@ KERNELS = ./column ./sor $(addprefix ./engine/internal/,eval exec/... function v
 
 # SERIAL are tests that compare many answers one after the other. They take minutes with the race
 # detector, and it finds nothing there.
-SERIAL = TestWindowsOfManyRowsHaveTheOrderOfASort|TestQueriesOfColumnFilesGiveWhatTablesGive|TestSlicesOfEverySplit|TestJSONLikeTheStandardLibrary|TestTheFirstRowsAreThoseOfAFullSort|TestRowsOfAConditionAndOfItsOppositeAreAllRows|TestRowsAreGivenOnceHoweverTheyAreRead
+SERIAL = TestWindowsOfManyRowsHaveTheOrderOfASort|TestQueriesOfColumnFilesGiveWhatTablesGive|TestSlicesOfEverySplit|TestJSONLikeTheStandardLibrary|TestTheFirstRowsAreThoseOfAFullSort|TestRowsOfAConditionAndOfItsOppositeAreAllRows|TestRowsAreGivenOnceHoweverTheyAreRead|TestRowsBeyondMemoryGiveTheSameAnswers/alone
 
 # The race detector and the comparison with DuckDB need a C++ compiler; without one they are left out.
 COMPILER = $(shell [ "$$($(GO) env CGO_ENABLED)" = 1 ] && command -v $$($(GO) env CXX))

@@ -46,11 +46,11 @@ func checkNothingLeft(t *testing.T, e *Engine, memory int64) {
 
 func TestRowsBeyondMemoryGiveTheSameAnswers(t *testing.T) {
 	t.Parallel()
-	large, small := withLittleMemory(t, Options{Memory: 1 << 30}), withLittleMemory(t, Options{})
+	large := withLittleMemory(t, Options{Memory: 1 << 30})
 	shared, nodes := withLittleMemory(t, Options{Memory: 4 * littleMemory}), OpenNodes(t, 2, 1, Options{Memory: 2 * littleMemory, Threads: 2})
 	Core(nodes[0]).ChunkRows = 10_000
 	makeWindowTable(t, nodes[0], spilledRows)
-	want, before := map[string]string{}, MemoryUsed(small)
+	want := map[string]string{}
 	check := func(name string, e *Engine, q string) {
 		if got := Text(t, e, q, false); got != want[q] || strings.Contains(got, "error") {
 			t.Errorf("%s: %s\n%.200s\nwant %.200s", name, q, got, want[q])
@@ -58,15 +58,21 @@ func TestRowsBeyondMemoryGiveTheSameAnswers(t *testing.T) {
 	}
 	for _, q := range tooLarge {
 		want[q] = Text(t, large, q, false)
-		check("alone", small, q)
-		if plan := Text(t, small, "EXPLAIN ANALYZE "+q, false); !strings.Contains(plan, "MB to disk") {
-			t.Errorf("%s did not use the disk:\n%s", q, plan)
-		}
 		if !strings.Contains(q, "OVER") { // on several nodes peers have no order
 			check("2 nodes", nodes[0], q)
 		}
 	}
-	checkNothingLeft(t, small, before)
+	t.Run("alone", func(t *testing.T) {
+		small := withLittleMemory(t, Options{})
+		before := MemoryUsed(small)
+		for _, q := range tooLarge {
+			check("alone", small, q)
+			if plan := Text(t, small, "EXPLAIN ANALYZE "+q, false); !strings.Contains(plan, "MB to disk") {
+				t.Errorf("%s did not use the disk:\n%s", q, plan)
+			}
+		}
+		checkNothingLeft(t, small, before)
+	})
 	var all sync.WaitGroup
 	for _, q := range tooLarge {
 		all.Go(func() { check("all at once", shared, q) })
