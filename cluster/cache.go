@@ -83,8 +83,8 @@ func (c *cache) get(ctx context.Context, key cacheKey, fetch func() (*column.Arr
 	}
 }
 
-// fetched stores the result of fetch if there is room, and removes the arrays that were not used for
-// longest.
+// fetched stores the result of fetch if there is room, and removes the arrays that were not used
+// for longest.
 func (c *cache) fetched(e *cached) {
 	// The budget may call spare.
 	keep := e.err == nil && e.size <= c.limit && c.budget.Grow(e.size, "recently used parts of tables") == nil

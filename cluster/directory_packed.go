@@ -43,8 +43,8 @@ func (l *lazy[T]) isPacked() bool {
 	return l.packed.Load()
 }
 
-// touch returns an error if the value is mapped and its file has lost it. Codes from the cache would
-// not show that of their dictionary before it is too late to ask another node.
+// touch returns an error if the value is mapped and its file has lost it. Codes from the cache
+// would not show that of their dictionary before it is too late to ask another node.
 func (l *lazy[T]) touch() error {
 	if l.value.Load() == nil {
 		return nil

@@ -12,8 +12,8 @@ import (
 )
 
 // directoryValues are the values of a table in packs. Each value is checked and decoded when it is
-// first read. Unless it is packed, it is then kept, and stays in place: such an array is little more
-// than pointers into the mapped file.
+// first read. Unless it is packed, it is then kept, and stays in place: such an array is little
+// more than pointers into the mapped file.
 type directoryValues struct {
 	manifest *manifest
 	packs    []*pack

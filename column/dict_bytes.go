@@ -25,8 +25,8 @@ func (d *Dict) AppendBytes(dst []byte) ([]byte, error) {
 	return dst, nil
 }
 
-// ReadDict reads the frame b, which Dict.AppendBytes or AppendPacked wrote. Unless they were packed,
-// the strings point into b, which must not change afterwards. The error wraps ErrCorrupt or
+// ReadDict reads the frame b, which Dict.AppendBytes or AppendPacked wrote. Unless they were
+// packed, the strings point into b, which must not change afterwards. The error wraps ErrCorrupt or
 // ErrVersion.
 func ReadDict(b []byte) (*Dict, error) {
 	r, err := readBatch(b, KindDict)

@@ -13,8 +13,8 @@ import (
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
-// A packed frame has the record batch of an array or a dictionary in fewer bytes, and cannot be used
-// in place. Its payload has, with varints for numbers and lengths:
+// A packed frame has the record batch of an array or a dictionary in fewer bytes, and cannot be
+// used in place. Its payload has, with varints for numbers and lengths:
 //
 //	the number of rows
 //	the number of texts in the metadata, and each text
@@ -32,8 +32,8 @@ const (
 
 var errNotPacked = errors.New("the values cannot be packed")
 
-// AppendPacked appends frame, which the AppendBytes of an Array or a Dict has written, in its packed
-// form. It appends frame as it is if that saves less than an eighth, or if frame is damaged.
+// AppendPacked appends frame, which the AppendBytes of an Array or a Dict has written, in its
+// packed form. It appends frame as it is if that saves less than an eighth, or if frame is damaged.
 // ReadArray and ReadDict read both forms, and return the same values to the last bit.
 func AppendPacked(dst, frame []byte) []byte {
 	if len(frame) < leastPacked || IsPacked(frame) {

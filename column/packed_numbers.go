@@ -16,8 +16,8 @@ import (
 //	least    a varint, which is subtracted from each value
 //	bits     their length in bytes, and then width bits for each value, the lowest first
 //
-// If most values repeat the one before, a block is the byte runsBlock, the length and the bytes of a
-// bitmap with the rows that begin a run, and a block as above with the values of these rows.
+// If most values repeat the one before, a block is the byte runsBlock, the length and the bytes of
+// a bitmap with the rows that begin a run, and a block as above with the values of these rows.
 const (
 	runsBlock   = 0x7f
 	packedBlock = 1024
@@ -206,8 +206,8 @@ func eachNull(valid []byte, lo, n int, f func(i int)) {
 	}
 }
 
-// A FLOAT such as a price is a whole number divided by a power of ten. A column of these is packed as
-// its number of digits, the whole numbers, and the rows and bits of the values that are no such
+// A FLOAT such as a price is a whole number divided by a power of ten. A column of these is packed
+// as its number of digits, the whole numbers, and the rows and bits of the values that are no such
 // quotient.
 
 var powersOfTen = [...]float64{1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12}

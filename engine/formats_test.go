@@ -12,8 +12,8 @@ import (
 )
 
 // TestDirectoriesOfEarlierFormats runs the scripts in testdata/formats, each on a copy of the
-// directory beside it. The shell of an earlier version made these, in part as the node of a cluster.
-// Besides what TestSuite has there is
+// directory beside it. The shell of an earlier version made these, in part as the node of a
+// cluster. Besides what TestSuite has there is
 //
 //	open [read-only]   the directory is closed and opened again
 func TestDirectoriesOfEarlierFormats(t *testing.T) {

@@ -69,8 +69,8 @@ func (s *Sender) Block(b, metadata []byte) error {
 	return s.write(&frame{metadata: metadata, body: [][]byte{b}})
 }
 
-// Lend is Block without metadata, for long blocks whose memory the caller wants to use again. It may
-// do so when returned is closed, which never happens for a short block.
+// Lend is Block without metadata, for long blocks whose memory the caller wants to use again. It
+// may do so when returned is closed, which never happens for a short block.
 func (s *Sender) Lend(b []byte) (returned <-chan struct{}, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -114,8 +114,8 @@ func (o options) bench(ctx context.Context, out io.Writer) error {
 	if err := o.loads(ctx, r, history, table); err != nil {
 		return err
 	}
-	// eau2 answers from the same chunks in a directory, where they are mapped, as in memory: one of
-	// the two is enough.
+	// Once the chunks of a directory are unpacked, eau2 answers from them as from those in memory:
+	// one of the two is enough.
 	r.systems = nil
 	for _, s := range systems {
 		if s.Name() == eau2Dir {

@@ -57,8 +57,8 @@ func (s service) ask() error {
 	return nil
 }
 
-// repeat calls f from some goroutines for a while, with a pause after each call. It returns how long
-// the calls took, sorted. A call that begins late counts from when it should have begun.
+// repeat calls f from some goroutines for a while, with a pause after each call. It returns how
+// long the calls took, sorted. A call that begins late counts from when it should have begun.
 func repeat(goroutines int, while, pause time.Duration, f func() error) ([]time.Duration, error) {
 	took, errs := make([][]time.Duration, goroutines), make([]error, goroutines)
 	var all sync.WaitGroup

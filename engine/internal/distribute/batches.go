@@ -70,8 +70,8 @@ func newBatchWriter(fields []column.Field, dicts map[*column.Dict]int, out func(
 	return &batchWriter{fields: fields, dicts: dicts, out: out, rows: blockRows}
 }
 
-// tableDicts returns the columns of a table by their dictionaries, for those that s reads. It leaves
-// out dictionaries that this node does not have.
+// tableDicts returns the columns of a table by their dictionaries, for those that s reads. It
+// leaves out dictionaries that this node does not have.
 func tableDicts(ctx context.Context, s *plan.Scan) (map[*column.Dict]int, error) {
 	dicts := map[*column.Dict]int{}
 	if t, ok := s.Table.(*cluster.Table); ok {

@@ -19,7 +19,8 @@ func Begun() { begun.Add(1) }
 // turnTime is how long a worker runs at least before it steps aside.
 const turnTime = 300 * time.Microsecond
 
-// paced is the context of a worker. Every long loop calls Err, which is where the worker steps aside.
+// paced is the context of a worker. Every long loop calls Err, which is where the worker steps
+// aside.
 type paced struct {
 	context.Context
 	before uint64       // begun, when the query began

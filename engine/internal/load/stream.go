@@ -20,7 +20,8 @@ var ErrMisled = errors.New("the first rows of the file are not like the others")
 // ErrFar means that a query needs more rows than Stream.Most.
 var ErrFar = errors.New("the rows are far from the start of the file")
 
-// streamRows is the number of rows in a chunk of a Stream. They are few, so that a LIMIT ends it soon.
+// streamRows is the number of rows in a chunk of a Stream. They are few, so that a LIMIT ends it
+// soon.
 const streamRows = 1 << 14
 
 // Stream is a text file that a query reads without making a table of it.

@@ -25,7 +25,8 @@ func (r Reusable) With(args []Arg) (Statement, error) {
 	return withSource(r.st, func(s *source) { s.args = assigned }), nil
 }
 
-// Select returns the statement without values if it is a query, and else nil. It is always the same.
+// Select returns the statement without values if it is a query, and else nil. It is always the
+// same.
 func (r Reusable) Select() *Select {
 	s, _ := r.st.(*Select)
 	return s

@@ -299,8 +299,8 @@ func (s *source) errorAfter(i int, hint, format string, args ...any) *Error {
 	return NewError(s.text, int(s.tok(i).end), fmt.Sprintf(format, args...), hint, nil)
 }
 
-// maxRewrites is more than any statement needs. Without it, a text that becomes itself would have no
-// end.
+// maxRewrites is more than any statement needs. Without it, a text that becomes itself would have
+// no end.
 const maxRewrites = 10
 
 // instead parses text, which is another way to write the statement s. Errors refer to s.

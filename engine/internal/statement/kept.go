@@ -16,8 +16,8 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// Statements that come again are not parsed again, and queries keep their plans. Nobody tells a plan
-// that it is stale: it names the versions of its tables, and each use compares them.
+// Statements that come again are not parsed again, and queries keep their plans. Nobody tells a
+// plan that it is stale: it names the versions of its tables, and each use compares them.
 
 // Limits of the statements that are kept, in bytes of their texts.
 const (

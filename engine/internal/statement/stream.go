@@ -13,8 +13,8 @@ import (
 )
 
 // A query of a text file can take the rows as they are read, and needs no table then. It is bound
-// to the first rows of the file, and runs as a step. So nobody has seen a row of its result if later
-// rows show that the types were wrong, and the query can begin again with a table.
+// to the first rows of the file, and runs as a step. So nobody has seen a row of its result if
+// later rows show that the types were wrong, and the query can begin again with a table.
 
 type onceKey struct{}
 
@@ -55,8 +55,8 @@ func reducedScan(n plan.Node) *plan.Scan {
 const farSize = 32 << 20
 
 // stream runs a plan that is bound to the first rows of a file over all of its rows. early means
-// that a LIMIT may end it before the file ends. It returns a plan with the rows of the result, or nil
-// if the file should become a table, also after an error.
+// that a LIMIT may end it before the file ends. It returns a plan with the rows of the result, or
+// nil if the file should become a table, also after an error.
 func (s *statement) stream(bound plan.Node, early bool) (plan.Node, error) {
 	scan, head := reducedScan(bound), s.tables.firsts[0]
 	stamp, err := sor.StampOf(head.path)

@@ -49,8 +49,8 @@ func newStringIDs(home *column.Dict) *stringIDs {
 	return s
 }
 
-// internShard is a hash table with linear probing. A slot has the upper half of the hash of a string,
-// and its number plus 1. So a table grows without a look at its strings, unlike a map.
+// internShard is a hash table with linear probing. A slot has the upper half of the hash of a
+// string, and its number plus 1. So a table grows without a look at its strings, unlike a map.
 type internShard struct {
 	mu    sync.Mutex
 	slots []uint64
