@@ -101,6 +101,19 @@ func settle(t *testing.T, path string) {
 	})
 }
 
+// A file does not count the different values of a column: only bounds show that they are few.
+func TestColumnFilesAreGroupedBelowAJoinOnlyByFewValues(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	path := columnFiles(t, e, "SELECT i % 10 AS few, 'name ' || i AS many FROM RANGE(50000) i")[0]
+	RowsOf(t, e, "CREATE TABLE small AS SELECT j FROM RANGE(20) j")
+	for on, want := range map[string]int{"few = j": 2, "LENGTH(many) = j": 1} {
+		plan := Text(t, e, "EXPLAIN SELECT j, COUNT(*) FROM '"+path+"' JOIN small ON "+on+" GROUP BY j", false)
+		if strings.Count(plan, "Aggregate") != want {
+			t.Errorf("want %d aggregates:\n%s", want, plan)
+		}
+	}
+}
+
 func TestColumnFileThatChangedIsReadAgain(t *testing.T) {
 	e := OpenEngine(t, Options{})
 	for _, path := range columnFiles(t, e, "SELECT 1 AS a") {

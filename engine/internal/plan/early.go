@@ -104,7 +104,13 @@ func (s *estimator) early(a *Aggregate, j *Join) Node {
 	for i := from + width; i < widthOf(j); i++ {
 		at[i] += len(first.Names) - width
 	}
-	if groups := s.rows(first); first.Keys == nil || groups > earlyGroups || groups*earlyRows > min(s.rows(j), s.rows(first.Input)) {
+	groups := s.rows(first)
+	for _, k := range first.Keys {
+		if uncounted(first.Input, k) { // it may have any value within its bounds
+			groups *= overlap(BoundsOf(first.Input, k))
+		}
+	}
+	if first.Keys == nil || groups > earlyGroups || groups*earlyRows > min(s.rows(j), s.rows(first.Input)) {
 		return nil
 	}
 	ins[large], ins[1-large] = s.groupEarly(first), s.groupEarly(ins[1-large])

@@ -3,6 +3,7 @@ package plan
 import (
 	"cmp"
 	"math"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -69,6 +70,20 @@ func (n *Scan) distinct(i int) float64 {
 		d = min(d, span)
 	}
 	return max(min(d, sum), 1)
+}
+
+// uncounted reports whether e is a column of a table that does not know its number of different
+// values, as a Parquet file does not. Distinct returns 1 then.
+func uncounted(n Node, e Expr) bool {
+	c, ok := e.(*Column)
+	if !ok {
+		return false
+	}
+	if scan, ok := n.(*Scan); ok {
+		return !slices.ContainsFunc(scan.ChunkList(), func(chunk int) bool { return scan.Stats(chunk, c.Index).Distinct > 0 })
+	}
+	s := Origin(n, c)
+	return s.Input != nil && uncounted(s.Input, s.Expr)
 }
 
 // DistinctByChunk returns the sum of the different values that e has in each chunk, or infinity if
