@@ -19,7 +19,10 @@ KERNELS = ./column ./sor $(addprefix ./engine/internal/,eval exec/... function v
 
 # SERIAL are tests that compare many answers one after the other. They take minutes with the race
 # detector, and it finds nothing there.
-SERIAL = TestWindowsOfManyRowsHaveTheOrderOfASort|TestQueriesOfColumnFilesGiveWhatTablesGive|TestSlicesOfEverySplit|TestJSONLikeTheStandardLibrary|TestTheFirstRowsAreThoseOfAFullSort|TestRowsOfAConditionAndOfItsOppositeAreAllRows|TestRowsAreGivenOnceHoweverTheyAreRead|TestRowsBeyondMemoryGiveTheSameAnswers/alone
+SERIAL = TestWindowsOfManyRowsHaveTheOrderOfASort TestQueriesOfColumnFilesGiveWhatTablesGive TestSlicesOfEverySplit \
+	TestJSONLikeTheStandardLibrary TestTheFirstRowsAreThoseOfAFullSort TestRowsOfAConditionAndOfItsOppositeAreAllRows \
+	TestRowsAreGivenOnceHoweverTheyAreRead TestRowsBeyondMemoryGiveTheSameAnswers/alone TestQueriesOfTextsNeedNoTable \
+	TestTimesAnswerAsTheirTextsDo TestTimesOfAllSpellingsCompareAsInstants TestStatementsTooLongOrTooDeep
 
 # The race detector and the comparison with DuckDB need a C++ compiler; without one they are left out.
 COMPILER = $(shell [ "$$($(GO) env CGO_ENABLED)" = 1 ] && command -v $$($(GO) env CXX))
@@ -73,7 +76,7 @@ test: ## run all tests, go vet, and the commands of the pages; the first time th
 # start hundreds of them. WITHIN: the machine may be busy. SEED: a failure should follow from a change.
 # GUIDED: a hundred inputs are too few to learn from, and a build for that takes minutes.
 check: lint ## check what `make test` leaves out: races, other processors, long attacks and simulations, chaos, fuzzing, other clients
-	GORACE=atexit_sleep_ms=10 $(GO) test -vet off $(if $(COMPILER),-race -skip '$(SERIAL)') $$($(GO) list ./... | grep -Ev '/docs(/chaos)?$$')
+	GORACE=atexit_sleep_ms=10 $(GO) test -vet off $(if $(COMPILER),-race -timeout 20m -skip "$$(echo $(SERIAL) | tr ' ' '|')") $$($(GO) list ./... | grep -Ev '/docs(/chaos)?$$')
 	for off in avx512f avx2; do export GODEBUG=cpu.$$off=off; \
 		$(GO) test -short -vet off $(KERNELS) && $(GO) test -short -vet off ./engine -run '$(ANSWERS)' || exit 1; \
 	done
