@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -90,6 +91,30 @@ func TestQueriesOfTextsNeedNoTable(t *testing.T) {
 					slices.ContainsFunc(strings.Fields(q.uses), func(c string) bool { return late[c] != "" })
 				if !misled && Core(e).Keeps(file) {
 					t.Errorf("%s with %v: %s makes a table", format, late, q.text)
+				}
+			}
+		}
+	}
+}
+
+func TestQueriesOfFoldersOfTextsGiveWhatTablesGive(t *testing.T) {
+	t.Parallel()
+	whole := OpenEngine(t, Options{})
+	for _, format := range []string{"csv", "jsonl"} {
+		dir := t.TempDir() + "/parts"
+		RowsOf(t, whole, "COPY (SELECT i % 3 AS k, i, 'text ' || i AS s FROM RANGE(100000) i) TO '"+dir+"' (FORMAT "+format+", PARTITION_BY (k))")
+		RowsOf(t, whole, "CREATE OR REPLACE TABLE t AS FROM '"+dir+"/'")
+		for _, q := range []string{
+			"SELECT SUM(k), SUM(i) FROM $",
+			"SELECT COUNT(s) FROM $ WHERE k = 1",
+			"SELECT k, i FROM $ WHERE i = 99998 LIMIT 1",
+			"SELECT COUNT(*) FROM $ a JOIN $ b USING (i) JOIN $ c ON c.s = a.s WHERE a.k < 2 AND b.s LIKE '%77'",
+		} {
+			want := outcome(whole.Query(t.Context(), strings.ReplaceAll(q, "$", "t")))
+			for _, ctx := range []context.Context{t.Context(), Once(t.Context())} {
+				rows, err := OpenEngine(t, Options{}).Query(ctx, strings.ReplaceAll(q, "$", "'"+dir+"/*/*."+format+"'"))
+				if got := outcome(rows, err); got != want {
+					t.Errorf("%s of %s returns\n%s\nwant\n%s", q, format, got, want)
 				}
 			}
 		}

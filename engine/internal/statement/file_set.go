@@ -38,7 +38,7 @@ func (f fileSet) counted(t *cluster.Table) heldTable {
 	if f.all == 0 {
 		return t
 	}
-	return fileSetTable{t, f}
+	return &fileSetTable{t, f} // plans compare their tables
 }
 
 // Files returns how many of the files were read, for EXPLAIN.
