@@ -49,7 +49,7 @@ func (q *query) narrow(j *join.Join, probe plan.Node, memory *Memory) {
 			useful := cmp.Or(q.opt.Trial.Useful, usefulFilter) * all
 			if in == nil {
 				apart := maxFarApart
-				if hasRemote(probe) {
+				if plan.Has[*plan.Remote](probe) {
 					apart = max(apart, int(min(s.Rows()/16, maxToSend)))
 				}
 				in = valuesOf(build, k, useful, apart, memory)
@@ -74,11 +74,6 @@ func (q *query) narrow(j *join.Join, probe plan.Node, memory *Memory) {
 			}
 		})
 	}
-}
-
-func hasRemote(n plan.Node) bool {
-	_, ok := n.(*plan.Remote)
-	return ok || slices.ContainsFunc(n.Inputs(), hasRemote)
 }
 
 // valuesOf returns an In with the values of a build column, which may be an INT or have a

@@ -72,37 +72,38 @@ func (n *Scan) distinct(i int) float64 {
 	return max(min(d, sum), 1)
 }
 
+// scanOf returns the scan from which the values of e come unchanged, and their column there. It
+// returns nil if there is none.
+func scanOf(n Node, e Expr) (_ *Scan, col int) {
+	c, ok := e.(*Column)
+	if !ok {
+		return nil, 0
+	}
+	if scan, ok := n.(*Scan); ok {
+		return scan, c.Index
+	}
+	if s := Origin(n, c); s.Input != nil {
+		return scanOf(s.Input, s.Expr)
+	}
+	return nil, 0
+}
+
 // uncounted reports whether e is a column of a table that does not know its number of different
 // values, as a Parquet file does not. Distinct returns 1 then.
 func uncounted(n Node, e Expr) bool {
-	c, ok := e.(*Column)
-	if !ok {
-		return false
-	}
-	if scan, ok := n.(*Scan); ok {
-		return !slices.ContainsFunc(scan.ChunkList(), func(chunk int) bool { return scan.Stats(chunk, c.Index).Distinct > 0 })
-	}
-	s := Origin(n, c)
-	return s.Input != nil && uncounted(s.Input, s.Expr)
+	scan, col := scanOf(n, e)
+	return scan != nil && !slices.ContainsFunc(scan.ChunkList(), func(chunk int) bool { return scan.Stats(chunk, col).Distinct > 0 })
 }
 
 // DistinctByChunk returns the sum of the different values that e has in each chunk, or infinity if
 // that is not known.
 func DistinctByChunk(n Node, e Expr) (sum float64) {
-	c, ok := e.(*Column)
-	if !ok {
-		return math.Inf(1)
-	}
-	scan, ok := n.(*Scan)
-	if !ok {
-		if s := Origin(n, c); s.Input != nil {
-			return DistinctByChunk(s.Input, s.Expr)
-		}
+	scan, col := scanOf(n, e)
+	if scan == nil {
 		return math.Inf(1)
 	}
 	for _, chunk := range scan.ChunkList() {
-		s := scan.Stats(chunk, c.Index)
-		sum += float64(cmp.Or(s.Distinct, int64(scan.Table.ChunkRows(chunk))))
+		sum += float64(cmp.Or(scan.Stats(chunk, col).Distinct, int64(scan.Table.ChunkRows(chunk))))
 	}
 	return sum
 }

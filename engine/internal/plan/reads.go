@@ -2,6 +2,12 @@ package plan
 
 import "slices"
 
+// Has reports whether n or an operator below it is a T.
+func Has[T Node](n Node) bool {
+	_, ok := n.(T)
+	return ok || slices.ContainsFunc(n.Inputs(), Has[T])
+}
+
 // ReadChunks returns the chunks of t in which a plan needs rows. The plan need not be optimized.
 func ReadChunks(n Node, t Table) (chunks []int) {
 	eachScan(n, t, func(s *Scan) { chunks = append(chunks, Prune(s).ChunkList()...) })

@@ -309,7 +309,7 @@ const longList = 1000
 // called. The query must run in the context that report returns, which ends if that function
 // panics.
 func (c *Core) report(ctx context.Context, n plan.Node, o *exec.Options) (running context.Context, stop func()) {
-	if !exec.WantsProgress(ctx) || readsText(n) { // the reader of a text reports by itself
+	if !exec.WantsProgress(ctx) || plan.Has[*plan.Read](n) { // the reader of a text reports by itself
 		return ctx, func() {}
 	}
 	running, cancel := context.WithCancelCause(ctx)
@@ -347,9 +347,4 @@ func scanRows(n plan.Node) int64 {
 		rows += scanRows(in)
 	}
 	return rows
-}
-
-func readsText(n plan.Node) bool {
-	_, ok := n.(*plan.Read)
-	return ok || slices.ContainsFunc(n.Inputs(), readsText)
 }
