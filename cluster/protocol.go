@@ -19,11 +19,15 @@ import (
 // Neither must be raised for a new function, operator, or kind of request: older nodes answer it
 // with an error. TestMessagesBetweenNodes in several packages fails when a message changes.
 const (
-	protocolVersion = 3
+	protocolVersion = 4
 	oldestProtocol  = 2
 
-	kindsProtocol = 3 // the first with kinds; see lacksKinds
+	kindsProtocol  = 3 // the first with kinds; see lacksKinds
+	rangesProtocol = 4 // the first that shuffles by ranges; see Member.OnlyHashes
 )
+
+// OnlyHashes reports whether the node runs a release that shuffles rows by their hashes only.
+func (m Member) OnlyHashes() bool { return m.Protocol != 0 && m.Protocol < rangesProtocol }
 
 // Protocol says which versions of the messages between nodes a program understands.
 type Protocol struct {

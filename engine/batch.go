@@ -224,7 +224,7 @@ func Reduce[T any](ctx context.Context, d *DataFrame, start func() T, step func(
 	err = d.run(ctx, func(ctx context.Context, n plan.Node, kinds collate.Kinds) error {
 		fold.kinds = kinds
 		core := d.engine.core
-		n, err := core.Split(n)
+		n, err := core.Split(ctx, n)
 		if err == nil {
 			total, err = fold.rows(ctx, n, core.Options(ctx))
 		}

@@ -248,7 +248,7 @@ func writeBlock(ctx context.Context, w *load.Writer, block []byte, types []colum
 		return fmt.Errorf("%w: %w", cluster.ErrGarbled, err)
 	}
 	rows := exec.WindowRun(0, arrays, 0, arrays[0].N)
-	return rows.Read(true, func(b *vector.Batch) error {
+	return rows.Read(func(b *vector.Batch) error {
 		for i, t := range types {
 			if t != column.Float {
 				continue

@@ -43,18 +43,6 @@ type seqRun struct {
 	rows int
 }
 
-// columnWriter collects the rows of a column, in the slice of its type or as codes.
-type columnWriter struct {
-	bools  []bool
-	ints   []int64
-	floats []float64
-	codes  []uint32
-	off    []int32
-	text   []byte
-	null   []bool // rows beyond its end are not NULL
-	dict   *column.Dict
-}
-
 const (
 	blockBatch = 'b'
 	blockEnd   = 'e'
@@ -93,9 +81,12 @@ func tableDicts(ctx context.Context, s *plan.Scan) (map[*column.Dict]int, error)
 
 // write adds the rows of a batch. It keeps nothing of the batch.
 func (w *batchWriter) write(b *vector.Batch) error {
+	if b.Len() == 0 {
+		return nil
+	}
 	text := 0
 	for i, f := range w.fields {
-		if f.Type == column.String && w.dict(b.Col(i)) == nil {
+		if f.Type == column.String && w.dict(b, i) == nil {
 			for _, s := range b.Col(i).Strings() {
 				text += len(s)
 			}
@@ -111,7 +102,7 @@ func (w *batchWriter) write(b *vector.Batch) error {
 		w.columns = make([]columnWriter, len(w.fields))
 	}
 	for i, f := range w.fields {
-		if f.Type == column.String && w.n > 0 && w.dict(b.Col(i)) != w.columns[i].dict {
+		if f.Type == column.String && w.n > 0 && w.dict(b, i) != w.columns[i].Dict {
 			if err := w.flush(); err != nil {
 				return err
 			}
@@ -119,7 +110,7 @@ func (w *batchWriter) write(b *vector.Batch) error {
 		}
 	}
 	for i := range w.fields {
-		w.columns[i].add(b.Col(i), w.dict(b.Col(i)), w.n)
+		w.columns[i].add(b, i, w.dict(b, i))
 	}
 	w.text += text
 	if k := len(w.runs); k > 0 && w.runs[k-1].seq == b.Seq {
@@ -133,84 +124,16 @@ func (w *batchWriter) write(b *vector.Batch) error {
 	return nil
 }
 
-// dict returns the dictionary of the codes in v, or nil if the reader does not have it.
-func (w *batchWriter) dict(v *vector.Vec) *column.Dict {
-	if _, ok := w.dicts[v.Dict]; ok {
-		return v.Dict
+// dict returns the dictionary of column i of b, or nil if the reader does not have it.
+func (w *batchWriter) dict(b *vector.Batch, i int) *column.Dict {
+	if w.fields[i].Type != column.String {
+		return nil
 	}
-	return nil
-}
-
-// add appends the rows of v after the first n rows.
-func (c *columnWriter) add(v *vector.Vec, d *column.Dict, n int) {
-	switch v.Type {
-	case column.Bool:
-		c.bools = append(c.bools, v.Bool...)
-	case column.Int:
-		c.ints = append(c.ints, v.Int...)
-	case column.Float:
-		c.floats = append(c.floats, v.Float...)
-	case column.String:
-		if c.dict = d; d != nil {
-			c.codes = append(c.codes, v.Code...)
-			break
-		}
-		if n == 0 {
-			c.off = append(c.off, 0)
-		}
-		for i, s := range v.Strings() {
-			if !v.IsNull(i) {
-				c.text = append(c.text, s...)
-			}
-			c.off = append(c.off, int32(len(c.text)))
-		}
+	d := dictOf(b, i)
+	if _, ok := w.dicts[d]; !ok {
+		return nil
 	}
-	if v.Null == nil {
-		return
-	}
-	c.null = append(c.null, make([]bool, n-len(c.null))...)
-	c.null = append(c.null, v.Null...)
-	for i, null := range v.Null { // a NULL row may have any value; make it 0
-		switch {
-		case !null:
-		case v.Type == column.Bool:
-			c.bools[n+i] = false
-		case v.Type == column.Int:
-			c.ints[n+i] = 0
-		case v.Type == column.Float:
-			c.floats[n+i] = 0
-		case d != nil:
-			c.codes[n+i] = 0
-		}
-	}
-}
-
-// array returns the n rows of the column. Their memory is used again after reset.
-func (c *columnWriter) array(t column.Type, n int) *column.Array {
-	var valid []byte
-	if c.null != nil {
-		valid = make([]byte, (n+7)/8)
-		for i := range n {
-			if i >= len(c.null) || !c.null[i] {
-				valid[i>>3] |= 1 << (i & 7)
-			}
-		}
-	}
-	switch {
-	case t == column.Bool:
-		return column.Bools(c.bools, valid)
-	case t == column.Int:
-		return column.NarrowInts(c.ints, valid)
-	case t == column.Float:
-		return column.Floats(c.floats, valid)
-	case c.dict != nil:
-		return column.NarrowCodes(c.codes, valid, c.dict)
-	}
-	return column.Texts(c.off, c.text, valid)
-}
-
-func (c *columnWriter) reset() {
-	*c = columnWriter{bools: c.bools[:0], ints: c.ints[:0], floats: c.floats[:0], codes: c.codes[:0], off: c.off[:0], text: c.text[:0]}
+	return d
 }
 
 // flush writes the waiting rows as a block.
@@ -221,10 +144,10 @@ func (w *batchWriter) flush() error {
 	tail := binary.AppendUvarint([]byte{blockBatch}, uint64(w.n))
 	arrays := make([]*column.Array, len(w.fields))
 	for i, f := range w.fields {
-		arrays[i] = w.columns[i].array(f.Type, w.n)
+		arrays[i] = w.columns[i].array()
 		if f.Type == column.String {
 			coded := 0
-			if d := w.columns[i].dict; d != nil {
+			if d := w.columns[i].Dict; d != nil {
 				coded = w.dicts[d] + 1
 			}
 			tail = binary.AppendUvarint(tail, uint64(coded))
@@ -301,6 +224,7 @@ func (r *batchReader) read(block []byte) ([]exec.Run, error) {
 		if a.N != int(number) {
 			return nil, cluster.ErrGarbled
 		}
+		a.Transient = true
 	}
 	return readRuns(arrays, int(number), in)
 }

@@ -19,7 +19,7 @@ var batchFields = []column.Field{{Name: "b", Type: column.Bool}, {Name: "i", Typ
 // randomBatch returns a batch of batchFields. The last column has codes of d, or strings if d is
 // nil.
 func randomBatch(r *rand.Rand, n int, d *column.Dict) *vector.Batch {
-	cols := make([]*vector.Vec, len(batchFields))
+	cols, shift := make([]*vector.Vec, len(batchFields)), []int{0, 31, 32, 47, 48, 55, 56, 56, 56}[r.IntN(9)]
 	for i, f := range batchFields {
 		v := vector.Make(f.Type, n)
 		if i == 4 && d != nil {
@@ -32,7 +32,7 @@ func randomBatch(r *rand.Rand, n int, d *column.Dict) *vector.Batch {
 			case i == 0:
 				v.Bool[row] = r.IntN(2) == 0
 			case i == 1:
-				v.Int[row] = r.Int64() >> r.IntN(64)
+				v.Int[row] = int64(r.Uint64()) >> max(shift, r.IntN(64))
 			case i == 2:
 				v.Float[row] = r.NormFloat64()
 			default:
@@ -49,6 +49,26 @@ func randomBatch(r *rand.Rand, n int, d *column.Dict) *vector.Batch {
 	return vector.NewBatch(n, cols)
 }
 
+// stored returns some rows of b as a scan has them: as a part of arrays, of which it selects some.
+func stored(r *rand.Rand, b *vector.Batch) *vector.Batch {
+	arrays := make([]*column.Array, b.Width())
+	for i := range arrays {
+		arrays[i] = b.Col(i).Array()
+	}
+	if a := arrays[4]; a.Dict != nil && r.IntN(2) == 0 { // as if the dictionary had been smaller
+		a.Layout, a.C8 = column.Code8, make([]uint8, a.N)
+		for i, code := range b.Col(4).Code {
+			a.C8[i] = uint8(code)
+		}
+	}
+	rows, lo := &vector.Batch{}, r.IntN(b.Len()+1)
+	rows.SetWindow(arrays, lo, b.Len()-lo)
+	if r.IntN(2) == 0 {
+		rows.Select(slices.DeleteFunc(vector.Range(0, rows.Len()), func(int32) bool { return r.IntN(3) == 0 }))
+	}
+	return rows
+}
+
 // rowTexts returns the rows of a batch as text, each with its Seq.
 func rowTexts(b *vector.Batch) (rows []string) {
 	for i := range b.Len() {
@@ -63,8 +83,13 @@ func rowTexts(b *vector.Batch) (rows []string) {
 
 func TestBatchesAreReadAsWritten(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
-	known, unknown := column.NewDict([]string{"a", "b", "c"}), column.NewDict([]string{"d", "e"})
-	for _, batches := range []int{0, 1, 2, 40} {
+	unknown := column.NewDict([]string{"d", "e"})
+	for round, batches := range slices.Repeat([]int{0, 1, 2, 3, 40}, 6) {
+		words := make([]string, []int{3, 300, 70000}[round%3])
+		for i := range words {
+			words[i] = fmt.Sprint("w", i)
+		}
+		known := column.NewDict(words)
 		var want, got []string
 		var blocks [][]byte
 		w := newBatchWriter(batchFields, map[*column.Dict]int{known: 7}, func(b []byte) error {
@@ -72,7 +97,10 @@ func TestBatchesAreReadAsWritten(t *testing.T) {
 			return nil
 		})
 		for i := range batches {
-			b := randomBatch(r, r.IntN(vector.Size), []*column.Dict{nil, known, known, known, unknown}[r.IntN(5)])
+			b := randomBatch(r, r.IntN(vector.Size)>>r.IntN(8), []*column.Dict{nil, known, known, known, unknown}[r.IntN(5)])
+			if r.IntN(3) > 0 {
+				b = stored(r, b)
+			}
 			b.Seq = uint64(i / 3)
 			want = append(want, rowTexts(b)...)
 			if err := w.write(b); err != nil {
@@ -97,7 +125,7 @@ func TestBatchesAreReadAsWritten(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, run := range runs {
-				if err := run.Read(i%2 == 0, func(b *vector.Batch) error { got = append(got, rowTexts(b)...); return nil }); err != nil {
+				if err := run.Read(func(b *vector.Batch) error { got = append(got, rowTexts(b)...); return nil }); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -131,7 +159,7 @@ func TestBatchesOfLongStrings(t *testing.T) {
 	}
 	n := 0
 	for _, run := range runs {
-		run.Read(false, func(b *vector.Batch) error {
+		run.Read(func(b *vector.Batch) error {
 			for _, s := range b.Col(0).Strings() {
 				if s != v.Str[n] {
 					t.Errorf("string %d is another", n)
@@ -160,7 +188,7 @@ func FuzzBatches(f *testing.F) {
 			t.Fatalf("untyped error: %v", err)
 		}
 		for _, run := range runs {
-			run.Read(false, func(b *vector.Batch) error { rowTexts(b); return nil })
+			run.Read(func(b *vector.Batch) error { rowTexts(b); return nil })
 		}
 	})
 }

@@ -3,6 +3,7 @@ package distribute
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -50,7 +51,7 @@ func (r *Runner) Trace() Trace { return Trace{distributor{r, map[*plan.Remote]*f
 
 // Planned returns where a fragment would run.
 func (t Trace) Planned(ctx context.Context, n *plan.Remote) (string, error) {
-	if _, err := t.Units(ctx, n, n.Fragment); err != nil {
+	if _, err := t.Units(ctx, n, n.Fragment, math.MaxInt); err != nil {
 		return "", err
 	}
 	return t.runs[n].places(), nil

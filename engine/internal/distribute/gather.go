@@ -23,7 +23,7 @@ type gatherer struct {
 // gather returns a gatherer that asks the nodes when somebody wants its first rows. So rows that
 // wait for the kept side of a join do not fill the connection. It asks all nodes at the same time,
 // because none of them begins before all are asked.
-func (r *Runner) gather(ctx context.Context, sources []source, share shareRequest, sh *plan.Shuffle, tables *fragmentTables) *gatherer {
+func (r *Runner) gather(ctx context.Context, sources []source, share shareRequest, sh *plan.Shuffle) *gatherer {
 	g := &gatherer{runs: make(chan []exec.Run, 2*len(sources))}
 	g.ctx, g.cancel = context.WithCancelCause(ctx)
 	g.begin = sync.OnceFunc(func() {
@@ -31,7 +31,7 @@ func (r *Runner) gather(ctx context.Context, sources []source, share shareReques
 			task.Go(&g.tasks, func() error {
 				share := share
 				share.Chunks = from.Chunks
-				return r.takeShare(g, from.Node, share, sh, tables)
+				return r.takeShare(g, from.Node, share, sh)
 			}, func(err error) {
 				if err != nil {
 					g.cancel(err)
@@ -47,8 +47,8 @@ func (r *Runner) gather(ctx context.Context, sources []source, share shareReques
 }
 
 // takeShare receives the rows from one node.
-func (r *Runner) takeShare(g *gatherer, node string, share shareRequest, sh *plan.Shuffle, tables *fragmentTables) error {
-	in := tables.reader(g.ctx, sh.Input)
+func (r *Runner) takeShare(g *gatherer, node string, share shareRequest, sh *plan.Shuffle) error {
+	in := readerOf(g.ctx, sh.Input)
 	take := func(block []byte) error {
 		runs, err := in.read(block)
 		if err != nil || len(runs) == 0 {

@@ -17,22 +17,48 @@ import (
 
 // replicas says which nodes have the chunks of a table, as far as a query knows.
 type replicas struct {
-	node  *cluster.Node
-	table *cluster.Table
+	node   *cluster.Node
+	table  *cluster.Table
+	recent *recentHolders
 
 	mu      sync.Mutex
 	holders [][]cluster.Member // by chunk
+	assumed bool               // holders are those of an earlier query
 	lost    map[string]error   // nodes that have failed, and their errors
 	moved   map[string]int     // how often a node no longer had a chunk
 }
 
-// replicasOf asks the nodes which chunks of a table they have.
+// replicasOf finds out which nodes have the chunks of a table.
 func (r *Runner) replicasOf(ctx context.Context, t *cluster.Table) (*replicas, error) {
-	holders, err := t.Holders(ctx)
-	if err != nil {
-		return nil, err
+	at := &replicas{node: r.Node, table: t, recent: &r.holders, lost: map[string]error{}}
+	at.holders = r.holders.of(t, r.Node.Members())
+	if at.assumed = at.holders != nil; at.assumed {
+		return at, nil
 	}
-	return &replicas{node: r.Node, table: t, holders: holders, lost: map[string]error{}}, nil
+	return at, at.ask(ctx)
+}
+
+// ask asks the nodes which chunks they have.
+func (r *replicas) ask(ctx context.Context) error {
+	holders, err := r.recent.ask(ctx, r.table)
+	if err != nil {
+		return err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.holders, r.assumed = holders, false
+	return nil
+}
+
+// confirm asks the nodes which chunks they have, unless this query has done so.
+func (r *replicas) confirm(ctx context.Context) error {
+	r.mu.Lock()
+	assumed := r.assumed
+	r.mu.Unlock()
+	if !assumed {
+		return nil
+	}
+	return r.ask(ctx)
 }
 
 // part is a node and the chunks that it should read.
@@ -90,14 +116,19 @@ func (r *replicas) assign(chunks []int) ([]part, error) {
 			}
 		}
 		rows[best.ID] += r.table.ChunkRows(c)
-		i := slices.IndexFunc(parts, func(p part) bool { return p.node.ID == best.ID })
-		if i < 0 {
-			i = len(parts)
-			parts = append(parts, part{node: best})
-		}
-		parts[i].chunks = append(parts[i].chunks, c)
+		parts = withChunk(parts, best, c)
 	}
 	return parts, nil
+}
+
+// withChunk adds a chunk to the part of a node.
+func withChunk(parts []part, node cluster.Member, chunk int) []part {
+	i := slices.IndexFunc(parts, func(p part) bool { return p.node.ID == node.ID })
+	if i < 0 {
+		return append(parts, part{node, []int{chunk}})
+	}
+	parts[i].chunks = append(parts[i].chunks, chunk)
+	return parts
 }
 
 // maxMoves is how often a node may answer that it no longer has a chunk, or not yet all of the
@@ -110,6 +141,9 @@ const lateTime = 500 * time.Millisecond
 // lose records that the node of a part has failed with err. If the node only no longer has a chunk,
 // lose asks again which nodes have the chunks.
 func (r *replicas) lose(ctx context.Context, p part, err error) error {
+	if err := r.confirm(ctx); err != nil {
+		return err
+	}
 	node := p.node
 	if errors.Is(err, cluster.ErrNoTable) && r.onlyThere(p) && r.exists(ctx) {
 		// The node was cut off, and has not heard of the last rows yet. It hears of them soon.
@@ -133,14 +167,7 @@ func (r *replicas) lose(ctx context.Context, p part, err error) error {
 	if !moved {
 		return nil
 	}
-	holders, err := r.table.Holders(ctx)
-	if err != nil {
-		return err
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.holders = holders
-	return nil
+	return r.ask(ctx)
 }
 
 // onlyThere reports whether no other node can read some of the chunks of a part.

@@ -6,11 +6,13 @@ import (
 	"fmt"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/spool"
+	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -27,7 +29,8 @@ type Runner struct {
 	// Trial changes how plans run, for tests.
 	Trial exec.Trial
 
-	shares shares
+	shares  shares
+	holders recentHolders
 }
 
 // ErrClosed is the error of Begin after the engine has closed.
@@ -68,11 +71,37 @@ func (r *Runner) Options(ctx context.Context) exec.Options {
 
 // Split cuts out of a plan what should run on the nodes that have the data. With one node it
 // returns the plan unchanged.
-func (r *Runner) Split(n plan.Node) (plan.Node, error) {
-	if len(r.Node.Members()) < 2 {
+func (r *Runner) Split(ctx context.Context, n plan.Node) (plan.Node, error) {
+	o := fragment.Options{Remote: shared, Nodes: len(r.Node.Members()), Always: r.ShuffleAlways}
+	if o.Nodes < 2 {
 		return n, nil
 	}
-	return fragment.Split(n, fragment.Options{Remote: shared, Nodes: len(r.Node.Members()), Always: r.ShuffleAlways})
+	o.Read = func(n plan.Node) ([][]column.Value, bool) {
+		rows, err := r.read(ctx, n)
+		return rows, err == nil // the query itself will meet the error
+	}
+	return fragment.Split(n, o)
+}
+
+// mostRead is the number of rows that are enough to choose a plan.
+const mostRead = 1 << 12
+
+// read returns the first rows of a plan that helps to cut another one.
+func (r *Runner) read(ctx context.Context, n plan.Node) (rows [][]column.Value, err error) {
+	if n, err = fragment.Split(n, fragment.Options{Remote: shared}); err != nil {
+		return nil, err
+	}
+	err = exec.InOrder(ctx, &plan.Limit{Input: n, Limit: mostRead}, r.Options(ctx), func(b *vector.Batch) error {
+		for i := range b.Len() {
+			row := make([]column.Value, b.Width())
+			for c := range row {
+				row[c] = b.Col(c).Value(i)
+			}
+			rows = append(rows, row)
+		}
+		return nil
+	})
+	return rows, err
 }
 
 func gathered(n plan.Node) plan.Node { return fragment.Gather(n, shared) }

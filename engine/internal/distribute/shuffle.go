@@ -15,16 +15,15 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/task"
 )
 
 // A fragment with a plan.Shuffle runs in two steps. The node that runs the query cuts the keys into
-// parts by their hashes, and asks one node to run each part (kindReduce). That node runs the
-// operators above the Shuffle. It gets the rows of its part from all nodes that have chunks, also
-// from itself (kindShare). Each of them runs the operators below the Shuffle once, and sends each
-// row to the node of its part. If one node reads slowly, the others wait for it, so nobody stores
-// more than a few blocks.
+// parts, by their hashes or by ranges, and asks one node to run each part (kindReduce). That node
+// runs the operators above the Shuffle. It gets the rows of its part from all nodes that have
+// chunks, also from itself (kindShare). Each of them runs the operators below the Shuffle once, and
+// sends each row to the node of its part. If one node reads slowly, the others wait for it, so
+// nobody stores more than a few blocks.
 //
 // Both sides of a join may be shuffled. Then a node gets the rows of its part from both, and those
 // of the kept side first.
@@ -42,6 +41,7 @@ type reduceRequest struct {
 	Parts   int        // number of parts of the keys
 	Wanted  []int      // the parts that run together
 	Part    int        // the part that this request is for
+	Ranges  *ranges    `json:",omitempty"`
 	Plan    []byte     // the encoded fragment
 	From    [][]source // for each Shuffle
 }
@@ -72,6 +72,7 @@ func init() {
 type shuffleRun struct {
 	*fragmentRun
 	owners []cluster.Member // planned nodes of the parts
+	ranges *ranges          // may be nil
 	inputs []shuffleInput
 	begun  sync.Once
 	parts  []chan partResult
@@ -106,7 +107,7 @@ func (r *fragmentRun) shuffled(ctx context.Context, shuffles []*plan.Shuffle) ([
 	if err != nil {
 		return nil, err
 	}
-	r.planned = planned
+	r.planned, s.ranges = planned, r.runner.rangesOf(shuffles[0], planned)
 	units := make([]exec.Unit, len(planned))
 	for i, p := range planned {
 		s.owners = append(s.owners, p.node)
@@ -135,6 +136,11 @@ func (s *shuffleRun) run(ctx context.Context) {
 		if wanted, err = s.round(ctx, wanted); errors.Is(err, errUnshared) && round < 2 {
 			err = nil // no node has failed: one may have stopped and started again
 		}
+		for _, in := range s.inputs {
+			if len(wanted) > 0 && err == nil {
+				err = in.confirm(ctx)
+			}
+		}
 	}
 	for _, p := range wanted {
 		s.parts[p] <- partResult{err: err}
@@ -144,7 +150,7 @@ func (s *shuffleRun) run(ctx context.Context) {
 // round runs parts together. It returns the parts that have no result yet. If they should not run
 // again, it also returns the reason.
 func (s *shuffleRun) round(ctx context.Context, wanted []int) ([]int, error) {
-	q := reduceRequest{Session: rand.Text(), Parts: len(s.parts), Wanted: wanted, Plan: s.text}
+	q := reduceRequest{Session: rand.Text(), Parts: len(s.parts), Wanted: wanted, Ranges: s.ranges, Plan: s.text}
 	var from []part
 	for _, in := range s.inputs {
 		parts, err := in.assign(in.chunks)
@@ -224,21 +230,19 @@ func (s *shuffleRun) blame(owner string, err error) (node string, why error) {
 }
 
 // part runs one part on its owner.
-func (s *shuffleRun) part(ctx context.Context, owner cluster.Member, q reduceRequest) (runs []exec.Run, err error) {
+func (s *shuffleRun) part(ctx context.Context, owner cluster.Member, q reduceRequest) ([]exec.Run, error) {
 	p := part{node: owner}
 	for _, f := range slices.Concat(q.From...) {
 		if f.Node == owner.ID {
 			p.chunks = append(p.chunks, f.Chunks...)
 		}
 	}
-	var bytes int64
-	if owner.ID == s.runner.Node.ID() {
-		runs, err = s.runner.reduceHere(ctx, q)
-	} else {
-		runs, bytes, err = s.fetch(ctx, owner, kindReduce, cluster.Encode(q))
-	}
-	s.note(p, runs, bytes, err)
-	return runs, err
+	return s.ask(ctx, p, func(ctx context.Context, out func([]byte) error) error {
+		if owner.ID == s.runner.Node.ID() {
+			return s.runner.reduce(ctx, q, out)
+		}
+		return s.runner.Node.Fetch(ctx, owner, kindReduce, cluster.Encode(q), out)
+	})
 }
 
 // reduceRequested answers a reduceRequest of another node.
@@ -247,28 +251,12 @@ func (r *Runner) reduceRequested(ctx context.Context, request []byte, out func([
 	if err := cluster.Decode(request, &q); err != nil {
 		return err
 	}
-	return r.reduce(ctx, q, func(ctx context.Context, tables *fragmentTables, n plan.Node, o exec.Options) error {
-		return tables.run(ctx, n, o, out)
-	})
+	return r.reduce(ctx, q, out)
 }
 
-// reduceHere runs a part on this node.
-func (r *Runner) reduceHere(ctx context.Context, q reduceRequest) (runs []exec.Run, err error) {
-	err = r.reduce(ctx, q, func(ctx context.Context, _ *fragmentTables, n plan.Node, o exec.Options) error {
-		var mu sync.Mutex
-		return exec.Each(ctx, n, o, func(_ int, b *vector.Batch) error {
-			run := exec.BatchRun(b.Detach())
-			mu.Lock()
-			defer mu.Unlock()
-			runs = append(runs, run)
-			return nil
-		})
-	})
-	return runs, err
-}
-
-// reduce calls run with the fragment of a part, while it gets the part's rows from all nodes.
-func (r *Runner) reduce(ctx context.Context, q reduceRequest, run func(context.Context, *fragmentTables, plan.Node, exec.Options) error) error {
+// reduce runs the fragment of a part, while it gets the part's rows from all nodes. It writes the
+// result to out.
+func (r *Runner) reduce(ctx context.Context, q reduceRequest, out func([]byte) error) error {
 	tables := r.newFragmentTables()
 	defer tables.release()
 	n, err := tables.decode(ctx, q.Plan)
@@ -286,14 +274,17 @@ func (r *Runner) reduce(ctx context.Context, q reduceRequest, run func(context.C
 		if err != nil || leaf(sh) == nil {
 			return cmp.Or(err, cluster.ErrGarbled)
 		}
-		share := shareRequest{Session: fmt.Sprint(q.Session, i), Parts: q.Parts, Wanted: q.Wanted, Part: q.Part, Keys: sh.Keys, Plan: text, Slow: i < len(shuffles)-1}
-		in := r.gather(ctx, q.From[i], share, sh, tables)
+		share := shareRequest{
+			Session: fmt.Sprint(q.Session, i), Parts: q.Parts, Wanted: q.Wanted, Part: q.Part,
+			Keys: sh.Keys, Ranges: q.Ranges, Plan: text, Slow: i < len(shuffles)-1,
+		}
+		in := r.gather(ctx, q.From[i], share, sh)
 		defer in.close()
 		ctx, rows[sh], ins = in.ctx, in, append(ins, in)
 	}
 	o := r.Options(ctx)
 	o.Shuffled = rows
-	err = run(ctx, tables, n, o)
+	err = answer(ctx, n, o, out)
 	for _, in := range ins { // a join without kept rows has not asked for the others
 		for err == nil {
 			_, err = in.Next(ctx)

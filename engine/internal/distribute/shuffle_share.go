@@ -3,14 +3,12 @@ package distribute
 import (
 	"context"
 	"fmt"
-	"math/bits"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/task"
@@ -23,7 +21,8 @@ type shareRequest struct {
 	Parts   int
 	Wanted  []int
 	Part    int
-	Keys    []int // columns of the fragment's rows
+	Keys    []int   // columns of the fragment's rows
+	Ranges  *ranges `json:",omitempty"`
 	Chunks  []int
 	Plan    []byte
 	Slow    bool // some parts may be asked for much later than others
@@ -183,19 +182,14 @@ func (sh *sharing) scatter(r *Runner, q shareRequest) error {
 	if err != nil {
 		return err
 	}
-	for _, k := range q.Keys {
-		if k < 0 || k >= len(n.Fields()) {
-			return cluster.ErrGarbled
-		}
-	}
 	o := r.Options(sh.ctx)
 	o.Chunks = q.Chunks
 	scatterers := make([]*scatterer, o.ThreadCount())
 	for w := range scatterers {
-		if scatterers[w], err = sh.scatterer(n, q, tables, o.Memory); err != nil {
+		if scatterers[w], err = sh.scatterer(n, q, o.Memory); err != nil {
 			return err
 		}
-		defer scatterers[w].hashes.Release()
+		defer scatterers[w].router.release()
 	}
 	if err := exec.Each(sh.ctx, n, o, func(w int, b *vector.Batch) error { return scatterers[w].push(b) }); err != nil {
 		return err
@@ -224,21 +218,22 @@ func (sh *sharing) give(to chan<- []byte, block []byte) error {
 
 // scatterer sends the rows of one worker to their parts.
 type scatterer struct {
-	keys   []int
-	vecs   []*vector.Vec
-	hashes *key.Hasher
+	router *router
 	parts  []*batchWriter // nil for parts that are not wanted
-	rows   [][]int32
 	batch  vector.Batch
 }
 
 // scatterRows is the number of rows that may wait in all parts of a worker together.
 const scatterRows = 64 << 10
 
-func (sh *sharing) scatterer(n plan.Node, q shareRequest, tables *fragmentTables, memory *exec.Memory) (*scatterer, error) {
-	s := &scatterer{keys: q.Keys, vecs: make([]*vector.Vec, len(q.Keys)), hashes: key.NewHasher(memory, "GROUP BY"), parts: make([]*batchWriter, q.Parts), rows: make([][]int32, q.Parts)}
+func (sh *sharing) scatterer(n plan.Node, q shareRequest, memory *exec.Memory) (*scatterer, error) {
+	route, err := newRouter(q, n.Fields(), memory)
+	if err != nil {
+		return nil, err
+	}
+	s := &scatterer{router: route, parts: make([]*batchWriter, q.Parts)}
 	for p, to := range sh.parts {
-		w, err := tables.writer(sh.ctx, n, func(b []byte) error { return sh.give(to, b) })
+		w, err := writerOf(sh.ctx, n, func(b []byte) error { return sh.give(to, b) })
 		if err != nil {
 			return nil, err
 		}
@@ -250,25 +245,19 @@ func (sh *sharing) scatterer(n plan.Node, q shareRequest, tables *fragmentTables
 
 // push sends the rows of b to their parts. It keeps nothing of b.
 func (s *scatterer) push(b *vector.Batch) error {
-	for i, k := range s.keys {
-		s.vecs[i] = b.Col(k)
+	b.Seq = 0 // the rows lose their order
+	if p, ok := s.router.whole(b); ok && s.parts[p] != nil {
+		return s.parts[p].write(b)
 	}
-	hashes, err := s.hashes.Of(s.vecs, b.Len())
-	if err != nil {
+	if err := s.router.route(b); err != nil {
 		return err
 	}
-	for i, h := range hashes {
-		p, _ := bits.Mul64(h, uint64(len(s.parts)))
-		s.rows[p] = append(s.rows[p], int32(i))
-	}
-	for p, rows := range s.rows {
-		s.rows[p] = rows[:0]
-		if len(rows) == 0 || s.parts[p] == nil {
+	for p, to := range s.parts {
+		if to == nil {
 			continue
 		}
-		s.batch.Sub(b, rows)
-		s.batch.Seq = 0 // the rows have lost their order
-		if err := s.parts[p].write(&s.batch); err != nil {
+		s.batch.Sub(b, s.router.rowsOf(p))
+		if err := to.write(&s.batch); err != nil {
 			return err
 		}
 	}

@@ -197,7 +197,9 @@ func Each(ctx context.Context, n plan.Node, o Options, f func(w int, b *vector.B
 	ctx, cancel := context.WithCancelCause(ctx)
 	q := newQuery(ctx, cancel, o)
 	defer q.end()
-	return q.start(n, q.observe(n, nil, eachSink(f)))
+	return q.start(n, q.observe(n, nil, eachSink(func(w int, b *vector.Batch) error {
+		return f(w, q.placed(b))
+	})))
 }
 
 // eachSink calls a function for every batch.

@@ -17,71 +17,62 @@ import (
 // Distributor decides where the fragments of a plan run.
 type Distributor interface {
 	// Units cuts a fragment into parts that can run separately. It is that of n, but has the rows
-	// of each plan.Sent, and its Scan may have a condition in RuntimeFilter. Without one, and if
-	// the rows of the fragment stream, each part has consecutive rows of the table, and the parts
-	// are in the order of the rows.
-	Units(ctx context.Context, n *plan.Remote, fragment plan.Node) ([]Unit, error)
+	// of each plan.Sent, and its Scan may have a condition in RuntimeFilter. If the rows of the
+	// fragment stream, each part has consecutive rows of the table, and the parts are in the order
+	// of the rows. Such a part may fetch the rows of its neighbours, too, but of no more than room
+	// chunks.
+	Units(ctx context.Context, n *plan.Remote, fragment plan.Node, room int) ([]Unit, error)
 }
 
 // Unit runs a part of a fragment, here or on another node, and again if necessary. It returns the
 // whole result.
 type Unit func(ctx context.Context) ([]Run, error)
 
-// Run has rows with the same Seq that wait to be read. One goroutine may read them, once.
+// Run has rows with the same Seq that wait to be read.
 type Run struct {
-	Seq   uint64
-	Rows  int
-	Bytes int64 // of memory
-	read  func(keep bool, push func(*vector.Batch) error) error
-}
-
-// Read pushes the rows. If keep is true, push may keep the batches, or must detach them.
-func (r *Run) Read(keep bool, push func(*vector.Batch) error) error { return r.read(keep, push) }
-
-// BatchRun returns a Run with a batch of the caller.
-func BatchRun(b *vector.Batch) Run {
-	return Run{b.Seq, b.Len(), b.Bytes(), func(_ bool, push func(*vector.Batch) error) error { return push(b) }}
+	Seq    uint64
+	Rows   int
+	arrays []*column.Array
+	lo     int
 }
 
 // WindowRun returns a Run with the rows lo to lo+n of arrays.
-func WindowRun(seq uint64, arrays []*column.Array, lo, n int) Run {
-	r := Run{Seq: seq, Rows: n}
-	for _, a := range arrays {
-		r.Bytes += a.Size() * int64(n) / int64(max(a.N, 1))
-	}
-	r.read = func(keep bool, push func(*vector.Batch) error) error {
-		b := &vector.Batch{}
-		for hi := lo + n; lo < hi; lo += vector.Size {
-			size := min(vector.Size, hi-lo)
-			b.SetWindow(arrays, lo, size)
-			if keep {
-				b = loaded(b)
-			}
-			b.Seq = seq
-			if err := push(b); err != nil {
-				return err
-			}
-			if keep {
-				b = &vector.Batch{}
-			}
-		}
-		return nil
-	}
-	return r
+func WindowRun(seq uint64, arrays []*column.Array, lo, n int) Run { return Run{seq, n, arrays, lo} }
+
+// SortRuns sorts runs by Seq. Those with the same Seq keep their order.
+func SortRuns(runs []Run) {
+	slices.SortStableFunc(runs, func(a, b Run) int { return cmp.Compare(a.Seq, b.Seq) })
 }
 
-// loaded returns b with all columns loaded, so that it can be kept.
-func loaded(b *vector.Batch) *vector.Batch {
-	cols := make([]*vector.Vec, b.Width())
-	for i := range cols {
-		cols[i] = b.Col(i)
+// bytes returns the memory of the rows.
+func (r *Run) bytes() (n int64) {
+	for _, a := range r.arrays {
+		n += a.Size() * int64(r.Rows) / int64(max(a.N, 1))
 	}
-	return vector.NewBatch(b.Len(), cols)
+	return n
+}
+
+// Read pushes the rows. The batches are valid until push returns.
+func (r *Run) Read(push func(*vector.Batch) error) error { return r.readInto(&vector.Batch{}, push) }
+
+// readInto is Read with the memory of b.
+func (r *Run) readInto(b *vector.Batch, push func(*vector.Batch) error) error {
+	for lo, hi := r.lo, r.lo+r.Rows; lo < hi; lo += vector.Size {
+		b.SetWindow(r.arrays, lo, min(vector.Size, hi-lo))
+		b.Seq = r.Seq
+		if err := push(b); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // unitsAhead is the number of units that run or wait to be read at the same time. They are
 // fewer if their rows would take much of the memory.
 const unitsAhead = 16
+
+// mostChunks limits the chunks whose rows wait, however much memory there is.
+const mostChunks = 1 << 10
 
 // remote is the source of a plan.Remote. Each unit is a morsel. Units run ahead of their readers,
 // in order. If the batches have their own Seq, all units together are one morsel, so that its
@@ -92,6 +83,8 @@ type remote struct {
 	units []Unit
 	own   bool // the batches have their own Seq
 	ahead int  // see unitsAhead
+
+	batches []vector.Batch // by worker
 
 	mu      sync.Mutex
 	started int
@@ -109,18 +102,21 @@ func newRemoteSource(q *query, n *plan.Remote) (*remote, error) {
 	if err != nil {
 		return nil, err
 	}
-	units, err := q.opt.Remote.Units(q.ctx, n, fragment)
+	// The answer for a chunk takes most memory if all of its rows pass.
+	const valueBytes = 16
+	scan := n.Scan()
+	chunk := 1 + scan.Rows()/int64(max(len(scan.ChunkList()), 1))*int64(len(n.Fields()))*valueBytes
+	room := int(max(q.opt.Memory.ahead(mostChunks*chunk)/chunk, 1))
+	units, err := q.opt.Remote.Units(q.ctx, n, fragment, max(room/2, 1))
 	if err != nil {
 		return nil, err
 	}
 	_, top := n.Fragment.(*plan.Top)
-	r := &remote{q: q, node: n, units: units, own: top && n.Shuffles() == nil, results: make([]chan unitResult, len(units))}
-	r.ahead = unitsAhead
-	if _, state := n.Fragment.(*plan.Partial); !state && !top && n.Shuffles() == nil && len(units) > 0 {
-		const valueBytes = 16
-		unit := 1 + n.Scan().Rows()/int64(len(units))*int64(len(n.Fields()))*valueBytes
-		r.ahead = int(max(q.opt.Memory.ahead(unitsAhead*unit)/unit, 1))
+	r := &remote{q: q, node: n, units: units, own: top && n.Shuffles() == nil, ahead: unitsAhead}
+	if _, state := n.Fragment.(*plan.Partial); !state && !top && n.Shuffles() == nil {
+		r.ahead = min(unitsAhead, room)
 	}
+	r.batches, r.results = make([]vector.Batch, q.threads), make([]chan unitResult, len(units))
 	for i := range r.results {
 		r.results[i] = make(chan unitResult, 1)
 	}
@@ -158,7 +154,7 @@ func (r *remote) run(unit Unit) (res unitResult, err error) {
 		return res, err
 	}
 	for _, run := range res.runs {
-		res.bytes += run.Bytes
+		res.bytes += run.bytes()
 	}
 	if err := r.q.opt.Memory.Grow(res.bytes, "the answer of a node"); err != nil {
 		return unitResult{}, err
@@ -166,7 +162,7 @@ func (r *remote) run(unit Unit) (res unitResult, err error) {
 	return res, nil
 }
 
-func (r *remote) read(ctx context.Context, _, m int, push func(*vector.Batch) error) error {
+func (r *remote) read(ctx context.Context, w, m int, push func(*vector.Batch) error) error {
 	lo, hi := m, m+1
 	if r.own {
 		lo, hi = 0, len(r.units)
@@ -181,11 +177,10 @@ func (r *remote) read(ctx context.Context, _, m int, push func(*vector.Batch) er
 		all = append(all, res.runs...)
 	}
 	if r.own {
-		slices.SortStableFunc(all, func(a, b Run) int { return cmp.Compare(a.Seq, b.Seq) })
+		SortRuns(all)
 	}
-	_, state := r.node.Fragment.(*plan.Partial)
 	for i := range all {
-		if err := all[i].Read(!state, push); err != nil {
+		if err := all[i].readInto(&r.batches[w], push); err != nil {
 			return err
 		}
 		all[i] = Run{} // its memory is no longer needed
@@ -231,6 +226,7 @@ type shuffled struct {
 func (s shuffled) morsels() int { return s.threads }
 
 func (s shuffled) read(ctx context.Context, _, _ int, push func(*vector.Batch) error) error {
+	var b vector.Batch
 	for {
 		runs, err := s.rows.Next(ctx)
 		if errors.Is(err, io.EOF) {
@@ -240,7 +236,7 @@ func (s shuffled) read(ctx context.Context, _, _ int, push func(*vector.Batch) e
 			return err
 		}
 		for _, run := range runs {
-			if err := run.Read(false, push); err != nil {
+			if err := run.readInto(&b, push); err != nil {
 				return err
 			}
 		}

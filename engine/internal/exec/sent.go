@@ -92,5 +92,5 @@ func (s sent) morsels() int { return (s.Count + morselRows - 1) / morselRows }
 
 func (s sent) read(_ context.Context, _, m int, push func(*vector.Batch) error) error {
 	run := WindowRun(0, s.Columns, m*morselRows, min(morselRows, s.Count-m*morselRows))
-	return run.Read(false, push)
+	return run.Read(push)
 }

@@ -1,13 +1,25 @@
 package fragment
 
 import (
+	"slices"
+
 	"github.com/eau2db/eau2/engine/internal/exec/group"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// An aggregation usually runs at the data, and its results are merged. That costs too much if there
-// are nearly as many groups as rows, or if the aggregate must keep every row. Then the nodes
-// exchange rows by the keys of their groups, so that each node has whole groups.
+// way says what travels for an aggregation whose input can run at the data.
+type way byte
+
+const (
+	// byStates is the usual way: it runs at the data, and the states of its groups are merged.
+	byStates way = iota
+	// byShuffle is for nearly as many groups as rows, and for aggregates that must keep every row.
+	// The nodes exchange rows by the keys of their groups, so that each node has whole groups.
+	byShuffle
+	// byRows is for groups that all go to the user, if nearly each row is one. The rows come to
+	// the node that was asked. After a shuffle, it would get as many, and each would travel twice.
+	byRows
+)
 
 // worthShuffling is the least number of rows for which a second round of requests is worth its
 // cost.
@@ -17,16 +29,65 @@ const worthShuffling = 1 << 17
 // groups than rows.
 const leastReduction = 4
 
-// shuffles reports whether the nodes should exchange the rows of n by their keys.
-func (s *splitter) shuffles(n *plan.Aggregate) bool {
+// nearlyAll is the number of groups for each row from which the rows should travel only once.
+const nearlyAll = 0.8
+
+// way returns the way of n. It measures its groups only once.
+func (s *splitter) way(n *plan.Aggregate) way {
+	w, ok := s.ways[n]
+	if !ok {
+		if w = s.choose(n); s.ways == nil {
+			s.ways = map[*plan.Aggregate]way{}
+		}
+		s.ways[n] = w
+	}
+	return w
+}
+
+func (s *splitter) choose(n *plan.Aggregate) way {
 	if s.opt.Nodes < 2 || len(n.Keys) == 0 || !portable(n) || !s.streams(n.Input) {
-		return false
+		return byStates
 	}
 	e, nodes := group.EstimateOf(n), float64(s.opt.Nodes)
-	if e.Order || e.Groups < 2*nodes && !s.opt.Always {
-		return false
+	few := func(groups float64) bool { return !e.Grows && groups*leastReduction < e.Rows/nodes }
+	switch {
+	case e.Order:
+		return byStates
+	case s.opt.Always:
+		return byShuffle
+	case e.Groups < 2*nodes || e.Rows < worthShuffling || few(e.Groups) || !e.Grows && together(n, e):
+		return byStates
+	case s.opt.Read == nil || e.Grows && e.Groups < nearlyAll*e.Rows || slices.ContainsFunc(n.Keys, ranged(n.Input)):
+		return byShuffle
 	}
-	return s.opt.Always || e.Rows >= worthShuffling && (e.Grows || e.Groups*leastReduction >= e.Rows/nodes && !together(n, e))
+	switch low, high, ok := plan.MeasureGroups(n, s.opt.Read); {
+	case ok && few(high*e.Rows):
+		return byStates
+	case ok && low >= nearlyAll && n == s.result:
+		return byRows
+	}
+	return byShuffle
+}
+
+// ranged returns a function that reports whether most rows of n stay where they are, if they are
+// shuffled by a key.
+func ranged(n plan.Node) func(plan.Expr) bool {
+	return func(key plan.Expr) bool { return plan.Ranges(n, key) != nil }
+}
+
+// resultOf returns the aggregation of which n returns all groups, or nil if there is none.
+func resultOf(n plan.Node) *plan.Aggregate {
+	switch n := n.(type) {
+	case *plan.Aggregate:
+		return n
+	case *plan.Project:
+		return resultOf(n.Input)
+	case *plan.Sort:
+		if n.Limit < 0 {
+			return resultOf(n.Input)
+		}
+	}
+	return nil
 }
 
 // mostMerged is the number of groups up to which one node merges them to save a Shuffle.
@@ -46,7 +107,7 @@ func together(n *plan.Aggregate, e group.Estimate) bool {
 func (s *splitter) grouped(n plan.Node) (plan.Node, bool) {
 	switch n := n.(type) {
 	case *plan.Aggregate:
-		if !s.shuffles(n) {
+		if s.way(n) != byShuffle {
 			return nil, false
 		}
 		return shuffle(n), true
@@ -108,6 +169,21 @@ func shuffle(n *plan.Aggregate) plan.Node {
 		a.Aggs = append(a.Aggs, g)
 	}
 	s.Input = plan.PruneColumns(p)
-	a.Input = s
+	s.Keys, a.Input = enough(s.Input, s.Keys), s
 	return a
+}
+
+// enough returns those of the keys by which the rows of n should be shuffled. Any of them keep a
+// group together, and one is enough if it spreads the rows evenly. The best leaves them where they
+// are.
+func enough(n plan.Node, keys []int) []int {
+	columns := plan.ColumnsOf(n)
+	i := slices.IndexFunc(keys, func(k int) bool { return ranged(n)(columns[k]) })
+	if i < 0 {
+		i = slices.IndexFunc(keys, func(k int) bool { return plan.Varied(n, columns[k]) })
+	}
+	if i < 0 {
+		return keys
+	}
+	return keys[i : i+1]
 }

@@ -12,12 +12,13 @@ type Options struct {
 	Remote func(*plan.Scan) bool // reports whether the chunks of a scan are on other nodes
 	Nodes  int                   // nodes that can exchange rows; below 2 there is no Shuffle
 	Always bool                  // use a Shuffle wherever possible, for tests
+	Read   plan.Reader           // runs the plans that measure groups; may be nil
 }
 
 // Split returns n, an optimised plan, with a plan.Remote for each part that can run at the data. It
 // returns n itself if there is no such part.
 func Split(n plan.Node, o Options) (plan.Node, error) {
-	s := splitter{opt: o}
+	s := splitter{opt: o, result: resultOf(n)}
 	n = s.split(n)
 	return n, s.err
 }
@@ -54,7 +55,9 @@ func Streams(n plan.Node, remote func(*plan.Scan) bool) bool {
 type splitter struct {
 	opt     Options
 	err     error
-	gathers bool // see Gather
+	gathers bool            // see Gather
+	result  *plan.Aggregate // all of its groups are part of the result; may be nil
+	ways    map[*plan.Aggregate]way
 }
 
 // split returns n with its lower part in a plan.Remote.
@@ -71,7 +74,7 @@ func (s *splitter) split(n plan.Node) plan.Node {
 			return withoutFilter(n)
 		}
 	case *plan.Aggregate:
-		if s.gathers {
+		if s.gathers || s.way(n) == byRows {
 			break
 		}
 		if s.streams(n.Input) && portable(n) {

@@ -116,7 +116,7 @@ func (c *Core) prepare(ctx context.Context, n plan.Node, tables *Tables) (plan.N
 	if err != nil {
 		return nil, err
 	}
-	return c.Split(n)
+	return c.Split(ctx, n)
 }
 
 // optimize does what prepare does, but does not cut the plan.

@@ -349,7 +349,7 @@ func (s *statement) finish(n plan.Node) (plan.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.Split(n)
+	return s.Split(s.ctx, n)
 }
 
 // optimized does what finish does, but does not cut the plan.
@@ -387,7 +387,7 @@ func (s *statement) rowsOf(bound plan.Node, end func()) (*Result, error) {
 
 // startSplit cuts an optimized plan for several nodes, and runs it.
 func (s *statement) startSplit(n plan.Node, kinds collate.Kinds, end func()) (*Result, error) {
-	n, err := s.Split(n)
+	n, err := s.Split(s.ctx, n)
 	if err != nil {
 		return nil, err
 	}

@@ -107,7 +107,7 @@ func (c *Core) keepRows(ctx context.Context, n plan.Node, tables *Tables) (plan.
 		return nil, err
 	}
 	n, rows.Exprs = plan.Stored(n)
-	if n, err = c.Split(n); err != nil {
+	if n, err = c.Split(ctx, n); err != nil {
 		return nil, err
 	}
 	s := tables.addStep(n)

@@ -2,6 +2,7 @@ package group
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -30,7 +31,7 @@ type Aggregation struct {
 	active  []accumulator // the accumulators in the records
 	words   int           // of the state in a record
 
-	tableWords int // usually the constant tableWords; smaller in tests
+	tableWords int // usually the constant tableWords
 	hotRows    int64
 	morsels    []morsel
 	readers    []*reader
@@ -74,10 +75,18 @@ func (a *Aggregation) arrange(w *Worker) {
 		a.place()
 		first.stride = first.Words + a.words
 	}
+	if !first.Dense && a.tableWords == tableWords && slices.ContainsFunc(a.node.Keys, a.together) {
+		a.tableWords /= smallTable
+	}
 	if first.Dense && first.Slots > 1 {
 		first.hotPlan = a.planHot(first.Slots, a.hotRows)
 	}
 	a.layouts = [2]*layout{first, packed(key.AnyLayout(comps), a.words)}
+}
+
+// together reports whether rows with the same value of a key lie together, and are few.
+func (a *Aggregation) together(k plan.Expr) bool {
+	return plan.Varied(a.input, k) && plan.Ranges(a.input, k) != nil
 }
 
 func (a *Aggregation) place() {

@@ -39,7 +39,8 @@
 // partitions, by the first bits of their hashes. If hardly any row finds its group in the table,
 // the worker stops searching for a while, and makes a record for each row. Read merges one
 // partition of all workers at a time, in a table that fits in the cache again. It also merges the
-// dense arrays of the workers, a range of records at a time.
+// dense arrays of the workers, a range of records at a time. If the input is in the order of a key,
+// the table is much smaller, because it needs only the latest groups.
 //
 // # Partial results
 //

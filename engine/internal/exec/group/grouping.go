@@ -1,13 +1,16 @@
 package group
 
-import "github.com/eau2db/eau2/engine/internal/exec/key"
-
-import "github.com/eau2db/eau2/column"
+import (
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec/key"
+)
 
 const (
 	// tableWords is the number of words at which the records of a worker's hash table move to the
 	// partitions.
 	tableWords = 1 << 20
+	// smallTable is the part of tableWords that is enough if the rows of a group lie together.
+	smallTable = 16
 
 	partitionBits = 8
 	partitions    = 1 << partitionBits

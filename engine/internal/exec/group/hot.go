@@ -309,44 +309,26 @@ func (g *grouping) flushHot(a *Aggregation) error {
 // lo. slots is the number of records in a lane.
 func (h *hotPlan) drain(hot []uint64, slots, lo, hi int, recs []uint64, stride int) {
 	for lane := range h.lanes {
-		for slot := lo; slot < hi; slot++ {
-			from := (lane*slots + slot) * h.stride
-			rec := hot[from : from+h.stride]
-			if rec[h.rowWord()] == 0 {
-				continue
+		from := hot[(lane*slots+lo)*h.stride : (lane*slots+hi)*h.stride]
+		for i := range h.fields {
+			h.drainField(&h.fields[i], from, recs, stride)
+		}
+		for k, s := range h.floats {
+			for o, to := h.words+k, s.at; o < len(from); o, to = o+h.stride, to+stride {
+				addPair(recs[to:], math.Float64frombits(from[o]), 0)
 			}
-			h.drainOne(rec, recs[(slot-lo)*stride:][:stride])
 		}
 	}
 }
 
-// rowWord returns the word with the number of rows. It is 0 only if there were no rows.
-func (h *hotPlan) rowWord() int { return h.fields[0].word }
-
-func (h *hotPlan) drainOne(rec, full []uint64) {
-	rows := int64(0)
-	for i := range h.fields {
-		f := &h.fields[i]
-		x := int64(rec[f.word] >> (f.shift & 63))
-		if f.bits < 64 {
-			x &= 1<<f.bits - 1
+func (h *hotPlan) drainField(f *hotField, hot, recs []uint64, stride int) {
+	rows := &h.fields[0] // counts the rows
+	shift, mask := f.shift&63, uint64(math.MaxUint64)>>(64-f.bits)
+	for o, to := 0, f.of.start(); o < len(hot); o, to = o+h.stride, to+stride {
+		x := hot[o+f.word] >> shift & mask
+		if f.bias != 0 {
+			x += uint64(f.bias) * (hot[o+rows.word] >> rows.shift & (math.MaxUint64 >> (64 - rows.bits)))
 		}
-		if i == 0 {
-			rows = x
-		}
-		x += f.bias * rows
-		switch t := f.of.(type) {
-		case *countRows:
-			full[t.at] += uint64(x)
-		case *countValues:
-			full[t.at] += uint64(x)
-		case *sumInt:
-			full[t.at] += uint64(x)
-		case *sumProductInt:
-			full[t.at] += uint64(x)
-		}
-	}
-	for k, s := range h.floats {
-		addPair(full[s.at:], math.Float64frombits(rec[h.words+k]), 0)
+		recs[to] += x
 	}
 }

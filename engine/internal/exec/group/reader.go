@@ -262,18 +262,14 @@ func (r *reader) mergeDense(p *morsel) []uint64 {
 func (r *reader) mergeRecords(stride int, dst, src []uint64) {
 	// A record without rows is empty.
 	counted := len(r.a.phases) == 1 && r.a.layouts[0].hotPlan == nil && !r.a.merging.Load()
+	r.off = r.off[:0]
 	for o := 0; o < len(dst); o += stride {
-		d, s := dst[o:o+stride], src[o:o+stride]
-		if s[0] == 0 && counted {
-			continue
+		if src[o] != 0 || !counted {
+			r.off = append(r.off, uint32(o))
 		}
-		if d[0] == 0 && counted {
-			copy(d, s)
-			continue
-		}
-		for _, f := range r.a.active {
-			f.merge(r.a, d, s)
-		}
+	}
+	for _, f := range r.a.active {
+		r.a.mergeAll(f, dst, r.off, src, r.off)
 	}
 }
 

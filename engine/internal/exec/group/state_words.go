@@ -29,23 +29,18 @@ func (s wordState) write(_ *reader, state []uint64, off []uint32, out []*vector.
 }
 
 func (s wordState) read(w *Worker, cols []*vector.Vec, state []uint64, off []uint32) error {
-	at := s.of.start()
-	switch s.of.(type) {
-	case *countRows, *countValues, *sumInt, *sumProductInt:
-		p, v := state[at:], cols[0].Int[:len(off)]
-		for i, o := range off {
-			p[o] += uint64(v[i])
+	at, words := s.of.start(), len(cols)
+	w.wordBuf, w.offBuf = key.Resize(w.wordBuf, at+words*len(off)), key.Resize(w.offBuf, len(off))
+	for k, c := range cols {
+		src := w.wordBuf[at+k:]
+		for i, x := range c.Int[:len(off)] {
+			src[i*words] = uint64(x)
 		}
-		return nil
 	}
-	w.wordBuf = key.Resize(w.wordBuf, at+len(cols))
-	src := w.wordBuf
-	for i, o := range off {
-		for k, c := range cols {
-			src[at+k] = uint64(c.Int[i])
-		}
-		s.of.merge(w.a, state[o:], src)
+	for i := range w.offBuf {
+		w.offBuf[i] = uint32(i * words)
 	}
+	w.a.mergeAll(s.of, state, off, w.wordBuf, w.offBuf)
 	return nil
 }
 

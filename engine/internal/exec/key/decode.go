@@ -16,7 +16,11 @@ type Decoder struct{ codes []uint64 }
 func (d *Decoder) Decode(l *Layout, i int, recs []uint64, off []uint32, stride, first int, out *vector.Vec) {
 	c := &l.Comps[i]
 	d.codes = Resize(d.codes, len(off))
-	if l.Dense {
+	if l.Dense && len(l.Comps) == 1 {
+		for r, o := range off {
+			d.codes[r] = uint64(o/uint32(stride) + uint32(first))
+		}
+	} else if l.Dense {
 		n, stride := uint32(c.codes()), uint32(stride)
 		for r, o := range off {
 			d.codes[r] = uint64((o/stride + uint32(first)) / c.mult % n)

@@ -73,6 +73,13 @@ func (k *keyHashes) of(keys []*vector.Vec, n int, memory *Account) ([]uint64, er
 	k.h = Resize(k.h, n)
 	clear(k.h)
 	for _, v := range keys {
+		if v.Type == column.Int && v.Null == nil { // the usual key, in one loop
+			h := k.h[:len(v.Int)]
+			for i, x := range v.Int {
+				h[i] = Mix(h[i] ^ Mix(uint64(x)))
+			}
+			continue
+		}
 		if v.Dict != nil && k.dicts[v.Dict] == nil {
 			if err := memory.Use(8 * int64(v.Dict.Len())); err != nil {
 				return nil, err

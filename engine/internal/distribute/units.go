@@ -1,0 +1,190 @@
+package distribute
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/fragment"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// distributor runs the fragments of one query on the nodes that have their chunks.
+type distributor struct {
+	runner *Runner
+	runs   map[*plan.Remote]*fragmentRun // for EXPLAIN; nil if nobody needs them
+}
+
+// fragmentRun is a running fragment.
+type fragmentRun struct {
+	*replicas
+	runner  *Runner
+	node    plan.Node
+	text    []byte // the encoded plan
+	planned []part
+	done    []doneUnit // guarded by mu
+}
+
+// doneUnit is what came of a part.
+type doneUnit struct {
+	part
+	rows, bytes int64
+	failed      bool
+}
+
+func (d distributor) Units(ctx context.Context, n *plan.Remote, what plan.Node, room int) ([]exec.Unit, error) {
+	scan := leaf(what).WithRuntimeFilter()
+	text, err := fragment.Encode(what)
+	if err != nil {
+		return nil, err
+	}
+	at, err := d.runner.replicasOf(ctx, scan.Table.(*cluster.Table))
+	if err != nil {
+		return nil, err
+	}
+	r := &fragmentRun{replicas: at, runner: d.runner, node: what, text: text}
+	if d.runs != nil {
+		d.runs[n] = r
+	}
+	if sh := (&plan.Remote{Fragment: what}).Shuffles(); sh != nil {
+		return r.shuffled(ctx, sh)
+	}
+	switch what.(type) {
+	case *plan.Top, *plan.Partial:
+		return r.byNode(scan.ChunkList())
+	case *plan.Limit: // the first chunks may be enough
+		return r.inRounds(scan.ChunkList(), 1)
+	}
+	return r.inRounds(scan.ChunkList(), min(room, r.together(scan)*len(d.runner.Node.Members())))
+}
+
+// byNode returns a unit for each node that should read some of the chunks.
+func (r *fragmentRun) byNode(chunks []int) (units []exec.Unit, err error) {
+	if r.planned, err = r.assign(chunks); err != nil {
+		return nil, err
+	}
+	for _, p := range r.planned {
+		units = append(units, func(ctx context.Context) ([]exec.Run, error) { return r.run(ctx, p) })
+	}
+	return units, nil
+}
+
+const (
+	// answerValues is the number of values that the answer to a request should have. The whole
+	// answer waits in memory, and its first rows wait for its last.
+	answerValues = 1 << 20
+	// requestBytes is the length of a fragment for which it is worth reading one more chunk in a
+	// request.
+	requestBytes = 4 << 10
+	// mostTogether limits the chunks of a request, since estimates can be wrong.
+	mostTogether = 32
+)
+
+// together returns the number of chunks that a request for the rows of a scan should have.
+func (r *fragmentRun) together(scan *plan.Scan) int {
+	values := plan.Rows(scan) / float64(max(len(scan.ChunkList()), 1)) * float64(1+len(r.node.Fields()))
+	return min(max(2, int(min(answerValues/values, mostTogether)), len(r.text)/requestBytes), mostTogether)
+}
+
+// inRounds returns a unit for each chunk. Those of size consecutive chunks share a round.
+func (r *fragmentRun) inRounds(chunks []int, size int) (units []exec.Unit, err error) {
+	for some := range slices.Chunk(chunks, size) {
+		o := &round{of: r, pieces: make([][]exec.Run, len(some))}
+		for i, c := range some {
+			node, err := r.holder(c, len(units))
+			if err != nil {
+				return nil, err
+			}
+			o.parts = withChunk(o.parts, node, c)
+			units = append(units, func(ctx context.Context) ([]exec.Run, error) { return o.piece(ctx, i) })
+		}
+		r.planned = append(r.planned, o.parts...)
+	}
+	return units, nil
+}
+
+// round gets the rows of consecutive chunks, with one request to each node. It cuts them into
+// pieces, so that several workers can read them.
+type round struct {
+	of     *fragmentRun
+	parts  []part
+	once   sync.Once
+	pieces [][]exec.Run
+	err    error
+}
+
+// piece returns piece i, only once. The first call for any piece runs the round.
+func (o *round) piece(ctx context.Context, i int) ([]exec.Run, error) {
+	o.once.Do(func() { o.err = o.run(ctx) })
+	runs := o.pieces[i]
+	o.pieces[i] = nil
+	return runs, o.err
+}
+
+func (o *round) run(ctx context.Context) error {
+	answers := make([][]exec.Run, len(o.parts))
+	g, ctx := task.WithContext(ctx)
+	for i, p := range o.parts {
+		g.Go(func() (err error) {
+			answers[i], err = o.of.run(ctx, p)
+			return err
+		})
+	}
+	if err := g.Wait(); err != nil {
+		return err
+	}
+	runs := slices.Concat(answers...)
+	exec.SortRuns(runs)
+	all, before := max(rowsOf(runs), 1), int64(0)
+	for _, run := range runs {
+		i := min(before*int64(len(o.pieces))/all, int64(len(o.pieces)-1))
+		o.pieces[i], before = append(o.pieces[i], run), before+int64(run.Rows)
+	}
+	return nil
+}
+
+func rowsOf(runs []exec.Run) (rows int64) {
+	for _, run := range runs {
+		rows += int64(run.Rows)
+	}
+	return rows
+}
+
+// run runs a part. If its node fails, other nodes run it again.
+func (r *fragmentRun) run(ctx context.Context, p part) ([]exec.Run, error) {
+	parts, err := runPart(ctx, r.replicas, p, func(ctx context.Context, p part) ([]exec.Run, error) {
+		return r.ask(ctx, p, func(ctx context.Context, out func([]byte) error) error {
+			if p.node.ID != r.runner.Node.ID() {
+				return r.runner.Node.Fetch(ctx, p.node, kindFragment, append(appendChunks(p.chunks), r.text...), out)
+			}
+			o := r.runner.Options(ctx)
+			o.Chunks = p.chunks
+			return answer(ctx, r.node, o, out)
+		})
+	})
+	return slices.Concat(parts...), err
+}
+
+// ask returns the rows in the blocks that fetch gets for a part, and records the result.
+func (r *fragmentRun) ask(ctx context.Context, p part, fetch func(ctx context.Context, out func([]byte) error) error) (runs []exec.Run, err error) {
+	d, in := doneUnit{part: p}, readerOf(ctx, r.node)
+	err = fetch(ctx, func(block []byte) error {
+		if p.node.ID != r.runner.Node.ID() {
+			d.bytes += int64(len(block))
+		}
+		more, err := in.read(block)
+		runs = append(runs, more...)
+		return err
+	})
+	if err == nil {
+		err = in.close()
+	}
+	d.rows, d.failed = rowsOf(runs), err != nil
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.done = append(r.done, d)
+	return runs, err
+}

@@ -1,0 +1,196 @@
+package engine_test
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/eau2db/eau2/cluster"
+	. "github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/enginetest"
+)
+
+// These tests are about what travels between nodes.
+
+// traffic counts the requests of one kind that nodes answer, and the bytes of their answers.
+type traffic struct{ requests, bytes atomic.Int64 }
+
+func watch(nodes []*Engine, kind string) *traffic {
+	seen := &traffic{}
+	for _, e := range nodes {
+		f := Handlers(e)[kind]
+		Core(e).Node.Handle(kind, func(ctx context.Context, request []byte, out func([]byte) error) error {
+			seen.requests.Add(1)
+			return f(ctx, request, func(b []byte) error {
+				seen.bytes.Add(int64(len(b)))
+				return out(b)
+			})
+		})
+	}
+	return seen
+}
+
+// create runs a statement on some engines, which cut its table into chunks of so many rows.
+func create(t *testing.T, stmt string, chunkRows int, engines ...*Engine) {
+	t.Helper()
+	for _, e := range engines {
+		Core(e).ChunkRows = chunkRows
+		if _, err := e.Exec(t.Context(), stmt); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func sameAnswer(t *testing.T, many, one *Engine, q string) {
+	t.Helper()
+	if got, want := Text(t, many, q, false), Text(t, one, q, false); got != want || strings.HasPrefix(got, "error") {
+		t.Errorf("%s gives\n%s, want\n%s", q, head(got), head(want))
+	}
+}
+
+func TestOneRequestGetsTheRowsOfManyChunks(t *testing.T) {
+	nodes, one := OpenNodes(t, 3, 1, Options{Threads: 2}), OpenEngine(t, Options{})
+	create(t, "CREATE TABLE t AS SELECT i, i * 7 % 1000 k FROM range(6000) r (i)", 100, nodes[0], one)
+	seen := watch(nodes, "fragment")
+	for _, q := range []string{"SELECT * FROM t", "SELECT i + 1 FROM t WHERE k < 30", "SELECT i FROM t WHERE k * 2 = 1"} {
+		sameAnswer(t, nodes[0], one, q) // in the order of the table
+		if n := seen.requests.Swap(0); n != 2 {
+			t.Errorf("%s takes %d requests to two nodes", q, n)
+		}
+	}
+}
+
+// withProtocol is a Network whose last member speaks an older version of the protocol.
+type withProtocol struct {
+	cluster.Network
+	version *atomic.Uint32
+}
+
+func (n withProtocol) Members() []cluster.Member {
+	members := slices.Clone(n.Network.Members())
+	members[len(members)-1].Protocol = byte(n.version.Load())
+	return members
+}
+
+// orderedRows has ids that ascend, but some are NULL or late, and groups cross the ends of chunks.
+const orderedRows = `CREATE TABLE t AS SELECT i,
+	CASE WHEN i % 97 = 0 THEN NULL WHEN i > 19500 THEN i * 31 % 7000 ELSE (i + i % 5 * 10) // 3 END - 3000 id, i * 0.5 f
+	FROM range(20000) r (i)`
+
+var overRanges = []string{
+	"SELECT id, COUNT(*), MEDIAN(f) FROM t GROUP BY id ORDER BY id",
+	"SELECT i % 2 k, id, SUM(i) FROM t WHERE i % 7 > 0 GROUP BY k, id ORDER BY id, k",
+	"SELECT i, RANK() OVER (PARTITION BY id ORDER BY f DESC) FROM t ORDER BY i",
+}
+
+func TestRowsInTheOrderOfTheirKeysStayWhereTheyAre(t *testing.T) {
+	t.Parallel()
+	nodes, mesh := OpenMesh(t, 3, 1, Options{Threads: 2})
+	one, asks := OpenEngine(t, Options{}), OpenEngine(t, Options{Threads: 2})
+	var version atomic.Uint32
+	JoinMesh(t, asks, 1, func(ctx context.Context, l cluster.Local) (cluster.Network, error) {
+		net, err := mesh.Join("asks")(ctx, l)
+		return withProtocol{net, &version}, err
+	})
+	create(t, orderedRows, 500, nodes[0], one)
+	nodes = append(nodes, asks)
+	shuffleAlways(nodes)
+	seen := watch(nodes, "share")
+	for _, q := range overRanges {
+		var bytes [2]int64
+		for i, v := range []uint32{0, 3} { // version 3 knows only hashes
+			version.Store(v)
+			sameAnswer(t, asks, one, q)
+			bytes[i] = seen.bytes.Swap(0)
+		}
+		if 4*bytes[0] > bytes[1] {
+			t.Errorf("%s: %d bytes travel by ranges, and %d by hashes", q, bytes[0], bytes[1])
+		}
+	}
+}
+
+func TestAShuffleByRangesOutlivesANode(t *testing.T) {
+	t.Parallel()
+	one := OpenEngine(t, Options{})
+	create(t, orderedRows, 500, one)
+	for _, q := range overRanges {
+		nodes, mesh := OpenMesh(t, 4, 2, Options{Threads: 2})
+		create(t, orderedRows, 500, nodes[0])
+		shuffleAlways(nodes)
+		f := Handlers(nodes[1])["reduce"]
+		Core(nodes[1]).Node.Handle("reduce", func(ctx context.Context, request []byte, out func([]byte) error) error {
+			return f(ctx, request, func(b []byte) error {
+				mesh.Kill(Core(nodes[1]).Node.ID())
+				return ErrClosed
+			})
+		})
+		sameAnswer(t, nodes[0], one, q)
+	}
+}
+
+func TestMeasuredGroupsDecideWhatTravels(t *testing.T) {
+	t.Parallel()
+	nodes, one := OpenNodes(t, 3, 1, Options{Threads: 2}), OpenEngine(t, Options{})
+	// Each customer is there once in 9001 rows, and has one name. Each pair with day is there once.
+	create(t, `CREATE TABLE t AS SELECT customer, 'name ' || customer AS name, NULLIF(customer % 500, 7) town, day, day % 30 v,
+		IF(i % 10 = 0, customer, NULL) rare, IF(i % 10 = 0, day, NULL) seldom
+		FROM (SELECT i, i * 77 % 9001 customer, i * 13 % 8999 AS day FROM range(140000) r (i))`, 8192, nodes[0], one)
+	for q, want := range map[string]string{
+		"SELECT customer, name, town, SUM(v) FROM t GROUP BY ALL":                  "Partial",
+		"SELECT name, town, SUM(v) FROM t GROUP BY ALL":                            "Partial",
+		"SELECT customer, name, town, MEDIAN(v) FROM t GROUP BY ALL":               "Shuffle",
+		"SELECT customer, day, SUM(v) FROM t GROUP BY ALL":                         "",
+		"SELECT customer, day, SUM(v) s FROM t GROUP BY ALL HAVING s > 28":         "Shuffle",
+		"SELECT COUNT(*), MAX(s) FROM (SELECT SUM(v) s FROM t GROUP BY name, day)": "Shuffle",
+		"SELECT rare, seldom, SUM(v) FROM t GROUP BY ALL":                          "Shuffle",
+	} {
+		plan := Text(t, nodes[1], "EXPLAIN "+q, false)
+		for _, op := range []string{"Partial", "Shuffle"} {
+			if strings.Contains(plan, op) != (op == want) {
+				t.Errorf("%s, want %q, has the plan\n%s", q, want, plan)
+			}
+		}
+		q = fmt.Sprintf("SELECT * FROM (%s) ORDER BY ALL", q)
+		sameAnswer(t, nodes[1], one, q)
+	}
+}
+
+// A node remembers where chunks were. It must not rely on that when a node fails.
+func TestChunksAreFoundWhereTheyHaveMoved(t *testing.T) {
+	for _, always := range []bool{false, true} {
+		nodes, mesh := OpenMesh(t, 2, 2, Options{Threads: 2})
+		one, asks := OpenEngine(t, Options{}), OpenEngine(t, Options{Threads: 2})
+		create(t, orderedRows, 500, nodes[0], one)
+		var hidden atomic.Bool
+		hidden.Store(true)
+		JoinMesh(t, asks, 2, func(ctx context.Context, l cluster.Local) (cluster.Network, error) {
+			net, err := mesh.Join("asks")(ctx, l)
+			return hiding{net, Core(nodes[1]).Node.ID(), &hidden}, err
+		})
+		Core(asks).ShuffleAlways = always
+		sameAnswer(t, asks, one, overRanges[0])
+		hidden.Store(false)
+		for kind := range Handlers(nodes[0]) {
+			Core(nodes[0]).Node.Handle(kind, func(context.Context, []byte, func([]byte) error) error { return ErrClosed })
+		}
+		sameAnswer(t, asks, one, overRanges[0])
+	}
+}
+
+// hiding is a Network in which a member answers no calls for a while, and so seems to have no
+// chunks.
+type hiding struct {
+	cluster.Network
+	node   string
+	hidden *atomic.Bool
+}
+
+func (n hiding) Call(ctx context.Context, node, kind string, request []byte) ([]byte, error) {
+	if node == n.node && n.hidden.Load() {
+		return nil, cluster.ErrUnavailable
+	}
+	return n.Network.Call(ctx, node, kind, request)
+}
