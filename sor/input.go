@@ -21,6 +21,7 @@ type Input struct {
 	stream opener   // nil for a Source
 	size   int64    // of the file behind a stream, 0 if not known
 	again  bool     // the stream can be opened more than once
+	first  bool     // see FromFirstReading
 	files  []*Input // if there are several; see asOne
 	joined *joined  // the text of several files
 	part   bool     // the text goes on after its last row; see Head
@@ -179,6 +180,15 @@ func FromReader(name string, r io.Reader) *Input {
 			return unpack(name, &counter{r: &interrupted{ctx, r}, n: read})
 		},
 	}
+}
+
+// FromFirstReading is like [FromReader], for a caller that can get the text once more. Read keeps
+// no text in a temporary file, and returns [ErrNotKept] if it misses that. This is rare: the first
+// rows must be unlike later ones.
+func FromFirstReading(name string, r io.Reader) *Input {
+	in := FromReader(name, r)
+	in.first = true
+	return in
 }
 
 // Head returns an Input for the whole rows in the first size bytes of the text, or in four times as

@@ -66,8 +66,9 @@ func (r *Raw) look() error {
 	return nil
 }
 
-// Reader returns a reader of the bytes, from the file's current position. Reading fails when ctx
-// ends, and with ErrShrunk if the file has become shorter.
+// Reader returns a reader of the bytes, from the file's current position. If the Size is known,
+// each reader returns all of them. Reading fails when ctx ends, and with ErrShrunk if the file has
+// become shorter.
 func (r *Raw) Reader(ctx context.Context) io.Reader {
 	if r.text != nil {
 		return &interrupted{ctx, &sourceReader{source: r.text}}

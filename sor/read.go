@@ -184,7 +184,7 @@ func (rd *reader) openText(ctx context.Context, last bool) (io.Reader, error) {
 	}
 	rd.text = text
 	if !rd.in.again {
-		rd.spool = &spool{rest: text, dir: rd.o.Temp, last: last}
+		rd.spool = &spool{rest: text, dir: rd.o.Temp, noFile: rd.in.first, last: last}
 		rd.text = rd.spool
 		return rd.spool, nil
 	}

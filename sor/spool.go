@@ -10,12 +10,16 @@ import (
 // spoolMemory is the number of bytes of a stream that a spool keeps in memory.
 const spoolMemory = 16 << 20
 
+// ErrNotKept is the error of a Read that needs a second look at text of [FromFirstReading].
+var ErrNotKept = errors.New("the text must be sent again")
+
 // spool keeps the text that is read from a stream, so that it can be read again from its beginning.
 // It keeps the first bytes in memory and the others in a temporary file.
 type spool struct {
 	rest   io.ReadCloser
 	last   bool   // this is the last time: new text is not kept
 	dir    string // folder of the file; "" means the system's
+	noFile bool   // text beyond the memory is not kept
 	limit  int    // of the memory, for tests; 0 is spoolMemory
 	memory []byte
 	file   *tempFile // the text after that in memory
@@ -51,6 +55,8 @@ func (s *spool) keep(p []byte) (err error) {
 	}
 	if s.file == nil && len(s.memory)+len(p) <= limit {
 		s.memory = append(s.memory, p...)
+	} else if s.noFile {
+		return ErrNotKept
 	} else {
 		if s.file == nil {
 			if s.file, err = newTempFile(s.dir); err != nil {

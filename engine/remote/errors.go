@@ -25,6 +25,7 @@ func init() {
 		"sor not sor":   sor.ErrNotSoR,
 		"sor not json":  sor.ErrNotJSON,
 		"sor shrunk":    sor.ErrShrunk,
+		"sor not kept":  sor.ErrNotKept,
 	} {
 		cluster.RegisterError(name, err)
 	}

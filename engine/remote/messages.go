@@ -32,7 +32,15 @@ type query struct {
 	MySQL    bool    `json:"mysql,omitempty"`    // the statement is in the dialect of MySQL
 	Size     int64   `json:"size,omitempty"`     // of the file of a LOAD, or 0 if not known
 	File     []byte  `json:"file,omitempty"`     // name of the file
+	Sending  int     `json:"sending,omitempty"`  // firstSending or secondSending, or 0 if the file comes only once
 }
+
+// A node need not keep a file that the client can send again. It answers the first sending with
+// sor.ErrNotKept if it needs a second look at the text.
+const (
+	firstSending = 1 + iota
+	secondSending
+)
 
 // param is a parameter of a statement.
 type param struct {

@@ -183,7 +183,13 @@ func (s *service) load(ctx context.Context, request []byte, in *wire.Receiver, b
 	if err != nil {
 		return nil, err
 	}
-	defer func() { end(err) }()
+	defer func() {
+		if errors.Is(err, sor.ErrNotKept) {
+			end(nil) // the LOAD goes on with the second sending
+		} else {
+			end(err)
+		}
+	}()
 	release, err := s.reserve(ctx, loadBytes, "the LOAD of a client")
 	if err != nil {
 		return nil, err
@@ -194,8 +200,17 @@ func (s *service) load(ctx context.Context, request []byte, in *wire.Receiver, b
 	if err != nil {
 		return nil, err
 	}
-	if _, ok := st.(*sql.Load); !ok {
+	load, ok := st.(*sql.Load)
+	if !ok {
 		return nil, errors.New("only LOAD can have a file, not " + st.Kind())
+	}
+	open := sor.FromReader
+	switch {
+	case q.Sending == firstSending:
+		open = sor.FromFirstReading
+	case q.Sending == secondSending: // the first rows were not enough
+		all := *load
+		all.Options.Sample, st = -1, &all
 	}
 	if q.Progress {
 		var stop func()
@@ -205,7 +220,7 @@ func (s *service) load(ctx context.Context, request []byte, in *wire.Receiver, b
 	rows, err := s.execute(ctx, st, string(q.Text), params, &statement.ClientFiles{
 		Name: string(q.File), Size: q.Size, Node: s.folders,
 		Load: func(ctx context.Context) (*sor.Input, error) {
-			return sor.FromReader(string(q.File), s.file(ctx, in)), nil
+			return open(string(q.File), s.file(ctx, in)), nil
 		},
 	})
 	if err != nil {
