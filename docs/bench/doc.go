@@ -53,9 +53,9 @@
 //	go run . -nodes 4 -results CLUSTER.md
 //
 // The nodes are processes of eau2sh serve on loopback of this machine, so they cannot be faster
-// than one. What counts is the processor time of all of them together, as the system reports it in
-// steps of 10 ms: the mean of -runs runs. Loads come from a client, whose time is included. Answers
-// are compared as above.
+// than one. What counts is the processor time of all of them together: the mean of -runs runs.
+// Loads come from a client, whose time is included. Answers are compared as above. Each node has a
+// thread for each core, so the nodes also take the caches from each other.
 //
 // The first run makes the data in ./data. It is the same for the same -n.
 package main

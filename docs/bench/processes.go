@@ -6,13 +6,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"syscall"
 	"time"
+
+	"golang.org/x/sys/unix"
 
 	"github.com/eau2db/eau2/engine/remote"
 )
@@ -106,20 +107,13 @@ func (n *nodes) Close() error {
 	return errors.Join(errs...)
 }
 
-// clockTick is the unit of processor time in /proc, the same on every Linux.
-const clockTick = 10 * time.Millisecond
-
 // cpu returns the processor time that the nodes have used.
 func (n *nodes) cpu() (used time.Duration) {
 	for _, p := range n.list {
-		text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.process.Process.Pid))
-		if err != nil {
-			continue // killed
-		}
-		fields := strings.Fields(string(text[bytes.LastIndexByte(text, ')')+1:]))
-		for _, f := range fields[11:13] { // utime and stime
-			ticks, _ := strconv.Atoi(f)
-			used += time.Duration(ticks) * clockTick
+		const exact = 2 // with the inverted id, Linux's clock of a process: see clock_getcpuclockid(3)
+		var t unix.Timespec
+		if unix.ClockGettime(int32(^p.process.Process.Pid<<3|exact), &t) == nil { // or it was killed
+			used += time.Duration(t.Nano())
 		}
 	}
 	return used
