@@ -10,7 +10,7 @@ import (
 
 // covers reports whether the addition e has the rows of f, another addition to the same table. Only
 // the node that made additions merges them, so two different merges never overlap in part.
-func (e Entry) covers(f Entry) bool {
+func (e *Entry) covers(f *Entry) bool {
 	first, last := cmp.Or(f.From, f.Made.Count), f.Made.Count
 	return e.ID != f.ID && e.Made.Node == f.Made.Node && e.From <= first && last <= e.Made.Count &&
 		(e.From < first || last < e.Made.Count || f.From == 0 || e.ID < f.ID)

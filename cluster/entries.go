@@ -64,10 +64,11 @@ func (s *Entries) All() iter.Seq[Entry] {
 // is dropped, but a node may die when it has stored only the first.
 func (s *Entries) Over() map[string]bool {
 	over := map[string]bool{}
-	merged := map[string][]Entry{} // by table
+	merged := map[string][]*Entry{} // by table
 	for _, e := range s.live {
 		if e.From > 0 {
-			merged[e.Of] = append(merged[e.Of], e)
+			m := e
+			merged[e.Of] = append(merged[e.Of], &m)
 		}
 		if _, live := s.live[e.Replaces]; live {
 			over[e.Replaces] = true
@@ -79,7 +80,7 @@ func (s *Entries) Over() map[string]bool {
 		}
 		t, known := s.Get(e.Of)
 		// The entry of a table that no other node knows of is removed when the table is dropped.
-		if t.Dropped || over[e.Of] || !known && e.Named.Count == 0 || slices.ContainsFunc(merged[e.Of], func(m Entry) bool { return m.covers(e) }) {
+		if t.Dropped || over[e.Of] || !known && e.Named.Count == 0 || slices.ContainsFunc(merged[e.Of], func(m *Entry) bool { return m.covers(&e) }) {
 			over[id] = true
 		}
 	}

@@ -49,7 +49,7 @@ func (n *Notes) Sample(s string) (more bool) {
 
 // inAnyOrder is Parse with the first Order that makes s a time.
 func inAnyOrder(s string) (Time, bool) {
-	if len(s) > maxTail || !strings.ContainsAny(s, "-/., ") || !mayBegin(s) {
+	if len(s) > maxTail || !mayBegin(s) || !strings.ContainsAny(s, "-/., ") {
 		return Time{}, false
 	}
 	if t, ok := Parse(s, MonthFirst|ShortYears); ok {
@@ -60,11 +60,15 @@ func inAnyOrder(s string) (Time, bool) {
 
 // mayBegin reports whether a time can begin as s does: not with three letters of no month or day.
 func mayBegin(s string) bool {
-	const names = "jan feb mar apr may jun jul aug sep oct nov dec mon tue wed thu fri sat sun"
 	if len(s) < 3 || s[0] < 'A' {
 		return true
 	}
-	return strings.Contains(names, string([]byte{s[0] | 0x20, s[1] | 0x20, s[2] | 0x20}))
+	switch string([]byte{s[0] | 0x20, s[1] | 0x20, s[2] | 0x20}) {
+	case "jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec",
+		"mon", "tue", "wed", "thu", "fri", "sat", "sun":
+		return true
+	}
+	return false
 }
 
 // Look notes what a value shows. It must see each different value of the chunk.

@@ -154,26 +154,25 @@ func (b *binder) appendConstant(values []column.Value, toks []int, i int) ([]col
 	return append(values, v), append(toks, i), err
 }
 
-// row returns the values of a row of constants, which opens at token i, for the given columns.
-func (b *binder) row(i int, columns []column.Field, kinds collate.Kinds) ([]column.Value, error) {
-	values := make([]column.Value, 0, len(columns))
+// row sets values to a row of constants, which opens at token i, for the given columns.
+func (b *binder) row(values []column.Value, i int, columns []column.Field, kinds collate.Kinds) (err error) {
 	n := 0
 	for at, end := i+1, b.mate(i); at < end; at++ {
 		if n++; n <= len(columns) {
-			v, err := b.constantAt(at)
-			if err != nil {
-				return nil, err
+			v, of := &values[n-1], &columns[n-1]
+			if *v, err = b.constantAt(at); err != nil {
+				return err
 			}
-			of := columns[n-1]
-			if v, err = kinds.At(n-1).Stored(v, of.Type); err != nil {
-				return nil, b.wrap(at, "", fmt.Errorf("column %s: %w", of.Name, err))
+			if plain := b.kind(at) == number || b.kind(at) == text; !plain || v.Type != of.Type {
+				if *v, err = kinds.At(n-1).Stored(*v, of.Type); err != nil {
+					return b.wrap(at, "", fmt.Errorf("column %s: %w", of.Name, err))
+				}
 			}
-			values = append(values, v)
 		}
 		at = b.afterConstant(at)
 	}
 	if n != len(columns) {
-		return nil, b.errorf(i, "", "a row has %s, for %s", count(n, "value"), count(len(columns), "column"))
+		return b.errorf(i, "", "a row has %s, for %s", count(n, "value"), count(len(columns), "column"))
 	}
-	return values, nil
+	return nil
 }

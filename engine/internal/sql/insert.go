@@ -107,8 +107,8 @@ func (v *Values) Bind(ctx context.Context, cat Catalogue, args []Arg, columns []
 			return nil, ctx.Err()
 		}
 		if r.exprs == nil {
-			var err error
-			if rows[i], err = b.row(r.at, columns, kinds); err != nil {
+			rows[i] = make([]column.Value, len(columns))
+			if err := b.row(rows[i], r.at, columns, kinds); err != nil {
 				return nil, err
 			}
 			continue

@@ -33,6 +33,9 @@ func (b *binder) literal(v *ast.Literal) (*plan.Const, error) {
 
 // number returns the value of token i, a number, with the given sign.
 func (b *binder) number(i int, sign string) (column.Value, error) {
+	if v, ok := shortNumber(b.raw(i), sign == "-"); ok {
+		return v, nil
+	}
 	s := b.value(i)
 	if len(s) > 2 && s[0] == '0' && s[1]|0x20 == 'x' {
 		n, err := strconv.ParseInt(sign+s[2:], 16, 64)
@@ -56,6 +59,32 @@ func (b *binder) number(i int, sign string) (column.Value, error) {
 		return column.Value{}, b.errorf(i, "", "%s is outside the range of FLOAT", s)
 	}
 	return column.FloatValue(f), nil
+}
+
+// shortNumber reads up to 15 digits, which may have a point. They and their power of ten are exact
+// as FLOATs, so one division rounds correctly. It returns false for all other numbers.
+func shortNumber(s string, negative bool) (column.Value, bool) {
+	if len(s) > 15 {
+		return column.Value{}, false
+	}
+	n, point, sign := int64(0), -1, int64(1)
+	for i := range len(s) {
+		switch {
+		case isDigit(s[i]):
+			n = 10*n + int64(s[i]-'0')
+		case s[i] == '.' && point < 0:
+			point = i
+		default:
+			return column.Value{}, false
+		}
+	}
+	if negative {
+		sign = -1
+	}
+	if point < 0 {
+		return column.IntValue(sign * n), true
+	}
+	return column.FloatValue(float64(sign) * float64(n) / math.Pow10(len(s)-1-point)), true
 }
 
 // dateLiteral binds DATE '…', TIME '…' and TIMESTAMP '…', which are strings in ISO format.

@@ -176,7 +176,10 @@ func scan(text string, limits Limits, d Dialect, escapes bool) (*source, error) 
 			}
 			up = i
 		case closed:
-			pair := map[byte]string{')': "(", ']': "["}[text[t.pos]]
+			pair := "("
+			if text[t.pos] == ']' {
+				pair = "["
+			}
 			if up < 0 || s.raw(int(up)) != pair {
 				return nil, NewError(text, int(t.pos), "this "+text[t.pos:t.end]+" has no matching "+pair, "", nil)
 			}
@@ -207,10 +210,10 @@ func scan(text string, limits Limits, d Dialect, escapes bool) (*source, error) 
 func (s *source) tok(i int) token {
 	switch {
 	case i < 0:
-		return token{mate: -1, up: -1}
+		return token{nesting: nesting{-1, -1}}
 	case i >= len(s.toks):
 		end := int32(len(s.text))
-		return token{pos: end, end: end, mate: -1, up: -1}
+		return token{pos: end, end: end, nesting: nesting{-1, -1}}
 	}
 	return s.toks[i]
 }

@@ -31,10 +31,12 @@ const (
 type token struct {
 	kind     kind
 	pos, end int32
-	// mate is the index of the matching parenthesis. up is the index of the open parenthesis around
-	// the token. Both are -1 if there is none.
-	mate, up int32
+	nesting  // a fifth field would keep tokens out of registers
 }
+
+// nesting has the index of the parenthesis that matches a token, and that of the open one around
+// it. Both are -1 if there is none.
+type nesting struct{ mate, up int32 }
 
 // lexer splits text into tokens. It reads the text once, without recursion.
 type lexer struct {
@@ -115,7 +117,7 @@ func (l *lexer) numbered() {
 }
 
 func (l *lexer) tok(k kind, start int) token {
-	return token{kind: k, pos: int32(start), end: int32(l.pos), mate: -1, up: -1}
+	return token{kind: k, pos: int32(start), end: int32(l.pos), nesting: nesting{-1, -1}}
 }
 
 // at returns the byte i places after the current one, or 0 at the end.
