@@ -143,6 +143,7 @@ func TestMeasuredGroupsDecideWhatTravels(t *testing.T) {
 		"SELECT name, town, SUM(v) FROM t GROUP BY ALL":                            "Partial",
 		"SELECT customer, name, town, MEDIAN(v) FROM t GROUP BY ALL":               "Shuffle",
 		"SELECT customer, day, SUM(v) FROM t GROUP BY ALL":                         "",
+		"SELECT customer, day, SUM(v) FROM t WHERE v = 3 GROUP BY ALL":             "Partial",
 		"SELECT customer, day, SUM(v) s FROM t GROUP BY ALL HAVING s > 28":         "Shuffle",
 		"SELECT COUNT(*), MAX(s) FROM (SELECT SUM(v) s FROM t GROUP BY name, day)": "Shuffle",
 		"SELECT rare, seldom, SUM(v) FROM t GROUP BY ALL":                          "Shuffle",

@@ -32,6 +32,10 @@ const leastReduction = 4
 // nearlyAll is the number of groups for each row from which the rows should travel only once.
 const nearlyAll = 0.8
 
+// worthMeasuring is the part of a table's rows from which their groups are measured. To measure
+// reads a key of all rows.
+const worthMeasuring = 1.0 / 8
+
 // way returns the way of n. It measures its groups only once.
 func (s *splitter) way(n *plan.Aggregate) way {
 	w, ok := s.ways[n]
@@ -48,17 +52,19 @@ func (s *splitter) choose(n *plan.Aggregate) way {
 	if s.opt.Nodes < 2 || len(n.Keys) == 0 || !portable(n) || !s.streams(n.Input) {
 		return byStates
 	}
-	e, nodes := group.EstimateOf(n), float64(s.opt.Nodes)
+	e, nodes, passing := group.EstimateOf(n), float64(s.opt.Nodes), plan.Rows(n.Input)
 	few := func(groups float64) bool { return !e.Grows && groups*leastReduction < e.Rows/nodes }
 	switch {
 	case e.Order:
 		return byStates
 	case s.opt.Always:
 		return byShuffle
-	case e.Groups < 2*nodes || e.Rows < worthShuffling || few(e.Groups) || !e.Grows && together(n, e):
+	case e.Groups < 2*nodes || passing < worthShuffling || few(e.Groups) || !e.Grows && together(n, e):
 		return byStates
-	case s.opt.Read == nil || e.Grows && e.Groups < nearlyAll*e.Rows || slices.ContainsFunc(n.Keys, ranged(n.Input)):
+	case s.opt.Read == nil || passing < worthMeasuring*e.Rows:
 		return byShuffle
+	case e.Grows && e.Groups < nearlyAll*e.Rows || slices.ContainsFunc(n.Keys, ranged(n.Input)):
+		return byShuffle // whatever the groups are
 	}
 	switch low, high, ok := plan.MeasureGroups(n, s.opt.Read); {
 	case ok && few(high*e.Rows):

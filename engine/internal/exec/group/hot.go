@@ -315,7 +315,9 @@ func (h *hotPlan) drain(hot []uint64, slots, lo, hi int, recs []uint64, stride i
 		}
 		for k, s := range h.floats {
 			for o, to := h.words+k, s.at; o < len(from); o, to = o+h.stride, to+stride {
-				addPair(recs[to:], math.Float64frombits(from[o]), 0)
+				if from[o] != 0 {
+					addPair(recs[to:], math.Float64frombits(from[o]), 0)
+				}
 			}
 		}
 	}
@@ -329,6 +331,8 @@ func (h *hotPlan) drainField(f *hotField, hot, recs []uint64, stride int) {
 		if f.bias != 0 {
 			x += uint64(f.bias) * (hot[o+rows.word] >> rows.shift & (math.MaxUint64 >> (64 - rows.bits)))
 		}
-		recs[to] += x
+		if x != 0 { // few of the records may have rows
+			recs[to] += x
+		}
 	}
 }
