@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/internal/exec"
 )
 
 // These tests are about what travels between nodes.
@@ -156,6 +157,14 @@ func TestMeasuredGroupsDecideWhatTravels(t *testing.T) {
 		}
 		q = fmt.Sprintf("SELECT * FROM (%s) ORDER BY ALL", q)
 		sameAnswer(t, nodes[1], one, q)
+	}
+	// The groups take 4 MB. All nodes lend their memory if that keeps them off the disk.
+	for memory, want := range map[int64]bool{2800 << 10: false, 8 << 20: true, 64 << 20: false} {
+		Core(nodes[1]).Memory = exec.NewMemory(memory)
+		plan := Text(t, nodes[1], "EXPLAIN SELECT customer, day, SUM(v) FROM t GROUP BY ALL", false)
+		if strings.Contains(plan, "Shuffle") != want {
+			t.Errorf("with %d bytes the plan is\n%s", memory, plan)
+		}
 	}
 }
 

@@ -76,6 +76,9 @@ func (r *Runner) Split(ctx context.Context, n plan.Node) (plan.Node, error) {
 	if o.Nodes < 2 {
 		return n, nil
 	}
+	if m := exec.MemoryOf(ctx, r.Memory); m != nil {
+		o.Memory = m.Limit()
+	}
 	o.Read = func(n plan.Node) ([][]column.Value, bool) {
 		rows, err := r.read(ctx, n)
 		return rows, err == nil // the query itself will meet the error

@@ -69,10 +69,16 @@ func (s *splitter) choose(n *plan.Aggregate) way {
 	switch low, high, ok := plan.MeasureGroups(n, s.opt.Read); {
 	case ok && few(high*e.Rows):
 		return byStates
-	case ok && low >= nearlyAll && n == s.result:
+	case ok && low >= nearlyAll && n == s.result && !s.onlyAnswerFits(low*passing*8*width(n)):
 		return byRows
 	}
 	return byShuffle
+}
+
+// onlyAnswerFits reports whether this node has the memory for about so many bytes of groups, but
+// not for computing them. A shuffle then keeps them off the disk.
+func (s *splitter) onlyAnswerFits(bytes float64) bool {
+	return bytes > float64(s.opt.Memory)/4 && bytes < 1.5*float64(s.opt.Memory)
 }
 
 // ranged returns a function that reports whether most rows of n stay where they are, if they are

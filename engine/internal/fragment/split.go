@@ -12,6 +12,7 @@ type Options struct {
 	Remote func(*plan.Scan) bool // reports whether the chunks of a scan are on other nodes
 	Nodes  int                   // nodes that can exchange rows; below 2 there is no Shuffle
 	Always bool                  // use a Shuffle wherever possible, for tests
+	Memory int64                 // bytes that a query may use on this node; 0 if there is no limit
 	Read   plan.Reader           // runs the plans that measure groups; may be nil
 }
 
