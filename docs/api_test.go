@@ -22,8 +22,8 @@ func TestExportedNamesStay(t *testing.T) { allStay(t, "api/go.txt", exportedName
 // TestWordsOfTheShellStay checks the same for flags, dot commands, output modes and functions.
 func TestWordsOfTheShellStay(t *testing.T) { allStay(t, "api/shell.txt", shellWords(t)) }
 
-// allStay compares what there is with a list of what users may rely on. With -update, what is new is
-// added there; a line is never removed.
+// allStay compares what there is with a list of what users may rely on. With -update, what is new
+// is added there; a line is never removed.
 func allStay(t *testing.T, list string, now map[string]bool) {
 	t.Helper()
 	raw, err := os.ReadFile(list)

@@ -19,9 +19,9 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 )
 
-// TestAdvice runs the examples of testdata/advice: statements that fail, and after each, further to the
-// right, what its hint says to write. In these, {} stands for what the hint has after "write". Each hint
-// that proposes SQL needs an example. Run with -rewrite to write what comes out.
+// TestAdvice runs the examples of testdata/advice: statements that fail, and after each, further to
+// the right, what its hint says to write. In these, {} stands for what the hint has after "write".
+// Each hint that proposes SQL needs an example. Run with -rewrite to write what comes out.
 func TestAdvice(t *testing.T) {
 	runScripts(t, "advice", suiteEngines[0].open)
 	examples, err := os.ReadFile("testdata/advice/examples.txt")

@@ -23,9 +23,10 @@ var (
 	ErrKilled      = statement.ErrKilled    // KILL has ended the statement
 )
 
-// OptionError is a cause of errors that another option of the program would have prevented. It is the
-// name of a field of Options, remote.ServeOptions or remote.ClusterOptions, such as "Memory", or "Args"
-// for the arguments of a statement. errors.As finds it, also if the error comes from a node.
+// OptionError is a cause of errors that another option of the program would have prevented. It is
+// the name of a field of Options, remote.ServeOptions or remote.ClusterOptions, such as "Memory",
+// or "Args" for the arguments of a statement. errors.As finds it, also if the error comes from a
+// node.
 type OptionError = config.Option
 
 // Error is an error of a statement, or of a pipeline.
@@ -48,8 +49,8 @@ func (e *Error) Unwrap() error { return e.Err }
 // hint, without a line break at the end. It has no control characters.
 func (e *Error) Detail() string { return (*sql.Error)(e).Detail() }
 
-// Stack returns the stack of the goroutine in which a function of the program has panicked, or "" if
-// that is not the cause.
+// Stack returns the stack of the goroutine in which a function of the program has panicked, or ""
+// if that is not the cause.
 func (e *Error) Stack() string {
 	if p := (*task.Panic)(nil); errors.As(e.Err, &p) {
 		return string(p.Stack)

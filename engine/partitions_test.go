@@ -11,7 +11,8 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 )
 
-// partitioned writes a file for each month of two years, and one without a month. Each has two rows.
+// partitioned writes a file for each month of two years, and one without a month. Each has two
+// rows.
 func partitioned(t *testing.T, e *Engine, ending string) (dir string) {
 	t.Helper()
 	dir = filepath.Join(t.TempDir(), "sales")

@@ -10,8 +10,8 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 )
 
-// TestAReplacedTableKeepsWhatOthersInsert replaces a table by what a query makes of it, while others
-// insert rows on all nodes. Each of these rows must be there once.
+// TestAReplacedTableKeepsWhatOthersInsert replaces a table by what a query makes of it, while
+// others insert rows on all nodes. Each of these rows must be there once.
 func TestAReplacedTableKeepsWhatOthersInsert(t *testing.T) {
 	t.Parallel()
 	for _, nodes := range [][]*Engine{{OpenEngine(t, Options{})}, {OpenEngine(t, Options{Dir: t.TempDir()})}, OpenNodes(t, 3, 2, Options{})} {

@@ -67,10 +67,10 @@ func newHead(text []byte, delimiter byte) head {
 	return h
 }
 
-// tableWidth returns the number of fields in the rows of a table, given how many rows have a number of
-// fields. It is 1 if most have one. Otherwise it is that of the rows with most fields together, as
-// there may be more rows above a table than in it, but they are narrow. A single row says nothing if
-// others are alike.
+// tableWidth returns the number of fields in the rows of a table, given how many rows have a number
+// of fields. It is 1 if most have one. Otherwise it is that of the rows with most fields together,
+// as there may be more rows above a table than in it, but they are narrow. A single row says
+// nothing if others are alike.
 func tableWidth(widths map[int]int) (width int) {
 	most, rows := 0, 0
 	for w, n := range widths {
@@ -137,8 +137,8 @@ func (h *head) regular(good func(headField) bool) (n int) {
 	return n
 }
 
-// escapes reports whether a backslash before a quote makes it a part of its value: whether more rows
-// then have regular fields.
+// escapes reports whether a backslash before a quote makes it a part of its value: whether more
+// rows then have regular fields.
 func escapes(text []byte, delimiter byte) bool {
 	at := bytes.Index(text, []byte(`\"`))
 	if at < 0 {
@@ -295,8 +295,8 @@ func usual(row []headField) bool {
 var usualNames = setOf("attribute category code column column_name count data_type date description field field_name format id key label length name note " +
 	"notes number parameter property size status text time title type unit units value variable")
 
-// comesAgain reports whether the first value of column i is one of its other values, and they do not
-// all differ, as names in a list of columns do.
+// comesAgain reports whether the first value of column i is one of its other values, and they do
+// not all differ, as names in a list of columns do.
 func comesAgain(rows [][]headField, i int) bool {
 	const few = 5
 	seen, again, twice := map[string]bool{}, false, len(rows) <= few

@@ -65,8 +65,8 @@ func (rd *reader) below() (lines []byte) {
 	return lines
 }
 
-// inUTF8 returns files with the same text in UTF-8, given the name of their encoding, if it is known.
-// A pipe stays as it is.
+// inUTF8 returns files with the same text in UTF-8, given the name of their encoding, if it is
+// known. A pipe stays as it is.
 func inUTF8(ctx context.Context, files []*Input, name string) ([]*Input, error) {
 	files = slices.Clone(files)
 	for i, f := range files {

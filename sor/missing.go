@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// missingWords has words that stand for a number that is not known, in lower case. In a column whose
-// other values are all numbers, they are NULL; in any other they are text.
+// missingWords has words that stand for a number that is not known, in lower case. In a column
+// whose other values are all numbers, they are NULL; in any other they are text.
 var missingWords = setOf(`na n/a n.a. #n/a #na <na> nan -nan null (null) none nil \n unknown missing ? - -- . .. ` +
 	"inf -inf +inf infinity -infinity #div/0! #num!")
 

@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// CSVOptions say how a CSV is written, where its text does not show it. The zero value finds it out.
+// CSVOptions say how a CSV is written, where its text does not show it. The zero value finds it
+// out.
 type CSVOptions struct {
 	Separator string // between fields, of any length
 	Quote     string // the character around values, if it is no double quote; or NoQuote

@@ -53,8 +53,8 @@ func (k *Keys) All() [][]byte {
 }
 
 // Renew reads the tokens again, and reports whether the keys have changed. The first key stays the
-// first while its token is there. Keys of removed tokens are still accepted, until the process ends:
-// other nodes may show them for a while.
+// first while its token is there. Keys of removed tokens are still accepted, until the process
+// ends: other nodes may show them for a while.
 func (k *Keys) Renew() (changed bool, err error) {
 	if k.path == "" {
 		return false, nil

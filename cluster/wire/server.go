@@ -89,8 +89,8 @@ type CallFunc func(ctx context.Context, request []byte) (reply []byte, err error
 // closed.
 type StreamFunc func(ctx context.Context, request []byte, out *Sender) error
 
-// PutFunc reads a stream of blocks and returns a small reply. It need not read the whole stream. Before the
-// reply it can send small messages with back.
+// PutFunc reads a stream of blocks and returns a small reply. It need not read the whole stream.
+// Before the reply it can send small messages with back.
 type PutFunc func(ctx context.Context, request []byte, in *Receiver, back func(metadata []byte) error) (reply []byte, err error)
 
 // New returns a server. If the address of the listener is not loopback, and TLS or a token is

@@ -6,8 +6,9 @@ import (
 	"github.com/eau2db/eau2/engine"
 )
 
-// flagAdvice says which flag helps against an error. The library does not know the flags of the shell.
-// node is the advice for an error of the node that the shell is connected to, or "" for the same.
+// flagAdvice says which flag helps against an error. The library does not know the flags of the
+// shell. node is the advice for an error of the node that the shell is connected to, or "" for the
+// same.
 var flagAdvice = []struct {
 	err       error
 	own, node string
@@ -25,7 +26,8 @@ var flagAdvice = []struct {
 	{engine.OptionError("TokenFile"), "eau2sh serve --token-file FILE has the tokens", ""},
 }
 
-// advise returns the advice for err on a new line, or "". connected means that it may come from a node.
+// advise returns the advice for err on a new line, or "". connected means that it may come from a
+// node.
 func advise(err error, connected bool) string {
 	for _, a := range flagAdvice {
 		switch {

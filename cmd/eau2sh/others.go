@@ -12,8 +12,8 @@ import (
 // modesElsewhere has the names of output modes in sqlite3 and duckdb that differ from ours.
 var modesElsewhere = map[string]string{"column": "table", "jsonlines": "jsonl", "tabs": "tsv"}
 
-// flagsElsewhere adds flags of sqlite3 and duckdb: -csv for --mode csv and the like. The help does not
-// list them.
+// flagsElsewhere adds flags of sqlite3 and duckdb: -csv for --mode csv and the like. The help does
+// not list them.
 func (o *options) flagsElsewhere(f *pflag.FlagSet) {
 	hidden := func(name string, set func()) {
 		f.BoolFunc(name, "", func(string) error { set(); return nil })
@@ -36,8 +36,9 @@ func (o *options) flagsElsewhere(f *pflag.FlagSet) {
 	_ = f.MarkHidden("nullvalue")
 }
 
-// longFlags returns the arguments with two dashes before the names of flags that have one, as sqlite3,
-// duckdb and Go programs take them: -csv would mean -c sv. Values of flags stay as they are.
+// longFlags returns the arguments with two dashes before the names of flags that have one, as
+// sqlite3, duckdb and Go programs take them: -csv would mean -c sv. Values of flags stay as they
+// are.
 func longFlags(args []string, f *pflag.FlagSet) []string {
 	var long []string
 	value := false // the argument belongs to the flag before it
@@ -71,8 +72,8 @@ func (sh *shell) copy(ctx context.Context, args string) error {
 	return sh.execute(ctx, statement{text: "COPY " + text})
 }
 
-// quoteTarget returns the arguments of COPY with quotes around the name of the file, which follows the
-// first TO or FROM outside of parentheses and quotes.
+// quoteTarget returns the arguments of COPY with quotes around the name of the file, which follows
+// the first TO or FROM outside of parentheses and quotes.
 func quoteTarget(args string) (string, bool) {
 	depth, quote := 0, byte(0)
 	for i := range len(args) {

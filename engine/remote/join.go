@@ -32,8 +32,8 @@ import (
 // node finds the others by gossip, and serves them and clients at Listener. All nodes see the
 // tables of the cluster.
 //
-// Anybody who knows GossipKey can be a node, and so do everything. If GossipKey is nil, the tokens of
-// Serve that may write are used instead. Addresses other than loopback need GossipKey, TLS
+// Anybody who knows GossipKey can be a node, and so do everything. If GossipKey is nil, the tokens
+// of Serve that may write are used instead. Addresses other than loopback need GossipKey, TLS
 // with an authority, and a token, or else Serve.Insecure.
 type ClusterOptions struct {
 	Name      string       // of the node, shown to people; "" means the name of the host

@@ -11,8 +11,8 @@ import (
 	. "github.com/eau2db/eau2/engine/remote"
 )
 
-// The certificate of the nodes has no names, so others cannot call a node that gives its name. It is
-// a live member all the same.
+// The certificate of the nodes has no names, so others cannot call a node that gives its name. It
+// is a live member all the same.
 func TestAStatementWarnsOfMissingCopies(t *testing.T) {
 	secure := nodesTLS(t)
 	var seeds []string

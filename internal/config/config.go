@@ -1,9 +1,9 @@
-// Package config lets an error name the option of the program that would have prevented it. The text of
-// the error is for everybody: a program that has flags for its options can add the flag.
+// Package config lets an error name the option of the program that would have prevented it. The
+// text of the error is for everybody: a program that has flags for its options can add the flag.
 package config
 
-// Option is the name of an option, as the cause of an error. errors.As finds it, and errors.Is compares
-// it.
+// Option is the name of an option, as the cause of an error. errors.As finds it, and errors.Is
+// compares it.
 type Option string
 
 // Error returns a text that nobody needs to see, because With keeps that of the error.

@@ -129,7 +129,8 @@ const maxLinks = 40
 var openFiles = regexp.MustCompile(fmt.Sprintf(`^(/proc/%d(/task/\d+)?|/dev)/fd$`, os.Getpid()))
 
 // follow returns the path at the end of the links that path leads through. Nothing need be there.
-// If they lead to an open file of this process, as /dev/stdout does, fd is its number, and otherwise
+// If they lead to an open file of this process, as /dev/stdout does, fd is its number, and
+// otherwise
 // -1. To open such a path again would write over what is there.
 func follow(path string) (end string, fd int, err error) {
 	if path == Standard {

@@ -7,8 +7,8 @@ import (
 )
 
 // AppendNested appends an object or array in JSON, without blanks. Numbers that JSON does not have
-// become null, and bytes that are not UTF-8 become U+FFFD. If s is no JSON otherwise, it is appended
-// as a string.
+// become null, and bytes that are not UTF-8 become U+FFFD. If s is no JSON otherwise, it is
+// appended as a string.
 func AppendNested(b []byte, s string) []byte {
 	if !utf8.ValidString(s) {
 		s = string([]rune(s))

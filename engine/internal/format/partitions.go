@@ -68,8 +68,8 @@ func (p *Partitions) Values(file string) []column.Value {
 	return values
 }
 
-// Among returns the columns that a LOAD names without those of p, and these, or all of p if it names
-// none.
+// Among returns the columns that a LOAD names without those of p, and these, or all of p if it
+// names none.
 func (p *Partitions) Among(named []sor.Column) (rest []sor.Column, own *Partitions) {
 	if len(named) == 0 {
 		return named, p

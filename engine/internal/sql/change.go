@@ -117,7 +117,8 @@ func altered(p *parser, i int) (table int, query string) {
 	return table, "SELECT " + list + " FROM " + p.raw(table)
 }
 
-// defaultValue returns what follows DEFAULT in the definition of a column that has token i, or NULL.
+// defaultValue returns what follows DEFAULT in the definition of a column that has token i, or
+// NULL.
 func (p *parser) defaultValue(i int) string {
 	from := p.next(i, "default") + 1
 	if from >= p.end {

@@ -417,8 +417,8 @@ func unquote(s string, escapes, all bool) string {
 	return string(b)
 }
 
-// coded returns the character whose code s begins with, as in E'\x41 \101 \u0041', and the length of
-// the code, or 0. \0 is one character whatever follows, as QuoteText writes it.
+// coded returns the character whose code s begins with, as in E'\x41 \101 \u0041', and the length
+// of the code, or 0. \0 is one character whatever follows, as QuoteText writes it.
 func coded(s string) (value string, length int) {
 	if s[0] == '0' {
 		return "", 0
