@@ -190,8 +190,8 @@ func (h *head) titles() int {
 }
 
 // entitled reports whether the rows before row i are titles above a table of text: they are
-// short and at most half as wide, or only their first fields have a value, which can be no name, and the next two rows
-// are complete.
+// short and at most half as wide, or only their first fields have a value, which can be no name,
+// and the next two rows are complete.
 func (h *head) entitled(i int) bool {
 	for _, r := range h.rows[:i] {
 		if filled(r) > 1 && (filled(r) > h.width/2 || len(r) == h.width) || filled(r) == 1 && (r[0].text == "" || h.width == 2 && !strings.Contains(r[0].text, " ")) {

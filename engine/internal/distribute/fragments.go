@@ -61,6 +61,7 @@ func answer(ctx context.Context, n plan.Node, o exec.Options, out func([]byte) e
 	return w.end()
 }
 
+// inOrder reports whether the rows of a fragment must leave in their order.
 func inOrder(n plan.Node, o exec.Options) bool {
 	if o.Shuffled != nil {
 		return false

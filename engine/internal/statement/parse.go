@@ -7,8 +7,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 )
 
-// Parse parses a statement with the values of its parameters. Long ones take memory from the budget m, which may be nil, until release
-// is called. The end of ctx ends the reading.
+// Parse parses a statement with the values of its parameters. Long ones take memory from the budget
+// m, which may be nil, until release is called. The end of ctx ends the reading.
 func Parse(ctx context.Context, m *exec.Memory, d sql.Dialect, text string, args []sql.Arg) (st sql.Statement, release func(), err error) {
 	held := int64(0)
 	release = func() { m.Shrink(held) }
