@@ -52,7 +52,7 @@ func (o options) beyond(ctx context.Context, r report) error {
 			return err
 		}
 		defer d.Close()
-		if err := d.Run(ctx, fmt.Sprintf("SET memory_limit = '%dB'", memory)); err != nil {
+		if err := limitDuck(ctx, d, memory); err != nil {
 			return err
 		}
 		r.systems = append(r.systems, d)
@@ -64,6 +64,31 @@ func (o options) beyond(ctx context.Context, r report) error {
 			}
 		}
 	}
-	o.runs = 1
-	return o.queries(ctx, &r, fmt.Sprintf("Beyond memory: %d rows with %d MB, one run", rows, memory/1e6), beyondQueries)
+	var notes string
+	err = r.queries(fmt.Sprintf("Beyond memory: %d rows with %d MB, one run", rows, memory/1e6), o.chosen(beyondQueries), func(q query) (result, error) {
+		res, raised, err := runWithin(ctx, r.systems, q, memory)
+		if raised {
+			notes += fmt.Sprintf("\nDuckDB ran out of memory in %s, and got twice as much for it.\n", q.Name)
+		}
+		return res, err
+	})
+	fmt.Fprint(r.out, notes)
+	return err
+}
+
+// runWithin measures a query once. DuckDB, the last of the systems, now and then runs out of its
+// memory. Then it gets more, and raised is true.
+func runWithin(ctx context.Context, systems []system, q query, memory int) (res result, raised bool, err error) {
+	if res, err = run(ctx, 1, systems, q); err == nil || !strings.Contains(err.Error(), "Out of Memory Error") {
+		return res, false, err
+	}
+	duck := systems[len(systems)-1]
+	if err = limitDuck(ctx, duck, 2*memory); err == nil {
+		res, err = run(ctx, 1, systems, q)
+	}
+	return res, true, errors.Join(err, limitDuck(ctx, duck, memory))
+}
+
+func limitDuck(ctx context.Context, duck system, bytes int) error {
+	return duck.Run(ctx, fmt.Sprintf("SET memory_limit = '%dB'", bytes))
 }
