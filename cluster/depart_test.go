@@ -2,9 +2,12 @@ package cluster
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/eau2db/eau2/column"
 )
 
 // A node that leaves for good hands everything over first, and the others forget it.
@@ -79,4 +82,28 @@ func TestTheLastNodeLoadsWhileItIsLeaving(t *testing.T) {
 	m.kill(1)
 	must(t, stepSample(3).load(m.nodes[0], "t"))
 	m.start(1)
+}
+
+// A change that a node has not announced when it leaves fails as on a closed node, and says so
+// once.
+func TestChangesFailAsClosedAfterTheNodeHasLeft(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := newWorld(t, 1, 1, 1).hosts[0].node
+		must(t, sample{columns: 1}.load(n, "old"))
+		loading, err := n.Create(t.Context(), "new")
+		must(t, err)
+		fields, dicts := sampleFields[:1], make([]*column.Dict, 1)
+		s, err := loading.finish(t.Context(), fields, dicts)
+		must(t, err)
+		must(t, n.Leave())
+
+		_, published := n.publish(t.Context(), loading, s, 1)
+		must(t, also(s.release(), loading.Abort()))
+		for _, err := range []error{published, n.Drop(t.Context(), "old"), n.Rename(t.Context(), "old", "other")} {
+			wantErr(t, err, ErrClosed)
+			if got := strings.Count(err.Error(), "has left its cluster"); got != 1 {
+				t.Errorf("the reason is given %d times: %v", got, err)
+			}
+		}
+	})
 }

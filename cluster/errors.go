@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -49,7 +50,8 @@ var (
 	ErrGarbled     = errors.New("garbled message")            // the bytes are not what a node sends
 )
 
-// ErrClosed is returned for an object that was closed, committed, aborted or released.
+// ErrClosed is returned for an object that was closed, committed, aborted or released, and for a
+// change at a node that has left its cluster.
 var ErrClosed = errors.New("closed")
 
 // Error says what failed, on what, and why. Fields that do not apply are empty.
@@ -127,8 +129,10 @@ func failTable(op, table string, cause error) error {
 	return fail(Error{Op: op, Table: table, Chunk: -1}, cause)
 }
 
-// also joins err with the errors of the clean-up that followed it.
+// also joins err with the errors of the clean-up that followed it, except those that err has
+// already.
 func also(err error, more ...error) error {
+	more = slices.DeleteFunc(more, func(e error) bool { return errors.Is(err, e) })
 	if extra := errors.Join(more...); extra != nil {
 		return errors.Join(err, extra)
 	}

@@ -31,7 +31,7 @@ var (
 // Errors of a running Gossip: see Gossip.Err.
 var (
 	ErrClosed     = fmt.Errorf("gossip is %w", cluster.ErrClosed)
-	ErrLeft       = errors.New("this node has left its cluster")
+	ErrLeft       = fmt.Errorf("this node has left its cluster and is %w", cluster.ErrClosed)
 	ErrSuperseded = errors.New("another process runs with a copy of this node's directory")
 )
 

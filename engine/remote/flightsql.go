@@ -105,7 +105,8 @@ func flightStatus(err error) error {
 		code = codes.ResourceExhausted
 	case errors.Is(err, wire.ErrDenied):
 		code = codes.PermissionDenied
-	case errors.Is(err, distribute.ErrClosed), errors.Is(err, cluster.ErrUnavailable), errors.Is(err, ErrStarting), errors.Is(err, ErrEnding):
+	case errors.Is(err, distribute.ErrClosed), errors.Is(err, cluster.ErrClosed), errors.Is(err, cluster.ErrUnavailable),
+		errors.Is(err, ErrStarting), errors.Is(err, ErrEnding):
 		code = codes.Unavailable
 	case errors.Is(err, cluster.ErrCorrupt):
 		code = codes.DataLoss
