@@ -1,5 +1,3 @@
-// Package config lets an error name the option of the program that would have prevented it. The
-// text of the error is for everybody: a program that has flags for its options can add the flag.
 package config
 
 // Option is the name of an option, as the cause of an error. errors.As finds it, and errors.Is

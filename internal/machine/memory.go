@@ -1,6 +1,3 @@
-// Package machine finds out how much memory this process may take.
-//
-//	budget := machine.Budget(machine.Memory())
 package machine
 
 import (
