@@ -21,6 +21,8 @@ type replicas struct {
 	table  *cluster.Table
 	recent *recentHolders
 
+	confirming sync.Mutex // lets parts that fail at the same time ask only once
+
 	mu      sync.Mutex
 	holders [][]cluster.Member // by chunk
 	assumed bool               // holders are those of an earlier query
@@ -52,6 +54,8 @@ func (r *replicas) ask(ctx context.Context) error {
 
 // confirm asks the nodes which chunks they have, unless this query has done so.
 func (r *replicas) confirm(ctx context.Context) error {
+	r.confirming.Lock()
+	defer r.confirming.Unlock()
 	r.mu.Lock()
 	assumed := r.assumed
 	r.mu.Unlock()
