@@ -75,8 +75,8 @@ func (a *Aggregation) arrange(w *Worker) {
 		a.place()
 		first.stride = first.Words + a.words
 	}
-	if !first.Dense && a.tableWords == tableWords && slices.ContainsFunc(a.node.Keys, a.together) {
-		a.tableWords /= smallTable
+	if !first.Dense && slices.ContainsFunc(a.node.Keys, a.together) {
+		a.tableWords = min(a.tableWords, smallTableWords)
 	}
 	if first.Dense && first.Slots > 1 {
 		first.hotPlan = a.planHot(first.Slots, a.hotRows)

@@ -9,8 +9,8 @@ const (
 	// tableWords is the number of words at which the records of a worker's hash table move to the
 	// partitions.
 	tableWords = 1 << 20
-	// smallTable is the part of tableWords that is enough if the rows of a group lie together.
-	smallTable = 16
+	// smallTableWords are enough if the rows of a group lie together.
+	smallTableWords = tableWords / 16
 
 	partitionBits = 8
 	partitions    = 1 << partitionBits
