@@ -18,7 +18,8 @@ import (
 //
 //	the number of rows
 //	the number of texts in the metadata, and each text
-//	the number of columns, and for each its Arrow type, its number of NULLs, their bitmap, and its values
+//	the number of columns
+//	for each column its Arrow type, its number of NULLs, their bitmap, and its values
 //
 // Whole numbers and codes are in blocks, FLOATs are decimals (see packed_numbers.go), and strings
 // are their lengths, in blocks, and then their text in zstd.

@@ -4,7 +4,8 @@
 //	eng, err := engine.Open(ctx, engine.Options{}) // in memory; the zero Options works
 //	defer eng.Close()
 //	_, err = eng.Load(ctx, "commits", "commits.sor", engine.LoadOptions{})
-//	rows, err := eng.Query(ctx, "SELECT author, COUNT(*) n FROM commits WHERE project = ? GROUP BY author", 42)
+//	rows, err := eng.Query(ctx,
+//		"SELECT author, COUNT(*) n FROM commits WHERE project = ? GROUP BY author", 42)
 //	defer rows.Close()
 //	for rows.Next() {
 //		err := rows.Scan(&author, &n)

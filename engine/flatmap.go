@@ -13,14 +13,16 @@ import (
 // applies the function to a DataFrame: the result has a row for each value, with the columns of the
 // row that it was made of and behind them the value, in a column of the given name.
 //
-//	var words = engine.RegisterFlatMap("words", func(b engine.Batch, emit func(row int, word string)) error {
+//	var words = engine.RegisterFlatMap("words", split)
+//
+//	func split(b engine.Batch, emit func(row int, word string)) error {
 //		for row, text := range b.Strings(0) {
 //			for word := range strings.FieldsSeq(text) {
 //				emit(row, word)
 //			}
 //		}
 //		return nil
-//	})
+//	}
 //
 //	count := words(lines.Select(engine.Col("line")), "word").GroupBy("word").Agg(engine.Count())
 //

@@ -12,12 +12,15 @@ import (
 // in any order and grouping. K is the type of a column. V travels to other nodes as a Fold's result
 // does. A string key may be one of the batch's: it is cloned when it is kept.
 //
-//	var lengths = engine.RegisterReduceByKey("longest line by author", func(_ struct{}, b engine.Batch, emit func(int64, int)) error {
+//	var lengths = engine.RegisterReduceByKey("longest line by author", measure,
+//		func(a, b int) int { return max(a, b) })
+//
+//	func measure(_ struct{}, b engine.Batch, emit func(int64, int)) error {
 //		for i, author := range b.Ints(0) {
 //			emit(author, len(b.Strings(1)[i]))
 //		}
 //		return nil
-//	}, func(a, b int) int { return max(a, b) })
+//	}
 //
 //	longest, err := lengths.Run(ctx, eng.Table("lines"), struct{}{}) // a map[int64]int
 //

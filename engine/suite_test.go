@@ -79,8 +79,10 @@ func (n *turns) Query(ctx context.Context, text string, args ...any) (*Rows, err
 // TestSuite runs the scripts in testdata/suite, each on an engine and in a folder of its own:
 //
 //	load table [columns=(a, b:INT, …)]  the SoR text below becomes a table
-//	sql [rowsort]                       the statements below; their rows, sorted where their order is not defined, or their errors
-//	eval [from=table]                   an expression a line; its type and its values over the table, or over one row
+//	sql [rowsort]                       the statements below; their rows, sorted where their order
+//	                                    is not defined, or their errors
+//	eval [from=table]                   an expression a line; its type and its values over the
+//	                                    table, or over one row
 //	file name                           the text below becomes a file of the folder
 //	cat name                            the file's text
 //

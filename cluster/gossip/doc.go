@@ -2,7 +2,9 @@
 // of them. It uses memberlist to find nodes and to detect failures. It does not read or fetch
 // tables.
 //
-//	g, err := gossip.Start(ctx, gossip.Options{ID: id, Name: "a", Data: "10.0.0.1:7947", Seeds: []string{"b:7946"}})
+//	g, err := gossip.Start(ctx, gossip.Options{
+//		ID: id, Name: "a", Data: "10.0.0.1:7947", Seeds: []string{"b:7946"},
+//	})
 //	for _, m := range g.Members() { … }
 //	missing, err := g.Announce(ctx, []cluster.Entry{{ID: table, Name: "commits", Made: now, …}})
 //	err = g.Leave(ctx)

@@ -4,7 +4,7 @@
 //
 //	go run . -n 10000000                      everything, with ten million rows
 //	go run . -n 1000000 -only '^q'            the group-by queries; '^j' are the joins
-//	go run . -only '^null'                    groupings, scans and joins with one NULL in seven values
+//	go run . -only '^null'                    groupings, scans and joins; one value in seven is NULL
 //	go run . -only '^(window|recursion)'      window functions and WITH RECURSIVE
 //	go run . -only beyond -beyond 100000000   a hundred million rows with 1 GB of memory
 //	go run . -only '^(small|sizes)'           what a service asks, and the bytes on disk
@@ -53,7 +53,7 @@
 //	go run . -nodes 4 -results CLUSTER.md
 //
 // The nodes are processes of eau2sh serve on loopback of this machine, so they cannot be faster
-// than one. What counts is the processor time of all of them together: the mean of -runs runs.
+// than one. The figure is the processor time of all of them together: the mean of -runs runs.
 // Loads come from a client, whose time is included. Answers are compared as above. Each node has a
 // thread for each core, so the nodes also take the caches from each other.
 //

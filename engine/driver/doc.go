@@ -6,7 +6,7 @@
 //	db, err := sql.Open("eau2", "dir=tables")                      // tables in a directory
 //	db, err := sql.Open("eau2", "dir=tables&memory=4GB&threads=2") // with limits
 //	db, err := sql.Open("eau2", "dir=tables&read-only=true")       // beside a process that writes
-//	db, err := sql.Open("eau2", "dialect=mysql")                   // "x" is a string, '\n' a line break
+//	db, err := sql.Open("eau2", "dialect=mysql")                   // "x" is a string, as in MySQL
 //	db, err := sql.Open("eau2", "eau2://host:3282,host2:3282")     // on the first node that answers
 //	db, err := sql.Open("eau2", "eau2://host:3282?token-file=token&tls-ca=ca.pem")
 //

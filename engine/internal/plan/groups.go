@@ -20,7 +20,8 @@ const (
 	measuredPart = 1.0 / 256
 )
 
-// Reader returns all rows of a small plan, or false if it cannot.
+// Reader returns the rows of a small plan, or false if it cannot. It may stop after some thousand
+// rows.
 type Reader func(Node) (rows [][]column.Value, ok bool)
 
 // MeasureGroups returns a low and a high estimate of the groups of n, as a part of the rows of its
