@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -129,10 +128,8 @@ func failTable(op, table string, cause error) error {
 	return fail(Error{Op: op, Table: table, Chunk: -1}, cause)
 }
 
-// also joins err with the errors of the clean-up that followed it, except those that err has
-// already.
+// also joins err with the errors of the clean-up that followed it.
 func also(err error, more ...error) error {
-	more = slices.DeleteFunc(more, func(e error) bool { return errors.Is(err, e) })
 	if extra := errors.Join(more...); extra != nil {
 		return errors.Join(err, extra)
 	}

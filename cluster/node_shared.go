@@ -91,7 +91,10 @@ func (n *Node) announce(ctx context.Context, e Entry, over *Replacement, s *stor
 		e.Dropped = true
 		undo, cancel := context.WithTimeout(context.WithoutCancel(ctx), undoTime)
 		defer cancel()
-		return nil, also(err, n.net.Announce(undo, []Entry{e}))
+		if failed := n.net.Announce(undo, []Entry{e}); !errors.Is(err, failed) {
+			err = also(err, failed)
+		}
+		return nil, err
 	}
 	if _, known := n.entry(e.ID); !known { // the table that it was appended to was dropped meanwhile
 		return nil, ErrReplaced
