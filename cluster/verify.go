@@ -50,35 +50,27 @@ func (r *repairer) verifyTable(id string) error {
 	return err
 }
 
-// verify checks all values. It calls read after each one, and ends if that returns an error. It
-// returns the first damage, after which no reader gets a damaged value any more.
-func (v *directoryValues) verify(read func(bytes int64) error) (damage error) {
-	for i := range v.dicts {
-		if err := v.dicts[i].verify(column.KindDict, read, &damage); err != nil {
+// verify checks every byte of the packs. It calls read after each value, and ends if that returns
+// an error. It returns the first damage, after which no reader gets a damaged value any more.
+func (v *directoryValues) verify(read func(bytes int64) error) error {
+	for _, p := range v.packs {
+		err := p.readIndex(func(name string, at location) error {
+			_, which, _ := parsePart(name) // as when the pack was opened
+			err := at.read(func(b []byte) error {
+				_, err := column.ReadFrame(b, which.frame())
+				return err
+			})
+			if err != nil {
+				return err
+			}
+			return read(at.size)
+		})
+		if errors.Is(err, ErrCorrupt) {
+			v.doubt()
+		}
+		if err != nil {
 			return err
 		}
 	}
-	for i := range v.arrays {
-		if err := v.arrays[i].verify(column.KindArray, read, &damage); err != nil {
-			return err
-		}
-	}
-	return damage
-}
-
-func (l *lazy[T]) verify(kind column.Kind, read func(bytes int64) error, damage *error) error {
-	if l.at.pack == nil {
-		return nil
-	}
-	err := l.at.read(func(b []byte) error {
-		_, err := column.ReadFrame(b, kind)
-		return err
-	})
-	if err != nil {
-		l.value.Store(nil) // the next reader checks it again
-		if *damage == nil {
-			*damage = err
-		}
-	}
-	return read(l.at.size)
+	return nil
 }

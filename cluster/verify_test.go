@@ -1,0 +1,51 @@
+package cluster
+
+import (
+	"errors"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// Damage that is not found while a node runs adds up, until all copies fail at their next start.
+func TestVerifyFindsDamageInEveryByte(t *testing.T) {
+	for _, data := range []sample{{seed: 1, rows: 4, chunkRows: 2}, {seed: 1}} {
+		n := startMesh(t, 2, 2, true).nodes[0]
+		must(t, data.load(n, "t"))
+		tab, err := n.Table(t.Context(), "t")
+		must(t, err)
+		c, err := n.place.load(tab.ID()) // the repairer does not see this one
+		must(t, err)
+		v := c.values.(*directoryValues)
+		verify := func() error { return v.verify(func(int64) error { return nil }) }
+		b := v.packs[0].m.Bytes()
+		for i := range b {
+			b[i] ^= 1 << (i % 8)
+			if err := verify(); !errors.Is(err, ErrCorrupt) {
+				t.Fatalf("%d rows, byte %d of %d is damaged: %v", data.rows, i, len(b), err)
+			}
+			b[i] ^= 1 << (i % 8)
+		}
+		must(t, errors.Join(verify(), v.close(), tab.Release()))
+	}
+}
+
+// A node has read its manifests long ago, but a new node needs them from the files.
+func TestDamagedManifestsAreRenewed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, 1, 2, 2)
+		data := sample{columns: 2}
+		id, err := data.loadAs(t.Context(), w.hosts[0].node, "empty")
+		must(t, err)
+		for _, m := range w.hosts {
+			tab, err := m.node.TableOf(t.Context(), id)
+			must(t, err)
+			at := tab.content.values.(*directoryValues).at
+			at.pack.m.Bytes()[at.off+at.size/2] ^= 1
+			must(t, tab.Release())
+			time.Sleep(2 * verifyPause)
+		}
+		must(t, w.add().start())
+		w.kept(id, data)
+	})
+}
