@@ -29,6 +29,7 @@ func bitsOf(c *content) chunkBits {
 
 // keeps returns a bit for each chunk of a table: 1 if others can count on the copy of this node. It
 // must be stored durably, with the entry of the table, and not be withdrawn or known to be damaged.
+// For a table without chunks it returns an error unless others can count on its manifest.
 func (n *Node) keeps(id string) (chunkBits, error) {
 	leaving := n.withdrawn.of(id) // read before the chunks: see the package documentation
 	n.mu.RLock()
@@ -48,8 +49,14 @@ func (n *Node) keeps(id string) (chunkBits, error) {
 	if err != nil {
 		return nil, err
 	}
-	bits := bitsOf(c)
-	if c.damageOf() != nil {
+	bits, unfit := bitsOf(c), c.damageOf()
+	if _, nothing := c.values.(*remoteValues); nothing {
+		unfit = ErrNoValue
+	}
+	if unfit != nil && len(bits) == 0 {
+		return nil, also(unfit, c.release())
+	}
+	if unfit != nil {
 		clear(bits)
 	}
 	for i, chunk := range c.manifest.chunks {

@@ -59,6 +59,9 @@ func (r *repairer) recheck() {
 // If the other nodes do not keep all chunks, it changes nothing.
 func (r *repairer) renew(t *repairing) error {
 	kept, _ := r.node.kept(r.ctx, t.ID(), r.node.Members())
+	if len(kept) == 0 {
+		return fmt.Errorf("no other node keeps the table: %w", t.damage)
+	}
 	for i := range t.content.manifest.chunks {
 		some := false
 		for _, b := range kept {

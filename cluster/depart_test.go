@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -105,5 +106,27 @@ func TestChangesFailAsClosedAfterTheNodeHasLeft(t *testing.T) {
 				t.Errorf("the reason is given %d times: %v", got, err)
 			}
 		}
+	})
+}
+
+// A node that has only read the manifest of a table without rows has no copy of it.
+func TestNodeThatLeavesHandsOverTablesWithoutRows(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, 1, 2, 2)
+		data := sample{columns: 2}
+		id, err := data.loadAs(t.Context(), w.hosts[0].node, "empty")
+		must(t, err)
+		late := w.add()
+		must(t, late.start())
+		w.kept(id, data)
+		free := late.fill()
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		wantErr(t, w.hosts[0].node.Depart(ctx), context.DeadlineExceeded)
+		free()
+		must(t, w.hosts[0].node.Depart(t.Context()))
+		c, err := late.node.place.load(id)
+		must(t, err)
+		must(t, c.values.close())
 	})
 }

@@ -272,9 +272,8 @@ func (r *repairer) table(t *repairing) error {
 		return lost
 	}
 	if t.leaves {
-		if kept, err := r.node.kept(r.ctx, t.ID(), staying(r.members)); len(kept) == 0 {
-			return err
-		}
+		_, err := r.node.kept(r.ctx, t.ID(), t.placed.homes(0))
+		return err
 	}
 	return nil
 }
