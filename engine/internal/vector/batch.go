@@ -329,7 +329,6 @@ func (b *Batch) Retain() *Batch {
 	}
 	k := &Batch{Seq: b.Seq, Place: b.Place, n: b.n, rows: make([]selection, 1)}
 	k.arrays, k.vecs = make([]*column.Array, len(b.cols)), make([]*Vec, len(b.cols))
-	k.unload(len(b.cols))
 	ranges := false
 	for i := range b.cols {
 		a, lo, sel, ok := b.Array(i)
@@ -338,6 +337,9 @@ func (b *Batch) Retain() *Batch {
 			continue
 		}
 		k.arrays[i], k.rows[0].lo, ranges = a, lo, true
+	}
+	if k.cols = k.vecs; ranges {
+		k.unload(len(b.cols))
 	}
 	return k
 }

@@ -61,9 +61,14 @@ func (v *Vec) Reset(t column.Type, n int) {
 	}
 }
 
+// resize returns n values. Only a slice that is used again gets room to grow: a new one may be kept
+// as it is.
 func resize[T any](s []T, n int) []T {
-	if cap(s) >= n {
+	switch {
+	case cap(s) >= n:
 		return s[:n]
+	case cap(s) == 0:
+		return column.MakeHuge[T](n)
 	}
 	return column.MakeHuge[T](max(n, min(2*n, Size)))[:n]
 }

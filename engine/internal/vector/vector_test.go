@@ -160,6 +160,17 @@ func TestVectorsKeepTheirMemory(t *testing.T) {
 	}
 }
 
+// The budget of a query is charged with Bytes for rows that it keeps.
+func TestKeptRowsTakeWhatBytesSays(t *testing.T) {
+	var b Batch
+	b.SetWindow([]*column.Array{column.NarrowInts(make([]int64, Size), nil)}, 0, Size)
+	b.Select(Range(0, Size/4))
+	kept := b.Retain()
+	if taken := 8 * int64(cap(kept.Col(0).Int)); taken > kept.Bytes() {
+		t.Errorf("the rows take %d bytes, and Bytes says %d", taken, kept.Bytes())
+	}
+}
+
 func TestNullsOfUsedVectorAreForgotten(t *testing.T) {
 	var v Vec
 	v.Fill(column.Null(column.Int), 5)
