@@ -109,6 +109,18 @@ func TestChangesFailAsClosedAfterTheNodeHasLeft(t *testing.T) {
 	})
 }
 
+// So does a change at a node that has stopped because it cannot accept connections any more.
+func TestChangesFailAsClosedAfterTheNodeHasStopped(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m := newWorld(t, 1, 2, 1).hosts[0]
+		must(t, sample{columns: 1}.load(m.node, "t"))
+		m.host.Kill()
+		synctest.Wait()
+		wantErr(t, m.node.Drop(t.Context(), "t"), ErrClosed)
+		m.leave()
+	})
+}
+
 // A node that has only read the manifest of a table without rows has no copy of it.
 func TestNodeThatLeavesHandsOverTablesWithoutRows(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

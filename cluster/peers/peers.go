@@ -298,6 +298,9 @@ func (p *peers) Announce(ctx context.Context, entries []cluster.Entry) error {
 		return errNotJoined
 	}
 	_, err := g.Announce(ctx, entries)
+	if err != nil && g.Err() != nil && !errors.Is(err, cluster.ErrClosed) {
+		return fmt.Errorf("this node is %w: %w", cluster.ErrClosed, err)
+	}
 	return err
 }
 
