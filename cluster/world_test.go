@@ -228,7 +228,18 @@ func (w *world) atOne() error {
 			return fmt.Errorf("%s sees\n%s and %s\n%s of %d nodes", running[0].name, first, m.name, view, len(running))
 		}
 	}
-	h, err := running[0].node.Health(context.Background())
+	for _, m := range running { // each, because a call may still hang from the time of trouble
+		if err := m.healthy(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// healthy returns an error if the node does not reach all others, or sees that something needs
+// repair.
+func (m *machine) healthy() error {
+	h, err := m.node.Health(context.Background())
 	if err != nil {
 		return err
 	}
@@ -238,7 +249,7 @@ func (w *world) atOne() error {
 		}
 	}
 	for _, t := range h.Tables {
-		want := min(t.Copies, len(running)) == t.Copies
+		want := min(t.Copies, len(h.Nodes)) == t.Copies
 		if want && t.Few > 0 || t.None > 0 || t.Surplus > 0 {
 			return fmt.Errorf("table %s: %+v", t.Name, t)
 		}
