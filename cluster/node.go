@@ -135,6 +135,8 @@ func (n *Node) Store() Store { return n.store }
 func (n *Node) Close() error {
 	var errs []error
 	errs = append(errs, n.Leave())
+	_ = n.naming.take(context.Background()) // waits for a load that is taking its entry back
+	defer n.naming.pass()
 	n.change.Lock()
 	defer n.change.Unlock()
 	n.mu.Lock()

@@ -91,8 +91,8 @@ func (n *Node) announce(ctx context.Context, e Entry, over *Replacement, s *stor
 		e.Dropped = true
 		undo, cancel := context.WithTimeout(context.WithoutCancel(ctx), undoTime)
 		defer cancel()
-		if failed := n.net.Announce(undo, []Entry{e}); !errors.Is(err, failed) {
-			err = also(err, failed)
+		if n.net.Announce(undo, []Entry{e}) != nil { // the files go, so the entry must not stay here
+			err = also(err, n.merge([]Entry{e}))
 		}
 		return nil, err
 	}

@@ -311,8 +311,11 @@ func TestLoadThatLosesANodeLeavesNothing(t *testing.T) {
 func TestLoadThatFailsAtItsEndLeavesNothing(t *testing.T) {
 	for name, fail := range map[string]func(m *mesh){
 		// The load waits until it is cancelled.
-		"the load is cancelled": func(m *mesh) { must(m.t, m.nodes[0].naming.take(m.t.Context())) },
-		"a node is lost":        func(m *mesh) { m.kill(1) },
+		"the load is cancelled": func(m *mesh) {
+			must(m.t, m.nodes[0].naming.take(m.t.Context()))
+			m.t.Cleanup(m.nodes[0].naming.pass)
+		},
+		"a node is lost": func(m *mesh) { m.kill(1) },
 		"a disk is full": func(m *mesh) {
 			m.disks[1].Fail(func(op vfstest.Op) error {
 				if op.Kind == "rename" {

@@ -103,6 +103,34 @@ func TestAcknowledgedLoadsAreKept(t *testing.T) {
 	}
 }
 
+// A node that is closed while it waits for others to take the entry of its table removes the files
+// of the table. So the entry must go too.
+func TestLoadThatEndsWithItsNodeLeavesNoTable(t *testing.T) {
+	for seed := range uint64(8) {
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld(t, seed, 2, 2)
+			m := w.hosts[0]
+			wait := m.loading(stepSample(9), m.node.Create)
+			for len(m.node.Tables()) == 0 {
+				time.Sleep(100 * time.Microsecond)
+			}
+			w.network.Partition([]string{m.ip}, []string{w.hosts[1].ip})
+			m.leave()
+			if wait() != "" {
+				t.Fatal("the load was acknowledged")
+			}
+			w.network.Heal()
+			must(t, m.start())
+			w.settled(time.Hour)
+			for _, m := range w.running() {
+				if got := m.node.Tables(); len(got) > 0 {
+					t.Errorf("%s has %q", m.name, got)
+				}
+			}
+		})
+	}
+}
+
 // Damaged files of one node hide nothing, at no node, and are replaced from the copies of others.
 func TestDamageOfOneNodeIsReadAroundAndRepaired(t *testing.T) {
 	for part := range 12 {
