@@ -2,6 +2,8 @@ package cluster
 
 import (
 	"errors"
+	"os"
+	"path/filepath"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -48,4 +50,32 @@ func TestDamagedManifestsAreRenewed(t *testing.T) {
 		must(t, w.add().start())
 		w.kept(id, data)
 	})
+}
+
+// A false alarm would make a node put its files aside.
+func TestVerifyAcceptsTheDirectoriesOfAllFormats(t *testing.T) {
+	kept, err := filepath.Glob("../engine/testdata/formats/?")
+	must(t, err)
+	if len(kept) < 5 {
+		t.Fatalf("only %q", kept)
+	}
+	for _, from := range kept {
+		dir := t.TempDir()
+		must(t, os.CopyFS(dir, os.DirFS(from)))
+		n, err := Open(t.Context(), Options{Dir: dir})
+		must(t, err)
+		for _, e := range n.entries() {
+			if e.Dropped {
+				continue
+			}
+			c, err := n.place.load(e.ID)
+			must(t, err)
+			v := c.values.(*directoryValues)
+			if err := v.verify(func(int64) error { return nil }); err != nil {
+				t.Errorf("%s: %v", from, err)
+			}
+			must(t, v.close())
+		}
+		must(t, n.Close())
+	}
 }
