@@ -22,6 +22,9 @@
 // rows, with floating-point numbers equal to 1e-9 of their size. Results that are too big to keep
 // are compared by the number of rows and by sums over each column.
 //
+// Until Go first collects garbage after a load, eau2's queries allocate pages that are new to the
+// process. In a virtual machine that can double the time of one with much garbage, such as tpch9.
+//
 // Each system makes its whole result in its own columnar form, which nobody reads. eau2 streams the
 // result in chunks, and is asked for each column. DuckDB keeps it, which is its cheapest way: its
 // Arrow interface and CREATE TABLE AS took longer. The ratio is the better time of DuckDB, in
