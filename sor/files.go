@@ -6,94 +6,17 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
-
-	"github.com/eau2db/eau2/internal/elsewhere"
 )
-
-// Files returns the paths of the files that path stands for: itself, the files that match a pattern
-// such as 2024-*.csv or logs/**/*.csv, or those in a folder whose names end like .csv, .sor.gz or
-// .parquet. The folder may have others that are named by a value, such as year=2024. There may be
-// no files.
-func Files(path string) []string {
-	var paths []string
-	for _, o := range elsewhere.Found(path) {
-		paths = append(paths, o.Address)
-	}
-	if paths != nil {
-		return paths
-	}
-	info, err := os.Stat(path)
-	folder := err == nil && info.IsDir()
-	switch {
-	case path == "-" || err == nil && !folder || err != nil && !strings.ContainsAny(path, "*?["):
-		return []string{path}
-	case folder:
-		paths = inFolder(path)
-	default:
-		paths = glob(path)
-	}
-	return slices.DeleteFunc(paths, func(p string) bool {
-		info, err := os.Stat(p)
-		return err != nil || info.IsDir() || folder && (!isData(p) || isHidden(p))
-	})
-}
-
-func isFolder(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.IsDir()
-}
 
 // isData reports whether the name of a file is one of data, also in formats that are not text.
 func isData(path string) bool {
 	format, _ := byName(path, 0)
 	return format != Any || slices.Contains([]string{".parquet", ".pq", ".arrow", ".feather", ".arrows"}, strings.ToLower(filepath.Ext(path)))
-}
-
-// errNoFiles returns the error for a path that stands for no files.
-func errNoFiles(path string) error {
-	what := "no file matches"
-	if isFolder(path) {
-		what = "it is a directory without files of data"
-	}
-	return fmt.Errorf("open %s: %s: %w", path, what, fs.ErrNotExist)
-}
-
-// escapePattern returns a pattern that matches only path.
-func escapePattern(path string) string {
-	return strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`).Replace(path)
-}
-
-// OpenFiles opens some of the files that a path stands for, as Open does.
-func OpenFiles(path string, paths []string) (*Input, error) {
-	switch len(paths) {
-	case 0:
-		return nil, errNoFiles(path)
-	case 1:
-		return openOne(paths[0])
-	}
-	in := &Input{name: path, again: true}
-	in.close = func() (err error) {
-		for _, f := range in.files {
-			err = errors.Join(err, f.Close())
-		}
-		return err
-	}
-	for _, p := range paths {
-		f, err := Open(p)
-		if err != nil {
-			return nil, errors.Join(err, in.Close())
-		}
-		in.files = append(in.files, f)
-		in.again = in.again && (f.source != nil || f.again)
-	}
-	return in, nil
 }
 
 // joined is the text of several files, one after the other. Only the first has a header, and each

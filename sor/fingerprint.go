@@ -68,7 +68,7 @@ func StampOf(path string) (Stamp, error) {
 	if paths := Files(path); len(paths) > 1 {
 		all, h := Stamp{Regular: true}, xxh3.New()
 		for _, p := range paths {
-			s, err := StampOf(p)
+			s, err := stampOne(p)
 			if err != nil {
 				return s, err
 			}
@@ -81,6 +81,11 @@ func StampOf(path string) (Stamp, error) {
 	} else if len(paths) == 1 {
 		path = paths[0]
 	}
+	return stampOne(path)
+}
+
+// stampOne returns the Stamp of a single file, whatever characters its name has.
+func stampOne(path string) (Stamp, error) {
 	if found := elsewhere.Found(path); found != nil {
 		return Stamp{Regular: true, size: found[0].Size, modified: int64(xxh3.HashString(path + found[0].Version))}, nil
 	}
