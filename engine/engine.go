@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/internal/tempfile"
 )
 
 // Options of an Engine. The zero value keeps tables in memory, works on all cores, and takes up to
@@ -33,11 +34,11 @@ type Options struct {
 	Threads int          // workers a statement; 0 is one per core
 	Logger  *slog.Logger // nil logs nothing
 
-	// TempDir is the folder for rows that do not fit in Memory. "" is Dir if that can be written,
-	// and else the system's folder for temporary files.
+	// TempDir is the folder for temporary files: rows that do not fit in Memory, and copies of
+	// streams. "" is Dir if that can be written, and else the system's folder for temporary files.
 	TempDir string
-	// TempLimit is how many bytes these rows may take for all queries together. 0 is 64 times
-	// Memory. If it is negative, nothing goes to disk.
+	// TempLimit is how many bytes these files may take for all statements together. 0 is 64 times
+	// Memory. If it is negative, there are none.
 	TempLimit int64
 
 	// Dialect decides what quotes, backslashes and || mean. "standard", as "", is that of DuckDB
@@ -126,7 +127,7 @@ func Open(ctx context.Context, o Options) (*Engine, error) {
 	if !ok {
 		return nil, fmt.Errorf("there is no dialect %q, only standard and mysql", o.Dialect)
 	}
-	core, err := statement.Open(ctx, statement.Options{Space: o.space(), TempDir: o.TempDir, Dir: o.Dir, ReadOnly: o.ReadOnly, Memory: o.Memory, Threads: o.Threads, Logger: o.Logger, Dialect: dialect, Times: o.Times})
+	core, err := statement.Open(ctx, statement.Options{Space: o.space(), Dir: o.Dir, ReadOnly: o.ReadOnly, Memory: o.Memory, Threads: o.Threads, Logger: o.Logger, Dialect: dialect, Times: o.Times})
 	if err != nil {
 		return nil, err
 	}
@@ -208,5 +209,5 @@ func (o Options) space() *spool.Space {
 	if o.TempDir == "" && !o.ReadOnly {
 		o.TempDir = o.Dir
 	}
-	return &spool.Space{Dir: o.TempDir, Limit: cmp.Or(o.TempLimit, 64*min(o.Memory, 1<<56))}
+	return &spool.Space{Space: tempfile.Space{Dir: o.TempDir, Limit: cmp.Or(o.TempLimit, 64*min(o.Memory, 1<<56))}}
 }

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"io"
 	"sync/atomic"
+
+	"github.com/eau2db/eau2/internal/tempfile"
 )
 
 // Name returns the name of the input in messages.
@@ -68,7 +70,7 @@ func (in *Input) Content(ctx context.Context, temp string) (Source, error) {
 		return nil, err
 	}
 	defer r.Close()
-	f, err := newTempFile(temp)
+	f, err := tempfile.SpaceOf(ctx, temp).CreateTemp()
 	if err != nil {
 		return nil, err
 	}

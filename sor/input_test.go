@@ -19,6 +19,8 @@ import (
 	"unicode/utf16"
 
 	"github.com/klauspost/compress/zstd"
+
+	"github.com/eau2db/eau2/internal/tempfile"
 )
 
 const small = "<1><2><x>\n<0><3><\"y z\">\n<><4.5><>\n"
@@ -362,7 +364,7 @@ func TestLineOfOneGigabyte(t *testing.T) {
 
 func TestSpoolGoesToFile(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
-	s := &spool{rest: io.NopCloser(strings.NewReader(small + small)), limit: 10}
+	s := &spool{rest: io.NopCloser(strings.NewReader(small + small)), space: tempfile.SpaceOf(t.Context(), ""), limit: 10}
 	if _, err := io.CopyN(io.Discard, s, 40); err != nil {
 		t.Fatal(err)
 	}

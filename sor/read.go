@@ -12,6 +12,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/tempfile"
 )
 
 // Read reads the input in parallel and passes its chunks to emit. Several goroutines call emit,
@@ -184,7 +185,7 @@ func (rd *reader) openText(ctx context.Context, last bool) (io.Reader, error) {
 	}
 	rd.text = text
 	if !rd.in.again {
-		rd.spool = &spool{rest: text, dir: rd.o.Temp, noFile: rd.in.first, last: last}
+		rd.spool = &spool{rest: text, space: tempfile.SpaceOf(ctx, rd.o.Temp), noFile: rd.in.first, last: last}
 		rd.text = rd.spool
 		return rd.spool, nil
 	}

@@ -4,7 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
+
+	"github.com/eau2db/eau2/internal/tempfile"
 )
 
 // spoolMemory is the number of bytes of a stream that a spool keeps in memory.
@@ -17,15 +18,15 @@ var ErrNotKept = errors.New("the text must be sent again")
 // It keeps the first bytes in memory and the others in a temporary file.
 type spool struct {
 	rest   io.ReadCloser
-	last   bool   // this is the last time: new text is not kept
-	dir    string // folder of the file; "" means the system's
-	noFile bool   // text beyond the memory is not kept
-	limit  int    // of the memory, for tests; 0 is spoolMemory
+	last   bool            // this is the last time: new text is not kept
+	space  *tempfile.Space // of the file
+	noFile bool            // text beyond the memory is not kept
+	limit  int             // of the memory, for tests; 0 is spoolMemory
 	memory []byte
-	file   *tempFile // the text after that in memory
-	size   int64     // bytes kept, in memory and in the file
-	pos    int64     // place of the next Read in what is kept
-	lost   error     // why some text was not kept
+	file   *tempfile.File // the text after that in memory
+	size   int64          // bytes kept, in memory and in the file
+	pos    int64          // place of the next Read in what is kept
+	lost   error          // why some text was not kept
 }
 
 func (s *spool) Read(p []byte) (n int, err error) {
@@ -42,7 +43,7 @@ func (s *spool) Read(p []byte) (n int, err error) {
 	n, err = s.rest.Read(p)
 	if !s.last && s.lost == nil {
 		if s.lost = s.keep(p[:n]); s.lost != nil && s.file != nil {
-			s.file.Truncate(0) // others need the space
+			_ = s.file.Close() // others need the space
 		}
 	}
 	return n, err
@@ -59,7 +60,7 @@ func (s *spool) keep(p []byte) (err error) {
 		return ErrNotKept
 	} else {
 		if s.file == nil {
-			if s.file, err = newTempFile(s.dir); err != nil {
+			if s.file, err = s.space.CreateTemp(); err != nil {
 				return err
 			}
 		}
@@ -88,30 +89,6 @@ func (s *spool) Close() error {
 	err := s.rest.Close()
 	if s.file != nil {
 		err = errors.Join(err, s.file.Close())
-	}
-	return err
-}
-
-// tempFile is a file without a name, so that nothing is left if the process is killed. Where a file
-// cannot lose its name while it is open, Close removes it.
-type tempFile struct {
-	*os.File
-	named bool
-}
-
-// newTempFile returns an empty file in the folder dir; "" means the system's.
-func newTempFile(dir string) (*tempFile, error) {
-	f, err := os.CreateTemp(dir, "eau2-*")
-	if err != nil {
-		return nil, err
-	}
-	return &tempFile{File: f, named: os.Remove(f.Name()) != nil}, nil
-}
-
-func (f *tempFile) Close() error {
-	err := f.File.Close()
-	if f.named {
-		err = errors.Join(err, os.Remove(f.Name()))
 	}
 	return err
 }

@@ -5,6 +5,5 @@
 // [Spool] is a File whose blocks belong to numbered parts, and each worker adds rows with its own
 // [Writer].
 //
-// A file loses its name as soon as it is open, where the system allows that. So nothing is left of
-// it, however the process ends. It is never synced.
+// An [FS] keeps a whole table in temporary files.
 package spool

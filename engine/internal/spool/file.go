@@ -1,76 +1,35 @@
 package spool
 
 import (
-	"errors"
 	"fmt"
-	"io"
-	"os"
-	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/tempfile"
 )
 
-// Space is the room on disk for all queries of an engine.
-type Space struct {
-	Dir   string // "" is the system's folder for temporary files
-	Limit int64  // bytes
-	// Create replaces the making of a file in Dir, for tests with disks that fail.
-	Create func() (Storage, error)
-
-	used atomic.Int64
-}
+// Space makes the files and spools of queries.
+type Space struct{ tempfile.Space }
 
 // Storage is what a File needs of the system.
-type Storage interface {
-	io.ReaderAt
-	io.WriterAt
-	io.Closer
-}
-
-// ErrFull means that the files would exceed the Limit of their Space.
-var ErrFull = errors.New("the temporary files have reached their limit")
-
-// Used returns the number of bytes in open files.
-func (s *Space) Used() int64 { return s.used.Load() }
+type Storage = tempfile.Storage
 
 // File is a temporary file with blocks of rows. Any number of goroutines may use it.
-type File struct {
-	space   *Space
-	storage Storage
-	name    string // if it still has one
-	size    atomic.Int64
-}
+type File struct{ storage *tempfile.File }
 
 // NewFile returns an empty file, which must be closed.
 func (s *Space) NewFile() (*File, error) {
-	if s.Create != nil {
-		storage, err := s.Create()
-		if err != nil {
-			return nil, err
-		}
-		return &File{space: s, storage: storage}, nil
-	}
-	storage, err := os.CreateTemp(s.Dir, "eau2-spool-")
+	storage, err := s.CreateTemp()
 	if err != nil {
 		return nil, err
 	}
-	f := &File{space: s, storage: storage}
-	if os.Remove(storage.Name()) != nil {
-		f.name = storage.Name()
-	}
-	return f, nil
+	return &File{storage}, nil
 }
 
 // Size returns the number of bytes that were written.
-func (f *File) Size() int64 { return f.size.Load() }
+func (f *File) Size() int64 { return f.storage.Size() }
 
 // Close removes the file.
-func (f *File) Close() {
-	f.space.used.Add(-f.size.Swap(0))
-	if _ = f.storage.Close(); f.name != "" { // nothing in it is needed any more
-		_ = os.Remove(f.name)
-	}
-}
+func (f *File) Close() { _ = f.storage.Close() } // nothing in it is needed any more
 
 // Block says where some rows are in a File.
 type Block struct {
@@ -90,10 +49,7 @@ func (f *File) Write(arrays []*column.Array, buffer *[]byte) (b Block, err error
 		}
 	}
 	b.size = len(*buffer)
-	if b.at = f.size.Add(int64(b.size)) - int64(b.size); f.space.used.Add(int64(b.size)) > f.space.Limit {
-		return b, fmt.Errorf("%w of %d MB", ErrFull, f.space.Limit>>20)
-	}
-	_, err = f.storage.WriteAt(*buffer, b.at)
+	b.at, err = f.storage.Append(*buffer)
 	return b, err
 }
 

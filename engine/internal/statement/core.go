@@ -16,11 +16,11 @@ import (
 	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/machine"
+	"github.com/eau2db/eau2/internal/tempfile"
 )
 
 // Options are the options of a Core.
 type Options struct {
-	TempDir  string       // for files that do not fit in memory as tables
 	Space    *spool.Space // nil if nothing goes to disk
 	Dir      string       // "" is in memory
 	ReadOnly bool         // change nothing in Dir
@@ -35,8 +35,8 @@ type Options struct {
 type Core struct {
 	*load.Loader
 	Logger  *slog.Logger
-	Watcher Watcher // may be nil
-	tempDir string
+	Watcher Watcher         // may be nil
+	temp    *tempfile.Space // in the context of each statement
 
 	// Optimize replaces plan.OptimizeWith, for tests that run a query by many plans.
 	Optimize func(plan.Node) plan.Node
@@ -73,7 +73,10 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	c.times.Store(o.Times)
 	c.dialect.Store(uint32(o.Dialect))
 	r := &distribute.Runner{Node: node, Memory: memory, Space: o.Space, Threads: o.Threads, Begin: c.Begin}
-	c.tempDir = o.TempDir
+	if c.temp = new(tempfile.Space); o.Space != nil {
+		c.temp = &o.Space.Space
+	}
+	c.temp.Evict = c.files.evictFromDisk
 	c.Loader = &load.Loader{Runner: r}
 	if !o.ReadOnly {
 		c.Loader.Dir = o.Dir

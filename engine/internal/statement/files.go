@@ -12,6 +12,8 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/spool"
+	"github.com/eau2db/eau2/internal/tempfile"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -41,11 +43,11 @@ type fileTable struct {
 // keptTable is the table that was made from a file.
 type keptTable struct {
 	table    *cluster.Table
-	warnings []string  // what was lost when the file was read
-	stamp    sor.Stamp // of the file, before it was read
-	settled  bool      // the file was old enough for its stamp to show every later change
-	onDisk   bool      // the table is not in memory
-	used     int       // number of its last use
+	warnings []string      // what was lost when the file was read
+	stamp    sor.Stamp     // of the file, before it was read
+	settled  bool          // the file was old enough for its stamp to show every later change
+	disk     *cluster.Node // that caches its unpacked columns; nil if the table is in memory
+	used     int           // number of its last use
 }
 
 // fileTable returns the table of some files, and warnings about what was lost when they were read.
@@ -117,17 +119,17 @@ func (c *Core) readFile(ctx context.Context, k *keptTable, name string, set file
 	if !errors.As(err, new(*exec.ErrMemory)) || !k.stamp.Regular {
 		return err
 	}
-	dir, err := os.MkdirTemp(c.tempDir, "eau2-*")
-	if err != nil {
-		return err
+	disk := spool.NewFS(c.temp)
+	defer disk.Close() // the files stay until the table is released
+	k.disk, err = cluster.Open(ctx, cluster.Options{Dir: "temporary", FS: disk, Memory: c.files.budget})
+	if err == nil {
+		err = errors.Join(c.readFileTo(ctx, k.disk, k, name, set), k.disk.Close())
 	}
-	defer os.RemoveAll(dir) // the files stay until the table is released
-	n, err := cluster.Open(ctx, cluster.Options{Dir: dir})
-	if err != nil {
-		return err
+	if errors.Is(err, tempfile.ErrFull) {
+		why := fmt.Sprintf("%v of %d MB", tempfile.ErrFull, c.temp.Limit>>20)
+		return &exec.ErrMemory{What: set.path, Limit: c.Memory.Limit(), Disk: why}
 	}
-	k.onDisk = true
-	return errors.Join(c.readFileTo(ctx, n, k, name, set), n.Close())
+	return err
 }
 
 func (c *Core) readFileTo(ctx context.Context, n *cluster.Node, k *keptTable, name string, set fileSet) error {
@@ -222,15 +224,30 @@ func (f *fileTables) use(k *keptTable) (*cluster.Table, []string, error) {
 func (f *fileTables) keep(t *fileTable, k *keptTable) (*cluster.Table, []string, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if k.onDisk { // keep only one of these, so that they do not fill the disk
-		for _, other := range f.files {
-			if other.kept != nil && other.kept.onDisk {
-				_ = other.release() // releasing a table that was only read loses nothing
-			}
-		}
+	if k.disk != nil { // keep only one of these, so that they do not fill the disk
+		f.releaseOnDisk()
 	}
 	t.kept = k
 	return f.use(k)
+}
+
+// evictFromDisk releases the table that is kept in temporary files. It returns false if there is
+// none.
+func (f *fileTables) evictFromDisk() bool {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.releaseOnDisk()
+}
+
+// releaseOnDisk is evictFromDisk for a caller that holds f.mu.
+func (f *fileTables) releaseOnDisk() bool {
+	for _, t := range f.files {
+		if t.kept != nil && t.kept.disk != nil {
+			_ = t.release() // releasing a table that was only read loses nothing
+			return true
+		}
+	}
+	return false
 }
 
 // release releases the table made from a file.
@@ -240,14 +257,17 @@ func (t *fileTable) release() error {
 	return k.table.Release()
 }
 
-// spare releases the table in memory that was unused for the longest time. It returns false if
-// there was none.
+// spare frees cached columns of the table on disk, or releases the table in memory that was unused
+// for the longest time. It returns false if there was nothing to free.
 func (f *fileTables) spare() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	var oldest *fileTable
 	for _, t := range f.files {
-		if t.kept != nil && t.kept.stamp.Regular && !t.kept.onDisk && (oldest == nil || t.kept.used < oldest.kept.used) {
+		if t.kept != nil && t.kept.disk != nil && t.kept.disk.Spare() {
+			return true
+		}
+		if t.kept != nil && t.kept.stamp.Regular && t.kept.disk == nil && (oldest == nil || t.kept.used < oldest.kept.used) {
 			oldest = t
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/tempfile"
 )
 
 // ErrKilled is the error of a statement that KILL has ended.
@@ -77,7 +78,7 @@ func (c *Core) begin(ctx context.Context, text string, client *ClientFiles) (_ c
 		return nil, nil, Refine(ctx, err)
 	}
 	c.active.Add(1)
-	ctx, r.cancel = context.WithCancelCause(ctx)
+	ctx, r.cancel = context.WithCancelCause(tempfile.WithSpace(ctx, c.temp))
 	c.running[r] = true
 	return ctx, sync.OnceFunc(func() {
 		c.mu.Lock()

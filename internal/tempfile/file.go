@@ -1,0 +1,149 @@
+package tempfile
+
+import (
+	"errors"
+	"io"
+	"os"
+	"sync"
+)
+
+// File is a temporary file. Any number of goroutines may use it.
+type File struct {
+	space   *Space
+	storage Storage
+	name    string // if it still has one
+
+	mu       sync.Mutex
+	size     int64 // which the Space counts
+	closed   bool
+	mappings int
+}
+
+// Size returns the number of bytes in the file.
+func (f *File) Size() int64 {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.size
+}
+
+// ReadAt implements io.ReaderAt.
+func (f *File) ReadAt(b []byte, at int64) (int, error) { return f.storage.ReadAt(b, at) }
+
+// Write appends b.
+func (f *File) Write(b []byte) (int, error) {
+	if _, err := f.Append(b); err != nil {
+		return 0, err
+	}
+	return len(b), nil
+}
+
+// Append appends b, and returns where it begins.
+func (f *File) Append(b []byte) (at int64, err error) {
+	f.mu.Lock()
+	at = f.size
+	err = f.extend(at + int64(len(b)))
+	f.mu.Unlock()
+	if err == nil {
+		_, err = f.storage.WriteAt(b, at)
+	}
+	return at, err
+}
+
+// WriteAt implements io.WriterAt.
+func (f *File) WriteAt(b []byte, at int64) (int, error) {
+	f.mu.Lock()
+	err := f.extend(at + int64(len(b)))
+	f.mu.Unlock()
+	if err != nil {
+		return 0, err
+	}
+	return f.storage.WriteAt(b, at)
+}
+
+// extend counts the bytes up to end. f.mu must be held.
+func (f *File) extend(end int64) error {
+	if f.closed {
+		return os.ErrClosed
+	}
+	if end <= f.size {
+		return nil
+	}
+	err := f.space.Reserve(end - f.size)
+	if err == nil {
+		f.size = end
+	}
+	return err
+}
+
+// Close removes the file. A second Close does nothing.
+func (f *File) Close() error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.closed {
+		return nil
+	}
+	f.closed = true
+	f.release()
+	err := f.storage.Close()
+	if f.name != "" {
+		err = errors.Join(err, os.Remove(f.name))
+	}
+	return err
+}
+
+// release gives the bytes back if nothing keeps them on the disk. f.mu must be held.
+func (f *File) release() {
+	if f.closed && f.mappings == 0 {
+		f.space.Release(f.size)
+		f.size = 0
+	}
+}
+
+// Mapping is the content of a File as read-only memory. It stays valid, and counts in the Space,
+// until its own Close.
+type Mapping struct {
+	file  *File
+	bytes []byte
+	unmap func([]byte) error // nil if the bytes are a copy
+}
+
+// Map returns the present content of the file.
+func (f *File) Map() (m *Mapping, err error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	m = &Mapping{file: f}
+	if file, ok := f.storage.(*os.File); ok && mmap != nil && f.size > 0 {
+		m.bytes, m.unmap, err = mmap(file, f.size)
+	} else {
+		m.bytes = make([]byte, f.size)
+		_, err = io.ReadFull(io.NewSectionReader(f.storage, 0, f.size), m.bytes)
+	}
+	if err != nil {
+		return nil, err
+	}
+	f.mappings++
+	return m, nil
+}
+
+// mmap maps a file. It is nil on systems where Map reads the file instead.
+var mmap func(f *os.File, size int64) (b []byte, unmap func([]byte) error, err error)
+
+// Bytes returns the content.
+func (m *Mapping) Bytes() []byte { return m.bytes }
+
+// Close ends the use of the content. A second Close does nothing.
+func (m *Mapping) Close() (err error) {
+	f := m.file
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if m.bytes == nil {
+		return nil
+	}
+	if m.unmap != nil {
+		err = m.unmap(m.bytes)
+	}
+	m.bytes = nil
+	f.mappings--
+	f.release()
+	return err
+}

@@ -1,0 +1,18 @@
+//go:build unix
+
+package tempfile
+
+import (
+	"os"
+	"syscall"
+)
+
+func init() {
+	mmap = func(f *os.File, size int64) ([]byte, func([]byte) error, error) {
+		if size != int64(int(size)) {
+			return nil, nil, os.NewSyscallError("mmap", syscall.EFBIG)
+		}
+		b, err := syscall.Mmap(int(f.Fd()), 0, int(size), syscall.PROT_READ, syscall.MAP_SHARED)
+		return b, syscall.Munmap, os.NewSyscallError("mmap", err)
+	}
+}

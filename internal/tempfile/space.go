@@ -1,0 +1,93 @@
+package tempfile
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"os"
+	"sync/atomic"
+)
+
+// Space is the room on disk for all statements of an engine. Any number of goroutines may use it.
+type Space struct {
+	Dir   string // "" is the system's folder for temporary files
+	Limit int64  // bytes; 0 allows no file
+	// Evict closes a file that is only a cache, or returns false. It may be nil.
+	Evict func() bool
+	// Create replaces the making of a file in Dir, for tests with disks that fail.
+	Create func() (Storage, error)
+
+	used atomic.Int64
+}
+
+// Storage is what a File needs of the system.
+type Storage interface {
+	io.ReaderAt
+	io.WriterAt
+	io.Closer
+}
+
+// ErrFull means that the files would exceed the Limit of their Space.
+var ErrFull = errors.New("the temporary files have reached their limit")
+
+type spaceKey struct{}
+
+// WithSpace returns a context whose temporary files are in s.
+func WithSpace(ctx context.Context, s *Space) context.Context {
+	return context.WithValue(ctx, spaceKey{}, s)
+}
+
+// SpaceOf returns the Space of ctx. If it has none, it returns one without a limit in dir.
+func SpaceOf(ctx context.Context, dir string) *Space {
+	if s, ok := ctx.Value(spaceKey{}).(*Space); ok {
+		return s
+	}
+	return &Space{Dir: dir, Limit: math.MaxInt64}
+}
+
+// Used returns the number of bytes in open files.
+func (s *Space) Used() int64 { return s.used.Load() }
+
+// Reserve counts n more bytes, or returns ErrFull. A File does that by itself.
+func (s *Space) Reserve(n int64) error {
+	for {
+		switch used := s.used.Load(); {
+		case n <= s.Limit-used:
+			if s.used.CompareAndSwap(used, used+n) {
+				return nil
+			}
+		case s.Evict == nil || !s.Evict():
+			return s.full()
+		}
+	}
+}
+
+// Release gives back bytes that Reserve has counted.
+func (s *Space) Release(n int64) { s.used.Add(-n) }
+
+func (s *Space) full() error { return fmt.Errorf("%w of %d MB", ErrFull, s.Limit>>20) }
+
+// CreateTemp returns an empty file, which must be closed.
+func (s *Space) CreateTemp() (*File, error) {
+	if s.Limit == 0 {
+		return nil, s.full()
+	}
+	if s.Create != nil {
+		storage, err := s.Create()
+		if err != nil {
+			return nil, err
+		}
+		return &File{space: s, storage: storage}, nil
+	}
+	storage, err := os.CreateTemp(s.Dir, "eau2-spool-")
+	if err != nil {
+		return nil, err
+	}
+	f := &File{space: s, storage: storage}
+	if os.Remove(storage.Name()) != nil {
+		f.name = storage.Name()
+	}
+	return f, nil
+}
