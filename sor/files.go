@@ -6,18 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 )
-
-// isData reports whether the name of a file is one of data, also in formats that are not text.
-func isData(path string) bool {
-	format, _ := byName(path, 0)
-	return format != Any || slices.Contains([]string{".parquet", ".pq", ".arrow", ".feather", ".arrows"}, strings.ToLower(filepath.Ext(path)))
-}
 
 // joined is the text of several files, one after the other. Only the first has a header, and each
 // ends with a line break.

@@ -8,10 +8,10 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"strings"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/fileformat"
 )
 
 // Input is SoR text from a file or a stream. Only one goroutine may use it at a time.
@@ -227,7 +227,7 @@ func (in *Input) Head(ctx context.Context, size int) (*Input, error) {
 	case !isSpread(text):
 		return nil, nil
 	}
-	head := FromSource(strings.TrimSuffix(in.name, compression(in.name)), bytes.NewReader(text))
+	head := FromSource(fileformat.Uncompressed(in.name), bytes.NewReader(text))
 	head.part = true
 	return head, nil
 }

@@ -7,8 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
-	"strings"
+
+	"github.com/eau2db/eau2/internal/fileformat"
 )
 
 // Format is a way to write rows as text.
@@ -193,19 +193,15 @@ func (rd *reader) toStream() {
 
 // byName returns the format and the delimiter that the name of a file suggests.
 func byName(name string, delimiter byte) (Format, byte) {
-	name = strings.TrimSuffix(strings.ToLower(name), compression(name))
-	switch filepath.Ext(name) {
-	case ".sor":
+	switch fileformat.OfName(name) {
+	case fileformat.SoR:
 		return SoR, delimiter
-	case ".csv":
+	case fileformat.CSV:
 		return CSV, delimiter
-	case ".json", ".jsonl", ".ndjson":
+	case fileformat.TSV:
+		return CSV, cmp.Or(delimiter, '\t')
+	case fileformat.JSON, fileformat.JSONL:
 		return JSON, delimiter
-	case ".tsv", ".tab":
-		if delimiter == 0 {
-			delimiter = '\t'
-		}
-		return CSV, delimiter
 	}
 	return Any, delimiter
 }

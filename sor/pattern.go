@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/fileformat"
 )
 
 // Files returns the paths of the files that path stands for: itself, the files that match a pattern
@@ -36,7 +37,7 @@ func Files(path string) []string {
 	}
 	return slices.DeleteFunc(paths, func(p string) bool {
 		info, err := os.Stat(p)
-		return err != nil || info.IsDir() || folder && (!isData(p) || isHidden(p))
+		return err != nil || info.IsDir() || folder && (!fileformat.IsData(p) || isHidden(p))
 	})
 }
 

@@ -7,42 +7,31 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
-	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
 
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
+
+	"github.com/eau2db/eau2/internal/fileformat"
 )
 
-// compression returns the extension of a compressed file, or "" for any other file.
-func compression(name string) string {
-	switch ext := strings.ToLower(filepath.Ext(name)); ext {
-	case ".gz", ".zst":
-		return ext
-	}
-	return ""
-}
-
-// magicBytes is the length of the beginning of a file that tells what it is.
+// magicBytes is the length of the beginning of a file that tells how it is packed.
 const magicBytes = 4
 
-// packings has the first bytes of files that are no text in UTF-8.
-var packings = map[string]string{".gz": "\x1f\x8b", ".zst": "\x28\xb5\x2f\xfd", "UTF-16LE": "\xff\xfe", "UTF-16BE": "\xfe\xff"}
+// utf16Marks has the byte order marks of UTF-16.
+var utf16Marks = map[string]string{"\xff\xfe": "UTF-16LE", "\xfe\xff": "UTF-16BE"}
 
-// packing returns what must be undone before a file is text in UTF-8: ".gz", ".zst", "UTF-16LE" or
-// "UTF-16BE". It returns "" if it is text. The name tells, or else the beginning of the file.
+// packing returns what must be undone before a file is text in UTF-8: the name of a compression,
+// "UTF-16LE" or "UTF-16BE". It returns "" if it is text. The name tells, or else the beginning of
+// the file.
 func packing(name string, start []byte) string {
-	if c := compression(name); c != "" {
-		return c
-	}
-	for kind, magic := range packings {
-		if bytes.HasPrefix(start, []byte(magic)) {
-			return kind
+	for _, f := range []*fileformat.Format{fileformat.OfEnding(name), fileformat.OfContent(start)} {
+		if f.Is(fileformat.Compression) {
+			return f.Name
 		}
 	}
-	return ""
+	return utf16Marks[string(start[:min(len(start), 2)])]
 }
 
 // foreign says what files are that begin like no text, and how to get one.
@@ -73,19 +62,18 @@ const maxWindow = 128 << 20
 func unpack(name string, r io.Reader) (io.ReadCloser, error) {
 	b := bufio.NewReader(r)
 	start, _ := b.Peek(1) // the first Read will give the same error
-	for _, magic := range packings {
-		if len(start) > 0 && start[0] == magic[0] { // otherwise a pipe may have no more yet
-			start, _ = b.Peek(len(magic))
-		}
+	// The first byte must be that of a compression: otherwise a pipe may have no more yet.
+	if bytes.ContainsAny(start, "\x1f\x28") {
+		start, _ = b.Peek(magicBytes)
 	}
-	switch kind := packing(name, start); kind {
-	case ".gz":
+	switch packing(name, start) {
+	case fileformat.Gzip.Name:
 		z, err := gzip.NewReader(b)
 		if err != nil {
 			return nil, fmt.Errorf("uncompress: %w", err)
 		}
 		return plainText(bufio.NewReader(z), z), nil
-	case ".zst":
+	case fileformat.Zstd.Name:
 		z, err := zstd.NewReader(b, zstd.WithDecoderMaxWindow(maxWindow))
 		if err != nil {
 			return nil, fmt.Errorf("uncompress: %w", err)

@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/fileformat"
 )
 
 // load is a file that is loaded as a table before anything else runs.
@@ -68,12 +69,7 @@ func loadFiles(paths []string, taken []load) []load {
 // tableName returns the name of a file without its endings, and the same as a valid name of a
 // table.
 func tableName(path string) (plain, name string) {
-	plain = filepath.Base(path)
-	for _, ending := range []string{".gz", ".zst", ".sor", ".csv", ".tsv", ".json", ".jsonl", ".ndjson", ".parquet", ".pq", ".arrow", ".arrows", ".feather"} {
-		if rest, ok := strings.CutSuffix(plain, ending); ok && rest != "" {
-			plain = rest
-		}
-	}
+	plain = fileformat.Stem(filepath.Base(path))
 	plain = cmp.Or(strings.Trim(plain, "*?-_. "), plain)
 	var b []rune
 	for i, r := range plain {

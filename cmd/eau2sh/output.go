@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/internal/destination"
+	"github.com/eau2db/eau2/internal/fileformat"
 )
 
 // errClosedOutput says that the reader of the results went away, as head does. This is not a
@@ -59,19 +60,32 @@ func openOutput(ctx context.Context, env environment, target string, open func(c
 	if target == destination.Standard {
 		return standardOutput(env), nil
 	}
-	ending := strings.ToLower(filepath.Ext(target))
-	if ending == ".sor" || ending == ".arrow" || ending == ".parquet" {
-		return nil, fmt.Errorf("cannot write results to %s: COPY … TO '%[1]s' writes %s files", target, ending)
-	}
-	mode := endings[ending]
-	if mode == "" {
-		mode = "tsv"
+	mode, err := modeOfFile(target)
+	if err != nil {
+		return nil, fmt.Errorf("cannot write results to %s: %w", target, err)
 	}
 	f, err := open(ctx, target)
 	if err != nil {
 		return nil, fmt.Errorf("cannot write results: %w", err)
 	}
 	return &output{w: f, mode: mode, file: true, turn: newTurn(), close: f.Commit, abort: f.Abort}, nil
+}
+
+// modeOfFile returns the mode of results in a file, unless another one was chosen. It is an error
+// if the name promises a format that no mode writes.
+func modeOfFile(name string) (string, error) {
+	f := fileformat.OfEnding(name)
+	if f == nil {
+		return "tsv", nil
+	}
+	if _, err := parseMode(f.Name); err == nil {
+		return f.Name, nil
+	}
+	options := ""
+	if !fileformat.IsData(name) {
+		options = " (FORMAT csv)"
+	}
+	return "", fmt.Errorf("COPY … TO %s%s writes %s files", quoteString(name), options, strings.ToLower(filepath.Ext(name)))
 }
 
 // openCommand starts a command that reads results. Its environment is that of this process, with

@@ -53,12 +53,6 @@ var modes = []mode{
 	{"trash", "nothing: the query runs and its rows are dropped", newTrash},
 }
 
-// endings maps the ending of a file to the mode of its results, unless a mode was chosen.
-var endings = map[string]string{
-	".csv": "csv", ".tsv": "tsv", ".json": "json", ".jsonl": "jsonl", ".ndjson": "jsonl",
-	".md": "markdown", ".html": "html", ".sql": "insert",
-}
-
 // modeArguments has what may follow the name of a mode. The mode insert takes any name of a table.
 var modeArguments = map[string][]string{"chart": {"bar", "line"}, "csv": {escapeFormulas}, "tsv": {escapeFormulas}}
 

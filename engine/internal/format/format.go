@@ -1,7 +1,6 @@
 package format
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"io"
@@ -12,30 +11,28 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/fileformat"
 	"github.com/eau2db/eau2/sor"
 )
 
-// formats has every format, in the order in which messages list them.
+// formats has the code for each format of rows, in the order in which messages list them.
 var formats = []*Format{
-	{"sor", []string{".sor"}, newSoR, nil, ""},
-	{"csv", []string{".csv"}, newCSV, nil, ""},
-	{"tsv", []string{".tsv"}, newTSV, nil, ""},
-	{"json", []string{".json"}, newJSON, nil, ""},
-	{"jsonl", []string{".jsonl", ".ndjson"}, newJSONL, nil, ""},
-	{"arrow", []string{".arrow", ".feather", ".arrows"}, newArrow, openArrow, "ARROW1"},
-	{"parquet", []string{".parquet", ".pq"}, newParquet, openParquet, "PAR1"},
+	{fileformat.SoR, newSoR, nil},
+	{fileformat.CSV, newCSV, nil},
+	{fileformat.TSV, newTSV, nil},
+	{fileformat.JSON, newJSON, nil},
+	{fileformat.JSONL, newJSONL, nil},
+	{fileformat.Arrow, newArrow, openArrow},
+	{fileformat.Parquet, newParquet, openParquet},
 }
 
-// Format is a file format.
+// Format is a file format, with the code that writes and reads it.
 type Format struct {
-	Name    string
-	Endings []string // endings of file names, in lower case
+	*fileformat.Format
 	// NewWriter returns a Writer to w for rows with the given columns. There must be at least one.
 	NewWriter func(w io.Writer, columns []column.Field, o Options) (Writer, error)
 	// Open returns a Reader of s. It is nil for formats that are read row by row.
 	Open func(s Source) (Reader, error)
-	// magic begins each file, if the format has a Reader. Streams of Arrow have none.
-	magic string
 }
 
 // Writer writes the rows of one result. It writes nothing before the first call of a method. Only
@@ -58,23 +55,16 @@ func Named(name string) (*Format, error) {
 
 // OfFile returns the format for the ending of a file's name, before that of its compression. It
 // returns nil if there is none.
-func OfFile(name string) *Format {
-	name = strings.ToLower(elsewhere.Name(name))
-	for ending := range compressions {
-		name = strings.TrimSuffix(name, ending)
-	}
-	ending := path.Ext(name)
-	if i := slices.IndexFunc(formats, func(f *Format) bool { return slices.Contains(f.Endings, ending) }); i >= 0 {
-		return formats[i]
-	}
-	return nil
-}
+func OfFile(name string) *Format { return codeFor(fileformat.OfName(elsewhere.Name(name))) }
 
 const magicBytes = 8
 
 // ofContent returns the format with a Reader for the beginning of a file, or nil if there is none.
-func ofContent(start []byte) *Format {
-	if i := slices.IndexFunc(formats, func(f *Format) bool { return f.Open != nil && bytes.HasPrefix(start, []byte(f.magic)) }); i >= 0 {
+func ofContent(start []byte) *Format { return codeFor(fileformat.OfContent(start)) }
+
+// codeFor returns the code for a format, or nil if there is none.
+func codeFor(of *fileformat.Format) *Format {
+	if i := slices.IndexFunc(formats, func(f *Format) bool { return f.Format == of }); i >= 0 {
 		return formats[i]
 	}
 	return nil

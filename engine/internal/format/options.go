@@ -3,7 +3,6 @@ package format
 import (
 	"fmt"
 	"io"
-	"path"
 	"slices"
 	"strings"
 
@@ -12,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/fileformat"
 )
 
 // Options say how a file is written.
@@ -36,18 +36,18 @@ type Options struct {
 // Uncompressed is the Compression of a file without one.
 const Uncompressed = "none"
 
-// compressions has the compression for each ending of a file's name.
-var compressions = map[string]string{".gz": "gzip", ".zst": "zstd"}
-
 // CompressionOf returns the Compression for the ending of a file's name, or "".
-func CompressionOf(name string) string { return compressions[strings.ToLower(path.Ext(name))] }
+func CompressionOf(name string) string {
+	if f := fileformat.OfEnding(name); f.Is(fileformat.Compression) {
+		return f.Name
+	}
+	return ""
+}
 
 // Ending returns the ending of a file's name for the format and the compression of its text.
 func (f *Format) Ending(o Options) string {
-	for ending, compression := range compressions {
-		if f.Open == nil && compression == o.Compression {
-			return f.Endings[0] + ending
-		}
+	if c := fileformat.Named(o.Compression); c != nil && f.Open == nil {
+		return f.Endings[0] + c.Endings[0]
 	}
 	return f.Endings[0]
 }

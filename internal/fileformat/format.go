@@ -1,0 +1,86 @@
+package fileformat
+
+import (
+	"bytes"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// Format is a file format.
+type Format struct {
+	Name    string
+	Class   Class
+	Endings []string // of file names, in lower case; new files get the first
+
+	begins func(start []byte) bool // nil if the content does not tell
+}
+
+// Class says what eau2 does with the files of a format.
+type Class uint8
+
+// The classes.
+const (
+	Text        Class = iota // is read and written row by row
+	Columnar                 // is read a column at a time, and written by COPY
+	Compression              // wraps one other file
+	Report                   // is only written, by the mode of the shell that has its name
+)
+
+// Is reports whether f, which may be nil, has one of the classes.
+func (f *Format) Is(classes ...Class) bool { return f != nil && slices.Contains(classes, f.Class) }
+
+// Named returns the format with a name, or nil.
+func Named(name string) *Format { return find(func(f *Format) bool { return f.Name == name }) }
+
+// OfEnding returns the format for the last ending of a file's name, or nil.
+func OfEnding(name string) *Format {
+	ending := strings.ToLower(filepath.Ext(name))
+	return find(func(f *Format) bool { return slices.Contains(f.Endings, ending) })
+}
+
+// OfName returns the format for the ending of a file's name, before that of a compression, or nil.
+func OfName(name string) *Format { return OfEnding(Uncompressed(name)) }
+
+// Uncompressed returns the name of a file without the ending of a compression.
+func Uncompressed(name string) string {
+	if OfEnding(name).Is(Compression) {
+		return strings.TrimSuffix(name, filepath.Ext(name))
+	}
+	return name
+}
+
+// IsData reports whether a file with this name is part of the table that its folder stands for.
+func IsData(name string) bool { return OfName(name).Is(Text, Columnar) }
+
+// Stem returns the name of a file without the endings of the formats that eau2 reads. Tables are
+// named after it, so scripts rely on the endings that stay: .tab, and those in upper case.
+func Stem(name string) string {
+	for _, f := range table {
+		for _, ending := range f.Endings {
+			if rest, ok := strings.CutSuffix(name, ending); ok && rest != "" && f.Class < Report && ending != ".tab" {
+				name = rest
+			}
+		}
+	}
+	return name
+}
+
+// OfContent returns the format of a file that begins with start, or nil if that does not tell.
+func OfContent(start []byte) *Format {
+	return find(func(f *Format) bool { return f.begins != nil && f.begins(start) })
+}
+
+func find(match func(*Format) bool) *Format {
+	if i := slices.IndexFunc(table, match); i >= 0 {
+		return table[i]
+	}
+	return nil
+}
+
+// magic returns a test for files that begin in one of these ways.
+func magic(prefixes ...string) func([]byte) bool {
+	return func(start []byte) bool {
+		return slices.ContainsFunc(prefixes, func(p string) bool { return bytes.HasPrefix(start, []byte(p)) })
+	}
+}
