@@ -105,6 +105,21 @@ func (t *Table) Nested(col int) bool {
 	return t.grown == nil && !t.Shared() && t.content.nested != nil && t.content.nested[col]
 }
 
+// TimeForm returns the form of the times in a STRING column, if all its arrays have numbers of that
+// form in their place, or no values. Otherwise it returns 0.
+//
+// Deprecated: chunks may differ in their forms. Use the Time of ChunkStats.
+func (t *Table) TimeForm(col int) column.TimeForm {
+	form := column.TimeForm(0)
+	for _, p := range t.pieces() {
+		var ok bool
+		if form, ok = p.content.manifest.timeForm(col, form); !ok {
+			return 0
+		}
+	}
+	return form
+}
+
 // Bytes returns the size of the table on this node, in memory or in files.
 func (t *Table) Bytes() int64 {
 	if t.grown == nil {
