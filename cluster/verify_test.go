@@ -54,14 +54,14 @@ func TestDamagedManifestsAreRenewed(t *testing.T) {
 
 // A false alarm would make a node put its files aside.
 func TestVerifyAcceptsTheDirectoriesOfAllFormats(t *testing.T) {
-	kept, err := filepath.Glob("../engine/testdata/formats/?")
+	kept, err := filepath.Glob("../engine/testdata/formats/*/eau2.node")
 	must(t, err)
-	if len(kept) < 5 {
+	if len(kept) < 7 {
 		t.Fatalf("only %q", kept)
 	}
 	for _, from := range kept {
 		dir := t.TempDir()
-		must(t, os.CopyFS(dir, os.DirFS(from)))
+		must(t, os.CopyFS(dir, os.DirFS(filepath.Dir(from))))
 		n, err := Open(t.Context(), Options{Dir: dir})
 		must(t, err)
 		for _, e := range n.entries() {
