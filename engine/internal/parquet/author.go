@@ -13,6 +13,9 @@ type author struct {
 	exact     bool // so they are the least and the greatest value
 	loose     bool // they can be values that are in no row
 	miscounts bool // the number of NULLs can be wrong
+	badBounds bool // there can be values beyond the bounds
+	badText   bool // so it is for byte arrays, and their number of NULLs can be wrong
+	looseBool bool // a NULL counts as false in the bounds
 	short     bool // the size of a column lacks the header of its dictionary
 }
 
@@ -22,23 +25,34 @@ func authorOf(createdBy string) (a author) {
 	version := make([]int, 3)
 	_, _ = fmt.Sscanf(number, "%d.%d.%d", &version[0], &version[1], &version[2]) // without a number it is 0
 	before := func(fixed ...int) bool { return slices.Compare(version, fixed) < 0 }
+	if strings.HasPrefix(name, "polars") { // it may name the language, too
+		name = "polars"
+	}
 	switch name {
 	case "eau2":
 		a.exact = true
 	case "duckdb":
 		a.ordered = true // it says so from 1.5 on
 	case "parquet-cpp": // pyarrow up to 3
-		a.loose, a.miscounts = true, true
+		a.loose, a.miscounts, a.badText = true, true, true
 	case "parquet-cpp-arrow":
 		// Of categories it counted no NULLs, and took the bounds of all in the dictionary
 		// (ARROW-12513, ARROW-11634).
 		a.loose, a.miscounts = before(6, 0, 0), before(6, 0, 0)
+		// Of categories in several batches it looked only at the first (apache/arrow issue 15042).
+		// The footer does not tell which strings were categories.
+		a.badText = before(11, 0, 0)
 	case "parquet-rs":
 		a.miscounts = before(5, 0, 0) // 0 if all rows are NULL (arrow-rs issue 306)
+		a.badText = before(5, 2, 0)   // shorter strings came first (arrow-rs issue 641)
 	case "parquet-mr":
 		a.short = before(1, 2, 9) // PARQUET-816
-	case "polars", "arrow2 - native rust implementation of arrow":
-		a.miscounts = true // once for each page (polars issue 29321), or those of a dictionary (arrow2 issue 1414)
+	case "polars":
+		a.miscounts = true // once for each page (polars issue 29321)
+		a.looseBool = true // polars issue 26667
+	case "arrow2 - native rust implementation of arrow": // older Polars; it tells no version
+		a.miscounts = true // those of a dictionary (arrow2 issue 1414)
+		a.badBounds = true // the maximum can be too small (polars issue 7842)
 	}
 	return a
 }

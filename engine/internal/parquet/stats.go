@@ -27,6 +27,9 @@ func (f *File) ChunkStats(chunk, col int) column.Stats {
 	case nulls == 0 || nulls > 0 && int(rows) == p.n:
 		s.Rows, s.Nulls = int64(p.n), nulls
 	}
+	if f.author.badBounds || f.hasBadText(n) {
+		return s
+	}
 	lo, hi := from.min, from.max
 	if !f.ordered(n) {
 		lo, hi = nil, nil
@@ -40,13 +43,16 @@ func (f *File) ChunkStats(chunk, col int) column.Stats {
 	return s
 }
 
+// hasBadText reports whether a column has strings whose statistics the author is known to get wrong.
+func (f *File) hasBadText(n *node) bool { return f.author.badText && n.kind == byteArrays }
+
 // nulls returns the number of NULLs of a column in a row group, or -1 if it is not known.
 func (f *File) nulls(n *node, s *statistics, rows int64) int64 {
 	bounded := s.min != nil || s.max != nil || s.oldMin != nil || s.oldMax != nil
 	switch {
 	case n.repetition == required:
 		return 0
-	case f.author.miscounts, s.nulls > rows, s.nulls == rows && bounded:
+	case f.author.miscounts, f.hasBadText(n), s.nulls > rows, s.nulls == rows && bounded:
 		return -1
 	}
 	return s.nulls
@@ -56,8 +62,9 @@ func (f *File) nulls(n *node, s *statistics, rows int64) int64 {
 // column if the footer does not tell.
 func (f *File) hasBeyond(n *node, group int) bool {
 	g := &f.groups[group]
-	if most := g.columns[n.leaf].stats.max; f.ordered(n) && len(most) == 8 {
-		return most[7] >= 0x80
+	if s := &g.columns[n.leaf].stats; f.ordered(n) && !f.author.badBounds && len(s.max) == 8 {
+		// Some writers compared with a sign, so that such a number is their minimum.
+		return s.max[7] >= 0x80 || len(s.min) == 8 && s.min[7] >= 0x80
 	}
 	r := f.readers.Get().(*reader)
 	defer f.readers.Put(r)
@@ -90,7 +97,7 @@ func (f *File) loose(n *node, s *statistics) bool {
 	if n.typ() == column.String && !n.temporal() && !f.author.exact {
 		return s.minExact != exact || s.maxExact != exact
 	}
-	return f.author.loose || s.minExact == inexact || s.maxExact == inexact
+	return f.author.loose || f.author.looseBool && n.kind == boolean || s.minExact == inexact || s.maxExact == inexact
 }
 
 // longBound is the length from which on a string in the footer may be cut off.

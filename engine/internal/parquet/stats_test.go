@@ -54,6 +54,13 @@ func TestStatisticsAreUsedAsFarAsTheyCanBeTrusted(t *testing.T) {
 		{"a category of pyarrow 5", "parquet-cpp-arrow version 5.0.0", 1, "optional int64 a", numbers(1, 5), "0 0 1 5 true"},
 		{"a category of pyarrow 6", "parquet-cpp-arrow version 6.0.0", 1, "optional int64 a", numbers(1, 5), "2 0 1 5 false"},
 		{"a category of pyarrow 14", "parquet-cpp-arrow version 14.0.1", 1, "optional int64 a", numbers(1, 5), "2 0 1 5 false"},
+		{"text of pyarrow 3", "parquet-cpp version 1.5.1-SNAPSHOT", 1, "optional binary a (UTF8)", texts("a", "b"), "0 0 NULL NULL false"},
+		{"text of pyarrow 10", "parquet-cpp-arrow version 10.0.1", 1, "optional binary a (UTF8)", texts("a", "b"), "0 0 NULL NULL false"},
+		{"only NULLs in the first batch", "parquet-cpp-arrow version 10.0.1", 1, "optional binary a (UTF8)", madeStats{nulls: 2}, "0 0 NULL NULL false"},
+		{"text of pyarrow 11", "parquet-cpp-arrow version 11.0.0", 1, "optional binary a (UTF8)", texts("a", "b"), "2 0 a b true"},
+		{"text ordered by its length", "parquet-rs version 5.1.0", 1, "optional binary a (UTF8)", texts("b", "ca"), "0 0 NULL NULL false"},
+		{"a maximum that is too small", "Arrow2 - Native Rust implementation of Arrow", 1, "optional int64 a", numbers(1, 5), "0 0 NULL NULL false"},
+		{"NULL taken for false", "Polars (python) version 1.38.0", 1, "optional boolean a", madeStats{nulls: 1, min: []byte{0}, max: []byte{1}}, "0 0 false true true"},
 		{"NULLs counted for each page", "Polars", 1, "optional int64 a", nulls(numbers(1, 5), 1), "0 0 1 5 false"},
 		{"only NULLs that were not counted", "parquet-rs version 4.0.0", 1, "optional int64 a", madeStats{}, "0 0 NULL NULL false"},
 	} {
@@ -88,5 +95,17 @@ func TestLargeNumbersWithoutStatistics(t *testing.T) {
 		if got := fmt.Sprint(f.Fields()[0].Type, " ", values); err != nil || got != c.want {
 			t.Errorf("%v: %s, not %s; %v", c.values, got, c.want, err)
 		}
+	}
+}
+
+func TestLargeNumbersThatWereComparedWithASign(t *testing.T) {
+	stats := madeStats{min: ints64(-1), max: ints64(1)}
+	file := made{order: typeOrder, rows: 2, schema: "optional int64 a (UINT_64)", columns: []madeColumn{flat("11", ints64(1, -1), stats)}}.file(t)
+	f, err := Open(bytes.NewReader(file), int64(len(file)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if typ, s := f.Fields()[0].Type, f.ChunkStats(0, 0); typ.String() != "FLOAT" || s.Max.Valid {
+		t.Errorf("%s, up to %s", typ, s.Max)
 	}
 }
