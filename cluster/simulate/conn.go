@@ -141,7 +141,7 @@ func (h *half) fail(err error) { h.change(func() { h.err = err; h.segments = nil
 func (h *half) write(b []byte, d *deadline) (int, error) {
 	written := 0
 	for {
-		delay := h.network.latency()
+		delay := h.network.latency(h.link)
 		var err error
 		h.change(func() {
 			switch {

@@ -20,7 +20,7 @@
 // killed resets its streams and closes its ports, so new connections to it are refused. A host that
 // is down answers nothing.
 //
-// The seed decides which packets are lost and how long everything takes. It does not decide in
-// which order goroutines run at the same instant, or what memberlist chooses at random, so a run
-// cannot be repeated exactly.
+// The seed decides for each link, whatever happens on the others, which of its packets are lost and
+// how long its messages take. It does not decide in which order goroutines run at the same instant,
+// or what memberlist chooses at random, so a run cannot be repeated exactly.
 package simulate

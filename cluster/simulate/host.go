@@ -208,7 +208,7 @@ func (h *Host) dial(ctx context.Context, address string) (net.Conn, error) {
 
 // travel waits for as long as a message needs to go over a link.
 func (h *Host) travel(ctx context.Context, l link) error {
-	t := time.NewTimer(h.network.latency())
+	t := time.NewTimer(h.network.latency(l))
 	defer t.Stop()
 	select {
 	case <-t.C:

@@ -3,6 +3,7 @@ package simulate
 import (
 	"context"
 	"fmt"
+	"hash/fnv"
 	"math/rand/v2"
 	"net"
 	"net/netip"
@@ -21,7 +22,8 @@ type Options struct {
 // Network connects hosts. Any number of goroutines may call its methods.
 type Network struct {
 	mu      sync.Mutex
-	random  *rand.Rand
+	seed    uint64
+	random  map[draw]*rand.Rand
 	options Options
 	hosts   map[netip.Addr]*Host
 	names   map[string][]string
@@ -32,12 +34,37 @@ type Network struct {
 // link is one direction between two hosts.
 type link struct{ from, to netip.Addr }
 
+// draw is something that chance decides on a link. Each has a sequence of its own, so that it does
+// not depend on the traffic of other links, or on the order in which goroutines run.
+type draw struct {
+	link
+	what byte
+}
+
+const (
+	packetLoss = iota
+	packetDelay
+	streamDelay
+)
+
+// chance returns the sequence of a draw. n.mu must be held.
+func (n *Network) chance(l link, what byte) *rand.Rand {
+	r := n.random[draw{l, what}]
+	if r == nil {
+		h := fnv.New64a()
+		fmt.Fprint(h, l.from, " ", l.to, " ", what)
+		r = rand.New(rand.NewPCG(n.seed, h.Sum64()))
+		n.random[draw{l, what}] = r
+	}
+	return r
+}
+
 // New returns a network without hosts. The seed decides which packets are lost, and how long they
 // need.
 func New(seed uint64, o Options) *Network {
 	return &Network{
-		random: rand.New(rand.NewPCG(seed, 0)), options: o, hosts: map[netip.Addr]*Host{}, names: map[string][]string{},
-		cut: map[link]bool{}, changed: make(chan struct{}),
+		seed: seed, random: map[draw]*rand.Rand{}, options: o, hosts: map[netip.Addr]*Host{},
+		names: map[string][]string{}, cut: map[link]bool{}, changed: make(chan struct{}),
 	}
 }
 
@@ -144,19 +171,19 @@ func (n *Network) open(l link) (bool, <-chan struct{}) {
 	return !n.cut[l], n.changed
 }
 
-// latency returns how long a message needs that is sent now.
-func (n *Network) latency() time.Duration {
+// latency returns how long the bytes of a stream need that are sent over a link now.
+func (n *Network) latency(l link) time.Duration {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.latencyLocked()
+	return n.delay(n.chance(l, streamDelay))
 }
 
-func (n *Network) latencyLocked() time.Duration {
+func (n *Network) delay(r *rand.Rand) time.Duration {
 	l := n.options.Latency
 	if l <= 0 {
 		return 0
 	}
-	return l/2 + time.Duration(n.random.Int64N(int64(l)))
+	return l/2 + time.Duration(r.Int64N(int64(l)))
 }
 
 // find returns the port at an address, or nil if nobody listens there, and whether the host is up.

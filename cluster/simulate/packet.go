@@ -18,14 +18,15 @@ type sent struct {
 func (n *Network) packet(from, to netip.AddrPort, b []byte) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.cut[link{from.Addr(), to.Addr()}] || n.random.Float64() < n.options.Loss {
+	l := link{from.Addr(), to.Addr()}
+	if n.cut[l] || n.chance(l, packetLoss).Float64() < n.options.Loss {
 		return
 	}
 	h := n.hosts[to.Addr()]
 	if h == nil || h.down || h.ports[to.Port()] == nil {
 		return
 	}
-	at := time.Now().Add(n.latencyLocked())
+	at := time.Now().Add(n.delay(n.chance(l, packetDelay)))
 	select {
 	case h.ports[to.Port()].sent <- sent{&memberlist.Packet{Buf: b, From: net.UDPAddrFromAddrPort(from)}, at}:
 	default: // the queue is full
