@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // headRows is the number of rows from which a read finds out the layout.
@@ -32,9 +34,12 @@ type headField struct {
 }
 
 // newHead splits the first rows of text at a delimiter.
-func newHead(text []byte, delimiter byte) head {
+func newHead(text []byte, delimiter byte) head { return splitRows(text, delimiter, headRows) }
+
+// splitRows splits up to limit rows of text at a delimiter.
+func splitRows(text []byte, delimiter byte, limit int) head {
 	h, f, widths := head{text: text}, csvText{delimiter: delimiter}, map[int]int{}
-	for at := 0; at < len(text) && len(h.rows) < headRows; {
+	for at := 0; at < len(text) && len(h.rows) < limit; {
 		line := text[at:]
 		n := f.end(line, true)
 		place := span{at, at + min(n+1, len(line))}
@@ -171,6 +176,9 @@ func (h *head) numbers() (n int) {
 // title of a report, comments, and rows without a value. It returns -1 if the first row is narrower
 // than the others, but no title.
 func (h *head) titles() int {
+	if i := h.belowPreamble(); i > 0 {
+		return i
+	}
 	for i, r := range h.rows {
 		names := h.rows[i:]
 		if len(r) == h.width && hasNames(names) && (numbersBelow(names) || i > 0 && h.entitled(i)) {
@@ -187,6 +195,27 @@ func (h *head) titles() int {
 		return -1
 	}
 	return first
+}
+
+// belowPreamble returns the number of the row with the names, if it stands below rows such as
+// "Account,123,," or "Printed 2025-01-02,,,". Spreadsheets pad these to the width of the table, so
+// they differ from it only in having fewer values. It returns 0 if there is no such row.
+func (h *head) belowPreamble() int {
+	most, named := 0, false // values in a row above; whether one of these rows may have the names
+	for i, r := range h.rows {
+		rows, n := h.rows[i:], filled(r)
+		apart := i > 0 && (filled(h.rows[i-1]) == 0 || h.lines[i-1].hi < h.lines[i].lo)
+		if i > 0 && len(r) == h.width && n > most && n > h.width/2 && hasNames(rows) &&
+			(numbersBelow(rows) || len(rows) > 1 && (apart && (!named || most <= h.width/2) || most == 1 && h.width > 2)) {
+			return i
+		}
+		first := slices.IndexFunc(r, func(f headField) bool { return f.text != "" })
+		if n >= h.width || n > 1 && (r[first].isFigure() || len(r) >= h.width && r[h.width-1].text != "" && n > h.width/2) {
+			break
+		}
+		most, named = max(most, n), named || hasNames(rows)
+	}
+	return 0
 }
 
 // entitled reports whether the rows before row i are titles above a table of text: they are
@@ -321,24 +350,30 @@ func standsOut(rows [][]headField, i int) bool {
 	return numbersBelow(rows)
 }
 
-// numbersBelow reports whether a name in the first row stands above nothing but numbers.
+// numbersBelow reports whether a name in the first row stands above nothing but numbers,
+// amounts or times. Totals and notes below them do not count.
 func numbersBelow(rows [][]headField) bool {
 	if len(rows) == 0 {
 		return false
 	}
+columns:
 	for i := range rows[0] {
-		numbers := 0
+		head, numbers := &rows[0][i], 0
+		if !head.name() || head.text == "" || head.missing || head.isFigure() {
+			continue
+		}
 		for _, r := range rows[1:] {
 			switch {
 			case r[0] == rows[0][0] && slices.Equal(r, rows[0]): // the names again
 			case i >= len(r) || r[i].text == "" || r[i].missing:
-			case r[i].value.Valid && r[i].value.Type != column.String:
+			case r[i].isFigure():
 				numbers++
+			case numbers > 0 && r[i].text != head.text && (filled(r) == 1 && len(rows[0]) > 1 || totalsLabel(r) >= 0):
 			default:
-				numbers = -len(rows)
+				continue columns
 			}
 		}
-		if head := &rows[0][i]; numbers > 0 && head.name() && head.text != "" && !head.missing {
+		if numbers > 0 {
 			return true
 		}
 	}
@@ -375,6 +410,28 @@ func (f *headField) name() bool {
 
 // numeric reports whether the value begins like a number.
 func (f *headField) numeric() bool { return strings.ContainsRune("0123456789+-.", rune(f.text[0])) }
+
+// isFigure reports whether the value is no word: a number or a BOOL, or an amount or a time in any
+// spelling, such as $1,250.00, 15-Jan-24 or 10:30.
+func (f *headField) isFigure() bool {
+	if f.value.Valid && f.value.Type != column.String {
+		return true
+	}
+	digits, letters := 0, 0
+	for _, c := range f.text {
+		if c >= '0' && c <= '9' {
+			digits++
+		} else if unicode.IsLetter(c) {
+			letters++
+		}
+	}
+	if digits == 0 || letters == 0 || f.numeric() && digits >= letters {
+		return digits > 0
+	}
+	_, dayFirst := times.Parse(f.text, times.DayFirst|times.ShortYears)
+	_, monthFirst := times.Parse(f.text, times.MonthFirst|times.ShortYears)
+	return dayFirst || monthFirst
+}
 
 // year reports whether the value is the number of a recent year.
 func (f *headField) year() bool {

@@ -148,7 +148,7 @@ func TestLatin(t *testing.T) {
 	for pattern, want := range map[string]string{
 		"a.csv":    "Größe INT, x STRING; 1|€ ä",
 		"[ab].csv": "Größe INT, x STRING; 1|€ ä; 2|ö",
-		"d.csv":    "a STRING, b STRING; é, è|x\xff", // damaged, and no other encoding
+		"d.csv":    "a STRING, b STRING; é, è|xÿ", // a damaged byte does not change the encoding of the others
 	} {
 		got, err := readFile(t, filepath.Join(dir, pattern), Options{})
 		if err != nil || got.text() != want {

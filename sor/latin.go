@@ -9,6 +9,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding/charmap"
 )
 
 // isLatin reports whether a text is not UTF-8 but in Windows-1252, which includes Latin-1: whether
@@ -35,6 +37,7 @@ func isLatin(text []byte) bool {
 // another encoding: one that the caller gave, or Windows-1252. below has other lines of the text.
 func (rd *reader) decoded(text, below []byte) ([]byte, error) {
 	name := rd.o.CSV.Encoding
+	rd.layout.Encoded = name != ""
 	if name == "" && (isLatin(text) || !utf8.Valid(below) && isLatin(append(text[:len(text):len(text)], below...))) {
 		name, rd.layout.Latin = "windows-1252", true
 	}
@@ -46,6 +49,57 @@ func (rd *reader) decoded(text, below []byte) ([]byte, error) {
 	rd.toStream()
 	text, _ = io.ReadAll(decode(bytes.NewReader(text))) // it may be cut within a character
 	return text, nil
+}
+
+// repairs reports whether values that are not UTF-8 are read as Windows-1252. A look at parts of a
+// text cannot rule them out: the only accent may be in its last row.
+func (l *Layout) repairs() bool { return l.Format == CSV && !l.Encoded && !l.Latin }
+
+// replacement is what a decoder makes of a byte that has no character.
+var replacement = []byte(string(utf8.RuneError))
+
+// valid reports whether all bytes of a text were characters of its encoding.
+func (w *worker) valid(text []byte) bool {
+	if w.rd.decode != nil {
+		return !bytes.Contains(text, replacement)
+	}
+	return utf8.Valid(text)
+}
+
+// checkBytes counts the rows of the vector that are not valid, and reports whether their values
+// need a repair.
+func (w *worker) checkBytes(v *vector) (repair bool) {
+	if !w.checks || w.valid(v.buf[v.at(0):v.lines[v.n-1].hi]) {
+		return false
+	}
+	for row := range v.n {
+		if w.valid(v.line(row)) {
+			continue
+		}
+		if w.tally.invalid++; w.tally.invalid == 1 {
+			w.tally.invalidLine = w.describe(v.at(row), -1, "").Line
+		}
+	}
+	return w.rd.layout.repairs()
+}
+
+// repaired returns a value in UTF-8. If it is in UTF-8 for the most part, only the other bytes
+// change.
+func repaired(value string) string {
+	if utf8.ValidString(value) {
+		return value
+	}
+	all, text := isLatin([]byte(value+"    ")), make([]byte, 0, 2*len(value)) // it is not cut within a character
+	for len(value) > 0 {
+		c, n := utf8.DecodeRuneInString(value)
+		if all || n == 1 {
+			if c, n = charmap.Windows1252.DecodeByte(value[0]), 1; c == utf8.RuneError {
+				c = rune(value[0]) // as in Latin-1, so that different values stay different
+			}
+		}
+		text, value = utf8.AppendRune(text, c), value[n:]
+	}
+	return string(text)
 }
 
 // below returns lines from all parts of a file, if it is longer than its head. To read them takes

@@ -56,6 +56,7 @@ type Layout struct {
 	Stream   bool // a CSV is written or encoded in a way that only a stream can read; see reader.open
 	Comments bool // blank lines of a CSV may have been comments
 	Comma    bool // the numbers of a CSV have a decimal comma
+	Encoded  bool `json:",omitempty"` // the caller has named the encoding of a CSV
 }
 
 // format returns the format of the rows, which have up to maxRow bytes.

@@ -66,6 +66,9 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 		return nil, nil, err
 	}
 	rd.meter.finish()
+	if o.Schema == nil {
+		rd.report.Totals = rd.totals.found()
+	}
 	for i := range rd.report.Problems {
 		if err := in.joined.locate(ctx, &rd.report.Problems[i]); err != nil {
 			return nil, nil, err
@@ -114,6 +117,9 @@ type reader struct {
 	sample *sample
 	spread bool // objects of a JSON go on after their lines, as only a look at all lines shows
 
+	totals Totals // its Row is "" if there are none; of a stream, it is known at the end
+	end    int64  // see Schema.End
+
 	dictBytes atomic.Int64 // taken from the budget
 
 	decode  encoding                  // of the text; nil if it is UTF-8
@@ -160,6 +166,9 @@ func (rd *reader) open(ctx context.Context, last bool) (io.Reader, error) {
 	}
 	if err == nil && rd.rewrite != nil {
 		text = rd.rewrite(text)
+	}
+	if err == nil && rd.seeksTotals() {
+		text = &totalsReader{r: text, finder: rd.totalsFinder(), found: &rd.totals}
 	}
 	if err != nil || !rd.layout.Spread {
 		return text, err
@@ -213,6 +222,8 @@ func (rd *reader) head(ctx context.Context) error {
 		return err
 	} else if rd.in.source == nil || s.Layout.Spread || s.Layout.Stream {
 		return errNotSliced
+	} else if s.End > 0 {
+		rd.in = rd.in.section(0, s.End)
 	}
 	rd.schema = s
 	rd.use(&s.Layout)
@@ -386,7 +397,7 @@ func (rd *reader) checkSoR() error {
 func (rd *reader) countFromTop(ctx context.Context, before int64, err error) error {
 	var row *RowError
 	failed := errors.As(err, &row)
-	if rd.o.From == 0 || !failed && len(rd.report.Problems) == 0 && rd.report.Loose == 0 {
+	if rd.o.From == 0 || !failed && len(rd.report.Problems) == 0 && rd.report.Loose == 0 && rd.report.Invalid == 0 {
 		return err
 	}
 	if rd.in.source != nil {
@@ -401,6 +412,9 @@ func (rd *reader) countFromTop(ctx context.Context, before int64, err error) err
 	}
 	if rd.report.Loose > 0 {
 		rd.report.LooseLine += before
+	}
+	if rd.report.Invalid > 0 {
+		rd.report.InvalidLine += before
 	}
 	if failed {
 		row.Problem.Line += before

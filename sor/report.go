@@ -40,6 +40,11 @@ type Report struct {
 	LooseLine   int64     // of the first of these, from 1
 	Nested      []bool    // columns of a JSON whose values are all objects and arrays, or NULL
 
+	Totals      []Totals `json:",omitempty"` // one for each CSV file that ends with such a row
+	Invalid     int64    `json:",omitempty"` // rows of a CSV or JSON with bytes that are not of its encoding
+	InvalidLine int64    `json:",omitempty"` // of the first of these, from 1
+	Repaired    bool     `json:",omitempty"` // their values were read as Windows-1252
+
 	typed []bool // columns whose type the caller gave
 	all   bool   // the schema is that of all rows
 	// Kinds has the kind of each STRING column that was given its type, or that has numbers, by its
@@ -82,6 +87,7 @@ func (r *Report) Warnings() []string {
 	if r.Latin {
 		w = append(w, "read as Windows-1252, because the text is not UTF-8")
 	}
+	w = append(w, r.TextWarnings()...)
 	if r.Headers > 0 {
 		w = append(w, fmt.Sprintf("%s left out that had the names of the columns again", count(r.Headers, "line")))
 	}
@@ -115,6 +121,19 @@ func (r *Report) Warnings() []string {
 	return w
 }
 
+// TextWarnings returns those of the Warnings that are about rows of totals and invalid bytes.
+func (r *Report) TextWarnings() []string {
+	w := totalsWarnings(r.Totals)
+	if r.Invalid == 0 {
+		return w
+	}
+	what := "bytes that are not UTF-8, or no characters of the encoding given, show as \ufffd"
+	if r.Repaired {
+		what = "values that are not UTF-8 were read as Windows-1252"
+	}
+	return append(w, fmt.Sprintf("%s in %s, first in line %d; for a CSV, the option encoding=… names another encoding", what, count(r.Invalid, "row"), r.InvalidLine))
+}
+
 func count(n int64, what string) string {
 	if n == 1 {
 		return "1 " + what
@@ -130,6 +149,7 @@ type tally struct {
 	problems                                      []Problem
 	failure                                       *Problem // ends the read
 	headers, loose, looseLine                     int64
+	invalid, invalidLine                          int64
 	plain                                         []bool // columns with a value that is no object or array
 }
 
@@ -175,6 +195,10 @@ func (s *progressive) add(t *tally) error {
 		r.LooseLine = t.looseLine + s.lines
 	}
 	r.Loose += t.loose
+	if r.Invalid == 0 && t.invalid > 0 {
+		r.InvalidLine = t.invalidLine + s.lines
+	}
+	r.Invalid += t.invalid
 	for i, n := range t.mismatches {
 		r.Mismatches[i] += n
 	}

@@ -18,6 +18,9 @@ type CSVOptions struct {
 	Decimal   string // "," if numbers have a decimal comma
 	Encoding  string // of the text; see Encodings
 	Skip      int    // lines to leave out before the first row
+	// Totals says what becomes of a last row with a label such as Total, and of the notes below it:
+	// "keep" or "skip". With "" the values decide, and the Report says how.
+	Totals string
 }
 
 // NoQuote as the Quote of CSVOptions says that no value is in quotes: all quotes are text.
@@ -36,6 +39,8 @@ func (o *CSVOptions) Check() error {
 		return errors.New("what begins a comment has no line breaks")
 	case o.Decimal != "" && o.Decimal != "," && o.Decimal != ".":
 		return errors.New("a decimal point is . or ,")
+	case o.Totals != "" && o.Totals != keepTotals && o.Totals != skipTotals:
+		return errors.New("a row of totals is one to keep or to skip")
 	case o.Skip < 0:
 		return errors.New("the number of lines to skip cannot be negative")
 	}

@@ -22,6 +22,9 @@ type Schema struct {
 	RowBytes int64  // mean length of the rows it was inferred from
 	Layout   Layout
 	Kinds    map[int]column.TextKind // as Report.Kinds; nil without Options.ForTable
+	// End, if not 0, is the offset of a row of totals. Neither it nor the text after it has rows.
+	End    int64    `json:",omitempty"`
+	Totals []Totals `json:",omitempty"` // as Report.Totals
 }
 
 // Schema infers the columns of the whole input, as Read does. If o has no Sample and is not for a
@@ -55,6 +58,7 @@ func (rd *reader) infer(ctx context.Context, first bool) (*Schema, error) {
 	if err := rd.detect(ctx); err != nil {
 		return nil, err
 	}
+	rd.cutTotals()
 	o := &rd.o
 	limit, given := int64(o.Sample), len(o.Columns) > 0 && allTyped(o.Columns)
 	// Given types need no inference: the look only shows how long rows are.
@@ -87,7 +91,7 @@ func (rd *reader) infer(ctx context.Context, first bool) (*Schema, error) {
 		Kinds:  rd.sample.keepDigits(o, fields, typed),
 		Fields: fields, Typed: typed, All: o.Sample <= 0, First: first, Empty: empty,
 		Named:    len(o.Columns) > 0 || rd.layout.Format == CSV && rd.layout.Names != nil,
-		RowBytes: rd.sample.rowBytes(), Layout: *rd.layout,
+		RowBytes: rd.sample.rowBytes(), Layout: *rd.layout, End: rd.end, Totals: rd.totals.found(),
 	}, nil
 }
 
@@ -139,7 +143,10 @@ func (s *Schema) check() error {
 
 // report returns the empty report of a read with this schema.
 func (s *Schema) report() *Report {
-	return &Report{Fields: s.Fields, Kinds: s.Kinds, Mismatches: make([]int64, len(s.Fields)), typed: s.Typed, all: s.All}
+	return &Report{
+		Fields: s.Fields, Kinds: s.Kinds, Mismatches: make([]int64, len(s.Fields)), typed: s.Typed, all: s.All,
+		Totals: s.Totals, Repaired: s.Layout.repairs(),
+	}
 }
 
 // absent returns a problem for each key that the caller chose in vain, or so it seems.
@@ -175,6 +182,7 @@ func (in *Input) join(ctx context.Context, o *Options, slices []*Report, failed 
 		_ = state.add(&tally{
 			rows: s.Rows, bytes: s.Bytes, lines: s.Lines, dropped: s.Dropped, malformed: s.Malformed, extra: s.ExtraFields,
 			mismatches: s.Mismatches, problems: s.Problems, headers: s.Headers, loose: s.Loose, looseLine: s.LooseLine,
+			invalid: s.Invalid, invalidLine: s.InvalidLine,
 		})
 	}
 	r := state.report

@@ -78,6 +78,8 @@ type worker struct {
 	digits   digits
 	decimals decimals
 	tail     bool           // each row ends with a delimiter, after the last column
+	checks   bool           // the text has strings that may not be valid; see checkBytes
+	repair   bool           // some of the vector's are not
 	values   []column.Value // of the last row read alone
 	text     []byte         // values without escapes
 
@@ -103,6 +105,7 @@ func newWorker(rd *reader) *worker {
 		if w.unused = append(w.unused, rd.o.unused(i)); w.unused[i] && f.Type == column.String {
 			b = column.NewBuilder(column.Bool, nil) // it only counts the rows
 		}
+		w.checks = w.checks || f.Type == column.String && !w.unused[i] && rd.layout.Format != SoR
 		w.builders, w.kinds = append(w.builders, b), append(w.kinds, rd.schema.Kinds[i])
 	}
 	w.files = rd.files.builders()
@@ -258,7 +261,7 @@ func (w *worker) rows() bool {
 		return false
 	}
 	v := &w.scanner.vector
-	if !w.convert(v) {
+	if w.repair = w.checkBytes(v); w.repair || !w.convert(v) {
 		for row := range v.n {
 			w.row(v.at(row), v.line(row))
 			if w.tally.failure != nil || w.err != nil {
@@ -333,6 +336,9 @@ func (w *worker) row(at int, line []byte) {
 			return
 		}
 		misfit = misfit || fit == misfits
+		if w.repair {
+			v.Str = repaired(v.Str)
+		}
 		w.values[i] = v
 		w.tally.plain[i] = w.tally.plain[i] || fields[i].quoted || text[0] != '{' && text[0] != '['
 	}

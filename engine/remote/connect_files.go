@@ -171,6 +171,7 @@ func loadText(name, path string, o engine.LoadOptions) (string, error) {
 		option(o[1] != "", "%s=%s", o[0], sql.QuoteText(o[1]))
 	}
 	option(o.CSV.Skip > 0, "skip=%d", o.CSV.Skip)
+	option(o.CSV.Totals != "", "totals=%s", sql.QuoteText(o.CSV.Totals))
 	option(o.OnError == engine.FailLoad, "on_error=fail")
 	option(o.OnMismatch == engine.MismatchSkip, "on_mismatch=skip")
 	option(o.OnMismatch == engine.MismatchFail, "on_mismatch=fail")

@@ -170,6 +170,9 @@ func Warnings(what string, r *sor.Report) []string {
 	if r.Latin {
 		w = append(w, fmt.Sprintf("%s: read as Windows-1252, because the text is not UTF-8; WITH (encoding=…) names another", what))
 	}
+	for _, text := range r.TextWarnings() {
+		w = append(w, what+": "+text)
+	}
 	if r.Headers > 0 {
 		w = append(w, fmt.Sprintf("%s: the names of the columns came again, and were left out: %s", what, plan.Plural(r.Headers, "line")))
 	}

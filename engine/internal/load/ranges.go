@@ -154,6 +154,9 @@ func (l *rangeLoad) prepare(ctx context.Context, from Input, print sor.Fingerpri
 	}
 	nodes := append([]cluster.Member{self}, slices.DeleteFunc(l.w.Members(), func(m cluster.Member) bool { return m.ID == self.ID })...)
 	for i, c := range cuts {
+		if end := l.o.Schema.End; c.Len == 0 && c.From < end-1 { // older nodes do not know End
+			c.Len = end - 1 - c.From
+		}
 		l.ranges = append(l.ranges, &fileRange{Slice: c, index: i, node: nodes[i], merged: make(chan struct{})})
 	}
 	l.mergers = make([]*column.DictMerger, len(l.o.Schema.Fields))

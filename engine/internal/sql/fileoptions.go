@@ -9,7 +9,7 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-const fileOptionsHint = "format=sor|csv|json, delimiter=text, header=true|false, quote=character|none, escape=character, comment=text, skip=lines, null=text, " +
+const fileOptionsHint = "format=sor|csv|json, delimiter=text, header=true|false, quote=character|none, escape=character, comment=text, skip=lines, totals=keep|skip, null=text, " +
 	"decimal=','|'.', dates=dmy|mdy, encoding=name, types='column TYPE, …', filename=true|false, on_error=skip|fail, on_mismatch=null|skip|fail and sample=rows|all"
 
 const readOptionsHint = "the options are " + fileOptionsHint
@@ -73,6 +73,9 @@ func (p *parser) fileOption(o *sor.Options, given option) (known bool, err error
 		var n int64
 		n, err = p.count(given, 0)
 		o.CSV.Skip = int(n)
+	case "totals":
+		o.CSV.Totals = value
+		err = p.csvOption(o, given, "keep or skip")
 	case "types", "dtypes":
 		o.Types, err = p.types(o, given)
 	case "filename":
