@@ -172,9 +172,12 @@ func (g *Gossip) listen(c *memberlist.Config) (memberlist.Transport, error) {
 	if net.ParseIP(host) == nil {
 		return nil, fmt.Errorf("bind: %q is not an IP address", host)
 	}
-	t, err := memberlist.NewNetTransport(&memberlist.NetTransportConfig{
-		BindAddrs: []string{host}, BindPort: port, Logger: c.Logger,
-	})
+	config := &memberlist.NetTransportConfig{BindAddrs: []string{host}, BindPort: port, Logger: c.Logger}
+	t, err := memberlist.NewNetTransport(config)
+	// The system chooses a port that is free for TCP, but UDP needs the same one.
+	for tries := 1; err != nil && port == 0 && tries < 10; tries++ {
+		t, err = memberlist.NewNetTransport(config)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("listen on %s: %w", g.options.Bind, err)
 	}
