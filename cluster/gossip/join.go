@@ -99,6 +99,8 @@ func (g *Gossip) enter(ctx context.Context) error {
 		level, until := slog.LevelInfo, "the others are there"
 		if waiting != nil { // it has been logged before
 			level = slog.LevelDebug
+		} else if g.options.WaitTime <= 0 { // there may never be an error that says why
+			level = slog.LevelWarn
 		}
 		if end, ok := patience.Deadline(); ok {
 			until = end.Format(time.TimeOnly)

@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -41,6 +42,9 @@ type proposal struct {
 // proposeAgain is the longest pause before a proposal is repeated that was not acknowledged.
 const proposeAgain = 100 * time.Millisecond
 
+// overdueTime is how long a complete set of nodes may take to begin before a warning says so.
+const overdueTime = 10 * time.Second
+
 const notYet = "the application does not begin yet"
 
 // agree waits for the other nodes. It returns when the run has begun.
@@ -49,6 +53,12 @@ func (r *run) agree(ctx context.Context) error {
 	r.mu.Lock()
 	r.ready = true
 	r.mu.Unlock()
+	overdue := time.AfterFunc(overdueTime, r.warnOverdue)
+	defer overdue.Stop()
+	var expelled <-chan struct{}
+	if r.member != nil {
+		expelled = r.member.Done()
+	}
 	for {
 		changed := r.node.Changed()
 		members := r.node.Members()
@@ -88,19 +98,29 @@ func (r *run) agree(ctx context.Context) error {
 		}
 		if text := waitsFor(members, r.n); text != said {
 			said = text
+			overdue.Reset(overdueTime)
 			level := slog.LevelInfo
 			if len(members) < r.n { // perhaps somebody must start one
 				level = slog.LevelWarn
 			}
-			r.log.Log(ctx, level, "the application waits", "for", text)
+			r.log.Log(ctx, level, "the application waits", "for", text, "gossip", r.node.Self().Gossip)
 		}
 		select {
 		case <-again:
 		case <-changed:
 		case <-pause:
+		case <-expelled:
+			return cmp.Or(r.member.Err(), errors.New("this node has left its cluster"))
 		case <-ctx.Done():
 			return fmt.Errorf("the application waits for %s: %w", said, context.Cause(ctx))
 		}
+	}
+}
+
+// warnOverdue says what the run waits for if no node is missing, which agree warns of itself.
+func (r *run) warnOverdue() {
+	if members := r.node.Members(); len(members) >= r.n {
+		r.log.Warn("the application still waits", "for", waitsFor(members, r.n))
 	}
 }
 

@@ -100,7 +100,7 @@ func Run(ctx context.Context, o RunOptions, app Application) error {
 		if c.JoinTimeout == 0 {
 			c.JoinTimeout = -1 // wait for all nodes of the run
 		}
-		_, err = remote.Join(ctx, r.engine, c)
+		r.member, err = remote.Join(ctx, r.engine, c)
 	}
 	if err == nil {
 		err = r.run(ctx)

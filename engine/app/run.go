@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/engine/remote"
 )
 
 // run is an application on one node.
@@ -33,6 +34,8 @@ type run struct {
 	self    string // id of this node
 	program string // of this node
 	own     *Node  // for the application
+
+	member *remote.Member // nil if all nodes are in this process
 
 	mu      sync.Mutex
 	changed chan struct{} // closed when one of the fields below has changed
@@ -132,6 +135,9 @@ func (r *run) apply(i int, e event) {
 		switch {
 		case i == r.index: // lose has done it
 		case e.Index == r.index:
+			if r.cause == nil { // it will not recover any more, and node i may die before all know
+				r.emit(e)
+			}
 			r.end(&NodeError{Name: r.members[r.index].Name, Index: r.index, Err: errGivenUp})
 		default:
 			r.lose(e.Index, errors.New("another node cannot reach it"))
@@ -177,8 +183,11 @@ func (r *run) lose(i int, why error) {
 	}
 }
 
-// recovered reports whether a node has recovered from all losses. The caller must hold r.mu.
-func (r *run) recovered(p *peer) bool { return len(p.recovered) >= r.losses || r.cause != nil }
+// recovered reports whether no recovery of a node is outstanding. A node that has said bye ignores
+// later losses, so nobody may wait for it to recover from them. The caller must hold r.mu.
+func (r *run) recovered(p *peer) bool {
+	return len(p.recovered) >= r.losses || p.bye || r.cause != nil
+}
 
 // run runs the application on this node, from the agreement with the other nodes to the end.
 func (r *run) run(ctx context.Context) error {
