@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/eau2db/eau2/cluster/vfs"
@@ -25,6 +26,7 @@ type directory struct {
 	// A pack is full at this size. A single chunk may exceed it.
 	packSize int64
 	unpacked *cache
+	mapped   atomic.Int64 // packs of tables
 
 	entries []Entry           // of the catalogue, when the directory was opened
 	damaged map[string]damage // tables, by id, when the directory was opened

@@ -51,7 +51,7 @@ func (d *directory) readCatalogue() (read bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		d.entries, d.damaged = nil, map[string]damage{}
+		d.entries, d.damaged, d.known = nil, map[string]damage{}, map[string]bool{}
 		if !d.readEntries(files) {
 			continue // the rows of an addition that is gone may be in a new one
 		}
@@ -64,21 +64,20 @@ func (d *directory) readCatalogue() (read bool, err error) {
 	}
 }
 
-// findPacks notes which packs a table has now.
-func (d *directory) findPacks(id string) error {
-	files, err := d.fs.List(d.path)
-	if err != nil {
-		return inFile(d.path, err)
+// packsOf returns the files of a table. A node that only reads must look for them each time.
+func (d *directory) packsOf(id string) (packs []string, err error) {
+	if d.lock != nil {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		return d.packs[id], nil
 	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.packs[id] = nil
+	files, err := d.fs.List(d.path)
 	for _, f := range files {
 		if kind, owner := classify(f); kind == packSuffix && owner == id {
-			d.packs[id] = append(d.packs[id], d.file(f))
+			packs = append(packs, d.file(f))
 		}
 	}
-	return nil
+	return packs, inFile(d.path, err)
 }
 
 // Refresh lets a node with Options.ReadOnly see the tables that its directory has now. Other nodes

@@ -62,14 +62,10 @@ func (l *lazy[T]) get(read func([]byte) (*T, error)) (*T, error) {
 }
 
 func (d *directory) load(id string) (*content, error) {
-	if d.lock == nil {
-		if err := d.findPacks(id); err != nil {
-			return nil, err
-		}
+	files, err := d.packsOf(id)
+	if err != nil {
+		return nil, err
 	}
-	d.mu.Lock()
-	files := d.packs[id]
-	d.mu.Unlock()
 	if len(files) == 0 {
 		return nil, inFile(d.file(id+"-*"+packSuffix), fmt.Errorf("%w: no pack of table %s is there", ErrNoValue, id))
 	}
@@ -108,6 +104,9 @@ func (v *directoryValues) open(d *directory, id string, files []string) error {
 		}
 		p.doubt = v.doubt
 		v.packs = append(v.packs, p)
+		if err := d.limitMappings(p); err != nil {
+			return err
+		}
 	}
 	err := v.readManifest(id)
 	if err == nil {

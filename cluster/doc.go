@@ -151,7 +151,9 @@
 // Small additions are merged in the background. A node merges only those that it has made, which
 // follow each other among its own. The entry of the merged addition says which ones it replaces, so
 // one write does it all. It comes where the last of them was. Rows that other nodes appended
-// meanwhile may change places with them.
+// meanwhile may change places with them. A merge has a limit of rows and of bytes, and takes its
+// memory from the budget. Appends that outrun it wait. The old additions stay for the queries of
+// other nodes, until no member uses them (see the type retention).
 //
 // A table can replace another one: its entry names the old table, which is dropped with that. So
 // one write does both, and at any time one of the two has the name. If the new table is made from

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // A node whose disk is full, or can no longer be written for another reason, holds up nobody. Other
@@ -102,11 +104,11 @@ func (n *Node) storing(ctx context.Context) []Member {
 		return doubtful && time.Since(at) >= roomTime
 	})
 	if ask { // all of them, because others may have been lost with that one
-		var asking sync.WaitGroup
+		var asking task.Group
 		for _, m := range members {
-			asking.Go(func() { n.askRoom(ctx, m) })
+			asking.Go(func() error { n.askRoom(ctx, m); return nil })
 		}
-		asking.Wait()
+		_ = asking.Wait() // after a panic the member stays in doubt
 	}
 	n.doubts.mu.Lock()
 	defer n.doubts.mu.Unlock()

@@ -20,6 +20,7 @@ const (
 	kindHave   = "have"   // Call: the id of a version of a table; for each piece, a bit for each chunk that is here
 	kindAwait  = "await"  // Call: the id of a table that is stored here without an entry; see Node.announces
 	kindKeep   = "keep"   // Call: the id of a table; see Node.keeps
+	kindInUse  = "in use" // Call: ids of tables, as in that of a version; see Node.inUse
 	kindRoom   = "room"   // Call: nothing; an error if this node can store nothing more
 	kindHealth = "health" // Call: nothing; a report
 	kindClaim  = "claim"  // Fetch: a name that the other node gives to a table; see Node.lend
@@ -65,6 +66,8 @@ func (h *handler) Call(ctx context.Context, kind string, request []byte) ([]byte
 		return n.announces(string(request)), nil
 	case kindKeep:
 		return n.keeps(string(request))
+	case kindInUse:
+		return n.inUse(string(request)), nil
 	case kindHold:
 		return n.holds(ctx, request)
 	case kindList:

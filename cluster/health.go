@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // Health is the state of a cluster, from the reports of all nodes.
@@ -45,7 +46,10 @@ func (n *Node) Health(ctx context.Context) (Health, error) {
 	reports := make([]report, len(members))
 	var asking sync.WaitGroup
 	for i, m := range members {
-		asking.Go(func() { reports[i] = n.askHealth(ctx, m) })
+		task.Go(&asking, func() error {
+			reports[i] = n.askHealth(ctx, m)
+			return reports[i].err
+		}, func(err error) { reports[i].err = err })
 	}
 	asking.Wait()
 	h := Health{Nodes: make([]NodeHealth, len(members))}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // incoming is the sink for the part of a new table that this node will keep. It exists from the
@@ -313,8 +314,11 @@ func (n *Node) prepare(s *stored, within time.Duration) error {
 // shelve is prepare for a caller that holds n.mu. If awaited is not set, no entry will come.
 func (n *Node) shelve(s *stored, within time.Duration, awaited bool) {
 	p := &prepared{node: n, stored: s, awaited: awaited, within: within}
-	p.timer = time.AfterFunc(within, p.late)
+	p.timer = time.AfterFunc(within, func() { _ = task.Run(p.late) })
 	n.prepared[s.id] = p
+	if !awaited {
+		n.retire(s)
+	}
 }
 
 // shelveUnclaimed keeps the tables that this node had stored when it ended, and whose entries had
@@ -330,19 +334,19 @@ func (n *Node) shelveUnclaimed() {
 }
 
 // late removes the table, unless its entry may still come.
-func (p *prepared) late() {
+func (p *prepared) late() error {
 	s := p.acquire()
 	if s == nil {
-		return
+		return nil
 	}
-	if p.awaited && p.node.awaits(s) {
-		p.node.mu.RLock()
-		p.timer.Reset(p.within)
-		p.node.mu.RUnlock()
-	} else {
-		_ = p.forget() // else the next Open does it
+	defer s.release()
+	if !p.awaited || !p.node.awaits(s) {
+		return p.forget() // after an error the next Open does it
 	}
-	_ = s.release()
+	p.node.mu.RLock()
+	defer p.node.mu.RUnlock()
+	p.timer.Reset(p.within)
+	return nil
 }
 
 // spareGone removes a table that is only kept for queries of other nodes. It returns false if there

@@ -172,6 +172,7 @@ func (n *Node) Join(ctx context.Context, join func(context.Context, Local) (Netw
 // on this node stay readable until Close.
 func (n *Node) Leave() error {
 	n.tidying.close()
+	n.retention.close()
 	if n.net == nil {
 		return nil
 	}

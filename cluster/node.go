@@ -58,6 +58,7 @@ type Node struct {
 	shortages  shortages
 
 	tidying   tidier
+	retention retention
 	naming    turn       // held while a table of a cluster gets a name
 	claims    claims     // of names, for other nodes too
 	change    sync.Mutex // held while the catalogue is changed, on disk and in memory
@@ -533,6 +534,12 @@ func (n *Node) entry(id string) (Entry, bool) {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
 	return n.catalogue.entries.Get(id)
+}
+
+// isLive reports whether the catalogue has a table or segment.
+func (n *Node) isLive(id string) bool {
+	e, known := n.entry(id)
+	return known && !e.Dropped
 }
 
 // checkName returns an error for names that the catalogue cannot store.

@@ -3,6 +3,7 @@ package cluster
 import (
 	"encoding/binary"
 	"fmt"
+	"sync/atomic"
 
 	"github.com/zeebo/xxh3"
 
@@ -73,6 +74,9 @@ type pack struct {
 	m     vfs.Mapping
 	watch *task.Mapped
 	doubt func() // called when reading a value has failed, although it was good before
+
+	mapped *atomic.Int64 // counts it while it is mapped; may be nil
+	copyOf vfs.FS        // has the file if m is a copy; else nil
 }
 
 // location is the place of a value.
@@ -105,6 +109,9 @@ func (p *pack) failed(fault error) error {
 func (p *pack) size() int64 { return int64(len(p.m.Bytes())) }
 
 func (p *pack) close() error {
+	if p.mapped != nil {
+		p.mapped.Add(-1)
+	}
 	p.watch.Close()
 	return inFile(p.file, p.m.Close())
 }

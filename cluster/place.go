@@ -103,8 +103,9 @@ type content struct {
 	values   values
 	holders  atomic.Int64
 	damage   damaged
-	cached   atomic.Uint64 // part of the keys of cached arrays, which refer to these dictionaries
-	growing  sync.Once     // sets growth when rows were appended to the table
+	cached   atomic.Uint64         // part of the keys of cached arrays, which refer to these dictionaries
+	fetched  atomic.Pointer[cache] // has its arrays from other nodes; nil before the first
+	growing  sync.Once             // sets growth when rows were appended to the table
 	growth   *growth
 	nested   []bool // see Writer.SetNested
 }
@@ -131,6 +132,9 @@ func (c *content) release() error {
 	}
 	if c.growth != nil {
 		c.growth.close()
+	}
+	if fetched := c.fetched.Load(); fetched != nil {
+		fetched.forget(map[uint64]bool{c.cached.Load(): true})
 	}
 	return c.values.close()
 }

@@ -97,6 +97,7 @@ func (r *remote) array(ctx context.Context, c *content, i, col int) (*column.Arr
 	m := c.manifest
 	p := part{chunk: m.chunks[i], col: col}
 	return r.cache.get(ctx, c.cacheKey(p), func() (a *column.Array, size int64, err error) {
+		c.fetched.Store(r.cache)
 		d, err := c.dict(ctx, r, col)
 		if err != nil {
 			return nil, 0, err

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -107,7 +108,11 @@ func (r *repairer) run() {
 		if !r.wait(changed, nil, delay) {
 			continue
 		}
-		if r.all() == nil {
+		err := task.Run(r.all)
+		if errors.As(err, new(*task.Panic)) {
+			r.note(func(p *Repair) { p.Running, p.Failed = false, err.Error() })
+		}
+		if err == nil {
 			r.wait(changed, r.news, -1)
 		}
 	}
@@ -158,6 +163,7 @@ func (r *repairer) all() error {
 	if r.damage.Swap(false) {
 		r.right = map[string]bool{}
 	}
+	maps.DeleteFunc(r.right, func(id string, _ bool) bool { return !r.node.isLive(id) })
 	tables, err := r.tables()
 	toCopy := 0
 	for _, t := range tables {
@@ -280,7 +286,7 @@ func (r *repairer) table(t *repairing) error {
 
 // gone reports whether a table has been dropped. If so it removes what the repair has written.
 func (r *repairer) gone(id string) bool {
-	if e, known := r.node.entry(id); known && !e.Dropped {
+	if r.node.isLive(id) {
 		return false
 	}
 	r.node.place.remove(id)

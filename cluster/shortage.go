@@ -54,6 +54,7 @@ func (n *Node) checkCopies(ctx context.Context, table, id string, copies int, er
 	if n.shortages.ids == nil {
 		n.shortages.ids = map[string]bool{}
 	}
+	maps.DeleteFunc(n.shortages.ids, func(id string, _ bool) bool { return !n.isLive(id) })
 	n.shortages.ids[id] = true
 	n.shortages.mu.Unlock()
 	if err == nil {

@@ -245,6 +245,9 @@ type stored struct {
 
 	merged atomic.Pointer[mergedDicts] // of the table's last version, if rows were appended
 
+	backlog atomic.Int64                // of a table: its new segments that wait for compaction
+	size    atomic.Pointer[segmentSize] // of a segment; nil if it is not known yet
+
 	mu      sync.Mutex // held while content is loaded or replaced
 	content *content
 }
@@ -274,6 +277,7 @@ func (s *stored) release() error {
 	if s.refs.Add(-1) > 0 {
 		return nil
 	}
+	s.node.retention.forget(s.id)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.content == nil {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // A value is checked when it is first read, and then trusted. But files get damaged later, too, and
@@ -23,7 +24,7 @@ func (r *repairer) verify() {
 		next := time.Now().Add(verifyPause)
 		for _, e := range r.node.entries() {
 			if !e.Dropped {
-				_ = r.verifyTable(e.ID) // else it is gone, or the repairer finds out
+				_ = task.Run(func() error { return r.verifyTable(e.ID) }) // else it is gone, or the repairer finds out
 			}
 		}
 		r.wait(nil, nil, max(0, time.Until(next)))
@@ -54,17 +55,7 @@ func (r *repairer) verifyTable(id string) error {
 // an error. It returns the first damage, after which no reader gets a damaged value any more.
 func (v *directoryValues) verify(read func(bytes int64) error) error {
 	for _, p := range v.packs {
-		err := p.readIndex(func(name string, at location) error {
-			_, which, _ := parsePart(name) // as when the pack was opened
-			err := at.read(func(b []byte) error {
-				_, err := column.ReadFrame(b, which.frame())
-				return err
-			})
-			if err != nil {
-				return err
-			}
-			return read(at.size)
-		})
+		err := p.verify(read)
 		if errors.Is(err, ErrCorrupt) {
 			v.doubt()
 		}
@@ -73,4 +64,27 @@ func (v *directoryValues) verify(read func(bytes int64) error) error {
 		}
 	}
 	return nil
+}
+
+// verify is directoryValues.verify for one pack. If p is a copy, it checks the file.
+func (p *pack) verify(read func(bytes int64) error) error {
+	check := func(name string, at location) error {
+		_, which, _ := parsePart(name) // as when the pack was opened
+		err := at.read(func(b []byte) error {
+			_, err := column.ReadFrame(b, which.frame())
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		return read(at.size)
+	}
+	if p.copyOf == nil {
+		return p.readIndex(check)
+	}
+	file, err := openPack(p.copyOf, p.file, check)
+	if err != nil {
+		return err
+	}
+	return file.close()
 }

@@ -25,6 +25,7 @@ type Writer struct {
 	nested         []bool                // see SetNested
 	declared       []collate.Declaration // see Declare
 	kinds          collate.Kinds         // of the table to which it appends
+	size           *segmentSize          // of a merged segment
 
 	end  sync.RWMutex // Write holds it for reading, Commit and Abort for writing
 	done bool
@@ -37,6 +38,7 @@ type Writer struct {
 // written is what the manifest will say about a chunk.
 type written struct {
 	rows    int
+	bytes   int64 // of its arrays; 0 if another node wrote it
 	columns []writtenColumn
 }
 
@@ -169,6 +171,7 @@ func describe(arrays []*column.Array) (*written, error) {
 		if a.N != c.rows {
 			return nil, fmt.Errorf("column %d has %d rows, column 0 has %d", i, a.N, c.rows)
 		}
+		c.bytes += a.Size()
 		s := a.Stats
 		s.Rows, s.Min, s.Max = int64(a.N), bound(s.Min), bound(s.Max)
 		s.Times = collate.NotesOf(s)
@@ -188,10 +191,15 @@ func (w *Writer) Commit(ctx context.Context, fields []column.Field, dicts []*col
 	}
 	w.done = true
 	defer w.node.noteLoad(w.id, false)
+	appends := w.entry.Of != "" && w.entry.From == 0
+	if appends {
+		w.node.stall(ctx, w.entry.Of)
+	}
 	s, err := w.finish(ctx, fields, dicts)
 	if err != nil {
 		return nil, failTable("load", w.name, also(err, w.sink.abort()))
 	}
+	s.size.Store(w.knownSize())
 	copies := 1
 	if spread, ok := w.sink.(*spread); ok {
 		copies = spread.placed.copies
@@ -200,10 +208,23 @@ func (w *Writer) Commit(ctx context.Context, fields []column.Field, dicts []*col
 	if err != nil {
 		return nil, failTable("load", w.name, also(err, s.release(), w.sink.abort()))
 	}
-	if w.entry.Of != "" && w.entry.From == 0 {
+	if appends {
 		w.node.tidy(w.entry.Of)
 	}
 	return t, nil
+}
+
+// knownSize returns the size of a segment that was merged or is too large for that, or else nil.
+// So compaction need not read it, maybe from another node.
+func (w *Writer) knownSize() *segmentSize {
+	var size segmentSize
+	for _, c := range w.chunks {
+		size.rows, size.bytes = size.rows+int64(c.rows), size.bytes+c.bytes
+	}
+	if w.size == nil && isLarge(size.rows, size.bytes, w.node.mergeLimit()) {
+		return &segmentSize{size.rows, size.bytes}
+	}
+	return w.size
 }
 
 // SetNested says which STRING columns have only objects and arrays of JSON, for Table.Nested. Call

@@ -1,0 +1,233 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"math"
+
+	"github.com/eau2db/eau2/column"
+)
+
+// A table to which single rows are appended soon has many segments, and each costs a file, and time
+// in every query. So a node merges segments that it has made: fewAdditions of less than 16 rows
+// become one, as many of less than 256 rows too, and so on. So each row is written again only a few
+// times.
+const (
+	fewAdditions = 16
+	mostMerged   = 1024     // segments in one merge
+	mergedRows   = 1 << 17  // most rows of a merged segment
+	mergedBytes  = 32 << 20 // and most bytes, or less if the budget is small
+	mergeCopies  = 4        // of the values in memory: as read, in a builder, as an array, as bytes
+)
+
+// segment is an addition, as compaction sees it.
+type segment struct {
+	entry       Entry
+	stored      *stored // without a reference
+	rows, bytes int64
+}
+
+// segmentSize is the size of a segment in a builder, where each row has its own copy of a string.
+// The counting may end early if the segment is too large to be merged.
+type segmentSize struct{ rows, bytes int64 }
+
+// mergeLimit returns the most bytes of a merged segment.
+func (n *Node) mergeLimit() int64 {
+	if limited, ok := n.memory.(interface{ Limit() int64 }); ok {
+		return min(mergedBytes, limited.Limit()/4/mergeCopies)
+	}
+	return mergedBytes
+}
+
+// compact merges some segments of the table with the id of, if that is due.
+func (n *Node) compact(ctx context.Context, of string) (merged bool, err error) {
+	release, free := n.claims.try(claimMerging + n.nameOf(of))
+	if !free {
+		return false, nil
+	}
+	defer release()
+	ctx, cancel := context.WithTimeout(ctx, tidyTime)
+	defer cancel()
+	table, all := n.segments(ctx, of)
+	if table == nil {
+		return false, nil
+	}
+	for limit := n.mergeLimit(); limit > 0; limit /= 2 { // smaller merges may find room in the budget
+		run, bytes := nextMerge(all, limit)
+		if run == nil {
+			if err == nil {
+				table.backlog.Store(0)
+			}
+			return false, err
+		}
+		if err = n.memory.Grow(mergeCopies*bytes, "the compaction of a table"); err != nil {
+			continue
+		}
+		defer n.memory.Shrink(mergeCopies * bytes)
+		if err := n.mergeSegments(ctx, run, bytes); err != nil {
+			for _, s := range run {
+				s.stored.size.Store(nil) // one that has become unreadable must not hold up the others
+			}
+			return false, err
+		}
+		table.backlog.Add(-min(int64(len(run)), table.backlog.Load()))
+		return true, nil
+	}
+	return false, err
+}
+
+// segments returns the table with the id of, or nil, and the segments that this node has made.
+func (n *Node) segments(ctx context.Context, of string) (table *stored, all []segment) {
+	n.mu.RLock()
+	table = n.tables[of]
+	for _, id := range n.catalogue.grown[of] {
+		if e := n.catalogue.entries.live[id]; e.Made.Node == n.id && n.tables[id] != nil {
+			all = append(all, segment{entry: e, stored: n.tables[id]})
+		}
+	}
+	n.mu.RUnlock()
+	if len(all) < fewAdditions {
+		return table, nil
+	}
+	for i := range all {
+		s := &all[i]
+		size := s.stored.size.Load()
+		if size == nil {
+			var err error
+			if size, err = n.measure(ctx, s.entry.ID); err == nil {
+				s.stored.size.Store(size)
+			} else {
+				size = &segmentSize{bytes: math.MaxInt64}
+			}
+		}
+		s.rows, s.bytes = size.rows, size.bytes
+	}
+	return table, all
+}
+
+// isLarge reports whether a segment stays as it is, if merges have at most limit bytes.
+func isLarge(rows, bytes, limit int64) bool { return rows > mergedRows/4 || bytes > limit/2 }
+
+// measure returns the size of a segment. It reads only segments that seem small.
+func (n *Node) measure(ctx context.Context, id string) (*segmentSize, error) {
+	t, err := n.TableOf(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	defer t.Release()
+	limit := n.mergeLimit()
+	size := &segmentSize{rows: t.Rows(), bytes: 8 * t.Rows() * int64(len(t.Fields()))}
+	if t.Bytes() > limit {
+		size.bytes = t.Bytes()
+	}
+	for col, f := range t.Fields() {
+		for chunk := 0; chunk < t.Chunks() && f.Type == column.String && !isLarge(size.rows, size.bytes, limit); chunk++ {
+			a, err := t.Column(ctx, chunk, col)
+			if err != nil {
+				return nil, err
+			}
+			size.bytes += int64(len(a.Data))
+			for row := 0; row < a.N && a.Layout != column.Plain; row++ {
+				size.bytes += int64(len(a.Value(row).Str))
+			}
+		}
+	}
+	return size, nil
+}
+
+// nextMerge returns the neighbouring segments that should become one, or nil, and their bytes,
+// which are at most limit.
+func nextMerge(all []segment, limit int64) (run []segment, bytes int64) {
+	start, rows := 0, int64(0)
+	for i, s := range all {
+		large := isLarge(s.rows, s.bytes, limit)
+		if large || rows+s.rows > mergedRows || bytes+s.bytes > limit || i-start == mostMerged {
+			if i-start > 1 { // no later segment will join these
+				return all[start:i], bytes
+			}
+			start, rows, bytes = i, 0, 0
+		}
+		if large {
+			start++
+		} else {
+			rows, bytes = rows+s.rows, bytes+s.bytes
+		}
+	}
+	from := len(all)
+	for bytes, rows = 0, fewAdditions; from > start; rows *= fewAdditions {
+		before := from
+		for ; from > start && all[from-1].rows < rows; from-- {
+			bytes += all[from-1].bytes
+		}
+		if before-from >= fewAdditions {
+			return all[from:], bytes
+		}
+	}
+	return nil, 0
+}
+
+// mergeSegments makes one segment of several, which follow each other among those of this node.
+func (n *Node) mergeSegments(ctx context.Context, run []segment, bytes int64) error {
+	first, last := run[0].entry, run[len(run)-1].entry
+	table, err := n.Table(ctx, n.nameOf(first.Of))
+	if err != nil {
+		return err
+	}
+	defer table.Release()
+	size := &segmentSize{bytes: bytes}
+	pieces := make([]*Table, len(run))
+	for i, s := range run {
+		if pieces[i], err = n.TableOf(ctx, s.entry.ID); err != nil {
+			return err
+		}
+		defer pieces[i].Release()
+		size.rows += s.rows
+	}
+	w := &Writer{
+		node: n, name: pieces[0].name, home: pieces[0].Home(), fields: pieces[0].Fields(), size: size,
+		entry: Entry{Of: first.Of, Made: last.Made, From: cmp.Or(first.From, first.Made.Count)},
+	}
+	if err := w.begin(ctx); err != nil {
+		return err
+	}
+	defer w.Abort()
+	kinds := table.Kinds()
+	arrays, dicts := make([]*column.Array, len(w.fields)), make([]*column.Dict, len(w.fields))
+	for col, f := range w.fields {
+		var strings *column.DictBuilder
+		if f.Type == column.String {
+			strings = column.NewDictBuilder(0)
+		}
+		b := column.NewBuilder(f.Type, strings).FindTimes(kinds.At(col).Of)
+		if err := appendColumn(ctx, b, pieces, col); err != nil {
+			return err
+		}
+		if arrays[col] = b.Finish(); strings != nil {
+			dicts[col] = strings.Dict()
+		}
+	}
+	if err := w.Write(ctx, 0, arrays); err != nil {
+		return err
+	}
+	t, err := w.Commit(ctx, w.fields, dicts)
+	if err != nil {
+		return err
+	}
+	return t.Release()
+}
+
+// appendColumn appends the values of a column of all pieces to b.
+func appendColumn(ctx context.Context, b *column.Builder, pieces []*Table, col int) error {
+	for _, p := range pieces {
+		for chunk := range p.Chunks() {
+			a, err := p.Column(ctx, chunk, col)
+			if err != nil {
+				return err
+			}
+			for i := range a.N {
+				b.Append(a.Value(i))
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,29 @@
+package cluster
+
+import (
+	"github.com/eau2db/eau2/cluster/vfs"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// A process may have only so many mappings, 65,530 on Linux, and many tables may have some dozen
+// small packs each. So a directory with many mappings keeps copies of further small packs instead.
+const (
+	someMappings, tinyPack = 128, 16 << 10
+	manyMappings           = 1 << 15 // from here on, up to smallPack
+)
+
+// limitMappings counts the mapping of a pack that was just opened, or replaces it by a copy.
+func (d *directory) limitMappings(p *pack) error {
+	if n := d.mapped.Load(); n < someMappings || p.size() > smallPack || p.size() > tinyPack && n < manyMappings {
+		p.mapped = &d.mapped
+		p.mapped.Add(1)
+		return nil
+	}
+	var copied vfs.Mapping
+	if err := task.Run(func() error { copied = vfs.InMemory(p.m.Bytes()); return nil }); err != nil {
+		return err
+	}
+	err := p.close()
+	p.m, p.copyOf = copied, d.fs
+	return err
+}

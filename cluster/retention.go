@@ -1,0 +1,152 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// A table or segment that has left the catalogue is retired: its node keeps it for a while, because
+// queries of other nodes may still ask for it (see sweepTime). So that their number does not grow
+// with the rate of changes, the node asks all members which of them are in use, and removes the
+// others early.
+const (
+	collectEvery = 64   // retirements
+	mostRetired  = 4096 // beyond these the oldest go, even if a member uses them or cannot say
+)
+
+// retention knows the retired tables of a node.
+type retention struct {
+	mu sync.Mutex
+	// all has those that are kept or that a query holds, by id. A query may hold one that the node no
+	// longer keeps.
+	all        map[string]retired
+	count      int // of all retirements
+	collected  int // count when the last collection began
+	running    bool
+	closed     bool
+	collecting sync.WaitGroup
+}
+
+type retired struct {
+	stored *stored
+	number int // among the retirements
+}
+
+// retire notes that s has left the catalogue, and starts a collection if one is due.
+func (n *Node) retire(s *stored) {
+	r := &n.retention
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.all == nil {
+		r.all = map[string]retired{}
+	}
+	r.count++
+	r.all[s.id] = retired{s, r.count}
+	if r.running || !r.due() {
+		return
+	}
+	r.running = true
+	r.collecting.Go(func() {
+		for r.begin() {
+			_ = task.Run(n.collect) // the timers remove what is left
+		}
+	})
+}
+
+// due reports whether it is time for a collection. r.mu must be held.
+func (r *retention) due() bool { return !r.closed && r.count-r.collected >= collectEvery }
+
+// begin begins a collection, or returns false if none is due.
+func (r *retention) begin() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.running = r.due(); r.running {
+		r.collected = r.count
+	}
+	return r.running
+}
+
+// forget is called when nobody holds a table any more.
+func (r *retention) forget(id string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	delete(r.all, id)
+}
+
+// close waits for the collection that is running. There are no further ones.
+func (r *retention) close() {
+	r.mu.Lock()
+	r.closed = true
+	r.mu.Unlock()
+	r.collecting.Wait()
+}
+
+// collect removes the retired tables that no member uses.
+func (n *Node) collect() error {
+	ids, kept := n.keptRetired()
+	if len(ids) == 0 {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), askTime)
+	defer cancel()
+	members, request := n.Members(), []byte(strings.Join(ids, idSeparator))
+	answers := make([][]byte, len(members))
+	var g task.Group
+	for i, m := range members {
+		g.Go(func() (err error) {
+			answers[i], err = n.call(ctx, m, kindInUse, request)
+			return err
+		})
+	}
+	err := g.Wait() // a node of an earlier release does not know the request
+	for i, p := range kept {
+		used := err != nil || slices.ContainsFunc(answers, func(a []byte) bool { return len(a) != len(ids) || a[i] != 0 })
+		if !used || len(kept)-i > mostRetired {
+			_ = p.forget() // else the next Open does it
+		}
+	}
+	return err
+}
+
+// keptRetired returns the retired tables that the node keeps, the oldest first.
+func (n *Node) keptRetired() (ids []string, kept []*prepared) {
+	n.retention.mu.Lock()
+	all := slices.Collect(maps.Values(n.retention.all))
+	n.retention.mu.Unlock()
+	slices.SortFunc(all, func(a, b retired) int { return cmp.Compare(a.number, b.number) })
+	n.mu.RLock()
+	defer n.mu.RUnlock()
+	for _, r := range all {
+		if p := n.prepared[r.stored.id]; p != nil && !p.awaited {
+			ids, kept = append(ids, r.stored.id), append(kept, p)
+		}
+	}
+	return ids, kept
+}
+
+// inUse returns a byte for each id: 1 if a query of this node holds the table, or may still open it.
+func (n *Node) inUse(ids string) (used []byte) {
+	n.mu.RLock()
+	defer n.mu.RUnlock()
+	n.retention.mu.Lock()
+	defer n.retention.mu.Unlock()
+	for id := range strings.SplitSeq(ids, idSeparator) {
+		holders := int64(0)
+		if r, ok := n.retention.all[id]; ok {
+			holders = r.stored.refs.Load()
+		}
+		if p := n.prepared[id]; p != nil && !p.awaited {
+			holders--
+		}
+		if used = append(used, 0); holders > 0 || n.tables[id] != nil {
+			used[len(used)-1] = 1
+		}
+	}
+	return used
+}

@@ -1,0 +1,112 @@
+package cluster
+
+import (
+	"fmt"
+	"reflect"
+	"runtime"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/eau2db/eau2/cluster/vfs/vfstest"
+)
+
+// countCollections adds the lengths of all maps and slices in v, and in the structs of this package
+// that it points to, by the names of their fields. So it also finds fields that come later.
+func countCollections(counts map[string]int, name string, v reflect.Value, seen map[uintptr]bool) {
+	switch v.Kind() {
+	case reflect.Map, reflect.Slice:
+		counts[name] += v.Len()
+	case reflect.Interface:
+		countCollections(counts, name, v.Elem(), seen)
+	case reflect.Pointer:
+		if !v.IsNil() && !seen[v.Pointer()] {
+			seen[v.Pointer()] = true
+			countCollections(counts, name, v.Elem(), seen)
+		}
+	case reflect.Struct:
+		for i := 0; i < v.NumField() && v.Type().PkgPath() == reflect.TypeFor[Node]().PkgPath(); i++ {
+			countCollections(counts, name+"."+v.Type().Field(i).Name, v.Field(i), seen)
+		}
+	}
+}
+
+// countResources returns what the nodes hold together. Each of Node.prepared has a timer.
+func countResources(nodes []*Node, disks []*vfstest.Disk) map[string]int {
+	counts := map[string]int{"goroutines": runtime.NumGoroutine()}
+	for i, n := range nodes {
+		mappings, descriptors := disks[i].Open()
+		files, _ := disks[i].List(dataDir)
+		counts["mappings"] += mappings
+		counts["descriptors"] += descriptors
+		counts["files"] += len(files)
+		countCollections(counts, "Node", reflect.ValueOf(n), map[uintptr]bool{})
+	}
+	delete(counts, "Node.placements.all") // it is emptied at maxPlacements
+	return counts
+}
+
+// Each minute a node inserts a row and another reads the table. Every fourth hour there is a burst
+// of 110 inserts a second.
+func TestResourcesStayFlatDuringADayOfInserts(t *testing.T) {
+	hours := 24
+	if testing.Short() {
+		hours = 5
+	}
+	soak := func(t *testing.T, nodes []*Node, disks []*vfstest.Disk) {
+		s := sample{seed: 1, chunkRows: 1, columns: 2}
+		must(t, s.load(nodes[0], "t"))
+		insert := func(pause time.Duration) {
+			must(t, s.append(nodes[s.rows%len(nodes)], "t", s.rows, s.rows+1))
+			s.rows++
+			time.Sleep(pause)
+		}
+		for hour := range hours {
+			for minute := range 60 {
+				insert(time.Minute)
+				readKinds(t, nodes[minute%len(nodes)])
+			}
+			for i := 0; i < 200 && hour%4 == 0; i++ {
+				insert(time.Second / 110)
+			}
+			synctest.Wait()
+			// Each node has less than fewAdditions segments of each of three sizes, and keeps those
+			// of all nodes, in two files each.
+			most := len(nodes) * (2*collectEvery + 3*fewAdditions*len(nodes))
+			for what, count := range countResources(nodes, disks) {
+				limit := most
+				switch what {
+				case "files":
+					limit = 2 * most
+				case "descriptors", "Node.catalogue.entries.dropped", "Node.tidying.queue", "Node.claims.all":
+					limit = 0
+				case "goroutines":
+					limit = 40
+				}
+				if count > limit {
+					t.Fatalf("after %d hours and %d inserts: %d of %s", hour+1, s.rows, count, what)
+				}
+			}
+		}
+		tab, err := nodes[0].Table(t.Context(), "t")
+		must(t, err)
+		if tab.Rows() != int64(s.rows) {
+			t.Errorf("%d rows of %d", tab.Rows(), s.rows)
+		}
+		must(t, tab.Release())
+	}
+	t.Run("without a cluster", func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
+			disk := vfstest.NewDisk()
+			soak(t, []*Node{open(t, Options{Dir: dataDir, FS: disk})}, []*vfstest.Disk{disk})
+		})
+	})
+	for _, nodes := range []int{1, 3} {
+		t.Run(fmt.Sprint(nodes, " nodes"), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				m := startMesh(t, nodes, 2, true)
+				soak(t, m.nodes, m.disks)
+			})
+		})
+	}
+}
