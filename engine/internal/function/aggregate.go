@@ -109,6 +109,8 @@ var (
 		Args: 1, Types: likeArgument, Idempotent: true, Ordered: true, Is: AnyValue}
 	Last = &Aggregate{Name: "LAST", Usage: "LAST(x [ORDER BY y [DESC]])", Doc: "the last value in the order of the rows, or of y",
 		Args: 1, Types: likeArgument, Idempotent: true, Ordered: true, New: newBest(true)}
+	Mode = &Aggregate{Name: "MODE", Usage: "MODE(x) or MODE() WITHIN GROUP (ORDER BY x)", Doc: "the value that comes most often, the smallest if there are several",
+		Args: 1, Types: likeArgument, Grows: true, New: newTally((*tally).mode)}
 )
 
 // These functions are computed by package exec/group itself.
@@ -164,9 +166,7 @@ var aggregates = []*Aggregate{
 	Largest, Last, Max,
 	{Name: "MEDIAN", Usage: "MEDIAN(x)", Doc: "the value in the middle, or the mean of the two in the middle",
 		Args: 1, Types: moments, Is: Quantile, At: 0.5},
-	Min,
-	{Name: "MODE", Usage: "MODE(x) or MODE() WITHIN GROUP (ORDER BY x)", Doc: "the value that comes most often, the smallest if there are several",
-		Args: 1, Types: likeArgument, Grows: true, New: newTally((*tally).mode)},
+	Min, Mode,
 	{Name: "PRODUCT", Usage: "PRODUCT([DISTINCT] x)", Doc: "the values multiplied, as FLOAT",
 		Args: 1, Types: Types{column.Float: column.Float}, New: newProduct},
 	Quantile, Smallest, StddevSamp, StddevPop, Sum, VarSamp, VarPop,
