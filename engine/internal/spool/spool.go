@@ -15,6 +15,7 @@ type Spool struct {
 
 	mu     sync.Mutex
 	blocks [][]Block // by part
+	ends   [][]int64 // by part and block: the rows up to its end
 	rows   []int64
 	dicts  map[*column.Dict]bool // those that blocks may refer to
 }
@@ -25,7 +26,7 @@ const mostDicts = 8
 // New returns a Spool without rows, which must be closed. Rows must have at least one column.
 func (s *Space) New(fields []column.Field, parts int) (*Spool, error) {
 	f, err := s.NewFile()
-	p := &Spool{File: f, blocks: make([][]Block, parts), rows: make([]int64, parts), dicts: map[*column.Dict]bool{}}
+	p := &Spool{File: f, blocks: make([][]Block, parts), ends: make([][]int64, parts), rows: make([]int64, parts), dicts: map[*column.Dict]bool{}}
 	for _, field := range fields {
 		p.types = append(p.types, field.Type)
 	}
@@ -37,6 +38,9 @@ func (s *Spool) Rows() []int64 { return s.rows }
 
 // Blocks returns the number of blocks of a part.
 func (s *Spool) Blocks(part int) int { return len(s.blocks[part]) }
+
+// Ends returns for each block of a part the number of rows in it and in those before.
+func (s *Spool) Ends(part int) []int64 { return s.ends[part] }
 
 // ReadBlock passes on the rows of a block of a part, as copies. So whoever keeps them counts their
 // memory, which nobody does for references into arrays.
@@ -188,6 +192,7 @@ func (w *Writer) write(part, lo, hi int) error {
 		}
 		s.mu.Lock()
 		s.blocks[part], s.rows[part], lo = append(s.blocks[part], b), s.rows[part]+int64(n), lo+n
+		s.ends[part] = append(s.ends[part], s.rows[part])
 		s.mu.Unlock()
 	}
 	return nil

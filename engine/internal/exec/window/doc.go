@@ -13,4 +13,7 @@
 //     that sums of FLOATs lose no digits. aggregate.go uses it for the common aggregates, and
 //     states.go for all others, by their function.State. moving.go has quantiles and
 //     COUNT(DISTINCT), which add and remove rows.
+//
+// [Stream] is for partitions that do not fit in memory. It reads sorted rows from disk, with a
+// cursor for each bound of a frame (cursor.go).
 package window

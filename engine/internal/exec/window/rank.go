@@ -39,7 +39,7 @@ func (r *run) rank() {
 	}
 }
 
-// tiles computes NTILE. The first tiles have one row more than the others.
+// tiles computes NTILE.
 func (r *run) tiles(tiles *vector.Vec) {
 	for lo, hi := range r.partitions {
 		for i, n := int(lo), int64(hi-lo); i < int(hi); i++ {
@@ -47,13 +47,22 @@ func (r *run) tiles(tiles *vector.Vec) {
 			case tiles.IsNull(i):
 				r.out.SetNull(i)
 			case k < 1:
-				r.fail(fmt.Errorf("the number of groups must be at least 1, not %d", k))
+				r.fail(errTiles(k))
 				return
-			case at < n%k*(n/k+1):
-				r.out.Int[i] = at/(n/k+1) + 1
 			default:
-				r.out.Int[i] = (at-n%k)/(n/k) + 1
+				r.out.Int[i] = tileOf(at, n, k)
 			}
 		}
 	}
 }
+
+// tileOf returns the tile of a row among n rows in k tiles. The first tiles have one row more than
+// the others.
+func tileOf(at, n, k int64) int64 {
+	if at < n%k*(n/k+1) {
+		return at/(n/k+1) + 1
+	}
+	return (at-n%k)/(n/k) + 1
+}
+
+func errTiles(k int64) error { return fmt.Errorf("the number of groups must be at least 1, not %d", k) }

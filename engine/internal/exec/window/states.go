@@ -41,20 +41,24 @@ func (r *run) merge(args []*vector.Vec, counts counter) {
 		}
 		return s
 	}
-	plus := func(a, b function.State) function.State {
-		if a == nil || b == nil {
-			return cmp.Or(a, b)
-		}
-		s := r.newState()
-		s.Merge(a)
-		s.Merge(b)
-		return s
-	}
-	slide(r, counts, monoid[function.State]{add, plus}, func(i int, s function.State, _ int32) {
+	slide(r, counts, monoid[function.State]{add, merger(r.newState)}, func(i int, s function.State, _ int32) {
 		if r.err == nil {
 			r.fail(s.Result(&r.out, i))
 		}
 	})
+}
+
+// merger returns a function that combines two states, and changes neither. nil stands for no rows.
+func merger(fresh func() function.State) func(a, b function.State) function.State {
+	return func(a, b function.State) function.State {
+		if a == nil || b == nil {
+			return cmp.Or(a, b)
+		}
+		s := fresh()
+		s.Merge(a)
+		s.Merge(b)
+		return s
+	}
 }
 
 // recompute computes any aggregate. It adds rows to a state as long as the frames only grow, and

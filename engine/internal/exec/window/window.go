@@ -47,20 +47,9 @@ type result struct {
 
 // New returns a Window, and the expressions over the input of n that Keep wants as columns.
 func New(n *plan.Window, threads int, memory column.Budget) (*Window, []plan.Expr) {
-	columns := plan.ColumnsOf(n.Input)
-	w := &Window{width: len(columns), threads: threads, memory: memory, kept: make([][]*vector.Batch, threads)}
-	w.node = plan.MapExprs(n, func(e plan.Expr) plan.Expr {
-		switch e.(type) {
-		case *plan.Const, *plan.Column:
-			return e
-		}
-		i := slices.IndexFunc(columns, func(c plan.Expr) bool { return plan.Equal(c, e) })
-		if i < 0 {
-			i, columns = len(columns), append(columns, e)
-		}
-		return plan.ColumnFor(e, i, e.String())
-	}).(*plan.Window)
-	return w, columns
+	own := plan.ColumnsOf(n.Input)
+	plain, columns := plan.OverColumns(n, own)
+	return &Window{node: plain.(*plan.Window), width: len(own), threads: threads, memory: memory, kept: make([][]*vector.Batch, threads)}, columns.Exprs
 }
 
 // grow takes memory until Release or shrink.
