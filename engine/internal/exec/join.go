@@ -13,6 +13,7 @@ import (
 func (q *query) join(n *plan.Join, s sink) error {
 	memory := q.budget(n)
 	build, probe := join.Sides(n)
+	ordered := seen(s) > 0
 	j, stays := q.builds[n]
 	if !stays {
 		j = join.New(n, q.threads, memory)
@@ -21,7 +22,7 @@ func (q *query) join(n *plan.Join, s sink) error {
 		} else {
 			defer j.Release()
 		}
-		if fits, err := q.fill(n, build, buildSink{j}, memory); err != nil {
+		if fits, err := q.fill(n, build, buildSink{j, ordered}, memory); err != nil {
 			return err
 		} else if !fits {
 			j.Release()
@@ -51,8 +52,12 @@ func (q *query) join(n *plan.Join, s sink) error {
 }
 
 // buildSink keeps rows for a join.
-type buildSink struct{ j *join.Join }
+type buildSink struct {
+	j       *join.Join
+	ordered bool // the order of the rows of the join is seen
+}
 
+func (k buildSink) Ordered() bool                    { return k.ordered }
 func (k buildSink) worker(w int) (sinkWorker, error) { return buildWorker{k.j, w}, nil }
 func (k buildSink) finish(ctx context.Context) error { return k.j.Finish(ctx) }
 

@@ -115,8 +115,8 @@ func (q *query) feed(n plan.Node, s sink) error {
 		return q.run(n, q.rounds[n], s)
 	case *plan.Union:
 		return q.union(n, s, true)
-	case inParts:
-		return q.union(n.Union, s, false)
+	case interface{ feed(*query, sink) error }: // made by an operator that spills
+		return n.feed(q, s)
 	case *plan.Join:
 		return q.join(n, s)
 	case *plan.Remote:

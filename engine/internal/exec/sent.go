@@ -47,7 +47,7 @@ func (q *query) send(n *plan.Join) (*plan.Sent, error) {
 	j := join.New(n, q.threads, memory)
 	defer j.Release()
 	kept, passing := join.Sides(n)
-	if err := q.feed(kept, q.observe(kept, n, buildSink{j})); err != nil {
+	if err := q.feed(kept, q.observe(kept, n, buildSink{j: j})); err != nil {
 		return nil, err
 	}
 	q.narrow(j, passing, memory) // until the end of the query

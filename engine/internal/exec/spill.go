@@ -9,17 +9,17 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/exec/group"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/exec/window"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // An operator that finds no memory for its rows has passed none on yet, and tables never change. So
 // it begins again: its input goes to disk in parts, and it runs for one part after the other. A
-// part that is too large is cut again.
+// part that is too large is cut again. The result has the rows that it has in memory, and their order
+// wherever that is seen (order.go).
 
 const (
 	deepest   = 4        // how often rows are cut into parts at most
@@ -70,7 +70,7 @@ func (q *query) budget(n plan.Node) *Memory {
 	if q.disk == nil || q.opt.Space == nil || q.opt.Chunks != nil || q.opt.Shuffled != nil || q.rounds != nil || q.depth(n) >= deepest {
 		return m
 	}
-	if _, sorts := n.(*plan.Sort); !sorts && keysOf(n) == nil && plan.WithoutDistinct(n) == nil || len(n.Inputs()[0].Fields()) == 0 {
+	if !spills(n) {
 		return m
 	}
 	m = m.own()
@@ -78,6 +78,16 @@ func (q *query) budget(n plan.Node) *Memory {
 		m.leave = 3
 	}
 	return m
+}
+
+// spills reports whether there is a way to run n in parts.
+func spills(n plan.Node) bool {
+	if w, ok := n.(*plan.Window); ok && window.Streams(w) {
+		return true
+	}
+	a, groups := n.(*plan.Aggregate)
+	_, sorts := n.(*plan.Sort)
+	return (sorts || groups && a.Splits() || keysOf(n) != nil) && len(n.Inputs()[0].Fields()) > 0
 }
 
 // keeping runs an operator that keeps the rows of its input, in memory if they fit.
@@ -162,51 +172,70 @@ type spilling struct {
 	refusal *ErrMemory
 	buffer  int64 // bytes for each spool.Writer
 	parts   int
+	seen    int64 // rows of the result whose order matters
 	spools  []*spool.Spool
+	rows    []int64 // of each spool
 }
 
 // spill runs n, which did not fit in memory, into s.
 func (q *query) spill(n plan.Node, s sink) error {
-	if simpler := plan.WithoutDistinct(n); simpler != nil {
-		if stats := q.opt.Stats; stats != nil {
-			defer func() {
-				stats.Node(n).Spilled.Add(stats.Node(simpler.Input).Spilled.Load() + stats.Node(simpler.Input.Inputs()[0]).Spilled.Load())
-			}()
-		}
-		return q.feed(simpler, s)
-	}
 	q.disk.memory.compete()
 	q.disk.memory.patient.Store(true)
 	p := &spilling{query: q, node: n, refusal: q.disk.refused[n], buffer: min(q.opt.Memory.share()/6/int64(q.threads), mostWrite)}
 	p.parts = min(max(1<<bits.Len64(uint64(p.buffer/blockSize)), 16), mostParts)
-	defer func() {
-		for _, s := range p.spools {
-			s.Close()
-		}
-		maps.DeleteFunc(q.disk.parts, func(_ *plan.Sent, of *part) bool { return slices.Contains(p.spools, of.Spool) })
-	}()
-	cut := p.byHash
-	if _, sorts := n.(*plan.Sort); sorts {
-		cut = p.byRange
-	}
-	all, err := cut()
+	p.seen = seen(s)
+	defer func() { p.close(len(p.spools)) }()
+	all, err := p.plan()
 	if err != nil {
 		return err
 	}
+	p.opt.Stats.adopt(all, n)
 	return q.feed(all, s)
 }
 
-// byHash writes the inputs in parts by the hashes of their keys, and returns the plan for all
-// parts.
-func (p *spilling) byHash() (plan.Node, error) {
-	_, ordered := p.node.(*plan.Window)
-	if a, ok := p.node.(*plan.Aggregate); ok {
-		ordered = group.EstimateOf(a).Order
+// plan writes rows to disk, and returns a plan that makes the result of the operator from them.
+func (p *spilling) plan() (plan.Node, error) {
+	switch n := p.node.(type) {
+	case *plan.Join:
+		return p.join(n)
+	case *plan.Aggregate:
+		return p.aggregate(n)
+	case *plan.Window:
+		return p.window(n)
 	}
+	return p.byRange()
+}
+
+// close removes the first n spools.
+func (p *spilling) close(n int) {
+	for _, s := range p.spools[:n] {
+		s.Close()
+	}
+	maps.DeleteFunc(p.disk.parts, func(_ *plan.Sent, of *part) bool { return slices.Contains(p.spools[:n], of.Spool) })
+	p.spools, p.rows = p.spools[n:], p.rows[n:]
+}
+
+// skewed reports whether the input of the operator is a part with much more than its share of the
+// rows. Most of them then have the same keys, so it is no use to cut it by their hashes again.
+func (p *spilling) skewed() bool {
+	in := p.partOf(p.node.Inputs()[0])
+	return in != nil && in.Rows()[in.number]*int64(len(in.Rows())) > 2*total(in.Spool)
+}
+
+func total(s *spool.Spool) (rows int64) {
+	for _, n := range s.Rows() {
+		rows += n
+	}
+	return rows
+}
+
+// byHash writes the inputs of n, which is the operator or stands for it, in parts by the hashes of
+// their keys. It returns the plan for all parts. If ordered is set, each sees its rows in order.
+func (p *spilling) byHash(n plan.Node, ordered bool) (plan.Node, error) {
 	ins, salt := make([][]plan.Node, p.parts), uint64(p.depth(p.node))
 	dense := p.denseRouter()
-	for i, keys := range keysOf(p.node) {
-		parts, err := p.write(p.node.Inputs()[i], keys, p.parts, ordered, func(memory *Memory) router {
+	for i, keys := range keysOf(n) {
+		parts, err := p.write(n.Inputs()[i], keys, p.parts, ordered, func(memory *Memory) router {
 			if dense != nil {
 				return dense
 			}
@@ -226,11 +255,17 @@ func (p *spilling) byHash() (plan.Node, error) {
 			ins[k] = append(ins[k], part)
 		}
 	}
+	_, groups := n.(*plan.Aggregate)
 	all := &plan.Union{}
 	for k, in := range ins {
-		if k == 0 || plan.MaxRows(&plan.Union{Ins: in}) > 0 {
-			all.Ins = append(all.Ins, p.node.WithInputs(in))
+		if k > 0 && plan.MaxRows(&plan.Union{Ins: in}) == 0 {
+			continue
 		}
+		one := n.WithInputs(in)
+		if p.seen > 0 && p.seen < allRows && !groups { // its later rows cannot be among the first of all
+			one = &plan.Limit{Input: one, Limit: p.seen}
+		}
+		all.Ins = append(all.Ins, one)
 	}
 	return p.counted(all), nil
 }
@@ -248,16 +283,7 @@ func (p *spilling) denseRouter() router {
 	if len(keys) > 1 || !b.Min.Valid || b.Min.Type != column.Int || float64(span) > 4*plan.Distinct(j.Left, keys[0]) {
 		return nil
 	}
-	shift, mask := bits.Len64(span/uint64(p.parts)), uint64(p.parts-1)
-	return func(keys []*vector.Vec, parts []uint8) error {
-		for i, x := range keys[0].Int[:len(parts)] {
-			parts[i] = uint8(uint64(x-b.Min.Int) >> shift & mask)
-		}
-		if keys[0].Null != nil {
-			kernel.Fill(parts, parts, keys[0].Null, 0)
-		}
-		return nil
-	}
+	return p.intRouter(b.Min.Int, span)
 }
 
 // counted lets the figures of the inputs of all count for the operator, and returns all.
@@ -271,6 +297,8 @@ func (p *spilling) counted(all *plan.Union) plan.Node {
 // inParts is a Union that is no operator of its own for EXPLAIN ANALYZE.
 type inParts struct{ *plan.Union }
 
+func (n inParts) feed(q *query, s sink) error { return q.union(n.Union, s, false) }
+
 const onDisk = "writing rows to disk" // in errors about memory
 
 // router sets the part of each row from its keys.
@@ -283,19 +311,27 @@ func (p *spilling) write(in plan.Node, keys []plan.Expr, n int, ordered bool, ro
 	if err != nil {
 		return nil, p.noDisk(err)
 	}
-	p.spools = append(p.spools, rows)
-	if err := p.apart(func(q *query) error { return p.writeRows(q, rows, in, keys, ordered, route) }); err != nil {
+	p.opt.Stats.adopt(in, p.node)
+	err = p.apart(func(q *query) error { return p.writeRows(q, rows, in, keys, ordered, route) })
+	if p.spools, p.rows = append(p.spools, rows), append(p.rows, total(rows)); err != nil {
 		return nil, err
 	}
-	if p.opt.Stats != nil {
-		p.opt.Stats.Node(p.node).Spilled.Add(rows.Size())
-	}
+	p.opt.Stats.spilled(p.node, rows.Size())
 	whole, parts := plan.Send(in), make([]plan.Node, n)
 	for i, count := range rows.Rows() {
 		sent := &plan.Sent{Schema: whole.Schema, Limits: whole.Limits, Most: count}
 		parts[i], p.disk.parts[sent] = sent, &part{rows, i, p.depth(p.node) + 1}
 	}
 	return parts, nil
+}
+
+// writeWhole is write for one part.
+func (p *spilling) writeWhole(in plan.Node, ordered bool) (plan.Node, error) {
+	parts, err := p.write(in, nil, 1, ordered, func(*Memory) router { return func([]*vector.Vec, []uint8) error { return nil } })
+	if err != nil {
+		return nil, err
+	}
+	return parts[0], nil
 }
 
 func (p *spilling) writeRows(q *query, rows *spool.Spool, in plan.Node, keys []plan.Expr, ordered bool, route func(*Memory) router) error {
@@ -311,7 +347,7 @@ func (p *spilling) writeRows(q *query, rows *spool.Spool, in plan.Node, keys []p
 	for w := range workers {
 		buffer := p.buffer
 		for q.opt.Memory.Grow(buffer, onDisk) != nil { // tables or other operators have most of the memory
-			if buffer /= 4; buffer < blockSize {
+			if buffer /= 4; buffer < blockSize/16 {
 				return p.refusal
 			}
 		}
@@ -329,6 +365,8 @@ func (p *spilling) writeRows(q *query, rows *spool.Spool, in plan.Node, keys []p
 	})
 	if ordered {
 		s = newOrdered(q, -1, 0, s)
+	} else {
+		s = anyOrder{s}
 	}
 	columns := plan.ColumnsOf(in)
 	keys = slices.Clone(keys)

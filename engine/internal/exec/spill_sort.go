@@ -20,12 +20,12 @@ import (
 func (p *spilling) byRange() (plan.Node, error) {
 	n := p.node.(*plan.Sort)
 	in, keys := n.Input, plan.Exprs(n)
-	if p.partOf(in) == nil && !plan.Rereads(in) {
-		whole, err := p.write(in, nil, 1, true, func(*Memory) router { return func([]*vector.Vec, []uint8) error { return nil } })
+	if !plan.Rereads(in) {
+		whole, err := p.writeWhole(in, true)
 		if err != nil {
 			return nil, err
 		}
-		in = whole[0]
+		in = whole
 	}
 	borders, err := p.borders(in, n.Keys)
 	if err != nil {

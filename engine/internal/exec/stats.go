@@ -3,6 +3,7 @@ package exec
 import (
 	"context"
 	"math"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -28,6 +29,8 @@ type NodeStats struct {
 	Spilled atomic.Int64 // bytes that it wrote to disk
 	// Narrowed are the conditions that joins gave to a scan. They do not change after the query.
 	Narrowed []*plan.In
+
+	owner plan.Node // the operator that has made this one to spill, or nil
 }
 
 // Node returns the figures of n. They are zero if n did not run.
@@ -50,6 +53,26 @@ func (s *Stats) same(part, n plan.Node) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.nodes[part] = figures
+	}
+}
+
+// adopt lets what the operators in sub write to disk count for n, which has made them.
+func (s *Stats) adopt(sub, n plan.Node) {
+	if s == nil || slices.Contains(n.Inputs(), sub) {
+		return
+	}
+	if f := s.Node(sub); f != s.Node(n) {
+		f.owner = n
+	}
+	for _, in := range sub.Inputs() {
+		s.adopt(in, n)
+	}
+}
+
+// spilled counts bytes that n has written to disk.
+func (s *Stats) spilled(n plan.Node, bytes int64) {
+	for ; s != nil && n != nil; n = s.Node(n).owner {
+		s.Node(n).Spilled.Add(bytes)
 	}
 }
 

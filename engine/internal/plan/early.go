@@ -162,39 +162,3 @@ func magnitude(n Node, e Expr) float64 {
 	}
 	return math.Inf(1)
 }
-
-// WithoutDistinct returns an aggregate with DISTINCT as two without, of which the first has the
-// arguments as keys, too. So its rows can be cut into parts, even if it has few groups. It returns
-// nil for other operators, and if that is not possible.
-func WithoutDistinct(n Node) *Project {
-	a, ok := n.(*Aggregate)
-	if !ok {
-		return nil
-	}
-	i := slices.IndexFunc(a.Aggs, func(g Agg) bool { return g.Distinct })
-	if i < 0 || len(a.Aggs[i].Args) != 1 {
-		return nil
-	}
-	x, keys := a.Aggs[i].Args[0], len(a.Keys)
-	first := &Aggregate{Input: a.Input, Keys: append(a.Keys[:keys:keys], x), Names: append(a.Names[:keys:keys], x.String())}
-	cols := ColumnsOf(first)
-	second := &Aggregate{Input: first, Keys: cols[:keys], Names: a.Names[:keys:keys]}
-	add := func(to *Aggregate, g Agg) Expr {
-		to.Aggs, to.Names = append(to.Aggs, g), append(to.Names, g.String())
-		return ColumnsOf(to)[len(to.Names)-1]
-	}
-	out := &Project{Input: second, Exprs: cols[:keys:keys], Names: a.Names}
-	for _, g := range a.Aggs {
-		result := InParts(g, func(g Agg, merge *function.Aggregate) Expr {
-			return add(second, Agg{Func: merge, Args: []Expr{add(first, g)}, T: g.T})
-		})
-		if g.Distinct && !g.Func.Ordered && equalAll(g.Args, []Expr{x}) {
-			g.Distinct, g.Args = false, cols[keys:]
-			result = add(second, g)
-		}
-		if out.Exprs = append(out.Exprs, result); result == nil {
-			return nil
-		}
-	}
-	return out
-}

@@ -1,0 +1,90 @@
+package exec
+
+import (
+	"context"
+	"math"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+)
+
+const allRows = math.MaxInt64
+
+// seen returns for how many of the first rows that go to s their order matters: none, those of a
+// limit, or allRows.
+func seen(s sink) int64 {
+	rowByRow := true
+	for {
+		switch k := s.(type) {
+		case *observedSink:
+			s = k.sink
+		case *countSink:
+			s = k.sink
+		case *seqSink:
+			s = k.down
+		case *projectSink:
+			s = k.down
+		case *filterSink:
+			s, rowByRow = k.down, false
+		case *flatSink:
+			s, rowByRow = k.down, false
+		case probeSink:
+			s, rowByRow = k.down, false
+		case *ordered:
+			if rowByRow {
+				return k.want
+			}
+			return allRows
+		default:
+			if k, ok := s.(interface{ Ordered() bool }); ok && !k.Ordered() {
+				return 0
+			}
+			return allRows
+		}
+	}
+}
+
+// anyOrder is a sink to which the order of its rows does not matter.
+type anyOrder struct{ sink }
+
+func (anyOrder) Ordered() bool { return false }
+
+// numbering is a plan.Numbered that keeps no rows.
+type numbering struct{ *plan.Window }
+
+func number(n plan.Node) plan.Node { return numbering{plan.Numbered(n)} }
+
+func (n numbering) feed(q *query, s sink) error {
+	return q.feed(n.Input, q.observe(n.Input, n, newOrdered(q, -1, 0, &numberSink{down: s})))
+}
+
+// numberSink adds the numbers of the rows as a column. It is below an ordered sink, so it has one
+// worker.
+type numberSink struct {
+	sinkWorker // below
+	down       sink
+	last       int64
+}
+
+func (s *numberSink) worker(w int) (_ sinkWorker, err error) {
+	s.sinkWorker, err = s.down.worker(w)
+	return s, err
+}
+
+func (s *numberSink) finish(ctx context.Context) error { return s.down.finish(ctx) }
+
+func (s *numberSink) push(b *vector.Batch) error {
+	numbers := vector.Make(column.Int, b.Len())
+	for i := range numbers.Int {
+		s.last++
+		numbers.Int[i] = s.last
+	}
+	cols := make([]*vector.Vec, b.Width(), b.Width()+1)
+	for i := range cols {
+		cols[i] = b.Take(i)
+	}
+	out := vector.NewBatch(b.Len(), append(cols, numbers))
+	out.Seq, out.Stop = b.Seq, b.Stop
+	return s.sinkWorker.push(out)
+}

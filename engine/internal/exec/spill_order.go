@@ -1,0 +1,119 @@
+package exec
+
+import (
+	"math/bits"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec/group"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/kernel"
+)
+
+// Parts by hash mix the rows up. If their order is seen, they are numbered before they are written,
+// and the results of all parts are sorted by these numbers.
+
+// join returns the plan for all parts of n. In memory, its rows have the order of the probe side,
+// and the matches of a row that of the build side. Build rows that stand alone come last.
+func (p *spilling) join(n *plan.Join) (plan.Node, error) {
+	if p.seen == 0 {
+		return p.byHash(n, false)
+	}
+	pairs := n.Kind == plan.Inner || n.Kind == plan.Single
+	left, right, width := number(n.Left), n.Right, len(n.Left.Fields())
+	if pairs {
+		right = number(right)
+	}
+	all, err := p.byHash(n.Widened(left, right), true)
+	if err != nil {
+		return nil, err
+	}
+	cols := plan.ColumnsOf(all)
+	keys, rows := []plan.Expr{cols[width]}, p.rows[0]
+	if pairs {
+		if keys, cols = append(keys, cols[len(cols)-1]), cols[:len(cols)-1]; n.BuildLeft {
+			keys[0], keys[1], rows = keys[1], keys[0], p.rows[1]
+		}
+		if keys[0], err = plan.NewCall("COALESCE", keys[0], &plan.Const{Value: column.IntValue(rows + 1)}); err != nil {
+			return nil, err
+		}
+	}
+	return p.sorted(all, slices.Delete(cols, width, width+1), keys, 0, rows+1)
+}
+
+// aggregate returns the plan for all parts of n. Groups in a hash table have no order, but those in
+// an array have that of their keys.
+func (p *spilling) aggregate(n *plan.Aggregate) (all plan.Node, err error) {
+	if e := group.EstimateOf(n); n.Splits() && (keysOf(n) == nil || p.skewed() || e.Groups < mostParts/2) {
+		all, err = p.split(n)
+	} else {
+		all, err = p.byHash(n, e.Order)
+	}
+	if err != nil || p.seen == 0 || !group.MayBeDense(n) {
+		return all, err
+	}
+	cols, b := plan.ColumnsOf(all), plan.BoundsOf(n.Input, n.Keys[0])
+	keys := slices.Clone(cols[:len(n.Keys)])
+	keys[0] = plan.Convert(keys[0], column.Int)
+	if slices.ContainsFunc(n.Aggs, func(a plan.Agg) bool { return a.K > 0 }) { // several rows for a group
+		all = number(all)
+		keys = append(keys, plan.ColumnsOf(all)[len(cols)])
+	}
+	return p.sorted(all, cols, keys, b.Min.Int, b.Max.Int)
+}
+
+// split returns the plan for an aggregate with groups that are too large.
+func (p *spilling) split(n *plan.Aggregate) (plan.Node, error) {
+	all := n.Split()
+	plain, args := plan.OverColumns(n, []plan.Expr{&plan.Const{Value: column.BoolValue(true)}}) // a spool needs a column
+	if len(all.Input.Inputs()) == 1 || plan.Rereads(args) {
+		return all, nil
+	}
+	whole, err := p.writeWhole(args, group.EstimateOf(n).Order)
+	if err != nil {
+		return nil, err
+	}
+	return plain.WithInputs([]plan.Node{whole}).(*plan.Aggregate).Split(), nil
+}
+
+// sorted returns the columns cols of the rows of in, in the order of keys, which have no ties. The
+// first key is NULL, or an INT from lo to hi.
+func (p *spilling) sorted(in plan.Node, cols, keys []plan.Expr, lo, hi int64) (plan.Node, error) {
+	const fewest = 1 << 8 // keys in a part
+	route := p.intRouter(lo, max(uint64(hi-lo), fewest*uint64(p.parts)))
+	parts, err := p.write(in, keys[:1], p.parts, false, func(*Memory) router { return route })
+	if err != nil {
+		return nil, err
+	}
+	p.close(len(p.spools) - 1)
+	all := &plan.Union{}
+	for i, part := range parts {
+		if i == 0 || plan.MaxRows(part) > 0 {
+			all.Ins = append(all.Ins, &plan.Sort{Input: part, Keys: ascending(keys), Limit: -1})
+		}
+	}
+	return &plan.Project{Input: p.counted(all), Exprs: cols, Names: plan.NamesOf(p.node)}, nil
+}
+
+func ascending(es []plan.Expr) (keys []plan.SortKey) {
+	for _, e := range es {
+		keys = append(keys, plan.SortKey{Expr: e})
+	}
+	return keys
+}
+
+// intRouter returns a router whose parts are ranges of the INTs from lo to lo+span, in their order.
+// NULLs go to the first part, and other INTs to any.
+func (p *spilling) intRouter(lo int64, span uint64) router {
+	shift, mask := bits.Len64(span/uint64(p.parts)), uint64(p.parts-1)
+	return func(keys []*vector.Vec, parts []uint8) error {
+		for i, x := range keys[0].Int[:len(parts)] {
+			parts[i] = uint8(uint64(x-lo) >> shift & mask)
+		}
+		if keys[0].Null != nil {
+			kernel.Fill(parts, parts, keys[0].Null, 0)
+		}
+		return nil
+	}
+}
