@@ -15,152 +15,118 @@ import (
 // ends with a line break.
 type joined struct {
 	files  []*Input
-	header []byte
-	titled bool // the header has names, and may have titles above them, which differ between files
+	skips  []int64         // lengths of their headers
+	latin  bool            // see Layout.Latin
+	totals []func() Totals // of each file of a CSV, when it has been read
 
 	mu     sync.Mutex // for a stream, whose starts become known while it is read
 	starts []int64    // offsets of the files
-	skips  []int64    // lengths of their headers
 	size   int64      // of a Source, without the line break that may lack at its end
 }
 
 // asOne returns an Input for the text of all files of in, and removes the options from o that have
 // changed the text.
 func (in *Input) asOne(ctx context.Context, o *Options) (*Input, error) {
-	files := slices.DeleteFunc(slices.Clone(in.files), func(f *Input) bool { return f.source != nil && f.source.Size() == 0 })
-	if len(files) == 0 {
-		files = in.files[:1]
+	for _, f := range in.files {
+		if f.source == nil && !f.again { // each is read more than once
+			if _, err := f.Content(ctx, o.Temp); err != nil {
+				return nil, fmt.Errorf("%s: %w", f.name, err)
+			}
+		}
 	}
-	first := &reader{in: files[0], o: *o, meter: newMeter(files[0], &Options{})}
+	files, err := shortened(ctx, in.files)
+	if err != nil {
+		return nil, err
+	}
+	for len(files) > 1 && files[0].isBlank(ctx) {
+		files = files[1:]
+	}
+	first := newReader(files[0], *o)
 	defer first.release()
 	if err := first.detect(ctx); err != nil {
 		return nil, err
 	}
-	err := error(nil)
-	switch first.layout.Format {
+	j, l := &joined{}, first.layout
+	switch l.Format {
 	case CSV:
-		files, err = inUTF8(ctx, files, o.CSV.Encoding)
-		if first.rewrite != nil {
-			for i, f := range files {
-				files[i] = f.as(first.rewrite)
-			}
-			o.Delimiter, o.comments = first.layout.Delimiter, first.layout.Comments
-		}
-		if first.layout.Stream {
-			first.in, first.decode, first.rewrite = files[0], nil, nil
-		}
-		o.CSV = CSVOptions{Decimal: o.CSV.Decimal, Skip: o.CSV.Skip}
+		err = j.addCSV(ctx, first, files)
 	case JSON:
-		files, err = objectLines(ctx, files)
+		j.files, err = objectLines(ctx, files)
+	default:
+		j.files = files
+	}
+	if errors.Is(err, errHasNames) {
+		o.Header = WithHeader
+		return in.asOne(ctx, o)
 	}
 	if err != nil {
 		return nil, err
 	}
-	j := &joined{files: files}
-	all := &Input{name: in.files[0].name, joined: j, again: in.again, close: in.close}
-	if n := first.layout.Start; n > 0 {
-		text, err := first.headText(ctx)
-		if err != nil {
-			return nil, err
-		}
-		j.header, j.titled = text[:n], len(first.layout.Names) > 0 && first.layout.Format == CSV
+	all := &Input{name: files[0].name, joined: j, again: in.again, close: in.close}
+	if j.skips == nil {
+		j.skips = make([]int64, len(j.files))
 	}
-	if slices.ContainsFunc(files, func(f *Input) bool { return f.source == nil }) {
+	if slices.ContainsFunc(j.files, func(f *Input) bool { return f.source == nil }) {
 		all.stream = j.open
+	} else if all.source, err = j, j.place(); err != nil {
+		return nil, err
+	}
+	if l.Format != CSV {
 		return all, nil
 	}
-	all.source = j
-	for i, f := range files {
-		head := make([]byte, min(int64(j.headerBytes()), f.source.Size()))
-		if _, err := f.source.ReadAt(head, 0); err != nil && !errors.Is(err, io.EOF) {
-			return nil, fmt.Errorf("%s: %w", f.name, err)
-		}
-		skip, err := j.skip(i, head)
-		if err != nil {
-			return nil, err
-		}
-		j.starts, j.skips = append(j.starts, j.size), append(j.skips, skip)
-		j.size += f.source.Size() - skip
-		var last [1]byte
-		if n := f.source.Size(); n > skip && i < len(files)-1 {
-			if _, err := f.source.ReadAt(last[:], n-1); err != nil && !errors.Is(err, io.EOF) {
-				return nil, fmt.Errorf("%s: %w", f.name, err)
-			}
-			if last[0] != '\n' {
-				j.size++
-			}
-		}
+	if o.CSV.Escape == "" && escapes(linesBelow(all.source), l.Delimiter) {
+		o.CSV.Escape = `\`
+		return in.asOne(ctx, o)
+	}
+	if l.Width > 1 || first.rewrite != nil {
+		o.Delimiter, o.comments = l.Delimiter, l.Comments
+	}
+	if l.Width < 2 && l.Names == nil && l.Start == 0 {
+		o.Header = NoHeader
+	}
+	o.CSV = CSVOptions{Decimal: o.CSV.Decimal, Skip: o.CSV.Skip, Escape: `"`, Totals: keepTotals}
+	if l.Encoded {
+		o.CSV.Encoding = "utf-8"
 	}
 	return all, nil
 }
 
-// headerBytes returns the number of bytes that the header of a file may have.
-func (j *joined) headerBytes() int {
-	n := len(j.header) + bytes.Count(j.header, []byte{'\n'})
-	if j.titled && bytes.Count(j.header, []byte{'\n'}) > 1 {
-		n += titleBytes
-	}
-	return n
+// isBlank reports whether a file has no text. An error comes again when it is read.
+func (in *Input) isBlank(ctx context.Context) bool {
+	const most = 256
+	text, err := in.Start(ctx, most)
+	return err == nil && len(text) < most && len(bytes.TrimSpace(text)) == 0
 }
 
-// titleBytes is how much longer the titles of a file may be than those of the first.
-const titleBytes = 4 << 10
-
-// skip returns the length of the header of file i, which begins with head.
-func (j *joined) skip(i int, head []byte) (int64, error) {
-	if i == 0 || len(j.header) == 0 || len(head) == 0 {
-		return 0, nil
-	}
-	n, ok := sameHeader(head, j.header)
-	if !ok && j.titled {
-		n, ok = belowTitles(head, j.header)
-	}
-	if !ok {
-		return 0, fmt.Errorf("%s has another first line than %s: %s instead of %s",
-			j.files[i].name, j.files[0].name, excerpt(firstLine(head)), excerpt(firstLine(j.header)))
-	}
-	return int64(n), nil
-}
-
-// sameHeader reports whether text begins with the header of another file, and returns its length
-// there. Carriage returns make no difference, nor does a line break that lacks at the end of text.
-func sameHeader(text, header []byte) (n int, ok bool) {
-	rest := text
-	for line := range bytes.Lines(header) {
-		own := rest
-		if end := bytes.IndexByte(rest, '\n'); end >= 0 {
-			own = rest[:end+1]
+// place finds the offsets of the files, all of which are Sources.
+func (j *joined) place() error {
+	for i, f := range j.files {
+		n := f.source.Size()
+		j.starts, j.skips[i] = append(j.starts, j.size), min(j.skips[i], n)
+		j.size += n - j.skips[i]
+		if n == j.skips[i] || i == len(j.files)-1 {
+			continue
 		}
-		if !bytes.Equal(withoutBreak(own), withoutBreak(line)) {
-			return 0, false
+		var last [1]byte
+		if _, err := f.source.ReadAt(last[:], n-1); err != nil && !errors.Is(err, io.EOF) {
+			return fmt.Errorf("%s: %w", f.name, err)
 		}
-		rest = rest[len(own):]
-	}
-	return len(text) - len(rest), true
-}
-
-// belowTitles returns the length of text up to the line with the names, the last of a header that
-// has titles above them.
-func belowTitles(text, header []byte) (n int, ok bool) {
-	header = bytes.TrimSuffix(header, []byte{'\n'})
-	at := bytes.LastIndexByte(header, '\n')
-	if at < 0 {
-		return 0, false
-	}
-	for line := range bytes.Lines(text) {
-		n += len(line)
-		if bytes.Equal(withoutBreak(line), trimReturn(header[at+1:])) {
-			return n, true
+		if last[0] != '\n' {
+			j.size++
 		}
 	}
-	return 0, false
+	return nil
 }
 
-func withoutBreak(line []byte) []byte { return trimReturn(bytes.TrimSuffix(line, []byte{'\n'})) }
-
-func firstLine(text []byte) []byte {
-	line, _, _ := bytes.Cut(text, []byte{'\n'})
-	return trimReturn(line)
+// complete adds to a report what only the single files tell.
+func (j *joined) complete(r *Report) {
+	r.Latin = j.latin
+	for _, t := range j.totals {
+		r.Totals = append(r.Totals, t().found()...)
+	}
+	if r.Invalid > 0 {
+		r.InvalidFile, r.InvalidLine = j.files[j.at(r.invalidAt)].name, 0
+	}
 }
 
 // at returns the number of the file that has the byte at an offset.
@@ -259,17 +225,8 @@ func (s *joinedStream) next() (err error) {
 	} else if s.text, err = f.stream(s.ctx, s.read); err != nil {
 		return fmt.Errorf("%s: %w", f.name, err)
 	}
-	if s.at > 0 && len(s.header) > 0 {
-		head := make([]byte, s.headerBytes())
-		n, err := io.ReadFull(s.text, head)
-		if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
-			return fmt.Errorf("%s: %w", f.name, err)
-		}
-		skip, err := s.skip(s.at, head[:n])
-		if err != nil {
-			return err
-		}
-		s.text = readCloser{io.MultiReader(bytes.NewReader(head[skip:n]), s.text), s.text}
+	if _, err := io.CopyN(io.Discard, s.text, s.skips[s.at]); err != nil && !errors.Is(err, io.EOF) {
+		return fmt.Errorf("%s: %w", f.name, err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -288,7 +245,7 @@ func (s *joinedStream) Close() error {
 
 // locate changes the place of a problem to that in its file. In a stream it stays as it is.
 func (j *joined) locate(ctx context.Context, p *Problem) error {
-	if j == nil || j.skips == nil {
+	if j == nil || j.size == 0 {
 		return nil
 	}
 	i := j.at(p.Offset)

@@ -50,7 +50,7 @@ func TestSeveralFiles(t *testing.T) {
 		{"c?.sor", "c0 c1 file; 1|x|c1.sor; 2|y|c1.sor; 1|x|c2.sor"},
 		{"t[12].csv", "day rain file; 1|2.5|t1.csv; 2|3.5|t2.csv"},
 		{"t*", "day rain file; 1|2.5|t1.csv; 2|3.5|t2.csv; 3|4.5|t3.csv.gz"},
-		{"d[12].csv", `d2.csv has another first line than d1.csv: "name,id" instead of "id,name"`},
+		{"d[12].csv", "id name file; 1|x|d1.csv; 1|x|d2.csv"},
 		{"j*", "a b file; 1|NULL|j1.jsonl; 2|NULL|j1.jsonl; 3|NULL|j2.json; NULL|true|j2.json; 4|NULL|j3.json.gz"},
 		{"k*", "a b file; 1|NULL|k1.json; NULL|x|k2.json"},
 		{"e*", "no file matches"},

@@ -25,6 +25,7 @@ type Input struct {
 	files  []*Input // if there are several; see asOne
 	joined *joined  // the text of several files
 	part   bool     // the text goes on after its last row; see Head
+	limit  int      // see Shorten
 	close  func() error
 }
 
@@ -158,7 +159,7 @@ func unmarked(s Source) Source {
 
 // streamed returns an Input that reads the text of a Source as a stream.
 func (in *Input) streamed() *Input {
-	return &Input{name: in.name, size: in.source.Size(), again: true,
+	return &Input{name: in.name, size: in.source.Size(), again: true, joined: in.joined,
 		stream: func(ctx context.Context, read *atomic.Int64) (io.ReadCloser, error) {
 			return io.NopCloser(&counter{r: &interrupted{ctx, &sourceReader{source: in.source}}, n: read}), nil
 		}}
@@ -196,7 +197,7 @@ func FromFirstReading(name string, r io.Reader) *Input {
 // the Input can be read only once.
 func (in *Input) Head(ctx context.Context, size int) (*Input, error) {
 	if in.files != nil {
-		return in.files[0].Head(ctx, size)
+		return in.headOfFiles(ctx, size)
 	}
 	if in.source == nil && !in.again {
 		return nil, nil

@@ -3,9 +3,7 @@ package sor
 import (
 	"bytes"
 	"context"
-	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"unicode/utf8"
@@ -38,7 +36,7 @@ func isLatin(text []byte) bool {
 func (rd *reader) decoded(text, below []byte) ([]byte, error) {
 	name := rd.o.CSV.Encoding
 	rd.layout.Encoded = name != ""
-	if name == "" && (isLatin(text) || !utf8.Valid(below) && isLatin(append(text[:len(text):len(text)], below...))) {
+	if name == "" && rd.in.joined == nil && (isLatin(text) || !utf8.Valid(below) && isLatin(append(text[:len(text):len(text)], below...))) {
 		name, rd.layout.Latin = "windows-1252", true
 	}
 	decode, err := encodingOf(name)
@@ -77,7 +75,8 @@ func (w *worker) checkBytes(v *vector) (repair bool) {
 			continue
 		}
 		if w.tally.invalid++; w.tally.invalid == 1 {
-			w.tally.invalidLine = w.describe(v.at(row), -1, "").Line
+			p := w.describe(v.at(row), -1, "")
+			w.tally.invalidLine, w.tally.invalidAt = p.Line, p.Offset
 		}
 	}
 	return w.rd.layout.repairs()
@@ -102,11 +101,18 @@ func repaired(value string) string {
 	return string(text)
 }
 
-// below returns lines from all parts of a file, if it is longer than its head. To read them takes
-// less than a millisecond.
-func (rd *reader) below() (lines []byte) {
+// below returns lines from all parts of a file. Several files have been made alike before.
+func (rd *reader) below() []byte {
+	if rd.in.joined != nil {
+		return nil
+	}
+	return linesBelow(rd.in.source)
+}
+
+// linesBelow returns lines from all parts of a text, if it is longer than its head. To read them
+// takes less than a millisecond.
+func linesBelow(s Source) (lines []byte) {
 	const parts = 16
-	s := rd.in.source
 	if s == nil || s.Size() <= headBytes {
 		return nil
 	}
@@ -117,29 +123,6 @@ func (rd *reader) below() (lines []byte) {
 		lines = append(lines, part[first:last]...)
 	}
 	return lines
-}
-
-// inUTF8 returns files with the same text in UTF-8, given the name of their encoding, if it is
-// known. A pipe stays as it is.
-func inUTF8(ctx context.Context, files []*Input, name string) ([]*Input, error) {
-	files = slices.Clone(files)
-	for i, f := range files {
-		if f.source == nil && !f.again {
-			continue
-		}
-		start, err := f.Start(ctx, headBytes)
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", f.name, err)
-		}
-		rd := &reader{in: f, o: Options{CSV: CSVOptions{Encoding: name}}, layout: &Layout{}, meter: newMeter(f, &Options{})}
-		if _, err := rd.decoded(start, nil); err != nil {
-			return nil, err
-		}
-		if rd.decode != nil {
-			files[i] = f.as(rd.decode)
-		}
-	}
-	return files, nil
 }
 
 // as returns an Input with another form of the text.

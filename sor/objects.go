@@ -211,16 +211,19 @@ func (o *objects) write(text []byte) {
 func objectLines(ctx context.Context, files []*Input) ([]*Input, error) {
 	files = slices.Clone(files)
 	for i, f := range files {
-		if f.source == nil && !f.again {
-			continue
-		}
-		rd := &reader{in: f, o: Options{Format: JSON}, meter: newMeter(f, &Options{})}
+		rd := newReader(f, Options{Format: JSON})
 		err := rd.detect(ctx)
 		rd.release()
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", f.name, err)
 		}
 		if !rd.layout.Spread {
+			continue
+		}
+		if f.part {
+			if files[i], err = rd.wholeObjects(ctx); err != nil {
+				return nil, fmt.Errorf("%s: %w", f.name, err)
+			}
 			continue
 		}
 		files[i] = &Input{name: f.name, size: rd.in.size, again: true, stream: func(ctx context.Context, read *atomic.Int64) (io.ReadCloser, error) {

@@ -69,6 +69,9 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	if o.Schema == nil {
 		rd.report.Totals = rd.totals.found()
 	}
+	if in.joined != nil {
+		in.joined.complete(rd.report)
+	}
 	for i := range rd.report.Problems {
 		if err := in.joined.locate(ctx, &rd.report.Problems[i]); err != nil {
 			return nil, nil, err
@@ -129,6 +132,12 @@ type reader struct {
 	spool *spool    // the same, if the input can be opened only once
 }
 
+// newReader returns a reader that finds out the layout of one of several files.
+func newReader(in *Input, o Options) *reader {
+	o.Progress, o.partial = nil, in.part
+	return &reader{in: in, o: o, meter: newMeter(in, &o)}
+}
+
 var errDict = errors.New("the dictionaries have used up their share of the memory")
 
 // growDict takes memory for a dictionary. All dictionaries together may take half of the budget,
@@ -168,7 +177,7 @@ func (rd *reader) open(ctx context.Context, last bool) (io.Reader, error) {
 		text = rd.rewrite(text)
 	}
 	if err == nil && rd.seeksTotals() {
-		text = &totalsReader{r: text, finder: rd.totalsFinder(), found: &rd.totals}
+		text = rd.withoutTotals(text)
 	}
 	if err != nil || !rd.layout.Spread {
 		return text, err

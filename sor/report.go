@@ -1,6 +1,7 @@
 package sor
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -43,10 +44,12 @@ type Report struct {
 	Totals      []Totals `json:",omitempty"` // one for each CSV file that ends with such a row
 	Invalid     int64    `json:",omitempty"` // rows of a CSV or JSON with bytes that are not of its encoding
 	InvalidLine int64    `json:",omitempty"` // of the first of these, from 1
+	InvalidFile string   `json:",omitempty"` // in place of the line, if there are several files
 	Repaired    bool     `json:",omitempty"` // their values were read as Windows-1252
 
-	typed []bool // columns whose type the caller gave
-	all   bool   // the schema is that of all rows
+	invalidAt int64  // offset of InvalidLine
+	typed     []bool // columns whose type the caller gave
+	all       bool   // the schema is that of all rows
 	// Kinds has the kind of each STRING column that was given its type, or that has numbers, by its
 	// position. The values of the others decide whether they are times.
 	Kinds map[int]column.TextKind `json:",omitempty"`
@@ -127,11 +130,12 @@ func (r *Report) TextWarnings() []string {
 	if r.Invalid == 0 {
 		return w
 	}
+	first := cmp.Or(r.InvalidFile, fmt.Sprint("line ", r.InvalidLine))
 	what := "bytes that are not UTF-8, or no characters of the encoding given, show as \ufffd"
 	if r.Repaired {
 		what = "values that are not UTF-8 were read as Windows-1252"
 	}
-	return append(w, fmt.Sprintf("%s in %s, first in line %d; for a CSV, the option encoding=… names another encoding", what, count(r.Invalid, "row"), r.InvalidLine))
+	return append(w, fmt.Sprintf("%s in %s, first in %s; for a CSV, the option encoding=… names another encoding", what, count(r.Invalid, "row"), first))
 }
 
 func count(n int64, what string) string {
@@ -149,7 +153,7 @@ type tally struct {
 	problems                                      []Problem
 	failure                                       *Problem // ends the read
 	headers, loose, looseLine                     int64
-	invalid, invalidLine                          int64
+	invalid, invalidLine, invalidAt               int64
 	plain                                         []bool // columns with a value that is no object or array
 }
 
@@ -196,7 +200,7 @@ func (s *progressive) add(t *tally) error {
 	}
 	r.Loose += t.loose
 	if r.Invalid == 0 && t.invalid > 0 {
-		r.InvalidLine = t.invalidLine + s.lines
+		r.InvalidLine, r.invalidAt = t.invalidLine+s.lines, t.invalidAt
 	}
 	r.Invalid += t.invalid
 	for i, n := range t.mismatches {

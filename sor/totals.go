@@ -84,7 +84,7 @@ func (rd *reader) totalsFinder() totalsFinder {
 	return totalsFinder{rd.layout, rd.o.CSV.Totals == skipTotals}
 }
 
-// cutTotals makes a Source end before its row of totals. For a stream, open does this.
+// cutTotals makes a Source end before its row of totals.
 func (rd *reader) cutTotals() {
 	s := rd.in.source
 	if s == nil || rd.end > 0 || !rd.seeksTotals() {
@@ -107,6 +107,11 @@ func (in *Input) section(from, to int64) *Input {
 	part := *in
 	part.source = io.NewSectionReader(in.source, from, min(to, in.source.Size())-from)
 	return &part
+}
+
+// withoutTotals is cutTotals for a stream.
+func (rd *reader) withoutTotals(text io.Reader) io.Reader {
+	return &totalsReader{r: text, finder: rd.totalsFinder(), found: &rd.totals}
 }
 
 // totalsReader reads a text without its row of totals. It stays tailBytes ahead of its caller.

@@ -1,0 +1,220 @@
+package sor
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+)
+
+// csvFiles makes several CSV files alike, so that they can be read as one text: all get the
+// encoding, quoting, delimiter and order of columns of the first. Most files need no change.
+type csvFiles struct {
+	*joined
+	first  *reader  // has the layout of the first file
+	header []byte   // the text before its first row
+	top    []string // the values of that row
+}
+
+// errHasNames says that a file has names, and the first one does not seem to.
+var errHasNames = errors.New("a later file has names")
+
+// addCSV adds files, the first of which has been detected by first.
+func (j *joined) addCSV(ctx context.Context, first *reader, files []*Input) error {
+	text, err := first.headText(ctx)
+	if err != nil {
+		return err
+	}
+	c := csvFiles{joined: j, first: first, header: text[:first.layout.Start]}
+	for _, f := range slices.Concat(splitRows(text[len(c.header):], first.layout.Delimiter, 1).rows...) {
+		c.top = append(c.top, f.text)
+	}
+	if err := c.add(ctx, files[0], first, nil); err != nil {
+		return err
+	}
+	for _, f := range files[1:] {
+		own, blank, err := c.likeFirst(ctx, f)
+		var order []int
+		if err == nil && own == nil && !blank {
+			own, order, err = c.detect(ctx, f)
+		}
+		if err == nil && !blank {
+			err = c.add(ctx, f, own, order)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// likeFirst returns a reader of f if its beginning shows that it is written as the first file is.
+// This takes far less time than detect. blank says that f has no text.
+func (c csvFiles) likeFirst(ctx context.Context, f *Input) (own *reader, blank bool, err error) {
+	text, err := f.Start(ctx, headBytes)
+	if err != nil {
+		return nil, false, fmt.Errorf("%s: %w", f.name, err)
+	}
+	if len(text) < headBytes && len(bytes.TrimSpace(text)) == 0 {
+		return nil, true, nil
+	}
+	own = newReader(f, c.first.o)
+	l := *c.first.layout
+	own.layout, own.rewrite, l.Latin = &l, c.first.rewrite, false
+	if text, err = own.decoded(text, nil); err != nil {
+		return nil, false, err
+	}
+	if own.rewrite != nil {
+		text, _ = io.ReadAll(own.rewrite(bytes.NewReader(text))) // a bytes.Reader has no errors
+	} else if bytes.Contains(text, []byte(`\"`)) {
+		return nil, false, nil
+	}
+	n, ok := sameHeader(text, c.header)
+	if !ok && l.Names != nil {
+		n, ok = belowTitles(text, c.header)
+	}
+	if ok && l.Names == nil {
+		h := splitRows(append(text[n:], '\n'), l.Delimiter, headLines)
+		ok = len(h.rows) > 0 && !h.returns && len(h.rows[0]) == l.Width && (own.o.Header == NoHeader || !hasNames(h.rows))
+	}
+	if l.Start = int64(n); !ok {
+		return nil, false, nil
+	}
+	return own, false, nil
+}
+
+// detect returns a reader with the layout of f, and the positions in f of the columns of the first
+// file, if these have names.
+func (c csvFiles) detect(ctx context.Context, f *Input) (own *reader, order []int, err error) {
+	want, o := c.first.layout, c.first.o
+	o.Format = CSV
+	with := func(h Header, delimiter byte) Options {
+		try := o
+		if try.Delimiter = delimiter; o.Header == AnyHeader {
+			try.Header = h
+		}
+		return try
+	}
+	tries := []Options{o, with(WithHeader, o.Delimiter), with(WithHeader, want.Delimiter)}
+	if want.Names == nil {
+		tries = []Options{o, with(NoHeader, o.Delimiter), with(NoHeader, want.Delimiter)}
+	}
+	var names []string
+	for i, try := range tries {
+		own = newReader(f, try)
+		err := own.detect(ctx)
+		if own.release(); err != nil {
+			return nil, nil, fmt.Errorf("%s: %w", f.name, err)
+		}
+		l := own.layout
+		if names == nil {
+			names = l.Names
+		}
+		switch order = positions(want.Names, l.Names); {
+		case want.Names == nil && o.Header == AnyHeader && (l.Header != nil || positions(c.top, l.Names) != nil):
+			return nil, nil, errHasNames
+		case order != nil, want.Names == nil && l.Names == nil && (l.Width == want.Width || i == len(tries)-1):
+			return own, order, nil
+		}
+	}
+	return nil, nil, fmt.Errorf("%s has other names of columns than %s: %s instead of %s. Read them one by one, and combine them with UNION ALL",
+		f.name, c.first.in.name, excerpt([]byte(strings.Join(names, ","))), excerpt([]byte(strings.Join(want.Names, ","))))
+}
+
+// positions returns the position of each of the names among others, or nil if these are not the
+// same names. Upper and lower case matter only if they tell names apart.
+func positions(names, others []string) []int {
+	if len(names) != len(others) || len(names) == 0 {
+		return nil
+	}
+	for _, key := range []func(string) string{strings.Clone, strings.ToLower} {
+		at, order := map[string]int{}, []int{}
+		for i, name := range others {
+			at[key(name)] = i
+		}
+		for _, name := range names {
+			if i, ok := at[key(name)]; ok {
+				order = append(order, i)
+				delete(at, key(name))
+			}
+		}
+		if len(order) == len(names) {
+			return order
+		}
+	}
+	return nil
+}
+
+// add adds the rows of f, whose layout own has.
+func (c csvFiles) add(ctx context.Context, f *Input, own *reader, order []int) (err error) {
+	l, want, name := own.layout, c.first.layout, f.name
+	if f.part {
+		if f, err = wholeRows(ctx, f, l.format(own.o.MaxRow)); err != nil {
+			return err
+		}
+	}
+	if own.decode != nil {
+		f = f.as(own.decode)
+	}
+	if own.rewrite != nil {
+		f = f.as(own.rewrite)
+	}
+	if own.in = f; f.source != nil {
+		own.cutTotals()
+		f = own.in
+	} else if own.seeksTotals() {
+		f = f.as(own.withoutTotals)
+	}
+	skip := l.Start
+	if own == c.first {
+		skip = 0
+	} else if !slices.IsSorted(order) || l.Delimiter != want.Delimiter && l.Width > 1 || l.Tail && !want.Tail {
+		f, skip = f.as(func(r io.Reader) io.Reader { return newRearranger(ctx, r, own, want, order) }), 0
+	}
+	c.files, c.skips, c.latin = append(c.files, f), append(c.skips, skip), c.latin || l.Latin
+	c.totals = append(c.totals, func() Totals {
+		t := own.totals
+		t.File = name
+		return t
+	})
+	return nil
+}
+
+// sameHeader reports whether text begins with the header of another file, and returns its length
+// there. Carriage returns make no difference, nor does a line break that lacks at the end of text.
+func sameHeader(text, header []byte) (n int, ok bool) {
+	rest := text
+	for line := range bytes.Lines(header) {
+		own := rest
+		if end := bytes.IndexByte(rest, '\n'); end >= 0 {
+			own = rest[:end+1]
+		}
+		if !bytes.Equal(withoutBreak(own), withoutBreak(line)) {
+			return 0, false
+		}
+		rest = rest[len(own):]
+	}
+	return len(text) - len(rest), true
+}
+
+// belowTitles returns the length of text up to the line with the names, the last of a header that
+// has titles above them.
+func belowTitles(text, header []byte) (n int, ok bool) {
+	header = bytes.TrimSuffix(header, []byte{'\n'})
+	at := bytes.LastIndexByte(header, '\n')
+	if at < 0 {
+		return 0, false
+	}
+	for line := range bytes.Lines(text) {
+		n += len(line)
+		if bytes.Equal(withoutBreak(line), trimReturn(header[at+1:])) {
+			return n, true
+		}
+	}
+	return 0, false
+}
+
+func withoutBreak(line []byte) []byte { return trimReturn(bytes.TrimSuffix(line, []byte{'\n'})) }
