@@ -15,7 +15,6 @@ type author struct {
 	miscounts bool // the number of NULLs can be wrong
 	badBounds bool // there can be values beyond the bounds
 	badText   bool // so it is for byte arrays, and their number of NULLs can be wrong
-	looseBool bool // a NULL counts as false in the bounds
 	short     bool // the size of a column lacks the header of its dictionary
 }
 
@@ -49,7 +48,6 @@ func authorOf(createdBy string) (a author) {
 		a.short = before(1, 2, 9) // PARQUET-816
 	case "polars":
 		a.miscounts = true // once for each page (polars issue 29321)
-		a.looseBool = true // polars issue 26667
 	case "arrow2 - native rust implementation of arrow": // older Polars; it tells no version
 		a.miscounts = true // those of a dictionary (arrow2 issue 1414)
 		a.badBounds = true // the maximum can be too small (polars issue 7842)

@@ -97,7 +97,7 @@ func (f *File) loose(n *node, s *statistics) bool {
 	if n.typ() == column.String && !n.temporal() && !f.author.exact {
 		return s.minExact != exact || s.maxExact != exact
 	}
-	return f.author.loose || f.author.looseBool && n.kind == boolean || s.minExact == inexact || s.maxExact == inexact
+	return f.author.loose || s.minExact == inexact || s.maxExact == inexact
 }
 
 // longBound is the length from which on a string in the footer may be cut off.

@@ -60,7 +60,7 @@ func TestStatisticsAreUsedAsFarAsTheyCanBeTrusted(t *testing.T) {
 		{"text of pyarrow 11", "parquet-cpp-arrow version 11.0.0", 1, "optional binary a (UTF8)", texts("a", "b"), "2 0 a b true"},
 		{"text ordered by its length", "parquet-rs version 5.1.0", 1, "optional binary a (UTF8)", texts("b", "ca"), "0 0 NULL NULL false"},
 		{"a maximum that is too small", "Arrow2 - Native Rust implementation of Arrow", 1, "optional int64 a", numbers(1, 5), "0 0 NULL NULL false"},
-		{"NULL taken for false", "Polars (python) version 1.38.0", 1, "optional boolean a", madeStats{nulls: 1, min: []byte{0}, max: []byte{1}}, "0 0 false true true"},
+		{"Polars with its language", "Polars (python) version 1.38.0", 1, "optional int64 a", numbers(1, 5), "0 0 1 5 false"},
 		{"NULLs counted for each page", "Polars", 1, "optional int64 a", nulls(numbers(1, 5), 1), "0 0 1 5 false"},
 		{"only NULLs that were not counted", "parquet-rs version 4.0.0", 1, "optional int64 a", madeStats{}, "0 0 NULL NULL false"},
 	} {
