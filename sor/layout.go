@@ -97,7 +97,7 @@ func (rd *reader) detect(ctx context.Context) error {
 	}
 	text, err := rd.headText(ctx)
 	if err == nil {
-		err = checkText(text)
+		err = rd.checkText(text)
 	}
 	if err != nil {
 		return err

@@ -3,6 +3,7 @@ package sor
 import (
 	"bufio"
 	"bytes"
+	"compress/bzip2"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -34,24 +35,16 @@ func packing(name string, start []byte) string {
 	return utf16Marks[string(start[:min(len(start), 2)])]
 }
 
-// foreign says what files are that begin like no text, and how to get one.
-var foreign = []struct{ magic, what string }{
-	{"PK\x03\x04", "it is a ZIP archive, as the .xlsx of Excel are: save the table as CSV"},
-	{"\xd0\xcf\x11\xe0", "it is an old Excel file: save the table as CSV"},
-	{"SQLite format 3", "it is an SQLite database: sqlite3 -header -csv FILE 'SELECT …' writes a table as CSV"},
-	{"BZh91AY&SY", "it is compressed with bzip2, and eau2 knows gzip and zstd"},
-	{"\xfd7zXZ", "it is compressed with xz, and eau2 knows gzip and zstd"},
-	{"%PDF-", "it is a PDF, which has no table"},
-}
-
-// checkText returns an error if the beginning of a file is not that of a text.
-func checkText(start []byte) error {
-	for _, f := range foreign {
-		if bytes.HasPrefix(start, []byte(f.magic)) {
-			return errors.New(f.what)
+// checkText returns an error if the beginning of a file is not that of rows of text.
+func (rd *reader) checkText(start []byte) error {
+	f := fileformat.OfContent(start)
+	if f == fileformat.XML || f == fileformat.HTML { // they are text, and a CSV may begin with a tag
+		document := bytes.HasPrefix(start, []byte("<?")) || bytes.HasPrefix(start, []byte("<!"))
+		if rd.o.Format != Any || rd.layout.Format != Any && !document {
+			return nil
 		}
 	}
-	return nil
+	return f.Refusal()
 }
 
 // maxWindow is the largest window that a .zst file may ask its reader to keep in memory. The zstd
@@ -63,7 +56,7 @@ func unpack(name string, r io.Reader) (io.ReadCloser, error) {
 	b := bufio.NewReader(r)
 	start, _ := b.Peek(1) // the first Read will give the same error
 	// The first byte must be that of a compression: otherwise a pipe may have no more yet.
-	if bytes.ContainsAny(start, "\x1f\x28") {
+	if bytes.ContainsAny(start, "\x1f\x28B") {
 		start, _ = b.Peek(magicBytes)
 	}
 	switch packing(name, start) {
@@ -79,6 +72,8 @@ func unpack(name string, r io.Reader) (io.ReadCloser, error) {
 			return nil, fmt.Errorf("uncompress: %w", err)
 		}
 		return plainText(bufio.NewReader(z), z.IOReadCloser()), nil
+	case fileformat.Bzip2.Name:
+		return plainText(bufio.NewReader(bzip2.NewReader(b)), io.NopCloser(nil)), nil
 	}
 	return plainText(b, io.NopCloser(nil)), nil
 }

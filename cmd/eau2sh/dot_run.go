@@ -77,7 +77,7 @@ func (sh *shell) dotOutput(ctx context.Context, args string) error {
 			target = expandHome(path, sh.env.getenv)
 		}
 		var err error
-		if out, err = openOutput(ctx, sh.env, target, destination.Open); err != nil {
+		if out, err = openOutput(ctx, sh.env, target, sh.settings.mode != nil, destination.Open); err != nil {
 			return err
 		}
 		out.name = target

@@ -52,15 +52,15 @@ func standardOutput(env environment) *output {
 }
 
 // openOutput opens a file with open, which is destination.Create or destination.Open, or starts a
-// command if target begins with a bar.
-func openOutput(ctx context.Context, env environment, target string, open func(context.Context, string) (*destination.File, error)) (*output, error) {
+// command if target begins with a bar. hasMode says that the user has chosen a mode.
+func openOutput(ctx context.Context, env environment, target string, hasMode bool, open func(context.Context, string) (*destination.File, error)) (*output, error) {
 	if command, ok := strings.CutPrefix(target, "|"); ok {
 		return openCommand(env, strings.TrimSpace(command))
 	}
 	if target == destination.Standard {
 		return standardOutput(env), nil
 	}
-	mode, err := modeOfFile(target)
+	mode, err := modeOfFile(target, hasMode)
 	if err != nil {
 		return nil, fmt.Errorf("cannot write results to %s: %w", target, err)
 	}
@@ -73,10 +73,13 @@ func openOutput(ctx context.Context, env environment, target string, open func(c
 
 // modeOfFile returns the mode of results in a file, unless another one was chosen. It is an error
 // if the name promises a format that no mode writes.
-func modeOfFile(name string) (string, error) {
-	f := fileformat.OfEnding(name)
-	if f == nil {
+func modeOfFile(name string, hasMode bool) (string, error) {
+	f, ending := fileformat.OfEnding(name), strings.ToLower(filepath.Ext(name))
+	switch {
+	case f == nil, hasMode && f.Is(fileformat.Unsupported): // Excel opens HTML that is called .xls
 		return "tsv", nil
+	case f == fileformat.Bzip2, f.Is(fileformat.Archive, fileformat.Unsupported):
+		return "", fmt.Errorf("eau2 writes no %s files: choose an ending such as .csv", ending)
 	}
 	if _, err := parseMode(f.Name); err == nil {
 		return f.Name, nil
@@ -85,7 +88,7 @@ func modeOfFile(name string) (string, error) {
 	if !fileformat.IsData(name) {
 		options = " (FORMAT csv)"
 	}
-	return "", fmt.Errorf("COPY … TO %s%s writes %s files", quoteString(name), options, strings.ToLower(filepath.Ext(name)))
+	return "", fmt.Errorf("COPY … TO %s%s writes %s files", quoteString(name), options, ending)
 }
 
 // openCommand starts a command that reads results. Its environment is that of this process, with

@@ -39,7 +39,7 @@ func (sh *shell) show(ctx context.Context, stop func(), rows result, vertical bo
 	out := sh.output
 	if target := sh.once; target != "" {
 		sh.once = ""
-		if out, err = openOutput(ctx, sh.env, target, destination.Create); err != nil {
+		if out, err = openOutput(ctx, sh.env, target, sh.settings.mode != nil, destination.Create); err != nil {
 			return seen, err
 		}
 		defer func() {

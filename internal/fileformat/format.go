@@ -2,6 +2,7 @@ package fileformat
 
 import (
 	"bytes"
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -12,6 +13,9 @@ type Format struct {
 	Name    string
 	Class   Class
 	Endings []string // of file names, in lower case; new files get the first
+
+	// What and Advice are for the error about a file that cannot be read as rows.
+	What, Advice string
 
 	begins func(start []byte) bool // nil if the content does not tell
 }
@@ -24,11 +28,36 @@ const (
 	Text        Class = iota // is read and written row by row
 	Columnar                 // is read a column at a time, and written by COPY
 	Compression              // wraps one other file
+	Archive                  // has other files, which are read like those of a folder
 	Report                   // is only written, by the mode of the shell that has its name
+	Unsupported              // is only recognized
 )
 
 // Is reports whether f, which may be nil, has one of the classes.
 func (f *Format) Is(classes ...Class) bool { return f != nil && slices.Contains(classes, f.Class) }
+
+// Refusal returns the error for a file of the format that is read as rows. It is nil if f is nil,
+// or if nothing is wrong with that.
+func (f *Format) Refusal() error {
+	switch {
+	case f == nil || f.What == "":
+		return nil
+	case f.Class == Archive:
+		return fmt.Errorf("it is %s: %s", f.What, f.Advice)
+	}
+	return fmt.Errorf("it is %s, which eau2 does not read: %s", f.What, f.Advice)
+}
+
+// Hint returns what to add to the error for a folder or archive that has these files, and none of
+// data. It is "" unless one has the ending of an Unsupported format.
+func Hint(names []string) string {
+	for _, name := range names {
+		if f := OfName(name); f.Is(Unsupported) {
+			return fmt.Sprintf(" (%s: %v)", filepath.Base(name), f.Refusal())
+		}
+	}
+	return ""
+}
 
 // Named returns the format with a name, or nil.
 func Named(name string) *Format { return find(func(f *Format) bool { return f.Name == name }) }
@@ -66,6 +95,10 @@ func Stem(name string) string {
 	return name
 }
 
+// StartBytes is enough of the beginning of a file to tell all formats that eau2 reads. Others may
+// need some kilobytes.
+const StartBytes = 512
+
 // OfContent returns the format of a file that begins with start, or nil if that does not tell.
 func OfContent(start []byte) *Format {
 	return find(func(f *Format) bool { return f.begins != nil && f.begins(start) })
@@ -79,8 +112,17 @@ func find(match func(*Format) bool) *Format {
 }
 
 // magic returns a test for files that begin in one of these ways.
-func magic(prefixes ...string) func([]byte) bool {
+func magic(prefixes ...string) func([]byte) bool { return at(0, prefixes...) }
+
+// at returns a test for files that have one of these strings at an offset.
+func at(offset int, marks ...string) func([]byte) bool {
 	return func(start []byte) bool {
-		return slices.ContainsFunc(prefixes, func(p string) bool { return bytes.HasPrefix(start, []byte(p)) })
+		rest := start[min(offset, len(start)):]
+		return slices.ContainsFunc(marks, func(m string) bool { return bytes.HasPrefix(rest, []byte(m)) })
 	}
+}
+
+// binary limits a test to files with a zero byte, because a text may have the same letters.
+func binary(begins func([]byte) bool) func([]byte) bool {
+	return func(start []byte) bool { return begins(start) && bytes.IndexByte(start, 0) >= 0 }
 }
