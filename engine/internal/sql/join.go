@@ -56,9 +56,11 @@ func (b *binder) join(e *ast.Join, outer *scope) (*rel, error) {
 	case lateral:
 		both.node, err = plan.Lateral(n, around.args, func(err error) error { return b.wrap(tok, "", err) })
 	case t.asOf:
-		if both.node, err = plan.AsOf(n); err != nil {
-			err = b.wrap(tok, "", err)
+		var rows plan.Node
+		if rows, err = plan.AsOf(n); err != nil {
+			return nil, b.wrap(tok, "", err)
 		}
+		both.node = plan.Replace(both.node, n, rows) // USING may have put a Project above n
 	}
 	if t.kind != plan.Inner {
 		both.cols, both.star = l.cols, l.star

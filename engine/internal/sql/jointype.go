@@ -18,6 +18,8 @@ var joinTypes = map[string]joinType{
 	"natural": {natural: true}, "natural inner": {natural: true}, "natural left": {natural: true, keepLeft: true},
 	"natural right": {natural: true, keepRight: true}, "natural full": {natural: true, keepLeft: true, keepRight: true},
 	"asof": {asOf: true}, "asof inner": {asOf: true}, "asof left": {asOf: true, keepLeft: true}, "left asof": {asOf: true, keepLeft: true},
+	"asof right": {asOf: true, keepRight: true}, "right asof": {asOf: true, keepRight: true},
+	"asof full": {asOf: true, keepLeft: true, keepRight: true}, "full asof": {asOf: true, keepLeft: true, keepRight: true},
 	"semi": {kind: plan.Semi}, "left semi": {kind: plan.Semi},
 	"anti": {kind: plan.Anti}, "left anti": {kind: plan.Anti},
 }

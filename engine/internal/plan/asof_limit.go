@@ -1,0 +1,105 @@
+package plan
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+)
+
+// limitsDistance reports whether cond, a condition of the join, is true for the nearest right row
+// if it is for any: a.t - b.t <= 5, for example. The left side has width columns.
+func (c asOf) limitsDistance(cond Expr, width int) bool {
+	limit := inequality(cond)
+	if limit == nil || VariesPerRow(cond) || c.by.Right.Type() == column.String && callOf(function.Key, c.by.Right) == nil {
+		return false
+	}
+	t := trend{left: withoutKey(c.by.Left), right: shift(withoutKey(c.by.Right), width), width: width, nearer: 1}
+	if c.sign[0] == '<' {
+		t.nearer = -1
+	}
+	if limit.Func.Name[0] == '<' {
+		return t.follows(limit.Args[0], -1) && t.follows(limit.Args[1], 1)
+	}
+	return t.follows(limit.Args[0], 1) && t.follows(limit.Args[1], -1)
+}
+
+// withoutKey returns e without what makes it comparable with the other side.
+func withoutKey(e Expr) Expr {
+	if args := callOf(function.Key, e); args != nil {
+		return args[0]
+	}
+	if c, ok := e.(*Cast); ok && c.To == column.Float && c.X.Type() == column.Int {
+		return c.X
+	}
+	return e
+}
+
+// trend finds out how expressions change as the right row of an ASOF join gets nearer.
+type trend struct {
+	left, right Expr // the sides of the inequality
+	width       int  // of the left side
+	nearer      int  // 1 if right is greater for nearer rows, else -1
+}
+
+// follows reports whether e never falls if want is 1, never rises if it is -1, and stays if it is 0.
+func (t trend) follows(e Expr, want int) bool {
+	e = withoutKey(e)
+	if sideOf(e, t.width)&rightSide == 0 {
+		return true
+	}
+	if Equal(e, t.right) {
+		return want == t.nearer
+	}
+	switch e := e.(type) {
+	case *Cast:
+		return e.To == e.X.Type() && t.follows(e.X, want)
+	case *Call:
+		if e.Func.Name == "ABS" {
+			return want == -1 && t.isDistance(e.Args[0])
+		}
+		slopes := slopesOf(e)
+		for i, x := range e.Args {
+			if len(slopes) != len(e.Args) || !t.follows(x, want*slopes[i]) {
+				return false
+			}
+		}
+		return true
+	}
+	return false
+}
+
+// isDistance reports whether e is the difference between the sides of the inequality.
+func (t trend) isDistance(e Expr) bool {
+	c, ok := e.(*Call)
+	if !ok || c.Func.Name != "-" || len(c.Args) != 2 {
+		return false
+	}
+	x, y := withoutKey(c.Args[0]), withoutKey(c.Args[1])
+	return Equal(x, t.left) && Equal(y, t.right) || Equal(y, t.left) && Equal(x, t.right)
+}
+
+// slopesOf returns for each argument of c whether the result rises with it (1), falls (-1), or may
+// do either (0). It returns nil for the functions that it does not know.
+func slopesOf(c *Call) []int {
+	// A month after noon on January 30 is later than a month after the morning of January 31.
+	steady := func(unit Expr) bool {
+		u, ok := unit.(*Const)
+		return ok && slices.Contains([]string{"MICROSECOND", "MILLISECOND", "SECOND", "MINUTE", "HOUR", "DAY", "WEEK"},
+			strings.TrimSuffix(strings.ToUpper(u.Value.Str), "S"))
+	}
+	switch name, n := c.Func.Name, len(c.Args); {
+	case name == "+":
+		return []int{1, 1}
+	case n == 2 && (name == "-" || name == "DATEDIFF"):
+		return []int{1, -1}
+	case name == "DATEDIFF", name == "TIMESTAMPDIFF" && steady(c.Args[0]):
+		return []int{0, -1, 1}
+	case n == 3 && (name == "DATE_ADD" || name == "DATE_SUB") && (steady(c.Args[2]) || KindOf(c.Args[0]).Of == column.Date):
+		return []int{1, 0, 0}
+	case c.Args[0].Type() == column.String && (name == "UNIX_TIMESTAMP" || name == "EPOCH_MS"):
+		return []int{1}
+	}
+	return nil
+}
