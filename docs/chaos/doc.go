@@ -5,9 +5,10 @@
 //
 // The test builds eau2sh, starts five nodes, and runs statements on random ones of them. Meanwhile
 // nodes are killed, paused and started again, lose their connections to each other, run out of
-// disk, and find flipped bits in their files. The test knows the answer to each query: each
-// statement that adds rows adds a batch whose content follows from its number, and a small model of
-// each table lists the batches that it may have (see the type table). The test fails if
+// disk, and find flipped bits in their files, and a table is replaced while a node that is cut off
+// inserts into it. The test knows the answer to each query: each statement that adds rows adds a
+// batch whose content follows from its number, and a small model of each table lists the batches
+// that it may have (see the type table). The test fails if
 //
 //   - an answer is wrong, or an acknowledged change is lost;
 //   - a node takes longer than WITHIN (10s) for a statement, with or without success;

@@ -20,7 +20,7 @@ type fault struct {
 
 var faults = []fault{
 	{run: kill}, {run: kill}, {run: killSeveral}, {run: restart}, {run: pause}, {run: flipBits},
-	{fullDisk, true}, {cutHalves, true}, {cutOne, true}, {cutOneWay, true}, {flap, true},
+	{fullDisk, true}, {cutHalves, true}, {cutOne, true}, {cutOneWay, true}, {flap, true}, {replaceApart, true},
 }
 
 func kill(c *chaos) {
