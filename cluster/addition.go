@@ -50,7 +50,7 @@ func (n *Node) appending(ctx context.Context, name string) (*Writer, error) {
 		return nil, errors.New("it is a view, which has no rows of its own")
 	}
 	w := &Writer{node: n, name: name, entry: Entry{Of: t.stored.id}, fields: t.Fields(), kinds: t.Kinds()}
-	if home := homeOf(t.stored.id); slices.ContainsFunc(n.Members(), func(m Member) bool { return m.ID == home }) {
+	if home := homeOf(t.stored.id); n.isMember(home) {
 		w.home = home
 	}
 	if err := w.begin(ctx); err != nil {
@@ -64,7 +64,18 @@ func (n *Node) sweep() {
 	n.mu.Lock()
 	over := n.catalogue.over
 	n.catalogue.over = nil
+	var superseded []*stored
 	gone, kept := map[string]*stored{}, map[string]bool{}
+	for _, id := range n.catalogue.superseded { // its entry stays
+		if s := n.tables[id]; s != nil {
+			delete(n.tables, id)
+			if n.net != nil {
+				n.shelve(s, sweepTime, false)
+			} else {
+				superseded = append(superseded, s)
+			}
+		}
+	}
 	for _, additions := range []bool{false, true} { // they are kept with their table
 		for id := range over {
 			e := n.catalogue.entries.live[id]
@@ -86,6 +97,10 @@ func (n *Node) sweep() {
 		}
 	}
 	n.mu.Unlock()
+	for _, s := range superseded {
+		n.place.remove(s.id)
+		_ = s.release()
+	}
 	for id, s := range gone {
 		e, _ := n.entry(id)
 		stay := Entry{ID: id, Dropped: true}

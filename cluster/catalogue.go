@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"unicode/utf8"
 )
 
@@ -44,7 +45,9 @@ type Entry struct {
 	From uint64
 
 	Replaces string // id of the table that this one replaced under its name; or ""
-	View     string // the query of a view, which is a table without rows; or ""
+	// View is the query of a view, which is a table without rows. If it begins with a zero byte, it
+	// is no query, but says that a table is superseded or that the rows of a segment are recovered.
+	View string
 }
 
 // Limits of the fields of an entry. Check compares them.
@@ -113,10 +116,11 @@ func (e Entry) Check() error {
 // catalogue is what a node knows of tables. The names of tables depend on all entries together.
 // Entries of dropped tables stay if other nodes know of the table.
 type catalogue struct {
-	entries Entries
-	naming                  // of the present entries
-	over    map[string]bool // ids of entries that no longer count
-	clock   uint64          // the greatest counter of all stamps so far
+	entries    Entries
+	naming                     // of the present entries
+	superseded []string        // ids of the superseded tables
+	over       map[string]bool // ids of entries that no longer count
+	clock      uint64          // the greatest counter of all stamps so far
 }
 
 // naming says which name stands for which table. Its maps never change: after a change of the
@@ -125,6 +129,8 @@ type naming struct {
 	ids     map[string]string   // of live tables, by name
 	renamed map[string]string   // names that differ from the name in the entry, by id
 	grown   map[string][]string // ids of the additions of each table, in their order
+
+	recovered map[string][]string // see Moment.Recovered
 }
 
 // put merges entries.
@@ -163,10 +169,15 @@ func (c *catalogue) with(e Entry) (merged Entry, changed bool) {
 func (c *catalogue) resolve() {
 	c.naming = naming{ids: make(map[string]string, len(c.entries.live)), renamed: map[string]string{}, grown: map[string][]string{}}
 	c.resolveAdditions()
+	c.superseded = nil
 	var late []Entry
 	// Names from entries come first: an added @MAKER must not take the name of another table.
 	for _, e := range c.entries.live {
 		if e.Of != "" || c.over[e.ID] {
+			continue
+		}
+		if e.superseded() {
+			c.superseded = append(c.superseded, e.ID)
 			continue
 		}
 		if id, taken := c.ids[e.Name]; taken {
@@ -185,6 +196,15 @@ func (c *catalogue) resolve() {
 			name = base + "@" + e.ID // repeated until the name is free
 		}
 		c.ids[name], c.renamed[e.ID] = e.ID, name
+	}
+	for name := range c.ids {
+		if of, _, is := strings.Cut(name, recoveredSuffix); is {
+			if c.recovered == nil {
+				c.recovered = map[string][]string{}
+			}
+			c.recovered[of] = append(c.recovered[of], name)
+			slices.Sort(c.recovered[of])
+		}
 	}
 }
 

@@ -144,7 +144,7 @@ func (n *Node) awaits(s *stored) bool {
 
 // lostForGood reports whether a node has left for good, or has been away for lostTime.
 func (n *Node) lostForGood(id string) bool {
-	if slices.ContainsFunc(n.Members(), func(m Member) bool { return m.ID == id }) {
+	if n.isMember(id) {
 		return false
 	}
 	return !slices.ContainsFunc(n.Lost(), func(l Lost) bool { return l.ID == id })

@@ -72,7 +72,7 @@ func (r *repairer) renew(t *repairing) error {
 		}
 	}
 	e, known := r.node.entry(t.ID())
-	if !known || e.Dropped {
+	if !known || !e.hasValues() {
 		return ErrNoTable
 	}
 	if err := r.node.place.publish(e); err != nil { // it may be in one of the files

@@ -243,7 +243,7 @@ func (d *directory) clearOver() error {
 func (d *directory) clear(files []string) error {
 	live := map[string]bool{}
 	for _, e := range d.entries {
-		live[e.ID] = !e.Dropped
+		live[e.ID] = e.hasValues()
 	}
 	for _, f := range files {
 		kind, id := classify(f)

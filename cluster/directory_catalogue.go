@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 
 	"github.com/eau2db/eau2/cluster/vfs"
 	"github.com/eau2db/eau2/column"
@@ -52,6 +53,14 @@ const syncsAtOnce = 16
 
 // publishAll is publish for entries of other nodes. Many new files take little longer than one.
 func (d *directory) publishAll(entries []Entry) error {
+	ends := func(e Entry) bool { return !e.hasValues() }
+	if slices.ContainsFunc(entries, ends) && slices.ContainsFunc(entries, Entry.hasValues) {
+		// New tables come first, so that no crash leaves only the end of those that they replace.
+		if err := d.publishAll(slices.DeleteFunc(slices.Clone(entries), ends)); err != nil {
+			return err
+		}
+		entries = slices.DeleteFunc(slices.Clone(entries), Entry.hasValues)
+	}
 	if len(entries) < 3 {
 		for _, e := range entries {
 			if err := d.publish(e); err != nil {
@@ -64,7 +73,7 @@ func (d *directory) publishAll(entries []Entry) error {
 		return err
 	}
 	if live, dropped := split(entries); len(dropped) >= manyDropped {
-		if err := d.publishAll(live); err != nil { // first, so that no name is free meanwhile
+		if err := d.publishAll(live); err != nil {
 			return err
 		}
 		return d.bury(dropped)

@@ -115,12 +115,12 @@ func (n *Node) adopt(d *directory) (gone map[string]*stored) {
 	n.damaged, n.tables, n.catalogue = d.damaged, map[string]*stored{}, catalogue{}
 	n.catalogue.put(d.entries...)
 	for _, e := range d.entries {
-		if e.Dropped {
+		if !e.hasValues() {
 			continue
 		}
 		if n.tables[e.ID] = gone[e.ID]; gone[e.ID] == nil {
 			n.tables[e.ID] = newStored(e.ID, n, nil)
-			n.tables[e.ID].view = e.View
+			n.tables[e.ID].view = e.query()
 		}
 		delete(gone, e.ID)
 	}

@@ -161,6 +161,14 @@
 // without rows whose entry has the text of a query. Package engine runs the query in its place. A
 // [Moment] opens views and tables that belong together.
 //
+// In a cluster, a node that is out of reach may append to the old table before or after that. So
+// the old table is not dropped, but superseded: it loses its name and its values, and its entry
+// lists the segments that the replacement has seen, which no longer count. Other segments are late.
+// Their rows are copied to the table NAME@recovered, by the node that made them as soon as it hears
+// of the supersession, or else by any node at its next repair. The superseded table is dropped when
+// all nodes have said that they have no late segments, usually before Commit returns. To nodes of
+// earlier releases a superseded table is a view called NAME@replaced, whose segments they keep.
+//
 // Two nodes that do not see each other can give two tables the same name. The names of tables
 // follow from the set of entries alone. Among live entries with the same name, the one with the
 // smallest (Made, ID) keeps it. The others are called NAME@MAKER, or NAME@ID if that is taken. If

@@ -58,10 +58,11 @@ func (s *Entries) All() iter.Seq[Entry] {
 }
 
 // Over returns the ids of the entries that no longer count. Additions are over if their table was
-// dropped, or another addition has their rows; they may be removed from a set of entries, because
-// the reason stays, and if one of them comes again, it is over again. A table is over if another
-// one has replaced it. The entry of that table comes together with one that says that the old one
-// is dropped, but a node may die when it has stored only the first.
+// dropped, or another addition has their rows, or the table that replaced theirs has seen them;
+// they may be removed from a set of entries, because the reason stays, and if one of them comes
+// again, it is over again. A table is over if another one names it in Replaces. The entry of that
+// table comes together with one that says that the old one is dropped, but a node may die when it
+// has stored only the first.
 func (s *Entries) Over() map[string]bool {
 	over := map[string]bool{}
 	merged := map[string][]*Entry{} // by table
@@ -74,11 +75,20 @@ func (s *Entries) Over() map[string]bool {
 			over[e.Replaces] = true
 		}
 	}
+	supersessions := map[string]*supersession{} // by table
 	for id, e := range s.live {
 		if e.Of == "" {
 			continue
 		}
 		t, known := s.Get(e.Of)
+		if t.superseded() {
+			if supersessions[t.ID] == nil {
+				supersessions[t.ID] = t.supersession()
+			}
+			if supersessions[t.ID].saw(e) {
+				over[id] = true
+			}
+		}
 		// The entry of a table that no other node knows of is removed when the table is dropped.
 		if t.Dropped || over[e.Of] || !known && e.Named.Count == 0 || slices.ContainsFunc(merged[e.Of], func(m *Entry) bool { return m.covers(&e) }) {
 			over[id] = true
@@ -87,7 +97,8 @@ func (s *Entries) Over() map[string]bool {
 	return over
 }
 
-// split returns the entries of live tables, and those of dropped ones.
+// split returns the entries of live tables, and those of dropped ones. Superseded ones count as
+// live.
 func split(entries []Entry) (live, dropped []Entry) {
 	for _, e := range entries {
 		if e.Dropped {

@@ -21,6 +21,7 @@ const (
 	kindAwait  = "await"  // Call: the id of a table that is stored here without an entry; see Node.announces
 	kindKeep   = "keep"   // Call: the id of a table; see Node.keeps
 	kindInUse  = "in use" // Call: ids of tables, as in that of a version; see Node.inUse
+	kindLate   = "late"   // Call: the id of a superseded table; a lateReport
 	kindRoom   = "room"   // Call: nothing; an error if this node can store nothing more
 	kindHealth = "health" // Call: nothing; a report
 	kindClaim  = "claim"  // Fetch: a name that the other node gives to a table; see Node.lend
@@ -68,6 +69,8 @@ func (h *handler) Call(ctx context.Context, kind string, request []byte) ([]byte
 		return n.keeps(string(request))
 	case kindInUse:
 		return n.inUse(string(request)), nil
+	case kindLate:
+		return n.reportLate(ctx, string(request))
 	case kindHold:
 		return n.holds(ctx, request)
 	case kindList:

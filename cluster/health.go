@@ -57,7 +57,7 @@ func (n *Node) Health(ctx context.Context) (Health, error) {
 		h.Nodes[i] = NodeHealth{Member: m, Repair: reports[i].repair, Err: reports[i].err}
 	}
 	for _, e := range n.entries() {
-		if e.Dropped {
+		if !e.hasValues() {
 			continue
 		}
 		err := n.tableHealth(ctx, e, members, reports, &h)
@@ -138,7 +138,7 @@ func (n *Node) Lacks(ctx context.Context) (int, error) {
 	members := n.Members()
 	lacks := 0
 	for _, e := range n.entries() {
-		if e.Dropped {
+		if !e.hasValues() {
 			continue
 		}
 		t, err := n.TableOf(ctx, e.ID)
@@ -182,7 +182,7 @@ func (n *Node) askHealth(ctx context.Context, m Member) report {
 func (n *Node) report() report {
 	r := report{repair: n.Progress(), have: map[string]chunkBits{}}
 	for _, e := range n.entries() {
-		if e.Dropped {
+		if !e.hasValues() {
 			continue
 		}
 		if b, err := n.have(e.ID); err == nil { // without an answer the node has no chunk

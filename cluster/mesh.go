@@ -19,6 +19,7 @@ type Mesh struct {
 	mu      sync.Mutex
 	nodes   map[string]*meshNode
 	killed  []Lost
+	stopped []Member
 	changed chan struct{}
 }
 
@@ -103,6 +104,13 @@ func (n *meshNode) Lost() []Lost {
 	n.mesh.mu.Lock()
 	defer n.mesh.mu.Unlock()
 	return slices.Clone(n.mesh.killed)
+}
+
+// Stopped returns the nodes that were closed, but not for good.
+func (n *meshNode) Stopped() []Member {
+	n.mesh.mu.Lock()
+	defer n.mesh.mu.Unlock()
+	return slices.Clone(n.mesh.stopped)
 }
 
 func (n *meshNode) Changed() <-chan struct{} {
@@ -304,6 +312,9 @@ func (n *meshNode) Close() error {
 	n.mesh.mu.Lock()
 	if n.mesh.nodes[n.self.ID] == n {
 		delete(n.mesh.nodes, n.self.ID)
+		if !n.self.Departing {
+			n.mesh.stopped = append(n.mesh.stopped, n.self)
+		}
 		n.mesh.tell()
 	}
 	n.mesh.mu.Unlock()

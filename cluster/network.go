@@ -128,6 +128,27 @@ func (n *Node) Lost() []Lost {
 	return slices.DeleteFunc(n.net.Lost(), func(l Lost) bool { return time.Since(l.Since) > lostTime })
 }
 
+// absent returns the ids of the nodes that may come back: those that have died, however long ago,
+// and those that were stopped, if the Network has a method Stopped that lists them.
+func (n *Node) absent() (ids []string) {
+	if n.net == nil {
+		return nil
+	}
+	for _, l := range n.net.Lost() {
+		ids = append(ids, l.ID)
+	}
+	if net, ok := n.net.(interface{ Stopped() []Member }); ok {
+		for _, m := range net.Stopped() {
+			ids = append(ids, m.ID)
+		}
+	}
+	return slices.DeleteFunc(ids, n.isMember)
+}
+
+func (n *Node) isMember(id string) bool {
+	return slices.ContainsFunc(n.Members(), func(m Member) bool { return m.ID == id })
+}
+
 // Changed returns a channel that is closed at the next change of the members. Without a cluster it
 // is nil.
 func (n *Node) Changed() <-chan struct{} {

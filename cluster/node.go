@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 	"unicode/utf8"
@@ -46,6 +45,7 @@ type Node struct {
 	store    *store
 	net      Network // nil without a cluster
 	replicas int
+	tableID  func(context.Context) string // returns a new id; simulations derive them from their seed
 
 	remote     *remote // reads what other nodes have
 	memory     column.Budget
@@ -83,6 +83,7 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{tables: map[string]*stored{}, prepared: map[string]*prepared{}, replicas: max(o.Replicas, 1), naming: newTurn()}
+	n.tableID = func(context.Context) string { return newID() }
 	n.named = make(chan struct{})
 	n.making = map[string]bool{}
 	n.loads, n.loading = map[string]*incoming{}, make(chan struct{})
@@ -317,7 +318,7 @@ func (n *Node) create(ctx context.Context, e Entry, home string) (*Writer, error
 	if err == nil && e.Replaces == "" {
 		err = n.free(name)
 	}
-	if err == nil && home != "" && !slices.ContainsFunc(n.Members(), func(m Member) bool { return m.ID == home }) {
+	if err == nil && home != "" && !n.isMember(home) {
 		err = fmt.Errorf("%w: there is no node %s", ErrUnavailable, home)
 	}
 	if err != nil {
@@ -343,7 +344,7 @@ func (n *Node) publish(ctx context.Context, w *Writer, s *stored, copies int) (*
 		defer release()
 	}
 	if n.net != nil {
-		return n.announce(ctx, e, w.over, s, copies)
+		return n.announce(ctx, e, w, s, copies)
 	}
 	n.change.Lock()
 	defer n.change.Unlock()
@@ -356,14 +357,18 @@ func (n *Node) publish(ctx context.Context, w *Writer, s *stored, copies int) (*
 	if e.Of != "" && e.From == 0 {
 		e.Made = n.next()
 	}
-	if err := n.place.publish(e); err != nil {
+	entries := []Entry{e}
+	if old, _ := n.entry(e.Replaces); old.supersedable() { // the directory is that of a node of a cluster
+		entries = n.succession(ctx, e, w.over)
+	}
+	if err := n.place.publishAll(entries); err != nil {
 		return nil, err
 	}
 	t, err := s.hold(ctx, cmp.Or(e.Name, n.nameOf(e.Of)))
 	if err != nil {
 		return nil, err
 	}
-	n.take(e, s)
+	n.take(entries[0], s, entries[1:]...)
 	n.sweep()
 	n.store.wakeTable(s.id)
 	return t, nil
@@ -399,16 +404,12 @@ func (n *Node) allows(e *Entry, over *Replacement) error {
 	return nil
 }
 
-// take adds a table to the catalogue in memory.
-func (n *Node) take(e Entry, s *stored) {
+// take adds a table to the catalogue in memory, and merges other entries in the same step.
+func (n *Node) take(e Entry, s *stored, others ...Entry) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.put(e, s)
-}
-
-// put is take for callers that hold n.mu.
-func (n *Node) put(e Entry, s *stored) {
-	n.catalogue.set(e)
+	n.catalogue.entries.Delete(e.ID)
+	n.catalogue.put(append(others, e)...)
 	n.keepTable(e, s)
 	n.tell()
 }
@@ -416,8 +417,8 @@ func (n *Node) put(e Entry, s *stored) {
 // keepTable makes s the table of an entry. n.mu must be held.
 func (n *Node) keepTable(e Entry, s *stored) {
 	n.tables[e.ID] = s
-	if s.view != e.View { // it never changes once others see the table
-		s.view = e.View
+	if s.view != e.query() { // it never changes once others see the table
+		s.view = e.query()
 	}
 }
 
@@ -539,7 +540,7 @@ func (n *Node) entry(id string) (Entry, bool) {
 // isLive reports whether the catalogue has a table or segment.
 func (n *Node) isLive(id string) bool {
 	e, known := n.entry(id)
-	return known && !e.Dropped
+	return known && e.hasValues()
 }
 
 // checkName returns an error for names that the catalogue cannot store.

@@ -53,7 +53,7 @@ func (n *Node) made(e Entry) Entry {
 }
 
 // announce makes a new table or addition known to all live nodes. After an error no node has it.
-func (n *Node) announce(ctx context.Context, e Entry, over *Replacement, s *stored, copies int) (*Table, error) {
+func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copies int) (*Table, error) {
 	if e.Of == "" {
 		release, err := n.claim(ctx, e.Name)
 		if err != nil {
@@ -65,24 +65,25 @@ func (n *Node) announce(ctx context.Context, e Entry, over *Replacement, s *stor
 		return nil, err
 	}
 	defer n.naming.pass()
-	if err := n.allows(&e, over); err != nil {
+	if err := n.allows(&e, w.over); err != nil {
 		return nil, err
 	}
 	e = n.made(e)
+	final := e.From > 0 || e.Replaces != ""
 	s.acquire() // for the catalogue; the reference of the caller ends when the table is announced
 	if err := n.prepare(s, clearTime); err != nil {
 		return nil, also(err, s.release())
 	}
-	entries := []Entry{e}
-	if old, known := n.entry(e.Replaces); known {
-		entries = append(append(entries, n.settled(old)...), Entry{ID: e.Replaces, Dropped: true})
+	old, _ := n.entry(e.Replaces)
+	err := n.net.Announce(ctx, n.succession(ctx, e, w.over))
+	if old.supersedable() {
+		w.superseded = old.ID
 	}
-	err := n.net.Announce(ctx, entries)
 	if err == nil {
 		copies, err = n.confirm(ctx, s, copies)
 	}
 	var few error
-	if _, here := n.entry(e.ID); here && (e.From > 0 || e.Replaces != "") {
+	if _, here := n.entry(e.ID); here && final {
 		// The old entries are gone here, so the new one cannot be taken back. Other nodes have the
 		// old rows until they hear of it, and keep their parts of the new table.
 		few, err, ctx = err, nil, context.WithoutCancel(ctx)
@@ -105,6 +106,20 @@ func (n *Node) announce(ctx context.Context, e Entry, over *Replacement, s *stor
 	}
 	n.checkCopies(ctx, t.name, e.ID, copies, few)
 	return t, s.release()
+}
+
+// succession returns the entry of a new table or addition, and then those that end the table that
+// it replaces, if there is one.
+func (n *Node) succession(ctx context.Context, e Entry, over *Replacement) []Entry {
+	old, known := n.entry(e.Replaces)
+	if !known {
+		return []Entry{e}
+	}
+	end := Entry{ID: old.ID, Dropped: true}
+	if old.supersedable() {
+		e.Replaces, end = "", n.supersede(ctx, old, over)
+	}
+	return append(append([]Entry{e}, n.settled(old)...), end)
 }
 
 // undoTime limits how long a node tries to take back a failed change. Nodes that do not hear of it
@@ -182,6 +197,9 @@ func (n *Node) merge(entries []Entry) error {
 			n.store.wakeTable(e.ID)
 		}
 		n.repairer().tell()
+		if slices.ContainsFunc(live, Entry.superseded) {
+			n.repairer().tellSuperseded()
+		}
 	}
 	dropped = slices.DeleteFunc(dropped, func(e Entry) bool {
 		_, changed, _ := n.merged(e)
@@ -246,8 +264,10 @@ func (n *Node) takeDrops(entries []Entry) error {
 	n.tell() // their names may belong to other tables now
 	loads := make([]*prepared, len(entries))
 	for i, e := range entries {
-		loads[i] = n.prepared[e.ID]
-		delete(n.prepared, e.ID)
+		if p := n.prepared[e.ID]; p != nil && p.awaited { // else it is superseded, and queries may read it
+			loads[i] = p
+			delete(n.prepared, e.ID)
+		}
 		if s := n.tables[e.ID]; s != nil {
 			delete(n.tables, e.ID)
 			n.shelve(s, dropTime, false)

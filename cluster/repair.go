@@ -28,6 +28,8 @@ type repairer struct {
 	done  chan struct{}
 	news  chan struct{} // has room for one message: there is a new table
 
+	supersessions chan struct{} // the same for a table that is superseded
+
 	// Only one goroutine uses these:
 	members []Member        // for which right and valuesRight hold
 	right   map[string]bool // ids of tables that need no repair
@@ -60,16 +62,18 @@ type Repair struct {
 
 func (n *Node) startRepair(delay time.Duration) {
 	r := &repairer{node: n, delay: delay, done: make(chan struct{}), news: make(chan struct{}, 1), nothing: make(chan struct{})}
+	r.supersessions = make(chan struct{}, 1)
 	r.ctx, r.stop = context.WithCancel(context.Background())
 	n.mu.Lock()
 	n.repair = r
 	n.mu.Unlock()
 	go func() {
 		defer close(r.done)
-		var verifying sync.WaitGroup
-		verifying.Go(r.verify)
+		var background sync.WaitGroup
+		background.Go(r.verify)
+		background.Go(r.recoverOwn)
 		r.run()
-		verifying.Wait()
+		background.Wait()
 	}()
 }
 
@@ -87,11 +91,21 @@ func (r *repairer) close() {
 
 // tell wakes the repairer, because there is a new table.
 func (r *repairer) tell() {
-	if r == nil {
-		return
+	if r != nil {
+		wake(r.news)
 	}
+}
+
+// tellSuperseded wakes recoverOwn.
+func (r *repairer) tellSuperseded() {
+	if r != nil {
+		wake(r.supersessions)
+	}
+}
+
+func wake(waiting chan<- struct{}) {
 	select {
-	case r.news <- struct{}{}:
+	case waiting <- struct{}{}:
 	default:
 	}
 }
@@ -112,7 +126,11 @@ func (r *repairer) run() {
 		if errors.As(err, new(*task.Panic)) {
 			r.note(func(p *Repair) { p.Running, p.Failed = false, err.Error() })
 		}
-		if err == nil {
+		switch {
+		case err != nil:
+		case len(r.node.superseded()) > 0:
+			r.wait(changed, r.news, supersededTime)
+		default:
 			r.wait(changed, r.news, -1)
 		}
 	}
@@ -164,13 +182,14 @@ func (r *repairer) all() error {
 		r.right = map[string]bool{}
 	}
 	maps.DeleteFunc(r.right, func(id string, _ bool) bool { return !r.node.isLive(id) })
+	late := r.node.settleSuperseded(r.ctx)
 	tables, err := r.tables()
 	toCopy := 0
 	for _, t := range tables {
 		toCopy += len(t.lacks)
 	}
 	r.note(func(p *Repair) { p.Running, p.Copied, p.Bytes, p.ToCopy = len(tables) > 0, 0, 0, toCopy })
-	errs := []error{err, r.node.writeAllOwed(), r.values()}
+	errs := []error{late, err, r.node.writeAllOwed(), r.values()}
 	for _, t := range tables {
 		err := r.table(t)
 		if err == nil {
@@ -212,7 +231,7 @@ type repairing struct {
 func (r *repairer) tables() (tables []*repairing, err error) {
 	var errs []error
 	for _, e := range r.node.entries() {
-		if e.Dropped || r.right[e.ID] || r.ctx.Err() != nil {
+		if !e.hasValues() || r.right[e.ID] || r.ctx.Err() != nil {
 			continue
 		}
 		t, err := r.node.TableOf(r.ctx, e.ID)

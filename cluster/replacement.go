@@ -10,7 +10,8 @@ import (
 
 // Replacement puts a new table in the place of one from whose rows it may be made. Rows that others
 // append meanwhile are not lost: the caller adds those that Later returns, or begins again after
-// ErrReplaced.
+// ErrReplaced. Rows that nodes out of reach have accepted go to another table when these are back:
+// see [Moment.Recovered].
 //
 //	r, err := n.Replacing(ctx, "t")
 //	defer r.End()
@@ -33,6 +34,8 @@ const (
 	claimReplacing = "\xffreplacing " // by those who make a table from the one with the name
 	claimMerging   = "\xffmerging "   // of small additions
 	claimAppending = "\xffappending " // while an addition is published
+
+	claimRecovering = "\xffrecovering " // the late rows of a superseded table, whose id follows
 )
 
 // Replacing starts a Replacement. Only one at a time runs for a name, and the table's additions are

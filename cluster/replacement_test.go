@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"context"
 	"errors"
 	"sync"
 	"testing"
@@ -12,44 +13,69 @@ import (
 // begin again. during runs when the rows were read.
 func replaceByItself(t *testing.T, n *Node, during func()) (again bool) {
 	t.Helper()
-	r, err := n.Replacing(t.Context(), "t")
+	again, err := replaceByCopy(t.Context(), n, "t", during)
 	must(t, err)
+	return again
+}
+
+// replaceByCopy is replaceByItself for any table with one column.
+func replaceByCopy(ctx context.Context, n *Node, name string, during func()) (again bool, err error) {
+	r, err := n.Replacing(ctx, name)
+	if err != nil {
+		return false, err
+	}
 	defer r.End()
-	w, err := r.Create(t.Context())
-	must(t, err)
+	w, err := r.Create(ctx)
+	if err != nil {
+		return false, err
+	}
 	defer w.Abort()
-	old, err := n.Table(t.Context(), "t")
-	must(t, err)
+	old, err := n.Table(ctx, name)
+	if err != nil {
+		return false, err
+	}
+	defer old.Release()
 	r.Read(old)
 	next := 0
-	add := func(from *Table) {
+	add := func(from *Table) error {
 		for chunk := range from.Chunks() {
-			a, err := from.Column(t.Context(), chunk, 0)
-			must(t, err)
-			must(t, w.Write(t.Context(), next, []*column.Array{a}))
+			a, err := from.Column(ctx, chunk, 0)
+			if err == nil {
+				err = w.Write(ctx, next, []*column.Array{a})
+			}
+			if err != nil {
+				return err
+			}
 			next++
 		}
-		must(t, from.Release())
+		return nil
 	}
-	add(old)
+	if err := add(old); err != nil {
+		return false, err
+	}
 	during()
 	for _, hold := range []bool{false, true} {
 		if hold {
-			must(t, r.Hold(t.Context()))
+			if err := r.Hold(ctx); err != nil {
+				return false, err
+			}
 		}
-		more, err := r.Later(t.Context())
+		more, err := r.Later(ctx)
 		if errors.Is(err, ErrReplaced) {
-			return true
+			return true, nil
 		}
-		must(t, err)
 		if more != nil {
-			add(more)
+			err = also(add(more), more.Release())
+		}
+		if err != nil {
+			return false, err
 		}
 	}
-	made, err := w.Commit(t.Context(), intField, make([]*column.Dict, 1))
-	must(t, err)
-	must(t, made.Release())
-	return false
+	made, err := w.Commit(ctx, old.Fields(), make([]*column.Dict, 1))
+	if err != nil {
+		return false, err
+	}
+	return false, made.Release()
 }
 
 func appendInt(t *testing.T, n *Node, x int64) {

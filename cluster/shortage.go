@@ -87,7 +87,7 @@ func (n *Node) Short(ctx context.Context) (tables int, err error) {
 
 func (n *Node) isShort(ctx context.Context, id string) (bool, error) {
 	e, known := n.entry(id)
-	if !known || e.Dropped {
+	if !known || !e.hasValues() {
 		return false, nil
 	}
 	t, err := n.TableOf(ctx, id)

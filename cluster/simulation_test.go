@@ -4,7 +4,9 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"math/rand/v2"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -40,9 +42,11 @@ func TestSimulation(t *testing.T) {
 				s := &simulation{
 					world: newWorld(t, seed, nodes, replicas), size: nodes,
 					made: map[string]sample{}, dropping: map[string]bool{}, dropped: map[string]bool{}, put: map[Key]string{},
+					logged: map[string][]int64{},
 				}
 				t.Cleanup(s.calls.Wait)
 				must(t, sample{columns: 1}.load(s.running()[0].node, logName))
+				must(t, sample{columns: 1}.load(s.running()[0].node, replacedName))
 				for end := time.Now().Add(time.Duration(*simMinutes) * time.Minute); time.Now().Before(end); {
 					s.trouble()
 					s.settle()
@@ -54,6 +58,29 @@ func TestSimulation(t *testing.T) {
 	}
 }
 
+func TestTheSeedFixesIDsAndPlacement(t *testing.T) {
+	run := func(seed uint64) (placed string) {
+		synctest.Test(t, func(t *testing.T) {
+			s := &simulation{world: newWorld(t, seed, 3, 2), made: map[string]sample{}}
+			s.settled(time.Minute)
+			for _, m := range s.running() { // at the same time
+				s.call("load", m, func(ctx context.Context, n *Node) error {
+					_, err := sample{rows: 9, chunkRows: 1, columns: 1}.loadAs(ctx, n, m.name)
+					return err
+				})
+			}
+			s.calls.Wait()
+			for _, m := range s.running() {
+				placed += fmt.Sprintln(m.id, m.node.report().have)
+			}
+		})
+		return placed
+	}
+	if first, again, other := run(1), run(1), run(2); first != again || first == other {
+		t.Errorf("seed 1 gives\n%sand then\n%sand seed 2\n%s", first, again, other)
+	}
+}
+
 // simulation is a world in which things happen.
 type simulation struct {
 	*world
@@ -61,35 +88,53 @@ type simulation struct {
 	calls sync.WaitGroup
 
 	mu       sync.Mutex
-	made     map[string]sample // acknowledged, by id
-	dropping map[string]bool   // asked for, by id
-	dropped  map[string]bool   // acknowledged
-	put      map[Key]string    // acknowledged
-	logged   []int64           // rows of the table logName, acknowledged
+	made     map[string]sample  // acknowledged, by id
+	dropping map[string]bool    // asked for, by id
+	dropped  map[string]bool    // acknowledged
+	put      map[Key]string     // acknowledged
+	logged   map[string][]int64 // acknowledged rows, by the name of their table
 
 	operations      int
+	steps, begun    uint64 // calls of reseed, and of call since then
 	copied, removed int64
 	slowest         time.Duration
 }
 
 // trouble lets random things happen for a while.
 func (s *simulation) trouble() {
+	s.reseed()
 	for range 8 + s.random.IntN(16) {
-		time.Sleep(time.Duration(s.random.ExpFloat64() * float64(30*time.Second)))
 		s.operations++
+		s.reseed()
+		time.Sleep(time.Duration(s.random.ExpFloat64() * float64(30*time.Second)))
 		s.operate()
 	}
 }
 
-// logName is a table to which all nodes append, and which nobody drops.
-const logName = "log"
+// reseed gives the next step its own random numbers, whatever the steps before have used.
+func (s *simulation) reseed() {
+	s.steps, s.begun = s.steps+1, 0
+	s.random = rand.New(rand.NewPCG(s.seed, 1+s.steps))
+}
 
-// log appends a row that no other has.
-func (s *simulation) log(m *machine) {
+// All nodes append to these tables, and nobody drops them. The second is replaced by copies of
+// itself, too.
+const logName, replacedName = "log", "replaced"
+
+// replace puts a table with the same rows in the place of replacedName.
+func (s *simulation) replace(m *machine) {
+	s.call("replace", m, func(ctx context.Context, n *Node) error {
+		_, err := replaceByCopy(ctx, n, replacedName, func() {})
+		return err
+	})
+}
+
+// log appends rows that no others have.
+func (s *simulation) log(m *machine, name string) {
 	for k := range 1 + s.random.IntN(20) {
 		row := int64(s.operations*100 + k)
 		s.call("append", m, func(ctx context.Context, n *Node) error {
-			w, err := n.Append(ctx, logName)
+			w, err := n.Append(ctx, name)
 			if err != nil {
 				return err
 			}
@@ -102,31 +147,31 @@ func (s *simulation) log(m *machine) {
 			}
 			s.mu.Lock()
 			defer s.mu.Unlock()
-			s.logged = append(s.logged, row)
+			s.logged[name] = append(s.logged[name], row)
 			return t.Release()
 		})
 	}
 }
 
-// checkLog checks that no row was lost, and none is there twice.
+// checkLog checks that no row was lost, and none is in logName twice. The rows of replacedName may
+// be in the tables that were recovered, and in both copies if two nodes have replaced it apart.
 func (s *simulation) checkLog(n *Node) {
-	t, err := n.Table(context.Background(), logName)
-	must(s.t, err)
-	defer t.Release()
-	times := map[int64]int{}
-	for chunk := range t.Chunks() {
-		a, err := t.Column(context.Background(), chunk, 0)
-		must(s.t, err)
-		for i := range a.N {
-			row := a.Value(i).Int
-			if times[row]++; times[row] > 1 {
-				s.t.Errorf("row %d was appended %d times", row, times[row])
+	for name, logged := range s.logged {
+		times := map[int64]int{}
+		for _, table := range n.Tables() {
+			if !strings.HasPrefix(table, name) {
+				continue
+			}
+			for _, row := range intsOf(s.t, n, table) {
+				if times[row]++; times[row] > 1 && name == logName {
+					s.t.Errorf("row %d was appended %d times", row, times[row])
+				}
 			}
 		}
-	}
-	for _, row := range s.logged {
-		if times[row] == 0 {
-			s.t.Errorf("row %d was acknowledged and is lost", row)
+		for _, row := range logged {
+			if times[row] == 0 {
+				s.t.Errorf("row %d of %s was acknowledged and is lost", row, name)
+			}
 		}
 	}
 }
@@ -142,12 +187,17 @@ func (s *simulation) operate() {
 	}
 	m := s.pick(running)
 	switch k := s.random.IntN(100); {
-	case k < 25:
+	case k < 17:
 		s.load(m)
+	case k < 21:
+		s.log(m, replacedName)
+	case k < 25:
+		s.replace(m)
+		s.log(s.pick(running), replacedName)
 	case k < 32:
 		s.drop(m)
 	case k < 37:
-		s.log(m)
+		s.log(m, logName)
 	case k < 42:
 		s.putValue(m)
 	case k < 47:
@@ -196,9 +246,10 @@ func (s *simulation) restart() {
 
 // call runs f in the background, because it may take long.
 func (s *simulation) call(what string, m *machine, f func(ctx context.Context, n *Node) error) {
-	n := m.node
+	s.begun++
+	n, ids := m.node, s.idsOf(fmt.Sprint(s.steps, ".", s.begun))
 	s.calls.Go(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
+		ctx, cancel := context.WithTimeout(context.WithValue(context.Background(), idsKey{}, ids), 5*time.Minute)
 		defer cancel()
 		if err := f(ctx, n); err != nil && !expected(err) {
 			s.t.Errorf("%s at %s: %v", what, m.name, err)
@@ -248,7 +299,7 @@ func (s *simulation) drop(m *machine) {
 		return
 	}
 	name := names[s.random.IntN(len(names))]
-	if name == logName {
+	if name == logName || strings.HasPrefix(name, replacedName) {
 		return
 	}
 	s.call("drop "+name, m, func(ctx context.Context, n *Node) error {
@@ -321,6 +372,7 @@ func (s *simulation) read(m *machine) {
 // settle ends all trouble, and checks that everything is well and nothing was lost. Then surplus
 // nodes leave for good. Sometimes as many disks are lost or damaged as the replicas allow.
 func (s *simulation) settle() {
+	s.reseed()
 	s.network.Heal()
 	s.network.SetOptions(simulatedLAN)
 	for _, m := range s.stopped() {
@@ -381,7 +433,7 @@ func (s *simulation) lose(m *machine) {
 // damage flips a bit in each of the tables that a node has.
 func (s *simulation) damage(m *machine) {
 	for _, e := range m.node.entries() {
-		if e.Dropped {
+		if !e.hasValues() {
 			continue
 		}
 		t, err := m.node.TableOf(context.Background(), e.ID)

@@ -23,7 +23,7 @@ func (r *repairer) verify() {
 	for r.ctx.Err() == nil {
 		next := time.Now().Add(verifyPause)
 		for _, e := range r.node.entries() {
-			if !e.Dropped {
+			if e.hasValues() {
 				_ = task.Run(func() error { return r.verifyTable(e.ID) }) // else it is gone, or the repairer finds out
 			}
 		}

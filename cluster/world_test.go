@@ -2,6 +2,8 @@ package cluster
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/base32"
 	"errors"
 	"fmt"
 	"io"
@@ -9,7 +11,9 @@ import (
 	"math/rand/v2"
 	"net"
 	"os"
+	"path"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -41,6 +45,7 @@ var JoinPeers func(Peer) func(context.Context, Local) (Network, error)
 type world struct {
 	t        *testing.T
 	network  *simulate.Network
+	seed     uint64
 	random   *rand.Rand
 	replicas int
 	hosts    []*machine
@@ -56,6 +61,7 @@ type machine struct {
 	dead *atomic.Bool  // for the process that ran last
 	node *Node         // nil while down
 	id   string        // known after the first start
+	ids  func() string // of the node, and of what it makes by itself
 }
 
 const (
@@ -68,7 +74,7 @@ var simulatedLAN = simulate.Options{Latency: time.Millisecond}
 
 // newWorld starts nodes.
 func newWorld(t *testing.T, seed uint64, nodes, replicas int) *world {
-	w := &world{t: t, network: simulate.New(seed, simulatedLAN), random: rand.New(rand.NewPCG(seed, 1)), replicas: replicas}
+	w := &world{t: t, network: simulate.New(seed, simulatedLAN), seed: seed, random: rand.New(rand.NewPCG(seed, 1)), replicas: replicas}
 	t.Cleanup(w.close)
 	for range nodes {
 		must(t, w.add().start())
@@ -76,10 +82,28 @@ func newWorld(t *testing.T, seed uint64, nodes, replicas int) *world {
 	return w
 }
 
+// idsOf returns a source of ids that follow from the seed and the name of their maker. With the ids
+// of nodes and tables, the seed fixes where chunks are placed.
+func (w *world) idsOf(maker string) func() string {
+	var made atomic.Int64
+	return func() string {
+		sum := sha256.Sum256(fmt.Append(nil, w.seed, " ", maker, " ", made.Add(1)))
+		return strings.ToLower(base32.StdEncoding.EncodeToString(sum[:]))[:idLen]
+	}
+}
+
+// idsKey is the key of a context's source of ids. Each operation has its own, so that its ids do
+// not depend on those that run at the same time.
+type idsKey struct{}
+
 // add adds a machine that does not run.
 func (w *world) add() *machine {
 	i := len(w.hosts)
 	m := &machine{w: w, name: fmt.Sprint("n", i), ip: fmt.Sprintf("10.0.%d.%d", i/200, i%200+1), disk: vfstest.NewDisk()}
+	m.ids = w.idsOf(m.name)
+	must(w.t, errors.Join(m.disk.Mkdir(path.Dir(dataDir)), m.disk.Mkdir(dataDir), m.disk.SyncDir("/"), m.disk.SyncDir(path.Dir(dataDir))))
+	_, err := (&directory{fs: m.disk, path: dataDir}).replace(nodeFile, formatNode(identity{node: m.ids()}, directoryFormat))
+	must(w.t, err)
 	m.host = w.network.Host(m.ip)
 	w.network.Name(m.name, m.ip)
 	w.hosts = append(w.hosts, m)
@@ -132,6 +156,12 @@ func (m *machine) startWith(seeds ...string) error {
 	n, err := Open(ctx, Options{Dir: dataDir, FS: m.disk, Replicas: m.w.replicas})
 	if err != nil {
 		m.w.t.Fatalf("open %s: %v", m.name, err) // the directory must open after every crash
+	}
+	n.tableID = func(ctx context.Context) string {
+		if ids, ok := ctx.Value(idsKey{}).(func() string); ok {
+			return ids()
+		}
+		return m.ids()
 	}
 	err = m.join(ctx, n, seeds)
 	if err != nil {
@@ -228,6 +258,11 @@ func (w *world) atOne() error {
 			return fmt.Errorf("%s sees\n%s and %s\n%s of %d nodes", running[0].name, first, m.name, view, len(running))
 		}
 	}
+	for _, e := range running[0].node.superseded() {
+		if late := running[0].node.lateSegments(e.ID); len(late) > 0 {
+			return fmt.Errorf("%d segments are not recovered", len(late))
+		}
+	}
 	for _, m := range running { // each, because a call may still hang from the time of trouble
 		if err := m.healthy(); err != nil {
 			return err
@@ -262,7 +297,7 @@ func (m *machine) healthy() error {
 func (w *world) even() {
 	running := w.running()
 	for _, e := range running[0].node.entries() {
-		if e.Dropped {
+		if !e.hasValues() {
 			continue
 		}
 		chunks := 0
@@ -294,7 +329,7 @@ func (w *world) even() {
 // expected reports whether a node may return err while other nodes join and leave.
 func expected(err error) bool {
 	for _, e := range []error{
-		ErrUnavailable, ErrNoTable, ErrNoValue, ErrNoNode, ErrTableExists, ErrValueExists, ErrClosed, vfstest.ErrCrashed,
+		ErrUnavailable, ErrNoTable, ErrNoValue, ErrNoNode, ErrTableExists, ErrValueExists, ErrClosed, ErrReplaced, vfstest.ErrCrashed,
 		context.DeadlineExceeded, context.Canceled,
 	} {
 		if errors.Is(err, e) {

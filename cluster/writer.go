@@ -21,6 +21,7 @@ type Writer struct {
 	entry          Entry          // what the catalogue will say, apart from what publish adds
 	fields         []column.Field // that the rows must have; nil if any will do
 	over           *Replacement   // nil if it does not matter what the table replaces
+	superseded     string         // id of the table that Commit has superseded
 	sink           sink
 	nested         []bool                // see SetNested
 	declared       []collate.Declaration // see Declare
@@ -57,7 +58,7 @@ func (w *Writer) Of() string { return w.entry.Of }
 
 // begin starts an empty table with a new id.
 func (w *Writer) begin(ctx context.Context) error {
-	id := newID() + w.home
+	id := w.node.tableID(ctx) + w.home
 	var s sink
 	if w.node.net == nil {
 		s = w.node.place.begin(id, w.entry.Of != "")
@@ -210,6 +211,9 @@ func (w *Writer) Commit(ctx context.Context, fields []column.Field, dicts []*col
 	}
 	if appends {
 		w.node.tidy(w.entry.Of)
+	}
+	if w.superseded != "" {
+		w.node.dropSuperseded(ctx, w.superseded, func(string) bool { return true })
 	}
 	return t, nil
 }

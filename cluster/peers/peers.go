@@ -140,6 +140,18 @@ func (p *peers) Lost() (all []cluster.Lost) {
 	return all
 }
 
+// Stopped returns the nodes that have ended in good order, but not for good.
+func (p *peers) Stopped() (all []cluster.Member) {
+	if g := p.gossip.Load(); g != nil {
+		for _, m := range g.Members() {
+			if m.State == gossip.Left && !m.Departing {
+				all = append(all, memberOf(m))
+			}
+		}
+	}
+	return all
+}
+
 func (p *peers) Changed() <-chan struct{} {
 	if p.gossip.Load() == nil {
 		return nil // nothing changes before the node has joined

@@ -1,0 +1,246 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// Recovered returns the names of the tables with rows that were appended to the table of a name on
+// other nodes while it was replaced. These rows are not in the replacement.
+func (m Moment) Recovered(name string) []string { return m.recovered[name] }
+
+// superseded returns the entries of the superseded tables.
+func (n *Node) superseded() (entries []Entry) {
+	n.mu.RLock()
+	defer n.mu.RUnlock()
+	for _, id := range n.catalogue.superseded {
+		entries = append(entries, n.catalogue.entries.live[id])
+	}
+	return entries
+}
+
+// lateSegments returns the segments of a superseded table whose rows are in no other table yet.
+func (n *Node) lateSegments(of string) []Entry {
+	return slices.DeleteFunc(n.segmentEntries(of), func(e Entry) bool { return e.View == recoveredMark })
+}
+
+// awaitCommits waits for the commits that have begun. Later ones see the catalogue as it is now.
+func (n *Node) awaitCommits(ctx context.Context) error {
+	err := n.naming.take(ctx)
+	if err == nil {
+		n.naming.pass()
+	}
+	return err
+}
+
+// recoverOwn recovers the late segments of this node as soon as it hears that their table is
+// superseded. If that fails, or the node is gone, the next repair of any node does it.
+func (r *repairer) recoverOwn() {
+	for r.ctx.Err() == nil {
+		if r.node.awaitCommits(r.ctx) == nil {
+			_ = task.Run(func() error { return r.node.recoverLate(r.ctx, true) })
+		}
+		r.wait(nil, r.supersessions, -1)
+	}
+}
+
+// recoverLate copies the rows of late segments to tables that users see: of all, or only of those
+// that this node has made.
+func (n *Node) recoverLate(ctx context.Context, own bool) error {
+	var errs []error
+	for _, table := range n.superseded() {
+		for _, e := range n.lateSegments(table.ID) {
+			if !own || e.Made.Node == n.id {
+				errs = append(errs, failTable("recover rows of", table.Name, n.recoverSegment(ctx, table, e)))
+			}
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// recoverSegment copies the late rows of a segment, and then marks it. If the node ends in between,
+// they are copied again.
+func (n *Node) recoverSegment(ctx context.Context, table, e Entry) error {
+	release, err := n.claim(ctx, claimRecovering+table.ID)
+	if err != nil {
+		return err
+	}
+	defer release()
+	if now, _ := n.entry(e.ID); now != e { // another node was faster
+		return nil
+	}
+	t, err := n.TableOf(ctx, e.ID)
+	if err != nil {
+		return err
+	}
+	defer t.Release()
+	seen, err := seenRows(ctx, t, e, table.supersession())
+	if err == nil && seen < t.Rows() {
+		err = n.copyLate(ctx, t, seen, withSuffix(strings.TrimSuffix(table.Name, supersededSuffix), recoveredSuffix))
+	}
+	if err != nil {
+		return err
+	}
+	e.View = recoveredMark
+	return n.net.Announce(context.WithoutCancel(ctx), []Entry{e})
+}
+
+// seenRows returns how many of the first rows of a late segment the replacement has seen. There are
+// some if the segment was compacted from earlier ones.
+func seenRows(ctx context.Context, t *Table, e Entry, r *supersession) (rows int64, err error) {
+	for _, s := range r.seen[e.Made.Node] {
+		if !e.span().contains(s) {
+			continue
+		}
+		if s.rows == 0 || s.rows > t.Rows()-rows {
+			break
+		}
+		if hash, err := hashRows(ctx, t, rows, rows+s.rows); err != nil || hash != s.hash {
+			return rows, err
+		}
+		rows += s.rows
+	}
+	return rows, nil
+}
+
+// copyLate adds the rows of t after the first skip to the table with a name, and makes that if
+// there is none. If it has other columns, the name gets a number.
+func (n *Node) copyLate(ctx context.Context, t *Table, skip int64, name string) error {
+	w, err := n.Append(ctx, name)
+	for number := 2; err == nil && !slices.Equal(w.Fields(), t.Fields()); number++ {
+		if err = w.Abort(); err == nil {
+			name = fmt.Sprint(strings.TrimRight(name, "0123456789"), number)
+			w, err = n.Append(ctx, name)
+		}
+	}
+	if errors.Is(err, ErrNoTable) {
+		w, err = n.Create(ctx, name)
+	}
+	if err != nil {
+		return err
+	}
+	defer w.Abort()
+	dicts := make([]*column.Dict, len(t.Fields()))
+	for col := range dicts {
+		if skip == 0 { // else the dictionary has strings of the rows that are left out
+			if dicts[col], err = t.Dict(ctx, col); err != nil {
+				return err
+			}
+		}
+	}
+	kinds, whole := t.Kinds(), skip == 0
+	for chunk := range t.Chunks() {
+		arrays := make([]*column.Array, len(dicts))
+		first := int(min(skip, int64(t.ChunkRows(chunk))))
+		for col := range arrays {
+			if arrays[col], err = t.Column(ctx, chunk, col); err != nil {
+				return err
+			}
+			if a := arrays[col]; !whole {
+				b := column.NewBuilder(a.Type, nil).FindTimes(kinds.At(col).Of)
+				for row := first; row < a.N; row++ {
+					b.Append(a.Value(row))
+				}
+				arrays[col] = b.Finish()
+			}
+		}
+		if err := w.Write(ctx, chunk, arrays); err != nil {
+			return err
+		}
+		skip -= int64(first)
+	}
+	copied, err := w.Commit(ctx, t.Fields(), dicts)
+	if err != nil {
+		return err
+	}
+	return copied.Release()
+}
+
+// lateReport is a node's answer to kindLate.
+type lateReport struct {
+	Done  bool     // it has no late segments of the table, and will make none
+	Nodes []string // ids of all nodes that it knows, live or absent
+}
+
+func (n *Node) reportLate(ctx context.Context, id string) ([]byte, error) {
+	n.mu.RLock()
+	e, _ := n.catalogue.entries.Get(id)
+	done := !e.hasValues() && !n.owed[id]
+	n.mu.RUnlock()
+	if err := n.awaitCommits(ctx); err != nil {
+		return nil, err
+	}
+	r := lateReport{Done: done && (e.Dropped || len(n.lateSegments(id)) == 0), Nodes: n.absent()}
+	for _, m := range n.Members() {
+		r.Nodes = append(r.Nodes, m.ID)
+	}
+	return Encode(r), nil
+}
+
+// dropSuperseded drops a superseded table if no node has late segments of it, or can have some.
+// expected reports whether an absent node may have some. If it is not dropped, the next repair
+// tries again.
+func (n *Node) dropSuperseded(ctx context.Context, id string, expected func(node string) bool) {
+	if slices.ContainsFunc(n.absent(), expected) {
+		return
+	}
+	asking, cancel := context.WithTimeout(ctx, claimTime)
+	defer cancel()
+	members := n.Members()
+	unasked := func(node string) bool {
+		return expected(node) && !slices.ContainsFunc(members, func(m Member) bool { return m.ID == node })
+	}
+	done := make([]bool, len(members))
+	var all sync.WaitGroup
+	for i, m := range members {
+		all.Go(func() {
+			var r lateReport
+			b, err := n.call(asking, m, kindLate, []byte(id))
+			// A node of an earlier release cannot tell, but it has sent its entries when it joined.
+			done[i] = err != nil && strings.Contains(err.Error(), errKind(kindLate).Error()) ||
+				err == nil && Decode(b, &r) == nil && r.Done && !slices.ContainsFunc(r.Nodes, unasked)
+		})
+	}
+	all.Wait()
+	if len(done) > 0 && !slices.Contains(done, false) && len(n.lateSegments(id)) == 0 {
+		_ = n.net.Announce(ctx, []Entry{{ID: id, Dropped: true}})
+	}
+}
+
+// supersededTime is how often a node looks whether superseded tables can be dropped, if nothing
+// happens.
+const supersededTime = 10 * time.Minute
+
+// settleSuperseded recovers all late segments, and drops the superseded tables that are done with.
+//
+// A superseded table waits for absent nodes without end. But a lost machine must not make the
+// catalogue grow for ever: after lostTime a table no longer waits for a node that was absent before
+// the table was made.
+func (n *Node) settleSuperseded(ctx context.Context) error {
+	err := n.recoverLate(ctx, false)
+	tables := n.superseded()
+	absentSince := map[string]uint64{} // the counter of the first supersession without the node
+	for _, e := range tables {
+		for _, node := range e.supersession().absent {
+			if since, known := absentSince[node]; !known || e.Named.Count < since {
+				absentSince[node] = e.Named.Count
+			}
+		}
+	}
+	for _, e := range tables {
+		old := time.Since(e.supersession().at) > lostTime
+		n.dropSuperseded(ctx, e.ID, func(node string) bool {
+			since, known := absentSince[node]
+			return !old || !known || e.Made.Count < since
+		})
+	}
+	return err
+}

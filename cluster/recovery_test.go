@@ -1,0 +1,251 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/eau2db/eau2/column"
+)
+
+// intsOf returns the first column of a table.
+func intsOf(t testing.TB, n *Node, name string) (values []int64) {
+	t.Helper()
+	table, err := n.Table(context.Background(), name)
+	must(t, err)
+	defer table.Release()
+	for chunk := range table.Chunks() {
+		a, err := table.Column(context.Background(), chunk, 0)
+		must(t, err)
+		for i := range a.N {
+			values = append(values, a.Value(i).Int)
+		}
+	}
+	return values
+}
+
+// upTo returns the numbers from lo to before hi.
+func upTo(lo, hi int64) (numbers []int64) {
+	for x := lo; x < hi; x++ {
+		numbers = append(numbers, x)
+	}
+	return numbers
+}
+
+func appendInts(t *testing.T, n *Node, values []int64) {
+	for _, x := range values {
+		appendInt(t, n, x)
+		synctest.Wait() // for its compaction
+	}
+}
+
+// withEmptyTable runs f in simulated time with two nodes on disks that have the table t.
+func withEmptyTable(t *testing.T, f func(t *testing.T, m *mesh)) {
+	synctest.Test(t, func(t *testing.T) {
+		m := startMesh(t, 2, 2, true)
+		w, err := m.nodes[0].Create(t.Context(), "t")
+		must(t, err)
+		made, err := w.Commit(t.Context(), intField, make([]*column.Dict, 1))
+		must(t, err)
+		must(t, made.Release())
+		f(t, m)
+	})
+}
+
+// stop closes node i in good order.
+func (m *mesh) stop(i int) {
+	must(m.t, m.nodes[i].Close())
+	m.nodes[i] = nil
+}
+
+// wantRecovered checks the tables of all nodes, and that nothing is left of superseded ones after a
+// repair.
+func (m *mesh) wantRecovered(t *testing.T, inTable, recovered []int64) {
+	t.Helper()
+	synctest.Wait()
+	names := []string{"t", "t@recovered"}[:1+min(1, len(recovered))]
+	for range 2 {
+		for _, n := range m.alive() {
+			if !slices.Equal(n.Tables(), names) || !slices.Equal(n.Now().Recovered("t"), names[1:]) {
+				t.Fatalf("tables %v, recovered %v, want %v", n.Tables(), n.Now().Recovered("t"), names)
+			}
+			for i, want := range [][]int64{inTable, recovered}[:len(names)] {
+				if got := intsOf(t, n, names[i]); !slices.Equal(got, want) {
+					t.Errorf("%s has %v, want %v", names[i], got, want)
+				}
+			}
+		}
+		time.Sleep(3 * repairDelay)
+	}
+	for _, n := range m.alive() {
+		if len(n.superseded()) > 0 {
+			t.Errorf("still superseded: %+v", n.superseded())
+		}
+	}
+}
+
+func TestRowsThatAReplacementHasNotSeenAreRecovered(t *testing.T) {
+	for _, c := range []struct {
+		name                     string
+		seen, late, replacements int64
+		end                      func(m *mesh, i int)
+	}{
+		{"killed", 2, 1, 1, (*mesh).kill},
+		{"stopped", 2, 1, 1, (*mesh).stop},
+		{"nothing is late", 20, 0, 1, (*mesh).kill},
+		{"compacted with rows that were seen", 21, 40, 1, (*mesh).kill},
+		{"replaced again and again", 3, 20, 3, (*mesh).stop},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			withEmptyTable(t, func(t *testing.T, m *mesh) {
+				appendInts(t, m.nodes[1], upTo(0, c.seen))
+				c.end(m, 1)
+				for range c.replacements {
+					replaceByItself(t, m.nodes[0], func() {})
+				}
+				c.end(m, 0)
+				appendInts(t, m.start(1), upTo(c.seen, c.seen+c.late))
+				m.start(0)
+				m.wantRecovered(t, upTo(0, c.seen), upTo(c.seen, c.seen+c.late))
+			})
+		})
+	}
+}
+
+func TestNothingStaysOfAReplacedTableIfAllNodesAreThere(t *testing.T) {
+	withEmptyTable(t, func(t *testing.T, m *mesh) {
+		appendInts(t, m.nodes[1], upTo(0, 3))
+		replaceByItself(t, m.nodes[0], func() {})
+		for _, n := range m.nodes {
+			if live, _ := split(n.entries()); len(live) != 1 {
+				t.Errorf("entries %+v", live)
+			}
+		}
+	})
+}
+
+// The replacement has seen a segment, but not the one before it.
+func TestRowsBeforeThoseThatWereSeenAreRecovered(t *testing.T) {
+	withEmptyTable(t, func(t *testing.T, m *mesh) {
+		appendInts(t, m.nodes[1], upTo(0, 2))
+		m.kill(1)
+		n := m.nodes[0]
+		n.mu.Lock()
+		n.catalogue.remove(n.catalogue.pieces("t")[1])
+		n.mu.Unlock()
+		replaceByItself(t, n, func() {})
+		m.kill(0)
+		appendInts(t, m.start(1), upTo(2, 20))
+		m.start(0)
+		m.wantRecovered(t, upTo(1, 2), upTo(0, 20)) // rather one too many than one too few
+	})
+}
+
+func TestOthersRecoverTheRowsOfANodeThatIsGone(t *testing.T) {
+	withEmptyTable(t, func(t *testing.T, m *mesh) {
+		m.nodes, m.disks = append(m.nodes, nil), append(m.disks, nil)
+		m.kill(1)
+		replaceByItself(t, m.nodes[0], func() {})
+		m.kill(0)
+		m.start(1)
+		appendInts(t, m.start(2), upTo(0, 3))
+		m.kill(2)
+		n := m.start(0)
+		time.Sleep(2 * repairDelay)
+		if got := intsOf(t, n, "t@recovered"); !slices.Equal(got, upTo(0, 3)) {
+			t.Errorf("recovered %v", got)
+		}
+	})
+}
+
+func TestAReplacementWithoutTheClusterKeepsLateRows(t *testing.T) {
+	withEmptyTable(t, func(t *testing.T, m *mesh) {
+		appendInts(t, m.nodes[1], upTo(0, 2))
+		m.stop(0)
+		appendInts(t, m.nodes[1], upTo(2, 4))
+		alone, err := Open(t.Context(), Options{Dir: dataDir, FS: m.disks[0]})
+		must(t, err)
+		replaceByItself(t, alone, func() {})
+		if got := intsOf(t, alone, "t"); !slices.Equal(got, upTo(0, 2)) || len(alone.Tables()) != 1 {
+			t.Errorf("alone, t has %v beside %v", got, alone.Tables())
+		}
+		must(t, alone.Close())
+		m.start(0)
+		m.wantRecovered(t, upTo(0, 2), upTo(2, 4))
+	})
+}
+
+func TestSupersededTablesWaitForLongButDoNotPileUp(t *testing.T) {
+	withEmptyTable(t, func(t *testing.T, m *mesh) {
+		m.kill(1)
+		for range 5 {
+			replaceByItself(t, m.nodes[0], func() {})
+		}
+		time.Sleep(lostTime + 2*supersededTime)
+		if superseded := m.nodes[0].superseded(); len(superseded) != 2 {
+			t.Errorf("%d superseded tables, want the two that were made before the first supersession", len(superseded))
+		}
+		m.kill(0)
+		appendInts(t, m.start(1), upTo(0, 2))
+		m.start(0)
+		m.wantRecovered(t, nil, upTo(0, 2))
+	})
+}
+
+func TestLateRowsOfAllTypesAreCopiedBesideThoseWithOtherColumns(t *testing.T) {
+	inEveryPlace(t, func(t *testing.T, n *Node) {
+		s := sample{seed: 1, rows: 50, chunkRows: 7, columns: len(sampleFields)}
+		must(t, s.load(n, "late"))
+		must(t, sample{columns: 1}.load(n, "t@recovered"))
+		late, err := n.Table(t.Context(), "late")
+		must(t, err)
+		defer late.Release()
+		done := int64(0)
+		for _, skip := range []int64{10, 0} {
+			must(t, n.copyLate(t.Context(), late, skip, "t@recovered"))
+			copied, err := n.Table(t.Context(), "t@recovered2")
+			must(t, err)
+			want, errWant := hashRows(t.Context(), late, skip, 50)
+			got, errGot := hashRows(t.Context(), copied, done, copied.Rows())
+			other, _ := hashRows(t.Context(), late, skip+1, 50)
+			if done += 50 - skip; got != want || got == other || copied.Rows() != done {
+				t.Errorf("after %d rows: %d rows with the hash %x, want %d with %x", skip, copied.Rows(), got, done, want)
+			}
+			must(t, also(errWant, errGot, copied.Release()))
+		}
+	})
+}
+
+func TestASupersessionOfVeryManySegmentsFitsAnEntry(t *testing.T) {
+	r := &supersession{seen: map[string][]span{}}
+	for i := range uint64(100_000) {
+		node := fmt.Sprint("node", i%3)
+		r.seen[node] = append(r.seen[node], span{first: i, last: i})
+	}
+	e := Entry{ID: newID(), Name: "t", View: r.mark()}
+	must(t, e.Check())
+	if kept := e.supersession().seen["node0"]; len(kept) < 20_000 || !slices.Equal(kept, r.seen["node0"][:len(kept)]) {
+		t.Errorf("%d segments are left, or others", len(kept))
+	}
+}
+
+func FuzzSupersession(f *testing.F) {
+	r := &supersession{at: time.Unix(9, 0), absent: []string{"b"}, seen: map[string][]span{"b": {{1, 16, 16, 77}, {first: 20, last: 20}}}}
+	if got := (Entry{View: r.mark()}).supersession(); !reflect.DeepEqual(got, r) {
+		f.Errorf("%+v, want %+v", got, r)
+	}
+	f.Add(r.mark())
+	f.Fuzz(func(t *testing.T, mark string) {
+		r := Entry{View: mark}.supersession()
+		for node, spans := range r.seen {
+			r.saw(Entry{Made: Stamp{spans[0].last, node}})
+		}
+		if again := (Entry{View: r.mark()}).supersession(); !slices.Equal(again.absent, r.absent) {
+			t.Errorf("%v became %v", r.absent, again.absent)
+		}
+	})
+}
