@@ -24,10 +24,11 @@ func (c *Client) load(ctx context.Context, st *sql.Load, q query) (*statement.Re
 	at := func(err error) error { return sql.NewError(string(q.Text), st.Path.Pos, err.Error(), "", err) }
 	finding, forget := context.WithCancel(ctx)
 	defer forget()
-	if err := elsewhere.Find(finding, st.Path.Name); err != nil {
+	path, err := elsewhere.Find(finding, elsewhere.Parse(st.Path.Name))
+	if err != nil {
 		return nil, at(err)
 	}
-	f, err := sor.OpenRaw(st.Path.Name)
+	f, err := sor.OpenRaw(path)
 	if err != nil {
 		return nil, at(err)
 	}

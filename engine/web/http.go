@@ -1,19 +1,12 @@
 package web
 
 import (
-	"cmp"
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
-	"net"
 	"net/http"
-	"net/url"
-	"os"
-	"runtime"
-	"time"
+	"slices"
 
 	"github.com/eau2db/eau2/internal/elsewhere"
 )
@@ -22,177 +15,152 @@ func init() {
 	elsewhere.Stores["http"], elsewhere.Stores["https"], elsewhere.Stores["s3"] = site{}, site{}, buckets{}
 }
 
-const (
-	tries    = 5
-	silence  = 30 * time.Second // after which a connection counts as broken
-	mostCopy = 64 << 30         // bytes of a file whose server has no ranges
-)
-
-var errChanged = final{errors.New("the file has changed while it was read")}
-
-// final is an error that another try would not mend.
-type final struct{ error }
-
-func (f final) Unwrap() error { return f.error }
-
-// retry calls try until it succeeds or fails for good, with growing pauses.
-func retry(ctx context.Context, try func() error) error {
-	for n := 1; ; n++ {
-		err := try()
-		if request := (*url.Error)(nil); errors.As(err, &request) {
-			err = request.Err // without the address, which may have a secret
-		}
-		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) { // readers would take it for the end of the file
-			err = errors.New("the answer broke off")
-		}
-		if err == nil || n == tries || errors.As(err, new(final)) || errors.As(err, new(*tls.CertificateVerificationError)) {
-			return err
-		}
-		select {
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		case <-time.After(50 * time.Millisecond << n):
-		}
-	}
-}
-
-// byStatus marks the error of an answer as final, unless its status asks for another try.
-func byStatus(status int, err error) error {
-	switch {
-	case status == http.StatusNotFound:
-		return final{fmt.Errorf("%w (%v)", fs.ErrNotExist, err)}
-	case status == http.StatusPreconditionFailed:
-		return errChanged
-	case status == 0, status >= 500 && status != http.StatusNotImplemented, status == http.StatusTooManyRequests, status == http.StatusRequestTimeout:
-		return err
-	}
-	return final{err}
-}
-
-var transport = &http.Transport{
-	Proxy: http.ProxyFromEnvironment, DisableCompression: true, MaxIdleConnsPerHost: 64, IdleConnTimeout: silence / 2,
-	DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
-		c, err := (&net.Dialer{Timeout: silence / 3}).DialContext(ctx, network, address)
-		if err != nil {
-			return nil, err
-		}
-		return watched{c}, nil
-	},
-}
-
-// watched is a connection that fails if nothing moves in either direction.
-type watched struct{ net.Conn }
-
-func (c watched) Read(p []byte) (int, error) {
-	_ = c.SetDeadline(time.Now().Add(silence)) // Read reports a closed connection
-	return c.Conn.Read(p)
-}
-
-func (c watched) Write(p []byte) (int, error) {
-	_ = c.SetDeadline(time.Now().Add(silence))
-	return c.Conn.Write(p)
-}
-
 // site is the Store for web servers.
 type site struct{}
 
-// get asks for n bytes of a file, and passes an answer with content to read.
-func get(ctx context.Context, client *http.Client, address string, at, n int64, read func(*http.Response) error) error {
-	return retry(ctx, func() error {
-		request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
-		if err != nil {
-			return final{errors.New("the address is malformed")}
+const mostRedirects = 10
+
+var (
+	directClient = &http.Client{Transport: transport, CheckRedirect: func(*http.Request, []*http.Request) error {
+		return http.ErrUseLastResponse
+	}}
+	followingClient = &http.Client{Transport: transport, CheckRedirect: func(next *http.Request, via []*http.Request) error {
+		if next.Header.Del("Referer"); len(via) >= mostRedirects { // it would have the query
+			return final{fmt.Errorf("the server redirects more than %d times", mostRedirects)}
 		}
-		request.Header.Set("Range", fmt.Sprintf("bytes=%d-%d", at, at+n-1))
-		answer, err := client.Do(request)
+		return nil
+	}}
+)
+
+func newRequest(ctx context.Context, method string, address elsewhere.Address) (*http.Request, error) {
+	request, err := http.NewRequestWithContext(ctx, method, address.Reveal(), nil)
+	if err != nil {
+		return nil, final{errors.New("the address is malformed")}
+	}
+	return request, nil
+}
+
+// refusal returns the error for an answer. It has our words for the status: those of the server
+// could repeat the address.
+func refusal(answer *http.Response) error {
+	status := answer.StatusCode
+	return byStatus(status, answer.Header, fmt.Errorf("the server answers %d %s", status, http.StatusText(status)))
+}
+
+// List asks for the first bytes, because signed addresses allow no HEAD.
+func (site) List(ctx context.Context, address elsewhere.Address, direct bool) ([]elsewhere.Object, error) {
+	f, client := newFile(ctx, address.String()), followingClient
+	if direct {
+		client = directClient
+	}
+	f.get = func(ctx context.Context, s span, read func(http.Header, io.Reader) error) error {
+		return retry(ctx, func() error { return get(ctx, client, address, s, read) })
+	}
+	start, err := f.probe(ctx)
+	if err != nil {
+		return nil, err
+	}
+	o := f.object(address.Path())
+	o.Start = start
+	return []elsewhere.Object{o}, nil
+}
+
+// get sends one GET, and passes an answer with content to read. Only a partial one has a
+// Content-Range then.
+func get(ctx context.Context, client *http.Client, address elsewhere.Address, s span, read func(http.Header, io.Reader) error) error {
+	request, err := newRequest(ctx, http.MethodGet, address)
+	if err != nil {
+		return err
+	}
+	if request.Header.Set("Accept-Encoding", "identity"); s.n > 0 {
+		request.Header.Set("Range", fmt.Sprintf("bytes=%d-%d", s.at, s.at+s.n-1))
+	}
+	answer, err := client.Do(request)
+	if err != nil {
+		return err
+	}
+	defer answer.Body.Close()
+	switch got, _, ok := contentRange(answer.Header); answer.StatusCode {
+	case http.StatusPartialContent:
+		if !ok {
+			return errNoRange
+		}
+	case http.StatusOK, http.StatusNonAuthoritativeInfo:
+		if !ok || got.n != answer.ContentLength { // some servers send a range with 200
+			answer.Header.Del("Content-Range")
+		}
+	default:
+		return refusal(answer)
+	}
+	return read(answer.Header, answer.Body)
+}
+
+// probe finds the size and version of a file, and returns its first bytes. If the server has no
+// ranges, it makes a copy instead.
+func (f *file) probe(ctx context.Context) (start []byte, err error) {
+	whole := func(h http.Header, body io.Reader) (err error) {
+		var sum uint64
+		if f.copy, f.size, sum, err = f.spool(h, body); err == nil {
+			f.noRanges, f.version, f.seen[span{0, f.size}] = true, fmt.Sprint(sum), sum
+		}
+		return err
+	}
+	want := span{0, sniffBytes}
+	if elsewhere.IsColumnar(f.name) {
+		want.n = 1
+	}
+	err = f.get(ctx, want, func(h http.Header, body io.Reader) error {
+		got, size, partial := contentRange(h)
+		switch {
+		case !partial || got.n == size:
+			return whole(h, body)
+		case got != want:
+			return errNoRange
+		}
+		b := make([]byte, got.n)
+		if _, err := io.ReadFull(body, b); err != nil {
+			return err
+		}
+		encoded := func(encoding string) bool { return len(b) == 1 || isEncoded(f.name, encoding, b) }
+		if slices.ContainsFunc(encodings(h), encoded) || b[0] == '<' && len(b) == 1 {
+			return errNoRange
+		}
+		if isPage(h, b) {
+			return errPage
+		}
+		start, f.size, f.version, f.encoding = b, size, versionOf(h), h.Get("Content-Encoding")
+		f.saw(b, 0)
+		return nil
+	})
+	if refusesRange(err) {
+		err = f.get(ctx, span{}, whole)
+	}
+	return start, err
+}
+
+// HasFiles reports whether the server has something at the address of the folder, such as an index.
+func (site) HasFiles(ctx context.Context, folder elsewhere.Address) bool {
+	return retry(ctx, func() error {
+		return get(ctx, followingClient, folder.Join("/"), span{}, func(http.Header, io.Reader) error { return nil })
+	}) == nil
+}
+
+// Put follows no redirection, which could turn the PUT into a GET.
+func (site) Put(ctx context.Context, address elsewhere.Address, content *io.SectionReader) error {
+	return retry(ctx, func() error {
+		request, err := newRequest(ctx, http.MethodPut, address)
 		if err != nil {
 			return err
 		}
-		defer answer.Body.Close()
-		if answer.StatusCode >= 300 && answer.StatusCode != http.StatusRequestedRangeNotSatisfiable {
-			return byStatus(answer.StatusCode, fmt.Errorf("the server answers %s", answer.Status))
+		if request.ContentLength = content.Size(); content.Size() > 0 {
+			request.Body = io.NopCloser(io.NewSectionReader(content, 0, content.Size()))
 		}
-		return read(answer)
-	})
-}
-
-func versionOf(answer *http.Response) string {
-	return cmp.Or(answer.Header.Get("ETag"), answer.Header.Get("Last-Modified"))
-}
-
-// List asks for the first byte, because signed addresses allow no HEAD.
-func (site) List(ctx context.Context, address string, direct bool) ([]elsewhere.Object, error) {
-	client, o := &http.Client{Transport: transport}, elsewhere.Object{Address: address}
-	if direct {
-		client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-	}
-	o.Read = func(ctx context.Context, p []byte, at int64) error {
-		return get(ctx, client, address, at, int64(len(p)), func(answer *http.Response) error {
-			if versionOf(answer) != o.Version || answer.Header.Get("Content-Range") != fmt.Sprintf("bytes %d-%d/%d", at, at+int64(len(p))-1, o.Size) {
-				return errChanged
-			}
-			return fill(p, answer.Body)
-		})
-	}
-	err := get(ctx, client, address, 0, 1, func(answer *http.Response) error {
-		switch o.Version = versionOf(answer); answer.StatusCode {
-		case http.StatusRequestedRangeNotSatisfiable: // it is empty
-			return nil
-		case http.StatusPartialContent:
-			if _, err := fmt.Sscanf(answer.Header.Get("Content-Range"), "bytes 0-0/%d", &o.Size); err != nil || o.Size < 1 {
-				return final{errors.New("the server does not tell the size of the file")}
-			}
-			return fill(make([]byte, 1), answer.Body) // so that the connection can be used again
-		}
-		return download(&o, answer.Body)
-	})
-	return []elsewhere.Object{o}, err
-}
-
-func fill(p []byte, body io.Reader) error {
-	_, err := io.ReadFull(body, p)
-	return err
-}
-
-// download makes o a temporary copy of body. The garbage collector closes it.
-func download(o *elsewhere.Object, body io.Reader) error {
-	f, err := os.CreateTemp("", "eau2-*")
-	if err != nil {
-		return final{err}
-	}
-	copied := &struct{ *os.File }{f}
-	if os.Remove(f.Name()) != nil { // some systems cannot remove an open file
-		runtime.AddCleanup(copied, func(f *os.File) { _, _ = f.Close(), os.Remove(f.Name()) }, f)
-	}
-	if o.Size, err = io.Copy(f, io.LimitReader(body, mostCopy)); o.Size == mostCopy {
-		err = final{fmt.Errorf("the server has no ranges, and the file has more than %d GiB", mostCopy>>30)}
-	}
-	if err != nil {
-		return errors.Join(err, f.Close())
-	}
-	o.Read = func(_ context.Context, p []byte, at int64) error {
-		_, err := copied.ReadAt(p, at)
-		return err
-	}
-	return nil
-}
-
-func (site) Put(ctx context.Context, address string, content *io.SectionReader) error {
-	client := &http.Client{Transport: transport, CheckRedirect: func(*http.Request, []*http.Request) error {
-		return http.ErrUseLastResponse // it could turn the PUT into a GET
-	}}
-	return retry(ctx, func() error {
-		request, err := http.NewRequestWithContext(ctx, http.MethodPut, address, io.NewSectionReader(content, 0, content.Size()))
-		if err != nil {
-			return final{errors.New("the address is malformed")}
-		}
-		request.ContentLength = content.Size()
-		answer, err := client.Do(request)
+		answer, err := directClient.Do(request)
 		if err != nil {
 			return err
 		}
 		if answer.Body.Close(); answer.StatusCode >= 300 {
-			return byStatus(answer.StatusCode, fmt.Errorf("the server answers %s", answer.Status))
+			return refusal(answer)
 		}
 		return nil
 	})

@@ -1,22 +1,21 @@
 package web
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"maps"
 	"net/http"
-	"net/url"
-	"os"
 	"path"
+	"slices"
 	"strings"
-	"time"
 
 	"github.com/minio/minio-go/v7"
-	"github.com/minio/minio-go/v7/pkg/credentials"
 
 	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/fileset"
 )
 
 // buckets is the Store for S3, and for the servers with its protocol.
@@ -25,106 +24,125 @@ type buckets struct{}
 // mostFiles is the largest number of files for one address.
 const mostFiles = 100_000
 
-// connect returns a client with the settings of the environment, and the parts of an address.
-func connect(address string) (c *minio.Core, bucket, key string, err error) {
-	bucket, key, _ = strings.Cut(strings.TrimPrefix(address, "s3://"), "/")
-	endpoint, err := url.Parse(cmp.Or(os.Getenv("AWS_ENDPOINT_URL_S3"), os.Getenv("AWS_ENDPOINT_URL"), "https://s3.amazonaws.com"))
-	if err != nil || endpoint.Host == "" {
-		return nil, "", "", errors.New("AWS_ENDPOINT_URL must be an address such as http://localhost:9000")
-	}
-	providers := []credentials.Provider{&credentials.EnvAWS{}, &credentials.FileAWSCredentials{}}
-	if !strings.EqualFold(os.Getenv("AWS_EC2_METADATA_DISABLED"), "true") {
-		providers = append(providers, &credentials.IAM{Client: &http.Client{Timeout: time.Second}})
-	}
-	// A chain that finds nothing would search again for each request.
-	creds := credentials.NewChainCredentials(providers)
-	if v, err := creds.GetWithContext(nil); err != nil || v.AccessKeyID == "" {
-		creds = credentials.NewStatic("", "", "", credentials.SignatureAnonymous)
-	}
-	c, err = minio.NewCore(endpoint.Host, &minio.Options{Creds: creds, Secure: endpoint.Scheme != "http", Transport: transport, MaxRetries: 1,
-		Region: cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"))})
-	return c, bucket, key, err
-}
-
-// call is retry for the errors of the library.
-func call(ctx context.Context, try func() error) error {
-	return retry(ctx, func() error {
-		err := try()
-		status := minio.ToErrorResponse(err).StatusCode
-		if status == http.StatusForbidden {
-			err = fmt.Errorf("%w (the credentials come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE)", err)
-		}
-		return byStatus(status, err)
-	})
-}
-
-func (buckets) List(ctx context.Context, address string, _ bool) (objects []elsewhere.Object, err error) {
-	c, bucket, key, err := connect(address)
+func (buckets) List(ctx context.Context, address elsewhere.Address, _ bool) ([]elsewhere.Object, error) {
+	b, key, err := connect(ctx, address)
 	if err != nil {
 		return nil, err
 	}
-	if key == "" || strings.HasSuffix(key, "/") {
-		key += "**/[^._]*"
+	if key == "" || strings.HasSuffix(key, "/") && !strings.ContainsAny(key, fileset.Wildcards) {
+		return b.list(ctx, key, key)
 	}
-	err = call(ctx, func() error {
-		wild := strings.IndexAny(key, "*?[")
-		if objects = nil; wild < 0 {
-			info, err := c.StatObject(ctx, bucket, key, minio.StatObjectOptions{})
-			objects = append(objects, objectOf(c, bucket, info))
-			return err
-		}
-		for info := range c.ListObjectsIter(ctx, bucket, minio.ListObjectsOptions{Prefix: key[:wild], Recursive: true}) {
-			switch {
-			case info.Err != nil:
-				return info.Err
-			case len(objects) == mostFiles:
-				return final{fmt.Errorf("it stands for more than %d files", mostFiles)}
-			case !strings.HasSuffix(info.Key, "/") && matches(key, info.Key):
-				objects = append(objects, objectOf(c, bucket, info))
+	if strings.ContainsAny(key, fileset.Wildcards) {
+		objects, err := b.list(ctx, key[:strings.IndexAny(key, fileset.Wildcards+`\`)], key)
+		if statusOf(err) == http.StatusForbidden || errors.Is(err, errTooMany) { // it may be a key
+			if itself, err := b.stat(ctx, key); err == nil {
+				return itself, nil
 			}
 		}
-		return ctx.Err()
+		return objects, err
+	}
+	objects, err := b.stat(ctx, key)
+	if statusOf(err) == http.StatusNotFound { // it may be a folder
+		if objects, err := b.list(ctx, key+"/", key); len(objects) > 0 || errors.Is(err, errNoData) || errors.Is(err, errTooMany) {
+			return objects, err
+		}
+	}
+	return objects, err
+}
+
+func (b *bucket) stat(ctx context.Context, key string) (objects []elsewhere.Object, err error) {
+	err = b.call(ctx, func(ctx context.Context, c *minio.Core) error {
+		info, err := c.StatObject(ctx, b.name, key, minio.StatObjectOptions{})
+		objects = []elsewhere.Object{b.object(ctx, key, info.Size, info.ETag)}
+		return err
 	})
 	return objects, err
 }
 
-// matches reports whether a key fits a pattern, in which one **/ stands for any folders.
-func matches(pattern, key string) bool {
-	if folders := strings.Count(key, "/") - strings.Count(pattern, "/") + 1; folders >= 0 {
-		pattern = strings.Replace(pattern, "**/", strings.Repeat("*/", folders), 1)
+var (
+	errTooMany = final{fmt.Errorf("it stands for more than %d files", mostFiles)}
+	errNoData  = fmt.Errorf("it is a folder without files of data (a pattern with /** takes all files below it): %w", fs.ErrNotExist)
+)
+
+// list returns the files that a key, folder or pattern stands for. All of them begin with prefix.
+func (b *bucket) list(ctx context.Context, prefix, name string) (objects []elsewhere.Object, err error) {
+	found, others := map[string]elsewhere.Object{}, false
+	err = b.call(ctx, func(ctx context.Context, c *minio.Core) error {
+		clear(found)
+		for info := range c.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: prefix, Recursive: true}) {
+			switch {
+			case info.Err != nil:
+				return info.Err
+			case fileset.Files(fileset.Keys{info.Key}, name) == nil:
+				others = true
+			case len(found) == mostFiles:
+				return errTooMany
+			default:
+				found[info.Key] = b.object(ctx, info.Key, info.Size, info.ETag)
+			}
+		}
+		return ctx.Err()
+	})
+	if err != nil {
+		return nil, err
 	}
-	ok, _ := path.Match(pattern, key) // a malformed pattern matches nothing
-	return ok
+	for _, key := range fileset.Files(fileset.Keys(slices.Sorted(maps.Keys(found))), name) {
+		objects = append(objects, found[key])
+	}
+	if objects == nil && others && !strings.ContainsAny(name, fileset.Wildcards) {
+		return nil, errNoData
+	}
+	return objects, nil
 }
 
-func objectOf(c *minio.Core, bucket string, info minio.ObjectInfo) elsewhere.Object {
-	key, version := info.Key, info.ETag
-	return elsewhere.Object{Address: "s3://" + bucket + "/" + key, Size: info.Size, Version: version, Read: func(ctx context.Context, p []byte, at int64) error {
-		return call(ctx, func() error {
+func (b *bucket) object(ctx context.Context, key string, size int64, etag string) elsewhere.Object {
+	f := newFile(ctx, key)
+	f.size, f.version = size, etag
+	f.get = func(ctx context.Context, s span, read func(http.Header, io.Reader) error) error {
+		return b.call(ctx, func(ctx context.Context, c *minio.Core) error {
 			var o minio.GetObjectOptions
-			if err := o.SetRange(at, at+int64(len(p))-1); err != nil {
-				return err
+			if o.Set("Accept-Encoding", "identity"); s.n > 0 {
+				o.Set("Range", fmt.Sprintf("bytes=%d-%d", s.at, s.at+s.n-1))
 			}
-			body, now, _, err := c.GetObject(ctx, bucket, key, o)
+			body, info, h, err := c.GetObject(ctx, b.name, key, o)
 			if err != nil {
 				return err
 			}
 			defer body.Close()
-			if now.ETag != version || now.Size != int64(len(p)) {
-				return errChanged
+			// The size and the ETag of a listing are those of the stored bytes, without quotes.
+			h.Del("Content-Encoding")
+			h.Del("Last-Modified")
+			h.Set("ETag", info.ETag)
+			if h.Get("Content-Range") == "" && info.Size > 0 {
+				h.Set("Content-Range", fmt.Sprintf("bytes 0-%d/%d", info.Size-1, info.Size))
 			}
-			return fill(p, body)
+			return read(h, body)
 		})
-	}}
+	}
+	return f.object("s3://" + b.name + "/" + key)
 }
 
-func (buckets) Put(ctx context.Context, address string, content *io.SectionReader) error {
-	c, bucket, key, err := connect(address)
+// HasFiles overlooks markers such as _SUCCESS.
+func (buckets) HasFiles(ctx context.Context, folder elsewhere.Address) (has bool) {
+	b, prefix, err := connect(ctx, folder.Join("/"))
+	return err == nil && b.call(ctx, func(ctx context.Context, c *minio.Core) error {
+		for info := range c.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: prefix, Recursive: true}) {
+			_, name := path.Split(info.Key)
+			if has = name != "" && name[0] != '.' && name[0] != '_'; has || info.Err != nil {
+				return info.Err
+			}
+		}
+		return nil
+	}) == nil && has
+}
+
+func (buckets) Put(ctx context.Context, address elsewhere.Address, content *io.SectionReader) error {
+	b, key, err := connect(ctx, address)
 	if err != nil {
 		return err
 	}
-	return call(ctx, func() error {
-		_, err := c.Client.PutObject(ctx, bucket, key, io.NewSectionReader(content, 0, content.Size()), content.Size(), minio.PutObjectOptions{})
+	return b.call(ctx, func(ctx context.Context, c *minio.Core) error {
+		_, err := c.Client.PutObject(ctx, b.name, key, io.NewSectionReader(content, 0, content.Size()), content.Size(), minio.PutObjectOptions{})
 		return err
 	})
 }

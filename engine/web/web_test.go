@@ -111,6 +111,7 @@ func TestServersWithTrouble(t *testing.T) {
 	s, e, requests := serve(t), OpenEngine(t, engine.Options{}), atomic.Int64{}
 	ask := asker(t, e, s.url)
 	ask("COPY "+rows+" TO '@/a.csv'", "written")
+	ask("COPY (SELECT i, k, UPPER(s) AS s FROM "+rows+") TO '@/other.csv'", "written") // of the same size
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	s.trouble.Store(func(w http.ResponseWriter, r *http.Request) bool {
@@ -122,15 +123,17 @@ func TestServersWithTrouble(t *testing.T) {
 			panic(http.ErrAbortHandler)
 		case kind == "whole":
 			r.Header.Del("Range")
-		case kind == "changing" && n > 2:
+		case kind == "mirrors" && n > 2:
 			r.Header.Set("Version", fmt.Sprint(n))
+		case kind == "changing" && n > 2:
+			r.URL.Path = "/other.csv"
 		case kind == "silent" && n > 1:
 			cancel()
 			<-r.Context().Done()
 		}
 		return false
 	})
-	for kind, want := range map[string]string{"busy": sum, "broken": sum, "whole": sum, "changing": "has changed", "gone": "broke off"} {
+	for kind, want := range map[string]string{"busy": sum, "broken": sum, "whole": sum, "mirrors": sum, "changing": "has changed", "gone": "broke off"} {
 		requests.Store(0)
 		ask("SELECT SUM(k) FROM '@/a.csv?"+kind+"'", want)
 	}

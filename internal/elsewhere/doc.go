@@ -3,7 +3,8 @@
 // It knows no protocol. A package such as engine/web registers a [Store] for each scheme, so only
 // programs that import it link its libraries.
 //
-// A statement calls [Find] once for an address. Until its context ends, [Found] returns the files
+// An [Address] may have secrets, and cannot print them. A statement calls [Find] once for it, and
+// gets a path without secrets. Until its context ends, [Found] returns the files of this path
 // without asking a server, so code that knows only paths treats them as local ones. Reads end when
-// all statements that have found a file have ended.
+// all statements that have found a file have ended. [Redact] hides the secrets in any text.
 package elsewhere

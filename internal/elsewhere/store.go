@@ -1,7 +1,6 @@
 package elsewhere
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -9,7 +8,6 @@ import (
 	"io"
 	"io/fs"
 	"maps"
-	"net/url"
 	"slices"
 	"strings"
 	"sync"
@@ -19,40 +17,34 @@ import (
 type Store interface {
 	// List returns the files that an address stands for, in order. If direct is set, no server may
 	// send this or later requests to another address.
-	List(ctx context.Context, address string, direct bool) ([]Object, error)
+	List(ctx context.Context, address Address, direct bool) ([]Object, error)
+	// HasFiles reports whether there are files of any kind below a folder.
+	HasFiles(ctx context.Context, folder Address) bool
 	// Put replaces a file in one step.
-	Put(ctx context.Context, address string, content *io.SectionReader) error
+	Put(ctx context.Context, address Address, content *io.SectionReader) error
 }
 
 // Object is one version of a file.
 type Object struct {
-	Address string
+	Address string // without secrets: see [Address.Path]
 	Size    int64
 	Version string // "" if changes cannot be seen
-	// Read fills p from an offset. It fails if the file has another version by now.
+	Start   []byte // its first bytes, if List has got them
+	// Read fills p from an offset. It fails if the bytes are not of the same content as earlier ones.
 	Read func(ctx context.Context, p []byte, offset int64) error
+	// Release frees what Read has on disk. Read still works afterwards.
+	Release func()
+
+	cache *cache
+	key   string // in a cache
 }
 
 // Stores has the Store for each scheme. It must be changed only while the program starts.
 var Stores = map[string]Store{}
 
-// Is reports whether a path is an address.
-func Is(path string) bool {
-	scheme, _, ok := strings.Cut(path, "://")
-	return ok && len(scheme) > 1 && strings.Trim(scheme, "abcdefghijklmnopqrstuvwxyz0123456789") == ""
-}
-
-// Name returns a path without the query of an address, which hides its ending and may be a secret.
-func Name(path string) string {
-	if strings.HasPrefix(path, "http") && Is(path) {
-		path, _, _ = strings.Cut(path, "?")
-	}
-	return path
-}
-
 // StoreOf returns the Store for an address.
-func StoreOf(address string) (Store, error) {
-	scheme, _, _ := strings.Cut(address, "://")
+func StoreOf(address Address) (Store, error) {
+	scheme, _, _ := strings.Cut(address.String(), "://")
 	switch s := Stores[scheme]; {
 	case s != nil:
 		return s, nil
@@ -62,7 +54,8 @@ func StoreOf(address string) (Store, error) {
 	return nil, fmt.Errorf("the kinds of addresses are %s, not %s", strings.Join(slices.Sorted(maps.Keys(Stores)), ", "), scheme)
 }
 
-func list(ctx context.Context, address string, direct bool) (objects []Object, err error) {
+// list returns the files of an address, with a cache that lasts until ctx ends.
+func list(ctx context.Context, address Address, direct bool) (objects []Object, err error) {
 	s, err := StoreOf(address)
 	if err == nil {
 		objects, err = s.List(ctx, address, direct)
@@ -71,17 +64,33 @@ func list(ctx context.Context, address string, direct bool) (objects []Object, e
 		err = fs.ErrNotExist
 	}
 	if err != nil {
-		return nil, fmt.Errorf("open %s: %w", Name(address), err)
+		return nil, fmt.Errorf("open %s: %w", address, err)
+	}
+	c := cacheOf(ctx)
+	for i := range objects {
+		o := &objects[i]
+		if o.Version == "" {
+			o.Version = rand.Text() // so that no later statement uses what was read
+		}
+		o.key = o.Address + "\n" + o.Version
+		c.put(o.key, 0, o.Start)
+		o.cache, o.Start = c, nil
 	}
 	return objects, nil
 }
 
-// finding is what running statements know about an address.
+// finding is what running statements know about a path.
 type finding struct {
+	users  []*user         // in the order in which they came; the last has the current objects
+	ctx    context.Context // ends with the last user
+	cancel context.CancelFunc
+}
+
+// user is a statement that has found a path. It may see the objects of all later users, so these
+// are released only after it has ended.
+type user struct {
 	objects []Object
-	users   int
-	ctx     context.Context // ends with the last user
-	cancel  context.CancelFunc
+	ended   bool
 }
 
 var (
@@ -89,61 +98,88 @@ var (
 	found = map[string]*finding{}
 )
 
-// Find looks up the files of an address, for Found. ctx must end. For a path it does nothing.
-func Find(ctx context.Context, address string) error {
-	if !Is(address) {
-		return nil
+// Find looks up the files of an address, and returns the path under which Found has them. ctx must
+// end. A local path is returned as it is.
+func Find(ctx context.Context, address Address) (path string, err error) {
+	if path = address.Path(); !Is(path) {
+		return path, nil
 	}
 	objects, err := list(ctx, address, false)
+	if err != nil {
+		return "", err
+	}
 	for i, o := range objects {
-		if o.Version == "" {
-			objects[i].Version = rand.Text() // so that no cache has it
-		}
 		note(ctx, o.Address, objects[i:i+1])
 	}
-	if err == nil {
-		note(ctx, address, objects)
+	if objects[0].Address != path {
+		note(ctx, path, objects)
 	}
-	return err
+	return path, nil
 }
 
-func note(ctx context.Context, address string, objects []Object) {
+func note(ctx context.Context, path string, objects []Object) {
 	mu.Lock()
 	defer mu.Unlock()
-	f := found[address]
+	f, u := found[path], &user{objects: objects}
 	if f == nil {
 		f = &finding{}
 		f.ctx, f.cancel = context.WithCancel(context.Background())
-		found[address] = f
+		found[path] = f
 	}
-	f.objects, f.users = objects, f.users+1
+	f.users = append(f.users, u)
 	context.AfterFunc(ctx, func() {
-		mu.Lock()
-		defer mu.Unlock()
-		if f.users--; f.users == 0 {
-			f.cancel()
-			delete(found, address)
+		for _, gone := range f.leave(path, u) {
+			if o := gone.objects[0]; o.Address == path {
+				o.Release()
+			}
 		}
 	})
 }
 
-func lookUp(address string) finding {
+// leave ends a user, and returns the users whose objects no statement can see any more.
+func (f *finding) leave(path string, u *user) (gone []*user) {
 	mu.Lock()
 	defer mu.Unlock()
-	return *cmp.Or(found[address], &finding{})
+	for u.ended = true; len(f.users) > 0 && f.users[0].ended; f.users = f.users[1:] {
+		gone = append(gone, f.users[0])
+	}
+	if len(f.users) == 0 {
+		f.cancel()
+		delete(found, path)
+	}
+	return gone
 }
 
-// Found returns the files that a running statement has found for an address, or nil.
-func Found(address string) []Object { return lookUp(address).objects }
+// lookUp returns the files of a path and the context for reading them, or nil.
+func lookUp(path string) ([]Object, context.Context) {
+	mu.Lock()
+	defer mu.Unlock()
+	if f := found[path]; f != nil {
+		return f.users[len(f.users)-1].objects, f.ctx
+	}
+	return nil, nil
+}
+
+// Found returns the files that a running statement has found for a path, or nil.
+func Found(path string) []Object {
+	objects, _ := lookUp(path)
+	return objects
+}
 
 // Open returns the content of a file that was found. Later statements that find it may read it,
 // too.
 func (o Object) Open() *io.SectionReader {
-	return newReader(o, func() context.Context { return lookUp(o.Address).ctx })
+	return newReader(o, func() (context.Context, *cache) {
+		now, ctx := lookUp(o.Address)
+		if now != nil && o.cache.isClosed() {
+			return ctx, now[0].cache
+		}
+		return ctx, o.cache
+	})
 }
 
 // OpenDirect returns the content of one file until ctx ends, and follows no redirection.
-func OpenDirect(ctx context.Context, address string) (*io.SectionReader, error) {
+func OpenDirect(ctx context.Context, address Address) (*io.SectionReader, error) {
 	objects, err := list(ctx, address, true)
 	if err != nil {
 		return nil, err
@@ -151,12 +187,7 @@ func OpenDirect(ctx context.Context, address string) (*io.SectionReader, error) 
 	if len(objects) > 1 {
 		return nil, fmt.Errorf("open %s: it stands for %d files, and a node reads one at a time", address, len(objects))
 	}
-	return newReader(objects[0], func() context.Context { return ctx }), nil
-}
-
-// Below reports whether an address lies below another one, however a server reads its dots.
-func Below(top, address string) bool {
-	rest, ok := strings.CutPrefix(Name(address), strings.TrimSuffix(top, "/")+"/")
-	rest, err := url.PathUnescape(rest)
-	return ok && err == nil && Is(top) && !strings.Contains(rest, "..") && !strings.ContainsAny(rest, `\%`)
+	o := objects[0]
+	context.AfterFunc(ctx, o.Release)
+	return newReader(o, func() (context.Context, *cache) { return ctx, o.cache }), nil
 }

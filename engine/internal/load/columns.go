@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/internal/elsewhere"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -51,9 +52,9 @@ func OpenColumns(ctx context.Context, path string, memory *exec.Memory) (*Column
 	if err != nil {
 		return nil, err
 	}
-	f := &ColumnFile{name: path, in: in, memory: memory}
+	f := &ColumnFile{name: elsewhere.Name(path), in: in, memory: memory}
 	if f.Reader, _, err = format.Open(ctx, in, "", PartitionsOf(path), ""); err != nil {
-		return nil, errors.Join(fmt.Errorf("read %s: %w", path, err), in.Close())
+		return nil, errors.Join(fmt.Errorf("read %s: %w", f.name, err), in.Close())
 	}
 	for c := range f.Chunks() {
 		f.rows += int64(f.ChunkRows(c))

@@ -42,18 +42,28 @@ func NewFolders(paths []string) (Folders, error) {
 	return f, nil
 }
 
+// String lists the folders, without the secrets of addresses.
+func (f Folders) String() string {
+	names := make([]string, len(f))
+	for i, folder := range f {
+		names[i] = elsewhere.Parse(folder).Redacted()
+	}
+	return strings.Join(names, ", ")
+}
+
 var errNoFolders = config.With(errors.New("this node reads none of its files for clients and other nodes"), "Files")
 
 // Open opens a file below one of the Folders. It looks for a relative path in each folder in turn.
 // It refuses every path that leads out of the folder, also through a link, and even if somebody
 // changes the path meanwhile: the system resolves it, beginning at the folder.
-func (f Folders) Open(ctx context.Context, path string) (*sor.Input, error) {
+func (f Folders) Open(ctx context.Context, address elsewhere.Address) (*sor.Input, error) {
+	path := address.String()
 	if len(f) == 0 {
 		return nil, errNoFolders
 	}
 	for _, folder := range f {
-		if elsewhere.Below(folder, path) {
-			return openAddress(ctx, path)
+		if address.Below(elsewhere.Parse(folder)) {
+			return openAddress(ctx, address)
 		}
 		name, ok := below(folder, path)
 		if !ok {
@@ -75,11 +85,11 @@ func (f Folders) Open(ctx context.Context, path string) (*sor.Input, error) {
 func (f Folders) refuse(path string) error {
 	for _, folder := range f {
 		if _, ok := below(folder, path); ok {
-			return fmt.Errorf("open %s: there is no such file below %s: %w", path, strings.Join(f, ", "), fs.ErrNotExist)
+			return fmt.Errorf("open %s: there is no such file below %s: %w", path, f, fs.ErrNotExist)
 		}
 	}
 	return config.With(fmt.Errorf("open %s: it is not below a folder from which this node reads files: %s",
-		path, strings.Join(f, ", ")), "Files")
+		path, f), "Files")
 }
 
 // below returns a path relative to a folder, or false if the path is not below it. It does not look
@@ -121,12 +131,12 @@ func reason(err error) error {
 	return err
 }
 
-func openAddress(ctx context.Context, address string) (*sor.Input, error) {
+func openAddress(ctx context.Context, address elsewhere.Address) (*sor.Input, error) {
 	content, err := elsewhere.OpenDirect(ctx, address)
 	if err != nil {
 		return nil, err
 	}
-	name := elsewhere.Name(address)
+	name := elsewhere.Name(address.Path())
 	if format.CompressionOf(name) != "" {
 		return sor.FromReader(name, content), nil
 	}

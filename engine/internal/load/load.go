@@ -51,18 +51,21 @@ type Options struct {
 
 // Input is a file that LOAD reads.
 type Input struct {
-	Name string // for messages
-	Path string // under which other nodes find the file; "" means the absolute path of Name
-	Size int64  // in bytes, if Open does not tell; or 0
+	Name string             // for messages
+	Path *elsewhere.Address // under which other nodes find the file; nil means the absolute path of Name
+	Size int64              // in bytes, if Open does not tell; or 0
 	Open func() (*sor.Input, error)
 	// Partitions are the columns that come from the folders of the files, or nil.
 	Partitions *format.Partitions
 }
 
 // File returns a file of this computer, or one at an address, as an Input.
-func File(ctx context.Context, path string) (Input, error) {
-	err := elsewhere.Find(ctx, path)
-	return Input{Name: elsewhere.Name(path), Partitions: PartitionsOf(path), Open: func() (*sor.Input, error) { return sor.Open(path) }}, err
+func File(ctx context.Context, written string) (Input, error) {
+	path, err := elsewhere.Find(ctx, elsewhere.Parse(written))
+	if err != nil {
+		return Input{}, err
+	}
+	return Input{Name: elsewhere.Name(path), Partitions: PartitionsOf(path), Open: func() (*sor.Input, error) { return sor.Open(path) }}, nil
 }
 
 // PartitionsOf returns the columns that folders give to the files of a pattern or a folder, or nil.

@@ -137,11 +137,11 @@ func (l *rangeLoad) prepare(ctx context.Context, from Input, print sor.Fingerpri
 	if l.o.Schema, err = l.in.Schema(ctx, o); err != nil {
 		return err
 	}
-	path := from.Path
-	if path == "" {
-		if path, err = filepath.Abs(from.Name); err != nil {
-			return err
-		}
+	var path string
+	if from.Path != nil {
+		path = from.Path.Reveal()
+	} else if path, err = filepath.Abs(from.Name); err != nil {
+		return err
 	}
 	share, err := l.w.Share(ctx)
 	if err != nil {

@@ -52,7 +52,7 @@ func (p *parser) copy() (Statement, error) {
 		st.Format = format.OfFile(".csv")
 	}
 	if st.Format == nil {
-		return nil, p.errorf(at, "the endings are "+format.Endings()+"; (FORMAT csv) writes CSV to any file", "%q does not have the ending of a known format", st.Path.Name)
+		return nil, p.errorf(at, "the endings are "+format.Endings()+"; (FORMAT csv) writes CSV to any file", "%q does not have the ending of a known format", address.Parse(st.Path.Name))
 	}
 	if st.Times && st.Format.Open == nil {
 		return nil, p.errorf(at, "", "%s has only texts for times: parquet and arrow have types", st.Format.Name)

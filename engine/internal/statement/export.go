@@ -7,9 +7,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
-	"path/filepath"
-	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
@@ -18,12 +15,13 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/destination"
 	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/tempfile"
 )
 
 // Export writes the rows, which are those of a COPY, to its file. It returns the Result of the
 // COPY. If it fails, a file stays as it was before.
 func (r *Result) Export(ctx context.Context, st *sql.Copy) (*Result, error) {
-	path := st.Path.Name
+	path := elsewhere.Parse(st.Path.Name).String()
 	rows, err := r.export(ctx, st)
 	if r.err != nil {
 		return nil, r.err
@@ -40,14 +38,14 @@ func (r *Result) Export(ctx context.Context, st *sql.Copy) (*Result, error) {
 }
 
 func (r *Result) export(ctx context.Context, st *sql.Copy) (rows int64, err error) {
-	if elsewhere.Is(st.Path.Name) {
-		return r.upload(ctx, *st)
-	}
 	o := st.Options
 	o.Nested, o.Times = r.AllNested(), r.TypedTimes(st.Times)
+	if elsewhere.Is(st.Path.Name) {
+		return r.upload(ctx, st, o)
+	}
 	if st.PartitionBy != nil {
 		return rows, newDirectory(st.Path.Name, 0o777, func(temp string) error {
-			rows, err = (&partitions{Result: r, copy: st, options: o, dir: temp}).write()
+			rows, err = (&partitions{Result: r, copy: st, options: o, create: createIn(temp)}).write()
 			return err
 		})
 	}
@@ -71,37 +69,61 @@ func write(f io.Writer, columns []column.Field, in *format.Format, o format.Opti
 	return rows, b.Flush()
 }
 
-// upload is export for an address. It writes temporary files first, so that a query that fails
+// upload is export for an address. It writes a temporary file first, so that a query that fails
 // changes nothing, and a request can be tried again.
-func (r *Result) upload(ctx context.Context, st sql.Copy) (rows int64, err error) {
-	address := strings.TrimSuffix(st.Path.Name, "/")
+func (r *Result) upload(ctx context.Context, st *sql.Copy, o format.Options) (rows int64, err error) {
+	address := elsewhere.Parse(st.Path.Name)
 	store, err := elsewhere.StoreOf(address)
 	if err != nil {
 		return 0, err
 	}
+	if st.PartitionBy != nil && store.HasFiles(ctx, address) {
+		return 0, errors.New("it has files already")
+	}
+	temp, err := tempfile.SpaceOf(ctx, "").CreateTemp()
+	if errors.As(err, new(*fs.PathError)) { // Export would drop the path, as if the address were meant
+		return 0, fmt.Errorf("make a temporary file: %v", err)
+	} else if err != nil {
+		return 0, err
+	}
+	defer temp.Close()
+	files := &staged{File: temp, starts: map[string]int64{}}
 	if st.PartitionBy != nil {
-		if old, err := store.List(ctx, address+"/", false); err == nil && len(old) > 0 {
-			return 0, errors.New("it has files already")
-		}
+		rows, err = (&partitions{Result: r, copy: st, options: o, create: files.create}).write()
+	} else {
+		files.names = []string{""}
+		rows, err = write(temp, r.Columns, st.Format, o, func() (*vector.Batch, error) { return r.Next(), r.err })
 	}
-	dir, err := os.MkdirTemp("", "eau2-*")
-	if err != nil {
-		return 0, err
+	for i := 0; i < len(files.names) && err == nil; i++ {
+		err = store.Put(ctx, address.Join(files.names[i]), files.content(i))
 	}
-	defer os.RemoveAll(dir)
-	st.Path.Name = filepath.Join(dir, "copy")
-	if rows, err = r.export(ctx, &st); err != nil || r.err != nil {
-		return 0, err
+	return rows, err
+}
+
+// staged has the files of an upload, one after the other in a temporary file.
+type staged struct {
+	*tempfile.File
+	names  []string
+	starts map[string]int64
+}
+
+// create is a createFile.
+func (s *staged) create(name string) (io.WriteCloser, error) {
+	if _, ok := s.starts[name]; ok {
+		return nil, fs.ErrExist
 	}
-	return rows, filepath.Walk(st.Path.Name, func(path string, info fs.FileInfo, err error) error {
-		if err != nil || info.IsDir() {
-			return err
-		}
-		f, err := os.Open(path)
-		if err != nil {
-			return err
-		}
-		defer f.Close()
-		return store.Put(ctx, address+filepath.ToSlash(strings.TrimPrefix(path, st.Path.Name)), io.NewSectionReader(f, 0, info.Size()))
-	})
+	s.names, s.starts[name] = append(s.names, name), s.Size()
+	return s, nil
+}
+
+// Close ends the current file, and leaves the temporary file open.
+func (*staged) Close() error { return nil }
+
+// content returns the bytes of file i.
+func (s *staged) content(i int) *io.SectionReader {
+	start, end := s.starts[s.names[i]], s.Size()
+	if i+1 < len(s.names) {
+		end = s.starts[s.names[i+1]]
+	}
+	return io.NewSectionReader(s, start, end-start)
 }

@@ -70,6 +70,9 @@ func (f fileSet) options() string {
 	return fmt.Sprintf("%+v", *f.how)
 }
 
+// name returns the path for messages.
+func (f fileSet) name() string { return elsewhere.Name(f.path) }
+
 func (f fileSet) open() (*sor.Input, error) {
 	if f.some == nil {
 		return sor.Open(f.path)
@@ -78,7 +81,7 @@ func (f fileSet) open() (*sor.Input, error) {
 }
 
 func (f fileSet) input() load.Input {
-	return load.Input{Name: f.path, Partitions: f.partitions, Open: f.open}
+	return load.Input{Name: f.name(), Partitions: f.partitions, Open: f.open}
 }
 
 // survey stands for the files of partitioned folders while a query is bound that may need only some

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/spool"
+	"github.com/eau2db/eau2/internal/elsewhere"
 	"github.com/eau2db/eau2/internal/tempfile"
 	"github.com/eau2db/eau2/sor"
 )
@@ -90,8 +91,8 @@ func (c *Core) fileTable(ctx context.Context, set fileSet) (*cluster.Table, []st
 	f.reads++
 	f.how = set.options()
 	name := fmt.Sprintf("%s#%d", key, f.reads)
-	if set.some != nil { // the key is long
-		name = c.files.unique(path)
+	if set.some != nil || elsewhere.Is(path) { // the key is long
+		name = c.files.unique(set.name())
 	}
 	if err := c.readFile(ctx, k, name, set); err != nil {
 		if once {
@@ -127,7 +128,7 @@ func (c *Core) readFile(ctx context.Context, k *keptTable, name string, set file
 	}
 	if errors.Is(err, tempfile.ErrFull) {
 		why := fmt.Sprintf("%v of %d MB", tempfile.ErrFull, c.temp.Limit>>20)
-		return &exec.ErrMemory{What: set.path, Limit: c.Memory.Limit(), Disk: why}
+		return &exec.ErrMemory{What: set.name(), Limit: c.Memory.Limit(), Disk: why}
 	}
 	return err
 }
@@ -135,7 +136,7 @@ func (c *Core) readFile(ctx context.Context, k *keptTable, name string, set file
 func (c *Core) readFileTo(ctx context.Context, n *cluster.Node, k *keptTable, name string, set fileSet) error {
 	t, report, err := c.readOnce(ctx, n, name, set.input(), set.how)
 	if err == nil {
-		k.table, k.warnings = t, load.Warnings(set.path, report)
+		k.table, k.warnings = t, load.Warnings(set.name(), report)
 	}
 	return err
 }
@@ -319,7 +320,8 @@ func (c *ClientFiles) nodeInput(ctx context.Context, path string) (load.Input, e
 	if path == "-" {
 		return load.Input{}, errors.New("- is standard input, and a node has none: name a file")
 	}
-	return load.Input{Name: path, Path: path, Open: func() (*sor.Input, error) { return c.Node.Open(ctx, path) }}, nil
+	address := elsewhere.Parse(path)
+	return load.Input{Name: address.String(), Path: &address, Open: func() (*sor.Input, error) { return c.Node.Open(ctx, address) }}, nil
 }
 
 // Keeps reports whether the engine still has the table made from a file, for the next statement.

@@ -12,7 +12,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
-	"github.com/eau2db/eau2/internal/elsewhere"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -81,7 +80,7 @@ func (s *statement) estimating(look func() error) (estimated bool, err error) {
 	}
 	for _, f := range s.tables.firsts {
 		s.warnings = append(s.warnings, fmt.Sprintf("%s: the columns are estimated from its first %s; SUMMARIZE reads all",
-			elsewhere.Name(f.path), plan.Plural(f.Rows(), "row")))
+			f.name(), plan.Plural(f.Rows(), "row")))
 	}
 	return len(s.tables.firsts) > 0, err
 }
@@ -178,7 +177,7 @@ func (c *Core) head(ctx context.Context, f fileSet, size int) (*cluster.Table, e
 	if err != nil {
 		return nil, err
 	}
-	name := c.files.unique("the first rows of " + f.path)
+	name := c.files.unique("the first rows of " + f.name())
 	from := f.input()
 	from.Open = func() (*sor.Input, error) { return head, nil }
 	t, _, err := c.readOnce(ctx, node, name, from, f.how)

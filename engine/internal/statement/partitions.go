@@ -3,6 +3,7 @@ package statement
 import (
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -73,7 +74,7 @@ type partitions struct {
 	*Result
 	copy    *sql.Copy
 	options format.Options
-	dir     string
+	create  createFile
 	rest    *vector.Batch // of the last batch: it begins another partition
 }
 
@@ -89,18 +90,22 @@ func (p *partitions) write() (rows int64, err error) {
 
 // writeOne writes the partition of the first row of rest.
 func (p *partitions) writeOne() (rows int64, err error) {
-	by, dir := len(p.copy.PartitionBy), p.dir
+	by, dir := len(p.copy.PartitionBy), ""
 	values := make([]column.Value, by)
 	for i := range values {
 		values[i] = p.rest.Col(i).Value(0)
-		dir = filepath.Join(dir, folder(p.Columns[i].Name, values[i]))
+		dir += "/" + folder(p.Columns[i].Name, values[i])
 	}
 	o := p.options
 	o.Times.Kinds = o.Times.Kinds[min(by, len(o.Times.Kinds)):]
 	if o.Nested != nil {
 		o.Nested = o.Nested[by:]
 	}
-	f, err := newFileIn(dir, p.copy.Format.Ending(o))
+	// Several partitions can have one folder, because NULL and the empty string have the same name.
+	var f io.WriteCloser
+	for i := 0; i == 0 || errors.Is(err, fs.ErrExist); i++ {
+		f, err = p.create(fmt.Sprintf("%s/data_%d%s", dir, i, p.copy.Format.Ending(o)))
+	}
 	if err != nil {
 		return 0, withoutPath(err)
 	}
@@ -140,17 +145,17 @@ func (p *partitions) next(values []column.Value) (*vector.Batch, error) {
 	return vector.NewBatch(n, own), nil
 }
 
-// newFileIn creates a file in a folder, which it makes if there is none. Several partitions can
-// have one folder, because NULL and the empty string have the same name.
-func newFileIn(dir, ending string) (f *os.File, err error) {
-	if err := os.MkdirAll(dir, 0o777); err != nil {
-		return nil, err
-	}
-	for i := 0; ; i++ {
-		f, err = os.OpenFile(filepath.Join(dir, fmt.Sprintf("data_%d%s", i, ending)), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
-		if !errors.Is(err, fs.ErrExist) {
-			return f, err
+// createFile makes a new file with a name such as /k=1/data_0.csv, or returns fs.ErrExist.
+type createFile func(name string) (io.WriteCloser, error)
+
+// createIn returns a createFile for a local folder.
+func createIn(dir string) createFile {
+	return func(name string) (io.WriteCloser, error) {
+		path := filepath.Join(dir, name)
+		if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
+			return nil, err
 		}
+		return os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 	}
 }
 

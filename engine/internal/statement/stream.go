@@ -93,7 +93,7 @@ func (s *statement) stream(bound plan.Node, early bool) (plan.Node, error) {
 	}
 	if file.Report != nil {
 		s.wasStreamed(head.fileSet).Store(true)
-		s.tables.warnings = append(s.tables.warnings, load.Warnings(head.path, file.Report)...)
+		s.tables.warnings = append(s.tables.warnings, load.Warnings(head.name(), file.Report)...)
 	}
 	return plan.NewScan(rows), nil
 }

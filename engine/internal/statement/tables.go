@@ -170,19 +170,21 @@ func nameIn(now cluster.Moment, name string) (string, error) {
 }
 
 // File returns a file as a table. o says how to read it, and may be nil.
-func (s *Tables) File(ctx context.Context, path string, o *sor.Options) (_ plan.Table, err error) {
+func (s *Tables) File(ctx context.Context, written string, o *sor.Options) (_ plan.Table, err error) {
+	address := elsewhere.Parse(written)
+	path := address.Path()
 	defer func() {
 		if err != nil && elsewhere.Is(path) { // after a cancel, the file is no longer found
 			err = cmp.Or(ctx.Err(), err)
 		}
 	}()
 	if s.noFiles != nil {
-		return nil, fmt.Errorf("file %s: %w", path, s.noFiles)
+		return nil, fmt.Errorf("file %s: %w", address, s.noFiles)
 	}
 	s.unsteady = true
 	key := "file " + path + fileSet{how: o}.options()
 	return s.lookup(key, func() (heldTable, error) {
-		if err := elsewhere.Find(ctx, path); err != nil {
+		if _, err := elsewhere.Find(ctx, address); err != nil {
 			return nil, err
 		}
 		if format.HasColumns(path) {

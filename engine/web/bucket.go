@@ -1,0 +1,115 @@
+package web
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"regexp"
+	"strings"
+	"sync/atomic"
+
+	"github.com/minio/minio-go/v7"
+	"github.com/minio/minio-go/v7/pkg/credentials"
+	"github.com/minio/minio-go/v7/pkg/s3utils"
+	"github.com/minio/minio-go/v7/pkg/signer"
+
+	"github.com/eau2db/eau2/internal/elsewhere"
+)
+
+// bucket is a connection to one bucket. Any number of goroutines may use it.
+type bucket struct {
+	name string
+	settings
+	client atomic.Pointer[regional]
+}
+
+// regional is a client that signs for one region, or finds it out if that is "".
+type regional struct {
+	*minio.Core
+	region string
+}
+
+// connect returns the bucket of an address, with the settings of the process, and the key.
+func connect(ctx context.Context, address elsewhere.Address) (b *bucket, key string, err error) {
+	b = &bucket{}
+	b.name, key, _ = strings.Cut(strings.TrimPrefix(address.Reveal(), "s3://"), "/")
+	if strings.ContainsAny(b.name, ":@") && strings.Contains(address.Reveal(), "@") {
+		return nil, "", errors.New("an s3:// address cannot have keys: they come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE")
+	}
+	if b.settings, err = process.settings(ctx); err != nil {
+		return nil, "", err
+	}
+	return b, key, b.useRegion(b.region)
+}
+
+func (b *bucket) useRegion(region string) error {
+	t := s3Transport{}
+	o := &minio.Options{Creds: b.keys, Secure: b.endpoint.Scheme != "http", MaxRetries: 1, Region: region, BucketLookup: b.lookup}
+	if t.prefix = strings.TrimRight(b.endpoint.Path, "/"); t.prefix != "" {
+		t.keys, t.region = b.keys, cmp.Or(region, "us-east-1")
+		o.Creds, o.Region, o.BucketLookup = credentials.NewStatic("", "", "", credentials.SignatureAnonymous), t.region, minio.BucketLookupPath
+	}
+	o.Transport = t
+	c, err := minio.NewCore(b.endpoint.Host, o)
+	if err == nil {
+		b.client.Store(&regional{c, o.Region})
+	}
+	return err
+}
+
+var regionName = regexp.MustCompile(`^[\w-]+$`)
+
+// call is retry for the library. It moves to the region that the server names for the bucket.
+func (b *bucket) call(ctx context.Context, try func(context.Context, *minio.Core) error) error {
+	return retry(ctx, func() error {
+		var refused atomic.Pointer[http.Header]
+		ctx, c := context.WithValue(ctx, refusedKey{}, &refused), b.client.Load()
+		err := try(ctx, c.Core)
+		e := minio.ToErrorResponse(err)
+		if wrong := e.StatusCode/100 == 3 || e.StatusCode == http.StatusBadRequest || e.StatusCode == http.StatusForbidden; wrong &&
+			e.Region != c.region && regionName.MatchString(e.Region) && b.useRegion(e.Region) == nil {
+			err = try(ctx, b.client.Load().Core)
+			e = minio.ToErrorResponse(err)
+		}
+		switch {
+		case e.StatusCode == 0:
+			return err
+		case e.StatusCode == http.StatusForbidden, e.Code == "ExpiredToken":
+			err = fmt.Errorf("%w (%s; the credentials come from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE)", err, b.source)
+		case e.StatusCode/100 == 3:
+			err = fmt.Errorf("%w (the bucket is in another region than %s: AWS_REGION names it)", err, cmp.Or(b.client.Load().region, "us-east-1"))
+		}
+		return byStatus(e.StatusCode, *cmp.Or(refused.Load(), new(http.Header)), err)
+	})
+}
+
+// refusedKey is the context key of the place for the header of an answer that is an error.
+type refusedKey struct{}
+
+// s3Transport does what the library cannot: it keeps Retry-After, and reaches an endpoint that has
+// a path. Such requests are signed here, because the signature covers the path.
+type s3Transport struct {
+	prefix, region string
+	keys           *credentials.Credentials
+}
+
+func (t s3Transport) RoundTrip(r *http.Request) (*http.Response, error) {
+	if t.prefix != "" {
+		keys, err := t.keys.GetWithContext(&credentials.CredContext{Context: r.Context()})
+		if err != nil {
+			return nil, err
+		}
+		r = r.Clone(r.Context())
+		r.URL.Path = t.prefix + r.URL.Path
+		r.URL.RawPath = s3utils.EncodePath(r.URL.Path)
+		r.Header.Set("X-Amz-Content-Sha256", "UNSIGNED-PAYLOAD")
+		r = signer.SignV4(*r, keys.AccessKeyID, keys.SecretAccessKey, keys.SessionToken, t.region)
+	}
+	answer, err := transport.RoundTrip(r)
+	if refused, ok := r.Context().Value(refusedKey{}).(*atomic.Pointer[http.Header]); ok && err == nil && answer.StatusCode >= 300 {
+		refused.Store(&answer.Header)
+	}
+	return answer, err
+}

@@ -1,0 +1,131 @@
+package web
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"math/rand/v2"
+	"net/http"
+	"net/url"
+	"os"
+	"strconv"
+	"strings"
+	"time"
+)
+
+const (
+	firstPause  = 100 * time.Millisecond // doubles with each try
+	tries       = 5                      // over 1.5 s, after a connection has failed
+	busyTries   = 10                     // over 51 s, if the server says that it is in trouble
+	silentTries = 2
+	mostWait    = 5 * time.Minute // for all pauses of a request, if the server asks for them
+)
+
+// final is an error that another try would not mend.
+type final struct{ error }
+
+func (f final) Unwrap() error { return f.error }
+
+// statusError is an answer without the file.
+type statusError struct {
+	error
+	status int
+	after  time.Duration // the pause that the server asks for, or 0
+}
+
+func (e *statusError) Unwrap() error { return e.error }
+
+// byStatus returns the error for an answer with a status and a header, which may be nil.
+func byStatus(status int, header http.Header, err error) error {
+	if status == http.StatusNotFound {
+		err = fmt.Errorf("%w (%v)", fs.ErrNotExist, err)
+	}
+	return &statusError{err, status, retryAfter(header)}
+}
+
+// statusOf returns the status of the answer that err is about, or 0.
+func statusOf(err error) int {
+	if e, ok := errors.AsType[*statusError](err); ok {
+		return e.status
+	}
+	return 0
+}
+
+// retryAfter reads Retry-After: seconds, or a date by the clock of the server (RFC 9110, 10.2.3).
+func retryAfter(header http.Header) time.Duration {
+	text := header.Get("Retry-After")
+	if seconds, err := strconv.ParseUint(text, 10, 32); err == nil || errors.Is(err, strconv.ErrRange) {
+		return time.Duration(seconds) * time.Second
+	}
+	then, err := http.ParseTime(text)
+	if err != nil {
+		return 0
+	}
+	now, err := http.ParseTime(header.Get("Date"))
+	if err != nil {
+		now = time.Now()
+	}
+	return max(then.Sub(now), 0)
+}
+
+// triesAfter returns how many tries an error deserves, and the least pause before the next.
+func triesAfter(err error) (n int, pause time.Duration) {
+	e, answered := errors.AsType[*statusError](err)
+	switch {
+	case errors.As(err, new(final)), errors.As(err, new(*tls.CertificateVerificationError)):
+		return 1, 0
+	case errors.Is(err, errSilent):
+		return silentTries, 0
+	case !answered, e.status == http.StatusAccepted && e.after == 0: // the file may be in the making
+		return tries, 0
+	case e.status >= 500 && e.status != http.StatusNotImplemented, e.status == http.StatusTooManyRequests,
+		e.status == http.StatusRequestTimeout, e.status == http.StatusAccepted:
+		return busyTries, e.after
+	}
+	return 1, 0
+}
+
+// retry calls try until it succeeds or fails for good, with growing pauses.
+func retry(ctx context.Context, try func() error) error {
+	var waited time.Duration
+	for n := 1; ; n++ {
+		err := plain(try())
+		most, asked := triesAfter(err)
+		if err == nil || n >= most {
+			return err
+		}
+		if asked > mostWait-waited {
+			return fmt.Errorf("%w, and asks to try again after %v", err, asked.Round(time.Second))
+		}
+		pause := firstPause << (n - 1)
+		pause = max(pause, asked) + rand.N(pause/4) // parallel requests should not come back together
+		waited += pause
+		select {
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		case <-time.After(pause):
+		}
+	}
+}
+
+// plain returns the error of a request in the user's words, and without any address, which may
+// have a secret.
+func plain(err error) error {
+	if request, ok := errors.AsType[*url.Error](err); ok && !errors.As(err, new(final)) {
+		err = request.Err
+	}
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF): // readers would take it for the end of the file
+		return errors.New("the answer broke off")
+	case errors.Is(err, os.ErrDeadlineExceeded) && !strings.HasPrefix(err.Error(), "dial"):
+		return errSilent
+	case strings.Contains(err.Error(), "Location header"): // net/http quotes it
+		return final{errors.New("the server redirects to a malformed address")}
+	}
+	return err
+}

@@ -1,0 +1,122 @@
+package web
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+
+	"github.com/minio/minio-go/v7"
+	"github.com/minio/minio-go/v7/pkg/credentials"
+	"gopkg.in/ini.v1"
+)
+
+// settings say how to reach S3. They are found as the AWS tools find them.
+type settings struct {
+	endpoint *url.URL
+	region   string // "" if the server must tell
+	lookup   minio.BucketLookupType
+	keys     *credentials.Credentials
+	source   string // where the keys are from, for messages
+}
+
+// profile has the settings of a section. One that is nested in s3 is called s3.name.
+type profile map[string]string
+
+func (e *environment) settings(ctx context.Context) (s settings, err error) {
+	name := cmp.Or(e.getenv("AWS_PROFILE"), e.getenv("AWS_DEFAULT_PROFILE"), "default")
+	p, err := e.readProfile(name)
+	if err != nil {
+		return s, err
+	}
+	endpoint := cmp.Or(e.getenv("AWS_ENDPOINT_URL_S3"), e.getenv("AWS_ENDPOINT_URL"), p["s3.endpoint_url"], p["endpoint_url"])
+	if endpoint == "" || strings.EqualFold(cmp.Or(e.getenv("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS"), p["ignore_configured_endpoint_urls"]), "true") {
+		endpoint = "https://s3.amazonaws.com"
+	}
+	if s.endpoint, err = url.Parse(endpoint); err != nil || s.endpoint.Host == "" {
+		return s, errors.New("AWS_ENDPOINT_URL, or the endpoint_url of the profile, must be an address such as http://localhost:9000")
+	}
+	s.region = cmp.Or(e.getenv("AWS_REGION"), e.getenv("AWS_DEFAULT_REGION"), p["region"])
+	s.lookup = map[string]minio.BucketLookupType{"path": minio.BucketLookupPath, "virtual": minio.BucketLookupDNS}[p["s3.addressing_style"]]
+	if s.keys, s.source, err = e.findKeys(name, p, s.endpoint.Hostname()); err != nil {
+		return s, err
+	}
+	keys, err := s.keys.GetWithContext(&credentials.CredContext{Context: ctx})
+	if keys.AccessKeyID == "" {
+		s.source = "no credentials were found"
+	}
+	return s, err
+}
+
+// readProfile returns a profile from the config file and the credentials file. Only the default
+// profile may be missing.
+func (e *environment) readProfile(name string) (profile, error) {
+	configPath, keysPath := e.path("AWS_CONFIG_FILE", "config"), e.path("AWS_SHARED_CREDENTIALS_FILE", "credentials")
+	config, err := readINI(configPath)
+	if err != nil {
+		return nil, err
+	}
+	keys, err := readINI(keysPath)
+	if err != nil {
+		return nil, err
+	}
+	p, found := profile{}, name == "default"
+	if found {
+		p.add(config, name)
+	}
+	found = p.add(config, "profile "+name) || found
+	if found = p.add(keys, name) || found; !found {
+		return nil, fmt.Errorf("the profile %q of AWS_PROFILE is neither in %s nor in %s", name, configPath, keysPath)
+	}
+	if services := p["services"]; services != "" && !p.add(config, "services "+services) {
+		return nil, fmt.Errorf("profile %s: there is no section [services %s] in %s", name, services, configPath)
+	}
+	return p, nil
+}
+
+// path returns the file that a variable names, or else the one in ~/.aws.
+func (e *environment) path(variable, name string) string {
+	path := cmp.Or(e.getenv(variable), "~/.aws/"+name)
+	if rest, ok := strings.CutPrefix(path, "~/"); ok {
+		if home := cmp.Or(e.getenv("HOME"), e.getenv("USERPROFILE")); home != "" {
+			return filepath.Join(home, rest)
+		}
+	}
+	return path
+}
+
+func readINI(path string) (*ini.File, error) {
+	text, err := os.ReadFile(path)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR) {
+		return nil, err
+	}
+	f, err := ini.LoadSources(ini.LoadOptions{AllowNestedValues: true, SpaceBeforeInlineComment: true, InsensitiveKeys: true}, text)
+	if err != nil { // it quotes a line, which may have a key
+		return nil, fmt.Errorf("%s has a line that is neither [a section] nor name = value", path)
+	}
+	return f, nil
+}
+
+// add adds the settings of a section, and reports whether the file has it.
+func (p profile) add(f *ini.File, section string) (found bool) {
+	for _, s := range f.Sections() {
+		if strings.Join(strings.Fields(strings.ReplaceAll(s.Name(), `"`, "")), " ") != section {
+			continue
+		}
+		found = true
+		for _, key := range s.Keys() {
+			p[key.Name()] = key.Value()
+			for _, line := range key.NestedValues() {
+				name, value, _ := strings.Cut(line, "=")
+				p[key.Name()+"."+strings.TrimSpace(name)] = strings.TrimSpace(value)
+			}
+		}
+	}
+	return found
+}

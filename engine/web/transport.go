@@ -1,0 +1,53 @@
+package web
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net"
+	"net/http"
+	"os"
+	"time"
+)
+
+var errSilent = errors.New("the server is silent: EAU2_HTTP_TIMEOUT=10m waits longer")
+
+// silence returns the time after which a connection that moves nothing counts as broken.
+func silence() (time.Duration, error) {
+	d, err := time.ParseDuration(cmp.Or(os.Getenv("EAU2_HTTP_TIMEOUT"), "2m"))
+	if err != nil || d <= 0 {
+		return 0, final{errors.New("EAU2_HTTP_TIMEOUT must be a duration such as 30s or 10m")}
+	}
+	return d, nil
+}
+
+var transport = &http.Transport{
+	Proxy: http.ProxyFromEnvironment, DisableCompression: true, MaxIdleConnsPerHost: 64, IdleConnTimeout: 15 * time.Second,
+	DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
+		limit, err := silence()
+		if err != nil {
+			return nil, err
+		}
+		c, err := (&net.Dialer{Timeout: 10 * time.Second}).DialContext(ctx, network, address)
+		if err != nil {
+			return nil, err
+		}
+		return watched{c, limit}, nil
+	},
+}
+
+// watched is a connection that fails if nothing moves in either direction.
+type watched struct {
+	net.Conn
+	silence time.Duration
+}
+
+func (c watched) Read(p []byte) (int, error) {
+	_ = c.SetDeadline(time.Now().Add(c.silence)) // Read reports a closed connection
+	return c.Conn.Read(p)
+}
+
+func (c watched) Write(p []byte) (int, error) {
+	_ = c.SetDeadline(time.Now().Add(c.silence))
+	return c.Conn.Write(p)
+}
