@@ -23,12 +23,12 @@ type load struct {
 // parseLoad reads NAME=FILE[:c1,c2,…].
 func parseLoad(arg string) (load, error) {
 	name, path, found := strings.Cut(arg, "=")
-	if name = strings.TrimSpace(name); !found || name == "" || path == "" {
-		return load{}, fmt.Errorf("--load takes NAME=FILE or NAME=FILE:column,column,…, not %q", arg)
+	if name = strings.TrimSpace(name); !found || elsewhere.Is(name) || name == "" || path == "" {
+		return load{}, fmt.Errorf("--load takes NAME=FILE or NAME=FILE:column,column,…, not %q", elsewhere.Redact(arg))
 	}
 	l := load{path: path, table: name}
 	i := strings.LastIndexByte(path, ':')
-	if i < 0 || fileExists(path) || elsewhere.Is(path) && strings.Contains(path[i:], "/") {
+	if i < 0 || fileExists(path) || elsewhere.Is(path) && strings.ContainsAny(path[i:], "/@&=") {
 		return l, nil
 	}
 	var columns []string
@@ -69,7 +69,7 @@ func loadFiles(paths []string, taken []load) []load {
 // tableName returns the name of a file without its endings, and the same as a valid name of a
 // table.
 func tableName(path string) (plain, name string) {
-	plain = fileformat.Stem(filepath.Base(path))
+	plain = fileformat.Stem(filepath.Base(elsewhere.Name(path)))
 	plain = cmp.Or(strings.Trim(plain, "*?-_. "), plain)
 	var b []rune
 	for i, r := range plain {

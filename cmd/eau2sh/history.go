@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/internal/destination"
+	"github.com/eau2db/eau2/internal/elsewhere"
 )
 
 // The history keeps historyEntries statements, none longer than historyLength. Its file may grow to
@@ -24,7 +25,8 @@ const historyFile = ".eau2_history"
 
 // history has what was entered at the prompt. Each line of its file is a whole statement, with line
 // breaks and backslashes as \n and \\. A statement is appended as soon as it is entered, so that a
-// crash loses nothing and several shells can share the file.
+// crash loses nothing and several shells can share the file. Only the entries in memory have the
+// secrets of addresses.
 type history struct {
 	path    string // "" if nothing is kept
 	entries []string
@@ -132,7 +134,7 @@ func (h *history) rewrite() error {
 }
 
 func encodeEntry(entry string) string {
-	return strings.NewReplacer(`\`, `\\`, "\n", `\n`, "\r", "").Replace(entry)
+	return strings.NewReplacer(`\`, `\\`, "\n", `\n`, "\r", "").Replace(elsewhere.Redact(entry))
 }
 
 func decodeEntry(line string) string {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mattn/go-runewidth"
 
+	address "github.com/eau2db/eau2/internal/elsewhere"
 	"github.com/eau2db/eau2/internal/match"
 )
 
@@ -22,9 +23,9 @@ type Error struct {
 }
 
 // NewError returns an Error at byte pos of a statement, with its line and column. pos is -1 if the
-// place is unknown.
+// place is unknown. The message and the hint lose the secrets of addresses.
 func NewError(statement string, pos int, msg, hint string, cause error) *Error {
-	e := &Error{Statement: statement, Pos: pos, Msg: msg, Hint: hint, Err: cause}
+	e := &Error{Statement: statement, Pos: pos, Msg: address.Redact(msg), Hint: address.Redact(hint), Err: cause}
 	if pos < 0 || pos > len(statement) {
 		e.Pos = -1
 		return e
@@ -64,16 +65,17 @@ const leastExcerpt = 20
 
 // Excerpt returns the line of the statement with the error, and below it a line with a caret. If
 // the line does not fit in width columns, it returns the part around the error. The Error must have
-// a place.
+// a place. It shows no secrets of addresses.
 func (e *Error) Excerpt(width int) string {
-	start := strings.LastIndexByte(e.Statement[:e.Pos], '\n') + 1
-	end := len(e.Statement)
-	if i := strings.IndexByte(e.Statement[e.Pos:], '\n'); i >= 0 {
-		end = e.Pos + i
+	text, pos := address.RedactAt(e.Statement, e.Pos)
+	start := strings.LastIndexByte(text[:pos], '\n') + 1
+	end := len(text)
+	if i := strings.IndexByte(text[pos:], '\n'); i >= 0 {
+		end = pos + i
 	}
 	const indent = "  "
 	width = max(width, leastExcerpt) - len(indent)
-	before, after := clean(e.Statement[start:e.Pos]), clean(strings.TrimRight(e.Statement[e.Pos:end], " \t\r"))
+	before, after := clean(text[start:pos]), clean(strings.TrimRight(text[pos:end], " \t\r"))
 	room := max(width*2/3, width-max(1, columns(after))) // for the text before the caret
 	if columns(before) > room {
 		before = "…" + lastColumns(before, room-1)

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+
+	address "github.com/eau2db/eau2/internal/elsewhere"
 )
 
 func wordSet(words ...string) map[string]bool {
@@ -60,7 +62,7 @@ func (p *parser) syntaxError(at int, hint string) *Error {
 		}
 		return p.errorf(at, hint, "the query ends too early")
 	}
-	near := p.raw(at)
+	near := address.Redact(p.raw(at))
 	if len(near) > 40 {
 		near = near[:40] + "…"
 	}

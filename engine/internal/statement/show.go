@@ -18,6 +18,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/elsewhere"
 	"github.com/eau2db/eau2/internal/match"
 )
 
@@ -130,10 +131,16 @@ func showCreate(t plan.Table, fields []column.Field, kinds collate.Kinds) *Resul
 		text += sql.Name(f.Name) + " " + cmp.Or(kinds.At(i).Of.String(), f.Type.String())
 	}
 	text += ")"
+	var warnings []string
 	if v, ok := t.(interface{ View() string }); ok && v.View() != "" {
-		text = "CREATE VIEW " + sql.Name(t.Name()) + " AS " + v.View()
+		query := elsewhere.Redact(v.View())
+		if text = "CREATE VIEW " + sql.Name(t.Name()) + " AS " + query; query != v.View() {
+			warnings = []string{"*** stands for a part of an address that may be a secret"}
+		}
 	}
-	return table([]column.Field{{Name: "table", Type: column.String}, {Name: "statement", Type: column.String}}, []any{t.Name(), text})
+	r := table([]column.Field{{Name: "table", Type: column.String}, {Name: "statement", Type: column.String}}, []any{t.Name(), text})
+	r.Warnings = warnings
+	return r
 }
 
 func (s *statement) showTables(st *sql.ShowTables) (*Result, error) {
