@@ -1,6 +1,7 @@
 package jsontext
 
 import (
+	"encoding/json"
 	"fmt"
 	"iter"
 	"strconv"
@@ -10,32 +11,35 @@ import (
 // Members returns the members of an object or array, as they are written. A member of an array has
 // the key "". There are none if s is neither, or from the place on where s is no JSON.
 func Members(s string) iter.Seq2[string, string] {
-	return func(yield func(key, value string) bool) {
-		s := strings.TrimLeft(s, blanks)
-		if s == "" || s[0] != '{' && s[0] != '[' {
-			return
-		}
-		for object := s[0] == '{'; ; {
-			s = strings.TrimLeft(s[1:], blanks) // after a bracket or comma
-			key := ""
-			if object {
-				n := end(s)
-				if n < 0 {
-					return
-				}
-				key, s = s[:n], strings.TrimLeft(s[n:], blanks)
-				if key[0] != '"' || s == "" || s[0] != ':' {
-					return
-				}
-				s = strings.TrimLeft(s[1:], blanks)
-			}
+	return func(yield func(key, value string) bool) { members(s, yield) }
+}
+
+// members passes the Members of s to yield. It returns s from the place on where they end.
+func members(s string, yield func(key, value string) bool) (rest string) {
+	s = strings.TrimLeft(s, blanks)
+	if s == "" || s[0] != '{' && s[0] != '[' {
+		return s
+	}
+	for object := s[0] == '{'; ; {
+		rest, s = s, strings.TrimLeft(s[1:], blanks) // after a bracket or comma
+		key := ""
+		if object {
 			n := end(s)
-			if n < 0 || !yield(key, s[:n]) {
-				return
+			if n < 0 {
+				return rest
 			}
-			if s = strings.TrimLeft(s[n:], blanks); s == "" || s[0] != ',' {
-				return
+			key, s = s[:n], strings.TrimLeft(s[n:], blanks)
+			if key[0] != '"' || s == "" || s[0] != ':' {
+				return rest
 			}
+			s = strings.TrimLeft(s[1:], blanks)
+		}
+		n := end(s)
+		if n < 0 || !yield(key, s[:n]) {
+			return rest
+		}
+		if s = strings.TrimLeft(s[n:], blanks); s == "" || s[0] != ',' {
+			return s
 		}
 	}
 }
@@ -104,9 +108,16 @@ func ParsePath(s string) (Path, error) {
 
 // Find returns the part of s at the end of p, as it is written. ok is false if there is none.
 func (p Path) Find(s string) (part string, ok bool) {
+	part, ok, _ = p.Search(s)
+	return part, ok
+}
+
+// Search is Find. broken says that the search ended at something that is no JSON.
+func (p Path) Search(s string) (part string, ok, broken bool) {
 	s = strings.Trim(s, blanks)
 	if len(p) == 0 {
-		return s, end(s) == len(s) && s != ""
+		ok = end(s) == len(s) && s != ""
+		return s, ok, !ok
 	}
 	for _, next := range p {
 		left := next.index
@@ -114,17 +125,18 @@ func (p Path) Find(s string) (part string, ok bool) {
 			left += Len(s)
 		}
 		ok = false
-		for key, value := range Members(s) {
+		rest := members(s, func(key, value string) bool {
 			if next.array && key == "" && left == 0 || !next.array && key != "" && Text(key) == next.key {
 				part, ok = value, true
-				break
 			}
 			left--
-		}
+			return !ok
+		})
 		if !ok {
-			return "", false
+			closed := len(rest) == 1 && len(s) > 1 && (s[0] == '{' && rest == "}" || s[0] == '[' && rest == "]")
+			return "", false, !closed && s != "null" && !json.Valid([]byte(s))
 		}
 		s = part
 	}
-	return part, true
+	return part, true, false
 }

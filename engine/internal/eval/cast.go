@@ -14,9 +14,10 @@ import (
 
 // cast converts its argument to another type.
 type cast struct {
-	x   node
-	to  column.Type
-	out vector.Vec
+	x    node
+	to   column.Type
+	out  vector.Vec
+	lost *reporter // may be nil
 }
 
 func (n *cast) eval(b *vector.Batch) (*vector.Vec, error) {
@@ -28,7 +29,9 @@ func (n *cast) eval(b *vector.Batch) (*vector.Vec, error) {
 	n.out.AddNulls(v.Null)
 	switch {
 	case v.Type == column.String:
-		castText(&n.out, v)
+		if castText(&n.out, v); len(n.out.Lost) > 0 {
+			n.lost.report(b, &n.out, v)
+		}
 	case n.to == column.Bool:
 		castBool(n.out.Bool, v)
 	case n.to == column.Int:
@@ -126,8 +129,8 @@ func castText(out, v *vector.Vec) {
 		case column.Float:
 			out.Float[i], ok = function.ParseFloat(s)
 		}
-		if !ok {
-			out.SetNull(i)
+		if !ok && !out.IsNull(i) {
+			out.Lose(i)
 		}
 	}
 }

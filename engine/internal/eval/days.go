@@ -47,7 +47,7 @@ func (c compiler) byDay(e, date plan.Expr) node {
 	if d == nil {
 		over, _ := plan.Map(e, func(e plan.Expr) (plan.Expr, error) {
 			if plan.Equal(e, date) {
-				return &plan.Column{T: column.String}, nil
+				return &plan.Column{Name: date.String(), T: column.String}, nil
 			}
 			return e, nil
 		})

@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -50,6 +51,9 @@ type dictValue struct {
 	dict   *column.Dict
 	done   atomic.Pointer[vector.Vec] // row i is for code i, the last one for NULL
 	failed atomic.Bool                // a string gives an error, perhaps one that no row has
+	// lossy says for each row of done whether it has a loss to report. It is nil if none has, and
+	// does not change once done is set.
+	lossy []bool
 
 	mu    sync.Mutex   // protects the fields below
 	room  *vector.Room // for the texts made, which the query keeps to its end
@@ -59,9 +63,9 @@ type dictValue struct {
 	strs  []string
 }
 
-// get returns the values, or nil if they are not all there yet. It calls eval to compute some of
+// get returns the values, or nil if they are not all there yet. It lets by compute some of
 // them.
-func (d *dictValue) get(eval func(strs []string, null bool) (*vector.Vec, error)) *vector.Vec {
+func (d *dictValue) get(by *dictNode) *vector.Vec {
 	if v := d.done.Load(); v != nil || d.failed.Load() {
 		return v
 	}
@@ -77,12 +81,12 @@ func (d *dictValue) get(eval func(strs []string, null bool) (*vector.Vec, error)
 	strs := d.dict.Strings()
 	for end := min(d.next+stepSize, len(strs)); d.next < end; {
 		n := min(vector.Size, end-d.next)
-		if !d.add(eval(strs[d.next:d.next+n], false)) {
+		if !d.compute(by, strs[d.next:d.next+n], false) {
 			return nil
 		}
 		d.next += n
 	}
-	if d.next < len(strs) || !d.add(eval([]string{""}, true)) {
+	if d.next < len(strs) || !d.compute(by, []string{""}, true) {
 		return nil
 	}
 	if d.vals.Type == column.String {
@@ -91,6 +95,24 @@ func (d *dictValue) get(eval func(strs []string, null bool) (*vector.Vec, error)
 	d.codes = nil
 	d.done.Store(&d.vals)
 	return &d.vals
+}
+
+// compute appends the values for the next strings, and reports whether that was possible.
+func (d *dictValue) compute(by *dictNode, strs []string, null bool) bool {
+	if !d.add(by.compute(strs, null)) {
+		return false
+	}
+	if by.probe.Take() == nil {
+		return true
+	}
+	if d.lossy == nil {
+		d.lossy = make([]bool, d.dict.Len()+1)
+	}
+	for i := range strs {
+		_, err := by.compute(strs[i:i+1], null)
+		d.lossy[d.next+i] = by.probe.Take() != nil || err != nil
+	}
+	return true
 }
 
 // add appends computed values. If err is not nil, it gives up and returns false.
@@ -156,6 +178,10 @@ type dictNode struct {
 	cols   []*vector.Vec
 	batch  vector.Batch
 	out    vector.Vec
+
+	probe loss.Tally   // of batch
+	sub   vector.Batch // the rows with losses
+	rows  []int32
 }
 
 // dict returns the node of an expression over the STRING column c.
@@ -178,9 +204,9 @@ func (n *dictNode) lookup(d *column.Dict, b *vector.Batch) *vector.Vec {
 	if n.last == nil || n.last.dict != d {
 		n.last = n.values.of(d, b)
 	}
-	n.batch.Stop = b.Stop
+	n.batch.Stop, n.batch.Losses = b.Stop, &n.probe
 	n.batch.Within(n.last.room)
-	return n.last.get(n.compute)
+	return n.last.get(n)
 }
 
 func (n *dictNode) compute(strs []string, null bool) (*vector.Vec, error) {
@@ -227,7 +253,30 @@ func (n *dictNode) eval(b *vector.Batch) (*vector.Vec, error) {
 		pick(n.out.Nulls(), vals.Null, in)
 	}
 	n.out.Const = in.Const
+	if n.last.lossy != nil && b.Losses != nil {
+		return &n.out, n.report(b, in)
+	}
 	return &n.out, nil
+}
+
+// report evaluates the expression for the rows whose strings have a loss, so that it counts rows,
+// and no string that only the dictionary has.
+func (n *dictNode) report(b *vector.Batch, in *vector.Vec) error {
+	lossy := n.last.lossy
+	n.rows = n.rows[:0]
+	for i, code := range in.Code {
+		if in.IsNull(i) {
+			code = uint32(len(lossy) - 1)
+		}
+		if lossy[code] {
+			n.rows = append(n.rows, int32(i))
+		}
+	}
+	if len(n.rows) == 0 {
+		return nil
+	}
+	_, err := n.inner.eval(subset(b, &n.sub, n.rows))
+	return err
 }
 
 // pick sets dst to the values for the codes of in.
@@ -290,7 +339,7 @@ func (k *dictMask) ready(b *vector.Batch) bool {
 		return false
 	}
 	vals := k.node.lookup(d, b)
-	if vals == nil {
+	if vals == nil || k.node.last.lossy != nil && b.Losses != nil { // a mask counts no rows
 		return false
 	}
 	if vals != k.vals {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/task"
@@ -34,8 +35,9 @@ func (p *Program) New() *Evaluator { return &Evaluator{program: p} }
 // Evaluator evaluates one expression for one worker.
 type Evaluator struct {
 	program *Program
-	root    node      // made by the first Eval
-	cond    condition // made by the first Filter or Count
+	root    node         // made by the first Eval
+	cond    condition    // made by the first Filter or Count
+	and     *conjunction // counts the losses of cond; may be nil
 }
 
 // New returns an Evaluator of e for one worker. Workers that evaluate the same expression should
@@ -58,8 +60,12 @@ func (ev *Evaluator) Eval(b *vector.Batch) (*vector.Vec, error) {
 
 // Filter returns the rows of b for which the BOOL expression is true, in ascending order. The slice
 // is valid until the next call.
-func (ev *Evaluator) Filter(b *vector.Batch) ([]int32, error) {
-	rows, err := ev.condition().keep(b, nil)
+func (ev *Evaluator) Filter(b *vector.Batch) (rows []int32, err error) {
+	if cond := ev.condition(); ev.and != nil && b.Losses != nil {
+		rows, err = ev.and.keep(cond, b)
+	} else {
+		rows, err = cond.keep(b, nil)
+	}
 	if err != nil {
 		return nil, placed(err, b)
 	}
@@ -68,7 +74,7 @@ func (ev *Evaluator) Filter(b *vector.Batch) ([]int32, error) {
 
 // Count returns the number of rows that Filter would return, often without listing them.
 func (ev *Evaluator) Count(b *vector.Batch) (int, error) {
-	if c, ok := ev.condition().(counter); ok {
+	if c, ok := ev.condition().(counter); ok && ev.and == nil {
 		n, err := c.count(b)
 		return n, placed(err, b)
 	}
@@ -87,7 +93,7 @@ func placed(err error, b *vector.Batch) error {
 
 func (ev *Evaluator) condition() condition {
 	if ev.cond == nil {
-		ev.cond = ev.program.condition(ev.program.e, false)
+		ev.cond, ev.and = ev.program.condition(ev.program.e, false), ev.program.conjunctionOf(ev.program.e)
 	}
 	return ev.cond
 }
@@ -95,12 +101,33 @@ func (ev *Evaluator) condition() condition {
 // Constant returns the value of an expression without columns.
 func Constant(e plan.Expr) (column.Value, error) { return constantOf(e, vector.NewBatch(1, nil)) }
 
+// Cell is Constant for a value of the named column. It adds what is lost to losses.
+func Cell(e plan.Expr, name string, losses *loss.Tally) (column.Value, error) {
+	b := vector.NewBatch(1, nil)
+	b.Losses = new(loss.Tally)
+	v, err := constantOf(e, b)
+	if lost := b.Losses.Take(); lost != nil {
+		l := lost[0]
+		l.Column, l.Repeated = name, false
+		losses.Sum(l)
+	}
+	return v, err
+}
+
+// errLost is the error of ShortConstant for a value that needs a warning.
+var errLost = errors.New("a value cannot be converted")
+
 // ShortConstant is Constant for callers that can do without the value. It returns an error if the
-// value needs long texts.
+// value needs long texts, or a warning, which is given only if a row uses the value.
 func ShortConstant(e plan.Expr) (column.Value, error) {
 	b := vector.NewBatch(1, nil)
 	b.Within(vector.ShortRoom(64 << 10))
-	return constantOf(e, b)
+	b.Losses = new(loss.Tally)
+	v, err := constantOf(e, b)
+	if err == nil && !b.Losses.Empty() {
+		err = errLost
+	}
+	return v, err
 }
 
 func constantOf(e plan.Expr, b *vector.Batch) (x column.Value, err error) {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -49,18 +50,21 @@ func (c compiler) op(e plan.Expr) node {
 	case *plan.Column:
 		return columnRef(e.Index)
 	case *plan.Call:
+		if e.Check != function.NoCheck && len(e.Args) == 1 {
+			return &checked{reporter: reporter{e: e}, x: c.compile(e.Args[0]), check: e.Check, scale: e.Scale}
+		}
 		if n := c.onTimes(e); n != nil {
 			return n
 		}
 		return &call{
-			f: e.Func, o: e.Overload, kernel: e.Overload.Kernel(),
+			f: e.Func, o: e.Overload, kernel: e.Overload.Kernel(), lost: reporterOf(e),
 			nodes: c.compileAll(e.Args), args: make([]*vector.Vec, len(e.Args)),
 		}
 	case *plan.Cast:
 		if e.X.Type() == e.To {
 			return c.compile(e.X)
 		}
-		return &cast{x: c.compile(e.X), to: e.To}
+		return &cast{x: c.compile(e.X), to: e.To, lost: reporterOf(e)}
 	case *plan.Logic:
 		return &logic{or: e.Or, args: c.compileAll(e.Args), safe: c.p.traits(e).safe}
 	case *plan.Not:
@@ -105,6 +109,7 @@ type traits struct {
 	one      *plan.Column // the same, but it may also be the column itself
 	day      plan.Expr    // it depends only on this text of a date, or is that text
 	safe     bool         // it returns no error for any row, and costs little
+	lossy    bool         // it may report losses
 }
 
 // traits returns the traits of an expression. It looks at each part only once.
@@ -118,12 +123,12 @@ func (p *Program) findTraits(e plan.Expr) traits {
 	if t, ok := p.known[e]; ok {
 		return t
 	}
-	t := traits{constant: true, safe: isSafe(e)}
+	t := traits{constant: true, safe: isSafe(e), lossy: plan.MayLose(e)}
 	mixed, days := false, true
 	for _, k := range plan.Children(e) {
 		kt := p.findTraits(k)
 		t.constant = t.constant && kt.constant
-		t.safe = t.safe && kt.safe
+		t.safe, t.lossy = t.safe && kt.safe, t.lossy || kt.lossy
 		if !kt.constant {
 			days = days && kt.day != nil && (t.day == nil || plan.Equal(t.day, kt.day))
 			t.day = kt.day
@@ -203,12 +208,13 @@ func (n columnRef) eval(b *vector.Batch) (*vector.Vec, error) { return b.Col(int
 // constant is a value, or an expression without columns. The expression is evaluated when its value
 // is first needed, because it may fail and perhaps no row needs it.
 type constant struct {
-	inner node
-	typ   column.Type
-	known bool
-	value column.Value
-	full  vector.Vec // as long as the longest batch so far
-	view  vector.Vec // its head
+	inner  node
+	typ    column.Type
+	known  bool
+	value  column.Value
+	full   vector.Vec  // as long as the longest batch so far
+	view   vector.Vec  // its head
+	losses []loss.Loss // of inner
 }
 
 func (n *constant) eval(b *vector.Batch) (*vector.Vec, error) {
@@ -217,7 +223,9 @@ func (n *constant) eval(b *vector.Batch) (*vector.Vec, error) {
 			n.view.Reset(n.typ, 0)
 			return &n.view, nil
 		}
-		v, err := n.inner.eval(b.One())
+		one := b.One()
+		one.Losses = new(loss.Tally)
+		v, err := n.inner.eval(one)
 		if err != nil {
 			return nil, err
 		}
@@ -226,7 +234,12 @@ func (n *constant) eval(b *vector.Batch) (*vector.Vec, error) {
 		if err := b.Keep(len(value.Str)); err != nil {
 			return nil, err
 		}
-		n.value, n.known, n.inner = value, true, nil
+		n.value, n.known, n.inner, n.losses = value, true, nil, one.Losses.Take()
+	}
+	for _, l := range n.losses {
+		if l.Repeated = true; b.Len() > 0 {
+			b.Losses.Add(n, l)
+		}
 	}
 	if !n.full.Const || n.full.Len() < b.Len() {
 		n.full.Fill(n.value, max(b.Len(), 1))
@@ -243,6 +256,7 @@ type call struct {
 	nodes  []node
 	args   []*vector.Vec
 	out    vector.Vec
+	lost   *reporter // may be nil
 }
 
 func (n *call) eval(b *vector.Batch) (*vector.Vec, error) {
@@ -276,6 +290,9 @@ func (n *call) eval(b *vector.Batch) (*vector.Vec, error) {
 			err = fmt.Errorf("%s: %w", n.f.Name, err)
 		}
 		return nil, err
+	}
+	if len(n.out.Lost) > 0 {
+		n.lost.report(b, &n.out, n.args...)
 	}
 	n.out.Const = same && b.Len() > 0
 	return &n.out, nil

@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -96,6 +97,7 @@ type lookupWorker struct {
 	arrays []*column.Array
 	batch  vector.Batch
 	exprs  []*eval.Evaluator
+	losses loss.Tally
 }
 
 // Run returns the rows for a table and the values of the Params. After an error, the plan must run
@@ -144,6 +146,9 @@ func (l *Lookup) Run(ctx context.Context, t plan.Table, values []column.Value) (
 		if err != nil {
 			return nil, err
 		}
+		if !w.losses.Empty() { // the workers count them
+			return nil, ErrNoLookup
+		}
 		if b != nil {
 			result, left = append(result, b), left-int64(b.Len())
 		}
@@ -157,6 +162,7 @@ func (l *Lookup) result(w *lookupWorker, values []column.Value, most int64) (*ve
 	b := &w.batch
 	b.SetWindow(w.arrays, 0, w.arrays[0].N)
 	b.Select(w.rows)
+	b.Losses = &w.losses
 	b.Within(vector.ShortRoom(lookupText))
 	if l.rest != nil {
 		rows, err := eval.New(plan.FillExpr(l.rest, values)).Filter(b)

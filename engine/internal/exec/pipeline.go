@@ -7,17 +7,23 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/task"
 )
 
 // pipeline moves all rows of src into s, with as many workers as the query has threads, and
 // finishes s. An error of a worker cancels the whole query, so that nobody waits for this worker.
-func (q *query) pipeline(src source, s sink) error {
+func (q *query) pipeline(src source, s sink) (err error) {
 	morsels := int64(src.morsels())
 	workers := int(min(int64(q.threads), max(morsels, 1)))
 	ctx, cancel := context.WithCancelCause(q.ctx)
 	defer cancel(nil)
+	var losses []loss.Tally // by worker
+	if loss.From(q.ctx) != nil {
+		losses = make([]loss.Tally, workers)
+		defer func() { q.countLosses(src, losses, ctx.Err() != nil, err) }()
+	}
 	ended := func(err error) {
 		// After the end of ctx, errors only follow from that of another worker, from errStop, or
 		// from the end of the query.
@@ -37,8 +43,12 @@ func (q *query) pipeline(src source, s sink) error {
 				return err
 			}
 			ctx := &paced{Context: ctx, before: q.before}
+			var lost *loss.Tally
+			if losses != nil {
+				lost = &losses[w]
+			}
 			for m := next.Add(1) - 1; m < morsels; m = next.Add(1) - 1 {
-				if err := readMorsel(ctx, src, sw, w, int(m), q.rows); err == errNoMorsel {
+				if err := readMorsel(ctx, src, sw, w, int(m), q.rows, lost); err == errNoMorsel {
 					break
 				} else if err != nil {
 					return err
@@ -62,7 +72,7 @@ func (q *query) pipeline(src source, s sink) error {
 	return nil
 }
 
-func readMorsel(ctx context.Context, src source, sw sinkWorker, w, m, rows int) error {
+func readMorsel(ctx context.Context, src source, sw sinkWorker, w, m, rows int, lost *loss.Tally) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
@@ -70,11 +80,14 @@ func readMorsel(ctx context.Context, src source, sw sinkWorker, w, m, rows int) 
 	own, _ := src.(numbered)
 	keep := own != nil && own.numbered()
 	var part vector.Batch
+	if s, ok := plainSource(src).(*scan); ok { // its filter sees the rows first
+		s.workers[w].batch.Losses = lost
+	}
 	err := src.read(ctx, w, m, func(b *vector.Batch) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		b.Stop = stop
+		b.Stop, b.Losses = stop, lost
 		if !keep {
 			b.Seq = uint64(m)
 		}
@@ -89,7 +102,9 @@ func readMorsel(ctx context.Context, src source, sw sinkWorker, w, m, rows int) 
 		}
 		return nil
 	})
-	if err != nil && !errors.Is(err, errEnough) {
+	if errors.Is(err, errEnough) {
+		lost.SetPartial()
+	} else if err != nil {
 		return err
 	}
 	return sw.morselDone(uint64(m))

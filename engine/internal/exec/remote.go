@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/task"
@@ -25,7 +26,7 @@ type Distributor interface {
 }
 
 // Unit runs a part of a fragment, here or on another node, and again if necessary. It returns the
-// whole result.
+// whole result, and sums what it has lost in the Tally of ctx.
 type Unit func(ctx context.Context) ([]Run, error)
 
 // Run has rows with the same Seq that wait to be read.
@@ -85,6 +86,7 @@ type remote struct {
 	ahead int  // see unitsAhead
 
 	batches []vector.Batch // by worker
+	losses  loss.Tally     // of all units
 
 	mu      sync.Mutex
 	started int
@@ -150,7 +152,7 @@ func (r *remote) start(m int) {
 }
 
 func (r *remote) run(unit Unit) (res unitResult, err error) {
-	if res.runs, err = unit(r.q.ctx); err != nil {
+	if res.runs, err = unit(loss.With(r.q.ctx, &r.losses)); err != nil {
 		return res, err
 	}
 	for _, run := range res.runs {

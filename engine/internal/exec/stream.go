@@ -190,7 +190,7 @@ func (f *flatWorker) push(b *vector.Batch) error {
 		}
 		f.cols[len(f.own)] = values
 		f.out.SetCols(len(rows), f.cols)
-		f.out.Seq, f.out.Stop, f.out.Place = b.Seq, b.Stop, b.Place
+		f.out.Seq, f.out.Stop, f.out.Losses, f.out.Place = b.Seq, b.Stop, b.Losses, b.Place
 		return f.sinkWorker.push(&f.out)
 	})
 }

@@ -114,7 +114,7 @@ func divide(args []*vector.Vec, out *vector.Vec) error {
 
 func divInt(a, b int64) (int64, error) {
 	if b == 0 {
-		return 0, errNull
+		return 0, errAbsent
 	}
 	if a == math.MinInt64 && b == -1 {
 		return 0, intOverflow("%d DIV %d", a, b)
@@ -124,7 +124,7 @@ func divInt(a, b int64) (int64, error) {
 
 func divFloatToInt(a, b float64) (int64, error) {
 	if b == 0 {
-		return 0, errNull
+		return 0, errAbsent
 	}
 	q := math.Trunc(a / b)
 	if !(q >= -1<<63 && q < 1<<63) {
@@ -136,7 +136,7 @@ func divFloatToInt(a, b float64) (int64, error) {
 // modInt returns the remainder of a / b. It has the sign of a, as in MySQL.
 func modInt(a, b int64) (int64, error) {
 	if b == 0 {
-		return 0, errNull
+		return 0, errAbsent
 	}
 	if b == -1 {
 		return 0, nil
@@ -146,7 +146,7 @@ func modInt(a, b int64) (int64, error) {
 
 func modFloat(a, b float64) (float64, error) {
 	if b == 0 {
-		return 0, errNull
+		return 0, errAbsent
 	}
 	return math.Mod(a, b), nil
 }

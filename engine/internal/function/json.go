@@ -46,9 +46,12 @@ func ofJSON(result column.Type, optional int, f func(out *vector.Vec, i int, par
 					}
 					path, text = next, strings.Clone(paths[i])
 				}
-				part, ok := path.Find(docs[i])
-				if !ok {
+				part, ok, broken := path.Search(docs[i])
+				switch {
+				case broken:
 					return errNull
+				case !ok:
+					return errAbsent
 				}
 				return f(out, i, part)
 			})
@@ -58,7 +61,7 @@ func ofJSON(result column.Type, optional int, f func(out *vector.Vec, i int, par
 
 func jsonString(out *vector.Vec, i int, part string) error {
 	if part == "null" {
-		return errNull
+		return errAbsent
 	}
 	out.Str[i] = jsontext.Text(part)
 	return nil
@@ -66,7 +69,7 @@ func jsonString(out *vector.Vec, i int, part string) error {
 
 func jsonKeys(out *vector.Vec, i int, part string) error {
 	if part[0] != '{' {
-		return errNull
+		return errAbsent
 	}
 	b := append(out.Tail(), '[')
 	for key := range jsontext.Members(part) {

@@ -10,8 +10,12 @@ import (
 // maxText is the length of the longest string that a function may return.
 const maxText = 16 << 20
 
-// errNull is the error of a row whose result is NULL.
+// errNull is the error of a row whose result is NULL because the function cannot take its value.
+// The statement warns of that.
 var errNull = errors.New("NULL")
+
+// errAbsent is the error of a row for which NULL is the answer, as for a pattern without a match.
+var errAbsent = errors.New("absent")
 
 // errTooLong is the error of a string that would be longer than maxText.
 var errTooLong = errors.New("the result would be longer than 16 MiB")
@@ -134,7 +138,8 @@ func text3[A, B, C value](f func(dst []byte, a A, b B, c C) ([]byte, error)) Ove
 // stopRows is the number of rows after which a slow function checks whether it should stop.
 const stopRows = 8
 
-// eachRow calls f for the rows that are not NULL. If f returns errNull, the row becomes NULL.
+// eachRow calls f for the rows that are not NULL. If f returns errNull or errAbsent, the row
+// becomes NULL.
 func eachRow(out *vector.Vec, f func(i int) error) error {
 	for i := range out.Len() {
 		if i%stopRows == 0 && out.Stop != nil {
@@ -145,9 +150,13 @@ func eachRow(out *vector.Vec, f func(i int) error) error {
 		if out.IsNull(i) {
 			continue
 		}
-		if err := f(i); err == errNull {
+		switch err := f(i); err {
+		case nil:
+		case errNull:
+			out.Lose(i)
+		case errAbsent:
 			out.SetNull(i)
-		} else if err != nil {
+		default:
 			return err
 		}
 	}
@@ -170,7 +179,7 @@ func eachText(out *vector.Vec, f func(dst []byte, i int) ([]byte, error)) error 
 		switch {
 		case err == errNull:
 			out.Str[i] = ""
-			out.SetNull(i)
+			out.Lose(i)
 			continue
 		case err != nil:
 			return err

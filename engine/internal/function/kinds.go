@@ -16,15 +16,7 @@ var (
 	// Key returns the key by which a text is compared.
 	Key = withKind("KEY OF", Overload{Args: []column.Type{column.String, column.Int}, Result: column.String, Eval: keys})
 	// Sortable returns the key and then the text, for functions that choose a value by its key.
-	Sortable = withKind("KEY AND TEXT", text2(func(dst []byte, s string, kind int64) ([]byte, error) {
-		key := collate.OfByte(byte(kind)).AppendKey(make([]byte, 0, 40), s)
-		for _, c := range key {
-			if dst = append(dst, c); c == 0 {
-				dst = append(dst, 1)
-			}
-		}
-		return append(append(dst, keyEnd...), s...), nil
-	}))
+	Sortable = withKind("KEY AND TEXT", Overload{Args: []column.Type{column.String, column.Int}, Result: column.String, Eval: sortables})
 	// Written returns the text in a result of Sortable.
 	Written = withKind("TEXT OF", fn1(func(s string) string {
 		_, text, _ := strings.Cut(s, keyEnd)
@@ -59,7 +51,7 @@ func keys(args []*vector.Vec, out *vector.Vec) error {
 		if t, ok := r.Read(unsafe.Slice(unsafe.StringData(s), len(s))); ok && k.Of.IsTime() {
 			key = w.Append(key, &times.Full, t)
 		} else {
-			key = k.AppendKey(key, s)
+			key = appendKey(key, s, k, out, i)
 		}
 		if err := out.Take(len(key)); err != nil {
 			return err
@@ -67,6 +59,34 @@ func keys(args []*vector.Vec, out *vector.Vec) error {
 		out.SetTail(i, key)
 	}
 	return nil
+}
+
+func sortables(args []*vector.Vec, out *vector.Vec) error {
+	texts, key := args[0].Strings(), make([]byte, 0, 40)
+	return eachText(out, func(dst []byte, i int) ([]byte, error) {
+		key = appendKey(key[:0], texts[i], collate.OfByte(byte(args[1].Int[i])), out, i)
+		for _, c := range key {
+			if dst = append(dst, c); c == 0 {
+				dst = append(dst, 1)
+			}
+		}
+		return append(append(dst, keyEnd...), texts[i]...), nil
+	})
+}
+
+// appendKey appends the key of s, which is for row i of out. It notes the row as lost if s is no
+// value of its kind, so that its key is made of its bytes.
+func appendKey(dst []byte, s string, k collate.Kind, out *vector.Vec, i int) []byte {
+	if !k.Of.IsNumber() {
+		if t, ok := k.Time(s); ok {
+			return times.Full.Append(dst, t)
+		}
+	}
+	key := k.AppendKey(dst, s)
+	if !k.Of.IsNumber() || key[len(dst)] == 't' {
+		out.Lost = append(out.Lost, int32(i))
+	}
+	return key
 }
 
 // parsers has the functions that read a text in a format, with those that write it so.

@@ -56,6 +56,8 @@ var numeric = []*Func{
 	{Name: "CEIL", Aliases: []string{"CEILING"}, Class: number, Usage: "CEIL(x)", Doc: "the smallest whole number not below x",
 		Overloads: overloads(fn1(same), fn1(whole(math.Ceil)))},
 
+	{Name: "PARSE_NUMBER", Aliases: []string{"TRY_PARSE_NUMBER"}, Class: number, Usage: "PARSE_NUMBER(s, decimal_mark)",
+		Doc: "the number in an amount such as $1,250.00, (20.25) or 12%, with the mark '.' or ','; NULL if s is none", Overloads: overloads(try2(parseNumber))},
 	{Name: "SQRT", Class: number, Usage: "SQRT(x)", Doc: "square root; NULL if x is negative", Overloads: real1(math.Sqrt)},
 	{Name: "CBRT", Class: number, Usage: "CBRT(x)", Doc: "cube root", Overloads: real1(math.Cbrt)},
 	{Name: "POW", Aliases: []string{"POWER"}, Class: number, Usage: "POW(x, y)", Doc: "x to the power of y", Overloads: overloads(real2(math.Pow))},

@@ -120,7 +120,7 @@ func regexpMatch(out *vector.Vec, i int, e *expression, s string, _ []*vector.Ve
 func regexpSubstr(out *vector.Vec, i int, e *expression, s string, _ []*vector.Vec) error {
 	at := e.FindStringIndex(s)
 	if at == nil {
-		return errNull
+		return errAbsent
 	}
 	out.Str[i] = s[at[0]:at[1]]
 	return nil
@@ -136,7 +136,7 @@ func regexpExtract(out *vector.Vec, i int, e *expression, s string, args []*vect
 	}
 	at := e.FindStringSubmatchIndex(s)
 	if at == nil || at[2*group] < 0 {
-		return errNull
+		return errAbsent
 	}
 	out.Str[i] = s[at[2*group]:at[2*group+1]]
 	return nil

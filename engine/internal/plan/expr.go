@@ -5,6 +5,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // Expr is a typed expression over the columns of its operator's input. Expressions are trees and
@@ -36,6 +37,10 @@ type Call struct {
 	Overload *function.Overload
 	Args     []Expr
 	Kind     collate.Kind
+
+	Try   bool           // it gives NULL without a warning
+	Check function.Check // the values of Args[0] that it reports: see checks.go
+	Scale *times.Scale   // for Check, if Args[0] has the numbers of times
 }
 
 // Cast converts X to another type. BOOL, INT and FLOAT convert to each other. FLOAT to INT rounds
@@ -45,6 +50,7 @@ type Cast struct {
 	X    Expr
 	To   column.Type
 	Kind collate.Kind
+	Try  bool // it gives NULL without a warning
 }
 
 // Logic is AND or OR of two or more BOOL expressions, in three-valued logic. It evaluates them from

@@ -162,8 +162,13 @@ func simplifyScaled(c *Call) Expr {
 	if !ok || !t.Whole() {
 		return c
 	}
-	if x := withNumbers(c, at, t); x != nil {
+	marked := checkTimes(c)
+	t, _ = scaledOf(marked.Args[at])
+	if x := withNumbers(marked, at, t); x != nil {
 		return x
+	}
+	if c.Overload.OnTimes != nil {
+		c = marked
 	}
 	if o := c.Overload.OnTimes; o != nil && t.code != nil && o.Args[at] == column.Int { // it needs no forms
 		args := slices.Clone(c.Args)
@@ -190,7 +195,7 @@ func withNumbers(c *Call, at int, t scaled) Expr {
 		return t.floor(function.FixedWidth(constAt(c, 0).Str))
 	case at > 0:
 	case c.Func == function.Key && t.hasKeys(c.Args[1]):
-		return scaled{Scale: t.Keys(), n: t.n}.text()
+		return scaled{Scale: t.Keys(), n: t.checked(c.Check).n}.text()
 	case name == "DATE":
 		return t.floor(times.Day)
 	case name == "TIMESTAMP":
@@ -329,6 +334,9 @@ func boundsOfScaled(n Node, c *Call) Bounds {
 
 // scaledString returns a call of a function that only plans have as people would write it, or "".
 func scaledString(c *Call) string {
+	if c.Check != function.NoCheck && len(c.Args) == 1 {
+		return c.Args[0].String()
+	}
 	switch c.Func {
 	case function.TimeText, function.Written, function.ISO:
 		return c.Args[0].String()

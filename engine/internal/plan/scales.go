@@ -287,13 +287,15 @@ func inOrder(e Expr) Expr {
 // the values if ordered is set. It returns nil if there are none.
 func packed(e Expr, ordered bool) (number Expr, back func(Expr) Expr) {
 	sortable := callOf(function.Sortable, e)
+	check := function.NoCheck
 	if sortable != nil {
-		e = sortable[0]
+		e, check = sortable[0], e.(*Call).Check
 	}
 	t, ok := scaledOf(e)
 	if !ok || sortable != nil && !(t.hasKeys(sortable[1]) && t.Ranked()) || sortable == nil && ordered && !t.Ordered() {
 		return nil, nil
 	}
+	t = t.checked(check)
 	first, forms := integer(t.First()), integer(int64(len(t.Forms)))
 	if number = t.n; t.code != nil {
 		if t.Last()-t.First() >= math.MaxInt64/int64(len(t.Forms)) {

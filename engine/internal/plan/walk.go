@@ -59,7 +59,7 @@ func withChildren(e Expr, kids []Expr) Expr {
 		c.Args = kids
 		return &c
 	case *Cast:
-		return &Cast{X: kids[0], To: e.To, Kind: e.Kind}
+		return &Cast{X: kids[0], To: e.To, Kind: e.Kind, Try: e.Try}
 	case *Logic:
 		return &Logic{Or: e.Or, Args: kids}
 	case *Not:

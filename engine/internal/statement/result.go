@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -29,7 +30,7 @@ type Result struct {
 	Message  string         // of a statement without rows, such as "t: 1,000 rows loaded"
 	Affected int64          // rows that a statement without rows loaded, saved or wrote
 	Loaded   *sor.Report    // of a LOAD
-	Warnings []string       // about dropped rows, and values that became NULL
+	Warnings []string       // about dropped rows and lost values; complete after the last row
 
 	// Nested reports whether a column has only objects and arrays of JSON, and NULL. If it is nil,
 	// none has.
@@ -39,7 +40,8 @@ type Result struct {
 	Refine   func(error) error // puts an error of Batches into the user's words; may be nil
 	End      func()            // called once, when the statement is over; may be nil
 	err      error
-	returned int64 // rows
+	returned int64       // rows
+	losses   *loss.Tally // become Warnings when the rows end; may be nil
 }
 
 // Batches is the source of rows: a running plan, or a connection.
@@ -93,9 +95,18 @@ func (r *Result) finish() {
 		r.Batches.Close()
 		r.Batches = nil
 	}
+	r.Warnings = append(r.Warnings, r.losses.Warnings()...)
 	if r.End != nil {
 		r.End()
 		r.End = nil
+	}
+}
+
+// warnOf adds warnings for the losses of the statement: at once if it has ended, and else after
+// its last row.
+func (r *Result) warnOf(losses *loss.Tally) {
+	if r.losses = losses; r.Batches == nil {
+		r.Warnings = append(r.Warnings, losses.Warnings()...)
 	}
 }
 

@@ -1,9 +1,11 @@
 package vector
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
@@ -18,6 +20,8 @@ type Batch struct {
 	// Stop returns an error if the query should end. Code that works long on a batch must call it
 	// now and then. If Stop is nil, the query runs to its end.
 	Stop func() error
+	// Losses counts the values that expressions cannot convert. It is nil if nobody counts them.
+	Losses *loss.Tally
 	// Place is where the rows come from. A selection of the rows keeps the place of the whole
 	// batch.
 	Place Place
@@ -71,7 +75,7 @@ func (b *Batch) oneSource(lo int) {
 // src.Len rows. If computed[i] is nil, column i is column from[i] of src, in the same form if
 // possible. src must not change while b is in use.
 func (b *Batch) Project(src *Batch, computed []*Vec, from []int) {
-	b.Seq, b.Stop, b.Place, b.n, b.fresh = src.Seq, src.Stop, src.Place, src.n, false
+	b.Seq, b.Stop, b.Losses, b.Place, b.n, b.fresh = src.Seq, src.Stop, src.Losses, src.Place, src.n, false
 	b.unload(len(computed))
 	b.arrays, b.vecs, b.source = resize(b.arrays, len(computed)), resize(b.vecs, len(computed)), resize(b.source, len(computed))
 	last := len(src.rows) // the rows of computed vectors, which are all
@@ -110,7 +114,7 @@ func (b *Batch) Join(left *Batch, l []int32, right *Batch, r []int32) {
 	if len(left.rows)+len(right.rows) > maxSources {
 		left, right = left.Detach(), right.Detach()
 	}
-	b.n, b.fresh, b.Place = left.n, false, Place{}
+	b.n, b.fresh, b.Place, b.Losses = left.n, false, Place{}, cmp.Or(left.Losses, right.Losses)
 	if l != nil {
 		b.n = len(l)
 	}
@@ -257,7 +261,7 @@ func Range(lo, hi int) []int32 {
 // Sub makes b the rows sel of src and leaves src as it is. b takes a column from src only when it
 // is asked for, so src must not change while b is in use.
 func (b *Batch) Sub(src *Batch, sel []int32) {
-	b.Seq, b.Stop, b.Place, b.room = src.Seq, src.Stop, src.Place, src.room
+	b.Seq, b.Stop, b.Losses, b.Place, b.room = src.Seq, src.Stop, src.Losses, src.Place, src.room
 	b.arrays, b.vecs = src.arrays, src.vecs
 	b.choose(src, sel)
 }
@@ -303,7 +307,7 @@ func (b *Batch) Bytes() int64 {
 // One returns a batch of one row without columns, to compute a value that is the same in all rows
 // of b.
 func (b *Batch) One() *Batch {
-	return &Batch{n: 1, Stop: b.Stop, room: b.room, rows: make([]selection, 1)}
+	return &Batch{n: 1, Stop: b.Stop, Losses: b.Losses, room: b.room, rows: make([]selection, 1)}
 }
 
 // Detach returns a batch of the same rows, for callers that keep rows. Its vectors share no memory
@@ -318,7 +322,7 @@ func (b *Batch) Detach() *Batch {
 	for i := range cols {
 		cols[i] = b.Take(i)
 	}
-	return &Batch{Seq: b.Seq, Place: b.Place, n: b.n, cols: cols, vecs: cols, rows: make([]selection, 1), fresh: true}
+	return &Batch{Seq: b.Seq, Losses: b.Losses, Place: b.Place, n: b.n, cols: cols, vecs: cols, rows: make([]selection, 1), fresh: true}
 }
 
 // Retain returns a batch of the same rows, as Detach does. But ranges of arrays stay where they
@@ -327,7 +331,7 @@ func (b *Batch) Retain() *Batch {
 	if b.fresh {
 		return b.Detach()
 	}
-	k := &Batch{Seq: b.Seq, Place: b.Place, n: b.n, rows: make([]selection, 1)}
+	k := &Batch{Seq: b.Seq, Losses: b.Losses, Place: b.Place, n: b.n, rows: make([]selection, 1)}
 	k.arrays, k.vecs = make([]*column.Array, len(b.cols)), make([]*Vec, len(b.cols))
 	ranges := false
 	for i := range b.cols {
@@ -401,5 +405,5 @@ func (s *selection) compose(old, sel []int32) {
 	s.rows, s.buf = buf, buf
 }
 
-// Like gives b the Stop and the room of another batch.
-func (b *Batch) Like(o *Batch) { b.Stop, b.room = o.Stop, o.room }
+// Like gives b the Stop, the Losses and the room of another batch.
+func (b *Batch) Like(o *Batch) { b.Stop, b.Losses, b.room = o.Stop, o.Losses, o.room }

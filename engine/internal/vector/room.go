@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
 )
 
 // ErrRoom says that the texts that functions make from the rows of a batch need more memory than
@@ -23,7 +24,8 @@ type Room struct {
 	budget  column.Budget // nil if there is no limit
 	refused error         // error of the budget
 	run     func(*Batch) error
-	vecs    []*Vec // vectors computed in this room
+	vecs    []*Vec   // vectors computed in this room
+	undo    []func() // takes back the losses of the batch, if it must run again in parts
 }
 
 const (
@@ -96,9 +98,19 @@ func (b *Batch) Keep(n int) error {
 	return nil
 }
 
+// Lose counts values of b that site could not convert.
+func (b *Batch) Lose(site any, l loss.Loss) {
+	tally := b.Losses
+	tally.Add(site, l)
+	if b.room != nil && b.room.run != nil {
+		l.Rows = -l.Rows
+		b.room.undo = append(b.room.undo, func() { tally.Add(site, l) })
+	}
+}
+
 // Run passes b to the worker's function, as a whole or in parts.
 func (r *Room) Run(b *Batch) error {
-	b.room, r.left, r.refused = r, freeRoom, nil
+	b.room, r.left, r.refused, r.undo = r, freeRoom, nil, r.undo[:0]
 	r.most = r.share
 	if b.n <= 1 {
 		r.most = rowRoom
@@ -113,6 +125,9 @@ func (r *Room) Run(b *Batch) error {
 		return r.refused
 	case b.n <= 1:
 		return fmt.Errorf("functions would make more than %d MiB of text from one row", rowRoom>>20)
+	}
+	for _, undo := range r.undo {
+		undo()
 	}
 	for _, half := range [][]int32{Range(0, b.n/2), Range(b.n/2, b.n)} {
 		var part Batch

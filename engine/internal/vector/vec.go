@@ -26,6 +26,9 @@ type Vec struct {
 	Code  []uint32
 	Dict  *column.Dict // if not nil, the values are Dict.Value(Code[i])
 
+	// Lost has the rows whose values a function could not convert, for a warning.
+	Lost []int32
+
 	Stop func() error // from the batch for which a function computes this vector
 
 	room *Room // for texts
@@ -48,7 +51,7 @@ func Make(t column.Type, n int) *Vec {
 // memory.
 func (v *Vec) Reset(t column.Type, n int) {
 	v.Type, v.Const, v.Dict, v.Null, v.made = t, false, nil, nil, 0
-	v.Code = v.Code[:0]
+	v.Code, v.Lost = v.Code[:0], v.Lost[:0]
 	switch t {
 	case column.Bool:
 		v.Bool = resize(v.Bool, n)
@@ -95,6 +98,12 @@ func (v *Vec) IsNull(i int) bool { return v.Null != nil && v.Null[i] }
 // SetNull makes row i NULL.
 func (v *Vec) SetNull(i int) {
 	v.Nulls()[i] = true
+}
+
+// Lose makes row i NULL because its value cannot be converted.
+func (v *Vec) Lose(i int) {
+	v.SetNull(i)
+	v.Lost = append(v.Lost, int32(i))
 }
 
 // Nulls returns Null, which the caller may change. If no row is NULL, it is made first, with all

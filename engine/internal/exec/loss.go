@@ -1,0 +1,49 @@
+package exec
+
+import (
+	"context"
+	"errors"
+
+	"github.com/eau2db/eau2/engine/internal/loss"
+)
+
+// countLosses adds what the workers of a pipeline have lost to the tally of the query. err ended
+// the pipeline, or is nil. partial says that not all rows were looked at.
+func (q *query) countLosses(src source, workers []loss.Tally, partial bool, err error) {
+	if err != nil && !errors.Is(err, context.Canceled) { // the statement fails, or tries again
+		return
+	}
+	src = plainSource(src)
+	var losses []loss.Loss
+	for w := range workers {
+		losses = append(losses, workers[w].Take()...)
+	}
+	count := func(losses []loss.Loss) {
+		if len(losses) == 0 {
+			return
+		}
+		_, broadcast := src.(sent)
+		s, _ := src.(*scan)
+		all := new(loss.Tally)
+		for _, l := range losses {
+			l.AtLeast = l.AtLeast || partial || err != nil || s != nil && s.best != nil
+			all.Sum(l)
+		}
+		for _, l := range all.Take() {
+			l.Repeated = l.Repeated || broadcast
+			loss.From(q.ctx).Merge(l)
+		}
+	}
+	count(losses)
+	if r, ok := src.(*remote); ok {
+		count(r.losses.Take())
+	}
+}
+
+// plainSource returns src without its statistics.
+func plainSource(src source) source {
+	if o, ok := src.(*observedSource); ok {
+		return o.source
+	}
+	return src
+}

@@ -1,0 +1,110 @@
+package function
+
+import (
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+)
+
+// The functions in this file say what to type instead of a conversion that failed. x is how to
+// write the column, and s one of its values. No advice may give a wrong answer for other values of
+// the column: what it cannot read must become NULL, with a warning of its own.
+
+// CastAdvice returns the advice for a string that is no value of type t.
+func CastAdvice(x, s string, t column.Type) string {
+	silent := "TRY_CAST gives NULL without a warning"
+	switch _, plain := ParseFloat(strings.TrimSpace(s)); {
+	case t == column.Bool:
+		return "compare " + x + " with the strings that mean true; " + silent
+	case plain && t == column.Int:
+		return "it is beyond INT, and CAST(" + x + " AS LONG_DIGITS) keeps all digits; " + silent
+	case isAmount(s):
+		return amountAdvice(x, s) + "; " + silent
+	}
+	return leaveOut(x, s) + "; " + silent
+}
+
+// Advice returns the advice for an argument of which f made NULL.
+func (f *Func) Advice(x string, v column.Value) string {
+	_, parses := parsers[f.Name]
+	switch {
+	case v.Type != column.String:
+	case f.Class == jsons:
+		return "it is not valid JSON, and WHERE JSON_VALID(" + x + ") leaves such rows out"
+	case f.Name == "PARSE_NUMBER":
+		return leaveOut(x, v.Str) + "; TRY_PARSE_NUMBER gives NULL without a warning"
+	case parses:
+		return "it does not fit the format; COALESCE(TRY_STRPTIME(" + x + ", format), STRPTIME(" + x + ", other)) tries two"
+	case f.Class == dating && !IsTime(v.Str):
+		return timeAdvice(x, v.Str)
+	}
+	return "check the arguments, or leave such rows out with WHERE or CASE"
+}
+
+// Describe returns what happened to the values that c reports, and the advice. digits says that
+// they were compared as numbers.
+func (c Check) Describe(x, s string, digits bool) (effect, advice string) {
+	switch {
+	case c == CheckNull:
+		return "a date function gave NULL for", timeAdvice(x, s)
+	case c == CheckDuration:
+		return "bytes were compared instead of durations for", "compare TIMESTAMPDIFF(SECOND, b, a) instead of AGE(a, b)"
+	case digits && !isAmount(s):
+		return "bytes were compared instead of numbers for", leaveOut(x, s)
+	case digits, c == CheckText && !isUnsortedTime(s):
+		return "bytes were compared instead of numbers for", amountAdvice(x, s)
+	}
+	return "bytes were compared instead of times for", timeAdvice(x, s)
+}
+
+func amountAdvice(x, s string) string {
+	a, point := parseAmount(s, ".")
+	b, comma := parseAmount(s, ",")
+	switch {
+	case point && comma && a != b || point && comma && !strings.ContainsAny(s, ".,"):
+		return "write PARSE_NUMBER(" + x + ", '.'), or PARSE_NUMBER(" + x + ", ',') if the decimal mark is a comma"
+	case point:
+		return "write PARSE_NUMBER(" + x + ", '.')"
+	}
+	return "write PARSE_NUMBER(" + x + ", ',')"
+}
+
+func timeAdvice(x, s string) string {
+	if _, ok := parseTime(s); ok {
+		return "write TIME(" + x + ")"
+	}
+	formats := formatsOf(s)
+	for i, f := range formats {
+		formats[i] = "STRPTIME(" + x + ", '" + f + "')"
+	}
+	switch {
+	case len(formats) > 1:
+		return "write " + formats[0] + ", or " + formats[1] + " if the day comes first"
+	case len(formats) == 1:
+		return "write " + formats[0]
+	case strings.ContainsAny(s, "0123456789"):
+		return "STRPTIME(" + x + ", format) reads other spellings, and " + leaveOut(x, s)
+	}
+	return leaveOut(x, s) + ", and TRY_CAST(" + x + " AS TIMESTAMP) all that are no dates"
+}
+
+func leaveOut(x, s string) string {
+	if literal := Quote(s); literal == "'"+s+"'" && !strings.Contains(s, `\`) {
+		return "NULLIF(" + x + ", " + literal + ") leaves this value out"
+	}
+	return "WHERE or CASE leaves such values out"
+}
+
+// Quote returns the beginning of s in quotes, on one line.
+func Quote(s string) string {
+	const most = 60
+	if len(s) > most {
+		s = strings.ToValidUTF8(s[:most], "") + "…"
+	}
+	return "'" + strings.Map(func(r rune) rune {
+		if r < ' ' || r == 0x7f {
+			return '\ufffd'
+		}
+		return r
+	}, strings.ReplaceAll(s, "'", "''")) + "'"
+}

@@ -1,0 +1,140 @@
+package function
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// MayLose reports whether a NULL from o may mean that f could not convert a value. It does not for
+// a division by zero, and the calls that the planner adds leave this to a Check.
+func (f *Func) MayLose(o *Overload) bool {
+	if f.Class == operator {
+		return (f.Name == "+" || f.Name == "-") && o.Result == typeOf[string]()
+	}
+	return f.Class != condition && !f.IsUser() && !strings.Contains(f.Name, " ")
+}
+
+// Check says which values a plan must report, although no function makes NULL of them.
+type Check uint8
+
+// The checks.
+const (
+	NoCheck       Check = iota
+	CheckOrder          // times or digits are ordered: the values that are none
+	CheckEquality       // times are tested for equality: the values that are none, but have digits
+	CheckNull           // a date function takes the numbers of times: the values that are no times
+	CheckText           // strings are ordered: the values that look like numbers or times
+	CheckDuration       // results of AGE are ordered: all values
+)
+
+// Reports reports whether c is about the value s. For the checks of times, s is known to be none.
+func (c Check) Reports(s string) bool {
+	switch {
+	case IsBlank(s):
+		return false
+	case c == CheckOrder:
+		return !times.IsBeginning(s) // 2024-02 has its place among times
+	case c == CheckEquality:
+		return !times.IsBeginning(s) && strings.ContainsAny(s, "0123456789")
+	case c == CheckText:
+		return isAmount(s) || isUnsortedTime(s)
+	}
+	return c != NoCheck
+}
+
+// IsBlank reports whether s is empty but for white space. Such a value is no loss.
+func IsBlank(s string) bool { return strings.Trim(s, " \t\r\n") == "" }
+
+// CheckBetween returns the check for ordering plain strings that lie between two bounds. It is
+// NoCheck unless the bounds suggest numbers or times, so that names and codes cost nothing.
+func CheckBetween(least, greatest string) Check {
+	for _, p := range [][2]string{{least, greatest}, {greatest, least}} {
+		s, other := p[0], p[1]
+		_, plain := ParseFloat(s)
+		switch {
+		case isUnsortedTime(s), !plain && isAmount(s):
+			return CheckText
+		case plain && (isPlaceholder(other) || !allDigits(s) && isAmount(other)): // digits alone may be a code
+			return CheckText
+		case isISO(s) && !IsBlank(other) && !isISO(other) && !strings.ContainsAny(other, "0123456789"):
+			return CheckOrder
+		}
+	}
+	return NoCheck
+}
+
+func isISO(s string) bool { return IsTime(s) && len(s) >= len("2024-01-15") && allDigits(s[:4]) }
+
+// isPlaceholder reports whether s is a usual word for a missing value.
+func isPlaceholder(s string) bool {
+	return slices.Contains([]string{"-", "--", "?", "#n/a", "n/a", "na", "nan", "none", "null", "pending", "tbd", "unknown"}, strings.ToLower(s))
+}
+
+// isUnsortedTime reports whether s is a date or a time of day whose bytes are not in its order.
+func isUnsortedTime(s string) bool {
+	switch {
+	case len(s) < 4 || allDigits(s[:4]) || !strings.ContainsAny(s, "0123456789"):
+		return false
+	case s[1] == ':':
+		if _, ok := parseTime(s); ok {
+			return true
+		}
+	case strings.Count(s, ".") == 2 && (len(s) < 8 || s[2] != '.' || s[5] != '.'):
+		return false // rather a version, such as 1.2.10
+	}
+	return formatsOf(s) != nil
+}
+
+// dateFormats has formats of STRPTIME for dates in common exports. Two-digit years come first,
+// because %Y reads them, too.
+var dateFormats = [][]string{
+	{"%m/%d/%y", "%d/%m/%y"}, {"%m/%d/%Y", "%d/%m/%Y"}, {"%m-%d-%y", "%d-%m-%y"}, {"%m-%d-%Y", "%d-%m-%Y"},
+	{"%d.%m.%y"}, {"%d.%m.%Y"}, {"%d-%b-%y"}, {"%d-%b-%Y"}, {"%d %b %Y"}, {"%d %B %Y"}, {"%b %d, %Y"}, {"%B %d, %Y"},
+	{"%b %Y"}, {"%B %Y"}, {"%Y.%m.%d"}, {"%Y%m%d"}, {"%a %b %d %H:%M:%S %Y"}, {""},
+}
+
+// formatsOf returns the formats of STRPTIME that read s: none, one, or two if s does not show
+// whether the day or the month comes first.
+func formatsOf(s string) (formats []string) {
+	if len(s) > 40 {
+		return nil
+	}
+	clocks := []string{""}
+	if strings.Contains(s, ":") {
+		clocks = []string{"", " %H:%M", " %H:%M:%S", " %I:%M %p", " %I:%M:%S %p"}
+	}
+	for _, dates := range dateFormats {
+		for _, clock := range clocks {
+			for _, date := range dates {
+				format := strings.TrimSpace(date + clock)
+				if date == "" && !strings.HasSuffix(clock, "%p") || date == "%Y%m%d" && len(s) < 8 {
+					continue
+				}
+				if _, err := strptime(nil, s, format); err == nil {
+					formats = append(formats, format)
+				}
+			}
+			if formats != nil {
+				return formats
+			}
+		}
+	}
+	return nil
+}
+
+// IsTime reports whether s is a date that needs no order of day and month.
+func IsTime(s string) bool {
+	_, ok := times.Parse(s, 0)
+	return ok
+}
+
+// IsUnit reports whether s is the name of a unit of time.
+func IsUnit(s string) bool {
+	_, err := findUnit(s)
+	return err == nil
+}
+
+// IsIdentifier reports whether a name needs no quotes, unless it is a reserved word.
+func IsIdentifier(name string) bool { return identifier.MatchString(name) }

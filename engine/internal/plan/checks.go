@@ -1,0 +1,250 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// A comparison of times or numbers falls back to bytes for a value that is none. The functions in
+// this file mark the calls that must report such values. A key has read its value anyway, so its
+// mark costs nothing. Any other value is wrapped in COALESCE(x), which changes no answer and which
+// nodes of every version can run.
+
+// AddChecks returns a plan that reports the values that it compares by their bytes, although they
+// are times or numbers, or stand among these.
+func AddChecks(n Node) Node {
+	return Transform(n, func(n Node) Node {
+		if _, leaf := n.(*Scan); leaf {
+			return n
+		}
+		var in Node // the columns of n's expressions
+		if _, join := n.(*Join); join {
+			in = n
+		} else if ins := n.Inputs(); len(ins) == 1 {
+			in = ins[0]
+		}
+		n = MapExprs(n, func(e Expr) Expr { return rewrite(e, func(e Expr) Expr { return checkComparison(in, e) }) })
+		switch n := n.(type) {
+		case *Sort:
+			if keys := checkKeys(in, n.Keys); !slices.Equal(keys, n.Keys) {
+				c := *n
+				c.Keys = keys
+				return &c
+			}
+		case *Aggregate:
+			return n.addChecks()
+		case *Window:
+			c := *n
+			c.Order, c.Calls = checkKeys(in, n.Order), slices.Clone(n.Calls)
+			for i := range c.Calls {
+				c.Calls[i].Agg = checkAgg(in, c.Calls[i].Agg)
+			}
+			return &c
+		}
+		return n
+	})
+}
+
+func (n *Aggregate) addChecks() Node {
+	c := *n
+	c.Aggs = slices.Clone(n.Aggs)
+	for i, g := range n.Aggs {
+		if g.Func == function.Min && slices.ContainsFunc(n.Keys, func(k Expr) bool {
+			return equalAll(callOf(function.Key, k), callOf(function.Sortable, g.Args[0])) && callOf(function.Key, k) != nil
+		}) {
+			continue // it only chooses the spelling of a group
+		}
+		c.Aggs[i] = checkAgg(n.Input, g)
+	}
+	return &c
+}
+
+func checkAgg(in Node, g Agg) Agg {
+	g.OrderBy = checkKeys(in, g.OrderBy)
+	for i, x := range g.Args {
+		if g.Func.Picks() && !g.Func.OnlyOver() && (i == 1 || len(g.Args) == 1 && !g.Func.Ordered) {
+			g.Args = slices.Clone(g.Args)
+			g.Args[i] = checkOrder(in, x)
+		}
+	}
+	return g
+}
+
+func checkKeys(in Node, keys []SortKey) []SortKey {
+	keys = slices.Clone(keys)
+	for i := range keys {
+		keys[i].Expr = checkOrder(in, keys[i].Expr)
+	}
+	return keys
+}
+
+// checkComparison returns e with checks if it compares strings.
+func checkComparison(in Node, e Expr) Expr {
+	var check func(Expr) Expr
+	switch e := e.(type) {
+	case *In:
+		if e.X.Type() == column.String && slices.ContainsFunc(e.List, isTime) {
+			check = checkEquality
+		}
+	case *Call:
+		switch {
+		case e.Func.IsUser() || len(e.Args) == 0 || e.Args[0].Type() != column.String:
+		case Orders(e.Func):
+			check = func(x Expr) Expr { return checkOrder(in, x) }
+		case flipped[e.Func.Name] != "" && !slices.ContainsFunc(e.Args, func(x Expr) bool {
+			c, ok := x.(*Const)
+			return ok && !isTime(c.Value)
+		}):
+			check = checkEquality
+		}
+	}
+	if check != nil {
+		e, _ = MapChildren(e, func(x Expr) (Expr, error) { return check(x), nil })
+	}
+	return e
+}
+
+func isTime(v column.Value) bool { return function.IsTime(v.Str) }
+
+func checkEquality(e Expr) Expr {
+	if args := callOf(function.Key, e); args != nil && collate.OfByte(byte(constAt(e.(*Call), 1).Int)).Of.IsTime() {
+		return withCheck(e.(*Call), function.CheckEquality)
+	}
+	return e
+}
+
+// checkOrder returns e, whose order counts, with a check. in has its columns, and may be nil.
+func checkOrder(in Node, e Expr) Expr {
+	if e.Type() != column.String {
+		return e
+	}
+	if c, ok := e.(*Call); ok && (c.Func == function.Key || c.Func == function.Sortable) {
+		if _, constant := c.Args[0].(*Const); constant { // the binder warns of these
+			return e
+		}
+		return withCheck(c, function.CheckOrder)
+	}
+	if check := textCheck(in, e); check != function.NoCheck && KindOf(e).Of == column.NoKind {
+		return checked(e, check, nil)
+	}
+	return e
+}
+
+// textCheck returns the check for a plain string, by where it comes from.
+func textCheck(n Node, e Expr) function.Check {
+	if c, ok := e.(*Call); ok && c.Func.Name == "AGE" && !c.Func.IsUser() {
+		return function.CheckDuration
+	}
+	c, ok := e.(*Column)
+	if !ok || n == nil || c.Index >= widthOf(n) {
+		return function.NoCheck
+	}
+	switch n := n.(type) {
+	case *Scan:
+		b := n.bounds(c.Index)
+		return function.CheckBetween(b.Min.Str, b.Max.Str)
+	case *Values:
+		var least, greatest string
+		for _, row := range n.Rows {
+			if s := row[c.Index].Str; s != "" && (least == "" || s < least) {
+				least = s
+			}
+			greatest = max(greatest, row[c.Index].Str)
+		}
+		return function.CheckBetween(least, greatest)
+	case *Union:
+		check := function.NoCheck
+		for _, in := range n.Ins {
+			check = max(check, textCheck(in, c))
+		}
+		return check
+	}
+	s := Origin(n, c)
+	return textCheck(s.Input, s.Expr)
+}
+
+func withCheck(c *Call, check function.Check) Expr {
+	if c.Check != function.NoCheck {
+		return c
+	}
+	marked := *c
+	marked.Check = check
+	return &marked
+}
+
+// checked returns a call with the values of e that reports those that check names. If there is a
+// scale, e has its numbers.
+func checked(e Expr, check function.Check, scale *times.Scale) Expr {
+	coalesce, _ := function.Lookup("COALESCE")
+	c := internal(coalesce, e).(*Call)
+	c.Check, c.Scale = check, scale
+	return c
+}
+
+// checked returns t with numbers that report the odd texts that check names, if there are any.
+func (t scaled) checked(check function.Check) scaled {
+	if c, ok := t.n.(*Call); ok && c.Scale != nil && c.Check == check {
+		return t
+	}
+	if slices.ContainsFunc(t.Below, check.Reports) || slices.ContainsFunc(t.Above, check.Reports) {
+		t.n = checked(t.n, check, t.Scale)
+	}
+	return t
+}
+
+// checkTimes returns a date function whose arguments report their odd texts themselves. On numbers,
+// the function never sees them.
+func checkTimes(c *Call) *Call {
+	if c.Try || !c.Func.TakesTimes() {
+		return c
+	}
+	marked, changed := *c, false
+	marked.Args, marked.Try = slices.Clone(c.Args), true
+	for i, x := range c.Args {
+		if t, ok := scaledOf(x); ok {
+			if with := t.checked(function.CheckNull); with.n != t.n {
+				marked.Args[i], changed = with.text(), true
+			}
+		} else if _, constant := x.(*Const); !constant {
+			marked.Try = false
+		}
+	}
+	if !changed {
+		return c
+	}
+	return &marked
+}
+
+// MayLose reports whether the topmost operator of e may have values to report.
+func MayLose(e Expr) bool {
+	switch e := e.(type) {
+	case *Cast:
+		return !e.Try && e.X.Type() == column.String && e.To != column.String
+	case *Call:
+		return e.Check != function.NoCheck || !e.Try && e.Func.MayLose(e.Overload)
+	}
+	return false
+}
+
+// Try returns e without warnings for the conversions that it applies to operand.
+func Try(e, operand Expr) Expr {
+	if Equal(e, operand) {
+		return e
+	}
+	switch e := e.(type) {
+	case *Cast:
+		return &Cast{X: Try(e.X, operand), To: e.To, Kind: e.Kind, Try: true}
+	case *Call:
+		c := *e
+		c.Args, c.Try = slices.Clone(e.Args), true
+		if len(c.Args) > 0 {
+			c.Args[0] = Try(c.Args[0], operand)
+		}
+		return &c
+	}
+	return e
+}
