@@ -74,7 +74,7 @@ func (e *environment) findKeys(name string, p profile, host string) (keys *crede
 		return credentials.NewStaticV4(id, secret, token), source, nil
 	case id != "" || secret != "" || token != "":
 		return nil, "", fmt.Errorf("profile %s needs both aws_access_key_id and aws_secret_access_key", name)
-	case cmp.Or(p["credential_process"], p["sso_session"], p["sso_start_url"], p["sso_role_name"], p["sso_account_id"]) != "":
+	case cmp.Or(p["credential_process"], p["sso_session"], p["sso_start_url"], p["sso_role_name"], p["sso_account_id"], p["sso_region"]) != "":
 		return e.cached(fmt.Sprint(name, p), &expiring{name: "profile " + name, provider: e.ofProfile(name)}), source, nil
 	case role != "":
 		const what = "the role of the container or web identity"

@@ -5,12 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
@@ -91,9 +89,13 @@ func (e *environment) path(variable, name string) string {
 	return path
 }
 
+// readINI returns no sections for a file that the process cannot see, as in another user's home.
 func readINI(path string) (*ini.File, error) {
+	if _, err := os.Stat(path); err != nil {
+		return ini.Empty(), nil
+	}
 	text, err := os.ReadFile(path)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR) {
+	if err != nil {
 		return nil, err
 	}
 	f, err := ini.LoadSources(ini.LoadOptions{AllowNestedValues: true, SpaceBeforeInlineComment: true, InsensitiveKeys: true}, text)
