@@ -10,7 +10,7 @@ import (
 
 // Prefetch begins with firstRequests at a time, and each answer allows one more, up to
 // mostRequests. A burst of new connections would overflow the backlog of a small server.
-const firstRequests, mostRequests = 4, 32
+const firstRequests, mostRequests = 6, 32
 
 // footerBytes is how much of the end of a columnar file its reader asks for first.
 const footerBytes = 64 << 10
