@@ -5,25 +5,39 @@ import (
 	"math/rand/v2"
 	"net"
 	"os"
+	"sync"
 	"testing"
 	"time"
 
 	"go.uber.org/goleak"
 )
 
-// FreeAddress returns an address of loopback at which nobody listens. The system gives its port to
-// nobody who asks for any port, so that it stays free until the test uses it.
+// given has the addresses that FreeAddress has returned.
+var given sync.Map
+
+// FreeAddress returns an address of loopback at which nobody listens, with TCP or UDP. The system
+// gives its port to nobody who asks for any port, and FreeAddress to no other test of this process,
+// so that it stays free until the test uses it.
 func FreeAddress(t testing.TB) string {
 	t.Helper()
 	for range 1000 {
-		l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", 10_000+rand.IntN(20_000)))
-		if err == nil {
-			defer l.Close()
-			return l.Addr().String()
+		address := fmt.Sprint("127.0.0.1:", 10_000+rand.IntN(20_000))
+		if _, taken := given.LoadOrStore(address, true); !taken && isFree(address) {
+			return address
 		}
 	}
 	t.Fatal("no free port was found")
 	return ""
+}
+
+func isFree(address string) bool {
+	l, err := net.Listen("tcp", address)
+	if err != nil {
+		return false
+	}
+	defer l.Close()
+	c, err := net.ListenPacket("udp", address)
+	return err == nil && c.Close() == nil
 }
 
 // VerifyTestMain runs the tests of a package. It fails if goroutines are left. Libraries do not
