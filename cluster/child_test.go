@@ -8,7 +8,6 @@ import (
 	"maps"
 	"math/rand/v2"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -16,6 +15,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/cluster/vfs"
+	"github.com/eau2db/eau2/internal/proctest"
 )
 
 // The test binary runs itself as a child process, which changes a directory until it is killed.
@@ -90,7 +90,7 @@ func (t tellingFile) Sync() error                              { tell(); return 
 // returns the outcomes that the child has printed, by step.
 func runAndKill(t *testing.T, dir string, from, operations int) (done map[int]string) {
 	t.Helper()
-	cmd := exec.Command(os.Args[0])
+	cmd := proctest.Command(t, os.Args[0])
 	cmd.Env = append(os.Environ(), childDir+"="+dir, fmt.Sprint(childFrom, "=", from))
 	var trouble strings.Builder
 	cmd.Stderr = &trouble
@@ -170,7 +170,7 @@ func TestKilledProcessLeavesEachTableAbsentOrWhole(t *testing.T) {
 
 func TestLockOfAnotherProcessIsTold(t *testing.T) {
 	dir := t.TempDir()
-	cmd := exec.Command(os.Args[0])
+	cmd := proctest.Command(t, os.Args[0])
 	cmd.Env = append(os.Environ(), childDir+"="+dir, childFrom+"=0")
 	out, err := cmd.StdoutPipe()
 	must(t, err)

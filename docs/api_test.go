@@ -3,11 +3,12 @@ package docs
 import (
 	"maps"
 	"os"
-	"os/exec"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/eau2db/eau2/internal/proctest"
 )
 
 // TestExportedNamesStay checks that programs find all functions, types and methods again that they
@@ -59,7 +60,7 @@ func shellWords(t *testing.T) map[string]bool {
 	words := map[string]bool{}
 	list := func(kind, pattern string, args ...string) {
 		t.Helper()
-		out, err := exec.Command(program, args...).Output()
+		out, err := proctest.Command(t, program, args...).Output()
 		found := regexp.MustCompile("(?m)"+pattern).FindAllStringSubmatch(string(out), -1)
 		if err != nil || len(found) == 0 {
 			t.Fatalf("eau2sh %s lists no %s: %v", strings.Join(args, " "), kind, err)
@@ -80,7 +81,7 @@ func shellWords(t *testing.T) map[string]bool {
 // goList returns the lines that `go list` prints.
 func goList(t *testing.T, format string, args ...string) []string {
 	t.Helper()
-	out, err := exec.Command("go", append([]string{"list", "-f", format}, args...)...).Output()
+	out, err := proctest.Command(t, "go", append([]string{"list", "-f", format}, args...)...).Output()
 	if err != nil {
 		t.Fatalf("go list: %v", err)
 	}

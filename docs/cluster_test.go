@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/proctest"
 )
 
 // TestClusterPageDoesWhatItSays types the commands of cluster.md in a folder with sales.sor and
@@ -103,7 +104,7 @@ func (x *terminal) replaceAddresses(page string) {
 	x.theirs = strings.NewReplacer(theirs...)
 }
 
-func (x *terminal) command(s step) *exec.Cmd {
+func (x *terminal) command(s step) *proctest.Cmd {
 	command := x.mine.Replace(s.command)
 	if strings.HasPrefix(command, "eau2sh serve ") {
 		command = "exec " + command // a signal is for the node
@@ -111,7 +112,7 @@ func (x *terminal) command(s step) *exec.Cmd {
 			command += x.mine.Replace(" --listen 127.0.0.1:3282 --bind 127.0.0.1:3283") // that is where it would
 		}
 	}
-	c := exec.Command("sh", "-c", command)
+	c := proctest.Command(x.t, "sh", "-c", command)
 	c.Dir, c.Env = x.dir, x.env
 	return c
 }

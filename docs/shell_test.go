@@ -5,11 +5,12 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/eau2db/eau2/internal/proctest"
 )
 
 // TestCommandsInPagesDoWhatTheySay types the commands of the pages into a shell, in a copy of the
@@ -79,7 +80,7 @@ func typeIn(t *testing.T, dir string, steps []step) {
 	if err := os.WriteFile(path, []byte(script.String()), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	shell := exec.Command("sh", path)
+	shell := proctest.Command(t, "sh", path)
 	shell.Dir = dir
 	shell.Env = environment(t)
 	var out bytes.Buffer
@@ -127,7 +128,7 @@ func pattern(output string) *regexp.Regexp {
 func buildShell(t *testing.T, dir string) string {
 	t.Helper()
 	program := filepath.Join(dir, "eau2sh")
-	if out, err := exec.Command("go", "build", "-o", program, "../cmd/eau2sh").CombinedOutput(); err != nil {
+	if out, err := proctest.Command(t, "go", "build", "-o", program, "../cmd/eau2sh").CombinedOutput(); err != nil {
 		t.Fatalf("go build: %v\n%s", err, out)
 	}
 	return program
@@ -139,7 +140,7 @@ func environment(t *testing.T) []string {
 	t.Helper()
 	env := []string{"HOME=" + t.TempDir(), "LC_ALL=C.UTF-8"}
 	for _, name := range []string{"GOPATH", "GOMODCACHE", "GOCACHE", "GOENV"} {
-		value, err := exec.Command("go", "env", name).Output()
+		value, err := proctest.Command(t, "go", "env", name).Output()
 		if err != nil {
 			t.Fatalf("go env %s: %v", name, err)
 		}

@@ -3,12 +3,12 @@ package docs
 import (
 	"flag"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/proctest"
 )
 
 var update = flag.Bool("update", false, "write the output of the examples into the pages")
@@ -27,7 +27,7 @@ func TestExamplesGiveWhatThePageSays(t *testing.T) {
 				if b.lang != "sql" {
 					continue
 				}
-				command := exec.Command(program, "--no-init", "--dir", filepath.Join(dir, "tables"), "--mode", "table", "-f", "-")
+				command := proctest.Command(t, program, "--no-init", "--dir", filepath.Join(dir, "tables"), "--mode", "table", "-f", "-")
 				command.Dir, command.Env, command.Stdin = dir, env, strings.NewReader(b.text)
 				raw, err := command.CombinedOutput()
 				got := trimLines(string(raw))

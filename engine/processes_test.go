@@ -8,7 +8,6 @@ import (
 	"io"
 	"net"
 	"os"
-	"os/exec"
 	"strings"
 	"testing"
 	"time"
@@ -17,6 +16,7 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	. "github.com/eau2db/eau2/engine/remote"
+	"github.com/eau2db/eau2/internal/proctest"
 )
 
 // The suite runs on nodes that are processes of their own: this test's program, started anew with
@@ -54,7 +54,7 @@ func beNode() error {
 // startNode starts a node and returns a client of it, and where it gossips.
 func startNode(t *testing.T, join string) (c *Client, gossip string) {
 	t.Helper()
-	p := exec.Command(os.Args[0])
+	p := proctest.Command(t, os.Args[0])
 	p.Env = append(os.Environ(), nodeDir+"="+t.TempDir(), nodeJoin+"="+join)
 	p.Stderr = os.Stderr
 	in, err := p.StdinPipe()

@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/eau2db/eau2/internal/proctest"
 )
 
 // sales is a file with a dropped row, a missing value and columns of all types.
@@ -36,8 +38,8 @@ func newProgram(t testing.TB) *program {
 }
 
 // command returns the shell as a process that has not started.
-func (p *program) command(args ...string) *exec.Cmd {
-	c := exec.Command(cmp.Or(p.path, os.Args[0]), args...)
+func (p *program) command(args ...string) *proctest.Cmd {
+	c := proctest.Command(p.t, cmp.Or(p.path, os.Args[0]), args...)
 	c.Dir = p.dir
 	c.Env = append(os.Environ(), asShell+"="+realEngine, "HOME="+p.dir, "GOCOVERDIR="+p.t.TempDir())
 	c.Stdin = strings.NewReader(p.stdin)
@@ -224,7 +226,7 @@ func TestProgramKeepsTables(t *testing.T) {
 }
 
 // pipes starts a command and returns its ends of standard input and output.
-func pipes(t *testing.T, c *exec.Cmd) (in, out *os.File) {
+func pipes(t *testing.T, c *proctest.Cmd) (in, out *os.File) {
 	t.Helper()
 	theirIn, in, err := os.Pipe()
 	if err != nil {

@@ -5,13 +5,14 @@ package main
 import (
 	"bytes"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/eau2db/eau2/internal/proctest"
 )
 
 const (
@@ -382,8 +383,8 @@ func TestDumbTerminal(t *testing.T) {
 }
 
 // shellProcess is the shell without a terminal.
-func shellProcess(t *testing.T, args ...string) *exec.Cmd {
-	c := exec.Command(os.Args[0], args...)
+func shellProcess(t *testing.T, args ...string) *proctest.Cmd {
+	c := proctest.Command(t, os.Args[0], args...)
 	c.Env = append(os.Environ(), asShell+"="+fakeEngine, "HOME="+t.TempDir(), "GOCOVERDIR="+t.TempDir())
 	return c
 }
@@ -424,7 +425,7 @@ func TestExitCodesOfTheProcess(t *testing.T) {
 		t.Errorf("interrupted: %v", s)
 	}
 
-	c = exec.Command("sh", "-c", `"$0" -e FOREVER | head -n 1; echo ${PIPESTATUS:-}`, os.Args[0])
+	c = proctest.Command(t, "sh", "-c", `"$0" -e FOREVER | head -n 1; echo ${PIPESTATUS:-}`, os.Args[0])
 	c.Env = append(os.Environ(), asShell+"="+fakeEngine, "GOCOVERDIR="+t.TempDir())
 	out, err := c.CombinedOutput()
 	if err != nil || !regexp.MustCompile(`^id\tname\n\n?$`).Match(out) {

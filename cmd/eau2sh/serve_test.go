@@ -16,11 +16,13 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/eau2db/eau2/internal/proctest"
 )
 
 // server is a node that runs as a process.
 type server struct {
-	*exec.Cmd
+	*proctest.Cmd
 	addr string
 	join string // address for gossip
 	web  string // address of --http

@@ -4,13 +4,14 @@ package main
 
 import (
 	"os"
-	"os/exec"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/creack/pty"
+
+	"github.com/eau2db/eau2/internal/proctest"
 )
 
 // patience is how long a test waits for what it expects. On an idle machine it comes at once.
@@ -20,7 +21,7 @@ const patience = time.Minute
 type terminal struct {
 	t       *testing.T
 	home    string
-	process *exec.Cmd
+	process *proctest.Cmd
 	pty     *os.File
 	read    chan struct{} // closed when the shell's output has ended
 	ended   chan error
@@ -45,20 +46,21 @@ func startTerminalIn(t *testing.T, home string, env []string, width, height int,
 // startInTerminal starts the shell with arguments that may end it.
 func startInTerminal(t *testing.T, home string, env []string, width, height int, args ...string) *terminal {
 	t.Helper()
-	c := exec.Command(os.Args[0], args...)
+	c := proctest.Command(t, os.Args[0], args...)
 	c.Env = append(os.Environ(), asShell+"="+fakeEngine, "HOME="+home, "TERM=xterm", "LC_ALL=C.UTF-8", "EAU2_HISTORY=", "VISUAL=", "PAGER=", "GOCOVERDIR="+t.TempDir())
 	c.Env = append(c.Env, env...)
-	f, err := pty.StartWithSize(c, &pty.Winsize{Cols: uint16(width), Rows: uint16(height)})
+	f, err := pty.StartWithSize(c.Cmd, &pty.Winsize{Cols: uint16(width), Rows: uint16(height)})
 	if err != nil {
 		t.Fatal(err)
 	}
+	c.Watch()
 	term := &terminal{t: t, home: home, process: c, pty: f, screen: newScreen(width, height), read: make(chan struct{}), ended: make(chan error, 1)}
 	term.changed = sync.NewCond(&term.mu)
 	go func() {
 		defer close(term.read)
-		buffer := make([]byte, 4096)
+		shown, buffer := c.Record(f), make([]byte, 4096)
 		for {
-			n, err := f.Read(buffer)
+			n, err := shown.Read(buffer)
 			term.mu.Lock()
 			term.screen.write(buffer[:n])
 			term.changed.Broadcast()

@@ -7,7 +7,6 @@ import (
 	"encoding/hex"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"runtime"
@@ -15,6 +14,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/eau2db/eau2/internal/proctest"
 )
 
 func TestEverySystemGivesTheSameAnswers(t *testing.T) {
@@ -35,7 +36,7 @@ func TestEverySystemGivesTheSameAnswers(t *testing.T) {
 
 func TestNodesAreMeasured(t *testing.T) {
 	program := filepath.Join(t.TempDir(), "eau2sh")
-	build := exec.Command("go", "build", "-o", program, "./cmd/eau2sh")
+	build := proctest.Command(t, "go", "build", "-o", program, "./cmd/eau2sh")
 	build.Dir = filepath.Join("..", "..")
 	if text, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, text)

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/eau2db/eau2/internal/proctest"
 )
 
 var randomQueries = flag.Int("queries", 400, "number of random queries of each test")
@@ -174,7 +176,7 @@ func TestWindowsAnswerAsInSQLite(t *testing.T) {
 		t.Skip(err)
 	}
 	compareRandom(t, common, func(table, queries []string) (answers [][]string) {
-		cmd := exec.CommandContext(t.Context(), "sqlite3", "-bail", "-nullvalue", "<nil>")
+		cmd := proctest.Command(t, "sqlite3", "-bail", "-nullvalue", "<nil>")
 		cmd.Stdin = strings.NewReader(strings.Join(table, ";\n") + ";\n" + strings.Join(queries, "; SELECT 'next';\n") + ";\n")
 		out, err := cmd.CombinedOutput()
 		if err != nil {

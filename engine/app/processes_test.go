@@ -9,13 +9,14 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"strings"
 	"testing"
+	"time"
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/proctest"
 )
 
 // runApplication is the environment variable that makes this test program an application. Its value
@@ -59,16 +60,16 @@ func beApplication() int {
 
 // process is a process that runs an application.
 type process struct {
-	cmd    *exec.Cmd
+	cmd    *proctest.Cmd
 	out    *bufio.Reader
 	stderr bytes.Buffer
 }
 
 func startApplication(t *testing.T, life string, args ...string) *process {
 	t.Helper()
-	p := &process{cmd: exec.Command(os.Args[0], args...)}
+	p := &process{cmd: proctest.Command(t, os.Args[0], args...)}
 	p.cmd.Env = append(os.Environ(), runApplication+"="+life)
-	p.cmd.Stderr = &p.stderr
+	p.cmd.Stderr, p.cmd.Limit = &p.stderr, 2*time.Minute
 	out, err := p.cmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)

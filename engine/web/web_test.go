@@ -20,6 +20,7 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/remote"
 	_ "github.com/eau2db/eau2/engine/web"
+	"github.com/eau2db/eau2/internal/proctest"
 )
 
 // server is the standard library's server of files, with PUT, and with trouble on demand.
@@ -186,11 +187,11 @@ func TestS3(t *testing.T) {
 			l.Close()
 		}
 	}
-	weed := exec.CommandContext(t.Context(), "weed", args...)
+	weed := proctest.Command(t, "weed", args...)
 	if err := weed.Start(); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = weed.Wait() }) // it is killed
+	t.Cleanup(func() { _, _ = weed.Process.Kill(), weed.Wait() })
 	for name, value := range map[string]string{"ENDPOINT_URL_S3": fmt.Sprint("http://127.0.0.1:", port), "EC2_METADATA_DISABLED": "true", "REGION": "us-east-1", "ACCESS_KEY_ID": "", "SECRET_ACCESS_KEY": "",
 		"PROFILE": "p", "SHARED_CREDENTIALS_FILE": WriteFile(t, "credentials", "[p]\naws_access_key_id = key\naws_secret_access_key = secret\n")} {
 		t.Setenv("AWS_"+name, value)

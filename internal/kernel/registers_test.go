@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/eau2db/eau2/internal/proctest"
 )
 
 // instruction is a line of a disassembly.
@@ -43,10 +45,10 @@ func TestUpperHalvesAreCleared(t *testing.T) {
 		t.Skip("there is no objdump")
 	}
 	binary := filepath.Join(t.TempDir(), "kernel.test") // the running binary has no symbols
-	if out, err := exec.CommandContext(t.Context(), "go", "test", "-c", "-o", binary, ".").CombinedOutput(); err != nil {
+	if out, err := proctest.Command(t, "go", "test", "-c", "-o", binary, ".").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	dump := exec.CommandContext(t.Context(), objdump, "-d", "-w", binary)
+	dump := proctest.Command(t, objdump, "-d", "-w", binary)
 	out, err := dump.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)

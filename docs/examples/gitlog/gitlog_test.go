@@ -14,6 +14,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/proctest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -54,7 +55,7 @@ func repository(t *testing.T) (dir string, commit func(author, committer person,
 // git runs git without anybody's configuration.
 func git(t *testing.T, author, committer person, args ...string) string {
 	t.Helper()
-	c := exec.Command("git", args...)
+	c := proctest.Command(t, "git", args...)
 	c.Env = append(environment(),
 		"GIT_AUTHOR_NAME=a", "GIT_AUTHOR_EMAIL="+string(author), "GIT_COMMITTER_NAME=c", "GIT_COMMITTER_EMAIL="+string(committer))
 	out, err := c.CombinedOutput()
@@ -82,7 +83,7 @@ func script(t *testing.T, dir string, args ...string) (out string, err error) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := exec.Command("sh", append([]string{path}, args...)...)
+	c := proctest.Command(t, "sh", append([]string{path}, args...)...)
 	c.Dir, c.Env = dir, environment()
 	b, err := c.CombinedOutput()
 	return string(b), err

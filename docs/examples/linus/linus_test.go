@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"go.uber.org/goleak"
 
@@ -20,6 +20,7 @@ import (
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/app"
 	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/proctest"
 )
 
 // asLinus is the environment variable that makes the test binary run the program.
@@ -186,6 +187,9 @@ func TestProcessesOutliveOneOfThem(t *testing.T) {
 				switch {
 				case l.ended:
 					ended++
+					if victim < 0 && l.err != nil { // the others would wait for it
+						t.Fatalf("process %d ends with %v before the kill; said was\n%s", l.process, l.err, said)
+					}
 					if err := l.err; err != nil && l.process != victim {
 						t.Errorf("process %d ends with %v", l.process, err)
 					}
@@ -212,7 +216,7 @@ func TestProcessesOutliveOneOfThem(t *testing.T) {
 
 // processes are the processes of one run, and what they print.
 type processes struct {
-	list  []*exec.Cmd
+	list  []*proctest.Cmd
 	lines chan line
 }
 
@@ -235,8 +239,8 @@ func startProcesses(t *testing.T, args []string) *processes {
 		if i == 0 {
 			where[0] = "-bind"
 		}
-		c := exec.Command(os.Args[0], append(where, args...)...)
-		c.Env = append(os.Environ(), asLinus+"=1")
+		c := proctest.Command(t, os.Args[0], append(where, args...)...)
+		c.Env, c.Limit = append(os.Environ(), asLinus+"=1"), 2*time.Minute
 		stdout, err := c.StdoutPipe()
 		if err != nil {
 			t.Fatal(err)

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"math/rand/v2"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,6 +17,7 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/app"
+	"github.com/eau2db/eau2/internal/proctest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -92,7 +92,7 @@ func wordcount(t testing.TB, nodes int, a counter) string {
 // The counts must be the same as those of sort and uniq.
 func TestWordsAreCountedAsBySortAndUniq(t *testing.T) {
 	first, second := write(t, "first", text(1<<20)), write(t, "second", "last word without an end")
-	cmd := exec.Command("sh", "-c", `cat "$0" "$1" | tr -s '[:space:]' '\n' | sort | uniq -c | sort -k1,1nr -k2`, first, second)
+	cmd := proctest.Command(t, "sh", "-c", `cat "$0" "$1" | tr -s '[:space:]' '\n' | sort | uniq -c | sort -k1,1nr -k2`, first, second)
 	cmd.Env = append(os.Environ(), "LC_ALL=C")
 	sorted, err := cmd.Output()
 	if err != nil {

@@ -1,0 +1,3 @@
+// Package proctest gives the processes of tests a deadline. A test that hangs then shows what each
+// of its processes has printed, and the goroutines of those that still run.
+package proctest
