@@ -36,11 +36,16 @@ type doneUnit struct {
 }
 
 func (d distributor) Units(ctx context.Context, n *plan.Remote, what plan.Node, room int) ([]exec.Unit, error) {
-	scan := leaf(what).WithRuntimeFilter()
 	text, err := fragment.Encode(what)
 	if err != nil {
 		return nil, err
 	}
+	return d.units(ctx, n, what, text, room)
+}
+
+// units is Units for a fragment whose encoding is text.
+func (d distributor) units(ctx context.Context, n *plan.Remote, what plan.Node, text []byte, room int) ([]exec.Unit, error) {
+	scan := leaf(what).WithRuntimeFilter()
 	at, err := d.runner.replicasOf(ctx, scan.Table.(*cluster.Table))
 	if err != nil {
 		return nil, err
