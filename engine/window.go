@@ -71,7 +71,9 @@ func (w Window) over(in plan.Node) (n *plan.Window, f plan.Frame, err error) {
 				return nil, f, errors.New("a Range needs an order by one number")
 			}
 			sign := map[bool]string{false: "+", true: "-"}[n.Order[0].Desc]
-			b.Value, err = plan.NewCall(sign, n.Order[0].Expr, &plan.Const{Value: column.IntValue(b.Offset)})
+			if b.Value, err = plan.NewCall(sign, n.Order[0].Expr, &plan.Const{Value: column.IntValue(b.Offset)}); err == nil {
+				b.Value = plan.RangeLimit(n.Order[0].Expr, b.Value, column.IntValue(max(b.Offset, -b.Offset)), b.Offset < 0 != n.Order[0].Desc)
+			}
 		}
 		b.Offset = min(max(b.Offset, -plan.Unbounded), plan.Unbounded)
 	}

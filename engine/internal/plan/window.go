@@ -3,6 +3,7 @@ package plan
 import (
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -29,6 +30,9 @@ type WindowCall struct {
 	Frame Frame
 	Only  Expr // for LAG, FIRST_VALUE and the like: they skip the rows in which it is NULL; may be nil
 }
+
+// Framed reports whether c looks at its frame. LAG and LEAD do so only with an order of their own.
+func (c WindowCall) Framed() bool { return c.Func.Framed() || len(c.OrderBy) > 0 }
 
 // Frame says which rows of its partition a row sees.
 type Frame struct {
@@ -67,8 +71,33 @@ const Unbounded = 1 << 40
 type Bound struct {
 	Offset int64 // from the current row, in the unit of the frame
 	// Value is used instead of Offset unless it is nil. It is the limit for the last key of the
-	// order, an INT or FLOAT. A row whose key is NULL has its peers as the bound.
+	// order, an INT or FLOAT. A row whose key is NULL has its peers as the bound. A NULL limit
+	// lies beyond all keys: before them if Offset is negative, and after them if it is positive.
 	Value Expr
+}
+
+// RangeLimit returns the Value of a Bound: moved, or NULL where that would overflow. moved is key
+// plus a distance that is not negative, or with minus, key minus the distance.
+func RangeLimit(key, moved Expr, distance column.Value, minus bool) Expr {
+	var last column.Value // the last key that does not overflow
+	switch t := moved.Type(); {
+	case t == column.Int && distance.Int > 0:
+		last = column.IntValue(math.MaxInt64 - distance.Int)
+	case t == column.Float && math.IsInf(math.MaxFloat64+distance.Float, 0):
+		if last = column.FloatValue(math.MaxFloat64 - distance.Float); math.IsInf(last.Float+distance.Float, 0) {
+			last.Float = math.Nextafter(last.Float, 0)
+		}
+	default:
+		return moved
+	}
+	sign := "<="
+	if minus && last.Type == column.Int {
+		sign, last.Int = ">=", -last.Int-1
+	} else if minus {
+		sign, last.Float = ">=", -last.Float
+	}
+	fits := operator(sign, key, &Const{Value: last})
+	return &Case{Whens: []When{{Cond: fits, Then: moved}}, Else: &Const{Value: column.Null(last.Type)}, T: last.Type}
 }
 
 // UpToPeers is the frame that a window has unless it names one.
@@ -78,7 +107,7 @@ var UpToPeers = Frame{From: Bound{Offset: -Unbounded}}
 // the call with an index. Add heeds the kinds of the arguments.
 func (n *Window) Add(c WindowCall, result func(i int) Expr) Expr {
 	kind, sortable := c.Kind(), false
-	if c.Agg, sortable = keyed(c.Agg); !c.Func.Framed() {
+	if c.Agg, sortable = keyed(c.Agg); !c.Framed() {
 		c.Frame = UpToPeers
 	}
 	i := slices.IndexFunc(n.Calls, c.equal)

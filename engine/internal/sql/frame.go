@@ -2,9 +2,13 @@ package sql
 
 import (
 	"cmp"
+	"math"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
@@ -25,7 +29,7 @@ func (b *binder) frame(o *over, w *ast.Window, sc *scope) error {
 		switch {
 		case written.X == nil:
 		case f.Unit != "RANGE":
-			n, err = b.rowCount(written.X, f.Unit)
+			n, err = b.frameRows(written.X, f.Unit)
 		case len(w.Order) != 1:
 			err = b.errorf(f.Lo, "", "RANGE with a distance needs an order by one number or time")
 		default:
@@ -41,14 +45,36 @@ func (b *binder) frame(o *over, w *ast.Window, sc *scope) error {
 	t, _, _ := plan.Unify(key, cmp.Or(bounds[0].Value, key), cmp.Or(bounds[1].Value, key))
 	for _, bound := range bounds {
 		if bound.Value != nil {
-			*bound = plan.Bound{Value: plan.Convert(bound.Value, t)}
+			bound.Value = plan.Convert(bound.Value, t)
 		}
 	}
 	o.Order = sortKeys(w.Order[0], plan.Convert(key, t))
 	return nil
 }
 
-// rangeBound returns the key of the order and its value at a bound, both as numbers.
+// distance returns the value of a distance. An integer that is too large for INT is a FLOAT.
+func (b *binder) distance(x ast.Expr, sc *scope) (column.Value, error) {
+	if l, ok := ast.Bare(x).(*ast.Literal); ok && b.kind(l.Lo) == number {
+		if f, _ := strconv.ParseFloat(b.value(l.Lo), 64); f > math.MaxInt64/2 {
+			if v, err := b.number(l.Lo, ""); err == nil {
+				return v, nil
+			}
+			return column.FloatValue(min(f, math.MaxFloat64)), nil
+		}
+	}
+	return b.constant(x, sc)
+}
+
+// frameRows returns the distance of ROWS or GROUPS.
+func (b *binder) frameRows(x ast.Expr, unit string) (int64, error) {
+	if v, err := b.distance(x, &scope{place: unit}); err == nil && v.Valid && v.Type == column.Float && v.Float >= plan.Unbounded {
+		return plan.Unbounded, nil
+	}
+	return b.rowCount(x, unit)
+}
+
+// rangeBound returns the key of the order and its value at a bound, both as numbers. The value is
+// NULL if it lies beyond all keys.
 func (b *binder) rangeBound(k *ast.Key, bound ast.Bound, sc *scope) (key, value plan.Expr, err error) {
 	if key, err = b.expr(k.X, sc); err != nil {
 		return nil, nil, err
@@ -58,19 +84,14 @@ func (b *binder) rangeBound(k *ast.Key, bound ast.Bound, sc *scope) (key, value 
 		sign = "-"
 	}
 	_, interval := bound.X.(*ast.Interval)
-	zero := column.IntValue(0)
-	if key = plan.AsNumber(key); interval {
-		zero = column.StringValue("1970-01-01")
-	}
-	if key.Type() == column.Bool || interval != (key.Type() == column.String) && plan.KindOf(key).Of != column.Date {
+	if key = plan.AsNumber(key); key.Type() == column.Bool || interval != (key.Type() == column.String) && plan.KindOf(key).Of != column.Date {
 		return nil, nil, b.errorf(at, "", "RANGE needs a number as the distance between numbers, and an INTERVAL between times")
 	}
-	moved, err := b.constant(&ast.Binary{Span: bound.X.Place(), Op: "+", Left: &ast.Value{Span: bound.X.Place(), Value: zero}, Right: bound.X}, sc)
-	if err == nil && (!moved.Valid || moved.Int < 0 || moved.Float < 0 || moved.Str < zero.Str) {
-		err = b.errorf(at, "", "the distance of RANGE must not be negative or NULL")
+	if key.Type() == column.String {
+		value = b.farTime(key, sign, bound.X, sc)
 	}
-	if err == nil {
-		value, err = b.expr(&ast.Binary{Span: bound.X.Place(), Op: sign, Left: k.X, Right: bound.X}, sc)
+	if value == nil {
+		value, err = b.moved(k.X, key, sign, bound.X, sc)
 	}
 	for _, x := range []*plan.Expr{&key, &value} {
 		if err == nil && (*x).Type() == column.String {
@@ -78,4 +99,64 @@ func (b *binder) rangeBound(k *ast.Key, bound ast.Bound, sc *scope) (key, value 
 		}
 	}
 	return key, value, err
+}
+
+// moved returns key, which is the bound form of written, plus or minus a distance.
+func (b *binder) moved(written ast.Expr, key plan.Expr, sign string, by ast.Expr, sc *scope) (plan.Expr, error) {
+	at, zero := by.Place(), column.StringValue("1970-01-01")
+	if _, interval := by.(*ast.Interval); !interval {
+		v, err := b.distance(by, sc)
+		if err != nil {
+			return nil, err
+		}
+		if zero = column.IntValue(0); v.Type == column.Float {
+			by = &ast.Value{Span: at, Value: v}
+		}
+	}
+	d, err := b.constant(&ast.Binary{Span: at, Op: "+", Left: &ast.Value{Span: at, Value: zero}, Right: by}, sc)
+	switch {
+	case err != nil:
+		return nil, err
+	case !d.Valid || d.Int < 0 || d.Float < 0 || d.Str < zero.Str:
+		return nil, b.errorf(at.Lo, "", "the distance of RANGE must not be negative or NULL")
+	case key.Type() == column.Int && d.Float >= math.MaxUint64: // as FLOATs, the keys would be rounded
+		return &plan.Const{Value: column.Null(column.Int)}, nil
+	}
+	value, err := b.expr(&ast.Binary{Span: at, Op: sign, Left: written, Right: by}, sc)
+	if err != nil {
+		return nil, err
+	}
+	return plan.RangeLimit(key, value, d, sign == "-"), nil
+}
+
+// farTime returns a time plus or minus a distance that leads from today beyond the year 9999. It
+// returns nil for all other distances, also for invalid ones.
+func (b *binder) farTime(key plan.Expr, sign string, by ast.Expr, sc *scope) plan.Expr {
+	at, unit := start(by), "DAY"
+	if iv, ok := by.(*ast.Interval); ok {
+		by, unit = iv.X, b.value(iv.Hi)
+	}
+	parts := strings.Fields(unit) // INTERVAL '1 year 2 days'
+	if by != nil {
+		v, _ := b.distance(by, sc)
+		parts = []string{v.String(), unit}
+	}
+	var trial plan.Expr = &plan.Const{Value: column.StringValue("2000-01-01")}
+	for part := range slices.Chunk(parts, 2) {
+		n, err := strconv.ParseFloat(part[0], 64)
+		if err != nil || !(n >= 0) || len(part) < 2 {
+			return nil
+		}
+		amount := &plan.Const{Value: column.FloatValue(min(n, math.MaxFloat64))}
+		if trial, err = b.shiftBy(shifts["+"], trial, amount, part[1], at, at); err == nil {
+			key, err = b.shiftBy(shifts[sign], key, amount, part[1], at, at)
+		}
+		if err != nil {
+			return nil
+		}
+	}
+	if v, err := eval.Constant(trial); err != nil || v.Valid {
+		return nil
+	}
+	return key
 }

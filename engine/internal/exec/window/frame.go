@@ -29,9 +29,9 @@ func (r *run) bounds(dst []int32, b plan.Bound, after int64) {
 		keys, limits := r.values(k.Expr), r.values(b.Value)
 		for lo, hi := range r.partitions {
 			if keys.Type == column.Int {
-				search(dst, span{lo, hi}, keys.Int, limits.Int, keys, limits, k.Desc, after == 1)
+				search(dst, span{lo, hi}, keys.Int, limits.Int, keys, limits, b.Offset, k.Desc, after == 1)
 			} else {
-				search(dst, span{lo, hi}, keys.Float, limits.Float, keys, limits, k.Desc, after == 1)
+				search(dst, span{lo, hi}, keys.Float, limits.Float, keys, limits, b.Offset, k.Desc, after == 1)
 			}
 		}
 	case r.call.Frame.Unit == plan.ByRows || b.Offset == plan.Unbounded || b.Offset == -plan.Unbounded:
@@ -49,8 +49,9 @@ func (r *run) bounds(dst []int32, b plan.Bound, after int64) {
 	}
 }
 
-// search is bounds for a RANGE in one partition. k and l have the NULLs of keys and limits.
-func search[T int64 | float64](dst []int32, all span, keys, limits []T, k, l *vector.Vec, desc, after bool) {
+// search is bounds for a RANGE in one partition. k and l have the NULLs of keys and limits. side
+// is the Offset of the bound.
+func search[T int64 | float64](dst []int32, all span, keys, limits []T, k, l *vector.Vec, side int64, desc, after bool) {
 	edge := func(s span) int32 {
 		if after {
 			return s.hi
@@ -67,10 +68,16 @@ func search[T int64 | float64](dst []int32, all span, keys, limits []T, k, l *ve
 	for _, nulls := range []span{{all.lo, s.lo}, {s.hi, all.hi}} {
 		fill(dst[nulls.lo:nulls.hi], edge(nulls))
 	}
+	beyond := edge(s) // older nodes send no side
+	if side < 0 {
+		beyond = s.lo
+	} else if side > 0 {
+		beyond = s.hi
+	}
 	passed := func(x, limit T) bool { return x == limit && after || x != limit && x < limit != desc }
 	for i, at := s.lo, s.lo; i < s.hi; i++ {
-		if l.IsNull(int(i)) { // a time beyond the calendar
-			dst[i] = edge(s)
+		if l.IsNull(int(i)) {
+			dst[i] = beyond
 			continue
 		}
 		for at < s.hi && passed(keys[at], limits[i]) {
