@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/group"
@@ -280,7 +281,7 @@ func (d planDecoder) agg(fields []column.Field, onlyOver bool) plan.Agg {
 	name := d.shared()
 	f, ok := function.LookupAggregate(name)
 	if onlyOver {
-		f = function.LookupWindow(name)
+		f = function.LookupWindow(strings.TrimSuffix(name, ownOrder))
 		ok = f != nil
 	}
 	if !ok {

@@ -329,7 +329,11 @@ func (e *encoder) aggregate(n *plan.Aggregate) {
 }
 
 func (e *encoder) agg(a plan.Agg) {
-	e.shared(a.Func.Name)
+	name := a.Func.Name
+	if a.Func.OnlyOver() && len(a.OrderBy) > 0 {
+		name += ownOrder
+	}
+	e.shared(name)
 	if a.Func.User {
 		e.program()
 	}

@@ -5,6 +5,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
+// ownOrder follows the name of a function such as FIRST_VALUE if it has an ORDER BY. So older
+// nodes, which would ignore the order, refuse the name.
+const ownOrder = " with ORDER BY"
+
 // windowed returns n with a Shuffle by its partitions below it, if the nodes should compute it.
 // Rows lose their order in a Shuffle, and without ORDER BY a window has no other.
 func (s *splitter) windowed(n *plan.Window) (plan.Node, bool) {

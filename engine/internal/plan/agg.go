@@ -16,7 +16,7 @@ type Agg struct {
 	Param     float64 // for functions with function.Fraction
 	K         int     // for functions with function.RowLimit
 	Separator string
-	OrderBy   []SortKey // for GROUP_CONCAT; over the Aggregate's input
+	OrderBy   []SortKey // for GROUP_CONCAT, FIRST_VALUE and the like; over the operator's input
 	T         column.Type
 }
 
@@ -73,10 +73,10 @@ func (a Agg) String() string {
 	case function.RowLimit:
 		args += ", " + strconv.Itoa(a.K)
 	}
+	if len(a.OrderBy) > 0 {
+		args += " ORDER BY " + keys(a.OrderBy)
+	}
 	if a.Func == function.GroupConcat {
-		if len(a.OrderBy) > 0 {
-			args += " ORDER BY " + keys(a.OrderBy)
-		}
 		args += " SEPARATOR " + literal(column.StringValue(a.Separator))
 	}
 	if a.Distinct {

@@ -30,8 +30,11 @@ func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if w := function.LookupWindow(name); w != nil && !isFunction(name) {
 		return nil, b.errorf(tok, "", "%s is a window function and needs OVER: %s", name, w.Usage)
 	}
-	if e.IgnoreNulls {
-		return nil, b.errorf(tok, "", "%s does not take IGNORE NULLS", name)
+	if e.Nulls != "" {
+		return nil, b.noNulls(e)
+	}
+	if e.Order != nil { // a function of the user's program with the name of a window function
+		return nil, b.errorf(tok, "", "%s does not take ORDER BY", name)
 	}
 	if e.Filter != nil {
 		return nil, b.errorf(start(e.Filter)-3, "", "FILTER works only with aggregates, and %s is not one", name)

@@ -10,13 +10,16 @@ import (
 
 // ordered binds a call of an aggregate that may have an ORDER BY and a FILTER.
 func (b *binder) ordered(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Expr, error) {
+	if e.Nulls == "RESPECT" && f != function.ArrayAgg { // which does so anyway
+		return b.respectNulls(f, e, sc)
+	}
 	tok, call := e.Lo, *e
 	sc, err := b.filtered(e, sc)
 	switch {
 	case err != nil:
 		return nil, err
-	case e.IgnoreNulls && f == function.ArrayAgg: // the others do so anyway
-		return nil, b.errorf(tok, "", "%s does not take IGNORE NULLS", e.Name)
+	case e.Nulls == "IGNORE" && f == function.ArrayAgg: // the others do so anyway
+		return nil, b.noNulls(e)
 	case f == function.GroupConcat || f == function.ArrayAgg:
 		return b.groupConcat(e, f, tok, sc)
 	case e.Order == nil:
@@ -32,6 +35,43 @@ func (b *binder) ordered(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Ex
 		return nil, b.errorf(start(e.Order[0].X), "leave out ORDER BY", "the order of the rows makes no difference in %s", f.Name)
 	}
 	return b.aggregate(f, &call, sc)
+}
+
+func (b *binder) noNulls(e *ast.Call) error {
+	return b.errorf(e.Lo, "", "%s does not take %s NULLS", e.Name, e.Nulls)
+}
+
+// respectNulls binds FIRST(x RESPECT NULLS) and the like. A second aggregate tells whether x is
+// NULL in the row that is chosen of all rows. If it is not, that row is also chosen without NULLs.
+func (b *binder) respectNulls(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Expr, error) {
+	if !f.Picks() || !f.Ordered {
+		return nil, b.noNulls(e)
+	}
+	call := *e
+	call.Nulls = ""
+	x, err := b.ordered(f, &call, sc)
+	if err != nil {
+		return nil, err
+	}
+	call.Args = append([]ast.Expr{&ast.Is{Span: e.Args[0].Place(), Not: true, What: "NULL", X: e.Args[0]}}, e.Args[1:]...)
+	known, err := b.ordered(f, &call, sc)
+	if err != nil {
+		return nil, err
+	}
+	return onlyIf(known, x), nil
+}
+
+// innerOrder binds the ORDER BY in a call.
+func (b *binder) innerOrder(e *ast.Call, sc *scope) (keys []plan.SortKey, err error) {
+	for _, o := range e.Order {
+		k, err := b.expr(o.X, sc)
+		if err != nil {
+			return nil, err
+		}
+		b.warnIfUnclear(k)
+		keys = append(keys, sortKeys(o, k)...)
+	}
+	return keys, nil
 }
 
 // orderedArgs returns the arguments of a call, and the scope for them.
@@ -113,12 +153,8 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 		return nil, err
 	}
 	g.Args = []plan.Expr{joined}
-	for _, o := range e.Order {
-		k, err := b.expr(o.X, inner)
-		if err != nil {
-			return nil, err
-		}
-		g.OrderBy = append(g.OrderBy, sortKeys(o, k)...)
+	if g.OrderBy, err = b.innerOrder(e, inner); err != nil {
+		return nil, err
 	}
 	x, err := b.addAggregate(g, tok, sc)
 	if err != nil || f != function.ArrayAgg {

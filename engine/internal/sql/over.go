@@ -48,8 +48,10 @@ func (b *binder) over(e *ast.Call, sc *scope) (plan.Expr, error) {
 		return nil, b.errorf(e.Lo, "OVER follows the call of the aggregate itself", "%s is no aggregate or window function", e.Name)
 	case !aggregate && (e.Distinct || e.Filter != nil):
 		return nil, b.errorf(e.Lo, "", "DISTINCT and FILTER work only with aggregates, and %s is not one", e.Name)
-	case e.IgnoreNulls && f.OnlyOver() && !f.Picks():
-		return nil, b.errorf(e.Lo, "", "%s does not take IGNORE NULLS", e.Name)
+	case e.Nulls != "" && f.OnlyOver() && !f.Picks():
+		return nil, b.noNulls(e)
+	case e.Order != nil && f.OnlyOver() && !f.Picks():
+		return nil, b.errorf(start(e.Order[0].X), "the order belongs after OVER", "%s does not take ORDER BY", e.Name)
 	}
 	inner := *sc
 	if inner.windows, inner.place, inner.order = nil, "a window function", columnFirst; sc.aggs.grouped {
@@ -155,14 +157,18 @@ func (b *binder) windowFunction(f *function.Aggregate, e *ast.Call, o *over, sc 
 		args[1] = plan.Convert(args[1], column.Int)
 	}
 	var only plan.Expr
-	if e.IgnoreNulls {
+	if e.Nulls == "IGNORE" {
 		only = args[0]
 	}
-	x, err := b.addCall(plan.Agg{Func: f, Args: args[:f.Args]}, only, o, e.Lo)
+	order, err := b.innerOrder(e, sc)
+	if err != nil {
+		return nil, err
+	}
+	x, err := b.addCall(plan.Agg{Func: f, Args: args[:f.Args], OrderBy: order}, only, o, e.Lo)
 	if err != nil || len(args) < 3 {
 		return x, err
 	}
-	found, err := b.addCall(plan.Agg{Func: f, Args: []plan.Expr{&plan.Const{Value: column.BoolValue(true)}, args[1]}}, only, o, e.Lo)
+	found, err := b.addCall(plan.Agg{Func: f, Args: []plan.Expr{&plan.Const{Value: column.BoolValue(true)}, args[1]}, OrderBy: order}, only, o, e.Lo)
 	if err != nil {
 		return nil, err
 	}

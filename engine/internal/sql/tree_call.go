@@ -22,11 +22,13 @@ func (p *tree) call() *ast.Call {
 	if c.Distinct = p.skips("distinct"); aggregate && !c.Distinct && p.startsOperand(p.i+1) {
 		p.skips("all") // the default
 	}
-	if p.kind(p.i) != closed || c.Distinct {
+	window := function.LookupWindow(c.Name) != nil
+	if p.kind(p.i) != closed && !(window && p.is(p.i, "order") && p.is(p.i+1, "by")) || c.Distinct {
 		p.arguments(c)
 	}
-	if p.nulls(c); aggregate {
+	if p.nulls(c); aggregate || window {
 		c.Order = p.orderBy()
+		p.nulls(c)
 	}
 	if c.Name == "GROUP_CONCAT" && p.isText(p.i+1) && p.skips("separator") {
 		c.Separator = p.literal()
@@ -52,12 +54,26 @@ func (p *tree) call() *ast.Call {
 	if (p.kind(p.i+1) == open || p.isName(p.i+1)) && p.skips("over") {
 		c.Over = p.window()
 	}
+	if !aggregate && keywordIn(c.Name, plainCalls...) && (c.Distinct || c.Nulls != "" || c.Filter != nil || c.Over != nil) {
+		p.fail(lo, "", "%s takes no DISTINCT, FILTER, OVER, IGNORE NULLS or RESPECT NULLS", c.Name)
+	}
 	c.Span = p.span(lo)
 	return c
 }
 
+// plainCalls look like calls of functions, but the binder reads only their arguments.
+var plainCalls = []string{"COLUMNS", "CUBE", "GENERATE_SERIES", "RANGE", "ROLLUP", "SETS"}
+
 func (p *tree) nulls(c *ast.Call) {
-	c.IgnoreNulls = c.IgnoreNulls || !p.skips("respect", "nulls") && p.skips("ignore", "nulls")
+	if !p.sees("ignore", "respect") || !p.is(p.i+1, "nulls") {
+		return
+	}
+	word := p.upper()
+	if c.Nulls != "" && c.Nulls != word {
+		p.fail(p.i-1, "leave out one of them", "a call cannot have IGNORE NULLS and RESPECT NULLS")
+	}
+	c.Nulls = word
+	p.i++
 }
 
 // withinGroup reads the (ORDER BY x) of the call at token lo.

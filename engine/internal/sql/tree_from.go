@@ -108,7 +108,7 @@ func (p *tree) table() ast.Node {
 func (p *tree) afterTable(t *ast.Source, lo int) {
 	for p.i < p.end && p.joinWord(p.i) < 0 && !p.isCondition(p.i) && !p.isPivot(p.i) && !p.startsClause(p.i) {
 		if p.skips("tablesample") {
-			t.Sample = p.sample()
+			t.Sample = p.sample(t.Sample)
 			continue
 		}
 		if p.kind(p.i) == word {
@@ -182,13 +182,17 @@ func (p *tree) usingSample() {
 	if p.current == nil || !p.skips("using", "sample") {
 		return
 	}
-	if p.current.Sample = p.sample(); p.isName(p.i) && !p.startsClause(p.i) && !p.sees("select") {
+	if p.current.Sample = p.sample(p.current.Sample); p.isName(p.i) && !p.startsClause(p.i) && !p.sees("select") {
 		p.fail(p.i, sampleHint, "unexpected %s", p.raw(p.i))
 	}
 }
 
-// sample reads what follows TABLESAMPLE or USING SAMPLE.
-func (p *tree) sample() *ast.Sample {
+// sample reads what follows TABLESAMPLE or USING SAMPLE. before is an earlier sample of the same
+// rows, or nil.
+func (p *tree) sample(before *ast.Sample) *ast.Sample {
+	if before != nil {
+		p.fail(p.i-1, "leave out one of them", "the rows have two samples")
+	}
 	s := &ast.Sample{Share: !p.accept("reservoir") && p.accept("bernoulli", "system")}
 	inside := p.acceptKind(open)
 	var err error

@@ -82,36 +82,57 @@ func (r *run) countDistinct(args []*vector.Vec, counts counter) {
 	}
 }
 
-// quantiles computes QUANTILE. A Fenwick tree counts the rows of the frame by their ranks.
+// rankSet is a set of the numbers from 0 up to some n, as a Fenwick tree of length n+1.
+type rankSet []int32
+
+// change adds (1) or removes (-1) a number.
+func (t rankSet) change(rank, by int32) {
+	for at := int(rank) + 1; at < len(t); at += at & -at {
+		t[at] += by
+	}
+}
+
+// below returns how many numbers of the set are less than rank.
+func (t rankSet) below(rank int32) (n int64) {
+	for at := rank; at > 0; at -= at & -at {
+		n += int64(t[at])
+	}
+	return n
+}
+
+// nth returns the number that has k others of the set below it.
+func (t rankSet) nth(k int) (rank int) {
+	for step := 1 << bits.Len(uint(len(t))); step > 0; step /= 2 {
+		if rank+step < len(t) && int(t[rank+step]) <= k {
+			rank += step
+			k -= int(t[rank])
+		}
+	}
+	return rank
+}
+
+// quantiles computes QUANTILE from the ranks of the rows of the frame.
 func (r *run) quantiles(v *vector.Vec, counts counter) {
 	n := len(r.entries)
-	sorted, ranks, tree := make([]entry, n), make([]int32, n), make([]int32, n+1)
+	sorted, ranks, inFrame := make([]entry, n), make([]int32, n), make(rankSet, n+1)
 	for i, word := range key.OrderedWords(make([]uint64, n), v, nil) {
 		sorted[i] = entry{order: word, row: int32(i)}
 	}
 	r.fail(r.sortParts(r.ctx, [][]entry{sorted}))
 	for i, e := range sorted {
-		ranks[e.row] = int32(i + 1)
+		ranks[e.row] = int32(i)
 	}
 	nth := func(k int) float64 {
-		at := 0
-		for step := 1 << bits.Len(uint(n)); step > 0; step /= 2 {
-			if at+step <= n && int(tree[at+step]) <= k {
-				at += step
-				k -= int(tree[at])
-			}
-		}
+		row := sorted[inFrame.nth(k)].row
 		if v.Type == column.Int {
-			return float64(v.Int[sorted[at].row])
+			return float64(v.Int[row])
 		}
-		return v.Float[sorted[at].row]
+		return v.Float[row]
 	}
 	changed := false
 	for i, frame := range r.moving(counts, func(row, by int32) {
 		changed = true
-		for at := int(ranks[row]); at <= n; at += at & -at {
-			tree[at] += by
-		}
+		inFrame.change(ranks[row], by)
 	}) {
 		if rows := counts.in(frame); rows == 0 {
 			r.out.SetNull(int(i))

@@ -4,6 +4,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // picks reports whether pick computes c.
@@ -26,6 +27,10 @@ func (r *run) pick() {
 	var n *vector.Vec
 	if len(c.Args) == 2 {
 		n = r.values(c.Args[1])
+	}
+	if len(c.OrderBy) > 0 {
+		r.pickSorted(n, counts)
+		return
 	}
 	if !c.Func.Framed() {
 		r.neighbours(n, counts, rows)
@@ -71,6 +76,51 @@ func (r *run) neighbours(n *vector.Vec, counts counter, rows []int32) {
 			case first <= at && at < end:
 				r.from[i] = rows[at]
 			}
+		}
+	}
+}
+
+// pickSorted is pick for a call with an ORDER BY of its own, which sorts each frame. LAG and LEAD
+// count from the place that the current row has, or would have, in that order.
+func (r *run) pickSorted(n *vector.Vec, counts counter) {
+	size, order := len(r.entries), r.innerOrder()
+	sorted, ranks, inFrame := make([]int32, size), make([]int32, size), make(rankSet, size+1)
+	for i := range sorted {
+		sorted[i] = int32(i)
+	}
+	for lo, hi := range r.partitions {
+		if r.fail(kernel.SortFunc(sorted[lo:hi], r.ctx.Err, order)) {
+			return
+		}
+	}
+	for rank, i := range sorted {
+		ranks[i] = int32(rank)
+	}
+	for i, frame := range r.moving(counts, func(row, by int32) { inFrame.change(ranks[row], by) }) {
+		rows, by := int64(counts.in(frame)), int64(1)
+		if n != nil && n.IsNull(int(i)) {
+			continue
+		} else if n != nil {
+			by = min(max(n.Int[i], -plan.Unbounded), plan.Unbounded)
+		}
+		k := by - 1 // rows before the one to take
+		switch r.call.Func {
+		case function.LastValue:
+			k = rows - 1
+		case function.Lag:
+			by = -by
+			fallthrough
+		case function.Lead:
+			if by == 0 {
+				r.from[i] = r.numbers[i]
+				continue
+			}
+			if k = inFrame.below(ranks[i]) + by; by > 0 {
+				k = inFrame.below(ranks[i]+1) + by - 1
+			}
+		}
+		if 0 <= k && k < rows {
+			r.from[i] = r.numbers[sorted[inFrame.nth(int(k))]]
 		}
 	}
 }

@@ -59,7 +59,7 @@ func (r *run) compute(ctx context.Context, w *Window, entries []entry) error {
 		}
 	}
 	for i, to := range w.results {
-		if r.call, r.used = &w.node.Calls[i], 0; r.call.Func.Framed() {
+		if r.call, r.used = &w.node.Calls[i], 0; r.call.Framed() {
 			r.frames()
 		}
 		if to.from != nil {

@@ -114,15 +114,15 @@ type Case struct {
 // Call is a call of a function. The words in EXTRACT, TRIM and the like stand for commas.
 type Call struct {
 	Span
-	Name        string // in upper case
-	Distinct    bool
-	Args        []Expr
-	Side        string // of TRIM with FROM: BOTH, LEADING or TRAILING
-	Order       []*Key // in the parentheses, or WITHIN GROUP
-	Separator   *Literal
-	IgnoreNulls bool
-	Filter      Expr
-	Over        *Window
+	Name      string // in upper case
+	Distinct  bool
+	Args      []Expr
+	Side      string // of TRIM with FROM: BOTH, LEADING or TRAILING
+	Order     []*Key // in the parentheses, or WITHIN GROUP
+	Separator *Literal
+	Nulls     string // IGNORE or RESPECT before NULLS, or ""
+	Filter    Expr
+	Over      *Window
 }
 
 // Cast is CAST(x AS t), TRY_CAST, CONVERT, or x::t. Type is the first token of t.
