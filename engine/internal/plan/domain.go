@@ -27,7 +27,7 @@ func (o *outer) domain(s *Subquery) *domain {
 		a.Names = append(a.Names, x.String())
 	}
 	d := &domain{o.unnester, s, a}
-	if varies(PruneColumns(a)) {
+	if Varies(PruneColumns(a)) {
 		d.fail("a subquery cannot use a random value of the query around it in this way: store the rows as a table first")
 	}
 	return d
@@ -58,26 +58,30 @@ func superset(n Node) Node {
 	return n
 }
 
-// varies reports whether a function such as RAND is anywhere in n.
-func varies(n Node) bool {
-	return slices.ContainsFunc(Exprs(n), VariesPerRow) || slices.ContainsFunc(n.Inputs(), varies)
+// Varies reports whether a function such as RAND is anywhere in n.
+func Varies(n Node) bool {
+	return slices.ContainsFunc(Exprs(n), VariesPerRow) || slices.ContainsFunc(n.Inputs(), Varies)
 }
 
 // separate returns the rows of n for all rows of d, and the conditions that choose those for
 // certain values of the Params. The result has the columns of n and then those of d.
 func (d *domain) separate(n Node) (Node, []Expr) {
 	all := d.each(n)
-	cols := ColumnsOf(all)[len(n.Fields()):]
+	return all, d.belongs(ColumnsOf(all)[len(n.Fields()):])
+}
+
+// belongs returns the conditions that cols, the columns of d, have the values of the Params.
+func (d *domain) belongs(cols []Expr) []Expr {
 	params := make([]Expr, len(cols))
 	for i, c := range cols {
 		params[i] = &Param{Index: i, Name: c.String(), T: c.Type()}
 	}
-	return all, d.same(params, cols)
+	return d.same(params, cols)
 }
 
 // each returns the rows of n for all rows of d: the columns of n and then those of d.
 func (d *domain) each(n Node) Node {
-	if !hasParams(n) {
+	if !HasParams(n) {
 		if !d.copies(d.rows) {
 			return d.nothing(n)
 		}
@@ -88,6 +92,8 @@ func (d *domain) each(n Node) Node {
 		return d.join(n)
 	case *Union:
 		return mapInputs(n, d.each)
+	case *Recursion:
+		return d.recursion(n)
 	case *FlatMap:
 		if n.Func == function.Repeat { // it reads the last column
 			d.fail("INTERSECT ALL and EXCEPT ALL cannot use columns of the query around a subquery")
@@ -116,6 +122,21 @@ func (d *domain) each(n Node) Node {
 		return choose(out, ColumnsOf(in)[:width], ColumnsOf(out)[widthOf(in):], cols)
 	}
 	return bound.WithInputs([]Node{in}) // a Filter, or a Sort, which has no limit yet
+}
+
+// recursion is each for a Recursion. The rows of each round have the columns of d, too. The next
+// round is computed for the values that these still have, so each recursion ends by itself.
+func (d *domain) recursion(n *Recursion) Node {
+	w := &Working{Name: n.Working.Name, Schema: slices.Concat(n.Fields(), d.rows.Fields()), Kinds: n.Working.Kinds}
+	width := widthOf(n)
+	cols := ColumnsOf(w)[width:]
+	going := &domain{d.unnester, d.of, &Aggregate{Input: w, Keys: cols, Names: NamesOf(d.rows)}}
+	last := firstColumns(filter(w, d.belongs(cols)), width)
+	r := &Recursion{First: d.each(n.First), Next: going.each(Replace(n.Next, n.Working, last)), Working: w}
+	if n.Distinct != nil {
+		r.Distinct = slices.Concat(n.Distinct, cols)
+	}
+	return r
 }
 
 // nothing returns no rows with the columns of each, for a plan that is not used because of an
@@ -160,7 +181,7 @@ func (d *domain) all(groups Node, aggs []Agg) Node {
 // join is each for a Join. Its rows match only if they are for the same row of d.
 func (d *domain) join(n *Join) Node {
 	lw, rw, width, added := len(n.Left.Fields()), len(n.Right.Fields()), len(n.Fields()), len(d.rows.Fields())
-	if n.Kind == Inner && !n.KeepLeft && !hasParams(n.Left) && hasParams(n.Right) {
+	if n.Kind == Inner && !n.KeepLeft && !HasParams(n.Left) && HasParams(n.Right) {
 		right := d.each(n.Right)
 		cols := ColumnsOf(&Join{Left: n.Left, Right: right})[width:]
 		return MapExprs(n, func(e Expr) Expr { return d.bind(e, cols) }).WithInputs([]Node{n.Left, right})
@@ -169,7 +190,7 @@ func (d *domain) join(n *Join) Node {
 	cols := ColumnsOf(left)[lw:]
 	j := *MapExprs(n, func(e Expr) Expr { return d.bind(makeRoom(e, lw, added), cols) }).(*Join)
 	j.Left = left
-	if hasParams(n.Right) || n.KeepRight {
+	if HasParams(n.Right) || n.KeepRight {
 		j.Right = d.each(n.Right)
 		twins := ColumnsOf(&Join{Left: j.Left, Right: j.Right})[lw+added+rw:]
 		j.On = And(append(d.same(cols, twins), j.On)...)

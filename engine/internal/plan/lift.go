@@ -14,7 +14,7 @@ import (
 // It must not move a condition through an operator whose rows depend on those that the condition
 // drops, such as a limit, or the side of an outer join that is not kept.
 func lift(n Node) (Node, []Expr, bool) {
-	if !hasParams(n) {
+	if !HasParams(n) {
 		return n, nil, true
 	}
 	switch n := n.(type) {
@@ -82,7 +82,7 @@ func (p *Project) column(c *Column) Expr {
 // drop.
 func liftJoin(n *Join) (Node, []Expr, bool) {
 	inner := n.Kind == Inner && !n.KeepLeft && !n.KeepRight
-	if n.KeepRight || n.Kind == Single || !inner && (hasParams(n.Right) || slices.ContainsFunc(Exprs(n), hasParam)) {
+	if n.KeepRight || n.Kind == Single || !inner && (HasParams(n.Right) || slices.ContainsFunc(Exprs(n), hasParam)) {
 		return nil, nil, false
 	}
 	left, lc, lok := lift(n.Left)
@@ -198,7 +198,20 @@ func hasParam(e Expr) bool { return anyPart(e, func(e Expr) bool { _, ok := e.(*
 
 func hasColumn(e Expr) bool { return refersTo(e, func(int) bool { return true }) }
 
-// hasParams reports whether an expression in n has a Param.
-func hasParams(n Node) bool {
-	return slices.ContainsFunc(Exprs(n), hasParam) || slices.ContainsFunc(n.Inputs(), hasParams)
+// HasParams reports whether an expression in n has a Param.
+func HasParams(n Node) bool {
+	return slices.ContainsFunc(Exprs(n), hasParam) || slices.ContainsFunc(n.Inputs(), HasParams)
+}
+
+// MapParams returns n with f applied to its Params.
+func MapParams(n Node, f func(Expr) Expr) Node {
+	param := func(e Expr) Expr {
+		if _, ok := e.(*Param); ok {
+			return f(e)
+		}
+		return e
+	}
+	return Transform(n, func(n Node) Node {
+		return MapExprs(n, func(e Expr) Expr { return rewrite(e, param) })
+	})
 }

@@ -18,10 +18,13 @@ func Unnest(n Node) (Node, error) {
 // Lateral returns an inner or left join whose right side has Params for args, which are expressions
 // over the left side. at adds the place to an error.
 func Lateral(n *Join, args []Expr, at func(error) error) (Node, error) {
-	if p, ok := n.Right.(*Project); ok && n.Kind == Inner && !n.KeepLeft {
-		if v, ok := p.Input.(*Values); ok && len(v.Rows) == 1 && len(v.Schema) == 0 { // LATERAL (SELECT x + 1)
-			return filter(&Project{Input: n.Left, Exprs: append(ColumnsOf(n.Left), bindAll(p.Exprs, args, 0)...), Names: NamesOf(n)}, Conjuncts(n.On)), nil
+	// LATERAL (SELECT x + 1) and LATERAL (VALUES …) are computed for each row of the left side.
+	if v, exprs := overValues(n.Right); v != nil && n.Kind == Inner && (!n.KeepLeft || len(v.Rows) > 0 && alwaysTrue(n.On)) {
+		in := n.Left
+		if len(v.Rows) != 1 || len(v.Schema) > 0 {
+			in = &Join{Left: in, Right: v}
 		}
+		return filter(&Project{Input: in, Exprs: append(ColumnsOf(n.Left), bindAll(exprs, args, widthOf(n.Left))...), Names: NamesOf(n)}, Conjuncts(n.On)), nil
 	}
 	u := &unnester{}
 	right, conds := u.outer(n.Left).separate(u.plan(n.Right), &Subquery{Args: args, At: at})
@@ -29,6 +32,26 @@ func Lateral(n *Join, args []Expr, at func(error) error) (Node, error) {
 	j.Right, j.On = right, And(append(conds, n.On)...)
 	return &Project{Input: &j, Exprs: ColumnsOf(n), Names: NamesOf(n)}, u.err
 }
+
+// overValues returns the columns of n as expressions over a Values, or nil if n is more than that.
+func overValues(n Node) (*Values, []Expr) {
+	exprs := ColumnsOf(n)
+	for {
+		if v, ok := n.(*Values); ok {
+			return v, exprs
+		}
+		p, ok := n.(*Project)
+		if !ok || !mergeable(p, exprs) {
+			return nil, nil
+		}
+		for i, e := range exprs {
+			exprs[i] = substitute(e, p.Exprs)
+		}
+		n = p.Input
+	}
+}
+
+func alwaysTrue(cond Expr) bool { return cond == nil || Equal(cond, boolean(true)) }
 
 type unnester struct {
 	err  error

@@ -108,7 +108,7 @@ func (b *binder) bind(args []Arg) (*Bound, error) {
 func newBinder(ctx context.Context, q *Query, cat Catalogue) *binder {
 	return &binder{Query: q, ctx: ctx, cat: cat, tokens: map[plan.Expr]int{}, tables: map[string]plan.Table{},
 		once: map[*function.Func]plan.Expr{}, params: map[int]Arg{}, bodies: map[*ast.With]body{}, sizes: map[plan.Expr]int{}, left: maxSize,
-		varies: new(bool), fromArgs: map[*plan.Const]int{}}
+		around: map[*ast.With]*scope{}, varies: new(bool), fromArgs: map[*plan.Const]int{}}
 }
 
 // unique checks that all columns have different names, as a new table requires.
@@ -133,24 +133,26 @@ const (
 // binder binds one query.
 type binder struct {
 	*Query
-	ctx      context.Context
-	cat      Catalogue
-	params   map[int]Arg                  // by token
-	tables   map[string]plan.Table        // the tables found so far; a file has the key '+name
-	tokens   map[plan.Expr]int            // the token of each column in an expression
-	once     map[*function.Func]plan.Expr // values of functions such as NOW(): one in a statement
-	varies   *bool                        // see Bound
-	fromArgs map[*plan.Const]int          // the token of each constant that a parameter has become
-	warnings []string
-	bodies   map[*ast.With]body // bound queries of WITH
-	column   plan.Expr          // what COLUMNS(…) stands for, or nil
-	depth    int
-	untyped  bool              // STRING columns of tables that have no values fit any type
-	digits   bool              // see beside
-	inExpr   bool              // the expression to bind is part of another one
-	sizes    map[plan.Expr]int // sizes of bound expressions
-	views    []string          // whose queries are being bound, the innermost last
-	left     int               // rest of maxSize; a query of WITH counts each time it is used
+	ctx       context.Context
+	cat       Catalogue
+	params    map[int]Arg                  // by token
+	tables    map[string]plan.Table        // the tables found so far; a file has the key '+name
+	tokens    map[plan.Expr]int            // the token of each column in an expression
+	once      map[*function.Func]plan.Expr // values of functions such as NOW(): one in a statement
+	varies    *bool                        // see Bound
+	fromArgs  map[*plan.Const]int          // the token of each constant that a parameter has become
+	warnings  []string
+	bodies    map[*ast.With]body   // bound queries of WITH
+	around    map[*ast.With]*scope // the scope around each WITH in a subquery
+	withOuter *scope               // that of the query of WITH that is being bound, or nil
+	column    plan.Expr            // what COLUMNS(…) stands for, or nil
+	depth     int
+	untyped   bool              // STRING columns of tables that have no values fit any type
+	digits    bool              // see beside
+	inExpr    bool              // the expression to bind is part of another one
+	sizes     map[plan.Expr]int // sizes of bound expressions
+	views     []string          // whose queries are being bound, the innermost last
+	left      int               // rest of maxSize; a query of WITH counts each time it is used
 }
 
 const storeFirst = "store a part of the query as a table first: CREATE TABLE … AS SELECT …"
@@ -219,6 +221,7 @@ func (b *binder) query(n ast.Node, outer *scope) (*rel, error) {
 	if !ok {
 		q = &ast.Query{Body: n}
 	}
+	b.enter(q, outer)
 	var r *rel
 	var err error
 	switch body := q.Body.(type) {

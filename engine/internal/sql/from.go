@@ -21,7 +21,7 @@ func (b *binder) from(n ast.Node, outer *scope) (*rel, error) {
 	case *ast.Join:
 		return b.join(n, outer)
 	case *ast.Values:
-		return b.values(n.Rows)
+		return b.values(n.Rows, outer)
 	case *ast.Source:
 		r, err := b.table(n, outer)
 		if err == nil {
@@ -40,11 +40,11 @@ func (b *binder) from(n ast.Node, outer *scope) (*rel, error) {
 func (b *binder) table(e *ast.Source, outer *scope) (*rel, error) {
 	switch of := e.Of.(type) {
 	case *ast.Name:
-		return b.tableName(e, of)
+		return b.tableName(e, of, outer)
 	case *ast.Call:
 		name := aliasOf(e, strings.ToLower(of.Name))
 		if of.Name == "UNNEST" {
-			return b.unnest(of.Args[0].(*ast.Row), name)
+			return b.unnest(of.Args[0].(*ast.Row), name, outer)
 		}
 		return b.series(of, name, outer)
 	}
@@ -74,7 +74,7 @@ func (r *rel) as(alias string) *rel {
 	return &c
 }
 
-func (b *binder) tableName(e *ast.Source, n *ast.Name) (*rel, error) {
+func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, error) {
 	at, q := n.Hi, -1
 	if n.Qualifiers != nil {
 		q = n.Lo
@@ -98,7 +98,7 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name) (*rel, error) {
 	}
 	name := b.value(at)
 	if q < 0 && !b.isFile(at) { // main.t is never a query of WITH
-		if r, err := b.with(e.With, n); r != nil || err != nil {
+		if r, err := b.with(e.With, n, outer); r != nil || err != nil {
 			if err != nil {
 				return nil, err
 			}

@@ -20,7 +20,8 @@ func (b *binder) limit(n plan.Node, l *ast.Limit, outer *scope) (plan.Node, erro
 	var err error
 	if l.Percent {
 		at := start(l.Rows)
-		if lim.Percent, err = strconv.ParseFloat(b.value(at), 64); err != nil || lim.Percent > 100 || outer != nil {
+		inSubquery := outer != nil && (outer != b.withOuter || plan.HasParams(n))
+		if lim.Percent, err = strconv.ParseFloat(b.value(at), 64); err != nil || lim.Percent > 100 || inSubquery {
 			return nil, b.errorf(at, "write a number of rows", "LIMIT takes up to 100 %%, and none in a subquery")
 		}
 		if lim.Percent > 0 {

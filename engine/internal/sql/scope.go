@@ -96,6 +96,12 @@ func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
 		}
 		return c, nil
 	}
+	if table == "" && b.withOuter != nil && !sc.outer.hasBefore(b.withOuter, "", name) {
+		// The aliases in a query of WITH hide the columns around it.
+		if x, err := b.namedItem(sc, name, at); x != nil || err != nil {
+			return x, err
+		}
+	}
 	if (table == "" || !sc.hasTable(table)) && sc.outer.has(table, name) {
 		x, err := b.columnName(sc.outer, n)
 		if err != nil {
@@ -144,8 +150,11 @@ func (b *binder) namedItem(sc *scope, name string, at int) (plan.Expr, error) {
 }
 
 // has reports whether sc or a scope around it has the name, or at least its table. sc may be nil.
-func (sc *scope) has(table, name string) bool {
-	for ; sc != nil; sc = sc.outer {
+func (sc *scope) has(table, name string) bool { return sc.hasBefore(nil, table, name) }
+
+// hasBefore is has for the scopes within end.
+func (sc *scope) hasBefore(end *scope, table, name string) bool {
+	for ; sc != nil && sc != end; sc = sc.outer {
 		if i, _ := sc.find(table, name); i >= 0 || table != "" && sc.hasTable(table) {
 			return true
 		}

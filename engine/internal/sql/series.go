@@ -83,8 +83,8 @@ func (b *binder) series(call *ast.Call, name string, outer *scope) (*rel, error)
 }
 
 // unnest binds UNNEST([1, 2]) in FROM, which has a row for each value.
-func (b *binder) unnest(list *ast.Row, name string) (*rel, error) {
-	r, err := b.values(list.Items)
+func (b *binder) unnest(list *ast.Row, name string, outer *scope) (*rel, error) {
+	r, err := b.values(list.Items, outer)
 	if err != nil {
 		return nil, err
 	}

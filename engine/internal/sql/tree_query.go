@@ -13,7 +13,7 @@ func (p *tree) query() *ast.Query {
 	defer func(w *ast.With, s *ast.Select, c *ast.Call) { p.with, p.current, p.columns = w, s, c }(p.with, p.current, p.columns)
 	q, lo := &ast.Query{}, p.i
 	if p.current = nil; p.skips("with") {
-		p.withClause()
+		q.With = p.withClause()
 	}
 	q.Body = p.set(false, func() ast.Node { return p.set(true, p.term) })
 	last := p.i
@@ -33,7 +33,7 @@ func (p *tree) query() *ast.Query {
 }
 
 // withClause reads the queries after WITH.
-func (p *tree) withClause() {
+func (p *tree) withClause() (all []*ast.With) {
 	recursive := p.isName(p.i+1) && !p.is(p.i+1, "as") && p.skips("recursive")
 	names := map[string]bool{}
 	for more := true; more; more = p.acceptKind(comma) {
@@ -56,11 +56,12 @@ func (p *tree) withClause() {
 			p.with = w
 		}
 		w.Query = p.inParens()
-		p.with = w
+		p.with, all = w, append(all, w)
 	}
 	if !p.startsQuery(p.i) && p.kind(p.i) != open {
 		p.fail(p.i, "", "a SELECT must follow WITH … AS (…)")
 	}
+	return all
 }
 
 // inParens reads a query in parentheses.

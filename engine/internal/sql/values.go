@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
@@ -10,35 +11,37 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// values binds VALUES (a, b), … as a table with the columns col0, col1, ….
-func (b *binder) values(list []ast.Expr) (*rel, error) {
-	v, consts := &plan.Values{}, [][]plan.Expr{}
+// values binds VALUES (a, b), … as a table with the columns col0, col1, …. A column that has more
+// than constants is computed from the numbers of the rows.
+func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
+	v, rows := &plan.Values{}, [][]plan.Expr{}
 	for _, x := range list {
 		row, ok := tuple(x)
 		if !ok {
 			row = []ast.Expr{x}
 		}
 		at := start(x)
-		if len(consts) > 0 && len(row) != len(consts[0]) {
-			return nil, b.errorf(at, "", "the rows of VALUES need the same number of values: %d and %d", len(consts[0]), len(row))
+		if len(rows) > 0 && len(row) != len(rows[0]) {
+			return nil, b.errorf(at, "", "the rows of VALUES need the same number of values: %d and %d", len(rows[0]), len(row))
 		}
 		if err := b.take(at, len(row)); err != nil {
 			return nil, err
 		}
 		cells := make([]plan.Expr, len(row))
 		for i, e := range row {
-			c, err := b.cell(e)
+			c, err := b.cell(e, outer)
 			if err != nil {
 				return nil, err
 			}
 			cells[i] = c
 		}
-		consts = append(consts, cells)
+		rows = append(rows, cells)
 	}
-	v.Rows = make([][]column.Value, len(consts))
-	for i := range consts[0] {
-		all := make([]plan.Expr, len(consts))
-		for r, cells := range consts {
+	v.Rows = make([][]column.Value, len(rows))
+	computed := map[int][]plan.Expr{}
+	for i := range rows[0] {
+		all := make([]plan.Expr, len(rows))
+		for r, cells := range rows {
 			all[r] = cells[i]
 		}
 		t, bad, ok := plan.Unify(all...)
@@ -49,32 +52,52 @@ func (b *binder) values(list []ast.Expr) (*rel, error) {
 		if t == column.String {
 			v.Kinds.Set(i, plan.CommonKind(all...))
 		}
+		if slices.ContainsFunc(all, needsRows) {
+			computed[i] = all
+		}
 		for r := range all {
-			x, err := eval.Constant(plan.Convert(all[r], t))
-			if err != nil {
-				return nil, err
+			x := column.Null(t)
+			if all[r] = plan.Convert(all[r], t); computed[i] == nil {
+				var err error
+				if x, err = eval.Constant(all[r]); err != nil {
+					return nil, err
+				}
 			}
 			v.Rows[r] = append(v.Rows[r], x)
 		}
 	}
-	return relOf(v), nil
+	if len(computed) == 0 {
+		return relOf(v), nil
+	}
+	p := &plan.Project{Input: v, Exprs: plan.ColumnsOf(v), Names: plan.NamesOf(v)}
+	v.Schema = append(v.Schema, column.Field{Name: "row", Type: column.Int})
+	for r := range v.Rows {
+		v.Rows[r] = append(v.Rows[r], column.IntValue(int64(r)))
+	}
+	for i, cells := range computed {
+		p.Exprs[i] = cellOf(plan.ColumnsOf(v)[len(p.Exprs)], cells, 0)
+	}
+	return relOf(p), nil
 }
 
-// cell returns a value of VALUES as a constant.
-func (b *binder) cell(e ast.Expr) (plan.Expr, error) {
-	x, err := b.expr(e, &scope{place: "VALUES"})
-	if err != nil {
-		return nil, err
+// cellOf returns cells[row-first], as a binary search.
+func cellOf(row plan.Expr, cells []plan.Expr, first int) plan.Expr {
+	half := len(cells) / 2
+	if half == 0 {
+		return cells[0]
 	}
-	closed := true
-	plan.Walk(x, func(x plan.Expr) bool {
-		if _, ok := x.(*plan.Subquery); ok {
-			closed = false
-		}
-		return closed
-	})
-	if !closed {
-		return nil, b.errorf(start(e), "write SELECT … UNION ALL SELECT …", "VALUES takes no subqueries")
+	before, _ := plan.NewCall("<", row, &plan.Const{Value: column.IntValue(int64(first + half))})
+	return &plan.Case{Whens: []plan.When{{Cond: before, Then: cellOf(row, cells[:half], first)}}, Else: cellOf(row, cells[half:], first+half), T: cells[0].Type()}
+}
+
+// needsRows reports whether x has a subquery, or a column of the query around it.
+func needsRows(x plan.Expr) bool { return has[*plan.Param](x) || has[*plan.Subquery](x) }
+
+// cell binds a value of VALUES, as a constant if possible.
+func (b *binder) cell(e ast.Expr, outer *scope) (plan.Expr, error) {
+	x, err := b.expr(e, &scope{outer: outer, place: "VALUES"})
+	if err != nil || needsRows(x) {
+		return x, err
 	}
 	v, err := eval.Constant(x)
 	if err != nil {

@@ -12,42 +12,88 @@ import (
 
 // body is a bound query of WITH, and its size in the plan.
 type body struct {
-	rel  *rel
-	size int
+	rel   *rel
+	size  int
+	outer *scope // the scope that its Params belong to, or nil if it has none
 }
 
-// with returns the query of WITH that name means, from w outwards, or nil if there is none.
-func (b *binder) with(w *ast.With, name *ast.Name) (*rel, error) {
+// enter notes the scope around q for the queries of its WITH, which are bound when they are used.
+func (b *binder) enter(q *ast.Query, outer *scope) {
+	for _, w := range q.With {
+		b.around[w] = outer
+	}
+}
+
+// with returns the query of WITH that name means, from w outwards, or nil if there is none. outer
+// is the scope around the query that has the name in its FROM.
+func (b *binder) with(w *ast.With, name *ast.Name, outer *scope) (*rel, error) {
 	for w != nil && !strings.EqualFold(w.Name.Name, name.Name) {
 		w = w.Before
 	}
 	if w == nil {
 		return nil, nil
 	}
-	if known, ok := b.bodies[w]; ok {
-		if known.rel == nil {
-			return nil, b.errorf(name.Lo, "", "%s can use itself only after the last UNION of its query", name.Name)
-		}
-		return known.rel, b.take(name.Lo, known.size)
+	known, ok := b.bodies[w]
+	var err error
+	switch {
+	case !ok, known.outer != nil && known.outer != b.around[w]: // a subquery may be bound twice
+		known, err = b.bindWith(w)
+	case known.rel == nil:
+		err = b.errorf(name.Lo, "", "%s can use itself only after the last UNION of its query", name.Name)
+	case known.outer != nil && plan.Varies(known.rel.node): // each use would have other values
+		err = b.errorf(name.Lo, "", "%s has random values and columns of the query around it, so it can be used only once", name.Name)
+	default:
+		err = b.take(name.Lo, known.size)
 	}
-	before := b.left
-	b.bodies[w] = body{}
-	r, err := b.withBody(w)
+	if err != nil || known.outer == nil || known.outer == outer {
+		return known.rel, err
+	}
+	var between []*scope
+	for ; outer != known.outer; outer = outer.outer {
+		if outer == nil {
+			return nil, b.errorf(name.Lo, "", "%s uses columns of the query around it, which is not possible here", name.Name)
+		}
+		between = append(between, outer)
+	}
+	r := *known.rel
+	r.node = plan.MapParams(r.node, func(x plan.Expr) plan.Expr {
+		for _, sc := range slices.Backward(between) {
+			x = sc.param(x)
+		}
+		return x
+	})
+	return &r, nil
+}
+
+// bindWith binds the query of w, and notes it for later uses.
+func (b *binder) bindWith(w *ast.With) (body, error) {
+	defer func(sc *scope) { b.withOuter = sc }(b.withOuter)
+	before, outer := b.left, b.around[w]
+	b.bodies[w], b.withOuter = body{}, outer
+	r, err := b.withBody(w, outer)
 	if err == nil {
 		r, err = b.rename(r, w.Name, w.Columns)
 	}
-	b.bodies[w] = body{r, before - b.left}
-	return r, err
+	if err != nil {
+		delete(b.bodies, w)
+		return body{}, err
+	}
+	if outer != nil && !plan.HasParams(r.node) {
+		outer = nil
+	}
+	b.bodies[w] = body{r, before - b.left, outer}
+	return b.bodies[w], nil
 }
 
 // withBody binds the query of w, which may use itself.
-func (b *binder) withBody(w *ast.With) (*rel, error) {
+func (b *binder) withBody(w *ast.With, outer *scope) (*rel, error) {
 	u, ok := w.Query.Body.(*ast.Set)
 	if !ok || !w.Recursive || len(u.Rest) == 0 || u.Rest[len(u.Rest)-1].Op != "UNION" {
-		return b.query(w.Query, nil)
+		return b.query(w.Query, outer)
 	}
+	b.enter(w.Query, outer)
 	last := u.Rest[len(u.Rest)-1]
-	first, err := b.query(&ast.Set{Span: u.Span, First: u.First, Rest: u.Rest[:len(u.Rest)-1]}, nil)
+	first, err := b.query(&ast.Set{Span: u.Span, First: u.First, Rest: u.Rest[:len(u.Rest)-1]}, outer)
 	if err != nil {
 		return nil, err
 	}
@@ -59,7 +105,7 @@ func (b *binder) withBody(w *ast.With) (*rel, error) {
 			return nil, err
 		}
 		b.bodies[w] = body{rel: self}
-		next, err := b.query(last.Body, nil)
+		next, err := b.query(last.Body, outer)
 		if err != nil {
 			return nil, err
 		}
@@ -68,11 +114,11 @@ func (b *binder) withBody(w *ast.With) (*rel, error) {
 		case err != nil:
 			return nil, err
 		case !reads(next.node, working):
-			return b.orderUnion(all, w.Query, nil)
+			return b.orderUnion(all, w.Query, outer)
 		case w.Query.Order != nil || last.ByName:
 			return nil, b.errorf(w.Name.Lo, "", "a recursive query cannot have ORDER BY or BY NAME")
 		case slices.Equal(before, all.cols):
-			return b.orderUnion(&rel{node: recursion(first.node, next.node, working, last.All), cols: all.cols}, w.Query, nil)
+			return b.orderUnion(&rel{node: recursion(first.node, next.node, working, last.All), cols: all.cols}, w.Query, outer)
 		}
 	}
 }

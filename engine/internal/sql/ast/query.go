@@ -11,10 +11,12 @@ func (s Span) Place() Span { return s }
 // Node is any part of the tree.
 type Node interface{ Place() Span }
 
-// Query is a body with the clauses that apply to all of it. Its WITH is in the Sources that see it.
+// Query is a body with the clauses that apply to all of it. The Sources that see its WITH
+// point to it, too.
 type Query struct {
 	Span
-	Body  Node // *Select, *Set, *Pivot, or a *Query in parentheses
+	With  []*With
+	Body  Node // *Select, *Set, *Pivot, *Unpivot, or a *Query in parentheses
 	Order []*Key
 	Limit *Limit
 }
