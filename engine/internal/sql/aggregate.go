@@ -76,9 +76,15 @@ func isStar(e ast.Expr) bool {
 	return ok
 }
 
-// filtered returns the scope for SUM(x) FILTER (WHERE c).
+// filtered returns the scope for SUM(x) FILTER (WHERE c), and for an aggregate in PIVOT.
 func (b *binder) filtered(e *ast.Call, sc *scope) (*scope, error) {
-	if e.Filter == nil {
+	cond := e.Filter
+	if sc.cell != nil && sc.over == nil {
+		if cond = sc.cell; e.Filter != nil {
+			cond = &ast.Logic{Span: e.Filter.Place(), Args: []ast.Expr{cond, e.Filter}}
+		}
+	}
+	if cond == nil {
 		return sc, nil
 	}
 	inner, err := b.aggScope(sc, e.Name, e.Lo)
@@ -86,7 +92,7 @@ func (b *binder) filtered(e *ast.Call, sc *scope) (*scope, error) {
 		return nil, err
 	}
 	filtered := *sc
-	filtered.filter, err = b.cond(e.Filter, inner)
+	filtered.filter, err = b.cond(cond, inner)
 	return &filtered, err
 }
 

@@ -18,7 +18,7 @@ var joinElsewhere = map[string]string{
 var tableElsewhere = map[string]string{
 	"connect": noRecursion, "distribute": sortHint, "final": "leave it out: rows never change, so there are no older ones", "indexed": "there are no indexes",
 	"match_recognize": "", "nolock": noLocks, "option": noJoinHints, "partition": "write a condition in WHERE", "prewhere": "write WHERE",
-	"returning": "", "sort": sortHint, "start": noRecursion, "unpivot": "the statement is " + unpivotUsage,
+	"returning": "", "sort": sortHint, "start": noRecursion, "unpivot": "the statement is " + unpivotOfUsage,
 	"with": "",
 }
 

@@ -229,6 +229,8 @@ func (b *binder) query(n ast.Node, outer *scope) (*rel, error) {
 		return b.selectStmt(body, q, outer)
 	case *ast.Pivot:
 		return b.pivot(body, q, outer)
+	case *ast.Unpivot:
+		r, err = b.unpivot(body, outer)
 	case *ast.Set:
 		r, err = b.union(body, outer)
 	default:

@@ -41,6 +41,8 @@ func (b *binder) form(e ast.Expr, sc *scope) (plan.Expr, error) {
 		return b.columnName(sc, e)
 	case *ast.Value:
 		return &plan.Const{Value: e.Value}, nil
+	case *pivotCell:
+		return b.pivotCell(e, sc)
 	case *ast.Paren:
 		return b.expr(e.X, sc)
 	case *ast.Logic:

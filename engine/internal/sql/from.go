@@ -18,6 +18,8 @@ import (
 // from binds the FROM clause or a part of it.
 func (b *binder) from(n ast.Node, outer *scope) (*rel, error) {
 	switch n := n.(type) {
+	case boundFrom:
+		return n.rel, nil
 	case *ast.Join:
 		return b.join(n, outer)
 	case *ast.Values:

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
@@ -25,18 +26,39 @@ type pivoted struct {
 	names []string
 }
 
-// pivot binds a PIVOT as a SELECT with an aggregate and a FILTER for each column.
+// boundFrom is a FROM clause that is bound already.
+type boundFrom struct {
+	ast.Span
+	rel *rel
+}
+
+// pivotCell is an expression of USING, whose aggregates see only the rows for which cond is true.
+type pivotCell struct {
+	ast.Span
+	x, cond ast.Expr
+}
+
+// pivot binds a PIVOT as a SELECT with a pivotCell for each column.
 func (b *binder) pivot(p *ast.Pivot, around *ast.Query, outer *scope) (*rel, error) {
-	combinations, err := b.combinations(p)
+	in, err := b.from(p.From, outer)
 	if err != nil {
 		return nil, err
 	}
-	s := &ast.Select{Span: p.Span, From: p.From, Group: p.Group, GroupAll: p.Group == nil}
+	from := boundFrom{p.From.Place(), in}
+	combinations, err := b.combinations(p, from, outer)
+	if err != nil {
+		return nil, err
+	}
+	s := &ast.Select{Span: p.Span, From: from, Group: p.Group, GroupAll: p.Group == nil}
 	for _, x := range p.Group {
 		s.Items = append(s.Items, &ast.Item{X: x})
 	}
 	if s.GroupAll {
-		s.Items = []*ast.Item{{X: b.otherColumns(p)}}
+		others, err := b.otherColumns(p, in, outer)
+		if err != nil {
+			return nil, err
+		}
+		s.Items = []*ast.Item{{X: others}}
 	}
 	aggs := p.Aggregates
 	if aggs == nil {
@@ -44,54 +66,79 @@ func (b *binder) pivot(p *ast.Pivot, around *ast.Query, outer *scope) (*rel, err
 	}
 	for _, c := range combinations {
 		for _, a := range aggs {
-			written, ok := a.X.(*ast.Call)
-			if !ok || written.Filter != nil {
-				return nil, b.errorf(start(a.X), "the statement is "+pivotUsage, "PIVOT needs aggregates such as SUM(x)")
-			}
-			call, name := *written, strings.Join(c.names, "_")
-			if call.Filter = (&ast.Logic{Span: call.Span, Args: c.conds}); a.Alias != nil || len(aggs) > 1 {
+			name, at := strings.Join(c.names, "_"), a.X.Place()
+			if a.Alias != nil || len(aggs) > 1 {
 				name += "_" + b.nameOf(a)
 			}
-			s.Items = append(s.Items, &ast.Item{X: &call, Alias: &ast.Name{Name: name}})
+			s.Items = append(s.Items, &ast.Item{X: &pivotCell{at, a.X, &ast.Logic{Span: at, Args: c.conds}}, Alias: &ast.Name{Name: name}})
 		}
 	}
 	return b.selectStmt(s, around, outer)
 }
 
+func (b *binder) pivotCell(e *pivotCell, sc *scope) (plan.Expr, error) {
+	inner := *sc
+	inner.cell, inner.named = e.cond, nil
+	x, err := b.expr(e.x, &inner)
+	if err == nil && !hasAggregate(x) && (!has[*windowRef](x) || len(sc.aggs.list) == 0) {
+		err = b.errorf(e.Lo, "the statement is "+pivotUsage, "PIVOT needs aggregates such as SUM(x)")
+	}
+	return x, err
+}
+
 // nameOf returns what a value or an aggregate adds to the name of a column.
 func (b *binder) nameOf(it *ast.Item) string {
-	switch at := it.X.Place(); {
-	case it.Alias != nil:
+	if it.Alias != nil {
 		return it.Alias.Name
-	case at.Lo == at.Hi:
-		return b.value(at.Lo)
 	}
-	return b.textOf(it.X)
+	if values, ok := tuple(it.X); ok {
+		names := make([]string, len(values))
+		for i, x := range values {
+			names[i] = b.nameOf(&ast.Item{X: x})
+		}
+		return strings.Join(names, "_")
+	}
+	switch at := it.X.Place(); {
+	case at.Lo < at.Hi:
+		return b.textOf(it.X)
+	case b.is(at.Lo, "null"):
+		return "NULL"
+	}
+	return b.value(start(it.X))
 }
 
-// otherColumns returns a * without the columns that the keys and aggregates of p name.
-func (b *binder) otherColumns(p *ast.Pivot) *ast.Star {
-	star := &ast.Star{Span: p.Span}
-	without := func(x ast.Expr) {
-		for i := start(x); i <= x.Place().Hi; i++ {
-			if next := b.kind(i + 1); b.isName(i) && next != open && next != dot {
-				star.Changes = append(star.Changes, ast.Change{Item: &ast.Item{X: &ast.Name{Name: b.value(i)}}})
-			}
-		}
-	}
+// otherColumns returns a * without the columns of in that the keys and aggregates of p use.
+func (b *binder) otherColumns(p *ast.Pivot, in *rel, outer *scope) (*ast.Star, error) {
+	sc := &scope{outer: outer, cols: in.cols, place: "PIVOT", aggs: &aggregates{}, windows: &windows{}, used: make([]bool, len(in.cols))}
+	var all []ast.Expr
 	for _, k := range p.Keys {
-		without(k.X)
+		all = append(all, partsOf(k.X)...)
 	}
 	for _, a := range p.Aggregates {
-		without(a.X)
+		all = append(all, a.X)
 	}
-	return star
+	_, err := b.exprs(all, sc)
+	star := &ast.Star{Span: p.Span}
+	for i, c := range in.cols {
+		if sc.used[i] {
+			star.Changes = append(star.Changes, ast.Change{Item: &ast.Item{X: &ast.Name{Name: c.name}}})
+		}
+	}
+	return star, err
 }
 
-func (b *binder) combinations(p *ast.Pivot) ([]pivoted, error) {
+// partsOf returns the elements of (a, b), or else x itself.
+func partsOf(x ast.Expr) []ast.Expr {
+	if parts, ok := tuple(x); ok {
+		return parts
+	}
+	return []ast.Expr{x}
+}
+
+func (b *binder) combinations(p *ast.Pivot, from boundFrom, outer *scope) ([]pivoted, error) {
 	all := []pivoted{{}}
 	for _, k := range p.Keys {
-		values, err := b.pivotValues(p, k)
+		values, err := b.pivotValues(k, from, outer)
 		if err != nil {
 			return nil, err
 		}
@@ -101,8 +148,11 @@ func (b *binder) combinations(p *ast.Pivot) ([]pivoted, error) {
 		var next []pivoted
 		for _, c := range all {
 			for _, v := range values {
-				equal := &ast.Compare{Span: k.X.Place(), Op: "=", Left: k.X, Right: v.X}
-				next = append(next, pivoted{append(slices.Clip(c.conds), equal), append(slices.Clip(c.names), b.nameOf(v))})
+				conds, err := b.hasValue(k.X, v.X, &scope{outer: outer, cols: from.rel.cols})
+				if err != nil {
+					return nil, err
+				}
+				next = append(next, pivoted{slices.Concat(c.conds, conds), append(slices.Clip(c.names), b.nameOf(v))})
 			}
 		}
 		all = next
@@ -110,22 +160,56 @@ func (b *binder) combinations(p *ast.Pivot) ([]pivoted, error) {
 	return all, nil
 }
 
-// pivotValues returns the values of a key: those of the statement, or else those in the table.
-func (b *binder) pivotValues(p *ast.Pivot, k *ast.PivotKey) ([]*ast.Item, error) {
+// hasValue returns the conditions that a key of PIVOT has a value, which may be NULL. A name that
+// means no column of sc is a string.
+func (b *binder) hasValue(key, value ast.Expr, sc *scope) (conds []ast.Expr, err error) {
+	keys, values := partsOf(key), partsOf(value)
+	if len(keys) != len(values) {
+		return nil, b.errorf(start(value), "", "PIVOT has %s, for %s", count(len(values), "value"), count(len(keys), "column"))
+	}
+	for i, v := range values {
+		if n, ok := v.(*ast.Name); ok && n.Qualifiers == nil && !sc.has("", n.Name) {
+			v = &ast.Value{Span: n.Span, Value: column.StringValue(n.Name)}
+		}
+		equal := &ast.Compare{Span: keys[i].Place(), Op: "<=>", Left: keys[i], Right: v}
+		if _, known := v.(*ast.Value); known || b.kind(v.Place().Lo) == text && v.Place().Lo == v.Place().Hi {
+			equal.Op = "=" // it is not NULL, and this is faster
+		}
+		conds = append(conds, equal)
+	}
+	return conds, nil
+}
+
+// pivotValues returns the values of a key: those of its list or query, or else those in the table.
+func (b *binder) pivotValues(k *ast.PivotKey, from boundFrom, outer *scope) ([]*ast.Item, error) {
 	if k.Values != nil {
 		return k.Values, nil
 	}
-	at := k.X.Place()
-	runner, ok := b.cat.(Runner)
-	if !ok {
-		return nil, b.errorf(at.Lo, "write them: PIVOT t ON column IN (value, …)", "the values of the column of PIVOT cannot be read here")
+	at, q := k.X.Place(), k.Query
+	if q == nil {
+		q = &ast.Query{Span: at, Body: &ast.Select{Span: at, Distinct: true, Items: []*ast.Item{{X: k.X}}, From: from, Where: &ast.Is{Span: at, Not: true, What: "NULL", X: k.X}}}
 	}
-	distinct := &ast.Select{Span: at, Distinct: true, Items: []*ast.Item{{X: k.X}}, From: p.From, Where: &ast.Is{Span: at, Not: true, What: "NULL", X: k.X}}
-	r, err := b.query(&ast.Query{Span: at, Body: distinct}, nil)
+	r, err := b.query(q, outer)
 	if err != nil {
 		return nil, err
 	}
-	sorted := &plan.Sort{Input: r.node, Keys: []plan.SortKey{{Expr: plan.KeyOf(columnOf(r.cols, 0))}}, Limit: -1}
+	runner, ok := b.cat.(Runner)
+	if !ok || plan.HasParams(r.node) || plan.ReadsWorking(r.node) {
+		return nil, b.errorf(at.Lo, "write them: PIVOT t ON column IN (value, …)", "the values of the column of PIVOT cannot be read here")
+	}
+	if len(r.cols) != 1 {
+		return nil, b.errorf(q.Lo, "", "IN (SELECT …) needs one column, not %d", len(r.cols))
+	}
+	x := columnOf(r.cols, 0)
+	n, order := r.node, plan.KeyOf(x)
+	if k.Query != nil { // the first row of each value
+		w := &plan.Window{Input: &plan.Filter{Input: n, Cond: &plan.IsNull{X: x, Negate: true}}}
+		number := w.Add(plan.WindowCall{Agg: plan.Agg{Func: function.RowNumber, T: column.Int}}, w.Result)
+		if n = plan.FirstRows(w, 2, []plan.Expr{order}); q.Order != nil {
+			order = number
+		}
+	}
+	sorted := &plan.Sort{Input: n, Keys: []plan.SortKey{{Expr: order}}, Limit: -1}
 	values, err := runner.Values(b.ctx, &plan.Limit{Input: sorted, Limit: maxPivot + 1})
 	items := make([]*ast.Item, len(values))
 	for i, v := range values {

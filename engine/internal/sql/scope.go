@@ -23,6 +23,8 @@ type scope struct {
 	over    *over       // of the aggregate that is being bound, or nil
 	inAgg   bool        // inside the arguments of an aggregate
 	filter  plan.Expr   // the condition of FILTER, for the aggregate that it follows, or nil
+	cell    ast.Expr    // in PIVOT: the condition for the rows that all aggregates see, or nil
+	used    []bool      // in PIVOT: notes the columns that names have meant, or is nil
 	aliases []item      // items of the SELECT list that can be used
 	// order decides between a column and an alias of the same name.
 	order aliasOrder
@@ -86,6 +88,9 @@ func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
 		return nil, b.ambiguous(sc, name, at)
 	}
 	if i >= 0 {
+		if sc.used != nil {
+			sc.used[i] = true
+		}
 		c := columnOf(sc.cols, i)
 		if table := sc.cols[i].table; sc.fullNames && table != "" {
 			c.Name = table + "." + sc.cols[i].name

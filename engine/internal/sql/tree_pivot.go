@@ -1,13 +1,13 @@
 package sql
 
 import (
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
 
 const (
-	pivotUsage   = "PIVOT t ON column [IN (value, …)], … USING SUM(x) [GROUP BY column, …]"
-	unpivotUsage = "UNPIVOT t ON column, … [INTO NAME name VALUE value]"
+	pivotUsage     = "PIVOT t ON column [IN (value, …)], … USING SUM(x) [GROUP BY column, …]"
+	unpivotUsage   = "UNPIVOT t ON column, … [INTO NAME name VALUE value]"
+	unpivotOfUsage = "FROM t UNPIVOT [INCLUDE NULLS] (value FOR name IN (column, …))"
 )
 
 // startsPivot reports whether PIVOT t ON … or UNPIVOT t ON … begins at token i. In (pivot p JOIN t
@@ -20,9 +20,13 @@ func (s *source) startsPivot(i int) bool {
 	return i == 0 || s.is(on, "on") && on < s.next(i, "join")
 }
 
-// isPivot reports whether token i is the PIVOT of FROM t PIVOT (SUM(x) FOR column IN (…)).
+// isPivot reports whether token i is the PIVOT of FROM t PIVOT (SUM(x) FOR column IN (…)), or such
+// an UNPIVOT.
 func (s *source) isPivot(i int) bool {
-	return s.is(i, "pivot") && s.kind(i+1) == open && s.isOperandEnd(i-1) && s.is(s.next(i+2, "for"), "for")
+	if !s.is(i, "pivot", "unpivot") || !s.isOperandEnd(i-1) {
+		return false
+	}
+	return s.kind(i+1) == open && s.is(s.next(i+2, "for"), "for") || s.is(i, "unpivot") && s.is(i+1, "include", "exclude") && s.is(i+2, "nulls")
 }
 
 // pivot reads what pivotUsage shows.
@@ -49,8 +53,11 @@ func (p *tree) pivot() *ast.Pivot {
 	return v
 }
 
-// pivotOf reads PIVOT (SUM(x) FOR column IN (…)) after a table.
+// pivotOf reads PIVOT (SUM(x) FOR column IN (…)) or UNPIVOT (…) after a table.
 func (p *tree) pivotOf(table ast.Node) *ast.Query {
+	if p.sees("unpivot") {
+		return p.unpivotOf(table)
+	}
 	v, lo := &ast.Pivot{From: table}, p.i
 	p.i += 2
 	p.upTo(p.next(p.i, "for"), func() { v.Aggregates = p.items() })
@@ -66,7 +73,7 @@ func (p *tree) pivotOf(table ast.Node) *ast.Query {
 	return &ast.Query{Span: v.Span, Body: v}
 }
 
-// pivotKey reads column [IN (value, …)].
+// pivotKey reads column [IN (value, …)], or column IN (SELECT …).
 func (p *tree) pivotKey(v *ast.Pivot) {
 	if p.i >= p.end || p.kind(p.i) == comma || p.sees("using", "in") {
 		p.fail(p.i, "the statement is "+pivotUsage, "PIVOT needs a column here")
@@ -76,7 +83,11 @@ func (p *tree) pivotKey(v *ast.Pivot) {
 	if p.upTo(p.next(p.i, "in"), func() { p.expr(&k.X) }); !p.skips("in") {
 		return
 	}
-	if p.startsQuery(p.i+1) || !p.acceptKind(open) {
+	if p.isQuery(p.i, true) {
+		k.Query = p.inParens()
+		return
+	}
+	if !p.acceptKind(open) {
 		p.fail(p.i, "the statement is "+pivotUsage, "PIVOT needs a list of values after IN")
 	}
 	p.each(func() {
@@ -91,9 +102,9 @@ func (p *tree) pivotKey(v *ast.Pivot) {
 	}
 }
 
-// unpivot reads what unpivotUsage shows, as a UNION of a query for each column.
-func (p *tree) unpivot() *ast.Set {
-	lo := p.i
+// unpivot reads what unpivotUsage shows.
+func (p *tree) unpivot() *ast.Unpivot {
+	v, lo := &ast.Unpivot{Name: &ast.Name{Name: "name"}, Values: []*ast.Name{{Name: "value"}}}, p.i
 	need := func(ok bool) {
 		if !ok {
 			p.fail(lo, "the statement is "+unpivotUsage, "UNPIVOT needs a table and the names of columns")
@@ -101,25 +112,55 @@ func (p *tree) unpivot() *ast.Set {
 	}
 	p.i++
 	need(p.i < p.end && !p.sees("on"))
-	from, others := p.joined(), &ast.Star{Span: p.span(lo)}
-	need(p.skips("on"))
-	p.each(func() {
-		need(p.isName(p.i))
-		others.Changes = append(others.Changes, ast.Change{Op: "EXCLUDE", Item: &ast.Item{X: p.name()}})
-	})
-	name, value := &ast.Name{Name: "name"}, &ast.Name{Name: "value"}
-	if p.skips("into", "name") {
-		name = p.anyName()
-		need(p.skips("value") && p.i < p.end)
-		value = p.anyName()
+	v.From = p.joined()
+	need(p.skips("on") && p.i < p.end && !p.sees("into"))
+	if p.upTo(p.next(p.i, "into"), func() { v.Columns = p.items() }); p.skips("into", "name") {
+		v.Name = p.newName()
+		need(p.accept("value", "values"))
+		v.Values = p.newNames()
 	}
 	need(p.i >= p.end || p.kind(p.i) == closed || p.startsClause(p.i))
-	var all []ast.SetOperand
-	for _, c := range others.Changes {
-		at := c.X.Place()
-		items := []*ast.Item{{X: others}, {X: &ast.Value{Span: at, Value: column.StringValue(p.value(at.Lo))}, Alias: name}, {X: c.X, Alias: value}}
-		one := &ast.Select{Span: at, Items: items, From: from, Where: &ast.Is{Span: at, Not: true, What: "NULL", X: c.X}}
-		all = append(all, ast.SetOperand{Op: "UNION", All: true, Body: one})
+	v.Span = p.span(lo)
+	return v
+}
+
+// unpivotOf reads the UNPIVOT of unpivotOfUsage.
+func (p *tree) unpivotOf(table ast.Node) *ast.Query {
+	v, lo := &ast.Unpivot{From: table}, p.i
+	need := func(ok bool) {
+		if !ok {
+			p.unexpected("the statement is " + unpivotOfUsage)
+		}
 	}
-	return &ast.Set{Span: p.span(lo), First: all[0].Body, Rest: all[1:]}
+	p.i++
+	v.IncludeNulls = !p.skips("exclude", "nulls") && p.skips("include", "nulls")
+	need(p.acceptKind(open) && !p.sees("for"))
+	v.Values = p.newNames()
+	need(p.skips("for"))
+	names := p.newNames()
+	if v.Name = names[0]; len(names) > 1 {
+		p.fail(names[1].Lo, "", "UNPIVOT has only one column for the names")
+	}
+	need(p.skips("in") && p.acceptKind(open) && p.kind(p.i) != closed)
+	v.Columns = p.items()
+	need(p.acceptKind(closed) && p.acceptKind(closed))
+	v.Span = p.span(lo)
+	return &ast.Query{Span: v.Span, Body: v}
+}
+
+// newName reads the name of a new column, which may be a string.
+func (p *tree) newName() *ast.Name {
+	if p.i < p.end && p.isText(p.i) {
+		return p.anyName()
+	}
+	return p.name()
+}
+
+// newNames reads names of new columns, with or without parentheses around them.
+func (p *tree) newNames() (names []*ast.Name) {
+	inside := p.acceptKind(open)
+	if p.each(func() { names = append(names, p.newName()) }); inside {
+		p.wantKind(closed)
+	}
+	return names
 }

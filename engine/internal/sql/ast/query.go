@@ -105,10 +105,22 @@ type Pivot struct {
 	Group      []Expr // nil means all columns that the keys and aggregates do not use
 }
 
-// PivotKey is an expression whose values become columns. Values is nil if they must be read.
+// PivotKey is an expression whose values become columns. Values is nil if they must be read,
+// from Query or else from the table.
 type PivotKey struct {
 	X      Expr
 	Values []*Item
+	Query  *Query
+}
+
+// Unpivot has a row for each of Columns and each row of From.
+type Unpivot struct {
+	Span
+	From         Node    // as that of a Select
+	Columns      []*Item // a *Row has an expression for each of Values
+	Name         *Name   // of the column with the names
+	Values       []*Name // of the columns with the values
+	IncludeNulls bool
 }
 
 // Sample is a random part of some rows.
