@@ -66,7 +66,7 @@ var registered Registry[*Func] // by name in upper case
 // yields has the names that were free in a release. A program that registers one keeps its own
 // function.
 var yields = map[string]bool{
-	"AGE": true, "CONVERT_TZ": true, "DATE_BIN": true, "PARSE_NUMBER": true, "TRY_PARSE_NUMBER": true, "TIME_BUCKET": true, "TIMEZONE": true, "URL_DECODE": true, "URL_ENCODE": true,
+	"AGE": true, "CONVERT_TZ": true, "DATE_BIN": true, "PARSE_NUMBER": true, "TRY_PARSE_NUMBER": true, "STRLEN": true, "TIME_BUCKET": true, "TIMEZONE": true, "URL_DECODE": true, "URL_ENCODE": true,
 }
 
 var identifier = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)

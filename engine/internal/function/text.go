@@ -14,7 +14,7 @@ var str1 = []column.Type{column.String}
 var text = []*Func{
 	{Name: "LENGTH", Aliases: []string{"CHAR_LENGTH", "CHARACTER_LENGTH", "LEN"}, Class: texts, Usage: "LENGTH(s)", Doc: "the number of characters",
 		Overloads: overloads(fn1(length))},
-	{Name: "OCTET_LENGTH", Class: texts, Usage: "OCTET_LENGTH(s)", Doc: "the number of bytes",
+	{Name: "OCTET_LENGTH", Aliases: []string{"STRLEN"}, Class: texts, Usage: "OCTET_LENGTH(s)", Doc: "the number of bytes",
 		Overloads: overloads(fn1(func(s string) int64 { return int64(len(s)) }))},
 	{Name: "BIT_LENGTH", Class: texts, Usage: "BIT_LENGTH(s)", Doc: "the number of bits",
 		Overloads: overloads(fn1(func(s string) int64 { return 8 * int64(len(s)) }))},
