@@ -1,6 +1,7 @@
 package main
 
 import (
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -29,5 +30,13 @@ func TestNamesOfTablesHaveNoSecrets(t *testing.T) {
 	}
 	if _, err := parseLoad(secretAddress); err == nil || strings.Contains(err.Error(), "hush") {
 		t.Errorf("--load without a name: %v", err)
+	}
+}
+
+func TestTheProfilerShowsNoSecretsOfTheCommandLine(t *testing.T) {
+	w := httptest.NewRecorder()
+	commandLine([]string{"--files=" + secretAddress, "--pprof"})(w, nil)
+	if got := w.Body.String(); got != "--files=https://***@127.0.0.1/sales.csv?***\x00--pprof" {
+		t.Errorf("got %q", got)
 	}
 }

@@ -5,10 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net"
 	"net/http"
 	"net/http/pprof"
+	"os"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -20,6 +22,7 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/remote"
+	"github.com/eau2db/eau2/internal/elsewhere"
 )
 
 // web is the HTTP server for monitoring a node.
@@ -105,7 +108,7 @@ func (w *web) handler(e *engine.Engine, node *remote.Member, stats *remote.Serve
 	mux.Handle("/metrics", promhttp.HandlerFor(metrics(e, node, stats), promhttp.HandlerOpts{}))
 	if profiles {
 		mux.HandleFunc("/debug/pprof/", pprof.Index)
-		mux.HandleFunc("/debug/pprof/cmdline", pprof.Cmdline)
+		mux.HandleFunc("/debug/pprof/cmdline", commandLine(os.Args))
 		mux.HandleFunc("/debug/pprof/profile", pprof.Profile)
 		mux.HandleFunc("/debug/pprof/symbol", pprof.Symbol)
 		mux.HandleFunc("/debug/pprof/trace", pprof.Trace)
@@ -207,4 +210,12 @@ func metrics(e *engine.Engine, node *remote.Member, stats *remote.ServeStats) *p
 	total("repair_chunks_removed_total", "Surplus chunks that repair has removed from this node.", func() int64 { return node.Repair().Removed })
 	r.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return r
+}
+
+// commandLine is pprof.Cmdline without the secrets of addresses, which --files may have.
+func commandLine(args []string) http.HandlerFunc {
+	return func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
+		io.WriteString(w, elsewhere.Redact(strings.Join(args, "\x00")))
+	}
 }
