@@ -1,6 +1,8 @@
 package web_test
 
 import (
+	"crypto/hmac"
+	"crypto/sha256"
 	"fmt"
 	"io"
 	"maps"
@@ -8,13 +10,12 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"time"
-
-	"github.com/minio/minio-go/v7/pkg/signer"
 
 	"github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
@@ -39,7 +40,7 @@ func serveBucket(t *testing.T, path string, files map[string]string) *store {
 		case !strings.Contains(r.Header.Get("Authorization"), "/eu-west-1/"):
 			w.Header().Set("X-Amz-Bucket-Region", "eu-west-1")
 			w.WriteHeader(http.StatusMovedPermanently)
-		case path != "" && !isSigned(r):
+		case !isSigned(r):
 			w.WriteHeader(http.StatusForbidden)
 		default:
 			s.serve(w, r, key)
@@ -53,11 +54,24 @@ func serveBucket(t *testing.T, path string, files map[string]string) *store {
 	return s
 }
 
-// isSigned reports whether the signature covers the request as it has arrived. It can tell only
-// within the second of the signature.
+// isSigned checks Signature Version 4 for the request as it has arrived.
 func isSigned(r *http.Request) bool {
-	again := signer.SignV4(*r.Clone(r.Context()), "key", "secret", "", "eu-west-1")
-	return again.Header.Get("X-Amz-Date") != r.Header.Get("X-Amz-Date") || again.Header.Get("Authorization") == r.Header.Get("Authorization") || r.Method == http.MethodPut
+	parts := regexp.MustCompile(`Credential=key/(.*), ?SignedHeaders=(.*), ?Signature=(.*)`).FindStringSubmatch(r.Header.Get("Authorization"))
+	scope, names, signature := parts[1], parts[2], parts[3]
+	r.Header.Set("Host", r.Host)
+	request := r.Method + "\n" + strings.Replace(r.RequestURI+"?", "?", "\n", 1)
+	request = strings.TrimSuffix(request, "?") + "\n"
+	for name := range strings.SplitSeq(names, ";") {
+		request += name + ":" + r.Header.Get(name) + "\n"
+	}
+	request += "\n" + names + "\n" + r.Header.Get("X-Amz-Content-Sha256")
+	sum := []byte("AWS4secret")
+	for _, text := range append(strings.Split(scope, "/"), fmt.Sprintf("AWS4-HMAC-SHA256\n%s\n%s\n%x", r.Header.Get("X-Amz-Date"), scope, sha256.Sum256([]byte(request)))) {
+		mac := hmac.New(sha256.New, sum)
+		io.WriteString(mac, text)
+		sum = mac.Sum(nil)
+	}
+	return fmt.Sprintf("%x", sum) == signature
 }
 
 func (s *store) serve(w http.ResponseWriter, r *http.Request, key string) {
