@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	address "github.com/eau2db/eau2/internal/elsewhere"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
@@ -204,7 +205,7 @@ func relOf(n plan.Node) *rel {
 // baseName returns the name of a file without its folder and endings. It is the name of the table
 // if there is no alias.
 func baseName(file string) string {
-	base := path.Base(file)
+	base := path.Base(address.Name(file))
 	if name, _, _ := strings.Cut(base, "."); name != "" {
 		return name
 	}
