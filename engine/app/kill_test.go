@@ -132,9 +132,12 @@ func runWithKill(t *testing.T, newApp func(*results) Application, round, step in
 		defer nodes.Wait()
 		defer stop()
 		join := func() *run {
-			r := openRun(t, Options{Threads: 1, Memory: 1 << 26}, killNodes, app, w.join)
-			r.node.SetReplicas(2)
+			r, err := open(ctx, Options{Threads: 1, Memory: 1 << 26}, killNodes, app)
+			if err != nil {
+				t.Fatal(err)
+			}
 			Core(r.engine).RangeBytes, Core(r.engine).ChunkRows = 1000, 40
+			JoinMesh(t, r.engine, 2, w.join)
 			return r
 		}
 		ends := map[*run]chan error{}
