@@ -13,9 +13,9 @@
 //     becomes main.go.
 //
 // The files of api list what programs and users may rely on: the exported names of all packages
-// that can be imported, flags, dot commands, output modes and functions. A test fails if one is gone
-// or has another type. A type may be renamed or moved, also to an internal package, if its old
-// name stays as an alias with the same fields and methods.
+// that can be imported, flags, dot commands, output modes and functions. A test fails if one is
+// gone or has another type. A type may be renamed or moved, also to an internal package, if its
+// old name stays as an alias with the same fields and methods.
 //
 // After a change of the output, `go test ./docs -update` writes the new one into the pages with
 // SQL, and what is new into api: read the diff.
