@@ -29,6 +29,7 @@ func (q *query) join(n *plan.Join, s sink) error {
 			return q.spill(n, s)
 		}
 	}
+	j.Interleave = ordered
 	u := &seqSink{down: s, workers: make([]sinkWorker, q.threads)}
 	if !j.NeedsNoProbe() {
 		if !stays && q.opt.Chunks == nil && q.opt.Shuffled == nil { // else the scan is in another plan

@@ -68,7 +68,7 @@ func (b *Batch) SetCols(n int, cols []*Vec) {
 // oneSource gives all columns the rows from lo on.
 func (b *Batch) oneSource(lo int) {
 	b.source, b.rows = nil, resize(b.rows, 1)
-	b.rows[0].lo, b.rows[0].rows = lo, nil
+	b.rows[0].share(&selection{lo: lo})
 }
 
 // Project makes b the rows of src with other columns. Column i is computed[i], which must have
@@ -81,9 +81,9 @@ func (b *Batch) Project(src *Batch, computed []*Vec, from []int) {
 	last := len(src.rows) // the rows of computed vectors, which are all
 	b.rows = resize(b.rows, last+1)
 	for i := range src.rows {
-		b.rows[i].lo, b.rows[i].rows = src.rows[i].lo, src.rows[i].rows
+		b.rows[i].share(&src.rows[i])
 	}
-	b.rows[last].lo, b.rows[last].rows = 0, nil
+	b.rows[last].share(&selection{})
 	for i, c := range computed {
 		b.arrays[i], b.vecs[i], b.source[i] = nil, c, uint8(last)
 		switch {
@@ -140,14 +140,17 @@ func (b *Batch) take(src *Batch, sel []int32, at, source int) {
 		b.source[at+i] = uint8(source) + src.sourceOf(i)
 	}
 	for i := range src.rows {
-		from, to := &src.rows[i], &b.rows[source+i]
-		if to.lo = from.lo; sel == nil {
-			to.rows = from.rows
+		if from, to := &src.rows[i], &b.rows[source+i]; sel == nil {
+			to.share(from)
 		} else {
-			to.compose(from.rows, sel)
+			to.compose(from, sel)
 		}
 	}
 }
+
+// Pad makes some rows of b NULL in column i and in all that have their rows from the same batch of
+// NewRows. Join must have selected these rows. null must not change while b is in use.
+func (b *Batch) Pad(i int, null []bool) { b.rows[b.sourceOf(i)].null = null }
 
 // maxSources limits the number of selections that a batch carries along.
 const maxSources = 200
@@ -226,14 +229,18 @@ func (b *Batch) fill(i int, v *Vec) *Vec {
 	default:
 		v.Gather(b.vecs[i], in.rows)
 	}
+	if in.null != nil {
+		v.Const = false
+		v.AddNulls(in.null)
+	}
 	return v
 }
 
 // Array returns column i in its encoded form. Row k of the batch is row lo+sel[k] of the array, or
 // lo+k if sel is nil. The rows of sel may repeat, and come in any order. ok is false if the column
-// is a computed vector.
+// is a computed vector, or padded with NULLs.
 func (b *Batch) Array(i int) (a *column.Array, lo int, sel []int32, ok bool) {
-	if b.arrays == nil || b.arrays[i] == nil {
+	if b.arrays == nil || b.arrays[i] == nil || b.rows[b.sourceOf(i)].null != nil {
 		return nil, 0, nil, false
 	}
 	in := &b.rows[b.sourceOf(i)]
@@ -279,8 +286,7 @@ func (b *Batch) choose(src *Batch, sel []int32) {
 		b.rows, b.source = resize(b.rows, len(src.rows)), src.source
 	}
 	for i := range b.rows {
-		b.rows[i].lo = src.rows[i].lo
-		b.rows[i].compose(src.rows[i].rows, sel)
+		b.rows[i].compose(&src.rows[i], sel)
 	}
 	b.n, b.fresh = len(sel), false
 	b.unload(len(src.cols))
@@ -365,7 +371,10 @@ func (b *Batch) Take(i int) *Vec {
 	if b.cols[i] != nil || b.fill(i, v) != v {
 		v = b.Col(i).Clone()
 	}
-	if a, _, sel, ok := b.Array(i); ok && sel != nil && a.Transient && a.Layout == column.Plain {
+	if b.arrays == nil || b.rows[b.sourceOf(i)].rows == nil {
+		return v
+	}
+	if a := b.arrays[i]; a != nil && a.Transient && a.Layout == column.Plain {
 		ownStrings(v.Str) // a few of them would keep the text of the whole array
 	}
 	return v
@@ -385,13 +394,26 @@ func ownStrings(all []string) {
 // selection says which rows of arrays or vectors a batch has: row k is row lo+rows[k], or lo+k if
 // rows is nil.
 type selection struct {
-	lo   int
-	rows []int32
-	buf  []int32
+	lo      int
+	rows    []int32
+	null    []bool // the rows that are NULL whatever they select; nil if there are none
+	buf     []int32
+	nullBuf []bool
 }
 
-// compose selects the rows sel among those that old selects. If old belongs to s, sel must ascend.
-func (s *selection) compose(old, sel []int32) {
+// share selects the same rows as o.
+func (s *selection) share(o *selection) { s.lo, s.rows, s.null = o.lo, o.rows, o.null }
+
+// compose selects the rows sel among those that o selects. If o is s, sel must ascend.
+func (s *selection) compose(o *selection, sel []int32) {
+	old, null := o.rows, o.null
+	if s.lo, s.null = o.lo, nil; null != nil {
+		s.nullBuf = resize(s.nullBuf, len(sel))
+		for i, row := range sel {
+			s.nullBuf[i] = null[row]
+		}
+		s.null = s.nullBuf
+	}
 	buf := s.buf[:0]
 	if buf == nil {
 		buf = make([]int32, 0, Size) // not nil, even for no rows

@@ -18,6 +18,10 @@ const what = "a join"
 
 // Join is a running join.
 type Join struct {
+	// Interleave lets probe rows without a match keep their places among the others. It must not
+	// change while Probers run.
+	Interleave bool
+
 	node     *plan.Join
 	threads  int
 	memory   column.Budget

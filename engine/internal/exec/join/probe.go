@@ -31,6 +31,8 @@ type Prober struct {
 	rows  []int32
 	zeros []int32
 	mark  vector.Vec
+
+	between interleaver
 }
 
 var errSecondRow = errors.New("a subquery used as a value returned more than one row: use LIMIT 1 or an aggregate")
@@ -62,6 +64,7 @@ func (p *Prober) probe(b *vector.Batch) error {
 	p.found, p.null = key.Resize(p.found, b.Len()), key.Resize(p.null, b.Len())
 	clear(p.found)
 	clear(p.null)
+	p.between.probe, p.between.next = b, 0
 	for {
 		p.p, p.k = key.Resize(p.p, vector.Size), key.Resize(p.k, vector.Size)
 		n := p.search.next(p.p, p.k)
@@ -158,10 +161,13 @@ func (p *Prober) matches(rows, build []int32, pairs *vector.Batch) error {
 			p.matched.set(int(k))
 		}
 	}
-	if p.inner() {
-		return p.push(pairs)
+	switch {
+	case !p.inner():
+		return nil
+	case p.j.Interleave && p.j.keepsProbe():
+		return p.interleave(rows, build, pairs)
 	}
-	return nil
+	return p.push(pairs)
 }
 
 // isEach reports whether rows are the numbers of n rows in their order.
