@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec/join"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/exec/window"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -18,8 +19,8 @@ import (
 
 // An operator that finds no memory for its rows has passed none on yet, and tables never change. So
 // it begins again: its input goes to disk in parts, and it runs for one part after the other. A
-// part that is too large is cut again. The result has the rows that it has in memory, and their order
-// wherever that is seen (order.go).
+// part that is too large is cut again. The result has the rows that it has in memory, and their
+// order wherever that is seen (order.go).
 
 const (
 	deepest   = 4        // how often rows are cut into parts at most
@@ -262,12 +263,20 @@ func (p *spilling) byHash(n plan.Node, ordered bool) (plan.Node, error) {
 			continue
 		}
 		one := n.WithInputs(in)
-		if p.seen > 0 && p.seen < allRows && !groups { // its later rows cannot be among the first of all
-			one = &plan.Limit{Input: one, Limit: p.seen}
+		if j, ok := one.(*plan.Join); ok && buildsLargerSide(j) { // many of its rows may have one key
+			j.BuildLeft = !j.BuildLeft
+		} else if p.seen > 0 && p.seen < allRows && !groups {
+			one = &plan.Limit{Input: one, Limit: p.seen} // its later rows are not among the first of all
 		}
 		all.Ins = append(all.Ins, one)
 	}
 	return p.counted(all), nil
+}
+
+// buildsLargerSide reports whether n, a join of parts, had better build its other side.
+func buildsLargerSide(n *plan.Join) bool {
+	build, probe := join.Sides(n)
+	return n.Kind != plan.Mark && n.Kind != plan.Single && plan.MaxRows(build) > 4*plan.MaxRows(probe)
 }
 
 // denseRouter returns a router that keeps neighbours together if the operator is a join by INTs
