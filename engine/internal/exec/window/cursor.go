@@ -165,6 +165,9 @@ func (e *edge) search() int64 {
 		if !x.Valid {
 			return i < s.i
 		}
+		if !limit.Valid && e.Offset != 0 { // it lies beyond all values
+			return e.Offset > 0
+		}
 		if order := x.Compare(limit); order != 0 && limit.Valid {
 			return order < 0 != k.Desc
 		}
