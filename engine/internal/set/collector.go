@@ -13,6 +13,7 @@ type Collector struct {
 	window window
 	rest   *roaring64.Bitmap // numbers outside of window
 	many   []uint64          // numbers to be added to rest
+	bytes  int64             // of rest
 	most   int               // number of numbers at which many is added
 }
 
@@ -85,7 +86,15 @@ func (c *Collector) flush() {
 		c.rest = roaring64.Or(c.rest, more)
 	}
 	c.many, c.most = c.many[:0], int(c.rest.GetCardinality())
+	c.bytes = int64(c.rest.GetSizeInBytes() + containerBytes*c.rest.Stats().Containers)
 }
+
+// containerBytes is about the memory of a container of a bitmap, without its numbers.
+const containerBytes = 100
+
+// Bytes returns about the memory that c needs for the numbers outside of its bounds. That includes
+// the copy that it makes to add some more.
+func (c *Collector) Bytes() int64 { return 8*int64(cap(c.many)) + 3*c.bytes }
 
 // Union returns the set of the numbers in all Collectors, which must have been made with the same
 // bounds. The Collectors cannot be used afterwards.
