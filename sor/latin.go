@@ -9,6 +9,8 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/charmap"
+
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // isLatin reports whether a text is not UTF-8 but in Windows-1252, which includes Latin-1: whether
@@ -61,7 +63,7 @@ func (w *worker) valid(text []byte) bool {
 	if w.rd.decode != nil {
 		return !bytes.Contains(text, replacement)
 	}
-	return utf8.Valid(text)
+	return kernel.ValidUTF8(text)
 }
 
 // checkBytes counts the rows of the vector that are not valid, and reports whether their values

@@ -4883,6 +4883,132 @@ variant32_loop:
 	VZEROUPPER
 	RET
 
+// func utf8Blocks(variant int, n int, src *byte, tables *byte) (failed uint64)
+// Requires: AVX, AVX2, AVX512BW, AVX512F
+TEXT ·utf8Blocks(SB), NOSPLIT, $0-40
+	MOVQ variant+0(FP), AX
+	CMPQ AX, $0x00000000
+	JEQ  variant0
+	CMPQ AX, $0x00000020
+	JEQ  variant32
+	UD2
+
+variant0:
+	XORQ         AX, AX
+	MOVQ         src+16(FP), CX
+	MOVQ         tables+24(FP), DX
+	VMOVUPS      (DX), Y0
+	VMOVUPS      64(DX), Y1
+	VMOVUPS      128(DX), Y2
+	MOVQ         $0x000000000000000f, DX
+	VMOVQ        DX, X3
+	VPBROADCASTB X3, Y3
+	MOVQ         $0x0000000000000080, DX
+	VMOVQ        DX, X4
+	VPBROADCASTB X4, Y4
+	MOVQ         $0x0000000000000000, DX
+	VMOVQ        DX, X5
+	VPBROADCASTB X5, Y5
+	MOVQ         $0x0000000000000060, DX
+	VMOVQ        DX, X6
+	VPBROADCASTB X6, Y6
+	MOVQ         $0x0000000000000070, DX
+	VMOVQ        DX, X7
+	VPBROADCASTB X7, Y7
+	MOVQ         n+8(FP), DX
+
+variant0_loop:
+	VMOVUPS      2(CX)(AX*1), Y8
+	VMOVUPS      3(CX)(AX*1), Y9
+	VPSRLW       $0x04, Y8, Y10
+	VPAND        Y3, Y10, Y10
+	VPSHUFB      Y10, Y0, Y10
+	VPAND        Y3, Y8, Y8
+	VPSHUFB      Y8, Y1, Y8
+	VPAND        Y10, Y8, Y8
+	VPSRLW       $0x04, Y9, Y9
+	VPAND        Y3, Y9, Y9
+	VPSHUFB      Y9, Y2, Y9
+	VPAND        Y8, Y9, Y8
+	VMOVUPS      1(CX)(AX*1), Y9
+	VPSUBUSB     Y6, Y9, Y9
+	VMOVUPS      (CX)(AX*1), Y10
+	VPSUBUSB     Y7, Y10, Y10
+	VPOR         Y9, Y10, Y9
+	VPAND        Y4, Y9, Y9
+	VPXOR        Y8, Y9, Y8
+	VPOR         Y8, Y5, Y5
+	ADDQ         $0x00000020, AX
+	CMPQ         AX, DX
+	JLT          variant0_loop
+	MOVQ         $0x0000000000000000, AX
+	VMOVQ        AX, X0
+	VPBROADCASTB X0, Y0
+	VPCMPEQQ     Y5, Y0, Y0
+	VMOVMSKPD    Y0, AX
+	XORQ         $0x0000000f, AX
+	MOVQ         AX, failed+32(FP)
+	VZEROUPPER
+	RET
+
+variant32:
+	XORQ         AX, AX
+	MOVQ         src+16(FP), CX
+	MOVQ         tables+24(FP), DX
+	VMOVUPS      (DX), Z0
+	VMOVUPS      64(DX), Z1
+	VMOVUPS      128(DX), Z2
+	MOVQ         $0x000000000000000f, DX
+	VMOVQ        DX, X3
+	VPBROADCASTB X3, Z3
+	MOVQ         $0x0000000000000080, DX
+	VMOVQ        DX, X4
+	VPBROADCASTB X4, Z4
+	MOVQ         $0x0000000000000000, DX
+	VMOVQ        DX, X5
+	VPBROADCASTB X5, Z5
+	MOVQ         $0x0000000000000060, DX
+	VMOVQ        DX, X6
+	VPBROADCASTB X6, Z6
+	MOVQ         $0x0000000000000070, DX
+	VMOVQ        DX, X7
+	VPBROADCASTB X7, Z7
+	MOVQ         n+8(FP), DX
+
+variant32_loop:
+	VMOVUPS      2(CX)(AX*1), Z8
+	VMOVUPS      3(CX)(AX*1), Z9
+	VPSRLW       $0x04, Z8, Z10
+	VPANDQ       Z3, Z10, Z10
+	VPSHUFB      Z10, Z0, Z10
+	VPANDQ       Z3, Z8, Z8
+	VPSHUFB      Z8, Z1, Z8
+	VPANDQ       Z10, Z8, Z8
+	VPSRLW       $0x04, Z9, Z9
+	VPANDQ       Z3, Z9, Z9
+	VPSHUFB      Z9, Z2, Z9
+	VPANDQ       Z8, Z9, Z8
+	VMOVUPS      1(CX)(AX*1), Z9
+	VPSUBUSB     Z6, Z9, Z9
+	VMOVUPS      (CX)(AX*1), Z10
+	VPSUBUSB     Z7, Z10, Z10
+	VPORQ        Z9, Z10, Z9
+	VPANDQ       Z4, Z9, Z9
+	VPXORQ       Z8, Z9, Z8
+	VPORQ        Z8, Z5, Z5
+	ADDQ         $0x00000040, AX
+	CMPQ         AX, DX
+	JLT          variant32_loop
+	MOVQ         $0x0000000000000000, AX
+	VMOVQ        AX, X0
+	VPBROADCASTB X0, Z0
+	VPCMPEQQ     Z5, Z0, K1
+	KMOVQ        K1, AX
+	XORQ         $0x000000ff, AX
+	MOVQ         AX, failed+32(FP)
+	VZEROUPPER
+	RET
+
 // func digitsBlocks(variant int, n int, dst *byte, m *byte, low *byte, high *byte, length *byte)
 // Requires: AVX, AVX2, AVX512BW, AVX512F
 TEXT ·digitsBlocks(SB), NOSPLIT, $0-56

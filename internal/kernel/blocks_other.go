@@ -69,3 +69,5 @@ func fillBlocks(variant int, n int, dst *byte, src *byte, null *byte, value *byt
 func memberBlocks(variant int, n int, m *byte, src *byte, set *byte, base uint64, last uint64) {
 	panic(noAssembly)
 }
+
+func utf8Blocks(variant int, n int, src *byte, tables *byte) (failed uint64) { panic(noAssembly) }

@@ -10,6 +10,7 @@ import (
 
 func texts() {
 	function("masks", "m, src *byte, open, closing uint64)", only, 1, masks)
+	function("utf8", "src, tables *byte) (failed uint64)", only, 1, utf8)
 	function("digits", "dst, m, low, high, length *byte)", only, 1, digits)
 	function("decimals", "dst, m, whole, fraction, wholeDigits, fractDigits, scale *byte)", only, 1, decimals)
 }
@@ -27,6 +28,23 @@ func masks(v *variant) {
 		}
 		ADDQ(U8(40), m)
 	})
+}
+
+// utf8 checks the bytes from the fourth on, each with the three before it: see ValidUTF8.
+func utf8(v *variant) {
+	src, tables := v.values("src", 1), Mem{Base: argument("tables")}
+	firstHigh, firstLow, secondHigh := v.load(tables), v.load(tables.Offset(64)), v.load(tables.Offset(128))
+	nibble, top, faults := v.constant(1, 0x0f), v.constant(1, 0x80), v.constant(1, 0)
+	three, four := v.constant(1, 0xe0-0x80), v.constant(1, 0xf0-0x80)
+	high := func(x vec) vec { return v.do(v.and, nibble, v.do(VPSRLW, U8(4), x)) }
+	v.loop(v.bytes, func() {
+		first, second := v.load(src.Offset(2)), v.load(src.Offset(3))
+		pair := v.do(v.and, v.do(VPSHUFB, high(first), firstHigh), v.do(VPSHUFB, v.do(v.and, nibble, first), firstLow))
+		pair = v.do(v.and, pair, v.do(VPSHUFB, high(second), secondHigh))
+		long := v.do(v.or, v.do(VPSUBUSB, three, v.load(src.Offset(1))), v.do(VPSUBUSB, four, v.load(src)))
+		v.or(v.do(v.xor, pair, v.do(v.and, top, long)), faults, faults)
+	})
+	Store(v.nonZero(faults, v.constant(1, 0)), Return("failed"))
 }
 
 // eightDigits returns a function that reads the last n digits of each word, at most eight. It joins
