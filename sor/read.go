@@ -86,8 +86,11 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	}
 	f := &rd.files
 	rd.report.Kinds = maps.Clone(rd.report.Kinds)
-	for _, place := range f.places {
+	for i, place := range f.places {
 		delete(rd.report.Kinds, place)
+		if kind := o.Kinds[f.fields[i].Name]; o.ForTable && kind.IsNumber() && f.fields[i].Type == column.String {
+			rd.report.Kinds[place] = kind
+		}
 	}
 	rd.report.Fields = put(f, slices.Clone(rd.report.Fields), func(i int) column.Field { return f.fields[i] })
 	rd.report.Mismatches = put(f, rd.report.Mismatches, func(int) int64 { return 0 })

@@ -41,7 +41,8 @@ type Options struct {
 	// Dates says how to read 01/02/2024 and 1/2/24: "dmy" or "mdy". With "" the values of each
 	// column decide. It is for tables: the texts stay as they are.
 	Dates string
-	// Kinds gives kinds to columns that Columns or Types make STRINGs, by their names there.
+	// Kinds gives kinds to columns that Columns or Types make STRINGs, and to FileFields, by their
+	// names there.
 	Kinds map[string]column.TextKind
 	// ForTable prepares the chunks for a table. Dates and times of all ISO forms become numbers, as
 	// with column.Builder.FindTimes. In CSV and JSON, a column of whole numbers is a STRING if one

@@ -15,13 +15,21 @@ import (
 // and pyarrow write such folders.
 type Partitions struct {
 	Fields []column.Field
+
+	kinds map[string]column.TextKind // by the names of Fields
+	texts map[string]bool            // the columns with a value that is no whole number
 }
 
 // PartitionsOf returns the columns of some files, or nil if there are none. A column is INT if all
-// of its values are whole numbers, also with zeros before them, and else STRING: as in Spark and
-// DuckDB.
+// of its values are whole numbers, and else STRING. If an INT would lose a zero in front, it is a
+// STRING of the kind DIGITS, or plain text if only zeros tell two values apart.
 func PartitionsOf(files []string) *Partitions {
-	p := &Partitions{}
+	p := &Partitions{kinds: map[string]column.TextKind{}, texts: map[string]bool{}}
+	type number struct {
+		column string
+		value  int64
+	}
+	spellings := map[number]string{}
 	for _, file := range files {
 		for name, value := range folderValues(file) {
 			i := p.index(name)
@@ -29,8 +37,19 @@ func PartitionsOf(files []string) *Partitions {
 				i = len(p.Fields)
 				p.Fields = append(p.Fields, column.Field{Name: name, Type: column.Int})
 			}
-			if _, err := strconv.ParseInt(value, 10, 64); (err != nil || value[0] == '+') && value != nullFolder && value != "NULL" {
-				p.Fields[i].Type = column.String
+			if name = p.Fields[i].Name; value == nullFolder || value == "NULL" {
+				continue
+			}
+			n, err := strconv.ParseInt(value, 10, 64)
+			if err == nil && value[0] != '+' && len(value) <= 2 && isCalendarUnit(name) {
+				continue
+			}
+			other, seen := spellings[number{name, n}]
+			spellings[number{name, n}] = value
+			if err != nil || value[0] == '+' || seen && other != value {
+				p.Fields[i].Type, p.texts[name] = column.String, true
+			} else if value != strconv.FormatInt(n, 10) {
+				p.Fields[i].Type, p.kinds[name] = column.String, column.Digits
 			}
 		}
 	}
@@ -38,6 +57,37 @@ func PartitionsOf(files []string) *Partitions {
 		return nil
 	}
 	return p
+}
+
+// isCalendarUnit reports whether a column has a name such as month or order_day. Programs write
+// month=02 only so that the folders are in order.
+func isCalendarUnit(name string) bool {
+	last := strings.ToLower(name[strings.LastIndexByte(name, '_')+1:])
+	return slices.Contains([]string{"year", "quarter", "month", "week", "day", "hour", "minute", "second", "yy", "mm", "dd", "hh", "m", "d", "h"}, last)
+}
+
+// Kind returns the kind of the column with the name of one of the Fields.
+func (p *Partitions) Kind(name string) column.TextKind {
+	if p.texts[name] {
+		return column.NoKind
+	}
+	return p.kinds[name]
+}
+
+// As returns p with the types that a LOAD, or the table that it adds to, gives to its columns, as
+// far as their values allow. p may be nil.
+func (p *Partitions) As(named []sor.Column) *Partitions {
+	if p == nil {
+		return nil
+	}
+	own := *p
+	own.Fields = slices.Clone(p.Fields)
+	for _, c := range named {
+		if i := p.index(c.Name); i >= 0 && c.Typed && (c.Type == column.String || c.Type == column.Int && !p.texts[p.Fields[i].Name]) {
+			own.Fields[i].Type = c.Type
+		}
+	}
+	return &own
 }
 
 // nullFolder is the value in the names of folders for NULL. DuckDB wrote NULL before version 1.5,
@@ -56,7 +106,7 @@ func (p *Partitions) Values(file string) []column.Value {
 	}
 	for name, value := range folderValues(file) {
 		i := p.index(name)
-		if i < 0 || value == nullFolder {
+		if i < 0 || value == nullFolder || value == "NULL" && !p.texts[p.Fields[i].Name] {
 			continue
 		}
 		if p.Fields[i].Type == column.String {
@@ -81,7 +131,7 @@ func (p *Partitions) Among(named []sor.Column) (rest []sor.Column, own *Partitio
 			continue
 		}
 		if own == nil {
-			own = &Partitions{}
+			own = &Partitions{kinds: p.kinds, texts: p.texts}
 		}
 		own.Fields = append(own.Fields, p.Fields[i])
 	}

@@ -19,6 +19,7 @@ type together struct {
 	fields  []column.Field
 	chunks  []fileChunk
 	same    map[int][]column.Value // by column: the value in all rows of each file
+	folders collate.Kinds          // of the columns that come from folders
 }
 
 // fileChunk is a chunk of a file.
@@ -62,6 +63,9 @@ func newTogether(names []string, readers []Reader, fileColumn string, p *Partiti
 				t.fields = append(t.fields, f)
 			}
 			t.fields[at].Type = f.Type
+			if f.Type == column.String {
+				t.folders.Set(at, collate.Kind{Of: p.Kind(f.Name)})
+			}
 			for _, file := range names {
 				t.same[at] = append(t.same[at], p.Values(file)[i])
 			}
@@ -177,7 +181,8 @@ func (t *together) read(ctx context.Context, r Reader, chunk, col int, b *column
 	return nil
 }
 
-func (t *together) Kinds() (kinds collate.Kinds) {
+func (t *together) Kinds() collate.Kinds {
+	kinds := slices.Clone(t.folders)
 	for file, r := range t.readers {
 		own := r.Kinds()
 		for col := 0; own != nil && col < len(t.fields); col++ {

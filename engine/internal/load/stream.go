@@ -3,6 +3,7 @@ package load
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -129,8 +130,14 @@ func (s *seenChunks) sameKinds() bool {
 func (l *Loader) textOptions(ctx context.Context, from Input, o Options) sor.Options {
 	progress, start := exec.ProgressOf(ctx), time.Now()
 	if p := from.Partitions; p != nil {
-		if o.Columns, p = p.Among(o.Columns); p != nil {
+		if o.Columns, p = p.As(o.Columns).Among(o.Columns); p != nil {
 			o.FileFields, o.FileValues = p.Fields, p.Values
+			given := o.Kinds
+			o.Kinds = map[string]column.TextKind{}
+			for _, f := range p.Fields {
+				o.Kinds[f.Name] = p.Kind(f.Name)
+			}
+			maps.Copy(o.Kinds, given)
 		}
 	}
 	so := l.readOptions(o)

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -214,9 +215,16 @@ func (p *pruner) rangeOf(e Expr) (valueRange, bool) {
 	return r, true
 }
 
-// onlyValue returns the range of the key of a column that has a single value, as folders give it.
-// The bounds of other texts say nothing about their keys.
+// onlyValue returns the range of the key or the number of a column that has a single value, as
+// folders give it. The bounds of other texts say nothing about these.
 func (p *pruner) onlyValue(e Expr) (valueRange, bool) {
+	if c, ok := e.(*Cast); ok && c.To == column.Int && c.X.Type() == column.String {
+		r, ok := p.rangeOf(c.X)
+		n, err := strconv.ParseInt(r.lo.Str, 10, 64)
+		ok = ok && r.bounded && r.lo == r.hi && err == nil
+		r.lo, r.hi = column.IntValue(n), column.IntValue(n)
+		return r, ok
+	}
 	args := callOf(function.Key, e)
 	if args == nil {
 		return valueRange{}, false
