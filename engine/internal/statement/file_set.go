@@ -23,6 +23,7 @@ type fileSet struct {
 	path       string
 	partitions *format.Partitions
 	some       []string     // nil for all files
+	among      []string     // all files, if those beyond some count for the types; see openSampled
 	all        int          // the number of files, if it is known
 	how        *sor.Options // to read them with; may be nil
 }
@@ -59,6 +60,9 @@ func (f fileSet) key() (string, error) {
 	if elsewhere.Is(f.path) {
 		path = f.path
 	}
+	if f.among != nil {
+		path += "\n" // a name that no file has
+	}
 	return strings.Join(append([]string{path}, f.some...), "\n") + f.options(), err
 }
 
@@ -76,6 +80,9 @@ func (f fileSet) name() string { return elsewhere.Name(f.path) }
 func (f fileSet) open() (*sor.Input, error) {
 	if f.some == nil {
 		return sor.Open(f.path)
+	}
+	if f.among != nil {
+		return f.openSampled()
 	}
 	return sor.OpenFiles(f.path, f.some)
 }
@@ -95,7 +102,7 @@ type survey struct {
 // newSurvey returns a survey of a path, or nil if conditions on its folders can leave no files out.
 func (c *Core) newSurvey(ctx context.Context, f fileSet) *survey {
 	files := sor.Files(f.path)
-	if f.partitions == nil || len(files) < 2 {
+	if f.partitions == nil || len(files) < 2 || f.how != nil && f.how.Sample < 0 {
 		return nil
 	}
 	first := f
@@ -142,7 +149,7 @@ func (s *Tables) chooseFiles(b *sql.Bound) bool {
 		f.all = len(v.files)
 		if b != nil {
 			if chunks := plan.ReadChunks(b.Plan, v); len(chunks) < f.all {
-				f.some = v.files[:1] // for the columns, if no file is needed
+				f.among, f.some = v.files, v.files[:1] // for the columns, if no file is needed
 				for i, c := range chunks {
 					f.some = append(f.some[:i:i], v.files[c])
 				}

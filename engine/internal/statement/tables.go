@@ -207,7 +207,7 @@ func (s *Tables) File(ctx context.Context, written string, o *sor.Options) (_ pl
 			s.firsts = append(s.firsts, firstRows{t, files, key})
 			return files.counted(t), nil
 		}
-		t, warnings, err := s.core.fileTable(ctx, files)
+		t, warnings, err := s.core.prunedTable(ctx, files)
 		s.warnings = append(s.warnings, warnings...)
 		if err != nil {
 			return nil, err
