@@ -27,7 +27,7 @@ const (
 // file: such an input has no Fingerprint, and can only be read from its beginning, so several
 // readers cannot share it in slices.
 func (in *Input) Fingerprint(ctx context.Context) (f Fingerprint, sliced bool, err error) {
-	if in.source == nil {
+	if in.source == nil || in.isArchive(ctx) {
 		return f, false, nil
 	}
 	f.Size = in.source.Size()

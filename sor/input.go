@@ -27,6 +27,8 @@ type Input struct {
 	part   bool     // the text goes on after its last row; see Head
 	limit  int      // see Shorten
 	close  func() error
+
+	unpacked bool // Unpack has nothing more to do
 }
 
 // opener opens a stream from its beginning. It adds the number of bytes read from the underlying
@@ -196,6 +198,9 @@ func FromFirstReading(name string, r io.Reader) *Input {
 // many if they have fewer lines than DefaultSample. It returns nil if there is not more text, or if
 // the Input can be read only once.
 func (in *Input) Head(ctx context.Context, size int) (*Input, error) {
+	if !in.unpackHead(ctx) {
+		return nil, nil
+	}
 	if in.files != nil {
 		return in.headOfFiles(ctx, size)
 	}

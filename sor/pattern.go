@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/fileformat"
 	"github.com/eau2db/eau2/internal/fileset"
 )
 
@@ -39,7 +40,11 @@ func Files(path string) []string {
 func errNoFiles(path string) error {
 	what := "no file matches"
 	if (fileset.Disk{}).IsFolder(path) {
-		what = "it is a directory without files of data"
+		var names []string
+		for _, e := range (fileset.Disk{}).Entries(filepath.ToSlash(path) + "/") {
+			names = append(names, e.Name)
+		}
+		what = "it is a directory without files of data" + fileformat.Hint(names)
 	}
 	return fmt.Errorf("open %s: %s: %w", path, what, fs.ErrNotExist)
 }

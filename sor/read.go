@@ -32,6 +32,9 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	if o, err = o.filled(); err != nil {
 		return nil, nil, err
 	}
+	if err := in.Unpack(ctx, o); err != nil {
+		return nil, nil, err
+	}
 	if in.files != nil {
 		one, err := in.asOne(ctx, &o)
 		if err != nil {

@@ -1,12 +1,14 @@
 package format
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/fileformat"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -71,7 +73,9 @@ func openReader(name string, s Source) (Reader, error) {
 	}
 	r, err := f.Open(s)
 	if err != nil {
-		return nil, err
+		start := make([]byte, fileformat.StartBytes)
+		n, _ := s.ReadAt(start, 0) // err tells why it fails
+		return nil, cmp.Or(fileformat.OfContent(start[:n]).Refusal(), err)
 	}
 	if len(r.Fields()) == 0 {
 		return nil, errors.New("it has no columns")

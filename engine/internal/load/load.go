@@ -135,7 +135,12 @@ func (l *Loader) Read(ctx context.Context, w *cluster.Writer, from Input, o Opti
 		return nil, nil, err
 	}
 	defer in.Close()
-	columns, err := format.IsColumns(ctx, in)
+	return l.readOpen(ctx, w, in, from, o)
+}
+
+// readOpen is Read for an input that is open.
+func (l *Loader) readOpen(ctx context.Context, w *cluster.Writer, in *sor.Input, from Input, o Options) (*sor.Report, *cluster.Table, error) {
+	columns, err := l.unpack(ctx, in, &from, o)
 	if err != nil {
 		return nil, nil, fmt.Errorf("load %s: %w", from.Name, err)
 	}

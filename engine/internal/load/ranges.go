@@ -79,7 +79,7 @@ func (l *Loader) readTogether(ctx context.Context, w *cluster.Writer, from Input
 		return nil, nil, nil, err
 	}
 	if !sliced || from.Name == "-" {
-		report, t, err := l.readAlone(ctx, w, in, from, o)
+		report, t, err := l.readOpen(ctx, w, in, from, o)
 		return report, t, []string{from.Name + " was read by one node: only a file that is not compressed can be read by all"}, err
 	}
 	so := l.readOptions(o)

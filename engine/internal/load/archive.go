@@ -1,0 +1,30 @@
+package load
+
+import (
+	"context"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/sor"
+)
+
+// unpack makes in stand for the files in its archives, and reports whether its files have a format
+// with a Reader. Folders in an archive that are named by a value become the Partitions of from.
+func (l *Loader) unpack(ctx context.Context, in *sor.Input, from *Input, o Options) (columns bool, err error) {
+	name, first := in.Name(), in.Files()[0].Name()
+	if err := in.Unpack(ctx, l.readOptions(o)); err != nil {
+		return false, err
+	}
+	if in.Files()[0].Name() != first {
+		var names []string
+		for _, f := range in.Files() {
+			if names = append(names, f.Name()); from.Partitions == nil { // folders above a file that is named do not count
+				names[len(names)-1] = strings.TrimPrefix(f.Name(), name+"/")
+			}
+		}
+		if p := format.PartitionsOf(names); p != nil && (from.Partitions == nil || len(p.Fields) > len(from.Partitions.Fields)) {
+			from.Partitions = p
+		}
+	}
+	return format.IsColumns(ctx, in)
+}

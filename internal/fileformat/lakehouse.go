@@ -1,0 +1,36 @@
+package fileformat
+
+import (
+	"path"
+	"strings"
+)
+
+// TableFormat is a way to keep a table as a folder of Parquet files, with metadata that says which
+// of them count. The others have deleted rows, or rows that were never committed.
+type TableFormat struct {
+	What string
+	// Metadata is the name of the folder with the metadata, and Mark a pattern for names of files
+	// that are only in such a folder.
+	Metadata, Mark string
+}
+
+// Delta is the TableFormat that eau2 reads.
+var Delta = &TableFormat{"a Delta table", "_delta_log", "[0-9_]*"}
+
+// TableFormats has them all. Delta is first, as a table may also have metadata for other readers.
+var TableFormats = []*TableFormat{
+	Delta,
+	{"an Iceberg table", "metadata", "*.metadata.json*"},
+	{"a Hudi table", ".hoodie", "hoodie.properties"},
+}
+
+// TableWith returns the format of the table whose metadata a file is, or nil. Its path has slashes.
+func TableWith(file string) *TableFormat {
+	folder, name := path.Split(file)
+	for _, t := range TableFormats {
+		if ok, _ := path.Match(t.Mark, name); ok && strings.HasSuffix("/"+folder, "/"+t.Metadata+"/") {
+			return t
+		}
+	}
+	return nil
+}

@@ -1,0 +1,253 @@
+package sor
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"github.com/eau2db/eau2/internal/fileformat"
+)
+
+// archiveMember is a file in an archive. Its name is only compared and shown: nothing is ever written to a
+// file with this name.
+type archiveMember struct {
+	name   string
+	size   int64
+	source Source                                       // if the archive has it as it is
+	open   func(context.Context) (io.ReadCloser, error) // otherwise
+	err    error                                        // why it cannot be read
+}
+
+// The limits of an archive.
+const (
+	maxMembers    = 100_000
+	maxMemberName = 1024
+)
+
+var errMembers = fmt.Errorf("it has more than %d files", maxMembers)
+
+// Unpack replaces each ZIP or tar archive among the files of the input by the files of data in it,
+// which are named like a.zip/b.csv. An archive in a pipe is first copied to the folder o.Temp. Read
+// calls Unpack; call it before Files or Content to see the files within.
+func (in *Input) Unpack(ctx context.Context, o Options) error {
+	if in.unpacked || in.part || o.Format == SoR && in.files == nil && !fileformat.OfName(in.name).Is(fileformat.Archive) {
+		return nil
+	}
+	var all []*Input
+	for _, f := range in.Files() {
+		inner, err := f.contents(ctx, o.Temp)
+		if err != nil && in.files != nil {
+			err = fmt.Errorf("%s: %w", f.name, err)
+		}
+		if err != nil {
+			return err
+		}
+		all = append(all, inner...)
+	}
+	in.unpacked = true
+	switch {
+	case slices.Equal(all, in.Files()):
+	case len(all) == 1:
+		in.name, in.source, in.stream, in.size, in.again = all[0].name, all[0].source, all[0].stream, all[0].size, true
+	default:
+		if in.files == nil {
+			in.source, in.again = nil, true
+		}
+		packed, closeAll := in.files, in.close
+		in.files, in.close = all, func() error {
+			in.files = packed
+			return closeAll()
+		}
+	}
+	return nil
+}
+
+// unpackHead is Unpack for Head. It returns false if the first rows would not have all columns,
+// because folders in an archive are named by values. An error comes again when all is read.
+func (in *Input) unpackHead(ctx context.Context) bool {
+	if in.unpacked || in.source == nil && !in.again {
+		return true
+	}
+	first := in.Files()[0].name
+	return in.Unpack(ctx, Options{}) == nil &&
+		(in.Files()[0].name == first || !slices.ContainsFunc(in.Files(), func(f *Input) bool { return strings.Contains(f.name, "=") }))
+}
+
+// isArchive is false after an error, which comes again when the input is read.
+func (in *Input) isArchive(ctx context.Context) bool {
+	f, _ := in.archive(ctx)
+	return f != nil
+}
+
+// archive returns the format of a single file if it is an archive, and otherwise nil.
+func (in *Input) archive(ctx context.Context) (*fileformat.Format, error) {
+	n := fileformat.StartBytes
+	if fileformat.IsData(in.name) { // a closer look would cost each file of a folder a request
+		if n = magicBytes; in.source == nil {
+			return nil, nil
+		}
+	}
+	start, err := in.Start(ctx, n)
+	if f := fileformat.OfContent(start); err == nil && f.Is(fileformat.Archive) {
+		return f, nil
+	}
+	return nil, err
+}
+
+// contents returns the files of data in an archive, or the input itself if it is no archive.
+func (in *Input) contents(ctx context.Context, temp string) ([]*Input, error) {
+	if s := in.source; s != nil && fileformat.OfEnding(in.name) == fileformat.Tar {
+		in.source = nil
+		in.reading(s) // FromSource does not look for a compression
+	}
+	format, err := in.archive(ctx)
+	if format == nil {
+		if in.source != nil || in.again {
+			err = nil // it comes again when the text is read, with its place
+		}
+		return []*Input{in}, err
+	}
+	if format == fileformat.Zip || !in.again {
+		if _, err := in.Content(ctx, temp); err != nil {
+			return nil, err
+		}
+	}
+	var members []archiveMember
+	if format == fileformat.Zip {
+		members, err = zipMembers(in.source)
+	} else {
+		members, err = in.tarMembers(ctx)
+	}
+	if err == nil {
+		members, err = dataAmong(members)
+	}
+	if err != nil {
+		return nil, err
+	}
+	var files []*Input
+	for _, m := range members {
+		if m.err != nil {
+			return nil, fmt.Errorf("%q in it %w: unpack the archive with another program", m.name, m.err)
+		}
+		files = append(files, m.input(in.name+"/"+m.name))
+	}
+	return files, nil
+}
+
+// input returns the content of a member, which may be compressed once more.
+func (m archiveMember) input(name string) *Input {
+	in := &Input{name: name, unpacked: true, close: func() error { return nil }}
+	if m.size == 0 { // among several files, only a Source is known to be empty
+		m.source = strings.NewReader("")
+	}
+	if m.source != nil {
+		return in.reading(m.source)
+	}
+	in.size, in.again = m.size, true
+	in.stream = func(ctx context.Context, read *atomic.Int64) (io.ReadCloser, error) {
+		r, err := m.open(ctx)
+		if err != nil {
+			return nil, err
+		}
+		text, err := unpack(name, &counter{r: &interrupted{ctx, r}, n: read})
+		if err != nil {
+			return nil, errors.Join(err, r.Close())
+		}
+		return readCloser{text, closers{text, r}}, nil
+	}
+	return in
+}
+
+// closers closes several things in turn.
+type closers []io.Closer
+
+func (all closers) Close() (err error) {
+	for _, c := range all {
+		err = errors.Join(err, c.Close())
+	}
+	return err
+}
+
+// dataAmong returns the members that are the table of an archive, in their order: those with the
+// ending of a format, or else those that are neither documents nor of other known formats.
+func dataAmong(members []archiveMember) ([]archiveMember, error) {
+	var names []string
+	last := map[string]int{} // a later copy replaces an earlier one
+	for i, m := range members {
+		name := strings.TrimPrefix(path.Clean("/"+strings.ReplaceAll(m.name, `\`, "/")), "/")
+		if err := checkMember(name); err != nil {
+			return nil, err
+		}
+		members[i].name, last[name], names = name, i, append(names, name)
+	}
+	var data, others []archiveMember
+	for i, m := range members {
+		switch {
+		case last[m.name] != i || m.size == 0 && m.err == nil && !fileformat.IsData(m.name) || isAuxiliary(m.name):
+		case fileformat.IsData(m.name):
+			data = append(data, m)
+		case fileformat.OfName(m.name) == nil && !isDocument(m.name):
+			others = append(others, m)
+		}
+	}
+	if data == nil {
+		data = others
+	}
+	if data == nil {
+		return nil, fmt.Errorf("it is an archive without files of data%s: unpack it to see what it has", fileformat.Hint(names))
+	}
+	for _, m := range data {
+		if kindOfData(m.name) != kindOfData(data[0].name) {
+			return nil, fmt.Errorf("%q in it has another format than %q: unpack the archive, and choose the files", m.name, data[0].name)
+		}
+	}
+	return data, nil
+}
+
+// checkMember returns an error if the name of a member shows that its archive is something else
+// than a folder of files.
+func checkMember(name string) error {
+	switch t := fileformat.TableWith(name); {
+	case len(name) > maxMemberName:
+		return fmt.Errorf("a name in it has more than %d bytes", maxMemberName)
+	case strings.HasPrefix(name, "xl/workbook."):
+		return fileformat.Excel.Refusal()
+	case name == "META-INF/manifest.xml":
+		return fileformat.ODS.Refusal()
+	case t != nil:
+		return fmt.Errorf("it has %s: unpack the archive", t.What)
+	}
+	return nil
+}
+
+// isAuxiliary reports whether a member is hidden, or in a folder that programs leave behind.
+func isAuxiliary(name string) bool {
+	return slices.ContainsFunc(strings.Split(name, "/"), func(part string) bool {
+		return strings.HasPrefix(part, ".") || part == "__MACOSX" || part == "_temporary"
+	})
+}
+
+// isDocument reports whether a member is named like a text about the data.
+func isDocument(name string) bool {
+	stem, _, _ := strings.Cut(strings.ToLower(path.Base(name)), ".")
+	return slices.Contains([]string{"readme", "read_me", "license", "licence", "copying", "notice", "changelog"}, stem)
+}
+
+// kindOfData returns a string that is the same for the names of files that can be one table.
+func kindOfData(name string) string {
+	switch f := fileformat.OfName(name); {
+	case f == nil:
+		return strings.Trim(strings.ToLower(path.Ext(fileformat.Uncompressed(name))), ".0123456789")
+	case f == fileformat.JSONL:
+		return fileformat.JSON.Name
+	case f.Is(fileformat.Columnar):
+		return fileformat.Parquet.Name
+	default:
+		return f.Name
+	}
+}
