@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/elsewhere"
@@ -24,11 +25,15 @@ func (c *Client) load(ctx context.Context, st *sql.Load, q query) (*statement.Re
 	at := func(err error) error { return sql.NewError(string(q.Text), st.Path.Pos, err.Error(), "", err) }
 	finding, forget := context.WithCancel(ctx)
 	defer forget()
-	path, err := elsewhere.Find(finding, elsewhere.Parse(st.Path.Name))
+	address := elsewhere.Parse(st.Path.Name)
+	delta, warnings, err := lakehouse.Find(finding, address)
+	if delta != nil && err == nil {
+		err = errors.New("it is a Delta table, and only one file can be sent: COPY its rows to a Parquet file without a connection, and load that")
+	}
 	if err != nil {
 		return nil, at(err)
 	}
-	f, err := sor.OpenRaw(path)
+	f, err := sor.OpenRaw(address.Path())
 	if err != nil {
 		return nil, at(err)
 	}
@@ -40,7 +45,10 @@ func (c *Client) load(ctx context.Context, st *sql.Load, q query) (*statement.Re
 	r, err := c.send(ctx, q, f, at)
 	if errors.Is(err, sor.ErrNotKept) {
 		q.Sending = secondSending
-		return c.send(ctx, q, f, at)
+		r, err = c.send(ctx, q, f, at)
+	}
+	if err == nil {
+		r.Warnings = append(warnings, r.Warnings...)
 	}
 	return r, err
 }

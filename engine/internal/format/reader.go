@@ -38,27 +38,33 @@ func Open(ctx context.Context, in *sor.Input, fileColumn string, p *Partitions, 
 	if _, err := IsColumns(ctx, in); err != nil {
 		return nil, 0, err
 	}
-	files := in.Files()
-	var names []string
-	var readers []Reader
+	names, readers, size, err := openEach(ctx, in.Files(), temp)
+	if err != nil {
+		return nil, 0, err
+	}
+	if len(readers) == 1 && fileColumn == "" && p == nil {
+		return readers[0], size, nil
+	}
+	return newTogether(names, readers, fileColumn, p), size, nil
+}
+
+// openEach returns the name and a Reader of each file, and the size of all.
+func openEach(ctx context.Context, files []*sor.Input, temp string) (names []string, readers []Reader, size int64, err error) {
 	for _, f := range files {
 		content, err := f.Content(ctx, temp)
 		if err != nil {
-			return nil, 0, err
+			return nil, nil, 0, err
 		}
 		r, err := openReader(f.Name(), content)
 		if err != nil && len(files) > 1 {
 			err = fmt.Errorf("%s: %w", f.Name(), err)
 		}
 		if err != nil {
-			return nil, 0, err
+			return nil, nil, 0, err
 		}
 		names, readers, size = append(names, f.Name()), append(readers, r), size+content.Size()
 	}
-	if len(files) == 1 && fileColumn == "" && p == nil {
-		return readers[0], size, nil
-	}
-	return newTogether(names, readers, fileColumn, p), size, nil
+	return names, readers, size, nil
 }
 
 // openReader returns a Reader of s. name is that of the file.

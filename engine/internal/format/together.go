@@ -19,7 +19,7 @@ type together struct {
 	fields  []column.Field
 	chunks  []fileChunk
 	same    map[int][]column.Value // by column: the value in all rows of each file
-	folders collate.Kinds          // of the columns that come from folders
+	folders collate.Kinds          // of the columns that come from folders or from a Schema
 }
 
 // fileChunk is a chunk of a file.
@@ -71,13 +71,19 @@ func newTogether(names []string, readers []Reader, fileColumn string, p *Partiti
 			}
 		}
 	}
-	if fileColumn != "" {
-		for _, file := range names {
-			t.same[len(t.fields)] = append(t.same[len(t.fields)], column.StringValue(file))
-		}
-		t.fields = append(t.fields, column.Field{Name: fileColumn, Type: column.String})
-	}
+	t.addFileColumn(fileColumn)
 	return t
+}
+
+// addFileColumn adds a column with the names of the files, unless its name is "".
+func (t *together) addFileColumn(name string) {
+	if name == "" {
+		return
+	}
+	for _, file := range t.names {
+		t.same[len(t.fields)] = append(t.same[len(t.fields)], column.StringValue(file))
+	}
+	t.fields = append(t.fields, column.Field{Name: name, Type: column.String})
 }
 
 // Files returns the number of files that have some of the chunks, and that of all files.

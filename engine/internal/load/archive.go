@@ -11,6 +11,9 @@ import (
 // unpack makes in stand for the files in its archives, and reports whether its files have a format
 // with a Reader. Folders in an archive that are named by a value become the Partitions of from.
 func (l *Loader) unpack(ctx context.Context, in *sor.Input, from *Input, o Options) (columns bool, err error) {
+	if from.Schema != nil {
+		return true, nil
+	}
 	name, first := in.Name(), in.Files()[0].Name()
 	if err := in.Unpack(ctx, l.readOptions(o)); err != nil {
 		return false, err

@@ -10,7 +10,6 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
-	"github.com/eau2db/eau2/internal/elsewhere"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -47,13 +46,13 @@ type fileColumn struct {
 
 // OpenColumns opens a file whose format has a Reader. It keeps what it reads in memory. The caller
 // must release the file.
-func OpenColumns(ctx context.Context, path string, memory *exec.Memory) (*ColumnFile, error) {
-	in, err := sor.Open(path)
+func OpenColumns(ctx context.Context, from Input, memory *exec.Memory) (*ColumnFile, error) {
+	in, err := from.Open()
 	if err != nil {
 		return nil, err
 	}
-	f := &ColumnFile{name: elsewhere.Name(path), in: in, memory: memory}
-	if f.Reader, _, err = format.Open(ctx, in, "", PartitionsOf(path), ""); err != nil {
+	f := &ColumnFile{name: from.Name, in: in, memory: memory}
+	if f.Reader, _, err = from.reader(ctx, in, "", ""); err != nil {
 		return nil, errors.Join(fmt.Errorf("read %s: %w", f.name, err), in.Close())
 	}
 	for c := range f.Chunks() {
@@ -63,6 +62,14 @@ func OpenColumns(ctx context.Context, path string, memory *exec.Memory) (*Column
 	f.refs.Store(1)
 	f.Forget()
 	return f, nil
+}
+
+// reader returns a Reader of the open files of the input, as format.Open does.
+func (from Input) reader(ctx context.Context, in *sor.Input, fileColumn, temp string) (format.Reader, int64, error) {
+	if from.Schema != nil {
+		return format.OpenAs(ctx, in, from.Schema, fileColumn, temp)
+	}
+	return format.Open(ctx, in, fileColumn, from.Partitions, temp)
 }
 
 // Name returns the path of the file.

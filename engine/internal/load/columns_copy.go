@@ -26,7 +26,8 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	if o.From != 0 || o.Len != 0 {
 		return fail(errors.New("only text can be loaded in part, with from and len"))
 	}
-	r, size, err := format.Open(ctx, in, o.FileColumn, from.Partitions.As(o.Columns), l.Dir)
+	from.Partitions = from.Partitions.As(o.Columns)
+	r, size, err := from.reader(ctx, in, o.FileColumn, l.Dir)
 	if err != nil {
 		return fail(err)
 	}

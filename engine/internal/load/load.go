@@ -5,11 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/elsewhere"
 	"github.com/eau2db/eau2/internal/times"
@@ -57,15 +59,30 @@ type Input struct {
 	Open func() (*sor.Input, error)
 	// Partitions are the columns that come from the folders of the files, or nil.
 	Partitions *format.Partitions
+	// Schema has the columns of a Delta table. It is nil for plain files.
+	Schema *format.Schema
+
+	warnings []string // about the choice of the files
 }
 
 // File returns a file of this computer, or one at an address, as an Input.
 func File(ctx context.Context, written string) (Input, error) {
-	path, err := elsewhere.Find(ctx, elsewhere.Parse(written))
+	address := elsewhere.Parse(written)
+	delta, warnings, err := lakehouse.Find(ctx, address)
 	if err != nil {
 		return Input{}, err
 	}
-	return Input{Name: elsewhere.Name(path), Partitions: PartitionsOf(path), Open: func() (*sor.Input, error) { return sor.Open(path) }}, nil
+	in := Found(address.Path(), delta)
+	in.warnings = warnings
+	return in, nil
+}
+
+// Found is File for a path that lakehouse.Find has looked up. delta is its result, and may be nil.
+func Found(path string, delta *lakehouse.Snapshot) Input {
+	if delta != nil {
+		return Input{Name: elsewhere.Name(path), Schema: &delta.Schema, Open: delta.Open}
+	}
+	return Input{Name: elsewhere.Name(path), Partitions: PartitionsOf(path), Open: func() (*sor.Input, error) { return sor.Open(path) }}
 }
 
 // PartitionsOf returns the columns that folders give to the files of a pattern or a folder, or nil.
@@ -91,7 +108,7 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 	defer w.Abort()
 	o.stays = l.Dir != ""
 	var t *cluster.Table
-	if o.FromAll && len(w.Members()) > 1 && in.Partitions == nil && !format.HasColumns(in.Name) {
+	if o.FromAll && len(w.Members()) > 1 && in.Partitions == nil && in.Schema == nil && !format.HasColumns(in.Name) {
 		report, t, warnings, err = l.readTogether(ctx, w, in, o)
 	} else {
 		report, t, err = l.Read(ctx, w, in, o)
@@ -100,7 +117,7 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 		return nil, nil, err
 	}
 	defer t.Release()
-	return report, append(warnings, oddTexts(w, t.Fields(), t.Chunks(), t.ChunkStats)...), nil
+	return report, slices.Concat(in.warnings, warnings, oddTexts(w, t.Fields(), t.Chunks(), t.ChunkStats)), nil
 }
 
 // begin starts the table, or the addition to one. The rows of an addition get the columns of the

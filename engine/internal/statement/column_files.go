@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/sor"
 )
@@ -25,11 +26,15 @@ type columnFile struct {
 }
 
 // open returns a file, which the caller must release. It opens the file if that has not been done,
-// or if the file has changed since.
-func (c *columnFiles) open(ctx context.Context, path string) (*load.ColumnFile, error) {
-	stamp, err := sor.StampOf(path)
+// or if the file has changed since. delta is the version of a Delta table at the path, or nil.
+func (c *columnFiles) open(ctx context.Context, path string, delta *lakehouse.Snapshot) (*load.ColumnFile, error) {
+	stamped := path
+	if delta != nil {
+		stamped = delta.Commit
+	}
+	stamp, err := sor.StampOf(stamped)
 	if err != nil { // it may be a pattern
-		return load.OpenColumns(ctx, path, c.budget)
+		return load.OpenColumns(ctx, load.Found(path, delta), c.budget)
 	}
 	key, err := fileSet{path: path}.key()
 	if err != nil {
@@ -39,7 +44,7 @@ func (c *columnFiles) open(ctx context.Context, path string) (*load.ColumnFile, 
 		return f, nil
 	}
 	keep := stamp.Regular && stamp.Settled() // every later change will change the stamp
-	f, err := load.OpenColumns(ctx, path, c.budget)
+	f, err := load.OpenColumns(ctx, load.Found(path, delta), c.budget)
 	if err != nil || !keep || !f.Acquire() {
 		return f, err
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
@@ -184,11 +185,13 @@ func (s *Tables) File(ctx context.Context, written string, o *sor.Options) (_ pl
 	s.unsteady = true
 	key := "file " + path + fileSet{how: o}.options()
 	return s.lookup(key, func() (heldTable, error) {
-		if _, err := elsewhere.Find(ctx, address); err != nil {
+		delta, warnings, err := lakehouse.Find(ctx, address)
+		if err != nil {
 			return nil, err
 		}
-		if format.HasColumns(path) {
-			return s.core.columns.open(ctx, path)
+		s.warnings = append(s.warnings, warnings...)
+		if delta != nil || format.HasColumns(path) {
+			return s.core.columns.open(ctx, path, delta)
 		}
 		files, known := s.chosen[key]
 		if !known {
