@@ -214,7 +214,8 @@ func (r *Rows) Affected() int64 { return r.inside().Affected }
 // query.
 func (r *Rows) Message() string { return r.inside().Message }
 
-// Warnings lists what the user should know: dropped rows, values that became NULL.
+// Warnings lists what the user should know: dropped rows, values that became NULL. The list is
+// complete after the last row, or after Close.
 func (r *Rows) Warnings() []string { return r.inside().Warnings }
 
 // Close ends the statement if it still runs, and returns Err. There are no rows after it.

@@ -24,8 +24,8 @@
 //
 // Parameters are ?, $1, or :name with sql.Named, and take the values that engine.Engine.Query
 // takes. RowsAffected returns how many rows a statement loaded, saved or wrote to a file. There are
-// no transactions, and LOAD's warnings of dropped rows are lost: WITH (on_error = fail) makes them
-// errors.
+// no transactions, and database/sql has no place for warnings. For LOAD, WITH (on_error = fail)
+// makes errors of dropped rows.
 //
 // BOOL, INT, FLOAT and STRING come as bool, int64, float64 and string, and scan into what
 // database/sql makes of those. So a BOOL does not scan into an int; a column of 0 and 1 alone is

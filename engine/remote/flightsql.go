@@ -15,6 +15,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/flight"
 	"github.com/apache/arrow-go/v18/arrow/flight/flightsql"
 	"github.com/apache/arrow-go/v18/arrow/memory"
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -152,13 +153,29 @@ func (f *flightSQL) schemaOf(ctx context.Context, text string, params []sql.Arg)
 }
 
 // timesFor returns how a client wants the times of a result: as SET times has said on its
-// connection, or else as the header times says. Flight SQL has no place for warnings.
+// connection, or else as the header times says.
 func timesFor(ctx context.Context, r *statement.Result) *format.TypedTimes {
 	on, set := wire.Settings(ctx).Load("times")
-	if on == true || !set && slices.Contains(metadata.ValueFromIncomingContext(ctx, "times"), "true") {
-		return &format.TypedTimes{Kinds: r.Kinds}
+	times := r.TypedTimes(on == true || !set && slices.Contains(metadata.ValueFromIncomingContext(ctx, "times"), "true"))
+	return &times
+}
+
+// Flight SQL has no place for warnings, so they go into the trailer of the call. Some clients
+// refuse more than 8 KiB there.
+const (
+	warningKey   = "eau2-warning-bin"
+	warningBytes = 4 << 10
+)
+
+// sendWarnings adds the first warnings to the trailer of the call of ctx.
+func sendWarnings(ctx context.Context, warnings []string) {
+	left := warningBytes
+	for _, w := range warnings {
+		if left -= len(w) + 2*len(warningKey); left < 0 {
+			return
+		}
+		_ = grpc.SetTrailer(ctx, metadata.Pairs(warningKey, w)) // fails if the client is gone
 	}
-	return &format.TypedTimes{}
 }
 
 // schemaResult returns the answer for a client that asks only for the columns.
@@ -211,6 +228,7 @@ func (f *flightSQL) run(ctx context.Context, text string, params []sql.Arg) (*ar
 		return err
 	}, func(err error) {
 		rows.Close()
+		sendWarnings(ctx, rows.Warnings)
 		if err != nil {
 			give(flight.StreamChunk{Err: err}) // fails if the client is gone
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/codec"
@@ -24,7 +25,7 @@ import (
 //	for each STRING column: 0, or 1 + the column of the table whose dictionary has the codes
 //	runs            rows with the same Seq: their number, Seq
 //
-// The last block has kind 'e' and the number of blocks before it.
+// The last block has kind 'e' and the number of blocks before it. Only losses may follow it.
 type batchWriter struct {
 	fields []column.Field
 	dicts  map[*column.Dict]int // columns of the table, by dictionary
@@ -198,11 +199,18 @@ type batchReader struct {
 	dict   func(col int) (*column.Dict, error) // of a column of the table
 	blocks uint64
 	ended  bool
+
+	losses  []loss.Loss
+	counted bool // the block with the losses has come
 }
 
 // read returns the rows of a block. It keeps the block. The last block has no rows.
 func (r *batchReader) read(block []byte) ([]exec.Run, error) {
 	block, tail, ok := cutTail(block)
+	if ok && r.ended && !r.counted && tail[0] == blockLosses {
+		r.counted = true
+		return nil, cluster.Decode(block, &r.losses)
+	}
 	if !ok || r.ended {
 		return nil, cluster.ErrGarbled
 	}

@@ -52,7 +52,7 @@ func (r *Runner) Trace() Trace { return Trace{distributor{r, map[*plan.Remote]*f
 // Planned returns where a fragment would run. It does not encode the fragment, which is not
 // possible while it waits for the result of a step.
 func (t Trace) Planned(ctx context.Context, n *plan.Remote) (string, error) {
-	if _, err := t.units(ctx, n, n.Fragment, nil, math.MaxInt); err != nil {
+	if _, err := t.units(ctx, n, n.Fragment, nil, nil, math.MaxInt); err != nil {
 		return "", err
 	}
 	return t.runs[n].places(), nil

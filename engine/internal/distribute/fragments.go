@@ -22,9 +22,14 @@ import (
 const kindFragment = "fragment"
 
 func (r *Runner) fragmentRequested(ctx context.Context, request []byte, out func([]byte) error) error {
+	return counting(ctx, nil, out, func(ctx context.Context) error { return r.runFragment(ctx, request, nil, out) })
+}
+
+// runFragment writes the rows for a request of kindFragment to out. marks may be nil.
+func (r *Runner) runFragment(ctx context.Context, request []byte, marks *fragment.Marks, out func([]byte) error) error {
 	tables := r.newFragmentTables()
 	defer tables.release()
-	n, o, err := tables.open(ctx, request)
+	n, o, err := tables.open(ctx, request, marks)
 	if err != nil {
 		return err
 	}
@@ -35,7 +40,7 @@ func (r *Runner) fragmentRequested(ctx context.Context, request []byte, out func
 // Call release when it has run.
 func (r *Runner) Open(ctx context.Context, request []byte) (n plan.Node, o exec.Options, release func(), err error) {
 	tables := r.newFragmentTables()
-	if n, o, err = tables.open(ctx, request); err == nil && !fragment.Streams(n, shared) {
+	if n, o, err = tables.open(ctx, request, nil); err == nil && !fragment.Streams(n, shared) {
 		err = cluster.ErrGarbled
 	}
 	if err != nil {
@@ -115,8 +120,8 @@ func (f *fragmentTables) release() {
 }
 
 // decode returns the plan of a fragment.
-func (f *fragmentTables) decode(ctx context.Context, text []byte) (plan.Node, error) {
-	return fragment.Decode(text, func(ref fragment.TableRef) (plan.Table, error) {
+func (f *fragmentTables) decode(ctx context.Context, text []byte, marks *fragment.Marks) (plan.Node, error) {
+	return fragment.DecodeMarked(text, marks, func(ref fragment.TableRef) (plan.Table, error) {
 		t := f.tables[ref.ID]
 		if t == nil {
 			var err error
@@ -130,14 +135,14 @@ func (f *fragmentTables) decode(ctx context.Context, text []byte) (plan.Node, er
 }
 
 // open reads a request to run a fragment. It returns an error if a chunk is not on this node.
-func (f *fragmentTables) open(ctx context.Context, request []byte) (n plan.Node, o exec.Options, err error) {
+func (f *fragmentTables) open(ctx context.Context, request []byte, marks *fragment.Marks) (n plan.Node, o exec.Options, err error) {
 	o = f.runner.Options(ctx)
 	chunks, text, err := cutChunks(request)
 	if err != nil {
 		return nil, o, err
 	}
 	o.Chunks = chunks
-	if n, err = f.decode(ctx, text); err != nil {
+	if n, err = f.decode(ctx, text, marks); err != nil {
 		return nil, o, err
 	}
 	scan := leaf(n)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -18,6 +19,7 @@ type gatherer struct {
 	runs   chan []exec.Run
 	begin  func() // asks the nodes; only the first call counts
 	tasks  sync.WaitGroup
+	losses loss.Tally // of all nodes, below the shuffle; only part 0 gets them
 }
 
 // gather returns a gatherer that asks the nodes when somebody wants its first rows. So rows that
@@ -69,6 +71,9 @@ func (r *Runner) takeShare(g *gatherer, node string, share shareRequest, sh *pla
 	}
 	if err == nil {
 		err = in.close()
+	}
+	if err == nil && share.wantsLosses() {
+		in.sumLosses(&g.losses)
 	}
 	if err != nil && g.ctx.Err() == nil && retriable(err) {
 		err = &sourceError{node, err.Error()}

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -56,6 +57,7 @@ func (r *Runner) Handle(kind string, f Handler) {
 // Serve begins to answer the requests of other runners.
 func (r *Runner) Serve() {
 	r.Handle(kindFragment, r.fragmentRequested)
+	r.Handle(kindMarkedFragment, r.markedFragmentRequested)
 	r.Handle(kindReduce, r.reduceRequested)
 	r.Handle(kindShare, r.shareRequested)
 }
@@ -80,7 +82,7 @@ func (r *Runner) Split(ctx context.Context, n plan.Node) (plan.Node, error) {
 		o.Memory = m.Limit()
 	}
 	o.Read = func(n plan.Node) ([][]column.Value, bool) {
-		rows, err := r.read(ctx, n)
+		rows, err := r.read(loss.With(ctx, nil), n)
 		return rows, err == nil // the query itself will meet the error
 	}
 	return fragment.Split(n, o)

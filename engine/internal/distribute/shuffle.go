@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/fragment"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -37,13 +38,14 @@ const (
 
 // reduceRequest asks for the rows of a fragment for one part of the keys.
 type reduceRequest struct {
-	Session string     // the same for all parts that run together
-	Parts   int        // number of parts of the keys
-	Wanted  []int      // the parts that run together
-	Part    int        // the part that this request is for
-	Ranges  *ranges    `json:",omitempty"`
-	Plan    []byte     // the encoded fragment
-	From    [][]source // for each Shuffle
+	Session string          // the same for all parts that run together
+	Parts   int             // number of parts of the keys
+	Wanted  []int           // the parts that run together
+	Part    int             // the part that this request is for
+	Ranges  *ranges         `json:",omitempty"`
+	Plan    []byte          // the encoded fragment
+	From    [][]source      // for each Shuffle
+	Marks   *fragment.Marks `json:",omitempty"`
 }
 
 // source is a node and the chunks whose rows it shares.
@@ -150,7 +152,7 @@ func (s *shuffleRun) run(ctx context.Context) {
 // round runs parts together. It returns the parts that have no result yet. If they should not run
 // again, it also returns the reason.
 func (s *shuffleRun) round(ctx context.Context, wanted []int) ([]int, error) {
-	q := reduceRequest{Session: rand.Text(), Parts: len(s.parts), Wanted: wanted, Ranges: s.ranges, Plan: s.text}
+	q := reduceRequest{Session: rand.Text(), Parts: len(s.parts), Wanted: wanted, Ranges: s.ranges, Plan: s.text, Marks: s.marks}
 	var from []part
 	for _, in := range s.inputs {
 		parts, err := in.assign(in.chunks)
@@ -257,9 +259,14 @@ func (r *Runner) reduceRequested(ctx context.Context, request []byte, out func([
 // reduce runs the fragment of a part, while it gets the part's rows from all nodes. It writes the
 // result to out.
 func (r *Runner) reduce(ctx context.Context, q reduceRequest, out func([]byte) error) error {
+	return counting(ctx, q.Marks, out, func(ctx context.Context) error { return r.reduceRows(ctx, q, out) })
+}
+
+// reduceRows is reduce without the block of losses.
+func (r *Runner) reduceRows(ctx context.Context, q reduceRequest, out func([]byte) error) error {
 	tables := r.newFragmentTables()
 	defer tables.release()
-	n, err := tables.decode(ctx, q.Plan)
+	n, err := tables.decode(ctx, q.Plan, q.Marks)
 	if err != nil {
 		return err
 	}
@@ -270,13 +277,16 @@ func (r *Runner) reduce(ctx context.Context, q reduceRequest, out func([]byte) e
 	rows := map[*plan.Shuffle]exec.Shuffled{}
 	var ins []*gatherer
 	for i, sh := range shuffles {
-		text, err := fragment.Encode(sh.Input)
+		text, marks, err := fragment.EncodeMarked(sh.Input)
 		if err != nil || leaf(sh) == nil {
 			return cmp.Or(err, cluster.ErrGarbled)
 		}
 		share := shareRequest{
 			Session: fmt.Sprint(q.Session, i), Parts: q.Parts, Wanted: q.Wanted, Part: q.Part,
 			Keys: sh.Keys, Ranges: q.Ranges, Plan: text, Slow: i < len(shuffles)-1,
+		}
+		if q.Marks != nil {
+			share.Marks = marks
 		}
 		in := r.gather(ctx, q.From[i], share, sh)
 		defer in.close()
@@ -291,6 +301,10 @@ func (r *Runner) reduce(ctx context.Context, q reduceRequest, out func([]byte) e
 		}
 		if errors.Is(err, io.EOF) {
 			err = nil
+		}
+		for _, l := range in.losses.Take() {
+			l.Repeated = true // they are about the rows of all parts
+			loss.From(ctx).Merge(l)
 		}
 	}
 	if err != nil && ctx.Err() != nil {

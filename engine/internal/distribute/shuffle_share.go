@@ -9,6 +9,8 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/fragment"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/task"
@@ -25,8 +27,13 @@ type shareRequest struct {
 	Ranges  *ranges `json:",omitempty"`
 	Chunks  []int
 	Plan    []byte
-	Slow    bool // some parts may be asked for much later than others
+	Slow    bool            // some parts may be asked for much later than others
+	Marks   *fragment.Marks `json:",omitempty"`
 }
+
+// wantsLosses reports whether the answer should end with the losses of the fragment. Only one part
+// gets them, so they count once, however often parts are retried.
+func (q shareRequest) wantsLosses() bool { return q.Marks != nil && q.Part == 0 }
 
 // All wanted parts must be asked for within shareTime, or slowTime if they are slow. Before that,
 // the sharing ends if a node that has asked goes away.
@@ -52,7 +59,8 @@ type sharing struct {
 	allAsked chan struct{} // closed when all parts have been asked for
 	left     int           // number of parts whose requests have ended
 	ended    chan struct{}
-	err      error // set before ended is closed
+	err      error       // set before ended is closed
+	losses   *loss.Tally // nil if the first request had no marks
 }
 
 // blocksWaiting is the number of blocks that can wait for the node of a part.
@@ -87,7 +95,9 @@ func (s *shares) share(ctx context.Context, r *Runner, q shareRequest, out func(
 		select {
 		case b, ok := <-sh.parts[q.Part]:
 			if !ok {
-				<-sh.ended
+				if <-sh.ended; sh.err == nil && sh.losses != nil && q.wantsLosses() {
+					return out(lossBlock(sh.losses.Take()))
+				}
 				return sh.err
 			}
 			if err := out(b); err != nil {
@@ -112,7 +122,10 @@ func (s *shares) join(ctx context.Context, r *Runner, q shareRequest) (*sharing,
 			return nil, err
 		}
 		sh = &sharing{parts: map[int]chan []byte{}, asked: map[int]bool{}, allAsked: make(chan struct{}), ended: make(chan struct{})}
-		sh.ctx, sh.cancel = context.WithCancelCause(runs)
+		if q.Marks != nil {
+			sh.losses = new(loss.Tally)
+		}
+		sh.ctx, sh.cancel = context.WithCancelCause(loss.With(runs, sh.losses))
 		for _, p := range q.Wanted {
 			sh.parts[p] = make(chan []byte, blocksWaiting)
 		}
@@ -178,7 +191,7 @@ func (sh *sharing) run(r *Runner, q shareRequest) {
 func (sh *sharing) scatter(r *Runner, q shareRequest) error {
 	tables := r.newFragmentTables()
 	defer tables.release()
-	n, err := tables.decode(sh.ctx, q.Plan)
+	n, err := tables.decode(sh.ctx, q.Plan, q.Marks)
 	if err != nil {
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/fragment"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -23,7 +24,8 @@ type fragmentRun struct {
 	*replicas
 	runner  *Runner
 	node    plan.Node
-	text    []byte // the encoded plan
+	text    []byte          // the encoded plan
+	marks   *fragment.Marks // nil if it cannot lose values
 	planned []part
 	done    []doneUnit // guarded by mu
 }
@@ -36,21 +38,21 @@ type doneUnit struct {
 }
 
 func (d distributor) Units(ctx context.Context, n *plan.Remote, what plan.Node, room int) ([]exec.Unit, error) {
-	text, err := fragment.Encode(what)
+	text, marks, err := fragment.EncodeMarked(what)
 	if err != nil {
 		return nil, err
 	}
-	return d.units(ctx, n, what, text, room)
+	return d.units(ctx, n, what, text, marks, room)
 }
 
 // units is Units for a fragment whose encoding is text.
-func (d distributor) units(ctx context.Context, n *plan.Remote, what plan.Node, text []byte, room int) ([]exec.Unit, error) {
+func (d distributor) units(ctx context.Context, n *plan.Remote, what plan.Node, text []byte, marks *fragment.Marks, room int) ([]exec.Unit, error) {
 	scan := leaf(what).WithRuntimeFilter()
 	at, err := d.runner.replicasOf(ctx, scan.Table.(*cluster.Table))
 	if err != nil {
 		return nil, err
 	}
-	r := &fragmentRun{replicas: at, runner: d.runner, node: what, text: text}
+	r := &fragmentRun{replicas: at, runner: d.runner, node: what, text: text, marks: marks}
 	if d.runs != nil {
 		d.runs[n] = r
 	}
@@ -163,11 +165,11 @@ func (r *fragmentRun) run(ctx context.Context, p part) ([]exec.Run, error) {
 	parts, err := runPart(ctx, r.replicas, p, func(ctx context.Context, p part) ([]exec.Run, error) {
 		return r.ask(ctx, p, func(ctx context.Context, out func([]byte) error) error {
 			if p.node.ID != r.runner.Node.ID() {
-				return r.runner.Node.Fetch(ctx, p.node, kindFragment, append(appendChunks(p.chunks), r.text...), out)
+				return r.runner.fetchFragment(ctx, p.node, append(appendChunks(p.chunks), r.text...), r.marks, out)
 			}
 			o := r.runner.Options(ctx)
 			o.Chunks = p.chunks
-			return answer(ctx, r.node, o, out)
+			return counting(ctx, r.marks, out, func(ctx context.Context) error { return answer(ctx, r.node, o, out) })
 		})
 	})
 	return slices.Concat(parts...), err
@@ -186,6 +188,9 @@ func (r *fragmentRun) ask(ctx context.Context, p part, fetch func(ctx context.Co
 	})
 	if err == nil {
 		err = in.close()
+	}
+	if err == nil && r.marks != nil {
+		in.sumLosses(loss.From(ctx))
 	}
 	d.rows, d.failed = rowsOf(runs), err != nil
 	r.mu.Lock()

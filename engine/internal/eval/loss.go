@@ -78,6 +78,9 @@ func (r *reporter) culprit(args []*vector.Vec, row int) int {
 	if !ok || len(args) == 1 || c.Check != function.NoCheck {
 		return 0
 	}
+	if c.Func == function.InZone {
+		return 1
+	}
 	best, most := 0, -1
 	for i, a := range args {
 		score := 0

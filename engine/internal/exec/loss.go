@@ -31,12 +31,29 @@ func (q *query) countLosses(src source, workers []loss.Tally, partial bool, err 
 		}
 		for _, l := range all.Take() {
 			l.Repeated = l.Repeated || broadcast
-			loss.From(q.ctx).Merge(l)
+			q.losses.Merge(l)
 		}
 	}
 	count(losses)
 	if r, ok := src.(*remote); ok {
 		count(r.losses.Take())
+	}
+}
+
+// sumLosses adds up the losses of inputs that have different rows. Call next before each input, and
+// done after the last.
+func (q *query) sumLosses() (next, done func()) {
+	all := q.losses
+	if all == nil {
+		return func() {}, func() {}
+	}
+	var sum, input loss.Tally
+	q.losses = &input
+	next = func() { sum.Sum(input.Take()...) }
+	return next, func() {
+		next()
+		all.Merge(sum.Take()...)
+		q.losses = all
 	}
 }
 

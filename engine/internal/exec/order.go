@@ -85,6 +85,6 @@ func (s *numberSink) push(b *vector.Batch) error {
 		cols[i] = b.Take(i)
 	}
 	out := vector.NewBatch(b.Len(), append(cols, numbers))
-	out.Seq, out.Stop = b.Seq, b.Stop
+	out.Seq, out.Stop, out.Losses = b.Seq, b.Stop, b.Losses
 	return s.sinkWorker.push(out)
 }

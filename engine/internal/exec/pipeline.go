@@ -20,7 +20,7 @@ func (q *query) pipeline(src source, s sink) (err error) {
 	ctx, cancel := context.WithCancelCause(q.ctx)
 	defer cancel(nil)
 	var losses []loss.Tally // by worker
-	if loss.From(q.ctx) != nil {
+	if q.losses != nil {
 		losses = make([]loss.Tally, workers)
 		defer func() { q.countLosses(src, losses, ctx.Err() != nil, err) }()
 	}

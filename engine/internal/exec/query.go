@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/exec/group"
 	"github.com/eau2db/eau2/engine/internal/exec/join"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -31,6 +32,8 @@ type query struct {
 	best  *best                          // the ORDER BY with a limit for which the next scan reads
 	disk  *disk                          // nil without a budget
 
+	losses *loss.Tally // of the pipelines that end next; nil if nobody counts
+
 	// While a recursion runs: its last round, and the joins whose build sides are the same in all.
 	rounds map[*plan.Working]*round
 	builds map[*plan.Join]*join.Join
@@ -38,7 +41,7 @@ type query struct {
 
 // newQuery returns a query. The caller must end it.
 func newQuery(ctx context.Context, cancel context.CancelCauseFunc, o Options) *query {
-	q := &query{ctx: ctx, cancel: cancel, opt: o, threads: o.ThreadCount(), before: begun.Load(), background: &sync.WaitGroup{}}
+	q := &query{ctx: ctx, cancel: cancel, opt: o, threads: o.ThreadCount(), before: begun.Load(), background: &sync.WaitGroup{}, losses: loss.From(ctx)}
 	if q.opt.Memory = o.Memory.own(); q.opt.Memory != nil {
 		q.opt.Memory.query, q.opt.Memory.ended = true, ctx.Done()
 		q.disk = &disk{memory: q.opt.Memory}
@@ -174,7 +177,10 @@ func (q *query) run(n plan.Node, src source, s sink) error {
 // the inputs before.
 func (q *query) union(n *plan.Union, s sink, observed bool) error {
 	u := &seqSink{down: s, workers: make([]sinkWorker, q.threads)}
+	nextInput, done := q.sumLosses()
+	defer done()
 	for _, in := range n.Ins {
+		nextInput()
 		c := &countSink{sink: u}
 		if observed {
 			c.sink = q.observe(in, n, u)

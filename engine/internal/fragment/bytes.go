@@ -20,6 +20,8 @@ type decoder struct {
 	texts  []string
 	depth  int
 	chunks int
+	marks  Marks
+	marked int // Casts and Calls so far
 }
 
 func newDecoder(b []byte) *decoder {

@@ -19,8 +19,14 @@ type Resolve func(ref TableRef) (plan.Table, error)
 
 // Decode reads a plan that Encode wrote. It checks everything that a binder guarantees, against the
 // tables that resolve returns.
-func Decode(b []byte, resolve Resolve) (plan.Node, error) {
+func Decode(b []byte, resolve Resolve) (plan.Node, error) { return DecodeMarked(b, nil, resolve) }
+
+// DecodeMarked is Decode for the results of EncodeMarked.
+func DecodeMarked(b []byte, marks *Marks, resolve Resolve) (plan.Node, error) {
 	d := newDecoder(b)
+	if marks != nil {
+		d.marks = *marks
+	}
 	p := planDecoder{decoder: d, resolve: resolve}
 	n := p.node()
 	if err := d.End(); err != nil {

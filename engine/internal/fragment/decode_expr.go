@@ -63,7 +63,7 @@ func (d *decoder) expr(fields []column.Field) plan.Expr {
 	default:
 		d.Failf("no expression has number %d"+newer, kind)
 	}
-	if d.Err != nil {
+	if d.mark(e); d.Err != nil {
 		return unknown
 	}
 	return e

@@ -27,7 +27,8 @@
 // and name, and a function as its name and the number of the overload. Decode checks a plan as if a
 // binder had made it: columns exist in the input, and arguments have the types that functions and
 // aggregates take. Invalid bytes cause an error, never a panic, and take memory in proportion to
-// their length. So does a function that only newer versions know.
+// their length. So does a function that only newer versions know. What changes only the warnings of
+// a plan travels beside these bytes, as [Marks].
 //
 // If it would cost too much to merge the halves of an aggregate, the whole aggregate is part of the
 // fragment, above a plan.Shuffle. Each node then gets all rows of its groups, from all nodes that

@@ -64,12 +64,21 @@ const (
 
 // Encode returns n as bytes. Decode reads them.
 func Encode(n plan.Node) ([]byte, error) {
+	b, _, err := EncodeMarked(n)
+	return b, err
+}
+
+// EncodeMarked is Encode, and also returns the marks of n. They are nil if n cannot lose values.
+func EncodeMarked(n plan.Node) ([]byte, *Marks, error) {
 	e := newEncoder()
 	e.node(n)
 	if e.err != nil {
-		return nil, fmt.Errorf("encode a fragment: %w", e.err)
+		return nil, nil, fmt.Errorf("encode a fragment: %w", e.err)
 	}
-	return e.b, nil
+	if !e.lossy {
+		return e.b, nil, nil
+	}
+	return e.b, &e.marks, nil
 }
 
 // encoder appends to b. Numbers are varints. A text is written only once: after that, its number is
@@ -79,6 +88,10 @@ type encoder struct {
 	texts map[string]int
 	depth int
 	err   error // the first error
+
+	marks  Marks
+	marked int  // Casts and Calls so far
+	lossy  bool // one of them may lose values
 }
 
 func newEncoder() *encoder { return &encoder{texts: map[string]int{}} }

@@ -22,6 +22,7 @@ func (e *encoder) expr(x plan.Expr) {
 		return
 	}
 	defer e.up()
+	defer e.mark(x)
 	switch x := x.(type) {
 	case *plan.Column:
 		e.byte(exprColumn)

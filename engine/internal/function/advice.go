@@ -10,6 +10,9 @@ import (
 // write the column, and s one of its values. No advice may give a wrong answer for other values of
 // the column: what it cannot read must become NULL, with a warning of its own.
 
+// NumberAsDateHint is the advice for a number in the place of a date.
+const NumberAsDateHint = "STRPTIME(CAST(x AS STRING), '%Y%m%d') reads a number such as 20240115 as a date, and TO_TIMESTAMP(x) one that counts seconds"
+
 // CastAdvice returns the advice for a string that is no value of type t.
 func CastAdvice(x, s string, t column.Type) string {
 	silent := "TRY_CAST gives NULL without a warning"
@@ -44,14 +47,15 @@ func (f *Func) Advice(x string, v column.Value) string {
 // Describe returns what happened to the values that c reports, and the advice. digits says that
 // they were compared as numbers.
 func (c Check) Describe(x, s string, digits bool) (effect, advice string) {
-	switch {
+	switch _, clock := parseTime(s); {
 	case c == CheckNull:
 		return "a date function gave NULL for", timeAdvice(x, s)
 	case c == CheckDuration:
 		return "bytes were compared instead of durations for", "compare TIMESTAMPDIFF(SECOND, b, a) instead of AGE(a, b)"
-	case digits && !isAmount(s):
+	case c == CheckText && (clock || isUnsortedTime(s)):
+	case (digits || c == CheckText) && !isAmount(s):
 		return "bytes were compared instead of numbers for", leaveOut(x, s)
-	case digits, c == CheckText && !isUnsortedTime(s):
+	case digits, c == CheckText:
 		return "bytes were compared instead of numbers for", amountAdvice(x, s)
 	}
 	return "bytes were compared instead of times for", timeAdvice(x, s)

@@ -25,7 +25,7 @@ const (
 	CheckOrder          // times or digits are ordered: the values that are none
 	CheckEquality       // times are tested for equality: the values that are none, but have digits
 	CheckNull           // a date function takes the numbers of times: the values that are no times
-	CheckText           // strings are ordered: the values that look like numbers or times
+	CheckText           // numbers or times are ordered as strings: the values with digits
 	CheckDuration       // results of AGE are ordered: all values
 )
 
@@ -39,7 +39,7 @@ func (c Check) Reports(s string) bool {
 	case c == CheckEquality:
 		return !times.IsBeginning(s) && strings.ContainsAny(s, "0123456789")
 	case c == CheckText:
-		return isAmount(s) || isUnsortedTime(s)
+		return strings.ContainsAny(s, "0123456789")
 	}
 	return c != NoCheck
 }
@@ -136,5 +136,7 @@ func IsUnit(s string) bool {
 	return err == nil
 }
 
-// IsIdentifier reports whether a name needs no quotes, unless it is a reserved word.
-func IsIdentifier(name string) bool { return identifier.MatchString(name) }
+// IsIdentifier reports whether column or table.column needs no quotes, but for reserved words.
+func IsIdentifier(name string) bool {
+	return identifier.MatchString(strings.Replace(name, ".", "_", 1))
+}

@@ -87,7 +87,11 @@ func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
 			args[i] = b.now(args[i])
 		}
 	}
-	return b.applyFunc(f, tok, b.withMode(f.Name, args))
+	x, err := b.applyFunc(f, tok, b.withMode(f.Name, args))
+	if err == nil && strings.HasPrefix(name, "TRY_") && !f.IsUser() {
+		x = plan.Try(x, args[0])
+	}
+	return x, err
 }
 
 // withMode returns the arguments of a function. In the dialect of MySQL, weeks are counted as
@@ -112,7 +116,10 @@ func (b *binder) applyFunc(f *function.Func, tok int, args []plan.Expr) (plan.Ex
 	if err != nil {
 		return nil, b.callError(tok, err)
 	}
-	if b.warnOfKinds(f, args); f.Varies != function.PerStatement {
+	if c, ok := x.(*plan.Call); b.warnOfKinds(f, args) && ok {
+		c.Try = true // one warning is enough
+	}
+	if f.Varies != function.PerStatement {
 		return x, nil
 	}
 	v, err := eval.Constant(x)
@@ -164,6 +171,15 @@ func (b *binder) cast(e *ast.Cast, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
+	to, err := b.converted(x, e)
+	if err == nil && !b.isOp(e.Type-1, "::") && strings.EqualFold(b.value(e.Lo), "TRY_CAST") {
+		to = plan.Try(to, x)
+	}
+	return to, err
+}
+
+// converted returns x in the type of e.
+func (b *binder) converted(x plan.Expr, e *ast.Cast) (plan.Expr, error) {
 	tok := e.Lo
 	if b.isOp(e.Type-1, "::") {
 		tok = e.Type
@@ -231,7 +247,7 @@ func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.
 		return nil, err
 	}
 	if x.Type() != column.String && !plan.IsAlwaysNull(x) {
-		return nil, b.errorf(start(args[1]), "a date - a date is a number of days; TIMESTAMPDIFF(SECOND, a, b) counts seconds", "%s needs a date, not %s", strings.ToUpper(b.value(tok)), x.Type())
+		return nil, b.errorf(start(args[1]), "a - b of two dates is a number of days; TIMESTAMPDIFF(SECOND, b, a) counts its seconds", "%s needs a date, not %s", strings.ToUpper(b.value(tok)), x.Type())
 	}
 	call := func(name string, args ...plan.Expr) (r plan.Expr) {
 		if err == nil {
@@ -383,7 +399,7 @@ var grammarForms = []Form{
 	{"AND", "operator", "a AND b, a && b", "whether both conditions are true"},
 	{"BETWEEN", "operator", "x [NOT] BETWEEN a AND b", "whether x lies from a to b, both included"},
 	{"CASE", "conditional", "CASE WHEN c THEN a … [ELSE b] END, CASE x WHEN v THEN a … END", "the result of the first condition that is true"},
-	{"CAST", "conversion", "CAST(x AS type), CONVERT(x, type), x::type", "x as BOOL, INT, FLOAT or STRING; NULL where a string is not one"},
+	{"CAST", "conversion", "CAST(x AS type), CONVERT(x, type), x::type", "x as BOOL, INT, FLOAT or STRING; NULL, with a warning, where a string is not one"},
 	{"DATE_PART", "date", "DATE_PART(unit, date)", "the part of a date that EXTRACT returns; WEEK is the ISO week"},
 	{"EXISTS", "operator", "[NOT] EXISTS (SELECT …)", "whether the subquery has rows"},
 	{"EXTRACT", "date", "EXTRACT(unit FROM date)", "the YEAR, MONTH, DAY, HOUR, DOW (0 for Sunday), EPOCH, … of a date"},
@@ -395,6 +411,7 @@ var grammarForms = []Form{
 	{"ILIKE", "operator", "s [NOT] ILIKE pattern", "LIKE that ignores upper and lower case"},
 	{"OR", "operator", "a OR b", "whether one of the conditions is true"},
 	{"||", "operator", "a || b", "a and b as one string; NULL if one of them is"},
+	{"TRY_CAST", "conversion", "TRY_CAST(x AS type)", "the same as CAST, without the warning"},
 	{"TYPEOF", "conversion", "TYPEOF(x)", "the type of x: BOOL, INT, FLOAT or STRING"},
 }
 

@@ -93,6 +93,9 @@ func (b *binder) rangeBound(k *ast.Key, bound ast.Bound, sc *scope) (key, value 
 	if value == nil {
 		value, err = b.moved(k.X, key, sign, bound.X, sc)
 	}
+	if err == nil {
+		value = plan.Try(value, key) // its NULL is no loss
+	}
 	for _, x := range []*plan.Expr{&key, &value} {
 		if err == nil && (*x).Type() == column.String {
 			*x, err = b.apply(at, "TIMESTAMPDIFF", &plan.Const{Value: column.StringValue("MICROSECOND")}, &plan.Const{Value: column.StringValue("1970-01-01")}, *x)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -101,6 +102,7 @@ func (v *Values) Bind(ctx context.Context, cat Catalogue, args []Arg, columns []
 	if err := b.bindParams(args); err != nil {
 		return nil, err
 	}
+	var losses loss.Tally
 	rows := make([][]column.Value, len(v.rows))
 	for i, r := range v.rows {
 		if i&0xfff == 0 && ctx.Err() != nil {
@@ -117,18 +119,19 @@ func (v *Values) Bind(ctx context.Context, cat Catalogue, args []Arg, columns []
 			return nil, b.errorf(r.at, "", "a row has %s, for %s", count(len(r.exprs), "value"), count(len(columns), "column"))
 		}
 		for c, e := range r.exprs {
-			x, err := b.insertedValue(e, columns[c], kinds.At(c))
+			x, err := b.insertedValue(e, columns[c], kinds.At(c), &losses)
 			if err != nil {
 				return nil, err
 			}
 			rows[i] = append(rows[i], x)
 		}
 	}
+	loss.From(ctx).Merge(losses.Take()...)
 	return rows, nil
 }
 
 // insertedValue computes a value of a column.
-func (b *binder) insertedValue(e ast.Expr, of column.Field, kind collate.Kind) (v column.Value, err error) {
+func (b *binder) insertedValue(e ast.Expr, of column.Field, kind collate.Kind, losses *loss.Tally) (v column.Value, err error) {
 	x, err := b.expr(e, &scope{place: "VALUES"})
 	if err != nil {
 		return v, err
@@ -142,7 +145,7 @@ func (b *binder) insertedValue(e ast.Expr, of column.Field, kind collate.Kind) (
 	if err != nil {
 		return v, err
 	}
-	if v, err = eval.Constant(x); err == nil {
+	if v, err = eval.Cell(x, of.Name, losses); err == nil {
 		v, err = kind.Stored(v, of.Type)
 	}
 	if err != nil {

@@ -28,22 +28,21 @@ func (b *binder) kindAt(i int) collate.Kind {
 	return collate.Kind{Of: castTypes[strings.ToUpper(word)].kind}
 }
 
-// warnOfKinds adds warnings about arguments of f that are no times, although they should be.
-func (b *binder) warnOfKinds(f *function.Func, args []plan.Expr) {
+// warnOfKinds adds warnings about arguments of f that are no times, although they should be. It
+// reports whether one has dates without an order of day and month.
+func (b *binder) warnOfKinds(f *function.Func, args []plan.Expr) (unclear bool) {
 	all := plan.CommonKind(args...)
 	if !all.Of.IsTime() || !plan.Orders(f) && !f.TakesTimes() {
-		return
+		return false
 	}
 	for _, x := range args {
 		k := plan.KindOf(x).Beside(all)
 		if k.Unclear() {
 			b.warnIfUnclear(x)
+			unclear = true
 		}
 		if k.Unclear() || !plan.Orders(f) {
 			continue
-		}
-		if k.Odd != "" {
-			b.warn(fmt.Sprintf("%s has %s, which is no time and is compared as a text", x, k.Odd))
 		}
 		if c, ok := x.(*plan.Const); ok && c.Value.Str != "" && !times.IsBeginning(c.Value.Str) {
 			if _, ok := k.Time(c.Value.Str); !ok && (k.Order != 0 || times.OrdersOf(c.Value.Str) == 0) {
@@ -51,6 +50,7 @@ func (b *binder) warnOfKinds(f *function.Func, args []plan.Expr) {
 			}
 		}
 	}
+	return unclear
 }
 
 // warnIfUnclear adds a warning if x has dates that count as texts.

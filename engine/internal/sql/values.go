@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -15,6 +16,12 @@ import (
 // than constants is computed from the numbers of the rows.
 func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 	v, rows := &plan.Values{}, [][]plan.Expr{}
+	var losses loss.Tally
+	defer func() {
+		for _, w := range losses.Warnings() {
+			b.warn(w)
+		}
+	}()
 	for _, x := range list {
 		row, ok := tuple(x)
 		if !ok {
@@ -29,7 +36,7 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 		}
 		cells := make([]plan.Expr, len(row))
 		for i, e := range row {
-			c, err := b.cell(e, outer)
+			c, err := b.cell(e, outer, &losses)
 			if err != nil {
 				return nil, err
 			}
@@ -59,7 +66,7 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 			x := column.Null(t)
 			if all[r] = plan.Convert(all[r], t); computed[i] == nil {
 				var err error
-				if x, err = eval.Constant(all[r]); err != nil {
+				if x, err = eval.Cell(all[r], "VALUES", &losses); err != nil {
 					return nil, err
 				}
 			}
@@ -94,12 +101,12 @@ func cellOf(row plan.Expr, cells []plan.Expr, first int) plan.Expr {
 func needsRows(x plan.Expr) bool { return has[*plan.Param](x) || has[*plan.Subquery](x) }
 
 // cell binds a value of VALUES, as a constant if possible.
-func (b *binder) cell(e ast.Expr, outer *scope) (plan.Expr, error) {
+func (b *binder) cell(e ast.Expr, outer *scope, losses *loss.Tally) (plan.Expr, error) {
 	x, err := b.expr(e, &scope{outer: outer, place: "VALUES"})
 	if err != nil || needsRows(x) {
 		return x, err
 	}
-	v, err := eval.Constant(x)
+	v, err := eval.Cell(x, "VALUES", losses)
 	if err != nil {
 		return nil, b.wrap(start(e), "", err)
 	}

@@ -143,7 +143,7 @@ func (s *statement) runKept(k *keptStatement) (*Result, error) {
 		}
 	default:
 		if n = plan.WithParams(b.Plan, b.Args); n != nil {
-			n = plan.Optimize(fold(s.ctx, n))
+			n = plan.Optimize(fold(s.ctx, plan.AddChecks(n)))
 		}
 	}
 	if n == nil || s.ctx.Err() != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -52,6 +53,8 @@ func (c *Core) collect(ctx context.Context, build Build) (result *Result, err er
 			end()
 		}
 	}()
+	losses := new(loss.Tally)
+	ctx = loss.With(ctx, losses)
 	var n plan.Node
 	var kinds collate.Kinds
 	err = task.Run(func() error {
@@ -64,7 +67,9 @@ func (c *Core) collect(ctx context.Context, build Build) (result *Result, err er
 	if err != nil {
 		return nil, c.refine(ctx, err)
 	}
-	return c.start(ctx, n, kinds, tables, end), nil
+	result = c.start(ctx, n, kinds, tables, end)
+	result.warnOf(losses)
+	return result, nil
 }
 
 // Do calls f with an optimized plan that is not yet cut for several nodes.
@@ -136,6 +141,9 @@ func (c *Core) optimize(ctx context.Context, n plan.Node, tables *Tables) (plan.
 	}
 	if err != nil {
 		return nil, err
+	}
+	if loss.From(ctx) != nil {
+		n = plan.AddChecks(n)
 	}
 	n = fold(ctx, n)
 	if err := ctx.Err(); err != nil {

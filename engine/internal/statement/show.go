@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -109,7 +110,7 @@ func kindName(k collate.Kind) any {
 // extremes returns MIN and MAX of a STRING column, for one whose statistics have another order.
 func (s *statement) extremes(n plan.Node, col int) (lo, hi column.Value, err error) {
 	x := plan.ColumnsOf(n)[col : col+1]
-	both, err := s.prepare(s.ctx, plan.Grouped(&plan.Aggregate{Input: n, Names: []string{"min", "max"}, Aggs: []plan.Agg{
+	both, err := s.prepare(loss.With(s.ctx, nil), plan.Grouped(&plan.Aggregate{Input: n, Names: []string{"min", "max"}, Aggs: []plan.Agg{
 		{Func: function.Min, Args: x, T: column.String}, {Func: function.Max, Args: x, T: column.String},
 	}}), s.tables)
 	if err == nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/sql"
@@ -37,7 +38,7 @@ func (c *Core) run(ctx context.Context, st sql.Statement, text string, args []sq
 		return nil, err
 	}
 	late := new(warnings)
-	ctx = context.WithValue(ctx, warningsKey{}, late)
+	ctx = loss.With(context.WithValue(ctx, warningsKey{}, late), &late.losses)
 	s := &statement{Core: c, ctx: ctx, text: text, args: args, tables: c.newTables(), end: end, client: client}
 	defer func() {
 		if result == nil { // also after a panic
@@ -58,6 +59,7 @@ func (c *Core) run(ctx context.Context, st sql.Statement, text string, args []sq
 		return nil, c.refine(ctx, err)
 	}
 	result.Warnings = append(append(result.Warnings, s.warnings...), late.all()...)
+	result.warnOf(&late.losses)
 	return result, nil
 }
 

@@ -68,7 +68,8 @@ func (s *statement) stream(bound plan.Node, early bool) (plan.Node, error) {
 		file.Options = *head.how
 	}
 	times, unclear := false, false
-	n := plan.ReadInstead(bound, scan, func(cols []int) *plan.Read {
+	// The checks need the statistics of the first rows.
+	n := plan.ReadInstead(plan.AddChecks(bound), scan, func(cols []int) *plan.Read {
 		for _, c := range cols {
 			times, unclear = times || scan.Kinds.At(c).Of.IsTime(), unclear || scan.Kinds.At(c).Unclear()
 		}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 )
@@ -58,7 +59,8 @@ func (s *statement) summarize(st *sql.Summarize) (*Result, error) {
 			all.Aggs, all.Names = append(all.Aggs, g), append(all.Names, a.name)
 		}
 	}
-	n, err := s.prepare(s.ctx, plan.Grouped(all), s.tables)
+	// Its MIN and MAX are not the user's, and get no checks.
+	n, err := s.prepare(loss.With(s.ctx, nil), plan.Grouped(all), s.tables)
 	if err != nil {
 		return nil, err
 	}

@@ -3,6 +3,8 @@ package statement
 import (
 	"context"
 	"sync"
+
+	"github.com/eau2db/eau2/engine/internal/loss"
 )
 
 // warningsKey is the key of a context's *warnings.
@@ -13,6 +15,8 @@ type warningsKey struct{}
 type warnings struct {
 	mu   sync.Mutex
 	list []string
+
+	losses loss.Tally
 }
 
 // Warn adds a warning to the statement that runs with ctx, if there is one.

@@ -1,0 +1,65 @@
+package distribute
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/fragment"
+	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/internal/codec"
+)
+
+// A request with fragment.Marks asks for the losses of its fragment. They follow the last block of
+// rows, so they count only if the rows do. Older nodes ignore the marks, or do not know the request
+// and get the plain one. They send no losses, and the counts of the others say "at least".
+
+// kindMarkedFragment is kindFragment behind its fragment.Marks.
+const kindMarkedFragment = "marked fragment"
+
+// blockLosses is the kind of the block that has a []loss.Loss.
+const blockLosses = 'l'
+
+func (r *Runner) markedFragmentRequested(ctx context.Context, request []byte, out func([]byte) error) error {
+	in, marks := codec.Reader{B: request}, new(fragment.Marks)
+	if err := cluster.Decode(in.Bytes(), marks); err != nil {
+		return err
+	}
+	return counting(ctx, marks, out, func(ctx context.Context) error { return r.runFragment(ctx, in.B, marks, out) })
+}
+
+// fetchFragment lets a node run a fragment. request is that of kindFragment.
+func (r *Runner) fetchFragment(ctx context.Context, node cluster.Member, request []byte, marks *fragment.Marks, out func([]byte) error) error {
+	if marks != nil {
+		marked := append(codec.AppendText(nil, string(cluster.Encode(marks))), request...)
+		err := r.Node.Fetch(ctx, node, kindMarkedFragment, marked, out)
+		if err == nil || !strings.Contains(err.Error(), fmt.Sprintf("unknown request %q", kindMarkedFragment)) {
+			return err
+		}
+	}
+	return r.Node.Fetch(ctx, node, kindFragment, request, out)
+}
+
+// counting calls answer, and then writes what it has lost to out. Without marks, it counts nothing.
+func counting(ctx context.Context, marks *fragment.Marks, out func([]byte) error, answer func(context.Context) error) error {
+	if marks == nil {
+		return answer(loss.With(ctx, nil))
+	}
+	losses := new(loss.Tally)
+	if err := answer(loss.With(ctx, losses)); err != nil {
+		return err
+	}
+	return out(lossBlock(losses.Take()))
+}
+
+func lossBlock(losses []loss.Loss) []byte {
+	return withTail(cluster.Encode(losses), []byte{blockLosses})
+}
+
+// sumLosses adds the losses of a complete answer to t. The request must have had marks.
+func (r *batchReader) sumLosses(t *loss.Tally) {
+	if t.Sum(r.losses...); !r.counted {
+		t.SetPartial()
+	}
+}

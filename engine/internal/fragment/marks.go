@@ -1,0 +1,65 @@
+package fragment
+
+import (
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// Marks says which expressions of a fragment report their losses. It travels beside the encoded
+// plan, which therefore stays readable for older nodes.
+type Marks struct {
+	// ByExpr has the marks by the number of their Cast or Call, in the order of the encoding.
+	ByExpr map[int]Mark `json:",omitempty"`
+}
+
+// Mark has the fields of a plan.Call or plan.Cast that change only its warnings.
+type Mark struct {
+	Try   bool           `json:",omitempty"`
+	Check function.Check `json:",omitempty"`
+	Scale []byte         `json:",omitempty"`
+}
+
+// mark notes the mark of x if it is a Cast or a Call. Those within it must have been written.
+func (e *encoder) mark(x plan.Expr) {
+	var m Mark
+	switch x := x.(type) {
+	case *plan.Cast:
+		m.Try = x.Try
+	case *plan.Call:
+		if m.Try, m.Check = x.Try, x.Check; x.Scale != nil {
+			m.Scale = []byte(x.Scale.Encode())
+		}
+	default:
+		return
+	}
+	e.lossy = e.lossy || plan.MayLose(x)
+	if e.marked++; m.Try || m.Check != function.NoCheck {
+		if e.marks.ByExpr == nil {
+			e.marks.ByExpr = map[int]Mark{}
+		}
+		e.marks.ByExpr[e.marked] = m
+	}
+}
+
+// mark gives its mark to x, which has just been read.
+func (d *decoder) mark(x plan.Expr) {
+	switch x := x.(type) {
+	case *plan.Cast:
+		d.marked++
+		x.Try = d.marks.ByExpr[d.marked].Try
+	case *plan.Call:
+		d.marked++
+		m := d.marks.ByExpr[d.marked]
+		x.Try, x.Check = m.Try, m.Check
+		if m.Check != function.NoCheck && x.Func != function.Key && x.Func != function.Sortable && (x.Func.Name != "COALESCE" || len(x.Args) != 1) {
+			d.Failf("a check on %s", x.Func.Name)
+		}
+		if m.Scale != nil {
+			var err error
+			if x.Scale, err = times.DecodeScale(string(m.Scale)); err != nil {
+				d.Fail(err)
+			}
+		}
+	}
+}
