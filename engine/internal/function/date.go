@@ -254,7 +254,7 @@ func shift(dst []byte, s, name string, sign int64, amount func(u unit) (interval
 func operand(s string) (moment, error) {
 	m, ok := parseMoment(s)
 	if !ok {
-		return m, fmt.Errorf("'%s' is not a date; + and - take numbers or dates: CAST(x AS INT) makes a number of a text", s)
+		return m, fmt.Errorf("'%s' is not a date; + and - take numbers or dates: CAST(x AS FLOAT) makes a number of a text", s)
 	}
 	return m, nil
 }

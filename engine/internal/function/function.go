@@ -196,7 +196,9 @@ func (f *Func) mismatch(types []column.Type, isNull []bool) error {
 	case texts && numbers:
 		hint = "; there is no conversion between STRING and numbers unless you write it: CAST(x AS INT), CAST(x AS FLOAT) or CAST(x AS STRING)"
 	case texts && !takes:
-		hint = "; turn text into numbers with CAST(x AS INT) or CAST(x AS FLOAT)"
+		hint = "; turn text into numbers with CAST(x AS FLOAT), or CAST(x AS INT), which rounds"
+	case numbers && takes && f.Class == dating && len(types) == 1:
+		hint = "; " + NumberAsDateHint
 	case numbers && takes:
 		hint = "; turn numbers into text with CAST(x AS STRING)"
 	}

@@ -165,7 +165,7 @@ func (b *binder) aggArgs(f *function.Aggregate, written []ast.Expr, sc *scope) (
 			continue
 		}
 		if _, condition := f.Types[column.Bool]; !condition {
-			return nil, b.errorf(start(written[i]), "turn text into numbers with CAST(x AS FLOAT), and take out commas first: REPLACE(x, ',', '')", "%s takes numbers, not STRING", f.Name)
+			return nil, b.errorf(start(written[i]), amountHint, "%s takes numbers, not STRING", f.Name)
 		}
 		if args[i], err = b.truth(x, written[i]); err != nil {
 			return nil, err

@@ -56,6 +56,9 @@ func truncated(p *parser, i int) (table int, query string) {
 	if p.is(i, "table") {
 		i++
 	}
+	if p.kind(i+1) == comma || p.is(i+1, "where", "partition") { // more tables, or not all rows
+		return i, ""
+	}
 	return i, "SELECT * FROM " + p.raw(i) + " LIMIT 0"
 }
 
@@ -104,7 +107,11 @@ func altered(p *parser, i int) (table int, query string) {
 	list, column := "", p.raw(name)
 	switch typed := p.next(name, "type"); {
 	case p.is(what, "add") && name+1 < p.end:
-		list = "*, CAST(" + p.defaultValue(name+2) + " AS " + p.raw(name+1) + ") AS " + column
+		typeEnd := name + 2
+		if p.is(name+1, "decimal", "numeric", "dec") && p.kind(typeEnd) == open { // its scale counts
+			typeEnd = p.skip(typeEnd)
+		}
+		list = "*, CAST(" + p.defaultValue(name+2) + " AS " + p.between(name+1, typeEnd) + ") AS " + column
 	case p.is(what, "drop"):
 		list = "* EXCLUDE (" + column + ")"
 	case p.is(what, "rename") && p.is(name+1, "to"):

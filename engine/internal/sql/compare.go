@@ -3,11 +3,13 @@ package sql
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/set"
 )
@@ -63,10 +65,16 @@ func (b *binder) compare(name string, l, r plan.Expr, at int) (plan.Expr, error)
 			if p[1].Type() != column.String {
 				continue
 			}
-			if c, ok := p[0].(*plan.Const); ok {
-				hint = fmt.Sprintf("%s holds strings: write CAST(%[1]s AS %s), or compare the text with '%s'", p[1], c.Value.Type, c.Value)
-			} else if day := bareDate(p[0]); day != "" {
+			c, constant := p[0].(*plan.Const)
+			switch day, isTime := bareDate(p[0]), plan.KindOf(p[1]).Of.IsTime(); {
+			case day != "":
 				hint = "dates need quotes: write '" + day + "'"
+			case isTime && constant:
+				hint = "compare a date with a date in quotes, such as '2024-01-31', or a part of it with a number: YEAR(date)"
+			case isTime:
+				hint = function.NumberAsDateHint
+			case constant:
+				hint = stringsHint(name, p[1], c.Value)
 			}
 		}
 		if b.meansOr(at) {
@@ -75,6 +83,26 @@ func (b *binder) compare(name string, l, r plan.Expr, at int) (plan.Expr, error)
 		return nil, b.errorf(at, hint, "cannot compare %s with %s", l.Type(), r.Type())
 	}
 	return b.apply(at, name, l, r)
+}
+
+// stringsHint returns the hint for a comparison of the string x with the constant v. A CAST to INT
+// would round 1.4 to 1, and only equality has the same answer for strings as for numbers.
+func stringsHint(op string, x plan.Expr, v column.Value) string {
+	written, to := x.String(), v.Type.String()
+	if _, ok := x.(*plan.Column); ok && !strings.Contains(written, ".") {
+		written = Name(written)
+	}
+	switch {
+	case v.Type == column.Int && (v.Int >= 1<<53 || v.Int <= -1<<53): // a FLOAT would round it
+		to = "LONG_DIGITS"
+	case v.Type == column.Int:
+		to = "FLOAT"
+	}
+	hint := fmt.Sprintf("%s holds strings: write CAST(%s AS %s)", x, written, to)
+	if op == "=" || op == "<>" {
+		hint += fmt.Sprintf(", or compare the text with '%s'", v)
+	}
+	return hint
 }
 
 // bareDate returns the date that e looks like if it is a subtraction such as 2018-01-01, or else

@@ -296,7 +296,7 @@ func (b *binder) unknownQualifier(sc *scope, table, name string, at int) error {
 	same, _ := sc.find("", table)
 	switch {
 	case same >= 0 && sc.cols[same].t == column.String:
-		hint = fmt.Sprintf("%s is a column: %[1]s->>'%s' is a part of its JSON", table, name)
+		hint = memberHint(table, name)
 	case sc.place == "ON":
 		hint = "ON sees the two sides of its own JOIN only: " + strings.Join(names, ", ")
 	case len(names) == 1:

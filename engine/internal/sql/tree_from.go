@@ -136,7 +136,7 @@ func (p *tree) tableFunction(t *ast.Source) {
 	case name == "UNNEST":
 		p.i += 2
 		if p.skips("array"); !p.isList(p.i) {
-			p.fail(lo, "write the values: UNNEST([1, 2]). For an array x in JSON: JOIN RANGE(100) AS i ON i < JSON_LENGTH(x), and JSON_EXTRACT_STRING(x, '$[' || i || ']')", "UNNEST needs a list")
+			p.fail(lo, "write the values: UNNEST([1, 2]). For an array x in JSON: FROM t, RANGE(JSON_LENGTH(x)) AS i, and JSON_EXTRACT_STRING(x, '$[' || i || ']')", "UNNEST needs a list")
 		}
 		if p.kind(p.i+1) == closed {
 			p.fail(lo, "", "UNNEST needs at least one value")

@@ -7,6 +7,8 @@ import (
 	"github.com/eau2db/eau2/internal/match"
 )
 
+const amountHint = "CAST(x AS FLOAT) reads 9.50, PARSE_NUMBER(x, '.') also $1,250.00, and PARSE_NUMBER(x, ',') reads 1.250,00, as does decimal = ',' in read_csv and LOAD"
+
 // elsewhere says what to write instead of functions that other databases have.
 var elsewhere = map[string]string{
 	"ARRAY_LENGTH":      "arrays are texts in JSON: JSON_ARRAY_LENGTH(x)",
@@ -25,10 +27,10 @@ var elsewhere = map[string]string{
 	"QUANTILE_DISC":     "QUANTILE(x, p) interpolates",
 	"RANGE":             "it stands in FROM: SELECT * FROM RANGE(10)",
 	"REGEXP_FULL_MATCH": "write REGEXP_LIKE(s, '^(pattern)$')",
-	"REGR_SLOPE":        "write COVAR_POP(y, x) / VAR_POP(x)",
+	"REGR_SLOPE":        "write COVAR_POP(y, x) / VAR_POP(x) FILTER (WHERE y IS NOT NULL)",
 	"SUMIF":             "write SUM(x) FILTER (WHERE condition)",
 	"SUM_IF":            "write SUM(x) FILTER (WHERE condition)",
-	"TO_NUMBER":         "write CAST(x AS INT) or CAST(x AS FLOAT)",
+	"TO_NUMBER":         amountHint,
 	"UNNEST":            "it stands in FROM: SELECT * FROM UNNEST([1, 2])",
 }
 

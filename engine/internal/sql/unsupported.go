@@ -23,7 +23,7 @@ func (p *parser) unsupported(after bool) error {
 	next := s.kind(i + 1)
 	switch {
 	case s.is(i, "glob") && after && (next == text || next == param):
-		return s.errorf(i, "write LIKE, with % for * and _ for ?", "GLOB is not supported")
+		return s.errorf(i, `write LIKE, with % for * and _ for ?, and \% and \_ for these signs themselves; [a-z] needs REGEXP`, "GLOB is not supported")
 	case s.is(i, "over") && s.kind(i-1) == closed && (next == open || s.isName(i+1)):
 		return s.errorf(i, "", "OVER must follow a call of an aggregate or a window function")
 	case s.is(i, "filter") && s.kind(i-1) == closed && next == open:
@@ -35,10 +35,10 @@ func (p *parser) unsupported(after bool) error {
 		}
 		return s.errorf(i, hint, "WITHIN GROUP must follow a call of an aggregate")
 	case s.is(i, "similar") && s.is(i+1, "to"):
-		return s.errorf(i, "write REGEXP '^(a|b).*$', with .* for % and . for _", "SIMILAR TO is not supported")
+		return s.errorf(i, `write REGEXP '(?s)^(pattern)$', with .* for %, . for _, and \. for a point`, "SIMILAR TO is not supported")
 	case s.is(i, "isnull", "notnull") && after && next != open && s.kind(i-1) != closed && !s.is(i-1, "null"):
 		not := map[bool]string{true: " NOT"}[s.is(i, "notnull")]
-		return s.errorf(i, "write "+s.raw(i-1)+" IS"+not+" NULL, and AS before a name", "%s is not supported", strings.ToUpper(s.raw(i)))
+		return s.errorf(i, "write IS"+not+" NULL, and AS before a name", "%s is not supported", strings.ToUpper(s.raw(i)))
 	case s.is(i, "xor") && after:
 		return s.errorf(i, "write (a) <> (b)", "XOR is not supported")
 	case s.is(i, "collate") && after:
