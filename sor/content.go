@@ -30,7 +30,7 @@ type readCloser struct {
 // Start returns the first n bytes of the content, or all if there are fewer.
 func (in *Input) Start(ctx context.Context, n int) ([]byte, error) {
 	if in.source != nil {
-		start := make([]byte, n)
+		start := make([]byte, min(int64(n), in.source.Size()+1)) // most of many files are small
 		n, err := in.source.ReadAt(start, 0)
 		if errors.Is(err, io.EOF) {
 			err = nil

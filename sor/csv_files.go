@@ -17,6 +17,7 @@ type csvFiles struct {
 	first  *reader  // has the layout of the first file
 	header []byte   // the text before its first row
 	top    []string // the values of that row
+	wordy  bool     // all of them might be names
 }
 
 // errHasNames says that a file has names, and the first one does not seem to.
@@ -28,9 +29,9 @@ func (j *joined) addCSV(ctx context.Context, first *reader, files []*Input) erro
 	if err != nil {
 		return err
 	}
-	c := csvFiles{joined: j, first: first, header: text[:first.layout.Start]}
+	c := csvFiles{wordy: true, joined: j, first: first, header: text[:first.layout.Start]}
 	for _, f := range slices.Concat(splitRows(text[len(c.header):], first.layout.Delimiter, 1).rows...) {
-		c.top = append(c.top, f.text)
+		c.top, c.wordy = append(c.top, f.text), c.wordy && f.name()
 	}
 	if err := c.add(ctx, files[0], first, nil); err != nil {
 		return err
@@ -117,10 +118,14 @@ func (c csvFiles) detect(ctx context.Context, f *Input) (own *reader, order []in
 		case want.Names == nil && o.Header == AnyHeader && (l.Header != nil || positions(c.top, l.Names) != nil):
 			return nil, nil, errHasNames
 		case order != nil, want.Names == nil && l.Names == nil && (l.Width == want.Width || i == len(tries)-1):
+			if order == nil && names != nil && o.Header == AnyHeader && c.wordy && c.doubts == nil {
+				c.doubts = []Problem{{File: f.name, Line: 1, Reason: "this line may have names, but was read as a row, like the first of " +
+					c.first.in.name + "; the option header=true or header=false tells"}}
+			}
 			return own, order, nil
 		}
 	}
-	return nil, nil, fmt.Errorf("%s has other names of columns than %s: %s instead of %s. Read them one by one, and combine them with UNION ALL",
+	return nil, nil, fmt.Errorf("%s has other names of columns than %s: %s instead of %s. A narrower pattern reads the files that are alike",
 		f.name, c.first.in.name, excerpt([]byte(strings.Join(names, ","))), excerpt([]byte(strings.Join(want.Names, ","))))
 }
 

@@ -38,6 +38,9 @@ func readTexts(t *testing.T, ending string, texts []string, o Options, change fu
 	text := fmt.Sprint(err)
 	if err == nil {
 		text = strings.Join(append([]string{got.text()}, got.report.Warnings()...), "\n")
+		for _, p := range got.report.Problems {
+			text += "\n" + p.Reason
+		}
 	}
 	return strings.NewReplacer(dir+string(filepath.Separator), "", ".gz", "").Replace(text)
 }
@@ -77,6 +80,7 @@ func TestFilesThatDiffer(t *testing.T) {
 		{"other names", []string{"a,b\n1,2\n", "a,a\n3,4\n"}},
 		{"other names", []string{"a,b\n1,2\n", "3,4\n"}},
 		{"other names", []string{"1,2\n", "a,b\n3,4\n"}},
+		{"may have names", []string{"k,c\nk,red\n", "who,land\nBo,SE\n"}},
 		{"a INT, A INT; 1|2; 4|3", []string{"a,A\n1,2\n", "A,a\n3,4\n"}},
 		{"land STRING, 2023 INT, 2024 INT; de|1|2", []string{"land,2023,2024\n", "land,2023,2024\nde,1,2\n"}},
 		{"c0 INT, c1 STRING; 1|x; 2|y; 3|NULL", []string{"1,x\n", "2;y\n", "3\n"}},

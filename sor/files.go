@@ -17,6 +17,7 @@ type joined struct {
 	files  []*Input
 	skips  []int64         // lengths of their headers
 	latin  bool            // see Layout.Latin
+	doubts []Problem       // about the header of a file
 	totals []func() Totals // of each file of a CSV, when it has been read
 
 	mu     sync.Mutex // for a stream, whose starts become known while it is read
@@ -120,7 +121,7 @@ func (j *joined) place() error {
 
 // complete adds to a report what only the single files tell.
 func (j *joined) complete(r *Report) {
-	r.Latin = j.latin
+	r.Latin, r.Problems = j.latin, append(r.Problems, j.doubts...)
 	for _, t := range j.totals {
 		r.Totals = append(r.Totals, t().found()...)
 	}

@@ -199,18 +199,28 @@ func (h *head) titles() int {
 
 // belowPreamble returns the number of the row with the names, if it stands below rows such as
 // "Account,123,," or "Printed 2025-01-02,,,". Spreadsheets pad these to the width of the table, so
-// they differ from it only in having fewer values. It returns 0 if there is no such row.
+// they differ from it in having fewer values, or in an empty row below them. It returns 0 if there
+// is no such row.
 func (h *head) belowPreamble() int {
-	most, named := 0, false // values in a row above; whether one of these rows may have the names
+	const fullRows = 10 // at most, in a preamble
+	most, full := 0, 0  // values in a row above; rows without padding
+	named := false      // one of the rows may have the names
 	for i, r := range h.rows {
 		rows, n := h.rows[i:], filled(r)
 		apart := i > 0 && (filled(h.rows[i-1]) == 0 || h.lines[i-1].hi < h.lines[i].lo)
-		if i > 0 && len(r) == h.width && n > most && n > h.width/2 && hasNames(rows) &&
-			(numbersBelow(rows) || len(rows) > 1 && (apart && (!named || most <= h.width/2) || most == 1 && h.width > 2)) {
+		switch {
+		case i == 0 || len(r) != h.width || n <= h.width/2 || full > 0 && !apart || !hasNames(rows):
+		case full > 0:
+			if numbersBelow(rows) && !numbersBelow(h.rows[:i]) && slices.ContainsFunc(slices.Concat(h.rows[:i]...), func(f headField) bool { return f.isFigure() }) {
+				return i
+			}
+		case n > most && (numbersBelow(rows) || apart && (!named || most <= h.width/2) || len(rows) > 1 && most == 1 && h.width > 2):
 			return i
 		}
-		first := slices.IndexFunc(r, func(f headField) bool { return f.text != "" })
-		if n >= h.width || n > 1 && (r[first].isFigure() || len(r) >= h.width && r[h.width-1].text != "" && n > h.width/2) {
+		if n >= h.width || len(r) >= h.width && r[h.width-1].text != "" && n > h.width/2 {
+			full++
+		}
+		if full > fullRows || n > 1 && r[slices.IndexFunc(r, func(f headField) bool { return f.text != "" })].isFigure() {
 			break
 		}
 		most, named = max(most, n), named || hasNames(rows)
@@ -303,7 +313,7 @@ func isRule(row []headField) bool {
 // hasNames reports whether the first of the rows has the names of the columns: text above other
 // values, or text that does not come again in its column.
 func hasNames(rows [][]headField) bool {
-	named, above, again := false, numbersBelow(rows), false
+	named, above, again := false, figuresBelow(rows, true), false
 	for i := range rows[0] {
 		head := &rows[0][i]
 		if !head.name() && !labels(rows, i) && !(head.value.Type == column.String && standsOut(rows, i)) {
@@ -352,28 +362,34 @@ func standsOut(rows [][]headField, i int) bool {
 
 // numbersBelow reports whether a name in the first row stands above nothing but numbers,
 // amounts or times. Totals and notes below them do not count.
-func numbersBelow(rows [][]headField) bool {
+func numbersBelow(rows [][]headField) bool { return figuresBelow(rows, false) }
+
+// figuresBelow is numbersBelow. mostly allows a word, such as "pending", for every three figures.
+func figuresBelow(rows [][]headField, mostly bool) bool {
 	if len(rows) == 0 {
 		return false
 	}
 columns:
 	for i := range rows[0] {
-		head, numbers := &rows[0][i], 0
-		if !head.name() || head.text == "" || head.missing || head.isFigure() {
+		head, numbers, words := &rows[0][i], 0, 0
+		if !head.name() || head.text == "" || head.missing {
 			continue
 		}
+		period := head.isFigure() // Jan 2024 is a name above numbers, and a value above dates
 		for _, r := range rows[1:] {
 			switch {
 			case r[0] == rows[0][0] && slices.Equal(r, rows[0]): // the names again
 			case i >= len(r) || r[i].text == "" || r[i].missing:
-			case r[i].isFigure():
+			case r[i].value.Valid && r[i].value.Type != column.String, !period && r[i].isFigure():
 				numbers++
 			case numbers > 0 && r[i].text != head.text && (filled(r) == 1 && len(rows[0]) > 1 || totalsLabel(r) >= 0):
+			case numbers > 0 && r[i].text != head.text && mostly:
+				words++
 			default:
 				continue columns
 			}
 		}
-		if numbers > 0 {
+		if numbers > 0 && numbers >= 3*words {
 			return true
 		}
 	}
@@ -430,7 +446,8 @@ func (f *headField) isFigure() bool {
 	}
 	_, dayFirst := times.Parse(f.text, times.DayFirst|times.ShortYears)
 	_, monthFirst := times.Parse(f.text, times.MonthFirst|times.ShortYears)
-	return dayFirst || monthFirst
+	_, month := times.Parse("1 "+f.text, 0)
+	return dayFirst || monthFirst || month
 }
 
 // year reports whether the value is the number of a recent year.

@@ -30,6 +30,7 @@ func TestNamesBelowAPreamble(t *testing.T) {
 			"Giro 77;;;\nAs of 2024-05-31;;;\n;;;\n", "Giro 77;;;\nAs of 2024-05-31;;;\n", "2024-05-31;;;\n", ";;;\n;Statement of May;;\n",
 			"Account;77;;\nPrinted;2024-05-31;;\n\n", "Period;2024-05-01;2024-05-31;\nOwner;Ann Li;;\n", "Owner;Ann;;\nBank;ING;;\n",
 			"\"Giro; May\";\"\";\"\";\"\"\r\nPrinted by;Ann;;\r\n", "Giro\nPrinted 31 May;;;\n", "Giro;;;Page 1\n",
+			"Account;77;Printed;2024-05-31\n;;;\n",
 		} {
 			t.Run(preamble, func(t *testing.T) { readsAs(t, preamble+table, Options{}, want) })
 		}
@@ -43,6 +44,12 @@ func TestNamesOrValues(t *testing.T) {
 		"Firm,7,,\nOn,2024-05-31,,\n,,,\nwho,city,team,room\nA,B,C,D\n": "who STRING, city STRING, team STRING, room STRING; A|B|C|D",
 		"gas,read\ngas,2024-02-01\ngas,2024-03-01\n":                    "gas STRING, read STRING; gas|2024-02-01; gas|2024-03-01",
 		"gas,read\ngas,\"Feb 1, 2024\"\ngas,\n":                         "gas STRING, read STRING; gas|Feb 1, 2024; gas|NULL",
+		"gas,read\ngas,Feb 2024\n":                                      "gas STRING, read STRING; gas|Feb 2024",
+		"gas,read\ngas,1.2.24\ngas,soon\ngas,2.2.24\ngas,3.2.24\n":      "gas STRING, read STRING; gas|1.2.24; gas|soon; gas|2.2.24; gas|3.2.24",
+		"Plan,,\nitem,Jan 2024,Feb 2024\nitem,5,6\n":                    "item STRING, Jan 2024 INT, Feb 2024 INT; item|5|6",
+		"As of,2024-05-31\n,\nday,n\n3.5.2024,5\n":                      "day STRING, n INT; 3.5.2024|5",
+		"Giro,,\nAs of 2024-05-31,,\n,,\nday,to,sum\n":                  "day STRING, to STRING, sum STRING",
+		"k,n\na,1\n\nx,y\nb,2\n":                                        "k STRING, n STRING; a|1; x|y; b|2",
 		"gas,at\ngas,10:30\ngas,11:00\n":                                "gas STRING, at STRING; gas|10:30; gas|11:00",
 		"EUR;paid\nEUR;1,50\nEUR;2,75\n":                                "EUR STRING, paid STRING; EUR|1,50; EUR|2,75",
 		"read,gas\n2024-02-01,gas\nEnd of list,\n":                      "read STRING, gas STRING; 2024-02-01|gas; End of list|NULL",

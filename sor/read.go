@@ -72,13 +72,13 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	if o.Schema == nil {
 		rd.report.Totals = rd.totals.found()
 	}
-	if in.joined != nil {
-		in.joined.complete(rd.report)
-	}
 	for i := range rd.report.Problems {
 		if err := in.joined.locate(ctx, &rd.report.Problems[i]); err != nil {
 			return nil, nil, err
 		}
+	}
+	if in.joined != nil {
+		in.joined.complete(rd.report)
 	}
 	for _, d := range rd.dicts {
 		if d == nil {

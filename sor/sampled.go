@@ -11,7 +11,7 @@ import (
 )
 
 // Shorten makes one of the [Input.Files] of an input with several end with the last whole row in
-// its first size bytes of text. Such a file counts for the columns and their types, at a fixed cost.
+// its first size bytes of text. Such a file counts for the columns and types, at a fixed cost.
 func (in *Input) Shorten(size int) { in.limit = size }
 
 func (in *Input) isShortened() bool { return in.limit > 0 }
@@ -30,15 +30,11 @@ func shortened(ctx context.Context, files []*Input) ([]*Input, error) {
 		turns <- struct{}{}
 		g.Go(func() error {
 			defer func() { <-turns }()
-			size := f.limit
-			if f.source != nil {
-				size = int(min(int64(size), f.source.Size()+1))
-			}
-			text, err := f.Start(ctx, size)
+			text, err := f.Start(ctx, f.limit)
 			if err != nil {
 				return fmt.Errorf("%s: %w", f.name, err)
 			}
-			part := len(text) == size
+			part := len(text) == f.limit
 			if part && !(isJSON(text) && isSpread(text)) {
 				text = text[:bytes.LastIndexByte(text, '\n')+1]
 			}
