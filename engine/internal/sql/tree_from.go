@@ -99,7 +99,7 @@ func (p *tree) table() ast.Node {
 		t.Of = p.qualified()
 	}
 	for p.afterTable(t, lo); p.isPivot(p.i); p.afterTable(t, lo) {
-		t = &ast.Source{Of: p.pivotOf(t)}
+		t = &ast.Source{Of: p.pivotOf(t), Lateral: t.Lateral}
 	}
 	return t
 }
