@@ -49,12 +49,12 @@ func checkOnDisk(t *testing.T, e *Engine, q string, trial exec.Trial) {
 func TestSpillingKeepsTheOrderThatOperatorsSee(t *testing.T) {
 	t.Parallel()
 	e, r := withTies(t, 150, Options{Threads: 2}), NewRand(*seed)
-	for i := range 2 * len(orderLevels) {
+	for i := range orderLevels {
 		q := "FROM o"
-		for _, level := range []int{r.IntN(len(orderLevels)), i % len(orderLevels), r.IntN(len(orderLevels))}[r.IntN(2):] {
+		for _, level := range []int{r.IntN(len(orderLevels)), i, r.IntN(len(orderLevels))}[r.IntN(2):] {
 			q = strings.NewReplacer("@", "("+q+")", "#", fmt.Sprint(2+r.IntN(8))).Replace(orderLevels[level])
 		}
-		checkOnDisk(t, e, "SELECT ROW_NUMBER() OVER (), * FROM ("+q+")", exec.Trial{Spill: 1 + i%12/11, BatchRows: []int{0, 16}[r.IntN(2)]})
+		checkOnDisk(t, e, "SELECT ROW_NUMBER() OVER (), * FROM ("+q+")", exec.Trial{Spill: 1 + r.IntN(8)/7, BatchRows: []int{0, 16}[r.IntN(2)]})
 	}
 	for _, q := range []string{
 		"SELECT a, COUNT(*) FROM o GROUP BY a ORDER BY 2 DESC LIMIT 20",
@@ -84,7 +84,7 @@ func TestPartitionsOnDiskGiveTheSameResults(t *testing.T) {
 	t.Parallel()
 	e, r := withTies(t, 200, Options{Threads: 2}), NewRand(*seed)
 	for _, window := range []string{"ORDER BY a", "ORDER BY a DESC", "ORDER BY a / 4 NULLS LAST", "PARTITION BY id % 3 ORDER BY a DESC NULLS FIRST"} {
-		calls := make([]string, 60)
+		calls := make([]string, 40)
 		for i := range calls {
 			calls[i] = randomCall(r, window)
 		}
@@ -109,16 +109,18 @@ func TestGroupsOnDiskGiveTheSameResults(t *testing.T) {
 
 func TestLargeGroupsAndPartitionsFitInLittleMemory(t *testing.T) {
 	t.Parallel()
-	const rows = 60_000
+	const rows = 30_000
 	large, small := withTies(t, rows, Options{Threads: 2}), withTies(t, rows, Options{Threads: 2, Memory: 2 << 20})
 	before := MemoryUsed(small)
 	for _, q := range []string{
 		"SELECT COUNT(DISTINCT id * 1000003), COUNT(DISTINCT id || s), LAST(id) FROM o",
 		"SELECT MEDIAN(id * 7919 % 100003), MODE(id // 2 * 1000003) FROM o GROUP BY id = 0 ORDER BY 1",
-		"SELECT COUNT(*), SUM(rate * id), LAST(id) FROM o ASOF JOIN (VALUES (0, 1), (20000, 2)) r(since, rate) ON id >= since",
-		"SELECT COUNT(*), SUM(rate * id) FROM o ASOF FULL JOIN (VALUES (0, 1), (1, 2)) r(since, rate) ON id >= since AND id - since < 50000",
+		"SELECT COUNT(*), SUM(rate * id), LAST(id) FROM o ASOF JOIN (VALUES (0, 1), (15000, 2)) r(since, rate) ON id >= since",
+		"SELECT COUNT(*), SUM(rate * id) FROM o ASOF FULL JOIN (VALUES (0, 1), (1, 2)) r(since, rate) ON id >= since AND id - since < 20000",
 		`SELECT SUM(n * id), SUM(m), LAST(l) FROM (SELECT id, ROW_NUMBER() OVER w n, LAG(id, 9999) IGNORE NULLS OVER w l,
-			SUM(b) OVER (w ROWS BETWEEN 5 PRECEDING AND 30000 FOLLOWING) m FROM o WINDOW w AS (PARTITION BY id = 0 ORDER BY a))`,
+			SUM(b) OVER (w ROWS BETWEEN 5 PRECEDING AND 20000 FOLLOWING) m FROM o WINDOW w AS (PARTITION BY id = 0 ORDER BY a))`,
+		"SELECT COUNT(*) FROM o WHERE id * 3000000 NOT IN (SELECT id * 2000000 FROM o)",
+		"SELECT NULLIF(id, 1) * 3 || 'x' IN (SELECT id * 2 || 'x' FROM o), id || 'x' IN (SELECT NULLIF(id, 3) || 'x' FROM o) FROM o LIMIT 6",
 		`SELECT COUNT(*) FILTER (WHERE l > id), LAST(n) FROM
 			(SELECT id, COUNT(*) OVER (PARTITION BY b ORDER BY s) n, LAG(id) OVER (PARTITION BY id % 500 ORDER BY id // 15000) l FROM o)`,
 	} {

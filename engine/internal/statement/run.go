@@ -201,10 +201,7 @@ func (c *Core) runSubqueries(ctx context.Context, n plan.Node, tables *Tables) (
 			if !q.Nested() {
 				return c.runSubquery(ctx, q, tables)
 			}
-			within, err := c.countPercent(ctx, q.Plan, tables)
-			if err == nil {
-				within, err = c.runSubqueries(ctx, within, tables)
-			}
+			within, err := c.runWithin(ctx, q.Plan, tables)
 			if err != nil || within == q.Plan {
 				return q, err
 			}
@@ -243,24 +240,34 @@ func (c *Core) runSubquery(ctx context.Context, q *plan.Subquery, tables *Tables
 	}
 	o := c.Options(ctx)
 	var values []column.Value
+	held := int64(0) // bytes of memory for values
+	release := func() { o.Memory.Shrink(held); held = 0 }
+	defer release()
+	hold := func(n int64) error {
+		err := o.Memory.Grow(n, "a subquery")
+		if err == nil {
+			held += n
+		}
+		return err
+	}
 	var numbers *set.Collector // INTs of an IN, instead of values
 	if q.Kind == plan.InRows && q.X.Type() == column.Int {
-		numbers = set.NewCollector(exec.IntBounds(s.plan))
+		lo, hi := exec.IntBounds(s.plan)
+		if lo <= hi && hold(int64(uint64(hi-lo)/8)) != nil {
+			lo, hi = 1, 0
+		}
+		numbers = set.NewCollector(lo, hi)
 	}
-	hasNull := false
-	held := int64(0) // bytes of memory for values
-	defer func() { o.Memory.Shrink(held) }()
+	hasNull, hasRows, window := false, false, held
 	err = c.runStep(ctx, s, func(b *vector.Batch) error {
-		if numbers != nil {
+		if hasRows = true; numbers != nil {
 			exec.CollectInts(numbers, b, 0)
 			hasNull = hasNull || slices.Contains(b.Col(0).Null, true)
-			return nil
+			return hold(max(window+numbers.Bytes()-held, 0))
 		}
-		n := b.Bytes() + int64(b.Len())*int64(unsafe.Sizeof(column.Value{}))
-		if err := o.Memory.Grow(n, "a subquery"); err != nil {
+		if err := hold(b.Bytes() + int64(b.Len())*int64(unsafe.Sizeof(column.Value{}))); err != nil {
 			return err
 		}
-		held += n
 		for i := range b.Len() {
 			v := column.BoolValue(true)
 			if b.Width() > 0 {
@@ -270,6 +277,11 @@ func (c *Core) runSubquery(ctx context.Context, q *plan.Subquery, tables *Tables
 		}
 		return nil
 	})
+	if q.Kind == plan.InRows && hasRows && errors.Is(err, exec.ErrOutOfMemory) {
+		values, numbers = nil, nil
+		release()
+		return c.inByJoin(ctx, q, tables)
+	}
 	if err != nil {
 		return nil, err
 	}
