@@ -73,6 +73,10 @@ func (s *Tables) Table(ctx context.Context, name string) (plan.Table, error) {
 		return nil, err
 	}
 	s.asked = append(s.asked, askedTable{name, t.(*cluster.Table)})
+	for _, recovered := range s.moment.Recovered(t.Name()) {
+		Warn(ctx, fmt.Sprintf("%s lacks rows that a node out of reach accepted while the table was replaced; they are in %s: "+
+			"insert those that belong here, and then drop that table", t.Name(), sql.Name(recovered)))
+	}
 	return t, nil
 }
 

@@ -2,6 +2,7 @@ package statement
 
 import (
 	"context"
+	"slices"
 	"sync"
 
 	"github.com/eau2db/eau2/engine/internal/loss"
@@ -24,7 +25,9 @@ func Warn(ctx context.Context, text string) {
 	if w, ok := ctx.Value(warningsKey{}).(*warnings); ok {
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		w.list = append(w.list, text)
+		if !slices.Contains(w.list, text) {
+			w.list = append(w.list, text)
+		}
 	}
 }
 
