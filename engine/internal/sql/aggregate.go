@@ -27,7 +27,7 @@ func (b *binder) aggregate(f *function.Aggregate, e *ast.Call, sc *scope) (plan.
 	if f == function.Count && !e.Distinct && (len(e.Args) == 0 || isStar(e.Args[0]) && len(e.Args) == 1) {
 		for _, x := range e.Args {
 			if star := x.(*ast.Star); star.Changes != nil {
-				return nil, b.errorf(star.Lo, "", "COUNT(*) counts rows, and takes no %s", star.Changes[0].Op)
+				b.warn("COUNT(*) counts rows, so " + star.Changes[0].Op + " has no effect on it")
 			} else if star.Table != "" && !sc.hasTable(star.Table) && !sc.outer.has(star.Table, "*") {
 				return nil, b.unknownQualifier(sc, star.Table, "*", star.Lo)
 			}

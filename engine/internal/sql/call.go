@@ -30,8 +30,8 @@ func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if w := function.LookupWindow(name); w != nil && !isFunction(name) {
 		return nil, b.errorf(tok, "", "%s is a window function and needs OVER: %s", name, w.Usage)
 	}
-	if e.Nulls != "" {
-		return nil, b.noNulls(e)
+	if err := b.noNulls(e); err != nil {
+		return nil, err
 	}
 	if e.Order != nil { // a function of the user's program with the name of a window function
 		return nil, b.errorf(tok, "", "%s does not take ORDER BY", name)

@@ -37,21 +37,29 @@ func (b *binder) ordered(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Ex
 	return b.aggregate(f, &call, sc)
 }
 
+// noNulls is for a call of a function that has no choice about NULLs. It refuses IGNORE NULLS, and
+// warns of RESPECT NULLS.
 func (b *binder) noNulls(e *ast.Call) error {
-	return b.errorf(e.Lo, "", "%s does not take %s NULLS", e.Name, e.Nulls)
+	switch e.Nulls {
+	case "IGNORE":
+		return b.errorf(e.Lo, "", "%s does not take IGNORE NULLS", e.Name)
+	case "RESPECT":
+		b.warn("RESPECT NULLS has no effect on " + e.Name)
+	}
+	return nil
 }
 
 // respectNulls binds FIRST(x RESPECT NULLS) and the like. A second aggregate tells whether x is
 // NULL in the row that is chosen of all rows. If it is not, that row is also chosen without NULLs.
 func (b *binder) respectNulls(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Expr, error) {
-	if !f.Picks() || !f.Ordered {
-		return nil, b.noNulls(e)
-	}
 	call := *e
 	call.Nulls = ""
 	x, err := b.ordered(f, &call, sc)
 	if err != nil {
 		return nil, err
+	}
+	if !f.Picks() || !f.Ordered {
+		return x, b.noNulls(e)
 	}
 	call.Args = append([]ast.Expr{&ast.Is{Span: e.Args[0].Place(), Not: true, What: "NULL", X: e.Args[0]}}, e.Args[1:]...)
 	known, err := b.ordered(f, &call, sc)
