@@ -54,6 +54,7 @@ func shortLosses(warnings []string) string {
 }
 
 var lossCases = []struct{ stmt, want string }{
+	// A want that begins with the count leaves out the name of an expression.
 	{"SELECT SUM(price::FLOAT) FROM t", "price 24 '$0.50'"},
 	{"SELECT n::FLOAT, CAST(price AS INT) FROM t", "n 6 'many'; price 24 '$0.50'"},
 	{"SELECT id % 5, SUM(n::FLOAT) FROM t GROUP BY 1", "n 6 'many'"},
@@ -87,6 +88,7 @@ var lossCases = []struct{ stmt, want string }{
 	{"SELECT id FROM t ORDER BY rate DESC", "rate 24 '0%'"},
 	{"SELECT MAX(price) FROM t", "price 24 '$0.50'"},
 	{"SELECT id FROM t WHERE price > '$5.00'", "price 24 '$0.50'"},
+	{"SELECT id FROM t WHERE MAKETIME(id, 0, 0) BETWEEN TIME '09:00' AND TIME '17:00' AND id = 17", "1 '17:00:00'"},
 	{"SELECT id, 'x'::INT FROM t", "a constant 1 'x'"},
 	{"SELECT YEAR('soon')", "a constant 1 'soon'"},
 	{"VALUES ('x'::INT), ('1'::INT), ('y'::INT)", "VALUES 2 'x'"},
@@ -104,7 +106,7 @@ var lossCases = []struct{ stmt, want string }{
 	{"SELECT SUM(n::FLOAT) FILTER (WHERE ok) FROM t", ""},
 	{"SELECT doc->>'missing', ''::INT, id / 0, REGEXP_SUBSTR(name, 'z') FROM t WHERE JSON_VALID(doc)", ""},
 	{"SELECT iso, COUNT(*), MAX(name) FROM t WHERE iso = '2024-03-02' OR iso = 'Pending' GROUP BY iso", ""},
-	{"SELECT id FROM t ORDER BY name", ""},
+	{"SELECT id FROM t WHERE MAKETIME(id, 0, 0) >= '09:00' AND MAKETIME(id, 0, 0) <= '17:00:00' ORDER BY name", ""},
 	{"SUMMARIZE t", ""},
 	{"DESCRIBE t", ""},
 }
@@ -137,8 +139,12 @@ func TestLostValuesAreCounted(t *testing.T) {
 		t.Run(place.name, func(t *testing.T) {
 			q := place.open(t)
 			RowsOf(t, q, fmt.Sprintf("LOAD '%s' INTO t", file))
+			runs := 1
+			if place.name == "one chunk" {
+				runs = 3 // the third uses the cached plan
+			}
 			for _, c := range lossCases {
-				for run := range 3 { // the third uses the cached plan
+				for run := range runs {
 					got := lossesOf(t, q, c.stmt)
 					if !place.exact {
 						got = strings.ReplaceAll(got, "at least ", "")

@@ -114,10 +114,12 @@ func (r *reporter) add(b *vector.Batch, arg int, lost lostRows) {
 	b.Lose(r, r.last)
 }
 
+const aConstant = "a constant"
+
 // columnName returns how a warning names the values of e.
 func columnName(e plan.Expr) string {
 	if _, constant := e.(*plan.Const); constant {
-		return "a constant"
+		return aConstant
 	}
 	const most = 80
 	name := e.String()
@@ -134,7 +136,9 @@ func (r *reporter) describe(name string) loss.Loss {
 		x = name
 	}
 	if r.example.Type == column.String {
-		l.Example = function.Quote(s)
+		if l.Example = function.Quote(s); name == aConstant {
+			x = l.Example
+		}
 	}
 	switch e := r.e.(type) {
 	case *plan.Cast:

@@ -7,8 +7,10 @@ import (
 )
 
 // The functions in this file say what to type instead of a conversion that failed. x is how to
-// write the column, and s one of its values. No advice may give a wrong answer for other values of
-// the column: what it cannot read must become NULL, with a warning of its own.
+// write the column or constant, and s one of its values.
+//
+// No advice may give a wrong answer for other values of the column: what it cannot read must become
+// NULL, with a warning of its own.
 
 // NumberAsDateHint is the advice for a number in the place of a date.
 const NumberAsDateHint = "STRPTIME(CAST(x AS STRING), '%Y%m%d') reads a number such as 20240115 as a date, and TO_TIMESTAMP(x) one that counts seconds"
@@ -50,6 +52,8 @@ func (c Check) Describe(x, s string, digits bool) (effect, advice string) {
 	switch _, clock := parseTime(s); {
 	case c == CheckNull:
 		return "a date function gave NULL for", timeAdvice(x, s)
+	case c == CheckSeconds:
+		return "bytes were compared instead of times for", "write the other side with all digits, such as '09:00:00'"
 	case c == CheckDuration:
 		return "bytes were compared instead of durations for", "compare TIMESTAMPDIFF(SECOND, b, a) instead of AGE(a, b)"
 	case c == CheckText && (clock || isUnsortedTime(s)):
@@ -86,6 +90,8 @@ func timeAdvice(x, s string) string {
 		return "write " + formats[0] + ", or " + formats[1] + " if the day comes first"
 	case len(formats) == 1:
 		return "write " + formats[0]
+	case x[0] == '\'':
+		return "it is no date; STRPTIME(x, format) reads other spellings"
 	case strings.ContainsAny(s, "0123456789"):
 		return "STRPTIME(" + x + ", format) reads other spellings, and " + leaveOut(x, s)
 	}
@@ -93,6 +99,9 @@ func timeAdvice(x, s string) string {
 }
 
 func leaveOut(x, s string) string {
+	if x[0] == '\'' {
+		return "correct it"
+	}
 	if literal := Quote(s); literal == "'"+s+"'" && !strings.Contains(s, `\`) {
 		return "NULLIF(" + x + ", " + literal + ") leaves this value out"
 	}

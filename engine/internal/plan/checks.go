@@ -102,6 +102,15 @@ func checkComparison(in Node, e Expr) Expr {
 			check = checkEquality
 		}
 	}
+	if c, ok := e.(*Call); ok && flipped[c.Func.Name] != "" && len(c.Args) == 2 {
+		for i, op := range [...]string{c.Func.Name, flipped[c.Func.Name]} {
+			if between := function.CheckClock(op, constAt(c, 1-i).Str); between != nil && textCheck(in, c.Args[i], between) == function.CheckSeconds {
+				args := slices.Clone(c.Args)
+				args[i] = checked(args[i], function.CheckSeconds, nil)
+				return withChildren(c, args)
+			}
+		}
+	}
 	if check != nil {
 		e, _ = MapChildren(e, func(x Expr) (Expr, error) { return check(x), nil })
 	}
@@ -128,16 +137,22 @@ func checkOrder(in Node, e Expr) Expr {
 		}
 		return withCheck(c, function.CheckOrder)
 	}
-	if check := textCheck(in, e); check != function.NoCheck && KindOf(e).Of == column.NoKind {
+	if check := textCheck(in, e, function.CheckBetween); check != function.NoCheck && KindOf(e).Of == column.NoKind {
 		return checked(e, check, nil)
 	}
 	return e
 }
 
-// textCheck returns the check for a plain string, by where it comes from.
-func textCheck(n Node, e Expr) function.Check {
-	if c, ok := e.(*Call); ok && c.Func.Name == "AGE" && !c.Func.IsUser() {
-		return function.CheckDuration
+// textCheck returns the check for a plain string, by where it comes from. between returns the
+// check for the bounds of its values.
+func textCheck(n Node, e Expr, between func(least, greatest string) function.Check) function.Check {
+	if c, ok := e.(*Call); ok && !c.Func.IsUser() {
+		switch c.Func.Name {
+		case "AGE":
+			return function.CheckDuration
+		case "TIME", "MAKETIME", "SEC_TO_TIME":
+			return between("00:00:00", "23:59:59")
+		}
 	}
 	c, ok := e.(*Column)
 	if !ok || n == nil || c.Index >= widthOf(n) {
@@ -146,7 +161,7 @@ func textCheck(n Node, e Expr) function.Check {
 	switch n := n.(type) {
 	case *Scan:
 		b := n.bounds(c.Index)
-		return function.CheckBetween(b.Min.Str, b.Max.Str)
+		return between(b.Min.Str, b.Max.Str)
 	case *Values:
 		var least, greatest string
 		for _, row := range n.Rows {
@@ -155,16 +170,16 @@ func textCheck(n Node, e Expr) function.Check {
 			}
 			greatest = max(greatest, row[c.Index].Str)
 		}
-		return function.CheckBetween(least, greatest)
+		return between(least, greatest)
 	case *Union:
 		check := function.NoCheck
 		for _, in := range n.Ins {
-			check = max(check, textCheck(in, c))
+			check = max(check, textCheck(in, c, between))
 		}
 		return check
 	}
 	s := Origin(n, c)
-	return textCheck(s.Input, s.Expr)
+	return textCheck(s.Input, s.Expr, between)
 }
 
 func withCheck(c *Call, check function.Check) Expr {
