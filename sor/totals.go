@@ -276,6 +276,7 @@ func (f *headField) amount() (n float64, ok bool) {
 
 // columnSummary describes the values of a column above a row of totals.
 type columnSummary struct {
+	values    int
 	shapes    valueShape
 	sum, size float64 // of the numbers, and of their absolute values
 	only      string  // the text of all values, if they have the same
@@ -287,28 +288,30 @@ type columnSummary struct {
 type summaries []columnSummary
 
 func summarize(rows [][]headField, width int) summaries {
-	s, first := make(summaries, width), true
+	s, n := make(summaries, width), 0
 	for _, r := range rows {
 		if filled(r) == 0 {
 			continue
 		}
-		for i := range s {
-			c, v := &s[i], headField{}
-			if i < len(r) {
-				v = r[i]
+		for i, v := range r[:min(len(r), width)] {
+			c, shape := &s[i], v.shape()
+			if shape == 0 {
+				continue
 			}
-			shape := v.shape()
-			if n, ok := v.amount(); ok {
-				c.sum, c.size = c.sum+n, c.size+math.Abs(n)
+			if amount, ok := v.amount(); ok {
+				c.sum, c.size = c.sum+amount, c.size+math.Abs(amount)
 			}
-			if first {
+			if c.values++; c.values == 1 {
 				c.only = v.text
 			} else if c.only != v.text {
 				c.only = ""
 			}
-			c.shapes, c.gaps, c.labels = c.shapes|shape, c.gaps || shape == 0, c.labels || shape == aWord && totalsLabel(r[i:i+1]) == 0
+			c.shapes, c.labels = c.shapes|shape, c.labels || shape == aWord && totalsLabel(r[i:i+1]) == 0
 		}
-		first = false
+		n++
+	}
+	for i := range s {
+		s[i].gaps = s[i].values < n
 	}
 	return s
 }
