@@ -119,6 +119,17 @@ func TestPrunedFilesWithOtherNames(t *testing.T) {
 	}
 }
 
+func TestAdviceOnFilesWithOtherNames(t *testing.T) {
+	e, dir := OpenEngine(t, Options{}), folderOf(t, "a.csv", "a,b\n1,2\n", "b.csv", "c,a\n3,4\n")
+	if got := Text(t, e, "SELECT * FROM "+dir, false); !strings.Contains(got, "UNION ALL BY NAME") {
+		t.Error(got)
+	}
+	query := strings.ReplaceAll("SELECT * FROM $/a.csv' UNION ALL BY NAME SELECT * FROM $/b.csv'", "$", strings.TrimSuffix(dir, "'"))
+	if got := fmt.Sprint(RowsOf(t, e, query)); got != "[[1 2 NULL] [4 NULL 3]]" {
+		t.Error(got)
+	}
+}
+
 func TestFoldersKeepZeros(t *testing.T) {
 	e := OpenEngine(t, Options{})
 	file := WriteFile(t, "t.csv", "zip,code,n\n02134,007,1\n10001,7,2\n,x,3\n")

@@ -125,7 +125,7 @@ func (c csvFiles) detect(ctx context.Context, f *Input) (own *reader, order []in
 			return own, order, nil
 		}
 	}
-	return nil, nil, fmt.Errorf("%s has other names of columns than %s: %s instead of %s. A narrower pattern reads the files that are alike",
+	return nil, nil, fmt.Errorf("%s has other names of columns than %s: %s instead of %s. SELECT * FROM one file UNION ALL BY NAME SELECT * FROM the other has the columns of both",
 		f.name, c.first.in.name, excerpt([]byte(strings.Join(names, ","))), excerpt([]byte(strings.Join(want.Names, ","))))
 }
 

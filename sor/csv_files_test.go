@@ -13,8 +13,8 @@ import (
 	"testing"
 )
 
-// readTexts reads some texts as the files 0.csv, 1.csv, …, and returns the table and the warnings,
-// or the error. change may change the files first.
+// readTexts reads some texts as the files 0.csv, 1.csv, …, and returns the table and the
+// warnings, or the error. change may change the files first.
 func readTexts(t *testing.T, ending string, texts []string, o Options, change func([]*Input)) string {
 	t.Helper()
 	dir := t.TempDir()
