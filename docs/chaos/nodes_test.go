@@ -8,7 +8,6 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,6 +15,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/eau2db/eau2/internal/proctest"
 )
 
 // node is a process that runs eau2sh serve, again and again.
@@ -26,7 +27,7 @@ type node struct {
 	log               string   // file with the standard error of all its processes
 	args              []string // its command, perhaps with another one before it
 
-	process *exec.Cmd
+	process *proctest.Cmd
 	ended   chan struct{} // closed when process has ended
 
 	mu    sync.Mutex
@@ -74,7 +75,8 @@ func (n *node) start(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer log.Close()
-	n.process = exec.Command(n.args[0], n.args[1:]...)
+	n.process = proctest.Command(t, n.args[0], n.args[1:]...)
+	n.process.Limit = time.Duration(*minutes*float64(time.Minute)) + 10*healing // for a run that hangs
 	n.process.Stdout, n.process.Stderr = log, log
 	if err := n.process.Start(); err != nil {
 		t.Fatal(err)
