@@ -9,7 +9,8 @@ import (
 
 // growth is what the versions of a table share, so that a new one costs little. It belongs to the
 // content of the first piece. Its dictionaries only grow, and codes never change, so the recoded
-// arrays of a piece are right in all versions that have it.
+// arrays of a piece are right in all versions that have it. In a cluster it may have to begin again;
+// see canonical.
 type growth struct {
 	recoded *cache
 	columns []growingDict
@@ -18,6 +19,7 @@ type growth struct {
 type growingDict struct {
 	turn    turn // held by who uses the fields below
 	strings *column.DictGrower
+	first   int                    // strings of the first piece
 	codes   map[*content]*recoding // of additions
 	size    int64                  // bytes of strings that the budget counts
 }
@@ -27,6 +29,11 @@ type recoding struct {
 	id    uint64      // part of the keys of recoded arrays
 	codes []uint32    // nil if they are the same
 	gone  atomic.Bool // no later version has the addition
+
+	// The addition has so many strings. After before others, it was found to have added its new ones
+	// in their order, which made after.
+	strings, before, after int
+	lacks                  bool // some have NoCode
 }
 
 // growth returns what the versions of a table share. t is the first piece.
@@ -48,32 +55,15 @@ func (g *growth) merge(ctx context.Context, pieces []*Table, col int) (*column.D
 		return nil, nil, err
 	}
 	defer d.turn.pass()
-	remote := pieces[0].stored.node.remote
-	if d.strings == nil {
-		first, err := pieces[0].content.dict(ctx, remote, col)
-		if err != nil {
-			return nil, nil, err
-		}
-		d.strings, d.codes = column.NewDictGrower(first), map[*content]*recoding{}
+	fresh := d.strings == nil
+	codes, err := d.add(ctx, pieces, col)
+	if err == nil && !fresh && pieces[0].Shared() && !d.canonical(codes) {
+		g.forget(d, nil)
+		d.strings = nil
+		codes, err = d.add(ctx, pieces, col)
 	}
-	codes := make([]*recoding, len(pieces))
-	var news []int
-	var dicts []*column.Dict
-	for i, p := range pieces[1:] {
-		r := d.codes[p.content]
-		if r == nil {
-			dict, err := p.content.dict(ctx, remote, col)
-			if err != nil {
-				return nil, nil, err
-			}
-			r = &recoding{id: contents.Add(1)}
-			news, dicts = append(news, i+1), append(dicts, dict)
-		}
-		codes[i+1] = r
-	}
-	for i, c := range d.strings.Add(dicts...) {
-		codes[news[i]].codes = c
-		d.codes[pieces[news[i]].content] = codes[news[i]]
+	if err != nil {
+		return nil, nil, err
 	}
 	// Without room the query goes on: the limits of a dictionary hold anyway.
 	if more := d.strings.Bytes() - d.size; more < 0 {
@@ -86,6 +76,73 @@ func (g *growth) merge(ctx context.Context, pieces []*Table, col int) (*column.D
 		g.forget(d, pieces)
 	}
 	return d.strings.Dict(), codes, nil
+}
+
+// add adds the strings of the pieces that are new, and returns the codes of all.
+func (d *growingDict) add(ctx context.Context, pieces []*Table, col int) ([]*recoding, error) {
+	remote := pieces[0].stored.node.remote
+	if d.strings == nil {
+		first, err := pieces[0].content.dict(ctx, remote, col)
+		if err != nil {
+			return nil, err
+		}
+		d.strings, d.codes, d.first = column.NewDictGrower(first), map[*content]*recoding{}, lenOf(first)
+	}
+	codes := make([]*recoding, len(pieces))
+	var news []int
+	var dicts []*column.Dict
+	for i, p := range pieces[1:] {
+		r := d.codes[p.content]
+		if r == nil {
+			dict, err := p.content.dict(ctx, remote, col)
+			if err != nil {
+				return nil, err
+			}
+			r = &recoding{id: contents.Add(1), strings: lenOf(dict), before: -1}
+			news, dicts = append(news, i+1), append(dicts, dict)
+		}
+		codes[i+1] = r
+	}
+	for i, c := range d.strings.Add(dicts...) {
+		codes[news[i]].codes = c
+		d.codes[pieces[news[i]].content] = codes[news[i]]
+	}
+	return codes, nil
+}
+
+func lenOf(d *column.Dict) int {
+	if d == nil {
+		return 0
+	}
+	return d.Len()
+}
+
+// canonical reports whether the pieces have the codes that they would have without any earlier
+// version. Codes travel between nodes, so they must not depend on the versions that a node has read:
+// merges and late entries change the order of the additions.
+func (d *growingDict) canonical(codes []*recoding) bool {
+	next, full := d.first, false
+	for _, r := range codes[1:] {
+		if r.before != next {
+			after, lacks := next, false
+			if r.codes == nil {
+				after = max(next, r.strings)
+			}
+			for _, c := range r.codes {
+				switch {
+				case c == column.NoCode:
+					lacks = true
+				case int(c) > after:
+					return false
+				case int(c) == after:
+					after++
+				}
+			}
+			r.before, r.after, r.lacks = next, after, lacks
+		}
+		next, full = r.after, full || r.lacks
+	}
+	return !full || next == lenOf(d.strings.Dict()) // else strings of other versions have taken the room
 }
 
 // forget frees what is kept of the additions that are not among pieces.

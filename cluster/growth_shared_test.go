@@ -1,0 +1,30 @@
+package cluster
+
+import (
+	"slices"
+	"testing"
+)
+
+// Codes travel between nodes. A merge moves the first row behind that of the other node.
+func TestCodesOfAGrownTableDoNotDependOnWhatANodeHasRead(t *testing.T) {
+	m, fields := startMesh(t, 2, 2, false), sampleFields[1:2]
+	stringsAt := func(n *Node) []string {
+		tab, err := n.Table(t.Context(), "t")
+		must(t, err)
+		defer tab.Release()
+		d, err := tab.Dict(t.Context(), 0)
+		must(t, err)
+		return slices.Clone(d.Strings())
+	}
+	must(t, commitStrings(t, m.nodes[0].Create, fields, nil))
+	must(t, commitStrings(t, m.nodes[0].Append, fields, []string{"first"}))
+	must(t, commitStrings(t, m.nodes[1].Append, fields, []string{"other"}))
+	stringsAt(m.nodes[0])
+	for range fewAdditions - 1 {
+		must(t, commitStrings(t, m.nodes[0].Append, fields, []string{"later"}))
+	}
+	tidied(m.nodes[0])
+	if a, b := stringsAt(m.nodes[0]), stringsAt(m.nodes[1]); !slices.Equal(a, b) {
+		t.Errorf("the nodes have the dictionaries %q and %q", a, b)
+	}
+}
