@@ -137,8 +137,13 @@ func (p *sortPart) pick(sel []int32) sortPart {
 	out := sortPart{seq: p.seq, n: len(sel), arrays: make([]*column.Array, len(p.arrays)), vecs: make([]*vector.Vec, len(p.arrays)), keys: make([]*vector.Vec, len(p.keys))}
 	for i, a := range p.arrays {
 		out.vecs[i] = &vector.Vec{}
-		if a != nil {
+		if a != nil && (!a.Transient || a.Layout != column.Plain) {
 			vector.Load(out.vecs[i], a, p.lo, p.n, sel)
+		} else if a != nil {
+			var b vector.Batch // whose Take lets go of the other strings of a
+			b.SetWindow([]*column.Array{a}, p.lo, p.n)
+			b.Select(sel)
+			out.vecs[i] = b.Take(0)
 		} else {
 			out.vecs[i].Gather(p.vecs[i], sel)
 		}

@@ -371,11 +371,14 @@ func (b *Batch) Take(i int) *Vec {
 	if b.cols[i] != nil || b.fill(i, v) != v {
 		v = b.Col(i).Clone()
 	}
-	if b.arrays == nil || b.rows[b.sourceOf(i)].rows == nil {
+	if !v.Borrowed {
 		return v
 	}
-	if a := b.arrays[i]; a != nil && a.Transient && a.Layout == column.Plain {
-		ownStrings(v.Str) // a few of them would keep the text of the whole array
+	const mostCopied = 1 << 20 // of computed strings, which may all be the same long one
+	stored := b.arrays != nil && b.arrays[i] != nil
+	if stored && b.rows[b.sourceOf(i)].rows != nil || !stored && !v.Const && v.TextLen() <= mostCopied {
+		ownStrings(v.Str)
+		v.Borrowed = false
 	}
 	return v
 }

@@ -40,6 +40,7 @@ func Load(v *Vec, a *column.Array, lo, n int, sel []int32) {
 		widen(v.Code, a.C32[lo:], sel, copyAll)
 	case column.Plain:
 		loadStrings(v.Str, a, lo, sel)
+		v.Borrowed = a.Transient
 	}
 	if a.Valid != nil && (sel != nil || !allSet(a.Valid, lo, n)) {
 		v.nulls = resize(v.nulls, n)

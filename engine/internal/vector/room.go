@@ -140,7 +140,7 @@ func (r *Room) Run(b *Batch) error {
 }
 
 // Own says that the strings of v will not be parts of its arguments.
-func (v *Vec) Own() { v.made = 0 }
+func (v *Vec) Own() { v.made, v.Borrowed = 0, false }
 
 // Within makes r the room for the texts that functions make from b. nil means no limit.
 func (b *Batch) Within(r *Room) { b.room = r }
@@ -159,6 +159,7 @@ func (v *Vec) For(b *Batch, args ...*Vec) {
 	v.Stop, v.room = b.Stop, b.room
 	for _, a := range args {
 		v.made += a.made // the strings may be parts of the arguments' strings
+		v.Borrowed = v.Borrowed || a.Borrowed && v.Type == column.String
 	}
 	if v.Type == column.String && v.room != nil && v.room.run != nil {
 		v.room.vecs = append(v.room.vecs, v)

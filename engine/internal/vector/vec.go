@@ -29,6 +29,10 @@ type Vec struct {
 	// Lost has the rows whose values a function could not convert, for a warning.
 	Lost []int32
 
+	// Borrowed means that the strings may be parts of the text of a Transient array. A few of them
+	// would keep all of it from being freed, so whoever keeps some must copy them.
+	Borrowed bool
+
 	Stop func() error // from the batch for which a function computes this vector
 
 	room *Room // for texts
@@ -50,7 +54,7 @@ func Make(t column.Type, n int) *Vec {
 // Reset makes v a vector of type t with n rows of undefined values and no nulls, keeping its
 // memory.
 func (v *Vec) Reset(t column.Type, n int) {
-	v.Type, v.Const, v.Dict, v.Null, v.made = t, false, nil, nil, 0
+	v.Type, v.Const, v.Dict, v.Null, v.made, v.Borrowed = t, false, nil, nil, 0, false
 	v.Code, v.Lost = v.Code[:0], v.Lost[:0]
 	switch t {
 	case column.Bool:
@@ -180,7 +184,7 @@ func (v *Vec) TextLen() (n int64) {
 
 // SetDict makes v a STRING vector of n codes into d, to be filled in by the caller.
 func (v *Vec) SetDict(d *column.Dict, n int) {
-	v.Type, v.Const, v.Null, v.Dict, v.made = column.String, false, nil, d, 0
+	v.Type, v.Const, v.Null, v.Dict, v.made, v.Borrowed = column.String, false, nil, d, 0, false
 	v.Code, v.Str = resize(v.Code, n), v.Str[:0]
 }
 
@@ -262,7 +266,7 @@ func (v *Vec) Gather(src *Vec, sel []int32) {
 			kernel.Gather(v.Str, src.Str, sel)
 		}
 	}
-	v.Const = src.Const
+	v.Const, v.Borrowed = src.Const, src.Borrowed
 	if src.Null != nil {
 		v.nulls = resize(v.nulls, len(sel))
 		kernel.Gather(v.nulls, src.Null, sel)
@@ -272,7 +276,7 @@ func (v *Vec) Gather(src *Vec, sel []int32) {
 
 // Clone returns a copy that shares no slice with v (strings and the dictionary are shared).
 func (v *Vec) Clone() *Vec {
-	w := &Vec{Type: v.Type, Const: v.Const, Dict: v.Dict}
+	w := &Vec{Type: v.Type, Const: v.Const, Dict: v.Dict, Borrowed: v.Borrowed}
 	w.Null = append([]bool(nil), v.Null...)
 	switch {
 	case v.Type == column.Bool:
@@ -329,7 +333,7 @@ func FirstText(text []string, most int) int {
 
 // Slice makes v the rows lo to hi of src. They share memory, so v is valid until src changes.
 func (v *Vec) Slice(src *Vec, lo, hi int) {
-	*v = Vec{Type: src.Type, Const: src.Const, Dict: src.Dict}
+	*v = Vec{Type: src.Type, Const: src.Const, Dict: src.Dict, Borrowed: src.Borrowed}
 	if src.Null != nil {
 		v.Null = src.Null[lo:hi]
 	}

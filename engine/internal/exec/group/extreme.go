@@ -151,7 +151,7 @@ func (f *extremeString) update(w *Worker, state []uint64, off []uint32) error {
 	text := v.Texts(&w.strBuf)
 	for i, o := range off {
 		if p[o] == 0 || f.better(text[i], strs.value(p[o])) {
-			h, err := strs.keep(text[i])
+			h, err := strs.replace(p[o], w.ownString(f.args[0], text[i]))
 			if err != nil {
 				return err
 			}

@@ -59,7 +59,7 @@ func (w *Worker) plainWord(v *key.Values, operand, i int) (uint64, error) {
 	}
 	s := w.strings(operand)
 	if v.Form == key.Text {
-		return s.keep(v.Str[i])
+		return s.keep(w.ownString(operand, v.Str[i]))
 	}
 	c := v.Code(i)
 	if s.isHome(v.Dict) {
@@ -77,7 +77,7 @@ func (w *Worker) plainWords(v *key.Values, operand int) ([]uint64, error) {
 			w.wordBuf[i] = math.Float64bits(f)
 		}
 	case key.Text, key.Code8, key.Code16, key.Code32:
-		return w.strings(operand).handles(v, w)
+		return w.strings(operand).handles(v, w, operand)
 	default:
 		w.wordBuf = key.Resize(w.wordBuf, v.N)
 		for i, x := range v.Ints(&w.intBuf[0]) {

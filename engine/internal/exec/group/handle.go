@@ -1,6 +1,7 @@
 package group
 
 import (
+	"strings"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
@@ -51,6 +52,25 @@ func (s *stringHandles) keep(str string) (uint64, error) {
 	return pooled | uint64(s.worker)<<workerShift | uint64(len(s.pool)-1), nil
 }
 
+// ownString returns a string of an operand, or a copy if it is borrowed.
+func (w *Worker) ownString(operand int, str string) string {
+	if !w.operands[operand].Borrowed {
+		return str
+	}
+	return strings.Clone(str)
+}
+
+// replace returns a handle for str. It takes the place of old, which is 0 or has no other user.
+func (s *stringHandles) replace(old uint64, str string) (uint64, error) {
+	if old&pooled == 0 {
+		return s.keep(str)
+	}
+	kept := &s.pool[old&(1<<workerShift-1)]
+	s.memory.Free(int64(len(*kept)))
+	*kept = str
+	return old, s.memory.Use(int64(len(str)))
+}
+
 // value returns the string of a handle from this worker.
 func (s *stringHandles) value(h uint64) string {
 	if h&pooled == 0 {
@@ -60,7 +80,7 @@ func (s *stringHandles) value(h uint64) string {
 }
 
 // handles returns the handles of all values.
-func (s *stringHandles) handles(v *key.Values, w *Worker) ([]uint64, error) {
+func (s *stringHandles) handles(v *key.Values, w *Worker, operand int) ([]uint64, error) {
 	w.wordBuf = key.Resize(w.wordBuf, v.N)
 	if s.isHome(v.Dict) {
 		for i, c := range v.Codes(&w.codeBuf) {
@@ -68,7 +88,16 @@ func (s *stringHandles) handles(v *key.Values, w *Worker) ([]uint64, error) {
 		}
 		return w.wordBuf, nil
 	}
-	for i, str := range v.Texts(&w.strBuf) {
+	texts, copied := v.Texts(&w.strBuf), ""
+	if v.Dict == nil && w.operands[operand].Borrowed {
+		if copied = strings.Join(texts, ""); len(texts) == 1 {
+			copied = strings.Clone(copied)
+		}
+	}
+	for i, str := range texts {
+		if copied != "" {
+			str, copied = copied[:len(str)], copied[len(str):]
+		}
 		h, err := s.keep(str)
 		if err != nil {
 			return nil, err

@@ -116,7 +116,9 @@ func (e *Encoder) misfits(n int) []uint8 {
 func (e *Encoder) number(c *Component, i int) (err error) {
 	e.numbers[i] = nil
 	if o := e.Operands[c.operand]; o.All.Dict == nil || o.All.Dict != c.ids.home {
-		e.numbers[i], err = e.interns[i].numbers(&o.All, o.Null, e.Foreign)
+		// If most strings are kept, copies would free little of the text that they are borrowed from.
+		w := e.interns[i]
+		e.numbers[i], err = w.numbers(&o.All, o.Null, e.Foreign || o.Borrowed && !(o.dense && 2*w.added > w.rows))
 	}
 	return err
 }

@@ -153,31 +153,36 @@ func (s *stringIDs) span() uint64 {
 }
 
 // id returns the number of str, whose hash is h. A new string gets a new number, and is kept. If
-// foreign is true, only a copy is kept.
-func (s *stringIDs) id(str string, h uint64, foreign bool) (id uint32, isNew bool, err error) {
+// foreign is true, only a copy is kept. kept is the string that the number stands for.
+func (s *stringIDs) id(str string, h uint64, foreign bool) (id uint32, kept string, isNew bool, err error) {
 	sh := &s.shards[h%internShards]
 	if s.complete {
-		return s.find(sh, str, h), false, nil
+		if id = s.find(sh, str, h); id != unknownID {
+			str = s.value(id)
+		}
+		return id, str, false, nil
 	}
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
 	if id := s.find(sh, str, h); id != unknownID {
-		return id, false, nil
+		return id, s.value(id), false, nil
 	}
 	n := uint64(s.codes) + uint64(len(sh.strs))*internShards + h%internShards
 	if n >= maxStringID {
-		return 0, false, errTooManyStrings
+		return 0, "", false, errTooManyStrings
 	}
 	if foreign {
 		str = strings.Clone(str)
 	}
 	sh.strs = append(sh.strs, str)
 	sh.add(h, uint32(n))
-	return uint32(n), true, nil
+	return uint32(n), str, true, nil
 }
 
 // internWorker gives one worker access to a stringIDs.
 type internWorker struct {
+	rows, added int // plain strings so far, and strings that were new
+
 	ids     *stringIDs
 	memory  *Account
 	cache   []internEntry
@@ -212,39 +217,37 @@ func (w *internWorker) numbers(v *Values, null []bool, foreign bool) ([]uint32, 
 	if w.cache == nil {
 		w.cache = make([]internEntry, internCache)
 	}
+	w.rows += v.N
 	for i, str := range v.Str {
 		if null != nil && null[i] {
 			w.buf[i] = 0
 			continue
 		}
 		h := maphash.String(stringSeed, str)
-		if foreign {
-			id, err := w.intern(str, h, true)
-			if err != nil {
-				return nil, err
-			}
-			w.buf[i] = id
-			continue
-		}
 		e := &w.cache[h>>32%internCache]
 		if !e.set || e.str != str {
-			id, err := w.intern(str, h, false)
+			id, kept, err := w.intern(str, h, foreign)
 			if err != nil {
 				return nil, err
 			}
-			*e = internEntry{str, id, true}
+			if foreign && id == unknownID {
+				w.buf[i] = id
+				continue
+			}
+			*e = internEntry{kept, id, true}
 		}
 		w.buf[i] = e.id
 	}
 	return w.buf, nil
 }
 
-func (w *internWorker) intern(str string, h uint64, foreign bool) (uint32, error) {
-	id, isNew, err := w.ids.id(str, h, foreign)
+func (w *internWorker) intern(str string, h uint64, foreign bool) (id uint32, kept string, err error) {
+	id, kept, isNew, err := w.ids.id(str, h, foreign)
 	if err == nil && isNew {
+		w.added++
 		err = w.memory.Use(stringCost + int64(len(str)))
 	}
-	return id, err
+	return id, kept, err
 }
 
 // translation returns the numbers for the codes of d, or nil if they are the codes.
@@ -273,7 +276,7 @@ func (w *internWorker) translation(d *column.Dict) ([]uint32, error) {
 				t[c] = uint32(c)
 				continue
 			}
-			id, err := w.intern(str, maphash.String(stringSeed, str), false)
+			id, _, err := w.intern(str, maphash.String(stringSeed, str), false)
 			if err != nil {
 				return nil, err
 			}

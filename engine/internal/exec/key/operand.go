@@ -22,9 +22,12 @@ type Operand struct {
 	// these are all rows.
 	Some Values
 	Rows []int32
+	// Borrowed is as in a vector.Vec.
+	Borrowed bool
 
 	col             int // column of the input, or -1
 	eval            *eval.Evaluator
+	dense           bool       // All has a whole range of an array
 	loaded, compact bool       // All and Some belong to the current batch
 	buf             [3]Buffers // memory for All, Some and zeroed
 	zeroed          Values
@@ -79,7 +82,7 @@ func (o *Operand) Load(b *vector.Batch) error {
 		o.fromVec(b.Col(o.col))
 		return nil
 	}
-	o.array = a
+	o.array, o.Borrowed, o.dense = a, a.Transient, sel == nil
 	o.fromArray(a, lo, b.Len(), sel)
 	return nil
 }
@@ -88,7 +91,7 @@ func (o *Operand) Load(b *vector.Batch) error {
 func (o *Operand) Reset() { o.loaded, o.compact = false, false }
 
 func (o *Operand) fromVec(v *vector.Vec) {
-	o.Null = ifAny(v.Null)
+	o.Null, o.Borrowed, o.dense = ifAny(v.Null), v.Borrowed, false
 	o.All = Values{N: v.Len()}
 	switch {
 	case v.Type == column.Bool:
