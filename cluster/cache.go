@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
 )
@@ -14,6 +15,7 @@ import (
 type cache struct {
 	limit  int64
 	budget column.Budget
+	dicts  atomic.Int64 // bytes of unpacked dictionaries that still exist, here or in queries
 
 	mu   sync.Mutex
 	used int64

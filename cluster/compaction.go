@@ -33,7 +33,7 @@ type segmentSize struct{ rows, bytes int64 }
 
 // mergeLimit returns the most bytes of a merged segment.
 func (n *Node) mergeLimit() int64 {
-	if limited, ok := n.memory.(interface{ Limit() int64 }); ok {
+	if limited, ok := n.memory.(limitedBudget); ok {
 		return min(mergedBytes, limited.Limit()/4/mergeCopies)
 	}
 	return mergedBytes
@@ -117,8 +117,8 @@ func (n *Node) measure(ctx context.Context, id string) (*segmentSize, error) {
 	defer t.Release()
 	limit := n.mergeLimit()
 	size := &segmentSize{rows: t.Rows(), bytes: 8 * t.Rows() * int64(len(t.Fields()))}
-	if t.Bytes() > limit {
-		size.bytes = t.Bytes()
+	if stored := t.Bytes() + t.unpackedSize(); stored > limit {
+		size.bytes = stored
 	}
 	for col, f := range t.Fields() {
 		for chunk := 0; chunk < t.Chunks() && f.Type == column.String && !isLarge(size.rows, size.bytes, limit); chunk++ {
@@ -133,6 +133,20 @@ func (n *Node) measure(ctx context.Context, id string) (*segmentSize, error) {
 		}
 	}
 	return size, nil
+}
+
+// unpackedSize returns the memory for all packed values of a piece.
+func (t *Table) unpackedSize() (size int64) {
+	v, _ := t.content.values.(*directoryValues)
+	for col := 0; v != nil && col < len(v.dicts); col++ {
+		if v.manifest.dicts[col] {
+			size += v.dicts[col].unpackedSize()
+		}
+		for chunk := range t.Chunks() {
+			size += t.UnpackedSize(chunk, col)
+		}
+	}
+	return size
 }
 
 // nextMerge returns the neighbouring segments that should become one, or nil, and their bytes,

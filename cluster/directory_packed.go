@@ -2,20 +2,25 @@ package cluster
 
 import (
 	"context"
+	"io"
 	"runtime"
 	"sync"
 	"weak"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/tempfile"
 )
 
 // Most values in a directory are packed (see column.AppendPacked). They are unpacked for their
 // first reader, and stay in the node's cache while nobody else needs the memory. Other nodes never
 // see the packed form.
 
+// limitedBudget is a budget that knows its size.
+type limitedBudget interface{ Limit() int64 }
+
 // unpackedBytes returns the limit of the cache: half of what tables in memory may take.
 func unpackedBytes(b column.Budget) int64 {
-	if limited, ok := b.(interface{ Limit() int64 }); ok {
+	if limited, ok := b.(limitedBudget); ok {
 		return limited.Limit() / 2
 	}
 	return cacheBytes
@@ -41,6 +46,18 @@ func (l *lazy[T]) isPacked() bool {
 		})
 	}
 	return l.packed.Load()
+}
+
+// unpackedSize returns the memory that the value takes, or 0 if it is used in place or cannot be
+// read.
+func (l *lazy[T]) unpackedSize() int64 {
+	if l.size.Load() == 0 {
+		_ = l.at.read(func(b []byte) error {
+			l.size.Store(1 + column.UnpackedSize(b))
+			return nil
+		})
+	}
+	return max(l.size.Load()-1, 0)
 }
 
 // touch returns an error if the value is mapped and its file has lost it. Codes from the cache
@@ -74,6 +91,7 @@ func (v *directoryValues) unpackedArray(ctx context.Context, p part, at location
 type unpackedDict struct {
 	mu   sync.Mutex
 	dict weak.Pointer[column.Dict]
+	text *tempfile.Mapping // until the values are closed; nil if the text is in memory
 }
 
 // unpackedDict returns the packed dictionary of a column.
@@ -84,22 +102,73 @@ func (v *directoryValues) unpackedDict(ctx context.Context, col int) (*column.Di
 		defer u.mu.Unlock()
 		d := u.dict.Value()
 		if d == nil {
-			err = v.dicts[col].at.read(func(b []byte) (err error) {
-				d, err = column.ReadDict(b)
-				return err
-			})
-			if err != nil {
+			if d, err = v.readDict(ctx, col); err != nil {
 				return nil, 0, err
 			}
 			u.dict = weak.Make(d)
 		}
 		off, text := d.Text()
+		if u.text != nil {
+			text = nil
+		}
 		return &column.Array{Dict: d}, int64(8*len(off) + len(text)), nil
 	})
 	if err != nil {
 		return nil, err
 	}
 	return holder.Dict, nil
+}
+
+// leastMappedDict is the size from which the text of a dictionary may go to a temporary file.
+const leastMappedDict = 256 << 10
+
+// readDict unpacks the dictionary of a column. Queries need all of it at once, and keep it whatever
+// the cache does. So if the dictionaries in memory would take half of the cache, its text goes to a
+// temporary file, which is mapped as a pack is. The mu of its unpackedDict must be held.
+func (v *directoryValues) readDict(ctx context.Context, col int) (d *column.Dict, err error) {
+	u, l, inMemory := &v.unpackedDicts[col], &v.dicts[col], &v.unpacked.dicts
+	size, space := l.unpackedSize(), tempfile.SpaceOf(ctx, "")
+	_, limited := v.unpacked.budget.(limitedBudget)
+	crowded := inMemory.Add(size) > v.unpacked.limit/2
+	defer func() {
+		if d == nil || u.text != nil {
+			inMemory.Add(-size)
+		} else {
+			runtime.AddCleanup(d, func(size int64) { inMemory.Add(-size) }, size)
+		}
+	}()
+	err = l.at.read(func(b []byte) (err error) {
+		if u.text != nil || limited && crowded && size >= leastMappedDict && hasRoom(space, size) {
+			p, err := column.OpenPacked(b)
+			if err != nil {
+				return err
+			}
+			if u.text == nil {
+				u.text, _ = mapText(p, space) // without room on the disk, memory must do
+			}
+			if u.text != nil {
+				d, err = p.Dict(u.text.Bytes())
+				return err
+			}
+		}
+		d, err = column.ReadDict(b)
+		return err
+	})
+	return d, err
+}
+
+// mapText unpacks the text of p into a temporary file, and maps that.
+func mapText(p *column.Packed, space *tempfile.Space) (*tempfile.Mapping, error) {
+	defer p.Close()
+	f, err := space.CreateTemp()
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	if _, err := io.Copy(f, io.NewSectionReader(p, 0, p.TextOffset(p.Len()))); err != nil {
+		return nil, err
+	}
+	return f.Map()
 }
 
 func (v *directoryValues) cacheKey(p part) cacheKey {

@@ -33,6 +33,7 @@ type lazy[T any] struct {
 	value  atomic.Pointer[T]
 	doubt  atomic.Bool // the next reader must check the bytes again
 	packed atomic.Bool
+	size   atomic.Int64 // see unpackedSize; 1 more, and 0 if it is not known yet
 }
 
 func (l *lazy[T]) get(read func([]byte) (*T, error)) (*T, error) {
@@ -288,6 +289,11 @@ func (v *directoryValues) close() error {
 		v.unpacked.forget(map[uint64]bool{id: true})
 	}
 	var errs []error
+	for i := range v.unpackedDicts {
+		if text := v.unpackedDicts[i].text; text != nil {
+			errs = append(errs, text.Close())
+		}
+	}
 	for _, p := range v.packs {
 		errs = append(errs, p.close())
 	}

@@ -67,7 +67,7 @@
 // padding, which must be zero, and the text in the lock file have no checksum. Packs are mapped
 // into memory. A value is checked when it is first read. Most arrays and dictionaries are packed
 // (see column.AppendPacked), and a cache has those that were unpacked last. Others are used where
-// they lie.
+// they lie. A [RangeReader] unpacks a chunk a few rows at a time, if it is too large for the cache.
 //
 // An addition has an entry, too. If a node without a cluster makes a small addition, its only pack
 // contains the entry twice, so that one file and two syncs are enough. A file with the entry counts

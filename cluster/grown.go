@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/eau2db/eau2/column"
 )
@@ -131,6 +132,9 @@ type mergedDict struct {
 	done  bool
 	dict  *column.Dict
 	codes []*recoding // by piece; nil for the first, whose codes stay the same
+
+	sizing sync.Once
+	size   int64 // see Table.MergedDictSize
 }
 
 // dictsOf returns the merged dictionaries of a table with these contents. It keeps those of the

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"unsafe"
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/klauspost/compress/zstd"
@@ -29,6 +30,7 @@ const (
 	leastPacked    = 4 << 10 // bytes of a frame
 	mostPackedRows = 1 << 21
 	mostPackedText = 256 << 20
+	textWindow     = 1 << 20 // of zstd
 )
 
 var errNotPacked = errors.New("the values cannot be packed")
@@ -152,8 +154,9 @@ func zeroIfNull[T kernel.Integer | float64](v []T, valid []byte) bool {
 
 // integerCodec packs and reads the buffer of whole numbers of one type.
 type integerCodec struct {
-	pack func(dst, buffer []byte, n int, valid []byte) ([]byte, error)
-	read func(r *codec.Reader, n int, valid []byte) []byte
+	pack  func(dst, buffer []byte, n int, valid []byte) ([]byte, error)
+	read  func(r *codec.Reader, n int, valid []byte) []byte
+	width int // bytes of a number
 }
 
 func codecOf[T int8 | int16 | int32 | int64 | uint8 | uint16 | uint32]() integerCodec {
@@ -166,6 +169,7 @@ func codecOf[T int8 | int16 | int32 | int64 | uint8 | uint16 | uint32]() integer
 			return appendIntegers(dst, numbers, valid), nil
 		},
 		func(r *codec.Reader, n int, valid []byte) []byte { return bytesOf(readIntegers[T](r, n, valid)) },
+		int(unsafe.Sizeof(T(0))),
 	}
 }
 
@@ -177,7 +181,7 @@ var packedIntegers = map[arrow.Type]integerCodec{
 // Only options can make these fail. The frame has a checksum already.
 var (
 	textPacker = sync.OnceValue(func() *zstd.Encoder {
-		z, _ := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderCRC(false), zstd.WithWindowSize(1<<20))
+		z, _ := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderCRC(false), zstd.WithWindowSize(textWindow))
 		return z
 	})
 	textReader = sync.OnceValue(func() *zstd.Decoder {
@@ -185,65 +189,3 @@ var (
 		return z
 	})
 )
-
-// readPacked reads what batch.appendPacked wrote. The batch has memory of its own.
-func readPacked(payload []byte) (*batch, error) {
-	in := &codec.Reader{B: payload}
-	r := &batch{rows: in.Count(mostPackedRows)}
-	for n := in.Count(len(payload)); n > 0 && in.Err == nil; n-- {
-		r.meta = append(r.meta, in.Text())
-	}
-	if r.rows == 0 || len(r.meta)%2 != 0 {
-		in.Failf("%d rows and %d texts", r.rows, len(r.meta))
-	}
-	for n := in.Count(2); n > 0 && in.Err == nil; n-- {
-		r.columns = append(r.columns, readPackedColumn(in, r.rows))
-	}
-	if err := in.End(); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrCorrupt, err)
-	}
-	return r, nil
-}
-
-func readPackedColumn(in *codec.Reader, n int) (c batchColumn) {
-	c.typ, c.nulls = arrow.Type(in.Byte()), in.Count(n)
-	valid := append([]byte(nil), in.Bytes()...)
-	if c.buffers[0] = valid; len(valid) != min(c.nulls, 1)*((n+7)/8) {
-		in.Failf("a bitmap of %d bytes for %d rows", len(valid), n)
-	}
-	numbers, whole := packedIntegers[c.typ]
-	switch {
-	case in.Err != nil:
-	case whole:
-		c.buffers[1] = numbers.read(in, n, valid)
-	case c.typ == arrow.FLOAT64:
-		c.buffers[1] = bytesOf(readDecimals(in, n, valid))
-	case c.typ == arrow.STRING || c.typ == arrow.BINARY:
-		off, text := readPackedText(in, n)
-		c.buffers[1], c.buffers[2] = bytesOf(off), text
-	default:
-		in.Failf("packed values of Arrow type %d", c.typ)
-	}
-	return c
-}
-
-func readPackedText(in *codec.Reader, n int) (off []int32, text []byte) {
-	const slack = 64 // with which zstd copies faster
-	off, total := make([]int32, n+1), int64(0)
-	for i, length := range readIntegers[uint32](in, n, nil) {
-		total += int64(length)
-		off[i+1] = int32(total)
-	}
-	zipped := in.Bytes()
-	if total > mostPackedText {
-		in.Failf("a text of %d bytes", total)
-	}
-	if in.Err != nil {
-		return nil, nil
-	}
-	text, err := textReader().DecodeAll(zipped, make([]byte, 0, total+slack))
-	if err != nil || int64(len(text)) != total {
-		in.Failf("a text of %d bytes instead of %d: %v", len(text), total, err)
-	}
-	return off, text
-}

@@ -127,6 +127,20 @@ func readBlock(r *codec.Reader, v []int64) {
 	}
 }
 
+// skipBlock is readBlock without the values.
+func skipBlock(r *codec.Reader) {
+	head := r.Byte()
+	if head == runsBlock {
+		r.Bytes()
+		head = r.Byte()
+	}
+	if head&deltaBlock != 0 {
+		r.Varint()
+	}
+	r.Varint()
+	r.Bytes()
+}
+
 // readBits is readBlock without runs. head is the first byte.
 func readBits(r *codec.Reader, head byte, v []int64) {
 	first := int64(0)
@@ -270,11 +284,11 @@ func appendDecimals(dst []byte, floats []float64, valid []byte) (_ []byte, ok bo
 	return dst, true
 }
 
-// readDecimals returns n floats that appendDecimals has written.
-func readDecimals(r *codec.Reader, n int, valid []byte) []float64 {
+// readDecimals returns n floats from the blocks that appendDecimals has written.
+func readDecimals(r *codec.Reader, digits, n int, valid []byte) []float64 {
 	var block numberBlock
 	var scales [packedBlock]float64
-	for i, scale := 0, powersOfTen[r.Count(len(powersOfTen)-1)]; i < len(scales); i++ {
+	for i, scale := 0, powersOfTen[digits]; i < len(scales); i++ {
 		scales[i] = scale
 	}
 	floats := make([]float64, n)
@@ -286,9 +300,15 @@ func readDecimals(r *codec.Reader, n int, valid []byte) []float64 {
 		kernel.Convert(to, v)
 		kernel.DivFloats(to, to, scales[:len(v)])
 	}
-	for odd := r.Count(n); odd > 0 && r.Err == nil; odd-- {
-		row := r.Count(n - 1)
-		floats[row] = math.Float64frombits(r.Uint64())
-	}
 	return floats
+}
+
+// readOdd reads the floats of a column of n rows that are no decimals. It sets those that belong
+// to floats, which are the rows from lo on.
+func readOdd(r *codec.Reader, n, lo int, floats []float64) {
+	for odd := r.Count(n); odd > 0 && r.Err == nil; odd-- {
+		if row, x := r.Count(n-1)-lo, r.Uint64(); row >= 0 && row < len(floats) {
+			floats[row] = math.Float64frombits(x)
+		}
+	}
 }

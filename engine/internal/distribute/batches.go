@@ -60,12 +60,12 @@ func newBatchWriter(fields []column.Field, dicts map[*column.Dict]int, out func(
 }
 
 // tableDicts returns the columns of a table by their dictionaries, for those that s reads. It
-// leaves out dictionaries that this node does not have.
+// leaves out dictionaries that this node does not have, or has no memory for.
 func tableDicts(ctx context.Context, s *plan.Scan) (map[*column.Dict]int, error) {
 	dicts := map[*column.Dict]int{}
 	if t, ok := s.Table.(*cluster.Table); ok {
 		for _, i := range s.Cols {
-			if t.Fields()[i].Type != column.String {
+			if t.Fields()[i].Type != column.String || !exec.MergesDict(ctx, t, i) {
 				continue
 			}
 			d, err := t.Dict(ctx, i)

@@ -123,7 +123,7 @@ func (l *Lookup) Run(ctx context.Context, t plan.Table, values []column.Value) (
 		if s := scan.Stats(chunk, l.key); s.Min.Valid && key.Compare(s.Min) < 0 || s.Max.Valid && key.Compare(s.Max) > 0 {
 			continue
 		}
-		if searched += t.ChunkRows(chunk); searched > lookupSearched {
+		if searched += t.ChunkRows(chunk); searched > lookupSearched || !fitsAlone(ctx, &scan, chunk, scan.Cols[l.key]) {
 			return nil, ErrNoLookup
 		}
 		keys, err := scan.Column(ctx, chunk, l.key)
@@ -137,10 +137,8 @@ func (l *Lookup) Run(ctx context.Context, t plan.Table, values []column.Value) (
 		if len(w.rows) == 0 {
 			continue
 		}
-		for i := range w.arrays {
-			if w.arrays[i], err = scan.Column(ctx, chunk, i); err != nil {
-				return nil, err
-			}
+		if err := w.open(ctx, &scan, chunk); err != nil {
+			return nil, err
 		}
 		b, err := l.result(w, values, left)
 		if err != nil {
@@ -155,6 +153,22 @@ func (l *Lookup) Run(ctx context.Context, t plan.Table, values []column.Value) (
 	}
 	l.workers.Put(w)
 	return result, nil
+}
+
+// open reads the arrays of a chunk, if the budget has room for them.
+func (w *lookupWorker) open(ctx context.Context, scan *plan.Scan, chunk int) (err error) {
+	if size := unpackedSize(scan, chunk, scan.Cols...); size > smallChunk {
+		memory := MemoryOf(ctx, nil)
+		taken, whole := memory.reserveChunk(size, 1)
+		if !whole {
+			return ErrNoLookup
+		}
+		defer memory.Shrink(taken)
+	}
+	for i := 0; i < len(w.arrays) && err == nil; i++ {
+		w.arrays[i], err = scan.Column(ctx, chunk, i)
+	}
+	return err
 }
 
 // result returns up to most of the rows that w has found in a chunk, or nil if none passes.

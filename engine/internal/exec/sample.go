@@ -17,14 +17,15 @@ const sampleWindows = 8
 const sampleRoom = 1 << 20
 
 // Sample is a plan.Sampler. It runs the filter of s over rows from all parts of the table, but only
-// from chunks that are on this node. It does not run functions of the user's program.
+// from chunks that are on this node and fit in memory. It does not run functions of the user's
+// program.
 func Sample(ctx context.Context, s *plan.Scan) (part float64, ok bool) {
-	var read []int
+	var read, cols []int // of the scan, and of its table
 	plan.Walk(s.Filter, func(e plan.Expr) bool {
 		c, is := e.(*plan.Call)
 		_, subquery := e.(*plan.Subquery)
 		if x, is := e.(*plan.Column); is {
-			read = append(read, x.Index)
+			read, cols = append(read, x.Index), append(cols, s.Cols[x.Index])
 		}
 		ok = ok || subquery || is && (c.Func.IsUser() || c.Func.Varies != function.Never)
 		return !ok
@@ -39,7 +40,7 @@ func Sample(ctx context.Context, s *plan.Scan) (part float64, ok bool) {
 		// The windows lie in the middle of equal parts of the chunks.
 		at := (2*w + 1) * len(chunks)
 		chunk := chunks[at/(2*sampleWindows)]
-		if partly && !here.Has(chunk) {
+		if partly && !here.Has(chunk) || !fitsAlone(ctx, s, chunk, cols...) {
 			continue
 		}
 		for _, i := range read {

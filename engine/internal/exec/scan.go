@@ -38,7 +38,8 @@ type scanWorker struct {
 	push   func(*vector.Batch) error // takes the rows that pass the filter
 	batch  vector.Batch
 	arrays []*column.Array
-	chunk  int
+	chunk  int        // of arrays, or -1
+	ranges *rangeScan // nil unless the arrays are those of a range
 }
 
 func newScan(n *plan.Scan, threads int, rows *atomic.Int64) *scan {
@@ -71,13 +72,20 @@ func (s *scan) read(ctx context.Context, w, m int, push func(*vector.Batch) erro
 	if s.best != nil && s.best.tooLate(w, p) {
 		return nil
 	}
+	s.prepare(sw, push)
+	taken, whole := s.memory.reserveChunk(unpackedSize(s.node, p.chunk, s.node.Cols...), len(s.workers))
+	if !whole {
+		return s.readRanges(ctx, sw, p)
+	}
+	if taken > 0 {
+		defer s.memory.Shrink(taken)
+	}
 	if s.unpacks && s.best == nil && p.lo == 0 {
 		s.ahead(ctx, m)
 	}
 	if err := s.open(ctx, sw, p.chunk); err != nil {
 		return err
 	}
-	sw.push = push
 	stop := ctx.Err
 	for lo := p.lo; lo < p.lo+p.n; lo += s.step {
 		b := &sw.batch
@@ -100,6 +108,11 @@ func (s *scan) ahead(ctx context.Context, m int) {
 			chunks--
 		}
 	}
+	taken, whole := s.memory.reserveChunk(unpackedSize(s.node, s.parts[m].chunk, s.node.Cols...), len(s.workers))
+	if !whole {
+		return
+	}
+	defer s.memory.Shrink(taken)
 	for _, col := range s.node.Cols {
 		_, _ = s.node.Table.Column(ctx, s.parts[m].chunk, col) // an error comes again
 	}
@@ -118,21 +131,31 @@ func (sw *scanWorker) run(b *vector.Batch) error {
 	if err != nil || len(sel) == 0 {
 		return err
 	}
+	if sw.ranges != nil {
+		if err := sw.ranges.load(nil); err != nil {
+			return err
+		}
+	}
 	b.Select(sel)
 	return sw.push(b)
+}
+
+// prepare makes a worker ready for a morsel.
+func (s *scan) prepare(sw *scanWorker, push func(*vector.Batch) error) {
+	if sw.push = push; sw.arrays != nil {
+		return
+	}
+	sw.arrays, sw.chunk = make([]*column.Array, len(s.node.Cols)), -1
+	if s.node.Filter != nil {
+		sw.filter, sw.room = eval.New(s.node.Filter), vector.NewRoom(s.memory, sw.run)
+	}
 }
 
 // open reads the arrays of a chunk, unless the worker has them.
 func (s *scan) open(ctx context.Context, sw *scanWorker, chunk int) error {
 	n := s.node
-	if sw.arrays != nil && sw.chunk == chunk {
+	if sw.chunk == chunk {
 		return nil
-	}
-	if sw.arrays == nil {
-		sw.arrays = make([]*column.Array, len(n.Cols))
-		if n.Filter != nil {
-			sw.filter, sw.room = eval.New(n.Filter), vector.NewRoom(s.memory, sw.run)
-		}
 	}
 	for i := range n.Cols {
 		a, err := n.Column(ctx, chunk, i)

@@ -40,8 +40,11 @@ func (n *Scan) Column(ctx context.Context, chunk, i int) (*column.Array, error) 
 	if err != nil {
 		return nil, err
 	}
-	return n.view(i).array(a)
+	return n.Viewed(i, a)
 }
+
+// Viewed returns an array of the table, or a slice of one, as column i of the scan.
+func (n *Scan) Viewed(i int, a *column.Array) (*column.Array, error) { return n.view(i).array(a) }
 
 // Bounds are the limits of an expression's values, from statistics.
 type Bounds struct {

@@ -63,6 +63,8 @@ func (c *Core) begin(ctx context.Context, text string, client *ClientFiles) (_ c
 		all := exec.MemoryOf(ctx, c.Memory)
 		r.memory = all.Part(all.Limit())
 		ctx = exec.WithMemory(ctx, r.memory)
+	} else {
+		ctx = exec.WithMemory(ctx, exec.MemoryOf(ctx, c.Memory))
 	}
 	crowded := false
 	defer func() {

@@ -1,0 +1,221 @@
+package cluster
+
+import (
+	"context"
+	"io"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/tempfile"
+)
+
+// UnpackedSize returns about the memory that Column takes for an array: to unpack it, and to merge
+// the dictionaries of additions. It is 0 for one that is used where it lies. A RangeReader needs
+// less.
+func (t *Table) UnpackedSize(chunk, col int) int64 {
+	size := t.MergedDictSize(col)
+	c, i := t.at(chunk)
+	if v, ok := c.values.(*directoryValues); ok && v.has(i) {
+		size += v.arrays[i*len(v.manifest.fields)+col].unpackedSize()
+	}
+	return size
+}
+
+// MergedDictSize returns about how much memory Dict may take to merge the dictionaries of additions
+// in a directory.
+func (t *Table) MergedDictSize(col int) int64 {
+	if t.grown == nil || t.Fields()[col].Type != column.String {
+		return 0
+	}
+	m := &t.grown.dicts.columns[col]
+	m.sizing.Do(func() {
+		const copies, mostText = 2, 64 << 20 // it grows by appending, up to the limit of a dictionary
+		size, grows := int64(0), false
+		for i, p := range t.grown.pieces {
+			if v, ok := p.content.values.(*directoryValues); ok && v.manifest.dicts[col] {
+				size += max(v.dicts[col].unpackedSize(), v.dicts[col].at.size)
+				grows = i > 0
+			}
+		}
+		if grows {
+			m.size = copies * min(size, mostText)
+		}
+	})
+	return m.size
+}
+
+// RangeReader reads a chunk a few rows at a time, and unpacks only these. It is fast if the ranges
+// of each column ascend. Only one goroutine may use it. Close it before its Table is released.
+// The codes in a chunk of an addition are those of its own dictionary, and not of the table's.
+//
+// The text of a column can be unpacked only from its beginning, by a stream that needs memory. If
+// there are more columns than streams, the text of the others goes to a temporary file. Without
+// room there, it is unpacked again for each range.
+type RangeReader struct {
+	table      *Table // a piece
+	chunk, end int
+	streams    int // that further columns may have
+	columns    map[int]*rangeColumn
+	file       *tempfile.File // nil until a text is copied
+	noFile     bool
+}
+
+// rangeColumn has either the whole array or its packed form.
+type rangeColumn struct {
+	whole  *column.Array
+	packed *column.Packed
+	at     location     // of packed
+	dict   *column.Dict // of its codes
+	text   io.ReaderAt  // nil while each range needs a new stream
+	read   bool         // a range was read
+}
+
+// ReadRanges returns a reader for the rows of a chunk before end. Beside the ranges, it takes about
+// memory bytes, but at least column.PackedStreamBytes.
+func (t *Table) ReadRanges(chunk, end int, memory int64) *RangeReader {
+	if t.grown != nil {
+		piece, at := t.grown.at(chunk)
+		return t.grown.pieces[piece].ReadRanges(at, end, memory)
+	}
+	streams := int(max(memory/column.PackedStreamBytes, 1))
+	return &RangeReader{table: t, chunk: chunk, end: end, streams: streams, columns: map[int]*rangeColumn{}}
+}
+
+// open returns a column, and opens it if it is the first time.
+func (r *RangeReader) open(ctx context.Context, col int) (c *rangeColumn, err error) {
+	if c = r.columns[col]; c != nil {
+		return c, nil
+	}
+	if err := r.table.check(ctx, col); err != nil {
+		return nil, failTable("read", r.table.name, err)
+	}
+	c = &rangeColumn{}
+	if r.table.UnpackedSize(r.chunk, col) == 0 || r.openPacked(ctx, c, col) != nil {
+		c.packed = nil // after damage, Column finds it too, and asks other nodes
+		if c.whole, err = r.table.Column(ctx, r.chunk, col); err != nil {
+			return nil, err
+		}
+	}
+	r.columns[col] = c
+	return c, nil
+}
+
+func (r *RangeReader) openPacked(ctx context.Context, c *rangeColumn, col int) (err error) {
+	v, i := r.table.content.values.(*directoryValues), r.chunk
+	if c.dict, err = v.dict(ctx, col); err != nil {
+		return err
+	}
+	c.at = v.arrays[i*len(v.manifest.fields)+col].at
+	return c.at.read(func(b []byte) (err error) {
+		if c.packed, err = column.OpenPacked(b); err != nil {
+			return err
+		}
+		if c.packed.Len() != v.manifest.rows[i] {
+			return ErrCorrupt
+		}
+		return v.dicts[col].touch()
+	})
+}
+
+// Size returns about the memory that Column takes for n rows from lo on.
+func (r *RangeReader) Size(ctx context.Context, col, lo, n int) (size int64, err error) {
+	c, err := r.open(ctx, col)
+	if err != nil || c.packed == nil {
+		return 0, err
+	}
+	return c.packed.Size(lo, n), nil
+}
+
+// Column is Table.Column for n rows from lo on; see column.Array.Slice.
+func (r *RangeReader) Column(ctx context.Context, col, lo, n int) (a *column.Array, err error) {
+	c, err := r.open(ctx, col)
+	if err != nil {
+		return nil, err
+	}
+	if c.whole != nil {
+		return c.whole.Slice(lo, n), nil
+	}
+	t := r.table
+	err = c.at.read(func([]byte) (err error) {
+		text := r.textOf(ctx, c, lo)
+		if text == nil {
+			text = c.packed
+			defer c.packed.Close()
+		}
+		if a, err = c.packed.Array(lo, n, c.dict, text); err == nil && a.Type != t.Fields()[col].Type {
+			err = ErrCorrupt
+		}
+		return err
+	})
+	if err != nil {
+		return nil, fail(Error{Op: "read", Table: t.name, Chunk: r.chunk, Column: t.columnName(col)}, err)
+	}
+	a.Transient = true
+	return a, nil
+}
+
+// textOf returns the text of a column for the rows from lo on, or nil if it gets no lasting one.
+func (r *RangeReader) textOf(ctx context.Context, c *rangeColumn, lo int) io.ReaderAt {
+	again := c.read
+	c.read = true
+	switch {
+	case c.text != nil:
+	case c.packed.TextOffset(c.packed.Len()) == 0:
+		c.text = c.packed
+	case r.streams > 0:
+		r.streams--
+		c.text = c.packed
+	case again && !r.noFile: // a query for a few rows reads a column only once
+		c.text = r.copyText(ctx, c.packed, lo)
+		r.noFile = c.text == nil
+	}
+	return c.text
+}
+
+// copyText copies the text of the rows from lo on to the temporary file. It returns nil if it cannot.
+func (r *RangeReader) copyText(ctx context.Context, p *column.Packed, lo int) io.ReaderAt {
+	defer p.Close()
+	from, to, space := p.TextOffset(lo), p.TextOffset(r.end), tempfile.SpaceOf(ctx, "")
+	if !hasRoom(space, to-from) {
+		return nil
+	}
+	var err error
+	if r.file == nil {
+		if r.file, err = space.CreateTemp(); err != nil {
+			return nil
+		}
+	}
+	text := copiedText{p, r.file, from, r.file.Size()}
+	if _, err := io.Copy(r.file, io.NewSectionReader(p, from, to-from)); err != nil {
+		return nil
+	}
+	return text
+}
+
+// hasRoom reports whether a copy that only saves time or memory leaves enough to other files.
+func hasRoom(s *tempfile.Space, size int64) bool { return s.Used()+size <= s.Limit/2 }
+
+// copiedText is a text whose bytes after from are in a file.
+type copiedText struct {
+	packed   *column.Packed
+	file     *tempfile.File
+	from, at int64 // in the text, and in the file
+}
+
+func (c copiedText) ReadAt(b []byte, at int64) (int, error) {
+	if at < c.from {
+		return c.packed.ReadAt(b, at)
+	}
+	return c.file.ReadAt(b, at-c.from+c.at)
+}
+
+// Close frees the memory and the file of the reader. Its arrays stay valid.
+func (r *RangeReader) Close() {
+	for _, c := range r.columns {
+		if c.packed != nil {
+			c.packed.Close()
+		}
+	}
+	if r.file != nil {
+		_ = r.file.Close() // nothing in it is needed any more
+	}
+}

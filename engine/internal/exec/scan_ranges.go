@@ -1,0 +1,151 @@
+package exec
+
+import (
+	"context"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+)
+
+// A table in a directory unpacks whole arrays, and caches them. Its chunks may have been made with
+// much more memory than the query has. So a scan asks the budget first, and reads a chunk that does
+// not fit a few rows at a time.
+
+// packedTable is a table whose arrays take memory when they are read; see cluster.Table.
+type packedTable interface {
+	UnpackedSize(chunk, col int) int64
+	ReadRanges(chunk, end int, memory int64) *cluster.RangeReader
+}
+
+const (
+	chunkPart    = 8                        // of the budget, for the chunks that a scan has unpacked at one time
+	chunkWorkers = 4                        // that share a chunk, with a morsel each
+	smallChunk   = 1 << 20                  // bytes that are not worth asking for
+	blockBytes   = 8 << 10                  // of the numbers in a column that are unpacked together anyway
+	unpackedRows = "the columns of a chunk" // in errors about memory
+)
+
+// unpackedSize returns the memory for some columns of the table of n in one chunk.
+func unpackedSize(n *plan.Scan, chunk int, cols ...int) (size int64) {
+	if t, ok := n.Table.(packedTable); ok {
+		for _, col := range cols {
+			size += t.UnpackedSize(chunk, col)
+		}
+	}
+	return size
+}
+
+// fitsChunk reports whether so many workers may unpack whole chunks of this size.
+func (m *Memory) fitsChunk(size int64, workers int) bool {
+	return m == nil || size <= smallChunk || size <= m.limit/chunkPart/int64((workers+chunkWorkers-1)/chunkWorkers)
+}
+
+// MergesDict reports whether the statement of ctx has the memory for the dictionary of a column. If
+// not, its scans use those of the additions.
+func MergesDict(ctx context.Context, t *cluster.Table, col int) bool {
+	return MemoryOf(ctx, nil).fitsChunk(t.MergedDictSize(col), 1)
+}
+
+// fitsAlone is fitsChunk for some columns of the table of n, and the statement of ctx without
+// workers.
+func fitsAlone(ctx context.Context, n *plan.Scan, chunk int, cols ...int) bool {
+	size := unpackedSize(n, chunk, cols...)
+	return size <= smallChunk || MemoryOf(ctx, nil).fitsChunk(size, 1)
+}
+
+// reserveChunk takes the share of one of the workers in a chunk, unless it must be read in ranges.
+func (m *Memory) reserveChunk(size int64, workers int) (taken int64, ok bool) {
+	if size <= smallChunk {
+		return 0, true
+	}
+	taken = size / int64(min(workers, chunkWorkers))
+	if !m.fitsChunk(size, workers) || m.Grow(taken, unpackedRows) != nil {
+		return 0, false
+	}
+	return taken, true
+}
+
+// rangeScan reads a morsel in ranges.
+type rangeScan struct {
+	ctx    context.Context
+	node   *plan.Scan
+	worker *scanWorker
+	reader *cluster.RangeReader
+	lo, n  int // the present range
+}
+
+// readRanges is scan.read for a chunk that does not fit in memory. Columns that the filter does not
+// need are unpacked only for ranges in which a row passes it.
+func (s *scan) readRanges(ctx context.Context, sw *scanWorker, p scanMorsel) error {
+	memory := s.memory.limit / chunkPart / int64(len(s.workers))
+	for memory > smallChunk && s.memory.Grow(memory, unpackedRows) != nil {
+		memory /= 2
+	}
+	if memory > smallChunk {
+		defer s.memory.Shrink(memory)
+	}
+	r := &rangeScan{ctx: ctx, node: s.node, worker: sw, lo: p.lo, n: s.step}
+	r.reader = s.node.Table.(packedTable).ReadRanges(p.chunk, p.lo+p.n, memory/4*3)
+	defer r.reader.Close()
+	sw.chunk, sw.ranges = -1, r
+	defer func() { sw.ranges = nil; clear(sw.arrays) }()
+	for end := p.lo + p.n; r.lo < end; r.lo += r.n {
+		if err := r.fit(min(2*r.n, s.step, end-r.lo), max(memory/4, smallChunk)+blockBytes*int64(len(s.node.Cols))); err != nil {
+			return err
+		}
+		clear(sw.arrays)
+		if err := r.load(s.node.Filter); err != nil {
+			return err
+		}
+		b := &sw.batch
+		b.SetWindow(sw.arrays, 0, r.n)
+		b.Seq, b.Stop, b.Place = p.seq, ctx.Err, vector.Place{Table: s.node.Table.Name(), Chunk: p.chunk, Row: r.lo}
+		if err := sw.pass(b); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// fit gives the next range n rows, or fewer if they would take more than memory.
+func (r *rangeScan) fit(n int, memory int64) error {
+	for r.n = n; r.n > 1; r.n /= 2 {
+		size := int64(0)
+		for _, col := range r.node.Cols {
+			more, err := r.reader.Size(r.ctx, col, r.lo, r.n)
+			if err != nil {
+				return err
+			}
+			size += more
+		}
+		if size <= memory {
+			break
+		}
+	}
+	return r.ctx.Err()
+}
+
+// load unpacks the columns that e reads, or all if e is nil, unless the worker has them.
+func (r *rangeScan) load(e plan.Expr) (err error) {
+	column := func(i int) {
+		if arrays := r.worker.arrays; arrays[i] == nil && err == nil {
+			if arrays[i], err = r.reader.Column(r.ctx, r.node.Cols[i], r.lo, r.n); err == nil {
+				arrays[i], err = r.node.Viewed(i, arrays[i])
+			}
+		}
+	}
+	if e == nil {
+		for i := range r.node.Cols {
+			column(i)
+		}
+		return err
+	}
+	plan.Walk(e, func(e plan.Expr) bool {
+		if c, ok := e.(*plan.Column); ok {
+			column(c.Index)
+		}
+		return true
+	})
+	return err
+}
