@@ -57,7 +57,7 @@ func (d Declaration) Decide(first, all iter.Seq[column.Stats]) Kind {
 	var orders times.Order
 	for s := range all {
 		if s.Times != nil {
-			orders, k.Odd = orders|s.Times.Orders, cmp.Or(k.Odd, s.Times.Odd)
+			orders |= s.Times.Orders
 		}
 	}
 	if k.Unclear() || k.Order == 0 && needOrder > clear {

@@ -1,7 +1,6 @@
 package collate
 
 import (
-	"cmp"
 	"database/sql/driver"
 	"encoding/binary"
 	"math"
@@ -19,7 +18,6 @@ import (
 type Kind struct {
 	Of    column.TextKind
 	Order times.Order // of day and month in 01/02/2024
-	Odd   string      // a value that is no time, in quotes, for warnings; "" if none is known
 }
 
 // The kinds of ISO times.
@@ -55,7 +53,7 @@ func (k Kind) With(o Kind) Kind {
 	if k.Of.IsTime() && o.Of.IsNumber() || k.Of.IsNumber() && o.Of.IsTime() {
 		return Kind{}
 	}
-	return Kind{max(k.Of, o.Of), k.Beside(o).Order | o.Beside(k).Order, cmp.Or(k.Odd, o.Odd)}
+	return Kind{max(k.Of, o.Of), k.Beside(o).Order | o.Beside(k).Order}
 }
 
 // Beside returns the kind in which values of k are read next to values of o. Text takes the kind of
@@ -70,7 +68,7 @@ func (k Kind) Beside(o Kind) Kind {
 	return k
 }
 
-// Byte returns k without Odd, for files and messages.
+// Byte returns k as a byte, for files and messages.
 func (k Kind) Byte() byte { return byte(k.Of) | byte(k.Order)<<3 }
 
 // OfByte is the inverse of Byte. A kind of a later version is text.
