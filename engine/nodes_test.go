@@ -114,7 +114,7 @@ func TestQueriesOutliveANode(t *testing.T) {
 							mesh.Kill(Core(nodes[2]).Node.ID())
 						}
 						return f(ctx, request, func(b []byte) error {
-							if when == kind {
+							if when == strings.TrimPrefix(kind, "marked ") {
 								mesh.Kill(Core(nodes[2]).Node.ID())
 							}
 							if id == Core(nodes[2]).Node.ID() && ctx.Err() != nil {

@@ -10,10 +10,20 @@ import (
 // MayLose reports whether a NULL from o may mean that f could not convert a value. It does not for
 // a division by zero, and the calls that the planner adds leave this to a Check.
 func (f *Func) MayLose(o *Overload) bool {
-	if f.Class == operator {
+	switch f.Class {
+	case operator:
 		return (f.Name == "+" || f.Name == "-") && o.Result == typeOf[string]()
+	case dating, jsons:
+		return !strings.Contains(f.Name, " ")
 	}
-	return f.Class != condition && !f.IsUser() && !strings.Contains(f.Name, " ")
+	return !f.IsUser() && slices.Contains(partial, f.Name)
+}
+
+// partial has the other functions that give NULL for some values. A test in package eval tries all
+// functions, and fails for one that is missing here.
+var partial = []string{
+	"ACOS", "ASIN", "CONV", "LN", "LOG", "LOG10", "LOG2", "PARSE_NUMBER", "POW", "SQRT",
+	"FROM_BASE64", "LPAD", "RPAD", "SHA2", "UNHEX",
 }
 
 // Check says which values a plan must report, although no function makes NULL of them.
