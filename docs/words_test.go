@@ -15,6 +15,7 @@ import (
 // programs. Their errors name options, and the shell adds its flags: see flagAdvice.
 func TestTheLibraryKnowsNoFlags(t *testing.T) {
 	flags := regexp.MustCompile(`--[a-z]|eau2sh`)
+	const ofAWS = "aws configure export-credentials --format env" // a flag of another program
 	for _, root := range []string{"../engine", "../cluster", "../column", "../sor", "../internal"} {
 		err := filepath.WalkDir(root, func(path string, _ fs.DirEntry, err error) error {
 			if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") ||
@@ -27,7 +28,7 @@ func TestTheLibraryKnowsNoFlags(t *testing.T) {
 				return err
 			}
 			ast.Inspect(file, func(n ast.Node) bool {
-				if text, ok := n.(*ast.BasicLit); ok && text.Kind == token.STRING && flags.MatchString(text.Value) {
+				if text, ok := n.(*ast.BasicLit); ok && text.Kind == token.STRING && flags.MatchString(strings.ReplaceAll(text.Value, ofAWS, "")) {
 					t.Errorf("%s: %s", files.Position(text.Pos()), text.Value)
 				}
 				return true
