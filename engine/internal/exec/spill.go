@@ -34,6 +34,7 @@ type disk struct {
 	memory  *Memory                  // of the query
 	refused map[plan.Node]*ErrMemory // the operators that did not fit
 	parts   map[*plan.Sent]*part
+	writing int // spools whose Writers have memory while the operators below them run
 }
 
 // part is the source with one part of a spool. A plan.Sent stands for it in a plan.
@@ -183,6 +184,7 @@ func (q *query) spill(n plan.Node, s sink) error {
 	q.disk.memory.compete()
 	q.disk.memory.patient.Store(true)
 	p := &spilling{query: q, node: n, refusal: q.disk.refused[n], buffer: min(q.opt.Memory.share()/6/int64(q.threads), mostWrite)}
+	p.buffer >>= min(q.disk.writing, 4) // else operators within each other leave nothing to the innermost
 	p.parts = min(max(1<<bits.Len64(uint64(p.buffer/blockSize)), 16), mostParts)
 	p.seen = seen(s)
 	defer func() { p.close(len(p.spools)) }()
@@ -321,7 +323,9 @@ func (p *spilling) write(in plan.Node, keys []plan.Expr, n int, ordered bool, ro
 		return nil, p.noDisk(err)
 	}
 	p.opt.Stats.adopt(in, p.node)
+	p.disk.writing++
 	err = p.apart(func(q *query) error { return p.writeRows(q, rows, in, keys, ordered, route) })
+	p.disk.writing--
 	if p.spools, p.rows = append(p.spools, rows), append(p.rows, total(rows)); err != nil {
 		return nil, err
 	}
