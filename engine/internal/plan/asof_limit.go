@@ -43,7 +43,7 @@ type trend struct {
 	nearer      int  // 1 if right is greater for nearer rows, else -1
 }
 
-// follows reports whether e never falls if want is 1, never rises if it is -1, and stays if it is 0.
+// follows reports whether e never falls (want is 1), never rises (-1), or stays the same (0).
 func (t trend) follows(e Expr, want int) bool {
 	e = withoutKey(e)
 	if sideOf(e, t.width)&rightSide == 0 {
