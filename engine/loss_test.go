@@ -21,13 +21,14 @@ const dirtyRows = 24
 
 func dirtyFile(t *testing.T, rows int) string {
 	var text strings.Builder
-	text.WriteString("id,ok,n,price,iso,us,short,rate,name,doc\n")
+	text.WriteString("id,ok,n,price,iso,us,short,rate,name,doc,closed\n")
 	for i := range rows {
 		n, iso, us, doc := fmt.Sprintf("%d.5", i%7), fmt.Sprintf("2024-03-%02d", 1+i%28), fmt.Sprintf("12/%d/2023", 13+i%9), `"{""a"": 1}"`
 		if i%4 == 0 {
 			n, iso, us, doc = "many", "Pending", "Pending", `"{""b"": 1"`
 		}
-		fmt.Fprintf(&text, "%d,%t,%s,$%d.50,%s,%s,1/%d/24,%d%%,name %d,%s\n", i, i%4 != 0, n, i%12, iso, us, 13+i%9, i%12, i, doc)
+		closed := []string{"-", "2024-05-06", "Pending"}[i%3]
+		fmt.Fprintf(&text, "%d,%t,%s,$%d.50,%s,%s,1/%d/24,%d%%,name %d,%s,%s\n", i, i%4 != 0, n, i%12, iso, us, 13+i%9, i%12, i, doc, closed)
 	}
 	return WriteFile(t, "dirty.csv", text.String())
 }
@@ -75,6 +76,8 @@ var lossCases = []struct{ stmt, want string }{
 	{"SELECT STRPTIME(short, '%Y-%m-%d') FROM t", "short 24 '1/13/24'"},
 	{"SELECT doc->>'a' FROM t", `doc 6 '{"b": 1'`},
 	{"SELECT MAX(iso) FROM t", "iso 6 'Pending'"},
+	{"SELECT MAX(closed) FROM t", "closed 16 '-'"},
+	{"SELECT COUNT(TRY_CAST(n AS FLOAT)), SUM(TRY_CAST(n AS FLOAT)), SUM(n::FLOAT) FROM t", "n 6 'many'"},
 	{"SELECT MIN(us) FROM t", "us 6 'Pending'"},
 	{"SELECT ARG_MAX(id, iso) FROM t", "iso 6 'Pending'"},
 	{"SELECT MAX(iso) OVER () FROM t", "iso 6 'Pending'"},
@@ -107,6 +110,7 @@ var lossCases = []struct{ stmt, want string }{
 	{"SELECT doc->>'missing', ''::INT, id / 0, REGEXP_SUBSTR(name, 'z') FROM t WHERE JSON_VALID(doc)", ""},
 	{"SELECT iso, COUNT(*), MAX(name) FROM t WHERE iso = '2024-03-02' OR iso = 'Pending' GROUP BY iso", ""},
 	{"SELECT id FROM t WHERE MAKETIME(id, 0, 0) >= '09:00' AND MAKETIME(id, 0, 0) <= '17:00:00' ORDER BY name", ""},
+	{"SELECT MODE(price), FIRST(iso), LAG(MIN(name)) OVER () FROM t", ""},
 	{"SUMMARIZE t", ""},
 	{"DESCRIBE t", ""},
 }

@@ -69,7 +69,7 @@ func CheckBetween(least, greatest string) Check {
 		switch {
 		case isUnsortedTime(s), !plain && isAmount(s):
 			return CheckText
-		case plain && (isPlaceholder(other) || !allDigits(s) && isAmount(other)): // digits alone may be a code
+		case plain && (isPlaceholder(other) || !allDigits(s)): // digits alone may be a code
 			return CheckText
 		case isISO(s) && !IsBlank(other) && !isISO(other) && !strings.ContainsAny(other, "0123456789"):
 			return CheckOrder

@@ -65,8 +65,9 @@ func (n *Aggregate) addChecks() Node {
 
 func checkAgg(in Node, g Agg) Agg {
 	g.OrderBy = checkKeys(in, g.OrderBy)
+	extreme := g.Func == function.Min || g.Func == function.Max || g.Func.Param == function.RowLimit
 	for i, x := range g.Args {
-		if g.Func.Picks() && !g.Func.OnlyOver() && (i == 1 || len(g.Args) == 1 && !g.Func.Ordered) {
+		if extreme || i == 1 && g.Func.Picks() && !g.Func.OnlyOver() {
 			g.Args = slices.Clone(g.Args)
 			g.Args[i] = checkOrder(in, x)
 		}
@@ -161,7 +162,11 @@ func textCheck(n Node, e Expr, between func(least, greatest string) function.Che
 	switch n := n.(type) {
 	case *Scan:
 		b := n.bounds(c.Index)
-		return between(b.Min.Str, b.Max.Str)
+		check := between(b.Min.Str, b.Max.Str)
+		if check == function.NoCheck && n.hasDates(c.Index) { // between words, such as - and Pending
+			check = between("2000-01-01", b.Max.Str)
+		}
+		return check
 	case *Values:
 		var least, greatest string
 		for _, row := range n.Rows {
@@ -180,6 +185,15 @@ func textCheck(n Node, e Expr, between func(least, greatest string) function.Che
 	}
 	s := Origin(n, c)
 	return textCheck(s.Input, s.Expr, between)
+}
+
+// hasDates reports whether a tenth of the first values of column i are dates.
+func (n *Scan) hasDates(i int) bool {
+	for _, chunk := range n.ChunkList() {
+		notes := n.Stats(chunk, i).Times
+		return notes != nil && notes.Clear > 0 && 10*notes.Clear >= notes.Seen
+	}
+	return false
 }
 
 func withCheck(c *Call, check function.Check) Expr {
@@ -243,6 +257,17 @@ func MayLose(e Expr) bool {
 		return e.Check != function.NoCheck || !e.Try && e.Func.MayLose(e.Overload)
 	}
 	return false
+}
+
+// Reporters returns how many parts of es may report values. Equal ignores this: CAST and TRY_CAST
+// have the same value.
+func Reporters(es ...Expr) (n int) {
+	for _, e := range es {
+		if n += Reporters(Children(e)...); MayLose(e) {
+			n++
+		}
+	}
+	return n
 }
 
 // Try returns e without warnings for the conversions that it applies to operand.

@@ -97,6 +97,6 @@ func equalAll(a, b []Expr) bool { return slices.EqualFunc(a, b, Equal) }
 // EqualAgg reports whether a and b are the same aggregate over the same input.
 func EqualAgg(a, b Agg) bool {
 	return a.Func == b.Func && a.Distinct == b.Distinct && a.Param == b.Param && a.K == b.K &&
-		a.Separator == b.Separator && a.T == b.T && equalAll(a.Args, b.Args) &&
+		a.Separator == b.Separator && a.T == b.T && equalAll(a.Args, b.Args) && Reporters(a.Args...) == Reporters(b.Args...) &&
 		slices.EqualFunc(a.OrderBy, b.OrderBy, equalKey)
 }

@@ -107,6 +107,9 @@ func (p *program) listOf(ph, operand int) (*list, bool) {
 func (p *program) operand(e plan.Expr) int {
 	for i, x := range p.exprs {
 		if plan.Equal(x, e) {
+			if plan.Reporters(e) > plan.Reporters(x) { // a TRY_CAST must not silence a CAST
+				p.exprs[i], p.programs[i] = e, key.Prepare(e)
+			}
 			return i
 		}
 	}
