@@ -86,11 +86,16 @@ func (s *scan) read(ctx context.Context, w, m int, push func(*vector.Batch) erro
 	if err := s.open(ctx, sw, p.chunk); err != nil {
 		return err
 	}
-	stop := ctx.Err
-	for lo := p.lo; lo < p.lo+p.n; lo += s.step {
+	return s.pushRows(ctx, sw, p, p.lo, p.lo+p.n, 0)
+}
+
+// pushRows passes on the rows from lo to hi of the arrays of a worker, which begin with row first of
+// the chunk.
+func (s *scan) pushRows(ctx context.Context, sw *scanWorker, p scanMorsel, lo, hi, first int) error {
+	for stop := ctx.Err; lo < hi; lo += s.step {
 		b := &sw.batch
-		b.SetWindow(sw.arrays, lo, min(s.step, p.lo+p.n-lo))
-		b.Seq, b.Stop, b.Place = p.seq, stop, vector.Place{Table: s.node.Table.Name(), Chunk: p.chunk, Row: lo}
+		b.SetWindow(sw.arrays, lo, min(s.step, hi-lo))
+		b.Seq, b.Stop, b.Place = p.seq, stop, vector.Place{Table: s.node.Table.Name(), Chunk: p.chunk, Row: first + lo}
 		if err := sw.pass(b); err != nil {
 			return err
 		}

@@ -85,23 +85,20 @@ func (s *scan) readRanges(ctx context.Context, sw *scanWorker, p scanMorsel) err
 	if memory > smallChunk {
 		defer s.memory.Shrink(memory)
 	}
-	r := &rangeScan{ctx: ctx, node: s.node, worker: sw, lo: p.lo, n: s.step}
+	r := &rangeScan{ctx: ctx, node: s.node, worker: sw, lo: p.lo, n: vector.Size}
 	r.reader = s.node.Table.(packedTable).ReadRanges(p.chunk, p.lo+p.n, memory/4*3)
 	defer r.reader.Close()
 	sw.chunk, sw.ranges = -1, r
 	defer func() { sw.ranges = nil; clear(sw.arrays) }()
 	for end := p.lo + p.n; r.lo < end; r.lo += r.n {
-		if err := r.fit(min(2*r.n, s.step, end-r.lo), max(memory/4, smallChunk)+blockBytes*int64(len(s.node.Cols))); err != nil {
+		if err := r.fit(min(2*r.n, vector.Size, end-r.lo), max(memory/4, smallChunk)+blockBytes*int64(len(s.node.Cols))); err != nil {
 			return err
 		}
 		clear(sw.arrays)
 		if err := r.load(s.node.Filter); err != nil {
 			return err
 		}
-		b := &sw.batch
-		b.SetWindow(sw.arrays, 0, r.n)
-		b.Seq, b.Stop, b.Place = p.seq, ctx.Err, vector.Place{Table: s.node.Table.Name(), Chunk: p.chunk, Row: r.lo}
-		if err := sw.pass(b); err != nil {
+		if err := s.pushRows(ctx, sw, p, 0, r.n, r.lo); err != nil {
 			return err
 		}
 	}

@@ -194,7 +194,7 @@ type internWorker struct {
 type internEntry struct {
 	str string
 	id  uint32
-	set bool
+	tag uint32 // of its hash, so that other strings seldom need a look at str; 0 if it is not set
 }
 
 // numbers returns the number of each value, or nil if these are the codes of v. Rows that are NULL
@@ -225,7 +225,7 @@ func (w *internWorker) numbers(v *Values, null []bool, foreign bool) ([]uint32, 
 		}
 		h := maphash.String(stringSeed, str)
 		e := &w.cache[h>>32%internCache]
-		if !e.set || e.str != str {
+		if tag := uint32(h) | 1; e.tag != tag || e.str != str {
 			id, kept, err := w.intern(str, h, foreign)
 			if err != nil {
 				return nil, err
@@ -234,7 +234,7 @@ func (w *internWorker) numbers(v *Values, null []bool, foreign bool) ([]uint32, 
 				w.buf[i] = id
 				continue
 			}
-			*e = internEntry{kept, id, true}
+			*e = internEntry{kept, id, tag}
 		}
 		w.buf[i] = e.id
 	}
