@@ -9,8 +9,8 @@ import (
 
 // growth is what the versions of a table share, so that a new one costs little. It belongs to the
 // content of the first piece. Its dictionaries only grow, and codes never change, so the recoded
-// arrays of a piece are right in all versions that have it. In a cluster it may have to begin again;
-// see canonical.
+// arrays of a piece are right in all versions that have it. In a cluster it may have to begin
+// again; see canonical.
 type growth struct {
 	recoded *cache
 	columns []growingDict
@@ -118,8 +118,8 @@ func lenOf(d *column.Dict) int {
 }
 
 // canonical reports whether the pieces have the codes that they would have without any earlier
-// version. Codes travel between nodes, so they must not depend on the versions that a node has read:
-// merges and late entries change the order of the additions.
+// version. Codes travel between nodes, so they must not depend on the versions that a node has
+// read: merges and late entries change the order of the additions.
 func (d *growingDict) canonical(codes []*recoding) bool {
 	next, full := d.first, false
 	for _, r := range codes[1:] {

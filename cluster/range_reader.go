@@ -171,7 +171,8 @@ func (r *RangeReader) textOf(ctx context.Context, c *rangeColumn, lo int) io.Rea
 	return c.text
 }
 
-// copyText copies the text of the rows from lo on to the temporary file. It returns nil if it cannot.
+// copyText copies the text of the rows from lo on to the temporary file. It returns nil if it
+// cannot.
 func (r *RangeReader) copyText(ctx context.Context, p *column.Packed, lo int) io.ReaderAt {
 	defer p.Close()
 	from, to, space := p.TextOffset(lo), p.TextOffset(r.end), tempfile.SpaceOf(ctx, "")

@@ -130,7 +130,8 @@ func (n *Node) keptRetired() (ids []string, kept []*prepared) {
 	return ids, kept
 }
 
-// inUse returns a byte for each id: 1 if a query of this node holds the table, or may still open it.
+// inUse returns a byte for each id: 1 if a query of this node holds the table, or may still open
+// it.
 func (n *Node) inUse(ids string) (used []byte) {
 	n.mu.RLock()
 	defer n.mu.RUnlock()

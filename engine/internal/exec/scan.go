@@ -89,8 +89,8 @@ func (s *scan) read(ctx context.Context, w, m int, push func(*vector.Batch) erro
 	return s.pushRows(ctx, sw, p, p.lo, p.lo+p.n, 0)
 }
 
-// pushRows passes on the rows from lo to hi of the arrays of a worker, which begin with row first of
-// the chunk.
+// pushRows passes on the rows from lo to hi of the arrays of a worker, which begin with row first
+// of the chunk.
 func (s *scan) pushRows(ctx context.Context, sw *scanWorker, p scanMorsel, lo, hi, first int) error {
 	for stop := ctx.Err; lo < hi; lo += s.step {
 		b := &sw.batch
