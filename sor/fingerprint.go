@@ -7,7 +7,7 @@ import (
 
 	"github.com/zeebo/xxh3"
 
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // Fingerprint identifies a file by its size and some of its blocks. Two files with the same
@@ -86,7 +86,7 @@ func StampOf(path string) (Stamp, error) {
 
 // stampOne returns the Stamp of a single file, whatever characters its name has.
 func stampOne(path string) (Stamp, error) {
-	if found := elsewhere.Found(path); found != nil {
+	if found := objstore.Found(path); found != nil {
 		return Stamp{Regular: true, size: found[0].Size, modified: int64(xxh3.HashString(path + found[0].Version))}, nil
 	}
 	s, err := stat(path)

@@ -10,8 +10,8 @@ import (
 	"os"
 	"sync/atomic"
 
-	"github.com/eau2db/eau2/internal/elsewhere"
 	"github.com/eau2db/eau2/internal/fileformat"
+	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // Input is SoR text from a file or a stream. Only one goroutine may use it at a time.
@@ -46,8 +46,8 @@ func Open(path string) (*Input, error) { return OpenFiles(path, Files(path)) }
 
 // openOne opens a single file.
 func openOne(path string) (*Input, error) {
-	if found := elsewhere.Found(path); found != nil {
-		return (&Input{name: elsewhere.Name(path), close: func() error { return nil }}).reading(found[0].Open()), nil
+	if found := objstore.Found(path); found != nil {
+		return (&Input{name: objstore.Name(path), close: func() error { return nil }}).reading(found[0].Open()), nil
 	}
 	f, name := os.Stdin, "standard input"
 	if path != "-" {

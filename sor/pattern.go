@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/eau2db/eau2/internal/elsewhere"
 	"github.com/eau2db/eau2/internal/fileformat"
 	"github.com/eau2db/eau2/internal/fileset"
+	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // Files returns the paths of the files that path stands for: itself, the files that match a pattern
@@ -19,7 +19,7 @@ import (
 // no files.
 func Files(path string) []string {
 	var paths []string
-	for _, o := range elsewhere.Found(path) {
+	for _, o := range objstore.Found(path) {
 		paths = append(paths, o.Address)
 	}
 	if paths != nil {
@@ -57,14 +57,14 @@ func OpenFiles(path string, paths []string) (*Input, error) {
 	case 1:
 		return openOne(paths[0])
 	}
-	in := &Input{name: elsewhere.Name(path), again: true}
+	in := &Input{name: objstore.Name(path), again: true}
 	in.close = func() (err error) {
 		for _, f := range in.files {
 			err = errors.Join(err, f.Close())
 		}
 		return err
 	}
-	elsewhere.Prefetch(paths)
+	objstore.Prefetch(paths)
 	for _, p := range paths {
 		f, err := openOne(p)
 		if err != nil {

@@ -6,7 +6,7 @@ import (
 	"io"
 	"os"
 
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // Raw is a file whose bytes are sent elsewhere as they are, compressed or not.
@@ -29,8 +29,8 @@ func OpenRaw(path string) (*Raw, error) {
 	default:
 		return nil, fmt.Errorf("open %s: it stands for %d files, and only one can be sent at a time", path, len(paths))
 	}
-	if found := elsewhere.Found(path); found != nil {
-		return &Raw{Name: elsewhere.Name(path), Size: found[0].Size, text: found[0].Open()}, nil
+	if found := objstore.Found(path); found != nil {
+		return &Raw{Name: objstore.Name(path), Size: found[0].Size, text: found[0].Open()}, nil
 	}
 	if path != "-" {
 		r.Name, r.own = path, true

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/eau2db/eau2/internal/elsewhere"
 	"github.com/eau2db/eau2/internal/fileformat"
+	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // load is a file that is loaded as a table before anything else runs.
@@ -23,12 +23,12 @@ type load struct {
 // parseLoad reads NAME=FILE[:c1,c2,…].
 func parseLoad(arg string) (load, error) {
 	name, path, found := strings.Cut(arg, "=")
-	if name = strings.TrimSpace(name); !found || elsewhere.Is(name) || name == "" || path == "" {
-		return load{}, fmt.Errorf("--load takes NAME=FILE or NAME=FILE:column,column,…, not %q", elsewhere.Redact(arg))
+	if name = strings.TrimSpace(name); !found || objstore.Is(name) || name == "" || path == "" {
+		return load{}, fmt.Errorf("--load takes NAME=FILE or NAME=FILE:column,column,…, not %q", objstore.Redact(arg))
 	}
 	l := load{path: path, table: name}
 	i := strings.LastIndexByte(path, ':')
-	if i < 0 || fileExists(path) || elsewhere.Is(path) && strings.ContainsAny(path[i:], "/@&=") {
+	if i < 0 || fileExists(path) || objstore.Is(path) && strings.ContainsAny(path[i:], "/@&=") {
 		return l, nil
 	}
 	var columns []string
@@ -69,7 +69,7 @@ func loadFiles(paths []string, taken []load) []load {
 // tableName returns the name of a file without its endings, and the same as a valid name of a
 // table.
 func tableName(path string) (plain, name string) {
-	plain = fileformat.Stem(filepath.Base(elsewhere.Name(path)))
+	plain = fileformat.Stem(filepath.Base(objstore.Name(path)))
 	plain = cmp.Or(strings.Trim(plain, "*?-_. "), plain)
 	var b []rune
 	for i, r := range plain {

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/internal/destination"
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // The history keeps historyEntries statements, none longer than historyLength. Its file may grow to
@@ -134,7 +134,7 @@ func (h *history) rewrite() error {
 }
 
 func encodeEntry(entry string) string {
-	return strings.NewReplacer(`\`, `\\`, "\n", `\n`, "\r", "").Replace(elsewhere.Redact(entry))
+	return strings.NewReplacer(`\`, `\\`, "\n", `\n`, "\r", "").Replace(objstore.Redact(entry))
 }
 
 func decodeEntry(line string) string {

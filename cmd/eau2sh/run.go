@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // Exit codes of the process.
@@ -39,14 +39,14 @@ func run(args []string, env environment, open opener) int {
 	err := c.Execute()
 	if errors.As(err, &command) {
 		if code = command.error; !errors.As(code, new(reportedError)) {
-			fmt.Fprintf(env.stderr, "error: %s%s\n", elsewhere.Redact(code.Error()), advise(code, false))
+			fmt.Fprintf(env.stderr, "error: %s%s\n", objstore.Redact(code.Error()), advise(code, false))
 		}
 	} else if err != nil {
 		code = usageError{err}
 	}
 	var usage usageError
 	if errors.As(code, &usage) {
-		fmt.Fprintf(env.stderr, "eau2sh: %s\nTry 'eau2sh --help'.\n", elsewhere.Redact(usage.Error()))
+		fmt.Fprintf(env.stderr, "eau2sh: %s\nTry 'eau2sh --help'.\n", objstore.Redact(usage.Error()))
 	}
 	return exitCode(code)
 }
@@ -163,7 +163,7 @@ func (sh *shell) loadAll(ctx context.Context, loads []load) error {
 	defer func() { sh.quiet = false }()
 	for _, l := range loads {
 		if l.renamed {
-			sh.note(fmt.Sprintf("%s becomes table %s", elsewhere.Parse(l.path), l.table))
+			sh.note(fmt.Sprintf("%s becomes table %s", objstore.Parse(l.path), l.table))
 		}
 		err := sh.run(ctx, statement{text: l.statement()})
 		if err == nil {

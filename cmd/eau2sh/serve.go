@@ -21,7 +21,7 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/remote"
-	"github.com/eau2db/eau2/internal/backlog"
+	"github.com/eau2db/eau2/internal/asynclog"
 )
 
 // Default addresses of a node.
@@ -143,7 +143,7 @@ func (o *serveOptions) check() error {
 
 // run runs the node until ctx ends, and then ends it in good order.
 func (o *serveOptions) run(ctx context.Context, stdout, stderr io.Writer) (err error) {
-	log, flush := backlog.Start(slog.New(slog.NewTextHandler(stderr, nil)))
+	log, flush := asynclog.Start(slog.New(slog.NewTextHandler(stderr, nil)))
 	defer flush()
 	o.engine.Logger = log
 	slog.SetDefault(log)                               // for what has no logger of its own

@@ -13,7 +13,7 @@ import (
 	"unicode"
 
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // Reasons to end a statement, other than its own failure.
@@ -256,7 +256,7 @@ func because(ctx context.Context, err error) error {
 
 // note prints text for the user on standard error.
 func (sh *shell) note(text string) {
-	fmt.Fprintln(sh.env.stderr, visibleLines(elsewhere.Redact(text)))
+	fmt.Fprintln(sh.env.stderr, visibleLines(objstore.Redact(text)))
 }
 
 // report prints an error for the user.
@@ -276,7 +276,7 @@ func (sh *shell) reportIn(name string, st statement, err error) {
 		sh.note(err.Error())
 		return
 	}
-	where, message := "", elsewhere.Redact(err.Error())
+	where, message := "", objstore.Redact(err.Error())
 	if name != "" {
 		where = fmt.Sprintf("%s:%d: ", name, st.at.line)
 	}

@@ -22,7 +22,7 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/remote"
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // web is the HTTP server for monitoring a node.
@@ -216,6 +216,6 @@ func metrics(e *engine.Engine, node *remote.Member, stats *remote.ServeStats) *p
 func commandLine(args []string) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
-		io.WriteString(w, elsewhere.Redact(strings.Join(args, "\x00")))
+		io.WriteString(w, objstore.Redact(strings.Join(args, "\x00")))
 	}
 }

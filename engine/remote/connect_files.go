@@ -16,7 +16,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/statement"
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -25,7 +25,7 @@ func (c *Client) load(ctx context.Context, st *sql.Load, q query) (*statement.Re
 	at := func(err error) error { return sql.NewError(string(q.Text), st.Path.Pos, err.Error(), "", err) }
 	finding, forget := context.WithCancel(ctx)
 	defer forget()
-	address := elsewhere.Parse(st.Path.Name)
+	address := objstore.Parse(st.Path.Name)
 	delta, warnings, err := lakehouse.Find(finding, address)
 	if delta != nil && err == nil {
 		err = errors.New("it is a Delta table, and only one file can be sent: COPY its rows to a Parquet file without a connection, and load that")

@@ -24,7 +24,7 @@ import (
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/statement"
-	"github.com/eau2db/eau2/internal/backlog"
+	"github.com/eau2db/eau2/internal/asynclog"
 	"github.com/eau2db/eau2/internal/config"
 )
 
@@ -97,7 +97,7 @@ func Join(ctx context.Context, e *engine.Engine, o ClusterOptions) (*Member, err
 	if core == nil || c.Listener == nil {
 		return nil, errors.New("join a cluster: it needs an Engine made by engine.Open, and a Listener")
 	}
-	log, flush := backlog.Start(core.Logger)
+	log, flush := asynclog.Start(core.Logger)
 	core.Logger = log
 	core.OnClose(flush)
 	in, end := context.WithCancelCause(context.Background())

@@ -16,7 +16,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/statement"
-	"github.com/eau2db/eau2/internal/backlog"
+	"github.com/eau2db/eau2/internal/asynclog"
 )
 
 // ServeOptions says who may use an engine over the network, and how much of it. The zero value
@@ -82,7 +82,7 @@ func Serve(ctx context.Context, e *engine.Engine, l net.Listener, o ServeOptions
 	if o.Logger == nil {
 		o.Logger = core.Logger
 	}
-	log, flush := backlog.Start(o.Logger)
+	log, flush := asynclog.Start(o.Logger)
 	defer flush()
 	o.Logger = log
 	files, err := load.NewFolders(o.Files)

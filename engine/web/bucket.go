@@ -15,7 +15,7 @@ import (
 	"github.com/minio/minio-go/v7/pkg/s3utils"
 	"github.com/minio/minio-go/v7/pkg/signer"
 
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // bucket is a connection to one bucket. Any number of goroutines may use it.
@@ -32,7 +32,7 @@ type regional struct {
 }
 
 // connect returns the bucket of an address, with the settings of the process, and the key.
-func connect(ctx context.Context, address elsewhere.Address) (b *bucket, key string, err error) {
+func connect(ctx context.Context, address objstore.Address) (b *bucket, key string, err error) {
 	b = &bucket{}
 	b.name, key, _ = strings.Cut(strings.TrimPrefix(address.Reveal(), "s3://"), "/")
 	if strings.ContainsAny(b.name, ":@") && strings.Contains(address.Reveal(), "@") {

@@ -13,7 +13,7 @@ import (
 
 	"github.com/zeebo/xxh3"
 
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
 
@@ -53,8 +53,8 @@ func newFile(ctx context.Context, name string) *file {
 	return &file{name: name, space: tempfile.SpaceOf(ctx, ""), seen: map[span]uint64{}}
 }
 
-func (f *file) object(path string) elsewhere.Object {
-	return elsewhere.Object{Address: path, Size: f.size, Version: f.version, Read: f.read, Release: f.release}
+func (f *file) object(path string) objstore.Object {
+	return objstore.Object{Address: path, Size: f.size, Version: f.version, Read: f.read, Release: f.release}
 }
 
 func versionOf(h http.Header) string { return cmp.Or(h.Get("ETag"), h.Get("Last-Modified")) }

@@ -8,11 +8,11 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 )
 
 func init() {
-	elsewhere.Stores["http"], elsewhere.Stores["https"], elsewhere.Stores["s3"] = site{}, site{}, buckets{}
+	objstore.Stores["http"], objstore.Stores["https"], objstore.Stores["s3"] = site{}, site{}, buckets{}
 }
 
 // site is the Store for web servers.
@@ -32,7 +32,7 @@ var (
 	}}
 )
 
-func newRequest(ctx context.Context, method string, address elsewhere.Address) (*http.Request, error) {
+func newRequest(ctx context.Context, method string, address objstore.Address) (*http.Request, error) {
 	request, err := http.NewRequestWithContext(ctx, method, address.Reveal(), nil)
 	if err != nil {
 		return nil, final{errors.New("the address is malformed")}
@@ -48,7 +48,7 @@ func refusal(answer *http.Response) error {
 }
 
 // List asks for the first bytes, because signed addresses allow no HEAD.
-func (site) List(ctx context.Context, address elsewhere.Address, direct bool) ([]elsewhere.Object, error) {
+func (site) List(ctx context.Context, address objstore.Address, direct bool) ([]objstore.Object, error) {
 	f, client := newFile(ctx, address.String()), followingClient
 	if direct {
 		client = directClient
@@ -62,12 +62,12 @@ func (site) List(ctx context.Context, address elsewhere.Address, direct bool) ([
 	}
 	o := f.object(address.Path())
 	o.Start = start
-	return []elsewhere.Object{o}, nil
+	return []objstore.Object{o}, nil
 }
 
 // get sends one GET, and passes an answer with content to read. Only a partial one has a
 // Content-Range then.
-func get(ctx context.Context, client *http.Client, address elsewhere.Address, s span, read func(http.Header, io.Reader) error) error {
+func get(ctx context.Context, client *http.Client, address objstore.Address, s span, read func(http.Header, io.Reader) error) error {
 	request, err := newRequest(ctx, http.MethodGet, address)
 	if err != nil {
 		return err
@@ -106,7 +106,7 @@ func (f *file) probe(ctx context.Context) (start []byte, err error) {
 		return err
 	}
 	want := span{0, sniffBytes}
-	if elsewhere.IsColumnar(f.name) {
+	if objstore.IsColumnar(f.name) {
 		want.n = 1
 	}
 	err = f.get(ctx, want, func(h http.Header, body io.Reader) error {
@@ -139,14 +139,14 @@ func (f *file) probe(ctx context.Context) (start []byte, err error) {
 }
 
 // HasFiles reports whether the server has something at the address of the folder, such as an index.
-func (site) HasFiles(ctx context.Context, folder elsewhere.Address) bool {
+func (site) HasFiles(ctx context.Context, folder objstore.Address) bool {
 	return retry(ctx, func() error {
 		return get(ctx, followingClient, folder.Join("/"), span{}, func(http.Header, io.Reader) error { return nil })
 	}) == nil
 }
 
 // Put follows no redirection, which could turn the PUT into a GET.
-func (site) Put(ctx context.Context, address elsewhere.Address, content *io.SectionReader) error {
+func (site) Put(ctx context.Context, address objstore.Address, content *io.SectionReader) error {
 	return retry(ctx, func() error {
 		request, err := newRequest(ctx, http.MethodPut, address)
 		if err != nil {

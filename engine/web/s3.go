@@ -14,8 +14,8 @@ import (
 
 	"github.com/minio/minio-go/v7"
 
-	"github.com/eau2db/eau2/internal/elsewhere"
 	"github.com/eau2db/eau2/internal/fileset"
+	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // buckets is the Store for S3, and for the servers with its protocol.
@@ -24,7 +24,7 @@ type buckets struct{}
 // mostFiles is the largest number of files for one address.
 const mostFiles = 100_000
 
-func (buckets) List(ctx context.Context, address elsewhere.Address, _ bool) ([]elsewhere.Object, error) {
+func (buckets) List(ctx context.Context, address objstore.Address, _ bool) ([]objstore.Object, error) {
 	b, key, err := connect(ctx, address)
 	if err != nil {
 		return nil, err
@@ -50,10 +50,10 @@ func (buckets) List(ctx context.Context, address elsewhere.Address, _ bool) ([]e
 	return objects, err
 }
 
-func (b *bucket) stat(ctx context.Context, key string) (objects []elsewhere.Object, err error) {
+func (b *bucket) stat(ctx context.Context, key string) (objects []objstore.Object, err error) {
 	err = b.call(ctx, func(ctx context.Context, c *minio.Core) error {
 		info, err := c.StatObject(ctx, b.name, key, minio.StatObjectOptions{})
-		objects = []elsewhere.Object{b.object(ctx, key, info.Size, info.ETag)}
+		objects = []objstore.Object{b.object(ctx, key, info.Size, info.ETag)}
 		return err
 	})
 	return objects, err
@@ -65,8 +65,8 @@ var (
 )
 
 // list returns the files that a key, folder or pattern stands for. All of them begin with prefix.
-func (b *bucket) list(ctx context.Context, prefix, name string) (objects []elsewhere.Object, err error) {
-	found, others := map[string]elsewhere.Object{}, false
+func (b *bucket) list(ctx context.Context, prefix, name string) (objects []objstore.Object, err error) {
+	found, others := map[string]objstore.Object{}, false
 	err = b.call(ctx, func(ctx context.Context, c *minio.Core) error {
 		clear(found)
 		for info := range c.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: prefix, Recursive: true}) {
@@ -95,7 +95,7 @@ func (b *bucket) list(ctx context.Context, prefix, name string) (objects []elsew
 	return objects, nil
 }
 
-func (b *bucket) object(ctx context.Context, key string, size int64, etag string) elsewhere.Object {
+func (b *bucket) object(ctx context.Context, key string, size int64, etag string) objstore.Object {
 	f := newFile(ctx, key)
 	f.size, f.version = size, etag
 	f.get = func(ctx context.Context, s span, read func(http.Header, io.Reader) error) error {
@@ -123,7 +123,7 @@ func (b *bucket) object(ctx context.Context, key string, size int64, etag string
 }
 
 // HasFiles overlooks markers such as _SUCCESS.
-func (buckets) HasFiles(ctx context.Context, folder elsewhere.Address) (has bool) {
+func (buckets) HasFiles(ctx context.Context, folder objstore.Address) (has bool) {
 	b, prefix, err := connect(ctx, folder.Join("/"))
 	return err == nil && b.call(ctx, func(ctx context.Context, c *minio.Core) error {
 		for info := range c.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: prefix, Recursive: true}) {
@@ -136,7 +136,7 @@ func (buckets) HasFiles(ctx context.Context, folder elsewhere.Address) (has bool
 	}) == nil && has
 }
 
-func (buckets) Put(ctx context.Context, address elsewhere.Address, content *io.SectionReader) error {
+func (buckets) Put(ctx context.Context, address objstore.Address, content *io.SectionReader) error {
 	b, key, err := connect(ctx, address)
 	if err != nil {
 		return err

@@ -8,7 +8,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/ipc"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/foreign"
+	"github.com/eau2db/eau2/engine/internal/typetext"
 	"github.com/eau2db/eau2/internal/calendar"
 	"github.com/eau2db/eau2/internal/jsontext"
 )
@@ -70,27 +70,27 @@ func isUUID(f arrow.Field, width int) bool {
 	if t, ok := f.Type.(arrow.ExtensionType); ok {
 		name = t.ExtensionName()
 	}
-	return name == "arrow.uuid" && width == foreign.UUIDBytes
+	return name == "arrow.uuid" && width == typetext.UUIDBytes
 }
 
 // textOf returns a function that appends the value of a row as a text. The row must not be NULL.
 func textOf(f arrow.Field, a arrow.Array) func(b []byte, i int) []byte {
-	digits := func(u arrow.TimeUnit) foreign.Times { return foreign.Times{Digits: 3 * int(u)} }
+	digits := func(u arrow.TimeUnit) typetext.Times { return typetext.Times{Digits: 3 * int(u)} }
 	switch a := a.(type) {
 	case array.StringLike:
 		return func(b []byte, i int) []byte { return append(b, a.Value(i)...) }
 	case *array.FixedSizeBinary:
 		if isUUID(f, a.DataType().(*arrow.FixedSizeBinaryType).ByteWidth) {
-			return func(b []byte, i int) []byte { return foreign.UUID(b, a.Value(i)) }
+			return func(b []byte, i int) []byte { return typetext.UUID(b, a.Value(i)) }
 		}
 		return func(b []byte, i int) []byte { return append(b, a.Value(i)...) }
 	case interface{ Value(i int) []byte }: // the other types of bytes
 		return func(b []byte, i int) []byte { return append(b, a.Value(i)...) }
 	case *array.Date32:
-		t := foreign.Times{}
+		t := typetext.Times{}
 		return func(b []byte, i int) []byte { return t.Date(b, int64(a.Value(i))) }
 	case *array.Date64:
-		t := foreign.Times{}
+		t := typetext.Times{}
 		return func(b []byte, i int) []byte {
 			day, _ := calendar.Divide(int64(a.Value(i)), 86400*1000)
 			return t.Date(b, day)
@@ -105,7 +105,7 @@ func textOf(f arrow.Field, a arrow.Array) func(b []byte, i int) []byte {
 		t := digits(a.DataType().(*arrow.TimestampType).Unit)
 		return func(b []byte, i int) []byte { return t.Timestamp(b, int64(a.Value(i))) }
 	case *array.MonthInterval:
-		t := foreign.Times{}
+		t := typetext.Times{}
 		return func(b []byte, i int) []byte { return t.Interval(b, int64(a.Value(i)), 0, 0) }
 	case *array.DayTimeInterval:
 		t := digits(arrow.Millisecond)

@@ -10,8 +10,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/elsewhere"
 	"github.com/eau2db/eau2/internal/fileformat"
+	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -55,7 +55,7 @@ func Named(name string) (*Format, error) {
 
 // OfFile returns the format for the ending of a file's name, before that of its compression. It
 // returns nil if there is none.
-func OfFile(name string) *Format { return codeFor(fileformat.OfName(elsewhere.Name(name))) }
+func OfFile(name string) *Format { return codeFor(fileformat.OfName(objstore.Name(name))) }
 
 const magicBytes = 8
 

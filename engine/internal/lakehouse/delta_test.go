@@ -19,7 +19,7 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/remote"
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -268,7 +268,7 @@ func FuzzLog(f *testing.F) {
 	dir := f.TempDir()
 	f.Fuzz(func(t *testing.T, commit string) {
 		table{TB: t, dir: dir}.commit(0, commit)
-		if s, _, err := lakehouse.Find(t.Context(), elsewhere.Parse(dir)); err == nil && (s == nil || len(s.Schema.Fields) == 0) {
+		if s, _, err := lakehouse.Find(t.Context(), objstore.Parse(dir)); err == nil && (s == nil || len(s.Schema.Fields) == 0) {
 			t.Errorf("no table and no error: %v", s)
 		}
 	})

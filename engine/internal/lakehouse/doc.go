@@ -4,7 +4,7 @@
 //
 // The source is the Delta Transaction Log Protocol, PROTOCOL.md in github.com/delta-io/delta.
 //
-//	snapshot, warnings, err := lakehouse.Find(ctx, elsewhere.Parse("s3://bucket/sales"))
+//	snapshot, warnings, err := lakehouse.Find(ctx, objstore.Parse("s3://bucket/sales"))
 //	in, err := snapshot.Open() // if snapshot is not nil
 //	r, size, err := format.OpenAs(ctx, in, &snapshot.Schema, "", "")
 package lakehouse

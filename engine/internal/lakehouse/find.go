@@ -11,20 +11,20 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/internal/elsewhere"
 	"github.com/eau2db/eau2/internal/fileformat"
 	"github.com/eau2db/eau2/internal/fileset"
+	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
 )
 
-// Find does what elsewhere.Find does, and returns the current version if the path is the folder of
+// Find does what objstore.Find does, and returns the current version if the path is the folder of
 // a Delta table. For plain files it returns nil, with a warning if they are a part of a table. ctx
 // must end.
-func Find(ctx context.Context, address elsewhere.Address) (s *Snapshot, warnings []string, err error) {
+func Find(ctx context.Context, address objstore.Address) (s *Snapshot, warnings []string, err error) {
 	name := address.Path()
-	_, missing := elsewhere.Find(ctx, address)
-	if missing != nil && !errors.Is(missing, fs.ErrNotExist) || strings.HasPrefix(name, "http") && elsewhere.Is(name) {
+	_, missing := objstore.Find(ctx, address)
+	if missing != nil && !errors.Is(missing, fs.ErrNotExist) || strings.HasPrefix(name, "http") && objstore.Is(name) {
 		return nil, nil, missing // HTTP has no folders
 	}
 	files := sor.Files(name)
@@ -41,12 +41,12 @@ func Find(ctx context.Context, address elsewhere.Address) (s *Snapshot, warnings
 			return nil, nil, err
 		case format == fileformat.Delta:
 			if s, err = readDelta(ctx, root, metadata, files); err != nil {
-				err = fmt.Errorf("read the Delta table %s: %w", elsewhere.Name(name), err)
+				err = fmt.Errorf("read the Delta table %s: %w", objstore.Name(name), err)
 			}
 			return s, nil, err
 		case format != nil:
 			return nil, nil, fmt.Errorf("open %s: it is %s, which eau2 does not read: export it as plain Parquet with a program that does",
-				elsewhere.Name(name), format.What)
+				objstore.Name(name), format.What)
 		}
 	}
 	if missing != nil {
@@ -58,7 +58,7 @@ func Find(ctx context.Context, address elsewhere.Address) (s *Snapshot, warnings
 // mayBeTable reports whether a path with these files is a folder in which to look for metadata. At
 // an address that costs requests.
 func mayBeTable(name string, files []string) bool {
-	if !elsewhere.Is(name) {
+	if !objstore.Is(name) {
 		info, err := os.Stat(name)
 		return err == nil && info.IsDir()
 	}
@@ -72,8 +72,8 @@ func mayBeTable(name string, files []string) bool {
 	return slices.ContainsFunc(files, func(f string) bool { return !isText(f) })
 }
 
-// partOfTable returns a warning if some files lie in the folder of a table. checked is a folder that
-// is known to be none.
+// partOfTable returns a warning if some files lie in the folder of a table. checked is a folder
+// that is known to be none.
 func partOfTable(ctx context.Context, name, checked string, files []string) []string {
 	seen := map[string]bool{checked: true}
 	for _, file := range files {
@@ -89,23 +89,24 @@ func partOfTable(ctx context.Context, name, checked string, files []string) []st
 			if format == nil {
 				continue
 			}
-			warning := fmt.Sprintf("%s: these are files of %s, and may have rows that were deleted or replaced", elsewhere.Name(name), format.What)
+			warning := fmt.Sprintf("%s: these are files of %s, and may have rows that were deleted or replaced", objstore.Name(name), format.What)
 			if format == fileformat.Delta {
-				warning += fmt.Sprintf("; '%s' is its current version", strings.ReplaceAll(elsewhere.Name(folder), "'", "''"))
+				warning += fmt.Sprintf("; '%s' is its current version", strings.ReplaceAll(objstore.Name(folder), "'", "''"))
 			}
 			return []string{warning}
 		}
-		if elsewhere.Is(file) { // each look costs requests
+		if objstore.Is(file) { // each look costs requests
 			break
 		}
 	}
 	return nil
 }
 
-// foldersAbove returns the folders that may be the table of a file, the nearest first. At an address
-// that is only where tables usually are: above the partitions, and above the data of Iceberg.
+// foldersAbove returns the folders that may be the table of a file, the nearest first. At an
+// address that is only where tables usually are: above the partitions, and above the data of
+// Iceberg.
 func foldersAbove(file string) (folders []string) {
-	if elsewhere.Is(file) {
+	if objstore.Is(file) {
 		parts := strings.Split(file, "/")
 		n := len(parts) - 1
 		for n > 3 && strings.Contains(parts[n-1], "=") {
@@ -150,9 +151,9 @@ var escape = strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`)
 
 // list returns the files in a folder whose names match a pattern. The folder need not exist.
 func list(ctx context.Context, folder, pattern string) (files []string, err error) {
-	if elsewhere.Is(folder) {
+	if objstore.Is(folder) {
 		var found string
-		if found, err = elsewhere.Find(ctx, elsewhere.Parse(escape.Replace(folder)+"/"+pattern)); err == nil {
+		if found, err = objstore.Find(ctx, objstore.Parse(escape.Replace(folder)+"/"+pattern)); err == nil {
 			files = sor.Files(found)
 		}
 	} else {

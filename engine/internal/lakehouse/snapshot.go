@@ -16,10 +16,10 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/foreign"
 	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/typetext"
 	"github.com/eau2db/eau2/internal/collate"
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
 )
@@ -64,11 +64,11 @@ func (s *Snapshot) findFiles(ctx context.Context, found []string) error {
 	const requests = 16
 	slices.Sort(found)
 	g, failed := task.WithContext(ctx)
-	for first := 0; first < requests && elsewhere.Is(s.root); first++ {
+	for first := 0; first < requests && objstore.Is(s.root); first++ {
 		g.Go(func() (err error) {
 			for i := first; i < len(s.files) && err == nil && failed.Err() == nil; i += requests {
 				if _, ok := slices.BinarySearch(found, s.files[i]); !ok {
-					_, err = elsewhere.Find(ctx, elsewhere.Parse(s.files[i]))
+					_, err = objstore.Find(ctx, objstore.Parse(s.files[i]))
 				}
 			}
 			return err
@@ -199,7 +199,7 @@ func parseValue(text string, typ column.Type, kind column.TextKind) (column.Valu
 		if err != nil {
 			t, err = time.Parse(time.RFC3339, text)
 		}
-		return column.StringValue(string((&foreign.Times{Digits: 6}).Timestamp(nil, t.UnixMicro()))), err
+		return column.StringValue(string((&typetext.Times{Digits: 6}).Timestamp(nil, t.UnixMicro()))), err
 	}
 	return column.StringValue(text), nil
 }
@@ -208,7 +208,7 @@ func parseValue(text string, typ column.Type, kind column.TextKind) (column.Valu
 // log must not make eau2 read other files than those that the user has named.
 func below(root, file string) (string, bool) {
 	top := root
-	if !elsewhere.Is(root) {
+	if !objstore.Is(root) {
 		top, _ = filepath.Abs(root) // without a working folder there would be no log
 		top = filepath.ToSlash(top)
 	}

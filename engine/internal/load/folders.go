@@ -11,7 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/internal/config"
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -23,7 +23,7 @@ type Folders []string
 func NewFolders(paths []string) (Folders, error) {
 	var f Folders
 	for _, path := range paths {
-		if elsewhere.Is(path) {
+		if objstore.Is(path) {
 			f = append(f, path)
 			continue
 		}
@@ -46,7 +46,7 @@ func NewFolders(paths []string) (Folders, error) {
 func (f Folders) String() string {
 	names := make([]string, len(f))
 	for i, folder := range f {
-		names[i] = elsewhere.Parse(folder).Redacted()
+		names[i] = objstore.Parse(folder).Redacted()
 	}
 	return strings.Join(names, ", ")
 }
@@ -56,13 +56,13 @@ var errNoFolders = config.With(errors.New("this node reads none of its files for
 // Open opens a file below one of the Folders. It looks for a relative path in each folder in turn.
 // It refuses every path that leads out of the folder, also through a link, and even if somebody
 // changes the path meanwhile: the system resolves it, beginning at the folder.
-func (f Folders) Open(ctx context.Context, address elsewhere.Address) (*sor.Input, error) {
+func (f Folders) Open(ctx context.Context, address objstore.Address) (*sor.Input, error) {
 	path := address.String()
 	if len(f) == 0 {
 		return nil, errNoFolders
 	}
 	for _, folder := range f {
-		if address.Below(elsewhere.Parse(folder)) {
+		if address.Below(objstore.Parse(folder)) {
 			return openAddress(ctx, address)
 		}
 		name, ok := below(folder, path)
@@ -95,7 +95,7 @@ func (f Folders) refuse(path string) error {
 // below returns a path relative to a folder, or false if the path is not below it. It does not look
 // at the file.
 func below(folder, path string) (string, bool) {
-	if elsewhere.Is(folder) || elsewhere.Is(path) {
+	if objstore.Is(folder) || objstore.Is(path) {
 		return "", false
 	}
 	if !filepath.IsAbs(path) {
@@ -131,12 +131,12 @@ func reason(err error) error {
 	return err
 }
 
-func openAddress(ctx context.Context, address elsewhere.Address) (*sor.Input, error) {
-	content, err := elsewhere.OpenDirect(ctx, address)
+func openAddress(ctx context.Context, address objstore.Address) (*sor.Input, error) {
+	content, err := objstore.OpenDirect(ctx, address)
 	if err != nil {
 		return nil, err
 	}
-	name := elsewhere.Name(address.Path())
+	name := objstore.Name(address.Path())
 	if format.CompressionOf(name) != "" {
 		return sor.FromReader(name, content), nil
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/times"
 	"github.com/eau2db/eau2/sor"
 )
@@ -53,9 +53,9 @@ type Options struct {
 
 // Input is a file that LOAD reads.
 type Input struct {
-	Name string             // for messages
-	Path *elsewhere.Address // under which other nodes find the file; nil means the absolute path of Name
-	Size int64              // in bytes, if Open does not tell; or 0
+	Name string            // for messages
+	Path *objstore.Address // under which other nodes find the file; nil means the absolute path of Name
+	Size int64             // in bytes, if Open does not tell; or 0
 	Open func() (*sor.Input, error)
 	// Partitions are the columns that come from the folders of the files, or nil.
 	Partitions *format.Partitions
@@ -67,7 +67,7 @@ type Input struct {
 
 // File returns a file of this computer, or one at an address, as an Input.
 func File(ctx context.Context, written string) (Input, error) {
-	address := elsewhere.Parse(written)
+	address := objstore.Parse(written)
 	delta, warnings, err := lakehouse.Find(ctx, address)
 	if err != nil {
 		return Input{}, err
@@ -80,9 +80,9 @@ func File(ctx context.Context, written string) (Input, error) {
 // Found is File for a path that lakehouse.Find has looked up. delta is its result, and may be nil.
 func Found(path string, delta *lakehouse.Snapshot) Input {
 	if delta != nil {
-		return Input{Name: elsewhere.Name(path), Schema: &delta.Schema, Open: delta.Open}
+		return Input{Name: objstore.Name(path), Schema: &delta.Schema, Open: delta.Open}
 	}
-	return Input{Name: elsewhere.Name(path), Partitions: PartitionsOf(path), Open: func() (*sor.Input, error) { return sor.Open(path) }}
+	return Input{Name: objstore.Name(path), Partitions: PartitionsOf(path), Open: func() (*sor.Input, error) { return sor.Open(path) }}
 }
 
 // PartitionsOf returns the columns that folders give to the files of a pattern or a folder, or nil.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
 )
@@ -78,7 +78,7 @@ func (l *Loader) serveRange(ctx context.Context, request []byte, out func([]byte
 
 // open opens the file, and returns an error if it is not the file that the asking node sees.
 func (q *rangeRequest) open(ctx context.Context, f Folders) (*sor.Input, error) {
-	path := elsewhere.Parse(string(q.Path))
+	path := objstore.Parse(string(q.Path))
 	in, err := f.Open(ctx, path)
 	if err != nil {
 		return nil, err

@@ -7,7 +7,7 @@ import (
 	"math/big"
 	"strconv"
 
-	"github.com/eau2db/eau2/engine/internal/foreign"
+	"github.com/eau2db/eau2/engine/internal/typetext"
 )
 
 // errBeyond is the error for a uint64 that is no INT, in a column that should have none.
@@ -17,7 +17,7 @@ var errBeyond = fmt.Errorf("%w: a number is greater than its statistics say", Er
 func (n *node) convert(v *values) error {
 	switch {
 	case n.temporal():
-		t := foreign.Times{Digits: n.unit}
+		t := typetext.Times{Digits: n.unit}
 		switch n.logical {
 		case date:
 			v.format(t.Date)
@@ -38,7 +38,7 @@ func (n *node) convert(v *values) error {
 			v.floats = append(v.floats, half(binary.LittleEndian.Uint16(v.text[at:])))
 		}
 	case n.logical == uuid:
-		v.spell(36, foreign.UUID)
+		v.spell(36, typetext.UUID)
 	case n.logical == interval:
 		v.intervals()
 	case n.unsigned && n.kind == int32s:
@@ -88,7 +88,7 @@ func (v *values) spell(size int, f func(b, value []byte) []byte) {
 func (v *values) int96s() {
 	const epoch = 2440588
 	v.ints = v.ints[:0]
-	t := foreign.Times{Digits: 9}
+	t := typetext.Times{Digits: 9}
 	v.spell(30, func(b, value []byte) []byte {
 		nanos, day := int64(binary.LittleEndian.Uint64(value)), int32(binary.LittleEndian.Uint32(value[8:]))
 		return t.TimestampOn(b, int64(day)-epoch, nanos)
@@ -97,7 +97,7 @@ func (v *values) int96s() {
 
 // intervals makes strings of numbers of months, days and milliseconds.
 func (v *values) intervals() {
-	t := foreign.Times{Digits: 3}
+	t := typetext.Times{Digits: 3}
 	v.spell(20, func(b, value []byte) []byte {
 		part := func(i int) int64 { return int64(binary.LittleEndian.Uint32(value[4*i:])) }
 		return t.Interval(b, part(0), part(1), part(2))

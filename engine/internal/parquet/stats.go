@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/foreign"
+	"github.com/eau2db/eau2/engine/internal/typetext"
 )
 
 // ChunkStats returns what the footer tells about a column in a chunk. Min and Max are those of the
@@ -43,7 +43,8 @@ func (f *File) ChunkStats(chunk, col int) column.Stats {
 	return s
 }
 
-// hasBadText reports whether a column has strings whose statistics the author is known to get wrong.
+// hasBadText reports whether a column has strings whose statistics the author is known to get
+// wrong.
 func (f *File) hasBadText(n *node) bool { return f.author.badText && n.kind == byteArrays }
 
 // nulls returns the number of NULLs of a column in a row group, or -1 if it is not known.
@@ -121,7 +122,7 @@ func (n *node) bound(b []byte) column.Value {
 			return null
 		}
 	}
-	if n.logical == timeOfDay && !(&foreign.Times{Digits: n.unit}).OfOneDay(v.ints[0]) {
+	if n.logical == timeOfDay && !(&typetext.Times{Digits: n.unit}).OfOneDay(v.ints[0]) {
 		return null // the order of such times is not that of their texts
 	}
 	if n.convert(&v) != nil {

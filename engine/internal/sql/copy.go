@@ -3,7 +3,7 @@ package sql
 import (
 	"strings"
 
-	address "github.com/eau2db/eau2/internal/elsewhere"
+	address "github.com/eau2db/eau2/internal/objstore"
 
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/internal/destination"

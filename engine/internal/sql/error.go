@@ -8,8 +8,8 @@ import (
 
 	"github.com/mattn/go-runewidth"
 
-	address "github.com/eau2db/eau2/internal/elsewhere"
 	"github.com/eau2db/eau2/internal/match"
+	address "github.com/eau2db/eau2/internal/objstore"
 )
 
 // Error is an error in a statement: its place in the text, a message, and a hint if there is one.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	address "github.com/eau2db/eau2/internal/elsewhere"
+	address "github.com/eau2db/eau2/internal/objstore"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	address "github.com/eau2db/eau2/internal/elsewhere"
+	address "github.com/eau2db/eau2/internal/objstore"
 )
 
 func wordSet(words ...string) map[string]bool {

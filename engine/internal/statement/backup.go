@@ -19,7 +19,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // Source is an engine whose tables a backup copies.
@@ -58,8 +58,8 @@ func (s *statement) backup(st *sql.Backup) (*Result, error) {
 // Backup copies all tables into a new directory, which Open can open. A table that is dropped
 // meanwhile may be left out, with a warning. After an error, nothing is left of the directory.
 func Backup(ctx context.Context, dir string, from Source) (*Result, error) {
-	if elsewhere.Is(dir) {
-		return nil, fmt.Errorf("BACKUP TO %s: a backup needs a local directory", elsewhere.Parse(dir))
+	if objstore.Is(dir) {
+		return nil, fmt.Errorf("BACKUP TO %s: a backup needs a local directory", objstore.Parse(dir))
 	}
 	b := &backup{from: from, begun: time.Now(), progress: exec.ProgressOf(ctx)}
 	if err := newDirectory(dir, 0o700, func(temp string) error { return b.run(ctx, temp) }); err != nil {

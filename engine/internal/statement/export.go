@@ -14,14 +14,14 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/destination"
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
 
 // Export writes the rows, which are those of a COPY, to its file. It returns the Result of the
 // COPY. If it fails, a file stays as it was before.
 func (r *Result) Export(ctx context.Context, st *sql.Copy) (*Result, error) {
-	path := elsewhere.Parse(st.Path.Name).String()
+	path := objstore.Parse(st.Path.Name).String()
 	rows, err := r.export(ctx, st)
 	if r.err != nil {
 		return nil, r.err
@@ -40,7 +40,7 @@ func (r *Result) Export(ctx context.Context, st *sql.Copy) (*Result, error) {
 func (r *Result) export(ctx context.Context, st *sql.Copy) (rows int64, err error) {
 	o := st.Options
 	o.Nested, o.Times = r.AllNested(), r.TypedTimes(st.Times)
-	if elsewhere.Is(st.Path.Name) {
+	if objstore.Is(st.Path.Name) {
 		return r.upload(ctx, st, o)
 	}
 	if st.PartitionBy != nil {
@@ -72,8 +72,8 @@ func write(f io.Writer, columns []column.Field, in *format.Format, o format.Opti
 // upload is export for an address. It writes a temporary file first, so that a query that fails
 // changes nothing, and a request can be tried again.
 func (r *Result) upload(ctx context.Context, st *sql.Copy, o format.Options) (rows int64, err error) {
-	address := elsewhere.Parse(st.Path.Name)
-	store, err := elsewhere.StoreOf(address)
+	address := objstore.Parse(st.Path.Name)
+	store, err := objstore.StoreOf(address)
 	if err != nil {
 		return 0, err
 	}

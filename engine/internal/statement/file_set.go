@@ -14,7 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -57,7 +57,7 @@ func (f fileSet) key() (string, error) {
 		return f.path + f.options(), nil
 	}
 	path, err := filepath.Abs(f.path)
-	if elsewhere.Is(f.path) {
+	if objstore.Is(f.path) {
 		path = f.path
 	}
 	if f.among != nil {
@@ -75,7 +75,7 @@ func (f fileSet) options() string {
 }
 
 // name returns the path for messages.
-func (f fileSet) name() string { return elsewhere.Name(f.path) }
+func (f fileSet) name() string { return objstore.Name(f.path) }
 
 func (f fileSet) open() (*sor.Input, error) {
 	if f.some == nil {

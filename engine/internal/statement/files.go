@@ -13,7 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/spool"
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/tempfile"
 	"github.com/eau2db/eau2/sor"
 )
@@ -91,7 +91,7 @@ func (c *Core) fileTable(ctx context.Context, set fileSet) (*cluster.Table, []st
 	f.reads++
 	f.how = set.options()
 	name := fmt.Sprintf("%s#%d", key, f.reads)
-	if set.some != nil || elsewhere.Is(path) { // the key is long
+	if set.some != nil || objstore.Is(path) { // the key is long
 		name = c.files.unique(set.name())
 	}
 	if err := c.readFile(ctx, k, name, set); err != nil {
@@ -320,7 +320,7 @@ func (c *ClientFiles) nodeInput(ctx context.Context, path string) (load.Input, e
 	if path == "-" {
 		return load.Input{}, errors.New("- is standard input, and a node has none: name a file")
 	}
-	address := elsewhere.Parse(path)
+	address := objstore.Parse(path)
 	return load.Input{Name: address.String(), Path: &address, Open: func() (*sor.Input, error) { return c.Node.Open(ctx, address) }}, nil
 }
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -29,7 +29,7 @@ func (f fileSet) openSampled() (*sor.Input, error) {
 	step := (len(f.among) + sampledFiles - 1) / sampledFiles
 	for i, path := range f.among {
 		if needed[path] || i%step == 0 {
-			paths, pruned[elsewhere.Name(path)] = append(paths, path), !needed[path]
+			paths, pruned[objstore.Name(path)] = append(paths, path), !needed[path]
 		}
 	}
 	in, err := sor.OpenFiles(f.path, paths)

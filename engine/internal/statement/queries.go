@@ -17,7 +17,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/sql"
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
@@ -144,7 +144,7 @@ func (c *Core) queries() []query {
 			c.numbered++
 			r.number = c.numbered
 		}
-		all[i] = query{r.number, r.client, time.Since(r.begun).Seconds(), r.memory.Used(), oneLine(elsewhere.Redact(r.text))}
+		all[i] = query{r.number, r.client, time.Since(r.begun).Seconds(), r.memory.Used(), oneLine(objstore.Redact(r.text))}
 	}
 	return all
 }

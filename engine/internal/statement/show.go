@@ -19,8 +19,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
-	"github.com/eau2db/eau2/internal/elsewhere"
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/objstore"
 )
 
 func (s *statement) describe(st *sql.Describe) (*Result, error) {
@@ -134,7 +134,7 @@ func showCreate(t plan.Table, fields []column.Field, kinds collate.Kinds) *Resul
 	text += ")"
 	var warnings []string
 	if v, ok := t.(interface{ View() string }); ok && v.View() != "" {
-		query := elsewhere.Redact(v.View())
+		query := objstore.Redact(v.View())
 		if text = "CREATE VIEW " + sql.Name(t.Name()) + " AS " + query; query != v.View() {
 			warnings = []string{"*** stands for a part of an address that may be a secret"}
 		}

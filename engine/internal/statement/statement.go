@@ -17,7 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -427,7 +427,7 @@ func (s *statement) loadFile(st *sql.Load) (*Result, error) {
 	}
 	r := done("%s: %s loaded", st.Table.Name, plan.Plural(report.Rows, "row"))
 	r.Affected, r.Loaded = report.Rows, report
-	r.Warnings = append(append(s.fewCopies(st.Table.Name), warnings...), load.Warnings(elsewhere.Name(st.Path.Name), report)...)
+	r.Warnings = append(append(s.fewCopies(st.Table.Name), warnings...), load.Warnings(objstore.Name(st.Path.Name), report)...)
 	return r, nil
 }
 

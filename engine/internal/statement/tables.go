@@ -16,7 +16,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -176,10 +176,10 @@ func nameIn(now cluster.Moment, name string) (string, error) {
 
 // File returns a file as a table. o says how to read it, and may be nil.
 func (s *Tables) File(ctx context.Context, written string, o *sor.Options) (_ plan.Table, err error) {
-	address := elsewhere.Parse(written)
+	address := objstore.Parse(written)
 	path := address.Path()
 	defer func() {
-		if err != nil && elsewhere.Is(path) { // after a cancel, the file is no longer found
+		if err != nil && objstore.Is(path) { // after a cancel, the file is no longer found
 			err = cmp.Or(ctx.Err(), err)
 		}
 	}()

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/internal/elsewhere"
+	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // Info is what engine.StatementInfo says.
@@ -29,7 +29,7 @@ func (c *Core) Watch(ctx context.Context, kind, text string) (_ context.Context,
 	if c == nil || c.Watcher == nil {
 		return ctx, func(int64, error) {}
 	}
-	info, start, most := Info{Kind: kind, Text: elsewhere.Redact(text)}, time.Now(), new(atomic.Int64)
+	info, start, most := Info{Kind: kind, Text: objstore.Redact(text)}, time.Now(), new(atomic.Int64)
 	ctx, end := c.Watcher(ctx, info)
 	return exec.WithMemory(ctx, exec.MemoryOf(ctx, c.Memory).Measured(most)), func(rows int64, err error) {
 		info.Elapsed, info.Rows, info.Memory, info.Err = time.Since(start), rows, most.Load(), err

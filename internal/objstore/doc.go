@@ -1,4 +1,4 @@
-// Package elsewhere reads and writes files that have an address, such as https://… or s3://….
+// Package objstore reads and writes files that have an address, such as https://… or s3://….
 //
 // It knows no protocol. A package such as engine/web registers a [Store] for each scheme, so only
 // programs that import it link its libraries.
@@ -7,4 +7,4 @@
 // gets a path without secrets. Until its context ends, [Found] returns the files of this path
 // without asking a server, so code that knows only paths treats them as local ones. Reads end when
 // all statements that have found a file have ended. [Redact] hides the secrets in any text.
-package elsewhere
+package objstore

@@ -1,4 +1,4 @@
-package elsewhere
+package objstore
 
 import "strings"
 

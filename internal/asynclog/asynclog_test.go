@@ -1,4 +1,4 @@
-package backlog_test
+package asynclog_test
 
 import (
 	"bytes"
@@ -8,7 +8,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/eau2db/eau2/internal/backlog"
+	"github.com/eau2db/eau2/internal/asynclog"
 )
 
 // terminal stands still until its channel is closed.
@@ -25,7 +25,7 @@ func (t *terminal) Write(b []byte) (int, error) {
 func TestNobodyWaitsForTheTerminal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		screen := &terminal{goesOn: make(chan struct{})}
-		log, flush := backlog.Start(slog.New(slog.NewTextHandler(screen, nil)))
+		log, flush := asynclog.Start(slog.New(slog.NewTextHandler(screen, nil)))
 		log.Info("first")
 		synctest.Wait()
 		for i := range 5000 {
@@ -46,8 +46,8 @@ func TestNobodyWaitsForTheTerminal(t *testing.T) {
 
 func TestFlushWaitsForWhatWaits(t *testing.T) {
 	var text bytes.Buffer
-	log, flush := backlog.Start(slog.New(slog.NewTextHandler(&text, nil)))
-	again, flushAgain := backlog.Start(log.With("on", "a"))
+	log, flush := asynclog.Start(slog.New(slog.NewTextHandler(&text, nil)))
+	again, flushAgain := asynclog.Start(log.With("on", "a"))
 	for i := range 100 {
 		again.Info(fmt.Sprint("line ", i))
 	}

@@ -1,4 +1,4 @@
-package foreign
+package typetext
 
 import "encoding/hex"
 
