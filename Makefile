@@ -71,20 +71,20 @@ $(SAMPLE):
 test: ## run all tests, go vet, and the commands of the pages; the first time that takes five minutes
 	$(GO) test -short -vet all ./...
 
-# Packages docs and docs/chaos are left out: they test programs that they build themselves, in one form.
+# Packages docs and internal/systest/chaos are left out: they test programs that they build themselves, in one form.
 # GORACE: otherwise each process with the race detector sleeps for a second before it ends, and tests
 # start hundreds of them. WITHIN: the machine may be busy. SEED: a failure should follow from a change.
 # GUIDED: a hundred inputs are too few to learn from, and a build for that takes minutes.
 check: lint ## check what `make test` leaves out: races, other processors, long attacks and simulations, chaos, fuzzing, other clients
-	GORACE=atexit_sleep_ms=10 $(GO) test -vet off $(if $(COMPILER),-race -timeout 20m -skip "$$(echo $(SERIAL) | tr ' ' '|')") $$($(GO) list ./... | grep -Ev '/docs(/chaos)?$$')
+	GORACE=atexit_sleep_ms=10 $(GO) test -vet off $(if $(COMPILER),-race -timeout 20m -skip "$$(echo $(SERIAL) | tr ' ' '|')") $$($(GO) list ./... | grep -Ev '/(docs|chaos)$$')
 	for off in avx512f avx2; do export GODEBUG=cpu.$$off=off; \
 		$(GO) test -short -vet off $(KERNELS) && $(GO) test -short -vet off ./engine -run '$(ANSWERS)' || exit 1; \
 	done
 	$(GO) test -vet off -run UnderAttack ./cmd/eau2sh
 	$(GO) test -vet off ./cluster -run TestSimulation -minutes 60 -seeds 12
 	$(GO) test -vet off ./cluster/gossip -run TestSimulation -hours 6 -seeds 12
-	$(if $(COMPILER),cd docs/bench && $(GO) test -vet all .)
-	for module in clients sqllogictest tpch; do (cd docs/$$module && $(GO) test -vet all .) || exit 1; done
+	$(if $(COMPILER),cd internal/bench && $(GO) test -vet all .)
+	for module in clients sqllogictest tpch; do (cd internal/systest/$$module && $(GO) test -vet all .) || exit 1; done
 	GOOS=wasip1 GOARCH=wasm $(GO) build -o /dev/null ./engine
 	$(MAKE) --no-print-directory chaos SEED=1 WITHIN=30s
 	$(MAKE) --no-print-directory fuzz FUZZTIME=100x GUIDED=
@@ -98,7 +98,7 @@ lint: ## gofmt, go vet, staticcheck, go.mod
 	$(GO) vet -C internal/kernel/gen .
 
 chaos: ## kill, pause, cut off and damage nodes for MINUTES (2) under queries with known answers; SEED=n repeats faults
-	$(GO) test -v -vet off -timeout 0 ./docs/chaos -minutes $(MINUTES) -seed $(SEED) -within $(WITHIN)
+	$(GO) test -v -vet off -timeout 0 ./internal/systest/chaos -minutes $(MINUTES) -seed $(SEED) -within $(WITHIN)
 
 # A count of inputs, not a time: up to Go 1.26 a time's end can fail a run that found nothing (go.dev/issue/75804).
 # Each package is linked once for all its targets.
@@ -113,11 +113,11 @@ fuzz: ## run every fuzz target for FUZZTIME (20000x) inputs
 		done; \
 	done
 
-bench: build ## the comparison with DuckDB at N rows (10000000); docs/bench/doc.go lists FLAGS
-	cd docs/bench && $(GO) run . -n $(N) $(FLAGS)
+bench: build ## the comparison with DuckDB at N rows (10000000); internal/bench/doc.go lists FLAGS
+	cd internal/bench && $(GO) run . -n $(N) $(FLAGS)
 
 bench-cluster: build ## what four nodes cost against one, on this machine, at N rows
-	cd docs/bench && $(GO) run . -nodes 4 -n $(N) $(FLAGS)
+	cd internal/bench && $(GO) run . -nodes 4 -n $(N) $(FLAGS)
 
 cover: ## tests with coverage, summed up by function
 	$(GO) test -coverprofile coverage.out -coverpkg ./... ./...

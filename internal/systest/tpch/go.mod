@@ -1,4 +1,4 @@
-module github.com/eau2db/eau2/docs/tpch
+module github.com/eau2db/eau2/internal/systest/tpch
 
 go 1.26.0
 

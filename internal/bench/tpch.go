@@ -9,8 +9,9 @@ import (
 	"strings"
 )
 
-// tpchTables makes the tables of the TPC-H benchmark, unless they exist. The program in ../tpch is
-// a module of its own. Dates are strings and decimals are floating-point numbers in all systems.
+// tpchTables makes the tables of the TPC-H benchmark, unless they exist. The program in
+// ../systest/tpch is a module of its own. Dates are strings and decimals are floating-point numbers
+// in all systems.
 func tpchTables(ctx context.Context, o options) ([]dataset, error) {
 	dir, err := filepath.Abs(filepath.Join(o.data, fmt.Sprintf("tpch_%g", o.scale)))
 	if err != nil {
@@ -19,7 +20,7 @@ func tpchTables(ctx context.Context, o options) ([]dataset, error) {
 	if !exists(dir) {
 		fmt.Fprintf(os.Stderr, "making %s\n", dir)
 		command := exec.CommandContext(ctx, "go", "run", ".", "-scale", fmt.Sprint(o.scale), dir+".tmp")
-		command.Dir = filepath.Join("..", "tpch")
+		command.Dir = filepath.Join("..", "systest", "tpch")
 		if text, err := command.CombinedOutput(); err != nil {
 			return nil, fmt.Errorf("%s: %w\n%s", command, err, text)
 		}

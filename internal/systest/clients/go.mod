@@ -1,4 +1,4 @@
-module github.com/eau2db/eau2/docs/clients
+module github.com/eau2db/eau2/internal/systest/clients
 
 go 1.26.0
 
@@ -79,4 +79,4 @@ require (
 	google.golang.org/protobuf v1.36.12 // indirect
 )
 
-replace github.com/eau2db/eau2 => ../..
+replace github.com/eau2db/eau2 => ../../..

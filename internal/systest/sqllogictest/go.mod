@@ -1,8 +1,8 @@
-module github.com/eau2db/eau2/docs/sqllogictest
+module github.com/eau2db/eau2/internal/systest/sqllogictest
 
 go 1.26.0
 
-replace github.com/eau2db/eau2 => ../..
+replace github.com/eau2db/eau2 => ../../..
 
 require (
 	github.com/dolthub/sqllogictest/go v0.0.0-20260624223518-788480b24166

@@ -12,7 +12,7 @@
 //	go run . -only '^tpch' -scale 0.1         TPC-H with a tenth of a gigabyte
 //	go run . -only '^tpch' -parameters 7      TPC-H with other parameters than the usual ones
 //	go run . -only q6 -systems eau2 -cpuprofile cpu.prof
-//	go run . -results RESULTS.md              also writes the output to that file
+//	go run . -results FILE                    also writes the output to that file
 //
 // # How it measures
 //
@@ -45,15 +45,15 @@
 //
 // # TPC-H
 //
-// The program in ../tpch makes the data. Both systems get dates as strings, in which eau2 finds
-// the dates, and decimals as floating-point numbers. So the times say nothing about
-// DuckDB with its own types, and are no results in the sense of the TPC. With the usual parameters
-// and scale 1 the answers are those of the specification.
+// The program in ../systest/tpch makes the data. Both systems get dates as strings, in which eau2
+// finds the dates, and decimals as floating-point numbers. So the times say nothing about DuckDB
+// with its own types, and are no results in the sense of the TPC. With the usual parameters and
+// scale 1 the answers are those of the specification.
 //
 // # Many nodes
 //
 //	go run . -nodes 4                         what four nodes cost, compared with one
-//	go run . -nodes 4 -results CLUSTER.md
+//	go run . -nodes 4 -results ../../docs/bench/CLUSTER.md
 //
 // The nodes are processes of eau2sh serve on loopback of this machine, so they cannot be faster
 // than one. The figure is the processor time of all of them together: the mean of -runs runs.

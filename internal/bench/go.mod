@@ -1,4 +1,4 @@
-module github.com/eau2db/eau2/docs/bench
+module github.com/eau2db/eau2/internal/bench
 
 go 1.26.0
 
