@@ -9,6 +9,10 @@ SEED      ?= 0# of their order; 0 takes a new one
 WITHIN    ?= 10s# for each statement in `make chaos`
 STATICCHECK = $(GO) run honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
+# All builds share their packages, also those in a copy of the tree and those that tests start. Without
+# debug information compiling and linking are faster; stack traces and profiles do not need it.
+export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false -ldflags=-w
+
 # GUIDED lets the fuzzer see which code of eau2 and of its SQL parser an input reaches. All other
 # packages stay as they are in every build.
 GUIDED = $(foreach module,eau2db/eau2 xwb1989/sqlparser,-gcflags github.com/$(module)/...=-d=libfuzzer)
@@ -38,7 +42,7 @@ EAU2SH  = bin/eau2sh --load files=$(SAMPLE):$(COLUMNS)
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' Makefile
 
-BUILD = $(GO) build -ldflags "-X main.version=$(VERSION)" -o bin/eau2sh ./cmd/eau2sh
+BUILD = $(GO) build -ldflags "-w -X main.version=$(VERSION)" -o bin/eau2sh ./cmd/eau2sh
 
 # With -v, Go names each package that it compiles in a line of its own. On a terminal these are counted
 # in place, and all other lines, which have blanks, are shown.

@@ -169,7 +169,7 @@ func copyTree(t *testing.T, from, to string) {
 			return err
 		}
 		switch name {
-		case ".git", "bin", "dist", "sample", filepath.Join("docs", "bench", "data"):
+		case ".git", "bin", "dist", "sample", filepath.Join("internal", "bench", "data"):
 			if entry.IsDir() {
 				return filepath.SkipDir
 			}

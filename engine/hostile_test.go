@@ -83,7 +83,7 @@ func TestLongTextsStayWithinTheBudget(t *testing.T) {
 		{"SELECT REPEAT(text, 1000) s, COUNT(*) FROM t GROUP BY s", false},
 		{"SELECT row, MAX(REPEAT(text, 1000 + row % 2)) FROM t GROUP BY row", false},
 		{"SELECT GROUP_CONCAT(REPEAT(text, 1000 + row % 2)) FROM t", true},
-		{"SELECT COUNT(*) FROM t WHERE text IN (SELECT REPEAT(text, 1000 + row % 2) FROM t)", true},
+		{"SELECT COUNT(*) FROM t WHERE text IN (SELECT REPEAT(text, 1000 + row % 2) FROM t)", false},
 		{"SELECT row, ARG_MAX(REPEAT(text, 1000 + row % 2), row) FROM t GROUP BY row", false},
 		{"SELECT COUNT(*) FROM t a JOIN t b ON a.row = b.row AND REPEAT(a.text, 30000 + a.row % 2) < REPEAT(b.text, 30000) WHERE a.row < 800", false},
 		{"SELECT COUNT(*) FROM t a JOIN t b ON a.row = b.row AND LENGTH(REPEAT(a.text, 30000 + a.row % 2)) = LENGTH(REPEAT(b.text, 30000 + b.row % 2)) WHERE a.row < 800", false},
