@@ -43,7 +43,7 @@ func (q *query) narrow(j *join.Join, probe plan.Node, memory *Memory) {
 	build, by := j.Needed()
 	for _, k := range by {
 		var in *plan.In
-		plan.Sink(probe, k.Probe, func(s *plan.Scan, col int) {
+		plan.PushRuntimeFilter(probe, k.Probe, func(s *plan.Scan, col int) {
 			c := &plan.Column{Index: col, Name: s.Fields()[col].Name, T: s.Fields()[col].Type}
 			all := plan.Distinct(s, c)
 			useful := cmp.Or(q.opt.Trial.Useful, usefulFilter) * all

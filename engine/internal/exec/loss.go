@@ -22,7 +22,7 @@ func (q *query) countLosses(src source, workers []loss.Tally, partial bool, err 
 		if len(losses) == 0 {
 			return
 		}
-		_, broadcast := src.(sent)
+		_, isBroadcast := src.(broadcast)
 		s, _ := src.(*scan)
 		all := new(loss.Tally)
 		for _, l := range losses {
@@ -30,7 +30,7 @@ func (q *query) countLosses(src source, workers []loss.Tally, partial bool, err 
 			all.Sum(l)
 		}
 		for _, l := range all.Take() {
-			l.Repeated = l.Repeated || broadcast
+			l.Repeated = l.Repeated || isBroadcast
 			q.losses.Merge(l)
 		}
 	}

@@ -131,14 +131,14 @@ func (q *query) feed(n plan.Node, s sink) error {
 			return err
 		}
 		return q.run(n, r, s)
-	case *plan.Sent:
+	case *plan.Broadcast:
 		if p := q.partOf(n); p != nil {
 			return q.run(n, p, s)
 		}
 		if n.Input != nil {
 			return q.feed(n.Input, q.observe(n.Input, n, s))
 		}
-		return q.run(n, sent{n}, s)
+		return q.run(n, broadcast{n}, s)
 	case *plan.Shuffle:
 		rows := q.opt.Shuffled[n]
 		if rows == nil {

@@ -18,7 +18,7 @@ import (
 // Distributor decides where the fragments of a plan run.
 type Distributor interface {
 	// Units cuts a fragment into parts that can run separately. It is that of n, but has the rows
-	// of each plan.Sent, and its Scan may have a condition in RuntimeFilter. If the rows of the
+	// of each plan.Broadcast, and its Scan may have a condition in RuntimeFilter. If the rows of the
 	// fragment stream, each part has consecutive rows of the table, and the parts are in the order
 	// of the rows. Such a part may fetch the rows of its neighbours, too, but of no more than room
 	// chunks.

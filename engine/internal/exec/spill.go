@@ -33,11 +33,11 @@ const (
 type disk struct {
 	memory  *Memory                  // of the query
 	refused map[plan.Node]*ErrMemory // the operators that did not fit
-	parts   map[*plan.Sent]*part
+	parts   map[*plan.Broadcast]*part
 	writing int // spools whose Writers have memory while the operators below them run
 }
 
-// part is the source with one part of a spool. A plan.Sent stands for it in a plan.
+// part is the source with one part of a spool. A plan.Broadcast stands for it in a plan.
 type part struct {
 	*spool.Spool
 	number, depth int
@@ -50,8 +50,8 @@ func (p *part) read(_ context.Context, _, m int, push func(*vector.Batch) error)
 }
 
 func (q *query) partOf(n plan.Node) *part {
-	if sent, ok := n.(*plan.Sent); ok && q.disk != nil {
-		return q.disk.parts[sent]
+	if broadcast, ok := n.(*plan.Broadcast); ok && q.disk != nil {
+		return q.disk.parts[broadcast]
 	}
 	return nil
 }
@@ -130,7 +130,7 @@ func (q *query) fill(n, input plan.Node, s sink, memory *Memory) (fits bool, err
 		q.opt.Stats.forget(input)
 	}
 	if q.disk.refused == nil {
-		q.disk.refused, q.disk.parts = map[plan.Node]*ErrMemory{}, map[*plan.Sent]*part{}
+		q.disk.refused, q.disk.parts = map[plan.Node]*ErrMemory{}, map[*plan.Broadcast]*part{}
 	}
 	q.disk.refused[n] = refusal
 	return false, nil
@@ -214,7 +214,7 @@ func (p *spilling) close(n int) {
 	for _, s := range p.spools[:n] {
 		s.Close()
 	}
-	maps.DeleteFunc(p.disk.parts, func(_ *plan.Sent, of *part) bool { return slices.Contains(p.spools[:n], of.Spool) })
+	maps.DeleteFunc(p.disk.parts, func(_ *plan.Broadcast, of *part) bool { return slices.Contains(p.spools[:n], of.Spool) })
 	p.spools, p.rows = p.spools[n:], p.rows[n:]
 }
 
@@ -330,10 +330,10 @@ func (p *spilling) write(in plan.Node, keys []plan.Expr, n int, ordered bool, ro
 		return nil, err
 	}
 	p.opt.Stats.spilled(p.node, rows.Size())
-	whole, parts := plan.Send(in), make([]plan.Node, n)
+	whole, parts := plan.NewBroadcast(in), make([]plan.Node, n)
 	for i, count := range rows.Rows() {
-		sent := &plan.Sent{Schema: whole.Schema, Limits: whole.Limits, Most: count}
-		parts[i], p.disk.parts[sent] = sent, &part{rows, i, p.depth(p.node) + 1}
+		broadcast := &plan.Broadcast{Schema: whole.Schema, Limits: whole.Limits, Most: count}
+		parts[i], p.disk.parts[broadcast] = broadcast, &part{rows, i, p.depth(p.node) + 1}
 	}
 	return parts, nil
 }

@@ -92,8 +92,8 @@ func (d planDecoder) node() plan.Node {
 		n = d.join()
 	case nodeWindow:
 		n = d.window()
-	case nodeSent:
-		n = d.sent()
+	case nodeBroadcast:
+		n = d.broadcast()
 	case nodeSort:
 		s := &plan.Sort{Input: d.node()}
 		s.Keys = d.order(s.Input.Fields())

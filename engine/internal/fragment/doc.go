@@ -18,7 +18,7 @@
 // chunks, and returns the same rows.
 //
 // A fragment may have joins above its Scan. The rows of their other sides are part of the fragment
-// (plan.Sent): the node that runs the query computes them, before the fragment leaves. So a
+// (plan.Broadcast): the node that runs the query computes them, before the fragment leaves. So a
 // fragment has one Scan, or two below a join of which both sides are shuffled.
 //
 // # Bytes

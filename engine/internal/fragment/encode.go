@@ -45,7 +45,7 @@ const (
 	nodeShuffle
 	nodeFlatMap
 	nodeJoin
-	nodeSent
+	nodeBroadcast
 	nodeWindow
 )
 
@@ -228,9 +228,9 @@ func (e *encoder) node(n plan.Node) {
 	case *plan.Window:
 		e.byte(nodeWindow)
 		e.window(n)
-	case *plan.Sent:
-		e.byte(nodeSent)
-		e.sent(n)
+	case *plan.Broadcast:
+		e.byte(nodeBroadcast)
+		e.broadcast(n)
 	case *plan.Sort:
 		e.byte(nodeSort)
 		e.node(n.Input)

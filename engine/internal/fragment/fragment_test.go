@@ -187,7 +187,7 @@ func TestChunksAreWrittenAsRuns(t *testing.T) {
 }
 
 func TestSentRowsSurvive(t *testing.T) {
-	s := plan.Send(scan(storedT))
+	s := plan.NewBroadcast(scan(storedT))
 	s.Input, s.Count = nil, 2
 	dict := column.NewDict([]string{"x", "yy"})
 	s.Columns = []*column.Array{
@@ -202,7 +202,7 @@ func TestSentRowsSurvive(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	back := n.(*plan.Sent)
+	back := n.(*plan.Broadcast)
 	if back.Most != s.Most || fmt.Sprint(back.Limits) != fmt.Sprint(s.Limits) {
 		t.Errorf("at most %d rows within %v came back as %d within %v", s.Most, s.Limits, back.Most, back.Limits)
 	}

@@ -42,9 +42,9 @@ func (d planDecoder) join() plan.Node {
 	return n
 }
 
-// sent writes the bounds of the columns, since the layout of groups depends on them, and then the
-// rows. STRINGs are codes, and their dictionaries come first.
-func (e *encoder) sent(n *plan.Sent) {
+// broadcast writes the bounds of the columns, since the layout of groups depends on them, and then
+// the rows. STRINGs are codes, and their dictionaries come first.
+func (e *encoder) broadcast(n *plan.Broadcast) {
 	e.fields(n.Schema)
 	e.number(n.Most)
 	for _, b := range n.Limits {
@@ -73,8 +73,8 @@ func (e *encoder) frame(b []byte, err error) {
 	e.b = append(e.b, b...)
 }
 
-func (d planDecoder) sent() plan.Node {
-	n := &plan.Sent{Schema: d.fields(), Most: d.Varint()}
+func (d planDecoder) broadcast() plan.Node {
+	n := &plan.Broadcast{Schema: d.fields(), Most: d.Varint()}
 	var types []column.Type
 	for _, f := range n.Schema {
 		types = append(types, f.Type)

@@ -32,12 +32,12 @@ func (s *splitter) joined(n plan.Node) (plan.Node, bool) {
 		if !ok {
 			return nil, false
 		}
-		sent := plan.Send(build)
-		sent.Input = s.split(build)
+		broadcast := plan.NewBroadcast(build)
+		broadcast.Input = s.split(build)
 		if n.BuildLeft {
-			return n.WithInputs([]plan.Node{sent, in}), true
+			return n.WithInputs([]plan.Node{broadcast, in}), true
 		}
-		return n.WithInputs([]plan.Node{in, sent}), true
+		return n.WithInputs([]plan.Node{in, broadcast}), true
 	}
 	return nil, false
 }

@@ -35,7 +35,7 @@ func Gather(n plan.Node, remote func(*plan.Scan) bool) plan.Node {
 			return n.Fragment
 		case *plan.Partial:
 			return n.Aggregate
-		case *plan.Merge, *plan.Shuffle, *plan.Sent, *plan.Top:
+		case *plan.Merge, *plan.Shuffle, *plan.Broadcast, *plan.Top:
 			changed = true
 			return n.Inputs()[0]
 		}

@@ -54,7 +54,7 @@ func checkRemotes(t *testing.T, n plan.Node) {
 func survives(t *testing.T, n plan.Node) {
 	t.Helper()
 	n = plan.Transform(n, func(n plan.Node) plan.Node {
-		if s, ok := n.(*plan.Sent); ok { // other nodes get only its rows
+		if s, ok := n.(*plan.Broadcast); ok { // other nodes get only its rows
 			c := *s
 			c.Input = nil
 			return &c

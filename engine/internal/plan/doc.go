@@ -10,13 +10,13 @@
 //
 // [Optimize] applies the rules. Each rule is a pure function from plan to plan in a file of its
 // own: simplify.go, filters.go, order.go, projects.go, limits.go, prune.go, columns.go, empty.go,
-// early.go, window_rules.go, answer.go, builds.go. A rule never changes the rows of the result. At
-// the root, it also keeps their order and the names of the columns. The engine calls
+// eager_aggregation.go, window_rules.go, answer.go, build_side.go. A rule never changes the rows of
+// the result. At the root, it also keeps their order and the names of the columns. The engine calls
 // [FoldConstants] before the rules, because it needs an evaluator.
 //
 // [Unnest] comes before all of them, and turns subqueries into joins: unnest.go and outer.go choose
-// the join, lift.go moves the conditions that use the outer query into it, and domain.go does the
-// same for subqueries in which they cannot move.
+// the join, decorrelate.go moves the conditions that use the outer query into it, and domain.go
+// does the same for subqueries in which they cannot move.
 //
 // Texts have kinds, such as DATE, while a plan is made (kinds.go). [Apply], [Keys] and [Grouped]
 // write the keys that follow from them into the plan (collate.go). [UseScales] then replaces texts

@@ -26,7 +26,7 @@ func Origin(n Node, c *Column) Source {
 		if in := n.passes(); c.Index < widthOf(in) {
 			return Source{Input: in, Expr: c}
 		}
-	case *Sent:
+	case *Broadcast:
 		return Source{Input: n.Input, Expr: c}
 	case *Project:
 		return Source{Input: n.Input, Expr: n.Exprs[c.Index]}

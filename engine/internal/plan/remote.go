@@ -14,7 +14,8 @@ import (
 // the chunks of the Scan run the fragment, each over its part. The operators above Remote get the
 // rows of all parts, in the order of the table. With a Shuffle in Fragment, only the operators
 // below the Shuffle run so. Those above it run once for each part of the keys, and their rows come
-// in any order. The other side of a Join in Fragment is a Sent, or a Shuffle if both sides are.
+// in any order. The other side of a Join in Fragment is a Broadcast, or a Shuffle if both sides
+// are.
 type Remote struct{ Fragment Node }
 
 // Partial is the first half of an Aggregate. It returns the state of its groups in the columns
@@ -48,9 +49,9 @@ type Shuffle struct {
 	Keys  []int
 }
 
-// Sent has the rows of the side of a Join that moves to the data: the node that runs the query
+// Broadcast has the rows of the side of a Join that moves to the data: the node that runs the query
 // computes them, and sends them to all nodes with the fragment. A fragment may have several.
-type Sent struct {
+type Broadcast struct {
 	Input  Node // nil in a fragment that has the rows
 	Schema []column.Field
 	Most   int64    // an upper bound for the number of rows
@@ -60,9 +61,9 @@ type Sent struct {
 	Columns []*column.Array // nil if there are no rows, or if they are not known yet
 }
 
-// Send returns a Sent of the rows of n.
-func Send(n Node) *Sent {
-	s := &Sent{Input: n, Schema: n.Fields(), Most: MaxRows(n)}
+// NewBroadcast returns a Broadcast of the rows of n.
+func NewBroadcast(n Node) *Broadcast {
+	s := &Broadcast{Input: n, Schema: n.Fields(), Most: MaxRows(n)}
 	for _, c := range ColumnsOf(n) {
 		s.Limits = append(s.Limits, BoundsOf(n, c))
 	}
@@ -116,7 +117,7 @@ func AtData(n Node) (in Node) {
 		}
 	}
 	for _, i := range n.Inputs() {
-		if _, sent := i.(*Sent); sent {
+		if _, broadcast := i.(*Broadcast); broadcast {
 			continue
 		}
 		if in != nil {
@@ -140,7 +141,7 @@ func (n *Partial) Fields() []column.Field { return n.Schema }
 func (n *Top) Fields() []column.Field { return n.Input.Fields() }
 
 // Fields returns the columns of the rows.
-func (n *Sent) Fields() []column.Field { return n.Schema }
+func (n *Broadcast) Fields() []column.Field { return n.Schema }
 
 // Inputs returns the fragment.
 func (n *Remote) Inputs() []Node { return []Node{n.Fragment} }
@@ -155,7 +156,7 @@ func (n *Merge) Inputs() []Node { return []Node{n.Input} }
 func (n *Top) Inputs() []Node { return []Node{n.Input} }
 
 // Inputs returns the one input, or none in a fragment that has the rows.
-func (n *Sent) Inputs() []Node {
+func (n *Broadcast) Inputs() []Node {
 	if n.Input == nil {
 		return nil
 	}
@@ -163,7 +164,7 @@ func (n *Sent) Inputs() []Node {
 }
 
 // WithInputs returns a copy of n over in[0].
-func (n *Sent) WithInputs(in []Node) Node {
+func (n *Broadcast) WithInputs(in []Node) Node {
 	c := *n
 	if len(in) > 0 {
 		c.Input = in[0]
@@ -192,7 +193,7 @@ func (n *Top) WithInputs(in []Node) Node { c := *n; c.Input = in[0]; return &c }
 
 func (n *Remote) String() string { return "Remote" }
 
-func (n *Sent) String() string { return "Send to all nodes" }
+func (n *Broadcast) String() string { return "Send to all nodes" }
 
 // String names the columns.
 func (n *Shuffle) String() string {

@@ -66,7 +66,7 @@ func BoundsOf(n Node, e Expr) Bounds {
 		return Bounds{}
 	}
 	switch n := n.(type) {
-	case *Sent:
+	case *Broadcast:
 		return n.Limits[c.Index]
 	case *Scan:
 		return n.bounds(c.Index)
@@ -124,7 +124,7 @@ func MaxRows(n Node) int64 {
 		return MaxRows(n.Inputs()[0])
 	case *Merge:
 		return MaxRows(n.Aggregate)
-	case *Sent:
+	case *Broadcast:
 		return n.Most
 	case *Aggregate:
 		return max(1, MaxRows(n.Input))

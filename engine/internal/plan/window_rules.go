@@ -151,7 +151,7 @@ func (s *estimator) joinTotals(n Node) Node {
 // Rereads reports whether n only scans, filters and projects, with the same result each time.
 func Rereads(n Node) bool {
 	switch n.(type) {
-	case *Sent:
+	case *Broadcast:
 		return len(n.Inputs()) == 0
 	case *Scan, *Filter, *Project:
 		return !slices.ContainsFunc(Exprs(n), changing) && (len(n.Inputs()) == 0 || Rereads(n.Inputs()[0]))

@@ -83,7 +83,7 @@ func (b *binder) literalAt(i int) (column.Value, error) {
 			return column.Value{}, b.errorf(i, "", "malformed hexadecimal string")
 		}
 		return column.StringValue(string(s)), nil
-	case text, either:
+	case text, doubleQuoted:
 		return column.StringValue(b.value(i)), nil
 	case word:
 		switch {

@@ -8,10 +8,10 @@
 //     once without recursion, so that hostile text fails fast, and never reaches the later steps.
 //   - the statement layer (parse.go, load.go) reads LOAD, COPY, EXPLAIN, SHOW, CREATE TABLE AS and
 //     the like. It passes the queries in them to the next step.
-//   - recursive descent (tree*.go) reads a query into the nodes of package ast, which know their
+//   - recursive descent (parse_*.go) reads a query into the nodes of package ast, which know their
 //     tokens. Few words are reserved, so it asks what follows (lookahead.go). For SQL that eau2
 //     does not support, the error says what to use instead (unsupported.go).
-//   - sqlparser decides how the operators of expressions nest (tree_operators.go).
+//   - sqlparser decides how the operators of expressions nest (parse_operators.go).
 //
 // [Bind] resolves the names of a [Query] with a [Catalogue], and returns a [plan.Node] with typed
 // expressions. It binds a SELECT clause by clause (select.go), over the columns of FROM (from.go,

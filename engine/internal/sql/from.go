@@ -112,7 +112,7 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 	if b.kind(at) == param && !b.isText(at) {
 		return nil, b.errorf(at, "", "the name of a file is a STRING, not %s", b.args[at].Value.Type)
 	}
-	if b.isFile(at) || b.kind(at) == either && strings.Contains(name, ".") && !slices.Contains(b.cat.Names(), name) {
+	if b.isFile(at) || b.kind(at) == doubleQuoted && strings.Contains(name, ".") && !slices.Contains(b.cat.Names(), name) {
 		t, err := b.find(fmt.Sprintf("'%s%+v", name, e.Options), func() (plan.Table, error) { return b.cat.File(b.ctx, name, e.Options) })
 		if err != nil {
 			return nil, b.wrap(at, "", err)

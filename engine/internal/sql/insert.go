@@ -83,7 +83,7 @@ type row struct {
 func (v *Values) add(i int) error {
 	r := row{at: i}
 	if end := v.query.mate(i); end == i+1 || !v.query.constants(i) {
-		parsed, err := readTree(v.query.source, i, end+1, (*tree).row)
+		parsed, err := parseTokens(v.query.source, i, end+1, (*queryParser).row)
 		if err != nil {
 			return err
 		}

@@ -90,7 +90,7 @@ func (s *source) startsLimit(i int) bool {
 // startsTop reports whether token i is the TOP of SELECT TOP 3 *, and not a column.
 func (s *source) startsTop(i int) bool {
 	k := s.kind(i + 2)
-	return s.is(i, "top") && s.kind(i+1) == number && (k == word || k == quoted || k == either || s.isOp(i+2, "*"))
+	return s.is(i, "top") && s.kind(i+1) == number && (k == word || k == quoted || k == doubleQuoted || s.isOp(i+2, "*"))
 }
 
 // isStarChange reports whether token i, which follows *, changes its columns.
@@ -110,7 +110,7 @@ func (s *source) startsInterval(i int) bool {
 	switch s.kind(j) {
 	case open:
 		return s.isName(s.mate(j) + 1)
-	case number, text, either, param:
+	case number, text, doubleQuoted, param:
 		return s.kind(j+1) == word
 	case word, quoted:
 		return j == i+1 && !s.is(j, "from", "as", "and", "or", "is", "in", "like", "between", "order", "group", "where", "not", "asc", "desc", "div", "limit", "having", "union")
@@ -170,7 +170,7 @@ func (s *source) isOperandEnd(i int) bool {
 	switch s.kind(i) {
 	case word:
 		return !reserved[strings.ToLower(s.raw(i))] || s.is(i, "null", "true", "false")
-	case quoted, either, text, number, hexa, param, closed:
+	case quoted, doubleQuoted, text, number, hexa, param, closed:
 		return true
 	}
 	return false

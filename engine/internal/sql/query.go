@@ -18,7 +18,7 @@ type Query struct {
 
 // parseQuery parses the tokens from lo up to, but not including, hi.
 func parseQuery(s *source, lo, hi int) (*Query, error) {
-	body, err := readTree(s, lo, hi, (*tree).query)
+	body, err := parseTokens(s, lo, hi, (*queryParser).query)
 	return &Query{source: s, body: body, lo: lo, hi: hi}, err
 }
 

@@ -96,7 +96,7 @@ func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
 			c.Name = table + "." + sc.cols[i].name
 		}
 		b.tokens[c] = at
-		if b.kind(at) == either && b.dialect == MySQL {
+		if b.kind(at) == doubleQuoted && b.dialect == MySQL {
 			b.warn(fmt.Sprintf("%s is the column %s: write '%s' for the string", b.raw(at), sc.cols[i].name, name))
 		}
 		return c, nil
@@ -118,7 +118,7 @@ func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
 		if x, err := b.namedItem(sc, name, at); x != nil || err != nil {
 			return x, err
 		}
-		if b.kind(at) == either && b.dialect == MySQL {
+		if b.kind(at) == doubleQuoted && b.dialect == MySQL {
 			return &plan.Const{Value: column.StringValue(name)}, nil
 		}
 	}
@@ -320,7 +320,7 @@ func (b *binder) unknownColumn(sc *scope, name string, at int) error {
 		}
 	}
 	quote := "strings are written in single quotes"
-	if b.kind(at) == either {
+	if b.kind(at) == doubleQuoted {
 		quote += ": '" + name + "'"
 	}
 	if len(sc.cols) == 0 && len(names) == 0 {
@@ -328,7 +328,7 @@ func (b *binder) unknownColumn(sc *scope, name string, at int) error {
 	}
 	near := DidYouMean(name, names)
 	hint := near
-	if b.kind(at) == either {
+	if b.kind(at) == doubleQuoted {
 		if hint = quote; near != "" {
 			hint = near + " Or, for a string: '" + name + "'"
 		}

@@ -78,7 +78,7 @@ func (g *guard) sign(t token, s string) {
 
 // add counts a token whose text is s. If that exceeds a limit, it returns a message, or else "".
 func (g *guard) add(t token, s string) string {
-	if len(s) > longestWord && t.kind != text && t.kind != hexa && (t.kind != either || g.dialect == Standard) {
+	if len(s) > longestWord && t.kind != text && t.kind != hexa && (t.kind != doubleQuoted || g.dialect == Standard) {
 		return fmt.Sprintf("a name or number of %d bytes: only strings can be so long", len(s))
 	}
 	unary := false
@@ -256,7 +256,7 @@ func (s *source) value(i int) string {
 	case quoted:
 		r := s.raw(i)
 		return strings.ReplaceAll(r[1:len(r)-1], "``", "`")
-	case text, either:
+	case text, doubleQuoted:
 		return unquote(s.raw(i), s.escapes, s.dialect == MySQL)
 	case param:
 		text, _ := s.paramText(i)
@@ -267,7 +267,7 @@ func (s *source) value(i int) string {
 
 // isName reports whether token i can be a name.
 func (s *source) isName(i int) bool {
-	return s.kind(i) == word || s.kind(i) == quoted || s.kind(i) == either
+	return s.kind(i) == word || s.kind(i) == quoted || s.kind(i) == doubleQuoted
 }
 
 // isText reports whether token i can be a string, in a place where no name can stand.
@@ -276,7 +276,7 @@ func (s *source) isText(i int) bool {
 		_, ok := s.paramText(i)
 		return ok
 	}
-	return s.kind(i) == text || s.kind(i) == either
+	return s.kind(i) == text || s.kind(i) == doubleQuoted
 }
 
 // isFile reports whether token i, which stands for a table, is the name of a file.

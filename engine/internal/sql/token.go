@@ -11,17 +11,17 @@ import (
 type kind uint8
 
 const (
-	eof    kind = iota
-	word        // an unquoted name or keyword
-	quoted      // a name in backticks
-	text        // a string in '…'
-	either      // "…", which is a name or a string: see Dialect
-	number      // 42, 2.5e3, 0x1f
-	hexa        // x'4142', a string
-	param       // ?, $1, ?1 or :name
-	op          // + <= || …
-	open        // (, or the [ of a list: see source.startsList
-	closed      // ) or ]
+	eof          kind = iota
+	word              // an unquoted name or keyword
+	quoted            // a name in backticks
+	text              // a string in '…'
+	doubleQuoted      // "…", which is a name or a string: see Dialect
+	number            // 42, 2.5e3, 0x1f
+	hexa              // x'4142', a string
+	param             // ?, $1, ?1 or :name
+	op                // + <= || …
+	open              // (, or the [ of a list: see source.startsList
+	closed            // ) or ]
 	comma
 	dot
 	semi
@@ -76,7 +76,7 @@ func (l *lexer) next() (token, *errAt) {
 	case c == '\'':
 		return l.quote(c, text)
 	case c == '"':
-		return l.quote(c, either)
+		return l.quote(c, doubleQuoted)
 	case c == '`':
 		return l.quote(c, quoted)
 	}

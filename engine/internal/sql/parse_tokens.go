@@ -6,9 +6,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
 
-// tree reads the tokens of a query by recursive descent, and builds its syntax tree. Its methods do
-// not return errors: fail ends the reading at the first one.
-type tree struct {
+// queryParser reads the tokens of a query by recursive descent, and builds its syntax tree. Its
+// methods do not return errors: fail ends the reading at the first one.
+type queryParser struct {
 	parser
 	pending
 	with     *ast.With   // the innermost query of WITH that names can mean
@@ -18,11 +18,11 @@ type tree struct {
 	operands int
 }
 
-// failure carries the error of fail to readTree.
+// failure carries the error of fail to parseTokens.
 type failure struct{ err error }
 
-// readTree returns what read makes of the tokens from lo up to, but not including, hi.
-func readTree[T any](s *source, lo, hi int, read func(*tree) T) (result T, err error) {
+// parseTokens returns what read makes of the tokens from lo up to, but not including, hi.
+func parseTokens[T any](s *source, lo, hi int, read func(*queryParser) T) (result T, err error) {
 	defer func() {
 		switch r := recover().(type) {
 		case nil:
@@ -32,7 +32,7 @@ func readTree[T any](s *source, lo, hi int, read func(*tree) T) (result T, err e
 			panic(r)
 		}
 	}()
-	p := &tree{parser: parser{source: s, i: lo, end: hi}}
+	p := &queryParser{parser: parser{source: s, i: lo, end: hi}}
 	if result = read(p); p.i < hi {
 		p.unexpected("")
 	}
@@ -41,30 +41,30 @@ func readTree[T any](s *source, lo, hi int, read func(*tree) T) (result T, err e
 }
 
 // fail ends the reading with an error at token i.
-func (p *tree) fail(i int, hint, format string, args ...any) {
+func (p *queryParser) fail(i int, hint, format string, args ...any) {
 	p.check(p.errorf(i, hint, format, args...))
 }
 
 // check ends the reading if err is not nil.
-func (p *tree) check(err error) {
+func (p *queryParser) check(err error) {
 	if err != nil {
 		panic(failure{err})
 	}
 }
 
 // unexpected ends the reading, because the grammar does not allow the next token.
-func (p *tree) unexpected(hint string) {
+func (p *queryParser) unexpected(hint string) {
 	p.check(p.unsupported(p.isOperandEnd(p.i - 1)))
 	p.check(p.syntaxError(p.i, hint))
 }
 
 // sees reports whether the next token is one of words. Before a dot, every word is a name.
-func (p *tree) sees(words ...string) bool {
+func (p *queryParser) sees(words ...string) bool {
 	return p.i < p.end && p.is(p.i, words...) && p.kind(p.i+1) != dot
 }
 
 // skips skips the next tokens if they are all of words, and reports whether they are.
-func (p *tree) skips(words ...string) bool {
+func (p *queryParser) skips(words ...string) bool {
 	for k, w := range words {
 		if p.i+k >= p.end || !p.is(p.i+k, w) || p.kind(p.i+k+1) == dot {
 			return false
@@ -75,37 +75,37 @@ func (p *tree) skips(words ...string) bool {
 }
 
 // want skips the next token, which must be the given word.
-func (p *tree) want(word string) {
+func (p *queryParser) want(word string) {
 	if !p.skips(word) {
 		p.unexpected("")
 	}
 }
 
 // wantKind skips the next token, which must be of kind k.
-func (p *tree) wantKind(k kind) {
+func (p *queryParser) wantKind(k kind) {
 	if !p.acceptKind(k) {
 		p.unexpected("")
 	}
 }
 
 // upper skips the next token, and returns it in upper case.
-func (p *tree) upper() string {
+func (p *queryParser) upper() string {
 	p.i++
 	return strings.ToUpper(p.value(p.i - 1))
 }
 
 // span returns the tokens from lo to the last one that was read.
-func (p *tree) span(lo int) ast.Span { return ast.Span{Lo: lo, Hi: p.i - 1} }
+func (p *queryParser) span(lo int) ast.Span { return ast.Span{Lo: lo, Hi: p.i - 1} }
 
 // each calls read for the elements of a list. A comma may follow the last one, too.
-func (p *tree) each(read func()) {
+func (p *queryParser) each(read func()) {
 	for read(); p.acceptKind(comma) && p.i < p.end && p.kind(p.i) != closed && !p.startsClause(p.i); {
 		read()
 	}
 }
 
 // name reads one token as a name.
-func (p *tree) name() *ast.Name {
+func (p *queryParser) name() *ast.Name {
 	if p.i >= p.end || !p.isName(p.i) {
 		p.unexpected("")
 	}
@@ -113,13 +113,13 @@ func (p *tree) name() *ast.Name {
 }
 
 // anyName is name for a token of any kind.
-func (p *tree) anyName() *ast.Name {
+func (p *queryParser) anyName() *ast.Name {
 	p.i++
 	return &ast.Name{Span: p.span(p.i - 1), Name: p.value(p.i - 1)}
 }
 
 // qualified reads a, a.b or a.b.c.
-func (p *tree) qualified() *ast.Name {
+func (p *queryParser) qualified() *ast.Name {
 	n := p.name()
 	for len(n.Qualifiers) < 2 && p.acceptKind(dot) {
 		last := p.name()
@@ -129,7 +129,7 @@ func (p *tree) qualified() *ast.Name {
 }
 
 // columnNames reads (a, b) after the name of a table, if it is there.
-func (p *tree) columnNames() (names []*ast.Name) {
+func (p *queryParser) columnNames() (names []*ast.Name) {
 	of := p.value(p.i - 1)
 	for more := p.acceptKind(open); more; more = p.acceptKind(comma) && p.kind(p.i) != closed {
 		if !p.isName(p.i) {
@@ -144,7 +144,7 @@ func (p *tree) columnNames() (names []*ast.Name) {
 }
 
 // alias reads [AS] name after an expression or table, or returns nil.
-func (p *tree) alias() *ast.Name {
+func (p *queryParser) alias() *ast.Name {
 	if p.skips("as") {
 		if p.kind(p.i) == text {
 			return p.anyName()

@@ -10,26 +10,26 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// settled returns a fragment as it goes to the data: with the rows of each plan.Sent, and with what
-// joins have found out about the rows of the scan.
+// settled returns a fragment as it goes to the data: with the rows of each plan.Broadcast, and with
+// what joins have found out about the rows of the scan.
 func (q *query) settled(n plan.Node) (plan.Node, error) {
 	switch n := n.(type) {
 	case *plan.Scan:
 		return q.narrowed(n), nil
 	case *plan.Join:
 		kept, passing := join.Sides(n)
-		if _, ok := kept.(*plan.Sent); !ok {
+		if _, ok := kept.(*plan.Broadcast); !ok {
 			break // both sides are shuffled
 		}
-		sent, err := q.send(n)
+		broadcast, err := q.runBroadcast(n)
 		if err != nil {
 			return nil, err
 		}
 		in, err := q.settled(passing)
 		if n.BuildLeft {
-			return n.WithInputs([]plan.Node{sent, in}), err
+			return n.WithInputs([]plan.Node{broadcast, in}), err
 		}
-		return n.WithInputs([]plan.Node{in, sent}), err
+		return n.WithInputs([]plan.Node{in, broadcast}), err
 	}
 	ins := slices.Clone(n.Inputs())
 	for i, in := range ins {
@@ -41,8 +41,8 @@ func (q *query) settled(n plan.Node) (plan.Node, error) {
 	return n.WithInputs(ins), nil
 }
 
-// send runs the side of n that is a plan.Sent, and returns it with its rows.
-func (q *query) send(n *plan.Join) (*plan.Sent, error) {
+// runBroadcast runs the side of n that is a plan.Broadcast, and returns it with its rows.
+func (q *query) runBroadcast(n *plan.Join) (*plan.Broadcast, error) {
 	memory := q.memory(n)
 	j := join.New(n, q.threads, memory)
 	defer j.Release()
@@ -52,7 +52,7 @@ func (q *query) send(n *plan.Join) (*plan.Sent, error) {
 	}
 	q.narrow(j, passing, memory) // until the end of the query
 	rows, _ := j.Needed()
-	s := *kept.(*plan.Sent)
+	s := *kept.(*plan.Broadcast)
 	s.Input, s.Count = nil, rows.Len()
 	size := int64(0)
 	for i, f := range s.Schema {
@@ -85,12 +85,12 @@ func coded(v *vector.Vec) *vector.Vec {
 	return c
 }
 
-// sent is the source of a plan.Sent that has its rows.
-type sent struct{ *plan.Sent }
+// broadcast is the source of a plan.Broadcast that has its rows.
+type broadcast struct{ *plan.Broadcast }
 
-func (s sent) morsels() int { return (s.Count + morselRows - 1) / morselRows }
+func (s broadcast) morsels() int { return (s.Count + morselRows - 1) / morselRows }
 
-func (s sent) read(_ context.Context, _, m int, push func(*vector.Batch) error) error {
+func (s broadcast) read(_ context.Context, _, m int, push func(*vector.Batch) error) error {
 	run := WindowRun(0, s.Columns, m*morselRows, min(morselRows, s.Count-m*morselRows))
 	return run.Read(push)
 }

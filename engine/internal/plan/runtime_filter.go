@@ -1,16 +1,17 @@
 package plan
 
-// Sink finds the scans from which the values of column col of n come, and calls f for each with the
-// index of the column among those that the scan reads. The caller may drop rows there if it would
-// drop every row of n with such a value, and with NULL. Sink finds no scan if that is not possible.
-func Sink(n Node, col int, f func(s *Scan, col int)) {
+// PushRuntimeFilter finds the scans from which the values of column col of n come, and calls f for
+// each with the index of the column among those that the scan reads. The caller may drop rows there
+// if it would drop every row of n with such a value, and with NULL. PushRuntimeFilter finds no scan
+// if that is not possible.
+func PushRuntimeFilter(n Node, col int, f func(s *Scan, col int)) {
 	s, passes := Origin(n, &Column{Index: col}), true
 	switch n := n.(type) {
 	case *Scan:
 		f(n, col)
 	case *Union:
 		for _, in := range n.Ins {
-			Sink(in, col, f)
+			PushRuntimeFilter(in, col, f)
 		}
 	case *Limit, *Top, *FlatMap:
 		passes = false
@@ -22,7 +23,7 @@ func Sink(n Node, col int, f func(s *Scan, col int)) {
 		passes = n.Kind == Inner || col < widthOf(n.Left)
 	}
 	if passes && s.Column() >= 0 {
-		Sink(s.Input, s.Column(), f)
+		PushRuntimeFilter(s.Input, s.Column(), f)
 	}
 }
 

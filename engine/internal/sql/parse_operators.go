@@ -48,7 +48,7 @@ func (s slot) set(x ast.Expr) {
 }
 
 // complete ends the expression whose parts begin at start.
-func (p *tree) complete(start int, to slot) {
+func (p *queryParser) complete(start int, to slot) {
 	parts := p.parts[start:]
 	if p.parts = p.parts[:start]; len(parts) == 1 {
 		to.set(parts[0].operand)
@@ -68,7 +68,7 @@ func (p *tree) complete(start int, to slot) {
 }
 
 // parseOperators puts the complete expressions in their slots.
-func (p *tree) parseOperators() {
+func (p *queryParser) parseOperators() {
 	if p.slots == nil {
 		return
 	}
@@ -87,7 +87,7 @@ func (p *tree) parseOperators() {
 }
 
 // convert returns our tree for that of sqlparser.
-func (p *tree) convert(e sqlparser.Expr) ast.Expr {
+func (p *queryParser) convert(e sqlparser.Expr) ast.Expr {
 	switch e := e.(type) {
 	case *sqlparser.SQLVal:
 		return p.node(e.Val[len(":n"):])
@@ -127,12 +127,12 @@ func (p *tree) convert(e sqlparser.Expr) ast.Expr {
 	panic(fmt.Sprintf("sqlparser has returned a %T", e))
 }
 
-func (p *tree) node(number []byte) ast.Expr {
+func (p *queryParser) node(number []byte) ast.Expr {
 	i, _ := strconv.Atoi(string(number))
 	return p.nodes[i]
 }
 
-func (p *tree) comparison(e *sqlparser.ComparisonExpr) *ast.Compare {
+func (p *queryParser) comparison(e *sqlparser.ComparisonExpr) *ast.Compare {
 	x := &ast.Compare{Left: p.convert(e.Left), Right: p.convert(e.Right)}
 	if x.Op, x.Not = strings.CutPrefix(strings.ToUpper(e.Operator), "NOT "); x.Op == "!=" {
 		x.Op = "<>"

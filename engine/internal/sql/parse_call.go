@@ -11,7 +11,7 @@ import (
 )
 
 // call reads a call of a function, with all that may follow it.
-func (p *tree) call() *ast.Call {
+func (p *queryParser) call() *ast.Call {
 	lo := p.i
 	c := &ast.Call{Name: p.upper()}
 	if c.Name == "COLUMNS" && p.columns == nil {
@@ -64,7 +64,7 @@ func (p *tree) call() *ast.Call {
 // plainCalls look like calls of functions, but the binder reads only their arguments.
 var plainCalls = []string{"COLUMNS", "CUBE", "GENERATE_SERIES", "RANGE", "ROLLUP", "SETS"}
 
-func (p *tree) nulls(c *ast.Call) {
+func (p *queryParser) nulls(c *ast.Call) {
 	if !p.sees("ignore", "respect") || !p.is(p.i+1, "nulls") {
 		return
 	}
@@ -77,7 +77,7 @@ func (p *tree) nulls(c *ast.Call) {
 }
 
 // withinGroup reads the (ORDER BY x) of the call at token lo.
-func (p *tree) withinGroup(c *ast.Call, lo int) {
+func (p *queryParser) withinGroup(c *ast.Call, lo int) {
 	if p.i++; c.Args == nil && p.skips("order", "by") { // MODE() WITHIN GROUP (ORDER BY x) is MODE(x)
 		p.exprs(&c.Args)
 	} else if c.Order = p.orderBy(); c.Order == nil {
@@ -87,7 +87,7 @@ func (p *tree) withinGroup(c *ast.Call, lo int) {
 }
 
 // arguments reads one or more arguments.
-func (p *tree) arguments(c *ast.Call) {
+func (p *queryParser) arguments(c *ast.Call) {
 	switch {
 	case c.Name == "TRIM" && p.sees("both", "leading", "trailing"):
 		c.Side = p.upper()
@@ -121,7 +121,7 @@ func (p *tree) arguments(c *ast.Call) {
 const maxWindows = 200
 
 // windowClause reads WINDOW w AS (…), …, if it is there.
-func (p *tree) windowClause(s *ast.Select) {
+func (p *queryParser) windowClause(s *ast.Select) {
 	if !p.skips("window") {
 		return
 	}
@@ -140,7 +140,7 @@ func (p *tree) windowClause(s *ast.Select) {
 }
 
 // window reads the name of a window, or ([name] PARTITION BY … ORDER BY … ROWS …).
-func (p *tree) window() *ast.Window {
+func (p *queryParser) window() *ast.Window {
 	w := &ast.Window{Span: ast.Span{Lo: p.i, Hi: p.mate(p.i)}}
 	if p.isReserved(p.i) {
 		p.unexpected("")
@@ -164,7 +164,7 @@ func (p *tree) window() *ast.Window {
 	return w
 }
 
-func (p *tree) frame() *ast.Frame {
+func (p *queryParser) frame() *ast.Frame {
 	lo := p.i
 	f := &ast.Frame{Unit: p.upper()}
 	between := p.skips("between")
@@ -185,7 +185,7 @@ func (p *tree) frame() *ast.Frame {
 	return f
 }
 
-func (p *tree) bound(b *ast.Bound) {
+func (p *queryParser) bound(b *ast.Bound) {
 	if p.skips("current", "row") {
 		return
 	}

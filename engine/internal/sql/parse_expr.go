@@ -8,19 +8,19 @@ import (
 )
 
 // expr reads an expression. It is in *x when the whole query has been read.
-func (p *tree) expr(x *ast.Expr) { p.read(slot{one: x}) }
+func (p *queryParser) expr(x *ast.Expr) { p.read(slot{one: x}) }
 
 // appendExpr is expr for one more element of a list.
-func (p *tree) appendExpr(list *[]ast.Expr) {
+func (p *queryParser) appendExpr(list *[]ast.Expr) {
 	*list = append(*list, nil)
 	p.read(slot{list: list, at: len(*list) - 1})
 }
 
 // exprs reads expressions with commas between them.
-func (p *tree) exprs(list *[]ast.Expr) { p.each(func() { p.appendExpr(list) }) }
+func (p *queryParser) exprs(list *[]ast.Expr) { p.each(func() { p.appendExpr(list) }) }
 
 // upTo calls read, for which the tokens end before token end.
-func (p *tree) upTo(end int, read func()) {
+func (p *queryParser) upTo(end int, read func()) {
 	all := p.end
 	p.end = min(all, end)
 	read()
@@ -28,7 +28,7 @@ func (p *tree) upTo(end int, read func()) {
 }
 
 // read reads operands with operators between them.
-func (p *tree) read(to slot) {
+func (p *queryParser) read(to slot) {
 	start := len(p.parts)
 	for more := true; more; more = p.infix() {
 		for p.sees("not") || p.i < p.end && (p.isSign(p.i) || p.startsBinary(p.i)) {
@@ -41,13 +41,13 @@ func (p *tree) read(to slot) {
 }
 
 // operator skips the n tokens of an operator, which sqlparser gets as text.
-func (p *tree) operator(text string, n int) {
+func (p *queryParser) operator(text string, n int) {
 	p.parts = append(p.parts, part{text: text, tok: p.i})
 	p.i += n
 }
 
 // infix reads the operators after an operand, and reports whether another operand must follow.
-func (p *tree) infix() bool {
+func (p *queryParser) infix() bool {
 	for p.i < p.end {
 		if p.kind(p.i) == op {
 			p.sign()
@@ -60,7 +60,7 @@ func (p *tree) infix() bool {
 		}
 		switch next := p.kind(p.i + 1); {
 		case p.sees("and", "or", "like", "regexp", "rlike", "between", "div", "mod"),
-			p.sees("escape") && (next == text || next == either || next == param):
+			p.sees("escape") && (next == text || next == doubleQuoted || next == param):
 			p.operator(p.raw(p.i), 1)
 			return true
 		case p.sees("ilike"):
@@ -93,7 +93,7 @@ func (p *tree) infix() bool {
 var signs = map[string]string{"==": "=", "//": "div", "**": "^"}
 
 // sign reads an operator that is no word.
-func (p *tree) sign() {
+func (p *queryParser) sign() {
 	if p.isOp(p.i, "!") && p.isOp(p.i+1, "~") {
 		p.operator("not", 1)
 	}
@@ -117,7 +117,7 @@ func (p *tree) sign() {
 }
 
 // inList reads the right side of IN.
-func (p *tree) inList() ast.Expr {
+func (p *queryParser) inList() ast.Expr {
 	if p.isList(p.i + 1) {
 		p.skips("array")
 	}
@@ -138,7 +138,7 @@ func (p *tree) inList() ast.Expr {
 const maxOperands = 1 << 18
 
 // operand reads a name, literal, call or the like, and the operators after it that bind closest.
-func (p *tree) operand() ast.Expr {
+func (p *queryParser) operand() ast.Expr {
 	if p.operands++; p.operands > maxOperands {
 		p.fail(0, "load long lists of values as a table", "the statement is too long")
 	}
@@ -170,20 +170,20 @@ func (p *tree) operand() ast.Expr {
 }
 
 // castType skips ::, AS or a comma, and the type after it.
-func (p *tree) castType() {
+func (p *queryParser) castType() {
 	_, next, err := p.parseCastType(p.i + 1)
 	p.check(err)
 	p.i = next
 }
 
 // literal reads one token as a literal.
-func (p *tree) literal() *ast.Literal {
+func (p *queryParser) literal() *ast.Literal {
 	p.i++
 	return &ast.Literal{Span: p.span(p.i - 1)}
 }
 
 // primary reads an operand without operators.
-func (p *tree) primary() ast.Expr {
+func (p *queryParser) primary() ast.Expr {
 	lo := p.i
 	switch k := p.kind(lo); {
 	case lo >= p.end:
@@ -213,7 +213,7 @@ func (p *tree) primary() ast.Expr {
 }
 
 // parens reads (x), (x, y), or the () of GROUP BY.
-func (p *tree) parens() ast.Expr {
+func (p *queryParser) parens() ast.Expr {
 	lo, end := p.i, p.mate(p.i)
 	if end == lo+1 {
 		p.i += 2
@@ -233,7 +233,7 @@ func (p *tree) parens() ast.Expr {
 }
 
 // row reads (a, …) or [a, …].
-func (p *tree) row() *ast.Row {
+func (p *queryParser) row() *ast.Row {
 	r := &ast.Row{Span: ast.Span{Lo: p.i, Hi: p.mate(p.i)}}
 	p.wantKind(open)
 	p.exprs(&r.Items)
@@ -241,14 +241,14 @@ func (p *tree) row() *ast.Row {
 	return r
 }
 
-func (p *tree) subquery() *ast.Subquery {
+func (p *queryParser) subquery() *ast.Subquery {
 	lo := p.i
 	return &ast.Subquery{Exists: p.skips("exists"), Query: p.inParens(), Span: p.span(lo)}
 }
 
 // keyword reads an operand that starts with a word. It returns nil if that is the name of a column
 // or function.
-func (p *tree) keyword() ast.Expr {
+func (p *queryParser) keyword() ast.Expr {
 	lo, next := p.i, p.kind(p.i+1)
 	w := strings.ToLower(p.raw(lo))
 	switch w {
@@ -291,7 +291,7 @@ func (p *tree) keyword() ast.Expr {
 	return nil
 }
 
-func (p *tree) caseExpr() *ast.Case {
+func (p *queryParser) caseExpr() *ast.Case {
 	c, lo := &ast.Case{}, p.i
 	if p.i++; !p.sees("when") {
 		p.expr(&c.X)
@@ -311,7 +311,7 @@ func (p *tree) caseExpr() *ast.Case {
 }
 
 // interval reads INTERVAL 1 DAY or INTERVAL '7 days'. It returns nil if the word is a name.
-func (p *tree) interval() ast.Expr {
+func (p *queryParser) interval() ast.Expr {
 	v, lo := &ast.Interval{}, p.i
 	switch {
 	case p.isText(lo+1) && hasUnit(p.value(lo+1)):
@@ -329,7 +329,7 @@ func (p *tree) interval() ast.Expr {
 	return v
 }
 
-func (p *tree) cast() *ast.Cast {
+func (p *queryParser) cast() *ast.Cast {
 	c := &ast.Cast{Span: ast.Span{Lo: p.i, Hi: p.mate(p.i + 1)}}
 	name := p.upper()
 	p.i++
@@ -348,7 +348,7 @@ var patternWords = []string{"like", "ilike", "regexp", "rlike"}
 
 // quantified reads the right side of x < ANY (SELECT …), x < ALL (ARRAY[1, 2]), x = ANY (?) or
 // x LIKE ANY ('a%', 'b%').
-func (p *tree) quantified() *ast.Quantified {
+func (p *queryParser) quantified() *ast.Quantified {
 	lo := p.i
 	q := &ast.Quantified{Span: ast.Span{Lo: lo, Hi: p.mate(lo + 1)}, Word: p.upper()}
 	pattern := p.is(lo-1, patternWords...) || p.isOp(lo-1, "~") || p.isOp(lo-1, "*") && p.isOp(lo-2, "~")

@@ -9,7 +9,7 @@ import (
 )
 
 // query reads a query with its WITH, ORDER BY and LIMIT.
-func (p *tree) query() *ast.Query {
+func (p *queryParser) query() *ast.Query {
 	defer func(w *ast.With, s *ast.Select, c *ast.Call) { p.with, p.current, p.columns = w, s, c }(p.with, p.current, p.columns)
 	q, lo := &ast.Query{}, p.i
 	if p.current = nil; p.skips("with") {
@@ -33,7 +33,7 @@ func (p *tree) query() *ast.Query {
 }
 
 // withClause reads the queries after WITH.
-func (p *tree) withClause() (all []*ast.With) {
+func (p *queryParser) withClause() (all []*ast.With) {
 	recursive := p.isName(p.i+1) && !p.is(p.i+1, "as") && p.skips("recursive")
 	names := map[string]bool{}
 	for more := true; more; more = p.acceptKind(comma) {
@@ -65,7 +65,7 @@ func (p *tree) withClause() (all []*ast.With) {
 }
 
 // inParens reads a query in parentheses.
-func (p *tree) inParens() *ast.Query {
+func (p *queryParser) inParens() *ast.Query {
 	lo := p.i
 	p.wantKind(open)
 	q := p.query()
@@ -75,7 +75,7 @@ func (p *tree) inParens() *ast.Query {
 }
 
 // set reads terms with INTERSECT between them, or with the other operators, which bind weaker.
-func (p *tree) set(intersect bool, term func() ast.Node) ast.Node {
+func (p *queryParser) set(intersect bool, term func() ast.Node) ast.Node {
 	lo := p.i
 	first := term()
 	var rest []ast.SetOperand
@@ -90,7 +90,7 @@ func (p *tree) set(intersect bool, term func() ast.Node) ast.Node {
 	return &ast.Set{Span: p.span(lo), First: first, Rest: rest}
 }
 
-func (p *tree) setOperator() (o ast.SetOperand) {
+func (p *queryParser) setOperator() (o ast.SetOperand) {
 	if o.Op = p.upper(); o.Op == "MINUS" {
 		o.Op = "EXCEPT"
 	}
@@ -100,7 +100,7 @@ func (p *tree) setOperator() (o ast.SetOperand) {
 }
 
 // term reads an operand of UNION.
-func (p *tree) term() ast.Node {
+func (p *queryParser) term() ast.Node {
 	switch {
 	case p.i >= p.end || p.kind(p.i) == closed:
 		if p.kind(p.i-1) != open {
@@ -120,7 +120,7 @@ func (p *tree) term() ast.Node {
 }
 
 // selectBody reads SELECT …, FROM t [SELECT …] or VALUES …, up to ORDER BY.
-func (p *tree) selectBody() *ast.Select {
+func (p *queryParser) selectBody() *ast.Select {
 	s, lo := &ast.Select{}, p.i
 	if p.current = s; p.accept("values") {
 		v := &ast.Values{}
@@ -155,7 +155,7 @@ func (p *tree) selectBody() *ast.Select {
 	return s
 }
 
-func (p *tree) selectList(s *ast.Select) {
+func (p *queryParser) selectList(s *ast.Select) {
 	if p.startsTop(p.i) {
 		p.i++
 		s.Top = p.literal()
@@ -170,7 +170,7 @@ func (p *tree) selectList(s *ast.Select) {
 	s.Items = p.items()
 }
 
-func (p *tree) groupBy(s *ast.Select) {
+func (p *queryParser) groupBy(s *ast.Select) {
 	lo, keys := p.i, &s.Group
 	if k := p.kind(lo + 1); p.sees("all") && (lo+1 == p.end || k == closed || p.startsClause(lo+1)) {
 		s.GroupAll = p.skips("all")
@@ -190,7 +190,7 @@ func (p *tree) groupBy(s *ast.Select) {
 }
 
 // items reads expressions and stars with their names.
-func (p *tree) items() (all []*ast.Item) {
+func (p *queryParser) items() (all []*ast.Item) {
 	p.each(func() {
 		defer func(c *ast.Call) { p.columns = c }(p.columns)
 		it := &ast.Item{}
@@ -209,7 +209,7 @@ func (p *tree) items() (all []*ast.Item) {
 }
 
 // star reads * or t.*, and what changes its columns.
-func (p *tree) star() *ast.Star {
+func (p *queryParser) star() *ast.Star {
 	s, lo := &ast.Star{}, p.i
 	if p.isName(p.i) {
 		s.Table = p.value(p.i)
@@ -234,7 +234,7 @@ func (p *tree) star() *ast.Star {
 }
 
 // orderBy reads ORDER BY, if it is there.
-func (p *tree) orderBy() (keys []*ast.Key) {
+func (p *queryParser) orderBy() (keys []*ast.Key) {
 	if !p.skips("order", "by") {
 		return nil
 	}
@@ -250,7 +250,7 @@ func (p *tree) orderBy() (keys []*ast.Key) {
 
 // limit reads LIMIT, OFFSET and FETCH FIRST, which may come in any order. It returns nil if there
 // are none.
-func (p *tree) limit() (l *ast.Limit) {
+func (p *queryParser) limit() (l *ast.Limit) {
 	for seen := map[bool]bool{}; p.sees("limit") || p.i < p.end && p.startsLimit(p.i); {
 		l = cmp.Or(l, &ast.Limit{})
 		word := p.upper()
@@ -281,7 +281,7 @@ func (p *tree) limit() (l *ast.Limit) {
 }
 
 // rowCount reads the number after the word of a clause. It returns nil for ALL and NULL.
-func (p *tree) rowCount(clause string) ast.Expr {
+func (p *queryParser) rowCount(clause string) ast.Expr {
 	switch k := p.kind(p.i); {
 	case p.i >= p.end:
 		p.unexpected("")

@@ -30,7 +30,7 @@ func (s *source) isPivot(i int) bool {
 }
 
 // pivot reads what pivotUsage shows.
-func (p *tree) pivot() *ast.Pivot {
+func (p *queryParser) pivot() *ast.Pivot {
 	v, lo := &ast.Pivot{}, p.i
 	if p.i++; p.i < p.end && !p.sees("on") {
 		v.From = p.joined()
@@ -54,7 +54,7 @@ func (p *tree) pivot() *ast.Pivot {
 }
 
 // pivotOf reads PIVOT (SUM(x) FOR column IN (…)) or UNPIVOT (…) after a table.
-func (p *tree) pivotOf(table ast.Node) *ast.Query {
+func (p *queryParser) pivotOf(table ast.Node) *ast.Query {
 	if p.sees("unpivot") {
 		return p.unpivotOf(table)
 	}
@@ -74,7 +74,7 @@ func (p *tree) pivotOf(table ast.Node) *ast.Query {
 }
 
 // pivotKey reads column [IN (value, …)], or column IN (SELECT …).
-func (p *tree) pivotKey(v *ast.Pivot) {
+func (p *queryParser) pivotKey(v *ast.Pivot) {
 	if p.i >= p.end || p.kind(p.i) == comma || p.sees("using", "in") {
 		p.fail(p.i, "the statement is "+pivotUsage, "PIVOT needs a column here")
 	}
@@ -103,7 +103,7 @@ func (p *tree) pivotKey(v *ast.Pivot) {
 }
 
 // unpivot reads what unpivotUsage shows.
-func (p *tree) unpivot() *ast.Unpivot {
+func (p *queryParser) unpivot() *ast.Unpivot {
 	v, lo := &ast.Unpivot{Name: &ast.Name{Name: "name"}, Values: []*ast.Name{{Name: "value"}}}, p.i
 	need := func(ok bool) {
 		if !ok {
@@ -125,7 +125,7 @@ func (p *tree) unpivot() *ast.Unpivot {
 }
 
 // unpivotOf reads the UNPIVOT of unpivotOfUsage.
-func (p *tree) unpivotOf(table ast.Node) *ast.Query {
+func (p *queryParser) unpivotOf(table ast.Node) *ast.Query {
 	v, lo := &ast.Unpivot{From: table}, p.i
 	need := func(ok bool) {
 		if !ok {
@@ -149,7 +149,7 @@ func (p *tree) unpivotOf(table ast.Node) *ast.Query {
 }
 
 // newName reads the name of a new column, which may be a string.
-func (p *tree) newName() *ast.Name {
+func (p *queryParser) newName() *ast.Name {
 	if p.i < p.end && p.isText(p.i) {
 		return p.anyName()
 	}
@@ -157,7 +157,7 @@ func (p *tree) newName() *ast.Name {
 }
 
 // newNames reads names of new columns, with or without parentheses around them.
-func (p *tree) newNames() (names []*ast.Name) {
+func (p *queryParser) newNames() (names []*ast.Name) {
 	inside := p.acceptKind(open)
 	if p.each(func() { names = append(names, p.newName()) }); inside {
 		p.wantKind(closed)

@@ -9,7 +9,7 @@ import (
 )
 
 // from reads what follows FROM. A comma joins the tables on its sides, but binds weaker than JOIN.
-func (p *tree) from() ast.Node {
+func (p *queryParser) from() ast.Node {
 	lo := p.i
 	if p.startsPath(lo) {
 		p.fail(lo, "the name of a file needs quotes: FROM 'x.csv'", "unexpected %s after FROM", p.raw(lo))
@@ -24,7 +24,7 @@ func (p *tree) from() ast.Node {
 }
 
 // newJoin returns the join whose JOIN or comma was read last.
-func (p *tree) newJoin(left ast.Node) *ast.Join {
+func (p *queryParser) newJoin(left ast.Node) *ast.Join {
 	if p.joins++; p.joins > p.maxJoins {
 		p.fail(p.i-1, storeFirst, "more than %d joins in a statement", p.maxJoins)
 	}
@@ -32,7 +32,7 @@ func (p *tree) newJoin(left ast.Node) *ast.Join {
 }
 
 // joined reads a table and the joins after it.
-func (p *tree) joined() ast.Node {
+func (p *queryParser) joined() ast.Node {
 	lo := p.i
 	left := p.table()
 	for p.usingSample(); p.i < p.end && p.joinWord(p.i) >= 0; p.usingSample() {
@@ -62,7 +62,7 @@ func (p *tree) joined() ast.Node {
 }
 
 // joinKind reads the words up to JOIN, and returns their key in joinTypes.
-func (p *tree) joinKind() string {
+func (p *queryParser) joinKind() string {
 	var words []string
 	lo := p.i
 	for at := p.joinWord(lo); p.i < at; {
@@ -77,7 +77,7 @@ func (p *tree) joinKind() string {
 }
 
 // table reads an operand of JOIN.
-func (p *tree) table() ast.Node {
+func (p *queryParser) table() ast.Node {
 	t, lo := &ast.Source{With: p.with}, p.i
 	t.Lateral = (p.kind(lo+1) == open || p.is(lo+1, "generate_series", "range") && p.kind(lo+2) == open) && p.skips("lateral")
 	switch {
@@ -105,7 +105,7 @@ func (p *tree) table() ast.Node {
 }
 
 // afterTable reads the alias and the sample of t, which begins at token lo.
-func (p *tree) afterTable(t *ast.Source, lo int) {
+func (p *queryParser) afterTable(t *ast.Source, lo int) {
 	for p.i < p.end && p.joinWord(p.i) < 0 && !p.isCondition(p.i) && !p.isPivot(p.i) && !p.startsClause(p.i) {
 		if p.skips("tablesample") {
 			t.Sample = p.sample(t.Sample)
@@ -126,7 +126,7 @@ func (p *tree) afterTable(t *ast.Source, lo int) {
 }
 
 // tableFunction reads a call in FROM.
-func (p *tree) tableFunction(t *ast.Source) {
+func (p *queryParser) tableFunction(t *ast.Source) {
 	lo := p.i
 	switch name := strings.ToUpper(p.raw(lo)); {
 	case readers[strings.ToLower(name)]:
@@ -156,7 +156,7 @@ func (p *tree) tableFunction(t *ast.Source) {
 var readers = wordSet("read_csv", "read_csv_auto", "read_parquet", "parquet_scan", "read_json", "read_json_auto", "read_ndjson", "read_ndjson_auto")
 
 // reader reads read_csv('x.csv', …) as 'x.csv' with options.
-func (p *tree) reader(t *ast.Source) {
+func (p *queryParser) reader(t *ast.Source) {
 	end, name := p.mate(p.i+1), p.upper()
 	p.i++
 	switch more := p.kind(p.i+1) == comma; {
@@ -178,7 +178,7 @@ func (p *tree) reader(t *ast.Source) {
 const sampleHint = "write USING SAMPLE 10% or USING SAMPLE 100 ROWS"
 
 // usingSample reads USING SAMPLE, which may follow any clause of a SELECT.
-func (p *tree) usingSample() {
+func (p *queryParser) usingSample() {
 	if p.current == nil || !p.skips("using", "sample") {
 		return
 	}
@@ -189,7 +189,7 @@ func (p *tree) usingSample() {
 
 // sample reads what follows TABLESAMPLE or USING SAMPLE. before is an earlier sample of the same
 // rows, or nil.
-func (p *tree) sample(before *ast.Sample) *ast.Sample {
+func (p *queryParser) sample(before *ast.Sample) *ast.Sample {
 	if before != nil {
 		p.fail(p.i-1, "leave out one of them", "the rows have two samples")
 	}
