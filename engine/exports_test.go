@@ -43,7 +43,7 @@ func TestTotalsAndLateAccentsOnEveryWayIn(t *testing.T) {
 	}
 	e := OpenEngine(t, Options{})
 	check("streamed", outcome(e.Query(Once(t.Context()), "SELECT SUM(n) AS s, MAX(town) AS m FROM "+file)), `{"s":3005,"m":"Münster"}`)
-	if Core(e).Keeps(path) {
+	if Core(e).HasCached(path) {
 		t.Error("the query was not streamed")
 	}
 	check("a table", Text(t, e, question+file, false), "3005 | '2024-01-06' | 'Münster'")

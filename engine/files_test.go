@@ -109,7 +109,7 @@ func TestFilesInPlaceGiveWayToTheBudget(t *testing.T) {
 			}
 		}
 	}
-	if Core(e).Keeps(path(0)) || !Core(e).Keeps(path(files-1)) {
+	if Core(e).HasCached(path(0)) || !Core(e).HasCached(path(files-1)) {
 		t.Error("it is not the files used last that are kept")
 	}
 	// An operator that needs memory gets it.
@@ -184,7 +184,7 @@ func TestFirstRowsOfALargeFile(t *testing.T) {
 		if want := Text(t, loaded, strings.ReplaceAll(c.query, "$", "whole"), false); !strings.HasPrefix(c.query, "EXPLAIN") && got != want {
 			t.Errorf("%s gives\n%s\nwant\n%s", c.query, got, want)
 		}
-		if Core(e).Keeps(file) != c.whole {
+		if Core(e).HasCached(file) != c.whole {
 			t.Errorf("%s: the whole file is read: %v, want %v", c.query, !c.whole, c.whole)
 		}
 	}
@@ -201,7 +201,7 @@ func TestFirstObjectsOfALargeArray(t *testing.T) {
 		if got := fmt.Sprint(RowsOf(t, e, "SELECT id, name FROM '"+file+"' LIMIT 2 OFFSET 5000")); got != "[[5000 name 5000] [5001 name 5001]]" {
 			t.Errorf("got %s", got)
 		}
-		if Core(e).Keeps(file) {
+		if Core(e).HasCached(file) {
 			t.Error("the whole file is read")
 		}
 		if got := fmt.Sprint(RowsOf(t, e, "SELECT COUNT(*), MAX(id) FROM '"+file+"'")); got != "[[20000 19999]]" {
@@ -217,7 +217,7 @@ func TestAKeptFileIsKnownByEachOfItsNames(t *testing.T) {
 	e := OpenEngine(t, Options{})
 	RowsOf(t, e, "SELECT COUNT(*) FROM 'f.sor'")
 	for _, name := range []string{"f.sor", "./f.sor", file} {
-		if !Core(e).Keeps(name) {
+		if !Core(e).HasCached(name) {
 			t.Errorf("%s is not kept", name)
 		}
 	}

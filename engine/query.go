@@ -83,9 +83,14 @@ type DB interface {
 
 var _ DB = (*Engine)(nil)
 
-// Harmless returns a context whose statements can only read tables: they change nothing, and use no
+// ReadOnly returns a context whose statements can only read tables: they change nothing, and use no
 // files. It is for SQL that comes from people or programs that you do not trust.
-func Harmless(ctx context.Context) context.Context { return statement.Harmless(ctx) }
+func ReadOnly(ctx context.Context) context.Context { return statement.ReadOnly(ctx) }
+
+// Harmless is the former name of [ReadOnly].
+//
+// Deprecated: Use [ReadOnly].
+func Harmless(ctx context.Context) context.Context { return ReadOnly(ctx) }
 
 // Once returns a context for statements whose text files no later statement needs. A query that
 // filters, groups or limits the rows of one such file then takes them as they are read, with little

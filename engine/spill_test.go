@@ -132,7 +132,7 @@ func TestAQueryThatEndsEarlyReadsTheBeginningOfAFile(t *testing.T) {
 	for _, id := range []string{"7", "8"} {
 		time.Sleep(60 * time.Millisecond) // a file that has just changed is not kept
 		got := Text(t, e, "FROM '"+path+"' WHERE id = "+id+" LIMIT 1", false)
-		if whole := Core(e).Keeps(path); !strings.Contains(got, "\n"+id) || whole != (id == "8") {
+		if whole := Core(e).HasCached(path); !strings.Contains(got, "\n"+id) || whole != (id == "8") {
 			t.Errorf("row %s: %q; the whole file was read: %v", id, got, whole)
 		}
 	}

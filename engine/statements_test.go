@@ -140,7 +140,7 @@ func FuzzStatements(f *testing.F) {
 
 // runStatement runs a statement that may only read tables, with 1 for each parameter.
 func runStatement(t testing.TB, e *Engine, stmt string) error {
-	ctx, cancel := context.WithTimeout(Harmless(t.Context()), 20*time.Second)
+	ctx, cancel := context.WithTimeout(ReadOnly(t.Context()), 20*time.Second)
 	defer cancel()
 	var args []any
 	for _, name := range Params(stmt) {

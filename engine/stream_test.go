@@ -89,7 +89,7 @@ func TestQueriesOfTextsNeedNoTable(t *testing.T) {
 				}
 				misled := late["price"] != "" || format == "jsonl" && late != nil || strings.Contains(q.text, "LIKE") ||
 					slices.ContainsFunc(strings.Fields(q.uses), func(c string) bool { return late[c] != "" })
-				if !misled && Core(e).Keeps(file) {
+				if !misled && Core(e).HasCached(file) {
 					t.Errorf("%s with %v: %s makes a table", format, late, q.text)
 				}
 			}
@@ -131,15 +131,15 @@ func TestALargeFileIsStreamedOnce(t *testing.T) {
 	}
 	file, e := WriteFile(t, "days.csv", text.String()), OpenEngine(t, Options{Memory: 32 << 20, Threads: 2})
 	described := outcome(e.Query(t.Context(), "DESCRIBE '"+file+"'"))
-	if !strings.Contains(described, `"type":"INT","nulls":null,"min":null`) || !strings.Contains(described, "estimated from its first") || Core(e).Keeps(file) {
+	if !strings.Contains(described, `"type":"INT","nulls":null,"min":null`) || !strings.Contains(described, "estimated from its first") || Core(e).HasCached(file) {
 		t.Errorf("DESCRIBE returns %s", described)
 	}
 	for question := range 2 {
 		if got := answer(t, e, "SELECT COUNT(*) FROM '"+file+"' WHERE day > '2024-1-27'"); got != "42857" {
 			t.Errorf("got %s rows", got)
 		}
-		if Core(e).Keeps(file) != (question == 1) {
-			t.Errorf("question %d: there is a table: %v", question, Core(e).Keeps(file))
+		if Core(e).HasCached(file) != (question == 1) {
+			t.Errorf("question %d: there is a table: %v", question, Core(e).HasCached(file))
 		}
 	}
 	// A time of day at the end makes the column one of timestamps.

@@ -138,7 +138,7 @@ type question struct {
 }
 
 func (m models) query(ctx context.Context, _ *mcp.CallToolRequest, q question) (*mcp.CallToolResult, any, error) {
-	ctx, cancel := context.WithTimeoutCause(engine.Harmless(ctx), m.timeout, fmt.Errorf("%w after %v", errTimedOut, m.timeout))
+	ctx, cancel := context.WithTimeoutCause(engine.ReadOnly(ctx), m.timeout, fmt.Errorf("%w after %v", errTimedOut, m.timeout))
 	defer cancel()
 	rows, err := m.Query(ctx, q.SQL)
 	if e := (*engine.Error)(nil); errors.As(err, &e) {

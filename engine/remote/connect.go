@@ -226,8 +226,8 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 	q := query{Text: []byte(text), Params: params, Progress: exec.WantsProgress(ctx), MySQL: dialect == sql.MySQL}
 	st, _, err := statement.Parse(ctx, nil, dialect, text, as)
 	if err == nil {
-		err = statement.CheckHarmless(ctx, st)
-	} else if !statement.IsHarmless(ctx) {
+		err = statement.CheckReadOnly(ctx, st)
+	} else if !statement.IsReadOnly(ctx) {
 		err = nil // the node reports errors of the statement
 	}
 	if err != nil {

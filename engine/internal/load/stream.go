@@ -15,11 +15,11 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// ErrMisled means that the first rows of a file have other types or kinds than all rows.
-var ErrMisled = errors.New("the first rows of the file are not like the others")
+// ErrSchemaChanged means that the first rows of a file have other types or kinds than all rows.
+var ErrSchemaChanged = errors.New("the first rows of the file are not like the others")
 
-// ErrFar means that a query needs more rows than Stream.Most.
-var ErrFar = errors.New("the rows are far from the start of the file")
+// ErrScanLimit means that a query needs more rows than Stream.MaxRows.
+var ErrScanLimit = errors.New("the rows are far from the start of the file")
 
 // streamRows is the number of rows in a chunk of a Stream. They are few, so that a LIMIT ends it
 // soon.
@@ -30,18 +30,18 @@ type Stream struct {
 	*Loader
 	From    Input
 	Options sor.Options
-	Head    *cluster.Table // its first rows, to which the query is bound
-	Most    int64          // rows to read, about; 0 for all
+	Sample  *cluster.Table // its first rows, to which the query is bound
+	MaxRows int64          // rows to read, about; 0 for all
 
 	Report *sor.Report // of the last read that reached the end, or nil
 }
 
-// Read returns the operator that reads some columns of Head from the whole file. It fails with
-// ErrMisled as soon as the rows show that a table of the file would have other columns.
+// Read returns the operator that reads some columns of Sample from the whole file. It fails with
+// ErrSchemaChanged as soon as the rows show that a table of the file would have other columns.
 func (s *Stream) Read(cols []int) *plan.Read {
 	n := &plan.Read{Name: s.From.Name}
 	for _, c := range cols {
-		n.Schema = append(n.Schema, s.Head.Fields()[c])
+		n.Schema = append(n.Schema, s.Sample.Fields()[c])
 	}
 	n.Chunks = func(ctx context.Context, emit func(number, rows int, arrays []*column.Array) error) error {
 		return s.read(ctx, cols, emit)
@@ -56,16 +56,16 @@ func (s *Stream) read(ctx context.Context, cols []int, emit func(number, rows in
 	}
 	defer in.Close()
 	o := s.textOptions(ctx, s.From, Options{Options: s.Options})
-	o.Restart = func() error { return ErrMisled }
+	o.Restart = func() error { return ErrSchemaChanged }
 	o.ChunkRows = streamRows
-	o.Use = &sor.Use{Columns: cols, First: int(s.Head.Rows())}
+	o.Use = &sor.Use{Columns: cols, First: int(s.Sample.Rows())}
 	seen := &seenChunks{Stream: s, cols: cols, stats: map[int][]column.Stats{}}
 	report, _, err := in.Read(ctx, o, func(c sor.Chunk) error {
 		if !seen.add(c) {
-			return ErrMisled
+			return ErrSchemaChanged
 		}
-		if s.Most > 0 && int64(c.Seq)*streamRows > s.Most {
-			return ErrFar
+		if s.MaxRows > 0 && int64(c.Seq)*streamRows > s.MaxRows {
+			return ErrScanLimit
 		}
 		arrays := make([]*column.Array, len(cols))
 		for i, col := range cols {
@@ -76,12 +76,12 @@ func (s *Stream) read(ctx context.Context, cols []int, emit func(number, rows in
 	if err != nil {
 		return err
 	}
-	if len(report.Fields) != len(s.Head.Fields()) || !seen.sameKinds() {
-		return ErrMisled
+	if len(report.Fields) != len(s.Sample.Fields()) || !seen.sameKinds() {
+		return ErrSchemaChanged
 	}
 	for _, c := range cols {
-		if report.Fields[c] != s.Head.Fields()[c] || report.Kinds[c] != s.Head.Declaration(c).Of || s.Head.Nested(c) && !report.Nested[c] {
-			return ErrMisled
+		if report.Fields[c] != s.Sample.Fields()[c] || report.Kinds[c] != s.Sample.Declaration(c).Of || s.Sample.Nested(c) && !report.Nested[c] {
+			return ErrSchemaChanged
 		}
 	}
 	s.Report = report
@@ -99,7 +99,7 @@ type seenChunks struct {
 
 // add notes a chunk, and reports whether the rows so far are like the first.
 func (s *seenChunks) add(c sor.Chunk) bool {
-	fields, stats := s.Head.Fields(), make([]column.Stats, len(s.cols))
+	fields, stats := s.Sample.Fields(), make([]column.Stats, len(s.cols))
 	for i, col := range s.cols {
 		if len(c.Arrays) != len(fields) || c.Arrays[col].Type != fields[col].Type {
 			return false
@@ -113,16 +113,16 @@ func (s *seenChunks) add(c sor.Chunk) bool {
 	return c.Seq&(c.Seq-1) != 0 || s.sameKinds() // each look goes through all chunks
 }
 
-// sameKinds reports whether the chunks before the first missing one have the kinds of the Head.
+// sameKinds reports whether the chunks before the first missing one have the kinds of the Sample.
 func (s *seenChunks) sameKinds() bool {
-	kinds := s.Head.Kinds()
+	kinds := s.Sample.Kinds()
 	return s.stats[0] == nil || !slices.ContainsFunc(s.cols, func(col int) bool {
 		i := slices.Index(s.cols, col)
 		all := func(yield func(column.Stats) bool) {
 			for n := 0; s.stats[n] != nil && yield(s.stats[n][i]); n++ {
 			}
 		}
-		return s.Head.Fields()[col].Type == column.String && s.Head.Declaration(col).Decide(all, all) != kinds.At(col)
+		return s.Sample.Fields()[col].Type == column.String && s.Sample.Declaration(col).Decide(all, all) != kinds.At(col)
 	})
 }
 

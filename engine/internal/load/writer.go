@@ -206,7 +206,7 @@ func (t *Writer) dictionaries() []*column.Dict {
 func (t *Writer) Commit(ctx context.Context) error {
 	defer t.release()
 	if t.isSmall() {
-		return t.commitTogether(ctx)
+		return t.groupCommit(ctx)
 	}
 	if len(t.builders) > 0 && t.builders[0].Len() > 0 {
 		if err := t.flush(ctx); err != nil {

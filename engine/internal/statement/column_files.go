@@ -91,9 +91,9 @@ func (c *columnFiles) find(key string, now sor.Stamp) *load.ColumnFile {
 	return f.ColumnFile
 }
 
-// spare gives back the memory of the file that was unused for the longest time. It returns false if
+// evict gives back the memory of the file that was unused for the longest time. It returns false if
 // fewer than least files have any.
-func (c *columnFiles) spare(least int) bool {
+func (c *columnFiles) evict(least int) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var oldest *columnFile

@@ -54,8 +54,8 @@ type Core struct {
 	running  map[*running]bool
 	numbered int            // statements that have got a number
 	active   sync.WaitGroup // counts the running statements
-	kept     keptStatements
-	files    fileTables
+	plans    planCache
+	files    fileCache
 	columns  columnFiles
 	closing  []func() // the functions given to OnClose
 }
@@ -82,11 +82,11 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 		c.Loader.Dir = o.Dir
 	}
 	c.files.budget = memory.Part(o.Memory / 2) // the rest is for what queries do with them
-	c.files.budget.Spare(c.files.spare)
+	c.files.budget.Spare(c.files.evict)
 	c.columns.budget = memory.Part(o.Memory / 2)
-	c.columns.budget.Spare(func() bool { return c.columns.spare(2) }) // a large file keeps what it has
+	c.columns.budget.Spare(func() bool { return c.columns.evict(2) }) // a large file keeps what it has
 	tables.Spare(node.Spare)
-	memory.Spare(func() bool { return c.columns.spare(1) || c.files.spare() || node.Spare() })
+	memory.Spare(func() bool { return c.columns.evict(1) || c.files.evict() || node.Spare() })
 	c.Runner.Serve()
 	c.Loader.Serve()
 	c.serveQueries()

@@ -107,7 +107,7 @@ func (c *Core) newSurvey(ctx context.Context, f fileSet) *survey {
 	}
 	first := f
 	first.some = files[:1]
-	t, err := c.head(ctx, first, headBytes[0])
+	t, err := c.sample(ctx, first, sampleSizes[0])
 	if t == nil && err == nil {
 		t, _, err = c.fileTable(ctx, first)
 	}

@@ -32,9 +32,9 @@ func (c *Core) Parse(ctx context.Context, d sql.Dialect, text string, args []sql
 		return Parse(ctx, nil, d, text, args)
 	}
 	key := statementKey{d, text}
-	if k := c.kept.find(key); k == nil {
+	if k := c.plans.find(key); k == nil {
 		if st, release, err = Parse(ctx, exec.MemoryOf(ctx, c.Memory), d, text, args); err == nil {
-			c.kept.keep(key, st, args)
+			c.plans.add(key, st, args)
 		}
 	} else if st, release = k.Select(), func() {}; k.Select() == nil {
 		st, err = k.With(args)

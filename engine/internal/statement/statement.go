@@ -33,7 +33,7 @@ func (c *Core) run(ctx context.Context, st sql.Statement, text string, args []sq
 	if err != nil {
 		return nil, err
 	}
-	if err := CheckHarmless(ctx, st); err != nil {
+	if err := CheckReadOnly(ctx, st); err != nil {
 		end()
 		return nil, err
 	}
@@ -46,7 +46,7 @@ func (c *Core) run(ctx context.Context, st sql.Statement, text string, args []sq
 			end()
 		}
 	}()
-	if IsHarmless(ctx) {
+	if IsReadOnly(ctx) {
 		s.tables.noFiles = errOnlyTables
 	} else if client != nil {
 		s.tables.noFiles = ErrClientFile
@@ -112,7 +112,7 @@ func (c *Core) Fields(ctx context.Context, text string, args []sql.Arg) (*Result
 	}
 	switch st := st.(type) {
 	case *sql.Select:
-		if k, ok := st.Kept.(*keptStatement); ok {
+		if k, ok := st.Kept.(*cachedStatement); ok {
 			with, err := k.With(args)
 			if err != nil {
 				return nil, err
@@ -176,8 +176,8 @@ type statement struct {
 
 func (s *statement) run(st sql.Statement) (*Result, error) {
 	if q, ok := st.(*sql.Select); ok {
-		if k, ok := q.Kept.(*keptStatement); ok {
-			return s.runKept(k)
+		if k, ok := q.Kept.(*cachedStatement); ok {
+			return s.runCached(k)
 		}
 		n, err := s.written(q.Query)
 		if err != nil {

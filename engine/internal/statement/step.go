@@ -33,7 +33,7 @@ func (c *Core) newStep(ctx context.Context, n plan.Node, tables *Tables) (*step,
 
 // addStep returns the step for a prepared plan.
 func (s *Tables) addStep(n plan.Node) *step {
-	s.unsteady = true
+	s.uncacheable = true
 	st := &step{name: fmt.Sprint("step ", len(s.steps)+1), plan: n}
 	if s.explains {
 		st.stats, st.trace, s.steps = &exec.Stats{}, s.core.Trace(), append(s.steps, st)
@@ -54,7 +54,7 @@ func (c *Core) runStep(ctx context.Context, s *step, push func(*vector.Batch) er
 
 // Values runs a plan for the binder, and returns its first column.
 func (s *Tables) Values(ctx context.Context, n plan.Node) (values []column.Value, err error) {
-	if len(s.surveys)+len(s.firsts) > 0 { // bindTables then binds the query to all rows
+	if len(s.surveys)+len(s.samples) > 0 { // bindTables then binds the query to all rows
 		return nil, errors.New("the files have not been read")
 	}
 	defer func(was bool) { s.planOnly = was }(s.planOnly)
@@ -91,7 +91,7 @@ func (c *Core) runShared(ctx context.Context, n plan.Node, costly bool, tables *
 		if !must && plan.Rows(plan.OrderJoins(plan.PushFilters(fold(ctx, needed)), nil)) > mostShared {
 			continue
 		}
-		if rows, err := c.keepRows(ctx, needed, tables); err == nil {
+		if rows, err := c.materialize(ctx, needed, tables); err == nil {
 			n = plan.Replace(n, part, as(rows))
 		} else if must || !errors.Is(err, exec.ErrOutOfMemory) {
 			return nil, err
@@ -99,8 +99,8 @@ func (c *Core) runShared(ctx context.Context, n plan.Node, costly bool, tables *
 	}
 }
 
-// keepRows runs n as a step, and returns a plan that reads its rows from memory.
-func (c *Core) keepRows(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
+// materialize runs n as a step, and returns a plan that reads its rows from memory.
+func (c *Core) materialize(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
 	rows := &plan.Project{Names: plan.NamesOf(n)}
 	n, err := c.optimize(ctx, n, tables)
 	if err != nil {

@@ -23,8 +23,8 @@ func Once(ctx context.Context) context.Context { return context.WithValue(ctx, o
 
 func (s *statement) isOnce() bool { return s.ctx.Value(onceKey{}) != nil }
 
-// firstRows is the table of the first rows of some files.
-type firstRows struct {
+// fileSample is the table of the first rows of some files.
+type fileSample struct {
 	*cluster.Table
 	fileSet
 	key string // in Tables.named
@@ -50,22 +50,22 @@ func reducedScan(n plan.Node) *plan.Scan {
 	return nil
 }
 
-// farSize is the size from which a query with a LIMIT streams the first sixteenth of a file, before
+// scanLimitSize is the size from which a query with a LIMIT streams the first sixteenth of a file, before
 // it makes a table for the next questions.
-const farSize = 32 << 20
+const scanLimitSize = 32 << 20
 
 // stream runs a plan that is bound to the first rows of a file over all of its rows. early means
 // that a LIMIT may end it before the file ends. It returns a plan with the rows of the result, or
 // nil if the file should become a table, also after an error.
 func (s *statement) stream(bound plan.Node, early bool) (plan.Node, error) {
-	scan, head := reducedScan(bound), s.tables.firsts[0]
-	stamp, err := sor.StampOf(head.path)
-	if err != nil || s.planOnly || scan == nil || scan.Table != plan.Table(s.tables.named[head.key]) {
+	scan, sample := reducedScan(bound), s.tables.samples[0]
+	stamp, err := sor.StampOf(sample.path)
+	if err != nil || s.planOnly || scan == nil || scan.Table != plan.Table(s.tables.named[sample.key]) {
 		return nil, err
 	}
-	file := &load.Stream{Loader: s.Loader, From: head.input(), Head: head.Table}
-	if head.how != nil {
-		file.Options = *head.how
+	file := &load.Stream{Loader: s.Loader, From: sample.input(), Sample: sample.Table}
+	if sample.how != nil {
+		file.Options = *sample.how
 	}
 	times, unclear := false, false
 	// The checks need the statistics of the first rows.
@@ -80,21 +80,21 @@ func (s *statement) stream(bound plan.Node, early bool) (plan.Node, error) {
 	case unclear: // later rows may show the order of day and month
 		return nil, nil
 	case s.isOnce() && (large || !times): // a table has the numbers of times, which are faster
-	case large && (s.Space == nil || !s.wasStreamed(head.fileSet).Load()): // the second question gets a table on disk
-	case early && stamp.Size() >= farSize:
-		file.Most = stamp.Size() / 16 / int64(headBytes[0]) * head.Rows()
+	case large && (s.Space == nil || !s.wasStreamed(sample.fileSet).Load()): // the second question gets a table on disk
+	case early && stamp.Size() >= scanLimitSize:
+		file.MaxRows = stamp.Size() / 16 / int64(sampleSizes[0]) * sample.Rows()
 	default:
 		return nil, nil
 	}
 	steps := s.tables.steps
-	rows, err := s.keepResult(n, bound)
+	rows, err := s.materializeResult(n, bound)
 	if err != nil { // if it does not come from the types, it comes again
 		s.tables.steps = steps
 		return nil, err
 	}
 	if file.Report != nil {
-		s.wasStreamed(head.fileSet).Store(true)
-		s.tables.warnings = append(s.tables.warnings, load.Warnings(head.name(), file.Report)...)
+		s.wasStreamed(sample.fileSet).Store(true)
+		s.tables.warnings = append(s.tables.warnings, load.Warnings(sample.name(), file.Report)...)
 	}
 	return plan.NewScan(rows), nil
 }
@@ -109,21 +109,21 @@ func (s *statement) wasStreamed(f fileSet) *atomic.Bool {
 	return new(atomic.Bool)
 }
 
-// keptResult is a table with the rows of a plan, and what the binder knows of them.
-type keptResult struct {
+// materializedResult is a table with the rows of a plan, and what the binder knows of them.
+type materializedResult struct {
 	*exec.Table
 	bound plan.Node
 }
 
-func (r keptResult) Kinds() collate.Kinds { return plan.Kinds(r.bound) }
-func (r keptResult) Nested(col int) bool  { return plan.Nested(r.bound, col) }
+func (r materializedResult) Kinds() collate.Kinds { return plan.Kinds(r.bound) }
+func (r materializedResult) Nested(col int) bool  { return plan.Nested(r.bound, col) }
 
-// keepResult runs n, which has the rows of bound, as a step.
-func (s *statement) keepResult(n, bound plan.Node) (plan.Table, error) {
+// materializeResult runs n, which has the rows of bound, as a step.
+func (s *statement) materializeResult(n, bound plan.Node) (plan.Table, error) {
 	st, err := s.newStep(s.ctx, n, s.tables)
 	if err != nil {
 		return nil, err
 	}
 	t, err := s.fill(s.ctx, st, s.tables)
-	return keptResult{t, bound}, err
+	return materializedResult{t, bound}, err
 }

@@ -30,15 +30,15 @@ type Tables struct {
 	named  map[string]heldTable
 	held   []heldTable
 
-	asked    []askedTable
-	unsteady bool // the plan depends on more than these tables: on files, steps or what is missing
+	asked       []askedTable
+	uncacheable bool // the plan depends on more than these tables: on files, steps or what is missing
 
 	surveys map[string]*survey // those in named
 	chosen  map[string]fileSet // the files that the query needs, by their key in named
 
-	heads     int         // File returns the first rows of large files, from so many bytes, unless it is 0
-	estimates bool        // the same for DESCRIBE
-	firsts    []firstRows // those in named
+	sampleSize int          // File returns the first rows of large files, from so many bytes, unless it is 0
+	estimates  bool         // the same for DESCRIBE
+	samples    []fileSample // those in named
 
 	explains bool // the statement is EXPLAIN, and wants its steps
 	planOnly bool // they do not run
@@ -69,7 +69,7 @@ func (s *Tables) Table(ctx context.Context, name string) (plan.Table, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if err != nil {
-		s.unsteady = true
+		s.uncacheable = true
 		return nil, err
 	}
 	s.asked = append(s.asked, askedTable{name, t.(*cluster.Table)})
@@ -186,7 +186,7 @@ func (s *Tables) File(ctx context.Context, written string, o *sor.Options) (_ pl
 	if s.noFiles != nil {
 		return nil, fmt.Errorf("file %s: %w", address, s.noFiles)
 	}
-	s.unsteady = true
+	s.uncacheable = true
 	key := "file " + path + fileSet{how: o}.options()
 	return s.lookup(key, func() (heldTable, error) {
 		delta, warnings, err := lakehouse.Find(ctx, address)
@@ -201,7 +201,7 @@ func (s *Tables) File(ctx context.Context, written string, o *sor.Options) (_ pl
 		if !known {
 			files = fileSet{path: path, partitions: load.PartitionsOf(path), how: o}
 		}
-		if s.heads > 0 && !known {
+		if s.sampleSize > 0 && !known {
 			if v := s.core.newSurvey(ctx, files); v != nil {
 				if s.surveys == nil {
 					s.surveys = map[string]*survey{}
@@ -210,8 +210,8 @@ func (s *Tables) File(ctx context.Context, written string, o *sor.Options) (_ pl
 				return v, nil
 			}
 		}
-		if t := s.headOf(ctx, files); t != nil {
-			s.firsts = append(s.firsts, firstRows{t, files, key})
+		if t := s.sampleOf(ctx, files); t != nil {
+			s.samples = append(s.samples, fileSample{t, files, key})
 			return files.counted(t), nil
 		}
 		t, warnings, err := s.core.prunedTable(ctx, files)
@@ -255,7 +255,7 @@ func (s *Tables) hold(t heldTable) {
 
 // Names returns the names of all tables of the engine.
 func (s *Tables) Names() []string {
-	s.unsteady = true
+	s.uncacheable = true
 	return s.now().Tables()
 }
 

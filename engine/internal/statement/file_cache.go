@@ -18,10 +18,10 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// fileTables holds the files that are used as tables (SELECT … FROM 'file.sor'). A file is read
+// fileCache holds the files that are used as tables (SELECT … FROM 'file.sor'). A file is read
 // when it is first used, and again after it has changed. Its table stays in memory until something
 // else needs the memory.
-type fileTables struct {
+type fileCache struct {
 	budget *exec.Memory // for tables in memory
 
 	mu    sync.Mutex
@@ -38,11 +38,11 @@ type fileTable struct {
 	lost     *sor.Stamp  // the pipe, if reading it has failed
 	streamed atomic.Bool // see wasStreamed
 
-	kept *keptTable // nil if there is none; guarded by the mu of fileTables
+	cached *cachedTable // nil if there is none; guarded by the mu of fileCache
 }
 
-// keptTable is the table that was made from a file.
-type keptTable struct {
+// cachedTable is the table that was made from a file.
+type cachedTable struct {
 	table    *cluster.Table
 	warnings []string      // what was lost when the file was read
 	stamp    sor.Stamp     // of the file, before it was read
@@ -60,7 +60,7 @@ func (c *Core) fileTable(ctx context.Context, set fileSet) (*cluster.Table, []st
 	if err != nil {
 		return nil, nil, err
 	}
-	k := &keptTable{stamp: stamp, settled: stamp.Settled()}
+	k := &cachedTable{stamp: stamp, settled: stamp.Settled()}
 	once, alike := !stamp.Regular && !namedPipe(path), set
 	if once { // it cannot be read again in another way
 		alike.how = nil
@@ -103,7 +103,7 @@ func (c *Core) fileTable(ctx context.Context, set fileSet) (*cluster.Table, []st
 	if !stamp.Regular && !once { // the next writer to the pipe may write something else
 		return k.table, k.warnings, nil
 	}
-	return c.files.keep(f, k)
+	return c.files.add(f, k)
 }
 
 // namedPipe reports whether path is a named pipe. A link to a pipe that this process was given,
@@ -115,7 +115,7 @@ func namedPipe(path string) bool {
 
 // readFile makes a table from a file. The table is in memory, or on disk if the memory budget is
 // too small.
-func (c *Core) readFile(ctx context.Context, k *keptTable, name string, set fileSet) error {
+func (c *Core) readFile(ctx context.Context, k *cachedTable, name string, set fileSet) error {
 	err := c.readFileTo(ctx, c.files.node, k, name, set)
 	if !errors.As(err, new(*exec.ErrMemory)) || !k.stamp.Regular {
 		return err
@@ -133,7 +133,7 @@ func (c *Core) readFile(ctx context.Context, k *keptTable, name string, set file
 	return err
 }
 
-func (c *Core) readFileTo(ctx context.Context, n *cluster.Node, k *keptTable, name string, set fileSet) error {
+func (c *Core) readFileTo(ctx context.Context, n *cluster.Node, k *cachedTable, name string, set fileSet) error {
 	t, report, err := c.readOnce(ctx, n, name, set.input(), set.how)
 	if err == nil {
 		k.table, k.warnings = t, load.Warnings(set.name(), report)
@@ -164,7 +164,7 @@ func (c *Core) readOnce(ctx context.Context, n *cluster.Node, name string, in lo
 }
 
 // file returns the fileTable for a path. If there is none, it makes one.
-func (f *fileTables) file(ctx context.Context, key string) (*fileTable, error) {
+func (f *fileCache) file(ctx context.Context, key string) (*fileTable, error) {
 	if _, err := f.open(ctx); err != nil {
 		return nil, err
 	}
@@ -177,7 +177,7 @@ func (f *fileTables) file(ctx context.Context, key string) (*fileTable, error) {
 }
 
 // open returns the node that stores the tables in memory.
-func (f *fileTables) open(ctx context.Context) (*cluster.Node, error) {
+func (f *fileCache) open(ctx context.Context) (*cluster.Node, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.node == nil {
@@ -191,7 +191,7 @@ func (f *fileTables) open(ctx context.Context) (*cluster.Node, error) {
 }
 
 // unique returns a name for a table in memory that no other has.
-func (f *fileTables) unique(what string) string {
+func (f *fileCache) unique(what string) string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.uses++
@@ -200,10 +200,10 @@ func (f *fileTables) unique(what string) string {
 
 // find returns the table made from a file, or nil if there is none or the file has changed. The
 // caller must release the table.
-func (f *fileTables) find(t *fileTable, now sor.Stamp) (*cluster.Table, []string, error) {
+func (f *fileCache) find(t *fileTable, now sor.Stamp) (*cluster.Table, []string, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	k := t.kept
+	k := t.cached
 	switch {
 	case k == nil:
 		return nil, nil, nil
@@ -214,36 +214,36 @@ func (f *fileTables) find(t *fileTable, now sor.Stamp) (*cluster.Table, []string
 }
 
 // use returns the table in k. The caller must release it, and hold f.mu.
-func (f *fileTables) use(k *keptTable) (*cluster.Table, []string, error) {
+func (f *fileCache) use(k *cachedTable) (*cluster.Table, []string, error) {
 	f.uses++
 	k.used = f.uses
 	t, err := k.table.Acquire()
 	return t, k.warnings, err
 }
 
-// keep stores the table made from a file, and returns it as find does.
-func (f *fileTables) keep(t *fileTable, k *keptTable) (*cluster.Table, []string, error) {
+// add stores the table made from a file, and returns it as find does.
+func (f *fileCache) add(t *fileTable, k *cachedTable) (*cluster.Table, []string, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if k.disk != nil { // keep only one of these, so that they do not fill the disk
 		f.releaseOnDisk()
 	}
-	t.kept = k
+	t.cached = k
 	return f.use(k)
 }
 
 // evictFromDisk releases the table that is kept in temporary files. It returns false if there is
 // none.
-func (f *fileTables) evictFromDisk() bool {
+func (f *fileCache) evictFromDisk() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.releaseOnDisk()
 }
 
 // releaseOnDisk is evictFromDisk for a caller that holds f.mu.
-func (f *fileTables) releaseOnDisk() bool {
+func (f *fileCache) releaseOnDisk() bool {
 	for _, t := range f.files {
-		if t.kept != nil && t.kept.disk != nil {
+		if t.cached != nil && t.cached.disk != nil {
 			_ = t.release() // releasing a table that was only read loses nothing
 			return true
 		}
@@ -253,29 +253,29 @@ func (f *fileTables) releaseOnDisk() bool {
 
 // release releases the table made from a file.
 func (t *fileTable) release() error {
-	k := t.kept
-	t.kept = nil
+	k := t.cached
+	t.cached = nil
 	return k.table.Release()
 }
 
-// spare frees cached columns of the table on disk, or releases the table in memory that was unused
+// evict frees cached columns of the table on disk, or releases the table in memory that was unused
 // for the longest time. It returns false if there was nothing to free.
-func (f *fileTables) spare() bool {
+func (f *fileCache) evict() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	var oldest *fileTable
 	for _, t := range f.files {
-		if t.kept != nil && t.kept.disk != nil && t.kept.disk.Spare() {
+		if t.cached != nil && t.cached.disk != nil && t.cached.disk.Spare() {
 			return true
 		}
-		if t.kept != nil && t.kept.stamp.Regular && t.kept.disk == nil && (oldest == nil || t.kept.used < oldest.kept.used) {
+		if t.cached != nil && t.cached.stamp.Regular && t.cached.disk == nil && (oldest == nil || t.cached.used < oldest.cached.used) {
 			oldest = t
 		}
 	}
 	return oldest != nil && oldest.release() == nil
 }
 
-func (f *fileTables) close() error {
+func (f *fileCache) close() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.node == nil {
@@ -283,7 +283,7 @@ func (f *fileTables) close() error {
 	}
 	var errs []error
 	for _, t := range f.files {
-		if t.kept != nil {
+		if t.cached != nil {
 			errs = append(errs, t.release())
 		}
 	}
@@ -324,10 +324,10 @@ func (c *ClientFiles) nodeInput(ctx context.Context, path string) (load.Input, e
 	return load.Input{Name: address.String(), Path: &address, Open: func() (*sor.Input, error) { return c.Node.Open(ctx, address) }}, nil
 }
 
-// Keeps reports whether the engine still has the table made from a file, for the next statement.
-func (c *Core) Keeps(path string) bool { return c.keeps(fileSet{path: path}) }
+// HasCached reports whether the engine still has the table made from a file, for the next statement.
+func (c *Core) HasCached(path string) bool { return c.hasCached(fileSet{path: path}) }
 
-func (c *Core) keeps(set fileSet) bool {
+func (c *Core) hasCached(set fileSet) bool {
 	key, err := set.key()
 	if err != nil {
 		return false
@@ -335,5 +335,5 @@ func (c *Core) keeps(set fileSet) bool {
 	c.files.mu.Lock()
 	defer c.files.mu.Unlock()
 	f := c.files.files[key]
-	return f != nil && f.kept != nil
+	return f != nil && f.cached != nil
 }

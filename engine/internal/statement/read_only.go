@@ -8,18 +8,18 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 )
 
-type harmlessKey struct{}
+type readOnlyKey struct{}
 
 var errOnlyTables = errors.New("this statement can only read tables, and no files")
 
-// Harmless returns a context whose statements only read tables; see engine.Harmless.
-func Harmless(ctx context.Context) context.Context {
-	return context.WithValue(ctx, harmlessKey{}, true)
+// ReadOnly returns a context whose statements only read tables; see engine.ReadOnly.
+func ReadOnly(ctx context.Context) context.Context {
+	return context.WithValue(ctx, readOnlyKey{}, true)
 }
 
-// CheckHarmless returns an error if st may not run with ctx.
-func CheckHarmless(ctx context.Context, st sql.Statement) error {
-	if !IsHarmless(ctx) {
+// CheckReadOnly returns an error if st may not run with ctx.
+func CheckReadOnly(ctx context.Context, st sql.Statement) error {
+	if !IsReadOnly(ctx) {
 		return nil
 	}
 	switch st.(type) {
@@ -30,5 +30,5 @@ func CheckHarmless(ctx context.Context, st sql.Statement) error {
 	return asError(fmt.Errorf("%s is not allowed here: statements can only read tables", st.Kind()))
 }
 
-// IsHarmless reports whether Harmless has made ctx.
-func IsHarmless(ctx context.Context) bool { return ctx.Value(harmlessKey{}) != nil }
+// IsReadOnly reports whether ReadOnly has made ctx.
+func IsReadOnly(ctx context.Context) bool { return ctx.Value(readOnlyKey{}) != nil }

@@ -15,30 +15,30 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// headBytes are the lengths of text that are read for a look at the first rows of a file, until one
-// has enough. Beyond shortHead they are at most a sixteenth of the file, so little time is lost if
+// sampleSizes are the lengths of text that are read for a look at the first rows of a file, until one
+// has enough. Beyond smallSample they are at most a sixteenth of the file, so little time is lost if
 // none has.
-var headBytes = []int{64 << 10, shortHead, 1 << 20, 3 << 20, 8 << 20, 24 << 20, 80 << 20, 256 << 20}
+var sampleSizes = []int{64 << 10, smallSample, 1 << 20, 3 << 20, 8 << 20, 24 << 20, 80 << 20, 256 << 20}
 
-const shortHead = 256 << 10
+const smallSample = 256 << 10
 
 // bindTables binds q. If the first rows of a large file are all that q needs, only they are read.
 // If q needs no table of the file, it has run when bindTables returns.
 func (s *statement) bindTables(q *sql.Query) (*sql.Bound, error) {
-	for i, size := range headBytes {
-		b, undo, err := s.bindHeads(q, size)
+	for i, size := range sampleSizes {
+		b, undo, err := s.bindSamples(q, size)
 		if undo == nil {
 			return b, err
 		}
-		decides, more := false, false
+		suffices, more := false, false
 		if err == nil {
-			decides, more = s.headDecides(b.Plan, len(b.Warnings) > 0)
-			if !decides && i == 0 {
+			suffices, more = s.sampleSuffices(b.Plan, len(b.Warnings) > 0)
+			if !suffices && i == 0 {
 				rows, err := s.stream(b.Plan, more)
-				b.Plan, decides, more = rows, rows != nil, more && !errors.Is(err, load.ErrFar)
+				b.Plan, suffices, more = rows, rows != nil, more && !errors.Is(err, load.ErrScanLimit)
 			}
 		}
-		if decides {
+		if suffices {
 			return b, nil
 		}
 		if undo(); !more {
@@ -48,20 +48,20 @@ func (s *statement) bindTables(q *sql.Query) (*sql.Bound, error) {
 	return s.tables.bind(s.ctx, q, s.args)
 }
 
-// bindHeads binds q to the first rows of large files, from size bytes of each. undo forgets these
+// bindSamples binds q to the first rows of large files, from size bytes of each. undo forgets these
 // rows. It is nil if all tables are whole.
-func (s *statement) bindHeads(q *sql.Query, size int) (b *sql.Bound, undo func(), err error) {
+func (s *statement) bindSamples(q *sql.Query, size int) (b *sql.Bound, undo func(), err error) {
 	t, warnings := s.tables, s.tables.warnings
-	t.heads = size
+	t.sampleSize = size
 	b, err = t.bind(s.ctx, q, s.args)
 	if t.chooseFiles(b) {
 		b, err = t.bind(s.ctx, q, s.args)
 	}
-	if t.heads = 0; len(t.firsts) == 0 {
+	if t.sampleSize = 0; len(t.samples) == 0 {
 		return b, nil, err
 	}
 	return b, func() {
-		t.forgetFirsts()
+		t.dropSamples()
 		t.warnings = warnings
 	}, err
 }
@@ -74,43 +74,43 @@ const estimatedSize = 16 << 20
 func (s *statement) estimating(look func() error) (estimated bool, err error) {
 	s.tables.estimates = true
 	err = look()
-	if s.tables.estimates = false; err != nil && len(s.tables.firsts) > 0 { // later rows may have what is missing
-		s.tables.forgetFirsts()
+	if s.tables.estimates = false; err != nil && len(s.tables.samples) > 0 { // later rows may have what is missing
+		s.tables.dropSamples()
 		err = look()
 	}
-	for _, f := range s.tables.firsts {
+	for _, f := range s.tables.samples {
 		s.warnings = append(s.warnings, fmt.Sprintf("%s: the columns are estimated from its first %s; SUMMARIZE reads all",
 			f.name(), plan.Plural(f.Rows(), "row")))
 	}
-	return len(s.tables.firsts) > 0, err
+	return len(s.tables.samples) > 0, err
 }
 
-// headOf returns the first rows of the files if the statement should begin with these, or nil.
-func (s *Tables) headOf(ctx context.Context, f fileSet) *cluster.Table {
-	size := s.heads
+// sampleOf returns the first rows of the files if the statement should begin with these, or nil.
+func (s *Tables) sampleOf(ctx context.Context, f fileSet) *cluster.Table {
+	size := s.sampleSize
 	if s.estimates {
 		if stamp, err := sor.StampOf(f.path); err == nil && stamp.Size() > estimatedSize {
-			size = shortHead
+			size = smallSample
 		}
 	}
 	if size == 0 {
 		return nil
 	}
-	t, _ := s.core.head(ctx, f, size) // an error comes again when all is read
+	t, _ := s.core.sample(ctx, f, size) // an error comes again when all is read
 	return t
 }
 
-// forgetFirsts lets the next look at files find more than the first rows.
-func (s *Tables) forgetFirsts() {
-	for _, first := range s.firsts {
+// dropSamples lets the next look at files find more than the first rows.
+func (s *Tables) dropSamples() {
+	for _, first := range s.samples {
 		delete(s.named, first.key)
 	}
-	s.firsts = nil
+	s.samples = nil
 }
 
-// headDecides reports whether n has the same result on whole files as on their first rows, and if
+// sampleSuffices reports whether n has the same result on whole files as on their first rows, and if
 // not, whether more of these rows may be enough.
-func (s *statement) headDecides(n plan.Node, warned bool) (decides, more bool) {
+func (s *statement) sampleSuffices(n plan.Node, warned bool) (suffices, more bool) {
 	limit, filtered := (*plan.Limit)(nil), false
 	for at := n; ; at = at.Inputs()[0] {
 		if plan.Subqueries(at) != nil {
@@ -132,8 +132,8 @@ func (s *statement) headDecides(n plan.Node, warned bool) (decides, more bool) {
 			if s.planOnly || limit == nil || limit.Limit < 0 {
 				return s.planOnly, false
 			}
-			decides = at.Table.Rows()-limit.Offset >= limit.Limit && (!filtered || s.returns(n, limit.Limit))
-			return decides, !decides
+			suffices = at.Table.Rows()-limit.Offset >= limit.Limit && (!filtered || s.returns(n, limit.Limit))
+			return suffices, !suffices
 		default:
 			if len(at.Inputs()) != 1 || !s.planOnly {
 				return false, false
@@ -154,11 +154,11 @@ func (s *statement) returns(n plan.Node, rows int64) bool {
 	return err == nil && rows == 0
 }
 
-// head returns a table of the first rows of a file, from size bytes. It returns nil if the file
+// sample returns a table of the first rows of a file, from size bytes. It returns nil if the file
 // should be read whole, because it is small, or has been read, or cannot be read twice.
-func (c *Core) head(ctx context.Context, f fileSet, size int) (*cluster.Table, error) {
+func (c *Core) sample(ctx context.Context, f fileSet, size int) (*cluster.Table, error) {
 	stamp, err := sor.StampOf(f.path)
-	if err != nil || !stamp.Regular || c.keeps(f) {
+	if err != nil || !stamp.Regular || c.hasCached(f) {
 		return nil, err
 	}
 	in, err := f.open()
@@ -166,11 +166,11 @@ func (c *Core) head(ctx context.Context, f fileSet, size int) (*cluster.Table, e
 		return nil, err
 	}
 	defer in.Close()
-	if size > shortHead && int64(size) > min(stamp.Size(), c.Memory.Limit())/16 {
+	if size > smallSample && int64(size) > min(stamp.Size(), c.Memory.Limit())/16 {
 		return nil, nil
 	}
-	head, err := in.Head(ctx, size)
-	if head == nil || err != nil {
+	sample, err := in.Head(ctx, size)
+	if sample == nil || err != nil {
 		return nil, err
 	}
 	node, err := c.files.open(ctx)
@@ -179,7 +179,7 @@ func (c *Core) head(ctx context.Context, f fileSet, size int) (*cluster.Table, e
 	}
 	name := c.files.unique("the first rows of " + f.name())
 	from := f.input()
-	from.Open = func() (*sor.Input, error) { return head, nil }
+	from.Open = func() (*sor.Input, error) { return sample, nil }
 	t, _, err := c.readOnce(ctx, node, name, from, f.how)
 	return t, err
 }

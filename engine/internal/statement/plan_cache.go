@@ -21,15 +21,15 @@ import (
 
 // Limits of the statements that are kept, in bytes of their texts.
 const (
-	keptText  = 32 << 10
-	keptTexts = 256 << 10
-	leastText = 256 // that a statement counts for
+	maxCachedText  = 32 << 10
+	planCacheBytes = 256 << 10
+	minCachedText  = 256 // that a statement counts for
 )
 
-// keptStatements has the statements that were parsed last.
-type keptStatements struct {
+// planCache has the statements that were parsed last.
+type planCache struct {
 	mu    sync.RWMutex
-	all   map[statementKey]*keptStatement
+	all   map[statementKey]*cachedStatement
 	bytes int
 }
 
@@ -38,23 +38,23 @@ type statementKey struct {
 	text    string
 }
 
-func (k statementKey) bytes() int { return max(len(k.text), leastText) }
+func (k statementKey) bytes() int { return max(len(k.text), minCachedText) }
 
-// keptStatement is a parsed statement.
-type keptStatement struct {
+// cachedStatement is a parsed statement.
+type cachedStatement struct {
 	sql.Reusable
 	template atomic.Pointer[template]
 }
 
-func (k *keptStatements) find(key statementKey) *keptStatement {
+func (k *planCache) find(key statementKey) *cachedStatement {
 	k.mu.RLock()
 	defer k.mu.RUnlock()
 	return k.all[key]
 }
 
-// keep keeps a statement if that is possible and may pay. It drops others at random.
-func (k *keptStatements) keep(key statementKey, st sql.Statement, args []sql.Arg) {
-	if _, inserts := st.(*sql.Insert); len(key.text) > keptText || inserts && len(args) == 0 {
+// add caches a statement if that is possible and may pay. It drops others at random.
+func (k *planCache) add(key statementKey, st sql.Statement, args []sql.Arg) {
+	if _, inserts := st.(*sql.Insert); len(key.text) > maxCachedText || inserts && len(args) == 0 {
 		return
 	}
 	r, ok := sql.Reuse(st)
@@ -67,17 +67,17 @@ func (k *keptStatements) keep(key statementKey, st sql.Statement, args []sql.Arg
 		return
 	}
 	if k.all == nil {
-		k.all = map[statementKey]*keptStatement{}
+		k.all = map[statementKey]*cachedStatement{}
 	}
 	k.bytes += key.bytes()
 	for old := range k.all {
-		if k.bytes <= keptTexts {
+		if k.bytes <= planCacheBytes {
 			break
 		}
 		k.bytes -= old.bytes()
 		delete(k.all, old)
 	}
-	k.all[key] = &keptStatement{Reusable: r}
+	k.all[key] = &cachedStatement{Reusable: r}
 	if q := r.Select(); q != nil {
 		q.Kept = k.all[key]
 	}
@@ -115,8 +115,8 @@ func typeOf(a sql.Arg) argType {
 	return argType{a.Name, a.Value.Type, a.Value.Valid && a.Kind == collate.Kind{} && a.Set == nil && a.List == nil}
 }
 
-// runKept runs a query that has come before.
-func (s *statement) runKept(k *keptStatement) (*Result, error) {
+// runCached runs a query that has come before.
+func (s *statement) runCached(k *cachedStatement) (*Result, error) {
 	if t := k.template.Load(); t != nil {
 		if tables := s.tablesOf(t); tables != nil {
 			return s.runTemplate(t, tables)
@@ -133,12 +133,12 @@ func (s *statement) runKept(k *keptStatement) (*Result, error) {
 	}
 	var n plan.Node
 	switch _, whole := b.Plan.(*plan.Scan); {
-	case whole, b.Varies, b.Args == nil, s.tables.unsteady, s.Optimize != nil:
+	case whole, b.Varies, b.Args == nil, s.tables.uncacheable, s.Optimize != nil:
 	case len(s.args) == 0:
 		if n, err = s.optimized(b.Plan); err != nil {
 			return nil, err
 		}
-		if s.tables.unsteady { // it has the results of steps
+		if s.tables.uncacheable { // it has the results of steps
 			return s.startSplit(n, plan.Kinds(b.Plan), s.end)
 		}
 	default:

@@ -17,7 +17,7 @@ import (
 const (
 	smallRows    = 2048    // of each
 	smallText    = 1 << 20 // bytes of each
-	mostTogether = 256
+	maxGroupSize = 256
 )
 
 // queues has the commits that wait for each table, by its id. A table is listed while one of its
@@ -47,8 +47,8 @@ func (t *Writer) isSmall() bool {
 	return t.w.Of() != "" && len(t.builders) > 0 && t.chunk == 0 && text <= smallText && t.builders[0].Len() > 0 && t.builders[0].Len() <= smallRows
 }
 
-// commitTogether commits the rows of t, and maybe those of others.
-func (t *Writer) commitTogether(ctx context.Context) error {
+// groupCommit commits the rows of t, and maybe those of others.
+func (t *Writer) groupCommit(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
@@ -150,7 +150,7 @@ func (q *queues) take(table string) []*waitingCommit {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	all, n := q.waiting[table], 0
-	for rows := 0; n < min(len(all), mostTogether) && rows < column.ChunkRows/2; n++ {
+	for rows := 0; n < min(len(all), maxGroupSize) && rows < column.ChunkRows/2; n++ {
 		rows += all[n].arrays[0].N
 	}
 	q.waiting[table] = all[n:]
