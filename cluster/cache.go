@@ -88,7 +88,7 @@ func (c *cache) get(ctx context.Context, key cacheKey, fetch func() (*column.Arr
 // fetched stores the result of fetch if there is room, and removes the arrays that were not used
 // for longest.
 func (c *cache) fetched(e *cached) {
-	// The budget may call spare.
+	// The budget may call evict.
 	keep := e.err == nil && e.size <= c.limit && c.budget.Grow(e.size, "recently used parts of tables") == nil
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -112,9 +112,9 @@ func (c *cache) remove(e *cached) {
 	c.budget.Shrink(e.size)
 }
 
-// spare removes the arrays that were not used for longest, about an eighth of all bytes. It returns
+// evict removes the arrays that were not used for longest, about an eighth of all bytes. It returns
 // false if there are none.
-func (c *cache) spare() bool {
+func (c *cache) evict() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.last.Len() == 0 {

@@ -37,10 +37,10 @@ type Entry struct {
 	Maker    string // name of the node that made the table, for NAME@MAKER
 	Replicas int
 
-	// Of is set for an addition: rows that were appended to the table with this id. An addition has
+	// Of is set for a segment: rows that were appended to the table with this id. A segment has
 	// no name.
 	Of string
-	// From is set for an addition that has the rows of earlier ones, made by the same node: all those
+	// From is set for a segment that has the rows of earlier ones, made by the same node: all those
 	// with a Made.Count from From to its own. See covers.
 	From uint64
 
@@ -126,11 +126,11 @@ type catalogue struct {
 // naming says which name stands for which table. Its maps never change: after a change of the
 // entries the catalogue has others.
 type naming struct {
-	ids     map[string]string   // of live tables, by name
-	renamed map[string]string   // names that differ from the name in the entry, by id
-	grown   map[string][]string // ids of the additions of each table, in their order
+	ids      map[string]string   // of live tables, by name
+	renamed  map[string]string   // names that differ from the name in the entry, by id
+	segments map[string][]string // ids of the segments of each table, in their order
 
-	recovered map[string][]string // see Moment.Recovered
+	recovered map[string][]string // see Snapshot.Recovered
 }
 
 // put merges entries.
@@ -167,8 +167,8 @@ func (c *catalogue) with(e Entry) (merged Entry, changed bool) {
 // resolve gives every live table a name of its own. The names depend only on the set of entries,
 // not on their order.
 func (c *catalogue) resolve() {
-	c.naming = naming{ids: make(map[string]string, len(c.entries.live)), renamed: map[string]string{}, grown: map[string][]string{}}
-	c.resolveAdditions()
+	c.naming = naming{ids: make(map[string]string, len(c.entries.live)), renamed: map[string]string{}, segments: map[string][]string{}}
+	c.resolveSegments()
 	c.superseded = nil
 	var late []Entry
 	// Names from entries come first: an added @MAKER must not take the name of another table.
@@ -208,7 +208,7 @@ func (c *catalogue) resolve() {
 	}
 }
 
-// name returns the name of a live table, also for its additions. For other ids it returns "".
+// name returns the name of a live table, also for its segments. For other ids it returns "".
 func (c *catalogue) name(id string) string {
 	e := c.entries.live[id]
 	if e.Of != "" {
@@ -217,10 +217,10 @@ func (c *catalogue) name(id string) string {
 	return cmp.Or(c.renamed[id], e.Name)
 }
 
-// pieces returns the ids of a table and its additions in their order.
+// pieces returns the ids of a table and its segments in their order.
 func (n naming) pieces(name string) []string {
 	id := n.ids[name]
-	return append([]string{id}, n.grown[id]...)
+	return append([]string{id}, n.segments[id]...)
 }
 
 // names returns the names of live tables, sorted.

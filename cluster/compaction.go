@@ -4,24 +4,28 @@ import (
 	"cmp"
 	"context"
 	"math"
+	"slices"
+	"sync"
+	"time"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // A table to which single rows are appended soon has many segments, and each costs a file, and time
-// in every query. So a node merges segments that it has made: fewAdditions of less than 16 rows
+// in every query. So a node merges segments that it has made: compactionFanIn of less than 16 rows
 // become one, as many of less than 256 rows too, and so on. So each row is written again only a few
 // times.
 const (
-	fewAdditions = 16
-	mostMerged   = 1024     // segments in one merge
-	mergedRows   = 1 << 17  // most rows of a merged segment
-	mergedBytes  = 32 << 20 // and most bytes, or less if the budget is small
-	mergeCopies  = 4        // of the values in memory: as read, in a builder, as an array, as bytes
+	compactionFanIn = 16
+	mostMerged      = 1024     // segments in one merge
+	mergedRows      = 1 << 17  // most rows of a merged segment
+	mergedBytes     = 32 << 20 // and most bytes, or less if the budget is small
+	mergeCopies     = 4        // of the values in memory: as read, in a builder, as an array, as bytes
 )
 
-// segment is an addition, as compaction sees it.
-type segment struct {
+// mergeInput is a segment, as compaction sees it.
+type mergeInput struct {
 	entry       Entry
 	stored      *stored // without a reference
 	rows, bytes int64
@@ -46,9 +50,9 @@ func (n *Node) compact(ctx context.Context, of string) (merged bool, err error) 
 		return false, nil
 	}
 	defer release()
-	ctx, cancel := context.WithTimeout(ctx, tidyTime)
+	ctx, cancel := context.WithTimeout(ctx, compactionTimeout)
 	defer cancel()
-	table, all := n.segments(ctx, of)
+	table, all := n.mergeInputs(ctx, of)
 	if table == nil {
 		return false, nil
 	}
@@ -76,17 +80,17 @@ func (n *Node) compact(ctx context.Context, of string) (merged bool, err error) 
 	return false, err
 }
 
-// segments returns the table with the id of, or nil, and the segments that this node has made.
-func (n *Node) segments(ctx context.Context, of string) (table *stored, all []segment) {
+// mergeInputs returns the table with the id of, or nil, and the segments that this node has made.
+func (n *Node) mergeInputs(ctx context.Context, of string) (table *stored, all []mergeInput) {
 	n.mu.RLock()
 	table = n.tables[of]
-	for _, id := range n.catalogue.grown[of] {
+	for _, id := range n.catalogue.segments[of] {
 		if e := n.catalogue.entries.live[id]; e.Made.Node == n.id && n.tables[id] != nil {
-			all = append(all, segment{entry: e, stored: n.tables[id]})
+			all = append(all, mergeInput{entry: e, stored: n.tables[id]})
 		}
 	}
 	n.mu.RUnlock()
-	if len(all) < fewAdditions {
+	if len(all) < compactionFanIn {
 		return table, nil
 	}
 	for i := range all {
@@ -151,7 +155,7 @@ func (t *Table) unpackedSize() (size int64) {
 
 // nextMerge returns the neighbouring segments that should become one, or nil, and their bytes,
 // which are at most limit.
-func nextMerge(all []segment, limit int64) (run []segment, bytes int64) {
+func nextMerge(all []mergeInput, limit int64) (run []mergeInput, bytes int64) {
 	start, rows := 0, int64(0)
 	for i, s := range all {
 		large := isLarge(s.rows, s.bytes, limit)
@@ -168,12 +172,12 @@ func nextMerge(all []segment, limit int64) (run []segment, bytes int64) {
 		}
 	}
 	from := len(all)
-	for bytes, rows = 0, fewAdditions; from > start; rows *= fewAdditions {
+	for bytes, rows = 0, compactionFanIn; from > start; rows *= compactionFanIn {
 		before := from
 		for ; from > start && all[from-1].rows < rows; from-- {
 			bytes += all[from-1].bytes
 		}
-		if before-from >= fewAdditions {
+		if before-from >= compactionFanIn {
 			return all[from:], bytes
 		}
 	}
@@ -181,7 +185,7 @@ func nextMerge(all []segment, limit int64) (run []segment, bytes int64) {
 }
 
 // mergeSegments makes one segment of several, which follow each other among those of this node.
-func (n *Node) mergeSegments(ctx context.Context, run []segment, bytes int64) error {
+func (n *Node) mergeSegments(ctx context.Context, run []mergeInput, bytes int64) error {
 	first, last := run[0].entry, run[len(run)-1].entry
 	table, err := n.Table(ctx, n.nameOf(first.Of))
 	if err != nil {
@@ -244,4 +248,125 @@ func appendColumn(ctx context.Context, b *column.Builder, pieces []*Table, col i
 		}
 	}
 	return nil
+}
+
+const (
+	compactionTimeout      = time.Minute // for one merge
+	finalCompactionTimeout = time.Second // for the merges that are due when the node closes
+
+	// If more than mostBacklog segments of a table wait for compaction, a commit waits for it, too:
+	// at most stallStep for each further one, because a Replacement may keep compaction off.
+	mostBacklog = 256
+	stallStep   = 100 * time.Millisecond
+)
+
+// compactor compacts tables in the background. They take turns, with one merge each. The rows are safe
+// whatever happens, so its errors do not matter: the next append tries again.
+type compactor struct {
+	mu     sync.Mutex
+	queue  []string      // ids of tables
+	ended  chan struct{} // closed when the queue is empty; nil if no merge is running
+	merged chan struct{} // closed after the next merge; nil if nobody waits for that
+	stop   context.CancelFunc
+	closed bool
+}
+
+// scheduleCompaction notes a new segment of the table with the id of, and starts to compact the table if it has
+// enough of them.
+func (n *Node) scheduleCompaction(of string) {
+	n.mu.RLock()
+	table, segments := n.tables[of], len(n.catalogue.segments[of])
+	n.mu.RUnlock()
+	if table == nil || segments < compactionFanIn {
+		return
+	}
+	table.backlog.Add(1)
+	t := &n.compactor
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.closed {
+		return
+	}
+	t.enqueue(of)
+	if t.ended == nil {
+		ctx, stop := context.WithCancel(context.Background())
+		t.ended, t.stop = make(chan struct{}), stop
+		go n.compactAll(ctx)
+	}
+}
+
+// enqueue gives a table a turn. t.mu must be held.
+func (t *compactor) enqueue(of string) {
+	if !slices.Contains(t.queue, of) {
+		t.queue = append(t.queue, of)
+	}
+}
+
+// compactAll works until the queue is empty or ctx ends.
+func (n *Node) compactAll(ctx context.Context) {
+	t := &n.compactor
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for len(t.queue) > 0 && ctx.Err() == nil {
+		of, merged := t.queue[0], false
+		t.queue = t.queue[1:]
+		t.mu.Unlock()
+		_ = task.Run(func() (err error) {
+			merged, err = n.compact(ctx, of)
+			return err
+		})
+		t.mu.Lock()
+		if merged {
+			t.enqueue(of)
+		}
+		if t.merged != nil {
+			close(t.merged)
+			t.merged = nil
+		}
+	}
+	t.stop()
+	close(t.ended)
+	t.ended = nil
+}
+
+// stall waits while appends to the table with the id of are too far ahead of its compaction.
+func (n *Node) stall(ctx context.Context, of string) {
+	n.mu.RLock()
+	table := n.tables[of]
+	n.mu.RUnlock()
+	if table == nil || table.backlog.Load() <= mostBacklog {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Duration(table.backlog.Load()-mostBacklog)*stallStep)
+	defer cancel()
+	for t := &n.compactor; ctx.Err() == nil; {
+		t.mu.Lock()
+		if t.merged == nil {
+			t.merged = make(chan struct{})
+		}
+		merged, closed := t.merged, t.closed
+		t.mu.Unlock()
+		if closed || table.backlog.Load() <= mostBacklog {
+			return
+		}
+		select {
+		case <-merged:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// close waits for the merges that are due, and ends them if that takes long. There are no further
+// merges.
+func (t *compactor) close() {
+	t.mu.Lock()
+	t.closed = true
+	ended, stop := t.ended, t.stop
+	t.mu.Unlock()
+	if ended == nil {
+		return
+	}
+	late := time.AfterFunc(finalCompactionTimeout, stop)
+	defer late.Stop()
+	<-ended
 }

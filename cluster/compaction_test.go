@@ -18,7 +18,7 @@ import (
 // segmentCount returns the number of segments of a table, once compaction has ended.
 func segmentCount(n *Node, name string) int {
 	tidied(n)
-	return len(n.Now().pieces(name)) - 1
+	return len(n.Snapshot().pieces(name)) - 1
 }
 
 // singleRows makes a table of no rows, and returns a function that appends rows one by one.
@@ -37,18 +37,18 @@ func TestQueryOfAnotherNodeKeepsTheSegmentsThatItHolds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := startMesh(t, 2, 1, true)
 		s, insert := singleRows(t, m.nodes[0], "t")
-		insert(fewAdditions - 1)
+		insert(compactionFanIn - 1)
 		old := *s
 		held, err := m.nodes[1].Table(t.Context(), "t")
 		must(t, err)
 		insert(1)
 		synctest.Wait()
-		for m.nodes[1].spareGone() { // it holds them all the same
+		for m.nodes[1].evictRetained() { // it holds them all the same
 		}
 		insert(3 * collectEvery)
 		synctest.Wait()
 		must(t, errors.Join(old.compare(held), held.Release()))
-		if kept := len(m.nodes[0].prepared); kept >= collectEvery+fewAdditions {
+		if kept := len(m.nodes[0].prepared); kept >= collectEvery+compactionFanIn {
 			t.Errorf("%d merged segments are kept", kept)
 		}
 	})
@@ -73,7 +73,7 @@ func TestSegmentsStayForANodeThatCannotSayWhatItUses(t *testing.T) {
 		_, insert := singleRows(t, m.nodes[0], "t")
 		insert(2 * collectEvery)
 		synctest.Wait()
-		if kept := len(m.nodes[0].prepared); kept < 2*collectEvery-fewAdditions {
+		if kept := len(m.nodes[0].prepared); kept < 2*collectEvery-compactionFanIn {
 			t.Errorf("only %d merged segments are kept", kept)
 		}
 	})
@@ -110,7 +110,7 @@ func TestInsertsWaitForACompactionThatIsBehind(t *testing.T) {
 		insert(1)
 		synctest.Wait()
 		before := time.Now()
-		if insert(1); segmentCount(n, "t") >= fewAdditions || time.Now() != before {
+		if insert(1); segmentCount(n, "t") >= compactionFanIn || time.Now() != before {
 			t.Errorf("afterwards there are %d segments, and an insert waits %v", segmentCount(n, "t"), time.Since(before))
 		}
 		must(t, s.check(n, "t"))
@@ -124,7 +124,7 @@ func TestManyTablesAreCompactedAndHaveFewMappings(t *testing.T) {
 	var inserts []func(int)
 	for i := range 12 {
 		s, insert := singleRows(t, n, fmt.Sprint("t", i))
-		insert(fewAdditions - 1)
+		insert(compactionFanIn - 1)
 		must(t, s.check(n, fmt.Sprint("t", i)))
 		samples, inserts = append(samples, s), append(inserts, insert)
 	}
@@ -192,7 +192,7 @@ func TestCompactionKeepsToTheBudget(t *testing.T) {
 			must(t, commitStrings(t, n.Append, fields, slices.Repeat([]string{fmt.Sprintf("%*d", length, i)}, c.rows)))
 			tidied(n)
 		}
-		if merged := segmentCount(n, "t") < fewAdditions+2; merged != c.merged || budget.peak.Load() > limit/4 {
+		if merged := segmentCount(n, "t") < compactionFanIn+2; merged != c.merged || budget.peak.Load() > limit/4 {
 			t.Errorf("%s: %d segments, after merges of %d bytes", name, segmentCount(n, "t"), budget.peak.Load())
 		}
 	}
@@ -217,7 +217,7 @@ func TestAPanicInCompactionEndsOnlyThatMerge(t *testing.T) {
 		return nil
 	}}})
 	s, insert := singleRows(t, n, "t")
-	insert(fewAdditions)
+	insert(compactionFanIn)
 	tidied(n)
 	if insert(1); segmentCount(n, "t") != 1 || !panicked.Load() {
 		t.Errorf("%d segments", segmentCount(n, "t"))
@@ -237,7 +237,7 @@ func TestNextMergeLeavesNoRunOfSmallSegmentsBehind(t *testing.T) {
 		{slices.Repeat([]int64{mergedRows / 2}, 16), 0, 0},
 		{slices.Repeat([]int64{1}, 2*mostMerged), 0, mostMerged},
 	} {
-		all := make([]segment, len(c.rows))
+		all := make([]mergeInput, len(c.rows))
 		for i, rows := range c.rows {
 			all[i].rows = rows
 		}

@@ -34,12 +34,12 @@ type directory struct {
 	strays  []string          // ids of tables whose entries had not come, when the directory was opened
 	changed time.Time         // of the directory; a node that only reads need not read these two again until it changes
 
-	mu     sync.Mutex
-	packs  map[string][]string    // the files of each table, by id
-	open   map[string]*packWriter // packs that wait for the entry of their table, by its id
-	known  map[string]bool        // ids with a file for their entry, also of dropped tables
-	buried map[string]bool        // ids of dropped tables in droppedFile
-	broken error                  // of a change that ended half way: the state of the files is unknown
+	mu         sync.Mutex
+	packs      map[string][]string    // the files of each table, by id
+	open       map[string]*packWriter // packs that wait for the entry of their table, by its id
+	known      map[string]bool        // ids with a file for their entry, also of dropped tables
+	tombstones map[string]bool        // ids of dropped tables in tombstoneFile
+	broken     error                  // of a change that ended half way: the state of the files is unknown
 }
 
 const (
@@ -131,7 +131,7 @@ func (d *directory) recover() error {
 	if err := d.clearOver(); err != nil {
 		return err
 	}
-	d.buryAll()
+	d.compactTombstones()
 	// Files are removed below because of the entries read above. Sync those first: otherwise a
 	// crash could bring back the entry of a dropped table, but not its values.
 	if err := d.fs.SyncDir(d.path); err != nil {
@@ -146,14 +146,14 @@ func (d *directory) recover() error {
 func (d *directory) readEntries(files []string) (all bool) {
 	all = true
 	replaced := map[string]bool{}
-	d.readDropped()
+	d.readTombstones()
 	for _, f := range files {
-		if kind, id := classify(f); kind == entrySuffix && !d.buried[id] {
+		if kind, id := classify(f); kind == entrySuffix && !d.tombstones[id] {
 			d.known[id] = true
 		}
 	}
 	for _, f := range files {
-		if _, id := classify(f); d.buried[id] {
+		if _, id := classify(f); d.tombstones[id] {
 			continue
 		}
 		e, id, err := d.readEntryIn(f)
@@ -249,7 +249,7 @@ func (d *directory) clear(files []string) error {
 		kind, id := classify(f)
 		if kind == packSuffix {
 			d.packs[id] = append(d.packs[id], d.file(f))
-		} else if kind == temporary || kind == entrySuffix && d.buried[id] {
+		} else if kind == temporary || kind == entrySuffix && d.tombstones[id] {
 			if err := d.unlink(f); err != nil {
 				return err
 			}
@@ -300,7 +300,7 @@ func (d *directory) awaited(id string) bool {
 func classify(file string) (kind, id string) {
 	base, isTemporary := strings.CutSuffix(file, temporary)
 	switch {
-	case base == nodeFile, base == nodeCopy, base == membersFile, base == droppedFile:
+	case base == nodeFile, base == nodeCopy, base == membersFile, base == tombstoneFile:
 		kind = base
 	case strings.HasSuffix(base, entrySuffix):
 		kind, id = entrySuffix, strings.TrimSuffix(base, entrySuffix)

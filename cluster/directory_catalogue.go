@@ -72,11 +72,11 @@ func (d *directory) publishAll(entries []Entry) error {
 	if err := d.writable(); err != nil {
 		return err
 	}
-	if live, dropped := split(entries); len(dropped) >= manyDropped {
+	if live, dropped := split(entries); len(dropped) >= tombstoneBatch {
 		if err := d.publishAll(live); err != nil {
 			return err
 		}
-		return d.bury(dropped)
+		return d.appendTombstones(dropped)
 	}
 	var g task.Group
 	g.SetLimit(syncsAtOnce)
@@ -121,10 +121,10 @@ func (d *directory) publish(e Entry) error {
 	}
 	file, frame := e.ID+entrySuffix, e.frame()
 	d.mu.Lock()
-	known, open, buried := d.known[e.ID], d.open[e.ID], d.buried[e.ID]
+	known, open, dropped := d.known[e.ID], d.open[e.ID], d.tombstones[e.ID]
 	delete(d.open, e.ID)
 	d.mu.Unlock()
-	if buried {
+	if dropped {
 		return nil
 	}
 	if open != nil {
@@ -146,7 +146,7 @@ func (d *directory) publish(e Entry) error {
 	return nil
 }
 
-// publishPack finishes a pack with the entry of its table in it, so that a small addition takes one
+// publishPack finishes a pack with the entry of its table in it, so that a small segment takes one
 // file. If the entry changes, it gets a file of its own, and that in the pack no longer counts. The
 // entry is there twice: if it were lost, the table that has the rows would seem to be whole.
 func (d *directory) publishPack(id string, p *packWriter, entry []byte) error {

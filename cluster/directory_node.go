@@ -30,7 +30,7 @@ import (
 const (
 	nodeCopy        = nodeFile + ".copy"
 	nodeTitle       = "eau2 store"
-	directoryFormat = 5 // 1 had no appended rows and no times as numbers, 2 no droppedFile, 3 no kinds, 4 nothing packed
+	directoryFormat = 5 // 1 had no appended rows and no times as numbers, 2 no tombstoneFile, 3 no kinds, 4 nothing packed
 )
 
 // writeNode writes the node file and its copy, unless they are up to date.

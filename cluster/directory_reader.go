@@ -53,7 +53,7 @@ func (d *directory) readCatalogue() (read bool, err error) {
 		}
 		d.entries, d.damaged, d.known = nil, map[string]damage{}, map[string]bool{}
 		if !d.readEntries(files) {
-			continue // the rows of an addition that is gone may be in a new one
+			continue // the rows of a segment that is gone may be in a new one
 		}
 		if maps.EqualFunc(d.damaged, before, func(a, b damage) bool { return a.name == b.name }) {
 			if settled && len(d.damaged) == 0 {

@@ -34,9 +34,9 @@ type directorySink struct {
 	failure   atomic.Pointer[error] // the error of finishing
 }
 
-func (d *directory) begin(id string, addition bool) sink {
+func (d *directory) begin(id string, segment bool) sink {
 	s := d.sink(id)
-	s.small = addition
+	s.small = segment
 	return s
 }
 

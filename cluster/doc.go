@@ -8,11 +8,11 @@
 // table, from several goroutines and in any order. [Writer.Commit] publishes the whole table at
 // once.
 //
-// Stored rows never change. [Node.Append] adds rows to a table: its Writer makes an addition,
+// Stored rows never change. [Node.Append] adds rows to a table: its Writer makes a segment,
 // which is stored like a table of its own, but has no name. The table's content is the rows that it
-// was made of, and then those of its additions, in the order in which these were made. A Table is
+// was made of, and then those of its segments, in the order in which these were made. A Table is
 // one version of that, and stays as it is while others append. It has one dictionary for each
-// column, so it merges those of the additions when they are first needed (see the type grown).
+// column, so it merges those of the segments when they are first needed (see the type tableVersion).
 //
 //	n, err := cluster.Open(ctx, cluster.Options{Dir: "data"})
 //	w, err := n.Create(ctx, "commits")
@@ -69,7 +69,7 @@
 // (see column.AppendPacked), and a cache has those that were unpacked last. Others are used where
 // they lie. A [RangeReader] unpacks a chunk a few rows at a time, if it is too large for the cache.
 //
-// An addition has an entry, too. If a node without a cluster makes a small addition, its only pack
+// A segment has an entry, too. If a node without a cluster makes a small segment, its only pack
 // contains the entry twice, so that one file and two syncs are enough. A file with the entry counts
 // more than the pack.
 //
@@ -143,23 +143,23 @@
 // again. The small entries of dropped tables are kept for ever, because a node that was away for a
 // year must not bring a table back.
 //
-// An addition has an entry that names the id of its table. So nodes can append without asking each
+// A segment has an entry that names the id of its table. So nodes can append without asking each
 // other, and all of them find the same rows in the same order once they have the same entries. If a
-// table is dropped, its additions no longer count, even if an entry comes later. Such entries are
+// table is dropped, its segments no longer count, even if an entry comes later. Such entries are
 // removed, and nothing must be kept of them (see [Entries.Over]).
 //
-// Small additions are merged in the background. A node merges only those that it has made, which
-// follow each other among its own. The entry of the merged addition says which ones it replaces, so
+// Small segments are merged in the background. A node merges only those that it has made, which
+// follow each other among its own. The entry of the merged segment says which ones it replaces, so
 // one write does it all. It comes where the last of them was. Rows that other nodes appended
 // meanwhile may change places with them. A merge has a limit of rows and of bytes, and takes its
-// memory from the budget. Appends that outrun it wait. The old additions stay for the queries of
+// memory from the budget. Appends that outrun it wait. The old segments stay for the queries of
 // other nodes, until no member uses them (see the type retention).
 //
 // A table can replace another one: its entry names the old table, which is dropped with that. So
 // one write does both, and at any time one of the two has the name. If the new table is made from
 // the rows of the old one, a [Replacement] adds what others append meanwhile. A view is a table
 // without rows whose entry has the text of a query. Package engine runs the query in its place. A
-// [Moment] opens views and tables that belong together.
+// [Snapshot] opens views and tables that belong together.
 //
 // In a cluster, a node that is out of reach may append to the old table before or after that. So
 // the old table is not dropped, but superseded: it loses its name and its values, and its entry
@@ -200,7 +200,7 @@
 // of everything.
 //
 // A node whose disk is full or broken keeps working. New tables avoid it, and it keeps changes of
-// the catalogue in memory until it can write them (see the type doubts).
+// the catalogue in memory until it can write them (see the type suspects).
 //
 // A node that finds its files of a table damaged withdraws all chunks in them with that. It puts
 // them aside when other nodes keep each of the chunks, and copies them again.

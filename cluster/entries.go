@@ -57,8 +57,8 @@ func (s *Entries) All() iter.Seq[Entry] {
 	}
 }
 
-// Over returns the ids of the entries that no longer count. Additions are over if their table was
-// dropped, or another addition has their rows, or the table that replaced theirs has seen them;
+// Over returns the ids of the entries that no longer count. Segments are over if their table was
+// dropped, or another segment has their rows, or the table that replaced theirs has seen them;
 // they may be removed from a set of entries, because the reason stays, and if one of them comes
 // again, it is over again. A table is over if another one names it in Replaces. The entry of that
 // table comes together with one that says that the old one is dropped, but a node may die when it

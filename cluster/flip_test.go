@@ -94,7 +94,7 @@ func flipBit(t *testing.T, disk *vfstest.Disk, want state, file string, at, bit 
 	}
 }
 
-// inEntry reports whether a byte of a pack belongs to one of the two entries that a small addition
+// inEntry reports whether a byte of a pack belongs to one of the two entries that a small segment
 // has. The other one is enough.
 func inEntry(file string, pack []byte, at int) bool {
 	for i := 0; i <= at && strings.HasSuffix(file, packSuffix); i += packAlign {

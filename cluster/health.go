@@ -66,12 +66,12 @@ func (n *Node) Health(ctx context.Context) (Health, error) {
 		}
 	}
 	slices.SortFunc(h.Tables, func(a, b TableHealth) int { return cmp.Compare(a.Name, b.Name) })
-	h.Tables = joinAdditions(h.Tables)
+	h.Tables = joinSegments(h.Tables)
 	return h, ctx.Err()
 }
 
-// joinAdditions adds the health of additions to that of their tables. They have the same name.
-func joinAdditions(sorted []TableHealth) (tables []TableHealth) {
+// joinSegments adds the health of segments to that of their tables. They have the same name.
+func joinSegments(sorted []TableHealth) (tables []TableHealth) {
 	for _, a := range sorted {
 		last := len(tables) - 1
 		if last < 0 || tables[last].Name != a.Name {

@@ -349,9 +349,9 @@ func (p *prepared) late() error {
 	return nil
 }
 
-// spareGone removes a table that is only kept for queries of other nodes. It returns false if there
+// evictRetained removes a table that is only kept for queries of other nodes. It returns false if there
 // is none.
-func (n *Node) spareGone() bool {
+func (n *Node) evictRetained() bool {
 	n.mu.RLock()
 	var gone *prepared
 	for _, p := range n.prepared {
@@ -366,7 +366,7 @@ func (n *Node) spareGone() bool {
 // makeRoom returns err. If it says that the disk is full, makeRoom removes the tables that are only
 // kept for queries of other nodes, so that the next attempt succeeds.
 func (n *Node) makeRoom(err error) error {
-	for isDiskError(err) && n.spareGone() {
+	for isDiskError(err) && n.evictRetained() {
 	}
 	return err
 }

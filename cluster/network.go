@@ -192,7 +192,7 @@ func (n *Node) Join(ctx context.Context, join func(context.Context, Local) (Netw
 // Leave takes the node out of its cluster, and waits for the requests that it is answering. Tables
 // on this node stay readable until Close.
 func (n *Node) Leave() error {
-	n.tidying.close()
+	n.compactor.close()
 	n.retention.close()
 	if n.net == nil {
 		return nil

@@ -23,7 +23,7 @@ type Options struct {
 	ReadOnly bool
 
 	// Memory is the budget for tables in memory, and for parts of others that were used recently; see
-	// Node.Spare. nil has no limit.
+	// Node.Evict. nil has no limit.
 	Memory column.Budget
 
 	// Replicas is the number of nodes that keep each chunk and value; 0 means 1. If there are fewer
@@ -47,17 +47,17 @@ type Node struct {
 	replicas int
 	tableID  func(context.Context) string // returns a new id; simulations derive them from their seed
 
-	remote     *remote // reads what other nodes have
-	memory     column.Budget
-	recoded    *cache // arrays of additions, with the codes of the whole table
-	unpacked   *cache // arrays and dictionaries of a directory
-	placements placements
-	withdrawn  withdrawals
-	damaged    map[string]damage // tables, by id, when the node was opened
-	doubts     doubts
-	shortages  shortages
+	remote          *remote // reads what other nodes have
+	memory          column.Budget
+	recoded         *cache // arrays of segments, with the codes of the whole table
+	unpacked        *cache // arrays and dictionaries of a directory
+	placements      placements
+	withdrawn       withdrawals
+	damaged         map[string]damage // tables, by id, when the node was opened
+	suspects        suspects
+	underReplicated underReplicated
 
-	tidying   tidier
+	compactor compactor
 	retention retention
 	naming    turn       // held while a table of a cluster gets a name
 	claims    claims     // of names, for other nodes too
@@ -120,9 +120,9 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 	return n, nil
 }
 
-// Spare frees some memory that the node can do without. It returns false if there is none.
-func (n *Node) Spare() bool {
-	return n.unpacked.spare() || n.recoded.spare() || n.remote != nil && n.remote.cache.spare() || n.spareGone()
+// Evict frees some memory that the node can do without. It returns false if there is none.
+func (n *Node) Evict() bool {
+	return n.unpacked.evict() || n.recoded.evict() || n.remote != nil && n.remote.cache.evict() || n.evictRetained()
 }
 
 // ID returns the id of the node. A directory keeps the id of its node.
@@ -171,7 +171,7 @@ func openAll(ctx context.Context, name string, all []*stored) (*Table, error) {
 		}
 		pieces = append(pieces, p)
 	}
-	return grow(name, pieces)
+	return newVersion(name, pieces)
 }
 
 // WaitTable is like Table, but waits until the table exists, ctx ends, or the node is closed.
@@ -331,7 +331,7 @@ func (n *Node) create(ctx context.Context, e Entry, home string) (*Writer, error
 	return w, nil
 }
 
-// publish makes a committed table or addition visible, and holds it for the caller. copies is the
+// publish makes a committed table or segment visible, and holds it for the caller. copies is the
 // number of nodes that have stored each chunk.
 func (n *Node) publish(ctx context.Context, w *Writer, s *stored, copies int) (*Table, error) {
 	e := w.entry

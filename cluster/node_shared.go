@@ -42,7 +42,7 @@ func (n *Node) next() Stamp {
 	return Stamp{Count: n.catalogue.clock, Node: n.id}
 }
 
-// made returns the entry of a table or addition that this node makes now.
+// made returns the entry of a table or segment that this node makes now.
 func (n *Node) made(e Entry) Entry {
 	e.Named = n.next()
 	if e.Made == (Stamp{}) {
@@ -52,7 +52,7 @@ func (n *Node) made(e Entry) Entry {
 	return e
 }
 
-// announce makes a new table or addition known to all live nodes. After an error no node has it.
+// announce makes a new table or segment known to all live nodes. After an error no node has it.
 func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copies int) (*Table, error) {
 	if e.Of == "" {
 		release, err := n.claim(ctx, e.Name)
@@ -108,7 +108,7 @@ func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copi
 	return t, s.release()
 }
 
-// succession returns the entry of a new table or addition, and then those that end the table that
+// succession returns the entry of a new table or segment, and then those that end the table that
 // it replaces, if there is one.
 func (n *Node) succession(ctx context.Context, e Entry, over *Replacement) []Entry {
 	old, known := n.entry(e.Replaces)

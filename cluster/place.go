@@ -11,9 +11,9 @@ import (
 // place is where a node keeps its data: memory or a directory. In a directory, changes are durable
 // when a method returns nil.
 type place interface {
-	// begin returns a sink for a new table. For an addition whose publish follows, commit may
+	// begin returns a sink for a new table. For a segment whose publish follows, commit may
 	// return nil as the values: then publish makes them durable, and load returns them.
-	begin(id string, addition bool) sink
+	begin(id string, segment bool) sink
 	// grow returns a sink for further chunks of a table whose values v are here already. The sink's
 	// commit returns old and new values together. v stays valid for its readers.
 	grow(id string, v values) sink
@@ -38,8 +38,8 @@ type place interface {
 	publishAll(entries []Entry) error
 	// forget removes the entry of a table.
 	forget(id string) error
-	// discard is forget for an addition that no longer counts. It need not be durable, because the
-	// next Open finds out again that the addition does not count.
+	// discard is forget for a segment that no longer counts. It need not be durable, because the
+	// next Open finds out again that the segment does not count.
 	discard(id string)
 	// aside removes the values of a table that is damaged here. Its files stay under other names.
 	aside(id string) error
@@ -99,15 +99,15 @@ type values interface {
 // content is the manifest and the values of a table. It counts its holders. The first one needs no
 // call of hold. The last call of release closes the values.
 type content struct {
-	manifest *manifest
-	values   values
-	holders  atomic.Int64
-	damage   damaged
-	cached   atomic.Uint64         // part of the keys of cached arrays, which refer to these dictionaries
-	fetched  atomic.Pointer[cache] // has its arrays from other nodes; nil before the first
-	growing  sync.Once             // sets growth when rows were appended to the table
-	growth   *growth
-	nested   []bool // see Writer.SetNested
+	manifest  *manifest
+	values    values
+	holders   atomic.Int64
+	damage    damaged
+	cached    atomic.Uint64         // part of the keys of cached arrays, which refer to these dictionaries
+	fetched   atomic.Pointer[cache] // has its arrays from other nodes; nil before the first
+	dictsOnce sync.Once             // sets dicts when rows were appended to the table
+	dicts     *sharedDicts
+	nested    []bool // see Writer.SetNested
 }
 
 var contents atomic.Uint64
@@ -130,8 +130,8 @@ func (c *content) release() error {
 	if c.holders.Add(-1) >= 0 {
 		return nil
 	}
-	if c.growth != nil {
-		c.growth.close()
+	if c.dicts != nil {
+		c.dicts.close()
 	}
 	if fetched := c.fetched.Load(); fetched != nil {
 		fetched.forget(map[uint64]bool{c.cached.Load(): true})

@@ -9,7 +9,7 @@ import (
 )
 
 // UnpackedSize returns about the memory that Column takes for an array: to unpack it, and to merge
-// the dictionaries of additions. It is 0 for one that is used where it lies. A RangeReader needs
+// the dictionaries of segments. It is 0 for one that is used where it lies. A RangeReader needs
 // less.
 func (t *Table) UnpackedSize(chunk, col int) int64 {
 	size := t.MergedDictSize(col)
@@ -20,17 +20,17 @@ func (t *Table) UnpackedSize(chunk, col int) int64 {
 	return size
 }
 
-// MergedDictSize returns about how much memory Dict may take to merge the dictionaries of additions
+// MergedDictSize returns about how much memory Dict may take to merge the dictionaries of segments
 // in a directory.
 func (t *Table) MergedDictSize(col int) int64 {
-	if t.grown == nil || t.Fields()[col].Type != column.String {
+	if t.version == nil || t.Fields()[col].Type != column.String {
 		return 0
 	}
-	m := &t.grown.dicts.columns[col]
+	m := &t.version.dicts.columns[col]
 	m.sizing.Do(func() {
 		const copies, mostText = 2, 64 << 20 // it grows by appending, up to the limit of a dictionary
 		size, grows := int64(0), false
-		for i, p := range t.grown.pieces {
+		for i, p := range t.version.pieces {
 			if v, ok := p.content.values.(*directoryValues); ok && v.manifest.dicts[col] {
 				size += max(v.dicts[col].unpackedSize(), v.dicts[col].at.size)
 				grows = i > 0
@@ -45,7 +45,7 @@ func (t *Table) MergedDictSize(col int) int64 {
 
 // RangeReader reads a chunk a few rows at a time, and unpacks only these. It is fast if the ranges
 // of each column ascend. Only one goroutine may use it. Close it before its Table is released.
-// The codes in a chunk of an addition are those of its own dictionary, and not of the table's.
+// The codes in a chunk of a segment are those of its own dictionary, and not of the table's.
 //
 // The text of a column can be unpacked only from its beginning, by a stream that needs memory. If
 // there are more columns than streams, the text of the others goes to a temporary file. Without
@@ -72,9 +72,9 @@ type rangeColumn struct {
 // ReadRanges returns a reader for the rows of a chunk before end. Beside the ranges, it takes about
 // memory bytes, but at least column.PackedStreamBytes.
 func (t *Table) ReadRanges(chunk, end int, memory int64) *RangeReader {
-	if t.grown != nil {
-		piece, at := t.grown.at(chunk)
-		return t.grown.pieces[piece].ReadRanges(at, end, memory)
+	if t.version != nil {
+		piece, at := t.version.at(chunk)
+		return t.version.pieces[piece].ReadRanges(at, end, memory)
 	}
 	streams := int(max(memory/column.PackedStreamBytes, 1))
 	return &RangeReader{table: t, chunk: chunk, end: end, streams: streams, columns: map[int]*rangeColumn{}}

@@ -15,7 +15,7 @@ import (
 
 // Recovered returns the names of the tables with rows that were appended to the table of a name on
 // other nodes while it was replaced. These rows are not in the replacement.
-func (m Moment) Recovered(name string) []string { return m.recovered[name] }
+func (m Snapshot) Recovered(name string) []string { return m.recovered[name] }
 
 // superseded returns the entries of the superseded tables.
 func (n *Node) superseded() (entries []Entry) {

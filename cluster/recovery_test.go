@@ -70,8 +70,8 @@ func (m *mesh) wantRecovered(t *testing.T, inTable, recovered []int64) {
 	names := []string{"t", "t@recovered"}[:1+min(1, len(recovered))]
 	for range 2 {
 		for _, n := range m.alive() {
-			if !slices.Equal(n.Tables(), names) || !slices.Equal(n.Now().Recovered("t"), names[1:]) {
-				t.Fatalf("tables %v, recovered %v, want %v", n.Tables(), n.Now().Recovered("t"), names)
+			if !slices.Equal(n.Tables(), names) || !slices.Equal(n.Snapshot().Recovered("t"), names[1:]) {
+				t.Fatalf("tables %v, recovered %v, want %v", n.Tables(), n.Snapshot().Recovered("t"), names)
 			}
 			for i, want := range [][]int64{inTable, recovered}[:len(names)] {
 				if got := intsOf(t, n, names[i]); !slices.Equal(got, want) {

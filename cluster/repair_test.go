@@ -29,7 +29,7 @@ func (m *mesh) repairAll() {
 // forgetGone lets the time pass for which nodes keep tables that are gone.
 func (m *mesh) forgetGone() {
 	for _, n := range m.alive() {
-		for n.spareGone() {
+		for n.evictRetained() {
 		}
 	}
 }

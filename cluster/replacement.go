@@ -11,7 +11,7 @@ import (
 // Replacement puts a new table in the place of one from whose rows it may be made. Rows that others
 // append meanwhile are not lost: the caller adds those that Later returns, or begins again after
 // ErrReplaced. Rows that nodes out of reach have accepted go to another table when these are back:
-// see [Moment.Recovered].
+// see [Snapshot.Recovered].
 //
 //	r, err := n.Replacing(ctx, "t")
 //	defer r.End()
@@ -32,13 +32,13 @@ type Replacement struct {
 // Claims that are no names, because these are UTF-8.
 const (
 	claimReplacing = "\xffreplacing " // by those who make a table from the one with the name
-	claimMerging   = "\xffmerging "   // of small additions
-	claimAppending = "\xffappending " // while an addition is published
+	claimMerging   = "\xffmerging "   // of small segments
+	claimAppending = "\xffappending " // while a segment is published
 
 	claimRecovering = "\xffrecovering " // the late rows of a superseded table, whose id follows
 )
 
-// Replacing starts a Replacement. Only one at a time runs for a name, and the table's additions are
+// Replacing starts a Replacement. Only one at a time runs for a name, and the table's segments are
 // not merged meanwhile. The caller must call End.
 func (n *Node) Replacing(ctx context.Context, name string) (*Replacement, error) {
 	r := &Replacement{node: n, name: name}
@@ -108,7 +108,7 @@ func (r *Replacement) Later(ctx context.Context) (*Table, error) {
 	if err := releaseAll(old); err != nil || len(later) == 0 {
 		return nil, also(err, releaseAll(later))
 	}
-	return grow(r.name, later)
+	return newVersion(r.name, later)
 }
 
 // Create starts the new table. Writer.Commit returns ErrReplaced if the new table was made from the

@@ -72,7 +72,7 @@ func (s step) run(n *Node) error {
 }
 
 // state is what a node has: the seed of the sample of each table under t/NAME, with those of its
-// additions after a +, and each value under v/NAME.
+// segments after a +, and each value under v/NAME.
 type state map[string]string
 
 // apply returns the state after the step. It returns false if the step fails in that state.
@@ -111,8 +111,8 @@ func read(n *Node) (state, error) {
 			return nil, err
 		}
 		pieces := []*Table{t}
-		if t.grown != nil {
-			pieces = t.grown.pieces
+		if t.version != nil {
+			pieces = t.version.pieces
 		}
 		err = t.Damage()
 		var seeds []string
@@ -165,8 +165,8 @@ func litter(disk *vfstest.Disk, dir string, s state) (extra []string) {
 	if s["v/k"] != "" {
 		wantValues = 1
 	}
-	additions := strings.Count(strings.Join(slices.Collect(maps.Values(s)), ""), "+")
-	if wantEntries := len(s) - wantValues + additions; entries != wantEntries || len(packs) != wantEntries || values != wantValues {
+	segments := strings.Count(strings.Join(slices.Collect(maps.Values(s)), ""), "+")
+	if wantEntries := len(s) - wantValues + segments; entries != wantEntries || len(packs) != wantEntries || values != wantValues {
 		extra = append(extra, fmt.Sprintf("%d entries, packs of %d tables, %d values", entries, len(packs), values))
 	}
 	return extra

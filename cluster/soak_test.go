@@ -70,15 +70,15 @@ func TestResourcesStayFlatDuringADayOfInserts(t *testing.T) {
 				insert(time.Second / 110)
 			}
 			synctest.Wait()
-			// Each node has less than fewAdditions segments of each of three sizes, and keeps those
+			// Each node has less than compactionFanIn segments of each of three sizes, and keeps those
 			// of all nodes, in two files each.
-			most := len(nodes) * (2*collectEvery + 3*fewAdditions*len(nodes))
+			most := len(nodes) * (2*collectEvery + 3*compactionFanIn*len(nodes))
 			for what, count := range countResources(nodes, disks) {
 				limit := most
 				switch what {
 				case "files":
 					limit = 2 * most
-				case "descriptors", "Node.catalogue.entries.dropped", "Node.tidying.queue", "Node.claims.all":
+				case "descriptors", "Node.catalogue.entries.dropped", "Node.compactor.queue", "Node.claims.all":
 					limit = 0
 				case "goroutines":
 					limit = 40

@@ -164,7 +164,7 @@ func withSuffix(name, suffix string) string {
 func (n *Node) segmentEntries(of string) (entries []Entry) {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
-	for _, id := range n.catalogue.grown[of] {
+	for _, id := range n.catalogue.segments[of] {
 		entries = append(entries, n.catalogue.entries.live[id])
 	}
 	return entries

@@ -17,7 +17,7 @@ type Table struct {
 	stored   *stored
 	content  *content
 	name     string
-	grown    *grown // nil if no rows were appended; else stored and content are those of the first piece
+	version  *tableVersion // nil if no rows were appended; else stored and content are those of the first piece
 	released atomic.Bool
 }
 
@@ -27,8 +27,8 @@ func (t *Table) Name() string { return t.name }
 // ID returns the id of this version of the table, for TableOf. No other table ever has the same id,
 // and Rename does not change it.
 func (t *Table) ID() string {
-	if t.grown != nil {
-		return t.grown.id
+	if t.version != nil {
+		return t.version.id
 	}
 	return t.stored.id
 }
@@ -47,35 +47,35 @@ func (t *Table) Shared() bool { return t.stored.node.net != nil }
 
 // Rows returns the number of rows.
 func (t *Table) Rows() int64 {
-	if t.grown != nil {
-		return t.grown.rows
+	if t.version != nil {
+		return t.version.rows
 	}
 	return t.content.manifest.total
 }
 
 // Chunks returns the number of chunks. None of them is empty.
 func (t *Table) Chunks() int {
-	if t.grown != nil {
-		return t.grown.chunks
+	if t.version != nil {
+		return t.version.chunks
 	}
 	return len(t.content.manifest.chunks)
 }
 
-// pieces returns the table as it was made, and then its additions.
+// pieces returns the table as it was made, and then its segments.
 func (t *Table) pieces() []*Table {
-	if t.grown == nil {
+	if t.version == nil {
 		return []*Table{t}
 	}
-	return t.grown.pieces
+	return t.version.pieces
 }
 
 // at returns the content that has a chunk, and the number of the chunk there.
 func (t *Table) at(chunk int) (*content, int) {
-	if t.grown == nil {
+	if t.version == nil {
 		return t.content, chunk
 	}
-	piece, chunk := t.grown.at(chunk)
-	return t.grown.pieces[piece].content, chunk
+	piece, chunk := t.version.at(chunk)
+	return t.version.pieces[piece].content, chunk
 }
 
 // Has reports whether a chunk is on this node. If so, it stays readable here until Release.
@@ -102,7 +102,7 @@ func (t *Table) ChunkStats(chunk, col int) column.Stats {
 // Nested reports whether a STRING column has only objects and arrays of JSON, and NULL. Text that
 // looks like these is none.
 func (t *Table) Nested(col int) bool {
-	return t.grown == nil && !t.Shared() && t.content.nested != nil && t.content.nested[col]
+	return t.version == nil && !t.Shared() && t.content.nested != nil && t.content.nested[col]
 }
 
 // TimeForm returns the form of the times in a STRING column, if all its arrays have numbers of that
@@ -122,11 +122,11 @@ func (t *Table) TimeForm(col int) column.TimeForm {
 
 // Bytes returns the size of the table on this node, in memory or in files.
 func (t *Table) Bytes() int64 {
-	if t.grown == nil {
+	if t.version == nil {
 		return t.content.values.bytes()
 	}
 	n := int64(0)
-	for _, p := range t.grown.pieces {
+	for _, p := range t.version.pieces {
 		n += p.Bytes()
 	}
 	return n
@@ -151,8 +151,8 @@ func (t *Table) Column(ctx context.Context, chunk, col int) (*column.Array, erro
 
 // array returns an array from this node or another.
 func (t *Table) array(ctx context.Context, chunk, col int) (*column.Array, error) {
-	if t.grown != nil {
-		return t.grown.array(ctx, chunk, col)
+	if t.version != nil {
+		return t.version.array(ctx, chunk, col)
 	}
 	a, err := t.content.values.array(ctx, chunk, col)
 	r := t.stored.node.remote
@@ -177,9 +177,9 @@ func (t *Table) Dict(ctx context.Context, col int) (*column.Dict, error) {
 	err := t.check(ctx, col)
 	switch {
 	case err != nil:
-	case t.grown != nil:
+	case t.version != nil:
 		var m *mergedDict
-		if m, err = t.grown.dict(ctx, col); err == nil {
+		if m, err = t.version.dict(ctx, col); err == nil {
 			d = m.dict
 		}
 	default:
@@ -213,8 +213,8 @@ func (t *Table) columnName(col int) string {
 
 // Acquire returns the same table with a Release of its own. t must not have been released.
 func (t *Table) Acquire() (*Table, error) {
-	if t.grown != nil && !t.released.Load() {
-		return t.grown.acquire(t)
+	if t.version != nil && !t.released.Load() {
+		return t.version.acquire(t)
 	}
 	if !t.released.Load() && t.stored.acquire() {
 		return &Table{stored: t.stored, content: t.content.hold(), name: t.name}, nil
@@ -229,8 +229,8 @@ func (t *Table) Release() error {
 	if t.released.Swap(true) {
 		return nil
 	}
-	if t.grown != nil {
-		return releaseAll(t.grown.pieces)
+	if t.version != nil {
+		return releaseAll(t.version.pieces)
 	}
 	return failTable("release", t.name, errors.Join(t.content.release(), t.stored.release()))
 }

@@ -210,7 +210,7 @@ func (w *Writer) Commit(ctx context.Context, fields []column.Field, dicts []*col
 		return nil, failTable("load", w.name, also(err, s.release(), w.sink.abort()))
 	}
 	if appends {
-		w.node.tidy(w.entry.Of)
+		w.node.scheduleCompaction(w.entry.Of)
 	}
 	if w.superseded != "" {
 		w.node.dropSuperseded(ctx, w.superseded, func(string) bool { return true })

@@ -144,7 +144,7 @@ func (c *ClusterOptions) join(ctx context.Context, core *statement.Core, m *Memb
 	clients := register(core, s, c.Serve, files, joined)
 	core.OnClose(clients.feeding.Wait)
 	core.Node.SetReplicas(cmp.Or(c.Replicas, defaultReplicas))
-	core.Node.OnShortage(m.short(core.Logger))
+	core.Node.OnUnderReplication(m.short(core.Logger))
 	key, further := c.GossipKey, [][]byte(nil)
 	if c.keys != nil {
 		all := c.keys.All()
@@ -208,10 +208,10 @@ func (m *Member) MissingChunks(ctx context.Context) (int, error) { return m.node
 // shortageEvery is the shortest time between two lines in the log about missing copies.
 const shortageEvery = 10 * time.Second
 
-// short returns what the node does about a cluster.Shortage.
-func (m *Member) short(log *slog.Logger) func(context.Context, cluster.Shortage) {
+// short returns what the node does about a cluster.UnderReplication.
+func (m *Member) short(log *slog.Logger) func(context.Context, cluster.UnderReplication) {
 	lines := rate.Sometimes{First: 1, Interval: shortageEvery}
-	return func(ctx context.Context, s cluster.Shortage) {
+	return func(ctx context.Context, s cluster.UnderReplication) {
 		all := m.shortages.Add(1)
 		statement.Warn(ctx, s.String())
 		lines.Do(func() {

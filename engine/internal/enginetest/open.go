@@ -180,7 +180,7 @@ func TablesOf(t testing.TB, e *engine.Engine) []engine.TableInfo {
 
 // Uncache makes an engine forget the values that it can read again.
 func Uncache(e *engine.Engine) {
-	for Core(e).Node.Spare() {
+	for Core(e).Node.Evict() {
 	}
 }
 

@@ -82,7 +82,7 @@ func TestNodeLostWhileItLoadsItsRangeLeavesNothing(t *testing.T) {
 				t.Errorf("%s at block %d of %d: error is %q", name, at, blocks, got.err)
 			}
 			for _, e := range nodes { // they keep the dropped table of a load that came through
-				for got.err == "" && Core(e).Node.Spare() {
+				for got.err == "" && Core(e).Node.Evict() {
 				}
 			}
 			wantNothing(t, nodes)

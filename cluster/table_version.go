@@ -10,9 +10,9 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// grown is a table to which rows were appended, in one version. Its pieces are the table as it was
-// made, and then its additions. A piece is a Table without a grown.
-type grown struct {
+// tableVersion is a table to which rows were appended, in one version. Its pieces are the table as it was
+// made, and then its segments. A piece is a Table without a tableVersion.
+type tableVersion struct {
 	id     string // see Table.ID
 	pieces []*Table
 	first  []int // the number of the first chunk of each piece
@@ -24,13 +24,13 @@ type grown struct {
 // idSeparator stands between the ids of the pieces in the id of a version.
 const idSeparator = "+"
 
-// grow returns a table with the rows of all pieces. It takes over the pieces, also after an error.
-func grow(name string, pieces []*Table) (*Table, error) {
+// newVersion returns a table with the rows of all pieces. It takes over the pieces, also after an error.
+func newVersion(name string, pieces []*Table) (*Table, error) {
 	first := pieces[0]
 	if len(pieces) == 1 {
 		return first, nil
 	}
-	g := &grown{pieces: pieces, first: make([]int, len(pieces))}
+	g := &tableVersion{pieces: pieces, first: make([]int, len(pieces))}
 	ids, all := make([]string, len(pieces)), make([]*content, len(pieces))
 	for i, p := range pieces {
 		if !slices.Equal(p.Fields(), first.Fields()) {
@@ -43,7 +43,7 @@ func grow(name string, pieces []*Table) (*Table, error) {
 	}
 	g.id = strings.Join(ids, idSeparator)
 	g.dicts = first.stored.dictsOf(all)
-	return &Table{stored: first.stored, content: first.content, name: name, grown: g}, nil
+	return &Table{stored: first.stored, content: first.content, name: name, version: g}, nil
 }
 
 func errorOfPiece(p *Table, err error) error {
@@ -59,7 +59,7 @@ func releaseAll(pieces []*Table) error {
 }
 
 // acquire returns the same version of t with a Release of its own.
-func (g *grown) acquire(t *Table) (*Table, error) {
+func (g *tableVersion) acquire(t *Table) (*Table, error) {
 	again := *g
 	again.pieces = make([]*Table, 0, len(g.pieces))
 	for _, p := range g.pieces {
@@ -69,11 +69,11 @@ func (g *grown) acquire(t *Table) (*Table, error) {
 		}
 		again.pieces = append(again.pieces, p)
 	}
-	return &Table{stored: t.stored, content: t.content, name: t.name, grown: &again}, nil
+	return &Table{stored: t.stored, content: t.content, name: t.name, version: &again}, nil
 }
 
 // at returns the piece of a chunk, as its position, and the number of the chunk there.
-func (g *grown) at(chunk int) (piece, at int) {
+func (g *tableVersion) at(chunk int) (piece, at int) {
 	// Pieces without chunks begin where the next one does, so take the last that begins there.
 	piece, _ = slices.BinarySearchFunc(g.first, chunk, func(first, chunk int) int {
 		if first <= chunk {
@@ -86,7 +86,7 @@ func (g *grown) at(chunk int) (piece, at int) {
 }
 
 // array returns an array whose codes, if it has any, are those of the merged dictionary.
-func (g *grown) array(ctx context.Context, chunk, col int) (*column.Array, error) {
+func (g *tableVersion) array(ctx context.Context, chunk, col int) (*column.Array, error) {
 	piece, at := g.at(chunk)
 	p := g.pieces[piece]
 	a, err := p.array(ctx, at, col)
@@ -117,7 +117,7 @@ func (g *grown) array(ctx context.Context, chunk, col int) (*column.Array, error
 	return a, nil
 }
 
-// recodedBytes limits the size of the cached arrays of additions.
+// recodedBytes limits the size of the cached arrays of segments.
 const recodedBytes = 256 << 20
 
 // mergedDicts are the dictionaries of a version. All Tables of the version share them. They may
@@ -152,7 +152,7 @@ func (s *stored) dictsOf(all []*content) *mergedDicts {
 }
 
 // dict returns the merged dictionary of a column. It is merged when it is first needed.
-func (g *grown) dict(ctx context.Context, col int) (*mergedDict, error) {
+func (g *tableVersion) dict(ctx context.Context, col int) (*mergedDict, error) {
 	m := &g.dicts.columns[col]
 	if err := m.turn.take(ctx); err != nil {
 		return nil, err
@@ -162,7 +162,7 @@ func (g *grown) dict(ctx context.Context, col int) (*mergedDict, error) {
 		return m, nil
 	}
 	var err error
-	if m.dict, m.codes, err = g.pieces[0].growth().merge(ctx, g.pieces, col); err != nil {
+	if m.dict, m.codes, err = g.pieces[0].sharedDicts().merge(ctx, g.pieces, col); err != nil {
 		return nil, err
 	}
 	m.done = true

@@ -66,7 +66,7 @@ func TestRecodedArraysMakeRoomForOthers(t *testing.T) {
 	must(t, errors.Join(first.load(n, "t"), s.append(n, "t", 2, s.rows)))
 	readKinds(t, n)
 	strings := budget.used.Load() - n.recoded.used
-	for before := budget.used.Load(); n.Spare(); before = budget.used.Load() {
+	for before := budget.used.Load(); n.Evict(); before = budget.used.Load() {
 		if budget.used.Load() >= before {
 			t.Fatalf("%d bytes are still taken", before)
 		}

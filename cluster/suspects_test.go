@@ -89,9 +89,9 @@ func TestTooFewCopiesAreReportedUntilTheyAreThere(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 1, 2, 2)
 		data := stepSample(3)
-		var told []Shortage
+		var told []UnderReplication
 		n := w.hosts[0].node
-		n.OnShortage(func(_ context.Context, s Shortage) { told = append(told, s) })
+		n.OnUnderReplication(func(_ context.Context, s UnderReplication) { told = append(told, s) })
 		short := func(want int, says string) {
 			t.Helper()
 			tables, err := n.Short(t.Context())

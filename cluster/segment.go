@@ -8,28 +8,28 @@ import (
 	"time"
 )
 
-// covers reports whether the addition e has the rows of f, another addition to the same table. Only
-// the node that made additions merges them, so two different merges never overlap in part.
+// covers reports whether the segment e has the rows of f, another segment to the same table. Only
+// the node that made segments merges them, so two different merges never overlap in part.
 func (e *Entry) covers(f *Entry) bool {
 	first, last := cmp.Or(f.From, f.Made.Count), f.Made.Count
 	return e.ID != f.ID && e.Made.Node == f.Made.Node && e.From <= first && last <= e.Made.Count &&
 		(e.From < first || last < e.Made.Count || f.From == 0 || e.ID < f.ID)
 }
 
-// resolveAdditions finds the additions of each table, in the order in which they were made.
-func (c *catalogue) resolveAdditions() {
+// resolveSegments finds the segments of each table, in the order in which they were made.
+func (c *catalogue) resolveSegments() {
 	c.over = c.entries.Over()
 	for id, e := range c.entries.live {
 		if e.Of != "" && !c.over[id] {
-			c.grown[e.Of] = append(c.grown[e.Of], id)
+			c.segments[e.Of] = append(c.segments[e.Of], id)
 		}
 	}
-	for _, ids := range c.grown {
+	for _, ids := range c.segments {
 		slices.SortFunc(ids, func(a, b string) int { return c.entries.live[a].compareAge(c.entries.live[b]) })
 	}
 }
 
-// Append starts an addition to a table: a Writer whose rows become the last of the table. They must
+// Append starts a segment to a table: a Writer whose rows become the last of the table. They must
 // have the table's columns. If there is no such table, Append or Writer.Commit returns ErrNoTable.
 // Several nodes may append to a table at the same time.
 func (n *Node) Append(ctx context.Context, name string) (*Writer, error) {
@@ -76,10 +76,10 @@ func (n *Node) sweep() {
 			}
 		}
 	}
-	for _, additions := range []bool{false, true} { // they are kept with their table
+	for _, segments := range []bool{false, true} { // they are kept with their table
 		for id := range over {
 			e := n.catalogue.entries.live[id]
-			if additions != (e.Of != "") {
+			if segments != (e.Of != "") {
 				continue
 			}
 			s := n.tables[id]
@@ -123,7 +123,7 @@ func (n *Node) sweep() {
 	}
 }
 
-// sweepTime is how long a node of a cluster keeps a table that was replaced, or an addition whose
+// sweepTime is how long a node of a cluster keeps a table that was replaced, or a segment whose
 // rows are in another one now. Queries that began before may still ask for it.
 const sweepTime = 10 * time.Minute
 

@@ -20,7 +20,7 @@ func TestCodesOfAGrownTableDoNotDependOnWhatANodeHasRead(t *testing.T) {
 	must(t, commitStrings(t, m.nodes[0].Append, fields, []string{"first"}))
 	must(t, commitStrings(t, m.nodes[1].Append, fields, []string{"other"}))
 	stringsAt(m.nodes[0])
-	for range fewAdditions - 1 {
+	for range compactionFanIn - 1 {
 		must(t, commitStrings(t, m.nodes[0].Append, fields, []string{"later"}))
 	}
 	tidied(m.nodes[0])

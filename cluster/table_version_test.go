@@ -161,17 +161,17 @@ func TestSeveralNodesAppendAtTheSameTime(t *testing.T) {
 	})
 }
 
-// tidied waits until the node merges no additions.
+// tidied waits until the node merges no segments.
 func tidied(n *Node) {
-	n.tidying.mu.Lock()
-	ended := n.tidying.ended
-	n.tidying.mu.Unlock()
+	n.compactor.mu.Lock()
+	ended := n.compactor.ended
+	n.compactor.mu.Unlock()
 	if ended != nil {
 		<-ended
 	}
 }
 
-func TestSmallAdditionsAreMerged(t *testing.T) {
+func TestSmallSegmentsAreMerged(t *testing.T) {
 	inEveryPlace(t, func(t *testing.T, n *Node) {
 		s := sample{seed: 1, rows: 700, chunkRows: 10}
 		first := s
@@ -184,14 +184,14 @@ func TestSmallAdditionsAreMerged(t *testing.T) {
 		}
 		must(t, s.check(n, "t"))
 		tidied(n)
-		n.tidy(old.ID()) // what came while the last merge ended
+		n.scheduleCompaction(old.ID()) // what came while the last merge ended
 		tidied(n)
 		must(t, s.check(n, "t"))
 		must(t, first.compare(old))
 		must(t, old.Release())
 		tab, err := n.Table(t.Context(), "t")
 		must(t, err)
-		if tab.Chunks() > 3*fewAdditions || len(n.tables) != len(tab.grown.pieces) {
+		if tab.Chunks() > 3*compactionFanIn || len(n.tables) != len(tab.version.pieces) {
 			t.Errorf("%d chunks, %d tables", tab.Chunks(), len(n.tables))
 		}
 		must(t, tab.Release())
@@ -199,8 +199,8 @@ func TestSmallAdditionsAreMerged(t *testing.T) {
 }
 
 // A merge must neither lose rows nor show them twice, whenever the process dies.
-func TestCrashWhileAdditionsAreMerged(t *testing.T) {
-	s := sample{seed: 1, rows: fewAdditions + 1, chunkRows: 1, columns: 2}
+func TestCrashWhileSegmentsAreMerged(t *testing.T) {
+	s := sample{seed: 1, rows: compactionFanIn + 1, chunkRows: 1, columns: 2}
 	first := s
 	first.rows = 1
 	for change, done := 0, false; !done; change++ {
@@ -228,10 +228,10 @@ func TestCrashWhileAdditionsAreMerged(t *testing.T) {
 	}
 }
 
-func TestNodesMergeTheirOwnAdditions(t *testing.T) {
+func TestNodesMergeTheirOwnSegments(t *testing.T) {
 	eachMesh(t, func(t *testing.T, m *mesh) {
 		must(t, sample{seed: 1, rows: 0, chunkRows: 1, columns: 1}.load(m.nodes[0], "t"))
-		const appends = 2*fewAdditions + 3
+		const appends = 2*compactionFanIn + 3
 		var all sync.WaitGroup
 		for i, n := range m.alive() {
 			all.Go(func() {

@@ -6,46 +6,46 @@ import (
 	"slices"
 )
 
-// Moment is the catalogue as it was at one time. All tables and views that a Moment returns belong
+// Snapshot is the catalogue as it was at one time. All tables and views that a Snapshot returns belong
 // together.
-type Moment struct {
+type Snapshot struct {
 	node *Node
 	naming
 }
 
-// ErrPast means that a table of a Moment is gone by now. Take another Moment, and open all of its
+// ErrStaleSnapshot means that a table of a Snapshot is gone by now. Take another Snapshot, and open all of its
 // tables.
-var ErrPast = errors.New("the tables have changed meanwhile")
+var ErrStaleSnapshot = errors.New("the tables have changed meanwhile")
 
-// Now returns the present Moment.
-func (n *Node) Now() Moment {
+// Snapshot returns the catalogue as it is now.
+func (n *Node) Snapshot() Snapshot {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
-	return Moment{n, n.catalogue.naming}
+	return Snapshot{n, n.catalogue.naming}
 }
 
 // Tables returns the names of all tables, sorted.
-func (n *Node) Tables() []string { return n.Now().Tables() }
+func (n *Node) Tables() []string { return n.Snapshot().Tables() }
 
 // Table returns a table and holds it: its columns stay valid until Release. If there is no such
 // table the error is ErrNoTable.
 func (n *Node) Table(ctx context.Context, name string) (*Table, error) {
 	for {
-		if t, err := n.Now().Table(ctx, name); !errors.Is(err, ErrPast) {
+		if t, err := n.Snapshot().Table(ctx, name); !errors.Is(err, ErrStaleSnapshot) {
 			return t, err
 		}
 	}
 }
 
 // Tables returns the names of all tables, sorted.
-func (m Moment) Tables() []string { return m.names() }
+func (m Snapshot) Tables() []string { return m.names() }
 
 // Has reports whether there is a table with exactly this name.
-func (m Moment) Has(name string) bool { return m.ids[name] != "" }
+func (m Snapshot) Has(name string) bool { return m.ids[name] != "" }
 
 // Table is like Node.Table. If the table is gone by now, or some of its rows are elsewhere, the
-// error is ErrPast.
-func (m Moment) Table(ctx context.Context, name string) (*Table, error) {
+// error is ErrStaleSnapshot.
+func (m Snapshot) Table(ctx context.Context, name string) (*Table, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
@@ -57,8 +57,8 @@ func (m Moment) Table(ctx context.Context, name string) (*Table, error) {
 		return nil, failTable("open", name, err)
 	}
 	t, err := openAll(ctx, name, all)
-	if err != nil && m.node.Refresh() == nil && !slices.Equal(m.node.Now().pieces(name), m.pieces(name)) {
-		err = ErrPast
+	if err != nil && m.node.Refresh() == nil && !slices.Equal(m.node.Snapshot().pieces(name), m.pieces(name)) {
+		err = ErrStaleSnapshot
 	}
 	if err != nil {
 		return nil, failTable("open", name, err)
@@ -67,7 +67,7 @@ func (m Moment) Table(ctx context.Context, name string) (*Table, error) {
 }
 
 // find returns the pieces of a table, each with a new reference.
-func (m Moment) find(name string) ([]*stored, error) {
+func (m Snapshot) find(name string) ([]*stored, error) {
 	n := m.node
 	n.mu.RLock()
 	defer n.mu.RUnlock()
@@ -87,7 +87,7 @@ func (m Moment) find(name string) ([]*stored, error) {
 			if slices.Equal(n.catalogue.pieces(name), m.pieces(name)) {
 				return nil, ErrNoTable
 			}
-			return nil, ErrPast
+			return nil, ErrStaleSnapshot
 		}
 		all = append(all, s)
 	}

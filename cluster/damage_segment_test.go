@@ -8,7 +8,7 @@ import (
 )
 
 // A table never seems whole if some of its rows cannot be read.
-func TestDamagedAdditionIsMissed(t *testing.T) {
+func TestDamagedSegmentIsMissed(t *testing.T) {
 	s := stepSample(1)
 	disk, _ := storeOn(t, vfstest.NewDisk(), "grown")
 	files := disk.Files(dataDir)

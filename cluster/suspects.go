@@ -38,16 +38,16 @@ type fullError struct{ error }
 func (e fullError) Unwrap() error        { return e.error }
 func (e fullError) Is(target error) bool { return target == ErrUnavailable }
 
-// doubts are about members that failed to store something: their disk is full, or they have died
+// suspects are about members that failed to store something: their disk is full, or they have died
 // and gossip has not found out yet.
-type doubts struct {
+type suspects struct {
 	mu    sync.Mutex
 	asked map[string]time.Time // when they failed to store something, by id; zero if they must be asked
 	errs  map[string]error     // why they failed, by id
 }
 
 // why returns the errors of the members that are in doubt.
-func (d *doubts) why() error {
+func (d *suspects) why() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	var errs []error
@@ -58,7 +58,7 @@ func (d *doubts) why() error {
 }
 
 // note notes when and why a member has failed. d.mu must be held.
-func (d *doubts) note(m Member, at time.Time, err error) {
+func (d *suspects) note(m Member, at time.Time, err error) {
 	if d.asked == nil {
 		d.asked, d.errs = map[string]time.Time{}, map[string]error{}
 	}
@@ -83,10 +83,10 @@ func (n *Node) atMember(m Member, err error) error {
 		return atMember(m, err)
 	}
 	members := n.Members()
-	n.doubts.mu.Lock()
-	defer n.doubts.mu.Unlock()
-	n.doubts.note(m, at, err)
-	others := slices.ContainsFunc(members, func(m Member) bool { _, doubtful := n.doubts.asked[m.ID]; return !doubtful })
+	n.suspects.mu.Lock()
+	defer n.suspects.mu.Unlock()
+	n.suspects.note(m, at, err)
+	others := slices.ContainsFunc(members, func(m Member) bool { _, doubtful := n.suspects.asked[m.ID]; return !doubtful })
 	if !full || !others {
 		return atMember(m, err)
 	}
@@ -96,9 +96,9 @@ func (n *Node) atMember(m Member, err error) error {
 // storing returns the members that can store a new table. If none can, it returns all.
 func (n *Node) storing(ctx context.Context) []Member {
 	members := staying(n.net.Members())
-	n.doubts.mu.Lock()
-	asked := maps.Clone(n.doubts.asked)
-	n.doubts.mu.Unlock()
+	n.suspects.mu.Lock()
+	asked := maps.Clone(n.suspects.asked)
+	n.suspects.mu.Unlock()
 	ask := slices.ContainsFunc(members, func(m Member) bool {
 		at, doubtful := asked[m.ID]
 		return doubtful && time.Since(at) >= roomTime
@@ -110,9 +110,9 @@ func (n *Node) storing(ctx context.Context) []Member {
 		}
 		_ = asking.Wait() // after a panic the member stays in doubt
 	}
-	n.doubts.mu.Lock()
-	defer n.doubts.mu.Unlock()
-	can := slices.DeleteFunc(slices.Clone(members), func(m Member) bool { _, doubtful := n.doubts.asked[m.ID]; return doubtful })
+	n.suspects.mu.Lock()
+	defer n.suspects.mu.Unlock()
+	can := slices.DeleteFunc(slices.Clone(members), func(m Member) bool { _, doubtful := n.suspects.asked[m.ID]; return doubtful })
 	if len(can) == 0 {
 		return members
 	}
@@ -124,12 +124,12 @@ func (n *Node) askRoom(ctx context.Context, m Member) {
 	ctx, cancel := context.WithTimeout(ctx, askTime)
 	defer cancel()
 	_, err := n.call(ctx, m, kindRoom, nil)
-	n.doubts.mu.Lock()
-	defer n.doubts.mu.Unlock()
+	n.suspects.mu.Lock()
+	defer n.suspects.mu.Unlock()
 	if err == nil {
-		delete(n.doubts.asked, m.ID)
+		delete(n.suspects.asked, m.ID)
 	} else {
-		n.doubts.note(m, time.Now(), err)
+		n.suspects.note(m, time.Now(), err)
 	}
 }
 

@@ -10,9 +10,9 @@ import (
 	"sync"
 )
 
-// Shortage says that new rows are on fewer nodes than they should be, although enough nodes live.
+// UnderReplication says that new rows are on fewer nodes than they should be, although enough nodes live.
 // The statement has succeeded anyway, and the other nodes copy the rows when they can.
-type Shortage struct {
+type UnderReplication struct {
 	Table  string
 	Copies int   // that there are of each chunk
 	Wanted int   // that there should be
@@ -20,7 +20,7 @@ type Shortage struct {
 }
 
 // String returns the shortage as a warning.
-func (s Shortage) String() string {
+func (s UnderReplication) String() string {
 	nodes := "nodes"
 	if s.Copies == 1 {
 		nodes = "node"
@@ -32,16 +32,18 @@ func (s Shortage) String() string {
 	return text
 }
 
-// shortages are the tables and additions that this node has made with too few copies.
-type shortages struct {
+// underReplicated are the tables and segments that this node has made with too few copies.
+type underReplicated struct {
 	mu   sync.Mutex
 	ids  map[string]bool
-	tell func(context.Context, Shortage)
+	tell func(context.Context, UnderReplication)
 }
 
-// OnShortage makes the node call f for each Shortage, with the context of the Commit. Call it
+// OnUnderReplication makes the node call f for each UnderReplication, with the context of the Commit. Call it
 // before Join.
-func (n *Node) OnShortage(f func(context.Context, Shortage)) { n.shortages.tell = f }
+func (n *Node) OnUnderReplication(f func(context.Context, UnderReplication)) {
+	n.underReplicated.tell = f
+}
 
 // checkCopies notes if a new table has fewer copies than the live nodes could keep. err is why the
 // last one is missing, if the caller knows.
@@ -50,42 +52,42 @@ func (n *Node) checkCopies(ctx context.Context, table, id string, copies int, er
 	if copies >= wanted {
 		return
 	}
-	n.shortages.mu.Lock()
-	if n.shortages.ids == nil {
-		n.shortages.ids = map[string]bool{}
+	n.underReplicated.mu.Lock()
+	if n.underReplicated.ids == nil {
+		n.underReplicated.ids = map[string]bool{}
 	}
-	maps.DeleteFunc(n.shortages.ids, func(id string, _ bool) bool { return !n.isLive(id) })
-	n.shortages.ids[id] = true
-	n.shortages.mu.Unlock()
+	maps.DeleteFunc(n.underReplicated.ids, func(id string, _ bool) bool { return !n.isLive(id) })
+	n.underReplicated.ids[id] = true
+	n.underReplicated.mu.Unlock()
 	if err == nil {
-		err = n.doubts.why()
+		err = n.suspects.why()
 	}
-	if n.shortages.tell != nil {
-		n.shortages.tell(ctx, Shortage{table, copies, wanted, err})
+	if n.underReplicated.tell != nil {
+		n.underReplicated.tell(ctx, UnderReplication{table, copies, wanted, err})
 	}
 }
 
-// Short returns the number of tables and additions that this node has made with fewer copies than
+// Short returns the number of tables and segments that this node has made with fewer copies than
 // the live nodes could keep, and that still have too few. err says why, as far as it is known.
 func (n *Node) Short(ctx context.Context) (tables int, err error) {
-	n.shortages.mu.Lock()
-	ids := slices.Collect(maps.Keys(n.shortages.ids))
-	n.shortages.mu.Unlock()
+	n.underReplicated.mu.Lock()
+	ids := slices.Collect(maps.Keys(n.underReplicated.ids))
+	n.underReplicated.mu.Unlock()
 	for _, id := range ids {
-		short, why := n.isShort(ctx, id)
+		short, why := n.isUnderReplicated(ctx, id)
 		if short {
 			tables++
 			err = why
 			continue
 		}
-		n.shortages.mu.Lock()
-		delete(n.shortages.ids, id)
-		n.shortages.mu.Unlock()
+		n.underReplicated.mu.Lock()
+		delete(n.underReplicated.ids, id)
+		n.underReplicated.mu.Unlock()
 	}
 	return tables, err
 }
 
-func (n *Node) isShort(ctx context.Context, id string) (bool, error) {
+func (n *Node) isUnderReplicated(ctx context.Context, id string) (bool, error) {
 	e, known := n.entry(id)
 	if !known || !e.hasValues() {
 		return false, nil

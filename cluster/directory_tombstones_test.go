@@ -11,7 +11,7 @@ import (
 // A node remembers many dropped tables in one file, whether it hears of them at once or one by one,
 // and crashes lose none.
 func TestManyDroppedTablesAreRemembered(t *testing.T) {
-	dropped := make([]Entry, manyDropped)
+	dropped := make([]Entry, tombstoneBatch)
 	for i := range dropped {
 		dropped[i] = Entry{ID: newID(), Dropped: true}
 	}
@@ -72,7 +72,7 @@ func TestReplacedTableAmongManyDroppedOnes(t *testing.T) {
 		next := Entry{ID: newID(), Name: "t", Made: Stamp{9, n.id}, Named: Stamp{9, n.id}, Replaces: old.ID}
 		must(t, n.place.publish(old))
 		entries := []Entry{next, {ID: old.ID, Dropped: true}}
-		for range manyDropped {
+		for range tombstoneBatch {
 			entries = append(entries, Entry{ID: newID(), Dropped: true})
 		}
 		died := dieAt(disk, change)

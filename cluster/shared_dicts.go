@@ -7,11 +7,11 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// growth is what the versions of a table share, so that a new one costs little. It belongs to the
+// sharedDicts is what the versions of a table share, so that a new one costs little. It belongs to the
 // content of the first piece. Its dictionaries only grow, and codes never change, so the recoded
 // arrays of a piece are right in all versions that have it. In a cluster it may have to begin
 // again; see canonical.
-type growth struct {
+type sharedDicts struct {
 	recoded *cache
 	columns []growingDict
 }
@@ -20,36 +20,36 @@ type growingDict struct {
 	turn    turn // held by who uses the fields below
 	strings *column.DictGrower
 	first   int                    // strings of the first piece
-	codes   map[*content]*recoding // of additions
+	codes   map[*content]*recoding // of segments
 	size    int64                  // bytes of strings that the budget counts
 }
 
-// recoding has the code in the growing dictionary for each code of an addition.
+// recoding has the code in the growing dictionary for each code of a segment.
 type recoding struct {
 	id    uint64      // part of the keys of recoded arrays
 	codes []uint32    // nil if they are the same
-	gone  atomic.Bool // no later version has the addition
+	gone  atomic.Bool // no later version has the segment
 
-	// The addition has so many strings. After before others, it was found to have added its new ones
+	// The segment has so many strings. After before others, it was found to have added its new ones
 	// in their order, which made after.
 	strings, before, after int
 	lacks                  bool // some have NoCode
 }
 
-// growth returns what the versions of a table share. t is the first piece.
-func (t *Table) growth() *growth {
+// sharedDicts returns what the versions of a table share. t is the first piece.
+func (t *Table) sharedDicts() *sharedDicts {
 	c := t.content
-	c.growing.Do(func() {
-		c.growth = &growth{recoded: t.stored.node.recoded, columns: make([]growingDict, len(c.manifest.fields))}
-		for i := range c.growth.columns {
-			c.growth.columns[i].turn = newTurn()
+	c.dictsOnce.Do(func() {
+		c.dicts = &sharedDicts{recoded: t.stored.node.recoded, columns: make([]growingDict, len(c.manifest.fields))}
+		for i := range c.dicts.columns {
+			c.dicts.columns[i].turn = newTurn()
 		}
 	})
-	return c.growth
+	return c.dicts
 }
 
 // merge returns the dictionary of a column of all pieces, and the codes there of each piece.
-func (g *growth) merge(ctx context.Context, pieces []*Table, col int) (*column.Dict, []*recoding, error) {
+func (g *sharedDicts) merge(ctx context.Context, pieces []*Table, col int) (*column.Dict, []*recoding, error) {
 	d := &g.columns[col]
 	if err := d.turn.take(ctx); err != nil {
 		return nil, nil, err
@@ -119,7 +119,7 @@ func lenOf(d *column.Dict) int {
 
 // canonical reports whether the pieces have the codes that they would have without any earlier
 // version. Codes travel between nodes, so they must not depend on the versions that a node has
-// read: merges and late entries change the order of the additions.
+// read: merges and late entries change the order of the segments.
 func (d *growingDict) canonical(codes []*recoding) bool {
 	next, full := d.first, false
 	for _, r := range codes[1:] {
@@ -145,8 +145,8 @@ func (d *growingDict) canonical(codes []*recoding) bool {
 	return !full || next == lenOf(d.strings.Dict()) // else strings of other versions have taken the room
 }
 
-// forget frees what is kept of the additions that are not among pieces.
-func (g *growth) forget(d *growingDict, pieces []*Table) {
+// forget frees what is kept of the segments that are not among pieces.
+func (g *sharedDicts) forget(d *growingDict, pieces []*Table) {
 	old := d.codes
 	d.codes = map[*content]*recoding{}
 	for _, p := range pieces {
@@ -164,7 +164,7 @@ func (g *growth) forget(d *growingDict, pieces []*Table) {
 }
 
 // close frees everything. Nobody holds the table any more.
-func (g *growth) close() {
+func (g *sharedDicts) close() {
 	for i := range g.columns {
 		g.forget(&g.columns[i], nil)
 		g.recoded.budget.Shrink(g.columns[i].size)
