@@ -165,7 +165,7 @@ func leaf(n plan.Node) *plan.Scan {
 		if s, ok := n.(*plan.Scan); ok {
 			return s
 		}
-		if n = plan.AtData(n); n == nil {
+		if n = plan.ScanInput(n); n == nil {
 			return nil
 		}
 	}

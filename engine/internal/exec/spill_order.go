@@ -67,7 +67,7 @@ func (p *spilling) aggregate(n *plan.Aggregate) (all plan.Node, err error) {
 func (p *spilling) split(n *plan.Aggregate) (plan.Node, error) {
 	all := n.Split()
 	plain, args := plan.OverColumns(n, []plan.Expr{&plan.Const{Value: column.BoolValue(true)}}) // a spool needs a column
-	if len(all.Input.Inputs()) == 1 || plan.Rereads(args) {
+	if len(all.Input.Inputs()) == 1 || plan.Rescannable(args) {
 		return all, nil
 	}
 	whole, err := p.writeWhole(args, group.EstimateOf(n).Order)

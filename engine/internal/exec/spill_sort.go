@@ -20,7 +20,7 @@ import (
 func (p *spilling) byRange() (plan.Node, error) {
 	n := p.node.(*plan.Sort)
 	in, keys := n.Input, plan.Exprs(n)
-	if !plan.Rereads(in) {
+	if !plan.Rescannable(in) {
 		whole, err := p.writeWhole(in, true)
 		if err != nil {
 			return nil, err

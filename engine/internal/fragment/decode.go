@@ -345,7 +345,7 @@ func (d planDecoder) merge() plan.Node {
 
 func (d planDecoder) remote() plan.Node {
 	n := d.node()
-	for in := n; in != nil && d.Err == nil; in = plan.AtData(in) {
+	for in := n; in != nil && d.Err == nil; in = plan.ScanInput(in) {
 		if _, ok := in.(*plan.Scan); ok {
 			return &plan.Remote{Fragment: n}
 		}

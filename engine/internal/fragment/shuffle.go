@@ -192,7 +192,7 @@ func enough(n plan.Node, keys []int) []int {
 	columns := plan.ColumnsOf(n)
 	i := slices.IndexFunc(keys, func(k int) bool { return ranged(n)(columns[k]) })
 	if i < 0 {
-		i = slices.IndexFunc(keys, func(k int) bool { return plan.Varied(n, columns[k]) })
+		i = slices.IndexFunc(keys, func(k int) bool { return plan.MostlyUnique(n, columns[k]) })
 	}
 	if i < 0 {
 		return keys

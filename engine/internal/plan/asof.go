@@ -34,7 +34,7 @@ func AsOf(n *Join) (Node, error) {
 		nearest, limits = c.merge(pairs), c.across
 	}
 	cols := ColumnsOf(nearest)
-	j := &Join{KeepLeft: n.KeepLeft, KeepRight: n.KeepRight, Left: choose(nearest, cols[:width], cols[len(cols)-1:]), Right: numbered}
+	j := &Join{KeepLeft: n.KeepLeft, KeepRight: n.KeepRight, Left: selectColumns(nearest, cols[:width], cols[len(cols)-1:]), Right: numbered}
 	cols = ColumnsOf(j)
 	j.On = And(operator("=", cols[width], cols[own+1]), makeRoom(And(append(limits, boolean(true))...), width, 1))
 	return &Project{Input: j, Exprs: slices.Concat(cols[:width], cols[width+1:own+1]), Names: NamesOf(n)}, nil
@@ -119,8 +119,8 @@ func (c asOf) merge(n *Join) Node {
 		}
 	}
 	both := &Union{Ins: []Node{
-		choose(n.Left, left, []Expr{&Const{Value: column.Null(column.Bool)}}),
-		choose(filter(n.Right, onRight), right, []Expr{boolean(true)}),
+		selectColumns(n.Left, left, []Expr{&Const{Value: column.Null(column.Bool)}}),
+		selectColumns(filter(n.Right, onRight), right, []Expr{boolean(true)}),
 	}}
 	cols := ColumnsOf(both)
 	time, isRight := cols[len(cols)-2], cols[len(cols)-1]

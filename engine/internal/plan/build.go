@@ -76,7 +76,8 @@ func Unify(es ...Expr) (t column.Type, at int, ok bool) {
 	if t, at, ok = unify(es); ok {
 		return t, 0, true
 	}
-	// Digits fit numbers. Long ones stay texts next to INTs, because a FLOAT would round them.
+	// Numeric strings mix with numbers. Long ones stay strings next to INTs, because a FLOAT would
+	// round them.
 	numbers, floats := make([]Expr, len(es)), false
 	for i, e := range es {
 		numbers[i], floats = AsNumber(e), floats || e.Type() == column.Float

@@ -1,13 +1,13 @@
 package plan
 
-// ChooseBuilds lets each join keep the side in memory that probably has fewer bytes.
-func ChooseBuilds(n Node, s Sampler) Node { return newEstimator(s).builds(n) }
+// ChooseBuildSides makes the side of each join that probably has fewer bytes its build side.
+func ChooseBuildSides(n Node, s Sampler) Node { return newEstimator(s).chooseBuildSides(n) }
 
-// builtOnce is the number of values up to which a join in a Recursion builds the side that is the
-// same in all rounds, even if it is the larger one.
-const builtOnce = 1 << 25
+// maxInvariantBuild is the number of values up to which a join in a Recursion builds on the side
+// that is the same in all iterations, even if it is the larger one.
+const maxInvariantBuild = 1 << 25
 
-func (s *estimator) builds(n Node) Node {
+func (s *estimator) chooseBuildSides(n Node) Node {
 	bytes := func(n Node) float64 { return s.rows(n) * float64(1+widthOf(n)) }
 	return Transform(n, func(n Node) Node {
 		j, ok := n.(*Join)
@@ -16,7 +16,7 @@ func (s *estimator) builds(n Node) Node {
 		}
 		c := *j
 		c.BuildLeft = bytes(j.Left) < bytes(j.Right)
-		if left := ReadsWorking(j.Left); left != ReadsWorking(j.Right) && max(bytes(j.Left), bytes(j.Right)) < builtOnce {
+		if left := ReadsWorking(j.Left); left != ReadsWorking(j.Right) && max(bytes(j.Left), bytes(j.Right)) < maxInvariantBuild {
 			c.BuildLeft = !left
 		}
 		return &c

@@ -9,13 +9,13 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// A comparison of times or numbers falls back to bytes for a value that is none. The functions in
-// this file mark the calls that must report such values. A key has read its value anyway, so its
-// mark costs nothing. Any other value is wrapped in COALESCE(x), which changes no answer and which
-// nodes of every version can run.
+// A comparison of times or numbers falls back to comparing bytes for a value that does not parse.
+// The functions in this file mark the calls that must report such values. A key has read its value
+// anyway, so its mark costs nothing. Any other value is wrapped in COALESCE(x), which changes no
+// answer and which nodes of every version can run.
 
 // AddChecks returns a plan that reports the values that it compares by their bytes, although they
-// are times or numbers, or stand among these.
+// are times or numbers, or occur among such values.
 func AddChecks(n Node) Node {
 	return Transform(n, func(n Node) Node {
 		if _, leaf := n.(*Scan); leaf {
@@ -105,7 +105,7 @@ func checkComparison(in Node, e Expr) Expr {
 	}
 	if c, ok := e.(*Call); ok && flipped[c.Func.Name] != "" && len(c.Args) == 2 {
 		for i, op := range [...]string{c.Func.Name, flipped[c.Func.Name]} {
-			if between := function.CheckClock(op, constAt(c, 1-i).Str); between != nil && textCheck(in, c.Args[i], between) == function.CheckSeconds {
+			if between := function.CheckClock(op, constAt(c, 1-i).Str); between != nil && stringCheck(in, c.Args[i], between) == function.CheckSeconds {
 				args := slices.Clone(c.Args)
 				args[i] = checked(args[i], function.CheckSeconds, nil)
 				return withChildren(c, args)
@@ -138,15 +138,15 @@ func checkOrder(in Node, e Expr) Expr {
 		}
 		return withCheck(c, function.CheckOrder)
 	}
-	if check := textCheck(in, e, function.CheckBetween); check != function.NoCheck && KindOf(e).Of == column.NoKind {
+	if check := stringCheck(in, e, function.CheckBetween); check != function.NoCheck && KindOf(e).Of == column.NoKind {
 		return checked(e, check, nil)
 	}
 	return e
 }
 
-// textCheck returns the check for a plain string, by where it comes from. between returns the
+// stringCheck returns the check for a plain string, by where it comes from. between returns the
 // check for the bounds of its values.
-func textCheck(n Node, e Expr, between func(least, greatest string) function.Check) function.Check {
+func stringCheck(n Node, e Expr, between func(least, greatest string) function.Check) function.Check {
 	if c, ok := e.(*Call); ok && !c.Func.IsUser() {
 		switch c.Func.Name {
 		case "AGE":
@@ -179,12 +179,12 @@ func textCheck(n Node, e Expr, between func(least, greatest string) function.Che
 	case *Union:
 		check := function.NoCheck
 		for _, in := range n.Ins {
-			check = max(check, textCheck(in, c, between))
+			check = max(check, stringCheck(in, c, between))
 		}
 		return check
 	}
 	s := Origin(n, c)
-	return textCheck(s.Input, s.Expr, between)
+	return stringCheck(s.Input, s.Expr, between)
 }
 
 // hasDates reports whether a tenth of the first values of column i are dates.
@@ -209,12 +209,13 @@ func withCheck(c *Call, check function.Check) Expr {
 // scale, e has its numbers.
 func checked(e Expr, check function.Check, scale *times.Scale) Expr {
 	coalesce, _ := function.Lookup("COALESCE")
-	c := internal(coalesce, e).(*Call)
+	c := mustCall(coalesce, e).(*Call)
 	c.Check, c.Scale = check, scale
 	return c
 }
 
-// checked returns t with numbers that report the odd texts that check names, if there are any.
+// checked returns t with numbers that report the unparsable strings that check names, if there are
+// any.
 func (t scaled) checked(check function.Check) scaled {
 	if c, ok := t.n.(*Call); ok && c.Scale != nil && c.Check == check {
 		return t
@@ -225,8 +226,8 @@ func (t scaled) checked(check function.Check) scaled {
 	return t
 }
 
-// checkTimes returns a date function whose arguments report their odd texts themselves. On numbers,
-// the function never sees them.
+// checkTimes returns a date function whose arguments report their unparsable strings themselves. On
+// numbers, the function never sees them.
 func checkTimes(c *Call) *Call {
 	if c.Try || !c.Func.TakesTimes() {
 		return c
@@ -259,8 +260,8 @@ func MayLose(e Expr) bool {
 	return false
 }
 
-// Reporters returns how many parts of es may report values. Equal ignores this: CAST and TRY_CAST
-// have the same value.
+// Reporters returns how many subexpressions of es may report values. Equal ignores this: CAST and
+// TRY_CAST have the same value.
 func Reporters(es ...Expr) (n int) {
 	for _, e := range es {
 		if n += Reporters(Children(e)...); MayLose(e) {

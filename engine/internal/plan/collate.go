@@ -10,11 +10,12 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// Operators compare texts by their bytes. Where a text has a kind, the functions in this file put
-// its key into the plan. So a rule can never carry a condition from one collation to another.
+// Operators compare strings by their bytes. Where a string has a kind, the functions in this file
+// put its collation key into the plan. So a rule can never carry a condition from one collation to
+// another.
 
-// Apply is NewCallOf for what a user has written: it heeds the kinds of args, and gives the result
-// its own.
+// Apply is NewCallOf for what a user has written: it respects the kinds of args, and gives the
+// result its own.
 func Apply(f *function.Func, args ...Expr) (Expr, error) {
 	var err error
 	switch {
@@ -25,7 +26,7 @@ func Apply(f *function.Func, args ...Expr) (Expr, error) {
 		}
 		return NewCallOf(f, args...)
 	case f.Class == "conditional":
-		return choice(f, args)
+		return applyConditional(f, args)
 	case f.TakesTimes():
 		if len(args) == 1 && f.Overloads[0].Result == column.Int {
 			if age, ok := args[0].(*Call); ok && age.Func.Name == "AGE" && !age.Func.IsUser() {
@@ -54,8 +55,8 @@ func Orders(f *function.Func) bool {
 	return slices.Contains([]string{"<", "<=", ">", ">=", "GREATEST", "LEAST"}, f.Name)
 }
 
-// choice is Apply for a function that returns one of its arguments.
-func choice(f *function.Func, args []Expr) (Expr, error) {
+// applyConditional is Apply for a function that returns one of its arguments.
+func applyConditional(f *function.Func, args []Expr) (Expr, error) {
 	args = slices.Clone(args)
 	values := args
 	if f.Name == "IF" && len(args) > 0 {
@@ -70,7 +71,7 @@ func choice(f *function.Func, args []Expr) (Expr, error) {
 	var kinds []collate.Kind
 	var err error
 	if Orders(f) {
-		if kinds, err = readAs(true, values); err != nil {
+		if kinds, err = comparisonKinds(true, values); err != nil {
 			return nil, err
 		}
 	}
@@ -82,12 +83,12 @@ func choice(f *function.Func, args []Expr) (Expr, error) {
 		return nil, err
 	}
 	if kinds != nil {
-		x = internal(function.Written, x)
+		x = mustCall(function.Written, x)
 	}
 	return WithKind(x, kind), nil
 }
 
-// unified returns es in one type if some have a kind, so that digits fit numbers.
+// unified returns es in one type if some have a kind, so that numeric strings mix with numbers.
 func unified(es []Expr) []Expr {
 	t, _, ok := Unify(es...)
 	if !ok || CommonKind(es...).Of == column.NoKind {
@@ -100,7 +101,7 @@ func unified(es []Expr) []Expr {
 	return es
 }
 
-// asNumbers returns args with numbers in place of digits, where f takes numbers.
+// asNumbers returns args with numbers in place of numeric strings, where f takes numbers.
 func asNumbers(f *function.Func, args []Expr) []Expr {
 	if !slices.ContainsFunc(args, func(x Expr) bool { return KindOf(x).Of.IsNumber() }) {
 		return args
@@ -121,7 +122,7 @@ func asNumbers(f *function.Func, args []Expr) []Expr {
 	return numbers
 }
 
-// AsNumber returns the number that digits stand for, and any other e as it is.
+// AsNumber returns the number that a numeric string stands for, and any other e as it is.
 func AsNumber(e Expr) Expr {
 	if k := KindOf(e); k.Of.IsNumber() {
 		return Convert(e, k.NumberType())
@@ -148,11 +149,11 @@ func InISO(args []Expr) []Expr {
 	return args
 }
 
-// Keys returns what must be compared in place of es. ordered says that their order counts, and not
-// only their equality.
+// Keys returns the collation keys to compare in place of es. ordered says that their order counts,
+// and not only their equality.
 func Keys(ordered bool, es ...Expr) ([]Expr, error) {
 	es = unified(es)
-	kinds, err := readAs(ordered, es)
+	kinds, err := comparisonKinds(ordered, es)
 	for i, k := range kinds {
 		es[i] = key(es[i], k)
 	}
@@ -167,9 +168,9 @@ func Unclear(e Expr) string {
 	return fmt.Sprintf("%s does not show whether 01/02/2024 is 1 February or January 2", e)
 }
 
-// readAs returns the kind in which each of es is read next to the others, or nil if they are
-// compared as they are.
-func readAs(ordered bool, es []Expr) ([]collate.Kind, error) {
+// comparisonKinds returns the kind in which each of es is read next to the others, or nil if they
+// are compared as they are.
+func comparisonKinds(ordered bool, es []Expr) ([]collate.Kind, error) {
 	all := CommonKind(es...)
 	if all.Of == column.NoKind || slices.ContainsFunc(es, func(e Expr) bool { return e.Type() != column.String }) {
 		return nil, nil
@@ -206,7 +207,7 @@ func readAs(ordered bool, es []Expr) ([]collate.Kind, error) {
 	return nil, fmt.Errorf("%s, so it cannot be compared with %s; %s", Unclear(unclear), time, OrderHint)
 }
 
-// orderOf returns the order of day and month that a text shows by itself.
+// orderOf returns the order of day and month that a string shows by itself.
 func orderOf(s string) (times.Order, error) {
 	o := times.OrdersOf(s)
 	if o != times.Unclear {
@@ -231,7 +232,7 @@ func key(e Expr, k collate.Kind) Expr {
 	return &Const{Value: column.StringValue(string(k.AppendKey(nil, c.Value.Str))), Shown: c.String()}
 }
 
-// KeyOf returns what groups and sorts the values of e.
+// KeyOf returns the collation key by which the values of e are grouped and sorted.
 func KeyOf(e Expr) Expr {
 	if !needsKey(e) {
 		return e
@@ -239,7 +240,7 @@ func KeyOf(e Expr) Expr {
 	return key(e, KindOf(e))
 }
 
-// needsKey reports whether the texts of e may have another order or equality than its values.
+// needsKey reports whether the strings of e may have another order or equality than its values.
 func needsKey(e Expr) bool {
 	if KindOf(e).Shown() == column.NoKind {
 		return false
@@ -252,8 +253,8 @@ func needsKey(e Expr) bool {
 	return !oneForm
 }
 
-// Grouped returns a plan with the columns of a that heeds the kinds of its keys and arguments. A
-// group shows the least text of its rows.
+// Grouped returns a plan with the columns of a that respects the kinds of its keys and arguments. A
+// group shows the smallest string of its rows.
 func Grouped(a *Aggregate) Node {
 	if !slices.ContainsFunc(Exprs(a), needsKey) {
 		return a
@@ -261,7 +262,7 @@ func Grouped(a *Aggregate) Node {
 	g := &Aggregate{Input: a.Input, Keys: slices.Clone(a.Keys), Aggs: slices.Clone(a.Aggs), Names: slices.Clone(a.Names)}
 	p := &Project{Input: g, Exprs: ColumnsOf(a), Names: a.Names}
 	written := func(col, from int) {
-		p.Exprs[col] = WithKind(internal(function.Written, &Column{Index: from, Name: a.Names[col], T: column.String}), KindOf(p.Exprs[col]))
+		p.Exprs[col] = WithKind(mustCall(function.Written, &Column{Index: from, Name: a.Names[col], T: column.String}), KindOf(p.Exprs[col]))
 	}
 	for i, agg := range a.Aggs {
 		var sortable bool
@@ -301,11 +302,11 @@ func DistinctRows(n Node) Node {
 }
 
 func wrap(f *function.Func, e Expr, k collate.Kind) Expr {
-	return internal(f, e, integer(int64(k.Byte())))
+	return mustCall(f, e, integer(int64(k.Byte())))
 }
 
-// internal returns a call whose arguments are known to fit.
-func internal(f *function.Func, args ...Expr) Expr {
+// mustCall returns a call whose arguments are known to fit.
+func mustCall(f *function.Func, args ...Expr) Expr {
 	x, err := NewCallOf(f, args...)
 	if err != nil {
 		panic(err)
@@ -313,10 +314,10 @@ func internal(f *function.Func, args ...Expr) Expr {
 	return x
 }
 
-// operator is internal for the operator with a name.
+// operator is mustCall for the operator with a name.
 func operator(name string, x, y Expr) Expr {
 	f, _ := function.Lookup(name)
-	return internal(f, x, y)
+	return mustCall(f, x, y)
 }
 
 // callOf returns the arguments of e if it is a call of f, and else nil.

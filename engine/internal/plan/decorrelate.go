@@ -7,19 +7,19 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 )
 
-// lift takes the conditions with Params out of n, so that a join can have them. They are over the
-// columns of the result, which are those of n and then others that the conditions need. lift
-// reports whether that is possible, and the result then has no Param.
+// pullUp pulls the correlated predicates, those with Params, up out of n, so that a join can apply
+// them. They are over the columns of the result, which are those of n and then others that the
+// conditions need. It reports whether that is possible, and the result then has no Param.
 //
 // It must not move a condition through an operator whose rows depend on those that the condition
-// drops, such as a limit, or the side of an outer join that is not kept.
-func lift(n Node) (Node, []Expr, bool) {
+// drops, such as a limit, or the NULL-supplying side of an outer join.
+func pullUp(n Node) (Node, []Expr, bool) {
 	if !HasParams(n) {
 		return n, nil, true
 	}
 	switch n := n.(type) {
 	case *Filter:
-		in, conds, ok := lift(n.Input)
+		in, conds, ok := pullUp(n.Input)
 		with, without := split(Conjuncts(n.Cond), hasParam)
 		if ok && !slices.ContainsFunc(without, hasParam) {
 			return filter(in, without), append(conds, with...), true
@@ -28,7 +28,7 @@ func lift(n Node) (Node, []Expr, bool) {
 		if slices.ContainsFunc(n.Exprs, hasParam) {
 			break
 		}
-		in, conds, ok := lift(n.Input)
+		in, conds, ok := pullUp(n.Input)
 		if !ok {
 			break
 		}
@@ -44,25 +44,25 @@ func lift(n Node) (Node, []Expr, bool) {
 		return p, conds, true
 	case *Sort:
 		if n.Limit < 0 && n.Offset == 0 {
-			if in, conds, ok := lift(n.Input); ok {
+			if in, conds, ok := pullUp(n.Input); ok {
 				return n.WithInputs([]Node{in}), conds, true
 			}
 		}
 	case *Limit:
-		if in, conds, ok := lift(n.Input); ok {
+		if in, conds, ok := pullUp(n.Input); ok {
 			keys, conds, ok := keysOf(conds, widthOf(n))
-			return limitEach(n, in, keys), conds, ok
+			return limitPerKey(n, in, keys), conds, ok
 		}
 	case *Aggregate:
 		if len(n.Keys) == 0 || slices.ContainsFunc(Exprs(n), hasParam) {
 			break
 		}
-		if in, conds, ok := lift(n.Input); ok {
+		if in, conds, ok := pullUp(n.Input); ok {
 			keys, conds, ok := keysOf(conds, len(n.Fields()))
-			return group(n, in, keys), conds, ok
+			return regroup(n, in, keys), conds, ok
 		}
 	case *Join:
-		return liftJoin(n)
+		return pullUpJoin(n)
 	}
 	return nil, nil, false
 }
@@ -77,21 +77,20 @@ func (p *Project) column(c *Column) Expr {
 	return &Column{Index: i, Name: c.Name, T: c.T}
 }
 
-// liftJoin is lift for a Join. Conditions can leave an inner join, and the side of another one
-// whose rows are all kept. They cannot leave a Single, which would then fail for rows that they
-// drop.
-func liftJoin(n *Join) (Node, []Expr, bool) {
+// pullUpJoin is pullUp for a Join. Conditions can leave an inner join, and the preserved side of
+// any other. They cannot leave a Single, which would then fail for rows that they drop.
+func pullUpJoin(n *Join) (Node, []Expr, bool) {
 	inner := n.Kind == Inner && !n.KeepLeft && !n.KeepRight
 	if n.KeepRight || n.Kind == Single || !inner && (HasParams(n.Right) || slices.ContainsFunc(Exprs(n), hasParam)) {
 		return nil, nil, false
 	}
-	left, lc, lok := lift(n.Left)
-	right, rc, rok := lift(n.Right)
+	left, lc, lok := pullUp(n.Left)
+	right, rc, rok := pullUp(n.Right)
 	on, stay := split(Conjuncts(n.On), hasParam)
 	if !lok || !rok || slices.ContainsFunc(stay, hasParam) {
 		return nil, nil, false
 	}
-	// The join has the columns that lift has added to a side behind the others of that side.
+	// The join has the columns that pullUp has added to a side after the others of that side.
 	width, lw, rw := len(n.Fields()), len(n.Left.Fields()), len(n.Right.Fields())
 	added := len(left.Fields()) - lw
 	j := *n
@@ -104,7 +103,7 @@ func liftJoin(n *Join) (Node, []Expr, bool) {
 	for i, c := range rc {
 		rc[i] = shift(makeRoom(c, rw, added), lw)
 	}
-	out = choose(out, cols[:lw], cols[lw+added:width+added], cols[lw:lw+added], cols[width+added:])
+	out = selectColumns(out, cols[:lw], cols[lw+added:width+added], cols[lw:lw+added], cols[width+added:])
 	return out, slices.Concat(on, lc, rc), true
 }
 
@@ -118,8 +117,8 @@ func makeRoom(e Expr, at, n int) Expr {
 	})
 }
 
-// choose returns the columns of n in another order.
-func choose(n Node, cols ...[]Expr) Node {
+// selectColumns returns the columns of n in another order.
+func selectColumns(n Node, cols ...[]Expr) Node {
 	p := &Project{Input: n, Exprs: slices.Concat(cols...)}
 	for _, c := range p.Exprs {
 		p.Names = append(p.Names, c.String())
@@ -154,8 +153,8 @@ func keysOf(conds []Expr, at int) (keys, on []Expr, ok bool) {
 	return keys, on, true
 }
 
-// group returns a over in, with more keys. Its columns are those of a and then the new keys.
-func group(a *Aggregate, in Node, more []Expr) Node {
+// regroup returns a over in, with more keys. Its columns are those of a and then the new keys.
+func regroup(a *Aggregate, in Node, more []Expr) Node {
 	old, all := len(a.Keys), len(a.Keys)+len(more)
 	g := &Aggregate{Input: in, Keys: slices.Concat(a.Keys, more), Aggs: a.Aggs, Names: slices.Clone(a.Names[:old])}
 	for _, k := range more {
@@ -163,7 +162,7 @@ func group(a *Aggregate, in Node, more []Expr) Node {
 	}
 	g.Names = append(g.Names, a.Names[old:]...)
 	cols := ColumnsOf(g)
-	return choose(g, cols[:old], cols[all:], cols[old:all])
+	return selectColumns(g, cols[:old], cols[all:], cols[old:all])
 }
 
 // FirstRows returns the first row of in for each value of keys. Its columns are the first width
@@ -182,7 +181,7 @@ func FirstRows(in Node, width int, keys []Expr) Node {
 		any(&IsNull{X: c})
 		any(c)
 	}
-	groups := group(a, in, keys)
+	groups := regroup(a, in, keys)
 	cols := ColumnsOf(groups)
 	out := &Project{Input: groups, Names: NamesOf(in)[:width]}
 	for i := range width {
@@ -194,7 +193,9 @@ func FirstRows(in Node, width int, keys []Expr) Node {
 	return out
 }
 
-func hasParam(e Expr) bool { return anyPart(e, func(e Expr) bool { _, ok := e.(*Param); return ok }) }
+func hasParam(e Expr) bool {
+	return anySubexpr(e, func(e Expr) bool { _, ok := e.(*Param); return ok })
+}
 
 func hasColumn(e Expr) bool { return refersTo(e, func(int) bool { return true }) }
 

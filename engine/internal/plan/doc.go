@@ -1,30 +1,32 @@
-// Package plan holds the typed logical plan: expressions ([Expr]) and operators ([Node]) as trees
-// of plain data. The binder makes plans from SQL, and the DataFrame methods make them from Go.
-// Rules improve them, and package exec runs them.
+// Package plan holds the typed logical plan: expressions ([Expr]) and operators ([Node]) as trees.
+// The binder makes plans from SQL, and the DataFrame methods make them from Go. Rules optimize
+// them, and package exec runs them.
 //
-// A plan contains no goroutines, files or pointers into chunks. A [Scan] names a table and a list
-// of chunks, so the same plan can run elsewhere over other chunks. Such a plan is called a
-// fragment.
+// Except for [Read], which streams a file, a plan is plain data, with no goroutines, files or
+// pointers into chunks. A [Scan] names a table and a list of chunks, so the same plan can run
+// elsewhere over other chunks. Such a plan is called a fragment.
 //
-// The operators in remote.go connect the halves of a plan that package fragment has cut in two.
+// The exchange operators in remote.go connect the halves of a plan that package fragment has split
+// between the coordinator and the workers.
 //
 // [Optimize] applies the rules. Each rule is a pure function from plan to plan in a file of its
-// own: simplify.go, filters.go, order.go, projects.go, limits.go, prune.go, columns.go, empty.go,
-// eager_aggregation.go, window_rules.go, answer.go, build_side.go. A rule never changes the rows of
-// the result. At the root, it also keeps their order and the names of the columns. The engine calls
-// [FoldConstants] before the rules, because it needs an evaluator.
+// own: simplify.go, filter_pushdown.go, join_order.go, projects.go, limit_pushdown.go,
+// prune_chunks.go, prune_columns.go, empty.go, eager_aggregation.go, window_rules.go,
+// answer_from_stats.go, build_side.go. A rule never changes the rows of the result. At the root, it
+// also keeps their order and the names of the columns. The engine calls [FoldConstants] before the
+// rules, because it needs an evaluator.
 //
-// [Unnest] comes before all of them, and turns subqueries into joins: unnest.go and outer.go choose
-// the join, decorrelate.go moves the conditions that use the outer query into it, and domain.go
-// does the same for subqueries in which they cannot move.
+// [Unnest] runs before all of them, and decorrelates subqueries into joins: unnest.go and outer.go
+// choose the join, decorrelate.go pulls the correlated predicates up into it, and domain.go joins
+// the subquery with its distinct outer values where they cannot be pulled up.
 //
-// Texts have kinds, such as DATE, while a plan is made (kinds.go). [Apply], [Keys] and [Grouped]
-// write the keys that follow from them into the plan (collate.go). [UseScales] then replaces texts
-// and keys of times by their numbers (scales.go, scaled.go, view.go).
+// Strings have kinds, such as DATE, while a plan is made (kinds.go). [Apply], [Keys] and [Grouped]
+// write the resulting collation keys into the plan (collate.go). [UseScales] then replaces
+// timestamp strings and their keys by integers (scales.go, scaled.go, view.go).
 //
-// [Origin] says where the values of a column come from. [Shared] finds the parts of a plan that
-// should run only once. [Lateral] and [AsOf] write these joins with other operators.
+// [Origin] says where the values of a column come from. [Shared] finds the common subplans that
+// should be materialized. [Lateral] and [AsOf] rewrite these joins in terms of other operators.
 //
-// The order of joins depends on estimates. These only decide how a query runs, while what
-// statistics.go says of the rows is certain.
+// Join order depends on cardinality estimates, which only decide how a query runs. The bounds in
+// statistics.go are guaranteed, so results may depend on them.
 package plan

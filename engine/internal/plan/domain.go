@@ -7,8 +7,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 )
 
-// domain has a row for each different combination of the values that a subquery uses of the rows
-// around it. So the subquery can be computed for all of them at once.
+// domain has a row for each distinct combination of the outer values that a subquery uses, so that
+// the subquery can be computed for all of them at once.
 type domain struct {
 	*unnester
 	of   *Subquery
@@ -33,7 +33,7 @@ func (o *outer) domain(s *Subquery) *domain {
 	return d
 }
 
-// fail sets an error at the place of the subquery.
+// fail sets an error at the position of the subquery.
 func (d *domain) fail(message string) {
 	if d.err == nil {
 		d.err = d.of.At(errors.New(message))
@@ -63,15 +63,15 @@ func Varies(n Node) bool {
 	return slices.ContainsFunc(Exprs(n), VariesPerRow) || slices.ContainsFunc(n.Inputs(), Varies)
 }
 
-// separate returns the rows of n for all rows of d, and the conditions that choose those for
+// decorrelate returns the rows of n for all rows of d, and the conditions that choose those for
 // certain values of the Params. The result has the columns of n and then those of d.
-func (d *domain) separate(n Node) (Node, []Expr) {
-	all := d.each(n)
-	return all, d.belongs(ColumnsOf(all)[len(n.Fields()):])
+func (d *domain) decorrelate(n Node) (Node, []Expr) {
+	all := d.evalPerRow(n)
+	return all, d.matchParams(ColumnsOf(all)[len(n.Fields()):])
 }
 
-// belongs returns the conditions that cols, the columns of d, have the values of the Params.
-func (d *domain) belongs(cols []Expr) []Expr {
+// matchParams returns the conditions that cols, the columns of d, have the values of the Params.
+func (d *domain) matchParams(cols []Expr) []Expr {
 	params := make([]Expr, len(cols))
 	for i, c := range cols {
 		params[i] = &Param{Index: i, Name: c.String(), T: c.Type()}
@@ -79,11 +79,11 @@ func (d *domain) belongs(cols []Expr) []Expr {
 	return d.same(params, cols)
 }
 
-// each returns the rows of n for all rows of d: the columns of n and then those of d.
-func (d *domain) each(n Node) Node {
+// evalPerRow returns the rows of n for all rows of d: the columns of n and then those of d.
+func (d *domain) evalPerRow(n Node) Node {
 	if !HasParams(n) {
 		if !d.copies(d.rows) {
-			return d.nothing(n)
+			return d.emptyResult(n)
 		}
 		return &Join{Left: n, Right: d.rows}
 	}
@@ -91,16 +91,16 @@ func (d *domain) each(n Node) Node {
 	case *Join:
 		return d.join(n)
 	case *Union:
-		return mapInputs(n, d.each)
+		return mapInputs(n, d.evalPerRow)
 	case *Recursion:
 		return d.recursion(n)
 	case *FlatMap:
 		if n.Func == function.Repeat { // it reads the last column
 			d.fail("INTERSECT ALL and EXCEPT ALL cannot use columns of the query around a subquery")
-			return d.nothing(n)
+			return d.emptyResult(n)
 		}
 	}
-	in := d.each(n.Inputs()[0])
+	in := d.evalPerRow(n.Inputs()[0])
 	width := len(n.Inputs()[0].Fields())
 	cols := ColumnsOf(in)[width:]
 	bound := MapExprs(n, func(e Expr) Expr { return d.bind(e, cols) })
@@ -108,40 +108,40 @@ func (d *domain) each(n Node) Node {
 	case *Project:
 		return &Project{Input: in, Exprs: slices.Concat(n.Exprs, cols), Names: slices.Concat(n.Names, NamesOf(d.rows))}
 	case *Aggregate:
-		groups := group(n, in, cols)
+		groups := regroup(n, in, cols)
 		if len(n.Keys) == 0 && !slices.ContainsFunc(n.Aggs, severalRows) {
-			return d.all(groups, n.Aggs)
+			return d.withEmptyGroups(groups, n.Aggs)
 		}
 		return groups
 	case *Limit:
-		return limitEach(n, in, cols)
+		return limitPerKey(n, in, cols)
 	case *Window:
 		return n.within(in, cols)
 	case *FlatMap:
 		out := n.WithInputs([]Node{in})
-		return choose(out, ColumnsOf(in)[:width], ColumnsOf(out)[widthOf(in):], cols)
+		return selectColumns(out, ColumnsOf(in)[:width], ColumnsOf(out)[widthOf(in):], cols)
 	}
 	return bound.WithInputs([]Node{in}) // a Filter, or a Sort, which has no limit yet
 }
 
-// recursion is each for a Recursion. The rows of each round have the columns of d, too. The next
-// round is computed for the values that these still have, so each recursion ends by itself.
+// recursion is evalPerRow for a Recursion. The rows of each round have the columns of d, too. The
+// next round is computed for the values that these still have, so each recursion ends by itself.
 func (d *domain) recursion(n *Recursion) Node {
 	w := &Working{Name: n.Working.Name, Schema: slices.Concat(n.Fields(), d.rows.Fields()), Kinds: n.Working.Kinds}
 	width := widthOf(n)
 	cols := ColumnsOf(w)[width:]
 	going := &domain{d.unnester, d.of, &Aggregate{Input: w, Keys: cols, Names: NamesOf(d.rows)}}
-	last := firstColumns(filter(w, d.belongs(cols)), width)
-	r := &Recursion{First: d.each(n.First), Next: going.each(Replace(n.Next, n.Working, last)), Working: w}
+	last := firstColumns(filter(w, d.matchParams(cols)), width)
+	r := &Recursion{First: d.evalPerRow(n.First), Next: going.evalPerRow(Replace(n.Next, n.Working, last)), Working: w}
 	if n.Distinct != nil {
 		r.Distinct = slices.Concat(n.Distinct, cols)
 	}
 	return r
 }
 
-// nothing returns no rows with the columns of each, for a plan that is not used because of an
-// error.
-func (d *domain) nothing(n Node) Node {
+// emptyResult returns no rows with the columns that evalPerRow returns, for a plan that is not used
+// because of an error.
+func (d *domain) emptyResult(n Node) Node {
 	return &Values{Schema: slices.Concat(n.Fields(), d.rows.Fields())}
 }
 
@@ -164,34 +164,34 @@ func (d *domain) same(a, b []Expr) []Expr {
 	return on
 }
 
-// all returns groups, the results of aggs and the columns of d, with a row for each row of d. Where
-// there was no group, it has what the aggregates give for no rows.
-func (d *domain) all(groups Node, aggs []Agg) Node {
+// withEmptyGroups returns groups, the results of aggs and the columns of d, with a row for each row
+// of d. Where there was no group, it has what the aggregates give for no rows.
+func (d *domain) withEmptyGroups(groups Node, aggs []Agg) Node {
 	j := &Join{KeepLeft: true, Left: d.rows, Right: groups}
 	cols := ColumnsOf(j)
 	width := len(d.rows.Fields())
 	j.On = And(d.same(cols[:width], cols[width+len(aggs):])...)
-	results := d.orNothing(aggs)
+	results := d.orEmptyResult(aggs)
 	for i, r := range results {
 		results[i] = shift(r, width)
 	}
-	return choose(j, results, cols[:width])
+	return selectColumns(j, results, cols[:width])
 }
 
-// join is each for a Join. Its rows match only if they are for the same row of d.
+// join is evalPerRow for a Join. Its rows match only if they are for the same row of d.
 func (d *domain) join(n *Join) Node {
 	lw, rw, width, added := len(n.Left.Fields()), len(n.Right.Fields()), len(n.Fields()), len(d.rows.Fields())
 	if n.Kind == Inner && !n.KeepLeft && !HasParams(n.Left) && HasParams(n.Right) {
-		right := d.each(n.Right)
+		right := d.evalPerRow(n.Right)
 		cols := ColumnsOf(&Join{Left: n.Left, Right: right})[width:]
 		return MapExprs(n, func(e Expr) Expr { return d.bind(e, cols) }).WithInputs([]Node{n.Left, right})
 	}
-	left := d.each(n.Left)
+	left := d.evalPerRow(n.Left)
 	cols := ColumnsOf(left)[lw:]
 	j := *MapExprs(n, func(e Expr) Expr { return d.bind(makeRoom(e, lw, added), cols) }).(*Join)
 	j.Left = left
 	if HasParams(n.Right) || n.KeepRight {
-		j.Right = d.each(n.Right)
+		j.Right = d.evalPerRow(n.Right)
 		twins := ColumnsOf(&Join{Left: j.Left, Right: j.Right})[lw+added+rw:]
 		j.On = And(append(d.same(cols, twins), j.On)...)
 		if n.KeepRight {
@@ -201,5 +201,5 @@ func (d *domain) join(n *Join) Node {
 		}
 	}
 	out := ColumnsOf(&j)
-	return choose(&j, out[:lw], out[lw+added:width+added], cols)
+	return selectColumns(&j, out[:lw], out[lw+added:width+added], cols)
 }

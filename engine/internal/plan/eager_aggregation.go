@@ -8,10 +8,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 )
 
-// InParts returns the result of g for rows that are grouped twice, or nil if that is not possible.
-// add must compute an aggregate in the first step, apply merge to its results in the second, and
+// TwoPhase returns the result of g as a two-phase aggregation, or nil if that is not possible. add
+// must compute an aggregate in the first phase, apply merge to its results in the second, and
 // return the result of that.
-func InParts(g Agg, add func(first Agg, merge *function.Aggregate) Expr) Expr {
+func TwoPhase(g Agg, add func(first Agg, merge *function.Aggregate) Expr) Expr {
 	if g.Distinct {
 		return nil
 	}
@@ -27,26 +27,26 @@ func InParts(g Agg, add func(first Agg, merge *function.Aggregate) Expr) Expr {
 	return nil
 }
 
-// An aggregate goes below a join if its groups there have earlyRows rows each, and if there are at
-// most earlyGroups of them, which then fit in a cache.
-const earlyRows, earlyGroups = 12, 1 << 17
+// An aggregate goes below a join if its groups there have eagerMinRows rows each, and if there are
+// at most eagerMaxGroups of them, which then fit in a cache.
+const eagerMinRows, eagerMaxGroups = 12, 1 << 17
 
-// groupEarly groups the larger side of a join by the columns that the join and the aggregate
-// above it need, if the arguments of the aggregates come from that side. The join then gets groups
-// instead of rows.
-func (s *estimator) groupEarly(n Node) Node {
+// aggregateEagerly is eager aggregation: it groups the larger side of a join by the columns that
+// the join and the aggregate above it need, if the arguments of the aggregates come from that side.
+// The join then gets groups instead of rows.
+func (s *estimator) aggregateEagerly(n Node) Node {
 	if a, ok := n.(*Aggregate); ok && len(a.Aggs) > 0 {
 		if j, ok := a.Input.(*Join); ok && j.Kind == Inner && !slices.ContainsFunc(append(Exprs(a), Exprs(j)...), VariesPerRow) {
-			if early := s.early(a, j); early != nil {
+			if early := s.aggregateBelowJoin(a, j); early != nil {
 				return early
 			}
 		}
 	}
-	return mapInputs(n, s.groupEarly)
+	return mapInputs(n, s.aggregateEagerly)
 }
 
-// early is groupEarly for one aggregate. It returns nil if that does not pay.
-func (s *estimator) early(a *Aggregate, j *Join) Node {
+// aggregateBelowJoin is aggregateEagerly for one aggregate. It returns nil if that does not pay.
+func (s *estimator) aggregateBelowJoin(a *Aggregate, j *Join) Node {
 	ins, large, from := j.Inputs(), 0, 0
 	if s.rows(j.Right) > s.rows(j.Left) {
 		large, from = 1, widthOf(j.Left)
@@ -57,7 +57,7 @@ func (s *estimator) early(a *Aggregate, j *Join) Node {
 	}
 	other := func(i int) bool { return i < from || i >= from+width }
 
-	// The results of the first step are columns after those of j, until all keys are known.
+	// The results of the first phase are columns after those of j, until all keys are known.
 	second, out, possible := &Aggregate{Keys: a.Keys, Names: slices.Clone(a.Names[:len(a.Keys)])}, ColumnsOf(a), true
 	add := func(g Agg, merge *function.Aggregate) Expr {
 		name, cond, factor := g.String(), Expr(nil), Expr(nil)
@@ -88,7 +88,7 @@ func (s *estimator) early(a *Aggregate, j *Join) Node {
 		return ColumnFor(x, len(second.Names)-1, name)
 	}
 	for i, g := range a.Aggs {
-		if out[len(a.Keys)+i] = InParts(g, add); out[len(a.Keys)+i] == nil || !possible {
+		if out[len(a.Keys)+i] = TwoPhase(g, add); out[len(a.Keys)+i] == nil || !possible {
 			return nil
 		}
 	}
@@ -106,14 +106,14 @@ func (s *estimator) early(a *Aggregate, j *Join) Node {
 	}
 	groups := s.rows(first)
 	for _, k := range first.Keys {
-		if uncounted(first.Input, k) { // it may have any value within its bounds
+		if lacksDistinctCount(first.Input, k) { // it may have any value within its bounds
 			groups *= overlap(BoundsOf(first.Input, k))
 		}
 	}
-	if first.Keys == nil || groups > earlyGroups || groups*earlyRows > min(s.rows(j), s.rows(first.Input)) {
+	if first.Keys == nil || groups > eagerMaxGroups || groups*eagerMinRows > min(s.rows(j), s.rows(first.Input)) {
 		return nil
 	}
-	ins[large], ins[1-large] = s.groupEarly(first), s.groupEarly(ins[1-large])
+	ins[large], ins[1-large] = s.aggregateEagerly(first), s.aggregateEagerly(ins[1-large])
 	moved := func(e Expr) Expr { return remap(e, at) }
 	second.Input = MapExprs(j, moved).WithInputs(ins)
 	return &Project{Input: MapExprs(second, moved), Exprs: out, Names: a.Names}

@@ -12,7 +12,7 @@ func DropEmpty(n Node) Node { return Transform(n, dropEmpty) }
 
 func dropEmpty(n Node) Node {
 	switch n := n.(type) {
-	case passing, *Recursion:
+	case passThrough, *Recursion:
 		if isEmpty(n.Inputs()[0]) {
 			return empty(n)
 		}
@@ -22,7 +22,7 @@ func dropEmpty(n Node) Node {
 		}
 	case *Aggregate:
 		if isEmpty(n.Input) {
-			return aggregateNothing(n)
+			return aggregateEmpty(n)
 		}
 	case *Union:
 		return dropEmptyInputs(n)
@@ -74,9 +74,9 @@ func hasNoRows(n Node) bool {
 	return isEmpty(n) || ok && s.Chunks != nil && len(s.Chunks) == 0
 }
 
-// aggregateNothing returns the result of an aggregate over no rows. With keys it has no rows.
+// aggregateEmpty returns the result of an aggregate over no rows. With keys it has no rows.
 // Without keys it has one, in which counts are 0 and other aggregates are NULL.
-func aggregateNothing(n *Aggregate) Node {
+func aggregateEmpty(n *Aggregate) Node {
 	if len(n.Keys) > 0 {
 		return empty(n)
 	}

@@ -3,11 +3,11 @@ package plan
 // Pairs returns how many pairs of joined sets there are if neighbours has the relations that are
 // connected with each relation.
 func Pairs(neighbours []uint64) int {
-	g := &graph{}
+	g := &joinGraph{}
 	for _, n := range neighbours {
 		g.neighbours = append(g.neighbours, relations(n))
 	}
-	e := &enumeration{graph: g}
+	e := &enumeration{joinGraph: g}
 	e.all(1<<len(neighbours) - 1)
 	return len(e.pairs)
 }

@@ -45,7 +45,7 @@ type Call struct {
 
 // Cast converts X to another type. BOOL, INT and FLOAT convert to each other. FLOAT to INT rounds
 // half away from zero, and fails if the result is out of range. Every type converts to STRING. A
-// STRING converts to another type if its text is such a value, and to NULL if not.
+// STRING converts to another type if it spells such a value, and to NULL if not.
 type Cast struct {
 	X    Expr
 	To   column.Type
@@ -103,9 +103,9 @@ const (
 	AnyRow                     // the three-valued OR of Test over its rows
 )
 
-// Subquery is a subquery. Its Plan uses the columns of the query around it only through Args: a
-// Param with index i stands for Args[i]. So rules that move or change expressions need to know
-// nothing about the Plan. An argument of a subquery within a subquery may be a Param itself.
+// Subquery is a subquery. Its Plan uses the columns of the outer query only through Args: a Param
+// with index i stands for Args[i]. So rules that move or change expressions need to know nothing
+// about the Plan. An argument of a subquery within a subquery may be a Param itself.
 //
 // Package exec never sees a subquery. [Unnest] replaces those with Args, and all of kind AnyRow, by
 // joins. The engine runs the others first, and replaces each by a Const or an In.
@@ -113,15 +113,15 @@ type Subquery struct {
 	Kind SubqueryKind
 	X    Expr   // for InRows
 	Test Expr   // for AnyRow: over the columns of Plan, and Params
-	Args []Expr // over the columns of the query around it
+	Args []Expr // over the columns of the outer query
 	Plan Node
 	T    column.Type
 	Step string            // for EXPLAIN, which does not run it: the name of its plan
-	At   func(error) error // adds the place of the subquery in the statement to an error
+	At   func(error) error // adds the position of the subquery in the statement to an error
 }
 
-// Param is an expression of the query around a subquery: Args[Index] of the innermost Subquery in
-// whose Plan or Test it is.
+// Param is an expression of the outer query: Args[Index] of the innermost Subquery in whose Plan or
+// Test it is.
 type Param struct {
 	Index int
 	Name  string

@@ -12,7 +12,7 @@ type JoinKind uint8
 
 // The kinds of joins. A row matches a row of the other side if On is true for the two.
 const (
-	Inner  JoinKind = iota // a row for each two rows that match
+	Inner  JoinKind = iota // a row for each matching pair
 	Semi                   // the left rows that have a match
 	Anti                   // the left rows that have no match
 	Mark                   // every left row, and whether Test is true for a match

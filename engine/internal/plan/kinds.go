@@ -73,7 +73,7 @@ func Kinds(n Node) (kinds collate.Kinds) {
 		for i, c := range n.Calls {
 			kinds.Set(widthOf(n.Input)+i, c.Kind())
 		}
-	case passing:
+	case passThrough:
 		return Kinds(n.passes())
 	case *Project:
 		for i, e := range n.Exprs {

@@ -40,10 +40,10 @@ func Ranges(n Node, e Expr) (ranges []ChunkRange) {
 	return ranges
 }
 
-// Varied reports whether e is a column of numbers in which no value is frequent, nor NULL. A chunk
-// estimates its different numbers from a sample. It finds a quarter as many as it has rows only if
-// more than nine in ten rows of the sample are alone with their value.
-func Varied(n Node, e Expr) bool {
+// MostlyUnique reports whether e is a column of numbers in which no value is frequent, nor NULL. A
+// chunk estimates its distinct count from a sample. It finds a quarter as many as it has rows only
+// if more than nine in ten rows of the sample have a unique value.
+func MostlyUnique(n Node, e Expr) bool {
 	scan, col := scanOf(n, e)
 	if scan == nil || e.Type() == column.String {
 		return false

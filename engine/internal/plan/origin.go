@@ -1,7 +1,7 @@
 package plan
 
-// passing is an operator with one input, whose columns are its own first columns.
-type passing interface{ passes() Node }
+// passThrough is an operator with one input, whose columns it returns as its own first columns.
+type passThrough interface{ passes() Node }
 
 func (n *Filter) passes() Node  { return n.Input }
 func (n *Sort) passes() Node    { return n.Input }
@@ -22,7 +22,7 @@ type Source struct {
 // Origin returns the expression over an input of n that makes column c of n.
 func Origin(n Node, c *Column) Source {
 	switch n := n.(type) {
-	case passing:
+	case passThrough:
 		if in := n.passes(); c.Index < widthOf(in) {
 			return Source{Input: in, Expr: c}
 		}

@@ -7,8 +7,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 )
 
-// outer has the rows for which subqueries are computed. The value of each subquery becomes a column
-// on the right of them.
+// outer has the rows of the outer query, for which subqueries are computed. The value of each
+// subquery becomes a column on the right of them.
 type outer struct {
 	*unnester
 	first  Node // the rows before any subquery
@@ -19,7 +19,7 @@ type outer struct {
 
 func (u *unnester) outer(rows Node) *outer { return &outer{unnester: u, first: rows, rows: rows} }
 
-// replace replaces the nested subqueries in e by columns of o.rows.
+// replace replaces the correlated subqueries in e by columns of o.rows.
 func (o *outer) replace(e Expr) Expr {
 	return rewrite(e, func(e Expr) Expr {
 		s, ok := e.(*Subquery)
@@ -45,8 +45,8 @@ func (o *outer) replace(e Expr) Expr {
 	})
 }
 
-// keep keeps the rows for which s, which is not Scalar, is true (kind is Semi) or false (Anti).
-func (o *outer) keep(kind JoinKind, s *Subquery) {
+// semiJoin keeps the rows for which s, which is not Scalar, is true (kind is Semi) or false (Anti).
+func (o *outer) semiJoin(kind JoinKind, s *Subquery) {
 	e, _ := MapChildren(s, func(e Expr) (Expr, error) { return o.replace(e), nil })
 	n, on, test := o.matches(e.(*Subquery))
 	if kind == Anti && test != nil {
@@ -60,7 +60,7 @@ func (o *outer) keep(kind JoinKind, s *Subquery) {
 // those of n.
 func (o *outer) matches(s *Subquery) (n Node, on, test Expr) {
 	n = anyOrder(o.plan(s.Plan), s.Kind == Exists)
-	n, conds := o.separate(n, s)
+	n, conds := o.decorrelate(n, s)
 	width := len(o.rows.Fields())
 	switch s.Kind {
 	case InRows:
@@ -95,12 +95,12 @@ func anyOrder(n Node, exists bool) Node {
 	return n
 }
 
-// separate returns n without Params, and the conditions under which a row of it belongs to a row of
-// o. They are over the columns of o.rows and then those of n, which is a part of s.
-func (o *outer) separate(n Node, s *Subquery) (Node, []Expr) {
-	out, conds, ok := lift(n)
+// decorrelate returns n without Params, and the conditions under which a row of it belongs to a row
+// of o. They are over the columns of o.rows and then those of n, which is a part of s.
+func (o *outer) decorrelate(n Node, s *Subquery) (Node, []Expr) {
+	out, conds, ok := pullUp(n)
 	if !ok {
-		out, conds = o.domain(s).separate(n)
+		out, conds = o.domain(s).decorrelate(n)
 	}
 	return out, bindAll(conds, s.Args, len(o.rows.Fields()))
 }
@@ -133,7 +133,7 @@ func (o *outer) scalar(s *Subquery) Expr {
 	if a, value := aggregateOf(n); a != nil {
 		return o.aggregate(a, value, s)
 	}
-	n, conds := o.separate(n, s)
+	n, conds := o.decorrelate(n, s)
 	width := len(o.rows.Fields())
 	o.rows = &Join{Kind: Single, KeepLeft: true, Left: o.rows, Right: n, On: And(conds...)}
 	return ColumnsOf(o.rows)[width]
@@ -174,26 +174,26 @@ func aggregateOf(n Node) (*Aggregate, Expr) {
 // aggregate returns value, an expression over the aggregates of a and Params. It computes a for
 // each group of rows that the conditions with Params compare with the same values.
 func (o *outer) aggregate(a *Aggregate, value Expr, s *Subquery) Expr {
-	in, conds, ok := lift(a.Input)
+	in, conds, ok := pullUp(a.Input)
 	var keys []Expr
 	if ok {
 		keys, conds, ok = keysOf(conds, len(a.Aggs))
 	}
 	if !ok {
-		in, conds = o.domain(s).separate(a.Input)
+		in, conds = o.domain(s).decorrelate(a.Input)
 		keys, conds, _ = keysOf(conds, len(a.Aggs))
 	}
 	width := len(o.rows.Fields())
-	o.rows = &Join{KeepLeft: true, Left: o.rows, Right: group(a, in, keys), On: And(bindAll(conds, s.Args, width)...)}
-	return bind(substitute(value, o.orNothing(a.Aggs)), s.Args, width)
+	o.rows = &Join{KeepLeft: true, Left: o.rows, Right: regroup(a, in, keys), On: And(bindAll(conds, s.Args, width)...)}
+	return bind(substitute(value, o.orEmptyResult(a.Aggs)), s.Args, width)
 }
 
 // severalRows reports whether a, such as LARGEST, returns several rows for a group, or none.
 func severalRows(a Agg) bool { return a.Func.Param == function.RowLimit }
 
-// orNothing returns expressions for the results of aggs, which are the first columns. They give
+// orEmptyResult returns expressions for the results of aggs, which are the first columns. They give
 // what the aggregates give for no rows if the columns are NULL because there was no group.
-func (u *unnester) orNothing(aggs []Agg) []Expr {
+func (u *unnester) orEmptyResult(aggs []Agg) []Expr {
 	es := make([]Expr, len(aggs))
 	for i, a := range aggs {
 		es[i] = &Column{Index: i, Name: a.String(), T: a.T}

@@ -7,8 +7,8 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// Recursion returns the rows of First, and then those of Next, again and again, until a round has
-// no rows. In Next, Working has the rows of the round before.
+// Recursion is a recursive CTE. It returns the rows of First, and then those of Next, repeatedly,
+// until a round has no rows. In Next, Working has the rows of the round before.
 type Recursion struct {
 	First, Next Node
 	Working     *Working
@@ -17,7 +17,7 @@ type Recursion struct {
 	Distinct []Expr
 }
 
-// Working returns the rows of the last round of the Recursion around it.
+// Working is the working table: the rows of the last round of the enclosing Recursion.
 type Working struct {
 	Name   string
 	Schema []column.Field

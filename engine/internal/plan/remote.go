@@ -7,15 +7,15 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// The following operators belong to plans that were cut in two, where one half runs at the data. No
-// rule sees them, because a plan is cut after all rules.
+// The following operators belong to distributed plans, of which one half runs on the workers that
+// have the data. No rule sees them, because a plan is split after all rules.
 
 // Remote returns the rows of Fragment, a plan with one Scan as its only leaf. The nodes that have
 // the chunks of the Scan run the fragment, each over its part. The operators above Remote get the
 // rows of all parts, in the order of the table. With a Shuffle in Fragment, only the operators
-// below the Shuffle run so. Those above it run once for each part of the keys, and their rows come
-// in any order. The other side of a Join in Fragment is a Broadcast, or a Shuffle if both sides
-// are.
+// below the Shuffle run that way. Those above it run once for each partition of the keys, and their
+// rows come in any order. The other side of a Join in Fragment is a Broadcast, or a Shuffle if both
+// sides are.
 type Remote struct{ Fragment Node }
 
 // Partial is the first half of an Aggregate. It returns the state of its groups in the columns
@@ -33,8 +33,8 @@ type Merge struct {
 }
 
 // Top returns the K rows that a Sort by Keys would put first, but in the order of its input. It is
-// the part of ORDER BY … LIMIT that runs at the data: sorting the rows of all Tops gives the same
-// result as sorting all rows, even for equal keys.
+// the part of ORDER BY … LIMIT that runs on the workers: sorting the rows of all Tops gives the
+// same result as sorting all rows, even for equal keys.
 type Top struct {
 	Input Node
 	Keys  []SortKey
@@ -42,15 +42,15 @@ type Top struct {
 }
 
 // Shuffle distributes the rows of Input over the nodes that run the operators above it. Rows with
-// equal values in the columns Keys go to the same node. Input can run in parts at the data, like
+// equal values in the columns Keys go to the same node. Input can run in parts on the workers, like
 // the fragment of a Remote.
 type Shuffle struct {
 	Input Node
 	Keys  []int
 }
 
-// Broadcast has the rows of the side of a Join that moves to the data: the node that runs the query
-// computes them, and sends them to all nodes with the fragment. A fragment may have several.
+// Broadcast has the rows of the side of a Join that is broadcast: the coordinator computes them,
+// and sends them to all workers with the fragment. A fragment may have several.
 type Broadcast struct {
 	Input  Node // nil in a fragment that has the rows
 	Schema []column.Field
@@ -73,7 +73,7 @@ func NewBroadcast(n Node) *Broadcast {
 // Shuffles returns the Shuffles in the fragment. There may be none, or one, or two if both sides of
 // a Join are shuffled. Then the build side comes last.
 func (n *Remote) Shuffles() []*Shuffle {
-	for at := n.Fragment; at != nil; at = AtData(at) {
+	for at := n.Fragment; at != nil; at = ScanInput(at) {
 		switch at := at.(type) {
 		case *Shuffle:
 			return []*Shuffle{at}
@@ -103,14 +103,14 @@ func (n *Remote) Scan() *Scan {
 		if s, ok := at.(*Scan); ok {
 			return s
 		}
-		at = AtData(at)
+		at = ScanInput(at)
 	}
 }
 
-// AtData returns the input of n, an operator of a fragment, that comes from the fragment's Scan. If
-// there is none, or more than one, it returns nil. If both sides of a Join are shuffled, that which
-// passes by counts.
-func AtData(n Node) (in Node) {
+// ScanInput returns the input of n, an operator of a fragment, that comes from the fragment's Scan.
+// If there is none, or more than one, it returns nil. If both sides of a Join are shuffled, it
+// returns the probe side.
+func ScanInput(n Node) (in Node) {
 	if j, ok := n.(*Join); ok {
 		if _, probe, ok := j.shuffled(); ok {
 			return probe

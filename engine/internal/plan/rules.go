@@ -11,15 +11,15 @@ func OptimizeWith(n Node, s Sampler) Node {
 	e := newEstimator(s)
 	n = UseScales(optimizeSubqueries(n))
 	n = SimplifyAll(n)
-	n = Transform(PushFilters(n), e.joinTotals)
+	n = Transform(PushFilters(n), e.windowToJoin)
 	n = e.order(n)
 	n = MergeProjects(n)
-	n = e.groupEarly(n)
+	n = e.aggregateEagerly(n)
 	n = PushLimits(n)
 	n = DropEmpty(PruneChunks(n))
 	n = PruneColumns(n)
 	n = MergeProjects(n)
-	return Unshare(e.builds(AnswerFromStats(n)))
+	return Unshare(e.chooseBuildSides(AnswerFromStats(n)))
 }
 
 func optimizeSubqueries(n Node) Node {

@@ -28,7 +28,7 @@ func PushRuntimeFilter(n Node, col int, f func(s *Scan, col int)) {
 }
 
 // Unshare returns n with copies of the operators that are in it more than once, as those of a WITH
-// query that is used twice. So each operator can have figures and conditions of its own.
+// query that is used twice. So each operator can have metrics and runtime filters of its own.
 func Unshare(n Node) Node {
 	seen := map[Node]bool{}
 	var copied func(n Node) Node

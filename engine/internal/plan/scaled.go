@@ -11,8 +11,8 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// scaled is a STRING expression that is made of numbers: a call of function.TimeText. The functions
-// in this file simplify expressions over such, so that they need no texts.
+// scaled is a STRING expression that formats integer timestamps: a call of function.TimeText. The
+// functions in this file simplify expressions over such calls, so that they need no strings.
 type scaled struct {
 	*times.Scale
 	n    Expr
@@ -42,9 +42,9 @@ func scaleIn(e Expr) *times.Scale {
 
 func (t scaled) text() Expr {
 	if t.code == nil {
-		return internal(function.TimeText, t.n, text(t.Encode()))
+		return mustCall(function.TimeText, t.n, text(t.Encode()))
 	}
-	return internal(function.TimeText, t.n, text(t.Encode()), t.code)
+	return mustCall(function.TimeText, t.n, text(t.Encode()), t.code)
 }
 
 // to returns the values of t in another scale, which has one form. ok is false if that is nil.
@@ -58,7 +58,7 @@ func (t scaled) to(s *times.Scale) (_ scaled, ok bool) {
 		}
 	}
 	if t.Unit != s.Unit || t.HasOdd() && t.Keys().Encode() != s.Keys().Encode() {
-		t.n = internal(function.Rescale, t.n, text(t.Keys().Encode()), text(s.Keys().Encode()))
+		t.n = mustCall(function.Rescale, t.n, text(t.Keys().Encode()), text(s.Keys().Encode()))
 	}
 	return scaled{Scale: s, n: t.n}, true
 }
@@ -83,8 +83,8 @@ func timeOf(e Expr) (scaled, bool) {
 	return t, ok && t.Whole()
 }
 
-// Micros returns the microseconds since 1970 of an argument of a date function, or nil if only its
-// text is known.
+// Micros returns the microseconds since 1970 of an argument of a date function, or nil if it is
+// only known as a string.
 func Micros(e Expr) Expr { return countIn(times.Micro, e) }
 
 func countIn(u times.Unit, e Expr) Expr {
@@ -104,7 +104,7 @@ func Days(e Expr) (Expr, *times.Scale) {
 	return nil, nil
 }
 
-// compareScaled turns a comparison of texts into one of their numbers, if it can.
+// compareScaled turns a comparison of strings into one of their numbers, if it can.
 func compareScaled(c *Call) Expr {
 	t, ok := scaledOf(c.Args[0])
 	if !ok || !t.Ordered() {
@@ -133,7 +133,7 @@ func compareScaled(c *Call) Expr {
 	return operator(name, t.n, &Const{Value: column.IntValue(n), Shown: k.String()})
 }
 
-// inScaled turns x IN (texts) into x IN (numbers).
+// inScaled turns x IN (strings) into x IN (numbers).
 func inScaled(in *In, t scaled) Expr {
 	c := &In{X: t.n, HasNull: in.HasNull, Shown: in.List}
 	for _, v := range in.List {
@@ -248,10 +248,10 @@ func (t scaled) start(unit string, form times.Form) Expr {
 	if !known || s == nil || !ok {
 		return nil
 	}
-	return scaled{Scale: s, n: internal(function.TimeStart, days.n, integer(int64(column.Day)), text(unit))}.text()
+	return scaled{Scale: s, n: mustCall(function.TimeStart, days.n, integer(int64(column.Day)), text(unit))}.text()
 }
 
-// head returns the first n characters of the ISO texts in UTC, if they are a year, month or day.
+// head returns the first n characters of the ISO strings in UTC, if they are a year, month or day.
 func (t scaled) head(n int64) Expr {
 	switch n {
 	case int64(times.YearOnly.Len):

@@ -9,11 +9,11 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// UseScales makes a plan work with the numbers of times, for the columns that have a times.Scale.
-// Scans return the numbers, and the expression that makes their texts moves up through the
-// operators. Where it meets a comparison, a key or a date function, Simplify lets those take the
-// numbers: see scaled.go. So texts are made only for the rows that are left, and for functions that
-// need them.
+// UseScales makes a plan work on integer timestamps, for the columns that have a times.Scale. Scans
+// return the numbers, and the expression that formats them moves up through the operators. Where it
+// meets a comparison, a key or a date function, Simplify lets those take the numbers: see
+// scaled.go. So strings are formatted only for the rows that are left, and for functions that need
+// them.
 func UseScales(n Node) Node {
 	m, columns := useScales(n)
 	if columns == nil {
@@ -169,8 +169,8 @@ func isNull(e Expr) bool {
 	return ok && !c.Value.Valid
 }
 
-// toOneScale replaces texts by their numbers if all that are not NULL have one scale and form, and
-// returns that. Otherwise it changes nothing, and returns nil.
+// toOneScale replaces strings by their numbers if all that are not NULL have one scale and form,
+// and returns that. Otherwise it changes nothing, and returns nil.
 func toOneScale(texts []*Expr) (all *times.Scale) {
 	numbers := make([]Expr, len(texts))
 	for i, e := range texts {
@@ -189,8 +189,8 @@ func toOneScale(texts []*Expr) (all *times.Scale) {
 	return all
 }
 
-// caseOfScaled returns a CASE of times as the text of a CASE of their numbers, and anything else as
-// it is.
+// caseOfScaled returns a CASE of times as the formatted result of a CASE of their numbers, and
+// anything else as it is.
 func caseOfScaled(e Expr) Expr {
 	old, ok := e.(*Case)
 	if !ok || old.T != column.String {
@@ -283,8 +283,8 @@ func inOrder(e Expr) Expr {
 	return e
 }
 
-// packed returns one number for each value of e, and the way back. The numbers have the order of
-// the values if ordered is set. It returns nil if there are none.
+// packed returns one number for each value of e, and the inverse mapping. The numbers have the
+// order of the values if ordered is set. It returns nil if there are none.
 func packed(e Expr, ordered bool) (number Expr, back func(Expr) Expr) {
 	sortable := callOf(function.Sortable, e)
 	check := function.NoCheck
@@ -308,7 +308,7 @@ func packed(e Expr, ordered bool) (number Expr, back func(Expr) Expr) {
 			t.n, t.code = operator("+", operator("DIV", x, forms), first), operator("%", x, forms)
 		}
 		if sortable != nil {
-			return internal(function.Sortable, t.text(), sortable[1])
+			return mustCall(function.Sortable, t.text(), sortable[1])
 		}
 		return t.text()
 	}

@@ -7,21 +7,20 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// unknownPart is the assumed part of the rows for which a condition is true if nothing is known of
-// it.
-const unknownPart = 0.3
+// defaultSelectivity is the selectivity assumed for a condition of which nothing is known.
+const defaultSelectivity = 0.3
 
-// Selectivity estimates from statistics for which part of the rows of n cond is true.
+// Selectivity estimates from statistics for which fraction of the rows of n cond is true.
 func Selectivity(n Node, cond Expr) float64 {
 	part := 1.0
-	var ranges []valuePart
+	var ranges []rangeFraction
 	for _, c := range Conjuncts(cond) {
-		r, ok := rangeWhere(n, c)
+		r, ok := rangeSelectivity(n, c)
 		if !ok {
-			part *= partWhere(n, c)
+			part *= termSelectivity(n, c)
 			continue
 		}
-		i := slices.IndexFunc(ranges, func(s valuePart) bool { return s.col.Index == r.col.Index })
+		i := slices.IndexFunc(ranges, func(s rangeFraction) bool { return s.col.Index == r.col.Index })
 		if i < 0 {
 			ranges = append(ranges, r)
 			continue
@@ -34,8 +33,8 @@ func Selectivity(n Node, cond Expr) float64 {
 	return part
 }
 
-// partWhere is Selectivity for a condition that is no AND.
-func partWhere(n Node, e Expr) float64 {
+// termSelectivity is Selectivity for a condition that is no AND.
+func termSelectivity(n Node, e Expr) float64 {
 	switch e := e.(type) {
 	case *Const:
 		if isTrue(e) {
@@ -54,7 +53,7 @@ func partWhere(n Node, e Expr) float64 {
 		}
 		return 1 - none
 	case *Not:
-		return 1 - partWhere(n, e.X)
+		return 1 - termSelectivity(n, e.X)
 	case *IsNull:
 		part := 0.1
 		if BoundsOf(n, e.X).NonNull {
@@ -80,40 +79,40 @@ func partWhere(n Node, e Expr) float64 {
 			return 0.1
 		}
 	}
-	return unknownPart
+	return defaultSelectivity
 }
 
-// valuePart is a part of the range of a column's values, whose limits are 0 and 1.
-type valuePart struct {
+// rangeFraction is a part of the range of a column's values, whose limits are 0 and 1.
+type rangeFraction struct {
 	col      *Column
 	from, to float64
 }
 
-// rangeWhere returns for which part of the values of a column e is true, if e is a comparison such
-// as x < 5 and the bounds of the column are known.
-func rangeWhere(n Node, e Expr) (valuePart, bool) {
+// rangeSelectivity returns for which fraction of the values of a column e is true, if e is a
+// comparison such as x < 5 and the bounds of the column are known.
+func rangeSelectivity(n Node, e Expr) (rangeFraction, bool) {
 	c, ok := e.(*Call)
 	if !ok || len(c.Args) != 2 {
-		return valuePart{}, false
+		return rangeFraction{}, false
 	}
 	col, _ := c.Args[0].(*Column)
 	k, _ := c.Args[1].(*Const)
 	if col == nil || k == nil || !k.Value.Valid {
-		return valuePart{}, false
+		return rangeFraction{}, false
 	}
 	b := BoundsOf(n, col)
 	if !b.Min.Valid || !b.Max.Valid {
-		return valuePart{}, false
+		return rangeFraction{}, false
 	}
 	lo, hi := position(b.Min), position(b.Max)
 	at := min(1, max(0, (position(k.Value)-lo)/max(hi-lo, 1e-9)))
 	switch c.Func.Name {
 	case "<", "<=":
-		return valuePart{col, 0, at}, true
+		return rangeFraction{col, 0, at}, true
 	case ">", ">=":
-		return valuePart{col, at, 1}, true
+		return rangeFraction{col, at, 1}, true
 	}
-	return valuePart{}, false
+	return rangeFraction{}, false
 }
 
 // position returns a number that grows with v. The number of a date is its day.

@@ -9,9 +9,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 )
 
-// Shared returns an operator of n that is used in several places, and should run only once, or nil.
-// It returns the innermost first, and none of those in skip. It looks at subqueries, too, but not
-// for operators that use the query around them.
+// Shared returns an operator of n that is used in several places, and should be materialized once,
+// or nil. It returns the innermost first, and none of those in skip. It looks at subqueries, too,
+// but not for operators that use the outer query.
 //
 // An operator must run once if it may return other rows each time, which its readers would notice.
 // Others should if they have groups, windows or joins, but only if costly is set.
@@ -20,11 +20,11 @@ func Shared(n Node, costly bool, skip []Node) (part Node, must bool) {
 	s.visit(n)
 	for _, n := range s.order {
 		u := s.uses[n]
-		if u.free {
+		if u.correlated {
 			continue
 		}
-		if u.readers > 1 && !slices.Contains(skip, n) && (u.unsteady || costly && u.costly) {
-			return n, u.unsteady
+		if u.readers > 1 && !slices.Contains(skip, n) && (u.nondeterministic || costly && u.costly) {
+			return n, u.nondeterministic
 		}
 	}
 	return nil, false
@@ -32,9 +32,9 @@ func Shared(n Node, costly bool, skip []Node) (part Node, must bool) {
 
 // use describes an operator and all below it.
 type use struct {
-	readers          int
-	free             bool // it has a Param of a query around it, or reads a round of a recursion
-	unsteady, costly bool
+	readers                  int
+	correlated               bool // it has a Param of an outer query, or reads a round of a recursion
+	nondeterministic, costly bool
 }
 
 type sharing struct {
@@ -45,20 +45,20 @@ type sharing struct {
 func (s *sharing) visit(n Node) *use {
 	u := s.uses[n]
 	if u != nil {
-		if u.readers++; u.free && u.readers == 2 { // it cannot run first, so its inputs run again
+		if u.readers++; u.correlated && u.readers == 2 { // it cannot run first, so its inputs run again
 			s.below(n, u)
 		}
 		return u
 	}
-	u = &use{readers: 1, unsteady: unsteady(n)}
+	u = &use{readers: 1, nondeterministic: nondeterministic(n)}
 	s.below(n, u)
 	switch n.(type) {
 	case *Aggregate, *Window, *Join:
 		u.costly = true
 	case *Working:
-		u.free = true
+		u.correlated = true
 	case *Recursion: // not costly, because it may need the LIMIT of its reader to end
-		u.free, u.costly = ReadsWorking(n), false
+		u.correlated, u.costly = ReadsWorking(n), false
 	}
 	s.uses[n], s.order = u, append(s.order, n)
 	return u
@@ -66,13 +66,15 @@ func (s *sharing) visit(n Node) *use {
 
 // below visits the inputs and the subqueries of n.
 func (s *sharing) below(n Node, u *use) {
-	add := func(v *use) { u.unsteady, u.costly = u.unsteady || v.unsteady, u.costly || v.costly }
+	add := func(v *use) {
+		u.nondeterministic, u.costly = u.nondeterministic || v.nondeterministic, u.costly || v.costly
+	}
 	for _, in := range n.Inputs() {
 		v := s.visit(in)
 		add(v)
-		u.free = u.free || v.free
+		u.correlated = u.correlated || v.correlated
 	}
-	u.free = u.free || slices.ContainsFunc(Exprs(n), hasParam)
+	u.correlated = u.correlated || slices.ContainsFunc(Exprs(n), hasParam)
 	for _, q := range Subqueries(n) {
 		add(s.visit(q.Plan))
 	}
@@ -107,11 +109,11 @@ func Needed(n, part Node, fold func(Node) Node) (needed Node, as func(Node) Node
 	if len(conds) > maxReaders {
 		conds = nil
 	}
-	// The OR of the readers' conditions, and what follows for single columns, which can sink
-	// deeper.
+	// The OR of the readers' conditions, and what follows for single columns, which can be pushed
+	// further down.
 	wanted := []Expr{Or(conds...)}
 	for i := range all {
-		wanted = append(wanted, partOf(wanted[0], func(c int) bool { return c == i }))
+		wanted = append(wanted, impliedByOr(wanted[0], func(c int) bool { return c == i }))
 	}
 	p := &Project{Input: filter(part, wanted)}
 	used[0] = used[0] || !slices.Contains(used, true)
@@ -122,7 +124,7 @@ func Needed(n, part Node, fold func(Node) Node) (needed Node, as func(Node) Node
 	}
 	return p, func(rows Node) Node {
 		out := &Project{Input: rows, Exprs: nulls(part), Names: NamesOf(part)}
-		for i, at := range placesOf(used) {
+		for i, at := range prunedIndexes(used) {
 			if used[i] {
 				out.Exprs[i] = ColumnFor(all[i], at, out.Names[i])
 			}
@@ -131,8 +133,8 @@ func Needed(n, part Node, fold func(Node) Node) (needed Node, as func(Node) Node
 	}
 }
 
-// Stored returns an optimized plan with numbers in place of the texts of its times, and the columns
-// of n as expressions over those of that plan.
+// Stored returns an optimized plan with numbers in place of the strings of its times, and the
+// columns of n as expressions over those of that plan.
 func Stored(n Node) (Node, []Expr) {
 	if p, ok := n.(*Project); ok {
 		if m, columns := p.useScales(); columns != nil {
@@ -163,8 +165,8 @@ func (t *Pending) Column(context.Context, int, int) (*column.Array, error) {
 	return nil, errors.New("the rows have not been computed")
 }
 
-// unsteady reports whether n may return other rows for the same input.
-func unsteady(n Node) bool {
+// nondeterministic reports whether n may return other rows for the same input.
+func nondeterministic(n Node) bool {
 	switch n := n.(type) {
 	case *Limit, *Window:
 		return true

@@ -43,8 +43,8 @@ func (t *sizedTable) Column(context.Context, int, int) (*column.Array, error) {
 }
 
 // readSizes reads a table a line: its name, the number of rows, and for each column the name, the
-// type, the number of different values, the smallest and the largest value. The last two may be
-// left out: an INT then begins at 1.
+// type, the number of distinct values, the smallest and the largest value. The last two may be left
+// out: an INT then begins at 1.
 func readSizes(t *testing.T, input string) (tables []plan.Table) {
 	t.Helper()
 	for _, line := range strings.Split(input, "\n") {

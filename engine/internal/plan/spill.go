@@ -46,13 +46,13 @@ func indexOf(es []Expr, e Expr) int {
 	return slices.IndexFunc(es, func(x Expr) bool { return Equal(x, e) })
 }
 
-// reduction is a way to leave little of the values of a group for an aggregate.
+// reduction is a way to pre-aggregate the values of a group.
 type reduction uint8
 
 const (
 	notReduced reduction = iota
-	toDistinct           // each different tuple once
-	toCounts             // each different value with its count, in ascending order
+	toDistinct           // each distinct tuple once
+	toCounts             // each distinct value with its count, in ascending order
 	toQuantile           // the result in one row, and NULL in the others
 )
 
@@ -122,7 +122,7 @@ func (n *Aggregate) Split() *Aggregate {
 		for i, e := range b.own {
 			args[i] = e
 		}
-		all.Ins = append(all.Ins, choose(b.rows, b.cols[:keys], args))
+		all.Ins = append(all.Ins, selectColumns(b.rows, b.cols[:keys], args))
 	}
 	out.Input = all
 	return out
@@ -143,7 +143,7 @@ func (n *Aggregate) branch(r reduction, args []Expr) *branch {
 		groups.Aggs, groups.Names = []Agg{count}, append(groups.Names, count.String())
 		b.rows = &Sort{Input: groups, Keys: []SortKey{{Expr: ColumnsOf(groups)[keys]}}, Limit: -1}
 	case toQuantile:
-		in := choose(n.Input, n.Keys, []Expr{Convert(args[0], column.Float)})
+		in := selectColumns(n.Input, n.Keys, []Expr{Convert(args[0], column.Float)})
 		cols := ColumnsOf(in)
 		x := cols[keys]
 		count.Args = []Expr{x}

@@ -144,8 +144,8 @@ func MaxRows(n Node) int64 {
 	return unknownRows
 }
 
-// maxJoinRows is the largest result of MaxRows for a join. A query does not live to see more rows,
-// and sums of small INTs over so many still fit one word.
+// maxJoinRows is the largest result of MaxRows for a join. No query runs long enough to see more
+// rows, and sums of small INTs over that many still fit one word.
 const maxJoinRows = int64(1) << 48
 
 func maxJoined(n *Join) int64 {

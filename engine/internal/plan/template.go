@@ -5,8 +5,8 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// A template is an optimized plan that is kept for later statements. A Slot stands for each of its
-// tables, so that it keeps none alive, and a Param for each value that may change.
+// A template is an optimized plan in the plan cache. A Slot stands for each of its tables, so that
+// it keeps none alive, and a Param for each value that may change.
 
 // Slot stands for one of the tables that Fill gets.
 type Slot struct {
@@ -44,7 +44,7 @@ func WithParams(n Node, constants map[*Const]int) Node {
 		limit, _ := n.(*Limit)
 		fits = fits && len(n.Inputs()) < 2 && Subqueries(n) == nil && (limit == nil || limit.Percent == 0)
 		for _, e := range Exprs(n) {
-			fits = fits && !anyPart(e, func(e Expr) bool {
+			fits = fits && !anySubexpr(e, func(e Expr) bool {
 				c, _ := e.(*Const)
 				_, left := constants[c]
 				return left

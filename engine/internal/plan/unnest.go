@@ -7,16 +7,16 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// Unnest replaces the subqueries that use the query around them, and all of kind AnyRow, by joins.
-// So no subquery runs once for each row, and the result has no Param. It returns an error for a
-// subquery that it cannot replace.
+// Unnest replaces the correlated subqueries, and all of kind AnyRow, by joins. So no subquery runs
+// once for each row, and the result has no Param. It returns an error for a subquery that it cannot
+// replace.
 func Unnest(n Node) (Node, error) {
 	u := &unnester{}
 	return u.plan(n), u.err
 }
 
 // Lateral returns an inner or left join whose right side has Params for args, which are expressions
-// over the left side. at adds the place to an error.
+// over the left side. at adds the position in the SQL text to an error.
 func Lateral(n *Join, args []Expr, at func(error) error) (Node, error) {
 	// LATERAL (SELECT x + 1) and LATERAL (VALUES …) are computed for each row of the left side.
 	if v, exprs := overValues(n.Right); v != nil && n.Kind == Inner && (!n.KeepLeft || len(v.Rows) > 0 && alwaysTrue(n.On)) {
@@ -27,7 +27,7 @@ func Lateral(n *Join, args []Expr, at func(error) error) (Node, error) {
 		return filter(&Project{Input: in, Exprs: append(ColumnsOf(n.Left), bindAll(exprs, args, widthOf(n.Left))...), Names: NamesOf(n)}, Conjuncts(n.On)), nil
 	}
 	u := &unnester{}
-	right, conds := u.outer(n.Left).separate(u.plan(n.Right), &Subquery{Args: args, At: at})
+	right, conds := u.outer(n.Left).decorrelate(u.plan(n.Right), &Subquery{Args: args, At: at})
 	j := *n
 	j.Right, j.On = right, And(append(conds, n.On)...)
 	return &Project{Input: &j, Exprs: ColumnsOf(n), Names: NamesOf(n)}, u.err
@@ -55,18 +55,18 @@ func alwaysTrue(cond Expr) bool { return cond == nil || Equal(cond, boolean(true
 
 type unnester struct {
 	err  error
-	size int // operators that were written a second time
+	size int // operators that were duplicated
 }
 
-// maxCopies limits the operators that are written a second time, since their number can double with
-// each level of subqueries.
+// maxCopies limits the operators that are duplicated, since their number can double with each level
+// of subqueries.
 const maxCopies = 2000
 
 func (u *unnester) plan(n Node) Node { return Transform(n, u.node) }
 
 // node unnests the subqueries in the expressions of n itself.
 func (u *unnester) node(n Node) Node {
-	if u.err != nil || !slices.ContainsFunc(Exprs(n), hasNested) {
+	if u.err != nil || !slices.ContainsFunc(Exprs(n), hasCorrelated) {
 		return n
 	}
 	switch n := n.(type) {
@@ -88,15 +88,15 @@ func (u *unnester) node(n Node) Node {
 	return n
 }
 
-// Nested reports whether Unnest replaces the subquery.
+// Nested reports whether Unnest replaces the subquery: it is correlated, or of kind AnyRow.
 func (e *Subquery) Nested() bool { return len(e.Args) > 0 || e.Kind == AnyRow }
 
-func hasNested(e Expr) bool {
-	return anyPart(e, func(e Expr) bool { s, ok := e.(*Subquery); return ok && s.Nested() })
+func hasCorrelated(e Expr) bool {
+	return anySubexpr(e, func(e Expr) bool { s, ok := e.(*Subquery); return ok && s.Nested() })
 }
 
-// anyPart reports whether is returns true for e or an expression below it.
-func anyPart(e Expr, is func(Expr) bool) bool {
+// anySubexpr reports whether is returns true for e or an expression below it.
+func anySubexpr(e Expr, is func(Expr) bool) bool {
 	found := false
 	Walk(e, func(e Expr) bool {
 		found = found || is(e)
@@ -119,7 +119,7 @@ func firstColumns(n Node, width int) Node {
 func (u *unnester) filter(n *Filter) Node {
 	var plain, rest, conds []Expr
 	for _, c := range Conjuncts(Simplify(n.Cond)) {
-		if hasNested(c) {
+		if hasCorrelated(c) {
 			rest = append(rest, c)
 		} else {
 			plain = append(plain, c)
@@ -132,7 +132,7 @@ func (u *unnester) filter(n *Filter) Node {
 			kind, x = Anti, not.X
 		}
 		if s, ok := x.(*Subquery); ok && s.Nested() && s.Kind != Scalar {
-			o.keep(kind, s)
+			o.semiJoin(kind, s)
 		} else {
 			conds = append(conds, o.replace(c))
 		}
@@ -178,7 +178,7 @@ func (u *unnester) join(n *Join) Node {
 		return e
 	})
 	cols := ColumnsOf(&j)
-	return choose(u.node(&j), cols[:width], cols[width+added:][:len(n.Fields())-width])
+	return selectColumns(u.node(&j), cols[:width], cols[width+added:][:len(n.Fields())-width])
 }
 
 // joinBoth is join for a subquery that uses both sides of a join that is not inner. It compares the

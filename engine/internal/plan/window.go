@@ -100,11 +100,11 @@ func RangeLimit(key, moved Expr, distance column.Value, minus bool) Expr {
 	return &Case{Whens: []When{{Cond: fits, Then: moved}}, Else: &Const{Value: column.Null(last.Type)}, T: last.Type}
 }
 
-// UpToPeers is the frame that a window has unless it names one.
+// UpToPeers is the default frame: from the start of the partition to the last peer.
 var UpToPeers = Frame{From: Bound{Offset: -Unbounded}}
 
 // Add adds a call unless n has it already, and returns its result. result returns the column for
-// the call with an index. Add heeds the kinds of the arguments.
+// the call with an index. Add respects the kinds of the arguments.
 func (n *Window) Add(c WindowCall, result func(i int) Expr) Expr {
 	kind, sortable := c.Kind(), false
 	if c.Agg, sortable = keyed(c.Agg); !c.Framed() {
@@ -115,7 +115,7 @@ func (n *Window) Add(c WindowCall, result func(i int) Expr) Expr {
 		i, n.Calls = len(n.Calls), append(n.Calls, c)
 	}
 	if sortable {
-		return WithKind(internal(function.Written, result(i)), kind)
+		return WithKind(mustCall(function.Written, result(i)), kind)
 	}
 	return result(i)
 }
@@ -196,7 +196,7 @@ func (n *Window) String() string {
 	return s
 }
 
-// String returns the bounds after a blank, or nothing for UpToPeers.
+// String returns the bounds after a space, or nothing for UpToPeers.
 func (f Frame) String() string {
 	if f == UpToPeers {
 		return ""

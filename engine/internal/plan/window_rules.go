@@ -61,8 +61,8 @@ func pruneWindow(n *Window, need []bool) (Node, []int) {
 	for _, e := range Exprs(&w) {
 		eachColumn(e, func(c *Column) { all[c.Index] = true })
 	}
-	at := placesOf(all)
-	w.Input = exactly(n.Input, all[:width])
+	at := prunedIndexes(all)
+	w.Input = pruneExactly(n.Input, all[:width])
 	return MapExprs(&w, func(e Expr) Expr { return remap(e, at) }), at
 }
 
@@ -98,12 +98,12 @@ func (n *Window) within(in Node, more []Expr) Node {
 	w := *n
 	w.Input, w.Partition = in, slices.Concat(more, n.Partition)
 	cols, old, all := ColumnsOf(&w), widthOf(n.Input), widthOf(in)
-	return choose(&w, cols[:old], cols[all:], cols[old:all])
+	return selectColumns(&w, cols[:old], cols[all:], cols[old:all])
 }
 
-// limitEach applies l to the rows of in for each value of keys. Its columns are those of l and then
-// the keys.
-func limitEach(l *Limit, in Node, keys []Expr) Node {
+// limitPerKey applies l to the rows of in for each value of keys. Its columns are those of l and
+// then the keys.
+func limitPerKey(l *Limit, in Node, keys []Expr) Node {
 	width := widthOf(l)
 	if l.Limit == 1 && l.Offset == 0 {
 		return FirstRows(in, width, keys)
@@ -117,17 +117,17 @@ func limitEach(l *Limit, in Node, keys []Expr) Node {
 	if l.Limit >= 0 && l.Limit <= math.MaxInt64-l.Offset {
 		conds = append(conds, operator("<=", number, integer(l.Offset+l.Limit)))
 	}
-	return choose(&Sort{Input: filter(w, conds), Keys: []SortKey{{Expr: number}}, Limit: -1}, ColumnsOf(in)[:width], keys)
+	return selectColumns(&Sort{Input: filter(w, conds), Keys: []SortKey{{Expr: number}}, Limit: -1}, ColumnsOf(in)[:width], keys)
 }
 
-// mostTotals is the number of partitions up to which joinTotals pays.
-const mostTotals = 1 << 20
+// maxJoinedPartitions is the number of partitions up to which windowToJoin pays.
+const maxJoinedPartitions = 1 << 20
 
-// joinTotals replaces a Window whose calls are aggregates of whole partitions by a join with their
-// groups, if its input is cheap to read twice. Then no rows are kept or sorted.
-func (s *estimator) joinTotals(n Node) Node {
+// windowToJoin replaces a Window whose calls are aggregates of whole partitions by a join with
+// their groups, if its input is cheap to read twice. Then no rows are buffered or sorted.
+func (s *estimator) windowToJoin(n Node) Node {
 	w, ok := n.(*Window)
-	if !ok || len(w.Order) > 0 || !Rereads(w.Input) || slices.ContainsFunc(w.Partition, changing) {
+	if !ok || len(w.Order) > 0 || !Rescannable(w.Input) || slices.ContainsFunc(w.Partition, volatile) {
 		return n
 	}
 	a, width := &Aggregate{Input: w.Input, Keys: w.Partition}, widthOf(w.Input)
@@ -141,25 +141,25 @@ func (s *estimator) joinTotals(n Node) Node {
 		}
 		a.Aggs, a.Names = append(a.Aggs, c.Agg), append(a.Names, c.Agg.String())
 	}
-	if s.rows(a) > mostTotals {
+	if s.rows(a) > maxJoinedPartitions {
 		return n
 	}
 	cols := ColumnsOf(j)
-	return choose(j, cols[:width], cols[width+len(a.Keys):])
+	return selectColumns(j, cols[:width], cols[width+len(a.Keys):])
 }
 
-// Rereads reports whether n only scans, filters and projects, with the same result each time.
-func Rereads(n Node) bool {
+// Rescannable reports whether n only scans, filters and projects, with the same result each time.
+func Rescannable(n Node) bool {
 	switch n.(type) {
 	case *Broadcast:
 		return len(n.Inputs()) == 0
 	case *Scan, *Filter, *Project:
-		return !slices.ContainsFunc(Exprs(n), changing) && (len(n.Inputs()) == 0 || Rereads(n.Inputs()[0]))
+		return !slices.ContainsFunc(Exprs(n), volatile) && (len(n.Inputs()) == 0 || Rescannable(n.Inputs()[0]))
 	}
 	return false
 }
 
-// changing reports whether e may have another value when it is computed again.
-func changing(e Expr) bool {
-	return VariesPerRow(e) || anyPart(e, func(e Expr) bool { c, ok := e.(*Call); return ok && c.Func.IsUser() })
+// volatile reports whether e may have another value when it is computed again.
+func volatile(e Expr) bool {
+	return VariesPerRow(e) || anySubexpr(e, func(e Expr) bool { c, ok := e.(*Call); return ok && c.Func.IsUser() })
 }

@@ -53,7 +53,7 @@ func (a *aggregates) inParts() (parts, again *aggregates, results []plan.Expr) {
 	}
 	results = slices.Clone(again.keys)
 	for _, g := range a.list {
-		x := plan.InParts(g, add)
+		x := plan.TwoPhase(g, add)
 		if g.Func == grouping {
 			x = add(g, grouping)
 			last := &again.list[len(again.list)-1]

@@ -86,7 +86,7 @@ func (a *Aggregation) arrange(w *Worker) {
 
 // together reports whether rows with the same value of a key lie together, and are few.
 func (a *Aggregation) together(k plan.Expr) bool {
-	return plan.Varied(a.input, k) && plan.Ranges(a.input, k) != nil
+	return plan.MostlyUnique(a.input, k) && plan.Ranges(a.input, k) != nil
 }
 
 func (a *Aggregation) place() {

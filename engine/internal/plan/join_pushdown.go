@@ -2,7 +2,7 @@ package plan
 
 // pushJoin is push for a join.
 func (p *pusher) pushJoin(n *Join, conds []Expr) Node {
-	j := dropKeeps(n, conds)
+	j := simplifyOuterJoin(n, conds)
 	width := widthOf(j.Left)
 	var left, right, on, stay []Expr
 	for _, c := range conds {
@@ -23,7 +23,7 @@ func (p *pusher) pushJoin(n *Join, conds []Expr) Node {
 	derived := p.derive(j, left, right, on)
 	j.On = nil
 	for i, c := range append(on, derived...) {
-		// Rows without a match must stay on a side that is kept.
+		// Rows without a match must stay on a preserved side.
 		switch s := sideOf(c, width); {
 		case VariesPerRow(c):
 			j.On = And(j.On, c)
@@ -39,9 +39,9 @@ func (p *pusher) pushJoin(n *Join, conds []Expr) Node {
 	return filter(j, stay)
 }
 
-// dropKeeps returns a copy of n that keeps no side whose rows without a match the conditions above
-// the join remove, since the NULLs in the columns of the other side never pass them.
-func dropKeeps(n *Join, conds []Expr) *Join {
+// simplifyOuterJoin returns a copy of n that no longer preserves a side if conds, the conditions
+// above the join, reject the NULLs that pad its unmatched rows.
+func simplifyOuterJoin(n *Join, conds []Expr) *Join {
 	j, width := *n, widthOf(n.Left)
 	for _, c := range conds {
 		j.KeepLeft = j.KeepLeft && !rejectsNulls(c, func(i int) bool { return i >= width })
@@ -60,7 +60,7 @@ func (p *pusher) derive(n *Join, left, right, on []Expr) []Expr {
 	eachFact(&Filter{Input: &Values{}, Cond: And(on...)}, 0, f.add)
 	all := f.implied()
 	for _, c := range on {
-		all = append(all, partOf(c, func(i int) bool { return i < width }), partOf(c, func(i int) bool { return i >= width }))
+		all = append(all, impliedByOr(c, func(i int) bool { return i < width }), impliedByOr(c, func(i int) bool { return i >= width }))
 		eachColumn(c, func(x *Column) {
 			if (x.Index < width && nullable(n.Left, x.Index) || x.Index >= width && nullable(n.Right, x.Index-width)) &&
 				rejectsNulls(c, func(i int) bool { return i == x.Index }) {
@@ -68,6 +68,6 @@ func (p *pusher) derive(n *Join, left, right, on []Expr) []Expr {
 			}
 		})
 	}
-	derived, _ := split(all, func(e Expr) bool { return e != nil && p.affords(e, nil, 1) })
+	derived, _ := split(all, func(e Expr) bool { return e != nil && p.charge(e, nil, 1) })
 	return derived
 }

@@ -12,7 +12,7 @@ func OrderJoins(n Node, s Sampler) Node { return newEstimator(s).order(n) }
 
 func (s *estimator) order(n Node) Node {
 	if j, ok := n.(*Join); ok && (j.Kind == Semi || j.Kind == Anti) && s.rows(j) < s.rows(j.Left)/2 {
-		n = lowerSemi(j)
+		n = pushSemiJoin(j)
 	}
 	switch n.(type) {
 	case *Project, *Aggregate:
@@ -34,8 +34,9 @@ func (s *estimator) order(n Node) Node {
 	return p
 }
 
-// lowerSemi moves a Semi or Anti join below the joins on its left, to the table that it looks at.
-func lowerSemi(n *Join) Node {
+// pushSemiJoin moves a Semi or Anti join below the joins on its left, to the table that it looks
+// at.
+func pushSemiJoin(n *Join) Node {
 	below, ok := n.Left.(*Join)
 	if !ok || below.Kind != Inner {
 		return n
@@ -56,10 +57,10 @@ func lowerSemi(n *Join) Node {
 			}
 			return e
 		})
-		b.Left = lowerSemi(&j)
+		b.Left = pushSemiJoin(&j)
 	case uses == rightSide && !below.KeepLeft:
 		j.Left, j.On = below.Right, shift(n.On, -left)
-		b.Right = lowerSemi(&j)
+		b.Right = pushSemiJoin(&j)
 	default:
 		return n
 	}
@@ -81,7 +82,7 @@ func (s *estimator) region(n Node) (Node, []int) {
 		r.relations[i] = mapInputs(rel, s.order)
 	}
 	r.connect()
-	g := newGraph(r, s)
+	g := newJoinGraph(r, s)
 	top, order := r.build(g.greedy(g.exact()))
 	for i, c := range at {
 		at[i] = slices.Index(order, c)
@@ -95,7 +96,8 @@ func reorders(n Node) bool {
 	return ok && j.Kind == Inner && !j.KeepLeft && !j.KeepRight && (j.On == nil || !VariesPerRow(j.On))
 }
 
-// maxRelations is the largest number of relations of a region, since sets of them are words.
+// maxRelations is the largest number of relations of a region, since a set of them is one 64-bit
+// word.
 const maxRelations = 64
 
 // relations is a set of relations.
@@ -103,8 +105,8 @@ type relations uint64
 
 func (s relations) in(t relations) bool { return s&^t == 0 }
 
-// region is a tree of inner joins, taken apart. Its relations are what they join: tables, outer
-// joins, aggregates. Their columns are numbered one relation after the other.
+// region is a flattened tree of inner joins. Its relations are what they join: tables, outer joins,
+// aggregates. Their columns are numbered one relation after the other.
 type region struct {
 	relations []Node
 	columns   []*Column
@@ -119,7 +121,7 @@ type regionCond struct {
 	done bool
 }
 
-// add takes n apart, and returns the column of the region for each column of n.
+// add flattens n, and returns the column of the region for each column of n.
 func (r *region) add(n Node) []int {
 	if p, ok := n.(*Project); ok && !slices.ContainsFunc(p.Exprs, func(e Expr) bool { _, is := e.(*Column); return !is }) {
 		in := r.add(p.Input)

@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// PushLimits moves limits through projections and into the inputs of unions. It also moves them
-// into sorts, which then keep only the rows they need, and into a side of a join if each of its
-// rows gives a row of the result.
+// PushLimits is limit pushdown. It moves limits through projections and into the inputs of unions.
+// It also moves them into sorts, which then keep only the rows they need, and into a side of a join
+// if each of its rows gives a row of the result.
 func PushLimits(n Node) Node {
 	return Transform(n, func(n Node) Node {
 		switch n := n.(type) {
@@ -49,14 +49,14 @@ func pushLimit(n *Limit) Node {
 		p.Input = pushLimit(&Limit{Input: in.Input, Limit: n.Limit, Offset: n.Offset})
 		return &p
 	case *Limit:
-		limit, offset := within(n, in.Limit, in.Offset)
+		limit, offset := combineLimits(n, in.Limit, in.Offset)
 		return pushLimit(&Limit{Input: in.Input, Limit: limit, Offset: offset})
 	case *Sort:
 		if n.Limit < 0 {
 			break
 		}
 		s := *in
-		s.Limit, s.Offset = within(n, in.Limit, in.Offset)
+		s.Limit, s.Offset = combineLimits(n, in.Limit, in.Offset)
 		if s.Limit == 0 {
 			return empty(n)
 		}
@@ -94,9 +94,9 @@ func pushLimit(n *Limit) Node {
 	return n
 }
 
-// within returns the limit and offset of a single Limit that gives the same rows as n over a Limit
-// with limit and offset.
-func within(n *Limit, limit, offset int64) (int64, int64) {
+// combineLimits returns the limit and offset of a single Limit that gives the same rows as n over a
+// Limit with limit and offset.
+func combineLimits(n *Limit, limit, offset int64) (int64, int64) {
 	l := n.Limit
 	if limit >= 0 {
 		left := max(0, limit-n.Offset)

@@ -6,32 +6,32 @@ import (
 	"slices"
 )
 
-// graph estimates how many rows the joins of a region return. All its numbers of rows are
-// logarithms, because cross joins of many relations exceed the range of FLOAT.
-type graph struct {
+// joinGraph is the join graph of a region, and estimates the cardinality of its joins. All its
+// numbers of rows are logarithms, because cross joins of many relations exceed the range of FLOAT.
+type joinGraph struct {
 	*region
-	rows       []float64   // of each relation
-	neighbours []relations // those that a condition connects with each relation
-	values     []classRows // of each class
-	pairs      []pairRows
-	parts      []float64 // part of the rows that each condition leaves
+	rows          []float64       // of each relation
+	neighbours    []relations     // those that a condition connects with each relation
+	values        []classDistinct // of each class
+	pairs         []correlation
+	selectivities []float64 // selectivity of each condition
 }
 
-// classRows has the number of different values that each relation has in the columns of a class.
-type classRows struct {
+// classDistinct has the number of distinct values that each relation has in the columns of a class.
+type classDistinct struct {
 	uses   relations
 	values [maxRelations]float64
 }
 
-// pairRows says by how much more rows two relations have that share several classes than if their
-// columns did not depend on each other.
-type pairRows struct {
+// correlation is the factor by which the join of two relations that share several classes is larger
+// than if their columns were independent.
+type correlation struct {
 	uses relations
 	more float64
 }
 
-func newGraph(r *region, s *estimator) *graph {
-	g := &graph{region: r, rows: make([]float64, len(r.relations)), neighbours: make([]relations, len(r.relations))}
+func newJoinGraph(r *region, s *estimator) *joinGraph {
+	g := &joinGraph{region: r, rows: make([]float64, len(r.relations)), neighbours: make([]relations, len(r.relations))}
 	all := r.relations[0]
 	for i, rel := range r.relations {
 		g.rows[i] = math.Log(s.rows(rel))
@@ -40,7 +40,7 @@ func newGraph(r *region, s *estimator) *graph {
 		}
 	}
 	for _, class := range r.classes {
-		var c classRows
+		var c classDistinct
 		var bounds []Bounds
 		local := func(col int) Expr { return shift(r.columns[col], -slices.Index(r.owners, r.owners[col])) }
 		for _, col := range class {
@@ -59,7 +59,7 @@ func newGraph(r *region, s *estimator) *graph {
 		g.link(c.uses)
 	}
 	for _, c := range r.conds {
-		g.parts = append(g.parts, math.Log(max(1e-9, Selectivity(all, c.Expr))))
+		g.selectivities = append(g.selectivities, math.Log(max(1e-9, Selectivity(all, c.Expr))))
 		if bits.OnesCount64(uint64(c.uses)) == 2 {
 			g.link(c.uses)
 		}
@@ -68,7 +68,7 @@ func newGraph(r *region, s *estimator) *graph {
 	return g
 }
 
-func (g *graph) link(s relations) {
+func (g *joinGraph) link(s relations) {
 	for i := range g.neighbours {
 		if s&(1<<i) != 0 {
 			g.neighbours[i] |= s &^ (1 << i)
@@ -77,11 +77,11 @@ func (g *graph) link(s relations) {
 }
 
 // findPairs finds the relations that share several classes.
-func (g *graph) findPairs() {
+func (g *joinGraph) findPairs() {
 	for i := range g.rows {
 		for j := range i {
 			both := relations(1<<i | 1<<j)
-			var l, r composite
+			var l, r compositeKey
 			each := 0.0
 			for k := range g.values {
 				if c := &g.values[k]; both.in(c.uses) {
@@ -91,14 +91,14 @@ func (g *graph) findPairs() {
 			}
 			if len(l.keys) > 1 {
 				l.rows, r.rows = float64(MaxRows(g.relations[i])), float64(MaxRows(g.relations[j]))
-				g.pairs = append(g.pairs, pairRows{both, each - math.Log(pairs(l, r))})
+				g.pairs = append(g.pairs, correlation{both, each - math.Log(joinDivisor(l, r))})
 			}
 		}
 	}
 }
 
 // estimate returns how many rows the join of the relations in s has.
-func (g *graph) estimate(s relations) float64 {
+func (g *joinGraph) estimate(s relations) float64 {
 	rows := 0.0
 	for t := uint64(s); t != 0; t &= t - 1 {
 		rows += g.rows[bits.TrailingZeros64(t)]
@@ -118,7 +118,7 @@ func (g *graph) estimate(s relations) float64 {
 	}
 	for i, c := range g.conds {
 		if c.uses.in(s) {
-			rows += g.parts[i]
+			rows += g.selectivities[i]
 		}
 	}
 	linked := relations(0)
@@ -133,11 +133,11 @@ func (g *graph) estimate(s relations) float64 {
 
 // greedy joins the two parts whose join has the fewest rows, until there is one part. It makes a
 // cross join only if no condition connects any parts.
-func (g *graph) greedy(parts []*joinTree) *joinTree {
+func (g *joinGraph) greedy(parts []*joinTree) *joinTree {
 	known := map[relations]float64{}
 	neighbours := make([]relations, len(parts))
 	for i, p := range parts {
-		neighbours[i] = g.around(p.set)
+		neighbours[i] = g.neighboursOf(p.set)
 	}
 	for len(parts) > 1 {
 		a, b, best, linked := 0, 0, math.Inf(1), false
@@ -161,7 +161,7 @@ func (g *graph) greedy(parts []*joinTree) *joinTree {
 			}
 		}
 		parts[a] = g.join(parts[a], parts[b], g.estimate(parts[a].set|parts[b].set))
-		neighbours[a] = g.around(parts[a].set)
+		neighbours[a] = g.neighboursOf(parts[a].set)
 		parts, neighbours = slices.Delete(parts, b, b+1), slices.Delete(neighbours, b, b+1)
 	}
 	return parts[0]

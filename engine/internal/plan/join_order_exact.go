@@ -7,21 +7,21 @@ import (
 	"slices"
 )
 
-// maxPairs limits the pairs of sets that are compared for the best order. To find and compare so
-// many takes a few milliseconds.
+// maxPairs limits the pairs of sets that are compared for the best order. To enumerate and compare
+// that many takes a few milliseconds.
 const maxPairs = 10_000
 
 // exact returns the joins of the relations that conditions connect with each other, in the best
 // order without cross joins. Relations with too many possible orders stay single.
-func (g *graph) exact() []*joinTree {
+func (g *joinGraph) exact() []*joinTree {
 	var parts []*joinTree
 	for left := relations(1)<<len(g.rows) - 1; left != 0; {
 		set := left & -left
-		for next := g.around(set); next != 0; next = g.around(set) {
+		for next := g.neighboursOf(set); next != 0; next = g.neighboursOf(set) {
 			set |= next
 		}
 		left &^= set
-		e := &enumeration{graph: g}
+		e := &enumeration{joinGraph: g}
 		if e.all(set); len(e.pairs) <= maxPairs && e.sets <= maxPairs {
 			parts = append(parts, e.best(set))
 			continue
@@ -33,8 +33,8 @@ func (g *graph) exact() []*joinTree {
 	return parts
 }
 
-// around returns the neighbours of the relations in s that are not in s.
-func (g *graph) around(s relations) relations {
+// neighboursOf returns the neighbours of the relations in s that are not in s.
+func (g *joinGraph) neighboursOf(s relations) relations {
 	var n relations
 	for t := uint64(s); t != 0; t &= t - 1 {
 		n |= g.neighbours[bits.TrailingZeros64(t)]
@@ -43,10 +43,10 @@ func (g *graph) around(s relations) relations {
 }
 
 // enumeration finds all pairs of connected sets of relations without common members, between which
-// there is a condition. It finds each pair once, by the algorithm of Moerkotte and Neumann (VLDB
-// 2006), and stops soon after there are more than maxPairs.
+// there is a condition. It finds each pair once, by the DPccp algorithm of Moerkotte and Neumann
+// (VLDB 2006), and stops soon after there are more than maxPairs.
 type enumeration struct {
-	*graph
+	*joinGraph
 	pairs [][2]relations
 	sets  int
 }
@@ -65,7 +65,7 @@ func (e *enumeration) all(s relations) {
 
 // grow calls f for all connected sets that contain s and have no other members in without.
 func (e *enumeration) grow(s, without relations, f func(relations)) {
-	next := e.around(s) &^ without
+	next := e.neighboursOf(s) &^ without
 	for t := next & -next; t != 0; t = (t - next) & next { // all subsets of next
 		if e.sets++; e.sets > maxPairs || len(e.pairs) > maxPairs {
 			return
@@ -80,7 +80,7 @@ func (e *enumeration) grow(s, without relations, f func(relations)) {
 // others finds the pairs of s with sets whose members all come after the first of s.
 func (e *enumeration) others(s relations) {
 	without := upTo(s) | s
-	next := e.around(s) &^ without
+	next := e.neighboursOf(s) &^ without
 	pair := func(t relations) { e.pairs = append(e.pairs, [2]relations{s, t}) }
 	for t := next; t != 0; t &= t - 1 {
 		first := t & -t
@@ -111,13 +111,13 @@ func (e *enumeration) best(s relations) *joinTree {
 }
 
 // single returns the tree of one relation.
-func (g *graph) single(s relations) *joinTree {
+func (g *joinGraph) single(s relations) *joinTree {
 	return &joinTree{set: s, rows: g.rows[bits.TrailingZeros64(uint64(s))]}
 }
 
 // join returns the join of a and b. The one with fewer rows is on the right. Its cost is that of a
 // and b, its rows, and the rows that it keeps in memory.
-func (g *graph) join(a, b *joinTree, rows float64) *joinTree {
+func (g *joinGraph) join(a, b *joinTree, rows float64) *joinTree {
 	if a.rows < b.rows || a.rows == b.rows && a.set > b.set {
 		a, b = b, a
 	}

@@ -6,12 +6,12 @@ import (
 	"slices"
 )
 
-// PushFilters moves conditions down as far as possible: into scans, through projections and sorts
-// without a limit, and into all inputs of a union. It moves them below an aggregate if they use
-// only its keys. Conditions over one side of a join go to that side, and those over both become
-// part of the join.
+// PushFilters is predicate pushdown. It moves conditions down as far as possible: into scans,
+// through projections and sorts without a limit, and into all inputs of a union. It moves them
+// below an aggregate if they use only its keys. Conditions over one side of a join go to that side,
+// and those over both become part of the join.
 func PushFilters(n Node) Node {
-	p := &pusher{left: maxPushed}
+	p := &pusher{budget: maxPushed}
 	return p.push(n, nil)
 }
 
@@ -20,7 +20,7 @@ func PushFilters(n Node) Node {
 // copy.
 const maxPushed = 100_000
 
-type pusher struct{ left int }
+type pusher struct{ budget int }
 
 // push returns n with the conditions conds applied to it or below it. They refer to the columns of
 // n.
@@ -36,7 +36,7 @@ func (p *pusher) push(n Node, conds []Expr) Node {
 	case *Project:
 		varies := varying(n.Exprs, conds)
 		through, stay := split(conds, func(e Expr) bool {
-			return !refersTo(e, func(i int) bool { return varies[i] }) && p.affords(e, n.Exprs, 1)
+			return !refersTo(e, func(i int) bool { return varies[i] }) && p.charge(e, n.Exprs, 1)
 		})
 		for i, e := range through {
 			through[i] = Simplify(substitute(e, n.Exprs))
@@ -48,7 +48,7 @@ func (p *pusher) push(n Node, conds []Expr) Node {
 		}
 		varies := varying(n.Keys, conds)
 		through, stay := split(conds, func(e Expr) bool {
-			return !refersTo(e, func(i int) bool { return i >= len(n.Keys) || varies[i] }) && p.affords(e, n.Keys, 1)
+			return !refersTo(e, func(i int) bool { return i >= len(n.Keys) || varies[i] }) && p.charge(e, n.Keys, 1)
 		})
 		for i, e := range through {
 			through[i] = Simplify(substitute(e, n.Keys))
@@ -63,7 +63,7 @@ func (p *pusher) push(n Node, conds []Expr) Node {
 			return &s
 		}
 	case *Union:
-		through, stay := split(conds, func(e Expr) bool { return p.affords(e, nil, len(n.Ins)-1) })
+		through, stay := split(conds, func(e Expr) bool { return p.charge(e, nil, len(n.Ins)-1) })
 		u := &Union{Ins: make([]Node, len(n.Ins))}
 		for i, in := range n.Ins {
 			u.Ins[i] = p.push(in, through)
@@ -77,15 +77,15 @@ func (p *pusher) push(n Node, conds []Expr) Node {
 	return filter(mapInputs(n, func(in Node) Node { return p.push(in, nil) }), conds)
 }
 
-// affords reports whether copies of e still fit the limit, and counts their size. If exprs is not
+// charge reports whether copies of e still fit the limit, and counts their size. If exprs is not
 // nil, it measures e with its columns replaced by exprs, the expressions of a Project.
-func (p *pusher) affords(e Expr, exprs []Expr, copies int) bool {
-	p.left = max(0, p.left-copies*size(e, exprs, p.left))
-	return p.left > 0
+func (p *pusher) charge(e Expr, exprs []Expr, copies int) bool {
+	p.budget = max(0, p.budget-copies*size(e, exprs, p.budget))
+	return p.budget > 0
 }
 
-// Size returns the number of columns and of parts of expressions in a plan. A worker needs about as
-// many vectors.
+// Size returns the number of columns and of subexpressions in a plan. A worker needs about as many
+// vectors.
 func Size(n Node) int {
 	s := len(n.Fields())
 	for _, e := range Exprs(n) {
@@ -97,8 +97,8 @@ func Size(n Node) int {
 	return s
 }
 
-// size returns the number of parts of e. If exprs is not nil, each column counts as its expression
-// in exprs. size stops soon after it reaches limit.
+// size returns the number of subexpressions of e. If exprs is not nil, each column counts as its
+// expression in exprs. size stops soon after it reaches limit.
 func size(e Expr, exprs []Expr, limit int) int {
 	n := 1
 	switch e := e.(type) {

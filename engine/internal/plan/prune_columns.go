@@ -13,11 +13,11 @@ func PruneColumns(n Node) Node {
 	for i := range need {
 		need[i] = true
 	}
-	return exactly(n, need)
+	return pruneExactly(n, need)
 }
 
-// exactly returns n with only the needed columns, in their order.
-func exactly(n Node, need []bool) Node {
+// pruneExactly returns n with only the needed columns, in their order.
+func pruneExactly(n Node, need []bool) Node {
 	fields := n.Fields()
 	p, at := pruneColumns(n, need)
 	var exprs []Expr
@@ -65,8 +65,8 @@ func pruneColumns(n Node, need []bool) (Node, []int) {
 	return mapInputs(n, PruneColumns), identity(len(need)) // it may use any column
 }
 
-// placesOf returns the index of each needed column among all needed ones.
-func placesOf(need []bool) []int {
+// prunedIndexes returns the index of each needed column among all needed ones.
+func prunedIndexes(need []bool) []int {
 	at, next := make([]int, len(need)), 0
 	for i, b := range need {
 		if at[i] = next; b {
@@ -172,9 +172,9 @@ func pruneJoin(n *Join, need []bool) (Node, []int) {
 	for _, e := range Exprs(n) {
 		eachColumn(e, func(c *Column) { all[c.Index] = true })
 	}
-	at := append(placesOf(all), 0)
+	at := append(prunedIndexes(all), 0)
 	j := MapExprs(n, func(e Expr) Expr { return remap(e, at) })
-	j = j.WithInputs([]Node{exactly(n.Left, all[:left]), exactly(n.Right, all[left:])})
+	j = j.WithInputs([]Node{pruneExactly(n.Left, all[:left]), pruneExactly(n.Right, all[left:])})
 	if n.Kind == Mark {
 		at[left] = widthOf(j) - 1
 	}
@@ -193,7 +193,7 @@ func pruneUnion(n *Union, need []bool) (Node, []int) {
 	}
 	u := &Union{Ins: make([]Node, len(n.Ins))}
 	for i, in := range n.Ins {
-		u.Ins[i] = exactly(in, need)
+		u.Ins[i] = pruneExactly(in, need)
 	}
-	return u, placesOf(need)
+	return u, prunedIndexes(need)
 }

@@ -9,11 +9,11 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 )
 
-// unknownDistinct is the assumed number of different values of an expression without statistics.
+// unknownDistinct is the assumed number of distinct values of an expression without statistics.
 const unknownDistinct = 1000
 
-// Distinct estimates the number of different values of e in the rows of n. It does not know which
-// of them a condition removes.
+// Distinct estimates the number of distinct values of e in the rows of n. It does not know which of
+// them a condition removes.
 func Distinct(n Node, e Expr) float64 {
 	if e.Type() == column.Bool {
 		return 2
@@ -51,7 +51,7 @@ func Distinct(n Node, e Expr) float64 {
 	return unknownDistinct
 }
 
-// distinct estimates the number of different values of column i from the numbers in its chunks.
+// distinct estimates the number of distinct values of column i from the numbers in its chunks.
 func (n *Scan) distinct(i int) float64 {
 	var rows, values, sum, spans float64
 	chunks := n.ChunkList()
@@ -88,15 +88,15 @@ func scanOf(n Node, e Expr) (_ *Scan, col int) {
 	return nil, 0
 }
 
-// uncounted reports whether e is a column of a table that does not know its number of different
-// values, as a Parquet file does not. Distinct returns 1 then.
-func uncounted(n Node, e Expr) bool {
+// lacksDistinctCount reports whether e is a column of a table that does not know its number of
+// distinct values, such as a Parquet file. Distinct returns 1 then.
+func lacksDistinctCount(n Node, e Expr) bool {
 	scan, col := scanOf(n, e)
 	return scan != nil && !slices.ContainsFunc(scan.ChunkList(), func(chunk int) bool { return scan.Stats(chunk, col).Distinct > 0 })
 }
 
-// DistinctByChunk returns the sum of the different values that e has in each chunk, or infinity if
-// that is not known.
+// DistinctByChunk returns the sum over all chunks of the number of distinct values of e, or
+// infinity if that is not known.
 func DistinctByChunk(n Node, e Expr) (sum float64) {
 	scan, col := scanOf(n, e)
 	if scan == nil {
@@ -108,8 +108,8 @@ func DistinctByChunk(n Node, e Expr) (sum float64) {
 	return sum
 }
 
-// population estimates the number of values from which rows were drawn at random, if distinct of
-// the rows are different.
+// population estimates the number of values from which rows were drawn at random, given the number
+// of distinct values among them.
 func population(distinct, rows float64) float64 {
 	if distinct >= 0.99*rows {
 		return math.Inf(1)
@@ -126,14 +126,14 @@ func population(distinct, rows float64) float64 {
 	return hi
 }
 
-// Sampler returns for which part of the rows of a scan its filter is true, by looking at some of
-// the rows. It returns false if it cannot tell.
+// Sampler estimates the selectivity of a scan's filter from a sample of its rows. It returns false
+// if it cannot tell.
 type Sampler func(*Scan) (part float64, ok bool)
 
-// estimator estimates how many rows operators return. It remembers them.
+// estimator computes and caches cardinality estimates: how many rows operators return.
 type estimator struct {
 	sample  Sampler // may be nil
-	known   map[Node]float64
+	cache   map[Node]float64
 	sampled map[sampledFilter]float64
 }
 
@@ -143,7 +143,7 @@ type sampledFilter struct {
 }
 
 func newEstimator(s Sampler) *estimator {
-	return &estimator{sample: s, known: map[Node]float64{}, sampled: map[sampledFilter]float64{}}
+	return &estimator{sample: s, cache: map[Node]float64{}, sampled: map[sampledFilter]float64{}}
 }
 
 // Rows estimates how many rows n returns.
@@ -151,9 +151,9 @@ func Rows(n Node) float64 { return newEstimator(nil).rows(n) }
 
 // CrossRows estimates the rows of the largest join in n that has no condition and that no LIMIT
 // ends early. It returns 0 if there is no such join.
-func CrossRows(n Node) float64 { return newEstimator(nil).crossed(n) }
+func CrossRows(n Node) float64 { return newEstimator(nil).crossRows(n) }
 
-func (s *estimator) crossed(n Node) float64 {
+func (s *estimator) crossRows(n Node) float64 {
 	rows := 0.0
 	switch n := n.(type) {
 	case *Limit:
@@ -164,13 +164,13 @@ func (s *estimator) crossed(n Node) float64 {
 		}
 	}
 	for _, in := range n.Inputs() {
-		rows = max(rows, s.crossed(in))
+		rows = max(rows, s.crossRows(in))
 	}
 	return rows
 }
 
-// scanned returns how many rows pass the filter of n.
-func (s *estimator) scanned(n *Scan) float64 {
+// scanRows returns how many rows pass the filter of n.
+func (s *estimator) scanRows(n *Scan) float64 {
 	n = Prune(n)
 	rows := float64(n.Rows())
 	if n.Filter == nil || rows == 0 {
@@ -192,10 +192,10 @@ func (s *estimator) scanned(n *Scan) float64 {
 
 // rows returns how many rows n returns, but at least 1.
 func (s *estimator) rows(n Node) float64 {
-	r, ok := s.known[n]
+	r, ok := s.cache[n]
 	if !ok {
 		r = max(1, s.estimate(n))
-		s.known[n] = r
+		s.cache[n] = r
 	}
 	return r
 }
@@ -203,7 +203,7 @@ func (s *estimator) rows(n Node) float64 {
 func (s *estimator) estimate(n Node) float64 {
 	switch n := n.(type) {
 	case *Scan:
-		return s.scanned(n)
+		return s.scanRows(n)
 	case *Filter:
 		return s.rows(n.Input) * Selectivity(n.Input, n.Cond)
 	case *Sort, *Limit:
@@ -225,7 +225,7 @@ func (s *estimator) estimate(n Node) float64 {
 	case *Recursion:
 		return s.rows(n.First) + 10*s.rows(n.Next)
 	case *Join:
-		return s.joined(n)
+		return s.joinRows(n)
 	case *FlatMap:
 		if v, ok := n.Input.(*Values); ok && n.Func == function.Series {
 			return seriesRows(v)
@@ -251,19 +251,19 @@ func seriesRows(v *Values) float64 {
 	return rows
 }
 
-// joined estimates the rows of a join.
-func (s *estimator) joined(n *Join) float64 {
+// joinRows estimates the rows of a join.
+func (s *estimator) joinRows(n *Join) float64 {
 	left, right := s.rows(n.Left), s.rows(n.Right)
 	keys, rest := n.Keys()
-	match := 1.0 // part of the left rows with a match
-	l, r := composite{rows: float64(MaxRows(n.Left))}, composite{rows: float64(MaxRows(n.Right))}
+	match := 1.0 // fraction of the left rows with a match
+	l, r := compositeKey{rows: float64(MaxRows(n.Left))}, compositeKey{rows: float64(MaxRows(n.Right))}
 	for _, k := range keys {
 		both := overlap(BoundsOf(n.Left, k.Left), BoundsOf(n.Right, k.Right))
 		l.keys, r.keys = append(l.keys, s.domainIn(n.Left, k.Left, both)), append(r.keys, s.domainIn(n.Right, k.Right, both))
 		match *= min(1, r.keys[len(r.keys)-1]/l.keys[len(l.keys)-1])
 	}
 	match = min(match, right/r.distinct())
-	others := math.Pow(unknownPart, float64(len(Conjuncts(rest))))
+	others := math.Pow(defaultSelectivity, float64(len(Conjuncts(rest))))
 	switch n.Kind {
 	case Semi:
 		return left * match
@@ -272,7 +272,7 @@ func (s *estimator) joined(n *Join) float64 {
 	case Mark:
 		return left
 	}
-	rows := left * right / pairs(l, r) * others
+	rows := left * right / joinDivisor(l, r) * others
 	if n.Kind == Single {
 		rows = min(rows, left)
 	}
@@ -285,7 +285,7 @@ func (s *estimator) joined(n *Join) float64 {
 	return rows
 }
 
-// domain estimates how many different values e has in n before conditions on other columns. These
+// domain estimates how many distinct values e has in n before conditions on other columns. These
 // remove rows from both sides of a join, but not values from its domain.
 func (s *estimator) domain(n Node, e Expr) float64 {
 	d := Distinct(n, e)
@@ -331,14 +331,14 @@ func (s *estimator) domainIn(n Node, e Expr, matching float64) float64 {
 	return d
 }
 
-// composite has the numbers of different values of the columns that are the key of a join on one
-// side, and the number of rows that this has without conditions.
-type composite struct {
+// compositeKey describes the join key on one side: the number of distinct values of each column,
+// and the unfiltered row count.
+type compositeKey struct {
 	keys []float64
 	rows float64
 }
 
-func (c composite) distinct() float64 {
+func (c compositeKey) distinct() float64 {
 	d := 1.0
 	for _, k := range c.keys {
 		d *= k
@@ -346,8 +346,9 @@ func (c composite) distinct() float64 {
 	return min(d, max(1, c.rows))
 }
 
-// pairs returns by how much fewer rows than a cross join a join of two sides by their keys has.
-func pairs(l, r composite) float64 {
+// joinDivisor returns the factor by which an equi-join of two sides is smaller than their cross
+// join.
+func joinDivisor(l, r compositeKey) float64 {
 	most := 1.0
 	for i := range l.keys {
 		most *= max(l.keys[i], r.keys[i])

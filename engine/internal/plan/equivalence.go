@@ -2,9 +2,9 @@ package plan
 
 import "slices"
 
-// eachFact calls f with simple conditions that are true for all rows of n: comparisons of a column
-// with constants, and equalities of two columns of one type. It adds by to the indexes of their
-// columns.
+// eachFact calls f with the facts of n, the simple predicates that are true for all rows of n:
+// comparisons of a column with constants, and equalities of two columns of one type. It adds by to
+// the indexes of their columns.
 func eachFact(n Node, by int, f func(Expr)) {
 	conds := func(e Expr) {
 		for _, c := range Conjuncts(e) {
@@ -19,7 +19,7 @@ func eachFact(n Node, by int, f func(Expr)) {
 	case *Filter:
 		conds(n.Cond)
 		eachFact(n.Input, by, f)
-	case passing:
+	case passThrough:
 		eachFact(n.passes(), by, f)
 	case *Project:
 		factsOfProject(n, by, f)
@@ -88,7 +88,8 @@ func comparedColumn(e Expr) *Column {
 	return c
 }
 
-// facts are conditions that are true for all pairs of rows that a join returns.
+// facts are predicates that hold for all rows that a join returns. Equal columns form equivalence
+// classes.
 type facts struct {
 	same    map[int]int // leads from a column to one that equals it, or to itself
 	columns []*Column   // those that equal another
@@ -115,7 +116,7 @@ func (f *facts) has(col int, e Expr) bool {
 	return slices.ContainsFunc(f.about[col], func(g Expr) bool { return Equal(e, g) })
 }
 
-// class returns the column that stands for all that equal col.
+// class returns the representative of the equivalence class of col.
 func (f *facts) class(col int) int {
 	for {
 		next, ok := f.same[col]
@@ -127,7 +128,8 @@ func (f *facts) class(col int) int {
 	}
 }
 
-// implied returns what follows for other columns from the comparisons of those that equal them.
+// implied returns the transitive predicates: each comparison with a constant, applied to the other
+// columns of its class.
 func (f *facts) implied() []Expr {
 	var all []Expr
 	done := map[int][]Expr{} // of each class, as if they were about column 0
@@ -160,9 +162,9 @@ func (f *facts) implied() []Expr {
 	return all
 }
 
-// partOf returns what an OR implies for the columns for which is returns true: from (a.x = 1 AND
-// b.y = 2) OR a.x = 3 follows a.x = 1 OR a.x = 3. It returns nil if that is nothing.
-func partOf(e Expr, is func(col int) bool) Expr {
+// impliedByOr returns what an OR implies for the columns for which is returns true: from (a.x = 1
+// AND b.y = 2) OR a.x = 3 follows a.x = 1 OR a.x = 3. It returns nil if that is nothing.
+func impliedByOr(e Expr, is func(col int) bool) Expr {
 	or, ok := e.(*Logic)
 	if !ok || !or.Or {
 		return nil
@@ -177,8 +179,7 @@ func partOf(e Expr, is func(col int) bool) Expr {
 	return Simplify(Or(parts...))
 }
 
-// nullable reports whether a column of n can be NULL because n has a join that keeps rows without a
-// match.
+// nullable reports whether a column of n can be NULL because of an outer join in n.
 func nullable(n Node, col int) bool {
 	s := Origin(n, &Column{Index: col})
 	return s.Padded || s.Column() >= 0 && nullable(s.Input, s.Column())

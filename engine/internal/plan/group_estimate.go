@@ -9,24 +9,25 @@ import (
 	"github.com/eau2db/eau2/engine/internal/set"
 )
 
-// Statistics know the values of each key, but not how keys depend on each other. A customer's id,
-// name and town make few groups, while three other columns with as many values make a group of
-// each row. Some rows of the table cannot tell either, since the other rows of their groups may lie
-// far away. So MeasureGroups takes the keys of some rows, and counts all rows that have these keys.
+// Statistics give the distinct count of each key, but not the correlation between keys. A
+// customer's id, name and town make few groups, while three other columns with as many values make
+// a group of each row. A sample of the table cannot tell either, since the other rows of their
+// groups may lie far away. So MeasureGroups takes the keys of some rows, and counts all rows that
+// have these keys.
 
 const (
 	seedRows = 32 // the rows whose keys are taken
-	// measuredPart is the part of the rows up to which they are counted.
-	measuredPart = 1.0 / 256
+	// maxMeasuredFraction is the largest fraction of the rows that is counted.
+	maxMeasuredFraction = 1.0 / 256
 )
 
 // Reader returns the rows of a small plan, or false if it cannot. It may stop after some thousand
 // rows.
 type Reader func(Node) (rows [][]column.Value, ok bool)
 
-// MeasureGroups returns a low and a high estimate of the groups of n, as a part of the rows of its
-// table. It ignores filters. It returns false unless the keys are columns of one table, and have
-// enough values.
+// MeasureGroups returns a low and a high estimate of the groups of n, as a fraction of the rows of
+// its table. It ignores filters. It returns false unless the keys are columns of one table, and
+// have enough values.
 func MeasureGroups(n *Aggregate, read Reader) (low, high float64, ok bool) {
 	keys := keyScan(n)
 	if keys == nil {
@@ -48,7 +49,7 @@ func MeasureGroups(n *Aggregate, read Reader) (low, high float64, ok bool) {
 		},
 		Exprs: []Expr{&Column{Index: len(keys.Cols), Name: "rows", T: column.Int}}, Names: []string{"rows"},
 	})
-	// Large groups are more likely to have a seed, and small ones are more in number.
+	// Large groups are more likely to have a seed, and small ones are more numerous.
 	rows := 0.0
 	for _, g := range groups {
 		rows, high = rows+float64(g[0].Int), high+1/float64(g[0].Int)
@@ -88,7 +89,7 @@ func likeSeeds(scan *Scan, seeds [][]column.Value) (Expr, bool) {
 	var conds []Expr
 	for _, c := range columns {
 		conds = append(conds, among(c.(*Column), seeds))
-		if cond := And(conds...); Selectivity(scan, cond) <= measuredPart {
+		if cond := And(conds...); Selectivity(scan, cond) <= maxMeasuredFraction {
 			return cond, true
 		}
 	}

@@ -62,8 +62,8 @@ func (n *Scan) WithRuntimeFilter() *Scan {
 	return Prune(s)
 }
 
-// maxPruning limits how many parts of conditions are evaluated to prune one scan. Beyond that,
-// reading the chunks is faster.
+// maxPruning limits how many subexpressions are evaluated to prune one scan. Beyond that, reading
+// the chunks is faster.
 const maxPruning = 5_000_000
 
 // outcomes are the possible values of a condition in a chunk: true, false and NULL.
@@ -215,8 +215,8 @@ func (p *pruner) rangeOf(e Expr) (valueRange, bool) {
 	return r, true
 }
 
-// onlyValue returns the range of the key or the number of a column that has a single value, as
-// folders give it. The bounds of other texts say nothing about these.
+// onlyValue returns the range of the key or the number of a column that has a single value, such as
+// a partition column from directory names. The bounds of other strings say nothing about these.
 func (p *pruner) onlyValue(e Expr) (valueRange, bool) {
 	if c, ok := e.(*Cast); ok && c.To == column.Int && c.X.Type() == column.String {
 		r, ok := p.rangeOf(c.X)
@@ -316,7 +316,7 @@ func nullSafeOutcomes(r valueRange, k column.Value) outcomes {
 	return outcomes{t: o.t, f: o.f || o.n}
 }
 
-// likePrefix returns the text with which every match of a LIKE pattern begins.
+// likePrefix returns the prefix with which every match of a LIKE pattern begins.
 func likePrefix(pattern string) string {
 	if i := strings.IndexAny(pattern, `%_\`); i >= 0 {
 		return pattern[:i]
