@@ -301,7 +301,7 @@ func (f *flightSQL) CreatePreparedStatement(ctx context.Context, r flightsql.Act
 			return out, err
 		}
 	}
-	update := !returnsRows(st) // clients that do not know the columns choose by it how to run the statement
+	update := !st.Properties().ReturnsRows // clients that do not know the columns choose by it how to run the statement
 	out.IsUpdate = &update
 	// Do not tell the types of the parameters: some clients would insist on them, and any type will
 	// do.

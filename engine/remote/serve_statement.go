@@ -40,30 +40,11 @@ func (s *service) parse(ctx context.Context, request []byte) (q query, st sql.St
 
 // execute runs a statement if the client may run it.
 func (s *service) execute(ctx context.Context, st sql.Statement, text string, params []sql.Arg, files *statement.ClientFiles) (*statement.Result, error) {
-	if wire.CallerOf(ctx).Right < wire.RightWrite && !readsOnly(st) {
-		return nil, fmt.Errorf("%w: %s needs a token that may write", wire.ErrDenied, st.Kind())
+	if wire.CallerOf(ctx).Right < wire.RightWrite && st.Properties().Access == sql.Writes {
+		return nil, fmt.Errorf("%w: %s needs a token that may write", wire.ErrDenied, st.Properties().Kind)
 	}
 	files.Addr = wire.CallerOf(ctx).Addr
 	return s.core.Run(ctx, st, text, params, files)
-}
-
-// readsOnly reports whether a client's statement changes nothing on the node. COPY writes files of
-// the client.
-func readsOnly(st sql.Statement) bool {
-	switch st.(type) {
-	case *sql.Select, *sql.Unneeded, *sql.SetTimes, *sql.Explain, *sql.Describe, *sql.Summarize, *sql.Copy, *sql.Backup, *sql.ShowTables, *sql.ShowFunctions, *sql.ShowNodes, *sql.ShowReplicas, *sql.ShowChunks, *sql.ShowQueries:
-		return true
-	}
-	return false
-}
-
-// returnsRows reports whether a statement returns rows, perhaps none.
-func returnsRows(st sql.Statement) bool {
-	switch st.(type) {
-	case *sql.Copy, *sql.Backup, *sql.Unneeded, *sql.SetTimes:
-		return false
-	}
-	return readsOnly(st)
 }
 
 // query runs a statement and sends its rows.
@@ -202,7 +183,7 @@ func (s *service) load(ctx context.Context, request []byte, in *wire.Receiver, b
 	}
 	load, ok := st.(*sql.Load)
 	if !ok {
-		return nil, errors.New("only LOAD can have a file, not " + st.Kind())
+		return nil, errors.New("only LOAD can have a file, not " + st.Properties().Kind)
 	}
 	open := sor.FromReader
 	switch {

@@ -92,7 +92,7 @@ func bindText(text string, cat Catalogue, d Dialect) (*Bound, error) {
 	case *CreateTableAs:
 		return Bind(context.Background(), st.Query, cat, nil)
 	}
-	return nil, fmt.Errorf("%s has no query", st.Kind())
+	return nil, fmt.Errorf("%s has no query", st.Properties().Kind)
 }
 
 func detail(err error) string {

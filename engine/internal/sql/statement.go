@@ -9,15 +9,41 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// Statement is a parsed statement: *Select, *Load, *Copy, *Backup, *Explain, *Describe,
-// *Summarize, *ShowTables, *ShowFunctions, *ShowNodes, *ShowReplicas, *ShowChunks, *ShowQueries,
-// *Kill, *LeaveCluster, *CreateTable, *CreateTableAs, *CreateView, *Insert, *Drop, *Rename,
-// *Unneeded, *SetTimes or *SetDialect.
-type Statement interface {
-	// Kind returns the first words of the statement, for messages and progress: "SELECT", "LOAD",
-	// "CREATE TABLE".
-	Kind() string
+// Statement is a parsed statement: a pointer to one of the types in this file.
+type Statement interface{ Properties() Properties }
+
+// Properties is what sessions and servers know of a statement without looking at its type. The zero
+// value is the safe one: the statement needs the right to write, and is never retried.
+type Properties struct {
+	Kind        string // the first words, for messages: "SELECT", "LOAD", "CREATE TABLE"
+	Access      Access
+	ReturnsRows bool // the result has columns
+
+	Retryable       bool // it may run again after the loss of a node has made it fail
+	RetryOnConflict bool // it runs again if its table was replaced meanwhile
+	Uploads         bool // a remote client sends a file with it, and does so only once
 }
+
+// Access says what a statement may touch. Each level allows less than the one before it.
+type Access uint8
+
+const (
+	// Writes may change tables, the cluster, or what other sessions do.
+	Writes Access = iota
+	// NoWrites changes nothing on the node, so a read token may run it. It may write the client's
+	// own files.
+	NoWrites
+	// ReadsTables only reads tables and the catalogue, so untrusted SQL may run it.
+	ReadsTables
+)
+
+// reader returns the properties of a statement that reads tables and returns rows.
+func reader(kind string) Properties {
+	return Properties{Kind: kind, Access: ReadsTables, ReturnsRows: true}
+}
+
+// writer returns the properties of a statement that changes tables atomically.
+func writer(kind string) Properties { return Properties{Kind: kind, Retryable: true} }
 
 // Ref is the name of a table or file in a statement, with its place.
 type Ref struct {
@@ -32,6 +58,9 @@ type Select struct {
 	Kept  any // belongs to whoever keeps the statement: see Reusable.Select
 }
 
+// Properties implements Statement.
+func (*Select) Properties() Properties { return reader("SELECT") }
+
 // Load is LOAD 'path' INTO table [(columns)] [WITH (options)].
 type Load struct {
 	Path    Ref
@@ -42,6 +71,11 @@ type Load struct {
 	FromNode bool
 	FromAll  bool // all nodes have the file, and each reads a part
 	Append   bool // the rows are added to an existing table
+}
+
+// Properties implements Statement.
+func (s *Load) Properties() Properties {
+	return Properties{Kind: "LOAD", Retryable: s.Path.Name != "-" || s.FromNode, Uploads: !s.FromNode}
 }
 
 // Copy is COPY table TO 'path' [(options)], or COPY (query) TO 'path' [(options)].
@@ -57,14 +91,23 @@ type Copy struct {
 	PartitionBy []Ref
 }
 
+// Properties implements Statement.
+func (*Copy) Properties() Properties { return Properties{Kind: "COPY", Access: NoWrites} }
+
 // Backup is BACKUP TO 'directory', which copies all tables.
 type Backup struct{ Dir Ref }
+
+// Properties implements Statement.
+func (*Backup) Properties() Properties { return Properties{Kind: "BACKUP", Access: NoWrites} }
 
 // Explain is EXPLAIN [ANALYZE] query.
 type Explain struct {
 	Analyze bool
 	Query   *Query
 }
+
+// Properties implements Statement.
+func (*Explain) Properties() Properties { return reader("EXPLAIN") }
 
 // Describe is DESCRIBE table or DESCRIBE query, which returns the columns and their types.
 type Describe struct {
@@ -73,29 +116,55 @@ type Describe struct {
 	Create bool // SHOW CREATE TABLE, which returns the statement that makes such a table
 }
 
+// Properties implements Statement.
+func (*Describe) Properties() Properties { return reader("DESCRIBE") }
+
 // Summarize is SUMMARIZE table or SUMMARIZE query, which returns statistics of each column.
 type Summarize struct {
 	Table Ref // set if Query is nil
 	Query *Query
 }
 
+// Properties implements Statement.
+func (*Summarize) Properties() Properties { return reader("SUMMARIZE") }
+
 // ShowTables is SHOW TABLES [LIKE 'pattern'].
 type ShowTables struct{ Like string }
+
+// Properties implements Statement.
+func (*ShowTables) Properties() Properties { return reader("SHOW TABLES") }
 
 // ShowFunctions is SHOW FUNCTIONS [LIKE 'pattern'].
 type ShowFunctions struct{ Like string }
 
+// Properties implements Statement.
+func (*ShowFunctions) Properties() Properties { return reader("SHOW FUNCTIONS") }
+
 // ShowNodes is SHOW NODES.
 type ShowNodes struct{}
+
+// Properties implements Statement.
+func (*ShowNodes) Properties() Properties { return reader("SHOW NODES") }
 
 // ShowReplicas is SHOW REPLICAS.
 type ShowReplicas struct{}
 
+// Properties implements Statement.
+func (*ShowReplicas) Properties() Properties { return reader("SHOW REPLICAS") }
+
 // ShowChunks is SHOW CHUNKS FROM table.
 type ShowChunks struct{ Table Ref }
 
+// Properties implements Statement.
+func (*ShowChunks) Properties() Properties { return reader("SHOW CHUNKS") }
+
 // ShowQueries is SHOW QUERIES.
 type ShowQueries struct{}
+
+// Properties implements Statement.
+func (*ShowQueries) Properties() Properties {
+	return Properties{Kind: "SHOW QUERIES", Access: NoWrites, ReturnsRows: true}
+}
 
 // Kill is KILL id, which ends a running statement.
 type Kill struct {
@@ -103,8 +172,14 @@ type Kill struct {
 	Pos int // byte offset of ID in the statement
 }
 
+// Properties implements Statement.
+func (*Kill) Properties() Properties { return Properties{Kind: "KILL"} }
+
 // LeaveCluster is LEAVE CLUSTER, which hands over what the node has, and ends it.
 type LeaveCluster struct{}
+
+// Properties implements Statement.
+func (*LeaveCluster) Properties() Properties { return Properties{Kind: "LEAVE CLUSTER"} }
 
 // CreateTable is CREATE TABLE [IF NOT EXISTS] name (column TYPE, …), which makes an empty table.
 type CreateTable struct {
@@ -116,6 +191,9 @@ type CreateTable struct {
 	Unchecked   []string // conditions such as NOT NULL, which have no effect
 }
 
+// Properties implements Statement.
+func (*CreateTable) Properties() Properties { return writer("CREATE TABLE") }
+
 // CreateTableAs is CREATE [OR REPLACE] TABLE [IF NOT EXISTS] name AS query.
 type CreateTableAs struct {
 	Name        Ref
@@ -123,6 +201,11 @@ type CreateTableAs struct {
 	Replace     bool
 	Temporary   bool
 	Query       *Query
+}
+
+// Properties implements Statement.
+func (*CreateTableAs) Properties() Properties {
+	return Properties{Kind: "CREATE TABLE", Retryable: true, RetryOnConflict: true}
 }
 
 // Insert is INSERT INTO table [(columns)] query, or INSERT INTO table [(columns)] VALUES (…), ….
@@ -133,12 +216,21 @@ type Insert struct {
 	Values  *Values
 }
 
+// Properties implements Statement. A query may take long, so after a conflict its user decides
+// whether it runs again.
+func (s *Insert) Properties() Properties {
+	return Properties{Kind: "INSERT", Retryable: true, RetryOnConflict: s.Values != nil}
+}
+
 // CreateView is CREATE [OR REPLACE] VIEW name AS query.
 type CreateView struct {
 	Name    Ref
 	Replace bool
 	Query   *Query
 }
+
+// Properties implements Statement.
+func (*CreateView) Properties() Properties { return writer("CREATE VIEW") }
 
 // Drop is DROP TABLE [IF EXISTS] name, or DROP VIEW [IF EXISTS] name.
 type Drop struct {
@@ -147,20 +239,31 @@ type Drop struct {
 	IfExists bool
 }
 
+// Properties implements Statement.
+func (s *Drop) Properties() Properties {
+	if s.View {
+		return writer("DROP VIEW")
+	}
+	return writer("DROP TABLE")
+}
+
 // Rename is ALTER TABLE from RENAME TO to.
 type Rename struct{ From, To Ref }
+
+// Properties implements Statement.
+func (*Rename) Properties() Properties { return writer("ALTER TABLE") }
 
 // Unneeded is a statement such as ANALYZE or CREATE INDEX, which has nothing to do here.
 type Unneeded struct{ What, Why string }
 
-// Kind returns the first words.
-func (u *Unneeded) Kind() string { return u.What }
+// Properties implements Statement.
+func (s *Unneeded) Properties() Properties { return Properties{Kind: s.What, Access: ReadsTables} }
 
 // SetTimes is SET times = true or false: whether Arrow gets dates and timestamps, or their texts.
 type SetTimes struct{ On bool }
 
-// Kind returns SET.
-func (*SetTimes) Kind() string { return "SET" }
+// Properties implements Statement.
+func (*SetTimes) Properties() Properties { return Properties{Kind: "SET", Access: NoWrites} }
 
 // Message says what the statement has done.
 func (s *SetTimes) Message() string { return "times is " + strconv.FormatBool(s.On) }
@@ -168,76 +271,8 @@ func (s *SetTimes) Message() string { return "times is " + strconv.FormatBool(s.
 // SetDialect is SET dialect = 'name'. It holds for the following statements.
 type SetDialect struct{ Dialect Dialect }
 
+// Properties implements Statement.
+func (*SetDialect) Properties() Properties { return Properties{Kind: "SET"} }
+
 // Message says what the statement has done.
 func (s *SetDialect) Message() string { return "the dialect is " + s.Dialect.String() }
-
-// Kind returns "SELECT".
-func (*Select) Kind() string { return "SELECT" }
-
-// Kind returns "LOAD".
-func (*Load) Kind() string { return "LOAD" }
-
-// Kind returns "COPY".
-func (*Copy) Kind() string { return "COPY" }
-
-// Kind returns "BACKUP".
-func (*Backup) Kind() string { return "BACKUP" }
-
-// Kind returns "EXPLAIN".
-func (*Explain) Kind() string { return "EXPLAIN" }
-
-// Kind returns "DESCRIBE".
-func (*Describe) Kind() string { return "DESCRIBE" }
-
-// Kind returns "SUMMARIZE".
-func (*Summarize) Kind() string { return "SUMMARIZE" }
-
-// Kind returns "SET".
-func (*SetDialect) Kind() string { return "SET" }
-
-// Kind returns "SHOW TABLES".
-func (*ShowTables) Kind() string { return "SHOW TABLES" }
-
-// Kind returns "SHOW FUNCTIONS".
-func (*ShowFunctions) Kind() string { return "SHOW FUNCTIONS" }
-
-// Kind returns "SHOW NODES".
-func (*ShowNodes) Kind() string { return "SHOW NODES" }
-
-// Kind returns "SHOW REPLICAS".
-func (*ShowReplicas) Kind() string { return "SHOW REPLICAS" }
-
-// Kind returns "SHOW CHUNKS".
-func (*ShowChunks) Kind() string { return "SHOW CHUNKS" }
-
-// Kind returns "SHOW QUERIES".
-func (*ShowQueries) Kind() string { return "SHOW QUERIES" }
-
-// Kind returns "KILL".
-func (*Kill) Kind() string { return "KILL" }
-
-// Kind returns "LEAVE CLUSTER".
-func (*LeaveCluster) Kind() string { return "LEAVE CLUSTER" }
-
-// Kind returns "CREATE TABLE".
-func (*CreateTable) Kind() string { return "CREATE TABLE" }
-
-// Kind returns "INSERT".
-func (*Insert) Kind() string { return "INSERT" }
-
-// Kind returns "CREATE TABLE".
-func (*CreateTableAs) Kind() string { return "CREATE TABLE" }
-
-// Kind returns "CREATE VIEW".
-func (*CreateView) Kind() string { return "CREATE VIEW" }
-
-// Kind returns "DROP TABLE" or "DROP VIEW".
-func (d *Drop) Kind() string {
-	if d.View {
-		return "DROP VIEW"
-	}
-	return "DROP TABLE"
-}
-
-// Kind returns "ALTER TABLE".
-func (*Rename) Kind() string { return "ALTER TABLE" }

@@ -29,7 +29,7 @@ func ParseView(text string) (*Query, error) {
 	}
 	s, ok := st.(*Select)
 	if !ok {
-		return nil, fmt.Errorf("%s is not a query", st.Kind())
+		return nil, fmt.Errorf("%s is not a query", st.Properties().Kind)
 	}
 	return s.Query, nil
 }

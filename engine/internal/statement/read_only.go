@@ -19,15 +19,10 @@ func ReadOnly(ctx context.Context) context.Context {
 
 // CheckReadOnly returns an error if st may not run with ctx.
 func CheckReadOnly(ctx context.Context, st sql.Statement) error {
-	if !IsReadOnly(ctx) {
+	if !IsReadOnly(ctx) || st.Properties().Access == sql.ReadsTables {
 		return nil
 	}
-	switch st.(type) {
-	case *sql.Select, *sql.Unneeded, *sql.Explain, *sql.Describe, *sql.Summarize,
-		*sql.ShowTables, *sql.ShowFunctions, *sql.ShowNodes, *sql.ShowReplicas, *sql.ShowChunks:
-		return nil
-	}
-	return asError(fmt.Errorf("%s is not allowed here: statements can only read tables", st.Kind()))
+	return asError(fmt.Errorf("%s is not allowed here: statements can only read tables", st.Properties().Kind))
 }
 
 // IsReadOnly reports whether ReadOnly has made ctx.

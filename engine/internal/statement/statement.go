@@ -25,7 +25,7 @@ import (
 // without rows is complete when Run returns. client is nil if the statement comes from this
 // process.
 func (c *Core) Run(ctx context.Context, st sql.Statement, text string, args []sql.Arg, client *ClientFiles) (*Result, error) {
-	return c.watched(ctx, st.Kind(), text, func(ctx context.Context) (*Result, error) { return c.run(ctx, st, text, args, client) })
+	return c.watched(ctx, st.Properties().Kind, text, func(ctx context.Context) (*Result, error) { return c.run(ctx, st, text, args, client) })
 }
 
 func (c *Core) run(ctx context.Context, st sql.Statement, text string, args []sql.Arg, client *ClientFiles) (result *Result, err error) {
@@ -127,15 +127,16 @@ func (c *Core) Fields(ctx context.Context, text string, args []sql.Arg) (*Result
 			return &Result{Columns: analyzed}, nil
 		}
 		return &Result{Columns: analyzed[:1:1]}, nil
-	case *sql.Describe, *sql.ShowTables, *sql.ShowFunctions, *sql.ShowNodes, *sql.ShowReplicas, *sql.ShowChunks, *sql.ShowQueries:
-		r, err := c.Run(ctx, st, text, args, &ClientFiles{}) // only it knows them, and it is short
-		if err != nil {
-			return nil, err
-		}
-		r.Close() // its error is of rows that nobody reads
-		return r, nil
 	}
-	return &Result{}, nil
+	if p := st.Properties(); !p.ReturnsRows || p.Access == sql.Writes {
+		return &Result{}, nil
+	}
+	r, err := c.Run(ctx, st, text, args, &ClientFiles{}) // the others are cheap to run
+	if err != nil {
+		return nil, err
+	}
+	r.Close() // its error is of rows that nobody reads
+	return r, nil
 }
 
 // selected returns the columns of a query.
@@ -198,14 +199,15 @@ const againTime = 6 * time.Second
 // untilDone runs a statement. It runs it again if it failed because a node was lost while it
 // changed tables, or because others replaced its table. It has changed nothing then.
 func (s *statement) untilDone(st sql.Statement) (*Result, error) {
-	warnings := s.warnings
+	warnings, p := s.warnings, st.Properties()
+	retryable := p.Retryable && (s.client == nil || !p.Uploads)
 	for begun := time.Now(); ; {
 		changed := s.Node.Changed()
 		r, err := s.once(st)
 		s.tables.release()
-		s.again = errors.Is(err, cluster.ErrReplaced) && followsTable(st)
+		s.again = errors.Is(err, cluster.ErrReplaced) && p.RetryOnConflict
 		if !s.again {
-			if !errors.Is(err, cluster.ErrUnavailable) || !s.repeatable(st) || time.Since(begun) > againTime {
+			if !errors.Is(err, cluster.ErrUnavailable) || !retryable || time.Since(begun) > againTime {
 				return r, err
 			}
 			select {
@@ -219,30 +221,6 @@ func (s *statement) untilDone(st sql.Statement) (*Result, error) {
 		s.tables, s.warnings = s.newTables(), warnings
 		s.tables.noFiles = noFiles
 	}
-}
-
-// followsTable reports whether a statement begins again if its table was replaced meanwhile. A
-// query whose rows are inserted may take long, so its user decides.
-func followsTable(st sql.Statement) bool {
-	switch st := st.(type) {
-	case *sql.CreateTableAs:
-		return true
-	case *sql.Insert:
-		return st.Values != nil
-	}
-	return false
-}
-
-// repeatable reports whether a statement can run again after it has failed. The file of a client
-// comes only once.
-func (s *statement) repeatable(st sql.Statement) bool {
-	switch st := st.(type) {
-	case *sql.Load:
-		return s.client == nil && st.Path.Name != "-" || st.FromNode
-	case *sql.CreateTable, *sql.CreateTableAs, *sql.CreateView, *sql.Insert, *sql.Drop, *sql.Rename:
-		return true
-	}
-	return false
 }
 
 // once runs a statement that returns no rows of tables.
@@ -313,7 +291,7 @@ func (s *statement) once(st sql.Statement) (*Result, error) {
 	case *sql.LeaveCluster:
 		return s.leaveCluster()
 	}
-	return nil, fmt.Errorf("%s is not possible here", st.Kind())
+	return nil, fmt.Errorf("%s is not possible here", st.Properties().Kind)
 }
 
 // manyPairs is the number of rows above which a join without a condition is probably a mistake.
