@@ -89,7 +89,7 @@ func allRows(rows *Rows) (all [][]Value, err error) {
 	return all, rows.Err()
 }
 
-// hints finds the texts in the source of a package from which hints are made: those that are the
+// hints finds the strings in the source of a package from which hints are made: those that are the
 // argument for the hint of an error, and those that reach it by a name.
 type hints struct {
 	names map[string][]ast.Node // what is declared with a name
@@ -180,7 +180,7 @@ func (h *hints) find(n ast.Node) bool {
 	return true
 }
 
-// reach adds the texts in an expression, and in what its names stand for.
+// reach adds the strings in an expression, and in what its names stand for.
 func (h *hints) reach(x ast.Node) {
 	ast.Inspect(x, func(n ast.Node) bool {
 		switch n := n.(type) {

@@ -11,12 +11,12 @@ import (
 )
 
 // Aggregate computes a value of type R from the values of a group, which have type A, with Go
-// functions. S is what it knows of the values so far. Several goroutines call the functions, each
-// with an S of its own.
+// functions. S is its intermediate state. Several goroutines call the functions, each with an S of
+// its own.
 type Aggregate[A Native, S any, R Native] struct {
-	Start  func() S       // returns the S of no values
+	Start  func() S       // returns the initial state
 	Add    func(S, A) S   // adds a value, which is never NULL; it may change and return its S
-	Merge  func(a, b S) S // joins what two workers know, which may be on two nodes
+	Merge  func(a, b S) S // merges the states of two workers, which may be on two nodes
 	Result func(S) R      // is not called for a group without values, whose result is NULL
 }
 
@@ -33,8 +33,8 @@ type Aggregate[A Native, S any, R Native] struct {
 //	files.GroupBy("folder").Agg(xor(engine.Col("hash"))) // or SELECT XOR_ALL(hash) FROM files
 //
 // In a cluster it runs on the nodes that have the rows, as a function of RegisterFunc1 does, and S
-// travels as the result of a Fold does. Call RegisterAggregate when the program starts. It panics
-// if the name is taken or is not a name, and if an S cannot travel.
+// is serialized like the result of a Fold. Call RegisterAggregate when the program starts. It
+// panics if the name is taken or is not an identifier, and if an S cannot be serialized.
 func RegisterAggregate[A Native, S any, R Native](name string, a Aggregate[A, S, R]) func(x Expr) Agg {
 	f := &function.Aggregate{
 		Name: strings.ToUpper(name), Usage: name + "(" + nativeType[A]().String() + ")", Doc: "an aggregate of the program, " + nativeType[R]().String(),
@@ -43,7 +43,7 @@ func RegisterAggregate[A Native, S any, R Native](name string, a Aggregate[A, S,
 	f.New = func() function.PortableState { return &userState[A, S, R]{of: &a, in: "aggregate " + name} }
 	err := sql.FreeName(name)
 	if err == nil {
-		err = travels[S]()
+		err = checkSerializable[S]()
 	}
 	if err == nil {
 		err = function.RegisterAggregate(f)
@@ -54,7 +54,7 @@ func RegisterAggregate[A Native, S any, R Native](name string, a Aggregate[A, S,
 	return func(x Expr) Agg { return aggregate(f, strings.ToLower(name), nil, x) }
 }
 
-// userState is what an Aggregate knows of a group. It implements function.State.
+// userState is the state of an Aggregate for one group. It implements function.State.
 type userState[A Native, S any, R Native] struct {
 	of    *Aggregate[A, S, R]
 	in    string // names the aggregate in errors

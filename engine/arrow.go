@@ -13,9 +13,9 @@ import (
 
 // Arrow returns the remaining rows as an Arrow record reader: BOOL as bool, INT as int64, FLOAT as
 // float64, STRING as utf8. With Options.Times, DATE is date32 and TIMESTAMP microseconds in UTC; a
-// text that is no time is then NULL, and Warnings names it.
+// string that is not a time is then NULL, and Warnings names it.
 //
-// The reader takes over the Rows: its last Release closes them.
+// The reader takes ownership of the Rows: its last Release closes them.
 func (r *Rows) Arrow() (array.RecordReader, error) {
 	if err := r.Err(); err != nil {
 		return nil, err
@@ -26,7 +26,7 @@ func (r *Rows) Arrow() (array.RecordReader, error) {
 // arrowReader turns batches into records.
 type arrowReader struct {
 	rows   *Rows
-	schema *arrow.Schema // with texts
+	schema *arrow.Schema // with times as strings
 	times  format.TypedTimes
 	record arrow.RecordBatch
 	refs   int64

@@ -16,13 +16,13 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// Batch is some thousand rows of a result or a running DataFrame, all columns, for a Go function. A
-// Batch and its slices are valid only during the call, or until the next one in a loop.
+// Batch is a few thousand rows of a result or a running DataFrame, all columns, for a Go function.
+// A Batch and its slices are valid only during the call, or until the next one in a loop.
 //
 // A column can be read as its own type or as a wider number: BOOL as INT, 0 or 1, and both as
-// FLOAT. (A file's column of 0 and 1 is BOOL, and one of whole numbers is INT.) Digits can be
-// read as numbers, too. Any other type gives zeros, and the statement ends after the call with an
-// error that names both types.
+// FLOAT. (A file's column of 0 and 1 is BOOL, and one of integers is INT.) Digits can be read as
+// numbers, too. Any other type gives zeros, and the statement ends after the call with an error
+// that names both types.
 type Batch struct {
 	rows *vector.Batch
 	use  *batchUse
@@ -33,9 +33,9 @@ type batchUse struct {
 	fields []Column
 	kinds  collate.Kinds
 	casts  map[castColumn]*vector.Vec
-	err    error // of the first column that was read as what it is not
-	// texts has the STRING columns whose texts can be read. It is nil if the caller of the user's
-	// function notices a fault.
+	err    error // of the first column that was read as the wrong type
+	// texts has the STRING columns whose strings can be read. It is nil if the caller of the user's
+	// function recovers from a memory fault.
 	texts []bool
 }
 
@@ -49,8 +49,8 @@ func newBatch(fields []Column, kinds collate.Kinds, b *vector.Batch) Batch {
 	return Batch{b, &batchUse{fields: fields, kinds: kinds}}
 }
 
-// callBatch calls f, a function of the user's that errors call in, with a batch. It returns an
-// error if f panics, or reads a column as a type that it does not have.
+// callBatch calls f, a user function, with a batch; in names it in errors. It returns an error if
+// f panics, or reads a column as a type that it does not have.
 func callBatch(in string, fields []Column, kinds collate.Kinds, rows *vector.Batch, f func(Batch) error) (err error) {
 	b := newBatch(fields, kinds, rows)
 	defer func() {
@@ -92,8 +92,8 @@ func (b Batch) cast(i int, t Type) *vector.Vec {
 	return v
 }
 
-// Times returns the values of column i as instants in UTC, and the zero Time for NULL. A text that
-// is no time ends the statement, as a wrong type does.
+// Times returns the values of column i as instants in UTC, and the zero Time for NULL. A string
+// that is not a time fails the statement, as a wrong type does.
 func (b Batch) Times(i int) []time.Time {
 	all := make([]time.Time, b.Len())
 	for row, s := range b.Strings(i) {
@@ -132,8 +132,9 @@ func (b Batch) Strings(i int) []string {
 	return v.Strings()
 }
 
-// checked returns the strings of v, column i, after it has looked at each. The disk may have failed
-// since they were mapped, and a loop of the user cannot get the error. Then all are empty.
+// checked returns the strings of v, column i, after it has touched each. The disk may have failed
+// since they were mapped, and the user's loop could not recover from the fault. Then all are
+// empty.
 func (b Batch) checked(i int, v *vector.Vec) []string {
 	b.use.texts[i] = true
 	var seen byte
@@ -199,7 +200,8 @@ func (r BatchRow) Float(i int) float64 { return r.batch.Floats(i)[r.i] }
 // String returns the value of column i, a STRING column. Clone it to keep it.
 func (r BatchRow) String(i int) string { return r.batch.Strings(i)[r.i] }
 
-// ForEachBatch runs the pipeline and calls f for its rows, some thousand at a time, in their order.
+// ForEachBatch runs the pipeline and calls f for its rows, a few thousand at a time, in their
+// order.
 func (d *DataFrame) ForEachBatch(ctx context.Context, f func(Batch) error) error {
 	rows, err := d.Collect(ctx)
 	if err != nil {
@@ -216,11 +218,11 @@ func (d *DataFrame) ForEachBatch(ctx context.Context, f func(Batch) error) error
 }
 
 // Reduce runs the pipeline on all cores and folds its rows: every worker begins with start() and
-// adds its batches, in no particular order, with step; merge then joins the workers' results. step
-// and merge may change and return their first argument. When a function fails or panics, Reduce
-// returns T's zero value and an error.
+// adds its batches, in no particular order, with step; merge then combines the workers' results.
+// step and merge may change and return their first argument. When a function fails or panics,
+// Reduce returns T's zero value and an error.
 func Reduce[T any](ctx context.Context, d *DataFrame, start func() T, step func(T, Batch) (T, error), merge func(a, b T) T) (total T, err error) {
-	fold := &folder[T]{Fold: Fold[T]{Start: start, Step: step, Merge: func(a, b T) (T, error) { return merge(a, b), nil }}, in: "Reduce"}
+	fold := &foldRunner[T]{Fold: Fold[T]{Start: start, Step: step, Merge: func(a, b T) (T, error) { return merge(a, b), nil }}, in: "Reduce"}
 	err = d.run(ctx, func(ctx context.Context, n plan.Node, kinds collate.Kinds) error {
 		fold.kinds = kinds
 		core := d.engine.core

@@ -212,7 +212,7 @@ func TestSlowFunctionsAreInterrupted(t *testing.T) {
 }
 
 // Long strings on their way to the reader wait for those before them.
-func TestLongTextsStreamInBoundedMemory(t *testing.T) {
+func TestLongStringsStreamInBoundedMemory(t *testing.T) {
 	e := Large(t, 20000, Options{Threads: 2, Memory: 1 << 20})
 	rows, err := e.Query(t.Context(), "SELECT REPEAT('0123456789abcdef', 3000 + row % 2) FROM t")
 	if err != nil {

@@ -13,10 +13,10 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// DataFrame is a table, or a pipeline over one that runs when Collect, Save or one of the functions
-// for batches is called. Its methods return a new DataFrame and leave it as it is, so that
-// DataFrames can be shared and built upon. A mistake, such as a column that does not exist or types
-// that do not fit, is reported when the pipeline runs.
+// DataFrame is a table, or a lazy pipeline over one that runs when Collect, Save or one of the
+// batch functions is called. Its methods return a new DataFrame and leave it as it is, so that
+// DataFrames can be shared and built upon. A mistake, such as a column that does not exist or
+// types that do not fit, is reported when the pipeline runs.
 type DataFrame struct {
 	engine *Engine
 	// build makes the plan over the tables as they are when the pipeline runs.
@@ -33,7 +33,7 @@ func (d *DataFrame) plan(ctx context.Context, tables *statement.Tables) (plan.No
 	return d.build(ctx, tables)
 }
 
-// home returns the engine that d is of, nil for an empty DataFrame.
+// home returns the engine that d belongs to, or nil for an empty DataFrame.
 func (d *DataFrame) home() *Engine {
 	if d == nil {
 		return nil
@@ -95,7 +95,7 @@ func (d *DataFrame) Select(exprs ...Expr) *DataFrame {
 	})
 }
 
-// With adds columns behind the others, or replaces those of the same name.
+// With adds columns after the others, or replaces those of the same name.
 func (d *DataFrame) With(exprs ...Expr) *DataFrame {
 	return d.then(func(in plan.Node) (plan.Node, error) {
 		p := &plan.Project{Input: in, Exprs: plan.ColumnsOf(in), Names: plan.NamesOf(in)}
@@ -175,7 +175,7 @@ func (d *DataFrame) Limit(n int64) *DataFrame {
 	})
 }
 
-// Distinct drops rows that are equal to another one. The order of the rest is not defined.
+// Distinct drops duplicate rows. The order of the result is not defined.
 func (d *DataFrame) Distinct() *DataFrame {
 	return d.then(func(in plan.Node) (plan.Node, error) {
 		return plan.DistinctRows(in), nil
@@ -183,7 +183,7 @@ func (d *DataFrame) Distinct() *DataFrame {
 }
 
 // Union returns the rows of d, then those of o, whose columns must have the same types. Both must
-// be of one Engine.
+// belong to the same Engine.
 func (d *DataFrame) Union(o *DataFrame) *DataFrame {
 	return d.both("Union", o, func(l, r plan.Node) (plan.Node, error) {
 		lf, rf := l.Fields(), r.Fields()
@@ -273,12 +273,11 @@ func names(es []Expr) []string {
 	return n
 }
 
-// Local is d over a part of its tables: the chunks that fall to the node of d's Engine, which has
-// them. Each chunk falls to one node, the table's home if there is one. So the Local pipelines of
-// all nodes together give what d gives, each row once, as long as no node comes or goes in between.
-// Of a Join, d is a part and the other side is whole; of a RightJoin it is the other way round, and
-// a FullJoin has no parts. Local runs on this node alone. In an Engine that is not one of a cluster
-// it is all of d.
+// Local restricts d to the chunks that are assigned to this node, which stores them. Each chunk is
+// assigned to one node, the table's home if there is one. So the Local pipelines of all nodes
+// together return each row of d once, as long as no node joins or leaves in between. In a Join, d
+// is restricted and the other side is whole; in a RightJoin it is the other way round, and a
+// FullJoin cannot be restricted. Local runs on this node alone. Outside a cluster it is all of d.
 func (d *DataFrame) Local() *DataFrame {
 	return &DataFrame{engine: d.home(), build: func(ctx context.Context, tables *statement.Tables) (plan.Node, error) {
 		n, err := d.plan(ctx, tables)
@@ -298,12 +297,12 @@ func (d *DataFrame) Collect(ctx context.Context) (*Rows, error) {
 	return &Rows{result: r}, nil
 }
 
-// run calls f with the pipeline's plan, which is not yet cut for several nodes.
+// run calls f with the pipeline's plan, which is not yet split into fragments.
 func (d *DataFrame) run(ctx context.Context, f func(ctx context.Context, n plan.Node, kinds collate.Kinds) error) error {
 	return asError(d.home().inside().Do(ctx, d.plan, f))
 }
 
-// Save runs the pipeline and keeps its rows as a new table, which it returns.
+// Save runs the pipeline and stores its rows as a new table, which it returns.
 func (d *DataFrame) Save(ctx context.Context, name string) (*DataFrame, error) {
 	rows, err := d.Collect(ctx)
 	if err != nil {

@@ -17,59 +17,59 @@ import (
 )
 
 // Options of an Engine. The zero value keeps tables in memory, works on all cores, and takes up to
-// 70 % of the memory of the machine or container. Memory that is not counted, garbage most of all,
-// comes on top: debug.SetMemoryLimit bounds it.
+// 70 % of the memory of the machine or container. Untracked memory, mostly garbage, comes on top:
+// debug.SetMemoryLimit bounds it.
 type Options struct {
-	Dir string // keep tables in this directory, which is made if need be; "" keeps them in memory
+	Dir string // stores tables in this directory, created if needed; "" keeps them in memory
 
 	// ReadOnly opens Dir for reading, even while another process has it open. Each statement sees
-	// the tables that are there when it begins. Nothing is written in Dir: what would change a
-	// table is an ErrReadOnly.
+	// the tables that are there when it begins. Nothing is written in Dir: a change to a table fails
+	// with ErrReadOnly.
 	ReadOnly bool
 
 	// Memory is how many bytes all queries together may take. Tables in memory take up to three
 	// quarters of it. 0 is 70 % of what the machine, its container or GOMEMLIMIT allows, or less if
 	// that is little.
 	Memory  int64
-	Threads int          // workers a statement; 0 is one per core
+	Threads int          // workers per statement; 0 is one per core
 	Logger  *slog.Logger // nil logs nothing
 
-	// TempDir is the folder for temporary files: rows that do not fit in Memory, and copies of
-	// streams. "" is Dir if that can be written, and else the system's folder for temporary files.
+	// TempDir is the directory for temporary files: rows that spill from Memory, and copies of
+	// streams. "" is Dir if that can be written, and else the system's directory for temporary files.
 	TempDir string
 	// TempLimit is how many bytes these files may take for all statements together. 0 is 64 times
-	// Memory. If it is negative, there are none.
+	// Memory. If it is negative, temporary files are disabled.
 	TempLimit int64
 
 	// Dialect decides what quotes, backslashes and || mean. "standard", as "", is that of DuckDB
 	// and PostgreSQL; "mysql" is the other one. SET dialect = 'mysql' changes it for all later
 	// statements.
 	Dialect string
-	// Times makes Rows.Arrow return dates and timestamps, and not their texts. SET times = true
-	// does the same.
+	// Times makes Rows.Arrow return dates and timestamps, and not their strings. SET times = true does
+	// the same.
 	Times bool
 
-	// OnStatement is called when a statement of SQL has ended, one of a client, too, and its rows
-	// have been read or closed. Any number of goroutines may call it at a time. It may be nil.
+	// OnStatement is called when a SQL statement, local or from a client, has ended and its rows have
+	// been read or closed. It is called concurrently. It may be nil.
 	OnStatement func(StatementInfo)
 
-	// Trace is called when a statement begins: one of SQL, a DataFrame, a Load, or the TableWriter
-	// of Create or Append. Only Kind and Text are known then. It returns the context for the
-	// statement, which must be made of ctx, and a function for its end, which may be nil. Any number
-	// of goroutines may call both at a time. Trace may be nil.
+	// Trace is called when a statement begins: a SQL statement, a DataFrame, a Load, or the
+	// TableWriter of Create or Append. Only Kind and Text are known then. It returns the context for
+	// the statement, which must be derived from ctx, and a function to call at its end, which may be
+	// nil. Both are called concurrently. Trace may be nil.
 	Trace func(ctx context.Context, s StatementInfo) (_ context.Context, end func(StatementInfo))
 }
 
 // StatementInfo describes a statement.
 type StatementInfo struct {
 	Text    string        // the SQL, or the name of the table for Load, Create and Append
-	Elapsed time.Duration // with the time that the reader of its rows took
-	Err     error         // nil if it did what it should
+	Elapsed time.Duration // including the time that the caller took to read its rows
+	Err     error         // nil on success
 	// Kind is SELECT, INSERT and so on, or "" for SQL that cannot be parsed. Calls in Go are
 	// DataFrame, Load, Create and Append.
 	Kind   string
-	Rows   int64 // that it returned or wrote; 0 for a DataFrame that folds them
-	Memory int64 // the most bytes of Options.Memory that its operators had on this node
+	Rows   int64 // returned or written; 0 for a DataFrame that folds them
+	Memory int64 // peak bytes of Options.Memory that its operators used on this node
 }
 
 // watcher returns what calls the hooks, or nil if there are none.
@@ -106,7 +106,7 @@ func init() {
 	statement.Inside.Arg = inner
 }
 
-// inside returns the core of e; nil of an Engine that Open has not made, whose methods then fail.
+// inside returns the core of e, or nil if Open did not create e, whose methods then fail.
 func (e *Engine) inside() *statement.Core {
 	if e == nil {
 		return nil
@@ -138,8 +138,8 @@ func Open(ctx context.Context, o Options) (*Engine, error) {
 	return &Engine{core: core}, nil
 }
 
-// Close ends the running statements, waits for them, and lets go of the directory. The memory
-// behind an open Rows stays until that is closed. A second Close does nothing.
+// Close cancels the running statements, waits for them, and releases the directory. The memory of
+// an open Rows is retained until that is closed. A second Close does nothing.
 func (e *Engine) Close() error {
 	if e.inside() == nil {
 		return errNoEngine
@@ -154,8 +154,8 @@ func (e *Engine) begin(ctx context.Context) (_ context.Context, end func(), err 
 	return ctx, end, asError(err)
 }
 
-// beginWatched is begin for a statement that the hooks see.
-func (e *Engine) beginWatched(ctx context.Context, kind, table string) (_ context.Context, end func(rows int64, err error), err error) {
+// beginTraced is begin for a statement that the hooks see.
+func (e *Engine) beginTraced(ctx context.Context, kind, table string) (_ context.Context, end func(rows int64, err error), err error) {
 	ctx, ended := e.inside().Watch(ctx, kind, table)
 	ctx, over, err := e.begin(ctx)
 	if err != nil {
@@ -168,7 +168,7 @@ func (e *Engine) beginWatched(ctx context.Context, kind, table string) (_ contex
 	}, nil
 }
 
-// refine returns what ended a statement as an *Error in the user's words.
+// refine returns the error of a statement as an *Error with a message for users.
 func refine(ctx context.Context, err error) error { return asError(statement.Refine(ctx, err)) }
 
 var errNoEngine = errors.New("an empty Engine: Open makes one")
@@ -181,7 +181,7 @@ type TableInfo struct {
 	Chunks  int
 	Bytes   int64  // of its chunks and dictionaries, as stored
 	View    string // the query, if it is a view, which has no rows of its own; else ""
-	Problem string // what is damaged of it, "" for nothing; what could not be read is missing above
+	Problem string // describes any damage, or is ""; the fields above omit what could not be read
 }
 
 // Tables lists the tables by name.
@@ -198,8 +198,8 @@ func (e *Engine) Tables(ctx context.Context) ([]TableInfo, error) {
 	return infos, refine(ctx, ctx.Err())
 }
 
-// MemoryUsed returns the bytes that statements and tables in memory use now, with the files kept
-// for the next statement, and the most they may use.
+// MemoryUsed returns the bytes that statements and tables in memory use now, including cached
+// files, and their limit.
 func (e *Engine) MemoryUsed() (used, limit int64) { return e.core.Memory.Used(), e.core.Memory.Limit() }
 
 func (o Options) space() *spool.Space {

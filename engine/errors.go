@@ -32,11 +32,11 @@ type OptionError = config.Option
 // Error is an error of a statement, or of a pipeline.
 type Error struct {
 	Statement string // its text
-	Pos       int    // the place in Statement, in bytes; -1 when it is not known
-	Line, Col int    // of that place, from 1, in characters; 0 when it is not known
+	Pos       int    // the position in Statement, in bytes; -1 when it is not known
+	Line, Col int    // of that position, from 1, in characters; 0 when it is not known
 	Msg       string
 	Hint      string // "did you mean `author`?", or ""
-	Err       error  // the cause, may be nil
+	Err       error  // the cause; may be nil
 }
 
 // Error returns the message with line and column.
@@ -45,7 +45,7 @@ func (e *Error) Error() string { return (*sql.Error)(e).Error() }
 // Unwrap returns the cause.
 func (e *Error) Unwrap() error { return e.Err }
 
-// Detail returns the message, the place in the statement for a terminal of 80 columns, and the
+// Detail returns the message, the position in the statement for a terminal of 80 columns, and the
 // hint, without a line break at the end. It has no control characters.
 func (e *Error) Detail() string { return (*sql.Error)(e).Detail() }
 
@@ -58,8 +58,8 @@ func (e *Error) Stack() string {
 	return ""
 }
 
-// Excerpt returns the statement's line, or the part of it around the place that fits into a
-// terminal of width columns, and a caret below it. The Error must have a place.
+// Excerpt returns the statement's line, or the part of it around the position that fits into a
+// terminal of width columns, and a caret below it. The Error must have a position.
 func (e *Error) Excerpt(width int) string { return (*sql.Error)(e).Excerpt(width) }
 
 // asError returns err as an *Error.

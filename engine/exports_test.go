@@ -12,7 +12,8 @@ import (
 	"github.com/eau2db/eau2/engine/remote"
 )
 
-// folderOf writes files, given as pairs of a path and a text, and returns their folder in quotes.
+// folderOf writes files, given as pairs of a path and a text, and returns their directory in
+// quotes.
 func folderOf(t *testing.T, files ...string) string {
 	t.Helper()
 	dir := t.TempDir()

@@ -65,7 +65,7 @@ func indexOf(name string, fields []plan.Column) (int, error) {
 	return 0, fmt.Errorf("no column %q; there are %q", name, names)
 }
 
-// Lit is a constant: nil, a bool, a number, a string, a time.Time or a Value.
+// Lit is a literal: nil, a bool, a number, a string, a time.Time or a Value.
 func Lit(v any) Expr {
 	return Expr{name: fmt.Sprint(v), bind: func([]plan.Column) (plan.Expr, error) {
 		c, err := valueOf(v)
@@ -244,7 +244,7 @@ func (e Expr) In(values ...any) Expr {
 	}}
 }
 
-// Like is e LIKE pattern: % stands for any text, _ for one character.
+// Like is e LIKE pattern: % stands for any string, _ for one character.
 func (e Expr) Like(pattern string) Expr { return Call("LIKE", e, Lit(pattern), Lit(`\`)) }
 
 // constantOf returns the value of an expression without columns.

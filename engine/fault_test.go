@@ -15,7 +15,7 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 )
 
-// wide makes a table whose texts fill many pages.
+// wide makes a table whose strings fill many pages.
 const wide = "CREATE TABLE t AS SELECT n, n % 1000 AS k, REPEAT('x', 20) || n AS text, 'kind ' || n % 50 AS kind FROM RANGE(30000) AS n"
 
 // cutShort cuts all packs in a directory to a part of their length.
@@ -127,7 +127,7 @@ func TestRowsOfAFileThatIsCutShort(t *testing.T) {
 		for _, query := range []string{"SELECT text FROM t", "SELECT kind FROM t"} { // kind has a dictionary
 			e, dir := openWide(t, true)
 			rows, err := e.Query(t.Context(), query)
-			if err != nil || !rows.More() { // the first rows are there, but not their texts
+			if err != nil || !rows.More() { // the first rows are there, but not their strings
 				t.Fatal(err)
 			}
 			cutShort(t, dir, 0)

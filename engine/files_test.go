@@ -116,7 +116,7 @@ func TestFilesInPlaceGiveWayToTheBudget(t *testing.T) {
 	if got := answer(t, e, "SELECT COUNT(*) FROM (SELECT c0 FROM '"+path(0)+"' GROUP BY c0) q"); got != "60000" {
 		t.Errorf("%s groups", got)
 	}
-	// A file that is larger than the budget can be queried all the same.
+	// A file that is larger than the budget can be queried anyway.
 	writeFile(t, path(0), strings.Repeat(b.String(), 10))
 	for range 2 {
 		if got := answer(t, e, "SELECT SUM(c1) FROM '"+path(0)+"'"); got != "17999700000" {
@@ -211,7 +211,7 @@ func TestFirstObjectsOfALargeArray(t *testing.T) {
 }
 
 // A file that is kept needs no look at its first rows, whatever name a query gives it.
-func TestAKeptFileIsKnownByEachOfItsNames(t *testing.T) {
+func TestACachedFileIsKnownByEachOfItsNames(t *testing.T) {
 	file := WriteFile(t, "f.sor", "<1>\n")
 	t.Chdir(filepath.Dir(file))
 	e := OpenEngine(t, Options{})

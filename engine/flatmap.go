@@ -9,9 +9,9 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// RegisterFlatMap registers a function that makes any number of values of each row. It returns what
-// applies the function to a DataFrame: the result has a row for each value, with the columns of the
-// row that it was made of and behind them the value, in a column of the given name.
+// RegisterFlatMap registers a function that produces any number of values from each row. It
+// returns a function that applies it to a DataFrame: the result has a row for each value, with the
+// columns of its source row and after them the value, in a column of the given name.
 //
 //	var words = engine.RegisterFlatMap("words", split)
 //
@@ -57,7 +57,7 @@ type flatRun[R Native] struct {
 func (r *flatRun[R]) run(b *vector.Batch, push func(rows []int32, values *vector.Vec) error) error {
 	r.rows, r.values = r.rows[:0], r.values[:0]
 	last, n := 0, b.Len()
-	var failed error // of push: what is emitted behind it does not matter
+	var failed error // of push: what is emitted after it does not matter
 	err := callBatch(r.in, r.fields, r.kinds, b, func(c Batch) error {
 		err := r.f(c, func(row int, v R) {
 			if row < last || row >= n {
@@ -90,7 +90,7 @@ func (r *flatRun[R]) flush(push func(rows []int32, values *vector.Vec) error) er
 	}
 	r.out.Reset(nativeType[R](), len(r.values))
 	copy(nativeSlice[R](&r.out), r.values)
-	if err := checkMade(r.in, &r.out); err != nil {
+	if err := checkReturned(r.in, &r.out); err != nil {
 		return err
 	}
 	err := push(r.rows, &r.out)

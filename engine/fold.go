@@ -14,44 +14,43 @@ import (
 )
 
 // Fold folds rows with Go functions. Each worker begins with Start and adds its rows with Step,
-// some thousand at a time and in no particular order. Merge joins the results of two workers, which
-// may be in two processes. Start returns what changes nothing, as 0 does in a sum. Step and Merge
-// may change and return their first argument, and Merge may keep the second. Several goroutines
+// a few thousand at a time and in no particular order. Merge combines the results of two workers,
+// which may be in two processes. Start returns the identity, such as 0 for a sum. Step and Merge
+// may change and return their first argument, and Merge may retain the second. Several goroutines
 // call all three, each with a T of its own. An error or a panic in one of them ends the fold.
 type Fold[T any] struct {
 	Start func() T
 	Step  func(T, Batch) (T, error)
 	Merge func(a, b T) (T, error)
 
-	// Encode and Decode turn a T into bytes for another node, and back. Where they are nil, T's own
-	// MarshalBinary and UnmarshalBinary do it if it has both, and otherwise encoding/gob, which
-	// takes exported fields only.
+	// Encode and Decode serialize a T for another node. Where they are nil, T's own MarshalBinary and
+	// UnmarshalBinary do it if it has both, and otherwise encoding/gob, which takes exported fields
+	// only.
 	Encode func(T) ([]byte, error)
 	Decode func([]byte) (T, error)
 }
 
-// RegisteredFold is a Fold that the program knows by a name, for arguments of type A; see
+// RegisteredFold is a Fold that is registered under a name, for arguments of type A; see
 // RegisterFold.
 type RegisteredFold[A, T any] struct{ *namedFolding[A, T] }
 
 type namedFolding[A, T any] struct {
 	name  string
 	make  func(arg A) (Fold[T], error)
-	check func() error // whether an argument can travel
+	check func() error // whether an argument can be serialized
 }
 
 // namedFold is a RegisteredFold for callers that know only its name.
 type namedFold interface {
-	// serve folds the rows of a plan for an argument that has travelled, and returns the result as
-	// it travels.
+	// serve folds the rows of a plan for a serialized argument, and returns the serialized result.
 	serve(ctx context.Context, arg []byte, kinds collate.Kinds, n plan.Node, o exec.Options) ([]byte, error)
 }
 
 var folds function.Registry[namedFold]
 
 // RegisterFold registers, under a name, the function that makes the Fold for an argument. The
-// argument travels to the nodes as a result does: by its own MarshalBinary, or by encoding/gob.
-// Call RegisterFold when the program starts. It panics if the name is taken.
+// argument is serialized for the nodes like a result: by its own MarshalBinary, or by
+// encoding/gob. Call RegisterFold when the program starts. It panics if the name is taken.
 //
 //	var lengths = engine.RegisterFold("lengths", func(column int) (engine.Fold[int], error) {
 //		return engine.Fold[int]{
@@ -68,7 +67,7 @@ var folds function.Registry[namedFold]
 //
 //	n, err := lengths.Run(ctx, eng.Table("lines"), 0)
 func RegisterFold[A, T any](name string, make func(arg A) (Fold[T], error)) RegisteredFold[A, T] {
-	f := &namedFolding[A, T]{name: name, make: make, check: sync.OnceValue(travels[A])}
+	f := &namedFolding[A, T]{name: name, make: make, check: sync.OnceValue(checkSerializable[A])}
 	if !folds.Add(name, f) {
 		panic(fmt.Sprintf("engine: a fold called %q is registered already", name))
 	}
@@ -76,11 +75,11 @@ func RegisterFold[A, T any](name string, make func(arg A) (Fold[T], error)) Regi
 }
 
 // Run folds the rows of d. In a cluster the fold runs where the rows are, with those steps of d
-// that only choose rows and compute columns by SQL functions and registered ones: each node folds
-// its chunks on all its cores and sends its result. When a node is lost, others that have its
-// chunks fold them again, and the result stays the same. A pipeline that does more (sorts, groups,
-// limits, joins, or calls functions that are not registered) sends its rows to the node that was
-// asked, which folds them itself.
+// that only filter rows and compute columns by SQL functions and registered ones: each node folds
+// its chunks on all its cores and sends its result. When a node is lost, others that have replicas
+// of its chunks fold them again, and the result stays the same. A pipeline that does more (sorts,
+// groups, limits, joins, or calls functions that are not registered) sends its rows to the
+// coordinator, which folds them itself.
 //
 // All nodes must run the same program. A node with another program, or without the fold, gives an
 // error that names it. After a panic the error names the node, the table's chunk and the first of
@@ -115,7 +114,7 @@ func (f *namedFolding[A, T]) run(ctx context.Context, d *DataFrame, arg A) (tota
 }
 
 // of makes the Fold for an argument.
-func (f *namedFolding[A, T]) of(arg A, kinds collate.Kinds) (_ *folder[T], err error) {
+func (f *namedFolding[A, T]) of(arg A, kinds collate.Kinds) (_ *foldRunner[T], err error) {
 	defer function.Recover(&err, "fold "+f.name, vector.Place{})
 	fold, err := f.make(arg)
 	if err != nil {
@@ -123,7 +122,7 @@ func (f *namedFolding[A, T]) of(arg A, kinds collate.Kinds) (_ *folder[T], err e
 	}
 	if fold.Encode == nil || fold.Decode == nil {
 		fold.Encode, fold.Decode = encodeValue[T], decodeValue[T]
-		err = travels[T]()
+		err = checkSerializable[T]()
 	}
 	if err == nil {
 		err = f.check()
@@ -131,18 +130,18 @@ func (f *namedFolding[A, T]) of(arg A, kinds collate.Kinds) (_ *folder[T], err e
 	if err != nil {
 		return nil, fmt.Errorf("fold %s: %w", f.name, err)
 	}
-	return &folder[T]{fold, "fold " + f.name, kinds}, nil
+	return &foldRunner[T]{fold, "fold " + f.name, kinds}, nil
 }
 
-// folder runs a Fold, whose panics are errors.
-type folder[T any] struct {
+// foldRunner runs a Fold, whose panics are errors.
+type foldRunner[T any] struct {
 	Fold[T]
-	in    string        // what of the program it is, for errors
+	in    string        // names the user's function in errors
 	kinds collate.Kinds // of the columns of its rows
 }
 
 // rows folds the rows of a plan.
-func (f *folder[T]) rows(ctx context.Context, n plan.Node, o exec.Options) (total T, err error) {
+func (f *foldRunner[T]) rows(ctx context.Context, n plan.Node, o exec.Options) (total T, err error) {
 	type worker struct {
 		state T
 		begun bool
@@ -174,7 +173,7 @@ func (f *folder[T]) rows(ctx context.Context, n plan.Node, o exec.Options) (tota
 }
 
 // join merges results, in their order.
-func (f *folder[T]) join(states []T) (total T, err error) {
+func (f *foldRunner[T]) join(states []T) (total T, err error) {
 	defer function.Recover(&err, f.in, vector.Place{})
 	if len(states) == 0 {
 		return f.Start(), nil

@@ -18,8 +18,8 @@ import (
 )
 
 // kindFold is the request to fold the rows of a fragment: the program, the name of the fold and its
-// argument, the kinds of the columns, each behind its length, then the fragment. The answer is the
-// length of the result, then the result in blocks.
+// argument, the kinds of the columns, each prefixed by its length, then the fragment. The response
+// is the length of the result, then the result in blocks.
 const kindFold = "fold"
 
 // foldRequest is such a request.
@@ -48,8 +48,8 @@ func cutFold(b []byte) (q foldRequest, err error) {
 	return q, nil
 }
 
-// runAtData folds a plan that streams, at the nodes that have its chunks.
-func (f *namedFolding[A, T]) runAtData(ctx context.Context, core *statement.Core, n plan.Node, fold *folder[T], arg A) (total T, err error) {
+// runAtData folds a streaming plan on the nodes that have its chunks.
+func (f *namedFolding[A, T]) runAtData(ctx context.Context, core *statement.Core, n plan.Node, fold *foldRunner[T], arg A) (total T, err error) {
 	q := foldRequest{name: f.name, kinds: fold.kinds.Bytes()}
 	if q.program, err = function.Program(); err != nil {
 		return total, err
@@ -70,8 +70,8 @@ func (f *namedFolding[A, T]) runAtData(ctx context.Context, core *statement.Core
 	return fold.join(results)
 }
 
-// fetch lets a node fold its chunks.
-func (f *folder[T]) fetch(ctx context.Context, core *statement.Core, node cluster.Member, q foldRequest) (result T, err error) {
+// fetch asks a node to fold its chunks.
+func (f *foldRunner[T]) fetch(ctx context.Context, core *statement.Core, node cluster.Member, q foldRequest) (result T, err error) {
 	in := foldReader{memory: exec.MemoryOf(ctx, core.Memory)}
 	defer in.release()
 	err = core.Node.Fetch(ctx, node, kindFold, q.bytes(), in.read)
@@ -109,7 +109,7 @@ func foldRequested(ctx context.Context, core *statement.Core, request []byte, ou
 	if err != nil {
 		return err
 	}
-	return giveFold(result, out)
+	return writeFold(result, out)
 }
 
 // serve implements namedFold.
@@ -136,8 +136,8 @@ func (f *namedFolding[A, T]) serve(ctx context.Context, arg []byte, kinds collat
 // foldBlock is how many bytes of a result go in a block.
 const foldBlock = 1 << 20
 
-// giveFold gives a result to out.
-func giveFold(result []byte, out func([]byte) error) error {
+// writeFold writes a result to out.
+func writeFold(result []byte, out func([]byte) error) error {
 	if err := out(binary.AppendUvarint(nil, uint64(len(result)))); err != nil {
 		return err
 	}
@@ -149,7 +149,7 @@ func giveFold(result []byte, out func([]byte) error) error {
 	return nil
 }
 
-// foldReader takes a result.
+// foldReader receives a result.
 type foldReader struct {
 	memory *exec.Memory
 	begun  bool
@@ -178,7 +178,7 @@ func (r *foldReader) read(block []byte) error {
 	return nil
 }
 
-// end reports whether all has come.
+// end reports whether the result is complete.
 func (r *foldReader) end() error {
 	if !r.begun || uint64(len(r.b)) != r.size {
 		return cluster.ErrGarbled

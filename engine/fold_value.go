@@ -12,12 +12,12 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// An argument or result of a fold travels as its own methods make it, or as gob does. gob gets it
-// in a struct, because it takes no nil otherwise.
+// An argument or result of a fold is serialized by its own methods, or by gob. It is wrapped in a
+// struct for gob, which rejects nil otherwise.
 type gobValue[T any] struct{ V T }
 
-// travels says why a T cannot.
-func travels[T any]() error {
+// checkSerializable returns an error if a T cannot be serialized.
+func checkSerializable[T any]() error {
 	var v gobValue[T]
 	if marshals[T]() {
 		return nil
@@ -28,7 +28,7 @@ func travels[T any]() error {
 	return nil
 }
 
-// marshals reports whether a T has methods to be made bytes and to be made of them.
+// marshals reports whether a T has MarshalBinary and UnmarshalBinary.
 func marshals[T any]() bool {
 	var v T
 	p, ok := unmarshaler(&v)
@@ -39,8 +39,7 @@ func marshals[T any]() bool {
 	return ok && has
 }
 
-// unmarshaler returns what sets v from bytes, for which it makes what v points to where v is a
-// pointer.
+// unmarshaler returns what sets v from bytes. If v is a pointer, it allocates the target.
 func unmarshaler[T any](v *T) (encoding.BinaryUnmarshaler, bool) {
 	if u, ok := any(v).(encoding.BinaryUnmarshaler); ok {
 		return u, true
@@ -83,12 +82,12 @@ func decodeValue[T any](b []byte) (v T, err error) {
 }
 
 // encode is the Fold's Encode, whose panics are errors.
-func (f *folder[T]) encode(v T) (b []byte, err error) {
+func (f *foldRunner[T]) encode(v T) (b []byte, err error) {
 	defer function.Recover(&err, f.in, vector.Place{})
 	return f.Encode(v)
 }
 
-func (f *folder[T]) decode(b []byte) (v T, err error) {
+func (f *foldRunner[T]) decode(b []byte) (v T, err error) {
 	defer function.Recover(&err, f.in, vector.Place{})
 	return f.Decode(b)
 }

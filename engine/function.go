@@ -48,10 +48,9 @@ func nativeSlice[T Native](v *vector.Vec) []T {
 }
 
 // Func1 applies a Go function to every value of x: Func1(strings.ToUpper, Col("name")). A NULL
-// stays NULL, without a call. Several goroutines call f, which must return the same for the same
-// argument: it may be called once for equal values. A panic in f ends the statement with an error.
-// In a cluster the rows come to the node that runs the pipeline; RegisterFunc1 lets a function run
-// where the rows are.
+// stays NULL, without a call. Several goroutines call f, which must be deterministic: it may be
+// called once for equal values. A panic in f ends the statement with an error. In a cluster the
+// rows are sent to the coordinator; RegisterFunc1 lets a function run where the rows are.
 func Func1[A, R Native](f func(A) R, x Expr) Expr {
 	return userCall(&function.Func{Name: "func", Class: function.Closure, Usage: "func", Overloads: kernel1("a Go function", f)}, x)
 }
@@ -69,7 +68,7 @@ func Func2[A, B, R Native](f func(A, B) R, x, y Expr) Expr {
 //
 // It works as Func1 does, but in a cluster it runs on the nodes that have the rows. They must run
 // the same program, or the statement fails. Call RegisterFunc1 when the program starts. It panics
-// if the name is taken or is not a name.
+// if the name is taken or is not an identifier.
 func RegisterFunc1[A, R Native](name string, f func(A) R) func(x Expr) Expr {
 	fn := register(name, []column.Type{nativeType[A]()}, kernel1("function "+name, f))
 	return func(x Expr) Expr { return userCall(fn, x) }
@@ -134,12 +133,12 @@ func kernel[R Native](in string, args []column.Type, run func(args []*vector.Vec
 		if err := run(args, out); err != nil {
 			return err
 		}
-		return checkMade(in, out)
+		return checkReturned(in, out)
 	}}}
 }
 
-// checkMade returns an error if the user's code has made a value that no table can hold.
-func checkMade(in string, made *vector.Vec) error {
+// checkReturned returns an error if the user's code has made a value that no table can hold.
+func checkReturned(in string, made *vector.Vec) error {
 	switch made.Type {
 	case column.Float:
 		for i, f := range made.Float {

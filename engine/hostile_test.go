@@ -65,9 +65,9 @@ func many(n int, format string) string {
 	return strings.Join(s, ", ")
 }
 
-// Texts that functions make take memory on their way, in operators that keep rows, and in
+// Strings that functions make take memory on their way, in operators that keep rows, and in
 // constants.
-func TestLongTextsStayWithinTheBudget(t *testing.T) {
+func TestLongStringsStayWithinTheBudget(t *testing.T) {
 	e := Large(t, 20000, Options{Threads: 2, Memory: smallBudget})
 	for _, c := range []struct {
 		query string
@@ -125,7 +125,7 @@ func TestUnpackedColumnsStayWithinTheBudget(t *testing.T) {
 	}
 }
 
-// hostile makes statements that are deep or wide, whose texts are long, and whose operators keep
+// hostile makes statements that are deep or wide, whose strings are long, and whose operators keep
 // all rows. The columns of each query begin with an INT i and a STRING s.
 type hostile struct{ *rand.Rand }
 

@@ -8,15 +8,15 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// Join returns each row of d next to each row of o that matches it. Both must be of one Engine. on
-// are names of columns that both have, whose values are equal in rows that match, and conditions:
+// Join returns each row of d next to each row of o that matches it. Both must belong to the same
+// Engine. on lists join keys, as names of columns that both have, and conditions:
 //
 //	orders.Join(customers, "customer")
 //	orders.Join(customers, engine.Col("buyer").Eq(engine.Col("id")))
 //
 // The result has the columns of d and then those of o. Where both have a column of the same name,
-// that of o gets the ending _right, also in conditions. A column that is given by its name comes
-// only once, in its place among those of d. So a table can be joined with itself:
+// that of o gets the suffix _right, also in conditions. A column that is given by its name appears
+// only once, at its position among those of d. So a table can be joined with itself:
 //
 //	sales.Join(sales, "day", engine.Col("price").Lt(engine.Col("price_right")))
 //
@@ -25,18 +25,19 @@ func (d *DataFrame) Join(o *DataFrame, on ...any) *DataFrame {
 	return d.join("Join", o, plan.Join{}, on)
 }
 
-// LeftJoin is Join with the rows of d that match no row of o, too. Their columns of o are NULL.
+// LeftJoin is a left outer Join: it also returns the rows of d that match no row of o, with NULL
+// in the columns of o.
 func (d *DataFrame) LeftJoin(o *DataFrame, on ...any) *DataFrame {
 	return d.join("LeftJoin", o, plan.Join{KeepLeft: true}, on)
 }
 
-// RightJoin is Join with the rows of o that match no row of d, too. Their columns of d are NULL,
-// except for those that on names.
+// RightJoin is a right outer Join: it also returns the rows of o that match no row of d, with NULL
+// in the columns of d, except for those that on names.
 func (d *DataFrame) RightJoin(o *DataFrame, on ...any) *DataFrame {
 	return d.join("RightJoin", o, plan.Join{KeepRight: true}, on)
 }
 
-// FullJoin is Join with the rows of both that match no row of the other, too.
+// FullJoin is a full outer Join: it also returns the unmatched rows of both sides.
 func (d *DataFrame) FullJoin(o *DataFrame, on ...any) *DataFrame {
 	return d.join("FullJoin", o, plan.Join{KeepLeft: true, KeepRight: true}, on)
 }

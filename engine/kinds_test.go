@@ -127,7 +127,7 @@ func TestTimesOfAllSpellingsCompareAsInstants(t *testing.T) {
 	}
 }
 
-func TestTimesAtTheBorders(t *testing.T) {
+func TestTimesAtTheBoundaries(t *testing.T) {
 	e := OpenEngine(t, Options{})
 	file := WriteFile(t, "t.csv", "day,at,zip\n31/12/2023,2024-03-30T23:30:00.5+02:00,02134\n05/01/2024,2024-03-31T05:00:00Z,10001\n06/01/2024,n/a,NA\n")
 	day, at := time.Date(2023, 12, 31, 0, 0, 0, 0, time.UTC), time.Date(2024, 3, 30, 21, 30, 0, 5e8, time.UTC)

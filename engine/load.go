@@ -30,12 +30,12 @@ const (
 const (
 	SoR        = sor.SoR
 	CSV        = sor.CSV
-	JSON       = sor.JSON       // objects: one a line, in an array, or one after the other
-	WithHeader = sor.WithHeader // the first row has the names of the columns
+	JSON       = sor.JSON       // objects: one per line, in an array, or one after the other
+	WithHeader = sor.WithHeader // the first row has the column names
 	NoHeader   = sor.NoHeader   // it has values
 )
 
-// CSVOptions say how a CSV is written, such as its quotes.
+// CSVOptions describe the dialect of a CSV, such as its quotes.
 type CSVOptions = sor.CSVOptions
 
 // NoQuote as the Quote of CSVOptions says that all quotes are text.
@@ -45,12 +45,12 @@ const NoQuote = sor.NoQuote
 // holds all of its values.
 type LoadOptions struct {
 	Format    sor.Format
-	Delimiter byte // between the fields of a CSV, if it cannot be found out
+	Delimiter byte // between the fields of a CSV, if it cannot be detected
 	Header    sor.Header
-	CSV       CSVOptions // how a CSV is written, if its text does not show it
+	CSV       CSVOptions // the dialect of a CSV, if it cannot be detected
 
-	// Columns are names in place of those in a CSV, or of c0, c1, … in SoR; and types. Of JSON,
-	// they are the keys to read.
+	// Columns are names in place of those in a CSV, or of c0, c1, … in SoR; and types. For JSON, they
+	// are the keys to read.
 	Columns []LoadColumn
 	// Types gives types to some of the columns, by the names that they have without Columns.
 	Types []LoadColumn
@@ -62,15 +62,15 @@ type LoadOptions struct {
 	OnMismatch sor.OnMismatch
 
 	// Sample is how many rows to infer the types of columns from. 0 is all. A negative number is
-	// all, too, but looked at before any is loaded.
+	// all, too, but in a separate pass before the load.
 	Sample    int
 	From, Len int64 // the part of the file to read, in bytes; see docs/sor.md
 
-	// Home is the id of the node that must have a copy of all rows, as app.Node.ID returns it; ""
+	// Home is the id of the node that must have a replica of all chunks, as app.Node.ID returns it; ""
 	// is none.
 	Home string
 	// FromAll lets all nodes of the cluster read the file together. Each must see it under this
-	// path, below a folder of its remote.ServeOptions.Files.
+	// path, below a directory of its remote.ServeOptions.Files.
 	FromAll bool
 }
 
@@ -78,7 +78,7 @@ type LoadOptions struct {
 type LoadReport struct {
 	Columns     []Column
 	Rows        int64
-	Bytes       int64         // of text, when the file is compressed
+	Bytes       int64         // after decompression
 	Dropped     int64         // rows
 	Mismatches  []int64       // values that became NULL, by column
 	ExtraFields int64         // rows with more fields than the table has columns
@@ -95,9 +95,9 @@ type LoadProblem struct {
 }
 
 // Load reads a SoR, CSV or JSON file (plain, .gz or .zst; "-" is standard input) into a new table.
-// The table appears whole or not at all.
+// The table is created atomically.
 func (e *Engine) Load(ctx context.Context, name, path string, o LoadOptions) (_ *LoadReport, err error) {
-	ctx, end, err := e.beginWatched(ctx, "Load", name)
+	ctx, end, err := e.beginTraced(ctx, "Load", name)
 	if err != nil {
 		return nil, err
 	}
@@ -148,8 +148,8 @@ func (r *Rows) Report() *LoadReport {
 }
 
 // LoadLines reads text files, which must be regular ones, into a new table with one STRING column,
-// line. Its rows are the lines of one file after the other, without their ends: \n or \r\n. The
-// table appears whole or not at all. LoadLines returns it as a DataFrame.
+// line. Its rows are the lines of one file after the other, without their line endings: \n or
+// \r\n. The table is created atomically. LoadLines returns it as a DataFrame.
 func (e *Engine) LoadLines(ctx context.Context, name string, paths ...string) (*DataFrame, error) {
 	ctx, end, err := e.begin(ctx)
 	if err != nil {

@@ -249,7 +249,7 @@ func TestLossesOfOtherNodes(t *testing.T) {
 }
 
 // TestAdviceOfWarningsIsRight types what each warning says, over values on which it could go wrong.
-// A value may become NULL only with another warning, or if it is no value of the type.
+// A value may become NULL only with another warning, or if it is not a value of the type.
 func TestAdviceOfWarningsIsRight(t *testing.T) {
 	e := OpenEngine(t, Options{Threads: 1})
 	call := regexp.MustCompile(`(PARSE_NUMBER|STRPTIME|NULLIF|TIME|CAST)\(x[^)]*\)`)

@@ -27,7 +27,7 @@ type sources struct {
 	work   int        // rows that the evaluator may still look at
 }
 
-// smallTable returns a table with few different values and many NULLs.
+// smallTable returns a table with few distinct values and many NULLs.
 func smallTable(g *generator, rows int) Table {
 	t := Table{Columns: []Column{{Name: "row", Type: Int}, {Name: "a", Type: Int}, {Name: "b", Type: Int}, {Name: "f", Type: Float}, {Name: "s", Type: String}, {Name: "p", Type: Bool}}}
 	for i := range rows {

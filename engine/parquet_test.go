@@ -101,7 +101,7 @@ func settle(t *testing.T, path string) {
 	})
 }
 
-// A file does not count the different values of a column: only bounds show that they are few.
+// A file does not count the distinct values of a column: only bounds show that they are few.
 func TestColumnFilesAreGroupedBelowAJoinOnlyByFewValues(t *testing.T) {
 	e := OpenEngine(t, Options{})
 	path := columnFiles(t, e, "SELECT i % 10 AS few, 'name ' || i AS many FROM RANGE(50000) i")[0]

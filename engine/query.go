@@ -13,10 +13,10 @@ import (
 // rows are read, so Close them. A statement without rows has done its work when Query returns; see
 // Rows.Message.
 //
-// args take the place of each ? in the statement, in order, or of $1, $2 and so on: nil, a bool, a
-// number, a string, a Value, or a pointer to one of these; a slice or a *Set for IN ?. Those of
-// database/sql's Named take the place of :name. A parameter can also be the name of a file: LOAD ?
-// INTO t, SELECT * FROM ?.
+// args are bound to each ? in the statement, in order, or of $1, $2 and so on: nil, a bool, a
+// number, a string, a Value, or a pointer to one of these; a slice or a *Set for IN ?. Arguments
+// made with database/sql's Named are bound to :name. A parameter can also be the name of a file:
+// LOAD ? INTO t, SELECT * FROM ?.
 func (e *Engine) Query(ctx context.Context, text string, args ...any) (*Rows, error) {
 	as, err := statement.Args(args)
 	if err != nil {
@@ -41,7 +41,7 @@ func (e *Engine) QueryRow(ctx context.Context, text string, args ...any) *Row {
 	return FirstRow(e.Query(ctx, text, args...))
 }
 
-// Exec runs one statement and returns what it did. The rows of a query are read and dropped.
+// Exec runs one statement and returns what it did. The rows of a query are read and discarded.
 func (e *Engine) Exec(ctx context.Context, text string, args ...any) (Result, error) {
 	return Finish(e.Query(ctx, text, args...))
 }
@@ -93,8 +93,8 @@ func ReadOnly(ctx context.Context) context.Context { return statement.ReadOnly(c
 func Harmless(ctx context.Context) context.Context { return ReadOnly(ctx) }
 
 // Once returns a context for statements whose text files no later statement needs. A query that
-// filters, groups or limits the rows of one such file then takes them as they are read, with little
-// memory, and makes no table for the next question.
+// filters, groups or limits the rows of one such file then streams them, with little memory, and
+// caches no table for the next query.
 func Once(ctx context.Context) context.Context { return statement.Once(ctx) }
 
 // Split cuts a script at its semicolons into statements, leaving out blank and comment-only pieces.
@@ -102,7 +102,8 @@ func Once(ctx context.Context) context.Context { return statement.Once(ctx) }
 // input.
 func Split(script string) (stmts []string, rest string) { return sql.Split(script) }
 
-// Splitter cuts a script as Split does, but while its lines arrive. The zero value is ready to use.
+// Splitter cuts a script as Split does, but incrementally, as its lines arrive. The zero value is
+// ready to use.
 type Splitter struct {
 	// Dialect is that of the next statement, as in Options. SET dialect changes it.
 	Dialect string
@@ -113,7 +114,7 @@ type Splitter struct {
 
 // Next returns the length of the first statement of script, with the semicolon or word at its end.
 // It returns 0 if the end of the statement is missing. Then call Next again with the same text and
-// more lines: it goes on where it stopped. last means that no more lines follow.
+// more lines: it continues where it stopped. last means that no more lines follow.
 func (s *Splitter) Next(script string, last bool) int {
 	s.cut.Dialect, _ = sql.ParseDialect(s.Dialect)
 	s.cut.Shell = s.Shell

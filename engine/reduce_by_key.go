@@ -8,9 +8,9 @@ import (
 )
 
 // RegisterReduceByKey registers a Fold that combines the values of equal keys. emit gives any
-// number of pairs of a key and a value for the rows of a batch; combine joins two values of a key,
-// in any order and grouping. K is the type of a column. V travels to other nodes as a Fold's result
-// does. A string key may be one of the batch's: it is cloned when it is kept.
+// number of key-value pairs for the rows of a batch; combine merges two values of a key, and must
+// be associative and commutative. K is the type of a column. V is serialized like a Fold's result.
+// A string key may be one of the batch's: it is cloned when it is retained.
 //
 //	var lengths = engine.RegisterReduceByKey("longest line by author", measure,
 //		func(a, b int) int { return max(a, b) })
@@ -24,8 +24,8 @@ import (
 //
 //	longest, err := lengths.Run(ctx, eng.Table("lines"), struct{}{}) // a map[int64]int
 //
-// Each worker holds all its pairs that differ in their keys, and so does the node that is asked at
-// the end. For very many keys write the pairs to a table, and GROUP BY.
+// Each worker holds one pair for each of its distinct keys, and so does the coordinator at the
+// end. For very many keys write the pairs to a table, and GROUP BY.
 func RegisterReduceByKey[A any, K Native, V any](name string, emit func(arg A, c Batch, emit func(K, V)) error, combine func(a, b V) V) RegisteredFold[A, map[K]V] {
 	clone := func(k K) K { return k }
 	if f, ok := any(strings.Clone).(func(K) K); ok {
@@ -58,7 +58,7 @@ func RegisterReduceByKey[A any, K Native, V any](name string, emit func(arg A, c
 	})
 }
 
-// pairs are a map as it travels: slices of plain values are what gob is quick with.
+// pairs is the serialized form of a map: gob is fast with slices of plain values.
 type pairs[K Native, V any] struct {
 	Keys   []K
 	Values []V

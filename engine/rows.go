@@ -17,16 +17,16 @@ import (
 )
 
 // Rows is the result of a statement, for one goroutine. Read it with Next and Scan or Value, or
-// with All, Batches, Arrow or Write, and close it. They may take turns: each goes on behind the row
+// with All, Batches, Arrow or Write, and close it. They may be mixed: each continues after the row
 // where the one before stopped.
 type Rows struct {
 	result *statement.Result
 	batch  *vector.Batch
-	row    int // the current one of batch: -1 before the first, Len behind the last
+	row    int // the current one of batch: -1 before the first, Len after the last
 }
 
 // NewRows returns rows that the program has made itself: for Write, and to test code that takes
-// Rows. A row must have a value of the column's type, or NULL, for every column; Err tells of one
+// Rows. A row must have a value of the column's type, or NULL, for every column; Err reports one
 // that does not.
 func NewRows(columns []Column, rows ...[]Value) *Rows {
 	r := &Rows{result: &statement.Result{Columns: columns}}
@@ -60,16 +60,16 @@ func (r *Rows) inside() *statement.Result {
 // rows.
 func (r *Rows) Columns() []Column { return r.inside().Columns }
 
-// Kind returns what the texts of column i stand for.
+// Kind returns the kind of the STRING column i, such as Digits.
 func (r *Rows) Kind(i int) Kind { return r.inside().Kinds.At(i).Shown() }
 
 // Time returns column i of the current row as an instant in UTC. It returns an error for NULL, and
-// for a value that is no time.
+// for a value that is not a time.
 func (r *Rows) Time(i int) (time.Time, error) {
 	return timeOf(r.Value(i).String(), r.inside().Kinds.At(i))
 }
 
-// Next steps to the next row and reports whether there is one. After false, Err tells why.
+// Next advances to the next row and reports whether there is one. After false, Err tells why.
 func (r *Rows) Next() bool {
 	if !r.More() {
 		return false
@@ -78,8 +78,8 @@ func (r *Rows) Next() bool {
 	return true
 }
 
-// More waits for a row behind the current one, and reports whether there is one. It does not step
-// to it. After false, Err tells why.
+// More waits for a row after the current one, and reports whether there is one. It does not
+// advance to it. After false, Err tells why.
 func (r *Rows) More() bool {
 	for r.batch == nil || r.row+1 >= r.batch.Len() {
 		r.batch, r.row = r.inside().Next(), -1
@@ -90,8 +90,8 @@ func (r *Rows) More() bool {
 	return true
 }
 
-// nextBatch makes batch the rows behind the current one, as many as have come together, and steps
-// behind them. It returns false when there are none.
+// nextBatch makes batch the rows after the current one, up to the end of their batch, and advances
+// past them. It returns false when there are none.
 func (r *Rows) nextBatch() bool {
 	if !r.More() {
 		return false
@@ -104,7 +104,7 @@ func (r *Rows) nextBatch() bool {
 }
 
 // Value returns column i of the current row; NULL where there is no row. For the kinds Digits and
-// LongDigits, Int or Float has the number of the text.
+// LongDigits, Int or Float has the numeric value of the string.
 func (r *Rows) Value(i int) Value {
 	if !r.atRow() {
 		return Value{Type: r.inside().Columns[i].Type}
@@ -128,7 +128,8 @@ func (r *Rows) Value(i int) Value {
 // atRow reports whether there is a current row.
 func (r *Rows) atRow() bool { return r.batch != nil && r.row >= 0 && r.row < r.batch.Len() }
 
-// All iterates over the remaining rows. Each slice is the caller's. Look at Err after the loop.
+// All iterates over the remaining rows. Each slice belongs to the caller. Check Err after the
+// loop.
 func (r *Rows) All() iter.Seq[[]Value] {
 	return func(yield func([]Value) bool) {
 		for r.Next() {
@@ -143,9 +144,9 @@ func (r *Rows) All() iter.Seq[[]Value] {
 	}
 }
 
-// Batches iterates over the remaining rows some thousand at a time, without a copy or conversion,
-// which is the fastest way to read a result. A Batch is valid until the next one. Look at Err after
-// the loop: it also tells when a column was asked for as a type that it does not have.
+// Batches iterates over the remaining rows a few thousand at a time, without a copy or conversion,
+// which is the fastest way to read a result. A Batch is valid until the next one. Check Err after
+// the loop: it also reports a column that was read as the wrong type.
 func (r *Rows) Batches() iter.Seq[Batch] {
 	return func(yield func(Batch) bool) {
 		for r.nextBatch() {
@@ -165,18 +166,18 @@ func (r *Rows) Batches() iter.Seq[Batch] {
 // WriteOptions say how Rows.Write writes.
 type WriteOptions struct {
 	Format   string // csv, which "" is, tsv, json, jsonl, sor or arrow; see docs/formats.md
-	NoHeader bool   // leave out the first line of csv and tsv, the names of the columns
-	MaxRows  int64  // stop after so many rows; 0 is all
-	// Delimiter stands between the values of csv and tsv. 0 is that of the format.
+	NoHeader bool   // omit the header of csv and tsv
+	MaxRows  int64  // stop after this many rows; 0 is no limit
+	// Delimiter separates the values of csv and tsv. 0 is the format's default.
 	Delimiter byte
-	// EscapeFormulas puts an apostrophe before text in csv and tsv that a spreadsheet would run.
+	// EscapeFormulas puts an apostrophe before strings in csv and tsv that a spreadsheet would run.
 	EscapeFormulas bool
-	// Times writes dates and timestamps to arrow and parquet, and not their texts.
+	// Times writes dates and timestamps to arrow and parquet, and not their strings.
 	Times bool
 }
 
 // Write writes the remaining rows to w, as COPY writes them to a file, and returns how many it has
-// written. They go to w as they come. Nothing is written when the statement fails before its first
+// written. They are streamed to w. Nothing is written when the statement fails before its first
 // row.
 func (r *Rows) Write(w io.Writer, o WriteOptions) (rows int64, err error) {
 	f, err := format.Named(cmp.Or(o.Format, "csv"))

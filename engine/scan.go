@@ -14,11 +14,11 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// Scan copies the current row into dest, one pointer a column: to a bool, integer, float, string,
-// []byte, time.Time, any or Value, or a Scanner of database/sql. A NULL needs a pointer to a
-// pointer, to any or to Value, or a Scanner such as sql.Null. A number that does not fit is an
-// error. A time.Time takes a STRING in any spelling of a time; without a zone it is UTC. A number
-// takes a STRING of the kinds Digits and LongDigits.
+// Scan copies the current row into dest, one pointer per column: to a bool, integer, float,
+// string, []byte, time.Time, any or Value, or a Scanner of database/sql. A NULL needs a pointer to
+// a pointer, to any or to Value, or a Scanner such as sql.Null. A number that does not fit is an
+// error. A time.Time takes a STRING in any supported time format; without a zone it is UTC. A
+// number takes a STRING of the kinds Digits and LongDigits.
 func (r *Rows) Scan(dest ...any) error {
 	if !r.atRow() {
 		return errors.New("scan: no row; call Next first")
@@ -39,7 +39,8 @@ func (r *Rows) Scan(dest ...any) error {
 	return nil
 }
 
-// ErrNoRows is what a Row's Scan returns when the query gave no row. It is that of database/sql.
+// ErrNoRows is what a Row's Scan returns when the query gave no row. It is the ErrNoRows of
+// database/sql.
 var ErrNoRows = stdsql.ErrNoRows
 
 // Row is the first row of a query, as QueryRow returns it.
@@ -94,7 +95,7 @@ func Collect[T any](rows *Rows, err error) ([]T, error) {
 	return all, rows.Close()
 }
 
-// destinations returns what gives the destinations for columns in a value of type t.
+// destinations returns a function that gives the destinations for columns in a value of type t.
 func destinations(t reflect.Type, columns []Column) (func(v reflect.Value) []any, error) {
 	_, scans := reflect.New(t).Interface().(stdsql.Scanner)
 	if t.Kind() != reflect.Struct || scans || t == reflect.TypeFor[time.Time]() || t == reflect.TypeFor[Value]() {
@@ -137,7 +138,7 @@ func assign(dest any, v Value, k collate.Kind) error {
 		return nil
 	case stdsql.Scanner:
 		err := d.Scan(v.Any())
-		if err != nil && v.Valid && v.Type == String { // it may want what the text stands for, as sql.NullTime does
+		if err != nil && v.Valid && v.Type == String { // it may want what the string stands for, as sql.NullTime does
 			if t, wrong := timeOf(v.Str, k); wrong == nil && d.Scan(t) == nil || k.Of.IsNumber() && d.Scan(numberOf(v, k).Any()) == nil {
 				return nil
 			}
@@ -238,7 +239,7 @@ func timeOf(s string, k collate.Kind) (time.Time, error) {
 	return time.Time{}, fmt.Errorf("%q is not a date such as 2024-05-01 or 2024-05-01 12:30:00", s)
 }
 
-// numberOf returns the number for a text of digits, or v if it is none.
+// numberOf returns the number for a string of digits, or v if it is none.
 func numberOf(v Value, k collate.Kind) Value {
 	if n, ok := function.ParseInt(v.Str); ok && k.Of == Digits {
 		return IntValue(n)

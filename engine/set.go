@@ -14,7 +14,7 @@ import (
 
 // Set is a set of INTs, of any size: millions of members are a compressed bitmap. It is the right
 // side of IN in a DataFrame (Expr.InSet) and in SQL (Query(ctx, "… WHERE author IN ?", s)), and
-// travels to the nodes that have the data. It must not change while a query that has it runs. The
+// is sent to the nodes that have the data. It must not change while a query that has it runs. The
 // zero Set is empty.
 type Set set.Set
 
@@ -70,8 +70,8 @@ func (e Expr) InSet(s *Set) Expr {
 	}}
 }
 
-// CollectSet runs the pipeline and returns the different values of an INT or BOOL column, without
-// NULL. Like a Fold it runs at the data.
+// CollectSet runs the pipeline and returns the distinct values of an INT or BOOL column, without
+// NULL. Like a Fold it runs on the nodes that have the data.
 func (d *DataFrame) CollectSet(ctx context.Context, name string) (*Set, error) {
 	var at bounds
 	d = d.Select(Col(name)).then(func(in plan.Node) (plan.Node, error) {

@@ -60,7 +60,7 @@ func outcome(rows *Rows, err error) string {
 	return fmt.Sprint(out.String(), rows.Warnings(), err, rows.Close())
 }
 
-func TestQueriesOfTextsNeedNoTable(t *testing.T) {
+func TestQueriesOfTextFilesNeedNoTable(t *testing.T) {
 	t.Parallel()
 	queries := []struct{ text, uses string }{
 		{"SELECT SUM(units), COUNT(*) FROM $", "units"},

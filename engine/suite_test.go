@@ -76,7 +76,7 @@ func (n *turns) Query(ctx context.Context, text string, args ...any) (*Rows, err
 	return n.nodes[n.next%len(n.nodes)].Query(ctx, text, args...)
 }
 
-// TestSuite runs the scripts in testdata/suite, each on an engine and in a folder of its own:
+// TestSuite runs the scripts in testdata/suite, each on an engine and in a directory of its own:
 //
 //	load table [columns=(a, b:INT, …)]  the SoR text below becomes a table
 //	sql [rowsort]                       the statements below; their rows, sorted where their order

@@ -7,7 +7,7 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 )
 
-// The texts of a result stay when the files of the table are gone.
+// The strings of a result stay when the files of the table are gone.
 func TestSummaryOutlivesItsTable(t *testing.T) {
 	e := OpenEngine(t, Options{Dir: t.TempDir()})
 	if _, err := e.Load(t.Context(), "t", WriteFile(t, "t.csv", "name\na first and long name\na second and long name\n"), LoadOptions{}); err != nil {

@@ -58,10 +58,10 @@ var timeQueries = []string{
 	"SELECT d, COUNT(*) FROM (SELECT DATE(at) d, id FROM t WHERE id > 3) x GROUP BY d HAVING d <> 'x' ORDER BY d",
 }
 
-// TestTimesAnswerAsTheirTextsDo asks for the same times twice: as numbers, and as texts, because
-// rows that each query leaves out have other spellings, and an odd text that stands among the
-// times.
-func TestTimesAnswerAsTheirTextsDo(t *testing.T) {
+// TestTimesAnswerAsTheirStringsDo asks for the same times twice: as numbers, and as strings,
+// because rows that each query leaves out have other spellings, and an odd text that stands among
+// the times.
+func TestTimesAnswerAsTheirStringsDo(t *testing.T) {
 	rowsOf := func(text string) string { rows, _, _ := strings.Cut(text, "warning:"); return rows }
 	r := rand.New(rand.NewPCG(9, 9))
 	for k, layout := range []string{time.DateTime, "2006-01-02T15:04:05.000Z", "2006-01-02 15:04:05.000000", time.DateOnly, time.RFC3339Nano, time.DateOnly, "2006/01/02 15:04-07"} {

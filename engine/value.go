@@ -46,11 +46,11 @@ func (v Value) String() string { return column.Value(v).String() }
 // Append appends what String returns to b.
 func (v Value) Append(b []byte) []byte { return column.Value(v).Append(b) }
 
-// Compare returns -1, 0 or 1 as v comes before, with or behind w in ORDER BY. Both have one type;
-// NULL comes first.
+// Compare returns -1, 0 or 1 as v sorts before, equal to or after w in ORDER BY. Both have one
+// type; NULL comes first.
 func (v Value) Compare(w Value) int { return column.Value(v).Compare(column.Value(w)) }
 
-// inner returns a Value or *Set as the type behind it, and anything else as it is.
+// inner returns a Value or *Set as its internal type, and anything else as it is.
 func inner(v any) any {
 	switch v := v.(type) {
 	case Value:
@@ -79,16 +79,16 @@ func StringValue(s string) Value { return Value(column.StringValue(s)) }
 // NullValue returns the NULL of type t.
 func NullValue(t Type) Value { return Value{Type: t} }
 
-// Kind says what the texts of a STRING column stand for, and so how they are compared.
+// Kind says what the strings of a STRING column stand for, and so how they are compared.
 type Kind = column.TextKind
 
 // The kinds. See docs/times.md.
 const (
-	NoKind     = column.NoKind // text, and all other types
+	NoKind     = column.NoKind // plain strings, and all other types
 	Date       = column.Date
 	Timestamp  = column.Timestamp
-	Digits     = column.Digits     // whole numbers with zeros in front
-	LongDigits = column.LongDigits // whole numbers beyond 64 bits
+	Digits     = column.Digits     // integers with leading zeros
+	LongDigits = column.LongDigits // integers beyond 64 bits
 )
 
 // ParseSize reads a number of bytes: 512MB (10^6), 4GiB and 4G (2^30), 1e9.

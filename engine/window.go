@@ -13,8 +13,8 @@ import (
 )
 
 // Window says which rows a call of DataFrame.Over sees, as OVER (…) does in SQL. In the zero Window
-// each row sees all rows. With an order, it sees those up to the last one with its place in the
-// order, unless Rows, Groups or Range says otherwise.
+// each row sees all rows. With an order, it sees those up to its last peer in the order, unless
+// Rows, Groups or Range says otherwise.
 type Window struct {
 	partition []Expr
 	order     []Order
@@ -22,7 +22,7 @@ type Window struct {
 	byValue   bool
 }
 
-// Unbounded is the distance to the end of a partition, and -Unbounded that to its start.
+// Unbounded is the distance to the end of a partition, and -Unbounded the distance to its start.
 const Unbounded = math.MaxInt64
 
 // PartitionBy returns the Window in which a row sees only rows with the same keys. A key is the
@@ -40,7 +40,7 @@ func (w Window) Rows(from, to int64) Window {
 	return w
 }
 
-// Groups is like Rows, but rows with the same place in the order count as one.
+// Groups is like Rows, but counts peer groups: rows that are equal in the order.
 func (w Window) Groups(from, to int64) Window {
 	w.frame, w.byValue = &plan.Frame{From: plan.Bound{Offset: from}, To: plan.Bound{Offset: to}}, false
 	return w
@@ -80,8 +80,8 @@ func (w Window) over(in plan.Node) (n *plan.Window, f plan.Frame, err error) {
 	return n, f, err
 }
 
-// Over adds a column for each call: an aggregate of the rows that w shows to each row, or
-// RowNumber, Lag and their like.
+// Over adds a column for each call: an aggregate of each row's frame in w, or a window function
+// such as RowNumber or Lag.
 func (d *DataFrame) Over(w Window, calls ...Agg) *DataFrame {
 	return d.then(func(in plan.Node) (plan.Node, error) {
 		n, frame, err := w.over(in)
@@ -106,8 +106,8 @@ func (d *DataFrame) Over(w Window, calls ...Agg) *DataFrame {
 	})
 }
 
-// IgnoreNulls makes Lag, Lead, FirstValue, LastValue and NthValue skip the rows without a value, as
-// aggregates always do.
+// IgnoreNulls makes Lag, Lead, FirstValue, LastValue and NthValue skip NULLs, as aggregates always
+// do.
 func (a Agg) IgnoreNulls() Agg { a.ignoreNulls = true; return a }
 
 func onlyOver(f *function.Aggregate, args ...Expr) Agg {
@@ -117,7 +117,7 @@ func onlyOver(f *function.Aggregate, args ...Expr) Agg {
 // RowNumber is the number of a row in its partition, from 1, for Over.
 func RowNumber() Agg { return onlyOver(function.RowNumber) }
 
-// Rank is the number of the first row with the same place in the order, for Over.
+// Rank is the row number of the row's first peer, for Over.
 func Rank() Agg { return onlyOver(function.Rank) }
 
 // DenseRank is Rank without gaps, for Over.
@@ -126,10 +126,10 @@ func DenseRank() Agg { return onlyOver(function.DenseRank) }
 // PercentRank is Rank as a number from 0 to 1, for Over.
 func PercentRank() Agg { return onlyOver(function.PercentRank) }
 
-// CumeDist is the part of the rows that come no later in the order, for Over.
+// CumeDist is the fraction of the rows that come no later in the order, for Over.
 func CumeDist() Agg { return onlyOver(function.CumeDist) }
 
-// Ntile is the number, from 1, of a row's group among n of about the same size, for Over.
+// Ntile is the number, from 1, of a row's bucket among n of about the same size, for Over.
 func Ntile(n int) Agg { return onlyOver(function.Ntile, Lit(n)) }
 
 // Lag is e of the row that is n before the current one, for Over.

@@ -14,16 +14,16 @@ import (
 )
 
 // TableWriter makes a table of rows, or appends them to one, in the order in which it gets them:
-// one at a time by Row, or many at once by Slices. Nobody sees the rows before Commit. Several
-// goroutines may use a TableWriter; the rows of one call stay together. Call Commit or Abort at the
-// end.
+// one at a time by Row, or many at once by Slices. The rows are invisible until Commit. Several
+// goroutines may use a TableWriter; the rows of one call stay together. Call Commit or Abort at
+// the end.
 type TableWriter struct {
 	name    string
 	columns []Column
 	kinds   collate.Kinds
 	ctx     context.Context
 	end     func(rows int64, err error) // the engine need not wait for it any more
-	ended   func() bool                 // forgets to abort when ctx ends
+	ended   func() bool                 // cancels the abort at the end of ctx
 
 	mu   sync.Mutex
 	w    load.Sink
@@ -39,11 +39,11 @@ func (e *Engine) Create(ctx context.Context, name string, columns []Column) (*Ta
 	return e.CreateAt(ctx, name, "", columns)
 }
 
-// CreateAt is Create for a table that has a home: one node that keeps a copy of all rows as long as
-// it lives, so that Local reads all of the table there. home is the node's id, as app.Node.ID
-// returns it. With "" the rows are spread over the nodes.
+// CreateAt is Create for a table that has a home: one node that stores a replica of all chunks as
+// long as it lives, so that Local reads all of the table there. home is the node's id, as
+// app.Node.ID returns it. With "" the rows are spread over the nodes.
 func (e *Engine) CreateAt(ctx context.Context, name, home string, columns []Column) (*TableWriter, error) {
-	ctx, end, err := e.beginWatched(ctx, "Create", name)
+	ctx, end, err := e.beginTraced(ctx, "Create", name)
 	if err != nil {
 		return nil, err
 	}
@@ -57,11 +57,11 @@ func (e *Engine) CreateAt(ctx context.Context, name, home string, columns []Colu
 	return w, nil
 }
 
-// Append starts an addition to a table. Its rows become the last of the table, all at once, when
-// Commit returns. The table keeps its columns, which the rows must have. The end of ctx, or of the
+// Append starts an append to a table. Its rows are added at the end, atomically, when Commit
+// returns. The table keeps its columns, which the rows must have. The end of ctx, or of the
 // engine, aborts it. Append and Commit return ErrNoTable if there is no such table.
 func (e *Engine) Append(ctx context.Context, name string) (*TableWriter, error) {
-	ctx, end, err := e.beginWatched(ctx, "Append", name)
+	ctx, end, err := e.beginTraced(ctx, "Append", name)
 	if err != nil {
 		return nil, err
 	}
@@ -181,8 +181,8 @@ var errNoWriter = errors.New("an empty TableWriter: Create makes one")
 
 var errWritten = errors.New("it has been committed or aborted")
 
-// Commit makes the rows known to all nodes, at once and for good. After an error nothing is left of
-// them.
+// Commit makes the rows visible on all nodes, atomically and permanently. After an error nothing
+// is left of them.
 func (w *TableWriter) Commit(ctx context.Context) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -211,7 +211,7 @@ func (w *TableWriter) abort(why error) error {
 	return w.finish(why, cmp.Or(w.err, why))
 }
 
-// finish removes what has not been committed; why is what rows get from now on. failed is nil
+// finish removes what has not been committed; why is the error of later writes. failed is nil
 // after a commit. w.mu is held.
 func (w *TableWriter) finish(why, failed error) error {
 	w.done = true
@@ -245,7 +245,7 @@ func (e *Engine) FromSlices(ctx context.Context, name string, columns ...ColumnS
 	return e.Table(name), nil
 }
 
-// FromRows makes a table of rows. It may ask for them until ctx ends.
+// FromRows makes a table of rows. It may iterate over them until ctx ends.
 func (e *Engine) FromRows(ctx context.Context, name string, columns []Column, rows iter.Seq[[]Value]) (*DataFrame, error) {
 	if rows == nil {
 		return nil, fmt.Errorf("create table %s: there are no rows to ask for", name)
@@ -286,7 +286,8 @@ func (e *Engine) WaitTable(ctx context.Context, name string) (*DataFrame, error)
 	return e.Table(name), t.Release()
 }
 
-// Drop removes a table. Statements that read it go on. Drop returns ErrNoTable when there is none.
+// Drop removes a table. Statements that read it continue. Drop returns ErrNoTable when there is
+// none.
 func (e *Engine) Drop(ctx context.Context, name string) error {
 	ctx, end, err := e.begin(ctx)
 	if err != nil {

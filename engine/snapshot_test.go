@@ -10,9 +10,9 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 )
 
-// TestAStatementSeesViewsAndTablesOfOneMoment queries a view of the last tables, while each of them
-// is dropped when the view no longer has it.
-func TestAStatementSeesViewsAndTablesOfOneMoment(t *testing.T) {
+// TestAStatementSeesViewsAndTablesOfOneSnapshot queries a view of the last tables, while each of
+// them is dropped when the view no longer has it.
+func TestAStatementSeesViewsAndTablesOfOneSnapshot(t *testing.T) {
 	t.Parallel()
 	for _, nodes := range [][]*Engine{{OpenEngine(t, Options{})}, {OpenEngine(t, Options{Dir: t.TempDir()})}, OpenNodes(t, 3, 2, Options{})} {
 		const shown = 3

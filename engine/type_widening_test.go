@@ -64,7 +64,7 @@ func TestASampleDecidesOnTypes(t *testing.T) {
 	}
 }
 
-// changingSoR is text whose columns and their types change at any place, mostly behind the first
+// changingSoR is text whose columns and their types change at any place, mostly after the first
 // rows.
 func changingSoR(r *rand.Rand) string {
 	rows := 400 + r.IntN(1200)
@@ -102,7 +102,7 @@ func changingSoR(r *rand.Rand) string {
 	return b.String()
 }
 
-// firstDifference returns the first line in which texts differ.
+// firstDifference returns the first line in which strings differ.
 func firstDifference(a, b string) (string, string) {
 	x, y := strings.Split(a, "\n"), strings.Split(b, "\n")
 	for i := range min(len(x), len(y)) {

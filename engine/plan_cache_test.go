@@ -21,7 +21,7 @@ func anew(ctx context.Context, db Querier, text string, args ...any) string {
 	return outcome(db.Query(ctx, fmt.Sprint(text, " -- ", unseen.Add(1)), args...))
 }
 
-func TestKeptStatementsAnswerAsNewOnes(t *testing.T) {
+func TestCachedStatementsAnswerAsNewOnes(t *testing.T) {
 	t.Parallel()
 	const create = `CREATE TABLE t AS SELECT i AS id, NULLIF(i * 7 % 300, 5) AS k, 'name ' || i % 900 AS name, CASE WHEN i % 5 > 0 THEN MD5(i || '') END AS note,
 		i % 100 / 4 AS price, DATE '2024-01-01' + INTERVAL (i % 400) DAY AS day, i % 3 = 0 AS paid FROM RANGE(9000) r(i)`
@@ -61,7 +61,7 @@ func TestKeptStatementsAnswerAsNewOnes(t *testing.T) {
 	}
 }
 
-func TestKeptPlansAreNeverStale(t *testing.T) {
+func TestCachedPlansAreNeverStale(t *testing.T) {
 	t.Parallel()
 	e := OpenEngine(t, Options{})
 	file := WriteFile(t, "f.csv", "x\n1\n")
@@ -88,7 +88,7 @@ func TestKeptPlansAreNeverStale(t *testing.T) {
 	}
 }
 
-func TestAKeptInsertTakesItsValues(t *testing.T) {
+func TestACachedInsertTakesItsValues(t *testing.T) {
 	t.Parallel()
 	e := OpenEngine(t, Options{})
 	RowsOf(t, e, "CREATE TABLE t (id INT, name STRING)")
@@ -104,7 +104,7 @@ func TestAKeptInsertTakesItsValues(t *testing.T) {
 	}
 }
 
-func TestAKeptPointQueryAllocatesLittle(t *testing.T) {
+func TestACachedPointQueryAllocatesLittle(t *testing.T) {
 	e := OpenEngine(t, Options{})
 	RowsOf(t, e, "CREATE TABLE t AS SELECT i AS id, 'name ' || i % 90 AS name FROM RANGE(200000) r(i)")
 	id, name := 0, ""
@@ -121,7 +121,7 @@ func TestAKeptPointQueryAllocatesLittle(t *testing.T) {
 	}
 }
 
-func TestCommitsThatWaitTogetherBecomeOne(t *testing.T) {
+func TestGroupCommitJoinsWaitingCommits(t *testing.T) {
 	t.Parallel()
 	const writers, each = 24, 20
 	dir := t.TempDir()
