@@ -1,6 +1,6 @@
-// Package lakehouse finds tables that are folders of Parquet files with metadata, on a disk or on
-// S3. It replays the log of a Delta table to a Snapshot of its current version, and refuses other
-// table formats: their folders also hold deleted rows. It never writes.
+// Package lakehouse finds tables that are directories of Parquet files with metadata, on a disk or
+// on S3. It replays the log of a Delta table to a Snapshot of its current version, and refuses
+// other table formats: their directories also hold deleted rows. It never writes.
 //
 // The source is the Delta Transaction Log Protocol, PROTOCOL.md in github.com/delta-io/delta.
 //

@@ -21,7 +21,7 @@ import (
 // deltaLog has the files of the log of a Delta table.
 type deltaLog struct {
 	commits     map[int64]string
-	checkpoints map[checkpoint][]string // the parts that are there
+	checkpoints map[checkpoint][]string // the parts that exist
 	version     int64                   // the latest; -1 if there is none
 	newest      string                  // a file of this version
 	pointer     string                  // _last_checkpoint, or ""
@@ -122,12 +122,12 @@ func (l *deltaLog) checkPointer(ctx context.Context) error {
 	return nil
 }
 
-// openTogether is the number of files of a log that are open at a time.
-const openTogether = 64
+// maxOpenFiles is the number of files of a log that are open at a time.
+const maxOpenFiles = 64
 
 // each calls read with the content of each file in turn.
 func each(ctx context.Context, files []string, read func(context.Context, sor.Source) error) error {
-	for some := range slices.Chunk(files, openTogether) {
+	for some := range slices.Chunk(files, maxOpenFiles) {
 		in, err := sor.OpenFiles(some[0], some)
 		if err != nil {
 			return err

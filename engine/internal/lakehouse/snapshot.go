@@ -27,15 +27,15 @@ import (
 // Snapshot is one version of a Delta table.
 type Snapshot struct {
 	Schema format.Schema
-	// Commit is the path of a file of the log that belongs to this version. Its sor.Stamp tells the
-	// version from all others.
+	// Commit is the path of a file of the log that belongs to this version. Its sor.Stamp distinguishes
+	// the version from all others.
 	Commit string
 
 	root  string
 	files []string // in the order in which they were added
 }
 
-// Open opens the files of data. An input without files has one that is empty.
+// Open opens the data files. An input without files has one that is empty.
 func (s *Snapshot) Open() (*sor.Input, error) {
 	if len(s.files) == 0 {
 		return sor.FromSource(s.root, strings.NewReader("")), nil
@@ -44,7 +44,7 @@ func (s *Snapshot) Open() (*sor.Input, error) {
 }
 
 // readDelta returns the current version of the table in root, given the files of its log. found has
-// the addresses that this statement has looked up.
+// the URLs that this statement has looked up.
 func readDelta(ctx context.Context, root string, files, found []string) (*Snapshot, error) {
 	log := newLog(files)
 	state, err := log.replay(ctx)
@@ -59,7 +59,7 @@ func readDelta(ctx context.Context, root string, files, found []string) (*Snapsh
 	return s, s.findFiles(ctx, found)
 }
 
-// findFiles looks up the files at addresses, except those that were found.
+// findFiles looks up the files at URLs, except those that were found.
 func (s *Snapshot) findFiles(ctx context.Context, found []string) error {
 	const requests = 16
 	slices.Sort(found)
@@ -167,7 +167,7 @@ func typeOf(delta any) (column.Type, column.TextKind) {
 	return column.String, column.NoKind
 }
 
-// partitionValue returns the text of a column, whose name may differ in upper and lower case.
+// partitionValue returns the partition value of a column, whose name is matched case-insensitively.
 func (f *addFile) partitionValue(name string) string {
 	for key, value := range f.PartitionValues {
 		if strings.EqualFold(key, name) {
@@ -204,12 +204,12 @@ func parseValue(text string, typ column.Type, kind column.TextKind) (column.Valu
 	return column.StringValue(text), nil
 }
 
-// below returns the path of a file of the table in root, or false if it is not in this folder. A
+// below returns the path of a file of the table in root, or false if it is not in this directory. A
 // log must not make eau2 read other files than those that the user has named.
 func below(root, file string) (string, bool) {
 	top := root
 	if !objstore.Is(root) {
-		top, _ = filepath.Abs(root) // without a working folder there would be no log
+		top, _ = filepath.Abs(root) // without a working directory there would be no log
 		top = filepath.ToSlash(top)
 	}
 	for _, prefix := range []string{top, "file:" + top, "file://" + top, strings.Replace(top, "s3://", "s3a://", 1)} {

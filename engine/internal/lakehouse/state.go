@@ -39,7 +39,7 @@ type protocol struct {
 	ReaderFeatures   []string
 }
 
-// state is what the actions so far have made of a table.
+// state is the state of a table after the actions so far.
 type state struct {
 	metadata *metadata
 	protocol *protocol
@@ -48,7 +48,7 @@ type state struct {
 	commit   int // files before the current commit
 }
 
-// fileKey tells the files of a table apart. A delete adds a path again with a deletion vector.
+// fileKey identifies a file of a table. A delete adds a path again with a deletion vector.
 type fileKey struct {
 	path   string
 	vector deletionVector
@@ -86,7 +86,7 @@ func (f *addFile) key() fileKey {
 	}
 	if f.DeletionVector != nil {
 		k.vector = *f.DeletionVector
-		k.vector.Cardinality = 0 // it is no part of the id
+		k.vector.Cardinality = 0 // it is not part of the id
 	}
 	return k
 }

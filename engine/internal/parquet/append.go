@@ -7,7 +7,7 @@ import (
 )
 
 // fill appends n values after the first skip of a page. Numbers are decoded where they stay. whole
-// says that no other rows will follow, or come before.
+// says that these are the only rows.
 func (r *reader) fill(b *column.Builder, h pageHeader, data []byte, skip, n int, whole bool) error {
 	from, v := b.Len(), &r.page
 	var ints []int64
@@ -43,7 +43,7 @@ func (r *reader) fill(b *column.Builder, h pageHeader, data []byte, skip, n int,
 	return nil
 }
 
-// dropNaN makes the rows from a place on NULL whose values are no numbers, or infinite.
+// dropNaN makes the rows from an index on NULL whose values are NaN or infinite.
 func dropNaN(b *column.Builder, from int, values []float64) {
 	for i, x := range values {
 		if x-x != 0 {
@@ -127,7 +127,7 @@ func (r *reader) addStrings(b *column.Builder, coded bool, n int) {
 func withNulls(s, defs []uint32, null uint32) []uint32 {
 	next := len(s)
 	s = slices.Grow(s, len(defs)-next)[:len(defs)]
-	for i := len(defs) - 1; i >= 0; i-- { // from behind, because the values move there
+	for i := len(defs) - 1; i >= 0; i-- { // backwards, because the values move towards the end
 		if defs[i] == 0 {
 			s[i] = null
 			continue

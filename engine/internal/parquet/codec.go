@@ -15,7 +15,7 @@ import (
 	"github.com/pierrec/lz4/v4"
 )
 
-// codec is the way in which pages are compressed.
+// codec is the compression of pages.
 type codec int
 
 const (
@@ -28,11 +28,11 @@ const (
 	lz4Codec     codec = 7
 )
 
-var unpackers = sync.OnceValues(func() (*zstd.Decoder, error) {
+var decompressors = sync.OnceValues(func() (*zstd.Decoder, error) {
 	return zstd.NewReader(nil, zstd.WithDecodeAllCapLimit(true))
 })
 
-var packers = sync.OnceValue(func() *zstd.Encoder {
+var compressors = sync.OnceValue(func() *zstd.Encoder {
 	z, _ := zstd.NewWriter(nil) // only options can be wrong
 	return z
 })
@@ -43,12 +43,12 @@ func (c codec) pack(src []byte) []byte {
 	case snappyCodec:
 		return snappy.Encode(nil, src)
 	case zstdCodec:
-		return packers().EncodeAll(src, nil)
+		return compressors().EncodeAll(src, nil)
 	}
 	return src
 }
 
-// unpack sets dst to the bytes that src was made from. dst has the length that the file tells.
+// unpack decompresses src into dst. dst has the length that the file states.
 func (c codec) unpack(dst, src []byte) error {
 	n, err := 0, error(nil)
 	switch c {
@@ -61,11 +61,11 @@ func (c codec) unpack(dst, src []byte) error {
 	case gzipCodec:
 		var z *gzip.Reader
 		if z, err = gzip.NewReader(bytes.NewReader(src)); err == nil {
-			n, err = unpackAll(z, dst)
+			n, err = decompressAll(z, dst)
 		}
 	case zstdCodec:
 		var z *zstd.Decoder
-		if z, err = unpackers(); err == nil {
+		if z, err = decompressors(); err == nil {
 			var out []byte
 			out, err = z.DecodeAll(src, dst[:0:len(dst)])
 			n = len(out)
@@ -73,9 +73,9 @@ func (c codec) unpack(dst, src []byte) error {
 	case lz4Codec:
 		n, err = lz4.UncompressBlock(src, dst)
 	case lz4Framed:
-		n, err = unpackFramed(dst, src)
+		n, err = decompressFramed(dst, src)
 	case brotliCodec:
-		n, err = unpackAll(brotli.NewReader(bytes.NewReader(src)), dst)
+		n, err = decompressAll(brotli.NewReader(bytes.NewReader(src)), dst)
 	default:
 		return fmt.Errorf("it is compressed in a way that eau2 does not read (codec %d)", c)
 	}
@@ -85,8 +85,8 @@ func (c codec) unpack(dst, src []byte) error {
 	return nil
 }
 
-// unpackAll reads dst from r. r must have no more bytes, and may check them all at its end.
-func unpackAll(r io.Reader, dst []byte) (n int, err error) {
+// decompressAll reads dst from r. r must have no more bytes, and may check them all at its end.
+func decompressAll(r io.Reader, dst []byte) (n int, err error) {
 	if n, err = io.ReadFull(r, dst); err != nil {
 		return n, err
 	}
@@ -96,9 +96,9 @@ func unpackAll(r io.Reader, dst []byte) (n int, err error) {
 	return n, nil
 }
 
-// unpackFramed uncompresses the LZ4 blocks of Hadoop. Each comes after its two lengths. Some
+// decompressFramed decompresses the LZ4 blocks of Hadoop. Each is prefixed by its two lengths. Some
 // writers leave the lengths out.
-func unpackFramed(dst, src []byte) (n int, err error) {
+func decompressFramed(dst, src []byte) (n int, err error) {
 	for b := src; len(b) > 0; {
 		if len(b) < 8 {
 			return lz4.UncompressBlock(src, dst)

@@ -10,8 +10,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/typetext"
 )
 
-// errBeyond is the error for a uint64 that is no INT, in a column that should have none.
-var errBeyond = fmt.Errorf("%w: a number is greater than its statistics say", ErrDamaged)
+// errOverflow is the error for a uint64 that overflows an INT, in a column that should have none.
+var errOverflow = fmt.Errorf("%w: a number is greater than its statistics say", ErrDamaged)
 
 // convert turns the stored values of a column into those of its type in eau2.
 func (n *node) convert(v *values) error {
@@ -38,14 +38,14 @@ func (n *node) convert(v *values) error {
 			v.floats = append(v.floats, half(binary.LittleEndian.Uint16(v.text[at:])))
 		}
 	case n.logical == uuid:
-		v.spell(36, typetext.UUID)
+		v.formatBytes(36, typetext.UUID)
 	case n.logical == interval:
 		v.intervals()
 	case n.unsigned && n.kind == int32s:
 		for i, x := range v.ints {
 			v.ints[i] = int64(uint32(x))
 		}
-	case n.beyond:
+	case n.overflows:
 		v.floats = v.floats[:0]
 		for _, x := range v.ints {
 			v.floats = append(v.floats, float64(uint64(x)))
@@ -53,7 +53,7 @@ func (n *node) convert(v *values) error {
 	case n.unsigned && n.kind == int64s:
 		for _, x := range v.ints {
 			if x < 0 {
-				return errBeyond
+				return errOverflow
 			}
 		}
 	}
@@ -72,8 +72,8 @@ func (v *values) format(f func(b []byte, x int64) []byte) {
 	v.text = text
 }
 
-// spell makes strings of values that are stored as bytes. Each text has about size bytes.
-func (v *values) spell(size int, f func(b, value []byte) []byte) {
+// formatBytes makes strings of values that are stored as bytes. Each string has about size bytes.
+func (v *values) formatBytes(size int, f func(b, value []byte) []byte) {
 	text := make([]byte, 0, size*len(v.start))
 	for i, at := range v.start {
 		lo := len(text)
@@ -83,13 +83,13 @@ func (v *values) spell(size int, f func(b, value []byte) []byte) {
 	v.text = text
 }
 
-// int96s makes strings of points in time that are stored as the nanoseconds of a day, and the
-// Julian number of the day.
+// int96s makes strings of timestamps that are stored as the nanoseconds of a day, and the Julian
+// number of the day.
 func (v *values) int96s() {
 	const epoch = 2440588
 	v.ints = v.ints[:0]
 	t := typetext.Times{Digits: 9}
-	v.spell(30, func(b, value []byte) []byte {
+	v.formatBytes(30, func(b, value []byte) []byte {
 		nanos, day := int64(binary.LittleEndian.Uint64(value)), int32(binary.LittleEndian.Uint32(value[8:]))
 		return t.TimestampOn(b, int64(day)-epoch, nanos)
 	})
@@ -98,7 +98,7 @@ func (v *values) int96s() {
 // intervals makes strings of numbers of months, days and milliseconds.
 func (v *values) intervals() {
 	t := typetext.Times{Digits: 3}
-	v.spell(20, func(b, value []byte) []byte {
+	v.formatBytes(20, func(b, value []byte) []byte {
 		part := func(i int) int64 { return int64(binary.LittleEndian.Uint32(value[4*i:])) }
 		return t.Interval(b, part(0), part(1), part(2))
 	})
@@ -142,14 +142,14 @@ func scaled(x int64, scale int) float64 {
 	return f
 }
 
-// half returns the value of a float of 16 bits.
+// half returns the value of a half-precision float.
 func half(h uint16) float64 {
 	sign, exp, frac := 1-2*float64(h>>15), int(h>>10&31), float64(h&1023)
 	switch exp {
 	case 0:
 		return sign * math.Ldexp(frac, -24)
 	case 31:
-		return math.NaN() // or infinite, which no FLOAT is, either
+		return math.NaN() // or infinite, which a FLOAT cannot be either
 	}
 	return sign * math.Ldexp(1024+frac, exp-25)
 }

@@ -7,8 +7,8 @@ import (
 	"unsafe"
 )
 
-// values are some values of a column without its NULLs. Numbers and flags are in ints, the others
-// in floats, or in text[start[i]:end[i]].
+// values are some values of a column without its NULLs. Integers and booleans are in ints,
+// floating-point numbers in floats, and strings in text[start[i]:end[i]].
 type values struct {
 	ints       []int64
 	floats     []float64
@@ -131,12 +131,12 @@ func (v *values) plain(kind physical, length int, b []byte, skip, n int) bool {
 	return true
 }
 
-// view returns the first n numbers of b, which has them as the processor does.
+// view returns the first n numbers of b, which has them in native byte order.
 func view[T int32 | int64 | float32 | float64](b []byte, n int) []T {
 	return unsafe.Slice((*T)(unsafe.Pointer(unsafe.SliceData(b))), n)
 }
 
-// strings reads strings that each come after their length.
+// strings reads length-prefixed strings.
 func (v *values) strings(b []byte, skip, n int) bool {
 	v.text = b
 	v.start, v.end = slices.Grow(v.start, n)[:n], slices.Grow(v.end, n)[:n]
@@ -161,7 +161,7 @@ func (v *values) strings(b []byte, skip, n int) bool {
 // deltas appends the numbers of the encoding DELTA_BINARY_PACKED to dst, and returns what follows
 // them.
 func deltas(dst []int64, b []byte, narrow bool) (all []int64, rest []byte, ok bool) {
-	t := thrift{b: b} // has the same numbers
+	t := thrift{b: b} // it has the same varints
 	block, parts, n, last := t.uint(), t.uint(), t.uint(), t.int()
 	if t.bad || parts == 0 || block%parts != 0 || block/parts%32 != 0 || block > 1<<20 || n > maxValues {
 		return nil, nil, false
@@ -213,7 +213,7 @@ func bitsAt(b []byte, bit int, width uint) uint64 {
 	return v & (^uint64(0) >> (64 - width))
 }
 
-// lengths reads strings after the lengths of all.
+// lengths reads DELTA_LENGTH_BYTE_ARRAY: all lengths, and then the strings.
 func (v *values) lengths(b []byte) bool {
 	sizes, text, ok := deltas(nil, b, true)
 	if !ok {
@@ -231,8 +231,8 @@ func (v *values) lengths(b []byte) bool {
 	return true
 }
 
-// prefixes reads strings that begin like the one before them, after the lengths of these
-// beginnings.
+// prefixes reads DELTA_BYTE_ARRAY: the lengths of the prefixes that strings share with the one
+// before them, and then the suffixes.
 func (v *values) prefixes(b []byte) bool {
 	same, b, ok := deltas(nil, b, true)
 	if !ok || !v.lengths(b) || len(same) != len(v.start) {

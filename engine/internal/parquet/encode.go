@@ -37,7 +37,7 @@ func appendLevels(b []byte, a *column.Array) []byte {
 }
 
 // dictionaryOf returns the content of a dictionary page, the code of each value that is not NULL,
-// and the number of codes. dict is nil if a dictionary does not pay.
+// and the number of codes. dict is nil if a dictionary is not worthwhile.
 func dictionaryOf(a *column.Array) (dict []byte, codes []uint32, n int) {
 	switch a.Layout {
 	case column.Code8:
@@ -112,7 +112,7 @@ func appendCodes(b []byte, codes []uint32, n int) []byte {
 	for _, c := range codes {
 		add(c)
 	}
-	for range -len(codes) & 7 { // the last eight are complete
+	for range -len(codes) & 7 { // pads the last group of eight
 		add(0)
 	}
 	return b

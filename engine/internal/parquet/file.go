@@ -18,7 +18,7 @@ type File struct {
 	leaves  []*node
 	groups  []rowGroup
 	chunks  []chunk
-	author  author
+	quirks  quirks
 	orders  []int     // see footer
 	readers sync.Pool // of *reader
 }
@@ -62,7 +62,7 @@ func Open(r io.ReaderAt, size int64) (*File, error) {
 	if meta.encrypted {
 		return nil, errEncrypted
 	}
-	f := &File{r: r, groups: meta.groups, author: meta.author, orders: meta.orders}
+	f := &File{r: r, groups: meta.groups, quirks: meta.quirks, orders: meta.orders}
 	f.readers.New = func() any { return &reader{file: f} }
 	if f.columns, err = tree(meta.schema); err != nil {
 		return nil, err
@@ -74,8 +74,8 @@ func Open(r io.ReaderAt, size int64) (*File, error) {
 		return nil, err
 	}
 	for _, n := range f.leaves {
-		for g := 0; n.unsigned && n.kind == int64s && !n.beyond && g < len(f.groups); g++ {
-			n.beyond = f.hasBeyond(n, g)
+		for g := 0; n.unsigned && n.kind == int64s && !n.overflows && g < len(f.groups); g++ {
+			n.overflows = f.hasOverflow(n, g)
 		}
 	}
 	for _, c := range f.columns {
@@ -99,8 +99,8 @@ func (n *node) appendLeaves(leaves []*node) []*node {
 // maxChunks limits the memory that a file takes before anything of it is read.
 const maxChunks = 1 << 20
 
-// leastRows is the least number of rows of a chunk, unless the row group has fewer.
-const leastRows = 1 << 10
+// minRows is the minimum number of rows of a chunk, unless the row group has fewer.
+const minRows = 1 << 10
 
 // maxDictionaryHeader is more than the bytes of the header of a dictionary page.
 const maxDictionaryHeader = 100
@@ -117,18 +117,18 @@ func (f *File) cut(size int64) error {
 			if c.kind == byteArrays {
 				text = max(text, c.plain)
 			}
-			if c.elsewhere {
+			if c.external {
 				return errors.New("its columns are in other files, and eau2 reads only whole files")
 			}
 			if start := c.start(); c.kind != f.leaves[i].kind || start < 0 || c.size < 0 || c.size > size-start {
 				return damaged("column %s of row group %d is not where it should be", f.leaves[i].name, g)
 			}
-			if f.author.short {
+			if f.quirks.shortSize {
 				c.size = min(c.size+maxDictionaryHeader, size-c.start())
 			}
 		}
 		rows := int(group.rows)
-		parts := max((rows+column.ChunkRows-1)/column.ChunkRows, min(rows/leastRows, int(text/column.ChunkText)))
+		parts := max((rows+column.ChunkRows-1)/column.ChunkRows, min(rows/minRows, int(text/column.ChunkText)))
 		if len(f.chunks)+parts > maxChunks {
 			return damaged("it has more than %d chunks of rows", maxChunks)
 		}
@@ -140,7 +140,7 @@ func (f *File) cut(size int64) error {
 	return nil
 }
 
-// start returns the place of the first page.
+// start returns the offset of the first page.
 func (c *columnChunk) start() int64 {
 	if c.dict > 0 && c.dict < c.data {
 		return c.dict

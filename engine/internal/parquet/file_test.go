@@ -246,7 +246,7 @@ func FuzzRead(f *testing.F) {
 		return madeColumn{pages: []madePage{{reps, defs, values}}}
 	}
 	for _, m := range []made{
-		{author: "parquet-mr version 1.2.8", rows: 2, schema: "optional group a (LIST) { repeated group array (LIST) { repeated int32 array } }",
+		{quirks: "parquet-mr version 1.2.8", rows: 2, schema: "optional group a (LIST) { repeated group array (LIST) { repeated int32 array } }",
 			columns: []madeColumn{page("0210", "3330", ints32(1, 2, 3))}},
 		{order: 1, rows: 1, schema: "optional group a (MAP) { repeated group map { required binary key (UTF8) optional interval value } } optional group b { }",
 			columns: []madeColumn{page("01", "22", strs("x", "y")), page("01", "32", make([]byte, 12))}},
@@ -271,7 +271,7 @@ func TestChunksOfLongStringsAreShort(t *testing.T) {
 	if err != nil || f.Chunks() != 1 {
 		t.Fatalf("%d chunks, %v", f.Chunks(), err)
 	}
-	for long, chunks := range map[int64]int{column.ChunkText: 1, 3 * column.ChunkText: 3, 1 << 62: rows / leastRows} {
+	for long, chunks := range map[int64]int{column.ChunkText: 1, 3 * column.ChunkText: 3, 1 << 62: rows / minRows} {
 		f.groups[0].columns[f.columns[col].leaf].plain = long
 		f.chunks = nil
 		if err := f.cut(int64(len(data))); err != nil {

@@ -6,29 +6,29 @@ import "encoding/binary"
 // them be read eight bytes at a time.
 const padding = 8
 
-// hybrid reads numbers of the encoding RLE: runs of equal numbers, and of numbers side by side with
-// width bits each.
+// hybrid reads the RLE/bit-packing hybrid encoding: runs of equal numbers, and runs of bit-packed
+// numbers with width bits each.
 type hybrid struct {
-	b     []byte // with padding
-	width uint
-	left  int    // numbers left in the run
-	value uint32 // of a run of equal numbers
-	side  bool   // the run has numbers side by side
-	bit   int    // place of the next of them in b
+	b         []byte // with padding
+	width     uint
+	left      int    // numbers left in the run
+	value     uint32 // of a run of equal numbers
+	bitPacked bool   // the run is bit-packed
+	bit       int    // bit offset in b of its next number
 }
 
 // run begins the next run. It returns false if there is none.
 func (h *hybrid) run() bool {
-	if h.side {
+	if h.bitPacked {
 		h.b = h.b[(h.bit+7)/8:]
-		h.side = false
+		h.bitPacked = false
 	}
 	head, n := binary.Uvarint(h.b)
 	if n <= 0 || head>>1 == 0 || head>>1 > 1<<31 {
 		return false
 	}
 	h.b = h.b[n:]
-	if h.side = head&1 != 0; h.side {
+	if h.bitPacked = head&1 != 0; h.bitPacked {
 		h.bit = 0
 		// The last run may be cut off after the last number that is needed.
 		h.left = 8 * int(head>>1)
@@ -70,7 +70,7 @@ func (h *hybrid) read(dst []uint32) bool {
 			return false
 		}
 		m := min(len(dst), h.left)
-		if h.side {
+		if h.bitPacked {
 			unpack(dst[:m], h.b, h.bit, h.width)
 			h.bit += m * int(h.width)
 		} else {
@@ -86,7 +86,7 @@ func (h *hybrid) read(dst []uint32) bool {
 
 // equal returns how many of the next n numbers are surely equal to v.
 func (h *hybrid) equal(n int, v uint32) int {
-	if h.left == 0 && !h.run() || h.side || h.value != v {
+	if h.left == 0 && !h.run() || h.bitPacked || h.value != v {
 		return 0
 	}
 	return min(n, h.left)
@@ -95,7 +95,7 @@ func (h *hybrid) equal(n int, v uint32) int {
 // unpack sets dst to the numbers of width bits each that begin at a bit of b.
 func unpack(dst []uint32, b []byte, bit int, width uint) {
 	mask := uint64(1)<<width - 1
-	if width <= 8 && bit%8 == 0 { // eight numbers are in one word
+	if width <= 8 && bit%8 == 0 { // eight numbers fit in one word
 		at, next := bit/8, width&63
 		for len(dst) >= 8 {
 			w := binary.LittleEndian.Uint64(b[at : at+8])

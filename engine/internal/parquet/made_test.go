@@ -11,7 +11,7 @@ import (
 // made is a file with one row group that a test makes itself, because the writers of today do not
 // write such files.
 type made struct {
-	author  string
+	quirks  string
 	order   int // of the values of all columns; 0 leaves it out
 	rows    int
 	schema  string // such as "optional group a (LIST) { repeated int32 array }"
@@ -226,8 +226,8 @@ func (m made) file(t testing.TB) []byte {
 	w.int(2, 0)
 	w.int(3, int64(m.rows))
 	w.end()
-	if m.author != "" {
-		w.text(6, m.author)
+	if m.quirks != "" {
+		w.text(6, m.quirks)
 	}
 	if m.order > 0 {
 		w.list(7, kindStruct, len(chunks))

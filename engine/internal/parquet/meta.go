@@ -60,7 +60,7 @@ type element struct {
 	children   int
 	logical    logical
 	scale      int // of decimal
-	unit       int // of times: the number of digits after the second
+	unit       int // of times: the number of digits of fractional seconds
 	unsigned   bool
 }
 
@@ -101,7 +101,7 @@ func (t *thrift) element() (e element) {
 	return e
 }
 
-// fits reports whether the meaning is one that values of the physical type can have.
+// fits reports whether the logical type is one that values of the physical type can have.
 func (e *element) fits() bool {
 	switch e.logical {
 	case listType, mapType:
@@ -146,7 +146,8 @@ func (t *thrift) logical(e *element) {
 	})
 }
 
-// convert sets the meaning from a ConvertedType, which older files have instead of a LogicalType.
+// convert sets the logical type from a ConvertedType, which older files have instead of a
+// LogicalType.
 func (e *element) convert(converted, scale int) {
 	switch converted {
 	case 1, 2:
@@ -176,7 +177,7 @@ func (e *element) convert(converted, scale int) {
 type footer struct {
 	schema    []element
 	groups    []rowGroup
-	author    author
+	quirks    quirks
 	orders    []int // how the statistics of each column are ordered; empty if not known
 	encrypted bool
 }
@@ -193,8 +194,8 @@ type columnChunk struct {
 	values     int64
 	size       int64 // compressed
 	plain      int64 // not compressed
-	data, dict int64 // places of the first data page, and of the dictionary page; dict may be 0
-	elsewhere  bool  // in another file
+	data, dict int64 // offsets of the first data page, and of the dictionary page; dict may be 0
+	external   bool  // in another file
 	stats      statistics
 }
 
@@ -206,11 +207,11 @@ type statistics struct {
 	oldMin, oldMax     []byte // by an order that is not defined for all types
 }
 
-// exactness says whether a bound is one of the values, and not a shorter one beyond all of them.
+// exactness says whether a bound is one of the values, and not a truncated one outside their range.
 type exactness int
 
 const (
-	notTold exactness = iota
+	unspecified exactness = iota
 	exact
 	inexact
 )
@@ -224,7 +225,7 @@ func readFooter(b []byte) (*footer, error) {
 		case 4:
 			t.list(func(byte) { f.groups = append(f.groups, t.rowGroup()) })
 		case 6:
-			f.author = authorOf(string(t.binary()))
+			f.quirks = quirksOf(string(t.binary()))
 		case 7:
 			t.list(func(byte) {
 				order := 0
@@ -268,7 +269,7 @@ func (t *thrift) columnChunk() (c columnChunk) {
 	t.fields(func(id int, kind byte) bool {
 		switch id {
 		case 1:
-			c.elsewhere = len(t.binary()) > 0
+			c.external = len(t.binary()) > 0
 		case 3:
 			t.columnMeta(&c)
 		default:

@@ -170,7 +170,7 @@ func (s *stream) next() []byte {
 	return s.text[from:s.end[s.value-1]]
 }
 
-// assembler puts the values of the columns of a group together.
+// assembler assembles records from the columns of a group (Dremel's record assembly).
 type assembler map[*node]*stream
 
 // aligned reports whether all columns are at the beginning of a row.
@@ -229,7 +229,7 @@ func (a assembler) value(b []byte, n *node) []byte {
 }
 
 // wraps reports whether the elements of a list are not n, which repeats, but the only field in it.
-// These are the rules for files of all ages in LogicalTypes.md of the format.
+// These are the backward-compatibility rules in LogicalTypes.md of the format.
 func (n *node) wraps(list *node) bool {
 	return len(n.children) == 1 && n.children[0].repetition != repeated && n.name != "array" && n.name != list.name+"_tuple"
 }

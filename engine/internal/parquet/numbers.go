@@ -51,7 +51,7 @@ func (f *File) ReadNumbers(ctx context.Context, chunk, col int, b *column.Builde
 	return f.read(ctx, &n, chunk, b)
 }
 
-// toMicros turns nanoseconds into microseconds, which is what their texts show.
+// toMicros turns nanoseconds into microseconds, which is what their strings show.
 func (v *values) toMicros() {
 	for i, x := range v.ints {
 		v.ints[i], _ = calendar.Divide(x, 1000)

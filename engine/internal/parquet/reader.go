@@ -23,7 +23,7 @@ type reader struct {
 
 	packed, body []byte // of the current page
 	dict, page   values // dict ends with a string that stands for NULL
-	strings      int    // in dict, or numbers
+	strings      int    // entries in dict, which may be numbers, too
 	codes, defs  []uint32
 }
 
@@ -36,7 +36,7 @@ func (f *File) read(ctx context.Context, n *node, chunk int, b *column.Builder) 
 	r := f.readers.Get().(*reader)
 	defer f.readers.Put(r)
 	p := f.chunks[chunk]
-	err := careful(func() error {
+	err := recovering(func() error {
 		if !n.flat() {
 			return f.nested(ctx, n, p, b)
 		}
@@ -49,8 +49,8 @@ func (f *File) read(ctx context.Context, n *node, chunk int, b *column.Builder) 
 	return err
 }
 
-// careful returns the error of read, also where reading damaged pages ends in a panic.
-func careful(read func() error) (err error) {
+// recovering returns the error of read, also if reading damaged pages ends in a panic.
+func recovering(read func() error) (err error) {
 	defer func() {
 		wrong := recover()
 		if _, ok := wrong.(runtime.Error); ok {
@@ -119,9 +119,9 @@ func (r *reader) header() (pageHeader, error) {
 	}
 }
 
-// load reads n bytes from the current place into buf.
+// load reads n bytes from the current offset into buf.
 func (r *reader) load(buf *[]byte, n int) ([]byte, error) {
-	*buf = grown(*buf, n)
+	*buf = resizePadded(*buf, n)
 	if k, err := r.file.r.ReadAt(*buf, r.at); k < n {
 		if errors.Is(err, io.EOF) {
 			err = damaged("it ends at byte %d", r.at+int64(k))
@@ -131,8 +131,9 @@ func (r *reader) load(buf *[]byte, n int) ([]byte, error) {
 	return *buf, nil
 }
 
-// grown returns a slice of n bytes, with padding. It uses the memory of b if that is large enough.
-func grown(b []byte, n int) []byte {
+// resizePadded returns a slice of n bytes, with padding. It uses the memory of b if that is large
+// enough.
+func resizePadded(b []byte, n int) []byte {
 	if cap(b) < n+padding {
 		b = make([]byte, n+padding)
 	}
@@ -145,7 +146,7 @@ func (r *reader) data(h pageHeader) ([]byte, error) {
 	if err == nil && h.summed && crc32.ChecksumIEEE(b) != h.sum {
 		return nil, damaged("a page has another checksum")
 	}
-	// Some programs have compressed pages of the second version without saying so.
+	// Some programs have compressed version 2 data pages without saying so.
 	if err != nil || r.codec == uncompressed || h.kind == dataPage2 && h.uncompressed && h.packed == h.size {
 		return b, err
 	}
@@ -153,7 +154,7 @@ func (r *reader) data(h pageHeader) ([]byte, error) {
 	if h.size < levels || h.size > maxPage {
 		return nil, damaged("a page has %d bytes", h.size)
 	}
-	r.body = grown(r.body, h.size)
+	r.body = resizePadded(r.body, h.size)
 	copy(r.body, b[:levels])
 	if h.size == levels {
 		return r.body, nil
@@ -205,7 +206,7 @@ func (r *reader) flat(ctx context.Context, lo, hi int, b *column.Builder) error 
 	return nil
 }
 
-// rows appends the rows lo to hi of a page. whole says that no others will follow, or come before.
+// rows appends the rows lo to hi of a page. whole says that these are the only rows.
 func (r *reader) rows(h pageHeader, lo, hi int, b *column.Builder, whole bool) error {
 	data, err := r.data(h)
 	if err != nil {
@@ -246,7 +247,7 @@ func (r *reader) rows(h pageHeader, lo, hi int, b *column.Builder, whole bool) e
 }
 
 // levels returns the levels at the beginning of data, and what follows them. size is their length
-// in pages of kind dataPage2; others tell it before them.
+// in pages of kind dataPage2; others have a length prefix.
 func levels(h pageHeader, data []byte, size, most int) (hybrid, []byte, error) {
 	if h.kind == dataPage {
 		if most == 0 {
@@ -273,7 +274,7 @@ func bitsOf(most int) (n uint) {
 }
 
 // values reads n values after the first skip of a page: into r.codes if they are codes of r.dict,
-// and else into r.page.
+// and otherwise into r.page.
 func (r *reader) values(h pageHeader, data []byte, skip, n int) (coded bool, err error) {
 	if !h.encoding.coded() {
 		if err := r.page.decode(h.encoding, r.node.kind, r.node.length, data, skip, n); err != nil {

@@ -16,8 +16,8 @@ type node struct {
 	// the repetition level of all elements but the first.
 	def, rep int
 
-	// beyond is true for a column of uint64 with numbers that no INT can be.
-	beyond bool
+	// overflows is true for a column of uint64 with numbers that overflow an INT.
+	overflows bool
 	// numbers is true if dates and timestamps are read as INTs.
 	numbers bool
 }
@@ -89,7 +89,7 @@ func (n *node) typ() column.Type {
 // scalar returns the type of one value.
 func (n *node) scalar() column.Type {
 	switch {
-	case n.logical == decimal, n.logical == float16, n.kind == floats, n.kind == doubles, n.beyond:
+	case n.logical == decimal, n.logical == float16, n.kind == floats, n.kind == doubles, n.overflows:
 		return column.Float
 	case n.kind == boolean:
 		return column.Bool

@@ -8,7 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/typetext"
 )
 
-// ChunkStats returns what the footer tells about a column in a chunk. Min and Max are those of the
+// ChunkStats returns what the footer says about a column in a chunk. Min and Max are those of the
 // whole row group. Rows is 0 if the number of NULLs is not known.
 func (f *File) ChunkStats(chunk, col int) column.Stats {
 	n, p := f.columns[col], f.chunks[chunk]
@@ -27,7 +27,7 @@ func (f *File) ChunkStats(chunk, col int) column.Stats {
 	case nulls == 0 || nulls > 0 && int(rows) == p.n:
 		s.Rows, s.Nulls = int64(p.n), nulls
 	}
-	if f.author.badBounds || f.hasBadText(n) {
+	if f.quirks.badBounds || f.hasBadStrings(n) {
 		return s
 	}
 	lo, hi := from.min, from.max
@@ -43,9 +43,9 @@ func (f *File) ChunkStats(chunk, col int) column.Stats {
 	return s
 }
 
-// hasBadText reports whether a column has strings whose statistics the author is known to get
+// hasBadStrings reports whether a column has strings whose statistics the writer is known to get
 // wrong.
-func (f *File) hasBadText(n *node) bool { return f.author.badText && n.kind == byteArrays }
+func (f *File) hasBadStrings(n *node) bool { return f.quirks.badStrings && n.kind == byteArrays }
 
 // nulls returns the number of NULLs of a column in a row group, or -1 if it is not known.
 func (f *File) nulls(n *node, s *statistics, rows int64) int64 {
@@ -53,28 +53,28 @@ func (f *File) nulls(n *node, s *statistics, rows int64) int64 {
 	switch {
 	case n.repetition == required:
 		return 0
-	case f.author.miscounts, f.hasBadText(n), s.nulls > rows, s.nulls == rows && bounded:
+	case f.quirks.miscounts, f.hasBadStrings(n), s.nulls > rows, s.nulls == rows && bounded:
 		return -1
 	}
 	return s.nulls
 }
 
-// hasBeyond reports whether a column has a number in a row group that no INT can be. It reads the
-// column if the footer does not tell.
-func (f *File) hasBeyond(n *node, group int) bool {
+// hasOverflow reports whether a column has a number in a row group that overflows an INT. It reads
+// the column if the footer does not tell.
+func (f *File) hasOverflow(n *node, group int) bool {
 	g := &f.groups[group]
-	if s := &g.columns[n.leaf].stats; f.ordered(n) && !f.author.badBounds && len(s.max) == 8 {
-		// Some writers compared with a sign, so that such a number is their minimum.
+	if s := &g.columns[n.leaf].stats; f.ordered(n) && !f.quirks.badBounds && len(s.max) == 8 {
+		// Some writers compared as signed integers, so that such a number is their minimum.
 		return s.max[7] >= 0x80 || len(s.min) == 8 && s.min[7] >= 0x80
 	}
 	r := f.readers.Get().(*reader)
 	defer f.readers.Put(r)
 	r.open(n, group)
-	err := careful(func() error {
+	err := recovering(func() error {
 		_, err := r.stream(context.Background(), 0, int(g.rows))
 		return err
 	})
-	return errors.Is(err, errBeyond) // other errors come again
+	return errors.Is(err, errOverflow) // a later read reports other errors
 }
 
 // The orders of values, by the numbers of the fields of ColumnOrder.
@@ -87,21 +87,21 @@ const (
 // an order they have no meaning.
 func (f *File) ordered(n *node) bool {
 	if n.leaf >= len(f.orders) {
-		return f.author.ordered
+		return f.quirks.ordered
 	}
 	return f.orders[n.leaf] == typeOrder || f.orders[n.leaf] == totalOrder
 }
 
-// loose reports whether the bounds of a column may be no values of it. Those of strings may be cut
-// off unless the file says that they are not.
+// loose reports whether the bounds of a column may not be values of it. Those of strings may be
+// truncated unless the file says that they are not.
 func (f *File) loose(n *node, s *statistics) bool {
-	if n.typ() == column.String && !n.temporal() && !f.author.exact {
+	if n.typ() == column.String && !n.temporal() && !f.quirks.exact {
 		return s.minExact != exact || s.maxExact != exact
 	}
-	return f.author.loose || s.minExact == inexact || s.maxExact == inexact
+	return f.quirks.loose || s.minExact == inexact || s.maxExact == inexact
 }
 
-// longBound is the length from which on a string in the footer may be cut off.
+// longBound is the length from which a string in the footer may be truncated.
 const longBound = 64
 
 // bound returns a minimum or a maximum of the footer, or NULL if it cannot be used.
@@ -123,7 +123,7 @@ func (n *node) bound(b []byte) column.Value {
 		}
 	}
 	if n.logical == timeOfDay && !(&typetext.Times{Digits: n.unit}).OfOneDay(v.ints[0]) {
-		return null // the order of such times is not that of their texts
+		return null // the order of such times is not that of their strings
 	}
 	if n.convert(&v) != nil {
 		return null
@@ -141,7 +141,7 @@ func (n *node) bound(b []byte) column.Value {
 	}
 	s := string(v.text[v.start[0]:v.end[0]])
 	if n.logical == date || n.logical == timestamp {
-		if s[0] == '-' || s[4] != '-' { // the order of such years is not that of their texts
+		if s[0] == '-' || s[4] != '-' { // the order of such years is not that of their strings
 			return null
 		}
 	}

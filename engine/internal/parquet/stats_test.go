@@ -19,7 +19,7 @@ func TestStatisticsAreUsedAsFarAsTheyCanBeTrusted(t *testing.T) {
 	nulls := func(s madeStats, n int) madeStats { return with(s, func(s *madeStats) { s.nulls = n }) }
 	flagged := func(s madeStats, flag byte) madeStats { return with(s, func(s *madeStats) { s.flag = flag }) }
 	for _, test := range []struct {
-		name, author string
+		name, quirks string
 		order        int
 		schema       string
 		stats        madeStats
@@ -64,7 +64,7 @@ func TestStatisticsAreUsedAsFarAsTheyCanBeTrusted(t *testing.T) {
 		{"NULLs counted for each page", "Polars", 1, "optional int64 a", nulls(numbers(1, 5), 1), "0 0 1 5 false"},
 		{"only NULLs that were not counted", "parquet-rs version 4.0.0", 1, "optional int64 a", madeStats{}, "0 0 NULL NULL false"},
 	} {
-		file := made{author: test.author, order: test.order, rows: 2, schema: test.schema, columns: []madeColumn{flat("", nil, test.stats)}}.file(t)
+		file := made{quirks: test.quirks, order: test.order, rows: 2, schema: test.schema, columns: []madeColumn{flat("", nil, test.stats)}}.file(t)
 		f, err := Open(bytes.NewReader(file), int64(len(file)))
 		if err != nil {
 			t.Errorf("%s: %v", test.name, err)

@@ -153,7 +153,7 @@ func (t *thrift) skip(kind byte) {
 	}
 }
 
-// skipElement skips an element of a list. A flag takes a byte there.
+// skipElement skips an element of a list. A boolean takes a byte there.
 func (t *thrift) skipElement(kind byte) {
 	if kind == kindTrue || kind == kindFalse {
 		kind = kindByte
@@ -210,7 +210,7 @@ func (t *thriftWriter) str(s string) {
 	t.b = append(binary.AppendUvarint(t.b, uint64(len(s))), s...)
 }
 
-// list writes the head of a list. Its elements must follow.
+// list writes the header of a list. Its elements must follow.
 func (t *thriftWriter) list(id int, kind byte, n int) {
 	t.field(id, kindList)
 	if n < 15 {

@@ -133,8 +133,8 @@ func (w *Writer) flush() error {
 	return nil
 }
 
-// encode returns the pages of a column chunk, and describes them in c, with places that count from
-// the first page. c.dict is -1 if there is no dictionary.
+// encode returns the pages of a column chunk, and describes them in c, with offsets relative to the
+// first page. c.dict is -1 if there is no dictionary.
 func (c *columnChunk) encode(a *column.Array) []byte {
 	s := a.Stats
 	c.values, c.dict = int64(a.N), -1

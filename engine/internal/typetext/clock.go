@@ -8,19 +8,19 @@ import (
 	"github.com/eau2db/eau2/internal/calendar"
 )
 
-// Times writes dates and times. It keeps the text of the last date, because the next is often the
-// same.
+// Times formats dates and times. It caches the string of the last date, because the next is often
+// the same.
 type Times struct {
-	Digits int // after the second: times are numbers of 10^-Digits seconds
+	Digits int // of fractional seconds: times are numbers of 10^-Digits seconds
 
 	day  int64
 	text []byte // of day
 }
 
-// shown is the number of digits after the second that eau2 keeps.
+// shown is the number of digits of fractional seconds that eau2 keeps.
 const shown = 6
 
-// Date appends the day that is so many days after 1970-01-01.
+// Date appends the day that is the given number of days after 1970-01-01.
 func (t *Times) Date(b []byte, day int64) []byte {
 	if t.text == nil || day != t.day {
 		t.text, t.day = time.Unix(86400*day, 0).UTC().AppendFormat(t.text[:0], time.DateOnly), day
@@ -42,10 +42,10 @@ func (t *Times) OfOneDay(x int64) bool { return x >= 0 && x <= t.perDay() }
 
 func (t *Times) perDay() int64 { return 86400 * int64(math.Pow10(t.Digits)) }
 
-// Timestamp appends a point in time.
+// Timestamp appends a timestamp.
 func (t *Times) Timestamp(b []byte, x int64) []byte { return t.TimestampOn(b, 0, x) }
 
-// TimestampOn appends the point in time that is x after the beginning of a day.
+// TimestampOn appends the timestamp that is x after the beginning of a day.
 func (t *Times) TimestampOn(b []byte, day, x int64) []byte {
 	days, x := calendar.Divide(x, t.perDay())
 	return t.Duration(append(t.Date(b, day+days), ' '), x)

@@ -1,3 +1,4 @@
-// Package typetext writes values of types that eau2 does not have as the texts that stand for them:
-// dates, times, intervals and UUIDs. All formats use it, so a value is the same from each of them.
+// Package typetext formats values of types that eau2 does not have as the strings that stand for
+// them: dates, times, intervals and UUIDs. All formats use it, so a value is the same from each of
+// them.
 package typetext
