@@ -12,8 +12,8 @@ import (
 )
 
 // A chart has at most chartRows rows of bars; a line has all rows. It is chartWidth columns wide
-// unless the terminal has another width. A line is lineHeight rows high. Series of which one is
-// ownScale times as large as another have scales of their own.
+// unless the terminal has another width. A line is lineHeight rows high. If one series is ownScale
+// times as large as another, each has its own scale.
 const (
 	chartRows  = 10000
 	chartWidth = 80
@@ -67,7 +67,7 @@ func (c *chart) begin(b []byte, columns []engine.Column) []byte {
 	return b
 }
 
-// choose gives the columns their parts. kind returns their kinds.
+// choose gives the columns their roles. kind returns their kinds.
 func (c *chart) choose(kind func(i int) engine.Kind) {
 	for i, column := range c.columns {
 		number := isNumber(column.Type) || kind(i).IsNumber()
@@ -203,7 +203,7 @@ func (c *chart) end(b []byte) []byte {
 }
 
 // isLine reports whether the rows are points of lines: lineRows ascending numbers, as many times
-// that are no ranking by their values, or names that come at several times.
+// that are not ranked by their values, or names that occur at several times.
 func (c *chart) isLine() bool {
 	a := &c.placed
 	switch {

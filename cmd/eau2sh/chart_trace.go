@@ -2,10 +2,10 @@ package main
 
 import "math"
 
-// A trace keeps mostPoints. Then it joins those that are closer than one of traceSteps parts of its
-// width, which is far less than a column of the screen.
+// A trace holds up to maxPoints. Then it merges those that are closer than one of traceSteps parts
+// of its width, which is far less than a column of the screen.
 const (
-	mostPoints = 1 << 15
+	maxPoints  = 1 << 15
 	traceSteps = 1 << 13
 )
 
@@ -51,7 +51,7 @@ func (t *trace) add(x, y float64) {
 	}
 	t.x.add(x)
 	t.y.add(y)
-	if t.points = append(t.points, point{x, y, 1}); len(t.points) < mostPoints {
+	if t.points = append(t.points, point{x, y, 1}); len(t.points) < maxPoints {
 		return
 	}
 	steps := t.steps(t.x, traceSteps)

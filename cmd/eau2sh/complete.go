@@ -12,8 +12,8 @@ import (
 	"github.com/eau2db/eau2/engine"
 )
 
-// mostCandidates is the number of completions that are shown at once.
-const mostCandidates = 50
+// maxCandidates is the number of completions that are shown at once.
+const maxCandidates = 50
 
 // completionTime is how long TAB may wait for the list of tables.
 const completionTime = 300 * time.Millisecond
@@ -43,7 +43,7 @@ func (sh *shell) screenWidth() int {
 	return width
 }
 
-// complete replaces the typed characters before pos by the beginning that all candidates share.
+// complete replaces the typed characters before pos by the prefix that all candidates share.
 func complete(line []rune, pos, typed int, candidates []candidate, width int) completion {
 	unchanged := completion{line: line, pos: pos}
 	if len(candidates) == 0 {
@@ -54,7 +54,7 @@ func complete(line []rune, pos, typed int, candidates []candidate, width int) co
 	if len(candidates) > 1 {
 		insert = candidates[0].text
 		for _, c := range candidates[1:] {
-			insert = commonStart(insert, c.text)
+			insert = commonPrefix(insert, c.text)
 		}
 		if len([]rune(insert)) < typed || strings.EqualFold(insert, word) {
 			unchanged.list = listCandidates(candidates, width)
@@ -66,8 +66,8 @@ func complete(line []rune, pos, typed int, candidates []candidate, width int) co
 	return completion{line: append(runes, rest...), pos: len(runes)}
 }
 
-// commonStart returns the longest beginning of a that b also has, in any case.
-func commonStart(a, b string) string {
+// commonPrefix returns the longest prefix of a that b also has, in any case.
+func commonPrefix(a, b string) string {
 	as, bs := []rune(a), []rune(b)
 	n := 0
 	for n < len(as) && n < len(bs) && unicode.ToLower(as[n]) == unicode.ToLower(bs[n]) {
@@ -78,8 +78,8 @@ func commonStart(a, b string) string {
 
 // listCandidates returns the candidates in columns.
 func listCandidates(candidates []candidate, width int) string {
-	more := len(candidates) - mostCandidates
-	candidates = candidates[:min(len(candidates), mostCandidates)]
+	more := len(candidates) - maxCandidates
+	candidates = candidates[:min(len(candidates), maxCandidates)]
 	names := make([]string, len(candidates))
 	widest := 0
 	for i, c := range candidates {
@@ -107,8 +107,8 @@ func listCandidates(candidates []candidate, width int) string {
 // candidates returns the word at the end of text, and what it could become.
 func (sh *shell) candidates(text, after string) (word string, found []candidate) {
 	before := strings.TrimLeft(text, " \t")
-	if name, args, ok := strings.Cut(before, " "); ok && synonyms[name] != "" && name[0] == '\\' { // \d t
-		before = "." + synonyms[name] + " " + args
+	if name, args, ok := strings.Cut(before, " "); ok && dotAliases[name] != "" && name[0] == '\\' { // \d t
+		before = "." + dotAliases[name] + " " + args
 	}
 	if strings.HasPrefix(before, ".") {
 		return sh.dotCandidates(before)

@@ -125,7 +125,7 @@ func TestCompletionIsCapped(t *testing.T) {
 		t.Errorf("got %s", got)
 	}
 	_, list := completed(sh, "", "select * from t|")
-	if n := strings.Count(list, "_x"); n != mostCandidates || !strings.HasSuffix(list, "… and 150 more\n") {
+	if n := strings.Count(list, "_x"); n != maxCandidates || !strings.HasSuffix(list, "… and 150 more\n") {
 		t.Errorf("%d candidates, %q", n, list)
 	}
 }

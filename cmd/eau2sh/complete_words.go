@@ -30,8 +30,8 @@ var following = map[string]string{
 	"UNION":   "ALL SELECT",
 }
 
-// continuing maps the keyword that began a part of a statement to the keywords that can follow a
-// value or table in it.
+// continuing maps the keyword that began a clause to the keywords that can follow a value or table
+// in it.
 var continuing = map[string]string{
 	"SELECT": "AND AS BETWEEN FROM IN IS LIKE NOT OR",
 	"FROM":   "AS CROSS GROUP HAVING INNER JOIN LEFT LIMIT ON ORDER RIGHT UNION USING WHERE",
@@ -47,9 +47,9 @@ var continuing = map[string]string{
 // parentheses.
 const inExpressions = "AND AS CASE CAST DATE DISTINCT ELSE END EXISTS FALSE INTERVAL NOT NULL OR SELECT SEPARATOR THEN TRUE WHEN"
 
-// lastClause returns the keyword that began the part of a statement in which text ends, or ""
-// inside of parentheses that have none, and the last word of text in capitals. A quoted text is a
-// word, too. If text ends with another character, previous is that character.
+// lastClause returns the keyword that began the clause in which text ends, or "" inside of
+// parentheses that have none, and the last word of text in capitals. A quoted string is a word,
+// too. If text ends with another character, previous is that character.
 func lastClause(text string) (clause, previous string) {
 	plain := make([]byte, 0, len(text))
 	openQuote(text, func(c, quote byte) {

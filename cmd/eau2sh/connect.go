@@ -28,7 +28,7 @@ func (n *node) flags(f *pflag.FlagSet) {
 	f.StringVar(&n.tokenFile, "token-file", "", "with --connect: `FILE` holds the token for the node")
 }
 
-// check returns an error if flags do not go together.
+// check returns an error if flags conflict.
 func (n *node) check(o engine.Options) error {
 	switch {
 	case n.addr == "" && n.caFile != "":
@@ -69,7 +69,7 @@ func (n *node) connect(ctx context.Context) (*remote.Client, error) {
 		return nil, fmt.Errorf("node %s does not answer within %v", n.addr, connectTime)
 	}
 	if err != nil {
-		return nil, because(ctx, err)
+		return nil, causeOf(ctx, err)
 	}
 	return client, nil
 }

@@ -1,4 +1,4 @@
-// Eau2sh is the shell of eau2: SQL over big typed text data, at a prompt, in one shot or from a
+// Eau2sh is the shell of eau2: SQL over files and tables, at a prompt, in one shot or from a
 // script.
 //
 //	eau2sh commits.sor                       the prompt, with the file as table commits
@@ -24,6 +24,6 @@
 // settings.go.
 //
 // There are two rules. Standard output carries results and nothing else: notes, warnings, timing
-// and errors go to standard error, and so does progress, but only to a terminal. And nothing holds
-// a whole result: a renderer gets one row at a time.
+// and errors go to standard error, and so does progress, but only to a terminal. And nothing
+// buffers a whole result: a renderer gets one row at a time.
 package main

@@ -62,8 +62,8 @@ func modeNames() string {
 	return strings.Join(names, ", ")
 }
 
-// synonyms maps names in other shells to the names of our dot commands.
-var synonyms = map[string]string{
+// dotAliases maps names in other shells to the names of our dot commands.
+var dotAliases = map[string]string{
 	"exit": "quit", "quit": "quit", `\q`: "quit", "help": "help", "?": "help", `\?`: "help", `\h`: "help",
 	`\c`: "connect", `\cd`: "cd", `\g`: "last", `\gx`: "last", `\d`: "schema", `\df`: "functions", `\dt`: "tables", `\e`: "edit", `\echo`: "print",
 	`\i`: "read", `\l`: "tables", `\o`: "output", `\timing`: "timer", `\x`: "vertical", `\!`: "shell", "!": "shell",
@@ -77,7 +77,7 @@ func isDotCommand(line string) bool {
 	if strings.HasPrefix(line, `\G`) {
 		return false
 	}
-	return synonyms[strings.ToLower(strings.TrimRight(line, "; \t"))] != "" || len(line) > 1 && (line[0] == '!' || line[0] == '\\')
+	return dotAliases[strings.ToLower(strings.TrimRight(line, "; \t"))] != "" || len(line) > 1 && (line[0] == '!' || line[0] == '\\')
 }
 
 // runDot runs a dot command, also under its name in another shell.
@@ -100,7 +100,7 @@ func (sh *shell) runDot(ctx context.Context, line string) error {
 			name = `\dt`
 		}
 		sh.last.vertical = sh.last.vertical || name == `\gx`
-		if name = synonyms[name]; name == "" {
+		if name = dotAliases[name]; name == "" {
 			return fmt.Errorf("unknown command %s: .help lists the commands", strings.Fields(line)[0])
 		}
 	}
@@ -111,7 +111,7 @@ func (sh *shell) runDot(ctx context.Context, line string) error {
 	return c.run(sh, ctx, args)
 }
 
-// findDotCommand finds a command by its name or an unambiguous beginning of it.
+// findDotCommand finds a command by its name or an unambiguous prefix of it.
 func findDotCommand(name string) (dotCommand, error) {
 	name = strings.ToLower(name)
 	var found, all []string

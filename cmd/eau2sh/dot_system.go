@@ -29,7 +29,7 @@ func (sh *shell) dotShell(ctx context.Context, args string) error {
 	c := exec.Command("sh", "-c", args)
 	c.Stdin, c.Stdout, c.Stderr = sh.env.stdin, sh.env.stdout, sh.env.stderr
 	if err := c.Run(); err != nil {
-		return because(ctx, fmt.Errorf("%s: %w", args, err))
+		return causeOf(ctx, fmt.Errorf("%s: %w", args, err))
 	}
 	return nil
 }
@@ -42,7 +42,7 @@ func (sh *shell) dotPrint(ctx context.Context, args string) error {
 	return sh.print(ctx, strings.Join(all, " ")+"\n")
 }
 
-// dotConnect replaces the session by one of a node. Tables in memory go with the old one.
+// dotConnect replaces the session by one of a node. Tables in memory are lost with the old one.
 func (sh *shell) dotConnect(ctx context.Context, args string) error {
 	n := sh.node
 	n.addr = args

@@ -66,7 +66,7 @@ func loadFiles(paths []string, taken []load) []load {
 	return loads
 }
 
-// tableName returns the name of a file without its endings, and the same as a valid name of a
+// tableName returns the name of a file without its extensions, and the same as a valid name of a
 // table.
 func tableName(path string) (plain, name string) {
 	plain = fileformat.Stem(filepath.Base(objstore.Name(path)))

@@ -89,7 +89,7 @@ Exit status: 0 all went well, 1 a statement failed, 2 the command line is wrong,
 	c.Version = versionText()
 	c.SetVersionTemplate("{{.Version}}\n")
 	c.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return usageError{err} })
-	c.AddCommand(newServeCommand(), newStatusCommand(), newLeaveCommand(), newKeygenCommand(), newModelCommand(openEngine))
+	c.AddCommand(newServeCommand(), newStatusCommand(), newLeaveCommand(), newKeygenCommand(), newMCPCommand(openEngine))
 	c.AddCommand(&cobra.Command{
 		Use:   "version",
 		Short: "Show the version",
@@ -123,7 +123,7 @@ func (o *options) flags(c *cobra.Command) {
 	f.DurationVar(&o.timeout, "timeout", 0, "end a statement after `TIME`, such as 30s or 5m")
 	f.BoolVar(&o.keepOn, "keep-going", false, "go on after a statement that failed")
 	f.BoolVar(&o.noInit, "no-init", false, "do not run ~/.eau2shrc first")
-	o.flagsElsewhere(f)
+	o.addCompatFlags(f)
 	o.maxRows = -1
 }
 

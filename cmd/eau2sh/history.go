@@ -26,7 +26,7 @@ const historyFile = ".eau2_history"
 // history has what was entered at the prompt. Each line of its file is a whole statement, with line
 // breaks and backslashes as \n and \\. A statement is appended as soon as it is entered, so that a
 // crash loses nothing and several shells can share the file. Only the entries in memory have the
-// secrets of addresses.
+// secrets of URLs.
 type history struct {
 	path    string // "" if nothing is kept
 	entries []string

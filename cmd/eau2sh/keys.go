@@ -47,10 +47,10 @@ func fromLine(line string) string {
 // maxSequence is the length of the longest escape sequence of a key.
 const maxSequence = 32
 
-// keys translates what a terminal sends into what readline understands. A pasted text (between
+// keys translates what a terminal sends into what readline understands. A bracketed paste (between
 // ESC[200~ and ESC[201~) becomes a single key, so that its tabs and control characters have no
-// effect and it is painted only once. Sequences for keys that readline does not know are translated
-// or dropped. The zero value is ready to use.
+// effect and it is painted only once. Sequences for keys that readline does not know are
+// translated or dropped. The zero value is ready to use.
 type keys struct {
 	out    []byte   // keys for readline
 	pastes []string // the text of each runePaste in out

@@ -24,7 +24,7 @@ type lineEditor interface {
 	close() error
 }
 
-// plainEditor is the lineEditor of a terminal without abilities. The system edits the line.
+// plainEditor is the lineEditor of a dumb terminal. The system edits the line.
 type plainEditor struct {
 	in     *bufio.Reader
 	prompt io.Writer

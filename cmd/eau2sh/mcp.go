@@ -16,8 +16,8 @@ import (
 	"github.com/eau2db/eau2/engine"
 )
 
-// newModelCommand returns the command that offers tables to language models.
-func newModelCommand(open opener) *cobra.Command {
+// newMCPCommand returns the command that offers tables to language models.
+func newMCPCommand(open opener) *cobra.Command {
 	var o options
 	c := &cobra.Command{
 		Use:   "mcp [FILE ...]",
@@ -37,7 +37,7 @@ themselves. The model can list the tables and query them. It can change nothing,
 			}
 			env := systemEnvironment()
 			env.stdin, env.stdout, env.stderr = c.InOrStdin(), c.OutOrStdout(), c.ErrOrStderr()
-			if err := o.offer(env, open); err != nil {
+			if err := o.serveMCP(env, open); err != nil {
 				return commandError{err}
 			}
 			return nil
@@ -53,8 +53,8 @@ themselves. The model can list the tables and query them. It can change nothing,
 	return c
 }
 
-// offer serves the tables of o until the client goes.
-func (o *options) offer(env environment, open opener) error {
+// serveMCP serves the tables of o until the client disconnects.
+func (o *options) serveMCP(env environment, open opener) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
 	if o.node.addr != "" {
@@ -80,7 +80,7 @@ func (o *options) offer(env environment, open opener) error {
 	if err := sh.loadAll(ctx, append(loads, loadFiles(o.files, loads)...)); err != nil {
 		return reportedError{err}
 	}
-	m := models{s, o.timeout}
+	m := mcpServer{s, o.timeout}
 	err = m.server().Run(ctx, &mcp.IOTransport{Reader: io.NopCloser(env.stdin), Writer: nopCloser{env.stdout}})
 	if errors.Is(err, io.EOF) || ctx.Err() != nil {
 		return nil
@@ -92,13 +92,13 @@ type nopCloser struct{ io.Writer }
 
 func (nopCloser) Close() error { return nil }
 
-// models answers language models.
-type models struct {
+// mcpServer handles the requests of MCP clients.
+type mcpServer struct {
 	session
 	timeout time.Duration // of a query
 }
 
-func (m models) server() *mcp.Server {
+func (m mcpServer) server() *mcp.Server {
 	s := mcp.NewServer(&mcp.Implementation{Name: "eau2", Version: versionText()}, &mcp.ServerOptions{
 		Instructions: "Tables for SQL. Call tables first, then query. A missing value is NULL. Dates are text such as '2024-01-05'; " +
 			"YEAR, DATE_FORMAT, DATE_ADD and others take them. Aggregate in SQL instead of reading many rows.",
@@ -112,7 +112,7 @@ func (m models) server() *mcp.Server {
 	return s
 }
 
-func (m models) tables(ctx context.Context, _ *mcp.CallToolRequest, _ struct{}) (*mcp.CallToolResult, any, error) {
+func (m mcpServer) tables(ctx context.Context, _ *mcp.CallToolRequest, _ struct{}) (*mcp.CallToolResult, any, error) {
 	tables, err := m.Tables(ctx)
 	if err != nil {
 		return nil, nil, err
@@ -131,18 +131,18 @@ func (m models) tables(ctx context.Context, _ *mcp.CallToolRequest, _ struct{}) 
 	return says(b.String()), nil, nil
 }
 
-// question is what a model passes to query.
-type question struct {
+// queryArgs has the arguments of the query tool.
+type queryArgs struct {
 	SQL  string `json:"sql" jsonschema:"the statement"`
 	Rows int64  `json:"rows,omitempty" jsonschema:"the most rows to return; 100 if missing"`
 }
 
-func (m models) query(ctx context.Context, _ *mcp.CallToolRequest, q question) (*mcp.CallToolResult, any, error) {
+func (m mcpServer) query(ctx context.Context, _ *mcp.CallToolRequest, q queryArgs) (*mcp.CallToolResult, any, error) {
 	ctx, cancel := context.WithTimeoutCause(engine.ReadOnly(ctx), m.timeout, fmt.Errorf("%w after %v", errTimedOut, m.timeout))
 	defer cancel()
 	rows, err := m.Query(ctx, q.SQL)
 	if e := (*engine.Error)(nil); errors.As(err, &e) {
-		return nil, nil, errors.New(e.Detail()) // with the place and the hint
+		return nil, nil, errors.New(e.Detail()) // with the position and the hint
 	}
 	if err != nil {
 		return nil, nil, err

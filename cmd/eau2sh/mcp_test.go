@@ -15,7 +15,7 @@ func TestModelsQueryTables(t *testing.T) {
 	write(t, file, "item,price\npen,1.5\nink,\n")
 	fromClient, toServer := io.Pipe()
 	fromServer, toClient := io.Pipe()
-	c := newModelCommand(openEngine)
+	c := newMCPCommand(openEngine)
 	c.SetArgs([]string{file})
 	c.SetIn(fromClient)
 	c.SetOut(toClient)

@@ -16,8 +16,8 @@ import (
 	"github.com/eau2db/eau2/internal/fileformat"
 )
 
-// errClosedOutput says that the reader of the results went away, as head does. This is not a
-// failure.
+// errClosedOutput says that the reader of the results has closed the pipe, as head does. This is
+// not a failure.
 var errClosedOutput = errors.New("the output was closed")
 
 // writeGrace is how long the shell waits for a write to end after an interrupt.
@@ -27,7 +27,7 @@ const writeGrace = 50 * time.Millisecond
 type output struct {
 	w        io.Writer
 	terminal bool   // limits rows and width
-	people   bool   // read by people
+	people   bool   // read by people, not by programs
 	mode     string // mode of results, unless another one was chosen
 	file     bool   // not standard output: if it is closed, only the current result ends
 	of       any    // the stream that terminalSize asks
@@ -52,7 +52,7 @@ func standardOutput(env environment) *output {
 }
 
 // openOutput opens a file with open, which is destination.Create or destination.Open, or starts a
-// command if target begins with a bar. hasMode says that the user has chosen a mode.
+// command if target begins with |. hasMode says that the user has chosen a mode.
 func openOutput(ctx context.Context, env environment, target string, hasMode bool, open func(context.Context, string) (*destination.File, error)) (*output, error) {
 	if command, ok := strings.CutPrefix(target, "|"); ok {
 		return openCommand(env, strings.TrimSpace(command))
@@ -122,8 +122,8 @@ func newTurn() chan struct{} {
 }
 
 // write writes b. If ctx ends first, it returns, even while the reader does not read. The write
-// then goes on by itself, so b must not change any more. If the reader went away, write returns
-// errClosedOutput.
+// then goes on by itself, so b must not change any more. If the reader has closed the pipe, write
+// returns errClosedOutput.
 func (o *output) write(ctx context.Context, b []byte) error {
 	select {
 	case <-o.turn:

@@ -25,7 +25,7 @@ func (p *pager) start() (*output, error) {
 	if p.chops {
 		options = "LESS=SRX"
 	}
-	// What somebody takes for the prompt must not write files or run commands.
+	// Keys that a user meant for the prompt must not write files or run commands in the pager.
 	return openCommand(p.env, p.command, options+" "+os.Getenv("LESS"), "LESSSECURE=1")
 }
 

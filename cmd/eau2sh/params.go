@@ -11,8 +11,8 @@ import (
 	"github.com/eau2db/eau2/engine"
 )
 
-// param is a value for the parameter :name of statements. A number as its name is the place of a ?,
-// from 1.
+// param is a value for the parameter :name of statements. A number as its name is the position of
+// a ?, from 1.
 type param struct {
 	name string
 	text string // as the user wrote it

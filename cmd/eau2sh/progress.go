@@ -41,7 +41,7 @@ func (p *progressBar) update(at engine.Progress) {
 	io.WriteString(p.w, "\r"+progressLine(at, p.width()-1)+"\x1b[K")
 }
 
-// close removes the bar for good. It may be called twice.
+// close removes the bar permanently. It may be called twice.
 func (p *progressBar) close() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -68,13 +68,13 @@ func progressLine(at engine.Progress, width int) string {
 	return line
 }
 
-// progressParts returns what is known of: percent and bar, time to go, rows, bytes, rate, and
+// progressParts returns what is known of: percent and bar, remaining time, rows, bytes, rate, and
 // elapsed time. For a query they say how much it has read; how long grouping and sorting will then
 // take is not known.
 func progressParts(at engine.Progress) (parts []string) {
 	seconds, elapsed := at.Elapsed.Seconds(), roundDuration(at.Elapsed.Round(100*time.Millisecond))
 	rows := shortCount(float64(at.Rows)) + " rows"
-	done := -1.0 // the part of the work that is done, or -1 if it is not known
+	done := -1.0 // the fraction of the work that is done, or -1 if it is not known
 	switch {
 	case at.Total > 0:
 		done = min(1, float64(at.Bytes)/float64(at.Total))

@@ -97,7 +97,7 @@ func isNumber(t engine.Type) bool { return t == engine.Int || t == engine.Float 
 
 func itoa(n int64) string { return strconv.FormatInt(n, 10) }
 
-// trash drops the rows.
+// trash discards the rows.
 type trash struct{}
 
 func newTrash(renderOptions) renderer                  { return trash{} }

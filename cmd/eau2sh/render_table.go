@@ -100,7 +100,7 @@ func (g *grid) end(b []byte) []byte {
 	return append(append(b, g.bottom...), '\n')
 }
 
-// hidden returns the names of the columns that were left out.
+// hidden returns the column names that were left out.
 func (g *grid) hidden() []string {
 	if g.shown == nil {
 		return nil

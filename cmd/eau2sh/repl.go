@@ -76,7 +76,7 @@ func (sh *shell) repl() error {
 		if s.blank() {
 			sh.remember(entry.String())
 			entry.Reset()
-			s.line = 0 // places are relative to the last input
+			s.line = 0 // positions are relative to the last input
 		}
 		if len(stmts) > 0 {
 			sh.runEntered(stmts)

@@ -127,7 +127,7 @@ func start(o options, env environment, open opener) (err error) {
 		return sh.repl()
 	}
 	defer done()
-	if err := sh.loadAll(ctx, loads); err != nil && !sh.goesOn(err) {
+	if err := sh.loadAll(ctx, loads); err != nil && !sh.continuesAfter(err) {
 		return err
 	}
 	return sh.runSteps(ctx, o.steps)
@@ -149,7 +149,7 @@ func (sh *shell) runSteps(ctx context.Context, steps []step) error {
 		if first == nil {
 			first = err
 		}
-		if sh.quit || err != nil && !sh.goesOn(err) {
+		if sh.quit || err != nil && !sh.continuesAfter(err) {
 			break
 		}
 	}
@@ -178,7 +178,7 @@ func (sh *shell) loadAll(ctx context.Context, loads []load) error {
 		if first == nil {
 			first = err
 		}
-		if !sh.goesOn(err) {
+		if !sh.continuesAfter(err) {
 			break
 		}
 	}
@@ -212,7 +212,7 @@ func (sh *shell) runInit(ctx context.Context) {
 // watchSignals ends what runs when the process gets a signal. Call stop to end this.
 //
 // At the prompt, an interrupt ends only the current statement. Otherwise, the first interrupt ends
-// the program in good order, and a second one ends it at once, as the system does. A write to a
+// the program gracefully, and a second one ends it at once, as the system does. A write to a
 // closed pipe returns an error; by default it would end the process.
 func (sh *shell) watchSignals() (stop func()) {
 	ch := make(chan os.Signal, 4)

@@ -369,13 +369,13 @@ func TestTimeoutThatANodeIsFirstToNotice(t *testing.T) {
 	cause := fmt.Errorf("%w after 20ms", errTimedOut)
 	ctx, cancel := context.WithTimeoutCause(t.Context(), 20*time.Millisecond, cause)
 	defer cancel()
-	if err := because(ctx, fmt.Errorf("node x: %w", context.DeadlineExceeded)); err != cause {
+	if err := causeOf(ctx, fmt.Errorf("node x: %w", context.DeadlineExceeded)); err != cause {
 		t.Errorf("error is %v", err)
 	}
 	ctx, cancel = context.WithTimeoutCause(t.Context(), time.Hour, cause)
 	defer cancel()
 	for _, want := range []error{context.DeadlineExceeded, errors.New("another")} {
-		if err := because(ctx, want); err != want {
+		if err := causeOf(ctx, want); err != want {
 			t.Errorf("error is %v, want %v", err, want)
 		}
 	}

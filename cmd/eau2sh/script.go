@@ -10,22 +10,23 @@ import (
 // statement is one statement or dot command of a script.
 type statement struct {
 	text     string
-	at       place // of its first character
-	vertical bool  // ended with \G or \gx: shown with a line for each value
-	dot      bool  // a dot command
-	final    bool  // the shell ends after it
+	at       position // of its first character
+	vertical bool     // ended with \G or \gx: shown with a line for each value
+	dot      bool     // a dot command
+	final    bool     // the shell ends after it
 }
 
-// place is the position of a character in a script: line and column, counted from 1 in characters.
-type place struct{ line, column int }
+// position is the position of a character in a script: line and column, counted from 1 in
+// characters.
+type position struct{ line, column int }
 
-// after returns the place after text, which begins at p.
-func (p place) after(text string) place {
+// after returns the position after text, which begins at p.
+func (p position) after(text string) position {
 	last := text[strings.LastIndexByte(text, '\n')+1:]
 	if n := strings.Count(text, "\n"); n > 0 {
-		p = place{p.line + n, 1}
+		p = position{p.line + n, 1}
 	}
-	return place{p.line, p.column + utf8.RuneCountInString(last)}
+	return position{p.line, p.column + utf8.RuneCountInString(last)}
 }
 
 // script splits lines into statements as they arrive, so that a script on a pipe runs while it is
@@ -35,7 +36,7 @@ type script struct {
 	cut     engine.Splitter // has read pending
 	dialect *string         // of the next statement, shared with other scripts; may be nil
 	line    int             // lines fed so far
-	start   place           // of pending
+	start   position        // of pending
 }
 
 // newScript returns a script whose statements are for the session.
@@ -57,9 +58,9 @@ func (s *script) feed(line string) []statement {
 	if s.blank() {
 		if word := strings.TrimSpace(line); isDotCommand(word) {
 			before, _, _ := strings.Cut(line, word)
-			return []statement{{text: word, at: place{first, 1}.after(before), dot: true}}
+			return []statement{{text: word, at: position{first, 1}.after(before), dot: true}}
 		}
-		s.start = place{first, 1}
+		s.start = position{first, 1}
 	}
 	s.pending.WriteString(line)
 	s.pending.WriteByte('\n')
@@ -113,8 +114,8 @@ func (s *script) take(last bool) (done []statement) {
 	return done
 }
 
-// locate returns the statement in text, which begins at place at.
-func locate(text string, at place) statement {
+// locate returns the statement in text, which begins at the given position.
+func locate(text string, at position) statement {
 	stmt := strings.TrimSpace(text)
 	before, _, _ := strings.Cut(text, stmt)
 	return statement{text: stmt, at: at.after(before)}
@@ -135,7 +136,7 @@ func isComplete(text string) bool {
 	return false
 }
 
-// cutPasted cuts a text that is pasted behind a draft: after the line that completes a statement,
+// cutPasted cuts a text that is pasted after a draft: after the line that completes a statement,
 // if there is one. Then complete is true, and the line break between first and rest is left out.
 func cutPasted(draft, text string) (first, rest string, complete bool) {
 	if strings.TrimSpace(draft) == "" {

@@ -79,7 +79,7 @@ func TestScriptCutsStatements(t *testing.T) {
 // Editors and CI systems jump to the place of an error, which is counted from the beginning of its
 // statement.
 func TestScriptKnowsWhereStatementsBegin(t *testing.T) {
-	for text, want := range map[string][]place{
+	for text, want := range map[string][]position{
 		"a; b":                {{1, 1}, {1, 4}},
 		"a;\n  b;c\n;  d":     {{1, 1}, {2, 3}, {2, 5}, {3, 4}},
 		"a; 'é\n'; b":         {{1, 1}, {1, 4}, {2, 4}},
@@ -90,7 +90,7 @@ func TestScriptKnowsWhereStatementsBegin(t *testing.T) {
 		".show\n a;\n  .show": {{1, 1}, {2, 2}, {3, 3}},
 	} {
 		var s script
-		var got []place
+		var got []position
 		for _, line := range strings.Split(text, "\n") {
 			for _, st := range s.feed(line) {
 				got = append(got, st.at)

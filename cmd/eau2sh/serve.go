@@ -30,8 +30,8 @@ const (
 	defaultBind = "127.0.0.1:3283" // for gossip with other nodes
 )
 
-// serveGrace is how long statements may go on after a signal to end the process. Docker kills it
-// after 10 seconds, and it needs up to 3 to leave the cluster and close its tables.
+// serveGrace is how long statements may continue after a signal to end the process. Docker kills
+// it after 10 seconds, and it needs up to 3 to leave the cluster and close its tables.
 const serveGrace = 6 * time.Second
 
 // serveOptions are the flags of serve.
@@ -141,7 +141,7 @@ func (o *serveOptions) check() error {
 	return nil
 }
 
-// run runs the node until ctx ends, and then ends it in good order.
+// run runs the node until ctx ends, and then shuts it down gracefully.
 func (o *serveOptions) run(ctx context.Context, stdout, stderr io.Writer) (err error) {
 	log, flush := asynclog.Start(slog.New(slog.NewTextHandler(stderr, nil)))
 	defer flush()
@@ -175,11 +175,11 @@ func (o *serveOptions) run(ctx context.Context, stdout, stderr io.Writer) (err e
 		return err
 	}
 	defer web.close()
-	spareGarbage()
-	limitGarbage(e)
+	tuneGC()
+	setMemoryLimit(e)
 	memory, stop := context.WithCancel(ctx)
 	var idle sync.WaitGroup
-	idle.Go(func() { giveBackMemory(memory) })
+	idle.Go(func() { releaseIdleMemory(memory) })
 	defer idle.Wait()
 	defer stop()
 	name, address, gossip := node.Addresses()
@@ -187,7 +187,7 @@ func (o *serveOptions) run(ctx context.Context, stdout, stderr io.Writer) (err e
 	web.ready.Store(true)
 	flush()
 	told := make(chan struct{})
-	go func() { // a terminal may stand still
+	go func() { // a terminal may block
 		defer close(told)
 		fmt.Fprintf(stdout, "listening on %s\nto join: --join %s\n", address, gossip)
 	}()

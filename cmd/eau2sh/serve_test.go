@@ -316,7 +316,7 @@ func TestWatchersCannotTakeAllConnections(t *testing.T) {
 	t.Parallel()
 	s := newProgram(t).serve("--http", "127.0.0.1:0")
 	var last net.Conn
-	for range maxWatchers + 1 {
+	for range maxHTTPConns + 1 {
 		c, err := net.Dial("tcp", strings.TrimPrefix(s.web, "http://"))
 		if err != nil {
 			t.Fatal(err)

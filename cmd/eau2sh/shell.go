@@ -113,7 +113,7 @@ func (sh *shell) runLines(ctx context.Context, r io.Reader, name string, ends fu
 			if name == "stdin" {
 				err = errors.New(`this is data, not a statement: eau2sh -e "SELECT * FROM '-'" reads it as a table`)
 			}
-			sh.reportIn(name, statement{at: place{line: s.line + 1}}, err)
+			sh.reportIn(name, statement{at: position{line: s.line + 1}}, err)
 			return err
 		}
 		stmts := []statement(nil)
@@ -130,7 +130,7 @@ func (sh *shell) runLines(ctx context.Context, r io.Reader, name string, ends fu
 			if first == nil {
 				first = failed
 			}
-			if !sh.goesOn(failed) {
+			if !sh.continuesAfter(failed) {
 				return first
 			}
 		}
@@ -174,15 +174,15 @@ func (sh *shell) runAll(ctx context.Context, stmts []statement, name string) err
 		if first == nil {
 			first = err
 		}
-		if !sh.goesOn(err) {
+		if !sh.continuesAfter(err) {
 			break
 		}
 	}
 	return first
 }
 
-// goesOn reports whether a script continues after an error.
-func (sh *shell) goesOn(err error) bool {
+// continuesAfter reports whether a script continues after an error.
+func (sh *shell) continuesAfter(err error) bool {
 	return sh.settings.keepGoing && !errors.Is(err, errInterrupted) &&
 		!errors.Is(err, errTerminated) && !errors.Is(err, errClosedOutput)
 }
@@ -216,14 +216,14 @@ func (sh *shell) execute(ctx context.Context, st statement) error {
 	defer bar.close()
 	rows, err := sh.session.Query(sh.session.WithProgress(running, bar.update), st.text, sh.arguments(st.text)...)
 	if err != nil {
-		return because(ctx, explainParam(err))
+		return causeOf(ctx, explainParam(err))
 	}
 	for _, match := range fileName.FindAllStringSubmatch(st.text, -1) {
 		sh.read[match[1]] = true
 	}
 	seen, err := sh.show(ctx, stop, rows, st.vertical, bar)
 	if err != nil {
-		return because(ctx, err)
+		return causeOf(ctx, err)
 	}
 	bar.close()
 	if message := rows.Message(); message != "" && !sh.quiet {
@@ -242,9 +242,9 @@ func (sh *shell) execute(ctx context.Context, st statement) error {
 	return nil
 }
 
-// because returns the reason why ctx ended, if that made a statement fail with err. Otherwise it
+// causeOf returns the reason why ctx ended, if that made a statement fail with err. Otherwise it
 // returns err.
-func because(ctx context.Context, err error) error {
+func causeOf(ctx context.Context, err error) error {
 	if end, ok := ctx.Deadline(); ok && errors.Is(err, context.DeadlineExceeded) && time.Until(end) < time.Second {
 		<-ctx.Done() // a node ended the statement; its clock is a little ahead
 	}
@@ -262,8 +262,8 @@ func (sh *shell) note(text string) {
 // report prints an error for the user.
 func (sh *shell) report(err error) { sh.reportIn("", statement{}, err) }
 
-// reportIn prints an error of a statement and its place, which is FILE:LINE:COLUMN if the script
-// has a name.
+// reportIn prints an error of a statement and its position, which is FILE:LINE:COLUMN if the
+// script has a name.
 func (sh *shell) reportIn(name string, st statement, err error) {
 	var reported reportedError
 	if errors.Is(err, errClosedOutput) || errors.As(err, &reported) {
@@ -302,7 +302,7 @@ func (sh *shell) reportIn(name string, st statement, err error) {
 	fmt.Fprintln(sh.env.stderr, visibleLines(where)+styled(sh.colored(sh.env.stderr), red, "error:")+" "+visibleLines(message))
 }
 
-// newProgressBar returns a progress bar on standard error, which is not drawn if that is no
+// newProgressBar returns a progress bar on standard error, which is not drawn if that is not a
 // terminal.
 func (sh *shell) newProgressBar() *progressBar {
 	if !isTerminal(sh.env.stderr) {

@@ -51,7 +51,7 @@ func newStatusCommand() *cobra.Command {
 // statusTime is how long a node may take to answer.
 const statusTime = 10 * time.Second
 
-// newLeaveCommand returns the command that ends a node for good.
+// newLeaveCommand returns the command that decommissions a node.
 func newLeaveCommand() *cobra.Command {
 	var n node
 	c := &cobra.Command{

@@ -16,11 +16,11 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// The nodes of a run first agree on who takes part, in two steps. When the node with the lowest id
-// sees as many nodes as the run needs, it proposes them, including itself, to all. Each node
-// acknowledges one proposal at a time, when it also sees all of these nodes: news of members takes
-// a moment to spread. When all have acknowledged, the proposer begins. It follows the events of the
-// other nodes, and this tells them to begin, too. So does every node that begins.
+// The nodes of a run first agree on who takes part, in two phases. When the node with the lowest
+// id sees as many nodes as the run needs, it proposes them, including itself, to all. Each node
+// acknowledges one proposal at a time, when it also sees all of these nodes: membership changes
+// take a moment to spread. When all have acknowledged, the proposer begins. It follows the events
+// of the other nodes, and this tells them to begin, too. So does every node that begins.
 //
 //	         propose              follow, by any that has begun
 //	waiting ────────▶ acknowledged ────────▶ running
@@ -39,8 +39,8 @@ type proposal struct {
 	members  []cluster.Member
 }
 
-// proposeAgain is the longest pause before a proposal is repeated that was not acknowledged.
-const proposeAgain = 100 * time.Millisecond
+// maxProposeBackoff is the longest pause before an unacknowledged proposal is retried.
+const maxProposeBackoff = 100 * time.Millisecond
 
 // overdueTime is how long a complete set of nodes may take to begin before a warning says so.
 const overdueTime = 10 * time.Second
@@ -94,7 +94,7 @@ func (r *run) agree(ctx context.Context) error {
 			if over {
 				continue
 			}
-			pause = time.After(proposeAgain/2 + time.Duration(rand.Text()[0])*proposeAgain/256)
+			pause = time.After(maxProposeBackoff/2 + time.Duration(rand.Text()[0])*maxProposeBackoff/256)
 		}
 		if text := waitsFor(members, r.n); text != said {
 			said = text
@@ -137,7 +137,7 @@ func waitsFor(members []cluster.Member, n int) string {
 }
 
 // propose asks the other nodes to take part, and begins the run if all of them agree. Otherwise it
-// returns the reason. If there is no use in trying again, it sets r.refused.
+// returns the reason. If a retry cannot help, it sets r.refused.
 func (r *run) propose(ctx context.Context, members []cluster.Member) error {
 	p := &proposal{run: rand.Text(), proposer: r.self, program: r.program, members: members}
 	r.mu.Lock()
@@ -156,7 +156,7 @@ func (r *run) propose(ctx context.Context, members []cluster.Member) error {
 	watch.Go(func() { cancel(r.awaitMembers(asking, members, false)) })
 	err := r.askAll(asking, members, q)
 	final := slices.ContainsFunc([]error{errSurplus, errSizes, errPrograms}, func(final error) bool { return errors.Is(err, final) })
-	// A node has left meanwhile. If it has refused for good, that is why.
+	// A node has left meanwhile. If it has refused permanently, that is why.
 	if err != nil && !final && ctx.Err() == nil && asking.Err() != nil {
 		err = context.Cause(asking)
 	}
@@ -192,7 +192,7 @@ func (r *run) abort(ctx context.Context, p *proposal) {
 				if !errors.Is(err, cluster.ErrUnavailable) || !r.isMember(m.ID) || r.hasBegun() || ctx.Err() != nil {
 					return
 				}
-				pause(ctx, changed, proposeAgain)
+				pause(ctx, changed, maxProposeBackoff)
 			}
 		})
 	}
@@ -282,16 +282,16 @@ func (r *run) promise(ctx context.Context, p *proposal, note bool) error {
 			}
 		}
 		r.refused = fmt.Errorf("node %s: %w", proposer, errPrograms)
-		r.tell()
+		r.notify()
 		return errPrograms
 	case len(p.members) != r.n:
 		r.refused = fmt.Errorf("%w: %d here, %d on another node", errSizes, r.n, len(p.members))
-		r.tell()
+		r.notify()
 		return r.refused
 	}
 	if note {
 		r.acknowledged, r.frozen = p, false
-		r.tell()
+		r.notify()
 	}
 	return nil
 }
@@ -302,7 +302,7 @@ func (r *run) forget(id string) {
 	defer r.mu.Unlock()
 	if p := r.acknowledged; p != nil && p.run == id && !r.started {
 		r.acknowledged = nil
-		r.tell()
+		r.notify()
 	}
 }
 
@@ -312,7 +312,7 @@ func (r *run) refuseStart(err error) {
 	defer r.mu.Unlock()
 	if !r.started && r.refused == nil {
 		r.refused = err
-		r.tell()
+		r.notify()
 	}
 }
 
@@ -376,5 +376,5 @@ func (r *run) start(p *proposal) {
 			r.index = i
 		}
 	}
-	r.tell()
+	r.notify()
 }

@@ -354,7 +354,7 @@ func TestNodeThatIsNotReadyIsAskedAgain(t *testing.T) {
 			told++
 		}
 	}
-	if took := time.Since(begin); took < (asked-1)*proposeAgain/2 {
+	if took := time.Since(begin); took < (asked-1)*maxProposeBackoff/2 {
 		t.Errorf("asked %d times in %v", asked, took)
 	}
 	if told > 2 { // what it waits for, and why

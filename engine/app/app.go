@@ -80,7 +80,7 @@ type RunOptions struct {
 	Cluster *remote.ClusterOptions // how this process joins the others; nil if there are none
 }
 
-// Run runs an application on a node in this process. It waits until all nodes have come, and
+// Run runs an application on a node in this process. It waits until all nodes have joined, and
 // returns when the application has ended on all of them. If there are too many nodes, the last get
 // an error. A run of one node opens no port.
 func Run(ctx context.Context, o RunOptions, app Application) error {
@@ -112,13 +112,13 @@ func Run(ctx context.Context, o RunOptions, app Application) error {
 }
 
 // RunLocal runs an application on n nodes in this process, named node0, node1 and so on. If o.Dir
-// is set, each has a folder of its name there. The nodes divide o.Memory. Each chunk is stored on
-// one node.
+// is set, each has a directory of its name there. The nodes divide o.Memory. Each chunk is stored
+// on one node.
 func RunLocal(ctx context.Context, n int, app Application, o engine.Options) error {
 	return runLocal(ctx, n, 1, app, o)
 }
 
-// runLocal does what RunLocal does, with a number of copies of each chunk.
+// runLocal does what RunLocal does, with a number of replicas of each chunk.
 func runLocal(ctx context.Context, n, replicas int, app Application, o engine.Options) error {
 	errs, err := runMesh(ctx, n, replicas, app, o, cluster.NewMesh())
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 )
 
-// openIn returns the files below a folder that this process has open or mapped.
+// openIn returns the files below a directory that this process has open or mapped.
 func openIn(t *testing.T, folder string) (files []string) {
 	t.Helper()
 	open, err := filepath.Glob("/proc/self/fd/*")

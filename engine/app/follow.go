@@ -76,7 +76,7 @@ func (r *run) serve(ctx context.Context, request []byte, out func([]byte) error)
 		if err := r.begun(q); err != nil {
 			return err
 		}
-		return r.giveEvents(ctx, q.At, out)
+		return r.sendEvents(ctx, q.At, out)
 	}
 	return fmt.Errorf("%w: ask %q", cluster.ErrGarbled, q.Ask)
 }
@@ -87,9 +87,9 @@ func (r *run) ask(ctx context.Context, to cluster.Member, q runRequest) error {
 	return r.node.Fetch(ctx, to, kindRun, cluster.Encode(q), func([]byte) error { return nil })
 }
 
-// giveEvents sends the events of this node, beginning with number at, as they happen. It returns
+// sendEvents sends the events of this node, beginning with number at, as they happen. It returns
 // after the last event.
-func (r *run) giveEvents(ctx context.Context, at int, out func([]byte) error) error {
+func (r *run) sendEvents(ctx context.Context, at int, out func([]byte) error) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for {
@@ -116,7 +116,7 @@ func (r *run) giveEvents(ctx context.Context, at int, out func([]byte) error) er
 	}
 }
 
-// If the events of a node break off, follow asks again, unless the node has left the cluster.
+// If the events of a node break off, follow retries, unless the node has left the cluster.
 const (
 	followTries = 3
 	followPause = 200 * time.Millisecond
@@ -147,7 +147,7 @@ func (r *run) follow(ctx context.Context, i int) {
 		over := r.settled || r.peers[i].lost
 		if over { // it has left, or has been given up
 			r.peers[i].bye = true
-			r.tell()
+			r.notify()
 		} else if !errors.Is(err, cluster.ErrUnavailable) || tries >= followTries || !r.isMember(to.ID) {
 			over = true
 			r.lose(i, err)
@@ -200,13 +200,13 @@ func decodeEvent(b []byte, n int) (e event, err error) {
 	return e, nil
 }
 
-// refuse sends a refusal to nodes that come while the run goes on.
+// refuse sends a refusal to nodes that arrive during the run.
 func (r *run) refuse(ctx context.Context) {
 	told := map[string]bool{}
 	for ctx.Err() == nil {
 		changed := r.node.Changed()
 		for _, m := range r.node.Members() {
-			if told[m.ID] || !r.isTooMany(m.ID) {
+			if told[m.ID] || !r.isExcluded(m.ID) {
 				continue
 			}
 			if r.ask(ctx, m, runRequest{Ask: askRefuse}) == nil {
@@ -221,9 +221,9 @@ func (r *run) refuse(ctx context.Context) {
 	}
 }
 
-// isTooMany reports whether the run goes on without a node, because the node has come late or was
-// lost. A run that ends early refuses no node, because the node may belong to the next run.
-func (r *run) isTooMany(id string) bool {
+// isExcluded reports whether the run continues without a node, because the node arrived late or
+// was lost. A run that ends early refuses no node, because the node may belong to the next run.
+func (r *run) isExcluded(id string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.cause != nil {

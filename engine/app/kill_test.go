@@ -242,13 +242,13 @@ func (w *slowWorld) join(ctx context.Context, l cluster.Local) (cluster.Network,
 	return n, err
 }
 
-// tell wakes those who wait for a change of the members.
-func (w *slowWorld) tell() {
+// notify wakes those who wait for a change of the members.
+func (w *slowWorld) notify() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, n := range w.nodes {
 		n.mu.Lock()
-		n.tell()
+		n.notify()
 		n.mu.Unlock()
 	}
 }
@@ -263,7 +263,7 @@ type slowNode struct {
 	changed chan struct{}
 }
 
-func (n *slowNode) tell() {
+func (n *slowNode) notify() {
 	close(n.changed)
 	n.changed = make(chan struct{})
 }
@@ -272,7 +272,7 @@ func (n *slowNode) see(ghosts []cluster.Member) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.ghosts = ghosts
-	n.tell()
+	n.notify()
 }
 
 func (n *slowNode) Changed() <-chan struct{} {
@@ -290,12 +290,12 @@ func (n *slowNode) Members() []cluster.Member {
 }
 
 func (n *slowNode) Serve(ctx context.Context, h cluster.Handler) error {
-	defer n.world.tell()
+	defer n.world.notify()
 	return n.Network.Serve(ctx, h)
 }
 
 func (n *slowNode) Close() error {
-	defer n.world.tell()
+	defer n.world.notify()
 	return n.Network.Close()
 }
 

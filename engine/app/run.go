@@ -22,9 +22,9 @@ import (
 // with a request that stays open (follow.go). So all nodes know the state of all others, and if a
 // node dies, they notice at once, because its events break off.
 //
-// A node leaves in two steps, so that the others do not take its end for a death. First it reports
-// that it has ended. When it knows that all living nodes have ended, it reports that, too. When all
-// have done so, nobody needs anything more.
+// A node leaves in two phases, so that the others do not take its end for a death. First it
+// reports that it has ended. When it knows that all living nodes have ended, it reports that, too.
+// When all have done so, nobody needs anything more.
 type run struct {
 	app     Application
 	n       int
@@ -116,7 +116,7 @@ func (r *run) emit(e event) {
 
 // apply updates the state after an event of node i. The caller must hold r.mu.
 func (r *run) apply(i int, e event) {
-	defer r.tell()
+	defer r.notify()
 	p := &r.peers[i]
 	switch e.Kind {
 	case eventArrive:
@@ -125,7 +125,7 @@ func (r *run) apply(i int, e event) {
 		if failed := &r.peers[e.Index]; failed.err == nil {
 			failed.err = e.err
 			r.end(&NodeError{Name: r.members[e.Index].Name, Index: e.Index, Err: e.err})
-			if e.Index != r.index { // tell the others before they see the consequences
+			if e.Index != r.index { // notify the others before they see the consequences
 				r.emit(e)
 			}
 		}
@@ -138,7 +138,7 @@ func (r *run) apply(i int, e event) {
 			if r.cause == nil { // it will not recover any more, and node i may die before all know
 				r.emit(e)
 			}
-			r.end(&NodeError{Name: r.members[r.index].Name, Index: r.index, Err: errGivenUp})
+			r.end(&NodeError{Name: r.members[r.index].Name, Index: r.index, Err: errConsideredDead})
 		default:
 			r.lose(e.Index, errors.New("another node cannot reach it"))
 		}
@@ -149,11 +149,11 @@ func (r *run) apply(i int, e event) {
 	}
 }
 
-// errGivenUp is the error of a living node that the others take for dead.
-var errGivenUp = errors.New("the other nodes could not reach it and go on without it")
+// errConsideredDead is the error of a living node that the others consider dead.
+var errConsideredDead = errors.New("the other nodes could not reach it and go on without it")
 
-// tell wakes all goroutines that wait for a change. The caller must hold r.mu.
-func (r *run) tell() {
+// notify wakes all goroutines that wait for a change. The caller must hold r.mu.
+func (r *run) notify() {
 	close(r.changed)
 	r.changed = make(chan struct{})
 }

@@ -32,7 +32,7 @@ func newStore(r *run) *Store { return &Store{run: r} }
 func (s *Store) values() cluster.Store { return s.run.node.Store() }
 
 // Put stores a value. When it returns nil, the value is on disk on nodes that have a directory. To
-// put an equal value again is no error; for any other value Put returns ErrValueExists.
+// put an equal value again is not an error; for any other value Put returns ErrValueExists.
 func Put[T Storable](ctx context.Context, s *Store, k Key, v T) error {
 	b, err := encodeStored(v)
 	if err != nil {
@@ -92,7 +92,7 @@ func (s *Store) List(ctx context.Context, prefix string) ([]Key, error) {
 
 // The home of a key without one is the first living node in an order that depends on the name of
 // the key. If that node dies, the next one becomes the home. Earlier values are then read from the
-// copies of the first.
+// replicas of the first.
 
 // check returns an error if the Store is empty.
 func (s *Store) check() error {
@@ -136,7 +136,7 @@ func (s *Store) put(ctx context.Context, k Key, b []byte) (err error) {
 		if err = s.values().Put(ctx, k, b); err == nil || !s.without(ctx, k, err) {
 			return err
 		}
-		if old, err := s.values().Get(ctx, k); err == nil { // the copy that the first home had
+		if old, err := s.values().Get(ctx, k); err == nil { // the replica that the first home had
 			if string(old) != string(b) {
 				return fmt.Errorf("put key %s: %w", k, ErrValueExists)
 			}

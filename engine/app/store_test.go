@@ -60,8 +60,8 @@ func FuzzDecodeStored(f *testing.F) {
 	f.Add([]byte{0, 0, 0, 0, 0, 0, 0, 0})
 	f.Fuzz(func(t *testing.T, b []byte) {
 		decodeAny(t, b)
-		if len(b) > storedHead+column.FrameHeader { // also with a correct checksum
-			decodeAny(t, column.AppendFrame(slices.Clone(b[:storedHead]), column.KindRows, b[storedHead+column.FrameHeader:]))
+		if len(b) > storedHeaderBytes+column.FrameHeader { // also with a correct checksum
+			decodeAny(t, column.AppendFrame(slices.Clone(b[:storedHeaderBytes]), column.KindRows, b[storedHeaderBytes+column.FrameHeader:]))
 		}
 	})
 }

@@ -37,7 +37,7 @@ const (
 	storedStrings
 )
 
-const storedHead = 8 // eight bytes, so that the frame after them is aligned
+const storedHeaderBytes = 8 // eight bytes, so that the frame after them is aligned
 
 // storedNames holds the Go types of stored values.
 var storedNames = [...]string{
@@ -60,7 +60,7 @@ func encodeStored(v any) ([]byte, error) {
 	case bool:
 		b := append(head(storedBool), 0)
 		if v {
-			b[storedHead] = 1
+			b[storedHeaderBytes] = 1
 		}
 		return b, nil
 	case int64:
@@ -98,10 +98,10 @@ func encodeStored(v any) ([]byte, error) {
 // decodeStored returns the value that encodeStored has encoded. A slice may share the memory of b.
 // The error wraps cluster.ErrCorrupt or cluster.ErrVersion.
 func decodeStored(b []byte) (any, error) {
-	if len(b) < storedHead || strings.Trim(string(b[1:storedHead]), "\x00") != "" {
+	if len(b) < storedHeaderBytes || strings.Trim(string(b[1:storedHeaderBytes]), "\x00") != "" {
 		return nil, fmt.Errorf("%w: a value without its type", cluster.ErrCorrupt)
 	}
-	kind, body := b[0], b[storedHead:]
+	kind, body := b[0], b[storedHeaderBytes:]
 	fixed := map[byte]int{storedBool: 1, storedInt: 8, storedFloat: 8}
 	if n, ok := fixed[kind]; ok && len(body) != n {
 		return nil, fmt.Errorf("%w: a %s of %d bytes", cluster.ErrCorrupt, storedNames[kind], len(body))
@@ -122,19 +122,19 @@ func decodeStored(b []byte) (any, error) {
 		return body, nil
 	case storedBools:
 		v, err := decodeSlice(body, column.Bool)
-		return fitting(v.Bool), err
+		return trimCapacity(v.Bool), err
 	case storedInts:
 		v, err := decodeSlice(body, column.Int)
-		return fitting(v.Int), err
+		return trimCapacity(v.Int), err
 	case storedFloats:
 		v, err := decodeSlice(body, column.Float)
-		return fitting(v.Float), err
+		return trimCapacity(v.Float), err
 	case storedStrings:
 		v, err := decodeSlice(body, column.String)
 		if err != nil {
 			return nil, err
 		}
-		return fitting(v.Strings()), nil
+		return trimCapacity(v.Strings()), nil
 	}
 	return nil, fmt.Errorf("%w: a value of type %d", cluster.ErrCorrupt, kind)
 }
@@ -155,8 +155,8 @@ func decodeSlice(b []byte, t column.Type) (*vector.Vec, error) {
 	return v, nil
 }
 
-// fitting returns s, or a copy if s has much unused capacity. The result is not nil.
-func fitting[T any](s []T) []T {
+// trimCapacity returns s, or a copy if s has much unused capacity. The result is not nil.
+func trimCapacity[T any](s []T) []T {
 	if cap(s) >= 2*len(s) {
 		return append([]T{}, s...)
 	}

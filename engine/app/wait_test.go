@@ -176,7 +176,7 @@ func TestNodeThatWasGivenUpTellsTheOthers(t *testing.T) {
 			}
 			return node.Barrier(ctx, "a")
 		})
-		if !errors.Is(errs[0], errGivenUp) || errs[2] != nil {
+		if !errors.Is(errs[0], errConsideredDead) || errs[2] != nil {
 			t.Errorf("the nodes end with %v", errs)
 		}
 	})

@@ -153,7 +153,7 @@ var (
 	_ driver.RowsColumnTypeScanType         = (*rows)(nil)
 )
 
-// Columns returns the names of the columns.
+// Columns returns the column names.
 func (r *rows) Columns() []string {
 	names := make([]string, len(r.from.Columns()))
 	for i, c := range r.from.Columns() {

@@ -15,7 +15,7 @@
 // All connections to memory or to a directory share one engine, which sql.Open opens and DB.Close
 // closes. A program that has an engine already shares it with sql.OpenDB and [NewConnector].
 //
-// A program that connects to nodes must import engine/remote too, if only for its effect:
+// A program that connects to nodes must import engine/remote too, if only for its side effect:
 //
 //	import _ "github.com/eau2db/eau2/engine/remote"
 //
@@ -24,8 +24,8 @@
 //
 // Parameters are ?, $1, or :name with sql.Named, and take the values that engine.Engine.Query
 // takes. RowsAffected returns how many rows a statement loaded, saved or wrote to a file. There are
-// no transactions, and database/sql has no place for warnings. For LOAD, WITH (on_error = fail)
-// makes errors of dropped rows.
+// no transactions, and database/sql cannot return warnings. For LOAD, WITH (on_error = fail) turns
+// dropped rows into errors.
 //
 // BOOL, INT, FLOAT and STRING come as bool, int64, float64 and string, and scan into what
 // database/sql makes of those. So a BOOL does not scan into an int; a column of 0 and 1 alone is

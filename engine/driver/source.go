@@ -25,7 +25,7 @@ type source struct {
 // setters are functions by the names of options. Each one stores the value of its option.
 type setters map[string]func(value string) error
 
-// parseSource reads the name of a data source, as sql.Open takes it.
+// parseSource reads a data source name, as sql.Open takes it.
 func parseSource(name string) (s source, err error) {
 	if node, ok := strings.CutPrefix(name, "eau2://"); ok {
 		var options string

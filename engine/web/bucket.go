@@ -31,7 +31,7 @@ type regional struct {
 	region string
 }
 
-// connect returns the bucket of an address, with the settings of the process, and the key.
+// connect returns the bucket of a URL, with the settings of the process, and the key.
 func connect(ctx context.Context, address objstore.Address) (b *bucket, key string, err error) {
 	b = &bucket{}
 	b.name, key, _ = strings.Cut(strings.TrimPrefix(address.Reveal(), "s3://"), "/")
@@ -61,7 +61,8 @@ func (b *bucket) useRegion(region string) error {
 
 var regionName = regexp.MustCompile(`^[\w-]+$`)
 
-// call is retry for the library. It moves to the region that the server names for the bucket.
+// call wraps a call of the S3 library in retry. It moves to the region that the server names for
+// the bucket.
 func (b *bucket) call(ctx context.Context, try func(context.Context, *minio.Core) error) error {
 	return retry(ctx, func() error {
 		var refused atomic.Pointer[http.Header]
@@ -85,7 +86,7 @@ func (b *bucket) call(ctx context.Context, try func(context.Context, *minio.Core
 	})
 }
 
-// refusedKey is the context key of the place for the header of an answer that is an error.
+// refusedKey is the context key under which the header of an error response is stored.
 type refusedKey struct{}
 
 // s3Transport does what the library cannot: it keeps Retry-After, and reaches an endpoint that has

@@ -26,21 +26,21 @@ const (
 	zstdWindow    = 128 << 20 // the most that the zstd tool takes by default
 )
 
-var errPage = final{errors.New("the server sends a web page (HTML) instead of the file: it may want a login, or the address is not that of the raw file")}
+var errPage = permanentError{errors.New("the server sends a web page (HTML) instead of the file: it may want a login, or the address is not that of the raw file")}
 
 var (
 	pageStart = regexp.MustCompile(`(?is)^\x{feff}?\s*(<\?xml[^>]*>\s*|<!--.*?-->\s*)*<(!doctype\s+html|html\s+\w+\s*=|html[^>]*>\s*<(head|body|title|meta|script)\b)`)
 	pageTag   = regexp.MustCompile(`(?is)^\x{feff}?\s*<.*(</(html|head|body|title|form|script|h1|p|div)>|meta\s+http-equiv)`)
 )
 
-// isPage reports whether a file that begins with start is HTML. The type alone does not tell: many
-// scripts send data as text/html, and the rows of SoR look like tags.
-func isPage(h http.Header, start []byte) bool {
+// isHTMLPage reports whether a file that begins with start is HTML. The type alone does not tell:
+// many scripts send data as text/html, and the rows of SoR look like tags.
+func isHTMLPage(h http.Header, start []byte) bool {
 	start = start[:min(len(start), sniffBytes)]
 	return pageStart.Match(start) || strings.Contains(strings.ToLower(h.Get("Content-Type")), "html") && pageTag.Match(start)
 }
 
-// encodings returns the content codings of an answer, in the order in which they were applied. It
+// encodings returns the content codings of a response, in the order in which they were applied. It
 // leaves out words that name none, such as the "utf-8" of some servers.
 func encodings(h http.Header) (all []string) {
 	for word := range strings.SplitSeq(strings.ToLower(strings.Join(h.Values("Content-Encoding"), ",")), ",") {
@@ -52,11 +52,11 @@ func encodings(h http.Header) (all []string) {
 	return all
 }
 
-// decode returns the content of an answer for the file with a name. Call done when it is read.
+// decode returns the content of a response for the file with a name. Call done when it is read.
 func decode(name string, h http.Header, body io.Reader) (content io.Reader, done func(), err error) {
 	all := encodings(h)
 	if len(all) > mostEncodings {
-		return nil, nil, final{fmt.Errorf("the server has encoded the file more than %d times", mostEncodings)}
+		return nil, nil, permanentError{fmt.Errorf("the server has encoded the file more than %d times", mostEncodings)}
 	}
 	var decoders []io.Closer
 	done = func() {
@@ -122,5 +122,5 @@ func decoder(encoding string, start []byte, r io.Reader) (io.ReadCloser, error) 
 		}
 		return d.IOReadCloser(), nil
 	}
-	return nil, final{fmt.Errorf("the server sends the file with Content-Encoding %s, which eau2 cannot decode", encoding)}
+	return nil, permanentError{fmt.Errorf("the server sends the file with Content-Encoding %s, which eau2 cannot decode", encoding)}
 }

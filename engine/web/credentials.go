@@ -50,7 +50,8 @@ func localClient(timeout time.Duration) *http.Client {
 var amazonHost = regexp.MustCompile(`\.(amazonaws\.com(\.cn)?|amazonaws\.eu|api\.aws)$`)
 
 // findKeys returns the credentials of the first source that is configured, and a description of it.
-// If that source fails, no other is tried: it would be another identity than the user has chosen.
+// If that source fails, no other is tried: it would be a different identity from the one the user
+// chose.
 func (e *environment) findKeys(name string, p profile, host string) (keys *credentials.Credentials, source string, err error) {
 	id, secret := cmp.Or(e.getenv("AWS_ACCESS_KEY_ID"), e.getenv("AWS_ACCESS_KEY")), cmp.Or(e.getenv("AWS_SECRET_ACCESS_KEY"), e.getenv("AWS_SECRET_KEY"))
 	if id != "" || secret != "" {
@@ -96,10 +97,10 @@ func (e *environment) cached(what string, p *expiring) *credentials.Credentials 
 	return e.keys
 }
 
-// askAgain is the time after which a provider is asked again if its answer has no expiry.
-const askAgain = 5 * time.Minute
+// refreshInterval is the time after which a provider is asked again if its response has no expiry.
+const refreshInterval = 5 * time.Minute
 
-// expiring asks a provider only when its keys are about to expire, and takes no answer without
+// expiring asks a provider only when its keys are about to expire, and accepts no response without
 // valid keys. The Credentials around it serialize the calls.
 type expiring struct {
 	name     string
@@ -114,7 +115,7 @@ func (p *expiring) Retrieve() (credentials.Value, error) { return p.RetrieveWith
 
 func (p *expiring) RetrieveWithCredContext(c *credentials.CredContext) (credentials.Value, error) {
 	keys, err := p.provider.RetrieveWithCredContext(c)
-	left := askAgain
+	left := refreshInterval
 	if !keys.Expiration.IsZero() {
 		left = time.Until(keys.Expiration) * 4 / 5
 	}
@@ -133,5 +134,5 @@ func (p *expiring) RetrieveWithCredContext(c *credentials.CredContext) (credenti
 		p.until, p.optional = time.Now().Add(left), false
 		return keys, nil
 	}
-	return credentials.Value{}, final{fmt.Errorf("%s: %v", p.name, err)}
+	return credentials.Value{}, permanentError{fmt.Errorf("%s: %v", p.name, err)}
 }

@@ -1,5 +1,5 @@
-// Package web lets statements read and write files at https://, http:// and s3:// addresses. A
-// program imports it for this effect alone:
+// Package web lets statements read and write files at https://, http:// and s3:// URLs. A program
+// imports it for this side effect:
 //
 //	import _ "github.com/eau2db/eau2/engine/web"
 //

@@ -20,26 +20,26 @@ import (
 const (
 	copyInMemory = 256 << 10 // bytes of a copy that needs no temporary file
 	mostCopy     = 64 << 30
-	leastRange   = 256 << 10 // a plain GET is faster than ranges that a server cuts to less
+	minRange     = 256 << 10 // a plain GET is faster than ranges that a server cuts to less
 )
 
 var (
-	errChanged = final{errors.New("the file has changed while it was read")}
-	errNoRange = final{errors.New("the answer is not the range that was asked for")}
+	errChanged = permanentError{errors.New("the file has changed while it was read")}
+	errNoRange = permanentError{errors.New("the answer is not the range that was asked for")}
 )
 
 // span is n bytes from an offset. The zero span stands for the whole file in a request.
 type span struct{ at, n int64 }
 
-// file is a file on a server. It is read in ranges as long as the server gives them. Otherwise a
-// plain GET makes a copy, which must have all the bytes that were read before. So readers see one
-// content, even if the version differs from answer to answer.
+// file is a file on a server. It is read in ranges as long as the server supports them. Otherwise
+// a plain GET makes a copy, which must have all the bytes that were read before. So readers see
+// one content, even if the version differs between responses.
 type file struct {
 	name    string // without secrets
 	size    int64
 	version string
 	space   *tempfile.Space
-	// get sends a request, with retries, and passes the answer to read if it has content.
+	// get sends a request, with retries, and passes the response to read if it has content.
 	get func(ctx context.Context, s span, read func(http.Header, io.Reader) error) error
 
 	mu       sync.Mutex
@@ -59,8 +59,8 @@ func (f *file) object(path string) objstore.Object {
 
 func versionOf(h http.Header) string { return cmp.Or(h.Get("ETag"), h.Get("Last-Modified")) }
 
-// contentRange returns the part of a file that an answer has, and the size of the file. ok is false
-// if the answer does not tell both.
+// contentRange returns the part of a file that a response has, and the size of the file. ok is false
+// if the response does not give both.
 func contentRange(h http.Header) (s span, size int64, ok bool) {
 	var last int64
 	_, err := fmt.Sscanf(h.Get("Content-Range"), "bytes %d-%d/%d", &s.at, &last, &size)
@@ -107,7 +107,7 @@ func (f *file) readRanges(ctx context.Context, p []byte, at int64) (err error) {
 				return errNoRange
 			case size != f.size:
 				return errChanged
-			case versionOf(h) != f.version || got.at != at || got.n < min(want.n, leastRange):
+			case versionOf(h) != f.version || got.at != at || got.n < min(want.n, minRange):
 				return errNoRange
 			}
 			n, err := io.ReadFull(body, p[:min(got.n, want.n)])
@@ -168,10 +168,10 @@ func hasAll(content io.ReaderAt, sums map[span]uint64) bool {
 	return true
 }
 
-// spool decodes an answer with the whole file, and returns a copy with its size and hash.
+// spool decodes a response with the whole file, and returns a copy with its size and hash.
 func (f *file) spool(h http.Header, body io.Reader) (content io.ReaderAt, size int64, sum uint64, err error) {
 	if got, size, ok := contentRange(h); ok && got.n < size {
-		return nil, 0, 0, final{errors.New("the server sends only a part of the file")}
+		return nil, 0, 0, permanentError{errors.New("the server sends only a part of the file")}
 	}
 	decoded, done, err := decode(f.name, h, body)
 	if err != nil {
@@ -182,7 +182,7 @@ func (f *file) spool(h http.Header, body io.Reader) (content io.ReaderAt, size i
 	text := bufio.NewReaderSize(io.TeeReader(decoded, hash), copyInMemory)
 	start, err := text.Peek(copyInMemory)
 	switch {
-	case isPage(h, start):
+	case isHTMLPage(h, start):
 		return nil, 0, 0, errPage
 	case err == io.EOF:
 		return bytes.NewReader(bytes.Clone(start)), int64(len(start)), hash.Sum64(), nil
@@ -215,7 +215,7 @@ func (w copyWriter) Write(p []byte) (int, error) {
 }
 
 func copyError(err error) error {
-	return final{fmt.Errorf("the server has no usable ranges, so the file is copied: %w", err)}
+	return permanentError{fmt.Errorf("the server has no usable ranges, so the file is copied: %w", err)}
 }
 
 // release removes the copy if it is on disk.

@@ -18,15 +18,15 @@ func init() {
 // site is the Store for web servers.
 type site struct{}
 
-const mostRedirects = 10
+const maxRedirects = 10
 
 var (
 	directClient = &http.Client{Transport: transport, CheckRedirect: func(*http.Request, []*http.Request) error {
 		return http.ErrUseLastResponse
 	}}
 	followingClient = &http.Client{Transport: transport, CheckRedirect: func(next *http.Request, via []*http.Request) error {
-		if next.Header.Del("Referer"); len(via) >= mostRedirects { // it would have the query
-			return final{fmt.Errorf("the server redirects more than %d times", mostRedirects)}
+		if next.Header.Del("Referer"); len(via) >= maxRedirects { // it would have the query
+			return permanentError{fmt.Errorf("the server redirects more than %d times", maxRedirects)}
 		}
 		return nil
 	}}
@@ -35,19 +35,19 @@ var (
 func newRequest(ctx context.Context, method string, address objstore.Address) (*http.Request, error) {
 	request, err := http.NewRequestWithContext(ctx, method, address.Reveal(), nil)
 	if err != nil {
-		return nil, final{errors.New("the address is malformed")}
+		return nil, permanentError{errors.New("the address is malformed")}
 	}
 	return request, nil
 }
 
-// refusal returns the error for an answer. It has our words for the status: those of the server
-// could repeat the address.
+// refusal returns the error for a response. It uses the standard status text: the server's could
+// repeat the URL.
 func refusal(answer *http.Response) error {
 	status := answer.StatusCode
 	return byStatus(status, answer.Header, fmt.Errorf("the server answers %d %s", status, http.StatusText(status)))
 }
 
-// List asks for the first bytes, because signed addresses allow no HEAD.
+// List asks for the first bytes, because presigned URLs allow no HEAD.
 func (site) List(ctx context.Context, address objstore.Address, direct bool) ([]objstore.Object, error) {
 	f, client := newFile(ctx, address.String()), followingClient
 	if direct {
@@ -65,7 +65,7 @@ func (site) List(ctx context.Context, address objstore.Address, direct bool) ([]
 	return []objstore.Object{o}, nil
 }
 
-// get sends one GET, and passes an answer with content to read. Only a partial one has a
+// get sends one GET, and passes a response with content to read. Only a partial one has a
 // Content-Range then.
 func get(ctx context.Context, client *http.Client, address objstore.Address, s span, read func(http.Header, io.Reader) error) error {
 	request, err := newRequest(ctx, http.MethodGet, address)
@@ -125,7 +125,7 @@ func (f *file) probe(ctx context.Context) (start []byte, err error) {
 		if slices.ContainsFunc(encodings(h), encoded) || b[0] == '<' && len(b) == 1 {
 			return errNoRange
 		}
-		if isPage(h, b) {
+		if isHTMLPage(h, b) {
 			return errPage
 		}
 		start, f.size, f.version, f.encoding = b, size, versionOf(h), h.Get("Content-Encoding")
@@ -138,14 +138,14 @@ func (f *file) probe(ctx context.Context) (start []byte, err error) {
 	return start, err
 }
 
-// HasFiles reports whether the server has something at the address of the folder, such as an index.
+// HasFiles reports whether the server has something at the URL of the directory, such as an index.
 func (site) HasFiles(ctx context.Context, folder objstore.Address) bool {
 	return retry(ctx, func() error {
 		return get(ctx, followingClient, folder.Join("/"), span{}, func(http.Header, io.Reader) error { return nil })
 	}) == nil
 }
 
-// Put follows no redirection, which could turn the PUT into a GET.
+// Put follows no redirects, which could turn the PUT into a GET.
 func (site) Put(ctx context.Context, address objstore.Address, content *io.SectionReader) error {
 	return retry(ctx, func() error {
 		request, err := newRequest(ctx, http.MethodPut, address)

@@ -17,19 +17,19 @@ import (
 )
 
 const (
-	firstPause  = 100 * time.Millisecond // doubles with each try
-	tries       = 5                      // over 1.5 s, after a connection has failed
-	busyTries   = 10                     // over 51 s, if the server says that it is in trouble
-	silentTries = 2
-	mostWait    = 5 * time.Minute // for all pauses of a request, if the server asks for them
+	initialBackoff = 100 * time.Millisecond // doubles with each attempt
+	tries          = 5                      // over 1.5 s, after a connection has failed
+	busyTries      = 10                     // over 51 s, if the server says that it is overloaded or failing
+	silentTries    = 2
+	maxWait        = 5 * time.Minute // for all pauses of a request, if the server asks for them
 )
 
-// final is an error that another try would not mend.
-type final struct{ error }
+// permanentError is an error that a retry would not fix.
+type permanentError struct{ error }
 
-func (f final) Unwrap() error { return f.error }
+func (f permanentError) Unwrap() error { return f.error }
 
-// statusError is an answer without the file.
+// statusError is a response without the file.
 type statusError struct {
 	error
 	status int
@@ -38,7 +38,7 @@ type statusError struct {
 
 func (e *statusError) Unwrap() error { return e.error }
 
-// byStatus returns the error for an answer with a status and a header, which may be nil.
+// byStatus returns the error for a response with a status and a header, which may be nil.
 func byStatus(status int, header http.Header, err error) error {
 	if status == http.StatusNotFound {
 		err = fmt.Errorf("%w (%v)", fs.ErrNotExist, err)
@@ -46,7 +46,7 @@ func byStatus(status int, header http.Header, err error) error {
 	return &statusError{err, status, retryAfter(header)}
 }
 
-// statusOf returns the status of the answer that err is about, or 0.
+// statusOf returns the status of the response that err is about, or 0.
 func statusOf(err error) int {
 	if e, ok := errors.AsType[*statusError](err); ok {
 		return e.status
@@ -71,15 +71,15 @@ func retryAfter(header http.Header) time.Duration {
 	return max(then.Sub(now), 0)
 }
 
-// triesAfter returns how many tries an error deserves, and the least pause before the next.
+// triesAfter returns how many attempts an error allows, and the minimum backoff before the next.
 func triesAfter(err error) (n int, pause time.Duration) {
 	e, answered := errors.AsType[*statusError](err)
 	switch {
-	case errors.As(err, new(final)), errors.As(err, new(*tls.CertificateVerificationError)):
+	case errors.As(err, new(permanentError)), errors.As(err, new(*tls.CertificateVerificationError)):
 		return 1, 0
 	case errors.Is(err, errSilent):
 		return silentTries, 0
-	case !answered, e.status == http.StatusAccepted && e.after == 0: // the file may be in the making
+	case !answered, e.status == http.StatusAccepted && e.after == 0: // the file may still be being generated
 		return tries, 0
 	case e.status >= 500 && e.status != http.StatusNotImplemented, e.status == http.StatusTooManyRequests,
 		e.status == http.StatusRequestTimeout, e.status == http.StatusAccepted:
@@ -88,7 +88,7 @@ func triesAfter(err error) (n int, pause time.Duration) {
 	return 1, 0
 }
 
-// retry calls try until it succeeds or fails for good, with growing pauses.
+// retry calls try until it succeeds or fails permanently, with exponential backoff.
 func retry(ctx context.Context, try func() error) error {
 	var waited time.Duration
 	for n := 1; ; n++ {
@@ -97,11 +97,11 @@ func retry(ctx context.Context, try func() error) error {
 		if err == nil || n >= most {
 			return err
 		}
-		if asked > mostWait-waited {
+		if asked > maxWait-waited {
 			return fmt.Errorf("%w, and asks to try again after %v", err, asked.Round(time.Second))
 		}
-		pause := firstPause << (n - 1)
-		pause = max(pause, asked) + rand.N(pause/4) // parallel requests should not come back together
+		pause := initialBackoff << (n - 1)
+		pause = max(pause, asked) + rand.N(pause/4) // jitter, so that parallel requests do not retry together
 		waited += pause
 		select {
 		case <-ctx.Done():
@@ -111,10 +111,10 @@ func retry(ctx context.Context, try func() error) error {
 	}
 }
 
-// plain returns the error of a request in the user's words, and without any address, which may
-// have a secret.
+// plain returns the error of a request as a message for users, without any URL, which may have a
+// secret.
 func plain(err error) error {
-	if request, ok := errors.AsType[*url.Error](err); ok && !errors.As(err, new(final)) {
+	if request, ok := errors.AsType[*url.Error](err); ok && !errors.As(err, new(permanentError)) {
 		err = request.Err
 	}
 	switch {
@@ -125,7 +125,7 @@ func plain(err error) error {
 	case errors.Is(err, os.ErrDeadlineExceeded) && !strings.HasPrefix(err.Error(), "dial"):
 		return errSilent
 	case strings.Contains(err.Error(), "Location header"): // net/http quotes it
-		return final{errors.New("the server redirects to a malformed address")}
+		return permanentError{errors.New("the server redirects to a malformed address")}
 	}
 	return err
 }

@@ -18,11 +18,11 @@ import (
 	"github.com/eau2db/eau2/internal/objstore"
 )
 
-// buckets is the Store for S3, and for the servers with its protocol.
+// buckets is the Store for S3, and for S3-compatible servers.
 type buckets struct{}
 
-// mostFiles is the largest number of files for one address.
-const mostFiles = 100_000
+// maxFiles is the largest number of files for one URL.
+const maxFiles = 100_000
 
 func (buckets) List(ctx context.Context, address objstore.Address, _ bool) ([]objstore.Object, error) {
 	b, key, err := connect(ctx, address)
@@ -42,7 +42,7 @@ func (buckets) List(ctx context.Context, address objstore.Address, _ bool) ([]ob
 		return objects, err
 	}
 	objects, err := b.stat(ctx, key)
-	if statusOf(err) == http.StatusNotFound { // it may be a folder
+	if statusOf(err) == http.StatusNotFound { // it may be a directory
 		if objects, err := b.list(ctx, key+"/", key); len(objects) > 0 || errors.Is(err, errNoData) || errors.Is(err, errTooMany) {
 			return objects, err
 		}
@@ -60,11 +60,12 @@ func (b *bucket) stat(ctx context.Context, key string) (objects []objstore.Objec
 }
 
 var (
-	errTooMany = final{fmt.Errorf("it stands for more than %d files", mostFiles)}
+	errTooMany = permanentError{fmt.Errorf("it stands for more than %d files", maxFiles)}
 	errNoData  = fmt.Errorf("it is a folder without files of data (a pattern with /** takes all files below it): %w", fs.ErrNotExist)
 )
 
-// list returns the files that a key, folder or pattern stands for. All of them begin with prefix.
+// list returns the files that a key, directory or pattern stands for. All of them begin with
+// prefix.
 func (b *bucket) list(ctx context.Context, prefix, name string) (objects []objstore.Object, err error) {
 	found, others := map[string]objstore.Object{}, false
 	err = b.call(ctx, func(ctx context.Context, c *minio.Core) error {
@@ -75,7 +76,7 @@ func (b *bucket) list(ctx context.Context, prefix, name string) (objects []objst
 				return info.Err
 			case fileset.Files(fileset.Keys{info.Key}, name) == nil:
 				others = true
-			case len(found) == mostFiles:
+			case len(found) == maxFiles:
 				return errTooMany
 			default:
 				found[info.Key] = b.object(ctx, info.Key, info.Size, info.ETag)
@@ -122,7 +123,7 @@ func (b *bucket) object(ctx context.Context, key string, size int64, etag string
 	return f.object("s3://" + b.name + "/" + key)
 }
 
-// HasFiles overlooks markers such as _SUCCESS.
+// HasFiles ignores markers such as _SUCCESS.
 func (buckets) HasFiles(ctx context.Context, folder objstore.Address) (has bool) {
 	b, prefix, err := connect(ctx, folder.Join("/"))
 	return err == nil && b.call(ctx, func(ctx context.Context, c *minio.Core) error {

@@ -16,7 +16,7 @@ var errSilent = errors.New("the server is silent: EAU2_HTTP_TIMEOUT=10m waits lo
 func silence() (time.Duration, error) {
 	d, err := time.ParseDuration(cmp.Or(os.Getenv("EAU2_HTTP_TIMEOUT"), "2m"))
 	if err != nil || d <= 0 {
-		return 0, final{errors.New("EAU2_HTTP_TIMEOUT must be a duration such as 30s or 10m")}
+		return 0, permanentError{errors.New("EAU2_HTTP_TIMEOUT must be a duration such as 30s or 10m")}
 	}
 	return d, nil
 }

@@ -13,20 +13,20 @@ import (
 )
 
 // A node whose tables are in mapped files has few live objects on its heap, so Go would collect
-// garbage several times in one query. Instead, the node collects when there are spareBytes of
-// garbage, or a quarter of the live bytes if that is more. After an idleTime without work it gives
-// memory back to the system.
+// garbage several times in one query. Instead, the node collects when there are gcHeadroomBytes of
+// garbage, or a quarter of the live bytes if that is more. After an idleTime without work it
+// returns memory to the system.
 const (
-	spareBytes = 256 << 20
-	idleTime   = time.Minute
-	idleBytes  = 8 << 20  // allocations in that time that still count as idle
-	keptBytes  = 16 << 20 // less than this is not worth giving back
+	gcHeadroomBytes = 256 << 20
+	idleTime        = time.Minute
+	idleBytes       = 8 << 20  // allocations in that time that still count as idle
+	minReleaseBytes = 16 << 20 // less than this is not worth giving back
 )
 
-// limitGarbage makes the garbage collector run more often when the process is about to take much
-// more memory than the budget of its engine, or all that it may take. GOMEMLIMIT in the environment
-// has priority.
-func limitGarbage(e *engine.Engine) {
+// setMemoryLimit makes the garbage collector run more often when the process is about to take much
+// more memory than the budget of its engine, or all that it may take. GOMEMLIMIT in the
+// environment has priority.
+func setMemoryLimit(e *engine.Engine) {
 	if os.Getenv("GOMEMLIMIT") == "" {
 		_, budget := e.MemoryUsed()
 		memory := machine.Memory()
@@ -43,9 +43,9 @@ const (
 	metricObjects   = "/memory/classes/heap/objects:bytes"
 )
 
-// spareGarbage sets how much garbage there may be, and does so again after each collection. GOGC in
-// the environment has priority.
-func spareGarbage() {
+// tuneGC sets how much garbage there may be, and does so again after each collection. GOGC in the
+// environment has priority.
+func tuneGC() {
 	if os.Getenv("GOGC") != "" {
 		return
 	}
@@ -60,7 +60,7 @@ func spareGarbage() {
 
 // gcPercent returns how much garbage there may be, in percent of the live bytes.
 func gcPercent(live uint64) int {
-	return int(max(25, spareBytes*100/max(live, 4<<20)))
+	return int(max(25, gcHeadroomBytes*100/max(live, 4<<20)))
 }
 
 // metric returns a metric that is a number of bytes.
@@ -73,8 +73,8 @@ func metric(name string) uint64 {
 	return s[0].Value.Uint64()
 }
 
-// giveBackMemory gives memory back to the system whenever the process is idle, until ctx ends.
-func giveBackMemory(ctx context.Context) {
+// releaseIdleMemory gives memory back to the system whenever the process is idle, until ctx ends.
+func releaseIdleMemory(ctx context.Context) {
 	t := time.NewTicker(idleTime)
 	defer t.Stop()
 	last, given := metric(metricAllocated), uint64(0)
@@ -87,7 +87,7 @@ func giveBackMemory(ctx context.Context) {
 		now := metric(metricAllocated)
 		idle := now-last < idleBytes
 		last = now
-		if !idle || now-given < keptBytes || metric(metricObjects)+metric(metricUnused)+metric(metricFree) < metric(metricLive)+keptBytes {
+		if !idle || now-given < minReleaseBytes || metric(metricObjects)+metric(metricUnused)+metric(metricFree) < metric(metricLive)+minReleaseBytes {
 			continue
 		}
 		debug.FreeOSMemory()

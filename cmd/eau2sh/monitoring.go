@@ -32,9 +32,9 @@ type web struct {
 	ended  chan struct{}
 }
 
-// maxWatchers is the greatest number of connections at a time. Further ones wait, so that
-// connections cannot take all files that the process may open.
-const maxWatchers = 64
+// maxHTTPConns is the greatest number of connections at a time. Further ones wait, so that
+// connections cannot exhaust the file descriptors.
+const maxHTTPConns = 64
 
 // startWeb starts the server of --http, if the flag is set.
 func (o *serveOptions) startWeb(e *engine.Engine, node *remote.Member, stats *remote.ServeStats, log *slog.Logger) (*web, error) {
@@ -62,7 +62,7 @@ func (o *serveOptions) startWeb(e *engine.Engine, node *remote.Member, stats *re
 	log.Info("http", "address", l.Addr().String())
 	go func() {
 		defer close(w.ended)
-		if err := w.server.Serve(netutil.LimitListener(l, maxWatchers)); !errors.Is(err, http.ErrServerClosed) {
+		if err := w.server.Serve(netutil.LimitListener(l, maxHTTPConns)); !errors.Is(err, http.ErrServerClosed) {
 			log.Error("http ended", "error", err)
 		}
 	}()
@@ -77,9 +77,9 @@ func (w *web) close() {
 	}
 }
 
-// direct refuses requests for a host with a name other than localhost. Otherwise a page of the web
-// could give its own name the loopback address, and read our pages in the browser of somebody on
-// this machine.
+// direct refuses requests for a host with a name other than localhost. This prevents DNS
+// rebinding, in which a web page resolves its own name to the loopback address, and reads our
+// pages in the browser of somebody on this machine.
 func direct(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
 		host := r.Host
@@ -136,8 +136,8 @@ func (w *web) readiness() error {
 // readyTime is how long it may take to find out which chunks are missing.
 const readyTime = 5 * time.Second
 
-// missing returns an error if chunks are missing that the node should have copies of, or if it has
-// made tables with fewer copies than they should have.
+// missing returns an error if chunks are missing that the node should have replicas of, or if it
+// has made tables with fewer replicas than they should have.
 func missing(ctx context.Context, node *remote.Member) error {
 	ctx, cancel := context.WithTimeout(ctx, readyTime)
 	defer cancel()
@@ -212,7 +212,7 @@ func metrics(e *engine.Engine, node *remote.Member, stats *remote.ServeStats) *p
 	return r
 }
 
-// commandLine is pprof.Cmdline without the secrets of addresses, which --files may have.
+// commandLine is pprof.Cmdline without the secrets of URLs, which --files may have.
 func commandLine(args []string) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "text/plain; charset=utf-8")

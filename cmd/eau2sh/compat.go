@@ -9,12 +9,12 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// modesElsewhere has the names of output modes in sqlite3 and duckdb that differ from ours.
-var modesElsewhere = map[string]string{"column": "table", "jsonlines": "jsonl", "tabs": "tsv"}
+// modeAliases has the names of output modes in sqlite3 and duckdb that differ from ours.
+var modeAliases = map[string]string{"column": "table", "jsonlines": "jsonl", "tabs": "tsv"}
 
-// flagsElsewhere adds flags of sqlite3 and duckdb: -csv for --mode csv and the like. The help does
+// addCompatFlags adds flags of sqlite3 and duckdb: -csv for --mode csv and the like. The help does
 // not list them.
-func (o *options) flagsElsewhere(f *pflag.FlagSet) {
+func (o *options) addCompatFlags(f *pflag.FlagSet) {
 	hidden := func(name string, set func()) {
 		f.BoolFunc(name, "", func(string) error { set(); return nil })
 		_ = f.MarkHidden(name)
@@ -22,7 +22,7 @@ func (o *options) flagsElsewhere(f *pflag.FlagSet) {
 	for _, m := range modes {
 		hidden(m.name, func() { o.mode = m.name })
 	}
-	for name, mode := range modesElsewhere {
+	for name, mode := range modeAliases {
 		hidden(name, func() { o.mode = mode })
 	}
 	for _, name := range []string{"header", "headers"} {
