@@ -9,42 +9,42 @@ import (
 	"github.com/eau2db/eau2/cluster"
 )
 
-// asked keeps the acknowledgements of open questions.
+// asked tracks the acknowledgements of pending requests.
 type asked struct {
 	mu     sync.Mutex
 	last   uint64
-	open   map[uint64]*question
+	open   map[uint64]*pendingRequest
 	silent map[string]silence // members that seem alive and did not acknowledge in time, by id
 }
 
-// silence is a message that a session did not acknowledge in time. It is sent until it is
+// silence is a message that a session did not acknowledge in time. It is resent until it is
 // acknowledged.
 type silence struct {
 	session uint64
 	message []byte
 }
 
-type question struct {
+type pendingRequest struct {
 	seq      uint64
 	sessions map[string]uint64 // of those that have acknowledged, by id
 	ended    map[string]uint64 // of those whose machine refuses connections, by id
-	news     chan struct{}     // has room for one message
-	parts    int               // of the answer, so far
+	news     chan struct{}     // has a buffer of one
+	parts    int               // of the response, so far
 }
 
-func (a *asked) begin() *question {
+func (a *asked) begin() *pendingRequest {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.open == nil {
-		a.open = map[uint64]*question{}
+		a.open = map[uint64]*pendingRequest{}
 	}
 	a.last++
-	q := &question{seq: a.last, sessions: map[string]uint64{}, ended: map[string]uint64{}, news: make(chan struct{}, 1)}
+	q := &pendingRequest{seq: a.last, sessions: map[string]uint64{}, ended: map[string]uint64{}, news: make(chan struct{}, 1)}
 	a.open[q.seq] = q
 	return q
 }
 
-func (a *asked) end(q *question) {
+func (a *asked) end(q *pendingRequest) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	delete(a.open, q.seq)
@@ -58,7 +58,7 @@ func (a *asked) acknowledge(seq uint64, id string, session uint64) bool {
 	delete(a.silent, id)
 	if q := a.open[seq]; q != nil {
 		q.sessions[id] = session
-		q.tell()
+		q.wake()
 	}
 	return silent
 }
@@ -72,7 +72,7 @@ func (g *Gossip) late(m Member, message []byte, sent time.Time) bool {
 	if s, silent := a.silent[m.ID]; silent && s.session == m.Session {
 		return took >= resend/4
 	}
-	if took <= patience*resend {
+	if took <= silenceLimit*resend {
 		return false
 	}
 	if a.silent == nil {
@@ -83,9 +83,9 @@ func (g *Gossip) late(m Member, message []byte, sent time.Time) bool {
 	return true
 }
 
-// remind sends silent members what they have not acknowledged, until they do, die, or start again.
-// Then the catalogues are compared.
-func (g *Gossip) remind() {
+// resendToSilent resends to silent members what they have not acknowledged, until they do, die, or
+// restart. Then the catalogues are compared.
+func (g *Gossip) resendToSilent() {
 	for g.pause(g.ctx, g.options.Timing.Resend) == nil {
 		g.asked.mu.Lock()
 		for id, s := range g.asked.silent {
@@ -106,18 +106,18 @@ func (a *asked) refused(m Member) {
 	defer a.mu.Unlock()
 	for _, q := range a.open {
 		q.ended[m.ID] = m.Session
-		q.tell()
+		q.wake()
 	}
 }
 
-func (q *question) tell() {
+func (q *pendingRequest) wake() {
 	select {
 	case q.news <- struct{}{}:
 	default:
 	}
 }
 
-// heard counts a part of an answer. More parts will follow.
+// heard counts a part of a response. More parts will follow.
 func (a *asked) heard(seq uint64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -126,20 +126,20 @@ func (a *asked) heard(seq uint64) {
 	}
 }
 
-func (a *asked) parts(q *question) int {
+func (a *asked) parts(q *pendingRequest) int {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return q.parts
 }
 
-func (a *asked) has(q *question, m Member) bool {
+func (a *asked) has(q *pendingRequest, m Member) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return q.sessions[m.ID] == m.Session
 }
 
 // awaits reports whether m may still acknowledge.
-func (a *asked) awaits(q *question, m Member) bool {
+func (a *asked) awaits(q *pendingRequest, m Member) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return q.sessions[m.ID] != m.Session && q.ended[m.ID] != m.Session
@@ -149,7 +149,7 @@ func (a *asked) awaits(q *question, m Member) bool {
 // that join meanwhile. It does not wait for members that die or leave, or are silent for some
 // seconds. missing has the members that have not acknowledged; they get the entries when they come
 // back. If Options.Store fails nothing is sent. If ctx ends, some members may have the entries, and
-// the others will get them later. After Leave the error is ErrLeft: the others do not tell this
+// the others will get them later. After Leave the error is ErrLeft: the others do not notify this
 // node of changes any more, so it does not know what its own would mean.
 func (g *Gossip) Announce(ctx context.Context, entries []cluster.Entry) (missing []Member, err error) {
 	if g.left.Load() {
@@ -190,13 +190,13 @@ type try struct {
 	delay   time.Duration
 }
 
-// patience is how long ask waits for a member, as a multiple of Timing.Resend. A member that does
-// not answer for so long is cut off or paused, and gossip has not found out yet.
-const patience = 3
+// silenceLimit is how long ask waits for a member, as a multiple of Timing.Resend. A member that
+// does not answer for that long is partitioned or paused, and gossip has not detected it yet.
+const silenceLimit = 3
 
 // ask sends a message to all live members, also to those that join meanwhile, and repeats it until
-// they have acknowledged it, or are silent for too long. The pauses become longer. missing has the
-// members that were alive and have not acknowledged.
+// they have acknowledged it, or are silent for too long. It backs off between attempts. missing
+// has the members that were alive and have not acknowledged.
 func (g *Gossip) ask(ctx context.Context, m *message, after time.Duration) (missing []Member, err error) {
 	q := g.asked.begin()
 	defer g.asked.end(q)
@@ -252,7 +252,7 @@ func (t try) again(m Member, first, longest time.Duration) (try, bool) {
 	return try{t.session, t.first, now.Add(delay), delay}, true
 }
 
-func (g *Gossip) unacknowledged(q *question, seen map[string]Member) []Member {
+func (g *Gossip) unacknowledged(q *pendingRequest, seen map[string]Member) []Member {
 	for id, m := range seen {
 		if g.asked.has(q, m) {
 			delete(seen, id)

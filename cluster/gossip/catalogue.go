@@ -24,7 +24,7 @@ func compareIDs(a, b cluster.Entry) int { return cmp.Compare(a.ID, b.ID) }
 func bucketOf(id string) int { return int(xxh3.HashString(id) % buckets) }
 
 // catalogue is the set of entries. An entry is only ever replaced by the result of Merge. Entries
-// that no longer count are removed, and not taken again: see cluster.Entries.
+// that are obsolete are removed, and not accepted again: see cluster.Entries.
 type catalogue struct {
 	changing sync.Mutex // held from looking for changes until they are made, also while store runs
 
@@ -83,7 +83,7 @@ func (c *catalogue) changes(entries []cluster.Entry) []cluster.Entry {
 	}
 	for _, e := range next {
 		if e.Of != "" || e.Replaces != "" {
-			for id := range c.overWith(next) {
+			for id := range c.obsoleteWith(next) {
 				delete(next, id)
 			}
 			break
@@ -92,8 +92,8 @@ func (c *catalogue) changes(entries []cluster.Entry) []cluster.Entry {
 	return slices.SortedFunc(maps.Values(next), compareIDs)
 }
 
-// overWith returns the ids of the entries that would no longer count with those of next.
-func (c *catalogue) overWith(next map[string]cluster.Entry) map[string]bool {
+// obsoleteWith returns the ids of the entries that would become obsolete with those of next.
+func (c *catalogue) obsoleteWith(next map[string]cluster.Entry) map[string]bool {
 	for id, e := range next {
 		if old, known := c.entries.Get(id); known {
 			defer c.entries.Put(old)

@@ -13,7 +13,7 @@ import (
 )
 
 // delegate has the methods that memberlist calls. memberlist holds locks during some of them: they
-// must not wait, and must not call memberlist.
+// must not block, and must not call memberlist.
 type delegate struct{ *Gossip }
 
 // NodeMeta returns what other nodes should know of this one.
@@ -23,7 +23,7 @@ func (d delegate) NodeMeta(int) []byte {
 	return encodeMeta(d.Cluster(), m)
 }
 
-// NotifyMsg takes a message from another node.
+// NotifyMsg receives a message from another node.
 func (d delegate) NotifyMsg(b []byte) { d.take(b) }
 
 // GetBroadcasts returns nothing, because gossip sends no broadcasts. The package documentation says
@@ -35,7 +35,7 @@ func (d delegate) LocalState(bool) []byte {
 	return d.message(kindDigest).encode()
 }
 
-// MergeRemoteState takes the message that LocalState returned on another node.
+// MergeRemoteState receives the message that LocalState returned on another node.
 func (d delegate) MergeRemoteState(b []byte, _ bool) { d.take(b) }
 
 // NotifyJoin notes that a session is alive.

@@ -13,13 +13,14 @@
 // # Sessions
 //
 // A node has an id that never changes. Each start begins a session with a greater number than all
-// sessions before. To memberlist each session is a member of its own, called ID.SESSION. So a node
-// that was killed is back as soon as it has joined, even with another address, and late messages
-// about its last session do no harm. Only the latest session of a node is shown as a [Member]. If a
-// directory was copied, two processes have the same id. They find each other too, and the one that
-// started first stops ([Gossip.Done], [ErrSuperseded]).
+// sessions before. A session is an incarnation of the node. To memberlist each one is a member of
+// its own, called ID.SESSION. So a node that was killed is back as soon as it has joined, even
+// with another address, and late messages about its last session do no harm. Only the latest
+// session of a node is shown as a [Member]. If a directory was copied, two processes have the same
+// id. They find each other too, and the one that started first stops ([Gossip.Done],
+// [ErrSuperseded]).
 //
-// # A member
+// # Member states
 //
 //	             joins                    a probe fails, and no suspicion
 //	          (new session)               is refuted in time
@@ -34,13 +35,13 @@
 // is still [Alive], and calls to it may fail. A member that leaves tells the live members. To all
 // others it is dead. Members stay in the list for as long as the node runs.
 //
-// # Which cluster
+// # Cluster identity
 //
-// The node that founds a cluster gives it an id. Nodes accept members with the same cluster id
-// only: when they join (NotifyMerge), when they hear of them (NotifyAlive), and in messages. So two
-// clusters never merge, whatever addresses their nodes are given. A new node without a cluster id
-// first asks its seeds. It learns the id when memberlist exchanges states, although both sides
-// refuse that exchange. Then it adopts the id and joins.
+// The node that founds (bootstraps) a cluster gives it an id. Nodes accept members with the same
+// cluster id only: when they join (NotifyMerge), when they hear of them (NotifyAlive), and in
+// messages. So two clusters never merge, whatever addresses their nodes are given. A new node
+// without a cluster id first asks its seeds. It learns the id when memberlist exchanges states,
+// although both sides refuse that exchange. Then it adopts the id and joins.
 //
 // A starting node decides by the answers of its seeds:
 //
@@ -79,24 +80,24 @@
 // name, such as 127.0.1.1. So seeds are counted, not addresses, and nodes compare what they
 // advertise. For a seed that does not answer they take the smallest address of its name.
 //
-// # Which versions
+// # Version compatibility
 //
 // Two groups of nodes join only if each node can work with each other one, by their
 // [cluster.Protocol]. Both sides refuse otherwise. A node that starts then fails. If both sides are
-// running, after the network was split or after a start without the others, one of them ends
+// running, after a network partition or after a start without the others, one of them ends
 // ([Gossip.Err]): the one with fewer live nodes, or if they are equal the one with the newer
 // version.
 //
-// # Joining again
+// # Rejoining
 //
 // memberlist does not heal partitions by itself, because it never contacts dead members again. So
 // every node keeps asking its seeds, whose names it resolves again, and all members that are dead.
 // It asks a few at a time, each after 2 s at first and after at most 5 s later. One success joins
 // both sides.
 //
-// # How the catalogue spreads
+// # Catalogue replication
 //
-// The catalogue is a set of entries that only grows by merging. Package cluster has the rules. A
+// The catalogue is a grow-only set of entries, which are merged. Package cluster has the rules. A
 // merge that changes entries calls [Options.Store] first, which must make them durable. Only then
 // are the entries used and acknowledged.
 //
@@ -104,9 +105,10 @@
 //     dies or leaves. It gives up on a member that seems alive but is silent for 3 s, and on the
 //     same member after 250 ms from then on. That member gets the message every second until it
 //     answers, and then both compare their digests.
-//   - Every 30 s memberlist exchanges states between random pairs of nodes. The state of the
-//     catalogue is a digest. It has 256 buckets, by the hash of an entry's id, each with the sum of
-//     its entries' hashes. If two buckets differ, the nodes send each other their entries.
+//   - For anti-entropy, every 30 s memberlist exchanges states between random pairs of nodes. The
+//     state of the catalogue is a digest. It has 256 buckets, by the hash of an entry's id, each
+//     with the sum of its entries' hashes. If two buckets differ, the nodes send each other their
+//     entries.
 //   - Members that meet for the first time, or again, send each other digests at once.
 //   - A node that starts fetches the whole catalogue from one member, and then new entries from all
 //     others, before [Start] returns. A member answers only when it knows the new node. From then
@@ -117,5 +119,6 @@
 // broadcast may miss a node, and is never sent if it is too long. SendReliable does not tell
 // whether a message has arrived, so messages are acknowledged. Every message has the protocol of
 // its sender, the id of the cluster, the session of its sender, and a checksum. A message that is
-// garbled, belongs to another cluster or has a protocol that does not fit is logged and dropped.
+// corrupt, belongs to another cluster or has a protocol that is incompatible is logged and
+// dropped.
 package gossip

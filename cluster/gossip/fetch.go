@@ -10,8 +10,9 @@ import (
 	"time"
 )
 
-// meetFor is how long Start waits for members that do not answer, as a multiple of Timing.Resend.
-const meetFor = 10
+// syncTimeout is how long Start waits for members that do not answer, as a multiple of
+// Timing.Resend.
+const syncTimeout = 10
 
 // fetch gets the catalogue from one live member, and then new entries from all others. A member
 // that has answered knows this node, so that its later announcements wait for this node. Its
@@ -21,7 +22,7 @@ func (g *Gossip) fetch(ctx context.Context, joined []reply) error {
 	if err := g.fetchOne(ctx, joined); err != nil {
 		return fmt.Errorf("fetch the catalogue: %w", err)
 	}
-	bounded, cancel := context.WithTimeout(ctx, meetFor*g.options.Timing.Resend)
+	bounded, cancel := context.WithTimeout(ctx, syncTimeout*g.options.Timing.Resend)
 	defer cancel()
 	for {
 		missing, err := g.meet(bounded)
@@ -38,7 +39,7 @@ func (g *Gossip) fetch(ctx context.Context, joined []reply) error {
 			return nil
 		}
 		// These members may not know this node, because gossip has not reached them. They do not
-		// answer strangers, so join them directly.
+		// answer unknown nodes, so join them directly.
 		var strangers []reply
 		for _, m := range missing {
 			if a, err := netip.ParseAddrPort(m.Gossip); err == nil {
@@ -94,10 +95,10 @@ func (g *Gossip) fetchOne(ctx context.Context, joined []reply) error {
 	}
 }
 
-// await waits for the answer to q. It returns early if members change, or if no part of the answer
-// has arrived for a while. Announcements of other members do not count: under a steady load they
-// never stop, even if the question was lost.
-func (g *Gossip) await(ctx context.Context, q *question, members <-chan struct{}) error {
+// await waits for the response to q. It returns early if members change, or if no part of the
+// response has arrived for a while. Announcements of other members do not count: under a steady
+// load they never stop, even if the request was lost.
+func (g *Gossip) await(ctx context.Context, q *pendingRequest, members <-chan struct{}) error {
 	quiet := time.NewTicker(g.options.Timing.Resend)
 	defer quiet.Stop()
 	parts := g.asked.parts(q)

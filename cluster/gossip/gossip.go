@@ -96,7 +96,7 @@ func Start(ctx context.Context, o Options) (*Gossip, error) {
 		return nil, fmt.Errorf("gossip: %w", errors.Join(err, g.Close()))
 	}
 	g.loops.Go(g.rejoin)
-	g.loops.Go(g.remind)
+	g.loops.Go(g.resendToSilent)
 	return g, nil
 }
 
@@ -287,19 +287,18 @@ func (g *Gossip) Done() <-chan struct{} { return g.ctx.Done() }
 // Before that it returns nil.
 func (g *Gossip) Err() error { return context.Cause(g.ctx) }
 
-// Stop ends g with an error, which Err returns, without a word to the others. Close it all the
-// same.
+// Stop ends g with an error, which Err returns, without notifying the others. Close it anyway.
 func (g *Gossip) Stop(err error) { g.stop(err) }
 
-// Depart tells the other members that this node will go for good, so that they take over what it
-// has. Until Leave it is a member as before.
+// Depart tells the other members that this node is being decommissioned, so that they take over
+// its data. Until Leave it is a member as before.
 func (g *Gossip) Depart(ctx context.Context) {
 	g.departing.Store(true)
 	wait := g.options.Timing.Stream
 	if end, ok := ctx.Deadline(); ok {
 		wait = min(wait, time.Until(end))
 	}
-	if err := g.list.UpdateNode(wait); err != nil { // it goes on sending, and members ask each other
+	if err := g.list.UpdateNode(wait); err != nil { // it keeps sending, and members ask each other
 		g.log.Debug("not every member may know yet that this node leaves", "err", err)
 	}
 }

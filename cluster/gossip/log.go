@@ -10,8 +10,8 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// warnings limits the lines about messages from others, because anybody can send nonsense. After
-// the first lines there is only one from time to time, with the number of warnings so far.
+// warnings rate-limits the log lines about messages from others, because anybody can send garbage.
+// After the first lines there is only one from time to time, with the number of warnings so far.
 type warnings struct {
 	log   *slog.Logger
 	lines *rate.Limiter

@@ -37,7 +37,7 @@ func (s State) String() string {
 // Member is a node as this one sees it.
 type Member struct {
 	ID      string // never changes
-	Name    string // for people; need not be unique
+	Name    string // for display; need not be unique
 	Data    string // address of its data plane, host:port
 	Gossip  string // address of its gossip, ip:port
 	Session uint64 // greater after each start
@@ -46,7 +46,7 @@ type Member struct {
 
 	Protocol cluster.Protocol // of the program
 
-	Departing bool // it will go for good; see Depart
+	Departing bool // it is being decommissioned; see Depart
 }
 
 // sessionName returns the name by which memberlist knows a session.
@@ -124,7 +124,7 @@ func newMembers(known []Member, log *slog.Logger) *members {
 }
 
 // set updates a member, unless a later session is known. It returns true if the session is newly
-// alive. memberlist holds locks when it calls set, so it must not wait.
+// alive. memberlist holds locks when it calls set, so it must not block.
 func (t *members) set(m Member) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -133,7 +133,7 @@ func (t *members) set(m Member) bool {
 	case known && m.Session < old.Session:
 		return false
 	case known && m.Session == old.Session && m.State == Dead && old.State == Left:
-		return false // the node has left, so this is no news
+		return false // the node has left, so nothing has changed
 	}
 	m.Since = time.Now()
 	if m.State == old.State && m.Session == old.Session {

@@ -18,7 +18,7 @@ import (
 // Transport.
 type Options struct {
 	ID      string // of the node; never changes
-	Name    string // for people; "" means ID
+	Name    string // for display; "" means ID
 	Data    string // address of the data plane, which the others get
 	Session uint64 // the last session of this node, or a greater number
 	Cluster string // id of the cluster; "" if the node does not belong to one yet
@@ -53,12 +53,13 @@ type Options struct {
 	Log        *slog.Logger // nil means slog.Default()
 }
 
-// Timing sets how long things take. The defaults, which the comments name, suit a local network.
+// Timing has the intervals and timeouts. The defaults, which the comments name, suit a local
+// network.
 type Timing struct {
 	Probe        time.Duration // 1s: between two probes of other nodes
 	ProbeTimeout time.Duration // 500ms: until a node asks others to probe for it
 	PushPull     time.Duration // 30s: between two comparisons of states with another node
-	Gossip       time.Duration // 200ms: between two messages with news
+	Gossip       time.Duration // 200ms: between two gossip messages
 	Stream       time.Duration // 5s: for an exchange over a stream
 	Resend       time.Duration // 1s: until a message without acknowledgement is sent again
 	Rejoin       time.Duration // 2s: until a lost member is asked again, at first

@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// maxOutgoing is the number of messages that may wait for a member.
+// maxOutgoing is the number of messages that may be queued for a member.
 const maxOutgoing = 256
 
 // outbox sends messages. Each member gets its messages one after the other. Different members get
@@ -38,7 +38,7 @@ func newOutbox(ctx context.Context, list *memberlist.Memberlist, log *slog.Logge
 	return &outbox{ctx: ctx, list: list, log: log, refused: refused, queues: map[string][]outgoing{}}
 }
 
-// send queues a message. It does not wait, and the message may be lost.
+// send queues a message. It does not block, and the message may be lost.
 func (o *outbox) send(to Member, message []byte) {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -23,7 +23,7 @@ func (g *Gossip) enqueue(e event) {
 	}
 }
 
-// take queues a message from another node. It does not wait.
+// take queues a message from another node. It does not block.
 func (g *Gossip) take(message []byte) {
 	if len(message) > maxMessage {
 		g.warnings.warn("gossip message dropped", "err", cluster.ErrGarbled, "bytes", len(message))

@@ -13,7 +13,7 @@ import (
 // maxContacts is the number of members that are asked at the same time.
 const maxContacts = 4
 
-// attempt is when an address is asked next, and the pause after that.
+// attempt is when an address is asked next, and the backoff after that.
 type attempt struct {
 	next  time.Time
 	delay time.Duration
@@ -36,7 +36,7 @@ func (g *Gossip) rejoin() {
 	}
 }
 
-// rejoinDue asks some of the lost members whose time has come.
+// rejoinDue asks some of the lost members that are due.
 func (g *Gossip) rejoinDue(attempts map[netip.AddrPort]attempt, lost map[netip.AddrPort]bool) {
 	for a := range attempts {
 		if !lost[a] {
@@ -63,7 +63,7 @@ func (g *Gossip) rejoinDue(attempts map[netip.AddrPort]attempt, lost map[netip.A
 			r := g.contact(a)
 			others[i] = r.cluster
 			g.log.Debug("lost member asked", "address", a, "joined", r.is == replyJoined, "err", r.err)
-			if r.is == replyProtocol && g.gives(r.live) {
+			if r.is == replyProtocol && g.mustYield(r.live) {
 				g.stop(r.err)
 			}
 		})
@@ -81,9 +81,9 @@ func (g *Gossip) rejoinDue(attempts map[netip.AddrPort]attempt, lost map[netip.A
 	}
 }
 
-// gives reports whether this node must end, and not the nodes of its cluster on the other side,
-// with which it cannot work. These come to the opposite result.
-func (g *Gossip) gives(others []Member) bool {
+// mustYield reports whether this node must end, and not the nodes of its cluster on the other
+// side, with which it cannot work. These come to the opposite result.
+func (g *Gossip) mustYield(others []Member) bool {
 	list, _ := g.members.view()
 	live := slices.DeleteFunc(list, func(m Member) bool { return m.State != Alive })
 	newest := func(members []Member) (v byte) {

@@ -31,8 +31,8 @@ type transport struct {
 	read  int                  // bytes read from these streams
 }
 
-// Limits for streams that others have opened, because anybody who reaches the port can open them. A
-// stream with news ends soon, and if it is cut off the sender opens another.
+// Limits for streams that are inbound, because anybody who reaches the port can open them. A
+// stream with real data ends soon, and if it is cut off the sender opens another.
 const (
 	maxStreams   = 128
 	maxReadBytes = 32 << 20 // memberlist reads up to 20 MiB of a stream before it checks the key

@@ -46,7 +46,7 @@ func (p *peers) unpack(request []byte) (kind string, body []byte, err error) {
 	case len(parts) < 3:
 		return "", nil, cluster.ErrGarbled
 	case string(parts[0]) != p.local.ID:
-		return "", nil, errNotMe
+		return "", nil, errWrongNode
 	}
 	return string(parts[1]), parts[2], nil
 }
@@ -61,9 +61,9 @@ func (p *peers) conn(node string) (*wire.Conn, error) {
 	return nil, fmt.Errorf("%w: node %s is not among the members", cluster.ErrUnavailable, node)
 }
 
-// failWire turns the errors of wire into those of package cluster.
-func failWire(err error) error {
-	if errors.Is(err, wire.ErrUnavailable) || errors.Is(err, errNotMe) {
+// translateError turns the errors of wire into those of package cluster.
+func translateError(err error) error {
+	if errors.Is(err, wire.ErrUnavailable) || errors.Is(err, errWrongNode) {
 		return fmt.Errorf("%w: %w", cluster.ErrUnavailable, err)
 	}
 	if errors.Is(err, wire.ErrClosed) { // this node has closed its connections
@@ -78,7 +78,7 @@ func (p *peers) Call(ctx context.Context, node, kind string, request []byte) ([]
 		return nil, err
 	}
 	reply, err := c.Call(ctx, nodeCalls, p.address(node, kind, request))
-	return reply, failWire(err)
+	return reply, translateError(err)
 }
 
 func (p *peers) Fetch(ctx context.Context, node, kind string, request []byte, f func([]byte) error) error {
@@ -88,7 +88,7 @@ func (p *peers) Fetch(ctx context.Context, node, kind string, request []byte, f 
 	}
 	in, err := c.Stream(ctx, nodeFetch, p.address(node, kind, request))
 	if err != nil {
-		return failWire(err)
+		return translateError(err)
 	}
 	defer in.Close()
 	for {
@@ -98,7 +98,7 @@ func (p *peers) Fetch(ctx context.Context, node, kind string, request []byte, f 
 			return nil
 		}
 		if err != nil {
-			return failWire(err)
+			return translateError(err)
 		}
 		if err := f(b); err != nil {
 			return err
@@ -113,18 +113,20 @@ func (p *peers) Send(ctx context.Context, node, kind string, request []byte) (cl
 	}
 	put, err := c.Put(ctx, nodeSend, p.address(node, kind, request), nil)
 	if err != nil {
-		return nil, failWire(err)
+		return nil, translateError(err)
 	}
 	return &outgoing{put}, nil
 }
 
 type outgoing struct{ put *wire.Put }
 
-func (o *outgoing) Send(b []byte) error { return failWire(giveBlock(o.put.Sender, slices.Clone(b))) }
+func (o *outgoing) Send(b []byte) error {
+	return translateError(sendBlock(o.put.Sender, slices.Clone(b)))
+}
 
 func (o *outgoing) Finish() ([]byte, error) {
 	reply, err := o.put.Finish()
-	return reply, failWire(err)
+	return reply, translateError(err)
 }
 
 func (o *outgoing) Abort() { o.put.Abort() }
@@ -132,9 +134,9 @@ func (o *outgoing) Abort() { o.put.Abort() }
 // pieceBytes is the size of the messages into which a block is split. Servers accept it.
 const pieceBytes = 1 << 20
 
-// giveBlock sends a block in pieces. The first has the length of the block. The block must not
+// sendBlock sends a block in pieces. The first has the length of the block. The block must not
 // change any more.
-func giveBlock(out *wire.Sender, b []byte) error {
+func sendBlock(out *wire.Sender, b []byte) error {
 	size := binary.AppendUvarint(nil, uint64(len(b)))
 	for {
 		piece := b[:min(len(b), pieceBytes)]
@@ -148,7 +150,7 @@ func giveBlock(out *wire.Sender, b []byte) error {
 	}
 }
 
-// received are the blocks that another node sends. It keeps one at a time, and reserves memory for
+// received are the blocks that another node sends. It holds one at a time, and reserves memory for
 // it.
 type received struct {
 	ctx   context.Context
@@ -176,11 +178,11 @@ func (r *received) release() {
 	r.held = 0
 }
 
-// roomBytes limits the memory that is allocated before the bytes of a block arrive, because its
-// length may be wrong.
-const roomBytes = 64 << 20
+// maxPreallocBytes limits the memory that is allocated before the bytes of a block arrive, because
+// its length may be wrong.
+const maxPreallocBytes = 64 << 20
 
-// nextBlock receives a block that giveBlock has sent. It calls expect with the size of the block
+// nextBlock receives a block that sendBlock has sent. It calls expect with the size of the block
 // before it reads the rest.
 func nextBlock(in *wire.Receiver, expect func(size uint64) error) ([]byte, error) {
 	m, err := in.Next()
@@ -196,7 +198,7 @@ func nextBlock(in *wire.Receiver, expect func(size uint64) error) ([]byte, error
 	}
 	b := m.Block
 	if uint64(len(b)) < size {
-		b = append(make([]byte, 0, min(size, roomBytes)), b...)
+		b = append(make([]byte, 0, min(size, maxPreallocBytes)), b...)
 	}
 	for uint64(len(b)) < size {
 		if m, err = in.Next(); err != nil {

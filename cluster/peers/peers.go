@@ -28,7 +28,7 @@ type Options struct {
 	// Gossip says how to find the others. Join sets ID, Cluster, Entries, Store, Rejoin, Known and
 	// Session.
 	Gossip gossip.Options
-	Grace  time.Duration // how long requests of other nodes may run on when the node closes
+	Grace  time.Duration // how long requests of other nodes may continue when the node closes
 	// Closing is called before the node leaves its cluster. It must refuse new statements, because
 	// the node does not hear of changes afterwards, and wait for those that run until ctx ends. It
 	// may be nil.
@@ -44,9 +44,9 @@ type Options struct {
 
 const defaultIncoming = 1 << 30
 
-// patience is how long another node may be silent. A statement may have to find out about several
-// nodes, one after the other.
-const patience = 2 * time.Second
+// peerTimeout is how long another node may be silent. A statement may have to find out about
+// several nodes, one after the other.
+const peerTimeout = 2 * time.Second
 
 // Join returns the argument for Node.Join.
 func Join(o Options) func(context.Context, cluster.Local) (cluster.Network, error) {
@@ -54,7 +54,7 @@ func Join(o Options) func(context.Context, cluster.Local) (cluster.Network, erro
 		if o.Gossip.Log == nil {
 			o.Gossip.Log = slog.New(slog.DiscardHandler)
 		}
-		o.Client.Patience = patience
+		o.Client.Patience = peerTimeout
 		p := &peers{opt: o, local: l, pool: wire.NewPool(o.Client), log: o.Gossip.Log}
 		p.opt.Gossip.ID = l.ID
 		if p.opt.Gossip.Protocol == (cluster.Protocol{}) {
@@ -86,11 +86,11 @@ type peers struct {
 
 var errNotJoined = fmt.Errorf("%w: this node has not joined yet", cluster.ErrUnavailable)
 
-// errNotMe is returned by a node that has taken over the address of another one. To the caller the
-// other one is unavailable.
-var errNotMe = errors.New("another node has this address now")
+// errWrongNode is returned by a node that has taken over the address of another one. To the caller
+// the other one is unavailable.
+var errWrongNode = errors.New("another node has this address now")
 
-func init() { cluster.RegisterError("not the node", errNotMe) }
+func init() { cluster.RegisterError("not the node", errWrongNode) }
 
 func (p *peers) Self() cluster.Member {
 	m := cluster.Member{ID: p.local.ID, Name: p.opt.Gossip.Name, Addr: p.opt.Gossip.Data}
@@ -140,7 +140,7 @@ func (p *peers) Lost() (all []cluster.Lost) {
 	return all
 }
 
-// Stopped returns the nodes that have ended in good order, but not for good.
+// Stopped returns the nodes that have shut down gracefully, but were not decommissioned.
 func (p *peers) Stopped() (all []cluster.Member) {
 	if g := p.gossip.Load(); g != nil {
 		for _, m := range g.Members() {
@@ -178,7 +178,7 @@ func (p *peers) Serve(ctx context.Context, h cluster.Handler) error {
 		if err != nil {
 			return err
 		}
-		return h.Fetch(ctx, kind, body, func(b []byte) error { return giveBlock(out, b) })
+		return h.Fetch(ctx, kind, body, func(b []byte) error { return sendBlock(out, b) })
 	})
 	s.HandlePut(nodeSend, func(ctx context.Context, request []byte, in *wire.Receiver, _ func([]byte) error) ([]byte, error) {
 		kind, body, err := p.unpack(request)
@@ -236,12 +236,12 @@ func (p *peers) Serve(ctx context.Context, h cluster.Handler) error {
 	return nil
 }
 
-// keysEvery is how often a node looks for new keys.
-const keysEvery = 5 * time.Second
+// keyRefreshInterval is how often a node looks for new keys.
+const keyRefreshInterval = 5 * time.Second
 
 // watchKeys makes the node use the keys of its cluster as they are now.
 func (p *peers) watchKeys(ctx context.Context) {
-	tick := time.NewTicker(keysEvery)
+	tick := time.NewTicker(keyRefreshInterval)
 	defer tick.Stop()
 	failed := ""
 	for {
@@ -364,7 +364,8 @@ type knownJSON struct {
 	Left    bool   `json:"left,omitzero"` // the member has said that it leaves
 }
 
-// encodeKnown encodes the members, without those that have left for good. One of them is this node.
+// encodeKnown encodes the members, without those that have been decommissioned. One of them is
+// this node.
 func encodeKnown(members []gossip.Member) []byte {
 	all := []knownJSON{}
 	for _, m := range members {

@@ -28,9 +28,9 @@ type twin struct {
 }
 
 const (
-	kindTwin  = "twin"           // a call of the process itself, and not of its handler: returns its secret
-	twinTime  = 4 * time.Second  // to wait for the answer
-	twinPause = 10 * time.Second // between two questions
+	kindTwin     = "twin"           // a call of the process itself, and not of its handler: returns its secret
+	twinTime     = 4 * time.Second  // to wait for the answer
+	twinInterval = 10 * time.Second // between two probes
 )
 
 func (p *peers) secret() []byte {
@@ -60,7 +60,7 @@ func (p *peers) checkTwin(ctx context.Context, addr string) error {
 
 // watchTwin ends the node when another process has its address.
 func (p *peers) watchTwin(ctx context.Context) {
-	tick := time.NewTicker(twinPause)
+	tick := time.NewTicker(twinInterval)
 	defer tick.Stop()
 	for {
 		select {

@@ -99,7 +99,7 @@ func (d *deadline) get() (at time.Time, changed <-chan struct{}) {
 	return d.at, d.changed
 }
 
-// window is the number of bytes that may be on their way in one direction.
+// window is the number of bytes that may be in flight in one direction.
 const window = 1 << 20
 
 // half is one direction of a stream.

@@ -1,7 +1,7 @@
-// Package simulate is a network in memory, for tests of programs that run on many nodes. It has
-// hosts with addresses. The packets and streams between them take time, get lost, and are cut off.
-// Use it with testing/synctest, where hours pass in seconds: the package waits only on channels and
-// timers.
+// Package simulate simulates a network in memory, for tests of programs that run on many nodes. It
+// has hosts with addresses. The packets and streams between them take time, get lost, and are cut
+// off. Use it with testing/synctest, where hours pass in seconds: the package waits only on
+// channels and timers.
 //
 //	synctest.Test(t, func(t *testing.T) {
 //		n := simulate.New(1, simulate.Options{Latency: time.Millisecond})
@@ -15,10 +15,10 @@
 //		b.Kill()                        // as kill -9 does
 //	})
 //
-// If a link is cut, packets are lost, and the data of streams arrives when the link is mended.
-// Dialling goes on until its time is over. A link can be cut in one direction only. A host that is
-// killed resets its streams and closes its ports, so new connections to it are refused. A host that
-// is down answers nothing.
+// If a link is cut, packets are lost, and the data of streams arrives when the link is restored.
+// Dialling continues until it times out. A link can be cut in one direction only. A host that is
+// killed resets its streams and closes its ports, so new connections to it are refused. A host
+// that is down answers nothing.
 //
 // The seed decides for each link, whatever happens on the others, which of its packets are lost and
 // how long its messages take. It does not decide in which order goroutines run at the same instant,

@@ -29,7 +29,7 @@ type Host struct {
 type port struct {
 	host    *Host
 	address netip.AddrPort
-	sent    chan sent               // packets on their way
+	sent    chan sent               // packets in flight
 	packets chan *memberlist.Packet // packets that have arrived
 	streams chan net.Conn
 	closed  chan struct{}

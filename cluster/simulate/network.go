@@ -16,7 +16,7 @@ type Options struct {
 	// Latency is the mean time that a packet or the bytes of a stream need. The actual times lie
 	// between half of it and one and a half times.
 	Latency time.Duration
-	Loss    float64 // share of the packets that are lost, 0 to 1
+	Loss    float64 // fraction of the packets that are lost, 0 to 1
 }
 
 // Network connects hosts. Any number of goroutines may call its methods.
@@ -34,8 +34,8 @@ type Network struct {
 // link is one direction between two hosts.
 type link struct{ from, to netip.Addr }
 
-// draw is something that chance decides on a link. Each has a sequence of its own, so that it does
-// not depend on the traffic of other links, or on the order in which goroutines run.
+// draw is a random decision on a link. Each has a sequence of its own, so that it does not depend
+// on the traffic of other links, or on the order in which goroutines run.
 type draw struct {
 	link
 	what byte

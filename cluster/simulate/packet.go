@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// sent is a packet on its way.
+// sent is a packet in flight.
 type sent struct {
 	packet *memberlist.Packet
 	at     time.Time // earliest time of arrival

@@ -3,9 +3,9 @@
 // with package vfstest.
 //
 // The rules are those of POSIX. The content of a file survives a crash once [File.Sync] has
-// returned. A change of names (a file is made, renamed or removed) survives a crash once
-// [FS.SyncDir] has returned for the directory. To be whole after a crash, a store must therefore
-// write a file under a temporary name, sync it, rename it, and sync the directory:
+// returned. A change of a directory entry (a file is created, renamed or removed) survives a crash
+// once [FS.SyncDir] has returned for the directory. To be whole after a crash, a store must
+// therefore write a file under a temporary name, sync it, rename it, and sync the directory:
 //
 //	f, err := fs.Create("t.pack.tmp")
 //	f.WriteAt(data, 0); f.Sync(); f.Close()

@@ -23,7 +23,7 @@ func (osFS) SyncDir(dir string) error {
 	return errors.Join(err, d.Close())
 }
 
-// Changed opens the directory, because a file system of the network then asks for its state.
+// Changed opens the directory, because a network file system then revalidates its attributes.
 func (osFS) Changed(dir string) (time.Time, error) {
 	d, err := os.Open(dir)
 	if err != nil {

@@ -57,17 +57,17 @@ func (s *Server) identify(ctx context.Context, _ *tap.Info) (context.Context, er
 	if right == RightNone && secret != "" {
 		s.tokens.refused(CallerOf(ctx).Addr)
 		select {
-		case <-time.After(wrongTime):
+		case <-time.After(authFailureDelay):
 		case <-s.ctx.Done():
 		}
 	}
 	return context.WithValue(ctx, rightKey{}, right), nil
 }
 
-// wrongTime is the delay after a wrong secret.
-const wrongTime = 250 * time.Millisecond
+// authFailureDelay is the delay after a wrong secret.
+const authFailureDelay = 250 * time.Millisecond
 
-// secretOf returns the secret that a caller shows, or "".
+// secretOf returns the secret that a caller presents, or "".
 func secretOf(ctx context.Context) string {
 	md, _ := metadata.FromIncomingContext(ctx)
 	for _, v := range md.Get("authorization") {
@@ -130,12 +130,12 @@ func streaming(d grpc.ServiceDesc) *grpc.ServiceDesc {
 	return &d
 }
 
-// maxUnread is the number of bytes of answers that may wait for other programs to read them.
-// Further answers are refused.
+// maxUnread is the number of bytes of responses that may wait for other programs to read them.
+// Further responses are refused.
 const maxUnread = 64 << 20
 
-// answer sends the answer of a unary method. It returns when the answer has been sent or the client
-// is gone. Otherwise gRPC would queue any number of answers for clients that do not read.
+// answer sends the response of a unary method. It returns when the response has been sent or the
+// client is gone. Otherwise gRPC would queue any number of responses for clients that do not read.
 func (s *Server) answer(stream grpc.ServerStream, reply proto.Message) error {
 	b, err := proto.Marshal(reply)
 	if err != nil {
@@ -160,7 +160,7 @@ type answer struct {
 	gone  gone
 }
 
-// Limits for requests that are arriving, which are in no memory budget.
+// Limits for requests that are arriving, which no memory budget covers.
 const (
 	maxReceiving = 128              // requests at the same time; others wait
 	maxWaiting   = 1024             // waiting requests; others are refused

@@ -81,8 +81,8 @@ type certificates struct {
 	parse func(texts [][]byte) (*tls.Config, error)
 
 	mu     sync.Mutex
-	texts  [][]byte    // of the files, when they were last read
-	latest *tls.Config // from the last texts that could be used
+	texts  [][]byte    // the contents of the files, when they were last read
+	latest *tls.Config // from the last contents that could be used
 }
 
 // fromFiles returns the configuration that parse makes of files.

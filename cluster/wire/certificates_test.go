@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// A node renews its certificate, and then all nodes the authority. Connections from before go on.
+// A node renews its certificate, and then all nodes the authority. Connections from before
+// continue.
 func TestNewConnectionsUseTheFilesAsTheyAreNow(t *testing.T) {
 	ours, theirs := newAuthority(t), newAuthority(t)
 	ours.sign(t, "node")

@@ -143,11 +143,11 @@ func checkHeader(b []byte) error { return (&header{b: b}).check() }
 // columns counts the columns of a schema, including those of unions, and the views among them.
 type columns struct{ all, views int }
 
-// checkForeign is checkHeader for messages of other programs. Their columns may have metadata and
+// checkExternal is checkHeader for messages of other programs. Their columns may have metadata and
 // more types, and may be unions. They must not have dictionaries, because nothing would limit the
-// number of these. c keeps the number of columns for the records that follow: if a record has fewer
-// columns than its schema, arrow-go reads beyond them.
-func checkForeign(b []byte, c *columns) error { return (&header{b: b, foreign: c}).check() }
+// number of these. c keeps the number of columns for the records that follow: if a record has
+// fewer columns than its schema, arrow-go reads beyond them.
+func checkExternal(b []byte, c *columns) error { return (&header{b: b, foreign: c}).check() }
 
 // header is a header while it is checked.
 type header struct {

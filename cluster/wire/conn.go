@@ -32,8 +32,8 @@ type ClientOptions struct {
 	Keys *Keys // in place of Key, if the cluster has no key of its own
 	// Dial connects to a node. nil means TCP.
 	Dial func(ctx context.Context, addr string) (net.Conn, error)
-	// Patience is how long the node may be silent when it should answer: to a sent packet, or after a
-	// while without data. 0 means 5 seconds.
+	// Patience is the timeout: how long the node may be silent when it should answer: to a sent
+	// packet, or after a while without data. 0 means 5 seconds.
 	Patience time.Duration
 	// MaxMessage is the size of received messages in bytes. 0 means 1 GiB.
 	MaxMessage int
@@ -97,9 +97,8 @@ func newConn(addr string, o ClientOptions) (*Conn, error) {
 		grpc.WithTransportCredentials(watched{creds, c}),
 		grpc.WithContextDialer(c.dial),
 		grpc.WithDefaultCallOptions(
-			// After its first message, a call must not start again by itself: gRPC holds the lock
-			// of the call while it waits for a connection, so a sender would wait without its
-			// context.
+			// After its first message, a call must not be retried transparently: gRPC holds the lock of the
+			// call while it waits for a connection, so a sender would wait without its context.
 			grpc.MaxRetryRPCBufferSize(0),
 			grpc.ForceCodecV2(newCodec()),
 			grpc.MaxCallRecvMsgSize(o.MaxMessage),
@@ -123,14 +122,14 @@ func newConn(addr string, o ClientOptions) (*Conn, error) {
 		return nil, fmt.Errorf("connect to %s: %w", addr, err)
 	}
 	c.grpc = g
-	go c.inquire()
+	go c.pingWhileWaiting()
 	return c, nil
 }
 
-// inquire sends something to the node from time to time while calls wait for it. If that does not
+// pingWhileWaiting pings the node from time to time while calls wait for it. If that does not
 // arrive within Patience, the connection ends, and the calls with it. Otherwise they would notice
 // only after keepaliveTime that the node is cut off.
-func (c *Conn) inquire() {
+func (c *Conn) pingWhileWaiting() {
 	tick := time.NewTicker(c.opt.Patience / 2)
 	defer tick.Stop()
 	for {
@@ -368,15 +367,15 @@ func (c *Conn) Call(ctx context.Context, name string, request []byte) ([]byte, e
 	if reply.err != nil {
 		return nil, &ConnError{Addr: c.addr, Err: reply.err}
 	}
-	// Read on, so that gRPC sees the end of the call.
+	// Keep reading, so that gRPC sees the end of the call.
 	if err := k.receive(new(frame)); err != nil && err != io.EOF {
 		return nil, err
 	}
 	return bytes.Join(reply.body, nil), nil
 }
 
-// Stream sends a request to the handler with that name and returns the stream of its answer. Close
-// the stream. If the handler fails, Next returns its error.
+// Stream sends a request to the handler with that name and returns the stream of its response.
+// Close the stream. If the handler fails, Next returns its error.
 func (c *Conn) Stream(ctx context.Context, name string, request []byte) (*Receiver, error) {
 	k, err := c.ask(ctx, name, request)
 	if err != nil {

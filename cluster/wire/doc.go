@@ -28,12 +28,12 @@
 // A stream consists of messages: the columns of the records that follow, records, and blocks of
 // bytes. Each may have metadata, and metadata can be sent alone. Blocks and records are sent
 // without copying. The receiver copies them once, into memory that is aligned as Arrow needs it,
-// and may keep them. A sender waits while its receiver is some megabytes behind. The columns of a
-// record are booleans, numbers, strings and dictionaries of strings. Records are checked when they
-// arrive, so that reading their values is safe. Senders must split large blocks, because a server
-// accepts messages of up to 1 MiB.
+// and may retain them. Flow control blocks a sender while its receiver is some megabytes behind.
+// The columns of a record are booleans, numbers, strings and dictionaries of strings. Records are
+// checked when they arrive, so that reading their values is safe. Senders must split large blocks,
+// because a server accepts messages of up to 1 MiB.
 //
-// # Ends
+// # Cancellation
 //
 // A call ends with its context, on both sides at once. The context of the handler also ends when
 // the caller is gone, the connection breaks, or the server closes. If a handler panics, the call
@@ -48,19 +48,20 @@
 // that does not answer at all is noticed after 15 seconds. If you know earlier that it is gone,
 // call [Pool.Gone].
 //
-// # Who may call
+// # Authentication
 //
-// Every call shows a secret, which gives its caller a [Right]. Handlers find the right with
-// [CallerOf]. Clients show a token, which allows them to read, or to read and write. Nodes show a
-// secret that is derived from the key of the cluster, and only they may call the handlers for
-// nodes. On an address other than loopback, a server requires TLS, and a token or a certificate
-// from every caller, unless Options.Insecure is set. Secrets are read from files, and never logged.
+// Every call presents a secret, which gives its caller a [Right]. Handlers find the right with
+// [CallerOf]. Clients present a token, which allows them to read, or to read and write. Nodes
+// present a secret that is derived from the key of the cluster, and only they may call the
+// handlers for nodes. On an address other than loopback, a server requires TLS, and a token or a
+// certificate from every caller, unless Options.Insecure is set. Secrets are read from files, and
+// never logged.
 //
 // # Limits
 //
-// The right of a caller is known from the headers of a call, so a stranger is refused before any
-// message is read. The server receives a limited number of requests at the same time, and others
-// wait. Each message of a request must arrive within a time limit. There is a limit for
-// connections: idle ones are closed to make room for new ones. Arrow messages are checked before
-// arrow-go reads them, because arrow-go trusts the lengths in them.
+// The right of a caller is known from the headers of a call, so an unauthenticated caller is
+// refused before any message is read. The server receives a limited number of requests at the same
+// time, and others wait. Each message of a request must arrive within a time limit. There is a
+// limit for connections: idle ones are closed to make room for new ones. Arrow messages are
+// checked before arrow-go reads them, because arrow-go trusts the lengths in them.
 package wire

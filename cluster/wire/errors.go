@@ -80,7 +80,7 @@ func statusOf(err error) (metadata.MD, error) {
 }
 
 // maxStatus limits the length of the message in a status, as it is sent. Clients in C++ and Java
-// drop an answer with more than 8 KiB of trailers, and a status may contain the message twice.
+// drop a response with more than 8 KiB of trailers, and a status may contain the message twice.
 const maxStatus = 3 << 10
 
 // CutStatus returns a message for a status, cut to what all clients accept. Other characters than

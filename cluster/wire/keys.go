@@ -7,9 +7,9 @@ import (
 	"sync"
 )
 
-// Keys are the secrets of a cluster without a key of its own. They are made of the tokens that may
-// write. Nodes show the first and accept all, so that the first token can be replaced while they
-// run: all nodes learn a new one before any of them shows it.
+// Keys are the secrets of a cluster without a key of its own. They are derived from the tokens
+// that may write. Nodes present the first and accept all, so that the first token can be replaced
+// while they run: all nodes learn a new one before any of them presents it.
 type Keys struct {
 	path string // of the tokens; "" if they cannot change
 
@@ -45,7 +45,7 @@ func keysOf(tokens []token) (keys [][]byte) {
 	return keys
 }
 
-// All returns the keys. The first is the one to show.
+// All returns the keys. The first is the one to present.
 func (k *Keys) All() [][]byte {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -54,7 +54,7 @@ func (k *Keys) All() [][]byte {
 
 // Renew reads the tokens again, and reports whether the keys have changed. The first key stays the
 // first while its token is there. Keys of removed tokens are still accepted, until the process
-// ends: other nodes may show them for a while.
+// ends: other nodes may present them for a while.
 func (k *Keys) Renew() (changed bool, err error) {
 	if k.path == "" {
 		return false, nil
@@ -87,8 +87,8 @@ func (k *Keys) Renew() (changed bool, err error) {
 	return true, nil
 }
 
-// secretsFor returns the secrets that nodes may show to the node at addr. The first is that of the
-// first key.
+// secretsFor returns the secrets that nodes may present to the node at addr. The first is that of
+// the first key.
 func (k *Keys) secretsFor(addr string) []string {
 	k.mu.Lock()
 	defer k.mu.Unlock()

@@ -12,7 +12,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 )
 
-// Message is a message of a stream. The receiver may keep it.
+// Message is a message of a stream. The receiver may retain it.
 type Message struct {
 	Schema   *arrow.Schema     // if not nil: the columns of the records that follow
 	Record   arrow.RecordBatch // if not nil: a record, checked so that reading its values is safe

@@ -18,7 +18,7 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// token is a secret, and the right of callers who show it.
+// token is a secret, and the right of callers who present it.
 type token struct {
 	text  string
 	right Right
@@ -33,7 +33,7 @@ type tokens struct {
 	addr    string // of this node, for keys
 	path    string // "" if there is no file, or it can be read only once
 	log     *slog.Logger
-	lines   *rate.Limiter // limits the lines in the log about wrong secrets
+	lines   *rate.Limiter // rate-limits the log lines about wrong secrets
 	wrong   atomic.Int64
 
 	mu     sync.Mutex
@@ -42,7 +42,7 @@ type tokens struct {
 }
 
 func newTokens(o Options) (*tokens, error) {
-	t := &tokens{keys: o.Keys, addr: o.Address, path: o.TokenFile, log: o.Logger, lines: rate.NewLimiter(rate.Every(wrongEvery), wrongLines)}
+	t := &tokens{keys: o.Keys, addr: o.Address, path: o.TokenFile, log: o.Logger, lines: rate.NewLimiter(rate.Every(authLogInterval), authLogBurst)}
 	switch {
 	case o.Token != "" || o.TokenFile != "":
 	case len(o.Key) > 0 || o.Keys != nil:
@@ -72,8 +72,8 @@ func newTokens(o Options) (*tokens, error) {
 	return t, nil
 }
 
-// right returns the right of callers who show a secret. The time that this takes does not depend on
-// the tokens.
+// right returns the right of callers who present a secret. It compares the tokens in constant
+// time.
 func (t *tokens) right(shown string) Right {
 	if shown == "" {
 		return t.anybody
@@ -103,10 +103,11 @@ func rightIn(known []token, shown string) (right Right) {
 	return right
 }
 
-// The first wrongLines wrong secrets are logged at once. Then there is one line every wrongEvery.
+// The first authLogBurst wrong secrets are logged at once. Then there is one line every
+// authLogInterval.
 const (
-	wrongLines = 10
-	wrongEvery = 10 * time.Second
+	authLogBurst    = 10
+	authLogInterval = 10 * time.Second
 )
 
 // refused logs a wrong secret.
@@ -210,8 +211,8 @@ func derive(secret []byte, purpose string) []byte {
 	return b
 }
 
-// nodeSecret returns the secret that nodes show to the node at addr. Other nodes do not accept it:
-// without TLS, a program that takes over the port of a dead node could read it.
+// nodeSecret returns the secret that nodes present to the node at addr. Other nodes do not accept
+// it: without TLS, a program that takes over the port of a dead node could read it.
 func nodeSecret(key []byte, addr string) string {
 	return base64.StdEncoding.EncodeToString(derive(key, "call to "+addr))
 }

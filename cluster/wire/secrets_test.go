@@ -178,7 +178,7 @@ func TestWrongTokensAreLoggedAndHoldNobodyUp(t *testing.T) {
 	}
 	guessing.Wait()
 	text := log.String()
-	if n := strings.Count(text, "address=127.0.0.1:"); n < wrongLines || n > wrongLines+10 || strings.Contains(text, "guess") {
+	if n := strings.Count(text, "address=127.0.0.1:"); n < authLogBurst || n > authLogBurst+10 || strings.Contains(text, "guess") {
 		t.Errorf("%d lines:\n%s", n, text)
 	}
 }

@@ -21,7 +21,7 @@ import (
 const copyBelow = 1 << 10
 
 // Sender is the sending end of a stream. Its methods may be called by several goroutines, and
-// return an error when the stream has ended. They wait while the receiver is behind.
+// return an error when the stream has ended. They block while the receiver is behind.
 type Sender struct {
 	limit int // of a message
 	mu    sync.Mutex
@@ -69,8 +69,8 @@ func (s *Sender) Block(b, metadata []byte) error {
 	return s.write(&frame{metadata: metadata, body: [][]byte{b}})
 }
 
-// Lend is Block without metadata, for long blocks whose memory the caller wants to use again. It
-// may do so when returned is closed, which never happens for a short block.
+// Lend is Block without metadata, for long blocks whose memory the caller wants to reuse. It may
+// do so when returned is closed, which never happens for a short block.
 func (s *Sender) Lend(b []byte) (returned <-chan struct{}, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -189,11 +189,11 @@ func (p *Put) send(f *frame) error {
 	if p.err != nil {
 		return p.err
 	}
-	return errEnough
+	return errHandlerDone
 }
 
-// errEnough is returned if the handler has replied without reading everything.
-var errEnough = errors.New("the handler reads no more")
+// errHandlerDone is returned if the handler has replied without reading everything.
+var errHandlerDone = errors.New("the handler reads no more")
 
 // answer reads the messages of the handler up to its reply.
 func (p *Put) answer(back func([]byte)) ([]byte, error) {

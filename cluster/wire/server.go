@@ -25,7 +25,7 @@ type Options struct {
 	Listener net.Listener // Serve closes it
 
 	TLS   *tls.Config // nil means that connections are not encrypted
-	Token string      // clients that show it get RightWrite
+	Token string      // clients that present it get RightWrite
 	// TokenFile has more tokens: see ReadToken. Without any token all callers get in.
 	TokenFile string
 	Insecure  bool // allow addresses other than loopback without TLS, or without a token
@@ -48,14 +48,14 @@ const (
 	maxMessageIn = pieceBytes + 64<<10
 	maxStreams   = 1000
 	maxConns     = 1000
-	windowBytes  = 4 << 20   // unread bytes of an answer
-	connectBytes = 16 << 20  // unread bytes of all answers over a connection
+	windowBytes  = 4 << 20   // unread bytes of a response
+	connectBytes = 16 << 20  // unread bytes of all responses over a connection
 	bufferBytes  = 256 << 10 // buffer of a connection to a node
 	headerBytes  = 64 << 10
 
-	// Strangers can open many connections and streams. So a connection and a stream get small
-	// buffers.
-	strangerBytes = 64 << 10
+	// Unauthenticated callers can open many connections and streams. So a connection and a stream get
+	// small buffers.
+	unauthenticatedBytes = 64 << 10
 
 	connectTime   = 10 * time.Second // from opening a connection to the first call
 	keepaliveTime = 10 * time.Second // after this time without data, the other end must answer
@@ -74,8 +74,8 @@ type Server struct {
 	flight  flight.FlightServer // for calls of other programs
 	status  func(error) error   // returns a gRPC status for its errors
 
-	clients, nodes requests     // apart, so that clients do not hold up nodes
-	unread         atomic.Int64 // bytes of answers that other programs have not read yet
+	clients, nodes requests     // separate, so that clients do not starve nodes
+	unread         atomic.Int64 // bytes of responses that other programs have not read yet
 	conns          *connections
 
 	ctx    context.Context // ends when the server closes
@@ -124,9 +124,9 @@ func New(o Options) (*Server, error) {
 		grpc.MaxConcurrentStreams(uint32(o.MaxStreams)),
 		grpc.MaxHeaderListSize(headerBytes),
 		grpc.ConnectionTimeout(connectTime),
-		grpc.StaticStreamWindowSize(strangerBytes),
+		grpc.StaticStreamWindowSize(unauthenticatedBytes),
 		grpc.StaticConnWindowSize(connectBytes),
-		grpc.ReadBufferSize(strangerBytes),
+		grpc.ReadBufferSize(unauthenticatedBytes),
 		grpc.WriteBufferSize(bufferBytes),
 		grpc.KeepaliveParams(keepalive.ServerParameters{Time: keepaliveTime, Timeout: keepaliveWait}),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: keepaliveTime / 2, PermitWithoutStream: true}),
@@ -148,8 +148,8 @@ func New(o Options) (*Server, error) {
 	return s, nil
 }
 
-// checkAddr returns an error if strangers could call the server without TLS or without a token,
-// unless o allows it.
+// checkAddr returns an error if remote callers could call the server without TLS or without a
+// token, unless o allows it.
 func checkAddr(addr net.Addr, o Options) error {
 	if o.Insecure {
 		return nil

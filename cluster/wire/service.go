@@ -22,20 +22,21 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// ours begins the descriptors for handlers of eau2. A name, a zero byte and the request follow. The
-// descriptors of Flight SQL are protobuf messages, which begin with another byte.
-const ours = "eau2/"
+// descriptorPrefix begins the descriptors for handlers of eau2. A name, a zero byte and the
+// request follow. The descriptors of Flight SQL are protobuf messages, which begin with another
+// byte.
+const descriptorPrefix = "eau2/"
 
 // address returns a descriptor with a name and a request.
 func address(name string, request []byte) []byte {
-	b := make([]byte, 0, len(ours)+len(name)+1+len(request))
-	b = append(append(b, ours...), name...)
+	b := make([]byte, 0, len(descriptorPrefix)+len(name)+1+len(request))
+	b = append(append(b, descriptorPrefix...), name...)
 	return append(append(b, 0), request...)
 }
 
 // parseAddress is the inverse of address.
 func parseAddress(b []byte) (name string, request []byte, ok bool) {
-	text, ok := strings.CutPrefix(string(b[:min(len(b), len(ours)+maxName)]), ours)
+	text, ok := strings.CutPrefix(string(b[:min(len(b), len(descriptorPrefix)+maxName)]), descriptorPrefix)
 	if !ok {
 		return "", nil, false
 	}
@@ -43,7 +44,7 @@ func parseAddress(b []byte) (name string, request []byte, ok bool) {
 	if !ok {
 		return "", nil, false
 	}
-	return name, b[len(ours)+len(name)+1:], true
+	return name, b[len(descriptorPrefix)+len(name)+1:], true
 }
 
 const maxName = 256
@@ -172,7 +173,7 @@ func (s *service) DoPut(stream flight.FlightService_DoPutServer) error {
 	name, request, ok := parseAddress(first.command)
 	if !ok {
 		if s.flight != nil && first.command != nil {
-			return s.outside(s.flight.DoPut(&foreignPut{FlightService_DoPutServer: stream, first: &first}))
+			return s.outside(s.flight.DoPut(&externalPut{FlightService_DoPutServer: stream, first: &first}))
 		}
 		return status.Error(codes.InvalidArgument, "a descriptor that is not one of ours")
 	}
@@ -217,16 +218,16 @@ func (s *service) next(ctx context.Context, stream grpc.ServerStream, f *frame) 
 func putNote(b []byte) []byte  { return append([]byte{'n'}, b...) }
 func putReply(b []byte) []byte { return append([]byte{'r'}, b...) }
 
-// foreignPut is the stream of a put by another program, after its first message. It checks each
+// externalPut is the stream of a put by another program, after its first message. It checks each
 // message before others read it.
-type foreignPut struct {
+type externalPut struct {
 	flight.FlightService_DoPutServer
 	first   *frame
 	columns columns
 }
 
 // Recv returns the next message.
-func (p *foreignPut) Recv() (*flight.FlightData, error) {
+func (p *externalPut) Recv() (*flight.FlightData, error) {
 	f := p.first
 	p.first = nil
 	if f == nil {
@@ -237,7 +238,7 @@ func (p *foreignPut) Recv() (*flight.FlightData, error) {
 	}
 	err := f.err
 	if err == nil && len(f.header) > 0 {
-		err = checkForeign(f.header, &p.columns)
+		err = checkExternal(f.header, &p.columns)
 	}
 	if err != nil {
 		return nil, status.Error(codes.InvalidArgument, err.Error())
@@ -252,15 +253,15 @@ func (p *foreignPut) Recv() (*flight.FlightData, error) {
 	return d, nil
 }
 
-// foreignGet is the stream of an answer to another program. It sends frames, because they take less
-// memory than protobuf messages.
-type foreignGet struct {
+// externalGet is the stream of a response to another program. It sends frames, because they take
+// less memory than protobuf messages.
+type externalGet struct {
 	flight.FlightService_DoGetServer
 	last gone // for the last long message
 }
 
 // Send sends a message.
-func (g *foreignGet) Send(d *flight.FlightData) error {
+func (g *externalGet) Send(d *flight.FlightData) error {
 	// arrow-go reuses the memory of the body.
 	f := frame{header: d.DataHeader, metadata: d.AppMetadata, body: [][]byte{bytes.Clone(d.DataBody)}}
 	// gRPC does not report when short messages have been sent.
@@ -315,7 +316,7 @@ func (s *service) DoGet(t *flight.Ticket, stream flight.FlightService_DoGetServe
 	if s.flight == nil {
 		return s.BaseFlightServer.DoGet(t, stream)
 	}
-	out := &foreignGet{FlightService_DoGetServer: stream}
+	out := &externalGet{FlightService_DoGetServer: stream}
 	defer func() { out.last.wait(stream.Context()) }()
 	return s.outside(s.flight.DoGet(t, out))
 }

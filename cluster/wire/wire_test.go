@@ -185,7 +185,7 @@ func TestPutHandlerMayEndEarly(t *testing.T) {
 		t.Errorf("finishing fails with %v", err)
 	}
 	p, err = send("enough")
-	if !errors.Is(err, errEnough) {
+	if !errors.Is(err, errHandlerDone) {
 		t.Errorf("sending fails with %v", err)
 	}
 	if reply, err := p.Finish(); err != nil || string(reply) != "reply" {

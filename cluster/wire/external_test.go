@@ -65,7 +65,7 @@ func (f *foreign) RecvMsg(m any) error {
 
 // readForeign reads messages like the server of Flight SQL, and then every value of their records.
 func readForeign(frames ...frame) (values []string, err error) {
-	r, err := flight.NewRecordReader(&foreignPut{FlightService_DoPutServer: &foreign{frames: frames[1:]}, first: &frames[0]}, ipc.WithDelayReadSchema(true))
+	r, err := flight.NewRecordReader(&externalPut{FlightService_DoPutServer: &foreign{frames: frames[1:]}, first: &frames[0]}, ipc.WithDelayReadSchema(true))
 	if err != nil {
 		return nil, err
 	}
