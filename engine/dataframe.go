@@ -249,7 +249,7 @@ func (g *Grouped) Agg(aggs ...Agg) *DataFrame {
 			if err != nil {
 				return nil, fmt.Errorf("Agg: %w", err)
 			}
-			if b.Func.OnlyOver() {
+			if b.Func.WindowOnly() {
 				return nil, fmt.Errorf("Agg: %s is a window function: use Over", b.Func.Name)
 			}
 			if b.Func.Param == function.RowLimit {

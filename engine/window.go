@@ -97,7 +97,7 @@ func (d *DataFrame) Over(w Window, calls ...Agg) *DataFrame {
 			if err != nil {
 				return nil, fmt.Errorf("Over: %w", err)
 			}
-			if a.ignoreNulls && c.Func.OnlyOver() && c.Func.Picks() {
+			if a.ignoreNulls && c.Func.WindowOnly() && c.Func.Picks() {
 				c.Only = c.Args[0]
 			}
 			p.Exprs, p.Names = append(p.Exprs, n.Add(c, n.Result)), append(p.Names, a.name)

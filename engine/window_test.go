@@ -117,7 +117,7 @@ func (w naiveWindow) of(t *testing.T, row []Value, table [][]Value) Value {
 	switch f := w.function(); {
 	case f.Args == 0:
 		return ValueOf(int64(1 + map[string]int{"ROW_NUMBER": at, "DENSE_RANK": groups[at], "RANK": slices.Index(groups, groups[at])}[w.name]))
-	case !f.OnlyOver():
+	case !f.WindowOnly():
 		return byState(t, f, frame)
 	case f == function.Lag && at > 0:
 		return rows[at-1][w.arg]

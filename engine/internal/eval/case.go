@@ -12,12 +12,12 @@ type caseOf struct {
 	safeConds, safe []bool // for each, whether it cannot fail, so that it may see all rows
 	typ             column.Type
 	// dict is set if all results are constants, which have these codes, or NULL.
-	dict        *column.Dict
-	codes       []code // one for each result
-	out         vector.Vec
-	sub         vector.Batch
-	open, taken []int32
-	places      []int32
+	dict             *column.Dict
+	codes            []code // one for each result
+	out              vector.Vec
+	sub              vector.Batch
+	undecided, taken []int32
+	places           []int32
 }
 
 // code is a string constant of a CASE.
@@ -78,12 +78,12 @@ func (n *caseOf) eval(b *vector.Batch) (*vector.Vec, error) {
 	} else {
 		n.out.Reset(n.typ, b.Len())
 	}
-	n.open = allRows(n.open, b.Len())
+	n.undecided = allRows(n.undecided, b.Len())
 	for i, cond := range n.conds {
-		if len(n.open) == 0 {
+		if len(n.undecided) == 0 {
 			return &n.out, nil
 		}
-		v, whole, err := n.evaluate(cond, n.safeConds[i], b, n.open)
+		v, whole, err := n.evaluate(cond, n.safeConds[i], b, n.undecided)
 		if err != nil {
 			return nil, err
 		}
@@ -92,7 +92,7 @@ func (n *caseOf) eval(b *vector.Batch) (*vector.Vec, error) {
 			return nil, err
 		}
 	}
-	return &n.out, n.take(b, len(n.conds), n.open)
+	return &n.out, n.take(b, len(n.conds), n.undecided)
 }
 
 // evaluate evaluates x for some rows of b, or for all rows if that is safe and not much more work.
@@ -106,23 +106,23 @@ func (n *caseOf) evaluate(x node, safe bool, b *vector.Batch, rows []int32) (v *
 	return v, whole, err
 }
 
-// split moves the open rows whose condition is true to taken.
+// split moves the undecided rows whose condition is true to taken.
 func (n *caseOf) split(v *vector.Vec, whole bool) {
-	n.taken = grow(n.taken, len(n.open))
+	n.taken = grow(n.taken, len(n.undecided))
 	taken, left := 0, 0
-	for k, row := range n.open {
+	for k, row := range n.undecided {
 		at := k
 		if whole {
 			at = int(row)
 		}
-		n.taken[taken], n.open[left] = row, row
+		n.taken[taken], n.undecided[left] = row, row
 		if v.Bool[at] && (v.Null == nil || !v.Null[at]) {
 			taken++
 		} else {
 			left++
 		}
 	}
-	n.taken, n.open = n.taken[:taken], n.open[:left]
+	n.taken, n.undecided = n.taken[:taken], n.undecided[:left]
 }
 
 // take gives the rows the value of result i.

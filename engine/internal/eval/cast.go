@@ -29,7 +29,7 @@ func (n *cast) eval(b *vector.Batch) (*vector.Vec, error) {
 	n.out.AddNulls(v.Null)
 	switch {
 	case v.Type == column.String:
-		if castText(&n.out, v); len(n.out.Lost) > 0 {
+		if castFromString(&n.out, v); len(n.out.Lost) > 0 {
 			n.lost.report(b, &n.out, v)
 		}
 	case n.to == column.Bool:
@@ -117,8 +117,8 @@ func castString(out, v *vector.Vec) {
 	}
 }
 
-// castText converts STRING to another type.
-func castText(out, v *vector.Vec) {
+// castFromString converts STRING to another type.
+func castFromString(out, v *vector.Vec) {
 	for i, s := range v.Strings() {
 		ok := true
 		switch s = strings.Trim(s, " \t\r\n"); out.Type {

@@ -18,14 +18,14 @@ type counter interface {
 	count(b *vector.Batch) (int, error)
 }
 
-// general evaluates the condition as an expression.
-type general struct {
+// exprCondition evaluates a condition as an ordinary expression.
+type exprCondition struct {
 	node node
 	sub  vector.Batch
 	out  []int32
 }
 
-func (c *general) keep(b *vector.Batch, rows []int32) ([]int32, error) {
+func (c *exprCondition) keep(b *vector.Batch, rows []int32) ([]int32, error) {
 	from := b
 	if rows != nil {
 		from = subset(b, &c.sub, rows)
@@ -51,10 +51,10 @@ func translate(out, rows []int32) {
 // masked works on encoded data when its mask is ready. Until then it evaluates the expression.
 type masked struct {
 	mask
-	general general
-	sub     vector.Batch
-	bits    bitmap
-	out     []int32
+	fallback exprCondition
+	sub      vector.Batch
+	bits     bitmap
+	out      []int32
 }
 
 func (c *masked) keep(b *vector.Batch, rows []int32) ([]int32, error) {
@@ -63,7 +63,7 @@ func (c *masked) keep(b *vector.Batch, rows []int32) ([]int32, error) {
 		from = subset(b, &c.sub, rows)
 	}
 	if !c.ready(from) {
-		return c.general.keep(b, rows)
+		return c.fallback.keep(b, rows)
 	}
 	c.bits = c.bits.ones(from.Len())
 	c.narrow(from, c.bits)
@@ -74,7 +74,7 @@ func (c *masked) keep(b *vector.Batch, rows []int32) ([]int32, error) {
 
 func (c *masked) count(b *vector.Batch) (int, error) {
 	if !c.ready(b) {
-		rows, err := c.general.keep(b, nil)
+		rows, err := c.fallback.keep(b, nil)
 		return len(rows), err
 	}
 	c.bits = c.bits.ones(b.Len())
@@ -82,33 +82,33 @@ func (c *masked) count(b *vector.Batch) (int, error) {
 	return c.bits.count(), nil
 }
 
-// every is AND. It applies the masks first, because they are fast and cannot fail, and then the
-// other conditions to the rows that are left.
-type every struct {
-	masks []*masked
-	rest  []condition
-	sub   vector.Batch
-	bits  bitmap
-	late  []condition
-	out   []int32
+// andCondition is AND. It applies the masks first, because they are fast and cannot fail, and then
+// the other conditions to the rows that are left.
+type andCondition struct {
+	masks    []*masked
+	rest     []condition
+	sub      vector.Batch
+	bits     bitmap
+	deferred []condition
+	out      []int32
 }
 
 // narrowReady sets c.bits to the rows of b that meet all masks that are ready, and c.late to the
 // other conditions.
-func (c *every) narrowReady(b *vector.Batch) {
+func (c *andCondition) narrowReady(b *vector.Batch) {
 	c.bits = c.bits.ones(b.Len())
-	c.late = c.late[:0]
+	c.deferred = c.deferred[:0]
 	for _, m := range c.masks {
 		if !m.ready(b) {
-			c.late = append(c.late, m)
+			c.deferred = append(c.deferred, m)
 		} else if m.narrow(b, c.bits); c.bits.none() {
 			return
 		}
 	}
-	c.late = append(c.late, c.rest...)
+	c.deferred = append(c.deferred, c.rest...)
 }
 
-func (c *every) keep(b *vector.Batch, rows []int32) ([]int32, error) {
+func (c *andCondition) keep(b *vector.Batch, rows []int32) ([]int32, error) {
 	from := b
 	if rows != nil {
 		from = subset(b, &c.sub, rows)
@@ -117,7 +117,7 @@ func (c *every) keep(b *vector.Batch, rows []int32) ([]int32, error) {
 	c.out = c.bits.rows(c.out)
 	translate(c.out, rows)
 	left := c.out
-	for _, k := range c.late {
+	for _, k := range c.deferred {
 		if len(left) == 0 {
 			break
 		}
@@ -132,38 +132,38 @@ func (c *every) keep(b *vector.Batch, rows []int32) ([]int32, error) {
 	return left, nil
 }
 
-func (c *every) count(b *vector.Batch) (int, error) {
-	if c.narrowReady(b); len(c.late) == 0 {
+func (c *andCondition) count(b *vector.Batch) (int, error) {
+	if c.narrowReady(b); len(c.deferred) == 0 {
 		return c.bits.count(), nil
 	}
 	rows, err := c.keep(b, nil)
 	return len(rows), err
 }
 
-// some is OR. Each condition sees only the rows that the earlier ones have not kept.
-type some struct {
-	of                []condition
-	open, found, both []int32
+// orCondition is OR. Each condition sees only the rows that the earlier ones have not kept.
+type orCondition struct {
+	of                     []condition
+	undecided, found, both []int32
 }
 
-func (c *some) keep(b *vector.Batch, rows []int32) ([]int32, error) {
+func (c *orCondition) keep(b *vector.Batch, rows []int32) ([]int32, error) {
 	if rows == nil {
-		c.open = allRows(c.open, b.Len())
+		c.undecided = allRows(c.undecided, b.Len())
 	} else {
-		c.open = append(c.open[:0], rows...)
+		c.undecided = append(c.undecided[:0], rows...)
 	}
 	c.found = c.found[:0]
 	for _, k := range c.of {
-		if len(c.open) == 0 {
+		if len(c.undecided) == 0 {
 			break
 		}
-		kept, err := k.keep(b, c.open)
+		kept, err := k.keep(b, c.undecided)
 		if err != nil {
 			return nil, err
 		}
 		c.both = merge(c.both[:0], c.found, kept)
 		c.found, c.both = c.both, c.found
-		c.open = remove(c.open, kept)
+		c.undecided = remove(c.undecided, kept)
 	}
 	return c.found, nil
 }
@@ -206,34 +206,34 @@ func (p *Program) condition(e plan.Expr, negate bool) condition {
 		return p.condition(e.X, !negate)
 	case *plan.Logic:
 		if e.Or == negate { // AND, or NOT (a OR b), which is NOT a AND NOT b
-			return p.every(e.Args, negate)
+			return p.andCondition(e.Args, negate)
 		}
-		c := &some{}
+		c := &orCondition{}
 		for _, a := range e.Args {
 			c.of = append(c.of, p.condition(a, negate))
 		}
 		return c
 	}
-	return p.general(e, negate)
+	return p.exprCondition(e, negate)
 }
 
-func (p *Program) general(e plan.Expr, negate bool) *general {
+func (p *Program) exprCondition(e plan.Expr, negate bool) *exprCondition {
 	n := p.compile(e)
 	if negate {
 		n = &not{x: n}
 	}
-	return &general{node: n}
+	return &exprCondition{node: n}
 }
 
 func (p *Program) masked(m mask, e plan.Expr, negate bool) *masked {
-	return &masked{mask: m, general: *p.general(e, negate)}
+	return &masked{mask: m, fallback: *p.exprCondition(e, negate)}
 }
 
-func (p *Program) every(args []plan.Expr, negate bool) condition {
-	c := &every{}
+func (p *Program) andCondition(args []plan.Expr, negate bool) condition {
+	c := &andCondition{}
 	for _, a := range args {
 		switch k := p.condition(a, negate).(type) {
-		case *every:
+		case *andCondition:
 			c.masks, c.rest = append(c.masks, k.masks...), append(c.rest, k.rest...)
 		case *masked:
 			if !c.intersect(k) {
@@ -251,7 +251,7 @@ func (p *Program) every(args []plan.Expr, negate bool) condition {
 
 // intersect merges a range with an earlier one of the same column, as in BETWEEN, and reports
 // whether it did.
-func (c *every) intersect(k *masked) bool {
+func (c *andCondition) intersect(k *masked) bool {
 	for i, m := range c.masks {
 		switch r := k.mask.(type) {
 		case *intRange:
@@ -301,7 +301,7 @@ func (p *Program) mask(e plan.Expr, negate bool) mask {
 
 func (p *Program) logicMask(e *plan.Logic, negate bool) mask {
 	if e.Or == negate {
-		return nil // every keeps the masks of AND separately
+		return nil // andCondition keeps the masks of AND separately
 	}
 	a := &anyOf{}
 	for _, arg := range e.Args {
@@ -327,7 +327,7 @@ func (p *Program) conjunction(e plan.Expr, negate bool) mask {
 	if !ok || l.Or != negate {
 		return nil
 	}
-	c, ok := p.every(l.Args, negate).(*every)
+	c, ok := p.andCondition(l.Args, negate).(*andCondition)
 	if !ok || len(c.rest) > 0 {
 		return nil
 	}

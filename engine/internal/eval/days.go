@@ -10,21 +10,21 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// Dates repeat. So an expression over the text of one date is evaluated as one over a dictionary
-// that has all days of its scale: once for each day.
+// Dates repeat. So an expression over one formatted date is evaluated as one over a dictionary that
+// has all days of its scale: once for each day.
 
 // maxDays is the length of the longest such dictionary.
 const maxDays = 1 << 18
 
-// everyDay is an expression over the text of a date, for all workers.
-type everyDay struct {
+// perDay is an expression over a formatted date, for all workers.
+type perDay struct {
 	program *Program // over column 0
 	dict    func() *column.Dict
 }
 
-// dayNode evaluates an everyDay, once there were enough rows to pay for the dictionary.
+// dayNode evaluates an perDay, once there were enough rows to pay for the dictionary.
 type dayNode struct {
-	*everyDay
+	*perDay
 	scale                *times.Scale
 	numbers, rows, byDay node
 	seen                 int64
@@ -33,7 +33,7 @@ type dayNode struct {
 	batch                vector.Batch
 }
 
-// isDay reports whether e is the text of a date, and its scale is short enough.
+// isDay reports whether e is a formatted date, and its scale is short enough.
 func isDay(e plan.Expr) bool {
 	_, s := plan.Days(e)
 	return s != nil && s.Last()-s.First() < maxDays
@@ -51,14 +51,14 @@ func (c compiler) byDay(e, date plan.Expr) node {
 			}
 			return e, nil
 		})
-		d = &everyDay{Prepare(over), sync.OnceValue(func() *column.Dict { return allDays(scale) })}
+		d = &perDay{Prepare(over), sync.OnceValue(func() *column.Dict { return allDays(scale) })}
 		if c.p.days == nil {
-			c.p.days = map[plan.Expr]*everyDay{}
+			c.p.days = map[plan.Expr]*perDay{}
 		}
 		c.p.days[e] = d
 	}
 	c.p.mu.Unlock()
-	return &dayNode{everyDay: d, scale: scale, numbers: c.compile(numbers), rows: compiler{c.p, true}.op(e), byDay: d.program.compile(d.program.e)}
+	return &dayNode{perDay: d, scale: scale, numbers: c.compile(numbers), rows: compiler{c.p, true}.op(e), byDay: d.program.compile(d.program.e)}
 }
 
 func allDays(s *times.Scale) *column.Dict {
@@ -94,8 +94,8 @@ func (n *dayNode) eval(b *vector.Batch) (*vector.Vec, error) {
 	return n.byDay.eval(&n.batch)
 }
 
-// onTimes returns a node for a date function that takes the numbers of times in place of their
-// texts. It returns nil if that is not possible.
+// onTimes returns a node for a date function that takes integer timestamps in place of strings. It
+// returns nil if that is not possible.
 func (c compiler) onTimes(e *plan.Call) node {
 	o := e.Overload.OnTimes
 	if o == nil {

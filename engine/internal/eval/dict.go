@@ -16,14 +16,14 @@ import (
 // reads few rows, or is cancelled, loses little.
 const stepSize = 4 * vector.Size
 
-// dictRoom is the greatest number of bytes of text made for a dictionary. If there would be more,
-// the expression is evaluated for the rows.
-const dictRoom = 32 << 20
+// maxDictBytes is the greatest number of bytes of strings computed for a dictionary. If there would
+// be more, the expression is evaluated for the rows.
+const maxDictBytes = 32 << 20
 
 // maxDicts is the number of dictionaries for which an expression has values at a time.
 const maxDicts = 16
 
-// dictValues has the values of an expression for the strings of some dictionaries.
+// dictValues caches the values of an expression for the strings of some dictionaries.
 type dictValues struct {
 	mu   sync.Mutex
 	list []*dictValue
@@ -37,7 +37,7 @@ func (d *dictValues) of(dict *column.Dict, b *vector.Batch) *dictValue {
 			return v
 		}
 	}
-	v := &dictValue{dict: dict, room: vector.RoomLike(b, dictRoom)}
+	v := &dictValue{dict: dict, room: vector.RoomLike(b, maxDictBytes)}
 	if len(d.list) >= maxDicts {
 		d.list = d.list[1:]
 	}
@@ -56,15 +56,15 @@ type dictValue struct {
 	lossy []bool
 
 	mu    sync.Mutex   // protects the fields below
-	room  *vector.Room // for the texts made, which the query keeps to its end
+	room  *vector.Room // for the computed strings, retained until the query ends
 	next  int
 	vals  vector.Vec
 	codes map[string]uint32 // of STRING results
 	strs  []string
 }
 
-// get returns the values, or nil if they are not all there yet. It lets by compute some of
-// them.
+// get returns the values, or nil if they are not all there yet. It uses the node by to compute some
+// of them.
 func (d *dictValue) get(by *dictNode) *vector.Vec {
 	if v := d.done.Load(); v != nil || d.failed.Load() {
 		return v
@@ -309,7 +309,7 @@ type dictMask struct {
 	valid    bitmap      // those of old that are not NULL
 }
 
-// codeRun says whether the codes of one kind follow one another.
+// codeRun says whether a set of codes is consecutive.
 type codeRun struct {
 	first, last uint32
 	count       int
@@ -323,7 +323,7 @@ func (r *codeRun) add(c uint32) {
 	r.count++
 }
 
-func (r *codeRun) unbroken() bool { return r.count > 0 && int(r.last-r.first)+1 == r.count }
+func (r *codeRun) consecutive() bool { return r.count > 0 && int(r.last-r.first)+1 == r.count }
 
 func (p *Program) dictMask(e plan.Expr, negate bool) mask {
 	c := p.traits(e).dict
@@ -366,7 +366,7 @@ func (k *dictMask) narrow(b *vector.Batch, m bitmap) {
 	if k.nullTrue {
 		k.old = append(k.old[:0], m...)
 	}
-	if a, lo, n, ok := window(b, k.node.col); ok {
+	if a, lo, n, ok := contiguous(b, k.node.col); ok {
 		switch a.Layout {
 		case column.Code8:
 			k.narrow8(m, a.C8[lo:lo+n])
@@ -391,27 +391,27 @@ func (k *dictMask) narrow(b *vector.Batch, m bitmap) {
 }
 
 func (k *dictMask) narrow8(m bitmap, codes []uint8) {
-	if k.runs[0].count == 0 || k.runs[1].count == 0 || k.runs[0].unbroken() || k.runs[1].unbroken() {
+	if k.runs[0].count == 0 || k.runs[1].count == 0 || k.runs[0].consecutive() || k.runs[1].consecutive() {
 		narrowCodes(k, m, codes)
 		return
 	}
 	kernel.Lookup8(m, codes, (*[256]uint8)(k.table))
 }
 
-// narrowCodes uses a comparison instead of the table if the codes follow one another. The type C
-// may be too narrow for some codes of the dictionary.
+// narrowCodes uses a comparison instead of the table if the codes are consecutive. The type C may
+// be too narrow for some codes of the dictionary.
 func narrowCodes[C uint8 | uint16 | uint32](k *dictMask, m bitmap, codes []C) {
 	switch f, t := &k.runs[0], &k.runs[1]; {
 	case t.count == 0:
 		clear(m)
 	case f.count == 0:
-	case t.unbroken():
+	case t.consecutive():
 		if lo, span, some := clampRun[C](t); some {
 			kernel.Within(m, codes, lo, span, true)
 		} else {
 			clear(m)
 		}
-	case f.unbroken():
+	case f.consecutive():
 		if lo, span, some := clampRun[C](f); some {
 			kernel.Within(m, codes, lo, span, false)
 		}

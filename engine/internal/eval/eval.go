@@ -17,11 +17,11 @@ import (
 type Program struct {
 	e plan.Expr
 
-	mu     sync.Mutex // protects the fields below
-	dicts  map[plan.Expr]*dictValues
-	days   map[plan.Expr]*everyDay
-	known  map[plan.Expr]traits
-	places map[dictPair]*places
+	mu    sync.Mutex // protects the fields below
+	dicts map[plan.Expr]*dictValues
+	days  map[plan.Expr]*perDay
+	known map[plan.Expr]traits
+	ranks map[dictPair]*ranks
 }
 
 // Prepare returns a Program for e.
@@ -52,7 +52,7 @@ func (ev *Evaluator) Eval(b *vector.Batch) (*vector.Vec, error) {
 	}
 	v, err := ev.root.eval(b)
 	if err != nil {
-		return nil, placed(err, b)
+		return nil, withPosition(err, b)
 	}
 	v.Trim()
 	return v, nil
@@ -67,7 +67,7 @@ func (ev *Evaluator) Filter(b *vector.Batch) (rows []int32, err error) {
 		rows, err = cond.keep(b, nil)
 	}
 	if err != nil {
-		return nil, placed(err, b)
+		return nil, withPosition(err, b)
 	}
 	return rows, nil
 }
@@ -76,14 +76,14 @@ func (ev *Evaluator) Filter(b *vector.Batch) (rows []int32, err error) {
 func (ev *Evaluator) Count(b *vector.Batch) (int, error) {
 	if c, ok := ev.condition().(counter); ok && ev.and == nil {
 		n, err := c.count(b)
-		return n, placed(err, b)
+		return n, withPosition(err, b)
 	}
 	rows, err := ev.Filter(b)
 	return len(rows), err
 }
 
-// placed adds the place of b to an error of the user's code.
-func placed(err error, b *vector.Batch) error {
+// withPosition adds the position of b in its table to a panic of user-defined code.
+func withPosition(err error, b *vector.Batch) error {
 	var p *function.Panic
 	if err != nil && errors.As(err, &p) && p.Rows == (vector.Place{}) {
 		p.Rows = b.Place
@@ -118,7 +118,7 @@ func Cell(e plan.Expr, name string, losses *loss.Tally) (column.Value, error) {
 var errLost = errors.New("a value cannot be converted")
 
 // ShortConstant is Constant for callers that can do without the value. It returns an error if the
-// value needs long texts, or a warning, which is given only if a row uses the value.
+// value needs long strings, or a warning, which is given only if a row uses the value.
 func ShortConstant(e plan.Expr) (column.Value, error) {
 	b := vector.NewBatch(1, nil)
 	b.Within(vector.ShortRoom(64 << 10))
@@ -146,7 +146,7 @@ func constantOf(e plan.Expr, b *vector.Batch) (x column.Value, err error) {
 	return x, g.Wait()
 }
 
-// callsUser reports whether e calls a function of the user's program.
+// callsUser reports whether e calls a user-defined function.
 func callsUser(e plan.Expr) (calls bool) {
 	plan.Walk(e, func(e plan.Expr) bool {
 		if c, ok := e.(*plan.Call); ok && c.Func.IsUser() {

@@ -8,12 +8,12 @@ import (
 // logic is AND or OR. The first argument that is false (AND) or true (OR) decides a row. Later
 // arguments are evaluated only for the rows that are not decided yet.
 type logic struct {
-	or   bool
-	safe bool // the arguments cannot fail, so all may see all rows
-	args []node
-	out  vector.Vec
-	sub  vector.Batch
-	open []int32 // rows not decided yet
+	or        bool
+	safe      bool // the arguments cannot fail, so all may see all rows
+	args      []node
+	out       vector.Vec
+	sub       vector.Batch
+	undecided []int32 // rows not decided yet
 }
 
 func (n *logic) eval(b *vector.Batch) (*vector.Vec, error) {
@@ -25,12 +25,12 @@ func (n *logic) eval(b *vector.Batch) (*vector.Vec, error) {
 	if n.safe {
 		return &n.out, n.combine(b)
 	}
-	n.open = allRows(n.open, size)
+	n.undecided = allRows(n.undecided, size)
 	for _, a := range n.args {
-		if len(n.open) == 0 {
+		if len(n.undecided) == 0 {
 			break
 		}
-		v, err := a.eval(subset(b, &n.sub, n.open))
+		v, err := a.eval(subset(b, &n.sub, n.undecided))
 		if err != nil {
 			return nil, err
 		}
@@ -77,13 +77,13 @@ func (n *logic) combine(b *vector.Batch) error {
 }
 
 // asBytes returns b as bytes of 0 and 1.
-func asBytes(b []bool) []byte { return same[byte](b) }
+func asBytes(b []bool) []byte { return reinterpret[byte](b) }
 
-// merge applies the value of an argument to the open rows.
+// merge applies the value of an argument to the undecided rows.
 func (n *logic) merge(v *vector.Vec) {
 	left := 0
-	for k, row := range n.open {
-		n.open[left] = row
+	for k, row := range n.undecided {
+		n.undecided[left] = row
 		switch {
 		case v.Null != nil && v.Null[k]:
 			n.out.Nulls()[row] = true
@@ -97,7 +97,7 @@ func (n *logic) merge(v *vector.Vec) {
 			}
 		}
 	}
-	n.open = n.open[:left]
+	n.undecided = n.undecided[:left]
 }
 
 // subset returns the given rows of b: b itself if these are all its rows, otherwise sub.

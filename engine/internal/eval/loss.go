@@ -29,7 +29,7 @@ func reporterOf(e plan.Expr) *reporter {
 	return &reporter{e: e}
 }
 
-// lostRows counts rows, and keeps the least of their values.
+// lostRows counts rows, and keeps the smallest of their values.
 type lostRows struct {
 	rows    int64
 	example column.Value
@@ -175,14 +175,14 @@ func (n *checked) eval(b *vector.Batch) (*vector.Vec, error) {
 			}
 		}
 	} else if n.scale != nil && v.Type == column.Int {
-		lost = n.oddTexts(v)
+		lost = n.unparsable(v)
 	}
 	n.add(b, 0, lost)
 	return v, nil
 }
 
-// oddTexts counts the numbers that stand for texts that are no times.
-func (n *checked) oddTexts(v *vector.Vec) (lost lostRows) {
+// unparsable counts the numbers that stand for strings that are not times.
+func (n *checked) unparsable(v *vector.Vec) (lost lostRows) {
 	s := n.scale
 	if lo, hi := kernel.MinMax(v.Int); lo >= s.Lo && hi <= s.Hi {
 		return lost

@@ -17,15 +17,15 @@ type mask interface {
 	narrow(b *vector.Batch, m bitmap)
 }
 
-// window returns the array of column col, in which the rows of b are the n rows from lo on. ok is
-// false if the column is not encoded or if rows are missing between them.
-func window(b *vector.Batch, col int) (a *column.Array, lo, n int, ok bool) {
+// contiguous returns the array of column col, in which the rows of b are the n rows from lo on. ok
+// is false if the column is not encoded or if rows are missing between them.
+func contiguous(b *vector.Batch, col int) (a *column.Array, lo, n int, ok bool) {
 	a, lo, sel, ok := b.Array(col)
 	return a, lo, b.Len(), ok && sel == nil
 }
 
-// same returns s as a slice of another type of the same size.
-func same[D, S any](s []S) []D {
+// reinterpret returns s as a slice of another type of the same size.
+func reinterpret[D, S any](s []S) []D {
 	return unsafe.Slice((*D)(unsafe.Pointer(unsafe.SliceData(s))), len(s))
 }
 
@@ -39,7 +39,7 @@ type intRange struct {
 func (r *intRange) ready(*vector.Batch) bool { return true }
 
 func (r *intRange) narrow(b *vector.Batch, m bitmap) {
-	a, lo, n, ok := window(b, r.col)
+	a, lo, n, ok := contiguous(b, r.col)
 	if !ok {
 		v := b.Col(r.col)
 		r.narrow64(m, v.Int)
@@ -51,15 +51,15 @@ func (r *intRange) narrow(b *vector.Batch, m bitmap) {
 	switch a.Layout {
 	case column.Int8:
 		if l, h, some := r.clamp(m, math.MinInt8, math.MaxInt8); some {
-			kernel.Within(m, same[uint8](a.I8[lo:lo+n]), uint8(l), uint8(h-l), !r.out)
+			kernel.Within(m, reinterpret[uint8](a.I8[lo:lo+n]), uint8(l), uint8(h-l), !r.out)
 		}
 	case column.Int16:
 		if l, h, some := r.clamp(m, math.MinInt16, math.MaxInt16); some {
-			kernel.Within(m, same[uint16](a.I16[lo:lo+n]), uint16(l), uint16(h-l), !r.out)
+			kernel.Within(m, reinterpret[uint16](a.I16[lo:lo+n]), uint16(l), uint16(h-l), !r.out)
 		}
 	case column.Int32:
 		if l, h, some := r.clamp(m, math.MinInt32, math.MaxInt32); some {
-			kernel.Within(m, same[uint32](a.I32[lo:lo+n]), uint32(l), uint32(h-l), !r.out)
+			kernel.Within(m, reinterpret[uint32](a.I32[lo:lo+n]), uint32(l), uint32(h-l), !r.out)
 		}
 	default:
 		r.narrow64(m, a.I64[lo:lo+n])
@@ -72,7 +72,7 @@ func (r *intRange) narrow(b *vector.Batch, m bitmap) {
 
 func (r *intRange) narrow64(m bitmap, vals []int64) {
 	if l, h, some := r.clamp(m, math.MinInt64, math.MaxInt64); some {
-		kernel.Within(m, same[uint64](vals), uint64(l), uint64(h)-uint64(l), !r.out)
+		kernel.Within(m, reinterpret[uint64](vals), uint64(l), uint64(h)-uint64(l), !r.out)
 	}
 }
 
@@ -99,7 +99,7 @@ type floatRange struct {
 func (r *floatRange) ready(*vector.Batch) bool { return true }
 
 func (r *floatRange) narrow(b *vector.Batch, m bitmap) {
-	a, lo, n, ok := window(b, r.col)
+	a, lo, n, ok := contiguous(b, r.col)
 	if !ok {
 		v := b.Col(r.col)
 		kernel.WithinFloats(m, v.Float, r.lo, r.hi, !r.out)
@@ -155,18 +155,18 @@ func (t *intTable) ready(*vector.Batch) bool { return true }
 
 func (t *intTable) narrow(b *vector.Batch, m bitmap) {
 	t.begin(m)
-	a, lo, n, ok := window(b, t.col)
+	a, lo, n, ok := contiguous(b, t.col)
 	switch {
 	case !ok:
-		kernel.Lookup(m, same[uint64](b.Col(t.col).Int), uint64(t.lo), t.table)
+		kernel.Lookup(m, reinterpret[uint64](b.Col(t.col).Int), uint64(t.lo), t.table)
 	case a.Layout == column.Int8:
-		kernel.Lookup8(m, same[uint8](a.I8[lo:lo+n]), t.byteTable())
+		kernel.Lookup8(m, reinterpret[uint8](a.I8[lo:lo+n]), t.byteTable())
 	case a.Layout == column.Int16:
 		lookupWide(m, a.I16[lo:lo+n], t)
 	case a.Layout == column.Int32:
 		lookupWide(m, a.I32[lo:lo+n], t)
 	default:
-		kernel.Lookup(m, same[uint64](a.I64[lo:lo+n]), uint64(t.lo), t.table)
+		kernel.Lookup(m, reinterpret[uint64](a.I64[lo:lo+n]), uint64(t.lo), t.table)
 	}
 	t.end(b, m)
 }
@@ -205,7 +205,7 @@ func lookupWide[T int16 | int32](m bitmap, vals []T, t *intTable) {
 
 // narrowNulls clears the bits of the rows that are NULL.
 func narrowNulls(b *vector.Batch, col int, m bitmap) {
-	if a, lo, _, ok := window(b, col); ok {
+	if a, lo, _, ok := contiguous(b, col); ok {
 		if a.Valid != nil {
 			m.andBits(a.Valid, lo, true)
 		}
@@ -223,7 +223,7 @@ type boolIs struct {
 func (i *boolIs) ready(*vector.Batch) bool { return true }
 
 func (i *boolIs) narrow(b *vector.Batch, m bitmap) {
-	if a, lo, _, ok := window(b, i.col); ok {
+	if a, lo, _, ok := contiguous(b, i.col); ok {
 		m.andBits(a.Bits, lo, i.want)
 		if a.Valid != nil && !i.want {
 			m.andBits(a.Valid, lo, true)
@@ -246,7 +246,7 @@ type nullIs struct {
 func (i *nullIs) ready(*vector.Batch) bool { return true }
 
 func (i *nullIs) narrow(b *vector.Batch, m bitmap) {
-	if a, lo, _, ok := window(b, i.col); ok {
+	if a, lo, _, ok := contiguous(b, i.col); ok {
 		if a.Valid != nil {
 			m.andBits(a.Valid, lo, !i.null)
 		} else if i.null {
@@ -300,7 +300,7 @@ func (a *anyOf) narrow(b *vector.Batch, m bitmap) {
 		k.narrow(b, a.left)
 		for i, w := range a.left {
 			a.found[i] |= w
-			m[i] &^= w // rows that are found need no other look
+			m[i] &^= w // rows that are found need no further test
 		}
 	}
 	copy(m, a.found)

@@ -8,23 +8,24 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// textPair compares two STRING columns with dictionaries, by the places of their strings in the
+// stringPair compares two STRING columns with dictionaries, by the ranks of their strings in the
 // order of all strings.
-type textPair struct {
+type stringPair struct {
 	program           *Program
 	x, y              int
 	less, equal, more uint64   // all bits are set if x may be less than y, equal to it, or more
-	dicts             dictPair // the last ones, and the places of their strings
-	places            *places
+	dicts             dictPair // the last ones, and the ranks of their strings
+	ranks             *ranks
 }
 
 type dictPair struct{ x, y *column.Dict }
 
-// places are the places of the strings of two dictionaries, by code. Equal strings have the same.
-type places struct{ x, y []uint32 }
+// ranks are the ranks of the strings of two dictionaries, by code. Equal strings have the same
+// rank.
+type ranks struct{ x, y []uint32 }
 
-// maxPlaces is the largest number of strings that are put in order to compare columns.
-const maxPlaces = 1 << 17
+// maxRanks is the largest number of strings that are ranked to compare columns.
+const maxRanks = 1 << 17
 
 // pairMask returns the mask of the comparison of two STRING columns, or nil.
 func (p *Program) pairMask(e *plan.Call, negate bool) mask {
@@ -36,7 +37,7 @@ func (p *Program) pairMask(e *plan.Call, negate bool) mask {
 	if !ok || !both || x.T != column.String {
 		return nil
 	}
-	m := &textPair{program: p, x: x.Index, y: y.Index}
+	m := &stringPair{program: p, x: x.Index, y: y.Index}
 	switch e.Func.Name {
 	case "<", "<=", "<>":
 		m.less = ^m.less
@@ -55,20 +56,20 @@ func (p *Program) pairMask(e *plan.Call, negate bool) mask {
 	return m
 }
 
-func (t *textPair) ready(b *vector.Batch) bool {
+func (t *stringPair) ready(b *vector.Batch) bool {
 	d := dictPair{b.Col(t.x).Dict, b.Col(t.y).Dict}
-	if d.x == nil || d.y == nil || d.x.Len()+d.y.Len() > maxPlaces {
+	if d.x == nil || d.y == nil || d.x.Len()+d.y.Len() > maxRanks {
 		return false
 	}
 	if d != t.dicts {
-		t.dicts, t.places = d, t.program.placesOf(d)
+		t.dicts, t.ranks = d, t.program.ranksOf(d)
 	}
 	return true
 }
 
-func (t *textPair) narrow(b *vector.Batch, m bitmap) {
+func (t *stringPair) narrow(b *vector.Batch, m bitmap) {
 	x, y := b.Col(t.x), b.Col(t.y)
-	atX, atY := t.places.x, t.places.y
+	atX, atY := t.ranks.x, t.ranks.y
 	for i, old := range m {
 		if old == 0 {
 			continue
@@ -91,14 +92,14 @@ func (t *textPair) narrow(b *vector.Batch, m bitmap) {
 	}
 }
 
-// placesOf returns the places of the strings of two dictionaries.
-func (p *Program) placesOf(d dictPair) *places {
+// ranksOf returns the ranks of the strings of two dictionaries.
+func (p *Program) ranksOf(d dictPair) *ranks {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if known := p.places[d]; known != nil {
+	if known := p.ranks[d]; known != nil {
 		return known
 	}
-	at := &places{make([]uint32, d.x.Len()), make([]uint32, d.y.Len())}
+	at := &ranks{make([]uint32, d.x.Len()), make([]uint32, d.y.Len())}
 	xs, ys := d.x.Order(), d.y.Order()
 	for place := uint32(0); len(xs)+len(ys) > 0; place++ {
 		c := -1
@@ -115,9 +116,9 @@ func (p *Program) placesOf(d dictPair) *places {
 			at.y[ys[0]], ys = place, ys[1:]
 		}
 	}
-	if p.places == nil {
-		p.places = map[dictPair]*places{}
+	if p.ranks == nil {
+		p.ranks = map[dictPair]*ranks{}
 	}
-	p.places[d] = at
+	p.ranks[d] = at
 	return at
 }

@@ -19,7 +19,7 @@ func (s *intSet) ready(*vector.Batch) bool { return true }
 
 func (s *intSet) narrow(b *vector.Batch, m bitmap) {
 	s.begin(m)
-	a, lo, n, ok := window(b, s.col)
+	a, lo, n, ok := contiguous(b, s.col)
 	switch {
 	case !ok:
 		lookupSet(m, b.Col(s.col).Int, s.table)

@@ -107,12 +107,12 @@ type traits struct {
 	constant bool         // it has the same value in every row
 	dict     *plan.Column // it depends only on this STRING column, but is not the column itself
 	one      *plan.Column // the same, but it may also be the column itself
-	day      plan.Expr    // it depends only on this text of a date, or is that text
+	day      plan.Expr    // it depends only on this formatted date, or is that date
 	safe     bool         // it returns no error for any row, and costs little
 	lossy    bool         // it may report losses
 }
 
-// traits returns the traits of an expression. It looks at each part only once.
+// traits returns the traits of an expression. It looks at each subexpression only once.
 func (p *Program) traits(e plan.Expr) traits {
 	p.mu.Lock()
 	defer p.mu.Unlock()

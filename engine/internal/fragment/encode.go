@@ -343,7 +343,7 @@ func (e *encoder) aggregate(n *plan.Aggregate) {
 
 func (e *encoder) agg(a plan.Agg) {
 	name := a.Func.Name
-	if a.Func.OnlyOver() && len(a.OrderBy) > 0 {
+	if a.Func.WindowOnly() && len(a.OrderBy) > 0 {
 		name += ownOrder
 	}
 	e.shared(name)

@@ -33,7 +33,7 @@ func (e *encoder) window(n *plan.Window) {
 	e.number(n.Top)
 	e.count(len(n.Calls))
 	for _, c := range n.Calls {
-		e.flag(c.Func.OnlyOver())
+		e.flag(c.Func.WindowOnly())
 		e.agg(c.Agg)
 		e.byte(byte(c.Frame.Unit))
 		e.byte(byte(c.Frame.Exclude))

@@ -6,7 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// The functions in this file say what to type instead of a conversion that failed. x is how to
+// The functions in this file suggest what to write instead of a conversion that failed. x is how to
 // write the column or constant, and s one of its values.
 //
 // No advice may give a wrong answer for other values of the column: what it cannot read must become
@@ -15,7 +15,7 @@ import (
 // NumberAsDateHint is the advice for a number in the place of a date.
 const NumberAsDateHint = "STRPTIME(CAST(x AS STRING), '%Y%m%d') reads a number such as 20240115 as a date, and TO_TIMESTAMP(x) one that counts seconds"
 
-// CastAdvice returns the advice for a string that is no value of type t.
+// CastAdvice returns the advice for a string that is not a valid value of type t.
 func CastAdvice(x, s string, t column.Type) string {
 	silent := "TRY_CAST gives NULL without a warning"
 	switch _, plain := ParseFloat(strings.TrimSpace(s)); {
@@ -26,21 +26,21 @@ func CastAdvice(x, s string, t column.Type) string {
 	case isAmount(s):
 		return amountAdvice(x, s) + "; " + silent
 	}
-	return leaveOut(x, s) + "; " + silent
+	return excludeAdvice(x, s) + "; " + silent
 }
 
-// Advice returns the advice for an argument of which f made NULL.
+// Advice returns the advice for an argument for which f returned NULL.
 func (f *Func) Advice(x string, v column.Value) string {
 	_, parses := parsers[f.Name]
 	switch {
 	case v.Type != column.String:
-	case f.Class == jsons:
+	case f.Class == classJSON:
 		return "it is not valid JSON, and WHERE JSON_VALID(" + x + ") leaves such rows out"
 	case f.Name == "PARSE_NUMBER":
-		return leaveOut(x, v.Str) + "; TRY_PARSE_NUMBER gives NULL without a warning"
+		return excludeAdvice(x, v.Str) + "; TRY_PARSE_NUMBER gives NULL without a warning"
 	case parses:
 		return "it does not fit the format; COALESCE(TRY_STRPTIME(" + x + ", format), STRPTIME(" + x + ", other)) tries two"
-	case f.Class == dating && !IsTime(v.Str):
+	case f.Class == classDate && !IsTime(v.Str):
 		return timeAdvice(x, v.Str)
 	}
 	return "check the arguments, or leave such rows out with WHERE or CASE"
@@ -58,7 +58,7 @@ func (c Check) Describe(x, s string, digits bool) (effect, advice string) {
 		return "bytes were compared instead of durations for", "compare TIMESTAMPDIFF(SECOND, b, a) instead of AGE(a, b)"
 	case c == CheckText && (clock || isUnsortedTime(s)):
 	case (digits || c == CheckText) && !isAmount(s):
-		return "bytes were compared instead of numbers for", leaveOut(x, s)
+		return "bytes were compared instead of numbers for", excludeAdvice(x, s)
 	case digits, c == CheckText:
 		return "bytes were compared instead of numbers for", amountAdvice(x, s)
 	}
@@ -93,12 +93,12 @@ func timeAdvice(x, s string) string {
 	case x[0] == '\'':
 		return "it is no date; STRPTIME(x, format) reads other spellings"
 	case strings.ContainsAny(s, "0123456789"):
-		return "STRPTIME(" + x + ", format) reads other spellings, and " + leaveOut(x, s)
+		return "STRPTIME(" + x + ", format) reads other spellings, and " + excludeAdvice(x, s)
 	}
-	return leaveOut(x, s) + ", and TRY_CAST(" + x + " AS TIMESTAMP) all that are no dates"
+	return excludeAdvice(x, s) + ", and TRY_CAST(" + x + " AS TIMESTAMP) all that are no dates"
 }
 
-func leaveOut(x, s string) string {
+func excludeAdvice(x, s string) string {
 	if x[0] == '\'' {
 		return "correct it"
 	}

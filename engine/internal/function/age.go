@@ -7,14 +7,14 @@ import (
 	"github.com/eau2db/eau2/internal/calendar"
 )
 
-// age is the time between two moments as people count it. All parts have the same sign.
+// age is the time between two timestamps in calendar units. All parts have the same sign.
 type age struct{ months, days, micros int64 }
 
 // ageOf returns the time from b to a. Missing days are borrowed from the month of the earlier one,
 // as in PostgreSQL and DuckDB.
 func ageOf(a, b string) (age, error) {
-	m, ok := parseMoment(a)
-	n, ok2 := parseMoment(b)
+	m, ok := parseDateTime(a)
+	n, ok2 := parseDateTime(b)
 	if !ok || !ok2 {
 		return age{}, errNull
 	}
@@ -53,7 +53,7 @@ func ageText(dst []byte, a, b string) ([]byte, error) {
 }
 
 // AgePart returns what a function such as YEAR, given by its name, returns for AGE(a, b).
-var AgePart = &Func{Name: "PART OF AGE", Class: dating, Usage: "PART OF AGE(a, b, name)", Overloads: overloads(try3(func(a, b, name string) (int64, error) {
+var AgePart = &Func{Name: "PART OF AGE", Class: classDate, Usage: "PART OF AGE(a, b, name)", Overloads: overloads(try3(func(a, b, name string) (int64, error) {
 	x, err := ageOf(a, b)
 	switch name {
 	case "YEAR":

@@ -30,10 +30,11 @@ type Aggregate struct {
 	Idempotent bool // equal arguments count only once in any case, so DISTINCT changes nothing
 	Ordered    bool // the result depends on the order of the rows
 	Grows      bool // the state of a group grows with its rows
-	User       bool // the user's program has registered it
+	User       bool // it is user-defined
 
 	// New returns the state of a group without rows. It is nil for the functions that package
-	// exec/group computes by itself, several at a time and in a few words: see NewState.
+	// exec/group computes itself, several at a time and with a few machine words of state: see
+	// NewState.
 	New func() PortableState
 }
 
@@ -43,22 +44,22 @@ type State interface {
 	// Add adds row i of the arguments. None of them is NULL. If the function is Ordered, the last
 	// of args is an INT with the position of the row in the input.
 	Add(args []*vector.Vec, i int) error
-	// Merge adds the rows of other, which has the same type. Only a state of the user's program
+	// Merge adds the rows of other, which has the same type. Only the state of a user-defined aggregate
 	// may change other or share its memory.
 	Merge(other State)
 	// Result sets value i of out, a vector of the result's type.
 	Result(out *vector.Vec, i int) error
 }
 
-// PortableState is a State that travels between nodes as bytes. UnmarshalBinary is called on a
-// state without rows.
+// PortableState is a State that can be serialized and sent between nodes. UnmarshalBinary is called
+// on a state without rows.
 type PortableState interface {
 	State
 	encoding.BinaryAppender
 	encoding.BinaryUnmarshaler
 }
 
-// GrowingState is a State that takes memory for its rows. That of an Aggregate that Grows must be
+// GrowingState is a State whose memory grows with its rows. An Aggregate with Grows set must have
 // one.
 type GrowingState interface {
 	State
@@ -90,7 +91,7 @@ var (
 	likeArgument = Types{column.Bool: column.Bool, column.Int: column.Int, column.Float: column.Float, column.String: column.String}
 	counts       = Types{column.Bool: column.Int, column.Int: column.Int, column.Float: column.Int, column.String: column.Int}
 	numbers      = Types{column.Int: column.Int, column.Float: column.Float}
-	moments      = Types{column.Int: column.Float, column.Float: column.Float}
+	floatResult  = Types{column.Int: column.Float, column.Float: column.Float}
 	logical      = Types{column.Bool: column.Bool}
 	textual      = Types{column.String: column.String}
 )
@@ -98,9 +99,9 @@ var (
 // These functions have their own state types, or stand for expressions with others.
 var (
 	ArgMax = &Aggregate{Name: "ARG_MAX", Aliases: []string{"MAX_BY", "ARGMAX"}, Usage: "ARG_MAX(x, y)", Doc: "x in the row with the largest y, the first if there are several",
-		Args: 2, Types: likeArgument, Idempotent: true, Ordered: true, New: newBest(true)}
+		Args: 2, Types: likeArgument, Idempotent: true, Ordered: true, New: newArgExtreme(true)}
 	ArgMin = &Aggregate{Name: "ARG_MIN", Aliases: []string{"MIN_BY", "ARGMIN"}, Usage: "ARG_MIN(x, y)", Doc: "x in the row with the smallest y, the first if there are several",
-		Args: 2, Types: likeArgument, Idempotent: true, Ordered: true, New: newBest(false)}
+		Args: 2, Types: likeArgument, Idempotent: true, Ordered: true, New: newArgExtreme(false)}
 	ArrayAgg = &Aggregate{Name: "ARRAY_AGG", Aliases: []string{"LIST", "JSON_ARRAYAGG", "JSON_GROUP_ARRAY", "JSON_AGG"}, Usage: "ARRAY_AGG([DISTINCT] x [ORDER BY y [DESC], …])", Doc: "the values, with NULLs, as an array in JSON",
 		Args: 1, Types: textual, Ordered: true}
 	CountIf = &Aggregate{Name: "COUNT_IF", Aliases: []string{"COUNTIF"}, Usage: "COUNT_IF(condition)", Doc: "the number of rows for which the condition is true",
@@ -108,9 +109,9 @@ var (
 	First = &Aggregate{Name: "FIRST", Usage: "FIRST(x [ORDER BY y [DESC]])", Doc: "the first value in the order of the rows, or of y",
 		Args: 1, Types: likeArgument, Idempotent: true, Ordered: true, Is: AnyValue}
 	Last = &Aggregate{Name: "LAST", Usage: "LAST(x [ORDER BY y [DESC]])", Doc: "the last value in the order of the rows, or of y",
-		Args: 1, Types: likeArgument, Idempotent: true, Ordered: true, New: newBest(true)}
+		Args: 1, Types: likeArgument, Idempotent: true, Ordered: true, New: newArgExtreme(true)}
 	Mode = &Aggregate{Name: "MODE", Usage: "MODE(x) or MODE() WITHIN GROUP (ORDER BY x)", Doc: "the value that comes most often, the smallest if there are several",
-		Args: 1, Types: likeArgument, Grows: true, New: newTally((*tally).mode)}
+		Args: 1, Types: likeArgument, Grows: true, New: newFrequencies((*frequencies).mode)}
 )
 
 // These functions are computed by package exec/group itself.
@@ -120,17 +121,17 @@ var (
 	ApproxCountDistinct = &Aggregate{Name: "APPROX_COUNT_DISTINCT", Usage: "APPROX_COUNT_DISTINCT(x)", Doc: "about how many different values, in little memory",
 		Args: 1, Types: counts, Counts: true, Idempotent: true}
 	Avg = &Aggregate{Name: "AVG", Aliases: []string{"MEAN"}, Usage: "AVG([DISTINCT] x)", Doc: "mean of the values, as FLOAT",
-		Args: 1, Types: moments}
+		Args: 1, Types: floatResult}
 	BoolAnd = &Aggregate{Name: "BOOL_AND", Aliases: []string{"EVERY"}, Usage: "BOOL_AND(x)", Doc: "whether x is true in all rows",
 		Args: 1, Types: logical, Idempotent: true}
 	BoolOr = &Aggregate{Name: "BOOL_OR", Usage: "BOOL_OR(x)", Doc: "whether x is true in some row",
 		Args: 1, Types: logical, Idempotent: true}
 	Corr = &Aggregate{Name: "CORR", Usage: "CORR(x, y)", Doc: "Pearson's correlation of two numbers",
-		Args: 2, Types: moments}
+		Args: 2, Types: floatResult}
 	CovarPop = &Aggregate{Name: "COVAR_POP", Usage: "COVAR_POP(x, y)", Doc: "covariance of two numbers over a whole population (n)",
-		Args: 2, Types: moments}
+		Args: 2, Types: floatResult}
 	CovarSamp = &Aggregate{Name: "COVAR_SAMP", Usage: "COVAR_SAMP(x, y)", Doc: "covariance of two numbers over a sample (n - 1)",
-		Args: 2, Types: moments}
+		Args: 2, Types: floatResult}
 	Count = &Aggregate{Name: "COUNT", Usage: "COUNT(*), COUNT(x) or COUNT(DISTINCT x, …)", Doc: "the number of rows, of values, or of different values",
 		Args: Several, Types: counts, Counts: true}
 	GroupConcat = &Aggregate{Name: "GROUP_CONCAT", Aliases: []string{"STRING_AGG", "LISTAGG"}, Usage: "GROUP_CONCAT([DISTINCT] x[, 's'] [ORDER BY y [DESC], …] [SEPARATOR 's'])", Doc: "the values as one string, with a comma or s between them",
@@ -142,19 +143,19 @@ var (
 	Min = &Aggregate{Name: "MIN", Usage: "MIN(x)", Doc: "the smallest value",
 		Args: 1, Types: likeArgument, Idempotent: true}
 	Quantile = &Aggregate{Name: "QUANTILE", Aliases: []string{"QUANTILE_CONT", "PERCENTILE_CONT", "APPROX_QUANTILE"}, Usage: "QUANTILE(x, p)", Doc: "the value below which the part p (0 to 1) of the values lies, interpolated; also PERCENTILE_CONT(p) WITHIN GROUP (ORDER BY x)",
-		Args: 1, Types: moments, Param: Fraction, Grows: true}
+		Args: 1, Types: floatResult, Param: Fraction, Grows: true}
 	Smallest = &Aggregate{Name: "SMALLEST", Usage: "SMALLEST(x, k)", Doc: "the k smallest values of each group, a row each",
 		Args: 1, Types: likeArgument, Param: RowLimit}
 	StddevSamp = &Aggregate{Name: "STDDEV", Aliases: []string{"STD", "STDDEV_SAMP"}, Usage: "STDDEV(x)", Doc: "standard deviation of a sample (n - 1), as in DuckDB and PostgreSQL",
-		Args: 1, Types: moments}
+		Args: 1, Types: floatResult}
 	StddevPop = &Aggregate{Name: "STDDEV_POP", Usage: "STDDEV_POP(x)", Doc: "standard deviation of a whole population (n)",
-		Args: 1, Types: moments}
+		Args: 1, Types: floatResult}
 	Sum = &Aggregate{Name: "SUM", Usage: "SUM([DISTINCT] x)", Doc: "sum; an INT for INTs, or an error beyond 64 bits",
 		Args: 1, Types: numbers}
 	VarSamp = &Aggregate{Name: "VARIANCE", Aliases: []string{"VAR_SAMP"}, Usage: "VARIANCE(x)", Doc: "variance of a sample (n - 1), as in DuckDB and PostgreSQL",
-		Args: 1, Types: moments}
+		Args: 1, Types: floatResult}
 	VarPop = &Aggregate{Name: "VAR_POP", Usage: "VAR_POP(x)", Doc: "variance of a whole population (n)",
-		Args: 1, Types: moments}
+		Args: 1, Types: floatResult}
 )
 
 // aggregates lists all aggregates in the order of SHOW FUNCTIONS. To add one, add an entry with
@@ -162,10 +163,10 @@ var (
 var aggregates = []*Aggregate{
 	AnyValue, ApproxCountDistinct, ArgMax, ArgMin, ArrayAgg, Avg, BoolAnd, BoolOr, Corr, Count, CountIf, CovarPop, CovarSamp, First, GroupConcat,
 	{Name: "HISTOGRAM", Usage: "HISTOGRAM(x)", Doc: "how often each value comes, as an object in JSON",
-		Args: 1, Types: Types{column.Bool: column.String, column.Int: column.String, column.Float: column.String, column.String: column.String}, Grows: true, New: newTally((*tally).histogram)},
+		Args: 1, Types: Types{column.Bool: column.String, column.Int: column.String, column.Float: column.String, column.String: column.String}, Grows: true, New: newFrequencies((*frequencies).histogram)},
 	Largest, Last, Max,
 	{Name: "MEDIAN", Usage: "MEDIAN(x)", Doc: "the value in the middle, or the mean of the two in the middle",
-		Args: 1, Types: moments, Is: Quantile, At: 0.5},
+		Args: 1, Types: floatResult, Is: Quantile, At: 0.5},
 	Min, Mode,
 	{Name: "PRODUCT", Usage: "PRODUCT([DISTINCT] x)", Doc: "the values multiplied, as FLOAT",
 		Args: 1, Types: Types{column.Float: column.Float}, New: newProduct},
@@ -185,8 +186,7 @@ var aggregateByName = func() map[string]*Aggregate {
 
 var userAggregates Registry[*Aggregate] // by name in upper case
 
-// RegisterAggregate adds an aggregate of the user's program. It fails if another function has the
-// name.
+// RegisterAggregate adds a user-defined aggregate. It fails if another function has the name.
 func RegisterAggregate(a *Aggregate) error {
 	if err := checkName(a.Name); err != nil {
 		return err
@@ -197,8 +197,8 @@ func RegisterAggregate(a *Aggregate) error {
 	return nil
 }
 
-// Aggregates returns all aggregate functions: those of SQL, sorted by name, and behind them those
-// of the user's program.
+// Aggregates returns all aggregate functions: the built-in ones, sorted by name, and then the
+// user-defined ones.
 func Aggregates() []*Aggregate { return append(slices.Clone(aggregates), userAggregates.Sorted()...) }
 
 // LookupAggregate returns the aggregate function with a name or alias, in upper or lower case.

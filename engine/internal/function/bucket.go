@@ -45,8 +45,8 @@ type buckets struct {
 	width interval
 }
 
-// append appends the start of the bucket in which s lies. One of the buckets starts at origin. Of
-// that, buckets of months take the month.
+// append appends the start of the bucket in which s lies. One of the buckets starts at origin.
+// Buckets of months use only the month of origin.
 func (b *buckets) append(dst []byte, width, s, origin string) ([]byte, error) {
 	if width != b.text || width == "" {
 		w, err := parseWidth(width)
@@ -55,8 +55,8 @@ func (b *buckets) append(dst []byte, width, s, origin string) ([]byte, error) {
 		}
 		b.text, b.width = strings.Clone(width), w
 	}
-	m, ok := parseMoment(s)
-	from, ok2 := parseMoment(origin)
+	m, ok := parseDateTime(s)
+	from, ok2 := parseDateTime(origin)
 	if month := units["MONTH"]; b.width.months > 0 {
 		_, since := calendar.Divide(month.number(m)-month.number(from), b.width.months)
 		m = month.start(m).addMonths(int(-since))

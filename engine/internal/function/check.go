@@ -11,36 +11,37 @@ import (
 // a division by zero, and the calls that the planner adds leave this to a Check.
 func (f *Func) MayLose(o *Overload) bool {
 	switch f.Class {
-	case operator:
+	case classOperator:
 		return (f.Name == "+" || f.Name == "-") && o.Result == typeOf[string]()
-	case dating, jsons:
+	case classDate, classJSON:
 		return !strings.Contains(f.Name, " ")
 	}
-	return !f.IsUser() && slices.Contains(partial, f.Name)
+	return !f.IsUser() && slices.Contains(partialFunctions, f.Name)
 }
 
-// partial has the other functions that give NULL for some values. A test in package eval tries all
-// functions, and fails for one that is missing here.
-var partial = []string{
+// partialFunctions has the other functions that give NULL for some values. A test in package eval
+// tries all functions, and fails for one that is missing here.
+var partialFunctions = []string{
 	"ACOS", "ASIN", "CONV", "LN", "LOG", "LOG10", "LOG2", "PARSE_NUMBER", "POW", "SQRT",
 	"FROM_BASE64", "LPAD", "RPAD", "SHA2", "UNHEX",
 }
 
-// Check says which values a plan must report, although no function makes NULL of them.
+// Check says which values a plan must report, although no function turns them into NULL.
 type Check uint8
 
 // The checks.
 const (
 	NoCheck       Check = iota
-	CheckOrder          // times or digits are ordered: the values that are none
-	CheckEquality       // times are tested for equality: the values that are none, but have digits
-	CheckNull           // a date function takes the numbers of times: the values that are no times
+	CheckOrder          // times or numeric strings are ordered: those that do not parse
+	CheckEquality       // times are tested for equality: those that do not parse, but have digits
+	CheckNull           // a date function takes the numbers of times: the values that are not times
 	CheckText           // numbers or times are ordered as strings: the values with digits
 	CheckDuration       // results of AGE are ordered: all values
 	CheckSeconds        // a time of day such as 17:00 is compared: the values with seconds
 )
 
-// Reports reports whether c is about the value s. For the checks of times, s is known to be none.
+// Reports reports whether c is about the value s. For the checks of times, s is known not to be a
+// time.
 func (c Check) Reports(s string) bool {
 	switch {
 	case IsBlank(s):
@@ -57,7 +58,7 @@ func (c Check) Reports(s string) bool {
 	return c != NoCheck
 }
 
-// IsBlank reports whether s is empty but for white space. Such a value is no loss.
+// IsBlank reports whether s is empty except for white space. Such a value does not count as a loss.
 func IsBlank(s string) bool { return strings.Trim(s, " \t\r\n") == "" }
 
 // CheckBetween returns the check for ordering plain strings that lie between two bounds. It is
@@ -104,7 +105,8 @@ func isPlaceholder(s string) bool {
 	return slices.Contains([]string{"-", "--", "?", "#n/a", "n/a", "na", "nan", "none", "null", "pending", "tbd", "unknown"}, strings.ToLower(s))
 }
 
-// isUnsortedTime reports whether s is a date or a time of day whose bytes are not in its order.
+// isUnsortedTime reports whether s is a date or a time of day that does not sort correctly as
+// bytes.
 func isUnsortedTime(s string) bool {
 	switch {
 	case len(s) < 4 || allDigits(s[:4]) || !strings.ContainsAny(s, "0123456789"):
@@ -168,7 +170,7 @@ func IsUnit(s string) bool {
 	return err == nil
 }
 
-// IsIdentifier reports whether column or table.column needs no quotes, but for reserved words.
+// IsIdentifier reports whether column or table.column needs no quotes, apart from reserved words.
 func IsIdentifier(name string) bool {
 	return identifier.MatchString(strings.Replace(name, ".", "_", 1))
 }

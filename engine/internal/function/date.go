@@ -10,12 +10,12 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-const dating = "date"
+const classDate = "date"
 
 // ofDate returns the overload of a function that takes a date and returns an INT.
-func ofDate(f func(m moment) int64) []Overload {
+func ofDate(f func(m dateTime) int64) []Overload {
 	return overloads(onTimes(try1(func(s string) (int64, error) {
-		m, ok := parseMoment(s)
+		m, ok := parseDateTime(s)
 		if !ok {
 			return 0, errNull
 		}
@@ -38,10 +38,10 @@ func ofClock(f func(micros int64) int64) []Overload {
 	})))
 }
 
-// momentText returns the overload of a function that takes a date and returns a string.
-func momentText(f func(dst []byte, m moment) []byte) []Overload {
+// dateTimeString returns the overload of a function that takes a date and returns a string.
+func dateTimeString(f func(dst []byte, m dateTime) []byte) []Overload {
 	return overloads(onTimes(text1(func(dst []byte, s string) ([]byte, error) {
-		m, ok := parseMoment(s)
+		m, ok := parseDateTime(s)
 		if !ok {
 			return nil, errNull
 		}
@@ -49,81 +49,81 @@ func momentText(f func(dst []byte, m moment) []byte) []Overload {
 	}), text1(func(dst []byte, micros int64) ([]byte, error) { return f(dst, ofEpoch(micros)), nil })))
 }
 
-var dates = []*Func{
-	{Name: "YEAR", Class: dating, Usage: "YEAR(date)", Doc: "the year", Overloads: ofDate(func(m moment) int64 { y, _, _ := calendar.Date(m.days); return int64(y) })},
-	{Name: "QUARTER", Class: dating, Usage: "QUARTER(date)", Doc: "the quarter, 1 to 4",
-		Overloads: ofDate(func(m moment) int64 { _, mon, _ := calendar.Date(m.days); return int64(mon+2) / 3 })},
-	{Name: "MONTH", Class: dating, Usage: "MONTH(date)", Doc: "the month, 1 to 12", Overloads: ofDate(func(m moment) int64 { _, mon, _ := calendar.Date(m.days); return int64(mon) })},
-	{Name: "DAY", Aliases: []string{"DAYOFMONTH"}, Class: dating, Usage: "DAY(date)", Doc: "the day of the month, 1 to 31",
-		Overloads: ofDate(func(m moment) int64 { _, _, d := calendar.Date(m.days); return int64(d) })},
-	{Name: "DAYOFWEEK", Class: dating, Usage: "DAYOFWEEK(date)", Doc: "1 for Sunday to 7 for Saturday", Overloads: ofDate(func(m moment) int64 { return int64(weekday(m.days)+1)%7 + 1 })},
-	{Name: "WEEKDAY", Class: dating, Usage: "WEEKDAY(date)", Doc: "0 for Monday to 6 for Sunday", Overloads: ofDate(func(m moment) int64 { return int64(weekday(m.days)) })},
-	{Name: "ISODOW", Class: dating, Usage: "ISODOW(date)", Doc: "1 for Monday to 7 for Sunday", Overloads: ofDate(func(m moment) int64 { return int64(weekday(m.days)) + 1 })},
-	{Name: "DAYOFYEAR", Class: dating, Usage: "DAYOFYEAR(date)", Doc: "the day of the year, 1 to 366", Overloads: ofDate(dayOfYear)},
-	{Name: "WEEK", Class: dating, Usage: "WEEK(date[, mode])", Doc: "the number of the ISO week, or with a mode that of MySQL; in its dialect, the mode is 0",
+var dateFunctions = []*Func{
+	{Name: "YEAR", Class: classDate, Usage: "YEAR(date)", Doc: "the year", Overloads: ofDate(func(m dateTime) int64 { y, _, _ := calendar.Date(m.days); return int64(y) })},
+	{Name: "QUARTER", Class: classDate, Usage: "QUARTER(date)", Doc: "the quarter, 1 to 4",
+		Overloads: ofDate(func(m dateTime) int64 { _, mon, _ := calendar.Date(m.days); return int64(mon+2) / 3 })},
+	{Name: "MONTH", Class: classDate, Usage: "MONTH(date)", Doc: "the month, 1 to 12", Overloads: ofDate(func(m dateTime) int64 { _, mon, _ := calendar.Date(m.days); return int64(mon) })},
+	{Name: "DAY", Aliases: []string{"DAYOFMONTH"}, Class: classDate, Usage: "DAY(date)", Doc: "the day of the month, 1 to 31",
+		Overloads: ofDate(func(m dateTime) int64 { _, _, d := calendar.Date(m.days); return int64(d) })},
+	{Name: "DAYOFWEEK", Class: classDate, Usage: "DAYOFWEEK(date)", Doc: "1 for Sunday to 7 for Saturday", Overloads: ofDate(func(m dateTime) int64 { return int64(weekday(m.days)+1)%7 + 1 })},
+	{Name: "WEEKDAY", Class: classDate, Usage: "WEEKDAY(date)", Doc: "0 for Monday to 6 for Sunday", Overloads: ofDate(func(m dateTime) int64 { return int64(weekday(m.days)) })},
+	{Name: "ISODOW", Class: classDate, Usage: "ISODOW(date)", Doc: "1 for Monday to 7 for Sunday", Overloads: ofDate(func(m dateTime) int64 { return int64(weekday(m.days)) + 1 })},
+	{Name: "DAYOFYEAR", Class: classDate, Usage: "DAYOFYEAR(date)", Doc: "the day of the year, 1 to 366", Overloads: ofDate(dayOfYear)},
+	{Name: "WEEK", Class: classDate, Usage: "WEEK(date[, mode])", Doc: "the number of the ISO week, or with a mode that of MySQL; in its dialect, the mode is 0",
 		Overloads: overloads(try1(func(s string) (int64, error) { return week(s, 3) }), try2(week))},
-	{Name: "WEEKOFYEAR", Class: dating, Usage: "WEEKOFYEAR(date)", Doc: "the number of the ISO week, 1 to 53", Overloads: overloads(try1(func(s string) (int64, error) { return week(s, 3) }))},
-	{Name: "YEARWEEK", Class: dating, Usage: "YEARWEEK(date[, mode])", Doc: "the year and the number of WEEK: 202453",
+	{Name: "WEEKOFYEAR", Class: classDate, Usage: "WEEKOFYEAR(date)", Doc: "the number of the ISO week, 1 to 53", Overloads: overloads(try1(func(s string) (int64, error) { return week(s, 3) }))},
+	{Name: "YEARWEEK", Class: classDate, Usage: "YEARWEEK(date[, mode])", Doc: "the year and the number of WEEK: 202453",
 		Overloads: overloads(try1(func(s string) (int64, error) { return yearWeek(s, 3) }), try2(yearWeek))},
-	{Name: "HOUR", Class: dating, Usage: "HOUR(time)", Doc: "the hour", Overloads: ofClock(func(t int64) int64 { return t / hour })},
-	{Name: "MINUTE", Class: dating, Usage: "MINUTE(time)", Doc: "the minute, 0 to 59", Overloads: ofClock(func(t int64) int64 { return t / minute % 60 })},
-	{Name: "SECOND", Class: dating, Usage: "SECOND(time)", Doc: "the second, 0 to 59", Overloads: ofClock(func(t int64) int64 { return t / second % 60 })},
-	{Name: "MICROSECOND", Class: dating, Usage: "MICROSECOND(time)", Doc: "the millionths of the second", Overloads: ofClock(func(t int64) int64 { return t % second })},
-	{Name: "DAYNAME", Class: dating, Usage: "DAYNAME(date)", Doc: "the name of the weekday", Overloads: momentText(func(dst []byte, m moment) []byte { return append(dst, dayNames[weekday(m.days)]...) })},
-	{Name: "MONTHNAME", Class: dating, Usage: "MONTHNAME(date)", Doc: "the name of the month",
-		Overloads: momentText(func(dst []byte, m moment) []byte {
+	{Name: "HOUR", Class: classDate, Usage: "HOUR(time)", Doc: "the hour", Overloads: ofClock(func(t int64) int64 { return t / hour })},
+	{Name: "MINUTE", Class: classDate, Usage: "MINUTE(time)", Doc: "the minute, 0 to 59", Overloads: ofClock(func(t int64) int64 { return t / minute % 60 })},
+	{Name: "SECOND", Class: classDate, Usage: "SECOND(time)", Doc: "the second, 0 to 59", Overloads: ofClock(func(t int64) int64 { return t / second % 60 })},
+	{Name: "MICROSECOND", Class: classDate, Usage: "MICROSECOND(time)", Doc: "the millionths of the second", Overloads: ofClock(func(t int64) int64 { return t % second })},
+	{Name: "DAYNAME", Class: classDate, Usage: "DAYNAME(date)", Doc: "the name of the weekday", Overloads: dateTimeString(func(dst []byte, m dateTime) []byte { return append(dst, dayNames[weekday(m.days)]...) })},
+	{Name: "MONTHNAME", Class: classDate, Usage: "MONTHNAME(date)", Doc: "the name of the month",
+		Overloads: dateTimeString(func(dst []byte, m dateTime) []byte {
 			_, mon, _ := calendar.Date(m.days)
 			return append(dst, monthNames[mon-1]...)
 		})},
 
-	{Name: "DATE", Class: dating, Usage: "DATE(date)", Doc: "the date without its time", Overloads: momentText(func(dst []byte, m moment) []byte { return calendar.Append(dst, m.days) })},
-	{Name: "TIME", Class: dating, Usage: "TIME(time)", Doc: "the time without its date", Overloads: overloads(text1(clockText))},
-	{Name: "TIMESTAMP", Aliases: []string{"DATETIME"}, Class: dating, Usage: "TIMESTAMP(date)", Doc: "the date with its time",
-		Overloads: momentText(func(dst []byte, m moment) []byte { m.hasTime = true; return m.append(dst) })},
-	{Name: "LAST_DAY", Class: dating, Usage: "LAST_DAY(date)", Doc: "the last day of the month", Overloads: momentText(lastDay)},
-	{Name: "DATE_TRUNC", Class: dating, Usage: "DATE_TRUNC(unit, date)", Doc: "the start of the unit, such as 'MONTH', in which the date is", Overloads: overloads(text2(dateTrunc))},
+	{Name: "DATE", Class: classDate, Usage: "DATE(date)", Doc: "the date without its time", Overloads: dateTimeString(func(dst []byte, m dateTime) []byte { return calendar.Append(dst, m.days) })},
+	{Name: "TIME", Class: classDate, Usage: "TIME(time)", Doc: "the time without its date", Overloads: overloads(text1(clockText))},
+	{Name: "TIMESTAMP", Aliases: []string{"DATETIME"}, Class: classDate, Usage: "TIMESTAMP(date)", Doc: "the date with its time",
+		Overloads: dateTimeString(func(dst []byte, m dateTime) []byte { m.hasTime = true; return m.append(dst) })},
+	{Name: "LAST_DAY", Class: classDate, Usage: "LAST_DAY(date)", Doc: "the last day of the month", Overloads: dateTimeString(lastDay)},
+	{Name: "DATE_TRUNC", Class: classDate, Usage: "DATE_TRUNC(unit, date)", Doc: "the start of the unit, such as 'MONTH', in which the date is", Overloads: overloads(text2(dateTrunc))},
 
-	{Name: "TIME_BUCKET", Class: dating, Usage: "TIME_BUCKET(INTERVAL n unit, date[, origin])", Doc: "the start of the n units in which the date is, counted from origin or Monday 2000-01-03", Overloads: bucket},
-	{Name: "DATE_BIN", Class: dating, Usage: "DATE_BIN(INTERVAL n unit, date[, origin])", Doc: "the same as TIME_BUCKET", Overloads: bucket},
-	{Name: "AGE", Class: dating, Usage: "AGE([a, ]b)", Doc: "the years, months, days and time from b to a, or to today; YEAR(AGE(b)) is one of them", Overloads: overloads(text2(ageText))},
-	{Name: "CONVERT_TZ", Class: dating, Usage: "CONVERT_TZ(date, from, to)", Doc: "the local time in zone to, of a local time in zone from", Overloads: overloads(convertZone)},
+	{Name: "TIME_BUCKET", Class: classDate, Usage: "TIME_BUCKET(INTERVAL n unit, date[, origin])", Doc: "the start of the n units in which the date is, counted from origin or Monday 2000-01-03", Overloads: bucket},
+	{Name: "DATE_BIN", Class: classDate, Usage: "DATE_BIN(INTERVAL n unit, date[, origin])", Doc: "the same as TIME_BUCKET", Overloads: bucket},
+	{Name: "AGE", Class: classDate, Usage: "AGE([a, ]b)", Doc: "the years, months, days and time from b to a, or to today; YEAR(AGE(b)) is one of them", Overloads: overloads(text2(ageText))},
+	{Name: "CONVERT_TZ", Class: classDate, Usage: "CONVERT_TZ(date, from, to)", Doc: "the local time in zone to, of a local time in zone from", Overloads: overloads(convertZone)},
 	InZone,
-	{Name: "DATE_ADD", Aliases: []string{"ADDDATE"}, Class: dating, Usage: "DATE_ADD(date, INTERVAL n unit)", Doc: "the date n units later",
+	{Name: "DATE_ADD", Aliases: []string{"ADDDATE"}, Class: classDate, Usage: "DATE_ADD(date, INTERVAL n unit)", Doc: "the date n units later",
 		Overloads: shifts(1)},
-	{Name: "DATE_SUB", Aliases: []string{"SUBDATE"}, Class: dating, Usage: "DATE_SUB(date, INTERVAL n unit)", Doc: "the date n units earlier",
+	{Name: "DATE_SUB", Aliases: []string{"SUBDATE"}, Class: classDate, Usage: "DATE_SUB(date, INTERVAL n unit)", Doc: "the date n units earlier",
 		Overloads: shifts(-1)},
-	{Name: "TIMESTAMPADD", Aliases: []string{"DATEADD"}, Class: dating, Usage: "TIMESTAMPADD(unit, n, date)", Doc: "the date n units later",
+	{Name: "TIMESTAMPADD", Aliases: []string{"DATEADD"}, Class: classDate, Usage: "TIMESTAMPADD(unit, n, date)", Doc: "the date n units later",
 		Overloads: overloads(text3(func(dst []byte, u string, n int64, s string) ([]byte, error) { return shiftInt(dst, s, n, u, 1) }))},
-	{Name: "DATEDIFF", Aliases: []string{"DATE_DIFF"}, Class: dating, Usage: "DATEDIFF(a, b) or DATEDIFF(unit, a, b)", Doc: "the days from b to a, or how many units begin after a and not after b",
-		Overloads: overloads(try2(dateDiff), inUnits(unitsBegun))},
-	{Name: "TIMESTAMPDIFF", Class: dating, Usage: "TIMESTAMPDIFF(unit, a, b)", Doc: "the whole units from a to b", Overloads: overloads(inUnits(unit.between))},
-	{Name: "TIMEDIFF", Class: dating, Usage: "TIMEDIFF(a, b)", Doc: "the time from b to a", Overloads: overloads(text2(timeDiff))},
+	{Name: "DATEDIFF", Aliases: []string{"DATE_DIFF"}, Class: classDate, Usage: "DATEDIFF(a, b) or DATEDIFF(unit, a, b)", Doc: "the days from b to a, or how many units begin after a and not after b",
+		Overloads: overloads(try2(dateDiff), inUnits(boundariesCrossed))},
+	{Name: "TIMESTAMPDIFF", Class: classDate, Usage: "TIMESTAMPDIFF(unit, a, b)", Doc: "the whole units from a to b", Overloads: overloads(inUnits(unit.between))},
+	{Name: "TIMEDIFF", Class: classDate, Usage: "TIMEDIFF(a, b)", Doc: "the time from b to a", Overloads: overloads(text2(timeDiff))},
 
-	{Name: "DATE_FORMAT", Class: dating, Usage: "DATE_FORMAT(date, format)", Doc: "the date in a format with %Y-%m-%d %H:%i:%s and the other codes of MySQL",
+	{Name: "DATE_FORMAT", Class: classDate, Usage: "DATE_FORMAT(date, format)", Doc: "the date in a format with %Y-%m-%d %H:%i:%s and the other codes of MySQL",
 		Overloads: overloads(onTimes(text2(dateFormat), text2(func(dst []byte, micros int64, format string) ([]byte, error) {
 			return ofEpoch(micros).format(dst, format), nil
 		})))},
-	{Name: "TIME_FORMAT", Class: dating, Usage: "TIME_FORMAT(time, format)", Doc: "the time in a format with the codes of DATE_FORMAT", Overloads: overloads(text2(timeFormat))},
-	{Name: "STR_TO_DATE", Class: dating, Usage: "STR_TO_DATE(s, format)", Doc: "s, a text in this format, as a date; NULL if s has another format", Overloads: overloads(text2(strToDate))},
-	{Name: "STRFTIME", Class: dating, Usage: "STRFTIME(date, format)", Doc: "the date in a format with %Y-%m-%d %H:%M:%S and other codes of C; the format may come first",
+	{Name: "TIME_FORMAT", Class: classDate, Usage: "TIME_FORMAT(time, format)", Doc: "the time in a format with the codes of DATE_FORMAT", Overloads: overloads(text2(timeFormat))},
+	{Name: "STR_TO_DATE", Class: classDate, Usage: "STR_TO_DATE(s, format)", Doc: "s, a text in this format, as a date; NULL if s has another format", Overloads: overloads(text2(strToDate))},
+	{Name: "STRFTIME", Class: classDate, Usage: "STRFTIME(date, format)", Doc: "the date in a format with %Y-%m-%d %H:%M:%S and other codes of C; the format may come first",
 		Overloads: overloads(text2(strftime))},
-	{Name: "STRPTIME", Aliases: []string{"TRY_STRPTIME"}, Class: dating, Usage: "STRPTIME(s, format)", Doc: "s, a text in a format of STRFTIME, as a date; NULL if s has another format", Overloads: overloads(text2(strptime))},
-	{Name: "TO_CHAR", Class: dating, Usage: "TO_CHAR(date, format)", Doc: "the date in a format with YYYY-MM-DD HH24:MI:SS, Mon, Day and other patterns of PostgreSQL", Overloads: overloads(text2(toChar))},
-	{Name: "TO_DATE", Class: dating, Usage: "TO_DATE(s, format)", Doc: "s, a text in a format of TO_CHAR, as a date; NULL if s has another format", Overloads: overloads(text2(fromPattern))},
-	{Name: "TO_TIMESTAMP", Class: dating, Usage: "TO_TIMESTAMP(n) or TO_TIMESTAMP(s, format)", Doc: "the date n seconds after 1970-01-01, in UTC; or the same as TO_DATE",
+	{Name: "STRPTIME", Aliases: []string{"TRY_STRPTIME"}, Class: classDate, Usage: "STRPTIME(s, format)", Doc: "s, a text in a format of STRFTIME, as a date; NULL if s has another format", Overloads: overloads(text2(strptime))},
+	{Name: "TO_CHAR", Class: classDate, Usage: "TO_CHAR(date, format)", Doc: "the date in a format with YYYY-MM-DD HH24:MI:SS, Mon, Day and other patterns of PostgreSQL", Overloads: overloads(text2(toChar))},
+	{Name: "TO_DATE", Class: classDate, Usage: "TO_DATE(s, format)", Doc: "s, a text in a format of TO_CHAR, as a date; NULL if s has another format", Overloads: overloads(text2(fromPattern))},
+	{Name: "TO_TIMESTAMP", Class: classDate, Usage: "TO_TIMESTAMP(n) or TO_TIMESTAMP(s, format)", Doc: "the date n seconds after 1970-01-01, in UTC; or the same as TO_DATE",
 		Overloads: overloads(text1(fromUnixInt), text1(fromUnixFloat), text2(fromPattern))},
-	{Name: "UNIX_TIMESTAMP", Aliases: []string{"EPOCH"}, Class: dating, Usage: "UNIX_TIMESTAMP(date)", Doc: "the seconds since 1970-01-01, of a date in UTC; or those of a time of day",
+	{Name: "UNIX_TIMESTAMP", Aliases: []string{"EPOCH"}, Class: classDate, Usage: "UNIX_TIMESTAMP(date)", Doc: "the seconds since 1970-01-01, of a date in UTC; or those of a time of day",
 		Overloads: overloads(onTimes(try1(epoch), fn1(func(micros int64) int64 { n, _ := calendar.Divide(micros, second); return n })))},
-	{Name: "EPOCH_MS", Class: dating, Usage: "EPOCH_MS(date) or EPOCH_MS(n)", Doc: "the milliseconds since 1970-01-01, of a date in UTC; or the date after n of them",
-		Overloads: append(ofDate(func(m moment) int64 { return m.sinceEpoch() / 1000 }), text1(fromMillis))},
-	{Name: "FROM_UNIXTIME", Class: dating, Usage: "FROM_UNIXTIME(n[, format])", Doc: "the date n seconds after 1970-01-01, in UTC",
+	{Name: "EPOCH_MS", Class: classDate, Usage: "EPOCH_MS(date) or EPOCH_MS(n)", Doc: "the milliseconds since 1970-01-01, of a date in UTC; or the date after n of them",
+		Overloads: append(ofDate(func(m dateTime) int64 { return m.sinceEpoch() / 1000 }), text1(fromMillis))},
+	{Name: "FROM_UNIXTIME", Class: classDate, Usage: "FROM_UNIXTIME(n[, format])", Doc: "the date n seconds after 1970-01-01, in UTC",
 		Overloads: overloads(text1(fromUnixInt), text1(fromUnixFloat), text2(fromUnixFormat))},
-	{Name: "MAKEDATE", Class: dating, Usage: "MAKEDATE(year, n)", Doc: "the n-th day of a year", Overloads: overloads(text2(makeDate))},
-	{Name: "MAKE_DATE", Class: dating, Usage: "MAKE_DATE(year, month, day)", Doc: "the date of these parts; NULL if there is none", Overloads: overloads(text3(dateFromParts))},
-	{Name: "MAKETIME", Class: dating, Usage: "MAKETIME(hour, minute, second)", Doc: "the time of these parts", Overloads: overloads(text3(makeTime))},
-	{Name: "TO_DAYS", Class: dating, Usage: "TO_DAYS(date)", Doc: "the days since the year 0", Overloads: ofDate(func(m moment) int64 { return int64(m.days) - calendar.First })},
-	{Name: "FROM_DAYS", Class: dating, Usage: "FROM_DAYS(n)", Doc: "the date n days after the start of the year 0", Overloads: overloads(text1(fromDays))},
-	{Name: "TIME_TO_SEC", Class: dating, Usage: "TIME_TO_SEC(time)", Doc: "the seconds of a time",
+	{Name: "MAKEDATE", Class: classDate, Usage: "MAKEDATE(year, n)", Doc: "the n-th day of a year", Overloads: overloads(text2(makeDate))},
+	{Name: "MAKE_DATE", Class: classDate, Usage: "MAKE_DATE(year, month, day)", Doc: "the date of these parts; NULL if there is none", Overloads: overloads(text3(dateFromParts))},
+	{Name: "MAKETIME", Class: classDate, Usage: "MAKETIME(hour, minute, second)", Doc: "the time of these parts", Overloads: overloads(text3(makeTime))},
+	{Name: "TO_DAYS", Class: classDate, Usage: "TO_DAYS(date)", Doc: "the days since the year 0", Overloads: ofDate(func(m dateTime) int64 { return int64(m.days) - calendar.First })},
+	{Name: "FROM_DAYS", Class: classDate, Usage: "FROM_DAYS(n)", Doc: "the date n days after the start of the year 0", Overloads: overloads(text1(fromDays))},
+	{Name: "TIME_TO_SEC", Class: classDate, Usage: "TIME_TO_SEC(time)", Doc: "the seconds of a time",
 		Overloads: overloads(try1(func(s string) (int64, error) {
 			t, ok := parseClock(s)
 			if !ok {
@@ -131,16 +131,16 @@ var dates = []*Func{
 			}
 			return t / second, nil
 		}))},
-	{Name: "SEC_TO_TIME", Class: dating, Usage: "SEC_TO_TIME(n)", Doc: "the time of n seconds",
+	{Name: "SEC_TO_TIME", Class: classDate, Usage: "SEC_TO_TIME(n)", Doc: "the time of n seconds",
 		Overloads: overloads(text1(func(dst []byte, n int64) ([]byte, error) {
 			return appendClock(dst, min(max(n, -maxTime/second), maxTime/second)*second), nil
 		}))},
 
-	{Name: "NOW", Aliases: []string{"CURRENT_TIMESTAMP", "UTC_TIMESTAMP", "LOCALTIME", "LOCALTIMESTAMP", "SYSDATE", "GETDATE"}, Class: dating, Usage: "NOW()", Doc: "the date and time when the statement started, in UTC", Varies: PerStatement,
+	{Name: "NOW", Aliases: []string{"CURRENT_TIMESTAMP", "UTC_TIMESTAMP", "LOCALTIME", "LOCALTIMESTAMP", "SYSDATE", "GETDATE"}, Class: classDate, Usage: "NOW()", Doc: "the date and time when the statement started, in UTC", Varies: PerStatement,
 		Overloads: overloads(nullary(func() string { return time.Now().UTC().Format(time.DateTime) }))},
-	{Name: "CURDATE", Aliases: []string{"CURRENT_DATE", "UTC_DATE", "TODAY"}, Class: dating, Usage: "CURDATE()", Doc: "the date when the statement started, in UTC", Varies: PerStatement,
+	{Name: "CURDATE", Aliases: []string{"CURRENT_DATE", "UTC_DATE", "TODAY"}, Class: classDate, Usage: "CURDATE()", Doc: "the date when the statement started, in UTC", Varies: PerStatement,
 		Overloads: overloads(nullary(func() string { return time.Now().UTC().Format(time.DateOnly) }))},
-	{Name: "CURTIME", Aliases: []string{"CURRENT_TIME", "UTC_TIME"}, Class: dating, Usage: "CURTIME()", Doc: "the time when the statement started, in UTC", Varies: PerStatement,
+	{Name: "CURTIME", Aliases: []string{"CURRENT_TIME", "UTC_TIME"}, Class: classDate, Usage: "CURTIME()", Doc: "the time when the statement started, in UTC", Varies: PerStatement,
 		Overloads: overloads(nullary(func() string { return time.Now().UTC().Format(time.TimeOnly) }))},
 }
 
@@ -148,13 +148,13 @@ var dayNames = [...]string{"Monday", "Tuesday", "Wednesday", "Thursday", "Friday
 
 var monthNames = [...]string{"January", "February", "March", "April", "May", "June", "July", "August", "September", "October", "November", "December"}
 
-func dayOfYear(m moment) int64 {
+func dayOfYear(m dateTime) int64 {
 	y, _, _ := calendar.Date(m.days)
 	return int64(m.days-calendar.Day(y, 1, 1)) + 1
 }
 
 func week(s string, mode int64) (int64, error) {
-	m, ok := parseMoment(s)
+	m, ok := parseDateTime(s)
 	if !ok {
 		return 0, errNull
 	}
@@ -163,7 +163,7 @@ func week(s string, mode int64) (int64, error) {
 }
 
 func yearWeek(s string, mode int64) (int64, error) {
-	m, ok := parseMoment(s)
+	m, ok := parseDateTime(s)
 	if !ok {
 		return 0, errNull
 	}
@@ -179,7 +179,7 @@ func clockText(dst []byte, s string) ([]byte, error) {
 	return appendClock(dst, t), nil
 }
 
-func lastDay(dst []byte, m moment) []byte {
+func lastDay(dst []byte, m dateTime) []byte {
 	y, mon, _ := calendar.Date(m.days)
 	return calendar.Append(dst, calendar.Day(y, mon, calendar.DaysInMonth(y, mon)))
 }
@@ -189,7 +189,7 @@ func dateTrunc(dst []byte, name, s string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	m, ok := parseMoment(s)
+	m, ok := parseDateTime(s)
 	if !ok {
 		return nil, errNull
 	}
@@ -235,7 +235,7 @@ func shift(dst []byte, s, name string, sign int64, amount func(u unit) (interval
 		return nil, errNull
 	}
 	iv.months, iv.micros = sign*iv.months, sign*iv.micros
-	m, ok := parseMoment(s)
+	m, ok := parseDateTime(s)
 	if !ok {
 		t, ok := parseTime(strings.Trim(s, " "))
 		if t += iv.micros; !ok || iv.months != 0 || t > maxTime || t < -maxTime {
@@ -249,10 +249,10 @@ func shift(dst []byte, s, name string, sign int64, amount func(u unit) (interval
 	return m.append(dst), nil
 }
 
-// operand returns the date s, an operand of + or -. Any other text is an error, not NULL: it may be
-// a number that somebody wants to add.
-func operand(s string) (moment, error) {
-	m, ok := parseMoment(s)
+// operand returns the date s, an operand of + or -. Any other string is an error, not NULL: it may
+// be a number that somebody wants to add.
+func operand(s string) (dateTime, error) {
+	m, ok := parseDateTime(s)
 	if !ok {
 		return m, fmt.Errorf("'%s' is not a date; + and - take numbers or dates: CAST(x AS FLOAT) makes a number of a text", s)
 	}
@@ -284,19 +284,19 @@ func dateMinus(a, b string) (int64, error) {
 }
 
 func dateDiff(a, b string) (int64, error) {
-	m, ok := parseMoment(a)
-	n, ok2 := parseMoment(b)
+	m, ok := parseDateTime(a)
+	n, ok2 := parseDateTime(b)
 	if !ok || !ok2 {
 		return 0, errNull
 	}
 	return int64(m.days - n.days), nil
 }
 
-// unitsBegun returns how many units begin after a, up to b.
-func unitsBegun(u unit, a, b moment) int64 { return u.number(b) - u.number(a) }
+// boundariesCrossed returns the number of unit boundaries after a, up to b.
+func boundariesCrossed(u unit, a, b dateTime) int64 { return u.number(b) - u.number(a) }
 
 // inUnits returns the overload of a function that counts units from one time to another.
-func inUnits(count func(u unit, a, b moment) int64) Overload {
+func inUnits(count func(u unit, a, b dateTime) int64) Overload {
 	texts := prepared(func() Overload {
 		find := lastUnit()
 		return try3(func(name, a, b string) (int64, error) {
@@ -320,7 +320,7 @@ func inUnits(count func(u unit, a, b moment) int64) Overload {
 	}))
 }
 
-// lastUnit returns a singleUnit that remembers its last result.
+// lastUnit returns a singleUnit that caches its last result.
 func lastUnit() func(name string) (unit, error) {
 	var last string
 	var u unit
@@ -345,10 +345,10 @@ func epoch(s string) (int64, error) {
 	return 0, errNull
 }
 
-// parsePair reads two dates, or two times. It returns times as moments of the same day.
-func parsePair(a, b string) (m, n moment, err error) {
-	m, ok := parseMoment(a)
-	n, ok2 := parseMoment(b)
+// parsePair reads two dates, or two times. It returns times of day as dateTimes on the same day.
+func parsePair(a, b string) (m, n dateTime, err error) {
+	m, ok := parseDateTime(a)
+	n, ok2 := parseDateTime(b)
 	if !ok && !ok2 {
 		var x, y int64
 		x, ok = parseTime(strings.Trim(a, " "))
@@ -370,11 +370,11 @@ func timeDiff(dst []byte, a, b string) ([]byte, error) {
 	return appendClock(dst, min(max(t, -maxTime), maxTime)), nil
 }
 
-func fromUnix(micros int64) (moment, error) {
+func fromUnix(micros int64) (dateTime, error) {
 	if m := ofEpoch(micros); m.inRange() {
 		return m, nil
 	}
-	return moment{}, errNull
+	return dateTime{}, errNull
 }
 
 func fromUnixInt(dst []byte, n int64) ([]byte, error) {
@@ -431,7 +431,7 @@ func makeDate(dst []byte, year, n int64) ([]byte, error) {
 	case year < 100:
 		year += 1900
 	}
-	m := moment{days: calendar.Day(int(year), 1, 1) + int(n) - 1}
+	m := dateTime{days: calendar.Day(int(year), 1, 1) + int(n) - 1}
 	if !m.inRange() {
 		return nil, errNull
 	}

@@ -10,7 +10,7 @@ import (
 
 // dateFormat appends a date in a format with MySQL's % codes.
 func dateFormat(dst []byte, s, format string) ([]byte, error) {
-	m, ok := parseMoment(s)
+	m, ok := parseDateTime(s)
 	if !ok {
 		return nil, errNull
 	}
@@ -58,10 +58,10 @@ func timeFormat(dst []byte, s, format string) ([]byte, error) {
 	if t < 0 {
 		dst, t = append(dst, '-'), -t
 	}
-	return moment{micros: t}.format(dst, format), nil
+	return dateTime{micros: t}.format(dst, format), nil
 }
 
-func (m moment) format(dst []byte, format string) []byte {
+func (m dateTime) format(dst []byte, format string) []byte {
 	for i := 0; i < len(format); i++ {
 		c := format[i]
 		if c != '%' || i+1 == len(format) {
@@ -84,7 +84,7 @@ func (m moment) format(dst []byte, format string) []byte {
 }
 
 // appendCode appends the part of m for which a code stands.
-func (m moment) appendCode(dst []byte, code byte) []byte {
+func (m dateTime) appendCode(dst []byte, code byte) []byte {
 	h := int(m.micros / hour)
 	h12 := (h+11)%12 + 1
 	switch code {
@@ -130,7 +130,7 @@ func halfDay(h int) string {
 
 // appendDateCode appends the part of the date for which a code stands. Other characters stand for
 // themselves.
-func (m moment) appendDateCode(dst []byte, code byte) []byte {
+func (m dateTime) appendDateCode(dst []byte, code byte) []byte {
 	y, mon, d := calendar.Date(m.days)
 	switch code {
 	case 'Y':

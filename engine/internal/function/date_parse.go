@@ -30,7 +30,7 @@ func wholeDate(dst []byte, s, format string, early bool, more func(rest string) 
 	return p.append(dst, format)
 }
 
-// append appends the date, with what the format has codes for. It is in UTC if the text has the
+// append appends the date, with what the format has codes for. It is in UTC if the string has the
 // offset of a time zone.
 func (p *dateParts) append(dst []byte, format string) ([]byte, error) {
 	t, ok := p.clock()
@@ -42,9 +42,9 @@ func (p *dateParts) append(dst []byte, format string) ([]byte, error) {
 		if !hasTime {
 			return nil, errNull
 		}
-		return appendClock(dst, moment{micros: t}.addMicros(-p.ahead).micros), nil
+		return appendClock(dst, dateTime{micros: t}.addMicros(-p.ahead).micros), nil
 	}
-	m := moment{micros: t, hasTime: hasTime}
+	m := dateTime{micros: t, hasTime: hasTime}
 	if m.days, ok = p.date(); !ok {
 		return nil, errNull
 	}
@@ -80,7 +80,7 @@ type dateParts struct {
 	ahead                     int64 // how far the time zone is ahead of UTC, in microseconds
 	hour12, pm                bool
 	hasYear                   bool
-	early                     bool // the text has ended before the format
+	early                     bool // the input has ended before the format
 }
 
 // weekDate returns the date of a weekday in a week. The codes %V and %v need the year of %X and %x.

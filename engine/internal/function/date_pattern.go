@@ -53,7 +53,7 @@ func strftime(dst []byte, date, format string) ([]byte, error) {
 	if strings.IndexByte(date, '%') >= 0 {
 		date, format = format, date
 	}
-	m, ok := parseMoment(date)
+	m, ok := parseDateTime(date)
 	if !ok {
 		return nil, errNull
 	}
@@ -96,7 +96,7 @@ func nextPattern(format string) (pattern, code, rest string) {
 }
 
 func toChar(dst []byte, date, format string) ([]byte, error) {
-	m, ok := parseMoment(date)
+	m, ok := parseDateTime(date)
 	if !ok {
 		return nil, errNull
 	}

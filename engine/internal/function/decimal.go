@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// ParseFloat reads a number as SQL writes it. Texts such as nan, inf, 0x10 and 1_000 are no
+// ParseFloat reads a number as SQL writes it. Strings such as nan, inf, 0x10 and 1_000 are not
 // numbers.
 func ParseFloat(s string) (float64, bool) {
 	if len(s) == 0 || len(strings.Trim(s, "0123456789+-.eE")) > 0 {
@@ -21,7 +21,7 @@ func ParseFloat(s string) (float64, bool) {
 }
 
 // ParseInt reads an INT. It rounds a number with a fraction or an exponent half away from zero. It
-// rounds the digits of the text, because a FLOAT cannot hold all digits of an INT.
+// rounds the digits of the string, because a FLOAT cannot hold all digits of an INT.
 func ParseInt(s string) (int64, bool) {
 	if n, err := strconv.ParseInt(s, 10, 64); err == nil {
 		return n, true
@@ -58,8 +58,8 @@ func ParseInt(s string) (int64, bool) {
 }
 
 // roundFloat rounds x half away from zero to a number of digits after the decimal point. It rounds
-// the shortest decimal text of x, because people read this text: ROUND(2.345, 2) is 2.35, although
-// the FLOAT is a little less than 2.345.
+// the shortest decimal representation of x, because that is what people see: ROUND(2.345, 2) is
+// 2.35, although the FLOAT is a little less than 2.345.
 func roundFloat(x float64, digits int64) (float64, error) {
 	if y, p, ok := scaled(x, digits); ok {
 		if f := math.Abs(y - math.Trunc(y)); math.Abs(f-0.5) > 1e-6 {
@@ -69,7 +69,8 @@ func roundFloat(x float64, digits int64) (float64, error) {
 	return float(cutDecimal(x, digits, true))
 }
 
-// truncateFloat cuts the shortest decimal text of x to a number of digits after the decimal point.
+// truncateFloat cuts the shortest decimal representation of x to a number of digits after the
+// decimal point.
 func truncateFloat(x float64, digits int64) (float64, error) {
 	if y, p, ok := scaled(x, digits); ok {
 		if f := math.Abs(y - math.Round(y)); f > 1e-6 {
@@ -90,7 +91,7 @@ func scaled(x float64, digits int64) (y, p float64, ok bool) {
 	return y, p, math.Abs(y) < 1e9
 }
 
-// cutDecimal rounds or truncates the shortest decimal text of x.
+// cutDecimal rounds or truncates the shortest decimal representation of x.
 func cutDecimal(x float64, digits int64, round bool) float64 {
 	if x == 0 || digits > 400 {
 		return x

@@ -49,7 +49,7 @@ func urlEncode(dst []byte, s string) ([]byte, error) {
 	return dst, nil
 }
 
-// urlDecode keeps a % that no two hexadecimal digits follow, and a +.
+// urlDecode leaves a + alone, and a % that is not followed by two hexadecimal digits.
 func urlDecode(dst []byte, s string) ([]byte, error) {
 	for i := 0; i < len(s); i++ {
 		if s[i] == '%' && i+2 < len(s) {

@@ -3,11 +3,11 @@
 //
 // A [Func] has [Overload]s by argument types. The binder calls [Lookup] and [Func.Resolve], inserts
 // the casts that the overload asks for, and the evaluator calls Overload.Eval on vectors. To add a
-// function, add one entry to the table of its class (text.go, numeric.go, date.go, ...): binding,
+// function, add one entry to the table of its class (string.go, numeric.go, date.go, ...): binding,
 // SHOW FUNCTIONS and the documentation follow.
 //
 // The aggregates are in one table, too, in aggregate.go. To add one, add an entry whose New returns
-// a [State], which adds rows, merges with other states and travels between nodes. The aggregate
-// then works everywhere. The common aggregates have no State: package exec/group computes them on
-// encoded columns.
+// a [State], which adds rows, merges with other states and is serialized between nodes. The
+// aggregate then works everywhere. The common aggregates have no State: package exec/group computes
+// them on encoded columns.
 package function

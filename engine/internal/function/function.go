@@ -17,17 +17,17 @@ type Func struct {
 	Usage     string // for example SUBSTRING(s, from[, len])
 	Doc       string // one line
 	Overloads []Overload
-	Varies    Variation
+	Varies    Volatility
 }
 
-// Variation says when a function returns different values for the same arguments.
-type Variation uint8
+// Volatility says when a function returns another result for the same arguments.
+type Volatility uint8
 
-// The variations.
+// The levels of volatility.
 const (
-	Never        Variation = iota // may be computed once for equal arguments, or while planning
-	PerStatement                  // NOW(): the binder computes the value once a statement
-	PerRow                        // RAND(): computed again for every row
+	Never        Volatility = iota // may be computed once for equal arguments, or while planning
+	PerStatement                   // NOW(): the binder computes the value once a statement
+	PerRow                         // RAND(): computed again for every row
 )
 
 // Overload is a Func for certain types of arguments.
@@ -46,8 +46,8 @@ type Overload struct {
 	// every row. Eval may add NULLs with out.SetNull. Any number of goroutines may call Eval at the
 	// same time.
 	Eval Kernel
-	// OnTimes is nil, or does the same with the numbers of times in place of their texts: the
-	// microseconds since 1970-01-01.
+	// OnTimes is nil, or does the same with integer timestamps in place of strings: microseconds since
+	// 1970-01-01.
 	OnTimes *Overload
 	// Prepare is set instead of Eval if the function keeps state between vectors, such as a
 	// compiled pattern. It returns a kernel for one evaluator and one goroutine.
@@ -66,12 +66,12 @@ func (o *Overload) Kernel() Kernel {
 }
 
 // classes lists all functions, in the order of SHOW FUNCTIONS.
-var classes = [][]*Func{operators, numeric, text, conditional, dates, jsonFunctions}
+var classes = [][]*Func{operators, numericFunctions, stringFunctions, conditionalFunctions, dateFunctions, jsonFunctions}
 
 var all, byName = index(classes)
 
 func init() {
-	for _, f := range []*Func{TimeText, TimeStart, Rescale, Key, Sortable, Written, ISO, AgePart} {
+	for _, f := range []*Func{TimeText, TimeStart, Rescale, Key, Sortable, Original, ISO, AgePart} {
 		byName[f.Name] = f
 	}
 }
@@ -99,7 +99,7 @@ func index(classes [][]*Func) ([]*Func, map[string]*Func) {
 func Lookup(name string) (*Func, bool) {
 	name = strings.ToUpper(name)
 	f, ok := byName[name]
-	if !ok || yields[name] {
+	if !ok || overridable[name] {
 		if own, ok := registered.Lookup(name); ok {
 			return own, true
 		}
@@ -107,8 +107,8 @@ func Lookup(name string) (*Func, bool) {
 	return f, ok
 }
 
-// All returns all functions in the order of SHOW FUNCTIONS. The functions of the user's program
-// come last. The caller must not change the functions.
+// All returns all functions in the order of SHOW FUNCTIONS. User-defined functions come last. The
+// caller must not change the functions.
 func All() []*Func { return slices.Concat(all, registered.Sorted()) }
 
 func byNames(a, b *Func) int { return strings.Compare(a.Name, b.Name) }
@@ -152,7 +152,7 @@ func (o *Overload) cost(types []column.Type, isNull []bool) (cost int, ok bool) 
 		switch {
 		case t == want:
 		case isNull != nil && isNull[i]:
-			if t == column.String { // a column without values, which is best taken for what it is
+			if t == column.String { // a column without values, which had best keep its type
 				cost++
 			}
 		case t < want && want <= column.Float:
@@ -197,7 +197,7 @@ func (f *Func) mismatch(types []column.Type, isNull []bool) error {
 		hint = "; there is no conversion between STRING and numbers unless you write it: CAST(x AS INT), CAST(x AS FLOAT) or CAST(x AS STRING)"
 	case texts && !takes:
 		hint = "; turn text into numbers with CAST(x AS FLOAT), or CAST(x AS INT), which rounds"
-	case numbers && takes && f.Class == dating && len(types) == 1:
+	case numbers && takes && f.Class == classDate && len(types) == 1:
 		hint = "; " + NumberAsDateHint
 	case numbers && takes:
 		hint = "; turn numbers into text with CAST(x AS STRING)"

@@ -122,7 +122,7 @@ func (u unit) timesFloat(x float64) (interval, bool) {
 	return u.times(int64(x))
 }
 
-// parse returns the interval for a text such as '3', or '1 12:30' for a composite unit. Any other
+// parse returns the interval for a string such as '3', or '1 12:30' for a composite unit. Any other
 // characters may stand between the numbers. If there are fewer numbers than parts, the largest
 // parts are missing.
 func (u unit) parse(s string) (interval, bool) {
@@ -171,7 +171,7 @@ func (u unit) parse(s string) (interval, bool) {
 }
 
 // add returns m moved by an interval. ok is false if the year is not in the range.
-func (m moment) add(iv interval) (moment, bool) {
+func (m dateTime) add(iv interval) (dateTime, bool) {
 	if iv.months != 0 {
 		m = m.addMonths(int(iv.months))
 	}
@@ -181,7 +181,7 @@ func (m moment) add(iv interval) (moment, bool) {
 }
 
 // between returns the number of whole units from a to b.
-func (u unit) between(a, b moment) int64 {
+func (u unit) between(a, b dateTime) int64 {
 	if u.months == 0 {
 		return (b.sinceEpoch() - a.sinceEpoch()) / u.micros
 	}
@@ -198,7 +198,7 @@ func (u unit) between(a, b moment) int64 {
 }
 
 // number returns the number of the unit in which m lies. Weeks begin with Monday.
-func (u unit) number(m moment) int64 {
+func (u unit) number(m dateTime) int64 {
 	n, size := m.sinceEpoch(), u.micros
 	switch {
 	case u.months > 0:
@@ -226,15 +226,15 @@ func singleUnit(name string) (unit, error) {
 func (u unit) short() bool { return u.months == 0 && u.micros < day }
 
 // start returns the start of the unit in which m is.
-func (u unit) start(m moment) moment {
+func (u unit) start(m dateTime) dateTime {
 	switch {
 	case u.months > 0:
 		month := int(u.number(m) * u.months)
-		return moment{days: calendar.Day(month/12, month%12+1, 1)}
+		return dateTime{days: calendar.Day(month/12, month%12+1, 1)}
 	case u.micros == 7*day:
-		return moment{days: m.days - weekday(m.days)}
+		return dateTime{days: m.days - weekday(m.days)}
 	case u.micros == day:
-		return moment{days: m.days}
+		return dateTime{days: m.days}
 	}
-	return moment{days: m.days, micros: m.micros - m.micros%u.micros, hasTime: true}
+	return dateTime{days: m.days, micros: m.micros - m.micros%u.micros, hasTime: true}
 }

@@ -10,25 +10,25 @@ import (
 	"github.com/eau2db/eau2/internal/jsontext"
 )
 
-const jsons = "json"
+const classJSON = "json"
 
 var jsonFunctions = []*Func{
-	{Name: "JSON_EXTRACT", Class: jsons, Usage: "JSON_EXTRACT(json, path) or json -> path", Doc: "the part of a text in JSON at a path such as $.name.list[0], or a name alone; NULL if there is none",
+	{Name: "JSON_EXTRACT", Class: classJSON, Usage: "JSON_EXTRACT(json, path) or json -> path", Doc: "the part of a text in JSON at a path such as $.name.list[0], or a name alone; NULL if there is none",
 		Overloads: overloads(ofJSON(column.String, 0, func(out *vector.Vec, i int, part string) error { out.Str[i] = part; return nil }))},
-	{Name: "JSON_EXTRACT_STRING", Aliases: []string{"JSON_VALUE", "JSON_EXTRACT_SCALAR"}, Class: jsons, Usage: "JSON_EXTRACT_STRING(json, path) or json ->> path", Doc: "the same part, a string without its quotes, and null as NULL",
+	{Name: "JSON_EXTRACT_STRING", Aliases: []string{"JSON_VALUE", "JSON_EXTRACT_SCALAR"}, Class: classJSON, Usage: "JSON_EXTRACT_STRING(json, path) or json ->> path", Doc: "the same part, a string without its quotes, and null as NULL",
 		Overloads: overloads(ofJSON(column.String, 0, jsonString))},
-	{Name: "JSON_ARRAY_LENGTH", Aliases: []string{"JSON_LENGTH"}, Class: jsons, Usage: "JSON_ARRAY_LENGTH(json[, path])", Doc: "the number of members of an array or object",
+	{Name: "JSON_ARRAY_LENGTH", Aliases: []string{"JSON_LENGTH"}, Class: classJSON, Usage: "JSON_ARRAY_LENGTH(json[, path])", Doc: "the number of members of an array or object",
 		Overloads: overloads(ofJSON(column.Int, 1, func(out *vector.Vec, i int, part string) error { out.Int[i] = jsontext.Len(part); return nil }))},
-	{Name: "JSON_KEYS", Class: jsons, Usage: "JSON_KEYS(json[, path])", Doc: "the names of the members of an object, as an array in JSON", Overloads: overloads(ofJSON(column.String, 1, jsonKeys))},
-	{Name: "JSON_TYPE", Class: jsons, Usage: "JSON_TYPE(json[, path])", Doc: "OBJECT, ARRAY, STRING, INTEGER, DOUBLE, BOOLEAN or NULL", Overloads: overloads(ofJSON(column.String, 1, jsonType))},
-	{Name: "JSON_VALID", Class: jsons, Usage: "JSON_VALID(s)", Doc: "whether s is a text in JSON",
+	{Name: "JSON_KEYS", Class: classJSON, Usage: "JSON_KEYS(json[, path])", Doc: "the names of the members of an object, as an array in JSON", Overloads: overloads(ofJSON(column.String, 1, jsonKeys))},
+	{Name: "JSON_TYPE", Class: classJSON, Usage: "JSON_TYPE(json[, path])", Doc: "OBJECT, ARRAY, STRING, INTEGER, DOUBLE, BOOLEAN or NULL", Overloads: overloads(ofJSON(column.String, 1, jsonType))},
+	{Name: "JSON_VALID", Class: classJSON, Usage: "JSON_VALID(s)", Doc: "whether s is a text in JSON",
 		Overloads: overloads(fn1(func(s string) bool { return json.Valid(unsafe.Slice(unsafe.StringData(s), len(s))) }))},
-	{Name: "TO_JSON", Aliases: []string{"JSON_QUOTE"}, Class: jsons, Usage: "TO_JSON(x)", Doc: "x in JSON: a number, a string in double quotes, true, false or null",
+	{Name: "TO_JSON", Aliases: []string{"JSON_QUOTE"}, Class: classJSON, Usage: "TO_JSON(x)", Doc: "x in JSON: a number, a string in double quotes, true, false or null",
 		Overloads: overloads(toJSON(column.Bool), toJSON(column.Int), toJSON(column.Float), toJSON(column.String))},
 }
 
-// ofJSON returns an overload with the arguments (json, path). f computes a row from the part of the
-// text at the path. Rows without that part are NULL.
+// ofJSON returns an overload with the arguments (json, path). f computes a row from the JSON value
+// at the path. Rows without that value are NULL.
 func ofJSON(result column.Type, optional int, f func(out *vector.Vec, i int, part string) error) Overload {
 	return Overload{Args: []column.Type{column.String, column.String}, Optional: optional, Result: result, Prepare: func() Kernel {
 		var path jsontext.Path
@@ -107,7 +107,7 @@ func jsonType(out *vector.Vec, i int, part string) error {
 
 func toJSON(t column.Type) Overload {
 	return Overload{Args: []column.Type{t}, Result: column.String, NullSafe: true, Eval: func(args []*vector.Vec, out *vector.Vec) error {
-		return eachText(out, func(dst []byte, i int) ([]byte, error) {
+		return eachString(out, func(dst []byte, i int) ([]byte, error) {
 			v := args[0].Value(i)
 			switch {
 			case !v.Valid:

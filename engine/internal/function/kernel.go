@@ -7,8 +7,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// maxText is the length of the longest string that a function may return.
-const maxText = 16 << 20
+// maxString is the length of the longest string that a function may return.
+const maxString = 16 << 20
 
 // errNull is the error of a row whose result is NULL because the function cannot take its value.
 // The statement warns of that.
@@ -17,7 +17,7 @@ var errNull = errors.New("NULL")
 // errAbsent is the error of a row for which NULL is the answer, as for a pattern without a match.
 var errAbsent = errors.New("absent")
 
-// errTooLong is the error of a string that would be longer than maxText.
+// errTooLong is the error of a string that would be longer than maxString.
 var errTooLong = errors.New("the result would be longer than 16 MiB")
 
 // value is one of the Go types of the four SQL types.
@@ -117,21 +117,21 @@ func try3[A, B, C, R value](f func(A, B, C) (R, error)) Overload {
 func text1[A value](f func(dst []byte, a A) ([]byte, error)) Overload {
 	return Overload{Args: []column.Type{typeOf[A]()}, Result: column.String, Eval: func(args []*vector.Vec, out *vector.Vec) error {
 		a := of[A](args[0])
-		return eachText(out, func(dst []byte, i int) ([]byte, error) { return f(dst, a[i]) })
+		return eachString(out, func(dst []byte, i int) ([]byte, error) { return f(dst, a[i]) })
 	}}
 }
 
 func text2[A, B value](f func(dst []byte, a A, b B) ([]byte, error)) Overload {
 	return Overload{Args: []column.Type{typeOf[A](), typeOf[B]()}, Result: column.String, Eval: func(args []*vector.Vec, out *vector.Vec) error {
 		a, b := of[A](args[0]), of[B](args[1])
-		return eachText(out, func(dst []byte, i int) ([]byte, error) { return f(dst, a[i], b[i]) })
+		return eachString(out, func(dst []byte, i int) ([]byte, error) { return f(dst, a[i], b[i]) })
 	}}
 }
 
 func text3[A, B, C value](f func(dst []byte, a A, b B, c C) ([]byte, error)) Overload {
 	return Overload{Args: []column.Type{typeOf[A](), typeOf[B](), typeOf[C]()}, Result: column.String, Eval: func(args []*vector.Vec, out *vector.Vec) error {
 		a, b, c := of[A](args[0]), of[B](args[1]), of[C](args[2])
-		return eachText(out, func(dst []byte, i int) ([]byte, error) { return f(dst, a[i], b[i], c[i]) })
+		return eachString(out, func(dst []byte, i int) ([]byte, error) { return f(dst, a[i], b[i], c[i]) })
 	}}
 }
 
@@ -163,8 +163,8 @@ func eachRow(out *vector.Vec, f func(i int) error) error {
 	return nil
 }
 
-// eachText calls f for the rows that are not NULL, and stores the text that f appends.
-func eachText(out *vector.Vec, f func(dst []byte, i int) ([]byte, error)) error {
+// eachString calls f for the rows that are not NULL, and stores the string that f appends.
+func eachString(out *vector.Vec, f func(dst []byte, i int) ([]byte, error)) error {
 	out.Own()
 	for i := range out.Str {
 		if i%stopRows == 0 && out.Stop != nil {
@@ -183,7 +183,7 @@ func eachText(out *vector.Vec, f func(dst []byte, i int) ([]byte, error)) error 
 			continue
 		case err != nil:
 			return err
-		case len(b) > maxText:
+		case len(b) > maxString:
 			return errTooLong
 		}
 		if err := out.Take(len(b)); err != nil {

@@ -10,22 +10,22 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// The binder puts these functions around texts that have a kind. Their second argument is the byte
-// of a collate.Kind.
+// The binder puts these functions around strings that have a kind. Their second argument is the
+// byte of a collate.Kind.
 var (
-	// Key returns the key by which a text is compared.
+	// Key returns the collation key by which a string is compared.
 	Key = withKind("KEY OF", Overload{Args: []column.Type{column.String, column.Int}, Result: column.String, Eval: keys})
-	// Sortable returns the key and then the text, for functions that choose a value by its key.
+	// Sortable returns the key and then the string, for functions that choose a value by its key.
 	Sortable = withKind("KEY AND TEXT", Overload{Args: []column.Type{column.String, column.Int}, Result: column.String, Eval: sortables})
-	// Written returns the text in a result of Sortable.
-	Written = withKind("TEXT OF", fn1(func(s string) string {
+	// Original returns the original string in a result of Sortable.
+	Original = withKind("TEXT OF", fn1(func(s string) string {
 		_, text, _ := strings.Cut(s, keyEnd)
 		return text
 	}))
 	// ISO returns a time that needs an order of day and month as one that needs none.
 	ISO = withKind("ISO TIME", text2(func(dst []byte, s string, kind int64) ([]byte, error) {
 		if t, ok := collate.OfByte(byte(kind)).Time(s); ok {
-			return momentOf(t).append(dst), nil
+			return dateTimeOf(t).append(dst), nil
 		}
 		return append(dst, s...), nil
 	}))
@@ -63,7 +63,7 @@ func keys(args []*vector.Vec, out *vector.Vec) error {
 
 func sortables(args []*vector.Vec, out *vector.Vec) error {
 	texts, key := args[0].Strings(), make([]byte, 0, 40)
-	return eachText(out, func(dst []byte, i int) ([]byte, error) {
+	return eachString(out, func(dst []byte, i int) ([]byte, error) {
 		key = appendKey(key[:0], texts[i], collate.OfByte(byte(args[1].Int[i])), out, i)
 		for _, c := range key {
 			if dst = append(dst, c); c == 0 {
@@ -74,8 +74,8 @@ func sortables(args []*vector.Vec, out *vector.Vec) error {
 	})
 }
 
-// appendKey appends the key of s, which is for row i of out. It notes the row as lost if s is no
-// value of its kind, so that its key is made of its bytes.
+// appendKey appends the key of s, which is for row i of out. It notes the row as lost if s is not a
+// valid value of its kind, so that its key is made of its bytes.
 func appendKey(dst []byte, s string, k collate.Kind, out *vector.Vec, i int) []byte {
 	if !k.Of.IsNumber() {
 		if t, ok := k.Time(s); ok {
@@ -89,15 +89,16 @@ func appendKey(dst []byte, s string, k collate.Kind, out *vector.Vec, i int) []b
 	return key
 }
 
-// parsers has the functions that read a text in a format, with those that write it so.
+// parsers has the functions that read a string in a format, each with the function that writes that
+// format.
 var parsers = map[string][2]func(dst []byte, s, format string) ([]byte, error){
 	"STR_TO_DATE": {strToDate, dateFormat}, "STRPTIME": {strptime, strftime}, "TO_DATE": {fromPattern, toChar}, "TO_TIMESTAMP": {fromPattern, toChar},
 }
 
-// TakesTimes reports whether f sees the instants of its arguments, and not their texts.
+// TakesTimes reports whether f sees the instants of its arguments, and not their strings.
 func (f *Func) TakesTimes() bool {
 	_, parses := parsers[f.Name]
-	return f.Class == dating && !parses || f.Name == "+" || f.Name == "-"
+	return f.Class == classDate && !parses || f.Name == "+" || f.Name == "-"
 }
 
 // Known is what the binder knows of a STRING argument.
@@ -106,7 +107,7 @@ type Known struct {
 	Text string // of a constant
 }
 
-// KindOf returns the kind of a STRING that a date function returns. oneForm says that its texts
+// KindOf returns the kind of a STRING that a date function returns. oneForm says that its strings
 // have the order and the equality of their instants.
 func (f *Func) KindOf(args []Known) (kind column.TextKind, oneForm bool) {
 	if f.IsUser() {

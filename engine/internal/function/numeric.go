@@ -12,7 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-const number = "numeric"
+const classNumeric = "numeric"
 
 // real returns r as a FLOAT result. It returns errNull if r is not a number, and another error if r
 // is infinite.
@@ -42,56 +42,56 @@ func positive(f func(float64) float64) func(float64) float64 {
 	}
 }
 
-var numeric = []*Func{
-	{Name: "ABS", Class: number, Usage: "ABS(x)", Doc: "x without its sign",
+var numericFunctions = []*Func{
+	{Name: "ABS", Class: classNumeric, Usage: "ABS(x)", Doc: "x without its sign",
 		Overloads: overloads(try1(absInt), fn1(math.Abs))},
-	{Name: "SIGN", Class: number, Usage: "SIGN(x)", Doc: "-1, 0 or 1, as x is negative, zero or positive",
+	{Name: "SIGN", Class: classNumeric, Usage: "SIGN(x)", Doc: "-1, 0 or 1, as x is negative, zero or positive",
 		Overloads: overloads(fn1(func(x int64) int64 { return signOf(x < 0, x > 0) }), fn1(func(x float64) int64 { return signOf(x < 0, x > 0) }))},
-	{Name: "ROUND", Class: number, Usage: "ROUND(x[, digits])", Doc: "x rounded half away from zero, to digits after the decimal point (before it if negative)",
+	{Name: "ROUND", Class: classNumeric, Usage: "ROUND(x[, digits])", Doc: "x rounded half away from zero, to digits after the decimal point (before it if negative)",
 		Overloads: overloads(fn1(same), fn1(whole(math.Round)), try2(roundInt), try2(roundFloat))},
-	{Name: "TRUNCATE", Aliases: []string{"TRUNC"}, Class: number, Usage: "TRUNCATE(x[, digits])", Doc: "x cut, not rounded, to digits after the decimal point",
+	{Name: "TRUNCATE", Aliases: []string{"TRUNC"}, Class: classNumeric, Usage: "TRUNCATE(x[, digits])", Doc: "x cut, not rounded, to digits after the decimal point",
 		Overloads: overloads(fn1(same), fn1(whole(math.Trunc)), fn2(truncateInt), try2(truncateFloat))},
-	{Name: "FLOOR", Class: number, Usage: "FLOOR(x)", Doc: "the largest whole number not above x",
+	{Name: "FLOOR", Class: classNumeric, Usage: "FLOOR(x)", Doc: "the largest whole number not above x",
 		Overloads: overloads(fn1(same), fn1(whole(math.Floor)))},
-	{Name: "CEIL", Aliases: []string{"CEILING"}, Class: number, Usage: "CEIL(x)", Doc: "the smallest whole number not below x",
+	{Name: "CEIL", Aliases: []string{"CEILING"}, Class: classNumeric, Usage: "CEIL(x)", Doc: "the smallest whole number not below x",
 		Overloads: overloads(fn1(same), fn1(whole(math.Ceil)))},
 
-	{Name: "PARSE_NUMBER", Aliases: []string{"TRY_PARSE_NUMBER"}, Class: number, Usage: "PARSE_NUMBER(s, decimal_mark)",
+	{Name: "PARSE_NUMBER", Aliases: []string{"TRY_PARSE_NUMBER"}, Class: classNumeric, Usage: "PARSE_NUMBER(s, decimal_mark)",
 		Doc: "the number in an amount such as $1,250.00, (20.25) or 12%, with the mark '.' or ','; NULL if s is none", Overloads: overloads(try2(parseNumber))},
-	{Name: "SQRT", Class: number, Usage: "SQRT(x)", Doc: "square root; NULL if x is negative", Overloads: real1(math.Sqrt)},
-	{Name: "CBRT", Class: number, Usage: "CBRT(x)", Doc: "cube root", Overloads: real1(math.Cbrt)},
-	{Name: "POW", Aliases: []string{"POWER"}, Class: number, Usage: "POW(x, y)", Doc: "x to the power of y", Overloads: overloads(real2(math.Pow))},
-	{Name: "EXP", Class: number, Usage: "EXP(x)", Doc: "e to the power of x", Overloads: real1(math.Exp)},
-	{Name: "LN", Class: number, Usage: "LN(x)", Doc: "natural logarithm; NULL unless x is positive", Overloads: real1(positive(math.Log))},
-	{Name: "LOG", Class: number, Usage: "LOG([base, ]x)", Doc: "logarithm to a base, or to 10; NULL if there is none",
+	{Name: "SQRT", Class: classNumeric, Usage: "SQRT(x)", Doc: "square root; NULL if x is negative", Overloads: real1(math.Sqrt)},
+	{Name: "CBRT", Class: classNumeric, Usage: "CBRT(x)", Doc: "cube root", Overloads: real1(math.Cbrt)},
+	{Name: "POW", Aliases: []string{"POWER"}, Class: classNumeric, Usage: "POW(x, y)", Doc: "x to the power of y", Overloads: overloads(real2(math.Pow))},
+	{Name: "EXP", Class: classNumeric, Usage: "EXP(x)", Doc: "e to the power of x", Overloads: real1(math.Exp)},
+	{Name: "LN", Class: classNumeric, Usage: "LN(x)", Doc: "natural logarithm; NULL unless x is positive", Overloads: real1(positive(math.Log))},
+	{Name: "LOG", Class: classNumeric, Usage: "LOG([base, ]x)", Doc: "logarithm to a base, or to 10; NULL if there is none",
 		Overloads: append(real1(positive(math.Log10)), real2(logBase))},
-	{Name: "LOG2", Class: number, Usage: "LOG2(x)", Doc: "logarithm to base 2", Overloads: real1(positive(math.Log2))},
-	{Name: "LOG10", Class: number, Usage: "LOG10(x)", Doc: "logarithm to base 10", Overloads: real1(positive(math.Log10))},
-	{Name: "SIN", Class: number, Usage: "SIN(x)", Doc: "sine of x radians", Overloads: real1(math.Sin)},
-	{Name: "COS", Class: number, Usage: "COS(x)", Doc: "cosine of x radians", Overloads: real1(math.Cos)},
-	{Name: "TAN", Class: number, Usage: "TAN(x)", Doc: "tangent of x radians", Overloads: real1(math.Tan)},
-	{Name: "COT", Class: number, Usage: "COT(x)", Doc: "cotangent of x radians", Overloads: real1(func(x float64) float64 { return 1 / math.Tan(x) })},
-	{Name: "ASIN", Class: number, Usage: "ASIN(x)", Doc: "arc sine in radians; NULL unless x is within -1 to 1", Overloads: real1(math.Asin)},
-	{Name: "ACOS", Class: number, Usage: "ACOS(x)", Doc: "arc cosine in radians; NULL unless x is within -1 to 1", Overloads: real1(math.Acos)},
-	{Name: "ATAN", Class: number, Usage: "ATAN(x) or ATAN(y, x)", Doc: "arc tangent in radians", Overloads: append(real1(math.Atan), real2(math.Atan2))},
-	{Name: "ATAN2", Class: number, Usage: "ATAN2(y, x)", Doc: "the angle of the point x, y in radians", Overloads: overloads(real2(math.Atan2))},
-	{Name: "DEGREES", Class: number, Usage: "DEGREES(x)", Doc: "radians as degrees", Overloads: real1(func(x float64) float64 { return x * (180 / math.Pi) })},
-	{Name: "RADIANS", Class: number, Usage: "RADIANS(x)", Doc: "degrees as radians", Overloads: real1(func(x float64) float64 { return x * (math.Pi / 180) })},
-	{Name: "PI", Class: number, Usage: "PI()", Doc: "3.141592653589793", Overloads: overloads(nullary(func() float64 { return math.Pi }))},
-	{Name: "RAND", Aliases: []string{"RANDOM"}, Class: number, Usage: "RAND()", Doc: "a random FLOAT from 0 up to 1, another one for each row", Varies: PerRow,
+	{Name: "LOG2", Class: classNumeric, Usage: "LOG2(x)", Doc: "logarithm to base 2", Overloads: real1(positive(math.Log2))},
+	{Name: "LOG10", Class: classNumeric, Usage: "LOG10(x)", Doc: "logarithm to base 10", Overloads: real1(positive(math.Log10))},
+	{Name: "SIN", Class: classNumeric, Usage: "SIN(x)", Doc: "sine of x radians", Overloads: real1(math.Sin)},
+	{Name: "COS", Class: classNumeric, Usage: "COS(x)", Doc: "cosine of x radians", Overloads: real1(math.Cos)},
+	{Name: "TAN", Class: classNumeric, Usage: "TAN(x)", Doc: "tangent of x radians", Overloads: real1(math.Tan)},
+	{Name: "COT", Class: classNumeric, Usage: "COT(x)", Doc: "cotangent of x radians", Overloads: real1(func(x float64) float64 { return 1 / math.Tan(x) })},
+	{Name: "ASIN", Class: classNumeric, Usage: "ASIN(x)", Doc: "arc sine in radians; NULL unless x is within -1 to 1", Overloads: real1(math.Asin)},
+	{Name: "ACOS", Class: classNumeric, Usage: "ACOS(x)", Doc: "arc cosine in radians; NULL unless x is within -1 to 1", Overloads: real1(math.Acos)},
+	{Name: "ATAN", Class: classNumeric, Usage: "ATAN(x) or ATAN(y, x)", Doc: "arc tangent in radians", Overloads: append(real1(math.Atan), real2(math.Atan2))},
+	{Name: "ATAN2", Class: classNumeric, Usage: "ATAN2(y, x)", Doc: "the angle of the point x, y in radians", Overloads: overloads(real2(math.Atan2))},
+	{Name: "DEGREES", Class: classNumeric, Usage: "DEGREES(x)", Doc: "radians as degrees", Overloads: real1(func(x float64) float64 { return x * (180 / math.Pi) })},
+	{Name: "RADIANS", Class: classNumeric, Usage: "RADIANS(x)", Doc: "degrees as radians", Overloads: real1(func(x float64) float64 { return x * (math.Pi / 180) })},
+	{Name: "PI", Class: classNumeric, Usage: "PI()", Doc: "3.141592653589793", Overloads: overloads(nullary(func() float64 { return math.Pi }))},
+	{Name: "RAND", Aliases: []string{"RANDOM"}, Class: classNumeric, Usage: "RAND()", Doc: "a random FLOAT from 0 up to 1, another one for each row", Varies: PerRow,
 		Overloads: overloads(nullary(rand.Float64))},
 
-	{Name: "UNSIGNED", Class: number, Usage: "CAST(x AS UNSIGNED)", Doc: "the INT x; an error if it is negative", Overloads: overloads(try1(unsigned))},
-	{Name: "BIT_COUNT", Class: number, Usage: "BIT_COUNT(n)", Doc: "the number of bits set in an INT",
+	{Name: "UNSIGNED", Class: classNumeric, Usage: "CAST(x AS UNSIGNED)", Doc: "the INT x; an error if it is negative", Overloads: overloads(try1(unsigned))},
+	{Name: "BIT_COUNT", Class: classNumeric, Usage: "BIT_COUNT(n)", Doc: "the number of bits set in an INT",
 		Overloads: overloads(fn1(func(n int64) int64 { return int64(bits.OnesCount64(uint64(n))) }))},
-	{Name: "CRC32", Aliases: []string{"HASH"}, Class: number, Usage: "CRC32(s)", Doc: "checksum of a string",
+	{Name: "CRC32", Aliases: []string{"HASH"}, Class: classNumeric, Usage: "CRC32(s)", Doc: "checksum of a string",
 		Overloads: overloads(fn1(func(s string) int64 { return int64(crc32.ChecksumIEEE([]byte(s))) }))},
-	{Name: "CONV", Class: number, Usage: "CONV(n, from, to)", Doc: "the number n, written in base from, in base to (2 to 36); signed if to is negative",
+	{Name: "CONV", Class: classNumeric, Usage: "CONV(n, from, to)", Doc: "the number n, written in base from, in base to (2 to 36); signed if to is negative",
 		Overloads: overloads(text3(convText), text3(func(dst []byte, n, from, to int64) ([]byte, error) {
 			return convText(dst, strconv.FormatInt(n, 10), from, to)
 		}))},
-	{Name: "BIN", Class: number, Usage: "BIN(n)", Doc: "the binary digits of an INT", Overloads: overloads(text1(inBase(2)))},
-	{Name: "OCT", Class: number, Usage: "OCT(n)", Doc: "the octal digits of an INT", Overloads: overloads(text1(inBase(8)))},
+	{Name: "BIN", Class: classNumeric, Usage: "BIN(n)", Doc: "the binary digits of an INT", Overloads: overloads(text1(inBase(2)))},
+	{Name: "OCT", Class: classNumeric, Usage: "OCT(n)", Doc: "the octal digits of an INT", Overloads: overloads(text1(inBase(8)))},
 }
 
 // nullary returns the overload of a function without arguments.

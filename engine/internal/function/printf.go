@@ -9,13 +9,13 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// printf takes its arguments as text, and turns them into the numbers that the format asks for.
+// printf takes its arguments as strings, and turns them into the numbers that the format asks for.
 var printf = Overload{
 	Args: []column.Type{column.String, column.String}, Optional: 1, Variadic: true, AsText: true, Result: column.String,
 	Eval: func(args []*vector.Vec, out *vector.Vec) error {
 		cols := strs(args)
 		row := make([]string, len(cols)-1)
-		return eachText(out, func(dst []byte, i int) ([]byte, error) {
+		return eachString(out, func(dst []byte, i int) ([]byte, error) {
 			for k, c := range cols[1:] {
 				row[k] = c[i]
 			}

@@ -15,7 +15,7 @@ import (
 // expression is a compiled regular expression.
 type expression struct {
 	*regexp.Regexp
-	lit   string // the text that the expression stands for, if isLit
+	lit   string // the literal that the expression matches, if isLit
 	isLit bool
 }
 
@@ -26,15 +26,15 @@ func (e *expression) match(s string) bool {
 	return e.MatchString(s)
 }
 
-// compiler compiles regular expressions, and remembers up to maxExpressions of them.
-type compiler map[[2]string]*expression
+// regexpCache compiles regular expressions, and caches up to maxExpressions of them.
+type regexpCache map[[2]string]*expression
 
 const (
 	maxExpressions = 64
 	maxPattern     = 1 << 18 // bytes; a compiled expression takes up to a thousand times as much
 )
 
-func (c compiler) compile(pat, flags string) (*expression, error) {
+func (c regexpCache) compile(pat, flags string) (*expression, error) {
 	if e, ok := c[[2]string{pat, flags}]; ok {
 		return e, nil
 	}
@@ -74,7 +74,7 @@ func (c compiler) compile(pat, flags string) (*expression, error) {
 	return e, nil
 }
 
-// literalOf returns the text that a regular expression stands for, if it has no operators.
+// literalOf returns the literal that a regular expression matches, if it has no operators.
 // Regexp.LiteralPrefix is not enough, because it ignores anchors.
 func literalOf(pat string) (string, bool) {
 	re, err := syntax.Parse(pat, syntax.Perl)
@@ -91,7 +91,7 @@ func literalOf(pat string) (string, bool) {
 func regexpOverload(result column.Type, more []column.Type, optional, flags int, f func(out *vector.Vec, i int, e *expression, s string, args []*vector.Vec) error) Overload {
 	types := append([]column.Type{column.String, column.String}, more...)
 	return Overload{Args: types, Optional: optional, Result: result, Prepare: func() Kernel {
-		cache := compiler{}
+		cache := regexpCache{}
 		return func(args []*vector.Vec, out *vector.Vec) error {
 			strs, pats := args[0].Strings(), args[1].Strings()
 			steady := args[1].Const && (flags < 0 || flags >= len(args) || args[flags].Const)
@@ -162,7 +162,7 @@ func regexpReplace(out *vector.Vec, i int, e *expression, s string, args []*vect
 		} else {
 			b = expand(b, to, s, at)
 		}
-		if end = at[1]; len(b) > maxText {
+		if end = at[1]; len(b) > maxString {
 			return errTooLong
 		}
 	}

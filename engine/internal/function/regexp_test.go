@@ -8,7 +8,7 @@ import (
 // checkMatch compares a match with one by package regexp alone, without our shortcuts.
 func checkMatch(t *testing.T, s, pat string) {
 	model, err := regexp.Compile(pat)
-	e, err2 := compiler{}.compile(pat, "")
+	e, err2 := regexpCache{}.compile(pat, "")
 	if (err != nil) != (err2 != nil) {
 		t.Fatalf("REGEXP '%s': %v, want %v", pat, err2, err)
 	}

@@ -20,13 +20,13 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// These are the classes of the functions of the user's program.
+// These are the classes of user-defined functions.
 const (
 	User    = "user"    // registered under a name
 	Closure = "closure" // a Go function without a name
 )
 
-// IsUser reports whether f belongs to the user's program.
+// IsUser reports whether f is user-defined.
 func (f *Func) IsUser() bool { return f.Class == User || f.Class == Closure }
 
 // Registry holds things that the user's program has registered under names. Nothing can be removed.
@@ -63,26 +63,26 @@ func (r *Registry[T]) Sorted() []T {
 
 var registered Registry[*Func] // by name in upper case
 
-// yields has the names that were free in a release. A program that registers one keeps its own
-// function.
-var yields = map[string]bool{
+// overridable has the built-in functions whose names were free in an earlier release. A program
+// that registers one keeps its own function.
+var overridable = map[string]bool{
 	"AGE": true, "CONVERT_TZ": true, "DATE_BIN": true, "PARSE_NUMBER": true, "TRY_PARSE_NUMBER": true, "STRLEN": true, "TIME_BUCKET": true, "TIMEZONE": true, "URL_DECODE": true, "URL_ENCODE": true,
 }
 
 var identifier = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
 
-// checkName returns an error if a function of the user's program cannot have a name.
+// checkName returns an error if a user-defined function cannot have a name.
 func checkName(name string) error {
 	if !identifier.MatchString(name) {
 		return fmt.Errorf("a function cannot be called %q: a name is letters, digits and _", name)
 	}
-	if name = strings.ToUpper(name); byName[name] != nil && !yields[name] {
+	if name = strings.ToUpper(name); byName[name] != nil && !overridable[name] {
 		return fmt.Errorf("%s is a function of SQL", name)
 	}
 	return nil
 }
 
-// Register adds a function of the user's program. It fails if another function has the name.
+// Register adds a user-defined function. It fails if another function has the name.
 func Register(f *Func) error {
 	if err := checkName(f.Name); err != nil {
 		return err
@@ -93,7 +93,7 @@ func Register(f *Func) error {
 	return nil
 }
 
-// Flat is a function of the user's program that returns any number of values for a row.
+// Flat is a user-defined function that returns any number of values for a row.
 type Flat struct {
 	Name   string
 	Result column.Type

@@ -10,23 +10,23 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// These functions work on the numbers of times. A constant argument says what the numbers mean: an
+// These functions work on integer timestamps. A constant argument says what the numbers mean: an
 // encoded times.Scale, or the number of a column.TimeForm. The planner puts them into plans. Their
 // names have a space, so that no statement can call them.
 var (
-	// TimeText returns the text for a number. It needs the code of a form if the scale has several.
-	TimeText = &Func{Name: "TIME TEXT", Class: dating, Usage: "TIME TEXT(n, scale[, code])", Overloads: overloads(
+	// TimeText formats a number as a string. It needs the code of a form if the scale has several.
+	TimeText = &Func{Name: "TIME TEXT", Class: classDate, Usage: "TIME TEXT(n, scale[, code])", Overloads: overloads(
 		Overload{Args: twoInts, Result: column.String, Prepare: withScale(timeText)},
 		Overload{Args: []column.Type{column.Int, column.String, column.Int}, Optional: 1, Result: column.String, Prepare: withScale(timeText)},
 	)}
 	// TimeStart returns the start of a unit, such as 'MONTH', in which a time is. The result counts
 	// days, or seconds for shorter units.
-	TimeStart = &Func{Name: "TIME START", Class: dating, Usage: "TIME START(n, form, unit)", Overloads: overloads(
+	TimeStart = &Func{Name: "TIME START", Class: classDate, Usage: "TIME START(n, form, unit)", Overloads: overloads(
 		Overload{Args: []column.Type{column.Int, column.Int, column.String}, Result: column.Int, Prepare: withScale(timeStart)},
 	)}
-	// Rescale returns the number that a value has in another scale, rounded down. An odd text that
-	// the other scale lacks becomes NULL. One of the two units must divide the other.
-	Rescale = &Func{Name: "TIME SCALE", Class: dating, Usage: "TIME SCALE(n, from, to)", Overloads: overloads(
+	// Rescale returns the number that a value has in another scale, rounded down. An unparsable string
+	// that the other scale lacks becomes NULL. One of the two units must divide the other.
+	Rescale = &Func{Name: "TIME SCALE", Class: classDate, Usage: "TIME SCALE(n, from, to)", Overloads: overloads(
 		Overload{Args: []column.Type{column.Int, column.String, column.String}, Result: column.Int, Prepare: withScale(rescale)},
 	)}
 )
@@ -102,7 +102,7 @@ func timeStart(s *times.Scale, args []*vector.Vec) (Kernel, error) {
 	return func(args []*vector.Vec, out *vector.Vec) error {
 		for i, n := range args[0].Int {
 			if s.Unit != times.Day || u.short() {
-				m := u.start(momentOf(s.Unit.Time(n)))
+				m := u.start(dateTimeOf(s.Unit.Time(n)))
 				if out.Int[i] = int64(m.days); u.short() {
 					out.Int[i] = m.sinceEpoch() / second
 				}
@@ -110,7 +110,7 @@ func timeStart(s *times.Scale, args []*vector.Vec) (Kernel, error) {
 			}
 			k := &known[n&int64(len(known)-1)]
 			if day := int32(n - calendar.First + 1); k.day != day {
-				k.day, k.start = day, int32(u.start(moment{days: int(n)}).days)
+				k.day, k.start = day, int32(u.start(dateTime{days: int(n)}).days)
 			}
 			out.Int[i] = int64(k.start)
 		}
@@ -160,7 +160,7 @@ func rescale(from *times.Scale, args []*vector.Vec) (Kernel, error) {
 }
 
 // onTimes sets the kernel that evaluates o for the numbers of times. It must do what o does with
-// texts.
+// strings.
 func onTimes(o Overload, numbers Overload) Overload {
 	o.OnTimes = &numbers
 	return o
@@ -181,5 +181,5 @@ func StartOf(name string, t times.Time) (start times.Time, ok bool) {
 	if err != nil {
 		return t, false
 	}
-	return times.Micro.Time(u.start(momentOf(t)).sinceEpoch()), true
+	return times.Micro.Time(u.start(dateTimeOf(t)).sinceEpoch()), true
 }

@@ -45,8 +45,8 @@ func intSeries(b *vector.Batch, push func(rows []int32, values *vector.Vec) erro
 
 func dateSeries(b *vector.Batch, push func(rows []int32, values *vector.Vec) error) error {
 	return forRows(b, push, func(row int) (func(n int64) (string, bool), error) {
-		from, ok := parseMoment(b.Col(0).Text(row))
-		to, ok2 := parseMoment(b.Col(1).Text(row))
+		from, ok := parseDateTime(b.Col(0).Text(row))
+		to, ok2 := parseDateTime(b.Col(1).Text(row))
 		step, open := b.Col(2).Int[row], b.Col(3).Bool[row]
 		u, err := findUnit(b.Col(4).Text(row))
 		switch {

@@ -19,19 +19,19 @@ func (f *Aggregate) NewState(p float64, separator string) State {
 	case Largest, Smallest:
 		return nil
 	case Count, Sum, Avg:
-		return &total{of: f}
+		return &sumCount{of: f}
 	case Min, BoolAnd, Max, BoolOr:
-		return &outermost{best{greatest: f == Max || f == BoolOr}}
+		return &minMax{argExtreme{greatest: f == Max || f == BoolOr}}
 	case AnyValue:
-		return &best{}
+		return &argExtreme{}
 	case StddevPop, StddevSamp, VarPop, VarSamp, CovarPop, CovarSamp, Corr:
-		return &spread{of: f}
+		return &variance{of: f}
 	case ApproxCountDistinct:
-		return newTally(func(s *tally) (column.Value, error) { return column.IntValue(int64(len(s.rows))), nil })()
+		return newFrequencies(func(s *frequencies) (column.Value, error) { return column.IntValue(int64(len(s.rows))), nil })()
 	case Quantile:
 		return &quantile{p: p}
 	case GroupConcat:
-		return &joined{separator: separator}
+		return &groupConcat{separator: separator}
 	}
 	return f.New()
 }
@@ -44,15 +44,15 @@ func floatAt(v *vector.Vec, i int) float64 {
 	return v.Float[i]
 }
 
-// total is the state of COUNT, SUM and AVG.
-type total struct {
+// sumCount is the state of COUNT, SUM and AVG.
+type sumCount struct {
 	of     *Aggregate
 	n      int64
 	ints   IntSum
 	floats FloatSum
 }
 
-func (s *total) Add(args []*vector.Vec, i int) error {
+func (s *sumCount) Add(args []*vector.Vec, i int) error {
 	switch s.n++; {
 	case s.of == Count:
 	case args[0].Type == column.Int:
@@ -63,12 +63,12 @@ func (s *total) Add(args []*vector.Vec, i int) error {
 	return nil
 }
 
-func (s *total) Merge(other State) {
-	o := other.(*total)
+func (s *sumCount) Merge(other State) {
+	o := other.(*sumCount)
 	s.n, s.ints, s.floats = s.n+o.n, s.ints.Plus(o.ints), s.floats.Plus(o.floats)
 }
 
-func (s *total) Result(out *vector.Vec, i int) error {
+func (s *sumCount) Result(out *vector.Vec, i int) error {
 	sum, fits := s.ints.Float()+s.floats.Sum+s.floats.Lost, true
 	switch {
 	case s.of == Count:
@@ -86,34 +86,34 @@ func (s *total) Result(out *vector.Vec, i int) error {
 	return nil
 }
 
-// outermost is the state of MIN and MAX: each value is its own key.
-type outermost struct{ best }
+// minMax is the state of MIN and MAX: each value is its own key.
+type minMax struct{ argExtreme }
 
-func (s *outermost) Add(args []*vector.Vec, i int) error {
+func (s *minMax) Add(args []*vector.Vec, i int) error {
 	if x := args[0].Value(i); s.loses(x, 0) {
 		s.value, s.key = x, x
 	}
 	return nil
 }
 
-func (s *outermost) Merge(other State) { s.best.Merge(&other.(*outermost).best) }
+func (s *minMax) Merge(other State) { s.argExtreme.Merge(&other.(*minMax).argExtreme) }
 
-// spread is the state of variances, covariances and CORR: the means of x and y, and the sums of the
-// products of the distances from them (Chan, Golub and LeVeque, 1979). The means are distances from
-// the first row, so that large numbers lose no digits.
-type spread struct {
+// variance is the state of variances, covariances and CORR: the means of x and y, and the sums of
+// the products of the deviations from them (Chan, Golub and LeVeque, 1979). The means are relative
+// to the first row, so that large numbers lose no digits.
+type variance struct {
 	of                          *Aggregate
 	n, x0, y0, x, y, xx, yy, xy float64
 }
 
-func (s *spread) Add(args []*vector.Vec, i int) error {
-	s.add(&spread{of: s.of, n: 1, x0: floatAt(args[0], i), y0: floatAt(args[len(args)-1], i)})
+func (s *variance) Add(args []*vector.Vec, i int) error {
+	s.add(&variance{of: s.of, n: 1, x0: floatAt(args[0], i), y0: floatAt(args[len(args)-1], i)})
 	return nil
 }
 
-func (s *spread) Merge(other State) { s.add(other.(*spread)) }
+func (s *variance) Merge(other State) { s.add(other.(*variance)) }
 
-func (s *spread) add(o *spread) {
+func (s *variance) add(o *variance) {
 	if s.n == 0 {
 		*s = *o
 		return
@@ -125,7 +125,7 @@ func (s *spread) add(o *spread) {
 	s.n, s.x, s.y = s.n+o.n, s.x+dx*part, s.y+dy*part
 }
 
-func (s *spread) Result(out *vector.Vec, i int) error {
+func (s *variance) Result(out *vector.Vec, i int) error {
 	x, ok := Deviation(s.of, s.xx, s.n)
 	switch s.of {
 	case CovarPop, CovarSamp:
@@ -166,21 +166,21 @@ func QuantileOf(p float64, n int, nth func(k int) float64) float64 {
 	return Interpolate(nth(int(k)), nth(min(int(k)+1, n-1)), part)
 }
 
-// joined is the state of GROUP_CONCAT. Its text has a separator before each value.
-type joined struct {
+// groupConcat is the state of GROUP_CONCAT. Its buffer has a separator before each value.
+type groupConcat struct {
 	separator string
 	text      strings.Builder
 }
 
-func (s *joined) Add(args []*vector.Vec, i int) error {
+func (s *groupConcat) Add(args []*vector.Vec, i int) error {
 	s.text.WriteString(s.separator)
 	s.text.WriteString(args[0].Text(i))
 	return column.CheckString(s.text.Len())
 }
 
-func (s *joined) Merge(other State) { s.text.WriteString(other.(*joined).text.String()) }
+func (s *groupConcat) Merge(other State) { s.text.WriteString(other.(*groupConcat).text.String()) }
 
-func (s *joined) Result(out *vector.Vec, i int) error {
+func (s *groupConcat) Result(out *vector.Vec, i int) error {
 	out.Str[i] = s.text.String()[len(s.separator):]
 	return nil
 }

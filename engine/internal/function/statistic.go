@@ -10,7 +10,7 @@ import (
 )
 
 // Deviation returns the variance or the standard deviation of n values. squares is the sum of their
-// squared distances from the mean. ok is false if the result is NULL.
+// squared deviations from the mean. ok is false if the result is NULL.
 func Deviation(f *Aggregate, squares, n float64) (v float64, ok bool) {
 	if f == VarSamp || f == StddevSamp {
 		if n == 1 {
@@ -26,7 +26,7 @@ func Deviation(f *Aggregate, squares, n float64) (v float64, ok bool) {
 }
 
 // Covariance returns the covariance of n pairs. products is the sum of the products of their
-// distances from the means. ok is false if the result is NULL.
+// deviations from the means. ok is false if the result is NULL.
 func Covariance(f *Aggregate, products, n float64) (v float64, ok bool) {
 	if f == CovarSamp {
 		n--
@@ -34,7 +34,7 @@ func Covariance(f *Aggregate, products, n float64) (v float64, ok bool) {
 	return products / max(n, 1), n > 0
 }
 
-// Interpolate returns the number that is the part f of the way from lo to hi.
+// Interpolate returns the number that is the fraction f of the way from lo to hi.
 func Interpolate(lo, hi, f float64) float64 {
 	if f == 0 || lo == hi {
 		return lo
@@ -52,7 +52,8 @@ func TwoSum(a, b float64) (s, e float64) {
 	return s, (a - (s - t)) + (b - t)
 }
 
-// FloatSum is a sum of FLOATs with its rounding errors, so that it does not depend on their order.
+// FloatSum is a compensated sum of FLOATs: it carries its rounding errors, so that it does not
+// depend on their order.
 type FloatSum struct{ Sum, Lost float64 }
 
 // Plus returns the sum of a and b.
@@ -87,7 +88,7 @@ func (a IntSum) Float() float64 {
 	return float64(a.high)*(1<<64) + float64(a.low)
 }
 
-// RangeError is the error of an aggregate whose result is no value of type t.
+// RangeError is the error of an aggregate whose result is out of the range of type t.
 func RangeError(t column.Type) error { return fmt.Errorf("the result is out of the range of %s", t) }
 
 // SetFinite sets value i of out, or returns a RangeError.

@@ -40,8 +40,8 @@ func LookupWindow(name string) *Aggregate {
 	return nil
 }
 
-// OnlyOver reports whether f is one of Windows.
-func (f *Aggregate) OnlyOver() bool { return slices.Contains(Windows, f) }
+// WindowOnly reports whether f is one of Windows.
+func (f *Aggregate) WindowOnly() bool { return slices.Contains(Windows, f) }
 
 // Framed reports whether f looks at the frame of a window.
-func (f *Aggregate) Framed() bool { return !f.OnlyOver() || f.Picks() && f != Lag && f != Lead }
+func (f *Aggregate) Framed() bool { return !f.WindowOnly() || f.Picks() && f != Lag && f != Lead }

@@ -24,7 +24,7 @@ func findZone(name string) (*time.Location, error) {
 			z = time.FixedZone("", int(ahead/second))
 		}
 	case name != "" && len(name) <= 64 && !strings.HasPrefix(strings.ToLower(name), "local") && !strings.Contains(name, ".") && !strings.Contains(name, "//"):
-		// The local zone would differ between nodes, and other paths to a file have no end.
+		// The local zone would differ between nodes, and the other paths to a zone file are endless.
 		if z, _ = time.LoadLocation(name); z == nil {
 			capitals, _ := initcap(nil, name)
 			if string(capitals) != name {
@@ -65,7 +65,7 @@ func (z *zone) choose(name string) (err error) {
 	return err
 }
 
-// ahead returns the microseconds by which the zone is ahead at an instant.
+// ahead returns the UTC offset of the zone, in microseconds, at an instant.
 func (z *zone) ahead(micros int64) int64 {
 	if micros < z.from || micros >= z.to {
 		t := time.UnixMicro(micros).In(z.location)
@@ -79,7 +79,7 @@ func (z *zone) ahead(micros int64) int64 {
 }
 
 // instant returns the instant at which clocks in the zone show a time. As in PostgreSQL, a time
-// that comes twice is the later one, and one that is skipped has the offset from before.
+// that occurs twice is the later one, and one that is skipped has the offset from before.
 func (z *zone) instant(shown int64) int64 {
 	if after := z.ahead(shown + day); z.ahead(shown-after) == after {
 		return shown - after
@@ -97,7 +97,7 @@ func (c *converter) append(dst []byte, s, from, to string) ([]byte, error) {
 	if err := c.to.choose(to); err != nil {
 		return nil, err
 	}
-	m, ok := parseMoment(s)
+	m, ok := parseDateTime(s)
 	at := c.from.instant(m.sinceEpoch())
 	if m = ofEpoch(at + c.to.ahead(at)); !ok || !m.inRange() {
 		return nil, errNull
@@ -114,9 +114,9 @@ func prepared(fresh func() Overload) Overload {
 
 var convertZone = prepared(func() Overload { return text3(new(converter).append) })
 
-// InZone is the function behind AT TIME ZONE.
+// InZone implements AT TIME ZONE.
 var InZone = &Func{
-	Name: "TIMEZONE", Class: dating, Usage: "date AT TIME ZONE zone, TIMEZONE(zone, date)", Doc: "the local time in a zone such as 'Europe/Berlin'",
+	Name: "TIMEZONE", Class: classDate, Usage: "date AT TIME ZONE zone, TIMEZONE(zone, date)", Doc: "the local time in a zone such as 'Europe/Berlin'",
 	Overloads: overloads(prepared(func() Overload {
 		var c converter
 		return text2(func(dst []byte, name, s string) ([]byte, error) { return c.append(dst, s, "UTC", name) })

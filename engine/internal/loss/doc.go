@@ -1,6 +1,6 @@
 // Package loss counts the values that a statement could not convert, and writes its warnings.
 //
-// An expression that makes NULL of a value, or compares a time or a number by its bytes, adds a
+// An expression that turns a value into NULL, or compares a time or a number by its bytes, adds a
 // [Loss] to the [Tally] of its batch. Nothing else touches a Tally, and batches without one, such
 // as the planner's samples, count nothing.
 //

@@ -18,7 +18,7 @@ type Loss struct {
 	Rows    int64
 	AtLeast bool // there may be more rows
 	// Repeated means that other workers or nodes see the same values: a constant, or the rows of a
-	// table that is sent to all nodes.
+	// table that is broadcast.
 	Repeated bool
 }
 
@@ -44,7 +44,7 @@ func (l Loss) merge(o Loss, disjoint bool) Loss {
 		rows, exact = l.Rows+o.Rows, true
 	}
 	atLeast, repeated := l.AtLeast || o.AtLeast || !exact, l.Repeated || o.Repeated
-	// The choice must not depend on the order in which workers end.
+	// The choice must not depend on the order in which workers finish.
 	if cmp.Or(strings.Compare(o.Example, l.Example), strings.Compare(o.Effect, l.Effect)) < 0 {
 		l = o
 	}

@@ -67,7 +67,7 @@ func checkAgg(in Node, g Agg) Agg {
 	g.OrderBy = checkKeys(in, g.OrderBy)
 	extreme := g.Func == function.Min || g.Func == function.Max || g.Func.Param == function.RowLimit
 	for i, x := range g.Args {
-		if extreme || i == 1 && g.Func.Picks() && !g.Func.OnlyOver() {
+		if extreme || i == 1 && g.Func.Picks() && !g.Func.WindowOnly() {
 			g.Args = slices.Clone(g.Args)
 			g.Args[i] = checkOrder(in, x)
 		}

@@ -83,7 +83,7 @@ func applyConditional(f *function.Func, args []Expr) (Expr, error) {
 		return nil, err
 	}
 	if kinds != nil {
-		x = mustCall(function.Written, x)
+		x = mustCall(function.Original, x)
 	}
 	return WithKind(x, kind), nil
 }
@@ -262,7 +262,7 @@ func Grouped(a *Aggregate) Node {
 	g := &Aggregate{Input: a.Input, Keys: slices.Clone(a.Keys), Aggs: slices.Clone(a.Aggs), Names: slices.Clone(a.Names)}
 	p := &Project{Input: g, Exprs: ColumnsOf(a), Names: a.Names}
 	written := func(col, from int) {
-		p.Exprs[col] = WithKind(mustCall(function.Written, &Column{Index: from, Name: a.Names[col], T: column.String}), KindOf(p.Exprs[col]))
+		p.Exprs[col] = WithKind(mustCall(function.Original, &Column{Index: from, Name: a.Names[col], T: column.String}), KindOf(p.Exprs[col]))
 	}
 	for i, agg := range a.Aggs {
 		var sortable bool

@@ -149,7 +149,7 @@ func inScaled(in *In, t scaled) Expr {
 
 // simplifyScaled simplifies a call that is no comparison.
 func simplifyScaled(c *Call) Expr {
-	if c.Func == function.Written {
+	if c.Func == function.Original {
 		if args := callOf(function.Sortable, c.Args[0]); args != nil {
 			return args[0]
 		}
@@ -338,7 +338,7 @@ func scaledString(c *Call) string {
 		return c.Args[0].String()
 	}
 	switch c.Func {
-	case function.TimeText, function.Written, function.ISO:
+	case function.TimeText, function.Original, function.ISO:
 		return c.Args[0].String()
 	case function.Key, function.Sortable:
 		return c.Args[0].String() + " AS " + collate.OfByte(byte(constAt(c, 1).Int)).Of.String()

@@ -115,7 +115,7 @@ func (n *Window) Add(c WindowCall, result func(i int) Expr) Expr {
 		i, n.Calls = len(n.Calls), append(n.Calls, c)
 	}
 	if sortable {
-		return WithKind(mustCall(function.Written, result(i)), kind)
+		return WithKind(mustCall(function.Original, result(i)), kind)
 	}
 	return result(i)
 }
@@ -143,7 +143,7 @@ func (c WindowCall) Check(order []SortKey) error {
 	if f.Param == function.RowLimit || f.Is != nil || f == function.CountIf || f == function.ArrayAgg {
 		return fmt.Errorf("%s does not work with OVER", f.Name)
 	}
-	if f.OnlyOver() && f.Args == 2 && c.Args[1].Type() != column.Int {
+	if f.WindowOnly() && f.Args == 2 && c.Args[1].Type() != column.Int {
 		return fmt.Errorf("the n of %s must be an INT", f.Usage)
 	}
 	for _, b := range []Bound{c.Frame.From, c.Frame.To} {

@@ -10,25 +10,25 @@ import (
 // Collector gathers numbers into a set. It is fastest if it knows the bounds of most of them. Only
 // one goroutine may use it at a time.
 type Collector struct {
-	window window
-	rest   *roaring64.Bitmap // numbers outside of window
-	many   []uint64          // numbers to be added to rest
-	bytes  int64             // of rest
-	most   int               // number of numbers at which many is added
+	dense   bitset
+	rest    *roaring64.Bitmap // numbers outside of the bitset
+	pending []uint64          // numbers to be added to rest
+	bytes   int64             // of rest
+	flushAt int               // length at which pending is added
 }
 
-// fewest is the number of numbers that are added to rest at a time, or more if rest is large.
-const fewest = 1 << 12
+// minFlush is how many numbers are added to rest at a time, or more if rest is large.
+const minFlush = 1 << 12
 
-// windowBytes is the greatest size of a Collector's window.
-const windowBytes = 256 << 20
+// maxBitsetBytes is the greatest size of a Collector's bitset.
+const maxBitsetBytes = 256 << 20
 
 // NewCollector returns a Collector for numbers that mostly lie from lo to hi. If lo is greater than
 // hi, nothing is known about the numbers.
 func NewCollector(lo, hi int64) *Collector {
 	c := &Collector{}
-	if lo <= hi && (uint64(hi)-uint64(lo))/8 <= windowBytes {
-		c.window = newWindow(lo, hi)
+	if lo <= hi && (uint64(hi)-uint64(lo))/8 <= maxBitsetBytes {
+		c.dense = newBitset(lo, hi)
 	}
 	return c
 }
@@ -40,7 +40,7 @@ type integer interface {
 
 // Collect adds the numbers xs.
 func Collect[T integer](c *Collector, xs []T) {
-	base, words := uint64(c.window.base), c.window.words
+	base, words := uint64(c.dense.base), c.dense.words
 	for _, x := range xs {
 		at := uint64(int64(x)) - base
 		if at>>6 < uint64(len(words)) {
@@ -53,7 +53,7 @@ func Collect[T integer](c *Collector, xs []T) {
 
 // CollectRows adds the numbers xs[r] for each r in rows.
 func CollectRows[T integer](c *Collector, xs []T, rows []int32) {
-	base, words := uint64(c.window.base), c.window.words
+	base, words := uint64(c.dense.base), c.dense.words
 	for _, r := range rows {
 		x := xs[r]
 		at := uint64(int64(x)) - base
@@ -66,26 +66,26 @@ func CollectRows[T integer](c *Collector, xs []T, rows []int32) {
 }
 
 func (c *Collector) outside(x uint64) {
-	if c.many = append(c.many, x); len(c.many) >= max(c.most, fewest) {
+	if c.pending = append(c.pending, x); len(c.pending) >= max(c.flushAt, minFlush) {
 		c.flush()
 	}
 }
 
-// flush adds many to rest. Each number between others would cost a copy of all larger ones, so the
-// two are merged, and many is as long as rest.
+// flush adds pending to rest. Inserting a number between others would copy all larger ones, so the
+// two are merged, and pending may grow as long as rest.
 func (c *Collector) flush() {
-	if len(c.many) == 0 {
+	if len(c.pending) == 0 {
 		return
 	}
-	slices.Sort(c.many)
+	slices.Sort(c.pending)
 	more := roaring64.New()
-	more.AddMany(c.many)
+	more.AddMany(c.pending)
 	if c.rest == nil {
 		c.rest = more
 	} else {
 		c.rest = roaring64.Or(c.rest, more)
 	}
-	c.many, c.most = c.many[:0], int(c.rest.GetCardinality())
+	c.pending, c.flushAt = c.pending[:0], int(c.rest.GetCardinality())
 	c.bytes = int64(c.rest.GetSizeInBytes() + containerBytes*c.rest.Stats().Containers)
 }
 
@@ -94,7 +94,7 @@ const containerBytes = 100
 
 // Bytes returns about the memory that c needs for the numbers outside of its bounds. That includes
 // the copy that it makes to add some more.
-func (c *Collector) Bytes() int64 { return 8*int64(cap(c.many)) + 3*c.bytes }
+func (c *Collector) Bytes() int64 { return 8*int64(cap(c.pending)) + 3*c.bytes }
 
 // Union returns the set of the numbers in all Collectors, which must have been made with the same
 // bounds. The Collectors cannot be used afterwards.
@@ -104,18 +104,18 @@ func Union(cs ...*Collector) *Set {
 		c.flush()
 		switch d := &all.dense; {
 		case d.words == nil:
-			*d = c.window
-		case d.base == c.window.base && len(d.words) == len(c.window.words):
-			for i, w := range c.window.words {
+			*d = c.dense
+		case d.base == c.dense.base && len(d.words) == len(c.dense.words):
+			for i, w := range c.dense.words {
 				d.words[i] |= w
 			}
-			recycle(c.window.words)
+			recycle(c.dense.words)
 		default:
-			all.Or(&Set{dense: c.window})
+			all.Or(&Set{dense: c.dense})
 		}
 	}
 	words := all.dense.words
-	if all.settle(); all.sparse != nil {
+	if all.chooseForm(); all.sparse != nil {
 		recycle(words)
 	}
 	for _, c := range cs {
@@ -126,9 +126,9 @@ func Union(cs ...*Collector) *Set {
 	return all
 }
 
-// windows keeps the windows of Collectors whose sets became sparse, for reuse: new pages from the
-// system would cost more than filling them.
-var windows sync.Pool
+// bitsetPool retains the bitsets of Collectors whose sets became sparse, for reuse: new pages from
+// the system would cost more than filling them.
+var bitsetPool sync.Pool
 
 // recycled is the smallest number of words that is worth keeping.
 const recycled = 1 << 13
@@ -136,14 +136,14 @@ const recycled = 1 << 13
 func recycle(words []uint64) {
 	if len(words) >= recycled {
 		clear(words)
-		windows.Put(&words)
+		bitsetPool.Put(&words)
 	}
 }
 
 // newWords returns n words, all 0.
 func newWords(n uint64) []uint64 {
 	if n >= recycled {
-		if w, ok := windows.Get().(*[]uint64); ok && uint64(cap(*w)) >= n {
+		if w, ok := bitsetPool.Get().(*[]uint64); ok && uint64(cap(*w)) >= n {
 			return (*w)[:n]
 		}
 	}

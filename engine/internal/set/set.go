@@ -17,15 +17,15 @@ import (
 // Set is a set of INTs. Any number of goroutines may read a Set while nobody changes it. The zero
 // Set is empty.
 type Set struct {
-	dense  window            // used if sparse is nil
+	dense  bitset            // used if sparse is nil
 	sparse *roaring64.Bitmap // the members, taken as unsigned numbers
 
-	tabled sync.Mutex
-	table  *Table // made when needed; nil after a change
+	tableMu sync.Mutex
+	table   *Table // made when needed; nil after a change
 }
 
-// window has a bit for each number from base on.
-type window struct {
+// bitset has a bit for each number from base on.
+type bitset struct {
 	base  int64 // a multiple of 64
 	words []uint64
 }
@@ -42,7 +42,7 @@ func Of(xs ...int64) *Set {
 	for _, x := range xs {
 		s.sparse.Add(uint64(x))
 	}
-	s.settle()
+	s.chooseForm()
 	return s
 }
 
@@ -54,7 +54,7 @@ func (s *Set) Has(x int64) bool {
 	return s.dense.has(x)
 }
 
-func (w *window) has(x int64) bool {
+func (w *bitset) has(x int64) bool {
 	at := uint64(x) - uint64(w.base)
 	return at>>6 < uint64(len(w.words)) && w.words[at>>6]>>(at&63)&1 != 0
 }
@@ -68,7 +68,7 @@ func (s *Set) Add(x int64) {
 			s.dense.words[at>>6] |= 1 << (at & 63)
 			return
 		}
-		s.thin()
+		s.makeSparse()
 	}
 	s.sparse.Add(uint64(x))
 }
@@ -81,7 +81,7 @@ func (s *Set) Len() int64 {
 	return s.dense.count()
 }
 
-func (w *window) count() (n int64) {
+func (w *bitset) count() (n int64) {
 	for _, x := range w.words {
 		n += int64(bits.OnesCount64(x))
 	}
@@ -143,7 +143,7 @@ func (s *Set) largest() (int64, bool) {
 	return int64(x), err == nil
 }
 
-func (w *window) bounds() (lo, hi int64, ok bool) {
+func (w *bitset) bounds() (lo, hi int64, ok bool) {
 	first, last := -1, -1
 	for i, x := range w.words {
 		if x != 0 {
@@ -203,23 +203,23 @@ func (s *Set) Clone() *Set {
 	if s.sparse != nil {
 		return &Set{sparse: s.sparse.Clone()}
 	}
-	return &Set{dense: window{s.dense.base, slices.Clone(s.dense.words)}}
+	return &Set{dense: bitset{s.dense.base, slices.Clone(s.dense.words)}}
 }
 
-// thin makes the set sparse.
-func (s *Set) thin() {
+// makeSparse makes the set sparse.
+func (s *Set) makeSparse() {
 	if s.sparse != nil {
 		return
 	}
 	s.sparse = s.dense.sparse()
-	s.dense = window{}
+	s.dense = bitset{}
 }
 
-// fewRuns is by how much shorter a bitmap must be with runs to have them.
+// fewRuns is the factor by which run-length encoding must shrink a bitmap to be used.
 const fewRuns = 8
 
 // sparse returns the members as a roaring bitmap.
-func (w *window) sparse() *roaring64.Bitmap {
+func (w *bitset) sparse() *roaring64.Bitmap {
 	end := w.base + 64*int64(len(w.words))
 	if w.base >= 0 && w.base < 1<<32 && end <= 1<<32 && end >= w.base && w.base&0xffff == 0 {
 		words := w.words
@@ -252,26 +252,26 @@ func (w *window) sparse() *roaring64.Bitmap {
 	return b
 }
 
-// settle chooses the form that suits the members.
-func (s *Set) settle() {
+// chooseForm chooses the form that suits the members.
+func (s *Set) chooseForm() {
 	lo, hi, ok := s.bounds()
 	if !ok {
-		s.dense, s.sparse = window{}, nil
+		s.dense, s.sparse = bitset{}, nil
 		return
 	}
 	room := (uint64(hi)-uint64(lo))/8 + 16
 	fits := room <= freeBytes || room/memberBytes <= uint64(s.Len())
 	switch {
 	case s.sparse == nil && !fits:
-		s.thin()
+		s.makeSparse()
 	case s.sparse != nil && fits:
-		s.dense, s.sparse = s.window(lo, hi), nil
+		s.dense, s.sparse = s.toBitset(lo, hi), nil
 	}
 }
 
-// window returns the members as bits. They must all lie from lo to hi.
-func (s *Set) window(lo, hi int64) window {
-	w := newWindow(lo, hi)
+// toBitset returns the members as bits. They must all lie from lo to hi.
+func (s *Set) toBitset(lo, hi int64) bitset {
+	w := newBitset(lo, hi)
 	it := s.sparse.ManyIterator()
 	for buf := make([]uint64, 1<<10); ; {
 		n := it.NextMany(buf)
@@ -285,14 +285,14 @@ func (s *Set) window(lo, hi int64) window {
 	}
 }
 
-// newWindow returns an empty window with room for lo to hi. If lo is near 0, the window begins at
-// 0, so that windows fit together.
-func newWindow(lo, hi int64) window {
+// newBitset returns an empty bitset with room for lo to hi. If lo is near 0, the bitset begins at
+// 0, so that bitsets line up.
+func newBitset(lo, hi int64) bitset {
 	base := lo &^ 0xffff
 	if lo >= 0 && lo <= hi-lo {
 		base = 0
 	}
-	return window{base, newWords((uint64(hi)-uint64(base))/64 + 1)}
+	return bitset{base, newWords((uint64(hi)-uint64(base))/64 + 1)}
 }
 
 // Or adds the members of o.
@@ -306,14 +306,14 @@ func (s *Set) Or(o *Set) {
 		c.dense.or(s)
 		s.dense, s.sparse = c.dense, nil
 	default:
-		s.thin()
-		s.sparse.Or(o.thinned())
-		s.settle()
+		s.makeSparse()
+		s.sparse.Or(o.asSparse())
+		s.chooseForm()
 	}
 }
 
 // covers reports whether w has room for all members of o.
-func (w *window) covers(o *Set) bool {
+func (w *bitset) covers(o *Set) bool {
 	lo, hi := o.dense.base, o.dense.base+64*int64(len(o.dense.words))-1
 	if o.sparse != nil {
 		var ok bool
@@ -325,7 +325,7 @@ func (w *window) covers(o *Set) bool {
 }
 
 // or adds the members of o, which w covers.
-func (w *window) or(o *Set) {
+func (w *bitset) or(o *Set) {
 	if o.sparse == nil {
 		at := (o.dense.base - w.base) / 64
 		for i, x := range o.dense.words {
@@ -339,8 +339,8 @@ func (w *window) or(o *Set) {
 	}
 }
 
-// thinned returns the members as a roaring bitmap, which the caller must not change.
-func (s *Set) thinned() *roaring64.Bitmap {
+// asSparse returns the members as a roaring bitmap, which the caller must not change.
+func (s *Set) asSparse() *roaring64.Bitmap {
 	if s.sparse != nil {
 		return s.sparse
 	}
@@ -348,13 +348,13 @@ func (s *Set) thinned() *roaring64.Bitmap {
 }
 
 // And removes the members that are not in o.
-func (s *Set) And(o *Set) { s.meet(o, true) }
+func (s *Set) And(o *Set) { s.intersect(o, true) }
 
 // AndNot removes the members that are in o.
-func (s *Set) AndNot(o *Set) { s.meet(o, false) }
+func (s *Set) AndNot(o *Set) { s.intersect(o, false) }
 
-// meet keeps the members that are in o, or, if keep is false, those that are not.
-func (s *Set) meet(o *Set, keep bool) {
+// intersect keeps the members that are in o, or, if keep is false, those that are not.
+func (s *Set) intersect(o *Set, keep bool) {
 	s.table = nil
 	switch {
 	case s.sparse == nil && o.sparse == nil:
@@ -392,15 +392,15 @@ func (s *Set) meet(o *Set, keep bool) {
 	default:
 		s.sparse.AndNot(o.sparse)
 	}
-	s.settle()
+	s.chooseForm()
 }
 
 // Equal reports whether both sets have the same members.
-func (s *Set) Equal(o *Set) bool { return s.thinned().Equals(o.thinned()) }
+func (s *Set) Equal(o *Set) bool { return s.asSparse().Equals(o.asSparse()) }
 
 // MarshalBinary returns the set as the portable form of a 64-bit roaring bitmap.
 func (s *Set) MarshalBinary() ([]byte, error) {
-	b, err := s.thinned().MarshalBinary()
+	b, err := s.asSparse().MarshalBinary()
 	if err != nil {
 		return nil, fmt.Errorf("write a set: %w", err)
 	}
@@ -427,7 +427,7 @@ func (s *Set) UnmarshalBinary(b []byte) (err error) {
 	if err := r.Validate(); err != nil && !r.IsEmpty() {
 		return fmt.Errorf("%w: %w", errBytes, err)
 	}
-	s.dense, s.sparse, s.table = window{}, r, nil
-	s.settle()
+	s.dense, s.sparse, s.table = bitset{}, r, nil
+	s.chooseForm()
 	return nil
 }

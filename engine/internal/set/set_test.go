@@ -162,7 +162,7 @@ func TestOnlyLongRunsAreWrittenAsRuns(t *testing.T) {
 				Collect(c, []int64{x})
 			}
 		}
-		if got := Union(c).thinned().HasRunCompression(); got != want {
+		if got := Union(c).asSparse().HasRunCompression(); got != want {
 			t.Errorf("with a gap in %d numbers: %v", gap, got)
 		}
 	}

@@ -17,7 +17,7 @@ type Table struct {
 	members Numbers // used if Words is nil
 }
 
-// Factor spreads numbers over the bits of a Filter.
+// Factor is the multiplier of the hash that spreads numbers over the bits of a Filter.
 const Factor = 0x9e3779b97f4a7c15
 
 // filterBits is the approximate number of bits in a Filter for each member.
@@ -31,8 +31,8 @@ const (
 
 // Table returns the table of the set. It is made once after each change of the set.
 func (s *Set) Table() *Table {
-	s.tabled.Lock()
-	defer s.tabled.Unlock()
+	s.tableMu.Lock()
+	defer s.tableMu.Unlock()
 	if s.table == nil {
 		s.table = s.newTable()
 	}
@@ -49,7 +49,7 @@ func (s *Set) newTable() *Table {
 	}
 	n := uint64(s.Len())
 	if room := (uint64(hi) - uint64(lo)) / 8; room <= flatBytes || room/flatMember <= n {
-		w := s.window(lo, hi)
+		w := s.toBitset(lo, hi)
 		return &Table{Base: w.base, Words: w.words}
 	}
 	t := &Table{members: MakeNumbers(int(n))}

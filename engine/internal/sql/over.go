@@ -48,10 +48,10 @@ func (b *binder) over(e *ast.Call, sc *scope) (plan.Expr, error) {
 		return nil, b.errorf(e.Lo, "OVER follows the call of the aggregate itself", "%s is no aggregate or window function", e.Name)
 	case !aggregate && (e.Distinct || e.Filter != nil):
 		return nil, b.errorf(e.Lo, "", "DISTINCT and FILTER work only with aggregates, and %s is not one", e.Name)
-	case e.Order != nil && f.OnlyOver() && !f.Picks():
+	case e.Order != nil && f.WindowOnly() && !f.Picks():
 		return nil, b.errorf(start(e.Order[0].X), "the order belongs after OVER", "%s does not take ORDER BY", e.Name)
 	}
-	if f.OnlyOver() && !f.Picks() {
+	if f.WindowOnly() && !f.Picks() {
 		if err := b.noNulls(e); err != nil {
 			return nil, err
 		}
@@ -73,7 +73,7 @@ func (b *binder) over(e *ast.Call, sc *scope) (plan.Expr, error) {
 	} else {
 		sc.windows.list = append(sc.windows.list, o.Window)
 	}
-	if f.OnlyOver() {
+	if f.WindowOnly() {
 		return b.windowFunction(f, e, o, &inner)
 	}
 	inner.over = o

@@ -62,7 +62,7 @@ func (f *own) update(w *Worker, state []uint64, off []uint32) error {
 	if !f.agg.User {
 		return add(0, len(off))
 	}
-	return function.InSteps(len(off), w.batch.Stop, add)
+	return function.InBatches(len(off), w.batch.Stop, add)
 }
 
 // state returns the state for a word. If the word is 0, this is a new state of the worker.

@@ -8,7 +8,7 @@ import (
 )
 
 // picks reports whether pick computes c.
-func picks(c *plan.WindowCall) bool { return c.Func.OnlyOver() && c.Func.Picks() }
+func picks(c *plan.WindowCall) bool { return c.Func.WindowOnly() && c.Func.Picks() }
 
 // pick sets from to the rows whose values LAG, FIRST_VALUE and the like return.
 func (r *run) pick() {

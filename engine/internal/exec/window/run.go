@@ -66,7 +66,7 @@ func (r *run) compute(ctx context.Context, w *Window, entries []entry) error {
 			r.pick()
 			scatter(to.from, r.from, r.numbers)
 		} else {
-			if r.out.Reset(r.call.T, len(entries)); r.call.Func.OnlyOver() {
+			if r.out.Reset(r.call.T, len(entries)); r.call.Func.WindowOnly() {
 				r.rank()
 			} else {
 				r.aggregate()

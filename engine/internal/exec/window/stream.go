@@ -99,7 +99,7 @@ func (s *stream) newCall(c *plan.WindowCall) call {
 	switch {
 	case picks(c):
 		return s.pick(c)
-	case !c.Func.OnlyOver():
+	case !c.Func.WindowOnly():
 		return s.aggregate(c)
 	}
 	return func(out *vector.Vec, k int) (err error) {

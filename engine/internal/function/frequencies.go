@@ -13,53 +13,53 @@ import (
 	"github.com/eau2db/eau2/internal/jsontext"
 )
 
-// tally is the state of MODE and HISTOGRAM: how often each value came.
-type tally struct {
+// frequencies is the state of MODE and HISTOGRAM: the count of each value.
+type frequencies struct {
 	rows   map[column.Value]int64
 	grown  int64 // bytes, since the last call of Grown
-	result func(s *tally) (column.Value, error)
+	result func(s *frequencies) (column.Value, error)
 }
 
-func newTally(result func(s *tally) (column.Value, error)) func() PortableState {
-	return func() PortableState { return &tally{rows: map[column.Value]int64{}, result: result} }
+func newFrequencies(result func(s *frequencies) (column.Value, error)) func() PortableState {
+	return func() PortableState { return &frequencies{rows: map[column.Value]int64{}, result: result} }
 }
 
-// tallySize is roughly the number of bytes that a map takes for a value, besides its text.
-const tallySize = 128
+// entrySize is roughly the number of bytes that a map takes for a value, besides its string.
+const entrySize = 128
 
-func (s *tally) add(v column.Value, rows int64) {
+func (s *frequencies) add(v column.Value, rows int64) {
 	n, known := s.rows[v]
 	if !known {
 		v.Str = strings.Clone(v.Str)
-		s.grown += tallySize + int64(len(v.Str))
+		s.grown += entrySize + int64(len(v.Str))
 	}
 	s.rows[v] = n + rows
 }
 
-func (s *tally) Add(args []*vector.Vec, i int) error {
+func (s *frequencies) Add(args []*vector.Vec, i int) error {
 	s.add(args[0].Value(i), 1)
 	return nil
 }
 
-func (s *tally) Grown() int64 {
+func (s *frequencies) Grown() int64 {
 	n := s.grown
 	s.grown = 0
 	return n
 }
 
-func (s *tally) Merge(other State) {
-	for v, rows := range other.(*tally).rows {
+func (s *frequencies) Merge(other State) {
+	for v, rows := range other.(*frequencies).rows {
 		s.add(v, rows)
 	}
 }
 
-func (s *tally) Result(out *vector.Vec, i int) error {
+func (s *frequencies) Result(out *vector.Vec, i int) error {
 	v, err := s.result(s)
 	out.Set(i, v)
 	return err
 }
 
-func (s *tally) AppendBinary(b []byte) ([]byte, error) {
+func (s *frequencies) AppendBinary(b []byte) ([]byte, error) {
 	b = binary.AppendUvarint(b, uint64(len(s.rows)))
 	for v, rows := range s.rows {
 		b = binary.AppendVarint(appendValue(b, v), rows)
@@ -67,7 +67,7 @@ func (s *tally) AppendBinary(b []byte) ([]byte, error) {
 	return b, nil
 }
 
-func (s *tally) UnmarshalBinary(b []byte) error {
+func (s *frequencies) UnmarshalBinary(b []byte) error {
 	r := codec.Reader{B: b}
 	for n := r.Count(math.MaxInt); n > 0 && r.Err == nil; n-- {
 		v := readValue(&r)
@@ -76,8 +76,8 @@ func (s *tally) UnmarshalBinary(b []byte) error {
 	return r.End()
 }
 
-// mode returns the value that came most often. Of several it is the least.
-func (s *tally) mode() (column.Value, error) {
+// mode returns the most frequent value, the smallest if there is a tie.
+func (s *frequencies) mode() (column.Value, error) {
 	var best column.Value
 	most := int64(0)
 	for v, rows := range s.rows {
@@ -89,7 +89,7 @@ func (s *tally) mode() (column.Value, error) {
 }
 
 // histogram returns an object in JSON that has the number of rows for each value.
-func (s *tally) histogram() (column.Value, error) {
+func (s *frequencies) histogram() (column.Value, error) {
 	values := make([]column.Value, 0, len(s.rows))
 	for v := range s.rows {
 		values = append(values, v)

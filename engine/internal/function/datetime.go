@@ -14,20 +14,20 @@ const (
 	day    = 24 * hour
 )
 
-// moment is a date, with or without a time of day.
-type moment struct {
+// dateTime is a date, with or without a time of day.
+type dateTime struct {
 	days    int
 	micros  int64 // since midnight
 	hasTime bool
 }
 
-// parseMoment reads a time as times.Parse does, to the microsecond.
-func parseMoment(s string) (moment, bool) {
+// parseDateTime reads a time as times.Parse does, to the microsecond.
+func parseDateTime(s string) (dateTime, bool) {
 	t, ok := times.Parse(s, 0)
-	return momentOf(t), ok
+	return dateTimeOf(t), ok
 }
 
-func momentOf(t times.Time) moment {
+func dateTimeOf(t times.Time) dateTime {
 	m := ofEpoch(t.Sec*second + int64(t.Nano)/1000)
 	m.hasTime = t.Clock
 	return m
@@ -124,7 +124,7 @@ func fraction(s string) (micros int64, rest string) {
 
 // parseClock reads a time, or a date with a time. A date without a time has the time 0.
 func parseClock(s string) (micros int64, ok bool) {
-	if m, ok := parseMoment(s); ok {
+	if m, ok := parseDateTime(s); ok {
 		return m.micros, true
 	}
 	return parseTime(strings.Trim(s, " "))
@@ -157,7 +157,7 @@ func appendMicros(dst []byte, f int) []byte {
 }
 
 // append appends m as a date, with its time if it has one.
-func (m moment) append(dst []byte) []byte {
+func (m dateTime) append(dst []byte) []byte {
 	dst = calendar.Append(dst, m.days)
 	if m.hasTime {
 		dst = appendClock(append(dst, ' '), m.micros)
@@ -166,10 +166,10 @@ func (m moment) append(dst []byte) []byte {
 }
 
 // inRange reports whether the year is from 0 to 9999.
-func (m moment) inRange() bool { return m.days >= calendar.First && m.days <= calendar.Last }
+func (m dateTime) inRange() bool { return m.days >= calendar.First && m.days <= calendar.Last }
 
 // addMicros returns m moved by n microseconds.
-func (m moment) addMicros(n int64) moment {
+func (m dateTime) addMicros(n int64) dateTime {
 	days := n / day
 	m.micros += n % day
 	switch {
@@ -186,7 +186,7 @@ func (m moment) addMicros(n int64) moment {
 
 // addMonths returns m moved by n months. If the new month does not have the day, the result is the
 // last day of this month.
-func (m moment) addMonths(n int) moment {
+func (m dateTime) addMonths(n int) dateTime {
 	y, mon, d := calendar.Date(m.days)
 	at := y*12 + mon - 1 + n
 	if at < 0 || at >= 10000*12 {
@@ -199,13 +199,13 @@ func (m moment) addMonths(n int) moment {
 }
 
 // sinceEpoch returns the microseconds since 1970-01-01.
-func (m moment) sinceEpoch() int64 { return int64(m.days)*day + m.micros }
+func (m dateTime) sinceEpoch() int64 { return int64(m.days)*day + m.micros }
 
-// ofEpoch returns the moment after that many microseconds. It is the inverse of sinceEpoch.
-func ofEpoch(micros int64) moment {
+// ofEpoch returns the dateTime after that many microseconds. It is the inverse of sinceEpoch.
+func ofEpoch(micros int64) dateTime {
 	days, rest := micros/day, micros%day
 	if rest < 0 {
 		days, rest = days-1, rest+day
 	}
-	return moment{days: int(days), micros: rest, hasTime: true}
+	return dateTime{days: int(days), micros: rest, hasTime: true}
 }

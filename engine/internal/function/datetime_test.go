@@ -38,7 +38,7 @@ func TestWeekModes(t *testing.T) {
 		{"2000-01-01", [8]int{0, 0, 52, 52, 0, 0, 52, 52}},
 		{"2007-12-31", [8]int{52, 53, 52, 1, 53, 53, 1, 53}},
 	} {
-		m, ok := parseMoment(c.date)
+		m, ok := parseDateTime(c.date)
 		if !ok {
 			t.Fatal(c.date)
 		}
@@ -50,19 +50,19 @@ func TestWeekModes(t *testing.T) {
 	}
 }
 
-// FuzzParseMoment checks that a text is read as an existing date, and that this date is written as
-// it was read.
+// FuzzParseMoment checks that a string is read as an existing date, and that this date is written
+// as it was read.
 func FuzzParseMoment(f *testing.F) {
 	for _, s := range []string{"2024-02-29", "2024-2-9 1:02", "0000-01-01T00:00:00.5Z", "9999-12-31 23:59:59.999999", " 2024-01-01 ", "2024-01-01 x", "-838:59:59.9", "1:2:3"} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {
-		if m, ok := parseMoment(s); ok {
+		if m, ok := parseDateTime(s); ok {
 			if !m.inRange() || m.micros < 0 || m.micros >= day {
 				t.Fatalf("%q gives %+v", s, m)
 			}
 			text := string(m.append(nil))
-			if again, ok := parseMoment(text); !ok || again != m {
+			if again, ok := parseDateTime(text); !ok || again != m {
 				t.Errorf("%q is written as %q, which gives %+v, %v, want %+v", s, text, again, ok, m)
 			}
 			layout := "2006-01-02"
@@ -119,7 +119,7 @@ func FuzzInterval(f *testing.F) {
 	f.Add("0000-01-01", int64(-1), "YEAR", "99999999999999999999")
 	f.Fuzz(func(t *testing.T, date string, n int64, name, amount string) {
 		u, err := findUnit(name)
-		m, ok := parseMoment(date)
+		m, ok := parseDateTime(date)
 		if err != nil || !ok {
 			return
 		}

@@ -23,7 +23,7 @@ func strs(args []*vector.Vec) [][]string {
 // concat joins all arguments.
 var concat = Overload{Args: str1, Variadic: true, AsText: true, Result: column.String, Eval: func(args []*vector.Vec, out *vector.Vec) error {
 	cols := strs(args)
-	return eachText(out, func(dst []byte, i int) ([]byte, error) {
+	return eachString(out, func(dst []byte, i int) ([]byte, error) {
 		for _, c := range cols {
 			dst = append(dst, c[i]...)
 		}
@@ -37,7 +37,7 @@ var concatWS = Overload{
 	Eval: func(args []*vector.Vec, out *vector.Vec) error {
 		cols := strs(args)
 		out.AddNulls(args[0].Null)
-		return eachText(out, func(dst []byte, i int) ([]byte, error) {
+		return eachString(out, func(dst []byte, i int) ([]byte, error) {
 			first := true
 			for k, c := range cols[1:] {
 				if args[k+1].IsNull(i) {
@@ -92,7 +92,7 @@ func characters(add func(dst []byte, n int64) []byte) Overload {
 	return Overload{
 		Args: []column.Type{column.Int}, Variadic: true, Result: column.String, NullSafe: true,
 		Eval: func(args []*vector.Vec, out *vector.Vec) error {
-			return eachText(out, func(dst []byte, i int) ([]byte, error) {
+			return eachString(out, func(dst []byte, i int) ([]byte, error) {
 				for _, a := range args {
 					if !a.IsNull(i) {
 						dst = add(dst, a.Int[i])
@@ -126,7 +126,7 @@ func replace(dst []byte, s, from, to string) ([]byte, error) {
 	if from == "" {
 		return append(dst, s...), nil
 	}
-	if n := strings.Count(s, from); len(s)+n*(len(to)-len(from)) > maxText {
+	if n := strings.Count(s, from); len(s)+n*(len(to)-len(from)) > maxString {
 		return nil, errTooLong
 	}
 	for {
@@ -144,7 +144,7 @@ var insert = Overload{
 	Args: []column.Type{column.String, column.Int, column.Int, column.String}, Result: column.String,
 	Eval: func(args []*vector.Vec, out *vector.Vec) error {
 		strs, from, n, with := args[0].Strings(), args[1].Int, args[2].Int, args[3].Strings()
-		return eachText(out, func(dst []byte, i int) ([]byte, error) {
+		return eachString(out, func(dst []byte, i int) ([]byte, error) {
 			s := strs[i]
 			if from[i] < 1 || from[i] > length(s) {
 				return append(dst, s...), nil
@@ -198,7 +198,7 @@ func repeat(dst []byte, s string, n int64) ([]byte, error) {
 	if n <= 0 || s == "" {
 		return dst, nil
 	}
-	if n > maxText/int64(len(s)) {
+	if n > maxString/int64(len(s)) {
 		return nil, errTooLong
 	}
 	start, total := len(dst), len(s)*int(n)
@@ -223,7 +223,7 @@ func pad(left bool, optional int) Overload {
 		if with == "" {
 			return dst, nil
 		}
-		if missing > maxText {
+		if missing > maxString {
 			return nil, errTooLong
 		}
 		if !left {
@@ -249,7 +249,7 @@ func pad(left bool, optional int) Overload {
 // quote returns a string as an SQL literal of any dialect.
 var quote = Overload{Args: str1, Result: column.String, NullSafe: true, Eval: func(args []*vector.Vec, out *vector.Vec) error {
 	strs := args[0].Strings()
-	return eachText(out, func(dst []byte, i int) ([]byte, error) {
+	return eachString(out, func(dst []byte, i int) ([]byte, error) {
 		if args[0].IsNull(i) {
 			return append(dst, "NULL"...), nil
 		}

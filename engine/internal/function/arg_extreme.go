@@ -11,21 +11,21 @@ import (
 	"github.com/eau2db/eau2/internal/codec"
 )
 
-// best is the state of ARG_MIN, ARG_MAX and LAST: a value, and the key of its row, which is the
-// least or the greatest. Of several rows with this key it is the first.
-type best struct {
+// argExtreme is the state of ARG_MIN, ARG_MAX and LAST: a value, and the key of its row, which is
+// the smallest or the largest so far. Among rows with equal keys the first wins.
+type argExtreme struct {
 	greatest   bool
 	value, key column.Value // not valid if there was no row
 	position   int64
-	paid       int64 // bytes of text that Grown has reported
+	reported   int64 // bytes of strings that Grown has reported
 }
 
-func newBest(greatest bool) func() PortableState {
-	return func() PortableState { return &best{greatest: greatest} }
+func newArgExtreme(greatest bool) func() PortableState {
+	return func() PortableState { return &argExtreme{greatest: greatest} }
 }
 
 // Add takes the value, its key and its position. LAST has no key, so its position is the key.
-func (s *best) Add(args []*vector.Vec, i int) error {
+func (s *argExtreme) Add(args []*vector.Vec, i int) error {
 	key, position := args[1].Value(i), args[len(args)-1].Int[i]
 	if s.loses(key, position) {
 		key.Str = strings.Clone(key.Str)
@@ -36,7 +36,7 @@ func (s *best) Add(args []*vector.Vec, i int) error {
 }
 
 // loses reports whether a row with this key and position is better than that of s.
-func (s *best) loses(key column.Value, position int64) bool {
+func (s *argExtreme) loses(key column.Value, position int64) bool {
 	if !s.key.Valid || !key.Valid {
 		return key.Valid
 	}
@@ -48,28 +48,28 @@ func (s *best) loses(key column.Value, position int64) bool {
 }
 
 // Grown implements GrowingState.
-func (s *best) Grown() int64 {
-	n := int64(len(s.value.Str)+len(s.key.Str)) - s.paid
-	s.paid += max(n, 0)
+func (s *argExtreme) Grown() int64 {
+	n := int64(len(s.value.Str)+len(s.key.Str)) - s.reported
+	s.reported += max(n, 0)
 	return n
 }
 
-func (s *best) Merge(other State) {
-	if o := other.(*best); s.loses(o.key, o.position) {
+func (s *argExtreme) Merge(other State) {
+	if o := other.(*argExtreme); s.loses(o.key, o.position) {
 		*s = *o
 	}
 }
 
-func (s *best) Result(out *vector.Vec, i int) error {
+func (s *argExtreme) Result(out *vector.Vec, i int) error {
 	out.Set(i, s.value)
 	return nil
 }
 
-func (s *best) AppendBinary(b []byte) ([]byte, error) {
+func (s *argExtreme) AppendBinary(b []byte) ([]byte, error) {
 	return binary.AppendVarint(appendValue(appendValue(b, s.value), s.key), s.position), nil
 }
 
-func (s *best) UnmarshalBinary(b []byte) error {
+func (s *argExtreme) UnmarshalBinary(b []byte) error {
 	r := codec.Reader{B: b}
 	s.value, s.key, s.position = readValue(&r), readValue(&r), r.Varint()
 	return r.End()
