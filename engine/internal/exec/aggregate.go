@@ -50,7 +50,7 @@ type partialWorker struct {
 	q *query
 }
 
-func (w partialWorker) push(b *vector.Batch) error { return w.w.Push(w.q.placed(b)) }
+func (w partialWorker) push(b *vector.Batch) error { return w.w.Push(w.q.withGlobalSeq(b)) }
 func (w partialWorker) morselDone(uint64) error    { return nil }
 
 func (q *query) partial(n *plan.Partial, s sink) error {
@@ -63,7 +63,7 @@ func (q *query) partial(n *plan.Partial, s sink) error {
 	if err := q.feed(n.Aggregate.Input, q.observe(n.Aggregate.Input, n, b)); err != nil {
 		return err
 	}
-	q.place = nil // the state of groups has no order
+	q.globalSeq = nil // the state of groups has no order
 	return q.run(n, b, s)
 }
 

@@ -10,12 +10,12 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// settled returns a fragment as it goes to the data: with the rows of each plan.Broadcast, and with
-// what joins have found out about the rows of the scan.
-func (q *query) settled(n plan.Node) (plan.Node, error) {
+// resolveFragment returns a fragment as it is sent to the data nodes: with the rows of each
+// plan.Broadcast, and with the runtime filters of its scan.
+func (q *query) resolveFragment(n plan.Node) (plan.Node, error) {
 	switch n := n.(type) {
 	case *plan.Scan:
-		return q.narrowed(n), nil
+		return q.withRuntimeFilters(n), nil
 	case *plan.Join:
 		kept, passing := join.Sides(n)
 		if _, ok := kept.(*plan.Broadcast); !ok {
@@ -25,7 +25,7 @@ func (q *query) settled(n plan.Node) (plan.Node, error) {
 		if err != nil {
 			return nil, err
 		}
-		in, err := q.settled(passing)
+		in, err := q.resolveFragment(passing)
 		if n.BuildLeft {
 			return n.WithInputs([]plan.Node{broadcast, in}), err
 		}
@@ -34,7 +34,7 @@ func (q *query) settled(n plan.Node) (plan.Node, error) {
 	ins := slices.Clone(n.Inputs())
 	for i, in := range ins {
 		var err error
-		if ins[i], err = q.settled(in); err != nil {
+		if ins[i], err = q.resolveFragment(in); err != nil {
 			return nil, err
 		}
 	}
@@ -50,7 +50,7 @@ func (q *query) runBroadcast(n *plan.Join) (*plan.Broadcast, error) {
 	if err := q.feed(kept, q.observe(kept, n, buildSink{j: j})); err != nil {
 		return nil, err
 	}
-	q.narrow(j, passing, memory) // until the end of the query
+	q.addRuntimeFilters(j, passing, memory) // until the end of the query
 	rows, _ := j.Needed()
 	s := *kept.(*plan.Broadcast)
 	s.Input, s.Count = nil, rows.Len()

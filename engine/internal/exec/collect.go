@@ -11,7 +11,7 @@ import (
 const bitsPerRow = 64
 
 // IntBounds returns the smallest and the largest number that the only column of n can have. It
-// returns lo > hi if they are not known, or too far apart for the number of rows.
+// returns lo > hi if they are not known, or too sparse for the number of rows.
 func IntBounds(n plan.Node) (lo, hi int64) {
 	b := plan.BoundsOf(n, &plan.Column{})
 	if lo, hi = b.Min.Int, b.Max.Int; !b.Min.Valid || (uint64(hi)-uint64(lo))/bitsPerRow > uint64(plan.MaxRows(n)) {

@@ -8,16 +8,16 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// join keeps the rows of one input of n, passes those of the other by, and then adds the build rows
-// that are part of the result.
+// join builds from one input of n, probes with the other, and then adds the unmatched or matched
+// build rows that are part of the result.
 func (q *query) join(n *plan.Join, s sink) error {
 	memory := q.budget(n)
 	build, probe := join.Sides(n)
-	ordered := seen(s) > 0
+	ordered := orderedPrefix(s) > 0
 	j, stays := q.builds[n]
 	if !stays {
 		j = join.New(n, q.threads, memory)
-		if stays = q.builds != nil && j.Reusable() && plan.ReadsWorking(probe) && !plan.ReadsWorking(build) && !q.narrows(build); stays {
+		if stays = q.builds != nil && j.Reusable() && plan.ReadsWorking(probe) && !plan.ReadsWorking(build) && !q.hasRuntimeFilter(build); stays {
 			q.builds[n] = j
 		} else {
 			defer j.Release()
@@ -33,9 +33,9 @@ func (q *query) join(n *plan.Join, s sink) error {
 	u := &seqSink{down: s, workers: make([]sinkWorker, q.threads)}
 	if !j.NeedsNoProbe() {
 		if !stays && q.opt.Chunks == nil && q.opt.Shuffled == nil { // else the scan is in another plan
-			filters := memory.own()
+			filters := memory.child()
 			defer filters.close()
-			q.narrow(j, probe, filters)
+			q.addRuntimeFilters(j, probe, filters)
 		}
 		c := &countSink{sink: q.observe(probe, n, probeSink{j, u})}
 		if err := q.feed(probe, c); err != nil {
@@ -46,16 +46,16 @@ func (q *query) join(n *plan.Join, s sink) error {
 		}
 		u.base = c.morsels.Load()
 	}
-	if err := q.run(n, restSource{j, j.Morsels()}, u); err != nil {
+	if err := q.run(n, unmatchedSource{j, j.Morsels()}, u); err != nil {
 		return err
 	}
 	return s.finish(q.ctx)
 }
 
-// buildSink keeps rows for a join.
+// buildSink collects the build side of a join.
 type buildSink struct {
 	j       *join.Join
-	ordered bool // the order of the rows of the join is seen
+	ordered bool // the order of the rows of the join is observable
 }
 
 func (k buildSink) Ordered() bool                    { return k.ordered }
@@ -70,7 +70,7 @@ type buildWorker struct {
 func (k buildWorker) push(b *vector.Batch) error { return k.j.Build(k.w, b) }
 func (k buildWorker) morselDone(uint64) error    { return nil }
 
-// probeSink passes on the matches of its rows.
+// probeSink probes the join with its rows, and passes on the matches.
 type probeSink struct {
 	j    *join.Join
 	down sink
@@ -87,20 +87,20 @@ func (p probeSink) worker(w int) (sinkWorker, error) {
 func (p probeSink) finish(ctx context.Context) error { return p.down.finish(ctx) }
 
 type probeWorker struct {
-	sinkWorker // below
+	sinkWorker // downstream
 	prober     *join.Prober
 }
 
 func (p probeWorker) push(b *vector.Batch) error { return p.prober.Push(b) }
 
-// restSource has the build rows that are part of the result.
-type restSource struct {
+// unmatchedSource has the build rows that follow the probe phase: see join.Join.Read.
+type unmatchedSource struct {
 	j *join.Join
 	n int
 }
 
-func (r restSource) morsels() int { return r.n }
+func (r unmatchedSource) morsels() int { return r.n }
 
-func (r restSource) read(_ context.Context, _, m int, push func(*vector.Batch) error) error {
+func (r unmatchedSource) read(_ context.Context, _, m int, push func(*vector.Batch) error) error {
 	return r.j.Read(m, push)
 }

@@ -115,7 +115,7 @@ func TestLimitEndsAJoinAtOnce(t *testing.T) {
 	}
 }
 
-// texts returns rows as sorted texts.
+// texts returns rows as sorted strings.
 func texts(rows [][]column.Value) []string {
 	all := make([]string, len(rows))
 	for i, r := range rows {

@@ -17,20 +17,20 @@ import (
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
-// Lookup runs a template that finds a few rows by a key, such as SELECT … WHERE id = ?, in the
-// goroutine of its caller. Workers and their buffers would cost ten times as much. Any number of
-// goroutines may use a Lookup.
+// Lookup is the fast path for point queries. It runs a plan template that finds a few rows by a
+// key, such as SELECT … WHERE id = ?, in the goroutine of its caller. Workers and their buffers
+// would cost ten times as much. Any number of goroutines may use a Lookup.
 type Lookup struct {
 	scan    *plan.Scan
 	key     int         // a column of the scan
 	value   plan.Expr   // that it must equal: a Const or a Param
-	rest    plan.Expr   // of the filter, or nil
+	rest    plan.Expr   // the residual filter, or nil
 	exprs   []plan.Expr // of the result
 	limit   int64
 	workers sync.Pool
 }
 
-// A Lookup leaves a query to the workers if it goes beyond one of these.
+// A Lookup falls back to ordinary execution beyond one of these limits.
 const (
 	lookupSearched = 1 << 21   // rows
 	lookupFound    = 256       // rows
@@ -91,7 +91,7 @@ func keyOf(cond plan.Expr) (key int, value plan.Expr) {
 	return 0, nil
 }
 
-// lookupWorker has the memory of one run of a Lookup, for the next.
+// lookupWorker has the buffers of a Lookup, which are reused between runs.
 type lookupWorker struct {
 	rows   []int32
 	arrays []*column.Array
@@ -123,7 +123,7 @@ func (l *Lookup) Run(ctx context.Context, t plan.Table, values []column.Value) (
 		if s := scan.Stats(chunk, l.key); s.Min.Valid && key.Compare(s.Min) < 0 || s.Max.Valid && key.Compare(s.Max) > 0 {
 			continue
 		}
-		if searched += t.ChunkRows(chunk); searched > lookupSearched || !fitsAlone(ctx, &scan, chunk, scan.Cols[l.key]) {
+		if searched += t.ChunkRows(chunk); searched > lookupSearched || !fitsStatement(ctx, &scan, chunk, scan.Cols[l.key]) {
 			return nil, ErrNoLookup
 		}
 		keys, err := scan.Column(ctx, chunk, l.key)

@@ -7,10 +7,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 )
 
-// countLosses adds what the workers of a pipeline have lost to the tally of the query. err ended
-// the pipeline, or is nil. partial says that not all rows were looked at.
+// countLosses adds the values that the workers of a pipeline could not convert to the tally of the
+// query. err ended the pipeline, or is nil. partial says that not all rows were looked at.
 func (q *query) countLosses(src source, workers []loss.Tally, partial bool, err error) {
-	if err != nil && !errors.Is(err, context.Canceled) { // the statement fails, or tries again
+	if err != nil && !errors.Is(err, context.Canceled) { // the statement fails, or retries
 		return
 	}
 	src = plainSource(src)
@@ -26,7 +26,7 @@ func (q *query) countLosses(src source, workers []loss.Tally, partial bool, err 
 		s, _ := src.(*scan)
 		all := new(loss.Tally)
 		for _, l := range losses {
-			l.AtLeast = l.AtLeast || partial || err != nil || s != nil && s.best != nil
+			l.AtLeast = l.AtLeast || partial || err != nil || s != nil && s.pruner != nil
 			all.Sum(l)
 		}
 		for _, l := range all.Take() {

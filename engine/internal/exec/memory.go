@@ -15,33 +15,33 @@ type Memory struct {
 	limit  int64
 	used   atomic.Int64
 	parent *Memory // also counts the bytes of this budget; may be nil
-	spare  func() bool
-	most   *atomic.Int64 // is set to the largest number of bytes that were taken; may be nil
+	evict  func() bool
+	peak   *atomic.Int64 // the high-water mark of used; may be nil
 	query  bool          // it is the budget of one query; see grow
 
-	// leave is above 0 for an operator that can go to disk instead. It must then leave this part of
-	// its own bytes to the operators around it, and keep its query within its share.
-	leave   int64
-	rivals  atomic.Int64    // of a budget without a parent: the queries that need much of it
-	rival   atomic.Bool     // of a query: it counts among those
-	patient atomic.Bool     // of a query: it has rows on disk, and waits for memory that rivals have
-	ended   <-chan struct{} // of a query
+	// headroom is above 0 for an operator that can spill. It must then leave 1/headroom of its own
+	// bytes free for the operators around it, and keep its query within its fair share.
+	headroom   int64
+	contenders atomic.Int64    // root budget only: the number of queries that need much of it
+	contending atomic.Bool     // query budget only: it counts among the contenders
+	mayWait    atomic.Bool     // query budget only: it has spilled, and waits for memory that contenders hold
+	ended      <-chan struct{} // query budget only
 }
 
 // NewMemory returns a budget of limit bytes.
 func NewMemory(limit int64) *Memory { return &Memory{limit: limit} }
 
-// Spare sets a function that releases some memory that is not really needed. f must return false if
-// there is nothing to release. Any goroutine may call f, whenever the budget is used up. Spare must
-// be called before the budget is used.
-func (m *Memory) Spare(f func() bool) { m.spare = f }
+// Spare sets the eviction callback, which frees some cached data. f must return false if there is
+// nothing to evict. Any goroutine may call f, whenever the budget is exhausted. Spare must be
+// called before the budget is used.
+func (m *Memory) Spare(f func() bool) { m.evict = f }
 
-// Part returns a budget of limit bytes. Its bytes also count in m.
+// Part returns a child budget of limit bytes. Its bytes also count in m.
 func (m *Memory) Part(limit int64) *Memory { return &Memory{limit: limit, parent: m} }
 
-// Measured returns a budget within m that sets most to the largest number of bytes that it had.
-func (m *Memory) Measured(most *atomic.Int64) *Memory {
-	return &Memory{limit: m.limit, parent: m, most: most}
+// Measured returns a child budget of m that records its high-water mark in peak.
+func (m *Memory) Measured(peak *atomic.Int64) *Memory {
+	return &Memory{limit: m.limit, parent: m, peak: peak}
 }
 
 type memoryKey struct{}
@@ -72,7 +72,7 @@ func (e *ErrMemory) Is(target error) bool { return target == ErrOutOfMemory }
 type ErrMemory struct {
 	What        string
 	Want, Limit int64
-	Disk        string `json:",omitempty"` // why the rows could not go to disk instead, or ""
+	Disk        string `json:",omitempty"` // why the rows could not be spilled, or ""
 }
 
 // Unwrap returns the option that raises the limit.
@@ -90,11 +90,11 @@ func (e *ErrMemory) Error() string {
 	return fmt.Sprintf("out of memory: %s needs %s than the budget of %d MB leaves", e.What, more, e.Limit>>20)
 }
 
-// Grow takes n more bytes for what, or returns an *ErrMemory. A nil Memory has no limit.
+// Grow reserves n more bytes for what, or returns an *ErrMemory. A nil Memory has no limit.
 func (m *Memory) Grow(n int64, what string) error { return m.grow(n, what, false, 0) }
 
-// fairPart is the part of a budget that large queries leave to others.
-const fairPart = 8
+// 1/reserveDivisor of a budget is reserved for small queries.
+const reserveDivisor = 8
 
 // grow is Grow for a query that may be large. A large query has more than an eighth of the budget.
 // It leaves the last eighth free, so that small queries run beside it, whatever it needs.
@@ -102,18 +102,18 @@ func (m *Memory) grow(n int64, what string, large bool, room int64) error {
 	if m == nil {
 		return nil
 	}
-	if m.leave > 0 {
-		room = 1 + max((m.used.Load()+n)/m.leave, min(m.used.Load()+n, m.limit/5, 32<<20))
+	if m.headroom > 0 {
+		room = 1 + max((m.used.Load()+n)/m.headroom, min(m.used.Load()+n, m.limit/5, 32<<20))
 	}
 	if m.query && m.exceedsShare(n) && room > 0 {
 		return &ErrMemory{What: what, Want: n, Limit: m.limit}
 	}
 	limit := m.limit - room
 	if large {
-		limit -= m.limit / fairPart
+		limit -= m.limit / reserveDivisor
 	}
 	for !m.take(n, limit) {
-		if m.spare != nil && m.spare() {
+		if m.evict != nil && m.evict() {
 			continue
 		}
 		if m.take(n, limit) { // another goroutine has made room meanwhile
@@ -121,25 +121,25 @@ func (m *Memory) grow(n int64, what string, large bool, room int64) error {
 		}
 		return &ErrMemory{What: what, Want: n, Limit: m.limit}
 	}
-	large = large || m.query && m.used.Load() > m.limit/fairPart
+	large = large || m.query && m.used.Load() > m.limit/reserveDivisor
 	err := m.parent.grow(n, what, large, room)
-	for tries := 0; err != nil && m.waits(tries); tries++ {
+	for tries := 0; err != nil && m.backOff(tries); tries++ {
 		err = m.parent.grow(n, what, large, room)
 	}
 	if err != nil {
 		m.used.Add(-n)
 		return err
 	}
-	if m.most != nil {
-		for now, most := m.used.Load(), m.most.Load(); now > most && !m.most.CompareAndSwap(most, now); {
-			most = m.most.Load()
+	if m.peak != nil {
+		for now, peak := m.used.Load(), m.peak.Load(); now > peak && !m.peak.CompareAndSwap(peak, now); {
+			peak = m.peak.Load()
 		}
 	}
 	return nil
 }
 
-// take takes n bytes if no more than limit are used then. Otherwise it changes nothing, not even
-// for a moment, in which others could fail.
+// take reserves n bytes unless that exceeds limit. A failed attempt changes nothing, not even
+// briefly, so it cannot make others fail.
 func (m *Memory) take(n, limit int64) bool {
 	for {
 		used := m.used.Load()
@@ -152,7 +152,7 @@ func (m *Memory) take(n, limit int64) bool {
 	}
 }
 
-// Shrink gives n bytes back.
+// Shrink releases n bytes.
 func (m *Memory) Shrink(n int64) {
 	if m != nil {
 		m.used.Add(-n)
@@ -160,34 +160,34 @@ func (m *Memory) Shrink(n int64) {
 	}
 }
 
-// own returns a budget within m. Its close gives back all that it has taken.
-func (m *Memory) own() *Memory {
+// child returns a child budget of m. Its close releases all that it has reserved.
+func (m *Memory) child() *Memory {
 	if m == nil {
 		return nil
 	}
 	return m.Part(m.limit)
 }
 
-// ahead returns the number of bytes that rows may take before they are needed. This is most, or
-// less if others would have too little.
-func (m *Memory) ahead(most int64) int64 {
+// readAhead returns the number of bytes that buffered rows may take. This is limit, or less if others
+// would have too little.
+func (m *Memory) readAhead(limit int64) int64 {
 	if m == nil {
-		return most
+		return limit
 	}
-	return min(most, max(m.limit/16, 1))
+	return min(limit, max(m.limit/16, 1))
 }
 
-// close gives back all bytes that are still taken.
+// close releases all bytes that are still reserved.
 func (m *Memory) close() {
 	if m != nil {
 		m.Shrink(m.used.Load())
-		if m.rival.Swap(false) {
-			m.root().rivals.Add(-1)
+		if m.contending.Swap(false) {
+			m.root().contenders.Add(-1)
 		}
 	}
 }
 
-// Used returns the number of bytes that are taken.
+// Used returns the number of bytes that are reserved.
 func (m *Memory) Used() int64 { return m.used.Load() }
 
 func (m *Memory) root() *Memory {
@@ -197,42 +197,42 @@ func (m *Memory) root() *Memory {
 	return m
 }
 
-// compete counts m, the budget of a query, among the rivals.
-func (m *Memory) compete() {
-	if !m.rival.Load() && !m.rival.Swap(true) {
-		m.root().rivals.Add(1)
+// contend counts m, the budget of a query, among the contenders.
+func (m *Memory) contend() {
+	if !m.contending.Load() && !m.contending.Swap(true) {
+		m.root().contenders.Add(1)
 	}
 }
 
-// share returns what each rival can count on.
-func (m *Memory) share() int64 { return m.limit / 4 * 3 / max(m.root().rivals.Load(), 1) }
+// share returns the fair share of each contender.
+func (m *Memory) share() int64 { return m.limit / 4 * 3 / max(m.root().contenders.Load(), 1) }
 
-// exceedsShare reports whether n more bytes for m, the budget of a query, are unfair to its rivals.
+// exceedsShare reports whether n more bytes for m, the budget of a query, are unfair to the other
+// contenders.
 func (m *Memory) exceedsShare(n int64) bool {
 	used := m.used.Load() + n
 	if used < m.limit/32 {
 		return false
 	}
-	m.compete()
+	m.contend()
 	root := m.root()
-	return root.rivals.Load() > 1 && used > m.share() && root.used.Load()+n > root.limit/2
+	return root.contenders.Load() > 1 && used > m.share() && root.used.Load()+n > root.limit/2
 }
 
-// waits lets a query that was refused memory within its share wait for a moment, and reports
-// whether it should ask again. It gives up after a while, because a rival may wait for a slow
-// reader.
-func (m *Memory) waits(tries int) bool {
-	const moment, patience = 5 * time.Millisecond, 30 * time.Second
-	if !m.patient.Load() || m.root().rivals.Load() < 2 || m.used.Load() > m.share() {
+// backOff pauses a query that was refused memory within its share, and reports whether it should
+// retry. It gives up after a timeout, because a contender may be blocked by a slow reader.
+func (m *Memory) backOff(tries int) bool {
+	const pause, timeout = 5 * time.Millisecond, 30 * time.Second
+	if !m.mayWait.Load() || m.root().contenders.Load() < 2 || m.used.Load() > m.share() {
 		return false
 	}
-	if tries >= int(patience/moment) {
-		m.patient.Store(false)
+	if tries >= int(timeout/pause) {
+		m.mayWait.Store(false)
 	}
 	select {
 	case <-m.ended:
 		return false
-	case <-time.After(moment):
+	case <-time.After(pause):
 		return true
 	}
 }

@@ -11,9 +11,9 @@ import (
 
 const allRows = math.MaxInt64
 
-// seen returns for how many of the first rows that go to s their order matters: none, those of a
-// limit, or allRows.
-func seen(s sink) int64 {
+// orderedPrefix returns the number of leading rows whose order matters to s: none, those of a limit, or
+// allRows.
+func orderedPrefix(s sink) int64 {
 	rowByRow := true
 	for {
 		switch k := s.(type) {
@@ -50,7 +50,7 @@ type anyOrder struct{ sink }
 
 func (anyOrder) Ordered() bool { return false }
 
-// numbering is a plan.Numbered that keeps no rows.
+// numbering is a plan.Numbered that streams.
 type numbering struct{ *plan.Window }
 
 func number(n plan.Node) plan.Node { return numbering{plan.Numbered(n)} }
@@ -59,10 +59,10 @@ func (n numbering) feed(q *query, s sink) error {
 	return q.feed(n.Input, q.observe(n.Input, n, newOrdered(q, -1, 0, &numberSink{down: s})))
 }
 
-// numberSink adds the numbers of the rows as a column. It is below an ordered sink, so it has one
+// numberSink adds the numbers of the rows as a column. It follows an ordered sink, so it has one
 // worker.
 type numberSink struct {
-	sinkWorker // below
+	sinkWorker // downstream
 	down       sink
 	last       int64
 }

@@ -12,26 +12,26 @@ import (
 )
 
 // ordered restores the order of the rows. It passes the morsels on one after the other, by Seq, to
-// worker 0 of the sink below. It leaves out the first offset rows, and ends the pipeline after
+// worker 0 of the downstream sink. It skips the first offset rows, and ends the pipeline after
 // limit more.
 type ordered struct {
 	ctx           context.Context // its end also ends waiting
 	down          sink
 	window        uint64 // number of morsels that a worker may be ahead
 	want          int64  // number of rows of a morsel that can be needed
-	offset, limit int64  // rows still to leave out, and to pass on; for the worker that drains
+	offset, limit int64  // rows still to skip, and to pass on; for the worker that drains
 
 	mu      sync.Mutex
 	turn    sync.Cond
 	worker0 sinkWorker
 	next    uint64          // first morsel that has not been passed on
 	pending map[uint64]held // complete morsels, from next on
-	busy    bool            // a worker is passing on rows
+	busy    bool            // a worker is draining
 	err     error
 
 	bytes  atomic.Int64 // of all waiting batches
 	most   int64        // if bytes is more than this, workers wait for their turn
-	memory *Memory      // if it is used up, workers wait for their turn, too
+	memory *Memory      // if it is exhausted, workers wait for their turn, too
 }
 
 // held has the rows of a morsel that wait for their turn.
@@ -52,7 +52,7 @@ func newOrdered(q *query, limit, offset int64, down sink) *ordered {
 	}
 	o := &ordered{
 		ctx: q.ctx, down: down, window: uint64(4 * q.threads), want: want, limit: limit, offset: offset,
-		pending: map[uint64]held{}, most: q.opt.Memory.ahead(heldBytes * int64(q.threads)), memory: q.opt.Memory,
+		pending: map[uint64]held{}, most: q.opt.Memory.readAhead(heldBytes * int64(q.threads)), memory: q.opt.Memory,
 	}
 	o.turn.L = &o.mu
 	return o

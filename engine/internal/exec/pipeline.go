@@ -42,7 +42,7 @@ func (q *query) pipeline(src source, s sink) (err error) {
 			if err != nil {
 				return err
 			}
-			ctx := &paced{Context: ctx, before: q.before}
+			ctx := &yielding{Context: ctx, before: q.before}
 			var lost *loss.Tally
 			if losses != nil {
 				lost = &losses[w]
@@ -66,7 +66,7 @@ func (q *query) pipeline(src source, s sink) (err error) {
 	if err := context.Cause(ctx); err != nil && !errors.Is(err, errStop) {
 		return cmp.Or(context.Cause(q.ctx), err)
 	}
-	if err := s.finish(&paced{Context: q.ctx, before: q.before}); err != nil {
+	if err := s.finish(&yielding{Context: q.ctx, before: q.before}); err != nil {
 		return cmp.Or(context.Cause(q.ctx), err)
 	}
 	return nil
@@ -143,11 +143,11 @@ type source interface {
 // Seq is the number of the morsel.
 type numbered interface{ numbered() bool }
 
-// breaker is a sink that keeps its rows. When it is finished, it is the source of the next
-// pipeline.
+// breaker is a pipeline breaker: a sink that materializes its rows. When it is finished, it is the
+// source of the next pipeline.
 type breaker interface {
 	sink
 	source
-	// release gives back the memory of the breaker when the query no longer needs it.
+	// release releases the memory of the breaker when the query no longer needs it.
 	release()
 }

@@ -18,7 +18,7 @@ type Progress struct {
 
 type progressKey struct{}
 
-// ProgressPause is the usual pause between two reports of progress.
+// ProgressPause is the usual interval between two reports of progress.
 const ProgressPause = 100 * time.Millisecond
 
 // WithProgress returns a context whose statements report their progress to f. There is a pause

@@ -27,10 +27,10 @@ type query struct {
 	rows       int             // rows of a batch; fewer than vector.Size for a large plan
 	background *sync.WaitGroup // goroutines besides the pipelines; they end with ctx
 
-	place func(m uint64) uint64          // number of a morsel in a run over all chunks; nil if this is one
-	also  map[*plan.Scan][]runtimeFilter // runtime filters, from joins that are built
-	best  *best                          // the ORDER BY with a limit for which the next scan reads
-	disk  *disk                          // nil without a budget
+	globalSeq      func(m uint64) uint64          // maps a morsel's number to that in a run over all chunks; nil if this is such a run
+	runtimeFilters map[*plan.Scan][]runtimeFilter // from the joins that are built
+	pruner         *pruner                        // prunes the next scan for a top-k
+	disk           *spillState                    // nil without a budget
 
 	losses *loss.Tally // of the pipelines that end next; nil if nobody counts
 
@@ -42,9 +42,9 @@ type query struct {
 // newQuery returns a query. The caller must end it.
 func newQuery(ctx context.Context, cancel context.CancelCauseFunc, o Options) *query {
 	q := &query{ctx: ctx, cancel: cancel, opt: o, threads: o.ThreadCount(), before: begun.Load(), background: &sync.WaitGroup{}, losses: loss.From(ctx)}
-	if q.opt.Memory = o.Memory.own(); q.opt.Memory != nil {
+	if q.opt.Memory = o.Memory.child(); q.opt.Memory != nil {
 		q.opt.Memory.query, q.opt.Memory.ended = true, ctx.Done()
-		q.disk = &disk{memory: q.opt.Memory}
+		q.disk = &spillState{memory: q.opt.Memory}
 	}
 	return q
 }
@@ -68,7 +68,7 @@ func (q *query) start(n plan.Node, s sink) error {
 	}
 }
 
-// end waits for all that still runs in the background, and gives back the memory of the query.
+// end waits for all that still runs in the background, and releases the memory of the query.
 func (q *query) end() {
 	q.cancel(nil)
 	q.background.Wait()
@@ -79,15 +79,15 @@ func (q *query) end() {
 func (q *query) feed(n plan.Node, s sink) error {
 	switch n := n.(type) {
 	case *plan.Scan:
-		src := newScan(q.narrowed(n).WithRuntimeFilter(), q.threads, q.opt.Rows)
+		src := newScan(q.withRuntimeFilters(n).WithRuntimeFilter(), q.threads, q.opt.Rows)
 		src.step, src.memory = q.rows, q.opt.Memory
 		if q.opt.Chunks != nil {
 			src.keep(q.opt.Chunks)
-			q.place = func(m uint64) uint64 { return src.places[m] }
+			q.globalSeq = func(m uint64) uint64 { return src.globalSeqs[m] }
 		}
-		if q.best != nil && q.best.scan == n {
-			src.best = q.best
-			q.best.order(src.parts)
+		if q.pruner != nil && q.pruner.scan == n {
+			src.pruner = q.pruner
+			q.pruner.order(src.parts)
 		}
 		return q.run(n, src, s)
 	case *plan.Read:
@@ -103,13 +103,13 @@ func (q *query) feed(n plan.Node, s sink) error {
 	case *plan.Limit:
 		return q.feed(n.Input, q.observe(n.Input, n, newOrdered(q, n.Limit, n.Offset, s)))
 	case *plan.Sort:
-		return q.keeping(n, s, func(m *Memory) (breaker, error) {
+		return q.blocking(n, s, func(m *Memory) (breaker, error) {
 			b := newSort(n, q.threads, m)
-			q.best = newBest(b, n.Input)
+			q.pruner = newPruner(b, n.Input)
 			return b, nil
 		})
 	case *plan.Aggregate:
-		return q.keeping(n, s, func(m *Memory) (breaker, error) { return newAggregate(n, q.threads, m) })
+		return q.blocking(n, s, func(m *Memory) (breaker, error) { return newAggregate(n, q.threads, m) })
 	case *plan.Window:
 		return q.window(n, s)
 	case *plan.Recursion:
@@ -132,7 +132,7 @@ func (q *query) feed(n plan.Node, s sink) error {
 		}
 		return q.run(n, r, s)
 	case *plan.Broadcast:
-		if p := q.partOf(n); p != nil {
+		if p := q.partitionOf(n); p != nil {
 			return q.run(n, p, s)
 		}
 		if n.Input != nil {
@@ -152,15 +152,15 @@ func (q *query) feed(n plan.Node, s sink) error {
 		if err != nil {
 			return err
 		}
-		return q.broken(n, n.Input, merge{aggregate{a}}, s)
+		return q.runBreaker(n, n.Input, merge{aggregate{a}}, s)
 	case *plan.Top:
 		return q.top(n, s)
 	}
 	return fmt.Errorf("exec: no operator for %T", n)
 }
 
-// broken runs input into b, the breaker of node n, and then the result of b into s.
-func (q *query) broken(n, input plan.Node, b breaker, s sink) error {
+// runBreaker runs input into b, the breaker of node n, and then the result of b into s.
+func (q *query) runBreaker(n, input plan.Node, b breaker, s sink) error {
 	defer b.release()
 	if err := q.feed(input, q.observe(input, n, b)); err != nil {
 		return err
@@ -204,7 +204,7 @@ func Each(ctx context.Context, n plan.Node, o Options, f func(w int, b *vector.B
 	q := newQuery(ctx, cancel, o)
 	defer q.end()
 	return q.start(n, q.observe(n, nil, eachSink(func(w int, b *vector.Batch) error {
-		return f(w, q.placed(b))
+		return f(w, q.withGlobalSeq(b))
 	})))
 }
 
@@ -238,8 +238,8 @@ type Options struct {
 	Rows    *atomic.Int64 // counts the scanned rows, for progress; may be nil
 	Remote  Distributor   // runs the Remotes of the plan; nil runs them here
 
-	// Gather returns a plan in which other nodes keep no rows, or nil if that is so already. Start
-	// runs it if the memory of a node ends. Gather may be nil.
+	// Gather returns a plan in which other nodes materialize no rows, or nil if that is so already.
+	// Start runs it if a node runs out of memory. Gather may be nil.
 	Gather func(plan.Node) plan.Node
 	// Shuffled has the rows of the Shuffles of the plan. One that is not in it runs here,
 	// completely.
@@ -257,8 +257,8 @@ type Options struct {
 // Trial has settings that change how a query runs, but not its result. Only tests change them.
 type Trial struct {
 	BatchRows int     // the most rows of a batch; 0 means vector.Size
-	Spill     int     // how often each operator cuts its rows into parts on disk, even if they fit
-	Useful    float64 // the part of a column's values up to which joins give a condition to scans; 0 means usefulFilter
+	Spill     int     // how often each operator partitions its rows to disk, even if they fit
+	Useful    float64 // overrides maxSelectivity unless it is 0
 }
 
 // ThreadCount returns the number of workers of the query.

@@ -79,7 +79,7 @@ func (r *reading) read(ctx context.Context, _, m int, push func(*vector.Batch) e
 	r.mu.Unlock()
 	var b vector.Batch
 	for lo := 0; lo < c.rows; lo += vector.Size {
-		// Operators count the memory of copies, but not that of the arrays which they refer to.
+		// Operators account for the memory of copies, but not that of the arrays which they refer to.
 		b.SetWindow(c.arrays, lo, min(vector.Size, c.rows-lo))
 		if err := push(b.Detach()); err != nil {
 			return err

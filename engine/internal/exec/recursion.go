@@ -12,10 +12,10 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-const recursive = "WITH RECURSIVE" // in errors about memory
+const recursive = "WITH RECURSIVE" // in out-of-memory errors
 
-// recursion runs the rounds of n. It passes on the rows of each before the next, so a LIMIT ends
-// it.
+// recursion runs the rounds (iterations) of a recursive CTE. It passes on the rows of each before
+// the next, so a LIMIT ends it.
 func (q *query) recursion(n *plan.Recursion, s sink) error {
 	if q.rounds == nil {
 		q.rounds, q.builds = map[*plan.Working]*round{}, map[*plan.Join]*join.Join{}
@@ -26,23 +26,23 @@ func (q *query) recursion(n *plan.Recursion, s sink) error {
 			q.rounds, q.builds = nil, nil
 		}()
 	}
-	var g task.Group // a function of the user may end its goroutine
+	var g task.Group // a user-defined function may end its goroutine
 	g.Go(func() error { return q.repeat(n, s) })
 	return g.Wait()
 }
 
 func (q *query) repeat(n *plan.Recursion, s sink) error {
-	memory := q.memory(n).own()
+	memory := q.memory(n).child()
 	defer memory.close()
 	defer func(outer *round) { q.rounds[n.Working] = outer }(q.rounds[n.Working])
-	seen, also := key.NewSeen(n.Distinct, memory, recursive), q.also
+	seen, runtimeFilters := key.NewSeen(n.Distinct, memory, recursive), q.runtimeFilters
 	u, last := &seqSink{down: s, workers: make([]sinkWorker, q.threads)}, &round{}
 	for i, in := 0, n.First; ; i, in = i+1, n.Next {
 		if i > plan.MaxRounds {
 			return fmt.Errorf("the recursive query %s has not ended after %d rounds: end it with a condition, or use UNION without ALL if its rows repeat", n.Working.Name, plan.MaxRounds)
 		}
 		next := &round{memory: memory, seen: seen}
-		q.also = maps.Clone(also) // the runtime filters of a round are of no use in the next
+		q.runtimeFilters = maps.Clone(runtimeFilters) // the runtime filters of a round are of no use in the next
 		if err := q.feed(in, q.observe(in, n, newOrdered(q, -1, 0, eachSink(next.add)))); err != nil {
 			return err
 		}
@@ -66,7 +66,7 @@ type round struct {
 	bytes   int64
 }
 
-// add keeps the new rows of b. The batches come one at a time, in their order.
+// add retains the new rows of b. The batches come one at a time, in their order.
 func (r *round) add(_ int, b *vector.Batch) error {
 	if r.seen != nil {
 		rows, err := r.seen.Add(b)

@@ -25,11 +25,11 @@ type Distributor interface {
 	Units(ctx context.Context, n *plan.Remote, fragment plan.Node, room int) ([]Unit, error)
 }
 
-// Unit runs a part of a fragment, here or on another node, and again if necessary. It returns the
-// whole result, and sums what it has lost in the Tally of ctx.
+// Unit runs a part of a fragment, here or on another node, with retries. It returns the whole
+// result, and sums its conversion losses in the Tally of ctx.
 type Unit func(ctx context.Context) ([]Run, error)
 
-// Run has rows with the same Seq that wait to be read.
+// Run has rows with the same Seq that are buffered until they are read.
 type Run struct {
 	Seq    uint64
 	Rows   int
@@ -72,8 +72,8 @@ func (r *Run) readInto(b *vector.Batch, push func(*vector.Batch) error) error {
 // fewer if their rows would take much of the memory.
 const unitsAhead = 16
 
-// mostChunks limits the chunks whose rows wait, however much memory there is.
-const mostChunks = 1 << 10
+// maxChunksAhead limits the chunks whose rows are buffered, however much memory there is.
+const maxChunksAhead = 1 << 10
 
 // remote is the source of a plan.Remote. Each unit is a morsel. Units run ahead of their readers,
 // in order. If the batches have their own Seq, all units together are one morsel, so that its
@@ -100,15 +100,15 @@ type unitResult struct {
 }
 
 func newRemoteSource(q *query, n *plan.Remote) (*remote, error) {
-	fragment, err := q.settled(n.Fragment)
+	fragment, err := q.resolveFragment(n.Fragment)
 	if err != nil {
 		return nil, err
 	}
-	// The answer for a chunk takes most memory if all of its rows pass.
+	// The response for a chunk takes most memory if all of its rows pass.
 	const valueBytes = 16
 	scan := n.Scan()
 	chunk := 1 + scan.Rows()/int64(max(len(scan.ChunkList()), 1))*int64(len(n.Fields()))*valueBytes
-	room := int(max(q.opt.Memory.ahead(mostChunks*chunk)/chunk, 1))
+	room := int(max(q.opt.Memory.readAhead(maxChunksAhead*chunk)/chunk, 1))
 	units, err := q.opt.Remote.Units(q.ctx, n, fragment, max(room/2, 1))
 	if err != nil {
 		return nil, err

@@ -29,28 +29,28 @@ type Stream struct {
 	running sync.WaitGroup // the goroutine that writes to ch
 }
 
-// waiting is a batch that waits for the reader of a Stream.
+// waiting is a batch that is buffered for the reader of a Stream.
 type waiting struct {
 	*vector.Batch
 	bytes int64 // in Stream.bytes
 	taken int64 // from the memory budget
 }
 
-// These limits are for the batches that wait in a Stream.
+// These limits are for the batches that are buffered in a Stream.
 const (
 	waitingBytes = 64 << 20
-	freeBytes    = 64 << 10 // a single batch up to this size may wait even if the budget is used up
+	freeBytes    = 64 << 10 // a single batch up to this size may wait even if the budget is exhausted
 )
 
 // Start runs n. The rows wait in the Stream until they are read. The query pauses when it is far
 // ahead of the reader. It ends when ctx ends or the Stream is closed.
 //
-// If a mapped file cannot be read any more, and the reader has got no rows yet, Start runs n once
-// more. Its tables then find the values elsewhere, or say what is damaged.
+// If a mapped file cannot be read any more, and the reader has got no rows yet, Start retries n
+// once. Its tables then find the values elsewhere, or say what is damaged.
 func Start(ctx context.Context, n plan.Node, o Options) *Stream {
 	ctx, cancel := context.WithCancelCause(ctx)
 	s := &Stream{fields: n.Fields(), cancel: cancel, ch: make(chan waiting, 16), memory: o.Memory}
-	s.most = o.Memory.ahead(waitingBytes)
+	s.most = o.Memory.readAhead(waitingBytes)
 	s.bytes = semaphore.NewWeighted(s.most)
 	run := func() error {
 		ctx, cancel := context.WithCancelCause(ctx)
@@ -129,13 +129,13 @@ func (s *Stream) Close() error {
 	return nil
 }
 
-// release gives back the memory of a batch that no longer waits.
+// release releases the memory of a batch that no longer waits.
 func (s *Stream) release(w waiting) {
 	s.bytes.Release(w.bytes)
 	s.memory.Shrink(w.taken)
 }
 
-// chanSink is the end of the last pipeline. It is below an ordered sink, so only one goroutine
+// chanSink is the end of the last pipeline. It follows an ordered sink, so only one goroutine
 // pushes, and the batches may be kept.
 type chanSink struct {
 	q *query
@@ -148,7 +148,7 @@ func (c *chanSink) morselDone(uint64) error        { return nil }
 
 func (c *chanSink) push(b *vector.Batch) error {
 	n := b.Bytes()
-	w := waiting{c.q.placed(b), min(n, c.most), n}
+	w := waiting{c.q.withGlobalSeq(b), min(n, c.most), n}
 	refused := c.memory.Grow(n, "the result")
 	if refused != nil {
 		w.bytes, w.taken = c.most, 0 // wait until no other batch waits

@@ -37,10 +37,10 @@ func Sample(ctx context.Context, s *plan.Scan) (part float64, ok bool) {
 	filter, arrays := eval.New(s.Filter), make([]*column.Array, len(s.Cols))
 	chunks, rows, passed := s.ChunkList(), 0, 0
 	for w := range sampleWindows {
-		// The windows lie in the middle of equal parts of the chunks.
+		// The windows lie in the middle of equal ranges of the chunks.
 		at := (2*w + 1) * len(chunks)
 		chunk := chunks[at/(2*sampleWindows)]
-		if partly && !here.Has(chunk) || !fitsAlone(ctx, s, chunk, cols...) {
+		if partly && !here.Has(chunk) || !fitsStatement(ctx, s, chunk, cols...) {
 			continue
 		}
 		for _, i := range read {

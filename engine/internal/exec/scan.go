@@ -16,15 +16,15 @@ const morselRows = 16 * vector.Size
 
 // scan is the source of a plan.Scan.
 type scan struct {
-	node    *plan.Scan
-	step    int     // rows of a batch
-	memory  *Memory // for texts that the filter computes
-	parts   []scanMorsel
-	places  []uint64 // by Seq: the number of the part in a run over all chunks; nil if this is one
-	best    *best    // the ORDER BY that wants only the first rows; may be nil
-	workers []scanWorker
-	rows    *atomic.Int64
-	unpacks bool // see ahead
+	node       *plan.Scan
+	step       int     // rows of a batch
+	memory     *Memory // for strings that the filter computes
+	parts      []scanMorsel
+	globalSeqs []uint64 // by Seq: the morsel's number in a run over all chunks; nil if this is such a run
+	pruner     *pruner  // skips chunks for a top-k; may be nil
+	workers    []scanWorker
+	rows       *atomic.Int64
+	unpacks    bool // see prefetch
 }
 
 type scanMorsel struct {
@@ -69,7 +69,7 @@ func (s *scan) read(ctx context.Context, w, m int, push func(*vector.Batch) erro
 	if s.rows != nil {
 		defer s.rows.Add(int64(p.n))
 	}
-	if s.best != nil && s.best.tooLate(w, p) {
+	if s.pruner != nil && s.pruner.canSkip(w, p) {
 		return nil
 	}
 	s.prepare(sw, push)
@@ -80,8 +80,8 @@ func (s *scan) read(ctx context.Context, w, m int, push func(*vector.Batch) erro
 	if taken > 0 {
 		defer s.memory.Shrink(taken)
 	}
-	if s.unpacks && s.best == nil && p.lo == 0 {
-		s.ahead(ctx, m)
+	if s.unpacks && s.pruner == nil && p.lo == 0 {
+		s.prefetch(ctx, m)
 	}
 	if err := s.open(ctx, sw, p.chunk); err != nil {
 		return err
@@ -103,9 +103,9 @@ func (s *scan) pushRows(ctx context.Context, sw *scanWorker, p scanMorsel, lo, h
 	return nil
 }
 
-// ahead reads a chunk that comes soon after that of morsel m, so that its table unpacks it. The
-// workers share each chunk, and would else all wait for the one that unpacks it.
-func (s *scan) ahead(ctx context.Context, m int) {
+// prefetch reads a chunk shortly after that of morsel m, so that its table unpacks it. The workers
+// share each chunk, and would otherwise all wait for the one that unpacks it.
+func (s *scan) prefetch(ctx context.Context, m int) {
 	for chunks := len(s.workers); chunks > 0; {
 		if m++; m == len(s.parts) {
 			return
@@ -119,7 +119,7 @@ func (s *scan) ahead(ctx context.Context, m int) {
 	}
 	defer s.memory.Shrink(taken)
 	for _, col := range s.node.Cols {
-		_, _ = s.node.Table.Column(ctx, s.parts[m].chunk, col) // an error comes again
+		_, _ = s.node.Table.Column(ctx, s.parts[m].chunk, col) // the scan will report the error
 	}
 }
 
@@ -195,19 +195,19 @@ func (v *values) read(_ context.Context, _, m int, push func(*vector.Batch) erro
 }
 
 // A fragment may run over only some of the chunks that its Scan lists (Options.Chunks). Its morsels
-// are numbered from 0 on, as always. The place of a morsel is its number in a run over all chunks.
-// Rows from several runs are ordered by place, so the place is the Seq of the batches that leave a
-// Stream or go into the first half of an aggregate.
+// are numbered from 0 on, as always. The global Seq of a morsel is its number in a run over all
+// chunks. Rows from several runs are ordered by it, so it is the Seq of the batches that leave a
+// Stream or go into a partial aggregate.
 
-// placed sets b.Seq to the place of its morsel.
-func (q *query) placed(b *vector.Batch) *vector.Batch {
-	if q.place != nil {
-		b.Seq = q.place(b.Seq)
+// withGlobalSeq sets b.Seq to the global Seq of its morsel.
+func (q *query) withGlobalSeq(b *vector.Batch) *vector.Batch {
+	if q.globalSeq != nil {
+		b.Seq = q.globalSeq(b.Seq)
 	}
 	return b
 }
 
-// keep removes the morsels of all other chunks, and notes the places of the rest.
+// keep removes the morsels of all other chunks, and notes the global Seq of the rest.
 func (s *scan) keep(chunks []int) {
 	wanted := map[int]bool{}
 	for _, c := range chunks {
@@ -217,7 +217,7 @@ func (s *scan) keep(chunks []int) {
 	for m, p := range s.parts {
 		if wanted[p.chunk] {
 			p.seq = uint64(len(parts))
-			parts, s.places = append(parts, p), append(s.places, uint64(m))
+			parts, s.globalSeqs = append(parts, p), append(s.globalSeqs, uint64(m))
 		}
 	}
 	s.parts = parts

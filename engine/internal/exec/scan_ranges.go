@@ -10,7 +10,7 @@ import (
 
 // A table in a directory unpacks whole arrays, and caches them. Its chunks may have been made with
 // much more memory than the query has. So a scan asks the budget first, and reads a chunk that does
-// not fit a few rows at a time.
+// not fit in ranges of rows.
 
 // packedTable is a table whose arrays take memory when they are read; see cluster.Table.
 type packedTable interface {
@@ -19,11 +19,11 @@ type packedTable interface {
 }
 
 const (
-	chunkPart    = 8                        // of the budget, for the chunks that a scan has unpacked at one time
+	chunkDivisor = 8                        // 1/8 of the budget is for the chunks that a scan has unpacked at one time
 	chunkWorkers = 4                        // that share a chunk, with a morsel each
-	smallChunk   = 1 << 20                  // bytes that are not worth asking for
+	smallChunk   = 1 << 20                  // bytes that are not worth reserving
 	blockBytes   = 8 << 10                  // of the numbers in a column that are unpacked together anyway
-	unpackedRows = "the columns of a chunk" // in errors about memory
+	unpackedRows = "the columns of a chunk" // in out-of-memory errors
 )
 
 // unpackedSize returns the memory for some columns of the table of n in one chunk.
@@ -36,20 +36,20 @@ func unpackedSize(n *plan.Scan, chunk int, cols ...int) (size int64) {
 	return size
 }
 
-// fitsChunk reports whether so many workers may unpack whole chunks of this size.
+// fitsChunk reports whether this number of workers may unpack whole chunks of this size.
 func (m *Memory) fitsChunk(size int64, workers int) bool {
-	return m == nil || size <= smallChunk || size <= m.limit/chunkPart/int64((workers+chunkWorkers-1)/chunkWorkers)
+	return m == nil || size <= smallChunk || size <= m.limit/chunkDivisor/int64((workers+chunkWorkers-1)/chunkWorkers)
 }
 
-// MergesDict reports whether the statement of ctx has the memory for the dictionary of a column. If
-// not, its scans use those of the additions.
+// MergesDict reports whether the statement of ctx has the memory for the merged dictionary of a
+// column. If not, its scans use those of the segments.
 func MergesDict(ctx context.Context, t *cluster.Table, col int) bool {
 	return MemoryOf(ctx, nil).fitsChunk(t.MergedDictSize(col), 1)
 }
 
-// fitsAlone is fitsChunk for some columns of the table of n, and the statement of ctx without
+// fitsStatement is fitsChunk for some columns of the table of n, and the statement of ctx without
 // workers.
-func fitsAlone(ctx context.Context, n *plan.Scan, chunk int, cols ...int) bool {
+func fitsStatement(ctx context.Context, n *plan.Scan, chunk int, cols ...int) bool {
 	size := unpackedSize(n, chunk, cols...)
 	return size <= smallChunk || MemoryOf(ctx, nil).fitsChunk(size, 1)
 }
@@ -72,13 +72,13 @@ type rangeScan struct {
 	node   *plan.Scan
 	worker *scanWorker
 	reader *cluster.RangeReader
-	lo, n  int // the present range
+	lo, n  int // the current range
 }
 
 // readRanges is scan.read for a chunk that does not fit in memory. Columns that the filter does not
 // need are unpacked only for ranges in which a row passes it.
 func (s *scan) readRanges(ctx context.Context, sw *scanWorker, p scanMorsel) error {
-	memory := s.memory.limit / chunkPart / int64(len(s.workers))
+	memory := s.memory.limit / chunkDivisor / int64(len(s.workers))
 	for memory > smallChunk && s.memory.Grow(memory, unpackedRows) != nil {
 		memory /= 2
 	}

@@ -11,17 +11,17 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// sorter is the breaker of a plan.Sort. Workers keep their rows batch by batch, with references
-// into the chunks for stored columns (see sortedRows). finish turns the sort keys into words that
-// have the same order as the keys (see comparer), and sorts pairs of first word and row number. The
-// rows are gathered in their new order only when they are read.
+// sorter is the breaker of a plan.Sort. Workers store their rows batch by batch, with references
+// into the chunks for stored columns (see sortedRows). finish turns the sort keys into normalized
+// keys, words that have the same order (see comparer), and sorts pairs of first word and row
+// number. The rows are gathered in their new order only when they are read.
 //
-// If there is a limit, every worker sometimes drops all but the first rows. After that it takes
-// only rows that come before the last of these (see threshold).
+// If there is a limit (top-k), every worker periodically drops all but the first rows. After that
+// it takes only rows that come before the last of these (see threshold).
 type sorter struct {
 	node    *plan.Sort
 	keep    int64 // number of rows that can be needed, negative for all
-	trimAt  int64 // number of rows beyond keep at which dropping rows pays
+	trimAt  int64 // number of rows beyond keep at which trimming is worthwhile
 	threads int
 	mem     *Memory
 	workers []*sortWorker

@@ -11,7 +11,7 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// sortEntry is a row with the word of its first key.
+// sortEntry is a row with the normalized word of its first key.
 type sortEntry struct {
 	word uint64
 	row  uint32

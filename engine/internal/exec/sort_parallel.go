@@ -9,13 +9,13 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// sorting sorts the rows of a comparer with several goroutines. It spreads the rows over buckets by
-// their words, until each bucket is small enough for one goroutine. If all rows of a bucket have
-// the same word, it continues with the next word of the keys.
+// sorting sorts the rows of a comparer with several goroutines. It distributes the rows over
+// buckets by their words, until each bucket is small enough for one goroutine. If all rows of a
+// bucket have the same word, it continues with the next word of the keys.
 type sorting struct {
 	*comparer
 	threads int
-	alone   int // number of rows that one goroutine sorts
+	alone   int // number of rows that are sorted serially
 	ctx     context.Context
 	sorts   *task.Group // the goroutines that sort buckets
 	equal   []sameWord
@@ -28,9 +28,9 @@ type sameWord struct {
 }
 
 const (
-	leastAlone = 1 << 14
-	mostAlone  = 1 << 19 // takes about 50 ms, in which the goroutine does not check the context
-	stepRows   = 1 << 17 // number of rows that a goroutine spreads between checks of the context
+	minSerialRows = 1 << 14
+	maxSerialRows = 1 << 19 // takes about 50 ms, in which the goroutine does not check the context
+	stepRows      = 1 << 17 // number of rows that a goroutine distributes between checks of the context
 )
 
 // sortParallel returns all rows of c, sorted.
@@ -40,7 +40,7 @@ func sortParallel(ctx context.Context, threads int, c *comparer) ([]sortEntry, e
 		return all, err
 	}
 	out := make([]sortEntry, len(all))
-	s := &sorting{comparer: c, threads: threads, alone: max(leastAlone, min(len(all)/(8*threads), mostAlone))}
+	s := &sorting{comparer: c, threads: threads, alone: max(minSerialRows, min(len(all)/(8*threads), maxSerialRows))}
 	s.sorts, s.ctx = task.WithContext(ctx)
 	s.sorts.SetLimit(threads)
 	err = s.split(all, out, wordPlace{}, false)
@@ -95,8 +95,9 @@ func (s *sorting) split(rows, tmp []sortEntry, at wordPlace, home bool) error {
 	return nil
 }
 
-// spread puts rows into buckets by the first bits in which their words differ, and sorts the
-// buckets. The rows of a bucket keep their order. The buckets are one after the other in tmp.
+// spread is an MSD radix pass. It puts rows into buckets by the first bits in which their words
+// differ, and sorts the buckets. The rows of a bucket keep their order. The buckets are one after
+// the other in tmp.
 func (s *sorting) spread(rows, tmp []sortEntry, lo, hi uint64, at wordPlace, home bool) error {
 	shift := max(bits.Len64(hi-lo)-10, 0)
 	counts := make([][1025]int, s.threads)

@@ -32,7 +32,7 @@ type sortPart struct {
 	keys   []*vector.Vec // nil if the key is a plain column
 }
 
-// add keeps the rows of b. It returns the number of bytes that they take.
+// add stores the rows of b. It returns the number of bytes that they take.
 func (r *sortedRows) add(b *vector.Batch, keys []*vector.Vec) (bytes int64) {
 	p := sortPart{seq: b.Seq, n: b.Len(), keys: keys, arrays: make([]*column.Array, b.Width())}
 	for i := range p.arrays {

@@ -17,72 +17,72 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// An operator that finds no memory for its rows has passed none on yet, and tables never change. So
-// it begins again: its input goes to disk in parts, and it runs for one part after the other. A
-// part that is too large is cut again. The result has the rows that it has in memory, and their
-// order wherever that is seen (order.go).
+// An operator that runs out of memory has emitted no rows yet, and tables are immutable. So it
+// retries by spilling: its input is partitioned to disk, and it runs for one partition after the
+// other. A partition that is too large is partitioned again. The result has the same rows as in
+// memory, and the same order wherever that is observable (order.go).
 
 const (
-	deepest   = 4        // how often rows are cut into parts at most
-	mostParts = 128      // each time
-	blockSize = 1 << 17  // bytes that a worker should collect for each part
-	mostWrite = 64 << 20 // bytes of a spool.Writer
+	maxSpillDepth  = 4        // maximum depth of recursive partitioning
+	maxPartitions  = 128      // at each level
+	blockSize      = 1 << 17  // bytes that a worker should collect for each partition
+	maxWriteBuffer = 64 << 20 // bytes of a spool.Writer
 )
 
-// disk is what a query knows about its rows on disk. Only the goroutine that calls feed uses it.
-type disk struct {
+// spillState is what a query knows about its spilled rows. Only the goroutine that calls feed uses it.
+type spillState struct {
 	memory  *Memory                  // of the query
 	refused map[plan.Node]*ErrMemory // the operators that did not fit
-	parts   map[*plan.Broadcast]*part
+	parts   map[*plan.Broadcast]*partition
 	writing int // spools whose Writers have memory while the operators below them run
 }
 
-// part is the source with one part of a spool. A plan.Broadcast stands for it in a plan.
-type part struct {
+// partition is the source with one part of a spool. A plan.Broadcast stands for it in a plan.
+type partition struct {
 	*spool.Spool
 	number, depth int
 }
 
-func (p *part) morsels() int { return p.Blocks(p.number) }
+func (p *partition) morsels() int { return p.Blocks(p.number) }
 
-func (p *part) read(_ context.Context, _, m int, push func(*vector.Batch) error) error {
+func (p *partition) read(_ context.Context, _, m int, push func(*vector.Batch) error) error {
 	return p.ReadBlock(p.number, m, push)
 }
 
-func (q *query) partOf(n plan.Node) *part {
+func (q *query) partitionOf(n plan.Node) *partition {
 	if broadcast, ok := n.(*plan.Broadcast); ok && q.disk != nil {
 		return q.disk.parts[broadcast]
 	}
 	return nil
 }
 
-// depth returns how often the rows of the inputs of n were cut.
+// depth returns how often the inputs of n have been partitioned.
 func (q *query) depth(n plan.Node) (depth int) {
 	for _, in := range n.Inputs() {
-		if p := q.partOf(in); p != nil {
+		if p := q.partitionOf(in); p != nil {
 			depth = max(depth, p.depth)
 		}
 	}
 	return depth
 }
 
-// budget returns the memory for n. It has a leave if n can go to disk instead.
+// budget returns the memory for n. It has headroom if n can spill.
 func (q *query) budget(n plan.Node) *Memory {
 	m := q.memory(n)
-	if q.disk == nil || q.opt.Space == nil || q.opt.Chunks != nil || q.opt.Shuffled != nil || q.rounds != nil || q.depth(n) >= deepest {
+	if q.disk == nil || q.opt.Space == nil || q.opt.Chunks != nil || q.opt.Shuffled != nil || q.rounds != nil || q.depth(n) >= maxSpillDepth {
 		return m
 	}
 	if !spills(n) {
 		return m
 	}
-	m = m.own()
-	if m.leave = 16; len(n.Inputs()) > 1 { // the whole probe side runs beside a join
-		m.leave = 3
+	m = m.child()
+	if m.headroom = 16; len(n.Inputs()) > 1 { // the whole probe side runs beside a join
+		m.headroom = 3
 	}
 	return m
 }
 
-// spills reports whether there is a way to run n in parts.
+// spills reports whether n can spill.
 func spills(n plan.Node) bool {
 	if w, ok := n.(*plan.Window); ok && window.Streams(w) {
 		return true
@@ -92,8 +92,8 @@ func spills(n plan.Node) bool {
 	return (sorts || groups && a.Splits() || keysOf(n) != nil) && len(n.Inputs()[0].Fields()) > 0
 }
 
-// keeping runs an operator that keeps the rows of its input, in memory if they fit.
-func (q *query) keeping(n plan.Node, s sink, begin func(*Memory) (breaker, error)) error {
+// blocking runs a blocking operator: in memory if its input fits, and otherwise by spilling.
+func (q *query) blocking(n plan.Node, s sink, begin func(*Memory) (breaker, error)) error {
 	fits := true
 	err := func() error {
 		memory := q.budget(n)
@@ -107,7 +107,7 @@ func (q *query) keeping(n plan.Node, s sink, begin func(*Memory) (breaker, error
 		}
 		return q.run(n, b, s)
 	}()
-	if q.best = nil; fits || err != nil {
+	if q.pruner = nil; fits || err != nil {
 		return err
 	}
 	return q.spill(n, s)
@@ -115,7 +115,7 @@ func (q *query) keeping(n plan.Node, s sink, begin func(*Memory) (breaker, error
 
 // fill runs input into the sink of n, whose budget is memory. It reports whether that was enough.
 func (q *query) fill(n, input plan.Node, s sink, memory *Memory) (fits bool, err error) {
-	if memory == nil || memory.leave == 0 {
+	if memory == nil || memory.headroom == 0 {
 		return true, q.feed(input, q.observe(input, n, s))
 	}
 	refusal := q.disk.refused[n]
@@ -123,30 +123,29 @@ func (q *query) fill(n, input plan.Node, s sink, memory *Memory) (fits bool, err
 		refusal = &ErrMemory{What: "a test"}
 	}
 	if refusal == nil {
-		err = q.apart(func(q *query) error { return q.feed(input, q.observe(input, n, s)) })
-		if memory.leave = 0; !errors.As(err, &refusal) || refusal.Disk != "" {
+		err = q.isolated(func(q *query) error { return q.feed(input, q.observe(input, n, s)) })
+		if memory.headroom = 0; !errors.As(err, &refusal) || refusal.Disk != "" {
 			return true, err
 		}
 		q.opt.Stats.forget(input)
 	}
 	if q.disk.refused == nil {
-		q.disk.refused, q.disk.parts = map[plan.Node]*ErrMemory{}, map[*plan.Broadcast]*part{}
+		q.disk.refused, q.disk.parts = map[plan.Node]*ErrMemory{}, map[*plan.Broadcast]*partition{}
 	}
 	q.disk.refused[n] = refusal
 	return false, nil
 }
 
-// apart calls f with a query whose error does not end q, and that leaves nothing behind.
-func (q *query) apart(f func(*query) error) error {
+// isolated calls f with a query whose error does not end q, and that leaves nothing behind.
+func (q *query) isolated(f func(*query) error) error {
 	inner := *q
 	inner.ctx, inner.cancel = context.WithCancelCause(q.ctx)
-	inner.background, inner.opt.Memory, inner.also = &sync.WaitGroup{}, q.opt.Memory.own(), maps.Clone(q.also)
+	inner.background, inner.opt.Memory, inner.runtimeFilters = &sync.WaitGroup{}, q.opt.Memory.child(), maps.Clone(q.runtimeFilters)
 	defer inner.end()
 	return f(&inner)
 }
 
-// keysOf returns for each input of n the expressions in which its rows agree if they belong
-// together.
+// keysOf returns the partitioning keys for each input of n.
 func keysOf(n plan.Node) [][]plan.Expr {
 	all := [][]plan.Expr{nil}
 	switch n := n.(type) {
@@ -167,26 +166,26 @@ func keysOf(n plan.Node) [][]plan.Expr {
 	return all
 }
 
-// spilling is an operator that runs in parts.
-type spilling struct {
+// spiller runs an operator partition by partition.
+type spiller struct {
 	*query
 	node    plan.Node
 	refusal *ErrMemory
 	buffer  int64 // bytes for each spool.Writer
 	parts   int
-	seen    int64 // rows of the result whose order matters
+	prefix  int64 // rows of the result whose order matters
 	spools  []*spool.Spool
 	rows    []int64 // of each spool
 }
 
 // spill runs n, which did not fit in memory, into s.
 func (q *query) spill(n plan.Node, s sink) error {
-	q.disk.memory.compete()
-	q.disk.memory.patient.Store(true)
-	p := &spilling{query: q, node: n, refusal: q.disk.refused[n], buffer: min(q.opt.Memory.share()/6/int64(q.threads), mostWrite)}
-	p.buffer >>= min(q.disk.writing, 4) // else operators within each other leave nothing to the innermost
-	p.parts = min(max(1<<bits.Len64(uint64(p.buffer/blockSize)), 16), mostParts)
-	p.seen = seen(s)
+	q.disk.memory.contend()
+	q.disk.memory.mayWait.Store(true)
+	p := &spiller{query: q, node: n, refusal: q.disk.refused[n], buffer: min(q.opt.Memory.share()/6/int64(q.threads), maxWriteBuffer)}
+	p.buffer >>= min(q.disk.writing, 4) // otherwise nested operators leave nothing to the innermost
+	p.parts = min(max(1<<bits.Len64(uint64(p.buffer/blockSize)), 16), maxPartitions)
+	p.prefix = orderedPrefix(s)
 	defer func() { p.close(len(p.spools)) }()
 	all, err := p.plan()
 	if err != nil {
@@ -197,7 +196,7 @@ func (q *query) spill(n plan.Node, s sink) error {
 }
 
 // plan writes rows to disk, and returns a plan that makes the result of the operator from them.
-func (p *spilling) plan() (plan.Node, error) {
+func (p *spiller) plan() (plan.Node, error) {
 	switch n := p.node.(type) {
 	case *plan.Join:
 		return p.join(n)
@@ -210,18 +209,18 @@ func (p *spilling) plan() (plan.Node, error) {
 }
 
 // close removes the first n spools.
-func (p *spilling) close(n int) {
+func (p *spiller) close(n int) {
 	for _, s := range p.spools[:n] {
 		s.Close()
 	}
-	maps.DeleteFunc(p.disk.parts, func(_ *plan.Broadcast, of *part) bool { return slices.Contains(p.spools[:n], of.Spool) })
+	maps.DeleteFunc(p.disk.parts, func(_ *plan.Broadcast, of *partition) bool { return slices.Contains(p.spools[:n], of.Spool) })
 	p.spools, p.rows = p.spools[n:], p.rows[n:]
 }
 
-// skewed reports whether the input of the operator is a part with much more than its share of the
-// rows. Most of them then have the same keys, so it is no use to cut it by their hashes again.
-func (p *spilling) skewed() bool {
-	in := p.partOf(p.node.Inputs()[0])
+// skewed reports whether the input of the operator is a partition with much more than its share of
+// the rows. Most of them then have the same keys, so repartitioning it by hash is useless.
+func (p *spiller) skewed() bool {
+	in := p.partitionOf(p.node.Inputs()[0])
 	return in != nil && in.Rows()[in.number]*int64(len(in.Rows())) > 2*total(in.Spool)
 }
 
@@ -232,9 +231,9 @@ func total(s *spool.Spool) (rows int64) {
 	return rows
 }
 
-// byHash writes the inputs of n, which is the operator or stands for it, in parts by the hashes of
-// their keys. It returns the plan for all parts. If ordered is set, each sees its rows in order.
-func (p *spilling) byHash(n plan.Node, ordered bool) (plan.Node, error) {
+// byHash hash-partitions the inputs of n, which is the operator or stands for it. It returns the
+// plan for all partitions. If ordered is set, each sees its rows in order.
+func (p *spiller) byHash(n plan.Node, ordered bool) (plan.Node, error) {
 	ins, salt := make([][]plan.Node, p.parts), uint64(p.depth(p.node))
 	dense := p.denseRouter()
 	for i, keys := range keysOf(n) {
@@ -267,23 +266,23 @@ func (p *spilling) byHash(n plan.Node, ordered bool) (plan.Node, error) {
 		one := n.WithInputs(in)
 		if j, ok := one.(*plan.Join); ok && buildsLargerSide(j) { // many of its rows may have one key
 			j.BuildLeft = !j.BuildLeft
-		} else if p.seen > 0 && p.seen < allRows && !groups {
-			one = &plan.Limit{Input: one, Limit: p.seen} // its later rows are not among the first of all
+		} else if p.prefix > 0 && p.prefix < allRows && !groups {
+			one = &plan.Limit{Input: one, Limit: p.prefix} // its later rows are not among the first of all
 		}
 		all.Ins = append(all.Ins, one)
 	}
 	return p.counted(all), nil
 }
 
-// buildsLargerSide reports whether n, a join of parts, had better build its other side.
+// buildsLargerSide reports whether n, a join of partitions, should swap its build and probe sides.
 func buildsLargerSide(n *plan.Join) bool {
 	build, probe := join.Sides(n)
 	return n.Kind != plan.Mark && n.Kind != plan.Single && plan.MaxRows(build) > 4*plan.MaxRows(probe)
 }
 
-// denseRouter returns a router that keeps neighbours together if the operator is a join by INTs
-// without large gaps, and else nil. The parts then need no hash tables.
-func (p *spilling) denseRouter() router {
+// denseRouter returns a router that partitions by range if the operator is a join on dense INT
+// keys, and otherwise nil. The partitions then need no hash tables.
+func (p *spiller) denseRouter() router {
 	j, ok := p.node.(*plan.Join)
 	if !ok || p.depth(j) > 0 {
 		return nil
@@ -297,34 +296,34 @@ func (p *spilling) denseRouter() router {
 	return p.intRouter(b.Min.Int, span)
 }
 
-// counted lets the figures of the inputs of all count for the operator, and returns all.
-func (p *spilling) counted(all *plan.Union) plan.Node {
+// counted attributes the statistics of the inputs of all to the operator, and returns all.
+func (p *spiller) counted(all *plan.Union) plan.Node {
 	for _, in := range all.Ins {
-		p.opt.Stats.same(in, p.node)
+		p.opt.Stats.alias(in, p.node)
 	}
-	return inParts{all}
+	return partitionUnion{all}
 }
 
-// inParts is a Union that is no operator of its own for EXPLAIN ANALYZE.
-type inParts struct{ *plan.Union }
+// partitionUnion is a Union that EXPLAIN ANALYZE does not show as an operator.
+type partitionUnion struct{ *plan.Union }
 
-func (n inParts) feed(q *query, s sink) error { return q.union(n.Union, s, false) }
+func (n partitionUnion) feed(q *query, s sink) error { return q.union(n.Union, s, false) }
 
-const onDisk = "writing rows to disk" // in errors about memory
+const onDisk = "writing rows to disk" // in out-of-memory errors
 
-// router sets the part of each row from its keys.
+// router sets the partition of each row from its keys.
 type router func(keys []*vector.Vec, parts []uint8) error
 
-// write runs in into a new spool, and returns a plan for each of its n parts. If ordered is set,
-// the rows of a part keep their order.
-func (p *spilling) write(in plan.Node, keys []plan.Expr, n int, ordered bool, route func(*Memory) router) ([]plan.Node, error) {
+// write runs in into a new spool, and returns a plan for each of its n partitions. If ordered is
+// set, the rows of a partition keep their order.
+func (p *spiller) write(in plan.Node, keys []plan.Expr, n int, ordered bool, route func(*Memory) router) ([]plan.Node, error) {
 	rows, err := p.opt.Space.New(in.Fields(), n)
 	if err != nil {
 		return nil, p.noDisk(err)
 	}
 	p.opt.Stats.adopt(in, p.node)
 	p.disk.writing++
-	err = p.apart(func(q *query) error { return p.writeRows(q, rows, in, keys, ordered, route) })
+	err = p.isolated(func(q *query) error { return p.writeRows(q, rows, in, keys, ordered, route) })
 	p.disk.writing--
 	if p.spools, p.rows = append(p.spools, rows), append(p.rows, total(rows)); err != nil {
 		return nil, err
@@ -333,13 +332,13 @@ func (p *spilling) write(in plan.Node, keys []plan.Expr, n int, ordered bool, ro
 	whole, parts := plan.NewBroadcast(in), make([]plan.Node, n)
 	for i, count := range rows.Rows() {
 		broadcast := &plan.Broadcast{Schema: whole.Schema, Limits: whole.Limits, Most: count}
-		parts[i], p.disk.parts[broadcast] = broadcast, &part{rows, i, p.depth(p.node) + 1}
+		parts[i], p.disk.parts[broadcast] = broadcast, &partition{rows, i, p.depth(p.node) + 1}
 	}
 	return parts, nil
 }
 
-// writeWhole is write for one part.
-func (p *spilling) writeWhole(in plan.Node, ordered bool) (plan.Node, error) {
+// writeWhole is write for one partition.
+func (p *spiller) writeWhole(in plan.Node, ordered bool) (plan.Node, error) {
 	parts, err := p.write(in, nil, 1, ordered, func(*Memory) router { return func([]*vector.Vec, []uint8) error { return nil } })
 	if err != nil {
 		return nil, err
@@ -347,7 +346,7 @@ func (p *spilling) writeWhole(in plan.Node, ordered bool) (plan.Node, error) {
 	return parts[0], nil
 }
 
-func (p *spilling) writeRows(q *query, rows *spool.Spool, in plan.Node, keys []plan.Expr, ordered bool, route func(*Memory) router) error {
+func (p *spiller) writeRows(q *query, rows *spool.Spool, in plan.Node, keys []plan.Expr, ordered bool, route func(*Memory) router) error {
 	type worker struct {
 		*spool.Writer
 		route router
@@ -398,8 +397,8 @@ func (p *spilling) writeRows(q *query, rows *spool.Spool, in plan.Node, keys []p
 	return err
 }
 
-// noDisk returns the error of the operator for one of the disk, or nil for nil.
-func (p *spilling) noDisk(err error) error {
+// noDisk turns a disk error into the operator's error. It returns nil for nil.
+func (p *spiller) noDisk(err error) error {
 	if err == nil {
 		return nil
 	}

@@ -11,13 +11,13 @@ import (
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
-// Parts by hash mix the rows up. If their order is seen, they are numbered before they are written,
-// and the results of all parts are sorted by these numbers.
+// Hash partitioning reorders the rows. If their order is observable, they are numbered before they
+// are written, and the results of all partitions are sorted by these numbers.
 
-// join returns the plan for all parts of n. In memory, its rows have the order of the probe side,
-// and the matches of a row that of the build side. Build rows that stand alone come last.
-func (p *spilling) join(n *plan.Join) (plan.Node, error) {
-	if p.seen == 0 {
+// join returns the plan for all partitions of n. In memory, its rows have the order of the probe
+// side, and the matches of a row that of the build side. Build rows without a probe row come last.
+func (p *spiller) join(n *plan.Join) (plan.Node, error) {
+	if p.prefix == 0 {
 		return p.byHash(n, false)
 	}
 	pairs := n.Kind == plan.Inner || n.Kind == plan.Single
@@ -42,15 +42,15 @@ func (p *spilling) join(n *plan.Join) (plan.Node, error) {
 	return p.sorted(all, slices.Delete(cols, width, width+1), keys, 0, rows+1)
 }
 
-// aggregate returns the plan for all parts of n. Groups in a hash table have no order, but those in
-// an array have that of their keys.
-func (p *spilling) aggregate(n *plan.Aggregate) (all plan.Node, err error) {
-	if e := group.EstimateOf(n); n.Splits() && (keysOf(n) == nil || p.skewed() || e.Groups < mostParts/2) {
+// aggregate returns the plan for all partitions of n. Groups in a hash table have no order, but
+// those in an array have that of their keys.
+func (p *spiller) aggregate(n *plan.Aggregate) (all plan.Node, err error) {
+	if e := group.EstimateOf(n); n.Splits() && (keysOf(n) == nil || p.skewed() || e.Groups < maxPartitions/2) {
 		all, err = p.split(n)
 	} else {
 		all, err = p.byHash(n, e.Order)
 	}
-	if err != nil || p.seen == 0 || !group.MayBeDense(n) {
+	if err != nil || p.prefix == 0 || !group.MayBeDense(n) {
 		return all, err
 	}
 	cols, b := plan.ColumnsOf(all), plan.BoundsOf(n.Input, n.Keys[0])
@@ -64,7 +64,7 @@ func (p *spilling) aggregate(n *plan.Aggregate) (all plan.Node, err error) {
 }
 
 // split returns the plan for an aggregate with groups that are too large.
-func (p *spilling) split(n *plan.Aggregate) (plan.Node, error) {
+func (p *spiller) split(n *plan.Aggregate) (plan.Node, error) {
 	all := n.Split()
 	plain, args := plan.OverColumns(n, []plan.Expr{&plan.Const{Value: column.BoolValue(true)}}) // a spool needs a column
 	if len(all.Input.Inputs()) == 1 || plan.Rescannable(args) {
@@ -79,8 +79,8 @@ func (p *spilling) split(n *plan.Aggregate) (plan.Node, error) {
 
 // sorted returns the columns cols of the rows of in, in the order of keys, which have no ties. The
 // first key is NULL, or an INT from lo to hi.
-func (p *spilling) sorted(in plan.Node, cols, keys []plan.Expr, lo, hi int64) (plan.Node, error) {
-	const fewest = 1 << 8 // keys in a part
+func (p *spiller) sorted(in plan.Node, cols, keys []plan.Expr, lo, hi int64) (plan.Node, error) {
+	const fewest = 1 << 8 // keys in a partition
 	route := p.intRouter(lo, max(uint64(hi-lo), fewest*uint64(p.parts)))
 	parts, err := p.write(in, keys[:1], p.parts, false, func(*Memory) router { return route })
 	if err != nil {
@@ -103,9 +103,9 @@ func ascending(es []plan.Expr) (keys []plan.SortKey) {
 	return keys
 }
 
-// intRouter returns a router whose parts are ranges of the INTs from lo to lo+span, in their order.
-// NULLs go to the first part, and other INTs to any.
-func (p *spilling) intRouter(lo int64, span uint64) router {
+// intRouter returns a router whose partitions are ranges of the INTs from lo to lo+span, in their
+// order. NULLs go to the first partition, and other INTs to any.
+func (p *spiller) intRouter(lo int64, span uint64) router {
 	shift, mask := bits.Len64(span/uint64(p.parts)), uint64(p.parts-1)
 	return func(keys []*vector.Vec, parts []uint8) error {
 		for i, x := range keys[0].Int[:len(parts)] {

@@ -15,9 +15,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// byRange writes the input of a sort in parts that follow each other in its order, and returns the
-// plan for all parts. Each odd part has the rows that equal one of the borders, and needs no sort.
-func (p *spilling) byRange() (plan.Node, error) {
+// byRange range-partitions the input of a sort, and returns the plan for all partitions. Each odd
+// partition has the rows that equal one of the splitters, and needs no sort.
+func (p *spiller) byRange() (plan.Node, error) {
 	n := p.node.(*plan.Sort)
 	in, keys := n.Input, plan.Exprs(n)
 	if !plan.Rescannable(in) {
@@ -27,11 +27,11 @@ func (p *spilling) byRange() (plan.Node, error) {
 		}
 		in = whole
 	}
-	borders, err := p.borders(in, n.Keys)
+	splitters, err := p.splitters(in, n.Keys)
 	if err != nil {
 		return nil, err
 	}
-	parts, err := p.write(in, keys, 2*len(borders)+1, true, func(*Memory) router { return rangeRouter(n.Keys, borders) })
+	parts, err := p.write(in, keys, 2*len(splitters)+1, true, func(*Memory) router { return rangeRouter(n.Keys, splitters) })
 	for i := 0; i < len(parts); i += 2 {
 		parts[i] = &plan.Sort{Input: parts[i], Keys: n.Keys, Limit: -1}
 	}
@@ -42,10 +42,10 @@ func (p *spilling) byRange() (plan.Node, error) {
 	return all, err
 }
 
-// compareKeys compares the keys that value returns with those of a border.
-func compareKeys(keys []plan.SortKey, value func(k int) column.Value, border []column.Value) int {
+// compareKeys compares the keys that value returns with those of a splitter.
+func compareKeys(keys []plan.SortKey, value func(k int) column.Value, splitter []column.Value) int {
 	for k, key := range keys {
-		if c := value(k).Compare(border[k]); c != 0 && key.Desc {
+		if c := value(k).Compare(splitter[k]); c != 0 && key.Desc {
 			return -c
 		} else if c != 0 {
 			return c
@@ -54,8 +54,8 @@ func compareKeys(keys []plan.SortKey, value func(k int) column.Value, border []c
 	return 0
 }
 
-// borders returns the keys of some rows of in that cut it into parts of about the same size.
-func (p *spilling) borders(in plan.Node, keys []plan.SortKey) (borders [][]column.Value, err error) {
+// splitters samples in, and returns keys that cut it into partitions of about the same size.
+func (p *spiller) splitters(in plan.Node, keys []plan.SortKey) (splitters [][]column.Value, err error) {
 	const sampleRows, longestText = 1 << 12, 1 << 10
 	var mu sync.Mutex
 	var sample [][]column.Value
@@ -76,30 +76,30 @@ func (p *spilling) borders(in plan.Node, keys []plan.SortKey) (borders [][]colum
 		skip -= b.Len()
 		return nil
 	})
-	err = p.apart(func(q *query) error {
+	err = p.isolated(func(q *query) error {
 		q.opt.Stats, q.opt.Rows = nil, nil
 		return q.feed(in, &projectSink{plan.Exprs(p.node), q.opt.Memory, take})
 	})
 	slices.SortFunc(sample, func(a, b []column.Value) int { return compareKeys(keys, func(k int) column.Value { return a[k] }, b) })
 	for i := 1; i < p.parts && sample != nil; i++ {
-		borders = append(borders, sample[i*len(sample)/p.parts])
+		splitters = append(splitters, sample[i*len(sample)/p.parts])
 	}
-	return slices.CompactFunc(borders, slices.Equal), err
+	return slices.CompactFunc(splitters, slices.Equal), err
 }
 
 // rangeRouter returns the router for byRange. The word of the first key decides for most rows.
-func rangeRouter(keys []plan.SortKey, borders [][]column.Value) router {
-	flip, first := uint64(0), vector.Make(keys[0].Expr.Type(), len(borders))
+func rangeRouter(keys []plan.SortKey, splitters [][]column.Value) router {
+	flip, first := uint64(0), vector.Make(keys[0].Expr.Type(), len(splitters))
 	if keys[0].Desc {
 		flip = math.MaxUint64
 	}
-	for i, b := range borders {
+	for i, b := range splitters {
 		first.Set(i, b[0])
 	}
-	var limits [mostParts]uint64
-	key.OrderedWords(limits[:len(borders)], first, nil)
+	var limits [maxPartitions]uint64
+	key.OrderedWords(limits[:len(splitters)], first, nil)
 	for i := range limits {
-		if limits[i] ^= flip; i >= len(borders) {
+		if limits[i] ^= flip; i >= len(splitters) {
 			limits[i] = math.MaxUint64
 		}
 	}
@@ -107,18 +107,18 @@ func rangeRouter(keys []plan.SortKey, borders [][]column.Value) router {
 	return func(values []*vector.Vec, parts []uint8) error {
 		for i, word := range key.OrderedWords(words[:len(parts)], values[0], nil) {
 			at := uint64(0)
-			for step := uint64(mostParts / 2); step > 0; step /= 2 {
-				_, below := bits.Sub64(limits[(at+step-1)%mostParts], word^flip, 0)
+			for step := uint64(maxPartitions / 2); step > 0; step /= 2 {
+				_, below := bits.Sub64(limits[(at+step-1)%maxPartitions], word^flip, 0)
 				at += step & -below
 			}
 			if parts[i] = uint8(2 * at); limits[at] != word^flip {
 				continue
 			}
-			more, equal := sort.Find(len(borders)-int(at), func(k int) int {
+			more, equal := sort.Find(len(splitters)-int(at), func(k int) int {
 				if limits[int(at)+k] != word^flip {
 					return -1
 				}
-				return compareKeys(keys, func(k int) column.Value { return values[k].Value(i) }, borders[int(at)+k])
+				return compareKeys(keys, func(k int) column.Value { return values[k].Value(i) }, splitters[int(at)+k])
 			})
 			if parts[i] += uint8(2 * more); equal {
 				parts[i]++

@@ -9,12 +9,12 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// window returns the plan for all parts of n. If a partition is too large, the rows are sorted and
-// written to disk, and the calls read them from there.
-func (p *spilling) window(n *plan.Window) (plan.Node, error) {
+// window returns the plan for all spill partitions of n. If a window partition is too large, the
+// rows are sorted and written to disk, and the calls read them from there.
+func (p *spiller) window(n *plan.Window) (plan.Node, error) {
 	width := len(n.Input.Fields())
 	streams := window.Streams(n) && (keysOf(n) == nil || p.skewed() || width == 0)
-	if !streams && p.seen == 0 {
+	if !streams && p.prefix == 0 {
 		return p.byHash(n, true)
 	}
 	run := p.stream
@@ -27,7 +27,7 @@ func (p *spilling) window(n *plan.Window) (plan.Node, error) {
 	}
 	cols := plan.ColumnsOf(all)
 	own := slices.Concat(cols[:width], cols[len(cols)-len(n.Calls):])
-	if p.seen == 0 {
+	if p.prefix == 0 {
 		return &plan.Project{Input: all, Exprs: own, Names: plan.NamesOf(n)}, nil
 	}
 	return p.sorted(all, own, cols[width:width+1], 0, p.rows[0])
@@ -35,7 +35,7 @@ func (p *spilling) window(n *plan.Window) (plan.Node, error) {
 
 // stream returns a plan with the rows of a window in the order of its partitions. It has further
 // columns before those of the calls.
-func (p *spilling) stream(n plan.Node) (plan.Node, error) {
+func (p *spiller) stream(n plan.Node) (plan.Node, error) {
 	n, columns := plan.OverColumns(n, plan.ColumnsOf(n.Inputs()[0]))
 	w, in := n.(*plan.Window), plan.Node(columns)
 	if keys := append(ascending(w.Partition), w.Order...); keys != nil {
@@ -50,23 +50,23 @@ func (p *spilling) stream(n plan.Node) (plan.Node, error) {
 	return streamed{w.WithInputs([]plan.Node{whole}).(*plan.Window)}, nil
 }
 
-// streamed is a window whose input is a part with its sorted rows.
+// streamed is a window whose input is a spill partition with its sorted rows.
 type streamed struct{ *plan.Window }
 
 func (n streamed) feed(q *query, s sink) error {
-	return q.run(n, streamSource{n.Window, q.partOf(n.Input), q.opt.Memory}, s)
+	return q.run(n, streamSource{n.Window, q.partitionOf(n.Input), q.opt.Memory}, s)
 }
 
 type streamSource struct {
 	node   *plan.Window
-	rows   *part
+	rows   *partition
 	memory *Memory
 }
 
 func (streamSource) morsels() int { return 1 }
 
 func (s streamSource) read(ctx context.Context, _, _ int, push func(*vector.Batch) error) error {
-	memory := s.memory.own()
+	memory := s.memory.child()
 	defer memory.close()
 	return window.Stream(ctx, s.node, s.rows.Spool, memory, push)
 }

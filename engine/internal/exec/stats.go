@@ -12,7 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// Stats has the figures of each operator, for EXPLAIN ANALYZE. The zero value is ready for one
+// Stats has the statistics of each operator, for EXPLAIN ANALYZE. The zero value is ready for one
 // query.
 type Stats struct {
 	Instead plan.Node // the plan of Options.Gather, if it ran
@@ -21,19 +21,20 @@ type Stats struct {
 	nodes map[plan.Node]*NodeStats
 }
 
-// NodeStats has the figures of one operator.
+// NodeStats has the statistics of one operator.
 type NodeStats struct {
 	Rows    atomic.Int64 // rows of the result
 	Busy    atomic.Int64 // nanoseconds of its own work, summed over the workers
-	Memory  atomic.Int64 // the most bytes that it had at a time, for rows that it kept
-	Spilled atomic.Int64 // bytes that it wrote to disk
-	// Narrowed are the conditions that joins gave to a scan. They do not change after the query.
+	Memory  atomic.Int64 // peak bytes of materialized rows
+	Spilled atomic.Int64 // bytes that it spilled
+	// Narrowed are the runtime filters that joins pushed down to a scan. They do not change after the
+	// query.
 	Narrowed []*plan.In
 
 	owner plan.Node // the operator that has made this one to spill, or nil
 }
 
-// Node returns the figures of n. They are zero if n did not run.
+// Node returns the statistics of n. They are zero if n did not run.
 func (s *Stats) Node(n plan.Node) *NodeStats {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -46,8 +47,8 @@ func (s *Stats) Node(n plan.Node) *NodeStats {
 	return s.nodes[n]
 }
 
-// same lets the figures of part count as those of n.
-func (s *Stats) same(part, n plan.Node) {
+// same attributes the statistics of part to n.
+func (s *Stats) alias(part, n plan.Node) {
 	if s != nil {
 		figures := s.Node(n)
 		s.mu.Lock()
@@ -56,7 +57,7 @@ func (s *Stats) same(part, n plan.Node) {
 	}
 }
 
-// adopt lets what the operators in sub write to disk count for n, which has made them.
+// adopt attributes what the operators in sub spill to n, which has made them.
 func (s *Stats) adopt(sub, n plan.Node) {
 	if s == nil || slices.Contains(n.Inputs(), sub) {
 		return
@@ -69,14 +70,14 @@ func (s *Stats) adopt(sub, n plan.Node) {
 	}
 }
 
-// spilled counts bytes that n has written to disk.
+// spilled counts bytes that n has spilled.
 func (s *Stats) spilled(n plan.Node, bytes int64) {
 	for ; s != nil && n != nil; n = s.Node(n).owner {
 		s.Node(n).Spilled.Add(bytes)
 	}
 }
 
-// forget clears what n and its inputs have returned, because they run again.
+// forget clears what n and its inputs have returned, before they are retried.
 func (s *Stats) forget(n plan.Node) {
 	if s == nil {
 		return
@@ -87,12 +88,13 @@ func (s *Stats) forget(n plan.Node) {
 	}
 }
 
-// memory returns the budget for the rows that n keeps. With statistics, it notes how much n takes.
+// memory returns the budget for the rows that n materializes. With statistics, it records their
+// peak.
 func (q *query) memory(n plan.Node) *Memory {
 	if q.opt.Stats == nil {
 		return q.opt.Memory
 	}
-	return &Memory{limit: math.MaxInt64, parent: q.opt.Memory, most: &q.opt.Stats.Node(n).Memory}
+	return &Memory{limit: math.MaxInt64, parent: q.opt.Memory, peak: &q.opt.Stats.Node(n).Memory}
 }
 
 // observe returns s, the sink of the operator to, with statistics. It counts the rows that the
@@ -132,7 +134,7 @@ func (o *observedSink) finish(ctx context.Context) error {
 }
 
 type observedWorker struct {
-	sinkWorker // below
+	sinkWorker // downstream
 	o          *observedSink
 }
 

@@ -10,8 +10,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// threshold finds the rows that can still be among the first rows of an ORDER BY with a limit. It
-// compares them with the last row that was kept.
+// threshold is the cutoff of a top-k. It finds the rows that can still be among the first rows of
+// an ORDER BY with a limit. It compares them with the last row that was kept.
 type threshold struct {
 	first column.Value // first key of the last row
 	seq   uint64       // Seq of the last row
@@ -30,7 +30,7 @@ func newThreshold(keys []plan.SortKey, last []column.Value, seq uint64) *thresho
 }
 
 // thresholdKeys is the number of keys that a threshold compares. Rows with the same first keys pass
-// it, and are sorted out later. The condition grows with the square of this number.
+// it, and are discarded later. The condition grows with the square of this number.
 const thresholdKeys = 8
 
 // sortsBefore returns the condition that a row comes before the row with the keys last. With
@@ -84,18 +84,18 @@ func compared(op string, key plan.Expr, v column.Value) plan.Expr {
 	return c
 }
 
-// best makes a scan begin with the chunks that have the first rows of an ORDER BY with a limit, and
-// skip chunks that cannot have any of them. It uses the statistics.
-type best struct {
+// pruner makes a scan begin with the chunks that have the first rows of an ORDER BY with a limit,
+// and skip chunks that cannot have any of them. It uses their minimum and maximum.
+type pruner struct {
 	sorter *sorter
 	scan   *plan.Scan
 	column int // column of the scan that is the first key
 	desc   bool
 }
 
-// newBest returns nil if s has no limit, or if its first key is not a column of a scan below n, the
-// input of s.
-func newBest(s *sorter, n plan.Node) *best {
+// newPruner returns nil if s has no limit, or if its first key is not a column of a scan below n,
+// the input of s.
+func newPruner(s *sorter, n plan.Node) *pruner {
 	key := s.node.Keys[0]
 	for s.keep >= 0 {
 		c, ok := key.Expr.(*plan.Column)
@@ -104,7 +104,7 @@ func newBest(s *sorter, n plan.Node) *best {
 		}
 		switch in := n.(type) {
 		case *plan.Scan:
-			return &best{s, in, c.Index, key.Desc}
+			return &pruner{s, in, c.Index, key.Desc}
 		case *plan.Filter:
 			n = in.Input
 		case *plan.Project:
@@ -117,7 +117,7 @@ func newBest(s *sorter, n plan.Node) *best {
 }
 
 // order sorts parts, so that the chunks with the first rows come first.
-func (b *best) order(parts []scanMorsel) {
+func (b *pruner) order(parts []scanMorsel) {
 	firsts := map[int]column.Value{}
 	for _, p := range parts {
 		if _, ok := firsts[p.chunk]; !ok {
@@ -129,7 +129,7 @@ func (b *best) order(parts []scanMorsel) {
 
 // first returns the value of a chunk that comes first in the order. ok is false if the statistics
 // do not say.
-func (b *best) first(chunk int) (v column.Value, ok bool) {
+func (b *pruner) first(chunk int) (v column.Value, ok bool) {
 	s := b.scan.Stats(chunk, b.column)
 	if v = s.Min; b.desc {
 		v = s.Max // may be missing even if Min is there: see column.Stats
@@ -140,15 +140,15 @@ func (b *best) first(chunk int) (v column.Value, ok bool) {
 	return v, v.Valid
 }
 
-func (b *best) compare(v, w column.Value) int {
+func (b *pruner) compare(v, w column.Value) int {
 	if b.desc {
 		v, w = w, v
 	}
 	return v.Compare(w)
 }
 
-// tooLate reports whether all rows of a part come after the rows that worker w has kept.
-func (b *best) tooLate(w int, p scanMorsel) bool {
+// canSkip reports whether all rows of a part come after the rows that worker w has kept.
+func (b *pruner) canSkip(w int, p scanMorsel) bool {
 	limit := b.sorter.workers[w].limit
 	if limit == nil {
 		return false
@@ -165,9 +165,9 @@ func (b *best) tooLate(w int, p scanMorsel) bool {
 // input.
 type top struct {
 	*sorter
-	parts  [][]sortPart // by morsel
-	places []uint64     // the morsels of the input, for parts
-	memory int64
+	parts      [][]sortPart // by morsel
+	globalSeqs []uint64     // the global Seq of each of parts
+	memory     int64
 }
 
 func newTop(n *plan.Top, threads int, mem *Memory) *top {
@@ -199,8 +199,8 @@ func (t *top) finish(ctx context.Context) error {
 		return err
 	}
 	for _, p := range kept.parts {
-		if k := len(t.places); k == 0 || t.places[k-1] != p.seq {
-			t.parts, t.places = append(t.parts, nil), append(t.places, p.seq)
+		if k := len(t.globalSeqs); k == 0 || t.globalSeqs[k-1] != p.seq {
+			t.parts, t.globalSeqs = append(t.parts, nil), append(t.globalSeqs, p.seq)
 		}
 		k := len(t.parts) - 1
 		t.parts[k] = append(t.parts[k], p)
@@ -227,12 +227,12 @@ func (t *top) release() {
 func (q *query) top(n *plan.Top, s sink) error {
 	t := newTop(n, q.threads, q.memory(n))
 	defer t.release()
-	q.best = newBest(t.sorter, n.Input)
+	q.pruner = newPruner(t.sorter, n.Input)
 	if err := q.feed(n.Input, q.observe(n.Input, n, t)); err != nil {
 		return err
 	}
-	if input := q.place; input != nil {
-		q.place = func(m uint64) uint64 { return input(t.places[m]) }
+	if input := q.globalSeq; input != nil {
+		q.globalSeq = func(m uint64) uint64 { return input(t.globalSeqs[m]) }
 	}
 	return q.run(n, t, s)
 }

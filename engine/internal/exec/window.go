@@ -8,9 +8,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// window keeps all rows of the input of n, and then passes them on with the results of its calls.
+// window materializes all rows of the input of n, and then passes them on with the results of its
+// calls.
 func (q *query) window(n *plan.Window, s sink) error {
-	return q.keeping(n, s, func(m *Memory) (breaker, error) {
+	return q.blocking(n, s, func(m *Memory) (breaker, error) {
 		w, columns := window.New(n, q.threads, m)
 		return windowed{&projectSink{columns, q.opt.Memory, eachSink(w.Keep)}, w}, nil
 	})

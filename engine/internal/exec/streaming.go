@@ -28,7 +28,7 @@ func (f *filterSink) worker(w int) (sinkWorker, error) {
 func (f *filterSink) finish(ctx context.Context) error { return f.down.finish(ctx) }
 
 type filterWorker struct {
-	sinkWorker // below
+	sinkWorker // downstream
 	cond       *eval.Evaluator
 	room       *vector.Room
 }
@@ -68,7 +68,7 @@ func (p *projectSink) worker(w int) (sinkWorker, error) {
 func (p *projectSink) finish(ctx context.Context) error { return p.down.finish(ctx) }
 
 type projectWorker struct {
-	sinkWorker                   // below
+	sinkWorker                   // downstream
 	exprs      []*eval.Evaluator // nil for a plain column
 	from       []int             // the index of a plain column
 	out        vector.Batch
@@ -93,7 +93,7 @@ func (p *projectWorker) run(b *vector.Batch) error {
 	return p.sinkWorker.push(&p.out)
 }
 
-// countSink counts the morsels, and notes when the sink below needs no more rows.
+// countSink counts the morsels, and notes when the downstream sink needs no more rows.
 type countSink struct {
 	sink
 	morsels atomic.Uint64
@@ -106,7 +106,7 @@ func (c *countSink) worker(w int) (sinkWorker, error) {
 }
 
 type countWorker struct {
-	sinkWorker // below
+	sinkWorker // downstream
 	c          *countSink
 }
 
@@ -124,7 +124,8 @@ func (c *countSink) note(err error) error {
 	return err
 }
 
-// seqSink renumbers the morsels of an input of a union. The union itself finishes the sink below.
+// seqSink renumbers the morsels of an input of a union. The union itself finishes the downstream
+// sink.
 type seqSink struct {
 	down    sink
 	base    uint64
@@ -145,7 +146,7 @@ func (u *seqSink) worker(w int) (sinkWorker, error) {
 func (u *seqSink) finish(context.Context) error { return nil }
 
 type seqWorker struct {
-	sinkWorker // below
+	sinkWorker // downstream
 	u          *seqSink
 }
 
@@ -176,7 +177,7 @@ func (f *flatSink) worker(w int) (sinkWorker, error) {
 func (f *flatSink) finish(ctx context.Context) error { return f.down.finish(ctx) }
 
 type flatWorker struct {
-	sinkWorker // below
+	sinkWorker // downstream
 	run        function.FlatRun
 	own        []vector.Vec
 	cols       []*vector.Vec // own, and then the values

@@ -11,8 +11,8 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// Table is a plan.Table with the rows of a query, for the statement that has run it. It shares the
-// dictionaries of the tables that the query has read.
+// Table is a temporary plan.Table with the materialized result of a query, for the statement that
+// has run it. It shares the dictionaries of the tables that the query has read.
 type Table struct {
 	name   string
 	fields []column.Field
@@ -35,14 +35,14 @@ type tableColumn struct {
 // A chunk of a Table ends with the batch that passes one of these limits.
 const tableChunkRows, tableChunkBytes = 1 << 17, 64 << 20
 
-const sharedRows = "a query that is used several times" // in errors about memory
+const sharedRows = "a query that is used several times" // in out-of-memory errors
 
 // NewTable returns a table without rows. It must have a column.
 func NewTable(name string, fields []column.Field, o Options) *Table {
 	return &Table{name: name, fields: fields, memory: o.Memory, space: o.Space}
 }
 
-// Add keeps b. Flush must follow the last batch.
+// Add stores b. Flush must follow the last batch.
 func (t *Table) Add(b *vector.Batch) error {
 	bytes := b.Bytes()
 	if half := b.Len() / 2; bytes > tableChunkBytes && half > 0 {
@@ -52,7 +52,7 @@ func (t *Table) Add(b *vector.Batch) error {
 		return err
 	}
 	t.waiting, t.rows, t.bytes, t.held = append(t.waiting, b), t.rows+int64(b.Len()), t.bytes+bytes, t.held+bytes
-	if t.rows >= tableChunkRows || t.bytes >= t.memory.ahead(tableChunkBytes) {
+	if t.rows >= tableChunkRows || t.bytes >= t.memory.readAhead(tableChunkBytes) {
 		return t.Flush()
 	}
 	return nil
@@ -98,7 +98,7 @@ func (t *Table) column(i int) *column.Array {
 	return values.Finish()
 }
 
-// Release gives back the memory.
+// Release releases the memory.
 func (t *Table) Release() error {
 	t.memory.Shrink(t.held)
 	if t.file != nil {
