@@ -31,10 +31,10 @@ type Memory struct {
 // NewMemory returns a budget of limit bytes.
 func NewMemory(limit int64) *Memory { return &Memory{limit: limit} }
 
-// Spare sets the eviction callback, which frees some cached data. f must return false if there is
-// nothing to evict. Any goroutine may call f, whenever the budget is exhausted. Spare must be
+// SetEvict sets the eviction callback, which frees some cached data. f must return false if there
+// is nothing to evict. Any goroutine may call f, whenever the budget is exhausted. SetEvict must be
 // called before the budget is used.
-func (m *Memory) Spare(f func() bool) { m.evict = f }
+func (m *Memory) SetEvict(f func() bool) { m.evict = f }
 
 // Part returns a child budget of limit bytes. Its bytes also count in m.
 func (m *Memory) Part(limit int64) *Memory { return &Memory{limit: limit, parent: m} }
@@ -168,8 +168,8 @@ func (m *Memory) child() *Memory {
 	return m.Part(m.limit)
 }
 
-// readAhead returns the number of bytes that buffered rows may take. This is limit, or less if others
-// would have too little.
+// readAhead returns the number of bytes that buffered rows may take. This is limit, or less if
+// others would have too little.
 func (m *Memory) readAhead(limit int64) int64 {
 	if m == nil {
 		return limit

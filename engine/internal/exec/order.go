@@ -11,8 +11,8 @@ import (
 
 const allRows = math.MaxInt64
 
-// orderedPrefix returns the number of leading rows whose order matters to s: none, those of a limit, or
-// allRows.
+// orderedPrefix returns the number of leading rows whose order matters to s: none, those of a
+// limit, or allRows.
 func orderedPrefix(s sink) int64 {
 	rowByRow := true
 	for {

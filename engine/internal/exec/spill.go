@@ -29,7 +29,8 @@ const (
 	maxWriteBuffer = 64 << 20 // bytes of a spool.Writer
 )
 
-// spillState is what a query knows about its spilled rows. Only the goroutine that calls feed uses it.
+// spillState is what a query knows about its spilled rows. Only the goroutine that calls feed uses
+// it.
 type spillState struct {
 	memory  *Memory                  // of the query
 	refused map[plan.Node]*ErrMemory // the operators that did not fit
@@ -37,7 +38,7 @@ type spillState struct {
 	writing int // spools whose Writers have memory while the operators below them run
 }
 
-// partition is the source with one part of a spool. A plan.Broadcast stands for it in a plan.
+// partition is the source with one partition of a spool. A plan.Broadcast stands for it in a plan.
 type partition struct {
 	*spool.Spool
 	number, depth int

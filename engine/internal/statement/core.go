@@ -82,11 +82,11 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 		c.Loader.Dir = o.Dir
 	}
 	c.files.budget = memory.Part(o.Memory / 2) // the rest is for what queries do with them
-	c.files.budget.Spare(c.files.evict)
+	c.files.budget.SetEvict(c.files.evict)
 	c.columns.budget = memory.Part(o.Memory / 2)
-	c.columns.budget.Spare(func() bool { return c.columns.evict(2) }) // a large file keeps what it has
-	tables.Spare(node.Spare)
-	memory.Spare(func() bool { return c.columns.evict(1) || c.files.evict() || node.Spare() })
+	c.columns.budget.SetEvict(func() bool { return c.columns.evict(2) }) // a large file keeps what it has
+	tables.SetEvict(node.Spare)
+	memory.SetEvict(func() bool { return c.columns.evict(1) || c.files.evict() || node.Spare() })
 	c.Runner.Serve()
 	c.Loader.Serve()
 	c.serveQueries()
