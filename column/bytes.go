@@ -8,6 +8,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"github.com/eau2db/eau2/internal/arrowipc"
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/kernel"
 	"github.com/eau2db/eau2/internal/times"
@@ -61,7 +62,7 @@ func (a *Array) AppendBytes(dst []byte) ([]byte, error) {
 		fields, columns = append(fields, arrow.Field{Name: "form", Type: forms.DataType()}), append(columns, forms)
 	}
 	dst, at := beginFrame(dst)
-	dst, err := appendStream(dst, arrow.NewSchema(fields, &meta), columns...)
+	dst, err := arrowipc.AppendStream(dst, arrow.NewSchema(fields, &meta), columns...)
 	if err != nil {
 		return nil, fmt.Errorf("write array: %w", err)
 	}

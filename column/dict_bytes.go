@@ -4,6 +4,8 @@ import (
 	"fmt"
 
 	"github.com/apache/arrow-go/v18/arrow"
+
+	"github.com/eau2db/eau2/internal/arrowipc"
 )
 
 // AppendBytes appends d to dst as a frame of KindDict. The payload is an Arrow IPC stream of one
@@ -17,7 +19,7 @@ func (d *Dict) AppendBytes(dst []byte) ([]byte, error) {
 	}, nil)
 	rank := &Array{Type: String, Layout: Code32, N: d.Len(), C32: d.Rank()}
 	dst, at := beginFrame(dst)
-	dst, err := appendStream(dst, schema, d.arrow(t), rank.arrow(arrow.PrimitiveTypes.Uint32))
+	dst, err := arrowipc.AppendStream(dst, schema, d.arrow(t), rank.arrow(arrow.PrimitiveTypes.Uint32))
 	if err != nil {
 		return nil, fmt.Errorf("write dictionary: %w", err)
 	}

@@ -7,35 +7,10 @@ import (
 	"unsafe"
 
 	"github.com/apache/arrow-go/v18/arrow"
-	"github.com/apache/arrow-go/v18/arrow/array"
-	"github.com/apache/arrow-go/v18/arrow/ipc"
 )
 
-// appendStream appends the columns to dst as an Arrow IPC stream of one record batch.
-func appendStream(dst []byte, schema *arrow.Schema, columns ...arrow.Array) ([]byte, error) {
-	out := appender{dst}
-	w := ipc.NewWriter(&out, ipc.WithSchema(schema))
-	batch := array.NewRecordBatch(schema, columns, int64(columns[0].Len()))
-	defer batch.Release()
-	if err := w.Write(batch); err != nil {
-		return nil, err
-	}
-	if err := w.Close(); err != nil {
-		return nil, err
-	}
-	return out.b, nil
-}
-
-// appender is an io.Writer that appends to a slice.
-type appender struct{ b []byte }
-
-func (a *appender) Write(p []byte) (int, error) {
-	a.b = append(a.b, p...)
-	return len(p), nil
-}
-
 // batch is an Arrow IPC stream of one record batch, read in place. It supports only the part of the
-// format that appendStream writes. The reader of arrow-go takes ten times as long for a small
+// format that arrowipc writes. The reader of arrow-go takes ten times as long for a small
 // stream, and trusts forged counts when it allocates memory.
 type batch struct {
 	rows    int
@@ -73,7 +48,7 @@ type message struct {
 	body   []byte
 }
 
-// readStream reads what appendStream wrote. The batch points into b, or into a copy if b is not
+// readStream reads what arrowipc wrote. The batch points into b, or into a copy if b is not
 // aligned to eight bytes.
 func readStream(b []byte) (*batch, error) {
 	schema, rest, err := readMessage(aligned(b), headerSchema)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 
+	"github.com/eau2db/eau2/internal/arrowipc"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
@@ -36,7 +37,7 @@ func AppendRows(dst []byte, arrays []*Array) ([]byte, error) {
 		dst = append(make([]byte, 0, size), dst...)
 	}
 	dst, at := beginFrame(dst)
-	dst, err := appendStream(dst, arrow.NewSchema(fields, nil), columns...)
+	dst, err := arrowipc.AppendStream(dst, arrow.NewSchema(fields, nil), columns...)
 	if err != nil {
 		return nil, fmt.Errorf("write rows: %w", err)
 	}

@@ -85,26 +85,32 @@ func (t *TypedTimes) Record(r arrow.RecordBatch) arrow.RecordBatch {
 		if !ok || t.kind(i) == column.NoKind {
 			continue
 		}
-		b := array.NewBuilder(memory.DefaultAllocator, schema.Field(i).Type)
-		b.Reserve(texts.Len())
-		for row := range texts.Len() {
-			n, ok := int64(0), texts.IsValid(row)
-			if ok {
-				n, ok = t.number(i, r.ColumnName(i), texts.Value(row))
-			}
-			if days, isDate := b.(*array.Date32Builder); !ok {
-				b.AppendNull()
-			} else if isDate {
-				days.Append(arrow.Date32(n))
-			} else {
-				b.(*array.TimestampBuilder).Append(arrow.Timestamp(n))
-			}
+		if typ := schema.Field(i).Type; t.kind(i) == column.Date {
+			columns[i] = timeArray[int32](t, i, r.ColumnName(i), texts, typ)
+		} else {
+			columns[i] = timeArray[int64](t, i, r.ColumnName(i), texts, typ)
 		}
-		columns[i] = b.NewArray()
-		b.Release()
 		defer columns[i].Release()
 	}
 	return array.NewRecordBatch(schema, columns, r.NumRows())
+}
+
+// timeArray converts column i to the type typ, whose values are T. It avoids array.NewBuilder,
+// which links the builders of all types.
+func timeArray[T int32 | int64](t *TypedTimes, i int, name string, texts *array.String, typ arrow.DataType) arrow.Array {
+	values, valid, nulls := make([]T, texts.Len()), make([]byte, (texts.Len()+7)/8), texts.Len()
+	for row := range values {
+		if texts.IsNull(row) {
+			continue
+		}
+		if n, ok := t.number(i, name, texts.Value(row)); ok {
+			values[row] = T(n)
+			valid[row>>3] |= 1 << (row & 7)
+			nulls--
+		}
+	}
+	buffers := []*memory.Buffer{memory.NewBufferBytes(valid), memory.NewBufferBytes(arrow.GetBytes(values))}
+	return array.MakeFromData(array.NewData(typ, len(values), buffers, nil, nulls, 0))
 }
 
 // KindOfArrow returns the kind of the texts for values of a type of Arrow.
