@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/proctest"
 )
 
@@ -17,7 +16,7 @@ var update = flag.Bool("update", false, "write the output of the examples into t
 // files of examples.
 func TestExamplesGiveWhatThePageSays(t *testing.T) {
 	program := buildShell(t, t.TempDir())
-	for _, name := range []string{"sql.md", "coming-from.md", "sor.md", "formats.md", "times.md"} {
+	for _, name := range []string{"sql.md", "functions.md", "coming-from.md", "sor.md", "formats.md", "times.md"} {
 		t.Run(name, func(t *testing.T) {
 			page, all := blocks(t, name)
 			dir := filepath.Join(t.TempDir(), "examples")
@@ -60,24 +59,4 @@ func trimLines(text string) string {
 		b.WriteString(strings.TrimRight(line, " \n") + "\n")
 	}
 	return b.String()
-}
-
-// TestEveryFunctionIsDocumented looks each function and operator up in the examples of sql.md.
-func TestEveryFunctionIsDocumented(t *testing.T) {
-	_, all := blocks(t, "sql.md")
-	var examples strings.Builder
-	for _, b := range all {
-		if b.lang == "sql" {
-			examples.WriteString(strings.ToUpper(b.text))
-		}
-	}
-	functions, err := new(engine.Engine).Functions(t.Context())
-	if err != nil || len(functions) == 0 {
-		t.Fatal("there are no functions", err)
-	}
-	for _, f := range functions {
-		if !strings.Contains(examples.String(), strings.ToUpper(f.Name)) {
-			t.Errorf("sql.md has no example of %s: %s", f.Usage, f.Doc)
-		}
-	}
 }

@@ -1,0 +1,126 @@
+package docs
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/eau2db/eau2/engine"
+)
+
+// generated matches a table of functions.md, and captures the class of its functions.
+var generated = regexp.MustCompile(`(?s)<!-- generated: (\w+) -->\n.*?<!-- end -->\n`)
+
+// TestFunctionReferenceIsCurrent compares the tables of functions.md with the function table. With
+// -update, it writes them.
+func TestFunctionReferenceIsCurrent(t *testing.T) {
+	escape := strings.NewReplacer("|", `\|`, "_", `\_`, "$", `\$`, "*", `\*`, `\`, `\\`)
+	aliases, rows := functionAliases(t), map[string]string{}
+	for _, f := range functions(t) {
+		description := f.Doc
+		if names := aliases[f.Name]; len(names) > 0 {
+			description += ". Also " + strings.Join(names, ", ")
+		}
+		usage := strings.NewReplacer("|", `\|`, ") or ", ")` or `").Replace(f.Usage)
+		rows[f.Class] += fmt.Sprintf("| `%s` | %s |\n", usage, escape.Replace(description))
+	}
+	page, _ := blocks(t, "functions.md")
+	updated := generated.ReplaceAllStringFunc(page, func(old string) string {
+		class := generated.FindStringSubmatch(old)[1]
+		table := fmt.Sprintf("<!-- generated: %s -->\n\n| signature | result |\n|---|---|\n%s\n<!-- end -->\n", class, rows[class])
+		delete(rows, class)
+		if err := difference(old, table); err != nil && !*update {
+			t.Errorf("functions.md needs `go test ./docs -update`: %v", err)
+		}
+		return table
+	})
+	for class := range rows {
+		t.Errorf("functions.md has no table for the class %s", class)
+	}
+	if *update {
+		if err := os.WriteFile("functions.md", []byte(updated), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// TestEveryFunctionIsDocumented looks each function and operator up in the examples of functions.md
+// and sql.md.
+func TestEveryFunctionIsDocumented(t *testing.T) {
+	var examples strings.Builder
+	for _, page := range []string{"functions.md", "sql.md"} {
+		_, all := blocks(t, page)
+		for _, b := range all {
+			if b.lang == "sql" {
+				examples.WriteString(strings.ToUpper(b.text))
+			}
+		}
+	}
+	for _, f := range functions(t) {
+		if !strings.Contains(examples.String(), strings.ToUpper(f.Name)) {
+			t.Errorf("functions.md has no example of %s: %s", f.Usage, f.Doc)
+		}
+	}
+}
+
+// TestEveryFileReaderIsDocumented looks up the read_* functions of the parser in functions.md. They
+// are syntax, so the function table does not have them.
+func TestEveryFileReaderIsDocumented(t *testing.T) {
+	page, _ := blocks(t, "functions.md")
+	readers := regexp.MustCompile(`"(read_[a-z_]+|[a-z]+_scan)"`).FindAllStringSubmatch(source(t, "sql"), -1)
+	if len(readers) == 0 {
+		t.Fatal("the parser has no read_* functions")
+	}
+	for _, name := range readers {
+		if !regexp.MustCompile("`" + name[1] + "[(`]").MatchString(page) {
+			t.Errorf("functions.md does not list %s", name[1])
+		}
+	}
+}
+
+func functions(t *testing.T) []engine.FunctionInfo {
+	t.Helper()
+	all, err := new(engine.Engine).Functions(t.Context())
+	if err != nil || len(all) == 0 {
+		t.Fatal("there are no functions", err)
+	}
+	return all
+}
+
+// functionAliases returns the other names of each function. The engine does not list them, so they
+// come from the source of the function table.
+func functionAliases(t *testing.T) map[string][]string {
+	t.Helper()
+	text := source(t, "function")
+	entries := regexp.MustCompile(`Name: +"([^"]+)",\s+Aliases: +\[\]string\{([^}]*)\}`).FindAllStringSubmatch(text, -1)
+	if len(entries) == 0 || len(entries) != strings.Count(text, "Aliases:") {
+		t.Fatal("in the function table, Aliases must follow Name")
+	}
+	aliases := map[string][]string{}
+	for _, entry := range entries {
+		aliases[entry[1]] = strings.Fields(strings.NewReplacer(`"`, "", ",", " ").Replace(entry[2]))
+	}
+	return aliases
+}
+
+// source returns the code of a package of engine/internal, without its tests.
+func source(t *testing.T, name string) string {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join("../engine/internal", name, "*.go"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var all []byte
+	for _, path := range slices.DeleteFunc(files, func(path string) bool { return strings.HasSuffix(path, "_test.go") }) {
+		text, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, text...)
+	}
+	return string(all)
+}
