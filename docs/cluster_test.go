@@ -24,9 +24,9 @@ import (
 	"github.com/eau2db/eau2/internal/proctest"
 )
 
-// TestClusterPageDoesWhatItSays types the commands of cluster.md in a folder with sales.sor and
-// certificates. Nodes are left running, as in terminals of their own. Ports are others than those
-// of the page, and all hosts are loopback.
+// TestClusterPageDoesWhatItSays types the commands of cluster.md and then of operations.md, in a
+// directory with sales.sor and certificates. Nodes are left running, as in terminals of their own.
+// The ports differ from those of the pages, and all hosts are loopback.
 func TestClusterPageDoesWhatItSays(t *testing.T) {
 	dir := t.TempDir()
 	buildShell(t, filepath.Join(dir, "bin"))
@@ -39,9 +39,10 @@ func TestClusterPageDoesWhatItSays(t *testing.T) {
 	}
 	certificates(t, dir)
 	text := &terminal{t: t, dir: dir, env: append(environment(t), "PATH="+filepath.Join(dir, "bin")+string(os.PathListSeparator)+os.Getenv("PATH"))}
-	_, all := blocks(t, "cluster.md")
+	_, setup := blocks(t, "cluster.md")
+	_, operations := blocks(t, "operations.md")
 	page := ""
-	for _, b := range all {
+	for _, b := range append(setup, operations...) {
 		if b.lang == "sh" {
 			text.steps = append(text.steps, commands(b)...)
 			page += b.text

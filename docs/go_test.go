@@ -19,26 +19,28 @@ func TestGoBlocksAreFromPrograms(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatal("no programs:", err)
 	}
-	for _, path := range append(files, "clients/trace_test.go") {
+	for _, path := range append(files, "../internal/systest/clients/trace_test.go") {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
 		}
 		programs += unindent(string(text))
 	}
-	_, all := blocks(t, "embedding.md")
-	found := 0
-	for _, b := range all {
-		if b.lang != "go" || strings.HasPrefix(b.text, "package main\n") {
-			continue
+	for _, page := range []string{"embedding.md", "applications.md"} {
+		_, all := blocks(t, page)
+		found := 0
+		for _, b := range all {
+			if b.lang != "go" || strings.HasPrefix(b.text, "package main\n") {
+				continue
+			}
+			found++
+			if !strings.Contains(programs, unindent(b.text)) {
+				t.Errorf("%s:%d: no program of docs/examples has these lines:\n%s", page, b.line, b.text)
+			}
 		}
-		found++
-		if !strings.Contains(programs, unindent(b.text)) {
-			t.Errorf("embedding.md:%d: no program of docs/examples has these lines:\n%s", b.line, b.text)
+		if found == 0 {
+			t.Errorf("%s has no Go", page)
 		}
-	}
-	if found == 0 {
-		t.Error("embedding.md has no Go")
 	}
 }
 

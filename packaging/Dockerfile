@@ -4,7 +4,7 @@
 #	docker run -p 127.0.0.1:3282:3282 -v eau2:/data eau2 --insecure
 #
 # Further flags replace those below. Without --insecure the node wants keys and certificates: see
-# docs/cluster.md.
+# docs/operations.md.
 FROM gcr.io/distroless/static-debian12:nonroot
 ARG TARGETARCH
 COPY --from=busybox:musl /bin/wget /usr/bin/wget
