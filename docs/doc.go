@@ -5,12 +5,14 @@
 //   - a "sh" block of README.md and of the pages is typed into a shell, line by line, in a copy of
 //     the tree; what follows a line that starts with "$ " is its output, where "…" stands for
 //     anything;
-//   - those of cluster.md are typed in a folder of their own, where nodes are left running, at
-//     other ports;
+//   - those of cluster.md and operations.md are typed in a directory of their own, where nodes are
+//     left running, at other ports;
 //   - a "sql" block is run by eau2sh over the files of docs/examples, and the "text" block after it
 //     is its output;
 //   - a "go" block must occur in a program of docs/examples, but a block that is a whole program
-//     becomes main.go.
+//     becomes main.go;
+//   - the signatures in functions.md are those of the function table, and each has an example;
+//   - each link leads to a file, and to a heading if it has an anchor.
 //
 // The files of api list what programs and users may rely on: the exported names of all packages
 // that can be imported, flags, dot commands, output modes and functions. A test fails if one is
@@ -18,5 +20,5 @@
 // old name stays as an alias with the same fields and methods.
 //
 // After a change of the output, `go test ./docs -update` writes the new one into the pages with
-// SQL, and what is new into api: read the diff.
+// SQL, the signatures into functions.md, and what is new into api: read the diff.
 package docs
