@@ -35,7 +35,7 @@ func (q *query) repeat(n *plan.Recursion, s sink) error {
 	memory := q.memory(n).child()
 	defer memory.close()
 	defer func(outer *round) { q.rounds[n.Working] = outer }(q.rounds[n.Working])
-	seen, runtimeFilters := key.NewSeen(n.Distinct, memory, recursive), q.runtimeFilters
+	seen, runtimeFilters := key.NewSet(n.Distinct, memory, recursive), q.runtimeFilters
 	u, last := &seqSink{down: s, workers: make([]sinkWorker, q.threads)}, &round{}
 	for i, in := 0, n.First; ; i, in = i+1, n.Next {
 		if i > plan.MaxRounds {
@@ -61,7 +61,7 @@ func (q *query) repeat(n *plan.Recursion, s sink) error {
 // round has the rows of one round of a recursion.
 type round struct {
 	memory  *Memory
-	seen    *key.Seen // nil for UNION ALL
+	seen    *key.Set // nil for UNION ALL
 	batches []*vector.Batch
 	bytes   int64
 }

@@ -8,20 +8,21 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// Spool has rows in up to 256 parts. The rows that one Writer adds to a part keep their order.
+// Spool has rows in up to 256 partitions. The rows that one Writer adds to a partition keep their
+// order.
 type Spool struct {
 	*File
 	types []column.Type
 
 	mu     sync.Mutex
-	blocks [][]Block // by part
-	ends   [][]int64 // by part and block: the rows up to its end
+	blocks [][]Block // by partition
+	ends   [][]int64 // by partition and block: the rows up to its end
 	rows   []int64
 	dicts  map[*column.Dict]bool // those that blocks may refer to
 }
 
-// mostDicts is the number of dictionaries for each column that a Spool keeps alive.
-const mostDicts = 8
+// maxDicts is the number of dictionaries for each column that a Spool keeps alive.
+const maxDicts = 8
 
 // New returns a Spool without rows, which must be closed. Rows must have at least one column.
 func (s *Space) New(fields []column.Field, parts int) (*Spool, error) {
@@ -33,17 +34,17 @@ func (s *Space) New(fields []column.Field, parts int) (*Spool, error) {
 	return p, err
 }
 
-// Rows returns the number of rows of each part. All Writers must be done.
+// Rows returns the number of rows of each partition. All Writers must be done.
 func (s *Spool) Rows() []int64 { return s.rows }
 
-// Blocks returns the number of blocks of a part.
+// Blocks returns the number of blocks of a partition.
 func (s *Spool) Blocks(part int) int { return len(s.blocks[part]) }
 
-// Ends returns for each block of a part the number of rows in it and in those before.
+// Ends returns for each block of a partition the number of rows in it and in those before.
 func (s *Spool) Ends(part int) []int64 { return s.ends[part] }
 
-// ReadBlock passes on the rows of a block of a part, as copies. So whoever keeps them counts their
-// memory, which nobody does for references into arrays.
+// ReadBlock passes on the rows of a block of a partition, as copies. So whoever keeps them accounts
+// for their memory, which nobody does for references into arrays.
 func (s *Spool) ReadBlock(part, block int, push func(*vector.Batch) error) error {
 	arrays, err := s.Read(s.blocks[part][block], s.types)
 	var b vector.Batch
@@ -58,7 +59,7 @@ func (s *Spool) ReadBlock(part, block int, push func(*vector.Batch) error) error
 func (s *Spool) keeps(d *column.Dict) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if d != nil && len(s.dicts) < mostDicts*len(s.types) {
+	if d != nil && len(s.dicts) < maxDicts*len(s.types) {
 		s.dicts[d] = true
 	}
 	return s.dicts[d]
@@ -68,7 +69,7 @@ func (s *Spool) keeps(d *column.Dict) bool {
 type Writer struct {
 	spool       *Spool
 	most, bytes int64
-	columns     []vector.Vec // the rows that wait
+	columns     []vector.Vec // the buffered rows
 	parts       []uint8
 	places      []int32
 	spare       vector.Vec
@@ -80,7 +81,7 @@ func (s *Spool) Writer(memory int64) *Writer {
 	return &Writer{spool: s, most: memory / 2, columns: make([]vector.Vec, len(s.types))}
 }
 
-// Add adds the first columns of each row of b to its part. Flush must follow the last call.
+// Add adds the first columns of each row of b to its partition. Flush must follow the last call.
 func (w *Writer) Add(b *vector.Batch, parts []uint8) error {
 	for i := range w.columns {
 		to, v := &w.columns[i], b.Col(i)
@@ -125,7 +126,7 @@ func appendTo(to, v *vector.Vec) (bytes int64) {
 	return bytes + 8*int64(v.Len())
 }
 
-// Flush writes the rows that wait, in a block for each part.
+// Flush writes the buffered rows, in a block for each partition.
 func (w *Writer) Flush() error {
 	var ends [257]int32
 	for _, p := range w.parts {
@@ -157,7 +158,7 @@ func (w *Writer) Flush() error {
 	return nil
 }
 
-// move puts each value of *v at its place. It exchanges the memory of *v and *spare.
+// move puts each value of *v at its position. It exchanges the memory of *v and *spare.
 func move[T any](v, spare *[]T, places []int32) {
 	if len(*v) != len(places) {
 		return
@@ -172,7 +173,7 @@ func move[T any](v, spare *[]T, places []int32) {
 // A block has at most blockRows rows, and blockText bytes in a column unless it has one row.
 const blockRows, blockText = 1 << 15, 4 << 20
 
-// write adds the rows from lo to hi to a part.
+// write adds the rows from lo to hi to a partition.
 func (w *Writer) write(part, lo, hi int) error {
 	for s := w.spool; lo < hi; {
 		n, arrays := min(hi-lo, blockRows), make([]*column.Array, len(w.columns))

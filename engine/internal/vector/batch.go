@@ -11,10 +11,10 @@ import (
 
 // Batch is up to Size rows on their way through a pipeline. A column is either a computed vector or
 // an array: a column of a chunk, or one that a join keeps in memory. The batch has some rows of it:
-// a range, or a selection. Columns that come from the same place share them. The first call of Col
+// a range, or a selection. Columns with the same source share the selection. The first call of Col
 // for a column loads its rows from the array, or gathers them from its vector.
 type Batch struct {
-	// Seq is the place of the rows in the order of the query's input. Batches of one morsel share
+	// Seq is the position of the rows in the order of the query's input. Batches of one morsel share
 	// it.
 	Seq uint64
 	// Stop returns an error if the query should end. Code that works long on a batch must call it
@@ -22,15 +22,14 @@ type Batch struct {
 	Stop func() error
 	// Losses counts the values that expressions cannot convert. It is nil if nobody counts them.
 	Losses *loss.Tally
-	// Place is where the rows come from. A selection of the rows keeps the place of the whole
-	// batch.
+	// Place is where the rows come from. A selection of the rows keeps the Place of the whole batch.
 	Place Place
-	room  *Room // for texts
+	room  *Room // for strings
 
 	n    int
 	cols []*Vec // nil if not loaded yet
-	mine []*Vec // memory behind cols
-	own  []Vec  // memory behind loaded columns
+	mine []*Vec // backing memory of cols
+	own  []Vec  // backing memory of loaded columns
 
 	arrays []*column.Array // by column; nil for computed ones, and if all are computed
 	vecs   []*Vec          // by column; nil for those of arrays, and if all are
@@ -39,8 +38,8 @@ type Batch struct {
 	fresh  bool            // nobody else uses the vectors
 }
 
-// Place is a place in a table: the row of a chunk at which a batch of rows begins. The zero Place
-// is not known.
+// Place is a position in a table: the row of a chunk at which a batch of rows begins. The zero
+// Place is not known.
 type Place struct {
 	Table      string
 	Chunk, Row int
@@ -374,9 +373,9 @@ func (b *Batch) Take(i int) *Vec {
 	if !v.Borrowed {
 		return v
 	}
-	const mostCopied = 1 << 20 // of computed strings, which may all be the same long one
+	const maxCopied = 1 << 20 // of computed strings, which may all be the same long one
 	stored := b.arrays != nil && b.arrays[i] != nil
-	if stored && b.rows[b.sourceOf(i)].rows != nil || !stored && !v.Const && v.TextLen() <= mostCopied {
+	if stored && b.rows[b.sourceOf(i)].rows != nil || !stored && !v.Const && v.TextLen() <= maxCopied {
 		ownStrings(v.Str)
 		v.Borrowed = false
 	}
@@ -394,8 +393,8 @@ func ownStrings(all []string) {
 	}
 }
 
-// selection says which rows of arrays or vectors a batch has: row k is row lo+rows[k], or lo+k if
-// rows is nil.
+// selection is a selection vector. It says which rows of arrays or vectors a batch has: row k is
+// row lo+rows[k], or lo+k if rows is nil.
 type selection struct {
 	lo      int
 	rows    []int32

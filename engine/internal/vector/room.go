@@ -10,27 +10,27 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 )
 
-// ErrRoom says that the texts that functions make from the rows of a batch need more memory than
-// they may take.
+// ErrRoom says that the strings that functions compute from the rows of a batch need more memory
+// than they may take.
 var ErrRoom = errors.New("functions would make too much text from a batch")
 
-// Room limits the memory of one worker for texts that functions make from a batch. A batch that
-// needs more is processed in parts, down to one row.
+// Room is the allowance of one worker for the strings that functions compute from a batch. A batch
+// that needs more is split, down to one row.
 type Room struct {
-	left    int           // bytes left of those taken
-	taken   int           // bytes taken from the budget
-	most    int           // bytes that may be taken
+	left    int           // unused bytes of those reserved
+	taken   int           // bytes reserved from the budget
+	most    int           // bytes that may be reserved
 	share   int           // the same for a batch of several rows
 	budget  column.Budget // nil if there is no limit
 	refused error         // error of the budget
 	run     func(*Batch) error
 	vecs    []*Vec   // vectors computed in this room
-	undo    []func() // takes back the losses of the batch, if it must run again in parts
+	undo    []func() // undoes the losses of the batch, if it must be split and retried
 }
 
 const (
 	freeRoom   = 64 << 10  // bytes for which the budget is not asked
-	stepRoom   = 1 << 20   // bytes that are taken from it at a time
+	stepRoom   = 1 << 20   // bytes that are reserved from it at a time
 	sharedRoom = 32 << 20  // bytes for all batches that an operator's workers have in progress
 	rowRoom    = 128 << 20 // bytes for one row
 )
@@ -73,7 +73,7 @@ func (r *Room) take(n int) error {
 }
 
 // Free gives the memory back to the budget. The vectors computed in r since Run began drop their
-// texts, because a worker may wait long before it computes them again.
+// strings, because a worker may wait long before it computes them again.
 func (r *Room) Free() {
 	if r.taken > 0 {
 		for _, v := range r.vecs {
@@ -87,7 +87,8 @@ func (r *Room) Free() {
 	r.taken, r.vecs = 0, r.vecs[:0]
 }
 
-// Keep takes memory for a text of n bytes that was made for b and that the query keeps to its end.
+// Keep reserves memory for a string of n bytes that was made for b and that the query keeps to its
+// end.
 func (b *Batch) Keep(n int) error {
 	if n < freeRoom || b.room == nil || b.room.budget == nil {
 		return nil
@@ -139,10 +140,10 @@ func (r *Room) Run(b *Batch) error {
 	return nil
 }
 
-// Own says that the strings of v will not be parts of its arguments.
+// Own says that the strings of v will not be substrings of its arguments.
 func (v *Vec) Own() { v.made, v.Borrowed = 0, false }
 
-// Within makes r the room for the texts that functions make from b. nil means no limit.
+// Within makes r the room for the strings that functions make from b. nil means no limit.
 func (b *Batch) Within(r *Room) { b.room = r }
 
 // Take takes room for n bytes of text that a function has made for v.
@@ -158,7 +159,7 @@ func (v *Vec) Take(n int) error {
 func (v *Vec) For(b *Batch, args ...*Vec) {
 	v.Stop, v.room = b.Stop, b.room
 	for _, a := range args {
-		v.made += a.made // the strings may be parts of the arguments' strings
+		v.made += a.made // the strings may be substrings of the arguments' strings
 		v.Borrowed = v.Borrowed || a.Borrowed && v.Type == column.String
 	}
 	if v.Type == column.String && v.room != nil && v.room.run != nil {
@@ -166,7 +167,7 @@ func (v *Vec) For(b *Batch, args ...*Vec) {
 	}
 }
 
-// Trim releases long texts that functions have made, if v holds only small parts of them.
+// Trim releases long strings that functions have made, if v holds only short substrings of them.
 func (v *Vec) Trim() {
 	if v.made < maxBlock || v.Type != column.String || v.Dict != nil {
 		return

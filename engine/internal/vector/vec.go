@@ -29,15 +29,15 @@ type Vec struct {
 	// Lost has the rows whose values a function could not convert, for a warning.
 	Lost []int32
 
-	// Borrowed means that the strings may be parts of the text of a Transient array. A few of them
+	// Borrowed means that the strings may be substrings of the text of a Transient array. A few of them
 	// would keep all of it from being freed, so whoever keeps some must copy them.
 	Borrowed bool
 
 	Stop func() error // from the batch for which a function computes this vector
 
-	room *Room // for texts
-	// made is the number of bytes in the texts that functions made for the strings. The strings may
-	// be parts of them.
+	room *Room // for strings
+	// made is the number of bytes that functions allocated for the strings. The strings may be
+	// substrings of them.
 	made int
 
 	nulls []bool // memory for Null between uses
@@ -161,7 +161,7 @@ func (v *Vec) Strings() []string {
 }
 
 // Text returns row i of a STRING vector. Unlike Strings it fills no memory that the garbage
-// collector looks through.
+// collector scans.
 func (v *Vec) Text(i int) string {
 	if v.Dict != nil {
 		return v.Dict.Value(v.Code[i])
@@ -315,13 +315,13 @@ func (v *Vec) SetTail(i int, b []byte) {
 	v.Str[i] = unsafe.String(unsafe.SliceData(b), len(b))
 	if cap(b) == cap(v.text)-len(v.text) && unsafe.SliceData(b) == unsafe.SliceData(v.text[len(v.text):]) {
 		v.text = v.text[:len(v.text)+len(b)]
-	} else if cap(b)-len(b) > cap(v.text)-len(v.text) { // it has outgrown the block: go on after it
+	} else if cap(b)-len(b) > cap(v.text)-len(v.text) { // it has outgrown the block: continue after it
 		v.text = b
 	}
 }
 
-// FirstText returns how many of some strings, from the first on, have at most so many bytes
-// together; at least one, if there is any.
+// FirstText returns how many of some strings, from the first on, have at most the given number of
+// bytes in total; at least one, if there is any.
 func FirstText(text []string, most int) int {
 	for i, s := range text {
 		if most -= len(s); most < 0 {

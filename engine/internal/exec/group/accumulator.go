@@ -5,13 +5,13 @@ import (
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
-// accumulator is one part of the state of a group. It has some words of the record, at a place that
-// is set only once. Its operands alone decide which values it reads and which rows it skips, so
-// that several aggregates can share it.
+// accumulator is one part of the state of a group. It has some words of the record, at an offset
+// that is set only once. Its operands alone decide which values it reads and which rows it skips,
+// so that several aggregates can share it.
 type accumulator interface {
 	words() int
 	place(at int)
-	start() int // the place
+	start() int // the offset
 	// update adds the rows of the worker's batch to records. The state of the record for row i
 	// starts at state[off[i]].
 	update(w *Worker, state []uint64, off []uint32) error
@@ -25,7 +25,7 @@ type wholeAccumulator interface {
 	updateOne(w *Worker, rec []uint64)
 }
 
-// slot is the place of an accumulator's words in the state.
+// slot is the offset of an accumulator's words in the state.
 type slot struct{ at int }
 
 func (s *slot) place(at int) { s.at = at }

@@ -20,11 +20,11 @@ const operator = "GROUP BY"
 // read in morsels.
 type Aggregation struct {
 	*program
-	node    *plan.Aggregate
-	budget  column.Budget
-	used    atomic.Int64
-	workers []*Worker
-	homes   homes
+	node      *plan.Aggregate
+	budget    column.Budget
+	used      atomic.Int64
+	workers   []*Worker
+	baseDicts baseDicts
 
 	once    sync.Once // of layouts
 	layouts [2]*layout
@@ -48,7 +48,7 @@ func New(n *plan.Aggregate, threads int, budget column.Budget) (*Aggregation, er
 	if err != nil {
 		return nil, err
 	}
-	a := &Aggregation{program: p, node: n, budget: budget, homes: make(homes, len(p.exprs)), tableWords: tableWords, hotRows: hotMinRows}
+	a := &Aggregation{program: p, node: n, budget: budget, baseDicts: make(baseDicts, len(p.exprs)), tableWords: tableWords, hotRows: hotMinRows}
 	for w := range threads {
 		a.workers = append(a.workers, a.newWorker(w))
 	}
@@ -75,7 +75,7 @@ func (a *Aggregation) arrange(w *Worker) {
 		a.place()
 		first.stride = first.Words + a.words
 	}
-	if !first.Dense && slices.ContainsFunc(a.node.Keys, a.together) {
+	if !first.Dense && slices.ContainsFunc(a.node.Keys, a.clustered) {
 		a.tableWords = min(a.tableWords, smallTableWords)
 	}
 	if first.Dense && first.Slots > 1 {
@@ -84,8 +84,8 @@ func (a *Aggregation) arrange(w *Worker) {
 	a.layouts = [2]*layout{first, packed(key.AnyLayout(comps), a.words)}
 }
 
-// together reports whether rows with the same value of a key lie together, and are few.
-func (a *Aggregation) together(k plan.Expr) bool {
+// clustered reports whether the input is clustered by a key, in short runs.
+func (a *Aggregation) clustered(k plan.Expr) bool {
 	return plan.MostlyUnique(a.input, k) && plan.Ranges(a.input, k) != nil
 }
 
@@ -108,7 +108,7 @@ func (a *Aggregation) Finish(ctx context.Context) error {
 	return a.divide(ctx)
 }
 
-// finishChild pushes the different tuples of phase i.
+// finishChild pushes the distinct tuples of phase i.
 func (a *Aggregation) finishChild(ctx context.Context, i int) error {
 	child := a.phases[i].child
 	if err := child.Finish(ctx); err != nil {
@@ -136,7 +136,7 @@ func (a *Aggregation) finishChild(ctx context.Context, i int) error {
 	return g.Wait()
 }
 
-// Release gives back all memory. The Aggregation must not be used afterwards.
+// Release releases all memory. The Aggregation must not be used afterwards.
 func (a *Aggregation) Release() {
 	for i := 1; i < len(a.phases); i++ {
 		a.phases[i].child.Release()

@@ -18,14 +18,14 @@ import (
 // has, and how their words become results.
 type program struct {
 	input        plan.Node
-	rows         int64           // maximum number of input rows
+	rows         int64           // upper bound of input rows
 	exprs        []plan.Expr     // the operands
 	programs     []*eval.Program // of each operand, for all workers
 	bounds       []plan.Bounds   // of each operand
 	keys         []int           // operands of the keys
 	accumulators []accumulator
 	phases       []phase
-	alike        map[alike][]accumulator
+	shareKey     map[shareKey][]accumulator
 	results      []result
 	precise      map[*sumFloat]bool // sums of which differences are computed
 	rowCount     *countRows         // the first accumulator
@@ -35,7 +35,7 @@ type program struct {
 }
 
 // phase takes one stream of batches. The first phase takes the input. Each other phase takes the
-// different tuples of the arguments of DISTINCT aggregates. They come from a child aggregation that
+// distinct tuples of the arguments of DISTINCT aggregates. They come from a child aggregation that
 // groups by the keys and these arguments.
 type phase struct {
 	loads        []int // operands of accumulators
@@ -46,7 +46,7 @@ type phase struct {
 }
 
 func compile(n *plan.Aggregate, threads int, budget column.Budget) (*program, error) {
-	p := &program{input: n.Input, rows: plan.MaxRows(n.Input), rowCount: &countRows{}, phases: make([]phase, 1), alike: map[alike][]accumulator{}, precise: map[*sumFloat]bool{}}
+	p := &program{input: n.Input, rows: plan.MaxRows(n.Input), rowCount: &countRows{}, phases: make([]phase, 1), shareKey: map[shareKey][]accumulator{}, precise: map[*sumFloat]bool{}}
 	for _, k := range n.Keys {
 		p.keys = append(p.keys, p.operand(k))
 	}
@@ -68,7 +68,7 @@ func compile(n *plan.Aggregate, threads int, budget column.Budget) (*program, er
 	p.small = true
 	for _, f := range p.accumulators {
 		switch f.(type) {
-		case *list, *concat, *sketch, *own:
+		case *list, *concat, *sketch, *custom:
 			p.small = false
 		}
 	}
@@ -158,24 +158,24 @@ func needsDistinct(a *plan.Agg) bool {
 	return a.Distinct && !a.Func.Idempotent && len(a.Args) > 0
 }
 
-// alike is the key of accumulators with the same phase, first operand and type.
-type alike struct {
+// shareKey is the key of accumulators with the same phase, first operand and type.
+type shareKey struct {
 	phase, operand int
 	of             reflect.Type
 }
 
 // share returns the accumulator of phase ph that is equal to f. If there is none, it adds f.
 func share[F accumulator](p *program, ph int, f F) F {
-	k := alike{ph, -1, reflect.TypeOf(f)}
+	k := shareKey{ph, -1, reflect.TypeOf(f)}
 	if args := reflect.ValueOf(f).Elem().FieldByName("args"); args.IsValid() && args.Len() > 0 {
 		k.operand = int(args.Index(0).Int())
 	}
-	for _, old := range p.alike[k] {
+	for _, old := range p.shareKey[k] {
 		if reflect.DeepEqual(old, accumulator(f)) {
 			return old.(F)
 		}
 	}
-	p.alike[k] = append(p.alike[k], f)
+	p.shareKey[k] = append(p.shareKey[k], f)
 	p.accumulators = append(p.accumulators, f)
 	p.phases[ph].accumulators = append(p.phases[ph].accumulators, f)
 	return f
@@ -191,7 +191,7 @@ func (p *program) need(ph int, operands ...int) []int {
 	return operands
 }
 
-// count returns the place of the number of rows in which no operand is NULL.
+// count returns the offset of the number of rows in which no operand is NULL.
 func (p *program) count(ph int, args ...int) *slot {
 	var nullable []int
 	for _, o := range args {
@@ -261,7 +261,7 @@ func (p *program) magnitude(operand int) uint64 {
 	return max(uint64(max(b.Max.Int, -b.Max.Int)), uint64(max(b.Min.Int, -b.Min.Int)))
 }
 
-// sum is the place and the kind of a sum.
+// sum is the offset and the kind of a sum.
 type sum struct {
 	*slot
 	kind sumKind
@@ -302,7 +302,7 @@ func (p *program) product(ph int, x, y int, args ...int) sum {
 // aggregate adds the accumulators of a, and returns how the result is computed from them.
 func (p *program) aggregate(ph int, a *plan.Agg) (result, error) {
 	if a.Func.New != nil {
-		return p.own(ph, a), nil
+		return p.custom(ph, a), nil
 	}
 	switch a.Func {
 	case function.Count:

@@ -1,5 +1,5 @@
-// Package group groups rows, and computes one row of results for each group. It is the machinery of
-// plan.Aggregate.
+// Package group implements plan.Aggregate: a parallel hash aggregation that computes one row of
+// results for each group.
 //
 // An [Aggregation] belongs to a node of a plan. Each worker pushes its batches into its own
 // [Worker]. When all workers are done, Finish must be called. Then Read returns the result in
@@ -30,17 +30,17 @@
 //
 // State that does not fit in a few words is in the pool of its worker, as a list of blocks: the
 // values of a quantile, the strings of GROUP_CONCAT, sketches. The record has a handle of the list.
-// To merge two records, their lists are linked. In the same way, a record refers to the
-// [function.State] of an aggregate that has its own state type.
+// Merging two records links their lists. In the same way, a record refers to the [function.State]
+// of an aggregate that has its own state type.
 //
 // # Many groups
 //
-// The hash table of a worker stays as small as its cache. When it is full, its records move to
-// partitions, by the first bits of their hashes. If hardly any row finds its group in the table,
-// the worker stops searching for a while, and makes a record for each row. Read merges one
-// partition of all workers at a time, in a table that fits in the cache again. It also merges the
-// dense arrays of the workers, a range of records at a time. If the input is in the order of a key,
-// the table is much smaller, because it needs only the latest groups.
+// The hash table of a worker stays small enough for the CPU cache. When it is full, its records are
+// radix-partitioned by the first bits of their hashes. If almost no row finds its group in the
+// table, the worker skips pre-aggregation for a while, and makes a record for each row. Read merges
+// one partition of all workers at a time, in a table that fits in the cache again. It also merges
+// the dense arrays of the workers, a range of records at a time. If the input is clustered by a
+// key, the table is much smaller, because it needs only the latest groups.
 //
 // # Partial results
 //
@@ -54,6 +54,6 @@
 // statistics: those of all chunks that the plan lists, even if the Partial has seen only some of
 // them.
 //
-// If this would merge nearly as much state as there are rows, it is better to bring the rows
-// themselves together by their keys, with the hashes of a [key.Hasher]. An [Estimate] says when.
+// If this would merge nearly as much state as there are rows, it is better to shuffle the rows
+// themselves by their keys, with the hashes of a [key.Hasher]. An [Estimate] says when.
 package group

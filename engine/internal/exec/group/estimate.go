@@ -7,7 +7,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// Estimate says roughly how much an aggregation has to do.
+// Estimate is the cardinality estimate of an aggregation.
 type Estimate struct {
 	Rows   float64 // maximum number of input rows
 	Groups float64

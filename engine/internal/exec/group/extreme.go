@@ -145,7 +145,7 @@ func (f *extremeString) update(w *Worker, state []uint64, off []uint32) error {
 	vs, off := w.args(f.args, off)
 	p := state[f.at:]
 	v, strs := vs[0], w.strings(f.args[0])
-	if strs.isHome(v.Dict) {
+	if strs.isBaseDict(v.Dict) {
 		return f.updateRanks(v, w, p, off)
 	}
 	text := v.Texts(&w.strBuf)

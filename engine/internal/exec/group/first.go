@@ -62,7 +62,7 @@ func (w *Worker) plainWord(v *key.Values, operand, i int) (uint64, error) {
 		return s.keep(w.ownString(operand, v.Str[i]))
 	}
 	c := v.Code(i)
-	if s.isHome(v.Dict) {
+	if s.isBaseDict(v.Dict) {
 		return codeHandle(c), nil
 	}
 	return s.keep(v.Dict.Value(c))

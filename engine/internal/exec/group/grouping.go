@@ -9,7 +9,7 @@ const (
 	// tableWords is the number of words at which the records of a worker's hash table move to the
 	// partitions.
 	tableWords = 1 << 20
-	// smallTableWords are enough if the rows of a group lie together.
+	// smallTableWords are enough if the rows of a group are adjacent.
 	smallTableWords = tableWords / 16
 
 	partitionBits = 8
@@ -27,7 +27,7 @@ type grouping struct {
 	table      *table
 	parts      *partitioned
 	seen       int // number of rows since the table was empty
-	direct     int // number of rows to come that get their own records
+	direct     int // number of rows for which pre-aggregation is still skipped
 	directRecs []uint64
 	sparse     bool // at least once, most rows were groups of their own
 	turn       int  // partition that took the last records of a Partial
@@ -91,8 +91,8 @@ func (g *grouping) makeDense() error {
 	return nil
 }
 
-// addDirect makes a record for each row, and moves it to its partition. The rows of a group meet
-// when the partitions are merged.
+// addDirect skips pre-aggregation: it makes a record for each row, and moves it to its partition.
+// The rows of a group meet when the partitions are merged.
 func (g *grouping) addDirect(w *Worker, accumulators []accumulator) error {
 	g.direct -= w.rows
 	n := w.rows * g.stride

@@ -9,7 +9,7 @@ import (
 )
 
 // A string handle is a word that stands for a string. It is 0 for no string, or the code in the
-// home dictionary of the operand plus 1. With the pooled bit, it has a worker and the number of a
+// base dictionary of the operand plus 1. With the pooled bit, it has a worker and the number of a
 // string in the pool of this worker.
 const (
 	pooled      = 1 << 63
@@ -20,27 +20,27 @@ func codeHandle(c uint32) uint64 { return uint64(c) + 1 }
 
 func handleCode(h uint64) uint32 { return uint32(h - 1) }
 
-// homes has the home dictionary of each operand: the first dictionary that any worker sees.
-type homes []atomic.Pointer[column.Dict]
+// baseDicts has the base dictionary of each operand: the base dictionary that any worker sees.
+type baseDicts []atomic.Pointer[column.Dict]
 
 // stringHandles makes and reads the handles of one worker for the strings of one operand.
 type stringHandles struct {
-	home   *atomic.Pointer[column.Dict]
-	worker int
-	pool   []string
-	memory *key.Account
+	baseDict *atomic.Pointer[column.Dict]
+	worker   int
+	pool     []string
+	memory   *key.Account
 }
 
-// isHome reports whether d is the home dictionary. If there is none, d becomes it.
-func (s *stringHandles) isHome(d *column.Dict) bool {
+// isBaseDict reports whether d is the base dictionary. If there is none, d becomes it.
+func (s *stringHandles) isBaseDict(d *column.Dict) bool {
 	if d == nil {
 		return false
 	}
-	if h := s.home.Load(); h != nil {
+	if h := s.baseDict.Load(); h != nil {
 		return h == d
 	}
-	s.home.CompareAndSwap(nil, d)
-	return s.home.Load() == d
+	s.baseDict.CompareAndSwap(nil, d)
+	return s.baseDict.Load() == d
 }
 
 // keep returns a new handle for str.
@@ -74,7 +74,7 @@ func (s *stringHandles) replace(old uint64, str string) (uint64, error) {
 // value returns the string of a handle from this worker.
 func (s *stringHandles) value(h uint64) string {
 	if h&pooled == 0 {
-		return s.home.Load().Value(handleCode(h))
+		return s.baseDict.Load().Value(handleCode(h))
 	}
 	return s.pool[h&(1<<workerShift-1)]
 }
@@ -82,7 +82,7 @@ func (s *stringHandles) value(h uint64) string {
 // handles returns the handles of all values.
 func (s *stringHandles) handles(v *key.Values, w *Worker, operand int) ([]uint64, error) {
 	w.wordBuf = key.Resize(w.wordBuf, v.N)
-	if s.isHome(v.Dict) {
+	if s.isBaseDict(v.Dict) {
 		for i, c := range v.Codes(&w.codeBuf) {
 			w.wordBuf[i] = codeHandle(c)
 		}
@@ -110,7 +110,7 @@ func (s *stringHandles) handles(v *key.Values, w *Worker, operand int) ([]uint64
 // text returns the string of a handle from any worker. No worker may make handles at the same time.
 func (a *Aggregation) text(operand int, h uint64) string {
 	if h&pooled == 0 {
-		return a.homes[operand].Load().Value(handleCode(h))
+		return a.baseDicts[operand].Load().Value(handleCode(h))
 	}
 	return a.workers[h&^pooled>>workerShift].strings(operand).pool[h&(1<<workerShift-1)]
 }

@@ -20,7 +20,7 @@ type hotPlan struct {
 	stride int // words of a record: first the fields, then the floats
 	words  int // words with fields
 	// lanes is the number of copies of all records. Rows take them in turn, so that rows with equal
-	// keys need not wait for each other.
+	// keys do not form a dependency chain.
 	lanes  int
 	rows   int // number of rows after which the hot records are added to the full ones
 	fields []hotField

@@ -7,7 +7,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 )
 
-// slabs is the memory of a worker for many small pieces. It is allocated in large slabs.
+// slabs is a worker's arena for many small allocations. It is allocated in large slabs.
 type slabs struct {
 	free   []uint64
 	next   int                // size of the next slab
@@ -20,9 +20,8 @@ const (
 	bigSlab   = 1 << 20
 )
 
-// bigSlabs has the free big slabs between two queries. The next query saves the time in which the
-// system finds and clears pages, which is longer than the time to use them. The garbage collector
-// takes slabs that nobody uses for a while.
+// bigSlabs pools big slabs between queries. The next query saves the page faults, which take longer
+// than using the pages. The garbage collector frees slabs that nobody uses for a while.
 var bigSlabs sync.Pool
 
 // take returns n words. Their contents are undefined.
@@ -56,7 +55,7 @@ func (s *slabs) more(n int) error {
 	return nil
 }
 
-// release gives back the memory. It must not be used afterwards.
+// release releases the memory. It must not be used afterwards.
 func (s *slabs) release() {
 	for _, b := range s.full {
 		bigSlabs.Put(b)

@@ -8,9 +8,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// Partial is the first half of an aggregation. Its Workers take the rows. After Finish, Read
-// returns the state of the groups, as batches with the columns StateFields. PushState passes them
-// to the Workers of an Aggregation of the same plan node.
+// Partial is the first phase of a two-phase aggregation. Its Workers take the rows. After Finish,
+// Read returns the state of the groups, as batches with the columns StateFields. PushState passes
+// them to the Workers of an Aggregation of the same plan node.
 //
 // Positions must mean the same to all Partials of a plan. So the Seq of a batch must be the number
 // of its morsel in the whole input, and less than 2^32. All rows with the same Seq must come to the
@@ -26,7 +26,7 @@ type stateMorsel struct {
 	m  int
 }
 
-// NewPartial returns the first half of n. Its arguments are those of New.
+// NewPartial returns the partial aggregation of n. Its arguments are those of New.
 func NewPartial(n *plan.Aggregate, threads int, budget column.Budget) (*Partial, error) {
 	a, err := New(n, threads, budget)
 	if err != nil {
@@ -79,12 +79,12 @@ func (r *reader) emitState(l *layout, recs []uint64) error {
 		r.nth = nil
 		return r.emitStateRows(l, recs, r.off)
 	}
-	r.many, r.manyth = r.many[:0], r.manyth[:0]
+	r.many, r.manyNth = r.many[:0], r.manyNth[:0]
 	weight := 0
 	flush := func() error {
-		r.nth = r.manyth
+		r.nth = r.manyNth
 		err := r.emitStateRows(l, recs, r.many)
-		r.many, r.manyth, weight = r.many[:0], r.manyth[:0], 0
+		r.many, r.manyNth, weight = r.many[:0], r.manyNth[:0], 0
 		return err
 	}
 	for _, o := range r.off {
@@ -99,7 +99,7 @@ func (r *reader) emitState(l *layout, recs []uint64) error {
 					return err
 				}
 			}
-			r.many, r.manyth, weight = append(r.many, o), append(r.manyth, k), weight+words
+			r.many, r.manyNth, weight = append(r.many, o), append(r.manyNth, k), weight+words
 		}
 	}
 	if len(r.many) == 0 {

@@ -39,7 +39,7 @@ func (f feed) set(a *Aggregation) {
 	}
 }
 
-// runParted distributes the batches over parts, ships their state and merges it.
+// runParted distributes the batches over parts, serializes their state and merges it.
 func runParted(t testing.TB, n *plan.Aggregate, tab *fakeTable, data [][]column.Value, f parted) (out, kept [][]column.Value, err error) {
 	t.Helper()
 	jobs, kept := f.jobs(tab, data)

@@ -67,9 +67,9 @@ func (w *Worker) addState(b *vector.Batch) error {
 	w.a.merging.Store(true)
 	ops, phase, current := w.operands, w.phase, w.current
 	w.operands, w.enc.Operands, w.phase, w.current = w.stateOps, w.stateOps, statePhase, &f.reader
-	w.enc.Foreign = true
+	w.enc.CopyStrings = true
 	err := w.add(b)
-	w.enc.Foreign = false
+	w.enc.CopyStrings = false
 	w.operands, w.enc.Operands, w.phase, w.current = ops, ops, phase, current
 	return err
 }

@@ -17,7 +17,8 @@ func (s *selector) quantile(v []float64, p float64) float64 {
 	return function.Interpolate(lo, hi, f)
 }
 
-// rankOf returns where the p-quantile of n sorted values is: at k, and the part f of the way on.
+// rankOf returns where the p-quantile of n sorted values is: at k, and the fraction f of the way to
+// the next.
 func rankOf(p float64, n int) (k int, f float64) {
 	at := p * float64(n-1)
 	k = min(int(at), n-1)
@@ -27,7 +28,7 @@ func rankOf(p float64, n int) (k int, f float64) {
 const (
 	sampleSize   = 32
 	sampleMargin = 5   // places on both sides of the wanted one: about two standard deviations
-	sampleFrom   = 128 // number of values from which sampling pays
+	sampleFrom   = 128 // number of values from which sampling is worthwhile
 )
 
 // The same for values that stay in their runs.

@@ -113,7 +113,7 @@ func (a *Aggregation) dividePacked(ctx context.Context, l *layout, groups []*gro
 	if err := eg.Wait(); err != nil {
 		return err
 	}
-	// If hardly any records have the same key, the receiver of the state can merge them as well.
+	// If almost no records have the same key, the receiver of the state can merge them as well.
 	merge := !a.partial || slices.ContainsFunc(groups, func(g *grouping) bool { return !g.sparse })
 	for q := range partitions {
 		p := morsel{layout: l, merge: merge}
@@ -181,7 +181,7 @@ type reader struct {
 	index   []uint64
 	some    []uint32      // the records of off that have rows in the result
 	many    []uint32      // off, with each record repeated for each of its rows
-	manyth  []int         // for each of many: the number of the row in its record
+	manyNth []int         // for each of many: the number of the row in its record
 	nth     []int         // manyth for the rows that are being pushed
 	manyOf  []int32       // for each of many: the index of its record in some
 	groups  []int32       // manyOf for the rows that are being pushed
@@ -380,7 +380,7 @@ func (r *reader) emit(l *layout, recs []uint64) error {
 	if !r.a.unnest {
 		return r.emitRows(l, recs, r.off)
 	}
-	r.some, r.many, r.manyth, r.manyOf = r.some[:0], r.many[:0], r.manyth[:0], r.manyOf[:0]
+	r.some, r.many, r.manyNth, r.manyOf = r.some[:0], r.many[:0], r.manyNth[:0], r.manyOf[:0]
 	for _, o := range r.off {
 		n := 0
 		for _, res := range r.a.results {
@@ -389,7 +389,7 @@ func (r *reader) emit(l *layout, recs []uint64) error {
 			}
 		}
 		for k := range n {
-			r.many, r.manyth, r.manyOf = append(r.many, o), append(r.manyth, k), append(r.manyOf, int32(len(r.some)))
+			r.many, r.manyNth, r.manyOf = append(r.many, o), append(r.manyNth, k), append(r.manyOf, int32(len(r.some)))
 		}
 		if n > 0 {
 			r.some = append(r.some, o)
@@ -400,7 +400,7 @@ func (r *reader) emit(l *layout, recs []uint64) error {
 	}
 	for lo := 0; lo < len(r.many); lo += vector.Size {
 		hi := min(lo+vector.Size, len(r.many))
-		r.nth, r.groups = r.manyth[lo:hi], r.manyOf[lo:hi]
+		r.nth, r.groups = r.manyNth[lo:hi], r.manyOf[lo:hi]
 		if err := r.emitRows(l, recs, r.many[lo:hi]); err != nil {
 			return err
 		}

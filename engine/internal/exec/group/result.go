@@ -184,14 +184,15 @@ func (s *stringResult) emit(r *reader, state []uint64, off []uint32, out *vector
 	return nil
 }
 
-// emitHandles sets out to codes if all handles are codes of the home dictionary, else to text.
+// emitHandles sets out to codes if all handles are codes of the base dictionary, and otherwise to
+// plain strings.
 func (r *reader) emitHandles(operand int, handles []uint64, out *vector.Vec) {
-	home, text := r.a.homes[operand].Load(), false
+	baseDict, text := r.a.baseDicts[operand].Load(), false
 	for _, h := range handles {
 		text = text || h&pooled != 0
 	}
-	if home != nil && !text {
-		out.SetDict(home, len(handles))
+	if baseDict != nil && !text {
+		out.SetDict(baseDict, len(handles))
 		for i, h := range handles {
 			if h == 0 {
 				setNull(out, i)

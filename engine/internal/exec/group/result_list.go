@@ -115,7 +115,8 @@ func (s *listResults) fromRuns(r *reader, runs [][]float64, n int, out []*vector
 	return ok
 }
 
-// floatRuns returns the n FLOATs of a list, in their places. runs is valid until the next call.
+// floatRuns returns the n FLOATs of a list, without copying them. runs is valid until the next
+// call.
 func (r *reader) floatRuns(list []uint64) (runs [][]float64, n int, err error) {
 	runs = r.runs[:0]
 	err = r.entries(list, 1, func(run []uint64) { runs, n = append(runs, floatBits(run)), n+len(run) })

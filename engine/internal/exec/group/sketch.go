@@ -10,7 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 )
 
-// sketch estimates the number of different values. Up to 192 values, it has the set of their hashes
+// sketch estimates the number of distinct values. Up to 192 values, it has the set of their hashes
 // and is exact. With more values, it is a HyperLogLog with 2^12 registers (standard error 1.04/64 =
 // 1.6 %) and Ertl's estimator ("New cardinality estimation algorithms for HyperLogLog sketches",
 // 2017).
@@ -172,7 +172,7 @@ func (f *sketch) merge(a *Aggregation, dst, src []uint64) {
 	db[0] = s[0]
 }
 
-// estimate returns the number of different values in a sketch and all sketches that are linked to
+// estimate returns the number of distinct values in a sketch and all sketches that are linked to
 // it. regs is memory for the computation.
 func (a *Aggregation) estimate(state []uint64, regs *[registers / 8]uint64) int64 {
 	if state[0] == 0 {

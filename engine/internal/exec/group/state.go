@@ -8,10 +8,11 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// A batch of state brings the state of groups from a Partial to the Aggregation that merges it. Its
-// first column is an INT with the phase of the row: 0 for a group, i for a tuple of phase i. Then
-// come the keys, and the columns of the accumulators. The phases share these columns: a phase takes
-// the next free column of the type that it needs. Columns that a row does not need are 0 or empty.
+// A batch of state carries the state of groups from a Partial to the Aggregation that merges it.
+// Its first column is an INT with the phase of the row: 0 for a group, i for a tuple of phase i.
+// Then come the keys, and the columns of the accumulators. The phases share these columns: a phase
+// takes the next free column of the type that it needs. Columns that a row does not need are 0 or
+// empty.
 //
 // A group may have several rows, in any batches, because rows are merged. State that is 0 changes
 // nothing.
@@ -22,15 +23,15 @@ type stateForm struct {
 	number       int            // number of the phase
 	keys         []int          // column of each key
 	grouped      int            // the first grouped keys are the keys of the whole aggregate
-	accumulators []shipper
+	accumulators []stateCodec
 	cols         [][]int     // columns of each accumulator
 	long         []longState // accumulators whose state may need several rows
 	reader       phase       // adds batches of state to records
 }
 
-// shipper ships the state of an accumulator. Several goroutines may call its methods at the same
-// time.
-type shipper interface {
+// stateCodec serializes the state of an accumulator. Several goroutines may call its methods at the
+// same time.
+type stateCodec interface {
 	types() []column.Type
 	// write sets out, which has a vector for each type, to the state of records. The state of the
 	// record for row i starts at state[off[i]].
@@ -39,16 +40,16 @@ type shipper interface {
 	read(w *Worker, cols []*vector.Vec, state []uint64, off []uint32) error
 }
 
-// longState is a shipper that cuts long state into pieces. write returns piece r.nth[i] of a
+// longState is a stateCodec that cuts long state into pieces. write returns piece r.nth[i] of a
 // record.
 type longState interface {
-	shipper
+	stateCodec
 	// size returns the number of pieces, at least 1, and roughly the number of words of a piece.
 	size(state []uint64) (pieces, words int)
 }
 
-// PartialOf returns the first half of n, the operator whose rows are the state that an Aggregation
-// of n merges.
+// PartialOf returns the partial aggregation of n, the operator whose rows are the state that an
+// Aggregation of n merges.
 func PartialOf(n *plan.Aggregate) (*plan.Partial, error) {
 	fields, err := StateFields(n)
 	return &plan.Partial{Aggregate: n, Schema: fields}, err
@@ -123,7 +124,7 @@ func (a *Aggregation) newForm(number, grouped int, take func(what string, t colu
 			cols = append(cols, take(fmt.Sprintf("%d %T %d", number, x, k), t))
 		}
 		f.accumulators, f.cols = append(f.accumulators, s), append(f.cols, cols)
-		f.reader.accumulators = append(f.reader.accumulators, &stateReader{shipper: s, cols: cols})
+		f.reader.accumulators = append(f.reader.accumulators, &stateReader{stateCodec: s, cols: cols})
 		if l, ok := s.(longState); ok {
 			f.long = append(f.long, l)
 		}
@@ -131,8 +132,8 @@ func (a *Aggregation) newForm(number, grouped int, take func(what string, t colu
 	return f
 }
 
-// stateOf returns the shipper of x.
-func (a *Aggregation) stateOf(x accumulator) shipper {
+// stateOf returns the stateCodec of x.
+func (a *Aggregation) stateOf(x accumulator) stateCodec {
 	switch x := x.(type) {
 	case *countRows:
 		if !a.useRows {
@@ -154,8 +155,8 @@ func (a *Aggregation) stateOf(x accumulator) shipper {
 		return a.listState(x, &x.slot, operands...)
 	case *sketch:
 		return sketchState{x}
-	case *own:
-		return ownBytes{x}
+	case *custom:
+		return customBytes{x}
 	}
 	return wordState{x}
 }
@@ -164,7 +165,7 @@ func (a *Aggregation) isText(operand int) bool { return a.exprs[operand].Type() 
 
 // stateReader is the accumulator that adds batches of state.
 type stateReader struct {
-	shipper
+	stateCodec
 	cols []int
 }
 

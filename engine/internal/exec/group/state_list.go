@@ -13,8 +13,9 @@ import (
 // pieceWords is roughly the number of words of a list in a row of state.
 const pieceWords = 1 << 14
 
-// listState ships a list of entries as bytes. A number takes eight bytes, the least significant
-// first. A string is its length plus 1, as a varint, and then its bytes. 0 stands for no string.
+// listState serializes a list of entries as bytes. A number takes eight bytes, the least
+// significant first. A string is its length plus 1, as a varint, and then its bytes. 0 stands for
+// no string.
 type listState struct {
 	of       accumulator
 	slot     *slot
@@ -22,7 +23,7 @@ type listState struct {
 	plain    bool  // no word is a string
 }
 
-func (a *Aggregation) listState(f accumulator, at *slot, operands ...int) shipper {
+func (a *Aggregation) listState(f accumulator, at *slot, operands ...int) stateCodec {
 	s := &listState{of: f, slot: at, operands: operands, plain: true}
 	for i, o := range operands {
 		if o >= 0 && !a.isText(o) {
@@ -208,7 +209,7 @@ func (l *listWalk) begin(list []uint64) {
 	l.head, l.count, l.left = list[listHead], list[listCount], 0
 }
 
-// next returns up to limit entries that are side by side, or nil after the last.
+// next returns up to limit entries that are contiguous, or nil after the last.
 func (l *listWalk) next(limit int) []uint64 {
 	if l.left == 0 {
 		if l.head == 0 {

@@ -8,8 +8,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// sketchState ships a sketch as bytes. There are none if there were no values. An exact sketch is a
-// 0 and the hashes, eight bytes each, the least significant first. Any other is a 1 and the
+// sketchState serializes a sketch as bytes. There are none if there were no values. An exact sketch
+// is a 0 and the hashes, eight bytes each, the least significant first. Any other is a 1 and the
 // registers, a byte each.
 type sketchState struct{ of *sketch }
 

@@ -6,7 +6,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// wordState ships the words of an accumulator that has no other memory.
+// wordState serializes the words of an accumulator that has no other memory.
 type wordState struct{ of accumulator }
 
 func (s wordState) types() []column.Type {
@@ -44,8 +44,8 @@ func (s wordState) read(w *Worker, cols []*vector.Vec, state []uint64, off []uin
 	return nil
 }
 
-// presence ships nothing, for a number of rows that no result needs. The receiver counts the rows
-// of state instead, so that the group exists.
+// presence serializes nothing, for a number of rows that no result needs. The receiver counts the
+// rows of state instead, so that the group exists.
 type presence struct{ of *countRows }
 
 func (presence) types() []column.Type { return nil }

@@ -10,7 +10,7 @@ import (
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
-// Worker takes the rows of one goroutine.
+// Worker aggregates the rows of one goroutine.
 type Worker struct {
 	a        *Aggregation
 	number   int
@@ -126,7 +126,7 @@ func (w *Worker) add(b *vector.Batch) error {
 	if err := w.load(b, w.a.keys); err != nil {
 		return err
 	}
-	// This must come before any row is added, because Room may run the batch again in parts.
+	// This must come before any row is added, because Room may split the batch and retry.
 	if err := w.load(b, w.current.loads); err != nil {
 		return err
 	}
@@ -134,11 +134,11 @@ func (w *Worker) add(b *vector.Batch) error {
 	if err := w.enc.Check(w.a.layouts[0].Layout, b.Len()); err != nil {
 		return err
 	}
-	if w.enc.Misfit == nil {
+	if w.enc.OutOfRange == nil {
 		return w.addTo(0, b)
 	}
 	var rows [2][]int32
-	for i, bad := range vector.BoolBytes(w.enc.Misfit) {
+	for i, bad := range vector.BoolBytes(w.enc.OutOfRange) {
 		rows[bad] = append(rows[bad], int32(i))
 	}
 	for table, sel := range rows {
@@ -314,7 +314,7 @@ func (w *Worker) position(i int) uint64 {
 func (w *Worker) strings(operand int) *stringHandles {
 	s := w.strs[operand]
 	if s == nil {
-		s = &stringHandles{home: &w.a.homes[operand], worker: w.number, memory: &w.memory}
+		s = &stringHandles{baseDict: &w.a.baseDicts[operand], worker: w.number, memory: &w.memory}
 		w.strs[operand] = s
 	}
 	return s

@@ -12,15 +12,15 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// builder keeps the rows of one worker.
+// builder stores the build rows of one worker.
 type builder struct {
 	batches []*vector.Batch
 	enc     key.Encoder
 	memory  key.Account
-	room    *vector.Room // for texts in the keys
+	room    *vector.Room // for strings in the keys
 }
 
-// Build keeps the rows of b, a batch of worker w.
+// Build stores the rows of b, a batch of worker w.
 func (j *Join) Build(w int, b *vector.Batch) error {
 	k := &j.builders[w]
 	d := b.Retain()
@@ -45,8 +45,9 @@ func (j *Join) batches() (all []*vector.Batch) {
 	return all
 }
 
-// mostCoded is the number of rows up to which texts get a dictionary if each has several matches.
-const mostCoded = 1 << 18
+// maxDictRows is the number of rows up to which strings get a dictionary if each has several
+// matches.
+const maxDictRows = 1 << 18
 
 // gather makes one batch of all build rows, of which there are n.
 func (j *Join) gather(ctx context.Context, all []*vector.Batch, n int) error {
@@ -59,7 +60,7 @@ func (j *Join) gather(ctx context.Context, all []*vector.Batch, n int) error {
 		g.Go(func() error {
 			var err error
 			arrays[i], vecs[i], err = vector.Gather(all, i, f.Type, ctx.Err)
-			if vecs[i] != nil && n > 0 && n <= mostCoded && vecs[i].TextLen() <= 64*mostCoded && plan.Rows(j.node) >= 3*float64(n) {
+			if vecs[i] != nil && n > 0 && n <= maxDictRows && vecs[i].TextLen() <= 64*maxDictRows && plan.Rows(j.node) >= 3*float64(n) {
 				arrays[i], vecs[i] = vecs[i].Coded(), nil // cheaper to pass on, and to group by
 			}
 			return err

@@ -13,27 +13,28 @@ type index interface {
 
 // search lists candidates.
 type search interface {
-	// begin starts to search the candidates of the rows of b.
+	// begin starts the search for candidates of the rows of b.
 	begin(b *vector.Batch) error
 	// next fills p and k with the numbers of probe and build rows that may match, and returns how
 	// many there are; 0 after the last. The numbers p ascend.
 	next(p, k []int32) int
 }
 
-// everyRow is the index without keys: all of so many build rows are candidates for every row.
-type everyRow int
+// crossIndex is the index of a nested-loop join: each build row is a candidate for every probe row.
+// Its value is the number of build rows.
+type crossIndex int
 
-func (n everyRow) search(*key.Account) search { return &everyPair{build: int(n)} }
+func (n crossIndex) search(*key.Account) search { return &crossSearch{build: int(n)} }
 
-// everyPair lists all pairs of rows.
-type everyPair struct{ rows, build, row, at int }
+// crossSearch lists all pairs of rows.
+type crossSearch struct{ rows, build, row, at int }
 
-func (s *everyPair) begin(b *vector.Batch) error {
+func (s *crossSearch) begin(b *vector.Batch) error {
 	s.rows, s.row, s.at = b.Len(), 0, 0
 	return nil
 }
 
-func (s *everyPair) next(p, k []int32) int {
+func (s *crossSearch) next(p, k []int32) int {
 	n := 0
 	if s.build == 1 {
 		n = copy(p, each[s.row:s.rows])

@@ -5,9 +5,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// interleaver puts the probe rows without a match between the others. It is a little cheaper to
-// pass them on after the matches of their batch, but then the order depends on where batches end,
-// and so on the memory of the query.
+// interleaver puts unmatched probe rows between the matched ones. It is a little cheaper to pass
+// them on after the matches of their batch, but then the order depends on where batches end, and so
+// on the memory of the query.
 type interleaver struct {
 	probe       *vector.Batch
 	next        int32 // the first probe row that has not been passed on

@@ -13,13 +13,13 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// what is the name of a join in errors about memory.
-const what = "a join"
+// operator is the name of a join in out-of-memory errors.
+const operator = "a join"
 
 // Join is a running join.
 type Join struct {
-	// Interleave lets probe rows without a match keep their places among the others. It must not
-	// change while Probers run.
+	// Interleave lets unmatched probe rows keep their positions among the others. It must not change
+	// while Probers run.
 	Interleave bool
 
 	node     *plan.Join
@@ -29,7 +29,7 @@ type Join struct {
 	builders []builder    // by worker
 	build    *vector.Batch
 	index    index
-	on, test *eval.Program // conditions for candidates; nil if there are none
+	on, test *eval.Program // residual conditions for candidates; nil if there are none
 	missing  [2]*vector.Batch
 	matched  []bitmap // by worker: build rows that had a match; nil if nobody needs them
 
@@ -41,12 +41,12 @@ type Join struct {
 // New returns a Join that takes its memory from budget, which may be nil.
 func New(n *plan.Join, threads int, budget column.Budget) *Join {
 	j := &Join{node: n, threads: threads, memory: budget, builders: make([]builder, threads)}
-	keys, rest := n.Keys()
+	keys, residual := n.Keys()
 	if len(keys) > 0 {
 		j.prepareKeys(keys)
 	}
-	if rest != nil {
-		j.on = eval.Prepare(rest)
+	if residual != nil {
+		j.on = eval.Prepare(residual)
 	}
 	if n.Test != nil {
 		j.test = eval.Prepare(n.Test)
@@ -54,7 +54,7 @@ func New(n *plan.Join, threads int, budget column.Budget) *Join {
 	j.missing = [2]*vector.Batch{nulls(n.Left), nulls(n.Right)}
 	for w := range j.builders {
 		k := &j.builders[w]
-		k.memory = key.NewAccount(budget, what, &j.taken)
+		k.memory = key.NewAccount(budget, operator, &j.taken)
 		if j.survey != nil {
 			k.enc = j.buildKeys.encoder(&k.memory)
 			k.room = vector.NewRoom(budget, func(b *vector.Batch) error { return j.survey.Add(&k.enc, b) })
@@ -117,7 +117,7 @@ func (j *Join) Finish(ctx context.Context) error {
 		// Until the index is made, there are two copies of the rows.
 		_, build := j.missingSides()
 		copied := 8 * int64(n) * int64(build.Width())
-		if err := j.memory.Grow(copied, what); err != nil {
+		if err := j.memory.Grow(copied, operator); err != nil {
 			return err
 		}
 		defer j.memory.Shrink(copied)
@@ -126,15 +126,15 @@ func (j *Join) Finish(ctx context.Context) error {
 		return err
 	}
 	if j.survey == nil {
-		j.index = everyRow(n)
+		j.index = crossIndex(n)
 	} else {
-		x, err := j.newKeyed(ctx, all, n)
+		x, err := j.newHashIndex(ctx, all, n)
 		if err != nil {
 			return err
 		}
 		j.index = x
 	}
-	if j.wantsBuild() {
+	if j.emitsBuild() {
 		if err := j.builders[0].memory.Use(int64(j.threads+1) * int64(n) / 8); err != nil {
 			return err
 		}
@@ -149,7 +149,7 @@ func (j *Join) NeedsNoProbe() bool {
 	if j.build.Len() > 0 {
 		return false
 	}
-	return !j.keepsProbe() && (j.node.Kind == plan.Inner || j.node.Kind == plan.Semi || j.node.BuildLeft)
+	return !j.preservesProbe() && (j.node.Kind == plan.Inner || j.node.Kind == plan.Semi || j.node.BuildLeft)
 }
 
 // KeyColumns are a column of the build rows and one of the probe rows that are equal in a match.
@@ -160,9 +160,9 @@ type KeyColumns struct {
 }
 
 // Needed returns the build rows, and the columns that a probe row must share with one of them to
-// be of any use. There are none if rows without a match are part of the result.
+// reach the result. There are none if unmatched probe rows are part of the result.
 func (j *Join) Needed() (build *vector.Batch, by []KeyColumns) {
-	if j.keepsProbe() {
+	if j.preservesProbe() {
 		return j.build, nil
 	}
 	for i := range j.equal {
@@ -172,8 +172,8 @@ func (j *Join) Needed() (build *vector.Batch, by []KeyColumns) {
 	return j.build, j.equal
 }
 
-// keepsProbe reports whether probe rows without a match are part of the result.
-func (j *Join) keepsProbe() bool {
+// preservesProbe reports whether unmatched probe rows are part of the result.
+func (j *Join) preservesProbe() bool {
 	if j.node.BuildLeft {
 		return j.node.KeepRight
 	}
@@ -181,10 +181,10 @@ func (j *Join) keepsProbe() bool {
 }
 
 // Reusable reports whether new Probers may follow those that are done.
-func (j *Join) Reusable() bool { return !j.wantsBuild() }
+func (j *Join) Reusable() bool { return !j.emitsBuild() }
 
-// wantsBuild reports whether Read returns rows.
-func (j *Join) wantsBuild() bool {
+// emitsBuild reports whether Read returns rows.
+func (j *Join) emitsBuild() bool {
 	if j.node.BuildLeft {
 		return j.node.KeepLeft || j.node.Kind == plan.Semi || j.node.Kind == plan.Anti
 	}
@@ -200,7 +200,7 @@ func (j *Join) missingSides() (probe, build *vector.Batch) {
 	return j.missing[0], j.missing[1]
 }
 
-// Release gives back the memory.
+// Release releases the memory.
 func (j *Join) Release() {
 	if j.memory != nil {
 		j.memory.Shrink(j.taken.Swap(0))

@@ -18,13 +18,13 @@ type Prober struct {
 	search   search
 	on, test *eval.Evaluator
 	matched  bitmap       // build rows that had a match; nil if nobody needs them
-	room     *vector.Room // for texts in the keys
-	pairRoom *vector.Room // for texts in the conditions
+	room     *vector.Room // for strings in the keys
+	pairRoom *vector.Room // for strings in the conditions
 
 	p, k  []int32      // candidates, and then matches: numbers of probe and of build rows
 	at    int          // the next candidate to look at
 	found []bool       // probe rows that had a match
-	null  []bool       // of a Mark: probe rows with a match for which Test is NULL
+	null  []bool       // mark join: probe rows with a match for which Test is NULL
 	pairs vector.Batch // candidates with the columns of both sides
 	part  vector.Batch // those for which on is true
 	out   vector.Batch
@@ -76,7 +76,7 @@ func (p *Prober) probe(b *vector.Batch) error {
 			return err
 		}
 	}
-	return p.rest(b)
+	return p.emitByMatch(b)
 }
 
 // candidates finds out which candidates match, and passes on the rows of an Inner or a Single.
@@ -123,7 +123,7 @@ func (p *Prober) match(pairs *vector.Batch) error {
 			return err
 		}
 	}
-	p.at += len(rows) // from here on there is room
+	p.at += len(rows) // from here on, ErrRoom cannot occur
 	if p.on != nil {
 		for i, s := range sel {
 			rows[i], build[i] = rows[s], build[s]
@@ -147,8 +147,8 @@ func (p *Prober) match(pairs *vector.Batch) error {
 // matches notes that rows match, and passes on their pairs if the result has them.
 func (p *Prober) matches(rows, build []int32, pairs *vector.Batch) error {
 	kind := p.j.node.Kind
-	_, unique := p.search.(*onlySearch)
-	if kind != plan.Inner && (kind != plan.Single || !unique) || p.j.keepsProbe() {
+	_, unique := p.search.(*uniqueSearch)
+	if kind != plan.Inner && (kind != plan.Single || !unique) || p.j.preservesProbe() {
 		for _, r := range rows {
 			if kind == plan.Single && p.found[r] {
 				return errSecondRow
@@ -164,7 +164,7 @@ func (p *Prober) matches(rows, build []int32, pairs *vector.Batch) error {
 	switch {
 	case !p.inner():
 		return nil
-	case p.j.Interleave && p.j.keepsProbe():
+	case p.j.Interleave && p.j.preservesProbe():
 		return p.interleave(rows, build, pairs)
 	}
 	return p.push(pairs)
@@ -177,8 +177,9 @@ func isEach(rows []int32, n int) bool {
 
 var each = [vector.Size]int32(vector.Range(0, vector.Size))
 
-// rest passes on the rows of b that are part of the result because they have a match, or none.
-func (p *Prober) rest(b *vector.Batch) error {
+// emitByMatch passes on the rows of b that are part of the result because they are matched or
+// unmatched (semi, anti and outer joins).
+func (p *Prober) emitByMatch(b *vector.Batch) error {
 	n := p.j.node
 	switch {
 	case n.Kind == plan.Mark:
@@ -189,7 +190,7 @@ func (p *Prober) rest(b *vector.Batch) error {
 		}
 		b.Select(p.rows)
 		return p.push(b)
-	case !p.j.keepsProbe():
+	case !p.j.preservesProbe():
 		return nil
 	}
 	if p.rows = rowsWhere(p.rows, p.found, false); len(p.rows) == 0 {
@@ -201,7 +202,7 @@ func (p *Prober) rest(b *vector.Batch) error {
 	return p.push(&p.out)
 }
 
-// marked passes on the rows of b with the result of a Mark.
+// marked passes on the rows of b with the result of a mark join.
 func (p *Prober) marked(b *vector.Batch) error {
 	p.mark.Reset(column.Bool, b.Len())
 	copy(p.mark.Bool, p.found)

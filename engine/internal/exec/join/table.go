@@ -8,8 +8,9 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// table has the build rows by slot. The slot of a row is its key, if the possible keys are few, and
-// else the first bits of a hash of the key. The rows of a slot lie side by side, in their order.
+// table is the hash table of the build rows. The slot of a row is its key, if the possible keys are
+// few, and otherwise the first bits of a hash of the key. The rows of a slot are contiguous, in
+// their order.
 type table struct {
 	start []uint32 // by slot: the first position in rows; an empty slot follows the last
 	rows  []int32  // by position; nil if every row is at the position of its number
@@ -26,7 +27,7 @@ func (t *table) row(at uint32) int32 {
 // noSlot is the slot of rows that match nothing.
 const noSlot = ^uint32(0)
 
-// step is the number of rows or slots after which a long loop looks whether the query has ended.
+// step is the number of rows or slots after which a long loop checks for cancellation.
 const step = 1 << 18
 
 // inSteps calls do for the ranges of n that follow each other. It stops when ctx ends.

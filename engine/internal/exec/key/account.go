@@ -6,11 +6,11 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// MinGrant is the smallest amount that is taken from a budget.
+// MinGrant is the smallest amount that is reserved from a budget.
 const MinGrant = 1 << 18
 
-// Account counts what one goroutine has taken from the budget of its operator. Small amounts come
-// from a larger grant.
+// Account counts what one goroutine has reserved from the budget of its operator. Small amounts
+// come from a larger grant.
 type Account struct {
 	budget   column.Budget
 	operator string
@@ -24,7 +24,7 @@ func NewAccount(budget column.Budget, operator string, total *atomic.Int64) Acco
 	return Account{budget: budget, operator: operator, total: total}
 }
 
-// Use takes n bytes.
+// Use reserves n bytes.
 func (a *Account) Use(n int64) error {
 	if n <= a.grant {
 		a.grant -= n
@@ -44,5 +44,5 @@ func (a *Account) Use(n int64) error {
 	return nil
 }
 
-// Free gives n bytes back.
+// Free releases n bytes.
 func (a *Account) Free(n int64) { a.grant += n }

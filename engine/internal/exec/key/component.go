@@ -9,18 +9,18 @@ import (
 )
 
 // Component says how a key becomes a code, and where the code is in a packed key or a dense index.
-// The code of a value is its distance from lo. If the key can be NULL, the code of NULL is 0, and
-// all others are larger by 1.
+// The code of a value is its offset from lo. If the key can be NULL, the code of NULL is 0, and all
+// others are larger by 1.
 type Component struct {
 	typ      column.Type
-	operand  int    // place of its operand in an Encoder
+	operand  int    // index of its operand in an Encoder
 	lo       int64  // for INT and BOOL
 	span     uint64 // number of values, 0 for all 2^64
 	nullable bool
 	guessed  bool       // lo and span may be too narrow
 	ids      *stringIDs // for STRING
 
-	word  int // packed: place of the code
+	word  int // packed: position of the code
 	shift uint
 	bits  uint
 	// A 64-bit INT that may be NULL has a word for its bits, and a bit for NULL in another place.

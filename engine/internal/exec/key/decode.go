@@ -97,15 +97,16 @@ func (c *Component) base() uint64 {
 	return 0
 }
 
-// strings sets out to codes of the first dictionary if it has all strings, else to text.
+// strings sets out to codes of the base dictionary if it has all strings, and otherwise to plain
+// strings.
 func (c *Component) strings(codes []uint64, out *vector.Vec) {
 	base := c.base()
-	home := c.ids.known()
+	dictCodes := c.ids.known()
 	outside := false
 	for _, code := range codes {
-		outside = outside || code-base >= home && code >= base
+		outside = outside || code-base >= dictCodes && code >= base
 	}
-	if !outside && home > 0 {
+	if !outside && dictCodes > 0 {
 		out.SetDict(c.ids.latest, len(codes))
 		for r, code := range codes {
 			out.Code[r] = uint32(code - base)

@@ -11,27 +11,27 @@ import (
 // Encoder turns the keys of batches into indexes or packed keys, for one worker. Its results are
 // valid until the next batch.
 type Encoder struct {
-	Operands []*Operand // that the components of layouts read
-	Memory   *Account   // for the strings that are kept
-	Foreign  bool       // the strings of the batch must be copied to keep them
+	Operands    []*Operand // that the components of layouts read
+	Memory      *Account   // for the interned strings
+	CopyStrings bool       // the strings of the batch must be copied when they are interned
 
-	Off    []uint32   // dense: the index of each row, times stride
-	Keys   [][]uint64 // packed: the words of the keys, by word and row
-	Misfit []bool     // rows whose key has no code; nil if there are none
+	Off        []uint32   // dense: the index of each row, times stride
+	Keys       [][]uint64 // packed: the words of the keys, by word and row
+	OutOfRange []bool     // rows whose key has no code; nil if there are none
 
-	// By component: for STRINGs, the access to their numbers, and those of the batch. numbers[i] is
-	// nil if these are the codes of the home dictionary.
-	interns   []*internWorker
-	numbers   [][]uint32
-	misfitBuf []bool
-	part      []uint32
-	ints      []int64
-	buf       []int64
-	t32       target32
-	t64       target64
+	// By component: for STRINGs, the access to their ids, and the ids of the batch. numbers[i] is nil
+	// if these are the codes of the base dictionary.
+	interns       []*internWorker
+	numbers       [][]uint32
+	outOfRangeBuf []bool
+	part          []uint32
+	ints          []int64
+	buf           []int64
+	t32           target32
+	t64           target64
 }
 
-// Encode sets Misfit, and Off or Keys, to the keys of b in l. In a dense layout, rows without a
+// Encode sets OutOfRange, and Off or Keys, to the keys of b in l. In a dense layout, rows without a
 // code have the index l.Slots. In a packed layout, their words have no meaning.
 func (e *Encoder) Encode(l *Layout, b *vector.Batch) error {
 	if err := e.load(b); err != nil {
@@ -45,8 +45,8 @@ func (e *Encoder) Encode(l *Layout, b *vector.Batch) error {
 		return nil
 	}
 	e.Index(l, b.Len(), 1)
-	if e.Misfit != nil {
-		kernel.Fill(e.Off, e.Off, e.Misfit, uint32(l.Slots))
+	if e.OutOfRange != nil {
+		kernel.Fill(e.Off, e.Off, e.OutOfRange, uint32(l.Slots))
 	}
 	return nil
 }
@@ -75,16 +75,16 @@ func (e *Encoder) prepare(comps []Component) {
 	}
 }
 
-// Check sets Misfit for the n rows that the operands have loaded. All layouts of an Encoder must
-// have the same keys. Check, Index and Pack are the steps of Encode.
+// Check sets OutOfRange for the n rows that the operands have loaded. All layouts of an Encoder
+// must have the same keys. Check, Index and Pack are the steps of Encode.
 func (e *Encoder) Check(l *Layout, n int) error {
 	e.prepare(l.Comps)
-	e.Misfit = nil
+	e.OutOfRange = nil
 	for i := range l.Comps {
 		c := &l.Comps[i]
 		o := e.Operands[c.operand]
 		if o.Null != nil && !c.nullable {
-			misfit := e.misfits(n)
+			misfit := e.outOfRangeBytes(n)
 			kernel.Fill(misfit, misfit, o.Null, 1)
 		}
 		switch c.typ {
@@ -102,29 +102,29 @@ func (e *Encoder) Check(l *Layout, n int) error {
 	return nil
 }
 
-// misfits returns Misfit as bytes. If it is nil, no row of n is a misfit yet.
-func (e *Encoder) misfits(n int) []uint8 {
-	if e.Misfit == nil {
-		e.misfitBuf = Resize(e.misfitBuf, n)
-		clear(e.misfitBuf)
-		e.Misfit = e.misfitBuf
+// outOfRangeBytes returns OutOfRange as bytes. If it is nil, no row of n is out of range yet.
+func (e *Encoder) outOfRangeBytes(n int) []uint8 {
+	if e.OutOfRange == nil {
+		e.outOfRangeBuf = Resize(e.outOfRangeBuf, n)
+		clear(e.outOfRangeBuf)
+		e.OutOfRange = e.outOfRangeBuf
 	}
-	return vector.BoolBytes(e.Misfit)
+	return vector.BoolBytes(e.OutOfRange)
 }
 
-// number sets the numbers of the strings of a key.
+// number sets the ids of the strings of a key.
 func (e *Encoder) number(c *Component, i int) (err error) {
 	e.numbers[i] = nil
-	if o := e.Operands[c.operand]; o.All.Dict == nil || o.All.Dict != c.ids.home {
-		// If most strings are kept, copies would free little of the text that they are borrowed from.
+	if o := e.Operands[c.operand]; o.All.Dict == nil || o.All.Dict != c.ids.baseDict {
+		// If most strings are interned, copies would free little of the text that they are borrowed from.
 		w := e.interns[i]
-		e.numbers[i], err = w.numbers(&o.All, o.Null, e.Foreign || o.Borrowed && !(o.dense && 2*w.added > w.rows))
+		e.numbers[i], err = w.numbers(&o.All, o.Null, e.CopyStrings || o.Borrowed && !(o.dense && 2*w.added > w.rows))
 	}
 	return err
 }
 
-// checkRange makes misfits of the rows that are not NULL and whose value is not one of the span
-// values from lo.
+// checkRange marks as out of range the rows that are not NULL and whose value is not one of the
+// span values from lo.
 func checkRange[T int64 | uint32](e *Encoder, v []T, lo T, span uint64, null []bool) {
 	fit := 0
 	for fit < len(v) && (uint64(v[fit]-lo) < span || null != nil && null[fit]) {
@@ -133,7 +133,7 @@ func checkRange[T int64 | uint32](e *Encoder, v []T, lo T, span uint64, null []b
 	if fit == len(v) {
 		return
 	}
-	misfit := e.misfits(len(v))
+	misfit := e.outOfRangeBytes(len(v))
 	nulls := vector.BoolBytes(null)
 	for r, x := range v {
 		bad := uint8(0)
@@ -166,7 +166,7 @@ func (o *Operand) within(c *Component) bool {
 }
 
 // Index sets Off to the indexes of the rows in a dense layout, times stride. Check must have been
-// called. The index of a misfit has no meaning.
+// called. The index of an out-of-range row has no meaning.
 func (e *Encoder) Index(l *Layout, n, stride int) {
 	e.Off = Resize(e.Off, n)
 	if len(l.Comps) == 0 {
@@ -180,7 +180,7 @@ func (e *Encoder) Index(l *Layout, n, stride int) {
 		apart := null != nil && i > 0
 		if apart {
 			e.part = Resize(e.part, n)
-			e.t32.dst, e.t32.behind = e.part, false
+			e.t32.dst, e.t32.accumulate = e.part, false
 		}
 		if e.component(c, i, &e.t32, false); null != nil {
 			kernel.Fill(e.t32.dst, e.t32.dst, null, 0)
@@ -191,8 +191,8 @@ func (e *Encoder) Index(l *Layout, n, stride int) {
 	}
 }
 
-// Pack sets Keys to the packed keys of the rows. Check must have been called. The key of a misfit
-// has no meaning.
+// Pack sets Keys to the packed keys of the rows. Check must have been called. The key of an
+// out-of-range row has no meaning.
 func (e *Encoder) Pack(l *Layout, n int) {
 	for len(e.Keys) < l.Words {
 		e.Keys = append(e.Keys, nil)
@@ -219,8 +219,8 @@ func (e *Encoder) Pack(l *Layout, n int) {
 	}
 }
 
-// component adds the codes of a key to a target. The key must not be a FLOAT. The code of a NULL
-// is 0 if nulls is set, and else has no meaning.
+// component adds the codes of a key to a target. The key must not be a FLOAT. The code of a NULL is
+// 0 if nulls is set, and otherwise has no meaning.
 func (e *Encoder) component(c *Component, i int, t target, nulls bool) {
 	o := e.Operands[c.operand]
 	add := -uint64(c.lo)

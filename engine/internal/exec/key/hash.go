@@ -55,7 +55,7 @@ func (h *Hasher) Of(keys []*vector.Vec, n int) ([]uint64, error) {
 	return h.hashes.of(keys, n, &h.memory)
 }
 
-// Release gives back the memory.
+// Release releases the memory.
 func (h *Hasher) Release() {
 	if h.memory.budget != nil {
 		h.memory.budget.Shrink(h.memory.total.Load())

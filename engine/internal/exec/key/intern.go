@@ -17,48 +17,47 @@ const (
 	stringCost   = 72 // bytes for an interned string, besides its text
 )
 
-// stringSeed keeps anybody from choosing strings that collide.
+// stringSeed protects against hash flooding.
 var stringSeed = maphash.MakeSeed()
 
 var errTooManyStrings = errors.New("more than 4 billion different strings in one key")
 
-// stringIDs gives numbers to the strings of a key, for all workers. The first numbers are the codes
-// of a dictionary. All other strings get the next numbers. Equal strings always have the same
-// number.
+// stringIDs interns the strings of a key, for all workers. The first ids are the codes of a
+// dictionary. All other strings get the next ids. Equal strings always have the same id.
 type stringIDs struct {
-	home  *column.Dict // the dictionary whose codes are the first numbers; may be nil
-	codes uint32       // number of codes that home and the dictionaries that extend it can have here
-	// If complete is true, a string without a number gets unknownID, and is not kept. No worker may
-	// be using the stringIDs when this changes.
+	baseDict *column.Dict // the dictionary whose codes are the first ids; may be nil
+	codes    uint32       // number of codes that baseDict and the dictionaries that extend it can have here
+	// If complete is true, a string without an id gets unknownID, and is not interned. No worker may be
+	// using the stringIDs when this changes.
 	complete bool
 
 	seed   sync.Once // of start, before the first string that is not in latest
 	shards [internShards]internShard
 
-	mu     sync.Mutex                // of what follows
-	latest *column.Dict              // home, or a dictionary that extends it
+	mu     sync.Mutex                // guards the fields below
+	latest *column.Dict              // baseDict, or a dictionary that extends it
 	seeded bool                      // latest does not change any more
-	trans  map[*column.Dict][]uint32 // numbers for the codes of other dictionaries
+	trans  map[*column.Dict][]uint32 // ids for the codes of other dictionaries
 }
 
-func newStringIDs(home *column.Dict) *stringIDs {
-	s := &stringIDs{home: home, latest: home}
-	if home != nil {
-		s.codes = uint32(home.Room())
+func newStringIDs(baseDict *column.Dict) *stringIDs {
+	s := &stringIDs{baseDict: baseDict, latest: baseDict}
+	if baseDict != nil {
+		s.codes = uint32(baseDict.Room())
 	}
 	return s
 }
 
 // internShard is a hash table with linear probing. A slot has the upper half of the hash of a
-// string, and its number plus 1. So a table grows without a look at its strings, unlike a map.
+// string, and its id plus 1. So a table grows without a look at its strings, unlike a map.
 type internShard struct {
 	mu    sync.Mutex
 	slots []uint64
 	used  int
-	strs  []string // by number
+	strs  []string // by id
 }
 
-// add notes the number of a string whose hash is h.
+// add records the id of a string whose hash is h.
 func (sh *internShard) add(h uint64, id uint32) {
 	if sh.used++; 2*sh.used > len(sh.slots) {
 		old := sh.slots
@@ -80,7 +79,7 @@ func (sh *internShard) put(slot uint64) {
 	sh.slots[at&mask] = slot
 }
 
-// find returns the number of str, whose hash is h, or unknownID.
+// find returns the id of str, whose hash is h, or unknownID.
 func (s *stringIDs) find(sh *internShard, str string, h uint64) uint32 {
 	for at, mask := h>>32, uint64(len(sh.slots)-1); sh.slots != nil && sh.slots[at&mask] != 0; at++ {
 		if slot := sh.slots[at&mask]; slot>>32 == h>>32 && s.value(uint32(slot)-1) == str {
@@ -90,7 +89,7 @@ func (s *stringIDs) find(sh *internShard, str string, h uint64) uint32 {
 	return unknownID
 }
 
-// value returns the string with a number. No worker may add strings to its shard at the same time.
+// value returns the string with an id. No worker may add strings to its shard at the same time.
 func (s *stringIDs) value(id uint32) string {
 	if id >= s.codes {
 		id -= s.codes
@@ -99,7 +98,7 @@ func (s *stringIDs) value(id uint32) string {
 	return s.latest.Value(id)
 }
 
-// known returns the number of codes of the first dictionary. No worker may add strings at the same
+// known returns the number of codes of the base dictionary. No worker may add strings at the same
 // time.
 func (s *stringIDs) known() uint64 {
 	if s.latest == nil {
@@ -108,10 +107,10 @@ func (s *stringIDs) known() uint64 {
 	return uint64(s.latest.Len())
 }
 
-// extend reports whether the codes of d are the numbers of its strings. While a file is read, its
+// extend reports whether the codes of d are the ids of its strings. While a file is read, its
 // dictionaries extend each other.
 func (s *stringIDs) extend(d *column.Dict) bool {
-	if s.home == nil || !d.Extends(s.home) && !s.home.Extends(d) {
+	if s.baseDict == nil || !d.Extends(s.baseDict) && !s.baseDict.Extends(d) {
 		return false
 	}
 	s.mu.Lock()
@@ -122,7 +121,7 @@ func (s *stringIDs) extend(d *column.Dict) bool {
 	return d.Len() <= s.latest.Len()
 }
 
-// start puts the strings of the first dictionary into the shards, if nobody has done it yet.
+// start puts the strings of the base dictionary into the shards, if nobody has done it yet.
 func (s *stringIDs) start(memory *Account) (err error) {
 	s.seed.Do(func() {
 		s.mu.Lock()
@@ -139,8 +138,7 @@ func (s *stringIDs) start(memory *Account) (err error) {
 	return err
 }
 
-// span returns a number that is larger than all numbers of strings. No worker may add strings at
-// the same time.
+// span returns a number that is larger than all ids. No worker may add strings at the same time.
 func (s *stringIDs) span() uint64 {
 	most := 0
 	for i := range s.shards {
@@ -152,9 +150,9 @@ func (s *stringIDs) span() uint64 {
 	return uint64(s.codes) + uint64(most)*internShards
 }
 
-// id returns the number of str, whose hash is h. A new string gets a new number, and is kept. If
-// foreign is true, only a copy is kept. kept is the string that the number stands for.
-func (s *stringIDs) id(str string, h uint64, foreign bool) (id uint32, kept string, isNew bool, err error) {
+// id returns the id of str, whose hash is h. A new string gets a new id, and is stored. If
+// copyStrings is true, only a copy is stored. kept is the string that the id stands for.
+func (s *stringIDs) id(str string, h uint64, copyStrings bool) (id uint32, kept string, isNew bool, err error) {
 	sh := &s.shards[h%internShards]
 	if s.complete {
 		if id = s.find(sh, str, h); id != unknownID {
@@ -171,7 +169,7 @@ func (s *stringIDs) id(str string, h uint64, foreign bool) (id uint32, kept stri
 	if n >= maxStringID {
 		return 0, "", false, errTooManyStrings
 	}
-	if foreign {
+	if copyStrings {
 		str = strings.Clone(str)
 	}
 	sh.strs = append(sh.strs, str)
@@ -197,9 +195,9 @@ type internEntry struct {
 	tag uint32 // of its hash, so that other strings seldom need a look at str; 0 if it is not set
 }
 
-// numbers returns the number of each value, or nil if these are the codes of v. Rows that are NULL
-// have any number. If foreign is true, strings must be copied to keep them.
-func (w *internWorker) numbers(v *Values, null []bool, foreign bool) ([]uint32, error) {
+// numbers returns the id of each value, or nil if these are the codes of v. Rows that are NULL have
+// any id. If copyStrings is true, strings must be copied to keep them.
+func (w *internWorker) numbers(v *Values, null []bool, copyStrings bool) ([]uint32, error) {
 	w.buf = Resize(w.buf, v.N)
 	if v.Dict != nil {
 		t, err := w.translation(v.Dict)
@@ -226,11 +224,11 @@ func (w *internWorker) numbers(v *Values, null []bool, foreign bool) ([]uint32, 
 		h := maphash.String(stringSeed, str)
 		e := &w.cache[h>>32%internCache]
 		if tag := uint32(h) | 1; e.tag != tag || e.str != str {
-			id, kept, err := w.intern(str, h, foreign)
+			id, kept, err := w.intern(str, h, copyStrings)
 			if err != nil {
 				return nil, err
 			}
-			if foreign && id == unknownID {
+			if copyStrings && id == unknownID {
 				w.buf[i] = id
 				continue
 			}
@@ -241,8 +239,8 @@ func (w *internWorker) numbers(v *Values, null []bool, foreign bool) ([]uint32, 
 	return w.buf, nil
 }
 
-func (w *internWorker) intern(str string, h uint64, foreign bool) (id uint32, kept string, err error) {
-	id, kept, isNew, err := w.ids.id(str, h, foreign)
+func (w *internWorker) intern(str string, h uint64, copyStrings bool) (id uint32, kept string, err error) {
+	id, kept, isNew, err := w.ids.id(str, h, copyStrings)
 	if err == nil && isNew {
 		w.added++
 		err = w.memory.Use(stringCost + int64(len(str)))
@@ -250,7 +248,7 @@ func (w *internWorker) intern(str string, h uint64, foreign bool) (id uint32, ke
 	return id, kept, err
 }
 
-// translation returns the numbers for the codes of d, or nil if they are the codes.
+// translation returns the ids for the codes of d, or nil if they are the codes.
 func (w *internWorker) translation(d *column.Dict) ([]uint32, error) {
 	if w.ownDict == d {
 		return w.own, nil

@@ -8,8 +8,8 @@ import (
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
-// OrderedWords sets w to words with the order of the values of v, and returns it. NULL is 0. The
-// word of a string is its rank in dict, or its first 8 bytes if dict is nil.
+// OrderedWords sets w to normalized keys, words with the order of the values of v, and returns it.
+// NULL is 0. The word of a string is its rank in dict, or its first 8 bytes if dict is nil.
 func OrderedWords(w []uint64, v *vector.Vec, dict *column.Dict) []uint64 {
 	switch v.Type {
 	case column.Bool:

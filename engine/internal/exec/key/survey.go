@@ -11,9 +11,9 @@ import (
 // Add with its own Encoder. After the last call, Components returns what the layout needs.
 type Survey struct {
 	keys []Component
-	once sync.Once // of home
+	once sync.Once // runs setBaseDicts
 
-	mu   sync.Mutex // of what follows
+	mu   sync.Mutex // guards the fields below
 	seen []surveyed // by key
 }
 
@@ -34,12 +34,12 @@ func NewSurvey(types []column.Type, nullable []bool) *Survey {
 	return s
 }
 
-// Add notes the keys of b. It keeps nothing of b but dictionaries and strings.
+// Add records the keys of b. It keeps nothing of b but dictionaries and strings.
 func (s *Survey) Add(e *Encoder, b *vector.Batch) error {
 	if err := e.load(b); err != nil {
 		return err
 	}
-	s.once.Do(func() { s.home(e) })
+	s.once.Do(func() { s.setBaseDicts(e) })
 	e.prepare(s.keys)
 	for i := range s.keys {
 		o := e.Operands[i]
@@ -62,8 +62,9 @@ func (s *Survey) Add(e *Encoder, b *vector.Batch) error {
 	return nil
 }
 
-// home makes the dictionaries of the first batch those whose codes are the numbers of strings.
-func (s *Survey) home(e *Encoder) {
+// setBaseDicts makes the dictionaries of the first batch the base dictionaries, whose codes are the
+// ids of strings.
+func (s *Survey) setBaseDicts(e *Encoder) {
 	for i := range s.keys {
 		if c := &s.keys[i]; c.typ == column.String {
 			c.ids = newStringIDs(e.Operands[i].All.Dict)
@@ -87,7 +88,8 @@ func (s *surveyed) add(now surveyed) {
 func (s *Survey) Range(i int) (lo, hi int64) { return s.seen[i].lo, s.seen[i].hi }
 
 // Components returns the components of the keys. All keys that were added have a code in their
-// layouts. Others may have none, and their strings are not kept. Add must not be called any more.
+// layouts. Others may have none, and their strings are not interned. Add must not be called any
+// more.
 func (s *Survey) Components() []Component {
 	for i := range s.keys {
 		c, seen := &s.keys[i], &s.seen[i]

@@ -241,7 +241,7 @@ func encode(t *testing.T, e *Encoder, l *Layout, b *vector.Batch) []string {
 	}
 	codes := make([]string, b.Len())
 	for r := range codes {
-		misfit := e.Misfit != nil && e.Misfit[r]
+		misfit := e.OutOfRange != nil && e.OutOfRange[r]
 		if l.Dense {
 			if int(e.Off[r]) > l.Slots || (int(e.Off[r]) == l.Slots) != misfit {
 				t.Fatalf("row %d has the index %d of %d", r, e.Off[r], l.Slots)

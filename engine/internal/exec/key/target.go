@@ -16,9 +16,9 @@ type target interface {
 
 // target32 adds codes, times mult, to dense indexes.
 type target32 struct {
-	dst    []uint32
-	mult   uint32
-	behind bool
+	dst        []uint32
+	mult       uint32
+	accumulate bool
 }
 
 func (t *target32) i8(v []int8, add uint64)    { affine(t, v, add) }
@@ -30,7 +30,7 @@ func (t *target32) u16(v []uint16, add uint64) { affine(t, v, add) }
 func (t *target32) u32(v []uint32, add uint64) { affine(t, v, add) }
 
 func affine[T kernel.Integer](t *target32, v []T, add uint64) {
-	if t.behind {
+	if t.accumulate {
 		kernel.AffineAdd32(t.dst, v, t.mult, uint32(add)*t.mult)
 	} else {
 		kernel.Affine32(t.dst, v, t.mult, uint32(add)*t.mult)

@@ -84,15 +84,16 @@ func (c *cursor) endOf(keys []plan.Expr, i, end int64) int64 {
 	return end
 }
 
-// tally is a cursor that counts the rows in which only is not NULL. All count if only is nil.
-type tally struct {
+// countingCursor is a cursor that counts the rows in which only is not NULL. All count if only is
+// nil.
+type countingCursor struct {
 	cursor
 	only  plan.Expr
 	at, n int64 // n rows count before at
 }
 
 // step moves by one row, forward if by is 1, and back if it is -1.
-func (t *tally) step(by int64) {
+func (t *countingCursor) step(by int64) {
 	if t.value(t.only, min(t.at, t.at+by)).Valid {
 		t.n += by
 	}
@@ -100,7 +101,7 @@ func (t *tally) step(by int64) {
 }
 
 // before returns how many rows count before row i.
-func (t *tally) before(i int64) int64 {
+func (t *countingCursor) before(i int64) int64 {
 	if t.only == nil {
 		return i
 	}
@@ -111,7 +112,7 @@ func (t *tally) before(i int64) int64 {
 }
 
 // nth returns the row that counts and has n such rows before it. There must be one.
-func (t *tally) nth(n int64) int64 {
+func (t *countingCursor) nth(n int64) int64 {
 	if t.only == nil {
 		return n
 	}
@@ -130,7 +131,7 @@ type edge struct {
 	unit          plan.FrameUnit
 	after         int64 // 1 for the end of the frame
 	ahead, behind cursor
-	at, group     int64 // the last result, and the number of the peers that begin there
+	at, group     int64 // the last result, and the number of the peer group that begins there
 }
 
 func (e *edge) find() int64 {
@@ -152,7 +153,7 @@ func (e *edge) find() int64 {
 	return e.at
 }
 
-// search is find for a RANGE with a distance.
+// search is find for a RANGE with an offset.
 func (e *edge) search() int64 {
 	s := e.ahead.s
 	k := s.node.Order[len(s.order)-1]

@@ -1,15 +1,16 @@
-// Package window computes window functions. It is the machinery of plan.Window.
+// Package window implements plan.Window: it computes window functions.
 //
-// A [Window] keeps its input as it comes, with references into the chunks. Finish sorts only the
-// numbers of the rows, and writes each result to the place of its row. Read then returns the input
-// with the new columns.
+// A [Window] materializes its input, with references into the chunks. Finish sorts only the numbers
+// of the rows, and writes each result to the position of its row. Read then returns the input with
+// the new columns.
 //
-//   - keys.go turns the partition of a row into 32 bits, and its place in the order into 64. Keys
-//     that need more are replaced by their ranks first.
+//   - keys.go turns the partition of a row into 32 bits, and its position in the order into 64.
+//     Keys that need more are replaced by their ranks first.
 //   - sort.go sorts these by radix. top.go leaves out rows that cannot be among the first.
 //   - Workers take runs of whole partitions (run.go). frame.go finds the rows that each row sees.
-//   - rank.go numbers rows. pick.go finds the row whose value LAG and the like return.
-//   - slide.go combines the values of frames in constant time for each row, and never subtracts, so
+//   - rank.go has the ranking functions. navigation.go finds the row whose value LAG and the like
+//     return.
+//   - slide.go aggregates sliding frames in constant time for each row, and never subtracts, so
 //     that sums of FLOATs lose no digits. aggregate.go uses it for the common aggregates, and
 //     states.go for all others, by their function.State. moving.go has quantiles and
 //     COUNT(DISTINCT), which add and remove rows.

@@ -135,7 +135,7 @@ func (w *Window) fieldsOf(ctx context.Context, k plan.SortKey) (fields []field, 
 	switch {
 	case !ok:
 	case c.T == column.String && !w.oneDict(c.Index):
-		fields, err = w.textFields(ctx, c.Index)
+		fields, err = w.stringFields(ctx, c.Index)
 	default:
 		fields, err = w.valueFields(ctx, c.Index)
 	}
@@ -200,11 +200,11 @@ func (w *Window) valueFields(ctx context.Context, col int) ([]field, error) {
 	}}), nil
 }
 
-// textBytes is about what textFields takes for each different text.
-const textBytes = 80
+// stringBytes is about what stringFields takes for each distinct string.
+const stringBytes = 80
 
-// textFields is fieldsOf for any texts. It sorts the different ones.
-func (w *Window) textFields(ctx context.Context, col int) ([]field, error) {
+// stringFields is fieldsOf for any strings. It sorts the distinct ones.
+func (w *Window) stringFields(ctx context.Context, col int) ([]field, error) {
 	type text struct {
 		value string
 		id    uint32 // from 1; NULL has 0
@@ -227,11 +227,11 @@ func (w *Window) textFields(ctx context.Context, col int) ([]field, error) {
 			}
 			ids[w.first[batch]+i] = id
 		}
-		if err := cmp.Or(ctx.Err(), w.grow(textBytes*(len(texts)-before))); err != nil {
+		if err := cmp.Or(ctx.Err(), w.grow(stringBytes*(len(texts)-before))); err != nil {
 			return nil, err
 		}
 	}
-	defer w.shrink(textBytes * len(texts))
+	defer w.shrink(stringBytes * len(texts))
 	err := kernel.SortFunc(texts, ctx.Err, func(a, b text) int { return strings.Compare(a.value, b.value) })
 	ranks := make([]uint32, len(texts)+1)
 	for i, t := range texts {

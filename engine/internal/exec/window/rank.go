@@ -7,7 +7,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// rank computes a function that numbers rows.
+// rank computes a ranking function, such as ROW_NUMBER or RANK.
 func (r *run) rank() {
 	f, out := r.call.Func, &r.out
 	switch f {

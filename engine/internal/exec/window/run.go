@@ -12,7 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// runRows is the least number of rows that a worker takes at a time, and rowBytes about what it
+// runRows is the minimum number of rows that a worker takes at a time, and rowBytes about what it
 // needs for each.
 const runRows, rowBytes = 1 << 13, 64
 
@@ -26,7 +26,7 @@ func runsOf(sorted []entry) (runs [][]entry) {
 	return runs
 }
 
-// run is a worker with some whole partitions. An index is the place of a row among their rows.
+// run is a worker with some whole partitions. An index is the position of a row among their rows.
 type run struct {
 	*Window
 	ctx     context.Context
@@ -135,7 +135,7 @@ func (r *run) groups(yield func(starts []int32) bool) {
 	}
 }
 
-// store writes out to the places of its rows.
+// store writes out to the positions of its rows.
 func (r *run) store(to *vector.Vec) {
 	switch to.Type {
 	case column.Bool:

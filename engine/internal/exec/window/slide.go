@@ -6,8 +6,8 @@ type monoid[T any] struct {
 	plus func(a, b T) T        // changes neither
 }
 
-// slider has the combination of the rows of a span that moves forward. It is a queue made of two
-// stacks: a row is combined once when it comes in, and once when it moves to the front.
+// slider has the aggregate of a span that moves forward. It is a queue made of two stacks: a row is
+// combined once when it comes in, and once when it moves to the front.
 type slider[T any] struct {
 	span
 	mid   int32
@@ -15,7 +15,7 @@ type slider[T any] struct {
 	back  T   // the rows from mid on
 }
 
-// slide returns the combination of the rows of to.
+// slide returns the aggregate of the rows of to.
 func (s *slider[T]) slide(m *monoid[T], to span) T {
 	var none T
 	switch {
@@ -38,7 +38,7 @@ func (s *slider[T]) slide(m *monoid[T], to span) T {
 	return m.plus(s.front[s.mid-1-s.lo], s.back)
 }
 
-// slide calls result for each row with the combination of its frame, and the number of rows in it
+// slide calls result for each row with the aggregate of its frame, and the number of rows in it
 // that count. Without such rows, the result is NULL.
 func slide[T any](r *run, counts counter, m monoid[T], result func(i int, x T, n int32)) {
 	var sliders [3]slider[T]

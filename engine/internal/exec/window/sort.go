@@ -25,7 +25,7 @@ func (e entry) before(o entry) bool {
 }
 
 const (
-	digitBits = 11      // the bits by which all entries are spread first
+	digitBits = 11      // the bits by which all entries are distributed first
 	fewRows   = 24      // are sorted by insertion
 	stepRows  = 1 << 17 // the most that a worker sorts at once
 )
@@ -101,7 +101,8 @@ func (w *Window) sort(ctx context.Context, partition, order code, limits []uint6
 	return all, w.sortParts(ctx, parts)
 }
 
-// sortParts sorts each part. Large ones are only spread by a digit, and all workers share the rest.
+// sortParts sorts each part. Large ones are only distributed by a digit, and all workers share the
+// rest.
 func (w *Window) sortParts(ctx context.Context, parts [][]entry) (err error) {
 	sorters := make([]sorter, w.threads)
 	for len(parts) > 0 && err == nil {
@@ -127,7 +128,7 @@ func (w *Window) sortParts(ctx context.Context, parts [][]entry) (err error) {
 	return err
 }
 
-// sorter is a worker that sorts by radix, from the highest digit.
+// sorter is a worker that does an MSD radix sort.
 type sorter struct {
 	spare  []entry
 	counts []int32   // a stack
@@ -187,7 +188,7 @@ func (s *sorter) sort(rows []entry) {
 	s.counts = s.counts[:below]
 }
 
-// insert sorts rows that are near their places.
+// insert is an insertion sort, for rows that are nearly in order.
 func insert(rows []entry) {
 	for i := 1; i < len(rows); i++ {
 		e, at := rows[i], i

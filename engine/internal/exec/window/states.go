@@ -62,7 +62,7 @@ func merger(fresh func() function.State) func(a, b function.State) function.Stat
 }
 
 // recompute computes any aggregate. It adds rows to a state as long as the frames only grow, and
-// else begins with a new one.
+// otherwise begins with a new one.
 func (r *run) recompute(args []*vector.Vec, counts counter) {
 	var ids, seen []int32 // for DISTINCT: the last state that got each value
 	if r.call.Distinct {
@@ -107,7 +107,7 @@ func (r *run) recompute(args []*vector.Vec, counts counter) {
 			} else if ids != nil {
 				seen[ids[row]] = states
 			}
-			if r.fail(r.ctx.Err()) || r.fail(state.Add(args, int(row))) || r.fail(r.pay(state, &held)) {
+			if r.fail(r.ctx.Err()) || r.fail(state.Add(args, int(row))) || r.fail(r.charge(state, &held)) {
 				return
 			}
 		}
@@ -118,8 +118,8 @@ func (r *run) recompute(args []*vector.Vec, counts counter) {
 	r.shrink(held)
 }
 
-// pay takes memory for what a state has grown, and adds it to held.
-func (r *run) pay(state function.State, held *int) error {
+// charge reserves memory for the growth of a state, and adds it to held.
+func (r *run) charge(state function.State, held *int) error {
 	if s, ok := state.(function.GrowingState); ok {
 		if n := int(s.Grown()); n > 0 {
 			*held += n

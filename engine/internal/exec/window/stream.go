@@ -44,15 +44,16 @@ type stream struct {
 	row              cursor // at i
 	i                int64
 	partition, peers extent // of i
-	group            int64  // the number of the peers in their partition, from 0
+	group            int64  // the number of the peer group in its partition, from 0
 }
 
 // call sets value k of out to the result of a call for the current row of a stream.
 type call func(out *vector.Vec, k int) error
 
-// Stream passes on the rows of the first part of a spool with the results of n. They must be sorted
-// by its partitions and its order, and its expressions must be columns or constants. Stream keeps a
-// few blocks in memory, however large a partition is. The caller must give back what it has taken.
+// Stream passes on the rows of the first partition of a spool with the results of n. They must be
+// sorted by its window partitions and its order, and its expressions must be columns or constants.
+// Stream keeps a few blocks in memory, however large a window partition is. The caller must release
+// what it has reserved.
 func Stream(ctx context.Context, n *plan.Window, rows *spool.Spool, memory column.Budget, push func(*vector.Batch) error) error {
 	s := &stream{ctx: ctx, node: n, order: plan.Exprs(&plan.Sort{Keys: n.Order}), rows: rows, memory: memory, blocks: map[int64]*block{}}
 	s.row.s = s
@@ -154,8 +155,8 @@ func (s *stream) frames(f plan.Frame) func() []extent {
 
 // pick returns the call of LAG, FIRST_VALUE and the like.
 func (s *stream) pick(c *plan.WindowCall) call {
-	unused := tally{cursor: cursor{s: s}, only: c.Only}
-	var pieces [3]struct{ lo, hi, value tally }
+	unused := countingCursor{cursor: cursor{s: s}, only: c.Only}
+	var pieces [3]struct{ lo, hi, value countingCursor }
 	for i := range pieces {
 		pieces[i].lo, pieces[i].hi, pieces[i].value = unused, unused, unused
 	}
@@ -255,7 +256,7 @@ type queue struct {
 
 const markRows = 1 << 10
 
-// slide returns the combination of the rows of to, or nil if none counts.
+// slide returns the aggregate of the rows of to, or nil if none counts.
 func (q *queue) slide(to extent) function.State {
 	s := q.in.s
 	switch {

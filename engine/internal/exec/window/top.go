@@ -7,13 +7,13 @@ import (
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
-// mostTop is the largest plan.Window.Top for which limits pay.
-const mostTop = 128
+// maxTop is the largest plan.Window.Top for which limits are worthwhile.
+const maxTop = 128
 
 // limits returns for each partition the order of its row number Top, or nil if all rows are sorted.
 func (w *Window) limits(ctx context.Context, partition, order code) ([]uint64, error) {
 	k, partitions := int(w.node.Top), 1<<partition.bits()
-	if k <= 0 || k > mostTop || k*partitions*w.threads > w.rows() {
+	if k <= 0 || k > maxTop || k*partitions*w.threads > w.rows() {
 		return nil, nil
 	}
 	if err := w.grow(8 * k * partitions * w.threads); err != nil {

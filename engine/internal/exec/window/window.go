@@ -14,7 +14,7 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// what is the name of the operator in errors about memory.
+// what is the name of the operator in out-of-memory errors.
 const what = "a window function"
 
 // Window is a running plan.Window.
@@ -25,16 +25,16 @@ type Window struct {
 	memory  column.Budget
 	taken   atomic.Int64
 
-	kept    [][]*vector.Batch // by worker
-	batches []*vector.Batch   // all, in the order of the input
-	first   []int             // the number of the first row of each, and then the number of all rows
-	columns map[int]whole     // those that the calls read
-	results []result          // by call
-	partial bool              // only some rows have results; the others have 0
+	kept    [][]*vector.Batch   // by worker
+	batches []*vector.Batch     // all, in the order of the input
+	first   []int               // the number of the first row of each, and then the number of all rows
+	columns map[int]wholeColumn // those that the calls read
+	results []result            // by call
+	partial bool                // only some rows have results; the others have 0
 }
 
-// whole is a column of all rows.
-type whole struct {
+// wholeColumn is a column of all rows.
+type wholeColumn struct {
 	array *column.Array
 	vec   *vector.Vec // if there is no array
 }
@@ -52,7 +52,7 @@ func New(n *plan.Window, threads int, memory column.Budget) (*Window, []plan.Exp
 	return &Window{node: plain.(*plan.Window), width: len(own), threads: threads, memory: memory, kept: make([][]*vector.Batch, threads)}, columns.Exprs
 }
 
-// grow takes memory until Release or shrink.
+// grow reserves memory until Release or shrink.
 func (w *Window) grow(bytes int) error {
 	err := w.memory.Grow(int64(bytes), what)
 	if err == nil {
@@ -66,10 +66,10 @@ func (w *Window) shrink(bytes int) {
 	w.taken.Add(-int64(bytes))
 }
 
-// Release gives back the memory.
+// Release releases the memory.
 func (w *Window) Release() { w.memory.Shrink(w.taken.Swap(0)) }
 
-// Keep keeps the rows of b, a batch of a worker.
+// Keep stores the rows of b, a batch of a worker.
 func (w *Window) Keep(worker int, b *vector.Batch) error {
 	b = b.Retain()
 	w.kept[worker] = append(w.kept[worker], b)
@@ -133,13 +133,13 @@ func (w *Window) prepare(ctx context.Context) (err error) {
 		}
 		w.results = append(w.results, r)
 	}
-	w.columns = map[int]whole{}
+	w.columns = map[int]wholeColumn{}
 	for _, e := range read {
 		c, ok := e.(*plan.Column)
-		if !ok || w.columns[c.Index] != (whole{}) {
+		if !ok || w.columns[c.Index] != (wholeColumn{}) {
 			continue
 		}
-		var all whole
+		var all wholeColumn
 		if err = w.grow(16 * w.rows()); err == nil {
 			all.array, all.vec, err = vector.Gather(w.batches, c.Index, c.T, ctx.Err)
 		}

@@ -15,10 +15,10 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// keyed is the index of build rows by their keys.
-type keyed struct {
+// hashIndex is the index of build rows by their keys.
+type hashIndex struct {
 	layout *key.Layout
-	only   []int32 // if no two rows share a key, the table is this: see newOnly
+	unique []int32 // if no two rows share a key, this replaces the table: see newUnique
 	table  table
 	keys   [][]uint64 // packed: the words of the keys, by word and position in the table
 	tags   []uint8    // packed: by slot, a bit for three more bits of the hash of each of its rows
@@ -49,13 +49,13 @@ func (o *operands) encoder(memory *key.Account) key.Encoder {
 	return e
 }
 
-// sparse is the number of slots for each row up to which keys are slots.
+// sparse is the number of slots for each row up to which keys are used as slots, without hashing.
 const sparse = 8
 
-// newKeyed returns the index of the rows of all, which have n rows together.
-func (j *Join) newKeyed(ctx context.Context, all []*vector.Batch, n int) (*keyed, error) {
+// newHashIndex returns the index of the rows of all, which have n rows together.
+func (j *Join) newHashIndex(ctx context.Context, all []*vector.Batch, n int) (*hashIndex, error) {
 	comps := j.survey.Components()
-	x := &keyed{probe: j.probeKeys}
+	x := &hashIndex{probe: j.probeKeys}
 	slots, _ := key.Slots(comps)
 	if slots != 0 && slots <= min(uint64(sparse*n+1<<16), math.MaxUint32) {
 		x.layout = key.DenseLayout(comps)
@@ -111,7 +111,7 @@ func (j *Join) newKeyed(ctx context.Context, all []*vector.Batch, n int) (*keyed
 		return nil, err
 	}
 	if x.layout.Dense {
-		if x.only, err = newOnly(ctx, at, int(slots), j.threads); x.only != nil || err != nil {
+		if x.unique, err = newUnique(ctx, at, int(slots), j.threads); x.unique != nil || err != nil {
 			return x, err
 		}
 	}
@@ -135,7 +135,7 @@ func (j *Join) newKeyed(ctx context.Context, all []*vector.Batch, n int) (*keyed
 }
 
 // slots sets at to the slots of the rows that enc has encoded.
-func (x *keyed) slots(enc *key.Encoder, at []uint32) {
+func (x *hashIndex) slots(enc *key.Encoder, at []uint32) {
 	if x.layout.Dense {
 		copy(at, enc.Off)
 	} else {
@@ -145,23 +145,23 @@ func (x *keyed) slots(enc *key.Encoder, at []uint32) {
 			at[i] = uint32(hashes[i] >> x.shift)
 		}
 	}
-	for i, misfit := range enc.Misfit {
+	for i, misfit := range enc.OutOfRange {
 		if misfit {
 			at[i] = noSlot
 		}
 	}
 }
 
-func (x *keyed) search(m *key.Account) search {
-	if x.only != nil {
-		return &onlySearch{keyed: x, enc: x.probe.encoder(m)}
+func (x *hashIndex) search(m *key.Account) search {
+	if x.unique != nil {
+		return &uniqueSearch{hashIndex: x, enc: x.probe.encoder(m)}
 	}
-	return &keySearch{keyed: x, enc: x.probe.encoder(m)}
+	return &keySearch{hashIndex: x, enc: x.probe.encoder(m)}
 }
 
 // keySearch finds the rows with the same key.
 type keySearch struct {
-	*keyed
+	*hashIndex
 	enc    key.Encoder
 	hashes []uint64
 	rows   []int32  // those that may have a match
@@ -190,8 +190,8 @@ func (s *keySearch) begin(b *vector.Batch) error {
 	for i, h := range s.hashes {
 		tagged[i] = uint32(s.tags[h>>shift] >> (h >> (shift - 3) & 7) & 1)
 	}
-	if s.enc.Misfit != nil {
-		kernel.Fill(tagged, tagged, s.enc.Misfit, 0)
+	if s.enc.OutOfRange != nil {
+		kernel.Fill(tagged, tagged, s.enc.OutOfRange, 0)
 	}
 	n = 0
 	for i, is := range tagged {

@@ -13,12 +13,12 @@ func newBitmap(n int) bitmap { return make(bitmap, (n+63)/64) }
 func (m bitmap) set(i int)      { m[i/64] |= 1 << (i % 64) }
 func (m bitmap) has(i int) bool { return m[i/64]&(1<<(i%64)) != 0 }
 
-// restRows is the number of build rows that one call of Read looks at.
-const restRows = 16 * vector.Size
+// unmatchedRows is the number of build rows that one call of Read looks at.
+const unmatchedRows = 16 * vector.Size
 
 // Morsels returns the number of morsels that Read has. All Probers must be done.
 func (j *Join) Morsels() int {
-	if !j.wantsBuild() {
+	if !j.emitsBuild() {
 		return 0
 	}
 	all := newBitmap(j.build.Len())
@@ -28,11 +28,11 @@ func (j *Join) Morsels() int {
 		}
 	}
 	j.matched = []bitmap{all}
-	return (j.build.Len() + restRows - 1) / restRows
+	return (j.build.Len() + unmatchedRows - 1) / unmatchedRows
 }
 
-// Read passes on those build rows of morsel m that are part of the result because they had a match,
-// or none.
+// Read passes on those build rows of morsel m that are part of the result because they were matched
+// or unmatched (semi, anti and outer joins).
 func (j *Join) Read(m int, push func(*vector.Batch) error) error {
 	want := j.node.Kind == plan.Semi
 	rows := make([]int32, 0, vector.Size)
@@ -51,7 +51,7 @@ func (j *Join) Read(m int, push func(*vector.Batch) error) error {
 		rows = rows[:0]
 		return err
 	}
-	for i := m * restRows; i < min((m+1)*restRows, j.build.Len()); i++ {
+	for i := m * unmatchedRows; i < min((m+1)*unmatchedRows, j.build.Len()); i++ {
 		if j.matched[0].has(i) != want {
 			continue
 		}

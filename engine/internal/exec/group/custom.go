@@ -11,27 +11,27 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// own is the accumulator of an aggregate with its own state type. Its word is 0 if there is no
+// custom is the accumulator of an aggregate with its own state type. Its word is 0 if there is no
 // state. Otherwise it has the number of a worker and, in the lower bits, the number of one of its
 // states, from 1.
-type own struct {
+type custom struct {
 	slot
 	args []int
 	agg  *function.Aggregate
 	size int64 // of a state
 }
 
-func (p *program) own(ph int, a *plan.Agg) result {
-	f := &own{agg: a.Func, size: 32 + int64(reflect.Indirect(reflect.ValueOf(a.Func.New())).Type().Size())}
+func (p *program) custom(ph int, a *plan.Agg) result {
+	f := &custom{agg: a.Func, size: 32 + int64(reflect.Indirect(reflect.ValueOf(a.Func.New())).Type().Size())}
 	for _, e := range a.Args {
 		f.args = append(f.args, p.need(ph, p.operand(e))...)
 	}
-	return &ownResult{share(p, ph, f), a.T}
+	return &customResult{share(p, ph, f), a.T}
 }
 
-func (*own) words() int { return 1 }
+func (*custom) words() int { return 1 }
 
-func (f *own) update(w *Worker, state []uint64, off []uint32) error {
+func (f *custom) update(w *Worker, state []uint64, off []uint32) error {
 	vs, off := w.args(f.args, off)
 	args := make([]*vector.Vec, len(vs))
 	for k, v := range vs {
@@ -51,7 +51,7 @@ func (f *own) update(w *Worker, state []uint64, off []uint32) error {
 				err = s.Add(args, lo+i)
 			}
 			if err == nil {
-				err = f.pay(w, s)
+				err = f.charge(w, s)
 			}
 			if err != nil {
 				return fmt.Errorf("%s: %w", f.agg.Name, err)
@@ -66,7 +66,7 @@ func (f *own) update(w *Worker, state []uint64, off []uint32) error {
 }
 
 // state returns the state for a word. If the word is 0, this is a new state of the worker.
-func (f *own) state(w *Worker, word *uint64) (function.PortableState, error) {
+func (f *custom) state(w *Worker, word *uint64) (function.PortableState, error) {
 	if *word == 0 {
 		if err := w.memory.Use(f.size); err != nil {
 			return nil, err
@@ -74,11 +74,11 @@ func (f *own) state(w *Worker, word *uint64) (function.PortableState, error) {
 		w.states = append(w.states, f.agg.New())
 		*word = uint64(w.number)<<workerShift | uint64(len(w.states))
 	}
-	return w.a.ownState(*word), nil
+	return w.a.customState(*word), nil
 }
 
-// pay takes memory for what the state s has grown.
-func (f *own) pay(w *Worker, s function.PortableState) error {
+// charge reserves memory for the growth of the state s.
+func (f *custom) charge(w *Worker, s function.PortableState) error {
 	if s, ok := s.(function.GrowingState); ok {
 		if n := s.Grown(); n > 0 {
 			return w.memory.Use(n)
@@ -87,18 +87,18 @@ func (f *own) pay(w *Worker, s function.PortableState) error {
 	return nil
 }
 
-// ownState returns the state for a word that is not 0.
-func (a *Aggregation) ownState(word uint64) function.PortableState {
+// customState returns the state for a word that is not 0.
+func (a *Aggregation) customState(word uint64) function.PortableState {
 	return a.workers[word>>workerShift].states[word&(1<<workerShift-1)-1]
 }
 
-func (f *own) merge(a *Aggregation, dst, src []uint64) {
+func (f *custom) merge(a *Aggregation, dst, src []uint64) {
 	switch d, s := &dst[f.at], src[f.at]; {
 	case s == 0:
 	case *d == 0:
 		*d = s
 	default:
-		a.ownState(*d).Merge(a.ownState(s))
+		a.customState(*d).Merge(a.customState(s))
 	}
 }
 
@@ -121,30 +121,30 @@ func vectorOf(v *key.Values, t column.Type) *vector.Vec {
 	return out
 }
 
-type ownResult struct {
-	of  *own
+type customResult struct {
+	of  *custom
 	typ column.Type
 }
 
-func (s *ownResult) emit(r *reader, state []uint64, off []uint32, out *vector.Vec) error {
+func (s *customResult) emit(r *reader, state []uint64, off []uint32, out *vector.Vec) error {
 	out.Reset(s.typ, len(off))
 	for i, o := range off {
 		word := state[s.of.at+int(o)]
 		if word == 0 {
 			setNull(out, i)
-		} else if err := r.a.ownState(word).Result(out, i); err != nil {
+		} else if err := r.a.customState(word).Result(out, i); err != nil {
 			return fmt.Errorf("%s: %w", s.of.agg.Name, err)
 		}
 	}
 	return nil
 }
 
-// ownBytes ships a state as the bytes from its AppendBinary.
-type ownBytes struct{ of *own }
+// customBytes serializes a state as the bytes from its AppendBinary.
+type customBytes struct{ of *custom }
 
-func (ownBytes) types() []column.Type { return []column.Type{column.String} }
+func (customBytes) types() []column.Type { return []column.Type{column.String} }
 
-func (s ownBytes) write(r *reader, state []uint64, off []uint32, out []*vector.Vec) error {
+func (s customBytes) write(r *reader, state []uint64, off []uint32, out []*vector.Vec) error {
 	out[0].Reset(column.String, len(off))
 	for i, o := range off {
 		word := state[s.of.at+int(o)]
@@ -152,7 +152,7 @@ func (s ownBytes) write(r *reader, state []uint64, off []uint32, out []*vector.V
 			setNull(out[0], i)
 			continue
 		}
-		b, err := r.a.ownState(word).AppendBinary(nil)
+		b, err := r.a.customState(word).AppendBinary(nil)
 		if err != nil {
 			return fmt.Errorf("%s: %w", s.of.agg.Name, err)
 		}
@@ -161,7 +161,7 @@ func (s ownBytes) write(r *reader, state []uint64, off []uint32, out []*vector.V
 	return nil
 }
 
-func (s ownBytes) read(w *Worker, cols []*vector.Vec, state []uint64, off []uint32) error {
+func (s customBytes) read(w *Worker, cols []*vector.Vec, state []uint64, off []uint32) error {
 	for i, text := range cols[0].Strings() {
 		if cols[0].IsNull(i) {
 			continue
@@ -175,7 +175,7 @@ func (s ownBytes) read(w *Worker, cols []*vector.Vec, state []uint64, off []uint
 			return err
 		}
 		here.Merge(came)
-		if err := s.of.pay(w, here); err != nil {
+		if err := s.of.charge(w, here); err != nil {
 			return fmt.Errorf("%s: %w", s.of.agg.Name, err)
 		}
 	}

@@ -9,13 +9,14 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// newOnly returns by slot one more than the number of its row, or 0 for an empty slot. It returns
-// nil if a slot has several rows. The slots of the rows are at, each below slots or noSlot.
-func newOnly(ctx context.Context, at []uint32, slots, threads int) ([]int32, error) {
-	only := column.MakeHuge[int32](slots + 1)
+// newUnique returns the index for unique keys: by slot, the number of its row plus 1, or 0 for an
+// empty slot. It returns nil if a slot has several rows. The slots of the rows are at, each below
+// slots or noSlot.
+func newUnique(ctx context.Context, at []uint32, slots, threads int) ([]int32, error) {
+	unique := column.MakeHuge[int32](slots + 1)
 	var several atomic.Bool
 	err := bySlots(ctx, at, slots, threads, func(rows []uint32, first int, lo, hi uint32) {
-		var mine [256]int32 // listed first, so that many reads of slots are under way at once
+		var mine [256]int32 // listed first, so that the cache misses overlap
 		for from := 0; from < len(rows) && !several.Load(); from += len(mine) {
 			n, before := 0, int32(0)
 			for i, s := range rows[from:min(from+len(mine), len(rows))] {
@@ -23,8 +24,8 @@ func newOnly(ctx context.Context, at []uint32, slots, threads int) ([]int32, err
 				n += int((uint64(s-lo) - uint64(hi-lo)) >> 63)
 			}
 			for _, i := range mine[:n] {
-				before |= only[rows[i]]
-				only[rows[i]] = int32(first) + i + 1
+				before |= unique[rows[i]]
+				unique[rows[i]] = int32(first) + i + 1
 			}
 			if before != 0 {
 				several.Store(true)
@@ -34,28 +35,28 @@ func newOnly(ctx context.Context, at []uint32, slots, threads int) ([]int32, err
 	if several.Load() {
 		return nil, err
 	}
-	return only, err
+	return unique, err
 }
 
-// onlySearch finds the row with the same key where there is never more than one.
-type onlySearch struct {
-	*keyed
+// uniqueSearch finds the row with the same key if the build keys are unique.
+type uniqueSearch struct {
+	*hashIndex
 	enc   key.Encoder
 	slots []uint32 // of the rows to look at
 }
 
-func (s *onlySearch) begin(b *vector.Batch) error {
+func (s *uniqueSearch) begin(b *vector.Batch) error {
 	err := s.enc.Encode(s.layout, b)
 	s.slots = s.enc.Off
 	return err
 }
 
-func (s *onlySearch) next(p, k []int32) int {
+func (s *uniqueSearch) next(p, k []int32) int {
 	// One loop for both steps would be slower: each read would wait for the one before.
-	n, only := 0, s.only
+	n, unique := 0, s.unique
 	p, k = p[:len(s.slots)], k[:len(s.slots)]
 	for i, slot := range s.slots {
-		k[i] = only[slot] - 1
+		k[i] = unique[slot] - 1
 	}
 	for n < len(k) && k[n] >= 0 {
 		n++

@@ -12,20 +12,20 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// Seen is a set of keys that grows batch by batch, for one goroutine.
-type Seen struct {
+// Set is a hash set of keys that grows batch by batch, for one goroutine.
+type Set struct {
 	exprs  []*eval.Evaluator
 	memory column.Budget
 	what   string
-	texts  map[string]uint64
+	ids    map[string]uint64
 	// A key has a word for each expression, and then their NULLs, 63 in a word. If it has only
 	// small numbers, these are side by side in one word instead.
-	wide, narrow keySet
+	wide, narrow wordTable
 	rows         []int32
 }
 
-// keySet is a hash table with open addressing. The last word of a key is never 0.
-type keySet struct {
+// wordTable is a hash table with open addressing. The last word of a key is never 0.
+type wordTable struct {
 	table    []uint64
 	slots, n int
 	words    [][]uint64 // the keys to insert
@@ -33,13 +33,13 @@ type keySet struct {
 	hashes   []uint64
 }
 
-// NewSeen returns an empty set for the values of exprs, or nil if there are none. It takes memory,
-// but gives back only what it has outgrown.
-func NewSeen(exprs []plan.Expr, memory column.Budget, what string) *Seen {
+// NewSet returns an empty set for the values of exprs, or nil if there are none. It reserves
+// memory, but releases only what it has outgrown.
+func NewSet(exprs []plan.Expr, memory column.Budget, what string) *Set {
 	if exprs == nil {
 		return nil
 	}
-	s := &Seen{memory: memory, what: what, texts: map[string]uint64{}}
+	s := &Set{memory: memory, what: what, ids: map[string]uint64{}}
 	s.wide.words, s.narrow.words = make([][]uint64, len(exprs)+len(exprs)/63+1), make([][]uint64, 1)
 	for _, e := range exprs {
 		s.exprs = append(s.exprs, eval.New(e))
@@ -49,7 +49,7 @@ func NewSeen(exprs []plan.Expr, memory column.Budget, what string) *Seen {
 
 // Add adds the keys of b. It returns the rows whose keys are new, which are valid until the next
 // call.
-func (s *Seen) Add(b *vector.Batch) ([]int32, error) {
+func (s *Set) Add(b *vector.Batch) ([]int32, error) {
 	words := s.wide.words
 	for w := range words {
 		words[w] = Resize(words[w], b.Len())
@@ -71,7 +71,7 @@ func (s *Seen) Add(b *vector.Batch) ([]int32, error) {
 	}
 	s.pack()
 	s.rows = s.rows[:0]
-	for _, set := range []*keySet{&s.narrow, &s.wide} {
+	for _, set := range []*wordTable{&s.narrow, &s.wide} {
 		if err := set.reserve(s.memory, s.what); err != nil {
 			return nil, err
 		}
@@ -85,7 +85,7 @@ func (s *Seen) Add(b *vector.Batch) ([]int32, error) {
 }
 
 // pack moves the keys that fit in one word from wide to narrow.
-func (s *Seen) pack() {
+func (s *Set) pack() {
 	wide, narrow, width := &s.wide, &s.narrow, uint(63/len(s.exprs))
 	wide.rows, narrow.rows, narrow.words[0] = wide.rows[:0], narrow.rows[:0], narrow.words[0][:0]
 	for i := range wide.words[0] {
@@ -108,7 +108,7 @@ func (s *Seen) pack() {
 	}
 }
 
-func (s *Seen) encode(dst []uint64, v *vector.Vec) error {
+func (s *Set) encode(dst []uint64, v *vector.Vec) error {
 	if v.Type != column.String {
 		OrderedWords(dst, v, nil)
 		return nil
@@ -118,21 +118,21 @@ func (s *Seen) encode(dst []uint64, v *vector.Vec) error {
 		if v.IsNull(i) {
 			continue
 		}
-		if dst[i] = s.texts[text]; dst[i] == 0 {
-			dst[i], bytes = uint64(len(s.texts))|1<<63, bytes+len(text)+48
-			s.texts[strings.Clone(text)] = dst[i]
+		if dst[i] = s.ids[text]; dst[i] == 0 {
+			dst[i], bytes = uint64(len(s.ids))|1<<63, bytes+len(text)+48
+			s.ids[strings.Clone(text)] = dst[i]
 		}
 	}
 	return s.memory.Grow(int64(bytes), s.what)
 }
 
 // insert adds the keys in words, and sets rows to the new ones.
-func (s *keySet) insert() {
+func (s *wordTable) insert() {
 	width, shift := len(s.words), 65-bits.Len(uint(s.slots))
 	rows := s.rows
 	s.hashes, s.rows = Resize(s.hashes, len(rows)), rows[:0]
 	HashKeys(s.hashes, s.words)
-	for _, h := range s.hashes { // so that many reads are under way at once
+	for _, h := range s.hashes { // so that the cache misses overlap
 		atomic.LoadUint64(&s.table[int(h>>shift)*width+width-1])
 	}
 	for i, h := range s.hashes {
@@ -153,12 +153,12 @@ func (s *keySet) insert() {
 }
 
 // reserve makes room for the keys in words.
-func (s *keySet) reserve(memory column.Budget, what string) error {
+func (s *wordTable) reserve(memory column.Budget, what string) error {
 	n, width := s.n+len(s.rows), len(s.words)
 	if 2*n <= s.slots {
 		return nil
 	}
-	larger := keySet{slots: 1 << bits.Len(uint(2*n)), words: make([][]uint64, width)}
+	larger := wordTable{slots: 1 << bits.Len(uint(2*n)), words: make([][]uint64, width)}
 	if err := memory.Grow(8*int64(larger.slots*width), what); err != nil {
 		return err
 	}

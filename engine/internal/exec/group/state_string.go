@@ -8,7 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// stringState ships the largest or smallest STRING, or NULL if there is none.
+// stringState serializes the largest or smallest STRING, or NULL if there is none.
 type stringState struct{ of *extremeString }
 
 func (stringState) types() []column.Type { return []column.Type{column.String} }
@@ -20,7 +20,7 @@ func (s stringState) write(r *reader, state []uint64, off []uint32, out []*vecto
 
 func (s stringState) read(w *Worker, cols []*vector.Vec, state []uint64, off []uint32) error {
 	strs, p := w.strings(s.of.args[0]), state[s.of.at:]
-	home := strs.isHome(cols[0].Dict)
+	isBase := strs.isBaseDict(cols[0].Dict)
 	for i, text := range cols[0].Strings() {
 		if cols[0].IsNull(i) {
 			continue
@@ -29,7 +29,7 @@ func (s stringState) read(w *Worker, cols []*vector.Vec, state []uint64, off []u
 		if *d != 0 && !s.of.better(text, strs.value(*d)) {
 			continue
 		}
-		if home {
+		if isBase {
 			*d = codeHandle(cols[0].Code[i])
 			continue
 		}
@@ -80,13 +80,13 @@ func (w *Worker) readPlain(operand int, text bool, col *vector.Vec, i int) (uint
 		return 0, nil
 	}
 	strs := w.strings(operand)
-	if strs.isHome(col.Dict) {
+	if strs.isBaseDict(col.Dict) {
 		return codeHandle(col.Code[i]), nil
 	}
 	return strs.keep(strings.Clone(col.Strings()[i]))
 }
 
-// anyState ships the first value: its position plus 1, and its plain word.
+// anyState serializes the first value: its position plus 1, and its plain word.
 type anyState struct {
 	of   *anyValue
 	text bool
@@ -117,8 +117,8 @@ func (s anyState) read(w *Worker, cols []*vector.Vec, state []uint64, off []uint
 	return nil
 }
 
-// firstState ships the first row: its position plus 1, whether it has a value, and the plain word
-// of the value.
+// firstState serializes the first row: its position plus 1, whether it has a value, and the plain
+// word of the value.
 type firstState struct {
 	of   *first
 	text bool
