@@ -16,9 +16,9 @@ import (
 	"github.com/eau2db/eau2/internal/codec"
 )
 
-// batchWriter turns batches into blocks of bytes. A block holds the rows of many batches. It begins
-// with the columns in the narrow layouts of chunks, as column.AppendRows writes them. Then comes a
-// description, and the length of the description in four bytes:
+// batchWriter serializes batches as blocks of bytes. A block holds the rows of many batches. It
+// begins with the columns in the narrow layouts of chunks, as column.AppendRows writes them. Then
+// comes a description, and the length of the description in four bytes:
 //
 //	kind            'b'
 //	rows            number of rows
@@ -32,7 +32,7 @@ type batchWriter struct {
 	out    func(block []byte) error
 	rows   int // at which a block is full
 
-	n       int // rows that wait for the next block
+	n       int // rows buffered for the next block
 	text    int // bytes of text in them
 	columns []columnWriter
 	runs    []seqRun
@@ -137,7 +137,7 @@ func (w *batchWriter) dict(b *vector.Batch, i int) *column.Dict {
 	return d
 }
 
-// flush writes the waiting rows as a block.
+// flush writes the buffered rows as a block.
 func (w *batchWriter) flush() error {
 	if w.n == 0 {
 		return nil
@@ -177,10 +177,10 @@ func withTail(block, tail []byte) []byte {
 	return binary.LittleEndian.AppendUint32(append(block, tail...), uint32(len(tail)))
 }
 
-// end writes the waiting rows and the last block.
+// end writes the buffered rows and the last block.
 func (w *batchWriter) end() error { return endAll([]*batchWriter{w}, w.out) }
 
-// endAll does what end does, for an answer by several writers.
+// endAll does what end does, for a response by several writers.
 func endAll(writers []*batchWriter, out func([]byte) error) error {
 	blocks := uint64(0)
 	for _, w := range writers {
@@ -249,7 +249,7 @@ func cutTail(block []byte) (rows, tail []byte, ok bool) {
 	return block[: at-n : at-n], block[at-n : at], true
 }
 
-// arrays reads the columns, and from the tail how.
+// arrays reads the columns, whose layouts the tail describes.
 func (r *batchReader) arrays(block []byte, tail *codec.Reader) ([]*column.Array, error) {
 	types, coded := make([]column.Type, len(r.fields)), make([]int, len(r.fields))
 	for i, f := range r.fields {

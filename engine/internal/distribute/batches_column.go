@@ -26,7 +26,8 @@ func dictOf(b *vector.Batch, i int) *column.Dict {
 	return b.Col(i).Dict
 }
 
-// add appends column i of b. d is the dictionary of its codes, or nil if strings travel as text.
+// add appends column i of b. d is the dictionary of its codes, or nil if strings travel as plain
+// strings.
 func (c *columnWriter) add(b *vector.Batch, i int, d *column.Dict) {
 	n := b.Len()
 	c.Dict = d

@@ -16,7 +16,7 @@ type nodeTotal struct {
 	parts       int
 	chunks      int
 	rows, bytes int64
-	again       int // parts that failed on the node
+	failures    int // parts that failed on the node
 }
 
 // totalsOf returns the totals of all nodes that ran parts.
@@ -31,7 +31,7 @@ func totalsOf(parts []doneUnit) []nodeTotal {
 		}
 		s := &all[i]
 		if p.failed {
-			s.again++
+			s.failures++
 			continue
 		}
 		s.parts++
@@ -86,8 +86,8 @@ func (r *fragmentRun) outcome() string {
 	var b strings.Builder
 	for _, s := range totalsOf(r.done) {
 		fmt.Fprintf(&b, "; %s: %s, %s, %d bytes sent", s.node, plan.Plural(int64(s.chunks), "chunk"), plan.Plural(s.rows, "row"), s.bytes)
-		if s.again > 0 {
-			fmt.Fprintf(&b, ", %s failed and ran elsewhere", plan.Plural(int64(s.again), "part"))
+		if s.failures > 0 {
+			fmt.Fprintf(&b, ", %s failed and ran elsewhere", plan.Plural(int64(s.failures), "part"))
 		}
 	}
 	return b.String()

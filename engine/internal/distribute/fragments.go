@@ -17,7 +17,7 @@ import (
 )
 
 // kindFragment is the request to run a fragment. It holds the number of chunks to read, the chunks,
-// each as its difference from the one before, and the plan. The answer consists of blocks of a
+// each as its difference from the one before, and the plan. The response consists of blocks of a
 // batchWriter.
 const kindFragment = "fragment"
 

@@ -12,18 +12,18 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// gatherer receives the rows of a part from all nodes.
+// gatherer receives the rows of a partition from all nodes.
 type gatherer struct {
 	ctx    context.Context
 	cancel context.CancelCauseFunc
 	runs   chan []exec.Run
 	begin  func() // asks the nodes; only the first call counts
 	tasks  sync.WaitGroup
-	losses loss.Tally // of all nodes, below the shuffle; only part 0 gets them
+	losses loss.Tally // of all nodes, below the shuffle; only partition 0 gets them
 }
 
-// gather returns a gatherer that asks the nodes when somebody wants its first rows. So rows that
-// wait for the kept side of a join do not fill the connection. It asks all nodes at the same time,
+// gather returns a gatherer that asks the nodes when its first rows are requested. So rows that
+// wait for the build side of a join do not fill the connection. It asks all nodes at the same time,
 // because none of them begins before all are asked.
 func (r *Runner) gather(ctx context.Context, sources []source, share shareRequest, sh *plan.Shuffle) *gatherer {
 	g := &gatherer{runs: make(chan []exec.Run, 2*len(sources))}

@@ -13,8 +13,8 @@ import (
 
 // Local changes a plan so that it runs on this node alone, over this node's part of the tables.
 // Each chunk belongs to one of the nodes that have it: the table's home, if there is one, or
-// another that all nodes agree on. Of a join, the side whose rows without a match are kept becomes
-// a part, or else the left one. The other side stays whole, because the matches may be anywhere.
+// another that all nodes agree on. Of a join, the preserved side is restricted to this node's part,
+// or else the left one. The other side stays whole, because the matches may be anywhere.
 func (r *Runner) Local(ctx context.Context, n plan.Node) (plan.Node, error) {
 	if s, ok := n.(*plan.Scan); ok && shared(s) {
 		return r.local(ctx, s)

@@ -15,7 +15,7 @@ import (
 // rows, so they count only if the rows do. Older nodes ignore the marks, or do not know the request
 // and get the plain one. They send no losses, and the counts of the others say "at least".
 
-// kindMarkedFragment is kindFragment behind its fragment.Marks.
+// kindMarkedFragment is kindFragment preceded by its fragment.Marks.
 const kindMarkedFragment = "marked fragment"
 
 // blockLosses is the kind of the block that has a []loss.Loss.
@@ -41,7 +41,8 @@ func (r *Runner) fetchFragment(ctx context.Context, node cluster.Member, request
 	return r.Node.Fetch(ctx, node, kindFragment, request, out)
 }
 
-// counting calls answer, and then writes what it has lost to out. Without marks, it counts nothing.
+// counting calls answer, and then writes its conversion losses to out. Without marks, it counts
+// nothing.
 func counting(ctx context.Context, marks *fragment.Marks, out func([]byte) error, answer func(context.Context) error) error {
 	if marks == nil {
 		return answer(loss.With(ctx, nil))
@@ -57,7 +58,7 @@ func lossBlock(losses []loss.Loss) []byte {
 	return withTail(cluster.Encode(losses), []byte{blockLosses})
 }
 
-// sumLosses adds the losses of a complete answer to t. The request must have had marks.
+// sumLosses adds the losses of a complete response to t. The request must have had marks.
 func (r *batchReader) sumLosses(t *loss.Tally) {
 	if t.Sum(r.losses...); !r.counted {
 		t.SetPartial()

@@ -19,13 +19,13 @@ import (
 type replicas struct {
 	node   *cluster.Node
 	table  *cluster.Table
-	recent *recentHolders
+	recent *replicaCache
 
 	confirming sync.Mutex // lets parts that fail at the same time ask only once
 
 	mu      sync.Mutex
 	holders [][]cluster.Member // by chunk
-	assumed bool               // holders are those of an earlier query
+	cached  bool               // holders come from the cache
 	lost    map[string]error   // nodes that have failed, and their errors
 	moved   map[string]int     // how often a node no longer had a chunk
 }
@@ -34,7 +34,7 @@ type replicas struct {
 func (r *Runner) replicasOf(ctx context.Context, t *cluster.Table) (*replicas, error) {
 	at := &replicas{node: r.Node, table: t, recent: &r.holders, lost: map[string]error{}}
 	at.holders = r.holders.of(t, r.Node.Members())
-	if at.assumed = at.holders != nil; at.assumed {
+	if at.cached = at.holders != nil; at.cached {
 		return at, nil
 	}
 	return at, at.ask(ctx)
@@ -48,7 +48,7 @@ func (r *replicas) ask(ctx context.Context) error {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.holders, r.assumed = holders, false
+	r.holders, r.cached = holders, false
 	return nil
 }
 
@@ -57,9 +57,9 @@ func (r *replicas) confirm(ctx context.Context) error {
 	r.confirming.Lock()
 	defer r.confirming.Unlock()
 	r.mu.Lock()
-	assumed := r.assumed
+	cached := r.cached
 	r.mu.Unlock()
-	if !assumed {
+	if !cached {
 		return nil
 	}
 	return r.ask(ctx)
@@ -104,7 +104,7 @@ func (r *replicas) holder(chunk, turn int) (cluster.Member, error) {
 	return nodes[turn%len(nodes)], nil
 }
 
-// assign gives each chunk to the node that has it and has the fewest rows to read so far.
+// assign assigns each chunk to the replica that has the fewest rows to read so far.
 func (r *replicas) assign(chunks []int) ([]part, error) {
 	var parts []part
 	rows := map[string]int{}
@@ -139,8 +139,8 @@ func withChunk(parts []part, node cluster.Member, chunk int) []part {
 // table, before it counts as failed.
 const maxMoves = 5
 
-// lateTime is the pause before a node is asked again that does not know all of the table yet.
-const lateTime = 500 * time.Millisecond
+// staleRetryDelay is the delay before a retry on a node whose view of the table is stale.
+const staleRetryDelay = 500 * time.Millisecond
 
 // lose records that the node of a part has failed with err. If the node only no longer has a chunk,
 // lose asks again which nodes have the chunks.
@@ -149,11 +149,11 @@ func (r *replicas) lose(ctx context.Context, p part, err error) error {
 		return err
 	}
 	node := p.node
-	if errors.Is(err, cluster.ErrNoTable) && r.onlyThere(p) && r.exists(ctx) {
-		// The node was cut off, and has not heard of the last rows yet. It hears of them soon.
+	if errors.Is(err, cluster.ErrNoTable) && r.soleReplica(p) && r.exists(ctx) {
+		// The node was partitioned, and does not know the latest segments yet. It will catch up soon.
 		err = fmt.Errorf("%w: it does not know all of the table yet: %w", cluster.ErrUnavailable, cluster.ErrMoved)
 		select {
-		case <-time.After(lateTime):
+		case <-time.After(staleRetryDelay):
 		case <-ctx.Done():
 		}
 	}
@@ -174,8 +174,8 @@ func (r *replicas) lose(ctx context.Context, p part, err error) error {
 	return r.ask(ctx)
 }
 
-// onlyThere reports whether no other node can read some of the chunks of a part.
-func (r *replicas) onlyThere(p part) bool {
+// soleReplica reports whether no other node can read some of the chunks of a part.
+func (r *replicas) soleReplica(p part) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.ContainsFunc(p.chunks, func(chunk int) bool {
@@ -193,7 +193,7 @@ func (r *replicas) exists(ctx context.Context) bool {
 }
 
 // retriable reports whether another node may succeed where one has failed: the node did not answer,
-// sent something that is no answer, or has lost or damaged its chunk.
+// sent something invalid, or has lost or damaged its chunk.
 func retriable(err error) bool {
 	for _, what := range []error{cluster.ErrUnavailable, cluster.ErrNoTable, cluster.ErrNoValue, cluster.ErrMoved, cluster.ErrCorrupt, cluster.ErrGarbled, cluster.ErrClosed, ErrClosed} {
 		if errors.Is(err, what) {
@@ -205,8 +205,8 @@ func retriable(err error) bool {
 
 // AtData runs a plan for which Streams is true, or something over its rows, on the nodes that have
 // the chunks. It calls here for the part of this node, and there for the parts of other nodes,
-// which must read the fragment with Open. It returns all results. If a node fails, other nodes run
-// its part again.
+// which must read the fragment with Open. It returns all results. If a node fails, its part is
+// retried on other replicas.
 func AtData[R any](ctx context.Context, r *Runner, n plan.Node, here func(context.Context, exec.Options) (R, error), there func(_ context.Context, node cluster.Member, fragment []byte) (R, error)) ([]R, error) {
 	scan := leaf(n)
 	at, err := r.replicasOf(ctx, scan.Table.(*cluster.Table))
@@ -248,8 +248,8 @@ func (r *Runner) Streams(n plan.Node) bool {
 	return len(r.Node.Members()) > 1 && fragment.Streams(n, shared)
 }
 
-// runPart runs a part with try. If the node fails, it cuts the part into parts for other nodes and
-// runs those. It returns the results of all.
+// runPart runs a part with try. If the node fails, it splits the part among other replicas and
+// retries. It returns the results of all.
 func runPart[R any](ctx context.Context, r *replicas, p part, try func(context.Context, part) (R, error)) ([]R, error) {
 	res, err := try(ctx, p)
 	if err == nil {

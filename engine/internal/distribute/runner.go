@@ -31,7 +31,7 @@ type Runner struct {
 	Trial exec.Trial
 
 	shares  shares
-	holders recentHolders
+	holders replicaCache
 }
 
 // ErrClosed is the error of Begin after the engine has closed.
@@ -48,7 +48,7 @@ func (r *Runner) Handle(kind string, f Handler) {
 			return err
 		}
 		defer end()
-		var answer task.Group // a function of the user may end its goroutine, but not that of the connection
+		var answer task.Group // a user-defined function may end its goroutine, but not that of the connection
 		answer.Go(func() error { return f(ctx, request, out) })
 		return r.Named(answer.Wait())
 	})
@@ -83,20 +83,20 @@ func (r *Runner) Split(ctx context.Context, n plan.Node) (plan.Node, error) {
 	}
 	o.Read = func(n plan.Node) ([][]column.Value, bool) {
 		rows, err := r.read(loss.With(ctx, nil), n)
-		return rows, err == nil // the query itself will meet the error
+		return rows, err == nil // the query itself will report the error
 	}
 	return fragment.Split(n, o)
 }
 
-// mostRead is the number of rows that are enough to choose a plan.
-const mostRead = 1 << 12
+// maxProbeRows is the number of rows that are enough to choose a plan.
+const maxProbeRows = 1 << 12
 
-// read returns the first rows of a plan that helps to cut another one.
+// read returns the first rows of a plan that helps to split another one.
 func (r *Runner) read(ctx context.Context, n plan.Node) (rows [][]column.Value, err error) {
 	if n, err = fragment.Split(n, fragment.Options{Remote: shared}); err != nil {
 		return nil, err
 	}
-	err = exec.InOrder(ctx, &plan.Limit{Input: n, Limit: mostRead}, r.Options(ctx), func(b *vector.Batch) error {
+	err = exec.InOrder(ctx, &plan.Limit{Input: n, Limit: maxProbeRows}, r.Options(ctx), func(b *vector.Batch) error {
 		for i := range b.Len() {
 			row := make([]column.Value, b.Width())
 			for c := range row {

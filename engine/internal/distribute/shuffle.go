@@ -19,29 +19,29 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// A fragment with a plan.Shuffle runs in two steps. The node that runs the query cuts the keys into
-// parts, by their hashes or by ranges, and asks one node to run each part (kindReduce). That node
-// runs the operators above the Shuffle. It gets the rows of its part from all nodes that have
+// A fragment with a plan.Shuffle runs in two steps. The coordinator cuts the keys into partitions,
+// by their hashes or by ranges, and asks one node to run each partition (kindReduce). That node
+// runs the operators above the Shuffle. It gets the rows of its partition from all nodes that have
 // chunks, also from itself (kindShare). Each of them runs the operators below the Shuffle once, and
-// sends each row to the node of its part. If one node reads slowly, the others wait for it, so
-// nobody stores more than a few blocks.
+// sends each row to the node of its partition. If one node reads slowly, backpressure makes the
+// others wait, so nobody buffers more than a few blocks.
 //
-// Both sides of a join may be shuffled. Then a node gets the rows of its part from both, and those
-// of the kept side first.
+// Both sides of a join may be shuffled. Then a node gets the rows of its partition from both, and
+// those of the build side first.
 //
-// If a node fails, the parts that have not ended run again, all together, on the other nodes. A
-// node can share its rows only if all parts that want them ask before the first row.
+// If a node fails, the unfinished partitions are retried together on the other nodes. A node can
+// share its rows only if all partitions that want them are requested before the first row.
 const (
-	kindReduce = "reduce" // a reduceRequest; the answer consists of batches
-	kindShare  = "share"  // a shareRequest; the answer consists of batches
+	kindReduce = "reduce" // a reduceRequest; the response consists of batches
+	kindShare  = "share"  // a shareRequest; the response consists of batches
 )
 
-// reduceRequest asks for the rows of a fragment for one part of the keys.
+// reduceRequest asks for the rows of a fragment for one partition of the keys.
 type reduceRequest struct {
-	Session string          // the same for all parts that run together
-	Parts   int             // number of parts of the keys
-	Wanted  []int           // the parts that run together
-	Part    int             // the part that this request is for
+	Session string          // the same for all partitions that run together
+	Parts   int             // number of partitions of the keys
+	Wanted  []int           // the partitions that run together
+	Part    int             // the partition that this request is for
 	Ranges  *ranges         `json:",omitempty"`
 	Plan    []byte          // the encoded fragment
 	From    [][]source      // for each Shuffle
@@ -54,7 +54,7 @@ type source struct {
 	Chunks []int
 }
 
-// errUnshared means that a node could not share its rows with all parts that wanted them.
+// errUnshared means that a node could not share its rows with all partitions that wanted them.
 var errUnshared = errors.New("not all nodes took part in a shuffle")
 
 // sourceError is the error of a node that should have shared rows.
@@ -69,11 +69,11 @@ func init() {
 		func(b []byte) (*sourceError, error) { e := &sourceError{}; return e, json.Unmarshal(b, e) })
 }
 
-// shuffleRun is a running fragment with a shuffle. The first call for any part runs all parts
-// together.
+// shuffleRun is a running fragment with a shuffle. The first call for any partition runs all
+// partitions together.
 type shuffleRun struct {
 	*fragmentRun
-	owners []cluster.Member // planned nodes of the parts
+	owners []cluster.Member // planned nodes of the partitions
 	ranges *ranges          // may be nil
 	inputs []shuffleInput
 	begun  sync.Once
@@ -91,8 +91,8 @@ type partResult struct {
 	err  error
 }
 
-// shuffled returns a unit for each part of the keys. There is one part for each node that has
-// chunks.
+// shuffled returns a unit for each partition of the keys. There is one partition for each node that
+// has chunks.
 func (r *fragmentRun) shuffled(ctx context.Context, shuffles []*plan.Shuffle) ([]exec.Unit, error) {
 	s := &shuffleRun{fragmentRun: r}
 	for i, sh := range shuffles {
@@ -127,7 +127,7 @@ func (r *fragmentRun) shuffled(ctx context.Context, shuffles []*plan.Shuffle) ([
 	return units, nil
 }
 
-// run runs all parts and sends their results to s.parts.
+// run runs all partitions and sends their results to s.partitions.
 func (s *shuffleRun) run(ctx context.Context) {
 	wanted := make([]int, len(s.parts))
 	for i := range wanted {
@@ -136,7 +136,7 @@ func (s *shuffleRun) run(ctx context.Context) {
 	var err error
 	for round := 0; len(wanted) > 0 && err == nil; round++ {
 		if wanted, err = s.round(ctx, wanted); errors.Is(err, errUnshared) && round < 2 {
-			err = nil // no node has failed: one may have stopped and started again
+			err = nil // no node has failed: one may have restarted
 		}
 		for _, in := range s.inputs {
 			if len(wanted) > 0 && err == nil {
@@ -149,8 +149,8 @@ func (s *shuffleRun) run(ctx context.Context) {
 	}
 }
 
-// round runs parts together. It returns the parts that have no result yet. If they should not run
-// again, it also returns the reason.
+// round runs parts together. It returns the parts that have no result yet. If they should not be
+// retried, it also returns the reason.
 func (s *shuffleRun) round(ctx context.Context, wanted []int) ([]int, error) {
 	q := reduceRequest{Session: rand.Text(), Parts: len(s.parts), Wanted: wanted, Ranges: s.ranges, Plan: s.text, Marks: s.marks}
 	var from []part
@@ -231,7 +231,7 @@ func (s *shuffleRun) blame(owner string, err error) (node string, why error) {
 	return "", nil
 }
 
-// part runs one part on its owner.
+// partition runs one partition on its owner.
 func (s *shuffleRun) part(ctx context.Context, owner cluster.Member, q reduceRequest) ([]exec.Run, error) {
 	p := part{node: owner}
 	for _, f := range slices.Concat(q.From...) {
@@ -256,8 +256,8 @@ func (r *Runner) reduceRequested(ctx context.Context, request []byte, out func([
 	return r.reduce(ctx, q, out)
 }
 
-// reduce runs the fragment of a part, while it gets the part's rows from all nodes. It writes the
-// result to out.
+// reduce runs the fragment of a partition, while it gets the partition's rows from all nodes. It
+// writes the result to out.
 func (r *Runner) reduce(ctx context.Context, q reduceRequest, out func([]byte) error) error {
 	return counting(ctx, q.Marks, out, func(ctx context.Context) error { return r.reduceRows(ctx, q, out) })
 }
@@ -295,7 +295,7 @@ func (r *Runner) reduceRows(ctx context.Context, q reduceRequest, out func([]byt
 	o := r.Options(ctx)
 	o.Shuffled = rows
 	err = answer(ctx, n, o, out)
-	for _, in := range ins { // a join without kept rows has not asked for the others
+	for _, in := range ins { // a join with an empty build side has not requested its probe rows
 		for err == nil {
 			_, err = in.Next(ctx)
 		}
@@ -303,7 +303,7 @@ func (r *Runner) reduceRows(ctx context.Context, q reduceRequest, out func([]byt
 			err = nil
 		}
 		for _, l := range in.losses.Take() {
-			l.Repeated = true // they are about the rows of all parts
+			l.Repeated = true // they are about the rows of all partitions
 			loss.From(ctx).Merge(l)
 		}
 	}

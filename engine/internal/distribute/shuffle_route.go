@@ -14,11 +14,11 @@ import (
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
-// ranges cuts the values of the only key of a shuffle, an INT, into parts. Without ranges, the
-// hashes of the keys are cut into equal parts.
+// ranges cuts the values of the only key of a shuffle, an INT, into partitions. Without ranges, the
+// hashes of the keys are cut into equal partitions.
 type ranges struct {
 	From  []int64 // where each range but the first begins, in ascending order
-	Parts []int   // the part of each range; NULL is in the first
+	Parts []int   // the partition of each range; NULL is in the first
 }
 
 // rangesOf returns ranges with which most rows of a shuffle stay on the node that reads them, or
@@ -58,14 +58,14 @@ func (r *ranges) index(x int64) int {
 	return i
 }
 
-// router finds the parts of rows. Only one goroutine may use it.
+// router finds the partitions of rows. Only one goroutine may use it.
 type router struct {
 	keys   []int
 	ranges *ranges // may be nil
 	vecs   []*vector.Vec
 	hashes *key.Hasher
 	parts  uint64
-	of     []uint32 // the part of each row
+	of     []uint32 // the partition of each row
 	rows   [vector.Size + kernel.RowsSlack]int32
 }
 
@@ -86,7 +86,7 @@ func newRouter(q shareRequest, fields []column.Field, memory *exec.Memory) (*rou
 
 func (r *router) release() { r.hashes.Release() }
 
-// whole returns the part of all rows of b, or false if they may have several.
+// whole returns the partition of all rows of b, or false if they may have several.
 func (r *router) whole(b *vector.Batch) (part int, ok bool) {
 	if r.ranges == nil || b.Len() == 0 {
 		return 0, false
@@ -97,7 +97,7 @@ func (r *router) whole(b *vector.Batch) (part int, ok bool) {
 	return r.ranges.Parts[i], v.Null == nil && i == r.ranges.index(hi)
 }
 
-// route finds the part of each row of b, for rowsOf.
+// route finds the partition of each row of b, for rowsOf.
 func (r *router) route(b *vector.Batch) error {
 	r.of = key.Resize(r.of, b.Len())
 	for i, k := range r.keys {
@@ -121,8 +121,8 @@ func (r *router) route(b *vector.Batch) error {
 	return err
 }
 
-// rowsOf returns the rows of the last batch that belong to a part. They are valid until the next
-// call.
+// rowsOf returns the rows of the last batch that belong to a partition. They are valid until the
+// next call.
 func (r *router) rowsOf(part int) []int32 {
 	var words [vector.Size / 64]uint64
 	mask := words[:(len(r.of)+63)/64]

@@ -16,8 +16,8 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// shareRequest asks for those rows of a fragment, over some chunks, whose keys fall into one part.
-// The fragment runs once, when all wanted parts have been asked for.
+// shareRequest asks for those rows of a fragment, over some chunks, whose keys fall into one
+// partition. The fragment runs once, when all wanted partitions have been requested.
 type shareRequest struct {
 	Session string
 	Parts   int
@@ -27,19 +27,19 @@ type shareRequest struct {
 	Ranges  *ranges `json:",omitempty"`
 	Chunks  []int
 	Plan    []byte
-	Slow    bool            // some parts may be asked for much later than others
+	Slow    bool            // some partitions may be requested much later than others
 	Marks   *fragment.Marks `json:",omitempty"`
 }
 
-// wantsLosses reports whether the answer should end with the losses of the fragment. Only one part
-// gets them, so they count once, however often parts are retried.
+// wantsLosses reports whether the response should end with the losses of the fragment. Only one
+// partition gets them, so they count once, however often partitions are retried.
 func (q shareRequest) wantsLosses() bool { return q.Marks != nil && q.Part == 0 }
 
-// All wanted parts must be asked for within shareTime, or slowTime if they are slow. Before that,
-// the sharing ends if a node that has asked goes away.
+// All wanted partitions must be requested within shareTimeout, or slowShareTimeout if they are
+// slow. Before that, the sharing ends if a node that has asked goes away.
 const (
-	shareTime = 10 * time.Second
-	slowTime  = time.Hour
+	shareTimeout     = 10 * time.Second
+	slowShareTimeout = time.Hour
 )
 
 // shares holds the running fragments whose rows this node shares.
@@ -52,19 +52,19 @@ type shares struct {
 type sharing struct {
 	ctx    context.Context
 	cancel context.CancelCauseFunc
-	parts  map[int]chan []byte // blocks for each wanted part; closed at the end
-	late   *time.Timer         // ends the sharing if a part is not asked for in time
+	parts  map[int]chan []byte // blocks for each wanted partition; closed at the end
+	late   *time.Timer         // ends the sharing if a partition is not requested in time
 
-	asked    map[int]bool  // parts that have been asked for
-	allAsked chan struct{} // closed when all parts have been asked for
-	left     int           // number of parts whose requests have ended
+	asked    map[int]bool  // partitions that have been requested
+	allAsked chan struct{} // closed when all partitions have been requested
+	left     int           // number of partitions whose requests have ended
 	ended    chan struct{}
 	err      error       // set before ended is closed
 	losses   *loss.Tally // nil if the first request had no marks
 }
 
-// blocksWaiting is the number of blocks that can wait for the node of a part.
-const blocksWaiting = 2
+// queuedBlocks is the number of blocks that can be queued for the node of a part.
+const queuedBlocks = 2
 
 // shareRequested answers a shareRequest of another node.
 func (r *Runner) shareRequested(ctx context.Context, request []byte, out func([]byte) error) error {
@@ -75,7 +75,7 @@ func (r *Runner) shareRequested(ctx context.Context, request []byte, out func([]
 	return r.shares.share(ctx, r, q, out)
 }
 
-// share sends the rows of a part to out.
+// share sends the rows of a partition to out.
 func (s *shares) share(ctx context.Context, r *Runner, q shareRequest, out func([]byte) error) (err error) {
 	if q.Parts < 1 || !slices.Contains(q.Wanted, q.Part) || slices.Min(q.Wanted) < 0 || slices.Max(q.Wanted) >= q.Parts {
 		return cluster.ErrGarbled
@@ -109,8 +109,8 @@ func (s *shares) share(ctx context.Context, r *Runner, q shareRequest, out func(
 	}
 }
 
-// join adds a request for a part. The first request starts the sharing, and the last one starts the
-// fragment.
+// join adds a request for a partition. The first request starts the sharing, and the last one
+// starts the fragment.
 func (s *shares) join(ctx context.Context, r *Runner, q shareRequest) (*sharing, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -127,11 +127,11 @@ func (s *shares) join(ctx context.Context, r *Runner, q shareRequest) (*sharing,
 		}
 		sh.ctx, sh.cancel = context.WithCancelCause(loss.With(runs, sh.losses))
 		for _, p := range q.Wanted {
-			sh.parts[p] = make(chan []byte, blocksWaiting)
+			sh.parts[p] = make(chan []byte, queuedBlocks)
 		}
-		within := shareTime
+		within := shareTimeout
 		if q.Slow {
-			within = slowTime
+			within = slowShareTimeout
 		}
 		sh.late = time.AfterFunc(within, func() { sh.cancel(fmt.Errorf("%w: not all parts were asked for in time", errUnshared)) })
 		go func() {
@@ -169,7 +169,7 @@ func (s *shares) leave(sh *sharing, q shareRequest) {
 	}
 }
 
-// run runs the fragment when all parts have been asked for.
+// run runs the fragment when all partitions have been requested.
 func (sh *sharing) run(r *Runner, q shareRequest) {
 	defer close(sh.ended)
 	defer func() {
@@ -187,7 +187,7 @@ func (sh *sharing) run(r *Runner, q shareRequest) {
 	}
 }
 
-// scatter runs the fragment and sends each row to its part.
+// scatter runs the fragment and sends each row to its partition.
 func (sh *sharing) scatter(r *Runner, q shareRequest) error {
 	tables := r.newFragmentTables()
 	defer tables.release()
@@ -219,7 +219,7 @@ func (sh *sharing) scatter(r *Runner, q shareRequest) error {
 	return nil
 }
 
-// give sends a block to a part. It waits until there is room for the block.
+// give sends a block to a partition. It waits until there is room for the block.
 func (sh *sharing) give(to chan<- []byte, block []byte) error {
 	select {
 	case to <- block:
@@ -229,14 +229,14 @@ func (sh *sharing) give(to chan<- []byte, block []byte) error {
 	}
 }
 
-// scatterer sends the rows of one worker to their parts.
+// scatterer sends the rows of one worker to their partitions.
 type scatterer struct {
 	router *router
-	parts  []*batchWriter // nil for parts that are not wanted
+	parts  []*batchWriter // nil for partitions that are not wanted
 	batch  vector.Batch
 }
 
-// scatterRows is the number of rows that may wait in all parts of a worker together.
+// scatterRows is the number of rows that may be buffered in all parts of a worker together.
 const scatterRows = 64 << 10
 
 func (sh *sharing) scatterer(n plan.Node, q shareRequest, memory *exec.Memory) (*scatterer, error) {
@@ -256,7 +256,7 @@ func (sh *sharing) scatterer(n plan.Node, q shareRequest, memory *exec.Memory) (
 	return s, nil
 }
 
-// push sends the rows of b to their parts. It keeps nothing of b.
+// push sends the rows of b to their partitions. It keeps nothing of b.
 func (s *scatterer) push(b *vector.Batch) error {
 	b.Seq = 0 // the rows lose their order
 	if p, ok := s.router.whole(b); ok && s.parts[p] != nil {

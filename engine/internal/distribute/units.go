@@ -30,7 +30,7 @@ type fragmentRun struct {
 	done    []doneUnit // guarded by mu
 }
 
-// doneUnit is what came of a part.
+// doneUnit is the outcome of a part.
 type doneUnit struct {
 	part
 	rows, bytes int64
@@ -65,7 +65,7 @@ func (d distributor) units(ctx context.Context, n *plan.Remote, what plan.Node, 
 	case *plan.Limit: // the first chunks may be enough
 		return r.inRounds(scan.ChunkList(), 1)
 	}
-	return r.inRounds(scan.ChunkList(), min(room, r.together(scan)*len(d.runner.Node.Members())))
+	return r.inRounds(scan.ChunkList(), min(room, r.chunksPerRequest(scan)*len(d.runner.Node.Members())))
 }
 
 // byNode returns a unit for each node that should read some of the chunks.
@@ -80,20 +80,20 @@ func (r *fragmentRun) byNode(chunks []int) (units []exec.Unit, err error) {
 }
 
 const (
-	// answerValues is the number of values that the answer to a request should have. The whole
-	// answer waits in memory, and its first rows wait for its last.
-	answerValues = 1 << 20
+	// responseValues is the number of values that the response to a request should have. The whole
+	// response is buffered, and its first rows wait for its last.
+	responseValues = 1 << 20
 	// requestBytes is the length of a fragment for which it is worth reading one more chunk in a
 	// request.
 	requestBytes = 4 << 10
-	// mostTogether limits the chunks of a request, since estimates can be wrong.
-	mostTogether = 32
+	// maxChunksPerRequest limits the chunks of a request, since estimates can be wrong.
+	maxChunksPerRequest = 32
 )
 
-// together returns the number of chunks that a request for the rows of a scan should have.
-func (r *fragmentRun) together(scan *plan.Scan) int {
+// chunksPerRequest returns the number of chunks that a request for the rows of a scan should have.
+func (r *fragmentRun) chunksPerRequest(scan *plan.Scan) int {
 	values := plan.Rows(scan) / float64(max(len(scan.ChunkList()), 1)) * float64(1+len(r.node.Fields()))
-	return min(max(2, int(min(answerValues/values, mostTogether)), len(r.text)/requestBytes), mostTogether)
+	return min(max(2, int(min(responseValues/values, maxChunksPerRequest)), len(r.text)/requestBytes), maxChunksPerRequest)
 }
 
 // inRounds returns a unit for each chunk. Those of size consecutive chunks share a round.
@@ -160,7 +160,7 @@ func rowsOf(runs []exec.Run) (rows int64) {
 	return rows
 }
 
-// run runs a part. If its node fails, other nodes run it again.
+// run runs a part. If its node fails, it is retried on other replicas.
 func (r *fragmentRun) run(ctx context.Context, p part) ([]exec.Run, error) {
 	parts, err := runPart(ctx, r.replicas, p, func(ctx context.Context, p part) ([]exec.Run, error) {
 		return r.ask(ctx, p, func(ctx context.Context, out func([]byte) error) error {

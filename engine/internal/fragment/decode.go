@@ -41,12 +41,12 @@ type planDecoder struct {
 	resolve Resolve
 }
 
-// nothing replaces an operator that could not be read.
-var nothing = &plan.Values{}
+// invalidNode replaces an operator that could not be read.
+var invalidNode = &plan.Values{}
 
 func (d planDecoder) node() plan.Node {
 	if !d.down() {
-		return nothing
+		return invalidNode
 	}
 	defer d.up()
 	var n plan.Node
@@ -116,7 +116,7 @@ func (d planDecoder) node() plan.Node {
 		d.Failf("no operator has number %d"+newer, kind)
 	}
 	if d.Err != nil {
-		return nothing
+		return invalidNode
 	}
 	return n
 }
@@ -124,12 +124,12 @@ func (d planDecoder) node() plan.Node {
 func (d planDecoder) scan() plan.Node {
 	ref := TableRef{ID: d.shared(), Name: d.shared()}
 	if d.Err != nil {
-		return nothing
+		return invalidNode
 	}
 	t, err := d.resolve(ref)
 	if err != nil {
 		d.Fail(err)
-		return nothing
+		return invalidNode
 	}
 	s := &plan.Scan{Table: t, Cols: []int{}}
 	for n := d.count(); n > 0 && d.Err == nil; n-- {
@@ -150,7 +150,7 @@ func (d planDecoder) scan() plan.Node {
 	return s
 }
 
-// viewOfScale stands before the scale of a column. Older nodes send the number of a column.TimeForm
+// viewOfScale precedes the scale of a column. Older nodes send the number of a column.TimeForm
 // instead, and refuse this one.
 const viewOfScale = 255
 
@@ -197,7 +197,7 @@ func (d planDecoder) values() plan.Node {
 		row := make([]column.Value, 0, len(v.Schema))
 		for _, f := range v.Schema {
 			if d.Err != nil {
-				return nothing
+				return invalidNode
 			}
 			row = append(row, d.value(f.Type))
 		}
@@ -212,11 +212,11 @@ func (d planDecoder) union() plan.Node {
 		u.Ins = append(u.Ins, d.node())
 	}
 	if d.Err != nil {
-		return nothing
+		return invalidNode
 	}
 	if len(u.Ins) == 0 {
 		d.Failf("a union of nothing")
-		return nothing
+		return invalidNode
 	}
 	for i, in := range u.Ins {
 		if !sameTypes(in.Fields(), u.Fields()) {
@@ -320,12 +320,12 @@ func (d planDecoder) agg(fields []column.Field, onlyOver bool) plan.Agg {
 func (d planDecoder) partial() plan.Node {
 	a, ok := d.aggregate().(*plan.Aggregate)
 	if !ok || d.Err != nil {
-		return nothing
+		return invalidNode
 	}
 	p, err := group.PartialOf(a)
 	if err != nil {
 		d.Fail(err)
-		return nothing
+		return invalidNode
 	}
 	return p
 }
@@ -334,7 +334,7 @@ func (d planDecoder) merge() plan.Node {
 	m := &plan.Merge{Input: d.node()}
 	p, ok := d.partial().(*plan.Partial)
 	if !ok || d.Err != nil {
-		return nothing
+		return invalidNode
 	}
 	if !slices.Equal(m.Input.Fields(), p.Schema) {
 		d.Failf("a merge of other columns than the state of its aggregate has")
@@ -351,5 +351,5 @@ func (d planDecoder) remote() plan.Node {
 		}
 	}
 	d.Failf("a remote without a scan, or with several")
-	return nothing
+	return invalidNode
 }

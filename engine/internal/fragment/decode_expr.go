@@ -9,8 +9,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/set"
 )
 
-// unknown replaces an expression that could not be read.
-var unknown = &plan.Const{}
+// invalidExpr replaces an expression that could not be read.
+var invalidExpr = &plan.Const{}
 
 func (d *decoder) exprs(fields []column.Field) []plan.Expr {
 	var es []plan.Expr
@@ -22,7 +22,7 @@ func (d *decoder) exprs(fields []column.Field) []plan.Expr {
 
 func (d *decoder) expr(fields []column.Field) plan.Expr {
 	if !d.down() {
-		return unknown
+		return invalidExpr
 	}
 	defer d.up()
 	var e plan.Expr
@@ -64,7 +64,7 @@ func (d *decoder) expr(fields []column.Field) plan.Expr {
 		d.Failf("no expression has number %d"+newer, kind)
 	}
 	if d.mark(e); d.Err != nil {
-		return unknown
+		return invalidExpr
 	}
 	return e
 }
@@ -100,7 +100,7 @@ func (d *decoder) call(fields []column.Field, user bool) plan.Expr {
 	}
 	if d.Err != nil || !ok || user != (f.Class == function.User) {
 		d.Failf("no function is called %q"+newer, name)
-		return unknown
+		return invalidExpr
 	}
 	c := &plan.Call{Func: f, Overload: &f.Overloads[d.index(len(f.Overloads), "overload")], Args: d.exprs(fields)}
 	types := make([]column.Type, len(c.Args))

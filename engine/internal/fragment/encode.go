@@ -81,8 +81,8 @@ func EncodeMarked(n plan.Node) ([]byte, *Marks, error) {
 	return e.b, &e.marks, nil
 }
 
-// encoder appends to b. Numbers are varints. A text is written only once: after that, its number is
-// written.
+// encoder appends to b. Numbers are varints. A string is written only once: after that, its number
+// is written.
 type encoder struct {
 	b     []byte
 	texts map[string]int
@@ -119,7 +119,7 @@ func (e *encoder) word(w uint64)  { e.b = binary.LittleEndian.AppendUint64(e.b, 
 func (e *encoder) flag(f bool)    { e.b = codec.AppendFlag(e.b, f) }
 func (e *encoder) text(s string)  { e.b = codec.AppendText(e.b, s) }
 
-// shared writes 0, length and bytes of a new text, or the number, from 1, of an old one.
+// shared writes 0, length and bytes of a new string, or the number, from 1, of an old one.
 func (e *encoder) shared(s string) {
 	if n := e.texts[s]; n > 0 {
 		e.count(n)

@@ -6,8 +6,8 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// Marks says which expressions of a fragment report their losses. It travels beside the encoded
-// plan, which therefore stays readable for older nodes.
+// Marks says which expressions of a fragment report conversion losses. It travels beside the
+// encoded plan, which therefore stays readable for older nodes.
 type Marks struct {
 	// ByExpr has the marks by the number of their Cast or Call, in the order of the encoding.
 	ByExpr map[int]Mark `json:",omitempty"`

@@ -7,83 +7,85 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// way says what travels for an aggregation whose input can run at the data.
-type way byte
+// strategy says what is sent over the network for an aggregation whose input can run on the data
+// nodes.
+type strategy byte
 
 const (
-	// byStates is the usual way: it runs at the data, and the states of its groups are merged.
-	byStates way = iota
-	// byShuffle is for nearly as many groups as rows, and for aggregates that must keep every row.
+	// mergeStates is the usual strategy: partial aggregation on the data nodes, and a merge on the
+	// coordinator.
+	mergeStates strategy = iota
+	// shuffleRows is for nearly as many groups as rows, and for aggregates that must keep every row.
 	// The nodes exchange rows by the keys of their groups, so that each node has whole groups.
-	byShuffle
-	// byRows is for groups that all go to the user, if nearly each row is one. The rows come to
-	// the node that was asked. After a shuffle, it would get as many, and each would travel twice.
-	byRows
+	shuffleRows
+	// gatherRows is for groups that all go to the user, if nearly each row is one. The rows go straight
+	// to the coordinator. After a shuffle, it would get as many, and each would travel twice.
+	gatherRows
 )
 
-// worthShuffling is the least number of rows for which a second round of requests is worth its
+// minShuffleRows is the minimum number of rows for which a second round of requests is worth its
 // cost.
-const worthShuffling = 1 << 17
+const minShuffleRows = 1 << 17
 
-// leastReduction is the number of rows for each group on a node from which it is cheaper to send
+// minReduction is the number of rows for each group on a node from which it is cheaper to send
 // groups than rows.
-const leastReduction = 4
+const minReduction = 4
 
 // nearlyAll is the number of groups for each row from which the rows should travel only once.
 const nearlyAll = 0.8
 
-// worthMeasuring is the part of a table's rows from which their groups are measured. To measure
-// reads a key of all rows.
-const worthMeasuring = 1.0 / 8
+// minMeasuredFraction is the fraction of a table's rows from which their groups are measured.
+// Measuring reads a key of all rows.
+const minMeasuredFraction = 1.0 / 8
 
-// way returns the way of n. It measures its groups only once.
-func (s *splitter) way(n *plan.Aggregate) way {
-	w, ok := s.ways[n]
+// strategy returns the strategy for n. It measures its groups only once.
+func (s *splitter) strategy(n *plan.Aggregate) strategy {
+	w, ok := s.strategies[n]
 	if !ok {
-		if w = s.choose(n); s.ways == nil {
-			s.ways = map[*plan.Aggregate]way{}
+		if w = s.choose(n); s.strategies == nil {
+			s.strategies = map[*plan.Aggregate]strategy{}
 		}
-		s.ways[n] = w
+		s.strategies[n] = w
 	}
 	return w
 }
 
-func (s *splitter) choose(n *plan.Aggregate) way {
+func (s *splitter) choose(n *plan.Aggregate) strategy {
 	if s.opt.Nodes < 2 || len(n.Keys) == 0 || !portable(n) || !s.streams(n.Input) {
-		return byStates
+		return mergeStates
 	}
 	e, nodes, passing := group.EstimateOf(n), float64(s.opt.Nodes), plan.Rows(n.Input)
-	few := func(groups float64) bool { return !e.Grows && groups*leastReduction < e.Rows/nodes }
+	few := func(groups float64) bool { return !e.Grows && groups*minReduction < e.Rows/nodes }
 	switch {
 	case e.Order:
-		return byStates
+		return mergeStates
 	case s.opt.Always:
-		return byShuffle
-	case e.Groups < 2*nodes || passing < worthShuffling || few(e.Groups) || !e.Grows && together(n, e):
-		return byStates
-	case s.opt.Read == nil || passing < worthMeasuring*e.Rows:
-		return byShuffle
-	case e.Grows && e.Groups < nearlyAll*e.Rows || slices.ContainsFunc(n.Keys, ranged(n.Input)):
-		return byShuffle // whatever the groups are
+		return shuffleRows
+	case e.Groups < 2*nodes || passing < minShuffleRows || few(e.Groups) || !e.Grows && clustered(n, e):
+		return mergeStates
+	case s.opt.Read == nil || passing < minMeasuredFraction*e.Rows:
+		return shuffleRows
+	case e.Grows && e.Groups < nearlyAll*e.Rows || slices.ContainsFunc(n.Keys, rangePartitioned(n.Input)):
+		return shuffleRows // whatever the groups are
 	}
 	switch low, high, ok := plan.MeasureGroups(n, s.opt.Read); {
 	case ok && few(high*e.Rows):
-		return byStates
-	case ok && low >= nearlyAll && n == s.result && !s.onlyAnswerFits(low*passing*8*width(n)):
-		return byRows
+		return mergeStates
+	case ok && low >= nearlyAll && n == s.result && !s.onlyResultFits(low*passing*8*width(n)):
+		return gatherRows
 	}
-	return byShuffle
+	return shuffleRows
 }
 
-// onlyAnswerFits reports whether this node has the memory for about so many bytes of groups, but
-// not for computing them. A shuffle then keeps them off the disk.
-func (s *splitter) onlyAnswerFits(bytes float64) bool {
+// onlyResultFits reports whether this node has the memory for about n bytes of groups, but not for
+// computing them. A shuffle then keeps them off the disk.
+func (s *splitter) onlyResultFits(bytes float64) bool {
 	return bytes > float64(s.opt.Memory)/4 && bytes < 1.5*float64(s.opt.Memory)
 }
 
-// ranged returns a function that reports whether most rows of n stay where they are, if they are
-// shuffled by a key.
-func ranged(n plan.Node) func(plan.Expr) bool {
+// rangePartitioned returns a function that reports whether most rows of n stay where they are, if
+// they are shuffled by a key.
+func rangePartitioned(n plan.Node) func(plan.Expr) bool {
 	return func(key plan.Expr) bool { return plan.Ranges(n, key) != nil }
 }
 
@@ -102,16 +104,16 @@ func resultOf(n plan.Node) *plan.Aggregate {
 	return nil
 }
 
-// mostMerged is the number of groups up to which one node merges them to save a Shuffle.
-const mostMerged = 1 << 22
+// maxMergedGroups is the number of groups up to which one node merges them to save a Shuffle.
+const maxMergedGroups = 1 << 22
 
-// together reports whether the rows of a group lie side by side, so that each chunk has few groups.
-func together(n *plan.Aggregate, e group.Estimate) bool {
+// clustered reports whether the rows of a group are adjacent, so that each chunk has few groups.
+func clustered(n *plan.Aggregate, e group.Estimate) bool {
 	if len(n.Keys) > 1 {
 		return false
 	}
 	groups := plan.DistinctByChunk(n.Input, n.Keys[0])
-	return groups <= min(mostMerged, e.Rows/(leastReduction-1))
+	return groups <= min(maxMergedGroups, e.Rows/(minReduction-1))
 }
 
 // grouped returns n with a Shuffle, if n is an aggregation or a window that should have one. n may
@@ -119,7 +121,7 @@ func together(n *plan.Aggregate, e group.Estimate) bool {
 func (s *splitter) grouped(n plan.Node) (plan.Node, bool) {
 	switch n := n.(type) {
 	case *plan.Aggregate:
-		if s.way(n) != byShuffle {
+		if s.strategy(n) != shuffleRows {
 			return nil, false
 		}
 		return shuffle(n), true
@@ -181,16 +183,16 @@ func shuffle(n *plan.Aggregate) plan.Node {
 		a.Aggs = append(a.Aggs, g)
 	}
 	s.Input = plan.PruneColumns(p)
-	s.Keys, a.Input = enough(s.Input, s.Keys), s
+	s.Keys, a.Input = shuffleKeys(s.Input, s.Keys), s
 	return a
 }
 
-// enough returns those of the keys by which the rows of n should be shuffled. Any of them keep a
-// group together, and one is enough if it spreads the rows evenly. The best leaves them where they
-// are.
-func enough(n plan.Node, keys []int) []int {
+// shuffleKeys returns those of the keys by which the rows of n should be shuffled. Any of them
+// keeps a group together, and one is enough if it spreads the rows evenly. The best leaves them
+// where they are.
+func shuffleKeys(n plan.Node, keys []int) []int {
 	columns := plan.ColumnsOf(n)
-	i := slices.IndexFunc(keys, func(k int) bool { return ranged(n)(columns[k]) })
+	i := slices.IndexFunc(keys, func(k int) bool { return rangePartitioned(n)(columns[k]) })
 	if i < 0 {
 		i = slices.IndexFunc(keys, func(k int) bool { return plan.MostlyUnique(n, columns[k]) })
 	}

@@ -16,8 +16,8 @@ type Options struct {
 	Read   plan.Reader           // runs the plans that measure groups; may be nil
 }
 
-// Split returns n, an optimised plan, with a plan.Remote for each part that can run at the data. It
-// returns n itself if there is no such part.
+// Split returns n, an optimised plan, with a plan.Remote for each part that can run on the data
+// nodes. It returns n itself if there is no such part.
 func Split(n plan.Node, o Options) (plan.Node, error) {
 	s := splitter{opt: o, result: resultOf(n)}
 	n = s.split(n)
@@ -47,18 +47,18 @@ func Gather(n plan.Node, remote func(*plan.Scan) bool) plan.Node {
 	return s.split(n)
 }
 
-// Streams reports whether all of n can run at the data, row by row. n must not be split yet.
+// Streams reports whether all of n can run on the data nodes, row by row. n must not be split yet.
 func Streams(n plan.Node, remote func(*plan.Scan) bool) bool {
 	s := splitter{opt: Options{Remote: remote}}
 	return s.streams(n)
 }
 
 type splitter struct {
-	opt     Options
-	err     error
-	gathers bool            // see Gather
-	result  *plan.Aggregate // all of its groups are part of the result; may be nil
-	ways    map[*plan.Aggregate]way
+	opt        Options
+	err        error
+	gathers    bool            // see Gather
+	result     *plan.Aggregate // all of its groups are part of the result; may be nil
+	strategies map[*plan.Aggregate]strategy
 }
 
 // split returns n with its lower part in a plan.Remote.
@@ -71,34 +71,34 @@ func (s *splitter) split(n plan.Node) plan.Node {
 	}
 	switch n := n.(type) {
 	case *plan.Scan:
-		if s.reads(n) { // the filter cannot run elsewhere
+		if s.reads(n) { // the filter cannot run remotely
 			return withoutFilter(n)
 		}
 	case *plan.Aggregate:
-		if s.gathers || s.way(n) == byRows {
+		if s.gathers || s.strategy(n) == gatherRows {
 			break
 		}
 		if s.streams(n.Input) && portable(n) {
 			return s.aggregate(n)
 		}
-		in, ok := s.joined(n.Input)
+		in, ok := s.broadcastJoin(n.Input)
 		if !ok && !group.EstimateOf(n).Order { // rows lose their order in a Shuffle
-			in, ok = s.exchanged(n.Input)
+			in, ok = s.shuffleJoin(n.Input)
 		}
 		if ok && portable(n) && s.reduces(n) {
 			return s.aggregate(n.WithInputs([]plan.Node{in}).(*plan.Aggregate))
 		}
 	case *plan.Sort:
-		if in, k, ok := s.first(n.Input, n.Limit, n.Offset); ok && !s.gathers && portable(n) {
+		if in, k, ok := s.pushLimit(n.Input, n.Limit, n.Offset); ok && !s.gathers && portable(n) {
 			top := &plan.Top{Input: in, Keys: n.Keys, K: k}
 			return n.WithInputs([]plan.Node{&plan.Remote{Fragment: top}})
 		}
-		if in, ok := s.joined(n.Input); ok && portable(n) && n.Limit > 0 && n.Offset <= math.MaxInt64-n.Limit {
+		if in, ok := s.broadcastJoin(n.Input); ok && portable(n) && n.Limit > 0 && n.Offset <= math.MaxInt64-n.Limit {
 			top := &plan.Top{Input: in, Keys: n.Keys, K: n.Limit + n.Offset}
 			return n.WithInputs([]plan.Node{&plan.Remote{Fragment: top}})
 		}
 	case *plan.Limit:
-		if in, k, ok := s.first(n.Input, n.Limit, n.Offset); ok {
+		if in, k, ok := s.pushLimit(n.Input, n.Limit, n.Offset); ok {
 			head := &plan.Limit{Input: in, Limit: k}
 			return n.WithInputs([]plan.Node{&plan.Remote{Fragment: head}})
 		}
@@ -118,9 +118,9 @@ func (s *splitter) split(n plan.Node) plan.Node {
 	return n.WithInputs(cut)
 }
 
-// first returns n as it runs elsewhere, and the number of its rows that a limit and an offset need.
-// It returns false if n cannot run elsewhere, or if the limit does not help.
-func (s *splitter) first(n plan.Node, limit, offset int64) (plan.Node, int64, bool) {
+// pushLimit returns n as it runs remotely, and the number of its rows that a limit and an offset
+// need. It returns false if n cannot run remotely, or if the limit does not help.
+func (s *splitter) pushLimit(n plan.Node, limit, offset int64) (plan.Node, int64, bool) {
 	if limit < 0 || offset > math.MaxInt64-limit || limit+offset == 0 {
 		return nil, 0, false
 	}
@@ -148,7 +148,7 @@ func (s *splitter) reads(n *plan.Scan) bool {
 	return n.Table.Chunks() > 0 && (n.Chunks == nil || len(n.Chunks) > 0) && s.opt.Remote(n)
 }
 
-// streams reports whether all of n can run at the data, row by row.
+// streams reports whether all of n can run on the data nodes, row by row.
 func (s *splitter) streams(n plan.Node) bool {
 	switch n := n.(type) {
 	case *plan.Scan:
@@ -160,7 +160,7 @@ func (s *splitter) streams(n plan.Node) bool {
 }
 
 // withoutFilter returns n as a plan.Remote, with those conditions in a Filter above it that cannot
-// run elsewhere.
+// run remotely.
 func withoutFilter(n *plan.Scan) plan.Node {
 	var there, here []plan.Expr
 	for _, c := range plan.Conjuncts(n.Filter) {

@@ -22,7 +22,7 @@ func (s *splitter) windowed(n *plan.Window) (plan.Node, bool) {
 			partitions *= plan.Distinct(n.Input, c)
 		}
 	}
-	pays := s.opt.Always || plan.Rows(n.Input) >= worthShuffling && partitions >= 2*float64(s.opt.Nodes)
+	pays := s.opt.Always || plan.Rows(n.Input) >= minShuffleRows && partitions >= 2*float64(s.opt.Nodes)
 	return n.WithInputs([]plan.Node{shuffle}), pays && shuffle.Keys != nil
 }
 
@@ -61,7 +61,7 @@ func (d planDecoder) window() plan.Node {
 			}
 		}
 		if d.Err != nil {
-			return nothing
+			return invalidNode
 		}
 		if err := c.Check(n.Order); err != nil {
 			d.Fail(err)

@@ -11,7 +11,7 @@ import (
 // stand for.
 const maxChunks = 1 << 22
 
-// newer ends errors about parts of a plan that older versions do not know.
+// newer is the suffix of errors about parts of a plan that older versions do not know.
 const newer = "; the node that asks may run a newer version"
 
 // decoder reads what an encoder wrote.
@@ -50,7 +50,7 @@ func (d *decoder) index(limit int, what string) int {
 // count reads how many things follow, of which each takes a byte at least.
 func (d *decoder) count() int { return d.Count(len(d.B)) }
 
-// shared reads a text that may have come before.
+// shared reads a string that may be a back-reference.
 func (d *decoder) shared() string {
 	n := d.index(len(d.texts)+1, "text")
 	if n > 0 {

@@ -9,12 +9,12 @@ import (
 	"github.com/eau2db/eau2/cluster"
 )
 
-// holdersTime is how long a node assumes that chunks stay where they are. To ask all nodes costs
-// more than a small query. A query that was wrong about them asks again.
-const holdersTime = 2 * time.Second
+// replicaCacheTTL is how long the locations of replicas are cached. Asking all nodes costs more
+// than a small query. A query that finds them stale asks again.
+const replicaCacheTTL = 2 * time.Second
 
-// recentHolders remembers which nodes had the chunks of tables a moment ago.
-type recentHolders struct {
+// replicaCache caches which nodes have replicas of the chunks of tables.
+type replicaCache struct {
 	mu      sync.Mutex
 	since   time.Time
 	members []cluster.Member
@@ -22,18 +22,18 @@ type recentHolders struct {
 }
 
 // of returns the holders of the chunks of a table, or nil if the nodes must be asked.
-func (h *recentHolders) of(t *cluster.Table, members []cluster.Member) [][]cluster.Member {
+func (h *replicaCache) of(t *cluster.Table, members []cluster.Member) [][]cluster.Member {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if time.Since(h.since) > holdersTime || !slices.Equal(members, h.members) {
+	if time.Since(h.since) > replicaCacheTTL || !slices.Equal(members, h.members) {
 		h.since, h.members, h.tables = time.Now(), members, nil
 	}
 	return h.tables[t.ID()]
 }
 
-// ask asks the nodes for the holders of the chunks of a table, and remembers them if each chunk has
+// ask asks the nodes for the holders of the chunks of a table, and caches them if each chunk has
 // one.
-func (h *recentHolders) ask(ctx context.Context, t *cluster.Table) ([][]cluster.Member, error) {
+func (h *replicaCache) ask(ctx context.Context, t *cluster.Table) ([][]cluster.Member, error) {
 	holders, err := t.Holders(ctx)
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -5,22 +5,22 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// worthExchanging is the number of build rows from which a join should run on all nodes, though
-// both of its sides must be shuffled for it.
-const worthExchanging = 1 << 20
+// minShuffleJoinRows is the number of build rows from which a join should run as a shuffle join on
+// all nodes.
+const minShuffleJoinRows = 1 << 20
 
-// exchanged returns n as a part of a fragment, if it has a join of which both sides should be
+// shuffleJoin returns n as a part of a fragment, if it has a join of which both sides should be
 // shuffled by a key of the join.
-func (s *splitter) exchanged(n plan.Node) (plan.Node, bool) {
+func (s *splitter) shuffleJoin(n plan.Node) (plan.Node, bool) {
 	switch n := n.(type) {
 	case *plan.Filter, *plan.Project, *plan.FlatMap:
-		in, ok := s.exchanged(n.Inputs()[0])
+		in, ok := s.shuffleJoin(n.Inputs()[0])
 		if !ok || !portable(n) {
 			return nil, false
 		}
 		return n.WithInputs([]plan.Node{in}), true
 	case *plan.Join:
-		if s.opt.Nodes < 2 || !portable(n) || !s.streams(n.Left) || !s.streams(n.Right) || !s.exchanges(n) {
+		if s.opt.Nodes < 2 || !portable(n) || !s.streams(n.Left) || !s.streams(n.Right) || !s.shouldShuffle(n) {
 			return nil, false
 		}
 		l, r := &plan.Shuffle{Input: n.Left}, &plan.Shuffle{Input: n.Right}
@@ -37,9 +37,9 @@ func (s *splitter) exchanged(n plan.Node) (plan.Node, bool) {
 	return nil, false
 }
 
-// exchanges reports whether n keeps many rows, and most of the others have a match: the rest does
-// not leave its nodes if n runs on one node.
-func (s *splitter) exchanges(n *plan.Join) bool {
+// shouldShuffle reports whether n has many build rows, and most probe rows have a match: the rest
+// does not leave its nodes if n runs on one node.
+func (s *splitter) shouldShuffle(n *plan.Join) bool {
 	build, probe := join.Sides(n)
-	return s.opt.Always || plan.Rows(build) >= worthExchanging && 2*plan.Rows(n) >= plan.Rows(probe)
+	return s.opt.Always || plan.Rows(build) >= minShuffleJoinRows && 2*plan.Rows(n) >= plan.Rows(probe)
 }
