@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/internal/match"
 )
 
 // delegate has the methods that memberlist calls. memberlist holds locks during some of them: they
@@ -168,7 +169,7 @@ const (
 	maxRefusals = 1024
 )
 
-var refusalNumber = regexp.MustCompile(regexp.QuoteMeta(refusalMark) + `(\d+)\]`)
+var refusalNumber = match.Regexp(regexp.QuoteMeta(refusalMark) + `(\d+)\]`)
 
 func (r *refusals) add(one refusal) error {
 	r.mu.Lock()
@@ -183,7 +184,7 @@ func (r *refusals) add(one refusal) error {
 }
 
 func (r *refusals) find(err error) (refusal, bool) {
-	found := refusalNumber.FindStringSubmatch(err.Error())
+	found := refusalNumber().FindStringSubmatch(err.Error())
 	if found == nil {
 		return refusal{}, false
 	}

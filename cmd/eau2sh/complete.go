@@ -10,6 +10,7 @@ import (
 	"unicode"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/match"
 )
 
 // maxCandidates is the number of completions that are shown at once.
@@ -171,13 +172,13 @@ func (sh *shell) nameCandidates(text, after, word string, quoted bool) []candida
 }
 
 // fileName matches a file that a statement uses as a table.
-var fileName = regexp.MustCompile(`(?i)\b(?:from|join)\s+'((?:[^']|'')+)'`)
+var fileName = match.Regexp(`(?i)\b(?:from|join)\s+'((?:[^']|'')+)'`)
 
 // filesRead returns the files of a statement that the session has read before, as tables. Asking
 // for their columns does not read them again.
 func (sh *shell) filesRead(ctx context.Context, text string) []engine.TableInfo {
 	var files []engine.TableInfo
-	for _, match := range fileName.FindAllStringSubmatch(text, -1) {
+	for _, match := range fileName().FindAllStringSubmatch(text, -1) {
 		if !sh.read[match[1]] {
 			continue
 		}

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -9,6 +8,7 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/match"
 )
 
 // A table is drawn in batches. A batch ends at batchRows rows, or when its cells have batchBytes
@@ -213,10 +213,10 @@ func (g *grid) layout() []int {
 
 // hasDate reports whether a cell of the batch in column i is a date or a time, which are STRINGs.
 func (g *grid) hasDate(i int) bool {
-	return slices.ContainsFunc(g.batch, func(cells []cell) bool { return dateForm.MatchString(cells[i].text) })
+	return slices.ContainsFunc(g.batch, func(cells []cell) bool { return dateForm().MatchString(cells[i].text) })
 }
 
-var dateForm = regexp.MustCompile(`^(\d{4}[-/]\d\d?[-/]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{4})([ T][\d:.,Z+-]+( [AP]M)?)?$`)
+var dateForm = match.Regexp(`^(\d{4}[-/]\d\d?[-/]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{4})([ T][\d:.,Z+-]+( [AP]M)?)?$`)
 
 // frameWidth returns the width of the lines and spaces around n columns.
 func frameWidth(n int) int { return 3*n + 1 }

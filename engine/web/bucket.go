@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"regexp"
 	"strings"
 	"sync/atomic"
 
@@ -15,6 +14,7 @@ import (
 	"github.com/minio/minio-go/v7/pkg/s3utils"
 	"github.com/minio/minio-go/v7/pkg/signer"
 
+	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/objstore"
 )
 
@@ -59,7 +59,7 @@ func (b *bucket) useRegion(region string) error {
 	return err
 }
 
-var regionName = regexp.MustCompile(`^[\w-]+$`)
+var regionName = match.Regexp(`^[\w-]+$`)
 
 // call wraps a call of the S3 library in retry. It moves to the region that the server names for
 // the bucket.
@@ -70,7 +70,7 @@ func (b *bucket) call(ctx context.Context, try func(context.Context, *minio.Core
 		err := try(ctx, c.Core)
 		e := minio.ToErrorResponse(err)
 		if wrong := e.StatusCode/100 == 3 || e.StatusCode == http.StatusBadRequest || e.StatusCode == http.StatusForbidden; wrong &&
-			e.Region != c.region && regionName.MatchString(e.Region) && b.useRegion(e.Region) == nil {
+			e.Region != c.region && regionName().MatchString(e.Region) && b.useRegion(e.Region) == nil {
 			err = try(ctx, b.client.Load().Core)
 			e = minio.ToErrorResponse(err)
 		}

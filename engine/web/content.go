@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -18,6 +17,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/eau2db/eau2/internal/fileformat"
+	"github.com/eau2db/eau2/internal/match"
 )
 
 const (
@@ -29,15 +29,15 @@ const (
 var errPage = permanentError{errors.New("the server sends a web page (HTML) instead of the file: it may want a login, or the address is not that of the raw file")}
 
 var (
-	pageStart = regexp.MustCompile(`(?is)^\x{feff}?\s*(<\?xml[^>]*>\s*|<!--.*?-->\s*)*<(!doctype\s+html|html\s+\w+\s*=|html[^>]*>\s*<(head|body|title|meta|script)\b)`)
-	pageTag   = regexp.MustCompile(`(?is)^\x{feff}?\s*<.*(</(html|head|body|title|form|script|h1|p|div)>|meta\s+http-equiv)`)
+	pageStart = match.Regexp(`(?is)^\x{feff}?\s*(<\?xml[^>]*>\s*|<!--.*?-->\s*)*<(!doctype\s+html|html\s+\w+\s*=|html[^>]*>\s*<(head|body|title|meta|script)\b)`)
+	pageTag   = match.Regexp(`(?is)^\x{feff}?\s*<.*(</(html|head|body|title|form|script|h1|p|div)>|meta\s+http-equiv)`)
 )
 
 // isHTMLPage reports whether a file that begins with start is HTML. The type alone does not tell:
 // many scripts send data as text/html, and the rows of SoR look like tags.
 func isHTMLPage(h http.Header, start []byte) bool {
 	start = start[:min(len(start), sniffBytes)]
-	return pageStart.Match(start) || strings.Contains(strings.ToLower(h.Get("Content-Type")), "html") && pageTag.Match(start)
+	return pageStart().Match(start) || strings.Contains(strings.ToLower(h.Get("Content-Type")), "html") && pageTag().Match(start)
 }
 
 // encodings returns the content codings of a response, in the order in which they were applied. It

@@ -7,12 +7,13 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"regexp"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/minio/minio-go/v7/pkg/credentials"
+
+	"github.com/eau2db/eau2/internal/match"
 )
 
 // environment is where settings and credentials come from. Tests have their own.
@@ -47,7 +48,7 @@ func localClient(timeout time.Duration) *http.Client {
 	return &http.Client{Timeout: timeout, Transport: &http.Transport{DisableKeepAlives: true}}
 }
 
-var amazonHost = regexp.MustCompile(`\.(amazonaws\.com(\.cn)?|amazonaws\.eu|api\.aws)$`)
+var amazonHost = match.Regexp(`\.(amazonaws\.com(\.cn)?|amazonaws\.eu|api\.aws)$`)
 
 // findKeys returns the credentials of the first source that is configured, and a description of it.
 // If that source fails, no other is tried: it would be a different identity from the one the user
@@ -69,7 +70,7 @@ func (e *environment) findKeys(name string, p profile, host string) (keys *crede
 	id, secret = p["aws_access_key_id"], p["aws_secret_access_key"]
 	token := cmp.Or(p["aws_session_token"], p["aws_security_token"])
 	role := cmp.Or(e.getenv("AWS_WEB_IDENTITY_TOKEN_FILE"), e.getenv("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"), e.getenv("AWS_CONTAINER_CREDENTIALS_FULL_URI"))
-	disabled := strings.ToLower(cmp.Or(e.getenv("AWS_EC2_METADATA_DISABLED"), fmt.Sprint(!amazonHost.MatchString(host))))
+	disabled := strings.ToLower(cmp.Or(e.getenv("AWS_EC2_METADATA_DISABLED"), fmt.Sprint(!amazonHost().MatchString(host))))
 	switch {
 	case id != "" && secret != "":
 		return credentials.NewStaticV4(id, secret, token), source, nil

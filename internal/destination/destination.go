@@ -8,10 +8,11 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"syscall"
 	"time"
+
+	"github.com/eau2db/eau2/internal/match"
 )
 
 // Standard is the name of standard output.
@@ -126,7 +127,7 @@ func (f *File) end() error {
 const maxLinks = 40
 
 // openFiles are the folders with the open files of this process.
-var openFiles = regexp.MustCompile(fmt.Sprintf(`^(/proc/%d(/task/\d+)?|/dev)/fd$`, os.Getpid()))
+var openFiles = match.Regexp(fmt.Sprintf(`^(/proc/%d(/task/\d+)?|/dev)/fd$`, os.Getpid()))
 
 // follow returns the path at the end of the links that path leads through. Nothing need be there.
 // If they lead to an open file of this process, as /dev/stdout does, fd is its number, and
@@ -146,7 +147,7 @@ func follow(path string) (end string, fd int, err error) {
 			return "", -1, &fs.PathError{Op: "open", Path: first, Err: err}
 		}
 		name := filepath.Base(path)
-		if n, err := strconv.Atoi(name); err == nil && openFiles.MatchString(dir) {
+		if n, err := strconv.Atoi(name); err == nil && openFiles().MatchString(dir) {
 			return "", n, nil
 		}
 		path = filepath.Join(dir, name)

@@ -2,8 +2,8 @@ package fileformat
 
 import (
 	"bytes"
-	"regexp"
-	"sync"
+
+	"github.com/eau2db/eau2/internal/match"
 )
 
 // The formats that other packages have code for.
@@ -103,8 +103,7 @@ func isXML(start []byte) bool {
 	return bytes.HasPrefix(start, []byte("<")) && xmlStart().Match(start[:min(len(start), 4<<10)])
 }
 
-var xmlStart = sync.OnceValue(func() *regexp.Regexp {
-	const name = `[A-Za-z_][\w:.-]*`
-	return regexp.MustCompile(`^(</?` + name + `\s?/?>\s*)*<(\?xml\s|!--\s|!DOCTYPE\s|!\[CDATA\[|` +
-		name + `\s+` + name + `\s*=\s*["']|` + name + `>\s*[^<\s][^<]*</)`)
-})
+const xmlName = `[A-Za-z_][\w:.-]*`
+
+var xmlStart = match.Regexp(`^(</?` + xmlName + `\s?/?>\s*)*<(\?xml\s|!--\s|!DOCTYPE\s|!\[CDATA\[|` +
+	xmlName + `\s+` + xmlName + `\s*=\s*["']|` + xmlName + `>\s*[^<\s][^<]*</)`)

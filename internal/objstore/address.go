@@ -6,8 +6,9 @@ import (
 	"fmt"
 	"log/slog"
 	"net/url"
-	"regexp"
 	"strings"
+
+	"github.com/eau2db/eau2/internal/match"
 )
 
 // Address is the place of a file as the user wrote it: an address or a local path. The user info,
@@ -117,8 +118,8 @@ func endOfPath(path string) int {
 func isBucket(address string) bool { return len(address) > 2 && strings.EqualFold(address[:3], "s3:") }
 
 var (
-	hostAndPort = regexp.MustCompile(`^(\[.*\]|[^:]*)(:\d+)?$`)
-	parameter   = regexp.MustCompile(`\?[\w-]+=`)
+	hostAndPort = match.Regexp(`^(\[.*\]|[^:]*)(:\d+)?$`)
+	parameter   = match.Regexp(`\?[\w-]+=`)
 )
 
 // split returns where the user info, the host and the query or fragment of an address begin. It
@@ -129,7 +130,7 @@ func split(address string) (user, host, query int) {
 		query += indexOrEnd(address[query:], "/?#")
 		host += strings.LastIndexByte(address[host:query], '@') + 1
 		next := strings.IndexByte(address[query:], '@')
-		if next < 0 || hostAndPort.MatchString(address[host:query]) {
+		if next < 0 || hostAndPort().MatchString(address[host:query]) {
 			break
 		}
 		query += next
@@ -137,7 +138,7 @@ func split(address string) (user, host, query int) {
 	if !isBucket(address) {
 		return user, host, query + indexOrEnd(address[query:], "?#")
 	}
-	if at := parameter.FindStringIndex(address[query:]); at != nil { // any other ? is a wildcard
+	if at := parameter().FindStringIndex(address[query:]); at != nil { // any other ? is a wildcard
 		return user, host, query + at[0]
 	}
 	return user, host, len(address)

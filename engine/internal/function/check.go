@@ -172,5 +172,5 @@ func IsUnit(s string) bool {
 
 // IsIdentifier reports whether column or table.column needs no quotes, apart from reserved words.
 func IsIdentifier(name string) bool {
-	return identifier.MatchString(strings.Replace(name, ".", "_", 1))
+	return identifier().MatchString(strings.Replace(name, ".", "_", 1))
 }

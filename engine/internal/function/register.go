@@ -6,7 +6,6 @@ import (
 	"io"
 	"maps"
 	"os"
-	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -69,11 +69,11 @@ var overridable = map[string]bool{
 	"AGE": true, "CONVERT_TZ": true, "DATE_BIN": true, "PARSE_NUMBER": true, "TRY_PARSE_NUMBER": true, "STRLEN": true, "TIME_BUCKET": true, "TIMEZONE": true, "URL_DECODE": true, "URL_ENCODE": true,
 }
 
-var identifier = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
+var identifier = match.Regexp(`^[A-Za-z_][A-Za-z0-9_]*$`)
 
 // checkName returns an error if a user-defined function cannot have a name.
 func checkName(name string) error {
-	if !identifier.MatchString(name) {
+	if !identifier().MatchString(name) {
 		return fmt.Errorf("a function cannot be called %q: a name is letters, digits and _", name)
 	}
 	if name = strings.ToUpper(name); byName[name] != nil && !overridable[name] {
