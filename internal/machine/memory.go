@@ -9,6 +9,7 @@ import (
 	"runtime/debug"
 	"strconv"
 	"strings"
+	"sync"
 )
 
 // Memory returns the bytes that this process may take: the memory of the machine, or less if a
@@ -18,8 +19,11 @@ func Memory() int64 {
 	if all <= 0 {
 		all = 4 << 30
 	}
-	return min(all, limit(os.DirFS("/")), asked)
+	return min(all, limit(os.DirFS("/"), ownGroups()), asked)
 }
+
+// ownGroups are looked up once, as the Go runtime does for CPU limits. Their limits may change.
+var ownGroups = sync.OnceValue(func() []group { return groups(os.DirFS("/")) })
 
 // asked is GOMEMLIMIT. A limit that the program sets later is for its garbage only.
 var asked = debug.SetMemoryLimit(-1)
@@ -41,16 +45,18 @@ func Budget(memory int64) int64 {
 
 // limit returns the smallest limit of the control groups of this process and of the groups around
 // them, in bytes. root has the files of the system. Without a limit the result is math.MaxInt64.
-func limit(root fs.FS) int64 {
+func limit(root fs.FS, own []group) int64 {
 	smallest := int64(math.MaxInt64)
-	for _, g := range groups(root) {
+	for _, g := range own {
 		for dir := g.dir; ; dir = path.Dir(dir) {
+			outermost := dir == g.top || dir == "."
 			for _, name := range g.files {
 				for line := range lines(root, path.Join(dir, name)) {
 					smallest = min(smallest, number(line))
+					outermost = outermost || strings.HasPrefix(line, aroundGroup) // it covers the others
 				}
 			}
-			if dir == g.top || dir == "." {
+			if outermost {
 				break
 			}
 		}

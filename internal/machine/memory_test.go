@@ -30,6 +30,7 @@ func TestTheSmallestLimitOfAllGroupsHolds(t *testing.T) {
 		{"version 1", "5:cpu,cpuacct:/x\n4:memory:/a/b\n0::/", mount1, "memory/memory.limit_in_bytes=" + unlimited1 + " memory/a/memory.limit_in_bytes=600 memory/a/b/memory.limit_in_bytes=" + unlimited1, 600},
 		{"version 1 in a container", "4:memory:/docker/c1", inside1, "memory/memory.limit_in_bytes=500", 500},
 		{"version 1 in a container in a limited group", "4:memory:/docker/c1", inside1, "memory/memory.limit_in_bytes=" + unlimited1 + " memory/memory.stat=cache~3\nhierarchical_memory_limit~400\nrss~5", 400},
+		{"version 1 with a limit around the group", "4:memory:/a/b", mount1, "memory/a/memory.limit_in_bytes=350 memory/a/b/memory.stat=hierarchical_memory_limit~350", 350},
 		{"both versions", "4:memory:/a\n0::/a", mount1 + "42 32 0:39 / /sys/fs/cgroup/unified rw - cgroup2 cgroup2 rw\n", "memory/a/memory.limit_in_bytes=300", 300},
 		{"a blank in the path", "0::/", `30 23 0:26 / /sys/fs/cgroup/a\040b rw - cgroup2 cgroup2 rw`, "a~b/memory.max=200", 200},
 		{"nonsense", "::\n0:", "x - y\n- cgroup2 a b\n" + mount2, "memory.max=-1", math.MaxInt64},
@@ -42,7 +43,7 @@ func TestTheSmallestLimitOfAllGroupsHolds(t *testing.T) {
 			name, text, _ := strings.Cut(strings.ReplaceAll(file, "~", " "), "=")
 			files["sys/fs/cgroup/"+name] = &fstest.MapFile{Data: []byte(text + "\n")}
 		}
-		if got := limit(files); got != test.want {
+		if got := limit(files, groups(files)); got != test.want {
 			t.Errorf("%s: %d bytes, want %d", test.name, got, test.want)
 		}
 	}
