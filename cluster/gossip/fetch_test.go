@@ -13,7 +13,7 @@ import (
 
 // If the question of a starting node is lost, the node asks again, even if announcements keep
 // changing the catalogue.
-func TestAQuestionIsAskedAgainWhileTheCatalogueChanges(t *testing.T) {
+func TestARequestIsRetriedWhileTheCatalogueChanges(t *testing.T) {
 	for _, answered := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
 			c, err := newCatalogue(nil)

@@ -153,7 +153,7 @@ func TestCertificateErrorsAreNamed(t *testing.T) {
 	}
 }
 
-func TestServingStrangersNeedsPapers(t *testing.T) {
+func TestServingBeyondLoopbackNeedsTLSAndAToken(t *testing.T) {
 	ours := newAuthority(t)
 	ours.sign(t, "node")
 	tls, err := ServerTLS(ours.path("node.pem"), ours.path("node.key"), ours.path("ca.pem"))

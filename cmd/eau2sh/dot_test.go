@@ -151,7 +151,7 @@ SELECT 7;
 	}
 }
 
-func TestFilesGetTheFormatOfTheirEnding(t *testing.T) {
+func TestFilesGetTheFormatOfTheirExtension(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, c := range []struct{ script, file, want string }{
 		{".once a.csv", "a.csv", "x1,x2\n1,a\n"},
