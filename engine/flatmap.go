@@ -61,7 +61,7 @@ func (r *flatRun[R]) run(b *vector.Batch, push func(rows []int32, values *vector
 	err := callBatch(r.in, r.fields, r.kinds, b, func(c Batch) error {
 		err := r.f(c, func(row int, v R) {
 			if row < last || row >= n {
-				panic(fmt.Sprintf("row %d of %d is emitted behind row %d", row, n, last))
+				panic(fmt.Sprintf("row %d of %d is emitted after row %d", row, n, last))
 			}
 			last = row
 			r.rows, r.values = append(r.rows, int32(row)), append(r.values, v)

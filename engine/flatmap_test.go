@@ -150,7 +150,7 @@ func TestFlatMapsOfManyValuesARow(t *testing.T) {
 func TestMistakesOfFlatMapsAreErrors(t *testing.T) {
 	e := Sample(t, 30, Options{Threads: 2})
 	for i, want := range []string{
-		"panic in FlatMap test wrong for table t, chunk 0, rows from 0 on: boom", "row -1 of .* is emitted behind row 0", "row 30 of 30 is emitted", "no FLOAT value|enough", "FlatMap test wrong: enough$",
+		"panic in FlatMap test wrong for table t, chunk 0, rows from 0 on: boom", "row -1 of .* is emitted after row 0", "row 30 of 30 is emitted", "no FLOAT value|enough", "FlatMap test wrong: enough$",
 	} {
 		frame := e.Table("t").Select(Col("row").Mul(0).Add(i).As("n"))
 		rows, err := testWrong(frame, "x").Collect(t.Context())

@@ -194,7 +194,7 @@ func metrics(e *engine.Engine, node *remote.Member, stats *remote.ServeStats) *p
 		return int64(lacks)
 	})
 	total("shortages_total", "Loads and other statements at this node that stored fewer copies than the live nodes could keep.", node.Shortages)
-	gauge("tables_short_of_copies", "Tables and additions made by such statements that still have too few copies.", func() int64 {
+	gauge("tables_short_of_copies", "Tables and segments made by such statements that still have too few copies.", func() int64 {
 		ctx, cancel := context.WithTimeout(context.Background(), readyTime)
 		defer cancel()
 		tables, _ := node.ShortTables(ctx) // without an answer they count

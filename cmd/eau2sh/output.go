@@ -79,7 +79,7 @@ func modeOfFile(name string, hasMode bool) (string, error) {
 	case f == nil, hasMode && f.Is(fileformat.Unsupported): // Excel opens HTML that is called .xls
 		return "tsv", nil
 	case f == fileformat.Bzip2, f.Is(fileformat.Archive, fileformat.Unsupported):
-		return "", fmt.Errorf("eau2 writes no %s files: choose an ending such as .csv", ending)
+		return "", fmt.Errorf("eau2 writes no %s files: choose an extension such as .csv", ending)
 	}
 	if _, err := parseMode(f.Name); err == nil {
 		return f.Name, nil

@@ -143,7 +143,7 @@ func (sh *shell) dotShow(ctx context.Context, _ string) error {
 }
 
 func (sh *shell) dotNullValue(_ context.Context, args string) error {
-	text, err := oneWord(".nullvalue", args, "a text, such as ''")
+	text, err := oneWord(".nullvalue", args, "a string, such as ''")
 	if err == nil {
 		sh.settings.null = text
 	}
