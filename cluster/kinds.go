@@ -14,6 +14,27 @@ import (
 // before Commit. Without it their values decide.
 func (w *Writer) Declare(columns []collate.Declaration) { w.declared = columns }
 
+// SetNested declares STRING columns to be of the kind column.JSON. Call it before Commit.
+//
+// Deprecated: Declare sets all kinds.
+func (w *Writer) SetNested(columns []bool) {
+	declared := make([]collate.Declaration, max(len(columns), len(w.declared)))
+	copy(declared, w.declared)
+	for i, nested := range columns {
+		if nested {
+			declared[i].Of = column.JSON
+		} else if declared[i].Of == column.JSON {
+			declared[i].Of = column.NoKind
+		}
+	}
+	w.Declare(declared)
+}
+
+// Nested reports whether a column is of the kind column.JSON.
+//
+// Deprecated: Use Kinds.
+func (t *Table) Nested(col int) bool { return t.Kinds().At(col) == collate.JSON }
+
 // Kinds returns the kinds of the table to which w appends, or those that were declared.
 func (w *Writer) Kinds() (kinds collate.Kinds) {
 	if w.fields != nil {
@@ -47,11 +68,13 @@ func (t *Table) Kinds() (kinds collate.Kinds) {
 		if f.Type != column.String {
 			continue
 		}
-		first := pieces
+		d, first := m.declaration(col), pieces
 		if slices.ContainsFunc(m.stats[col], func(s column.Stats) bool { return s.Nulls < s.Rows }) {
 			first = pieces[:1]
+		} else if len(pieces) > 1 && !d.Given {
+			d.Of = column.NoKind // NULLs alone do not make later strings JSON
 		}
-		kinds.Set(col, m.declaration(col).Decide(statsOf(first, col), statsOf(pieces, col)))
+		kinds.Set(col, d.Decide(statsOf(first, col), statsOf(pieces, col)))
 	}
 	return kinds
 }

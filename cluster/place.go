@@ -107,7 +107,6 @@ type content struct {
 	fetched   atomic.Pointer[cache] // has its arrays from other nodes; nil before the first
 	dictsOnce sync.Once             // sets dicts when rows were appended to the table
 	dicts     *sharedDicts
-	nested    []bool // see Writer.SetNested
 }
 
 var contents atomic.Uint64

@@ -99,12 +99,6 @@ func (t *Table) ChunkStats(chunk, col int) column.Stats {
 	return c.manifest.stats[col][i]
 }
 
-// Nested reports whether a STRING column has only objects and arrays of JSON, and NULL. Text that
-// looks like these is none.
-func (t *Table) Nested(col int) bool {
-	return t.version == nil && !t.Shared() && t.content.nested != nil && t.content.nested[col]
-}
-
 // TimeForm returns the form of the times in a STRING column, if all its arrays have numbers of that
 // form in their place, or no values. Otherwise it returns 0.
 //
@@ -326,7 +320,7 @@ func (s *stored) manifest() *manifest {
 func (s *stored) settle(v values, damage error) error {
 	s.mu.Lock()
 	old := s.content
-	s.content = &content{manifest: old.manifest, values: v, nested: old.nested}
+	s.content = &content{manifest: old.manifest, values: v}
 	s.mu.Unlock()
 	s.spoiled(damage)
 	return old.release()

@@ -23,7 +23,6 @@ type Writer struct {
 	over           *Replacement   // nil if it does not matter what the table replaces
 	superseded     string         // id of the table that Commit has superseded
 	sink           sink
-	nested         []bool                // see SetNested
 	declared       []collate.Declaration // see Declare
 	kinds          collate.Kinds         // of the table to which it appends
 	size           *segmentSize          // of a merged segment
@@ -231,10 +230,6 @@ func (w *Writer) knownSize() *segmentSize {
 	return w.size
 }
 
-// SetNested says which STRING columns have only objects and arrays of JSON, for Table.Nested. Call
-// it before Commit. It is not stored, so only a table that ends with its process should have it.
-func (w *Writer) SetNested(columns []bool) { w.nested = columns }
-
 // finish stores everything that a table needs before it can be published.
 func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*column.Dict) (*stored, error) {
 	if w.err != nil {
@@ -265,7 +260,7 @@ func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*col
 	if v == nil {
 		return newStored(w.id, w.node, nil), nil
 	}
-	return newStored(w.id, w.node, &content{manifest: m, values: v, nested: w.nested}), nil
+	return newStored(w.id, w.node, &content{manifest: m, values: v}), nil
 }
 
 // listed returns the names and types of columns.

@@ -11,14 +11,17 @@ const (
 	Timestamp                  // compared by its instant
 	Digits                     // whole numbers with zeros in front; an INT in calculations
 	LongDigits                 // whole numbers beyond 64 bits; a FLOAT in calculations
+	// JSON is objects and arrays, which JSON output does not quote. They are compared as text, and
+	// results show them as NoKind.
+	JSON
 )
 
-// String returns the word for the kind in CREATE TABLE and DESCRIBE, or "" for NoKind.
+// String returns the word for the kind in SQL, or "" for NoKind.
 func (k TextKind) String() string {
-	if k > LongDigits {
+	if k > JSON {
 		return ""
 	}
-	return [...]string{"", "DATE", "TIMESTAMP", "DIGITS", "LONG_DIGITS"}[k]
+	return [...]string{"", "DATE", "TIMESTAMP", "DIGITS", "LONG_DIGITS", "JSON"}[k]
 }
 
 // IsTime reports whether k is Date or Timestamp.

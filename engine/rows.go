@@ -198,7 +198,7 @@ func (r *Rows) Write(w io.Writer, o WriteOptions) (rows int64, err error) {
 		return b, nil
 	}
 	err = task.Read(func() error {
-		rows, err = f.Copy(w, r.Columns(), format.Options{NoHeader: o.NoHeader, Delimiter: o.Delimiter, EscapeFormulas: o.EscapeFormulas, Nested: r.inside().AllNested(), Times: r.inside().TypedTimes(o.Times)}, next)
+		rows, err = f.Copy(w, r.Columns(), format.Options{NoHeader: o.NoHeader, Delimiter: o.Delimiter, EscapeFormulas: o.EscapeFormulas, Kinds: r.inside().Kinds, Times: r.inside().TypedTimes(o.Times)}, next)
 		return err
 	})
 	return rows, err

@@ -244,12 +244,6 @@ func (rd *reader) head(ctx context.Context) error {
 	rd.use(&s.Layout)
 	rd.report = s.report()
 	rd.report.Latin = rd.layout.Latin
-	if rd.layout.Format == JSON {
-		rd.report.Nested = make([]bool, len(s.Fields))
-		for i, f := range s.Fields {
-			rd.report.Nested[i] = f.Type == column.String
-		}
-	}
 	if rd.o.Schema == nil {
 		rd.report.Problems = s.absent()
 	}

@@ -39,7 +39,11 @@ type Report struct {
 	Headers     int64     // lines of a CSV that have the names of the columns again, and are no rows
 	Loose       int64     // values of a CSV that begin with a quote and are not in quotes
 	LooseLine   int64     // of the first of these, from 1
-	Nested      []bool    // columns of a JSON whose values are all objects and arrays, or NULL
+
+	// Nested has the columns of a JSON whose values are all objects and arrays, or NULL.
+	//
+	// Deprecated: Use Kind.
+	Nested []bool
 
 	Totals      []Totals `json:",omitempty"` // one for each CSV file that ends with such a row
 	Invalid     int64    `json:",omitempty"` // rows of a CSV or JSON with bytes that are not of its encoding
@@ -53,6 +57,16 @@ type Report struct {
 	// Kinds has the kind of each STRING column that was given its type, or that has numbers, by its
 	// position. The values of the others decide whether they are times.
 	Kinds map[int]column.TextKind `json:",omitempty"`
+}
+
+// Kind returns the kind of a column as far as the reader knows it: that in Kinds, or else
+// column.JSON if its values are all objects and arrays, or NULL. Kinds itself has no column.JSON,
+// because older nodes receive it, and would compare such values as times.
+func (r *Report) Kind(col int) column.TextKind {
+	if r.Kinds[col] == column.NoKind && col < len(r.Nested) && r.Nested[col] {
+		return column.JSON
+	}
+	return r.Kinds[col]
 }
 
 // Problem is a dropped row, a value that became NULL, or a row with more fields than the table has

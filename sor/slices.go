@@ -143,10 +143,16 @@ func (s *Schema) check() error {
 
 // report returns the empty report of a read with this schema.
 func (s *Schema) report() *Report {
-	return &Report{
+	r := &Report{
 		Fields: s.Fields, Kinds: s.Kinds, Mismatches: make([]int64, len(s.Fields)), typed: s.Typed, all: s.All,
 		Totals: s.Totals, Repaired: s.Layout.repairs(),
 	}
+	if s.Layout.Format == JSON {
+		for _, f := range s.Fields {
+			r.Nested = append(r.Nested, f.Type == column.String)
+		}
+	}
+	return r
 }
 
 // absent returns a problem for each key that the caller chose in vain, or so it seems.
@@ -178,11 +184,15 @@ func (in *Input) join(ctx context.Context, o *Options, slices []*Report, failed 
 		if len(s.Mismatches) != len(o.Schema.Fields) {
 			return nil, fmt.Errorf("a report of %d columns instead of %d", len(s.Mismatches), len(o.Schema.Fields))
 		}
+		plain := make([]bool, len(s.Mismatches))
+		for i := range plain {
+			plain[i] = s.Kind(i) != column.JSON
+		}
 		// add can only return t.failure, and there is none.
 		_ = state.add(&tally{
 			rows: s.Rows, bytes: s.Bytes, lines: s.Lines, dropped: s.Dropped, malformed: s.Malformed, extra: s.ExtraFields,
 			mismatches: s.Mismatches, problems: s.Problems, headers: s.Headers, loose: s.Loose, looseLine: s.LooseLine,
-			invalid: s.Invalid, invalidLine: s.InvalidLine,
+			invalid: s.Invalid, invalidLine: s.InvalidLine, plain: plain,
 		})
 	}
 	r := state.report

@@ -12,7 +12,7 @@ import (
 // values decide.
 type Declaration struct {
 	Kind       // its Order counts in any case
-	Given bool // Of counts, too
+	Given bool // Of counts even if the values are times
 }
 
 // Declare returns declarations that give the first n columns their kinds.
@@ -48,7 +48,7 @@ func (d Declaration) Decide(first, all iter.Seq[column.Stats]) Kind {
 	switch {
 	case d.Given:
 	case 2*(clear+needOrder) <= seen:
-		return Kind{}
+		return Kind{Of: k.Of}
 	case clock:
 		k.Of = column.Timestamp
 	default:

@@ -20,21 +20,30 @@ type Kind struct {
 	Order times.Order // of day and month in 01/02/2024
 }
 
-// The kinds of ISO times.
+// The kinds of ISO times, and of nested JSON.
 var (
 	Date      = Kind{Of: column.Date}
 	Timestamp = Kind{Of: column.Timestamp}
+	JSON      = Kind{Of: column.JSON}
 )
+
+// Collation returns the kind by which values are compared and computed with. JSON is text there.
+func (k Kind) Collation() Kind {
+	if k.Of == column.JSON {
+		return Kind{}
+	}
+	return k
+}
 
 // Unclear reports whether the values are dates whose order of day and month is not known.
 func (k Kind) Unclear() bool { return k.Order&times.Unclear == times.Unclear }
 
-// Shown returns the kind that users see. Unclear dates are text.
+// Shown returns the kind that users see. Unclear dates and JSON are text.
 func (k Kind) Shown() column.TextKind {
 	if k.Unclear() {
 		return column.NoKind
 	}
-	return k.Of
+	return k.Collation().Of
 }
 
 // Time returns the instant of a value. ok is false if it is no time.
@@ -48,8 +57,11 @@ func (k Kind) NumberType() column.Type {
 	return column.Int
 }
 
-// With returns the kind of a column that has values of both kinds.
+// With returns the kind of a column that has values of both kinds. It is JSON only if both are.
 func (k Kind) With(o Kind) Kind {
+	if k != o {
+		k, o = k.Collation(), o.Collation()
+	}
 	if k.Of.IsTime() && o.Of.IsNumber() || k.Of.IsNumber() && o.Of.IsTime() {
 		return Kind{}
 	}
@@ -73,7 +85,7 @@ func (k Kind) Byte() byte { return byte(k.Of) | byte(k.Order)<<3 }
 
 // OfByte is the inverse of Byte. A kind of a later version is text.
 func OfByte(b byte) Kind {
-	if column.TextKind(b&7) > column.LongDigits {
+	if column.TextKind(b&7) > column.JSON {
 		return Kind{}
 	}
 	return Kind{Of: column.TextKind(b & 7), Order: times.Order(b >> 3 & 7)}

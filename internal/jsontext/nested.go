@@ -6,6 +6,12 @@ import (
 	"unicode/utf8"
 )
 
+// BeginsNested reports whether s begins like an object or an array.
+func BeginsNested(s string) bool {
+	s = strings.TrimLeft(s, blanks)
+	return s != "" && (s[0] == '{' || s[0] == '[')
+}
+
 // AppendNested appends an object or array in JSON, without blanks. Numbers that JSON does not have
 // become null, and bytes that are not UTF-8 become U+FFFD. If s is no JSON otherwise, it is
 // appended as a string.

@@ -8,22 +8,23 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 )
 
 // newJSON returns a Writer of one array, with an object for each row.
 func newJSON(w io.Writer, columns []column.Field, o Options) (Writer, error) {
-	return &text{w: w, b: []byte{'['}, between: ",\n", end: "]\n", row: jsonObject(columns, o.Nested)}, nil
+	return &text{w: w, b: []byte{'['}, between: ",\n", end: "]\n", row: jsonObject(columns, o.Kinds)}, nil
 }
 
 // newJSONL returns a Writer of lines, with an object for each row.
 func newJSONL(w io.Writer, columns []column.Field, o Options) (Writer, error) {
-	row := jsonObject(columns, o.Nested)
+	row := jsonObject(columns, o.Kinds)
 	return &text{w: w, row: func(b []byte, columns []*vector.Vec, i int) []byte { return append(row(b, columns, i), '\n') }}, nil
 }
 
 // jsonObject returns a function that appends row i as an object.
-func jsonObject(columns []column.Field, nested []bool) func(b []byte, columns []*vector.Vec, i int) []byte {
+func jsonObject(columns []column.Field, kinds collate.Kinds) func(b []byte, columns []*vector.Vec, i int) []byte {
 	var keys [][]byte // `{"name":` for the first column, `,"name":` for the others
 	before := byte('{')
 	for _, name := range uniqueNames(columns) {
@@ -36,7 +37,7 @@ func jsonObject(columns []column.Field, nested []bool) func(b []byte, columns []
 			// JSON has no infinite numbers and no NaN.
 			if v.IsNull(i) || v.Type == column.Float && (math.IsNaN(v.Float[i]) || math.IsInf(v.Float[i], 0)) {
 				b = append(b, "null"...)
-			} else if nested != nil && nested[c] {
+			} else if kinds.At(c) == collate.JSON && jsontext.BeginsNested(v.Text(i)) {
 				b = jsontext.AppendNested(b, v.Text(i))
 			} else {
 				b = appendValue(b, v, i, jsontext.AppendString)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/fileformat"
 )
 
@@ -26,9 +27,8 @@ type Options struct {
 	EscapeFormulas bool
 	// Compression is gzip, zstd, snappy or Uncompressed. "" is that of the format.
 	Compression string
-	// Nested has the STRING columns that json and jsonl write as the JSON that they are. nil is
-	// none.
-	Nested []bool
+	// Kinds are those of the columns. json and jsonl write the kind JSON without quotes.
+	Kinds collate.Kinds
 	// Times has the columns that arrow and parquet write as dates and timestamps.
 	Times TypedTimes
 }

@@ -20,8 +20,8 @@ func commit(ctx context.Context, w *cluster.Writer, r *sor.Report, dicts []*colu
 	}
 	declared := make([]collate.Declaration, len(r.Fields))
 	for i := range declared {
-		declared[i].Of, declared[i].Given = r.Kinds[i]
-		declared[i].Order = order
+		_, given := r.Kinds[i]
+		declared[i] = collate.Declaration{Kind: collate.Kind{Of: r.Kind(i), Order: order}, Given: given}
 	}
 	w.Declare(declared)
 	return w.Commit(ctx, r.Fields, dicts)

@@ -47,8 +47,6 @@ type Options struct {
 	Home    string // id of a node that must store a copy of all rows; "" if any nodes may
 	FromAll bool   // all nodes read the file together
 	Append  bool   // add the rows to an existing table
-
-	stays bool // the table does not end with the process
 }
 
 // Input is a file that LOAD reads.
@@ -106,7 +104,6 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 		return nil, nil, err
 	}
 	defer w.Abort()
-	o.stays = l.Dir != ""
 	var t *cluster.Table
 	if o.FromAll && len(w.Members()) > 1 && in.Partitions == nil && in.Schema == nil && !format.HasColumns(in.Name) {
 		report, t, warnings, err = l.readTogether(ctx, w, in, o)
@@ -139,7 +136,7 @@ func (l *Loader) begin(ctx context.Context, name string, o *Options) (*cluster.W
 		o.InOrder, o.Kinds = true, map[string]column.TextKind{}
 		for i, f := range w.Fields() {
 			o.Columns = append(o.Columns, sor.Column{Name: f.Name, Type: f.Type, Typed: true})
-			o.Kinds[f.Name] = w.Kinds().At(i).Of
+			o.Kinds[f.Name] = w.Kinds().At(i).Collation().Of
 		}
 	}
 	return w, err
@@ -174,9 +171,6 @@ func (l *Loader) readAlone(ctx context.Context, w *cluster.Writer, in *sor.Input
 	report, dicts, err := in.Read(ctx, so, func(c sor.Chunk) error { return w.Write(ctx, c.Seq, c.Arrays) })
 	if err != nil {
 		return nil, nil, fmt.Errorf("load %s: %w", from.Name, err)
-	}
-	if !o.stays {
-		w.SetNested(report.Nested)
 	}
 	t, err := commit(ctx, w, report, dicts, o.Dates)
 	return report, t, err

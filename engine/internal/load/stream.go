@@ -80,7 +80,7 @@ func (s *Stream) read(ctx context.Context, cols []int, emit func(number, rows in
 		return ErrSchemaChanged
 	}
 	for _, c := range cols {
-		if report.Fields[c] != s.Sample.Fields()[c] || report.Kinds[c] != s.Sample.Declaration(c).Of || s.Sample.Nested(c) && !report.Nested[c] {
+		if report.Fields[c] != s.Sample.Fields()[c] || report.Kind(c) != s.Sample.Declaration(c).Of {
 			return ErrSchemaChanged
 		}
 	}

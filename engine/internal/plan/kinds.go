@@ -8,9 +8,15 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// KindOf returns the kind of an expression. Kinds are for the binder and DataFrames, which write
-// into the plan what follows from them: see collate.go. Rules neither keep nor need them.
-func KindOf(e Expr) collate.Kind {
+// TypeOf returns the logical type of an expression. Kinds are for the binder and DataFrames, which
+// write into the plan what follows from them: see collate.go. Rules neither keep nor need them.
+func TypeOf(e Expr) collate.Type { return collate.Type{Storage: e.Type(), Kind: kindOf(e)} }
+
+// KindOf returns the collation of an expression. What is computed from e gets its kind from this,
+// so only a value that is passed on unchanged stays JSON.
+func KindOf(e Expr) collate.Kind { return kindOf(e).Collation() }
+
+func kindOf(e Expr) collate.Kind {
 	if e.Type() != column.String {
 		return collate.Kind{}
 	}
@@ -32,6 +38,9 @@ func KindOf(e Expr) collate.Kind {
 		}
 		return k
 	case *Subquery:
+		if len(e.Args) == 0 { // it becomes a constant
+			return Kinds(e.Plan).At(0).Collation()
+		}
 		return Kinds(e.Plan).At(0)
 	case interface{ Kind() collate.Kind }:
 		return e.Kind()
@@ -77,19 +86,21 @@ func Kinds(n Node) (kinds collate.Kinds) {
 		return Kinds(n.passes())
 	case *Project:
 		for i, e := range n.Exprs {
-			kinds.Set(i, KindOf(e))
+			kinds.Set(i, kindOf(e))
 		}
 	case *Aggregate:
 		for i, e := range n.Keys {
-			kinds.Set(i, KindOf(e))
+			kinds.Set(i, kindOf(e))
 		}
 		for i, a := range n.Aggs {
 			kinds.Set(len(n.Keys)+i, a.Kind())
 		}
 	case *Union:
-		for _, in := range n.Ins {
-			for i, k := range Kinds(in) {
-				kinds.Set(i, kinds.At(i).With(k))
+		kinds = slices.Clone(Kinds(n.Ins[0]))
+		for _, in := range n.Ins[1:] {
+			own := Kinds(in)
+			for i := range max(len(kinds), len(own)) {
+				kinds.Set(i, kinds.At(i).With(own.At(i)))
 			}
 		}
 	case *Join:
@@ -106,7 +117,7 @@ func Kinds(n Node) (kinds collate.Kinds) {
 
 // ColumnFor returns the column with the values of e, at an index of an operator's result.
 func ColumnFor(e Expr, index int, name string) *Column {
-	return &Column{Index: index, Name: name, T: e.Type(), Kind: KindOf(e)}
+	return &Column{Index: index, Name: name, T: e.Type(), Kind: kindOf(e)}
 }
 
 // WithKind returns a STRING expression with the values of e and another kind.

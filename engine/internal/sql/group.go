@@ -95,7 +95,11 @@ func has[T plan.Expr](e plan.Expr) bool {
 // the input remains.
 func (s *selection) lift(e plan.Expr, a *aggregates) (plan.Expr, error) {
 	if i := indexOf(a.keys, e); i >= 0 {
-		return &plan.Column{Index: i, Name: a.names[i], T: e.Type(), Null: plan.IsAlwaysNull(e), Kind: plan.KindOf(e)}, nil
+		c := plan.ColumnFor(e, i, a.names[i])
+		if c.Null = plan.IsAlwaysNull(e); len(a.sets) > 1 { // a UNION with NULLs
+			c.Kind = c.Kind.Collation()
+		}
+		return c, nil
 	}
 	switch e := e.(type) {
 	case *aggRef:

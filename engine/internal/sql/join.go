@@ -61,6 +61,7 @@ func (b *binder) join(e *ast.Join, outer *scope) (*rel, error) {
 			return nil, b.wrap(tok, "", err)
 		}
 		both.node = plan.Replace(both.node, n, rows) // USING may have put a Project above n
+		both.cols = withoutJSON(both.cols, plan.Kinds(both.node))
 	}
 	if t.kind != plan.Inner {
 		both.cols, both.star = l.cols, l.star

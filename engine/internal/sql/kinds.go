@@ -2,6 +2,7 @@ package sql
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
@@ -26,6 +27,18 @@ func (b *binder) kindAt(i int) collate.Kind {
 		word = b.raw(i)
 	}
 	return collate.Kind{Of: castTypes[strings.ToUpper(word)].kind}
+}
+
+// withoutJSON returns cols as an operator gives them that computes its rows. Only those stay JSON
+// that are so in passed.
+func withoutJSON(cols []scopeCol, passed collate.Kinds) []scopeCol {
+	cols = slices.Clone(cols)
+	for i := range cols {
+		if passed.At(i) != collate.JSON {
+			cols[i].kind = cols[i].kind.Collation()
+		}
+	}
+	return cols
 }
 
 // warnOfKinds adds warnings about arguments of f that are no times, although they should be. It

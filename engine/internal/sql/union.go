@@ -94,7 +94,7 @@ func (r *rel) named(names []string) *rel {
 		} else {
 			p.Exprs = append(p.Exprs, columnOf(r.cols, at))
 		}
-		out.cols[i] = scopeCol{name: name, t: p.Exprs[i].Type(), kind: plan.KindOf(p.Exprs[i]), null: at < 0 || r.cols[at].null}
+		out.cols[i] = scopeCol{name: name, t: p.Exprs[i].Type(), kind: plan.TypeOf(p.Exprs[i]).Kind, null: at < 0 || r.cols[at].null}
 	}
 	return out
 }

@@ -188,7 +188,10 @@ func (b *binder) unifyValues(rows []unpivoted, i int) (scopeCol, error) {
 	}
 	c := scopeCol{t: t}
 	if t == column.String {
-		c.kind = plan.CommonKind(values...)
+		c.kind = plan.TypeOf(values[0]).Kind
+		for _, x := range values[1:] {
+			c.kind = c.kind.With(plan.TypeOf(x).Kind)
+		}
 	}
 	return c, nil
 }

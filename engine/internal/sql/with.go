@@ -118,7 +118,7 @@ func (b *binder) withBody(w *ast.With, outer *scope) (*rel, error) {
 		case w.Query.Order != nil || last.ByName:
 			return nil, b.errorf(w.Name.Lo, "", "a recursive query cannot have ORDER BY or BY NAME")
 		case slices.Equal(before, all.cols):
-			return b.orderUnion(&rel{node: recursion(first.node, next.node, working, last.All), cols: all.cols}, w.Query, outer)
+			return b.orderUnion(&rel{node: recursion(first.node, next.node, working, last.All), cols: withoutJSON(all.cols, nil)}, w.Query, outer)
 		}
 	}
 }

@@ -39,7 +39,7 @@ func (r *Result) Export(ctx context.Context, st *sql.Copy) (*Result, error) {
 
 func (r *Result) export(ctx context.Context, st *sql.Copy) (rows int64, err error) {
 	o := st.Options
-	o.Nested, o.Times = r.AllNested(), r.TypedTimes(st.Times)
+	o.Kinds, o.Times = r.Kinds, r.TypedTimes(st.Times)
 	if objstore.Is(st.Path.Name) {
 		return r.upload(ctx, st, o)
 	}

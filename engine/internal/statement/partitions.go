@@ -98,9 +98,7 @@ func (p *partitions) writeOne() (rows int64, err error) {
 	}
 	o := p.options
 	o.Times.Kinds = o.Times.Kinds[min(by, len(o.Times.Kinds)):]
-	if o.Nested != nil {
-		o.Nested = o.Nested[by:]
-	}
+	o.Kinds = o.Kinds[min(by, len(o.Kinds)):]
 	// Several partitions can have one folder, because NULL and the empty string have the same name.
 	var f io.WriteCloser
 	for i := 0; i == 0 || errors.Is(err, fs.ErrExist); i++ {

@@ -205,7 +205,6 @@ func (s *statement) runTemplate(t *template, tables []plan.Table) (*Result, erro
 			s.end()
 			return &Result{
 				Columns: slices.Clone(t.fields), Kinds: t.kinds, Times: s.times.Load(), Batches: (*batchList)(&found), End: s.tables.release,
-				Nested: func(col int) bool { return plan.Nested(plan.Fill(t.plan, tables, nil), col) },
 			}, nil
 		}
 	}

@@ -32,10 +32,6 @@ type Result struct {
 	Loaded   *sor.Report    // of a LOAD
 	Warnings []string       // about dropped rows and lost values; complete after the last row
 
-	// Nested reports whether a column has only objects and arrays of JSON, and NULL. If it is nil,
-	// none has.
-	Nested func(col int) bool
-
 	Batches  Batches           // the rows; nil if there are no more
 	Refine   func(error) error // puts an error of Batches into the user's words; may be nil
 	End      func()            // called once, when the statement is over; may be nil
@@ -108,18 +104,6 @@ func (r *Result) warnOf(losses *loss.Tally) {
 	if r.losses = losses; r.Batches == nil {
 		r.Warnings = append(r.Warnings, losses.Warnings()...)
 	}
-}
-
-// AllNested returns what Nested says of each column.
-func (r *Result) AllNested() []bool {
-	if r.Nested == nil {
-		return nil
-	}
-	all := make([]bool, len(r.Columns))
-	for i, c := range r.Columns {
-		all[i] = c.Type == column.String && r.Nested(i)
-	}
-	return all
 }
 
 // TypedTimes returns what makes dates and timestamps of the rows if on is set. Its warnings become

@@ -107,7 +107,6 @@ func (c *Core) start(ctx context.Context, n plan.Node, kinds collate.Kinds, tabl
 		Columns: n.Fields(),
 		Kinds:   kinds,
 		Times:   c.times.Load(),
-		Nested:  func(col int) bool { return plan.Nested(n, col) },
 		Batches: exec.Start(ctx, n, o),
 		Refine:  func(err error) error { return c.refine(ctx, err) },
 		End:     tables.release,

@@ -129,7 +129,7 @@ func showCreate(t plan.Table, fields []column.Field, kinds collate.Kinds) *Resul
 		if i > 0 {
 			text += ", "
 		}
-		text += sql.Name(f.Name) + " " + cmp.Or(kinds.At(i).Of.String(), f.Type.String())
+		text += sql.Name(f.Name) + " " + cmp.Or(kinds.At(i).Collation().Of.String(), f.Type.String())
 	}
 	text += ")"
 	var warnings []string

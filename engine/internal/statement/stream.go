@@ -116,7 +116,6 @@ type materializedResult struct {
 }
 
 func (r materializedResult) Kinds() collate.Kinds { return plan.Kinds(r.bound) }
-func (r materializedResult) Nested(col int) bool  { return plan.Nested(r.bound, col) }
 
 // materializeResult runs n, which has the rows of bound, as a step.
 func (s *statement) materializeResult(n, bound plan.Node) (plan.Table, error) {
