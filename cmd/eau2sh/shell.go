@@ -218,10 +218,8 @@ func (sh *shell) execute(ctx context.Context, st statement) error {
 	if err != nil {
 		return causeOf(ctx, explainParam(err))
 	}
-	if sh.interactive { // for completion
-		for _, match := range fileName().FindAllStringSubmatch(st.text, -1) {
-			sh.read[match[1]] = true
-		}
+	for _, match := range fileName().FindAllStringSubmatch(st.text, -1) {
+		sh.read[match[1]] = true
 	}
 	seen, err := sh.show(ctx, stop, rows, st.vertical, bar)
 	if err != nil {
