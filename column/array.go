@@ -6,13 +6,13 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// Layout says how the values of an Array lie in memory. An Array has the narrowest layout that
-// holds its values.
+// Layout says how the values of an Array are encoded in memory. An Array has the narrowest layout
+// that holds its values.
 type Layout uint8
 
 // The layouts of the four types.
 const (
-	Bits    Layout = iota // BOOL: a bit a row, least significant first
+	Bits    Layout = iota // BOOL: one bit per row, least significant first
 	Int8                  // INT in int8; also STRING, see Array.HasNumbers
 	Int16                 // the same in int16
 	Int32                 // the same in int32
@@ -32,7 +32,7 @@ type Array struct {
 	Type   Type
 	Layout Layout
 	N      int
-	Valid  []byte // bit i%8 of byte i/8 is set if row i is not NULL; nil if no row is NULL
+	Valid  []byte // validity bitmap: bit i%8 of byte i/8 is set unless row i is NULL; nil without NULLs
 
 	Bits []byte
 	I8   []int8
@@ -51,8 +51,8 @@ type Array struct {
 
 	Forms []int8 // with the numbers of times in several forms: the code of each row's form
 
-	// Transient means that the array was decoded for its readers, and that no table has its memory.
-	// Whoever keeps some of its values must count them, or copy them.
+	// Transient means that the array was decoded for its readers, and that no table owns its memory.
+	// Whoever retains some of its values must account for them, or copy them.
 	Transient bool
 }
 
@@ -61,7 +61,7 @@ type Array struct {
 type Stats struct {
 	Rows, Nulls int64
 	Min, Max    Value
-	Loose       bool  // Min and Max are limits, and may be no values themselves
+	Loose       bool  // Min and Max are bounds, and need not occur
 	Distinct    int64 // estimate of the distinct values, 0 when not known
 	// Time is the form of all values of a STRING column, if the Array has numbers in their place.
 	Time TimeForm
@@ -113,6 +113,6 @@ type Budget interface {
 	// Grow reserves n bytes for the purpose named by what, or returns an error that says why it
 	// cannot.
 	Grow(n int64, what string) error
-	// Shrink gives n bytes back.
+	// Shrink releases n bytes.
 	Shrink(n int64)
 }

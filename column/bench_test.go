@@ -125,7 +125,7 @@ func benchFrames(b *testing.B, run func(b *testing.B, a *Array, frame []byte)) {
 		b.Run(name, func(b *testing.B) {
 			s, fill := mk()
 			fill()
-			d := s.coder.dict
+			d := s.dictEncoder.dict
 			a := s.Finish()
 			if d != nil {
 				a.Dict = d.Dict()

@@ -31,14 +31,14 @@ type Builder struct {
 	bools  []bool
 	ints   []int64
 	floats []float64
-	room   int // for floats, if an Array has taken their memory
+	room   int // for floats, if an Array has taken over their memory
 
-	times timeRows
-	plain bool // STRING values go to off and data, not to codes
-	codes []uint32
-	coder coder
-	off   []int32
-	data  []byte
+	times       timeRows
+	plain       bool // STRING values go to off and data, not to codes
+	codes       []uint32
+	dictEncoder dictEncoder
+	off         []int32
+	data        []byte
 
 	starts, ends []uint32 // scratch for a batch with NULLs
 }
@@ -48,7 +48,7 @@ type Builder struct {
 func NewBuilder(t Type, dict *DictBuilder) *Builder {
 	b := &Builder{typ: t, plain: true, off: []int32{0}}
 	if t == String && dict != nil {
-		b.coder = coder{dict: dict, table: dict.view()}
+		b.dictEncoder = dictEncoder{dict: dict, table: dict.view()}
 		b.plain = dict.full.Load()
 	}
 	return b
@@ -140,14 +140,14 @@ func (b *Builder) AppendFloat(v float64) { b.floats = append(b.floats, v); b.n++
 func (b *Builder) AppendString(s string) {
 	bytes := unsafe.Slice(unsafe.StringData(s), len(s))
 	if b.times.on && !b.times.add(bytes) {
-		b.leaveTimes()
+		b.timesToStrings()
 	}
 	b.n++
 	if b.times.on {
 		return
 	}
 	if !b.plain {
-		if c, ok := b.coder.code(bytes); ok {
+		if c, ok := b.dictEncoder.code(bytes); ok {
 			b.codes = append(b.codes, c)
 			return
 		}
@@ -169,7 +169,7 @@ func (b *Builder) textEnd() int32 {
 // toPlain turns the codes collected so far into plain strings.
 func (b *Builder) toPlain() {
 	b.plain = true
-	table := b.coder.finish(false)
+	table := b.dictEncoder.finish(false)
 	b.off = slices.Grow(b.off[:1], len(b.codes))
 	for i, c := range b.codes {
 		if !b.isNull(i) {
@@ -241,8 +241,8 @@ func (b *Builder) reset() {
 	b.n, b.null, b.whole = 0, b.null[:0], nil
 	b.bools, b.ints, b.floats = b.bools[:0], b.ints[:0], b.floats[:0]
 	b.codes, b.off, b.data = b.codes[:0], b.off[:1], b.data[:0]
-	b.plain = b.coder.dict == nil || b.coder.dict.full.Load()
-	b.times.reset(b.coder.dict)
+	b.plain = b.dictEncoder.dict == nil || b.dictEncoder.dict.full.Load()
+	b.times.reset(b.dictEncoder.dict)
 }
 
 // FromBools returns a BOOL Array of vals, for tests and small tables. If valid is not nil, row i is
@@ -268,7 +268,7 @@ func FromFloats(vals []float64, valid []bool) *Array {
 }
 
 // FromStrings is FromBools for a STRING Array. The Array has its own dictionary, or plain strings
-// if a dictionary does not pay.
+// if a dictionary does not pay off.
 func FromStrings(vals []string, valid []bool) *Array {
 	dict := NewDictBuilder(0)
 	b := NewBuilder(String, dict)

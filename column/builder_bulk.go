@@ -70,7 +70,7 @@ func (b *Builder) extendStrings(text []byte, start, end []uint32) {
 		if b.extendTimes(text, start, end) {
 			return
 		}
-		b.leaveTimes()
+		b.timesToStrings()
 	}
 	if !b.plain {
 		b.codes = extend(b.codes, n)
@@ -96,7 +96,7 @@ func (b *Builder) extendStrings(text []byte, start, end []uint32) {
 func (b *Builder) extendCodes(dst []uint32, nulls int, text []byte, start, end []uint32) bool {
 	switch nulls {
 	case 0:
-		return b.coder.codes(dst, text, start, end)
+		return b.dictEncoder.codes(dst, text, start, end)
 	case len(dst):
 		clear(dst)
 		return true
@@ -115,7 +115,7 @@ func (b *Builder) extendCodes(dst []uint32, nulls int, text []byte, start, end [
 		starts, ends = append(starts, s), append(ends, e)
 	}
 	b.starts, b.ends = starts, ends
-	return b.coder.codes(dst, text, starts, ends)
+	return b.dictEncoder.codes(dst, text, starts, ends)
 }
 
 // extend appends n undefined values to s.
@@ -152,7 +152,7 @@ func (b *Builder) extendRepeated(text []byte, start, end, index []uint32) bool {
 			return false
 		}
 	}
-	b.coder.rows += len(index) - len(start)
+	b.dictEncoder.rows += len(index) - len(start)
 	b.codes = extend(b.codes, len(index))
 	dst := b.codes[b.n:][:len(index)]
 	for i, x := range index {

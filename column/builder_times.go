@@ -7,12 +7,12 @@ import (
 )
 
 // timeRows collects the rows of a STRING column as the numbers of times, for as long as they are
-// such.
+// times.
 type timeRows struct {
 	times.Collector
 	allowed  bool // see Builder.AllowTimes
 	anyForm  bool // see Builder.FindTimes
-	expected bool // the column has times, so a chunk of odd texts has numbers, too
+	expected bool // the column has times, so a chunk of non-time strings has numbers, too
 	on       bool // the rows so far are in the Collector
 }
 
@@ -34,14 +34,14 @@ func (b *Builder) AllowTimes() *Builder {
 }
 
 // FindTimes is AllowTimes for the chunks of tables. Dates and times of all ISO forms become
-// numbers, also among some other texts, and Stats.Times describes the times of any spelling. Read
-// such Arrays with Value or Texts. kind is that of the column, if it is known.
+// numbers, also among some other strings, and Stats.Times describes the times of any spelling.
+// Read such Arrays with Value or Strings. kind is that of the column, if it is known.
 func (b *Builder) FindTimes(kind TextKind) *Builder {
 	b.times.anyForm, b.times.expected = true, kind.IsTime()
 	return b.AllowTimes()
 }
 
-// extendTimes is extendStrings for times. It returns false if the chunk must have texts.
+// extendTimes is extendStrings for times. It returns false if the chunk must store strings.
 func (b *Builder) extendTimes(text []byte, start, end []uint32) bool {
 	for i, s := range start {
 		if end[i] < s {
@@ -54,11 +54,12 @@ func (b *Builder) extendTimes(text []byte, start, end []uint32) bool {
 	return true
 }
 
-// leaveTimes makes texts of the rows so far. The next chunks of the column do not try again.
-func (b *Builder) leaveTimes() {
+// timesToStrings converts the rows so far to strings. The next chunks of the column do not try
+// again.
+func (b *Builder) timesToStrings() {
 	b.times.on = false
-	if b.coder.dict != nil {
-		b.coder.dict.noTimes.Store(true)
+	if b.dictEncoder.dict != nil {
+		b.dictEncoder.dict.noTimes.Store(true)
 	}
 	var text []byte
 	starts, ends := make([]uint32, b.n), make([]uint32, b.n)
@@ -75,8 +76,8 @@ func (b *Builder) leaveTimes() {
 	b.ExtendStrings(text, starts, ends)
 }
 
-// finishTimes makes an Array of the numbers. If texts serve better, it makes those of the rows and
-// returns false.
+// finishTimes makes an Array of the numbers. If strings serve better, it makes those of the rows
+// and returns false.
 func (b *Builder) finishTimes(a *Array) bool {
 	t := &b.times
 	var isNull func(int) bool
@@ -86,7 +87,7 @@ func (b *Builder) finishTimes(a *Array) bool {
 	n, iso := t.Notes(isNull)
 	form := timeFormIn(n)
 	if !t.anyForm && form == 0 || !t.expected && 2*iso <= b.n-int(a.Stats.Nulls) && 2*n.Clear <= n.Seen || !t.expected && iso == 0 {
-		b.leaveTimes()
+		b.timesToStrings()
 		return false
 	}
 	if a.Stats.Time = form; t.anyForm {
@@ -103,8 +104,8 @@ func (b *Builder) finishTimes(a *Array) bool {
 	return true
 }
 
-// noteTimes returns the Notes of a chunk of texts, or nil if it has no times. row returns the text
-// of a row, and distinct yields each text at least once.
+// noteTimes returns the Notes of a chunk of strings, or nil if it has no times. row returns the
+// string of a row, and distinct yields each string at least once.
 func (b *Builder) noteTimes(row func(i int) string, distinct func(yield func(string))) *times.Notes {
 	if !b.times.anyForm {
 		return nil
@@ -119,10 +120,11 @@ func (b *Builder) noteTimes(row func(i int) string, distinct func(yield func(str
 	return &n
 }
 
-// HasNumbers reports whether a is a STRING Array with the numbers of times in place of its texts.
+// HasNumbers reports whether a is a STRING Array with the numbers of times in place of its
+// strings.
 func (a *Array) HasNumbers() bool { return a.Type == String && a.Layout >= Int8 && a.Layout <= Int64 }
 
-// appendText appends the text of row i of an Array that HasNumbers.
+// appendText appends the string of row i of an Array that HasNumbers.
 func (a *Array) appendText(dst []byte, w *times.Writer, i int) []byte {
 	if a.Stats.Time != 0 {
 		return a.Stats.Time.Scale().AppendText(dst, w, a.int(i), 0)
@@ -134,7 +136,7 @@ func (a *Array) appendText(dst []byte, w *times.Writer, i int) []byte {
 	return w.Append(dst, &n.Forms[code], n.Unit.Time(a.int(i)))
 }
 
-// Texts returns a with strings in place of the numbers of times. It returns other Arrays as they
+// Strings returns a with strings in place of the numbers of times. It returns other Arrays as they
 // are.
 func (a *Array) Texts() *Array {
 	if !a.HasNumbers() {

@@ -136,7 +136,7 @@ func checkSlices(t fataler, a *Array) {
 	}
 }
 
-// parseAll returns the values of type ty that the texts stand for; "NULL" is one.
+// parseAll returns the values of type ty that the strings stand for; "NULL" is one.
 func parseAll(t *testing.T, ty Type, texts ...string) []Value {
 	t.Helper()
 	vals := make([]Value, len(texts))

@@ -6,12 +6,12 @@ import (
 	"sync"
 )
 
-// Dict is a dictionary: the distinct strings behind the codes of one column, shared by the chunks
-// of a table. Codes are 0 to Len()-1 in no particular order; Rank gives the order of the strings. A
+// Dict is a dictionary: the distinct strings for the codes of one column, shared by the chunks of
+// a table. Codes are 0 to Len()-1 in no particular order; Rank gives the order of the strings. A
 // Dict never changes, so any number of goroutines may use it.
 type Dict struct {
 	n    int
-	more int        // strings that later dictionaries of the same column may have besides
+	more int        // strings that later dictionaries of the same column may have in addition
 	from *tableSeed // of the DictBuilder that gave the codes; may be nil
 	strs []string   // by code; nil if off and data are set instead
 	off  []int32    // string i is data[off[i]:off[i+1]]

@@ -13,19 +13,19 @@ const (
 	maxDictString  = 1 << 10  // bytes of one string; a chunk with a longer one is stored plain
 
 	// firstCheck is the number of strings at which a DictBuilder first checks whether the
-	// dictionary pays. The next checks are at twice as many each.
+	// dictionary pays off. The next checks are at twice as many each.
 	firstCheck = 1 << 18
 )
 
-// checkShares holds a limit for each of the first checks. A check looks at the rows since the
-// dictionary had half as many strings. If a greater share of them brought a new string, strings
-// hardly repeat, and the dictionary takes no more.
-var checkShares = []float64{3. / 4, 1. / 2}
+// checkFractions holds a limit for each of the first checks. A check looks at the rows since the
+// dictionary had half as many strings. If a greater fraction of them brought a new string, strings
+// hardly repeat, and the dictionary accepts no more.
+var checkFractions = []float64{3. / 4, 1. / 2}
 
 // DictBuilder builds the dictionary of one column while any number of Builders and goroutines make
 // its chunks. Codes are given in the order in which strings are first seen, and never change. The
-// dictionary takes no more strings when it is full, or when most rows bring new strings so that it
-// does not pay. Chunks that need other strings are then stored plain.
+// dictionary accepts no more strings when it is full, or when most rows bring new strings so that
+// it does not pay off. Chunks that need other strings are then stored plain.
 //
 // Builders look strings up in the shared table without a lock. They take the lock only for strings
 // that they do not find there, once for a whole batch.
@@ -33,8 +33,8 @@ type DictBuilder struct {
 	limit     int // strings
 	textLimit int // bytes of all strings
 	full      atomic.Bool
-	noTimes   atomic.Bool             // a chunk has texts, and not the numbers of times
-	grow      func(bytes int64) error // asks for memory; nil if there is no limit
+	noTimes   atomic.Bool             // a chunk has strings, and not the numbers of times
+	grow      func(bytes int64) error // reserves memory; nil if there is no limit
 
 	mu        sync.Mutex
 	table     dictTable
@@ -53,12 +53,12 @@ func NewDictBuilder(limit int) *DictBuilder {
 	}
 	return &DictBuilder{
 		limit: limit, textLimit: maxDictText, table: newDictTable(),
-		nextCheck: firstCheck, checks: checkShares,
+		nextCheck: firstCheck, checks: checkFractions,
 	}
 }
 
-// Ask makes d call grow before it takes more memory. If grow returns an error, the dictionary takes
-// no more strings. Call Ask before any string is added.
+// Ask makes d call grow before it takes more memory. If grow returns an error, the dictionary
+// accepts no more strings. Call Ask before any string is added.
 func (d *DictBuilder) Ask(grow func(bytes int64) error) { d.grow = grow }
 
 // Code returns the code of s. A new string gets a new code; ok is false if the dictionary does not
@@ -92,8 +92,8 @@ func (d *DictBuilder) code(k *key, b []byte) (code uint32, added, ok bool) {
 	return d.table.add(k, b), true, true
 }
 
-// room asks for the memory that the table needs for one more string of n bytes, and reports whether
-// it may take it.
+// room reserves the memory that the table needs for one more string of n bytes, and reports
+// whether it may take it.
 func (d *DictBuilder) room(n int) bool {
 	if d.grow == nil {
 		return true
@@ -105,7 +105,7 @@ func (d *DictBuilder) room(n int) bool {
 	return more == 0 || d.grow(int64(more)) == nil
 }
 
-// pays checks, at nextCheck strings, whether the dictionary should take more.
+// pays checks, at nextCheck strings, whether the dictionary should accept more.
 func (d *DictBuilder) pays() bool {
 	if len(d.checks) > 0 {
 		if float64(d.nextCheck/2) > d.checks[0]*float64(d.rows-d.checkRows) {

@@ -4,8 +4,8 @@ package column
 // their keys fit in the first-level cache.
 const batchRows = 512
 
-// coder finds the codes for the strings of one Builder.
-type coder struct {
+// dictEncoder finds the codes for the strings of one Builder.
+type dictEncoder struct {
 	dict  *DictBuilder
 	table dictTable // as it was when the lock was last taken
 	rows  int       // rows looked up since then
@@ -17,7 +17,7 @@ type coder struct {
 }
 
 // code returns the code of b. ok is false if b is new and the dictionary does not accept it.
-func (c *coder) code(b []byte) (code uint32, ok bool) {
+func (c *dictEncoder) code(b []byte) (code uint32, ok bool) {
 	c.rows++
 	k := c.table.seed.key(b)
 	if code, ok = c.table.find(&k, b); ok {
@@ -32,13 +32,13 @@ func (c *coder) code(b []byte) (code uint32, ok bool) {
 	return code, ok
 }
 
-func (c *coder) lock() {
+func (c *dictEncoder) lock() {
 	c.dict.mu.Lock()
 	c.dict.rows += int64(c.rows)
 	c.rows = 0
 }
 
-func (c *coder) unlock() {
+func (c *dictEncoder) unlock() {
 	c.table = c.dict.table
 	c.dict.mu.Unlock()
 }
@@ -48,7 +48,7 @@ func (c *coder) unlock() {
 //
 // Each step is a loop of its own without dependencies between rows, so that the processor handles
 // the cache misses of many rows at once.
-func (c *coder) codes(dst []uint32, text []byte, start, end []uint32) bool {
+func (c *dictEncoder) codes(dst []uint32, text []byte, start, end []uint32) bool {
 	if len(c.keys) < len(dst) { // allocated as needed: with many columns, few rows come at a time
 		c.keys = make([]key, len(dst))
 		c.miss = make([]int32, len(dst))
@@ -65,7 +65,7 @@ func (c *coder) codes(dst []uint32, text []byte, start, end []uint32) bool {
 
 // resolve finds the codes of the rows in miss, whose strings were not in their first slots. It
 // takes the lock only for strings that it does not find without.
-func (c *coder) resolve(miss []int32, dst []uint32, text []byte, start, end []uint32) bool {
+func (c *dictEncoder) resolve(miss []int32, dst []uint32, text []byte, start, end []uint32) bool {
 	left := miss[:0]
 	for _, i := range miss {
 		code, ok := c.table.find(&c.keys[i], text[start[i]:end[i]])
@@ -94,7 +94,7 @@ func (c *coder) resolve(miss []int32, dst []uint32, text []byte, start, end []ui
 
 // finish ends a chunk. kept says whether the chunk keeps its codes or turns them into plain
 // strings. finish returns the table of all codes given so far.
-func (c *coder) finish(kept bool) *dictTable {
+func (c *dictEncoder) finish(kept bool) *dictTable {
 	c.lock()
 	defer c.unlock()
 	c.dict.used = c.dict.used || kept

@@ -2,9 +2,9 @@ package column
 
 import "strings"
 
-// DictGrower merges dictionaries of one column that come one after the other, such as those of rows
-// that are appended to a table. Codes never change. A few new strings cost little, however many
-// there are already. Only one goroutine may use it at a time.
+// DictGrower merges dictionaries of one column incrementally, such as those of rows that are
+// appended to a table. Codes never change. A few new strings cost little, however many there are
+// already. Only one goroutine may use it at a time.
 type DictGrower struct {
 	dict  *Dict             // all strings so far
 	known *Dict             // the first of them, in which others are looked up
@@ -36,9 +36,9 @@ func (g *DictGrower) Bytes() int64 {
 	return int64(4*cap(g.off) + cap(g.text) + entry*len(g.added))
 }
 
-// Add adds the strings of dicts, each of which may be nil. It returns the code here of each code
-// there, for use in [Array.Recode], or nil for a dictionary whose codes stay the same. A string for
-// which there is no room gets NoCode.
+// Add adds the strings of dicts, each of which may be nil. It returns the merged code for each
+// code of each dictionary, for use in [Array.Recode], or nil for a dictionary whose codes stay the
+// same. A string for which there is no room gets NoCode.
 func (g *DictGrower) Add(dicts ...*Dict) (codes [][]uint32) {
 	codes = make([][]uint32, len(dicts))
 	more := 0

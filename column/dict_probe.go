@@ -37,11 +37,11 @@ func load8(base unsafe.Pointer, at int) uint64 {
 }
 
 // probe looks for each key in its first two slots. It sets dst to the codes and returns the rows
-// that need a closer look, in the memory of miss.
+// that need the slow path, in the memory of miss.
 func (t *dictTable) probe(dst []uint32, keys []key, miss []int32) []int32 {
 	slots, mask := t.slots, t.mask
-	if len(slots) > touchSlots {
-		touchTable(slots, mask, keys)
+	if len(slots) > prefetchThreshold {
+		prefetchSlots(slots, mask, keys)
 	}
 	n := 0
 	dst, miss = dst[:len(keys)], miss[:len(keys)]
@@ -64,7 +64,7 @@ func (t *dictTable) probe(dst []uint32, keys []key, miss []int32) []int32 {
 // verify compares the strings that are longer than their keys with the text of their codes. miss
 // holds the rows that were not found; verify appends the rows whose text differs.
 func (t *dictTable) verify(dst []uint32, text []byte, start, end []uint32, miss []int32) []int32 {
-	touchText(t.off, t.text, dst)
+	prefetchText(t.off, t.text, dst)
 	left := miss
 	for i, code := range dst {
 		if len(left) > 0 && left[0] == int32(i) {
@@ -78,26 +78,26 @@ func (t *dictTable) verify(dst []uint32, text []byte, start, end []uint32, miss 
 	return miss
 }
 
-// touchSlots is the number of slots beyond which a table does not stay in the caches next to the
-// processor.
-const touchSlots = 1 << 14
+// prefetchThreshold is the number of slots beyond which a table does not stay in the caches next
+// to the processor.
+const prefetchThreshold = 1 << 14
 
-// touchTable reads the slots where keys will be searched. Its loop is so short that about fifty
-// reads are under way at once, against seven in the loop that compares. It saves time, even though
-// every slot is read twice.
+// prefetchSlots prefetches the slots where keys will be searched. Its loop is so short that about
+// fifty reads are in flight at once, against seven in the loop that compares. It saves time, even
+// though every slot is read twice.
 //
 //go:noinline
-func touchTable(slots []slot, mask uint32, keys []key) (sum uint64) {
+func prefetchSlots(slots []slot, mask uint32, keys []key) (sum uint64) {
 	for i := range keys {
 		sum += atomic.LoadUint64(&slots[keys[i].h&mask].meta)
 	}
 	return sum
 }
 
-// touchText does the same for the texts of codes.
+// prefetchText does the same for the strings of codes.
 //
 //go:noinline
-func touchText(off []int32, text []byte, codes []uint32) (sum uint64) {
+func prefetchText(off []int32, text []byte, codes []uint32) (sum uint64) {
 	for _, code := range codes {
 		if int(code) < len(off) {
 			if at := int(off[code]); at < len(text) {

@@ -41,7 +41,8 @@ type dictTable struct {
 	seed  *tableSeed
 }
 
-// tableSeed makes the hashes of each dictionary different, so that no input is bad for all of them.
+// tableSeed makes the hashes of each dictionary different, so that no input causes collisions in
+// all of them.
 type tableSeed struct {
 	lo, hi uint64
 	long   maphash.Seed

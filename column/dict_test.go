@@ -225,7 +225,7 @@ func TestUniqueStringsGetNoDictionary(t *testing.T) {
 }
 
 func TestMostlyNewStringsEndTheDictionary(t *testing.T) {
-	// Four of five rows bring a new string: few enough to keep a chunk's codes, too many to go on.
+	// Four of five rows bring a new string: few enough to keep a chunk's codes, too many to continue.
 	coded, chunks, d := loadStrings(t, 1, 6*testChunk, func(row int) string {
 		if row%5 == 0 {
 			return "again"

@@ -1,9 +1,10 @@
-// Package column holds the four types of eau2, and typed, read-only columns in memory and as bytes.
+// Package column is the columnar format of eau2: the four types, and typed, immutable arrays in
+// memory and serialized.
 //
 // A table is an ordered list of chunks, and a chunk has one [Array] for every column: values of one
-// [Type], with [Stats]. The values have the narrowest [Layout] that holds them, and lie in memory
-// as in Apache Arrow. Strings that repeat are codes into a [Dict], which the chunks of a table
-// share.
+// [Type], with [Stats]. The values have the narrowest [Layout] that holds them, and are laid out
+// as in Apache Arrow. Strings that repeat are dictionary-encoded as codes into a [Dict], which the
+// chunks of a table share.
 //
 // # Making columns
 //
@@ -15,9 +16,9 @@
 //   - Only one goroutine may use a Builder. A load has a Builder for every column and worker.
 //   - The Builders of one column share a [DictBuilder], which any number of goroutines may use. The
 //     code of a string never changes. Only new strings take a lock, once for a whole batch.
-//   - The dictionary takes no more strings when it grows too large, or when most rows bring new
-//     strings. A chunk has plain strings if one of them is very long, or if hardly any repeat. So a
-//     column may have chunks of both kinds. If no chunk has codes, DictBuilder.Dict returns nil.
+//   - The dictionary accepts no more strings when it grows too large, or when most rows bring new
+//     strings. A chunk has plain strings if one of them is very long, or if hardly any repeat. So
+//     a column may have chunks of both kinds. If no chunk has codes, DictBuilder.Dict returns nil.
 //   - The dictionary is complete when the load is. The caller then sets the Dict of every Array
 //     with codes to the result of DictBuilder.Dict.
 //   - If parts of a table are made separately, each has its own dictionaries. A [DictMerger] merges
@@ -37,5 +38,5 @@
 // mapped file, whose memory must then outlive the Array. They return [ErrCorrupt] for damaged
 // bytes, and [ErrVersion] for bytes of a later format. [AppendFrame] and [ReadFrame] do the same
 // for other values. [AppendPacked] makes the frame of an array or a dictionary smaller, for a file:
-// numbers take as few bits as they need, prices are whole cents, and text is compressed.
+// integers are bit-packed, decimal floats are scaled to integers, and strings are compressed.
 package column

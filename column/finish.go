@@ -148,7 +148,7 @@ const sampleRows = 4096
 func estimate(rows int, nulls int64, hash func(row int) uint64) int64 {
 	const again = 1
 	// seen is a hash table with open addressing. An entry identifies a hash, and its lowest bit
-	// says whether the hash came again.
+	// says whether the hash recurred.
 	var seen [2 * sampleRows]uint32
 	n, step := rows, 1
 	if rows > sampleRows {

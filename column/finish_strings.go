@@ -14,10 +14,10 @@ import (
 const (
 	maxStatText = 64 // length of the longest string that Stats keeps as minimum or maximum
 
-	// A chunk of at least minPlainRows is stored plain if more than plainShare of its rows brought
+	// A chunk of at least minPlainRows is stored plain if more than plainFraction of its rows brought
 	// a new string.
-	minPlainRows = 1 << 14
-	plainShare   = 15. / 16
+	minPlainRows  = 1 << 14
+	plainFraction = 15. / 16
 )
 
 func (b *Builder) finishStrings(a *Array) {
@@ -31,7 +31,7 @@ func (b *Builder) finishStrings(a *Array) {
 	case b.plain:
 		b.finishPlain(a, first)
 		return
-	case b.n >= minPlainRows && float64(b.coder.added) > plainShare*float64(b.n):
+	case b.n >= minPlainRows && float64(b.dictEncoder.added) > plainFraction*float64(b.n):
 		b.toPlain()
 		b.finishPlain(a, first)
 		return
@@ -64,7 +64,7 @@ func (b *Builder) finishPlain(a *Array, first int) {
 
 func (b *Builder) finishCodes(a *Array, first int) {
 	fillNulls(b.codes, b.null, b.codes[first])
-	table := b.coder.finish(true)
+	table := b.dictEncoder.finish(true)
 	top := table.size() - 1
 	if !b.brief {
 		top = b.describe(&a.Stats, table)
@@ -86,7 +86,7 @@ func (b *Builder) finishCodes(a *Array, first int) {
 func (b *Builder) describe(stats *Stats, table *dictTable) (top int) {
 	e := extremes{data: table.text}
 	e.start(table.off[b.codes[0]], table.off[b.codes[0]+1])
-	seen := b.coder.used(b.codes, table.size())
+	seen := b.dictEncoder.used(b.codes, table.size())
 	for i, s := range seen {
 		if s != 0 {
 			top = i
@@ -108,7 +108,7 @@ func (b *Builder) describe(stats *Stats, table *dictTable) (top int) {
 
 // used returns a byte for each of n codes, which is not zero if the code occurs. Bytes are faster
 // to set than bits, because no store waits for another to the same word.
-func (c *coder) used(codes []uint32, n int) []byte {
+func (c *dictEncoder) used(codes []uint32, n int) []byte {
 	if cap(c.seen) < n {
 		c.seen = make([]byte, n+n/2)
 	}
@@ -124,7 +124,7 @@ func (c *coder) used(codes []uint32, n int) []byte {
 type extremes struct {
 	data           []byte
 	lo, hi         string
-	loHead, hiHead [2]uint64 // heads of lo and hi
+	loHead, hiHead [2]uint64 // 16-byte prefixes of lo and hi
 }
 
 // start sets both to the first string.
@@ -139,7 +139,7 @@ func (e *extremes) start(lo, hi int32) {
 // and isNull may be nil.
 func (e *extremes) scan(off []int32, seen []byte, isNull func(row int) bool) {
 	base := unsafe.Pointer(unsafe.SliceData(e.data))
-	safe := len(e.data) - headText
+	safe := len(e.data) - prefixBytes
 	for i, lo := range off[:len(off)-1] {
 		if seen != nil && seen[i] == 0 {
 			continue
@@ -148,8 +148,8 @@ func (e *extremes) scan(off []int32, seen []byte, isNull func(row int) bool) {
 		if int(lo) <= safe {
 			// The heads of nearly all strings show that they lie between lo and hi, without a
 			// branch for each word.
-			p := (*[headText]byte)(unsafe.Add(base, lo))
-			mask := &headMasks[min(uint32(hi-lo), headText)]
+			p := (*[prefixBytes]byte)(unsafe.Add(base, lo))
+			mask := &prefixMasks[min(uint32(hi-lo), prefixBytes)]
 			a, b := binary.BigEndian.Uint64(p[:])&mask[0], binary.BigEndian.Uint64(p[8:])&mask[1]
 			_, above := bits.Sub64(e.loHead[1], b, 0)
 			_, above = bits.Sub64(e.loHead[0], a, above)
@@ -185,7 +185,7 @@ func (e *extremes) store(stats *Stats) {
 	}
 }
 
-const headText = 16 // number of bytes in the heads of a string
+const prefixBytes = 16 // number of bytes in the heads of a string
 
 // heads returns the first sixteen bytes of s as two big-endian numbers, padded with zeros. If the
 // heads of two strings differ, they compare as the strings do.
@@ -203,8 +203,8 @@ func head(s string) uint64 {
 	return h
 }
 
-// headMasks has, for each length of a string, the bits of the heads that belong to the string.
-var headMasks = func() (m [headText + 1][2]uint64) {
+// prefixMasks has, for each length of a string, the bits of the heads that belong to the string.
+var prefixMasks = func() (m [prefixBytes + 1][2]uint64) {
 	for n := range m {
 		m[n] = heads(strings.Repeat("\xff", n))
 	}

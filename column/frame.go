@@ -113,8 +113,8 @@ func FirstFrame(b []byte) (frame []byte, whole bool) {
 	return b[:FrameHeader+n], true
 }
 
-// SameFrame reports whether a damaged frame was once the same as b. One of its checksum and its
-// payload must be left.
+// SameFrame reports whether a damaged frame was once the same as b. Either its checksum or its
+// payload must be intact.
 func SameFrame(damaged, b []byte) bool {
 	return len(damaged) >= FrameHeader && (bytes.Equal(damaged[8:16], b[8:16]) || bytes.Equal(damaged[FrameHeader:], b[FrameHeader:]))
 }

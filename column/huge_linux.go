@@ -7,7 +7,7 @@ import (
 )
 
 // hugePage is the size of the memory pages that big tables should lie in. With small pages, a
-// random access into many megabytes misses the processor's page tables as well as its caches.
+// random access into many megabytes misses the processor's TLB as well as its caches.
 const hugePage = 2 << 20
 
 // MakeHuge returns n zeros. Many zeros lie in huge pages if the system allows it, which makes

@@ -1,7 +1,7 @@
 package column
 
-// TextKind says what the texts of a STRING column stand for. It decides how they are compared, and
-// never changes them.
+// TextKind says what the strings of a STRING column stand for. It decides how they are compared,
+// and never changes them.
 type TextKind uint8
 
 // The kinds of STRING.
@@ -9,8 +9,8 @@ const (
 	NoKind     TextKind = iota // text, compared by its bytes; also columns of other types
 	Date                       // compared by the instant of its midnight in UTC
 	Timestamp                  // compared by its instant
-	Digits                     // whole numbers with zeros in front; an INT in calculations
-	LongDigits                 // whole numbers beyond 64 bits; a FLOAT in calculations
+	Digits                     // integers with leading zeros; an INT in calculations
+	LongDigits                 // integers beyond 64 bits; a FLOAT in calculations
 	// JSON is objects and arrays, which JSON output does not quote. They are compared as text, and
 	// results show them as NoKind.
 	JSON

@@ -22,12 +22,12 @@ import (
 //	the number of columns
 //	for each column its Arrow type, its number of NULLs, their bitmap, and its values
 //
-// Whole numbers and codes are in blocks, FLOATs are decimals (see packed_numbers.go), and strings
-// are their lengths, in blocks, and then their text in zstd.
+// Integers and codes are bit-packed in blocks, FLOATs are decimals (see packed_numbers.go), and
+// strings are their lengths, in blocks, and then their text in zstd.
 
 // Limits of what is packed.
 const (
-	leastPacked    = 4 << 10 // bytes of a frame
+	minPackedBytes = 4 << 10 // bytes of a frame
 	mostPackedRows = 1 << 21
 	mostPackedText = 256 << 20
 	textWindow     = 1 << 20 // of zstd
@@ -39,7 +39,7 @@ var errNotPacked = errors.New("the values cannot be packed")
 // packed form. It appends frame as it is if that saves less than an eighth, or if frame is damaged.
 // ReadArray and ReadDict read both forms, and return the same values to the last bit.
 func AppendPacked(dst, frame []byte) []byte {
-	if len(frame) < leastPacked || IsPacked(frame) {
+	if len(frame) < minPackedBytes || IsPacked(frame) {
 		return append(dst, frame...)
 	}
 	kind := Kind(frame[6])
@@ -152,7 +152,7 @@ func zeroIfNull[T kernel.Integer | float64](v []T, valid []byte) bool {
 	return zero
 }
 
-// integerCodec packs and reads the buffer of whole numbers of one type.
+// integerCodec packs and reads the buffer of integers of one type.
 type integerCodec struct {
 	pack  func(dst, buffer []byte, n int, valid []byte) ([]byte, error)
 	read  func(r *codec.Reader, n int, valid []byte) []byte

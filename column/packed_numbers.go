@@ -9,7 +9,8 @@ import (
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
-// Numbers are packed in blocks. A block has as many bits for each value as its range needs:
+// Numbers are bit-packed in blocks, with frame-of-reference, delta or run-length encoding. A block
+// has as many bits for each value as its range needs:
 //
 //	width    a byte; plus deltaBlock if the values are the differences between neighbours
 //	first    with deltaBlock: the first value, as a varint
@@ -174,7 +175,7 @@ func appendIntegers[T kernel.Integer](dst []byte, numbers []T, valid []byte) []b
 	for lo := 0; lo < len(numbers); lo += packedBlock {
 		v := block[:min(packedBlock, len(numbers)-lo)]
 		kernel.Convert(v, numbers[lo:lo+len(v)])
-		dst = appendBlock(dst, withoutGaps(v, valid, lo))
+		dst = appendBlock(dst, fillNullSlots(v, valid, lo))
 	}
 	return dst
 }
@@ -192,9 +193,9 @@ func readIntegers[T kernel.Integer](r *codec.Reader, n int, valid []byte) []T {
 	return numbers
 }
 
-// withoutGaps gives the NULL rows of v, which are those from lo on, the values of their neighbours.
-// Their zeros would make the range wider.
-func withoutGaps(v []int64, valid []byte, lo int) []int64 {
+// fillNullSlots gives the NULL rows of v, which are those from lo on, the values of their
+// neighbours. Their zeros would make the range wider.
+func fillNullSlots(v []int64, valid []byte, lo int) []int64 {
 	leading := 0
 	eachNull(valid, lo, len(v), func(i int) {
 		if i == leading {
@@ -220,9 +221,8 @@ func eachNull(valid []byte, lo, n int, f func(i int)) {
 	}
 }
 
-// A FLOAT such as a price is a whole number divided by a power of ten. A column of these is packed
-// as its number of digits, the whole numbers, and the rows and bits of the values that are no such
-// quotient.
+// A FLOAT such as a price is an integer divided by a power of ten. A column of these is packed as
+// its number of digits, the integers, and the rows and bits of the values that are exceptions.
 
 var powersOfTen = [...]float64{1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12}
 
@@ -254,7 +254,7 @@ func digitsOf(v []float64) int {
 	return -1
 }
 
-// appendDecimals appends floats as decimals. ok is false if too many of them are none.
+// appendDecimals appends floats as decimals. ok is false if too many of them are exceptions.
 func appendDecimals(dst []byte, floats []float64, valid []byte) (_ []byte, ok bool) {
 	digits := digitsOf(floats)
 	if digits < 0 {
@@ -273,7 +273,7 @@ func appendDecimals(dst []byte, floats []float64, valid []byte) (_ []byte, ok bo
 			}
 			v[i] = last
 		}
-		if dst = appendBlock(dst, withoutGaps(v, valid, lo)); len(odd) > len(floats)/8 {
+		if dst = appendBlock(dst, fillNullSlots(v, valid, lo)); len(odd) > len(floats)/8 {
 			return dst, false
 		}
 	}
@@ -303,9 +303,9 @@ func readDecimals(r *codec.Reader, digits, n int, valid []byte) []float64 {
 	return floats
 }
 
-// readOdd reads the floats of a column of n rows that are no decimals. It sets those that belong
-// to floats, which are the rows from lo on.
-func readOdd(r *codec.Reader, n, lo int, floats []float64) {
+// readExceptions reads the floats of a column of n rows that are exceptions. It sets those that
+// belong to floats, which are the rows from lo on.
+func readExceptions(r *codec.Reader, n, lo int, floats []float64) {
 	for odd := r.Count(n); odd > 0 && r.Err == nil; odd-- {
 		if row, x := r.Count(n-1)-lo, r.Uint64(); row >= 0 && row < len(floats) {
 			floats[row] = math.Float64frombits(x)

@@ -34,8 +34,8 @@ type packedColumn struct {
 	body   []byte  // begins with the blocks of its numbers, or of the lengths of its strings
 	blocks []int32 // where each begins in body
 	digits int     // of FLOATs
-	odd    []byte  // the FLOATs that are no decimals
-	zipped []byte  // the text
+	odd    []byte  // the exceptions: FLOATs that are not decimals
+	zipped []byte  // the compressed string data
 }
 
 func (c *packedColumn) isText() bool { return c.typ == arrow.STRING || c.typ == arrow.BINARY }
@@ -95,7 +95,7 @@ func parsePackedColumn(in *codec.Reader, n int) (c packedColumn) {
 	}
 	if c.typ == arrow.FLOAT64 {
 		c.odd = in.B
-		readOdd(in, n, 0, nil)
+		readExceptions(in, n, 0, nil)
 	} else if c.isText() {
 		c.zipped = in.Bytes()
 	}
@@ -274,7 +274,7 @@ func (p *Packed) batch(lo, n int, text func(size int64) ([]byte, error)) (r *bat
 	return r, err
 }
 
-// read is Packed.batch for a column of so many rows.
+// read is Packed.batch for a column of the given number of rows.
 func (c *packedColumn) read(rows, lo, n int, text func(size int64) ([]byte, error)) (to batchColumn, err error) {
 	skip := lo % packedBlock // whole blocks are read
 	count := min((skip+n+packedBlock-1)/packedBlock*packedBlock, rows-lo+skip)
@@ -287,7 +287,7 @@ func (c *packedColumn) read(rows, lo, n int, text func(size int64) ([]byte, erro
 	switch {
 	case c.typ == arrow.FLOAT64:
 		floats := readDecimals(in, c.digits, count, valid)[skip : skip+n]
-		readOdd(&codec.Reader{B: c.odd}, rows, lo, floats)
+		readExceptions(&codec.Reader{B: c.odd}, rows, lo, floats)
 		to.buffers[1] = bytesOf(floats)
 	case c.isText():
 		off, size := make([]int32, n+1), int64(0)

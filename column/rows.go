@@ -10,8 +10,8 @@ import (
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
-// Rows travel from one node to another in arrays that are as narrow as those of a chunk, but have
-// no statistics. One frame holds all columns.
+// Rows are sent from one node to another in arrays that are as narrow as those of a chunk, but
+// have no statistics. One frame holds all columns.
 
 // AppendRows appends arrays to dst as a frame of KindRows. There must be at least one array, and
 // all must have the same number of rows. The payload is an Arrow IPC stream of one record batch,
@@ -183,7 +183,7 @@ func Bools(vals []bool, valid []byte) *Array {
 	return a
 }
 
-// Texts is NarrowInts for a STRING Array of the strings text[off[i]:off[i+1]]. It keeps off and
+// Strings is NarrowInts for a STRING Array of the strings text[off[i]:off[i+1]]. It keeps off and
 // text.
 func Texts(off []int32, text []byte, valid []byte) *Array {
 	a := rows(String, len(off)-1, valid)

@@ -6,10 +6,10 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// TimeForm is one of the usual ways to write a date with its time of day: with a blank or T, with
-// 0, 3 or 6 digits after the second, with or without Z. If all values of a STRING column in a chunk
-// have the same, the Array has numbers in their place: the units since 1970-01-01, such as seconds.
-// Stats.Time has the form. The Array then has an INT layout, although its type is STRING.
+// TimeForm is one of the usual ways to write a date with its time of day: with a space or T, with
+// 0, 3 or 6 digits after the second, with or without Z. If all values of a STRING column in a
+// chunk have the same, the Array has numbers in their place: the units since 1970-01-01, such as
+// seconds. Stats.Time has the form. The Array then has an INT layout, although its type is STRING.
 type TimeForm uint8
 
 // The forms of dates, whose numbers are days: 2024-05-01, 2024-05 and 2024. Stats.Time never has
@@ -20,7 +20,7 @@ const (
 	Year
 )
 
-// timeForms has all times of each form, by number. The first is for columns that are no times.
+// timeForms has all times of each form, by number. The first is for columns without times.
 var timeForms = func() (all []times.Scale) {
 	add := func(u times.Unit, f times.Form) {
 		lo, hi := u.Bounds()
@@ -40,7 +40,7 @@ var timeForms = func() (all []times.Scale) {
 }()
 
 // TimeFormOf returns the form for numbers that count perSecond to the second: 1, 1000 or 1000000.
-// Its texts have a space after the date, and no zone.
+// Its strings have a space after the date, and no zone.
 func TimeFormOf(perSecond int64) TimeForm {
 	return TimeForm(slices.IndexFunc(timeForms, func(s times.Scale) bool { return int64(times.Second/s.Unit) == perSecond }))
 }
@@ -58,13 +58,13 @@ func (f TimeForm) Valid() bool { return f > 0 && int(f) < len(timeForms) }
 // Scale returns the numbering of all times of the form, for the engine.
 func (f TimeForm) Scale() *times.Scale { return &timeForms[f] }
 
-// Len returns the length of all texts of the form.
+// Len returns the length of all strings of the form.
 func (f TimeForm) Len() int { return len(f.Append(make([]byte, 0, 32), 0)) }
 
 // PerSecond returns how many units a second has. It returns 0 for dates, whose unit is a day.
 func (f TimeForm) PerSecond() int64 { return int64(times.Second / f.Scale().Unit) }
 
-// Parse returns the number for a text. ok is false if Append would not give the same text.
+// Parse returns the number for a string. ok is false if Append would not give the same string.
 func (f TimeForm) Parse(text string) (n int64, ok bool) {
 	if n, ok = f.Scale().Number(text); !ok || f.PerSecond() == 0 || string(f.Append(make([]byte, 0, 32), n)) != text {
 		return 0, false
@@ -72,10 +72,10 @@ func (f TimeForm) Parse(text string) (n int64, ok bool) {
 	return n, true
 }
 
-// Append appends the text for a number to dst.
+// Append appends the string for a number to dst.
 func (f TimeForm) Append(dst []byte, n int64) []byte { return f.AppendAll(dst, []int64{n}) }
 
-// AppendAll appends the texts for all numbers to dst.
+// AppendAll appends the strings for all numbers to dst.
 func (f TimeForm) AppendAll(dst []byte, numbers []int64) []byte {
 	var w times.Writer
 	for _, n := range numbers {
@@ -84,8 +84,8 @@ func (f TimeForm) AppendAll(dst []byte, numbers []int64) []byte {
 	return dst
 }
 
-// Search returns the least number whose text is not below text, and whether it is text itself. If
-// all texts are below, it returns a number above all others.
+// Search returns the least number whose string is not below text, and whether it is text itself.
+// If all strings are below, it returns a number above all others.
 func (f TimeForm) Search(text string) (n int64, equal bool) { return f.Scale().Search(text) }
 
 // Numbers returns a, a STRING Array whose values have the form f, as an INT Array. It shares the

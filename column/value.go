@@ -139,7 +139,7 @@ func AppendFloat(b []byte, f float64) []byte {
 	return b
 }
 
-// appendMillionths appends n / 1000000 with a point, and without zeros at the end.
+// appendMillionths appends n / 1000000 with a point, and without trailing zeros.
 func appendMillionths(b []byte, n uint64) []byte {
 	b = strconv.AppendUint(b, n/1e6, 10)
 	b = append(b, ".000000"...)

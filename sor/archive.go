@@ -13,12 +13,12 @@ import (
 	"github.com/eau2db/eau2/internal/fileformat"
 )
 
-// archiveMember is a file in an archive. Its name is only compared and shown: nothing is ever written to a
-// file with this name.
+// archiveMember is a file in an archive. Its name is only compared and shown: nothing is ever
+// written to a file with this name.
 type archiveMember struct {
 	name   string
 	size   int64
-	source Source                                       // if the archive has it as it is
+	source Source                                       // if it is stored uncompressed
 	open   func(context.Context) (io.ReadCloser, error) // otherwise
 	err    error                                        // why it cannot be read
 }
@@ -32,8 +32,8 @@ const (
 var errMembers = fmt.Errorf("it has more than %d files", maxMembers)
 
 // Unpack replaces each ZIP or tar archive among the files of the input by the files of data in it,
-// which are named like a.zip/b.csv. An archive in a pipe is first copied to the folder o.Temp. Read
-// calls Unpack; call it before Files or Content to see the files within.
+// which are named like a.zip/b.csv. An archive in a pipe is first copied to the directory o.Temp.
+// Read calls Unpack; call it before Files or Content to see the files within.
 func (in *Input) Unpack(ctx context.Context, o Options) error {
 	if in.unpacked || in.part || o.Format == SoR && in.files == nil && !fileformat.OfName(in.name).Is(fileformat.Archive) {
 		return nil
@@ -68,7 +68,7 @@ func (in *Input) Unpack(ctx context.Context, o Options) error {
 }
 
 // unpackHead is Unpack for Head. It returns false if the first rows would not have all columns,
-// because folders in an archive are named by values. An error comes again when all is read.
+// because directories in an archive are Hive partitions. An error recurs in the full read.
 func (in *Input) unpackHead(ctx context.Context) bool {
 	if in.unpacked || in.source == nil && !in.again {
 		return true
@@ -78,7 +78,7 @@ func (in *Input) unpackHead(ctx context.Context) bool {
 		(in.Files()[0].name == first || !slices.ContainsFunc(in.Files(), func(f *Input) bool { return strings.Contains(f.name, "=") }))
 }
 
-// isArchive is false after an error, which comes again when the input is read.
+// isArchive is false after an error, which recurs when the input is read.
 func (in *Input) isArchive(ctx context.Context) bool {
 	f, _ := in.archive(ctx)
 	return f != nil
@@ -87,7 +87,7 @@ func (in *Input) isArchive(ctx context.Context) bool {
 // archive returns the format of a single file if it is an archive, and otherwise nil.
 func (in *Input) archive(ctx context.Context) (*fileformat.Format, error) {
 	n := fileformat.StartBytes
-	if fileformat.IsData(in.name) { // a closer look would cost each file of a folder a request
+	if fileformat.IsData(in.name) { // a closer look would cost each file of a directory a request
 		if n = magicBytes; in.source == nil {
 			return nil, nil
 		}
@@ -108,7 +108,7 @@ func (in *Input) contents(ctx context.Context, temp string) ([]*Input, error) {
 	format, err := in.archive(ctx)
 	if format == nil {
 		if in.source != nil || in.again {
-			err = nil // it comes again when the text is read, with its place
+			err = nil // it recurs when the text is read, with its position
 		}
 		return []*Input{in}, err
 	}
@@ -124,7 +124,7 @@ func (in *Input) contents(ctx context.Context, temp string) ([]*Input, error) {
 		members, err = in.tarMembers(ctx)
 	}
 	if err == nil {
-		members, err = dataAmong(members)
+		members, err = dataMembers(members)
 	}
 	if err != nil {
 		return nil, err
@@ -173,11 +173,11 @@ func (all closers) Close() (err error) {
 	return err
 }
 
-// dataAmong returns the members that are the table of an archive, in their order: those with the
-// ending of a format, or else those that are neither documents nor of other known formats.
-func dataAmong(members []archiveMember) ([]archiveMember, error) {
+// dataMembers returns the members that are the table of an archive, in their order: those with the
+// extension of a format, or else those that are neither documents nor of other known formats.
+func dataMembers(members []archiveMember) ([]archiveMember, error) {
 	var names []string
-	last := map[string]int{} // a later copy replaces an earlier one
+	last := map[string]int{} // a later entry replaces an earlier one
 	for i, m := range members {
 		name := strings.TrimPrefix(path.Clean("/"+strings.ReplaceAll(m.name, `\`, "/")), "/")
 		if err := checkMember(name); err != nil {
@@ -202,7 +202,7 @@ func dataAmong(members []archiveMember) ([]archiveMember, error) {
 		return nil, fmt.Errorf("it is an archive without files of data%s: unpack it to see what it has", fileformat.Hint(names))
 	}
 	for _, m := range data {
-		if kindOfData(m.name) != kindOfData(data[0].name) {
+		if formatKey(m.name) != formatKey(data[0].name) {
 			return nil, fmt.Errorf("%q in it has another format than %q: unpack the archive, and choose the files", m.name, data[0].name)
 		}
 	}
@@ -210,7 +210,7 @@ func dataAmong(members []archiveMember) ([]archiveMember, error) {
 }
 
 // checkMember returns an error if the name of a member shows that its archive is something else
-// than a folder of files.
+// than a directory of files.
 func checkMember(name string) error {
 	switch t := fileformat.TableWith(name); {
 	case len(name) > maxMemberName:
@@ -225,21 +225,21 @@ func checkMember(name string) error {
 	return nil
 }
 
-// isAuxiliary reports whether a member is hidden, or in a folder that programs leave behind.
+// isAuxiliary reports whether a member is hidden, or in a directory that programs leave behind.
 func isAuxiliary(name string) bool {
 	return slices.ContainsFunc(strings.Split(name, "/"), func(part string) bool {
 		return strings.HasPrefix(part, ".") || part == "__MACOSX" || part == "_temporary"
 	})
 }
 
-// isDocument reports whether a member is named like a text about the data.
+// isDocument reports whether a member is named like a document about the data.
 func isDocument(name string) bool {
 	stem, _, _ := strings.Cut(strings.ToLower(path.Base(name)), ".")
 	return slices.Contains([]string{"readme", "read_me", "license", "licence", "copying", "notice", "changelog"}, stem)
 }
 
-// kindOfData returns a string that is the same for the names of files that can be one table.
-func kindOfData(name string) string {
+// formatKey returns a key that is equal for the names of files that can be one table.
+func formatKey(name string) string {
 	switch f := fileformat.OfName(name); {
 	case f == nil:
 		return strings.Trim(strings.ToLower(path.Ext(fileformat.Uncompressed(name))), ".0123456789")

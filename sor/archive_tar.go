@@ -103,7 +103,8 @@ func parseTarHeader(h []byte) (name string, size int64, kind byte, ok bool) {
 	return name, size, h[156], size >= 0 && sum == tarNumber(h[148:156])
 }
 
-// tarNumber returns the number in a field of a header, or -1. It is octal, or binary if it is large.
+// tarNumber returns the number in a field of a header, or -1. It is octal, or binary if it is
+// large.
 func tarNumber(b []byte) (n int64) {
 	if b[0] == 0x80 {
 		for _, c := range b[1:] {
@@ -142,8 +143,8 @@ func beforeZero(b []byte) string {
 	return string(b)
 }
 
-// tarFile gives ranges of a tar archive. If it is compressed, ranges that are read in their order
-// cost one pass together, because each goes on with the stream of the one before.
+// tarFile reads ranges of a tar archive. If it is compressed, ranges that are read in their order
+// cost one pass together, because each continues the stream of the one before.
 type tarFile struct {
 	source Source // nil if it is compressed
 	stream opener
@@ -162,7 +163,7 @@ func (c *tarCursor) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// keep makes c, which may be nil, the stream that waits for the next range.
+// keep makes c, which may be nil, the idle stream that the next range reuses.
 func (t *tarFile) keep(c *tarCursor) error {
 	if old := t.idle.Swap(c); old != nil {
 		return old.Close()
@@ -202,7 +203,7 @@ func (t *tarFile) open(ctx context.Context, at, size int64) (io.ReadCloser, erro
 	return &tarRange{t, c, at + size}, nil
 }
 
-// tarRange reads from a tarCursor, which it gives back when it is closed.
+// tarRange reads from a tarCursor, which it returns to its tarFile when it is closed.
 type tarRange struct {
 	file   *tarFile
 	cursor *tarCursor // nil after Close

@@ -21,7 +21,7 @@ func (in *Input) Files() []*Input {
 	return in.files
 }
 
-// readCloser reads one thing and closes another.
+// readCloser combines a Reader with a separate Closer.
 type readCloser struct {
 	io.Reader
 	io.Closer
@@ -56,7 +56,7 @@ func (in *Input) Start(ctx context.Context, n int) ([]byte, error) {
 }
 
 // Content returns the bytes of the input, for formats that are not text. It copies a stream to a
-// temporary file in the folder temp; "" means the system's. The Source is valid until Close. An
+// temporary file in the directory temp; "" means the system's. The Source is valid until Close. An
 // input of several files has none, but each of its Files has.
 func (in *Input) Content(ctx context.Context, temp string) (Source, error) {
 	if in.files != nil {

@@ -21,7 +21,7 @@ type misfit struct {
 // dropped or must end the read, it returns false and adds nothing: the caller must then read the
 // rows one by one.
 func (w *worker) convert(v *vector) bool {
-	if len(v.wide) > 0 && w.rd.schema.First && !w.rd.schema.Named || w.tail && !w.tailless() || v.hasLine(w.rd.layout.Header) {
+	if len(v.wide) > 0 && w.rd.schema.First && !w.rd.schema.Named || w.tail && !w.noExtraFields() || v.hasLine(w.rd.layout.Header) {
 		return false
 	}
 	before := w.builders[0].Len()
@@ -107,7 +107,7 @@ func (w *worker) ints(j int) {
 	place, stride, text := v.column(j), 2*v.stride, textOf(v.buf)
 	d.gather(text, place, stride, v.n)
 	d.Read(slots)
-	w.giveUp = w.losesZeros(j) && w.hasZeros(j, slots)
+	w.giveUp = w.losesLeadingZeros(j) && w.hasLeadingZeros(j, slots)
 	for k, bad := range d.Bad[:(v.n+7)/8] {
 		for ; bad != 0; bad &= bad - 1 {
 			i := k*8 + bits.TrailingZeros8(bad)
@@ -126,7 +126,7 @@ func (w *worker) floats(j int) {
 	v, d := &w.scanner.vector, &w.decimals
 	slots := w.builders[j].ExtendFloats(v.n)
 	place, stride, text := v.column(j), 2*v.stride, textOf(v.buf)
-	if w.rd.layout.Comma { // 1.234 is a whole number
+	if w.rd.layout.Comma { // 1.234 is an integer
 		for i := range slots {
 			slots[i] = w.unusual(j, i, place[i*stride]+2, place[i*stride+1]).Float
 		}
@@ -189,8 +189,8 @@ func (w *worker) strings(j int) {
 	w.builders[j].ExtendStrings(text, starts, ends)
 }
 
-// tailless reports whether no row of the vector has a value after the last column.
-func (w *worker) tailless() bool {
+// noExtraFields reports whether no row of the vector has a value after the last column.
+func (w *worker) noExtraFields() bool {
 	v := &w.scanner.vector
 	place, stride := v.column(len(w.types)), 2*v.stride
 	for i := range v.n {
@@ -201,7 +201,8 @@ func (w *worker) tailless() bool {
 	return len(v.wide) == 0
 }
 
-// hasPlain reports whether a field of column j in the vector is no object or array of a JSON.
+// hasPlain reports whether a field of column j in the vector is a JSON scalar, not an object or
+// array.
 func (w *worker) hasPlain(j int) bool {
 	v := &w.scanner.vector
 	place, stride := v.column(j), 2*v.stride
@@ -213,7 +214,8 @@ func (w *worker) hasPlain(j int) bool {
 	return false
 }
 
-// absent reports whether no field of column j in the vector has a value that tells a type.
+// absent reports whether no field of column j in the vector has a value from which to infer a
+// type.
 func (w *worker) absent(j int) bool {
 	v := &w.scanner.vector
 	place, stride := v.column(j), 2*v.stride
@@ -226,8 +228,8 @@ func (w *worker) absent(j int) bool {
 	return true
 }
 
-// unescape returns a text with the values at the given places of the vector's text, where two
-// quotes within a quoted value have become one. It sets the places to those in the new text.
+// unescape returns a text with the values at the given positions of the vector's text, where two
+// quotes within a quoted value have become one. It sets the positions to those in the new text.
 func (w *worker) unescape(starts, ends []uint32) []byte {
 	buf := w.scanner.buf
 	w.text = w.text[:0]
@@ -268,7 +270,7 @@ func (w *worker) typed(j int, text []byte, quoted bool) (column.Value, fit) {
 		return w.asDigits(j, text, quoted)
 	}
 	v, fit := w.scanner.format.convert(text, quoted, w.types[j])
-	if v.Valid && v.Type == column.Int && w.losesZeros(j) && digitsOf(text, v.Type) != column.NoKind {
+	if v.Valid && v.Type == column.Int && w.losesLeadingZeros(j) && digitsOf(text, v.Type) != column.NoKind {
 		return column.Null(column.Int), misfits
 	}
 	if fit == misfits && quoted && w.rd.layout.Format == JSON && w.rd.schema.Typed[j] {
@@ -306,7 +308,7 @@ func (w *worker) unusual(j, row int, s, e uint32) column.Value {
 	}
 	w.tally.mismatches[j]++
 	w.nulls = append(w.nulls, row)
-	// Later misfits of this column cannot be among the first problems of all columns.
+	// Later mismatches of this column cannot be among the first problems of all columns.
 	if w.found < maxProblems && !w.tally.full() {
 		w.found++
 		w.misfits = append(w.misfits, misfit{row, j, w.mismatch(j, text, "NULL instead")})

@@ -8,17 +8,18 @@ import (
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
-// csvText is the format of separated values, as RFC 4180 describes it, and as people save it:
+// csvText is the format of separated values, as RFC 4180 describes it, and as it occurs in
+// practice:
 //
 //   - A field is quoted if it begins with a quote, and the next quote that is not doubled ends it:
 //     only blanks may follow before the delimiter, the end of the line or of the text. Any other
 //     field ends at the next delimiter or the end of the line, and its quotes are part of the text.
-//     So a quote that nobody closed costs no more than its field.
-//   - A line ends with \n, \r\n or \r. Blank lines are no rows.
+//     So an unclosed quote affects only its field.
+//   - A line ends with \n, \r\n or \r. Blank lines are not rows.
 type csvText struct {
 	delimiter byte
 	single    bool // rows have one field, so a blank line is a row with a missing value
-	most      int  // longest value in quotes; a quote that closes none is text
+	most      int  // longest quoted value; an unclosed quote is data
 	comma     bool // numbers have a decimal comma
 }
 
@@ -30,8 +31,8 @@ func (f csvText) end(text []byte, last bool) int {
 	}
 }
 
-// next returns the field of text that begins at from, and the place of the delimiter or line break
-// that ends it, or of the end of text. The place is -1 if text must have more to tell. last says
+// next returns the field of text that begins at from, and the position of the delimiter or line
+// break that ends it, or of the end of text. The position is -1 if more text is needed. last says
 // that there is no more.
 func (f csvText) next(text []byte, from int, last bool) (v field, end int) {
 	open := f.skipBlanks(text, from)
@@ -39,7 +40,7 @@ func (f csvText) next(text []byte, from int, last bool) (v field, end int) {
 		switch n, end := f.closing(text, open+1, last); {
 		case n >= 0:
 			return field{start: open + 1, end: n, quoted: true}, end
-		case n == notYet:
+		case n == needMore:
 			return field{}, -1
 		}
 	}
@@ -52,12 +53,12 @@ func (f csvText) next(text []byte, from int, last bool) (v field, end int) {
 
 // What closing returns if there is no closing quote.
 const (
-	never  = -1 // the opening quote is text
-	notYet = -2 // more text must tell
+	never    = -1 // the opening quote is data
+	needMore = -2 // more text is needed
 )
 
-// closing returns the place of the quote that closes the value that begins at from, and the end of
-// its field, as next does.
+// closing returns the position of the quote that closes the value that begins at from, and the end
+// of its field, as next does.
 func (f csvText) closing(text []byte, from int, last bool) (n, end int) {
 	within, cut := text, false
 	if f.most > 0 && len(text)-from > f.most {
@@ -69,7 +70,7 @@ func (f csvText) closing(text []byte, from int, last bool) (n, end int) {
 			n = bytes.IndexByte(within[at:], '"')
 		}
 		if n < 0 && !cut && !last {
-			return notYet, -1
+			return needMore, -1
 		} else if n < 0 {
 			return never, -1
 		}
@@ -78,20 +79,20 @@ func (f csvText) closing(text []byte, from int, last bool) (n, end int) {
 		}
 		end := f.skipBlanks(text, at+1)
 		if end == len(text) && !last {
-			return notYet, -1
+			return needMore, -1
 		}
 		if end < len(text) && text[end] != f.delimiter && text[end] != '\n' && text[end] != '\r' {
 			return never, -1
 		}
 		if end = f.lineBreak(text, end, last); end < 0 {
-			return notYet, -1
+			return needMore, -1
 		}
 		return at, end
 	}
 }
 
-// lineBreak returns the place of the last byte of the line break that begins at a place, or the
-// place itself if there is none. It returns -1 if text must have more to tell. Some programs write
+// lineBreak returns the position of the last byte of the line break that begins at a position, or
+// the position itself if there is none. It returns -1 if more text is needed. Some programs write
 // \r\r\n.
 func (csvText) lineBreak(text []byte, at int, last bool) int {
 	end := at
@@ -174,7 +175,7 @@ func (f csvText) convert(text []byte, quoted bool, t column.Type) (column.Value,
 		return column.Null(t), misfits
 	}
 	v, fit := convert(f.number(text), false, t)
-	return v, min(fit, misfits) // a number that is too large is text
+	return v, min(fit, misfits) // a number that is too large is a string
 }
 
 // number returns a number with a decimal comma, as in 1.234,50, as one with a point. Any other text
@@ -197,8 +198,8 @@ func (f csvText) number(text []byte) []byte {
 	return number
 }
 
-// isPhone reports whether a text is a plus sign and seven or more digits. It is no number to count
-// with.
+// isPhone reports whether a text is a plus sign and seven or more digits. Such a value is not
+// numeric.
 func isPhone(text []byte) bool {
 	return len(text) > 7 && text[0] == '+' && bytes.IndexFunc(text[1:], func(c rune) bool { return c < '0' || c > '9' }) < 0
 }
@@ -232,24 +233,24 @@ func (csvText) unescape(to, text []byte) []byte {
 }
 
 // scan goes through the text in steps of 64 bytes. A row is ordinary if all of the following holds;
-// scan leaves all other rows to odd:
+// scan leaves all other rows to the slow path, odd:
 //
 //   - it is not blank, and a carriage return comes only before its line break;
 //   - a quote opens at the beginning of a field, and closes before a delimiter, the end of the
 //     line, or a second quote, which opens again.
 //
-// A quote that closes nothing makes scan go on to the next quote, and come back for the rows
-// between. No text is between two of these pairs, so it is read twice at most.
+// An unclosed quote makes scan go on to the next quote, and come back for the rows between. No
+// text is between two of these pairs, so it is read twice at most.
 func (f csvText) scan(s *scanner, buf []byte, lo, hi int) bool {
 	s.begin(buf, lo)
 	var c carry
 	start := lo
-	first, behind := lo, lo // range of the masks
+	first, maskEnd := lo, lo // range of the masks
 	for base := lo; base < hi; base += 64 {
-		if base >= behind || base < first {
+		if base >= maskEnd || base < first {
 			n := min(len(s.masks), (hi-base+63)/64)
 			kernel.FindMasks(s.masks[:n], buf[base:], f.delimiter, '\r')
-			first, behind = base, base+64*n
+			first, maskEnd = base, base+64*n
 		}
 		m := &s.masks[(base-first)/64]
 		live, begin := ^uint64(0), uint64(0)
@@ -287,7 +288,7 @@ func (f csvText) scan(s *scanner, buf []byte, lo, hi int) bool {
 		}
 		ordinary, more := s.marks(base, mark&good, line&good)
 		if more && (bad != 0 || !ordinary) {
-			if start, more = s.odd(hi); start == hi { // the last row may go on after the block
+			if start, more = s.odd(hi); start == hi { // the last row may continue after the block
 				return more && s.flush()
 			}
 			base = lo + (start-lo)&^63 - 64

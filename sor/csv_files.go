@@ -10,18 +10,18 @@ import (
 	"strings"
 )
 
-// csvFiles makes several CSV files alike, so that they can be read as one text: all get the
+// csvFiles normalizes several CSV files, so that they can be read as one text: all get the
 // encoding, quoting, delimiter and order of columns of the first. Most files need no change.
 type csvFiles struct {
 	*joined
 	first  *reader  // has the layout of the first file
 	header []byte   // the text before its first row
 	top    []string // the values of that row
-	wordy  bool     // all of them might be names
+	wordy  bool     // all of them might be column names
 }
 
-// errHasNames says that a file has names, and the first one does not seem to.
-var errHasNames = errors.New("a later file has names")
+// errHasHeader says that a file has a header, and the first one does not seem to.
+var errHasHeader = errors.New("a later file has names")
 
 // addCSV adds files, the first of which has been detected by first.
 func (j *joined) addCSV(ctx context.Context, first *reader, files []*Input) error {
@@ -37,7 +37,7 @@ func (j *joined) addCSV(ctx context.Context, first *reader, files []*Input) erro
 		return err
 	}
 	for _, f := range files[1:] {
-		own, blank, err := c.likeFirst(ctx, f)
+		own, blank, err := c.sameDialect(ctx, f)
 		var order []int
 		if err == nil && own == nil && !blank {
 			own, order, err = c.detect(ctx, f)
@@ -52,9 +52,9 @@ func (j *joined) addCSV(ctx context.Context, first *reader, files []*Input) erro
 	return nil
 }
 
-// likeFirst returns a reader of f if its beginning shows that it is written as the first file is.
-// This takes far less time than detect. blank says that f has no text.
-func (c csvFiles) likeFirst(ctx context.Context, f *Input) (own *reader, blank bool, err error) {
+// sameDialect returns a reader of f if its beginning shows that it has the dialect of the first
+// file. This takes far less time than detect. blank says that f has no text.
+func (c csvFiles) sameDialect(ctx context.Context, f *Input) (own *reader, blank bool, err error) {
 	text, err := f.Start(ctx, headBytes)
 	if err != nil {
 		return nil, false, fmt.Errorf("%s: %w", f.name, err)
@@ -75,7 +75,7 @@ func (c csvFiles) likeFirst(ctx context.Context, f *Input) (own *reader, blank b
 	}
 	n, ok := sameHeader(text, c.header)
 	if !ok && l.Names != nil {
-		n, ok = belowTitles(text, c.header)
+		n, ok = headerEnd(text, c.header)
 	}
 	if ok && l.Names == nil {
 		h := splitRows(append(text[n:], '\n'), l.Delimiter, headLines)
@@ -116,10 +116,10 @@ func (c csvFiles) detect(ctx context.Context, f *Input) (own *reader, order []in
 		}
 		switch order = positions(want.Names, l.Names); {
 		case want.Names == nil && o.Header == AnyHeader && (l.Header != nil || positions(c.top, l.Names) != nil):
-			return nil, nil, errHasNames
+			return nil, nil, errHasHeader
 		case order != nil, want.Names == nil && l.Names == nil && (l.Width == want.Width || i == len(tries)-1):
-			if order == nil && names != nil && o.Header == AnyHeader && c.wordy && c.doubts == nil {
-				c.doubts = []Problem{{File: f.name, Line: 1, Reason: "this line may have names, but was read as a row, like the first of " +
+			if order == nil && names != nil && o.Header == AnyHeader && c.wordy && c.headerWarnings == nil {
+				c.headerWarnings = []Problem{{File: f.name, Line: 1, Reason: "this line may have names, but was read as a row, like the first of " +
 					c.first.in.name + "; the option header=true or header=false tells"}}
 			}
 			return own, order, nil
@@ -189,7 +189,8 @@ func (c csvFiles) add(ctx context.Context, f *Input, own *reader, order []int) (
 }
 
 // sameHeader reports whether text begins with the header of another file, and returns its length
-// there. Carriage returns make no difference, nor does a line break that lacks at the end of text.
+// there. Carriage returns make no difference, nor does a line break that is missing at the end of
+// text.
 func sameHeader(text, header []byte) (n int, ok bool) {
 	rest := text
 	for line := range bytes.Lines(header) {
@@ -205,9 +206,9 @@ func sameHeader(text, header []byte) (n int, ok bool) {
 	return len(text) - len(rest), true
 }
 
-// belowTitles returns the length of text up to the line with the names, the last of a header that
+// headerEnd returns the length of text up to the line with the names, the last of a header that
 // has titles above them.
-func belowTitles(text, header []byte) (n int, ok bool) {
+func headerEnd(text, header []byte) (n int, ok bool) {
 	header = bytes.TrimSuffix(header, []byte{'\n'})
 	at := bytes.LastIndexByte(header, '\n')
 	if at < 0 {

@@ -13,8 +13,8 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// TestCSV reads texts of several shapes. want has the names of the columns with their types, and
-// then the rows.
+// TestCSV reads texts of several shapes. want has the column names with their types, and then the
+// rows.
 func TestCSV(t *testing.T) {
 	for _, c := range []struct{ name, text, want string }{
 		{"header", "id,name,score\n1,Ann,2.5\n2,Bob,3\n", "id INT, name STRING, score FLOAT; 1|Ann|2.5; 2|Bob|3.0"},
@@ -126,7 +126,7 @@ func (t table) lines() (lines []string) {
 	return lines
 }
 
-// The last field of a row with too many of them goes on in the next line.
+// The last field of a row with too many of them continues in the next line.
 func TestCSVRowThatGoesOnAfterItsBlock(t *testing.T) {
 	const text = "a,b\n1,2\n1,2,3,4,5,\"x\ny\"\n3,4\n"
 	for block := 1; block < 2*len(text); block++ {

@@ -6,8 +6,8 @@ import (
 	"io"
 )
 
-// cutter finds the ends of rows in a text where the end of a line may not be one. It is a taker
-// that has no use for the rows.
+// cutter finds the ends of rows in a text where rows may span lines. It is a taker that ignores
+// the rows.
 type cutter struct {
 	scanner scanner
 	lines   *lineReader
@@ -19,7 +19,7 @@ func newCutter(rd *reader) *cutter {
 	return c
 }
 
-// cut returns the place of the line break that ends the range of a source from lo to hi: see
+// cut returns the position of the line break that ends the range of a source from lo to hi: see
 // ranges.
 func (c *cutter) cut(ctx context.Context, source Source, lo, hi int64) (int64, error) {
 	c.lines.reset(&sourceReader{source: source, pos: lo}, lo, hi)

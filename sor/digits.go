@@ -10,7 +10,7 @@ import (
 type digits struct{ kernel.Digits }
 
 // gather takes the texts of n fields. The first text begins two bytes after place[0] and ends at
-// place[1]. The places of each further text are stride elements behind those of the one before.
+// place[1]. The positions of each further text are stride elements after those of the one before.
 func (d *digits) gather(t text, place []uint32, stride, n int) {
 	_ = place[(n-1)*stride+1]
 	p := unsafe.Pointer(unsafe.SliceData(place))

@@ -82,7 +82,7 @@ func TestDecimalsAreExact(t *testing.T) {
 	}
 }
 
-// Sums of the digits before and behind the point around 2^53 must be read exactly or not at all.
+// Sums of the digits before and after the point around 2^53 must be read exactly or not at all.
 func TestDecimalsNearTheLimit(t *testing.T) {
 	var d decimals
 	for n := uint64(1<<53 - 40); n < 1<<53+40; n++ {

@@ -1,13 +1,14 @@
-// Package sor reads and writes SoR ("schema on read") text: one row a line, each field between <
+// Package sor reads and writes SoR ("schema on read") text: one row per line, each field between <
 // and >.
 //
 //	<1><"Ada Lovelace"><36.5><>
 //	<0><Grace><85>
 //
-// Blanks around brackets and values have no meaning. A field is missing if it is empty, or if the
+// Spaces around brackets and values have no meaning. A field is missing if it is empty, or if the
 // row ends before it. A value is a BOOL (0 or 1), an INT, a FLOAT, or a STRING. A STRING is text
-// without blanks, or any text in double quotes. It ends at the first quote before a closing
-// bracket; there are no escapes. A row of any other form is dropped and reported, or ends the read.
+// without spaces, or any text in double quotes. It ends at the first quote before a closing
+// bracket; there are no escapes. A row of any other form is dropped and reported, or ends the
+// read.
 //
 // Each column has the narrowest type that holds all its values in the whole input, even if only a
 // slice of the input is read. The types can also come from a sample of the first rows, or from the
@@ -15,7 +16,7 @@
 //
 // CSV and JSON are read in the same way: see [Format] and [Layout].
 //
-// [Open] returns an [Input] for a file, and [Input.Read] returns its rows as chunks of columns.
+// [Open] returns an [Input] for a file, and [Input.Read] returns its rows as columnar chunks.
 // Several workers read parts of the text in parallel. The [Report] says what was lost, line by
 // line, as if a single worker had read the text. A [Writer] writes rows so that they read back
 // equal.

@@ -17,15 +17,15 @@ const Encodings = "utf-8, utf-16, windows-1252, latin1, windows-1250 and others 
 // encoding returns a reader of a text in UTF-8, given one of the text in another encoding.
 type encoding func(io.Reader) io.Reader
 
-// otherNames has further names of character sets, as simpleName returns them.
-var otherNames = map[string]string{
+// encodingAliases has the aliases of character sets, as simpleName returns them.
+var encodingAliases = map[string]string{
 	"latin1": "windows1252", "iso88591": "windows1252", "ansi": "windows1252", "latin2": "iso88592", "latin5": "iso88599", "latin9": "iso885915", "macroman": "macintosh",
 }
 
 // encodingOf returns the encoding with a name. It is nil for UTF-8 and for no name.
 func encodingOf(name string) (encoding, error) {
 	simple := simpleName(name)
-	if other := otherNames[simple]; other != "" {
+	if other := encodingAliases[simple]; other != "" {
 		simple = other
 	}
 	switch simple {

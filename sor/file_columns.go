@@ -7,8 +7,8 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// fileColumns are the columns whose values are the same in all rows of a file: the FileFields and
-// the FileColumn of the Options.
+// fileColumns are the virtual columns, which are constant for a file: the FileFields and the
+// FileColumn of the Options.
 type fileColumns struct {
 	o      *Options
 	fields []column.Field
@@ -16,7 +16,7 @@ type fileColumns struct {
 	dicts  []*column.DictBuilder // nil for columns without strings
 }
 
-// newFileColumns returns the further columns of a file with the given ones.
+// newFileColumns returns the virtual columns of a file with the given ones.
 func newFileColumns(o *Options, given []column.Field) fileColumns {
 	f := fileColumns{o: o, fields: slices.Clone(o.FileFields)}
 	if o.FileColumn != "" {

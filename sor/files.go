@@ -11,23 +11,23 @@ import (
 	"sync/atomic"
 )
 
-// joined is the text of several files, one after the other. Only the first has a header, and each
-// ends with a line break.
+// joined is the concatenated text of several files. Only the first has a header, and each ends
+// with a line break.
 type joined struct {
-	files  []*Input
-	skips  []int64         // lengths of their headers
-	latin  bool            // see Layout.Latin
-	doubts []Problem       // about the header of a file
-	totals []func() Totals // of each file of a CSV, when it has been read
+	files          []*Input
+	skips          []int64         // lengths of their headers
+	latin          bool            // see Layout.Latin
+	headerWarnings []Problem       // about the header of a file
+	totals         []func() Totals // of each file of a CSV, when it has been read
 
 	mu     sync.Mutex // for a stream, whose starts become known while it is read
 	starts []int64    // offsets of the files
-	size   int64      // of a Source, without the line break that may lack at its end
+	size   int64      // of a Source, without the line break that may be missing at its end
 }
 
-// asOne returns an Input for the text of all files of in, and removes the options from o that have
-// changed the text.
-func (in *Input) asOne(ctx context.Context, o *Options) (*Input, error) {
+// concatenate returns an Input for the text of all files of in, and removes the options from o
+// that have changed the text.
+func (in *Input) concatenate(ctx context.Context, o *Options) (*Input, error) {
 	for _, f := range in.files {
 		if f.source == nil && !f.again { // each is read more than once
 			if _, err := f.Content(ctx, o.Temp); err != nil {
@@ -56,9 +56,9 @@ func (in *Input) asOne(ctx context.Context, o *Options) (*Input, error) {
 	default:
 		j.files = files
 	}
-	if errors.Is(err, errHasNames) {
+	if errors.Is(err, errHasHeader) {
 		o.Header = WithHeader
-		return in.asOne(ctx, o)
+		return in.concatenate(ctx, o)
 	}
 	if err != nil {
 		return nil, err
@@ -77,7 +77,7 @@ func (in *Input) asOne(ctx context.Context, o *Options) (*Input, error) {
 	}
 	if o.CSV.Escape == "" && escapes(linesBelow(all.source), l.Delimiter) {
 		o.CSV.Escape = `\`
-		return in.asOne(ctx, o)
+		return in.concatenate(ctx, o)
 	}
 	if l.Width > 1 || first.rewrite != nil {
 		o.Delimiter, o.comments = l.Delimiter, l.Comments
@@ -92,14 +92,14 @@ func (in *Input) asOne(ctx context.Context, o *Options) (*Input, error) {
 	return all, nil
 }
 
-// isBlank reports whether a file has no text. An error comes again when it is read.
+// isBlank reports whether a file has no text. An error recurs when it is read.
 func (in *Input) isBlank(ctx context.Context) bool {
 	const most = 256
 	text, err := in.Start(ctx, most)
 	return err == nil && len(text) < most && len(bytes.TrimSpace(text)) == 0
 }
 
-// place finds the offsets of the files, all of which are Sources.
+// place computes the offsets of the files, all of which are Sources.
 func (j *joined) place() error {
 	for i, f := range j.files {
 		n := f.source.Size()
@@ -119,9 +119,9 @@ func (j *joined) place() error {
 	return nil
 }
 
-// complete adds to a report what only the single files tell.
+// complete adds to a report the details of the individual files.
 func (j *joined) complete(r *Report) {
-	r.Latin, r.Problems = j.latin, append(r.Problems, j.doubts...)
+	r.Latin, r.Problems = j.latin, append(r.Problems, j.headerWarnings...)
 	for _, t := range j.totals {
 		r.Totals = append(r.Totals, t().found()...)
 	}
@@ -244,7 +244,7 @@ func (s *joinedStream) Close() error {
 	return text.Close()
 }
 
-// locate changes the place of a problem to that in its file. In a stream it stays as it is.
+// locate changes the position of a problem to that in its file. In a stream it stays as it is.
 func (j *joined) locate(ctx context.Context, p *Problem) error {
 	if j == nil || j.size == 0 {
 		return nil

@@ -19,8 +19,8 @@ type Fingerprint struct {
 
 // Number and size of the blocks that a Fingerprint looks at.
 const (
-	printBlocks = 64
-	printBytes  = 4 << 10
+	printBlocks      = 64
+	fingerprintBytes = 4 << 10
 )
 
 // Fingerprint returns the Fingerprint of the input. sliced is false for a pipe or a compressed
@@ -32,18 +32,18 @@ func (in *Input) Fingerprint(ctx context.Context) (f Fingerprint, sliced bool, e
 	}
 	f.Size = in.source.Size()
 	h := xxh3.New()
-	buf := make([]byte, printBytes)
-	last := max(f.Size-printBytes, 0) // where the last block begins
-	blocks := min((f.Size+printBytes-1)/printBytes, printBlocks)
+	buf := make([]byte, fingerprintBytes)
+	last := max(f.Size-fingerprintBytes, 0) // where the last block begins
+	blocks := min((f.Size+fingerprintBytes-1)/fingerprintBytes, printBlocks)
 	for i := range blocks {
 		if err := ctx.Err(); err != nil {
 			return f, true, err
 		}
-		at := i * printBytes
+		at := i * fingerprintBytes
 		if blocks == printBlocks {
 			at = int64(float64(last) * float64(i) / (printBlocks - 1))
 		}
-		b := buf[:min(printBytes, f.Size-at)]
+		b := buf[:min(fingerprintBytes, f.Size-at)]
 		if n, err := in.source.ReadAt(b, at); n < len(b) {
 			return f, true, fmt.Errorf("read %s at byte %d: %w", in.name, at, err)
 		}

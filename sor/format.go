@@ -6,10 +6,10 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// format is what distinguishes texts whose rows are lines, or nearly so. Its slow methods define
-// the format; scan must find the same.
+// format is a line-oriented text format. Its slow methods define the format; scan, the fast path,
+// must agree with them.
 type format interface {
-	// end returns the place of the line break that ends the first row of text, or -1 if text ends
+	// end returns the position of the line break that ends the first row of text, or -1 if text ends
 	// before the row does. last says that no text follows, so that the row ends in it.
 	end(text []byte, last bool) int
 	// split finds the fields of a row, and appends them to fields. A malformed row gives an error,

@@ -11,7 +11,7 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// headRows is the number of rows from which a read finds out the layout.
+// headRows is the number of rows from which a read detects the layout.
 const headRows = 100
 
 // head has the first rows of a CSV.
@@ -28,7 +28,7 @@ type head struct {
 type headField struct {
 	text    string
 	value   column.Value
-	missing bool // the text is a word for a missing number
+	missing bool // the text is a NULL marker for numbers, such as n/a
 	torn    bool // it begins or ends within quotes
 	loose   bool // it begins with a quote, but is not in quotes
 }
@@ -112,7 +112,7 @@ const ctrlA = 1
 
 // delimiterOf returns the delimiter that gives most rows the same number of fields, and more than
 // one. A text with decimal commas between semicolons has both, so the semicolon comes first. Of a
-// comma and a bar, the one that gives more numbers is it.
+// comma and a bar, the one that gives more numbers wins.
 func delimiterOf(text []byte, o CSVOptions) byte {
 	best, most, numbers := byte(','), 0, 0
 	for _, d := range []byte{ctrlA, '\t', ';', '|', ','} {
@@ -172,16 +172,16 @@ func (h *head) numbers() (n int) {
 	return n
 }
 
-// titles returns the number of rows above the names of the columns, or above the first values: the
-// title of a report, comments, and rows without a value. It returns -1 if the first row is narrower
-// than the others, but no title.
+// titles returns the number of rows above the header, or above the first values: the title of a
+// report, comments, and rows without a value. It returns -1 if the first row is narrower than the
+// others, but no title.
 func (h *head) titles() int {
 	if i := h.belowPreamble(); i > 0 {
 		return i
 	}
 	for i, r := range h.rows {
 		names := h.rows[i:]
-		if len(r) == h.width && hasNames(names) && (numbersBelow(names) || i > 0 && h.entitled(i)) {
+		if len(r) == h.width && hasNames(names) && (numbersBelow(names) || i > 0 && h.hasTitles(i)) {
 			return i
 		}
 		if n := filled(r); n > h.width/2 && len(r) >= h.width && !strings.HasPrefix(r[0].text, "#") {
@@ -197,7 +197,7 @@ func (h *head) titles() int {
 	return first
 }
 
-// belowPreamble returns the number of the row with the names, if it stands below rows such as
+// belowPreamble returns the number of the header row, if it stands below rows such as
 // "Account,123,," or "Printed 2025-01-02,,,". Spreadsheets pad these to the width of the table, so
 // they differ from it in having fewer values, or in an empty row below them. It returns 0 if there
 // is no such row.
@@ -228,10 +228,10 @@ func (h *head) belowPreamble() int {
 	return 0
 }
 
-// entitled reports whether the rows before row i are titles above a table of text: they are
-// short and at most half as wide, or only their first fields have a value, which can be no name,
-// and the next two rows are complete.
-func (h *head) entitled(i int) bool {
+// hasTitles reports whether the rows before row i are titles above a table of text: they are short
+// and at most half as wide, or only their first fields have a value, which can be no name, and the
+// next two rows are complete.
+func (h *head) hasTitles(i int) bool {
 	for _, r := range h.rows[:i] {
 		if filled(r) > 1 && (filled(r) > h.width/2 || len(r) == h.width) || filled(r) == 1 && (r[0].text == "" || h.width == 2 && !strings.Contains(r[0].text, " ")) {
 			return false
@@ -250,8 +250,8 @@ func filled(row []headField) (n int) {
 	return n
 }
 
-// names finds the names of the columns, unless the caller says that there are none. It returns the
-// place of the first row with values.
+// names finds the header, unless the caller says that there are none. It returns the position of
+// the first row with values.
 func (h *head) names(l *Layout, given Header) (start int) {
 	row := 0
 	if given == AnyHeader {
@@ -310,8 +310,8 @@ func isRule(row []headField) bool {
 	return drawn
 }
 
-// hasNames reports whether the first of the rows has the names of the columns: text above other
-// values, or text that does not come again in its column.
+// hasNames reports whether the first of the rows is a header: text above other values, or text
+// that does not recur in its column.
 func hasNames(rows [][]headField) bool {
 	named, above, again := false, figuresBelow(rows, true), false
 	for i := range rows[0] {
@@ -320,7 +320,7 @@ func hasNames(rows [][]headField) bool {
 			return false
 		}
 		named = named || head.text != ""
-		again = again || head.text != "" && !above && comesAgain(rows, i)
+		again = again || head.text != "" && !above && recurs(rows, i)
 	}
 	return named && (!again || usual(rows[0]))
 }
@@ -330,13 +330,13 @@ func usual(row []headField) bool {
 	return slices.ContainsFunc(row, func(f headField) bool { return usualNames[strings.ToLower(f.text)] })
 }
 
-// usualNames has names of columns that are also values in lists of columns.
+// usualNames has common column names that are also values in lists of columns.
 var usualNames = setOf("attribute category code column column_name count data_type date description field field_name format id key label length name note " +
 	"notes number parameter property size status text time title type unit units value variable")
 
-// comesAgain reports whether the first value of column i is one of its other values, and they do
-// not all differ, as names in a list of columns do.
-func comesAgain(rows [][]headField, i int) bool {
+// recurs reports whether the first value of column i is one of its other values, and they do not
+// all differ, as names in a list of columns do.
+func recurs(rows [][]headField, i int) bool {
 	const few = 5
 	seen, again, twice := map[string]bool{}, false, len(rows) <= few
 	for _, r := range rows[1:] {
@@ -378,7 +378,7 @@ columns:
 		period := head.isFigure() // Jan 2024 is a name above numbers, and a value above dates
 		for _, r := range rows[1:] {
 			switch {
-			case r[0] == rows[0][0] && slices.Equal(r, rows[0]): // the names again
+			case r[0] == rows[0][0] && slices.Equal(r, rows[0]): // the header again
 			case i >= len(r) || r[i].text == "" || r[i].missing:
 			case r[i].value.Valid && r[i].value.Type != column.String, !period && r[i].isFigure():
 				numbers++
@@ -427,8 +427,8 @@ func (f *headField) name() bool {
 // numeric reports whether the value begins like a number.
 func (f *headField) numeric() bool { return strings.ContainsRune("0123456789+-.", rune(f.text[0])) }
 
-// isFigure reports whether the value is no word: a number or a BOOL, or an amount or a time in any
-// spelling, such as $1,250.00, 15-Jan-24 or 10:30.
+// isFigure reports whether the value is not a word: a number or a BOOL, or an amount or a time in
+// any spelling, such as $1,250.00, 15-Jan-24 or 10:30.
 func (f *headField) isFigure() bool {
 	if f.value.Valid && f.value.Type != column.String {
 		return true
@@ -450,7 +450,7 @@ func (f *headField) isFigure() bool {
 	return dayFirst || monthFirst || month
 }
 
-// year reports whether the value is the number of a recent year.
+// year reports whether the value is a recent year.
 func (f *headField) year() bool {
 	return f.value.Valid && f.value.Type == column.Int && f.value.Int >= 1800 && f.value.Int <= 2200
 }

@@ -19,12 +19,12 @@ type Input struct {
 	name   string
 	source Source   // nil for a stream
 	stream opener   // nil for a Source
-	size   int64    // of the file behind a stream, 0 if not known
+	size   int64    // of the stream's underlying file, 0 if not known
 	again  bool     // the stream can be opened more than once
 	first  bool     // see FromFirstReading
-	files  []*Input // if there are several; see asOne
+	files  []*Input // if there are several; see concatenate
 	joined *joined  // the text of several files
-	part   bool     // the text goes on after its last row; see Head
+	part   bool     // the text continues after its last row; see Head
 	limit  int      // see Shorten
 	close  func() error
 
@@ -99,7 +99,7 @@ func openError(path string, err error) error {
 	return fmt.Errorf("open: %w", err)
 }
 
-// unreadable is an error whose text does not repeat its cause.
+// unreadable is an error whose message does not repeat its cause.
 type unreadable struct {
 	text  string
 	cause error
@@ -133,7 +133,7 @@ func fromFile(name string, f *os.File) (*Input, error) {
 
 // reading makes in read a file that may be compressed, and returns in.
 func (in *Input) reading(file Source) *Input {
-	name, section := in.name, unmarked(file)
+	name, section := in.name, withoutBOM(file)
 	magic := make([]byte, magicBytes)
 	n, _ := section.ReadAt(magic, 0) // reading the text will give the same error
 	if packing(name, magic[:n]) == "" {
@@ -150,8 +150,8 @@ func (in *Input) reading(file Source) *Input {
 // byteOrderMark is what some programs write before a text in UTF-8.
 var byteOrderMark = []byte("\ufeff")
 
-// unmarked returns s without a byte order mark.
-func unmarked(s Source) Source {
+// withoutBOM returns s without a byte order mark.
+func withoutBOM(s Source) Source {
 	start := make([]byte, len(byteOrderMark))
 	if n, _ := s.ReadAt(start, 0); !bytes.Equal(start[:n], byteOrderMark) { // reading the text will give the same error
 		return s
@@ -170,7 +170,7 @@ func (in *Input) streamed() *Input {
 // FromSource returns an Input that reads s, for text in memory or in a mapped file. The name is for
 // messages.
 func FromSource(name string, s Source) *Input {
-	return &Input{name: name, source: unmarked(s), close: func() error { return nil }}
+	return &Input{name: name, source: withoutBOM(s), close: func() error { return nil }}
 }
 
 // FromReader returns an Input that reads r once, from its current position. The name is for
@@ -186,8 +186,8 @@ func FromReader(name string, r io.Reader) *Input {
 }
 
 // FromFirstReading is like [FromReader], for a caller that can get the text once more. Read keeps
-// no text in a temporary file, and returns [ErrNotKept] if it misses that. This is rare: the first
-// rows must be unlike later ones.
+// no text in a temporary file, and returns [ErrNotKept] if it turns out to need that. This is
+// rare: the first rows must be unlike later ones.
 func FromFirstReading(name string, r io.Reader) *Input {
 	in := FromReader(name, r)
 	in.first = true
@@ -230,7 +230,7 @@ func (in *Input) Head(ctx context.Context, size int) (*Input, error) {
 	switch lines := bytes.LastIndexByte(text, '\n') + 1; {
 	case lines > 0:
 		text = text[:lines]
-	case !isSpread(text):
+	case !isMultiline(text):
 		return nil, nil
 	}
 	head := FromSource(fileformat.Uncompressed(in.name), bytes.NewReader(text))

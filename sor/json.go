@@ -19,18 +19,17 @@ import (
 	"github.com/eau2db/eau2/internal/jsontext"
 )
 
-// jsonText is the format of lines with a JSON object each. A key is a column, wherever it stands in
-// its object; a key that comes twice has its last value. A nested object or array is its own text,
-// of which only the quotes and the number of brackets are checked. Numbers may be written as in
-// SoR.
+// jsonText is the JSON Lines format: one object per line. A key is a column, wherever it stands in
+// its object; a duplicate key has its last value. A nested object or array is its own text, of
+// which only the quotes and the number of brackets are checked. Numbers may be written as in SoR.
 //
-// A jsonText changes while it reads, so each scanner has its own.
+// A jsonText is stateful, so each scanner has its own.
 type jsonText struct {
 	names  []string       // of the columns
 	places map[string]int // of the names
 	found  []bool         // columns for which split has found a value or null
-	grow   bool           // a further key becomes a column
-	only   bool           // a further key is left out; otherwise, it is a field beyond the columns
+	grow   bool           // a new key becomes a column
+	only   bool           // a new key is ignored; otherwise, it is a field beyond the columns
 
 	expected []jsonKey // by scan
 	gap      uint32    // 1 if scan expects a blank after a comma
@@ -51,9 +50,9 @@ func isJSON(text []byte) bool {
 // trimStart removes blank lines and blanks from the beginning of a text.
 func trimStart(text []byte) []byte { return bytes.TrimLeft(text, " \t\r\n") }
 
-// isSpread reports whether the objects of a text are not one a line: they are in an array, several
-// are on the first line, or one of them goes on after its line.
-func isSpread(text []byte) bool {
+// isMultiline reports whether the objects of a text are not one per line: they are in an array,
+// several are on the first line, or one of them continues after its line.
+func isMultiline(text []byte) bool {
 	text = trimStart(text)
 	for bytes.HasPrefix(text, []byte("{}")) { // shows nothing
 		text = trimStart(text[2:])
@@ -61,7 +60,7 @@ func isSpread(text []byte) bool {
 	return len(text) > 0 && text[0] == '[' || hasOpenObjects(text, true, len(text) < headBytes)
 }
 
-// hasOpenObjects reports whether an object of a text goes on after its line. first says that the
+// hasOpenObjects reports whether an object of a text continues after its line. first says that the
 // text begins with its first object, which shows more: others may be on its line. all says that
 // nothing follows the text, so a later object that does not end there is a line that was cut.
 func hasOpenObjects(text []byte, first, all bool) bool {
@@ -77,21 +76,21 @@ func hasOpenObjects(text []byte, first, all bool) bool {
 		case state != jsontext.Wrong && end > len(line) && len(trimStart(rest)) > 0:
 			return true
 		case state == jsontext.Wrong && first && end > len(line) && text[end] != '{':
-			return true // it has a mistake, but no other object begins there
+			return true // it has a syntax error, but no other object begins there
 		case state == jsontext.Whole && first && bytes.HasPrefix(bytes.TrimLeft(text[end:len(line)], " \t\r"), []byte{','}):
 			return true // a list without its brackets
 		case state == jsontext.Whole && first && bytes.HasPrefix(bytes.TrimLeft(text[end:len(line)], " \t"), []byte{'{'}):
 			return true
 		}
-		looked := bytes.LastIndexByte(text[:end], '\n') + 1 // lines before the mistake, if there is one
+		looked := bytes.LastIndexByte(text[:end], '\n') + 1 // lines before the syntax error, if there is one
 		text = text[min(max(looked, len(line)+1), len(text)):]
 	}
 	return false
 }
 
-// goesOn reports whether one of the malformed lines of a JSON, which are in order, is an object
-// that goes on in the next. All lines must then be read again, with Spread.
-func (rd *reader) goesOn(ctx context.Context, malformed ...Problem) (bool, error) {
+// spansLines reports whether one of the malformed lines of a JSON file, which are in order, is an
+// object that continues in the next. All lines must then be read again, with Spread.
+func (rd *reader) spansLines(ctx context.Context, malformed ...Problem) (bool, error) {
 	if rd.layout.Format != JSON || rd.layout.Spread {
 		return false, nil
 	}
@@ -255,7 +254,7 @@ func (*jsonText) unescape(to, text []byte) []byte {
 					}
 				}
 			}
-			to = utf8.AppendRune(to, r) // half of a pair becomes �
+			to = utf8.AppendRune(to, r) // a lone surrogate becomes �
 		default:
 			to = append(to, '\\', c)
 		}
@@ -285,7 +284,7 @@ func (s *sample) arrange(names []string) {
 }
 
 // joinKeys returns the keys that the surveys of a text have found, in the order in which they first
-// come in the text.
+// occur in the text.
 func joinKeys(surveys []*survey) (names []string) {
 	type key struct {
 		row   int64

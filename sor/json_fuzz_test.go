@@ -36,8 +36,8 @@ func checkJSON(t *testing.T, text []byte, seed uint64) {
 // jsonModel reads a text with the slow methods, and returns what table.text should, and the number
 // of malformed rows. err is that of objects.
 func jsonModel(t *testing.T, text []byte) (table string, malformed int64, err error) {
-	if isSpread(text[:min(len(text), headBytes)]) {
-		if text, err = io.ReadAll(newObjects(bytes.NewReader(text))); err != nil {
+	if isMultiline(text[:min(len(text), headBytes)]) {
+		if text, err = io.ReadAll(newObjectReader(bytes.NewReader(text))); err != nil {
 			return "", 0, err
 		}
 	}

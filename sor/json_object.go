@@ -6,7 +6,7 @@ import (
 	"fmt"
 )
 
-// member is a key with its value, which begins at the place at.
+// member is a key with its value, which begins at the position at.
 type member struct {
 	key, value field
 	at         int
@@ -69,7 +69,7 @@ func nothingElse(line []byte, i int) error {
 	return nil
 }
 
-// jsonValue reads the value that begins at i. next is the place after it.
+// jsonValue reads the value that begins at i. next is the position after it.
 func jsonValue(line []byte, i int) (value field, next int, err error) {
 	if i == len(line) {
 		return field{}, i, errNotClosed
@@ -118,8 +118,8 @@ func isJSONWord(text []byte) bool {
 	return shapeOf(text) != shapeText
 }
 
-// jsonString reads the string whose quote opens at i. next is the place after it, or -1 if it does
-// not close.
+// jsonString reads the string whose quote opens at i. next is the position after it, or -1 if it
+// does not close.
 func jsonString(line []byte, i int) (value field, next int) {
 	for at := i + 1; ; at++ {
 		n := bytes.IndexByte(line[at:], '"')
@@ -137,7 +137,7 @@ func jsonString(line []byte, i int) (value field, next int) {
 	}
 }
 
-// nestedEnd returns the place after the object or array that begins at i, or -1 if it does not
+// nestedEnd returns the position after the object or array that begins at i, or -1 if it does not
 // close.
 func nestedEnd(line []byte, i int) int {
 	for depth := 0; i < len(line); i++ {

@@ -23,7 +23,7 @@ func newJSONKey(text []byte, column int) jsonKey {
 	return k
 }
 
-// at reports whether the key is at a place of the text.
+// at reports whether the key is at a position of the text.
 func (k *jsonKey) at(t text, buf []byte, place uint32) bool {
 	return k.short(t, place) && (len(k.text) <= 16 || bytes.HasPrefix(buf[place:], k.text))
 }
@@ -34,7 +34,7 @@ func (k *jsonKey) short(t text, place uint32) bool {
 }
 
 // scan expects the keys of the first row of buf[lo:hi] in all others, in the same order and with
-// the same blanks. Rows may leave out some of them. All other rows are odd.
+// the same blanks. Rows may leave out some of them. All other rows take the slow path, odd.
 func (f *jsonText) scan(s *scanner, buf []byte, lo, hi int) bool {
 	s.begin(buf, lo)
 	s.quotes = true
@@ -109,7 +109,7 @@ func (f *jsonText) row(s *scanner, end int) bool {
 			}
 		}
 		column := keys[k].column
-		if k < next && column >= 0 && p[2*column+1] != pad { // the key comes twice
+		if k < next && column >= 0 && p[2*column+1] != pad { // a duplicate key
 			return false
 		}
 		for ; next < k; next++ {
@@ -192,14 +192,14 @@ func (f *jsonText) row(s *scanner, end int) bool {
 	}
 }
 
-// missing makes a field of the row whose places are p missing.
+// missing makes a field of the row whose positions are p missing.
 func missing(p []uint32, column int) {
 	if column >= 0 {
 		p[2*column], p[2*column+1] = pad-2, pad
 	}
 }
 
-// find returns the expected key at a place of the text, or -1. It looks at the keys after next
+// find returns the expected key at a position of the text, or -1. It looks at the keys after next
 // first, and then at those before it.
 func (f *jsonText) find(t text, buf []byte, at uint32, next int) int {
 	const most = 16 // a map is faster for more

@@ -15,8 +15,8 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// TestJSON reads texts of several shapes. want has the names of the columns with their types, and
-// then the rows.
+// TestJSON reads texts of several shapes. want has the column names with their types, and then the
+// rows.
 func TestJSON(t *testing.T) {
 	for _, c := range []struct{ name, text, want string }{
 		{"types", `{"id":1,"name":"Ann","score":2.5,"ok":true}` + "\n" + `{"id":-2,"name":"Bob","score":3,"ok":false}` + "\n",

@@ -7,8 +7,9 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// Postcodes and long ids look like whole numbers, but an INT would lose their zeros in front, and a
-// FLOAT their last digits. With Options.ForTable, such a column of a CSV or JSON keeps its texts.
+// Postcodes and long ids look like integers, but an INT would lose their leading zeros, and a
+// FLOAT their last digits. With Options.ForTable, such a column of a CSV or JSON file stays a
+// STRING.
 
 // digitsOf returns the kind that a column needs for a number, which has been parsed as t.
 func digitsOf(text []byte, t column.Type) column.TextKind {
@@ -29,8 +30,7 @@ func (s *sample) noteDigits(i int, kind column.TextKind) {
 	s.digits[i] = max(s.digits[i], kind)
 }
 
-// keepDigits makes STRINGs of the columns of whole numbers that need a kind, and returns
-// Schema.Kinds.
+// keepDigits makes STRINGs of the columns of integers that need a kind, and returns Schema.Kinds.
 func (s *sample) keepDigits(o *Options, fields []column.Field, typed []bool) map[int]column.TextKind {
 	kinds := map[int]column.TextKind{}
 	for i := range fields {
@@ -60,16 +60,17 @@ func (o *Options) kindOf(name string) column.TextKind {
 	return o.Kinds[name]
 }
 
-// losesZeros reports whether a zero in front would show that column j is no INT.
-func (w *worker) losesZeros(j int) bool {
+// losesLeadingZeros reports whether a leading zero would show that column j is not an INT.
+func (w *worker) losesLeadingZeros(j int) bool {
 	return w.open(j) && !w.unused[j] && w.rd.schema.Kinds != nil && w.scanner.format != sorFormat
 }
 
-// leastOf has the least number with n digits and no zero in front.
+// leastOf has the least number with n digits and no leading zero.
 var leastOf = [32]int64{2: 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15}
 
-// hasZeros reports whether a field of column j has a zero in front. numbers are their values.
-func (w *worker) hasZeros(j int, numbers []int64) bool {
+// hasLeadingZeros reports whether a field of column j has a leading zero. numbers are their
+// values.
+func (w *worker) hasLeadingZeros(j int, numbers []int64) bool {
 	below := int64(0)
 	for i, n := range w.digits.Length[:len(numbers)] {
 		below |= numbers[i] - leastOf[n%32]

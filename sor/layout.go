@@ -19,7 +19,7 @@ const (
 	Any Format = iota // the one that the name of the input, or else its first lines, suggest
 	SoR
 	CSV  // separated values, as RFC 4180 describes them
-	JSON // objects: one a line, in an array, or one after the other
+	JSON // objects: one per line, in an array, or one after the other
 )
 
 var formatNames = [...]string{"any", "sor", "csv", "json"}
@@ -37,7 +37,7 @@ func ParseFormat(name string) (Format, error) {
 	return Any, fmt.Errorf("unknown format %s", name)
 }
 
-// Layout is what a read finds out about a text before it looks at the values.
+// Layout is what a read detects about a text before it looks at the values.
 type Layout struct {
 	Format    Format
 	Delimiter byte     // of a CSV
@@ -48,11 +48,12 @@ type Layout struct {
 	Lines     int64    // line breaks before it
 	Width     int      // fields in most rows
 	Header    []byte   // the line with the names
-	Tail      bool     // a delimiter ends each line, and no column follows it
-	// OpenRows says that some rows have several lines, so that the text must not be cut at any line.
+	Tail      bool     // each line ends with a trailing delimiter
+	// OpenRows says that some rows span several lines, so that the text must not be split at arbitrary
+	// line breaks.
 	OpenRows bool
-	Spread   bool // the objects of a JSON are not one a line, so that only an objects can read them
-	Latin    bool // a CSV is in Windows-1252, although nobody has said so
+	Spread   bool // JSON objects are not one per line, so they are rewritten as lines first
+	Latin    bool // a CSV was detected to be in Windows-1252
 	Stream   bool // a CSV is written or encoded in a way that only a stream can read; see reader.open
 	Comments bool // blank lines of a CSV may have been comments
 	Comma    bool // the numbers of a CSV have a decimal comma
@@ -70,14 +71,14 @@ func (l *Layout) format(maxRow int) format {
 	return sorFormat
 }
 
-// headBytes is the length of the text from which a read finds out the layout, and headLines is the
+// headBytes is the length of the text from which a read detects the layout, and headLines is the
 // least number of its lines.
 const (
 	headBytes = 64 << 10
 	headLines = 4
 )
 
-// detect finds out the layout.
+// detect detects the layout.
 func (rd *reader) detect(ctx context.Context) error {
 	l := &Layout{Format: rd.o.Format, Delimiter: rd.o.Delimiter}
 	l.Comma, l.Comments = rd.o.CSV.Decimal == ",", rd.o.comments
@@ -107,7 +108,7 @@ func (rd *reader) detect(ctx context.Context) error {
 		for i, c := range rd.o.Columns {
 			l.Names, l.Chosen = append(l.Names, cmp.Or(c.Name, fmt.Sprintf("c%d", i))), true
 		}
-		if l.Spread = rd.spread || isSpread(text); l.Spread {
+		if l.Spread = rd.spread || isMultiline(text); l.Spread {
 			rd.toStream()
 		}
 		return nil
@@ -256,7 +257,7 @@ func hasSoR(text []byte) bool {
 	return false
 }
 
-// Header says whether the first row of a CSV has the names of the columns.
+// Header says whether the first row of a CSV is a header with the column names.
 type Header uint8
 
 // The values of Header.

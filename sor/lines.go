@@ -10,22 +10,22 @@ import (
 )
 
 const (
-	pad        = 64        // spare bytes around a block's text, for wide loads
+	pad        = 64        // padding around a block's text, for wide loads
 	blockBytes = 256 << 10 // usual text of a block; fits the second-level cache
 	overshoot  = 4 << 10   // bytes read at a time after the end of a part, to complete its last row
 )
 
 // block is a piece of the input that consists of whole lines.
 type block struct {
-	buf    []byte // the text is buf[lo:hi]; every line ends with a line break, also the last
-	lo, hi int    // at least pad bytes from either end of buf
-	offset int64  // of the first byte in the input
-	size   int64  // bytes of the input that it stands for
-	long   bool   // a single line over the limit, without its text
-	open   bool   // its last line has no line break in the input
-	last   bool   // the text after it belongs to none of its rows
-	ours   int    // end of the part in buf, if the text goes on after it to tell what quotes mean; or 0
-	blind  bool   // no row may go on after ours
+	buf     []byte // the text is buf[lo:hi]; every line ends with a line break, also the last
+	lo, hi  int    // at least pad bytes from either end of buf
+	offset  int64  // of the first byte in the input
+	size    int64  // bytes of the input that it stands for
+	long    bool   // a single line over the limit, without its text
+	open    bool   // its last line has no line break in the input
+	last    bool   // the text after it belongs to none of its rows
+	partEnd int    // end of the part in buf, if the text continues after it as lookahead for quotes; or 0
+	blind   bool   // no row may continue after ours
 }
 
 func (b *block) text() []byte { return b.buf[b.lo:b.hi] }
@@ -54,34 +54,34 @@ func (b *block) lines() int64 {
 
 // lineReader cuts text into blocks.
 type lineReader struct {
-	r    io.Reader
-	max  int   // longest line, without its break
-	aim  int   // usual bytes of a block
-	end  int64 // the last line ends with the first line break at or after this offset
-	pos  int64 // offset in the input of the text read ahead
-	buf  []byte
-	from int // the text read ahead is buf[from:from+have]
-	have int
-	held int // bytes at the beginning of the text read ahead that back has given back
-	eof  bool
-	done bool
-	over bool // the part ends at ours, but its last rows need more text: see back
-	ours int64
-	// blind says that the part was cut without looking for rows that go on in the next line.
+	r           io.Reader
+	max         int   // longest line, without its break
+	targetBytes int   // target size of a block
+	end         int64 // the last line ends with the first line break at or after this offset
+	pos         int64 // offset in the input of the text read ahead
+	buf         []byte
+	from        int // the text read ahead is buf[from:from+have]
+	have        int
+	held        int // bytes at the beginning of the text read ahead that were pushed back
+	eof         bool
+	done        bool
+	over        bool // the part ends at ours, but its last rows need more text: see back
+	partEnd     int64
+	// blind says that the part was cut without looking for rows that continue in the next line.
 	blind bool
 }
 
-// errOpenRow says that a row goes on after the end of its part.
+// errOpenRow says that a row continues past the end of its part.
 var errOpenRow = errors.New("a row goes on after the end of its part")
 
 // reset makes l read r, which begins at offset pos, up to the first line break at or after end. It
 // keeps the buffer.
 func (l *lineReader) reset(r io.Reader, pos, end int64) {
-	*l = lineReader{r: r, max: l.max, aim: l.aim, end: end, pos: pos, buf: l.buf, from: pad, blind: l.blind}
+	*l = lineReader{r: r, max: l.max, targetBytes: l.targetBytes, end: end, pos: pos, buf: l.buf, from: pad, blind: l.blind}
 }
 
-func newLineReader(maxRow, aim int) *lineReader {
-	return &lineReader{max: maxRow, aim: aim, end: math.MaxInt64, from: pad}
+func newLineReader(maxRow, targetBytes int) *lineReader {
+	return &lineReader{max: maxRow, targetBytes: targetBytes, end: math.MaxInt64, from: pad}
 }
 
 // detach gives l another buffer, so that the blocks returned so far stay valid.
@@ -110,7 +110,7 @@ func (l *lineReader) next(ctx context.Context) (block, error) {
 			return l.take(n), nil
 		}
 		if len(text)-l.held > l.max {
-			if l.held > 0 { // a long line follows the text that back has given back
+			if l.held > 0 { // a long line follows the text that was pushed back
 				b := l.take(l.held)
 				b.last = true
 				return b, nil
@@ -131,17 +131,17 @@ func (l *lineReader) beyond() block {
 	if l.eof {
 		l.closeLine(&b)
 	}
-	b.ours, b.blind = b.lo+int(l.ours-b.offset), l.blind
+	b.partEnd, b.blind = b.lo+int(l.partEnd-b.offset), l.blind
 	return b
 }
 
-// back implements blocks. The next block may go on after the end of the part.
+// back implements blocks. The next block may continue after the end of the part.
 func (l *lineReader) back(n int) (more bool) {
 	if l.eof && l.have == 0 || n > 2*l.max {
 		return false
 	}
 	if l.done && !l.over {
-		l.over, l.ours = true, l.pos
+		l.over, l.partEnd = true, l.pos
 	}
 	l.done = false
 	l.from -= n
@@ -256,12 +256,12 @@ func (l *lineReader) skipLine(ctx context.Context) (int64, error) {
 
 // fill moves the text read ahead to the front of the buffer and reads about a block more.
 func (l *lineReader) fill() error {
-	want := l.aim
+	want := l.targetBytes
 	if left := l.end - l.pos - int64(l.have) + 1; left < int64(want) {
 		want = int(max(left, overshoot))
 	}
-	want = max(want, l.held) // so that no text is searched too often
-	if l.have >= l.aim {     // a long line: double the block, so that it is not searched too often
+	want = max(want, l.held)     // so that no text is searched too often
+	if l.have >= l.targetBytes { // a long line: double the block, so that it is not searched too often
 		want = max(want, min(l.have, l.max-l.have+1))
 	}
 	if need := pad + l.have + want + 1 + pad; need > len(l.buf) {

@@ -101,7 +101,7 @@ func (m *model) infer(lines []modelLine) error {
 	for looks := 1; ; looks++ {
 		m.fields = nil
 		huge, err := m.look(lines, text)
-		if err != nil || looks == maxLooks {
+		if err != nil || looks == maxPasses {
 			return err
 		}
 		more := false

@@ -9,7 +9,7 @@ import (
 )
 
 // text reads numbers from a buffer, eight bytes at a time. It may read up to 16 bytes before and
-// after a number, so blocks have spare bytes on both sides.
+// after a number, so blocks have padding on both sides.
 type text struct{ p unsafe.Pointer }
 
 func textOf(buf []byte) text { return text{unsafe.Pointer(unsafe.SliceData(buf))} }

@@ -9,20 +9,20 @@ import (
 	"sync"
 )
 
-// part is a range of whole lines that one worker reads. Parts are taken in the order of the input,
-// and the state of the read passes through them in the same order: a worker that has read its part
-// takes the state from prev, adds the part to it, and sends it to next.
+// part is a range of whole lines that one worker reads. Parts are claimed in the order of the
+// input, and the state of the read passes through them in the same order: a worker that has read
+// its part takes the state from prev, adds the part to it, and sends it to next.
 type part struct {
 	blocks blocks
-	prev   <-chan *progressive
-	next   chan<- *progressive
-	done   func() // gives back the memory of the blocks
+	prev   <-chan *runningTotal
+	next   chan<- *runningTotal
+	done   func() // releases the memory of the blocks
 }
 
 // blocks returns the text of a part in blocks, and then io.EOF.
 type blocks interface {
 	next(ctx context.Context) (block, error)
-	// back gives back the last n bytes of the last block, because a row begins there and does not
+	// back pushes back the last n bytes of the last block, because a row begins there and does not
 	// end. The next block begins with them, and has more text. more is false if there is none, or if
 	// the row is too long.
 	back(n int) (more bool)
@@ -36,25 +36,25 @@ type parts interface {
 	// stop makes take return io.EOF from now on.
 	stop()
 	// last returns the state after the last part. It waits until all parts are accounted for.
-	last() *progressive
+	last() *runningTotal
 }
 
-// relay links parts, so that the state can pass from one to the next.
-type relay struct{ end chan *progressive }
+// relay chains parts, so that the state can pass from one to the next.
+type relay struct{ end chan *runningTotal }
 
-func newRelay(s *progressive) relay {
-	end := make(chan *progressive, 1)
+func newRelay(s *runningTotal) relay {
+	end := make(chan *runningTotal, 1)
 	end <- s
 	return relay{end}
 }
 
 func (r *relay) link(p *part) {
-	next := make(chan *progressive, 1)
+	next := make(chan *runningTotal, 1)
 	p.prev, p.next = r.end, next
 	r.end = next
 }
 
-func (r *relay) last() *progressive { return <-r.end }
+func (r *relay) last() *runningTotal { return <-r.end }
 
 // ranges are the parts of a Source: byte ranges, cut without looking at the text. A range has the
 // lines that begin after the first line break at or after its first byte, up to the line whose
@@ -108,7 +108,7 @@ func (r *ranges) stop() {
 	r.mu.Unlock()
 }
 
-func (r *ranges) last() *progressive { return r.relay.last() }
+func (r *ranges) last() *runningTotal { return r.relay.last() }
 
 // count returns the number of parts that are left to take.
 func (r *ranges) count() int64 { return (r.end - r.pos + r.step - 1) / max(r.step, 1) }
@@ -116,7 +116,7 @@ func (r *ranges) count() int64 { return (r.end - r.pos + r.step - 1) / max(r.ste
 // cut sets the length of the ranges: about chunk bytes each. If there are few, every worker gets
 // the same number of them.
 func (r *ranges) cut(chunk int64, threads int) {
-	const small = 1 << 20 // not worth cutting
+	const small = 1 << 20 // not worth splitting
 	total := r.end - r.pos
 	n := max((total+chunk-1)/chunk, 1)
 	if t := int64(threads); n < 4*t && total > small {
@@ -136,7 +136,7 @@ type stream struct {
 	cutter *cutter // nil if the end of a line is the end of a row
 }
 
-func newStream(s *progressive, buffers int) *stream {
+func newStream(s *runningTotal, buffers int) *stream {
 	st := &stream{
 		parts: make(chan part), free: make(chan []byte, buffers), relay: newRelay(s), quit: make(chan struct{}),
 	}
@@ -162,13 +162,13 @@ func (s *stream) take(ctx context.Context, _ *lineReader) (part, error) {
 
 func (s *stream) stop() { s.once.Do(func() { close(s.quit) }) }
 
-func (s *stream) last() *progressive { return s.relay.last() }
+func (s *stream) last() *runningTotal { return s.relay.last() }
 
 // run reads the slice that o selects from r, from offset from on, and hands its parts to take. It
 // returns the number of line breaks before the slice.
-func (s *stream) run(ctx context.Context, r io.Reader, from int64, o *Options, aim int) (before int64, err error) {
+func (s *stream) run(ctx context.Context, r io.Reader, from int64, o *Options, targetBytes int) (before int64, err error) {
 	defer close(s.parts)
-	lines := newLineReader(o.MaxRow, aim)
+	lines := newLineReader(o.MaxRow, targetBytes)
 	end := int64(math.MaxInt64)
 	if o.Len > 0 && o.From < end-o.Len {
 		end = o.From + o.Len
@@ -209,7 +209,7 @@ func (s *stream) run(ctx context.Context, r io.Reader, from int64, o *Options, a
 			return before, err
 		}
 		used := lines.buf
-		p := part{blocks: &pieces{rest: b, aim: o.block}, done: func() { s.free <- used }}
+		p := part{blocks: &pieces{rest: b, targetBytes: o.block}, done: func() { s.free <- used }}
 		s.relay.link(&p)
 		select {
 		case s.parts <- p:
@@ -236,9 +236,9 @@ func (s *stream) wholeRows(ctx context.Context, lines *lineReader) (block, error
 
 // pieces is the text of a part in memory: one block, which next returns in smaller ones.
 type pieces struct {
-	rest block
-	aim  int // bytes of a piece
-	held int // bytes at the beginning of rest that back has given back
+	rest        block
+	targetBytes int // bytes of a piece
+	held        int // bytes at the beginning of rest that were pushed back
 }
 
 // back implements blocks.
@@ -254,7 +254,7 @@ func (p *pieces) back(n int) (more bool) {
 }
 
 func (p *pieces) next(ctx context.Context) (block, error) {
-	b, least := p.rest, 2*p.held+p.aim // so that no text is searched too often
+	b, least := p.rest, 2*p.held+p.targetBytes // so that no text is searched too often
 	p.held = 0
 	switch {
 	case b.size == 0:

@@ -14,9 +14,8 @@ import (
 )
 
 // Files returns the paths of the files that path stands for: itself, the files that match a pattern
-// such as 2024-*.csv or logs/**/*.csv, or those in a folder whose names end like .csv, .sor.gz or
-// .parquet. The folder may have others that are named by a value, such as year=2024. There may be
-// no files.
+// such as 2024-*.csv or logs/**/*.csv, or those in a directory whose names end like .csv, .sor.gz
+// or .parquet. The directory may have Hive partitions, such as year=2024. There may be no files.
 func Files(path string) []string {
 	var paths []string
 	for _, o := range objstore.Found(path) {

@@ -36,7 +36,7 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 		return nil, nil, err
 	}
 	if in.files != nil {
-		one, err := in.asOne(ctx, &o)
+		one, err := in.concatenate(ctx, &o)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -50,7 +50,7 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	err = rd.read(ctx)
 	if err == nil && o.Schema == nil && rd.schema.First {
 		var again bool
-		if again, err = rd.goesOn(ctx, rd.report.Problems...); again {
+		if again, err = rd.spansLines(ctx, rd.report.Problems...); again {
 			err = ErrWider
 		}
 	}
@@ -124,7 +124,7 @@ type reader struct {
 	files  fileColumns
 	soFar  dictsSoFar
 	sample *sample
-	spread bool // objects of a JSON go on after their lines, as only a look at all lines shows
+	spread bool // JSON objects span lines, as only a pass over all lines shows
 
 	totals Totals // its Row is "" if there are none; of a stream, it is known at the end
 	end    int64  // see Schema.End
@@ -146,8 +146,8 @@ func newReader(in *Input, o Options) *reader {
 
 var errDict = errors.New("the dictionaries have used up their share of the memory")
 
-// growDict takes memory for a dictionary. All dictionaries together may take half of the budget,
-// because a column can do without a dictionary, but not without memory for its values.
+// growDict reserves memory for a dictionary. All dictionaries together may take half of the
+// budget, because a column can do without a dictionary, but not without memory for its values.
 func (rd *reader) growDict(bytes int64) error {
 	if rd.dictBytes.Load()+bytes > rd.o.Memory.Limit()/2 {
 		return errDict
@@ -159,7 +159,7 @@ func (rd *reader) growDict(bytes int64) error {
 	return err
 }
 
-// forget gives back the memory that the dictionaries have taken.
+// forget releases the memory that the dictionaries have taken.
 func (rd *reader) forget() {
 	if n := rd.dictBytes.Swap(0); n > 0 {
 		rd.o.Memory.Shrink(n)
@@ -189,9 +189,9 @@ func (rd *reader) open(ctx context.Context, last bool) (io.Reader, error) {
 		return text, err
 	}
 	if !rd.o.partial {
-		return newObjects(text), nil
+		return newObjectReader(text), nil
 	}
-	objects := newObjects(text)
+	objects := newObjectReader(text)
 	objects.part = true
 	lines, err := io.ReadAll(objects)
 	return bytes.NewReader(lines[:bytes.LastIndexByte(lines, '\n')+1]), err
@@ -275,13 +275,13 @@ func (rd *reader) from() int64 { return max(rd.o.From, rd.layout.Start-1) }
 func (rd *reader) look(ctx context.Context, limit int64) (fields []column.Field, typed []bool, err error) {
 	var text []bool
 	more := true
-	for looks := 0; more && looks < maxLooks; looks++ {
+	for looks := 0; more && looks < maxPasses; looks++ {
 		rd.sample = &sample{format: rd.format, lines: rd.layout.Lines, text: text, header: rd.layout.Header}
-		if err := rd.lookOnce(ctx, limit); err != nil {
+		if err := rd.inferOnce(ctx, limit); err != nil {
 			return nil, nil, err
 		}
 		if first := rd.sample.first; first != nil {
-			again, err := rd.goesOn(ctx, *first)
+			again, err := rd.spansLines(ctx, *first)
 			if again {
 				err = rd.detect(ctx)
 			}
@@ -303,19 +303,19 @@ func (rd *reader) look(ctx context.Context, limit int64) (fields []column.Field,
 	return fields, typed, nil
 }
 
-// maxLooks is how often inference may look at the rows. One look is enough, unless a column of
+// maxPasses is how often inference may pass over the rows. One pass is enough, unless a column of
 // strings has numbers beyond FLOAT.
-const maxLooks = 4
+const maxPasses = 4
 
-func (rd *reader) lookOnce(ctx context.Context, limit int64) error {
+func (rd *reader) inferOnce(ctx context.Context, limit int64) error {
 	if limit < 0 {
 		rd.meter.expect(rd.in)
 	}
 	switch {
 	case rd.in.source == nil:
-		return rd.lookAtStream(ctx, limit)
+		return rd.sampleStream(ctx, limit)
 	case limit < 0:
-		return rd.lookAll(ctx)
+		return rd.inferAll(ctx)
 	}
 	return rd.sampleSource(ctx, limit)
 }
@@ -326,7 +326,7 @@ func (rd *reader) sampleSource(ctx context.Context, limit int64) error {
 	return rd.sample.read(ctx, &sourceReader{source: rd.in.source, pos: start}, start, &rd.o, limit)
 }
 
-func (rd *reader) lookAtStream(ctx context.Context, limit int64) error {
+func (rd *reader) sampleStream(ctx context.Context, limit int64) error {
 	text, err := rd.open(ctx, false)
 	if err != nil {
 		return err
@@ -343,7 +343,7 @@ func (rd *reader) lookAtStream(ctx context.Context, limit int64) error {
 
 // rows reads the slice and emits its chunks.
 func (rd *reader) rows(ctx context.Context) error {
-	chunk := min(rd.schema.RowBytes, maxMaxRow) * int64(min(rd.o.ChunkRows, maxMaxRow))
+	chunk := min(rd.schema.RowBytes, maxRowLimit) * int64(min(rd.o.ChunkRows, maxRowLimit))
 	most := int64(64 << 20)
 	// A part takes several times the memory of its text, until all parts before it are accounted
 	// for.
@@ -354,7 +354,7 @@ func (rd *reader) rows(ctx context.Context) error {
 	if rd.o.part > 0 {
 		chunk = int64(rd.o.part)
 	}
-	state := &progressive{report: rd.report}
+	state := &runningTotal{report: rd.report}
 	if rd.o.From == 0 {
 		state.lines = rd.layout.Lines
 	}
@@ -432,7 +432,7 @@ func (rd *reader) countFromTop(ctx context.Context, before int64, err error) err
 }
 
 // ranges cuts the slice of a Source into parts.
-func (rd *reader) ranges(state *progressive, chunk int64) *ranges {
+func (rd *reader) ranges(state *runningTotal, chunk int64) *ranges {
 	size := rd.in.source.Size()
 	r := &ranges{source: rd.in.source, relay: newRelay(state), pos: min(rd.from(), size), end: size}
 	if rd.layout.OpenRows {
@@ -450,7 +450,7 @@ func (rd *reader) ranges(state *progressive, chunk int64) *ranges {
 }
 
 // runStream reads the stream from its beginning and hands out its parts.
-func (rd *reader) runStream(ctx context.Context, st *stream, aim int) (before int64, err error) {
+func (rd *reader) runStream(ctx context.Context, st *stream, targetBytes int) (before int64, err error) {
 	text, err := rd.open(ctx, !rd.schema.First)
 	if err != nil {
 		return 0, err
@@ -458,7 +458,7 @@ func (rd *reader) runStream(ctx context.Context, st *stream, aim int) (before in
 	if rd.layout.Format == CSV {
 		st.cutter = newCutter(rd)
 	}
-	return st.run(ctx, &interrupted{ctx, text}, rd.from(), &rd.o, aim)
+	return st.run(ctx, &interrupted{ctx, text}, rd.from(), &rd.o, targetBytes)
 }
 
 // explain adds a hint to err if the input is not what it was taken for but may be something else.

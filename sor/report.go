@@ -16,7 +16,7 @@ var (
 	ErrShrunk  = errors.New("the file shrank while it was read")
 
 	// ErrWider ends a Read whose Schema comes from the first rows, at a later value that does not
-	// fit. The Read must begin again with the Schema of all rows.
+	// fit. The Read must restart with the Schema of all rows.
 	ErrWider = errors.New("a row does not fit the types of the first rows")
 )
 
@@ -27,7 +27,7 @@ const maxProblems = 20
 type Report struct {
 	Fields []column.Field
 	Rows   int64
-	Bytes  int64 // of text, after uncompressing it
+	Bytes  int64 // of text, after decompression
 	Lines  int64 // line breaks in what was read
 
 	Dropped     int64     // malformed or skipped rows
@@ -36,7 +36,7 @@ type Report struct {
 	Mismatches  []int64   // values that became NULL, by column
 	ExtraFields int64     // rows with more fields than the table has columns
 	Latin       bool      // the text is not UTF-8, and was read as Windows-1252
-	Headers     int64     // lines of a CSV that have the names of the columns again, and are no rows
+	Headers     int64     // lines of a CSV that repeat the header, and were skipped
 	Loose       int64     // values of a CSV that begin with a quote and are not in quotes
 	LooseLine   int64     // of the first of these, from 1
 
@@ -74,12 +74,12 @@ func (r *Report) Kind(col int) column.TextKind {
 type Problem struct {
 	File   string // if there are several
 	Line   int64  // from 1
-	Offset int64  // of the row's first byte in the text, after uncompressing it
+	Offset int64  // of the row's first byte in the text, after decompression
 	Column string
 	Reason string
 }
 
-// String returns the place of the problem and the reason.
+// String returns the position of the problem and the reason.
 func (p Problem) String() string {
 	if p.Column == "" {
 		return fmt.Sprintf("line %d (byte %d): %s", p.Line, p.Offset, p.Reason)
@@ -90,11 +90,11 @@ func (p Problem) String() string {
 // RowError is the problem that ended a read with [FailLoad] or [MismatchFail].
 type RowError struct{ Problem Problem }
 
-// Error returns the place of the problem and the reason.
+// Error returns the position of the problem and the reason.
 func (e *RowError) Error() string { return e.Problem.String() }
 
-// Sampled reports whether the type of a column comes from a sample. A look at all rows could then
-// have kept the values that did not fit.
+// Sampled reports whether the type of a column comes from a sample. A pass over all rows could
+// then have kept the values that did not fit.
 func (r *Report) Sampled(column int) bool { return !r.all && !r.typed[column] }
 
 // Warnings returns a few sentences that say what was lost and which option would have kept it. It
@@ -168,7 +168,7 @@ type tally struct {
 	failure                                       *Problem // ends the read
 	headers, loose, looseLine                     int64
 	invalid, invalidLine, invalidAt               int64
-	plain                                         []bool // columns with a value that is no object or array
+	plain                                         []bool // columns with a value that is not an object or array
 }
 
 func (t *tally) reset(width int) {
@@ -181,16 +181,16 @@ func (t *tally) reset(width int) {
 // full reports whether there are enough problems, so that others need no description.
 func (t *tally) full() bool { return len(t.problems) >= maxProblems }
 
-// progressive is the state that passes from part to part in the order of the input. It accounts for
-// all parts before the one that has it.
-type progressive struct {
+// runningTotal is the running state that passes from part to part in the order of the input. It
+// accounts for all parts before the one that has it.
+type runningTotal struct {
 	report *Report
 	lines  int64 // line breaks so far
 	chunks int
 }
 
 // add adds the next part. If a problem ends the read, add returns it as an error.
-func (s *progressive) add(t *tally) error {
+func (s *runningTotal) add(t *tally) error {
 	r := s.report
 	for _, p := range t.problems {
 		if len(r.Problems) < maxProblems {

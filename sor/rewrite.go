@@ -7,17 +7,17 @@ import (
 	"strings"
 )
 
-// CSVOptions say how a CSV is written, where its text does not show it. The zero value finds it
-// out.
+// CSVOptions describe the dialect of a CSV, where it cannot be detected. The zero value detects
+// it.
 type CSVOptions struct {
 	Separator string // between fields, of any length
 	Quote     string // the character around values, if it is no double quote; or NoQuote
 	Escape    string // the character before quotes within values, if they are not doubled
-	Comment   string // lines that begin with it are no rows
-	Null      string // a text that stands for NULL in all columns, if it is not in quotes
+	Comment   string // lines that begin with it are skipped
+	Null      string // a string that stands for NULL in all columns, if it is not in quotes
 	Decimal   string // "," if numbers have a decimal comma
 	Encoding  string // of the text; see Encodings
-	Skip      int    // lines to leave out before the first row
+	Skip      int    // lines to skip before the first row
 	// Totals says what becomes of a last row with a label such as Total, and of the notes below it:
 	// "keep" or "skip". With "" the values decide, and the Report says how.
 	Totals string
@@ -26,7 +26,7 @@ type CSVOptions struct {
 // NoQuote as the Quote of CSVOptions says that no value is in quotes: all quotes are text.
 const NoQuote = "none"
 
-// Check returns an error for options that cannot be.
+// Check returns an error for invalid options.
 func (o *CSVOptions) Check() error {
 	switch {
 	case strings.ContainsAny(o.Separator, "\"\r\n"):
@@ -53,7 +53,7 @@ func (o *CSVOptions) rewrites() bool {
 	return len(o.Separator) > 1 || o.Quote != "" && o.Quote != `"` || o.Escape != "" && o.Escape != `"` || o.Comment != "" || o.Null != ""
 }
 
-// rewriter reads a CSV that is written as its options say, and returns it as csvText reads it. All
+// rewriter reads a CSV in the dialect of its options, and returns it as csvText reads it. All
 // lines stay lines; comments become blank ones. It follows the same rule for quotes.
 type rewriter struct {
 	r         io.Reader
@@ -66,7 +66,7 @@ type rewriter struct {
 	out   []byte // what is rewritten and not returned yet, in all
 	all   []byte
 	begun bool // a line has begun
-	skip  int  // lines to leave out
+	skip  int  // lines to skip
 	err   error
 }
 
@@ -92,7 +92,7 @@ func delimiterAfter(separator string) byte {
 
 // rewritten returns a text as a rewriter does.
 func rewritten(text []byte, o CSVOptions) []byte {
-	text, _ = io.ReadAll(newRewriter(bytes.NewReader(text), o, maxMaxRow)) // a bytes.Reader has no errors
+	text, _ = io.ReadAll(newRewriter(bytes.NewReader(text), o, maxRowLimit)) // a bytes.Reader has no errors
 	return text
 }
 
@@ -134,8 +134,8 @@ func (w *rewriter) fill() {
 	w.text = w.buf[:have]
 }
 
-// next rewrites the next field with the delimiter or line break after it, or a line that is no row.
-// It returns the length of its text, or -1 if more text must tell.
+// next rewrites the next field with the delimiter or line break after it, or a line that is not a
+// row. It returns the length of its text, or -1 if more text is needed.
 func (w *rewriter) next() int {
 	text, last := w.text, w.err != nil
 	if !w.begun && (w.skip > 0 || w.o.Comment != "" && w.has(text, w.o.Comment)) {
@@ -156,7 +156,7 @@ func (w *rewriter) next() int {
 	open := w.skipBlanks(text, 0)
 	if w.o.Quote != NoQuote && open < len(text) && text[open] == w.o.Quote[0] {
 		n, end := w.closing(text, open+1, last)
-		if n == notYet {
+		if n == needMore {
 			return -1
 		}
 		if n >= 0 {
@@ -183,8 +183,8 @@ func (w *rewriter) next() int {
 	return w.endOrUndo(from, text, at, last)
 }
 
-// endOrUndo is end, and removes the field from the new text, from a place on, if more text must
-// tell.
+// endOrUndo is end, and removes the field from the new text, from a position on, if more text is
+// needed.
 func (w *rewriter) endOrUndo(from int, text []byte, at int, last bool) int {
 	n := w.end(text, at, last)
 	if n < 0 {
@@ -193,8 +193,8 @@ func (w *rewriter) endOrUndo(from int, text []byte, at int, last bool) int {
 	return n
 }
 
-// end rewrites the delimiter or line break at a place, and returns the place after it, or -1 if
-// more text must tell.
+// end rewrites the delimiter or line break at a position, and returns the position after it, or -1
+// if more text is needed.
 func (w *rewriter) end(text []byte, at int, last bool) int {
 	if at == len(text) {
 		return at
@@ -225,7 +225,7 @@ func (w *rewriter) closing(text []byte, from int, last bool) (n, end int) {
 		default:
 			end := w.skipBlanks(text, at+1)
 			if !last && len(text)-end < len(w.o.Separator) {
-				return notYet, 0
+				return needMore, 0
 			}
 			if end == len(text) || w.ends(text[end:]) {
 				return at, end
@@ -234,7 +234,7 @@ func (w *rewriter) closing(text []byte, from int, last bool) (n, end int) {
 		}
 	}
 	if !last && len(text)-from <= w.most {
-		return notYet, 0
+		return needMore, 0
 	}
 	return never, 0
 }

@@ -3,7 +3,7 @@ package sor
 import "fmt"
 
 // maxFields is the greatest number of fields in a row, and so of columns. Each column takes some
-// kilobytes, even if it is empty, and a place in every row.
+// kilobytes, even if it is empty, and a slot in every row.
 const maxFields = 10_000
 
 // field is the value of one field of a row: line[start:end], without blanks around it and without

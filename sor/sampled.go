@@ -19,7 +19,7 @@ func (in *Input) isShortened() bool { return in.limit > 0 }
 // shortened returns the files, with the beginnings of those that are shortened in memory. These
 // may still end within a row: see wholeRows.
 func shortened(ctx context.Context, files []*Input) ([]*Input, error) {
-	const together = 16 // files may be far away
+	const together = 16 // files may be remote
 	files = slices.Clone(files)
 	g, ctx := task.WithContext(ctx)
 	turns := make(chan struct{}, together)
@@ -35,7 +35,7 @@ func shortened(ctx context.Context, files []*Input) ([]*Input, error) {
 				return fmt.Errorf("%s: %w", f.name, err)
 			}
 			part := len(text) == f.limit
-			if part && !(isJSON(text) && isSpread(text)) {
+			if part && !(isJSON(text) && isMultiline(text)) {
 				text = text[:bytes.LastIndexByte(text, '\n')+1]
 			}
 			files[i] = FromSource(f.name, bytes.NewReader(text))

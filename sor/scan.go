@@ -7,18 +7,18 @@ import (
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
-// carry is what 64 bytes mean for the layout of the next 64: bits for the first of these, and
+// carry is the state that one 64-byte step passes to the next: bits for the first of these, and
 // inside, which is all ones if that one is in quotes and zero otherwise.
 type carry struct{ open, close, closed, line, ret, inside uint64 }
 
 // scanner finds the rows of a text and their fields, and passes them to a taker.
 type scanner struct {
 	vector
-	format format
-	taker  taker
-	maxRow int
-	masks  [32]kernel.Masks // of the text ahead
-	fields []field          // of the last odd row
+	format  format
+	rowSink rowSink
+	maxRow  int
+	masks   [32]kernel.Masks // of the text ahead
+	fields  []field          // of the last odd row
 
 	openRows bool // a row had several lines
 
@@ -26,12 +26,12 @@ type scanner struct {
 	last    bool // no text follows, so the last row ends with it
 }
 
-// taker receives the rows that a scanner finds, in their order. Each method reports whether the
-// scanner should go on.
-type taker interface {
+// rowSink receives the rows that a scanner finds, in their order. Each method reports whether the
+// scanner should continue.
+type rowSink interface {
 	// rows receives the rows collected in the vector, which the scanner then clears.
 	rows() bool
-	// odd receives a row with an unusual layout. taken is false if the row should go into the
+	// odd receives an irregular row, from the slow path. taken is false if the row should go into the
 	// vector.
 	odd(at int, line []byte, fields []field) (taken, more bool)
 	// malformed receives a malformed row.
@@ -40,11 +40,11 @@ type taker interface {
 	early() bool
 }
 
-func newScanner(f format, t taker, width int, o *Options) scanner {
+func newScanner(f format, t rowSink, width int, o *Options) scanner {
 	if j, ok := f.(*jsonText); ok {
 		f = j.with(j.names)
 	}
-	return scanner{vector: newVector(f, width, o.vector), format: f, taker: t, maxRow: o.MaxRow, partial: o.partial}
+	return scanner{vector: newVector(f, width, o.vector), format: f, rowSink: t, maxRow: o.MaxRow, partial: o.partial}
 }
 
 // split returns the fields of a single row. They are valid until the next call.
@@ -58,7 +58,7 @@ func (s *scanner) split(line []byte) (fields []field, err error) {
 
 // flush passes the collected rows to the taker.
 func (s *scanner) flush() bool {
-	if s.n > 0 && !s.taker.rows() {
+	if s.n > 0 && !s.rowSink.rows() {
 		return false
 	}
 	s.clear()
@@ -78,11 +78,11 @@ func (s *scanner) scan(buf []byte, lo, hi int) (rest int, more bool) {
 	return hi - s.start, more
 }
 
-// within reports whether the row being read belongs to a part that ends at a place. A part ends
+// within reports whether the row being read belongs to a part that ends at a position. A part ends
 // with a \n, so a row that ends with another line break is not its last.
 func (s *scanner) within(place int) bool { return s.start < place || s.buf[s.start-1] != '\n' }
 
-// scanUntil is scan for the rows within a place. The text after them only tells what the quotes
+// scanUntil is scan for the rows before a position. The text after them only tells what the quotes
 // before it mean.
 func (s *scanner) scanUntil(place int, buf []byte, lo, hi int) (rest int, more bool) {
 	s.begin(buf, lo)
@@ -96,15 +96,16 @@ func (s *scanner) scanUntil(place int, buf []byte, lo, hi int) (rest int, more b
 }
 
 // block finds the rows of a block from source, and drops the text after them from the block: it
-// gives back that of a row that has no end in the block. more is false if the taker wants no more.
+// pushes back that of a row that has no end in the block. more is false if the taker wants no
+// more.
 func (s *scanner) block(b *block, source blocks) (more bool, err error) {
 	scan := s.scan
-	if b.ours > 0 {
-		scan = func(buf []byte, lo, hi int) (int, bool) { return s.scanUntil(b.ours, buf, lo, hi) }
+	if b.partEnd > 0 {
+		scan = func(buf []byte, lo, hi int) (int, bool) { return s.scanUntil(b.partEnd, buf, lo, hi) }
 	}
 	s.last = b.last
 	rest, more := scan(b.buf, b.lo, b.hi)
-	if rest > 0 && more && (b.ours == 0 || s.within(b.ours)) {
+	if rest > 0 && more && (b.partEnd == 0 || s.within(b.partEnd)) {
 		if source.back(rest) || s.partial {
 			b.drop(rest)
 			return true, nil
@@ -113,7 +114,7 @@ func (s *scanner) block(b *block, source blocks) (more bool, err error) {
 		rest, more = scan(b.buf, b.hi-rest, b.hi)
 	}
 	s.last = false
-	if b.drop(rest); b.blind && more && s.start > b.ours {
+	if b.drop(rest); b.blind && more && s.start > b.partEnd {
 		return false, errOpenRow
 	}
 	return more, nil
@@ -133,13 +134,13 @@ func (s *scanner) block(b *block, source blocks) (more bool, err error) {
 func (sorText) scan(s *scanner, buf []byte, lo, hi int) bool {
 	s.begin(buf, lo)
 	var c carry
-	start := lo             // of the row where the scan begins, or continues after an odd row
-	first, behind := lo, lo // range of the masks
+	start := lo              // of the row where the scan begins, or continues after an odd row
+	first, maskEnd := lo, lo // range of the masks
 	for base := lo; base < hi; base += 64 {
-		if base >= behind {
+		if base >= maskEnd {
 			n := min(len(s.masks), (hi-base+63)/64)
 			kernel.FindMasks(s.masks[:n], buf[base:], '<', '>')
-			first, behind = base, base+64*n
+			first, maskEnd = base, base+64*n
 		}
 		m := &s.masks[(base-first)/64]
 		live, begin := ^uint64(0), uint64(0)
@@ -190,8 +191,8 @@ func (sorText) scan(s *scanner, buf []byte, lo, hi int) bool {
 	return s.flush()
 }
 
-// marks stores the places of the marks in the 64 bytes at base. ordinary is false if a row has more
-// fields than the table, or is too long, or may be blank.
+// marks stores the positions of the marks in the 64 bytes at base. ordinary is false if a row has
+// more fields than the table, or is too long, or may be blank.
 func (s *scanner) marks(base int, marks, lines uint64) (ordinary, more bool) {
 	before := s.next // mark number i is in slot before+i
 	s.emit(base, marks)
@@ -224,8 +225,8 @@ func (s *scanner) marks(base int, marks, lines uint64) (ordinary, more bool) {
 	return s.next <= s.row+s.stride, true
 }
 
-// odd reads the row being read alone, and returns the place of the next row. If the row does not
-// end before hi, it stays the row being read, and odd returns hi.
+// odd reads the row being read alone, and returns the position of the next row. If the row does
+// not end before hi, it stays the row being read, and odd returns hi.
 func (s *scanner) odd(hi int) (next int, more bool) {
 	at := s.start
 	n := s.format.end(s.buf[at:hi], s.last)
@@ -239,17 +240,17 @@ func (s *scanner) odd(hi int) (next int, more bool) {
 	more = true
 	switch {
 	case err != nil:
-		if s.taker.early() {
+		if s.rowSink.early() {
 			s.next = s.row + 1
 			more = s.flush()
 		}
-		more = more && s.taker.malformed(at, err)
+		more = more && s.rowSink.malformed(at, err)
 		s.skip(end)
 	case len(fields) == 0:
 		s.skip(end)
 	default:
 		taken := false
-		if taken, more = s.taker.odd(at, line, fields); taken {
+		if taken, more = s.rowSink.odd(at, line, fields); taken {
 			s.skip(end)
 			break
 		}

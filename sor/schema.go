@@ -27,7 +27,7 @@ type sample struct {
 	fields    []field
 
 	huge []bool // columns with numbers beyond FLOAT; rows with them were not used
-	text []bool // columns where such numbers are text, as an earlier look has shown
+	text []bool // columns where such numbers are text, as an earlier pass has shown
 
 	digits   map[int]column.TextKind // of the columns with numbers that need one
 	words    []bool                  // columns with true or false in words
@@ -92,8 +92,7 @@ func (s *sample) row(line []byte, offset int64, err error) (ok bool) {
 	return err == nil
 }
 
-// isHeader reports whether a line is that with the names of the columns, which comes again where
-// files were joined.
+// isHeader reports whether a line is the header, which recurs where files were concatenated.
 func isHeader(line, header []byte) bool {
 	return header != nil && len(line) >= len(header) && bytes.Equal(trimReturn(line), header)
 }
@@ -146,7 +145,7 @@ func mark(s []bool, i int) []bool {
 }
 
 // texts returns the columns where numbers beyond FLOAT are text, given the fields that the sample
-// has led to. more reports whether another look is needed, because rows with such numbers were not
+// has led to. more reports whether another pass is needed, because rows with such numbers were not
 // used.
 func (s *sample) texts(fields []column.Field) (text []bool, more bool) {
 	text = slices.Clone(s.text)
@@ -259,7 +258,7 @@ func (s *sample) schema(o *Options, l *Layout) (fields []column.Field, typed []b
 	return fields, typed, nil
 }
 
-// namesOf returns the names of columns, for a message.
+// namesOf returns the column names, for a message.
 func namesOf(fields []column.Field) string {
 	const most = 20
 	var names []string
@@ -272,7 +271,8 @@ func namesOf(fields []column.Field) string {
 	return strings.Join(names, ", ")
 }
 
-// empty reports whether column i has no value that tells its type. In SoR such a column is BOOL.
+// empty reports whether column i has no value from which to infer its type. In SoR such a column
+// is BOOL.
 func (s *sample) empty(i int) bool {
 	return s.format != sorFormat && (i >= len(s.types) || s.types[i] == column.Bool && (i >= len(s.words) || !s.words[i]))
 }

@@ -28,8 +28,8 @@ type Schema struct {
 }
 
 // Schema infers the columns of the whole input, as Read does. If o has no Sample and is not for a
-// slice, it looks only at the first rows and sets First. The input must allow reading from any
-// place: see [Input.Fingerprint].
+// slice, it looks only at the first rows and sets First. The input must allow reading at any
+// offset: see [Input.Fingerprint].
 func (in *Input) Schema(ctx context.Context, o Options) (*Schema, error) {
 	s, err := in.infer(ctx, o)
 	if err != nil {
@@ -61,7 +61,7 @@ func (rd *reader) infer(ctx context.Context, first bool) (*Schema, error) {
 	rd.cutTotals()
 	o := &rd.o
 	limit, given := int64(o.Sample), len(o.Columns) > 0 && allTyped(o.Columns)
-	// Given types need no inference: the look only shows how long rows are.
+	// Given types need no inference: the sample only shows how long rows are.
 	if given || limit == 0 {
 		limit = int64(o.head)
 	}
@@ -81,7 +81,7 @@ func (rd *reader) infer(ctx context.Context, first bool) (*Schema, error) {
 			}
 		}
 	}
-	// Rows that nobody has looked at may have several lines, which a later Read must not find out.
+	// Rows beyond the sample may span lines, which a later Read would discover too late.
 	rd.layout.OpenRows = rd.layout.Spread || rd.layout.Stream || rd.layout.Format == CSV && (rd.layout.OpenRows || rd.sample.openRows || !first && !open)
 	empty := make([]bool, len(fields))
 	for i := range empty {
@@ -155,7 +155,7 @@ func (s *Schema) report() *Report {
 	return r
 }
 
-// absent returns a problem for each key that the caller chose in vain, or so it seems.
+// absent returns a problem for each key that the caller chose and that seems to be absent.
 func (s *Schema) absent() (problems []Problem) {
 	for _, name := range s.Layout.Absent[:min(len(s.Layout.Absent), maxProblems)] {
 		problems = append(problems, Problem{Line: 1, Column: name, Reason: "none of the first objects has this key"})
@@ -178,7 +178,7 @@ func (in *Input) join(ctx context.Context, o *Options, slices []*Report, failed 
 	if err := o.Schema.check(); err != nil {
 		return nil, err
 	}
-	state := &progressive{report: o.Schema.report()}
+	state := &runningTotal{report: o.Schema.report()}
 	state.report.Problems = o.Schema.absent()
 	for _, s := range slices {
 		if len(s.Mismatches) != len(o.Schema.Fields) {

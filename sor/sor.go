@@ -28,8 +28,8 @@ type Column struct {
 // the slice that has the line break before it, and every row is in exactly one slice, wherever an
 // input is cut. To begin a slice with the row at some offset, cut at offset-1.
 type Options struct {
-	Format    Format // the zero value finds it out
-	Delimiter byte   // between the fields of a CSV; 0 finds it out
+	Format    Format // the zero value detects it
+	Delimiter byte   // between the fields of a CSV; 0 detects it
 	Header    Header // of a CSV
 	CSV       CSVOptions
 
@@ -39,22 +39,22 @@ type Options struct {
 	// Types gives types to some of the columns, by their names.
 	Types []Column
 	// Dates says how to read 01/02/2024 and 1/2/24: "dmy" or "mdy". With "" the values of each
-	// column decide. It is for tables: the texts stay as they are.
+	// column decide. It is for tables: the strings stay as they are.
 	Dates string
 	// Kinds gives kinds to columns that Columns or Types make STRINGs, and to FileFields, by their
 	// names there.
 	Kinds map[string]column.TextKind
 	// ForTable prepares the chunks for a table. Dates and times of all ISO forms become numbers, as
-	// with column.Builder.FindTimes. In CSV and JSON, a column of whole numbers is a STRING if one
-	// of them has a zero in front, or is beyond 64 bits: see Report.Kinds.
+	// with column.Builder.FindTimes. In CSV and JSON, a column of integers is a STRING if one of them
+	// has a leading zero, or is beyond 64 bits: see Report.Kinds.
 	ForTable bool
 	// InOrder refuses a CSV whose header has names of Columns at other positions. Without it, names
 	// in a header do not matter if Columns has others.
 	InOrder bool
-	// FileColumn, if not "", is the name of a further column with the name of the file of each row.
+	// FileColumn, if not "", is the name of an extra column with the name of the file of each row.
 	FileColumn string
-	// FileFields are further columns, whose values are the same in all rows of a file: FileValues
-	// returns them for its name. They take the place of columns of these names in the files.
+	// FileFields are extra columns that are constant for a file: FileValues returns them for its name.
+	// They take the place of columns of these names in the files.
 	FileFields []column.Field
 	FileValues func(file string) []column.Value
 	OnError    OnError
@@ -74,14 +74,14 @@ type Options struct {
 	// Kept says that chunks stay in memory. Memory then also has to cover, until Read ends, what
 	// they take far beyond the size of their text.
 	Kept bool
-	// Temp is the folder for the text of a stream that must be read again. "" means the system's
-	// folder.
+	// Temp is the directory for the text of a stream that must be read again. "" means the system's
+	// directory.
 	Temp string
 
 	// Restart lets Read begin with the types of the first 500 rows if Sample is 0. If a later value
-	// does not fit, Read calls Restart and begins again: the chunks so far are void, and all rows
-	// come again, in chunks numbered from 0. Without Restart, and for a slice, Read looks at all
-	// rows before it emits any. The schema is the same either way.
+	// does not fit, Read calls Restart and restarts: the chunks so far must be discarded, and all rows
+	// are emitted again, in chunks numbered from 0. Without Restart, and for a slice, Read looks at
+	// all rows before it emits any. The schema is the same either way.
 	Restart func() error
 
 	// Schema, if not nil, is the Schema of the whole input, and Read does not infer it. Use it to
@@ -89,7 +89,7 @@ type Options struct {
 	// slice, and [Input.Join] joins the reports.
 	Schema *Schema
 
-	// Use, if not nil, says that the caller uses each chunk at once, and which of its columns.
+	// Use, if not nil, says that the caller consumes each chunk at once, and which columns it needs.
 	Use *Use
 
 	partial  bool // the text may end within a row, which does not count
@@ -132,14 +132,14 @@ type Chunk struct {
 	Arrays []*column.Array // those with codes have no Dict until Read returns, except with a Use
 }
 
-// Budget limits the memory for data. A Read asks it before it takes memory, and tells it when it
-// gives memory back.
+// Budget limits the memory for data. A Read reserves memory before it allocates it, and releases
+// it afterwards.
 type Budget interface {
 	column.Budget
 	Limit() int64 // in bytes, for all who share the budget
 }
 
-// Source is an input of known size. Any number of goroutines may read from any place in it.
+// Source is an input of known size. Any number of goroutines may read from it at any offset.
 // Examples are an *io.SectionReader of an *os.File, a mapped file, and a *bytes.Reader.
 type Source interface {
 	io.ReaderAt
@@ -169,14 +169,14 @@ func (o Options) filled() (Options, error) {
 		setDefault(&o.head, max(o.Use.First, 0))
 	}
 	setDefault(&o.head, DefaultSample)
-	if o.MaxRow > maxMaxRow {
-		return o, fmt.Errorf("a limit of %d bytes for a row is too high: it can be at most %d", o.MaxRow, maxMaxRow)
+	if o.MaxRow > maxRowLimit {
+		return o, fmt.Errorf("a limit of %d bytes for a row is too high: it can be at most %d", o.MaxRow, maxRowLimit)
 	}
 	return o, nil
 }
 
-// maxMaxRow is the greatest MaxRow. It keeps places in a block within 32 bits.
-const maxMaxRow = 1 << 30
+// maxRowLimit is the greatest MaxRow. It keeps positions in a block within 32 bits.
+const maxRowLimit = 1 << 30
 
 func setDefault(v *int, value int) {
 	if *v == 0 {

@@ -11,7 +11,7 @@ import (
 // spoolMemory is the number of bytes of a stream that a spool keeps in memory.
 const spoolMemory = 16 << 20
 
-// ErrNotKept is the error of a Read that needs a second look at text of [FromFirstReading].
+// ErrNotKept is the error of a Read that needs a second pass over text of [FromFirstReading].
 var ErrNotKept = errors.New("the text must be sent again")
 
 // spool keeps the text that is read from a stream, so that it can be read again from its beginning.

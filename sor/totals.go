@@ -75,7 +75,8 @@ type totalsFinder struct {
 	skip   bool // the caller has said that there is one
 }
 
-// seeksTotals reports whether the text may end with a row of totals that nobody has looked for.
+// seeksTotals reports whether the text may end with a row of totals that has not been looked for
+// yet.
 func (rd *reader) seeksTotals() bool {
 	return rd.layout.Format == CSV && rd.layout.Width > 1 && rd.o.CSV.Totals != keepTotals && !rd.o.partial
 }
@@ -93,7 +94,7 @@ func (rd *reader) cutTotals() {
 	tail := make([]byte, min(s.Size(), tailBytes))
 	at := s.Size() - int64(len(tail))
 	if _, err := io.ReadFull(&sourceReader{source: s, pos: at}, tail); err != nil {
-		return // reading the text will give the same error, with its place
+		return // reading the text will give the same error, with its position
 	}
 	var n int
 	if n, rd.totals = rd.totalsFinder().find(tail, at); n < len(tail) {
@@ -217,7 +218,7 @@ var totalsWords = setOf("total totals subtotal grandtotal sum summe gesamt gesam
 
 func noLetter(c rune) bool { return !unicode.IsLetter(c) }
 
-// hasTotalsWord is a quick test that spares most texts a closer look.
+// hasTotalsWord is a quick test that rules out most texts.
 func hasTotalsWord(text []byte) bool {
 	for word := range bytes.FieldsFuncSeq(bytes.ToLower(text), noLetter) {
 		if totalsWords[string(word)] {

@@ -17,10 +17,10 @@ const (
 
 // vector is a batch of rows whose fields have been found, but whose values have not been read yet.
 //
-// Each row has stride slots, and each slot has two places. The text of field j, with its quotes,
-// begins two bytes after place 2j+1 of the row and ends at place 2j+2. A mark is the place of a
-// byte that ends a field, and fills a slot: its second place is lower by shift, so that the next
-// field begins two bytes after it.
+// Each row has stride slots, and each slot has two positions. The text of field j, with its
+// quotes, begins two bytes after position 2j+1 of the row and ends at position 2j+2. A mark is the
+// position of a byte that ends a field, and fills a slot: its second position is lower by shift,
+// so that the next field begins two bytes after it.
 //
 //   - In SoR, whose layout is <a><b>…, field j begins two bytes after the bracket that closes field
 //     j-1, or after the line break before the row. shift is 0, and the line break has a slot of its
@@ -47,7 +47,7 @@ type vector struct {
 	wide    []wideRow // rows with more fields than the table
 }
 
-// span is a range of places.
+// span is a range of positions.
 type span struct{ lo, hi int }
 
 // wideRow is a row with more fields than the table.
@@ -68,13 +68,14 @@ func newVector(f format, width, rows int) vector {
 // mark returns the slot of a mark.
 func (v *vector) mark(place int) uint64 { return uint64(uint32(place))*(1<<32+1) - v.shift }
 
-// places returns the places of all rows, 2*stride for each, from place from of the first row on.
+// places returns the positions of all rows, 2*stride for each, from position from of the first row
+// on.
 func (v *vector) places(from int) []uint32 {
 	return unsafe.Slice((*uint32)(unsafe.Pointer(unsafe.SliceData(v.slots))), 2*len(v.slots))[from:]
 }
 
-// column returns the two places of field j of the first row. Those of each next row are 2*stride
-// further.
+// column returns the two positions of field j of the first row. Those of each next row are
+// 2*stride further.
 func (v *vector) column(j int) []uint32 { return v.places(2*j + 1) }
 
 // begin prepares v for the rows of buf from lo on.
@@ -88,13 +89,13 @@ func (v *vector) begin(buf []byte, lo int) {
 	v.wide = v.wide[:0]
 }
 
-// at returns the place of a row's first byte.
+// at returns the position of a row's first byte.
 func (v *vector) at(row int) int { return v.lines[row].lo }
 
 // line returns the text of a row.
 func (v *vector) line(row int) []byte { return v.buf[v.lines[row].lo:v.lines[row].hi] }
 
-// hasLine reports whether one of the rows is the line with the names of the columns.
+// hasLine reports whether one of the rows is the line with the column names.
 func (v *vector) hasLine(header []byte) bool {
 	if header == nil {
 		return false
@@ -115,7 +116,7 @@ func (v *vector) clear() {
 	v.wide = v.wide[:0]
 }
 
-// emit fills slots with the places of marks, which are bits for the 64 bytes at base.
+// emit fills slots with the positions of marks, which are bits for the 64 bytes at base.
 func (v *vector) emit(base int, marks uint64) {
 	slots := (*[64]uint64)(v.slots[v.next:])
 	k := 0
@@ -126,8 +127,8 @@ func (v *vector) emit(base int, marks uint64) {
 	v.next += k
 }
 
-// end ends the row being read at the line break at the place end, whose mark is in slot at. Fields
-// that the row leaves out are missing: empty.
+// end ends the row being read at the line break at the position end, whose mark is in slot at.
+// Fields that the row leaves out are missing: empty.
 func (v *vector) end(at, end int) {
 	p := v.places(2 * v.row)
 	for j := at - v.row - (v.stride - v.width); j < v.width; j++ {
@@ -136,7 +137,7 @@ func (v *vector) end(at, end int) {
 	v.take(end)
 }
 
-// take adds the row being read, whose fields are in their slots. end is the place of its line
+// take adds the row being read, whose fields are in their slots. end is the position of its line
 // break.
 func (v *vector) take(end int) {
 	v.lines[v.n] = span{v.start, end}
@@ -145,7 +146,7 @@ func (v *vector) take(end int) {
 	v.skip(end)
 }
 
-// add adds the row being read, which has these fields. end is the place of its line break.
+// add adds the row being read, which has these fields. end is the position of its line break.
 func (v *vector) add(fields []field, end int) {
 	if n := len(fields); n > v.width {
 		v.wide = append(v.wide, wideRow{v.n, n})
@@ -189,7 +190,7 @@ func (v *vector) quoted(s, e uint32) bool {
 	}
 }
 
-// skip leaves out the row being read. end is the place of its line break.
+// skip leaves out the row being read. end is the position of its line break.
 func (v *vector) skip(end int) {
 	v.places(2 * v.row)[1] = uint32(v.mark(end) >> 32)
 	v.start, v.next = end+1, v.row+1

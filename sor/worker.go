@@ -13,14 +13,14 @@ import (
 // rows.
 const maxCells = 32 << 20
 
-// sparseText is how many times the size of its text a table may take without asking. Only a table
-// whose rows leave out most fields takes more, and for that there is no other limit.
+// sparseText is how many times the size of its text a table may take without reserving memory.
+// Only a table whose rows leave out most fields takes more, and for that there is no other limit.
 const sparseText = 8
 
 // slotBytes is the memory that a value takes in a builder, without text.
 var slotBytes = [...]int64{column.Bool: 1, column.Int: 8, column.Float: 8, column.String: 4}
 
-// account is the memory that one goroutine has taken from a budget, in large steps.
+// account is the memory that one goroutine has reserved from a budget, in large steps.
 type account struct {
 	budget Budget // nil if there is no limit
 	held   int64
@@ -28,7 +28,7 @@ type account struct {
 
 const (
 	accountStep = 1 << 20
-	accountFree = 4 << 20 // memory that every read may take without asking
+	accountFree = 4 << 20 // memory that every read may use without reserving it
 )
 
 // hold makes sure that the account has n bytes. It keeps them until close, as buffers do.
@@ -89,7 +89,7 @@ type worker struct {
 	misfits      []misfit
 	giveUp       bool
 	nulls        []int // NULL rows of the column
-	found        int   // misfits of the column
+	found        int   // mismatches of the column
 }
 
 func newWorker(rd *reader) *worker {
@@ -184,7 +184,7 @@ func (w *worker) read(ctx context.Context, blocks blocks) error {
 // finish waits until all parts before this one are accounted for, accounts for it, and emits its
 // chunks.
 func (w *worker) finish(ctx context.Context, p part) error {
-	var s *progressive
+	var s *runningTotal
 	select {
 	case s = <-p.prev:
 	case <-ctx.Done():
@@ -293,8 +293,9 @@ func (w *worker) odd(at int, line []byte, fields []field) (taken, more bool) {
 // early implements taker: problems are reported in the order of the rows.
 func (w *worker) early() bool { return !w.tally.full() || w.o.OnError == FailLoad }
 
-// row reads a single row, which begins at the given place of the block. It defines what reading a
-// row means. scan and convert do the same for many rows together, as long as none must be dropped.
+// row reads a single row, which begins at the given position of the block. It defines what reading
+// a row means. scan and convert do the same for many rows together, as long as none must be
+// dropped.
 func (w *worker) row(at int, line []byte) {
 	fields, err := w.scanner.split(line)
 	if err != nil {
@@ -359,8 +360,8 @@ func (w *worker) row(at int, line []byte) {
 	w.tally.rows++
 }
 
-// addFiles adds the values of n rows in the columns that depend on the file. at returns the place
-// of a row in the block.
+// addFiles adds the values of n rows in the columns that depend on the file. at returns the
+// position of a row in the block.
 func (w *worker) addFiles(n int, at func(row int) int) {
 	if len(w.files) == 0 {
 		return
@@ -439,7 +440,7 @@ func (w *worker) malformed(at int, err error) bool {
 	return true
 }
 
-// problem reports a problem with the row at the given place of the block. column is -1 if the
+// problem reports a problem with the row at the given position of the block. column is -1 if the
 // problem concerns no single column.
 func (w *worker) problem(at, column int, reason string) {
 	if !w.tally.full() {

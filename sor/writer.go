@@ -52,7 +52,7 @@ type Span struct {
 }
 
 // WriteRow writes one row. If the format cannot hold a value, the error names the row, counted from
-// 1, and the column. The row is then left out, and the Writer can go on.
+// 1, and the column. The row is then left out, and the Writer can continue.
 func (w *Writer) WriteRow(values []column.Value) error {
 	if err := w.check(len(values)); err != nil {
 		return err

@@ -8,13 +8,13 @@ import (
 )
 
 const (
-	maxRecords = 4096        // that wait; further ones are only counted
+	maxRecords = 4096        // queued; further ones are only counted
 	flushTime  = time.Second // how long flush waits
 )
 
-// Start returns a logger that never waits. It passes its records on to log, in their order. If too
-// many wait, it drops further ones and later logs their number. flush waits a little until all
-// records are written. If log never waits either, Start returns log itself.
+// Start returns a logger that never blocks. It passes its records on to log, in their order. If
+// too many are queued, it drops further ones and later logs their number. flush waits a little
+// until all records are written. If log never blocks either, Start returns log itself.
 func Start(log *slog.Logger) (_ *slog.Logger, flush func()) {
 	if h, ok := log.Handler().(handler); ok {
 		return log, h.flush
@@ -59,14 +59,14 @@ func (h handler) Handle(_ context.Context, r slog.Record) error {
 	return nil
 }
 
-// queue has the records that wait, for all handlers of a logger.
+// queue has the pending records, for all handlers of a logger.
 type queue struct {
 	log *slog.Logger
 
 	mu      sync.Mutex
 	waiting []record
-	lost    int           // number of dropped records that the log does not tell yet
-	written chan struct{} // closed when nothing waits any more; nil if nothing does
+	lost    int           // number of dropped records not yet reported
+	written chan struct{} // closed when the queue is empty; nil if it is
 }
 
 type record struct {
@@ -74,7 +74,7 @@ type record struct {
 	slog.Record
 }
 
-// write writes what waits, and what comes meanwhile.
+// write drains the queue, including records that arrive meanwhile.
 func (q *queue) write() {
 	for {
 		q.mu.Lock()
@@ -88,7 +88,7 @@ func (q *queue) write() {
 		}
 		q.mu.Unlock()
 		for _, r := range records {
-			_ = r.to.Handle(context.Background(), r.Record) // nobody could be told
+			_ = r.to.Handle(context.Background(), r.Record) // there is nowhere to report the error
 		}
 		if lost > 0 {
 			q.log.Warn("lines are missing here, because the log could not be written for a while", "lines", lost)

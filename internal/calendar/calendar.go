@@ -72,7 +72,8 @@ func DaysInMonth(y, m int) int {
 	return monthDays[m]
 }
 
-// Divide returns n / by, rounded down, and the rest. So a time before 1970 is on the right day.
+// Divide returns n / by, rounded down, and the remainder. So a time before 1970 is on the right
+// day.
 func Divide(n, by int64) (quotient, rest int64) {
 	quotient, rest = n/by, n%by
 	if rest < 0 {

@@ -63,7 +63,7 @@ func (r *Reader) take(n uint64) []byte {
 	return b
 }
 
-// Text reads a text that AppendText wrote.
+// Text reads a string that AppendText wrote.
 func (r *Reader) Text() string { return string(r.Bytes()) }
 
 // Bytes is Text without a copy.
@@ -80,7 +80,7 @@ func (r *Reader) Byte() byte {
 // Flag reads a flag that AppendFlag wrote.
 func (r *Reader) Flag() bool { return r.Count(1) == 1 }
 
-// Uint64 reads eight bytes, the lowest first.
+// Uint64 reads eight bytes, little-endian.
 func (r *Reader) Uint64() uint64 {
 	if b := r.take(8); b != nil {
 		return binary.LittleEndian.Uint64(b)
@@ -102,7 +102,7 @@ func (r *Reader) Uvarint() uint64 {
 	return n
 }
 
-// skip moves behind a varint. Its size is not positive if it could not be read.
+// skip moves past a varint. Its size is not positive if it could not be read.
 func (r *Reader) skip(size int) {
 	if size <= 0 {
 		r.Fail(errCut)

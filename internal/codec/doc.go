@@ -1,3 +1,3 @@
-// Package codec writes and reads the numbers and texts in messages between nodes and in files.
-// Numbers are varints, and texts follow their length.
+// Package codec writes and reads the numbers and strings in messages between nodes and in files.
+// Numbers are varints, and strings are length-prefixed.
 package codec

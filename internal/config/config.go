@@ -4,10 +4,10 @@ package config
 // compares it.
 type Option string
 
-// Error returns a text that nobody needs to see, because With keeps that of the error.
+// Error returns a message that is not meant for users, because With keeps that of the error.
 func (o Option) Error() string { return "option " + string(o) }
 
-// With returns err with the same text, and the option as a further cause.
+// With returns err with the same message, and the option as a further cause.
 func With(err error, name Option) error { return &with{err, name} }
 
 type with struct {

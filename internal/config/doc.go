@@ -1,3 +1,3 @@
 // Package config lets an error name the option of the program that would have prevented it. The
-// text of the error is for everybody: a program that has flags for its options can add the flag.
+// message stays generic: a program that has flags for its options can add the flag.
 package config

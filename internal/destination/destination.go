@@ -36,12 +36,12 @@ func Create(ctx context.Context, path string) (*File, error) {
 	if old != nil {
 		mode = old.Mode().Perm()
 	}
-	temp, err := beside(end, mode)
+	temp, err := createSibling(end, mode)
 	if err != nil {
 		return nil, err
 	}
 	if old != nil {
-		if err := keepRights(temp, old); err != nil {
+		if err := copyPermissions(temp, old); err != nil {
 			return nil, errors.Join(err, temp.Close(), os.Remove(temp.Name()))
 		}
 	}
@@ -59,15 +59,15 @@ func Open(ctx context.Context, path string) (*File, error) {
 	return &File{File: plain}, err
 }
 
-// open opens what is no regular file. For a file, it returns the path at the end of all links, and
-// what is there, or nil.
+// open opens anything but a regular file. For a file, it returns the path at the end of all links,
+// and what is there, or nil.
 func open(ctx context.Context, path string) (f *File, end string, old fs.FileInfo, err error) {
 	end, fd, err := follow(path)
 	if err != nil {
 		return nil, "", nil, err
 	}
 	if fd >= 0 {
-		f, err := again(fd)
+		f, err := duplicate(fd)
 		return &File{File: f}, "", nil, err
 	}
 	old, err = os.Stat(end)
@@ -82,7 +82,7 @@ func open(ctx context.Context, path string) (f *File, end string, old fs.FileInf
 		f, err = openInPlace(ctx, end, old.Mode()&fs.ModeNamedPipe != 0)
 		return f, "", nil, err
 	}
-	// Who may not write to a file may not replace it.
+	// Replacing a file needs permission to write it.
 	writable, err := os.OpenFile(end, os.O_WRONLY, 0)
 	if err != nil {
 		return nil, "", nil, err
@@ -126,7 +126,7 @@ func (f *File) end() error {
 // maxLinks is how many links a path may lead through, as in Linux.
 const maxLinks = 40
 
-// openFiles are the folders with the open files of this process.
+// openFiles are the directories with the open files of this process.
 var openFiles = match.Regexp(fmt.Sprintf(`^(/proc/%d(/task/\d+)?|/dev)/fd$`, os.Getpid()))
 
 // follow returns the path at the end of the links that path leads through. Nothing need be there.
@@ -152,7 +152,7 @@ func follow(path string) (end string, fd int, err error) {
 		}
 		path = filepath.Join(dir, name)
 		link, err := os.Readlink(path)
-		if err != nil { // it is no link
+		if err != nil { // not a link
 			return path, -1, nil
 		}
 		if path = link; !filepath.IsAbs(link) {
@@ -162,8 +162,8 @@ func follow(path string) (end string, fd int, err error) {
 	return "", -1, &fs.PathError{Op: "open", Path: first, Err: errors.New("too many links")}
 }
 
-// beside creates a file in the folder of path.
-func beside(path string, mode fs.FileMode) (*os.File, error) {
+// createSibling creates a file in the directory of path.
+func createSibling(path string, mode fs.FileMode) (*os.File, error) {
 	dir, name := filepath.Split(path)
 	for {
 		temp := fmt.Sprintf("%s.%.50s.%d", dir, name, rand.Uint32())

@@ -28,7 +28,7 @@ func write(t *testing.T, path, text string) {
 	}
 }
 
-// check compares the content of a file, and the number of files in its folder.
+// check compares the content of a file, and the number of files in its directory.
 func check(t *testing.T, path, want string, files int) {
 	t.Helper()
 	got, err := os.ReadFile(path)

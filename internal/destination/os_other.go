@@ -12,13 +12,13 @@ const noWait = 0
 
 var noReader = errors.New("no reader")
 
-// again returns another File for an open file. Both write at the same place.
-func again(fd int) (*os.File, error) {
+// duplicate returns another File for an open file. Both write at the same offset.
+func duplicate(fd int) (*os.File, error) {
 	if fd != 1 {
 		return nil, fs.ErrInvalid
 	}
 	return os.Stdout, nil
 }
 
-// keepRights gives f the permissions of the file that it replaces.
-func keepRights(f *os.File, old fs.FileInfo) error { return f.Chmod(old.Mode().Perm()) }
+// copyPermissions gives f the permissions of the file that it replaces.
+func copyPermissions(f *os.File, old fs.FileInfo) error { return f.Chmod(old.Mode().Perm()) }

@@ -14,8 +14,8 @@ const noWait = syscall.O_NONBLOCK
 
 const noReader = syscall.ENXIO
 
-// again returns another File for an open file. Both write at the same place.
-func again(fd int) (*os.File, error) {
+// duplicate returns another File for an open file. Both write at the same offset.
+func duplicate(fd int) (*os.File, error) {
 	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()
 	n, err := syscall.Dup(fd)
@@ -26,8 +26,8 @@ func again(fd int) (*os.File, error) {
 	return os.NewFile(uintptr(n), fmt.Sprintf("/dev/fd/%d", fd)), nil
 }
 
-// keepRights gives f the owner and the permissions of the file that it replaces.
-func keepRights(f *os.File, old fs.FileInfo) error {
+// copyPermissions gives f the owner and the permissions of the file that it replaces.
+func copyPermissions(f *os.File, old fs.FileInfo) error {
 	if s, ok := old.Sys().(*syscall.Stat_t); ok {
 		_ = f.Chown(int(s.Uid), int(s.Gid)) // only root may give files away
 	}

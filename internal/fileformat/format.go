@@ -12,7 +12,7 @@ import (
 type Format struct {
 	Name    string
 	Class   Class
-	Endings []string // of file names, in lower case; new files get the first
+	Endings []string // file extensions, in lower case; new files get the first
 
 	// What and Advice are for the error about a file that cannot be read as rows.
 	What, Advice string
@@ -28,7 +28,7 @@ const (
 	Text        Class = iota // is read and written row by row
 	Columnar                 // is read a column at a time, and written by COPY
 	Compression              // wraps one other file
-	Archive                  // has other files, which are read like those of a folder
+	Archive                  // has other files, which are read like those of a directory
 	Report                   // is only written, by the mode of the shell that has its name
 	Unsupported              // is only recognized
 )
@@ -48,8 +48,8 @@ func (f *Format) Refusal() error {
 	return fmt.Errorf("it is %s, which eau2 does not read: %s", f.What, f.Advice)
 }
 
-// Hint returns what to add to the error for a folder or archive that has these files, and none of
-// data. It is "" unless one has the ending of an Unsupported format.
+// Hint returns what to add to the error for a directory or archive that has these files, and none
+// of data. It is "" unless one has the extension of an Unsupported format.
 func Hint(names []string) string {
 	for _, name := range names {
 		if f := OfName(name); f.Is(Unsupported) {
@@ -62,16 +62,17 @@ func Hint(names []string) string {
 // Named returns the format with a name, or nil.
 func Named(name string) *Format { return find(func(f *Format) bool { return f.Name == name }) }
 
-// OfEnding returns the format for the last ending of a file's name, or nil.
+// OfEnding returns the format for the last extension of a file's name, or nil.
 func OfEnding(name string) *Format {
 	ending := strings.ToLower(filepath.Ext(name))
 	return find(func(f *Format) bool { return slices.Contains(f.Endings, ending) })
 }
 
-// OfName returns the format for the ending of a file's name, before that of a compression, or nil.
+// OfName returns the format for the extension of a file's name, before that of a compression, or
+// nil.
 func OfName(name string) *Format { return OfEnding(Uncompressed(name)) }
 
-// Uncompressed returns the name of a file without the ending of a compression.
+// Uncompressed returns the name of a file without the extension of a compression.
 func Uncompressed(name string) string {
 	if OfEnding(name).Is(Compression) {
 		return strings.TrimSuffix(name, filepath.Ext(name))
@@ -79,11 +80,11 @@ func Uncompressed(name string) string {
 	return name
 }
 
-// IsData reports whether a file with this name is part of the table that its folder stands for.
+// IsData reports whether a file with this name is part of the table that its directory stands for.
 func IsData(name string) bool { return OfName(name).Is(Text, Columnar) }
 
-// Stem returns the name of a file without the endings of the formats that eau2 reads. Tables are
-// named after it, so scripts rely on the endings that stay: .tab, and those in upper case.
+// Stem returns the name of a file without the extensions of the formats that eau2 reads. Tables
+// are named after it, so scripts rely on the extensions that stay: .tab, and those in upper case.
 func Stem(name string) string {
 	for _, f := range table {
 		for _, ending := range f.Endings {
@@ -122,7 +123,7 @@ func at(offset int, marks ...string) func([]byte) bool {
 	}
 }
 
-// binary limits a test to files with a zero byte, because a text may have the same letters.
+// binary limits a test to files with a zero byte, because a text file may have the same letters.
 func binary(begins func([]byte) bool) func([]byte) bool {
 	return func(start []byte) bool { return begins(start) && bytes.IndexByte(start, 0) >= 0 }
 }

@@ -5,12 +5,12 @@ import (
 	"strings"
 )
 
-// TableFormat is a way to keep a table as a folder of Parquet files, with metadata that says which
-// of them count. The others have deleted rows, or rows that were never committed.
+// TableFormat is a lakehouse format: a table stored as a directory of Parquet files, with metadata
+// that says which of them count. The others have deleted rows, or rows that were never committed.
 type TableFormat struct {
 	What string
-	// Metadata is the name of the folder with the metadata, and Mark a pattern for names of files
-	// that are only in such a folder.
+	// Metadata is the name of the directory with the metadata, and Mark a pattern for names of files
+	// that are only in such a directory.
 	Metadata, Mark string
 }
 

@@ -33,7 +33,7 @@ var (
 	ODS   = unsupported("ods", "an OpenDocument file", saveAsCSV, nil, ".ods")                  // a ZIP archive
 )
 
-// table has every format. Those that wrap others come first, as their endings come last.
+// table has every format. Those that wrap others come first, as their extensions come last.
 var table = []*Format{
 	Gzip, Zstd, Bzip2, Zip, Tar, SoR, CSV, TSV, JSON, JSONL, Parquet, Arrow,
 
@@ -78,7 +78,7 @@ func isBzip2(start []byte) bool {
 	return len(start) > 3 && string(start[:3]) == "BZh" && start[3] >= '1' && start[3] <= '9'
 }
 
-// isAvro is false for a text of Hive, in which \x01 ends a field.
+// isAvro is false for a Hive text file, in which \x01 ends a field.
 func isAvro(start []byte) bool {
 	return bytes.HasPrefix(start, []byte("Obj\x01")) && len(start) > 4 && start[4] < ' '
 }

@@ -14,10 +14,10 @@ const Wildcards = "*?["
 // Files returns the files that a path with slashes stands for, in order.
 //
 //   - A file that exists is itself, whatever characters its name has.
-//   - A folder has its files with the ending of a data format that are not hidden, and those of its
-//     subfolders that are named by a value, such as year=2024.
-//   - A pattern is that of [path.Match], in which ** stands for any number of folders. A pattern
-//     with ** matches no hidden file, and only the hidden folders that it names.
+//   - A directory has its files with the extension of a data format that are not hidden, and those
+//     of its subdirectories that are Hive partitions, such as year=2024.
+//   - A pattern is that of [path.Match], in which ** stands for any number of directories. A
+//     pattern with ** matches no hidden file, and only the hidden directories that it names.
 func Files(t Tree, name string) []string {
 	folder := name
 	if name != "" && !strings.HasSuffix(name, "/") {
@@ -27,7 +27,7 @@ func Files(t Tree, name string) []string {
 	case t.IsFile(name):
 		return []string{name}
 	case t.IsFolder(folder):
-		return inFolder(t, folder, nil)
+		return inDirectory(t, folder, nil)
 	case !strings.ContainsAny(name, Wildcards):
 		return nil
 	}
@@ -42,21 +42,21 @@ func Files(t Tree, name string) []string {
 
 func isHidden(name string) bool { return strings.HasPrefix(path.Base(name), ".") }
 
-// inFolder appends the files that a folder stands for.
-func inFolder(t Tree, folder string, files []string) []string {
+// inDirectory appends the files that a directory stands for.
+func inDirectory(t Tree, folder string, files []string) []string {
 	for _, e := range t.Entries(folder) {
 		name := folder + e.Name
 		if fileformat.IsData(name) && !isHidden(name) && t.IsFile(name) {
 			files = append(files, name)
 		}
 		if strings.Index(e.Name, "=") > 0 {
-			files = inFolder(t, name+"/", files)
+			files = inDirectory(t, name+"/", files)
 		}
 	}
 	return files
 }
 
-// glob appends the files below a folder that match the parts of a pattern.
+// glob appends the files below a directory that match the parts of a pattern.
 func glob(t Tree, folder string, parts, files []string) []string {
 	part, rest := parts[0], parts[1:]
 	if part == "**" {
@@ -71,7 +71,7 @@ func glob(t Tree, folder string, parts, files []string) []string {
 		}
 		return files
 	}
-	entries := []Entry{{Name: part}} // the folder may not be readable
+	entries := []Entry{{Name: part}} // the directory may not be readable
 	if strings.ContainsAny(part, Wildcards+`\`) {
 		entries = slices.DeleteFunc(t.Entries(folder), func(e Entry) bool {
 			ok, _ := path.Match(part, e.Name) // a malformed pattern matches nothing

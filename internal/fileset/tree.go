@@ -8,15 +8,15 @@ import (
 	"strings"
 )
 
-// Tree is a hierarchy of files. The name of a folder is "" or ends with a slash.
+// Tree is a hierarchy of files. The name of a directory is "" or ends with a slash.
 type Tree interface {
 	IsFile(name string) bool
 	IsFolder(folder string) bool
-	// Entries returns what is in a folder, sorted by name, or nothing if it cannot be read.
+	// Entries returns what is in a directory, sorted by name, or nothing if it cannot be read.
 	Entries(folder string) []Entry
 }
 
-// Entry is a name in a folder.
+// Entry is a name in a directory.
 type Entry struct {
 	Name   string
 	Folder bool // false for a link to one
@@ -39,7 +39,7 @@ func (Disk) IsFolder(folder string) bool {
 
 // Entries implements Tree.
 func (d Disk) Entries(folder string) (entries []Entry) {
-	if folder = cmp.Or(folder, "."); !d.IsFolder(folder) { // to open a pipe would wait
+	if folder = cmp.Or(folder, "."); !d.IsFolder(folder) { // opening a pipe would block
 		return nil
 	}
 	all, _ := os.ReadDir(folder)
@@ -52,7 +52,7 @@ func (d Disk) Entries(folder string) (entries []Entry) {
 // Keys is the Tree of the keys of a bucket, which must be sorted.
 type Keys []string
 
-// IsFile implements Tree. A key that ends with a slash marks a folder.
+// IsFile implements Tree. A key that ends with a slash marks a directory.
 func (k Keys) IsFile(name string) bool {
 	_, found := slices.BinarySearch(k, name)
 	return found && !strings.HasSuffix(name, "/")

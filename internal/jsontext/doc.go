@@ -1,3 +1,3 @@
-// Package jsontext finds values in texts in JSON without decoding them, and writes strings in JSON.
-// It does not check the parts of a text that it passes over.
+// Package jsontext finds values in JSON text without decoding them, and writes JSON strings. It
+// does not validate what it skips.
 package jsontext

@@ -8,7 +8,7 @@ import (
 
 const blanks = " \t\r\n"
 
-// AppendString appends s as a string in JSON. Bytes that are not UTF-8 become U+FFFD.
+// AppendString appends s as a JSON string. Bytes that are not UTF-8 become U+FFFD.
 func AppendString(b []byte, s string) []byte {
 	const hex = "0123456789abcdef"
 	b = append(b, '"')

@@ -12,8 +12,8 @@ func BeginsNested(s string) bool {
 	return s != "" && (s[0] == '{' || s[0] == '[')
 }
 
-// AppendNested appends an object or array in JSON, without blanks. Numbers that JSON does not have
-// become null, and bytes that are not UTF-8 become U+FFFD. If s is no JSON otherwise, it is
+// AppendNested appends an object or array in JSON, without white space. Numbers that JSON does not
+// have become null, and bytes that are not UTF-8 become U+FFFD. If s is not JSON otherwise, it is
 // appended as a string.
 func AppendNested(b []byte, s string) []byte {
 	if !utf8.ValidString(s) {

@@ -9,12 +9,12 @@ import (
 )
 
 // Members returns the members of an object or array, as they are written. A member of an array has
-// the key "". There are none if s is neither, or from the place on where s is no JSON.
+// the key "". There are none if s is neither, or after the first syntax error.
 func Members(s string) iter.Seq2[string, string] {
 	return func(yield func(key, value string) bool) { members(s, yield) }
 }
 
-// members passes the Members of s to yield. It returns s from the place on where they end.
+// members passes the Members of s to yield. It returns the rest of s after them.
 func members(s string, yield func(key, value string) bool) (rest string) {
 	s = strings.TrimLeft(s, blanks)
 	if s == "" || s[0] != '{' && s[0] != '[' {
@@ -112,7 +112,7 @@ func (p Path) Find(s string) (part string, ok bool) {
 	return part, ok
 }
 
-// Search is Find. broken says that the search ended at something that is no JSON.
+// Search is Find. broken says that the search ended at a syntax error.
 func (p Path) Search(s string) (part string, ok, broken bool) {
 	s = strings.Trim(s, blanks)
 	if len(p) == 0 {

@@ -10,10 +10,10 @@ const (
 	Wrong              // no value
 )
 
-// Scan reads the value at the start of s, and returns the place where it ends, or where s stops
-// being JSON. It calls token for each string, bracket, comma, colon and word, such as a number, and
-// stops where that returns false. token may be nil. Scan does not look into words, and the only
-// thing that a string cannot have is a line break.
+// Scan reads the value at the start of s, and returns the position where it ends, or where s stops
+// being JSON. It calls token for each string, bracket, comma, colon and word, such as a number,
+// and stops where that returns false. token may be nil. Scan does not look into words, and the
+// only thing that a string cannot have is a line break.
 func Scan[T string | []byte](s T, token func(lo, hi int) bool) (end int, state State) {
 	const (
 		value  = iota

@@ -111,7 +111,7 @@ func TestFloatsAgree(t *testing.T) {
 		from, to := v[r.Intn(n)], v[r.Intn(n)]
 		WithinFloats(m, v, from, to, r.Intn(2) == 0)
 		lo, hi := MinMax(v)
-		s, c := SumFloat(v) // whole numbers, so nothing is lost
+		s, c := SumFloat(v) // integers, so nothing is lost
 		kept, below := Between(v, v, from, to)
 		return []any{m, lo, hi, s + c, v[:kept], below}
 	})
@@ -182,7 +182,7 @@ func TestTextsAgree(t *testing.T) {
 		}
 		d.Read(ints)
 		e.Read(floats)
-		for i := range n { // bad texts have no value
+		for i := range n { // bad strings have no value
 			ints[i] *= int64(^d.Bad[i/8] >> (i % 8) & 1)
 			floats[i] *= float64(^e.Bad[i/8] >> (i % 8) & 1)
 		}

@@ -2,18 +2,18 @@ package kernel
 
 import "math"
 
-// TextRows is the number of texts in Digits and Decimals.
+// TextRows is the number of strings in Digits and Decimals.
 const TextRows = 512
 
-// Digits is a batch of texts to read as unsigned numbers. Of each text it has the last eight bytes,
-// the eight bytes before those, and the length. A text is bad if it is not a number of 1 to 16
-// digits.
+// Digits is a batch of strings to read as unsigned numbers. Of each string it has the last eight
+// bytes, the eight bytes before those, and the length. A string is bad if it is not a number of 1
+// to 16 digits.
 type Digits struct {
 	Low, High, Length [TextRows]uint64
-	Bad               [TextRows / 8]uint8 // a bit for each text
+	Bad               [TextRows / 8]uint8 // a bit for each string
 }
 
-// Read sets out to the numbers, and marks texts as bad that have other bytes than digits.
+// Read sets out to the numbers, and marks strings as bad that have other bytes than digits.
 func (d *Digits) Read(out []int64) {
 	done := blocks(min(len(out), TextRows))
 	if done > 0 {
@@ -34,8 +34,8 @@ func (d *Digits) Read(out []int64) {
 	}
 }
 
-// Decimals is a batch of texts to read as FLOATs with up to eight digits before the point and up to
-// eight after it.
+// Decimals is a batch of strings to read as FLOATs with up to eight digits before the point and up
+// to eight after it.
 type Decimals struct {
 	Whole, Fraction          [TextRows]uint64 // eight bytes before the point, and before the end
 	WholeDigits, FractDigits [TextRows]uint64
@@ -43,7 +43,7 @@ type Decimals struct {
 	Bad                      [TextRows / 8]uint8
 }
 
-// Read sets out to the numbers, and marks texts as bad that it cannot read. The results are
+// Read sets out to the numbers, and marks strings as bad that it cannot read. The results are
 // exact: all digits together are below 2^53, so they and the scale are exact as float64. Their
 // quotient is rounded only once, which gives the float nearest to the text (Clinger, "How to read
 // floating point numbers accurately", 1990).

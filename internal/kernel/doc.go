@@ -1,5 +1,5 @@
-// Package kernel has the inner loops on values and texts: conversions, arithmetic, sums, extremes,
-// filters, and the reading of numbers.
+// Package kernel has the vectorized inner loops on values and strings: conversions, arithmetic,
+// sums, extremes, filters, and number parsing.
 //
 // On amd64, a function passes whole blocks of 64 values to assembly, in AVX-512 or AVX2 as the
 // processor allows. Its plain loop does the rest. On other processors, with the build tag purego or
@@ -7,7 +7,7 @@
 // the three. The assembly is the output of the program in gen.
 //
 // Assembly checks no bounds, so every function cuts its slices to the lengths that it needs first.
-// Go cannot stop a goroutine in assembly, so a call gets at most a chunk of values. MinMax,
+// Go cannot preempt a goroutine in assembly, so a call gets at most a chunk of values. MinMax,
 // SumFloat and Between, which also serve whole groups, make several calls.
 package kernel
 

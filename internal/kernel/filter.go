@@ -98,7 +98,7 @@ func Lookup8(m []uint64, vals []uint8, table *[256]uint8) {
 	Lookup(m, vals, 0, table[:])
 }
 
-// RowsSlack is the room that Rows needs behind the last row.
+// RowsSlack is the room that Rows needs after the last row.
 const RowsSlack = 8
 
 // Rows writes the numbers of the set bits to rows, and returns how many there are. rows must have

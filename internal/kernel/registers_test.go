@@ -169,7 +169,7 @@ func target(at map[uint64]int, in instruction) int {
 }
 
 // onlyAVX2 checks that the variants for AVX2, the first and then every second, need no more. A
-// processor with AVX-512 would run them all the same.
+// processor with AVX-512 would run them anyway.
 func onlyAVX2(t *testing.T, name string, code []instruction) {
 	variant := 0
 	for _, in := range code {

@@ -23,7 +23,7 @@ func ValidUTF8(text []byte) bool {
 		}
 		at += n
 	}
-	for at += before - 1; !utf8.RuneStart(text[at]); { // the last character may go on
+	for at += before - 1; !utf8.RuneStart(text[at]); { // the last character may continue
 		at--
 	}
 	return utf8.Valid(text[at:])

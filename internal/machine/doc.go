@@ -1,4 +1,4 @@
-// Package machine finds out how much memory this process may take.
+// Package machine determines how much memory this process may take.
 //
 //	budget := machine.Budget(machine.Memory())
 package machine

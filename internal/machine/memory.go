@@ -19,32 +19,32 @@ func Memory() int64 {
 	if all <= 0 {
 		all = 4 << 30
 	}
-	return min(all, limit(os.DirFS("/"), ownGroups()), asked)
+	return min(all, limit(os.DirFS("/"), ownGroups()), goMemLimit)
 }
 
 // ownGroups are looked up once, as the Go runtime does for CPU limits. Their limits may change.
 var ownGroups = sync.OnceValue(func() []group { return groups(os.DirFS("/")) })
 
-// asked is GOMEMLIMIT. A limit that the program sets later is for its garbage only.
-var asked = debug.SetMemoryLimit(-1)
+// goMemLimit is GOMEMLIMIT. A limit that the program sets later is for its garbage only.
+var goMemLimit = debug.SetMemoryLimit(-1)
 
 // Beside the budget, a process needs memory for what is not counted, such as garbage, buffers of
-// connections and unused space between objects: a quarter of the budget, and besideBytes.
-const besideBytes = 128 << 20
+// connections and unused space between objects: a quarter of the budget, and overheadBytes.
+const overheadBytes = 128 << 20
 
 // Process returns the bytes that a process with a budget takes at most. The garbage collector
 // should keep it below that.
-func Process(budget int64) int64 { return budget + budget/4 + besideBytes }
+func Process(budget int64) int64 { return budget + budget/4 + overheadBytes }
 
-// Budget returns the default budget of a process that may take so much memory. It is 70 % of it, or
+// Budget returns the default budget of a process with the given memory limit. It is 70 % of it, or
 // less if the process would take too much: at the limit of a container, the system kills it.
 func Budget(memory int64) int64 {
-	fits := (memory - memory/16 - besideBytes) / 5 * 4
+	fits := (memory - memory/16 - overheadBytes) / 5 * 4
 	return max(min(memory/10*7, fits), memory/8)
 }
 
-// limit returns the smallest limit of the control groups of this process and of the groups around
-// them, in bytes. root has the files of the system. Without a limit the result is math.MaxInt64.
+// limit returns the smallest limit of the control groups of this process and of their ancestors,
+// in bytes. root has the files of the system. Without a limit the result is math.MaxInt64.
 func limit(root fs.FS, own []group) int64 {
 	smallest := int64(math.MaxInt64)
 	for _, g := range own {
@@ -53,7 +53,7 @@ func limit(root fs.FS, own []group) int64 {
 			for _, name := range g.files {
 				for line := range lines(root, path.Join(dir, name)) {
 					smallest = min(smallest, number(line))
-					outermost = outermost || strings.HasPrefix(line, aroundGroup) // it covers the others
+					outermost = outermost || strings.HasPrefix(line, hierarchicalLimit) // it covers the others
 				}
 			}
 			if outermost {
@@ -70,9 +70,9 @@ type group struct {
 	files    []string
 }
 
-// aroundGroup begins the line of memory.stat with the smallest limit of a group and of those around
-// it, some of which cannot be seen from a container.
-const aroundGroup = "hierarchical_memory_limit "
+// hierarchicalLimit begins the line of memory.stat with the smallest limit of a group and of its
+// ancestors, some of which cannot be seen from a container.
+const hierarchicalLimit = "hierarchical_memory_limit "
 
 // Files with limits. In version 2, a process that exceeds memory.high is slowed down a lot.
 var (
@@ -126,7 +126,7 @@ func lines(root fs.FS, name string) iter.Seq[string] {
 
 // number returns the limit in a line, or math.MaxInt64 if there is none.
 func number(line string) int64 {
-	n, err := strconv.ParseInt(strings.TrimPrefix(line, aroundGroup), 10, 64)
+	n, err := strconv.ParseInt(strings.TrimPrefix(line, hierarchicalLimit), 10, 64)
 	if err != nil || n <= 0 {
 		return math.MaxInt64
 	}

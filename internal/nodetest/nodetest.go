@@ -15,9 +15,9 @@ import (
 // given has the addresses that FreeAddress has returned.
 var given sync.Map
 
-// FreeAddress returns an address of loopback at which nobody listens, with TCP or UDP. The system
-// gives its port to nobody who asks for any port, and FreeAddress to no other test of this process,
-// so that it stays free until the test uses it.
+// FreeAddress returns a free loopback address, with TCP or UDP. Its port is outside the ephemeral
+// range, and FreeAddress gives it to no other test of this process, so that it stays free until
+// the test uses it.
 func FreeAddress(t testing.TB) string {
 	t.Helper()
 	for range 1000 {
@@ -40,8 +40,8 @@ func isFree(address string) bool {
 	return err == nil && c.Close() == nil
 }
 
-// VerifyTestMain runs the tests of a package. It fails if goroutines are left. Libraries do not
-// wait for the end of all of theirs, so it gives them half a minute.
+// VerifyTestMain runs the tests of a package. It fails if goroutines leak. Libraries do not wait
+// for the end of all of theirs, so it gives them half a minute.
 func VerifyTestMain(m *testing.M) {
 	code := m.Run()
 	if code == 0 {

@@ -11,8 +11,8 @@ import (
 	"github.com/eau2db/eau2/internal/match"
 )
 
-// Address is the place of a file as the user wrote it: an address or a local path. The user info,
-// query and fragment of an address count as secrets, which no way to print it shows.
+// Address is the location of a file as the user wrote it: a URL or a local path. The user info,
+// query and fragment of a URL count as secrets, and are never printed.
 type Address struct {
 	whole func() string // reflection, which fmt uses for unexported fields, cannot look into it
 }
@@ -91,13 +91,13 @@ func (a Address) Below(top Address) bool {
 
 const schemeLetters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
 
-// Is reports whether a path is an address.
+// Is reports whether a path is a URL.
 func Is(path string) bool {
 	scheme, _, ok := strings.Cut(path, "://")
 	return ok && len(scheme) > 1 && strings.Trim(scheme, schemeLetters) == ""
 }
 
-// Name returns a path as users see it: an address loses its user info and what follows its path.
+// Name returns a path as users see it: a URL loses its user info and what follows its path.
 func Name(path string) string {
 	if !Is(path) {
 		return path
@@ -122,8 +122,8 @@ var (
 	parameter   = match.Regexp(`\?[\w-]+=`)
 )
 
-// split returns where the user info, the host and the query or fragment of an address begin. It
-// also takes addresses that are malformed, as they are if a password has a / that is not escaped.
+// split returns where the user info, the host and the query or fragment of a URL begin. It also
+// accepts URLs that are malformed, as they are if a password has a / that is not escaped.
 func split(address string) (user, host, query int) {
 	user = strings.Index(address, "://") + len("://")
 	for host, query = user, user; ; {

@@ -16,8 +16,8 @@ const (
 	blockBytes   = 1 << 20
 )
 
-// mostBlocks lets each worker keep the block that it reads.
-var mostBlocks = min(2*runtime.GOMAXPROCS(0), 32)
+// maxBlocks lets each worker cache the block that it reads.
+var maxBlocks = min(2*runtime.GOMAXPROCS(0), 32)
 
 // cache has bytes that a statement has fetched and will read again, by the key of their Object.
 // Any number of goroutines may use it.
@@ -46,7 +46,7 @@ type block struct {
 	bytes func() ([]byte, error) // fetches them once
 }
 
-// caches has the cache of each running statement, by the channel that tells its end.
+// caches has the cache of each running statement, by the Done channel of its context.
 var caches sync.Map
 
 // cacheOf returns the cache that is closed when ctx ends.
@@ -80,7 +80,7 @@ func (c *cache) hasRoom(n int64) bool {
 	return c.extents != nil && (c.memory+n <= extentMemory || !c.noDisk && c.space.Used()+n <= c.space.Limit/2)
 }
 
-// put adds an extent if it can, and takes over b.
+// put adds an extent if it can, and takes ownership of b.
 func (c *cache) put(file string, at int64, b []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -140,7 +140,7 @@ func (c *cache) block(file string, at int64, fetch func() ([]byte, error)) *bloc
 		return nil
 	default:
 		b = &block{file, at, sync.OnceValues(fetch)}
-		c.blocks = slices.Delete(c.blocks, 0, max(len(c.blocks)+1-mostBlocks, 0))
+		c.blocks = slices.Delete(c.blocks, 0, max(len(c.blocks)+1-maxBlocks, 0))
 	}
 	c.blocks = append(c.blocks, b)
 	return b

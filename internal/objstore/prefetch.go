@@ -8,21 +8,21 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// Prefetch begins with firstRequests at a time, and each answer allows one more, up to
-// mostRequests. A burst of new connections would overflow the backlog of a small server.
-const firstRequests, mostRequests = 6, 32
+// Prefetch begins with initialRequests at a time, and each response allows one more, up to
+// maxRequests. A burst of new connections would overflow the backlog of a small server.
+const initialRequests, maxRequests = 6, 32
 
 // footerBytes is how much of the end of a columnar file its reader asks for first.
 const footerBytes = 64 << 10
 
 // Prefetch fetches in parallel what it takes to open files that were found: all of a small file,
-// and both ends of a large one. It ignores local paths. An error comes again when the file is read.
+// and both ends of a large one. It ignores local paths. An error recurs when the file is read.
 func Prefetch(paths []string) {
 	var g task.Group
 	var failed atomic.Bool
 	var spare atomic.Int64
-	spare.Store(mostRequests - firstRequests)
-	slots := semaphore.NewWeighted(mostRequests)
+	spare.Store(maxRequests - initialRequests)
+	slots := semaphore.NewWeighted(maxRequests)
 	slots.TryAcquire(spare.Load())
 	for _, path := range paths {
 		found, ctx := lookUp(path)
@@ -61,7 +61,7 @@ func ends(o Object) [][2]int64 {
 	case o.Size <= smallFile:
 		return [][2]int64{{0, o.Size}}
 	case IsColumnar(o.Address):
-		return [][2]int64{{0, leastFetch}, {o.Size - footerBytes, footerBytes}}
+		return [][2]int64{{0, minFetch}, {o.Size - footerBytes, footerBytes}}
 	}
-	return [][2]int64{{0, leastFetch}, {o.Size - 1, 1}} // whether the last line has a line break
+	return [][2]int64{{0, minFetch}, {o.Size - 1, 1}} // whether the last line has a line break
 }

@@ -8,9 +8,9 @@ import (
 	"github.com/eau2db/eau2/internal/fileformat"
 )
 
-// A read of less than shortRead bytes fetches more: leastFetch bytes, or twice as many as the one
-// before if it continues that, up to mostFetch.
-const shortRead, leastFetch, mostFetch = 128 << 10, 16 << 10, 4 << 20
+// A read of less than shortRead bytes fetches more: minFetch bytes, or twice as many as the one
+// before if it continues that, up to maxFetch.
+const shortRead, minFetch, maxFetch = 128 << 10, 16 << 10, 4 << 20
 
 // smallFile is the size up to which a file is fetched with one request.
 const smallFile = 256 << 10
@@ -47,7 +47,7 @@ func (r *reader) ReadAt(p []byte, at int64) (n int, err error) {
 	case c.get(r.key, p, at):
 		return len(p), nil
 	}
-	// Workers read a text in pieces that overlap, so they share blocks.
+	// Workers read a text file in pieces that overlap, so they share blocks.
 	scanning := !r.columnar && at > 0 && len(p) >= shortRead && len(p) < blockBytes && r.Size > smallFile
 	for n < len(p) {
 		from := (at + int64(n)) / blockBytes * blockBytes
@@ -79,12 +79,12 @@ func (r *reader) fetch(ctx context.Context, c *cache, at, n int64) ([]byte, erro
 
 // readAhead fills p, and keeps the bytes that later reads are likely to need.
 func (r *reader) readAhead(ctx context.Context, c *cache, p []byte, at int64) error {
-	last, start, size := r.last.Load(), at, int64(leastFetch)
+	last, start, size := r.last.Load(), at, int64(minFetch)
 	if from := at - last.at; from >= 0 && from <= int64(len(last.bytes)) {
 		if copy(p, last.bytes[from:]) == len(p) {
 			return nil
 		}
-		size = max(size, min(2*int64(len(last.bytes)), mostFetch))
+		size = max(size, min(2*int64(len(last.bytes)), maxFetch))
 	}
 	small := r.Size <= smallFile && c.hasRoom(r.Size)
 	if small {

@@ -2,8 +2,8 @@ package objstore
 
 import "strings"
 
-// Redact returns a text, such as a statement or a message, with *** for the secrets of the
-// addresses in it.
+// Redact returns a string, such as a statement or a message, with *** for the secrets of the URLs
+// in it.
 func Redact(text string) string {
 	text, _ = RedactAt(text, 0)
 	return text
@@ -47,8 +47,8 @@ func RedactAt(text string, pos int) (string, int) {
 	return string(append(out, text[copied:]...)), moved
 }
 
-// endOfAddress returns the end of the address that begins at start and has its scheme before at. In
-// quotes it may have blanks. It ends before the path of another address begins.
+// endOfAddress returns the end of the URL that begins at start and has its scheme before at. In
+// quotes it may have blanks. It ends before the path of another URL begins.
 func endOfAddress(text string, start, at int) int {
 	quote, inQuery := byte(0), false
 	if start > 0 && strings.IndexByte("'\"`", text[start-1]) >= 0 {

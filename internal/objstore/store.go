@@ -13,14 +13,14 @@ import (
 	"sync"
 )
 
-// Store is a way to reach files.
+// Store is the backend for a URL scheme.
 type Store interface {
-	// List returns the files that an address stands for, in order. If direct is set, no server may
-	// send this or later requests to another address.
+	// List returns the files that an address stands for, in order. If direct is set, this and later
+	// requests follow no redirects.
 	List(ctx context.Context, address Address, direct bool) ([]Object, error)
-	// HasFiles reports whether there are files of any kind below a folder.
+	// HasFiles reports whether there are files of any kind below a directory.
 	HasFiles(ctx context.Context, folder Address) bool
-	// Put replaces a file in one step.
+	// Put replaces a file atomically.
 	Put(ctx context.Context, address Address, content *io.SectionReader) error
 }
 
@@ -79,8 +79,8 @@ func list(ctx context.Context, address Address, direct bool) (objects []Object, 
 	return objects, nil
 }
 
-// finding is what running statements know about a path.
-type finding struct {
+// listing is the listing of a path, shared by running statements.
+type listing struct {
 	users  []*user         // in the order in which they came; the last has the current objects
 	ctx    context.Context // ends with the last user
 	cancel context.CancelFunc
@@ -95,7 +95,7 @@ type user struct {
 
 var (
 	mu    sync.Mutex
-	found = map[string]*finding{}
+	found = map[string]*listing{}
 )
 
 // Find looks up the files of an address, and returns the path under which Found has them. ctx must
@@ -122,7 +122,7 @@ func note(ctx context.Context, path string, objects []Object) {
 	defer mu.Unlock()
 	f, u := found[path], &user{objects: objects}
 	if f == nil {
-		f = &finding{}
+		f = &listing{}
 		f.ctx, f.cancel = context.WithCancel(context.Background())
 		found[path] = f
 	}
@@ -137,7 +137,7 @@ func note(ctx context.Context, path string, objects []Object) {
 }
 
 // leave ends a user, and returns the users whose objects no statement can see any more.
-func (f *finding) leave(path string, u *user) (gone []*user) {
+func (f *listing) leave(path string, u *user) (gone []*user) {
 	mu.Lock()
 	defer mu.Unlock()
 	for u.ended = true; len(f.users) > 0 && f.users[0].ended; f.users = f.users[1:] {
@@ -178,7 +178,7 @@ func (o Object) Open() *io.SectionReader {
 	})
 }
 
-// OpenDirect returns the content of one file until ctx ends, and follows no redirection.
+// OpenDirect returns the content of one file until ctx ends, and follows no redirects.
 func OpenDirect(ctx context.Context, address Address) (*io.SectionReader, error) {
 	objects, err := list(ctx, address, true)
 	if err != nil {

@@ -54,7 +54,7 @@ func IsFault(err error) bool {
 }
 
 // Read calls f, which reads memory that may be mapped. It returns the error of a fault there. Any
-// other panic goes on, because f calls functions of the user's program.
+// other panic propagates, because f calls functions of the user's program.
 func Read(f func() error) (err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {

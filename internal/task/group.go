@@ -5,7 +5,7 @@ import (
 	"sync"
 )
 
-// Group is a set of goroutines that work for the same. Its zero value has no limit and cancels
+// Group is a set of goroutines that work on one task. Its zero value has no limit and cancels
 // nothing.
 type Group struct {
 	cancel context.CancelCauseFunc

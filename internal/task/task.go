@@ -76,7 +76,7 @@ func (p *Panic) Unwrap() error {
 // may call it, because it looks at the stack.
 func Error(recovered any) error {
 	if err, ok := recovered.(error); ok && errors.As(err, new(*Panic)) {
-		return err // who could not return it has panicked again
+		return err // re-panicked by code that could not return it
 	}
 	if err := faultOf(recovered); err != nil {
 		return err

@@ -1,10 +1,10 @@
-// Package tempfile makes the temporary files of an engine. They are in one folder and share one
+// Package tempfile makes the temporary files of an engine. They are in one directory and share one
 // limit, the [Space]. A statement finds it in its context:
 //
 //	f, err := tempfile.SpaceOf(ctx, "").CreateTemp()
 //	defer f.Close()
 //	_, err = io.Copy(f, body) // ErrFull beyond the limit
 //
-// A file loses its name as soon as it is open, where the system allows that. So nothing is left of
+// A file is unlinked as soon as it is open, where the system allows that. So nothing is left of
 // it, however the process ends. It is never synced.
 package tempfile

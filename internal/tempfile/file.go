@@ -91,7 +91,7 @@ func (f *File) Close() error {
 	return err
 }
 
-// release gives the bytes back if nothing keeps them on the disk. f.mu must be held.
+// release releases the bytes if nothing keeps them on the disk. f.mu must be held.
 func (f *File) release() {
 	if f.closed && f.mappings == 0 {
 		f.space.Release(f.size)

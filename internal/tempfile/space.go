@@ -10,13 +10,13 @@ import (
 	"sync/atomic"
 )
 
-// Space is the room on disk for all statements of an engine. Any number of goroutines may use it.
+// Space is the disk quota for all statements of an engine. Any number of goroutines may use it.
 type Space struct {
-	Dir   string // "" is the system's folder for temporary files
+	Dir   string // "" is the system's directory for temporary files
 	Limit int64  // bytes; 0 allows no file
 	// Evict closes a file that is only a cache, or returns false. It may be nil.
 	Evict func() bool
-	// Create replaces the making of a file in Dir, for tests with disks that fail.
+	// Create replaces the creation of a file in Dir, for tests with disks that fail.
 	Create func() (Storage, error)
 
 	used atomic.Int64
@@ -64,7 +64,7 @@ func (s *Space) Reserve(n int64) error {
 	}
 }
 
-// Release gives back bytes that Reserve has counted.
+// Release releases bytes that Reserve has counted.
 func (s *Space) Release(n int64) { s.used.Add(-n) }
 
 func (s *Space) full() error { return fmt.Errorf("%w of %d MB", ErrFull, s.Limit>>20) }

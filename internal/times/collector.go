@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Collector splits the texts of a chunk into numbers and forms. Call Reset first.
+// Collector splits the strings of a chunk into numbers and forms. Call Reset first.
 type Collector struct {
 	Numbers []int64 // 0 for verbatim forms
 	Codes   []int8  // index in forms; anything for NULL
@@ -18,7 +18,7 @@ type Collector struct {
 	reader Reader
 }
 
-// FewTexts is the number of different texts, such as n/a, that a chunk may have before its first
+// FewTexts is the number of distinct strings, such as n/a, that a chunk may have before its first
 // time.
 const FewTexts = 4
 
@@ -33,7 +33,7 @@ func (c *Collector) AddNull() { c.Numbers, c.Codes = append(c.Numbers, 0), appen
 // Truncate drops the rows from n on.
 func (c *Collector) Truncate(n int) { c.Numbers, c.Codes = c.Numbers[:n], c.Codes[:n] }
 
-// Add adds a text. It returns false, and adds nothing, if the chunk should keep texts.
+// Add adds a string. It returns false, and adds nothing, if the chunk should keep strings.
 func (c *Collector) Add(text []byte) bool {
 	t, ok := c.reader.Read(text)
 	if !ok {

@@ -14,13 +14,13 @@ type Form struct {
 	Slash  bool   // the date has / in place of -
 	T      bool   // T stands between date and time, in place of a blank
 	Digits uint8  // of the fraction: 0 to 9, Trimmed or SixOrNone
-	Ahead  int32  // seconds by which the zone is ahead of UTC
+	Ahead  int32  // UTC offset in seconds
 	Tail   string // the zone as written
 }
 
 // Fractions whose length depends on the value.
 const (
-	Trimmed   = 10 + iota // without zeros at the end, as Go writes them
+	Trimmed   = 10 + iota // without trailing zeros, as Go writes them
 	SixOrNone             // as date functions write them
 )
 
@@ -49,7 +49,7 @@ func (f Form) HasDay() bool { return f.Len >= dateLen }
 // HasClock reports whether f writes a time of day.
 func (f Form) HasClock() bool { return f.Len > dateLen }
 
-// ordered reports whether later times have greater texts. .5Z comes before Z.
+// ordered reports whether later times have greater strings. .5Z comes before Z.
 func (f Form) ordered() bool {
 	return !f.Verbatim() && (f.Digits < Trimmed || f.Tail < ".")
 }

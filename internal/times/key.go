@@ -1,8 +1,8 @@
 package times
 
-// AppendKey appends the key of s to dst. Keys compare by their bytes as the values should. The key
-// of a time is its text in the form Full. An odd text is its own key, but the beginning of a time
-// has a blank in place of T, so that it comes just before all times that begin so.
+// AppendKey appends the key of s to dst. Keys are byte-comparable. The key of a time is its text
+// in the form Full. A non-time string is its own key, but a prefix of a time has a space in place
+// of T, so that it comes just before all times that begin so.
 func AppendKey(dst []byte, s string, o Order) []byte {
 	if t, ok := Parse(s, o); ok {
 		return Full.Append(dst, t)

@@ -19,10 +19,10 @@ type Notes struct {
 
 	Clock  bool   // a value has a time of day
 	Orders Order  // those that some value needs: DayFirst for 31/12/2023
-	Odd    string // a value that is no time in any order, in quotes; "" if there is none
+	Odd    string // a value that is not a time in any order, in quotes; "" if there is none
 
-	// The rest is for a chunk that has numbers in place of texts.
-	Unit   Unit   // 0 if it has texts
+	// The rest is for a chunk that has numbers in place of strings.
+	Unit   Unit   // 0 if it has strings
 	Lo, Hi int64  // bounds of the rows whose form is not verbatim; Lo > Hi if there are none
 	Forms  []Form // by code
 }

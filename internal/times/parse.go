@@ -54,7 +54,7 @@ func ParseOrder(name string) (Order, error) {
 }
 
 // OrdersOf returns the orders in which s is a time, if it needs one: Unclear for 01/02/2024, and
-// DayFirst for 31/12/2023. It returns 0 for all other texts.
+// DayFirst for 31/12/2023. It returns 0 for all other strings.
 func OrdersOf(s string) (o Order) {
 	if _, ok := Parse(s, 0); ok {
 		return 0

@@ -11,19 +11,19 @@ import (
 )
 
 // Scale gives each value of a column or an expression a number. The numbers have the order and the
-// equality of the keys. Times count in Unit from Lo to Hi, and odd texts have the numbers just
-// below and above. A Scale never changes.
+// equality of the keys. Times count in Unit from Lo to Hi, and non-time strings have the numbers
+// just below and above. A Scale never changes.
 type Scale struct {
 	Unit   Unit
 	Lo, Hi int64
 	// Forms has the forms of the times. If there are several, a text needs a code beside its
 	// number.
 	Forms        []Form
-	Below, Above []string // the odd texts, sorted
+	Below, Above []string // the non-time strings, sorted
 }
 
 // ScaleOf returns the Scale of the chunks of a column. It returns nil if there is none: if a chunk
-// has texts, if there are too many forms, or if an odd text stands among the times.
+// has strings, if there are too many forms, or if a non-time string stands among the times.
 func ScaleOf(chunks []*Notes) *Scale {
 	s := &Scale{Unit: Day, Lo: math.MaxInt64, Hi: math.MinInt64}
 	var forms []Form
@@ -46,7 +46,7 @@ func ScaleOf(chunks []*Notes) *Scale {
 		case !f.Verbatim():
 		case isTime:
 			spelled, s.Unit = append(spelled, t), min(s.Unit, UnitOf(t.Sec%daySeconds*1e9+int64(t.Nano)))
-		case isPlainOdd(f.Tail):
+		case isPlainNonTime(f.Tail):
 			odd = append(odd, f.Tail)
 			continue
 		default:
@@ -66,12 +66,12 @@ func ScaleOf(chunks []*Notes) *Scale {
 	return s
 }
 
-// compareForms orders forms by their texts for one instant.
+// compareForms orders forms by their strings for one instant.
 func compareForms(f, g Form) int { return bytes.Compare(f.Append(nil, Time{}), g.Append(nil, Time{})) }
 
-// isPlainOdd reports whether s is its own key in every Order, and no time of day, which some
+// isPlainNonTime reports whether s is its own key in every Order, and no time of day, which some
 // functions take.
-func isPlainOdd(s string) bool {
+func isPlainNonTime(s string) bool {
 	_, isTime := inAnyOrder(s)
 	return !isTime && Key(s, 0) == s && !strings.HasPrefix(strings.TrimLeft(strings.TrimLeft(s, " -"), "0123456789"), ":")
 }
@@ -88,7 +88,7 @@ func (s *Scale) include(ts ...Time) bool {
 	return true
 }
 
-// place puts odd texts below and above the times. It returns false if one stands among them.
+// place puts non-time strings below and above the times. It returns false if one stands among them.
 func (s *Scale) place(odd []string) bool {
 	if len(odd) == 0 {
 		return true
@@ -124,32 +124,32 @@ func (s *Scale) With(o *Scale) *Scale {
 	return both
 }
 
-// Keys returns the Scale with the same numbers whose texts are the keys.
+// Keys returns the Scale with the same numbers whose strings are the keys.
 func (s *Scale) Keys() *Scale {
 	keys := *s
 	keys.Forms = []Form{Full}
 	return &keys
 }
 
-// First returns the least number, of a time or an odd text.
+// First returns the least number, of a time or a non-time string.
 func (s *Scale) First() int64 { return s.Lo - int64(len(s.Below)) }
 
 // Last returns the greatest number.
 func (s *Scale) Last() int64 { return s.Hi + int64(len(s.Above)) }
 
-// HasOdd reports whether there are odd texts.
+// HasOdd reports whether there are non-time strings.
 func (s *Scale) HasOdd() bool { return len(s.Below)+len(s.Above) > 0 }
 
-// Whole reports whether the texts are times, and not only their years or months.
+// Whole reports whether the strings are times, and not only their years or months.
 func (s *Scale) Whole() bool { return s.Forms[0].Verbatim() || s.Forms[0].HasDay() }
 
-// Ordered reports whether the numbers have the order and the equality of the texts.
+// Ordered reports whether the numbers have the order and the equality of the strings.
 func (s *Scale) Ordered() bool {
 	return len(s.Forms) == 1 && s.Forms[0].ordered() &&
 		(len(s.Below) == 0 || s.Text(s.Lo-1) < s.Text(s.Lo)) && (len(s.Above) == 0 || s.Text(s.Hi) < s.Text(s.Hi+1))
 }
 
-// Ranked reports whether the texts of every instant have the order of their codes.
+// Ranked reports whether the strings of every instant have the order of their codes.
 func (s *Scale) Ranked() bool {
 	for i, f := range s.Forms {
 		for _, g := range s.Forms[:i] {
@@ -175,7 +175,7 @@ func (s *Scale) AppendText(dst []byte, w *Writer, n int64, code int) []byte {
 	return w.Append(dst, &s.Forms[code], s.Unit.Time(n))
 }
 
-// Text returns the text of a number in the first form.
+// Text returns the string of a number in the first form.
 func (s *Scale) Text(n int64) string { return string(s.AppendText(nil, &Writer{}, n, 0)) }
 
 // Search returns the least number whose text is not below text, or one after the last, and whether
@@ -197,7 +197,7 @@ func (s *Scale) Search(text string) (n int64, equal bool) {
 	return n, n <= s.Last() && s.Text(n) == text
 }
 
-// Number returns the number of a time or an odd text. ok is false if it is beyond s.
+// Number returns the number of a time or a non-time string. ok is false if it is beyond s.
 func (s *Scale) Number(text string) (n int64, ok bool) {
 	if t, ok := Parse(text, 0); ok {
 		n, ok = s.Unit.Number(t)

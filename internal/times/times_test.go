@@ -13,7 +13,7 @@ import (
 
 func TestSpellings(t *testing.T) {
 	for _, c := range []struct {
-		want  string // the key; "" if they are odd texts
+		want  string // the key; "" if they are non-time strings
 		order Order
 		texts []string
 	}{
@@ -37,8 +37,8 @@ func TestSpellings(t *testing.T) {
 	}
 }
 
-// collect checks that a Collector and a Scale give back the texts, in the order of their keys. It
-// returns the Scale, if there is one.
+// collect checks that a Collector and a Scale give back the strings, in the order of their keys.
+// It returns the Scale, if there is one.
 func collect(t *testing.T, texts []string) *Scale {
 	var c Collector
 	c.Reset()

@@ -3,7 +3,7 @@ package times
 import "github.com/eau2db/eau2/internal/calendar"
 
 // Unit is what the numbers of times count since 1970-01-01, in nanoseconds. It divides a second, or
-// is a whole number of seconds.
+// is an integer of seconds.
 type Unit int64
 
 // The units of chunks.

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// missingWords has words that stand for a number that is not known, in lower case. In a column
-// whose other values are all numbers, they are NULL; in any other they are text.
+// missingWords has the NULL markers of numeric columns, in lower case. In a column whose other
+// values are all numbers, they are NULL; in any other they are strings.
 var missingWords = setOf(`na n/a n.a. #n/a #na <na> nan -nan null (null) none nil \n unknown missing ? - -- . .. ` +
 	"inf -inf +inf infinity -infinity #div/0! #num!")
 
@@ -22,7 +22,7 @@ func setOf(words string) map[string]bool {
 	return set
 }
 
-// isMissing reports whether a text is one of the words for a number that is not known.
+// isMissing reports whether a text is one of the missingWords.
 func isMissing(text []byte) bool {
 	if len(text) == 0 || len(text) > longestMissing || isDigit(text[0]) {
 		return false

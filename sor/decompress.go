@@ -17,15 +17,15 @@ import (
 	"github.com/eau2db/eau2/internal/fileformat"
 )
 
-// magicBytes is the length of the beginning of a file that tells how it is packed.
+// magicBytes is the length of the beginning of a file that tells its compression and encoding.
 const magicBytes = 4
 
 // utf16Marks has the byte order marks of UTF-16.
 var utf16Marks = map[string]string{"\xff\xfe": "UTF-16LE", "\xfe\xff": "UTF-16BE"}
 
 // packing returns what must be undone before a file is text in UTF-8: the name of a compression,
-// "UTF-16LE" or "UTF-16BE". It returns "" if it is text. The name tells, or else the beginning of
-// the file.
+// "UTF-16LE" or "UTF-16BE". It returns "" if it is text. The name decides, or else the beginning
+// of the file.
 func packing(name string, start []byte) string {
 	for _, f := range []*fileformat.Format{fileformat.OfEnding(name), fileformat.OfContent(start)} {
 		if f.Is(fileformat.Compression) {

@@ -7,11 +7,11 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// Use describes a read whose chunks are used at once, and not kept. Their Arrays with codes then
-// have a Dict when they are emitted, which extends those of earlier chunks.
+// Use describes a read whose chunks are consumed at once, and not retained. Their Arrays with
+// codes then have a Dict when they are emitted, which extends those of earlier chunks.
 type Use struct {
-	// Columns are the positions of the columns that the caller needs. The Arrays of the others have
-	// nothing but N, and their types in the Report may be too narrow.
+	// Columns are the projection: the positions of the columns that the caller needs. The Arrays of
+	// the others have nothing but N, and their types in the Report may be too narrow.
 	Columns []int
 	// First is the number of rows from which the types come at first; 0 means DefaultSample.
 	First int
@@ -21,7 +21,7 @@ type Use struct {
 func (o *Options) unused(j int) bool { return o.Use != nil && !slices.Contains(o.Use.Columns, j) }
 
 // ignores reports whether any value fits column j, because its type would only become wider, and
-// nobody sees it. A JSON may have words that fit no type.
+// the caller does not use it. A JSON may have words that fit no type.
 func (w *worker) ignores(j int) bool {
 	return w.unused[j] && w.open(j) && w.rd.layout.Format != JSON
 }

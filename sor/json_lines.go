@@ -13,14 +13,14 @@ import (
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
-// objects is a reader that puts each object of a JSON text on a line of its own, whether they are
-// in an array or follow one another, on one line or on many. Other text outside of objects gets
-// lines of its own, too, so that it is reported.
+// objectReader is a reader that turns JSON into JSON Lines, with each object on a line of its own,
+// whether they are in an array or follow one another, on one line or on many. Other text outside
+// of objects gets lines of its own, too, so that it is reported.
 //
 // A quote that is not closed ends with its line. If the line began with its object, and others came
 // before, the object ends there, too. Any other object that does not end may have swallowed those
 // after it, which is an error.
-type objects struct {
+type objectReader struct {
 	r    io.Reader
 	err  error // of r
 	part bool  // the text may end within an object
@@ -29,7 +29,7 @@ type objects struct {
 	all  []byte // the memory of out
 
 	ended  int    // number of objects that have ended
-	begun  []byte // the beginning of an object that goes on after buf; nil if there is none
+	begun  []byte // the beginning of an object that continues after buf; nil if there is none
 	lines  bool   // it has a line break
 	others bool   // it has another opening bracket
 	depth  int    // open brackets of objects
@@ -40,15 +40,15 @@ type objects struct {
 	slash  []kernel.Masks
 }
 
-// objectsBytes is the text that an objects reads at a time.
-const objectsBytes = 64 << 10
+// objectReadBytes is the text that an objectReader reads at a time.
+const objectReadBytes = 64 << 10
 
-func newObjects(r io.Reader) *objects {
-	const words = objectsBytes / 64
-	return &objects{r: r, buf: make([]byte, objectsBytes), masks: make([]kernel.Masks, words), slash: make([]kernel.Masks, words)}
+func newObjectReader(r io.Reader) *objectReader {
+	const words = objectReadBytes / 64
+	return &objectReader{r: r, buf: make([]byte, objectReadBytes), masks: make([]kernel.Masks, words), slash: make([]kernel.Masks, words)}
 }
 
-func (o *objects) Read(p []byte) (int, error) {
+func (o *objectReader) Read(p []byte) (int, error) {
 	for len(o.out) == 0 {
 		if o.err != nil {
 			return 0, o.err
@@ -74,14 +74,14 @@ func (o *objects) Read(p []byte) (int, error) {
 
 // notClosed returns the error for an object that may have others inside. text is what buf has of
 // it.
-func (o *objects) notClosed(text []byte) error {
+func (o *objectReader) notClosed(text []byte) error {
 	return fmt.Errorf("object %d is not closed, so those after it cannot be told apart: %s: a quote or bracket is missing there, or the text was cut short",
 		o.ended+1, excerpt(append(o.begun, text...)))
 }
 
 // has reports whether an object has a line break or a further opening bracket, given what buf has
 // of it.
-func (o *objects) has(text []byte) (lines, others bool) {
+func (o *objectReader) has(text []byte) (lines, others bool) {
 	lines = o.lines || bytes.IndexByte(text, '\n') >= 0
 	if o.begun == nil {
 		text = text[1:]
@@ -90,7 +90,7 @@ func (o *objects) has(text []byte) (lines, others bool) {
 }
 
 // end writes the last part of an object.
-func (o *objects) end(text []byte) {
+func (o *objectReader) end(text []byte) {
 	o.write(text)
 	o.all = append(o.all, '\n')
 	o.ended++
@@ -98,7 +98,7 @@ func (o *objects) end(text []byte) {
 }
 
 // add writes the lines for the first n bytes of buf.
-func (o *objects) add(n int) error {
+func (o *objectReader) add(n int) error {
 	for i := n; i&63 != 0; i++ {
 		o.buf[i] = ' '
 	}
@@ -162,7 +162,7 @@ func (o *objects) add(n int) error {
 }
 
 // escaped returns the bytes that follow a backslash, given the backslashes among 64 bytes.
-func (o *objects) escaped(slashes uint64) (after uint64) {
+func (o *objectReader) escaped(slashes uint64) (after uint64) {
 	if o.escape {
 		after, slashes = 1, slashes&^1
 	}
@@ -178,7 +178,7 @@ func (o *objects) escaped(slashes uint64) (after uint64) {
 
 // outside writes text from outside of objects, unless it only separates them. last says that an
 // object or the end of the text follows.
-func (o *objects) outside(text []byte, last bool) {
+func (o *objectReader) outside(text []byte, last bool) {
 	if !o.other {
 		text = bytes.TrimLeft(text, " \t\r\n,[]")
 		o.other = len(text) > 0
@@ -191,7 +191,7 @@ func (o *objects) outside(text []byte, last bool) {
 }
 
 // write writes text, with blanks in place of its line breaks.
-func (o *objects) write(text []byte) {
+func (o *objectReader) write(text []byte) {
 	from := len(o.all)
 	o.all = append(o.all, text...)
 	for text = o.all[from:]; ; {
@@ -231,7 +231,7 @@ func objectLines(ctx context.Context, files []*Input) ([]*Input, error) {
 			if err != nil {
 				return nil, err
 			}
-			return readCloser{newObjects(text), text}, nil
+			return readCloser{newObjectReader(text), text}, nil
 		}}
 	}
 	return files, nil

@@ -14,7 +14,7 @@ import (
 )
 
 // isLatin reports whether a text is not UTF-8 but in Windows-1252, which includes Latin-1: whether
-// most bytes beyond ASCII are no part of a character in UTF-8. The text may be cut within one.
+// most bytes beyond ASCII are invalid UTF-8. The text may be cut within one.
 func isLatin(text []byte) bool {
 	if utf8.Valid(text) || bytes.IndexByte(text, 0) >= 0 {
 		return false
@@ -42,7 +42,7 @@ func (rd *reader) decoded(text, below []byte) ([]byte, error) {
 		name, rd.layout.Latin = "windows-1252", true
 	}
 	decode, err := encodingOf(name)
-	if err != nil || decode == nil || strings.HasPrefix(simpleName(name), "utf16") && bytes.IndexByte(text, 0) < 0 { // its byte order mark told
+	if err != nil || decode == nil || strings.HasPrefix(simpleName(name), "utf16") && bytes.IndexByte(text, 0) < 0 { // its byte order mark has decided
 		return text, err
 	}
 	rd.decode, rd.layout.Stream = decode, true
@@ -51,8 +51,8 @@ func (rd *reader) decoded(text, below []byte) ([]byte, error) {
 	return text, nil
 }
 
-// repairs reports whether values that are not UTF-8 are read as Windows-1252. A look at parts of a
-// text cannot rule them out: the only accent may be in its last row.
+// repairs reports whether values that are not UTF-8 are read as Windows-1252. Sampling cannot rule
+// them out: the only accent may be in its last row.
 func (l *Layout) repairs() bool { return l.Format == CSV && !l.Encoded && !l.Latin }
 
 // replacement is what a decoder makes of a byte that has no character.
@@ -103,7 +103,7 @@ func repaired(value string) string {
 	return string(text)
 }
 
-// below returns lines from all parts of a file. Several files have been made alike before.
+// below returns lines from all parts of a file. Several files have been normalized before.
 func (rd *reader) below() []byte {
 	if rd.in.joined != nil {
 		return nil
@@ -111,7 +111,7 @@ func (rd *reader) below() []byte {
 	return linesBelow(rd.in.source)
 }
 
-// linesBelow returns lines from all parts of a text, if it is longer than its head. To read them
+// linesBelow returns lines from all parts of a text, if it is longer than its head. Reading them
 // takes less than a millisecond.
 func linesBelow(s Source) (lines []byte) {
 	const parts = 16

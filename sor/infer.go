@@ -11,8 +11,8 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// survey is inference over many rows. It does what a sample does, but a column at a time where rows
-// are ordinary.
+// survey infers types over many rows. It is the vectorized form of sample: a column at a time
+// where rows are ordinary.
 type survey struct {
 	sample  sample
 	scanner scanner
@@ -144,13 +144,13 @@ func (s *survey) row(at int, line []byte, fields []field, err error) {
 	s.sample.row(line, s.block.offset+int64(at-s.block.lo), err)
 }
 
-// lookAll infers the schema from all rows of a Source, in parallel.
-func (rd *reader) lookAll(ctx context.Context) error {
+// inferAll infers the schema from all rows of a Source, in parallel.
+func (rd *reader) inferAll(ctx context.Context) error {
 	in := rd.in
 	if err := rd.sampleSource(ctx, int64(rd.o.head)); err != nil {
 		return err
 	}
-	source := &ranges{source: in.source, relay: newRelay(&progressive{}), pos: max(rd.layout.Start-1, 0), end: in.source.Size()}
+	source := &ranges{source: in.source, relay: newRelay(&runningTotal{}), pos: max(rd.layout.Start-1, 0), end: in.source.Size()}
 	source.cut(8<<20, rd.o.Threads)
 	if rd.layout.OpenRows {
 		source.cutter = newCutter(rd)
@@ -165,7 +165,7 @@ func (rd *reader) lookAll(ctx context.Context) error {
 	if errors.Is(err, errOpenRow) {
 		rd.layout.OpenRows = true
 		rd.sample = &sample{format: rd.format, lines: rd.layout.Lines, text: rd.sample.text, header: rd.layout.Header}
-		return rd.lookAll(ctx)
+		return rd.inferAll(ctx)
 	}
 	if err != nil {
 		return err
