@@ -86,7 +86,7 @@ func (s *shares) share(ctx context.Context, r *Runner, q shareRequest, out func(
 	}
 	defer func() {
 		if err != nil {
-			// the asking node should not blame this node
+			// the receiving node should not blame this node
 			sh.cancel(fmt.Errorf("%w: %v", errUnshared, err))
 		}
 		s.leave(sh, q)

@@ -95,7 +95,7 @@ func appendArrow(b *column.Builder, f arrow.Field, a arrow.Array, lo, hi int) {
 			}
 			break
 		}
-		appendTexts(b, f, a, lo, hi)
+		appendStrings(b, f, a, lo, hi)
 		return
 	}
 	if a.NullN() > 0 {
@@ -107,7 +107,7 @@ func appendArrow(b *column.Builder, f arrow.Field, a arrow.Array, lo, hi int) {
 	}
 }
 
-// hasUints reports whether a column has integers of 64 bits without a sign.
+// hasUints reports whether a column has unsigned 64-bit integers.
 func hasUints(t arrow.DataType) bool {
 	switch t := t.(type) {
 	case *arrow.DictionaryType:
@@ -120,15 +120,15 @@ func hasUints(t arrow.DataType) bool {
 	return t.ID() == arrow.UINT64
 }
 
-// beyond reports whether a has a number that no INT can be.
-func beyond(a arrow.Array) bool {
+// overflowsInt reports whether a has a number that overflows an INT.
+func overflowsInt(a arrow.Array) bool {
 	switch a := a.(type) {
 	case array.ExtensionArray:
-		return beyond(a.Storage())
+		return overflowsInt(a.Storage())
 	case *array.Dictionary:
-		return beyond(a.Dictionary())
+		return overflowsInt(a.Dictionary())
 	case *array.RunEndEncoded:
-		return beyond(a.Values())
+		return overflowsInt(a.Values())
 	case *array.Uint64:
 		for i, x := range a.Uint64Values() {
 			if x > math.MaxInt64 && a.IsValid(i) {
@@ -146,7 +146,7 @@ func appendInts[T ~int8 | ~int16 | ~int32 | ~int64 | uint8 | uint16 | uint32 | u
 	}
 }
 
-// appendFloats makes numbers NULL that no FLOAT can be.
+// appendFloats appends NaN and infinite numbers as NULL.
 func appendFloats[T float32 | float64](b *column.Builder, values []T) {
 	from, dst := b.Len(), b.ExtendFloats(len(values))
 	for i, x := range values {
@@ -173,8 +173,8 @@ func arrowFloat(a arrow.Array, i int) float64 {
 	return x
 }
 
-// appendCoded appends the rows lo to hi of an array that has each of its values once. at returns
-// the place of the value of a row, or -1 for NULL.
+// appendCoded appends the rows lo to hi of a dictionary- or run-end-encoded array. at returns the
+// index of the value of a row, or -1 for NULL.
 func appendCoded(b *column.Builder, f arrow.Field, values arrow.Array, lo, hi int, at func(i int) int) {
 	all := column.NewBuilder(b.Type(), nil)
 	appendArrow(all, f, values, 0, values.Len())

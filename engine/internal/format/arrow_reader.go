@@ -22,7 +22,7 @@ import (
 )
 
 // arrowReader reads an Arrow IPC stream, or a file, which has a stream after its magic. The columns
-// of a record lie together, so it reads whole records.
+// of a record batch are contiguous, so it reads whole records.
 type arrowReader struct {
 	source  Source
 	schema  *arrow.Schema
@@ -36,7 +36,7 @@ type arrowReader struct {
 	recent map[int]weak.Pointer[arrowRecord] // those that are read now, by number
 }
 
-// arrowMessage is the place of a message in the file.
+// arrowMessage is the location of a message in the file.
 type arrowMessage struct {
 	at, size int64
 	dicts    int // number of messages with dictionaries before it
@@ -54,14 +54,14 @@ type arrowRecord struct {
 
 func openArrow(s Source) (Reader, error) {
 	r := &arrowReader{source: s, recent: map[int]weak.Pointer[arrowRecord]{}}
-	if err := careful(r.open); err != nil {
+	if err := recovering(r.open); err != nil {
 		return nil, err
 	}
-	return r, careful(r.widen)
+	return r, recovering(r.widen)
 }
 
-// widen makes columns FLOAT that have numbers beyond INT. Only the numbers tell: Arrow has no
-// statistics.
+// widen makes columns FLOAT that have numbers that overflow INT. Only the numbers tell: Arrow has
+// no statistics.
 func (r *arrowReader) widen() error {
 	if !slices.ContainsFunc(r.schema.Fields(), func(f arrow.Field) bool { return hasUints(f.Type) }) {
 		return nil
@@ -72,7 +72,7 @@ func (r *arrowReader) widen() error {
 			return record.err
 		}
 		for col, a := range record.batch.Columns() {
-			if beyond(a) {
+			if overflowsInt(a) {
 				r.fields[col].Type = column.Float
 			}
 		}
@@ -82,8 +82,8 @@ func (r *arrowReader) widen() error {
 
 var errArrow = errors.New("the file is damaged, or no Arrow IPC file")
 
-// careful returns a panic of f as an error. arrow-go trusts the places and lengths in a file.
-func careful(f func() error) (err error) {
+// recovering returns a panic of f as an error. arrow-go trusts the offsets and lengths in a file.
+func recovering(f func() error) (err error) {
 	defer func() {
 		switch p := recover(); p {
 		case nil:
@@ -137,7 +137,7 @@ func (r *arrowReader) open() error {
 	}
 }
 
-// These are numbers of the format: the places of fields in the tables of a message, and its kinds.
+// These are numbers of the format: the offsets of fields in the tables of a message, and its kinds.
 const (
 	messageKind, messageHeader, messageBody, recordLength = 6, 8, 10, 4
 
@@ -192,13 +192,13 @@ func (m boundedMemory) Reallocate(size int, b []byte) []byte {
 	return m.Allocator.Reallocate(size, b)
 }
 
-// memory returns the allocator for reading the file. Compression makes little of equal bytes.
+// memory returns the allocator for reading the file. Repeated bytes compress very well.
 func (r *arrowReader) memory() ipc.Option {
 	most := min(64<<20+1024*r.source.Size(), 4<<30)
 	return ipc.WithAllocator(boundedMemory{memory.DefaultAllocator, int(most)})
 }
 
-// message returns what the message at a place is. Its size is 0 at the end of the stream.
+// message returns what the message at an offset is. Its size is 0 at the end of the stream.
 func (r *arrowReader) message(at int64) (kind byte, rows int, m arrowMessage, err error) {
 	left := r.source.Size() - at
 	b := make([]byte, 8)
@@ -291,7 +291,7 @@ func (r *arrowReader) ReadColumn(ctx context.Context, chunk, col int, b *column.
 	if record.err != nil {
 		return record.err
 	}
-	err := careful(func() error {
+	err := recovering(func() error {
 		appendArrow(b, r.schema.Field(col), record.batch.Column(col), c.lo, c.lo+c.n)
 		return nil
 	})
@@ -301,7 +301,8 @@ func (r *arrowReader) ReadColumn(ctx context.Context, chunk, col int, b *column.
 	return nil
 }
 
-// record returns a record. Those who read other columns of it at about the same time share it.
+// record returns a record. Goroutines that read other columns of it at about the same time share
+// it.
 func (r *arrowReader) record(i int) *arrowRecord {
 	r.mu.Lock()
 	record := r.recent[i].Value()
@@ -311,7 +312,7 @@ func (r *arrowReader) record(i int) *arrowRecord {
 	}
 	r.mu.Unlock()
 	record.read.Do(func() {
-		record.err = careful(func() (err error) {
+		record.err = recovering(func() (err error) {
 			record.batch, err = r.load(i)
 			return err
 		})

@@ -13,12 +13,12 @@ import (
 	"github.com/eau2db/eau2/internal/jsontext"
 )
 
-// textAtOnce is the number of bytes from which on appendTexts passes texts on.
-const textAtOnce = 1 << 20
+// stringBatchBytes is the number of bytes at which appendStrings flushes its strings.
+const stringBatchBytes = 1 << 20
 
-// appendTexts appends the rows lo to hi of a column that has strings in eau2.
-func appendTexts(b *column.Builder, f arrow.Field, a arrow.Array, lo, hi int) {
-	write := textOf(f, a)
+// appendStrings appends the rows lo to hi of a column that has strings in eau2.
+func appendStrings(b *column.Builder, f arrow.Field, a arrow.Array, lo, hi int) {
+	write := stringAppender(f, a)
 	var text []byte
 	var start, end []uint32
 	for i := lo; i < hi; i++ {
@@ -29,7 +29,7 @@ func appendTexts(b *column.Builder, f arrow.Field, a arrow.Array, lo, hi int) {
 			text = write(text, i)
 			end = append(end, uint32(len(text)))
 		}
-		if len(text) >= textAtOnce || i == hi-1 {
+		if len(text) >= stringBatchBytes || i == hi-1 {
 			b.ExtendStrings(text, start, end)
 			text, start, end = text[:0], start[:0], end[:0]
 		}
@@ -48,14 +48,14 @@ func isNull(a arrow.Array, i int) bool {
 	case *array.RunEndEncoded:
 		return isNull(a.Values(), a.GetPhysicalIndex(i))
 	case array.Union:
-		part, at := chosenPart(a, i)
+		part, at := unionChild(a, i)
 		return isNull(part, at)
 	}
 	return a.IsNull(i)
 }
 
-// chosenPart returns the array that has row i of a union, and the place there.
-func chosenPart(a array.Union, i int) (arrow.Array, int) {
+// unionChild returns the array that has row i of a union, and the index there.
+func unionChild(a array.Union, i int) (arrow.Array, int) {
 	part := a.Field(a.ChildID(i))
 	if dense, ok := a.(*array.DenseUnion); ok {
 		return part, int(dense.ValueOffset(i))
@@ -73,8 +73,9 @@ func isUUID(f arrow.Field, width int) bool {
 	return name == "arrow.uuid" && width == typetext.UUIDBytes
 }
 
-// textOf returns a function that appends the value of a row as a text. The row must not be NULL.
-func textOf(f arrow.Field, a arrow.Array) func(b []byte, i int) []byte {
+// stringAppender returns a function that appends the value of a row as a string. The row must not
+// be NULL.
+func stringAppender(f arrow.Field, a arrow.Array) func(b []byte, i int) []byte {
 	digits := func(u arrow.TimeUnit) typetext.Times { return typetext.Times{Digits: 3 * int(u)} }
 	switch a := a.(type) {
 	case array.StringLike:
@@ -121,15 +122,15 @@ func textOf(f arrow.Field, a arrow.Array) func(b []byte, i int) []byte {
 		}
 	case array.Union:
 		return func(b []byte, i int) []byte {
-			part, at := chosenPart(a, i)
-			return append(b, jsontext.Text(string(appendArrowJSON(nil, partOf(a, i), part, at)))...)
+			part, at := unionChild(a, i)
+			return append(b, jsontext.Text(string(appendArrowJSON(nil, unionField(a, i), part, at)))...)
 		}
 	}
 	return func(b []byte, i int) []byte { return appendArrowJSON(b, f, a, i) }
 }
 
-// partOf returns the field of a union that has row i.
-func partOf(a array.Union, i int) arrow.Field { return a.UnionType().Fields()[a.ChildID(i)] }
+// unionField returns the field of a union that has row i.
+func unionField(a array.Union, i int) arrow.Field { return a.UnionType().Fields()[a.ChildID(i)] }
 
 // appendArrowJSON appends the value of a row as JSON: as in a list or group of a Parquet file.
 func appendArrowJSON(b []byte, f arrow.Field, a arrow.Array, i int) []byte {
@@ -144,8 +145,8 @@ func appendArrowJSON(b []byte, f arrow.Field, a arrow.Array, i int) []byte {
 	case *array.RunEndEncoded:
 		return appendArrowJSON(b, f, a.Values(), a.GetPhysicalIndex(i))
 	case array.Union:
-		part, at := chosenPart(a, i)
-		return appendArrowJSON(b, partOf(a, i), part, at)
+		part, at := unionChild(a, i)
+		return appendArrowJSON(b, unionField(a, i), part, at)
 	case *array.Struct:
 		b = append(b, '{')
 		for k, field := range a.DataType().(*arrow.StructType).Fields() {
@@ -183,7 +184,7 @@ func appendArrowJSON(b []byte, f arrow.Field, a arrow.Array, i int) []byte {
 		}
 		return column.AppendFloat(b, x)
 	}
-	return jsontext.AppendString(b, string(textOf(f, a)(nil, i)))
+	return jsontext.AppendString(b, string(stringAppender(f, a)(nil, i)))
 }
 
 // appendItems appends what item appends for each element of a list, in brackets and with commas

@@ -53,7 +53,7 @@ func Named(name string) (*Format, error) {
 	return nil, fmt.Errorf("there is no format %q: the formats are %s", name, list(func(f *Format) string { return f.Name }))
 }
 
-// OfFile returns the format for the ending of a file's name, before that of its compression. It
+// OfFile returns the format for the extension of a file name, before that of its compression. It
 // returns nil if there is none.
 func OfFile(name string) *Format { return codeFor(fileformat.OfName(objstore.Name(name))) }
 
@@ -70,8 +70,8 @@ func codeFor(of *fileformat.Format) *Format {
 	return nil
 }
 
-// HasColumns reports whether the name of a file, a pattern or a folder stands for files of a format
-// with a Reader.
+// HasColumns reports whether the name of a file, a pattern or a directory stands for files of a
+// format with a Reader.
 func HasColumns(path string) bool {
 	if f := OfFile(path); f != nil {
 		return f.Open != nil
@@ -101,7 +101,7 @@ func IsColumns(ctx context.Context, in *sor.Input) (bool, error) {
 	return columns, nil
 }
 
-// Endings returns the first ending of every format, for messages.
+// Endings returns the first extension of every format, for messages.
 func Endings() string { return list(func(f *Format) string { return f.Endings[0] }) }
 
 // list returns the results of the function of for all formats, as "a, b and c".

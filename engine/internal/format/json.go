@@ -70,7 +70,7 @@ func uniqueNames(columns []column.Field) []string {
 }
 
 // withUniqueNames returns the columns with their uniqueNames. Few programs read files in which a
-// name comes twice.
+// name occurs twice.
 func withUniqueNames(columns []column.Field) []column.Field {
 	columns = slices.Clone(columns)
 	for i, name := range uniqueNames(columns) {

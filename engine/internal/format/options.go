@@ -17,9 +17,9 @@ import (
 
 // Options say how a file is written.
 type Options struct {
-	// NoHeader leaves out the line with the names of the columns, in formats that have one.
+	// NoHeader leaves out the header line, in formats that have one.
 	NoHeader bool
-	// Delimiter stands between the fields of csv and tsv. 0 is that of the format.
+	// Delimiter separates the fields of csv and tsv. 0 is that of the format.
 	Delimiter byte
 	// Null stands for NULL in csv and tsv.
 	Null string
@@ -36,7 +36,7 @@ type Options struct {
 // Uncompressed is the Compression of a file without one.
 const Uncompressed = "none"
 
-// CompressionOf returns the Compression for the ending of a file's name, or "".
+// CompressionOf returns the Compression for the extension of a file name, or "".
 func CompressionOf(name string) string {
 	if f := fileformat.OfEnding(name); f.Is(fileformat.Compression) {
 		return f.Name
@@ -44,7 +44,7 @@ func CompressionOf(name string) string {
 	return ""
 }
 
-// Ending returns the ending of a file's name for the format and the compression of its text.
+// Ending returns the extension of a file name for the format and the compression of its text.
 func (f *Format) Ending(o Options) string {
 	if c := fileformat.Named(o.Compression); c != nil && f.Open == nil {
 		return f.Endings[0] + c.Endings[0]

@@ -10,18 +10,18 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// Partitions are the columns that the names of folders give to the files in them: the files in
-// sales/year=2024/month=02 have the columns year and month. Hive began with this, and Spark, DuckDB
-// and pyarrow write such folders.
+// Partitions are the columns of Hive-style partitioning, which the names of directories give to the
+// files in them: the files in sales/year=2024/month=02 have the columns year and month. Spark,
+// DuckDB and pyarrow write such directories.
 type Partitions struct {
 	Fields []column.Field
 
 	kinds map[string]column.TextKind // by the names of Fields
-	texts map[string]bool            // the columns with a value that is no whole number
+	texts map[string]bool            // the columns with a value that is not an integer
 }
 
 // PartitionsOf returns the columns of some files, or nil if there are none. A column is INT if all
-// of its values are whole numbers, and else STRING. If an INT would lose a zero in front, it is a
+// of its values are integers, and otherwise STRING. If an INT would lose a leading zero, it is a
 // STRING of the kind DIGITS, or plain text if only zeros tell two values apart.
 func PartitionsOf(files []string) *Partitions {
 	p := &Partitions{kinds: map[string]column.TextKind{}, texts: map[string]bool{}}
@@ -31,13 +31,13 @@ func PartitionsOf(files []string) *Partitions {
 	}
 	spellings := map[number]string{}
 	for _, file := range files {
-		for name, value := range folderValues(file) {
+		for name, value := range pathValues(file) {
 			i := p.index(name)
 			if i < 0 {
 				i = len(p.Fields)
 				p.Fields = append(p.Fields, column.Field{Name: name, Type: column.Int})
 			}
-			if name = p.Fields[i].Name; value == nullFolder || value == "NULL" {
+			if name = p.Fields[i].Name; value == nullPartition || value == "NULL" {
 				continue
 			}
 			n, err := strconv.ParseInt(value, 10, 64)
@@ -60,7 +60,7 @@ func PartitionsOf(files []string) *Partitions {
 }
 
 // isCalendarUnit reports whether a column has a name such as month or order_day. Programs write
-// month=02 only so that the folders are in order.
+// month=02 only so that the directories are in order.
 func isCalendarUnit(name string) bool {
 	last := strings.ToLower(name[strings.LastIndexByte(name, '_')+1:])
 	return slices.Contains([]string{"year", "quarter", "month", "week", "day", "hour", "minute", "second", "yy", "mm", "dd", "hh", "m", "d", "h"}, last)
@@ -90,23 +90,23 @@ func (p *Partitions) As(named []sor.Column) *Partitions {
 	return &own
 }
 
-// nullFolder is the value in the names of folders for NULL. DuckDB wrote NULL before version 1.5,
-// which can only be told from text among numbers.
-const nullFolder = "__HIVE_DEFAULT_PARTITION__"
+// nullPartition is the value in the names of directories for NULL. DuckDB wrote NULL before version
+// 1.5, which can only be told from text among numbers.
+const nullPartition = "__HIVE_DEFAULT_PARTITION__"
 
 func (p *Partitions) index(name string) int {
 	return slices.IndexFunc(p.Fields, func(f column.Field) bool { return strings.EqualFold(f.Name, name) })
 }
 
-// Values returns the values of the columns in a file. They are NULL if it is in no such folder.
+// Values returns the values of the columns in a file. They are NULL if it is in no such directory.
 func (p *Partitions) Values(file string) []column.Value {
 	values := make([]column.Value, len(p.Fields))
 	for i, f := range p.Fields {
 		values[i] = column.Null(f.Type)
 	}
-	for name, value := range folderValues(file) {
+	for name, value := range pathValues(file) {
 		i := p.index(name)
-		if i < 0 || value == nullFolder || value == "NULL" && !p.texts[p.Fields[i].Name] {
+		if i < 0 || value == nullPartition || value == "NULL" && !p.texts[p.Fields[i].Name] {
 			continue
 		}
 		if p.Fields[i].Type == column.String {
@@ -138,18 +138,18 @@ func (p *Partitions) Among(named []sor.Column) (rest []sor.Column, own *Partitio
 	return rest, own
 }
 
-// folderValues calls yield for each folder in the path of a file that is named by a value.
-func folderValues(file string) func(yield func(name, value string) bool) {
+// pathValues calls yield for each directory in the path of a file that has the form name=value.
+func pathValues(file string) func(yield func(name, value string) bool) {
 	return func(yield func(name, value string) bool) {
-		for folder := range strings.SplitSeq(filepath.ToSlash(filepath.Dir(file)), "/") {
-			if name, value, ok := strings.Cut(folder, "="); ok && name != "" && !yield(unescaped(name), unescaped(value)) {
+		for dir := range strings.SplitSeq(filepath.ToSlash(filepath.Dir(file)), "/") {
+			if name, value, ok := strings.Cut(dir, "="); ok && name != "" && !yield(unescaped(name), unescaped(value)) {
 				return
 			}
 		}
 	}
 }
 
-// unescaped returns s with the characters for which it has their numbers, such as %2F.
+// unescaped decodes the percent escapes in s, such as %2F.
 func unescaped(s string) string {
 	var b strings.Builder
 	for {

@@ -20,9 +20,9 @@ type Reader interface {
 	Chunks() int
 	// ChunkRows returns the number of rows of a chunk: up to column.ChunkRows.
 	ChunkRows(chunk int) int
-	// ChunkStats returns what the file tells about a column of a chunk, without reading the column.
-	// Min and Max may be those of several chunks; then all of these have the same. Rows is 0 if the
-	// number of NULLs is not known.
+	// ChunkStats returns what the file says about a column of a chunk, without reading the column. Min
+	// and Max may be those of several chunks; then all of these have the same. Rows is 0 if the number
+	// of NULLs is not known.
 	ChunkStats(chunk, col int) column.Stats
 	// ReadColumn appends a column of a chunk to b.
 	ReadColumn(ctx context.Context, chunk, col int, b *column.Builder) error
@@ -33,7 +33,8 @@ type Reader interface {
 
 // Open returns a Reader of all files of an input, which must stay open, and their size in bytes.
 // fileColumn is the name of a column with the name of the file of each row, or "". p has the
-// columns that come from folders, or is nil. The bytes of a stream are copied to the folder temp.
+// columns that come from directories, or is nil. The bytes of a stream are copied to the directory
+// temp.
 func Open(ctx context.Context, in *sor.Input, fileColumn string, p *Partitions, temp string) (r Reader, size int64, err error) {
 	if _, err := IsColumns(ctx, in); err != nil {
 		return nil, 0, err
@@ -45,7 +46,7 @@ func Open(ctx context.Context, in *sor.Input, fileColumn string, p *Partitions, 
 	if len(readers) == 1 && fileColumn == "" && p == nil {
 		return readers[0], size, nil
 	}
-	return newTogether(names, readers, fileColumn, p), size, nil
+	return newMultiFile(names, readers, fileColumn, p), size, nil
 }
 
 // openEach returns the name and a Reader of each file, and the size of all.
@@ -72,7 +73,7 @@ func openReader(name string, s Source) (Reader, error) {
 	f := OfFile(name)
 	if f == nil || f.Open == nil {
 		start := make([]byte, magicBytes)
-		n, _ := s.ReadAt(start, 0) // the error comes again
+		n, _ := s.ReadAt(start, 0) // a later read reports the error
 		if f = ofContent(start[:n]); f == nil {
 			return nil, errors.New("it is neither a Parquet nor an Arrow file")
 		}
@@ -89,7 +90,7 @@ func openReader(name string, s Source) (Reader, error) {
 	return named{r, withUniqueNames(r.Fields())}, nil
 }
 
-// named is a Reader whose columns have different names.
+// named is a Reader whose columns have unique names.
 type named struct {
 	Reader
 	fields []column.Field

@@ -97,8 +97,8 @@ func arrowArray(v *vector.Vec) arrow.Array {
 	return array.MakeFromData(d)
 }
 
-// validity returns a bitmap of the rows that are not NULL, and the number of NULLs. The bitmap may
-// be nil if there are none.
+// validity returns the validity bitmap of the rows that are not NULL, and the number of NULLs. The
+// bitmap may be nil if there are none.
 func validity(v *vector.Vec) (valid []byte, nulls int) {
 	if v.Null == nil {
 		return nil, 0

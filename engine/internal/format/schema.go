@@ -23,7 +23,7 @@ type Schema struct {
 // OpenAs is Open for files that have the columns of a schema. Those that a file lacks are NULL
 // there, and its other columns are left out.
 func OpenAs(ctx context.Context, in *sor.Input, s *Schema, fileColumn, temp string) (r Reader, size int64, err error) {
-	t := &together{fields: slices.Clone(s.Fields), same: maps.Clone(s.Constants), folders: s.Kinds}
+	t := &multiFile{fields: slices.Clone(s.Fields), constants: maps.Clone(s.Constants), constantKinds: s.Kinds}
 	if t.names, t.readers, size, err = openEach(ctx, in.Files()[:s.Files], temp); err != nil {
 		return nil, 0, err
 	}

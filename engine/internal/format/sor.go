@@ -8,7 +8,7 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// sorWriter writes SoR, which has no names of columns.
+// sorWriter writes SoR, which has no column names.
 type sorWriter struct{ *sor.Writer }
 
 func newSoR(w io.Writer, columns []column.Field, _ Options) (Writer, error) {

@@ -12,17 +12,17 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// TypedTimes turns the texts of dates and timestamps into the types that Arrow and Parquet have for
-// them: days, and microseconds in UTC. The zero value leaves all texts as they are.
+// TypedTimes turns the strings of dates and timestamps into the types that Arrow and Parquet have
+// for them: days, and microseconds in UTC. The zero value leaves all strings as they are.
 type TypedTimes struct {
 	Kinds collate.Kinds
-	// Warn gets a text for the first value of a column that is lost. It may get the same again.
+	// Warn gets a message for the first value of a column that is lost. It may get the same again.
 	Warn func(text string)
 
 	warned map[string]bool
 }
 
-// kind returns the kind of a column if it is one of times, and else NoKind.
+// kind returns the kind of a column if it is one of times, and otherwise NoKind.
 func (t *TypedTimes) kind(col int) column.TextKind {
 	if k := t.Kinds.At(col).Shown(); k.IsTime() {
 		return k
@@ -30,7 +30,7 @@ func (t *TypedTimes) kind(col int) column.TextKind {
 	return column.NoKind
 }
 
-// number returns the number for a text of a column. ok is false if it becomes NULL.
+// number returns the number for a string of a column. ok is false if it becomes NULL.
 func (t *TypedTimes) number(col int, name, text string) (n int64, ok bool) {
 	unit, lost := times.Micro, "digits beyond microseconds are"
 	if t.kind(col) == column.Date {
@@ -73,7 +73,7 @@ func (t *TypedTimes) Schema(texts *arrow.Schema) *arrow.Schema {
 	return arrow.NewSchema(fields, nil)
 }
 
-// Record returns r with typed times. It takes over r.
+// Record returns r with typed times. It takes ownership of r.
 func (t *TypedTimes) Record(r arrow.RecordBatch) arrow.RecordBatch {
 	if t.Kinds == nil {
 		return r
@@ -113,7 +113,7 @@ func timeArray[T int32 | int64](t *TypedTimes, i int, name string, texts *array.
 	return array.MakeFromData(array.NewData(typ, len(values), buffers, nil, nulls, 0))
 }
 
-// KindOfArrow returns the kind of the texts for values of a type of Arrow.
+// KindOfArrow returns the kind of the strings for values of a type of Arrow.
 func KindOfArrow(t arrow.DataType) collate.Kind {
 	switch t := t.(type) {
 	case *arrow.Date32Type, *arrow.Date64Type:
@@ -129,4 +129,6 @@ func KindOfArrow(t arrow.DataType) collate.Kind {
 }
 
 // TextOfArrow returns a value that is not NULL as the text that it has when it is read from a file.
-func TextOfArrow(a arrow.Array, i int) string { return string(textOf(arrow.Field{}, a)(nil, i)) }
+func TextOfArrow(a arrow.Array, i int) string {
+	return string(stringAppender(arrow.Field{}, a)(nil, i))
+}

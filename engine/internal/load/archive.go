@@ -9,7 +9,7 @@ import (
 )
 
 // unpack makes in stand for the files in its archives, and reports whether its files have a format
-// with a Reader. Folders in an archive that are named by a value become the Partitions of from.
+// with a Reader. Directories of the form name=value in an archive become the Partitions of from.
 func (l *Loader) unpack(ctx context.Context, in *sor.Input, from *Input, o Options) (columns bool, err error) {
 	if from.Schema != nil {
 		return true, nil
@@ -21,7 +21,7 @@ func (l *Loader) unpack(ctx context.Context, in *sor.Input, from *Input, o Optio
 	if in.Files()[0].Name() != first {
 		var names []string
 		for _, f := range in.Files() {
-			if names = append(names, f.Name()); from.Partitions == nil { // folders above a file that is named do not count
+			if names = append(names, f.Name()); from.Partitions == nil { // directories above a file that is named do not count
 				names[len(names)-1] = strings.TrimPrefix(f.Name(), name+"/")
 			}
 		}

@@ -14,7 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/remote"
 )
 
-// zipOf writes a folder with COPY, and returns the path of an archive of it.
+// zipOf writes a directory with COPY, and returns the path of an archive of it.
 func zipOf(t *testing.T, e *engine.Engine, rows, options string) string {
 	dir := filepath.Join(t.TempDir(), "d")
 	Text(t, e, fmt.Sprintf("COPY (%s) TO '%s' (%s)", rows, dir, options), false)

@@ -14,37 +14,37 @@ import (
 )
 
 // ColumnFile is a file that queries read in place: the columns and chunks that they need, when they
-// need them. Chunks that were read stay in memory while there is room. Any number of goroutines may
-// use a ColumnFile.
+// need them. Chunks that were read are cached while there is room. Any number of goroutines may use
+// a ColumnFile.
 type ColumnFile struct {
 	format.Reader
-	name    string
-	in      *sor.Input
-	rows    int64
-	memory  *exec.Memory // for what is kept
-	columns []atomic.Pointer[fileColumn]
-	kept    atomic.Int64 // bytes taken from the memory
-	refs    atomic.Int64
+	name        string
+	in          *sor.Input
+	rows        int64
+	memory      *exec.Memory // for the cache
+	columns     []atomic.Pointer[fileColumn]
+	cachedBytes atomic.Int64 // bytes reserved from memory
+	refs        atomic.Int64
 }
 
-// fileColumn is a column of a ColumnFile, since it was last forgotten. The codes of its strings
-// never change.
+// fileColumn is a column of a ColumnFile, since it was last evicted. The codes of its strings never
+// change.
 type fileColumn struct {
 	typ      column.Type
 	dict     *column.DictBuilder // nil unless the column has strings
 	builders sync.Pool
 
-	naming sync.Mutex   // of latest; taken before the others
-	latest *column.Dict // of all strings so far
-	last   bool         // latest has all strings of the file
+	latestMu sync.Mutex   // guards latest; locked before the others
+	latest   *column.Dict // of all strings so far
+	last     bool         // latest has all strings of the file
 
-	mu     sync.Mutex // of what follows
-	chunks map[int]*column.Array
-	bytes  int64 // taken from the memory
-	gone   bool  // nothing more is kept
+	mu      sync.Mutex // guards the fields below
+	chunks  map[int]*column.Array
+	bytes   int64 // reserved from memory
+	evicted bool  // nothing more is cached
 }
 
-// OpenColumns opens a file whose format has a Reader. It keeps what it reads in memory. The caller
+// OpenColumns opens a file whose format has a Reader. It caches what it reads in memory. The caller
 // must release the file.
 func OpenColumns(ctx context.Context, from Input, memory *exec.Memory) (*ColumnFile, error) {
 	in, err := from.Open()
@@ -92,7 +92,7 @@ func (f *ColumnFile) Has(int) bool { return false }
 // Decodes says that Column takes time, so that workers should read different chunks.
 func (f *ColumnFile) Decodes() {}
 
-// Acquire adds a user, who must call Release. It returns false if there is none left.
+// Acquire adds a reference, which Release must drop. It returns false if the file is closed.
 func (f *ColumnFile) Acquire() bool {
 	for {
 		n := f.refs.Load()
@@ -114,20 +114,20 @@ func (f *ColumnFile) Release() error {
 	return f.in.Close()
 }
 
-// Keeps reports whether columns are in memory.
-func (f *ColumnFile) Keeps() bool { return f.kept.Load() > 0 }
+// Keeps reports whether columns are cached.
+func (f *ColumnFile) Keeps() bool { return f.cachedBytes.Load() > 0 }
 
-// Forget gives back the memory of all columns. Queries can go on using those that they have.
+// Forget evicts all columns. Queries can go on using those that they have.
 func (f *ColumnFile) Forget() {
 	for i, field := range f.Fields() {
 		c := &fileColumn{typ: field.Type, chunks: map[int]*column.Array{}}
 		if c.typ == column.String {
-			c.dict = column.NewDictBuilder(column.ChunkRows) // a larger one pays for few queries
-			c.dict.Ask(func(n int64) error { return f.keep(c, n) })
+			c.dict = column.NewDictBuilder(column.ChunkRows) // a larger one is worthwhile for few queries
+			c.dict.Ask(func(n int64) error { return f.reserve(c, n) })
 		}
 		if old := f.columns[i].Swap(c); old != nil {
 			old.mu.Lock()
-			old.gone, old.chunks = true, nil
+			old.evicted, old.chunks = true, nil
 			f.take(old, -old.bytes)
 			old.mu.Unlock()
 		}
@@ -154,9 +154,9 @@ func (f *ColumnFile) Column(ctx context.Context, chunk, col int) (*column.Array,
 	}
 	c.builders.Put(b)
 	a.Transient = true
-	if size := a.Size(); f.keep(c, size) == nil {
+	if size := a.Size(); f.reserve(c, size) == nil {
 		c.mu.Lock()
-		if !c.gone {
+		if !c.evicted {
 			c.chunks[chunk] = a
 		}
 		c.mu.Unlock()
@@ -164,39 +164,40 @@ func (f *ColumnFile) Column(ctx context.Context, chunk, col int) (*column.Array,
 	return c.complete(a, f.Chunks()), nil
 }
 
-// keep takes memory for what c keeps, or returns an error.
-func (f *ColumnFile) keep(c *fileColumn, n int64) error {
+// reserve takes memory for what c caches, or returns an error.
+func (f *ColumnFile) reserve(c *fileColumn, n int64) error {
 	if err := f.memory.Grow(n, "the columns of a file"); err != nil {
 		return err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	f.take(c, n)
-	if c.gone {
+	if c.evicted {
 		f.take(c, -n)
 	}
 	return nil
 }
 
-// take counts n bytes that c has taken from the memory, or gives -n back.
+// take counts n bytes that c has reserved, or releases -n.
 func (f *ColumnFile) take(c *fileColumn, n int64) {
 	c.bytes += n
-	f.kept.Add(n)
+	f.cachedBytes.Add(n)
 	if n < 0 {
 		f.memory.Shrink(-n)
 	}
 }
 
 // complete returns a with the latest dictionary. It has all codes of earlier ones, and the chunks
-// of a query are faster to compare if they have the same. The file has so many chunks.
+// of a query are faster to compare if they have the same. chunks is the number of chunks of the
+// file.
 func (c *fileColumn) complete(a *column.Array, chunks int) *column.Array {
 	switch a.Layout {
 	case column.Code8, column.Code16, column.Code32:
 	default:
 		return a
 	}
-	c.naming.Lock()
-	defer c.naming.Unlock()
+	c.latestMu.Lock()
+	defer c.latestMu.Unlock()
 	c.mu.Lock()
 	all := len(c.chunks) == chunks
 	c.mu.Unlock()

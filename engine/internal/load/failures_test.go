@@ -90,7 +90,7 @@ func TestNodeLostWhileItLoadsItsRangeLeavesNothing(t *testing.T) {
 	}
 }
 
-// The node that leads the load fails.
+// The coordinator of the load fails.
 func TestCoordinatorLostWhileNodesLoadLeavesNothing(t *testing.T) {
 	path := WriteFile(t, "t.sor", randomSoR(rand.New(rand.NewPCG(1, 1)), 2000))
 	for _, kind := range []string{"range", "codes"} {

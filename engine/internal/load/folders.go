@@ -15,11 +15,11 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// Folders are the folders from which a node reads files for clients and for other nodes. If there
-// are none, it reads no files for them.
+// Folders are the directories from which a node reads files for clients and for other nodes. If
+// there are none, it reads no files for them.
 type Folders []string
 
-// NewFolders returns the absolute paths of folders, or an error if one of them does not exist.
+// NewFolders returns the absolute paths of directories, or an error if one of them does not exist.
 func NewFolders(paths []string) (Folders, error) {
 	var f Folders
 	for _, path := range paths {
@@ -42,7 +42,7 @@ func NewFolders(paths []string) (Folders, error) {
 	return f, nil
 }
 
-// String lists the folders, without the secrets of addresses.
+// String lists the directories, without the secrets of URLs.
 func (f Folders) String() string {
 	names := make([]string, len(f))
 	for i, folder := range f {
@@ -53,9 +53,9 @@ func (f Folders) String() string {
 
 var errNoFolders = config.With(errors.New("this node reads none of its files for clients and other nodes"), "Files")
 
-// Open opens a file below one of the Folders. It looks for a relative path in each folder in turn.
-// It refuses every path that leads out of the folder, also through a link, and even if somebody
-// changes the path meanwhile: the system resolves it, beginning at the folder.
+// Open opens a file below one of the Folders. It looks for a relative path in each directory in
+// turn. It refuses every path that leads out of the directory, also through a link, and even if
+// somebody changes the path meanwhile: the system resolves it, beginning at the directory.
 func (f Folders) Open(ctx context.Context, address objstore.Address) (*sor.Input, error) {
 	path := address.String()
 	if len(f) == 0 {
@@ -63,7 +63,7 @@ func (f Folders) Open(ctx context.Context, address objstore.Address) (*sor.Input
 	}
 	for _, folder := range f {
 		if address.Below(objstore.Parse(folder)) {
-			return openAddress(ctx, address)
+			return openURL(ctx, address)
 		}
 		name, ok := below(folder, path)
 		if !ok {
@@ -92,8 +92,8 @@ func (f Folders) refuse(path string) error {
 		path, f), "Files")
 }
 
-// below returns a path relative to a folder, or false if the path is not below it. It does not look
-// at the file.
+// below returns a path relative to a directory, or false if the path is not below it. It does not
+// look at the file.
 func below(folder, path string) (string, bool) {
 	if objstore.Is(folder) || objstore.Is(path) {
 		return "", false
@@ -131,7 +131,7 @@ func reason(err error) error {
 	return err
 }
 
-func openAddress(ctx context.Context, address objstore.Address) (*sor.Input, error) {
+func openURL(ctx context.Context, address objstore.Address) (*sor.Input, error) {
 	content, err := objstore.OpenDirect(ctx, address)
 	if err != nil {
 		return nil, err

@@ -13,7 +13,8 @@ import (
 	. "github.com/eau2db/eau2/engine/remote"
 )
 
-// tree makes a folder that clients may read, reached through a link, next to one that they may not.
+// tree makes a directory that clients may read, reached through a link, next to one that they may
+// not.
 func tree(t *testing.T) (allowed, secret string) {
 	t.Helper()
 	dir := t.TempDir()
@@ -108,7 +109,7 @@ func TestClientsReadBelowTheFoldersOnly(t *testing.T) {
 	}
 }
 
-// Each node reads its part of a file below its own folders. It looks for a relative path of a
+// Each node reads its part of a file below its own directories. It looks for a relative path of a
 // client there.
 func TestNodesReadRangesBelowTheirFoldersOnly(t *testing.T) {
 	nodes := OpenNodes(t, 3, 1, Options{Threads: 1})

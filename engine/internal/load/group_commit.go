@@ -10,10 +10,10 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// Small additions to a table that wait at the same time become one. So they share its file, its
-// syncs and its messages, and succeed or fail together.
+// Group commit: small appends to a table that wait at the same time become one segment. So they
+// share its file, its syncs and its messages, and succeed or fail together.
 
-// Limits of the additions that commit together.
+// Limits of the appends in a group commit.
 const (
 	smallRows    = 2048    // of each
 	smallText    = 1 << 20 // bytes of each
@@ -38,7 +38,7 @@ type waitingCommit struct {
 	err    error
 }
 
-// isSmall reports whether t is an addition that may commit with others.
+// isSmall reports whether t is a segment that may commit with others.
 func (t *Writer) isSmall() bool {
 	text := 0
 	for _, b := range t.builders {
@@ -80,7 +80,7 @@ func (t *Writer) groupCommit(ctx context.Context) error {
 	}
 	_ = t.w.Abort() // of a Writer that has not led: it has stored nothing
 	if me.err == nil {
-		t.Warnings = oddTexts(t.w, t.fields, 1, func(_, col int) column.Stats { return me.arrays[col].Stats })
+		t.Warnings = invalidTimes(t.w, t.fields, 1, func(_, col int) column.Stats { return me.arrays[col].Stats })
 	}
 	return me.err
 }

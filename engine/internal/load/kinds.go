@@ -27,9 +27,9 @@ func commit(ctx context.Context, w *cluster.Writer, r *sor.Report, dicts []*colu
 	return w.Commit(ctx, r.Fields, dicts)
 }
 
-// oddTexts returns a warning for each column of times in which the new chunks of w have a text that
-// is none.
-func oddTexts(w *cluster.Writer, fields []column.Field, chunks int, stats func(chunk, col int) column.Stats) (warnings []string) {
+// invalidTimes returns a warning for each column of times in which the new chunks of w have a
+// string that is not a time.
+func invalidTimes(w *cluster.Writer, fields []column.Field, chunks int, stats func(chunk, col int) column.Stats) (warnings []string) {
 	for col, k := range w.Kinds() {
 		for c := 0; k.Of.IsTime() && c < chunks; c++ {
 			if n := stats(c, col).Times; n != nil && n.Odd != "" {

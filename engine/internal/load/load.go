@@ -27,11 +27,11 @@ type Loader struct {
 	// Tests set these to small values. 0 means the constant of the same name, or column.ChunkRows.
 	ChunkRows  int   // rows at which a chunk of a new table is full
 	ChunkText  int   // bytes of plain strings in a column at which a chunk is full
-	RangeBytes int64 // least part of a file to ask another node for
+	RangeBytes int64 // smallest part of a file to ask another node for
 	LineBytes  int64 // text at which a chunk of lines is full
 
 	queues queues
-	ranges rangeLoads // loads by several nodes that this node leads
+	ranges rangeLoads // loads by several nodes that this node coordinates
 }
 
 // Serve answers the loaders of other nodes.
@@ -44,7 +44,7 @@ func (l *Loader) Serve() {
 // resources.
 type Options struct {
 	sor.Options
-	Home    string // id of a node that must store a copy of all rows; "" if any nodes may
+	Home    string // id of a node that must store a replica of all rows; "" if any nodes may
 	FromAll bool   // all nodes read the file together
 	Append  bool   // add the rows to an existing table
 }
@@ -55,7 +55,7 @@ type Input struct {
 	Path *objstore.Address // under which other nodes find the file; nil means the absolute path of Name
 	Size int64             // in bytes, if Open does not tell; or 0
 	Open func() (*sor.Input, error)
-	// Partitions are the columns that come from the folders of the files, or nil.
+	// Partitions are the columns that come from the directories of the files, or nil.
 	Partitions *format.Partitions
 	// Schema has the columns of a Delta table. It is nil for plain files.
 	Schema *format.Schema
@@ -63,7 +63,7 @@ type Input struct {
 	warnings []string // about the choice of the files
 }
 
-// File returns a file of this computer, or one at an address, as an Input.
+// File returns a local file, or one at a URL, as an Input.
 func File(ctx context.Context, written string) (Input, error) {
 	address := objstore.Parse(written)
 	delta, warnings, err := lakehouse.Find(ctx, address)
@@ -83,8 +83,8 @@ func Found(path string, delta *lakehouse.Snapshot) Input {
 	return Input{Name: objstore.Name(path), Partitions: PartitionsOf(path), Open: func() (*sor.Input, error) { return sor.Open(path) }}
 }
 
-// PartitionsOf returns the columns that folders give to the files of a pattern or a folder, or nil.
-// A file that is named itself has none.
+// PartitionsOf returns the columns that directories give to the files of a pattern or a directory,
+// or nil. A file that is named itself has none.
 func PartitionsOf(path string) *format.Partitions {
 	files := sor.Files(path)
 	if len(files) == 1 && files[0] == path {
@@ -106,7 +106,7 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 	defer w.Abort()
 	var t *cluster.Table
 	if o.FromAll && len(w.Members()) > 1 && in.Partitions == nil && in.Schema == nil && !format.HasColumns(in.Name) {
-		report, t, warnings, err = l.readTogether(ctx, w, in, o)
+		report, t, warnings, err = l.readDistributed(ctx, w, in, o)
 	} else {
 		report, t, err = l.Read(ctx, w, in, o)
 	}
@@ -114,10 +114,10 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 		return nil, nil, err
 	}
 	defer t.Release()
-	return report, slices.Concat(in.warnings, warnings, oddTexts(w, t.Fields(), t.Chunks(), t.ChunkStats)), nil
+	return report, slices.Concat(in.warnings, warnings, invalidTimes(w, t.Fields(), t.Chunks(), t.ChunkStats)), nil
 }
 
-// begin starts the table, or the addition to one. The rows of an addition get the columns of the
+// begin starts the table, or a new segment of one. The rows of a segment get the columns of the
 // table.
 func (l *Loader) begin(ctx context.Context, name string, o *Options) (*cluster.Writer, error) {
 	if !o.Append {
@@ -161,11 +161,11 @@ func (l *Loader) readOpen(ctx context.Context, w *cluster.Writer, in *sor.Input,
 	if columns {
 		return l.copyColumns(ctx, w, in, from, o)
 	}
-	return l.readAlone(ctx, w, in, from, o)
+	return l.readSingleNode(ctx, w, in, from, o)
 }
 
-// readAlone reads an open input into w on this node, and commits the table.
-func (l *Loader) readAlone(ctx context.Context, w *cluster.Writer, in *sor.Input, from Input, o Options) (*sor.Report, *cluster.Table, error) {
+// readSingleNode reads an open input into w on this node, and commits the table.
+func (l *Loader) readSingleNode(ctx context.Context, w *cluster.Writer, in *sor.Input, from Input, o Options) (*sor.Report, *cluster.Table, error) {
 	so := l.textOptions(ctx, from, o)
 	so.Restart = func() error { return w.Restart(ctx) }
 	report, dicts, err := in.Read(ctx, so, func(c sor.Chunk) error { return w.Write(ctx, c.Seq, c.Arrays) })

@@ -11,15 +11,15 @@ import (
 
 // Requests between nodes that load a file together. Requests and notes are JSON.
 const (
-	kindRange = "range" // a rangeRequest; see rangeLoad.readThere for the answer
-	kindCodes = "codes" // a codesRequest to the node that leads the load; see serveCodes
+	kindRange = "range" // a rangeRequest; see rangeLoad.readRemote for the answer
+	kindCodes = "codes" // a codesRequest to the coordinator; see serveCodes
 )
 
 // rangeRequest asks a node to read its range of a file and to write the chunks.
 type rangeRequest struct {
 	Load       string          `json:"load"`  // id of the table
 	Share      []byte          `json:"share"` // for cluster.Node.Part
-	From       string          `json:"from"`  // id of the node that asks
+	From       string          `json:"from"`  // id of the coordinator
 	Name       string          `json:"name"`  // of that node
 	Path       []byte          `json:"path"`
 	Print      sor.Fingerprint `json:"print"` // of the file as that node sees it
@@ -32,7 +32,7 @@ type rangeRequest struct {
 	Progress   bool            `json:"progress"` // send notes of the progress
 }
 
-// rangeNote is a message of a node about its range.
+// rangeNote is a message of a worker about its range.
 type rangeNote struct {
 	Progress *sor.Progress `json:"progress,omitempty"`
 	Read     *rangeRead    `json:"read,omitempty"` // in the last note
@@ -73,7 +73,7 @@ func readCodes(b []byte, n int) ([]uint32, error) {
 	return codes, nil
 }
 
-// rangeLoads holds the loads that this node leads, by the ids of their tables.
+// rangeLoads holds the loads that this node coordinates, by the ids of their tables.
 type rangeLoads struct {
 	mu   sync.Mutex
 	byID map[string]*rangeLoad
@@ -105,7 +105,7 @@ func (s *rangeLoads) find(q codesRequest) (*fileRange, error) {
 	return l.ranges[q.Index], nil
 }
 
-// serveCodes answers a node that reads a range for this one. It sends the number of the first
+// serveCodes answers a worker that reads a range for this one. It sends the number of the first
 // chunk, and then the codes of the strings, in the order in which the dictionaries came.
 func (l *Loader) serveCodes(ctx context.Context, request []byte, out func([]byte) error) error {
 	var q codesRequest

@@ -14,16 +14,16 @@ import (
 // read reads a range: the first one on this node, any other on its own node.
 func (l *rangeLoad) read(ctx context.Context, r *fileRange) error {
 	if r.index == 0 {
-		return l.readHere(ctx, r)
+		return l.readLocal(ctx, r)
 	}
-	if err := l.readThere(ctx, r); err != nil {
+	if err := l.readRemote(ctx, r); err != nil {
 		return fmt.Errorf("node %s: %w", r.node.String(), err)
 	}
 	return nil
 }
 
-// readHere reads the first range. Its chunks go into the table unchanged.
-func (l *rangeLoad) readHere(ctx context.Context, r *fileRange) error {
+// readLocal reads the first range. Its chunks go into the table unchanged.
+func (l *rangeLoad) readLocal(ctx context.Context, r *fileRange) error {
 	o := l.o
 	o.From, o.Len = r.From, r.Len
 	o.Progress = func(p sor.Progress) { l.advance(r, p) }
@@ -53,15 +53,15 @@ func (l *rangeLoad) readHere(ctx context.Context, r *fileRange) error {
 func (l *rangeLoad) advance(r *fileRange, p sor.Progress) {
 	r.bytes.Store(p.Bytes)
 	r.rows.Store(p.Rows)
-	l.telling.Lock()
-	defer l.telling.Unlock()
+	l.progressMu.Lock()
+	defer l.progressMu.Unlock()
 	l.progress()
 }
 
-// readThere asks a node to read its range. The answer consists of notes, the last of which holds a
-// rangeRead; then the dictionaries that this lists; and then what the table must know about the
-// chunks.
-func (l *rangeLoad) readThere(ctx context.Context, r *fileRange) error {
+// readRemote asks a worker to read its range. The response consists of notes, the last of which
+// holds a rangeRead; then the dictionaries that this lists; and then what the table must know about
+// the chunks.
+func (l *rangeLoad) readRemote(ctx context.Context, r *fileRange) error {
 	q := l.request
 	q.Index, q.Slice = r.index, r.Slice
 	var left []int // columns whose dictionaries have not come yet

@@ -16,8 +16,8 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// serveRange reads a range of a file for another node, and writes its chunks to the table; see
-// rangeLoad. It stores the chunks in a temporary place until it knows the codes of their strings.
+// serveRange reads a range of a file for the coordinator, and writes its chunks to the table; see
+// rangeLoad. It stores the chunks in scratch space until it knows the codes of their strings.
 func (l *Loader) serveRange(ctx context.Context, request []byte, out func([]byte) error) (err error) {
 	var q rangeRequest
 	if err := cluster.Decode(request, &q); err != nil {
@@ -76,7 +76,7 @@ func (l *Loader) serveRange(ctx context.Context, request []byte, out func([]byte
 	return out(part)
 }
 
-// open opens the file, and returns an error if it is not the file that the asking node sees.
+// open opens the file, and returns an error if it is not the file that the coordinator sees.
 func (q *rangeRequest) open(ctx context.Context, f Folders) (*sor.Input, error) {
 	path := objstore.Parse(string(q.Path))
 	in, err := f.Open(ctx, path)

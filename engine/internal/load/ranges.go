@@ -17,20 +17,20 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// rangeLoad is a load of one file by several nodes. The node that got the statement leads it: it
-// finds the schema, cuts the file into a range for each node, reads the first range itself, and
-// asks the other nodes to read theirs (see serveRange). The table is the same as after a load by
-// one node, because of these rules:
+// rangeLoad is a load of one file by several nodes. The node that got the statement is the
+// coordinator: it infers the schema, cuts the file into a range for each node, reads the first
+// range itself, and asks the workers to read theirs (see serveRange). The table is the same as
+// after a load by one node, because of these rules:
 //
 //   - Dictionaries. Each node has its own. It stores its chunks, and sends its dictionaries when it
-//     has read its range. The leader merges them in the order of the ranges, one range at a time.
-//     It answers with the number of the node's first chunk, and with the new codes of its strings.
-//     The codes of the first range never change, so its chunks are written at once. A node need not
-//     wait for those that read later ranges.
+//     has read its range. The coordinator merges them in the order of the ranges, one range at a
+//     time. It answers with the number of the node's first chunk, and with the new codes of its
+//     strings. The codes of the first range never change, so its chunks are written at once. A node
+//     need not wait for those that read later ranges.
 //   - The report. Each node counts lines from the beginning of its range, and sor.Input.Join adds
 //     them up. A bad row ends the load only when all earlier ranges are known to have none.
 //   - The schema. It comes from the first rows, unless the load says otherwise. If a node finds a
-//     value that does not fit, the load begins again with a schema from all rows.
+//     value that does not fit, the load retries with a schema from all rows.
 //   - Failure. The request for a range lives as long as the load, so the end of one ends the other.
 type rangeLoad struct {
 	loader  *Loader
@@ -40,8 +40,8 @@ type rangeLoad struct {
 	request rangeRequest
 	ranges  []*fileRange
 
-	telling  sync.Mutex // held during a call of progress, so that the numbers never decrease
-	progress func()
+	progressMu sync.Mutex // held during a call of progress, so that the numbers never decrease
+	progress   func()
 
 	mu      sync.Mutex
 	mergers []*column.DictMerger // one for each STRING column; used by the range whose turn it is
@@ -64,11 +64,11 @@ type fileRange struct {
 	codes  map[int][]uint32 // by column; the node fetches them
 }
 
-// leastRange is the number of bytes for which it pays to ask another node.
-const leastRange = 1 << 20
+// minRangeBytes is the number of bytes for which it pays to ask another node.
+const minRangeBytes = 1 << 20
 
-// readTogether reads a file on all members of w.
-func (l *Loader) readTogether(ctx context.Context, w *cluster.Writer, from Input, o Options) (*sor.Report, *cluster.Table, []string, error) {
+// readDistributed reads a file on all members of w.
+func (l *Loader) readDistributed(ctx context.Context, w *cluster.Writer, from Input, o Options) (*sor.Report, *cluster.Table, []string, error) {
 	in, err := from.Open()
 	if err != nil {
 		return nil, nil, nil, err
@@ -83,13 +83,13 @@ func (l *Loader) readTogether(ctx context.Context, w *cluster.Writer, from Input
 		return report, t, []string{from.Name + " was read by one node: only a file that is not compressed can be read by all"}, err
 	}
 	so := l.readOptions(o)
-	least := int64(leastRange)
+	least := int64(minRangeBytes)
 	if l.RangeBytes > 0 {
 		least = l.RangeBytes
 	}
 	cuts := sor.Cut(print.Size, so, len(w.Members()), least)
 	if len(cuts) == 1 {
-		report, t, err := l.readAlone(ctx, w, in, from, o)
+		report, t, err := l.readSingleNode(ctx, w, in, from, o)
 		return report, t, nil, err
 	}
 	report, t, err := l.readRanges(ctx, w, in, from, print, so, cuts)
@@ -99,15 +99,15 @@ func (l *Loader) readTogether(ctx context.Context, w *cluster.Writer, from Input
 			report, t, err = l.readRanges(ctx, w, in, from, print, so, sor.Cut(print.Size, so, len(w.Members()), least))
 		}
 	}
-	if errors.Is(err, errOpenRows) {
-		report, t, err = l.readAlone(ctx, w, in, from, o)
+	if errors.Is(err, errUnsplittable) {
+		report, t, err = l.readSingleNode(ctx, w, in, from, o)
 		return report, t, []string{from.Name + " was read by one node, because some of its values have line breaks"}, err
 	}
 	return report, t, nil, err
 }
 
-// errOpenRows says that a file cannot be cut into ranges.
-var errOpenRows = errors.New("some rows have several lines")
+// errUnsplittable says that a file cannot be split into ranges.
+var errUnsplittable = errors.New("some rows have several lines")
 
 // readRanges reads each slice of a file on another member of w, and commits w.
 func (l *Loader) readRanges(ctx context.Context, w *cluster.Writer, in *sor.Input, from Input, print sor.Fingerprint, o sor.Options, cuts []sor.Slice) (*sor.Report, *cluster.Table, error) {
@@ -116,7 +116,7 @@ func (l *Loader) readRanges(ctx context.Context, w *cluster.Writer, in *sor.Inpu
 		return nil, nil, fmt.Errorf("load %s: %w", from.Name, err)
 	}
 	if load.o.Schema.Layout.OpenRows {
-		return nil, nil, errOpenRows
+		return nil, nil, errUnsplittable
 	}
 	report, dicts, err := load.run(ctx)
 	if err != nil {
@@ -126,7 +126,7 @@ func (l *Loader) readRanges(ctx context.Context, w *cluster.Writer, in *sor.Inpu
 	return report, t, err
 }
 
-// prepare finds the schema and gives each node its range.
+// prepare infers the schema and gives each node its range.
 func (l *rangeLoad) prepare(ctx context.Context, from Input, print sor.Fingerprint, cuts []sor.Slice) error {
 	progress, start := exec.ProgressOf(ctx), time.Now()
 	o := l.o
@@ -165,7 +165,7 @@ func (l *rangeLoad) prepare(ctx context.Context, from Input, print sor.Fingerpri
 			l.mergers[i] = column.NewDictMerger()
 		}
 	}
-	var surveyed int64 // bytes read to find the schema
+	var surveyed int64 // bytes read to infer the schema
 	if s := l.o.Schema; s.All && !s.First && slices.Contains(s.Typed, false) {
 		surveyed = print.Size
 	}

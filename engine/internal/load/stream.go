@@ -110,7 +110,7 @@ func (s *seenChunks) add(c sor.Chunk) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.stats[c.Seq] = stats
-	return c.Seq&(c.Seq-1) != 0 || s.sameKinds() // each look goes through all chunks
+	return c.Seq&(c.Seq-1) != 0 || s.sameKinds() // each check scans all chunks
 }
 
 // sameKinds reports whether the chunks before the first missing one have the kinds of the Sample.
@@ -126,7 +126,7 @@ func (s *seenChunks) sameKinds() bool {
 	})
 }
 
-// textOptions returns the options with which a text is read on this node alone.
+// textOptions returns the options with which a text file is read on this node alone.
 func (l *Loader) textOptions(ctx context.Context, from Input, o Options) sor.Options {
 	progress, start := exec.ProgressOf(ctx), time.Now()
 	if p := from.Partitions; p != nil {

@@ -25,7 +25,7 @@ type Sink interface {
 	// Rows adds n rows. texts are the strings of the STRING columns, and put appends the rows lo to
 	// hi of a column to its builder.
 	Rows(ctx context.Context, n int, texts [][]string, put func(col int, b *column.Builder, lo, hi int)) error
-	// Commit makes the rows known.
+	// Commit makes the rows visible.
 	Commit(ctx context.Context) error
 	// Abort removes all that was written. After Commit it does nothing.
 	Abort() error
@@ -48,7 +48,7 @@ type Writer struct {
 	rows      int64 // the part of held for rows of the current chunk
 }
 
-// NewWriter starts a table. If home is not "", the node with that id stores a copy.
+// NewWriter starts a table. If home is not "", the node with that id stores a replica.
 func (l *Loader) NewWriter(ctx context.Context, name, home string, fields []column.Field, declared ...collate.Declaration) (*Writer, error) {
 	w, err := l.Node.CreateAt(ctx, name, home)
 	if err != nil {
@@ -105,16 +105,16 @@ func (t *Writer) take(n int64) error {
 	return err
 }
 
-// release gives all memory back.
+// release releases all memory.
 func (t *Writer) release() {
 	t.memory.Shrink(t.held)
 	t.held, t.rows = 0, 0
 }
 
-// textAtOnce is the number of bytes that are added to a column of strings before the Writer checks
-// whether the chunk is full. Even with the earlier strings of the chunk, and one more string,
-// 32-bit offsets can reach that much.
-const textAtOnce = 64 << 20
+// stringBatchBytes is the number of bytes that are added to a column of strings before the Writer
+// checks whether the chunk is full. Even with the earlier strings of the chunk, and one more
+// string, 32-bit offsets can reach that much.
+const stringBatchBytes = 64 << 20
 
 // Row adds a row.
 func (t *Writer) Row(ctx context.Context, row []column.Value) error {
@@ -131,7 +131,7 @@ func (t *Writer) Rows(ctx context.Context, n int, texts [][]string, put func(col
 		room := cmp.Or(t.chunkRows, column.ChunkRows) - t.builders[0].Len()
 		hi := lo + min(n-lo, max(room, 1))
 		for _, text := range texts {
-			hi = lo + vector.FirstText(text[lo:hi], cmp.Or(t.chunkText, textAtOnce))
+			hi = lo + vector.FirstText(text[lo:hi], cmp.Or(t.chunkText, stringBatchBytes))
 		}
 		for i, b := range t.builders {
 			put(i, b, lo, hi)
@@ -217,7 +217,7 @@ func (t *Writer) Commit(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	t.Warnings = oddTexts(t.w, t.fields, table.Chunks(), table.ChunkStats)
+	t.Warnings = invalidTimes(t.w, t.fields, table.Chunks(), table.ChunkStats)
 	return table.Release()
 }
 

@@ -19,7 +19,7 @@ type Account struct {
 }
 
 // NewAccount returns an account for one goroutine of an operator. The errors of budget, which may
-// be nil, name the operator. total counts the bytes that the operator must give back to budget.
+// be nil, name the operator. total counts the bytes that the operator must release to budget.
 func NewAccount(budget column.Budget, operator string, total *atomic.Int64) Account {
 	return Account{budget: budget, operator: operator, total: total}
 }

@@ -53,7 +53,7 @@ func (r *run) identify(args []*vector.Vec, counts counter) []int32 {
 	return ids
 }
 
-// refine changes ids so that rows with distinct values have different ones, too.
+// refine changes ids so that rows with different values have different ids, too.
 func refine[T comparable](r *run, ids []int32, values []T, counts counter) {
 	type pair struct {
 		before int32

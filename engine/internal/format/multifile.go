@@ -10,27 +10,27 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// together reads several files as one. It has the columns of all of them, by their names. A column
-// that a file does not have is NULL there.
-type together struct {
-	names   []string // of the files
-	readers []Reader
-	columns [][]int // by file: the number of each column there, or -1
-	fields  []column.Field
-	chunks  []fileChunk
-	same    map[int][]column.Value // by column: the value in all rows of each file
-	folders collate.Kinds          // of the columns that come from folders or from a Schema
+// multiFile reads several files as one. It has the columns of all of them, matched by name. A
+// column that a file does not have is NULL there.
+type multiFile struct {
+	names         []string // of the files
+	readers       []Reader
+	columns       [][]int // by file: the number of each column there, or -1
+	fields        []column.Field
+	chunks        []fileChunk
+	constants     map[int][]column.Value // by column: the value in all rows of each file
+	constantKinds collate.Kinds          // of the columns that come from directories or from a Schema
 }
 
 // fileChunk is a chunk of a file.
 type fileChunk struct{ file, chunk int }
 
-// newTogether returns a Reader of several files. fileColumn is the name of a column with the names
+// newMultiFile returns a Reader of several files. fileColumn is the name of a column with the names
 // of the files, or "". The columns of p, which may be nil, take the place of those in the files.
-func newTogether(names []string, readers []Reader, fileColumn string, p *Partitions) Reader {
-	t := &together{names: names, readers: readers, columns: make([][]int, len(readers)), same: map[int][]column.Value{}}
+func newMultiFile(names []string, readers []Reader, fileColumn string, p *Partitions) Reader {
+	t := &multiFile{names: names, readers: readers, columns: make([][]int, len(readers)), constants: map[int][]column.Value{}}
 	known, name := map[string]int{}, strings.ToLower
-	if slices.ContainsFunc(readers, hasCases) {
+	if slices.ContainsFunc(readers, hasCaseVariants) {
 		name = func(s string) string { return s }
 	}
 	for i, r := range readers {
@@ -64,10 +64,10 @@ func newTogether(names []string, readers []Reader, fileColumn string, p *Partiti
 			}
 			t.fields[at].Type = f.Type
 			if f.Type == column.String {
-				t.folders.Set(at, collate.Kind{Of: p.Kind(f.Name)})
+				t.constantKinds.Set(at, collate.Kind{Of: p.Kind(f.Name)})
 			}
 			for _, file := range names {
-				t.same[at] = append(t.same[at], p.Values(file)[i])
+				t.constants[at] = append(t.constants[at], p.Values(file)[i])
 			}
 		}
 	}
@@ -76,18 +76,18 @@ func newTogether(names []string, readers []Reader, fileColumn string, p *Partiti
 }
 
 // addFileColumn adds a column with the names of the files, unless its name is "".
-func (t *together) addFileColumn(name string) {
+func (t *multiFile) addFileColumn(name string) {
 	if name == "" {
 		return
 	}
 	for _, file := range t.names {
-		t.same[len(t.fields)] = append(t.same[len(t.fields)], column.StringValue(file))
+		t.constants[len(t.fields)] = append(t.constants[len(t.fields)], column.StringValue(file))
 	}
 	t.fields = append(t.fields, column.Field{Name: name, Type: column.String})
 }
 
 // Files returns the number of files that have some of the chunks, and that of all files.
-func (t *together) Files(chunks []int) (some, all int) {
+func (t *multiFile) Files(chunks []int) (some, all int) {
 	files := map[int]bool{}
 	for _, c := range chunks {
 		files[t.chunks[c].file] = true
@@ -95,8 +95,8 @@ func (t *together) Files(chunks []int) (some, all int) {
 	return len(files), len(t.readers)
 }
 
-// hasCases reports whether names of columns differ only in upper and lower case.
-func hasCases(r Reader) bool {
+// hasCaseVariants reports whether names of columns differ only in case.
+func hasCaseVariants(r Reader) bool {
 	names := map[string]bool{}
 	for _, f := range r.Fields() {
 		names[strings.ToLower(f.Name)] = true
@@ -112,21 +112,21 @@ func common(a, b column.Type) column.Type {
 	return column.String
 }
 
-func (t *together) Fields() []column.Field { return t.fields }
-func (t *together) Chunks() int            { return len(t.chunks) }
+func (t *multiFile) Fields() []column.Field { return t.fields }
+func (t *multiFile) Chunks() int            { return len(t.chunks) }
 
-func (t *together) ChunkRows(chunk int) int {
+func (t *multiFile) ChunkRows(chunk int) int {
 	c := t.chunks[chunk]
 	return t.readers[c.file].ChunkRows(c.chunk)
 }
 
-func (t *together) ChunkStats(chunk, col int) column.Stats {
+func (t *multiFile) ChunkStats(chunk, col int) column.Stats {
 	c, typ := t.chunks[chunk], t.fields[col].Type
 	r := t.readers[c.file]
-	from, same := t.place(c.file, col)
+	from, constant := t.locate(c.file, col)
 	if from < 0 {
-		s := column.Stats{Rows: int64(r.ChunkRows(c.chunk)), Min: same, Max: same}
-		if !same.Valid {
+		s := column.Stats{Rows: int64(r.ChunkRows(c.chunk)), Min: constant, Max: constant}
+		if !constant.Valid {
 			s.Nulls = s.Rows
 		}
 		return s
@@ -137,22 +137,22 @@ func (t *together) ChunkStats(chunk, col int) column.Stats {
 	return r.ChunkStats(c.chunk, from)
 }
 
-// place returns the number of a column in a file, or -1 and the value that all rows of the file
+// locate returns the number of a column in a file, or -1 and the value that all rows of the file
 // have.
-func (t *together) place(file, col int) (from int, same column.Value) {
-	if values := t.same[col]; values != nil {
+func (t *multiFile) locate(file, col int) (from int, constant column.Value) {
+	if values := t.constants[col]; values != nil {
 		return -1, values[file]
 	}
 	return t.columns[file][col], column.Null(t.fields[col].Type)
 }
 
-func (t *together) ReadColumn(ctx context.Context, chunk, col int, b *column.Builder) error {
+func (t *multiFile) ReadColumn(ctx context.Context, chunk, col int, b *column.Builder) error {
 	c := t.chunks[chunk]
 	r := t.readers[c.file]
-	from, same := t.place(c.file, col)
+	from, constant := t.locate(c.file, col)
 	if from < 0 {
 		for range r.ChunkRows(c.chunk) {
-			b.Append(same)
+			b.Append(constant)
 		}
 		return nil
 	}
@@ -163,7 +163,7 @@ func (t *together) ReadColumn(ctx context.Context, chunk, col int, b *column.Bui
 }
 
 // read appends a column of a file to b, as values of the type of b.
-func (t *together) read(ctx context.Context, r Reader, chunk, col int, b *column.Builder) error {
+func (t *multiFile) read(ctx context.Context, r Reader, chunk, col int, b *column.Builder) error {
 	typ := r.Fields()[col].Type
 	if typ == b.Type() {
 		return r.ReadColumn(ctx, chunk, col, b)
@@ -187,12 +187,12 @@ func (t *together) read(ctx context.Context, r Reader, chunk, col int, b *column
 	return nil
 }
 
-func (t *together) Kinds() collate.Kinds {
-	kinds := slices.Clone(t.folders)
+func (t *multiFile) Kinds() collate.Kinds {
+	kinds := slices.Clone(t.constantKinds)
 	for file, r := range t.readers {
 		own := r.Kinds()
 		for col := 0; own != nil && col < len(t.fields); col++ {
-			if from, _ := t.place(file, col); from >= 0 {
+			if from, _ := t.locate(file, col); from >= 0 {
 				kinds.Set(col, kinds.At(col).With(own.At(from)))
 			}
 		}
@@ -200,7 +200,7 @@ func (t *together) Kinds() collate.Kinds {
 	return kinds
 }
 
-func (t *together) ReadNumbers(ctx context.Context, chunk, col int, b *column.Builder) error {
+func (t *multiFile) ReadNumbers(ctx context.Context, chunk, col int, b *column.Builder) error {
 	c := t.chunks[chunk]
 	if err := t.readers[c.file].ReadNumbers(ctx, c.chunk, t.columns[c.file][col], b); err != nil {
 		return fmt.Errorf("%s: %w", t.names[c.file], err)

@@ -17,7 +17,7 @@ func newCSV(w io.Writer, columns []column.Field, o Options) (Writer, error) {
 	separator := cmp.Or(o.Delimiter, ',')
 	quoted := "\"\r\n" + string([]byte{separator})
 	special := special(quoted)
-	return newSeparated(w, columns, o, separator, func(b []byte, s string) []byte {
+	return newDelimited(w, columns, o, separator, func(b []byte, s string) []byte {
 		switch {
 		case s == o.Null || s == "":
 			return appendQuoted(b, s)
@@ -37,7 +37,7 @@ func newTSV(w io.Writer, columns []column.Field, o Options) (Writer, error) {
 	separator := cmp.Or(o.Delimiter, '\t')
 	quoted := "\r\n" + string([]byte{separator})
 	special := special(quoted + `"`)
-	return newSeparated(w, columns, o, separator, func(b []byte, s string) []byte {
+	return newDelimited(w, columns, o, separator, func(b []byte, s string) []byte {
 		switch {
 		case index(s, special) == len(s):
 			return append(b, s...)
@@ -48,8 +48,8 @@ func newTSV(w io.Writer, columns []column.Field, o Options) (Writer, error) {
 	})
 }
 
-// newSeparated returns a Writer of one line a row. field appends a string.
-func newSeparated(w io.Writer, columns []column.Field, o Options, separator byte, field func(b []byte, s string) []byte) (Writer, error) {
+// newDelimited returns a Writer of one line a row. field appends a string.
+func newDelimited(w io.Writer, columns []column.Field, o Options, separator byte, field func(b []byte, s string) []byte) (Writer, error) {
 	t := &text{w: w}
 	if o.EscapeFormulas {
 		plain := field
@@ -99,8 +99,8 @@ func appendQuoted(b []byte, s string) []byte {
 	}
 }
 
-// isFormula reports whether a spreadsheet would run a text instead of showing it. It may do that if
-// the text begins with one of the characters below and is no number.
+// isFormula reports whether a spreadsheet would run a string instead of showing it. It may do that
+// if the text begins with one of the characters below and is not a number.
 func isFormula(s string) bool {
 	if s == "" || strings.IndexByte("=+-@\t\r\n", s[0]) < 0 {
 		return false
