@@ -6,7 +6,7 @@ import (
 	"io"
 )
 
-// cutter finds the ends of rows in a text where rows may span lines. It is a taker that ignores
+// cutter finds the ends of rows in a text where rows may span lines. It is a rowSink that ignores
 // the rows.
 type cutter struct {
 	scanner scanner

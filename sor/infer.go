@@ -42,7 +42,7 @@ func (s *survey) add(b *block, source blocks) error {
 	return err
 }
 
-// rows implements taker.
+// rows implements rowSink.
 func (s *survey) rows() bool {
 	if s.ctx.Err() != nil {
 		return false
@@ -124,19 +124,19 @@ func (s *survey) phone(number []byte) bool {
 	return number[0] == '+' && s.sample.format != sorFormat && isPhone(number)
 }
 
-// odd implements taker.
+// odd implements rowSink.
 func (s *survey) odd(at int, line []byte, fields []field) (taken, more bool) {
 	s.row(at, line, fields, nil)
 	return true, true
 }
 
-// malformed implements taker.
+// malformed implements rowSink.
 func (s *survey) malformed(at int, err error) bool {
 	s.row(at, nil, nil, err)
 	return true
 }
 
-// early implements taker.
+// early implements rowSink.
 func (s *survey) early() bool { return false }
 
 func (s *survey) row(at int, line []byte, fields []field, err error) {

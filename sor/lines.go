@@ -25,7 +25,7 @@ type block struct {
 	open    bool   // its last line has no line break in the input
 	last    bool   // the text after it belongs to none of its rows
 	partEnd int    // end of the part in buf, if the text continues after it as lookahead for quotes; or 0
-	blind   bool   // no row may continue after ours
+	blind   bool   // no row may continue after partEnd
 }
 
 func (b *block) text() []byte { return b.buf[b.lo:b.hi] }
@@ -65,7 +65,7 @@ type lineReader struct {
 	held        int // bytes at the beginning of the text read ahead that were pushed back
 	eof         bool
 	done        bool
-	over        bool // the part ends at ours, but its last rows need more text: see back
+	over        bool // the part ends at partEnd, but its last rows need more text: see back
 	partEnd     int64
 	// blind says that the part was cut without looking for rows that continue in the next line.
 	blind bool

@@ -11,7 +11,7 @@ import (
 // inside, which is all ones if that one is in quotes and zero otherwise.
 type carry struct{ open, close, closed, line, ret, inside uint64 }
 
-// scanner finds the rows of a text and their fields, and passes them to a taker.
+// scanner finds the rows of a text and their fields, and passes them to a rowSink.
 type scanner struct {
 	vector
 	format  format
@@ -36,7 +36,7 @@ type rowSink interface {
 	odd(at int, line []byte, fields []field) (taken, more bool)
 	// malformed receives a malformed row.
 	malformed(at int, err error) bool
-	// early reports whether the taker needs the rows before a malformed row first.
+	// early reports whether the rowSink needs the rows before a malformed row first.
 	early() bool
 }
 
@@ -56,7 +56,7 @@ func (s *scanner) split(line []byte) (fields []field, err error) {
 	return s.fields, err
 }
 
-// flush passes the collected rows to the taker.
+// flush passes the collected rows to the rowSink.
 func (s *scanner) flush() bool {
 	if s.n > 0 && !s.rowSink.rows() {
 		return false
@@ -66,7 +66,7 @@ func (s *scanner) flush() bool {
 }
 
 // scan finds the rows of the text buf[lo:hi], which must consist of whole lines. rest is the number
-// of bytes at its end that begin a row without its end. more is false if the taker wants no more.
+// of bytes at its end that begin a row without its end. more is false if the rowSink wants no more.
 func (s *scanner) scan(buf []byte, lo, hi int) (rest int, more bool) {
 	more = s.format.scan(s, buf, lo, hi)
 	if s.last {
@@ -96,7 +96,7 @@ func (s *scanner) scanUntil(place int, buf []byte, lo, hi int) (rest int, more b
 }
 
 // block finds the rows of a block from source, and drops the text after them from the block: it
-// pushes back that of a row that has no end in the block. more is false if the taker wants no
+// pushes back that of a row that has no end in the block. more is false if the rowSink wants no
 // more.
 func (s *scanner) block(b *block, source blocks) (more bool, err error) {
 	scan := s.scan
@@ -129,8 +129,8 @@ func (s *scanner) block(b *block, source blocks) (more bool, err error) {
 //   - quotes come in pairs, the first right after < and the second right before >.
 //
 // In such a row, the text between two > is exactly one field, because a pair of quotes has no third
-// quote inside that could have closed it earlier or later. scan returns false if the taker wants no
-// more.
+// quote inside that could have closed it earlier or later. scan returns false if the rowSink wants
+// no more.
 func (sorText) scan(s *scanner, buf []byte, lo, hi int) bool {
 	s.begin(buf, lo)
 	var c carry

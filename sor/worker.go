@@ -251,7 +251,7 @@ func (w *worker) setLimit() {
 	w.scanner.limit = min(w.scanner.room, w.most-w.builders[0].Len())
 }
 
-// rows implements taker.
+// rows implements rowSink.
 func (w *worker) rows() bool {
 	if w.err = w.ctx.Err(); w.err == nil {
 		text := w.tally.bytes + int64(len(w.block.buf)) // the text of strings is copied
@@ -276,7 +276,7 @@ func (w *worker) rows() bool {
 	return true
 }
 
-// odd implements taker.
+// odd implements rowSink.
 func (w *worker) odd(at int, line []byte, fields []field) (taken, more bool) {
 	if w.rd.layout.Format == CSV {
 		for _, f := range fields {
@@ -290,7 +290,7 @@ func (w *worker) odd(at int, line []byte, fields []field) (taken, more bool) {
 	return false, true
 }
 
-// early implements taker: problems are reported in the order of the rows.
+// early implements rowSink: problems are reported in the order of the rows.
 func (w *worker) early() bool { return !w.tally.full() || w.o.OnError == FailLoad }
 
 // row reads a single row, which begins at the given position of the block. It defines what reading
@@ -428,7 +428,7 @@ func (w *worker) keep(at int, line []byte) bool {
 	return true
 }
 
-// malformed implements taker. It drops a row, or ends the read.
+// malformed implements rowSink. It drops a row, or ends the read.
 func (w *worker) malformed(at int, err error) bool {
 	if w.o.OnError == FailLoad {
 		w.fail(at, -1, err.Error())
