@@ -55,7 +55,7 @@ func (w Window) Range(from, to int64) Window {
 
 // over returns w over the rows of in, without calls.
 func (w Window) over(in plan.Node) (n *plan.Window, f plan.Frame, err error) {
-	n, f = &plan.Window{Input: in}, *cmp.Or(w.frame, &plan.UpToPeers)
+	n, f = &plan.Window{Input: in}, *cmp.Or(w.frame, &plan.DefaultFrame)
 	if n.Partition, err = bindAll(w.partition, columnsOf(in)); err != nil {
 		return nil, f, err
 	}

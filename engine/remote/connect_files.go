@@ -170,17 +170,17 @@ func loadText(name, path string, o engine.LoadOptions) (string, error) {
 		}
 	}
 	option(o.Format != 0, "format=%v", o.Format)
-	option(o.Delimiter != 0, "delimiter=%s", sql.QuoteText(string(rune(o.Delimiter))))
+	option(o.Delimiter != 0, "delimiter=%s", sql.QuoteString(string(rune(o.Delimiter))))
 	option(o.Header == engine.WithHeader, "header=true")
 	option(o.Header == engine.NoHeader, "header=false")
 	for _, o := range [][2]string{
 		{"delimiter", o.CSV.Separator}, {"quote", o.CSV.Quote}, {"escape", o.CSV.Escape}, {"comment", o.CSV.Comment},
 		{"null", o.CSV.Null}, {"decimal", o.CSV.Decimal}, {"encoding", o.CSV.Encoding}, {"dates", o.Dates}, {"types", columnList(types, o.Kinds, true)},
 	} {
-		option(o[1] != "", "%s=%s", o[0], sql.QuoteText(o[1]))
+		option(o[1] != "", "%s=%s", o[0], sql.QuoteString(o[1]))
 	}
 	option(o.CSV.Skip > 0, "skip=%d", o.CSV.Skip)
-	option(o.CSV.Totals != "", "totals=%s", sql.QuoteText(o.CSV.Totals))
+	option(o.CSV.Totals != "", "totals=%s", sql.QuoteString(o.CSV.Totals))
 	option(o.OnError == engine.FailLoad, "on_error=fail")
 	option(o.OnMismatch == engine.MismatchSkip, "on_mismatch=skip")
 	option(o.OnMismatch == engine.MismatchFail, "on_mismatch=fail")
@@ -189,7 +189,7 @@ func loadText(name, path string, o engine.LoadOptions) (string, error) {
 	option(o.From > 0, "from=%d", o.From)
 	option(o.Len > 0, "len=%d", o.Len)
 	option(o.FromAll, "from_all=true")
-	text := "LOAD " + sql.QuoteText(path) + " INTO " + sql.QuoteName(name)
+	text := "LOAD " + sql.QuoteString(path) + " INTO " + sql.QuoteName(name)
 	if o.Columns != nil {
 		text += " (" + columnList(o.Columns, nil, false) + ")"
 	}

@@ -50,9 +50,9 @@ func TestWeekModes(t *testing.T) {
 	}
 }
 
-// FuzzParseMoment checks that a string is read as an existing date, and that this date is written
+// FuzzParseDateTime checks that a string is read as an existing date, and that this date is written
 // as it was read.
-func FuzzParseMoment(f *testing.F) {
+func FuzzParseDateTime(f *testing.F) {
 	for _, s := range []string{"2024-02-29", "2024-2-9 1:02", "0000-01-01T00:00:00.5Z", "9999-12-31 23:59:59.999999", " 2024-01-01 ", "2024-01-01 x", "-838:59:59.9", "1:2:3"} {
 		f.Add(s)
 	}

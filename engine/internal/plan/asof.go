@@ -126,7 +126,7 @@ func (c asOf) merge(n *Join) Node {
 	time, isRight := cols[len(cols)-2], cols[len(cols)-1]
 	w := &Window{Input: both, Partition: cols[all : len(cols)-2], Order: []SortKey{{time, c.sign[0] == '<'}, {isRight, len(c.sign) == 2}}}
 	last := func(x Expr) Expr {
-		return w.Add(WindowCall{Agg{Func: function.LastValue, Args: []Expr{x}, T: x.Type()}, Frame{Unit: ByRows, From: UpToPeers.From}, isRight}, w.Result)
+		return w.Add(WindowCall{Agg{Func: function.LastValue, Args: []Expr{x}, T: x.Type()}, Frame{Unit: ByRows, From: DefaultFrame.From}, isRight}, w.Result)
 	}
 	matches := And(append(c.onLeft, &IsNull{X: time, Negate: true})...)
 	out := &Project{Exprs: slices.Clone(cols[:all]), Names: NamesOf(n)}

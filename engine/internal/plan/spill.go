@@ -13,7 +13,7 @@ import (
 
 // Numbered returns the rows of n with one more column: their numbers, from 1.
 func Numbered(n Node) *Window {
-	return &Window{Input: n, Calls: []WindowCall{{Agg: Agg{Func: function.RowNumber, T: column.Int}, Frame: UpToPeers}}}
+	return &Window{Input: n, Calls: []WindowCall{{Agg: Agg{Func: function.RowNumber, T: column.Int}, Frame: DefaultFrame}}}
 }
 
 // Widened returns n over sides that have further columns after their own.
@@ -148,9 +148,9 @@ func (n *Aggregate) branch(r reduction, args []Expr) *branch {
 		x := cols[keys]
 		count.Args = []Expr{x}
 		b.rows = &Window{Input: in, Partition: cols[:keys], Order: []SortKey{{Expr: x}}, Calls: []WindowCall{
-			{Agg: Agg{Func: function.Lead, Args: []Expr{x, integer(1)}, T: column.Float}, Frame: UpToPeers},
-			{Agg: count, Frame: Frame{Unit: ByRows, From: UpToPeers.From}},
-			{Agg: count, Frame: Frame{From: UpToPeers.From, To: Bound{Offset: Unbounded}}},
+			{Agg: Agg{Func: function.Lead, Args: []Expr{x, integer(1)}, T: column.Float}, Frame: DefaultFrame},
+			{Agg: count, Frame: Frame{Unit: ByRows, From: DefaultFrame.From}},
+			{Agg: count, Frame: Frame{From: DefaultFrame.From, To: Bound{Offset: Unbounded}}},
 		}}
 	}
 	b.cols = ColumnsOf(b.rows)

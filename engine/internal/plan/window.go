@@ -100,15 +100,15 @@ func RangeLimit(key, moved Expr, distance column.Value, minus bool) Expr {
 	return &Case{Whens: []When{{Cond: fits, Then: moved}}, Else: &Const{Value: column.Null(last.Type)}, T: last.Type}
 }
 
-// UpToPeers is the default frame: from the start of the partition to the last peer.
-var UpToPeers = Frame{From: Bound{Offset: -Unbounded}}
+// DefaultFrame is the default frame: from the start of the partition to the last peer.
+var DefaultFrame = Frame{From: Bound{Offset: -Unbounded}}
 
 // Add adds a call unless n has it already, and returns its result. result returns the column for
 // the call with an index. Add respects the kinds of the arguments.
 func (n *Window) Add(c WindowCall, result func(i int) Expr) Expr {
 	kind, sortable := c.Kind(), false
 	if c.Agg, sortable = keyed(c.Agg); !c.Framed() {
-		c.Frame = UpToPeers
+		c.Frame = DefaultFrame
 	}
 	i := slices.IndexFunc(n.Calls, c.equal)
 	if i < 0 {
@@ -196,9 +196,9 @@ func (n *Window) String() string {
 	return s
 }
 
-// String returns the bounds after a space, or nothing for UpToPeers.
+// String returns the bounds after a space, or nothing for DefaultFrame.
 func (f Frame) String() string {
-	if f == UpToPeers {
+	if f == DefaultFrame {
 		return ""
 	}
 	s := fmt.Sprintf(" of %s from %s to %s", [...]string{"peers", "rows"}[f.Unit], f.From, f.To)

@@ -136,7 +136,7 @@ func (s *estimator) windowToJoin(n Node) Node {
 		a.Names, j.On = append(a.Names, k.String()), And(j.On, operator("<=>", k, ColumnFor(k, width+i, k.String())))
 	}
 	for _, c := range w.Calls {
-		if c.Func.WindowOnly() || c.Frame != UpToPeers {
+		if c.Func.WindowOnly() || c.Frame != DefaultFrame {
 			return n
 		}
 		a.Aggs, a.Names = append(a.Aggs, c.Agg), append(a.Names, c.Agg.String())

@@ -10,8 +10,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// severalHints says what to write for an aggregate that other databases call with two arguments.
-var severalHints = map[*function.Aggregate]string{
+// twoArgHints says what to write for an aggregate that other databases call with two arguments.
+var twoArgHints = map[*function.Aggregate]string{
 	function.Max: "LARGEST(x, k) returns the k largest values, and GREATEST(a, b) the larger one",
 	function.Min: "SMALLEST(x, k) returns the k smallest values, and LEAST(a, b) the smaller one",
 }
@@ -46,7 +46,7 @@ func (b *binder) aggregate(f *function.Aggregate, e *ast.Call, sc *scope) (plan.
 	case f == function.Count && len(written) > 1 && !e.Distinct:
 		return nil, b.errorf(tok, "COUNT(DISTINCT a, b) counts different pairs", "COUNT does not take %s: %s", count(len(written), "argument"), f.Usage)
 	case len(written) != n && n != function.Several, len(written) == 0:
-		return nil, b.errorf(tok, severalHints[f], "%s does not take %s: %s", f.Name, count(len(written), "argument"), f.Usage)
+		return nil, b.errorf(tok, twoArgHints[f], "%s does not take %s: %s", f.Name, count(len(written), "argument"), f.Usage)
 	case g.Distinct && f.Args > 1:
 		return nil, b.errorf(tok, "", "%s does not take DISTINCT", f.Name)
 	}
@@ -131,7 +131,7 @@ func (b *binder) addAggregate(g plan.Agg, tok int, sc *scope) (plan.Expr, error)
 	return sc.aggs.add(g), nil
 }
 
-// onlyOuter reports whether es use columns of the query around a subquery, but none of its own.
+// onlyOuter reports whether es use columns of the outer query, but none of its own.
 func onlyOuter(es []plan.Expr) bool {
 	outer, own := false, false
 	for _, e := range es {
@@ -167,7 +167,7 @@ func (b *binder) aggArgs(f *function.Aggregate, written []ast.Expr, sc *scope) (
 		if _, condition := f.Types[column.Bool]; !condition {
 			return nil, b.errorf(start(written[i]), amountHint, "%s takes numbers, not STRING", f.Name)
 		}
-		if args[i], err = b.truth(x, written[i]); err != nil {
+		if args[i], err = b.asCondition(x, written[i]); err != nil {
 			return nil, err
 		}
 	}
@@ -205,10 +205,10 @@ func (b *binder) aggScope(sc *scope, name string, tok int) (*scope, error) {
 		return &inner, nil
 	case sc.inAgg:
 		return nil, b.errorf(tok, "use a derived table: SELECT MAX(n) FROM (SELECT COUNT(*) n …) x", "aggregates cannot be nested")
-	case sc.aggs == nil && sc.place == "WHERE":
+	case sc.aggs == nil && sc.clause == "WHERE":
 		return nil, b.errorf(tok, "use HAVING, which filters groups", "%s is an aggregate and not allowed in WHERE", name)
 	case sc.aggs == nil:
-		return nil, b.errorf(tok, "", "%s is an aggregate and not allowed in %s", name, sc.place)
+		return nil, b.errorf(tok, "", "%s is an aggregate and not allowed in %s", name, sc.clause)
 	}
 	inner.inAgg = true
 	return &inner, nil

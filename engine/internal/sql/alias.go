@@ -6,16 +6,16 @@ import (
 	"github.com/eau2db/eau2/internal/match"
 )
 
-// joinElsewhere has the words before JOIN in other databases, with what to write instead. Here they
-// would be taken for another name of the table before them.
-var joinElsewhere = map[string]string{
+// foreignJoinWords has the words before JOIN in other databases, with what to write instead. Here
+// they would be taken for an alias of the table before them.
+var foreignJoinWords = map[string]string{
 	"all": oneMatch, "any": oneMatch, "apply": lateralHint, "array": "UNNEST([1, 2]) makes rows of values",
 	"broadcast": noJoinHints, "global": noJoinHints, "hash": noJoinHints, "lateral": lateralHint, "local": noJoinHints, "loop": noJoinHints,
 	"merge": noJoinHints, "paste": noPositions, "positional": noPositions, "remote": noJoinHints, "shuffle": noJoinHints,
 }
 
-// tableElsewhere has the words that mean something after the name of a table in other databases.
-var tableElsewhere = map[string]string{
+// foreignTableWords has the words that mean something after the name of a table in other databases.
+var foreignTableWords = map[string]string{
 	"connect": noRecursion, "distribute": sortHint, "final": "leave it out: rows never change, so there are no older ones", "indexed": "there are no indexes",
 	"match_recognize": "", "nolock": noLocks, "option": noJoinHints, "partition": "write a condition in WHERE", "prewhere": "write WHERE",
 	"returning": "", "sort": sortHint, "start": noRecursion, "unpivot": "the statement is " + unpivotOfUsage,
@@ -33,24 +33,24 @@ const (
 	sortHint    = "write ORDER BY"
 )
 
-// checkAlias returns an error if the word at token i, which follows a table in FROM, is probably no
-// other name for the table: it means something in other databases, or is a misspelt word of a join.
-// If the statement uses the word, it is a name.
+// checkAlias returns an error if the word at token i, which follows a table in FROM, is probably
+// not an alias: it means something in other databases, or is a misspelt word of a join. If the
+// statement uses the word, it is a name.
 func (s *source) checkAlias(i int) error {
 	if s.is(i+1, "apply") { // CROSS APPLY
 		i++
 	}
 	word := strings.ToLower(s.raw(i))
 	if s.joinWord(i+1) < 0 && word != "apply" {
-		hint, known := tableElsewhere[word]
-		if !known || s.kind(i-1) == closed && word != "with" || s.uses(i) { // any word can be the name of a subquery
+		hint, known := foreignTableWords[word]
+		if !known || s.kind(i-1) == closed && word != "with" || s.uses(i) { // any word can be the alias of a subquery
 			return nil
 		}
 		return s.errorf(i, hint, "%s is not supported here", strings.ToUpper(word))
 	}
-	hint, known := joinElsewhere[word]
+	hint, known := foreignJoinWords[word]
 	if !known && s.kind(i-1) != closed {
-		hint, known = tableElsewhere[word]
+		hint, known = foreignTableWords[word]
 	}
 	if near := match.Nearest(word, joinWords); !known && near != "" && strings.Trim(word, near)+strings.Trim(near, word) == "" { // the same letters
 		hint, known = "did you mean "+strings.ToUpper(near)+" JOIN?", true

@@ -47,7 +47,7 @@ type Bound struct {
 	Nulls    []bool // columns that are the constant NULL, which fits any type; or nil
 	Warnings []string
 
-	// Varies means that the plan may have values that are others the next time, as that of NOW().
+	// Varies means that the plan has values that may differ the next time, such as that of NOW().
 	Varies bool
 	// Args has the constants that were made of the values of parameters, with the index of each
 	// value. It is nil if a value was used in another way.
@@ -57,7 +57,7 @@ type Bound struct {
 // Bind resolves the names of a query with a catalogue, and returns its typed plan. The plan is not
 // optimised yet. Errors are *Error. Bind asks the catalogue only once for each table or file.
 //
-// LOAD makes a column without values STRING. So if a query is an error with the types of its
+// LOAD makes a column without values STRING. So if a query fails to bind with the types of its
 // tables, such columns may have any type.
 func Bind(ctx context.Context, q *Query, cat Catalogue, args []Arg) (*Bound, error) {
 	b := newBinder(ctx, q, cat)
@@ -107,11 +107,11 @@ func (b *binder) bind(args []Arg) (*Bound, error) {
 
 func newBinder(ctx context.Context, q *Query, cat Catalogue) *binder {
 	return &binder{Query: q, ctx: ctx, cat: cat, tokens: map[plan.Expr]int{}, tables: map[string]plan.Table{},
-		once: map[*function.Func]plan.Expr{}, params: map[int]Arg{}, bodies: map[*ast.With]body{}, sizes: map[plan.Expr]int{}, left: maxSize,
-		around: map[*ast.With]*scope{}, varies: new(bool), fromArgs: map[*plan.Const]int{}}
+		once: map[*function.Func]plan.Expr{}, params: map[int]Arg{}, ctes: map[*ast.With]boundCTE{}, sizes: map[plan.Expr]int{}, budget: maxSize,
+		cteScopes: map[*ast.With]*scope{}, varies: new(bool), fromArgs: map[*plan.Const]int{}}
 }
 
-// unique checks that all columns have different names, as a new table requires.
+// unique checks that all columns have distinct names, as a new table requires.
 func (b *binder) unique(r *rel) error {
 	seen := map[string]bool{}
 	for _, f := range r.node.Fields() {
@@ -126,47 +126,47 @@ func (b *binder) unique(r *rel) error {
 const (
 	maxDepth   = 1000    // nesting of an expression; ANDs or ORs side by side count once
 	maxColumns = 4096    // columns of a SELECT list, unless its table has more
-	maxSize    = 250_000 // columns of a plan and parts of its expressions, counted at each use
+	maxSize    = 250_000 // columns of a plan and their subexpressions, counted at each use
 	tableSize  = 125     // size of a table besides its columns
 )
 
 // binder binds one query.
 type binder struct {
 	*Query
-	ctx       context.Context
-	cat       Catalogue
-	params    map[int]Arg                  // by token
-	tables    map[string]plan.Table        // the tables found so far; a file has the key '+name
-	tokens    map[plan.Expr]int            // the token of each column in an expression
-	once      map[*function.Func]plan.Expr // values of functions such as NOW(): one in a statement
-	varies    *bool                        // see Bound
-	fromArgs  map[*plan.Const]int          // the token of each constant that a parameter has become
-	warnings  []string
-	bodies    map[*ast.With]body   // bound queries of WITH
-	around    map[*ast.With]*scope // the scope around each WITH in a subquery
-	withOuter *scope               // that of the query of WITH that is being bound, or nil
-	column    plan.Expr            // what COLUMNS(…) stands for, or nil
-	depth     int
-	untyped   bool              // STRING columns of tables that have no values fit any type
-	digits    bool              // see beside
-	inExpr    bool              // the expression to bind is part of another one
-	sizes     map[plan.Expr]int // sizes of bound expressions
-	views     []string          // whose queries are being bound, the innermost last
-	left      int               // rest of maxSize; a query of WITH counts each time it is used
+	ctx         context.Context
+	cat         Catalogue
+	params      map[int]Arg                  // by token
+	tables      map[string]plan.Table        // the tables found so far; a file has the key '+name
+	tokens      map[plan.Expr]int            // the token of each column in an expression
+	once        map[*function.Func]plan.Expr // values of functions such as NOW(): one in a statement
+	varies      *bool                        // see Bound
+	fromArgs    map[*plan.Const]int          // the token of each constant that a parameter has become
+	warnings    []string
+	ctes        map[*ast.With]boundCTE // bound CTEs
+	cteScopes   map[*ast.With]*scope   // the enclosing scope of each WITH in a subquery
+	cteOuter    *scope                 // that of the CTE that is being bound, or nil
+	column      plan.Expr              // what COLUMNS(…) stands for, or nil
+	depth       int
+	untyped     bool              // STRING columns of tables that have no values fit any type
+	longNumbers bool              // see allowLongNumbers
+	inExpr      bool              // the expression to bind is part of another one
+	sizes       map[plan.Expr]int // sizes of bound expressions
+	views       []string          // whose queries are being bound, the innermost last
+	budget      int               // remainder of maxSize; a CTE counts each time it is used
 }
 
-const storeFirst = "store a part of the query as a table first: CREATE TABLE … AS SELECT …"
+const materializeHint = "store a part of the query as a table first: CREATE TABLE … AS SELECT …"
 
-// take adds size to the size of the plan. It returns an error at token at if the plan is then too
+// charge adds size to the size of the plan. It returns an error at token at if the plan is then too
 // large.
-func (b *binder) take(at, size int) error {
-	if b.left -= size; b.left < 0 {
-		return b.errorf(at, storeFirst, "the query is too large, counting each use of a table, an alias and a WITH query")
+func (b *binder) charge(at, size int) error {
+	if b.budget -= size; b.budget < 0 {
+		return b.errorf(at, materializeHint, "the query is too large, counting each use of a table, an alias and a WITH query")
 	}
 	return nil
 }
 
-// size returns the number of parts of e. A part that e uses twice counts twice.
+// size returns the number of subexpressions of e. One that e uses twice counts twice.
 func (b *binder) size(e plan.Expr) int {
 	n, known := b.sizes[e]
 	if known {
@@ -194,8 +194,8 @@ type rel struct {
 	star []int // the columns of *, in order; nil means all
 }
 
-// shown returns the indexes of the columns of *.
-func (r *rel) shown() []int {
+// starIndexes returns the indexes of the columns of *.
+func (r *rel) starIndexes() []int {
 	if r.star != nil {
 		return r.star
 	}
@@ -206,7 +206,7 @@ func (r *rel) shown() []int {
 	return all
 }
 
-// query binds a query or its body. outer is the scope around a subquery, or nil.
+// query binds a query or its body. outer is the enclosing scope of a subquery, or nil.
 func (b *binder) query(n ast.Node, outer *scope) (*rel, error) {
 	if b.depth++; b.depth > maxDepth {
 		return nil, b.errorf(start(n), "", "the query is nested too deeply")

@@ -33,7 +33,7 @@ func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if err := b.noNulls(e); err != nil {
 		return nil, err
 	}
-	if e.Order != nil { // a function of the user's program with the name of a window function
+	if e.Order != nil { // a user-defined function with the name of a window function
 		return nil, b.errorf(tok, "", "%s does not take ORDER BY", name)
 	}
 	if e.Filter != nil {
@@ -94,8 +94,8 @@ func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
 	return x, err
 }
 
-// withMode returns the arguments of a function. In the dialect of MySQL, weeks are counted as
-// there.
+// withMode returns the arguments of a function. In the dialect of MySQL, weeks are counted as MySQL
+// counts them.
 func (b *binder) withMode(name string, args []plan.Expr) []plan.Expr {
 	if b.dialect == MySQL && (name == "WEEK" || name == "YEARWEEK") && len(args) == 1 {
 		args = append(args, &plan.Const{Value: column.IntValue(0)})
@@ -143,8 +143,8 @@ func (b *binder) bareUnit(name string, args []ast.Expr) plan.Expr {
 	return &plan.Const{Value: column.StringValue(strings.ToUpper(c.Name))}
 }
 
-// forms are calls that look like functions but are not. They evaluate only the arguments that they
-// need, take special arguments, or stand for other expressions.
+// forms are the special forms: calls that look like functions but are not. They evaluate only the
+// arguments that they need, take special arguments, or stand for other expressions.
 var forms map[string]func(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 
 func init() {
@@ -217,7 +217,7 @@ func extractForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, err
 	return b.partOf(tok, unit, args, sc)
 }
 
-// datePartForm binds DATE_PART('year', date), which is EXTRACT with the weeks of ISO.
+// datePartForm binds DATE_PART('year', date), which is EXTRACT with ISO weeks.
 func datePartForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
 	if err := b.wantArgs(tok, 2, 2, args, "DATE_PART(unit, date)"); err != nil {
 		return nil, err
@@ -229,7 +229,7 @@ func datePartForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, er
 	return b.partOf(tok, unit, args, sc)
 }
 
-// namedParts has the functions for parts of a date that no function is called after.
+// namedParts has the functions for parts of a date that have no function of the same name.
 var namedParts = map[string]string{"DOW": "DAYOFWEEK", "DOY": "DAYOFYEAR", "EPOCH": "UNIX_TIMESTAMP", "ISODOW": "ISODOW", "ISOWEEK": "WEEKOFYEAR"}
 
 // partOf binds the part of the date args[1] that unit, which is args[0], names.

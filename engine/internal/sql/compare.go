@@ -40,7 +40,7 @@ func (b *binder) compared(e *ast.Compare, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer b.beside(l)()
+	defer b.allowLongNumbers(l)()
 	r, err := b.expr(e.Right, sc)
 	if err != nil {
 		return nil, err
@@ -263,7 +263,7 @@ func (b *binder) in(e *ast.Compare, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer b.beside(x)()
+	defer b.allowLongNumbers(x)()
 	items := []ast.Expr{e.Right}
 	if r, ok := e.Right.(*ast.Row); ok {
 		items = r.Items

@@ -16,7 +16,7 @@ import (
 // Long lists of constants get no nodes in the syntax tree, which would take many times their
 // size. Their values are read from the tokens: those of IN, and the rows of INSERT.
 
-// longList is the smallest number of tokens of a list in IN that is read so.
+// longList is the smallest number of tokens of a list in IN that is read this way.
 const longList = 200
 
 // constants reports whether the parentheses that open at token i have only constants and
@@ -35,7 +35,7 @@ func (s *source) constants(i int) bool {
 // none.
 func (s *source) afterConstant(i int) int {
 	switch s.kind(i) {
-	case number, text, hexa, param:
+	case number, stringLit, hexLit, param:
 		return i + 1
 	case op:
 		if s.kind(i+1) == number && (s.raw(i) == "-" || s.raw(i) == "+") {
@@ -45,7 +45,7 @@ func (s *source) afterConstant(i int) int {
 		switch {
 		case s.is(i, "null", "true", "false"):
 			return i + 1
-		case s.kind(i+1) == text && s.is(i, "date", "time", "timestamp", "datetime"):
+		case s.kind(i+1) == stringLit && s.is(i, "date", "time", "timestamp", "datetime"):
 			return i + 2
 		}
 	}
@@ -57,7 +57,7 @@ func (b *binder) constantAt(i int) (column.Value, error) {
 	switch {
 	case b.kind(i) == op:
 		return b.number(i+1, b.raw(i))
-	case b.kind(i) == word && b.kind(i+1) == text:
+	case b.kind(i) == word && b.kind(i+1) == stringLit:
 		return b.dateLiteral(i+1, strings.ToLower(b.raw(i)), b.value(i+1))
 	}
 	return b.literalAt(i)
@@ -76,14 +76,14 @@ func (b *binder) literalAt(i int) (column.Value, error) {
 		return b.params[i].Value, nil
 	case number:
 		return b.number(i, "")
-	case hexa:
+	case hexLit:
 		r := b.raw(i)
 		s, err := hex.DecodeString(r[2 : len(r)-1])
 		if err != nil {
 			return column.Value{}, b.errorf(i, "", "malformed hexadecimal string")
 		}
 		return column.StringValue(string(s)), nil
-	case text, doubleQuoted:
+	case stringLit, doubleQuoted:
 		return column.StringValue(b.value(i)), nil
 	case word:
 		switch {
@@ -163,7 +163,7 @@ func (b *binder) row(values []column.Value, i int, columns []column.Field, kinds
 			if *v, err = b.constantAt(at); err != nil {
 				return err
 			}
-			if plain := b.kind(at) == number || b.kind(at) == text; !plain || v.Type != of.Type {
+			if plain := b.kind(at) == number || b.kind(at) == stringLit; !plain || v.Type != of.Type {
 				if *v, err = kinds.At(n-1).Stored(*v, of.Type); err != nil {
 					return b.wrap(at, "", fmt.Errorf("column %s: %w", of.Name, err))
 				}

@@ -21,7 +21,7 @@ func (p *parser) copy() (Statement, error) {
 			return nil, err
 		}
 		p.i = hi + 1
-	case p.kind(p.i) == text:
+	case p.kind(p.i) == stringLit:
 		st.Table, err = p.file(copyUsage)
 	default:
 		st.Table, err = p.table(copyUsage)
@@ -87,7 +87,7 @@ func (p *parser) copyFrom(t Ref) (Statement, error) {
 	}
 	err = p.copyOptions(copyFromUsage, func(o option) error {
 		if f, _ := format.Named(strings.ToLower(o.value)); o.name == "format" && f != nil && f.Open != nil {
-			return nil // the file tells
+			return nil // the file shows its format
 		}
 		return p.loadOption(st, o)
 	})
@@ -175,7 +175,7 @@ func (p *parser) partitionBy(st *Copy, o option) error {
 		return p.expected("a list of columns", usage)
 	}
 	for {
-		if p.i >= p.end || !p.isName(p.i) && !p.isText(p.i) {
+		if p.i >= p.end || !p.isName(p.i) && !p.isString(p.i) {
 			return p.expected("a column", usage)
 		}
 		st.PartitionBy = append(st.PartitionBy, Ref{Name: p.value(p.i), Pos: int(p.toks[p.i].pos)})

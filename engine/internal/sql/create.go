@@ -137,12 +137,12 @@ func (p *parser) newColumn() (f column.Field, kind column.TextKind, err error) {
 	return f, t.kind, err
 }
 
-// startsConstraint reports whether a condition for the values of a column starts at token i.
+// startsConstraint reports whether a column constraint starts at token i.
 func (s *source) startsConstraint(i int) bool {
 	return s.isNamed(i) || s.is(i, "not", "null", "unique", "references", "check") || s.is(i, "primary") && s.is(i+1, "key")
 }
 
-// startsKey reports whether a condition that is not a part of a column starts at token i.
+// startsKey reports whether a table constraint starts at token i.
 func (s *source) startsKey(i int) bool {
 	if s.isNamed(i) {
 		i += 2
@@ -150,15 +150,14 @@ func (s *source) startsKey(i int) bool {
 	return s.is(i, "primary", "foreign") && s.is(i+1, "key") || s.is(i, "unique", "check") && s.kind(i+1) == open
 }
 
-// isNamed reports whether token i is the CONSTRAINT of CONSTRAINT name, before a condition.
+// isNamed reports whether token i is the CONSTRAINT of CONSTRAINT name, before a constraint.
 func (s *source) isNamed(i int) bool { return s.is(i, "constraint") && s.isName(i+1) }
 
-// constraintWords are the words that can follow the first one of a condition.
+// constraintWords are the words that can follow the first one of a constraint.
 var constraintWords = []string{"key", "not", "null", "primary", "foreign", "unique", "check", "references", "on", "delete", "update", "set", "cascade", "restrict", "no", "action",
 	"match", "full", "simple", "deferrable", "initially", "deferred", "immediate", "asc", "desc", "enforced"}
 
-// constraint skips a condition for the values of a table, and returns its text. It ends before a
-// word that it does not know.
+// constraint skips a constraint, and returns its text. It ends before a word that it does not know.
 func (p *parser) constraint() string {
 	from := p.i
 	if p.isNamed(p.i) {

@@ -13,7 +13,7 @@ func (p *parser) described(usage string) (t Ref, q *Query, err error) {
 	switch {
 	case p.i < p.end && (p.startsQuery(p.i) || p.kind(p.i) == open):
 		q, err = p.query(usage)
-	case p.i < p.end && p.kind(p.i) == text:
+	case p.i < p.end && p.kind(p.i) == stringLit:
 		t, err = p.file(usage)
 	default:
 		p.accept("table")
@@ -42,7 +42,7 @@ func (p *parser) summarize() (Statement, error) {
 
 // pragma reads PRAGMA table_info('t'), which is DESCRIBE t.
 func (p *parser) pragma() (Statement, error) {
-	if !p.is(1, "table_info") || p.kind(2) != open || !p.isName(3) && p.kind(3) != text || p.kind(4) != closed {
+	if !p.is(1, "table_info") || p.kind(2) != open || !p.isName(3) && p.kind(3) != stringLit || p.kind(4) != closed {
 		return nil, p.errorf(0, "PRAGMA table_info('t') is DESCRIBE t; SET dialect = 'mysql' is a setting", "this PRAGMA is not supported")
 	}
 	p.i = 5
@@ -53,7 +53,7 @@ const atStart = "memory and threads are given when the engine is opened"
 
 const setUsage = "SET dialect = 'standard' or 'mysql'"
 
-// options has the options of programs for what other databases do by a statement or setting.
+// options maps to the program options that do what other databases do by a statement or setting.
 var options = map[string]config.Option{
 	"memory_limit": "Memory", "max_memory": "Memory", "threads": "Threads", "variables": "Memory", "settings": "Memory", "status": "Memory",
 	"grant": "TokenFile", "revoke": "TokenFile", "prepare": "Args", "execute": "Args",

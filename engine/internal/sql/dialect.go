@@ -34,7 +34,7 @@ func (d Dialect) Parse(text string) (Statement, error) { return parse(text, Limi
 
 // ParseWithin is like Parse, but knows the values of the parameters, which may be names of files.
 // It calls check from time to time, with the number of bytes that the statement has taken. An error
-// of check ends the reading.
+// from check stops the parser.
 func (d Dialect) ParseWithin(text string, args []Arg, check func(bytes int64) error) (Statement, error) {
 	return parse(text, Limits{check: check, args: &args}, d)
 }

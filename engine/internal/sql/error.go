@@ -12,7 +12,8 @@ import (
 	address "github.com/eau2db/eau2/internal/objstore"
 )
 
-// Error is an error in a statement: its place in the text, a message, and a hint if there is one.
+// Error is an error in a statement: its position in the text, a message, and a hint if there is
+// one.
 type Error struct {
 	Statement string // the text
 	Pos       int    // byte offset in Statement, or -1 if unknown
@@ -23,7 +24,7 @@ type Error struct {
 }
 
 // NewError returns an Error at byte pos of a statement, with its line and column. pos is -1 if the
-// place is unknown. The message and the hint lose the secrets of addresses.
+// position is unknown. Credentials in URLs are redacted from the message and the hint.
 func NewError(statement string, pos int, msg, hint string, cause error) *Error {
 	e := &Error{Statement: statement, Pos: pos, Msg: address.Redact(msg), Hint: address.Redact(hint), Err: cause}
 	if pos < 0 || pos > len(statement) {
@@ -65,7 +66,7 @@ const leastExcerpt = 20
 
 // Excerpt returns the line of the statement with the error, and below it a line with a caret. If
 // the line does not fit in width columns, it returns the part around the error. The Error must have
-// a place. It shows no secrets of addresses.
+// a position. Credentials in URLs are redacted.
 func (e *Error) Excerpt(width int) string {
 	text, pos := address.RedactAt(e.Statement, e.Pos)
 	start := strings.LastIndexByte(text[:pos], '\n') + 1

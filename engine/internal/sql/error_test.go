@@ -8,7 +8,7 @@ import (
 	"github.com/mattn/go-runewidth"
 )
 
-func TestDetailPointsAtThePlace(t *testing.T) {
+func TestDetailPointsAtThePosition(t *testing.T) {
 	for _, c := range []struct{ name, text, mark, want string }{
 		{"the first line", "SELECT x", "x", "  SELECT x\n         ^"},
 		{"a later line", "SELECT\n  x\nFROM t", "x", "    x\n    ^"},

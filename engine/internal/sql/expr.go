@@ -26,8 +26,8 @@ func (b *binder) expr(e ast.Expr, sc *scope) (plan.Expr, error) {
 	b.inExpr = true
 	x, err := b.form(e, sc)
 	b.inExpr = part
-	if err == nil && (!part || b.size(x) > b.left) {
-		err = b.take(start(e), b.size(x))
+	if err == nil && (!part || b.size(x) > b.budget) {
+		err = b.charge(start(e), b.size(x))
 	}
 	return x, err
 }
@@ -94,11 +94,11 @@ func (b *binder) cond(e ast.Expr, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	return b.truth(x, e)
+	return b.asCondition(x, e)
 }
 
-// truth turns a bound expression into a condition. A number is true unless it is 0.
-func (b *binder) truth(x plan.Expr, e ast.Expr) (plan.Expr, error) {
+// asCondition turns a bound expression into a condition. A number is true unless it is 0.
+func (b *binder) asCondition(x plan.Expr, e ast.Expr) (plan.Expr, error) {
 	switch x = plan.AsNumber(x); {
 	case plan.IsAlwaysNull(x):
 		return plan.Convert(x, column.Bool), nil

@@ -103,7 +103,7 @@ func (p *parser) fileOption(o *sor.Options, given option) (known bool, err error
 	return true, err
 }
 
-// csvOption returns an error if the CSVOptions of o, which an option has set, cannot be.
+// csvOption returns an error if the CSVOptions of o, which an option has set, are invalid.
 func (p *parser) csvOption(o *sor.Options, given option, want string) error {
 	if o.CSV.Check() != nil {
 		return p.bad(given, want, "")

@@ -67,7 +67,7 @@ func (b *binder) distance(x ast.Expr, sc *scope) (column.Value, error) {
 
 // frameRows returns the distance of ROWS or GROUPS.
 func (b *binder) frameRows(x ast.Expr, unit string) (int64, error) {
-	if v, err := b.distance(x, &scope{place: unit}); err == nil && v.Valid && v.Type == column.Float && v.Float >= plan.Unbounded {
+	if v, err := b.distance(x, &scope{clause: unit}); err == nil && v.Valid && v.Type == column.Float && v.Float >= plan.Unbounded {
 		return plan.Unbounded, nil
 	}
 	return b.rowCount(x, unit)
@@ -94,7 +94,7 @@ func (b *binder) rangeBound(k *ast.Key, bound ast.Bound, sc *scope) (key, value 
 		value, err = b.moved(k.X, key, sign, bound.X, sc)
 	}
 	if err == nil {
-		value = plan.Try(value, key) // its NULL is no loss
+		value = plan.Try(value, key) // its NULL needs no warning
 	}
 	for _, x := range []*plan.Expr{&key, &value} {
 		if err == nil && (*x).Type() == column.String {

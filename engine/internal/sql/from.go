@@ -96,11 +96,11 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 		}
 		return nil, b.errorf(q, hint, "eau2 has no databases: %s is not a table", full)
 	}
-	if err := b.take(at, tableSize); err != nil {
+	if err := b.charge(at, tableSize); err != nil {
 		return nil, err
 	}
 	name := b.value(at)
-	if q < 0 && !b.isFile(at) { // main.t is never a query of WITH
+	if q < 0 && !b.isFile(at) { // main.t is never a CTE
 		if r, err := b.with(e.With, n, outer); r != nil || err != nil {
 			if err != nil {
 				return nil, err
@@ -109,7 +109,7 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 		}
 	}
 	// FROM "sales.csv" is a file, too, if no table has that name.
-	if b.kind(at) == param && !b.isText(at) {
+	if b.kind(at) == param && !b.isString(at) {
 		return nil, b.errorf(at, "", "the name of a file is a STRING, not %s", b.args[at].Value.Type)
 	}
 	if b.isFile(at) || b.kind(at) == doubleQuoted && strings.Contains(name, ".") && !slices.Contains(b.cat.Names(), name) {
@@ -118,10 +118,10 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 			return nil, b.wrap(at, "", err)
 		}
 		r := scanOf(t)
-		for i := range r.cols { // nobody has said the type of a column without values
+		for i := range r.cols { // a column without values has no declared type
 			r.cols[i].null = isEmpty(t, i)
 		}
-		return r.as(aliasOf(e, baseName(name))), b.take(at, len(t.Fields()))
+		return r.as(aliasOf(e, baseName(name))), b.charge(at, len(t.Fields()))
 	}
 	t, err := b.find(name, func() (plan.Table, error) { return b.cat.Table(b.ctx, name) })
 	switch {
@@ -141,7 +141,7 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 	for i := range r.cols {
 		r.cols[i].null = b.untyped && r.cols[i].t == column.String && isEmpty(t, i)
 	}
-	return r.as(aliasOf(e, name)), b.take(at, len(t.Fields()))
+	return r.as(aliasOf(e, name)), b.charge(at, len(t.Fields()))
 }
 
 // noTable returns what a name in FROM means if no table has it. The name is token at.
@@ -202,8 +202,8 @@ func relOf(n plan.Node) *rel {
 	return r
 }
 
-// baseName returns the name of a file without its folder and endings. It is the name of the table
-// if there is no alias.
+// baseName returns the name of a file without its directory and extensions. It is the name of the
+// table if there is no alias.
 func baseName(file string) string {
 	base := path.Base(address.Name(file))
 	if name, _, _ := strings.Cut(base, "."); name != "" {

@@ -17,7 +17,8 @@ type aggregates struct {
 	list    []plan.Agg
 }
 
-// aggRef is a reference to aggregate i. lift replaces it by a column of the Aggregate's result.
+// aggRef is a reference to aggregate i. overGroups replaces it by a column of the Aggregate's
+// result.
 type aggRef struct {
 	i   int
 	agg plan.Agg
@@ -79,7 +80,7 @@ func (a *aggregates) node(in plan.Node) plan.Node {
 
 func hasAggregate(e plan.Expr) bool { return has[*aggRef](e) }
 
-// has reports whether a part of e is a T.
+// has reports whether a subexpression of e is a T.
 func has[T plan.Expr](e plan.Expr) bool {
 	found := false
 	plan.Walk(e, func(e plan.Expr) bool {
@@ -90,10 +91,10 @@ func has[T plan.Expr](e plan.Expr) bool {
 	return found
 }
 
-// lift turns an expression over the input of an Aggregate into one over its result. It replaces
-// group keys and aggregates by columns of the result. It returns an error if any other column of
-// the input remains.
-func (s *selection) lift(e plan.Expr, a *aggregates) (plan.Expr, error) {
+// overGroups turns an expression over the input of an Aggregate into one over its result. It
+// replaces group keys and aggregates by columns of the result. It returns an error if any other
+// column of the input remains.
+func (s *selectBinder) overGroups(e plan.Expr, a *aggregates) (plan.Expr, error) {
 	if i := indexOf(a.keys, e); i >= 0 {
 		c := plan.ColumnFor(e, i, a.names[i])
 		if c.Null = plan.IsAlwaysNull(e); len(a.sets) > 1 { // a UNION with NULLs
@@ -119,5 +120,5 @@ func (s *selection) lift(e plan.Expr, a *aggregates) (plan.Expr, error) {
 		return nil, s.errorf(tok, "add it to GROUP BY, or use an aggregate such as ANY_VALUE("+e.Name+")",
 			"column %s is neither in GROUP BY nor in an aggregate", e.Name)
 	}
-	return plan.MapChildren(e, func(c plan.Expr) (plan.Expr, error) { return s.lift(c, a) })
+	return plan.MapChildren(e, func(c plan.Expr) (plan.Expr, error) { return s.overGroups(c, a) })
 }

@@ -14,7 +14,7 @@ import (
 const maxSets = 256
 
 // groupBy binds GROUP BY.
-func (s *selection) groupBy() error {
+func (s *selectBinder) groupBy() error {
 	es := s.stmt.Group
 	if len(es) == 0 && !s.stmt.GroupAll {
 		return nil
@@ -52,20 +52,20 @@ func (s *selection) groupBy() error {
 }
 
 // group groups by several sets of keys, if there are several.
-func (s *selection) group(sets [][]int, err error) error {
+func (s *selectBinder) group(sets [][]int, err error) error {
 	if err != nil || len(sets) == 1 {
 		return err
 	}
 	s.aggs.sets = sets
-	return s.take(s.at, (len(sets)-1)*(s.before-s.left))
+	return s.charge(s.at, (len(sets)-1)*(s.before-s.budget))
 }
 
-func (s *selection) tooManySets(at int) error {
+func (s *selectBinder) tooManySets(at int) error {
 	return s.errorf(at, "", "more than %d grouping sets", maxSets)
 }
 
 // groupingSets returns the sets that an element of GROUP BY stands for, as indexes of keys.
-func (s *selection) groupingSets(e ast.Expr, sc *scope) ([][]int, error) {
+func (s *selectBinder) groupingSets(e ast.Expr, sc *scope) ([][]int, error) {
 	if r, ok := e.(*ast.Row); ok && r.Items == nil {
 		return [][]int{nil}, nil
 	}
@@ -96,7 +96,7 @@ func (s *selection) groupingSets(e ast.Expr, sc *scope) ([][]int, error) {
 }
 
 // set returns the keys of an expression or a row (a, b).
-func (s *selection) set(e ast.Expr, sc *scope) ([]int, error) {
+func (s *selectBinder) set(e ast.Expr, sc *scope) ([]int, error) {
 	row, ok := tuple(e)
 	if !ok {
 		row = []ast.Expr{e}
@@ -124,8 +124,8 @@ func (s *selection) set(e ast.Expr, sc *scope) ([]int, error) {
 	return set, nil
 }
 
-// rollup returns the sets of ROLLUP(a, b): (a, b), (a) and (). tok is its place.
-func (s *selection) rollup(es []ast.Expr, tok int, sc *scope) ([][]int, error) {
+// rollup returns the sets of ROLLUP(a, b): (a, b), (a) and (). tok is its position.
+func (s *selectBinder) rollup(es []ast.Expr, tok int, sc *scope) ([][]int, error) {
 	if len(es) >= maxSets {
 		return nil, s.tooManySets(tok)
 	}
@@ -141,8 +141,8 @@ func (s *selection) rollup(es []ast.Expr, tok int, sc *scope) ([][]int, error) {
 	return sets, nil
 }
 
-// cube returns the sets of CUBE(a, b): (a, b), (a), (b) and (). tok is its place.
-func (s *selection) cube(es []ast.Expr, tok int, sc *scope) ([][]int, error) {
+// cube returns the sets of CUBE(a, b): (a, b), (a), (b) and (). tok is its position.
+func (s *selectBinder) cube(es []ast.Expr, tok int, sc *scope) ([][]int, error) {
 	sets := [][]int{nil}
 	for _, e := range es {
 		keys, err := s.set(e, sc)
@@ -183,7 +183,7 @@ func groupingForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, er
 }
 
 // checkGrouping returns an error if r is a GROUPING of something that is not a key.
-func (s *selection) checkGrouping(r *aggRef, a *aggregates) error {
+func (s *selectBinder) checkGrouping(r *aggRef, a *aggregates) error {
 	if r.agg.Func != grouping {
 		return nil
 	}

@@ -132,7 +132,7 @@ func (v *Values) Bind(ctx context.Context, cat Catalogue, args []Arg, columns []
 
 // insertedValue computes a value of a column.
 func (b *binder) insertedValue(e ast.Expr, of column.Field, kind collate.Kind, losses *loss.Tally) (v column.Value, err error) {
-	x, err := b.expr(e, &scope{place: "VALUES"})
+	x, err := b.expr(e, &scope{clause: "VALUES"})
 	if err != nil {
 		return v, err
 	}

@@ -36,7 +36,7 @@ func (b *binder) shiftDate(name string, date ast.Expr, iv *ast.Interval, at int,
 
 const unitsHint = "write numbers with units: INTERVAL '7 days'"
 
-// shiftByText binds date + INTERVAL '1 month 7 days', whose text is token tok.
+// shiftByText binds date + INTERVAL '1 month 7 days', whose string is token tok.
 func (b *binder) shiftByText(name string, d plan.Expr, tok, at int) (plan.Expr, error) {
 	parts := strings.Fields(b.value(tok))
 	wrong := b.errorf(tok, unitsHint, "'%s' is not an interval", b.value(tok))

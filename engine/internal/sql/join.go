@@ -18,7 +18,7 @@ func (b *binder) join(e *ast.Join, outer *scope) (*rel, error) {
 	}
 	around := outer
 	if isLateral(e.Right) {
-		around = (&scope{outer: outer, cols: l.cols, place: "FROM"}).around()
+		around = (&scope{outer: outer, cols: l.cols, clause: "FROM"}).forSubquery()
 	}
 	r, err := b.from(e.Right, around)
 	if err != nil {
@@ -31,17 +31,17 @@ func (b *binder) join(e *ast.Join, outer *scope) (*rel, error) {
 	}
 	tok, t := e.At, joinTypes[e.Kind]
 	width := len(l.cols)
-	if err := b.take(tok, width+len(r.cols)); err != nil {
+	if err := b.charge(tok, width+len(r.cols)); err != nil {
 		return nil, err
 	}
 	n := &plan.Join{Kind: t.kind, KeepLeft: t.keepLeft, KeepRight: t.keepRight, Left: l.node, Right: r.node}
-	both := &rel{node: n, cols: append(l.cols, r.cols...), star: l.shown()}
-	for _, i := range r.shown() {
+	both := &rel{node: n, cols: append(l.cols, r.cols...), star: l.starIndexes()}
+	for _, i := range r.starIndexes() {
 		both.star = append(both.star, width+i)
 	}
 	switch {
 	case e.On != nil:
-		n.On, err = b.cond(e.On, &scope{outer: outer, cols: both.cols, place: "ON"})
+		n.On, err = b.cond(e.On, &scope{outer: outer, cols: both.cols, clause: "ON"})
 	case t.natural || len(e.Using) > 0:
 		var same []pair
 		if same, err = b.pairs(l, r, e, tok); err == nil {
@@ -106,11 +106,11 @@ func (b *binder) pairs(l, r *rel, e *ast.Join, tok int) ([]pair, error) {
 		}
 	}
 	if len(ps) > 0 {
-		order := l.shown()
+		order := l.starIndexes()
 		slices.SortFunc(ps, func(x, y pair) int { return cmp.Compare(slices.Index(order, x.left), slices.Index(order, y.left)) })
 		return ps, nil
 	}
-	for _, i := range l.shown() {
+	for _, i := range l.starIndexes() {
 		if j, _ := rs.find("", l.cols[i].name); j < 0 {
 			continue
 		}
@@ -137,8 +137,8 @@ func (b *binder) oneColumn(sc *scope, name string, at int) (int, error) {
 }
 
 // merge adds to n that the columns of the pairs are equal. r is the relation of n. Of each pair one
-// column remains, which comes first in *: that of a side whose rows are kept, or a new one if both
-// are. The others can only be used with the names of their tables. With asOf, the pair that
+// column remains, which comes first in *: that of the preserved side, or a new one if both are
+// preserved. The others can only be used with the names of their tables. With asOf, the pair that
 // is named last is compared with >=.
 func (b *binder) merge(r *rel, n *plan.Join, pairs []pair, asOf bool) error {
 	full := n.KeepLeft && n.KeepRight

@@ -11,7 +11,7 @@ import (
 	"github.com/eau2db/eau2/internal/jsontext"
 )
 
-// jsonPart binds x -> path and x ->> path. The path is a text, or an index of an array.
+// jsonPart binds x -> path and x ->> path. The path is a string, or an index of an array.
 func (b *binder) jsonPart(x plan.Expr, written *ast.Literal) (plan.Expr, error) {
 	path, err := b.literal(written)
 	if err != nil {
@@ -40,5 +40,5 @@ func memberHint(column, member string) string {
 	if strings.HasPrefix(member, "$") { // it would be a path
 		member = string(jsontext.AppendString([]byte("$."), member))
 	}
-	return fmt.Sprintf("%s is a column, and upper and lower case matter in its JSON: write %s->>%s", column, x, QuoteText(member))
+	return fmt.Sprintf("%s is a column, and upper and lower case matter in its JSON: write %s->>%s", column, x, QuoteString(member))
 }

@@ -23,7 +23,7 @@ func (b *binder) kindAt(i int) collate.Kind {
 		return b.params[i].Kind
 	case b.kind(i) == number: // if it is a STRING at all
 		return collate.Kind{Of: column.LongDigits}
-	case b.kind(i+1) == text:
+	case b.kind(i+1) == stringLit:
 		word = b.raw(i)
 	}
 	return collate.Kind{Of: castTypes[strings.ToUpper(word)].kind}
@@ -41,7 +41,7 @@ func withoutJSON(cols []scopeCol, passed collate.Kinds) []scopeCol {
 	return cols
 }
 
-// warnOfKinds adds warnings about arguments of f that are no times, although they should be. It
+// warnOfKinds adds warnings about arguments of f that are not times, although they should be. It
 // reports whether one has dates without an order of day and month.
 func (b *binder) warnOfKinds(f *function.Func, args []plan.Expr) (unclear bool) {
 	all := plan.CommonKind(args...)
@@ -66,18 +66,19 @@ func (b *binder) warnOfKinds(f *function.Func, args []plan.Expr) (unclear bool) 
 	return unclear
 }
 
-// warnIfUnclear adds a warning if x has dates that count as texts.
+// warnIfUnclear adds a warning if x has dates that count as strings.
 func (b *binder) warnIfUnclear(x plan.Expr) {
 	if plan.KindOf(x).Unclear() {
 		b.warn(plan.Unclear(x) + ", so it is a text; " + plan.OrderHint)
 	}
 }
 
-// beside lets whole numbers have any length if x has digits, until its result is called.
-func (b *binder) beside(x plan.Expr) (end func()) {
-	before := b.digits
-	b.digits = plan.KindOf(x).Of.IsNumber()
-	return func() { b.digits = before }
+// allowLongNumbers allows integer literals of any length if x is a numeric string, until its result
+// is called.
+func (b *binder) allowLongNumbers(x plan.Expr) (end func()) {
+	before := b.longNumbers
+	b.longNumbers = plan.KindOf(x).Of.IsNumber()
+	return func() { b.longNumbers = before }
 }
 
 // atZone binds x AT TIME ZONE z.
@@ -93,7 +94,7 @@ func (b *binder) atZone(x plan.Expr, written ast.Expr, sc *scope) (plan.Expr, er
 		}
 		x = first.Args[1]
 	}
-	if _, ok := zone.(*plan.Const); ok { // so that the error has a place
+	if _, ok := zone.(*plan.Const); ok { // so that the error has a position
 		trial, err := plan.NewCallOf(function.InZone, zone, &plan.Const{Value: column.StringValue("2000-01-01")})
 		if err == nil {
 			_, err = eval.Constant(trial)
@@ -105,7 +106,7 @@ func (b *binder) atZone(x plan.Expr, written ast.Expr, sc *scope) (plan.Expr, er
 	return b.applyFunc(function.InZone, tok, []plan.Expr{zone, x})
 }
 
-// width binds the INTERVAL of TIME_BUCKET as a text such as '15 MINUTE'.
+// width binds the INTERVAL of TIME_BUCKET as a string such as '15 MINUTE'.
 func (b *binder) width(iv *ast.Interval, sc *scope) (plan.Expr, error) {
 	unit := iv.Hi
 	if iv.X == nil {

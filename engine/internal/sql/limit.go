@@ -11,7 +11,7 @@ import (
 
 const needsNumber = "%s needs a whole number that is not negative, or a parameter"
 
-// limit returns n with LIMIT and OFFSET. outer is the scope around a subquery, or nil.
+// limit returns n with LIMIT and OFFSET. outer is the enclosing scope of a subquery, or nil.
 func (b *binder) limit(n plan.Node, l *ast.Limit, outer *scope) (plan.Node, error) {
 	if l == nil {
 		return n, nil
@@ -20,7 +20,7 @@ func (b *binder) limit(n plan.Node, l *ast.Limit, outer *scope) (plan.Node, erro
 	var err error
 	if l.Percent {
 		at := start(l.Rows)
-		inSubquery := outer != nil && (outer != b.withOuter || plan.HasParams(n))
+		inSubquery := outer != nil && (outer != b.cteOuter || plan.HasParams(n))
 		if lim.Percent, err = strconv.ParseFloat(b.value(at), 64); err != nil || lim.Percent > 100 || inSubquery {
 			return nil, b.errorf(at, "write a number of rows", "LIMIT takes up to 100 %%, and none in a subquery")
 		}
@@ -43,7 +43,7 @@ func (b *binder) rowCount(e ast.Expr, clause string) (int64, error) {
 	if e == nil {
 		return -1, nil
 	}
-	c, err := b.constant(e, &scope{place: clause})
+	c, err := b.constant(e, &scope{clause: clause})
 	if err == nil && (!c.Valid || c.Type != column.Int || c.Int < 0) {
 		err = b.errorf(start(e), "", needsNumber, clause)
 	}

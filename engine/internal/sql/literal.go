@@ -46,7 +46,7 @@ func (b *binder) number(i int, sign string) (column.Value, error) {
 	}
 	if !strings.ContainsAny(s, ".eE") {
 		n, err := strconv.ParseInt(sign+s, 10, 64)
-		if err != nil && b.digits {
+		if err != nil && b.longNumbers {
 			return column.StringValue(sign + s), nil
 		}
 		if err != nil {
@@ -101,7 +101,7 @@ func (b *binder) dateLiteral(i int, kind, s string) (column.Value, error) {
 			continue
 		}
 		if hour := strings.IndexByte(s, ':') - 1; hour == 0 || hour > 0 && !isDigit(s[hour-1]) {
-			s = s[:hour] + "0" + s[hour:] // 9:30 comes before 10:30, also as a text
+			s = s[:hour] + "0" + s[hour:] // 9:30 comes before 10:30, also as a string
 		}
 		return column.StringValue(s), nil
 	}

@@ -84,7 +84,7 @@ func (s *source) startsLimit(i int) bool {
 		return s.is(i+1, "first", "next")
 	}
 	k := s.kind(i + 1)
-	return s.is(i, "limit", "offset") && (k == number || k == param || k == text || s.isOp(i+1, "-") || s.is(i+1, "all", "null"))
+	return s.is(i, "limit", "offset") && (k == number || k == param || k == stringLit || s.isOp(i+1, "-") || s.is(i+1, "all", "null"))
 }
 
 // startsTop reports whether token i is the TOP of SELECT TOP 3 *, and not a column.
@@ -110,7 +110,7 @@ func (s *source) startsInterval(i int) bool {
 	switch s.kind(j) {
 	case open:
 		return s.isName(s.mate(j) + 1)
-	case number, text, doubleQuoted, param:
+	case number, stringLit, doubleQuoted, param:
 		return s.kind(j+1) == word
 	case word, quoted:
 		return j == i+1 && !s.is(j, "from", "as", "and", "or", "is", "in", "like", "between", "order", "group", "where", "not", "asc", "desc", "div", "limit", "having", "union")
@@ -118,7 +118,7 @@ func (s *source) startsInterval(i int) bool {
 	return false
 }
 
-// hasUnit reports whether an interval such as '7 days' has its unit in the text.
+// hasUnit reports whether an interval such as '7 days' has its unit in the string.
 func hasUnit(s string) bool {
 	return strings.ContainsFunc(s, func(r rune) bool { return r|0x20 >= 'a' && r|0x20 <= 'z' })
 }
@@ -170,7 +170,7 @@ func (s *source) isOperandEnd(i int) bool {
 	switch s.kind(i) {
 	case word:
 		return !reserved[strings.ToLower(s.raw(i))] || s.is(i, "null", "true", "false")
-	case quoted, doubleQuoted, text, number, hexa, param, closed:
+	case quoted, doubleQuoted, stringLit, number, hexLit, param, closed:
 		return true
 	}
 	return false

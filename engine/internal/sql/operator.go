@@ -9,7 +9,7 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// binary binds a calculation, ||, and dates with INTERVAL.
+// binary binds arithmetic, ||, and dates with INTERVAL.
 func (b *binder) binary(e *ast.Binary, sc *scope) (plan.Expr, error) {
 	name := e.Op
 	if zone := name == "AT TIME ZONE"; zone || name == "->" || name == "->>" {
@@ -51,8 +51,8 @@ func (b *binder) binary(e *ast.Binary, sc *scope) (plan.Expr, error) {
 	return x, b.checkDates(args, opAfter(e.Left))
 }
 
-// checkDates returns an error at token at if a constant operand of + or - is a string, but no date.
-// Without it, the error would come later, and without its place.
+// checkDates returns an error at token at if a constant operand of + or - is a string that is not a
+// date. Without it, the error would come later, and without its position.
 func (b *binder) checkDates(args []plan.Expr, at int) error {
 	for _, x := range args {
 		if c, ok := x.(*plan.Const); !ok || c.Kind.Of.IsNumber() || times.OrdersOf(c.Value.Str) != 0 || !c.Value.Valid || c.Value.Type != column.String {

@@ -29,7 +29,7 @@ func (p *parser) options(usage string, set func(option) error) error {
 			p.i++
 		}
 		switch {
-		case p.i < p.end && (p.isName(p.i) || p.kind(p.i) == text || p.kind(p.i) == number):
+		case p.i < p.end && (p.isName(p.i) || p.kind(p.i) == stringLit || p.kind(p.i) == number):
 			o.value, o.of = p.value(p.i), p.i
 			p.i++
 		case assigned:

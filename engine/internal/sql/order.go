@@ -15,7 +15,7 @@ type orderKey struct {
 }
 
 // sortKeys returns the keys that sort by x as o says. A SortKey has NULLs first if ascending, and
-// last if descending. For another place, a key before it separates them.
+// last if descending. For the other NULL order, an IS NULL key comes before it.
 func sortKeys(o *ast.Key, x plan.Expr) []plan.SortKey {
 	k := plan.SortKey{Expr: plan.KeyOf(x), Desc: o.Desc}
 	if o.NullsFirst == o.Desc {
@@ -31,7 +31,7 @@ func (b *binder) isAll(e ast.Expr) bool {
 }
 
 // orderBy binds DISTINCT ON and ORDER BY.
-func (s *selection) orderBy() error {
+func (s *selectBinder) orderBy() error {
 	sc := s.scope("ORDER BY")
 	sc.aggs, sc.windows, sc.aliases, sc.order = &s.aggs, &s.windows, s.items, aliasFirst
 	for _, e := range s.stmt.On {
@@ -39,7 +39,7 @@ func (s *selection) orderBy() error {
 			return err
 		}
 	}
-	for _, o := range s.around.Order {
+	for _, o := range s.enclosing.Order {
 		k := orderKey{by: o, tok: start(o.X)}
 		if s.isAll(o.X) {
 			for k.item = range s.visible {
@@ -55,7 +55,7 @@ func (s *selection) orderBy() error {
 }
 
 // orderKey binds the expression of k.
-func (s *selection) orderKey(k orderKey, e ast.Expr, clause string, sc *scope) error {
+func (s *selectBinder) orderKey(k orderKey, e ast.Expr, clause string, sc *scope) error {
 	var err error
 	if k.item, err = s.ordinal(e, clause); err != nil {
 		return err

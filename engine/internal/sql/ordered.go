@@ -124,7 +124,7 @@ func (b *binder) firstOrdered(e *ast.Call, f *function.Aggregate, tok int, sc *s
 }
 
 // groupConcat binds GROUP_CONCAT and ARRAY_AGG. GROUP_CONCAT joins several arguments to one, but a
-// text that is the second of two is the separator.
+// string that is the second of two is the separator.
 func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *scope) (plan.Expr, error) {
 	written, inner, err := b.orderedArgs(e, f, tok, sc)
 	if err != nil {

@@ -122,15 +122,15 @@ func (b *binder) bindParams(args []Arg) (err error) {
 	return err
 }
 
-// unknownText stands for the value of a parameter while a statement is only checked. As the name of
-// a file it has a format.
-const unknownText = "?.csv"
+// unknownString stands for the value of a parameter while a statement is only checked. As the name
+// of a file it has a format.
+const unknownString = "?.csv"
 
-// paramText returns the text that token i, a parameter, stands for in a place where only a text can
-// stand, such as the name of a file.
-func (s *source) paramText(i int) (text string, ok bool) {
+// paramString returns the string that token i, a parameter, stands for where only a string is
+// allowed, such as the name of a file.
+func (s *source) paramString(i int) (text string, ok bool) {
 	if s.args == nil {
-		return unknownText, true
+		return unknownString, true
 	}
 	if !s.parsed {
 		s.parsedArgs = true
@@ -156,7 +156,7 @@ func were(n int, noun string) string {
 // Params returns the parameters of a statement in their order: "" for each ? and for each number up
 // to the largest $1, and name for :name. It returns each name only once.
 func Params(statement string) ([]string, error) {
-	escapes, err := readingOf(statement, Standard)
+	escapes, err := usesEscapes(statement, Standard)
 	if err != nil {
 		return nil, err
 	}

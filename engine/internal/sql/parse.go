@@ -17,7 +17,7 @@ func ParseLimited(text string, limits Limits) (Statement, error) {
 
 func parse(text string, limits Limits, d Dialect) (st Statement, err error) {
 	err = task.Run(func() error {
-		escapes, err := readingOf(text, d)
+		escapes, err := usesEscapes(text, d)
 		if err == nil {
 			st, err = parseAs(text, limits, d, escapes)
 		}
@@ -29,7 +29,7 @@ func parse(text string, limits Limits, d Dialect) (st Statement, err error) {
 	return st, err
 }
 
-// parseAs is like parse, with a given reading of strings.
+// parseAs is like parse, with a given escape mode for strings.
 func parseAs(text string, limits Limits, d Dialect, escapes bool) (Statement, error) {
 	s, err := scan(text, limits, d, escapes)
 	if err != nil {
@@ -113,7 +113,7 @@ func (p *parser) table(usage string) (Ref, error) {
 
 // file reads a file name in quotes.
 func (p *parser) file(usage string) (Ref, error) {
-	if p.i >= p.end || !p.isText(p.i) {
+	if p.i >= p.end || !p.isString(p.i) {
 		return Ref{}, p.expected("a file name in quotes", usage)
 	}
 	r := Ref{Name: p.value(p.i), File: true, Pos: p.pos(p.i)}
@@ -135,7 +135,7 @@ var firstWords = []string{"SELECT", "WITH", "LOAD", "COPY", "BACKUP", "EXPLAIN",
 
 func (p *parser) statement() (Statement, error) {
 	if text := p.rewritten(); text != "" {
-		return p.instead(text)
+		return p.parseRewritten(text)
 	}
 	if p.kind(0) == open || p.startsQuery(0) {
 		q, err := p.query("")
@@ -185,7 +185,7 @@ func (p *parser) statement() (Statement, error) {
 	case "update", "delete", "truncate", "replace", "merge":
 		return nil, p.change(first)
 	default:
-		if why := unneeded[first]; why != "" {
+		if why := noOps[first]; why != "" {
 			return &Unneeded{strings.ToUpper(first), why}, nil
 		}
 		if r, ok := refused[first]; ok {
@@ -195,8 +195,8 @@ func (p *parser) statement() (Statement, error) {
 	return nil, p.errorf(0, DidYouMean(p.raw(0), firstWords), "unknown statement %s", p.raw(0))
 }
 
-// unneeded has the first words of statements that have nothing to do, and why.
-var unneeded = map[string]string{
+// noOps has the first words of statements that are no-ops, and why.
+var noOps = map[string]string{
 	"analyze":    "the statistics of a table are always up to date",
 	"vacuum":     "the space of a dropped table is free at once",
 	"checkpoint": "each statement is on disk when it ends",
@@ -304,7 +304,7 @@ func (p *parser) like() (string, error) {
 	if !p.accept("like") {
 		return "", nil
 	}
-	if p.i >= p.end || !p.isText(p.i) {
+	if p.i >= p.end || !p.isString(p.i) {
 		return "", p.expected("a pattern in quotes", showUsage)
 	}
 	p.i++
@@ -315,7 +315,7 @@ const killUsage = "KILL id, where SHOW QUERIES lists the ids"
 
 func (p *parser) kill() (Statement, error) {
 	p.accept("query") // KILL QUERY of MySQL
-	if p.i >= p.end || p.kind(p.i) != word && p.kind(p.i) != number && !p.isText(p.i) {
+	if p.i >= p.end || p.kind(p.i) != word && p.kind(p.i) != number && !p.isString(p.i) {
 		return nil, p.expected("the id of a statement", killUsage)
 	}
 	p.i++

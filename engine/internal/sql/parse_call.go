@@ -19,8 +19,8 @@ func (p *queryParser) call() *ast.Call {
 	}
 	_, aggregate := function.LookupAggregate(c.Name)
 	p.i++
-	if c.Distinct = p.skips("distinct"); aggregate && !c.Distinct && p.startsOperand(p.i+1) {
-		p.skips("all") // the default
+	if c.Distinct = p.acceptWords("distinct"); aggregate && !c.Distinct && p.startsOperand(p.i+1) {
+		p.acceptWords("all") // the default
 	}
 	window := function.LookupWindow(c.Name) != nil
 	if p.kind(p.i) != closed && !(window && p.is(p.i, "order") && p.is(p.i+1, "by")) || c.Distinct {
@@ -30,7 +30,7 @@ func (p *queryParser) call() *ast.Call {
 		c.Order = p.orderBy()
 		p.nulls(c)
 	}
-	if c.Name == "GROUP_CONCAT" && p.isText(p.i+1) && p.skips("separator") {
+	if c.Name == "GROUP_CONCAT" && p.isString(p.i+1) && p.acceptWords("separator") {
 		c.Separator = p.literal()
 	}
 	if alias := p.alias(); alias != nil {
@@ -39,19 +39,19 @@ func (p *queryParser) call() *ast.Call {
 		}
 		p.fail(alias.Lo, "a comma or an operator may be missing", "an argument of %s cannot have an alias", c.Name)
 	}
-	p.wantKind(closed)
-	if aggregate && c.Order == nil && p.kind(p.i+2) == open && p.skips("within", "group") {
+	p.expectKind(closed)
+	if aggregate && c.Order == nil && p.kind(p.i+2) == open && p.acceptWords("within", "group") {
 		p.withinGroup(c, lo)
 	}
-	if p.kind(p.i+1) == open && p.is(p.i+2, "where") && p.skips("filter") {
+	if p.kind(p.i+1) == open && p.is(p.i+2, "where") && p.acceptWords("filter") {
 		p.i += 2
 		p.expr(&c.Filter)
-		p.wantKind(closed)
+		p.expectKind(closed)
 	}
 	if p.is(p.i+2, "over") { // else the words belong to a call around this one
 		p.nulls(c)
 	}
-	if (p.kind(p.i+1) == open || p.isName(p.i+1)) && p.skips("over") {
+	if (p.kind(p.i+1) == open || p.isName(p.i+1)) && p.acceptWords("over") {
 		c.Over = p.window()
 	}
 	if !aggregate && keywordIn(c.Name, plainCalls...) && (c.Distinct || c.Nulls != "" || c.Filter != nil || c.Over != nil) {
@@ -65,7 +65,7 @@ func (p *queryParser) call() *ast.Call {
 var plainCalls = []string{"COLUMNS", "CUBE", "GENERATE_SERIES", "RANGE", "ROLLUP", "SETS"}
 
 func (p *queryParser) nulls(c *ast.Call) {
-	if !p.sees("ignore", "respect") || !p.is(p.i+1, "nulls") {
+	if !p.peekWord("ignore", "respect") || !p.is(p.i+1, "nulls") {
 		return
 	}
 	word := p.upper()
@@ -78,26 +78,26 @@ func (p *queryParser) nulls(c *ast.Call) {
 
 // withinGroup reads the (ORDER BY x) of the call at token lo.
 func (p *queryParser) withinGroup(c *ast.Call, lo int) {
-	if p.i++; c.Args == nil && p.skips("order", "by") { // MODE() WITHIN GROUP (ORDER BY x) is MODE(x)
+	if p.i++; c.Args == nil && p.acceptWords("order", "by") { // MODE() WITHIN GROUP (ORDER BY x) is MODE(x)
 		p.exprs(&c.Args)
 	} else if c.Order = p.orderBy(); c.Order == nil {
 		p.fail(lo, "write "+c.Name+"(p) WITHIN GROUP (ORDER BY x)", "%s needs an expression after ORDER BY", c.Name)
 	}
-	p.wantKind(closed)
+	p.expectKind(closed)
 }
 
 // arguments reads one or more arguments.
 func (p *queryParser) arguments(c *ast.Call) {
 	switch {
-	case c.Name == "TRIM" && p.sees("both", "leading", "trailing"):
+	case c.Name == "TRIM" && p.peekWord("both", "leading", "trailing"):
 		c.Side = p.upper()
-		p.skips("from")
+		p.acceptWords("from")
 	case c.Name == "EXTRACT" && p.kind(p.i) == word && p.is(p.i+1, "from"):
 		c.Args = append(c.Args, &ast.Value{Value: column.StringValue(p.upper()), Span: p.span(p.i - 1)})
 		p.i++
 	case c.Name == "POSITION" && p.is(p.next(p.i, "in"), "in"):
 		p.upTo(p.next(p.i, "in"), func() { p.appendExpr(&c.Args) })
-		p.want("in")
+		p.expectWord("in")
 	}
 	part := c.Name == "SUBSTRING" || c.Name == "SUBSTR" || c.Name == "MID"
 	for {
@@ -107,10 +107,10 @@ func (p *queryParser) arguments(c *ast.Call) {
 			p.appendExpr(&c.Args)
 		}
 		switch {
-		case p.acceptKind(comma), (part || c.Name == "EXTRACT") && p.skips("from"):
-		case c.Name == "TRIM" && p.skips("from"):
+		case p.acceptKind(comma), (part || c.Name == "EXTRACT") && p.acceptWords("from"):
+		case c.Name == "TRIM" && p.acceptWords("from"):
 			c.Side = cmp.Or(c.Side, "BOTH")
-		case !part || !p.skips("for"):
+		case !part || !p.acceptWords("for"):
 			return
 		case len(c.Args) == 1: // SUBSTRING(s FOR n) starts at 1
 			c.Args = append(c.Args, &ast.Value{Span: p.span(p.i - 1), Value: column.IntValue(1)})
@@ -122,7 +122,7 @@ const maxWindows = 200
 
 // windowClause reads WINDOW w AS (…), …, if it is there.
 func (p *queryParser) windowClause(s *ast.Select) {
-	if !p.skips("window") {
+	if !p.acceptWords("window") {
 		return
 	}
 	p.each(func() {
@@ -133,7 +133,7 @@ func (p *queryParser) windowClause(s *ast.Select) {
 		if slices.ContainsFunc(s.Windows, func(w *ast.Window) bool { return strings.EqualFold(w.Name.Name, name.Name) }) {
 			p.fail(name.Lo, "", "WINDOW defines %s twice", name.Name)
 		}
-		p.want("as")
+		p.expectWord("as")
 		w := p.window()
 		w.Name, s.Windows = name, append(s.Windows, w)
 	})
@@ -149,13 +149,13 @@ func (p *queryParser) window() *ast.Window {
 		w.Base = p.name()
 		return w
 	}
-	if p.isName(p.i) && !p.sees("partition", "order", "rows", "range", "groups") {
+	if p.isName(p.i) && !p.peekWord("partition", "order", "rows", "range", "groups") {
 		w.Base = p.name()
 	}
-	if p.skips("partition", "by") {
+	if p.acceptWords("partition", "by") {
 		p.exprs(&w.Partition)
 	}
-	if w.Order = p.orderBy(); p.sees("rows", "range", "groups") {
+	if w.Order = p.orderBy(); p.peekWord("rows", "range", "groups") {
 		w.Frame = p.frame()
 	}
 	if !p.acceptKind(closed) {
@@ -167,16 +167,16 @@ func (p *queryParser) window() *ast.Window {
 func (p *queryParser) frame() *ast.Frame {
 	lo := p.i
 	f := &ast.Frame{Unit: p.upper()}
-	between := p.skips("between")
+	between := p.acceptWords("between")
 	if p.bound(&f.From); between {
-		p.want("and")
+		p.expectWord("and")
 		p.bound(&f.To)
 	}
 	switch {
-	case !p.skips("exclude"), p.skips("no", "others"):
-	case p.skips("current", "row"):
+	case !p.acceptWords("exclude"), p.acceptWords("no", "others"):
+	case p.acceptWords("current", "row"):
 		f.Exclude = "CURRENT ROW"
-	case p.sees("group", "ties"):
+	case p.peekWord("group", "ties"):
 		f.Exclude = p.upper()
 	default:
 		p.unexpected("")
@@ -186,14 +186,14 @@ func (p *queryParser) frame() *ast.Frame {
 }
 
 func (p *queryParser) bound(b *ast.Bound) {
-	if p.skips("current", "row") {
+	if p.acceptWords("current", "row") {
 		return
 	}
-	if !p.skips("unbounded") {
+	if !p.acceptWords("unbounded") {
 		p.expr(&b.X)
 	}
-	if b.Side = -1; !p.skips("preceding") {
+	if b.Side = -1; !p.acceptWords("preceding") {
 		b.Side = 1
-		p.want("following")
+		p.expectWord("following")
 	}
 }

@@ -31,7 +31,7 @@ func (p *queryParser) upTo(end int, read func()) {
 func (p *queryParser) read(to slot) {
 	start := len(p.parts)
 	for more := true; more; more = p.infix() {
-		for p.sees("not") || p.i < p.end && (p.isSign(p.i) || p.startsBinary(p.i)) {
+		for p.peekWord("not") || p.i < p.end && (p.isSign(p.i) || p.startsBinary(p.i)) {
 			p.operator(p.raw(p.i), 1)
 		}
 		x := p.operand()
@@ -53,24 +53,24 @@ func (p *queryParser) infix() bool {
 			p.sign()
 			return true
 		}
-		if p.sees("not") {
-			if p.operator("not", 1); !p.sees("in", "like", "ilike", "regexp", "rlike", "between") {
+		if p.peekWord("not") {
+			if p.operator("not", 1); !p.peekWord("in", "like", "ilike", "regexp", "rlike", "between") {
 				p.unexpected("")
 			}
 		}
 		switch next := p.kind(p.i + 1); {
-		case p.sees("and", "or", "like", "regexp", "rlike", "between", "div", "mod"),
-			p.sees("escape") && (next == text || next == doubleQuoted || next == param):
+		case p.peekWord("and", "or", "like", "regexp", "rlike", "between", "div", "mod"),
+			p.peekWord("escape") && (next == stringLit || next == doubleQuoted || next == param):
 			p.operator(p.raw(p.i), 1)
 			return true
-		case p.sees("ilike"):
+		case p.peekWord("ilike"):
 			p.operator("like", 1)
 			return true
-		case p.sees("in"):
+		case p.peekWord("in"):
 			p.operator("in", 1)
 			x := p.inList()
 			p.parts = append(p.parts, part{"::n", x.Place().Lo, x}) // a list, for sqlparser
-		case p.sees("is"):
+		case p.peekWord("is"):
 			n, text := 1, "is "
 			if p.is(p.i+1, "not") {
 				n, text = 2, "is not "
@@ -92,7 +92,7 @@ func (p *queryParser) infix() bool {
 // signs has the operators that sqlparser lacks, with one of the same precedence.
 var signs = map[string]string{"==": "=", "//": "div", "**": "^"}
 
-// sign reads an operator that is no word.
+// sign reads an operator that is a symbol.
 func (p *queryParser) sign() {
 	if p.isOp(p.i, "!") && p.isOp(p.i+1, "~") {
 		p.operator("not", 1)
@@ -119,7 +119,7 @@ func (p *queryParser) sign() {
 // inList reads the right side of IN.
 func (p *queryParser) inList() ast.Expr {
 	if p.isList(p.i + 1) {
-		p.skips("array")
+		p.acceptWords("array")
 	}
 	switch lo := p.i; {
 	case p.kind(lo) == param:
@@ -137,7 +137,7 @@ func (p *queryParser) inList() ast.Expr {
 // maxOperands is the largest number of operands in a query. Long lists of constants count once.
 const maxOperands = 1 << 18
 
-// operand reads a name, literal, call or the like, and the operators after it that bind closest.
+// operand reads a name, literal, call or the like, and the operators after it that bind tightest.
 func (p *queryParser) operand() ast.Expr {
 	if p.operands++; p.operands > maxOperands {
 		p.fail(0, "load long lists of values as a table", "the statement is too long")
@@ -153,11 +153,11 @@ func (p *queryParser) operand() ast.Expr {
 			if p.i++; p.isOp(p.i, "-") {
 				p.i++
 			}
-			if k := p.kind(p.i); !p.isText(p.i) && k != number && k != param {
+			if k := p.kind(p.i); !p.isString(p.i) && k != number && k != param {
 				p.fail(p.i, "write json -> 'name', json -> 0 or json -> '$.list[0].name'", "expected a path after %s", p.raw(at))
 			}
 			x = &ast.Binary{Op: p.raw(at), Left: x, Right: p.literal(), Span: p.span(lo)}
-		case p.skips("at", "time", "zone"):
+		case p.acceptWords("at", "time", "zone"):
 			if !p.isFile(p.i) && !p.isName(p.i) {
 				p.fail(p.i, "", "expected a zone such as 'Europe/Berlin', or a column, after AT TIME ZONE")
 			}
@@ -188,7 +188,7 @@ func (p *queryParser) primary() ast.Expr {
 	switch k := p.kind(lo); {
 	case lo >= p.end:
 		p.unexpected("")
-	case k == text, k == number, k == hexa, k == param:
+	case k == stringLit, k == number, k == hexLit, k == param:
 		return p.literal()
 	case p.isQuery(lo, false):
 		return p.subquery()
@@ -228,22 +228,22 @@ func (p *queryParser) parens() ast.Expr {
 	p.i++
 	p.expr(&x.X)
 	p.acceptKind(comma)
-	p.wantKind(closed)
+	p.expectKind(closed)
 	return x
 }
 
 // row reads (a, …) or [a, …].
 func (p *queryParser) row() *ast.Row {
 	r := &ast.Row{Span: ast.Span{Lo: p.i, Hi: p.mate(p.i)}}
-	p.wantKind(open)
+	p.expectKind(open)
 	p.exprs(&r.Items)
-	p.wantKind(closed)
+	p.expectKind(closed)
 	return r
 }
 
 func (p *queryParser) subquery() *ast.Subquery {
 	lo := p.i
-	return &ast.Subquery{Exists: p.skips("exists"), Query: p.inParens(), Span: p.span(lo)}
+	return &ast.Subquery{Exists: p.acceptWords("exists"), Query: p.inParens(), Span: p.span(lo)}
 }
 
 // keyword reads an operand that starts with a word. It returns nil if that is the name of a column
@@ -269,7 +269,7 @@ func (p *queryParser) keyword() ast.Expr {
 			return p.quantified()
 		}
 	case "date", "time", "timestamp", "timestamptz", "datetime":
-		if next == text {
+		if next == stringLit {
 			p.i += 2
 			return &ast.Literal{Span: p.span(lo)}
 		}
@@ -293,19 +293,19 @@ func (p *queryParser) keyword() ast.Expr {
 
 func (p *queryParser) caseExpr() *ast.Case {
 	c, lo := &ast.Case{}, p.i
-	if p.i++; !p.sees("when") {
+	if p.i++; !p.peekWord("when") {
 		p.expr(&c.X)
 	}
-	p.want("when")
-	for more := true; more; more = p.skips("when") {
+	p.expectWord("when")
+	for more := true; more; more = p.acceptWords("when") {
 		p.appendExpr(&c.Whens)
-		p.want("then")
+		p.expectWord("then")
 		p.appendExpr(&c.Thens)
 	}
-	if p.skips("else") {
+	if p.acceptWords("else") {
 		p.expr(&c.Else)
 	}
-	p.want("end")
+	p.expectWord("end")
 	c.Span = p.span(lo)
 	return c
 }
@@ -314,7 +314,7 @@ func (p *queryParser) caseExpr() *ast.Case {
 func (p *queryParser) interval() ast.Expr {
 	v, lo := &ast.Interval{}, p.i
 	switch {
-	case p.isText(lo+1) && hasUnit(p.value(lo+1)):
+	case p.isString(lo+1) && hasUnit(p.value(lo+1)):
 		p.i += 2
 	case p.startsInterval(lo):
 		p.i++
@@ -333,7 +333,7 @@ func (p *queryParser) cast() *ast.Cast {
 	c := &ast.Cast{Span: ast.Span{Lo: p.i, Hi: p.mate(p.i + 1)}}
 	name := p.upper()
 	p.i++
-	if p.expr(&c.X); !p.sees("as") && (name != "CONVERT" || p.kind(p.i) != comma) {
+	if p.expr(&c.X); !p.peekWord("as") && (name != "CONVERT" || p.kind(p.i) != comma) {
 		p.fail(c.Hi, "write CAST(x AS type); "+typesHint, "%s needs a type", name)
 	}
 	c.Type = p.i + 1
@@ -355,9 +355,9 @@ func (p *queryParser) quantified() *ast.Quantified {
 	switch query := p.isQuery(p.i, true); {
 	case p.isList(p.i + 1), p.is(p.i+1, "array") && p.isList(p.i+2):
 		p.i++
-		p.skips("array")
+		p.acceptWords("array")
 		q.X = p.row()
-		p.wantKind(closed)
+		p.expectKind(closed)
 	case query && comparison[p.raw(lo-1)]:
 		q.X = p.subquery()
 	case p.kind(p.i+1) == param, pattern && !query && !strings.HasPrefix(p.value(p.i+1), "{"):

@@ -8,7 +8,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
 
-// from reads what follows FROM. A comma joins the tables on its sides, but binds weaker than JOIN.
+// from reads what follows FROM. A comma joins the tables on its sides, but binds less tightly than
+// JOIN.
 func (p *queryParser) from() ast.Node {
 	lo := p.i
 	if p.startsPath(lo) {
@@ -26,7 +27,7 @@ func (p *queryParser) from() ast.Node {
 // newJoin returns the join whose JOIN or comma was read last.
 func (p *queryParser) newJoin(left ast.Node) *ast.Join {
 	if p.joins++; p.joins > p.maxJoins {
-		p.fail(p.i-1, storeFirst, "more than %d joins in a statement", p.maxJoins)
+		p.fail(p.i-1, materializeHint, "more than %d joins in a statement", p.maxJoins)
 	}
 	return &ast.Join{At: p.i - 1, Left: left}
 }
@@ -45,7 +46,7 @@ func (p *queryParser) joined() ast.Node {
 		}
 		switch {
 		case t.natural:
-		case p.skips("on"):
+		case p.acceptWords("on"):
 			p.expr(&j.On)
 		case p.isCondition(p.i):
 			p.i++
@@ -79,7 +80,7 @@ func (p *queryParser) joinKind() string {
 // table reads an operand of JOIN.
 func (p *queryParser) table() ast.Node {
 	t, lo := &ast.Source{With: p.with}, p.i
-	t.Lateral = (p.kind(lo+1) == open || p.is(lo+1, "generate_series", "range") && p.kind(lo+2) == open) && p.skips("lateral")
+	t.Lateral = (p.kind(lo+1) == open || p.is(lo+1, "generate_series", "range") && p.kind(lo+2) == open) && p.acceptWords("lateral")
 	switch {
 	case p.i >= p.end || p.isReserved(p.i):
 		p.unexpected("")
@@ -87,7 +88,7 @@ func (p *queryParser) table() ast.Node {
 		t.Of = p.inParens()
 	case p.acceptKind(open):
 		inner := p.from()
-		if p.wantKind(closed); !p.isPivot(p.i) {
+		if p.expectKind(closed); !p.isPivot(p.i) {
 			return inner
 		}
 		t.Of = p.pivotOf(inner)
@@ -107,7 +108,7 @@ func (p *queryParser) table() ast.Node {
 // afterTable reads the alias and the sample of t, which begins at token lo.
 func (p *queryParser) afterTable(t *ast.Source, lo int) {
 	for p.i < p.end && p.joinWord(p.i) < 0 && !p.isCondition(p.i) && !p.isPivot(p.i) && !p.startsClause(p.i) {
-		if p.skips("tablesample") {
+		if p.acceptWords("tablesample") {
 			t.Sample = p.sample(t.Sample)
 			continue
 		}
@@ -135,20 +136,20 @@ func (p *queryParser) tableFunction(t *ast.Source) {
 		t.Of = p.call()
 	case name == "UNNEST":
 		p.i += 2
-		if p.skips("array"); !p.isList(p.i) {
+		if p.acceptWords("array"); !p.isList(p.i) {
 			p.fail(lo, "write the values: UNNEST([1, 2]). For an array x in JSON: FROM t, RANGE(JSON_LENGTH(x)) AS i, and JSON_EXTRACT_STRING(x, '$[' || i || ']')", "UNNEST needs a list")
 		}
 		if p.kind(p.i+1) == closed {
 			p.fail(lo, "", "UNNEST needs at least one value")
 		}
 		list := p.row()
-		p.wantKind(closed)
+		p.expectKind(closed)
 		t.Of = &ast.Call{Span: p.span(lo), Name: name, Args: []ast.Expr{list}}
 	case tableLists[strings.ToLower(name)] != nil && p.kind(lo+2) == closed: // duckdb_tables()
 		t.Of = p.name()
 		p.i += 2
 	default:
-		p.fail(lo, cmp.Or(elsewhere[name], "a file is read with FROM 'file'; the functions in FROM are GENERATE_SERIES and RANGE"), "unknown function %s in FROM", name)
+		p.fail(lo, cmp.Or(foreignFunctions[name], "a file is read with FROM 'file'; the functions in FROM are GENERATE_SERIES and RANGE"), "unknown function %s in FROM", name)
 	}
 }
 
@@ -166,7 +167,7 @@ func (p *queryParser) reader(t *ast.Source) {
 		p.check(err)
 	case !p.isFile(p.i) || p.i+1 != end:
 		hint := "write FROM 'file', or LOAD 'file' INTO t WITH (…), which has options"
-		if p.kind(p.i) == text && more {
+		if p.kind(p.i) == stringLit && more {
 			hint = "such a file needs no options: write FROM " + p.raw(p.i)
 		}
 		p.fail(p.i, hint, "%s takes only the name of a file", name)
@@ -179,10 +180,10 @@ const sampleHint = "write USING SAMPLE 10% or USING SAMPLE 100 ROWS"
 
 // usingSample reads USING SAMPLE, which may follow any clause of a SELECT.
 func (p *queryParser) usingSample() {
-	if p.current == nil || !p.skips("using", "sample") {
+	if p.current == nil || !p.acceptWords("using", "sample") {
 		return
 	}
-	if p.current.Sample = p.sample(p.current.Sample); p.isName(p.i) && !p.startsClause(p.i) && !p.sees("select") {
+	if p.current.Sample = p.sample(p.current.Sample); p.isName(p.i) && !p.startsClause(p.i) && !p.peekWord("select") {
 		p.fail(p.i, sampleHint, "unexpected %s", p.raw(p.i))
 	}
 }
@@ -199,7 +200,7 @@ func (p *queryParser) sample(before *ast.Sample) *ast.Sample {
 	if s.Size, err = strconv.ParseFloat(p.value(p.i), 64); err != nil || !p.acceptKind(number) {
 		p.fail(p.i, sampleHint, "a sample needs a number")
 	}
-	if p.isOp(p.i, "%") || p.sees("percent", "rows") {
+	if p.isOp(p.i, "%") || p.peekWord("percent", "rows") {
 		s.Share = p.upper() != "ROWS"
 	}
 	if s.Share {
@@ -211,7 +212,7 @@ func (p *queryParser) sample(before *ast.Sample) *ast.Sample {
 	if !inside && p.kind(p.i) == open && p.is(p.i+1, "bernoulli", "system", "reservoir") && p.kind(p.i+2) == closed {
 		p.i += 3
 	}
-	if p.sees("repeatable") {
+	if p.peekWord("repeatable") {
 		p.fail(p.i, "store the sample as a table: CREATE TABLE … AS SELECT …", "REPEATABLE is not supported")
 	}
 	return s

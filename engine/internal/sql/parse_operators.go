@@ -12,9 +12,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
 
-// pending collects the expressions of a query for sqlparser, which decides how their operators
-// nest. It gets all of them in one call, with a parameter for each operand: select :n0 + :n1, ….
-// No other file knows sqlparser.
+// pending collects the expressions of a query for sqlparser, which resolves operator precedence. It
+// gets all of them in one call, with a parameter for each operand: select :n0 + :n1, …. No other
+// file knows sqlparser.
 type pending struct {
 	parts []part // of the expressions that are being read, the innermost last
 	out   []byte // the complete ones

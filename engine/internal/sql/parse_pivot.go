@@ -32,21 +32,21 @@ func (s *source) isPivot(i int) bool {
 // pivot reads what pivotUsage shows.
 func (p *queryParser) pivot() *ast.Pivot {
 	v, lo := &ast.Pivot{}, p.i
-	if p.i++; p.i < p.end && !p.sees("on") {
+	if p.i++; p.i < p.end && !p.peekWord("on") {
 		v.From = p.joined()
 	}
-	if v.From == nil || !p.skips("on") {
+	if v.From == nil || !p.acceptWords("on") {
 		p.fail(lo, "the statement is "+pivotUsage, "PIVOT needs a table, and ON")
 	}
 	for more := true; more; more = p.acceptKind(comma) {
 		p.pivotKey(v)
 	}
-	if p.skips("using") {
+	if p.acceptWords("using") {
 		v.Aggregates = p.items()
 	} else if p.i < p.end && p.kind(p.i) != closed && !p.startsClause(p.i) {
 		p.fail(p.i, "the statement is "+pivotUsage, "expected a comma or USING, not %s", p.raw(p.i))
 	}
-	if p.skips("group", "by") {
+	if p.acceptWords("group", "by") {
 		p.exprs(&v.Group)
 	}
 	v.Span = p.span(lo)
@@ -55,32 +55,32 @@ func (p *queryParser) pivot() *ast.Pivot {
 
 // pivotOf reads PIVOT (SUM(x) FOR column IN (…)) or UNPIVOT (…) after a table.
 func (p *queryParser) pivotOf(table ast.Node) *ast.Query {
-	if p.sees("unpivot") {
+	if p.peekWord("unpivot") {
 		return p.unpivotOf(table)
 	}
 	v, lo := &ast.Pivot{From: table}, p.i
 	p.i += 2
 	p.upTo(p.next(p.i, "for"), func() { v.Aggregates = p.items() })
-	p.want("for")
+	p.expectWord("for")
 	for p.pivotKey(v); p.kind(p.i) != closed && !p.startsClause(p.i); {
 		p.pivotKey(v)
 	}
-	if p.skips("group", "by") {
+	if p.acceptWords("group", "by") {
 		p.exprs(&v.Group)
 	}
-	p.wantKind(closed)
+	p.expectKind(closed)
 	v.Span = p.span(lo)
 	return &ast.Query{Span: v.Span, Body: v}
 }
 
 // pivotKey reads column [IN (value, …)], or column IN (SELECT …).
 func (p *queryParser) pivotKey(v *ast.Pivot) {
-	if p.i >= p.end || p.kind(p.i) == comma || p.sees("using", "in") {
+	if p.i >= p.end || p.kind(p.i) == comma || p.peekWord("using", "in") {
 		p.fail(p.i, "the statement is "+pivotUsage, "PIVOT needs a column here")
 	}
 	k := &ast.PivotKey{}
 	v.Keys = append(v.Keys, k)
-	if p.upTo(p.next(p.i, "in"), func() { p.expr(&k.X) }); !p.skips("in") {
+	if p.upTo(p.next(p.i, "in"), func() { p.expr(&k.X) }); !p.acceptWords("in") {
 		return
 	}
 	if p.isQuery(p.i, true) {
@@ -92,7 +92,7 @@ func (p *queryParser) pivotKey(v *ast.Pivot) {
 	}
 	p.each(func() {
 		it := &ast.Item{}
-		if p.expr(&it.X); p.sees("as") {
+		if p.expr(&it.X); p.peekWord("as") {
 			it.Alias = p.alias()
 		}
 		k.Values = append(k.Values, it)
@@ -111,10 +111,10 @@ func (p *queryParser) unpivot() *ast.Unpivot {
 		}
 	}
 	p.i++
-	need(p.i < p.end && !p.sees("on"))
+	need(p.i < p.end && !p.peekWord("on"))
 	v.From = p.joined()
-	need(p.skips("on") && p.i < p.end && !p.sees("into"))
-	if p.upTo(p.next(p.i, "into"), func() { v.Columns = p.items() }); p.skips("into", "name") {
+	need(p.acceptWords("on") && p.i < p.end && !p.peekWord("into"))
+	if p.upTo(p.next(p.i, "into"), func() { v.Columns = p.items() }); p.acceptWords("into", "name") {
 		v.Name = p.newName()
 		need(p.accept("value", "values"))
 		v.Values = p.newNames()
@@ -133,15 +133,15 @@ func (p *queryParser) unpivotOf(table ast.Node) *ast.Query {
 		}
 	}
 	p.i++
-	v.IncludeNulls = !p.skips("exclude", "nulls") && p.skips("include", "nulls")
-	need(p.acceptKind(open) && !p.sees("for"))
+	v.IncludeNulls = !p.acceptWords("exclude", "nulls") && p.acceptWords("include", "nulls")
+	need(p.acceptKind(open) && !p.peekWord("for"))
 	v.Values = p.newNames()
-	need(p.skips("for"))
+	need(p.acceptWords("for"))
 	names := p.newNames()
 	if v.Name = names[0]; len(names) > 1 {
 		p.fail(names[1].Lo, "", "UNPIVOT has only one column for the names")
 	}
-	need(p.skips("in") && p.acceptKind(open) && p.kind(p.i) != closed)
+	need(p.acceptWords("in") && p.acceptKind(open) && p.kind(p.i) != closed)
 	v.Columns = p.items()
 	need(p.acceptKind(closed) && p.acceptKind(closed))
 	v.Span = p.span(lo)
@@ -150,7 +150,7 @@ func (p *queryParser) unpivotOf(table ast.Node) *ast.Query {
 
 // newName reads the name of a new column, which may be a string.
 func (p *queryParser) newName() *ast.Name {
-	if p.i < p.end && p.isText(p.i) {
+	if p.i < p.end && p.isString(p.i) {
 		return p.anyName()
 	}
 	return p.name()
@@ -160,7 +160,7 @@ func (p *queryParser) newName() *ast.Name {
 func (p *queryParser) newNames() (names []*ast.Name) {
 	inside := p.acceptKind(open)
 	if p.each(func() { names = append(names, p.newName()) }); inside {
-		p.wantKind(closed)
+		p.expectKind(closed)
 	}
 	return names
 }

@@ -12,7 +12,7 @@ import (
 func (p *queryParser) query() *ast.Query {
 	defer func(w *ast.With, s *ast.Select, c *ast.Call) { p.with, p.current, p.columns = w, s, c }(p.with, p.current, p.columns)
 	q, lo := &ast.Query{}, p.i
-	if p.current = nil; p.skips("with") {
+	if p.current = nil; p.acceptWords("with") {
 		q.With = p.withClause()
 	}
 	q.Body = p.set(false, func() ast.Node { return p.set(true, p.term) })
@@ -34,7 +34,7 @@ func (p *queryParser) query() *ast.Query {
 
 // withClause reads the queries after WITH.
 func (p *queryParser) withClause() (all []*ast.With) {
-	recursive := p.isName(p.i+1) && !p.is(p.i+1, "as") && p.skips("recursive")
+	recursive := p.isName(p.i+1) && !p.is(p.i+1, "as") && p.acceptWords("recursive")
 	names := map[string]bool{}
 	for more := true; more; more = p.acceptKind(comma) {
 		if !p.isName(p.i) {
@@ -46,7 +46,7 @@ func (p *queryParser) withClause() (all []*ast.With) {
 		}
 		names[strings.ToLower(w.Name.Name)] = true
 		at := p.i
-		as := p.skips("as")
+		as := p.acceptWords("as")
 		for p.accept("not", "materialized") { // this changes no result
 		}
 		if !as || p.kind(p.i) != open {
@@ -67,14 +67,15 @@ func (p *queryParser) withClause() (all []*ast.With) {
 // inParens reads a query in parentheses.
 func (p *queryParser) inParens() *ast.Query {
 	lo := p.i
-	p.wantKind(open)
+	p.expectKind(open)
 	q := p.query()
-	p.wantKind(closed)
+	p.expectKind(closed)
 	q.Span = p.span(lo)
 	return q
 }
 
-// set reads terms with INTERSECT between them, or with the other operators, which bind weaker.
+// set reads terms with INTERSECT between them, or with the other operators, which bind less
+// tightly.
 func (p *queryParser) set(intersect bool, term func() ast.Node) ast.Node {
 	lo := p.i
 	first := term()
@@ -94,8 +95,8 @@ func (p *queryParser) setOperator() (o ast.SetOperand) {
 	if o.Op = p.upper(); o.Op == "MINUS" {
 		o.Op = "EXCEPT"
 	}
-	o.All = !p.skips("distinct") && p.skips("all")
-	o.ByName = p.skips("by", "name")
+	o.All = !p.acceptWords("distinct") && p.acceptWords("all")
+	o.ByName = p.acceptWords("by", "name")
 	return o
 }
 
@@ -109,9 +110,9 @@ func (p *queryParser) term() ast.Node {
 		p.fail(p.i, "", "a SELECT is missing")
 	case p.kind(p.i) == open:
 		return p.inParens()
-	case p.sees("pivot"):
+	case p.peekWord("pivot"):
 		return p.pivot()
-	case p.sees("unpivot"):
+	case p.peekWord("unpivot"):
 		return p.unpivot()
 	case !p.startsQuery(p.i) || p.is(p.i, "with"):
 		p.fail(p.i, "", "expected SELECT, not %s", p.raw(p.i))
@@ -137,16 +138,16 @@ func (p *queryParser) selectBody() *ast.Select {
 	if s.From == nil && p.accept("from") {
 		s.From = p.from()
 	}
-	if p.usingSample(); p.skips("where") {
+	if p.usingSample(); p.acceptWords("where") {
 		p.expr(&s.Where)
 	}
-	if p.usingSample(); p.skips("group", "by") {
+	if p.usingSample(); p.acceptWords("group", "by") {
 		p.groupBy(s)
 	}
-	if p.usingSample(); p.skips("having") {
+	if p.usingSample(); p.acceptWords("having") {
 		p.expr(&s.Having)
 	}
-	if p.windowClause(s); p.skips("qualify") {
+	if p.windowClause(s); p.acceptWords("qualify") {
 		p.expr(&s.Qualify)
 		p.windowClause(s)
 	}
@@ -160,20 +161,20 @@ func (p *queryParser) selectList(s *ast.Select) {
 		p.i++
 		s.Top = p.literal()
 	}
-	if p.kind(p.i+2) == open && p.skips("distinct", "on") {
+	if p.kind(p.i+2) == open && p.acceptWords("distinct", "on") {
 		p.i++
 		p.exprs(&s.On)
-		p.wantKind(closed)
-	} else if !p.skips("all") {
-		s.Distinct = p.skips("distinct")
+		p.expectKind(closed)
+	} else if !p.acceptWords("all") {
+		s.Distinct = p.acceptWords("distinct")
 	}
 	s.Items = p.items()
 }
 
 func (p *queryParser) groupBy(s *ast.Select) {
 	lo, keys := p.i, &s.Group
-	if k := p.kind(lo + 1); p.sees("all") && (lo+1 == p.end || k == closed || p.startsClause(lo+1)) {
-		s.GroupAll = p.skips("all")
+	if k := p.kind(lo + 1); p.peekWord("all") && (lo+1 == p.end || k == closed || p.startsClause(lo+1)) {
+		s.GroupAll = p.acceptWords("all")
 		return
 	}
 	end := lo
@@ -185,7 +186,7 @@ func (p *queryParser) groupBy(s *ast.Select) {
 		s.Group, keys = []ast.Expr{rollup}, &rollup.Args
 	}
 	if p.exprs(keys); keys != &s.Group {
-		p.skips("with", "rollup")
+		p.acceptWords("with", "rollup")
 	}
 }
 
@@ -227,7 +228,7 @@ func (p *queryParser) star() *ast.Star {
 		for _, it := range p.items() {
 			s.Changes = append(s.Changes, ast.Change{Op: op, Item: it})
 		}
-		p.wantKind(closed)
+		p.expectKind(closed)
 	}
 	s.Span = p.span(lo)
 	return s
@@ -235,14 +236,14 @@ func (p *queryParser) star() *ast.Star {
 
 // orderBy reads ORDER BY, if it is there.
 func (p *queryParser) orderBy() (keys []*ast.Key) {
-	if !p.skips("order", "by") {
+	if !p.acceptWords("order", "by") {
 		return nil
 	}
 	p.each(func() {
 		k := &ast.Key{}
 		p.expr(&k.X)
-		k.Desc = !p.skips("asc") && p.skips("desc")
-		k.NullsFirst = p.skips("nulls", "first") || !p.skips("nulls", "last") && !k.Desc
+		k.Desc = !p.acceptWords("asc") && p.acceptWords("desc")
+		k.NullsFirst = p.acceptWords("nulls", "first") || !p.acceptWords("nulls", "last") && !k.Desc
 		keys = append(keys, k)
 	})
 	return keys
@@ -251,7 +252,7 @@ func (p *queryParser) orderBy() (keys []*ast.Key) {
 // limit reads LIMIT, OFFSET and FETCH FIRST, which may come in any order. It returns nil if there
 // are none.
 func (p *queryParser) limit() (l *ast.Limit) {
-	for seen := map[bool]bool{}; p.sees("limit") || p.i < p.end && p.startsLimit(p.i); {
+	for seen := map[bool]bool{}; p.peekWord("limit") || p.i < p.end && p.startsLimit(p.i); {
 		l = cmp.Or(l, &ast.Limit{})
 		word := p.upper()
 		if seen[word == "OFFSET"] {
@@ -261,18 +262,18 @@ func (p *queryParser) limit() (l *ast.Limit) {
 		switch {
 		case word == "OFFSET":
 			l.Offset = p.rowCount(word)
-		case word == "FETCH" && p.accept("first", "next") && p.sees("row", "rows", "only"):
+		case word == "FETCH" && p.accept("first", "next") && p.peekWord("row", "rows", "only"):
 			l.Rows = &ast.Value{Span: p.span(p.i - 1), Value: column.IntValue(1)}
 		default:
 			l.Rows = p.rowCount(word)
-			if l.Percent = p.kind(p.i-1) == number && (p.isOp(p.i, "%") || p.sees("percent")); l.Percent {
+			if l.Percent = p.kind(p.i-1) == number && (p.isOp(p.i, "%") || p.peekWord("percent")); l.Percent {
 				p.i++
 			} else if p.acceptKind(comma) {
 				l.Offset, l.Rows = l.Rows, p.rowCount(word)
 				seen[true] = true
 			}
 		}
-		if p.accept("row", "rows"); p.sees("with") {
+		if p.accept("row", "rows"); p.peekWord("with") {
 			p.fail(p.i, "", "WITH TIES is not supported")
 		}
 		p.accept("only")
@@ -287,7 +288,7 @@ func (p *queryParser) rowCount(clause string) ast.Expr {
 		p.unexpected("")
 	case p.accept("all", "null"):
 		return nil
-	case k != number && k != param && k != text, p.kind(p.i+1) == op && !p.isOp(p.i+1, "%"):
+	case k != number && k != param && k != stringLit, p.kind(p.i+1) == op && !p.isOp(p.i+1, "%"):
 		p.fail(p.i, "", needsNumber, clause)
 	}
 	return p.literal()

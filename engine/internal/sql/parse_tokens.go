@@ -7,11 +7,11 @@ import (
 )
 
 // queryParser reads the tokens of a query by recursive descent, and builds its syntax tree. Its
-// methods do not return errors: fail ends the reading at the first one.
+// methods do not return errors: fail stops parsing at the first one.
 type queryParser struct {
 	parser
 	pending
-	with     *ast.With   // the innermost query of WITH that names can mean
+	with     *ast.With   // the innermost CTE that names can refer to
 	current  *ast.Select // the last SELECT in these parentheses, for USING SAMPLE
 	columns  *ast.Call   // the first COLUMNS(…) of the item that is being read
 	joins    int
@@ -40,31 +40,31 @@ func parseTokens[T any](s *source, lo, hi int, read func(*queryParser) T) (resul
 	return result, nil
 }
 
-// fail ends the reading with an error at token i.
+// fail stops parsing with an error at token i.
 func (p *queryParser) fail(i int, hint, format string, args ...any) {
 	p.check(p.errorf(i, hint, format, args...))
 }
 
-// check ends the reading if err is not nil.
+// check stops parsing if err is not nil.
 func (p *queryParser) check(err error) {
 	if err != nil {
 		panic(failure{err})
 	}
 }
 
-// unexpected ends the reading, because the grammar does not allow the next token.
+// unexpected stops parsing, because the grammar does not allow the next token.
 func (p *queryParser) unexpected(hint string) {
 	p.check(p.unsupported(p.isOperandEnd(p.i - 1)))
 	p.check(p.syntaxError(p.i, hint))
 }
 
-// sees reports whether the next token is one of words. Before a dot, every word is a name.
-func (p *queryParser) sees(words ...string) bool {
+// peekWord reports whether the next token is one of words. Before a dot, every word is a name.
+func (p *queryParser) peekWord(words ...string) bool {
 	return p.i < p.end && p.is(p.i, words...) && p.kind(p.i+1) != dot
 }
 
-// skips skips the next tokens if they are all of words, and reports whether they are.
-func (p *queryParser) skips(words ...string) bool {
+// acceptWords skips the next tokens if they are all of words, and reports whether they are.
+func (p *queryParser) acceptWords(words ...string) bool {
 	for k, w := range words {
 		if p.i+k >= p.end || !p.is(p.i+k, w) || p.kind(p.i+k+1) == dot {
 			return false
@@ -74,15 +74,15 @@ func (p *queryParser) skips(words ...string) bool {
 	return true
 }
 
-// want skips the next token, which must be the given word.
-func (p *queryParser) want(word string) {
-	if !p.skips(word) {
+// expectWord skips the next token, which must be the given word.
+func (p *queryParser) expectWord(word string) {
+	if !p.acceptWords(word) {
 		p.unexpected("")
 	}
 }
 
-// wantKind skips the next token, which must be of kind k.
-func (p *queryParser) wantKind(k kind) {
+// expectKind skips the next token, which must be of kind k.
+func (p *queryParser) expectKind(k kind) {
 	if !p.acceptKind(k) {
 		p.unexpected("")
 	}
@@ -145,13 +145,13 @@ func (p *queryParser) columnNames() (names []*ast.Name) {
 
 // alias reads [AS] name after an expression or table, or returns nil.
 func (p *queryParser) alias() *ast.Name {
-	if p.skips("as") {
-		if p.kind(p.i) == text {
+	if p.acceptWords("as") {
+		if p.kind(p.i) == stringLit {
 			return p.anyName()
 		}
 		return p.name()
 	}
-	if p.i >= p.end || !p.isName(p.i) || p.isReserved(p.i) || p.startsClause(p.i) || p.sees("asc", "desc", "limit") {
+	if p.i >= p.end || !p.isName(p.i) || p.isReserved(p.i) || p.startsClause(p.i) || p.peekWord("asc", "desc", "limit") {
 		return nil
 	}
 	p.check(p.unsupported(true))

@@ -109,7 +109,7 @@ func (b *binder) nameOf(it *ast.Item) string {
 
 // otherColumns returns a * without the columns of in that the keys and aggregates of p use.
 func (b *binder) otherColumns(p *ast.Pivot, in *rel, outer *scope) (*ast.Star, error) {
-	sc := &scope{outer: outer, cols: in.cols, place: "PIVOT", aggs: &aggregates{}, windows: &windows{}, used: make([]bool, len(in.cols))}
+	sc := &scope{outer: outer, cols: in.cols, clause: "PIVOT", aggs: &aggregates{}, windows: &windows{}, used: make([]bool, len(in.cols))}
 	var all []ast.Expr
 	for _, k := range p.Keys {
 		all = append(all, partsOf(k.X)...)
@@ -172,7 +172,7 @@ func (b *binder) hasValue(key, value ast.Expr, sc *scope) (conds []ast.Expr, err
 			v = &ast.Value{Span: n.Span, Value: column.StringValue(n.Name)}
 		}
 		equal := &ast.Compare{Span: keys[i].Place(), Op: "<=>", Left: keys[i], Right: v}
-		if _, known := v.(*ast.Value); known || b.kind(v.Place().Lo) == text && v.Place().Lo == v.Place().Hi {
+		if _, known := v.(*ast.Value); known || b.kind(v.Place().Lo) == stringLit && v.Place().Lo == v.Place().Hi {
 			equal.Op = "=" // it is not NULL, and this is faster
 		}
 		conds = append(conds, equal)

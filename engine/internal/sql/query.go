@@ -13,7 +13,7 @@ type Query struct {
 	body   *ast.Query
 	lo, hi int // tokens of the query
 
-	uniqueNames bool // the result becomes a table, so its columns need different names
+	uniqueNames bool // the result becomes a table, so its columns need distinct names
 }
 
 // parseQuery parses the tokens from lo up to, but not including, hi.

@@ -18,8 +18,8 @@ func Name(name string) string {
 	return name
 }
 
-// QuoteText returns a string in quotes, for SQL in any dialect.
-func QuoteText(s string) string {
+// QuoteString returns a string in quotes, for SQL in any dialect.
+func QuoteString(s string) string {
 	text := "'" + strings.NewReplacer(`\`, `\\`, "'", "''", "\x00", `\0`).Replace(s) + "'"
 	if strings.ContainsAny(s, "\\\x00") {
 		text = "E" + text

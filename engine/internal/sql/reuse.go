@@ -7,10 +7,10 @@ import "github.com/eau2db/eau2/engine/internal/plan"
 type Reusable struct{ st Statement }
 
 // Reuse returns st without its values. ok is false for other kinds of statements, and if a value
-// had a say in how st was parsed.
+// affected how st was parsed.
 func Reuse(st Statement) (r Reusable, ok bool) {
 	q := queryOf(st)
-	if q == nil || q.parsedArgs || q.origin != "" && len(q.args) > 0 {
+	if q == nil || q.parsedArgs || q.original != "" && len(q.args) > 0 {
 		return r, false
 	}
 	return Reusable{withSource(st, func(s *source) { s.args, s.given = nil, nil })}, true

@@ -11,7 +11,7 @@ import (
 // allSets returns the groups of in for each grouping set. The groups of a set are made of those of
 // a larger one where the aggregates allow it, so ROLLUP and CUBE read their input once.
 func (a *aggregates) allSets(in plan.Node) plan.Node {
-	parts, again, results := a.inParts()
+	parts, again, results := a.twoPhase()
 	u := &plan.Union{Ins: make([]plan.Node, len(a.sets))}
 	var order []int // of the sets, the largest first
 	for i, set := range a.sets {
@@ -36,9 +36,9 @@ func (a *aggregates) allSets(in plan.Node) plan.Node {
 // maxChained is the largest number of keys for which groups are made of other groups.
 const maxChained = 32
 
-// inParts returns aggregates whose results can be aggregated again, those that do so, and the keys
+// twoPhase returns aggregates whose results can be aggregated again, those that do so, and the keys
 // and results of a as expressions over the columns of either. All are nil if that is not possible.
-func (a *aggregates) inParts() (parts, again *aggregates, results []plan.Expr) {
+func (a *aggregates) twoPhase() (parts, again *aggregates, results []plan.Expr) {
 	if len(a.keys) > maxChained {
 		return nil, nil, nil
 	}

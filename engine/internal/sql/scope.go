@@ -14,9 +14,9 @@ import (
 
 // scope has the names that an expression can use.
 type scope struct {
-	outer *scope // for a subquery: the scope in which it stands
-	cols  []scopeCol
-	place string // the clause, for messages
+	outer  *scope // for a subquery: the enclosing scope
+	cols   []scopeCol
+	clause string // the clause, for messages
 
 	aggs    *aggregates // collects the aggregates; nil if they are not allowed
 	windows *windows    // collects the calls with OVER; nil if they are not allowed
@@ -24,7 +24,7 @@ type scope struct {
 	inAgg   bool        // inside the arguments of an aggregate
 	filter  plan.Expr   // the condition of FILTER, for the aggregate that it follows, or nil
 	cell    ast.Expr    // in PIVOT: the condition for the rows that all aggregates see, or nil
-	used    []bool      // in PIVOT: notes the columns that names have meant, or is nil
+	used    []bool      // in PIVOT: marks the columns that were referenced, or is nil
 	aliases []item      // items of the SELECT list that can be used
 	// order decides between a column and an alias of the same name.
 	order aliasOrder
@@ -101,8 +101,8 @@ func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
 		}
 		return c, nil
 	}
-	if table == "" && b.withOuter != nil && !sc.outer.hasBefore(b.withOuter, "", name) {
-		// The aliases in a query of WITH hide the columns around it.
+	if table == "" && b.cteOuter != nil && !sc.outer.hasBefore(b.cteOuter, "", name) {
+		// The aliases in a CTE hide the columns around it.
 		if x, err := b.namedItem(sc, name, at); x != nil || err != nil {
 			return x, err
 		}
@@ -297,7 +297,7 @@ func (b *binder) unknownQualifier(sc *scope, table, name string, at int) error {
 	switch {
 	case same >= 0 && sc.cols[same].t == column.String:
 		hint = memberHint(table, name)
-	case sc.place == "ON":
+	case sc.clause == "ON":
 		hint = "ON sees the two sides of its own JOIN only: " + strings.Join(names, ", ")
 	case len(names) == 1:
 		hint = "the table in FROM is called " + names[0]

@@ -13,7 +13,7 @@ import (
 // selectStmt binds a SELECT. It binds the clauses in the order FROM, WHERE, the list, GROUP BY,
 // HAVING, ORDER BY, QUALIFY and LIMIT, and adds their operators to the plan.
 func (b *binder) selectStmt(s *ast.Select, around *ast.Query, outer *scope) (*rel, error) {
-	before := b.left
+	before := b.budget
 	in, err := b.from(s.From, outer)
 	if err == nil {
 		in, err = sampled(in, s.Sample)
@@ -21,7 +21,7 @@ func (b *binder) selectStmt(s *ast.Select, around *ast.Query, outer *scope) (*re
 	if err != nil {
 		return nil, err
 	}
-	sel := &selection{binder: b, stmt: s, around: around, node: in.node, cols: in.cols, shown: in.shown(), outer: outer, at: s.Lo, before: before}
+	sel := &selectBinder{binder: b, stmt: s, enclosing: around, node: in.node, cols: in.cols, starCols: in.starIndexes(), outer: outer, at: s.Lo, before: before}
 	sel.windows.named = s.Windows
 	steps := []func() error{sel.where, sel.list, sel.groupBy, sel.having, sel.orderBy, sel.qualify, sel.aggregate, sel.addWindows, sel.project}
 	for _, step := range steps {
@@ -36,18 +36,18 @@ func (b *binder) selectStmt(s *ast.Select, around *ast.Query, outer *scope) (*re
 	return sel.result(), nil
 }
 
-// selection is the state of binding one SELECT.
-type selection struct {
+// selectBinder is the state of binding one SELECT.
+type selectBinder struct {
 	*binder
-	stmt   *ast.Select
-	around *ast.Query // has its ORDER BY and LIMIT
-	outer  *scope
-	at     int // the token SELECT
-	before int // the rest of maxSize before this SELECT
+	stmt      *ast.Select
+	enclosing *ast.Query // has its ORDER BY and LIMIT
+	outer     *scope
+	at        int // the token SELECT
+	before    int // the remainder of maxSize before this SELECT
 
 	node      plan.Node // the plan so far
 	cols      []scopeCol
-	shown     []int // the columns of *
+	starCols  []int // the columns of *
 	items     []item
 	aggs      aggregates
 	filter    plan.Expr // the condition of HAVING
@@ -57,11 +57,11 @@ type selection struct {
 	visible   int // number of columns of the result; node may have more, for ORDER BY
 }
 
-func (s *selection) scope(place string) *scope {
-	return &scope{outer: s.outer, cols: s.cols, place: place}
+func (s *selectBinder) scope(place string) *scope {
+	return &scope{outer: s.outer, cols: s.cols, clause: place}
 }
 
-func (s *selection) where() error {
+func (s *selectBinder) where() error {
 	if s.stmt.Where == nil {
 		return nil
 	}
@@ -76,7 +76,7 @@ func (s *selection) where() error {
 }
 
 // aliases returns the aliases of the SELECT list. Their expressions are not bound yet.
-func (s *selection) aliases() []item {
+func (s *selectBinder) aliases() []item {
 	var items []item
 	for _, e := range s.stmt.Items {
 		if e.Alias != nil {
@@ -87,7 +87,7 @@ func (s *selection) aliases() []item {
 }
 
 // list binds the SELECT list, and replaces * by columns.
-func (s *selection) list() error {
+func (s *selectBinder) list() error {
 	sc := s.scope("the SELECT list")
 	sc.aggs, sc.windows = &s.aggs, &s.windows
 	for _, e := range s.stmt.Items {
@@ -107,7 +107,7 @@ func (s *selection) list() error {
 }
 
 // listItems binds an element of the SELECT list. It returns several items for * and COLUMNS.
-func (s *selection) listItems(a *ast.Item, sc *scope) ([]item, error) {
+func (s *selectBinder) listItems(a *ast.Item, sc *scope) ([]item, error) {
 	if star, ok := a.X.(*ast.Star); ok {
 		return s.starColumns(star, sc)
 	}
@@ -133,7 +133,7 @@ func (s *selection) listItems(a *ast.Item, sc *scope) ([]item, error) {
 }
 
 // add appends an item to the SELECT list.
-func (s *selection) add(it item) error {
+func (s *selectBinder) add(it item) error {
 	if most := max(maxColumns, len(s.cols)); len(s.items) == most {
 		return s.errorf(it.tok, "", "a SELECT list has at most %d columns", most)
 	}
@@ -142,9 +142,9 @@ func (s *selection) add(it item) error {
 }
 
 // star returns the columns of * or t.* as items.
-func (s *selection) star(e *ast.Star) ([]item, error) {
+func (s *selectBinder) star(e *ast.Star) ([]item, error) {
 	table, tok := e.Table, e.Lo
-	cols := s.shown
+	cols := s.starCols
 	if table != "" {
 		cols = nil
 		for i, c := range s.cols {
@@ -157,7 +157,7 @@ func (s *selection) star(e *ast.Star) ([]item, error) {
 	for k, i := range cols {
 		x := columnOf(s.cols, i)
 		s.tokens[x] = tok
-		if err := s.take(tok, 1); err != nil {
+		if err := s.charge(tok, 1); err != nil {
 			return nil, err
 		}
 		items[k] = item{name: s.cols[i].name, expr: x, tok: tok}
@@ -173,7 +173,7 @@ func (s *selection) star(e *ast.Star) ([]item, error) {
 
 // ordinal returns the index of the item to which a number in GROUP BY or ORDER BY refers, in
 // parentheses or not. It returns -1 if e is not a number.
-func (s *selection) ordinal(e ast.Expr, clause string) (int, error) {
+func (s *selectBinder) ordinal(e ast.Expr, clause string) (int, error) {
 	_, enclosed := e.(*ast.Paren)
 	e = ast.Bare(e)
 	if u, ok := e.(*ast.Unary); ok && clause == "ORDER BY" {
@@ -186,7 +186,7 @@ func (s *selection) ordinal(e ast.Expr, clause string) (int, error) {
 		return -1, nil
 	}
 	i := v.Hi
-	if clause == "ORDER BY" && (s.kind(i) == text || s.kind(i) == param) {
+	if clause == "ORDER BY" && (s.kind(i) == stringLit || s.kind(i) == param) {
 		s.warn(clause + " " + s.raw(i) + " does not sort: a text or parameter is no column")
 	}
 	if s.kind(i) != number {
@@ -203,7 +203,7 @@ func (s *selection) ordinal(e ast.Expr, clause string) (int, error) {
 	return n - 1, nil
 }
 
-func (s *selection) having() error {
+func (s *selectBinder) having() error {
 	if s.stmt.Having == nil {
 		return nil
 	}
@@ -223,13 +223,13 @@ func (s *selection) having() error {
 
 // aggregate adds an Aggregate if there are groups or aggregates, and a Filter for HAVING. The items
 // then refer to the columns of the Aggregate.
-func (s *selection) aggregate() error {
+func (s *selectBinder) aggregate() error {
 	if !s.aggs.grouped && len(s.aggs.list) == 0 {
 		return nil
 	}
 	var failed error
 	lift := func(e plan.Expr) plan.Expr {
-		x, err := s.lift(e, &s.aggs)
+		x, err := s.overGroups(e, &s.aggs)
 		failed = cmp.Or(failed, err)
 		return x
 	}
@@ -244,7 +244,7 @@ func (s *selection) aggregate() error {
 }
 
 // mapResults applies f to the expressions of the list, of ORDER BY and of QUALIFY.
-func (s *selection) mapResults(f func(plan.Expr) plan.Expr) {
+func (s *selectBinder) mapResults(f func(plan.Expr) plan.Expr) {
 	for i := range s.items {
 		s.items[i].expr = f(s.items[i].expr)
 	}
@@ -260,7 +260,7 @@ func (s *selection) mapResults(f func(plan.Expr) plan.Expr) {
 
 // project adds the SELECT list, DISTINCT and ORDER BY. Keys of ORDER BY that are not in the list
 // become extra columns, which dropHidden removes.
-func (s *selection) project() error {
+func (s *selectBinder) project() error {
 	p := &plan.Project{Input: s.node}
 	for _, it := range s.items {
 		p.Exprs, p.Names = append(p.Exprs, it.expr), append(p.Names, it.name)
@@ -313,7 +313,7 @@ func indexOf(es []plan.Expr, e plan.Expr) int {
 }
 
 // limit adds the LIMIT at the end, or the TOP after SELECT.
-func (s *selection) limit(l *ast.Limit) error {
+func (s *selectBinder) limit(l *ast.Limit) error {
 	var err error
 	if s.stmt.Top != nil {
 		if l != nil {
@@ -326,14 +326,14 @@ func (s *selection) limit(l *ast.Limit) error {
 }
 
 // dropHidden removes the extra columns for ORDER BY.
-func (s *selection) dropHidden() {
+func (s *selectBinder) dropHidden() {
 	cols := plan.ColumnsOf(s.node)
 	if len(cols) > s.visible {
 		s.node = &plan.Project{Input: s.node, Exprs: cols[:s.visible], Names: plan.NamesOf(s.node)[:s.visible]}
 	}
 }
 
-func (s *selection) result() *rel {
+func (s *selectBinder) result() *rel {
 	r := relOf(s.node)
 	for i, it := range s.items {
 		r.cols[i].null = plan.IsAlwaysNull(it.expr)

@@ -24,7 +24,7 @@ func (b *binder) series(call *ast.Call, name string, outer *scope) (*rel, error)
 		return nil, err
 	}
 	constant := func(v column.Value) plan.Expr { return &plan.Const{Value: v} }
-	sc := &scope{outer: outer, place: "FROM"}
+	sc := &scope{outer: outer, clause: "FROM"}
 	var unit, step plan.Expr
 	if iv, ok := written[len(written)-1].(*ast.Interval); ok {
 		name := b.value(iv.Hi)

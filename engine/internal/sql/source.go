@@ -8,15 +8,15 @@ import (
 )
 
 // source is the text of a statement and its tokens. The last token is eof. Other code refers to a
-// place in the text by the index of its token.
+// position in the text by the index of its token.
 type source struct {
 	text     string
-	origin   string // the statement as it was written, if text is another way to write it; see instead
+	original string // the statement as it was written, if text is another way to write it; see parseRewritten
 	rewrites int    // how often it was written in another way
 	toks     []token
 	maxJoins int // see Limits
 	dialect  Dialect
-	escapes  bool        // how strings are read; see reading
+	escapes  bool        // how strings are read; see escapeMode
 	args     map[int]Arg // of the parameters, by token; nil while they are unknown
 	given    *[]Arg      // the same in their order
 
@@ -78,7 +78,7 @@ func (g *guard) sign(t token, s string) {
 
 // add counts a token whose text is s. If that exceeds a limit, it returns a message, or else "".
 func (g *guard) add(t token, s string) string {
-	if len(s) > longestWord && t.kind != text && t.kind != hexa && (t.kind != doubleQuoted || g.dialect == Standard) {
+	if len(s) > longestWord && t.kind != stringLit && t.kind != hexLit && (t.kind != doubleQuoted || g.dialect == Standard) {
 		return fmt.Sprintf("a name or number of %d bytes: only strings can be so long", len(s))
 	}
 	unary := false
@@ -230,7 +230,7 @@ func (s *source) kind(i int) kind { return s.tok(i).kind }
 // pos returns the byte at which token i begins.
 func (s *source) pos(i int) int { return int(s.tok(i).pos) }
 
-// mate returns the parenthesis that matches token i, or i if that is none.
+// mate returns the parenthesis that matches token i, or i if it is not a parenthesis.
 func (s *source) mate(i int) int {
 	if m := s.tok(i).mate; m >= 0 {
 		return int(m)
@@ -256,10 +256,10 @@ func (s *source) value(i int) string {
 	case quoted:
 		r := s.raw(i)
 		return strings.ReplaceAll(r[1:len(r)-1], "``", "`")
-	case text, doubleQuoted:
+	case stringLit, doubleQuoted:
 		return unquote(s.raw(i), s.escapes, s.dialect == MySQL)
 	case param:
-		text, _ := s.paramText(i)
+		text, _ := s.paramString(i)
 		return text
 	}
 	return ""
@@ -270,17 +270,17 @@ func (s *source) isName(i int) bool {
 	return s.kind(i) == word || s.kind(i) == quoted || s.kind(i) == doubleQuoted
 }
 
-// isText reports whether token i can be a string, in a place where no name can stand.
-func (s *source) isText(i int) bool {
+// isString reports whether token i can be a string, in a place where no name can stand.
+func (s *source) isString(i int) bool {
 	if s.kind(i) == param {
-		_, ok := s.paramText(i)
+		_, ok := s.paramString(i)
 		return ok
 	}
-	return s.kind(i) == text || s.kind(i) == doubleQuoted
+	return s.kind(i) == stringLit || s.kind(i) == doubleQuoted
 }
 
 // isFile reports whether token i, which stands for a table, is the name of a file.
-func (s *source) isFile(i int) bool { return s.kind(i) == text || s.kind(i) == param }
+func (s *source) isFile(i int) bool { return s.kind(i) == stringLit || s.kind(i) == param }
 
 // errorf returns an error at token i.
 func (s *source) errorf(i int, hint, format string, args ...any) *Error {
@@ -288,31 +288,31 @@ func (s *source) errorf(i int, hint, format string, args ...any) *Error {
 	if i >= 0 && i < len(s.toks) {
 		pos = s.pos(i)
 	}
-	if s.origin != "" && pos >= 0 {
-		return NewError(s.origin, max(0, strings.Index(s.origin, s.raw(i))), fmt.Sprintf(format, args...), hint, nil)
+	if s.original != "" && pos >= 0 {
+		return NewError(s.original, max(0, strings.Index(s.original, s.raw(i))), fmt.Sprintf(format, args...), hint, nil)
 	}
 	return NewError(s.text, pos, fmt.Sprintf(format, args...), hint, nil)
 }
 
-// errorAfter returns an error behind token i.
+// errorAfter returns an error after token i.
 func (s *source) errorAfter(i int, hint, format string, args ...any) *Error {
-	if s.origin != "" {
+	if s.original != "" {
 		return s.errorf(i, hint, format, args...)
 	}
 	return NewError(s.text, int(s.tok(i).end), fmt.Sprintf(format, args...), hint, nil)
 }
 
-// maxRewrites is more than any statement needs. Without it, a text that becomes itself would have
-// no end.
+// maxRewrites is more than any statement needs. Without it, a statement that is rewritten to itself
+// would loop forever.
 const maxRewrites = 10
 
-// instead parses text, which is another way to write the statement s. Errors refer to s.
-func (s *source) instead(text string) (Statement, error) {
+// parseRewritten parses text, which is another way to write the statement s. Errors refer to s.
+func (s *source) parseRewritten(text string) (Statement, error) {
 	n, err := scan(text, Limits{args: s.given}, s.dialect, s.escapes)
 	if e := (*Error)(nil); errors.As(err, &e) {
 		return nil, NewError(s.text, 0, e.Msg, e.Hint, nil)
 	}
-	n.origin, n.rewrites = cmp.Or(s.origin, s.text), s.rewrites+1
+	n.original, n.rewrites = cmp.Or(s.original, s.text), s.rewrites+1
 	if n.rewrites > maxRewrites {
 		return nil, s.errorf(0, "", "the statement is not understood")
 	}

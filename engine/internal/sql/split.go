@@ -2,15 +2,15 @@ package sql
 
 import "strings"
 
-// Splitter cuts a script into statements, which end with a semicolon, while its lines arrive. It
+// Splitter splits a script into statements, which end with a semicolon, while its lines arrive. It
 // ignores semicolons in strings, quoted names and comments. The zero value is ready to use.
 type Splitter struct {
 	// Dialect is that of the next statement. SET dialect changes it.
 	Dialect Dialect
-	// Shell means that the words of shells end a statement too: \G, \g and \gx.
+	// Shell means that the terminators of other shells end a statement too: \G, \g and \gx.
 	Shell bool
 
-	plain, escaped cutter
+	plain, escaped stmtScanner
 	asked, refuted bool // see refute
 }
 
@@ -46,7 +46,7 @@ func endWord(text string) string {
 
 // Blank reports whether the text that Next has read since the last statement has only white space
 // and complete comments.
-func (s *Splitter) Blank() bool { return !s.plain.some && s.plain.quote == 0 }
+func (s *Splitter) Blank() bool { return !s.plain.nonBlank && s.plain.quote == 0 }
 
 // Split splits a script into statements, and skips those that are empty or have only comments. rest
 // is the unfinished end of the script, for which a shell reads more lines: it has no semicolon, or
@@ -71,33 +71,33 @@ func Split(script string) (stmts []string, rest string) {
 
 // isBlank reports whether text has only white space and complete comments.
 func isBlank(text string) bool {
-	var c cutter
+	var c stmtScanner
 	c.read(text, false)
-	return !c.some && c.quote == 0
+	return !c.nonBlank && c.quote == 0
 }
 
-// cutter reads a statement up to the semicolon at its end. It can stop after any line.
-type cutter struct {
-	escapes bool // a backslash in a string escapes the next character
-	pos     int  // what it has read
-	quote   byte // the open quote, / in a comment, or 0
-	start   int  // of the open string
-	parens  int  // open parentheses
-	some    bool // it has seen more than white space and comments
-	ended   bool // the semicolon is at pos
-	wrong   bool // this is no SQL, whatever the strings contain
-	// doubtful means that a backslash stands before a quote in a string. doubt is the first such
+// stmtScanner reads a statement up to the semicolon at its end. It can stop after any line.
+type stmtScanner struct {
+	escapes  bool // a backslash in a string escapes the next character
+	pos      int  // what it has read
+	quote    byte // the open quote, / in a comment, or 0
+	start    int  // of the open string
+	parens   int  // open parentheses
+	nonBlank bool // it has seen more than white space and comments
+	ended    bool // the semicolon is at pos
+	invalid  bool // this is not SQL, whatever the strings contain
+	// ambiguous means that a backslash stands before a quote in a string. doubt is the first such
 	// string, without an end if it is open, and depth the number of parentheses around it.
-	doubtful bool
-	doubt    span
-	depth    int
+	ambiguous bool
+	doubt     span
+	depth     int
 }
 
 // span is a part of a text.
 type span struct{ start, end int }
 
 // read goes on to the end of the statement or text. shell means that \G is such an end.
-func (c *cutter) read(text string, shell bool) {
+func (c *stmtScanner) read(text string, shell bool) {
 	for c.pos < len(text) && !c.ended {
 		if c.quote != 0 {
 			c.close(text)
@@ -106,50 +106,50 @@ func (c *cutter) read(text string, shell bool) {
 		switch b := text[c.pos]; b {
 		case ' ', '\t', '\r', '\n', '\f', '\v':
 		case ';':
-			c.ended, c.wrong = true, c.wrong || c.parens > 0
+			c.ended, c.invalid = true, c.invalid || c.parens > 0
 			return
 		case '\'', '"', '`':
-			c.quote, c.start, c.some = b, c.pos, true
+			c.quote, c.start, c.nonBlank = b, c.pos, true
 		case '#':
 			if !isPath(text, c.pos) {
 				c.line(text)
 				continue
 			}
-			c.some = true
+			c.nonBlank = true
 		case '-':
 			if strings.HasPrefix(text[c.pos:], "--") {
 				c.line(text)
 				continue
 			}
-			c.some = true
+			c.nonBlank = true
 		case '/':
 			if strings.HasPrefix(text[c.pos:], "/*") {
-				c.quote, c.some = b, c.some || strings.HasPrefix(text[c.pos:], "/*!")
+				c.quote, c.nonBlank = b, c.nonBlank || strings.HasPrefix(text[c.pos:], "/*!")
 				c.pos++
 			} else {
-				c.some = true
+				c.nonBlank = true
 			}
 		case '(', '[':
 			c.parens++
-			c.some = true
+			c.nonBlank = true
 		case ')', ']':
 			c.parens--
-			c.some, c.wrong = true, c.wrong || c.parens < 0
+			c.nonBlank, c.invalid = true, c.invalid || c.parens < 0
 		case '\\':
-			if shell && c.some && endWord(text[c.pos:]) != "" {
+			if shell && c.nonBlank && endWord(text[c.pos:]) != "" {
 				c.ended = true
 				return
 			}
-			c.some, c.wrong = true, true
+			c.nonBlank, c.invalid = true, true
 		default:
-			c.some = true
+			c.nonBlank = true
 		}
 		c.pos++
 	}
 }
 
 // line skips a comment up to the end of the line.
-func (c *cutter) line(text string) {
+func (c *stmtScanner) line(text string) {
 	if i := strings.IndexByte(text[c.pos:], '\n'); i >= 0 {
 		c.pos += i + 1
 	} else {
@@ -158,7 +158,7 @@ func (c *cutter) line(text string) {
 }
 
 // close goes on to the end of the open string, name or comment, or of the text.
-func (c *cutter) close(text string) {
+func (c *stmtScanner) close(text string) {
 	end := -1
 	if c.quote == '/' {
 		if i := strings.Index(text[c.pos:], "*/"); i >= 0 {
@@ -167,10 +167,10 @@ func (c *cutter) close(text string) {
 	} else {
 		var doubt bool
 		end, doubt = closing(text, c.pos, c.quote, c.quote != '`' && (c.escapes || isEscaping(text, c.start)))
-		if doubt && c.quote != '`' && !c.doubtful {
-			c.doubtful, c.doubt, c.depth = true, span{start: c.start}, c.parens
+		if doubt && c.quote != '`' && !c.ambiguous {
+			c.ambiguous, c.doubt, c.depth = true, span{start: c.start}, c.parens
 		}
-		if c.doubtful && c.doubt.start == c.start {
+		if c.ambiguous && c.doubt.start == c.start {
 			c.doubt.end = max(0, end)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // starColumns returns the columns of *, t.*, or * EXCLUDE … as items.
-func (s *selection) starColumns(e *ast.Star, sc *scope) ([]item, error) {
+func (s *selectBinder) starColumns(e *ast.Star, sc *scope) ([]item, error) {
 	items, err := s.star(e)
 	for i := 0; i < len(e.Changes) && err == nil; i++ {
 		items, err = s.changeStar(items, e.Changes[i], sc)
@@ -21,7 +21,7 @@ func (s *selection) starColumns(e *ast.Star, sc *scope) ([]item, error) {
 }
 
 // changeStar changes the columns of a * by one element of EXCLUDE, REPLACE or RENAME.
-func (s *selection) changeStar(items []item, a ast.Change, sc *scope) ([]item, error) {
+func (s *selectBinder) changeStar(items []item, a ast.Change, sc *scope) ([]item, error) {
 	at, word := start(a.X), a.Op
 	name, _ := a.X.(*ast.Name)
 	if word == "REPLACE" {
@@ -57,9 +57,9 @@ func (s *selection) changeStar(items []item, a ast.Change, sc *scope) ([]item, e
 }
 
 // eachColumn binds an expression with COLUMNS(…) once for each column that this stands for.
-func (s *selection) eachColumn(e *ast.Item, sc *scope) ([]item, error) {
+func (s *selectBinder) eachColumn(e *ast.Item, sc *scope) ([]item, error) {
 	call, at := e.Columns, e.Columns.Lo
-	columns, err := s.chosen(call, sc)
+	columns, err := s.matchedColumns(call, sc)
 	if err != nil {
 		return nil, err
 	}
@@ -82,8 +82,8 @@ func (s *selection) eachColumn(e *ast.Item, sc *scope) ([]item, error) {
 	return columns, nil
 }
 
-// chosen returns the columns that COLUMNS(*) or COLUMNS('pattern') stands for.
-func (s *selection) chosen(call *ast.Call, sc *scope) ([]item, error) {
+// matchedColumns returns the columns that COLUMNS(*) or COLUMNS('pattern') stands for.
+func (s *selectBinder) matchedColumns(call *ast.Call, sc *scope) ([]item, error) {
 	at := call.Lo
 	wrong := s.errorf(at, "write COLUMNS(*), COLUMNS(* EXCLUDE (a)) or COLUMNS('regular expression')", "COLUMNS chooses columns by their names")
 	if len(call.Args) != 1 {

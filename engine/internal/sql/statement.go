@@ -45,7 +45,7 @@ func reader(kind string) Properties {
 // writer returns the properties of a statement that changes tables atomically.
 func writer(kind string) Properties { return Properties{Kind: kind, Retryable: true} }
 
-// Ref is the name of a table or file in a statement, with its place.
+// Ref is the name of a table or file in a statement, with its position.
 type Ref struct {
 	Name string
 	File bool // the name of a file in quotes, not a table
@@ -55,7 +55,7 @@ type Ref struct {
 // Select is a query: [WITH …] SELECT …
 type Select struct {
 	Query *Query
-	Kept  any // belongs to whoever keeps the statement: see Reusable.Select
+	Kept  any // belongs to whoever caches the statement: see Reusable.Select
 }
 
 // Properties implements Statement.
@@ -66,8 +66,7 @@ type Load struct {
 	Path    Ref
 	Table   Ref
 	Options sor.Options // with Columns, OnError, OnMismatch, Sample, From and Len
-	// FromNode means that the file is on the node that runs the statement, not on the client.
-	// FromAll implies it.
+	// FromNode means that the file is on the coordinator, not on the client. FromAll implies it.
 	FromNode bool
 	FromAll  bool // all nodes have the file, and each reads a part
 	Append   bool // the rows are added to an existing table
@@ -83,11 +82,11 @@ type Copy struct {
 	Table   Ref            // set if Query is nil
 	Query   *Query         // may be nil
 	Path    Ref            // destination.Standard is standard output
-	Format  *format.Format // according to the option FORMAT, or the ending of the path
+	Format  *format.Format // according to the option FORMAT, or the extension of the path
 	Options format.Options
 	Times   bool // write dates and timestamps as such
-	// PartitionBy has the columns whose values name the folders of the files. If there are any,
-	// Path is that of a new folder for them.
+	// PartitionBy has the columns whose values name the directories of the files. If there are any,
+	// Path is that of a new directory for them.
 	PartitionBy []Ref
 }
 
@@ -166,7 +165,7 @@ func (*ShowQueries) Properties() Properties {
 	return Properties{Kind: "SHOW QUERIES", Access: NoWrites, ReturnsRows: true}
 }
 
-// Kill is KILL id, which ends a running statement.
+// Kill is KILL id, which cancels a running statement.
 type Kill struct {
 	ID  string
 	Pos int // byte offset of ID in the statement
@@ -175,7 +174,7 @@ type Kill struct {
 // Properties implements Statement.
 func (*Kill) Properties() Properties { return Properties{Kind: "KILL"} }
 
-// LeaveCluster is LEAVE CLUSTER, which hands over what the node has, and ends it.
+// LeaveCluster is LEAVE CLUSTER, which hands over the node's data, and stops the node.
 type LeaveCluster struct{}
 
 // Properties implements Statement.
@@ -188,7 +187,7 @@ type CreateTable struct {
 	Temporary   bool
 	Columns     []column.Field
 	Kinds       collate.Kinds
-	Unchecked   []string // conditions such as NOT NULL, which have no effect
+	Unchecked   []string // constraints such as NOT NULL, which have no effect
 }
 
 // Properties implements Statement.
@@ -253,13 +252,13 @@ type Rename struct{ From, To Ref }
 // Properties implements Statement.
 func (*Rename) Properties() Properties { return writer("ALTER TABLE") }
 
-// Unneeded is a statement such as ANALYZE or CREATE INDEX, which has nothing to do here.
+// Unneeded is a statement such as ANALYZE or CREATE INDEX, which is a no-op here.
 type Unneeded struct{ What, Why string }
 
 // Properties implements Statement.
 func (s *Unneeded) Properties() Properties { return Properties{Kind: s.What, Access: ReadsTables} }
 
-// SetTimes is SET times = true or false: whether Arrow gets dates and timestamps, or their texts.
+// SetTimes is SET times = true or false: whether Arrow gets dates and timestamps, or their strings.
 type SetTimes struct{ On bool }
 
 // Properties implements Statement.

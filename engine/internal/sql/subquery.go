@@ -9,8 +9,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// around returns the scope for a subquery in sc. It collects what the subquery uses of sc in args.
-func (sc *scope) around() *scope {
+// forSubquery returns the scope for a subquery in sc. It collects what the subquery uses of sc in
+// args.
+func (sc *scope) forSubquery() *scope {
 	c := *sc
 	c.args, c.fullNames = nil, true
 	return &c
@@ -18,18 +19,18 @@ func (sc *scope) around() *scope {
 
 // subquery binds EXISTS, or a (SELECT …) that is used as a value.
 func (b *binder) subquery(e *ast.Subquery, sc *scope) (plan.Expr, error) {
-	around := sc.around()
+	around := sc.forSubquery()
 	r, err := b.inner(e, around)
 	if err != nil {
 		return nil, err
 	}
 	if e.Exists {
-		return &plan.Subquery{Kind: plan.Exists, Args: around.args, Plan: r.node, T: column.Bool, At: b.placed(e)}, nil
+		return &plan.Subquery{Kind: plan.Exists, Args: around.args, Plan: r.node, T: column.Bool, At: b.positioned(e)}, nil
 	}
 	if len(r.cols) != 1 {
 		return nil, b.errorf(start(e), "", "a subquery used as a value must have one column, not %s", strconv.Itoa(len(r.cols)))
 	}
-	return &plan.Subquery{Kind: plan.Scalar, Args: around.args, Plan: r.node, T: r.cols[0].t, At: b.placed(e)}, nil
+	return &plan.Subquery{Kind: plan.Scalar, Args: around.args, Plan: r.node, T: r.cols[0].t, At: b.positioned(e)}, nil
 }
 
 // inner binds the query of a subquery.
@@ -41,8 +42,8 @@ func (b *binder) inner(e *ast.Subquery, around *scope) (*rel, error) {
 	return r, err
 }
 
-// placed returns a function that adds the place of q to an error.
-func (b *binder) placed(q *ast.Subquery) func(error) error {
+// positioned returns a function that adds the position of q to an error.
+func (b *binder) positioned(q *ast.Subquery) func(error) error {
 	return func(err error) error { return b.wrap(q.Query.Lo, "", err) }
 }
 
@@ -82,7 +83,7 @@ func (b *binder) anyRow(word, name string, not bool, left ast.Expr, q *ast.Subqu
 	if t, ok := tuple(left); ok {
 		operands = t
 	}
-	around := sc.around()
+	around := sc.forSubquery()
 	xs, err := b.exprs(operands, around)
 	if err != nil {
 		return nil, err
@@ -118,7 +119,7 @@ func (b *binder) anyRow(word, name string, not bool, left ast.Expr, q *ast.Subqu
 		if keys[1] != cols[0] {
 			rows = &plan.Project{Input: rows, Exprs: keys[1:], Names: plan.NamesOf(rows)}
 		}
-		return &plan.Subquery{Kind: plan.InRows, X: plan.Convert(keys[0], t), Args: around.args, Plan: coerce(rows, []column.Type{t}), T: column.Bool, At: b.placed(q)}, nil
+		return &plan.Subquery{Kind: plan.InRows, X: plan.Convert(keys[0], t), Args: around.args, Plan: coerce(rows, []column.Type{t}), T: column.Bool, At: b.positioned(q)}, nil
 	}
 	for i, x := range xs {
 		xs[i] = around.param(x)
@@ -130,5 +131,5 @@ func (b *binder) anyRow(word, name string, not bool, left ast.Expr, q *ast.Subqu
 	if not {
 		test = &plan.Not{X: test}
 	}
-	return &plan.Subquery{Kind: plan.AnyRow, Test: test, Args: around.args, Plan: r.node, T: column.Bool, At: b.placed(q)}, nil
+	return &plan.Subquery{Kind: plan.AnyRow, Test: test, Args: around.args, Plan: r.node, T: column.Bool, At: b.positioned(q)}, nil
 }

@@ -2,7 +2,7 @@ package sql
 
 import "strings"
 
-// synonyms has statements of other databases, in lower case and with one blank between two tokens,
+// synonyms has statements of other databases, in lower case and with one space between two tokens,
 // and statements with the same meaning.
 var synonyms = map[string]string{
 	"show databases":          "SELECT 'main' AS database",
@@ -21,7 +21,7 @@ var synonyms = map[string]string{
 	"use main":                "SELECT 'main' AS database",
 }
 
-// rewritten returns another way to write the statement, which has fewer forms, or "".
+// rewritten returns the canonical form of the statement, or "".
 func (p *parser) rewritten() string {
 	if same := p.synonym(); same != "" {
 		return same

@@ -14,10 +14,10 @@ const (
 	eof          kind = iota
 	word              // an unquoted name or keyword
 	quoted            // a name in backticks
-	text              // a string in '…'
+	stringLit         // a string in '…'
 	doubleQuoted      // "…", which is a name or a string: see Dialect
 	number            // 42, 2.5e3, 0x1f
-	hexa              // x'4142', a string
+	hexLit            // x'4142', a string
 	param             // ?, $1, ?1 or :name
 	op                // + <= || …
 	open              // (, or the [ of a list: see source.startsList
@@ -42,7 +42,7 @@ type nesting struct{ mate, up int32 }
 type lexer struct {
 	text    string
 	pos     int
-	escapes bool // a backslash in a string escapes the next character; see reading
+	escapes bool // a backslash in a string escapes the next character; see escapeMode
 }
 
 // errAt is an error of the lexer. The statement is added later.
@@ -74,7 +74,7 @@ func (l *lexer) next() (token, *errAt) {
 	case isDigit(c), c == '.' && start+1 < len(l.text) && isDigit(l.text[start+1]):
 		return l.number()
 	case c == '\'':
-		return l.quote(c, text)
+		return l.quote(c, stringLit)
 	case c == '"':
 		return l.quote(c, doubleQuoted)
 	case c == '`':
@@ -223,7 +223,7 @@ func (l *lexer) word() (token, *errAt) {
 		if c == '\'' && (strings.EqualFold(w, "e") || strings.EqualFold(w, "n")) { // E'a\n', N'a'
 			defer func(was bool) { l.escapes = was }(l.escapes)
 			l.escapes = l.escapes || len(w) == 1 && w[0]|0x20 == 'e'
-			t, err := l.quote(c, text)
+			t, err := l.quote(c, stringLit)
 			t.pos = int32(start)
 			return t, err
 		}
@@ -235,7 +235,7 @@ func (l *lexer) word() (token, *errAt) {
 }
 
 func (l *lexer) hex(start int) (token, *errAt) {
-	t, err := l.quote(l.text[l.pos], hexa)
+	t, err := l.quote(l.text[l.pos], hexLit)
 	if err != nil {
 		return t, err
 	}
@@ -309,7 +309,7 @@ func (l *lexer) quote(delim byte, k kind) (token, *errAt) {
 	if k == quoted && end == start+2 {
 		return token{}, &errAt{start, "the name is empty", ""}
 	}
-	if i := strings.IndexByte(l.text[start:end], 0); i >= 0 && k != text {
+	if i := strings.IndexByte(l.text[start:end], 0); i >= 0 && k != stringLit {
 		return token{}, &errAt{start + i, "the name has a NUL byte", ""}
 	}
 	return l.tok(k, start), nil
@@ -374,8 +374,8 @@ func (l *lexer) operator(start int) (token, *errAt) {
 }
 
 // unquote returns the value of a string token. A backslash stands for itself, except before a quote
-// in the reading with escapes. With all, and in E'…', it begins an escape as in C: in E'…' that can
-// be the code of a character. Then \% and \_ keep their backslash, for LIKE.
+// in the mode with escapes. With all, and in E'…', it begins an escape as in C: in E'…' that can be
+// the code of a character. Then \% and \_ keep their backslash, for LIKE.
 func unquote(s string, escapes, all bool) string {
 	codes := s[0]|0x20 == 'e'
 	if s[0] != '\'' && s[0] != '"' {
@@ -418,7 +418,7 @@ func unquote(s string, escapes, all bool) string {
 }
 
 // coded returns the character whose code s begins with, as in E'\x41 \101 \u0041', and the length
-// of the code, or 0. \0 is one character whatever follows, as QuoteText writes it.
+// of the code, or 0. \0 is one character whatever follows, as QuoteString writes it.
 func coded(s string) (value string, length int) {
 	if s[0] == '0' {
 		return "", 0

@@ -18,8 +18,8 @@ func TestStringsAreUnescaped(t *testing.T) {
 	checkStrings(t, Standard, map[string]string{`'\d+\.\n'`: `\d+\.\n`, `'C:\\\a\\'`: `C:\\\a\\`, `N'\\''\''`: `\\''`, `'\"'`: `\"`})
 	checkStrings(t, MySQL, map[string]string{`'\0\b\n\r\t\Z\\'`: "\x00\b\n\r\t\x1a\\", `'\q'`: "q", `'\"'`: `"`})
 	for _, s := range []string{"", `it's`, `C:\`, `\'`, "a\x00\n\\0", "\x001", `"\n"`} {
-		checkStrings(t, Standard, map[string]string{QuoteText(s): s})
-		checkStrings(t, MySQL, map[string]string{QuoteText(s): s})
+		checkStrings(t, Standard, map[string]string{QuoteString(s): s})
+		checkStrings(t, MySQL, map[string]string{QuoteString(s): s})
 	}
 }
 
@@ -43,7 +43,7 @@ func checkStrings(t *testing.T, d Dialect, literals map[string]string) {
 	}
 }
 
-func TestTokensKeepTheirPlaces(t *testing.T) {
+func TestTokensKeepTheirPositions(t *testing.T) {
 	const text = "SELECT `a``b` , 'x;''y' -- c\n,:p /* ( */ FROM \"f\" WHERE 1.5e3<=>.5 AND größe!=?"
 	s, err := scan(text, Limits{}, Standard, false)
 	if err != nil {

@@ -177,8 +177,8 @@ func coerce(n plan.Node, types []column.Type) plan.Node {
 // its result.
 func (b *binder) orderUnion(r *rel, u *ast.Query, outer *scope) (*rel, error) {
 	visible := len(r.cols)
-	sc := &scope{outer: outer, cols: r.cols, place: "ORDER BY of a UNION"}
-	s := &selection{binder: b, items: make([]item, visible)}
+	sc := &scope{outer: outer, cols: r.cols, clause: "ORDER BY of a UNION"}
+	s := &selectBinder{binder: b, items: make([]item, visible)}
 	exprs, names := plan.ColumnsOf(r.node), plan.NamesOf(r.node)
 	var keys []plan.SortKey
 	for _, o := range u.Order {

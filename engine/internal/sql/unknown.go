@@ -9,8 +9,8 @@ import (
 
 const amountHint = "CAST(x AS FLOAT) reads 9.50, PARSE_NUMBER(x, '.') also $1,250.00, and PARSE_NUMBER(x, ',') reads 1.250,00, as does decimal = ',' in read_csv and LOAD"
 
-// elsewhere says what to write instead of functions that other databases have.
-var elsewhere = map[string]string{
+// foreignFunctions says what to write instead of functions that other databases have.
+var foreignFunctions = map[string]string{
 	"ARRAY_LENGTH":      "arrays are texts in JSON: JSON_ARRAY_LENGTH(x)",
 	"BIT_AND":           "write a & b for two numbers; there is no aggregate",
 	"CENTURY":           "write (YEAR(date) + 99) DIV 100",
@@ -35,7 +35,7 @@ var elsewhere = map[string]string{
 }
 
 func (b *binder) unknownFunction(name string, tok int) error {
-	hint := elsewhere[name]
+	hint := foreignFunctions[name]
 	if hint == "" {
 		hint = "SHOW FUNCTIONS lists them"
 		if n := nearestFunction(name); n != "" {

@@ -18,13 +18,13 @@ type unpivoted struct {
 
 // unpivot binds an UNPIVOT as a union with an input for each element of its list.
 func (b *binder) unpivot(u *ast.Unpivot, outer *scope) (*rel, error) {
-	before := b.left
+	before := b.budget
 	in, err := b.from(u.From, outer)
 	if err != nil {
 		return nil, err
 	}
-	size := before - b.left
-	s := &selection{binder: b, cols: in.cols, shown: in.shown(), outer: outer}
+	size := before - b.budget
+	s := &selectBinder{binder: b, cols: in.cols, starCols: in.starIndexes(), outer: outer}
 	rows, err := s.unpivotList(u)
 	if err != nil {
 		return nil, err
@@ -37,7 +37,7 @@ func (b *binder) unpivot(u *ast.Unpivot, outer *scope) (*rel, error) {
 	}
 	out := &rel{}
 	var kept []plan.Expr
-	for _, i := range s.shown {
+	for _, i := range s.starCols {
 		if c := in.cols[i]; !used[i] {
 			c.table = ""
 			kept, out.cols = append(kept, columnOf(in.cols, i)), append(out.cols, c)
@@ -62,7 +62,7 @@ func (b *binder) unpivot(u *ast.Unpivot, outer *scope) (*rel, error) {
 		if _, ok := in.node.(*plan.Scan); ok { // so that the plan for a wide table stays small
 			p, size = narrowScan(p), tableSize
 		}
-		if err := b.take(row.tok, size+len(names)); err != nil {
+		if err := b.charge(row.tok, size+len(names)); err != nil {
 			return nil, err
 		}
 		all.Ins = append(all.Ins, p)
@@ -103,7 +103,7 @@ func narrowScan(p *plan.Project) *plan.Project {
 }
 
 // unpivotList binds the list of u.
-func (s *selection) unpivotList(u *ast.Unpivot) (rows []unpivoted, err error) {
+func (s *selectBinder) unpivotList(u *ast.Unpivot) (rows []unpivoted, err error) {
 	for _, written := range u.Columns {
 		parts := partsOf(written.X)
 		if len(parts) != len(u.Values) {
@@ -111,7 +111,7 @@ func (s *selection) unpivotList(u *ast.Unpivot) (rows []unpivoted, err error) {
 		}
 		var items []item
 		for _, x := range parts {
-			if l, ok := x.(*ast.Literal); ok && s.kind(l.Lo) == text {
+			if l, ok := x.(*ast.Literal); ok && s.kind(l.Lo) == stringLit {
 				x = &ast.Name{Span: l.Span, Name: s.value(l.Lo)}
 			}
 			more, err := s.listItems(&ast.Item{X: x, Columns: written.Columns}, s.scope("UNPIVOT"))
@@ -138,7 +138,7 @@ func (s *selection) unpivotList(u *ast.Unpivot) (rows []unpivoted, err error) {
 }
 
 // unpivotRow returns the row with some values. Without an alias, it is named after their columns.
-func (s *selection) unpivotRow(items []item, alias *ast.Name) (unpivoted, error) {
+func (s *selectBinder) unpivotRow(items []item, alias *ast.Name) (unpivoted, error) {
 	row := unpivoted{tok: items[0].tok}
 	var names []string
 	for _, it := range items {

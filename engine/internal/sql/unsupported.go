@@ -22,7 +22,7 @@ func (p *parser) unsupported(after bool) error {
 	s, i := p.source, p.i
 	next := s.kind(i + 1)
 	switch {
-	case s.is(i, "glob") && after && (next == text || next == param):
+	case s.is(i, "glob") && after && (next == stringLit || next == param):
 		return s.errorf(i, `write LIKE, with % for * and _ for ?, and \% and \_ for these signs themselves; [a-z] needs REGEXP`, "GLOB is not supported")
 	case s.is(i, "over") && s.kind(i-1) == closed && (next == open || s.isName(i+1)):
 		return s.errorf(i, "", "OVER must follow a call of an aggregate or a window function")
@@ -31,7 +31,7 @@ func (p *parser) unsupported(after bool) error {
 	case s.is(i, "within") && s.is(i+1, "group"):
 		hint := "for a quantile, write PERCENTILE_CONT(p) WITHIN GROUP (ORDER BY x)"
 		if s.kind(i-1) == closed {
-			hint = cmp.Or(elsewhere[strings.ToUpper(s.raw(s.mate(i-1)-1))], hint)
+			hint = cmp.Or(foreignFunctions[strings.ToUpper(s.raw(s.mate(i-1)-1))], hint)
 		}
 		return s.errorf(i, hint, "WITHIN GROUP must follow a call of an aggregate")
 	case s.is(i, "similar") && s.is(i+1, "to"):
@@ -69,11 +69,11 @@ func (p *parser) syntaxError(at int, hint string) *Error {
 	prev, w := p.kind(at-1), strings.ToLower(near)
 	switch k := p.kind(at); {
 	case hint != "":
-	case k == text && prev == text:
+	case k == stringLit && prev == stringLit:
 		hint = joinHint
-	case p.is(at-2, "interval") && prev == text:
+	case p.is(at-2, "interval") && prev == stringLit:
 		hint = unitsHint
-	case (k == text || k == number) && p.isOperandEnd(at-1):
+	case (k == stringLit || k == number) && p.isOperandEnd(at-1):
 		hint = "an operator or comma is missing; an alias in quotes needs AS before it"
 		if meant := DidYouMean(strings.ToUpper(p.raw(at-1)), clauseWords); meant != "" && prev == word {
 			hint = meant
@@ -100,7 +100,7 @@ func (p *parser) syntaxError(at int, hint string) *Error {
 	return p.errorf(at, hint, "syntax error at %s", near)
 }
 
-// clauseWords are words that a text or number may follow, and that get misspelt.
+// clauseWords are words that a string or number may follow, and that get misspelt.
 var clauseWords = []string{"FROM", "JOIN", "LIMIT", "OFFSET", "WHERE"}
 
 // infix has the words that stand between operands.

@@ -31,7 +31,7 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 		if len(rows) > 0 && len(row) != len(rows[0]) {
 			return nil, b.errorf(at, "", "the rows of VALUES need the same number of values: %d and %d", len(rows[0]), len(row))
 		}
-		if err := b.take(at, len(row)); err != nil {
+		if err := b.charge(at, len(row)); err != nil {
 			return nil, err
 		}
 		cells := make([]plan.Expr, len(row))
@@ -97,12 +97,12 @@ func cellOf(row plan.Expr, cells []plan.Expr, first int) plan.Expr {
 	return &plan.Case{Whens: []plan.When{{Cond: before, Then: cellOf(row, cells[:half], first)}}, Else: cellOf(row, cells[half:], first+half), T: cells[0].Type()}
 }
 
-// needsRows reports whether x has a subquery, or a column of the query around it.
+// needsRows reports whether x has a subquery, or a column of the outer query.
 func needsRows(x plan.Expr) bool { return has[*plan.Param](x) || has[*plan.Subquery](x) }
 
 // cell binds a value of VALUES, as a constant if possible.
 func (b *binder) cell(e ast.Expr, outer *scope, losses *loss.Tally) (plan.Expr, error) {
-	x, err := b.expr(e, &scope{outer: outer, place: "VALUES"})
+	x, err := b.expr(e, &scope{outer: outer, clause: "VALUES"})
 	if err != nil || needsRows(x) {
 		return x, err
 	}

@@ -43,14 +43,14 @@ func (b *binder) view(at int, name, text string) (*rel, error) {
 		return nil, b.errorf(at, "", "view %s uses itself", name)
 	}
 	if len(b.views) == maxViews {
-		return nil, b.errorf(at, storeFirst, "more than %d views, each of which uses the next", maxViews)
+		return nil, b.errorf(at, materializeHint, "more than %d views, each of which uses the next", maxViews)
 	}
 	q, err := ParseView(text)
 	if err != nil {
 		return nil, b.inView(at, name, err)
 	}
 	v := newBinder(b.ctx, q, b.cat)
-	v.tables, v.once, v.left, v.views = b.tables, b.once, b.left, append(slices.Clone(b.views), name)
+	v.tables, v.once, v.budget, v.views = b.tables, b.once, b.budget, append(slices.Clone(b.views), name)
 	v.untyped, v.varies = b.untyped, b.varies
 	if err := v.bindParams(nil); err != nil {
 		return nil, b.inView(at, name, err)
@@ -60,7 +60,7 @@ func (b *binder) view(at int, name, text string) (*rel, error) {
 		return nil, b.inView(at, name, err)
 	}
 	b.warnings = append(b.warnings, v.warnings...)
-	return r, b.take(at, b.left-v.left)
+	return r, b.charge(at, b.budget-v.budget)
 }
 
 // inView returns an error of the query of a view at the name of the view.

@@ -175,7 +175,7 @@ func (s *stream) pick(c *plan.WindowCall) call {
 	case n.Int > 0:
 		frames = s.frames(plan.Frame{Unit: plan.ByRows, From: plan.Bound{Offset: 1}, To: plan.Bound{Offset: plan.Unbounded}})
 	case n.Int < 0:
-		frames = s.frames(plan.Frame{Unit: plan.ByRows, From: plan.UpToPeers.From, To: plan.Bound{Offset: -1}})
+		frames = s.frames(plan.Frame{Unit: plan.ByRows, From: plan.DefaultFrame.From, To: plan.Bound{Offset: -1}})
 	default:
 		return func(out *vector.Vec, k int) error { out.Set(k, s.row.value(c.Args[0], s.i)); return nil }
 	}

@@ -57,7 +57,7 @@ type Unary struct {
 	X  Expr
 }
 
-// Binary is a calculation, ||, ->, ->> or AT TIME ZONE. The operator is the token after Left.
+// Binary is arithmetic, ||, ->, ->> or AT TIME ZONE. The operator is the token after Left.
 type Binary struct {
 	Span
 	Op          string

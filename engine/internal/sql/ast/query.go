@@ -21,7 +21,7 @@ type Query struct {
 	Limit *Limit
 }
 
-// With is one query of a WITH.
+// With is a CTE: one query of a WITH.
 type With struct {
 	Name      *Name
 	Columns   []*Name
@@ -78,7 +78,7 @@ type Values struct {
 type Source struct {
 	Span
 	Of      Node         // *Name, also of a file; *Call or *Query
-	With    *With        // the innermost one that a Name may mean, or nil
+	With    *With        // the innermost one that a Name may refer to, or nil
 	Options *sor.Options // how to read a file, or nil
 	Lateral bool
 	Alias   *Name
@@ -123,10 +123,10 @@ type Unpivot struct {
 	IncludeNulls bool
 }
 
-// Sample is a random part of some rows.
+// Sample is a random sample of rows.
 type Sample struct {
 	Size  float64
-	Share bool // Size is a part of all rows, from 0 to 1, and not a number of rows
+	Share bool // Size is a fraction of all rows, from 0 to 1, and not a number of rows
 }
 
 // Key is an element of ORDER BY.

@@ -10,22 +10,22 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
 
-// body is a bound query of WITH, and its size in the plan.
-type body struct {
+// boundCTE is a bound CTE, and its size in the plan.
+type boundCTE struct {
 	rel   *rel
 	size  int
 	outer *scope // the scope that its Params belong to, or nil if it has none
 }
 
-// enter notes the scope around q for the queries of its WITH, which are bound when they are used.
+// enter records the enclosing scope of q for its CTEs, which are bound when they are used.
 func (b *binder) enter(q *ast.Query, outer *scope) {
 	for _, w := range q.With {
-		b.around[w] = outer
+		b.cteScopes[w] = outer
 	}
 }
 
-// with returns the query of WITH that name means, from w outwards, or nil if there is none. outer
-// is the scope around the query that has the name in its FROM.
+// with returns the CTE that name refers to, from w outwards, or nil if there is none. outer is the
+// scope around the query that has the name in its FROM.
 func (b *binder) with(w *ast.With, name *ast.Name, outer *scope) (*rel, error) {
 	for w != nil && !strings.EqualFold(w.Name.Name, name.Name) {
 		w = w.Before
@@ -33,17 +33,17 @@ func (b *binder) with(w *ast.With, name *ast.Name, outer *scope) (*rel, error) {
 	if w == nil {
 		return nil, nil
 	}
-	known, ok := b.bodies[w]
+	known, ok := b.ctes[w]
 	var err error
 	switch {
-	case !ok, known.outer != nil && known.outer != b.around[w]: // a subquery may be bound twice
+	case !ok, known.outer != nil && known.outer != b.cteScopes[w]: // a subquery may be bound twice
 		known, err = b.bindWith(w)
 	case known.rel == nil:
 		err = b.errorf(name.Lo, "", "%s can use itself only after the last UNION of its query", name.Name)
 	case known.outer != nil && plan.Varies(known.rel.node): // each use would have other values
 		err = b.errorf(name.Lo, "", "%s has random values and columns of the query around it, so it can be used only once", name.Name)
 	default:
-		err = b.take(name.Lo, known.size)
+		err = b.charge(name.Lo, known.size)
 	}
 	if err != nil || known.outer == nil || known.outer == outer {
 		return known.rel, err
@@ -65,24 +65,24 @@ func (b *binder) with(w *ast.With, name *ast.Name, outer *scope) (*rel, error) {
 	return &r, nil
 }
 
-// bindWith binds the query of w, and notes it for later uses.
-func (b *binder) bindWith(w *ast.With) (body, error) {
-	defer func(sc *scope) { b.withOuter = sc }(b.withOuter)
-	before, outer := b.left, b.around[w]
-	b.bodies[w], b.withOuter = body{}, outer
+// bindWith binds the query of w, and caches it for later uses.
+func (b *binder) bindWith(w *ast.With) (boundCTE, error) {
+	defer func(sc *scope) { b.cteOuter = sc }(b.cteOuter)
+	before, outer := b.budget, b.cteScopes[w]
+	b.ctes[w], b.cteOuter = boundCTE{}, outer
 	r, err := b.withBody(w, outer)
 	if err == nil {
 		r, err = b.rename(r, w.Name, w.Columns)
 	}
 	if err != nil {
-		delete(b.bodies, w)
-		return body{}, err
+		delete(b.ctes, w)
+		return boundCTE{}, err
 	}
 	if outer != nil && !plan.HasParams(r.node) {
 		outer = nil
 	}
-	b.bodies[w] = body{r, before - b.left, outer}
-	return b.bodies[w], nil
+	b.ctes[w] = boundCTE{r, before - b.budget, outer}
+	return b.ctes[w], nil
 }
 
 // withBody binds the query of w, which may use itself.
@@ -97,14 +97,14 @@ func (b *binder) withBody(w *ast.With, outer *scope) (*rel, error) {
 	if err != nil {
 		return nil, err
 	}
-	known := maps.Clone(b.bodies)
-	for all := first; ; b.bodies = maps.Clone(known) { // until the types of the columns stay the same
+	known := maps.Clone(b.ctes)
+	for all := first; ; b.ctes = maps.Clone(known) { // until the types of the columns stay the same
 		working := &plan.Working{Name: w.Name.Name, Schema: all.node.Fields(), Kinds: plan.Kinds(all.node)}
 		self, err := b.rename(&rel{node: working, cols: all.cols}, w.Name, w.Columns)
 		if err != nil {
 			return nil, err
 		}
-		b.bodies[w] = body{rel: self}
+		b.ctes[w] = boundCTE{rel: self}
 		next, err := b.query(last.Body, outer)
 		if err != nil {
 			return nil, err

@@ -28,7 +28,7 @@ func TestTheTextAroundStringsDecidesHowTheyAreRead(t *testing.T) {
 		`SELECT COUNT('it\'s -- x')`:                   `['it\'s -- x']`,
 		`SELECT E'\'', E'a\\'`:                         `[E'\'' E'a\\']`,
 	} {
-		escapes, err := readingOf(text, Standard)
+		escapes, err := usesEscapes(text, Standard)
 		if err != nil {
 			t.Errorf("%s: %v", text, err)
 			continue
@@ -40,7 +40,7 @@ func TestTheTextAroundStringsDecidesHowTheyAreRead(t *testing.T) {
 		}
 		var strs []string
 		for i := range s.toks {
-			if s.isText(i) {
+			if s.isString(i) {
 				strs = append(strs, s.raw(i))
 			}
 		}
@@ -97,11 +97,11 @@ func TestValuesInStatementsStayValues(t *testing.T) {
 			b.WriteString(part)
 		}
 		whole := b.String()
-		if escapes, err := readingOf(whole, d); err == nil {
+		if escapes, err := usesEscapes(whole, d); err == nil {
 			if s, err := scan(whole, Limits{}, d, escapes); err == nil {
 				var strs []string
 				for i := range s.toks {
-					if s.kind(i) == text && s.raw(i) != "'2020-01-01'" {
+					if s.kind(i) == stringLit && s.raw(i) != "'2020-01-01'" {
 						strs = append(strs, s.raw(i))
 					}
 				}

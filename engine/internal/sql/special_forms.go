@@ -49,7 +49,7 @@ func decodeForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, erro
 	return b.unifyCase(c, func(i int) int { return start(args[results[i]]) })
 }
 
-// now returns the time of the statement if x is the text 'now', and else x.
+// now returns the time of the statement if x is the string 'now', and else x.
 func (b *binder) now(x plan.Expr) plan.Expr {
 	if c, ok := x.(*plan.Const); !ok || !c.Value.Valid || c.Value.Type != column.String || !strings.EqualFold(c.Value.Str, "now") {
 		return x
@@ -75,7 +75,7 @@ func dateForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 	x = b.now(x)
 	for _, e := range args[1:] {
 		at := start(e)
-		if v, ok := e.(*ast.Literal); !ok || !b.isText(v.Hi) {
+		if v, ok := e.(*ast.Literal); !ok || !b.isString(v.Hi) {
 			return nil, b.errorf(at, "write date + INTERVAL n unit", "%s takes a date, and texts such as '-7 days'", name)
 		}
 		if unit, ok := strings.CutPrefix(strings.ToLower(b.value(at)), "start of "); ok {
@@ -126,7 +126,7 @@ func (b *binder) toJSON(e ast.Expr, x plan.Expr) (plan.Expr, error) {
 	return b.apply(start(e), "TO_JSON", x)
 }
 
-// isJSON reports whether e is a call that returns an object or an array in JSON.
+// isJSON reports whether e is a call that returns a JSON object or array.
 func (b *binder) isJSON(e ast.Expr) bool {
 	c, ok := ast.Bare(e).(*ast.Call)
 	if !ok {

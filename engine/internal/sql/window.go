@@ -57,7 +57,7 @@ func (b *binder) over(e *ast.Call, sc *scope) (plan.Expr, error) {
 		}
 	}
 	inner := *sc
-	if inner.windows, inner.place, inner.order = nil, "a window function", columnFirst; sc.aggs.grouped {
+	if inner.windows, inner.clause, inner.order = nil, "a window function", columnFirst; sc.aggs.grouped {
 		inner.order = keyFirst
 	}
 	written, err := b.resolve(e.Over, sc.windows.named)
@@ -87,7 +87,7 @@ func isFunction(name string) bool {
 
 // noWindow returns the error for a window function, or the alias of one, where none is allowed.
 func (b *binder) noWindow(tok int, name string, sc *scope) error {
-	hint, place := "compute it in a derived table in FROM", sc.place
+	hint, place := "compute it in a derived table in FROM", sc.clause
 	if sc.inAgg {
 		place = "an aggregate"
 	} else if place == "WHERE" || place == "HAVING" {
@@ -122,7 +122,7 @@ func (b *binder) window(w *ast.Window, sc *scope) (*over, error) {
 	if err != nil {
 		return nil, err
 	}
-	o := &over{&plan.Window{}, plan.UpToPeers}
+	o := &over{&plan.Window{}, plan.DefaultFrame}
 	for _, x := range keys {
 		o.Partition = append(o.Partition, plan.KeyOf(x))
 	}
@@ -193,11 +193,11 @@ func (b *binder) addCall(g plan.Agg, only plan.Expr, o *over, tok int) (plan.Exp
 	for _, x := range plan.Exprs(&plan.Window{Partition: o.Partition, Order: o.Order, Calls: []plan.WindowCall{c}}) {
 		size += b.size(x)
 	}
-	return o.Add(c, func(i int) plan.Expr { return &windowRef{aggRef{i, o.Calls[i].Agg}, o.Window} }), b.take(tok, size)
+	return o.Add(c, func(i int) plan.Expr { return &windowRef{aggRef{i, o.Calls[i].Agg}, o.Window} }), b.charge(tok, size)
 }
 
 // qualify binds QUALIFY.
-func (s *selection) qualify() (err error) {
+func (s *selectBinder) qualify() (err error) {
 	e := s.stmt.Qualify
 	if e == nil {
 		return nil
@@ -213,13 +213,13 @@ func (s *selection) qualify() (err error) {
 }
 
 // addWindows adds the Windows, and a Filter for QUALIFY. The items then refer to their columns.
-func (s *selection) addWindows() error {
+func (s *selectBinder) addWindows() error {
 	if s.windows.list == nil {
 		return nil
 	}
 	for _, w := range s.windows.list {
 		w.Input, s.node = s.node, w
-		if err := s.take(s.at, tableSize+len(w.Fields())); err != nil {
+		if err := s.charge(s.at, tableSize+len(w.Fields())); err != nil {
 			return err
 		}
 	}
