@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -37,7 +38,7 @@ type segmentSize struct{ rows, bytes int64 }
 
 // mergeLimit returns the most bytes of a merged segment.
 func (n *Node) mergeLimit() int64 {
-	if limited, ok := n.memory.(limitedBudget); ok {
+	if limited, ok := n.memory.(storage.LimitedBudget); ok {
 		return min(mergedBytes, limited.Limit()/4/mergeCopies)
 	}
 	return mergedBytes
@@ -85,7 +86,7 @@ func (n *Node) mergeInputs(ctx context.Context, of string) (table *stored, all [
 	n.mu.RLock()
 	table = n.tables[of]
 	for _, id := range n.catalogue.segments[of] {
-		if e := n.catalogue.entries.live[id]; e.Made.Node == n.id && n.tables[id] != nil {
+		if e := n.catalogue.live()[id]; e.Made.Node == n.id && n.tables[id] != nil {
 			all = append(all, mergeInput{entry: e, stored: n.tables[id]})
 		}
 	}
@@ -141,11 +142,10 @@ func (n *Node) measure(ctx context.Context, id string) (*segmentSize, error) {
 
 // unpackedSize returns the memory for all packed values of a piece.
 func (t *Table) unpackedSize() (size int64) {
-	v, _ := t.content.values.(*directoryValues)
-	for col := 0; v != nil && col < len(v.dicts); col++ {
-		if v.manifest.dicts[col] {
-			size += v.dicts[col].unpackedSize()
-		}
+	v, _ := t.content.values.(*storage.DirectoryValues)
+	for col := 0; v != nil && col < len(t.Fields()); col++ {
+		dict, _ := v.DictSize(col)
+		size += dict
 		for chunk := range t.Chunks() {
 			size += t.UnpackedSize(chunk, col)
 		}

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 	"github.com/eau2db/eau2/column"
 )
@@ -128,14 +129,14 @@ func TestManyTablesAreCompactedAndHaveFewMappings(t *testing.T) {
 		must(t, s.check(n, fmt.Sprint("t", i)))
 		samples, inserts = append(samples, s), append(inserts, insert)
 	}
-	if mappings, _ := disk.Open(); mappings > someMappings {
+	if mappings, _ := disk.Open(); mappings > storage.MappingThreshold {
 		t.Errorf("%d mappings", mappings)
 	}
 	last, err := n.Table(t.Context(), "t11")
 	must(t, err)
-	copied := last.pieces()[1].content.values.(*directoryValues)
-	must(t, disk.Edit(copied.packs[0].file, func(b []byte) []byte { b[40]++; return b }))
-	wantErr(t, copied.verify(func(int64) error { return nil }), ErrCorrupt)
+	copied := last.pieces()[1].content.values.(*storage.DirectoryValues)
+	must(t, disk.Edit(copied.Packs()[0].Name, func(b []byte) []byte { b[40]++; return b }))
+	wantErr(t, copied.Verify(func(int64) error { return nil }), ErrCorrupt)
 	must(t, last.Release())
 	for _, insert := range inserts {
 		insert(1)

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"syscall"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -18,9 +19,9 @@ func (b chunkBits) has(i int) bool { return i/8 < len(b) && b[i/8]>>(i%8)&1 == 1
 
 // bitsOf returns a bit for each chunk of c: 1 if it is here.
 func bitsOf(c *content) chunkBits {
-	bits := make(chunkBits, (len(c.manifest.chunks)+7)/8)
-	for i := range c.manifest.chunks {
-		if c.values.has(i) {
+	bits := make(chunkBits, (len(c.manifest.Chunks)+7)/8)
+	for i := range c.manifest.Chunks {
+		if c.values.Has(i) {
 			bits[i/8] |= 1 << (i % 8)
 		}
 	}
@@ -54,12 +55,12 @@ func (n *Node) keeps(id string) (chunkBits, error) {
 		unfit = ErrNoValue
 	}
 	if unfit != nil && len(bits) == 0 {
-		return nil, also(unfit, c.release())
+		return nil, storage.WithCleanup(unfit, c.release())
 	}
 	if unfit != nil {
 		clear(bits)
 	}
-	for i, chunk := range c.manifest.chunks {
+	for i, chunk := range c.manifest.Chunks {
 		if leaving[chunk] {
 			bits[i/8] &^= 1 << (i % 8)
 		}
@@ -97,7 +98,7 @@ func (n *Node) kept(ctx context.Context, id string, members []Member) (map[strin
 func (n *Node) safeOn(ctx context.Context, s *stored, members []Member) (nodes int, err error) {
 	kept, err := n.kept(ctx, s.id, members)
 	nodes = len(kept)
-	for c := range s.manifest().chunks {
+	for c := range s.manifest().Chunks {
 		safe := 0
 		for _, b := range kept {
 			if b.has(c) {
@@ -130,14 +131,14 @@ func (n *Node) confirm(ctx context.Context, s *stored, copies int) (nodes int, e
 // table is kept.
 func (n *Node) awaits(s *stored) bool {
 	m := s.manifest()
-	if n.net == nil || m == nil || m.home == n.id {
+	if n.net == nil || m == nil || m.Home == n.id {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), undoTime)
 	defer cancel()
-	answer, err := n.net.Call(ctx, m.home, kindAwait, []byte(s.id))
+	answer, err := n.net.Call(ctx, m.Home, kindAwait, []byte(s.id))
 	if err != nil {
-		return !n.lostForGood(m.home)
+		return !n.lostForGood(m.Home)
 	}
 	return len(answer) > 0
 }
@@ -155,7 +156,7 @@ func (n *Node) lostForGood(id string) bool {
 func (n *Node) announces(id string) []byte {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
-	if _, live := n.catalogue.entries.live[id]; live || n.making[id] {
+	if _, live := n.catalogue.live()[id]; live || n.making[id] {
 		return []byte{1}
 	}
 	return nil

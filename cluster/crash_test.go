@@ -9,7 +9,9 @@ import (
 	"slices"
 	"syscall"
 	"testing"
+	"testing/synctest"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 )
 
@@ -300,29 +302,31 @@ func TestFullDiskIsToldAndCleared(t *testing.T) {
 
 // Full packs are finished while the load goes on. If that fails the load must fail too.
 func TestFailureBehindTheLoadEndsIt(t *testing.T) {
-	disk := vfstest.NewDisk()
-	n, err := openDisk(disk)
-	must(t, err)
-	defer n.Close()
-	d := n.place.(*directory)
-	d.packSize = 1
-	disk.Fail(func(o vfstest.Op) error {
-		if o.Kind == "sync" {
-			return syscall.EIO
+	synctest.Test(t, func(t *testing.T) {
+		disk := vfstest.NewDisk()
+		n, err := openDisk(disk)
+		must(t, err)
+		defer n.Close()
+		d := n.place.(*storage.Directory)
+		d.PackSize = 1
+		disk.Fail(func(o vfstest.Op) error {
+			if o.Kind == "sync" {
+				return syscall.EIO
+			}
+			return nil
+		})
+		before := disk.Files(dataDir)
+		w, err := n.Create(t.Context(), "t")
+		must(t, err)
+		chunks, dicts := small.arrays()
+		must(t, w.Write(t.Context(), 0, chunks[0]))
+		must(t, w.Write(t.Context(), 1, chunks[1])) // fills the first pack
+		synctest.Wait()                             // until finishing it has failed
+		wantErr(t, w.Write(t.Context(), 2, chunks[2]), syscall.EIO)
+		_, err = w.Commit(t.Context(), sampleFields, dicts)
+		wantErr(t, err, syscall.EIO)
+		if after := disk.Files(dataDir); !maps.EqualFunc(before, after, slices.Equal) {
+			t.Errorf("the load left %d files, there were %d", len(after), len(before))
 		}
-		return nil
 	})
-	before := disk.Files(dataDir)
-	w, err := n.Create(t.Context(), "t")
-	must(t, err)
-	chunks, dicts := small.arrays()
-	must(t, w.Write(t.Context(), 0, chunks[0]))
-	must(t, w.Write(t.Context(), 1, chunks[1])) // fills the first pack
-	wantErr(t, w.sink.(*directorySink).finishing.Wait(), syscall.EIO)
-	wantErr(t, w.Write(t.Context(), 2, chunks[2]), syscall.EIO)
-	_, err = w.Commit(t.Context(), sampleFields, dicts)
-	wantErr(t, err, syscall.EIO)
-	if after := disk.Files(dataDir); !maps.EqualFunc(before, after, slices.Equal) {
-		t.Errorf("the load left %d files, there were %d", len(after), len(before))
-	}
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"sync"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 )
 
@@ -40,11 +41,11 @@ func (c *content) damageOf() error {
 
 // dict returns a dictionary from this node, or from others if it is damaged here.
 func (c *content) dict(ctx context.Context, r *remote, col int) (*column.Dict, error) {
-	d, err := c.values.dict(ctx, col)
+	d, err := c.values.Dict(ctx, col)
 	if r == nil || !errors.Is(err, ErrCorrupt) {
 		return d, err
 	}
-	return c.spoiled(r, err).dict(ctx, col)
+	return c.spoiled(r, err).Dict(ctx, col)
 }
 
 // recheck makes the repairer look at all tables again.
@@ -62,7 +63,7 @@ func (r *repairer) renew(t *repairing) error {
 	if len(kept) == 0 {
 		return fmt.Errorf("no other node keeps the table: %w", t.damage)
 	}
-	for i := range t.content.manifest.chunks {
+	for i := range t.content.manifest.Chunks {
 		some := false
 		for _, b := range kept {
 			some = some || b.has(i)
@@ -72,13 +73,13 @@ func (r *repairer) renew(t *repairing) error {
 		}
 	}
 	e, known := r.node.entry(t.ID())
-	if !known || !e.hasValues() {
+	if !known || !storage.HasValues(e) {
 		return ErrNoTable
 	}
-	if err := r.node.place.publish(e); err != nil { // it may be in one of the files
+	if err := r.node.place.PutEntry(e); err != nil { // it may be in one of the files
 		return err
 	}
-	if err := r.node.place.aside(t.ID()); err != nil {
+	if err := r.node.place.Quarantine(t.ID()); err != nil {
 		return err
 	}
 	if err := t.stored.settle(newRemoteValues(r.node.remote, t.content.manifest), nil); err != nil {

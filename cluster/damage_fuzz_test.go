@@ -14,6 +14,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
 // damages are the kinds of damage to a file. other is another file of the directory.
@@ -66,7 +68,7 @@ func FuzzDamagedDirectory(f *testing.F) {
 	dir := f.TempDir()
 	n, err := Open(f.Context(), Options{Dir: dir})
 	must(f, err)
-	n.place.(*directory).packSize = 2 << 10
+	n.place.(*storage.Directory).PackSize = 2 << 10
 	samples := map[string]sample{} // by id
 	for i, name := range []string{"one", "two"} {
 		must(f, stepSample(int64(i+1)).load(n, name))

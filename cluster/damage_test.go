@@ -96,7 +96,7 @@ func TestTablesOfOneNameAreCalledByTheirIDs(t *testing.T) {
 	n, err := openDisk(disk)
 	must(t, err)
 	one, two := idOf(t, n, "one"), idOf(t, n, "two")
-	must(t, n.place.publish(Entry{ID: two, Name: "one"}))
+	must(t, n.place.PutEntry(Entry{ID: two, Name: "one"}))
 	must(t, n.Close())
 	n, err = openDisk(disk)
 	must(t, err)

@@ -48,7 +48,7 @@ func TestDamageIsKnownAfterOtherChunksHaveCome(t *testing.T) {
 	must(t, err)
 	defer s.release()
 	m.spoil(0, "t")
-	again, err := n.place.load(s.id)
+	again, err := n.loadContent(s.id)
 	must(t, err)
 	c, err := s.loadHere()
 	must(t, err)

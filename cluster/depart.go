@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"time"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
 // leaveDelay is how long the members must stay the same before others take over what a node has
@@ -18,10 +20,10 @@ var ErrLastNode = errors.New("there is no other node that could take over the ta
 // as before, but gets no new chunks.
 func (n *Node) Depart(ctx context.Context) error {
 	if n.net == nil || len(staying(n.net.Members())) == 1 && !n.net.Self().Departing {
-		return fail(Error{Op: "leave the cluster", Chunk: -1}, ErrLastNode)
+		return storage.Wrap(Error{Op: "leave the cluster", Chunk: -1}, ErrLastNode)
 	}
 	if err := n.net.Depart(ctx); err != nil {
-		return fail(Error{Op: "leave the cluster", Chunk: -1}, err)
+		return storage.Wrap(Error{Op: "leave the cluster", Chunk: -1}, err)
 	}
 	r := n.repairer()
 	select {

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 )
 
@@ -99,7 +100,7 @@ func TestChangesFailAsClosedAfterTheNodeHasLeft(t *testing.T) {
 		must(t, n.Leave())
 
 		_, published := n.publish(t.Context(), loading, s, 1)
-		must(t, also(s.release(), loading.Abort()))
+		must(t, storage.WithCleanup(s.release(), loading.Abort()))
 		for _, err := range []error{published, n.Drop(t.Context(), "old"), n.Rename(t.Context(), "old", "other")} {
 			wantErr(t, err, ErrClosed)
 			if got := strings.Count(err.Error(), "has left its cluster"); got != 1 {
@@ -137,8 +138,8 @@ func TestNodeThatLeavesHandsOverTablesWithoutRows(t *testing.T) {
 		wantErr(t, w.hosts[0].node.Depart(ctx), context.DeadlineExceeded)
 		free()
 		must(t, w.hosts[0].node.Depart(t.Context()))
-		c, err := late.node.place.load(id)
+		c, err := late.node.loadContent(id)
 		must(t, err)
-		must(t, c.values.close())
+		must(t, c.values.Close())
 	})
 }

@@ -5,15 +5,16 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 )
 
 // A node remembers many dropped tables in one file, whether it hears of them at once or one by one,
 // and crashes lose none.
 func TestManyDroppedTablesAreRemembered(t *testing.T) {
-	dropped := make([]Entry, tombstoneBatch)
+	dropped := make([]Entry, storage.TombstoneBatch)
 	for i := range dropped {
-		dropped[i] = Entry{ID: newID(), Dropped: true}
+		dropped[i] = Entry{ID: storage.NewID(), Dropped: true}
 	}
 	check := func(disk *vfstest.Disk, change int) {
 		n, err := openDisk(disk)
@@ -39,13 +40,13 @@ func TestManyDroppedTablesAreRemembered(t *testing.T) {
 			must(t, small.load(n, "t"))
 			if !together {
 				for _, e := range dropped {
-					must(t, n.place.publish(e))
+					must(t, n.place.PutEntry(e))
 				}
 				must(t, n.Close())
 			}
 			died := dieAt(disk, change)
 			if together {
-				err = n.place.publishAll(dropped)
+				err = n.place.PutEntries(dropped)
 			} else {
 				n, err = openDisk(disk)
 			}
@@ -68,15 +69,15 @@ func TestReplacedTableAmongManyDroppedOnes(t *testing.T) {
 		disk := vfstest.NewDisk()
 		n, err := openDisk(disk)
 		must(t, err)
-		old := Entry{ID: newID(), Name: "t", Made: Stamp{1, n.id}, Named: Stamp{1, n.id}}
-		next := Entry{ID: newID(), Name: "t", Made: Stamp{9, n.id}, Named: Stamp{9, n.id}, Replaces: old.ID}
-		must(t, n.place.publish(old))
+		old := Entry{ID: storage.NewID(), Name: "t", Made: Stamp{Count: 1, Node: n.id}, Named: Stamp{Count: 1, Node: n.id}}
+		next := Entry{ID: storage.NewID(), Name: "t", Made: Stamp{Count: 9, Node: n.id}, Named: Stamp{Count: 9, Node: n.id}, Replaces: old.ID}
+		must(t, n.place.PutEntry(old))
 		entries := []Entry{next, {ID: old.ID, Dropped: true}}
-		for range tombstoneBatch {
-			entries = append(entries, Entry{ID: newID(), Dropped: true})
+		for range storage.TombstoneBatch {
+			entries = append(entries, Entry{ID: storage.NewID(), Dropped: true})
 		}
 		died := dieAt(disk, change)
-		_ = n.place.publishAll(entries)
+		_ = n.place.PutEntries(entries)
 		done = !died()
 		disk.Fail(nil)
 		_ = n.Close()

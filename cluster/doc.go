@@ -38,40 +38,13 @@
 //
 // # Memory and directory
 //
-// Without [Options].Dir the node keeps everything in memory. A directory has these files, where ID
-// is the id of a table:
+// Without [Options].Dir the node keeps everything in memory. Package cluster/internal/storage
+// implements both, and describes the files of a directory. A node with [Options].ReadOnly only
+// reads them, and another process may use the directory meanwhile.
 //
-//	eau2.node       text: the version of the format, and the ids of the node and its cluster
-//	eau2.node.copy  a copy, for when eau2.node is damaged
-//	eau2.members    the other nodes that this one has seen, to find them again
-//	eau2.dropped    ids of dropped tables, once there are many
-//	eau2.lock       locked while a process uses the directory; contains the id of the process
-//	ID-N.pack       values of a table, about 256 MB each: arrays, dictionaries, the manifest
-//	ID.table        the table's entry in the catalogue, with its name
-//	HASH.value      a value that does not belong to a table, named after the hash of its key
-//	*.tmp           files that are being written, and scratch
-//
-// A node with [Options].ReadOnly only reads these files, and another process may use the directory
-// meanwhile.
-//
-// A pack contains values, an index of their keys and lengths, and a trailer with the position of
-// the index:
-//
-//	0            64·k                                64·n          size-32
-//	┌───────────┬───────────┬────────┬──────────────┬─────────────┬─────────┐
-//	│ array 0/0 │ array 0/1 │   …    │ manifest     │ index       │ trailer │
-//	└───────────┴───────────┴────────┴──────────────┴─────────────┴─────────┘
-//	 each begins at a multiple of 64, after a padding of zeros
-//
-// Values, indexes and entries are frames of package column, with a version and a checksum. Only the
-// padding, which must be zero, and the text in the lock file have no checksum. Packs are mapped
-// into memory. A value is checked when it is first read. Most arrays and dictionaries are packed
-// (see column.AppendPacked), and a cache has those that were unpacked last. Others are used where
-// they lie. A [RangeReader] unpacks a chunk a few rows at a time, if it is too large for the cache.
-//
-// A segment has an entry, too. If a node without a cluster makes a small segment, its only pack
-// contains the entry twice, so that one file and two syncs are enough. A file with the entry counts
-// more than the pack.
+// Files are mapped into memory, and a value is checked when it is first read. Most arrays and
+// dictionaries are packed, and a cache has those that were unpacked last. A [RangeReader] unpacks a
+// chunk a few rows at a time, if it is too large for the cache.
 //
 // # Several nodes
 //
@@ -216,14 +189,7 @@
 // When Commit, Drop, Rename, Put or Delete returns nil, the change is durable: it outlives a crash
 // of the machine. If one of them returns an error, or the process dies before it returns, the
 // change has happened or it has not. A table is there as a whole or not at all, and other tables
-// are unaffected. This follows from the order of writing:
-//
-//   - Every file is written under a temporary name, synced, and renamed. Then the directory is
-//     synced.
-//   - A table's entry is written after its packs, or in its only pack. When the table is dropped,
-//     the entry is removed first.
-//   - Open syncs the directory before it removes packs without an entry, because the removal of the
-//     entry may not be durable yet. In a cluster it keeps them until the node has joined.
+// are unaffected. This follows from the order of writing, which package storage describes.
 //
 // A load that fails removes what it wrote. If it cannot, the next Open does. If an error leaves
 // open whether a change has taken effect on disk, the directory refuses further changes until it is

@@ -1,46 +1,44 @@
 package cluster
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
-	"strconv"
 	"strings"
 	"sync"
 	"unicode/utf8"
 
-	"github.com/eau2db/eau2/cluster/vfs"
-	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
 // Errors of Open.
 var (
-	ErrLocked  = vfs.ErrLocked // by another process, or another Node of this one
-	ErrForeign = errors.New("not a directory of eau2")
+	ErrLocked  = storage.ErrLocked // by another process, or another Node of this one
+	ErrForeign = storage.ErrForeign
 )
 
 // Errors of tables and values.
 var (
 	ErrNoTable     = errors.New("no such table")
 	ErrTableExists = errors.New("table exists already")
-	ErrNoValue     = errors.New("no such value")
-	ErrValueExists = errors.New("key has another value already")
+	ErrNoValue     = storage.ErrNoValue
+	ErrValueExists = storage.ErrValueExists
 	ErrNoNode      = errors.New("no such node")
 	// ErrReplaced is an ErrNoTable: rows were appended to a table, and it is gone when they are
 	// committed.
 	ErrReplaced = fmt.Errorf("%w any more: it was dropped or replaced meanwhile", ErrNoTable)
 	ErrMoved    = errors.New("the chunk is at other nodes now")
-	ErrReadOnly = errors.New("the directory was opened with ReadOnly, which allows no changes")
+
+	ErrReadOnly = storage.ErrReadOnly
 )
 
 // Errors of damaged or newer data. They are those of package column.
 var (
-	ErrCorrupt = column.ErrCorrupt
-	ErrVersion = column.ErrVersion // a newer eau2 wrote the directory or the file
+	ErrCorrupt = storage.ErrCorrupt
+	ErrVersion = storage.ErrVersion // a newer eau2 wrote the directory or the file
 )
 
 // Errors of other nodes.
@@ -53,87 +51,9 @@ var (
 // change at a node that has left its cluster.
 var ErrClosed = errors.New("closed")
 
-// Error says what failed, on what, and why. Fields that do not apply are empty.
-type Error struct {
-	Op     string // open, load, read, drop, rename, put, get, delete, …
-	Table  string // its name, or its id if the name is not known
-	Chunk  int    // -1 if there is none
-	Column string
-	Key    Key
-	File   string // file or directory
-	Err    error
-}
-
-// Error returns all fields in one line.
-func (e *Error) Error() string {
-	var b strings.Builder
-	add := func(what, which string) {
-		if b.Len() > len(e.Op) {
-			b.WriteByte(',')
-		}
-		if b.Len() > 0 {
-			b.WriteByte(' ')
-		}
-		b.WriteString(what + which)
-	}
-	b.WriteString(e.Op)
-	if e.Table != "" {
-		add("table ", e.Table)
-	}
-	if e.Chunk >= 0 {
-		add("chunk ", strconv.Itoa(e.Chunk))
-	}
-	if e.Column != "" {
-		add("column ", e.Column)
-	}
-	if e.Key != (Key{}) {
-		add("key ", e.Key.String())
-	}
-	if e.File != "" {
-		add("", e.File)
-	}
-	b.WriteString(": " + e.Err.Error())
-	return b.String()
-}
-
-// Unwrap returns the cause.
-func (e *Error) Unwrap() error { return e.Err }
-
-// inFile returns err with the name of the file, unless err has one already.
-func inFile(file string, err error) error {
-	return fail(Error{Chunk: -1, File: file}, err)
-}
-
-// fail returns e with the given cause. If the cause is an Error, e takes over the fields that only
-// the cause has.
-func fail(e Error, cause error) error {
-	if cause == nil {
-		return nil
-	}
-	e.Err = cause
-	if inner, ok := cause.(*Error); ok {
-		e.Err = inner.Err
-		e.Table = cmp.Or(e.Table, inner.Table)
-		e.Column = cmp.Or(e.Column, inner.Column)
-		e.File = cmp.Or(inner.File, e.File)
-		if e.Chunk < 0 {
-			e.Chunk = inner.Chunk
-		}
-	}
-	return &e
-}
-
 // failTable is fail for an operation on a whole table.
 func failTable(op, table string, cause error) error {
-	return fail(Error{Op: op, Table: table, Chunk: -1}, cause)
-}
-
-// also joins err with the errors of the clean-up that followed it.
-func also(err error, more ...error) error {
-	if extra := errors.Join(more...); extra != nil {
-		return errors.Join(err, extra)
-	}
-	return err
+	return storage.Wrap(Error{Op: op, Table: table, Chunk: -1}, cause)
 }
 
 // remoteError is the error of a handler on another node.

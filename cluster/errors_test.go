@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"testing"
 	"unicode/utf8"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
 func TestErrorSaysWhatWasTriedOnWhat(t *testing.T) {
@@ -15,10 +17,10 @@ func TestErrorSaysWhatWasTriedOnWhat(t *testing.T) {
 	}{
 		{&Error{Op: "open", Chunk: -1, File: "/d", Err: cause}, "open /d: broken"},
 		{&Error{Op: "read", Table: "t", Chunk: 3, Column: "c", File: "/d/f", Err: cause}, "read table t, chunk 3, column c, /d/f: broken"},
-		{&Error{Op: "put", Chunk: -1, Key: Key{"k", "n"}, Err: cause}, "put key k@n: broken"},
-		{inFile("/f", cause), "/f: broken"},
-		{inFile("/outer", inFile("/f", cause)), "/f: broken"},
-		{failTable("load", "t", inFile("/f", cause)), "load table t, /f: broken"},
+		{&Error{Op: "put", Chunk: -1, Key: Key{Name: "k", Home: "n"}, Err: cause}, "put key k@n: broken"},
+		{storage.InFile("/f", cause), "/f: broken"},
+		{storage.InFile("/outer", storage.InFile("/f", cause)), "/f: broken"},
+		{failTable("load", "t", storage.InFile("/f", cause)), "load table t, /f: broken"},
 		{failTable("load", "t", &Error{Op: "check", Chunk: 2, Err: cause}), "load table t, chunk 2: broken"},
 		{failKey("get", Key{Name: "k"}, failTable("open", "t", cause)), "get table t, key k: broken"},
 	}
@@ -30,10 +32,10 @@ func TestErrorSaysWhatWasTriedOnWhat(t *testing.T) {
 			t.Errorf("%v hides its cause", c.err)
 		}
 	}
-	if failTable("load", "t", nil) != nil || inFile("/f", nil) != nil || also(nil, nil) != nil {
+	if failTable("load", "t", nil) != nil || storage.InFile("/f", nil) != nil || storage.WithCleanup(nil, nil) != nil {
 		t.Error("no cause became an error")
 	}
-	if err := also(cause, nil, cause); err == cause || !errors.Is(err, cause) {
+	if err := storage.WithCleanup(cause, nil, cause); err == cause || !errors.Is(err, cause) {
 		t.Errorf("two errors became %v", err)
 	}
 }

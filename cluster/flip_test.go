@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 	"github.com/eau2db/eau2/column"
 )
@@ -30,7 +31,7 @@ func storeOn(t *testing.T, disk *vfstest.Disk, names ...string) (*vfstest.Disk, 
 		case "one":
 			must(t, stepSample(1).load(n, name))
 		case "two":
-			n.place.(*directory).packSize = 2 << 10
+			n.place.(*storage.Directory).PackSize = 2 << 10
 			must(t, stepSample(2).load(n, name))
 		case "grown":
 			must(t, stepSample(1).load(n, name))
@@ -99,7 +100,7 @@ func flipBit(t *testing.T, disk *vfstest.Disk, want state, file string, at, bit 
 func inEntry(file string, pack []byte, at int) bool {
 	for i := 0; i <= at && strings.HasSuffix(file, packSuffix); i += packAlign {
 		frame, whole := column.FirstFrame(pack[i:])
-		if whole && frame[6] == byte(column.KindEntry) && at < i+int(aligned(int64(len(frame)))) {
+		if whole && frame[6] == byte(column.KindEntry) && at < i+int(storage.Aligned(int64(len(frame)))) {
 			return true
 		}
 	}
@@ -128,7 +129,7 @@ func wantDamage(file string, err error) error {
 	if !errors.Is(err, ErrCorrupt) && !errors.Is(err, ErrVersion) && !errors.Is(err, ErrForeign) {
 		return fmt.Errorf("error is %w", err)
 	}
-	kind, id := classify(filepath.Base(file))
+	kind, id := storage.Classify(filepath.Base(file))
 	switch {
 	case e.File != file && !(kind == packSuffix && e.File == filepath.Join(dataDir, id+"-*"+packSuffix)):
 		return fmt.Errorf("the error names another file: %w", err)

@@ -58,7 +58,7 @@ func (h *handler) Call(ctx context.Context, kind string, request []byte) ([]byte
 	case kindHave:
 		return n.haveAll(string(request))
 	case kindRoom:
-		return nil, n.makeRoom(n.place.room())
+		return nil, n.makeRoom(n.place.CheckSpace())
 	case kindHealth:
 		return n.report().bytes(), nil
 	case kindForget:
@@ -74,7 +74,7 @@ func (h *handler) Call(ctx context.Context, kind string, request []byte) ([]byte
 	case kindHold:
 		return n.holds(ctx, request)
 	case kindList:
-		keys, err := n.place.keys(string(request))
+		keys, err := n.place.Keys(string(request))
 		return appendKeys(nil, keys), err
 	case kindDelete, kindUncopy:
 		k, err := parseKey(request)
@@ -84,7 +84,7 @@ func (h *handler) Call(ctx context.Context, kind string, request []byte) ([]byte
 		if kind == kindDelete {
 			return nil, n.store.Delete(ctx, Key{Name: k.Name, Home: n.id})
 		}
-		if err := n.place.delete(k); !errors.Is(err, ErrNoValue) {
+		if err := n.place.Delete(k); !errors.Is(err, ErrNoValue) {
 			return nil, err
 		}
 		return nil, nil

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -57,7 +58,7 @@ func (n *Node) Health(ctx context.Context) (Health, error) {
 		h.Nodes[i] = NodeHealth{Member: m, Repair: reports[i].repair, Err: reports[i].err}
 	}
 	for _, e := range n.entries() {
-		if !e.hasValues() {
+		if !storage.HasValues(e) {
 			continue
 		}
 		err := n.tableHealth(ctx, e, members, reports, &h)
@@ -94,7 +95,7 @@ func (n *Node) tableHealth(ctx context.Context, e Entry, members []Member, repor
 	defer t.Release()
 	placed := n.placements.of(e.ID, members, e.Replicas)
 	all := TableHealth{Name: t.name, Chunks: t.Chunks(), Copies: max(e.Replicas, 1)}
-	for c, chunk := range t.content.manifest.chunks {
+	for c, chunk := range t.content.manifest.Chunks {
 		copies := 0
 		homes := placed.homes(chunk)
 		for i := range members {
@@ -138,7 +139,7 @@ func (n *Node) Lacks(ctx context.Context) (int, error) {
 	members := n.Members()
 	lacks := 0
 	for _, e := range n.entries() {
-		if !e.hasValues() {
+		if !storage.HasValues(e) {
 			continue
 		}
 		t, err := n.TableOf(ctx, e.ID)
@@ -182,7 +183,7 @@ func (n *Node) askHealth(ctx context.Context, m Member) report {
 func (n *Node) report() report {
 	r := report{repair: n.Progress(), have: map[string]chunkBits{}}
 	for _, e := range n.entries() {
-		if !e.hasValues() {
+		if !storage.HasValues(e) {
 			continue
 		}
 		if b, err := n.have(e.ID); err == nil { // without an answer the node has no chunk

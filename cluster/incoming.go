@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/task"
@@ -18,7 +19,7 @@ import (
 type incoming struct {
 	node *Node
 	id   string
-	sink sink
+	sink storage.Sink
 
 	end   sync.RWMutex // writers hold it for reading, close for writing
 	ended bool
@@ -38,7 +39,7 @@ func (n *Node) expect(id string) (*incoming, error) {
 	if n.loads[id] != nil {
 		return nil, fmt.Errorf("table %s is being loaded already", id)
 	}
-	in := &incoming{node: n, id: id, sink: n.place.begin(id, false)}
+	in := &incoming{node: n, id: id, sink: n.place.NewTable(id, false)}
 	n.loads[id] = in
 	close(n.loading)
 	n.loading = make(chan struct{})
@@ -92,22 +93,22 @@ func (in *incoming) hold() (release func(), err error) {
 	return in.end.RUnlock, nil
 }
 
-func (in *incoming) write(chunk int, arrays []*column.Array) error {
+func (in *incoming) Write(chunk int, arrays []*column.Array) error {
 	release, err := in.hold()
 	if err != nil {
 		return err
 	}
 	defer release()
-	return in.sink.write(chunk, arrays)
+	return in.sink.Write(chunk, arrays)
 }
 
-func (in *incoming) writeFrames(chunk int, sizes []int64, frames []byte) error {
+func (in *incoming) WriteFrames(chunk int, sizes []int64, frames []byte) error {
 	release, err := in.hold()
 	if err != nil {
 		return err
 	}
 	defer release()
-	return in.sink.writeFrames(chunk, sizes, frames)
+	return in.sink.WriteFrames(chunk, sizes, frames)
 }
 
 // close waits for the writers, and refuses others.
@@ -123,7 +124,7 @@ func (in *incoming) close() {
 	delete(in.node.loads, in.id)
 }
 
-func (in *incoming) commit(m *manifest, dicts []*column.Dict) (values, error) {
+func (in *incoming) Commit(m *storage.Manifest, dicts []*column.Dict) (storage.Values, error) {
 	in.close()
 	in.mu.Lock()
 	err := in.failed
@@ -134,18 +135,18 @@ func (in *incoming) commit(m *manifest, dicts []*column.Dict) (values, error) {
 	if err != nil {
 		return nil, err
 	}
-	return in.sink.commit(m, dicts)
+	return in.sink.Commit(m, dicts)
 }
 
-func (in *incoming) abort() error {
+func (in *incoming) Abort() error {
 	in.close()
-	return in.sink.abort()
+	return in.sink.Abort()
 }
 
 // receive stores the part of a table that this node will keep. If the stream breaks, it removes
 // everything.
 func (n *Node) receive(ctx context.Context, id string, next func() ([]byte, error)) (err error) {
-	if !isTableID(id) {
+	if !storage.IsTableID(id) {
 		return fmt.Errorf("%w: the id %q of a table", ErrGarbled, id)
 	}
 	s, err := n.expect(id)
@@ -154,7 +155,7 @@ func (n *Node) receive(ctx context.Context, id string, next func() ([]byte, erro
 	}
 	defer func() {
 		if err != nil {
-			err = also(err, s.abort())
+			err = storage.WithCleanup(err, s.Abort())
 		}
 	}()
 	sizes, body, err := receiveChunks(s, next)
@@ -165,14 +166,14 @@ func (n *Node) receive(ctx context.Context, id string, next func() ([]byte, erro
 		return err
 	}
 	if ctx.Err() != nil { // the load was given up, and kindForget may have come too early
-		return also(ctx.Err(), n.forgetPrepared(id))
+		return storage.WithCleanup(ctx.Err(), n.forgetPrepared(id))
 	}
 	return nil
 }
 
 // receiveChunks writes the chunks of a load to s. It returns the last two blocks, which end the
 // load.
-func receiveChunks(s sink, next func() ([]byte, error)) (sizes []int64, body []byte, err error) {
+func receiveChunks(s storage.Sink, next func() ([]byte, error)) (sizes []int64, body []byte, err error) {
 	for {
 		head, err := next()
 		if err != nil {
@@ -184,7 +185,7 @@ func receiveChunks(s sink, next func() ([]byte, error)) (sizes []int64, body []b
 		kind, chunk := head[0], 0
 		r := codec.Reader{B: append([]byte{}, head[1:]...)}
 		if kind == blockChunk {
-			chunk = r.Count(maxChunks)
+			chunk = r.Count(storage.MaxChunks)
 		}
 		sizes := readSizes(&r)
 		if r.End() != nil {
@@ -198,10 +199,10 @@ func receiveChunks(s sink, next func() ([]byte, error)) (sizes []int64, body []b
 			return sizes, body, nil
 		}
 		if err = checkFrames(sizes, body); err == nil {
-			err = s.writeFrames(chunk, sizes, body)
+			err = s.WriteFrames(chunk, sizes, body)
 		}
 		if err != nil {
-			return nil, nil, fail(Error{Op: "keep", Chunk: chunk}, err)
+			return nil, nil, storage.Wrap(Error{Op: "keep", Chunk: chunk}, err)
 		}
 	}
 }
@@ -218,18 +219,18 @@ func readSizes(r *codec.Reader) []int64 {
 // checkFrames checks the arrays of a chunk, and the padding between them.
 func checkFrames(sizes []int64, b []byte) error {
 	for _, size := range sizes {
-		if size > int64(len(b)) || aligned(size) > int64(len(b)) {
+		if size > int64(len(b)) || storage.Aligned(size) > int64(len(b)) {
 			return ErrGarbled
 		}
 		if _, err := column.ReadFrame(b[:size], column.KindArray); err != nil {
 			return err
 		}
-		for _, c := range b[size:aligned(size)] {
+		for _, c := range b[size:storage.Aligned(size)] {
 			if c != 0 {
 				return ErrGarbled
 			}
 		}
-		b = b[aligned(size):]
+		b = b[storage.Aligned(size):]
 	}
 	if len(b) > 0 {
 		return ErrGarbled
@@ -238,7 +239,7 @@ func checkFrames(sizes []int64, b []byte) error {
 }
 
 // keep ends a load. body has the manifest and then the dictionaries, with the given sizes.
-func (n *Node) keep(id string, s sink, sizes []int64, body []byte) error {
+func (n *Node) keep(id string, s storage.Sink, sizes []int64, body []byte) error {
 	cut := func() ([]byte, error) {
 		if len(sizes) == 0 || sizes[0] > int64(len(body)) {
 			return nil, ErrGarbled
@@ -251,15 +252,15 @@ func (n *Node) keep(id string, s sink, sizes []int64, body []byte) error {
 	if err != nil {
 		return err
 	}
-	m, err := readManifest(b)
+	m, err := storage.ReadManifest(b)
 	if err != nil {
 		return err
 	}
-	if m.id != id || !m.spread || len(sizes) != len(m.fields) {
+	if m.ID != id || !m.Distributed || len(sizes) != len(m.Fields) {
 		return ErrGarbled
 	}
-	dicts := make([]*column.Dict, len(m.fields))
-	for col, has := range m.dicts {
+	dicts := make([]*column.Dict, len(m.Fields))
+	for col, has := range m.HasDict {
 		if b, err = cut(); err != nil {
 			return err
 		}
@@ -273,7 +274,7 @@ func (n *Node) keep(id string, s sink, sizes []int64, body []byte) error {
 			return err
 		}
 	}
-	v, err := s.commit(m, dicts)
+	v, err := s.Commit(m, dicts)
 	if err != nil {
 		return err
 	}
@@ -326,8 +327,8 @@ func (n *Node) shelve(s *stored, within time.Duration, awaited bool) {
 func (n *Node) shelveUnclaimed() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	for _, id := range n.place.unclaimed() {
-		if c, err := n.place.load(id); err == nil { // else takeOver tries again
+	for _, id := range n.place.Orphans() {
+		if c, err := n.loadContent(id); err == nil { // else takeOver tries again
 			n.shelve(newStored(id, n, c), clearTime, true)
 		}
 	}
@@ -413,7 +414,7 @@ func (p *prepared) end(remove bool) error {
 	}
 	err := s.release()
 	if remove {
-		p.node.place.remove(s.id)
+		p.node.place.RemoveValues(s.id)
 	}
 	return err
 }

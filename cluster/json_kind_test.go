@@ -3,6 +3,7 @@ package cluster
 import (
 	"testing"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -27,8 +28,8 @@ func TestSetNestedPutsTheKindJSONIntoTheManifest(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer table.Release()
-	m, err := readManifest(table.content.manifest.bytes())
-	if err != nil || table.Nested(0) || !table.Nested(1) || m.declaration(1).Kind != collate.JSON {
+	m, err := storage.ReadManifest(table.content.manifest.Encode())
+	if err != nil || table.Nested(0) || !table.Nested(1) || m.Declaration(1).Kind != collate.JSON {
 		t.Errorf("kinds %v, manifest %+v, %v", table.Kinds(), m, err)
 	}
 }

@@ -5,9 +5,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/collate"
-	"github.com/eau2db/eau2/internal/times"
 )
 
 // Declare says what is known of the STRING columns of a new table, by their positions. Call it
@@ -50,26 +48,26 @@ func (w *Writer) Kinds() (kinds collate.Kinds) {
 func (t *Table) Declared() []collate.Declaration {
 	all := collate.Declare(t.Kinds(), len(t.Fields()))
 	for col := range all {
-		if t.Rows() == 0 || all[col].Order != 0 && !t.content.manifest.old { // later rows have a say
-			all[col] = t.content.manifest.declaration(col)
+		if t.Rows() == 0 || all[col].Order != 0 && !t.content.manifest.Legacy { // later rows have a say
+			all[col] = t.content.manifest.Declaration(col)
 		}
 	}
 	return all
 }
 
 // Declaration returns what the maker of t has said about a column.
-func (t *Table) Declaration(col int) collate.Declaration { return t.content.manifest.declaration(col) }
+func (t *Table) Declaration(col int) collate.Declaration { return t.content.manifest.Declaration(col) }
 
 // Kinds returns the kinds of the columns. The rows with which the table was made decide for good,
 // if they have values.
 func (t *Table) Kinds() (kinds collate.Kinds) {
 	m, pieces := t.content.manifest, t.pieces()
-	for col, f := range m.fields {
+	for col, f := range m.Fields {
 		if f.Type != column.String {
 			continue
 		}
-		d, first := m.declaration(col), pieces
-		if slices.ContainsFunc(m.stats[col], func(s column.Stats) bool { return s.Nulls < s.Rows }) {
+		d, first := m.Declaration(col), pieces
+		if slices.ContainsFunc(m.Stats[col], func(s column.Stats) bool { return s.Nulls < s.Rows }) {
 			first = pieces[:1]
 		} else if len(pieces) > 1 && !d.Given {
 			d.Of = column.NoKind // NULLs alone do not make later strings JSON
@@ -82,7 +80,7 @@ func (t *Table) Kinds() (kinds collate.Kinds) {
 func statsOf(pieces []*Table, col int) iter.Seq[column.Stats] {
 	return func(yield func(column.Stats) bool) {
 		for _, p := range pieces {
-			for _, s := range p.content.manifest.stats[col] {
+			for _, s := range p.content.manifest.Stats[col] {
 				if !yield(s) {
 					return
 				}
@@ -115,61 +113,4 @@ func withOldForms(arrays []*column.Array) []*column.Array {
 		}
 	}
 	return arrays
-}
-
-func (m *manifest) declaration(col int) collate.Declaration {
-	if col < len(m.declared) {
-		return m.declared[col]
-	}
-	return collate.Declaration{}
-}
-
-// appendKinds appends the end of a manifest: of each STRING column its declaration, and the Notes
-// of each chunk.
-func (m *manifest) appendKinds(b []byte) []byte {
-	for col, f := range m.fields {
-		if f.Type != column.String || m.old {
-			continue
-		}
-		b = codec.AppendFlag(append(b, m.declaration(col).Byte()), m.declaration(col).Given)
-		for _, s := range m.stats[col] {
-			b = s.Times.Append(b)
-		}
-	}
-	return b
-}
-
-// kinds reads what appendKinds wrote.
-func (r *manifestReader) kinds(m *manifest) {
-	for col, f := range m.fields {
-		if f.Type != column.String || r.Err != nil {
-			continue
-		}
-		if m.declared == nil && len(r.B) == 0 {
-			m.makeOld()
-			return
-		}
-		if m.declared == nil {
-			m.declared = make([]collate.Declaration, len(m.fields))
-		}
-		m.declared[col] = collate.Declaration{Kind: collate.OfByte(r.Byte()), Given: r.Flag()}
-		for i := range m.stats[col] {
-			m.stats[col][i].Times = times.ReadNotes(&r.Reader)
-		}
-	}
-}
-
-// makeOld makes m a manifest of format 3, whose statistics alone tell where times are.
-func (m *manifest) makeOld() {
-	m.old, m.declared = true, nil
-	for col, f := range m.fields {
-		if f.Type != column.String {
-			continue
-		}
-		form, _ := m.timeForm(col, 0)
-		for i := range m.stats[col] {
-			m.stats[col][i].Time, m.stats[col][i].Times = form, nil
-		}
-		collate.NoteOld(m.stats[col])
-	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"testing"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -46,9 +47,9 @@ func TestTablesAreWrittenSoThatAllMembersCanReadThem(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer table.Release()
-		m, err := readManifest(table.content.manifest.bytes())
+		m, err := storage.ReadManifest(table.content.manifest.Encode())
 		a, _ := table.Column(t.Context(), 0, 0)
-		if err != nil || m.old != old || a.HasNumbers() == old || table.OnlyTexts() != old || table.Kinds().At(0) != collate.Date {
+		if err != nil || m.Legacy != old || a.HasNumbers() == old || table.OnlyTexts() != old || table.Kinds().At(0) != collate.Date {
 			t.Errorf("with protocol %d: %+v, %+v, %v", version, m, a, err)
 		}
 	}

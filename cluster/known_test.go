@@ -39,12 +39,12 @@ func TestKnownMembersAreKept(t *testing.T) {
 	disk := vfstest.NewDisk()
 	n, err := openDisk(disk)
 	must(t, err)
-	must(t, n.place.setPeers([]byte("before")))
-	must(t, n.place.setPeers([]byte("after")))
+	must(t, n.place.SetPeers([]byte("before")))
+	must(t, n.place.SetPeers([]byte("after")))
 	must(t, n.Close())
 	n, err = openDisk(disk.Crash(vfstest.Forget, nil))
 	must(t, err)
-	if got := string(n.place.peers()); got != "after" {
+	if got := string(n.place.Peers()); got != "after" {
 		t.Errorf("%q is known", got)
 	}
 	must(t, n.Close())
@@ -55,7 +55,7 @@ func TestKnownMembersThatAreDamagedAreNobody(t *testing.T) {
 	disk := vfstest.NewDisk()
 	n, err := openDisk(disk)
 	must(t, err)
-	must(t, n.place.setPeers([]byte("[]")))
+	must(t, n.place.SetPeers([]byte("[]")))
 	must(t, n.Close())
 	file := filepath.Join(dataDir, membersFile)
 	for at := range disk.Files(dataDir)[file] {
@@ -63,7 +63,7 @@ func TestKnownMembersThatAreDamagedAreNobody(t *testing.T) {
 		must(t, damaged.Edit(file, func(b []byte) []byte { b[at] ^= 1; return b }))
 		n, err := openDisk(damaged)
 		must(t, err)
-		if b := n.place.peers(); b != nil {
+		if b := n.place.Peers(); b != nil {
 			t.Errorf("byte %d: %q is known", at, b)
 		}
 		must(t, n.Close())

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
 // Store keeps values under keys. A value never changes: to put another one under the same key,
@@ -65,7 +67,7 @@ func (s *store) key(ctx context.Context, k Key) (Key, error) {
 	if k.Home != s.node.id && s.node.net == nil {
 		return k, fmt.Errorf("%w: %s", ErrNoNode, k.Home)
 	}
-	return k, checkName(k.Name)
+	return k, storage.CheckName(k.Name)
 }
 
 func (s *store) Put(ctx context.Context, key Key, value []byte) error {
@@ -73,7 +75,7 @@ func (s *store) Put(ctx context.Context, key Key, value []byte) error {
 		if k.Home != s.node.id {
 			return s.putAt(ctx, k.Home, kindPut, k, value)
 		}
-		if err := s.node.place.put(k, value); err != nil {
+		if err := s.node.place.Put(k, value); err != nil {
 			return err
 		}
 		s.wake(func(w Key) bool { return w == k }) // it can be read, even if copying fails
@@ -84,10 +86,10 @@ func (s *store) Put(ctx context.Context, key Key, value []byte) error {
 func (s *store) Delete(ctx context.Context, key Key) error {
 	return failKey("delete", key, s.change(ctx, key, func(k Key) error {
 		if k.Home != s.node.id {
-			_, err := s.node.net.Call(ctx, k.Home, kindDelete, appendKey(nil, k))
+			_, err := s.node.net.Call(ctx, k.Home, kindDelete, storage.AppendKey(nil, k))
 			return err
 		}
-		if err := s.node.place.delete(k); err != nil {
+		if err := s.node.place.Delete(k); err != nil {
 			return err
 		}
 		return s.uncopy(ctx, k)
@@ -100,8 +102,8 @@ func (s *store) change(ctx context.Context, key Key, f func(Key) error) error {
 	if err != nil {
 		return err
 	}
-	if strings.HasPrefix(k.Name, tablePrefix) {
-		return fmt.Errorf("keys that begin with %s are those of tables", tablePrefix)
+	if strings.HasPrefix(k.Name, storage.TablePrefix) {
+		return fmt.Errorf("keys that begin with %s are those of tables", storage.TablePrefix)
 	}
 	done, err := s.enter(ctx, k)
 	if err != nil {
@@ -154,9 +156,9 @@ func (s *store) find(ctx context.Context, k Key) ([]byte, error) {
 }
 
 func (s *store) get(ctx context.Context, k Key) ([]byte, error) {
-	id, p, ok := parsePart(k.Name)
+	id, p, ok := storage.ParseValueID(k.Name)
 	if !ok {
-		v, err := s.node.place.get(k)
+		v, err := s.node.place.Get(k)
 		if errors.Is(err, ErrCorrupt) && k.Home == s.node.id && s.node.net != nil {
 			return s.mend(ctx, k, err)
 		}
@@ -174,7 +176,7 @@ func (s *store) get(ctx context.Context, k Key) ([]byte, error) {
 	if err != nil {
 		return nil, failTable("open", name, err)
 	}
-	b, err := c.values.raw(p)
+	b, err := c.values.Raw(p)
 	return b, errors.Join(err, c.release())
 }
 
@@ -267,11 +269,11 @@ func (s *store) wake(match func(Key) bool) {
 
 // wakeTable wakes those who wait for a value of a table.
 func (s *store) wakeTable(id string) {
-	prefix := tablePrefix + id + "/"
+	prefix := storage.TablePrefix + id + "/"
 	s.wake(func(k Key) bool { return strings.HasPrefix(k.Name, prefix) })
 }
 
 // failKey is fail for an operation on a value.
 func failKey(op string, k Key, cause error) error {
-	return fail(Error{Op: op, Chunk: -1, Key: k}, cause)
+	return storage.Wrap(Error{Op: op, Chunk: -1, Key: k}, cause)
 }

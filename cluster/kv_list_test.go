@@ -18,7 +18,7 @@ func TestKeysAreListed(t *testing.T) {
 		var want []Key
 		for _, name := range []string{"a/1", "a/2", "b", "κ"} {
 			must(t, s.Put(ctx, Key{Name: name}, []byte(name)))
-			want = append(want, Key{name, n.ID()})
+			want = append(want, Key{Name: name, Home: n.ID()})
 		}
 		for prefix, want := range map[string][]Key{"": want, "a/": want[:2], "a/2": want[1:2], "c": nil, "table/": nil} {
 			if got, err := s.List(ctx, prefix); err != nil || !slices.Equal(got, want) {
@@ -43,7 +43,7 @@ func TestEveryNodeListsAllKeys(t *testing.T) {
 		m := startMesh(t, 3, replicas, replicas == 2)
 		var want []Key
 		for i, n := range m.nodes {
-			k := Key{fmt.Sprint("k", i), n.ID()}
+			k := Key{Name: fmt.Sprint("k", i), Home: n.ID()}
 			must(t, m.nodes[0].Store().Put(t.Context(), k, []byte("v")))
 			want = append(want, k)
 		}
@@ -61,7 +61,7 @@ func TestEveryNodeListsAllKeys(t *testing.T) {
 }
 
 func FuzzParseKeys(f *testing.F) {
-	f.Add(appendKeys(nil, []Key{{"a", "b"}, {"κ", ""}}))
+	f.Add(appendKeys(nil, []Key{{Name: "a", Home: "b"}, {Name: "κ", Home: ""}}))
 	f.Add([]byte{})
 	f.Add([]byte{1})
 	f.Add([]byte{0, 0})
@@ -163,7 +163,7 @@ func TestPutBeforeADeathIsNoticed(t *testing.T) {
 	net.dead.Store(&Member{ID: m.nodes[2].ID()})
 	m.kill(2)
 	for i := range 10 {
-		k := Key{fmt.Sprint("k", i), n.ID()}
+		k := Key{Name: fmt.Sprint("k", i), Home: n.ID()}
 		must(t, n.Store().Put(t.Context(), k, []byte("v")))
 		copies := 0
 		for _, other := range m.nodes[:2] {

@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -74,13 +76,13 @@ func (s *store) uncopy(ctx context.Context, k Key) error {
 }
 
 func (s *store) uncopyAt(ctx context.Context, m Member, k Key) error {
-	_, err := s.node.net.Call(ctx, m.ID, kindUncopy, appendKey(nil, k))
+	_, err := s.node.net.Call(ctx, m.ID, kindUncopy, storage.AppendKey(nil, k))
 	return atNode(m.ID, err)
 }
 
 // putAt sends a value to another node.
 func (s *store) putAt(ctx context.Context, node, kind string, k Key, value []byte) error {
-	out, err := s.node.net.Send(ctx, node, kind, appendKey(nil, k))
+	out, err := s.node.net.Send(ctx, node, kind, storage.AppendKey(nil, k))
 	if err != nil {
 		return atNode(node, err)
 	}
@@ -112,9 +114,9 @@ func (s *store) take(ctx context.Context, kind string, request []byte, next func
 		}
 		return s.Put(ctx, k, value)
 	}
-	err = s.node.place.put(k, value)
+	err = s.node.place.Put(k, value)
 	if errors.Is(err, ErrCorrupt) {
-		err = s.node.place.mend(k, value, false)
+		err = s.node.place.Repair(k, value, false)
 	}
 	return err
 }
@@ -123,7 +125,7 @@ func (s *store) take(ctx context.Context, kind string, request []byte, next func
 func (s *store) fetch(ctx context.Context, node, kind string, k Key) ([]byte, error) {
 	var value []byte
 	found := false
-	err := s.node.net.Fetch(ctx, node, kind, appendKey(nil, k), func(b []byte) error {
+	err := s.node.net.Fetch(ctx, node, kind, storage.AppendKey(nil, k), func(b []byte) error {
 		value, found = b, true
 		return nil
 	})
@@ -177,12 +179,12 @@ func (s *store) getFar(ctx context.Context, k Key) ([]byte, error) {
 // mend returns a value of this node that is damaged here from its copies, and replaces it by that.
 func (s *store) mend(ctx context.Context, k Key, damage error) (value []byte, err error) {
 	err = s.change(ctx, k, func(Key) (err error) {
-		if value, err = s.node.place.get(k); !errors.Is(err, ErrCorrupt) { // somebody else has changed it
+		if value, err = s.node.place.Get(k); !errors.Is(err, ErrCorrupt) { // somebody else has changed it
 			return err
 		}
 		for _, m := range s.copies(k) {
 			v, err := s.fetch(ctx, m.ID, kindGet, k)
-			if err == nil && s.node.place.mend(k, v, true) == nil { // otherwise it may be an older one
+			if err == nil && s.node.place.Repair(k, v, true) == nil { // otherwise it may be an older one
 				value = v
 				return nil
 			}
@@ -250,7 +252,7 @@ func (s *store) list(ctx context.Context, prefix string) ([]Key, error) {
 	for i, m := range members {
 		g.Go(func() (err error) {
 			if m.ID == s.node.id {
-				found[i], err = s.node.place.keys(prefix)
+				found[i], err = s.node.place.Keys(prefix)
 				return err
 			}
 			b, err := s.node.net.Call(ctx, m.ID, kindList, []byte(prefix))
@@ -270,4 +272,32 @@ func (s *store) list(ctx context.Context, prefix string) ([]Key, error) {
 	keys := slices.Concat(found...)
 	slices.SortFunc(keys, func(a, b Key) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Home, b.Home)) })
 	return slices.Compact(keys), ctx.Err()
+}
+
+func parseKey(b []byte) (Key, error) {
+	r := codec.Reader{B: b}
+	k := Key{Name: r.Text(), Home: r.Text()}
+	if r.End() != nil {
+		return Key{}, fmt.Errorf("%w: a key", ErrGarbled)
+	}
+	return k, storage.CheckName(k.Name)
+}
+
+func appendKeys(b []byte, keys []Key) []byte {
+	for _, k := range keys {
+		b = storage.AppendKey(b, k)
+	}
+	return b
+}
+
+// parseKeys reads the bytes of appendKeys.
+func parseKeys(b []byte) (keys []Key, err error) {
+	for r := (codec.Reader{B: b}); len(r.B) > 0; {
+		k := Key{Name: r.Text(), Home: r.Text()}
+		if r.Err != nil || storage.CheckName(k.Name) != nil {
+			return nil, fmt.Errorf("%w: a list of keys", ErrGarbled)
+		}
+		keys = append(keys, k)
+	}
+	return keys, nil
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -12,6 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 	"github.com/eau2db/eau2/column"
 )
@@ -130,7 +132,7 @@ func TestGetAndWaitEnds(t *testing.T) {
 		cancel()
 		wantErr(t, <-ended, context.Canceled)
 		synctest.Wait()
-		if w := n.store.waiters[Key{"k", n.ID()}]; w == nil || w.waiting != 1 {
+		if w := n.store.waiters[Key{Name: "k", Home: n.ID()}]; w == nil || w.waiting != 1 {
 			t.Errorf("waiters: %+v", w)
 		}
 		must(t, n.Close())
@@ -145,7 +147,7 @@ func TestGetAndWaitWaitsForTables(t *testing.T) {
 		must(t, err)
 		got := make(chan error, 1)
 		go func() {
-			frame, err := n.Store().GetAndWait(t.Context(), Key{Name: part{chunk: 0, col: 0}.name(w.id)})
+			frame, err := n.Store().GetAndWait(t.Context(), Key{Name: storage.ValueID{Chunk: 0, Col: 0}.Name(w.id)})
 			if err == nil {
 				_, err = column.ReadArray(frame, nil)
 			}
@@ -172,7 +174,7 @@ func TestValuesOfTablesAreInTheStore(t *testing.T) {
 		tab, err := n.Table(t.Context(), "t")
 		must(t, err)
 		defer tab.Release()
-		dict, err := n.Store().Get(t.Context(), Key{Name: part{kind: partDict, col: kindColumn}.name(tab.ID())})
+		dict, err := n.Store().Get(t.Context(), Key{Name: storage.ValueID{Kind: storage.DictValue, Col: kindColumn}.Name(tab.ID())})
 		must(t, err)
 		d, err := column.ReadDict(dict)
 		must(t, err)
@@ -191,15 +193,15 @@ func TestValuesOfTablesAreInTheStore(t *testing.T) {
 			}
 			first += tab.ChunkRows(chunk)
 		}
-		frame, err := n.Store().Get(t.Context(), Key{Name: part{kind: partManifest}.name(tab.ID())})
+		frame, err := n.Store().Get(t.Context(), Key{Name: storage.ValueID{Kind: storage.ManifestValue}.Name(tab.ID())})
 		must(t, err)
-		m, err := readManifest(frame)
+		m, err := storage.ReadManifest(frame)
 		must(t, err)
-		if m.total != tab.Rows() {
-			t.Errorf("the manifest has %d rows", m.total)
+		if m.TotalRows != tab.Rows() {
+			t.Errorf("the manifest has %d rows", m.TotalRows)
 		}
 		for _, name := range []string{
-			"table/" + newID() + "/0/0", "table/" + tab.ID() + "/4/0", "table/" + tab.ID() + "/0/5", "table/" + tab.ID() + "/dict/0", "table/" + tab.ID() + "/dict/9",
+			"table/" + storage.NewID() + "/0/0", "table/" + tab.ID() + "/4/0", "table/" + tab.ID() + "/0/5", "table/" + tab.ID() + "/dict/0", "table/" + tab.ID() + "/dict/9",
 			"table/" + tab.ID(), "table/" + tab.ID() + "/00/0", "table/" + tab.ID() + "/x",
 		} {
 			_, err := n.Store().Get(t.Context(), Key{Name: name})
@@ -247,31 +249,24 @@ func TestValueOfAnotherKeyIsCorrupt(t *testing.T) {
 	n, err := openDisk(disk)
 	must(t, err)
 	defer n.Close()
-	must(t, n.Store().Put(t.Context(), Key{Name: "a"}, []byte("x")))
-	d := n.place.(*directory)
-	must(t, disk.Rename(d.file(valueName(Key{"a", n.ID()})), d.file(valueName(Key{"b", n.ID()}))))
+	var files []string
+	for _, name := range []string{"a", "b"} {
+		must(t, n.Store().Put(t.Context(), Key{Name: name}, []byte("x")))
+		for file := range disk.Files(dataDir) {
+			if strings.HasSuffix(file, valueSuffix) && !slices.Contains(files, file) {
+				files = append(files, file)
+			}
+		}
+	}
+	must(t, disk.Rename(files[0], files[1]))
 	_, err = n.Store().Get(t.Context(), Key{Name: "b"})
 	wantErr(t, err, ErrCorrupt)
 	wantErr(t, n.Store().Put(t.Context(), Key{Name: "b"}, []byte("x")), ErrCorrupt)
 	must(t, n.Store().Delete(t.Context(), Key{Name: "b"}))
 }
 
-func TestKeyParts(t *testing.T) {
-	for _, p := range []part{{partManifest, 0, 0}, {partDict, 0, 3}, {partChunk, 0, 0}, {partChunk, maxChunks, 17}} {
-		id, got, ok := parsePart(p.name("id"))
-		if id != "id" || got != p || !ok {
-			t.Errorf("%+v became %s, %+v, %v", p, id, got, ok)
-		}
-	}
-	for _, name := range []string{"", "table/", "table/x", "table/x/", "table/x/dict", "table/x/-1/0", "table/x/01/0", "table/x/1/1234567890", "tables/x/0/0", "table/x/0/0/0"} {
-		if _, p, ok := parsePart(name); ok {
-			t.Errorf("%q is %+v", name, p)
-		}
-	}
-}
-
 // keyOf returns the key under which one column of one chunk is in the store.
 func keyOf(t *Table, chunk, col int) Key {
 	m := t.content.manifest
-	return Key{Name: part{chunk: m.chunks[chunk], col: col}.name(m.id), Home: m.home}
+	return Key{Name: storage.ValueID{Chunk: m.Chunks[chunk], Col: col}.Name(m.ID), Home: m.Home}
 }

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/nodetest"
@@ -222,4 +223,9 @@ func wantErr(t *testing.T, err, want error) {
 	if !errors.Is(err, want) {
 		t.Fatalf("error is %v, want %v", err, want)
 	}
+}
+
+func cachedBytes(c *storage.Cache) int64 {
+	_, bytes := c.Usage()
+	return bytes
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 )
 
@@ -17,9 +18,9 @@ import (
 func TestMessagesBetweenNodes(t *testing.T) {
 	stats := column.Stats{Nulls: 1, Distinct: 2, Min: column.IntValue(-3), Max: column.IntValue(300)}
 	texts := column.Stats{Distinct: 2, Min: column.StringValue("ash"), Max: column.StringValue("oak")}
-	m := manifest{
-		id: "id", home: "home", name: "t", fields: []column.Field{{Name: "i", Type: column.Int}, {Name: "s", Type: column.String}},
-		dicts: []bool{false, true}, chunks: []int{0, 3}, rows: []int{4, 2}, stats: [][]column.Stats{{stats, stats}, {texts, texts}}, spread: true,
+	m := storage.Manifest{
+		ID: "id", Home: "home", Name: "t", Fields: []column.Field{{Name: "i", Type: column.Int}, {Name: "s", Type: column.String}},
+		HasDict: []bool{false, true}, Chunks: []int{0, 3}, Rows: []int{4, 2}, Stats: [][]column.Stats{{stats, stats}, {texts, texts}}, Distributed: true,
 	}
 	r := report{repair: Repair{Running: true, Copied: 1, Bytes: 2, ToCopy: 3, Failed: "why", AllCopied: 4, AllBytes: 5, Removed: 6, Renewed: 7}, have: map[string]chunkBits{"id": {5}}}
 	var members []Member
@@ -37,7 +38,7 @@ func TestMessagesBetweenNodes(t *testing.T) {
 		}
 	}
 	messages := map[string][]byte{
-		"manifest": m.bytes(),
+		"manifest": m.Encode(),
 		"report":   r.bytes(),
 		"keys":     appendKeys(nil, []Key{{Name: "k", Home: "home"}, {Name: "l"}}),
 		"error":    EncodeError(atNode("n", ErrMoved)),

@@ -143,7 +143,7 @@ func (n *Node) settled(e Entry) (entries []Entry) {
 	n.mu.RLock()
 	if n.catalogue.ids[e.Name] == e.ID {
 		for id, name := range n.catalogue.renamed {
-			if other := n.catalogue.entries.live[id]; other.Name == e.Name {
+			if other := n.catalogue.live()[id]; other.Name == e.Name {
 				other.Name = name
 				entries = append(entries, other)
 			}

@@ -5,6 +5,8 @@ import (
 	"context"
 	"slices"
 	"time"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
 // Member is a live node of the cluster.
@@ -167,9 +169,9 @@ func (n *Node) SetReplicas(replicas int) { n.replicas = max(replicas, 1) }
 // must be closed.
 func (n *Node) Join(ctx context.Context, join func(context.Context, Local) (Network, error)) error {
 	if n.reader != nil {
-		return fail(Error{Op: "join a cluster", Chunk: -1}, ErrReadOnly)
+		return storage.Wrap(Error{Op: "join a cluster", Chunk: -1}, ErrReadOnly)
 	}
-	net, err := join(ctx, Local{ID: n.id, Cluster: n.place.cluster(), SetCluster: n.place.setCluster, Known: n.place.peers(), SetKnown: n.place.setPeers})
+	net, err := join(ctx, Local{ID: n.id, Cluster: n.place.ClusterID(), SetCluster: n.place.SetClusterID, Known: n.place.Peers(), SetKnown: n.place.SetPeers})
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"unicode/utf8"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs"
 	"github.com/eau2db/eau2/column"
 )
@@ -31,6 +32,14 @@ type Options struct {
 	Replicas int
 }
 
+// unpackedBytes returns the limit of the cache: half of what tables in memory may take.
+func unpackedBytes(b column.Budget) int64 {
+	if limited, ok := b.(storage.LimitedBudget); ok {
+		return limited.Limit() / 2
+	}
+	return cacheBytes
+}
+
 type noLimit struct{}
 
 func (noLimit) Grow(int64, string) error { return nil }
@@ -40,8 +49,8 @@ func (noLimit) Shrink(int64)             {}
 // used by any number of goroutines.
 type Node struct {
 	id       string
-	place    place
-	reader   *directory // the place of a node that only reads
+	place    storage.Backend
+	reader   *storage.Directory // the place of a node that only reads
 	store    *store
 	net      Network // nil without a cluster
 	replicas int
@@ -49,11 +58,11 @@ type Node struct {
 
 	remote          *remote // reads what other nodes have
 	memory          column.Budget
-	recoded         *cache // arrays of segments, with the codes of the whole table
-	unpacked        *cache // arrays and dictionaries of a directory
+	recoded         *storage.Cache // arrays of segments, with the codes of the whole table
+	unpacked        *storage.Cache // arrays and dictionaries of a directory
 	placements      placements
 	withdrawn       withdrawals
-	damaged         map[string]damage // tables, by id, when the node was opened
+	damaged         map[string]storage.EntryDamage // tables, by id, when the node was opened
 	suspects        suspects
 	underReplicated underReplicated
 
@@ -83,7 +92,7 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 		return nil, err
 	}
 	n := &Node{tables: map[string]*stored{}, prepared: map[string]*prepared{}, replicas: max(o.Replicas, 1), naming: newTurn()}
-	n.tableID = func(context.Context) string { return newID() }
+	n.tableID = func(context.Context) string { return storage.NewID() }
 	n.named = make(chan struct{})
 	n.making = map[string]bool{}
 	n.loads, n.loading = map[string]*incoming{}, make(chan struct{})
@@ -92,26 +101,26 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 	if n.memory = o.Memory; n.memory == nil {
 		n.memory = noLimit{}
 	}
-	n.recoded, n.unpacked = newCache(recodedBytes, n.memory), newCache(unpackedBytes(n.memory), n.memory)
+	n.recoded, n.unpacked = storage.NewCache(recodedBytes, n.memory), storage.NewCache(unpackedBytes(n.memory), n.memory)
 	if o.Dir == "" && o.ReadOnly {
 		return nil, errors.New("ReadOnly is for tables in a directory, and Dir names none")
 	}
 	if o.Dir == "" {
-		n.id, n.place = newID(), newMemory(n.memory)
+		n.id, n.place = storage.NewID(), storage.NewMemory(n.memory)
 	} else {
 		fs := o.FS
 		if fs == nil {
 			fs = vfs.OS
 		}
-		openDir := openDirectory
+		openDir := storage.OpenDirectory
 		if o.ReadOnly {
-			openDir = readDirectory
+			openDir = storage.OpenReadOnly
 		}
-		d, err := openDir(fs, o.Dir)
+		d, err := openDir(fs, o.Dir, n.unpacked)
 		if err != nil {
-			return nil, fail(Error{Op: "open", Chunk: -1, File: o.Dir}, err)
+			return nil, storage.Wrap(Error{Op: "open", Chunk: -1, File: o.Dir}, err)
 		}
-		n.id, n.place, d.unpacked = d.node, d, n.unpacked
+		n.id, n.place = d.NodeID, d
 		if o.ReadOnly {
 			n.reader = d
 		}
@@ -122,7 +131,7 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 
 // Evict frees some memory that the node can do without. It returns false if there is none.
 func (n *Node) Evict() bool {
-	return n.unpacked.evict() || n.recoded.evict() || n.remote != nil && n.remote.cache.evict() || n.evictRetained()
+	return n.unpacked.Evict() || n.recoded.Evict() || n.remote != nil && n.remote.cache.Evict() || n.evictRetained()
 }
 
 // ID returns the id of the node. A directory keeps the id of its node.
@@ -130,6 +139,9 @@ func (n *Node) ID() string { return n.id }
 
 // Store returns the node's key-value store.
 func (n *Node) Store() Store { return n.store }
+
+// Scratch returns an empty Scratch.
+func (n *Node) Scratch() Scratch { return n.place.Scratch() }
 
 // Close leaves the cluster, waits for the requests of other nodes that it is answering, and closes
 // the node. End your queries before you call Close. Tables that are still held stay readable until
@@ -155,7 +167,7 @@ func (n *Node) Close() error {
 	for _, s := range tables {
 		errs = append(errs, s.release())
 	}
-	return errors.Join(append(errs, n.place.close())...)
+	return errors.Join(append(errs, n.place.Close())...)
 }
 
 // openAll returns a table with these pieces. It takes over their references.
@@ -165,9 +177,9 @@ func openAll(ctx context.Context, name string, all []*stored) (*Table, error) {
 		p, err := s.table(ctx, name)
 		if err != nil {
 			for _, s := range all[i+1:] {
-				err = also(err, s.release())
+				err = storage.WithCleanup(err, s.release())
 			}
-			return nil, also(err, releaseAll(pieces))
+			return nil, storage.WithCleanup(err, releaseAll(pieces))
 		}
 		pieces = append(pieces, p)
 	}
@@ -201,7 +213,7 @@ func (n *Node) TableOf(ctx context.Context, id string) (*Table, error) {
 		s, called, err := n.findID(id)
 		if err != nil {
 			for _, s := range all {
-				err = also(err, s.release())
+				err = storage.WithCleanup(err, s.release())
 			}
 			return nil, failTable("open", id, err)
 		}
@@ -277,8 +289,8 @@ func (n *Node) Replace(ctx context.Context, name string) (*Writer, error) {
 // CreateView stores a query under a name, as a table without rows that has the columns of the
 // query. Table.View returns it. If replace is set, it may take the place of another view or table.
 func (n *Node) CreateView(ctx context.Context, name, query string, columns []column.Field, replace bool) error {
-	if len(query) > maxView {
-		return failTable("create view", name, fmt.Errorf("the query is longer than %d bytes", maxView))
+	if len(query) > storage.MaxView {
+		return failTable("create view", name, fmt.Errorf("the query is longer than %d bytes", storage.MaxView))
 	}
 	if !utf8.ValidString(query) {
 		return failTable("create view", name, errors.New("the query is not UTF-8"))
@@ -311,7 +323,7 @@ func (n *Node) create(ctx context.Context, e Entry, home string) (*Writer, error
 		return nil, err
 	}
 	name := e.Name
-	err := checkName(name)
+	err := storage.CheckName(name)
 	if err == nil && n.reader != nil {
 		err = ErrReadOnly
 	}
@@ -358,10 +370,10 @@ func (n *Node) publish(ctx context.Context, w *Writer, s *stored, copies int) (*
 		e.Made = n.next()
 	}
 	entries := []Entry{e}
-	if old, _ := n.entry(e.Replaces); old.supersedable() { // the directory is that of a node of a cluster
+	if old, _ := n.entry(e.Replaces); storage.IsSupersedable(old) { // the directory is that of a node of a cluster
 		entries = n.succession(ctx, e, w.over)
 	}
-	if err := n.place.publishAll(entries); err != nil {
+	if err := n.place.PutEntries(entries); err != nil {
 		return nil, err
 	}
 	t, err := s.hold(ctx, cmp.Or(e.Name, n.nameOf(e.Of)))
@@ -417,8 +429,8 @@ func (n *Node) take(e Entry, s *stored, others ...Entry) {
 // keepTable makes s the table of an entry. n.mu must be held.
 func (n *Node) keepTable(e Entry, s *stored) {
 	n.tables[e.ID] = s
-	if s.view != e.query() { // it never changes once others see the table
-		s.view = e.query()
+	if s.view != storage.ViewQuery(e) { // it never changes once others see the table
+		s.view = storage.ViewQuery(e)
 	}
 }
 
@@ -451,7 +463,7 @@ func (n *Node) drop(ctx context.Context, name string) error {
 	if err := n.forget(s.id); err != nil {
 		return err
 	}
-	n.place.remove(s.id)
+	n.place.RemoveValues(s.id)
 	n.sweep()
 	return s.release()
 }
@@ -462,10 +474,10 @@ func (n *Node) forget(id string) error {
 	e, _ := n.entry(id)
 	if e.Named.Count > 0 {
 		e = Entry{ID: id, Dropped: true}
-		if err := n.place.publish(e); err != nil {
+		if err := n.place.PutEntry(e); err != nil {
 			return err
 		}
-	} else if err := n.place.forget(id); err != nil {
+	} else if err := n.place.DeleteEntry(id); err != nil {
 		return err
 	}
 	n.mu.Lock()
@@ -502,7 +514,7 @@ func (n *Node) rename(ctx context.Context, from, to string) error {
 	if e.Named.Count > 0 { // other nodes know of it
 		e.Named = n.next()
 	}
-	if err := n.place.publish(e); err != nil {
+	if err := n.place.PutEntry(e); err != nil {
 		return err
 	}
 	n.take(e, s)
@@ -520,12 +532,12 @@ func (n *Node) renamed(ctx context.Context, from, to string) (e Entry, s *stored
 	e, _ = n.entry(s.id)
 	e.Name = to
 	if from != to {
-		if err = checkName(to); err == nil {
+		if err = storage.CheckName(to); err == nil {
 			err = failTable("to", to, n.free(to))
 		}
 	}
 	if err != nil {
-		return e, nil, also(err, s.release())
+		return e, nil, storage.WithCleanup(err, s.release())
 	}
 	return e, s, nil
 }
@@ -540,18 +552,5 @@ func (n *Node) entry(id string) (Entry, bool) {
 // isLive reports whether the catalogue has a table or segment.
 func (n *Node) isLive(id string) bool {
 	e, known := n.entry(id)
-	return known && e.hasValues()
-}
-
-// checkName returns an error for names that the catalogue cannot store.
-func checkName(name string) error {
-	switch {
-	case name == "":
-		return errors.New("the name is empty")
-	case !utf8.ValidString(name):
-		return errors.New("the name is not UTF-8")
-	case len(name) > 1<<12:
-		return errors.New("the name is longer than 4096 bytes")
-	}
-	return nil
+	return known && storage.HasValues(e)
 }

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
 // version gives a version to the tables that have none, because the node made them without a
@@ -25,7 +27,7 @@ func (n *Node) version() error {
 		}
 		all = append(all, e)
 	}
-	if err := n.place.publishAll(publish); err != nil {
+	if err := n.place.PutEntries(publish); err != nil {
 		return err
 	}
 	n.mu.Lock()
@@ -72,11 +74,11 @@ func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copi
 	final := e.From > 0 || e.Replaces != ""
 	s.acquire() // for the catalogue; the reference of the caller ends when the table is announced
 	if err := n.prepare(s, clearTime); err != nil {
-		return nil, also(err, s.release())
+		return nil, storage.WithCleanup(err, s.release())
 	}
 	old, _ := n.entry(e.Replaces)
 	err := n.net.Announce(ctx, n.succession(ctx, e, w.over))
-	if old.supersedable() {
+	if storage.IsSupersedable(old) {
 		w.superseded = old.ID
 	}
 	if err == nil {
@@ -93,7 +95,7 @@ func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copi
 		undo, cancel := context.WithTimeout(context.WithoutCancel(ctx), undoTime)
 		defer cancel()
 		if n.net.Announce(undo, []Entry{e}) != nil { // the files go, so the entry must not stay here
-			err = also(err, n.merge([]Entry{e}))
+			err = storage.WithCleanup(err, n.merge([]Entry{e}))
 		}
 		return nil, err
 	}
@@ -116,7 +118,7 @@ func (n *Node) succession(ctx context.Context, e Entry, over *Replacement) []Ent
 		return []Entry{e}
 	}
 	end := Entry{ID: old.ID, Dropped: true}
-	if old.supersedable() {
+	if storage.IsSupersedable(old) {
 		e.Replaces, end = "", n.supersede(ctx, old, over)
 	}
 	return append(append([]Entry{e}, n.settled(old)...), end)
@@ -185,9 +187,9 @@ func (n *Node) merge(entries []Entry) error {
 		}
 	}
 	// New tables come first, so that a name is never free while one replaces another.
-	live, dropped := split(news)
+	live, dropped := storage.SplitTombstones(news)
 	news = slices.Concat(live, dropped)
-	if err := n.place.publishAll(news); err != nil && n.owe(news, err) != nil {
+	if err := n.place.PutEntries(news); err != nil && n.owe(news, err) != nil {
 		return errors.Join(append(errs, fmt.Errorf("take over changes of the catalogue: %w", err))...)
 	}
 	if len(live) > 0 {
@@ -197,7 +199,7 @@ func (n *Node) merge(entries []Entry) error {
 			n.store.wakeTable(e.ID)
 		}
 		n.repairer().tell()
-		if slices.ContainsFunc(live, Entry.superseded) {
+		if slices.ContainsFunc(live, storage.IsSuperseded) {
 			n.repairer().tellSuperseded()
 		}
 	}
@@ -218,11 +220,11 @@ func (n *Node) merge(entries []Entry) error {
 // merged returns an entry of another node merged with what is known of its table, and whether that
 // is more than was known.
 func (n *Node) merged(e Entry) (merged Entry, changed bool, err error) {
-	if !isTableID(e.ID) {
+	if !storage.IsTableID(e.ID) {
 		return e, false, fmt.Errorf("%w: the id %q of a table", ErrGarbled, e.ID)
 	}
 	if !e.Dropped && e.Of == "" {
-		if err := checkName(e.Name); err != nil {
+		if err := storage.CheckName(e.Name); err != nil {
 			return e, false, err
 		}
 	}

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 )
 
@@ -53,7 +54,7 @@ func (m *mesh) start(i int) *Node {
 	}
 	n, err := Open(context.Background(), o)
 	must(m.t, err)
-	must(m.t, n.place.setCluster("mesh")) // as other networks do
+	must(m.t, n.place.SetClusterID("mesh")) // as other networks do
 	must(m.t, n.Join(context.Background(), m.Join(fmt.Sprint("n", i))))
 	m.nodes[i] = n
 	return n
@@ -109,7 +110,7 @@ func (m *mesh) copies(name string) []int {
 			counts = make([]int, tab.Chunks())
 		}
 		for i := range counts {
-			if tab.content.values.has(i) {
+			if tab.content.values.Has(i) {
 				counts[i]++
 			}
 		}
@@ -132,7 +133,7 @@ func TestChunksHaveTheirReplicas(t *testing.T) {
 			must(t, err)
 			here := 0
 			for c := range tab.Chunks() {
-				if tab.content.values.has(c) {
+				if tab.content.values.Has(c) {
 					here++
 				}
 			}
@@ -222,7 +223,7 @@ func TestReadingOnceKeepsNoArrays(t *testing.T) {
 			_, err := table.Column(ctx, chunk, 0)
 			must(t, err)
 		}
-		return m.nodes[0].remote.cache.used
+		return cachedBytes(m.nodes[0].remote.cache)
 	}
 	if kept := read(Once(t.Context())); kept != 0 {
 		t.Errorf("%d bytes are kept", kept)
@@ -408,7 +409,7 @@ func TestValuesAreFoundFromEveryNode(t *testing.T) {
 	eachMesh(t, func(t *testing.T, m *mesh) {
 		ctx := t.Context()
 		for i, home := range m.nodes {
-			k := Key{fmt.Sprint("k", i), home.ID()}
+			k := Key{Name: fmt.Sprint("k", i), Home: home.ID()}
 			from := m.nodes[(i+1)%len(m.nodes)].Store()
 			_, err := from.Get(ctx, k)
 			wantErr(t, err, ErrNoValue)
@@ -444,7 +445,7 @@ func TestValuesAreFoundFromEveryNode(t *testing.T) {
 
 func TestValueOutlivesItsHome(t *testing.T) {
 	m := startMesh(t, 3, 2, false)
-	k := Key{"k", m.nodes[1].ID()}
+	k := Key{Name: "k", Home: m.nodes[1].ID()}
 	must(t, m.nodes[0].Store().Put(t.Context(), k, []byte("value")))
 	m.kill(1)
 	for _, n := range m.alive() {
@@ -457,7 +458,7 @@ func TestValueOutlivesItsHome(t *testing.T) {
 
 func TestWaitEndsWithItsHome(t *testing.T) {
 	m := startMesh(t, 2, 2, false)
-	k := Key{"k", m.nodes[1].ID()}
+	k := Key{Name: "k", Home: m.nodes[1].ID()}
 	ended := make(chan error)
 	began := make(chan struct{})
 	go func() {
@@ -514,7 +515,7 @@ func TestPartOfATableSaysThatItIsOne(t *testing.T) {
 func TestTableStaysWhileItIsTakenOver(t *testing.T) {
 	n := startMesh(t, 1, 1, false).nodes[0]
 	for i := range 300 {
-		id := newID()
+		id := storage.NewID()
 		e := n.made(Entry{ID: id, Name: fmt.Sprint("t", i)})
 		must(t, n.prepare(newStored(id, n, nil), clearTime))
 		merged := make(chan error, 1)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 )
 
@@ -385,7 +386,7 @@ func TestClosedNodeRefuses(t *testing.T) {
 }
 
 func TestLongAndOddBoundsAreLeftOut(t *testing.T) {
-	long := strings.Repeat("x", longestBound+1)
+	long := strings.Repeat("x", storage.MaxBoundLen+1)
 	inEveryPlace(t, func(t *testing.T, n *Node) {
 		texts, floats := column.NewBuilder(column.String, nil), column.NewBuilder(column.Float, nil)
 		for _, s := range []string{"a", long} {

@@ -13,6 +13,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 )
 
@@ -32,7 +33,7 @@ func TestDirectoryKeepsTablesAndNode(t *testing.T) {
 	for _, name := range n.Tables() {
 		must(t, small.check(n, name))
 	}
-	if n.ID() != id || !isID(id) {
+	if n.ID() != id || !storage.IsID(id) {
 		t.Errorf("the node is %q, was %q", n.ID(), id)
 	}
 	if other := open(t, Options{}); other.ID() == id {
@@ -75,7 +76,7 @@ func snapshot(t testing.TB, dir string) map[string]string {
 func TestForeignDirectoryIsRefusedAndLeftAlone(t *testing.T) {
 	cases := map[string]map[string]string{
 		"files":                          {"notes.txt": "hello", "x.tmp": ""},
-		"a file like ours":               {newID() + packSuffix: "x", newID() + "-0" + packSuffix + temporary: ""},
+		"a file like ours":               {storage.NewID() + packSuffix: "x", storage.NewID() + "-0" + packSuffix + temporary: ""},
 		"another's node file":            {nodeFile: "something else\n"},
 		"only a directory":               {"sub/file": ""},
 		"a lock file and something else": {lockFile: "", "LOCK": ""},
@@ -102,9 +103,9 @@ func TestForeignDirectoryIsRefusedAndLeftAlone(t *testing.T) {
 func TestNewerFormatIsRefusedAndLeftAlone(t *testing.T) {
 	dir := t.TempDir()
 	files := map[string]string{
-		nodeFile:                       nodeTitle + "\nformat 99\nand whatever it has\n",
-		newID() + "-0" + packSuffix:    "x",
-		newID() + ".future" + "" + "x": "",
+		nodeFile:                               nodeTitle + "\nformat 99\nand whatever it has\n",
+		storage.NewID() + "-0" + packSuffix:    "x",
+		storage.NewID() + ".future" + "" + "x": "",
 	}
 	for file, content := range files {
 		must(t, os.WriteFile(filepath.Join(dir, file), []byte(content), 0o666))
@@ -131,12 +132,12 @@ func TestANewFileSystemIsEmpty(t *testing.T) {
 
 func TestOlderFormatIsRaised(t *testing.T) {
 	dir := t.TempDir()
-	id := identity{newID(), "some cluster"}
-	must(t, os.WriteFile(filepath.Join(dir, nodeFile), formatNode(id, 1), 0o666))
+	id := storage.Identity{NodeID: storage.NewID(), Cluster: "some cluster"}
+	must(t, os.WriteFile(filepath.Join(dir, nodeFile), storage.FormatNode(id, 1), 0o666))
 	n, err := Open(t.Context(), Options{Dir: dir})
 	must(t, err)
 	must(t, n.Close())
-	if text := snapshot(t, dir)[nodeFile]; n.ID() != id.node || text != string(formatNode(id, directoryFormat)) {
+	if text := snapshot(t, dir)[nodeFile]; n.ID() != id.NodeID || text != string(storage.FormatNode(id, storage.DirectoryFormat)) {
 		t.Errorf("the node file of %v became %s", id, text)
 	}
 }
@@ -149,7 +150,7 @@ func TestOpenClearsRemainsAndNothingElse(t *testing.T) {
 	must(t, n.Store().Put(t.Context(), Key{Name: "k"}, []byte("v")))
 	must(t, n.Close())
 	before := snapshot(t, dir)
-	id := newID()
+	id := storage.NewID()
 	for file, content := range before {
 		if strings.HasSuffix(file, packSuffix) {
 			must(t, os.WriteFile(filepath.Join(dir, id+"-0"+packSuffix), []byte(content), 0o666))

@@ -8,6 +8,8 @@ import (
 	"sync"
 
 	"github.com/zeebo/xxh3"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
 // placement says which members keep which chunks of a table. It depends only on the id of the
@@ -57,7 +59,7 @@ func newPlacement(id string, members []Member, replicas int) *placement {
 	members = staying(members)
 	copies := copiesOn(members, replicas)
 	p := &placement{id: id, copies: copies, members: slices.Clone(members), replicas: copies, blocks: map[int]*block{}}
-	if i := slices.IndexFunc(p.members, func(m Member) bool { return m.ID == homeOf(id) }); i >= 0 {
+	if i := slices.IndexFunc(p.members, func(m Member) bool { return m.ID == storage.HomeOf(id) }); i >= 0 {
 		home := p.members[i]
 		p.home, p.members, p.replicas = &home, slices.Delete(p.members, i, i+1), copies-1
 	}

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
 // drawID draws an id of a node or a table.
@@ -28,7 +30,7 @@ func drawMembers(t *rapid.T, least, most int) []Member {
 func randomMembers(n int) []Member {
 	members := make([]Member, n)
 	for i := range members {
-		members[i].ID = newID()
+		members[i].ID = storage.NewID()
 	}
 	return members
 }
@@ -75,7 +77,7 @@ func TestLargePlacementIsEven(t *testing.T) {
 		for replicas := 1; replicas <= 3; replicas++ {
 			const chunks = 2*blockChunks + blockChunks/2
 			members := randomMembers(n)
-			p := newPlacement(newID(), members, replicas)
+			p := newPlacement(storage.NewID(), members, replicas)
 			loads := map[string]int{}
 			for i := range chunks {
 				for _, h := range p.homes(i) {
@@ -102,7 +104,7 @@ func TestPlacementIsTheSameForAll(t *testing.T) {
 			others[i].Addr = fmt.Sprint(i)
 		}
 		two := newPlacement(id, rapid.Permutation(others).Draw(t, "order"), replicas)
-		for _, chunk := range rapid.SliceOfN(rapid.IntRange(0, maxChunks), 1, 4).Draw(t, "chunks") {
+		for _, chunk := range rapid.SliceOfN(rapid.IntRange(0, storage.MaxChunks), 1, 4).Draw(t, "chunks") {
 			a, b := one.homes(chunk), two.homes(chunk)
 			if !slices.EqualFunc(a, b, func(a, b Member) bool { return a.ID == b.ID }) {
 				t.Fatalf("chunk %d has the homes %v and %v", chunk, a, b)
@@ -219,7 +221,7 @@ func BenchmarkPlacement(b *testing.B) {
 		b.Run(fmt.Sprint(n), func(b *testing.B) {
 			members := randomMembers(n)
 			for b.Loop() {
-				newPlacement(newID(), members, 2).homes(blockChunks - 1)
+				newPlacement(storage.NewID(), members, 2).homes(blockChunks - 1)
 			}
 		})
 	}
@@ -230,7 +232,7 @@ func TestTableOfANodeIsPlacedThereFirst(t *testing.T) {
 		members := drawMembers(t, 1, 20)
 		replicas := rapid.IntRange(1, 4).Draw(t, "replicas")
 		home := rapid.SampledFrom(members).Draw(t, "home")
-		id := newID() + home.ID
+		id := storage.NewID() + home.ID
 		p, without := newPlacement(id, members, replicas), slices.DeleteFunc(slices.Clone(members), func(m Member) bool { return m.ID == home.ID })
 		others := newPlacement(id, without, replicas-1)
 		loads := map[string]int{}

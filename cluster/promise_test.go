@@ -6,6 +6,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
 // loading begins a load at m with create, and waits until another node has stored its part. wait
@@ -51,7 +53,7 @@ func (w *world) kept(id string, data sample) {
 	for _, m := range w.running() {
 		t, err := m.node.TableOf(context.Background(), id)
 		if err == nil {
-			err = also(data.compare(t), t.Release())
+			err = storage.WithCleanup(data.compare(t), t.Release())
 		}
 		if err != nil {
 			w.t.Errorf("an acknowledged table at %s: %v", m.name, err)
@@ -144,7 +146,7 @@ func TestDamageOfOneNodeIsReadAroundAndRepaired(t *testing.T) {
 			m.leave()
 			packs := 0
 			for file := range m.disk.Files(dataDir) {
-				if kind, _ := classify(filepath.Base(file)); kind == packSuffix {
+				if kind, _ := storage.Classify(filepath.Base(file)); kind == packSuffix {
 					packs++
 					must(t, m.disk.Edit(file, func(b []byte) []byte {
 						b[len(b)*part/12] ^= 4
@@ -182,13 +184,13 @@ func TestDamageAfterTheFirstReadIsFound(t *testing.T) {
 		for _, m := range w.hosts {
 			tab, err := m.node.TableOf(t.Context(), id)
 			must(t, err)
-			v := tab.content.values.(*directoryValues)
+			v := tab.content.values.(*storage.DirectoryValues)
 			first := 0
-			for !v.has(first) {
+			for !v.Has(first) {
 				first++
 			}
-			at := v.arrays[first*len(data.fields())].at
-			at.pack.m.Bytes()[at.off+at.size/2] ^= 4
+			b := v.InPlace(storage.ValueID{Chunk: tab.content.manifest.Chunks[first]})
+			b[len(b)/2] ^= 4
 			must(t, tab.Release())
 			time.Sleep(verifyPause + time.Minute)
 			w.settled(time.Hour)
@@ -206,5 +208,5 @@ func (n *Node) damage(id string) error {
 	if err != nil {
 		return err
 	}
-	return also(t.content.damageOf(), t.Release())
+	return storage.WithCleanup(t.content.damageOf(), t.Release())
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
@@ -14,10 +15,16 @@ import (
 func (t *Table) UnpackedSize(chunk, col int) int64 {
 	size := t.MergedDictSize(col)
 	c, i := t.at(chunk)
-	if v, ok := c.values.(*directoryValues); ok && v.has(i) {
-		size += v.arrays[i*len(v.manifest.fields)+col].unpackedSize()
+	if v, ok := c.values.(*storage.DirectoryValues); ok {
+		size += v.ArraySize(i, col)
 	}
 	return size
+}
+
+// Unpacks reports whether the first Column of a chunk may take long, and later ones do not.
+func (t *Table) Unpacks() bool {
+	_, ok := t.content.values.(*storage.DirectoryValues)
+	return ok
 }
 
 // MergedDictSize returns about how much memory Dict may take to merge the dictionaries of segments
@@ -31,8 +38,9 @@ func (t *Table) MergedDictSize(col int) int64 {
 		const copies, mostText = 2, 64 << 20 // it grows by appending, up to the limit of a dictionary
 		size, grows := int64(0), false
 		for i, p := range t.version.pieces {
-			if v, ok := p.content.values.(*directoryValues); ok && v.manifest.dicts[col] {
-				size += max(v.dicts[col].unpackedSize(), v.dicts[col].at.size)
+			if v, ok := p.content.values.(*storage.DirectoryValues); ok && p.content.manifest.HasDict[col] {
+				unpacked, stored := v.DictSize(col)
+				size += max(unpacked, stored)
 				grows = i > 0
 			}
 		}
@@ -63,10 +71,10 @@ type RangeReader struct {
 type rangeColumn struct {
 	whole  *column.Array
 	packed *column.Packed
-	at     location     // of packed
-	dict   *column.Dict // of its codes
-	text   io.ReaderAt  // nil while each range needs a new stream
-	read   bool         // a range was read
+	at     storage.Location // of packed
+	dict   *column.Dict     // of its codes
+	text   io.ReaderAt      // nil while each range needs a new stream
+	read   bool             // a range was read
 }
 
 // ReadRanges returns a reader for the rows of a chunk before end. Beside the ranges, it takes about
@@ -89,7 +97,10 @@ func (r *RangeReader) open(ctx context.Context, col int) (c *rangeColumn, err er
 		return nil, failTable("read", r.table.name, err)
 	}
 	c = &rangeColumn{}
-	if r.table.UnpackedSize(r.chunk, col) == 0 || r.openPacked(ctx, c, col) != nil {
+	if r.table.UnpackedSize(r.chunk, col) != 0 {
+		c.packed, c.dict, c.at, err = r.table.content.values.(*storage.DirectoryValues).OpenPacked(ctx, r.chunk, col)
+	}
+	if c.packed == nil || err != nil {
 		c.packed = nil // after damage, Column finds it too, and asks other nodes
 		if c.whole, err = r.table.Column(ctx, r.chunk, col); err != nil {
 			return nil, err
@@ -97,23 +108,6 @@ func (r *RangeReader) open(ctx context.Context, col int) (c *rangeColumn, err er
 	}
 	r.columns[col] = c
 	return c, nil
-}
-
-func (r *RangeReader) openPacked(ctx context.Context, c *rangeColumn, col int) (err error) {
-	v, i := r.table.content.values.(*directoryValues), r.chunk
-	if c.dict, err = v.dict(ctx, col); err != nil {
-		return err
-	}
-	c.at = v.arrays[i*len(v.manifest.fields)+col].at
-	return c.at.read(func(b []byte) (err error) {
-		if c.packed, err = column.OpenPacked(b); err != nil {
-			return err
-		}
-		if c.packed.Len() != v.manifest.rows[i] {
-			return ErrCorrupt
-		}
-		return v.dicts[col].touch()
-	})
 }
 
 // Size returns about the memory that Column takes for n rows from lo on.
@@ -135,7 +129,7 @@ func (r *RangeReader) Column(ctx context.Context, col, lo, n int) (a *column.Arr
 		return c.whole.Slice(lo, n), nil
 	}
 	t := r.table
-	err = c.at.read(func([]byte) (err error) {
+	err = c.at.Read(func([]byte) (err error) {
 		text := r.textOf(ctx, c, lo)
 		if text == nil {
 			text = c.packed
@@ -147,7 +141,7 @@ func (r *RangeReader) Column(ctx context.Context, col, lo, n int) (a *column.Arr
 		return err
 	})
 	if err != nil {
-		return nil, fail(Error{Op: "read", Table: t.name, Chunk: r.chunk, Column: t.columnName(col)}, err)
+		return nil, storage.Wrap(Error{Op: "read", Table: t.name, Chunk: r.chunk, Column: t.columnName(col)}, err)
 	}
 	a.Transient = true
 	return a, nil
@@ -176,7 +170,7 @@ func (r *RangeReader) textOf(ctx context.Context, c *rangeColumn, lo int) io.Rea
 func (r *RangeReader) copyText(ctx context.Context, p *column.Packed, lo int) io.ReaderAt {
 	defer p.Close()
 	from, to, space := p.TextOffset(lo), p.TextOffset(r.end), tempfile.SpaceOf(ctx, "")
-	if !hasRoom(space, to-from) {
+	if !storage.HasTempSpace(space, to-from) {
 		return nil
 	}
 	var err error
@@ -191,9 +185,6 @@ func (r *RangeReader) copyText(ctx context.Context, p *column.Packed, lo int) io
 	}
 	return text
 }
-
-// hasRoom reports whether a copy that only saves time or memory leaves enough to other files.
-func hasRoom(s *tempfile.Space, size int64) bool { return s.Used()+size <= s.Limit/2 }
 
 // copiedText is a text whose bytes after from are in a file.
 type copiedText struct {

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -22,14 +23,14 @@ func (n *Node) superseded() (entries []Entry) {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
 	for _, id := range n.catalogue.superseded {
-		entries = append(entries, n.catalogue.entries.live[id])
+		entries = append(entries, n.catalogue.live()[id])
 	}
 	return entries
 }
 
 // lateSegments returns the segments of a superseded table whose rows are in no other table yet.
 func (n *Node) lateSegments(of string) []Entry {
-	return slices.DeleteFunc(n.segmentEntries(of), func(e Entry) bool { return e.View == recoveredMark })
+	return slices.DeleteFunc(n.segmentEntries(of), func(e Entry) bool { return e.View == storage.RecoveredMark })
 }
 
 // awaitCommits waits for the commits that have begun. Later ones see the catalogue as it is now.
@@ -82,31 +83,31 @@ func (n *Node) recoverSegment(ctx context.Context, table, e Entry) error {
 		return err
 	}
 	defer t.Release()
-	seen, err := seenRows(ctx, t, e, table.supersession())
+	seen, err := seenRows(ctx, t, e, storage.SupersessionOf(table))
 	if err == nil && seen < t.Rows() {
 		err = n.copyLate(ctx, t, seen, withSuffix(strings.TrimSuffix(table.Name, supersededSuffix), recoveredSuffix))
 	}
 	if err != nil {
 		return err
 	}
-	e.View = recoveredMark
+	e.View = storage.RecoveredMark
 	return n.net.Announce(context.WithoutCancel(ctx), []Entry{e})
 }
 
 // seenRows returns how many of the first rows of a late segment the replacement has seen. There are
 // some if the segment was compacted from earlier ones.
-func seenRows(ctx context.Context, t *Table, e Entry, r *supersession) (rows int64, err error) {
-	for _, s := range r.seen[e.Made.Node] {
-		if !e.span().contains(s) {
+func seenRows(ctx context.Context, t *Table, e Entry, r *storage.Supersession) (rows int64, err error) {
+	for _, s := range r.Seen[e.Made.Node] {
+		if !storage.SpanOf(e).Contains(s) {
 			continue
 		}
-		if s.rows == 0 || s.rows > t.Rows()-rows {
+		if s.Rows == 0 || s.Rows > t.Rows()-rows {
 			break
 		}
-		if hash, err := hashRows(ctx, t, rows, rows+s.rows); err != nil || hash != s.hash {
+		if hash, err := hashRows(ctx, t, rows, rows+s.Rows); err != nil || hash != s.Hash {
 			return rows, err
 		}
-		rows += s.rows
+		rows += s.Rows
 	}
 	return rows, nil
 }
@@ -173,7 +174,7 @@ type lateReport struct {
 func (n *Node) reportLate(ctx context.Context, id string) ([]byte, error) {
 	n.mu.RLock()
 	e, _ := n.catalogue.entries.Get(id)
-	done := !e.hasValues() && !n.owed[id]
+	done := !storage.HasValues(e) && !n.owed[id]
 	n.mu.RUnlock()
 	if err := n.awaitCommits(ctx); err != nil {
 		return nil, err
@@ -229,14 +230,14 @@ func (n *Node) settleSuperseded(ctx context.Context) error {
 	tables := n.superseded()
 	absentSince := map[string]uint64{} // the counter of the first supersession without the node
 	for _, e := range tables {
-		for _, node := range e.supersession().absent {
+		for _, node := range storage.SupersessionOf(e).Absent {
 			if since, known := absentSince[node]; !known || e.Named.Count < since {
 				absentSince[node] = e.Named.Count
 			}
 		}
 	}
 	for _, e := range tables {
-		old := time.Since(e.supersession().at) > lostTime
+		old := time.Since(storage.SupersessionOf(e).At) > lostTime
 		n.dropSuperseded(ctx, e.ID, func(node string) bool {
 			since, known := absentSince[node]
 			return !old || !known || e.Made.Count < since

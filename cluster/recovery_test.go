@@ -2,13 +2,12 @@ package cluster
 
 import (
 	"context"
-	"fmt"
-	"reflect"
 	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 )
 
@@ -121,7 +120,7 @@ func TestNothingStaysOfAReplacedTableIfAllNodesAreThere(t *testing.T) {
 		appendInts(t, m.nodes[1], upTo(0, 3))
 		replaceByItself(t, m.nodes[0], func() {})
 		for _, n := range m.nodes {
-			if live, _ := split(n.entries()); len(live) != 1 {
+			if live, _ := storage.SplitTombstones(n.entries()); len(live) != 1 {
 				t.Errorf("entries %+v", live)
 			}
 		}
@@ -215,37 +214,7 @@ func TestLateRowsOfAllTypesAreCopiedBesideThoseWithOtherColumns(t *testing.T) {
 			if done += 50 - skip; got != want || got == other || copied.Rows() != done {
 				t.Errorf("after %d rows: %d rows with the hash %x, want %d with %x", skip, copied.Rows(), got, done, want)
 			}
-			must(t, also(errWant, errGot, copied.Release()))
-		}
-	})
-}
-
-func TestASupersessionOfVeryManySegmentsFitsAnEntry(t *testing.T) {
-	r := &supersession{seen: map[string][]span{}}
-	for i := range uint64(100_000) {
-		node := fmt.Sprint("node", i%3)
-		r.seen[node] = append(r.seen[node], span{first: i, last: i})
-	}
-	e := Entry{ID: newID(), Name: "t", View: r.mark()}
-	must(t, e.Check())
-	if kept := e.supersession().seen["node0"]; len(kept) < 20_000 || !slices.Equal(kept, r.seen["node0"][:len(kept)]) {
-		t.Errorf("%d segments are left, or others", len(kept))
-	}
-}
-
-func FuzzSupersession(f *testing.F) {
-	r := &supersession{at: time.Unix(9, 0), absent: []string{"b"}, seen: map[string][]span{"b": {{1, 16, 16, 77}, {first: 20, last: 20}}}}
-	if got := (Entry{View: r.mark()}).supersession(); !reflect.DeepEqual(got, r) {
-		f.Errorf("%+v, want %+v", got, r)
-	}
-	f.Add(r.mark())
-	f.Fuzz(func(t *testing.T, mark string) {
-		r := Entry{View: mark}.supersession()
-		for node, spans := range r.seen {
-			r.saw(Entry{Made: Stamp{spans[0].last, node}})
-		}
-		if again := (Entry{View: r.mark()}).supersession(); !slices.Equal(again.absent, r.absent) {
-			t.Errorf("%v became %v", r.absent, again.absent)
+			must(t, storage.WithCleanup(errWant, errGot, copied.Release()))
 		}
 	})
 }

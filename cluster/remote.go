@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/task"
@@ -14,22 +15,24 @@ import (
 // remote reads values that other nodes have.
 type remote struct {
 	node  *Node
-	cache *cache
+	cache *storage.Cache
 }
 
-func newRemote(n *Node) *remote { return &remote{node: n, cache: newCache(cacheBytes, n.memory)} }
+func newRemote(n *Node) *remote {
+	return &remote{node: n, cache: storage.NewCache(cacheBytes, n.memory)}
+}
 
 // cacheBytes limits the size of the cached arrays.
 const cacheBytes = 1 << 30
 
 // value calls read with a value of a table. It asks the members for the value, the likeliest first.
-func (r *remote) value(ctx context.Context, id string, p part, read func([]byte) error) error {
-	name := p.name(id)
+func (r *remote) value(ctx context.Context, id string, p storage.ValueID, read func([]byte) error) error {
+	name := p.Name(id)
 	request := codec.AppendText(nil, name)
 	var errs []error
 	members := r.node.Members()
-	if p.kind == partChunk {
-		members = r.node.likely(id, p.chunk, members)
+	if p.Kind == storage.ArrayValue {
+		members = r.node.likely(id, p.Chunk, members)
 	} else { // all members have it
 		members = rank(members, chunkPlace(id, 0))
 	}
@@ -78,11 +81,11 @@ func (r *remote) valueAt(ctx context.Context, m Member, name string, request []b
 // content returns the manifest of a table that has no values on this node, and a way to read the
 // others.
 func (r *remote) content(ctx context.Context, id string) (*content, error) {
-	var m *manifest
-	err := r.value(ctx, id, part{kind: partManifest}, func(b []byte) (err error) {
-		m, err = readManifest(b)
-		if err == nil && m.id != id {
-			err = fmt.Errorf("%w: the manifest is that of table %s", ErrCorrupt, m.id)
+	var m *storage.Manifest
+	err := r.value(ctx, id, storage.ValueID{Kind: storage.ManifestValue}, func(b []byte) (err error) {
+		m, err = storage.ReadManifest(b)
+		if err == nil && m.ID != id {
+			err = fmt.Errorf("%w: the manifest is that of table %s", ErrCorrupt, m.ID)
 		}
 		return err
 	})
@@ -95,17 +98,17 @@ func (r *remote) content(ctx context.Context, id string) (*content, error) {
 // array returns an array from the cache or from another node.
 func (r *remote) array(ctx context.Context, c *content, i, col int) (*column.Array, error) {
 	m := c.manifest
-	p := part{chunk: m.chunks[i], col: col}
-	return r.cache.get(ctx, c.cacheKey(p), func() (a *column.Array, size int64, err error) {
+	p := storage.ValueID{Chunk: m.Chunks[i], Col: col}
+	return r.cache.Get(ctx, c.cacheKey(p), func() (a *column.Array, size int64, err error) {
 		c.fetched.Store(r.cache)
 		d, err := c.dict(ctx, r, col)
 		if err != nil {
 			return nil, 0, err
 		}
-		err = r.value(ctx, m.id, p, func(b []byte) (err error) {
+		err = r.value(ctx, m.ID, p, func(b []byte) (err error) {
 			size = int64(len(b))
 			if a, err = column.ReadArray(b, d); err == nil {
-				err = m.checkArray(a, i, col)
+				err = m.CheckArray(a, i, col)
 			}
 			return err
 		})
@@ -117,7 +120,7 @@ func (r *remote) array(ctx context.Context, c *content, i, col int) (*column.Arr
 // when they are first needed.
 type remoteValues struct {
 	remote   *remote
-	manifest *manifest
+	manifest *storage.Manifest
 	dicts    []remoteDict
 }
 
@@ -127,16 +130,16 @@ type remoteDict struct {
 	dict *column.Dict
 }
 
-func newRemoteValues(r *remote, m *manifest) *remoteValues {
-	v := &remoteValues{remote: r, manifest: m, dicts: make([]remoteDict, len(m.fields))}
+func newRemoteValues(r *remote, m *storage.Manifest) *remoteValues {
+	v := &remoteValues{remote: r, manifest: m, dicts: make([]remoteDict, len(m.Fields))}
 	for i := range v.dicts {
 		v.dicts[i].turn = make(chan struct{}, 1)
 	}
 	return v
 }
 
-func (v *remoteValues) dict(ctx context.Context, col int) (*column.Dict, error) {
-	if !v.manifest.dicts[col] {
+func (v *remoteValues) Dict(ctx context.Context, col int) (*column.Dict, error) {
+	if !v.manifest.HasDict[col] {
 		return nil, nil
 	}
 	d := &v.dicts[col]
@@ -149,20 +152,20 @@ func (v *remoteValues) dict(ctx context.Context, col int) (*column.Dict, error) 
 	if d.dict != nil {
 		return d.dict, nil
 	}
-	err := v.remote.value(ctx, v.manifest.id, part{kind: partDict, col: col}, func(b []byte) (err error) {
+	err := v.remote.value(ctx, v.manifest.ID, storage.ValueID{Kind: storage.DictValue, Col: col}, func(b []byte) (err error) {
 		d.dict, err = column.ReadDict(b)
 		return err
 	})
 	return d.dict, err
 }
 
-func (v *remoteValues) array(context.Context, int, int) (*column.Array, error) {
+func (v *remoteValues) Array(context.Context, int, int) (*column.Array, error) {
 	return nil, ErrNoValue
 }
-func (v *remoteValues) has(int) bool             { return false }
-func (v *remoteValues) bytes() int64             { return 0 }
-func (v *remoteValues) close() error             { return nil }
-func (v *remoteValues) raw(part) ([]byte, error) { return nil, ErrNoValue }
+func (v *remoteValues) Has(int) bool                        { return false }
+func (v *remoteValues) Size() int64                         { return 0 }
+func (v *remoteValues) Close() error                        { return nil }
+func (v *remoteValues) Raw(storage.ValueID) ([]byte, error) { return nil, ErrNoValue }
 
 // Holders returns the live nodes that have each chunk: first this node, then the homes of the
 // chunk, then others. Nodes that cannot be reached are left out.
@@ -207,7 +210,7 @@ func (t *Table) holders(members []Member, have map[string]chunkBits) [][]Member 
 	n := t.stored.node
 	holders := make([][]Member, t.Chunks())
 	for c := range holders {
-		for _, m := range n.likely(t.ID(), t.content.manifest.chunks[c], members) {
+		for _, m := range n.likely(t.ID(), t.content.manifest.Chunks[c], members) {
 			switch {
 			case !have[m.ID].has(c):
 			case m.ID == n.id:

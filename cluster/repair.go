@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -231,7 +232,7 @@ type repairing struct {
 func (r *repairer) tables() (tables []*repairing, err error) {
 	var errs []error
 	for _, e := range r.node.entries() {
-		if !e.hasValues() || r.right[e.ID] || r.ctx.Err() != nil {
+		if !storage.HasValues(e) || r.right[e.ID] || r.ctx.Err() != nil {
 			continue
 		}
 		t, err := r.node.TableOf(r.ctx, e.ID)
@@ -245,8 +246,8 @@ func (r *repairer) tables() (tables []*repairing, err error) {
 		p.damage = t.content.damageOf()
 		p.lacks, p.surplus = r.node.misplaced(t, p.placed)
 		_, nothing := t.content.values.(*remoteValues)
-		p.empty = nothing && len(t.content.manifest.chunks) == 0 && p.placed.isHome(r.node.id, 0)
-		p.leaves = !nothing && len(t.content.manifest.chunks) == 0 && r.node.Self().Departing
+		p.empty = nothing && len(t.content.manifest.Chunks) == 0 && p.placed.isHome(r.node.id, 0)
+		p.leaves = !nothing && len(t.content.manifest.Chunks) == 0 && r.node.Self().Departing
 		if len(p.lacks)+len(p.surplus) > 0 || p.empty || p.leaves || p.damage != nil {
 			tables = append(tables, p)
 			continue
@@ -263,11 +264,11 @@ func (r *repairer) tables() (tables []*repairing, err error) {
 // misplaced returns the chunks that this node lacks, and those that it has but should not have.
 func (n *Node) misplaced(t *Table, p *placement) (lacks, surplus []int) {
 	m := t.content.manifest
-	if len(m.fields) == 0 {
+	if len(m.Fields) == 0 {
 		return nil, nil
 	}
-	for i, chunk := range m.chunks {
-		switch home, here := p.isHome(n.id, chunk), t.content.values.has(i); {
+	for i, chunk := range m.Chunks {
+		switch home, here := p.isHome(n.id, chunk), t.content.values.Has(i); {
 		case home && !here:
 			lacks = append(lacks, i)
 		case here && !home:
@@ -308,7 +309,7 @@ func (r *repairer) gone(id string) bool {
 	if r.node.isLive(id) {
 		return false
 	}
-	r.node.place.remove(id)
+	r.node.place.RemoveValues(id)
 	return true
 }
 
@@ -319,16 +320,16 @@ const copyAtATime = 2
 func (r *repairer) copy(t *Table, chunks []int) (err error) {
 	n, m := r.node, t.content.manifest
 	_, nothing := t.content.values.(*remoteValues)
-	var s sink
+	var s storage.Sink
 	if nothing {
-		s = n.place.begin(m.id, false)
+		s = n.place.NewTable(m.ID, false)
 	} else {
-		s = n.place.grow(m.id, t.content.values)
+		s = n.place.AddChunks(m.ID, t.content.values)
 	}
 	copied := false
 	defer func() {
 		if !copied {
-			err = also(err, s.abort())
+			err = storage.WithCleanup(err, s.Abort())
 		}
 	}()
 	g, ctx := task.WithContext(r.ctx)
@@ -349,15 +350,15 @@ func (r *repairer) copy(t *Table, chunks []int) (err error) {
 	if len(chunks) > 0 && !slices.Contains(lost, nil) {
 		return errors.Join(lost...)
 	}
-	dicts := make([]*column.Dict, len(m.fields))
+	dicts := make([]*column.Dict, len(m.Fields))
 	for col := range dicts {
 		if dicts[col], err = t.Dict(r.ctx, col); err != nil {
 			return err
 		}
 	}
 	part := *m
-	part.spread = true
-	v, err := s.commit(&part, dicts)
+	part.Distributed = true
+	v, err := s.Commit(&part, dicts)
 	if err != nil {
 		return err
 	}
@@ -369,23 +370,23 @@ func (r *repairer) copy(t *Table, chunks []int) (err error) {
 }
 
 // chunk fetches a chunk.
-func (r *repairer) chunk(ctx context.Context, m *manifest, i int, s sink) error {
+func (r *repairer) chunk(ctx context.Context, m *storage.Manifest, i int, s storage.Sink) error {
 	var sizes []int64
 	var all []byte
-	for col := range m.fields {
-		err := r.node.remote.value(ctx, m.id, part{chunk: m.chunks[i], col: col}, func(b []byte) error {
+	for col := range m.Fields {
+		err := r.node.remote.value(ctx, m.ID, storage.ValueID{Chunk: m.Chunks[i], Col: col}, func(b []byte) error {
 			if _, err := column.ReadFrame(b, column.KindArray); err != nil {
 				return err
 			}
 			sizes = append(sizes, int64(len(b)))
-			all = pad(append(all, b...))
+			all = storage.Pad(append(all, b...))
 			return nil
 		})
 		if err != nil {
 			return err
 		}
 	}
-	if err := s.writeFrames(m.chunks[i], sizes, all); err != nil {
+	if err := s.WriteFrames(m.Chunks[i], sizes, all); err != nil {
 		return err
 	}
 	r.note(func(p *Repair) {

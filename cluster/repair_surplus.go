@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"sync"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
 // withdrawals are the chunks that this node is about to remove, if the homes of the chunks confirm
@@ -55,15 +57,15 @@ func (r *repairer) remove(t *repairing) error {
 	// Others were withdrawn before. They may be gone already, if their removal failed half way.
 	added := map[int]bool{}
 	for _, i := range t.surplus {
-		added[i] = n.withdrawn.add(m.id, m.chunks[i])
+		added[i] = n.withdrawn.add(m.ID, m.Chunks[i])
 	}
 	confirmed := r.confirmed(t)
 	removed := map[int]bool{}
 	for _, i := range t.surplus {
 		if confirmed[i] {
-			removed[m.chunks[i]] = true
+			removed[m.Chunks[i]] = true
 		} else if added[i] {
-			n.withdrawn.end(m.id, m.chunks[i])
+			n.withdrawn.end(m.ID, m.Chunks[i])
 		}
 	}
 	if len(removed) > 0 {
@@ -84,22 +86,22 @@ func (r *repairer) shrink(t *repairing, removed map[int]bool) error {
 	if err != nil {
 		return err
 	}
-	v, failed := n.place.shrink(id, c.values, removed)
+	v, failed := n.place.RemoveChunks(id, c.values, removed)
 	damage := c.damageOf()
 	if errors.Is(failed, ErrCorrupt) {
 		damage = failed
 	}
 	if err := c.release(); err != nil {
-		return also(failed, err)
+		return storage.WithCleanup(failed, err)
 	}
 	if failed != nil { // some of the chunks may be gone
-		now, err := n.place.load(id)
+		now, err := n.loadContent(id)
 		if err != nil {
-			return also(failed, err) // the chunks stay withdrawn
+			return storage.WithCleanup(failed, err) // the chunks stay withdrawn
 		}
 		v = now.values
 	}
-	err = also(failed, s.settle(v, damage))
+	err = storage.WithCleanup(failed, s.settle(v, damage))
 	for chunk := range removed {
 		n.withdrawn.end(id, chunk)
 	}
@@ -112,7 +114,7 @@ func (r *repairer) confirmed(t *repairing) map[int]bool {
 	kept, _ := r.node.kept(r.ctx, t.ID(), r.members)
 	confirmed := map[int]bool{}
 	for _, i := range t.surplus {
-		homes := t.placed.homes(t.content.manifest.chunks[i])
+		homes := t.placed.homes(t.content.manifest.Chunks[i])
 		confirmed[i] = len(homes) > 0 && !slices.ContainsFunc(homes, func(h Member) bool { return !kept[h.ID].has(i) })
 	}
 	return confirmed

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 )
 
@@ -39,7 +40,7 @@ func TestSurplusGoesWhenTheHomesHaveIt(t *testing.T) {
 		s := sample{seed: 1, rows: 400, chunkRows: 7}
 		for _, n := range m.nodes {
 			if disks {
-				n.place.(*directory).packSize = 8 << 10 // several packs
+				n.place.(*storage.Directory).PackSize = 8 << 10 // several packs
 			}
 		}
 		must(t, s.load(m.nodes[0], "t"))
@@ -124,7 +125,7 @@ func TestHeldTableKeepsWhatIsRemoved(t *testing.T) {
 	}
 	m.nodes[0].remote.node = nil // it must not ask other nodes
 	for i := range held.Chunks() {
-		if held.content.values.has(i) {
+		if held.content.values.Has(i) {
 			_, err := held.Column(t.Context(), i, 0)
 			must(t, err)
 		}
@@ -182,7 +183,7 @@ func aloneTable(t *testing.T, disk *vfstest.Disk, s sample) (*Node, *stored) {
 	t.Helper()
 	n, err := openDisk(disk)
 	must(t, err)
-	n.place.(*directory).packSize = 2 << 10
+	n.place.(*storage.Directory).PackSize = 2 << 10
 	must(t, s.load(n, "t"))
 	return n, n.tables[n.catalogue.ids["t"]]
 }
@@ -202,13 +203,13 @@ func TestCrashWhileChunksAreRemoved(t *testing.T) {
 				c, err := st.loadHere()
 				must(t, err)
 				died := dieAt(disk, change)
-				v, err := n.place.shrink(st.id, c.values, goes)
+				v, err := n.place.RemoveChunks(st.id, c.values, goes)
 				crashed = died()
 				if crashed {
 					wantErr(t, err, vfstest.ErrCrashed)
 				} else {
 					must(t, err)
-					must(t, v.close())
+					must(t, v.Close())
 				}
 				for _, l := range losses {
 					after := disk.Clone().Crash(l.kind, rand.New(rand.NewPCG(l.seed, uint64(change))))
@@ -233,7 +234,7 @@ func wantWithout(t *testing.T, disk *vfstest.Disk, s sample, goes map[int]bool, 
 	defer tab.Release()
 	first := 0
 	for i := range tab.Chunks() {
-		has := tab.content.values.has(i)
+		has := tab.content.values.Has(i)
 		if !has && !goes[i] || has && goes[i] && gone {
 			t.Fatalf("chunk %d: it is there: %v", i, has)
 		}
@@ -265,9 +266,9 @@ func (n *Node) copyLacks() error {
 	tables, err := n.repair.tables()
 	for _, t := range tables {
 		if len(t.lacks) > 0 {
-			err = also(err, n.repair.copy(t.Table, t.lacks))
+			err = storage.WithCleanup(err, n.repair.copy(t.Table, t.lacks))
 		}
-		err = also(err, t.Release())
+		err = storage.WithCleanup(err, t.Release())
 	}
 	n.repair.right = map[string]bool{}
 	return err
@@ -278,7 +279,7 @@ func TestRemovalThatFailsIsDoneAgain(t *testing.T) {
 	for _, kind := range []string{"create", "write", "sync", "rename", "remove", "syncdir", "map"} {
 		m := startMesh(t, 2, 1, true)
 		if kind == "remove" { // packs with a single chunk are removed
-			m.nodes[0].place.(*directory).packSize = 1 << 10
+			m.nodes[0].place.(*storage.Directory).PackSize = 1 << 10
 		}
 		s := sample{seed: 1, rows: 160, chunkRows: 2}
 		must(t, s.load(m.nodes[0], "t"))

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 )
 
@@ -133,7 +134,7 @@ func TestNewNodeTakesItsShare(t *testing.T) {
 	must(t, err)
 	here := 0
 	for i := range again.Chunks() {
-		if again.content.values.has(i) {
+		if again.content.values.Has(i) {
 			here++
 		}
 	}
@@ -210,7 +211,7 @@ func TestEmptyTablesOutliveTheirNodes(t *testing.T) {
 // copiesOf returns the number of nodes that have a value.
 func (m *mesh) copiesOf(k Key) (count int) {
 	for _, n := range m.alive() {
-		if _, err := n.place.get(k); err == nil {
+		if _, err := n.place.Get(k); err == nil {
 			count++
 		}
 	}
@@ -225,7 +226,7 @@ func TestValuesOfALostNodeAreCopiedAnew(t *testing.T) {
 			m := startMesh(t, 6, replicas, disks)
 			var keys []Key
 			for i := range 60 {
-				k := Key{fmt.Sprint("k", i), m.nodes[i%6].ID()}
+				k := Key{Name: fmt.Sprint("k", i), Home: m.nodes[i%6].ID()}
 				must(t, m.nodes[(i+1)%6].Store().Put(t.Context(), k, []byte(k.Name)))
 				keys = append(keys, k)
 			}
@@ -305,7 +306,7 @@ func TestTableOfANodeStaysThere(t *testing.T) {
 					}
 				}
 			}
-			err := s.loadAt(m.nodes[0], "nowhere", newID())
+			err := s.loadAt(m.nodes[0], "nowhere", storage.NewID())
 			wantErr(t, err, ErrUnavailable)
 		}
 	}

@@ -20,7 +20,7 @@ func (r *repairer) values() error {
 	if r.node.replicas < 2 && !r.node.Self().Departing || r.valuesRight {
 		return nil
 	}
-	keys, errs := r.node.place.keys("")
+	keys, errs := r.node.place.Keys("")
 	if errors.Is(errs, ErrCorrupt) { // other nodes have copies, or nobody can read it any more
 		errs = nil
 	}
@@ -106,7 +106,7 @@ func (r *repairer) lacking(k Key, has func(Member) bool) []Member {
 func (r *repairer) copyValue(k Key, to []Member) error {
 	s := r.node.store
 	return s.change(r.ctx, k, func(Key) error {
-		v, err := r.node.place.get(k)
+		v, err := r.node.place.Get(k)
 		if errors.Is(err, ErrNoValue) { // deleted meanwhile
 			return nil
 		}
@@ -133,7 +133,7 @@ func (n *Node) holds(ctx context.Context, request []byte) ([]byte, error) {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		_, err := n.place.get(k)
+		_, err := n.place.Get(k)
 		if err != nil && !errors.Is(err, ErrNoValue) && !errors.Is(err, ErrCorrupt) {
 			return nil, fmt.Errorf("look for %s: %w", k.Name, err)
 		}

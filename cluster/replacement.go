@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
 // Replacement puts a new table in the place of one from whose rows it may be made. Rows that others
@@ -102,11 +104,11 @@ func (r *Replacement) Later(ctx context.Context) (*Table, error) {
 		}
 	}
 	if len(old) != len(seen) {
-		return nil, failTable("replace", r.name, also(ErrReplaced, now.Release()))
+		return nil, failTable("replace", r.name, storage.WithCleanup(ErrReplaced, now.Release()))
 	}
 	r.seen = now.ID()
 	if err := releaseAll(old); err != nil || len(later) == 0 {
-		return nil, also(err, releaseAll(later))
+		return nil, storage.WithCleanup(err, releaseAll(later))
 	}
 	return newVersion(r.name, later)
 }

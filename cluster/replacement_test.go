@@ -6,6 +6,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 )
 
@@ -65,7 +66,7 @@ func replaceByCopy(ctx context.Context, n *Node, name string, during func()) (ag
 			return true, nil
 		}
 		if more != nil {
-			err = also(add(more), more.Release())
+			err = storage.WithCleanup(add(more), more.Release())
 		}
 		if err != nil {
 			return false, err

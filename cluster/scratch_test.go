@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 )
 
@@ -28,7 +29,7 @@ func TestScratchGivesBackWhatItGot(t *testing.T) {
 					return err
 				}
 				for col, a := range got {
-					if coded(arrays[col].Layout) {
+					if storage.IsCoded(arrays[col].Layout) {
 						arrays[col].Dict = dicts[col]
 					}
 					for i := range a.N {

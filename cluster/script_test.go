@@ -14,6 +14,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 )
 
@@ -139,7 +140,7 @@ func litter(disk *vfstest.Disk, dir string, s state) (extra []string) {
 	entries, values, packs := 0, 0, map[string]bool{}
 	files := disk.Files(dir)
 	for _, f := range slices.Sorted(maps.Keys(files)) {
-		kind, id := classify(filepath.Base(f))
+		kind, id := storage.Classify(filepath.Base(f))
 		switch kind {
 		case entrySuffix:
 			entries++
@@ -150,7 +151,7 @@ func litter(disk *vfstest.Disk, dir string, s state) (extra []string) {
 			if files[filepath.Join(dir, id+entrySuffix)] != nil {
 				continue
 			}
-			if !bytes.Contains(files[f], []byte(part{kind: partEntry}.name(id))) {
+			if !bytes.Contains(files[f], []byte(storage.ValueID{Kind: storage.EntryValue}.Name(id))) {
 				extra = append(extra, f)
 			}
 			entries++

@@ -1,31 +1,24 @@
 package cluster
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
 	"time"
-)
 
-// covers reports whether the segment e has the rows of f, another segment to the same table. Only
-// the node that made segments merges them, so two different merges never overlap in part.
-func (e *Entry) covers(f *Entry) bool {
-	first, last := cmp.Or(f.From, f.Made.Count), f.Made.Count
-	return e.ID != f.ID && e.Made.Node == f.Made.Node && e.From <= first && last <= e.Made.Count &&
-		(e.From < first || last < e.Made.Count || f.From == 0 || e.ID < f.ID)
-}
+	"github.com/eau2db/eau2/cluster/internal/storage"
+)
 
 // resolveSegments finds the segments of each table, in the order in which they were made.
 func (c *catalogue) resolveSegments() {
 	c.over = c.entries.Over()
-	for id, e := range c.entries.live {
+	for id, e := range c.live() {
 		if e.Of != "" && !c.over[id] {
 			c.segments[e.Of] = append(c.segments[e.Of], id)
 		}
 	}
 	for _, ids := range c.segments {
-		slices.SortFunc(ids, func(a, b string) int { return c.entries.live[a].compareAge(c.entries.live[b]) })
+		slices.SortFunc(ids, func(a, b string) int { return compareAge(c.live()[a], c.live()[b]) })
 	}
 }
 
@@ -50,7 +43,7 @@ func (n *Node) appending(ctx context.Context, name string) (*Writer, error) {
 		return nil, errors.New("it is a view, which has no rows of its own")
 	}
 	w := &Writer{node: n, name: name, entry: Entry{Of: t.stored.id}, fields: t.Fields(), kinds: t.Kinds()}
-	if home := homeOf(t.stored.id); n.isMember(home) {
+	if home := storage.HomeOf(t.stored.id); n.isMember(home) {
 		w.home = home
 	}
 	if err := w.begin(ctx); err != nil {
@@ -78,7 +71,7 @@ func (n *Node) sweep() {
 	}
 	for _, segments := range []bool{false, true} { // they are kept with their table
 		for id := range over {
-			e := n.catalogue.entries.live[id]
+			e := n.catalogue.live()[id]
 			if segments != (e.Of != "") {
 				continue
 			}
@@ -98,13 +91,13 @@ func (n *Node) sweep() {
 	}
 	n.mu.Unlock()
 	for _, s := range superseded {
-		n.place.remove(s.id)
+		n.place.RemoveValues(s.id)
 		_ = s.release()
 	}
 	for id, s := range gone {
 		e, _ := n.entry(id)
 		stay := Entry{ID: id, Dropped: true}
-		dropped := e.Of == "" && e.Named.Count > 0 && n.place.publish(stay) == nil
+		dropped := e.Of == "" && e.Named.Count > 0 && n.place.PutEntry(stay) == nil
 		n.mu.Lock()
 		n.catalogue.entries.Delete(id)
 		if dropped {
@@ -112,10 +105,10 @@ func (n *Node) sweep() {
 		}
 		n.mu.Unlock()
 		if !dropped {
-			n.place.discard(id)
+			n.place.DiscardEntry(id)
 		}
 		if !kept[id] {
-			n.place.remove(id)
+			n.place.RemoveValues(id)
 		}
 		if s != nil {
 			_ = s.release()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync/atomic"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 )
 
@@ -12,7 +13,8 @@ import (
 // arrays of a piece are right in all versions that have it. In a cluster it may have to begin
 // again; see canonical.
 type sharedDicts struct {
-	recoded *cache
+	recoded *storage.Cache
+	budget  column.Budget
 	columns []growingDict
 }
 
@@ -40,7 +42,7 @@ type recoding struct {
 func (t *Table) sharedDicts() *sharedDicts {
 	c := t.content
 	c.dictsOnce.Do(func() {
-		c.dicts = &sharedDicts{recoded: t.stored.node.recoded, columns: make([]growingDict, len(c.manifest.fields))}
+		c.dicts = &sharedDicts{recoded: t.stored.node.recoded, budget: t.stored.node.memory, columns: make([]growingDict, len(c.manifest.Fields))}
 		for i := range c.dicts.columns {
 			c.dicts.columns[i].turn = newTurn()
 		}
@@ -67,9 +69,9 @@ func (g *sharedDicts) merge(ctx context.Context, pieces []*Table, col int) (*col
 	}
 	// Without room the query goes on: the limits of a dictionary hold anyway.
 	if more := d.strings.Bytes() - d.size; more < 0 {
-		g.recoded.budget.Shrink(-more)
+		g.budget.Shrink(-more)
 		d.size += more
-	} else if more > 0 && g.recoded.budget.Grow(more, "strings of a table that grows") == nil {
+	} else if more > 0 && g.budget.Grow(more, "strings of a table that grows") == nil {
 		d.size += more
 	}
 	if len(d.codes) > 2*len(pieces) { // most were merged into others
@@ -98,7 +100,7 @@ func (d *growingDict) add(ctx context.Context, pieces []*Table, col int) ([]*rec
 			if err != nil {
 				return nil, err
 			}
-			r = &recoding{id: contents.Add(1), strings: lenOf(dict), before: -1}
+			r = &recoding{id: storage.NewCacheOwner(), strings: lenOf(dict), before: -1}
 			news, dicts = append(news, i+1), append(dicts, dict)
 		}
 		codes[i+1] = r
@@ -160,13 +162,13 @@ func (g *sharedDicts) forget(d *growingDict, pieces []*Table) {
 		r.gone.Store(true)
 		gone[r.id] = true
 	}
-	g.recoded.forget(gone)
+	g.recoded.Invalidate(gone)
 }
 
 // close frees everything. Nobody holds the table any more.
 func (g *sharedDicts) close() {
 	for i := range g.columns {
 		g.forget(&g.columns[i], nil)
-		g.recoded.budget.Shrink(g.columns[i].size)
+		g.budget.Shrink(g.columns[i].size)
 	}
 }

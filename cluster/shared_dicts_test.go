@@ -47,12 +47,13 @@ func TestVersionsShareWhatIsKeptForThem(t *testing.T) {
 		readKinds(t, n)
 		must(t, s.check(n, "t"))
 		// Each row has at most a code and a bit for NULL.
-		if n.recoded.used > 3*int64(s.rows) {
-			t.Errorf("%d bytes are kept for %d rows", n.recoded.used, s.rows)
+		if cachedBytes(n.recoded) > 3*int64(s.rows) {
+			t.Errorf("%d bytes are kept for %d rows", cachedBytes(n.recoded), s.rows)
 		}
 		must(t, n.Drop(t.Context(), "t"))
-		if used := budget.used.Load(); used != 0 || len(n.recoded.all) != 0 {
-			t.Errorf("after the drop %d bytes in %d arrays are kept", used, len(n.recoded.all))
+		arrays, _ := n.recoded.Usage()
+		if used := budget.used.Load(); used != 0 || arrays != 0 {
+			t.Errorf("after the drop %d bytes in %d arrays are kept", used, arrays)
 		}
 	}
 }
@@ -65,7 +66,7 @@ func TestRecodedArraysMakeRoomForOthers(t *testing.T) {
 	first.rows = 2
 	must(t, errors.Join(first.load(n, "t"), s.append(n, "t", 2, s.rows)))
 	readKinds(t, n)
-	strings := budget.used.Load() - n.recoded.used
+	strings := budget.used.Load() - cachedBytes(n.recoded)
 	for before := budget.used.Load(); n.Evict(); before = budget.used.Load() {
 		if budget.used.Load() >= before {
 			t.Fatalf("%d bytes are still taken", before)

@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/simulate"
 	"github.com/eau2db/eau2/column"
 )
@@ -139,7 +140,7 @@ func (s *simulation) log(m *machine, name string) {
 				return err
 			}
 			if err := w.Write(ctx, 0, []*column.Array{ints(row)}); err != nil {
-				return also(err, w.Abort())
+				return storage.WithCleanup(err, w.Abort())
 			}
 			t, err := w.Commit(ctx, sampleFields[:1], make([]*column.Dict, 1))
 			if err != nil {
@@ -284,7 +285,7 @@ func (s sample) loadAs(ctx context.Context, n *Node, name string) (string, error
 		g.Go(func() error { return w.Write(ctx, seq, arrays) })
 	}
 	if err := g.Wait(); err != nil {
-		return "", also(err, w.Abort())
+		return "", storage.WithCleanup(err, w.Abort())
 	}
 	t, err := w.Commit(ctx, s.fields(), dicts)
 	if err != nil {
@@ -365,7 +366,7 @@ func (s *simulation) read(m *machine) {
 		if known {
 			err = data.compare(t)
 		}
-		return also(err, t.Release())
+		return storage.WithCleanup(err, t.Release())
 	})
 }
 
@@ -420,7 +421,7 @@ func (s *simulation) lose(m *machine) {
 	defer s.mu.Unlock()
 	for k := range s.put {
 		if !slices.ContainsFunc(s.running(), func(o *machine) bool {
-			_, err := o.node.place.get(k)
+			_, err := o.node.place.Get(k)
 			return o != m && err == nil
 		}) {
 			delete(s.put, k)
@@ -433,13 +434,13 @@ func (s *simulation) lose(m *machine) {
 // damage flips a bit in each of the tables that a node has.
 func (s *simulation) damage(m *machine) {
 	for _, e := range m.node.entries() {
-		if !e.hasValues() {
+		if !storage.HasValues(e) {
 			continue
 		}
 		t, err := m.node.TableOf(context.Background(), e.ID)
 		must(s.t, err)
-		if v, ok := t.content.values.(*directoryValues); ok && len(v.packs) > 0 {
-			b := v.packs[s.random.IntN(len(v.packs))].m.Bytes()
+		if v, ok := t.content.values.(*storage.DirectoryValues); ok && len(v.Packs()) > 0 {
+			b := v.Packs()[s.random.IntN(len(v.Packs()))].Bytes
 			b[s.random.IntN(len(b))] ^= 1 << s.random.IntN(8)
 		}
 		must(s.t, t.Release())

@@ -4,15 +4,17 @@ import (
 	"fmt"
 	"reflect"
 	"runtime"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 )
 
 // countCollections adds the lengths of all maps and slices in v, and in the structs of this package
-// that it points to, by the names of their fields. So it also finds fields that come later.
+// and of storage that it points to, by the names of their fields. So it also finds fields that come later.
 func countCollections(counts map[string]int, name string, v reflect.Value, seen map[uintptr]bool) {
 	switch v.Kind() {
 	case reflect.Map, reflect.Slice:
@@ -25,7 +27,8 @@ func countCollections(counts map[string]int, name string, v reflect.Value, seen 
 			countCollections(counts, name, v.Elem(), seen)
 		}
 	case reflect.Struct:
-		for i := 0; i < v.NumField() && v.Type().PkgPath() == reflect.TypeFor[Node]().PkgPath(); i++ {
+		ours := slices.Contains([]string{reflect.TypeFor[Node]().PkgPath(), reflect.TypeFor[storage.Manifest]().PkgPath()}, v.Type().PkgPath())
+		for i := 0; i < v.NumField() && ours; i++ {
 			countCollections(counts, name+"."+v.Type().Field(i).Name, v.Field(i), seen)
 		}
 	}

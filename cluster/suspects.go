@@ -172,7 +172,7 @@ func (n *Node) writeOwed() error {
 	if len(ids) == 0 {
 		return nil
 	}
-	if err := n.place.publishAll(entries); err != nil {
+	if err := n.place.PutEntries(entries); err != nil {
 		return err
 	}
 	n.mu.Lock()

@@ -126,7 +126,7 @@ func TestRoomForAllWhoAsk(t *testing.T) {
 	d := startMesh(t, 1, 1, true).nodes[0].place
 	var g errgroup.Group
 	for range 100 {
-		g.Go(d.room)
+		g.Go(d.CheckSpace)
 	}
 	must(t, g.Wait())
 }

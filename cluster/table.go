@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 )
 
@@ -34,10 +35,10 @@ func (t *Table) ID() string {
 }
 
 // Home returns the id of the node that the table was made for, or "".
-func (t *Table) Home() string { return homeOf(t.stored.id) }
+func (t *Table) Home() string { return storage.HomeOf(t.stored.id) }
 
 // Fields returns the columns. The caller must not change them.
-func (t *Table) Fields() []column.Field { return t.content.manifest.fields }
+func (t *Table) Fields() []column.Field { return t.content.manifest.Fields }
 
 // View returns the query if the table is a view, and otherwise "".
 func (t *Table) View() string { return t.stored.view }
@@ -50,7 +51,7 @@ func (t *Table) Rows() int64 {
 	if t.version != nil {
 		return t.version.rows
 	}
-	return t.content.manifest.total
+	return t.content.manifest.TotalRows
 }
 
 // Chunks returns the number of chunks. None of them is empty.
@@ -58,7 +59,7 @@ func (t *Table) Chunks() int {
 	if t.version != nil {
 		return t.version.chunks
 	}
-	return len(t.content.manifest.chunks)
+	return len(t.content.manifest.Chunks)
 }
 
 // pieces returns the table as it was made, and then its segments.
@@ -84,19 +85,19 @@ func (t *Table) Has(chunk int) bool {
 		return false
 	}
 	c, i := t.at(chunk)
-	return c.values.has(i)
+	return c.values.Has(i)
 }
 
 // ChunkRows returns the number of rows of a chunk.
 func (t *Table) ChunkRows(chunk int) int {
 	c, i := t.at(chunk)
-	return c.manifest.rows[i]
+	return c.manifest.Rows[i]
 }
 
 // ChunkStats returns the statistics of one column of one chunk.
 func (t *Table) ChunkStats(chunk, col int) column.Stats {
 	c, i := t.at(chunk)
-	return c.manifest.stats[col][i]
+	return c.manifest.Stats[col][i]
 }
 
 // TimeForm returns the form of the times in a STRING column, if all its arrays have numbers of that
@@ -107,7 +108,7 @@ func (t *Table) TimeForm(col int) column.TimeForm {
 	form := column.TimeForm(0)
 	for _, p := range t.pieces() {
 		var ok bool
-		if form, ok = p.content.manifest.timeForm(col, form); !ok {
+		if form, ok = p.content.manifest.TimeForm(col, form); !ok {
 			return 0
 		}
 	}
@@ -117,7 +118,7 @@ func (t *Table) TimeForm(col int) column.TimeForm {
 // Bytes returns the size of the table on this node, in memory or in files.
 func (t *Table) Bytes() int64 {
 	if t.version == nil {
-		return t.content.values.bytes()
+		return t.content.values.Size()
 	}
 	n := int64(0)
 	for _, p := range t.version.pieces {
@@ -138,7 +139,7 @@ func (t *Table) Column(ctx context.Context, chunk, col int) (*column.Array, erro
 		a, err = t.array(ctx, chunk, col)
 	}
 	if err != nil {
-		return nil, fail(Error{Op: "read", Table: t.name, Chunk: chunk, Column: t.columnName(col)}, err)
+		return nil, storage.Wrap(Error{Op: "read", Table: t.name, Chunk: chunk, Column: t.columnName(col)}, err)
 	}
 	return a, nil
 }
@@ -148,7 +149,7 @@ func (t *Table) array(ctx context.Context, chunk, col int) (*column.Array, error
 	if t.version != nil {
 		return t.version.array(ctx, chunk, col)
 	}
-	a, err := t.content.values.array(ctx, chunk, col)
+	a, err := t.content.values.Array(ctx, chunk, col)
 	r := t.stored.node.remote
 	if errors.Is(err, ErrCorrupt) && r != nil {
 		t.content.spoiled(r, err)
@@ -180,7 +181,7 @@ func (t *Table) Dict(ctx context.Context, col int) (*column.Dict, error) {
 		d, err = t.content.dict(ctx, t.stored.node.remote, col)
 	}
 	if err != nil {
-		return nil, fail(Error{Op: "read dictionary of", Table: t.name, Chunk: -1, Column: t.columnName(col)}, err)
+		return nil, storage.Wrap(Error{Op: "read dictionary of", Table: t.name, Chunk: -1, Column: t.columnName(col)}, err)
 	}
 	return d, nil
 }
@@ -306,7 +307,7 @@ func (s *stored) load(ctx context.Context) (*content, error) {
 }
 
 // manifest returns the manifest if the table has been read, or nil.
-func (s *stored) manifest() *manifest {
+func (s *stored) manifest() *storage.Manifest {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.content == nil {
@@ -317,7 +318,7 @@ func (s *stored) manifest() *manifest {
 
 // settle replaces the content by one with other values. Those who hold the old content can go on
 // reading it. damage is what is known to be damaged in the new values, or nil.
-func (s *stored) settle(v values, damage error) error {
+func (s *stored) settle(v storage.Values, damage error) error {
 	s.mu.Lock()
 	old := s.content
 	s.content = &content{manifest: old.manifest, values: v}
@@ -341,7 +342,7 @@ func (s *stored) loadHere() (*content, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.content == nil {
-		c, err := s.node.place.load(s.id)
+		c, err := s.node.loadContent(s.id)
 		if errors.Is(err, ErrNoValue) && s.node.remote == nil {
 			err = fmt.Errorf("%w: %w", ErrCorrupt, err)
 		}

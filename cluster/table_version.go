@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 )
 
@@ -34,7 +35,7 @@ func newVersion(name string, pieces []*Table) (*Table, error) {
 	ids, all := make([]string, len(pieces)), make([]*content, len(pieces))
 	for i, p := range pieces {
 		if !slices.Equal(p.Fields(), first.Fields()) {
-			return nil, also(errorOfPiece(p, ErrCorrupt), releaseAll(pieces))
+			return nil, storage.WithCleanup(errorOfPiece(p, ErrCorrupt), releaseAll(pieces))
 		}
 		ids[i], all[i] = p.ID(), p.content
 		g.first[i] = g.chunks
@@ -47,7 +48,7 @@ func newVersion(name string, pieces []*Table) (*Table, error) {
 }
 
 func errorOfPiece(p *Table, err error) error {
-	return fail(Error{Op: "open an addition to", Table: p.name, Chunk: -1}, errors.Join(err, errors.New("its columns are others")))
+	return storage.Wrap(Error{Op: "open an addition to", Table: p.name, Chunk: -1}, errors.Join(err, errors.New("its columns are others")))
 }
 
 func releaseAll(pieces []*Table) error {
@@ -65,7 +66,7 @@ func (g *tableVersion) acquire(t *Table) (*Table, error) {
 	for _, p := range g.pieces {
 		p, err := p.Acquire()
 		if err != nil {
-			return nil, also(err, releaseAll(again.pieces))
+			return nil, storage.WithCleanup(err, releaseAll(again.pieces))
 		}
 		again.pieces = append(again.pieces, p)
 	}
@@ -90,7 +91,7 @@ func (g *tableVersion) array(ctx context.Context, chunk, col int) (*column.Array
 	piece, at := g.at(chunk)
 	p := g.pieces[piece]
 	a, err := p.array(ctx, at, col)
-	if err != nil || !coded(a.Layout) {
+	if err != nil || !storage.IsCoded(a.Layout) {
 		return a, err
 	}
 	d, err := g.dict(ctx, col)
@@ -98,7 +99,7 @@ func (g *tableVersion) array(ctx context.Context, chunk, col int) (*column.Array
 		return nil, err
 	}
 	if r := d.codes[piece]; r != nil && r.codes != nil {
-		a, err = p.stored.node.recoded.get(ctx, cacheKey{r.id, part{chunk: at, col: col}}, func() (*column.Array, int64, error) {
+		a, err = p.stored.node.recoded.Get(ctx, storage.CacheKey{Owner: r.id, Value: storage.ValueID{Chunk: at, Col: col}}, func() (*column.Array, int64, error) {
 			a := a.Recode(r.codes)
 			return a, a.Size(), nil
 		})
@@ -106,10 +107,10 @@ func (g *tableVersion) array(ctx context.Context, chunk, col int) (*column.Array
 			return nil, err
 		}
 		if r.gone.Load() {
-			p.stored.node.recoded.forget(map[uint64]bool{r.id: true})
+			p.stored.node.recoded.Invalidate(map[uint64]bool{r.id: true})
 		}
 	}
-	if coded(a.Layout) && a.Dict != d.dict {
+	if storage.IsCoded(a.Layout) && a.Dict != d.dict {
 		same := *a
 		same.Dict = d.dict
 		a = &same
@@ -143,7 +144,7 @@ func (s *stored) dictsOf(all []*content) *mergedDicts {
 	if m := s.merged.Load(); m != nil && slices.Equal(m.contents, all) {
 		return m
 	}
-	m := &mergedDicts{contents: all, columns: make([]mergedDict, len(all[0].manifest.fields))}
+	m := &mergedDicts{contents: all, columns: make([]mergedDict, len(all[0].manifest.Fields))}
 	for i := range m.columns {
 		m.columns[i].turn = newTurn()
 	}

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 	"github.com/eau2db/eau2/column"
 )
@@ -50,7 +51,7 @@ func TestGrownTableIsTheSameAsOneMadeAtOnce(t *testing.T) {
 			for chunk := range tab.Chunks() {
 				a, err := tab.Column(t.Context(), chunk, kindColumn)
 				must(t, err)
-				if coded(a.Layout) && a.Dict != d {
+				if storage.IsCoded(a.Layout) && a.Dict != d {
 					t.Fatalf("chunk %d has another dictionary", chunk)
 				}
 			}

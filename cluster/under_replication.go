@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
 // UnderReplication says that new rows are on fewer nodes than they should be, although enough nodes live.
@@ -89,7 +91,7 @@ func (n *Node) Short(ctx context.Context) (tables int, err error) {
 
 func (n *Node) isUnderReplicated(ctx context.Context, id string) (bool, error) {
 	e, known := n.entry(id)
-	if !known || !e.hasValues() {
+	if !known || !storage.HasValues(e) {
 		return false, nil
 	}
 	t, err := n.TableOf(ctx, id)

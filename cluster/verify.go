@@ -4,7 +4,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -23,7 +23,7 @@ func (r *repairer) verify() {
 	for r.ctx.Err() == nil {
 		next := time.Now().Add(verifyPause)
 		for _, e := range r.node.entries() {
-			if e.hasValues() {
+			if storage.HasValues(e) {
 				_ = task.Run(func() error { return r.verifyTable(e.ID) }) // else it is gone, or the repairer finds out
 			}
 		}
@@ -37,11 +37,11 @@ func (r *repairer) verifyTable(id string) error {
 		return err
 	}
 	defer t.Release()
-	v, ok := t.content.values.(*directoryValues)
+	v, ok := t.content.values.(*storage.DirectoryValues)
 	if !ok {
 		return nil
 	}
-	err = v.verify(func(bytes int64) error {
+	err = v.Verify(func(bytes int64) error {
 		r.wait(nil, nil, time.Duration(bytes)*time.Second/verifyRate)
 		return r.ctx.Err()
 	})
@@ -49,42 +49,4 @@ func (r *repairer) verifyTable(id string) error {
 		t.stored.spoiled(err) // it may have other chunks by now
 	}
 	return err
-}
-
-// verify checks every byte of the packs. It calls read after each value, and ends if that returns
-// an error. It returns the first damage, after which no reader gets a damaged value any more.
-func (v *directoryValues) verify(read func(bytes int64) error) error {
-	for _, p := range v.packs {
-		err := p.verify(read)
-		if errors.Is(err, ErrCorrupt) {
-			v.doubt()
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// verify is directoryValues.verify for one pack. If p is a copy, it checks the file.
-func (p *pack) verify(read func(bytes int64) error) error {
-	check := func(name string, at location) error {
-		_, which, _ := parsePart(name) // as when the pack was opened
-		err := at.read(func(b []byte) error {
-			_, err := column.ReadFrame(b, which.frame())
-			return err
-		})
-		if err != nil {
-			return err
-		}
-		return read(at.size)
-	}
-	if p.copyOf == nil {
-		return p.readIndex(check)
-	}
-	file, err := openPack(p.copyOf, p.file, check)
-	if err != nil {
-		return err
-	}
-	return file.close()
 }

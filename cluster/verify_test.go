@@ -7,6 +7,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
 // Damage that is not found while a node runs adds up, until all copies fail at their next start.
@@ -16,11 +18,11 @@ func TestVerifyFindsDamageInEveryByte(t *testing.T) {
 		must(t, data.load(n, "t"))
 		tab, err := n.Table(t.Context(), "t")
 		must(t, err)
-		c, err := n.place.load(tab.ID()) // the repairer does not see this one
+		c, err := n.loadContent(tab.ID()) // the repairer does not see this one
 		must(t, err)
-		v := c.values.(*directoryValues)
-		verify := func() error { return v.verify(func(int64) error { return nil }) }
-		b := v.packs[0].m.Bytes()
+		v := c.values.(*storage.DirectoryValues)
+		verify := func() error { return v.Verify(func(int64) error { return nil }) }
+		b := v.Packs()[0].Bytes
 		for i := range b {
 			b[i] ^= 1 << (i % 8)
 			if err := verify(); !errors.Is(err, ErrCorrupt) {
@@ -28,7 +30,7 @@ func TestVerifyFindsDamageInEveryByte(t *testing.T) {
 			}
 			b[i] ^= 1 << (i % 8)
 		}
-		must(t, errors.Join(verify(), v.close(), tab.Release()))
+		must(t, errors.Join(verify(), v.Close(), tab.Release()))
 	}
 }
 
@@ -42,8 +44,8 @@ func TestDamagedManifestsAreRenewed(t *testing.T) {
 		for _, m := range w.hosts {
 			tab, err := m.node.TableOf(t.Context(), id)
 			must(t, err)
-			at := tab.content.values.(*directoryValues).at
-			at.pack.m.Bytes()[at.off+at.size/2] ^= 1
+			b := tab.content.values.(*storage.DirectoryValues).InPlace(storage.ValueID{Kind: storage.ManifestValue})
+			b[len(b)/2] ^= 1
 			must(t, tab.Release())
 			time.Sleep(2 * verifyPause)
 		}
@@ -68,13 +70,13 @@ func TestVerifyAcceptsTheDirectoriesOfAllFormats(t *testing.T) {
 			if e.Dropped {
 				continue
 			}
-			c, err := n.place.load(e.ID)
+			c, err := n.loadContent(e.ID)
 			must(t, err)
-			v := c.values.(*directoryValues)
-			if err := v.verify(func(int64) error { return nil }); err != nil {
+			v := c.values.(*storage.DirectoryValues)
+			if err := v.Verify(func(int64) error { return nil }); err != nil {
 				t.Errorf("%s: %v", from, err)
 			}
-			must(t, v.close())
+			must(t, v.Close())
 		}
 		must(t, n.Close())
 	}

@@ -21,6 +21,7 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/simulate"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 )
@@ -102,8 +103,10 @@ func (w *world) add() *machine {
 	m := &machine{w: w, name: fmt.Sprint("n", i), ip: fmt.Sprintf("10.0.%d.%d", i/200, i%200+1), disk: vfstest.NewDisk()}
 	m.ids = w.idsOf(m.name)
 	must(w.t, errors.Join(m.disk.Mkdir(path.Dir(dataDir)), m.disk.Mkdir(dataDir), m.disk.SyncDir("/"), m.disk.SyncDir(path.Dir(dataDir))))
-	_, err := (&directory{fs: m.disk, path: dataDir}).replace(nodeFile, formatNode(identity{node: m.ids()}, directoryFormat))
+	f, err := m.disk.Create(path.Join(dataDir, nodeFile))
 	must(w.t, err)
+	_, err = f.WriteAt(storage.FormatNode(storage.Identity{NodeID: m.ids()}, storage.DirectoryFormat), 0)
+	must(w.t, errors.Join(err, f.Sync(), f.Close(), m.disk.SyncDir(dataDir)))
 	m.host = w.network.Host(m.ip)
 	w.network.Name(m.name, m.ip)
 	w.hosts = append(w.hosts, m)
@@ -297,7 +300,7 @@ func (m *machine) healthy() error {
 func (w *world) even() {
 	running := w.running()
 	for _, e := range running[0].node.entries() {
-		if !e.hasValues() {
+		if !storage.HasValues(e) {
 			continue
 		}
 		chunks := 0

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -22,7 +23,7 @@ type Writer struct {
 	fields         []column.Field // that the rows must have; nil if any will do
 	over           *Replacement   // nil if it does not matter what the table replaces
 	superseded     string         // id of the table that Commit has superseded
-	sink           sink
+	sink           storage.Sink
 	declared       []collate.Declaration // see Declare
 	kinds          collate.Kinds         // of the table to which it appends
 	size           *segmentSize          // of a merged segment
@@ -31,22 +32,8 @@ type Writer struct {
 	done bool
 
 	mu     sync.Mutex
-	chunks map[int]*written
+	chunks map[int]*storage.ChunkInfo
 	err    error // the first error of Write
-}
-
-// written is what the manifest will say about a chunk.
-type written struct {
-	rows    int
-	bytes   int64 // of its arrays; 0 if another node wrote it
-	columns []writtenColumn
-}
-
-type writtenColumn struct {
-	typ   column.Type
-	coded bool
-	dict  *column.Dict
-	stats column.Stats
 }
 
 // Fields returns the columns that the rows must have, or nil if the table is new.
@@ -58,9 +45,9 @@ func (w *Writer) Of() string { return w.entry.Of }
 // begin starts an empty table with a new id.
 func (w *Writer) begin(ctx context.Context) error {
 	id := w.node.tableID(ctx) + w.home
-	var s sink
+	var s storage.Sink
 	if w.node.net == nil {
-		s = w.node.place.begin(id, w.entry.Of != "")
+		s = w.node.place.NewTable(id, w.entry.Of != "")
 	} else {
 		var err error
 		if s, err = w.node.spread(ctx, id); err != nil {
@@ -68,7 +55,7 @@ func (w *Writer) begin(ctx context.Context) error {
 		}
 	}
 	w.node.noteLoad(w.id, false) // of an earlier attempt
-	w.id, w.sink, w.chunks, w.err = id, s, map[int]*written{}, nil
+	w.id, w.sink, w.chunks, w.err = id, s, map[int]*storage.ChunkInfo{}, nil
 	w.node.noteLoad(id, true)
 	return nil
 }
@@ -81,7 +68,7 @@ func (w *Writer) Restart(ctx context.Context) error {
 	if w.done {
 		return failTable("load", w.name, ErrClosed)
 	}
-	err := w.sink.abort()
+	err := w.sink.Abort()
 	if err == nil {
 		err = w.begin(ctx)
 	}
@@ -112,7 +99,7 @@ func (w *Writer) Write(ctx context.Context, seq int, arrays []*column.Array) err
 }
 
 func (w *Writer) fail(seq int, err error) error {
-	return fail(Error{Op: "load", Table: w.name, Chunk: seq}, err)
+	return storage.Wrap(Error{Op: "load", Table: w.name, Chunk: seq}, err)
 }
 
 func (w *Writer) add(ctx context.Context, seq int, arrays []*column.Array) error {
@@ -122,15 +109,15 @@ func (w *Writer) add(ctx context.Context, seq int, arrays []*column.Array) error
 	if w.forOld() {
 		arrays = withOldForms(arrays)
 	}
-	c, err := describe(arrays)
+	c, err := storage.DescribeChunk(arrays)
 	if err != nil {
 		return err
 	}
-	if err := w.register(seq, c); err != nil || c.rows == 0 {
+	if err := w.register(seq, c); err != nil || c.Rows == 0 {
 		return err
 	}
 	defer w.endWith(ctx)()
-	return w.sink.write(seq, arrays)
+	return w.sink.Write(seq, arrays)
 }
 
 // endWith makes the whole load end if ctx does before stop is called, because another node may take
@@ -144,40 +131,20 @@ func (w *Writer) endWith(ctx context.Context) (stop func() bool) {
 
 // register notes a chunk before it is written. It returns an error if there is one with the same
 // number.
-func (w *Writer) register(seq int, c *written) error {
+func (w *Writer) register(seq int, c *storage.ChunkInfo) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.err != nil {
 		return fmt.Errorf("the load has failed: %w", w.err)
 	}
-	if seq < 0 || seq > maxChunks {
-		return fmt.Errorf("chunks are numbered from 0 to %d", maxChunks)
+	if seq < 0 || seq > storage.MaxChunks {
+		return fmt.Errorf("chunks are numbered from 0 to %d", storage.MaxChunks)
 	}
 	if w.chunks[seq] != nil {
 		return errors.New("a chunk of that number was written before")
 	}
 	w.chunks[seq] = c
 	return nil
-}
-
-const maxChunks = 999_999_999
-
-func describe(arrays []*column.Array) (*written, error) {
-	c := &written{columns: make([]writtenColumn, len(arrays))}
-	for i, a := range arrays {
-		if i == 0 {
-			c.rows = a.N
-		}
-		if a.N != c.rows {
-			return nil, fmt.Errorf("column %d has %d rows, column 0 has %d", i, a.N, c.rows)
-		}
-		c.bytes += a.Size()
-		s := a.Stats
-		s.Rows, s.Min, s.Max = int64(a.N), bound(s.Min), bound(s.Max)
-		s.Times = collate.NotesOf(s)
-		c.columns[i] = writtenColumn{typ: a.Type, coded: coded(a.Layout), dict: a.Dict, stats: s}
-	}
-	return c, nil
 }
 
 // Commit stores the dictionaries and the manifest, and publishes the table. dicts has an entry for
@@ -197,7 +164,7 @@ func (w *Writer) Commit(ctx context.Context, fields []column.Field, dicts []*col
 	}
 	s, err := w.finish(ctx, fields, dicts)
 	if err != nil {
-		return nil, failTable("load", w.name, also(err, w.sink.abort()))
+		return nil, failTable("load", w.name, storage.WithCleanup(err, w.sink.Abort()))
 	}
 	s.size.Store(w.knownSize())
 	copies := 1
@@ -206,7 +173,7 @@ func (w *Writer) Commit(ctx context.Context, fields []column.Field, dicts []*col
 	}
 	t, err := w.node.publish(ctx, w, s, copies)
 	if err != nil {
-		return nil, failTable("load", w.name, also(err, s.release(), w.sink.abort()))
+		return nil, failTable("load", w.name, storage.WithCleanup(err, s.release(), w.sink.Abort()))
 	}
 	if appends {
 		w.node.scheduleCompaction(w.entry.Of)
@@ -222,7 +189,7 @@ func (w *Writer) Commit(ctx context.Context, fields []column.Field, dicts []*col
 func (w *Writer) knownSize() *segmentSize {
 	var size segmentSize
 	for _, c := range w.chunks {
-		size.rows, size.bytes = size.rows+int64(c.rows), size.bytes+c.bytes
+		size.rows, size.bytes = size.rows+int64(c.Rows), size.bytes+c.Bytes
 	}
 	if w.size == nil && isLarge(size.rows, size.bytes, w.node.mergeLimit()) {
 		return &segmentSize{size.rows, size.bytes}
@@ -245,15 +212,15 @@ func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*col
 	if w.fields != nil && !slices.Equal(fields, w.fields) {
 		return nil, fmt.Errorf("the table has the columns %s, and the new rows have %s", listed(w.fields), listed(fields))
 	}
-	m, err := newManifest(w.id, w.node.id, w.name, fields, dicts, w.chunks)
+	m, err := storage.NewManifest(w.id, w.node.id, w.name, fields, dicts, w.chunks)
 	if err != nil {
 		return nil, err
 	}
-	if m.declared = w.declared; w.forOld() {
-		m.makeOld()
+	if m.Declared = w.declared; w.forOld() {
+		m.MakeLegacy()
 	}
 	defer w.endWith(ctx)()
-	v, err := w.sink.commit(m, dicts)
+	v, err := w.sink.Commit(m, dicts)
 	if err != nil {
 		return nil, err
 	}
@@ -281,5 +248,5 @@ func (w *Writer) Abort() error {
 	}
 	w.done = true
 	w.node.noteLoad(w.id, false)
-	return failTable("abort load of", w.name, w.sink.abort())
+	return failTable("abort load of", w.name, w.sink.Abort())
 }

@@ -5,9 +5,9 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -66,19 +66,15 @@ func (w *Writer) Add(part []byte) error {
 	if w.done {
 		return failTable("load", w.name, ErrClosed)
 	}
-	m, err := readManifest(part)
-	if err == nil && m.id != w.id {
-		err = fmt.Errorf("%w: the part is of table %s", ErrGarbled, m.id)
+	m, err := storage.ReadManifest(part)
+	if err == nil && m.ID != w.id {
+		err = fmt.Errorf("%w: the part is of table %s", ErrGarbled, m.ID)
 	}
 	if err != nil {
 		return failTable("load", w.name, err)
 	}
-	for i, seq := range m.chunks {
-		c := &written{rows: m.rows[i], columns: make([]writtenColumn, len(m.fields))}
-		for col, f := range m.fields {
-			c.columns[col] = writtenColumn{typ: f.Type, coded: m.dicts[col], stats: m.stats[col][i]}
-		}
-		if err := w.register(seq, c); err != nil {
+	for i, seq := range m.Chunks {
+		if err := w.register(seq, m.ChunkInfo(i)); err != nil {
 			return w.fail(seq, err)
 		}
 	}
@@ -100,7 +96,7 @@ func (n *Node) Part(ctx context.Context, share []byte) (*Part, error) {
 	if err := json.Unmarshal(share, &sh); err != nil {
 		return nil, fmt.Errorf("%w: the description of a shared load: %w", ErrGarbled, err)
 	}
-	if !isTableID(sh.ID) || len(sh.Members) == 0 {
+	if !storage.IsTableID(sh.ID) || len(sh.Members) == 0 {
 		return nil, fmt.Errorf("%w: the description of a shared load", ErrGarbled)
 	}
 	if n.net == nil {
@@ -115,7 +111,7 @@ func (n *Node) Part(ctx context.Context, share []byte) (*Part, error) {
 	}
 	s := &spread{node: n, id: sh.ID, kind: kindPart, members: sh.Members, placed: newPlacement(sh.ID, sh.Members, sh.Replicas), local: local}
 	s.begin(ctx)
-	return &Part{w: &Writer{node: n, name: sh.Name, id: sh.ID, sink: s, chunks: map[int]*written{}}, s: s, local: local}, nil
+	return &Part{w: &Writer{node: n, name: sh.Name, id: sh.ID, sink: s, chunks: map[int]*storage.ChunkInfo{}}, s: s, local: local}, nil
 }
 
 // Write is like Writer.Write. Each chunk number may be used in one part only.
@@ -137,40 +133,19 @@ func (p *Part) Finish(ctx context.Context, fields []column.Field) ([]byte, error
 	if err == nil {
 		err = ctx.Err()
 	}
-	var m *manifest
+	var m *storage.Manifest
 	if err == nil {
-		m, err = partManifestOf(w, fields)
+		m, err = storage.NewPartialManifest(w.id, w.node.id, w.name, fields, w.chunks)
 	}
 	if err == nil {
+		m.Legacy = w.forOld()
 		err = p.s.finish()
 	}
 	p.end(err)
 	if err != nil {
 		return nil, failTable("load a part of", w.name, err)
 	}
-	return m.bytes(), nil
-}
-
-// partManifestOf returns a manifest of the chunks of a part. A column has a dictionary if some
-// arrays have codes.
-func partManifestOf(w *Writer, fields []column.Field) (*manifest, error) {
-	m := &manifest{
-		id: w.id, home: w.node.id, name: w.name, fields: fields,
-		dicts: make([]bool, len(fields)), stats: make([][]column.Stats, len(fields)), spread: true, old: w.forOld(),
-	}
-	for _, seq := range slices.Sorted(maps.Keys(w.chunks)) {
-		c := w.chunks[seq]
-		if len(c.columns) != len(fields) {
-			return nil, fail(Error{Op: "check", Chunk: seq}, fmt.Errorf("%d arrays for %d columns", len(c.columns), len(fields)))
-		}
-		for i, a := range c.columns {
-			m.dicts[i] = m.dicts[i] || a.coded
-		}
-		if c.rows > 0 {
-			m.add(seq, c)
-		}
-	}
-	return m, nil
+	return m.Encode(), nil
 }
 
 // Abort makes the whole load fail. After Finish it does nothing.

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 )
 
@@ -204,16 +205,16 @@ func TestPartsOfNoLoad(t *testing.T) {
 	ctx, cancel := context.WithCancelCause(t.Context())
 	gone := errors.New("gone")
 	cancel(gone)
-	_, err := n.Part(ctx, []byte(`{"ID":"`+newID()+`","Members":[{}]}`))
+	_, err := n.Part(ctx, []byte(`{"ID":"`+storage.NewID()+`","Members":[{}]}`))
 	wantErr(t, err, gone)
 
 	w, err := n.Create(t.Context(), "t")
 	must(t, err)
-	other := &manifest{id: newID()}
-	wantErr(t, w.Add(other.bytes()), ErrGarbled)
+	other := &storage.Manifest{ID: storage.NewID()}
+	wantErr(t, w.Add(other.Encode()), ErrGarbled)
 	wantErr(t, w.Add([]byte("garbage")), ErrCorrupt)
 	must(t, w.Abort())
-	wantErr(t, w.Add(other.bytes()), ErrClosed)
+	wantErr(t, w.Add(other.Encode()), ErrClosed)
 
 	alone := open(t, Options{})
 	w, err = alone.Create(t.Context(), "t")
@@ -230,7 +231,7 @@ func TestPartsOfNoLoad(t *testing.T) {
 // A part may reach a home before the stream of the node that loads the table.
 func TestPartWaitsForItsLoad(t *testing.T) {
 	m := startMesh(t, 1, 1, false)
-	n, id := m.nodes[0], newID()
+	n, id := m.nodes[0], storage.NewID()
 	joined := make(chan error)
 	go func() {
 		in, err := n.part(t.Context(), id)
@@ -239,22 +240,22 @@ func TestPartWaitsForItsLoad(t *testing.T) {
 		}
 		joined <- err
 	}()
-	in, err := n.expect(newID()) // another table
+	in, err := n.expect(storage.NewID()) // another table
 	must(t, err)
-	must(t, in.abort())
+	must(t, in.Abort())
 	in, err = n.expect(id)
 	must(t, err)
 	must(t, <-joined)
 	if _, err := n.expect(id); err == nil {
 		t.Error("a table is loaded twice at a time")
 	}
-	must(t, in.abort())
-	wantErr(t, in.writeFrames(0, nil, nil), errLoadEnded)
-	wantErr(t, in.write(0, nil), errLoadEnded)
+	must(t, in.Abort())
+	wantErr(t, in.WriteFrames(0, nil, nil), errLoadEnded)
+	wantErr(t, in.Write(0, nil), errLoadEnded)
 }
 
 func TestChunksOfOtherColumnsAreRefused(t *testing.T) {
-	id := newID()
+	id := storage.NewID()
 	blocks := loadBlocks(t, sample{seed: 1, rows: 7, chunkRows: 7}, id)
 	for _, columns := range []int{1, 2, 4} {
 		s := sample{seed: 1, rows: 7, chunkRows: 7, columns: columns}

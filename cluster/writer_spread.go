@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -25,7 +26,7 @@ type spread struct {
 	cancel  context.CancelFunc
 	members []Member
 	placed  *placement
-	local   sink
+	local   storage.Sink
 	streams map[string]*spreadStream // by id of the member
 
 	committed bool // members may have stored the table
@@ -63,27 +64,20 @@ func (s *spread) begin(ctx context.Context) {
 // homes returns the members that should keep a chunk.
 func (s *spread) homes(chunk int) []Member { return s.placed.homes(chunk) }
 
-func (s *spread) write(chunk int, arrays []*column.Array) error {
+func (s *spread) Write(chunk int, arrays []*column.Array) error {
 	homes := s.homes(chunk)
 	if len(homes) == 1 && homes[0].ID == s.node.id {
-		return s.node.atMember(homes[0], s.local.write(chunk, arrays))
+		return s.node.atMember(homes[0], s.local.Write(chunk, arrays))
 	}
-	buf := buffers.Get().(*[]byte)
-	defer buffers.Put(buf)
-	sizes, b, err := appendArrays((*buf)[:0], arrays)
-	*buf = b
-	if err != nil {
-		return err
-	}
-	return s.writeFrames(chunk, sizes, b)
+	return storage.EncodeChunk(arrays, func(sizes []int64, frames []byte) error { return s.WriteFrames(chunk, sizes, frames) })
 }
 
-func (s *spread) writeFrames(chunk int, sizes []int64, frames []byte) error {
+func (s *spread) WriteFrames(chunk int, sizes []int64, frames []byte) error {
 	var g task.Group
 	for _, m := range s.homes(chunk) {
 		g.Go(func() error {
 			if m.ID == s.node.id {
-				return s.node.atMember(m, s.local.writeFrames(chunk, sizes, frames))
+				return s.node.atMember(m, s.local.WriteFrames(chunk, sizes, frames))
 			}
 			return s.send(m, chunkHead(chunk, sizes), frames)
 		})
@@ -150,14 +144,14 @@ func atNode(id string, err error) error {
 }
 
 // endBlocks returns the two blocks that end a load.
-func endBlocks(m *manifest, dicts []*column.Dict) (head, tail []byte, err error) {
-	tail = m.bytes()
+func endBlocks(m *storage.Manifest, dicts []*column.Dict) (head, tail []byte, err error) {
+	tail = m.Encode()
 	sizes := []int64{int64(len(tail))}
 	for col, d := range dicts {
 		at := len(tail)
 		if d != nil {
 			if tail, err = d.AppendBytes(tail); err != nil {
-				return nil, nil, fmt.Errorf("dictionary of column %s: %w", m.fields[col].Name, err)
+				return nil, nil, fmt.Errorf("dictionary of column %s: %w", m.Fields[col].Name, err)
 			}
 		}
 		sizes = append(sizes, int64(len(tail)-at))
@@ -165,20 +159,20 @@ func endBlocks(m *manifest, dicts []*column.Dict) (head, tail []byte, err error)
 	return appendSizes([]byte{blockEnd}, sizes), tail, nil
 }
 
-// commit makes every member store the table, and returns the values on this node.
-func (s *spread) commit(m *manifest, dicts []*column.Dict) (values, error) {
-	m.spread = true
+// Commit makes every member store the table, and returns the values on this node.
+func (s *spread) Commit(m *storage.Manifest, dicts []*column.Dict) (storage.Values, error) {
+	m.Distributed = true
 	head, tail, err := endBlocks(m, dicts)
 	if err != nil {
 		return nil, err
 	}
 	s.committed = true
 	var g task.Group
-	var kept values
+	var kept storage.Values
 	for _, member := range s.members {
 		g.Go(func() (err error) {
 			if member.ID == s.node.id {
-				kept, err = s.local.commit(m, dicts)
+				kept, err = s.local.Commit(m, dicts)
 				return s.node.atMember(member, err)
 			}
 			if err := s.send(member, head, tail); err != nil {
@@ -198,13 +192,13 @@ func (s *spread) commit(m *manifest, dicts []*column.Dict) (values, error) {
 	}
 	if err != nil {
 		if kept != nil {
-			err = also(err, kept.close())
+			err = storage.WithCleanup(err, kept.Close())
 		}
 		return nil, err
 	}
 	s.cancel()
 	if kept == nil { // this node is not one of the members
-		return newRemoteValues(s.node.remote, m), s.local.abort()
+		return newRemoteValues(s.node.remote, m), s.local.Abort()
 	}
 	return kept, nil
 }
@@ -228,9 +222,9 @@ func (s *spread) finish() error {
 	return g.Wait()
 }
 
-// abort breaks the streams, so that the members remove what they have stored. Members that have
+// Abort breaks the streams, so that the members remove what they have stored. Members that have
 // committed get a request to remove the table, unless the catalogue has an entry for it.
-func (s *spread) abort() error {
+func (s *spread) Abort() error {
 	s.stop()
 	if _, announced := s.node.entry(s.id); s.committed && !announced {
 		ctx, cancel := context.WithTimeout(context.Background(), undoTime)
@@ -245,7 +239,7 @@ func (s *spread) abort() error {
 		}
 		g.Wait()
 	}
-	return s.local.abort()
+	return s.local.Abort()
 }
 
 // stop breaks the streams that are still open.

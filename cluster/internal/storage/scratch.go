@@ -1,4 +1,4 @@
-package cluster
+package storage
 
 import (
 	"errors"
@@ -24,16 +24,13 @@ type Scratch interface {
 	Close() error
 }
 
-// Scratch returns an empty Scratch.
-func (n *Node) Scratch() Scratch { return n.place.scratch() }
-
 // memoryScratch keeps the arrays as they are.
 type memoryScratch struct {
 	mu     sync.Mutex
 	chunks map[int][]*column.Array
 }
 
-func (m *memory) scratch() Scratch { return &memoryScratch{chunks: map[int][]*column.Array{}} }
+func (m *memory) Scratch() Scratch { return &memoryScratch{chunks: map[int][]*column.Array{}} }
 
 func (s *memoryScratch) Add(seq int, arrays []*column.Array) error {
 	s.mu.Lock()
@@ -51,7 +48,7 @@ func (s *memoryScratch) Chunk(seq int, dicts []*column.Dict) ([]*column.Array, e
 		return nil, errNotKept(seq)
 	}
 	for i, a := range arrays {
-		if coded(a.Layout) {
+		if IsCoded(a.Layout) {
 			own := *a
 			own.Dict = dicts[i]
 			arrays[i] = &own
@@ -72,7 +69,7 @@ func errNotKept(seq int) error { return fmt.Errorf("chunk %d is not kept", seq) 
 // directoryScratch keeps the arrays as frames in a file, one chunk after the other. The file need
 // not be durable.
 type directoryScratch struct {
-	d    *directory
+	d    *Directory
 	name string
 
 	mu      sync.Mutex
@@ -89,26 +86,19 @@ type scratchChunk struct {
 	sizes []int64
 }
 
-func (d *directory) scratch() Scratch {
-	return &directoryScratch{d: d, name: d.file(newID() + "-0" + packSuffix + temporary), chunks: map[int]scratchChunk{}}
+func (d *Directory) Scratch() Scratch {
+	return &directoryScratch{d: d, name: d.file(NewID() + "-0" + packSuffix + temporary), chunks: map[int]scratchChunk{}}
 }
 
 func (s *directoryScratch) Add(seq int, arrays []*column.Array) error {
-	buf := buffers.Get().(*[]byte)
-	defer buffers.Put(buf)
-	sizes, b, err := appendArrays((*buf)[:0], arrays)
-	*buf = b
-	if err != nil {
-		return err
-	}
-	f, at, err := s.reserve(seq, sizes, int64(len(b)))
-	if err != nil {
-		return err
-	}
-	if _, err := f.WriteAt(b, at); err != nil {
-		return inFile(s.name, err)
-	}
-	return nil
+	return EncodeChunk(arrays, func(sizes []int64, b []byte) error {
+		f, at, err := s.reserve(seq, sizes, int64(len(b)))
+		if err != nil {
+			return err
+		}
+		_, err = f.WriteAt(b, at)
+		return InFile(s.name, err)
+	})
 }
 
 // reserve returns the file, and the position for a chunk.
@@ -121,7 +111,7 @@ func (s *directoryScratch) reserve(seq int, sizes []int64, size int64) (f vfs.Fi
 		}
 		s.made = true
 		if s.file, err = s.d.fs.Create(s.name); err != nil {
-			return nil, 0, inFile(s.name, err)
+			return nil, 0, InFile(s.name, err)
 		}
 	}
 	at = s.size
@@ -139,9 +129,9 @@ func (s *directoryScratch) Chunk(seq int, dicts []*column.Dict) ([]*column.Array
 	for i, size := range sizes {
 		a, err := column.ReadArray(b[:size:size], dicts[i])
 		if err != nil {
-			return nil, fail(Error{Op: "read", Chunk: seq, File: s.name}, err)
+			return nil, Wrap(Error{Op: "read", Chunk: seq, File: s.name}, err)
 		}
-		arrays[i], b = a, b[aligned(size):]
+		arrays[i], b = a, b[Aligned(size):]
 	}
 	return arrays, nil
 }
@@ -156,7 +146,7 @@ func (s *directoryScratch) take(seq int) (b []byte, sizes []int64, err error) {
 	}
 	if s.mapping == nil {
 		if err := s.read(); err != nil {
-			return nil, nil, inFile(s.name, err)
+			return nil, nil, InFile(s.name, err)
 		}
 	}
 	delete(s.chunks, seq)
@@ -204,5 +194,5 @@ func (s *directoryScratch) Close() error {
 		errs = append(errs, s.mapping.Close())
 		s.mapping = nil
 	}
-	return inFile(s.name, errors.Join(append(errs, s.remove())...))
+	return InFile(s.name, errors.Join(append(errs, s.remove())...))
 }

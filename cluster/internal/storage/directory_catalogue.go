@@ -1,4 +1,4 @@
-package cluster
+package storage
 
 import (
 	"cmp"
@@ -48,22 +48,34 @@ func (e Entry) frame() []byte {
 	return column.AppendFrame(nil, column.KindEntry, b)
 }
 
+// EntryDamage says why a table cannot have its name. Such a table has its id as its name, so that its
+// rows can be read. Rename and Drop repair it.
+type EntryDamage struct {
+	Name string // also the name of another table; "" if the entry cannot be read
+	File string // of the entry
+	Err  error
+}
+
+// Catalogue returns the entries as they were when the directory was opened, or at the last
+// Reload, and the tables whose entries are damaged, by id. The caller must not change them.
+func (d *Directory) Catalogue() ([]Entry, map[string]EntryDamage) { return d.entries, d.damaged }
+
 // syncsAtOnce is the number of files that are synced side by side.
 const syncsAtOnce = 16
 
-// publishAll is publish for entries of other nodes. Many new files take little longer than one.
-func (d *directory) publishAll(entries []Entry) error {
-	ends := func(e Entry) bool { return !e.hasValues() }
-	if slices.ContainsFunc(entries, ends) && slices.ContainsFunc(entries, Entry.hasValues) {
+// PutEntries is publish for entries of other nodes. Many new files take little longer than one.
+func (d *Directory) PutEntries(entries []Entry) error {
+	ends := func(e Entry) bool { return !HasValues(e) }
+	if slices.ContainsFunc(entries, ends) && slices.ContainsFunc(entries, HasValues) {
 		// New tables come first, so that no crash leaves only the end of those that they replace.
-		if err := d.publishAll(slices.DeleteFunc(slices.Clone(entries), ends)); err != nil {
+		if err := d.PutEntries(slices.DeleteFunc(slices.Clone(entries), ends)); err != nil {
 			return err
 		}
-		entries = slices.DeleteFunc(slices.Clone(entries), Entry.hasValues)
+		entries = slices.DeleteFunc(slices.Clone(entries), HasValues)
 	}
 	if len(entries) < 3 {
 		for _, e := range entries {
-			if err := d.publish(e); err != nil {
+			if err := d.PutEntry(e); err != nil {
 				return err
 			}
 		}
@@ -72,8 +84,8 @@ func (d *directory) publishAll(entries []Entry) error {
 	if err := d.writable(); err != nil {
 		return err
 	}
-	if live, dropped := split(entries); len(dropped) >= tombstoneBatch {
-		if err := d.publishAll(live); err != nil {
+	if live, dropped := SplitTombstones(entries); len(dropped) >= TombstoneBatch {
+		if err := d.PutEntries(live); err != nil {
 			return err
 		}
 		return d.appendTombstones(dropped)
@@ -87,10 +99,10 @@ func (d *directory) publishAll(entries []Entry) error {
 		file := d.file(e.ID + entrySuffix)
 		var f vfs.File
 		if f, made = d.fs.Create(file + temporary); made != nil {
-			made = inFile(file, made)
+			made = InFile(file, made)
 			break
 		}
-		g.Go(func() error { return inFile(file, fill(f, e.frame())) })
+		g.Go(func() error { return InFile(file, fill(f, e.frame())) })
 	}
 	if err := cmp.Or(made, g.Wait()); err != nil {
 		for _, e := range entries {
@@ -101,11 +113,11 @@ func (d *directory) publishAll(entries []Entry) error {
 	for _, e := range entries {
 		file := d.file(e.ID + entrySuffix)
 		if err := d.fs.Rename(file+temporary, file); err != nil {
-			return d.halfWay(inFile(file, err))
+			return d.halfWay(InFile(file, err))
 		}
 	}
 	if err := d.fs.SyncDir(d.path); err != nil {
-		return d.halfWay(inFile(d.path, err))
+		return d.halfWay(InFile(d.path, err))
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -115,7 +127,7 @@ func (d *directory) publishAll(entries []Entry) error {
 	return nil
 }
 
-func (d *directory) publish(e Entry) error {
+func (d *Directory) PutEntry(e Entry) error {
 	if err := d.writable(); err != nil {
 		return err
 	}
@@ -149,9 +161,9 @@ func (d *directory) publish(e Entry) error {
 // publishPack finishes a pack with the entry of its table in it, so that a small segment takes one
 // file. If the entry changes, it gets a file of its own, and that in the pack no longer counts. The
 // entry is there twice: if it were lost, the table that has the rows would seem to be whole.
-func (d *directory) publishPack(id string, p *packWriter, entry []byte) error {
-	value := packEntry{part{kind: partEntry}.name(id), int64(len(entry))}
-	twice := pad(entry)
+func (d *Directory) publishPack(id string, p *packWriter, entry []byte) error {
+	value := packEntry{ValueID{Kind: EntryValue}.Name(id), int64(len(entry))}
+	twice := Pad(entry)
 	twice = append(twice, twice...)
 	if err := p.write(twice, p.reserve([]packEntry{value, value}, int64(len(twice)))); err != nil {
 		return err
@@ -159,9 +171,9 @@ func (d *directory) publishPack(id string, p *packWriter, entry []byte) error {
 	if err := p.seal(); err != nil {
 		return err
 	}
-	err := inFile(p.file, d.fs.Rename(p.file+temporary, p.file))
+	err := InFile(p.file, d.fs.Rename(p.file+temporary, p.file))
 	if err == nil {
-		err = inFile(d.path, d.fs.SyncDir(d.path))
+		err = InFile(d.path, d.fs.SyncDir(d.path))
 	}
 	if err != nil {
 		return d.undo(filepath.Base(p.file), err)
@@ -177,8 +189,8 @@ var errNoEntry = errors.New("no entry")
 
 // readEntryIn returns the entry in a file, and the id of its table. An entry in a pack counts only
 // if there is no file for it.
-func (d *directory) readEntryIn(file string) (e Entry, id string, err error) {
-	kind, id := classify(file)
+func (d *Directory) readEntryIn(file string) (e Entry, id string, err error) {
+	kind, id := Classify(file)
 	switch {
 	case kind == entrySuffix:
 		e, err = d.readEntry(id)
@@ -191,13 +203,13 @@ func (d *directory) readEntryIn(file string) (e Entry, id string, err error) {
 }
 
 // readPackEntry returns the entry in a pack of the table with that id.
-func (d *directory) readPackEntry(file, id string) (e Entry, err error) {
+func (d *Directory) readPackEntry(file, id string) (e Entry, err error) {
 	found := errNoEntry
-	p, err := openPack(d.fs, d.file(file), func(name string, at location) error {
-		if owner, which, ok := parsePart(name); !ok || owner != id || which.kind != partEntry {
+	p, err := openPack(d.fs, d.file(file), func(name string, at Location) error {
+		if owner, which, ok := ParseValueID(name); !ok || owner != id || which.Kind != EntryValue {
 			return nil
 		}
-		return at.read(func(b []byte) (err error) {
+		return at.Read(func(b []byte) (err error) {
 			e, err = parseEntry(b, id)
 			found = nil
 			return err
@@ -213,7 +225,7 @@ func (d *directory) readPackEntry(file, id string) (e Entry, err error) {
 }
 
 // searchEntry returns the entry in a damaged pack, if one of them is whole.
-func (d *directory) searchEntry(file, id string) (e Entry, found bool) {
+func (d *Directory) searchEntry(file, id string) (e Entry, found bool) {
 	b, err := d.fs.ReadFile(d.file(file))
 	for ; err == nil && len(b) >= packAlign; b = b[packAlign:] {
 		frame, whole := column.FirstFrame(b)
@@ -227,7 +239,7 @@ func (d *directory) searchEntry(file, id string) (e Entry, found bool) {
 	return Entry{}, false
 }
 
-func (d *directory) readEntry(id string) (Entry, error) {
+func (d *Directory) readEntry(id string) (Entry, error) {
 	frame, err := d.fs.ReadFile(d.file(id + entrySuffix))
 	if err != nil {
 		return Entry{}, err
@@ -251,18 +263,18 @@ func parseEntry(frame []byte, id string) (Entry, error) {
 	if e.ID != id {
 		return Entry{}, fmt.Errorf("read catalogue entry: %w: it is that of table %q", ErrCorrupt, e.ID)
 	}
-	if err := checkName(e.Name); err != nil && !e.Dropped && e.Of == "" {
+	if err := CheckName(e.Name); err != nil && !e.Dropped && e.Of == "" {
 		return Entry{}, fmt.Errorf("read catalogue entry: %w: %w", ErrCorrupt, err)
 	}
 	return e, nil
 }
 
-func (d *directory) forget(id string) error {
+func (d *Directory) DeleteEntry(id string) error {
 	if err := d.writable(); err != nil {
 		return err
 	}
 	if !d.hasFile(id) { // the entry is in the pack
-		d.remove(id)
+		d.RemoveValues(id)
 	}
 	if err := d.erase(id + entrySuffix); err != nil {
 		return d.halfWay(err)
@@ -274,13 +286,13 @@ func (d *directory) forget(id string) error {
 }
 
 // hasFile reports whether the entry of a table has a file of its own.
-func (d *directory) hasFile(id string) bool {
+func (d *Directory) hasFile(id string) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.known[id]
 }
 
-func (d *directory) discard(id string) {
+func (d *Directory) DiscardEntry(id string) {
 	if d.writable() != nil || !d.hasFile(id) || d.fs.Remove(d.file(id+entrySuffix)) != nil {
 		return
 	}
@@ -289,25 +301,25 @@ func (d *directory) discard(id string) {
 	delete(d.known, id)
 }
 
-func (d *directory) unclaimed() []string { return d.strays }
+func (d *Directory) Orphans() []string { return d.strays }
 
 // damagedSuffix is added to the names of files that are put aside.
 const damagedSuffix = ".damaged"
 
-func (d *directory) aside(id string) error {
+func (d *Directory) Quarantine(id string) error {
 	d.mu.Lock()
 	files := d.packs[id]
 	delete(d.packs, id)
 	d.mu.Unlock()
 	for _, f := range files {
 		if err := d.fs.Rename(f, f+damagedSuffix); err != nil {
-			return inFile(f, err)
+			return InFile(f, err)
 		}
 	}
-	return inFile(d.path, d.fs.SyncDir(d.path))
+	return InFile(d.path, d.fs.SyncDir(d.path))
 }
 
-func (d *directory) remove(id string) {
+func (d *Directory) RemoveValues(id string) {
 	d.mu.Lock()
 	files := d.packs[id]
 	delete(d.packs, id)

@@ -1,4 +1,4 @@
-package cluster
+package storage
 
 import (
 	"errors"
@@ -16,23 +16,23 @@ import (
 	"github.com/eau2db/eau2/cluster/vfs"
 )
 
-// directory keeps everything in the files of a directory. The package documentation lists the files
+// Directory keeps everything in the files of a directory. The package documentation lists the files
 // and the order in which they are written.
-type directory struct {
+type Directory struct {
 	fs   vfs.FS
 	path string
-	identity
+	Identity
 	lock io.Closer // nil if the node only reads
 	// A pack is full at this size. A single chunk may exceed it.
-	packSize int64
-	unpacked *cache
+	PackSize int64
+	unpacked *Cache
 	mapped   atomic.Int64 // packs of tables
 
-	entries []Entry           // of the catalogue, when the directory was opened
-	damaged map[string]damage // tables, by id, when the directory was opened
-	over    map[string]bool   // ids whose entries no longer counted, when the directory was opened
-	strays  []string          // ids of tables whose entries had not come, when the directory was opened
-	changed time.Time         // of the directory; a node that only reads need not read these two again until it changes
+	entries []Entry                // of the catalogue, when the directory was opened
+	damaged map[string]EntryDamage // tables, by id, when the directory was opened
+	over    map[string]bool        // ids whose entries no longer counted, when the directory was opened
+	strays  []string               // ids of tables whose entries had not come, when the directory was opened
+	changed time.Time              // of the directory; a node that only reads need not read these two again until it changes
 
 	mu         sync.Mutex
 	packs      map[string][]string    // the files of each table, by id
@@ -51,27 +51,28 @@ const (
 	valueSuffix = ".value"
 )
 
-// openDirectory opens a directory, and makes it if there is none. It changes nothing before it
-// knows that the directory belongs to eau2.
-func openDirectory(fs vfs.FS, path string) (*directory, error) {
-	d := newDirectory(fs, path)
+// OpenDirectory opens a directory, and makes it if there is none. It changes nothing before it
+// knows that the directory belongs to eau2. unpacked caches the values that were unpacked.
+func OpenDirectory(fs vfs.FS, path string, unpacked *Cache) (*Directory, error) {
+	d := newDirectory(fs, path, unpacked)
 	if err := d.take(); err != nil {
 		return nil, err
 	}
 	if err := d.recover(); err != nil {
-		return nil, also(err, d.lock.Close())
+		return nil, WithCleanup(err, d.lock.Close())
 	}
 	return d, nil
 }
 
-func newDirectory(fs vfs.FS, path string) *directory {
-	return &directory{
-		fs: fs, path: path, packSize: packSize, unpacked: newCache(0, noLimit{}), packs: map[string][]string{}, open: map[string]*packWriter{}, known: map[string]bool{}, damaged: map[string]damage{},
+func newDirectory(fs vfs.FS, path string, unpacked *Cache) *Directory {
+	return &Directory{
+		fs: fs, path: path, PackSize: packSize, unpacked: unpacked,
+		packs: map[string][]string{}, open: map[string]*packWriter{}, known: map[string]bool{}, damaged: map[string]EntryDamage{},
 	}
 }
 
 // take checks the directory and locks it.
-func (d *directory) take() error {
+func (d *Directory) take() error {
 	files, err := d.fs.List(d.path)
 	if errors.Is(err, fs.ErrNotExist) {
 		err = makeDir(d.fs, d.path)
@@ -95,7 +96,7 @@ func (d *directory) take() error {
 
 // identify returns the node and cluster that the directory belongs to. They are empty for an empty
 // directory, and for one whose first opening was interrupted.
-func (d *directory) identify(files []string) (i identity, err error) {
+func (d *Directory) identify(files []string) (i Identity, err error) {
 	if slices.Contains(files, nodeFile) || slices.Contains(files, nodeCopy) {
 		return d.readNode()
 	}
@@ -112,17 +113,17 @@ func (d *directory) identify(files []string) (i identity, err error) {
 var notForeign = []string{lockFile, nodeFile + temporary, nodeCopy + temporary, "lost+found"}
 
 // recover reads the catalogue, and removes what an interrupted process left.
-func (d *directory) recover() error {
+func (d *Directory) recover() error {
 	files, err := d.fs.List(d.path)
 	if err != nil {
 		return err
 	}
-	if d.identity, err = d.identify(files); err != nil {
+	if d.Identity, err = d.identify(files); err != nil {
 		return err
 	}
-	known := d.node != ""
+	known := d.NodeID != ""
 	if !known {
-		d.node = newID()
+		d.NodeID = NewID()
 	}
 	if err := d.writeNode(); err != nil && !known { // the node file or its copy is enough
 		return err
@@ -143,24 +144,24 @@ func (d *directory) recover() error {
 // readEntries reads the entries of the catalogue. If an entry cannot be read, or two have the same
 // name, the tables get their ids as names. So no table is lost silently, or taken for another. It
 // returns false if some of the files are gone, because another process changes the directory.
-func (d *directory) readEntries(files []string) (all bool) {
+func (d *Directory) readEntries(files []string) (all bool) {
 	all = true
 	replaced := map[string]bool{}
 	d.readTombstones()
 	for _, f := range files {
-		if kind, id := classify(f); kind == entrySuffix && !d.tombstones[id] {
+		if kind, id := Classify(f); kind == entrySuffix && !d.tombstones[id] {
 			d.known[id] = true
 		}
 	}
 	for _, f := range files {
-		if _, id := classify(f); d.tombstones[id] {
+		if _, id := Classify(f); d.tombstones[id] {
 			continue
 		}
 		e, id, err := d.readEntryIn(f)
 		if errors.Is(err, errNoEntry) {
 			continue
 		}
-		if kind, _ := classify(f); err != nil && kind == packSuffix && d.clusterID != "" {
+		if kind, _ := Classify(f); err != nil && kind == packSuffix && d.Cluster != "" {
 			// In a cluster each table has a file for its entry, so these are rows that were replaced.
 			if d.lock != nil && errors.Is(err, ErrCorrupt) {
 				_ = d.fs.Rename(d.file(f), d.file(f)+damagedSuffix)
@@ -199,7 +200,7 @@ func (d *directory) readEntries(files []string) (all bool) {
 }
 
 // unname notes why the table at position i of d.entries cannot have its name.
-func (d *directory) unname(i int, id string, err error) {
+func (d *Directory) unname(i int, id string, err error) {
 	if _, done := d.damaged[id]; done {
 		return
 	}
@@ -207,13 +208,13 @@ func (d *directory) unname(i int, id string, err error) {
 	if !d.known[id] {
 		file = id + firstPack
 	}
-	d.damaged[id] = damage{d.entries[i].Name, d.file(file), err}
+	d.damaged[id] = EntryDamage{d.entries[i].Name, d.file(file), err}
 	d.entries[i] = Entry{ID: id, Name: id}
 }
 
 // clearOver removes the entries that no longer count. If other nodes know of a table, an entry
 // stays that says that it was dropped.
-func (d *directory) clearOver() error {
+func (d *Directory) clearOver() error {
 	var all Entries
 	for _, e := range d.entries {
 		all.Put(e)
@@ -222,14 +223,14 @@ func (d *directory) clearOver() error {
 	for id := range d.over {
 		if e, _ := all.Get(id); e.Of == "" && e.Named.Count > 0 {
 			e = Entry{ID: id, Dropped: true}
-			if err := d.publish(e); err != nil {
+			if err := d.PutEntry(e); err != nil {
 				return err
 			}
 			all.Put(e)
 			continue
 		}
 		if err := d.fs.Remove(d.file(id + entrySuffix)); err != nil && d.known[id] {
-			return inFile(d.file(id+entrySuffix), fmt.Errorf("remove what an interrupted change left: %w", err))
+			return InFile(d.file(id+entrySuffix), fmt.Errorf("remove what an interrupted change left: %w", err))
 		}
 		delete(d.known, id)
 		all.Delete(id)
@@ -240,13 +241,13 @@ func (d *directory) clearOver() error {
 
 // clear removes what an interrupted process left. It keeps files that eau2 did not write, and
 // tables without an entry if other nodes may have that.
-func (d *directory) clear(files []string) error {
+func (d *Directory) clear(files []string) error {
 	live := map[string]bool{}
 	for _, e := range d.entries {
-		live[e.ID] = e.hasValues()
+		live[e.ID] = HasValues(e)
 	}
 	for _, f := range files {
-		kind, id := classify(f)
+		kind, id := Classify(f)
 		if kind == packSuffix {
 			d.packs[id] = append(d.packs[id], d.file(f))
 		} else if kind == temporary || kind == entrySuffix && d.tombstones[id] {
@@ -274,30 +275,30 @@ func (d *directory) clear(files []string) error {
 }
 
 // unlink removes a file that an interrupted process left.
-func (d *directory) unlink(name string) error {
+func (d *Directory) unlink(name string) error {
 	if err := d.fs.Remove(d.file(name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return inFile(d.file(name), fmt.Errorf("remove what an interrupted load left: %w", err))
+		return InFile(d.file(name), fmt.Errorf("remove what an interrupted load left: %w", err))
 	}
 	return nil
 }
 
 // awaited reports whether other nodes may have the entry of a table that has none here: they loaded
 // it together, and all of it is here that this node should have.
-func (d *directory) awaited(id string) bool {
-	if d.clusterID == "" || d.over[id] {
+func (d *Directory) awaited(id string) bool {
+	if d.Cluster == "" || d.over[id] {
 		return false
 	}
-	c, err := d.load(id)
+	m, v, err := d.Load(id)
 	if err != nil {
 		return !errors.Is(err, ErrCorrupt) && !errors.Is(err, fs.ErrNotExist)
 	}
-	defer c.values.close()
-	return c.manifest.spread
+	defer v.Close()
+	return m.Distributed
 }
 
-// classify returns the kind of a file, which is its suffix, and the id in its name. For files that
+// Classify returns the kind of a file, which is its suffix, and the id in its name. For files that
 // eau2 did not write it returns "".
-func classify(file string) (kind, id string) {
+func Classify(file string) (kind, id string) {
 	base, isTemporary := strings.CutSuffix(file, temporary)
 	switch {
 	case base == nodeFile, base == nodeCopy, base == membersFile, base == tombstoneFile:
@@ -317,7 +318,7 @@ func classify(file string) (kind, id string) {
 			return "", ""
 		}
 	}
-	if (kind == entrySuffix || kind == packSuffix) && !isTableID(id) {
+	if (kind == entrySuffix || kind == packSuffix) && !IsTableID(id) {
 		return "", ""
 	}
 	if kind != "" && isTemporary {
@@ -326,9 +327,9 @@ func classify(file string) (kind, id string) {
 	return kind, id
 }
 
-func (d *directory) file(name string) string { return filepath.Join(d.path, name) }
+func (d *Directory) file(name string) string { return filepath.Join(d.path, name) }
 
-func (d *directory) close() error {
+func (d *Directory) Close() error {
 	if d.lock == nil {
 		return nil
 	}
@@ -355,7 +356,7 @@ func makeDir(fsys vfs.FS, dir string) error {
 }
 
 // writable returns an error if an earlier change ended half way, or the node only reads.
-func (d *directory) writable() error {
+func (d *Directory) writable() error {
 	if d.lock == nil {
 		return ErrReadOnly
 	}
@@ -368,7 +369,7 @@ func (d *directory) writable() error {
 }
 
 // halfWay notes that a change failed with err but may have taken effect.
-func (d *directory) halfWay(err error) error {
+func (d *Directory) halfWay(err error) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.broken == nil {
@@ -379,24 +380,24 @@ func (d *directory) halfWay(err error) error {
 
 // replace writes a small file: under a temporary name, synced, then renamed. If replace fails,
 // changed reports whether the new content may be there nevertheless.
-func (d *directory) replace(name string, content []byte) (changed bool, err error) {
+func (d *Directory) replace(name string, content []byte) (changed bool, err error) {
 	file := d.file(name)
 	if err := d.writeTemporary(file+temporary, content); err != nil {
 		_ = d.fs.Remove(file + temporary) // otherwise the next Open does it
-		return false, inFile(file, err)
+		return false, InFile(file, err)
 	}
 	if err := d.fs.Rename(file+temporary, file); err != nil {
 		_ = d.fs.Remove(file + temporary)
-		return true, inFile(file, err)
+		return true, InFile(file, err)
 	}
 	if err := d.fs.SyncDir(d.path); err != nil {
-		return true, inFile(d.path, err)
+		return true, InFile(d.path, err)
 	}
 	return true, nil
 }
 
 // addFile is replace for a file that does not exist yet. If it fails it removes the file.
-func (d *directory) addFile(name string, content []byte) error {
+func (d *Directory) addFile(name string, content []byte) error {
 	changed, err := d.replace(name, content)
 	if err == nil || !changed {
 		return err
@@ -405,14 +406,14 @@ func (d *directory) addFile(name string, content []byte) error {
 }
 
 // undo removes a new file that may be there in spite of err, and returns err.
-func (d *directory) undo(name string, err error) error {
+func (d *Directory) undo(name string, err error) error {
 	if undo := d.erase(name); undo != nil {
-		return d.halfWay(also(err, undo))
+		return d.halfWay(WithCleanup(err, undo))
 	}
 	return err
 }
 
-func (d *directory) writeTemporary(file string, content []byte) error {
+func (d *Directory) writeTemporary(file string, content []byte) error {
 	f, err := d.fs.Create(file)
 	if err != nil {
 		return err
@@ -426,21 +427,21 @@ func fill(f vfs.File, content []byte) error {
 	if err == nil {
 		err = f.Sync()
 	}
-	return also(err, f.Close())
+	return WithCleanup(err, f.Close())
 }
 
-func (d *directory) room() error {
+func (d *Directory) CheckSpace() error {
 	if err := d.writable(); err != nil {
 		return err
 	}
-	file := d.file(newID() + firstPack + temporary) // its own, because several nodes may ask
-	return inFile(file, also(d.writeTemporary(file, make([]byte, smallPack)), d.fs.Remove(file)))
+	file := d.file(NewID() + firstPack + temporary) // its own, because several nodes may ask
+	return InFile(file, WithCleanup(d.writeTemporary(file, make([]byte, smallPack)), d.fs.Remove(file)))
 }
 
 // erase removes a file durably. The file need not exist.
-func (d *directory) erase(name string) error {
+func (d *Directory) erase(name string) error {
 	if err := d.fs.Remove(d.file(name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return inFile(d.file(name), err)
+		return InFile(d.file(name), err)
 	}
-	return inFile(d.path, d.fs.SyncDir(d.path))
+	return InFile(d.path, d.fs.SyncDir(d.path))
 }

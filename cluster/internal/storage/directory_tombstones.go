@@ -1,4 +1,4 @@
-package cluster
+package storage
 
 import (
 	"maps"
@@ -13,12 +13,12 @@ import (
 // with thousands of dropped tables starts and joins as fast as one without.
 const tombstoneFile = "eau2.dropped"
 
-// tombstoneBatch is the number of dropped tables that move to tombstoneFile together.
-const tombstoneBatch = 500
+// TombstoneBatch is the number of dropped tables that move to tombstoneFile together.
+const TombstoneBatch = 500
 
 // readTombstones reads tombstoneFile, and adds its entries. If the file is damaged, the other nodes will
 // send them again.
-func (d *directory) readTombstones() {
+func (d *Directory) readTombstones() {
 	d.tombstones = map[string]bool{}
 	ids, err := d.fs.ReadFile(d.file(tombstoneFile))
 	if err == nil {
@@ -34,16 +34,16 @@ func (d *directory) readTombstones() {
 }
 
 // compactTombstones moves the dropped tables to tombstoneFile if many have files of their own.
-func (d *directory) compactTombstones() {
-	_, dropped := split(d.entries)
+func (d *Directory) compactTombstones() {
+	_, dropped := SplitTombstones(d.entries)
 	dropped = slices.DeleteFunc(dropped, func(e Entry) bool { return !d.known[e.ID] })
-	if len(dropped) >= tombstoneBatch {
+	if len(dropped) >= TombstoneBatch {
 		_ = d.appendTombstones(dropped) // after an error they still have their files
 	}
 }
 
 // appendTombstones adds dropped tables to tombstoneFile. After an error it may have them or not.
-func (d *directory) appendTombstones(dropped []Entry) error {
+func (d *Directory) appendTombstones(dropped []Entry) error {
 	d.mu.Lock()
 	tombstones := maps.Clone(d.tombstones)
 	d.mu.Unlock()

@@ -1,4 +1,4 @@
-package cluster
+package storage
 
 import (
 	"bytes"
@@ -18,33 +18,33 @@ type memory struct {
 	loose  map[Key][]byte
 }
 
-func newMemory(b column.Budget) *memory { return &memory{budget: b, loose: map[Key][]byte{}} }
+func NewMemory(b column.Budget) *memory { return &memory{budget: b, loose: map[Key][]byte{}} }
 
-func (m *memory) begin(string, bool) sink {
+func (m *memory) NewTable(string, bool) Sink {
 	return &memorySink{budget: m.budget, chunks: map[int][]*column.Array{}, frames: map[int]frames{}}
 }
 
-func (m *memory) room() error { return nil }
+func (m *memory) CheckSpace() error { return nil }
 
-func (m *memory) load(string) (*content, error) { return nil, ErrNoValue }
+func (m *memory) Load(string) (*Manifest, Values, error) { return nil, nil, ErrNoValue }
 
-func (m *memory) publish(Entry) error      { return nil }
-func (m *memory) publishAll([]Entry) error { return nil }
-func (m *memory) forget(string) error      { return nil }
-func (m *memory) discard(string)           {}
-func (m *memory) remove(string)            {}
-func (m *memory) aside(string) error       { return nil }
-func (m *memory) unclaimed() []string      { return nil }
-func (m *memory) cluster() string          { return "" }
-func (m *memory) setCluster(string) error  { return nil }
-func (m *memory) peers() []byte            { return nil }
-func (m *memory) setPeers([]byte) error    { return nil }
-func (m *memory) close() error             { return nil }
+func (m *memory) PutEntry(Entry) error      { return nil }
+func (m *memory) PutEntries([]Entry) error  { return nil }
+func (m *memory) DeleteEntry(string) error  { return nil }
+func (m *memory) DiscardEntry(string)       {}
+func (m *memory) RemoveValues(string)       {}
+func (m *memory) Quarantine(string) error   { return nil }
+func (m *memory) Orphans() []string         { return nil }
+func (m *memory) ClusterID() string         { return "" }
+func (m *memory) SetClusterID(string) error { return nil }
+func (m *memory) Peers() []byte             { return nil }
+func (m *memory) SetPeers([]byte) error     { return nil }
+func (m *memory) Close() error              { return nil }
 
-// mend does nothing, because nothing in memory is ever damaged.
-func (m *memory) mend(Key, []byte, bool) error { return nil }
+// Repair does nothing, because nothing in memory is ever damaged.
+func (m *memory) Repair(Key, []byte, bool) error { return nil }
 
-func (m *memory) put(k Key, value []byte) error {
+func (m *memory) Put(k Key, value []byte) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if old, ok := m.loose[k]; ok {
@@ -62,7 +62,7 @@ func sameValue(old, value []byte) error {
 	return nil
 }
 
-func (m *memory) get(k Key) ([]byte, error) {
+func (m *memory) Get(k Key) ([]byte, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	v, ok := m.loose[k]
@@ -72,7 +72,7 @@ func (m *memory) get(k Key) ([]byte, error) {
 	return append([]byte{}, v...), nil
 }
 
-func (m *memory) keys(prefix string) (keys []Key, err error) {
+func (m *memory) Keys(prefix string) (keys []Key, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for k := range m.loose {
@@ -83,7 +83,7 @@ func (m *memory) keys(prefix string) (keys []Key, err error) {
 	return keys, nil
 }
 
-func (m *memory) delete(k Key) error {
+func (m *memory) Delete(k Key) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if _, ok := m.loose[k]; !ok {
@@ -102,8 +102,8 @@ type memorySink struct {
 	grows  *memoryValues  // the values that commit adds to; nil for a new table
 }
 
-func (m *memory) grow(_ string, v values) sink {
-	s := m.begin("", false).(*memorySink)
+func (m *memory) AddChunks(_ string, v Values) Sink {
+	s := m.NewTable("", false).(*memorySink)
 	s.grows = v.(*memoryValues)
 	return s
 }
@@ -114,7 +114,7 @@ type frames struct {
 	bytes []byte
 }
 
-func (s *memorySink) writeFrames(chunk int, sizes []int64, b []byte) error {
+func (s *memorySink) WriteFrames(chunk int, sizes []int64, b []byte) error {
 	if err := s.take(int64(len(b))); err != nil {
 		return err
 	}
@@ -146,13 +146,13 @@ func (f frames) arrays(dicts []*column.Dict) ([]*column.Array, error) {
 			return nil, &Error{Chunk: -1, Column: fmt.Sprint(col), Err: err}
 		}
 		arrays[col] = a
-		b = b[aligned(size):]
+		b = b[Aligned(size):]
 	}
 	return arrays, nil
 }
 
-// write copies the Array structs, because commit sets their dictionaries.
-func (s *memorySink) write(chunk int, arrays []*column.Array) error {
+// Write copies the Array structs, because commit sets their dictionaries.
+func (s *memorySink) Write(chunk int, arrays []*column.Array) error {
 	heads := make([]column.Array, len(arrays))
 	own := make([]*column.Array, len(arrays))
 	size := int64(0)
@@ -170,8 +170,8 @@ func (s *memorySink) write(chunk int, arrays []*column.Array) error {
 	return nil
 }
 
-func (s *memorySink) commit(m *manifest, dicts []*column.Dict) (values, error) {
-	v := &memoryValues{budget: s.budget, manifest: m, dicts: dicts, arrays: make([][]*column.Array, len(m.chunks))}
+func (s *memorySink) Commit(m *Manifest, dicts []*column.Dict) (Values, error) {
+	v := &memoryValues{budget: s.budget, manifest: m, dicts: dicts, arrays: make([][]*column.Array, len(m.Chunks))}
 	if s.grows != nil {
 		v = s.grows.clone()
 	} else {
@@ -179,24 +179,24 @@ func (s *memorySink) commit(m *manifest, dicts []*column.Dict) (values, error) {
 			v.size += dictBytes(d)
 		}
 	}
-	for i, chunk := range m.chunks {
+	for i, chunk := range m.Chunks {
 		arrays := s.chunks[chunk]
 		if f, ok := s.frames[chunk]; ok {
-			if len(f.sizes) != len(m.fields) {
-				return nil, fmt.Errorf("%w: %d arrays for %d columns", ErrCorrupt, len(f.sizes), len(m.fields))
+			if len(f.sizes) != len(m.Fields) {
+				return nil, fmt.Errorf("%w: %d arrays for %d columns", ErrCorrupt, len(f.sizes), len(m.Fields))
 			}
 			var err error
 			if arrays, err = f.arrays(dicts); err != nil {
 				return nil, err
 			}
 			for col, a := range arrays {
-				if err := m.checkArray(a, i, col); err != nil {
+				if err := m.CheckArray(a, i, col); err != nil {
 					return nil, err
 				}
 			}
 		}
 		for col, a := range arrays {
-			if coded(a.Layout) {
+			if IsCoded(a.Layout) {
 				a.Dict = dicts[col]
 			}
 			v.size += a.Size()
@@ -212,13 +212,13 @@ func (s *memorySink) commit(m *manifest, dicts []*column.Dict) (values, error) {
 	return v, nil
 }
 
-func (s *memorySink) abort() error {
+func (s *memorySink) Abort() error {
 	s.chunks, s.frames = nil, nil
 	return s.take(-s.taken)
 }
 
-// coded reports whether a layout has codes into a dictionary.
-func coded(l column.Layout) bool {
+// IsCoded reports whether a layout has codes into a dictionary.
+func IsCoded(l column.Layout) bool {
 	return l == column.Code8 || l == column.Code16 || l == column.Code32
 }
 
@@ -237,7 +237,7 @@ func dictBytes(d *column.Dict) int64 {
 // memoryValues are the values of a table in memory. They never change.
 type memoryValues struct {
 	budget   column.Budget // from which they have taken size bytes
-	manifest *manifest
+	manifest *Manifest
 	arrays   [][]*column.Array // by chunk and column; nil if other nodes have the chunk
 	dicts    []*column.Dict
 	size     int64
@@ -249,9 +249,9 @@ func (v *memoryValues) clone() *memoryValues {
 	return &c
 }
 
-func (m *memory) shrink(_ string, v values, chunks map[int]bool) (values, error) {
+func (m *memory) RemoveChunks(_ string, v Values, chunks map[int]bool) (Values, error) {
 	c := v.(*memoryValues).clone()
-	for i, chunk := range c.manifest.chunks {
+	for i, chunk := range c.manifest.Chunks {
 		if chunks[chunk] {
 			for _, a := range c.arrays[i] {
 				c.size -= a.Size()
@@ -266,40 +266,40 @@ func (m *memory) shrink(_ string, v values, chunks map[int]bool) (values, error)
 	return c, nil
 }
 
-func (v *memoryValues) has(i int) bool {
-	return len(v.manifest.fields) == 0 || v.arrays[i] != nil
+func (v *memoryValues) Has(i int) bool {
+	return len(v.manifest.Fields) == 0 || v.arrays[i] != nil
 }
 
-func (v *memoryValues) array(_ context.Context, i, col int) (*column.Array, error) {
-	if !v.has(i) {
+func (v *memoryValues) Array(_ context.Context, i, col int) (*column.Array, error) {
+	if !v.Has(i) {
 		return nil, ErrNoValue
 	}
 	return v.arrays[i][col], nil
 }
 
-func (v *memoryValues) dict(_ context.Context, col int) (*column.Dict, error) {
+func (v *memoryValues) Dict(_ context.Context, col int) (*column.Dict, error) {
 	return v.dicts[col], nil
 }
-func (v *memoryValues) bytes() int64 { return v.size }
+func (v *memoryValues) Size() int64 { return v.size }
 
-func (v *memoryValues) close() error {
+func (v *memoryValues) Close() error {
 	v.budget.Shrink(v.size)
 	return nil
 }
 
-// raw returns the bytes that a directory would store for a value.
-func (v *memoryValues) raw(p part) ([]byte, error) {
-	switch p.kind {
-	case partManifest:
-		return v.manifest.bytes(), nil
-	case partDict:
-		if p.col < len(v.dicts) && v.dicts[p.col] != nil {
-			return v.dicts[p.col].AppendBytes(nil)
+// Raw returns the bytes that a directory would store for a value.
+func (v *memoryValues) Raw(p ValueID) ([]byte, error) {
+	switch p.Kind {
+	case ManifestValue:
+		return v.manifest.Encode(), nil
+	case DictValue:
+		if p.Col < len(v.dicts) && v.dicts[p.Col] != nil {
+			return v.dicts[p.Col].AppendBytes(nil)
 		}
-	case partChunk:
-		i, ok := slices.BinarySearch(v.manifest.chunks, p.chunk)
-		if ok && p.col < len(v.manifest.fields) && v.has(i) {
-			return v.arrays[i][p.col].AppendBytes(nil)
+	case ArrayValue:
+		i, ok := slices.BinarySearch(v.manifest.Chunks, p.Chunk)
+		if ok && p.Col < len(v.manifest.Fields) && v.Has(i) {
+			return v.arrays[i][p.Col].AppendBytes(nil)
 		}
 	}
 	return nil, ErrNoValue

@@ -1,4 +1,4 @@
-package cluster
+package storage
 
 import (
 	"bytes"
@@ -24,18 +24,18 @@ import (
 // here. If the node file is damaged its copy is used, because no other file says which node the
 // directory belongs to.
 //
-// Raise directoryFormat when the last release would misread or lose something in a directory of
+// Raise DirectoryFormat when the last release would misread or lose something in a directory of
 // this one. It then refuses the directory with ErrVersion. This release must read all formats
 // before.
 const (
 	nodeCopy        = nodeFile + ".copy"
 	nodeTitle       = "eau2 store"
-	directoryFormat = 5 // 1 had no appended rows and no times as numbers, 2 no tombstoneFile, 3 no kinds, 4 nothing packed
+	DirectoryFormat = 5 // 1 had no appended rows and no times as numbers, 2 no tombstoneFile, 3 no kinds, 4 nothing packed
 )
 
 // writeNode writes the node file and its copy, unless they are up to date.
-func (d *directory) writeNode() error {
-	text := formatNode(d.identity, directoryFormat)
+func (d *Directory) writeNode() error {
+	text := FormatNode(d.Identity, DirectoryFormat)
 	for _, name := range []string{nodeFile, nodeCopy} {
 		if b, err := d.fs.ReadFile(d.file(name)); err == nil && bytes.Equal(b, text) {
 			continue
@@ -47,26 +47,26 @@ func (d *directory) writeNode() error {
 	return nil
 }
 
-// identity is the node and the cluster that the directory belongs to.
-type identity struct{ node, clusterID string }
+// Identity is the node and the cluster that the directory belongs to.
+type Identity struct{ NodeID, Cluster string }
 
-func (d *directory) cluster() string { return d.clusterID }
+func (d *Directory) ClusterID() string { return d.Cluster }
 
-func (d *directory) setCluster(id string) error {
-	d.clusterID = id
+func (d *Directory) SetClusterID(id string) error {
+	d.Cluster = id
 	return d.writeNode()
 }
 
-func formatNode(i identity, format int) []byte {
-	text := fmt.Sprintf("%s\nformat %d\nnode %s\n", nodeTitle, format, i.node)
-	if i.clusterID != "" {
-		text += "cluster " + i.clusterID + "\n"
+func FormatNode(i Identity, format int) []byte {
+	text := fmt.Sprintf("%s\nformat %d\nnode %s\n", nodeTitle, format, i.NodeID)
+	if i.Cluster != "" {
+		text += "cluster " + i.Cluster + "\n"
 	}
 	return fmt.Appendf(nil, "%sxxh3 %016x\n", text, xxh3.HashString(text))
 }
 
 // readNode reads the node file, or its copy if the file is damaged or missing.
-func (d *directory) readNode() (identity, error) {
+func (d *Directory) readNode() (Identity, error) {
 	i, err := d.readNodeFile(nodeFile)
 	if err == nil || errors.Is(err, ErrVersion) {
 		return i, err
@@ -77,17 +77,17 @@ func (d *directory) readNode() (identity, error) {
 	return i, err
 }
 
-func (d *directory) readNodeFile(name string) (i identity, err error) {
+func (d *Directory) readNodeFile(name string) (i Identity, err error) {
 	file := d.file(name)
 	b, err := d.fs.ReadFile(file)
 	if err != nil {
-		return i, inFile(file, err)
+		return i, InFile(file, err)
 	}
 	i, err = parseNode(string(b))
-	return i, inFile(file, err)
+	return i, InFile(file, err)
 }
 
-func parseNode(text string) (i identity, err error) {
+func parseNode(text string) (i Identity, err error) {
 	title, rest, _ := strings.Cut(text, "\n")
 	if title != nodeTitle {
 		return i, fmt.Errorf("%w: the file does not begin with %q", ErrForeign, nodeTitle)
@@ -98,17 +98,17 @@ func parseNode(text string) (i identity, err error) {
 	if !ok || err != nil {
 		return i, fmt.Errorf("%w: %q in place of a format", ErrCorrupt, line)
 	}
-	if format > directoryFormat {
-		return i, fmt.Errorf("%w: the directory has format %d, this program knows up to %d", ErrVersion, format, directoryFormat)
+	if format > DirectoryFormat {
+		return i, fmt.Errorf("%w: the directory has format %d, this program knows up to %d", ErrVersion, format, DirectoryFormat)
 	}
 	line, rest, _ = strings.Cut(rest, "\n")
-	i.node, ok = strings.CutPrefix(line, "node ")
+	i.NodeID, ok = strings.CutPrefix(line, "node ")
 	line, _, _ = strings.Cut(rest, "\n")
-	i.clusterID, _ = strings.CutPrefix(line, "cluster ")
+	i.Cluster, _ = strings.CutPrefix(line, "cluster ")
 	if strings.HasPrefix(line, "xxh3 ") {
-		i.clusterID = ""
+		i.Cluster = ""
 	}
-	if !ok || !isID(i.node) || text != string(formatNode(i, format)) {
+	if !ok || !IsID(i.NodeID) || text != string(FormatNode(i, format)) {
 		return i, fmt.Errorf("%w: the file is not as it was written", ErrCorrupt)
 	}
 	return i, nil
@@ -119,7 +119,7 @@ func parseNode(text string) (i identity, err error) {
 // damaged, the node asks only its seeds.
 const membersFile = "eau2.members"
 
-func (d *directory) peers() []byte {
+func (d *Directory) Peers() []byte {
 	frame, err := d.fs.ReadFile(d.file(membersFile))
 	if err != nil {
 		return nil
@@ -131,7 +131,7 @@ func (d *directory) peers() []byte {
 	return b
 }
 
-func (d *directory) setPeers(b []byte) error {
+func (d *Directory) SetPeers(b []byte) error {
 	if err := d.writable(); err != nil {
 		return err
 	}

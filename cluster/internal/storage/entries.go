@@ -1,4 +1,4 @@
-package cluster
+package storage
 
 import (
 	"iter"
@@ -57,6 +57,10 @@ func (s *Entries) All() iter.Seq[Entry] {
 	}
 }
 
+// LiveEntries returns the entries of s that are not tombstones, by id. The caller must not change
+// the map.
+func LiveEntries(s *Entries) map[string]Entry { return s.live }
+
 // Over returns the ids of the entries that no longer count. Segments are over if their table was
 // dropped, or another segment has their rows, or the table that replaced theirs has seen them;
 // they may be removed from a set of entries, because the reason stays, and if one of them comes
@@ -75,15 +79,15 @@ func (s *Entries) Over() map[string]bool {
 			over[e.Replaces] = true
 		}
 	}
-	supersessions := map[string]*supersession{} // by table
+	supersessions := map[string]*Supersession{} // by table
 	for id, e := range s.live {
 		if e.Of == "" {
 			continue
 		}
 		t, known := s.Get(e.Of)
-		if t.superseded() {
+		if IsSuperseded(t) {
 			if supersessions[t.ID] == nil {
-				supersessions[t.ID] = t.supersession()
+				supersessions[t.ID] = SupersessionOf(t)
 			}
 			if supersessions[t.ID].saw(e) {
 				over[id] = true
@@ -97,9 +101,9 @@ func (s *Entries) Over() map[string]bool {
 	return over
 }
 
-// split returns the entries of live tables, and those of dropped ones. Superseded ones count as
+// SplitTombstones returns the entries of live tables, and those of dropped ones. Superseded ones count as
 // live.
-func split(entries []Entry) (live, dropped []Entry) {
+func SplitTombstones(entries []Entry) (live, dropped []Entry) {
 	for _, e := range entries {
 		if e.Dropped {
 			dropped = append(dropped, e)

@@ -1,4 +1,4 @@
-package cluster
+package storage
 
 import (
 	"encoding/binary"
@@ -40,13 +40,13 @@ type packEntry struct {
 	size int64
 }
 
-// aligned returns n rounded up to the next position where a value may begin.
-func aligned(n int64) int64 { return (n + packAlign - 1) &^ (packAlign - 1) }
+// Aligned returns n rounded up to the next position where a value may begin.
+func Aligned(n int64) int64 { return (n + packAlign - 1) &^ (packAlign - 1) }
 
-// pad appends zeros up to the next position where a value may begin, counted from the start of b.
-func pad(b []byte) []byte {
+// Pad appends zeros up to the next position where a value may begin, counted from the start of b.
+func Pad(b []byte) []byte {
 	var zeros [packAlign]byte
-	return append(b, zeros[:aligned(int64(len(b)))-int64(len(b))]...)
+	return append(b, zeros[:Aligned(int64(len(b)))-int64(len(b))]...)
 }
 
 // appendTail appends the rest of a pack whose values end at off: the index, its padding and the
@@ -58,7 +58,7 @@ func appendTail(b []byte, entries []packEntry, off int64) []byte {
 	}
 	b = column.AppendFrame(b, column.KindIndex, payload)
 	size := len(b)
-	return append(pad(b), trailer(off, int64(size))...)
+	return append(Pad(b), trailer(off, int64(size))...)
 }
 
 // trailer returns the trailer of a pack whose index is at off.
@@ -79,22 +79,22 @@ type pack struct {
 	copyOf vfs.FS        // has the file if m is a copy; else nil
 }
 
-// location is the place of a value.
-type location struct {
+// Location is the place of a value.
+type Location struct {
 	pack      *pack
 	off, size int64
 }
 
 // openPack maps a pack and calls f for every value in it.
-func openPack(fs vfs.FS, file string, f func(name string, at location) error) (*pack, error) {
+func openPack(fs vfs.FS, file string, f func(name string, at Location) error) (*pack, error) {
 	m, err := fs.Map(file)
 	if err != nil {
-		return nil, inFile(file, err)
+		return nil, InFile(file, err)
 	}
 	p := &pack{file: file, m: m, doubt: func() {}}
 	p.watch = task.Watch(m.Bytes(), p.failed)
 	if err := p.readIndex(f); err != nil {
-		return nil, also(inFile(file, err), p.close())
+		return nil, WithCleanup(InFile(file, err), p.close())
 	}
 	return p, nil
 }
@@ -103,7 +103,7 @@ func openPack(fs vfs.FS, file string, f func(name string, at location) error) (*
 // become shorter.
 func (p *pack) failed(fault error) error {
 	p.doubt()
-	return inFile(p.file, fmt.Errorf("%w: the file has become unreadable or shorter: %w", ErrCorrupt, fault))
+	return InFile(p.file, fmt.Errorf("%w: the file has become unreadable or shorter: %w", ErrCorrupt, fault))
 }
 
 func (p *pack) size() int64 { return int64(len(p.m.Bytes())) }
@@ -113,16 +113,16 @@ func (p *pack) close() error {
 		p.mapped.Add(-1)
 	}
 	p.watch.Close()
-	return inFile(p.file, p.m.Close())
+	return InFile(p.file, p.m.Close())
 }
 
-func (p *pack) readIndex(f func(name string, at location) error) error {
+func (p *pack) readIndex(f func(name string, at Location) error) error {
 	off, size, err := p.readTrailer()
 	if err != nil {
 		return err
 	}
-	at := location{pack: p, off: off, size: size}
-	return at.read(func(frame []byte) error {
+	at := Location{pack: p, off: off, size: size}
+	return at.Read(func(frame []byte) error {
 		b, err := column.ReadFrame(frame, column.KindIndex)
 		if err != nil {
 			return err
@@ -137,13 +137,13 @@ func (p *pack) readTrailer() (off, size int64, err error) {
 	if end < 0 {
 		return 0, 0, fmt.Errorf("%w: %d bytes are less than a trailer: the file is cut short", ErrCorrupt, p.size())
 	}
-	tail := location{pack: p, off: end, size: packTrailer}
-	err = tail.read(func(b []byte) error {
+	tail := Location{pack: p, off: end, size: packTrailer}
+	err = tail.Read(func(b []byte) error {
 		if string(b[:8]) != packMagic || binary.LittleEndian.Uint64(b[24:]) != xxh3.Hash(b[:24]) {
 			return fmt.Errorf("%w: the file does not end as it should: it is cut short or damaged", ErrCorrupt)
 		}
 		off, size = int64(binary.LittleEndian.Uint64(b[8:])), int64(binary.LittleEndian.Uint64(b[16:]))
-		if off < 0 || off%packAlign != 0 || off > end || size < 0 || size > end-off || aligned(size) != end-off {
+		if off < 0 || off%packAlign != 0 || off > end || size < 0 || size > end-off || Aligned(size) != end-off {
 			return fmt.Errorf("%w: the index does not end where the trailer begins", ErrCorrupt)
 		}
 		return nil
@@ -153,18 +153,18 @@ func (p *pack) readTrailer() (off, size int64, err error) {
 
 // readEntries reads the payload of the index, and checks that the values fill the file up to the
 // index.
-func (p *pack) readEntries(b []byte, end int64, f func(name string, at location) error) error {
+func (p *pack) readEntries(b []byte, end int64, f func(name string, at Location) error) error {
 	bad := fmt.Errorf("%w: the index is not well-formed", ErrCorrupt)
 	off := int64(0)
 	for r := (codec.Reader{B: b}); len(r.B) > 0; {
 		name, size := r.Text(), r.Size()
-		if r.Err != nil || size > end-off || aligned(size) > end-off {
+		if r.Err != nil || size > end-off || Aligned(size) > end-off {
 			return bad
 		}
-		if err := f(name, location{pack: p, off: off, size: size}); err != nil {
+		if err := f(name, Location{pack: p, off: off, size: size}); err != nil {
 			return err
 		}
-		off += aligned(size)
+		off += Aligned(size)
 	}
 	if off != end {
 		return bad
@@ -172,13 +172,13 @@ func (p *pack) readEntries(b []byte, end int64, f func(name string, at location)
 	return nil
 }
 
-// read calls f with the bytes of a value, after checking the padding behind them. The bytes are
+// Read calls f with the bytes of a value, after checking the padding behind them. The bytes are
 // valid until the pack is closed. f must read them all: if the disk fails meanwhile, read returns
 // an error.
-func (l location) read(f func([]byte) error) error {
+func (l Location) Read(f func([]byte) error) error {
 	b := l.pack.m.Bytes()
-	end := min(aligned(l.off+l.size), int64(len(b)))
-	return inFile(l.pack.file, task.Run(func() error {
+	end := min(Aligned(l.off+l.size), int64(len(b)))
+	return InFile(l.pack.file, task.Run(func() error {
 		for _, c := range b[l.off+l.size : end] {
 			if c != 0 {
 				return fmt.Errorf("%w: the padding behind a value is not zero", ErrCorrupt)
@@ -207,7 +207,7 @@ const temporary = ".tmp"
 func createPack(fs vfs.FS, file string) (*packWriter, error) {
 	f, err := fs.Create(file + temporary)
 	if err != nil {
-		return nil, inFile(file, err)
+		return nil, InFile(file, err)
 	}
 	return &packWriter{fs: fs, file: file, f: f}, nil
 }
@@ -224,7 +224,7 @@ func (p *packWriter) reserve(entries []packEntry, size int64) (off int64) {
 // write writes into a reserved range. It may be called by several goroutines.
 func (p *packWriter) write(b []byte, off int64) error {
 	if _, err := p.f.WriteAt(b, off); err != nil {
-		return inFile(p.file, err)
+		return InFile(p.file, err)
 	}
 	p.f.StartWriteBack(off, int64(len(b)))
 	return nil
@@ -235,17 +235,17 @@ func (p *packWriter) finish() error {
 	if err := p.seal(); err != nil {
 		return err
 	}
-	return inFile(p.file, p.fs.Rename(p.file+temporary, p.file))
+	return InFile(p.file, p.fs.Rename(p.file+temporary, p.file))
 }
 
 // seal writes the index, and syncs and closes the file.
 func (p *packWriter) seal() error {
 	tail := appendTail(nil, p.entries, p.size)
 	if err := p.write(tail, p.size); err != nil {
-		return also(err, p.close())
+		return WithCleanup(err, p.close())
 	}
 	if err := p.f.Sync(); err != nil {
-		return also(inFile(p.file, err), p.close())
+		return WithCleanup(InFile(p.file, err), p.close())
 	}
 	return p.close()
 }
@@ -257,5 +257,5 @@ func (p *packWriter) close() error {
 	}
 	f := p.f
 	p.f = nil
-	return inFile(p.file, f.Close())
+	return InFile(p.file, f.Close())
 }

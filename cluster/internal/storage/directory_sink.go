@@ -1,4 +1,4 @@
-package cluster
+package storage
 
 import (
 	"errors"
@@ -22,7 +22,7 @@ const smallPack = 1 << 20
 // directorySink writes the values of a new table into packs. All writers fill the same pack, and
 // then the next. Full packs are finished while the load goes on.
 type directorySink struct {
-	d     *directory
+	d     *Directory
 	id    string
 	first int  // the number of the first pack
 	grows bool // the directory already has values of the table
@@ -34,14 +34,14 @@ type directorySink struct {
 	failure   atomic.Pointer[error] // the error of finishing
 }
 
-func (d *directory) begin(id string, segment bool) sink {
+func (d *Directory) NewTable(id string, segment bool) Sink {
 	s := d.sink(id)
 	s.small = segment
 	return s
 }
 
-// grow returns a sink for further packs of a table.
-func (d *directory) grow(id string, _ values) sink {
+// AddChunks returns a sink for further packs of a table.
+func (d *Directory) AddChunks(id string, _ Values) Sink {
 	s := d.sink(id)
 	s.grows = true
 	s.first = d.nextPack(id)
@@ -49,7 +49,7 @@ func (d *directory) grow(id string, _ values) sink {
 }
 
 // nextPack returns a number greater than those of all packs of a table.
-func (d *directory) nextPack(id string) int {
+func (d *Directory) nextPack(id string) int {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	next := 0
@@ -61,7 +61,7 @@ func (d *directory) nextPack(id string) int {
 	return next
 }
 
-func (d *directory) sink(id string) *directorySink {
+func (d *Directory) sink(id string) *directorySink {
 	s := &directorySink{d: d, id: id}
 	s.finishing.SetLimit(2)
 	return s
@@ -70,37 +70,36 @@ func (d *directory) sink(id string) *directorySink {
 // buffers hold the bytes of a chunk until they are written.
 var buffers = sync.Pool{New: func() any { return new([]byte) }}
 
-func (s *directorySink) write(chunk int, arrays []*column.Array) error {
+// EncodeChunk calls f with the frames of arrays, each with its padding, and their sizes. The frames
+// are valid until f returns.
+func EncodeChunk(arrays []*column.Array, f func(sizes []int64, frames []byte) error) (err error) {
 	buf := buffers.Get().(*[]byte)
 	defer buffers.Put(buf)
-	sizes, b, err := appendArrays((*buf)[:0], arrays)
-	*buf = b
-	if err != nil {
-		return err
-	}
-	return s.writeFrames(chunk, sizes, b)
-}
-
-// appendArrays appends the frames of arrays, each with its padding.
-func appendArrays(b []byte, arrays []*column.Array) (sizes []int64, _ []byte, err error) {
+	var sizes []int64
+	b := (*buf)[:0]
 	for col, a := range arrays {
 		at := len(b)
 		if b, err = a.AppendBytes(b); err != nil {
-			return nil, b, fmt.Errorf("column %d: %w", col, err)
+			return fmt.Errorf("column %d: %w", col, err)
 		}
 		sizes = append(sizes, int64(len(b)-at))
-		b = pad(b)
+		b = Pad(b)
 	}
-	return sizes, b, nil
+	*buf = b
+	return f(sizes, b)
 }
 
-func (s *directorySink) writeFrames(chunk int, sizes []int64, frames []byte) error {
+func (s *directorySink) Write(chunk int, arrays []*column.Array) error {
+	return EncodeChunk(arrays, func(sizes []int64, frames []byte) error { return s.WriteFrames(chunk, sizes, frames) })
+}
+
+func (s *directorySink) WriteFrames(chunk int, sizes []int64, frames []byte) error {
 	buf := buffers.Get().(*[]byte)
 	defer buffers.Put(buf)
 	sizes, *buf = appendPacked((*buf)[:0], sizes, frames)
 	entries := make([]packEntry, len(sizes))
 	for col, size := range sizes {
-		entries[col] = packEntry{part{chunk: chunk, col: col}.name(s.id), size}
+		entries[col] = packEntry{ValueID{Chunk: chunk, Col: col}.Name(s.id), size}
 	}
 	return s.store(entries, *buf)
 }
@@ -131,7 +130,7 @@ func (s *directorySink) reserve(entries []packEntry, size int64) (p *packWriter,
 	if len(s.packs) > 0 {
 		p = s.packs[len(s.packs)-1]
 	}
-	if p != nil && !p.full && p.size > 0 && p.size+size > s.d.packSize {
+	if p != nil && !p.full && p.size > 0 && p.size+size > s.d.PackSize {
 		p.full = true
 		s.finishWhenWritten(p)
 	}
@@ -169,8 +168,8 @@ func (s *directorySink) finishWhenWritten(p *packWriter) {
 	})
 }
 
-// commit writes the dictionaries and the manifest after the chunks, and makes everything durable.
-func (s *directorySink) commit(m *manifest, dicts []*column.Dict) (values, error) {
+// Commit writes the dictionaries and the manifest after the chunks, and makes everything durable.
+func (s *directorySink) Commit(m *Manifest, dicts []*column.Dict) (Values, error) {
 	if !s.grows {
 		if err := s.writeTail(m, dicts); err != nil {
 			return nil, err
@@ -189,16 +188,13 @@ func (s *directorySink) commit(m *manifest, dicts []*column.Dict) (values, error
 		return nil, err
 	}
 	if err := s.d.fs.SyncDir(s.d.path); err != nil {
-		return nil, inFile(s.d.path, err)
+		return nil, InFile(s.d.path, err)
 	}
 	s.d.mu.Lock()
 	s.d.packs[s.id] = append(slices.Clone(s.d.packs[s.id]), s.files()...)
 	s.d.mu.Unlock()
-	c, err := s.d.load(s.id)
-	if err != nil {
-		return nil, err
-	}
-	return c.values, nil
+	_, v, err := s.d.Load(s.id)
+	return v, err
 }
 
 func (s *directorySink) files() []string {
@@ -209,28 +205,28 @@ func (s *directorySink) files() []string {
 	return files
 }
 
-func (s *directorySink) writeTail(m *manifest, dicts []*column.Dict) error {
+func (s *directorySink) writeTail(m *Manifest, dicts []*column.Dict) error {
 	for col, d := range dicts {
 		if d == nil {
 			continue
 		}
 		b, err := d.AppendBytes(nil)
 		if err != nil {
-			return fmt.Errorf("dictionary of column %s: %w", m.fields[col].Name, err)
+			return fmt.Errorf("dictionary of column %s: %w", m.Fields[col].Name, err)
 		}
-		if err := s.storeOne(part{kind: partDict, col: col}, column.AppendPacked(nil, b)); err != nil {
+		if err := s.storeOne(ValueID{Kind: DictValue, Col: col}, column.AppendPacked(nil, b)); err != nil {
 			return err
 		}
 	}
-	return s.storeOne(part{kind: partManifest}, m.bytes())
+	return s.storeOne(ValueID{Kind: ManifestValue}, m.Encode())
 }
 
-func (s *directorySink) storeOne(p part, b []byte) error {
-	return s.store([]packEntry{{p.name(s.id), int64(len(b))}}, pad(b))
+func (s *directorySink) storeOne(p ValueID, b []byte) error {
+	return s.store([]packEntry{{p.Name(s.id), int64(len(b))}}, Pad(b))
 }
 
-// abort removes the packs, unless the table may be in the catalogue.
-func (s *directorySink) abort() error {
+// Abort removes the packs, unless the table may be in the catalogue.
+func (s *directorySink) Abort() error {
 	_ = s.finishing.Wait() // its error no longer matters
 	s.d.mu.Lock()
 	keep := s.d.broken != nil
@@ -248,7 +244,7 @@ func (s *directorySink) abort() error {
 		}
 		for _, f := range []string{p.file, p.file + temporary} {
 			if err := s.d.fs.Remove(f); err != nil && !errors.Is(err, fs.ErrNotExist) {
-				errs = append(errs, inFile(f, err))
+				errs = append(errs, InFile(f, err))
 			}
 		}
 	}

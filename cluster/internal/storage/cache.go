@@ -1,4 +1,4 @@
-package cluster
+package storage
 
 import (
 	"container/list"
@@ -10,27 +10,33 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// cache keeps the arrays that were used last, up to a number of bytes, and as long as nobody else
+// Cache keeps the arrays that were used last, up to a number of bytes, and as long as nobody else
 // needs their memory. If several goroutines need the same array, one of them fetches it.
-type cache struct {
+type Cache struct {
 	limit  int64
 	budget column.Budget
 	dicts  atomic.Int64 // bytes of unpacked dictionaries that still exist, here or in queries
 
 	mu   sync.Mutex
 	used int64
-	all  map[cacheKey]*cached
+	all  map[CacheKey]*cached
 	last list.List // *cached that are complete, the last used first
 }
 
-// cacheKey names an array. content stands for the dictionary that the array refers to.
-type cacheKey struct {
-	content uint64
-	part    part
+// CacheKey names an array. Owner is from NewCacheOwner, and stands for the dictionary that the
+// array refers to.
+type CacheKey struct {
+	Owner uint64
+	Value ValueID
 }
 
+var cacheOwners atomic.Uint64
+
+// NewCacheOwner returns a number for a CacheKey that no other call returns. It is never 0.
+func NewCacheOwner() uint64 { return cacheOwners.Add(1) }
+
 type cached struct {
-	key   cacheKey
+	key   CacheKey
 	ready chan struct{} // closed when the array is there, or fetching has failed
 	array *column.Array
 	size  int64
@@ -38,8 +44,8 @@ type cached struct {
 	at    *list.Element
 }
 
-func newCache(limit int64, b column.Budget) *cache {
-	return &cache{limit: limit, budget: b, all: map[cacheKey]*cached{}}
+func NewCache(limit int64, b column.Budget) *Cache {
+	return &Cache{limit: limit, budget: b, all: map[CacheKey]*cached{}}
 }
 
 var errFetch = errors.New("the array was not fetched")
@@ -50,9 +56,9 @@ type onceKey struct{}
 // does not keep arrays in memory for them.
 func Once(ctx context.Context) context.Context { return context.WithValue(ctx, onceKey{}, true) }
 
-// get returns an array from the cache. If it is not there, get calls fetch, which returns the array
+// Get returns an array from the cache. If it is not there, get calls fetch, which returns the array
 // and its size.
-func (c *cache) get(ctx context.Context, key cacheKey, fetch func() (*column.Array, int64, error)) (*column.Array, error) {
+func (c *Cache) Get(ctx context.Context, key CacheKey, fetch func() (*column.Array, int64, error)) (*column.Array, error) {
 	if ctx.Value(onceKey{}) != nil {
 		a, _, err := fetch()
 		return a, err
@@ -87,7 +93,7 @@ func (c *cache) get(ctx context.Context, key cacheKey, fetch func() (*column.Arr
 
 // fetched stores the result of fetch if there is room, and removes the arrays that were not used
 // for longest.
-func (c *cache) fetched(e *cached) {
+func (c *Cache) fetched(e *cached) {
 	// The budget may call evict.
 	keep := e.err == nil && e.size <= c.limit && c.budget.Grow(e.size, "recently used parts of tables") == nil
 	c.mu.Lock()
@@ -105,16 +111,16 @@ func (c *cache) fetched(e *cached) {
 }
 
 // remove removes an array that is complete. c.mu must be held.
-func (c *cache) remove(e *cached) {
+func (c *Cache) remove(e *cached) {
 	c.last.Remove(e.at)
 	delete(c.all, e.key)
 	c.used -= e.size
 	c.budget.Shrink(e.size)
 }
 
-// evict removes the arrays that were not used for longest, about an eighth of all bytes. It returns
+// Evict removes the arrays that were not used for longest, about an eighth of all bytes. It returns
 // false if there are none.
-func (c *cache) evict() bool {
+func (c *Cache) Evict() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.last.Len() == 0 {
@@ -126,16 +132,23 @@ func (c *cache) evict() bool {
 	return true
 }
 
-// forget removes the arrays whose keys have one of these contents.
-func (c *cache) forget(contents map[uint64]bool) {
+// Invalidate removes the arrays whose keys have one of these contents.
+func (c *Cache) Invalidate(contents map[uint64]bool) {
 	if len(contents) == 0 {
 		return
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for key, e := range c.all {
-		if contents[key.content] && e.at != nil {
+		if contents[key.Owner] && e.at != nil {
 			c.remove(e)
 		}
 	}
+}
+
+// Usage returns the number of arrays in the cache, and their bytes.
+func (c *Cache) Usage() (arrays int, bytes int64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return len(c.all), c.used
 }

@@ -1,4 +1,4 @@
-package cluster
+package storage
 
 import (
 	"github.com/eau2db/eau2/cluster/vfs"
@@ -8,13 +8,13 @@ import (
 // A process may have only so many mappings, 65,530 on Linux, and many tables may have some dozen
 // small packs each. So a directory with many mappings keeps copies of further small packs instead.
 const (
-	someMappings, tinyPack = 128, 16 << 10
-	manyMappings           = 1 << 15 // from here on, up to smallPack
+	MappingThreshold, tinyPack = 128, 16 << 10
+	manyMappings               = 1 << 15 // from here on, up to smallPack
 )
 
 // limitMappings counts the mapping of a pack that was just opened, or replaces it by a copy.
-func (d *directory) limitMappings(p *pack) error {
-	if n := d.mapped.Load(); n < someMappings || p.size() > smallPack || p.size() > tinyPack && n < manyMappings {
+func (d *Directory) limitMappings(p *pack) error {
+	if n := d.mapped.Load(); n < MappingThreshold || p.size() > smallPack || p.size() > tinyPack && n < manyMappings {
 		p.mapped = &d.mapped
 		p.mapped.Add(1)
 		return nil

@@ -1,4 +1,4 @@
-package cluster
+package storage
 
 import (
 	"context"
@@ -11,24 +11,24 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// directoryValues are the values of a table in packs. Each value is checked and decoded when it is
+// DirectoryValues are the values of a table in packs. Each value is checked and decoded when it is
 // first read. Unless it is packed, it is then kept, and stays in place: such an array is little
 // more than pointers into the mapped file.
-type directoryValues struct {
-	manifest *manifest
+type DirectoryValues struct {
+	manifest *Manifest
 	packs    []*pack
-	at       location             // of the manifest
+	at       Location             // of the manifest
 	arrays   []lazy[column.Array] // by chunk, then column
 	dicts    []lazy[column.Dict]  // by column
 
-	unpacked      *cache
+	unpacked      *Cache
 	cached        atomic.Uint64 // part of the keys there; 0 before the first
 	unpackedDicts []unpackedDict
 }
 
 // lazy is a value that is read when it is first needed.
 type lazy[T any] struct {
-	at     location
+	at     Location
 	mu     sync.Mutex
 	value  atomic.Pointer[T]
 	doubt  atomic.Bool // the next reader must check the bytes again
@@ -47,7 +47,7 @@ func (l *lazy[T]) get(read func([]byte) (*T, error)) (*T, error) {
 		return known, nil
 	}
 	var v *T
-	err := l.at.read(func(b []byte) (err error) {
+	err := l.at.Read(func(b []byte) (err error) {
 		v, err = read(b)
 		return err
 	})
@@ -62,39 +62,39 @@ func (l *lazy[T]) get(read func([]byte) (*T, error)) (*T, error) {
 	return v, nil
 }
 
-func (d *directory) load(id string) (*content, error) {
+func (d *Directory) Load(id string) (*Manifest, Values, error) {
 	files, err := d.packsOf(id)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if len(files) == 0 {
-		return nil, inFile(d.file(id+"-*"+packSuffix), fmt.Errorf("%w: no pack of table %s is there", ErrNoValue, id))
+		return nil, nil, InFile(d.file(id+"-*"+packSuffix), fmt.Errorf("%w: no pack of table %s is there", ErrNoValue, id))
 	}
-	v := &directoryValues{unpacked: d.unpacked}
+	v := &DirectoryValues{unpacked: d.unpacked}
 	if err := v.open(d, id, files); err != nil {
-		return nil, also(err, v.close())
+		return nil, nil, WithCleanup(err, v.Close())
 	}
-	return &content{manifest: v.manifest, values: v}, nil
+	return v.manifest, v, nil
 }
 
 // placed is a value and its place, from the index of a pack.
 type placed struct {
-	part part
-	at   location
+	part ValueID
+	at   Location
 }
 
-func (v *directoryValues) open(d *directory, id string, files []string) error {
+func (v *DirectoryValues) open(d *Directory, id string, files []string) error {
 	var all []placed
 	for _, file := range files {
-		p, err := openPack(d.fs, file, func(name string, at location) error {
-			owner, which, ok := parsePart(name)
+		p, err := openPack(d.fs, file, func(name string, at Location) error {
+			owner, which, ok := ParseValueID(name)
 			if !ok || owner != id {
 				return fmt.Errorf("%w: a value %q in a pack of table %s", ErrCorrupt, name, id)
 			}
-			if which.kind == partEntry {
+			if which.Kind == EntryValue {
 				return nil
 			}
-			if which.kind == partManifest {
+			if which.Kind == ManifestValue {
 				v.at = at
 			}
 			all = append(all, placed{which, at})
@@ -116,17 +116,17 @@ func (v *directoryValues) open(d *directory, id string, files []string) error {
 	if err == nil {
 		err = v.complete()
 	}
-	return inFile(d.file(id+"-*"+packSuffix), err)
+	return InFile(d.file(id+"-*"+packSuffix), err)
 }
 
-func (v *directoryValues) readManifest(id string) error {
+func (v *DirectoryValues) readManifest(id string) error {
 	if v.at.pack == nil {
 		return fmt.Errorf("%w: no pack of table %s has its manifest", ErrCorrupt, id)
 	}
-	return v.at.read(func(b []byte) error {
-		m, err := readManifest(b)
-		if err == nil && m.id != id {
-			err = fmt.Errorf("%w: the manifest is that of table %s", ErrCorrupt, m.id)
+	return v.at.Read(func(b []byte) error {
+		m, err := ReadManifest(b)
+		if err == nil && m.ID != id {
+			err = fmt.Errorf("%w: the manifest is that of table %s", ErrCorrupt, m.ID)
 		}
 		v.manifest = m
 		return err
@@ -134,15 +134,15 @@ func (v *directoryValues) readManifest(id string) error {
 }
 
 // place notes where each value is. It refuses values that the manifest does not name.
-func (v *directoryValues) place(all []placed) error {
+func (v *DirectoryValues) place(all []placed) error {
 	m := v.manifest
-	v.arrays, v.dicts = make([]lazy[column.Array], len(m.chunks)*len(m.fields)), make([]lazy[column.Dict], len(m.fields))
-	v.unpackedDicts = make([]unpackedDict, len(m.fields))
+	v.arrays, v.dicts = make([]lazy[column.Array], len(m.Chunks)*len(m.Fields)), make([]lazy[column.Dict], len(m.Fields))
+	v.unpackedDicts = make([]unpackedDict, len(m.Fields))
 	for _, p := range all {
 		at := v.slot(p.part)
 		if at == nil || at.pack != nil && *at != p.at {
-			err := fmt.Errorf("%w: value %q does not belong to the table, or is there twice", ErrCorrupt, p.part.name(m.id))
-			return inFile(p.at.pack.file, err)
+			err := fmt.Errorf("%w: value %q does not belong to the table, or is there twice", ErrCorrupt, p.part.Name(m.ID))
+			return InFile(p.at.pack.file, err)
 		}
 		*at = p.at
 	}
@@ -151,52 +151,52 @@ func (v *directoryValues) place(all []placed) error {
 
 // slot returns the variable for the place of a value, or nil if the manifest does not name the
 // value.
-func (v *directoryValues) slot(p part) *location {
+func (v *DirectoryValues) slot(p ValueID) *Location {
 	m := v.manifest
 	switch {
-	case p.kind == partManifest:
+	case p.Kind == ManifestValue:
 		return &v.at
-	case p.kind == partEntry, p.col >= len(m.fields):
-	case p.kind == partDict:
-		if m.dicts[p.col] {
-			return &v.dicts[p.col].at
+	case p.Kind == EntryValue, p.Col >= len(m.Fields):
+	case p.Kind == DictValue:
+		if m.HasDict[p.Col] {
+			return &v.dicts[p.Col].at
 		}
 	default:
 		// The numbers are 0, 1, … unless the load had empty chunks.
-		i, ok := p.chunk, p.chunk < len(m.chunks) && m.chunks[p.chunk] == p.chunk
+		i, ok := p.Chunk, p.Chunk < len(m.Chunks) && m.Chunks[p.Chunk] == p.Chunk
 		if !ok {
-			i, ok = slices.BinarySearch(m.chunks, p.chunk)
+			i, ok = slices.BinarySearch(m.Chunks, p.Chunk)
 		}
 		if ok {
-			return &v.arrays[i*len(m.fields)+p.col].at
+			return &v.arrays[i*len(m.Fields)+p.Col].at
 		}
 	}
 	return nil
 }
 
 // complete returns an error if a value is missing.
-func (v *directoryValues) complete() error {
+func (v *DirectoryValues) complete() error {
 	m := v.manifest
-	for col, f := range m.fields {
-		if m.dicts[col] && v.dicts[col].at.pack == nil {
+	for col, f := range m.Fields {
+		if m.HasDict[col] && v.dicts[col].at.pack == nil {
 			return &Error{Chunk: -1, Column: f.Name, Err: fmt.Errorf("%w: no pack has the dictionary", ErrCorrupt)}
 		}
 	}
 	for i := range v.arrays {
 		if v.arrays[i].at.pack == nil {
-			if m.spread && v.lacks(i/len(m.fields)) {
+			if m.Distributed && v.lacks(i/len(m.Fields)) {
 				continue
 			}
-			chunk, col := i/len(m.fields), i%len(m.fields)
-			return &Error{Chunk: chunk, Column: m.fields[col].Name, Err: fmt.Errorf("%w: no pack has the array", ErrCorrupt)}
+			chunk, col := i/len(m.Fields), i%len(m.Fields)
+			return &Error{Chunk: chunk, Column: m.Fields[col].Name, Err: fmt.Errorf("%w: no pack has the array", ErrCorrupt)}
 		}
 	}
 	return nil
 }
 
 // doubt lets the next readers of all values check them again.
-func (v *directoryValues) doubt() {
-	v.unpacked.forget(map[uint64]bool{v.cached.Load(): true})
+func (v *DirectoryValues) doubt() {
+	v.unpacked.Invalidate(map[uint64]bool{v.cached.Load(): true})
 	for i := range v.arrays {
 		v.arrays[i].doubt.Store(true)
 	}
@@ -206,8 +206,8 @@ func (v *directoryValues) doubt() {
 }
 
 // lacks reports whether all arrays of chunk i are missing here.
-func (v *directoryValues) lacks(i int) bool {
-	width := len(v.manifest.fields)
+func (v *DirectoryValues) lacks(i int) bool {
+	width := len(v.manifest.Fields)
 	for k := i * width; k < (i+1)*width; k++ {
 		if v.arrays[k].at.pack != nil {
 			return false
@@ -216,16 +216,16 @@ func (v *directoryValues) lacks(i int) bool {
 	return true
 }
 
-func (v *directoryValues) has(i int) bool {
-	return len(v.manifest.fields) == 0 || v.arrays[i*len(v.manifest.fields)].at.pack != nil
+func (v *DirectoryValues) Has(i int) bool {
+	return len(v.manifest.Fields) == 0 || v.arrays[i*len(v.manifest.Fields)].at.pack != nil
 }
 
-func (v *directoryValues) array(ctx context.Context, i, col int) (*column.Array, error) {
-	if !v.has(i) {
+func (v *DirectoryValues) Array(ctx context.Context, i, col int) (*column.Array, error) {
+	if !v.Has(i) {
 		return nil, ErrNoValue
 	}
 	read := func(b []byte) (*column.Array, error) {
-		d, err := v.dict(ctx, col)
+		d, err := v.Dict(ctx, col)
 		if err != nil {
 			return nil, err
 		}
@@ -233,21 +233,21 @@ func (v *directoryValues) array(ctx context.Context, i, col int) (*column.Array,
 		if err != nil {
 			return nil, err
 		}
-		return a, v.manifest.checkArray(a, i, col)
+		return a, v.manifest.CheckArray(a, i, col)
 	}
-	l := &v.arrays[i*len(v.manifest.fields)+col]
+	l := &v.arrays[i*len(v.manifest.Fields)+col]
 	if !l.isPacked() {
 		return l.get(read)
 	}
 	if err := v.dicts[col].touch(); err != nil {
 		return nil, err
 	}
-	return v.unpackedArray(ctx, part{chunk: i, col: col}, l.at, read)
+	return v.unpackedArray(ctx, ValueID{Chunk: i, Col: col}, l.at, read)
 }
 
-func (v *directoryValues) dict(ctx context.Context, col int) (*column.Dict, error) {
+func (v *DirectoryValues) Dict(ctx context.Context, col int) (*column.Dict, error) {
 	switch {
-	case !v.manifest.dicts[col]:
+	case !v.manifest.HasDict[col]:
 		return nil, nil
 	case v.dicts[col].isPacked():
 		return v.unpackedDict(ctx, col)
@@ -255,13 +255,13 @@ func (v *directoryValues) dict(ctx context.Context, col int) (*column.Dict, erro
 	return v.dicts[col].get(column.ReadDict)
 }
 
-func (v *directoryValues) raw(p part) ([]byte, error) {
+func (v *DirectoryValues) Raw(p ValueID) ([]byte, error) {
 	at := v.slot(p)
 	if at == nil || at.pack == nil {
 		return nil, ErrNoValue
 	}
 	var copied []byte
-	err := at.read(func(b []byte) error {
+	err := at.Read(func(b []byte) error {
 		_, err := column.ReadFrame(b, p.frame())
 		if err == nil && column.IsPacked(b) {
 			copied, err = column.AppendUnpacked(nil, b)
@@ -276,7 +276,7 @@ func (v *directoryValues) raw(p part) ([]byte, error) {
 	return copied, nil
 }
 
-func (v *directoryValues) bytes() int64 {
+func (v *DirectoryValues) Size() int64 {
 	n := int64(0)
 	for _, p := range v.packs {
 		n += p.size()
@@ -284,9 +284,9 @@ func (v *directoryValues) bytes() int64 {
 	return n
 }
 
-func (v *directoryValues) close() error {
+func (v *DirectoryValues) Close() error {
 	if id := v.cached.Load(); id != 0 {
-		v.unpacked.forget(map[uint64]bool{id: true})
+		v.unpacked.Invalidate(map[uint64]bool{id: true})
 	}
 	var errs []error
 	for i := range v.unpackedDicts {

@@ -1,4 +1,4 @@
-package cluster
+package storage
 
 import (
 	"cmp"
@@ -20,15 +20,15 @@ import (
 const valueNameLen = 40
 
 func valueName(k Key) string {
-	sum := sha256.Sum256(appendKey(nil, k))
+	sum := sha256.Sum256(AppendKey(nil, k))
 	return hex.EncodeToString(sum[:valueNameLen/2]) + valueSuffix
 }
 
-func (d *directory) put(k Key, value []byte) error {
+func (d *Directory) Put(k Key, value []byte) error {
 	if err := d.writable(); err != nil {
 		return err
 	}
-	old, err := d.get(k)
+	old, err := d.Get(k)
 	if err == nil {
 		return sameValue(old, value)
 	}
@@ -39,11 +39,11 @@ func (d *directory) put(k Key, value []byte) error {
 }
 
 func valueFrame(k Key, value []byte) []byte {
-	payload := append(appendKey(make([]byte, 0, len(value)+len(k.Name)+len(k.Home)+8), k), value...)
+	payload := append(AppendKey(make([]byte, 0, len(value)+len(k.Name)+len(k.Home)+8), k), value...)
 	return column.AppendFrame(nil, column.KindValue, payload)
 }
 
-func (d *directory) mend(k Key, value []byte, same bool) error {
+func (d *Directory) Repair(k Key, value []byte, same bool) error {
 	if err := d.writable(); err != nil {
 		return err
 	}
@@ -51,7 +51,7 @@ func (d *directory) mend(k Key, value []byte, same bool) error {
 	if same {
 		old, err := d.fs.ReadFile(d.file(valueName(k)))
 		if err != nil {
-			return inFile(d.file(valueName(k)), err)
+			return InFile(d.file(valueName(k)), err)
 		}
 		if !column.SameFrame(old, frame) {
 			return ErrValueExists
@@ -61,29 +61,29 @@ func (d *directory) mend(k Key, value []byte, same bool) error {
 	return err
 }
 
-func (d *directory) get(k Key) ([]byte, error) {
+func (d *Directory) Get(k Key) ([]byte, error) {
 	file := d.file(valueName(k))
 	frame, err := d.fs.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, ErrNoValue
 	}
 	if err != nil {
-		return nil, inFile(file, err)
+		return nil, InFile(file, err)
 	}
 	value, err := parseValue(frame, k)
-	return value, inFile(file, err)
+	return value, InFile(file, err)
 }
 
-// keys returns the keys of all values whose names begin with prefix. It reads every file, because
+// Keys returns the keys of all values whose names begin with prefix. It reads every file, because
 // the names of files do not contain the keys. The error is ErrCorrupt if nothing else is wrong.
-func (d *directory) keys(prefix string) (keys []Key, err error) {
+func (d *Directory) Keys(prefix string) (keys []Key, err error) {
 	files, err := d.fs.List(d.path)
 	if err != nil {
-		return nil, inFile(d.path, err)
+		return nil, InFile(d.path, err)
 	}
 	var errs, damage []error
 	for _, name := range files {
-		if kind, _ := classify(name); kind != valueSuffix || strings.HasSuffix(name, temporary) {
+		if kind, _ := Classify(name); kind != valueSuffix || strings.HasSuffix(name, temporary) {
 			continue
 		}
 		file := d.file(name)
@@ -100,9 +100,9 @@ func (d *directory) keys(prefix string) (keys []Key, err error) {
 		}
 		switch {
 		case errors.Is(err, ErrCorrupt):
-			damage = append(damage, inFile(file, err))
+			damage = append(damage, InFile(file, err))
 		case err != nil:
-			errs = append(errs, inFile(file, err))
+			errs = append(errs, InFile(file, err))
 		case strings.HasPrefix(k.Name, prefix):
 			keys = append(keys, k)
 		}
@@ -128,18 +128,18 @@ func parseValue(frame []byte, k Key) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	key := appendKey(nil, k)
+	key := AppendKey(nil, k)
 	if len(b) < len(key) || string(b[:len(key)]) != string(key) {
 		return nil, fmt.Errorf("%w: the value of another key", ErrCorrupt)
 	}
 	return b[len(key):], nil
 }
 
-func (d *directory) delete(k Key) error {
+func (d *Directory) Delete(k Key) error {
 	if err := d.writable(); err != nil {
 		return err
 	}
-	if _, err := d.get(k); errors.Is(err, ErrNoValue) {
+	if _, err := d.Get(k); errors.Is(err, ErrNoValue) {
 		return err
 	}
 	if err := d.erase(valueName(k)); err != nil {

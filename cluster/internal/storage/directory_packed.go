@@ -1,4 +1,4 @@
-package cluster
+package storage
 
 import (
 	"context"
@@ -15,16 +15,8 @@ import (
 // first reader, and stay in the node's cache while nobody else needs the memory. Other nodes never
 // see the packed form.
 
-// limitedBudget is a budget that knows its size.
-type limitedBudget interface{ Limit() int64 }
-
-// unpackedBytes returns the limit of the cache: half of what tables in memory may take.
-func unpackedBytes(b column.Budget) int64 {
-	if limited, ok := b.(limitedBudget); ok {
-		return limited.Limit() / 2
-	}
-	return cacheBytes
-}
+// LimitedBudget is a budget that knows its size.
+type LimitedBudget interface{ Limit() int64 }
 
 // appendPacked appends frames in their packed forms, each with its padding. It returns their sizes.
 func appendPacked(dst []byte, sizes []int64, frames []byte) (packed []int64, _ []byte) {
@@ -32,7 +24,7 @@ func appendPacked(dst []byte, sizes []int64, frames []byte) (packed []int64, _ [
 		at := len(dst)
 		dst = column.AppendPacked(dst, frames[:size])
 		packed = append(packed, int64(len(dst)-at))
-		dst, frames = pad(dst), frames[aligned(size):]
+		dst, frames = Pad(dst), frames[Aligned(size):]
 	}
 	return packed, dst
 }
@@ -40,7 +32,7 @@ func appendPacked(dst []byte, sizes []int64, frames []byte) (packed []int64, _ [
 // isPacked reports whether the value is packed. If it cannot be read, its reader finds out.
 func (l *lazy[T]) isPacked() bool {
 	if !l.packed.Load() && l.value.Load() == nil {
-		_ = l.at.read(func(b []byte) error {
+		_ = l.at.Read(func(b []byte) error {
 			l.packed.Store(column.IsPacked(b))
 			return nil
 		})
@@ -52,7 +44,7 @@ func (l *lazy[T]) isPacked() bool {
 // read.
 func (l *lazy[T]) unpackedSize() int64 {
 	if l.size.Load() == 0 {
-		_ = l.at.read(func(b []byte) error {
+		_ = l.at.Read(func(b []byte) error {
 			l.size.Store(1 + column.UnpackedSize(b))
 			return nil
 		})
@@ -66,16 +58,16 @@ func (l *lazy[T]) touch() error {
 	if l.value.Load() == nil {
 		return nil
 	}
-	return l.at.read(func(b []byte) error {
+	return l.at.Read(func(b []byte) error {
 		runtime.KeepAlive(b[len(b)-1])
 		return nil
 	})
 }
 
 // unpackedArray returns the packed array at a location. read reads its bytes.
-func (v *directoryValues) unpackedArray(ctx context.Context, p part, at location, read func([]byte) (*column.Array, error)) (*column.Array, error) {
-	return v.unpacked.get(ctx, v.cacheKey(p), func() (a *column.Array, size int64, err error) {
-		err = at.read(func(b []byte) (err error) {
+func (v *DirectoryValues) unpackedArray(ctx context.Context, p ValueID, at Location, read func([]byte) (*column.Array, error)) (*column.Array, error) {
+	return v.unpacked.Get(ctx, v.cacheKey(p), func() (a *column.Array, size int64, err error) {
+		err = at.Read(func(b []byte) (err error) {
 			a, err = read(b)
 			return err
 		})
@@ -95,8 +87,8 @@ type unpackedDict struct {
 }
 
 // unpackedDict returns the packed dictionary of a column.
-func (v *directoryValues) unpackedDict(ctx context.Context, col int) (*column.Dict, error) {
-	holder, err := v.unpacked.get(ctx, v.cacheKey(part{kind: partDict, col: col}), func() (_ *column.Array, size int64, err error) {
+func (v *DirectoryValues) unpackedDict(ctx context.Context, col int) (*column.Dict, error) {
+	holder, err := v.unpacked.Get(ctx, v.cacheKey(ValueID{Kind: DictValue, Col: col}), func() (_ *column.Array, size int64, err error) {
 		u := &v.unpackedDicts[col]
 		u.mu.Lock()
 		defer u.mu.Unlock()
@@ -125,10 +117,10 @@ const leastMappedDict = 256 << 10
 // readDict unpacks the dictionary of a column. Queries need all of it at once, and keep it whatever
 // the cache does. So if the dictionaries in memory would take half of the cache, its text goes to a
 // temporary file, which is mapped as a pack is. The mu of its unpackedDict must be held.
-func (v *directoryValues) readDict(ctx context.Context, col int) (d *column.Dict, err error) {
+func (v *DirectoryValues) readDict(ctx context.Context, col int) (d *column.Dict, err error) {
 	u, l, inMemory := &v.unpackedDicts[col], &v.dicts[col], &v.unpacked.dicts
 	size, space := l.unpackedSize(), tempfile.SpaceOf(ctx, "")
-	_, limited := v.unpacked.budget.(limitedBudget)
+	_, limited := v.unpacked.budget.(LimitedBudget)
 	crowded := inMemory.Add(size) > v.unpacked.limit/2
 	defer func() {
 		if d == nil || u.text != nil {
@@ -137,8 +129,8 @@ func (v *directoryValues) readDict(ctx context.Context, col int) (d *column.Dict
 			runtime.AddCleanup(d, func(size int64) { inMemory.Add(-size) }, size)
 		}
 	}()
-	err = l.at.read(func(b []byte) (err error) {
-		if u.text != nil || limited && crowded && size >= leastMappedDict && hasRoom(space, size) {
+	err = l.at.Read(func(b []byte) (err error) {
+		if u.text != nil || limited && crowded && size >= leastMappedDict && HasTempSpace(space, size) {
 			p, err := column.OpenPacked(b)
 			if err != nil {
 				return err
@@ -171,15 +163,48 @@ func mapText(p *column.Packed, space *tempfile.Space) (*tempfile.Mapping, error)
 	return f.Map()
 }
 
-func (v *directoryValues) cacheKey(p part) cacheKey {
+func (v *DirectoryValues) cacheKey(p ValueID) CacheKey {
 	if v.cached.Load() == 0 {
-		v.cached.CompareAndSwap(0, contents.Add(1))
+		v.cached.CompareAndSwap(0, NewCacheOwner())
 	}
-	return cacheKey{v.cached.Load(), p}
+	return CacheKey{v.cached.Load(), p}
 }
 
-// Unpacks reports whether the first Column of a chunk may take long, and later ones do not.
-func (t *Table) Unpacks() bool {
-	_, ok := t.content.values.(*directoryValues)
-	return ok
+// HasTempSpace reports whether a copy that only saves time or memory leaves enough to other files.
+func HasTempSpace(s *tempfile.Space, size int64) bool { return s.Used()+size <= s.Limit/2 }
+
+// ArraySize returns the memory that an array of the i-th chunk takes when it is unpacked. It is 0
+// if the array is used in place, is not here or cannot be read.
+func (v *DirectoryValues) ArraySize(i, col int) int64 {
+	if !v.Has(i) {
+		return 0
+	}
+	return v.arrays[i*len(v.manifest.Fields)+col].unpackedSize()
+}
+
+// DictSize is ArraySize for the dictionary of a column. It also returns its size in the pack.
+func (v *DirectoryValues) DictSize(col int) (unpacked, stored int64) {
+	if !v.manifest.HasDict[col] {
+		return 0, 0
+	}
+	return v.dicts[col].unpackedSize(), v.dicts[col].at.size
+}
+
+// OpenPacked opens a packed array of the i-th chunk without unpacking it, and returns it with the
+// dictionary of its codes. p reads from a mapped file: use it only within at.Read.
+func (v *DirectoryValues) OpenPacked(ctx context.Context, i, col int) (p *column.Packed, d *column.Dict, at Location, err error) {
+	if d, err = v.Dict(ctx, col); err != nil {
+		return nil, nil, at, err
+	}
+	at = v.arrays[i*len(v.manifest.Fields)+col].at
+	err = at.Read(func(b []byte) (err error) {
+		if p, err = column.OpenPacked(b); err != nil {
+			return err
+		}
+		if p.Len() != v.manifest.Rows[i] {
+			return ErrCorrupt
+		}
+		return v.dicts[col].touch()
+	})
+	return p, d, at, err
 }

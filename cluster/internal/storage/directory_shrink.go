@@ -1,4 +1,4 @@
-package cluster
+package storage
 
 import (
 	"errors"
@@ -8,15 +8,15 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// shrink removes chunks from the packs of a table. If other values of a pack stay, it writes them
+// RemoveChunks removes chunks from the packs of a table. If other values of a pack stay, it writes them
 // to a new file that replaces the pack at once. Otherwise it removes the pack. So at any time each
 // pack is either old or new, and the table lacks nothing but some of those chunks.
-func (d *directory) shrink(id string, v values, chunks map[int]bool) (values, error) {
+func (d *Directory) RemoveChunks(id string, v Values, chunks map[int]bool) (Values, error) {
 	if err := d.writable(); err != nil {
 		return nil, err
 	}
-	s := &shrinking{d: d, id: id, chunks: chunks, manifest: v.(*directoryValues).manifest}
-	for _, p := range v.(*directoryValues).packs {
+	s := &shrinking{d: d, id: id, chunks: chunks, manifest: v.(*DirectoryValues).manifest}
+	for _, p := range v.(*DirectoryValues).packs {
 		if err := s.read(p); err != nil {
 			return nil, err
 		}
@@ -33,15 +33,12 @@ func (d *directory) shrink(id string, v values, chunks map[int]bool) (values, er
 		return 0
 	})
 	err := s.writeAll()
-	s.note(v.(*directoryValues).packs)
+	s.note(v.(*DirectoryValues).packs)
 	if err != nil {
 		return nil, err
 	}
-	c, err := d.load(id)
-	if err != nil {
-		return nil, err
-	}
-	return c.values, nil
+	_, v, err = d.Load(id)
+	return v, err
 }
 
 func (s *shrinking) writeAll() error {
@@ -55,10 +52,10 @@ func (s *shrinking) writeAll() error {
 
 // shrinking removes chunks of a table.
 type shrinking struct {
-	d        *directory
+	d        *Directory
 	id       string
 	chunks   map[int]bool // numbers of the chunks to remove
-	manifest *manifest
+	manifest *Manifest
 	packs    []*shrinkingPack
 	removed  []string // files
 }
@@ -88,27 +85,27 @@ func (s *shrinking) note(packs []*pack) {
 // read finds what stays of a pack.
 func (s *shrinking) read(p *pack) error {
 	r := &shrinkingPack{pack: p}
-	err := p.readIndex(func(name string, at location) error {
-		_, which, _ := parsePart(name) // the name was checked when the pack was opened
-		if which.kind == partChunk && s.chunks[which.chunk] {
+	err := p.readIndex(func(name string, at Location) error {
+		_, which, _ := ParseValueID(name) // the name was checked when the pack was opened
+		if which.Kind == ArrayValue && s.chunks[which.Chunk] {
 			r.goes = true
 			return nil
 		}
-		r.manifest = r.manifest || which.kind == partManifest
+		r.manifest = r.manifest || which.Kind == ManifestValue
 		r.stay = append(r.stay, placed{which, at})
 		return nil
 	})
-	if r.goes || r.manifest && !s.manifest.spread {
+	if r.goes || r.manifest && !s.manifest.Distributed {
 		s.packs = append(s.packs, r)
 	}
-	return inFile(p.file, err)
+	return InFile(p.file, err)
 }
 
 func (s *shrinking) write(p *shrinkingPack) error {
 	if len(p.stay) == 0 {
 		// The file may be gone already, because an earlier shrink failed half way.
 		if err := s.d.fs.Remove(p.file); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return inFile(p.file, err)
+			return InFile(p.file, err)
 		}
 		s.removed = append(s.removed, p.file)
 		return nil
@@ -118,13 +115,13 @@ func (s *shrinking) write(p *shrinkingPack) error {
 		return err
 	}
 	if err := s.copy(p, w); err != nil {
-		return also(err, w.close(), inFile(p.file, s.d.fs.Remove(p.file+temporary)))
+		return WithCleanup(err, w.close(), InFile(p.file, s.d.fs.Remove(p.file+temporary)))
 	}
 	if err := w.finish(); err != nil {
 		_ = s.d.fs.Remove(p.file + temporary) // otherwise the next Open does it
 		return err
 	}
-	if p.manifest && !s.manifest.spread {
+	if p.manifest && !s.manifest.Distributed {
 		return s.sync()
 	}
 	return nil
@@ -133,17 +130,17 @@ func (s *shrinking) write(p *shrinkingPack) error {
 // copy checks the values that stay, and writes them.
 func (s *shrinking) copy(p *shrinkingPack, w *packWriter) error {
 	for _, v := range p.stay {
-		err := v.at.read(func(b []byte) error {
+		err := v.at.Read(func(b []byte) error {
 			if _, err := column.ReadFrame(b, v.part.frame()); err != nil {
 				return err
 			}
-			if v.part.kind == partManifest {
+			if v.part.Kind == ManifestValue {
 				m := *s.manifest
-				m.spread = true
-				b = m.bytes()
+				m.Distributed = true
+				b = m.Encode()
 			}
-			entry := packEntry{v.part.name(s.id), int64(len(b))}
-			b = pad(slices.Clone(b))
+			entry := packEntry{v.part.Name(s.id), int64(len(b))}
+			b = Pad(slices.Clone(b))
 			return w.write(b, w.reserve([]packEntry{entry}, int64(len(b))))
 		})
 		if err != nil {
@@ -153,4 +150,4 @@ func (s *shrinking) copy(p *shrinkingPack, w *packWriter) error {
 	return nil
 }
 
-func (s *shrinking) sync() error { return inFile(s.d.path, s.d.fs.SyncDir(s.d.path)) }
+func (s *shrinking) sync() error { return InFile(s.d.path, s.d.fs.SyncDir(s.d.path)) }

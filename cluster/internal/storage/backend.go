@@ -1,0 +1,95 @@
+package storage
+
+import (
+	"context"
+
+	"github.com/eau2db/eau2/column"
+)
+
+// Backend is where a node keeps its data: memory or a directory. In a directory, changes are durable
+// when a method returns nil.
+type Backend interface {
+	// NewTable returns a sink for a new table. For a segment whose publish follows, commit may
+	// return nil as the values: then publish makes them durable, and load returns them.
+	NewTable(id string, segment bool) Sink
+	// AddChunks returns a sink for further chunks of a table whose values v are here already. The sink's
+	// commit returns old and new values together. v stays valid for its readers.
+	AddChunks(id string, v Values) Sink
+	// RemoveChunks removes chunks of a table whose values are v, and returns the values that stay. v
+	// stays valid for its readers. After an error, the chunks may or may not be there at the next
+	// Open.
+	RemoveChunks(id string, v Values, chunks map[int]bool) (Values, error)
+	// CheckSpace returns an error if nothing more can be stored.
+	CheckSpace() error
+	// Scratch returns a Scratch.
+	Scratch() Scratch
+	// Load returns a table that existed when the node was opened. If none of its values is here the
+	// error is ErrNoValue.
+	Load(id string) (*Manifest, Values, error)
+	// Orphans returns the ids of tables that other nodes may have an entry for, while there was none
+	// here when the node was opened.
+	Orphans() []string
+	// PutEntry writes an entry of the catalogue, new or changed. The sink of a new table must have
+	// committed.
+	PutEntry(e Entry) error
+	// PutEntries is publish for entries that other nodes have made.
+	PutEntries(entries []Entry) error
+	// DeleteEntry removes the entry of a table.
+	DeleteEntry(id string) error
+	// DiscardEntry is forget for a segment that no longer counts. It need not be durable, because the
+	// next Open finds out again that the segment does not count.
+	DiscardEntry(id string)
+	// Quarantine removes the values of a table that is damaged here. Its files stay under other names.
+	Quarantine(id string) error
+	// RemoveValues removes the values of a table that is not in the catalogue. If that fails, the next
+	// Open does it.
+	RemoveValues(id string)
+
+	Put(k Key, value []byte) error // ErrValueExists
+	Get(k Key) ([]byte, error)     // ErrNoValue
+	// Repair replaces a damaged value. If same is set, it refuses one that is not the value that was
+	// there.
+	Repair(k Key, value []byte, same bool) error
+	Delete(k Key) error // ErrNoValue
+	// Keys returns the keys of all values and copies whose names begin with prefix. If some values
+	// cannot be read, it returns the other keys and an error.
+	Keys(prefix string) ([]Key, error)
+
+	// ClusterID returns the id of the node's cluster, or "".
+	ClusterID() string
+	SetClusterID(id string) error
+	// Peers returns the last bytes passed to SetPeers, or nil. They may get lost.
+	Peers() []byte
+	SetPeers(b []byte) error
+
+	Close() error
+}
+
+// Sink stores the values of a table.
+type Sink interface {
+	// Write stores the arrays of a chunk that is not empty. It may be called by several goroutines.
+	Write(chunk int, arrays []*column.Array) error
+	// WriteFrames is write for arrays that are encoded already: frames with the given sizes, each
+	// with its padding.
+	WriteFrames(chunk int, sizes []int64, frames []byte) error
+	// Commit stores the dictionaries and the manifest, and returns the values for reading.
+	Commit(m *Manifest, dicts []*column.Dict) (Values, error)
+	// Abort removes everything that the sink has stored.
+	Abort() error
+}
+
+// Values are the values of a table. Any number of goroutines may call the methods. close must be
+// the last call.
+type Values interface {
+	// Array returns the array of the i-th chunk in the manifest and of column col. If only other
+	// nodes have it the error is ErrNoValue.
+	Array(ctx context.Context, i, col int) (*column.Array, error)
+	// Has reports whether the arrays of the i-th chunk are here.
+	Has(i int) bool
+	Dict(ctx context.Context, col int) (*column.Dict, error)
+	// Raw returns the encoded bytes of a value, for other nodes. If it is not here the error is
+	// ErrNoValue.
+	Raw(p ValueID) ([]byte, error)
+	Size() int64
+	Close() error
+}

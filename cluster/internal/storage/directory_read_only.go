@@ -1,0 +1,77 @@
+package storage
+
+import (
+	"fmt"
+	"maps"
+	"time"
+
+	"github.com/eau2db/eau2/cluster/vfs"
+)
+
+// A node with Options.ReadOnly reads a directory that another process may have open and change. It
+// writes nothing there, not even a lock. This is safe because files never change under their names:
+// the other process replaces or removes them, and mappings of the old files stay valid.
+
+// clockStep is more than a step of the clock of any file system. Two changes of a directory may
+// have one time if less lies between them.
+const clockStep = 3 * time.Second
+
+// OpenReadOnly opens a directory for reading.
+func OpenReadOnly(fs vfs.FS, path string, unpacked *Cache) (*Directory, error) {
+	d := newDirectory(fs, path, unpacked)
+	files, err := fs.List(path)
+	if err != nil {
+		return nil, err
+	}
+	if d.Identity, err = d.identify(files); err != nil {
+		return nil, err
+	}
+	if d.NodeID == "" {
+		return nil, fmt.Errorf("%w: it has no file %s", ErrForeign, nodeFile)
+	}
+	_, err = d.Reload()
+	return d, err
+}
+
+// Reload reads the entries that are there now, and returns false if there is no need because
+// nothing has changed. If two tables seem to have one name, one of them may have been renamed while
+// the other was read. So only damage that is still there at a second look counts.
+func (d *Directory) Reload() (read bool, err error) {
+	changed, err := d.fs.Changed(d.path)
+	if err != nil || changed.Equal(d.changed) {
+		return false, InFile(d.path, err)
+	}
+	settled := time.Since(changed) > clockStep
+	for before := (map[string]EntryDamage)(nil); ; before = d.damaged {
+		files, err := d.fs.List(d.path)
+		if err != nil {
+			return false, InFile(d.path, err)
+		}
+		d.entries, d.damaged, d.known = nil, map[string]EntryDamage{}, map[string]bool{}
+		if !d.readEntries(files) {
+			continue // the rows of a segment that is gone may be in a new one
+		}
+		if maps.EqualFunc(d.damaged, before, func(a, b EntryDamage) bool { return a.Name == b.Name }) {
+			if settled && len(d.damaged) == 0 {
+				d.changed = changed
+			}
+			return true, nil
+		}
+	}
+}
+
+// packsOf returns the files of a table. A node that only reads must look for them each time.
+func (d *Directory) packsOf(id string) (packs []string, err error) {
+	if d.lock != nil {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		return d.packs[id], nil
+	}
+	files, err := d.fs.List(d.path)
+	for _, f := range files {
+		if kind, owner := Classify(f); kind == packSuffix && owner == id {
+			packs = append(packs, d.file(f))
+		}
+	}
+	return packs, InFile(d.path, err)
+}

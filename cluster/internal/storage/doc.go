@@ -1,0 +1,66 @@
+// Package storage stores the tables, catalogue entries and key-value pairs of one node, in memory or
+// in a directory. It knows nothing of other nodes: package cluster builds the catalogue, replication
+// and repair on it.
+//
+// A [Backend] is [NewMemory] or a [Directory]. A [Sink] writes the chunks of a table, and commits
+// them with a [Manifest], which lists columns, chunks and statistics. The table exists once its
+// [Entry] is stored. [Values] read its arrays and dictionaries, which never change.
+//
+//	d, err := storage.OpenDirectory(vfs.OS, "data", cache)
+//	s := d.NewTable(id, false)
+//	err = s.Write(0, arrays) // and further chunks
+//	v, err := s.Commit(manifest, dicts)
+//	err = d.PutEntry(storage.Entry{ID: id, Name: "commits"})
+//	a, err := v.Array(ctx, 0, 2) // of chunk 0, column 2
+//	err = v.Close()
+//
+// Package cluster exports Entry, Entries, Stamp, Key, Error and Scratch as aliases. An exported
+// method of theirs would be public API, so helpers such as [HasValues] are functions.
+//
+// # Files of a directory
+//
+// ID is the id of a table:
+//
+//	eau2.node       text: the version of the format, and the ids of the node and its cluster
+//	eau2.node.copy  a copy, for when eau2.node is damaged
+//	eau2.members    the other nodes that this one has seen, to find them again
+//	eau2.dropped    tombstones: ids of dropped tables, once there are many
+//	eau2.lock       locked while a process uses the directory; contains the id of the process
+//	ID-N.pack       values of a table, about 256 MB each: arrays, dictionaries, the manifest
+//	ID.table        the table's entry in the catalogue, with its name
+//	HASH.value      a value that does not belong to a table, named after the hash of its key
+//	*.tmp           files that are being written, and scratch
+//
+// [OpenReadOnly] only reads these files, and another process may use the directory meanwhile.
+//
+// # Packs
+//
+// A pack contains values, an index of their keys and lengths, and a trailer with the position of
+// the index:
+//
+//	0            64·k                                64·n          size-32
+//	┌───────────┬───────────┬────────┬──────────────┬─────────────┬─────────┐
+//	│ array 0/0 │ array 0/1 │   …    │ manifest     │ index       │ trailer │
+//	└───────────┴───────────┴────────┴──────────────┴─────────────┴─────────┘
+//	 each begins at a multiple of 64, after a padding of zeros
+//
+// Values, indexes and entries are frames of package column, with a version and a checksum. Only the
+// padding, which must be zero, and the text in the lock file have no checksum. Packs are mapped
+// into memory. A value is checked when it is first read. Most arrays and dictionaries are packed
+// (see column.AppendPacked), and a [Cache] has those that were unpacked last. Others are used in place.
+//
+// A segment has an entry, too. If a node without a cluster makes a small segment, its only pack
+// contains the entry twice, so that one file and two syncs are enough. An entry in a file of its
+// own overrides the one in the pack.
+//
+// # Order of writing
+//
+// A change is durable when its method returns nil, and after a crash a table is complete or absent:
+//
+//   - Every file is written under a temporary name, synced, and renamed. Then the directory is
+//     synced.
+//   - A table's entry is written after its packs, or in its only pack. When the table is dropped,
+//     the entry is removed first.
+//   - OpenDirectory syncs the directory before it removes packs without an entry, because the removal of the
+//     entry may not be durable yet. In a cluster it keeps them until the node has joined.
+package storage

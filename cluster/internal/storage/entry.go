@@ -1,0 +1,128 @@
+package storage
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strings"
+	"unicode/utf8"
+)
+
+// Stamp is a logical time: the value of a Lamport counter, and the node that counted. A node never
+// makes the same Stamp twice.
+type Stamp struct {
+	Count uint64
+	Node  string // id
+}
+
+// Compare orders stamps. A stamp is greater than all that its node knew when it made the stamp.
+func (s Stamp) Compare(t Stamp) int {
+	return cmp.Or(cmp.Compare(s.Count, t.Count), cmp.Compare(s.Node, t.Node))
+}
+
+// Entry is what the catalogue knows of a table.
+type Entry struct {
+	ID      string // of the table; ids are never used again
+	Dropped bool   // if so, the fields below are zero
+
+	Name  string // as it was given; the table may have another name, see the package documentation
+	Named Stamp  // the version of the name
+
+	// These facts are the same in all versions.
+	Made     Stamp  // when the table was made; the oldest table keeps its name
+	Home     string // id of the node that keeps the manifest
+	Maker    string // name of the node that made the table, for NAME@MAKER
+	Replicas int
+
+	// Of is set for a segment: rows that were appended to the table with this id. A segment has
+	// no name.
+	Of string
+	// From is set for a segment that has the rows of earlier ones, made by the same node: all those
+	// with a Made.Count from From to its own. See covers.
+	From uint64
+
+	Replaces string // id of the table that this one replaced under its name; or ""
+	// View is the query of a view, which is a table without rows. If it begins with a zero byte, it
+	// is no query, but says that a table is superseded or that the rows of a segment are recovered.
+	View string
+}
+
+// Limits of the fields of an entry. Check compares them.
+const (
+	MaxID     = 64  // bytes of the id of a table, node or cluster
+	MaxMaker  = 128 // bytes of the name of a node
+	MaxName   = 4096
+	MaxView   = 1 << 17
+	maxCount  = 1 << 62 // of a stamp; there must always be a greater one
+	maxCopies = 1 << 20
+)
+
+// Merge returns an entry with all that a and b say of one table. The package documentation has the
+// rules.
+func Merge(a, b Entry) Entry {
+	if a.Dropped || b.Dropped {
+		return Entry{ID: a.ID, Dropped: true}
+	}
+	e := a
+	if cmp.Or(b.Named.Compare(a.Named), cmp.Compare(b.Name, a.Name)) > 0 {
+		e.Name, e.Named = b.Name, b.Named
+	}
+	if compareFacts(b, a) > 0 {
+		e.Made, e.Home, e.Maker, e.Replicas, e.Of, e.From = b.Made, b.Home, b.Maker, b.Replicas, b.Of, b.From
+		e.Replaces, e.View = b.Replaces, b.View
+	}
+	return e
+}
+
+func compareFacts(a, b Entry) int {
+	return cmp.Or(a.Made.Compare(b.Made), cmp.Compare(a.Home, b.Home), cmp.Compare(a.Maker, b.Maker),
+		cmp.Compare(a.Replicas, b.Replicas), cmp.Compare(a.Of, b.Of), cmp.Compare(a.From, b.From),
+		cmp.Compare(a.Replaces, b.Replaces), cmp.Compare(a.View, b.View))
+}
+
+// Check returns what is wrong with an entry that came from another node.
+func (e Entry) Check() error {
+	switch {
+	case e.ID == "" || len(e.ID) > MaxID:
+		return fmt.Errorf("an id of %d bytes in place of 1 to %d", len(e.ID), MaxID)
+	case e.Dropped:
+		return nil
+	case e.Of != "" && (e.Name != "" || len(e.Of) > MaxID || e.From > e.Made.Count):
+		return errors.New("an addition that cannot be one")
+	case e.Of == "" && (e.Name == "" || len(e.Name) > MaxName):
+		return fmt.Errorf("a name of %d bytes in place of 1 to %d", len(e.Name), MaxName)
+	case len(e.Replaces) > MaxID || e.Replaces == e.ID || len(e.View) > MaxView:
+		return errors.New("a table that cannot be one")
+	case !utf8.ValidString(e.Name) || !utf8.ValidString(e.View):
+		return errors.New("a name or a view that is not UTF-8")
+	case e.Named.Count > maxCount || e.Made.Count > maxCount:
+		return errors.New("a version that is too large")
+	case len(e.Named.Node) > MaxID || len(e.Made.Node) > MaxID || len(e.Home) > MaxID || len(e.Maker) > MaxMaker:
+		return errors.New("the id or name of a node is too long")
+	case e.Replicas < 0 || e.Replicas > maxCopies:
+		return fmt.Errorf("%d replicas", e.Replicas)
+	}
+	return nil
+}
+
+// covers reports whether the segment e has the rows of f, another segment to the same table. Only
+// the node that made segments merges them, so two different merges never overlap in part.
+func (e *Entry) covers(f *Entry) bool {
+	first, last := cmp.Or(f.From, f.Made.Count), f.Made.Count
+	return e.ID != f.ID && e.Made.Node == f.Made.Node && e.From <= first && last <= e.Made.Count &&
+		(e.From < first || last < e.Made.Count || f.From == 0 || e.ID < f.ID)
+}
+
+// HasValues reports whether nodes store values for e.
+func HasValues(e Entry) bool { return !e.Dropped && !IsSuperseded(e) }
+
+// ViewQuery returns the query of a view, or "".
+func ViewQuery(e Entry) string {
+	if strings.HasPrefix(e.View, markPrefix) {
+		return ""
+	}
+	return e.View
+}
+
+// IsSupersedable reports whether other nodes may append to the table of e.
+func IsSupersedable(e Entry) bool { return e.Named.Count > 0 && e.View == "" }

@@ -1,0 +1,65 @@
+package storage
+
+import (
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+func (m *Manifest) Declaration(col int) collate.Declaration {
+	if col < len(m.Declared) {
+		return m.Declared[col]
+	}
+	return collate.Declaration{}
+}
+
+// appendKinds appends the end of a manifest: of each STRING column its declaration, and the Notes
+// of each chunk.
+func (m *Manifest) appendKinds(b []byte) []byte {
+	for col, f := range m.Fields {
+		if f.Type != column.String || m.Legacy {
+			continue
+		}
+		b = codec.AppendFlag(append(b, m.Declaration(col).Byte()), m.Declaration(col).Given)
+		for _, s := range m.Stats[col] {
+			b = s.Times.Append(b)
+		}
+	}
+	return b
+}
+
+// kinds reads what appendKinds wrote.
+func (r *manifestReader) kinds(m *Manifest) {
+	for col, f := range m.Fields {
+		if f.Type != column.String || r.Err != nil {
+			continue
+		}
+		if m.Declared == nil && len(r.B) == 0 {
+			m.MakeLegacy()
+			return
+		}
+		if m.Declared == nil {
+			m.Declared = make([]collate.Declaration, len(m.Fields))
+		}
+		m.Declared[col] = collate.Declaration{Kind: collate.OfByte(r.Byte()), Given: r.Flag()}
+		for i := range m.Stats[col] {
+			m.Stats[col][i].Times = times.ReadNotes(&r.Reader)
+		}
+	}
+}
+
+// MakeLegacy makes m a manifest of format 3, whose statistics alone tell where times are.
+func (m *Manifest) MakeLegacy() {
+	m.Legacy, m.Declared = true, nil
+	for col, f := range m.Fields {
+		if f.Type != column.String {
+			continue
+		}
+		form, _ := m.TimeForm(col, 0)
+		for i := range m.Stats[col] {
+			m.Stats[col][i].Time, m.Stats[col][i].Times = form, nil
+		}
+		collate.NoteOld(m.Stats[col])
+	}
+}

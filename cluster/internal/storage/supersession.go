@@ -1,0 +1,106 @@
+package storage
+
+import (
+	"cmp"
+	"encoding/base64"
+	"encoding/binary"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/eau2db/eau2/internal/codec"
+)
+
+// Values of Entry.View that are no queries. View is a fact of which the greater one wins, so these
+// marks reach all nodes and never go away, even through nodes that do not know them.
+const (
+	markPrefix     = "\x00"
+	supersededMark = markPrefix + "superseded " // of a table; its supersession follows
+	RecoveredMark  = markPrefix + "recovered"   // of a late segment whose rows are in another table
+)
+
+// Supersession says which segments of a table its replacement has seen. All others are late:
+// another node accepted them while it was out of reach. See the package documentation.
+type Supersession struct {
+	At     time.Time
+	Absent []string          // ids of the nodes that were missing then
+	Seen   map[string][]Span // by the node that made the segments, in order
+}
+
+// Span stands for a segment, by the counters of the first and the last append in it.
+type Span struct {
+	first, last uint64
+	// The size and a hash of its rows find them again if their node compacts them with late ones.
+	Rows int64 // 0 if that is not expected, or they could not be read
+	Hash uint64
+}
+
+// SpanOf returns the span of a segment.
+func SpanOf(e Entry) Span { return Span{first: cmp.Or(e.From, e.Made.Count), last: e.Made.Count} }
+
+// Contains reports whether all appends of t are in s.
+func (s Span) Contains(t Span) bool { return s.first <= t.first && t.last <= s.last }
+
+// IsSuperseded reports whether e is the entry of a table that was replaced, and waits for late
+// segments.
+func IsSuperseded(e Entry) bool { return e.Of == "" && strings.HasPrefix(e.View, supersededMark) }
+
+// saw reports whether the replacement has seen all rows of a segment.
+func (r *Supersession) saw(e Entry) bool {
+	spans, s := r.Seen[e.Made.Node], SpanOf(e)
+	i, _ := slices.BinarySearchFunc(spans, s.last, func(s Span, last uint64) int { return cmp.Compare(s.last, last) })
+	return i < len(spans) && spans[i].Contains(s)
+}
+
+// Mark returns r as the View of an entry. Segments that do not fit are left out, and count as late.
+func (r *Supersession) Mark() string {
+	b := binary.AppendVarint(nil, r.At.Unix())
+	b = binary.AppendUvarint(b, uint64(len(r.Absent)))
+	for _, id := range r.Absent {
+		b = codec.AppendText(b, id)
+	}
+	room := base64.RawStdEncoding.DecodedLen(MaxView-len(supersededMark)) - 2*MaxID
+	for _, node := range slices.Sorted(maps.Keys(r.Seen)) {
+		var spans []byte
+		last := uint64(0)
+		for _, s := range r.Seen[node] {
+			if len(b)+len(spans) > room || s.first < last {
+				break
+			}
+			for _, v := range []uint64{s.first - last, s.last - s.first, uint64(s.Rows), s.Hash} {
+				spans = binary.AppendUvarint(spans, v)
+			}
+			last = s.last
+		}
+		if spans != nil {
+			b = codec.AppendText(codec.AppendText(b, node), string(spans))
+		}
+	}
+	return supersededMark + base64.RawStdEncoding.EncodeToString(b)
+}
+
+// SupersessionOf reads what mark wrote. Of a garbled one, all segments are late.
+func SupersessionOf(e Entry) *Supersession {
+	b, _ := base64.RawStdEncoding.DecodeString(strings.TrimPrefix(e.View, supersededMark))
+	in := codec.Reader{B: b}
+	r := &Supersession{At: time.Unix(in.Varint(), 0), Seen: map[string][]Span{}}
+	for range in.Count(len(in.B)) {
+		r.Absent = append(r.Absent, in.Text())
+	}
+	for len(in.B) > 0 && in.Err == nil {
+		node, spans := in.Text(), codec.Reader{B: in.Bytes()}
+		for last := uint64(0); len(spans.B) > 0 && spans.Err == nil; {
+			s := Span{first: last + spans.Uvarint()}
+			s.last, s.Rows, s.Hash = s.first+spans.Uvarint(), spans.Size(), spans.Uvarint()
+			r.Seen[node], last = append(r.Seen[node], s), s.last
+		}
+		if spans.Err != nil {
+			in.Fail(spans.Err)
+		}
+	}
+	if in.Err != nil {
+		return &Supersession{}
+	}
+	return r
+}
