@@ -12,7 +12,7 @@ import (
 const maxChunks = 1 << 22
 
 // newer is the suffix of errors about parts of a plan that older versions do not know.
-const newer = "; the node that asks may run a newer version"
+const newer = "; the coordinator may run a newer version"
 
 // decoder reads what an encoder wrote.
 type decoder struct {

@@ -327,7 +327,7 @@ func TestUnknownFunctionsAreRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	b = bytes.Replace(b, []byte("UPPER"), []byte("NEWER"), 1)
-	if _, err := Decode(b, resolve); err == nil || !strings.Contains(err.Error(), `no function is called "NEWER"; the node that asks may run a newer version`) {
+	if _, err := Decode(b, resolve); err == nil || !strings.Contains(err.Error(), `no function is called "NEWER"; the coordinator may run a newer version`) {
 		t.Error(err)
 	}
 }
