@@ -68,7 +68,7 @@ func Start(ctx context.Context, n plan.Node, o Options) *Stream {
 		if errors.Is(err, ErrOutOfMemory) && !s.begun && o.Gather != nil {
 			if n = o.Gather(n); n != nil {
 				if o.Stats != nil {
-					o.Stats.Instead = n
+					o.Stats.Fallback = n
 				}
 				err = run()
 			}

@@ -68,7 +68,7 @@ func (q *query) addRuntimeFilters(j *join.Join, probe plan.Node, memory *Memory)
 			slices.SortStableFunc(q.runtimeFilters[s], func(a, b runtimeFilter) int { return cmp.Compare(a.selectivity, b.selectivity) })
 			if q.opt.Stats != nil {
 				f := q.opt.Stats.Node(s)
-				f.Narrowed = append(f.Narrowed, &cond)
+				f.RuntimeFilters = append(f.RuntimeFilters, &cond)
 			}
 		})
 	}

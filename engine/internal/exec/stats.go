@@ -15,7 +15,7 @@ import (
 // Stats has the statistics of each operator, for EXPLAIN ANALYZE. The zero value is ready for one
 // query.
 type Stats struct {
-	Instead plan.Node // the plan of Options.Gather, if it ran
+	Fallback plan.Node // the plan of Options.Gather, if it ran
 
 	mu    sync.Mutex
 	nodes map[plan.Node]*NodeStats
@@ -27,9 +27,9 @@ type NodeStats struct {
 	Busy    atomic.Int64 // nanoseconds of its own work, summed over the workers
 	Memory  atomic.Int64 // peak bytes of materialized rows
 	Spilled atomic.Int64 // bytes that it spilled
-	// Narrowed are the runtime filters that joins pushed down to a scan. They do not change after the
-	// query.
-	Narrowed []*plan.In
+	// RuntimeFilters are the runtime filters that joins pushed down to a scan. They do not change after
+	// the query.
+	RuntimeFilters []*plan.In
 
 	owner plan.Node // the operator that has made this one to spill, or nil
 }

@@ -215,7 +215,7 @@ func TestSentRowsSurvive(t *testing.T) {
 	}
 }
 
-func TestLateConditionsSurvive(t *testing.T) {
+func TestRuntimeFiltersSurvive(t *testing.T) {
 	s := scan(storedT)
 	s.RuntimeFilter = &plan.In{X: col(0, column.Int), Set: set.Of(1, 1<<40)}
 	b, err := Encode(s)

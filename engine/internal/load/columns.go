@@ -60,7 +60,7 @@ func OpenColumns(ctx context.Context, from Input, memory *exec.Memory) (*ColumnF
 	}
 	f.columns = make([]atomic.Pointer[fileColumn], len(f.Fields()))
 	f.refs.Store(1)
-	f.Forget()
+	f.Evict()
 	return f, nil
 }
 
@@ -110,15 +110,15 @@ func (f *ColumnFile) Release() error {
 	if f.refs.Add(-1) > 0 {
 		return nil
 	}
-	f.Forget()
+	f.Evict()
 	return f.in.Close()
 }
 
-// Keeps reports whether columns are cached.
-func (f *ColumnFile) Keeps() bool { return f.cachedBytes.Load() > 0 }
+// Cached reports whether columns are cached.
+func (f *ColumnFile) Cached() bool { return f.cachedBytes.Load() > 0 }
 
-// Forget evicts all columns. Queries can go on using those that they have.
-func (f *ColumnFile) Forget() {
+// Evict evicts all columns. Queries can go on using those that they have.
+func (f *ColumnFile) Evict() {
 	for i, field := range f.Fields() {
 		c := &fileColumn{typ: field.Type, chunks: map[int]*column.Array{}}
 		if c.typ == column.String {

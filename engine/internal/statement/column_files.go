@@ -98,7 +98,7 @@ func (c *columnFiles) evict(least int) bool {
 	defer c.mu.Unlock()
 	var oldest *columnFile
 	for _, f := range c.files {
-		if !f.Keeps() {
+		if !f.Cached() {
 			continue
 		}
 		if least--; oldest == nil || f.used < oldest.used {
@@ -108,7 +108,7 @@ func (c *columnFiles) evict(least int) bool {
 	if oldest == nil || least > 0 {
 		return false
 	}
-	oldest.Forget()
+	oldest.Evict()
 	return true
 }
 

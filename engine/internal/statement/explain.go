@@ -39,7 +39,7 @@ func (s *statement) explain(st *sql.Explain) (*Result, error) {
 		if step != last {
 			rows, depth = append(rows, []any{"First, as " + step.name, nil, nil, nil}[:len(columns)]), 1
 		}
-		walkPlan(cmp.Or(step.stats.Instead, step.plan), depth, func(n plan.Node, depth int) {
+		walkPlan(cmp.Or(step.stats.Fallback, step.plan), depth, func(n plan.Node, depth int) {
 			text := strings.Repeat("  ", depth) + n.String()
 			if st.Analyze {
 				rows = append(rows, step.figures(n, text))
@@ -73,7 +73,7 @@ func (s *step) figures(n plan.Node, text string) []any {
 		text += s.trace.Ran(r)
 	}
 	f := s.stats.Node(n)
-	for _, in := range f.Narrowed {
+	for _, in := range f.RuntimeFilters {
 		values := int64(len(in.List))
 		if in.Set != nil {
 			values = in.Set.Len()

@@ -328,9 +328,9 @@ func TestLargestAndSmallestInParts(t *testing.T) {
 	}
 }
 
-// TestLongListsAreShippedInPieces has lists of many values. They take several rows of state, which
-// different workers may get.
-func TestLongListsAreShippedInPieces(t *testing.T) {
+// TestLongListsAreSerializedInPieces has lists of many values. They take several rows of state,
+// which different workers may get.
+func TestLongListsAreSerializedInPieces(t *testing.T) {
 	r := rand.New(rand.NewSource(4))
 	var rows [][]column.Value
 	for i := range 3 * pieceWords {

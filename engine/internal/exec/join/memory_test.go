@@ -29,9 +29,9 @@ func live() int64 {
 	return int64(m.HeapAlloc)
 }
 
-// TestJoinsAskForTheirMemory compares what a join has taken from its budget with what it has in
+// TestJoinsReserveTheirMemory compares what a join has taken from its budget with what it has in
 // memory.
-func TestJoinsAskForTheirMemory(t *testing.T) {
+func TestJoinsReserveTheirMemory(t *testing.T) {
 	const rows, slack = 1 << 17, 1 << 20
 	text := strings.Repeat("0123456789abcdefghijklmnopqrstuvwxyz", 5000) // as in a chunk, strings are parts of a longer one
 	for name, value := range map[string]func(i int) column.Value{
