@@ -127,7 +127,7 @@ func Open(ctx context.Context, o Options) (*Engine, error) {
 	if !ok {
 		return nil, fmt.Errorf("there is no dialect %q, only standard and mysql", o.Dialect)
 	}
-	core, err := statement.Open(ctx, statement.Options{Space: o.space(), Dir: o.Dir, ReadOnly: o.ReadOnly, Memory: o.Memory, Threads: o.Threads, Logger: o.Logger, Dialect: dialect, Times: o.Times})
+	core, err := statement.Open(ctx, statement.Options{Space: o.space(), Dir: o.Dir, ReadOnly: o.ReadOnly, Memory: o.Memory, Threads: o.Threads, Logger: o.Logger, Settings: statement.Settings{Dialect: dialect, Times: o.Times}})
 	if err != nil {
 		return nil, err
 	}

@@ -22,12 +22,13 @@ func (e *Engine) Query(ctx context.Context, text string, args ...any) (*Rows, er
 	if err != nil {
 		return nil, asError(err)
 	}
-	st, release, err := e.inside().Parse(ctx, e.inside().Dialect(), text, as)
+	session := e.inside().Session()
+	st, release, err := session.Parse(ctx, text, as)
 	defer release()
 	if err != nil {
 		return nil, asError(err)
 	}
-	r, err := e.inside().Run(ctx, st, text, as, nil)
+	r, err := session.Run(ctx, st, text, as)
 	if err != nil {
 		return nil, asError(err)
 	}

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/internal/access"
 )
 
 // Errors of calls and streams.
@@ -19,7 +20,7 @@ var (
 	// ErrUnavailable means that the other node did not answer: it refused the connection, the
 	// connection broke, or there is no node. The request may have had its effect. See [ConnError].
 	ErrUnavailable = errors.New("unavailable")
-	ErrDenied      = errors.New("access denied")     // the token or certificate is missing or wrong
+	ErrDenied      = access.ErrDenied                // the token or certificate is missing or wrong
 	ErrTooLarge    = errors.New("larger than limit") // for messages
 	ErrNoHandler   = errors.New("the other node does not know this call")
 	ErrClosed      = errors.New("closed") // this side has closed the connection, stream or pool

@@ -24,18 +24,19 @@ type storedHead struct {
 
 // stored sends a table as it is stored. The request is its name.
 func (s *service) stored(ctx context.Context, request []byte, out *wire.Sender) (err error) {
-	ctx, end, err := s.begin(ctx, request)
+	c := s.conn(ctx)
+	ctx, end, err := c.Admit(ctx, len(request))
 	if err != nil {
 		return err
 	}
 	defer func() { end(err) }()
-	ctx, done, err := s.core.Begin(ctx)
+	ctx, done, err := s.Core.Begin(ctx)
 	if err != nil {
 		return err
 	}
 	defer done()
 	ctx = cluster.Once(ctx)
-	t, err := s.core.Node.Table(ctx, string(request))
+	t, err := s.Core.Node.Table(ctx, string(request))
 	if err != nil {
 		return err
 	}
@@ -47,7 +48,7 @@ func (s *service) stored(ctx context.Context, request []byte, out *wire.Sender) 
 	if err := out.Metadata(cluster.Encode(head)); err != nil {
 		return err
 	}
-	memory, held := exec.MemoryOf(ctx, s.core.Memory), int64(0)
+	memory, held := exec.MemoryOf(ctx, s.Core.Memory), int64(0)
 	defer func() { memory.Shrink(held) }()
 	send := func(b []byte) error {
 		if need := wayCopies * int64(len(b)); need > held {

@@ -9,7 +9,6 @@ import (
 	"net"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/apache/arrow-go/v18/arrow"
@@ -66,12 +65,11 @@ func init() {
 // the same as those of an Engine, but the files in them are files of the client: LOAD and COPY
 // work, SELECT … FROM 'file.sor' does not.
 type Client struct {
-	conn *wire.Conn
+	conn    *wire.Conn
+	session *statement.Session // has the settings; SET runs here, not on the node
 
 	mu        sync.Mutex
 	functions []engine.FunctionInfo // of the node; nil before the first question
-	dialect   sql.Dialect
-	times     atomic.Bool // see statement.Result.Times
 }
 
 // Connect connects to a node at addr, HOST:PORT. addr may list several nodes, separated by commas.
@@ -89,7 +87,7 @@ func Connect(ctx context.Context, addr string, o ConnectOptions) (*Client, error
 	for i, a := range addrs {
 		conn, err := dialShare(ctx, a, len(addrs)-i, o)
 		if err == nil {
-			return &Client{conn: conn}, nil
+			return &Client{conn: conn, session: statement.NewSession(nil)}, nil
 		}
 		late := errors.Is(err, context.DeadlineExceeded) && i+1 < len(addrs)
 		if ctx.Err() != nil || !errors.Is(err, wire.ErrUnavailable) && !errors.Is(err, ErrEnding) && !late {
@@ -220,9 +218,7 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 	if err != nil {
 		return nil, err
 	}
-	c.mu.Lock()
-	dialect := c.dialect
-	c.mu.Unlock()
+	dialect := c.session.Settings().Dialect
 	q := query{Text: []byte(text), Params: params, Progress: exec.WantsProgress(ctx), MySQL: dialect == sql.MySQL}
 	st, _, err := statement.Parse(ctx, nil, dialect, text, as)
 	if err == nil {
@@ -233,15 +229,10 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 	if err != nil {
 		return nil, err
 	}
+	if r, err := c.session.Set(st); r != nil || err != nil {
+		return r, err
+	}
 	switch st := st.(type) {
-	case *sql.SetDialect:
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		c.dialect = st.Dialect
-		return &statement.Result{Message: st.Message()}, nil
-	case *sql.SetTimes:
-		c.times.Store(st.On)
-		return &statement.Result{Message: st.Message()}, nil
 	case *sql.Load:
 		if st.FromNode {
 			break // the file is on the node
@@ -282,7 +273,7 @@ func (c *Client) stream(ctx context.Context, q query) (*statement.Result, error)
 	}
 	r := &statement.Result{Refine: func(err error) error { return c.refine(ctx, err, string(q.Text)) }}
 	s := &remoteBatches{ctx: ctx, cancel: cancel, in: in, rows: r}
-	r.Times = c.times.Load()
+	r.Times = c.session.Settings().Times
 	for r.Columns == nil && !s.done {
 		if err := s.read(); err != nil {
 			s.Close()

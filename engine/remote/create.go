@@ -180,20 +180,21 @@ func columnsOf(columns []newColumn) ([]column.Field, error) {
 
 // create makes a table of the rows that a client sends, or appends them to one.
 func (s *service) create(ctx context.Context, request []byte, in *wire.Receiver, _ func([]byte) error) (_ []byte, err error) {
-	ctx, end, err := s.begin(ctx, request)
+	c := s.conn(ctx)
+	ctx, end, err := c.Admit(ctx, len(request))
 	if err != nil {
 		return nil, err
 	}
 	defer func() { end(err) }()
-	if wire.CallerOf(ctx).Right < wire.RightWrite {
+	if !c.MayWrite {
 		return nil, fmt.Errorf("%w: to create a table takes a token that may write", wire.ErrDenied)
 	}
-	release, err := s.reserve(ctx, loadBytes, "a table of a client")
+	release, err := c.Reserve(loadBytes, "a table of a client")
 	if err != nil {
 		return nil, err
 	}
 	defer release()
-	ctx, over, err := s.core.Begin(ctx)
+	ctx, over, err := s.Core.Begin(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -223,7 +224,7 @@ func (s *service) create(ctx context.Context, request []byte, in *wire.Receiver,
 		if err != nil {
 			return nil, err
 		}
-		s.opt.Stats.LoadBytes.Add(int64(len(m.Block)))
+		s.Stats.LoadBytes.Add(int64(len(m.Block)))
 		if err := writeBlock(ctx, w, m.Block, types); err != nil {
 			return nil, err
 		}
@@ -232,9 +233,9 @@ func (s *service) create(ctx context.Context, request []byte, in *wire.Receiver,
 
 func (s *service) writer(ctx context.Context, t newTable, fields []column.Field) (*load.Writer, error) {
 	if !t.Append {
-		return s.core.NewWriter(ctx, string(t.Name), "", fields)
+		return s.Core.NewWriter(ctx, string(t.Name), "", fields)
 	}
-	w, err := s.core.Append(ctx, string(t.Name))
+	w, err := s.Core.Append(ctx, string(t.Name))
 	if err == nil && !slices.Equal(w.Fields(), fields) { // the table was replaced meanwhile
 		return nil, errors.Join(fmt.Errorf("append to table %s: it has other columns now", t.Name), w.Abort())
 	}

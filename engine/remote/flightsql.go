@@ -2,12 +2,9 @@ package remote
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
-	"io/fs"
 	"runtime/debug"
 	"slices"
-	"sync"
 
 	"google.golang.org/grpc/metadata"
 
@@ -19,11 +16,9 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/wire"
-	"github.com/eau2db/eau2/engine/internal/distribute"
-	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/task"
@@ -36,28 +31,10 @@ type flightSQL struct {
 	*service
 
 	infos map[uint32]bool // numbers of the facts that the server can tell about itself
-
-	mu       sync.Mutex
-	prepared map[string]*prepared
-	order    []string // handles, oldest first
-	bytes    int      // of the texts and parameters
 }
-
-// prepared is a prepared statement and the values of its parameters.
-type prepared struct {
-	text   string
-	names  []string // of the parameters, "" for ?
-	params []sql.Arg
-}
-
-// If a node has more prepared statements, it forgets the oldest.
-const (
-	maxPrepared   = 10000
-	preparedBytes = 16 << 20
-)
 
 func newFlightSQL(s *service) flight.FlightServer {
-	f := &flightSQL{service: s, infos: map[uint32]bool{}, prepared: map[string]*prepared{}}
+	f := &flightSQL{service: s, infos: map[uint32]bool{}}
 	for id, v := range map[flightsql.SqlInfo]any{
 		flightsql.SqlInfoFlightSqlServerName:         "eau2",
 		flightsql.SqlInfoFlightSqlServerVersion:      version(),
@@ -92,29 +69,18 @@ func version() string {
 	return "(devel)"
 }
 
-// flightStatus returns an error with the gRPC code that tells clients of Flight SQL what kind of
-// error it is.
+// flightCodes has the gRPC code for each class of errors.
+var flightCodes = [...]codes.Code{
+	server.Invalid: codes.InvalidArgument, server.Canceled: codes.Canceled, server.Timeout: codes.DeadlineExceeded,
+	server.Exhausted: codes.ResourceExhausted, server.Denied: codes.PermissionDenied, server.Unavailable: codes.Unavailable,
+	server.Corrupt: codes.DataLoss, server.NotFound: codes.NotFound, server.Exists: codes.AlreadyExists,
+}
+
+// flightStatus returns err as a gRPC status, whose code tells Flight SQL clients its class.
 func flightStatus(err error) error {
-	code := codes.InvalidArgument // an error of the statement
-	var memory *exec.ErrMemory
-	switch {
-	case errors.Is(err, context.Canceled), errors.Is(err, statement.ErrKilled):
-		code = codes.Canceled
-	case errors.Is(err, context.DeadlineExceeded):
-		code = codes.DeadlineExceeded
-	case errors.Is(err, ErrTooMany), errors.Is(err, wire.ErrTooLarge), errors.As(err, &memory):
+	code := flightCodes[server.ClassOf(err)]
+	if errors.Is(err, wire.ErrTooLarge) {
 		code = codes.ResourceExhausted
-	case errors.Is(err, wire.ErrDenied):
-		code = codes.PermissionDenied
-	case errors.Is(err, distribute.ErrClosed), errors.Is(err, cluster.ErrClosed), errors.Is(err, cluster.ErrUnavailable),
-		errors.Is(err, ErrStarting), errors.Is(err, ErrEnding):
-		code = codes.Unavailable
-	case errors.Is(err, cluster.ErrCorrupt):
-		code = codes.DataLoss
-	case errors.Is(err, cluster.ErrNoTable), errors.Is(err, fs.ErrNotExist):
-		code = codes.NotFound
-	case errors.Is(err, cluster.ErrTableExists):
-		code = codes.AlreadyExists
 	}
 	message := err.Error()
 	var e *sql.Error
@@ -140,24 +106,27 @@ func info(d *flight.FlightDescriptor, ticket []byte, schema *arrow.Schema) *flig
 
 // schemaOf returns the columns of a statement, or nil if it returns no rows.
 func (f *flightSQL) schemaOf(ctx context.Context, text string, params []sql.Arg) (*arrow.Schema, error) {
-	ctx, end, err := f.begin(ctx, nil)
+	c := f.conn(ctx)
+	ctx, end, err := c.Admit(ctx, 0)
 	if err != nil {
 		return nil, err
 	}
-	r, err := f.core.Fields(ctx, text, params)
+	r, err := c.Fields(ctx, text, params)
 	end(err)
 	if err != nil || r.Columns == nil {
 		return nil, err
 	}
-	return timesFor(ctx, r).Schema(format.ArrowSchema(r.Columns)), nil
+	times := r.TypedTimes(r.Times)
+	return times.Schema(format.ArrowSchema(r.Columns)), nil
 }
 
-// timesFor returns how a client wants the times of a result: as SET times has said on its
-// connection, or else as the header times says.
-func timesFor(ctx context.Context, r *statement.Result) *format.TypedTimes {
-	on, set := wire.Settings(ctx).Load("times")
-	times := r.TypedTimes(on == true || !set && slices.Contains(metadata.ValueFromIncomingContext(ctx, "times"), "true"))
-	return &times
+// conn returns the session of a call. It has the engine's current dialect. Unless SET times has run
+// on the connection, the header "times" decides that setting.
+func (f *flightSQL) conn(ctx context.Context) *server.Conn {
+	c := f.service.conn(ctx)
+	c.Defaults.Dialect = f.Core.Session().Settings().Dialect
+	c.Defaults.Times = slices.Contains(metadata.ValueFromIncomingContext(ctx, "times"), "true")
+	return c
 }
 
 // Flight SQL has no place for warnings, so they go into the trailer of the call. Some clients
@@ -192,27 +161,25 @@ func schemaResult(schema *arrow.Schema, err error) (*flight.SchemaResult, error)
 // run runs a statement and sends its rows to a channel. It closes the channel after the last row,
 // or when ctx ends.
 func (f *flightSQL) run(ctx context.Context, text string, params []sql.Arg) (*arrow.Schema, <-chan flight.StreamChunk, error) {
-	ctx, end, err := f.begin(ctx, nil)
+	c := f.conn(ctx)
+	ctx, end, err := c.Admit(ctx, 0)
 	if err != nil {
 		return nil, nil, err
 	}
-	st, release, err := f.core.Parse(ctx, f.core.Dialect(), text, params)
+	st, release, err := c.Parse(ctx, text, params)
 	defer release()
 	if _, ok := st.(*sql.Copy); ok {
 		err = errors.New("this client cannot write a file: COPY works in eau2's own shell and with remote.Connect")
 	}
 	var rows *statement.Result
 	if err == nil {
-		rows, err = f.execute(ctx, st, text, params, &statement.ClientFiles{Node: f.folders})
+		rows, err = c.Run(ctx, st, text, params)
 	}
 	if err != nil {
 		end(err)
 		return nil, nil, err
 	}
-	if set, ok := st.(*sql.SetTimes); ok {
-		wire.Settings(ctx).Store("times", set.On)
-	}
-	times := timesFor(ctx, rows)
+	times := rows.TypedTimes(rows.Times)
 	ch := make(chan flight.StreamChunk)
 	give := func(c flight.StreamChunk) error {
 		select {
@@ -288,16 +255,16 @@ func (f *flightSQL) DoPutCommandStatementUpdate(ctx context.Context, u flightsql
 // CreatePreparedStatement stores a statement. It returns the columns only if the statement has no
 // parameters.
 func (f *flightSQL) CreatePreparedStatement(ctx context.Context, r flightsql.ActionCreatePreparedStatementRequest) (out flightsql.ActionCreatePreparedStatementResult, err error) {
-	p := &prepared{text: r.GetQuery()}
-	if p.names, err = sql.Params(p.text); err != nil {
+	c, p := f.conn(ctx), statement.Prepared{Text: r.GetQuery()}
+	if p.Names, err = sql.Params(p.Text); err != nil {
 		return out, err
 	}
-	st, err := f.core.Dialect().Parse(p.text)
+	st, err := c.Settings().Dialect.Parse(p.Text)
 	if err != nil {
 		return out, err
 	}
-	if len(p.names) == 0 {
-		if out.DatasetSchema, err = f.schemaOf(ctx, p.text, nil); err != nil {
+	if len(p.Names) == 0 {
+		if out.DatasetSchema, err = f.schemaOf(ctx, p.Text, nil); err != nil {
 			return out, err
 		}
 	}
@@ -305,90 +272,42 @@ func (f *flightSQL) CreatePreparedStatement(ctx context.Context, r flightsql.Act
 	out.IsUpdate = &update
 	// Do not tell the types of the parameters: some clients would insist on them, and any type will
 	// do.
-	out.Handle = []byte(rand.Text())
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.keep(string(out.Handle), p)
+	out.Handle = []byte(c.Prepared.Add(p))
 	return out, nil
 }
 
-// size returns about how many bytes a prepared statement takes.
-func (p *prepared) size() int {
-	n := 256 + len(p.text) + 64*len(p.names)
-	for _, a := range p.params {
-		n += 64 + len(a.Value.Str)
-	}
-	return n
-}
-
-// keep stores p under a handle, in place of any earlier statement. If there are too many
-// statements, it forgets the oldest. The caller must hold f.mu.
-func (f *flightSQL) keep(handle string, p *prepared) {
-	if old := f.prepared[handle]; old != nil {
-		f.bytes -= old.size()
-	} else {
-		f.order = append(f.order, handle)
-	}
-	f.prepared[handle] = p
-	f.bytes += p.size()
-	for len(f.order) > 1 && (len(f.order) > maxPrepared || f.bytes > preparedBytes) {
-		f.forget(f.order[0])
-	}
-}
-
-// forget removes the prepared statement with a handle, if there is one. The caller must hold f.mu.
-func (f *flightSQL) forget(handle string) {
-	if i := slices.Index(f.order, handle); i >= 0 {
-		f.order = slices.Delete(f.order, i, i+1)
-		f.bytes -= f.prepared[handle].size()
-		delete(f.prepared, handle)
-	}
-}
-
 // statement returns the prepared statement with a handle.
-func (f *flightSQL) statement(handle []byte) (prepared, error) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	p := f.prepared[string(handle)]
-	if p == nil {
-		return prepared{}, errors.New("this prepared statement does not exist, or no longer exists")
-	}
-	return *p, nil
+func (f *flightSQL) statement(ctx context.Context, handle []byte) (statement.Prepared, error) {
+	return f.conn(ctx).Prepared.Get(string(handle))
 }
 
-// ClosePreparedStatement forgets a prepared statement.
-func (f *flightSQL) ClosePreparedStatement(_ context.Context, r flightsql.ActionClosePreparedStatementRequest) error {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.forget(string(r.GetPreparedStatementHandle()))
+// ClosePreparedStatement removes a prepared statement.
+func (f *flightSQL) ClosePreparedStatement(ctx context.Context, r flightsql.ActionClosePreparedStatementRequest) error {
+	f.conn(ctx).Prepared.Remove(string(r.GetPreparedStatementHandle()))
 	return nil
 }
 
 // DoPutPreparedStatementQuery stores the values of the parameters, which come as one row.
 func (f *flightSQL) DoPutPreparedStatementQuery(ctx context.Context, q flightsql.PreparedStatementQuery, r flight.MessageReader, _ flight.MetadataWriter) ([]byte, error) {
 	handle := q.GetPreparedStatementHandle()
-	p, err := f.statement(handle)
+	p, err := f.statement(ctx, handle)
 	if err != nil {
 		return nil, err
 	}
-	if p.params, err = f.readParams(ctx, p.names, r); err != nil {
+	if p.Args, err = f.readParams(ctx, p.Names, r); err != nil {
 		return nil, err
 	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.prepared[string(handle)] != nil { // it was not closed meanwhile
-		f.keep(string(handle), &p)
-	}
+	f.conn(ctx).Prepared.Bind(string(handle), p.Args)
 	return handle, nil
 }
 
 // GetFlightInfoPreparedStatement tells the client how to fetch the rows of a prepared statement.
 func (f *flightSQL) GetFlightInfoPreparedStatement(ctx context.Context, q flightsql.PreparedStatementQuery, d *flight.FlightDescriptor) (*flight.FlightInfo, error) {
-	p, err := f.statement(q.GetPreparedStatementHandle())
+	p, err := f.statement(ctx, q.GetPreparedStatementHandle())
 	if err != nil {
 		return nil, err
 	}
-	schema, err := f.schemaOf(ctx, p.text, p.params)
+	schema, err := f.schemaOf(ctx, p.Text, p.Args)
 	if err != nil {
 		return nil, err
 	}
@@ -397,34 +316,34 @@ func (f *flightSQL) GetFlightInfoPreparedStatement(ctx context.Context, q flight
 
 // GetSchemaPreparedStatement returns the columns of a prepared statement.
 func (f *flightSQL) GetSchemaPreparedStatement(ctx context.Context, q flightsql.PreparedStatementQuery, _ *flight.FlightDescriptor) (*flight.SchemaResult, error) {
-	p, err := f.statement(q.GetPreparedStatementHandle())
+	p, err := f.statement(ctx, q.GetPreparedStatementHandle())
 	if err != nil {
 		return nil, err
 	}
-	return schemaResult(f.schemaOf(ctx, p.text, p.params))
+	return schemaResult(f.schemaOf(ctx, p.Text, p.Args))
 }
 
 // DoGetPreparedStatement runs a prepared statement and returns its rows.
 func (f *flightSQL) DoGetPreparedStatement(ctx context.Context, q flightsql.PreparedStatementQuery) (*arrow.Schema, <-chan flight.StreamChunk, error) {
-	p, err := f.statement(q.GetPreparedStatementHandle())
+	p, err := f.statement(ctx, q.GetPreparedStatementHandle())
 	if err != nil {
 		return nil, nil, err
 	}
-	return f.run(ctx, p.text, p.params)
+	return f.run(ctx, p.Text, p.Args)
 }
 
 // DoPutPreparedStatementUpdate runs a prepared statement without rows.
 func (f *flightSQL) DoPutPreparedStatementUpdate(ctx context.Context, u flightsql.PreparedStatementUpdate, r flight.MessageReader) (int64, error) {
-	p, err := f.statement(u.GetPreparedStatementHandle())
+	p, err := f.statement(ctx, u.GetPreparedStatementHandle())
 	if err != nil {
 		return 0, err
 	}
-	if len(p.names) > 0 {
-		if p.params, err = f.readParams(ctx, p.names, r); err != nil {
+	if len(p.Names) > 0 {
+		if p.Args, err = f.readParams(ctx, p.Names, r); err != nil {
 			return 0, err
 		}
 	}
-	return f.update(ctx, p.text, p.params)
+	return f.update(ctx, p.Text, p.Args)
 }
 
 // The methods below return errors, because eau2 does not have these features. The errors name

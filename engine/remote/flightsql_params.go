@@ -24,12 +24,13 @@ const paramBytes = 8 << 20
 
 // readParams returns the values of a statement's parameters. It stays within the memory budget.
 func (s *service) readParams(ctx context.Context, names []string, r flight.MessageReader) (_ []sql.Arg, err error) {
-	ctx, end, err := s.begin(ctx, nil)
+	c := s.conn(ctx)
+	ctx, end, err := c.Admit(ctx, 0)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { end(err) }()
-	release, err := s.reserve(ctx, paramBytes, "the message with parameters")
+	release, err := c.Reserve(paramBytes, "the message with parameters")
 	if err != nil {
 		return nil, err
 	}

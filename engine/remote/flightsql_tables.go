@@ -29,14 +29,14 @@ func tablesSchema(r flightsql.GetTables) *arrow.Schema {
 
 // DoGetTables returns the tables. They have no catalog and no schema.
 func (f *flightSQL) DoGetTables(ctx context.Context, r flightsql.GetTables) (*arrow.Schema, <-chan flight.StreamChunk, error) {
-	if err := f.waitReady(ctx); err != nil {
+	if err := f.WaitReady(ctx); err != nil {
 		return nil, nil, err
 	}
 	b := array.NewRecordBuilder(memory.DefaultAllocator, tablesSchema(r))
 	defer b.Release()
 	var records []arrow.RecordBatch
 	bytes := 0
-	for _, t := range f.core.Tables(ctx) {
+	for _, t := range f.Core.Tables(ctx) {
 		kind := tableType
 		if t.View != "" {
 			kind = viewType

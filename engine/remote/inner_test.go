@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/statement"
 )
 
@@ -48,11 +49,11 @@ func FuzzRequest(f *testing.F) {
 	f.Add(cluster.Encode(query{Text: []byte("SELECT ?"), Params: []param{{Type: column.String, Str: []byte("a")}}}))
 	f.Add([]byte(`{"text":"U0VMRUNUIDE=","params":[{"type":9}]}`))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		q, st, params, _, err := new(service).parse(t.Context(), b)
+		q, st, params, _, err := parse(t.Context(), statement.NewSession(nil), b)
 		if err != nil {
 			return
 		}
-		again, _, params2, _, err := new(service).parse(t.Context(), cluster.Encode(q))
+		again, _, params2, _, err := parse(t.Context(), statement.NewSession(nil), cluster.Encode(q))
 		if err != nil || st == nil || string(again.Text) != string(q.Text) || len(params) != len(params2) {
 			t.Errorf("%s: %v", b, err)
 		}
@@ -66,27 +67,32 @@ func TestPreparedStatementsAreBounded(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer e.Close()
-	f := &flightSQL{service: &service{core: statement.Inside.Core(e), opt: ServeOptions{MaxStatements: 1, ClientMemory: 1 << 20, Stats: &ServeStats{}}, ready: closed, clients: map[string]*client{}}, prepared: map[string]*prepared{}}
+	f := &flightSQL{service: &service{Server: server.New(statement.Inside.Core(e), server.Options{MaxStatements: 1, ClientMemory: 1 << 20})}}
 	text := "SELECT '" + strings.Repeat("x", 60000) + "' AS x"
-	var last []byte
-	for range 400 {
-		r, err := f.CreatePreparedStatement(t.Context(), request(text))
-		if err != nil {
-			t.Fatal(err)
+	prepare := func() (live [][]byte) {
+		var last []byte
+		for range 400 {
+			r, err := f.CreatePreparedStatement(t.Context(), request(text))
+			if err != nil {
+				t.Fatal(err)
+			}
+			last, live = r.Handle, append(live, r.Handle)
+			live = slices.DeleteFunc(live, func(h []byte) bool { _, err := f.statement(t.Context(), h); return err != nil })
+			if len(live)*len(text) > 16<<20 || len(live) == 0 || !slices.Equal(live[len(live)-1], last) {
+				t.Fatalf("%d statements stay, or not the last", len(live))
+			}
 		}
-		last = r.Handle
-		if f.bytes > preparedBytes || len(f.prepared) != len(f.order) {
-			t.Fatalf("%d bytes, %d statements, %d handles", f.bytes, len(f.prepared), len(f.order))
+		return live
+	}
+	first := prepare()
+	for _, h := range first {
+		f.conn(t.Context()).Prepared.Remove(string(h))
+		if _, err := f.statement(t.Context(), h); err == nil {
+			t.Fatal("a closed statement stays")
 		}
 	}
-	if _, err := f.statement(last); err != nil {
-		t.Error(err)
-	}
-	for _, h := range slices.Clone(f.order) {
-		f.forget(h)
-	}
-	if f.bytes != 0 || len(f.prepared) != 0 {
-		t.Errorf("%d bytes stay", f.bytes)
+	if second := prepare(); len(second) != len(first) {
+		t.Errorf("%d statements fit at first, and %d after those were closed", len(first), len(second))
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"fmt"
 	"log/slog"
 	"net"
 	"sync"
@@ -13,8 +12,8 @@ import (
 
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/engine"
-	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/asynclog"
 )
@@ -47,14 +46,14 @@ type ServeOptions struct {
 }
 
 // ErrTooMany means that a node already runs as many statements as it may.
-var ErrTooMany = errors.New("too many statements")
+var ErrTooMany = server.ErrTooMany
 
 // ErrStarting means that a node has not met the other nodes of its cluster for some seconds, so it
 // does not know their tables yet.
-var ErrStarting = errors.New("the node is starting, and has not met the other nodes yet")
+var ErrStarting = server.ErrStarting
 
 // ErrEnding means that a node is about to leave its cluster, so it runs no more statements.
-var ErrEnding = errors.New("the node is ending; connect to another one")
+var ErrEnding = server.ErrEnding
 
 // ServeStats counts what a server does. Any goroutine may read it at any time.
 type ServeStats struct {
@@ -95,7 +94,7 @@ func Serve(ctx context.Context, e *engine.Engine, l net.Listener, o ServeOptions
 		l.Close()
 		return err
 	}
-	defer register(core, s, o, files, closed).feeding.Wait()
+	defer register(core, s, o, files, nil).feeding.Wait()
 	if o.Ready != nil {
 		o.Ready()
 	}
@@ -113,26 +112,12 @@ func Serve(ctx context.Context, e *engine.Engine, l net.Listener, o ServeOptions
 	return <-served
 }
 
-// closed is a closed channel.
-var closed = func() <-chan struct{} {
-	c := make(chan struct{})
-	close(c)
-	return c
-}()
-
-// register makes a server answer the requests of clients once ready is closed. After the server has
-// been closed, wait for feeding.
+// register makes s answer the requests of clients, once ready is closed if it is not nil. After s
+// has been closed, wait for feeding.
 func register(core *statement.Core, s *wire.Server, o ServeOptions, files load.Folders, ready <-chan struct{}) *service {
-	if o.MaxStatements == 0 {
-		o.MaxStatements = 256
-	}
-	if o.ClientMemory == 0 {
-		o.ClientMemory = core.Memory.Limit() / 4 * 3
-	}
-	if o.Stats == nil {
-		o.Stats = &ServeStats{}
-	}
-	sv := &service{core: core, server: s, opt: o, folders: files, ready: ready, clients: map[string]*client{}, idle: make(chan struct{})}
+	sv := &service{transport: s, Server: server.New(core, server.Options{
+		MaxStatements: o.MaxStatements, ClientMemory: o.ClientMemory, Folders: files, Stats: (*server.Stats)(o.Stats), Ready: ready,
+	})}
 	s.HandleStream(nameQuery, sv.query)
 	s.HandleStream(nameStored, sv.stored)
 	s.HandlePut(nameLoad, sv.load)
@@ -143,111 +128,31 @@ func register(core *statement.Core, s *wire.Server, o ServeOptions, files load.F
 	return sv
 }
 
-// service is an engine that clients use.
+// service serves an engine over gRPC, in eau2's own protocol and in Flight SQL.
 type service struct {
-	server  *wire.Server
-	core    *statement.Core
-	opt     ServeOptions
-	folders load.Folders
-	ready   <-chan struct{} // closed when the node has joined its cluster, and so knows all tables
-	mu      sync.Mutex
-	clients map[string]*client // those with running statements, by the address of their connection
-	running int
-	closing bool
-	idle    chan struct{}  // closed when it is closing and no statement runs
-	feeding sync.WaitGroup // goroutines that send results to clients of Flight SQL, or read files of clients
+	*server.Server
+	transport *wire.Server
+	feeding   sync.WaitGroup // goroutines that send Flight SQL results, or read uploaded files
 }
 
-// requestCopies is the number of copies of a request in memory while it is read.
-const requestCopies = 3
+// connKey is the key under which a connection stores its *server.Conn.
+type connKey struct{}
 
-// client is a client with running statements.
-type client struct {
-	memory  *exec.Memory
-	running int
-}
-
-// startTime is how long a statement waits until the node has joined its cluster.
-const startTime = 8 * time.Second
-
-// waitReady waits until the node knows the tables of its cluster.
-func (s *service) waitReady(ctx context.Context) error {
-	select {
-	case <-s.ready:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(startTime):
-		return ErrStarting
+// conn returns a copy of the session of the connection that ctx comes from, with the rights of
+// this call. Each call has its own token.
+func (s *service) conn(ctx context.Context) *server.Conn {
+	state, caller := wire.Settings(ctx), wire.CallerOf(ctx)
+	stored, ok := state.Load(connKey{})
+	if !ok {
+		stored, _ = state.LoadOrStore(connKey{}, s.NewConn(caller.Addr))
 	}
+	c := *stored.(*server.Conn)
+	c.MayWrite = caller.Right >= wire.RightWrite
+	return &c
 }
 
 // close refuses further statements, and waits for those that run until ctx ends.
 func (s *service) close(ctx context.Context) {
-	s.server.Refuse(ErrEnding)
-	s.mu.Lock()
-	s.closing = true
-	running := s.running
-	s.mu.Unlock()
-	if running == 0 {
-		return
-	}
-	select {
-	case <-s.idle:
-	case <-ctx.Done():
-	}
-}
-
-// begin starts a statement of the client that ctx comes from. The statement gets the memory of the
-// client, and its request takes some of that. Call end with the error of the statement when it is
-// over.
-func (s *service) begin(ctx context.Context, request []byte) (_ context.Context, end func(error), err error) {
-	if err := s.waitReady(ctx); err != nil {
-		return nil, nil, err
-	}
-	addr := wire.CallerOf(ctx).Addr
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	stats := s.opt.Stats
-	if s.closing {
-		return nil, nil, ErrEnding
-	}
-	if s.running >= s.opt.MaxStatements {
-		stats.Failed.Add(1)
-		return nil, nil, fmt.Errorf("%w: the node runs %d and may not run more; try again later", ErrTooMany, s.running)
-	}
-	c := s.clients[addr]
-	if c == nil {
-		c = &client{memory: s.core.Memory.Part(s.opt.ClientMemory)}
-	}
-	held := requestCopies * int64(len(request))
-	if err := c.memory.Grow(held, "the statement with its parameters"); err != nil {
-		stats.Failed.Add(1)
-		return nil, nil, err
-	}
-	if c.running == 0 {
-		s.clients[addr] = c
-		stats.Clients.Add(1)
-	}
-	s.running++
-	c.running++
-	stats.Statements.Add(1)
-	stats.Running.Add(1)
-	return exec.WithMemory(ctx, c.memory), func(err error) {
-		if err != nil {
-			stats.Failed.Add(1)
-		}
-		stats.Running.Add(-1)
-		c.memory.Shrink(held)
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.running--
-		if s.closing && s.running == 0 {
-			close(s.idle)
-		}
-		if c.running--; c.running == 0 {
-			delete(s.clients, addr)
-			stats.Clients.Add(-1)
-		}
-	}, nil
+	s.transport.Refuse(ErrEnding)
+	s.Drain(ctx)
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"sync"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/task"
@@ -21,8 +21,8 @@ import (
 )
 
 // parse returns the contents of a request, and its parsed statement, whose memory release gives
-// back.
-func (s *service) parse(ctx context.Context, request []byte) (q query, st sql.Statement, params []sql.Arg, release func(), err error) {
+// back. It sets the dialect of the session, which each request names.
+func parse(ctx context.Context, session *statement.Session, request []byte) (q query, st sql.Statement, params []sql.Arg, release func(), err error) {
 	release = func() {}
 	if err = cluster.Decode(request, &q); err != nil {
 		return q, nil, nil, release, err
@@ -30,31 +30,22 @@ func (s *service) parse(ctx context.Context, request []byte) (q query, st sql.St
 	if params, err = decodeParams(q.Params); err != nil {
 		return q, nil, nil, release, err
 	}
-	dialect := sql.Standard
 	if q.MySQL {
-		dialect = sql.MySQL
+		session.Defaults.Dialect = sql.MySQL
 	}
-	st, release, err = s.core.Parse(ctx, dialect, string(q.Text), params)
+	st, release, err = session.Parse(ctx, string(q.Text), params)
 	return q, st, params, release, err
-}
-
-// execute runs a statement if the client may run it.
-func (s *service) execute(ctx context.Context, st sql.Statement, text string, params []sql.Arg, files *statement.ClientFiles) (*statement.Result, error) {
-	if wire.CallerOf(ctx).Right < wire.RightWrite && st.Properties().Access == sql.Writes {
-		return nil, fmt.Errorf("%w: %s needs a token that may write", wire.ErrDenied, st.Properties().Kind)
-	}
-	files.Addr = wire.CallerOf(ctx).Addr
-	return s.core.Run(ctx, st, text, params, files)
 }
 
 // query runs a statement and sends its rows.
 func (s *service) query(ctx context.Context, request []byte, out *wire.Sender) (err error) {
-	ctx, end, err := s.begin(ctx, request)
+	c := s.conn(ctx)
+	ctx, end, err := c.Admit(ctx, len(request))
 	if err != nil {
 		return err
 	}
 	defer func() { end(err) }()
-	q, st, params, release, err := s.parse(ctx, request)
+	q, st, params, release, err := parse(ctx, &c.Session, request)
 	defer release()
 	if err != nil {
 		return err
@@ -64,7 +55,7 @@ func (s *service) query(ctx context.Context, request []byte, out *wire.Sender) (
 		ctx, stop = sendProgress(ctx, out.Metadata)
 		defer stop()
 	}
-	rows, err := s.execute(ctx, st, string(q.Text), params, &statement.ClientFiles{Node: s.folders})
+	rows, err := c.Run(ctx, st, string(q.Text), params)
 	if err != nil {
 		return err
 	}
@@ -92,8 +83,8 @@ func (s *service) sendRows(ctx context.Context, rows *statement.Result, out *wir
 // ones may wait for a client that does not read. Call release when the client has received them: it
 // gives their memory back.
 func (s *service) sendRecords(ctx context.Context, rows *statement.Result, out func(arrow.RecordBatch) error) (release func(), err error) {
-	stats := s.opt.Stats
-	sender := newRowSender(out, rows.Columns, exec.MemoryOf(ctx, s.core.Memory), func(rows, bytes int64) {
+	stats := s.Stats
+	sender := newRowSender(out, rows.Columns, exec.MemoryOf(ctx, s.Core.Memory), func(rows, bytes int64) {
 		stats.Rows.Add(rows)
 		stats.RowBytes.Add(bytes)
 	})
@@ -143,24 +134,14 @@ func sendProgress(ctx context.Context, send func([]byte) error) (_ context.Conte
 	}
 }
 
-// reserve reserves memory for parts of a request that do not ask for it: n bytes, or an eighth of
-// the limit if that is less. release gives it back.
-func (s *service) reserve(ctx context.Context, n int64, what string) (release func(), err error) {
-	memory := exec.MemoryOf(ctx, s.core.Memory)
-	n = min(n, memory.Limit()/8)
-	if err := memory.Grow(n, what); err != nil {
-		return nil, err
-	}
-	return func() { memory.Shrink(n) }, nil
-}
-
 // loadBytes is the memory reserved for a LOAD of a client's file. It is for long rows, and for text
 // that is kept to be read again.
 const loadBytes = 32 << 20
 
 // load runs a LOAD of a file that the client sends.
 func (s *service) load(ctx context.Context, request []byte, in *wire.Receiver, back func([]byte) error) (_ []byte, err error) {
-	ctx, end, err := s.begin(ctx, request)
+	c := s.conn(ctx)
+	ctx, end, err := c.Admit(ctx, len(request))
 	if err != nil {
 		return nil, err
 	}
@@ -171,12 +152,12 @@ func (s *service) load(ctx context.Context, request []byte, in *wire.Receiver, b
 			end(err)
 		}
 	}()
-	release, err := s.reserve(ctx, loadBytes, "the LOAD of a client")
+	release, err := c.Reserve(loadBytes, "the LOAD of a client")
 	if err != nil {
 		return nil, err
 	}
 	defer release()
-	q, st, params, free, err := s.parse(ctx, request)
+	q, st, params, free, err := parse(ctx, &c.Session, request)
 	defer free()
 	if err != nil {
 		return nil, err
@@ -198,12 +179,12 @@ func (s *service) load(ctx context.Context, request []byte, in *wire.Receiver, b
 		ctx, stop = sendProgress(ctx, back)
 		defer stop()
 	}
-	rows, err := s.execute(ctx, st, string(q.Text), params, &statement.ClientFiles{
-		Name: string(q.File), Size: q.Size, Node: s.folders,
-		Load: func(ctx context.Context) (*sor.Input, error) {
-			return open(string(q.File), s.file(ctx, in)), nil
-		},
-	})
+	client := *c.Client
+	client.Upload = &statement.Upload{Name: string(q.File), Size: q.Size, Open: func(ctx context.Context) (*sor.Input, error) {
+		return open(string(q.File), s.file(ctx, in)), nil
+	}}
+	c.Client = &client
+	rows, err := c.Run(ctx, st, string(q.Text), params)
 	if err != nil {
 		return nil, err
 	}
@@ -220,13 +201,13 @@ func (s *service) file(ctx context.Context, in *wire.Receiver) io.Reader {
 		_, err := io.Copy(w, in.Reader())
 		return err
 	}, func(err error) { w.CloseWithError(err) })
-	return &counted{r: r, stats: s.opt.Stats}
+	return &counted{r: r, stats: s.Stats}
 }
 
 // counted counts the bytes of a file that a client sends.
 type counted struct {
 	r     io.Reader
-	stats *ServeStats
+	stats *server.Stats
 }
 
 func (c *counted) Read(p []byte) (int, error) {
@@ -237,10 +218,10 @@ func (c *counted) Read(p []byte) (int, error) {
 
 // tables returns all tables.
 func (s *service) tables(ctx context.Context, _ []byte) ([]byte, error) {
-	if err := s.waitReady(ctx); err != nil {
+	if err := s.WaitReady(ctx); err != nil {
 		return nil, err
 	}
-	return json.Marshal(s.core.Tables(ctx))
+	return json.Marshal(s.Core.Tables(ctx))
 }
 
 // functions returns all functions.

@@ -42,7 +42,7 @@ type StoredTable interface {
 
 // backup copies all tables of this engine into a new directory.
 func (s *statement) backup(st *sql.Backup) (*Result, error) {
-	if s.client != nil {
+	if s.session.Client != nil {
 		return nil, errors.New("this client cannot write a directory: BACKUP works in eau2's own shell and with remote.Connect")
 	}
 	r, err := Backup(cluster.Once(s.ctx), st.Dir.Name, Source{

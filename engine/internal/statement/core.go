@@ -5,7 +5,6 @@ import (
 	"errors"
 	"log/slog"
 	"sync"
-	"sync/atomic"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
@@ -14,7 +13,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/spool"
-	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/machine"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
@@ -27,8 +25,7 @@ type Options struct {
 	Memory   int64        // bytes for all statements together, and for tables in memory
 	Threads  int          // workers a statement; 0 is one per core
 	Logger   *slog.Logger
-	Times    bool        // see Result.Times; until a SET changes it
-	Dialect  sql.Dialect // until a SET changes it
+	Settings Settings // of the local session, until SET changes them
 }
 
 // Core is an engine without its public API. Its Loader makes tables, and its Runner runs plans.
@@ -45,8 +42,7 @@ type Core struct {
 	// cluster.
 	Departed func()
 
-	times   atomic.Bool
-	dialect atomic.Uint32 // a sql.Dialect
+	local *Session
 
 	mu       sync.Mutex
 	closed   bool
@@ -70,8 +66,8 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 		return nil, err
 	}
 	c := &Core{Logger: o.Logger, running: map[*running]bool{}}
-	c.times.Store(o.Times)
-	c.dialect.Store(uint32(o.Dialect))
+	c.local = NewSession(c)
+	c.local.Defaults, c.local.Memory, c.local.MayWrite = o.Settings, memory, true
 	r := &distribute.Runner{Node: node, Memory: memory, Space: o.Space, Threads: o.Threads, Begin: c.Begin}
 	if c.temp = new(tempfile.Space); o.Space != nil {
 		c.temp = &o.Space.Space
@@ -91,15 +87,6 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	c.Loader.Serve()
 	c.serveQueries()
 	return c, nil
-}
-
-// Dialect returns the dialect of statements that do not come from a client with its own. It is
-// Standard if c is nil.
-func (c *Core) Dialect() sql.Dialect {
-	if c == nil {
-		return sql.Standard
-	}
-	return sql.Dialect(c.dialect.Load())
 }
 
 // OnClose makes Close call f at its end.

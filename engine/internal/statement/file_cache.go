@@ -290,40 +290,6 @@ func (f *fileCache) close() error {
 	return errors.Join(append(errs, f.node.Close())...)
 }
 
-// ClientFiles stands for the files in a statement that came over a connection. They are files of
-// the client. COPY returns its rows, and the client writes them.
-type ClientFiles struct {
-	Addr string // of the client
-
-	// Load opens what LOAD reads. Reading fails when ctx ends. It is nil if the client has not sent
-	// a file.
-	Load func(ctx context.Context) (*sor.Input, error)
-	Name string
-	Size int64
-
-	Node load.Folders // folders of the node that LOAD may read from, if the statement says so
-}
-
-// ErrClientFile is the error for a statement that uses a file of the client as a table.
-var ErrClientFile = errors.New("a statement over a connection cannot use a file as a table: load it with LOAD 'file.sor' INTO t")
-
-// input returns the file of the client that LOAD reads.
-func (c *ClientFiles) input(ctx context.Context) (load.Input, error) {
-	if c.Load == nil {
-		return load.Input{}, errors.New("this client cannot send a file, as eau2's own shell and remote.Connect do: LOAD a file of the node WITH (from_node=true)")
-	}
-	return load.Input{Name: c.Name, Size: c.Size, Open: func() (*sor.Input, error) { return c.Load(ctx) }}, nil
-}
-
-// nodeInput returns the file of the node that LOAD reads.
-func (c *ClientFiles) nodeInput(ctx context.Context, path string) (load.Input, error) {
-	if path == "-" {
-		return load.Input{}, errors.New("- is standard input, and a node has none: name a file")
-	}
-	address := objstore.Parse(path)
-	return load.Input{Name: address.String(), Path: &address, Open: func() (*sor.Input, error) { return c.Node.Open(ctx, address) }}, nil
-}
-
 // HasCached reports whether the engine still has the table made from a file, for the next statement.
 func (c *Core) HasCached(path string) bool { return c.hasCached(fileSet{path: path}) }
 

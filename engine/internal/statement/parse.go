@@ -25,15 +25,16 @@ func Parse(ctx context.Context, m *exec.Memory, d sql.Dialect, text string, args
 	return st, release, err
 }
 
-// Parse parses a statement for Run, with memory from the budget of c, unless c has kept it. See
-// Parse.
-func (c *Core) Parse(ctx context.Context, d sql.Dialect, text string, args []sql.Arg) (st sql.Statement, release func(), err error) {
+// Parse parses a statement for Run, in the dialect of s and within its memory budget, unless the
+// plan cache has it. See the function Parse.
+func (s *Session) Parse(ctx context.Context, text string, args []sql.Arg) (st sql.Statement, release func(), err error) {
+	c, d := s.core, s.Settings().Dialect
 	if c == nil {
 		return Parse(ctx, nil, d, text, args)
 	}
 	key := statementKey{d, text}
 	if k := c.plans.find(key); k == nil {
-		if st, release, err = Parse(ctx, exec.MemoryOf(ctx, c.Memory), d, text, args); err == nil {
+		if st, release, err = Parse(ctx, exec.MemoryOf(ctx, s.Memory), d, text, args); err == nil {
 			c.plans.add(key, st, args)
 		}
 	} else if st, release = k.Select(), func() {}; k.Select() == nil {

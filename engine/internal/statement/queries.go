@@ -46,7 +46,7 @@ func (c *Core) Begin(ctx context.Context) (_ context.Context, end func(), err er
 }
 
 // begin does what Begin does for a statement with a text, which SHOW QUERIES lists.
-func (c *Core) begin(ctx context.Context, text string, client *ClientFiles) (_ context.Context, end func(), err error) {
+func (c *Core) begin(ctx context.Context, text string, client *Client) (_ context.Context, end func(), err error) {
 	if c == nil {
 		return nil, nil, asError(errNoEngine)
 	}

@@ -68,6 +68,7 @@ func (c *Core) collect(ctx context.Context, build Build) (result *Result, err er
 		return nil, c.refine(ctx, err)
 	}
 	result = c.start(ctx, n, kinds, tables, end)
+	result.Times = c.local.Settings().Times
 	result.warnOf(losses)
 	return result, nil
 }
@@ -106,7 +107,6 @@ func (c *Core) start(ctx context.Context, n plan.Node, kinds collate.Kinds, tabl
 	return &Result{
 		Columns: n.Fields(),
 		Kinds:   kinds,
-		Times:   c.times.Load(),
 		Batches: exec.Start(ctx, n, o),
 		Refine:  func(err error) error { return c.refine(ctx, err) },
 		End:     tables.release,

@@ -22,14 +22,13 @@ import (
 )
 
 // Run runs a parsed statement of any kind. A query still runs while its rows are read. A statement
-// without rows is complete when Run returns. client is nil if the statement comes from this
-// process.
-func (c *Core) Run(ctx context.Context, st sql.Statement, text string, args []sql.Arg, client *ClientFiles) (*Result, error) {
-	return c.watched(ctx, st.Properties().Kind, text, func(ctx context.Context) (*Result, error) { return c.run(ctx, st, text, args, client) })
+// without rows is complete when Run returns.
+func (s *Session) Run(ctx context.Context, st sql.Statement, text string, args []sql.Arg) (*Result, error) {
+	return s.core.watched(ctx, st.Properties().Kind, text, func(ctx context.Context) (*Result, error) { return s.core.run(ctx, s, st, text, args) })
 }
 
-func (c *Core) run(ctx context.Context, st sql.Statement, text string, args []sql.Arg, client *ClientFiles) (result *Result, err error) {
-	ctx, end, err := c.begin(ctx, text, client)
+func (c *Core) run(ctx context.Context, session *Session, st sql.Statement, text string, args []sql.Arg) (result *Result, err error) {
+	ctx, end, err := c.begin(ctx, text, session.Client)
 	if err != nil {
 		return nil, err
 	}
@@ -39,18 +38,13 @@ func (c *Core) run(ctx context.Context, st sql.Statement, text string, args []sq
 	}
 	late := new(warnings)
 	ctx = loss.With(context.WithValue(ctx, warningsKey{}, late), &late.losses)
-	s := &statement{Core: c, ctx: ctx, text: text, args: args, tables: c.newTables(), end: end, client: client}
+	s := &statement{Core: c, ctx: ctx, text: text, args: args, tables: session.newTables(ctx), end: end, session: session}
 	defer func() {
 		if result == nil { // also after a panic
 			s.tables.release()
 			end()
 		}
 	}()
-	if IsReadOnly(ctx) {
-		s.tables.noFiles = errOnlyTables
-	} else if client != nil {
-		s.tables.noFiles = ErrClientFile
-	}
 	err = task.Run(func() (err error) {
 		result, err = s.run(st)
 		return err
@@ -59,6 +53,7 @@ func (c *Core) run(ctx context.Context, st sql.Statement, text string, args []sq
 		return nil, c.refine(ctx, err)
 	}
 	result.Warnings = append(append(result.Warnings, s.warnings...), late.all()...)
+	result.Times = session.Settings().Times
 	result.warnOf(&late.losses)
 	return result, nil
 }
@@ -104,8 +99,8 @@ func isList(a reflect.Value) bool {
 }
 
 // Fields returns a Result with the columns of a statement and their kinds, but without rows.
-func (c *Core) Fields(ctx context.Context, text string, args []sql.Arg) (*Result, error) {
-	st, release, err := c.Parse(ctx, c.Dialect(), text, args)
+func (s *Session) Fields(ctx context.Context, text string, args []sql.Arg) (*Result, error) {
+	st, release, err := s.Parse(ctx, text, args)
 	defer release()
 	if err != nil {
 		return nil, err
@@ -119,7 +114,7 @@ func (c *Core) Fields(ctx context.Context, text string, args []sql.Arg) (*Result
 			}
 			st = with.(*sql.Select)
 		}
-		return c.selected(ctx, st, args)
+		return s.selected(ctx, st, args)
 	case *sql.Summarize:
 		return &Result{Columns: summaryFields()}, nil
 	case *sql.Explain:
@@ -131,7 +126,7 @@ func (c *Core) Fields(ctx context.Context, text string, args []sql.Arg) (*Result
 	if p := st.Properties(); !p.ReturnsRows || p.Access == sql.Writes {
 		return &Result{}, nil
 	}
-	r, err := c.Run(ctx, st, text, args, &ClientFiles{}) // the others are cheap to run
+	r, err := s.Run(ctx, st, text, args) // the others are cheap to run
 	if err != nil {
 		return nil, err
 	}
@@ -140,16 +135,15 @@ func (c *Core) Fields(ctx context.Context, text string, args []sql.Arg) (*Result
 }
 
 // selected returns the columns of a query.
-func (c *Core) selected(ctx context.Context, q *sql.Select, args []sql.Arg) (*Result, error) {
-	ctx, end, err := c.Begin(ctx)
+func (s *Session) selected(ctx context.Context, q *sql.Select, args []sql.Arg) (*Result, error) {
+	ctx, end, err := s.core.Begin(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer end()
-	tables := c.newTables()
-	tables.noFiles = ErrClientFile
+	tables := s.newTables(ctx)
 	defer tables.release()
-	r := &Result{}
+	r := &Result{Times: s.Settings().Times}
 	err = task.Run(func() error {
 		b, err := tables.bind(ctx, q.Query, args)
 		if err == nil {
@@ -163,12 +157,12 @@ func (c *Core) selected(ctx context.Context, q *sql.Select, args []sql.Arg) (*Re
 // statement is a running statement.
 type statement struct {
 	*Core
-	ctx    context.Context
-	text   string
-	args   []sql.Arg
-	tables *Tables
-	end    func()
-	client *ClientFiles // nil if the statement comes from this process and names its files
+	ctx     context.Context
+	text    string
+	args    []sql.Arg
+	tables  *Tables
+	end     func()
+	session *Session
 
 	warnings []string
 	planOnly bool // the plan does not run
@@ -186,7 +180,7 @@ func (s *statement) run(st sql.Statement) (*Result, error) {
 		}
 		return s.rowsOf(n, s.end)
 	}
-	if c, ok := st.(*sql.Copy); ok && s.client != nil {
+	if c, ok := st.(*sql.Copy); ok && s.session.Client != nil {
 		return s.copyRows(c, s.end)
 	}
 	defer s.end()
@@ -200,7 +194,7 @@ const againTime = 6 * time.Second
 // changed tables, or because others replaced its table. It has changed nothing then.
 func (s *statement) untilDone(st sql.Statement) (*Result, error) {
 	warnings, p := s.warnings, st.Properties()
-	retryable := p.Retryable && (s.client == nil || !p.Uploads)
+	retryable := p.Retryable && (s.session.Client == nil || !p.Uploads)
 	for begun := time.Now(); ; {
 		changed := s.Node.Changed()
 		r, err := s.once(st)
@@ -217,9 +211,7 @@ func (s *statement) untilDone(st sql.Statement) (*Result, error) {
 				return r, err
 			}
 		}
-		noFiles := s.tables.noFiles
-		s.tables, s.warnings = s.newTables(), warnings
-		s.tables.noFiles = noFiles
+		s.tables, s.warnings = s.session.newTables(s.ctx), warnings
 	}
 }
 
@@ -261,17 +253,6 @@ func (s *statement) once(st sql.Statement) (*Result, error) {
 		return s.describe(st)
 	case *sql.Summarize:
 		return s.summarize(st)
-	case *sql.SetDialect:
-		if s.client != nil {
-			return nil, errors.New("this client cannot change the dialect: the node's holds")
-		}
-		s.dialect.Store(uint32(st.Dialect))
-		return done("%s", st.Message()), nil
-	case *sql.SetTimes:
-		if s.client == nil { // a client keeps its own
-			s.times.Store(st.On)
-		}
-		return done("%s", st.Message()), nil
 	case *sql.Unneeded:
 		return done("nothing to do: %s", st.Why), nil
 	case *sql.ShowTables:
@@ -290,6 +271,9 @@ func (s *statement) once(st sql.Statement) (*Result, error) {
 		return s.killQuery(st)
 	case *sql.LeaveCluster:
 		return s.leaveCluster()
+	}
+	if r, err := s.session.Set(st); r != nil || err != nil {
+		return r, err
 	}
 	return nil, fmt.Errorf("%s is not possible here", st.Properties().Kind)
 }
@@ -378,11 +362,11 @@ func (s *statement) startSplit(n plan.Node, kinds collate.Kinds, end func()) (*R
 func (s *statement) loadFile(st *sql.Load) (*Result, error) {
 	var in load.Input
 	var err error
-	switch {
-	case s.client != nil && st.FromNode:
-		in, err = s.client.nodeInput(s.ctx, st.Path.Name)
-	case s.client != nil:
-		in, err = s.client.input(s.ctx)
+	switch client := s.session.Client; {
+	case client != nil && st.FromNode:
+		in, err = client.nodeInput(s.ctx, st.Path.Name)
+	case client != nil:
+		in, err = client.input(s.ctx)
 	default:
 		in, err = load.File(s.ctx, st.Path.Name)
 	}

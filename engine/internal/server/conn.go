@@ -1,0 +1,43 @@
+package server
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/internal/access"
+)
+
+// Conn is the session of a client's connection. It may be copied, as a Session may.
+type Conn struct {
+	statement.Session
+	server *Server
+}
+
+// NewConn returns the session of a new connection from addr. It may not write until the protocol
+// has checked a token and set MayWrite.
+func (s *Server) NewConn(addr string) *Conn {
+	c := &Conn{Session: *statement.NewSession(s.Core), server: s}
+	c.Client = &statement.Client{Addr: addr, Folders: s.Folders}
+	c.Memory, c.Prepared = s.Core.Memory.Part(s.ClientMemory), &s.prepared
+	return c
+}
+
+// Run runs an admitted statement, if the client has the right to.
+func (c *Conn) Run(ctx context.Context, st sql.Statement, text string, args []sql.Arg) (*statement.Result, error) {
+	if p := st.Properties(); p.Access == sql.Writes && !c.MayWrite {
+		return nil, fmt.Errorf("%w: %s needs a token that may write", access.ErrDenied, p.Kind)
+	}
+	return c.Session.Run(ctx, st, text, args)
+}
+
+// Reserve reserves memory for buffers that do not ask for it themselves: n bytes, or an eighth of
+// the budget if that is less. release gives it back.
+func (c *Conn) Reserve(n int64, what string) (release func(), err error) {
+	n = min(n, c.Memory.Limit()/8)
+	if err := c.Memory.Grow(n, what); err != nil {
+		return nil, err
+	}
+	return func() { c.Memory.Shrink(n) }, nil
+}

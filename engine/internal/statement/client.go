@@ -1,0 +1,45 @@
+package statement
+
+import (
+	"context"
+	"errors"
+
+	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/sor"
+)
+
+// Client is the other end of a session over a connection. The files in its statements are its own:
+// it uploads the file of a LOAD, and COPY returns its rows for the client to write.
+type Client struct {
+	Addr    string
+	Folders load.Folders // of the node, from which LOAD may read if the statement says so
+	Upload  *Upload      // nil if the client has not sent a file
+}
+
+// Upload is the file that a client sends with a LOAD.
+type Upload struct {
+	Name string
+	Size int64
+	Open func(ctx context.Context) (*sor.Input, error) // reading fails when ctx ends
+}
+
+// ErrClientFile is the error for a statement that uses a file of the client as a table.
+var ErrClientFile = errors.New("a statement over a connection cannot use a file as a table: load it with LOAD 'file.sor' INTO t")
+
+// input returns the file of the client that LOAD reads.
+func (c *Client) input(ctx context.Context) (load.Input, error) {
+	if c.Upload == nil {
+		return load.Input{}, errors.New("this client cannot send a file, as eau2's own shell and remote.Connect do: LOAD a file of the node WITH (from_node=true)")
+	}
+	return load.Input{Name: c.Upload.Name, Size: c.Upload.Size, Open: func() (*sor.Input, error) { return c.Upload.Open(ctx) }}, nil
+}
+
+// nodeInput returns the file of the node that LOAD reads.
+func (c *Client) nodeInput(ctx context.Context, path string) (load.Input, error) {
+	if path == "-" {
+		return load.Input{}, errors.New("- is standard input, and a node has none: name a file")
+	}
+	address := objstore.Parse(path)
+	return load.Input{Name: address.String(), Path: &address, Open: func() (*sor.Input, error) { return c.Folders.Open(ctx, address) }}, nil
+}

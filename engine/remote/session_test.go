@@ -1,0 +1,101 @@
+package remote_test
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/flight/flightsql"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/status"
+
+	. "github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	. "github.com/eau2db/eau2/engine/remote"
+)
+
+func TestSettingsBelongToTheirConnection(t *testing.T) {
+	e := OpenEngine(t, Options{Times: true})
+	one, addr := outsiderAt(t, e, ServeOptions{})
+	other, err := flightsql.NewClient(addr, nil, nil, grpc.WithTransportCredentials(insecure.NewCredentials()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer other.Close()
+	plain, header := t.Context(), metadata.AppendToOutgoingContext(t.Context(), "times", "true")
+	check := func(when string, ctx context.Context, c *flightsql.Client, want arrow.Type) {
+		t.Helper()
+		info, err := c.Execute(ctx, "SELECT DATE '2024-02-29'")
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, err := c.DoGet(ctx, info.Endpoint[0].Ticket)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer r.Release()
+		if got := r.Schema().Field(0).Type.ID(); got != want {
+			t.Errorf("%s: %v, want %v", when, got, want)
+		}
+	}
+	check("with the header", header, one, arrow.DATE32)
+	check("without it", plain, one, arrow.STRING)
+	if _, err := one.ExecuteUpdate(plain, "SET times = false"); err != nil {
+		t.Fatal(err)
+	}
+	check("SET overrides the header", header, one, arrow.STRING)
+	check("on another connection", header, other, arrow.DATE32)
+
+	if _, err := one.ExecuteUpdate(plain, "SET dialect = 'mysql'"); err == nil {
+		t.Error("a client of Flight SQL has set the dialect")
+	}
+	QueryAll(t, e, "SET dialect = 'mysql'")
+	info, err := one.Execute(plain, `SELECT "a string"`)
+	if err != nil {
+		t.Fatalf("an open connection does not follow the engine's dialect: %v", err)
+	}
+	if _, rows := fetch(t, one, info); len(rows) != 1 || rows[0] != "a string" {
+		t.Errorf("rows %q", rows)
+	}
+}
+
+// The calls share one connection, and each has the rights of its own token.
+func TestRightsOfEachStatement(t *testing.T) {
+	const read, write = "a-token-that-only-reads", "a-token-that-may-write"
+	tokens := filepath.Join(t.TempDir(), "tokens")
+	if err := os.WriteFile(tokens, []byte("read "+read+"\nwrite "+write+"\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	e := Sample(t, 10, Options{})
+	c := outsider(t, e, ServeOptions{TokenFile: tokens})
+	denied := func(token, text string) bool {
+		_, err := c.ExecuteUpdate(metadata.AppendToOutgoingContext(t.Context(), "authorization", "Bearer "+token), text)
+		return status.Code(err) == codes.PermissionDenied
+	}
+	for _, group := range []struct {
+		writes, untrusted bool
+		statements        []string
+	}{
+		{false, true, []string{"SELECT 1", "EXPLAIN SELECT 1", "DESCRIBE t", "SUMMARIZE t", "ANALYZE", "SHOW TABLES",
+			"SHOW FUNCTIONS", "SHOW NODES", "SHOW REPLICAS", "SHOW CHUNKS FROM t"}},
+		{false, false, []string{"SHOW QUERIES", "SET times = true", "BACKUP TO '" + filepath.Join(t.TempDir(), "b") + "'"}},
+		{true, false, []string{"CREATE TABLE u (x INT)", "INSERT INTO u VALUES (1)", "CREATE TABLE w AS SELECT 1", "CREATE VIEW v AS SELECT 1",
+			"ALTER TABLE u RENAME TO x", "DROP TABLE x", "DROP VIEW v", "LOAD 'none.sor' INTO y", "KILL 99", "SET dialect = 'mysql'"}},
+	} {
+		for _, text := range group.statements {
+			if denied(write, text) || denied(read, text) != group.writes {
+				t.Errorf("%s: writes is %v, and the tokens disagree", text, group.writes)
+			}
+			_, err := e.Exec(ReadOnly(t.Context()), text)
+			if refused := err != nil && strings.Contains(err.Error(), "is not allowed here"); refused == group.untrusted {
+				t.Errorf("%s with ReadOnly: %v", text, err)
+			}
+		}
+	}
+}
