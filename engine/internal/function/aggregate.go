@@ -118,7 +118,7 @@ var (
 var (
 	AnyValue = &Aggregate{Name: "ANY_VALUE", Usage: "ANY_VALUE(x)", Doc: "some value of the group",
 		Args: 1, Types: likeArgument, Idempotent: true, Ordered: true}
-	ApproxCountDistinct = &Aggregate{Name: "APPROX_COUNT_DISTINCT", Usage: "APPROX_COUNT_DISTINCT(x)", Doc: "about how many different values, in little memory",
+	ApproxCountDistinct = &Aggregate{Name: "APPROX_COUNT_DISTINCT", Usage: "APPROX_COUNT_DISTINCT(x)", Doc: "about how many distinct values, in little memory",
 		Args: 1, Types: counts, Counts: true, Idempotent: true}
 	Avg = &Aggregate{Name: "AVG", Aliases: []string{"MEAN"}, Usage: "AVG([DISTINCT] x)", Doc: "mean of the values, as FLOAT",
 		Args: 1, Types: floatResult}
@@ -132,7 +132,7 @@ var (
 		Args: 2, Types: floatResult}
 	CovarSamp = &Aggregate{Name: "COVAR_SAMP", Usage: "COVAR_SAMP(x, y)", Doc: "covariance of two numbers over a sample (n - 1)",
 		Args: 2, Types: floatResult}
-	Count = &Aggregate{Name: "COUNT", Usage: "COUNT(*), COUNT(x) or COUNT(DISTINCT x, …)", Doc: "the number of rows, of values, or of different values",
+	Count = &Aggregate{Name: "COUNT", Usage: "COUNT(*), COUNT(x) or COUNT(DISTINCT x, …)", Doc: "the number of rows, of values, or of distinct values",
 		Args: Several, Types: counts, Counts: true}
 	GroupConcat = &Aggregate{Name: "GROUP_CONCAT", Aliases: []string{"STRING_AGG", "LISTAGG"}, Usage: "GROUP_CONCAT([DISTINCT] x[, 's'] [ORDER BY y [DESC], …] [SEPARATOR 's'])", Doc: "the values as one string, with a comma or s between them",
 		Args: 1, Types: textual, Ordered: true}

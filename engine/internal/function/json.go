@@ -13,7 +13,7 @@ import (
 const classJSON = "json"
 
 var jsonFunctions = []*Func{
-	{Name: "JSON_EXTRACT", Class: classJSON, Usage: "JSON_EXTRACT(json, path) or json -> path", Doc: "the part of a text in JSON at a path such as $.name.list[0], or a name alone; NULL if there is none",
+	{Name: "JSON_EXTRACT", Class: classJSON, Usage: "JSON_EXTRACT(json, path) or json -> path", Doc: "the part of a JSON string at a path such as $.name.list[0], or a name alone; NULL if there is none",
 		Overloads: overloads(ofJSON(column.String, 0, func(out *vector.Vec, i int, part string) error { out.Str[i] = part; return nil }))},
 	{Name: "JSON_EXTRACT_STRING", Aliases: []string{"JSON_VALUE", "JSON_EXTRACT_SCALAR"}, Class: classJSON, Usage: "JSON_EXTRACT_STRING(json, path) or json ->> path", Doc: "the same part, a string without its quotes, and null as NULL",
 		Overloads: overloads(ofJSON(column.String, 0, jsonString))},
@@ -21,7 +21,7 @@ var jsonFunctions = []*Func{
 		Overloads: overloads(ofJSON(column.Int, 1, func(out *vector.Vec, i int, part string) error { out.Int[i] = jsontext.Len(part); return nil }))},
 	{Name: "JSON_KEYS", Class: classJSON, Usage: "JSON_KEYS(json[, path])", Doc: "the names of the members of an object, as an array in JSON", Overloads: overloads(ofJSON(column.String, 1, jsonKeys))},
 	{Name: "JSON_TYPE", Class: classJSON, Usage: "JSON_TYPE(json[, path])", Doc: "OBJECT, ARRAY, STRING, INTEGER, DOUBLE, BOOLEAN or NULL", Overloads: overloads(ofJSON(column.String, 1, jsonType))},
-	{Name: "JSON_VALID", Class: classJSON, Usage: "JSON_VALID(s)", Doc: "whether s is a text in JSON",
+	{Name: "JSON_VALID", Class: classJSON, Usage: "JSON_VALID(s)", Doc: "whether s is valid JSON",
 		Overloads: overloads(fn1(func(s string) bool { return json.Valid(unsafe.Slice(unsafe.StringData(s), len(s))) }))},
 	{Name: "TO_JSON", Aliases: []string{"JSON_QUOTE"}, Class: classJSON, Usage: "TO_JSON(x)", Doc: "x in JSON: a number, a string in double quotes, true, false or null",
 		Overloads: overloads(toJSON(column.Bool), toJSON(column.Int), toJSON(column.Float), toJSON(column.String))},

@@ -90,7 +90,7 @@ var stringFunctions = []*Func{
 		Overloads: overloads(text1(hexInt), text1(hexText))},
 	{Name: "UNHEX", Class: classString, Usage: "UNHEX(s)", Doc: "the bytes for hexadecimal digits; NULL if s has other characters", Overloads: overloads(text1(unhex))},
 	{Name: "TO_BASE64", Class: classString, Usage: "TO_BASE64(s)", Doc: "the bytes in base 64", Overloads: overloads(text1(toBase64))},
-	{Name: "FROM_BASE64", Class: classString, Usage: "FROM_BASE64(s)", Doc: "the bytes for a text in base 64; NULL if it is not in base 64", Overloads: overloads(text1(fromBase64))},
+	{Name: "FROM_BASE64", Class: classString, Usage: "FROM_BASE64(s)", Doc: "the bytes for a string in base 64; NULL if it is not in base 64", Overloads: overloads(text1(fromBase64))},
 	{Name: "URL_ENCODE", Class: classString, Usage: "URL_ENCODE(s)", Doc: "s as a part of a URL, with %20 for a space", Overloads: overloads(text1(urlEncode))},
 	{Name: "URL_DECODE", Class: classString, Usage: "URL_DECODE(s)", Doc: "s with the bytes that %20 and the like stand for", Overloads: overloads(text1(urlDecode))},
 	{Name: "MD5", Class: classString, Usage: "MD5(s)", Doc: "MD5 digest in hexadecimal digits", Overloads: overloads(text1(md5Hex))},

@@ -44,7 +44,7 @@ func (b *binder) aggregate(f *function.Aggregate, e *ast.Call, sc *scope) (plan.
 	}
 	switch {
 	case f == function.Count && len(written) > 1 && !e.Distinct:
-		return nil, b.errorf(tok, "COUNT(DISTINCT a, b) counts different pairs", "COUNT does not take %s: %s", count(len(written), "argument"), f.Usage)
+		return nil, b.errorf(tok, "COUNT(DISTINCT a, b) counts distinct pairs", "COUNT does not take %s: %s", count(len(written), "argument"), f.Usage)
 	case len(written) != n && n != function.Several, len(written) == 0:
 		return nil, b.errorf(tok, twoArgHints[f], "%s does not take %s: %s", f.Name, count(len(written), "argument"), f.Usage)
 	case g.Distinct && f.Args > 1:

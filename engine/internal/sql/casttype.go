@@ -67,7 +67,7 @@ func (s *source) parseCastType(lo int) (c castType, next int, err error) {
 	if c.decimal {
 		c.decimal = s.dialect == MySQL || s.kind(next) == open // others keep all digits without (p, s)
 		if c.size, next = s.decimals(next); c.size < 0 {
-			return c, next, s.errorf(next, "write DECIMAL(p, s): p digits, up to 65, and s of them behind the point", "malformed %s", w)
+			return c, next, s.errorf(next, "write DECIMAL(p, s): p digits, up to 65, and s of them after the point", "malformed %s", w)
 		}
 	}
 	if s.kind(next) == open && s.kind(next+1) == number && s.kind(next+2) == closed {

@@ -55,7 +55,7 @@ func (p *parser) copy() (Statement, error) {
 		return nil, p.errorf(at, "the endings are "+format.Endings()+"; (FORMAT csv) writes CSV to any file", "%q does not have the ending of a known format", address.Parse(st.Path.Name))
 	}
 	if st.Times && st.Format.Open == nil {
-		return nil, p.errorf(at, "", "%s has only texts for times: parquet and arrow have types", st.Format.Name)
+		return nil, p.errorf(at, "", "%s has only strings for times: parquet and arrow have types", st.Format.Name)
 	}
 	if err := st.Format.Check(st.Options); err != nil {
 		return nil, p.wrap(at, "", err)

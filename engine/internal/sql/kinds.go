@@ -59,7 +59,7 @@ func (b *binder) warnOfKinds(f *function.Func, args []plan.Expr) (unclear bool) 
 		}
 		if c, ok := x.(*plan.Const); ok && c.Value.Str != "" && !times.IsBeginning(c.Value.Str) {
 			if _, ok := k.Time(c.Value.Str); !ok && (k.Order != 0 || times.OrdersOf(c.Value.Str) == 0) {
-				b.warn(times.Quote(c.Value.Str) + " is no time, and is compared as a text")
+				b.warn(times.Quote(c.Value.Str) + " is no time, and is compared as a string")
 			}
 		}
 	}
@@ -69,7 +69,7 @@ func (b *binder) warnOfKinds(f *function.Func, args []plan.Expr) (unclear bool) 
 // warnIfUnclear adds a warning if x has dates that count as strings.
 func (b *binder) warnIfUnclear(x plan.Expr) {
 	if plan.KindOf(x).Unclear() {
-		b.warn(plan.Unclear(x) + ", so it is a text; " + plan.OrderHint)
+		b.warn(plan.Unclear(x) + ", so it is a string; " + plan.OrderHint)
 	}
 }
 

@@ -147,7 +147,7 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 		if ok = ok && c.Value.Valid && c.Value.Type == column.String; ok {
 			g.Separator, args = c.Value.Str, args[:1]
 		} else if !b.is(tok, "group_concat") {
-			return nil, b.errorf(start(written[1]), "", "the separator must be a text, and the same for all rows")
+			return nil, b.errorf(start(written[1]), "", "the separator must be a string, and the same for all rows")
 		}
 	}
 	joined := args[0]

@@ -187,7 +187,7 @@ func (s *selectBinder) ordinal(e ast.Expr, clause string) (int, error) {
 	}
 	i := v.Hi
 	if clause == "ORDER BY" && (s.kind(i) == stringLit || s.kind(i) == param) {
-		s.warn(clause + " " + s.raw(i) + " does not sort: a text or parameter is no column")
+		s.warn(clause + " " + s.raw(i) + " does not sort: a string or parameter is no column")
 	}
 	if s.kind(i) != number {
 		return -1, nil

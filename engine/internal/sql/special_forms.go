@@ -76,7 +76,7 @@ func dateForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 	for _, e := range args[1:] {
 		at := start(e)
 		if v, ok := e.(*ast.Literal); !ok || !b.isString(v.Hi) {
-			return nil, b.errorf(at, "write date + INTERVAL n unit", "%s takes a date, and texts such as '-7 days'", name)
+			return nil, b.errorf(at, "write date + INTERVAL n unit", "%s takes a date, and strings such as '-7 days'", name)
 		}
 		if unit, ok := strings.CutPrefix(strings.ToLower(b.value(at)), "start of "); ok {
 			x, err = b.apply(at, "DATE_TRUNC", &plan.Const{Value: column.StringValue(unit)}, x)

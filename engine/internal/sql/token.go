@@ -351,7 +351,7 @@ func (l *lexer) bracket(start int) *errAt {
 	name := l.text[start+1 : end]
 	switch {
 	case start > 0 && (isWordByte(l.text[start-1]) || strings.IndexByte(")'\"]", l.text[start-1]) >= 0) && !strings.HasSuffix(strings.ToUpper(l.text[:start]), "ARRAY"):
-		return &errAt{start, "there are no lists", "write SUBSTRING(s, from, length) for a part of a text, or JSON_EXTRACT(json, '$[0]') for a member of an array in JSON"}
+		return &errAt{start, "there are no lists", "write SUBSTRING(s, from, length) for a part of a string, or JSON_EXTRACT(json, '$[0]') for a member of an array in JSON"}
 	case name != "" && isWordStart(name[0]) && end < len(l.text) && l.text[end] == ']':
 		return &errAt{start, "names do not go in brackets", "write \"" + name + "\""}
 	}

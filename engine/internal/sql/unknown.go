@@ -11,7 +11,7 @@ const amountHint = "CAST(x AS FLOAT) reads 9.50, PARSE_NUMBER(x, '.') also $1,25
 
 // foreignFunctions says what to write instead of functions that other databases have.
 var foreignFunctions = map[string]string{
-	"ARRAY_LENGTH":      "arrays are texts in JSON: JSON_ARRAY_LENGTH(x)",
+	"ARRAY_LENGTH":      "arrays are strings in JSON: JSON_ARRAY_LENGTH(x)",
 	"BIT_AND":           "write a & b for two numbers; there is no aggregate",
 	"CENTURY":           "write (YEAR(date) + 99) DIV 100",
 	"CURRENT_USER":      "there are no users",
