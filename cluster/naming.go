@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // claims are the names that nodes give to tables at this moment, and what else only one may do at a
@@ -90,16 +92,15 @@ func (n *Node) borrow(ctx context.Context, m Member, name string) (release func(
 	}
 	running, cancel := context.WithCancel(ctx)
 	answers, done := make(chan struct{}), make(chan struct{})
-	go func() {
-		defer close(done)
-		_ = n.net.Fetch(running, m.ID, kindClaim, []byte(name), func([]byte) error {
+	task.Go(new(sync.WaitGroup), func() error {
+		return n.net.Fetch(running, m.ID, kindClaim, []byte(name), func([]byte) error {
 			select {
 			case answers <- struct{}{}:
 			case <-running.Done():
 			}
 			return nil
 		})
-	}()
+	}, func(error) { close(done) }) // after a panic, too, the member has not answered
 	release = func() { cancel(); <-done }
 	silent := time.NewTimer(claimTime)
 	defer silent.Stop()

@@ -79,3 +79,20 @@ func TestTheOtherOfTwoTablesKeepsItsName(t *testing.T) {
 		}
 	}
 }
+
+// panickingNetwork is a Network whose Fetch panics.
+type panickingNetwork struct{ Network }
+
+func (panickingNetwork) Fetch(context.Context, string, string, []byte, func([]byte) error) error {
+	panic("in Fetch")
+}
+
+func TestAPanicInALockRequestGrantsNothing(t *testing.T) {
+	n := &Node{id: "self", net: panickingNetwork{}}
+	release, granted, err := n.borrow(t.Context(), Member{ID: "other"}, "t")
+	must(t, err)
+	release()
+	if granted {
+		t.Error("the lock is granted")
+	}
+}
