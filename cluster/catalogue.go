@@ -12,18 +12,18 @@ import (
 )
 
 // catalogue is what a node knows of tables. The names of tables depend on all entries together.
-// Entries of dropped tables stay if other nodes know of the table.
+// Tombstones stay if other nodes know of the table.
 type catalogue struct {
 	entries    Entries
-	naming                     // of the present entries
+	nameIndex                  // of the present entries
 	superseded []string        // ids of the superseded tables
-	over       map[string]bool // ids of entries that no longer count
+	obsolete   map[string]bool // ids of obsolete entries
 	clock      uint64          // the greatest counter of all stamps so far
 }
 
-// naming says which name stands for which table. Its maps never change: after a change of the
+// nameIndex says which name stands for which table. Its maps never change: after a change of the
 // entries the catalogue has others.
-type naming struct {
+type nameIndex struct {
 	ids      map[string]string   // of live tables, by name
 	renamed  map[string]string   // names that differ from the name in the entry, by id
 	segments map[string][]string // ids of the segments of each table, in their order
@@ -73,13 +73,13 @@ func (c *catalogue) with(e Entry) (merged Entry, changed bool) {
 // resolve gives every live table a name of its own. The names depend only on the set of entries,
 // not on their order.
 func (c *catalogue) resolve() {
-	c.naming = naming{ids: make(map[string]string, len(c.live())), renamed: map[string]string{}, segments: map[string][]string{}}
+	c.nameIndex = nameIndex{ids: make(map[string]string, len(c.live())), renamed: map[string]string{}, segments: map[string][]string{}}
 	c.resolveSegments()
 	c.superseded = nil
 	var late []Entry
 	// Names from entries come first: an added @MAKER must not take the name of another table.
 	for _, e := range c.live() {
-		if e.Of != "" || c.over[e.ID] {
+		if e.Of != "" || c.obsolete[e.ID] {
 			continue
 		}
 		if storage.IsSuperseded(e) {
@@ -124,13 +124,13 @@ func (c *catalogue) name(id string) string {
 }
 
 // pieces returns the ids of a table and its segments in their order.
-func (n naming) pieces(name string) []string {
+func (n nameIndex) pieces(name string) []string {
 	id := n.ids[name]
 	return append([]string{id}, n.segments[id]...)
 }
 
 // names returns the names of live tables, sorted.
-func (n naming) names() []string { return slices.Sorted(maps.Keys(n.ids)) }
+func (n nameIndex) names() []string { return slices.Sorted(maps.Keys(n.ids)) }
 
 // list returns all entries, in order of ids.
 func (c *catalogue) list() []Entry {
@@ -155,8 +155,8 @@ func (n *Node) damages() map[string]storage.EntryDamage {
 	return n.damaged
 }
 
-// nameless returns the damage of a table that has lost its name, or ErrNoTable.
-func (n *Node) nameless(ctx context.Context, name string) error {
+// damageByName returns the damage of a table that has lost its name, or ErrNoTable.
+func (n *Node) damageByName(ctx context.Context, name string) error {
 	for id, d := range n.damages() {
 		t, err := n.TableOf(ctx, id)
 		if err != nil {

@@ -12,7 +12,7 @@ import (
 )
 
 // drawEntry draws entries of a few tables by a few nodes, so that all kinds of collisions happen.
-// Even facts may differ between versions: all nodes must agree all the same.
+// Even facts may differ between versions: all nodes must agree anyway.
 func drawEntry(t *rapid.T) Entry {
 	stamp := func(label string) Stamp {
 		return Stamp{Count: rapid.Uint64Range(0, 3).Draw(t, label), Node: rapid.SampledFrom([]string{"", "a", "b"}).Draw(t, label+" node")}

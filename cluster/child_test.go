@@ -168,7 +168,7 @@ func TestKilledProcessLeavesEachTableAbsentOrWhole(t *testing.T) {
 	}
 }
 
-func TestLockOfAnotherProcessIsTold(t *testing.T) {
+func TestLockOfAnotherProcessIsReported(t *testing.T) {
 	dir := t.TempDir()
 	cmd := proctest.Command(t, os.Args[0])
 	cmd.Env = append(os.Environ(), childDir+"="+dir, childFrom+"=0")

@@ -19,9 +19,9 @@ import (
 // times.
 const (
 	compactionFanIn = 16
-	mostMerged      = 1024     // segments in one merge
-	mergedRows      = 1 << 17  // most rows of a merged segment
-	mergedBytes     = 32 << 20 // and most bytes, or less if the budget is small
+	maxMergeInputs  = 1024     // segments in one merge
+	maxMergedRows   = 1 << 17  // most rows of a merged segment
+	maxMergedBytes  = 32 << 20 // and most bytes, or less if the budget is small
 	mergeCopies     = 4        // of the values in memory: as read, in a builder, as an array, as bytes
 )
 
@@ -39,14 +39,14 @@ type segmentSize struct{ rows, bytes int64 }
 // mergeLimit returns the most bytes of a merged segment.
 func (n *Node) mergeLimit() int64 {
 	if limited, ok := n.memory.(storage.LimitedBudget); ok {
-		return min(mergedBytes, limited.Limit()/4/mergeCopies)
+		return min(maxMergedBytes, limited.Limit()/4/mergeCopies)
 	}
-	return mergedBytes
+	return maxMergedBytes
 }
 
 // compact merges some segments of the table with the id of, if that is due.
 func (n *Node) compact(ctx context.Context, of string) (merged bool, err error) {
-	release, free := n.claims.try(claimMerging + n.nameOf(of))
+	release, free := n.locks.tryLock(lockCompacting + n.nameOf(of))
 	if !free {
 		return false, nil
 	}
@@ -111,7 +111,7 @@ func (n *Node) mergeInputs(ctx context.Context, of string) (table *stored, all [
 }
 
 // isLarge reports whether a segment stays as it is, if merges have at most limit bytes.
-func isLarge(rows, bytes, limit int64) bool { return rows > mergedRows/4 || bytes > limit/2 }
+func isLarge(rows, bytes, limit int64) bool { return rows > maxMergedRows/4 || bytes > limit/2 }
 
 // measure returns the size of a segment. It reads only segments that seem small.
 func (n *Node) measure(ctx context.Context, id string) (*segmentSize, error) {
@@ -159,7 +159,7 @@ func nextMerge(all []mergeInput, limit int64) (run []mergeInput, bytes int64) {
 	start, rows := 0, int64(0)
 	for i, s := range all {
 		large := isLarge(s.rows, s.bytes, limit)
-		if large || rows+s.rows > mergedRows || bytes+s.bytes > limit || i-start == mostMerged {
+		if large || rows+s.rows > maxMergedRows || bytes+s.bytes > limit || i-start == maxMergeInputs {
 			if i-start > 1 { // no later segment will join these
 				return all[start:i], bytes
 			}
@@ -254,14 +254,14 @@ const (
 	compactionTimeout      = time.Minute // for one merge
 	finalCompactionTimeout = time.Second // for the merges that are due when the node closes
 
-	// If more than mostBacklog segments of a table wait for compaction, a commit waits for it, too:
+	// If more than maxBacklog segments of a table wait for compaction, a commit waits for it, too:
 	// at most stallStep for each further one, because a Replacement may keep compaction off.
-	mostBacklog = 256
-	stallStep   = 100 * time.Millisecond
+	maxBacklog = 256
+	stallStep  = 100 * time.Millisecond
 )
 
-// compactor compacts tables in the background. They take turns, with one merge each. The rows are safe
-// whatever happens, so its errors do not matter: the next append tries again.
+// compactor compacts tables in the background. They take turns, with one merge each. The rows are
+// safe whatever happens, so its errors do not matter: the next append tries again.
 type compactor struct {
 	mu     sync.Mutex
 	queue  []string      // ids of tables
@@ -271,8 +271,8 @@ type compactor struct {
 	closed bool
 }
 
-// scheduleCompaction notes a new segment of the table with the id of, and starts to compact the table if it has
-// enough of them.
+// scheduleCompaction notes a new segment of the table with the id of, and starts to compact the
+// table if it has enough of them.
 func (n *Node) scheduleCompaction(of string) {
 	n.mu.RLock()
 	table, segments := n.tables[of], len(n.catalogue.segments[of])
@@ -334,10 +334,10 @@ func (n *Node) stall(ctx context.Context, of string) {
 	n.mu.RLock()
 	table := n.tables[of]
 	n.mu.RUnlock()
-	if table == nil || table.backlog.Load() <= mostBacklog {
+	if table == nil || table.backlog.Load() <= maxBacklog {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, time.Duration(table.backlog.Load()-mostBacklog)*stallStep)
+	ctx, cancel := context.WithTimeout(ctx, time.Duration(table.backlog.Load()-maxBacklog)*stallStep)
 	defer cancel()
 	for t := &n.compactor; ctx.Err() == nil; {
 		t.mu.Lock()
@@ -346,7 +346,7 @@ func (n *Node) stall(ctx context.Context, of string) {
 		}
 		merged, closed := t.merged, t.closed
 		t.mu.Unlock()
-		if closed || table.backlog.Load() <= mostBacklog {
+		if closed || table.backlog.Load() <= maxBacklog {
 			return
 		}
 		select {

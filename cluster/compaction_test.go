@@ -44,7 +44,7 @@ func TestQueryOfAnotherNodeKeepsTheSegmentsThatItHolds(t *testing.T) {
 		must(t, err)
 		insert(1)
 		synctest.Wait()
-		for m.nodes[1].evictRetained() { // it holds them all the same
+		for m.nodes[1].evictRetained() { // it holds them anyway
 		}
 		insert(3 * collectEvery)
 		synctest.Wait()
@@ -95,16 +95,16 @@ func TestTablesThatAreReplacedInALoopDoNotPileUp(t *testing.T) {
 	})
 }
 
-func TestInsertsWaitForACompactionThatIsBehind(t *testing.T) {
+func TestInsertsStallWhileCompactionLags(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := open(t, Options{})
 		s, insert := singleRows(t, n, "t")
 		r, err := n.Replacing(t.Context(), "t") // keeps compaction off
 		must(t, err)
-		for end := time.Now().Add(sweepTime); time.Now().Before(end) && s.rows <= 2*mostBacklog; {
+		for end := time.Now().Add(retentionTime); time.Now().Before(end) && s.rows <= 2*maxBacklog; {
 			insert(1)
 		}
-		if s.rows > 2*mostBacklog {
+		if s.rows > 2*maxBacklog {
 			t.Errorf("%d segments wait", s.rows)
 		}
 		r.End()
@@ -233,16 +233,16 @@ func TestNextMergeLeavesNoRunOfSmallSegmentsBehind(t *testing.T) {
 	}{
 		{slices.Repeat([]int64{1}, 15), 0, 0},
 		{append([]int64{300}, slices.Repeat([]int64{1}, 16)...), 1, 17},
-		{[]int64{mergedRows, 1, 1, 1, mergedRows, 1}, 1, 4},
+		{[]int64{maxMergedRows, 1, 1, 1, maxMergedRows, 1}, 1, 4},
 		{slices.Repeat([]int64{10_000}, 16), 0, 13},
-		{slices.Repeat([]int64{mergedRows / 2}, 16), 0, 0},
-		{slices.Repeat([]int64{1}, 2*mostMerged), 0, mostMerged},
+		{slices.Repeat([]int64{maxMergedRows / 2}, 16), 0, 0},
+		{slices.Repeat([]int64{1}, 2*maxMergeInputs), 0, maxMergeInputs},
 	} {
 		all := make([]mergeInput, len(c.rows))
 		for i, rows := range c.rows {
 			all[i].rows = rows
 		}
-		if run, _ := nextMerge(all, mergedBytes); len(run) != c.to-c.from || run != nil && &run[0] != &all[c.from] {
+		if run, _ := nextMerge(all, maxMergedBytes); len(run) != c.to-c.from || run != nil && &run[0] != &all[c.from] {
 			t.Errorf("%d segments of %v are merged, not those from %d to %d", len(run), c.rows[:6], c.from, c.to)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 // Goroutines load, drop, rename and read tables with the same few names. Every table that one of
 // them gets must be whole.
 func TestEverythingAtOnce(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		var g errgroup.Group
 		for worker := range 6 {
 			g.Go(func() error {

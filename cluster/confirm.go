@@ -28,13 +28,14 @@ func bitsOf(c *content) chunkBits {
 	return bits
 }
 
-// keeps returns a bit for each chunk of a table: 1 if others can count on the copy of this node. It
-// must be stored durably, with the entry of the table, and not be withdrawn or known to be damaged.
-// For a table without chunks it returns an error unless others can count on its manifest.
-func (n *Node) keeps(id string) (chunkBits, error) {
+// durableChunks returns a bit for each chunk of a table: 1 if others can rely on the replica of
+// this node. It must be stored durably, with the entry of the table, and not be withdrawn or known
+// to be damaged. For a table without chunks it returns an error unless others can rely on its
+// manifest.
+func (n *Node) durableChunks(id string) (chunkBits, error) {
 	leaving := n.withdrawn.of(id) // read before the chunks: see the package documentation
 	n.mu.RLock()
-	s, owed := n.tables[id], n.owed[id]
+	s, owed := n.tables[id], n.dirty[id]
 	if s != nil && !s.acquire() {
 		s = nil
 	}
@@ -46,7 +47,7 @@ func (n *Node) keeps(id string) (chunkBits, error) {
 	if owed {
 		return nil, fmt.Errorf("the entry of the table is not on disk: %w", syscall.ENOSPC)
 	}
-	c, err := s.loadHere()
+	c, err := s.loadLocal()
 	if err != nil {
 		return nil, err
 	}
@@ -68,9 +69,10 @@ func (n *Node) keeps(id string) (chunkBits, error) {
 	return bits, c.release()
 }
 
-// kept asks members what they keep of a table, and returns it by their ids. Those that do not have
-// the table, or do not answer, are left out, and one of them is in the error.
-func (n *Node) kept(ctx context.Context, id string, members []Member) (map[string]chunkBits, error) {
+// askDurableChunks asks members for their durableChunks of a table, and returns them by their ids.
+// Those that do not have the table, or do not answer, are left out, and one of them is in the
+// error.
+func (n *Node) askDurableChunks(ctx context.Context, id string, members []Member) (map[string]chunkBits, error) {
 	kept := map[string]chunkBits{}
 	var mu sync.Mutex
 	var g task.Group
@@ -88,15 +90,15 @@ func (n *Node) kept(ctx context.Context, id string, members []Member) (map[strin
 	return kept, g.Wait()
 }
 
-// A new table is safe when as many nodes as it should have copies can lose nothing of it in a
+// A new table is safe when as many nodes as it should have replicas can lose nothing of it in a
 // crash: they have stored the entry, the dictionaries, and each chunk. A node that was cut off,
 // killed or very slow while a table was loaded may have removed its part before the entry came. So
-// the node that loads a table asks the others before it acknowledges the load.
+// the coordinator of a load asks the others before it acknowledges it.
 
-// safeOn returns the number of members on which every chunk of a table is safe, and why a member
-// does not answer.
-func (n *Node) safeOn(ctx context.Context, s *stored, members []Member) (nodes int, err error) {
-	kept, err := n.kept(ctx, s.id, members)
+// durableReplicas returns the number of members on which every chunk of a table is safe, and why a
+// member does not answer.
+func (n *Node) durableReplicas(ctx context.Context, s *stored, members []Member) (nodes int, err error) {
+	kept, err := n.askDurableChunks(ctx, s.id, members)
 	nodes = len(kept)
 	for c := range s.manifest().Chunks {
 		safe := 0
@@ -116,7 +118,7 @@ func (n *Node) safeOn(ctx context.Context, s *stored, members []Member) (nodes i
 // confirm returns an error that wraps ErrUnavailable if the new table s is safe on fewer than
 // copies nodes, and on how many it is.
 func (n *Node) confirm(ctx context.Context, s *stored, copies int) (nodes int, err error) {
-	nodes, err = n.safeOn(ctx, s, staying(n.Members()))
+	nodes, err = n.durableReplicas(ctx, s, staying(n.Members()))
 	switch {
 	case nodes >= copies:
 		return nodes, nil
@@ -126,37 +128,37 @@ func (n *Node) confirm(ctx context.Context, s *stored, copies int) (nodes int, e
 	return nodes, fmt.Errorf("%w: a node was lost or cut off before it had stored its part", ErrUnavailable)
 }
 
-// awaits reports whether the entry of a prepared table may still come. Only the node that loads the
-// table can say that it will not. While that node does not answer, and is not lost for good, the
-// table is kept.
-func (n *Node) awaits(s *stored) bool {
+// mayStillCommit reports whether the entry of a prepared table may still come. Only the coordinator
+// of its load can say that it will not. While that node does not answer, and is not permanently
+// lost, the table is retained.
+func (n *Node) mayStillCommit(s *stored) bool {
 	m := s.manifest()
 	if n.net == nil || m == nil || m.Home == n.id {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), undoTime)
+	ctx, cancel := context.WithTimeout(context.Background(), rollbackTimeout)
 	defer cancel()
 	answer, err := n.net.Call(ctx, m.Home, kindAwait, []byte(s.id))
 	if err != nil {
-		return !n.lostForGood(m.Home)
+		return !n.permanentlyLost(m.Home)
 	}
 	return len(answer) > 0
 }
 
-// lostForGood reports whether a node has left for good, or has been away for lostTime.
-func (n *Node) lostForGood(id string) bool {
+// permanentlyLost reports whether a node has left permanently, or has been away for lostTime.
+func (n *Node) permanentlyLost(id string) bool {
 	if n.isMember(id) {
 		return false
 	}
 	return !slices.ContainsFunc(n.Lost(), func(l Lost) bool { return l.ID == id })
 }
 
-// announces returns a byte if this node loads the table, or has it in its catalogue. Otherwise it
-// returns nothing.
-func (n *Node) announces(id string) []byte {
+// commitStatus returns a byte if this node loads the table, or has it in its catalogue. Otherwise
+// it returns nothing.
+func (n *Node) commitStatus(id string) []byte {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
-	if _, live := n.catalogue.live()[id]; live || n.making[id] {
+	if _, live := n.catalogue.live()[id]; live || n.coordinating[id] {
 		return []byte{1}
 	}
 	return nil
@@ -167,8 +169,8 @@ func (n *Node) noteLoad(id string, runs bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if runs {
-		n.making[id] = true
+		n.coordinating[id] = true
 	} else {
-		delete(n.making, id)
+		delete(n.coordinating, id)
 	}
 }

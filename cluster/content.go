@@ -13,7 +13,7 @@ type content struct {
 	manifest  *storage.Manifest
 	values    storage.Values
 	holders   atomic.Int64
-	damage    damaged
+	damage    damageState
 	cached    atomic.Uint64                 // part of the keys of cached arrays, which refer to these dictionaries
 	fetched   atomic.Pointer[storage.Cache] // has its arrays from other nodes; nil before the first
 	dictsOnce sync.Once                     // sets dicts when rows were appended to the table
@@ -49,7 +49,7 @@ func (c *content) release() error {
 
 // loadContent returns a table whose values are on this node. If none is, the error is ErrNoValue.
 func (n *Node) loadContent(id string) (*content, error) {
-	m, v, err := n.place.Load(id)
+	m, v, err := n.backend.Load(id)
 	if err != nil {
 		return nil, err
 	}

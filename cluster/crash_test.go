@@ -271,7 +271,7 @@ func wantFailure(t *testing.T, at int, what string, err error) {
 	}
 }
 
-func TestFullDiskIsToldAndCleared(t *testing.T) {
+func TestFullDiskIsReportedAndCleared(t *testing.T) {
 	disk := vfstest.NewDisk()
 	n, err := openDisk(disk)
 	must(t, err)
@@ -301,13 +301,13 @@ func TestFullDiskIsToldAndCleared(t *testing.T) {
 }
 
 // Full packs are finished while the load goes on. If that fails the load must fail too.
-func TestFailureBehindTheLoadEndsIt(t *testing.T) {
+func TestFailureInTheBackgroundEndsTheLoad(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		disk := vfstest.NewDisk()
 		n, err := openDisk(disk)
 		must(t, err)
 		defer n.Close()
-		d := n.place.(*storage.Directory)
+		d := n.backend.(*storage.Directory)
 		d.PackSize = 1
 		disk.Fail(func(o vfstest.Op) error {
 			if o.Kind == "sync" {

@@ -68,7 +68,7 @@ func FuzzDamagedDirectory(f *testing.F) {
 	dir := f.TempDir()
 	n, err := Open(f.Context(), Options{Dir: dir})
 	must(f, err)
-	n.place.(*storage.Directory).PackSize = 2 << 10
+	n.backend.(*storage.Directory).PackSize = 2 << 10
 	samples := map[string]sample{} // by id
 	for i, name := range []string{"one", "two"} {
 		must(f, stepSample(int64(i+1)).load(n, name))

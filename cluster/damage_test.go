@@ -96,7 +96,7 @@ func TestTablesOfOneNameAreCalledByTheirIDs(t *testing.T) {
 	n, err := openDisk(disk)
 	must(t, err)
 	one, two := idOf(t, n, "one"), idOf(t, n, "two")
-	must(t, n.place.PutEntry(Entry{ID: two, Name: "one"}))
+	must(t, n.backend.PutEntry(Entry{ID: two, Name: "one"}))
 	must(t, n.Close())
 	n, err = openDisk(disk)
 	must(t, err)
@@ -110,7 +110,7 @@ func TestTablesOfOneNameAreCalledByTheirIDs(t *testing.T) {
 	must(t, n.Close())
 }
 
-func TestDamagedNodeFileIsMadeGood(t *testing.T) {
+func TestDamagedNodeFileIsRepaired(t *testing.T) {
 	for _, damage := range []func([]byte) []byte{
 		nil, func([]byte) []byte { return nil }, func(b []byte) []byte { return b[:len(b)-3] }, func(b []byte) []byte { b[0]++; return b },
 	} {

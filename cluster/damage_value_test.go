@@ -15,7 +15,7 @@ func (m *mesh) spoilValues(i int) {
 }
 
 // A value that is damaged at its home, or in a copy, is read from the other node and made good.
-func TestDamagedValuesAreMadeGood(t *testing.T) {
+func TestDamagedValuesAreRepaired(t *testing.T) {
 	for damaged := range 2 {
 		m := startMesh(t, 2, 2, true)
 		k := Key{Name: "k", Home: m.nodes[0].ID()}
@@ -50,11 +50,11 @@ func TestDamageIsKnownAfterOtherChunksHaveCome(t *testing.T) {
 	m.spoil(0, "t")
 	again, err := n.loadContent(s.id)
 	must(t, err)
-	c, err := s.loadHere()
+	c, err := s.loadLocal()
 	must(t, err)
-	must(t, s.settle(again.values, c.damageOf()))
+	must(t, s.replaceValues(again.values, c.damageOf()))
 	must(t, c.release())
-	bits, err := n.keeps(s.id)
+	bits, err := n.durableChunks(s.id)
 	must(t, err)
 	for _, b := range bits {
 		if b != 0 {
@@ -64,7 +64,7 @@ func TestDamageIsKnownAfterOtherChunksHaveCome(t *testing.T) {
 }
 
 // A copy that has missed the deletion of a value takes the next one.
-func TestOldCopyGivesWay(t *testing.T) {
+func TestStaleReplicaIsOverwritten(t *testing.T) {
 	m := startMesh(t, 2, 2, true)
 	k := Key{Name: "k", Home: m.nodes[0].ID()}
 	must(t, m.nodes[0].Store().Put(t.Context(), k, []byte("old")))
@@ -81,7 +81,7 @@ func TestOldCopyGivesWay(t *testing.T) {
 }
 
 // A copy that has missed a change does not take the place of a damaged value.
-func TestOldCopyMendsNothing(t *testing.T) {
+func TestStaleReplicaRepairsNothing(t *testing.T) {
 	m := startMesh(t, 2, 2, true)
 	k := Key{Name: "k", Home: m.nodes[0].ID()}
 	must(t, m.nodes[0].Store().Put(t.Context(), k, []byte("old")))

@@ -9,15 +9,15 @@ import (
 )
 
 // leaveDelay is how long the members must stay the same before others take over what a node has
-// that is leaving for good.
+// that is leaving permanently.
 const leaveDelay = time.Second
 
 // ErrLastNode is the error of Depart at a node without others.
 var ErrLastNode = errors.New("there is no other node that could take over the tables")
 
-// Depart hands all tables and values of this node over to the others, so that it can be closed for
-// good. It returns when as many of them have each chunk as should have it. Meanwhile the node works
-// as before, but gets no new chunks.
+// Depart hands all tables and values of this node over to the others, so that it can be closed
+// permanently. It returns when as many of them have each chunk as should have it. Meanwhile the
+// node works as before, but gets no new chunks.
 func (n *Node) Depart(ctx context.Context) error {
 	if n.net == nil || len(staying(n.net.Members())) == 1 && !n.net.Self().Departing {
 		return storage.Wrap(Error{Op: "leave the cluster", Chunk: -1}, ErrLastNode)
@@ -27,7 +27,7 @@ func (n *Node) Depart(ctx context.Context) error {
 	}
 	r := n.repairer()
 	select {
-	case <-r.nothing:
+	case <-r.drained:
 		return nil
 	case <-r.ctx.Done():
 		return ErrClosed

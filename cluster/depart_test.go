@@ -12,7 +12,7 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// A node that leaves for good hands everything over first, and the others forget it.
+// A node that leaves permanently hands everything over first, and the others forget it.
 func TestNodeThatLeavesHandsEverythingOver(t *testing.T) {
 	for _, replicas := range []int{1, 2} {
 		synctest.Test(t, func(t *testing.T) {

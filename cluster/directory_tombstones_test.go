@@ -11,7 +11,7 @@ import (
 
 // A node remembers many dropped tables in one file, whether it hears of them at once or one by one,
 // and crashes lose none.
-func TestManyDroppedTablesAreRemembered(t *testing.T) {
+func TestManyTombstonesAreRetained(t *testing.T) {
 	dropped := make([]Entry, storage.TombstoneBatch)
 	for i := range dropped {
 		dropped[i] = Entry{ID: storage.NewID(), Dropped: true}
@@ -40,13 +40,13 @@ func TestManyDroppedTablesAreRemembered(t *testing.T) {
 			must(t, small.load(n, "t"))
 			if !together {
 				for _, e := range dropped {
-					must(t, n.place.PutEntry(e))
+					must(t, n.backend.PutEntry(e))
 				}
 				must(t, n.Close())
 			}
 			died := dieAt(disk, change)
 			if together {
-				err = n.place.PutEntries(dropped)
+				err = n.backend.PutEntries(dropped)
 			} else {
 				n, err = openDisk(disk)
 			}
@@ -71,13 +71,13 @@ func TestReplacedTableAmongManyDroppedOnes(t *testing.T) {
 		must(t, err)
 		old := Entry{ID: storage.NewID(), Name: "t", Made: Stamp{Count: 1, Node: n.id}, Named: Stamp{Count: 1, Node: n.id}}
 		next := Entry{ID: storage.NewID(), Name: "t", Made: Stamp{Count: 9, Node: n.id}, Named: Stamp{Count: 9, Node: n.id}, Replaces: old.ID}
-		must(t, n.place.PutEntry(old))
+		must(t, n.backend.PutEntry(old))
 		entries := []Entry{next, {ID: old.ID, Dropped: true}}
 		for range storage.TombstoneBatch {
 			entries = append(entries, Entry{ID: storage.NewID(), Dropped: true})
 		}
 		died := dieAt(disk, change)
-		_ = n.place.PutEntries(entries)
+		_ = n.backend.PutEntries(entries)
 		done = !died()
 		disk.Fail(nil)
 		_ = n.Close()

@@ -1,4 +1,4 @@
-// Package cluster keeps tables, and values under keys, in memory or in a directory. A [Node] works
+// Package cluster stores tables and key-value pairs, in memory or in a directory. A [Node] works
 // alone or as one of the nodes of a cluster.
 //
 // # Tables
@@ -12,7 +12,8 @@
 // which is stored like a table of its own, but has no name. The table's content is the rows that it
 // was made of, and then those of its segments, in the order in which these were made. A Table is
 // one version of that, and stays as it is while others append. It has one dictionary for each
-// column, so it merges those of the segments when they are first needed (see the type tableVersion).
+// column, so it merges those of the segments when they are first needed (see the type
+// tableVersion). The table as it was made and its segments are the pieces of a version.
 //
 //	n, err := cluster.Open(ctx, cluster.Options{Dir: "data"})
 //	w, err := n.Create(ctx, "commits")
@@ -33,14 +34,14 @@
 //	table/ID/dict/COLUMN    a dictionary that the chunks of a column share
 //	table/ID/CHUNK/COLUMN   an array
 //
-// A manifest contains the keys of values, not their positions in files. So another node can keep
+// A manifest contains the keys of values, not their positions in files. So another node can store
 // some values of the same table in other files.
 //
 // # Memory and directory
 //
-// Without [Options].Dir the node keeps everything in memory. Package cluster/internal/storage
-// implements both, and describes the files of a directory. A node with [Options].ReadOnly only
-// reads them, and another process may use the directory meanwhile.
+// Without [Options].Dir the node stores everything in memory. Package cluster/internal/storage
+// implements both backends, and describes the files of a directory. A node with [Options].ReadOnly
+// only reads them, and another process may use the directory meanwhile.
 //
 // Files are mapped into memory, and a value is checked when it is first read. Most arrays and
 // dictionaries are packed, and a cache has those that were unpacked last. A [RangeReader] unpacks a
@@ -63,40 +64,41 @@
 //	  │                       ▼ will come                        │
 //	  │                     none                                 │
 //	  └──────────────────────────────────────────────────────────┘
-//	        entry arrives first, or this node keeps no chunk
+//	        entry arrives first, or this node stores no chunk
 //
-// A Writer sends each chunk to its homes. They are chosen from the live members by rendezvous
-// hashing with bounded loads (see the type placement), so that all members get about the same
-// share. There are Options.Replicas homes for each chunk. If a table was made for one node, that
-// node is a home of all chunks, and its id is the second half of the table's id. Every member gets
-// the manifest and the dictionaries.
+// A Writer sends each chunk to its homes, the nodes that store its replicas. They are chosen from
+// the live members by rendezvous hashing with bounded loads (see the type placement), so that all
+// members get about the same share. There are Options.Replicas homes for each chunk. If a table was
+// made for one node, that node is a home of all chunks, and its id is the second half of the
+// table's id. Every member gets the manifest and the dictionaries.
 //
-// Commit has two steps. First all members store what they have got: they sync and rename the files,
-// without an entry in the catalogue. The table is now prepared. Then Commit announces the entry,
-// and each live member stores it durably before it acknowledges. So a table is on all nodes or on
-// none. If a node is lost before the announcement, the load fails and the other nodes remove what
-// they have: at once if the stream breaks or the loading node tells them to. Otherwise they ask
-// that node every minute, and keep the table until it says that no entry will come, even if they
-// are restarted meanwhile. If the announcement fails, the node announces that the table is dropped.
+// Commit has two phases, which the loading node coordinates. First all members store what they have
+// got: they sync and rename the files, without an entry in the catalogue. The table is now
+// prepared. Then Commit announces the entry, and each live member stores it durably before it
+// acknowledges. So a table is on all nodes or on none. If a node is lost before the announcement,
+// the load fails and the other nodes remove what they have: at once if the stream breaks or the
+// coordinator tells them to. Otherwise they ask the coordinator every minute, and retain the table
+// until it says that no entry will come, even if they are restarted meanwhile. If the announcement
+// fails, the coordinator announces a tombstone.
 //
 // Several nodes can load a table together. [Writer.Share] opens the streams to all members, so that
 // they expect the table. With its result, other members write chunks through [Node.Part], over
 // streams of their own to the same homes. Each part must use other chunk numbers. [Part.Finish]
 // returns what the manifest must say about the chunks, for [Writer.Add]. Then comes Commit. If a
 // part fails at a home, or has not finished at the time of the commit, that home refuses the
-// commit. If the stream of the loading node breaks, the members remove all chunks of the table,
-// whichever node sent them. The stream of a part may arrive before that of the loading node, and
-// waits for it. A [Scratch] keeps chunks that cannot be written yet.
+// commit. If the stream of the coordinator breaks, the members remove all chunks of the table,
+// whichever node sent them. The stream of a part may arrive before that of the coordinator, and
+// waits for it. A [Scratch] buffers chunks that cannot be written yet.
 //
 // A node gets values that it does not have from other nodes: manifests and dictionaries when a
 // table is first used, arrays one at a time, with a bounded cache. [Table.Holders] returns the
 // nodes that have each chunk, so that queries can run there. It asks the nodes, because the
 // placement only says where chunks should be, and chunks move when nodes join or leave.
 //
-// A value that does not belong to a table is written at its home, which makes the copies. It is
-// read there, or from a copy if the home cannot be reached. GetAndWait waits at the home, and ends
-// with an error if the home is no longer a member. Lost copies are made again by the home, or by
-// another node with a copy if the home is gone (see repairer.values). List asks all members for
+// A value that does not belong to a table is written at its home, which replicates it. It is read
+// there, or from a replica if the home cannot be reached. GetAndWait waits at the home, and ends
+// with an error if the home is no longer a member. Lost replicas are restored by the home, or by
+// another node with a replica if the home is gone (see repairer.values). List asks all members for
 // their keys.
 //
 // # The catalogue
@@ -104,49 +106,49 @@
 // The catalogue is a set of entries, one for each table that ever existed. [Merge] merges two
 // entries with the same id:
 //
-//   - If one of them says that the table is dropped, it is dropped for good, and nothing else of
-//     the entry is kept.
+//   - If one of them is a tombstone, the table is dropped permanently, and nothing else of the
+//     entry remains.
 //   - Otherwise the name with the greater version (Named) wins. Renaming a table gives it a name
 //     with a new version.
-//   - The other facts never change. If they differ all the same, the greater ones win, so that all
+//   - The other fields are immutable. If they differ anyway, the greater ones win, so that all
 //     nodes agree.
 //
 // A version is a [Stamp]: a Lamport counter and the node that counted. Merging is idempotent,
-// commutative and associative: entries may come in any order and more than once. Ids are never used
-// again. The small entries of dropped tables are kept for ever, because a node that was away for a
-// year must not bring a table back.
+// commutative and associative, so the catalogue is a CRDT: entries may come in any order and more
+// than once. Ids are never used again. Tombstones are small, and are retained for ever, because a
+// node that was away for a year must not bring a table back.
 //
 // A segment has an entry that names the id of its table. So nodes can append without asking each
 // other, and all of them find the same rows in the same order once they have the same entries. If a
-// table is dropped, its segments no longer count, even if an entry comes later. Such entries are
-// removed, and nothing must be kept of them (see [Entries.Over]).
+// table is dropped, its segments are obsolete, even if an entry comes later. Such entries are
+// removed, and need no tombstones (see [Entries.Over]).
 //
-// Small segments are merged in the background. A node merges only those that it has made, which
-// follow each other among its own. The entry of the merged segment says which ones it replaces, so
-// one write does it all. It comes where the last of them was. Rows that other nodes appended
-// meanwhile may change places with them. A merge has a limit of rows and of bytes, and takes its
-// memory from the budget. Appends that outrun it wait. The old segments stay for the queries of
-// other nodes, until no member uses them (see the type retention).
+// Compaction merges small segments in the background. A node merges only those that it has made,
+// which follow each other among its own. The entry of the merged segment says which ones it
+// replaces, so one write does it all. It comes where the last of them was. Rows that other nodes
+// appended meanwhile may change places with them. A merge has a limit of rows and of bytes, and
+// takes its memory from the budget. Appends that outrun it stall. The old segments are retained for
+// the queries of other nodes, until no member uses them (see the type retention).
 //
 // A table can replace another one: its entry names the old table, which is dropped with that. So
 // one write does both, and at any time one of the two has the name. If the new table is made from
 // the rows of the old one, a [Replacement] adds what others append meanwhile. A view is a table
 // without rows whose entry has the text of a query. Package engine runs the query in its place. A
-// [Snapshot] opens views and tables that belong together.
+// [Snapshot] opens views and tables that are consistent with each other.
 //
 // In a cluster, a node that is out of reach may append to the old table before or after that. So
 // the old table is not dropped, but superseded: it loses its name and its values, and its entry
-// lists the segments that the replacement has seen, which no longer count. Other segments are late.
+// lists the segments that the replacement has seen, which are obsolete. Other segments are late.
 // Their rows are copied to the table NAME@recovered, by the node that made them as soon as it hears
 // of the supersession, or else by any node at its next repair. The superseded table is dropped when
 // all nodes have said that they have no late segments, usually before Commit returns. To nodes of
-// earlier releases a superseded table is a view called NAME@replaced, whose segments they keep.
+// earlier releases a superseded table is a view called NAME@replaced, whose segments they retain.
 //
 // Two nodes that do not see each other can give two tables the same name. The names of tables
 // follow from the set of entries alone. Among live entries with the same name, the one with the
 // smallest (Made, ID) keeps it. The others are called NAME@MAKER, or NAME@ID if that is taken. If
-// the table with the name goes, the others get theirs for good (see Node.settled). Nodes that see
-// each other give a name one after the other (see Node.claim).
+// the table with the name goes, the others get theirs permanently (see Node.pinRenamed). Nodes that
+// see each other lock a name before they assign it (see Node.lock).
 //
 // # Repair
 //
@@ -156,27 +158,27 @@
 // network is partitioned, nodes may see different members for a long time. A node removes a chunk
 // in three steps:
 //
-//  1. It withdraws the chunk. From now on it does not confirm to other nodes that it keeps the
-//     chunk. Queries still read it.
-//  2. It asks all homes of the chunk whether they keep it. A home confirms if it has stored the
+//  1. It withdraws the chunk. From now on it does not confirm to other nodes that it has the chunk.
+//     Queries still read it.
+//  2. It asks all homes of the chunk whether they have it. A home confirms if it has stored the
 //     chunk durably, has not withdrawn it, and knows of no damage in its files of the table.
 //  3. If all homes confirm, the node removes the chunk. Otherwise it ends the withdrawal, and asks
 //     again later.
 //
-// So there are always as many copies as there should be, whatever the nodes see of each other and
+// So there are always as many replicas as there should be, whatever the nodes see of each other and
 // however long answers take. Proof: of all removals of a chunk, take the one with the last
 // withdrawal. Its homes confirmed after that withdrawal, and had not withdrawn the chunk then. To
 // remove the chunk later, a home would have had to withdraw it later still, but there was no later
-// withdrawal. So all of these homes have the chunk. If some of them are lost for good, the chunk is
-// copied again from the others. Nothing is lost while fewer nodes than Replicas are lost. A home
+// withdrawal. So all of these homes have the chunk. If some of them are lost permanently, the chunk
+// is copied again from the others. Nothing is lost while fewer nodes than Replicas are lost. A home
 // never removes its chunks, and if there are no more members than Replicas, all of them are homes
 // of everything.
 //
-// A node whose disk is full or broken keeps working. New tables avoid it, and it keeps changes of
+// A node whose disk is full or broken keeps working. New tables avoid it, and it buffers changes of
 // the catalogue in memory until it can write them (see the type suspects).
 //
-// A node that finds its files of a table damaged withdraws all chunks in them with that. It puts
-// them aside when other nodes keep each of the chunks, and copies them again.
+// A node that finds its files of a table damaged thereby withdraws all chunks in them. It
+// quarantines the files when other nodes have each of the chunks, and copies them again.
 //
 // A crash ends a withdrawal, which was only in memory. The chunk is then either there or gone: a
 // pack of which some values stay is written to a temporary file, synced, and renamed over the old
@@ -184,7 +186,7 @@
 // them has released the table. If a query was planned before the removal, the node answers that the
 // chunk has moved, and the query asks again which nodes have it.
 //
-// # Promises
+// # Guarantees
 //
 // When Commit, Drop, Rename, Put or Delete returns nil, the change is durable: it outlives a crash
 // of the machine. If one of them returns an error, or the process dies before it returns, the

@@ -51,7 +51,7 @@ var (
 // change at a node that has left its cluster.
 var ErrClosed = errors.New("closed")
 
-// failTable is fail for an operation on a whole table.
+// failTable is storage.Wrap for an operation on a whole table.
 func failTable(op, table string, cause error) error {
 	return storage.Wrap(Error{Op: op, Table: table, Chunk: -1}, cause)
 }
@@ -142,7 +142,7 @@ const (
 func EncodeError(err error) []byte {
 	registry.RLock()
 	defer registry.RUnlock()
-	w := encodedError{Message: []byte(cut(err.Error(), maxMessage)), As: map[string][]byte{}}
+	w := encodedError{Message: []byte(truncate(err.Error(), maxMessage)), As: map[string][]byte{}}
 	for name, value := range registry.values {
 		if errors.Is(err, value) {
 			w.Is = append(w.Is, name)
@@ -186,8 +186,8 @@ func DecodeError(b []byte) error {
 	return e
 }
 
-// cut returns s, or about the first n bytes of it.
-func cut(s string, n int) string {
+// truncate returns s, or about the first n bytes of it.
+func truncate(s string, n int) string {
 	if len(s) <= n {
 		return s
 	}

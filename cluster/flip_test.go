@@ -31,7 +31,7 @@ func storeOn(t *testing.T, disk *vfstest.Disk, names ...string) (*vfstest.Disk, 
 		case "one":
 			must(t, stepSample(1).load(n, name))
 		case "two":
-			n.place.(*storage.Directory).PackSize = 2 << 10
+			n.backend.(*storage.Directory).PackSize = 2 << 10
 			must(t, stepSample(2).load(n, name))
 		case "grown":
 			must(t, stepSample(1).load(n, name))

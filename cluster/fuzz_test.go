@@ -15,7 +15,7 @@ func FuzzHolds(f *testing.F) {
 	must(f, err)
 	f.Cleanup(func() { n.Close() })
 	k := Key{Name: "name", Home: "home"}
-	must(f, n.place.Put(k, []byte("value")))
+	must(f, n.backend.Put(k, []byte("value")))
 	f.Add(storage.AppendKey(nil, k))
 	f.Add(storage.AppendKey(storage.AppendKey(nil, Key{Name: "other"}), k))
 	f.Add([]byte("\xff"))
@@ -73,7 +73,7 @@ func FuzzReceiveLoad(f *testing.F) {
 		must(t, err)
 		defer node.Close()
 		if part {
-			in, err := node.expect(id)
+			in, err := node.beginIncoming(id)
 			must(t, err)
 			_ = node.receivePart(t.Context(), id, next)
 			must(t, in.Abort())

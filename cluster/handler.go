@@ -13,18 +13,18 @@ import (
 
 // The kinds of requests between nodes: the method of Network, the request, and the answer.
 const (
-	kindLoad   = "load"   // Send: the id of a table, then blocks; see spread
+	kindLoad   = "load"   // Send: the id of a table, then blocks; see replicatingSink
 	kindPart   = "part"   // Send: the id of a table that a third node loads, then blocks
 	kindForget = "forget" // Call: the id of a table that is stored here, but whose load failed
 	kindValues = "values" // Fetch: keys of values of tables, each after its length; their values
 	kindHave   = "have"   // Call: the id of a version of a table; for each piece, a bit for each chunk that is here
-	kindAwait  = "await"  // Call: the id of a table that is stored here without an entry; see Node.announces
-	kindKeep   = "keep"   // Call: the id of a table; see Node.keeps
+	kindAwait  = "await"  // Call: the id of a table that is stored here without an entry; see Node.commitStatus
+	kindKeep   = "keep"   // Call: the id of a table; see Node.durableChunks
 	kindInUse  = "in use" // Call: ids of tables, as in that of a version; see Node.inUse
 	kindLate   = "late"   // Call: the id of a superseded table; a lateReport
 	kindRoom   = "room"   // Call: nothing; an error if this node can store nothing more
 	kindHealth = "health" // Call: nothing; a report
-	kindClaim  = "claim"  // Fetch: a name that the other node gives to a table; see Node.lend
+	kindClaim  = "claim"  // Fetch: the name of a lock; see Node.serveLock
 	kindPut    = "put"    // Send: a key whose home is this node, then the value
 	kindGet    = "get"    // Fetch: a key; the value
 	kindWait   = "wait"   // Fetch: a key; its value, as soon as there is one
@@ -32,7 +32,7 @@ const (
 	kindCopy   = "copy"   // Send: a key whose home is another node, then the value
 	kindUncopy = "uncopy" // Call: a key whose home is another node
 	kindHold   = "hold"   // Call: keys; a byte for each, 1 if its value is here
-	kindList   = "list"   // Call: a prefix of names; the keys of values and copies that are here
+	kindList   = "list"   // Call: a prefix of names; the keys of values and replicas that are here
 )
 
 // handler is a Node as other nodes see it.
@@ -56,17 +56,17 @@ func (h *handler) Call(ctx context.Context, kind string, request []byte) ([]byte
 	n := (*Node)(h)
 	switch kind {
 	case kindHave:
-		return n.haveAll(string(request))
+		return n.localChunksOfVersion(string(request))
 	case kindRoom:
-		return nil, n.makeRoom(n.place.CheckSpace())
+		return nil, n.evictIfFull(n.backend.CheckSpace())
 	case kindHealth:
 		return n.report().bytes(), nil
 	case kindForget:
 		return nil, n.forgetPrepared(string(request))
 	case kindAwait:
-		return n.announces(string(request)), nil
+		return n.commitStatus(string(request)), nil
 	case kindKeep:
-		return n.keeps(string(request))
+		return n.durableChunks(string(request))
 	case kindInUse:
 		return n.inUse(string(request)), nil
 	case kindLate:
@@ -74,7 +74,7 @@ func (h *handler) Call(ctx context.Context, kind string, request []byte) ([]byte
 	case kindHold:
 		return n.holds(ctx, request)
 	case kindList:
-		keys, err := n.place.Keys(string(request))
+		keys, err := n.backend.Keys(string(request))
 		return appendKeys(nil, keys), err
 	case kindDelete, kindUncopy:
 		k, err := parseKey(request)
@@ -84,7 +84,7 @@ func (h *handler) Call(ctx context.Context, kind string, request []byte) ([]byte
 		if kind == kindDelete {
 			return nil, n.store.Delete(ctx, Key{Name: k.Name, Home: n.id})
 		}
-		if err := n.place.Delete(k); !errors.Is(err, ErrNoValue) {
+		if err := n.backend.Delete(k); !errors.Is(err, ErrNoValue) {
 			return nil, err
 		}
 		return nil, nil
@@ -96,11 +96,11 @@ func (h *handler) Fetch(ctx context.Context, kind string, request []byte, out fu
 	n := (*Node)(h)
 	switch kind {
 	case kindValues:
-		return n.values(ctx, request, out)
+		return n.serveValues(ctx, request, out)
 	case kindClaim:
-		return n.lend(ctx, string(request), out)
+		return n.serveLock(ctx, string(request), out)
 	case kindGet, kindWait:
-		return n.store.give(ctx, kind, request, out)
+		return n.store.serveGet(ctx, kind, request, out)
 	}
 	n.mu.RLock()
 	f := n.handlers[kind]
@@ -115,11 +115,11 @@ func (h *handler) Receive(ctx context.Context, kind string, request []byte, next
 	n := (*Node)(h)
 	switch kind {
 	case kindLoad:
-		return nil, n.makeRoom(n.receive(ctx, string(request), next))
+		return nil, n.evictIfFull(n.receive(ctx, string(request), next))
 	case kindPart:
-		return nil, n.makeRoom(n.receivePart(ctx, string(request), next))
+		return nil, n.evictIfFull(n.receivePart(ctx, string(request), next))
 	case kindPut, kindCopy:
-		return nil, n.store.take(ctx, kind, request, next)
+		return nil, n.store.servePut(ctx, kind, request, next)
 	}
 	return nil, errKind(kind)
 }
@@ -176,12 +176,12 @@ func Decode(b []byte, v any) error {
 
 func errKind(kind string) error { return fmt.Errorf("unknown request %q", kind) }
 
-// haveAll returns the result of have for each piece of a table, after its length. It is empty for
-// pieces that this node does not have.
-func (n *Node) haveAll(id string) ([]byte, error) {
+// localChunksOfVersion returns the result of localChunks for each piece of a table, after its
+// length. It is empty for pieces that this node does not have.
+func (n *Node) localChunksOfVersion(id string) ([]byte, error) {
 	var all []byte
 	for id := range strings.SplitSeq(id, idSeparator) {
-		bits, err := n.have(id)
+		bits, err := n.localChunks(id)
 		if err != nil && !errors.Is(err, ErrNoTable) && !errors.Is(err, ErrNoValue) {
 			return nil, err
 		}
@@ -190,22 +190,22 @@ func (n *Node) haveAll(id string) ([]byte, error) {
 	return all, nil
 }
 
-// have returns a bit for each chunk of a table: 1 if it is here.
-func (n *Node) have(id string) (chunkBits, error) {
+// localChunks returns a bit for each chunk of a table: 1 if it is here.
+func (n *Node) localChunks(id string) (chunkBits, error) {
 	s, _, err := n.findID(id)
 	if err != nil {
 		return nil, err
 	}
 	defer s.release()
-	c, err := s.loadHere()
+	c, err := s.loadLocal()
 	if err != nil {
 		return nil, err
 	}
 	return bitsOf(c), c.release()
 }
 
-// values sends the values whose names are in the request.
-func (n *Node) values(ctx context.Context, request []byte, out func([]byte) error) error {
+// serveValues sends the values whose names are in the request.
+func (n *Node) serveValues(ctx context.Context, request []byte, out func([]byte) error) error {
 	for r := (codec.Reader{B: request}); len(r.B) > 0; {
 		name := r.Text()
 		if r.Err != nil {
@@ -214,7 +214,7 @@ func (n *Node) values(ctx context.Context, request []byte, out func([]byte) erro
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		b, err := n.store.here(ctx, name)
+		b, err := n.store.getLocal(ctx, name)
 		if err != nil {
 			return err
 		}

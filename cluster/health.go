@@ -35,9 +35,9 @@ type TableHealth struct {
 	Name    string
 	Chunks  int
 	Copies  int   // that there should be of each chunk
-	Few     int   // chunks with fewer copies, or none
+	Few     int   // chunks with fewer replicas, or none
 	None    int   // chunks that no live node has
-	Surplus int   // copies beyond those that there should be
+	Surplus int   // replicas beyond those that there should be
 	Err     error // why only the name is known
 }
 
@@ -186,7 +186,7 @@ func (n *Node) report() report {
 		if !storage.HasValues(e) {
 			continue
 		}
-		if b, err := n.have(e.ID); err == nil { // without an answer the node has no chunk
+		if b, err := n.localChunks(e.ID); err == nil { // without an answer the node has no chunk
 			r.have[e.ID] = b
 		}
 	}

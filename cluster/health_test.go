@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestHealthTellsOfChunksAndRepair(t *testing.T) {
+func TestHealthReportsChunksAndRepair(t *testing.T) {
 	m := startMesh(t, 3, 2, true)
 	must(t, sample{seed: 1, rows: 60, chunkRows: 2}.load(m.nodes[0], "t"))
 	must(t, sample{seed: 2, rows: 0, chunkRows: 2}.load(m.nodes[0], "empty"))

@@ -13,8 +13,8 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// incoming is the sink for the part of a new table that this node will keep. It exists from the
-// first block until the node that loads the table commits or aborts. Several nodes may write chunks
+// incoming is the sink for the part of a new table that this node will store. It exists from the
+// first block until the coordinator of the load commits or aborts. Several nodes may write chunks
 // into it: each calls what it writes a part.
 type incoming struct {
 	node *Node
@@ -29,8 +29,8 @@ type incoming struct {
 	failed error // the error of the first part that failed
 }
 
-// expect returns a sink for a new table.
-func (n *Node) expect(id string) (*incoming, error) {
+// beginIncoming returns a sink for a new table.
+func (n *Node) beginIncoming(id string) (*incoming, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.tables == nil {
@@ -39,17 +39,17 @@ func (n *Node) expect(id string) (*incoming, error) {
 	if n.loads[id] != nil {
 		return nil, fmt.Errorf("table %s is being loaded already", id)
 	}
-	in := &incoming{node: n, id: id, sink: n.place.NewTable(id, false)}
+	in := &incoming{node: n, id: id, sink: n.backend.NewTable(id, false)}
 	n.loads[id] = in
 	close(n.loading)
 	n.loading = make(chan struct{})
 	return in, nil
 }
 
-// part returns the sink of a table that another node loads, to write chunks into it. The first
-// block of that node may arrive later, so part waits for it. The caller must call leave.
-func (n *Node) part(ctx context.Context, id string) (*incoming, error) {
-	late := time.NewTimer(clearTime)
+// joinIncoming returns the sink of a table that another node loads, to write chunks into it. The
+// first block of that node may arrive later, so part waits for it. The caller must call leave.
+func (n *Node) joinIncoming(ctx context.Context, id string) (*incoming, error) {
+	late := time.NewTimer(prepareTimeout)
 	defer late.Stop()
 	for {
 		n.mu.RLock()
@@ -143,13 +143,13 @@ func (in *incoming) Abort() error {
 	return in.sink.Abort()
 }
 
-// receive stores the part of a table that this node will keep. If the stream breaks, it removes
+// receive stores the part of a table that this node will store. If the stream breaks, it removes
 // everything.
 func (n *Node) receive(ctx context.Context, id string, next func() ([]byte, error)) (err error) {
 	if !storage.IsTableID(id) {
 		return fmt.Errorf("%w: the id %q of a table", ErrGarbled, id)
 	}
-	s, err := n.expect(id)
+	s, err := n.beginIncoming(id)
 	if err != nil {
 		return err
 	}
@@ -162,7 +162,7 @@ func (n *Node) receive(ctx context.Context, id string, next func() ([]byte, erro
 	if err != nil {
 		return err
 	}
-	if err := n.keep(id, s, sizes, body); err != nil {
+	if err := n.prepareIncoming(id, s, sizes, body); err != nil {
 		return err
 	}
 	if ctx.Err() != nil { // the load was given up, and kindForget may have come too early
@@ -238,8 +238,9 @@ func checkFrames(sizes []int64, b []byte) error {
 	return nil
 }
 
-// keep ends a load. body has the manifest and then the dictionaries, with the given sizes.
-func (n *Node) keep(id string, s storage.Sink, sizes []int64, body []byte) error {
+// prepareIncoming ends a load. body has the manifest and then the dictionaries, with the given
+// sizes.
+func (n *Node) prepareIncoming(id string, s storage.Sink, sizes []int64, body []byte) error {
 	cut := func() ([]byte, error) {
 		if len(sizes) == 0 || sizes[0] > int64(len(body)) {
 			return nil, ErrGarbled
@@ -279,15 +280,15 @@ func (n *Node) keep(id string, s storage.Sink, sizes []int64, body []byte) error
 		return err
 	}
 	st := newStored(id, n, &content{manifest: m, values: v})
-	if err := n.prepare(st, clearTime); err != nil {
+	if err := n.prepare(st, prepareTimeout); err != nil {
 		return errors.Join(err, st.release())
 	}
 	return nil
 }
 
-// clearTime is how long a table that is stored waits for its entry in the catalogue before this
-// node asks the node that loads it.
-const clearTime = time.Minute
+// prepareTimeout is how long a table that is stored waits for its entry in the catalogue before
+// this node asks the coordinator of its load.
+const prepareTimeout = time.Minute
 
 // prepared is a table that is stored durably but is not in the catalogue: not yet, or no longer
 // (see sweep).
@@ -295,78 +296,78 @@ type prepared struct {
 	node    *Node
 	timer   *time.Timer
 	awaited bool          // its entry may still come
-	within  time.Duration // how long it is kept
+	ttl     time.Duration // how long it is retained
 
 	mu     sync.Mutex
 	stored *stored // nil after take
 }
 
-// prepare keeps a table until its entry comes, or removes it after some time.
-func (n *Node) prepare(s *stored, within time.Duration) error {
+// prepare retains a table until its entry comes, or removes it after some time.
+func (n *Node) prepare(s *stored, ttl time.Duration) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.tables == nil {
 		return ErrClosed
 	}
-	n.shelve(s, within, true)
+	n.retain(s, ttl, true)
 	return nil
 }
 
-// shelve is prepare for a caller that holds n.mu. If awaited is not set, no entry will come.
-func (n *Node) shelve(s *stored, within time.Duration, awaited bool) {
-	p := &prepared{node: n, stored: s, awaited: awaited, within: within}
-	p.timer = time.AfterFunc(within, func() { _ = task.Run(p.late) })
+// retain is prepare for a caller that holds n.mu. If awaited is not set, no entry will come.
+func (n *Node) retain(s *stored, ttl time.Duration, awaited bool) {
+	p := &prepared{node: n, stored: s, awaited: awaited, ttl: ttl}
+	p.timer = time.AfterFunc(ttl, func() { _ = task.Run(p.expire) })
 	n.prepared[s.id] = p
 	if !awaited {
 		n.retire(s)
 	}
 }
 
-// shelveUnclaimed keeps the tables that this node had stored when it ended, and whose entries had
+// retainOrphans retains the tables that this node had stored when it ended, and whose entries had
 // not come. Other nodes may have them.
-func (n *Node) shelveUnclaimed() {
+func (n *Node) retainOrphans() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	for _, id := range n.place.Orphans() {
-		if c, err := n.loadContent(id); err == nil { // else takeOver tries again
-			n.shelve(newStored(id, n, c), clearTime, true)
+	for _, id := range n.backend.Orphans() {
+		if c, err := n.loadContent(id); err == nil { // else installEntries tries again
+			n.retain(newStored(id, n, c), prepareTimeout, true)
 		}
 	}
 }
 
-// late removes the table, unless its entry may still come.
-func (p *prepared) late() error {
+// expire removes the table, unless its entry may still come.
+func (p *prepared) expire() error {
 	s := p.acquire()
 	if s == nil {
 		return nil
 	}
 	defer s.release()
-	if !p.awaited || !p.node.awaits(s) {
-		return p.forget() // after an error the next Open does it
+	if !p.awaited || !p.node.mayStillCommit(s) {
+		return p.discard() // after an error the next Open does it
 	}
 	p.node.mu.RLock()
 	defer p.node.mu.RUnlock()
-	p.timer.Reset(p.within)
+	p.timer.Reset(p.ttl)
 	return nil
 }
 
-// evictRetained removes a table that is only kept for queries of other nodes. It returns false if there
-// is none.
+// evictRetained removes a table that is only retained for queries of other nodes. It returns false
+// if there is none.
 func (n *Node) evictRetained() bool {
 	n.mu.RLock()
 	var gone *prepared
 	for _, p := range n.prepared {
-		if !p.awaited && (gone == nil || p.within < gone.within) {
+		if !p.awaited && (gone == nil || p.ttl < gone.ttl) {
 			gone = p
 		}
 	}
 	n.mu.RUnlock()
-	return gone != nil && gone.forget() == nil
+	return gone != nil && gone.discard() == nil
 }
 
-// makeRoom returns err. If it says that the disk is full, makeRoom removes the tables that are only
-// kept for queries of other nodes, so that the next attempt succeeds.
-func (n *Node) makeRoom(err error) error {
+// evictIfFull returns err. If it says that the disk is full, evictIfFull removes the tables that
+// are only retained for queries of other nodes, so that the next attempt succeeds.
+func (n *Node) evictIfFull(err error) error {
 	for isDiskError(err) && n.evictRetained() {
 	}
 	return err
@@ -380,7 +381,7 @@ func (n *Node) forgetPrepared(id string) error {
 	if p == nil {
 		return nil
 	}
-	return p.forget()
+	return p.discard()
 }
 
 // acquire returns the table with a new reference, or nil after take.
@@ -414,13 +415,13 @@ func (p *prepared) end(remove bool) error {
 	}
 	err := s.release()
 	if remove {
-		p.node.place.RemoveValues(s.id)
+		p.node.backend.RemoveValues(s.id)
 	}
 	return err
 }
 
-// forget removes the table, unless its entry has come.
-func (p *prepared) forget() error {
+// discard removes the table, unless its entry has come.
+func (p *prepared) discard() error {
 	p.mu.Lock()
 	s := p.stored
 	p.mu.Unlock()

@@ -58,8 +58,8 @@ func (t *Table) Declared() []collate.Declaration {
 // Declaration returns what the maker of t has said about a column.
 func (t *Table) Declaration(col int) collate.Declaration { return t.content.manifest.Declaration(col) }
 
-// Kinds returns the kinds of the columns. The rows with which the table was made decide for good,
-// if they have values.
+// Kinds returns the kinds of the columns. The rows with which the table was made decide
+// permanently, if they have values.
 func (t *Table) Kinds() (kinds collate.Kinds) {
 	m, pieces := t.content.manifest, t.pieces()
 	for col, f := range m.Fields {
@@ -89,7 +89,7 @@ func statsOf(pieces []*Table, col int) iter.Seq[column.Stats] {
 	}
 }
 
-// OnlyTexts reports whether plans must read times as texts, because a node knows no scales.
+// OnlyTexts reports whether plans must read times as strings, because a node knows no scales.
 func (t *Table) OnlyTexts() bool {
 	return t.Shared() && slices.ContainsFunc(t.stored.node.Members(), lacksKinds)
 }
@@ -98,14 +98,14 @@ func (t *Table) OnlyTexts() bool {
 // that have no column.TimeForm.
 func lacksKinds(m Member) bool { return m.Protocol != 0 && m.Protocol < kindsProtocol }
 
-// forOld reports whether w must write what a node can read that lacks kinds.
-func (w *Writer) forOld() bool {
-	s, ok := w.sink.(*spread)
+// needsLegacyFormat reports whether w must write what a node can read that lacks kinds.
+func (w *Writer) needsLegacyFormat() bool {
+	s, ok := w.sink.(*replicatingSink)
 	return ok && slices.ContainsFunc(s.members, lacksKinds)
 }
 
-// withOldForms returns arrays that a node can read that lacks kinds.
-func withOldForms(arrays []*column.Array) []*column.Array {
+// withLegacyForms returns arrays that a node can read that lacks kinds.
+func withLegacyForms(arrays []*column.Array) []*column.Array {
 	arrays = slices.Clone(arrays)
 	for i, a := range arrays {
 		if a.Stats.Time == 0 {

@@ -11,7 +11,7 @@ import (
 )
 
 // Nodes that start with nothing but their directories find each other, even if their seed is gone
-// for good.
+// permanently.
 func TestNodesFindEachOtherAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 1, 4, 2)
@@ -39,12 +39,12 @@ func TestKnownMembersAreKept(t *testing.T) {
 	disk := vfstest.NewDisk()
 	n, err := openDisk(disk)
 	must(t, err)
-	must(t, n.place.SetPeers([]byte("before")))
-	must(t, n.place.SetPeers([]byte("after")))
+	must(t, n.backend.SetPeers([]byte("before")))
+	must(t, n.backend.SetPeers([]byte("after")))
 	must(t, n.Close())
 	n, err = openDisk(disk.Crash(vfstest.Forget, nil))
 	must(t, err)
-	if got := string(n.place.Peers()); got != "after" {
+	if got := string(n.backend.Peers()); got != "after" {
 		t.Errorf("%q is known", got)
 	}
 	must(t, n.Close())
@@ -55,7 +55,7 @@ func TestKnownMembersThatAreDamagedAreNobody(t *testing.T) {
 	disk := vfstest.NewDisk()
 	n, err := openDisk(disk)
 	must(t, err)
-	must(t, n.place.SetPeers([]byte("[]")))
+	must(t, n.backend.SetPeers([]byte("[]")))
 	must(t, n.Close())
 	file := filepath.Join(dataDir, membersFile)
 	for at := range disk.Files(dataDir)[file] {
@@ -63,7 +63,7 @@ func TestKnownMembersThatAreDamagedAreNobody(t *testing.T) {
 		must(t, damaged.Edit(file, func(b []byte) []byte { b[at] ^= 1; return b }))
 		n, err := openDisk(damaged)
 		must(t, err)
-		if b := n.place.Peers(); b != nil {
+		if b := n.backend.Peers(); b != nil {
 			t.Errorf("byte %d: %q is known", at, b)
 		}
 		must(t, n.Close())

@@ -11,7 +11,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
-// Store keeps values under keys. A value never changes: to put another one under the same key,
+// Store is a key-value store. A value never changes: to put another one under the same key,
 // delete the old one first. The store also contains the values of tables. Their names begin with
 // table/, and only Create writes them.
 type Store interface {
@@ -75,11 +75,11 @@ func (s *store) Put(ctx context.Context, key Key, value []byte) error {
 		if k.Home != s.node.id {
 			return s.putAt(ctx, k.Home, kindPut, k, value)
 		}
-		if err := s.node.place.Put(k, value); err != nil {
+		if err := s.node.backend.Put(k, value); err != nil {
 			return err
 		}
 		s.wake(func(w Key) bool { return w == k }) // it can be read, even if copying fails
-		return s.copy(ctx, k, value)
+		return s.replicate(ctx, k, value)
 	}))
 }
 
@@ -89,10 +89,10 @@ func (s *store) Delete(ctx context.Context, key Key) error {
 			_, err := s.node.net.Call(ctx, k.Home, kindDelete, storage.AppendKey(nil, k))
 			return err
 		}
-		if err := s.node.place.Delete(k); err != nil {
+		if err := s.node.backend.Delete(k); err != nil {
 			return err
 		}
-		return s.uncopy(ctx, k)
+		return s.deleteReplicas(ctx, k)
 	}))
 }
 
@@ -150,7 +150,7 @@ func (s *store) Get(ctx context.Context, key Key) ([]byte, error) {
 // find returns a value from this node or another.
 func (s *store) find(ctx context.Context, k Key) ([]byte, error) {
 	if k.Home != s.node.id {
-		return s.getFar(ctx, k)
+		return s.getRemote(ctx, k)
 	}
 	return s.get(ctx, k)
 }
@@ -158,9 +158,9 @@ func (s *store) find(ctx context.Context, k Key) ([]byte, error) {
 func (s *store) get(ctx context.Context, k Key) ([]byte, error) {
 	id, p, ok := storage.ParseValueID(k.Name)
 	if !ok {
-		v, err := s.node.place.Get(k)
+		v, err := s.node.backend.Get(k)
 		if errors.Is(err, ErrCorrupt) && k.Home == s.node.id && s.node.net != nil {
-			return s.mend(ctx, k, err)
+			return s.readRepair(ctx, k, err)
 		}
 		return v, err
 	}
@@ -172,7 +172,7 @@ func (s *store) get(ctx context.Context, k Key) ([]byte, error) {
 		return nil, err
 	}
 	defer t.release()
-	c, err := t.loadHere()
+	c, err := t.loadLocal()
 	if err != nil {
 		return nil, failTable("open", name, err)
 	}
@@ -180,8 +180,8 @@ func (s *store) get(ctx context.Context, k Key) ([]byte, error) {
 	return b, errors.Join(err, c.release())
 }
 
-// here returns a value that is on this node, whatever its home is.
-func (s *store) here(ctx context.Context, name string) ([]byte, error) {
+// getLocal returns a value that is on this node, whatever its home is.
+func (s *store) getLocal(ctx context.Context, name string) ([]byte, error) {
 	return s.get(ctx, Key{Name: name, Home: s.node.id})
 }
 
@@ -196,7 +196,7 @@ func (s *store) getAndWait(ctx context.Context, key Key) ([]byte, error) {
 		return nil, err
 	}
 	if k.Home != s.node.id {
-		return s.waitFar(ctx, k)
+		return s.waitRemote(ctx, k)
 	}
 	for {
 		put := s.await(k) // before the search, so that no Put is missed
@@ -216,7 +216,7 @@ func (s *store) getAndWait(ctx context.Context, key Key) ([]byte, error) {
 func (s *store) wait(ctx context.Context, put <-chan struct{}) error {
 	var again <-chan time.Time
 	if s.node.reader != nil { // nobody tells this process what another one puts
-		again = time.After(lookAgain)
+		again = time.After(pollInterval)
 	}
 	select {
 	case <-put:
@@ -273,7 +273,7 @@ func (s *store) wakeTable(id string) {
 	s.wake(func(k Key) bool { return strings.HasPrefix(k.Name, prefix) })
 }
 
-// failKey is fail for an operation on a value.
+// failKey is storage.Wrap for an operation on a value.
 func failKey(op string, k Key, cause error) error {
 	return storage.Wrap(Error{Op: op, Chunk: -1, Key: k}, cause)
 }

@@ -12,7 +12,7 @@ import (
 )
 
 func TestKeysAreListed(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		ctx, s := t.Context(), n.Store()
 		must(t, sample{seed: 1, rows: 20, chunkRows: 7}.load(n, "t")) // which has values
 		var want []Key

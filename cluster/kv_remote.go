@@ -15,11 +15,11 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// copies returns the members that may have a copy of a value, without its home.
-func (s *store) copies(k Key) []Member { return s.ranked(k, s.node.net.Members()) }
+// replicaNodes returns the members that may have a replica of a value, without its home.
+func (s *store) replicaNodes(k Key) []Member { return s.ranked(k, s.node.net.Members()) }
 
-// ranked returns the given members without the home of k, in the order in which they should keep
-// copies.
+// ranked returns the given members without the home of k, in the order in which they should store
+// replicas.
 func (s *store) ranked(k Key, members []Member) []Member {
 	var others []Member
 	for _, m := range members {
@@ -30,9 +30,9 @@ func (s *store) ranked(k Key, members []Member) []Member {
 	return Rank(others, k.Name)
 }
 
-// copy copies a value of this node to the other nodes that should have it. If one of them is dead
-// and still among the members, or its disk is full, the next one takes its place.
-func (s *store) copy(ctx context.Context, k Key, value []byte) error {
+// replicate copies a value of this node to the other nodes that should have it. If one of them is
+// dead and still among the members, or its disk is full, the next one takes its place.
+func (s *store) replicate(ctx context.Context, k Key, value []byte) error {
 	if s.node.net == nil || s.node.replicas < 2 {
 		return nil
 	}
@@ -45,7 +45,7 @@ func (s *store) copy(ctx context.Context, k Key, value []byte) error {
 			for {
 				err := s.putAt(ctx, m.ID, kindCopy, k, value)
 				if errors.Is(err, ErrValueExists) { // an old value, because the node has missed its deletion
-					if err = s.uncopyAt(ctx, m, k); err == nil {
+					if err = s.deleteReplicaAt(ctx, m, k); err == nil {
 						err = s.putAt(ctx, m.ID, kindCopy, k, value)
 					}
 				}
@@ -63,19 +63,19 @@ func (s *store) copy(ctx context.Context, k Key, value []byte) error {
 	return g.Wait()
 }
 
-// uncopy removes all copies of a value.
-func (s *store) uncopy(ctx context.Context, k Key) error {
+// deleteReplicas removes all replicas of a value.
+func (s *store) deleteReplicas(ctx context.Context, k Key) error {
 	if s.node.net == nil {
 		return nil
 	}
 	var g task.Group
-	for _, m := range s.copies(k) {
-		g.Go(func() error { return s.uncopyAt(ctx, m, k) })
+	for _, m := range s.replicaNodes(k) {
+		g.Go(func() error { return s.deleteReplicaAt(ctx, m, k) })
 	}
 	return g.Wait()
 }
 
-func (s *store) uncopyAt(ctx context.Context, m Member, k Key) error {
+func (s *store) deleteReplicaAt(ctx context.Context, m Member, k Key) error {
 	_, err := s.node.net.Call(ctx, m.ID, kindUncopy, storage.AppendKey(nil, k))
 	return atNode(m.ID, err)
 }
@@ -94,8 +94,8 @@ func (s *store) putAt(ctx context.Context, node, kind string, k Key, value []byt
 	return atNode(node, err)
 }
 
-// take stores a value that another node has sent.
-func (s *store) take(ctx context.Context, kind string, request []byte, next func() ([]byte, error)) error {
+// servePut stores a value that another node has sent.
+func (s *store) servePut(ctx context.Context, kind string, request []byte, next func() ([]byte, error)) error {
 	k, err := parseKey(request)
 	if err != nil {
 		return err
@@ -114,9 +114,9 @@ func (s *store) take(ctx context.Context, kind string, request []byte, next func
 		}
 		return s.Put(ctx, k, value)
 	}
-	err = s.node.place.Put(k, value)
+	err = s.node.backend.Put(k, value)
 	if errors.Is(err, ErrCorrupt) {
-		err = s.node.place.Repair(k, value, false)
+		err = s.node.backend.Repair(k, value, false)
 	}
 	return err
 }
@@ -135,8 +135,8 @@ func (s *store) fetch(ctx context.Context, node, kind string, k Key) ([]byte, er
 	return value, atNode(node, err)
 }
 
-// give answers the requests of fetch.
-func (s *store) give(ctx context.Context, kind string, request []byte, out func([]byte) error) error {
+// serveGet answers the requests of fetch.
+func (s *store) serveGet(ctx context.Context, kind string, request []byte, out func([]byte) error) error {
 	k, err := parseKey(request)
 	if err != nil {
 		return err
@@ -154,14 +154,14 @@ func (s *store) give(ctx context.Context, kind string, request []byte, out func(
 	return out(v)
 }
 
-// getFar returns a value whose home is another node. If the home cannot be reached it returns a
-// copy.
-func (s *store) getFar(ctx context.Context, k Key) ([]byte, error) {
+// getRemote returns a value whose home is another node. If the home cannot be reached it reads a
+// replica.
+func (s *store) getRemote(ctx context.Context, k Key) ([]byte, error) {
 	v, err := s.fetch(ctx, k.Home, kindGet, k)
 	if !errors.Is(err, ErrUnavailable) {
 		return v, err
 	}
-	for _, m := range s.copies(k) {
+	for _, m := range s.replicaNodes(k) {
 		var v []byte
 		var copyErr error
 		if m.ID == s.node.id {
@@ -176,15 +176,16 @@ func (s *store) getFar(ctx context.Context, k Key) ([]byte, error) {
 	return nil, err
 }
 
-// mend returns a value of this node that is damaged here from its copies, and replaces it by that.
-func (s *store) mend(ctx context.Context, k Key, damage error) (value []byte, err error) {
+// readRepair returns a value of this node that is damaged here from its replicas, and replaces it
+// by that.
+func (s *store) readRepair(ctx context.Context, k Key, damage error) (value []byte, err error) {
 	err = s.change(ctx, k, func(Key) (err error) {
-		if value, err = s.node.place.Get(k); !errors.Is(err, ErrCorrupt) { // somebody else has changed it
+		if value, err = s.node.backend.Get(k); !errors.Is(err, ErrCorrupt) { // somebody else has changed it
 			return err
 		}
-		for _, m := range s.copies(k) {
+		for _, m := range s.replicaNodes(k) {
 			v, err := s.fetch(ctx, m.ID, kindGet, k)
-			if err == nil && s.node.place.Repair(k, v, true) == nil { // otherwise it may be an older one
+			if err == nil && s.node.backend.Repair(k, v, true) == nil { // otherwise it may be an older one
 				value = v
 				return nil
 			}
@@ -194,20 +195,20 @@ func (s *store) mend(ctx context.Context, k Key, damage error) (value []byte, er
 	return value, err
 }
 
-// homeTime is how long GetAndWait waits before it tries again to reach a home that is still a
+// homeRetryDelay is how long GetAndWait waits before it tries again to reach a home that is still a
 // member.
-const homeTime = time.Second
+const homeRetryDelay = time.Second
 
-// waitFar waits for a value whose home is another node. If the home is no longer a member and there
-// is no copy, waitFar returns an error.
-func (s *store) waitFar(ctx context.Context, k Key) ([]byte, error) {
+// waitRemote waits for a value whose home is another node. If the home is no longer a member and
+// there is no replica, waitRemote returns an error.
+func (s *store) waitRemote(ctx context.Context, k Key) ([]byte, error) {
 	for {
 		changed := s.node.net.Changed()
 		v, err := s.fetch(ctx, k.Home, kindWait, k)
 		if !errors.Is(err, ErrUnavailable) {
 			return v, err
 		}
-		if v, err := s.getFar(ctx, k); err == nil {
+		if v, err := s.getRemote(ctx, k); err == nil {
 			return v, nil
 		}
 		here := false
@@ -217,7 +218,7 @@ func (s *store) waitFar(ctx context.Context, k Key) ([]byte, error) {
 		if !here {
 			return nil, fmt.Errorf("%w: %s: %w", ErrNoNode, k.Home, err)
 		}
-		timer := time.NewTimer(homeTime)
+		timer := time.NewTimer(homeRetryDelay)
 		select {
 		case <-changed:
 		case <-timer.C:
@@ -233,8 +234,8 @@ func (s *store) waitFar(ctx context.Context, k Key) ([]byte, error) {
 	}
 }
 
-// Each node knows the values that it has, as their home or as a copy. All nodes together know all
-// values.
+// Each node knows the values that it has, as their home or as a replica. All nodes together know
+// all values.
 
 func (s *store) List(ctx context.Context, prefix string) ([]Key, error) {
 	keys, err := s.list(ctx, prefix)
@@ -252,11 +253,11 @@ func (s *store) list(ctx context.Context, prefix string) ([]Key, error) {
 	for i, m := range members {
 		g.Go(func() (err error) {
 			if m.ID == s.node.id {
-				found[i], err = s.node.place.Keys(prefix)
+				found[i], err = s.node.backend.Keys(prefix)
 				return err
 			}
 			b, err := s.node.net.Call(ctx, m.ID, kindList, []byte(prefix))
-			// Other nodes have copies of its values, or nobody has.
+			// Other nodes have replicas of its values, or nobody has.
 			if errors.Is(err, ErrUnavailable) || errors.Is(err, ErrClosed) {
 				return nil
 			}

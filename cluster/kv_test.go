@@ -19,7 +19,7 @@ import (
 )
 
 func TestValuesAreWrittenOnce(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		ctx, s := t.Context(), n.Store()
 		for _, k := range []Key{{Name: "k"}, {Name: "κ/../ä\n"}, {Name: "k", Home: n.ID()}} {
 			_, err := s.Get(ctx, k)
@@ -49,7 +49,7 @@ func TestValuesAreWrittenOnce(t *testing.T) {
 }
 
 func TestEmptyValueIsAValue(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		must(t, n.Store().Put(t.Context(), Key{Name: "k"}, nil))
 		for _, get := range []func(context.Context, Key) ([]byte, error){n.Store().Get, n.Store().GetAndWait} {
 			if got, err := get(t.Context(), Key{Name: "k"}); err != nil || got == nil || len(got) != 0 {
@@ -61,7 +61,7 @@ func TestEmptyValueIsAValue(t *testing.T) {
 }
 
 func TestKeysThatCannotBe(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		ctx, s := t.Context(), n.Store()
 		for _, k := range []Key{{}, {Name: "\xff"}, {Name: strings.Repeat("k", 5000)}, {Name: "k", Home: "elsewhere"}, {Name: "table/x"}} {
 			if err := s.Put(ctx, k, nil); err == nil || !strings.Contains(err.Error(), "put") {
@@ -169,7 +169,7 @@ func TestGetAndWaitWaitsForTables(t *testing.T) {
 }
 
 func TestValuesOfTablesAreInTheStore(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		must(t, small.load(n, "t"))
 		tab, err := n.Table(t.Context(), "t")
 		must(t, err)
@@ -215,7 +215,7 @@ func TestValuesOfTablesAreInTheStore(t *testing.T) {
 }
 
 func TestPutsOfOneKeyAtOnce(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		for round := range 5 {
 			k := Key{Name: fmt.Sprint(round)}
 			var mu sync.Mutex

@@ -182,8 +182,8 @@ func (s sample) compare(t *Table) error {
 	return nil
 }
 
-// inEveryPlace runs a test on a node in memory, on a simulated disk, and in a real directory.
-func inEveryPlace(t *testing.T, test func(t *testing.T, n *Node)) {
+// onEveryBackend runs a test on a node in memory, on a simulated disk, and in a real directory.
+func onEveryBackend(t *testing.T, test func(t *testing.T, n *Node)) {
 	t.Run("memory", func(t *testing.T) { test(t, open(t, Options{})) })
 	t.Run("disk", func(t *testing.T) {
 		disk := vfstest.NewDisk()

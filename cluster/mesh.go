@@ -50,15 +50,15 @@ func (m *Mesh) Kill(id string) {
 	if n != nil {
 		m.killed = append(m.killed, Lost{n.self, time.Now()})
 	}
-	m.tell()
+	m.notify()
 	m.mu.Unlock()
 	if n != nil {
 		n.cancel(ErrUnavailable)
 	}
 }
 
-// tell wakes those who wait for a change of the members. m.mu must be held.
-func (m *Mesh) tell() {
+// notify wakes those who wait for a change of the members. m.mu must be held.
+func (m *Mesh) notify() {
 	close(m.changed)
 	m.changed = make(chan struct{})
 }
@@ -82,7 +82,7 @@ func (n *meshNode) Depart(context.Context) error {
 	n.mesh.mu.Lock()
 	defer n.mesh.mu.Unlock()
 	n.self.Departing = true
-	n.mesh.tell()
+	n.mesh.notify()
 	return nil
 }
 
@@ -106,7 +106,7 @@ func (n *meshNode) Lost() []Lost {
 	return slices.Clone(n.mesh.killed)
 }
 
-// Stopped returns the nodes that were closed, but not for good.
+// Stopped returns the nodes that were closed, but not permanently.
 func (n *meshNode) Stopped() []Member {
 	n.mesh.mu.Lock()
 	defer n.mesh.mu.Unlock()
@@ -128,7 +128,7 @@ func (n *meshNode) Serve(_ context.Context, h Handler) error {
 		others = append(others, o)
 	}
 	n.mesh.nodes[n.self.ID] = n
-	n.mesh.tell()
+	n.mesh.notify()
 	n.mesh.mu.Unlock()
 	for _, o := range others {
 		// Errors come from the disks of the nodes, and each node reports its own.
@@ -315,7 +315,7 @@ func (n *meshNode) Close() error {
 		if !n.self.Departing {
 			n.mesh.stopped = append(n.mesh.stopped, n.self)
 		}
-		n.mesh.tell()
+		n.mesh.notify()
 	}
 	n.mesh.mu.Unlock()
 	n.cancel(ErrClosed)

@@ -16,7 +16,7 @@ type Member struct {
 	Addr   string // of its data plane, HOST:PORT
 	Gossip string // where others join it, HOST:PORT
 
-	// Departing means that the node will go for good: the others take over what it has.
+	// Departing means that the node will go permanently: the others take over what it has.
 	Departing bool
 	// Protocol is the version that the node speaks. 0 means that of this program.
 	Protocol byte `json:",omitempty"`
@@ -54,7 +54,7 @@ type Network interface {
 	// Serve joins the cluster. From now on h gets the requests of other nodes, and their changes of
 	// the catalogue.
 	Serve(ctx context.Context, h Handler) error
-	// Depart tells all nodes that this one will go for good: its Member has Departing set from now
+	// Depart tells all nodes that this one will go permanently: its Member has Departing set from now
 	// on.
 	Depart(ctx context.Context) error
 	// Announce sends entries of the catalogue to all live nodes, and returns when each has merged
@@ -107,7 +107,7 @@ func (n *Node) Self() Member {
 	return n.net.Self()
 }
 
-// Replicas returns the number of nodes that should keep each chunk of a table made on this node.
+// Replicas returns the number of nodes that should store each chunk of a table made on this node.
 func (n *Node) Replicas() int { return n.replicas }
 
 // Members returns the live nodes in order of ids. Without a cluster that is only this node.
@@ -160,8 +160,8 @@ func (n *Node) Changed() <-chan struct{} {
 	return n.net.Changed()
 }
 
-// SetReplicas sets the number of nodes that should keep each chunk of tables made on this node from
-// now on.
+// SetReplicas sets the number of nodes that should store each chunk of tables made on this node
+// from now on.
 func (n *Node) SetReplicas(replicas int) { n.replicas = max(replicas, 1) }
 
 // Join makes a newly opened node a member of a cluster. join connects it: see Mesh.Join and package
@@ -171,15 +171,15 @@ func (n *Node) Join(ctx context.Context, join func(context.Context, Local) (Netw
 	if n.reader != nil {
 		return storage.Wrap(Error{Op: "join a cluster", Chunk: -1}, ErrReadOnly)
 	}
-	net, err := join(ctx, Local{ID: n.id, Cluster: n.place.ClusterID(), SetCluster: n.place.SetClusterID, Known: n.place.Peers(), SetKnown: n.place.SetPeers})
+	net, err := join(ctx, Local{ID: n.id, Cluster: n.backend.ClusterID(), SetCluster: n.backend.SetClusterID, Known: n.backend.Peers(), SetKnown: n.backend.SetPeers})
 	if err != nil {
 		return err
 	}
 	n.net = net
 	n.remote = newRemote(n)
-	n.shelveUnclaimed()
+	n.retainOrphans()
 	n.change.Lock()
-	err = n.version()
+	err = n.stampLocalTables()
 	n.change.Unlock()
 	if err != nil {
 		return err

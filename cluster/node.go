@@ -14,7 +14,7 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// Options say where a Node keeps its values. The zero value keeps them in memory.
+// Options say where a Node stores its values. The zero value stores them in memory.
 type Options struct {
 	Dir string // "" is in memory
 	FS  vfs.FS // the file system of Dir; nil is that of the operating system
@@ -23,11 +23,11 @@ type Options struct {
 	// there, and every change is an ErrReadOnly. Refresh shows what the other process has changed.
 	ReadOnly bool
 
-	// Memory is the budget for tables in memory, and for parts of others that were used recently; see
+	// Memory is the budget for tables in memory, and for the caches; see
 	// Node.Evict. nil has no limit.
 	Memory column.Budget
 
-	// Replicas is the number of nodes that keep each chunk and value; 0 means 1. If there are fewer
+	// Replicas is the number of nodes that store each chunk and value; 0 means 1. If there are fewer
 	// nodes, all of them do.
 	Replicas int
 }
@@ -49,8 +49,8 @@ func (noLimit) Shrink(int64)             {}
 // used by any number of goroutines.
 type Node struct {
 	id       string
-	place    storage.Backend
-	reader   *storage.Directory // the place of a node that only reads
+	backend  storage.Backend
+	reader   *storage.Directory // the backend of a read-only node
 	store    *store
 	net      Network // nil without a cluster
 	replicas int
@@ -66,22 +66,22 @@ type Node struct {
 	suspects        suspects
 	underReplicated underReplicated
 
-	compactor compactor
-	retention retention
-	naming    turn       // held while a table of a cluster gets a name
-	claims    claims     // of names, for other nodes too
-	change    sync.Mutex // held while the catalogue is changed, on disk and in memory
-	mu        sync.RWMutex
-	catalogue catalogue
-	named     chan struct{}      // closed when there is a new table or a new name
-	tables    map[string]*stored // by id; nil once closed
-	handlers  map[string]fetchHandler
-	prepared  map[string]*prepared // tables that are not in the catalogue yet, by id
-	repair    *repairer
-	owed      map[string]bool      // ids of tables whose entries are newer than those on disk; see owe
-	making    map[string]bool      // ids of the tables that this node loads into the cluster
-	loads     map[string]*incoming // tables whose values are arriving, by id
-	loading   chan struct{}        // closed at the next entry in loads
+	compactor     compactor
+	retention     retention
+	commits       ctxMutex   // serializes commits and renames in a cluster
+	locks         lockTable  // that this node manages, for other nodes too
+	change        sync.Mutex // held while the catalogue is changed, on disk and in memory
+	mu            sync.RWMutex
+	catalogue     catalogue
+	tablesChanged chan struct{}      // closed when there is a new table or a new name
+	tables        map[string]*stored // by id; nil once closed
+	handlers      map[string]fetchHandler
+	prepared      map[string]*prepared // tables that are not in the catalogue yet, by id
+	repair        *repairer
+	dirty         map[string]bool      // ids of tables whose entries are newer than those on disk; see markDirty
+	coordinating  map[string]bool      // ids of the tables that this node loads into the cluster
+	loads         map[string]*incoming // tables whose values are arriving, by id
+	loading       chan struct{}        // closed at the next entry in loads
 }
 
 // Open opens the directory of a node, and makes it if there is none. It removes what an interrupted
@@ -91,10 +91,10 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	n := &Node{tables: map[string]*stored{}, prepared: map[string]*prepared{}, replicas: max(o.Replicas, 1), naming: newTurn()}
+	n := &Node{tables: map[string]*stored{}, prepared: map[string]*prepared{}, replicas: max(o.Replicas, 1), commits: newCtxMutex()}
 	n.tableID = func(context.Context) string { return storage.NewID() }
-	n.named = make(chan struct{})
-	n.making = map[string]bool{}
+	n.tablesChanged = make(chan struct{})
+	n.coordinating = map[string]bool{}
 	n.loads, n.loading = map[string]*incoming{}, make(chan struct{})
 	n.catalogue.put()
 	n.store = newStore(n)
@@ -106,7 +106,7 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 		return nil, errors.New("ReadOnly is for tables in a directory, and Dir names none")
 	}
 	if o.Dir == "" {
-		n.id, n.place = storage.NewID(), storage.NewMemory(n.memory)
+		n.id, n.backend = storage.NewID(), storage.NewMemory(n.memory)
 	} else {
 		fs := o.FS
 		if fs == nil {
@@ -120,16 +120,17 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 		if err != nil {
 			return nil, storage.Wrap(Error{Op: "open", Chunk: -1, File: o.Dir}, err)
 		}
-		n.id, n.place = d.NodeID, d
+		n.id, n.backend = d.NodeID, d
 		if o.ReadOnly {
 			n.reader = d
 		}
-		n.adopt(d)
+		n.adoptCatalogue(d)
 	}
 	return n, nil
 }
 
-// Evict frees some memory that the node can do without. It returns false if there is none.
+// Evict frees some memory of the node's caches, or a retired table. It returns false if there is
+// none.
 func (n *Node) Evict() bool {
 	return n.unpacked.Evict() || n.recoded.Evict() || n.remote != nil && n.remote.cache.Evict() || n.evictRetained()
 }
@@ -141,7 +142,7 @@ func (n *Node) ID() string { return n.id }
 func (n *Node) Store() Store { return n.store }
 
 // Scratch returns an empty Scratch.
-func (n *Node) Scratch() Scratch { return n.place.Scratch() }
+func (n *Node) Scratch() Scratch { return n.backend.Scratch() }
 
 // Close leaves the cluster, waits for the requests of other nodes that it is answering, and closes
 // the node. End your queries before you call Close. Tables that are still held stay readable until
@@ -149,8 +150,8 @@ func (n *Node) Scratch() Scratch { return n.place.Scratch() }
 func (n *Node) Close() error {
 	var errs []error
 	errs = append(errs, n.Leave())
-	_ = n.naming.take(context.Background()) // waits for a load that is taking its entry back
-	defer n.naming.pass()
+	_ = n.commits.lock(context.Background()) // waits for a load that is taking its entry back
+	defer n.commits.unlock()
 	n.change.Lock()
 	defer n.change.Unlock()
 	n.mu.Lock()
@@ -167,7 +168,7 @@ func (n *Node) Close() error {
 	for _, s := range tables {
 		errs = append(errs, s.release())
 	}
-	return errors.Join(append(errs, n.place.Close())...)
+	return errors.Join(append(errs, n.backend.Close())...)
 }
 
 // openAll returns a table with these pieces. It takes over their references.
@@ -190,7 +191,7 @@ func openAll(ctx context.Context, name string, all []*stored) (*Table, error) {
 func (n *Node) WaitTable(ctx context.Context, name string) (*Table, error) {
 	for {
 		n.mu.RLock()
-		named := n.named // read before the search, so that no table is missed
+		named := n.tablesChanged // read before the search, so that no table is missed
 		n.mu.RUnlock()
 		if err := n.Refresh(); err != nil {
 			return nil, err
@@ -258,8 +259,8 @@ func (n *Node) findID(id string) (*stored, string, error) {
 	return nil, "", ErrNoTable
 }
 
-// free returns nil if a new table may have the name.
-func (n *Node) free(name string) error {
+// checkNameFree returns nil if a new table may have the name.
+func (n *Node) checkNameFree(name string) error {
 	if n.reader != nil {
 		return ErrReadOnly
 	}
@@ -281,13 +282,13 @@ func (n *Node) Create(ctx context.Context, name string) (*Writer, error) {
 
 // Replace is like Create, but Writer.Commit replaces the table that has the name then, if there is
 // one. Everybody sees either the old table or the new one under the name. If it returns an error,
-// the old table may have been replaced all the same.
+// the old table may have been replaced anyway.
 func (n *Node) Replace(ctx context.Context, name string) (*Writer, error) {
 	return n.create(ctx, Entry{Name: name, Replaces: anyTable}, "")
 }
 
 // CreateView stores a query under a name, as a table without rows that has the columns of the
-// query. Table.View returns it. If replace is set, it may take the place of another view or table.
+// query. Table.View returns it. If replace is set, it may replace another view or table.
 func (n *Node) CreateView(ctx context.Context, name, query string, columns []column.Field, replace bool) error {
 	if len(query) > storage.MaxView {
 		return failTable("create view", name, fmt.Errorf("the query is longer than %d bytes", storage.MaxView))
@@ -311,9 +312,9 @@ func (n *Node) CreateView(ctx context.Context, name, query string, columns []col
 	return t.Release()
 }
 
-// CreateAt is like Create, but keeps a copy of each chunk on the node with the id home while that
-// node is a member. If it is no member now, the error is ErrUnavailable. If home is "" the copies
-// are spread over all members.
+// CreateAt is like Create, but stores a replica of each chunk on the node with the id home while
+// that node is a member. If it is no member now, the error is ErrUnavailable. If home is "" the
+// replicas are spread over all members.
 func (n *Node) CreateAt(ctx context.Context, name, home string) (*Writer, error) {
 	return n.create(ctx, Entry{Name: name}, home)
 }
@@ -328,7 +329,7 @@ func (n *Node) create(ctx context.Context, e Entry, home string) (*Writer, error
 		err = ErrReadOnly
 	}
 	if err == nil && e.Replaces == "" {
-		err = n.free(name)
+		err = n.checkNameFree(name)
 	}
 	if err == nil && home != "" && !n.isMember(home) {
 		err = fmt.Errorf("%w: there is no node %s", ErrUnavailable, home)
@@ -349,7 +350,7 @@ func (n *Node) publish(ctx context.Context, w *Writer, s *stored, copies int) (*
 	e := w.entry
 	e.ID = s.id
 	if e.Of != "" && e.From == 0 {
-		release, err := n.claims.take(ctx, claimAppending+cmp.Or(n.nameOf(e.Of), w.name))
+		release, err := n.locks.lock(ctx, lockAppending+cmp.Or(n.nameOf(e.Of), w.name))
 		if err != nil {
 			return nil, err
 		}
@@ -360,27 +361,27 @@ func (n *Node) publish(ctx context.Context, w *Writer, s *stored, copies int) (*
 	}
 	n.change.Lock()
 	defer n.change.Unlock()
-	if err := n.allows(&e, w.over); err != nil {
+	if err := n.checkCommit(&e, w.replacement); err != nil {
 		return nil, err
 	}
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
 	if e.Of != "" && e.From == 0 {
-		e.Made = n.next()
+		e.Made = n.nextStamp()
 	}
 	entries := []Entry{e}
 	if old, _ := n.entry(e.Replaces); storage.IsSupersedable(old) { // the directory is that of a node of a cluster
-		entries = n.succession(ctx, e, w.over)
+		entries = n.commitEntries(ctx, e, w.replacement)
 	}
-	if err := n.place.PutEntries(entries); err != nil {
+	if err := n.backend.PutEntries(entries); err != nil {
 		return nil, err
 	}
 	t, err := s.hold(ctx, cmp.Or(e.Name, n.nameOf(e.Of)))
 	if err != nil {
 		return nil, err
 	}
-	n.take(entries[0], s, entries[1:]...)
+	n.install(entries[0], s, entries[1:]...)
 	n.sweep()
 	n.store.wakeTable(s.id)
 	return t, nil
@@ -389,11 +390,11 @@ func (n *Node) publish(ctx context.Context, w *Writer, s *stored, copies int) (*
 // anyTable stands for the id of the table, if there is one, that a new one replaces.
 const anyTable = "*"
 
-// allows returns nil if the catalogue can take a new entry. It sets Replaces to the id that the
-// name belongs to now. over is the Replacement that the entry is for, or nil.
-func (n *Node) allows(e *Entry, over *Replacement) error {
+// checkCommit returns nil if the catalogue can take a new entry. It sets Replaces to the id that
+// the name belongs to now. replacement is the Replacement that the entry belongs to, or nil.
+func (n *Node) checkCommit(e *Entry, replacement *Replacement) error {
 	if e.Of == "" && e.Replaces == "" {
-		return n.free(e.Name)
+		return n.checkNameFree(e.Name)
 	}
 	n.mu.RLock()
 	defer n.mu.RUnlock()
@@ -402,7 +403,7 @@ func (n *Node) allows(e *Entry, over *Replacement) error {
 			return ErrClosed
 		}
 		e.Replaces = n.catalogue.ids[e.Name]
-		if over != nil && over.seen != "" && over.seen != strings.Join(n.catalogue.pieces(e.Name), idSeparator) {
+		if replacement != nil && replacement.seen != "" && replacement.seen != strings.Join(n.catalogue.pieces(e.Name), idSeparator) {
 			return ErrReplaced
 		}
 		return nil
@@ -416,28 +417,28 @@ func (n *Node) allows(e *Entry, over *Replacement) error {
 	return nil
 }
 
-// take adds a table to the catalogue in memory, and merges other entries in the same step.
-func (n *Node) take(e Entry, s *stored, others ...Entry) {
+// install adds a table to the catalogue in memory, and merges other entries in the same step.
+func (n *Node) install(e Entry, s *stored, others ...Entry) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.catalogue.entries.Delete(e.ID)
 	n.catalogue.put(append(others, e)...)
-	n.keepTable(e, s)
-	n.tell()
+	n.setTable(e, s)
+	n.notifyWaiters()
 }
 
-// keepTable makes s the table of an entry. n.mu must be held.
-func (n *Node) keepTable(e Entry, s *stored) {
+// setTable makes s the table of an entry. n.mu must be held.
+func (n *Node) setTable(e Entry, s *stored) {
 	n.tables[e.ID] = s
 	if s.view != storage.ViewQuery(e) { // it never changes once others see the table
 		s.view = storage.ViewQuery(e)
 	}
 }
 
-// tell wakes those who wait for a table. n.mu must be held.
-func (n *Node) tell() {
-	close(n.named)
-	n.named = make(chan struct{})
+// notifyWaiters wakes those who wait for a table. n.mu must be held.
+func (n *Node) notifyWaiters() {
+	close(n.tablesChanged)
+	n.tablesChanged = make(chan struct{})
 }
 
 // Drop removes a table. Queries that hold it can finish. If there is no such table the error is
@@ -448,7 +449,7 @@ func (n *Node) Drop(ctx context.Context, name string) error {
 
 func (n *Node) drop(ctx context.Context, name string) error {
 	if n.net != nil {
-		return n.dropShared(ctx, name)
+		return n.dropInCluster(ctx, name)
 	}
 	n.change.Lock()
 	defer n.change.Unlock()
@@ -460,24 +461,24 @@ func (n *Node) drop(ctx context.Context, name string) error {
 		return err
 	}
 	defer s.release()
-	if err := n.forget(s.id); err != nil {
+	if err := n.dropEntry(s.id); err != nil {
 		return err
 	}
-	n.place.RemoveValues(s.id)
+	n.backend.RemoveValues(s.id)
 	n.sweep()
 	return s.release()
 }
 
-// forget removes a table from the catalogue. If other nodes know of the table, an entry stays that
-// says that it was dropped.
-func (n *Node) forget(id string) error {
+// dropEntry removes a table from the catalogue. If other nodes know of the table, it leaves a
+// tombstone.
+func (n *Node) dropEntry(id string) error {
 	e, _ := n.entry(id)
 	if e.Named.Count > 0 {
 		e = Entry{ID: id, Dropped: true}
-		if err := n.place.PutEntry(e); err != nil {
+		if err := n.backend.PutEntry(e); err != nil {
 			return err
 		}
-	} else if err := n.place.DeleteEntry(id); err != nil {
+	} else if err := n.backend.DeleteEntry(id); err != nil {
 		return err
 	}
 	n.mu.Lock()
@@ -499,11 +500,11 @@ func (n *Node) Rename(ctx context.Context, from, to string) error {
 
 func (n *Node) rename(ctx context.Context, from, to string) error {
 	if n.net != nil {
-		return n.renameShared(ctx, from, to)
+		return n.renameInCluster(ctx, from, to)
 	}
 	n.change.Lock()
 	defer n.change.Unlock()
-	e, s, err := n.renamed(ctx, from, to)
+	e, s, err := n.renamedEntry(ctx, from, to)
 	if err != nil {
 		return err
 	}
@@ -512,17 +513,17 @@ func (n *Node) rename(ctx context.Context, from, to string) error {
 		return nil
 	}
 	if e.Named.Count > 0 { // other nodes know of it
-		e.Named = n.next()
+		e.Named = n.nextStamp()
 	}
-	if err := n.place.PutEntry(e); err != nil {
+	if err := n.backend.PutEntry(e); err != nil {
 		return err
 	}
-	n.take(e, s)
+	n.install(e, s)
 	return nil
 }
 
-// renamed returns the entry of a table with its new name, and the table with a new reference.
-func (n *Node) renamed(ctx context.Context, from, to string) (e Entry, s *stored, err error) {
+// renamedEntry returns the entry of a table with its new name, and the table with a new reference.
+func (n *Node) renamedEntry(ctx context.Context, from, to string) (e Entry, s *stored, err error) {
 	if err := ctx.Err(); err != nil {
 		return e, nil, err
 	}
@@ -533,7 +534,7 @@ func (n *Node) renamed(ctx context.Context, from, to string) (e Entry, s *stored
 	e.Name = to
 	if from != to {
 		if err = storage.CheckName(to); err == nil {
-			err = failTable("to", to, n.free(to))
+			err = failTable("to", to, n.checkNameFree(to))
 		}
 	}
 	if err != nil {

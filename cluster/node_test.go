@@ -15,7 +15,7 @@ import (
 var small = sample{seed: 1, rows: 100, chunkRows: 30}
 
 func TestLoadedTableReadsBack(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		for _, s := range []sample{{1, 0, 8, 0}, {2, 1, 8, 0}, {3, 8, 8, 0}, {4, 9, 8, 0}, {5, 1000, 100, 0}, {6, 9, 2, 1}} {
 			must(t, s.load(n, "t"))
 			must(t, s.check(n, "t"))
@@ -35,8 +35,8 @@ type planTable interface {
 	Column(ctx context.Context, chunk, col int) (*column.Array, error)
 }
 
-func TestTableTellsOfItself(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+func TestTableDescribesItself(t *testing.T) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		must(t, small.load(n, "t"))
 		tab, err := n.Table(t.Context(), "t")
 		must(t, err)
@@ -74,7 +74,7 @@ func TestTableTellsOfItself(t *testing.T) {
 }
 
 func TestColumnBeyondTheTableIsAnError(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		must(t, small.load(n, "t"))
 		tab, err := n.Table(t.Context(), "t")
 		must(t, err)
@@ -96,7 +96,7 @@ func TestColumnBeyondTheTableIsAnError(t *testing.T) {
 }
 
 func TestTableWithoutColumns(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		w, err := n.Create(t.Context(), "t")
 		must(t, err)
 		must(t, w.Write(t.Context(), 0, nil))
@@ -120,7 +120,7 @@ func ints(values ...int64) *column.Array {
 var intField = []column.Field{{Name: "i", Type: column.Int}}
 
 func TestEmptyChunksAreLeftOut(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		w, err := n.Create(t.Context(), "t")
 		must(t, err)
 		for _, seq := range []int{3, 0, 2, 4, 1} {
@@ -170,7 +170,7 @@ func TestCommitRefusesWhatIsNoTable(t *testing.T) {
 		{"too few dictionaries", map[int][]*column.Array{0: {ints(1)}}, intField, nil, "1 columns, but 0 dictionaries"},
 		{"a name that is not UTF-8", nil, []column.Field{{Name: "\xff"}}, none, "not UTF-8"},
 	}
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		for _, c := range cases {
 			w, err := n.Create(t.Context(), "t")
 			must(t, err)
@@ -198,7 +198,7 @@ func TestWriteRefusesWhatIsNoChunk(t *testing.T) {
 		{"a number twice", 0, []*column.Array{ints(1)}, "written before"},
 		{"a negative number", -1, []*column.Array{ints(1)}, "numbered from 0"},
 	}
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		for _, c := range cases {
 			w, err := n.Create(t.Context(), "t")
 			must(t, err)
@@ -218,7 +218,7 @@ func TestWriteRefusesWhatIsNoChunk(t *testing.T) {
 }
 
 func TestAbortLeavesNothing(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		w, err := n.Create(t.Context(), "t")
 		must(t, err)
 		must(t, w.Write(t.Context(), 0, []*column.Array{ints(1)}))
@@ -235,7 +235,7 @@ func TestAbortLeavesNothing(t *testing.T) {
 }
 
 func TestRestartForgetsWhatWasWritten(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		w, err := n.Create(t.Context(), "t")
 		must(t, err)
 		must(t, w.Write(t.Context(), 0, []*column.Array{ints(1, 2)}))
@@ -259,7 +259,7 @@ func TestRestartForgetsWhatWasWritten(t *testing.T) {
 }
 
 func TestCancelledLoadIsNoTable(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		ctx, cancel := context.WithCancel(t.Context())
 		w, err := n.Create(ctx, "t")
 		must(t, err)
@@ -281,7 +281,7 @@ func TestCancelledLoadIsNoTable(t *testing.T) {
 }
 
 func TestNamesAreTakenOnce(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		ctx := t.Context()
 		late, err := n.Create(ctx, "t")
 		must(t, err)
@@ -309,7 +309,7 @@ func TestNamesAreTakenOnce(t *testing.T) {
 }
 
 func TestWhatIsNotThereIsAnError(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		_, err := n.Table(t.Context(), "t")
 		wantErr(t, err, ErrNoTable)
 		wantErr(t, n.Drop(t.Context(), "t"), ErrNoTable)
@@ -323,7 +323,7 @@ func TestWhatIsNotThereIsAnError(t *testing.T) {
 }
 
 func TestRenameMovesTheTable(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		must(t, small.load(n, "t"))
 		before, err := n.Table(t.Context(), "t")
 		must(t, err)
@@ -346,7 +346,7 @@ func TestRenameMovesTheTable(t *testing.T) {
 }
 
 func TestDroppedTableStaysForThoseWhoHoldIt(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		must(t, small.load(n, "t"))
 		first, err := n.Table(t.Context(), "t")
 		must(t, err)
@@ -362,7 +362,7 @@ func TestDroppedTableStaysForThoseWhoHoldIt(t *testing.T) {
 }
 
 func TestClosedNodeRefuses(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		ctx := t.Context()
 		must(t, small.load(n, "t"))
 		held, err := n.Table(ctx, "t")
@@ -387,7 +387,7 @@ func TestClosedNodeRefuses(t *testing.T) {
 
 func TestLongAndOddBoundsAreLeftOut(t *testing.T) {
 	long := strings.Repeat("x", storage.MaxBoundLen+1)
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		texts, floats := column.NewBuilder(column.String, nil), column.NewBuilder(column.Float, nil)
 		for _, s := range []string{"a", long} {
 			texts.AppendString(s)

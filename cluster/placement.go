@@ -12,22 +12,23 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
-// placement says which members keep which chunks of a table. It depends only on the id of the
+// placement says which members store which chunks of a table. It depends only on the id of the
 // table, the number of the chunk, the members and the number of replicas, so that all nodes always
 // find the same.
 //
 // It is rendezvous hashing with bounded loads (Mirrokni, Thorup and Zadimoghaddam, "Consistent
 // hashing with bounded loads", 2018), applied to blocks of chunks. The chunks of a block are placed
 // in order, each on the members with the best scores. The score of a member for a chunk is a hash,
-// less a penalty that grows with the copies that the member has beyond its share. A member that is
-// too far ahead of its share is chosen last, and one that is too far behind first, whatever their
-// scores. So after any number of chunks of a block, the copies of a member differ from its even
-// share by less than two or less than a tenth of it, whichever is more.
+// less a penalty that grows with the replicas that the member has beyond its share. A member that
+// is too far ahead of its share is chosen last, and one that is too far behind first, whatever
+// their scores. So after any number of chunks of a block, the replicas of a member differ from its
+// even share by less than two or less than a tenth of it, whichever is more.
 //
-// If a table was made for one node, that node has a copy of every chunk while it is a member. The
-// other copies are spread over the other members. The id of the table contains the id of the node.
+// If a table was made for one node, that node has a replica of every chunk while it is a member.
+// The other replicas are spread over the other members. The id of the table contains the id of the
+// node.
 //
-// A load may leave gaps in the numbers of its chunks. The chunks are spread evenly all the same if
+// A load may leave gaps in the numbers of its chunks. The chunks are spread evenly anyway if
 // the first number after each gap is a multiple of blockChunks.
 //
 // When a member joins or leaves, about twice its own share of the chunks moves. It is several times
@@ -36,9 +37,9 @@ import (
 type placement struct {
 	id       string
 	copies   int      // at most the number of members
-	home     *Member  // keeps a copy of every chunk; nil if there is no such node
+	home     *Member  // stores a replica of every chunk; nil if there is no such node
 	members  []Member // the others, by id
-	replicas int      // copies that the others keep
+	replicas int      // that the others store
 
 	mu     sync.Mutex
 	blocks map[int]*block
@@ -50,14 +51,14 @@ const blockChunks = 1 << 11
 
 // block has the homes of some chunks of a table, as far as they have been computed.
 type block struct {
-	turns []int64 // by member: the order in which they get an odd copy
-	loads []int64 // by member: number of copies
+	turns []int64 // by member: the order in which they get an odd replica
+	loads []int64 // by member: number of replicas
 	homes []int32 // positions in members, for each chunk as many as there are replicas
 }
 
 func newPlacement(id string, members []Member, replicas int) *placement {
 	members = staying(members)
-	copies := copiesOn(members, replicas)
+	copies := replicasOn(members, replicas)
 	p := &placement{id: id, copies: copies, members: slices.Clone(members), replicas: copies, blocks: map[int]*block{}}
 	if i := slices.IndexFunc(p.members, func(m Member) bool { return m.ID == storage.HomeOf(id) }); i >= 0 {
 		home := p.members[i]
@@ -67,10 +68,10 @@ func newPlacement(id string, members []Member, replicas int) *placement {
 	return p
 }
 
-// copiesOn returns the number of copies that a chunk should have on members that stay.
-func copiesOn(members []Member, replicas int) int { return min(max(replicas, 1), len(members)) }
+// replicasOn returns the number of replicas that a chunk should have on members that stay.
+func replicasOn(members []Member, replicas int) int { return min(max(replicas, 1), len(members)) }
 
-// staying returns the members that do not leave for good, or all if none stays.
+// staying returns the members that do not leave permanently, or all if none stays.
 func staying(members []Member) []Member {
 	stay := slices.DeleteFunc(slices.Clone(members), func(m Member) bool { return m.Departing })
 	if len(stay) == 0 {
@@ -79,7 +80,7 @@ func staying(members []Member) []Member {
 	return stay
 }
 
-// homes returns the members that should keep a chunk.
+// homes returns the members that should store a chunk.
 func (p *placement) homes(chunk int) []Member {
 	if p.home == nil {
 		return p.spread(chunk)
@@ -110,7 +111,7 @@ func (p *placement) spread(chunk int) []Member {
 	return homes
 }
 
-// isHome reports whether a node should keep a chunk.
+// isHome reports whether a node should store a chunk.
 func (p *placement) isHome(node string, chunk int) bool {
 	return slices.ContainsFunc(p.homes(chunk), func(m Member) bool { return m.ID == node })
 }
@@ -139,7 +140,7 @@ func (p *placement) next(b *block, chunk int) {
 	even := copies << logBits / members
 	room := max(1, even>>logBits/10-1)
 	pull := even>>logBits + 8
-	what := chunkPlace(p.id, chunk)
+	what := chunkHash(p.id, chunk)
 	best := make([]candidate, 0, p.replicas+1)
 	for i, m := range p.members {
 		load, share := b.loads[i], (copies+b.turns[i])/members
@@ -196,7 +197,7 @@ func (s *placements) of(id string, members []Member, replicas int) *placement {
 		s.members, s.all = slices.Clone(members), map[string]*placement{}
 	}
 	p := s.all[id]
-	if p == nil || p.copies != copiesOn(staying(members), replicas) {
+	if p == nil || p.copies != replicasOn(staying(members), replicas) {
 		p = newPlacement(id, members, replicas)
 		s.all[id] = p
 	}
@@ -227,10 +228,10 @@ func rank(members []Member, what uint64) []Member {
 	return ranked
 }
 
-// Rank returns members in the order in which they should keep a value with that name.
+// Rank returns members in the order in which they should store a value with that name.
 func Rank(members []Member, name string) []Member { return rank(members, xxh3.HashString(name)) }
 
-// chunkPlace returns the argument of rank for a chunk of a table.
-func chunkPlace(id string, chunk int) uint64 {
+// chunkHash returns the argument of rank for a chunk of a table.
+func chunkHash(id string, chunk int) uint64 {
 	return xxh3.Hash(binary.LittleEndian.AppendUint64([]byte(id), uint64(chunk)))
 }

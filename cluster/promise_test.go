@@ -63,7 +63,7 @@ func (w *world) kept(id string, data sample) {
 
 // What happens to the others between the storing of chunks and the entry in the catalogue must not
 // lose a load that is acknowledged.
-func TestAcknowledgedLoadsAreKept(t *testing.T) {
+func TestAcknowledgedLoadsAreDurable(t *testing.T) {
 	for name, trouble := range map[string]func(w *world){
 		"the node that loads is cut off": func(w *world) {
 			w.network.Partition([]string{w.hosts[0].ip}, []string{w.hosts[1].ip, w.hosts[2].ip, w.hosts[3].ip})
@@ -192,7 +192,7 @@ func TestDamageAfterTheFirstReadIsFound(t *testing.T) {
 			b := v.InPlace(storage.ValueID{Chunk: tab.content.manifest.Chunks[first]})
 			b[len(b)/2] ^= 4
 			must(t, tab.Release())
-			time.Sleep(verifyPause + time.Minute)
+			time.Sleep(scrubInterval + time.Minute)
 			w.settled(time.Hour)
 			w.kept(id, data)
 			if n := m.node.Progress().Renewed; n != 1 {

@@ -10,7 +10,7 @@ import (
 )
 
 // UnpackedSize returns about the memory that Column takes for an array: to unpack it, and to merge
-// the dictionaries of segments. It is 0 for one that is used where it lies. A RangeReader needs
+// the dictionaries of segments. It is 0 for one that is used in place. A RangeReader needs
 // less.
 func (t *Table) UnpackedSize(chunk, col int) int64 {
 	size := t.MergedDictSize(col)

@@ -7,8 +7,8 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
-// lookAgain is the time between two looks for a value or table that another process may make.
-const lookAgain = 100 * time.Millisecond
+// pollInterval is the time between two looks for a value or table that another process may make.
+const pollInterval = 100 * time.Millisecond
 
 // Refresh lets a node with Options.ReadOnly see the tables that its directory has now. Other nodes
 // always do.
@@ -29,7 +29,7 @@ func (n *Node) Refresh() error {
 		return nil
 	}
 	n.mu.Lock()
-	dropped := n.adopt(n.reader)
+	dropped := n.adoptCatalogue(n.reader)
 	n.mu.Unlock()
 	var errs []error
 	for _, s := range dropped {
@@ -38,9 +38,9 @@ func (n *Node) Refresh() error {
 	return errors.Join(errs...)
 }
 
-// adopt takes over the catalogue as the directory has read it, and returns the tables that are
-// gone.
-func (n *Node) adopt(d *storage.Directory) (gone map[string]*stored) {
+// adoptCatalogue takes over the catalogue as the directory has read it, and returns the tables that
+// are gone.
+func (n *Node) adoptCatalogue(d *storage.Directory) (gone map[string]*stored) {
 	gone = n.tables
 	entries, damaged := d.Catalogue()
 	n.damaged, n.tables, n.catalogue = damaged, map[string]*stored{}, catalogue{}

@@ -35,9 +35,9 @@ func (n *Node) lateSegments(of string) []Entry {
 
 // awaitCommits waits for the commits that have begun. Later ones see the catalogue as it is now.
 func (n *Node) awaitCommits(ctx context.Context) error {
-	err := n.naming.take(ctx)
+	err := n.commits.lock(ctx)
 	if err == nil {
-		n.naming.pass()
+		n.commits.unlock()
 	}
 	return err
 }
@@ -70,7 +70,7 @@ func (n *Node) recoverLate(ctx context.Context, own bool) error {
 // recoverSegment copies the late rows of a segment, and then marks it. If the node ends in between,
 // they are copied again.
 func (n *Node) recoverSegment(ctx context.Context, table, e Entry) error {
-	release, err := n.claim(ctx, claimRecovering+table.ID)
+	release, err := n.lock(ctx, lockRecovering+table.ID)
 	if err != nil {
 		return err
 	}
@@ -174,7 +174,7 @@ type lateReport struct {
 func (n *Node) reportLate(ctx context.Context, id string) ([]byte, error) {
 	n.mu.RLock()
 	e, _ := n.catalogue.entries.Get(id)
-	done := !storage.HasValues(e) && !n.owed[id]
+	done := !storage.HasValues(e) && !n.dirty[id]
 	n.mu.RUnlock()
 	if err := n.awaitCommits(ctx); err != nil {
 		return nil, err
@@ -193,7 +193,7 @@ func (n *Node) dropSuperseded(ctx context.Context, id string, expected func(node
 	if slices.ContainsFunc(n.absent(), expected) {
 		return
 	}
-	asking, cancel := context.WithTimeout(ctx, claimTime)
+	asking, cancel := context.WithTimeout(ctx, lockTimeout)
 	defer cancel()
 	members := n.Members()
 	unasked := func(node string) bool {
@@ -220,12 +220,12 @@ func (n *Node) dropSuperseded(ctx context.Context, id string, expected func(node
 // happens.
 const supersededTime = 10 * time.Minute
 
-// settleSuperseded recovers all late segments, and drops the superseded tables that are done with.
+// cleanUpSuperseded recovers all late segments, and drops the superseded tables that are done with.
 //
 // A superseded table waits for absent nodes without end. But a lost machine must not make the
 // catalogue grow for ever: after lostTime a table no longer waits for a node that was absent before
 // the table was made.
-func (n *Node) settleSuperseded(ctx context.Context) error {
+func (n *Node) cleanUpSuperseded(ctx context.Context) error {
 	err := n.recoverLate(ctx, false)
 	tables := n.superseded()
 	absentSince := map[string]uint64{} // the counter of the first supersession without the node

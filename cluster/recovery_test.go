@@ -196,7 +196,7 @@ func TestSupersededTablesWaitForLongButDoNotPileUp(t *testing.T) {
 }
 
 func TestLateRowsOfAllTypesAreCopiedBesideThoseWithOtherColumns(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		s := sample{seed: 1, rows: 50, chunkRows: 7, columns: len(sampleFields)}
 		must(t, s.load(n, "late"))
 		must(t, sample{columns: 1}.load(n, "t@recovered"))

@@ -32,9 +32,9 @@ func (r *remote) value(ctx context.Context, id string, p storage.ValueID, read f
 	var errs []error
 	members := r.node.Members()
 	if p.Kind == storage.ArrayValue {
-		members = r.node.likely(id, p.Chunk, members)
+		members = r.node.preferenceList(id, p.Chunk, members)
 	} else { // all members have it
-		members = rank(members, chunkPlace(id, 0))
+		members = rank(members, chunkHash(id, 0))
 	}
 	// A chunk may be moving between nodes. The first node may not have it yet when it is asked, and
 	// the last one not any more. So ask twice.
@@ -61,7 +61,7 @@ func (r *remote) value(ctx context.Context, id string, p storage.ValueID, read f
 // valueAt reads a value from a member, which may be this node.
 func (r *remote) valueAt(ctx context.Context, m Member, name string, request []byte, read func([]byte) error) error {
 	if m.ID == r.node.id {
-		b, err := r.node.store.here(ctx, name)
+		b, err := r.node.store.getLocal(ctx, name)
 		if err != nil {
 			return err
 		}
@@ -124,16 +124,16 @@ type remoteValues struct {
 	dicts    []remoteDict
 }
 
-// remoteDict is a dictionary that is fetched when it is first needed. turn is held meanwhile.
+// remoteDict is a dictionary that is fetched when it is first needed. mu is held meanwhile.
 type remoteDict struct {
-	turn chan struct{}
+	mu   chan struct{}
 	dict *column.Dict
 }
 
 func newRemoteValues(r *remote, m *storage.Manifest) *remoteValues {
 	v := &remoteValues{remote: r, manifest: m, dicts: make([]remoteDict, len(m.Fields))}
 	for i := range v.dicts {
-		v.dicts[i].turn = make(chan struct{}, 1)
+		v.dicts[i].mu = make(chan struct{}, 1)
 	}
 	return v
 }
@@ -144,11 +144,11 @@ func (v *remoteValues) Dict(ctx context.Context, col int) (*column.Dict, error) 
 	}
 	d := &v.dicts[col]
 	select {
-	case d.turn <- struct{}{}:
+	case d.mu <- struct{}{}:
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	defer func() { <-d.turn }()
+	defer func() { <-d.mu }()
 	if d.dict != nil {
 		return d.dict, nil
 	}
@@ -210,7 +210,7 @@ func (t *Table) holders(members []Member, have map[string]chunkBits) [][]Member 
 	n := t.stored.node
 	holders := make([][]Member, t.Chunks())
 	for c := range holders {
-		for _, m := range n.likely(t.ID(), t.content.manifest.Chunks[c], members) {
+		for _, m := range n.preferenceList(t.ID(), t.content.manifest.Chunks[c], members) {
 			switch {
 			case !have[m.ID].has(c):
 			case m.ID == n.id:
@@ -223,11 +223,11 @@ func (t *Table) holders(members []Member, have map[string]chunkBits) [][]Member 
 	return holders
 }
 
-// likely returns the members, with the homes of a chunk first.
-func (n *Node) likely(id string, chunk int, members []Member) []Member {
+// preferenceList returns the members, with the homes of a chunk first.
+func (n *Node) preferenceList(id string, chunk int, members []Member) []Member {
 	e, _ := n.entry(id)
 	homes := n.placements.of(id, members, e.Replicas).homes(chunk)
-	for _, m := range rank(members, chunkPlace(id, chunk)) {
+	for _, m := range rank(members, chunkHash(id, chunk)) {
 		if !slices.ContainsFunc(homes, func(h Member) bool { return h.ID == m.ID }) {
 			homes = append(homes, m)
 		}

@@ -22,25 +22,25 @@ const repairDelay = 30 * time.Second
 // members, and after new tables, it copies the chunks that the node lacks and removes those that
 // are surplus.
 type repairer struct {
-	node  *Node
-	delay time.Duration
-	ctx   context.Context
-	stop  context.CancelFunc
-	done  chan struct{}
-	news  chan struct{} // has room for one message: there is a new table
+	node      *Node
+	delay     time.Duration
+	ctx       context.Context
+	stop      context.CancelFunc
+	done      chan struct{}
+	newTables chan struct{} // signals a new table; has a buffer of one
 
 	supersessions chan struct{} // the same for a table that is superseded
 
 	// Only one goroutine uses these:
-	members []Member        // for which right and valuesRight hold
-	right   map[string]bool // ids of tables that need no repair
+	members []Member        // for which healthy and valuesHealthy hold
+	healthy map[string]bool // ids of tables that need no repair
 
-	valuesRight bool // the values that do not belong to tables need no repair
+	valuesHealthy bool // the values that do not belong to tables need no repair
 
-	damage atomic.Bool // found since right was made
+	damage atomic.Bool // found since healthy was filled
 
-	handedOver sync.Once
-	nothing    chan struct{} // closed when this node is leaving, and others have all that it had
+	drainOnce sync.Once
+	drained   chan struct{} // closed when this node is leaving, and others have all that it had
 
 	mu       sync.Mutex
 	progress Repair
@@ -62,7 +62,7 @@ type Repair struct {
 }
 
 func (n *Node) startRepair(delay time.Duration) {
-	r := &repairer{node: n, delay: delay, done: make(chan struct{}), news: make(chan struct{}, 1), nothing: make(chan struct{})}
+	r := &repairer{node: n, delay: delay, done: make(chan struct{}), newTables: make(chan struct{}, 1), drained: make(chan struct{})}
 	r.supersessions = make(chan struct{}, 1)
 	r.ctx, r.stop = context.WithCancel(context.Background())
 	n.mu.Lock()
@@ -71,7 +71,7 @@ func (n *Node) startRepair(delay time.Duration) {
 	go func() {
 		defer close(r.done)
 		var background sync.WaitGroup
-		background.Go(r.verify)
+		background.Go(r.scrub)
 		background.Go(r.recoverOwn)
 		r.run()
 		background.Wait()
@@ -90,15 +90,15 @@ func (r *repairer) close() {
 	<-r.done
 }
 
-// tell wakes the repairer, because there is a new table.
-func (r *repairer) tell() {
+// notify wakes the repairer, because there is a new table.
+func (r *repairer) notify() {
 	if r != nil {
-		wake(r.news)
+		wake(r.newTables)
 	}
 }
 
-// tellSuperseded wakes recoverOwn.
-func (r *repairer) tellSuperseded() {
+// notifySuperseded wakes recoverOwn.
+func (r *repairer) notifySuperseded() {
 	if r != nil {
 		wake(r.supersessions)
 	}
@@ -123,16 +123,16 @@ func (r *repairer) run() {
 		if !r.wait(changed, nil, delay) {
 			continue
 		}
-		err := task.Run(r.all)
+		err := task.Run(r.repairAll)
 		if errors.As(err, new(*task.Panic)) {
-			r.note(func(p *Repair) { p.Running, p.Failed = false, err.Error() })
+			r.updateProgress(func(p *Repair) { p.Running, p.Failed = false, err.Error() })
 		}
 		switch {
 		case err != nil:
 		case len(r.node.superseded()) > 0:
-			r.wait(changed, r.news, supersededTime)
+			r.wait(changed, r.newTables, supersededTime)
 		default:
-			r.wait(changed, r.news, -1)
+			r.wait(changed, r.newTables, -1)
 		}
 	}
 }
@@ -167,34 +167,34 @@ func (n *Node) Progress() Repair {
 	return r.progress
 }
 
-func (r *repairer) note(f func(*Repair)) {
+func (r *repairer) updateProgress(f func(*Repair)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	f(&r.progress)
 }
 
-// all repairs all tables and values.
-func (r *repairer) all() error {
+// repairAll repairs all tables and values.
+func (r *repairer) repairAll() error {
 	members := r.node.Members()
 	if !slices.Equal(members, r.members) {
-		r.members, r.right, r.valuesRight = members, map[string]bool{}, false
+		r.members, r.healthy, r.valuesHealthy = members, map[string]bool{}, false
 	}
 	if r.damage.Swap(false) {
-		r.right = map[string]bool{}
+		r.healthy = map[string]bool{}
 	}
-	maps.DeleteFunc(r.right, func(id string, _ bool) bool { return !r.node.isLive(id) })
-	late := r.node.settleSuperseded(r.ctx)
+	maps.DeleteFunc(r.healthy, func(id string, _ bool) bool { return !r.node.isLive(id) })
+	late := r.node.cleanUpSuperseded(r.ctx)
 	tables, err := r.tables()
 	toCopy := 0
 	for _, t := range tables {
-		toCopy += len(t.lacks)
+		toCopy += len(t.missing)
 	}
-	r.note(func(p *Repair) { p.Running, p.Copied, p.Bytes, p.ToCopy = len(tables) > 0, 0, 0, toCopy })
-	errs := []error{late, err, r.node.writeAllOwed(), r.values()}
+	r.updateProgress(func(p *Repair) { p.Running, p.Copied, p.Bytes, p.ToCopy = len(tables) > 0, 0, 0, toCopy })
+	errs := []error{late, err, r.node.lockAndFlushDirty(), r.values()}
 	for _, t := range tables {
 		err := r.table(t)
 		if err == nil {
-			r.right[t.ID()] = true
+			r.healthy[t.ID()] = true
 		}
 		if !r.gone(t.ID()) {
 			errs = append(errs, failTable("repair", t.name, err))
@@ -209,19 +209,19 @@ func (r *repairer) all() error {
 	if err != nil {
 		failed = err.Error()
 	} else if r.node.Self().Departing {
-		r.handedOver.Do(func() { close(r.nothing) })
+		r.drainOnce.Do(func() { close(r.drained) })
 	}
-	r.note(func(p *Repair) { p.Running, p.Failed = false, failed })
+	r.updateProgress(func(p *Repair) { p.Running, p.Failed = false, failed })
 	return err
 }
 
 var errMembersChanged = errors.New("nodes have joined or left meanwhile")
 
-// repairing is a table that needs repair.
-type repairing struct {
+// tableRepair is a table that needs repair.
+type tableRepair struct {
 	*Table
 	placed  *placement
-	lacks   []int // chunks that this node should have and does not have
+	missing []int // chunks that this node should have and does not have
 	surplus []int // chunks that it has and should not have
 	damage  error // what is damaged here, or nil
 	empty   bool  // there are no chunks, but manifest and dictionaries to store here
@@ -229,10 +229,10 @@ type repairing struct {
 }
 
 // tables returns the tables that need repair, and holds them.
-func (r *repairer) tables() (tables []*repairing, err error) {
+func (r *repairer) tables() (tables []*tableRepair, err error) {
 	var errs []error
 	for _, e := range r.node.entries() {
-		if !storage.HasValues(e) || r.right[e.ID] || r.ctx.Err() != nil {
+		if !storage.HasValues(e) || r.healthy[e.ID] || r.ctx.Err() != nil {
 			continue
 		}
 		t, err := r.node.TableOf(r.ctx, e.ID)
@@ -242,17 +242,17 @@ func (r *repairer) tables() (tables []*repairing, err error) {
 			}
 			continue
 		}
-		p := &repairing{Table: t, placed: r.node.placements.of(e.ID, r.members, e.Replicas)}
+		p := &tableRepair{Table: t, placed: r.node.placements.of(e.ID, r.members, e.Replicas)}
 		p.damage = t.content.damageOf()
-		p.lacks, p.surplus = r.node.misplaced(t, p.placed)
+		p.missing, p.surplus = r.node.misplaced(t, p.placed)
 		_, nothing := t.content.values.(*remoteValues)
 		p.empty = nothing && len(t.content.manifest.Chunks) == 0 && p.placed.isHome(r.node.id, 0)
 		p.leaves = !nothing && len(t.content.manifest.Chunks) == 0 && r.node.Self().Departing
-		if len(p.lacks)+len(p.surplus) > 0 || p.empty || p.leaves || p.damage != nil {
+		if len(p.missing)+len(p.surplus) > 0 || p.empty || p.leaves || p.damage != nil {
 			tables = append(tables, p)
 			continue
 		}
-		r.right[e.ID] = true
+		r.healthy[e.ID] = true
 		errs = append(errs, t.Release())
 	}
 	if r.ctx.Err() != nil {
@@ -278,16 +278,16 @@ func (n *Node) misplaced(t *Table, p *placement) (lacks, surplus []int) {
 	return lacks, surplus
 }
 
-func (r *repairer) table(t *repairing) error {
+func (r *repairer) table(t *tableRepair) error {
 	if err := r.ctx.Err(); err != nil {
 		return err
 	}
 	if t.damage != nil {
-		return r.renew(t)
+		return r.restore(t)
 	}
-	var lost error // chunks without a live copy; the others are cared for all the same
-	if len(t.lacks) > 0 || t.empty {
-		if lost = r.copy(t.Table, t.lacks); lost != nil && !errors.Is(lost, ErrNoValue) {
+	var lost error // chunks without a live replica; the others are cared for anyway
+	if len(t.missing) > 0 || t.empty {
+		if lost = r.copy(t.Table, t.missing); lost != nil && !errors.Is(lost, ErrNoValue) {
 			return lost
 		}
 	}
@@ -298,7 +298,7 @@ func (r *repairer) table(t *repairing) error {
 		return lost
 	}
 	if t.leaves {
-		_, err := r.node.kept(r.ctx, t.ID(), t.placed.homes(0))
+		_, err := r.node.askDurableChunks(r.ctx, t.ID(), t.placed.homes(0))
 		return err
 	}
 	return nil
@@ -309,12 +309,12 @@ func (r *repairer) gone(id string) bool {
 	if r.node.isLive(id) {
 		return false
 	}
-	r.node.place.RemoveValues(id)
+	r.node.backend.RemoveValues(id)
 	return true
 }
 
-// copyAtATime is the number of chunks that are fetched at the same time.
-const copyAtATime = 2
+// copyConcurrency is the number of chunks that are fetched at the same time.
+const copyConcurrency = 2
 
 // copy copies chunks of a table from other nodes.
 func (r *repairer) copy(t *Table, chunks []int) (err error) {
@@ -322,9 +322,9 @@ func (r *repairer) copy(t *Table, chunks []int) (err error) {
 	_, nothing := t.content.values.(*remoteValues)
 	var s storage.Sink
 	if nothing {
-		s = n.place.NewTable(m.ID, false)
+		s = n.backend.NewTable(m.ID, false)
 	} else {
-		s = n.place.AddChunks(m.ID, t.content.values)
+		s = n.backend.AddChunks(m.ID, t.content.values)
 	}
 	copied := false
 	defer func() {
@@ -333,13 +333,13 @@ func (r *repairer) copy(t *Table, chunks []int) (err error) {
 		}
 	}()
 	g, ctx := task.WithContext(r.ctx)
-	g.SetLimit(copyAtATime)
+	g.SetLimit(copyConcurrency)
 	lost := make([]error, len(chunks))
 	for k, i := range chunks {
 		g.Go(func() error {
 			err := r.chunk(ctx, m, i, s)
 			if errors.Is(err, ErrNoValue) && ctx.Err() == nil {
-				lost[k], err = err, nil // the others should get their copies all the same
+				lost[k], err = err, nil // the others should get their replicas anyway
 			}
 			return err
 		})
@@ -362,7 +362,7 @@ func (r *repairer) copy(t *Table, chunks []int) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := t.stored.settle(v, t.content.damageOf()); err != nil {
+	if err := t.stored.replaceValues(v, t.content.damageOf()); err != nil {
 		return err
 	}
 	copied = true
@@ -389,7 +389,7 @@ func (r *repairer) chunk(ctx context.Context, m *storage.Manifest, i int, s stor
 	if err := s.WriteFrames(m.Chunks[i], sizes, all); err != nil {
 		return err
 	}
-	r.note(func(p *Repair) {
+	r.updateProgress(func(p *Repair) {
 		p.Copied++
 		p.Bytes += int64(len(all))
 		p.AllCopied++

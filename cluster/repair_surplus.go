@@ -11,8 +11,8 @@ import (
 )
 
 // withdrawals are the chunks that this node is about to remove, if the homes of the chunks confirm
-// that they keep them. Other nodes must not count on these copies, from before this node asks until
-// it decides to keep the chunk. The package documentation says why no chunk is lost.
+// that they have them. Other nodes must not rely on these replicas, from before this node asks
+// until it decides to keep the chunk. The package documentation says why no chunk is lost.
 type withdrawals struct {
 	mu     sync.Mutex
 	chunks map[string]map[int]bool // by table and number
@@ -51,8 +51,8 @@ func (w *withdrawals) of(id string) map[int]bool {
 
 var errUnconfirmed = errors.New("surplus chunks stay for now, because not all of their homes have them yet")
 
-// remove removes the surplus chunks of a table that all their homes keep.
-func (r *repairer) remove(t *repairing) error {
+// remove removes the surplus chunks of a table that all their homes have.
+func (r *repairer) remove(t *tableRepair) error {
 	n, m := r.node, t.content.manifest
 	// Others were withdrawn before. They may be gone already, if their removal failed half way.
 	added := map[int]bool{}
@@ -79,14 +79,14 @@ func (r *repairer) remove(t *repairing) error {
 	return nil
 }
 
-func (r *repairer) shrink(t *repairing, removed map[int]bool) error {
+func (r *repairer) shrink(t *tableRepair, removed map[int]bool) error {
 	n, id := r.node, t.ID()
 	s := t.stored
-	c, err := s.loadHere() // again, because chunks may have been copied
+	c, err := s.loadLocal() // again, because chunks may have been copied
 	if err != nil {
 		return err
 	}
-	v, failed := n.place.RemoveChunks(id, c.values, removed)
+	v, failed := n.backend.RemoveChunks(id, c.values, removed)
 	damage := c.damageOf()
 	if errors.Is(failed, ErrCorrupt) {
 		damage = failed
@@ -101,17 +101,17 @@ func (r *repairer) shrink(t *repairing, removed map[int]bool) error {
 		}
 		v = now.values
 	}
-	err = storage.WithCleanup(failed, s.settle(v, damage))
+	err = storage.WithCleanup(failed, s.replaceValues(v, damage))
 	for chunk := range removed {
 		n.withdrawn.end(id, chunk)
 	}
-	r.note(func(p *Repair) { p.Removed += int64(len(removed)) })
+	r.updateProgress(func(p *Repair) { p.Removed += int64(len(removed)) })
 	return err
 }
 
-// confirmed asks the homes of the surplus chunks, and returns the chunks that all their homes keep.
-func (r *repairer) confirmed(t *repairing) map[int]bool {
-	kept, _ := r.node.kept(r.ctx, t.ID(), r.members)
+// confirmed asks the homes of the surplus chunks, and returns the chunks that all their homes have.
+func (r *repairer) confirmed(t *tableRepair) map[int]bool {
+	kept, _ := r.node.askDurableChunks(r.ctx, t.ID(), r.members)
 	confirmed := map[int]bool{}
 	for _, i := range t.surplus {
 		homes := t.placed.homes(t.content.manifest.Chunks[i])

@@ -40,7 +40,7 @@ func TestSurplusGoesWhenTheHomesHaveIt(t *testing.T) {
 		s := sample{seed: 1, rows: 400, chunkRows: 7}
 		for _, n := range m.nodes {
 			if disks {
-				n.place.(*storage.Directory).PackSize = 8 << 10 // several packs
+				n.backend.(*storage.Directory).PackSize = 8 << 10 // several packs
 			}
 		}
 		must(t, s.load(m.nodes[0], "t"))
@@ -48,7 +48,7 @@ func TestSurplusGoesWhenTheHomesHaveIt(t *testing.T) {
 		m.grow(disks)
 		bytes := 0
 		for _, n := range m.nodes[:3] {
-			wantErr(t, n.repair.all(), errUnconfirmed)
+			wantErr(t, n.repair.repairAll(), errUnconfirmed)
 			if disks {
 				bytes += packBytes(m.disks[slices.Index(m.nodes, n)])
 			}
@@ -58,7 +58,7 @@ func TestSurplusGoesWhenTheHomesHaveIt(t *testing.T) {
 				t.Fatalf("chunk %d is on %d nodes, was on %d, and the new one has nothing", i, n, before[i])
 			}
 		}
-		must(t, m.nodes[3].repair.all())
+		must(t, m.nodes[3].repair.repairAll())
 		m.repairAll()
 		for i, n := range m.copies("t") {
 			if n != 2 {
@@ -149,7 +149,7 @@ func TestTableThatIsDroppedWhileItIsRepairedLeavesNothing(t *testing.T) {
 	m := startMesh(t, 2, 1, true)
 	must(t, sample{seed: 1, rows: 400, chunkRows: 7}.load(m.nodes[0], "t"))
 	m.grow(true)
-	must(t, m.nodes[2].repair.all())
+	must(t, m.nodes[2].repair.repairAll())
 	var drop sync.Once
 	m.disks[0].Fail(func(o vfstest.Op) error {
 		if o.Kind == "rename" && strings.HasSuffix(o.To, packSuffix) {
@@ -167,9 +167,9 @@ func TestTableThatIsDroppedWhileItIsRepairedLeavesNothing(t *testing.T) {
 		return nil
 	})
 	for len(m.nodes[0].Tables()) > 0 {
-		_ = m.nodes[0].repair.all()
+		_ = m.nodes[0].repair.repairAll()
 	}
-	_ = m.nodes[0].repair.all()
+	_ = m.nodes[0].repair.repairAll()
 	m.forgetGone()
 	for i, d := range m.disks {
 		if n := packBytes(d); n > 0 {
@@ -183,7 +183,7 @@ func aloneTable(t *testing.T, disk *vfstest.Disk, s sample) (*Node, *stored) {
 	t.Helper()
 	n, err := openDisk(disk)
 	must(t, err)
-	n.place.(*storage.Directory).PackSize = 2 << 10
+	n.backend.(*storage.Directory).PackSize = 2 << 10
 	must(t, s.load(n, "t"))
 	return n, n.tables[n.catalogue.ids["t"]]
 }
@@ -200,10 +200,10 @@ func TestCrashWhileChunksAreRemoved(t *testing.T) {
 			for change, crashed := 0, true; crashed; change++ {
 				disk := vfstest.NewDisk()
 				n, st := aloneTable(t, disk, s)
-				c, err := st.loadHere()
+				c, err := st.loadLocal()
 				must(t, err)
 				died := dieAt(disk, change)
-				v, err := n.place.RemoveChunks(st.id, c.values, goes)
+				v, err := n.backend.RemoveChunks(st.id, c.values, goes)
 				crashed = died()
 				if crashed {
 					wantErr(t, err, vfstest.ErrCrashed)
@@ -262,15 +262,15 @@ func wantWithout(t *testing.T, disk *vfstest.Disk, s sample, goes map[int]bool, 
 
 // copyLacks copies the chunks that a node lacks, and removes nothing.
 func (n *Node) copyLacks() error {
-	n.repair.members, n.repair.right = n.Members(), map[string]bool{}
+	n.repair.members, n.repair.healthy = n.Members(), map[string]bool{}
 	tables, err := n.repair.tables()
 	for _, t := range tables {
-		if len(t.lacks) > 0 {
-			err = storage.WithCleanup(err, n.repair.copy(t.Table, t.lacks))
+		if len(t.missing) > 0 {
+			err = storage.WithCleanup(err, n.repair.copy(t.Table, t.missing))
 		}
 		err = storage.WithCleanup(err, t.Release())
 	}
-	n.repair.right = map[string]bool{}
+	n.repair.healthy = map[string]bool{}
 	return err
 }
 
@@ -279,7 +279,7 @@ func TestRemovalThatFailsIsDoneAgain(t *testing.T) {
 	for _, kind := range []string{"create", "write", "sync", "rename", "remove", "syncdir", "map"} {
 		m := startMesh(t, 2, 1, true)
 		if kind == "remove" { // packs with a single chunk are removed
-			m.nodes[0].place.(*storage.Directory).PackSize = 1 << 10
+			m.nodes[0].backend.(*storage.Directory).PackSize = 1 << 10
 		}
 		s := sample{seed: 1, rows: 160, chunkRows: 2}
 		must(t, s.load(m.nodes[0], "t"))
@@ -295,11 +295,11 @@ func TestRemovalThatFailsIsDoneAgain(t *testing.T) {
 			}
 			return err
 		})
-		err := m.nodes[0].repair.all()
+		err := m.nodes[0].repair.repairAll()
 		if !errors.Is(err, broken) {
 			t.Fatalf("%s: error is %v", kind, err)
 		}
-		b, err := m.nodes[0].keeps(m.nodes[0].catalogue.ids["t"])
+		b, err := m.nodes[0].durableChunks(m.nodes[0].catalogue.ids["t"])
 		must(t, err)
 		again, err := openDisk(m.disks[0].Clone())
 		must(t, err)
@@ -370,7 +370,7 @@ func (m *mesh) view(i int) *viewed {
 
 // A node confirms a copy to another one, and then finds that the other one is the home. It must not
 // count on that copy.
-func TestCopyThatIsAboutToGoIsNotCountedOn(t *testing.T) {
+func TestWithdrawnReplicaIsNotReliedOn(t *testing.T) {
 	m := startMesh(t, 1, 1, false)
 	s := sample{seed: 1, rows: 60, chunkRows: 2}
 	must(t, s.load(m.nodes[0], "t"))
@@ -379,8 +379,8 @@ func TestCopyThatIsAboutToGoIsNotCountedOn(t *testing.T) {
 	stays, goes := m.view(0), m.view(1)
 	both, first := stays.Members(), m.nodes[0].Self()
 	repair := func(i int) error {
-		r := &repairer{node: m.nodes[i], news: m.nodes[i].repair.news, ctx: t.Context()}
-		return r.all()
+		r := &repairer{node: m.nodes[i], newTables: m.nodes[i].repair.newTables, ctx: t.Context()}
+		return r.repairAll()
 	}
 	stays.see(first)
 	goes.see(first)
@@ -410,12 +410,12 @@ func (m *mesh) spoil(i int, name string) {
 	m.t.Helper()
 	tab, err := m.nodes[i].Table(m.t.Context(), name)
 	must(m.t, err)
-	tab.content.spoiled(m.nodes[i].remote, ErrCorrupt)
+	tab.content.markDamaged(m.nodes[i].remote, ErrCorrupt)
 	must(m.t, tab.Release())
 }
 
 // A node whose files are damaged does not confirm that it keeps them.
-func TestDamagedCopyIsNotCountedOn(t *testing.T) {
+func TestDamagedReplicaIsNotReliedOn(t *testing.T) {
 	m := startMesh(t, 1, 1, true)
 	must(t, sample{seed: 1, rows: 60, chunkRows: 2}.load(m.nodes[0], "t"))
 	m.grow(true)
@@ -423,14 +423,14 @@ func TestDamagedCopyIsNotCountedOn(t *testing.T) {
 	before := m.copies("t")
 	m.spoil(0, "t")
 	m.view(1).see(m.nodes[0].Self())
-	r := &repairer{node: m.nodes[1], news: m.nodes[1].repair.news, ctx: t.Context()}
-	wantErr(t, r.all(), errUnconfirmed)
+	r := &repairer{node: m.nodes[1], newTables: m.nodes[1].repair.newTables, ctx: t.Context()}
+	wantErr(t, r.repairAll(), errUnconfirmed)
 	if after := m.copies("t"); !slices.Equal(after, before) {
 		t.Errorf("copies: %v, were %v", after, before)
 	}
 }
 
-// A node does not put its damaged files aside while the only other copies may be about to go.
+// A node does not quarantine its damaged files while the only other replicas may be about to go.
 func TestDamagedFilesStayWhileOtherCopiesMayGo(t *testing.T) {
 	m := startMesh(t, 1, 1, true)
 	must(t, sample{seed: 1, rows: 60, chunkRows: 2}.load(m.nodes[0], "t"))
@@ -441,11 +441,11 @@ func TestDamagedFilesStayWhileOtherCopiesMayGo(t *testing.T) {
 	v.see(m.nodes[0].Self())
 	v.heard = func() {
 		m.spoil(0, "t")
-		r := &repairer{node: m.nodes[0], news: m.nodes[0].repair.news, ctx: t.Context()}
-		wantErr(t, r.all(), ErrCorrupt)
+		r := &repairer{node: m.nodes[0], newTables: m.nodes[0].repair.newTables, ctx: t.Context()}
+		wantErr(t, r.repairAll(), ErrCorrupt)
 	}
-	r := &repairer{node: m.nodes[1], news: m.nodes[1].repair.news, ctx: t.Context()}
-	_ = r.all()
+	r := &repairer{node: m.nodes[1], newTables: m.nodes[1].repair.newTables, ctx: t.Context()}
+	_ = r.repairAll()
 }
 
 // Each chunk always has as many copies as it should have, whatever the nodes see of each other and
@@ -478,8 +478,8 @@ func TestNoTwoNodesRemoveWhatTheOtherCountsOn(t *testing.T) {
 			var repairing sync.WaitGroup
 			for i, n := range m.nodes {
 				change(i)
-				r := &repairer{node: n, delay: repairDelay, news: n.repair.news, ctx: t.Context()}
-				repairing.Go(func() { _ = r.all() })
+				r := &repairer{node: n, delay: repairDelay, newTables: n.repair.newTables, ctx: t.Context()}
+				repairing.Go(func() { _ = r.repairAll() })
 			}
 			repairing.Wait()
 			removed := 0

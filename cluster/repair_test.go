@@ -17,17 +17,17 @@ import (
 func (m *mesh) repairAll() {
 	m.t.Helper()
 	for _, n := range m.alive() {
-		if err := n.repair.all(); err != nil && !errors.Is(err, errUnconfirmed) {
+		if err := n.repair.repairAll(); err != nil && !errors.Is(err, errUnconfirmed) {
 			m.t.Fatal(err)
 		}
 	}
 	for _, n := range m.alive() {
-		must(m.t, n.repair.all())
+		must(m.t, n.repair.repairAll())
 	}
 	m.wantHomes()
 }
 
-// forgetGone lets the time pass for which nodes keep tables that are gone.
+// forgetGone lets the time pass for which nodes retain tables that are gone.
 func (m *mesh) forgetGone() {
 	for _, n := range m.alive() {
 		for n.evictRetained() {
@@ -91,7 +91,7 @@ func TestChunksOfALostNodeAreCopiedAnew(t *testing.T) {
 	}
 }
 
-// If some chunks of a table have no live copy, the others get theirs all the same.
+// If some chunks of a table have no live copy, the others get theirs anyway.
 func TestChunksAreCopiedAlthoughOthersAreLost(t *testing.T) {
 	for _, disks := range []bool{false, true} {
 		m := startMesh(t, 5, 2, disks)
@@ -101,7 +101,7 @@ func TestChunksAreCopiedAlthoughOthersAreLost(t *testing.T) {
 		before := m.copies("t")
 		for range 2 {
 			for _, n := range m.alive() {
-				if err := n.repair.all(); err != nil && !errors.Is(err, ErrNoValue) && !errors.Is(err, errUnconfirmed) {
+				if err := n.repair.repairAll(); err != nil && !errors.Is(err, ErrNoValue) && !errors.Is(err, errUnconfirmed) {
 					t.Error(err)
 				}
 			}
@@ -211,7 +211,7 @@ func TestEmptyTablesOutliveTheirNodes(t *testing.T) {
 // copiesOf returns the number of nodes that have a value.
 func (m *mesh) copiesOf(k Key) (count int) {
 	for _, n := range m.alive() {
-		if _, err := n.place.Get(k); err == nil {
+		if _, err := n.backend.Get(k); err == nil {
 			count++
 		}
 	}

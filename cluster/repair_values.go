@@ -7,27 +7,27 @@ import (
 	"slices"
 )
 
-// Each value that does not belong to a table is copied by one node: by its home while that is a
-// member, and otherwise by the first member that has a copy, in the order of rank. Only the home
+// Each value that does not belong to a table is replicated by one node: by its home while that is a
+// member, and otherwise by the first member that has a replica, in the order of rank. Only the home
 // knows that a value was deleted. If the home is gone, and a node comes back that missed the
-// deletion, its copy counts like any other, for readers too. Surplus copies stay.
+// deletion, its replica is as valid as any other, for readers too. Surplus replicas stay.
 
-// holdAtATime is the number of keys in a request.
-const holdAtATime = 1 << 10
+// keysPerRequest is the number of keys in a request.
+const keysPerRequest = 1 << 10
 
-// values copies the values on this node to members that should have a copy and have none.
+// values copies the values on this node to members that should have a replica and have none.
 func (r *repairer) values() error {
-	if r.node.replicas < 2 && !r.node.Self().Departing || r.valuesRight {
+	if r.node.replicas < 2 && !r.node.Self().Departing || r.valuesHealthy {
 		return nil
 	}
-	keys, errs := r.node.place.Keys("")
-	if errors.Is(errs, ErrCorrupt) { // other nodes have copies, or nobody can read it any more
+	keys, errs := r.node.backend.Keys("")
+	if errors.Is(errs, ErrCorrupt) { // other nodes have replicas, or nobody can read it any more
 		errs = nil
 	}
-	for part := range slices.Chunk(keys, holdAtATime) {
+	for part := range slices.Chunk(keys, keysPerRequest) {
 		errs = errors.Join(errs, r.someValues(part))
 	}
-	r.valuesRight = errs == nil
+	r.valuesHealthy = errs == nil
 	return errs
 }
 
@@ -39,7 +39,7 @@ func (r *repairer) someValues(keys []Key) error {
 	var errs []error
 	for i, k := range keys {
 		if at := held[k.Home]; at != nil && !at[i] {
-			// The value was deleted at its home, or is damaged there. Then reading it makes it good.
+			// The value was deleted at its home, or is damaged there. Then reading it repairs it.
 			_, _ = r.node.store.fetch(r.ctx, k.Home, kindGet, k)
 		}
 		to := r.lacking(k, func(m Member) bool { return held[m.ID][i] })
@@ -83,7 +83,7 @@ func (r *repairer) lacking(k Key, has func(Member) bool) []Member {
 	if home && k.Home != n.id {
 		return nil
 	}
-	want := n.replicas // copies that there should be beside the home
+	want := n.replicas // replicas that there should be beside the home
 	if home {
 		want--
 	}
@@ -106,7 +106,7 @@ func (r *repairer) lacking(k Key, has func(Member) bool) []Member {
 func (r *repairer) copyValue(k Key, to []Member) error {
 	s := r.node.store
 	return s.change(r.ctx, k, func(Key) error {
-		v, err := r.node.place.Get(k)
+		v, err := r.node.backend.Get(k)
 		if errors.Is(err, ErrNoValue) { // deleted meanwhile
 			return nil
 		}
@@ -133,7 +133,7 @@ func (n *Node) holds(ctx context.Context, request []byte) ([]byte, error) {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		_, err := n.place.Get(k)
+		_, err := n.backend.Get(k)
 		if err != nil && !errors.Is(err, ErrNoValue) && !errors.Is(err, ErrCorrupt) {
 			return nil, fmt.Errorf("look for %s: %w", k.Name, err)
 		}

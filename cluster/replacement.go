@@ -10,8 +10,8 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
-// Replacement puts a new table in the place of one from whose rows it may be made. Rows that others
-// append meanwhile are not lost: the caller adds those that Later returns, or begins again after
+// Replacement replaces a table by a new one, which may be made from its rows. Rows that others
+// append meanwhile are not lost: the caller adds those that Later returns, or retries after
 // ErrReplaced. Rows that nodes out of reach have accepted go to another table when these are back:
 // see [Snapshot.Recovered].
 //
@@ -31,23 +31,23 @@ type Replacement struct {
 	release []func()
 }
 
-// Claims that are no names, because these are UTF-8.
+// Prefixes of locks. They cannot clash with names of tables, which are UTF-8.
 const (
-	claimReplacing = "\xffreplacing " // by those who make a table from the one with the name
-	claimMerging   = "\xffmerging "   // of small segments
-	claimAppending = "\xffappending " // while a segment is published
+	lockReplacing  = "\xffreplacing " // by those who make a table from the one with the name
+	lockCompacting = "\xffmerging "   // of small segments
+	lockAppending  = "\xffappending " // while a segment is published
 
-	claimRecovering = "\xffrecovering " // the late rows of a superseded table, whose id follows
+	lockRecovering = "\xffrecovering " // the late rows of a superseded table, whose id follows
 )
 
 // Replacing starts a Replacement. Only one at a time runs for a name, and the table's segments are
 // not merged meanwhile. The caller must call End.
 func (n *Node) Replacing(ctx context.Context, name string) (*Replacement, error) {
 	r := &Replacement{node: n, name: name}
-	release, err := n.claim(ctx, claimReplacing+name)
+	release, err := n.lock(ctx, lockReplacing+name)
 	if err == nil {
 		r.release = append(r.release, release)
-		err = r.hold(ctx, claimMerging)
+		err = r.hold(ctx, lockCompacting)
 	}
 	if err != nil {
 		r.End()
@@ -62,13 +62,13 @@ func (r *Replacement) Hold(ctx context.Context) error {
 		return nil
 	}
 	r.holds = true
-	return failTable("replace", r.name, r.hold(ctx, claimAppending))
+	return failTable("replace", r.name, r.hold(ctx, lockAppending))
 }
 
-// hold takes a claim on each node, always in the same order.
+// hold takes a lock on each node, always in the same order.
 func (r *Replacement) hold(ctx context.Context, claim string) error {
 	for _, m := range r.node.Members() {
-		release, granted, err := r.node.borrow(ctx, m, claim+r.name)
+		release, granted, err := r.node.lockAt(ctx, m, claim+r.name)
 		if err != nil {
 			return err
 		}
@@ -118,7 +118,7 @@ func (r *Replacement) Later(ctx context.Context) (*Table, error) {
 func (r *Replacement) Create(ctx context.Context) (*Writer, error) {
 	w, err := r.node.Replace(ctx, r.name)
 	if err == nil {
-		w.over = r
+		w.replacement = r
 	}
 	return w, err
 }

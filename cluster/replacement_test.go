@@ -11,7 +11,7 @@ import (
 )
 
 // replaceByItself puts a table of the same rows in the place of t, and returns whether it had to
-// begin again. during runs when the rows were read.
+// retry. during runs when the rows were read.
 func replaceByItself(t *testing.T, n *Node, during func()) (again bool) {
 	t.Helper()
 	again, err := replaceByCopy(t.Context(), n, "t", during)
@@ -141,8 +141,8 @@ func TestAReplacementKeepsWhatOthersAppend(t *testing.T) {
 	}
 }
 
-func TestAReplacementBeginsAgainIfTheTableIsAnotherOne(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+func TestAReplacementRetriesIfTheTableIsAnotherOne(t *testing.T) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		create := func() {
 			w, err := n.Create(t.Context(), "t")
 			must(t, err)

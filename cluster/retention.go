@@ -11,20 +11,20 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// A table or segment that has left the catalogue is retired: its node keeps it for a while, because
-// queries of other nodes may still ask for it (see sweepTime). So that their number does not grow
-// with the rate of changes, the node asks all members which of them are in use, and removes the
-// others early.
+// A table or segment that has left the catalogue is retired: its node retains it for a while,
+// because queries of other nodes may still ask for it (see retentionTime). So that their number
+// does not grow with the rate of changes, the node asks all members which of them are in use, and
+// removes the others early.
 const (
 	collectEvery = 64   // retirements
-	mostRetired  = 4096 // beyond these the oldest go, even if a member uses them or cannot say
+	maxRetired   = 4096 // beyond these the oldest go, even if a member uses them or cannot say
 )
 
 // retention knows the retired tables of a node.
 type retention struct {
 	mu sync.Mutex
-	// all has those that are kept or that a query holds, by id. A query may hold one that the node no
-	// longer keeps.
+	// all has those that are retained or that a query holds, by id. A query may hold one that the node
+	// no longer retains.
 	all        map[string]retired
 	count      int // of all retirements
 	collected  int // count when the last collection began
@@ -89,11 +89,11 @@ func (r *retention) close() {
 
 // collect removes the retired tables that no member uses.
 func (n *Node) collect() error {
-	ids, kept := n.keptRetired()
+	ids, kept := n.retainedTables()
 	if len(ids) == 0 {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), askTime)
+	ctx, cancel := context.WithTimeout(context.Background(), probeTimeout)
 	defer cancel()
 	members, request := n.Members(), []byte(strings.Join(ids, idSeparator))
 	answers := make([][]byte, len(members))
@@ -107,15 +107,15 @@ func (n *Node) collect() error {
 	err := g.Wait() // a node of an earlier release does not know the request
 	for i, p := range kept {
 		used := err != nil || slices.ContainsFunc(answers, func(a []byte) bool { return len(a) != len(ids) || a[i] != 0 })
-		if !used || len(kept)-i > mostRetired {
-			_ = p.forget() // else the next Open does it
+		if !used || len(kept)-i > maxRetired {
+			_ = p.discard() // else the next Open does it
 		}
 	}
 	return err
 }
 
-// keptRetired returns the retired tables that the node keeps, the oldest first.
-func (n *Node) keptRetired() (ids []string, kept []*prepared) {
+// retainedTables returns the retired tables that the node retains, the oldest first.
+func (n *Node) retainedTables() (ids []string, kept []*prepared) {
 	n.retention.mu.Lock()
 	all := slices.Collect(maps.Values(n.retention.all))
 	n.retention.mu.Unlock()

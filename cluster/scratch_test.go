@@ -12,7 +12,7 @@ import (
 )
 
 func TestScratchGivesBackWhatItGot(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		s := sample{seed: 1, rows: 300, chunkRows: 7}
 		want, _ := s.arrays()
 		chunks, dicts := s.arrays()

@@ -11,9 +11,9 @@ import (
 
 // resolveSegments finds the segments of each table, in the order in which they were made.
 func (c *catalogue) resolveSegments() {
-	c.over = c.entries.Over()
+	c.obsolete = c.entries.Over()
 	for id, e := range c.live() {
-		if e.Of != "" && !c.over[id] {
+		if e.Of != "" && !c.obsolete[id] {
 			c.segments[e.Of] = append(c.segments[e.Of], id)
 		}
 	}
@@ -26,11 +26,11 @@ func (c *catalogue) resolveSegments() {
 // have the table's columns. If there is no such table, Append or Writer.Commit returns ErrNoTable.
 // Several nodes may append to a table at the same time.
 func (n *Node) Append(ctx context.Context, name string) (*Writer, error) {
-	w, err := n.appending(ctx, name)
+	w, err := n.newSegmentWriter(ctx, name)
 	return w, failTable("append to", name, err)
 }
 
-func (n *Node) appending(ctx context.Context, name string) (*Writer, error) {
+func (n *Node) newSegmentWriter(ctx context.Context, name string) (*Writer, error) {
 	if n.reader != nil {
 		return nil, ErrReadOnly
 	}
@@ -52,38 +52,38 @@ func (n *Node) appending(ctx context.Context, name string) (*Writer, error) {
 	return w, nil
 }
 
-// sweep removes the entries that no longer count, and their values. n.change must be held.
+// sweep removes the obsolete entries and their values. n.change must be held.
 func (n *Node) sweep() {
 	n.mu.Lock()
-	over := n.catalogue.over
-	n.catalogue.over = nil
+	obsolete := n.catalogue.obsolete
+	n.catalogue.obsolete = nil
 	var superseded []*stored
 	gone, kept := map[string]*stored{}, map[string]bool{}
 	for _, id := range n.catalogue.superseded { // its entry stays
 		if s := n.tables[id]; s != nil {
 			delete(n.tables, id)
 			if n.net != nil {
-				n.shelve(s, sweepTime, false)
+				n.retain(s, retentionTime, false)
 			} else {
 				superseded = append(superseded, s)
 			}
 		}
 	}
-	for _, segments := range []bool{false, true} { // they are kept with their table
-		for id := range over {
+	for _, segments := range []bool{false, true} { // they are retained with their table
+		for id := range obsolete {
 			e := n.catalogue.live()[id]
 			if segments != (e.Of != "") {
 				continue
 			}
 			s := n.tables[id]
 			delete(n.tables, id)
-			// Queries of other nodes may ask for it at any moment.
-			within := sweepTime
+			// Queries of other nodes may ask for it at any time.
+			ttl := retentionTime
 			if p := n.prepared[e.Of]; p != nil {
-				within = p.within
+				ttl = p.ttl
 			}
 			if kept[id] = n.net != nil && s != nil && (e.Of == "" || n.tables[e.Of] != nil || n.prepared[e.Of] != nil); kept[id] {
-				n.shelve(s, within, false)
+				n.retain(s, ttl, false)
 				s = nil
 			}
 			gone[id] = s
@@ -91,13 +91,13 @@ func (n *Node) sweep() {
 	}
 	n.mu.Unlock()
 	for _, s := range superseded {
-		n.place.RemoveValues(s.id)
+		n.backend.RemoveValues(s.id)
 		_ = s.release()
 	}
 	for id, s := range gone {
 		e, _ := n.entry(id)
 		stay := Entry{ID: id, Dropped: true}
-		dropped := e.Of == "" && e.Named.Count > 0 && n.place.PutEntry(stay) == nil
+		dropped := e.Of == "" && e.Named.Count > 0 && n.backend.PutEntry(stay) == nil
 		n.mu.Lock()
 		n.catalogue.entries.Delete(id)
 		if dropped {
@@ -105,10 +105,10 @@ func (n *Node) sweep() {
 		}
 		n.mu.Unlock()
 		if !dropped {
-			n.place.DiscardEntry(id)
+			n.backend.DiscardEntry(id)
 		}
 		if !kept[id] {
-			n.place.RemoveValues(id)
+			n.backend.RemoveValues(id)
 		}
 		if s != nil {
 			_ = s.release()
@@ -116,10 +116,10 @@ func (n *Node) sweep() {
 	}
 }
 
-// sweepTime is how long a node of a cluster keeps a table that was replaced, or a segment whose
-// rows are in another one now. Queries that began before may still ask for it.
-const sweepTime = 10 * time.Minute
+// retentionTime is how long a node of a cluster retains a table that was replaced, or a segment
+// whose rows are in another one now. Queries that began before may still ask for it.
+const retentionTime = 10 * time.Minute
 
-// dropTime is how long it keeps a table that was dropped. That is shorter, because a DROP should
-// make room.
-const dropTime = 10 * time.Second
+// dropRetentionTime is how long it retains a table that was dropped. That is shorter, because a
+// DROP should free space.
+const dropRetentionTime = 10 * time.Second

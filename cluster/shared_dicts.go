@@ -8,10 +8,10 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// sharedDicts is what the versions of a table share, so that a new one costs little. It belongs to the
-// content of the first piece. Its dictionaries only grow, and codes never change, so the recoded
-// arrays of a piece are right in all versions that have it. In a cluster it may have to begin
-// again; see canonical.
+// sharedDicts is what the versions of a table share, so that a new one costs little. It belongs to
+// the content of the first piece. Its dictionaries only grow, and codes never change, so the
+// recoded arrays of a piece are right in all versions that have it. In a cluster it may have to be
+// rebuilt; see canonical.
 type sharedDicts struct {
 	recoded *storage.Cache
 	budget  column.Budget
@@ -19,7 +19,7 @@ type sharedDicts struct {
 }
 
 type growingDict struct {
-	turn    turn // held by who uses the fields below
+	mu      ctxMutex // held by whoever uses the fields below
 	strings *column.DictGrower
 	first   int                    // strings of the first piece
 	codes   map[*content]*recoding // of segments
@@ -32,8 +32,8 @@ type recoding struct {
 	codes []uint32    // nil if they are the same
 	gone  atomic.Bool // no later version has the segment
 
-	// The segment has so many strings. After before others, it was found to have added its new ones
-	// in their order, which made after.
+	// strings is the size of the segment's dictionary. The other fields cache the result of canonical:
+	// after before strings, it adds its new ones in order, up to a total of after.
 	strings, before, after int
 	lacks                  bool // some have NoCode
 }
@@ -44,7 +44,7 @@ func (t *Table) sharedDicts() *sharedDicts {
 	c.dictsOnce.Do(func() {
 		c.dicts = &sharedDicts{recoded: t.stored.node.recoded, budget: t.stored.node.memory, columns: make([]growingDict, len(c.manifest.Fields))}
 		for i := range c.dicts.columns {
-			c.dicts.columns[i].turn = newTurn()
+			c.dicts.columns[i].mu = newCtxMutex()
 		}
 	})
 	return c.dicts
@@ -53,10 +53,10 @@ func (t *Table) sharedDicts() *sharedDicts {
 // merge returns the dictionary of a column of all pieces, and the codes there of each piece.
 func (g *sharedDicts) merge(ctx context.Context, pieces []*Table, col int) (*column.Dict, []*recoding, error) {
 	d := &g.columns[col]
-	if err := d.turn.take(ctx); err != nil {
+	if err := d.mu.lock(ctx); err != nil {
 		return nil, nil, err
 	}
-	defer d.turn.pass()
+	defer d.mu.unlock()
 	fresh := d.strings == nil
 	codes, err := d.add(ctx, pieces, col)
 	if err == nil && !fresh && pieces[0].Shared() && !d.canonical(codes) {
@@ -147,7 +147,7 @@ func (d *growingDict) canonical(codes []*recoding) bool {
 	return !full || next == lenOf(d.strings.Dict()) // else strings of other versions have taken the room
 }
 
-// forget frees what is kept of the segments that are not among pieces.
+// forget frees what is cached for the segments that are not among pieces.
 func (g *sharedDicts) forget(d *growingDict, pieces []*Table) {
 	old := d.codes
 	d.codes = map[*content]*recoding{}

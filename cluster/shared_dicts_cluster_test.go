@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// Codes travel between nodes. A merge moves the first row behind that of the other node.
-func TestCodesOfAGrownTableDoNotDependOnWhatANodeHasRead(t *testing.T) {
+// Codes travel between nodes. A merge moves the first row after that of the other node.
+func TestCodesOfSegmentsDoNotDependOnWhatANodeHasRead(t *testing.T) {
 	m, fields := startMesh(t, 2, 2, false), sampleFields[1:2]
 	stringsAt := func(n *Node) []string {
 		tab, err := n.Table(t.Context(), "t")

@@ -31,7 +31,7 @@ func readKinds(t *testing.T, n *Node) {
 	must(t, tab.Release())
 }
 
-func TestVersionsShareWhatIsKeptForThem(t *testing.T) {
+func TestVersionsShareCachedArrays(t *testing.T) {
 	for _, dir := range []string{"", t.TempDir()} {
 		budget := &countingBudget{}
 		n := open(t, Options{Dir: dir, Memory: budget})
@@ -58,7 +58,7 @@ func TestVersionsShareWhatIsKeptForThem(t *testing.T) {
 	}
 }
 
-func TestRecodedArraysMakeRoomForOthers(t *testing.T) {
+func TestRecodedArraysAreEvicted(t *testing.T) {
 	budget := &countingBudget{}
 	n := open(t, Options{Dir: t.TempDir(), Memory: budget})
 	s := sample{seed: 1, rows: 2000, chunkRows: 100, columns: 2}

@@ -371,7 +371,7 @@ func (s *simulation) read(m *machine) {
 }
 
 // settle ends all trouble, and checks that everything is well and nothing was lost. Then surplus
-// nodes leave for good. Sometimes as many disks are lost or damaged as the replicas allow.
+// nodes leave permanently. Sometimes as many disks are lost or damaged as the replicas allow.
 func (s *simulation) settle() {
 	s.reseed()
 	s.network.Heal()
@@ -406,8 +406,8 @@ func (s *simulation) settle() {
 				s.damage(s.pick(running))
 			}
 		}
-		time.Sleep(2 * verifyPause) // until all damage is found
-		s.settled(2 * time.Hour)    // the next loss needs all copies in place
+		time.Sleep(2 * scrubInterval) // until all damage is found
+		s.settled(2 * time.Hour)      // the next loss needs all copies in place
 		s.check()
 	}
 	for len(s.running()) < s.size {
@@ -421,7 +421,7 @@ func (s *simulation) lose(m *machine) {
 	defer s.mu.Unlock()
 	for k := range s.put {
 		if !slices.ContainsFunc(s.running(), func(o *machine) bool {
-			_, err := o.node.place.Get(k)
+			_, err := o.node.backend.Get(k)
 			return o != m && err == nil
 		}) {
 			delete(s.put, k)

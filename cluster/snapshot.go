@@ -6,22 +6,22 @@ import (
 	"slices"
 )
 
-// Snapshot is the catalogue as it was at one time. All tables and views that a Snapshot returns belong
-// together.
+// Snapshot is the catalogue as it was at one time. The tables and views that it returns are
+// consistent with each other.
 type Snapshot struct {
 	node *Node
-	naming
+	nameIndex
 }
 
-// ErrStaleSnapshot means that a table of a Snapshot is gone by now. Take another Snapshot, and open all of its
-// tables.
+// ErrStaleSnapshot means that a table was dropped, replaced or compacted after the Snapshot was
+// taken. Retry with a new Snapshot, and open all tables from that.
 var ErrStaleSnapshot = errors.New("the tables have changed meanwhile")
 
 // Snapshot returns the catalogue as it is now.
 func (n *Node) Snapshot() Snapshot {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
-	return Snapshot{n, n.catalogue.naming}
+	return Snapshot{n, n.catalogue.nameIndex}
 }
 
 // Tables returns the names of all tables, sorted.
@@ -51,7 +51,7 @@ func (m Snapshot) Table(ctx context.Context, name string) (*Table, error) {
 	}
 	all, err := m.find(name)
 	if errors.Is(err, ErrNoTable) {
-		err = m.node.nameless(ctx, name)
+		err = m.node.damageByName(ctx, name)
 	}
 	if err != nil {
 		return nil, failTable("open", name, err)

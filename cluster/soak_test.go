@@ -14,7 +14,8 @@ import (
 )
 
 // countCollections adds the lengths of all maps and slices in v, and in the structs of this package
-// and of storage that it points to, by the names of their fields. So it also finds fields that come later.
+// and of storage that it points to, by the names of their fields. So it also finds fields that come
+// later.
 func countCollections(counts map[string]int, name string, v reflect.Value, seen map[uintptr]bool) {
 	switch v.Kind() {
 	case reflect.Map, reflect.Slice:
@@ -73,7 +74,7 @@ func TestResourcesStayFlatDuringADayOfInserts(t *testing.T) {
 				insert(time.Second / 110)
 			}
 			synctest.Wait()
-			// Each node has less than compactionFanIn segments of each of three sizes, and keeps those
+			// Each node has less than compactionFanIn segments of each of three sizes, and retains those
 			// of all nodes, in two files each.
 			most := len(nodes) * (2*collectEvery + 3*compactionFanIn*len(nodes))
 			for what, count := range countResources(nodes, disks) {
@@ -81,7 +82,7 @@ func TestResourcesStayFlatDuringADayOfInserts(t *testing.T) {
 				switch what {
 				case "files":
 					limit = 2 * most
-				case "descriptors", "Node.catalogue.entries.dropped", "Node.compactor.queue", "Node.claims.all":
+				case "descriptors", "Node.catalogue.entries.dropped", "Node.compactor.queue", "Node.locks.all":
 					limit = 0
 				case "goroutines":
 					limit = 40

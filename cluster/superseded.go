@@ -15,20 +15,20 @@ import (
 	"github.com/eau2db/eau2/internal/codec"
 )
 
-// Endings of the names of tables.
+// Suffixes of the names of tables.
 const (
 	supersededSuffix = "@replaced"  // only nodes that do not know supersessions show this name
 	recoveredSuffix  = "@recovered" // the table with the late rows; a number may follow
 )
 
-// supersede returns the entry of a table as that of a superseded one. over is the Replacement, or
-// nil.
-func (n *Node) supersede(ctx context.Context, e Entry, over *Replacement) Entry {
+// supersede returns the entry of a table as that of a superseded one. replacement is the
+// Replacement, or nil.
+func (n *Node) supersede(ctx context.Context, e Entry, replacement *Replacement) Entry {
 	r := &storage.Supersession{At: time.Now(), Absent: n.absent(), Seen: map[string][]storage.Span{}}
 	segments := n.segmentEntries(e.ID)
-	if over != nil && over.seen != "" { // others may have arrived since allows has looked
+	if replacement != nil && replacement.seen != "" { // others may have arrived since checkCommit has looked
 		read := map[string]bool{}
-		for id := range strings.SplitSeq(over.seen, idSeparator) {
+		for id := range strings.SplitSeq(replacement.seen, idSeparator) {
 			read[id] = true
 		}
 		segments = slices.DeleteFunc(segments, func(s Entry) bool { return !read[s.ID] })
@@ -36,20 +36,20 @@ func (n *Node) supersede(ctx context.Context, e Entry, over *Replacement) Entry 
 	hashed := map[string]int64{} // rows, by node
 	for _, s := range slices.Backward(segments) {
 		node, seen := s.Made.Node, storage.SpanOf(s)
-		if hashed[node] < mergedRows && !n.isMember(node) {
-			seen.Rows, seen.Hash = n.hashSegment(ctx, s.ID, mergedRows-hashed[node])
-			hashed[node] += cmp.Or(seen.Rows, mergedRows)
+		if hashed[node] < maxMergedRows && !n.isMember(node) {
+			seen.Rows, seen.Hash = n.hashSegment(ctx, s.ID, maxMergedRows-hashed[node])
+			hashed[node] += cmp.Or(seen.Rows, maxMergedRows)
 		}
 		r.Seen[node] = append(r.Seen[node], seen)
 	}
 	for _, spans := range r.Seen {
 		slices.Reverse(spans)
 	}
-	e.Name, e.Named, e.View = withSuffix(e.Name, supersededSuffix), n.next(), r.Mark()
+	e.Name, e.Named, e.View = withSuffix(e.Name, supersededSuffix), n.nextStamp(), r.Mark()
 	return e
 }
 
-// withSuffix returns a name with an ending. It leaves room for a number.
+// withSuffix returns a name with a suffix. It leaves room for a number.
 func withSuffix(name, suffix string) string {
 	return strings.ToValidUTF8(name[:min(len(name), storage.MaxName-len(suffix)-10)], "") + suffix
 }

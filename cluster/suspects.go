@@ -13,8 +13,8 @@ import (
 )
 
 // A node whose disk is full, or can no longer be written for another reason, holds up nobody. Other
-// nodes give it no chunks of new tables, as if it had died. It takes over changes of the catalogue
-// in memory, and the repairer writes them as soon as there is room.
+// nodes give it no chunks of new tables, as if it had died. It applies changes of the catalogue in
+// memory, and the repairer writes them as soon as there is room.
 
 // diskErrors are the errors of a disk that stores nothing more, with the names that other nodes
 // know them by.
@@ -38,20 +38,20 @@ type fullError struct{ error }
 func (e fullError) Unwrap() error        { return e.error }
 func (e fullError) Is(target error) bool { return target == ErrUnavailable }
 
-// suspects are about members that failed to store something: their disk is full, or they have died
+// suspects are the members that failed to store something: their disk is full, or they have died
 // and gossip has not found out yet.
 type suspects struct {
-	mu    sync.Mutex
-	asked map[string]time.Time // when they failed to store something, by id; zero if they must be asked
-	errs  map[string]error     // why they failed, by id
+	mu       sync.Mutex
+	failedAt map[string]time.Time // when they failed to store something, by id; zero if they must be asked
+	errs     map[string]error     // why they failed, by id
 }
 
-// why returns the errors of the members that are in doubt.
-func (d *suspects) why() error {
+// causes returns the errors of the suspected members.
+func (d *suspects) causes() error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	var errs []error
-	for _, id := range slices.Sorted(maps.Keys(d.asked)) {
+	for _, id := range slices.Sorted(maps.Keys(d.failedAt)) {
 		errs = append(errs, d.errs[id])
 	}
 	return errors.Join(errs...)
@@ -59,17 +59,17 @@ func (d *suspects) why() error {
 
 // note notes when and why a member has failed. d.mu must be held.
 func (d *suspects) note(m Member, at time.Time, err error) {
-	if d.asked == nil {
-		d.asked, d.errs = map[string]time.Time{}, map[string]error{}
+	if d.failedAt == nil {
+		d.failedAt, d.errs = map[string]time.Time{}, map[string]error{}
 	}
-	d.asked[m.ID], d.errs[m.ID] = at, atMember(m, err)
+	d.failedAt[m.ID], d.errs[m.ID] = at, atMember(m, err)
 }
 
 const (
-	// roomTime is how long a node believes that a member can store nothing, before it asks again.
-	roomTime = 10 * time.Second
-	// askTime is how long it waits for the answer.
-	askTime = time.Second
+	// suspectTime is how long a node believes that a member can store nothing, before it asks again.
+	suspectTime = 10 * time.Second
+	// probeTimeout is how long it waits for the answer.
+	probeTimeout = time.Second
 )
 
 // atMember adds the name of a member to err. If the member could not store something, the next
@@ -86,82 +86,82 @@ func (n *Node) atMember(m Member, err error) error {
 	n.suspects.mu.Lock()
 	defer n.suspects.mu.Unlock()
 	n.suspects.note(m, at, err)
-	others := slices.ContainsFunc(members, func(m Member) bool { _, doubtful := n.suspects.asked[m.ID]; return !doubtful })
+	others := slices.ContainsFunc(members, func(m Member) bool { _, suspected := n.suspects.failedAt[m.ID]; return !suspected })
 	if !full || !others {
 		return atMember(m, err)
 	}
 	return fullError{atMember(m, err)}
 }
 
-// storing returns the members that can store a new table. If none can, it returns all.
-func (n *Node) storing(ctx context.Context) []Member {
+// writableMembers returns the members that can store a new table. If none can, it returns all.
+func (n *Node) writableMembers(ctx context.Context) []Member {
 	members := staying(n.net.Members())
 	n.suspects.mu.Lock()
-	asked := maps.Clone(n.suspects.asked)
+	asked := maps.Clone(n.suspects.failedAt)
 	n.suspects.mu.Unlock()
 	ask := slices.ContainsFunc(members, func(m Member) bool {
-		at, doubtful := asked[m.ID]
-		return doubtful && time.Since(at) >= roomTime
+		at, suspected := asked[m.ID]
+		return suspected && time.Since(at) >= suspectTime
 	})
 	if ask { // all of them, because others may have been lost with that one
 		var asking task.Group
 		for _, m := range members {
-			asking.Go(func() error { n.askRoom(ctx, m); return nil })
+			asking.Go(func() error { n.probeSpace(ctx, m); return nil })
 		}
-		_ = asking.Wait() // after a panic the member stays in doubt
+		_ = asking.Wait() // after a panic the member stays suspected
 	}
 	n.suspects.mu.Lock()
 	defer n.suspects.mu.Unlock()
-	can := slices.DeleteFunc(slices.Clone(members), func(m Member) bool { _, doubtful := n.suspects.asked[m.ID]; return doubtful })
+	can := slices.DeleteFunc(slices.Clone(members), func(m Member) bool { _, suspected := n.suspects.failedAt[m.ID]; return suspected })
 	if len(can) == 0 {
 		return members
 	}
 	return can
 }
 
-// askRoom asks a member whether it can store something.
-func (n *Node) askRoom(ctx context.Context, m Member) {
-	ctx, cancel := context.WithTimeout(ctx, askTime)
+// probeSpace asks a member whether it can store something.
+func (n *Node) probeSpace(ctx context.Context, m Member) {
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 	_, err := n.call(ctx, m, kindRoom, nil)
 	n.suspects.mu.Lock()
 	defer n.suspects.mu.Unlock()
 	if err == nil {
-		delete(n.suspects.asked, m.ID)
+		delete(n.suspects.failedAt, m.ID)
 	} else {
 		n.suspects.note(m, time.Now(), err)
 	}
 }
 
-// owe notes changes of the catalogue that could not be written, and returns nil. If no other node
-// has them, or the cause is not the disk, it returns err.
-func (n *Node) owe(entries []Entry, err error) error {
+// markDirty notes changes of the catalogue that could not be written, and returns nil. If no other
+// node has them, or the cause is not the disk, it returns err.
+func (n *Node) markDirty(entries []Entry, err error) error {
 	if n.net == nil || !isDiskError(err) || len(n.net.Members()) < 2 {
 		return err
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.owed == nil {
-		n.owed = map[string]bool{}
+	if n.dirty == nil {
+		n.dirty = map[string]bool{}
 	}
 	for _, e := range entries {
-		n.owed[e.ID] = true
+		n.dirty[e.ID] = true
 	}
 	return nil
 }
 
-// writeAllOwed is writeOwed for a caller that does not hold n.change.
-func (n *Node) writeAllOwed() error {
+// lockAndFlushDirty is flushDirty for a caller that does not hold n.change.
+func (n *Node) lockAndFlushDirty() error {
 	n.change.Lock()
 	defer n.change.Unlock()
-	return n.writeOwed()
+	return n.flushDirty()
 }
 
-// writeOwed writes the changes of the catalogue that are only in memory. The caller must hold
+// flushDirty writes the changes of the catalogue that are only in memory. The caller must hold
 // n.change.
-func (n *Node) writeOwed() error {
+func (n *Node) flushDirty() error {
 	n.mu.RLock()
-	ids := slices.Collect(maps.Keys(n.owed))
+	ids := slices.Collect(maps.Keys(n.dirty))
 	var entries []Entry
 	for _, id := range ids {
 		if e, known := n.catalogue.entries.Get(id); known {
@@ -172,11 +172,11 @@ func (n *Node) writeOwed() error {
 	if len(ids) == 0 {
 		return nil
 	}
-	if err := n.place.PutEntries(entries); err != nil {
+	if err := n.backend.PutEntries(entries); err != nil {
 		return err
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.owed = nil
+	n.dirty = nil
 	return nil
 }

@@ -85,7 +85,7 @@ func TestFullDiskOfOneNodeHoldsUpNobody(t *testing.T) {
 }
 
 // If there is no other node for the copies, the node says so, until they are there.
-func TestTooFewCopiesAreReportedUntilTheyAreThere(t *testing.T) {
+func TestUnderReplicationIsReportedUntilItEnds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 1, 2, 2)
 		data := stepSample(3)
@@ -122,8 +122,8 @@ func TestTooFewCopiesAreReportedUntilTheyAreThere(t *testing.T) {
 }
 
 // Several nodes may ask at once whether there is room.
-func TestRoomForAllWhoAsk(t *testing.T) {
-	d := startMesh(t, 1, 1, true).nodes[0].place
+func TestConcurrentSpaceChecks(t *testing.T) {
+	d := startMesh(t, 1, 1, true).nodes[0].backend
 	var g errgroup.Group
 	for range 100 {
 		g.Go(d.CheckSpace)

@@ -152,7 +152,7 @@ func (t *Table) array(ctx context.Context, chunk, col int) (*column.Array, error
 	a, err := t.content.values.Array(ctx, chunk, col)
 	r := t.stored.node.remote
 	if errors.Is(err, ErrCorrupt) && r != nil {
-		t.content.spoiled(r, err)
+		t.content.markDamaged(r, err)
 		if a, other := r.array(ctx, t.content, chunk, col); other == nil {
 			return a, nil
 		}
@@ -283,20 +283,20 @@ func (s *stored) release() error {
 
 // load returns the content and holds it. If this node has none, load reads it from other nodes.
 func (s *stored) load(ctx context.Context) (*content, error) {
-	c, err := s.loadHere()
-	spoilt := errors.Is(err, ErrCorrupt)
-	if !spoilt && !errors.Is(err, ErrNoValue) || s.node.remote == nil {
+	c, err := s.loadLocal()
+	corrupt := errors.Is(err, ErrCorrupt)
+	if !corrupt && !errors.Is(err, ErrNoValue) || s.node.remote == nil {
 		return c, err
 	}
 	here := err
 	if c, err = s.node.remote.content(ctx, s.id); err != nil {
-		if spoilt {
+		if corrupt {
 			err = here
 		}
 		return nil, err
 	}
-	if spoilt {
-		c.spoiled(s.node.remote, here)
+	if corrupt {
+		c.markDamaged(s.node.remote, here)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -316,29 +316,29 @@ func (s *stored) manifest() *storage.Manifest {
 	return s.content.manifest
 }
 
-// settle replaces the content by one with other values. Those who hold the old content can go on
-// reading it. damage is what is known to be damaged in the new values, or nil.
-func (s *stored) settle(v storage.Values, damage error) error {
+// replaceValues replaces the content by one with other values. Those who hold the old content can
+// go on reading it. damage is what is known to be damaged in the new values, or nil.
+func (s *stored) replaceValues(v storage.Values, damage error) error {
 	s.mu.Lock()
 	old := s.content
 	s.content = &content{manifest: old.manifest, values: v}
 	s.mu.Unlock()
-	s.spoiled(damage)
+	s.markDamaged(damage)
 	return old.release()
 }
 
-// spoiled notes that the values on this node are damaged, unless err is nil.
-func (s *stored) spoiled(err error) {
+// markDamaged notes that the values on this node are damaged, unless err is nil.
+func (s *stored) markDamaged(err error) {
 	s.mu.Lock()
 	c := s.content
 	s.mu.Unlock()
 	if err != nil && c != nil {
-		c.spoiled(s.node.remote, err)
+		c.markDamaged(s.node.remote, err)
 	}
 }
 
-// loadHere is load without other nodes. If nothing is here the error is ErrNoValue.
-func (s *stored) loadHere() (*content, error) {
+// loadLocal is stored.load without other nodes. If nothing is here the error is ErrNoValue.
+func (s *stored) loadLocal() (*content, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.content == nil {

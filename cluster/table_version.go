@@ -11,8 +11,8 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// tableVersion is a table to which rows were appended, in one version. Its pieces are the table as it was
-// made, and then its segments. A piece is a Table without a tableVersion.
+// tableVersion is a table to which rows were appended, in one version. Its pieces are the table as
+// it was made, and then its segments. A piece is a Table without a tableVersion.
 type tableVersion struct {
 	id     string // see Table.ID
 	pieces []*Table
@@ -25,7 +25,8 @@ type tableVersion struct {
 // idSeparator stands between the ids of the pieces in the id of a version.
 const idSeparator = "+"
 
-// newVersion returns a table with the rows of all pieces. It takes over the pieces, also after an error.
+// newVersion returns a table with the rows of all pieces. It takes over the pieces, also after an
+// error.
 func newVersion(name string, pieces []*Table) (*Table, error) {
 	first := pieces[0]
 	if len(pieces) == 1 {
@@ -129,7 +130,7 @@ type mergedDicts struct {
 }
 
 type mergedDict struct {
-	turn  turn // held while the dictionaries are fetched and merged
+	mu    ctxMutex // held while the dictionaries are fetched and merged
 	done  bool
 	dict  *column.Dict
 	codes []*recoding // by piece; nil for the first, whose codes stay the same
@@ -138,7 +139,7 @@ type mergedDict struct {
 	size   int64 // see Table.MergedDictSize
 }
 
-// dictsOf returns the merged dictionaries of a table with these contents. It keeps those of the
+// dictsOf returns the merged dictionaries of a table with these contents. It caches those of the
 // last version.
 func (s *stored) dictsOf(all []*content) *mergedDicts {
 	if m := s.merged.Load(); m != nil && slices.Equal(m.contents, all) {
@@ -146,7 +147,7 @@ func (s *stored) dictsOf(all []*content) *mergedDicts {
 	}
 	m := &mergedDicts{contents: all, columns: make([]mergedDict, len(all[0].manifest.Fields))}
 	for i := range m.columns {
-		m.columns[i].turn = newTurn()
+		m.columns[i].mu = newCtxMutex()
 	}
 	s.merged.Store(m)
 	return m
@@ -155,10 +156,10 @@ func (s *stored) dictsOf(all []*content) *mergedDicts {
 // dict returns the merged dictionary of a column. It is merged when it is first needed.
 func (g *tableVersion) dict(ctx context.Context, col int) (*mergedDict, error) {
 	m := &g.dicts.columns[col]
-	if err := m.turn.take(ctx); err != nil {
+	if err := m.mu.lock(ctx); err != nil {
 		return nil, err
 	}
-	defer m.turn.pass()
+	defer m.mu.unlock()
 	if m.done {
 		return m, nil
 	}

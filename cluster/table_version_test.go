@@ -37,8 +37,8 @@ func (s sample) grow(n *Node, name string, r *rand.Rand, pieces int) error {
 	return nil
 }
 
-func TestGrownTableIsTheSameAsOneMadeAtOnce(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+func TestTableWithSegmentsIsTheSameAsOneMadeAtOnce(t *testing.T) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		r := rand.New(rand.NewPCG(1, 2))
 		for i := range 8 {
 			s, name := sample{seed: int64(i), rows: 300, chunkRows: 7}, fmt.Sprint("t", i)
@@ -73,7 +73,7 @@ func TestGrownTableIsTheSameAsOneMadeAtOnce(t *testing.T) {
 }
 
 func TestVersionOfATableStaysTheSame(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		s := sample{seed: 1, rows: 100, chunkRows: 10}
 		part := s
 		part.rows = 40
@@ -95,7 +95,7 @@ func TestVersionOfATableStaysTheSame(t *testing.T) {
 }
 
 func TestAppendRefusesWhatDoesNotFit(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		_, err := n.Append(t.Context(), "t")
 		wantErr(t, err, ErrNoTable)
 		must(t, small.load(n, "t"))
@@ -173,7 +173,7 @@ func tidied(n *Node) {
 }
 
 func TestSmallSegmentsAreMerged(t *testing.T) {
-	inEveryPlace(t, func(t *testing.T, n *Node) {
+	onEveryBackend(t, func(t *testing.T, n *Node) {
 		s := sample{seed: 1, rows: 700, chunkRows: 10}
 		first := s
 		first.rows = 5

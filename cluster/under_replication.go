@@ -12,8 +12,8 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
-// UnderReplication says that new rows are on fewer nodes than they should be, although enough nodes live.
-// The statement has succeeded anyway, and the other nodes copy the rows when they can.
+// UnderReplication says that new rows are on fewer nodes than they should be, although enough nodes
+// live. The statement has succeeded anyway, and the other nodes copy the rows when they can.
 type UnderReplication struct {
 	Table  string
 	Copies int   // that there are of each chunk
@@ -21,7 +21,7 @@ type UnderReplication struct {
 	Err    error // why a node stores nothing
 }
 
-// String returns the shortage as a warning.
+// String returns the text of a warning.
 func (s UnderReplication) String() string {
 	nodes := "nodes"
 	if s.Copies == 1 {
@@ -34,23 +34,23 @@ func (s UnderReplication) String() string {
 	return text
 }
 
-// underReplicated are the tables and segments that this node has made with too few copies.
+// underReplicated tracks the tables and segments that this node has made with too few replicas.
 type underReplicated struct {
-	mu   sync.Mutex
-	ids  map[string]bool
-	tell func(context.Context, UnderReplication)
+	mu     sync.Mutex
+	ids    map[string]bool
+	report func(context.Context, UnderReplication)
 }
 
-// OnUnderReplication makes the node call f for each UnderReplication, with the context of the Commit. Call it
-// before Join.
+// OnUnderReplication makes the node call f for each UnderReplication, with the context of the
+// Commit. Call it before Join.
 func (n *Node) OnUnderReplication(f func(context.Context, UnderReplication)) {
-	n.underReplicated.tell = f
+	n.underReplicated.report = f
 }
 
-// checkCopies notes if a new table has fewer copies than the live nodes could keep. err is why the
-// last one is missing, if the caller knows.
-func (n *Node) checkCopies(ctx context.Context, table, id string, copies int, err error) {
-	wanted := copiesOn(staying(n.Members()), n.replicas)
+// checkReplication notes if a new table has fewer replicas than the live nodes could store. err is
+// why the last one is missing, if the caller knows.
+func (n *Node) checkReplication(ctx context.Context, table, id string, copies int, err error) {
+	wanted := replicasOn(staying(n.Members()), n.replicas)
 	if copies >= wanted {
 		return
 	}
@@ -62,15 +62,15 @@ func (n *Node) checkCopies(ctx context.Context, table, id string, copies int, er
 	n.underReplicated.ids[id] = true
 	n.underReplicated.mu.Unlock()
 	if err == nil {
-		err = n.suspects.why()
+		err = n.suspects.causes()
 	}
-	if n.underReplicated.tell != nil {
-		n.underReplicated.tell(ctx, UnderReplication{table, copies, wanted, err})
+	if n.underReplicated.report != nil {
+		n.underReplicated.report(ctx, UnderReplication{table, copies, wanted, err})
 	}
 }
 
-// Short returns the number of tables and segments that this node has made with fewer copies than
-// the live nodes could keep, and that still have too few. err says why, as far as it is known.
+// Short returns the number of tables and segments that this node has made with fewer replicas than
+// the live nodes could store, and that still have too few. err says why, as far as it is known.
 func (n *Node) Short(ctx context.Context) (tables int, err error) {
 	n.underReplicated.mu.Lock()
 	ids := slices.Collect(maps.Keys(n.underReplicated.ids))
@@ -100,6 +100,6 @@ func (n *Node) isUnderReplicated(ctx context.Context, id string) (bool, error) {
 	}
 	defer t.Release()
 	members := staying(n.Members())
-	safe, err := n.safeOn(ctx, t.stored, members)
-	return safe < copiesOn(members, e.Replicas), err
+	safe, err := n.durableReplicas(ctx, t.stored, members)
+	return safe < replicasOn(members, e.Replicas), err
 }

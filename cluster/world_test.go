@@ -58,7 +58,7 @@ type machine struct {
 	name string
 	ip   string
 	host *simulate.Host
-	disk *vfstest.Disk // nil if lost for good
+	disk *vfstest.Disk // nil if lost permanently
 	dead *atomic.Bool  // for the process that ran last
 	node *Node         // nil while down
 	id   string        // known after the first start

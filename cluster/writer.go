@@ -21,7 +21,7 @@ type Writer struct {
 	name, home, id string
 	entry          Entry          // what the catalogue will say, apart from what publish adds
 	fields         []column.Field // that the rows must have; nil if any will do
-	over           *Replacement   // nil if it does not matter what the table replaces
+	replacement    *Replacement   // nil if it does not matter what the table replaces
 	superseded     string         // id of the table that Commit has superseded
 	sink           storage.Sink
 	declared       []collate.Declaration // see Declare
@@ -47,10 +47,10 @@ func (w *Writer) begin(ctx context.Context) error {
 	id := w.node.tableID(ctx) + w.home
 	var s storage.Sink
 	if w.node.net == nil {
-		s = w.node.place.NewTable(id, w.entry.Of != "")
+		s = w.node.backend.NewTable(id, w.entry.Of != "")
 	} else {
 		var err error
-		if s, err = w.node.spread(ctx, id); err != nil {
+		if s, err = w.node.newReplicatingSink(ctx, id); err != nil {
 			return err
 		}
 	}
@@ -60,7 +60,7 @@ func (w *Writer) begin(ctx context.Context) error {
 	return nil
 }
 
-// Restart removes everything that was written, and begins again with another id. After an error w
+// Restart removes everything that was written, and starts over with another id. After an error w
 // is aborted.
 func (w *Writer) Restart(ctx context.Context) error {
 	w.end.Lock()
@@ -106,8 +106,8 @@ func (w *Writer) add(ctx context.Context, seq int, arrays []*column.Array) error
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	if w.forOld() {
-		arrays = withOldForms(arrays)
+	if w.needsLegacyFormat() {
+		arrays = withLegacyForms(arrays)
 	}
 	c, err := storage.DescribeChunk(arrays)
 	if err != nil {
@@ -116,14 +116,14 @@ func (w *Writer) add(ctx context.Context, seq int, arrays []*column.Array) error
 	if err := w.register(seq, c); err != nil || c.Rows == 0 {
 		return err
 	}
-	defer w.endWith(ctx)()
+	defer w.cancelWith(ctx)()
 	return w.sink.Write(seq, arrays)
 }
 
-// endWith makes the whole load end if ctx does before stop is called, because another node may take
-// nothing more.
-func (w *Writer) endWith(ctx context.Context) (stop func() bool) {
-	if s, ok := w.sink.(*spread); ok {
+// cancelWith makes the whole load end if ctx does before stop is called, because another node may
+// take nothing more.
+func (w *Writer) cancelWith(ctx context.Context) (stop func() bool) {
+	if s, ok := w.sink.(*replicatingSink); ok {
 		return context.AfterFunc(ctx, s.cancel)
 	}
 	return func() bool { return true }
@@ -168,7 +168,7 @@ func (w *Writer) Commit(ctx context.Context, fields []column.Field, dicts []*col
 	}
 	s.size.Store(w.knownSize())
 	copies := 1
-	if spread, ok := w.sink.(*spread); ok {
+	if spread, ok := w.sink.(*replicatingSink); ok {
 		copies = spread.placed.copies
 	}
 	t, err := w.node.publish(ctx, w, s, copies)
@@ -206,20 +206,20 @@ func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*col
 		return nil, err
 	}
 	e := w.entry // publish asks again
-	if err := w.node.allows(&e, w.over); err != nil {
+	if err := w.node.checkCommit(&e, w.replacement); err != nil {
 		return nil, err
 	}
 	if w.fields != nil && !slices.Equal(fields, w.fields) {
-		return nil, fmt.Errorf("the table has the columns %s, and the new rows have %s", listed(w.fields), listed(fields))
+		return nil, fmt.Errorf("the table has the columns %s, and the new rows have %s", formatFields(w.fields), formatFields(fields))
 	}
 	m, err := storage.NewManifest(w.id, w.node.id, w.name, fields, dicts, w.chunks)
 	if err != nil {
 		return nil, err
 	}
-	if m.Declared = w.declared; w.forOld() {
+	if m.Declared = w.declared; w.needsLegacyFormat() {
 		m.MakeLegacy()
 	}
-	defer w.endWith(ctx)()
+	defer w.cancelWith(ctx)()
 	v, err := w.sink.Commit(m, dicts)
 	if err != nil {
 		return nil, err
@@ -230,8 +230,8 @@ func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*col
 	return newStored(w.id, w.node, &content{manifest: m, values: v}), nil
 }
 
-// listed returns the names and types of columns.
-func listed(fields []column.Field) string {
+// formatFields returns the names and types of columns.
+func formatFields(fields []column.Field) string {
 	var all []string
 	for _, f := range fields {
 		all = append(all, f.Name+" "+f.Type.String())

@@ -12,12 +12,12 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// shared is what other nodes must know to write chunks of a table.
-type shared struct {
+// sharedLoad is what other nodes must know to write chunks of a table.
+type sharedLoad struct {
 	ID, Name string   // of the table
 	Members  []Member // over which the chunks are spread
 	Replicas int
-	Protocol byte // of the node that loads
+	Protocol byte // of the coordinator
 }
 
 // ID returns the id of the table.
@@ -26,7 +26,7 @@ func (w *Writer) ID() string { return w.id }
 // Members returns the nodes over which the table is spread, in order of ids. If one of them is lost
 // before Commit, the load fails.
 func (w *Writer) Members() []Member {
-	if s, ok := w.sink.(*spread); ok {
+	if s, ok := w.sink.(*replicatingSink); ok {
 		return slices.Clone(s.members)
 	}
 	return []Member{w.node.Self()}
@@ -34,7 +34,7 @@ func (w *Writer) Members() []Member {
 
 // Share lets other members write chunks of the table. Pass the result to their Node.Part.
 func (w *Writer) Share(ctx context.Context) ([]byte, error) {
-	s, ok := w.sink.(*spread)
+	s, ok := w.sink.(*replicatingSink)
 	if !ok {
 		return nil, failTable("share the load of", w.name, fmt.Errorf("there is no other node"))
 	}
@@ -45,10 +45,10 @@ func (w *Writer) Share(ctx context.Context) ([]byte, error) {
 	for _, m := range s.members {
 		if st := s.streams[m.ID]; st != nil {
 			g.Go(func() error {
-				if err := st.mu.take(ctx); err != nil {
+				if err := st.mu.lock(ctx); err != nil {
 					return err
 				}
-				defer st.mu.pass()
+				defer st.mu.unlock()
 				return s.open(st, m)
 			})
 		}
@@ -56,7 +56,7 @@ func (w *Writer) Share(ctx context.Context) ([]byte, error) {
 	if err := g.Wait(); err != nil {
 		return nil, failTable("share the load of", w.name, err)
 	}
-	return json.Marshal(shared{ID: w.id, Name: w.name, Members: s.members, Replicas: s.placed.copies, Protocol: protocolVersion})
+	return json.Marshal(sharedLoad{ID: w.id, Name: w.name, Members: s.members, Replicas: s.placed.copies, Protocol: protocolVersion})
 }
 
 // Add adds the chunks of a part to the table. part is the result of Part.Finish.
@@ -81,18 +81,18 @@ func (w *Writer) Add(part []byte) error {
 	return nil
 }
 
-// Part writes chunks of a table that another node loads. That node calls Writer.Share first, and
-// Writer.Add for each part at the end. Write may be called by several goroutines. Finish or Abort
-// must be called.
+// Part writes chunks of a table whose load another node coordinates. That node calls Writer.Share
+// first, and Writer.Add for each part at the end. Write may be called by several goroutines. Finish
+// or Abort must be called.
 type Part struct {
 	w     *Writer
-	s     *spread
+	s     *replicatingSink
 	local *incoming
 }
 
 // Part begins a part of a table. share is the result of Writer.Share. The part ends with ctx.
 func (n *Node) Part(ctx context.Context, share []byte) (*Part, error) {
-	var sh shared
+	var sh sharedLoad
 	if err := json.Unmarshal(share, &sh); err != nil {
 		return nil, fmt.Errorf("%w: the description of a shared load: %w", ErrGarbled, err)
 	}
@@ -102,14 +102,14 @@ func (n *Node) Part(ctx context.Context, share []byte) (*Part, error) {
 	if n.net == nil {
 		return nil, fmt.Errorf("%w: no other node", ErrUnavailable)
 	}
-	local, err := n.part(ctx, sh.ID)
+	local, err := n.joinIncoming(ctx, sh.ID)
 	if err != nil {
 		return nil, failTable("load a part of", sh.Name, err)
 	}
-	for i := range sh.Members { // a leader that lacks kinds does not tell
+	for i := range sh.Members { // a coordinator that lacks kinds does not tell
 		sh.Members[i].Protocol = cmp.Or(sh.Members[i].Protocol, sh.Protocol, kindsProtocol-1)
 	}
-	s := &spread{node: n, id: sh.ID, kind: kindPart, members: sh.Members, placed: newPlacement(sh.ID, sh.Members, sh.Replicas), local: local}
+	s := &replicatingSink{node: n, id: sh.ID, kind: kindPart, members: sh.Members, placed: newPlacement(sh.ID, sh.Members, sh.Replicas), local: local}
 	s.begin(ctx)
 	return &Part{w: &Writer{node: n, name: sh.Name, id: sh.ID, sink: s, chunks: map[int]*storage.ChunkInfo{}}, s: s, local: local}, nil
 }
@@ -138,7 +138,7 @@ func (p *Part) Finish(ctx context.Context, fields []column.Field) ([]byte, error
 		m, err = storage.NewPartialManifest(w.id, w.node.id, w.name, fields, w.chunks)
 	}
 	if err == nil {
-		m.Legacy = w.forOld()
+		m.Legacy = w.needsLegacyFormat()
 		err = p.s.finish()
 	}
 	p.end(err)
@@ -169,7 +169,7 @@ func (p *Part) end(err error) {
 
 // receivePart stores chunks that a part on another node sends.
 func (n *Node) receivePart(ctx context.Context, id string, next func() ([]byte, error)) (err error) {
-	in, err := n.part(ctx, id)
+	in, err := n.joinIncoming(ctx, id)
 	if err != nil {
 		return err
 	}

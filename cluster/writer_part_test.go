@@ -228,25 +228,25 @@ func TestPartsOfNoLoad(t *testing.T) {
 	must(t, w.Abort())
 }
 
-// A part may reach a home before the stream of the node that loads the table.
+// A part may reach a home before the stream of the coordinator the table.
 func TestPartWaitsForItsLoad(t *testing.T) {
 	m := startMesh(t, 1, 1, false)
 	n, id := m.nodes[0], storage.NewID()
 	joined := make(chan error)
 	go func() {
-		in, err := n.part(t.Context(), id)
+		in, err := n.joinIncoming(t.Context(), id)
 		if err == nil {
 			in.leave(nil)
 		}
 		joined <- err
 	}()
-	in, err := n.expect(storage.NewID()) // another table
+	in, err := n.beginIncoming(storage.NewID()) // another table
 	must(t, err)
 	must(t, in.Abort())
-	in, err = n.expect(id)
+	in, err = n.beginIncoming(id)
 	must(t, err)
 	must(t, <-joined)
-	if _, err := n.expect(id); err == nil {
+	if _, err := n.beginIncoming(id); err == nil {
 		t.Error("a table is loaded twice at a time")
 	}
 	must(t, in.Abort())

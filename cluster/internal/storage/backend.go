@@ -6,14 +6,14 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// Backend is where a node keeps its data: memory or a directory. In a directory, changes are durable
-// when a method returns nil.
+// Backend is where a node stores its data: memory or a directory. In a directory, changes are
+// durable when a method returns nil.
 type Backend interface {
-	// NewTable returns a sink for a new table. For a segment whose publish follows, commit may
-	// return nil as the values: then publish makes them durable, and load returns them.
+	// NewTable returns a sink for a new table. For a segment whose PutEntry follows, Commit may return
+	// nil as the values: then PutEntry makes them durable, and Load returns them.
 	NewTable(id string, segment bool) Sink
-	// AddChunks returns a sink for further chunks of a table whose values v are here already. The sink's
-	// commit returns old and new values together. v stays valid for its readers.
+	// AddChunks returns a sink for further chunks of a table whose values v are here already. The
+	// sink's Commit returns old and new values together. v stays valid for its readers.
 	AddChunks(id string, v Values) Sink
 	// RemoveChunks removes chunks of a table whose values are v, and returns the values that stay. v
 	// stays valid for its readers. After an error, the chunks may or may not be there at the next
@@ -32,12 +32,12 @@ type Backend interface {
 	// PutEntry writes an entry of the catalogue, new or changed. The sink of a new table must have
 	// committed.
 	PutEntry(e Entry) error
-	// PutEntries is publish for entries that other nodes have made.
+	// PutEntries is PutEntry for entries that other nodes have made.
 	PutEntries(entries []Entry) error
 	// DeleteEntry removes the entry of a table.
 	DeleteEntry(id string) error
-	// DiscardEntry is forget for a segment that no longer counts. It need not be durable, because the
-	// next Open finds out again that the segment does not count.
+	// DiscardEntry is DeleteEntry for an obsolete segment. It need not be durable, because the next
+	// Open finds it obsolete again.
 	DiscardEntry(id string)
 	// Quarantine removes the values of a table that is damaged here. Its files stay under other names.
 	Quarantine(id string) error
@@ -51,7 +51,7 @@ type Backend interface {
 	// there.
 	Repair(k Key, value []byte, same bool) error
 	Delete(k Key) error // ErrNoValue
-	// Keys returns the keys of all values and copies whose names begin with prefix. If some values
+	// Keys returns the keys of all values and replicas whose names begin with prefix. If some values
 	// cannot be read, it returns the other keys and an error.
 	Keys(prefix string) ([]Key, error)
 
@@ -69,7 +69,7 @@ type Backend interface {
 type Sink interface {
 	// Write stores the arrays of a chunk that is not empty. It may be called by several goroutines.
 	Write(chunk int, arrays []*column.Array) error
-	// WriteFrames is write for arrays that are encoded already: frames with the given sizes, each
+	// WriteFrames is Write for arrays that are encoded already: frames with the given sizes, each
 	// with its padding.
 	WriteFrames(chunk int, sizes []int64, frames []byte) error
 	// Commit stores the dictionaries and the manifest, and returns the values for reading.
@@ -78,7 +78,7 @@ type Sink interface {
 	Abort() error
 }
 
-// Values are the values of a table. Any number of goroutines may call the methods. close must be
+// Values are the values of a table. Any number of goroutines may call the methods. Close must be
 // the last call.
 type Values interface {
 	// Array returns the array of the i-th chunk in the manifest and of column col. If only other

@@ -10,8 +10,8 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// Cache keeps the arrays that were used last, up to a number of bytes, and as long as nobody else
-// needs their memory. If several goroutines need the same array, one of them fetches it.
+// Cache is an LRU cache of arrays. It holds them up to a number of bytes, and as long as nobody
+// else needs their memory. If several goroutines need the same array, one of them fetches it.
 type Cache struct {
 	limit  int64
 	budget column.Budget
@@ -19,8 +19,8 @@ type Cache struct {
 
 	mu   sync.Mutex
 	used int64
-	all  map[CacheKey]*cached
-	last list.List // *cached that are complete, the last used first
+	all  map[CacheKey]*cacheEntry
+	lru  list.List // *cached that are complete, the last used first
 }
 
 // CacheKey names an array. Owner is from NewCacheOwner, and stands for the dictionary that the
@@ -35,7 +35,7 @@ var cacheOwners atomic.Uint64
 // NewCacheOwner returns a number for a CacheKey that no other call returns. It is never 0.
 func NewCacheOwner() uint64 { return cacheOwners.Add(1) }
 
-type cached struct {
+type cacheEntry struct {
 	key   CacheKey
 	ready chan struct{} // closed when the array is there, or fetching has failed
 	array *column.Array
@@ -45,18 +45,18 @@ type cached struct {
 }
 
 func NewCache(limit int64, b column.Budget) *Cache {
-	return &Cache{limit: limit, budget: b, all: map[CacheKey]*cached{}}
+	return &Cache{limit: limit, budget: b, all: map[CacheKey]*cacheEntry{}}
 }
 
 var errFetch = errors.New("the array was not fetched")
 
 type onceKey struct{}
 
-// Once returns a context for those who read tables from beginning to end, and only once. The node
-// does not keep arrays in memory for them.
+// Once returns a context for a single scan of tables from beginning to end, which bypasses the
+// cache.
 func Once(ctx context.Context) context.Context { return context.WithValue(ctx, onceKey{}, true) }
 
-// Get returns an array from the cache. If it is not there, get calls fetch, which returns the array
+// Get returns an array from the cache. If it is not there, Get calls fetch, which returns the array
 // and its size.
 func (c *Cache) Get(ctx context.Context, key CacheKey, fetch func() (*column.Array, int64, error)) (*column.Array, error) {
 	if ctx.Value(onceKey{}) != nil {
@@ -67,10 +67,10 @@ func (c *Cache) Get(ctx context.Context, key CacheKey, fetch func() (*column.Arr
 		c.mu.Lock()
 		e, known := c.all[key]
 		if !known {
-			e = &cached{key: key, ready: make(chan struct{})}
+			e = &cacheEntry{key: key, ready: make(chan struct{})}
 			c.all[key] = e
 		} else if e.at != nil {
-			c.last.MoveToFront(e.at)
+			c.lru.MoveToFront(e.at)
 		}
 		c.mu.Unlock()
 		if !known {
@@ -91,10 +91,9 @@ func (c *Cache) Get(ctx context.Context, key CacheKey, fetch func() (*column.Arr
 	}
 }
 
-// fetched stores the result of fetch if there is room, and removes the arrays that were not used
-// for longest.
-func (c *Cache) fetched(e *cached) {
-	// The budget may call evict.
+// fetched stores the result of fetch if there is room, and evicts the least recently used arrays.
+func (c *Cache) fetched(e *cacheEntry) {
+	// The budget may call Evict.
 	keep := e.err == nil && e.size <= c.limit && c.budget.Grow(e.size, "recently used parts of tables") == nil
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -103,44 +102,44 @@ func (c *Cache) fetched(e *cached) {
 		delete(c.all, e.key)
 		return
 	}
-	e.at = c.last.PushFront(e)
+	e.at = c.lru.PushFront(e)
 	c.used += e.size
 	for c.used > c.limit {
-		c.remove(c.last.Back().Value.(*cached))
+		c.remove(c.lru.Back().Value.(*cacheEntry))
 	}
 }
 
 // remove removes an array that is complete. c.mu must be held.
-func (c *Cache) remove(e *cached) {
-	c.last.Remove(e.at)
+func (c *Cache) remove(e *cacheEntry) {
+	c.lru.Remove(e.at)
 	delete(c.all, e.key)
 	c.used -= e.size
 	c.budget.Shrink(e.size)
 }
 
-// Evict removes the arrays that were not used for longest, about an eighth of all bytes. It returns
+// Evict removes the least recently used arrays, about an eighth of all bytes. It returns
 // false if there are none.
 func (c *Cache) Evict() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.last.Len() == 0 {
+	if c.lru.Len() == 0 {
 		return false
 	}
-	for enough := c.used - c.used/8; c.last.Len() > 0 && c.used >= enough; {
-		c.remove(c.last.Back().Value.(*cached))
+	for enough := c.used - c.used/8; c.lru.Len() > 0 && c.used >= enough; {
+		c.remove(c.lru.Back().Value.(*cacheEntry))
 	}
 	return true
 }
 
-// Invalidate removes the arrays whose keys have one of these contents.
-func (c *Cache) Invalidate(contents map[uint64]bool) {
-	if len(contents) == 0 {
+// Invalidate removes the arrays whose keys have one of these owners.
+func (c *Cache) Invalidate(owners map[uint64]bool) {
+	if len(owners) == 0 {
 		return
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for key, e := range c.all {
-		if contents[key.Owner] && e.at != nil {
+		if owners[key.Owner] && e.at != nil {
 			c.remove(e)
 		}
 	}

@@ -16,8 +16,8 @@ import (
 	"github.com/eau2db/eau2/cluster/vfs"
 )
 
-// Directory keeps everything in the files of a directory. The package documentation lists the files
-// and the order in which they are written.
+// Directory stores everything in the files of a directory. The package documentation lists the
+// files and the order in which they are written.
 type Directory struct {
 	fs   vfs.FS
 	path string
@@ -28,18 +28,18 @@ type Directory struct {
 	unpacked *Cache
 	mapped   atomic.Int64 // packs of tables
 
-	entries []Entry                // of the catalogue, when the directory was opened
-	damaged map[string]EntryDamage // tables, by id, when the directory was opened
-	over    map[string]bool        // ids whose entries no longer counted, when the directory was opened
-	strays  []string               // ids of tables whose entries had not come, when the directory was opened
-	changed time.Time              // of the directory; a node that only reads need not read these two again until it changes
+	entries  []Entry                // of the catalogue, when the directory was opened
+	damaged  map[string]EntryDamage // tables, by id, when the directory was opened
+	obsolete map[string]bool        // ids whose entries were obsolete when the directory was opened
+	orphans  []string               // ids of tables whose entries had not come, when the directory was opened
+	changed  time.Time              // of the directory; a node that only reads need not read these two again until it changes
 
-	mu         sync.Mutex
-	packs      map[string][]string    // the files of each table, by id
-	open       map[string]*packWriter // packs that wait for the entry of their table, by its id
-	known      map[string]bool        // ids with a file for their entry, also of dropped tables
-	tombstones map[string]bool        // ids of dropped tables in tombstoneFile
-	broken     error                  // of a change that ended half way: the state of the files is unknown
+	mu           sync.Mutex
+	packs        map[string][]string    // the files of each table, by id
+	pending      map[string]*packWriter // packs that wait for the entry of their table, by its id
+	hasEntryFile map[string]bool        // ids with a file for their entry, also of dropped tables
+	tombstones   map[string]bool        // ids of dropped tables in tombstoneFile
+	broken       error                  // of a change that ended half way: the state of the files is unknown
 }
 
 const (
@@ -55,7 +55,7 @@ const (
 // knows that the directory belongs to eau2. unpacked caches the values that were unpacked.
 func OpenDirectory(fs vfs.FS, path string, unpacked *Cache) (*Directory, error) {
 	d := newDirectory(fs, path, unpacked)
-	if err := d.take(); err != nil {
+	if err := d.acquire(); err != nil {
 		return nil, err
 	}
 	if err := d.recover(); err != nil {
@@ -67,12 +67,12 @@ func OpenDirectory(fs vfs.FS, path string, unpacked *Cache) (*Directory, error) 
 func newDirectory(fs vfs.FS, path string, unpacked *Cache) *Directory {
 	return &Directory{
 		fs: fs, path: path, PackSize: packSize, unpacked: unpacked,
-		packs: map[string][]string{}, open: map[string]*packWriter{}, known: map[string]bool{}, damaged: map[string]EntryDamage{},
+		packs: map[string][]string{}, pending: map[string]*packWriter{}, hasEntryFile: map[string]bool{}, damaged: map[string]EntryDamage{},
 	}
 }
 
-// take checks the directory and locks it.
-func (d *Directory) take() error {
+// acquire checks the directory and locks it.
+func (d *Directory) acquire() error {
 	files, err := d.fs.List(d.path)
 	if errors.Is(err, fs.ErrNotExist) {
 		err = makeDir(d.fs, d.path)
@@ -109,8 +109,8 @@ func (d *Directory) identify(files []string) (i Identity, err error) {
 }
 
 // notForeign has the files that a directory may have before its first opening has ended. A new file
-// system has a folder lost+found.
-var notForeign = []string{lockFile, nodeFile + temporary, nodeCopy + temporary, "lost+found"}
+// system has a directory lost+found.
+var notForeign = []string{lockFile, nodeFile + tempSuffix, nodeCopy + tempSuffix, "lost+found"}
 
 // recover reads the catalogue, and removes what an interrupted process left.
 func (d *Directory) recover() error {
@@ -129,7 +129,7 @@ func (d *Directory) recover() error {
 		return err
 	}
 	d.readEntries(files)
-	if err := d.clearOver(); err != nil {
+	if err := d.removeObsolete(); err != nil {
 		return err
 	}
 	d.compactTombstones()
@@ -138,7 +138,7 @@ func (d *Directory) recover() error {
 	if err := d.fs.SyncDir(d.path); err != nil {
 		return err
 	}
-	return d.clear(files)
+	return d.removeLeftovers(files)
 }
 
 // readEntries reads the entries of the catalogue. If an entry cannot be read, or two have the same
@@ -150,7 +150,7 @@ func (d *Directory) readEntries(files []string) (all bool) {
 	d.readTombstones()
 	for _, f := range files {
 		if kind, id := Classify(f); kind == entrySuffix && !d.tombstones[id] {
-			d.known[id] = true
+			d.hasEntryFile[id] = true
 		}
 	}
 	for _, f := range files {
@@ -175,7 +175,7 @@ func (d *Directory) readEntries(files []string) (all bool) {
 		d.entries = append(d.entries, e)
 		replaced[e.Replaces] = true
 		if err != nil {
-			d.unname(len(d.entries)-1, id, err)
+			d.markDamaged(len(d.entries)-1, id, err)
 		}
 	}
 	named := map[string]int{} // positions in d.entries
@@ -190,8 +190,8 @@ func (d *Directory) readEntries(files []string) (all bool) {
 		}
 		if i, taken := named[e.Name]; taken {
 			err := fmt.Errorf("%w: two tables are called %s", ErrCorrupt, e.Name)
-			d.unname(i, d.entries[i].ID, err)
-			d.unname(last, id, err)
+			d.markDamaged(i, d.entries[i].ID, err)
+			d.markDamaged(last, id, err)
 			continue
 		}
 		named[e.Name] = last
@@ -199,28 +199,28 @@ func (d *Directory) readEntries(files []string) (all bool) {
 	return all
 }
 
-// unname notes why the table at position i of d.entries cannot have its name.
-func (d *Directory) unname(i int, id string, err error) {
+// markDamaged notes why the table at position i of d.entries cannot have its name.
+func (d *Directory) markDamaged(i int, id string, err error) {
 	if _, done := d.damaged[id]; done {
 		return
 	}
 	file := id + entrySuffix
-	if !d.known[id] {
+	if !d.hasEntryFile[id] {
 		file = id + firstPack
 	}
 	d.damaged[id] = EntryDamage{d.entries[i].Name, d.file(file), err}
 	d.entries[i] = Entry{ID: id, Name: id}
 }
 
-// clearOver removes the entries that no longer count. If other nodes know of a table, an entry
-// stays that says that it was dropped.
-func (d *Directory) clearOver() error {
+// removeObsolete removes the obsolete entries. If other nodes know of a table, it leaves a
+// tombstone.
+func (d *Directory) removeObsolete() error {
 	var all Entries
 	for _, e := range d.entries {
 		all.Put(e)
 	}
-	d.over = all.Over()
-	for id := range d.over {
+	d.obsolete = all.Over()
+	for id := range d.obsolete {
 		if e, _ := all.Get(id); e.Of == "" && e.Named.Count > 0 {
 			e = Entry{ID: id, Dropped: true}
 			if err := d.PutEntry(e); err != nil {
@@ -229,19 +229,19 @@ func (d *Directory) clearOver() error {
 			all.Put(e)
 			continue
 		}
-		if err := d.fs.Remove(d.file(id + entrySuffix)); err != nil && d.known[id] {
+		if err := d.fs.Remove(d.file(id + entrySuffix)); err != nil && d.hasEntryFile[id] {
 			return InFile(d.file(id+entrySuffix), fmt.Errorf("remove what an interrupted change left: %w", err))
 		}
-		delete(d.known, id)
+		delete(d.hasEntryFile, id)
 		all.Delete(id)
 	}
 	d.entries = slices.Collect(all.All())
 	return nil
 }
 
-// clear removes what an interrupted process left. It keeps files that eau2 did not write, and
-// tables without an entry if other nodes may have that.
-func (d *Directory) clear(files []string) error {
+// removeLeftovers removes what an interrupted process left. It keeps files that eau2 did not write,
+// and tables without an entry if other nodes may have that.
+func (d *Directory) removeLeftovers(files []string) error {
 	live := map[string]bool{}
 	for _, e := range d.entries {
 		live[e.ID] = HasValues(e)
@@ -250,7 +250,7 @@ func (d *Directory) clear(files []string) error {
 		kind, id := Classify(f)
 		if kind == packSuffix {
 			d.packs[id] = append(d.packs[id], d.file(f))
-		} else if kind == temporary || kind == entrySuffix && d.tombstones[id] {
+		} else if kind == tempSuffix || kind == entrySuffix && d.tombstones[id] {
 			if err := d.unlink(f); err != nil {
 				return err
 			}
@@ -261,7 +261,7 @@ func (d *Directory) clear(files []string) error {
 			continue
 		}
 		if _, dropped := live[id]; !dropped && d.awaited(id) {
-			d.strays = append(d.strays, id)
+			d.orphans = append(d.orphans, id)
 			continue
 		}
 		delete(d.packs, id)
@@ -285,7 +285,7 @@ func (d *Directory) unlink(name string) error {
 // awaited reports whether other nodes may have the entry of a table that has none here: they loaded
 // it together, and all of it is here that this node should have.
 func (d *Directory) awaited(id string) bool {
-	if d.Cluster == "" || d.over[id] {
+	if d.Cluster == "" || d.obsolete[id] {
 		return false
 	}
 	m, v, err := d.Load(id)
@@ -299,7 +299,7 @@ func (d *Directory) awaited(id string) bool {
 // Classify returns the kind of a file, which is its suffix, and the id in its name. For files that
 // eau2 did not write it returns "".
 func Classify(file string) (kind, id string) {
-	base, isTemporary := strings.CutSuffix(file, temporary)
+	base, isTemporary := strings.CutSuffix(file, tempSuffix)
 	switch {
 	case base == nodeFile, base == nodeCopy, base == membersFile, base == tombstoneFile:
 		kind = base
@@ -322,7 +322,7 @@ func Classify(file string) (kind, id string) {
 		return "", ""
 	}
 	if kind != "" && isTemporary {
-		kind = temporary
+		kind = tempSuffix
 	}
 	return kind, id
 }
@@ -368,8 +368,8 @@ func (d *Directory) writable() error {
 	return nil
 }
 
-// halfWay notes that a change failed with err but may have taken effect.
-func (d *Directory) halfWay(err error) error {
+// poison refuses further changes, because one failed with err but may have taken effect.
+func (d *Directory) poison(err error) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.broken == nil {
@@ -378,16 +378,16 @@ func (d *Directory) halfWay(err error) error {
 	return err
 }
 
-// replace writes a small file: under a temporary name, synced, then renamed. If replace fails,
+// writeAtomically writes a small file: under a temporary name, synced, then renamed. If that fails,
 // changed reports whether the new content may be there nevertheless.
-func (d *Directory) replace(name string, content []byte) (changed bool, err error) {
+func (d *Directory) writeAtomically(name string, content []byte) (changed bool, err error) {
 	file := d.file(name)
-	if err := d.writeTemporary(file+temporary, content); err != nil {
-		_ = d.fs.Remove(file + temporary) // otherwise the next Open does it
+	if err := d.writeTemporary(file+tempSuffix, content); err != nil {
+		_ = d.fs.Remove(file + tempSuffix) // otherwise the next Open does it
 		return false, InFile(file, err)
 	}
-	if err := d.fs.Rename(file+temporary, file); err != nil {
-		_ = d.fs.Remove(file + temporary)
+	if err := d.fs.Rename(file+tempSuffix, file); err != nil {
+		_ = d.fs.Remove(file + tempSuffix)
 		return true, InFile(file, err)
 	}
 	if err := d.fs.SyncDir(d.path); err != nil {
@@ -396,9 +396,9 @@ func (d *Directory) replace(name string, content []byte) (changed bool, err erro
 	return true, nil
 }
 
-// addFile is replace for a file that does not exist yet. If it fails it removes the file.
+// addFile is writeAtomically for a file that does not exist yet. If it fails it removes the file.
 func (d *Directory) addFile(name string, content []byte) error {
-	changed, err := d.replace(name, content)
+	changed, err := d.writeAtomically(name, content)
 	if err == nil || !changed {
 		return err
 	}
@@ -407,8 +407,8 @@ func (d *Directory) addFile(name string, content []byte) error {
 
 // undo removes a new file that may be there in spite of err, and returns err.
 func (d *Directory) undo(name string, err error) error {
-	if undo := d.erase(name); undo != nil {
-		return d.halfWay(WithCleanup(err, undo))
+	if undo := d.removeDurably(name); undo != nil {
+		return d.poison(WithCleanup(err, undo))
 	}
 	return err
 }
@@ -418,11 +418,11 @@ func (d *Directory) writeTemporary(file string, content []byte) error {
 	if err != nil {
 		return err
 	}
-	return fill(f, content)
+	return writeAndSync(f, content)
 }
 
-// fill writes the content of a new file durably, and closes it.
-func fill(f vfs.File, content []byte) error {
+// writeAndSync writes the content of a new file durably, and closes it.
+func writeAndSync(f vfs.File, content []byte) error {
 	_, err := f.WriteAt(content, 0)
 	if err == nil {
 		err = f.Sync()
@@ -434,12 +434,12 @@ func (d *Directory) CheckSpace() error {
 	if err := d.writable(); err != nil {
 		return err
 	}
-	file := d.file(NewID() + firstPack + temporary) // its own, because several nodes may ask
+	file := d.file(NewID() + firstPack + tempSuffix) // its own, because several nodes may ask
 	return InFile(file, WithCleanup(d.writeTemporary(file, make([]byte, smallPack)), d.fs.Remove(file)))
 }
 
-// erase removes a file durably. The file need not exist.
-func (d *Directory) erase(name string) error {
+// removeDurably removes a file durably. The file need not exist.
+func (d *Directory) removeDurably(name string) error {
 	if err := d.fs.Remove(d.file(name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return InFile(d.file(name), err)
 	}

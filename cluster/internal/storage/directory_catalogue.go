@@ -14,7 +14,7 @@ import (
 )
 
 // entryJSON is an entry of the catalogue. Each table has a file with its entry, written after all
-// other files of the table. If other nodes know of the table, the entry stays when the table is
+// other files of the table. If other nodes know of the table, a tombstone stays when the table is
 // dropped: otherwise they would bring the table back.
 type entryJSON struct {
 	ID       string    `json:"id"`
@@ -43,13 +43,13 @@ func (e Entry) frame() []byte {
 		Home: e.Home, Maker: e.Maker, Replicas: e.Replicas, Of: e.Of, From: e.From, Replaces: e.Replaces, View: e.View, Dropped: e.Dropped,
 	})
 	if err != nil {
-		panic(err) // texts and numbers can always be written
+		panic(err) // strings and numbers can always be written
 	}
 	return column.AppendFrame(nil, column.KindEntry, b)
 }
 
-// EntryDamage says why a table cannot have its name. Such a table has its id as its name, so that its
-// rows can be read. Rename and Drop repair it.
+// EntryDamage says why a table cannot have its name. Such a table has its id as its name, so that
+// its rows can be read. Rename and Drop repair it.
 type EntryDamage struct {
 	Name string // also the name of another table; "" if the entry cannot be read
 	File string // of the entry
@@ -60,10 +60,10 @@ type EntryDamage struct {
 // Reload, and the tables whose entries are damaged, by id. The caller must not change them.
 func (d *Directory) Catalogue() ([]Entry, map[string]EntryDamage) { return d.entries, d.damaged }
 
-// syncsAtOnce is the number of files that are synced side by side.
-const syncsAtOnce = 16
+// syncConcurrency is the number of files that are synced concurrently.
+const syncConcurrency = 16
 
-// PutEntries is publish for entries of other nodes. Many new files take little longer than one.
+// PutEntries is PutEntry for entries of other nodes. Many new files take little longer than one.
 func (d *Directory) PutEntries(entries []Entry) error {
 	ends := func(e Entry) bool { return !HasValues(e) }
 	if slices.ContainsFunc(entries, ends) && slices.ContainsFunc(entries, HasValues) {
@@ -91,38 +91,38 @@ func (d *Directory) PutEntries(entries []Entry) error {
 		return d.appendTombstones(dropped)
 	}
 	var g task.Group
-	g.SetLimit(syncsAtOnce)
+	g.SetLimit(syncConcurrency)
 	var made error
 	for _, e := range entries {
 		// Systems make the files of a directory one after the other, and threads that wait for their
 		// turn cost much time.
 		file := d.file(e.ID + entrySuffix)
 		var f vfs.File
-		if f, made = d.fs.Create(file + temporary); made != nil {
+		if f, made = d.fs.Create(file + tempSuffix); made != nil {
 			made = InFile(file, made)
 			break
 		}
-		g.Go(func() error { return InFile(file, fill(f, e.frame())) })
+		g.Go(func() error { return InFile(file, writeAndSync(f, e.frame())) })
 	}
 	if err := cmp.Or(made, g.Wait()); err != nil {
 		for _, e := range entries {
-			_ = d.fs.Remove(d.file(e.ID+entrySuffix) + temporary) // otherwise the next Open does it
+			_ = d.fs.Remove(d.file(e.ID+entrySuffix) + tempSuffix) // otherwise the next Open does it
 		}
 		return err
 	}
 	for _, e := range entries {
 		file := d.file(e.ID + entrySuffix)
-		if err := d.fs.Rename(file+temporary, file); err != nil {
-			return d.halfWay(InFile(file, err))
+		if err := d.fs.Rename(file+tempSuffix, file); err != nil {
+			return d.poison(InFile(file, err))
 		}
 	}
 	if err := d.fs.SyncDir(d.path); err != nil {
-		return d.halfWay(InFile(d.path, err))
+		return d.poison(InFile(d.path, err))
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, e := range entries {
-		d.known[e.ID] = true
+		d.hasEntryFile[e.ID] = true
 	}
 	return nil
 }
@@ -133,8 +133,8 @@ func (d *Directory) PutEntry(e Entry) error {
 	}
 	file, frame := e.ID+entrySuffix, e.frame()
 	d.mu.Lock()
-	known, open, dropped := d.known[e.ID], d.open[e.ID], d.tombstones[e.ID]
-	delete(d.open, e.ID)
+	known, open, dropped := d.hasEntryFile[e.ID], d.pending[e.ID], d.tombstones[e.ID]
+	delete(d.pending, e.ID)
 	d.mu.Unlock()
 	if dropped {
 		return nil
@@ -143,9 +143,9 @@ func (d *Directory) PutEntry(e Entry) error {
 		return d.publishPack(e.ID, open, frame)
 	}
 	if known {
-		changed, err := d.replace(file, frame)
+		changed, err := d.writeAtomically(file, frame)
 		if err != nil && changed { // the old file or the new one may be there
-			return d.halfWay(err)
+			return d.poison(err)
 		}
 		return err
 	}
@@ -154,12 +154,12 @@ func (d *Directory) PutEntry(e Entry) error {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.known[e.ID] = true
+	d.hasEntryFile[e.ID] = true
 	return nil
 }
 
 // publishPack finishes a pack with the entry of its table in it, so that a small segment takes one
-// file. If the entry changes, it gets a file of its own, and that in the pack no longer counts. The
+// file. If the entry changes, it gets a file of its own, which overrides that in the pack. The
 // entry is there twice: if it were lost, the table that has the rows would seem to be whole.
 func (d *Directory) publishPack(id string, p *packWriter, entry []byte) error {
 	value := packEntry{ValueID{Kind: EntryValue}.Name(id), int64(len(entry))}
@@ -171,7 +171,7 @@ func (d *Directory) publishPack(id string, p *packWriter, entry []byte) error {
 	if err := p.seal(); err != nil {
 		return err
 	}
-	err := InFile(p.file, d.fs.Rename(p.file+temporary, p.file))
+	err := InFile(p.file, d.fs.Rename(p.file+tempSuffix, p.file))
 	if err == nil {
 		err = InFile(d.path, d.fs.SyncDir(d.path))
 	}
@@ -184,17 +184,17 @@ func (d *Directory) publishPack(id string, p *packWriter, entry []byte) error {
 	return nil
 }
 
-// errNoEntry means that a file has no entry that counts.
+// errNoEntry means that a file has no entry that is in force.
 var errNoEntry = errors.New("no entry")
 
-// readEntryIn returns the entry in a file, and the id of its table. An entry in a pack counts only
-// if there is no file for it.
+// readEntryIn returns the entry in a file, and the id of its table. An entry in a pack is in force
+// only if there is no file for it.
 func (d *Directory) readEntryIn(file string) (e Entry, id string, err error) {
 	kind, id := Classify(file)
 	switch {
 	case kind == entrySuffix:
 		e, err = d.readEntry(id)
-	case kind == packSuffix && !d.known[id]:
+	case kind == packSuffix && !d.hasEntryFile[id]:
 		e, err = d.readPackEntry(file, id)
 	default:
 		err = errNoEntry
@@ -276,12 +276,12 @@ func (d *Directory) DeleteEntry(id string) error {
 	if !d.hasFile(id) { // the entry is in the pack
 		d.RemoveValues(id)
 	}
-	if err := d.erase(id + entrySuffix); err != nil {
-		return d.halfWay(err)
+	if err := d.removeDurably(id + entrySuffix); err != nil {
+		return d.poison(err)
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	delete(d.known, id)
+	delete(d.hasEntryFile, id)
 	return nil
 }
 
@@ -289,7 +289,7 @@ func (d *Directory) DeleteEntry(id string) error {
 func (d *Directory) hasFile(id string) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.known[id]
+	return d.hasEntryFile[id]
 }
 
 func (d *Directory) DiscardEntry(id string) {
@@ -298,12 +298,12 @@ func (d *Directory) DiscardEntry(id string) {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	delete(d.known, id)
+	delete(d.hasEntryFile, id)
 }
 
-func (d *Directory) Orphans() []string { return d.strays }
+func (d *Directory) Orphans() []string { return d.orphans }
 
-// damagedSuffix is added to the names of files that are put aside.
+// damagedSuffix is added to the names of quarantined files.
 const damagedSuffix = ".damaged"
 
 func (d *Directory) Quarantine(id string) error {

@@ -57,7 +57,7 @@ func (d *Directory) Repair(k Key, value []byte, same bool) error {
 			return ErrValueExists
 		}
 	}
-	_, err := d.replace(valueName(k), frame)
+	_, err := d.writeAtomically(valueName(k), frame)
 	return err
 }
 
@@ -83,7 +83,7 @@ func (d *Directory) Keys(prefix string) (keys []Key, err error) {
 	}
 	var errs, damage []error
 	for _, name := range files {
-		if kind, _ := Classify(name); kind != valueSuffix || strings.HasSuffix(name, temporary) {
+		if kind, _ := Classify(name); kind != valueSuffix || strings.HasSuffix(name, tempSuffix) {
 			continue
 		}
 		file := d.file(name)
@@ -142,8 +142,8 @@ func (d *Directory) Delete(k Key) error {
 	if _, err := d.Get(k); errors.Is(err, ErrNoValue) {
 		return err
 	}
-	if err := d.erase(valueName(k)); err != nil {
-		return d.halfWay(err)
+	if err := d.removeDurably(valueName(k)); err != nil {
+		return d.poison(err)
 	}
 	return nil
 }

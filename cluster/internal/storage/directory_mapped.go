@@ -5,16 +5,17 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// A process may have only so many mappings, 65,530 on Linux, and many tables may have some dozen
-// small packs each. So a directory with many mappings keeps copies of further small packs instead.
+// A process has a limited number of mappings, 65,530 on Linux, and many tables may have some dozen
+// small packs each. So a directory with many mappings reads further small packs into memory
+// instead.
 const (
 	MappingThreshold, tinyPack = 128, 16 << 10
-	manyMappings               = 1 << 15 // from here on, up to smallPack
+	maxMappings                = 1 << 15 // from here on, up to smallPack
 )
 
 // limitMappings counts the mapping of a pack that was just opened, or replaces it by a copy.
 func (d *Directory) limitMappings(p *pack) error {
-	if n := d.mapped.Load(); n < MappingThreshold || p.size() > smallPack || p.size() > tinyPack && n < manyMappings {
+	if n := d.mapped.Load(); n < MappingThreshold || p.size() > smallPack || p.size() > tinyPack && n < maxMappings {
 		p.mapped = &d.mapped
 		p.mapped.Add(1)
 		return nil

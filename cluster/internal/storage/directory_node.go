@@ -40,7 +40,7 @@ func (d *Directory) writeNode() error {
 		if b, err := d.fs.ReadFile(d.file(name)); err == nil && bytes.Equal(b, text) {
 			continue
 		}
-		if _, err := d.replace(name, text); err != nil {
+		if _, err := d.writeAtomically(name, text); err != nil {
 			return err
 		}
 	}
@@ -114,7 +114,7 @@ func parseNode(text string) (i Identity, err error) {
 	return i, nil
 }
 
-// membersFile keeps the members that the node has seen, so that it finds them when it starts again.
+// membersFile lists the members that the node has seen, so that it finds them when it starts again.
 // It is a frame with the bytes that the Network passed to SetKnown. Without the file, or if it is
 // damaged, the node asks only its seeds.
 const membersFile = "eau2.members"
@@ -136,6 +136,6 @@ func (d *Directory) SetPeers(b []byte) error {
 		return err
 	}
 	// After an error the old file or the new one will do.
-	_, err := d.replace(membersFile, column.AppendFrame(nil, column.KindValue, b))
+	_, err := d.writeAtomically(membersFile, column.AppendFrame(nil, column.KindValue, b))
 	return err
 }

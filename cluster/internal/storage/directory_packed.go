@@ -111,8 +111,8 @@ func (v *DirectoryValues) unpackedDict(ctx context.Context, col int) (*column.Di
 	return holder.Dict, nil
 }
 
-// leastMappedDict is the size from which the text of a dictionary may go to a temporary file.
-const leastMappedDict = 256 << 10
+// minMappedDict is the size from which the text of a dictionary may go to a temporary file.
+const minMappedDict = 256 << 10
 
 // readDict unpacks the dictionary of a column. Queries need all of it at once, and keep it whatever
 // the cache does. So if the dictionaries in memory would take half of the cache, its text goes to a
@@ -130,7 +130,7 @@ func (v *DirectoryValues) readDict(ctx context.Context, col int) (d *column.Dict
 		}
 	}()
 	err = l.at.Read(func(b []byte) (err error) {
-		if u.text != nil || limited && crowded && size >= leastMappedDict && HasTempSpace(space, size) {
+		if u.text != nil || limited && crowded && size >= minMappedDict && HasTempSpace(space, size) {
 			p, err := column.OpenPacked(b)
 			if err != nil {
 				return err

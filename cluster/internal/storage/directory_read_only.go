@@ -12,9 +12,9 @@ import (
 // writes nothing there, not even a lock. This is safe because files never change under their names:
 // the other process replaces or removes them, and mappings of the old files stay valid.
 
-// clockStep is more than a step of the clock of any file system. Two changes of a directory may
-// have one time if less lies between them.
-const clockStep = 3 * time.Second
+// mtimeResolution is more than a step of the clock of any file system. Two changes of a directory
+// may have one time if less lies between them.
+const mtimeResolution = 3 * time.Second
 
 // OpenReadOnly opens a directory for reading.
 func OpenReadOnly(fs vfs.FS, path string, unpacked *Cache) (*Directory, error) {
@@ -41,13 +41,13 @@ func (d *Directory) Reload() (read bool, err error) {
 	if err != nil || changed.Equal(d.changed) {
 		return false, InFile(d.path, err)
 	}
-	settled := time.Since(changed) > clockStep
+	settled := time.Since(changed) > mtimeResolution
 	for before := (map[string]EntryDamage)(nil); ; before = d.damaged {
 		files, err := d.fs.List(d.path)
 		if err != nil {
 			return false, InFile(d.path, err)
 		}
-		d.entries, d.damaged, d.known = nil, map[string]EntryDamage{}, map[string]bool{}
+		d.entries, d.damaged, d.hasEntryFile = nil, map[string]EntryDamage{}, map[string]bool{}
 		if !d.readEntries(files) {
 			continue // the rows of a segment that is gone may be in a new one
 		}

@@ -16,7 +16,7 @@ import (
 
 const packSize = 256 << 20
 
-// smallPack is the greatest size of a pack that publish finishes. Others wait for that.
+// smallPack is the greatest size of a pack that PutEntry finishes. Others wait for that.
 const smallPack = 1 << 20
 
 // directorySink writes the values of a new table into packs. All writers fill the same pack, and
@@ -26,7 +26,7 @@ type directorySink struct {
 	id    string
 	first int  // the number of the first pack
 	grows bool // the directory already has values of the table
-	small bool // if the table stays small, publish finishes its pack
+	small bool // if the table stays small, PutEntry finishes its pack
 
 	mu        sync.Mutex
 	packs     []*packWriter // the last one is being filled, unless it is full
@@ -180,7 +180,7 @@ func (s *directorySink) Commit(m *Manifest, dicts []*column.Dict) (Values, error
 	if s.small && len(s.packs) == 1 && last.size <= smallPack {
 		s.d.mu.Lock()
 		defer s.d.mu.Unlock()
-		s.d.open[s.id] = last
+		s.d.pending[s.id] = last
 		return nil, nil
 	}
 	s.finishWhenWritten(last)
@@ -230,7 +230,7 @@ func (s *directorySink) Abort() error {
 	_ = s.finishing.Wait() // its error no longer matters
 	s.d.mu.Lock()
 	keep := s.d.broken != nil
-	delete(s.d.open, s.id)
+	delete(s.d.pending, s.id)
 	s.d.packs[s.id] = slices.DeleteFunc(slices.Clone(s.d.packs[s.id]), func(f string) bool { return slices.Contains(s.files(), f) })
 	if len(s.d.packs[s.id]) == 0 {
 		delete(s.d.packs, s.id)
@@ -242,7 +242,7 @@ func (s *directorySink) Abort() error {
 		if keep {
 			continue
 		}
-		for _, f := range []string{p.file, p.file + temporary} {
+		for _, f := range []string{p.file, p.file + tempSuffix} {
 			if err := s.d.fs.Remove(f); err != nil && !errors.Is(err, fs.ErrNotExist) {
 				errs = append(errs, InFile(f, err))
 			}

@@ -12,7 +12,7 @@ import (
 )
 
 // DirectoryValues are the values of a table in packs. Each value is checked and decoded when it is
-// first read. Unless it is packed, it is then kept, and stays in place: such an array is little
+// first read. Unless it is packed, it is then cached, and used in place: such an array is little
 // more than pointers into the mapped file.
 type DirectoryValues struct {
 	manifest *Manifest
@@ -28,22 +28,22 @@ type DirectoryValues struct {
 
 // lazy is a value that is read when it is first needed.
 type lazy[T any] struct {
-	at     Location
-	mu     sync.Mutex
-	value  atomic.Pointer[T]
-	doubt  atomic.Bool // the next reader must check the bytes again
-	packed atomic.Bool
-	size   atomic.Int64 // see unpackedSize; 1 more, and 0 if it is not known yet
+	at      Location
+	mu      sync.Mutex
+	value   atomic.Pointer[T]
+	recheck atomic.Bool // the next reader must check the bytes again
+	packed  atomic.Bool
+	size    atomic.Int64 // see unpackedSize; 1 more, and 0 if it is not known yet
 }
 
 func (l *lazy[T]) get(read func([]byte) (*T, error)) (*T, error) {
-	if v := l.value.Load(); v != nil && !l.doubt.Load() {
+	if v := l.value.Load(); v != nil && !l.recheck.Load() {
 		return v, nil
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	known := l.value.Load()
-	if !l.doubt.Swap(false) && known != nil {
+	if !l.recheck.Swap(false) && known != nil {
 		return known, nil
 	}
 	var v *T
@@ -53,7 +53,7 @@ func (l *lazy[T]) get(read func([]byte) (*T, error)) (*T, error) {
 	})
 	switch {
 	case err != nil:
-		l.doubt.Store(true)
+		l.recheck.Store(true)
 		return nil, err
 	case known != nil:
 		return known, nil // others use it
@@ -77,14 +77,14 @@ func (d *Directory) Load(id string) (*Manifest, Values, error) {
 	return v.manifest, v, nil
 }
 
-// placed is a value and its place, from the index of a pack.
-type placed struct {
+// indexedValue is a value and its location, from the index of a pack.
+type indexedValue struct {
 	part ValueID
 	at   Location
 }
 
 func (v *DirectoryValues) open(d *Directory, id string, files []string) error {
-	var all []placed
+	var all []indexedValue
 	for _, file := range files {
 		p, err := openPack(d.fs, file, func(name string, at Location) error {
 			owner, which, ok := ParseValueID(name)
@@ -97,13 +97,13 @@ func (v *DirectoryValues) open(d *Directory, id string, files []string) error {
 			if which.Kind == ManifestValue {
 				v.at = at
 			}
-			all = append(all, placed{which, at})
+			all = append(all, indexedValue{which, at})
 			return nil
 		})
 		if err != nil {
 			return err
 		}
-		p.doubt = v.doubt
+		p.invalidate = v.invalidate
 		v.packs = append(v.packs, p)
 		if err := d.limitMappings(p); err != nil {
 			return err
@@ -111,7 +111,7 @@ func (v *DirectoryValues) open(d *Directory, id string, files []string) error {
 	}
 	err := v.readManifest(id)
 	if err == nil {
-		err = v.place(all)
+		err = v.locate(all)
 	}
 	if err == nil {
 		err = v.complete()
@@ -133,8 +133,8 @@ func (v *DirectoryValues) readManifest(id string) error {
 	})
 }
 
-// place notes where each value is. It refuses values that the manifest does not name.
-func (v *DirectoryValues) place(all []placed) error {
+// locate notes where each value is. It refuses values that the manifest does not name.
+func (v *DirectoryValues) locate(all []indexedValue) error {
 	m := v.manifest
 	v.arrays, v.dicts = make([]lazy[column.Array], len(m.Chunks)*len(m.Fields)), make([]lazy[column.Dict], len(m.Fields))
 	v.unpackedDicts = make([]unpackedDict, len(m.Fields))
@@ -149,7 +149,7 @@ func (v *DirectoryValues) place(all []placed) error {
 	return nil
 }
 
-// slot returns the variable for the place of a value, or nil if the manifest does not name the
+// slot returns the variable for the location of a value, or nil if the manifest does not name the
 // value.
 func (v *DirectoryValues) slot(p ValueID) *Location {
 	m := v.manifest
@@ -194,14 +194,14 @@ func (v *DirectoryValues) complete() error {
 	return nil
 }
 
-// doubt lets the next readers of all values check them again.
-func (v *DirectoryValues) doubt() {
+// invalidate lets the next readers of all values check them again.
+func (v *DirectoryValues) invalidate() {
 	v.unpacked.Invalidate(map[uint64]bool{v.cached.Load(): true})
 	for i := range v.arrays {
-		v.arrays[i].doubt.Store(true)
+		v.arrays[i].recheck.Store(true)
 	}
 	for i := range v.dicts {
-		v.dicts[i].doubt.Store(true)
+		v.dicts[i].recheck.Store(true)
 	}
 }
 

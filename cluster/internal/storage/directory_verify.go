@@ -12,7 +12,7 @@ func (v *DirectoryValues) Verify(read func(bytes int64) error) error {
 	for _, p := range v.packs {
 		err := p.verify(read)
 		if errors.Is(err, ErrCorrupt) {
-			v.doubt()
+			v.invalidate()
 		}
 		if err != nil {
 			return err

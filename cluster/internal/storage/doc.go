@@ -1,6 +1,6 @@
-// Package storage stores the tables, catalogue entries and key-value pairs of one node, in memory or
-// in a directory. It knows nothing of other nodes: package cluster builds the catalogue, replication
-// and repair on it.
+// Package storage stores the tables, catalogue entries and key-value pairs of one node, in memory
+// or in a directory. It never talks to other nodes: package cluster builds the catalogue,
+// replication and repair on it.
 //
 // A [Backend] is [NewMemory] or a [Directory]. A [Sink] writes the chunks of a table, and commits
 // them with a [Manifest], which lists columns, chunks and statistics. The table exists once its
@@ -47,7 +47,8 @@
 // Values, indexes and entries are frames of package column, with a version and a checksum. Only the
 // padding, which must be zero, and the text in the lock file have no checksum. Packs are mapped
 // into memory. A value is checked when it is first read. Most arrays and dictionaries are packed
-// (see column.AppendPacked), and a [Cache] has those that were unpacked last. Others are used in place.
+// (see column.AppendPacked), and a [Cache] has those that were unpacked last. Others are used in
+// place.
 //
 // A segment has an entry, too. If a node without a cluster makes a small segment, its only pack
 // contains the entry twice, so that one file and two syncs are enough. An entry in a file of its
@@ -61,6 +62,7 @@
 //     synced.
 //   - A table's entry is written after its packs, or in its only pack. When the table is dropped,
 //     the entry is removed first.
-//   - OpenDirectory syncs the directory before it removes packs without an entry, because the removal of the
-//     entry may not be durable yet. In a cluster it keeps them until the node has joined.
+//   - OpenDirectory syncs the directory before it removes packs without an entry, because the
+//     removal of the entry may not be durable yet. In a cluster it keeps them until the node has
+//     joined.
 package storage

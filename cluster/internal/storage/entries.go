@@ -5,9 +5,8 @@ import (
 	"slices"
 )
 
-// Entries is a set of entries, one for each table. There may be very many dropped tables, because
-// the nodes remember them for ever, so these take little time and memory. The zero value is an
-// empty set.
+// Entries is a set of entries, one for each table. There may be very many tombstones, because the
+// nodes retain them for ever, so these take little time and memory. The zero value is an empty set.
 type Entries struct {
 	live    map[string]Entry    // by id
 	dropped map[string]struct{} // ids
@@ -61,14 +60,14 @@ func (s *Entries) All() iter.Seq[Entry] {
 // the map.
 func LiveEntries(s *Entries) map[string]Entry { return s.live }
 
-// Over returns the ids of the entries that no longer count. Segments are over if their table was
+// Over returns the ids of the obsolete entries. Segments are obsolete if their table was
 // dropped, or another segment has their rows, or the table that replaced theirs has seen them;
 // they may be removed from a set of entries, because the reason stays, and if one of them comes
-// again, it is over again. A table is over if another one names it in Replaces. The entry of that
-// table comes together with one that says that the old one is dropped, but a node may die when it
-// has stored only the first.
+// again, it is obsolete again. A table is obsolete if another one names it in Replaces. The entry
+// of that table comes together with a tombstone for the old one, but a node may die when it has
+// stored only the first.
 func (s *Entries) Over() map[string]bool {
-	over := map[string]bool{}
+	obsolete := map[string]bool{}
 	merged := map[string][]*Entry{} // by table
 	for _, e := range s.live {
 		if e.From > 0 {
@@ -76,7 +75,7 @@ func (s *Entries) Over() map[string]bool {
 			merged[e.Of] = append(merged[e.Of], &m)
 		}
 		if _, live := s.live[e.Replaces]; live {
-			over[e.Replaces] = true
+			obsolete[e.Replaces] = true
 		}
 	}
 	supersessions := map[string]*Supersession{} // by table
@@ -90,18 +89,18 @@ func (s *Entries) Over() map[string]bool {
 				supersessions[t.ID] = SupersessionOf(t)
 			}
 			if supersessions[t.ID].saw(e) {
-				over[id] = true
+				obsolete[id] = true
 			}
 		}
 		// The entry of a table that no other node knows of is removed when the table is dropped.
-		if t.Dropped || over[e.Of] || !known && e.Named.Count == 0 || slices.ContainsFunc(merged[e.Of], func(m *Entry) bool { return m.covers(&e) }) {
-			over[id] = true
+		if t.Dropped || obsolete[e.Of] || !known && e.Named.Count == 0 || slices.ContainsFunc(merged[e.Of], func(m *Entry) bool { return m.covers(&e) }) {
+			obsolete[id] = true
 		}
 	}
-	return over
+	return obsolete
 }
 
-// SplitTombstones returns the entries of live tables, and those of dropped ones. Superseded ones count as
+// SplitTombstones returns the entries of live tables, and the tombstones. Superseded ones count as
 // live.
 func SplitTombstones(entries []Entry) (live, dropped []Entry) {
 	for _, e := range entries {

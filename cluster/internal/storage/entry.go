@@ -23,14 +23,14 @@ func (s Stamp) Compare(t Stamp) int {
 // Entry is what the catalogue knows of a table.
 type Entry struct {
 	ID      string // of the table; ids are never used again
-	Dropped bool   // if so, the fields below are zero
+	Dropped bool   // if so, the entry is a tombstone, and the fields below are zero
 
 	Name  string // as it was given; the table may have another name, see the package documentation
 	Named Stamp  // the version of the name
 
-	// These facts are the same in all versions.
+	// These fields are the same in all versions.
 	Made     Stamp  // when the table was made; the oldest table keeps its name
-	Home     string // id of the node that keeps the manifest
+	Home     string // id of the node that stores the manifest
 	Maker    string // name of the node that made the table, for NAME@MAKER
 	Replicas int
 
@@ -49,12 +49,12 @@ type Entry struct {
 
 // Limits of the fields of an entry. Check compares them.
 const (
-	MaxID     = 64  // bytes of the id of a table, node or cluster
-	MaxMaker  = 128 // bytes of the name of a node
-	MaxName   = 4096
-	MaxView   = 1 << 17
-	maxCount  = 1 << 62 // of a stamp; there must always be a greater one
-	maxCopies = 1 << 20
+	MaxID       = 64  // bytes of the id of a table, node or cluster
+	MaxMaker    = 128 // bytes of the name of a node
+	MaxName     = 4096
+	MaxView     = 1 << 17
+	maxCount    = 1 << 62 // of a stamp; there must always be a greater one
+	maxReplicas = 1 << 20
 )
 
 // Merge returns an entry with all that a and b say of one table. The package documentation has the
@@ -67,14 +67,14 @@ func Merge(a, b Entry) Entry {
 	if cmp.Or(b.Named.Compare(a.Named), cmp.Compare(b.Name, a.Name)) > 0 {
 		e.Name, e.Named = b.Name, b.Named
 	}
-	if compareFacts(b, a) > 0 {
+	if compareImmutable(b, a) > 0 {
 		e.Made, e.Home, e.Maker, e.Replicas, e.Of, e.From = b.Made, b.Home, b.Maker, b.Replicas, b.Of, b.From
 		e.Replaces, e.View = b.Replaces, b.View
 	}
 	return e
 }
 
-func compareFacts(a, b Entry) int {
+func compareImmutable(a, b Entry) int {
 	return cmp.Or(a.Made.Compare(b.Made), cmp.Compare(a.Home, b.Home), cmp.Compare(a.Maker, b.Maker),
 		cmp.Compare(a.Replicas, b.Replicas), cmp.Compare(a.Of, b.Of), cmp.Compare(a.From, b.From),
 		cmp.Compare(a.Replaces, b.Replaces), cmp.Compare(a.View, b.View))
@@ -99,7 +99,7 @@ func (e Entry) Check() error {
 		return errors.New("a version that is too large")
 	case len(e.Named.Node) > MaxID || len(e.Made.Node) > MaxID || len(e.Home) > MaxID || len(e.Maker) > MaxMaker:
 		return errors.New("the id or name of a node is too long")
-	case e.Replicas < 0 || e.Replicas > maxCopies:
+	case e.Replicas < 0 || e.Replicas > maxReplicas:
 		return fmt.Errorf("%d replicas", e.Replicas)
 	}
 	return nil

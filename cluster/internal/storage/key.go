@@ -11,7 +11,7 @@ import (
 	"github.com/eau2db/eau2/internal/codec"
 )
 
-// Key names a value. Home is the id of the node that keeps the value; if Home is empty, it is the
+// Key names a value. Home is the id of the node that stores the value; if Home is empty, it is the
 // node whose method is called.
 type Key struct{ Name, Home string }
 
@@ -34,7 +34,8 @@ const (
 	EntryValue // only in packs: see Directory.publishPack
 )
 
-// ValueID is a value of a table: the manifest, a dictionary, an array or the entry in the catalogue.
+// ValueID is a value of a table: the manifest, a dictionary, an array or the entry in the
+// catalogue.
 type ValueID struct {
 	Kind       int
 	Chunk, Col int

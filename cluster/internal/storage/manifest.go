@@ -32,7 +32,7 @@ type Manifest struct {
 	Legacy   bool                  // it is written without kinds
 }
 
-// MaxBoundLen is the length up to which strings are kept as the minimum or maximum of a chunk.
+// MaxBoundLen is the length up to which strings are stored as the minimum or maximum of a chunk.
 const MaxBoundLen = 256
 
 // NewManifest returns the manifest of the chunks, or an error if they do not make a table.
@@ -65,8 +65,8 @@ func NewManifest(id, home, name string, fields []column.Field, dicts []*column.D
 	return m, nil
 }
 
-// NewPartialManifest returns a manifest of the chunks that one of several nodes has loaded. A column has a dictionary if some
-// arrays have codes.
+// NewPartialManifest returns a manifest of the chunks that one of several nodes has loaded. A
+// column has a dictionary if some arrays have codes.
 func NewPartialManifest(id, home, name string, fields []column.Field, chunks map[int]*ChunkInfo) (*Manifest, error) {
 	m := &Manifest{
 		ID: id, Home: home, Name: name, Fields: fields,
@@ -104,7 +104,7 @@ func (m *Manifest) add(seq int, c *ChunkInfo) {
 	}
 }
 
-// bound returns a minimum or maximum as the manifest keeps it. For long strings, and for floats
+// bound returns a minimum or maximum as the manifest stores it. For long strings, and for floats
 // that are no numbers, it returns NULL, which means that the bound is unknown.
 func bound(v column.Value) column.Value {
 	if len(v.Str) > MaxBoundLen || math.IsNaN(v.Float) || math.IsInf(v.Float, 0) {

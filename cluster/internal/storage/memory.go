@@ -11,14 +11,14 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// memory keeps everything in memory. Arrays stay as they are.
+// memory stores everything in memory. Arrays stay as they are.
 type memory struct {
 	budget column.Budget // of the tables
 	mu     sync.Mutex
-	loose  map[Key][]byte
+	pairs  map[Key][]byte
 }
 
-func NewMemory(b column.Budget) *memory { return &memory{budget: b, loose: map[Key][]byte{}} }
+func NewMemory(b column.Budget) *memory { return &memory{budget: b, pairs: map[Key][]byte{}} }
 
 func (m *memory) NewTable(string, bool) Sink {
 	return &memorySink{budget: m.budget, chunks: map[int][]*column.Array{}, frames: map[int]frames{}}
@@ -47,10 +47,10 @@ func (m *memory) Repair(Key, []byte, bool) error { return nil }
 func (m *memory) Put(k Key, value []byte) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if old, ok := m.loose[k]; ok {
+	if old, ok := m.pairs[k]; ok {
 		return sameValue(old, value)
 	}
-	m.loose[k] = append([]byte{}, value...)
+	m.pairs[k] = append([]byte{}, value...)
 	return nil
 }
 
@@ -65,7 +65,7 @@ func sameValue(old, value []byte) error {
 func (m *memory) Get(k Key) ([]byte, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	v, ok := m.loose[k]
+	v, ok := m.pairs[k]
 	if !ok {
 		return nil, ErrNoValue
 	}
@@ -75,7 +75,7 @@ func (m *memory) Get(k Key) ([]byte, error) {
 func (m *memory) Keys(prefix string) (keys []Key, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for k := range m.loose {
+	for k := range m.pairs {
 		if strings.HasPrefix(k.Name, prefix) {
 			keys = append(keys, k)
 		}
@@ -86,10 +86,10 @@ func (m *memory) Keys(prefix string) (keys []Key, err error) {
 func (m *memory) Delete(k Key) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if _, ok := m.loose[k]; !ok {
+	if _, ok := m.pairs[k]; !ok {
 		return ErrNoValue
 	}
-	delete(m.loose, k)
+	delete(m.pairs, k)
 	return nil
 }
 

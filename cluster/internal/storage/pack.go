@@ -21,7 +21,7 @@ import (
 //	└──────────┴─┴──────────┴─┴─ … ─┴─┴─────────┴─┴─────────┘
 //	0            ↑ each begins at a multiple of 64  ↑ 32 bytes
 //
-// The index is a frame. Its payload has, for each value in order, the length and the text of its
+// The index is a frame. Its payload has, for each value in order, the length and the bytes of its
 // key's name, and the length of the value. Numbers are varints. The trailer is little-endian:
 //
 //	 0  8  magic "eau2pack"
@@ -70,16 +70,16 @@ func trailer(off, size int64) []byte {
 
 // pack is an open pack.
 type pack struct {
-	file  string
-	m     vfs.Mapping
-	watch *task.Mapped
-	doubt func() // called when reading a value has failed, although it was good before
+	file       string
+	m          vfs.Mapping
+	watch      *task.Mapped
+	invalidate func() // called when reading a value has failed, although it was good before
 
 	mapped *atomic.Int64 // counts it while it is mapped; may be nil
 	copyOf vfs.FS        // has the file if m is a copy; else nil
 }
 
-// Location is the place of a value.
+// Location is the position of a value in a pack.
 type Location struct {
 	pack      *pack
 	off, size int64
@@ -91,7 +91,7 @@ func openPack(fs vfs.FS, file string, f func(name string, at Location) error) (*
 	if err != nil {
 		return nil, InFile(file, err)
 	}
-	p := &pack{file: file, m: m, doubt: func() {}}
+	p := &pack{file: file, m: m, invalidate: func() {}}
 	p.watch = task.Watch(m.Bytes(), p.failed)
 	if err := p.readIndex(f); err != nil {
 		return nil, WithCleanup(InFile(file, err), p.close())
@@ -102,7 +102,7 @@ func openPack(fs vfs.FS, file string, f func(name string, at Location) error) (*
 // failed returns the error of those who read the pack when the disk fails, or when the file has
 // become shorter.
 func (p *pack) failed(fault error) error {
-	p.doubt()
+	p.invalidate()
 	return InFile(p.file, fmt.Errorf("%w: the file has become unreadable or shorter: %w", ErrCorrupt, fault))
 }
 
@@ -131,7 +131,7 @@ func (p *pack) readIndex(f func(name string, at Location) error) error {
 	})
 }
 
-// readTrailer returns the place of the index.
+// readTrailer returns the position of the index.
 func (p *pack) readTrailer() (off, size int64, err error) {
 	end := p.size() - packTrailer
 	if end < 0 {
@@ -172,8 +172,8 @@ func (p *pack) readEntries(b []byte, end int64, f func(name string, at Location)
 	return nil
 }
 
-// Read calls f with the bytes of a value, after checking the padding behind them. The bytes are
-// valid until the pack is closed. f must read them all: if the disk fails meanwhile, read returns
+// Read calls f with the bytes of a value, after checking the padding after them. The bytes are
+// valid until the pack is closed. f must read them all: if the disk fails meanwhile, Read returns
 // an error.
 func (l Location) Read(f func([]byte) error) error {
 	b := l.pack.m.Bytes()
@@ -201,11 +201,11 @@ type packWriter struct {
 	failed  bool
 }
 
-const temporary = ".tmp"
+const tempSuffix = ".tmp"
 
 // createPack begins a pack under a temporary name.
 func createPack(fs vfs.FS, file string) (*packWriter, error) {
-	f, err := fs.Create(file + temporary)
+	f, err := fs.Create(file + tempSuffix)
 	if err != nil {
 		return nil, InFile(file, err)
 	}
@@ -235,7 +235,7 @@ func (p *packWriter) finish() error {
 	if err := p.seal(); err != nil {
 		return err
 	}
-	return InFile(p.file, p.fs.Rename(p.file+temporary, p.file))
+	return InFile(p.file, p.fs.Rename(p.file+tempSuffix, p.file))
 }
 
 // seal writes the index, and syncs and closes the file.

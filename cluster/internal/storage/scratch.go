@@ -10,7 +10,7 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// Scratch keeps chunks that cannot be written to a table yet. They are in memory if the tables of
+// Scratch buffers chunks that cannot be written to a table yet. They are in memory if the tables of
 // the node are, and otherwise in a file. If Close is not called, the next Open removes the file.
 type Scratch interface {
 	// Add stores chunk seq. It may be called by several goroutines. Arrays with codes need no Dict
@@ -24,7 +24,7 @@ type Scratch interface {
 	Close() error
 }
 
-// memoryScratch keeps the arrays as they are.
+// memoryScratch holds the arrays as they are.
 type memoryScratch struct {
 	mu     sync.Mutex
 	chunks map[int][]*column.Array
@@ -45,7 +45,7 @@ func (s *memoryScratch) Chunk(seq int, dicts []*column.Dict) ([]*column.Array, e
 	delete(s.chunks, seq)
 	s.mu.Unlock()
 	if arrays == nil {
-		return nil, errNotKept(seq)
+		return nil, errNoChunk(seq)
 	}
 	for i, a := range arrays {
 		if IsCoded(a.Layout) {
@@ -64,9 +64,9 @@ func (s *memoryScratch) Close() error {
 	return nil
 }
 
-func errNotKept(seq int) error { return fmt.Errorf("chunk %d is not kept", seq) }
+func errNoChunk(seq int) error { return fmt.Errorf("chunk %d is not kept", seq) }
 
-// directoryScratch keeps the arrays as frames in a file, one chunk after the other. The file need
+// directoryScratch stores the arrays as frames in a file, one chunk after the other. The file need
 // not be durable.
 type directoryScratch struct {
 	d    *Directory
@@ -87,7 +87,7 @@ type scratchChunk struct {
 }
 
 func (d *Directory) Scratch() Scratch {
-	return &directoryScratch{d: d, name: d.file(NewID() + "-0" + packSuffix + temporary), chunks: map[int]scratchChunk{}}
+	return &directoryScratch{d: d, name: d.file(NewID() + "-0" + packSuffix + tempSuffix), chunks: map[int]scratchChunk{}}
 }
 
 func (s *directoryScratch) Add(seq int, arrays []*column.Array) error {
@@ -142,7 +142,7 @@ func (s *directoryScratch) take(seq int) (b []byte, sizes []int64, err error) {
 	defer s.mu.Unlock()
 	c, ok := s.chunks[seq]
 	if !ok {
-		return nil, nil, errNotKept(seq)
+		return nil, nil, errNoChunk(seq)
 	}
 	if s.mapping == nil {
 		if err := s.read(); err != nil {

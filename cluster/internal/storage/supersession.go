@@ -12,7 +12,7 @@ import (
 	"github.com/eau2db/eau2/internal/codec"
 )
 
-// Values of Entry.View that are no queries. View is a fact of which the greater one wins, so these
+// Values of Entry.View that are no queries. View is a field of which the greater one wins, so these
 // marks reach all nodes and never go away, even through nodes that do not know them.
 const (
 	markPrefix     = "\x00"
@@ -80,7 +80,7 @@ func (r *Supersession) Mark() string {
 	return supersededMark + base64.RawStdEncoding.EncodeToString(b)
 }
 
-// SupersessionOf reads what mark wrote. Of a garbled one, all segments are late.
+// SupersessionOf reads what Mark wrote. Of a garbled one, all segments are late.
 func SupersessionOf(e Entry) *Supersession {
 	b, _ := base64.RawStdEncoding.DecodeString(strings.TrimPrefix(e.View, supersededMark))
 	in := codec.Reader{B: b}

@@ -37,19 +37,19 @@ func TestNodesReplaceATableAtTheSameTime(t *testing.T) {
 	}
 }
 
-func TestAClaimWaitsForTheOneBefore(t *testing.T) {
+func TestALockWaitsForItsHolder(t *testing.T) {
 	m := startMesh(t, 3, 1, false)
 	for i := range 10 {
 		name := fmt.Sprint("t", i)
-		release, err := m.nodes[i%3].claim(t.Context(), name)
+		release, err := m.nodes[i%3].lock(t.Context(), name)
 		must(t, err)
 		short, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
-		if _, err := m.nodes[(i+1)%3].claim(short, name); err == nil {
+		if _, err := m.nodes[(i+1)%3].lock(short, name); err == nil {
 			t.Errorf("two nodes claim %s", name)
 		}
 		cancel()
 		release()
-		again, err := m.nodes[(i+2)%3].claim(t.Context(), name)
+		again, err := m.nodes[(i+2)%3].lock(t.Context(), name)
 		must(t, err)
 		again()
 	}
@@ -89,7 +89,7 @@ func (panickingNetwork) Fetch(context.Context, string, string, []byte, func([]by
 
 func TestAPanicInALockRequestGrantsNothing(t *testing.T) {
 	n := &Node{id: "self", net: panickingNetwork{}}
-	release, granted, err := n.borrow(t.Context(), Member{ID: "other"}, "t")
+	release, granted, err := n.lockAt(t.Context(), Member{ID: "other"}, "t")
 	must(t, err)
 	release()
 	if granted {

@@ -8,14 +8,14 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// RemoveChunks removes chunks from the packs of a table. If other values of a pack stay, it writes them
-// to a new file that replaces the pack at once. Otherwise it removes the pack. So at any time each
-// pack is either old or new, and the table lacks nothing but some of those chunks.
+// RemoveChunks removes chunks from the packs of a table. If other values of a pack stay, it writes
+// them to a new file that replaces the pack at once. Otherwise it removes the pack. So at any time
+// each pack is either old or new, and the table lacks nothing but some of those chunks.
 func (d *Directory) RemoveChunks(id string, v Values, chunks map[int]bool) (Values, error) {
 	if err := d.writable(); err != nil {
 		return nil, err
 	}
-	s := &shrinking{d: d, id: id, chunks: chunks, manifest: v.(*DirectoryValues).manifest}
+	s := &chunkRemoval{d: d, id: id, chunks: chunks, manifest: v.(*DirectoryValues).manifest}
 	for _, p := range v.(*DirectoryValues).packs {
 		if err := s.read(p); err != nil {
 			return nil, err
@@ -23,7 +23,7 @@ func (d *Directory) RemoveChunks(id string, v Values, chunks map[int]bool) (Valu
 	}
 	// The manifest of a table that one node made alone says that all chunks are here. Replace that
 	// manifest before any chunk goes.
-	slices.SortStableFunc(s.packs, func(a, b *shrinkingPack) int {
+	slices.SortStableFunc(s.packs, func(a, b *packRewrite) int {
 		switch {
 		case a.manifest && !b.manifest:
 			return -1
@@ -41,7 +41,7 @@ func (d *Directory) RemoveChunks(id string, v Values, chunks map[int]bool) (Valu
 	return v, err
 }
 
-func (s *shrinking) writeAll() error {
+func (s *chunkRemoval) writeAll() error {
 	for _, p := range s.packs {
 		if err := s.write(p); err != nil {
 			return err
@@ -50,27 +50,27 @@ func (s *shrinking) writeAll() error {
 	return s.sync()
 }
 
-// shrinking removes chunks of a table.
-type shrinking struct {
+// chunkRemoval removes chunks of a table.
+type chunkRemoval struct {
 	d        *Directory
 	id       string
 	chunks   map[int]bool // numbers of the chunks to remove
 	manifest *Manifest
-	packs    []*shrinkingPack
+	packs    []*packRewrite
 	removed  []string // files
 }
 
-// shrinkingPack is what stays of a pack.
-type shrinkingPack struct {
+// packRewrite is what stays of a pack.
+type packRewrite struct {
 	*pack
-	stay     []placed
-	goes     bool // at least one value goes
-	manifest bool // the pack contains the manifest
+	survivors []indexedValue
+	removes   bool // at least one value goes
+	manifest  bool // the pack contains the manifest
 }
 
 // note updates the files of the table, so that they are removed even if the table was dropped
 // meanwhile.
-func (s *shrinking) note(packs []*pack) {
+func (s *chunkRemoval) note(packs []*pack) {
 	s.d.mu.Lock()
 	defer s.d.mu.Unlock()
 	var files []string
@@ -83,26 +83,26 @@ func (s *shrinking) note(packs []*pack) {
 }
 
 // read finds what stays of a pack.
-func (s *shrinking) read(p *pack) error {
-	r := &shrinkingPack{pack: p}
+func (s *chunkRemoval) read(p *pack) error {
+	r := &packRewrite{pack: p}
 	err := p.readIndex(func(name string, at Location) error {
 		_, which, _ := ParseValueID(name) // the name was checked when the pack was opened
 		if which.Kind == ArrayValue && s.chunks[which.Chunk] {
-			r.goes = true
+			r.removes = true
 			return nil
 		}
 		r.manifest = r.manifest || which.Kind == ManifestValue
-		r.stay = append(r.stay, placed{which, at})
+		r.survivors = append(r.survivors, indexedValue{which, at})
 		return nil
 	})
-	if r.goes || r.manifest && !s.manifest.Distributed {
+	if r.removes || r.manifest && !s.manifest.Distributed {
 		s.packs = append(s.packs, r)
 	}
 	return InFile(p.file, err)
 }
 
-func (s *shrinking) write(p *shrinkingPack) error {
-	if len(p.stay) == 0 {
+func (s *chunkRemoval) write(p *packRewrite) error {
+	if len(p.survivors) == 0 {
 		// The file may be gone already, because an earlier shrink failed half way.
 		if err := s.d.fs.Remove(p.file); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return InFile(p.file, err)
@@ -115,10 +115,10 @@ func (s *shrinking) write(p *shrinkingPack) error {
 		return err
 	}
 	if err := s.copy(p, w); err != nil {
-		return WithCleanup(err, w.close(), InFile(p.file, s.d.fs.Remove(p.file+temporary)))
+		return WithCleanup(err, w.close(), InFile(p.file, s.d.fs.Remove(p.file+tempSuffix)))
 	}
 	if err := w.finish(); err != nil {
-		_ = s.d.fs.Remove(p.file + temporary) // otherwise the next Open does it
+		_ = s.d.fs.Remove(p.file + tempSuffix) // otherwise the next Open does it
 		return err
 	}
 	if p.manifest && !s.manifest.Distributed {
@@ -128,8 +128,8 @@ func (s *shrinking) write(p *shrinkingPack) error {
 }
 
 // copy checks the values that stay, and writes them.
-func (s *shrinking) copy(p *shrinkingPack, w *packWriter) error {
-	for _, v := range p.stay {
+func (s *chunkRemoval) copy(p *packRewrite, w *packWriter) error {
+	for _, v := range p.survivors {
 		err := v.at.Read(func(b []byte) error {
 			if _, err := column.ReadFrame(b, v.part.frame()); err != nil {
 				return err
@@ -150,4 +150,4 @@ func (s *shrinking) copy(p *shrinkingPack, w *packWriter) error {
 	return nil
 }
 
-func (s *shrinking) sync() error { return InFile(s.d.path, s.d.fs.SyncDir(s.d.path)) }
+func (s *chunkRemoval) sync() error { return InFile(s.d.path, s.d.fs.SyncDir(s.d.path)) }

@@ -10,19 +10,19 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// A node of a cluster whose copy of a table is damaged reads what it cannot read here from other
-// nodes. As soon as they have all chunks, the node puts its own files of the table aside and copies
-// the table again.
+// A node of a cluster whose replica of a table is damaged reads what it cannot read here from other
+// nodes. As soon as they have all chunks, the node quarantines its own files of the table and
+// copies the table again.
 
-// damaged is what a node knows about the damage of a table.
-type damaged struct {
+// damageState is what a node knows about the damage of a table.
+type damageState struct {
 	mu     sync.Mutex
 	err    error         // the first error
 	others *remoteValues // in place of dictionaries that are damaged here
 }
 
-// spoiled notes that c is damaged, and wakes the repairer.
-func (c *content) spoiled(r *remote, err error) *remoteValues {
+// markDamaged notes that c is damaged, and wakes the repairer.
+func (c *content) markDamaged(r *remote, err error) *remoteValues {
 	c.damage.mu.Lock()
 	defer c.damage.mu.Unlock()
 	if c.damage.err == nil {
@@ -45,21 +45,21 @@ func (c *content) dict(ctx context.Context, r *remote, col int) (*column.Dict, e
 	if r == nil || !errors.Is(err, ErrCorrupt) {
 		return d, err
 	}
-	return c.spoiled(r, err).Dict(ctx, col)
+	return c.markDamaged(r, err).Dict(ctx, col)
 }
 
 // recheck makes the repairer look at all tables again.
 func (r *repairer) recheck() {
 	if r != nil {
 		r.damage.Store(true)
-		r.tell()
+		r.notify()
 	}
 }
 
-// renew puts the damaged files of a table aside, and returns the table without values on this node.
-// If the other nodes do not keep all chunks, it changes nothing.
-func (r *repairer) renew(t *repairing) error {
-	kept, _ := r.node.kept(r.ctx, t.ID(), r.node.Members())
+// restore quarantines the damaged files of a table, and copies its chunks from other nodes. If
+// these do not have all chunks, it changes nothing.
+func (r *repairer) restore(t *tableRepair) error {
+	kept, _ := r.node.askDurableChunks(r.ctx, t.ID(), r.node.Members())
 	if len(kept) == 0 {
 		return fmt.Errorf("no other node keeps the table: %w", t.damage)
 	}
@@ -76,13 +76,13 @@ func (r *repairer) renew(t *repairing) error {
 	if !known || !storage.HasValues(e) {
 		return ErrNoTable
 	}
-	if err := r.node.place.PutEntry(e); err != nil { // it may be in one of the files
+	if err := r.node.backend.PutEntry(e); err != nil { // it may be in one of the files
 		return err
 	}
-	if err := r.node.place.Quarantine(t.ID()); err != nil {
+	if err := r.node.backend.Quarantine(t.ID()); err != nil {
 		return err
 	}
-	if err := t.stored.settle(newRemoteValues(r.node.remote, t.content.manifest), nil); err != nil {
+	if err := t.stored.replaceValues(newRemoteValues(r.node.remote, t.content.manifest), nil); err != nil {
 		return err
 	}
 	fresh, err := r.node.TableOf(r.ctx, t.ID())
@@ -91,6 +91,6 @@ func (r *repairer) renew(t *repairing) error {
 	}
 	defer fresh.Release()
 	lacks, _ := r.node.misplaced(fresh, t.placed)
-	r.note(func(p *Repair) { p.Renewed++ })
+	r.updateProgress(func(p *Repair) { p.Renewed++ })
 	return r.copy(fresh, lacks)
 }

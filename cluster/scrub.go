@@ -9,29 +9,29 @@ import (
 )
 
 // A value is checked when it is first read, and then trusted. But files get damaged later, too, and
-// nobody may read them for a year. So a node of a cluster reads all its tables again and again,
-// slowly. It copies damaged ones from other nodes.
+// nobody may read them for a year. So a node of a cluster scrubs its tables: it reads them all
+// again and again, slowly. It copies damaged ones from other nodes.
 
 const (
-	verifyRate = 16 << 20 // bytes in a second
-	// verifyPause is the least time from one reading of all tables to the next.
-	verifyPause = 5 * time.Minute
+	scrubRate = 16 << 20 // bytes in a second
+	// scrubInterval is the least time from one reading of all tables to the next.
+	scrubInterval = 5 * time.Minute
 )
 
-// verify reads all tables until r.ctx ends.
-func (r *repairer) verify() {
+// scrub reads all tables until r.ctx ends.
+func (r *repairer) scrub() {
 	for r.ctx.Err() == nil {
-		next := time.Now().Add(verifyPause)
+		next := time.Now().Add(scrubInterval)
 		for _, e := range r.node.entries() {
 			if storage.HasValues(e) {
-				_ = task.Run(func() error { return r.verifyTable(e.ID) }) // else it is gone, or the repairer finds out
+				_ = task.Run(func() error { return r.scrubTable(e.ID) }) // else it is gone, or the repairer finds out
 			}
 		}
 		r.wait(nil, nil, max(0, time.Until(next)))
 	}
 }
 
-func (r *repairer) verifyTable(id string) error {
+func (r *repairer) scrubTable(id string) error {
 	t, err := r.node.TableOf(r.ctx, id)
 	if err != nil {
 		return err
@@ -42,11 +42,11 @@ func (r *repairer) verifyTable(id string) error {
 		return nil
 	}
 	err = v.Verify(func(bytes int64) error {
-		r.wait(nil, nil, time.Duration(bytes)*time.Second/verifyRate)
+		r.wait(nil, nil, time.Duration(bytes)*time.Second/scrubRate)
 		return r.ctx.Err()
 	})
 	if errors.Is(err, ErrCorrupt) && t.content.damageOf() == nil { // otherwise the table may be new by now
-		t.stored.spoiled(err) // it may have other chunks by now
+		t.stored.markDamaged(err) // it may have other chunks by now
 	}
 	return err
 }

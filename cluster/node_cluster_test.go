@@ -54,7 +54,7 @@ func (m *mesh) start(i int) *Node {
 	}
 	n, err := Open(context.Background(), o)
 	must(m.t, err)
-	must(m.t, n.place.SetClusterID("mesh")) // as other networks do
+	must(m.t, n.backend.SetClusterID("mesh")) // as other networks do
 	must(m.t, n.Join(context.Background(), m.Join(fmt.Sprint("n", i))))
 	m.nodes[i] = n
 	return n
@@ -145,7 +145,7 @@ func TestChunksHaveTheirReplicas(t *testing.T) {
 	})
 }
 
-func TestLostNodeIsMadeUpForByReplicas(t *testing.T) {
+func TestReplicasCoverALostNode(t *testing.T) {
 	m := startMesh(t, 3, 2, true)
 	s := sample{seed: 1, rows: 300, chunkRows: 7}
 	must(t, s.load(m.nodes[0], "t"))
@@ -211,7 +211,7 @@ func TestNewNodeReadsWhatOthersHave(t *testing.T) {
 	wantErr(t, s.check(m.nodes[0], "t"), ErrNoTable)
 }
 
-func TestReadingOnceKeepsNoArrays(t *testing.T) {
+func TestReadingOnceCachesNoArrays(t *testing.T) {
 	m := startMesh(t, 2, 1, false)
 	s := sample{seed: 1, rows: 300, chunkRows: 7}
 	must(t, s.load(m.nodes[0], "t"))
@@ -262,7 +262,7 @@ func meshOfTwo(t *testing.T) *mesh {
 	return m
 }
 
-func TestNamesGivenApartAreBothKept(t *testing.T) {
+func TestTablesNamedDuringAPartitionBothStay(t *testing.T) {
 	m := meshOfTwo(t)
 	names := m.nodes[0].Tables()
 	if len(names) != 2 || names[0] != "t" || !strings.HasPrefix(names[1], "t@") || !slices.Equal(names, m.nodes[1].Tables()) {
@@ -313,8 +313,8 @@ func TestLoadThatFailsAtItsEndLeavesNothing(t *testing.T) {
 	for name, fail := range map[string]func(m *mesh){
 		// The load waits until it is cancelled.
 		"the load is cancelled": func(m *mesh) {
-			must(m.t, m.nodes[0].naming.take(m.t.Context()))
-			m.t.Cleanup(m.nodes[0].naming.pass)
+			must(m.t, m.nodes[0].commits.lock(m.t.Context()))
+			m.t.Cleanup(m.nodes[0].commits.unlock)
 		},
 		"a node is lost": func(m *mesh) { m.kill(1) },
 		"a disk is full": func(m *mesh) {
@@ -516,8 +516,8 @@ func TestTableStaysWhileItIsTakenOver(t *testing.T) {
 	n := startMesh(t, 1, 1, false).nodes[0]
 	for i := range 300 {
 		id := storage.NewID()
-		e := n.made(Entry{ID: id, Name: fmt.Sprint("t", i)})
-		must(t, n.prepare(newStored(id, n, nil), clearTime))
+		e := n.stampEntry(Entry{ID: id, Name: fmt.Sprint("t", i)})
+		must(t, n.prepare(newStored(id, n, nil), prepareTimeout))
 		merged := make(chan error, 1)
 		go func() { merged <- n.merge([]Entry{e}) }()
 		for asking := true; asking; {

@@ -10,16 +10,16 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
-// version gives a version to the tables that have none, because the node made them without a
-// cluster.
-func (n *Node) version() error {
+// stampLocalTables gives a version to the tables that have none, because the node made them without
+// a cluster.
+func (n *Node) stampLocalTables() error {
 	var all, publish []Entry
 	for _, e := range n.catalogue.list() {
 		if e.Dropped || e.Named.Count > 0 {
 			continue
 		}
 		nameless := e.Name == e.ID // see the type damage
-		e = n.made(e)
+		e = n.stampEntry(e)
 		if nameless {
 			e.Named, e.Made = Stamp{}, Stamp{} // so that the entries of other nodes win
 		} else {
@@ -27,7 +27,7 @@ func (n *Node) version() error {
 		}
 		all = append(all, e)
 	}
-	if err := n.place.PutEntries(publish); err != nil {
+	if err := n.backend.PutEntries(publish); err != nil {
 		return err
 	}
 	n.mu.Lock()
@@ -36,17 +36,17 @@ func (n *Node) version() error {
 	return nil
 }
 
-// next returns a version greater than all known ones.
-func (n *Node) next() Stamp {
+// nextStamp returns a version greater than all known ones.
+func (n *Node) nextStamp() Stamp {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.catalogue.clock++
 	return Stamp{Count: n.catalogue.clock, Node: n.id}
 }
 
-// made returns the entry of a table or segment that this node makes now.
-func (n *Node) made(e Entry) Entry {
-	e.Named = n.next()
+// stampEntry returns the entry of a table or segment that this node makes now.
+func (n *Node) stampEntry(e Entry) Entry {
+	e.Named = n.nextStamp()
 	if e.Made == (Stamp{}) {
 		e.Made = e.Named
 	}
@@ -57,27 +57,27 @@ func (n *Node) made(e Entry) Entry {
 // announce makes a new table or segment known to all live nodes. After an error no node has it.
 func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copies int) (*Table, error) {
 	if e.Of == "" {
-		release, err := n.claim(ctx, e.Name)
+		release, err := n.lock(ctx, e.Name)
 		if err != nil {
 			return nil, err
 		}
 		defer release()
 	}
-	if err := n.naming.take(ctx); err != nil {
+	if err := n.commits.lock(ctx); err != nil {
 		return nil, err
 	}
-	defer n.naming.pass()
-	if err := n.allows(&e, w.over); err != nil {
+	defer n.commits.unlock()
+	if err := n.checkCommit(&e, w.replacement); err != nil {
 		return nil, err
 	}
-	e = n.made(e)
+	e = n.stampEntry(e)
 	final := e.From > 0 || e.Replaces != ""
 	s.acquire() // for the catalogue; the reference of the caller ends when the table is announced
-	if err := n.prepare(s, clearTime); err != nil {
+	if err := n.prepare(s, prepareTimeout); err != nil {
 		return nil, storage.WithCleanup(err, s.release())
 	}
 	old, _ := n.entry(e.Replaces)
-	err := n.net.Announce(ctx, n.succession(ctx, e, w.over))
+	err := n.net.Announce(ctx, n.commitEntries(ctx, e, w.replacement))
 	if storage.IsSupersedable(old) {
 		w.superseded = old.ID
 	}
@@ -92,7 +92,7 @@ func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copi
 	}
 	if err != nil {
 		e.Dropped = true
-		undo, cancel := context.WithTimeout(context.WithoutCancel(ctx), undoTime)
+		undo, cancel := context.WithTimeout(context.WithoutCancel(ctx), rollbackTimeout)
 		defer cancel()
 		if n.net.Announce(undo, []Entry{e}) != nil { // the files go, so the entry must not stay here
 			err = storage.WithCleanup(err, n.merge([]Entry{e}))
@@ -106,51 +106,51 @@ func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copi
 	if err != nil {
 		return nil, err
 	}
-	n.checkCopies(ctx, t.name, e.ID, copies, few)
+	n.checkReplication(ctx, t.name, e.ID, copies, few)
 	return t, s.release()
 }
 
-// succession returns the entry of a new table or segment, and then those that end the table that
+// commitEntries returns the entry of a new table or segment, and then those that end the table that
 // it replaces, if there is one.
-func (n *Node) succession(ctx context.Context, e Entry, over *Replacement) []Entry {
+func (n *Node) commitEntries(ctx context.Context, e Entry, replacement *Replacement) []Entry {
 	old, known := n.entry(e.Replaces)
 	if !known {
 		return []Entry{e}
 	}
 	end := Entry{ID: old.ID, Dropped: true}
 	if storage.IsSupersedable(old) {
-		e.Replaces, end = "", n.supersede(ctx, old, over)
+		e.Replaces, end = "", n.supersede(ctx, old, replacement)
 	}
-	return append(append([]Entry{e}, n.settled(old)...), end)
+	return append(append([]Entry{e}, n.pinRenamed(old)...), end)
 }
 
-// undoTime limits how long a node tries to take back a failed change. Nodes that do not hear of it
-// clean up by themselves.
-const undoTime = 5 * time.Second
+// rollbackTimeout limits how long a node tries to take back a failed change. Nodes that do not hear
+// of it clean up by themselves.
+const rollbackTimeout = 5 * time.Second
 
-func (n *Node) dropShared(ctx context.Context, name string) error {
+func (n *Node) dropInCluster(ctx context.Context, name string) error {
 	s, err := n.find(name)
 	if err != nil {
 		return err
 	}
 	defer s.release()
 	e, _ := n.entry(s.id)
-	entries := n.settled(e)
+	entries := n.pinRenamed(e)
 	e.Dropped = true
 	return n.net.Announce(ctx, append(entries, e))
 }
 
-func (n *Node) renameShared(ctx context.Context, from, to string) error {
-	release, err := n.claim(ctx, to)
+func (n *Node) renameInCluster(ctx context.Context, from, to string) error {
+	release, err := n.lock(ctx, to)
 	if err != nil {
 		return err
 	}
 	defer release()
-	if err := n.naming.take(ctx); err != nil {
+	if err := n.commits.lock(ctx); err != nil {
 		return err
 	}
-	defer n.naming.pass()
-	e, s, err := n.renamed(ctx, from, to)
+	defer n.commits.unlock()
+	e, s, err := n.renamedEntry(ctx, from, to)
 	if err != nil {
 		return err
 	}
@@ -159,8 +159,8 @@ func (n *Node) renameShared(ctx context.Context, from, to string) error {
 		return nil
 	}
 	old, _ := n.entry(e.ID)
-	entries := n.settled(old)
-	e.Named = n.next()
+	entries := n.pinRenamed(old)
+	e.Named = n.nextStamp()
 	return n.net.Announce(ctx, append(entries, e))
 }
 
@@ -172,7 +172,7 @@ func (n *Node) merge(entries []Entry) error {
 	at := map[string]int{} // positions in news
 	var errs []error
 	for _, e := range entries {
-		merged, changed, err := n.merged(e)
+		merged, changed, err := n.mergeEntry(e)
 		if errors.Is(err, ErrClosed) {
 			return err
 		}
@@ -189,37 +189,37 @@ func (n *Node) merge(entries []Entry) error {
 	// New tables come first, so that a name is never free while one replaces another.
 	live, dropped := storage.SplitTombstones(news)
 	news = slices.Concat(live, dropped)
-	if err := n.place.PutEntries(news); err != nil && n.owe(news, err) != nil {
+	if err := n.backend.PutEntries(news); err != nil && n.markDirty(news, err) != nil {
 		return errors.Join(append(errs, fmt.Errorf("take over changes of the catalogue: %w", err))...)
 	}
 	if len(live) > 0 {
-		n.takeOver(live)
+		n.installEntries(live)
 		n.sweep()
 		for _, e := range live {
 			n.store.wakeTable(e.ID)
 		}
-		n.repairer().tell()
+		n.repairer().notify()
 		if slices.ContainsFunc(live, storage.IsSuperseded) {
-			n.repairer().tellSuperseded()
+			n.repairer().notifySuperseded()
 		}
 	}
 	dropped = slices.DeleteFunc(dropped, func(e Entry) bool {
-		_, changed, _ := n.merged(e)
+		_, changed, _ := n.mergeEntry(e)
 		return !changed // a new table has replaced it
 	})
 	if len(dropped) > 0 {
-		errs = append(errs, n.takeDrops(dropped))
+		errs = append(errs, n.applyTombstones(dropped))
 		n.sweep()
 	}
-	if n.writeOwed() != nil { // tables that were dropped may have made room
-		n.repairer().tell()
+	if n.flushDirty() != nil { // tables that were dropped may have made room
+		n.repairer().notify()
 	}
 	return errors.Join(errs...)
 }
 
-// merged returns an entry of another node merged with what is known of its table, and whether that
-// is more than was known.
-func (n *Node) merged(e Entry) (merged Entry, changed bool, err error) {
+// mergeEntry returns an entry of another node merged with what is known of its table, and whether
+// that is more than was known.
+func (n *Node) mergeEntry(e Entry) (merged Entry, changed bool, err error) {
 	if !storage.IsTableID(e.ID) {
 		return e, false, fmt.Errorf("%w: the id %q of a table", ErrGarbled, e.ID)
 	}
@@ -237,9 +237,9 @@ func (n *Node) merged(e Entry) (merged Entry, changed bool, err error) {
 	return merged, changed, nil
 }
 
-// takeOver adds tables to the catalogue in memory. It does so in one step, because other nodes may
-// already ask for their chunks.
-func (n *Node) takeOver(entries []Entry) {
+// installEntries adds tables to the catalogue in memory. It does so in one step, because other
+// nodes may already ask for their chunks.
+func (n *Node) installEntries(entries []Entry) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for _, e := range entries {
@@ -253,17 +253,17 @@ func (n *Node) takeOver(entries []Entry) {
 			s = newStored(e.ID, n, nil)
 		}
 		delete(n.prepared, e.ID)
-		n.keepTable(e, s)
+		n.setTable(e, s)
 	}
 	n.catalogue.put(entries...)
-	n.tell()
+	n.notifyWaiters()
 }
 
-// takeDrops removes tables that were dropped on some node.
-func (n *Node) takeDrops(entries []Entry) error {
+// applyTombstones removes tables that were dropped on some node.
+func (n *Node) applyTombstones(entries []Entry) error {
 	n.mu.Lock()
 	n.catalogue.put(entries...)
-	n.tell() // their names may belong to other tables now
+	n.notifyWaiters() // their names may belong to other tables now
 	loads := make([]*prepared, len(entries))
 	for i, e := range entries {
 		if p := n.prepared[e.ID]; p != nil && p.awaited { // else it is superseded, and queries may read it
@@ -272,7 +272,7 @@ func (n *Node) takeDrops(entries []Entry) error {
 		}
 		if s := n.tables[e.ID]; s != nil {
 			delete(n.tables, e.ID)
-			n.shelve(s, dropTime, false)
+			n.retain(s, dropRetentionTime, false)
 		}
 	}
 	n.mu.Unlock()

@@ -13,12 +13,13 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// spread is the sink of a table whose chunks go to several nodes. Its members are the nodes that
-// live when it begins. If one of them is lost, the load fails. Each chunk goes to its homes. The
-// dictionaries and the manifest go to every member, because each needs them to plan and to read.
+// replicatingSink is the sink of a table whose chunks go to several nodes. Its members are the
+// nodes that live when it begins. If one of them is lost, the load fails. Each chunk goes to its
+// homes. The dictionaries and the manifest go to every member, because each needs them to plan and
+// to read.
 //
-// A Part has a spread too. Its streams are of kindPart and end without a commit.
-type spread struct {
+// A Part has one too. Its streams are of kindPart and end without a commit.
+type replicatingSink struct {
 	node    *Node
 	id      string
 	kind    string // of the streams
@@ -27,23 +28,23 @@ type spread struct {
 	members []Member
 	placed  *placement
 	local   storage.Sink
-	streams map[string]*spreadStream // by id of the member
+	streams map[string]*replicaStream // by id of the member
 
 	committed bool // members may have stored the table
 }
 
-// spreadStream is the stream to a member.
-type spreadStream struct {
-	mu  turn
+// replicaStream is the stream to a member.
+type replicaStream struct {
+	mu  ctxMutex
 	out Outgoing // opened for the first block
 }
 
-func (n *Node) spread(ctx context.Context, id string) (*spread, error) {
-	local, err := n.expect(id)
+func (n *Node) newReplicatingSink(ctx context.Context, id string) (*replicatingSink, error) {
+	local, err := n.beginIncoming(id)
 	if err != nil {
 		return nil, err
 	}
-	s := &spread{node: n, id: id, kind: kindLoad, members: n.storing(ctx), local: local}
+	s := &replicatingSink{node: n, id: id, kind: kindLoad, members: n.writableMembers(ctx), local: local}
 	s.placed = newPlacement(id, s.members, n.replicas)
 	s.begin(context.WithoutCancel(ctx)) // Commit gets a context of its own
 	return s, nil
@@ -51,20 +52,20 @@ func (n *Node) spread(ctx context.Context, id string) (*spread, error) {
 
 // begin prepares a stream for each other member. The streams are opened when they are first needed,
 // and end with ctx.
-func (s *spread) begin(ctx context.Context) {
+func (s *replicatingSink) begin(ctx context.Context) {
 	s.ctx, s.cancel = context.WithCancel(ctx)
-	s.streams = map[string]*spreadStream{}
+	s.streams = map[string]*replicaStream{}
 	for _, m := range s.members {
 		if m.ID != s.node.id {
-			s.streams[m.ID] = &spreadStream{mu: newTurn()}
+			s.streams[m.ID] = &replicaStream{mu: newCtxMutex()}
 		}
 	}
 }
 
-// homes returns the members that should keep a chunk.
-func (s *spread) homes(chunk int) []Member { return s.placed.homes(chunk) }
+// homes returns the members that should store a chunk.
+func (s *replicatingSink) homes(chunk int) []Member { return s.placed.homes(chunk) }
 
-func (s *spread) Write(chunk int, arrays []*column.Array) error {
+func (s *replicatingSink) Write(chunk int, arrays []*column.Array) error {
 	homes := s.homes(chunk)
 	if len(homes) == 1 && homes[0].ID == s.node.id {
 		return s.node.atMember(homes[0], s.local.Write(chunk, arrays))
@@ -72,7 +73,7 @@ func (s *spread) Write(chunk int, arrays []*column.Array) error {
 	return storage.EncodeChunk(arrays, func(sizes []int64, frames []byte) error { return s.WriteFrames(chunk, sizes, frames) })
 }
 
-func (s *spread) WriteFrames(chunk int, sizes []int64, frames []byte) error {
+func (s *replicatingSink) WriteFrames(chunk int, sizes []int64, frames []byte) error {
 	var g task.Group
 	for _, m := range s.homes(chunk) {
 		g.Go(func() error {
@@ -107,12 +108,12 @@ func appendSizes(b []byte, sizes []int64) []byte {
 }
 
 // send sends blocks to a member, without blocks of others between them.
-func (s *spread) send(m Member, blocks ...[]byte) error {
+func (s *replicatingSink) send(m Member, blocks ...[]byte) error {
 	st := s.streams[m.ID]
-	if err := st.mu.take(s.ctx); err != nil {
+	if err := st.mu.lock(s.ctx); err != nil {
 		return atNode(m.ID, err)
 	}
-	defer st.mu.pass()
+	defer st.mu.unlock()
 	if err := s.open(st, m); err != nil {
 		return err
 	}
@@ -125,7 +126,7 @@ func (s *spread) send(m Member, blocks ...[]byte) error {
 }
 
 // open opens the stream to a member, unless it is open. st.mu must be held.
-func (s *spread) open(st *spreadStream, m Member) (err error) {
+func (s *replicatingSink) open(st *replicaStream, m Member) (err error) {
 	if st.out == nil {
 		st.out, err = s.node.net.Send(s.ctx, m.ID, s.kind, []byte(s.id))
 	}
@@ -160,7 +161,7 @@ func endBlocks(m *storage.Manifest, dicts []*column.Dict) (head, tail []byte, er
 }
 
 // Commit makes every member store the table, and returns the values on this node.
-func (s *spread) Commit(m *storage.Manifest, dicts []*column.Dict) (storage.Values, error) {
+func (s *replicatingSink) Commit(m *storage.Manifest, dicts []*column.Dict) (storage.Values, error) {
 	m.Distributed = true
 	head, tail, err := endBlocks(m, dicts)
 	if err != nil {
@@ -185,7 +186,7 @@ func (s *spread) Commit(m *storage.Manifest, dicts []*column.Dict) (storage.Valu
 	err = g.Wait()
 	stay := staying(s.node.Members())
 	for _, m := range s.members {
-		// One that leaves for good may have handed over before what it has.
+		// One that leaves permanently may have handed over before what it has.
 		if err == nil && !slices.ContainsFunc(stay, func(o Member) bool { return o.ID == m.ID }) {
 			err = atMember(m, fmt.Errorf("%w: it has left the cluster, or is leaving it", ErrUnavailable))
 		}
@@ -204,7 +205,7 @@ func (s *spread) Commit(m *storage.Manifest, dicts []*column.Dict) (storage.Valu
 }
 
 // finish ends the streams of a part, and waits until the members have stored its chunks.
-func (s *spread) finish() error {
+func (s *replicatingSink) finish() error {
 	var g task.Group
 	for _, m := range s.members {
 		st := s.streams[m.ID]
@@ -224,15 +225,15 @@ func (s *spread) finish() error {
 
 // Abort breaks the streams, so that the members remove what they have stored. Members that have
 // committed get a request to remove the table, unless the catalogue has an entry for it.
-func (s *spread) Abort() error {
+func (s *replicatingSink) Abort() error {
 	s.stop()
 	if _, announced := s.node.entry(s.id); s.committed && !announced {
-		ctx, cancel := context.WithTimeout(context.Background(), undoTime)
+		ctx, cancel := context.WithTimeout(context.Background(), rollbackTimeout)
 		defer cancel()
 		var g sync.WaitGroup
 		for _, m := range s.members {
 			if m.ID != s.node.id {
-				g.Go(func() { // a member that misses the request removes the table after clearTime
+				g.Go(func() { // a member that misses the request removes the table after prepareTimeout
 					_, _ = s.node.net.Call(ctx, m.ID, kindForget, []byte(s.id))
 				})
 			}
@@ -243,25 +244,25 @@ func (s *spread) Abort() error {
 }
 
 // stop breaks the streams that are still open.
-func (s *spread) stop() {
+func (s *replicatingSink) stop() {
 	s.cancel()
 	for _, st := range s.streams {
-		_ = st.mu.take(context.Background()) // the holder ends, because the context has ended
+		_ = st.mu.lock(context.Background()) // the holder ends, because the context has ended
 		if st.out != nil {
 			st.out.Abort()
 		}
-		st.mu.pass()
+		st.mu.unlock()
 	}
 }
 
-// turn is a lock that may be held while waiting for other nodes. Unlike a mutex it can be taken
-// with a context. Waiting for it lets the time of a synctest bubble pass.
-type turn chan struct{}
+// ctxMutex is a lock that may be held while waiting for other nodes. Unlike a sync.Mutex it can be
+// taken with a context. Waiting for it lets the time of a synctest bubble pass.
+type ctxMutex chan struct{}
 
-func newTurn() turn { return make(turn, 1) }
+func newCtxMutex() ctxMutex { return make(ctxMutex, 1) }
 
-// take waits for the turn. Give it back with pass.
-func (t turn) take(ctx context.Context) error {
+// lock waits for the mutex, or until ctx ends.
+func (t ctxMutex) lock(ctx context.Context) error {
 	select {
 	case t <- struct{}{}:
 		return nil
@@ -270,4 +271,4 @@ func (t turn) take(ctx context.Context) error {
 	}
 }
 
-func (t turn) pass() { <-t }
+func (t ctxMutex) unlock() { <-t }

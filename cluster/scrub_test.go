@@ -47,14 +47,14 @@ func TestDamagedManifestsAreRenewed(t *testing.T) {
 			b := tab.content.values.(*storage.DirectoryValues).InPlace(storage.ValueID{Kind: storage.ManifestValue})
 			b[len(b)/2] ^= 1
 			must(t, tab.Release())
-			time.Sleep(2 * verifyPause)
+			time.Sleep(2 * scrubInterval)
 		}
 		must(t, w.add().start())
 		w.kept(id, data)
 	})
 }
 
-// A false alarm would make a node put its files aside.
+// A false alarm would make a node quarantine its files.
 func TestVerifyAcceptsTheDirectoriesOfAllFormats(t *testing.T) {
 	kept, err := filepath.Glob("../engine/testdata/formats/*/eau2.node")
 	must(t, err)

@@ -1,0 +1,158 @@
+package cluster
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// lockTable has the locks that this node manages: on names that are being assigned to tables, and
+// on other exclusive operations; see Replacement.
+type lockTable struct {
+	mu  sync.Mutex
+	all map[string]*namedLock
+}
+
+// namedLock is a lock in a lockTable.
+type namedLock struct {
+	mu    ctxMutex
+	users int // that hold the lock or wait for it
+}
+
+// lock waits for the lock on a name. The caller must call release.
+func (c *lockTable) lock(ctx context.Context, name string) (release func(), err error) {
+	c.mu.Lock()
+	one := c.enter(name)
+	c.mu.Unlock()
+	if err := one.mu.lock(ctx); err != nil {
+		c.leave(name, one)
+		return nil, err
+	}
+	return func() { one.mu.unlock(); c.leave(name, one) }, nil
+}
+
+// tryLock is lock, unless somebody else holds the lock or waits for it.
+func (c *lockTable) tryLock(name string) (release func(), free bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.all[name] != nil {
+		return nil, false
+	}
+	one := c.enter(name)
+	one.mu <- struct{}{}
+	return func() { one.mu.unlock(); c.leave(name, one) }, true
+}
+
+// enter returns the lock of a name with one user more. c.mu must be held.
+func (c *lockTable) enter(name string) *namedLock {
+	one := c.all[name]
+	if one == nil {
+		if c.all == nil {
+			c.all = map[string]*namedLock{}
+		}
+		one = &namedLock{mu: newCtxMutex()}
+		c.all[name] = one
+	}
+	one.users++
+	return one
+}
+
+func (c *lockTable) leave(name string, one *namedLock) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if one.users--; one.users == 0 {
+		delete(c.all, name)
+	}
+}
+
+// lockTimeout is how long a node waits for a sign of life from the manager of a lock.
+const lockTimeout = time.Second
+
+// lock takes the cluster-wide lock on a name, so that two nodes that see each other never assign it
+// at the same time. One of the members manages the lock of each name. If it does not answer, lock
+// returns anyway: then two tables may get the name, and one of them is renamed. The caller must
+// call release.
+func (n *Node) lock(ctx context.Context, name string) (release func(), err error) {
+	manager := n.Self() // also of a node that is leaving, which has no members
+	if managers := Rank(n.Members(), name); len(managers) > 0 {
+		manager = managers[0]
+	}
+	release, _, err = n.lockAt(ctx, manager, name)
+	return release, err
+}
+
+// lockAt takes a lock that a member manages. granted is false if the member does not answer. The
+// caller must call release.
+func (n *Node) lockAt(ctx context.Context, m Member, name string) (release func(), granted bool, err error) {
+	if m.ID == n.id {
+		release, err := n.locks.lock(ctx, name)
+		return release, err == nil, err
+	}
+	running, cancel := context.WithCancel(ctx)
+	answers, done := make(chan struct{}), make(chan struct{})
+	task.Go(new(sync.WaitGroup), func() error {
+		return n.net.Fetch(running, m.ID, kindClaim, []byte(name), func([]byte) error {
+			select {
+			case answers <- struct{}{}:
+			case <-running.Done():
+			}
+			return nil
+		})
+	}, func(error) { close(done) }) // after a panic, too, the member has not answered
+	release = func() { cancel(); <-done }
+	silent := time.NewTimer(lockTimeout)
+	defer silent.Stop()
+	for range 2 { // one answer comes at once, the other when the name is free
+		select {
+		case <-answers:
+			silent.Stop()
+		case <-done:
+			return release, false, nil
+		case <-silent.C:
+			return release, false, nil
+		case <-ctx.Done():
+			release()
+			return nil, false, context.Cause(ctx)
+		}
+	}
+	return release, true, nil
+}
+
+// serveLock holds a lock for another node, until that releases it by ending ctx.
+func (n *Node) serveLock(ctx context.Context, name string, out func([]byte) error) error {
+	if err := out([]byte{0}); err != nil {
+		return err
+	}
+	release, err := n.locks.lock(ctx, name)
+	if err != nil {
+		return err
+	}
+	defer release()
+	if err := out([]byte{1}); err != nil {
+		return err
+	}
+	<-ctx.Done()
+	return nil
+}
+
+// pinRenamed returns entries that give tables their present names permanently. The tables were made
+// with the name of e on nodes that did not see each other, and had to get another one. Without
+// these entries, one of them would take the place of e's table when that goes.
+func (n *Node) pinRenamed(e Entry) (entries []Entry) {
+	n.mu.RLock()
+	if n.catalogue.ids[e.Name] == e.ID {
+		for id, name := range n.catalogue.renamed {
+			if other := n.catalogue.live()[id]; other.Name == e.Name {
+				other.Name = name
+				entries = append(entries, other)
+			}
+		}
+	}
+	n.mu.RUnlock()
+	for i := range entries {
+		entries[i].Named = n.nextStamp()
+	}
+	return entries
+}
