@@ -13,9 +13,9 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// storedHead begins a table on its way to a client. Then come the dictionary of each column, which
-// is empty if there is none, and the arrays of each chunk.
-type storedHead struct {
+// storedHeader is the first message of a table that is sent to a client. Then come the dictionary
+// of each column, which is empty if there is none, and the arrays of each chunk.
+type storedHeader struct {
 	Declared []collate.Declaration `json:"declared,omitempty"`
 	View     []byte                `json:"view,omitempty"`
 	Columns  []newColumn           `json:"columns"`
@@ -41,7 +41,7 @@ func (s *service) stored(ctx context.Context, request []byte, out *wire.Sender) 
 		return err
 	}
 	defer t.Release()
-	head := storedHead{View: []byte(t.View()), Chunks: t.Chunks(), Declared: t.Declared()}
+	head := storedHeader{View: []byte(t.View()), Chunks: t.Chunks(), Declared: t.Declared()}
 	for _, f := range t.Fields() {
 		head.Columns = append(head.Columns, newColumn{[]byte(f.Name), f.Type})
 	}
@@ -51,7 +51,7 @@ func (s *service) stored(ctx context.Context, request []byte, out *wire.Sender) 
 	memory, held := exec.MemoryOf(ctx, s.Core.Memory), int64(0)
 	defer func() { memory.Shrink(held) }()
 	send := func(b []byte) error {
-		if need := wayCopies * int64(len(b)); need > held {
+		if need := inFlightCopies * int64(len(b)); need > held {
 			if err := memory.Grow(need-held, "a table on its way to a client"); err != nil {
 				return err
 			}
@@ -138,13 +138,13 @@ type storedTable struct {
 	dicts    []*column.Dict
 }
 
-// begin receives the head.
+// begin receives the header.
 func (t *storedTable) begin() error {
 	m, err := t.in.Next()
 	if err != nil {
 		return err
 	}
-	var head storedHead
+	var head storedHeader
 	if err := cluster.Decode(m.Metadata, &head); err != nil {
 		return err
 	}

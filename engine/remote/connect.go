@@ -69,7 +69,7 @@ type Client struct {
 	session *statement.Session // has the settings; SET runs here, not on the node
 
 	mu        sync.Mutex
-	functions []engine.FunctionInfo // of the node; nil before the first question
+	functions []engine.FunctionInfo // of the node; nil before the first call
 }
 
 // Connect connects to a node at addr, HOST:PORT. addr may list several nodes, separated by commas.
@@ -83,7 +83,7 @@ func Connect(ctx context.Context, addr string, o ConnectOptions) (*Client, error
 		}
 	}
 	addrs := strings.Split(addr, ",")
-	var silent error
+	var dialErrs error
 	for i, a := range addrs {
 		conn, err := dialShare(ctx, a, len(addrs)-i, o)
 		if err == nil {
@@ -91,21 +91,21 @@ func Connect(ctx context.Context, addr string, o ConnectOptions) (*Client, error
 		}
 		late := errors.Is(err, context.DeadlineExceeded) && i+1 < len(addrs)
 		if ctx.Err() != nil || !errors.Is(err, wire.ErrUnavailable) && !errors.Is(err, ErrEnding) && !late {
-			return nil, alsoSilent(silent, err)
+			return nil, joinDialErrors(dialErrs, err)
 		}
 		if late {
 			err = fmt.Errorf("node %s does not answer in time: %w", a, err)
 		}
-		silent = alsoSilent(silent, err)
+		dialErrs = joinDialErrors(dialErrs, err)
 	}
-	return nil, silent
+	return nil, dialErrs
 }
 
-func alsoSilent(silent, err error) error {
-	if silent == nil {
+func joinDialErrors(dialErrs, err error) error {
+	if dialErrs == nil {
 		return err
 	}
-	return fmt.Errorf("%w; %w", silent, err)
+	return fmt.Errorf("%w; %w", dialErrs, err)
 }
 
 // dialTime is how long Connect waits for a node before it tries the next one, if the context has no

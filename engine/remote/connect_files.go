@@ -40,11 +40,11 @@ func (c *Client) load(ctx context.Context, st *sql.Load, q query) (*statement.Re
 	defer f.Close()
 	q.File, q.Size = []byte(f.Name), f.Size
 	if f.Size > 0 && st.Options.Sample == 0 { // a pipe has no size
-		q.Sending = firstSending
+		q.Sending = firstUpload
 	}
 	r, err := c.send(ctx, q, f, at)
 	if errors.Is(err, sor.ErrNotKept) {
-		q.Sending = secondSending
+		q.Sending = secondUpload
 		r, err = c.send(ctx, q, f, at)
 	}
 	if err == nil {
@@ -53,7 +53,7 @@ func (c *Client) load(ctx context.Context, st *sql.Load, q query) (*statement.Re
 	return r, err
 }
 
-// send runs a LOAD with its file. at gives an error of the file its place in the statement.
+// send runs a LOAD with its file. at gives an error of the file its position in the statement.
 func (c *Client) send(ctx context.Context, q query, f *sor.Raw, at func(error) error) (*statement.Result, error) {
 	progress := exec.ProgressOf(ctx)
 	put, err := c.conn.Put(ctx, nameLoad, cluster.Encode(q), func(b []byte) {

@@ -39,7 +39,7 @@ func (c *Client) Create(ctx context.Context, name string, columns []engine.Colum
 	return c.write(ctx, newTable{Name: []byte(name)}, columns, nil)
 }
 
-// Append starts an addition to a table on the node, as Engine.Append does on an Engine.
+// Append starts appending rows to a table on the node, as Engine.Append does on an Engine.
 func (c *Client) Append(ctx context.Context, name string) (*engine.TableWriter, error) {
 	rows, err := c.Query(ctx, "SELECT * FROM "+sql.QuoteName(name)+" LIMIT 0")
 	if err != nil {
@@ -80,10 +80,10 @@ type tableSender struct {
 	client   *Client
 	kinds    collate.Kinds
 	put      *wire.Put
-	builders []*column.Builder // of the rows that wait
+	builders []*column.Builder // of the buffered rows
 }
 
-// A block is sent when so many rows wait, or a column has so much text.
+// A block is sent when sendRows rows are buffered, or a column has sendText bytes of strings.
 const (
 	sendRows = 16 << 10
 	sendText = 1 << 20
@@ -118,7 +118,7 @@ func (s *tableSender) Rows(ctx context.Context, n int, texts [][]string, put fun
 	return nil
 }
 
-// added sends the rows that wait if there are enough.
+// added sends the buffered rows if there are enough.
 func (s *tableSender) added(ctx context.Context) error {
 	for _, b := range s.builders {
 		if b.Len() >= sendRows || b.TextLen() >= sendText {

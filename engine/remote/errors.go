@@ -41,7 +41,7 @@ func init() {
 		func(b []byte) (*sor.RowError, error) { e := &sor.RowError{}; return e, json.Unmarshal(b, e) })
 }
 
-// statementError is an Error on its way to a client. Its texts may be invalid UTF-8.
+// statementError is an Error as it is sent to a client. Its strings may be invalid UTF-8.
 type statementError struct {
 	Statement, Msg, Hint []byte
 	Pos, Line, Col       int

@@ -30,7 +30,7 @@ type flightSQL struct {
 	flightsql.BaseServer
 	*service
 
-	infos map[uint32]bool // numbers of the facts that the server can tell about itself
+	infos map[uint32]bool // ids of the SqlInfo values that the server has
 }
 
 func newFlightSQL(s *service) flight.FlightServer {

@@ -119,7 +119,7 @@ func valueOfArrow(a arrow.Array) (column.Value, error) {
 	return column.Value{}, fmt.Errorf("a value of type %v is no BOOL, INT, FLOAT or STRING", a.DataType())
 }
 
-// unionOffset returns the place of a union's first value in its child.
+// unionOffset returns the offset of a union's first value in its child.
 func unionOffset(u array.Union) int64 {
 	if d, ok := u.(*array.DenseUnion); ok {
 		return int64(d.ValueOffset(0))

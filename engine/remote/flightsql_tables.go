@@ -82,13 +82,13 @@ func ready(records ...arrow.RecordBatch) (*arrow.Schema, <-chan flight.StreamChu
 	return records[0].Schema(), ch, nil
 }
 
-// sqlInfos is a request for facts about the server.
+// sqlInfos is a request for SqlInfo values.
 type sqlInfos []uint32
 
-// GetInfo returns the numbers of the facts.
+// GetInfo returns their ids.
 func (s sqlInfos) GetInfo() []uint32 { return s }
 
-// DoGetSqlInfo returns those facts about the server that the client asks for, or all if it names
+// DoGetSqlInfo returns the SqlInfo values that the client asks for, or all if it names
 // none.
 func (f *flightSQL) DoGetSqlInfo(ctx context.Context, q flightsql.GetSqlInfo) (*arrow.Schema, <-chan flight.StreamChunk, error) {
 	var known sqlInfos

@@ -32,15 +32,15 @@ import (
 	. "github.com/eau2db/eau2/engine/remote"
 )
 
-// outsider serves e and returns a client that knows only Flight SQL.
-func outsider(t *testing.T, e *Engine, o ServeOptions) *flightsql.Client {
+// flightClient serves e and returns a client that knows only Flight SQL.
+func flightClient(t *testing.T, e *Engine, o ServeOptions) *flightsql.Client {
 	t.Helper()
-	c, _ := outsiderAt(t, e, o)
+	c, _ := flightClientAt(t, e, o)
 	return c
 }
 
-// outsiderAt does what outsider does, and also returns the address of e.
-func outsiderAt(t *testing.T, e *Engine, o ServeOptions) (*flightsql.Client, string) {
+// flightClientAt does what flightClient does, and also returns the address of e.
+func flightClientAt(t *testing.T, e *Engine, o ServeOptions) (*flightsql.Client, string) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -91,7 +91,7 @@ func fetch(t *testing.T, c *flightsql.Client, info *flight.FlightInfo) (*arrow.S
 func TestFlightSQLRunsStatements(t *testing.T) {
 	e := Sample(t, 30000, Options{})
 	path := WriteFile(t, "f.sor", "<1>\n<2>\n")
-	c := outsider(t, e, ServeOptions{Files: []string{filepath.Dir(path)}})
+	c := flightClient(t, e, ServeOptions{Files: []string{filepath.Dir(path)}})
 	info, err := c.Execute(t.Context(), "SELECT COUNT(*) AS n, 'x' AS s, 0.5 AS f, true AS b, NULL AS z FROM t")
 	if err != nil {
 		t.Fatal(err)
@@ -134,7 +134,7 @@ func TestFlightSQLRunsStatements(t *testing.T) {
 
 // Clients take messages of up to 4 MiB by default, and some end the rows where the stream ends.
 func TestFlightSQLCutsLongResults(t *testing.T) {
-	c := outsider(t, Sample(t, 500, Options{}), ServeOptions{})
+	c := flightClient(t, Sample(t, 500, Options{}), ServeOptions{})
 	text := "SELECT row"
 	for i := range 10 {
 		text += fmt.Sprintf(", REPEAT('x', 3000 + row) AS s%d", i)
@@ -149,7 +149,7 @@ func TestFlightSQLCutsLongResults(t *testing.T) {
 }
 
 func TestFlightSQLTellsErrors(t *testing.T) {
-	c := outsider(t, Sample(t, 10, Options{}), ServeOptions{})
+	c := flightClient(t, Sample(t, 10, Options{}), ServeOptions{})
 	_, err := c.Execute(t.Context(), "SELECT nothing FROM t")
 	if status.Code(err) != codes.InvalidArgument || !strings.Contains(err.Error(), "unknown column nothing") || !strings.Contains(err.Error(), "^") {
 		t.Errorf("error %v", err)
@@ -171,7 +171,7 @@ func TestFlightSQLTellsErrors(t *testing.T) {
 
 func TestFlightSQLNeedsTheToken(t *testing.T) {
 	const token = "correct-horse-battery"
-	c := outsider(t, Sample(t, 10, Options{}), ServeOptions{Token: token})
+	c := flightClient(t, Sample(t, 10, Options{}), ServeOptions{Token: token})
 	if _, err := c.Execute(t.Context(), "SELECT 1"); status.Code(err) != codes.Unauthenticated {
 		t.Errorf("without: %v", err)
 	}
@@ -183,7 +183,7 @@ func TestFlightSQLNeedsTheToken(t *testing.T) {
 
 func TestFlightSQLPreparesStatements(t *testing.T) {
 	e := Sample(t, 100, Options{})
-	c := outsider(t, e, ServeOptions{})
+	c := flightClient(t, e, ServeOptions{})
 	p, err := c.Prepare(t.Context(), "SELECT row, ? AS x FROM t WHERE row = ?")
 	if err != nil {
 		t.Fatal(err)
@@ -231,7 +231,7 @@ func TestFlightSQLPreparesStatements(t *testing.T) {
 
 // Clients such as the JDBC driver read rows only if a prepared statement has columns.
 func TestFlightSQLTellsTheColumnsOfEveryStatementWithRows(t *testing.T) {
-	c := outsider(t, Sample(t, 10, Options{}), ServeOptions{})
+	c := flightClient(t, Sample(t, 10, Options{}), ServeOptions{})
 	for _, text := range []string{
 		"SELECT 1", "SHOW TABLES", "SHOW FUNCTIONS", "SHOW NODES", "SHOW REPLICAS", "SHOW CHUNKS FROM t", "SHOW QUERIES", "SHOW CREATE TABLE t",
 		"DESCRIBE t", "DESCRIBE SELECT row FROM t", "EXPLAIN SELECT row FROM t", "EXPLAIN ANALYZE SELECT row FROM t", "SUMMARIZE t",
@@ -279,7 +279,7 @@ func TestFlightSQLTellsTheColumnsOfEveryStatementWithRows(t *testing.T) {
 
 // Clients in C++ and Java accept 8 KiB of trailers, where each of these characters has 9 bytes.
 func TestFlightSQLCutsLongErrors(t *testing.T) {
-	c := outsider(t, Sample(t, 10, Options{}), ServeOptions{})
+	c := flightClient(t, Sample(t, 10, Options{}), ServeOptions{})
 	_, err := c.Execute(t.Context(), "SELECT `"+strings.Repeat("…", 5000)+"` FROM t")
 	if s := status.Convert(err).Message(); !strings.Contains(s, "unknown column") || len(s) > 2000 {
 		t.Errorf("%d bytes: %.100s", len(s), s)
@@ -288,7 +288,7 @@ func TestFlightSQLCutsLongErrors(t *testing.T) {
 
 func TestFlightSQLListsWhatThereIs(t *testing.T) {
 	e := Sample(t, 10, Options{})
-	c := outsider(t, e, ServeOptions{})
+	c := flightClient(t, e, ServeOptions{})
 	pattern, other := "%", "u%"
 	for _, o := range []struct {
 		opts *flightsql.GetTablesOpts
@@ -340,7 +340,7 @@ func TestFlightSQLListsWhatThereIs(t *testing.T) {
 
 func TestFlightSQLStatementsEndWithTheirClient(t *testing.T) {
 	stats := &ServeStats{}
-	c := outsider(t, Large(t, 20000, Options{}), ServeOptions{Stats: stats})
+	c := flightClient(t, Large(t, 20000, Options{}), ServeOptions{Stats: stats})
 	ctx, cancel := context.WithCancel(t.Context())
 	info, err := c.Execute(ctx, LongAnswer)
 	if err != nil {
@@ -381,7 +381,7 @@ func TestRowsThatNobodyReadsAreCounted(t *testing.T) {
 		},
 	} {
 		e, stats := Sample(t, 1, Options{}), &ServeStats{}
-		c, addr := outsiderAt(t, e, ServeOptions{Stats: stats})
+		c, addr := flightClientAt(t, e, ServeOptions{Stats: stats})
 		own, err := Connect(t.Context(), addr, ConnectOptions{})
 		if err != nil {
 			t.Fatal(err)
@@ -410,7 +410,7 @@ func TestRowsThatNobodyReadsAreCounted(t *testing.T) {
 // memory.
 func TestParametersThatDoNotEndAreCounted(t *testing.T) {
 	e := Sample(t, 1, Options{})
-	c := outsider(t, e, ServeOptions{})
+	c := flightClient(t, e, ServeOptions{})
 	p, err := c.Prepare(t.Context(), "SELECT ?")
 	if err != nil {
 		t.Fatal(err)
@@ -452,7 +452,7 @@ func TestParametersThatDoNotEndAreCounted(t *testing.T) {
 
 // An answer repeats the request, which may be long.
 func TestAnswersThatNobodyReadsAreLimited(t *testing.T) {
-	_, addr := outsiderAt(t, Sample(t, 1, Options{}), ServeOptions{})
+	_, addr := flightClientAt(t, Sample(t, 1, Options{}), ServeOptions{})
 	// The window must not grow.
 	c, err := grpc.NewClient(addr, grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithInitialWindowSize(1<<16))
 	if err != nil {

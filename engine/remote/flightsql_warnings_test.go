@@ -13,7 +13,7 @@ import (
 )
 
 func TestFlightSQLSendsWarningsInTheTrailer(t *testing.T) {
-	c := outsider(t, OpenEngine(t, Options{}), ServeOptions{})
+	c := flightClient(t, OpenEngine(t, Options{}), ServeOptions{})
 	info, err := c.Execute(t.Context(), "SELECT SUM(price::FLOAT) FROM (VALUES ('9,50 €'), ('3')) AS v(price)")
 	if err != nil {
 		t.Fatal(err)

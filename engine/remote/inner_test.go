@@ -17,7 +17,7 @@ import (
 // Constants for the tests of package remote_test.
 const (
 	StatementBytes = statementBytes
-	WayBytes       = wayBytes
+	InFlightBytes  = inFlightBytes
 	ParamBytes     = paramBytes
 )
 

@@ -50,7 +50,7 @@ type ClusterOptions struct {
 	// Join lists gossip addresses, HOST:PORT, of other nodes. Without any, the node founds a
 	// cluster, unless its directory already belongs to one. It cannot join another one then.
 	Join     []string
-	Replicas int // number of copies of each chunk; 0 means 2
+	Replicas int // number of replicas of each chunk; 0 means 2
 
 	// JoinTimeout is how long a node that never was in a cluster waits for the nodes in Join, which
 	// may start at the same time. 0 means a minute. If it is negative, the node waits forever.
@@ -78,7 +78,7 @@ func ReadGossipKey(path string) ([]byte, error) {
 	return key, nil
 }
 
-// defaultReplicas is the number of copies of each chunk.
+// defaultReplicas is the number of replicas of each chunk.
 const defaultReplicas = 2
 
 // Member is an Engine that is a node of a cluster.
@@ -205,7 +205,7 @@ func (m *Member) LostNodes() int { return len(m.node.Lost()) }
 // MissingChunks returns the number of chunks that the node should hold but does not hold yet.
 func (m *Member) MissingChunks(ctx context.Context) (int, error) { return m.node.Lacks(ctx) }
 
-// shortageEvery is the shortest time between two lines in the log about missing copies.
+// shortageEvery is the shortest time between two lines in the log about missing replicas.
 const shortageEvery = 10 * time.Second
 
 // short returns what the node does about a cluster.UnderReplication.
@@ -220,13 +220,13 @@ func (m *Member) short(log *slog.Logger) func(context.Context, cluster.UnderRepl
 	}
 }
 
-// Shortages returns how often this node has stored new rows with fewer copies than the live nodes
-// could keep.
+// Shortages returns how often this node has stored new rows with fewer replicas than the live nodes
+// could store.
 func (m *Member) Shortages() int64 { return m.shortages.Load() }
 
-// ShortTables returns the number of tables, and of additions to tables, that this node has made
-// with fewer copies than the live nodes could keep, and that still have too few. err says why, as
-// far as it is known.
+// ShortTables returns the number of tables, and of appended segments, that this node has written
+// with fewer replicas than the live nodes could store, and that still have too few. err says why,
+// as far as it is known.
 func (m *Member) ShortTables(ctx context.Context) (tables int, err error) { return m.node.Short(ctx) }
 
 // Repair is the progress of a node that copies the chunks it should hold but does not hold yet.
@@ -235,7 +235,7 @@ type Repair = cluster.Repair
 // Repair returns the progress of the node's repair.
 func (m *Member) Repair() Repair { return m.node.Progress() }
 
-// newServer returns the server for nodes and clients, and the folders from which the node reads
+// newServer returns the server for nodes and clients, and the directories from which the node reads
 // files for them. It sets the key of the cluster.
 func (c *ClusterOptions) newServer(log *slog.Logger) (load.Folders, *wire.Server, error) {
 	files, err := load.NewFolders(c.Serve.Files)

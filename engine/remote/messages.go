@@ -13,8 +13,8 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// Names of the requests that clients send to a node. Requests and replies are JSON. Texts of users
-// may be invalid UTF-8, so they are sent as bytes.
+// Names of the requests that clients send to a node. Requests and replies are JSON. Strings of
+// users may be invalid UTF-8, so they are sent as bytes.
 const (
 	nameQuery     = "sql/query"     // stream: receives a query, sends its rows
 	nameCreate    = "sql/create"    // put: receives the columns of a table, then new rows
@@ -24,7 +24,7 @@ const (
 	nameFunctions = "sql/functions" // call: returns the functions
 )
 
-// query is a statement on its way to a node.
+// query is a statement as it is sent to a node.
 type query struct {
 	Text     []byte  `json:"text"`
 	Params   []param `json:"params,omitempty"`
@@ -32,14 +32,14 @@ type query struct {
 	MySQL    bool    `json:"mysql,omitempty"`    // the statement is in the dialect of MySQL
 	Size     int64   `json:"size,omitempty"`     // of the file of a LOAD, or 0 if not known
 	File     []byte  `json:"file,omitempty"`     // name of the file
-	Sending  int     `json:"sending,omitempty"`  // firstSending or secondSending, or 0 if the file comes only once
+	Sending  int     `json:"sending,omitempty"`  // firstUpload or secondUpload, or 0 if the file comes only once
 }
 
-// A node need not keep a file that the client can send again. It answers the first sending with
-// sor.ErrNotKept if it needs a second look at the text.
+// A node need not buffer a file that the client can send again. It answers the first upload with
+// sor.ErrNotKept if it needs a second pass over the text.
 const (
-	firstSending = 1 + iota
-	secondSending
+	firstUpload = 1 + iota
+	secondUpload
 )
 
 // param is a parameter of a statement.

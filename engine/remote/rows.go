@@ -32,7 +32,7 @@ type rowSender struct {
 	memory *exec.Memory
 
 	mu      sync.Mutex
-	cols    []columnGatherer
+	cols    []columnBuffer
 	rows    int
 	timer   *time.Timer // sends the rows that were collected
 	pending bool        // timer is set
@@ -40,17 +40,17 @@ type rowSender struct {
 	err     error
 }
 
-// A result of more than smallBytes takes wayBytes of the memory budget, for the rows that are
-// collected, and for those on their way to a client that may not read them. A row that is longer
-// than a record also takes wayCopies times its length.
+// A result of more than smallBytes takes inFlightBytes of the memory budget, for the rows that are
+// collected, and for those in flight to a client that may not read them. A row that is longer
+// than a record also takes inFlightCopies times its length.
 const (
-	smallBytes = 1 << 16
-	wayBytes   = 12 * recordBytes
-	wayCopies  = 4
+	smallBytes     = 1 << 16
+	inFlightBytes  = 12 * recordBytes
+	inFlightCopies = 4
 )
 
 func newRowSender(out func(arrow.RecordBatch) error, fields []column.Field, memory *exec.Memory, sent func(rows, bytes int64)) *rowSender {
-	s := &rowSender{out: out, schema: format.ArrowSchema(fields), sent: sent, memory: memory, cols: make([]columnGatherer, len(fields))}
+	s := &rowSender{out: out, schema: format.ArrowSchema(fields), sent: sent, memory: memory, cols: make([]columnBuffer, len(fields))}
 	for i, f := range fields {
 		s.cols[i].t = f.Type
 	}
@@ -84,15 +84,15 @@ func (s *rowSender) add(b *vector.Batch) error {
 	return s.err
 }
 
-// hold reserves the memory for a record of a size on its way to the client. It stays reserved until
-// release.
+// hold reserves the memory for a record of a size that is in flight to the client. It stays
+// reserved until release.
 func (s *rowSender) hold(size int) error {
 	need := int64(0)
 	if size >= smallBytes {
-		need = wayBytes
+		need = inFlightBytes
 	}
 	if size >= 2*recordBytes {
-		need += wayCopies * int64(size)
+		need += inFlightCopies * int64(size)
 	}
 	if need <= s.held {
 		return nil
@@ -189,8 +189,8 @@ func (s *rowSender) send() error {
 	return nil
 }
 
-// columnGatherer collects a column of several batches in an Arrow array.
-type columnGatherer struct {
+// columnBuffer collects a column of several batches in an Arrow array.
+type columnBuffer struct {
 	t     column.Type
 	n     int
 	nulls int
@@ -203,7 +203,7 @@ type columnGatherer struct {
 }
 
 // add adds the rows lo to hi of v.
-func (c *columnGatherer) add(v *vector.Vec, lo, hi int) {
+func (c *columnBuffer) add(v *vector.Vec, lo, hi int) {
 	n := hi - lo
 	c.addNulls(v, lo, hi)
 	switch c.t {
@@ -232,7 +232,7 @@ func (c *columnGatherer) add(v *vector.Vec, lo, hi int) {
 	c.n += n
 }
 
-func (c *columnGatherer) addNulls(v *vector.Vec, lo, hi int) {
+func (c *columnBuffer) addNulls(v *vector.Vec, lo, hi int) {
 	if v.Null == nil && c.valid == nil {
 		return
 	}
@@ -259,12 +259,12 @@ func growBits(b []byte, n int) []byte {
 	return b
 }
 
-func (c *columnGatherer) bytes() int {
+func (c *columnBuffer) bytes() int {
 	return len(c.valid) + len(c.bits) + 8*len(c.ints) + 8*len(c.flts) + 4*len(c.off) + len(c.text)
 }
 
-// array returns the collected rows, and starts again without rows.
-func (c *columnGatherer) array() arrow.Array {
+// array returns the collected rows, and resets c.
+func (c *columnBuffer) array() arrow.Array {
 	var valid *memory.Buffer
 	if c.valid != nil {
 		valid = memory.NewBufferBytes(c.valid)
@@ -281,7 +281,7 @@ func (c *columnGatherer) array() arrow.Array {
 		buffers = append(buffers, memory.NewBufferBytes(arrow.Int32Traits.CastToBytes(c.off)), memory.NewBufferBytes(append(c.text, 0)[:len(c.text)]))
 	}
 	a := array.MakeFromData(array.NewData(format.ArrowType(c.t), c.n, buffers, nil, c.nulls, 0))
-	*c = columnGatherer{t: c.t, ints: room(c.ints), flts: room(c.flts), off: room(c.off), text: room(c.text)}
+	*c = columnBuffer{t: c.t, ints: room(c.ints), flts: room(c.flts), off: room(c.off), text: room(c.text)}
 	if c.off != nil {
 		c.off = append(c.off, 0)
 	}

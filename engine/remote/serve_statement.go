@@ -135,7 +135,7 @@ func sendProgress(ctx context.Context, send func([]byte) error) (_ context.Conte
 }
 
 // loadBytes is the memory reserved for a LOAD of a client's file. It is for long rows, and for text
-// that is kept to be read again.
+// that is buffered for a second pass.
 const loadBytes = 32 << 20
 
 // load runs a LOAD of a file that the client sends.
@@ -147,7 +147,7 @@ func (s *service) load(ctx context.Context, request []byte, in *wire.Receiver, b
 	}
 	defer func() {
 		if errors.Is(err, sor.ErrNotKept) {
-			end(nil) // the LOAD goes on with the second sending
+			end(nil) // the LOAD goes on with the second upload
 		} else {
 			end(err)
 		}
@@ -168,9 +168,9 @@ func (s *service) load(ctx context.Context, request []byte, in *wire.Receiver, b
 	}
 	open := sor.FromReader
 	switch {
-	case q.Sending == firstSending:
+	case q.Sending == firstUpload:
 		open = sor.FromFirstReading
-	case q.Sending == secondSending: // the first rows were not enough
+	case q.Sending == secondUpload: // the first rows were not enough
 		all := *load
 		all.Options.Sample, st = -1, &all
 	}

@@ -98,8 +98,8 @@ func TestAClientsMemoryIsBounded(t *testing.T) {
 }
 
 // Clients that do not read their results cannot fill the node's memory.
-func TestResultsOnTheirWayTakeMemory(t *testing.T) {
-	c := ServeTo(t, Sample(t, 50000, Options{}), ServeOptions{ClientMemory: WayBytes - 1})
+func TestResultsInFlightTakeMemory(t *testing.T) {
+	c := ServeTo(t, Sample(t, 50000, Options{}), ServeOptions{ClientMemory: InFlightBytes - 1})
 	RowsOf(t, c, "SELECT * FROM t LIMIT 10")
 	rows, err := c.Query(t.Context(), "SELECT * FROM t")
 	if err != nil {

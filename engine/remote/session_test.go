@@ -22,7 +22,7 @@ import (
 
 func TestSettingsBelongToTheirConnection(t *testing.T) {
 	e := OpenEngine(t, Options{Times: true})
-	one, addr := outsiderAt(t, e, ServeOptions{})
+	one, addr := flightClientAt(t, e, ServeOptions{})
 	other, err := flightsql.NewClient(addr, nil, nil, grpc.WithTransportCredentials(insecure.NewCredentials()))
 	if err != nil {
 		t.Fatal(err)
@@ -73,7 +73,7 @@ func TestRightsOfEachStatement(t *testing.T) {
 		t.Fatal(err)
 	}
 	e := Sample(t, 10, Options{})
-	c := outsider(t, e, ServeOptions{TokenFile: tokens})
+	c := flightClient(t, e, ServeOptions{TokenFile: tokens})
 	denied := func(token, text string) bool {
 		_, err := c.ExecuteUpdate(metadata.AppendToOutgoingContext(t.Context(), "authorization", "Bearer "+token), text)
 		return status.Code(err) == codes.PermissionDenied

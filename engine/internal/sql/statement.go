@@ -54,8 +54,8 @@ type Ref struct {
 
 // Select is a query: [WITH …] SELECT …
 type Select struct {
-	Query *Query
-	Kept  any // belongs to whoever caches the statement: see Reusable.Select
+	Query  *Query
+	Cached any // belongs to whoever caches the statement: see Reusable.Select
 }
 
 // Properties implements Statement.

@@ -109,7 +109,7 @@ func (b *backup) run(ctx context.Context, dir string) (err error) {
 }
 
 // tries is how often a backup tries to copy a table. Other nodes may delete the version that is
-// being copied, because the table was replaced, or its small additions were merged.
+// being copied, because the table was replaced, or its small segments were compacted.
 const tries = 3
 
 // try copies a table or view, if it still exists.
@@ -187,7 +187,7 @@ func newDirectory(dir string, mode fs.FileMode, write func(temp string) error) e
 	if err != nil {
 		return err
 	}
-	temp, err := besideDirectory(dir, mode)
+	temp, err := siblingDirectory(dir, mode)
 	if err != nil {
 		return err
 	}
@@ -200,9 +200,9 @@ func newDirectory(dir string, mode fs.FileMode, write func(temp string) error) e
 	return vfs.OS.SyncDir(filepath.Dir(dir))
 }
 
-// besideDirectory makes a directory that can be renamed to dir. It removes dir if that is an empty
+// siblingDirectory makes a directory that can be renamed to dir. It removes dir if that is an empty
 // directory, and returns an error for anything else.
-func besideDirectory(dir string, mode fs.FileMode) (temp string, err error) {
+func siblingDirectory(dir string, mode fs.FileMode) (temp string, err error) {
 	info, err := os.Lstat(dir)
 	if err == nil && !info.IsDir() {
 		err = syscall.ENOTDIR

@@ -10,7 +10,7 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// columnFiles holds the files that queries read in place, with the columns that are in memory.
+// columnFiles caches the Parquet and Arrow files that queries read in place, and their columns.
 type columnFiles struct {
 	budget *exec.Memory
 
@@ -64,7 +64,7 @@ func (c *columnFiles) open(ctx context.Context, path string, delta *lakehouse.Sn
 // maxOpen is the number of files that stay open. A system allows a process some thousand.
 const maxOpen = 100
 
-// drop closes the file with this key, or the one that was unused for the longest time if there is
+// drop closes the file with this key, or the least recently used one if there is
 // none. The caller must hold c.mu.
 func (c *columnFiles) drop(key string) {
 	if c.files[key] == nil {
@@ -91,7 +91,7 @@ func (c *columnFiles) find(key string, now sor.Stamp) *load.ColumnFile {
 	return f.ColumnFile
 }
 
-// evict gives back the memory of the file that was unused for the longest time. It returns false if
+// evict frees the cached columns of the least recently used file. It returns false if
 // fewer than least files have any.
 func (c *columnFiles) evict(least int) bool {
 	c.mu.Lock()

@@ -80,7 +80,7 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	c.files.budget = memory.Part(o.Memory / 2) // the rest is for what queries do with them
 	c.files.budget.SetEvict(c.files.evict)
 	c.columns.budget = memory.Part(o.Memory / 2)
-	c.columns.budget.SetEvict(func() bool { return c.columns.evict(2) }) // a large file keeps what it has
+	c.columns.budget.SetEvict(func() bool { return c.columns.evict(2) }) // a large file does not evict its own columns
 	tables.SetEvict(node.Spare)
 	memory.SetEvict(func() bool { return c.columns.evict(1) || c.files.evict() || node.Spare() })
 	c.Runner.Serve()
@@ -126,7 +126,7 @@ func (c *Core) Stop(err error) {
 
 var errNoEngine = errors.New("this Engine is empty: make one with engine.Open")
 
-// Inside gives engine/remote and engine/app access to what is behind the types of package engine,
+// Inside gives engine/remote and engine/app access to the internals of the types of package engine,
 // and back. Package engine sets it, because it imports this package.
 var Inside struct {
 	Core  func(engine any) *Core   // of an *engine.Engine; nil if it is empty

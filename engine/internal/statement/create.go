@@ -37,8 +37,8 @@ func (s *statement) createTable(st *sql.CreateTableAs) (*Result, error) {
 		return nil, err
 	}
 	r := done("%s: %s", name, plan.Plural(n, "row"))
-	r.Affected, r.Warnings = n, s.fewCopies(name)
-	s.stays(st.Name, st.Temporary)
+	r.Affected, r.Warnings = n, s.underReplicated(name)
+	s.warnNotTemporary(st.Name, st.Temporary)
 	return r, nil
 }
 
@@ -56,7 +56,7 @@ func (s *statement) replaceTable(st *sql.CreateTableAs) (name string, n int64, e
 		return "", 0, err
 	}
 	defer r.End()
-	if s.again {
+	if s.retrying {
 		if err := r.Hold(s.ctx); err != nil {
 			return "", 0, err
 		}
@@ -94,7 +94,7 @@ func (s *statement) replaceTable(st *sql.CreateTableAs) (name string, n int64, e
 }
 
 // addLater adds the rows to w that others have appended to the old table. If w has other columns,
-// the statement must begin again, to make its rows from these, too.
+// the statement must be retried, to compute its rows from these, too.
 func (s *statement) addLater(r *cluster.Replacement, w *load.Writer) error {
 	t, err := r.Later(s.ctx)
 	if t == nil || err != nil {
@@ -111,8 +111,8 @@ func (s *statement) addLater(r *cluster.Replacement, w *load.Writer) error {
 	return err
 }
 
-// stays warns that a table will not be dropped, although the statement says TEMPORARY.
-func (s *statement) stays(table sql.Ref, temporary bool) {
+// warnNotTemporary warns that a table will not be dropped, although the statement says TEMPORARY.
+func (s *statement) warnNotTemporary(table sql.Ref, temporary bool) {
 	if temporary {
 		s.warnings = append(s.warnings, fmt.Sprintf("there are no temporary tables: %s stays until you drop it", table.Name))
 	}

@@ -14,7 +14,7 @@ import (
 
 // explain returns the plan of a query, with a row for each operator and its inputs below it. With
 // ANALYZE it runs the query, and adds the number of rows from each operator, the time it took, and
-// the memory for the rows that it kept.
+// the memory for the rows that it retained.
 func (s *statement) explain(st *sql.Explain) (*Result, error) {
 	s.planOnly, s.tables.planOnly, s.tables.explains = !st.Analyze, !st.Analyze, true
 	start := time.Now()
@@ -42,7 +42,7 @@ func (s *statement) explain(st *sql.Explain) (*Result, error) {
 		walkPlan(cmp.Or(step.stats.Fallback, step.plan), depth, func(n plan.Node, depth int) {
 			text := strings.Repeat("  ", depth) + n.String()
 			if st.Analyze {
-				rows = append(rows, step.figures(n, text))
+				rows = append(rows, step.analyzeRow(n, text))
 				return
 			}
 			where := ""
@@ -67,8 +67,8 @@ var analyzed = []column.Field{
 	{Name: "plan", Type: column.String}, {Name: "rows", Type: column.Int}, {Name: "cpu_ms", Type: column.Float}, {Name: "memory", Type: column.Int},
 }
 
-// figures returns the row of EXPLAIN ANALYZE for an operator of s, whose line is text.
-func (s *step) figures(n plan.Node, text string) []any {
+// analyzeRow returns the row of EXPLAIN ANALYZE for an operator of s, whose line is text.
+func (s *step) analyzeRow(n plan.Node, text string) []any {
 	if r, ok := n.(*plan.Remote); ok {
 		text += s.trace.Ran(r)
 	}

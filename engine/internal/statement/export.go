@@ -69,8 +69,8 @@ func write(f io.Writer, columns []column.Field, in *format.Format, o format.Opti
 	return rows, b.Flush()
 }
 
-// upload is export for an address. It writes a temporary file first, so that a query that fails
-// changes nothing, and a request can be tried again.
+// upload is export for a URL. It writes a temporary file first, so that a query that fails
+// changes nothing, and a request can be retried.
 func (r *Result) upload(ctx context.Context, st *sql.Copy, o format.Options) (rows int64, err error) {
 	address := objstore.Parse(st.Path.Name)
 	store, err := objstore.StoreOf(address)
@@ -81,7 +81,7 @@ func (r *Result) upload(ctx context.Context, st *sql.Copy, o format.Options) (ro
 		return 0, errors.New("it has files already")
 	}
 	temp, err := tempfile.SpaceOf(ctx, "").CreateTemp()
-	if errors.As(err, new(*fs.PathError)) { // Export would drop the path, as if the address were meant
+	if errors.As(err, new(*fs.PathError)) { // Export would drop the path, as if the URL were meant
 		return 0, fmt.Errorf("make a temporary file: %v", err)
 	} else if err != nil {
 		return 0, err

@@ -32,7 +32,7 @@ type fileCache struct {
 
 // fileTable is a file that has been used as a table.
 type fileTable struct {
-	turn     chan struct{} // has one element while a statement looks for the table and reads the file
+	lock     chan struct{} // a lock: held while a statement looks up the table or reads the file
 	reads    int
 	how      string      // the options of the last read
 	lost     *sor.Stamp  // the pipe, if reading it has failed
@@ -74,8 +74,8 @@ func (c *Core) fileTable(ctx context.Context, set fileSet) (*cluster.Table, []st
 		return nil, nil, err
 	}
 	select {
-	case f.turn <- struct{}{}:
-		defer func() { <-f.turn }()
+	case f.lock <- struct{}{}:
+		defer func() { <-f.lock }()
 	case <-ctx.Done():
 		return nil, nil, context.Cause(ctx)
 	}
@@ -171,7 +171,7 @@ func (f *fileCache) file(ctx context.Context, key string) (*fileTable, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.files[key] == nil {
-		f.files[key] = &fileTable{turn: make(chan struct{}, 1)}
+		f.files[key] = &fileTable{lock: make(chan struct{}, 1)}
 	}
 	return f.files[key], nil
 }
@@ -225,14 +225,14 @@ func (f *fileCache) use(k *cachedTable) (*cluster.Table, []string, error) {
 func (f *fileCache) add(t *fileTable, k *cachedTable) (*cluster.Table, []string, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if k.disk != nil { // keep only one of these, so that they do not fill the disk
+	if k.disk != nil { // cache only one of these, so that they do not fill the disk
 		f.releaseOnDisk()
 	}
 	t.cached = k
 	return f.use(k)
 }
 
-// evictFromDisk releases the table that is kept in temporary files. It returns false if there is
+// evictFromDisk releases the table that is cached in temporary files. It returns false if there is
 // none.
 func (f *fileCache) evictFromDisk() bool {
 	f.mu.Lock()
@@ -258,8 +258,8 @@ func (t *fileTable) release() error {
 	return k.table.Release()
 }
 
-// evict frees cached columns of the table on disk, or releases the table in memory that was unused
-// for the longest time. It returns false if there was nothing to free.
+// evict frees cached columns of the table on disk, or releases the least recently used table in
+// memory. It returns false if there was nothing to free.
 func (f *fileCache) evict() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -290,7 +290,8 @@ func (f *fileCache) close() error {
 	return errors.Join(append(errs, f.node.Close())...)
 }
 
-// HasCached reports whether the engine still has the table made from a file, for the next statement.
+// HasCached reports whether the engine still has the table made from a file, for the next
+// statement.
 func (c *Core) HasCached(path string) bool { return c.hasCached(fileSet{path: path}) }
 
 func (c *Core) hasCached(set fileSet) bool {

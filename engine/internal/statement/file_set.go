@@ -18,7 +18,7 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// fileSet has the files of text that a path stands for, or those of them that a query needs.
+// fileSet has the text files that a path stands for, or those of them that a query needs.
 type fileSet struct {
 	path       string
 	partitions *format.Partitions
@@ -66,7 +66,7 @@ func (f fileSet) key() (string, error) {
 	return strings.Join(append([]string{path}, f.some...), "\n") + f.options(), err
 }
 
-// options returns a text that differs for different options. It is empty for none.
+// options returns a string that differs for different options. It is empty for none.
 func (f fileSet) options() string {
 	if f.how == nil {
 		return ""
@@ -91,16 +91,16 @@ func (f fileSet) input() load.Input {
 	return load.Input{Name: f.name(), Partitions: f.partitions, Open: f.open}
 }
 
-// survey stands for the files of partitioned folders while a query is bound that may need only some
-// of them. Each file is a chunk, of which only the values in its folder are known.
-type survey struct {
-	heldTable // the first rows of the first file, for the columns
+// pruningTable stands for the files of partitioned directories while a query is bound, for
+// partition pruning. Each file is a chunk, of which only the partition values are known.
+type pruningTable struct {
+	heldTable // a sample of the first file, for the columns
 	files     []string
 	fileSet
 }
 
-// newSurvey returns a survey of a path, or nil if conditions on its folders can leave no files out.
-func (c *Core) newSurvey(ctx context.Context, f fileSet) *survey {
+// newPruningTable returns the pruningTable of a path, or nil if no files can be pruned.
+func (c *Core) newPruningTable(ctx context.Context, f fileSet) *pruningTable {
 	files := sor.Files(f.path)
 	if f.partitions == nil || len(files) < 2 || f.how != nil && f.how.Sample < 0 {
 		return nil
@@ -111,17 +111,17 @@ func (c *Core) newSurvey(ctx context.Context, f fileSet) *survey {
 	if t == nil && err == nil {
 		t, _, err = c.fileTable(ctx, first)
 	}
-	if err != nil { // it comes again when all files are read
+	if err != nil { // reading all files will report it
 		return nil
 	}
-	return &survey{heldTable: t, files: files, fileSet: f}
+	return &pruningTable{heldTable: t, files: files, fileSet: f}
 }
 
-func (s *survey) Chunks() int       { return len(s.files) }
-func (s *survey) ChunkRows(int) int { return 1 }
-func (s *survey) Rows() int64       { return int64(len(s.files)) }
+func (s *pruningTable) Chunks() int       { return len(s.files) }
+func (s *pruningTable) ChunkRows(int) int { return 1 }
+func (s *pruningTable) Rows() int64       { return int64(len(s.files)) }
 
-func (s *survey) ChunkStats(chunk, col int) column.Stats {
+func (s *pruningTable) ChunkStats(chunk, col int) column.Stats {
 	f := s.Fields()[col]
 	i := slices.Index(s.partitions.Fields, f)
 	if i < 0 {
@@ -135,16 +135,16 @@ func (s *survey) ChunkStats(chunk, col int) column.Stats {
 	return stats
 }
 
-func (s *survey) Column(context.Context, int, int) (*column.Array, error) {
-	return nil, errors.New("a survey of files has no rows")
+func (s *pruningTable) Column(context.Context, int, int) (*column.Array, error) {
+	return nil, errors.New("a pruning table has no rows")
 }
 
-// chooseFiles finds out which files of its surveys a query needs. b is the query, bound to them, or
-// nil if that was not possible. It returns false if there were no surveys.
-func (s *Tables) chooseFiles(b *sql.Bound) bool {
-	surveys := s.surveys
-	s.surveys = nil
-	for key, v := range surveys {
+// prunePartitions finds out which files of its pruning tables a query needs. b is the query, bound
+// to them, or nil if that was not possible. It returns false if there were none.
+func (s *Tables) prunePartitions(b *sql.Bound) bool {
+	pruning := s.pruning
+	s.pruning = nil
+	for key, v := range pruning {
 		f := v.fileSet
 		f.all = len(v.files)
 		if b != nil {
@@ -161,5 +161,5 @@ func (s *Tables) chooseFiles(b *sql.Bound) bool {
 		s.chosen[key] = f
 		delete(s.named, key)
 	}
-	return len(surveys) > 0
+	return len(pruning) > 0
 }

@@ -33,7 +33,7 @@ func (s *statement) createEmpty(st *sql.CreateTable) (*Result, error) {
 	if len(st.Unchecked) > 0 {
 		s.warnings = append(s.warnings, "not checked, because there are no constraints: "+strings.Join(st.Unchecked, ", "))
 	}
-	s.stays(st.Name, st.Temporary)
+	s.warnNotTemporary(st.Name, st.Temporary)
 	return done("%s: 0 rows", st.Name.Name), nil
 }
 

@@ -17,7 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// partitionColumns returns the places of the columns of PARTITION_BY among fields.
+// partitionColumns returns the positions of the columns of PARTITION_BY among fields.
 func (s *statement) partitionColumns(st *sql.Copy, fields []column.Field) (cols []int, err error) {
 	names := make([]string, len(fields))
 	for i, f := range fields {
@@ -94,12 +94,12 @@ func (p *partitions) writeOne() (rows int64, err error) {
 	values := make([]column.Value, by)
 	for i := range values {
 		values[i] = p.rest.Col(i).Value(0)
-		dir += "/" + folder(p.Columns[i].Name, values[i])
+		dir += "/" + partitionDir(p.Columns[i].Name, values[i])
 	}
 	o := p.options
 	o.Times.Kinds = o.Times.Kinds[min(by, len(o.Times.Kinds)):]
 	o.Kinds = o.Kinds[min(by, len(o.Kinds)):]
-	// Several partitions can have one folder, because NULL and the empty string have the same name.
+	// Several partitions can have one directory, because NULL and the empty string have the same name.
 	var f io.WriteCloser
 	for i := 0; i == 0 || errors.Is(err, fs.ErrExist); i++ {
 		f, err = p.create(fmt.Sprintf("%s/data_%d%s", dir, i, p.copy.Format.Ending(o)))
@@ -146,7 +146,7 @@ func (p *partitions) next(values []column.Value) (*vector.Batch, error) {
 // createFile makes a new file with a name such as /k=1/data_0.csv, or returns fs.ErrExist.
 type createFile func(name string) (io.WriteCloser, error)
 
-// createIn returns a createFile for a local folder.
+// createIn returns a createFile for a local directory.
 func createIn(dir string) createFile {
 	return func(name string) (io.WriteCloser, error) {
 		path := filepath.Join(dir, name)
@@ -157,17 +157,18 @@ func createIn(dir string) createFile {
 	}
 }
 
-// folder returns the name of the folder for the rows with a value, as Hive and Spark write it.
-func folder(column string, v column.Value) string {
+// partitionDir returns the name of the directory for the rows with a value, as Hive and Spark write
+// it.
+func partitionDir(column string, v column.Value) string {
 	value := "__HIVE_DEFAULT_PARTITION__"
 	if text := v.String(); v.Valid && text != "" {
-		value = escapeFolder(text)
+		value = escapePartition(text)
 	}
-	return escapeFolder(column) + "=" + value
+	return escapePartition(column) + "=" + value
 }
 
-// escapeFolder returns a text with %2F in place of a slash, and so on.
-func escapeFolder(text string) string {
+// escapePartition returns a string with %2F in place of a slash, and so on.
+func escapePartition(text string) string {
 	var b strings.Builder
 	for i := range len(text) {
 		if c := text[i]; c < ' ' || c == 0x7f || strings.IndexByte("\"#%'*/:=?\\{[]^", c) >= 0 {

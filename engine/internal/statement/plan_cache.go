@@ -16,17 +16,17 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// Statements that come again are not parsed again, and queries keep their plans. Nobody tells a
-// plan that it is stale: it names the versions of its tables, and each use compares them.
+// The plan cache: a repeated statement is not parsed again, and a repeated query reuses its plan.
+// Nothing invalidates a plan: it names the versions of its tables, and each use compares them.
 
-// Limits of the statements that are kept, in bytes of their texts.
+// Limits of the plan cache, in bytes of SQL text.
 const (
 	maxCachedText  = 32 << 10
 	planCacheBytes = 256 << 10
 	minCachedText  = 256 // that a statement counts for
 )
 
-// planCache has the statements that were parsed last.
+// planCache holds recently parsed statements and their plans.
 type planCache struct {
 	mu    sync.RWMutex
 	all   map[statementKey]*cachedStatement
@@ -52,7 +52,7 @@ func (k *planCache) find(key statementKey) *cachedStatement {
 	return k.all[key]
 }
 
-// add caches a statement if that is possible and may pay. It drops others at random.
+// add caches a statement if that is possible and may pay. It evicts others at random.
 func (k *planCache) add(key statementKey, st sql.Statement, args []sql.Arg) {
 	if _, inserts := st.(*sql.Insert); len(key.text) > maxCachedText || inserts && len(args) == 0 {
 		return
@@ -79,7 +79,7 @@ func (k *planCache) add(key statementKey, st sql.Statement, args []sql.Arg) {
 	}
 	k.all[key] = &cachedStatement{Reusable: r}
 	if q := r.Select(); q != nil {
-		q.Kept = k.all[key]
+		q.Cached = k.all[key]
 	}
 }
 
@@ -115,7 +115,7 @@ func typeOf(a sql.Arg) argType {
 	return argType{a.Name, a.Value.Type, a.Value.Valid && a.Kind == collate.Kind{} && a.Set == nil && a.List == nil}
 }
 
-// runCached runs a query that has come before.
+// runCached runs a query from the plan cache.
 func (s *statement) runCached(k *cachedStatement) (*Result, error) {
 	if t := k.template.Load(); t != nil {
 		if tables := s.tablesOf(t); tables != nil {
@@ -127,7 +127,7 @@ func (s *statement) runCached(k *cachedStatement) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	b, err := s.bindWarning(st.(*sql.Select).Query)
+	b, err := s.bindWithWarnings(st.(*sql.Select).Query)
 	if err != nil {
 		return nil, err
 	}
@@ -211,7 +211,7 @@ func (s *statement) runTemplate(t *template, tables []plan.Table) (*Result, erro
 	return s.startSplit(plan.Fill(t.plan, tables, values), t.kinds, s.end)
 }
 
-// batchList is Batches that are all there.
+// batchList is a Batches whose rows are already computed.
 type batchList []*vector.Batch
 
 func (l *batchList) Next() (*vector.Batch, error) {

@@ -9,7 +9,7 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// Text has no schema, so the files that a condition on folders prunes still have a say in the
+// Text has no schema, so the files that partition pruning skips still have a say in the
 // columns, their types and their kinds. Their first rows become part of the table, and the
 // condition removes them as it would if nothing were pruned.
 

@@ -36,8 +36,8 @@ type running struct {
 	number int // of the id; 0 until SHOW QUERIES first lists the statement, so that ids stay short
 }
 
-// crowd is the number of running statements above which they take turns.
-var crowd = runtime.GOMAXPROCS(0)
+// yieldAbove is the number of running statements above which a new one yields the processor.
+var yieldAbove = runtime.GOMAXPROCS(0)
 
 // Begin starts a statement that SHOW QUERIES does not list. Its context ends with ctx or when the
 // Core closes. Call end when the statement is over.
@@ -68,13 +68,13 @@ func (c *Core) begin(ctx context.Context, text string, client *Client) (_ contex
 	}
 	crowded := false
 	defer func() {
-		if crowded { // a goroutine that asks without a pause would keep its thread for 10 ms
+		if crowded { // a goroutine that runs queries without a pause would keep its thread for 10 ms
 			runtime.Gosched()
 		}
 	}()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if crowded = len(c.running) > crowd; c.stopped != nil {
+	if crowded = len(c.running) > yieldAbove; c.stopped != nil {
 		return nil, nil, asError(c.stopped)
 	}
 	if err := context.Cause(ctx); err != nil {
@@ -149,14 +149,14 @@ func (c *Core) queries() []query {
 	return all
 }
 
-// shownText is the number of bytes after which SHOW QUERIES cuts a statement.
-const shownText = 1000
+// maxShownText is the number of bytes after which SHOW QUERIES cuts a statement.
+const maxShownText = 1000
 
 // oneLine returns the beginning of a statement in one line.
 func oneLine(text string) string {
 	end := ""
-	if len(text) > shownText {
-		text, end = text[:shownText], "…"
+	if len(text) > maxShownText {
+		text, end = text[:maxShownText], "…"
 	}
 	return strings.Join(strings.Fields(strings.ToValidUTF8(text, "")), " ") + end
 }
@@ -197,11 +197,11 @@ func prefix(m cluster.Member, members []cluster.Member) string {
 	return own[:n]
 }
 
-// answerTime is how long SHOW QUERIES waits for other nodes.
-const answerTime = time.Second
+// showQueriesTimeout is how long SHOW QUERIES waits for other nodes.
+const showQueriesTimeout = time.Second
 
 func (s *statement) showQueries() (*Result, error) {
-	ctx, cancel := context.WithTimeout(s.ctx, answerTime)
+	ctx, cancel := context.WithTimeout(s.ctx, showQueriesTimeout)
 	defer cancel()
 	members := s.Node.Members()
 	lists, errs := make([][]query, len(members)), make([]error, len(members))

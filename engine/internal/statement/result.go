@@ -26,7 +26,7 @@ import (
 type Result struct {
 	Columns  []column.Field // none if the statement returns no rows
 	Kinds    collate.Kinds  // of the columns
-	Times    bool           // Arrow should get dates and timestamps, and not their texts
+	Times    bool           // Arrow should get dates and timestamps, instead of strings
 	Message  string         // of a statement without rows, such as "t: 1,000 rows loaded"
 	Affected int64          // rows that a statement without rows loaded, saved or wrote
 	Loaded   *sor.Report    // of a LOAD
@@ -106,8 +106,8 @@ func (r *Result) warnOf(losses *loss.Tally) {
 	}
 }
 
-// TypedTimes returns what makes dates and timestamps of the rows if on is set. Its warnings become
-// those of r.
+// TypedTimes returns the converter of strings to dates and timestamps, which works if on is set.
+// Its warnings become those of r.
 func (r *Result) TypedTimes(on bool) format.TypedTimes {
 	if !on {
 		return format.TypedTimes{}
@@ -119,7 +119,7 @@ func (r *Result) TypedTimes(on bool) format.TypedTimes {
 	}}
 }
 
-// declared returns the declarations of a table that answers as the rows do.
+// declared returns the declarations of a table whose columns have the kinds of r.
 func (r *Result) declared() []collate.Declaration { return collate.Declare(r.Kinds, len(r.Columns)) }
 
 // Save reads all rows into a new table, and returns their number.

@@ -73,7 +73,7 @@ func (c *Core) collect(ctx context.Context, build Build) (result *Result, err er
 	return result, nil
 }
 
-// Do calls f with an optimized plan that is not yet cut for several nodes.
+// Do calls f with an optimized plan that is not yet split into fragments.
 func (c *Core) Do(ctx context.Context, build Build, f func(ctx context.Context, n plan.Node, kinds collate.Kinds) error) (err error) {
 	ctx, ended := c.Watch(ctx, dataFrameKind, dataFrame)
 	defer func() { ended(0, err) }()
@@ -114,7 +114,7 @@ func (c *Core) start(ctx context.Context, n plan.Node, kinds collate.Kinds, tabl
 }
 
 // prepare makes a bound plan ready to run. It replaces subqueries by their results or by joins,
-// folds constants, optimizes the plan, and cuts it for several nodes.
+// folds constants, optimizes the plan, and splits it into fragments for several nodes.
 func (c *Core) prepare(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
 	n, err := c.optimize(ctx, n, tables)
 	if err != nil {
@@ -123,7 +123,7 @@ func (c *Core) prepare(ctx context.Context, n plan.Node, tables *Tables) (plan.N
 	return c.Split(ctx, n)
 }
 
-// optimize does what prepare does, but does not cut the plan.
+// optimize does what prepare does, but does not split the plan.
 func (c *Core) optimize(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
 	n, err := c.countPercent(ctx, n, tables)
 	if err == nil {
@@ -328,7 +328,7 @@ const longList = 1000
 // called. The query must run in the context that report returns, which ends if that function
 // panics.
 func (c *Core) report(ctx context.Context, n plan.Node, o *exec.Options) (running context.Context, stop func()) {
-	if !exec.WantsProgress(ctx) || plan.Has[*plan.Read](n) { // the reader of a text reports by itself
+	if !exec.WantsProgress(ctx) || plan.Has[*plan.Read](n) { // the reader of a text file reports by itself
 		return ctx, func() {}
 	}
 	running, cancel := context.WithCancelCause(ctx)

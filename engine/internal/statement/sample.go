@@ -15,9 +15,9 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// sampleSizes are the lengths of text that are read for a look at the first rows of a file, until one
-// has enough. Beyond smallSample they are at most a sixteenth of the file, so little time is lost if
-// none has.
+// sampleSizes are the sizes in bytes of the samples that are tried in turn, until one has enough
+// rows. A sample is the first rows of a file. Beyond smallSample they are at most a sixteenth of
+// the file, so little time is lost if none has.
 var sampleSizes = []int{64 << 10, smallSample, 1 << 20, 3 << 20, 8 << 20, 24 << 20, 80 << 20, 256 << 20}
 
 const smallSample = 256 << 10
@@ -48,13 +48,13 @@ func (s *statement) bindTables(q *sql.Query) (*sql.Bound, error) {
 	return s.tables.bind(s.ctx, q, s.args)
 }
 
-// bindSamples binds q to the first rows of large files, from size bytes of each. undo forgets these
-// rows. It is nil if all tables are whole.
+// bindSamples binds q to samples of large files, of size bytes each. undo drops these samples. It
+// is nil if there are none.
 func (s *statement) bindSamples(q *sql.Query, size int) (b *sql.Bound, undo func(), err error) {
 	t, warnings := s.tables, s.tables.warnings
 	t.sampleSize = size
 	b, err = t.bind(s.ctx, q, s.args)
-	if t.chooseFiles(b) {
+	if t.prunePartitions(b) {
 		b, err = t.bind(s.ctx, q, s.args)
 	}
 	if t.sampleSize = 0; len(t.samples) == 0 {
@@ -66,10 +66,10 @@ func (s *statement) bindSamples(q *sql.Query, size int) (b *sql.Bound, undo func
 	}, err
 }
 
-// estimatedSize is the size of text files above which DESCRIBE looks only at their first rows.
+// estimatedSize is the size of text files above which DESCRIBE looks only at a sample.
 const estimatedSize = 16 << 20
 
-// estimating calls look, which asks for tables. Large text files are then their first rows, and
+// estimating calls look, which asks for tables. Samples then stand for large text files, and
 // estimating warns of that and returns true.
 func (s *statement) estimating(look func() error) (estimated bool, err error) {
 	s.tables.estimates = true
@@ -85,7 +85,7 @@ func (s *statement) estimating(look func() error) (estimated bool, err error) {
 	return len(s.tables.samples) > 0, err
 }
 
-// sampleOf returns the first rows of the files if the statement should begin with these, or nil.
+// sampleOf returns a sample of the files if the statement should be bound to one, or nil.
 func (s *Tables) sampleOf(ctx context.Context, f fileSet) *cluster.Table {
 	size := s.sampleSize
 	if s.estimates {
@@ -96,11 +96,11 @@ func (s *Tables) sampleOf(ctx context.Context, f fileSet) *cluster.Table {
 	if size == 0 {
 		return nil
 	}
-	t, _ := s.core.sample(ctx, f, size) // an error comes again when all is read
+	t, _ := s.core.sample(ctx, f, size) // reading the whole file will report an error
 	return t
 }
 
-// dropSamples lets the next look at files find more than the first rows.
+// dropSamples drops the samples, so that the next lookup reads more of the files.
 func (s *Tables) dropSamples() {
 	for _, first := range s.samples {
 		delete(s.named, first.key)
@@ -108,8 +108,8 @@ func (s *Tables) dropSamples() {
 	s.samples = nil
 }
 
-// sampleSuffices reports whether n has the same result on whole files as on their first rows, and if
-// not, whether more of these rows may be enough.
+// sampleSuffices reports whether n has the same result on whole files as on their samples, and if
+// not, whether larger samples may be enough.
 func (s *statement) sampleSuffices(n plan.Node, warned bool) (suffices, more bool) {
 	limit, filtered := (*plan.Limit)(nil), false
 	for at := n; ; at = at.Inputs()[0] {
@@ -132,7 +132,7 @@ func (s *statement) sampleSuffices(n plan.Node, warned bool) (suffices, more boo
 			if s.planOnly || limit == nil || limit.Limit < 0 {
 				return s.planOnly, false
 			}
-			suffices = at.Table.Rows()-limit.Offset >= limit.Limit && (!filtered || s.returns(n, limit.Limit))
+			suffices = at.Table.Rows()-limit.Offset >= limit.Limit && (!filtered || s.returnsExactly(n, limit.Limit))
 			return suffices, !suffices
 		default:
 			if len(at.Inputs()) != 1 || !s.planOnly {
@@ -142,8 +142,8 @@ func (s *statement) sampleSuffices(n plan.Node, warned bool) (suffices, more boo
 	}
 }
 
-// returns reports whether n returns so many rows.
-func (s *statement) returns(n plan.Node, rows int64) bool {
+// returnsExactly reports whether n returns the given number of rows.
+func (s *statement) returnsExactly(n plan.Node, rows int64) bool {
 	st, err := s.newStep(s.ctx, n, s.tables)
 	if err == nil {
 		err = s.runStep(s.ctx, st, func(b *vector.Batch) error {

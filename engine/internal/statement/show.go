@@ -80,7 +80,7 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 		}
 		if scan && kinds.At(i).Shown() != column.NoKind {
 			if scale := plan.ScaleOf(t, i); counted && (scale == nil || !scale.Ordered()) {
-				if lo, hi, err = s.extremes(n, i); err != nil {
+				if lo, hi, err = s.minMax(n, i); err != nil {
 					return nil, err
 				}
 				least, most = true, true
@@ -107,8 +107,8 @@ func kindName(k collate.Kind) any {
 	return k.Of.String()
 }
 
-// extremes returns MIN and MAX of a STRING column, for one whose statistics have another order.
-func (s *statement) extremes(n plan.Node, col int) (lo, hi column.Value, err error) {
+// minMax returns MIN and MAX of a STRING column, for one whose statistics have another order.
+func (s *statement) minMax(n plan.Node, col int) (lo, hi column.Value, err error) {
 	x := plan.ColumnsOf(n)[col : col+1]
 	both, err := s.prepare(loss.With(s.ctx, nil), plan.Grouped(&plan.Aggregate{Input: n, Names: []string{"min", "max"}, Aggs: []plan.Agg{
 		{Func: function.Min, Args: x, T: column.String}, {Func: function.Max, Args: x, T: column.String},

@@ -93,7 +93,7 @@ func Args(args []any) ([]sql.Arg, error) {
 }
 
 // isList reports whether an argument is a slice of values for IN. A []byte is a single value, and
-// so is what knows its own.
+// so is a driver.Valuer.
 func isList(a reflect.Value) bool {
 	return a.Kind() == reflect.Slice && a.Type().Elem().Kind() != reflect.Uint8 && !a.Type().Implements(reflect.TypeFor[driver.Valuer]())
 }
@@ -107,14 +107,14 @@ func (s *Session) Fields(ctx context.Context, text string, args []sql.Arg) (*Res
 	}
 	switch st := st.(type) {
 	case *sql.Select:
-		if k, ok := st.Kept.(*cachedStatement); ok {
+		if k, ok := st.Cached.(*cachedStatement); ok {
 			with, err := k.With(args)
 			if err != nil {
 				return nil, err
 			}
 			st = with.(*sql.Select)
 		}
-		return s.selected(ctx, st, args)
+		return s.queryFields(ctx, st, args)
 	case *sql.Summarize:
 		return &Result{Columns: summaryFields()}, nil
 	case *sql.Explain:
@@ -134,8 +134,8 @@ func (s *Session) Fields(ctx context.Context, text string, args []sql.Arg) (*Res
 	return r, nil
 }
 
-// selected returns the columns of a query.
-func (s *Session) selected(ctx context.Context, q *sql.Select, args []sql.Arg) (*Result, error) {
+// queryFields returns the columns of a query.
+func (s *Session) queryFields(ctx context.Context, q *sql.Select, args []sql.Arg) (*Result, error) {
 	ctx, end, err := s.core.Begin(ctx)
 	if err != nil {
 		return nil, err
@@ -166,15 +166,15 @@ type statement struct {
 
 	warnings []string
 	planOnly bool // the plan does not run
-	again    bool // it has begun again because others changed the table that it changes
+	retrying bool // it is retried because others replaced its table
 }
 
 func (s *statement) run(st sql.Statement) (*Result, error) {
 	if q, ok := st.(*sql.Select); ok {
-		if k, ok := q.Kept.(*cachedStatement); ok {
+		if k, ok := q.Cached.(*cachedStatement); ok {
 			return s.runCached(k)
 		}
-		n, err := s.written(q.Query)
+		n, err := s.boundPlan(q.Query)
 		if err != nil {
 			return nil, err
 		}
@@ -184,24 +184,24 @@ func (s *statement) run(st sql.Statement) (*Result, error) {
 		return s.copyRows(c, s.end)
 	}
 	defer s.end()
-	return s.untilDone(st)
+	return s.runWithRetries(st)
 }
 
-// againTime is how long a statement that changes tables begins again to find enough nodes.
-const againTime = 6 * time.Second
+// retryTime is how long a write is retried while too few nodes are available.
+const retryTime = 6 * time.Second
 
-// untilDone runs a statement. It runs it again if it failed because a node was lost while it
+// runWithRetries runs a statement. It retries it if it failed because a node was lost while it
 // changed tables, or because others replaced its table. It has changed nothing then.
-func (s *statement) untilDone(st sql.Statement) (*Result, error) {
+func (s *statement) runWithRetries(st sql.Statement) (*Result, error) {
 	warnings, p := s.warnings, st.Properties()
 	retryable := p.Retryable && (s.session.Client == nil || !p.Uploads)
 	for begun := time.Now(); ; {
 		changed := s.Node.Changed()
-		r, err := s.once(st)
+		r, err := s.dispatch(st)
 		s.tables.release()
-		s.again = errors.Is(err, cluster.ErrReplaced) && p.RetryOnConflict
-		if !s.again {
-			if !errors.Is(err, cluster.ErrUnavailable) || !retryable || time.Since(begun) > againTime {
+		s.retrying = errors.Is(err, cluster.ErrReplaced) && p.RetryOnConflict
+		if !s.retrying {
+			if !errors.Is(err, cluster.ErrUnavailable) || !retryable || time.Since(begun) > retryTime {
 				return r, err
 			}
 			select {
@@ -215,8 +215,8 @@ func (s *statement) untilDone(st sql.Statement) (*Result, error) {
 	}
 }
 
-// once runs a statement that returns no rows of tables.
-func (s *statement) once(st sql.Statement) (*Result, error) {
+// dispatch runs a statement that returns no rows of tables.
+func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 	switch st := st.(type) {
 	case *sql.Load:
 		return s.loadFile(st)
@@ -281,17 +281,17 @@ func (s *statement) once(st sql.Statement) (*Result, error) {
 // manyPairs is the number of rows above which a join without a condition is probably a mistake.
 const manyPairs = 1e10
 
-// written returns the plan of a query as it was written.
-func (s *statement) written(q *sql.Query) (plan.Node, error) {
-	b, err := s.bindWarning(q)
+// boundPlan returns the bound plan of a query, not yet optimized.
+func (s *statement) boundPlan(q *sql.Query) (plan.Node, error) {
+	b, err := s.bindWithWarnings(q)
 	if err != nil {
 		return nil, err
 	}
 	return b.Plan, nil
 }
 
-// bindWarning is bindTables, and adds the warnings to those of s.
-func (s *statement) bindWarning(q *sql.Query) (*sql.Bound, error) {
+// bindWithWarnings is bindTables, and adds the warnings to those of s.
+func (s *statement) bindWithWarnings(q *sql.Query) (*sql.Bound, error) {
 	b, err := s.bindTables(q)
 	if err == nil {
 		s.warnings = append(append(s.warnings, b.Warnings...), s.tables.warnings...)
@@ -301,7 +301,7 @@ func (s *statement) bindWarning(q *sql.Query) (*sql.Bound, error) {
 
 // bind returns the prepared plan of a query.
 func (s *statement) bind(q *sql.Query) (plan.Node, error) {
-	n, err := s.written(q)
+	n, err := s.boundPlan(q)
 	if err != nil {
 		return nil, err
 	}
@@ -317,7 +317,7 @@ func (s *statement) finish(n plan.Node) (plan.Node, error) {
 	return s.Split(s.ctx, n)
 }
 
-// optimized does what finish does, but does not cut the plan.
+// optimized does what finish does, but does not split the plan.
 func (s *statement) optimized(n plan.Node) (plan.Node, error) {
 	n, err := s.optimize(s.ctx, n, s.tables)
 	if err != nil {
@@ -331,7 +331,7 @@ func (s *statement) optimized(n plan.Node) (plan.Node, error) {
 
 // query runs q for a statement that uses its rows.
 func (s *statement) query(q *sql.Query) (*Result, error) {
-	n, err := s.written(q)
+	n, err := s.boundPlan(q)
 	if err != nil {
 		return nil, err
 	}
@@ -350,7 +350,7 @@ func (s *statement) rowsOf(bound plan.Node, end func()) (*Result, error) {
 	return s.startSplit(n, plan.Kinds(bound), end)
 }
 
-// startSplit cuts an optimized plan for several nodes, and runs it.
+// startSplit splits an optimized plan into fragments, and runs it.
 func (s *statement) startSplit(n plan.Node, kinds collate.Kinds, end func()) (*Result, error) {
 	n, err := s.Split(s.ctx, n)
 	if err != nil {
@@ -389,7 +389,7 @@ func (s *statement) loadFile(st *sql.Load) (*Result, error) {
 	}
 	r := done("%s: %s loaded", st.Table.Name, plan.Plural(report.Rows, "row"))
 	r.Affected, r.Loaded = report.Rows, report
-	r.Warnings = append(append(s.fewCopies(st.Table.Name), warnings...), load.Warnings(objstore.Name(st.Path.Name), report)...)
+	r.Warnings = append(append(s.underReplicated(st.Table.Name), warnings...), load.Warnings(objstore.Name(st.Path.Name), report)...)
 	return r, nil
 }
 
@@ -398,7 +398,7 @@ func (s *statement) copyRows(st *sql.Copy, end func()) (*Result, error) {
 	var n plan.Node
 	var err error
 	if st.Query != nil {
-		n, err = s.written(st.Query)
+		n, err = s.boundPlan(st.Query)
 	} else {
 		_, n, err = s.scan(st.Table)
 	}
@@ -460,8 +460,8 @@ func (s *statement) scan(ref sql.Ref) (t plan.Table, n plan.Node, err error) {
 	return t, n, nil
 }
 
-// at adds the place of ref in the statement to err. If a table does not exist, it adds the nearest
-// name as a hint.
+// at adds the position of ref in the statement to err. If a table does not exist, it adds the
+// nearest name as a hint.
 func (s *statement) at(ref sql.Ref, err error) error {
 	if errors.As(err, new(*sql.Error)) || s.ctx.Err() != nil {
 		return err
@@ -478,8 +478,8 @@ func (s *statement) at(ref sql.Ref, err error) error {
 	return sql.NewError(s.text, ref.Pos, err.Error(), "", err)
 }
 
-// fewCopies returns a warning if a new table has fewer copies than it should have.
-func (s *statement) fewCopies(table string) []string {
+// underReplicated returns a warning if a new table has fewer replicas than it should have.
+func (s *statement) underReplicated(table string) []string {
 	want, live := s.Node.Replicas(), len(s.Node.Members())
 	if live >= want {
 		return nil

@@ -54,7 +54,7 @@ func (c *Core) runStep(ctx context.Context, s *step, push func(*vector.Batch) er
 
 // Values runs a plan for the binder, and returns its first column.
 func (s *Tables) Values(ctx context.Context, n plan.Node) (values []column.Value, err error) {
-	if len(s.surveys)+len(s.samples) > 0 { // bindTables then binds the query to all rows
+	if len(s.pruning)+len(s.samples) > 0 { // bindTables then binds the query to all rows
 		return nil, errors.New("the files have not been read")
 	}
 	defer func(was bool) { s.planOnly = was }(s.planOnly)
@@ -72,10 +72,10 @@ func (s *Tables) Values(ctx context.Context, n plan.Node) (values []column.Value
 	return values, err
 }
 
-// mostShared is the number of rows up to which a part of a plan is kept only to save time.
-const mostShared = 1 << 20
+// maxSharedRows is the number of rows up to which a subplan is materialized only to save time.
+const maxSharedRows = 1 << 20
 
-// runShared runs those parts of n once that plan.Shared names. Their rows become tables in memory,
+// runShared materializes the common subplans of n that plan.Shared names. Their rows stay in memory
 // until the statement ends.
 func (c *Core) runShared(ctx context.Context, n plan.Node, costly bool, tables *Tables) (plan.Node, error) {
 	var skip []plan.Node
@@ -88,7 +88,7 @@ func (c *Core) runShared(ctx context.Context, n plan.Node, costly bool, tables *
 			continue
 		}
 		needed, as := plan.Needed(n, part, func(n plan.Node) plan.Node { return fold(ctx, n) })
-		if !must && plan.Rows(plan.OrderJoins(plan.PushFilters(fold(ctx, needed)), nil)) > mostShared {
+		if !must && plan.Rows(plan.OrderJoins(plan.PushFilters(fold(ctx, needed)), nil)) > maxSharedRows {
 			continue
 		}
 		if rows, err := c.materialize(ctx, needed, tables); err == nil {

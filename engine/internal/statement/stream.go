@@ -12,9 +12,9 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// A query of a text file can take the rows as they are read, and needs no table then. It is bound
-// to the first rows of the file, and runs as a step. So nobody has seen a row of its result if
-// later rows show that the types were wrong, and the query can begin again with a table.
+// A query can stream a text file, and needs no table then. It is bound to a sample of the file, and
+// its result is materialized by a step. So nobody has seen a row of it if later rows show that the
+// types were wrong, and the query can be retried with a table.
 
 type onceKey struct{}
 
@@ -50,11 +50,11 @@ func reducedScan(n plan.Node) *plan.Scan {
 	return nil
 }
 
-// scanLimitSize is the size from which a query with a LIMIT streams the first sixteenth of a file, before
-// it makes a table for the next questions.
+// scanLimitSize is the size from which a query with a LIMIT streams the first sixteenth of a file,
+// before it makes a table for later queries.
 const scanLimitSize = 32 << 20
 
-// stream runs a plan that is bound to the first rows of a file over all of its rows. early means
+// stream runs a plan that is bound to a sample of a file over all of its rows. early means
 // that a LIMIT may end it before the file ends. It returns a plan with the rows of the result, or
 // nil if the file should become a table, also after an error.
 func (s *statement) stream(bound plan.Node, early bool) (plan.Node, error) {
@@ -68,7 +68,7 @@ func (s *statement) stream(bound plan.Node, early bool) (plan.Node, error) {
 		file.Options = *sample.how
 	}
 	times, unclear := false, false
-	// The checks need the statistics of the first rows.
+	// The checks need the statistics of the sample.
 	n := plan.ReadInstead(plan.AddChecks(bound), scan, func(cols []int) *plan.Read {
 		for _, c := range cols {
 			times, unclear = times || scan.Kinds.At(c).Of.IsTime(), unclear || scan.Kinds.At(c).Unclear()
@@ -79,8 +79,8 @@ func (s *statement) stream(bound plan.Node, early bool) (plan.Node, error) {
 	switch {
 	case unclear: // later rows may show the order of day and month
 		return nil, nil
-	case s.isOnce() && (large || !times): // a table has the numbers of times, which are faster
-	case large && (s.Space == nil || !s.wasStreamed(sample.fileSet).Load()): // the second question gets a table on disk
+	case s.isOnce() && (large || !times): // a table stores times as numbers, which are faster
+	case large && (s.Space == nil || !s.wasStreamed(sample.fileSet).Load()): // the second query gets a table on disk
 	case early && stamp.Size() >= scanLimitSize:
 		file.MaxRows = stamp.Size() / 16 / int64(sampleSizes[0]) * sample.Rows()
 	default:
@@ -88,7 +88,7 @@ func (s *statement) stream(bound plan.Node, early bool) (plan.Node, error) {
 	}
 	steps := s.tables.steps
 	rows, err := s.materializeResult(n, bound)
-	if err != nil { // if it does not come from the types, it comes again
+	if err != nil { // unless the types caused it, the retry reports it
 		s.tables.steps = steps
 		return nil, err
 	}

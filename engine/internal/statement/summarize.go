@@ -34,7 +34,7 @@ func (s *statement) summarize(st *sql.Summarize) (*Result, error) {
 	var in plan.Node
 	var err error
 	if st.Query != nil {
-		in, err = s.written(st.Query)
+		in, err = s.boundPlan(st.Query)
 	} else {
 		_, in, err = s.scan(st.Table)
 	}

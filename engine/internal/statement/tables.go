@@ -21,22 +21,22 @@ import (
 )
 
 // Tables holds the tables of one statement, for the binder. All tables of the engine are those of
-// one moment. They stay readable until release, even if they are dropped meanwhile.
+// one snapshot. They stay readable until release, even if they are dropped meanwhile.
 type Tables struct {
-	core   *Core
-	mu     sync.Mutex
-	moment *cluster.Moment // nil until the first table is looked up
-	past   bool            // a table of the moment is gone; see lookUp
-	named  map[string]heldTable
-	held   []heldTable
+	core  *Core
+	mu    sync.Mutex
+	taken *cluster.Moment // nil until the first table is looked up
+	stale bool            // a table was dropped after the snapshot was taken; see lookUp
+	named map[string]heldTable
+	held  []heldTable
 
 	asked       []askedTable
 	uncacheable bool // the plan depends on more than these tables: on files, steps or what is missing
 
-	surveys map[string]*survey // those in named
-	chosen  map[string]fileSet // the files that the query needs, by their key in named
+	pruning map[string]*pruningTable // those in named
+	chosen  map[string]fileSet       // the files that the query needs, by their key in named
 
-	sampleSize int          // File returns the first rows of large files, from so many bytes, unless it is 0
+	sampleSize int          // if not 0, File returns samples of this many bytes of large files
 	estimates  bool         // the same for DESCRIBE
 	samples    []fileSample // those in named
 
@@ -73,7 +73,7 @@ func (s *Tables) Table(ctx context.Context, name string) (plan.Table, error) {
 		return nil, err
 	}
 	s.asked = append(s.asked, askedTable{name, t.(*cluster.Table)})
-	for _, recovered := range s.moment.Recovered(t.Name()) {
+	for _, recovered := range s.taken.Recovered(t.Name()) {
 		Warn(ctx, fmt.Sprintf("%s lacks rows that a node out of reach accepted while the table was replaced; they are in %s: "+
 			"insert those that belong here, and then drop that table", t.Name(), sql.Name(recovered)))
 	}
@@ -81,7 +81,7 @@ func (s *Tables) Table(ctx context.Context, name string) (plan.Table, error) {
 }
 
 func (s *Tables) table(ctx context.Context, name string) (plan.Table, error) {
-	now := s.now()
+	now := s.snapshot()
 	name, err := nameIn(now, name)
 	if err != nil {
 		return nil, err
@@ -91,7 +91,7 @@ func (s *Tables) table(ctx context.Context, name string) (plan.Table, error) {
 		if errors.Is(err, cluster.ErrNoTable) {
 			err = fmt.Errorf("%w: %w", sql.ErrNoTable, err)
 		}
-		s.past = s.past || errors.Is(err, cluster.ErrPast)
+		s.stale = s.stale || errors.Is(err, cluster.ErrPast)
 		return t, err
 	})
 }
@@ -99,22 +99,22 @@ func (s *Tables) table(ctx context.Context, name string) (plan.Table, error) {
 // tableKey begins the keys of the engine's tables in Tables.named.
 const tableKey = "table "
 
-// now returns the moment of the statement, which begins with its first table.
-func (s *Tables) now() cluster.Moment {
+// snapshot returns the snapshot of the statement, which is taken at its first table lookup.
+func (s *Tables) snapshot() cluster.Moment {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.moment == nil {
+	if s.taken == nil {
 		now := s.core.Node.Now()
-		s.moment = &now
+		s.taken = &now
 	}
-	return *s.moment
+	return *s.taken
 }
 
 // lookUp calls f, which asks for the tables of a statement. If one of them is gone before f asks
-// for it, all are those of a later moment, and lookUp calls f again.
+// for it, all are those of a later snapshot, and lookUp calls f again.
 func (s *Tables) lookUp(f func() error) error {
 	for {
-		if err := f(); !s.past {
+		if err := f(); !s.stale {
 			return err
 		}
 		s.mu.Lock()
@@ -125,7 +125,7 @@ func (s *Tables) lookUp(f func() error) error {
 				t.Release()
 			}
 		}
-		s.moment, s.past, s.asked = nil, false, nil
+		s.taken, s.stale, s.asked = nil, false, nil
 		s.mu.Unlock()
 	}
 }
@@ -202,11 +202,11 @@ func (s *Tables) File(ctx context.Context, written string, o *sor.Options) (_ pl
 			files = fileSet{path: path, partitions: load.PartitionsOf(path), how: o}
 		}
 		if s.sampleSize > 0 && !known {
-			if v := s.core.newSurvey(ctx, files); v != nil {
-				if s.surveys == nil {
-					s.surveys = map[string]*survey{}
+			if v := s.core.newPruningTable(ctx, files); v != nil {
+				if s.pruning == nil {
+					s.pruning = map[string]*pruningTable{}
 				}
-				s.surveys[key] = v
+				s.pruning[key] = v
 				return v, nil
 			}
 		}
@@ -246,7 +246,7 @@ func (s *Tables) reads(name string) *cluster.Table {
 	return t
 }
 
-// hold keeps t until release.
+// hold retains t until release.
 func (s *Tables) hold(t heldTable) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -256,7 +256,7 @@ func (s *Tables) hold(t heldTable) {
 // Names returns the names of all tables of the engine.
 func (s *Tables) Names() []string {
 	s.uncacheable = true
-	return s.now().Tables()
+	return s.snapshot().Tables()
 }
 
 func (s *Tables) release() {
