@@ -81,8 +81,8 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	c.files.budget.SetEvict(c.files.evict)
 	c.columns.budget = memory.Part(o.Memory / 2)
 	c.columns.budget.SetEvict(func() bool { return c.columns.evict(2) }) // a large file does not evict its own columns
-	tables.SetEvict(node.Spare)
-	memory.SetEvict(func() bool { return c.columns.evict(1) || c.files.evict() || node.Spare() })
+	tables.SetEvict(node.Evict)
+	memory.SetEvict(func() bool { return c.columns.evict(1) || c.files.evict() || node.Evict() })
 	c.Runner.Serve()
 	c.Loader.Serve()
 	c.serveQueries()

@@ -25,8 +25,8 @@ import (
 type Tables struct {
 	core  *Core
 	mu    sync.Mutex
-	taken *cluster.Moment // nil until the first table is looked up
-	stale bool            // a table was dropped after the snapshot was taken; see lookUp
+	taken *cluster.Snapshot // nil until the first table is looked up
+	stale bool              // a table was dropped after the snapshot was taken; see lookUp
 	named map[string]heldTable
 	held  []heldTable
 
@@ -91,7 +91,7 @@ func (s *Tables) table(ctx context.Context, name string) (plan.Table, error) {
 		if errors.Is(err, cluster.ErrNoTable) {
 			err = fmt.Errorf("%w: %w", sql.ErrNoTable, err)
 		}
-		s.stale = s.stale || errors.Is(err, cluster.ErrPast)
+		s.stale = s.stale || errors.Is(err, cluster.ErrStaleSnapshot)
 		return t, err
 	})
 }
@@ -100,11 +100,11 @@ func (s *Tables) table(ctx context.Context, name string) (plan.Table, error) {
 const tableKey = "table "
 
 // snapshot returns the snapshot of the statement, which is taken at its first table lookup.
-func (s *Tables) snapshot() cluster.Moment {
+func (s *Tables) snapshot() cluster.Snapshot {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.taken == nil {
-		now := s.core.Node.Now()
+		now := s.core.Node.Snapshot()
 		s.taken = &now
 	}
 	return *s.taken
@@ -158,9 +158,9 @@ func (s *Tables) Scan(ctx context.Context, t plan.Table) (plan.Node, error) {
 
 // nameOf returns the name of the table that a statement calls name. If no table has exactly this
 // name, it is that of the only one that differs in nothing but upper and lower case.
-func (c *Core) nameOf(name string) (string, error) { return nameIn(c.Node.Now(), name) }
+func (c *Core) nameOf(name string) (string, error) { return nameIn(c.Node.Snapshot(), name) }
 
-func nameIn(now cluster.Moment, name string) (string, error) {
+func nameIn(now cluster.Snapshot, name string) (string, error) {
 	if now.Has(name) {
 		return name, nil
 	}
