@@ -46,7 +46,7 @@ func (w *Writer) Kinds() (kinds collate.Kinds) {
 
 // Declared returns the declarations for a copy of t that has the same kinds.
 func (t *Table) Declared() []collate.Declaration {
-	all := collate.Declare(t.Kinds(), len(t.Fields()))
+	all := collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Declarations()
 	for col := range all {
 		if t.Rows() == 0 || all[col].Order != 0 && !t.content.manifest.Legacy { // later rows have a say
 			all[col] = t.content.manifest.Declaration(col)

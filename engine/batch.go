@@ -30,10 +30,9 @@ type Batch struct {
 
 // batchUse is what the accessors of a Batch share.
 type batchUse struct {
-	fields []Column
-	kinds  collate.Kinds
-	casts  map[castColumn]*vector.Vec
-	err    error // of the first column that was read as the wrong type
+	collate.Schema
+	casts map[castColumn]*vector.Vec
+	err   error // of the first column that was read as the wrong type
 	// texts has the STRING columns whose strings can be read. It is nil if the caller of the user's
 	// function recovers from a memory fault.
 	texts []bool
@@ -45,14 +44,14 @@ type castColumn struct {
 	as Type
 }
 
-func newBatch(fields []Column, kinds collate.Kinds, b *vector.Batch) Batch {
-	return Batch{b, &batchUse{fields: fields, kinds: kinds}}
+func newBatch(s collate.Schema, b *vector.Batch) Batch {
+	return Batch{b, &batchUse{Schema: s}}
 }
 
 // callBatch calls f, a user function, with a batch; in names it in errors. It returns an error if
 // f panics, or reads a column as a type that it does not have.
-func callBatch(in string, fields []Column, kinds collate.Kinds, rows *vector.Batch, f func(Batch) error) (err error) {
-	b := newBatch(fields, kinds, rows)
+func callBatch(in string, s collate.Schema, rows *vector.Batch, f func(Batch) error) (err error) {
+	b := newBatch(s, rows)
 	defer func() {
 		if b.use.err != nil {
 			err = fmt.Errorf("%s: %w", in, b.use.err)
@@ -76,7 +75,7 @@ func (b Batch) cast(i int, t Type) *vector.Vec {
 	if v := b.use.casts[key]; v != nil {
 		return v
 	}
-	field, k := b.use.fields[i], b.use.kinds.At(i)
+	field, k := b.use.Columns[i], b.use.Kinds.At(i)
 	err := fmt.Errorf("column %s is %s, not %s", field.Name, field.Type, t)
 	var v *vector.Vec
 	if field.Type < t && t <= Float || k.Of.IsNumber() && t >= k.NumberType() {
@@ -101,8 +100,8 @@ func (b Batch) Times(i int) []time.Time {
 			continue
 		}
 		var err error
-		if all[row], err = timeOf(s, b.use.kinds.At(i)); err != nil {
-			b.use.err = fmt.Errorf("column %s: %w", b.use.fields[i].Name, err)
+		if all[row], err = timeOf(s, b.use.Kinds.At(i)); err != nil {
+			b.use.err = fmt.Errorf("column %s: %w", b.use.Columns[i].Name, err)
 		}
 	}
 	return all
@@ -209,7 +208,7 @@ func (d *DataFrame) ForEachBatch(ctx context.Context, f func(Batch) error) error
 	}
 	defer rows.Close()
 	for rows.nextBatch() {
-		err := task.Read(func() error { return callBatch("a Go function", rows.Columns(), rows.result.Kinds, rows.batch, f) })
+		err := task.Read(func() error { return callBatch("a Go function", rows.result.Schema, rows.batch, f) })
 		if err != nil {
 			return refine(ctx, err)
 		}

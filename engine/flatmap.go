@@ -30,8 +30,8 @@ import (
 // of the result keep the order of the calls. The function runs where the rows are, as one of
 // RegisterFunc1 does. All columns are copied for each value, so Select the ones you need first.
 func RegisterFlatMap[R Native](name string, f func(c Batch, emit func(row int, v R)) error) func(d *DataFrame, column string) *DataFrame {
-	fn := &function.Flat{Name: name, Result: nativeType[R](), New: func(fields []Column, kinds collate.Kinds) function.FlatRun {
-		return (&flatRun[R]{in: "FlatMap " + name, fields: fields, kinds: kinds, f: f}).run
+	fn := &function.Flat{Name: name, Result: nativeType[R](), New: func(s collate.Schema) function.FlatRun {
+		return (&flatRun[R]{in: "FlatMap " + name, schema: s, f: f}).run
 	}}
 	if !function.Flats.Add(name, fn) {
 		panic(fmt.Sprintf("engine: a FlatMap called %q is registered already", name))
@@ -46,8 +46,7 @@ func RegisterFlatMap[R Native](name string, f func(c Batch, emit func(row int, v
 // flatRun calls the function for one worker.
 type flatRun[R Native] struct {
 	in     string // for errors
-	fields []Column
-	kinds  collate.Kinds
+	schema collate.Schema
 	f      func(c Batch, emit func(row int, v R)) error
 	rows   []int32
 	values []R
@@ -58,7 +57,7 @@ func (r *flatRun[R]) run(b *vector.Batch, push func(rows []int32, values *vector
 	r.rows, r.values = r.rows[:0], r.values[:0]
 	last, n := 0, b.Len()
 	var failed error // of push: what is emitted after it does not matter
-	err := callBatch(r.in, r.fields, r.kinds, b, func(c Batch) error {
+	err := callBatch(r.in, r.schema, b, func(c Batch) error {
 		err := r.f(c, func(row int, v R) {
 			if row < last || row >= n {
 				panic(fmt.Sprintf("row %d of %d is emitted after row %d", row, n, last))

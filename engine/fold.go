@@ -149,7 +149,7 @@ func (f *foldRunner[T]) rows(ctx context.Context, n plan.Node, o exec.Options) (
 	workers := make([]worker, o.ThreadCount())
 	fields := n.Fields()
 	err = exec.Each(ctx, n, o, func(w int, b *vector.Batch) error {
-		return callBatch(f.in, fields, f.kinds, b, func(c Batch) (err error) {
+		return callBatch(f.in, collate.Schema{Columns: fields, Kinds: f.kinds}, b, func(c Batch) (err error) {
 			s := &workers[w]
 			if !s.begun {
 				s.state, s.begun = f.Start(), true

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -29,7 +30,7 @@ type Rows struct {
 // Rows. A row must have a value of the column's type, or NULL, for every column; Err reports one
 // that does not.
 func NewRows(columns []Column, rows ...[]Value) *Rows {
-	r := &Rows{result: &statement.Result{Columns: columns}}
+	r := &Rows{result: &statement.Result{Schema: collate.Schema{Columns: columns}}}
 	values := make([][]column.Value, len(rows))
 	for i, row := range rows {
 		if len(row) != len(columns) {
@@ -150,8 +151,8 @@ func (r *Rows) All() iter.Seq[[]Value] {
 func (r *Rows) Batches() iter.Seq[Batch] {
 	return func(yield func(Batch) bool) {
 		for r.nextBatch() {
-			c := newBatch(r.inside().Columns, r.inside().Kinds, r.batch)
-			c.use.texts = make([]bool, len(c.use.fields))
+			c := newBatch(r.inside().Schema, r.batch)
+			c.use.texts = make([]bool, len(c.use.Columns))
 			more := yield(c)
 			if c.use.err != nil {
 				r.inside().Fail(c.use.err)

@@ -124,7 +124,7 @@ func (w *TableWriter) Row(values ...any) error {
 		for i, v := range values {
 			x, err := valueOf(v)
 			if err == nil {
-				w.row[i], err = w.kinds.At(i).Stored(x, w.columns[i].Type)
+				w.row[i], err = collate.NewType(w.columns[i].Type, w.kinds.At(i)).Convert(x)
 			}
 			if err != nil {
 				return fmt.Errorf("column %s: %w", w.columns[i].Name, err)

@@ -15,11 +15,11 @@ type Declaration struct {
 	Given bool // Of counts even if the values are times
 }
 
-// Declare returns declarations that give the first n columns their kinds.
-func Declare(ks Kinds, n int) []Declaration {
-	all := make([]Declaration, n)
+// Declarations returns those that give the columns of a new table the kinds of s.
+func (s Schema) Declarations() []Declaration {
+	all := make([]Declaration, len(s.Columns))
 	for i := range all {
-		all[i] = Declaration{Kind{Of: ks.At(i).Of, Order: ks.At(i).Order}, true}
+		all[i] = Declaration{s.Kinds.At(i), true}
 	}
 	return all
 }

@@ -3,9 +3,7 @@ package collate
 import (
 	"database/sql/driver"
 	"encoding/binary"
-	"math"
 	"reflect"
-	"strconv"
 	"strings"
 	"time"
 
@@ -141,18 +139,6 @@ func (ks *Kinds) Set(i int, k Kind) {
 		*ks = append(*ks, Kind{})
 	}
 	(*ks)[i] = k
-}
-
-// Stored returns v as a value of a column of type t and of kind k. Digits take an INT, too.
-func (k Kind) Stored(v column.Value, t column.Type) (column.Value, error) {
-	switch {
-	case !k.Of.IsNumber() || !v.Valid:
-	case v.Type == column.Int:
-		return column.StringValue(v.String()), nil
-	case v.Type == column.Float && k.Of == column.LongDigits && v.Float == math.Trunc(v.Float):
-		return column.StringValue(strconv.FormatFloat(v.Float, 'f', 0, 64)), nil
-	}
-	return v.As(t)
 }
 
 // OfGo returns the kind of what column.ValueOf makes of a Go value.

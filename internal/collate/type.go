@@ -1,10 +1,59 @@
 package collate
 
-import "github.com/eau2db/eau2/column"
+import (
+	"math"
+	"strconv"
+
+	"github.com/eau2db/eau2/column"
+)
 
 // Type is the logical type of a column or an expression: how its values are stored, and what they
 // mean. Types can be compared with ==.
 type Type struct {
 	Storage column.Type
-	Kind    // zero unless Storage is column.String
+	Kind
+}
+
+// NewType returns a Type. It drops a kind that the storage type cannot have: only STRINGs have one.
+func NewType(storage column.Type, k Kind) Type {
+	if storage != column.String {
+		k = Kind{}
+	}
+	return Type{storage, k}
+}
+
+// String returns the word for t in CREATE TABLE.
+func (t Type) String() string {
+	if of := t.Collation().Of; of != column.NoKind {
+		return of.String()
+	}
+	return t.Storage.String()
+}
+
+// Convert returns v as a value of a column of type t. Digits take an INT, too.
+func (t Type) Convert(v column.Value) (column.Value, error) {
+	switch {
+	case !t.Of.IsNumber() || !v.Valid:
+	case v.Type == column.Int:
+		return column.StringValue(v.String()), nil
+	case v.Type == column.Float && t.Of == column.LongDigits && v.Float == math.Trunc(v.Float):
+		return column.StringValue(strconv.FormatFloat(v.Float, 'f', 0, 64)), nil
+	}
+	return v.As(t.Storage)
+}
+
+// Schema has the names and logical types of columns. The storage types are in the Fields that
+// programs see, so the kinds are beside them.
+type Schema struct {
+	Columns []column.Field
+	Kinds   Kinds
+}
+
+// Type returns the type of column i.
+func (s Schema) Type(i int) Type { return Type{s.Columns[i].Type, s.Kinds.At(i)} }
+
+// Add appends a column.
+func (s *Schema) Add(name string, t Type) {
+	s.Kinds.Set(len(s.Columns), t.Kind)
+	s.Columns = append(s.Columns, column.Field{Name: name, Type: t.Storage})
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // filterSink passes on the rows for which cond is true.
@@ -167,7 +168,7 @@ func (f *flatSink) worker(w int) (sinkWorker, error) {
 	down, err := f.down.worker(w)
 	fields := f.node.Input.Fields()
 	width := len(fields)
-	fw := &flatWorker{sinkWorker: down, run: f.node.Func.New(fields, f.node.Kinds), own: make([]vector.Vec, width), cols: make([]*vector.Vec, width+1)}
+	fw := &flatWorker{sinkWorker: down, run: f.node.Func.New(collate.Schema{Columns: fields, Kinds: f.node.Kinds}), own: make([]vector.Vec, width), cols: make([]*vector.Vec, width+1)}
 	for i := range fw.own {
 		fw.cols[i] = &fw.own[i]
 	}

@@ -98,7 +98,7 @@ type Flat struct {
 	Name   string
 	Result column.Type
 	// New returns a FlatRun for batches with these columns, for one goroutine.
-	New func(columns []column.Field, kinds collate.Kinds) FlatRun
+	New func(input collate.Schema) FlatRun
 }
 
 // FlatRun calls a Flat for the rows of a batch. It passes the values to push, up to vector.Size at

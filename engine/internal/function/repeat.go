@@ -8,7 +8,7 @@ import (
 
 // Repeat returns a value for each time that a row should appear. The number of times is an INT in
 // the last column. INTERSECT ALL and EXCEPT ALL need it.
-var Repeat = &Flat{Name: "repeat rows", Result: column.Bool, New: func([]column.Field, collate.Kinds) FlatRun { return repeatRows }}
+var Repeat = &Flat{Name: "repeat rows", Result: column.Bool, New: func(collate.Schema) FlatRun { return repeatRows }}
 
 func init() { Flats.Add(Repeat.Name, Repeat) }
 

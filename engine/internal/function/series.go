@@ -12,8 +12,8 @@ import (
 // is true, it leaves out the end. Dates does the same with dates, and has a unit in its fifth
 // column.
 var (
-	Series = &Flat{Name: "series", Result: column.Int, New: func([]column.Field, collate.Kinds) FlatRun { return intSeries }}
-	Dates  = &Flat{Name: "dates", Result: column.String, New: func([]column.Field, collate.Kinds) FlatRun { return dateSeries }}
+	Series = &Flat{Name: "series", Result: column.Int, New: func(collate.Schema) FlatRun { return intSeries }}
+	Dates  = &Flat{Name: "dates", Result: column.String, New: func(collate.Schema) FlatRun { return dateSeries }}
 )
 
 func init() {

@@ -144,10 +144,10 @@ func Conjuncts(e Expr) []Expr {
 
 // ColumnsOf returns an expression for every column of n.
 func ColumnsOf(n Node) []Expr {
-	f, kinds := n.Fields(), Kinds(n)
-	es := make([]Expr, len(f))
-	for i := range f {
-		es[i] = &Column{Index: i, Name: f[i].Name, T: f[i].Type, Kind: kinds.At(i)}
+	s := SchemaOf(n)
+	es := make([]Expr, len(s.Columns))
+	for i, f := range s.Columns {
+		es[i] = NewColumn(i, f.Name, s.Type(i))
 	}
 	return es
 }

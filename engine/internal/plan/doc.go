@@ -20,9 +20,10 @@
 // choose the join, decorrelate.go pulls the correlated predicates up into it, and domain.go joins
 // the subquery with its distinct outer values where they cannot be pulled up.
 //
-// Strings have kinds, such as DATE, while a plan is made (kinds.go). [Apply], [Keys] and [Grouped]
-// write the resulting collation keys into the plan (collate.go). [UseScales] then replaces
-// timestamp strings and their keys by integers (scales.go, scaled.go, view.go).
+// While a plan is made, its expressions and columns have logical types: [TypeOf] and [SchemaOf].
+// Rules and operators need only the storage types, because [Apply], [Keys] and [Grouped] write the
+// collation keys of the kinds into the plan (collate.go). [UseScales] then replaces timestamp
+// strings and their keys by integers (scales.go, scaled.go, view.go).
 //
 // [Origin] says where the values of a column come from. [Shared] finds the common subplans that
 // should be materialized. [Lateral] and [AsOf] rewrite these joins in terms of other operators.

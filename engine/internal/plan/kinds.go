@@ -56,6 +56,19 @@ func CommonKind(es ...Expr) (k collate.Kind) {
 	return k
 }
 
+// CommonType is Unify with the kind: it returns the type of a column with the values of all es.
+func CommonType(es ...Expr) (_ collate.Type, at int, ok bool) {
+	storage, at, ok := Unify(es...)
+	k := kindOf(es[0])
+	for _, e := range es[1:] {
+		k = k.With(kindOf(e))
+	}
+	return collate.NewType(storage, k), at, ok
+}
+
+// SchemaOf returns the columns of a plan that no rule has changed yet.
+func SchemaOf(n Node) collate.Schema { return collate.Schema{Columns: n.Fields(), Kinds: Kinds(n)} }
+
 // Kind returns the kind of the result.
 func (a Agg) Kind() collate.Kind {
 	if a.Func.Picks() {
@@ -116,8 +129,11 @@ func Kinds(n Node) (kinds collate.Kinds) {
 }
 
 // ColumnFor returns the column with the values of e, at an index of an operator's result.
-func ColumnFor(e Expr, index int, name string) *Column {
-	return &Column{Index: index, Name: name, T: e.Type(), Kind: kindOf(e)}
+func ColumnFor(e Expr, index int, name string) *Column { return NewColumn(index, name, TypeOf(e)) }
+
+// NewColumn returns the column of a type at an index of an operator's result.
+func NewColumn(index int, name string, t collate.Type) *Column {
+	return &Column{Index: index, Name: name, T: t.Storage, Kind: t.Kind}
 }
 
 // WithKind returns a STRING expression with the values of e and another kind.

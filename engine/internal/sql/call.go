@@ -11,7 +11,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
 )
 
 // call binds a function call. The function is an aggregate, a form such as CAST or IF, or a scalar
@@ -189,10 +188,10 @@ func (b *binder) converted(x plan.Expr, e *ast.Cast) (plan.Expr, error) {
 		return b.apply(tok, c.date, x)
 	}
 	if plan.IsAlwaysNull(x) {
-		return &plan.Cast{X: plan.Convert(x, c.t), To: c.t}, nil
+		return &plan.Cast{X: plan.Convert(x, c.t.Storage), To: c.t.Storage}, nil
 	}
-	if x = plan.Convert(x, c.t); plan.KindOf(x).Of != c.kind {
-		x = plan.WithKind(x, collate.Kind{Of: c.kind})
+	if x = plan.Convert(x, c.t.Storage); plan.KindOf(x).Of != c.t.Of {
+		x = plan.WithKind(x, c.t.Kind)
 	}
 	switch {
 	case c.unsigned:

@@ -5,12 +5,12 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // castType is the type in a CAST.
 type castType struct {
-	t    column.Type
-	kind column.TextKind
+	t    collate.Type
 	date string // DATE, DATETIME or TIME; the value is a string in ISO format
 	// size is the largest number of characters of CHAR(n), or 0 if there is no limit. It is s, the
 	// number of digits after the point, of DECIMAL(p, s).
@@ -23,18 +23,29 @@ type castType struct {
 
 const typesHint = "the types are BOOL, INT, FLOAT and STRING"
 
+// The types without a kind.
+var (
+	intType    = collate.Type{Storage: column.Int}
+	floatType  = collate.Type{Storage: column.Float}
+	stringType = collate.Type{Storage: column.String}
+)
+
+func kindType(of column.TextKind) collate.Type {
+	return collate.NewType(column.String, collate.Kind{Of: of})
+}
+
 // castTypes has the names of types in other databases.
 var castTypes = map[string]castType{
-	"SIGNED": {t: column.Int}, "UNSIGNED": {t: column.Int, unsigned: true},
-	"TINYINT": {t: column.Int}, "SMALLINT": {t: column.Int}, "MEDIUMINT": {t: column.Int}, "HUGEINT": {t: column.Int}, "LONG": {t: column.Int},
-	"INT8": {t: column.Int}, "INT4": {t: column.Int}, "INT2": {t: column.Int}, "INT64": {t: column.Int}, "INT32": {t: column.Int},
-	"FLOAT4": {t: column.Float}, "FLOAT8": {t: column.Float}, "FLOAT64": {t: column.Float},
-	"DECIMAL": {t: column.Float, decimal: true}, "NUMERIC": {t: column.Float, decimal: true}, "DEC": {t: column.Float, decimal: true},
-	"CHAR": {t: column.String}, "CHARACTER": {t: column.String}, "NCHAR": {t: column.String}, "NVARCHAR": {t: column.String},
-	"DIGITS": {t: column.String, kind: column.Digits}, "LONG_DIGITS": {t: column.String, kind: column.LongDigits},
-	"JSON": {t: column.String}, "JSONB": {t: column.String}, "UUID": {t: column.String},
-	"DATE": {t: column.String, kind: column.Date, date: "DATE"}, "TIME": {t: column.String, date: "TIME"}, "DATETIME": {t: column.String, kind: column.Timestamp, date: "DATETIME"},
-	"TIMESTAMP": {t: column.String, kind: column.Timestamp, date: "TIMESTAMP"}, "TIMESTAMPTZ": {t: column.String, kind: column.Timestamp, date: "TIMESTAMP"},
+	"SIGNED": {t: intType}, "UNSIGNED": {t: intType, unsigned: true},
+	"TINYINT": {t: intType}, "SMALLINT": {t: intType}, "MEDIUMINT": {t: intType}, "HUGEINT": {t: intType}, "LONG": {t: intType},
+	"INT8": {t: intType}, "INT4": {t: intType}, "INT2": {t: intType}, "INT64": {t: intType}, "INT32": {t: intType},
+	"FLOAT4": {t: floatType}, "FLOAT8": {t: floatType}, "FLOAT64": {t: floatType},
+	"DECIMAL": {t: floatType, decimal: true}, "NUMERIC": {t: floatType, decimal: true}, "DEC": {t: floatType, decimal: true},
+	"CHAR": {t: stringType}, "CHARACTER": {t: stringType}, "NCHAR": {t: stringType}, "NVARCHAR": {t: stringType},
+	"DIGITS": {t: kindType(column.Digits)}, "LONG_DIGITS": {t: kindType(column.LongDigits)},
+	"JSON": {t: stringType}, "JSONB": {t: stringType}, "UUID": {t: stringType},
+	"DATE": {t: kindType(column.Date), date: "DATE"}, "TIME": {t: stringType, date: "TIME"}, "DATETIME": {t: kindType(column.Timestamp), date: "DATETIME"},
+	"TIMESTAMP": {t: kindType(column.Timestamp), date: "TIMESTAMP"}, "TIMESTAMPTZ": {t: kindType(column.Timestamp), date: "TIMESTAMP"},
 }
 
 // typeWords has the second words of types, which make no difference.
@@ -51,14 +62,14 @@ func (s *source) parseCastType(lo int) (c castType, next int, err error) {
 	w := strings.ToUpper(s.raw(lo))
 	c, ok := castTypes[w]
 	if !ok {
-		if c.t, err = column.ParseType(w); err != nil {
+		if c.t.Storage, err = column.ParseType(w); err != nil {
 			return c, next, s.errorf(lo, typesHint, "unknown type %s", s.raw(lo))
 		}
 	}
 	if second := typeWords[w]; second != "" && s.is(next, second) || second == "INTEGER" && s.is(next, "INT") {
 		next++
 	}
-	if c.kind == column.Timestamp && s.kind(next) == open && s.kind(next+1) == number && s.kind(next+2) == closed {
+	if c.t.Of == column.Timestamp && s.kind(next) == open && s.kind(next+1) == number && s.kind(next+2) == closed {
 		next += 3 // all digits of a fraction are kept
 	}
 	if (w == "TIMESTAMP" || w == "TIME") && s.is(next, "with", "without") && s.is(next+1, "time") && s.is(next+2, "zone") {
@@ -72,7 +83,7 @@ func (s *source) parseCastType(lo int) (c castType, next int, err error) {
 	}
 	if s.kind(next) == open && s.kind(next+1) == number && s.kind(next+2) == closed {
 		n, err := strconv.Atoi(s.raw(next + 1))
-		if err != nil || c.t != column.String || c.date != "" || n == 0 {
+		if err != nil || c.t.Storage != column.String || c.date != "" || n == 0 {
 			return c, next, s.errorf(next, "", "%s takes no length", w)
 		}
 		c.size = n

@@ -155,8 +155,8 @@ func (b *binder) appendConstant(values []column.Value, toks []int, i int) ([]col
 }
 
 // row sets values to a row of constants, which opens at token i, for the given columns.
-func (b *binder) row(values []column.Value, i int, columns []column.Field, kinds collate.Kinds) (err error) {
-	n := 0
+func (b *binder) row(values []column.Value, i int, into collate.Schema) (err error) {
+	n, columns := 0, into.Columns
 	for at, end := i+1, b.mate(i); at < end; at++ {
 		if n++; n <= len(columns) {
 			v, of := &values[n-1], &columns[n-1]
@@ -164,7 +164,7 @@ func (b *binder) row(values []column.Value, i int, columns []column.Field, kinds
 				return err
 			}
 			if plain := b.kind(at) == number || b.kind(at) == stringLit; !plain || v.Type != of.Type {
-				if *v, err = kinds.At(n-1).Stored(*v, of.Type); err != nil {
+				if *v, err = into.Type(n - 1).Convert(*v); err != nil {
 					return b.wrap(at, "", fmt.Errorf("column %s: %w", of.Name, err))
 				}
 			}

@@ -3,7 +3,6 @@ package sql
 import (
 	"strings"
 
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
@@ -96,16 +95,15 @@ func (p *parser) createEmpty(as *CreateTableAs) (Statement, error) {
 			st.Unchecked = append(st.Unchecked, p.constraint())
 		} else {
 			at := p.i
-			f, kind, err := p.newColumn()
+			name, t, err := p.newColumn()
 			if err != nil {
 				return nil, err
 			}
-			if seen[f.Name] {
-				return nil, p.errorf(at, "", "two columns are called %s", f.Name)
+			if seen[name] {
+				return nil, p.errorf(at, "", "two columns are called %s", name)
 			}
-			seen[f.Name] = true
-			st.Kinds.Set(len(st.Columns), collate.Kind{Of: kind})
-			st.Columns = append(st.Columns, f)
+			seen[name] = true
+			st.Add(name, t)
 			for p.startsConstraint(p.i) {
 				st.Unchecked = append(st.Unchecked, p.constraint())
 			}
@@ -123,18 +121,18 @@ func (p *parser) createEmpty(as *CreateTableAs) (Statement, error) {
 }
 
 // newColumn reads the name and the type of a column.
-func (p *parser) newColumn() (f column.Field, kind column.TextKind, err error) {
+func (p *parser) newColumn() (name string, t collate.Type, err error) {
 	if p.i >= p.end || !p.isName(p.i) {
-		return f, kind, p.expected("the name of a column", createUsage)
+		return name, t, p.expected("the name of a column", createUsage)
 	}
-	f.Name = p.value(p.i)
+	name = p.value(p.i)
 	p.i++
 	if p.kind(p.i) != word {
-		return f, kind, p.errorf(p.i-1, "write "+f.Name+" INT; "+typesHint, "column %s needs a type", f.Name)
+		return name, t, p.errorf(p.i-1, "write "+name+" INT; "+typesHint, "column %s needs a type", name)
 	}
-	t, next, err := p.parseCastType(p.i)
-	f.Type, p.i = t.t, next
-	return f, t.kind, err
+	c, next, err := p.parseCastType(p.i)
+	p.i = next
+	return name, c.t, err
 }
 
 // startsConstraint reports whether a column constraint starts at token i.

@@ -139,7 +139,7 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 	}
 	r := scanOf(t)
 	for i := range r.cols {
-		r.cols[i].null = b.untyped && r.cols[i].t == column.String && isEmpty(t, i)
+		r.cols[i].null = b.untyped && r.cols[i].t.Storage == column.String && isEmpty(t, i)
 	}
 	return r.as(aliasOf(e, name)), b.charge(at, len(t.Fields()))
 }
@@ -194,10 +194,10 @@ func isEmpty(t plan.Table, i int) bool {
 
 // relOf returns the rows of n, with its names of columns.
 func relOf(n plan.Node) *rel {
-	f, kinds := n.Fields(), plan.Kinds(n)
-	r := &rel{node: n, cols: make([]scopeCol, len(f))}
-	for i := range f {
-		r.cols[i] = scopeCol{name: f[i].Name, t: f[i].Type, kind: kinds.At(i)}
+	s := plan.SchemaOf(n)
+	r := &rel{node: n, cols: make([]scopeCol, len(s.Columns))}
+	for i, f := range s.Columns {
+		r.cols[i] = scopeCol{name: f.Name, t: s.Type(i)}
 	}
 	return r
 }

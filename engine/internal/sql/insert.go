@@ -97,7 +97,7 @@ func (v *Values) add(i int) error {
 func (v *Values) Text() string { return v.query.Text() }
 
 // Bind computes the rows, as values of the given columns.
-func (v *Values) Bind(ctx context.Context, cat Catalogue, args []Arg, columns []column.Field, kinds collate.Kinds) ([][]column.Value, error) {
+func (v *Values) Bind(ctx context.Context, cat Catalogue, args []Arg, into collate.Schema) ([][]column.Value, error) {
 	b := newBinder(ctx, v.query, cat)
 	if err := b.bindParams(args); err != nil {
 		return nil, err
@@ -109,17 +109,17 @@ func (v *Values) Bind(ctx context.Context, cat Catalogue, args []Arg, columns []
 			return nil, ctx.Err()
 		}
 		if r.exprs == nil {
-			rows[i] = make([]column.Value, len(columns))
-			if err := b.row(rows[i], r.at, columns, kinds); err != nil {
+			rows[i] = make([]column.Value, len(into.Columns))
+			if err := b.row(rows[i], r.at, into); err != nil {
 				return nil, err
 			}
 			continue
 		}
-		if len(r.exprs) != len(columns) {
-			return nil, b.errorf(r.at, "", "a row has %s, for %s", count(len(r.exprs), "value"), count(len(columns), "column"))
+		if len(r.exprs) != len(into.Columns) {
+			return nil, b.errorf(r.at, "", "a row has %s, for %s", count(len(r.exprs), "value"), count(len(into.Columns), "column"))
 		}
 		for c, e := range r.exprs {
-			x, err := b.insertedValue(e, columns[c], kinds.At(c), &losses)
+			x, err := b.insertedValue(e, into.Columns[c].Name, into.Type(c), &losses)
 			if err != nil {
 				return nil, err
 			}
@@ -131,7 +131,7 @@ func (v *Values) Bind(ctx context.Context, cat Catalogue, args []Arg, columns []
 }
 
 // insertedValue computes a value of a column.
-func (b *binder) insertedValue(e ast.Expr, of column.Field, kind collate.Kind, losses *loss.Tally) (v column.Value, err error) {
+func (b *binder) insertedValue(e ast.Expr, name string, t collate.Type, losses *loss.Tally) (v column.Value, err error) {
 	x, err := b.expr(e, &scope{clause: "VALUES"})
 	if err != nil {
 		return v, err
@@ -145,11 +145,11 @@ func (b *binder) insertedValue(e ast.Expr, of column.Field, kind collate.Kind, l
 	if err != nil {
 		return v, err
 	}
-	if v, err = eval.Cell(x, of.Name, losses); err == nil {
-		v, err = kind.Stored(v, of.Type)
+	if v, err = eval.Cell(x, name, losses); err == nil {
+		v, err = t.Convert(v)
 	}
 	if err != nil {
-		return v, b.wrap(start(e), "", fmt.Errorf("column %s: %w", of.Name, err))
+		return v, b.wrap(start(e), "", fmt.Errorf("column %s: %w", name, err))
 	}
 	return v, nil
 }

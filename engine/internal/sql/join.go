@@ -165,7 +165,7 @@ func (b *binder) merge(r *rel, n *plan.Join, pairs []pair, asOf bool) error {
 			first = append(first, width+len(merged))
 			merged = append(merged, x)
 			r.cols[p.left].hidden, r.cols[p.right].hidden = true, true
-			r.cols = append(r.cols, scopeCol{name: r.cols[p.left].name, t: x.Type(), kind: plan.KindOf(x)})
+			r.cols = append(r.cols, scopeCol{name: r.cols[p.left].name, t: plan.TypeOf(x)})
 		case n.KeepRight:
 			first = append(first, p.right)
 			r.cols[p.left].hidden = true

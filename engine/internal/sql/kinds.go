@@ -26,7 +26,7 @@ func (b *binder) kindAt(i int) collate.Kind {
 	case b.kind(i+1) == stringLit:
 		word = b.raw(i)
 	}
-	return collate.Kind{Of: castTypes[strings.ToUpper(word)].kind}
+	return castTypes[strings.ToUpper(word)].t.Kind
 }
 
 // withoutJSON returns cols as an operator gives them that computes its rows. Only those stay JSON
@@ -35,7 +35,7 @@ func withoutJSON(cols []scopeCol, passed collate.Kinds) []scopeCol {
 	cols = slices.Clone(cols)
 	for i := range cols {
 		if passed.At(i) != collate.JSON {
-			cols[i].kind = cols[i].kind.Collation()
+			cols[i].t.Kind = cols[i].t.Collation()
 		}
 	}
 	return cols

@@ -58,11 +58,11 @@ func (p *parser) loadColumns(o *sor.Options) ([]sor.Column, error) {
 			if err != nil {
 				return nil, err
 			}
-			if c.Type, c.Typed, p.i = t.t, true, next; t.kind != column.NoKind {
+			if c.Type, c.Typed, p.i = t.t.Storage, true, next; t.t.Of != column.NoKind {
 				if o.Kinds == nil {
 					o.Kinds = map[string]column.TextKind{}
 				}
-				o.Kinds[c.Name] = t.kind
+				o.Kinds[c.Name] = t.t.Of
 			}
 		}
 		cols = append(cols, c)

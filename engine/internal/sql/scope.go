@@ -47,8 +47,7 @@ const (
 // scopeCol is a column that can be used. Its index in the scope is that in the operator's input.
 type scopeCol struct {
 	table, name string
-	t           column.Type
-	kind        collate.Kind
+	t           collate.Type
 	null        bool // it is the constant NULL, which fits any type
 	hidden      bool // USING or NATURAL merged it: its name alone means the other column
 }
@@ -195,7 +194,7 @@ func columnOf(cols []scopeCol, i int) *plan.Column {
 	if table := cols[i].table; table != "" && cols[0].table != cols[len(cols)-1].table {
 		name = table + "." + name
 	}
-	return &plan.Column{Index: i, Name: name, T: cols[i].t, Null: cols[i].null, Kind: cols[i].kind}
+	return &plan.Column{Index: i, Name: name, T: cols[i].t.Storage, Null: cols[i].null, Kind: cols[i].t.Kind}
 }
 
 // find returns the index of a column, or -1 if there is none. It ignores case, but prefers an exact
@@ -227,7 +226,7 @@ func (b *binder) alias(sc *scope, name string, i, at int) (plan.Expr, error) {
 		return nil, nil
 	}
 	if i >= 0 && sc.order == keyFirst {
-		c := &plan.Column{Index: i, T: sc.cols[i].t}
+		c := &plan.Column{Index: i, T: sc.cols[i].t.Storage}
 		for _, k := range sc.aggs.keys {
 			if plan.Equal(k, c) {
 				return nil, nil
@@ -295,7 +294,7 @@ func (b *binder) unknownQualifier(sc *scope, table, name string, at int) error {
 	hint, names := "", tablesOf(sc.cols)
 	same, _ := sc.find("", table)
 	switch {
-	case same >= 0 && sc.cols[same].t == column.String:
+	case same >= 0 && sc.cols[same].t.Storage == column.String:
 		hint = memberHint(table, name)
 	case sc.clause == "ON":
 		hint = "ON sees the two sides of its own JOIN only: " + strings.Join(names, ", ")

@@ -3,7 +3,6 @@ package sql
 import (
 	"strconv"
 
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/sor"
@@ -185,9 +184,8 @@ type CreateTable struct {
 	Name        Ref
 	IfNotExists bool
 	Temporary   bool
-	Columns     []column.Field
-	Kinds       collate.Kinds
-	Unchecked   []string // constraints such as NOT NULL, which have no effect
+	collate.Schema
+	Unchecked []string // constraints such as NOT NULL, which have no effect
 }
 
 // Properties implements Statement.

@@ -30,7 +30,7 @@ func (b *binder) subquery(e *ast.Subquery, sc *scope) (plan.Expr, error) {
 	if len(r.cols) != 1 {
 		return nil, b.errorf(start(e), "", "a subquery used as a value must have one column, not %s", strconv.Itoa(len(r.cols)))
 	}
-	return &plan.Subquery{Kind: plan.Scalar, Args: around.args, Plan: r.node, T: r.cols[0].t, At: b.positioned(e)}, nil
+	return &plan.Subquery{Kind: plan.Scalar, Args: around.args, Plan: r.node, T: r.cols[0].t.Storage, At: b.positioned(e)}, nil
 }
 
 // inner binds the query of a subquery.
@@ -109,7 +109,7 @@ func (b *binder) anyRow(word, name string, not bool, left ast.Expr, q *ast.Subqu
 	if len(xs) == 1 && name == "=" && !not {
 		t, _, ok := plan.Unify(xs[0], cols[0])
 		if !ok {
-			return nil, b.errorf(at, compareHint, "cannot compare %s with %s", xs[0].Type(), r.cols[0].t)
+			return nil, b.errorf(at, compareHint, "cannot compare %s with %s", xs[0].Type(), r.cols[0].t.Storage)
 		}
 		keys, err := plan.Keys(false, xs[0], cols[0])
 		if err != nil {

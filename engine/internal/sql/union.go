@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // union binds queries with UNION, INTERSECT or EXCEPT between them.
@@ -39,7 +40,7 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 	}
 	types := make([]column.Type, len(l.cols))
 	for i := range types {
-		lt, rt := l.cols[i].t, r.cols[i].t
+		lt, rt := l.cols[i].t.Storage, r.cols[i].t.Storage
 		switch {
 		case l.cols[i].null:
 			types[i] = rt
@@ -56,7 +57,7 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 		if _, err := plan.Keys(false, columnOf(l.cols, i), columnOf(r.cols, i)); err != nil {
 			return nil, b.callError(start(o.Body), err)
 		}
-		if a, c := l.cols[i].kind, r.cols[i].kind; a.Order.Known() && c.Order.Known() && a.With(c).Unclear() {
+		if a, c := l.cols[i].t.Kind, r.cols[i].t.Kind; a.Order.Known() && c.Order.Known() && a.With(c).Unclear() {
 			return nil, b.errorf(start(o.Body), "CAST one of them", "column %d of the %s has the day first on one side, and the month first on the other", i+1, o.Op)
 		}
 	}
@@ -71,10 +72,8 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 		}
 	}
 	for i := range types {
-		out.cols[i] = scopeCol{name: l.cols[i].name, t: types[i], null: l.cols[i].null && r.cols[i].null}
-		if types[i] == column.String {
-			out.cols[i].kind = l.cols[i].kind.With(r.cols[i].kind)
-		}
+		t := collate.NewType(types[i], l.cols[i].t.With(r.cols[i].t.Kind))
+		out.cols[i] = scopeCol{name: l.cols[i].name, t: t, null: l.cols[i].null && r.cols[i].null}
 	}
 	return out, nil
 }
@@ -94,7 +93,7 @@ func (r *rel) named(names []string) *rel {
 		} else {
 			p.Exprs = append(p.Exprs, columnOf(r.cols, at))
 		}
-		out.cols[i] = scopeCol{name: name, t: p.Exprs[i].Type(), kind: plan.TypeOf(p.Exprs[i]).Kind, null: at < 0 || r.cols[at].null}
+		out.cols[i] = scopeCol{name: name, t: plan.TypeOf(p.Exprs[i]), null: at < 0 || r.cols[at].null}
 	}
 	return out
 }

@@ -43,7 +43,7 @@ func (b *binder) unpivot(u *ast.Unpivot, outer *scope) (*rel, error) {
 			kept, out.cols = append(kept, columnOf(in.cols, i)), append(out.cols, c)
 		}
 	}
-	out.cols = append(out.cols, scopeCol{name: u.Name.Name, t: column.String})
+	out.cols = append(out.cols, scopeCol{name: u.Name.Name, t: stringType})
 	for i, name := range u.Values {
 		c, err := b.unifyValues(rows, i)
 		if err != nil {
@@ -179,19 +179,12 @@ func (b *binder) unifyValues(rows []unpivoted, i int) (scopeCol, error) {
 	for r, row := range rows {
 		values[r] = row.values[i]
 	}
-	t, bad, ok := plan.Unify(values...)
+	t, bad, ok := plan.CommonType(values...)
 	if !ok {
-		return scopeCol{}, b.errorf(rows[bad].tok, "CAST one of them", "the values of UNPIVOT need one type: %s is %s, and those before it are %s", rows[bad].name, values[bad].Type(), t)
+		return scopeCol{}, b.errorf(rows[bad].tok, "CAST one of them", "the values of UNPIVOT need one type: %s is %s, and those before it are %s", rows[bad].name, values[bad].Type(), t.Storage)
 	}
 	for r, row := range rows {
-		row.values[i] = plan.Convert(values[r], t)
+		row.values[i] = plan.Convert(values[r], t.Storage)
 	}
-	c := scopeCol{t: t}
-	if t == column.String {
-		c.kind = plan.TypeOf(values[0]).Kind
-		for _, x := range values[1:] {
-			c.kind = c.kind.With(plan.TypeOf(x).Kind)
-		}
-	}
-	return c, nil
+	return scopeCol{t: t}, nil
 }

@@ -51,14 +51,13 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 		for r, cells := range rows {
 			all[r] = cells[i]
 		}
-		t, bad, ok := plan.Unify(all...)
+		common, bad, ok := plan.CommonType(all...)
+		t := common.Storage
 		if !ok {
 			return nil, b.errorf(start(list[bad]), "CAST one of them", "column %d of VALUES is %s and %s", i+1, t, all[bad].Type())
 		}
 		v.Schema = append(v.Schema, column.Field{Name: "col" + strconv.Itoa(i), Type: t})
-		if t == column.String {
-			v.Kinds.Set(i, plan.CommonKind(all...))
-		}
+		v.Kinds.Set(i, common.Kind)
 		if slices.ContainsFunc(all, needsRows) {
 			computed[i] = all
 		}

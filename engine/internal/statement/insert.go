@@ -19,7 +19,7 @@ func (s *statement) createEmpty(st *sql.CreateTable) (*Result, error) {
 	if st.IfNotExists && s.exists(st.Name.Name) {
 		return done("%s exists already", st.Name.Name), nil
 	}
-	w, err := s.NewWriter(s.ctx, st.Name.Name, "", st.Columns, collate.Declare(st.Kinds, len(st.Columns))...)
+	w, err := s.NewWriter(s.ctx, st.Name.Name, "", st.Columns, st.Declarations()...)
 	if err == nil {
 		defer w.Abort()
 		err = w.Commit(s.ctx)
@@ -107,15 +107,13 @@ func (s *statement) targets(st *sql.Insert, fields []column.Field) ([]int, error
 
 // insertValues writes the rows of VALUES. of has the column of each value; the others are NULL.
 func (s *statement) insertValues(st *sql.Insert, w *load.Writer, of []int) (int64, error) {
-	columns := make([]column.Field, len(of))
-	var kinds collate.Kinds
-	for i, c := range of {
-		columns[i] = w.Fields()[c]
-		kinds.Set(i, w.Kinds().At(c))
+	var into collate.Schema
+	for _, c := range of {
+		into.Add(w.Fields()[c].Name, collate.NewType(w.Fields()[c].Type, w.Kinds().At(c)))
 	}
 	var rows [][]column.Value
 	err := s.tables.lookUp(func() (err error) {
-		rows, err = st.Values.Bind(s.ctx, s.tables, s.args, columns, kinds)
+		rows, err = st.Values.Bind(s.ctx, s.tables, s.args, into)
 		return err
 	})
 	if err != nil {

@@ -204,7 +204,7 @@ func (s *statement) runTemplate(t *template, tables []plan.Table) (*Result, erro
 		if err == nil {
 			s.end()
 			return &Result{
-				Columns: slices.Clone(t.fields), Kinds: t.kinds, Batches: (*batchList)(&found), End: s.tables.release,
+				Schema: collate.Schema{Columns: slices.Clone(t.fields), Kinds: t.kinds}, Batches: (*batchList)(&found), End: s.tables.release,
 			}, nil
 		}
 	}

@@ -24,13 +24,13 @@ import (
 // Result is the result of a statement: a message, or rows, which may still be computed while they
 // are read. Only one goroutine may use it.
 type Result struct {
-	Columns  []column.Field // none if the statement returns no rows
-	Kinds    collate.Kinds  // of the columns
-	Times    bool           // Arrow should get dates and timestamps, instead of strings
-	Message  string         // of a statement without rows, such as "t: 1,000 rows loaded"
-	Affected int64          // rows that a statement without rows loaded, saved or wrote
-	Loaded   *sor.Report    // of a LOAD
-	Warnings []string       // about dropped rows and lost values; complete after the last row
+	collate.Schema // no columns if the statement returns no rows
+
+	Times    bool        // Arrow should get dates and timestamps, instead of strings
+	Message  string      // of a statement without rows, such as "t: 1,000 rows loaded"
+	Affected int64       // rows that a statement without rows loaded, saved or wrote
+	Loaded   *sor.Report // of a LOAD
+	Warnings []string    // about dropped rows and lost values; complete after the last row
 
 	Batches  Batches           // the rows; nil if there are no more
 	Refine   func(error) error // puts an error of Batches into the user's words; may be nil
@@ -119,12 +119,9 @@ func (r *Result) TypedTimes(on bool) format.TypedTimes {
 	}}
 }
 
-// declared returns the declarations of a table whose columns have the kinds of r.
-func (r *Result) declared() []collate.Declaration { return collate.Declare(r.Kinds, len(r.Columns)) }
-
 // Save reads all rows into a new table, and returns their number.
 func (c *Core) Save(ctx context.Context, name string, r *Result) (rows int64, err error) {
-	w, err := c.NewWriter(ctx, name, "", r.Columns, r.declared()...)
+	w, err := c.NewWriter(ctx, name, "", r.Columns, r.Declarations()...)
 	if err != nil {
 		return 0, err
 	}
@@ -157,7 +154,7 @@ func done(format string, args ...any) *Result { return &Result{Message: fmt.Spri
 // Values returns a Result with the given rows.
 func Values(columns []column.Field, rows [][]column.Value) *Result {
 	n := &plan.Values{Schema: columns, Rows: rows}
-	return &Result{Columns: columns, Batches: exec.Start(context.Background(), n, exec.Options{Threads: 1})}
+	return &Result{Schema: collate.Schema{Columns: columns}, Batches: exec.Start(context.Background(), n, exec.Options{Threads: 1})}
 }
 
 // table does what Values does, with rows of Go values.

@@ -105,8 +105,7 @@ func (c *Core) start(ctx context.Context, n plan.Node, kinds collate.Kinds, tabl
 	ctx, stop := c.report(ctx, n, &o)
 	o.Done = func() { stop(); end() }
 	return &Result{
-		Columns: n.Fields(),
-		Kinds:   kinds,
+		Schema:  collate.Schema{Columns: n.Fields(), Kinds: kinds},
 		Batches: exec.Start(ctx, n, o),
 		Refine:  func(err error) error { return c.refine(ctx, err) },
 		End:     tables.release,

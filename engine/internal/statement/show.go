@@ -1,7 +1,6 @@
 package statement
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -54,7 +53,7 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 	_, scan := n.(*plan.Scan)
 	fields, kinds := n.Fields(), plan.Kinds(n)
 	if st.Create {
-		return showCreate(t, fields, kinds), nil
+		return showCreate(t, plan.SchemaOf(n)), nil
 	}
 	rows := make([][]any, len(fields))
 	for i, f := range fields {
@@ -123,13 +122,13 @@ func (s *statement) minMax(n plan.Node, col int) (lo, hi column.Value, err error
 }
 
 // showCreate returns the statement that makes a table with the columns of t, or a view like t.
-func showCreate(t plan.Table, fields []column.Field, kinds collate.Kinds) *Result {
+func showCreate(t plan.Table, s collate.Schema) *Result {
 	text := "CREATE TABLE " + sql.Name(t.Name()) + " ("
-	for i, f := range fields {
+	for i, f := range s.Columns {
 		if i > 0 {
 			text += ", "
 		}
-		text += sql.Name(f.Name) + " " + cmp.Or(kinds.At(i).Collation().Of.String(), f.Type.String())
+		text += sql.Name(f.Name) + " " + s.Type(i).String()
 	}
 	text += ")"
 	var warnings []string

@@ -116,12 +116,12 @@ func (s *Session) Fields(ctx context.Context, text string, args []sql.Arg) (*Res
 		}
 		return s.queryFields(ctx, st, args)
 	case *sql.Summarize:
-		return &Result{Columns: summaryFields()}, nil
+		return &Result{Schema: collate.Schema{Columns: summaryFields()}}, nil
 	case *sql.Explain:
 		if st.Analyze {
-			return &Result{Columns: analyzed}, nil
+			return &Result{Schema: collate.Schema{Columns: analyzed}}, nil
 		}
-		return &Result{Columns: analyzed[:1:1]}, nil
+		return &Result{Schema: collate.Schema{Columns: analyzed[:1:1]}}, nil
 	}
 	if p := st.Properties(); !p.ReturnsRows || p.Access == sql.Writes {
 		return &Result{}, nil
@@ -147,7 +147,7 @@ func (s *Session) queryFields(ctx context.Context, q *sql.Select, args []sql.Arg
 	err = task.Run(func() error {
 		b, err := tables.bind(ctx, q.Query, args)
 		if err == nil {
-			r.Columns, r.Kinds = b.Plan.Fields(), plan.Kinds(b.Plan)
+			r.Schema = plan.SchemaOf(b.Plan)
 		}
 		return err
 	})
