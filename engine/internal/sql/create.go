@@ -34,7 +34,7 @@ func (p *parser) create() (Statement, error) {
 		return nil, withOption(p.errorf(p.i, hint, "CREATE %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
 	}
 	if p.is(p.i, "index") && p.next(p.i, "on") < p.end {
-		return &Unneeded{"CREATE INDEX", "queries skip the parts of a table that cannot match, without an index"}, nil
+		return &NoOp{"CREATE INDEX", "queries skip the parts of a table that cannot match, without an index"}, nil
 	}
 	if !p.accept("table") {
 		return nil, p.expected("TABLE", createUsage)

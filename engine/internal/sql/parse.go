@@ -186,7 +186,7 @@ func (p *parser) statement() (Statement, error) {
 		return nil, p.change(first)
 	default:
 		if why := noOps[first]; why != "" {
-			return &Unneeded{strings.ToUpper(first), why}, nil
+			return &NoOp{strings.ToUpper(first), why}, nil
 		}
 		if r, ok := refused[first]; ok {
 			return nil, withOption(p.errorf(0, r.hint, "%s is not supported%s", strings.ToUpper(first), r.why), first)

@@ -250,11 +250,11 @@ type Rename struct{ From, To Ref }
 // Properties implements Statement.
 func (*Rename) Properties() Properties { return writer("ALTER TABLE") }
 
-// Unneeded is a statement such as ANALYZE or CREATE INDEX, which is a no-op here.
-type Unneeded struct{ What, Why string }
+// NoOp is a statement such as ANALYZE or CREATE INDEX, which is a no-op here.
+type NoOp struct{ What, Why string }
 
 // Properties implements Statement.
-func (s *Unneeded) Properties() Properties { return Properties{Kind: s.What, Access: ReadsTables} }
+func (s *NoOp) Properties() Properties { return Properties{Kind: s.What, Access: ReadsTables} }
 
 // SetTimes is SET times = true or false: whether Arrow gets dates and timestamps, or their strings.
 type SetTimes struct{ On bool }

@@ -253,7 +253,7 @@ func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 		return s.describe(st)
 	case *sql.Summarize:
 		return s.summarize(st)
-	case *sql.Unneeded:
+	case *sql.NoOp:
 		return done("nothing to do: %s", st.Why), nil
 	case *sql.ShowTables:
 		return s.showTables(st)
