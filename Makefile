@@ -12,6 +12,8 @@ STATICCHECK = $(GO) run honnef.co/go/tools/cmd/staticcheck@v0.8.2
 # All builds share their packages, also those in a copy of the tree and those that tests start. Without
 # debug information compiling and linking are faster; stack traces and profiles do not need it.
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false -ldflags=-w
+# As in a release: the program then starts faster. Only the race detector and DuckDB need cgo.
+export CGO_ENABLED = 0
 
 # GUIDED lets the fuzzer see which code of eau2 and of its SQL parser an input reaches. All other
 # packages stay as they are in every build.
@@ -25,11 +27,12 @@ KERNELS = ./column ./sor $(addprefix ./engine/internal/,eval exec/... function v
 # detector, and it finds nothing there.
 SERIAL = TestWindowsOfManyRowsHaveTheOrderOfASort TestQueriesOfColumnFilesGiveWhatTablesGive TestSlicesOfEverySplit \
 	TestJSONLikeTheStandardLibrary TestTheFirstRowsAreThoseOfAFullSort TestRowsOfAConditionAndOfItsOppositeAreAllRows \
-	TestRowsAreGivenOnceHoweverTheyAreRead TestRowsBeyondMemoryGiveTheSameAnswers/alone TestQueriesOfTextsNeedNoTable \
-	TestTimesAnswerAsTheirTextsDo TestTimesOfAllSpellingsCompareAsInstants TestStatementsTooLongOrTooDeep
+	TestRowsAreGivenOnceHoweverTheyAreRead TestRowsBeyondMemoryGiveTheSameAnswers/alone TestQueriesOfTextFilesNeedNoTable \
+	TestTimesAnswerAsTheirStringsDo TestTimesOfAllSpellingsCompareAsInstants TestStatementsTooLongOrTooDeep
 
 # The race detector and the comparison with DuckDB need a C++ compiler; without one they are left out.
-COMPILER = $(shell [ "$$($(GO) env CGO_ENABLED)" = 1 ] && command -v $$($(GO) env CXX))
+COMPILER = $(shell command -v $$($(GO) env CXX))
+CGO      = CGO_ENABLED=1 $(GO)
 
 SAMPLE  = sample/files.sor
 COLUMNS = path,size,modified,kind
@@ -37,7 +40,7 @@ FIRST   = docs/examples/sample/first.sql
 EAU2SH  = bin/eau2sh --load files=$(SAMPLE):$(COLUMNS)
 
 .DEFAULT_GOAL := help
-.PHONY: help build run run-cluster test check lint chaos bench bench-cluster fuzz cover release clean
+.PHONY: help build run run-cluster test check lint wasm race processors long modules chaos bench bench-cluster fuzz cover release clean
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' Makefile
@@ -71,27 +74,46 @@ $(SAMPLE):
 	@echo "Listing the files of this machine in $@."
 	@sh docs/examples/sample/make.sh $@
 
-# The tests share the packages that `make build` and `go build` compile.
-test: ## run all tests, go vet, and the commands of the pages; the first time that takes five minutes
-	$(GO) test -short -vet all ./...
+test: ## run all tests, and the commands of the pages
+	$(GO) test -short -vet off ./...
 
-# Packages docs and internal/systest/chaos are left out: they test programs that they build themselves, in one form.
-# GORACE: otherwise each process with the race detector sleeps for a second before it ends, and tests
-# start hundreds of them. WITHIN: the machine may be busy. SEED: a failure should follow from a change.
+# STAGE defines a shell function that makes a target and prints how long that took.
+STAGE = stage() { began=$$(date +%s) && $(MAKE) --no-print-directory "$$@" && echo "== $$1 took $$(($$(date +%s) - began)) s"; }
+
+# The linters and the build for WebAssembly use the processor time that the tests leave.
+# WITHIN: the machine may be busy. SEED: a failure should follow from a change.
 # GUIDED: a hundred inputs are too few to learn from, and a build for that takes minutes.
-check: lint ## check what `make test` leaves out: races, other processors, long attacks and simulations, chaos, fuzzing, other clients
-	GORACE=atexit_sleep_ms=10 $(GO) test -vet off $(if $(COMPILER),-race -timeout 20m -skip "$$(echo $(SERIAL) | tr ' ' '|')") $$($(GO) list ./... | grep -Ev '/(docs|chaos)$$')
-	for off in avx512f avx2; do export GODEBUG=cpu.$$off=off; \
+check: ## check what `make test` leaves out: lint, wasm, race, processors, long, modules, chaos, fuzz
+	@$(STAGE); log=$$(mktemp) && trap 'rm -f "$$log"' EXIT; \
+	{ stage lint GO="nice -n 19 $(GO)" && stage wasm GO="nice -n 19 $(GO)"; } >"$$log" 2>&1 & background=$$!; \
+	stage chaos SEED=1 WITHIN=30s && $(if $(COMPILER),stage race &&) stage processors && stage long && stage modules && \
+		stage fuzz FUZZTIME=100x GUIDED=; tests=$$?; \
+	wait $$background; checks=$$?; cat "$$log"; [ $$tests = 0 ] && [ $$checks = 0 ]
+
+wasm: ## build package engine for WebAssembly
+	GOOS=wasip1 GOARCH=wasm $(GO) build -o /dev/null ./engine
+
+# Packages docs and chaos are left out: they test programs that they build themselves, in one form.
+# GORACE: otherwise each process with the race detector sleeps for a second before it ends, and tests
+# start hundreds of them.
+race: ## run the tests with concurrency under the race detector
+	GORACE=atexit_sleep_ms=10 $(CGO) test -short -vet off -race -timeout 20m -skip "$$(echo $(SERIAL) | tr ' ' '|')" \
+		$$($(GO) list ./... | grep -Ev '/(docs|chaos)$$')
+
+# Without AVX-512 in the processor, `make test` has run the kernels for AVX2.
+processors: ## run the kernels for processors with less than this one
+	for off in $$([ -r /proc/cpuinfo ] && ! grep -q avx512f /proc/cpuinfo || echo avx512f) avx2; do export GODEBUG=cpu.$$off=off; \
 		$(GO) test -short -vet off $(KERNELS) && $(GO) test -short -vet off ./engine -run '$(ANSWERS)' || exit 1; \
 	done
-	$(GO) test -vet off -run UnderAttack ./cmd/eau2sh
-	$(GO) test -vet off ./cluster -run TestSimulation -minutes 60 -seeds 12
+
+long: ## run the long forms of tests: attacks, a day of INSERTs, simulations of clusters
+	$(GO) test -vet off ./cmd/eau2sh -run UnderAttack
+	$(GO) test -vet off ./cluster -run 'TestSimulation|DuringADay' -minutes 60 -seeds 12
 	$(GO) test -vet off ./cluster/gossip -run TestSimulation -hours 6 -seeds 12
-	$(if $(COMPILER),cd internal/bench && $(GO) test -vet all .)
+
+modules: ## test the modules of their own: benchmarks, other clients, sqllogictest, TPC-H
+	$(if $(COMPILER),cd internal/bench && $(CGO) test -vet all .)
 	for module in clients sqllogictest tpch; do (cd internal/systest/$$module && $(GO) test -vet all .) || exit 1; done
-	GOOS=wasip1 GOARCH=wasm $(GO) build -o /dev/null ./engine
-	$(MAKE) --no-print-directory chaos SEED=1 WITHIN=30s
-	$(MAKE) --no-print-directory fuzz FUZZTIME=100x GUIDED=
 
 lint: ## gofmt, go vet, staticcheck, go.mod
 	@unformatted=$$(gofmt -l .) && if [ -n "$$unformatted" ]; then echo "not gofmt'ed:" $$unformatted; exit 1; fi
@@ -118,10 +140,10 @@ fuzz: ## run every fuzz target for FUZZTIME (20000x) inputs
 	done
 
 bench: build ## the comparison with DuckDB at N rows (10000000); internal/bench/doc.go lists FLAGS
-	cd internal/bench && $(GO) run . -n $(N) $(FLAGS)
+	cd internal/bench && $(CGO) run . -n $(N) $(FLAGS)
 
 bench-cluster: build ## what four nodes cost against one, on this machine, at N rows
-	cd internal/bench && $(GO) run . -nodes 4 -n $(N) $(FLAGS)
+	cd internal/bench && $(CGO) run . -nodes 4 -n $(N) $(FLAGS)
 
 cover: ## tests with coverage, summed up by function
 	$(GO) test -coverprofile coverage.out -coverpkg ./... ./...

@@ -39,6 +39,7 @@ func TestSimulation(t *testing.T) {
 			nodes = *simNodes
 		}
 		t.Run(fmt.Sprintf("seed=%d,nodes=%d,replicas=%d", seed, nodes, replicas), func(t *testing.T) {
+			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				s := &simulation{
 					world: newWorld(t, seed, nodes, replicas), size: nodes,
