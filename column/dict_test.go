@@ -220,7 +220,7 @@ func TestUniqueStringsGetNoDictionary(t *testing.T) {
 		t.Errorf("%d of %d chunks have codes", coded, chunks)
 	}
 	if n := d.table.size(); n > 2*testChunk {
-		t.Errorf("the dictionary grew to %d strings all the same", n)
+		t.Errorf("the dictionary grew to %d strings anyway", n)
 	}
 }
 

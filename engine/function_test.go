@@ -30,7 +30,7 @@ var (
 	testTwice = Func1(func(n int64) int64 { return 2 * n }, Col("row"))
 )
 
-// randomNodes opens nodes with the random table t of so many rows.
+// randomNodes opens nodes with the random table t of the given size.
 func randomNodes(t testing.TB, n, rows int) []*Engine {
 	t.Helper()
 	nodes := OpenNodes(t, n, 2, Options{Threads: 2})

@@ -34,7 +34,7 @@ func watch(nodes []*Engine, kind string) *traffic {
 	return seen
 }
 
-// create runs a statement on some engines, which cut its table into chunks of so many rows.
+// create runs a statement on some engines, which cut its table into chunks of the given size.
 func create(t *testing.T, stmt string, chunkRows int, engines ...*Engine) {
 	t.Helper()
 	for _, e := range engines {

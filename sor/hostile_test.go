@@ -14,7 +14,7 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// budget is a Budget of so many bytes.
+// budget is a Budget of n bytes.
 type budget struct {
 	limit int64
 	held  atomic.Int64

@@ -291,7 +291,7 @@ func TestShrinkingFile(t *testing.T) {
 	}
 }
 
-// endless is a text that is made while it is read: head, then fill for so many bytes, then tail.
+// endless is a text that is made while it is read: head, then fill for n bytes, then tail.
 type endless struct {
 	head, tail string
 	fill       int64

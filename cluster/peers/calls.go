@@ -38,7 +38,7 @@ func (p *peers) unpack(request []byte) (kind string, body []byte, err error) {
 	}
 	// Gossip has checked this, but another program may have started at the address since.
 	caller := cluster.Protocol{Version: request[0], Oldest: request[1]}
-	if err := cluster.CheckProtocols("the node that asks", caller, "the node that should answer", p.opt.Gossip.Protocol); err != nil {
+	if err := cluster.CheckProtocols("the calling node", caller, "the called node", p.opt.Gossip.Protocol); err != nil {
 		return "", nil, err
 	}
 	parts := bytes.SplitN(request[2:], []byte{0}, 3)

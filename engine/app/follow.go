@@ -24,7 +24,7 @@ const (
 type runRequest struct {
 	Ask   string         `json:"ask"`
 	Run   string         `json:"run,omitempty"`
-	From  string         `json:"from,omitempty"` // id of the node that asks
+	From  string         `json:"from,omitempty"` // id of the calling node
 	At    int            `json:"at,omitempty"`
 	Nodes []proposedNode `json:"nodes,omitempty"` // in the order of their indexes
 

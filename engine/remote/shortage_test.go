@@ -12,7 +12,7 @@ import (
 )
 
 // The certificate of the nodes has no names, so others cannot call a node that gives its name. It
-// is a live member all the same.
+// is a live member anyway.
 func TestAStatementWarnsOfMissingCopies(t *testing.T) {
 	secure := nodesTLS(t)
 	var seeds []string

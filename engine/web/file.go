@@ -59,8 +59,8 @@ func (f *file) object(path string) objstore.Object {
 
 func versionOf(h http.Header) string { return cmp.Or(h.Get("ETag"), h.Get("Last-Modified")) }
 
-// contentRange returns the part of a file that a response has, and the size of the file. ok is false
-// if the response does not give both.
+// contentRange returns the part of a file that a response has, and the size of the file. ok is
+// false if the response does not give both.
 func contentRange(h http.Header) (s span, size int64, ok bool) {
 	var last int64
 	_, err := fmt.Sscanf(h.Get("Content-Range"), "bytes %d-%d/%d", &s.at, &last, &size)

@@ -84,7 +84,7 @@ func NoteOld(chunks []column.Stats) {
 			if notes[i] = n; n.Clear+n.NeedOrder < 2 {
 				return
 			}
-			half := int(min(s.Rows-s.Nulls+1, times.SampleSize) / 2) // each stands for so many values
+			half := int(min(s.Rows-s.Nulls+1, times.SampleSize) / 2) // the weight of each
 			n.Seen, n.Clear, n.NeedOrder = 2*half, n.Clear*half, n.NeedOrder*half
 		}
 	}

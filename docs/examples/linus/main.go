@@ -12,7 +12,7 @@
 //
 // With -local N the search runs on N nodes in this process. With -nodes N it runs on N processes,
 // which must all be started with the same files. Node 0 reads the files and prints; if it dies, the
-// next node begins again. With -dir the tables are kept, and need not be loaded the next time.
+// next node retries. With -dir the tables are kept, and need not be loaded the next time.
 // README.md has the commands.
 package main
 

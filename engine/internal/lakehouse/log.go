@@ -167,8 +167,8 @@ func (s *state) readCommit(ctx context.Context, content sor.Source) error {
 	return ctx.Err()
 }
 
-// readCheckpoint applies the actions in a part of a checkpoint. Each kind of them is a column, which
-// package parquet gives as JSON.
+// readCheckpoint applies the actions in a part of a checkpoint. Each kind of them is a column,
+// which package parquet gives as JSON.
 func (s *state) readCheckpoint(ctx context.Context, content sor.Source) error {
 	f, err := parquet.Open(content, content.Size())
 	if err != nil {

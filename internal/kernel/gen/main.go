@@ -43,7 +43,7 @@ type variant struct {
 
 type vec = reg.VecVirtual
 
-// function writes a function with a variant for each of kinds and each of so many options. It takes
+// function writes a function with a variant for each of kinds and each of its options. It takes
 // n values, a multiple of 64 above 0.
 func function(name, signature string, kinds []int, options int, body func(v *variant)) {
 	TEXT(name+"Blocks", NOSPLIT, "func(variant, n int, "+signature)

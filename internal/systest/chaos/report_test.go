@@ -108,7 +108,7 @@ func (r *report) print() {
 	}
 	var b strings.Builder
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "after so many seconds (median, worst)\ttimes\tqueries work\tchanges work\tno old answers\tall agree")
+	fmt.Fprintln(w, "seconds after the event (median, worst)\ttimes\tqueries work\tchanges work\tno old answers\tall agree")
 	for _, name := range slices.Sorted(maps.Keys(kinds)) {
 		ps := kinds[name]
 		fmt.Fprintf(w, "%s\t%d", name, len(ps))

@@ -11,7 +11,7 @@ const (
 	activeHead   = 6   // 2^6 users own about the same number of projects
 	nearHead     = 2   // people within a distance of 2^2 are about equally likely to work together
 	linuxRank    = 100 // rank of the project that Linus owns
-	otherPerson  = 8   // one of so many commits is committed by the project's owner
+	otherPerson  = 8   // one in n commits is committed by the project's owner
 	unknownParts = 100 // there is one unknown id for every 100 known ones
 )
 
