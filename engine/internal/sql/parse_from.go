@@ -80,7 +80,7 @@ func (p *queryParser) joinKind() string {
 // table reads an operand of JOIN.
 func (p *queryParser) table() ast.Node {
 	t, lo := &ast.Source{With: p.with}, p.i
-	t.Lateral = (p.kind(lo+1) == open || p.is(lo+1, "generate_series", "range") && p.kind(lo+2) == open) && p.acceptWords("lateral")
+	t.Lateral = (p.kind(lo+1) == open || p.is(lo+1, "generate_series", "range", "unnest") && p.kind(lo+2) == open) && p.acceptWords("lateral")
 	switch {
 	case p.i >= p.end || p.isReserved(p.i):
 		p.unexpected("")
