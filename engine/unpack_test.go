@@ -87,3 +87,13 @@ func TestAFileLargerThanMemoryObeysTheSettingsOfTemporaryFiles(t *testing.T) {
 		}
 	}
 }
+
+// A top-k drops the rows that it no longer needs before they fill a small budget.
+func TestATopKOfLongStringsFitsASmallBudget(t *testing.T) {
+	dir := t.TempDir()
+	QueryAll(t, OpenEngine(t, Options{Dir: dir}), "CREATE TABLE t AS SELECT x, x || REPEAT('a', 5000) AS a FROM generate_series(1, 3000) g(x)")
+	small := OpenEngine(t, Options{Dir: dir, ReadOnly: true, Memory: 6 << 20, Threads: 1, TempLimit: -1})
+	if got := Text(t, small, "SELECT * FROM t ORDER BY x DESC, a LIMIT 1", false); !strings.Contains(got, "\n3000 | '3000a") {
+		t.Errorf("%.200s", got)
+	}
+}

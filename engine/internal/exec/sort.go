@@ -101,14 +101,19 @@ func (w *sortWorker) run(b *vector.Batch) error {
 		return err
 	}
 	more := int64(w.rows.n) - w.s.keep
-	if w.s.keep > 0 && (more >= w.s.trimAt || more >= w.s.keep && w.memory > trimBytes) {
+	if w.s.keep > 0 && (more >= w.s.trimAt || more >= w.s.keep && w.memory > w.s.trimBytes()) {
 		return w.trim(b.Stop)
 	}
 	return nil
 }
 
-// trimBytes is the memory above which a worker keeps few rows that are not needed.
-const trimBytes = 8 << 20
+// trimBytes returns the memory above which a worker keeps few rows that are not needed.
+func (s *sorter) trimBytes() int64 {
+	if s.mem == nil {
+		return 8 << 20
+	}
+	return min(8<<20, s.mem.limit/8/int64(s.threads))
+}
 
 func (w *sortWorker) morselDone(uint64) error { return nil }
 
