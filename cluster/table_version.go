@@ -49,7 +49,7 @@ func newVersion(name string, pieces []*Table) (*Table, error) {
 }
 
 func errorOfPiece(p *Table, err error) error {
-	return storage.Wrap(Error{Op: "open an addition to", Table: p.name, Chunk: -1}, errors.Join(err, errors.New("its columns are others")))
+	return storage.Wrap(Error{Op: "open a segment of", Table: p.name, Chunk: -1}, errors.Join(err, errors.New("its columns are others")))
 }
 
 func releaseAll(pieces []*Table) error {

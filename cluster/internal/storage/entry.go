@@ -88,7 +88,7 @@ func (e Entry) Check() error {
 	case e.Dropped:
 		return nil
 	case e.Of != "" && (e.Name != "" || len(e.Of) > MaxID || e.From > e.Made.Count):
-		return errors.New("an addition that cannot be one")
+		return errors.New("an invalid segment")
 	case e.Of == "" && (e.Name == "" || len(e.Name) > MaxName):
 		return fmt.Errorf("a name of %d bytes in place of 1 to %d", len(e.Name), MaxName)
 	case len(e.Replaces) > MaxID || e.Replaces == e.ID || len(e.View) > MaxView:
