@@ -23,12 +23,17 @@ GUIDED = $(foreach module,eau2db/eau2 xwb1989/sqlparser,-gcflags github.com/$(mo
 ANSWERS = Suite$$|Answer|AllRows|FullSort
 KERNELS = ./column ./sor $(addprefix ./engine/internal/,eval exec/... function vector)
 
-# SERIAL are tests that compare many answers one after the other. They take minutes with the race
-# detector, and it finds nothing there.
+# SERIAL are tests that compare many answers one after the other, or measure memory. They take minutes
+# with the race detector, and it finds nothing there.
 SERIAL = TestWindowsOfManyRowsHaveTheOrderOfASort TestQueriesOfColumnFilesGiveWhatTablesGive TestSlicesOfEverySplit \
 	TestJSONLikeTheStandardLibrary TestTheFirstRowsAreThoseOfAFullSort TestRowsOfAConditionAndOfItsOppositeAreAllRows \
 	TestRowsAreGivenOnceHoweverTheyAreRead TestRowsBeyondMemoryGiveTheSameAnswers/alone TestQueriesOfTextFilesNeedNoTable \
-	TestTimesAnswerAsTheirStringsDo TestTimesOfAllSpellingsCompareAsInstants TestStatementsTooLongOrTooDeep
+	TestTimesAnswerAsTheirStringsDo TestTimesOfAllSpellingsCompareAsInstants TestStatementsTooLongOrTooDeep \
+	TestQueriesOfFoldersOfTextsGiveWhatTablesGive TestOthersReadOurFiles TestCSVLikeTheStandardLibrary TestMalformedJSON \
+	TestSparseTablesInMemoryStayInTheBudget TestLineOfOneGigabyte TestSmallInputsThatWantMuch
+
+# NO_RACE are the packages that start no goroutines, and two that test programs which they build themselves.
+NO_RACE = plan function fragment typetext kernel times jsontext match codec fileformat fileset machine docs chaos
 
 # The race detector and the comparison with DuckDB need a C++ compiler; without one they are left out.
 COMPILER = $(shell command -v $$($(GO) env CXX))
@@ -93,12 +98,11 @@ check: ## check what `make test` leaves out: lint, wasm, race, processors, long,
 wasm: ## build package engine for WebAssembly
 	GOOS=wasip1 GOARCH=wasm $(GO) build -o /dev/null ./engine
 
-# Packages docs and chaos are left out: they test programs that they build themselves, in one form.
 # GORACE: otherwise each process with the race detector sleeps for a second before it ends, and tests
 # start hundreds of them.
 race: ## run the tests with concurrency under the race detector
 	GORACE=atexit_sleep_ms=10 $(CGO) test -short -vet off -race -timeout 20m -skip "$$(echo $(SERIAL) | tr ' ' '|')" \
-		$$($(GO) list ./... | grep -Ev '/(docs|chaos)$$')
+		$$($(GO) list ./... | grep -Ev "/($$(echo $(NO_RACE) | tr ' ' '|'))$$")
 
 # Without AVX-512 in the processor, `make test` has run the kernels for AVX2.
 processors: ## run the kernels for processors with less than this one
