@@ -25,7 +25,7 @@ const paramBytes = 8 << 20
 // readParams returns the values of a statement's parameters. It stays within the memory budget.
 func (s *service) readParams(ctx context.Context, names []string, r flight.MessageReader) (_ []sql.Arg, err error) {
 	c := s.conn(ctx)
-	ctx, end, err := c.Admit(ctx, 0)
+	_, end, err := c.Admit(ctx, 0)
 	if err != nil {
 		return nil, err
 	}

@@ -143,7 +143,8 @@ func (p *queryParser) unpivotOf(table ast.Node) *ast.Query {
 	}
 	need(p.acceptWords("in") && p.acceptKind(open) && p.kind(p.i) != closed)
 	v.Columns = p.items()
-	need(p.acceptKind(closed) && p.acceptKind(closed))
+	need(p.acceptKind(closed)) // of IN
+	need(p.acceptKind(closed))
 	v.Span = p.span(lo)
 	return &ast.Query{Span: v.Span, Body: v}
 }

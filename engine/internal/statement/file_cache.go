@@ -265,7 +265,7 @@ func (f *fileCache) evict() bool {
 	defer f.mu.Unlock()
 	var oldest *fileTable
 	for _, t := range f.files {
-		if t.cached != nil && t.cached.disk != nil && t.cached.disk.Spare() {
+		if t.cached != nil && t.cached.disk != nil && t.cached.disk.Evict() {
 			return true
 		}
 		if t.cached != nil && t.cached.stamp.Regular && t.cached.disk == nil && (oldest == nil || t.cached.used < oldest.cached.used) {
