@@ -79,21 +79,22 @@ $(SAMPLE):
 	@echo "Listing the files of this machine in $@."
 	@sh docs/examples/sample/make.sh $@
 
+# Package engine takes longest, so it starts first.
 test: ## run all tests, and the commands of the pages
-	$(GO) test -short -vet off ./...
+	$(GO) test -short -vet off ./engine ./...
 
 # STAGE defines a shell function that makes a target and prints how long that took.
 STAGE = stage() { began=$$(date +%s) && $(MAKE) --no-print-directory "$$@" && echo "== $$1 took $$(($$(date +%s) - began)) s"; }
 
-# The linters and the build for WebAssembly use the processor time that the tests leave.
+# Most stages keep only one core busy, so they run in two lanes. The output of the second comes last.
+# It begins with a low priority, because the chaos test has time limits.
 # WITHIN: the machine may be busy. SEED: a failure should follow from a change.
 # GUIDED: a hundred inputs are too few to learn from, and a build for that takes minutes.
 check: ## check what `make test` leaves out: lint, wasm, race, processors, long, modules, chaos, fuzz
 	@$(STAGE); log=$$(mktemp) && trap 'rm -f "$$log"' EXIT; \
-	{ stage lint GO="nice -n 19 $(GO)" && stage wasm GO="nice -n 19 $(GO)"; } >"$$log" 2>&1 & background=$$!; \
-	stage chaos SEED=1 WITHIN=30s && $(if $(COMPILER),stage race &&) stage processors && stage long && stage modules && \
-		stage fuzz FUZZTIME=100x GUIDED=; tests=$$?; \
-	wait $$background; checks=$$?; cat "$$log"; [ $$tests = 0 ] && [ $$checks = 0 ]
+	{ stage lint GO="nice -n 19 $(GO)" && stage wasm GO="nice -n 19 $(GO)" && stage processors && stage long; } >"$$log" 2>&1 & \
+	stage chaos SEED=1 WITHIN=30s && $(if $(COMPILER),stage race &&) stage modules && stage fuzz FUZZTIME=100x GUIDED=; \
+	first=$$?; wait $$!; second=$$?; cat "$$log"; [ $$first = 0 ] && [ $$second = 0 ]
 
 wasm: ## build package engine for WebAssembly
 	GOOS=wasip1 GOARCH=wasm $(GO) build -o /dev/null ./engine
@@ -102,7 +103,7 @@ wasm: ## build package engine for WebAssembly
 # start hundreds of them.
 race: ## run the tests with concurrency under the race detector
 	GORACE=atexit_sleep_ms=10 $(CGO) test -short -vet off -race -timeout 20m -skip "$$(echo $(SERIAL) | tr ' ' '|')" \
-		$$($(GO) list ./... | grep -Ev "/($$(echo $(NO_RACE) | tr ' ' '|'))$$")
+		./engine $$($(GO) list ./... | grep -Ev "/($$(echo $(NO_RACE) | tr ' ' '|'))$$")
 
 # Without AVX-512 in the processor, `make test` has run the kernels for AVX2.
 processors: ## run the kernels for processors with less than this one
