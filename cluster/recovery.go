@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
@@ -200,18 +199,18 @@ func (n *Node) dropSuperseded(ctx context.Context, id string, expected func(node
 		return expected(node) && !slices.ContainsFunc(members, func(m Member) bool { return m.ID == node })
 	}
 	done := make([]bool, len(members))
-	var all sync.WaitGroup
+	var all task.Group
 	for i, m := range members {
-		all.Go(func() {
+		all.Go(func() error {
 			var r lateReport
 			b, err := n.call(asking, m, kindLate, []byte(id))
 			// A node of an earlier release cannot tell, but it has sent its entries when it joined.
 			done[i] = err != nil && strings.Contains(err.Error(), errKind(kindLate).Error()) ||
 				err == nil && Decode(b, &r) == nil && r.Done && !slices.ContainsFunc(r.Nodes, unasked)
+			return nil
 		})
 	}
-	all.Wait()
-	if len(done) > 0 && !slices.Contains(done, false) && len(n.lateSegments(id)) == 0 {
+	if all.Wait() == nil && len(done) > 0 && !slices.Contains(done, false) && len(n.lateSegments(id)) == 0 {
 		_ = n.net.Announce(ctx, []Entry{{ID: id, Dropped: true}})
 	}
 }
