@@ -205,7 +205,7 @@ func TestLimitAndOffsetTakeTheFirstRows(t *testing.T) {
 func TestUnionGivesItsInputsOneAfterTheOther(t *testing.T) {
 	fields, rows := randomRows(80_000, 3)
 	a, b := newTable(fields, rows[:50_000], 20_000), newTable(fields, rows[50_000:], 7_000)
-	u := &plan.Union{Ins: []plan.Node{scanAll(a), &plan.Limit{Input: scanAll(b), Limit: 20_000}, &plan.Values{Schema: fields, Rows: rows[70_000:]}}}
+	u := &plan.Union{Ins: []plan.Node{scanAll(a), &plan.Limit{Input: scanAll(b), Limit: 20_000}, plan.NewValues(fields, rows[70_000:]...)}}
 	checkRows(t, collect(t, u, 3), rows)
 	checkRows(t, collect(t, &plan.Limit{Input: u, Limit: 10, Offset: 49_995}, 3), rows[49_995:50_005])
 }

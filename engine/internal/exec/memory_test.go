@@ -44,7 +44,7 @@ func TestAPartOfABudgetIsBoundedByBoth(t *testing.T) {
 // A join either finds all rows or ends with an error that names it, and gives back its memory.
 func TestJoinsKeepToTheirBudget(t *testing.T) {
 	rows := func(n int, value func(i int) int64) plan.Node {
-		v := &plan.Values{Schema: joinFields}
+		v := plan.NewValues(joinFields)
 		for i := range n {
 			x := value(i)
 			v.Rows = append(v.Rows, []column.Value{column.IntValue(x), column.StringValue(strings.Repeat(fmt.Sprint(x, " "), 5)), column.FloatValue(float64(x)), column.BoolValue(true)})

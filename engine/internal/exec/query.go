@@ -93,7 +93,7 @@ func (q *query) feed(n plan.Node, s sink) error {
 	case *plan.Read:
 		return q.read(n, s)
 	case *plan.Values:
-		return q.run(n, &values{fields: n.Schema, rows: n.Rows}, s)
+		return q.run(n, &values{fields: n.Columns, rows: n.Rows}, s)
 	case *plan.Filter:
 		return q.feed(n.Input, q.observe(n.Input, n, &filterSink{n.Cond, q.opt.Memory, s}))
 	case *plan.Project:

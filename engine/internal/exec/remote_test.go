@@ -133,7 +133,7 @@ func runParts(t *testing.T, remote *plan.Remote, tab *memTable, parts int, r *ra
 	if _, ok := there.(*plan.Partial); !ok {
 		slices.SortStableFunc(batches, func(a, b *vector.Batch) int { return cmp.Compare(a.Seq, b.Seq) })
 	}
-	v := &plan.Values{Schema: remote.Fields()}
+	v := plan.NewValues(remote.Fields())
 	for _, b := range batches {
 		for i := range b.Len() {
 			row := make([]column.Value, b.Width())

@@ -191,11 +191,11 @@ func (d planDecoder) chunkList(limit int) []int {
 }
 
 func (d planDecoder) values() plan.Node {
-	v := &plan.Values{Schema: d.fields()}
+	v := plan.NewValues(d.fields())
 	for n := d.count(); n > 0 && d.Err == nil; n-- {
 		d.Flag()
-		row := make([]column.Value, 0, len(v.Schema))
-		for _, f := range v.Schema {
+		row := make([]column.Value, 0, len(v.Columns))
+		for _, f := range v.Columns {
 			if d.Err != nil {
 				return invalidNode
 			}

@@ -180,11 +180,11 @@ func (e *encoder) node(n plan.Node) {
 		e.scan(n)
 	case *plan.Values:
 		e.byte(nodeValues)
-		e.fields(n.Schema)
+		e.fields(n.Columns)
 		e.count(len(n.Rows))
 		for _, row := range n.Rows {
 			e.byte(0) // so that each row has at least one byte
-			e.row(n.Schema, row)
+			e.row(n.Columns, row)
 		}
 	case *plan.Filter:
 		e.byte(nodeFilter)

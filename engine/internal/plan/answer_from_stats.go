@@ -36,7 +36,7 @@ func answer(a *Aggregate, s *Scan) Node {
 		}
 		row[i] = v
 	}
-	return &Values{Schema: a.Fields(), Rows: [][]column.Value{row}}
+	return NewValues(a.Fields(), row)
 }
 
 func answerOne(g Agg, s *Scan) (column.Value, bool) {

@@ -127,7 +127,8 @@ func (d *domain) evalPerRow(n Node) Node {
 // recursion is evalPerRow for a Recursion. The rows of each round have the columns of d, too. The
 // next round is computed for the values that these still have, so each recursion ends by itself.
 func (d *domain) recursion(n *Recursion) Node {
-	w := &Working{Name: n.Working.Name, Schema: slices.Concat(n.Fields(), d.rows.Fields()), Kinds: n.Working.Kinds}
+	w := &Working{Name: n.Working.Name, Schema: n.Working.Schema}
+	w.Columns = slices.Concat(w.Columns, d.rows.Fields())
 	width := widthOf(n)
 	cols := ColumnsOf(w)[width:]
 	going := &domain{d.unnester, d.of, &Aggregate{Input: w, Keys: cols, Names: NamesOf(d.rows)}}
@@ -142,7 +143,7 @@ func (d *domain) recursion(n *Recursion) Node {
 // emptyResult returns no rows with the columns that evalPerRow returns, for a plan that is not used
 // because of an error.
 func (d *domain) emptyResult(n Node) Node {
-	return &Values{Schema: slices.Concat(n.Fields(), d.rows.Fields())}
+	return NewValues(slices.Concat(n.Fields(), d.rows.Fields()))
 }
 
 // bind replaces the Params in e by cols.

@@ -61,7 +61,7 @@ func dropEmptyJoin(n *Join) Node {
 }
 
 // empty returns a node without rows that has the columns of n.
-func empty(n Node) Node { return &Values{Schema: n.Fields()} }
+func empty(n Node) Node { return NewValues(n.Fields()) }
 
 func isEmpty(n Node) bool {
 	v, ok := n.(*Values)
@@ -87,7 +87,7 @@ func aggregateEmpty(n *Aggregate) Node {
 		}
 		row[i] = column.Value{Type: a.T, Valid: a.Func.Counts}
 	}
-	return &Values{Schema: n.Fields(), Rows: [][]column.Value{row}}
+	return NewValues(n.Fields(), row)
 }
 
 // projectValues evaluates p if it has only columns and constants, or if v has no rows.
@@ -101,7 +101,7 @@ func projectValues(p *Project, v *Values) Node {
 			}
 		}
 	}
-	out := &Values{Schema: p.Fields(), Rows: make([][]column.Value, len(v.Rows))}
+	out := NewValues(p.Fields(), make([][]column.Value, len(v.Rows))...)
 	for i, row := range v.Rows {
 		out.Rows[i] = make([]column.Value, len(p.Exprs))
 		for j, e := range p.Exprs {

@@ -16,7 +16,7 @@ func (n *Scan) Fields() []column.Field {
 }
 
 // Fields returns the columns of the literal rows.
-func (n *Values) Fields() []column.Field { return n.Schema }
+func (n *Values) Fields() []column.Field { return n.Columns }
 
 // Fields returns the input's columns.
 func (n *Filter) Fields() []column.Field { return n.Input.Fields() }

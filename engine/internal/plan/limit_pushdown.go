@@ -62,14 +62,12 @@ func pushLimit(n *Limit) Node {
 		}
 		return &s
 	case *Values:
-		v := &Values{Schema: in.Schema}
 		from := min(n.Offset, int64(len(in.Rows)))
 		to := int64(len(in.Rows))
 		if n.Limit >= 0 && n.Limit < to-from {
 			to = from + n.Limit
 		}
-		v.Rows = in.Rows[from:to]
-		return v
+		return &Values{in.Schema, in.Rows[from:to]}
 	case *Union:
 		if n.Limit < 0 || n.Limit > math.MaxInt64-n.Offset {
 			break

@@ -52,9 +52,13 @@ type Scan struct {
 
 // Values returns literal rows. SELECT without FROM reads one row without columns.
 type Values struct {
-	Schema []column.Field
-	Rows   [][]column.Value
-	Kinds  collate.Kinds
+	collate.Schema
+	Rows [][]column.Value
+}
+
+// NewValues returns rows whose columns have no kinds.
+func NewValues(columns []column.Field, rows ...[]column.Value) *Values {
+	return &Values{collate.Schema{Columns: columns}, rows}
 }
 
 // Filter returns the rows for which Cond is true.

@@ -19,9 +19,8 @@ type Recursion struct {
 
 // Working is the working table: the rows of the last round of the enclosing Recursion.
 type Working struct {
-	Name   string
-	Schema []column.Field
-	Kinds  collate.Kinds
+	Name string
+	collate.Schema
 }
 
 // MaxRounds is the largest number of rounds of a Recursion.
@@ -41,7 +40,7 @@ func readsWorking(n Node, own []*Working) bool {
 }
 
 // Fields returns the columns of all rounds.
-func (n *Recursion) Fields() []column.Field { return n.Working.Schema }
+func (n *Recursion) Fields() []column.Field { return n.Working.Columns }
 
 // Inputs returns First and Next.
 func (n *Recursion) Inputs() []Node { return []Node{n.First, n.Next} }
@@ -57,7 +56,7 @@ func (n *Recursion) String() string {
 }
 
 // Fields returns the columns of the rows.
-func (n *Working) Fields() []column.Field { return n.Schema }
+func (n *Working) Fields() []column.Field { return n.Columns }
 
 // Inputs returns nothing: the rows are a leaf.
 func (n *Working) Inputs() []Node { return nil }

@@ -21,7 +21,7 @@ func Lateral(n *Join, args []Expr, at func(error) error) (Node, error) {
 	// LATERAL (SELECT x + 1) and LATERAL (VALUES …) are computed for each row of the left side.
 	if v, exprs := overValues(n.Right); v != nil && n.Kind == Inner && (!n.KeepLeft || len(v.Rows) > 0 && alwaysTrue(n.On)) {
 		in := n.Left
-		if len(v.Rows) != 1 || len(v.Schema) > 0 {
+		if len(v.Rows) != 1 || len(v.Columns) > 0 {
 			in = &Join{Left: in, Right: v}
 		}
 		return filter(&Project{Input: in, Exprs: append(ColumnsOf(n.Left), bindAll(exprs, args, widthOf(n.Left))...), Names: NamesOf(n)}, Conjuncts(n.On)), nil

@@ -99,7 +99,7 @@ func (b *binder) withBody(w *ast.With, outer *scope) (*rel, error) {
 	}
 	known := maps.Clone(b.ctes)
 	for all := first; ; b.ctes = maps.Clone(known) { // until the types of the columns stay the same
-		working := &plan.Working{Name: w.Name.Name, Schema: all.node.Fields(), Kinds: plan.Kinds(all.node)}
+		working := &plan.Working{Name: w.Name.Name, Schema: plan.SchemaOf(all.node)}
 		self, err := b.rename(&rel{node: working, cols: all.cols}, w.Name, w.Columns)
 		if err != nil {
 			return nil, err

@@ -28,7 +28,7 @@ var tableLists = map[string][]schemaColumn{
 func (b *binder) tableList(columns []schemaColumn) *rel {
 	v := &plan.Values{}
 	for _, c := range columns {
-		v.Schema = append(v.Schema, column.Field{Name: c.name, Type: column.String})
+		v.Add(c.name, stringType)
 	}
 	for _, name := range slices.Sorted(slices.Values(b.cat.Names())) {
 		row := make([]column.Value, len(columns))
@@ -56,9 +56,9 @@ func (b *binder) schemaTable(at int) (*rel, error) {
 func (b *binder) columnList(at int) (*rel, error) {
 	v := &plan.Values{}
 	for _, name := range []string{"table_schema", "table_name", "column_name", "data_type", "is_nullable"} {
-		v.Schema = append(v.Schema, column.Field{Name: name, Type: column.String})
+		v.Add(name, stringType)
 	}
-	v.Schema = append(v.Schema, column.Field{Name: "ordinal_position", Type: column.Int})
+	v.Add("ordinal_position", intType)
 	for _, name := range slices.Sorted(slices.Values(b.cat.Names())) {
 		t, err := b.find(name, func() (plan.Table, error) { return b.cat.Table(b.ctx, name) })
 		if errors.Is(err, ErrNoTable) {

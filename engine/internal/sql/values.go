@@ -56,8 +56,7 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 		if !ok {
 			return nil, b.errorf(start(list[bad]), "CAST one of them", "column %d of VALUES is %s and %s", i+1, t, all[bad].Type())
 		}
-		v.Schema = append(v.Schema, column.Field{Name: "col" + strconv.Itoa(i), Type: t})
-		v.Kinds.Set(i, common.Kind)
+		v.Add("col"+strconv.Itoa(i), common)
 		if slices.ContainsFunc(all, needsRows) {
 			computed[i] = all
 		}
@@ -76,7 +75,7 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 		return relOf(v), nil
 	}
 	p := &plan.Project{Input: v, Exprs: plan.ColumnsOf(v), Names: plan.NamesOf(v)}
-	v.Schema = append(v.Schema, column.Field{Name: "row", Type: column.Int})
+	v.Add("row", intType)
 	for r := range v.Rows {
 		v.Rows[r] = append(v.Rows[r], column.IntValue(int64(r)))
 	}

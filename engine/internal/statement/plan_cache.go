@@ -89,8 +89,7 @@ type template struct {
 	lookup   *exec.Lookup // nil if the plan has another shape
 	tables   []tableVersion
 	args     []argType
-	fields   []column.Field
-	kinds    collate.Kinds
+	schema   collate.Schema
 	warnings []string
 }
 
@@ -157,7 +156,7 @@ func (s *statement) runCached(k *cachedStatement) (*Result, error) {
 // newTemplate returns an optimized plan of s as a template, and its tables. It takes over the
 // warnings of s.
 func (s *statement) newTemplate(n plan.Node, kinds collate.Kinds) (t *template, tables []plan.Table) {
-	t = &template{fields: n.Fields(), kinds: kinds, warnings: s.warnings}
+	t = &template{schema: collate.Schema{Columns: n.Fields(), Kinds: kinds}, warnings: s.warnings}
 	s.warnings = nil
 	for _, a := range s.tables.asked {
 		t.tables, tables = append(t.tables, versionOf(a.name, a.table)), append(tables, a.table)
@@ -203,12 +202,12 @@ func (s *statement) runTemplate(t *template, tables []plan.Table) (*Result, erro
 		})
 		if err == nil {
 			s.end()
-			return &Result{
-				Schema: collate.Schema{Columns: slices.Clone(t.fields), Kinds: t.kinds}, Batches: (*batchList)(&found), End: s.tables.release,
-			}, nil
+			r := &Result{Schema: t.schema, Batches: (*batchList)(&found), End: s.tables.release}
+			r.Columns = slices.Clone(r.Columns)
+			return r, nil
 		}
 	}
-	return s.startSplit(plan.Fill(t.plan, tables, values), t.kinds, s.end)
+	return s.startSplit(plan.Fill(t.plan, tables, values), t.schema.Kinds, s.end)
 }
 
 // batchList is a Batches whose rows are already computed.

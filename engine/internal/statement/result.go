@@ -153,8 +153,8 @@ func done(format string, args ...any) *Result { return &Result{Message: fmt.Spri
 
 // Values returns a Result with the given rows.
 func Values(columns []column.Field, rows [][]column.Value) *Result {
-	n := &plan.Values{Schema: columns, Rows: rows}
-	return &Result{Schema: collate.Schema{Columns: columns}, Batches: exec.Start(context.Background(), n, exec.Options{Threads: 1})}
+	n := plan.NewValues(columns, rows...)
+	return &Result{Schema: n.Schema, Batches: exec.Start(context.Background(), n, exec.Options{Threads: 1})}
 }
 
 // table does what Values does, with rows of Go values.

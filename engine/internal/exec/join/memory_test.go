@@ -43,7 +43,7 @@ func TestJoinsReserveTheirMemory(t *testing.T) {
 	} {
 		for keys := range 4 {
 			typ := value(0).Type
-			side := &plan.Values{Schema: []column.Field{{Name: "a", Type: typ}, {Name: "b", Type: typ}, {Name: "c", Type: typ}}}
+			side := plan.NewValues([]column.Field{{Name: "a", Type: typ}, {Name: "b", Type: typ}, {Name: "c", Type: typ}})
 			n := &plan.Join{KeepRight: true, Left: side, Right: side}
 			for i := range keys {
 				equal, err := plan.NewCall("=", &plan.Column{Index: i, T: typ}, &plan.Column{Index: 3 + i, T: typ})
