@@ -25,7 +25,7 @@ const (
 )
 
 // Array is one column of one chunk: N values of one type, in the memory layout of the Arrow array
-// of the same kind. It never changes once it is made, so any number of goroutines may use it.
+// of the same kind. Unless it is Reused, it never changes, so any number of goroutines may use it.
 // Layout says which one of the value slices is set. The value of a NULL row is zero (code 0 in a
 // dictionary layout, which is always a valid code; an empty string in Plain; a clear bit in Bits).
 type Array struct {
@@ -54,6 +54,9 @@ type Array struct {
 	// Transient means that the array was decoded for its readers, and that no table owns its memory.
 	// Whoever retains some of its values must account for them, or copy them.
 	Transient bool
+	// Reused means that a Cursor will overwrite the values, the validity and the plain strings, so
+	// whoever retains any must copy them. It implies Transient. A Dict is never overwritten.
+	Reused bool
 }
 
 // Stats describes the values of an Array. Min and Max are NULL if there is no value, and may be
