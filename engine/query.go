@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // Query runs one statement, of any kind, and returns its rows. A query is still running while its
@@ -96,7 +97,7 @@ func Harmless(ctx context.Context) context.Context { return ReadOnly(ctx) }
 // Once returns a context for statements whose text files no later statement needs. A query that
 // filters, groups or limits the rows of one such file then streams them, with little memory, and
 // caches no table for the next query.
-func Once(ctx context.Context) context.Context { return statement.Once(ctx) }
+func Once(ctx context.Context) context.Context { return task.Once(ctx) }
 
 // Split cuts a script at its semicolons into statements, leaving out blank and comment-only pieces.
 // rest is the last piece, if no semicolon ends it; a shell reads on, or runs it at the end of the

@@ -1,7 +1,6 @@
 package statement
 
 import (
-	"context"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/cluster"
@@ -9,19 +8,13 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
 )
 
 // A query can stream a text file, and needs no table then. It is bound to a sample of the file, and
 // its result is materialized by a step. So nobody has seen a row of it if later rows show that the
 // types were wrong, and the query can be retried with a table.
-
-type onceKey struct{}
-
-// Once returns a context whose statements are the last that use their files; see engine.Once.
-func Once(ctx context.Context) context.Context { return context.WithValue(ctx, onceKey{}, true) }
-
-func (s *statement) isOnce() bool { return s.ctx.Value(onceKey{}) != nil }
 
 // fileSample is the table of the first rows of some files.
 type fileSample struct {
@@ -79,7 +72,7 @@ func (s *statement) stream(bound plan.Node, early bool) (plan.Node, error) {
 	switch {
 	case unclear: // later rows may show the order of day and month
 		return nil, nil
-	case s.isOnce() && (large || !times): // a table stores times as numbers, which are faster
+	case task.IsOnce(s.ctx) && (large || !times): // a table stores times as numbers, which are faster
 	case large && (s.Space == nil || !s.wasStreamed(sample.fileSet).Load()): // the second query gets a table on disk
 	case early && stamp.Size() >= scanLimitSize:
 		file.MaxRows = stamp.Size() / 16 / int64(sampleSizes[0]) * sample.Rows()
