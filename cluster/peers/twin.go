@@ -30,7 +30,7 @@ type twin struct {
 const (
 	kindTwin     = "twin"           // a call of the process itself, and not of its handler: returns its secret
 	twinTime     = 4 * time.Second  // to wait for the answer
-	twinInterval = 10 * time.Second // between two probes
+	twinInterval = 10 * time.Second // between two probes, at least
 )
 
 func (p *peers) secret() []byte {
@@ -58,9 +58,10 @@ func (p *peers) checkTwin(ctx context.Context, addr string) error {
 	return fmt.Errorf("%w, at %s: stop it first, or start this node with an empty directory", gossip.ErrSuperseded, addr)
 }
 
-// watchTwin ends the node when another process has its address.
+// watchTwin ends the node when another process has its address. Each probe needs a new connection,
+// so there are fewer of them if gossip is slower than usual.
 func (p *peers) watchTwin(ctx context.Context) {
-	tick := time.NewTicker(twinInterval)
+	tick := time.NewTicker(max(twinInterval, 10*p.opt.Gossip.Timing.Probe))
 	defer tick.Stop()
 	for {
 		select {
