@@ -110,9 +110,10 @@ type traits struct {
 	day      plan.Expr    // it depends only on this formatted date, or is that date
 	safe     bool         // it returns no error for any row, and costs little
 	lossy    bool         // it may report losses
+	height   int32        // 0 without children
 }
 
-// traits returns the traits of an expression. It looks at each subexpression only once.
+// traits returns the traits of an expression. It caches them, so deep expressions take linear time.
 func (p *Program) traits(e plan.Expr) traits {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -127,6 +128,7 @@ func (p *Program) findTraits(e plan.Expr) traits {
 	mixed, days := false, true
 	for _, k := range plan.Children(e) {
 		kt := p.findTraits(k)
+		t.height = max(t.height, kt.height+1)
 		t.constant = t.constant && kt.constant
 		t.safe, t.lossy = t.safe && kt.safe, t.lossy || kt.lossy
 		if !kt.constant {
@@ -172,7 +174,9 @@ func (p *Program) findTraits(e plan.Expr) traits {
 			t.dict = nil // the validity bits are enough
 		}
 	}
-	p.known[e] = t
+	if t.height > 1 { // the others take less time than the map, which a recursion makes in each round
+		p.known[e] = t
+	}
 	return t
 }
 

@@ -8,15 +8,15 @@ import (
 )
 
 // countLosses adds the values that the workers of a pipeline could not convert to the tally of the
-// query. err ended the pipeline, or is nil. partial says that not all rows were looked at.
-func (q *query) countLosses(src source, workers []loss.Tally, partial bool, err error) {
+// query. err ended the pipeline, or is nil. If its ctx has ended, not all rows were looked at.
+func (q *query) countLosses(ctx context.Context, src source, workers []pipelineWorker, err error) {
 	if err != nil && !errors.Is(err, context.Canceled) { // the statement fails, or retries
 		return
 	}
 	src = plainSource(src)
 	var losses []loss.Loss
 	for w := range workers {
-		losses = append(losses, workers[w].Take()...)
+		losses = append(losses, workers[w].losses.Take()...)
 	}
 	count := func(losses []loss.Loss) {
 		if len(losses) == 0 {
@@ -26,7 +26,7 @@ func (q *query) countLosses(src source, workers []loss.Tally, partial bool, err 
 		s, _ := src.(*scan)
 		all := new(loss.Tally)
 		for _, l := range losses {
-			l.AtLeast = l.AtLeast || partial || err != nil || s != nil && s.pruner != nil
+			l.AtLeast = l.AtLeast || ctx.Err() != nil || err != nil || s != nil && s.pruner != nil
 			all.Sum(l)
 		}
 		for _, l := range all.Take() {

@@ -16,14 +16,10 @@ import (
 // finishes s. An error of a worker cancels the whole query, so that nobody waits for this worker.
 func (q *query) pipeline(src source, s sink) (err error) {
 	morsels := int64(src.morsels())
-	workers := int(min(int64(q.threads), max(morsels, 1)))
+	workers := make([]pipelineWorker, min(int64(q.threads), max(morsels, 1)))
 	ctx, cancel := context.WithCancelCause(q.ctx)
 	defer cancel(nil)
-	var losses []loss.Tally // by worker
-	if q.losses != nil {
-		losses = make([]loss.Tally, workers)
-		defer func() { q.countLosses(src, losses, ctx.Err() != nil, err) }()
-	}
+	defer func() { q.countLosses(ctx, src, workers, err) }()
 	ended := func(err error) {
 		// After the end of ctx, errors only follow from that of another worker, from errStop, or
 		// from the end of the query.
@@ -34,6 +30,7 @@ func (q *query) pipeline(src source, s sink) (err error) {
 			q.cancel(err)
 		}
 	}
+	counted := q.losses != nil
 	var next atomic.Int64
 	var all sync.WaitGroup
 	for w := range workers {
@@ -42,13 +39,12 @@ func (q *query) pipeline(src source, s sink) (err error) {
 			if err != nil {
 				return err
 			}
-			ctx := &yielding{Context: ctx, before: q.before}
-			var lost *loss.Tally
-			if losses != nil {
-				lost = &losses[w]
+			own, lost := &workers[w].ctx, &workers[w].losses
+			if own.Context, own.before = ctx, q.before; !counted {
+				lost = nil
 			}
 			for m := next.Add(1) - 1; m < morsels; m = next.Add(1) - 1 {
-				if err := readMorsel(ctx, src, sw, w, int(m), q.rows, lost); err == errNoMorsel {
+				if err := readMorsel(own, src, sw, w, int(m), q.rows, lost); err == errNoMorsel {
 					break
 				} else if err != nil {
 					return err
@@ -56,7 +52,7 @@ func (q *query) pipeline(src source, s sink) (err error) {
 			}
 			return nil
 		}
-		if workers == 1 && q.rounds != nil { // a goroutine would take longer than a small round
+		if len(workers) == 1 && q.rounds != nil { // a goroutine would take longer than a small round
 			ended(task.Run(work))
 		} else {
 			task.Go(&all, work, ended)
@@ -70,6 +66,13 @@ func (q *query) pipeline(src source, s sink) (err error) {
 		return cmp.Or(context.Cause(q.ctx), err)
 	}
 	return nil
+}
+
+// pipelineWorker is the state of a worker. All of a pipeline take one allocation, because a
+// recursion runs two pipelines in each round.
+type pipelineWorker struct {
+	ctx    yielding
+	losses loss.Tally
 }
 
 func readMorsel(ctx context.Context, src source, sw sinkWorker, w, m, rows int, lost *loss.Tally) error {

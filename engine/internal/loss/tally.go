@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 )
 
 // Loss describes the values of one column that were not converted. It is sent between nodes.
@@ -58,6 +59,7 @@ type Tally struct {
 	mu      sync.Mutex
 	counts  map[counter]Loss
 	partial bool
+	some    atomic.Bool // counts is not empty; clean data takes no lock
 }
 
 type counter struct {
@@ -85,6 +87,7 @@ func (t *Tally) Add(site any, losses ...Loss) {
 			delete(t.counts, at)
 		}
 	}
+	t.some.Store(len(t.counts) > 0)
 }
 
 // Sum adds losses of rows that no other call of Sum has counted.
@@ -103,18 +106,11 @@ func (t *Tally) SetPartial() {
 }
 
 // Empty reports whether nothing is lost.
-func (t *Tally) Empty() bool {
-	if t == nil {
-		return true
-	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return len(t.counts) == 0
-}
+func (t *Tally) Empty() bool { return t == nil || !t.some.Load() }
 
 // Take returns one Loss for each column, ordered by its name, and empties t.
 func (t *Tally) Take() (losses []Loss) {
-	if t == nil {
+	if t.Empty() {
 		return nil
 	}
 	t.mu.Lock()
@@ -129,6 +125,7 @@ func (t *Tally) Take() (losses []Loss) {
 		}
 	}
 	clear(t.counts)
+	t.some.Store(false)
 	return losses
 }
 
