@@ -351,7 +351,7 @@ func TestErrorsOfTheOutputEndTheWriting(t *testing.T) {
 	for _, f := range formats {
 		w, err := f.NewWriter(&limited{1 << 20}, []column.Field{{Name: "x", Type: column.String}}, Options{})
 		for i := 0; err == nil && i < 1000; i++ {
-			err = w.Write(batch([]column.Value{column.StringValue(strings.Repeat("x", 1<<16))}))
+			err = w.Write(batch([]column.Value{column.StringValue(strings.Repeat("x", 1<<16+i))}))
 		}
 		if err == nil { // a format may keep rows until then
 			err = w.Close()

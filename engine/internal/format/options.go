@@ -71,7 +71,8 @@ func (f *Format) Check(o Options) error {
 }
 
 // Copy writes the batches that next returns to w, and returns the number of rows. next must return
-// nil after the last batch. If its first call fails, Copy writes nothing.
+// nil after the last batch. If its first call fails, Copy writes nothing. Other goroutines read the
+// batches until Copy returns, so their tables must stay until then.
 func (f *Format) Copy(w io.Writer, columns []column.Field, o Options, next func() (*vector.Batch, error)) (rows int64, err error) {
 	b, err := next()
 	if err != nil {
@@ -92,6 +93,9 @@ func (f *Format) Copy(w io.Writer, columns []column.Field, o Options, next func(
 	fw, err := f.NewWriter(w, columns, o)
 	if err != nil {
 		return 0, err
+	}
+	if background, ok := fw.(interface{ Abort() }); ok {
+		defer background.Abort()
 	}
 	for ; b != nil; b, err = next() {
 		rows += int64(b.Len())

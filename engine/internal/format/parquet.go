@@ -34,32 +34,26 @@ func newParquet(w io.Writer, columns []column.Field, o Options) (Writer, error) 
 }
 
 func (w parquetWriter) Write(b *vector.Batch) error {
-	for lo := 0; lo < b.Len(); {
-		hi := min(b.Len(), lo+w.Room())
-		for i, f := range w.columns {
-			if f.Type == column.String {
-				hi = lo + vector.FirstText(b.Col(i).Strings()[lo:hi], ArrowText)
-			}
+	columns := columnsOf(b)
+	for i, v := range columns {
+		if w.times.kind(i) != column.NoKind && v.Type == column.String {
+			columns[i] = w.numbers(i, v)
 		}
-		if err := w.Append(func(i int, to *column.Builder) { w.put(to, i, b.Col(i), lo, hi) }); err != nil {
-			return err
-		}
-		lo = hi
 	}
-	return nil
+	return w.Writer.Write(columns)
 }
 
-// put appends the rows lo to hi of a column to its Builder.
-func (w parquetWriter) put(to *column.Builder, col int, v *vector.Vec, lo, hi int) {
-	if to.Type() == v.Type {
-		v.AppendTo(to, lo, hi)
-		return
-	}
-	for row := lo; row < hi; row++ {
-		x := column.Null(column.Int)
-		if !v.IsNull(row) {
-			x.Int, x.Valid = w.times.number(col, w.columns[col].Name, v.Text(row))
+// numbers returns the numbers for the times in a column.
+func (w parquetWriter) numbers(col int, v *vector.Vec) *vector.Vec {
+	numbers := vector.Make(column.Int, v.Len())
+	for row := range numbers.Int {
+		ok := !v.IsNull(row)
+		if ok {
+			numbers.Int[row], ok = w.times.number(col, w.columns[col].Name, v.Text(row))
 		}
-		to.Append(x)
+		if !ok {
+			numbers.SetNull(row)
+		}
 	}
+	return numbers
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/aperturerobotics/go-brotli-decoder"
 	"github.com/klauspost/compress/gzip"
+	"github.com/klauspost/compress/s2"
 	"github.com/klauspost/compress/snappy"
 	"github.com/klauspost/compress/zstd"
 	"github.com/pierrec/lz4/v4"
@@ -37,15 +38,15 @@ var compressors = sync.OnceValue(func() *zstd.Encoder {
 	return z
 })
 
-// pack returns src, compressed with snappy, zstd or nothing.
-func (c codec) pack(src []byte) []byte {
+// pack returns src, compressed with snappy, zstd or nothing, in the memory of buf if it fits.
+func (c codec) pack(buf, src []byte) []byte {
 	switch c {
 	case snappyCodec:
-		return snappy.Encode(nil, src)
+		return s2.EncodeSnappy(buf[:cap(buf)], src) // snappy.Encode is half as fast, and saves little
 	case zstdCodec:
-		return compressors().EncodeAll(src, nil)
+		return compressors().EncodeAll(src, buf[:0])
 	}
-	return src
+	return append(buf[:0], src...)
 }
 
 // unpack decompresses src into dst. dst has the length that the file states.

@@ -2,151 +2,256 @@ package parquet
 
 import (
 	"encoding/binary"
+	"hash/crc32"
 	"math"
+	"slices"
+	"sync"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
-// plainValue returns v as the statistics have it, or nil if it is NULL.
-func plainValue(v column.Value) []byte {
-	switch {
-	case !v.Valid:
-		return nil
-	case v.Type == column.Bool:
-		return []byte{byte(v.Int)}
-	case v.Type == column.Int:
-		return binary.LittleEndian.AppendUint64(nil, uint64(v.Int))
-	case v.Type == column.Float:
-		return binary.LittleEndian.AppendUint64(nil, math.Float64bits(v.Float))
-	}
-	return append([]byte{}, v.Str...)
+// piece is the rows lo to hi of a vector.
+type piece struct {
+	values *vector.Vec
+	lo, hi int
 }
 
-// appendLevels appends the definition levels: 1 for each row that is not NULL. The bitmap of an
-// Array is a run of them.
-func appendLevels(b []byte, a *column.Array) []byte {
+// encoder makes the pages of a column chunk. Its buffers are used again for the next.
+type encoder struct {
+	chunk *columnChunk // its offsets are relative to the first page
+	pages []byte       // so far
+
+	// Of the current page:
+	rows, nulls  int
+	valid        []byte // a bit for each row; empty while none is NULL
+	codes        []uint32
+	ints         []int64
+	floats       []float64
+	plain        []byte
+	body, packed []byte
+
+	dict        []byte // the body of the dictionary page
+	known       map[string]uint32
+	translated  *column.Dict // the dictionary of the latest vectors, if it is small
+	translation []uint32     // code plus one, by the code in translated or the offset of an integer
+	lo, hi      string       // minimum and maximum
+	some        bool         // they are set
+}
+
+var encoders = sync.Pool{New: func() any { return &encoder{known: map[string]uint32{}} }}
+
+// encode appends the pages of a column chunk to pages, and describes them in c. c.dict is -1 if
+// there is no dictionary.
+func (c *columnChunk) encode(pages []byte, pieces []piece) []byte {
+	e := encoders.Get().(*encoder)
+	c.dict, e.chunk, e.pages, e.dict, e.codes = -1, c, pages, e.dict[:0], e.codes[:0]
+	switch c.kind {
+	case byteArrays:
+		e.encodeStrings(pieces)
+	case boolean:
+		e.encodeBools(pieces)
+	case doubles:
+		e.encodeFloats(pieces)
+	default:
+		e.encodeInts(pieces)
+	}
+	pages, c.size, e.chunk, e.pages = e.pages, int64(len(e.pages)), nil, nil
+	if max(cap(e.body), cap(e.dict)) <= 2*maxDictBytes {
+		encoders.Put(e)
+	}
+	return pages
+}
+
+// present appends the values that are not NULL to dst, and notes the levels of all.
+func present[T any](e *encoder, dst []T, pieces []piece, of func(*vector.Vec) []T) []T {
+	for _, p := range pieces {
+		e.addLevels(p.values, p.lo, p.hi)
+		if p.values.Null == nil {
+			dst = append(dst, of(p.values)[p.lo:p.hi]...)
+			continue
+		}
+		for i, x := range of(p.values)[p.lo:p.hi] {
+			if !p.values.Null[p.lo+i] {
+				dst = append(dst, x)
+			}
+		}
+	}
+	return dst
+}
+
+func (e *encoder) encodeBools(pieces []piece) {
+	values := present(e, nil, pieces, func(v *vector.Vec) []bool { return v.Bool })
+	bits := make([]byte, (len(values)+7)/8)
+	for i, x := range values {
+		if x {
+			bits[i/8] |= 1 << (i % 8)
+		}
+	}
+	if len(values) > 0 {
+		e.chunk.stats.min, e.chunk.stats.max = []byte{1}, []byte{0}
+	}
+	if slices.Contains(values, false) {
+		e.chunk.stats.min[0] = 0
+	}
+	if slices.Contains(values, true) {
+		e.chunk.stats.max[0] = 1
+	}
+	e.body = append(e.appendLevels(e.body[:0]), bits...)
+	e.dataPage(plain)
+}
+
+func (e *encoder) encodeFloats(pieces []piece) {
+	e.floats = present(e, e.floats[:0], pieces, func(v *vector.Vec) []float64 { return v.Float })
+	e.body = e.appendLevels(e.body[:0])
+	for _, x := range e.floats {
+		e.body = binary.LittleEndian.AppendUint64(e.body, math.Float64bits(x))
+	}
+	if len(e.floats) > 0 {
+		lo, hi := kernel.MinMax(e.floats)
+		e.chunk.stats.min, e.chunk.stats.max = e.appendNumber(nil, int64(math.Float64bits(lo))), e.appendNumber(nil, int64(math.Float64bits(hi)))
+	}
+	e.dataPage(plain)
+}
+
+func (e *encoder) encodeInts(pieces []piece) {
+	e.ints = present(e, e.ints[:0], pieces, func(v *vector.Vec) []int64 { return v.Int })
+	if len(e.ints) > 0 {
+		lo, hi := kernel.MinMax(e.ints)
+		e.chunk.stats.min, e.chunk.stats.max = e.appendNumber(nil, lo), e.appendNumber(nil, hi)
+		if n := e.codeInts(lo, uint64(hi-lo)); n > 0 {
+			e.dictionaryPages(n)
+			return
+		}
+	}
+	e.body = e.appendLevels(e.body[:0])
+	for _, x := range e.ints {
+		e.body = e.appendNumber(e.body, x)
+	}
+	e.dataPage(plain)
+}
+
+// codeInts sets dict and codes for integers from lo to lo+span, and returns the size of the
+// dictionary. That is 0 if their range is wide, or if they do not repeat often.
+func (e *encoder) codeInts(lo int64, span uint64) (n int) {
+	if span >= 1<<16 {
+		return 0
+	}
+	e.translation = slices.Grow(e.translation[:0], int(span+1))[:span+1]
+	clear(e.translation)
+	for _, x := range e.ints {
+		code := &e.translation[x-lo]
+		if *code == 0 {
+			if n++; n > len(e.ints)/4 {
+				return 0
+			}
+			*code, e.dict = uint32(n), e.appendNumber(e.dict, x)
+		}
+		e.codes = append(e.codes, *code-1)
+	}
+	return n
+}
+
+// appendNumber appends x in the width of the column.
+func (e *encoder) appendNumber(b []byte, x int64) []byte {
+	if e.chunk.kind == int32s {
+		return binary.LittleEndian.AppendUint32(b, uint32(x))
+	}
+	return binary.LittleEndian.AppendUint64(b, uint64(x))
+}
+
+// addLevels adds some rows of v to the definition levels of the current page.
+func (e *encoder) addLevels(v *vector.Vec, lo, hi int) {
+	at := e.rows
+	if e.rows += hi - lo; v.Null == nil {
+		return
+	}
+	for i, null := range v.Null[lo:hi] {
+		if null {
+			e.padLevels(at + i + 1)
+			e.valid[(at+i)/8] &^= 1 << ((at + i) % 8)
+			e.nulls++
+		}
+	}
+}
+
+// padLevels extends valid to n rows with rows that are not NULL.
+func (e *encoder) padLevels(n int) {
+	for 8*len(e.valid) < n {
+		e.valid = append(e.valid, 0xff)
+	}
+}
+
+// appendLevels appends the definition levels of the current page as one run, after its length.
+func (e *encoder) appendLevels(b []byte) []byte {
 	at := len(b)
 	b = append(b, 0, 0, 0, 0)
-	if a.Valid == nil {
-		b = append(binary.AppendUvarint(b, uint64(a.N)<<1), 1)
+	if e.nulls == 0 {
+		b = append(binary.AppendUvarint(b, uint64(e.rows)<<1), 1)
 	} else {
-		b = append(binary.AppendUvarint(b, uint64(len(a.Valid))<<1|1), a.Valid...)
+		e.padLevels(e.rows)
+		e.valid[len(e.valid)-1] &= 0xff >> (-e.rows & 7)
+		b = append(binary.AppendUvarint(b, uint64(len(e.valid))<<1|1), e.valid...)
 	}
 	binary.LittleEndian.PutUint32(b[at:], uint32(len(b)-at-4))
 	return b
 }
 
-// dictionaryOf returns the content of a dictionary page, the code of each value that is not NULL,
-// and the number of codes. dict is nil if a dictionary is not worthwhile.
-func dictionaryOf(a *column.Array) (dict []byte, codes []uint32, n int) {
-	switch a.Layout {
-	case column.Code8:
-		codes = present(a, a.C8)
-	case column.Code16:
-		codes = present(a, a.C16)
-	case column.Code32:
-		codes = present(a, a.C32)
-	case column.Int8:
-		return numbers(a, a.I8)
-	case column.Int16:
-		return numbers(a, a.I16)
-	default:
-		return nil, nil, 0
-	}
-	for c := range a.Dict.Len() {
-		dict = appendString(dict, a.Dict.Value(uint32(c)))
-	}
-	return dict, codes, a.Dict.Len()
+// dictionaryPages writes a dictionary of n values, and one page with all codes.
+func (e *encoder) dictionaryPages(n int) {
+	e.page(dictionaryPage, plain, n, e.dict)
+	e.chunk.dict, e.chunk.data = 0, int64(len(e.pages))
+	e.body = appendCodes(e.appendLevels(e.body[:0]), e.codes, n)
+	e.dataPage(rleDictionary)
 }
 
-func appendString[T string | []byte](b []byte, s T) []byte {
-	return append(binary.LittleEndian.AppendUint32(b, uint32(len(s))), s...)
-}
-
-// present returns the codes of the rows that are not NULL.
-func present[T uint8 | uint16 | uint32](a *column.Array, all []T) []uint32 {
-	codes := make([]uint32, 0, a.N)
-	for i, c := range all {
-		if !a.IsNull(i) {
-			codes = append(codes, uint32(c))
-		}
-	}
-	return codes
-}
-
-// numbers is dictionaryOf for integers that have few values.
-func numbers[T int8 | int16](a *column.Array, all []T) (dict []byte, codes []uint32, n int) {
-	code := make([]uint32, 1<<16) // plus one, by value
-	dict, codes = []byte{}, make([]uint32, 0, a.N)
-	for i, x := range all {
-		if a.IsNull(i) {
-			continue
-		}
-		c := &code[uint16(x)]
-		if *c == 0 {
-			n++
-			*c = uint32(n)
-			dict = binary.LittleEndian.AppendUint64(dict, uint64(x))
-		}
-		codes = append(codes, *c-1)
-	}
-	if n == 0 || n > a.N/4 {
-		return nil, nil, 0
-	}
-	return dict, codes, n
-}
-
-// appendCodes appends the number of bits of a code, and a run of all codes.
+// appendCodes appends the number of bits of a code below n, and a run of all codes.
 func appendCodes(b []byte, codes []uint32, n int) []byte {
-	width := max(bitsOf(n-1), 1)
-	b = append(b, byte(width))
-	b = binary.AppendUvarint(b, uint64(len(codes)+7)/8<<1|1)
-	word, bits := uint64(0), uint(0)
-	add := func(c uint32) {
-		word |= uint64(c) << bits
-		for bits += width; bits >= 8; bits -= 8 {
-			b = append(b, byte(word))
-			word >>= 8
+	width, groups := max(bitsOf(n-1), 1), (len(codes)+7)/8
+	b = binary.AppendUvarint(append(b, byte(width)), uint64(groups)<<1|1)
+	end, word, bits := len(b)+groups*int(width), uint64(0), uint(0)
+	for _, c := range codes {
+		word |= uint64(c) << (bits & 63)
+		if bits += width; bits >= 32 {
+			b, word, bits = binary.LittleEndian.AppendUint32(b, uint32(word)), word>>32, bits-32
 		}
 	}
-	for _, c := range codes {
-		add(c)
-	}
-	for range -len(codes) & 7 { // pads the last group of eight
-		add(0)
+	for ; len(b) < end; word >>= 8 { // the last group of eight is padded
+		b = append(b, byte(word))
 	}
 	return b
 }
 
-// appendPlain appends the values that are not NULL.
-func appendPlain(b []byte, a *column.Array) []byte {
-	flags, bit := byte(0), 0
-	for i := range a.N {
-		if a.IsNull(i) {
-			continue
-		}
-		switch a.Layout {
-		case column.Bits:
-			flags |= a.Bits[i/8] >> (i % 8) & 1 << bit
-			if bit++; bit == 8 {
-				b, flags, bit = append(b, flags), 0, 0
-			}
-		case column.Plain:
-			b = appendString(b, a.Data[a.Off[i]:a.Off[i+1]])
-		case column.Float64:
-			b = binary.LittleEndian.AppendUint64(b, math.Float64bits(a.F64[i]))
-		case column.Int8:
-			b = binary.LittleEndian.AppendUint64(b, uint64(a.I8[i]))
-		case column.Int16:
-			b = binary.LittleEndian.AppendUint64(b, uint64(a.I16[i]))
-		case column.Int32:
-			b = binary.LittleEndian.AppendUint64(b, uint64(a.I32[i]))
-		case column.Int64:
-			b = binary.LittleEndian.AppendUint64(b, uint64(a.I64[i]))
-		}
+// dataPage writes the current page, whose body is complete, and begins the next.
+func (e *encoder) dataPage(as encoding) {
+	e.page(dataPage, as, e.rows, e.body)
+	e.chunk.values, e.chunk.stats.nulls = e.chunk.values+int64(e.rows), e.chunk.stats.nulls+int64(e.nulls)
+	e.rows, e.nulls, e.valid = 0, 0, e.valid[:0]
+}
+
+// page compresses body, and writes it after its header.
+func (e *encoder) page(kind pageKind, as encoding, values int, body []byte) {
+	e.packed = e.chunk.codec.pack(e.packed, body)
+	t := thriftWriter{b: e.pages}
+	t.begin()
+	t.int32(1, int(kind))
+	t.int32(2, len(body))
+	t.int32(3, len(e.packed))
+	t.int32(4, int(int32(crc32.ChecksumIEEE(e.packed))))
+	id := 5
+	if kind == dictionaryPage {
+		id = 7
 	}
-	if bit > 0 {
-		b = append(b, flags)
-	}
-	return b
+	t.group(id, func() {
+		t.int32(1, values)
+		t.int32(2, int(as))
+		if kind == dataPage {
+			t.int32(3, int(rle))
+			t.int32(4, int(rle))
+		}
+	})
+	t.end()
+	e.chunk.plain += int64(len(t.b)-len(e.pages)) + int64(len(body))
+	e.pages = append(t.b, e.packed...)
 }

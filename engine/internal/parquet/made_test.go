@@ -158,7 +158,7 @@ func appendRuns(b []byte, levels string) []byte {
 
 // appendPage appends a page without a checksum, so that fuzzing can change it.
 func appendPage(b []byte, c codec, values int, body []byte) []byte {
-	packed := c.pack(body)
+	packed := c.pack(nil, body)
 	t := thriftWriter{b: b}
 	t.begin()
 	t.int32(1, int(dataPage))

@@ -2,31 +2,54 @@ package parquet
 
 import (
 	"encoding/binary"
-	"hash/crc32"
 	"io"
+	"runtime"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// Writer writes a file. Its row groups have as many rows as a chunk of a table.
+// A row group ends when it has as many rows as a chunk of a table, or when its values take
+// groupBytes.
+const groupBytes = 128 << 20
+
+// pendingBytes is the size for each thread of the row groups that are encoded while the next is
+// collected. One row group may be larger.
+const pendingBytes = 32 << 20
+
+// Writer writes a file. It encodes row groups and their columns on all threads, and writes them in
+// order. It must be closed or aborted.
 type Writer struct {
-	w        io.Writer
-	codec    codec
-	at       int64
-	fields   []column.Field
-	times    map[int]column.TextKind // see Mark
-	builders []*column.Builder
-	dicts    []*column.DictBuilder // of the current row group; nil for columns without strings
-	groups   []rowGroup
-	rows     int64
+	w      io.Writer
+	codec  codec
+	at     int64
+	fields []column.Field
+	times  map[int]column.TextKind // see Mark
+	groups []rowGroup              // that are written
+	rows   int64                   // of these
+
+	current *pendingGroup   // collects rows; nil before its first
+	pending []*pendingGroup // that are being encoded
+	spare   [][][]byte      // the buffers of written row groups
+	threads chan struct{}   // has an element for each column that is being encoded
+}
+
+// pendingGroup is a row group that is not written yet.
+type pendingGroup struct {
+	rowGroup
+	bytes    int
+	pieces   [][]piece // by column
+	pages    [][]byte  // by column
+	encoding task.Group
 }
 
 // NewWriter returns a Writer of a file with the given columns.
 func NewWriter(w io.Writer, fields []column.Field) *Writer {
-	f := &Writer{w: w, fields: fields, codec: snappyCodec, times: map[int]column.TextKind{}}
-	f.begin()
-	return f
+	return &Writer{
+		w: w, fields: fields, codec: snappyCodec, times: map[int]column.TextKind{},
+		threads: make(chan struct{}, runtime.GOMAXPROCS(0)),
+	}
 }
 
 // Compress chooses zstd or none as the compression instead of snappy.
@@ -50,43 +73,116 @@ func (w *Writer) physical(col int) physical {
 	return kinds[w.fields[col].Type]
 }
 
-// begin begins a row group. It has its own dictionaries.
-func (w *Writer) begin() {
-	w.builders, w.dicts = make([]*column.Builder, len(w.fields)), make([]*column.DictBuilder, len(w.fields))
-	for i, f := range w.fields {
-		if f.Type == column.String {
-			w.dicts[i] = column.NewDictBuilder(0)
+var kinds = [...]physical{column.Bool: boolean, column.Int: int64s, column.Float: doubles, column.String: byteArrays}
+
+// Write adds rows, with a vector for each column. These must not change until the Writer is closed.
+func (w *Writer) Write(columns []*vector.Vec) error {
+	for lo, rows := 0, columns[0].Len(); lo < rows; {
+		if w.current == nil {
+			w.current = &pendingGroup{pieces: make([][]piece, len(columns))}
 		}
-		w.builders[i] = column.NewBuilder(f.Type, w.dicts[i])
-	}
-}
-
-// Room returns the number of rows that the current row group can take.
-func (w *Writer) Room() int { return column.ChunkRows - w.builders[0].Len() }
-
-// Append adds up to Room rows. put must append them to the builder of each column.
-func (w *Writer) Append(put func(col int, b *column.Builder)) error {
-	full := false
-	for i, b := range w.builders {
-		put(i, b)
-		full = full || b.Full()
-	}
-	if full {
-		return w.flush()
+		g := w.current
+		n := min(rows-lo, column.ChunkRows-int(g.rows), vector.Size)
+		bytes := sizeOf(columns, lo, lo+n)
+		for ; bytes > groupBytes && n > 1; bytes = sizeOf(columns, lo, lo+n) {
+			n /= 2
+		}
+		for i, v := range columns {
+			g.pieces[i] = append(g.pieces[i], piece{v, lo, lo + n})
+		}
+		lo, g.rows, g.bytes = lo+n, g.rows+int64(n), g.bytes+bytes
+		if g.rows == column.ChunkRows || g.bytes >= groupBytes {
+			if err := w.flush(); err != nil {
+				return err
+			}
+		}
 	}
 	return nil
 }
 
-// Close writes the rest of the rows, and the footer.
-func (w *Writer) Close() error {
-	if w.builders[0].Len() > 0 {
-		if err := w.flush(); err != nil {
+// sizeOf returns about how many bytes some rows take, in memory or in plain pages.
+func sizeOf(columns []*vector.Vec, lo, hi int) (n int) {
+	const vectorBytes = 256 // count if batches have few rows
+	for _, v := range columns {
+		n += vectorBytes + 8*(hi-lo) + textBytes(v, lo, hi)
+	}
+	return n
+}
+
+// flush starts to encode the current row group. It then writes earlier ones, until at most one for
+// each thread is pending.
+func (w *Writer) flush() error {
+	g, bytes := w.current, 0
+	g.columns, g.pages = make([]columnChunk, len(w.fields)), make([][]byte, len(w.fields))
+	if n := len(w.spare); n > 0 {
+		g.pages, w.spare = w.spare[n-1], w.spare[:n-1]
+	}
+	for i := range g.columns {
+		g.columns[i].codec, g.columns[i].kind = w.codec, w.physical(i)
+		g.encoding.Go(func() error {
+			w.threads <- struct{}{}
+			defer func() { <-w.threads }()
+			g.pages[i], g.pieces[i] = g.columns[i].encode(g.pages[i][:0], g.pieces[i]), nil
+			return nil
+		})
+	}
+	w.current, w.pending = nil, append(w.pending, g)
+	for _, g := range w.pending {
+		bytes += g.bytes
+	}
+	for len(w.pending) > cap(w.threads) || bytes > pendingBytes*cap(w.threads) && len(w.pending) > 1 {
+		bytes -= w.pending[0].bytes
+		if err := w.writeOldest(); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// writeOldest waits until the first pending row group is encoded, and writes it.
+func (w *Writer) writeOldest() error {
+	g := w.pending[0]
+	w.pending = w.pending[1:]
+	if err := g.encoding.Wait(); err != nil {
+		return err
+	}
+	for i := range g.columns {
+		c := &g.columns[i]
+		at := max(w.at, int64(len(magic)))
+		if c.data += at; c.dict >= 0 {
+			c.dict += at
+		}
+		if err := w.write(g.pages[i]); err != nil {
+			return err
+		}
+	}
+	w.groups, w.rows, w.spare = append(w.groups, g.rowGroup), w.rows+g.rows, append(w.spare, g.pages)
+	return nil
+}
+
+// Close writes the rest of the rows, and the footer.
+func (w *Writer) Close() (err error) {
+	defer w.Abort()
+	if w.current != nil {
+		err = w.flush()
+	}
+	for err == nil && len(w.pending) > 0 {
+		err = w.writeOldest()
+	}
+	if err != nil {
+		return err
 	}
 	b := w.footer()
 	b = append(binary.LittleEndian.AppendUint32(b, uint32(len(b))), magic...)
 	return w.write(b)
+}
+
+// Abort returns when nothing reads the vectors any more. It does nothing after Close.
+func (w *Writer) Abort() {
+	for _, g := range w.pending {
+		_ = g.encoding.Wait() // nobody wants the file
+	}
+	w.current, w.pending = nil, nil
 }
 
 // write writes b, after the magic if it is the first.
@@ -97,107 +193,6 @@ func (w *Writer) write(b []byte) error {
 	n, err := w.w.Write(b)
 	w.at += int64(n)
 	return err
-}
-
-// flush writes a row group. All columns are encoded at the same time.
-func (w *Writer) flush() error {
-	g := rowGroup{rows: int64(w.builders[0].Len()), columns: make([]columnChunk, len(w.fields))}
-	pages := make([][]byte, len(w.fields))
-	var all task.Group
-	for i, b := range w.builders {
-		all.Go(func() error {
-			a := b.Finish()
-			if d := w.dicts[i]; d != nil {
-				a.Dict = d.Dict()
-			}
-			g.columns[i].codec, g.columns[i].kind = w.codec, w.physical(i)
-			pages[i] = g.columns[i].encode(a)
-			return nil
-		})
-	}
-	if err := all.Wait(); err != nil {
-		return err
-	}
-	for i := range g.columns {
-		c := &g.columns[i]
-		at := max(w.at, int64(len(magic)))
-		if c.data += at; c.dict >= 0 {
-			c.dict += at
-		}
-		if err := w.write(pages[i]); err != nil {
-			return err
-		}
-	}
-	w.groups, w.rows = append(w.groups, g), w.rows+g.rows
-	w.begin()
-	return nil
-}
-
-// encode returns the pages of a column chunk, and describes them in c, with offsets relative to the
-// first page. c.dict is -1 if there is no dictionary.
-func (c *columnChunk) encode(a *column.Array) []byte {
-	s := a.Stats
-	c.values, c.dict = int64(a.N), -1
-	c.stats = statistics{nulls: s.Nulls, min: c.narrow(plainValue(s.Min)), max: c.narrow(plainValue(s.Max))}
-	dict, codes, strings := dictionaryOf(a)
-	var b []byte
-	if dict != nil {
-		c.dict = 0
-		b = c.page(b, dictionaryPage, plain, strings, c.narrow(dict))
-	}
-	c.data = int64(len(b))
-	body := appendLevels(nil, a)
-	e := plain
-	if dict != nil {
-		e = rleDictionary
-		body = appendCodes(body, codes, strings)
-	} else {
-		at := len(body)
-		body = appendPlain(body, a)
-		body = body[:at+len(c.narrow(body[at:]))]
-	}
-	b = c.page(b, dataPage, e, a.N, body)
-	c.size = int64(len(b))
-	return b
-}
-
-// narrow cuts values of 64 bits to 32, in place, if the column is stored so.
-func (c *columnChunk) narrow(values []byte) []byte {
-	if c.kind != int32s {
-		return values
-	}
-	for i := range len(values) / 8 {
-		copy(values[4*i:], values[8*i:][:4])
-	}
-	return values[:len(values)/2]
-}
-
-var kinds = [...]physical{column.Bool: boolean, column.Int: int64s, column.Float: doubles, column.String: byteArrays}
-
-// page appends a page and its header to b.
-func (c *columnChunk) page(b []byte, kind pageKind, e encoding, values int, body []byte) []byte {
-	packed := c.codec.pack(body)
-	t := thriftWriter{b: b}
-	t.begin()
-	t.int32(1, int(kind))
-	t.int32(2, len(body))
-	t.int32(3, len(packed))
-	t.int32(4, int(int32(crc32.ChecksumIEEE(packed))))
-	id := 5
-	if kind == dictionaryPage {
-		id = 7
-	}
-	t.group(id, func() {
-		t.int32(1, values)
-		t.int32(2, int(e))
-		if kind == dataPage {
-			t.int32(3, int(rle))
-			t.int32(4, int(rle))
-		}
-	})
-	t.end()
-	c.plain += int64(len(t.b)-len(b)) + int64(len(body))
-	return append(t.b, packed...)
 }
 
 // footer returns the FileMetaData.

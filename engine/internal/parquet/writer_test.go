@@ -16,7 +16,16 @@ import (
 	"github.com/apache/arrow-go/v18/parquet/pqarrow"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
 )
+
+func vectorOf(values ...column.Value) *vector.Vec {
+	v := vector.Make(values[0].Type, len(values))
+	for i, x := range values {
+		v.Set(i, x)
+	}
+	return v
+}
 
 // TestOthersReadOurFiles writes each type with few and with many values, and with NULLs.
 func TestOthersReadOurFiles(t *testing.T) {
@@ -51,16 +60,18 @@ func TestOthersReadOurFiles(t *testing.T) {
 	}
 	var b bytes.Buffer
 	w := NewWriter(&b, fields)
-	for lo := 0; lo < rows; {
-		hi := min(rows, lo+w.Room())
-		if err := w.Append(func(i int, b *column.Builder) {
-			for _, v := range columns[i][lo:hi] {
-				b.Append(v)
+	for lo := 0; lo < rows; lo += 1001 {
+		vecs := make([]*vector.Vec, len(fields))
+		for i := range vecs {
+			vecs[i] = vectorOf(columns[i][lo:min(rows, lo+1001)]...)
+			if vecs[i].Type == column.String && lo%3 == 0 {
+				coded := vecs[i].Coded()
+				vector.Load(vecs[i], coded, 0, coded.N, nil)
 			}
-		}); err != nil {
+		}
+		if err := w.Write(vecs); err != nil {
 			t.Fatal(err)
 		}
-		lo = hi
 	}
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
@@ -97,6 +108,16 @@ func TestOthersReadOurFiles(t *testing.T) {
 		if got, err := texts(ours, i); err != nil || !slices.Equal(got, want) {
 			t.Errorf("column %s: we read other values: %v", f.Name, err)
 		}
+		for chunk := range ours.Chunks() {
+			values := slices.Clone(columns[i][chunk*column.ChunkRows:][:ours.ChunkRows(chunk)])
+			values = slices.DeleteFunc(values, func(v column.Value) bool { return !v.Valid })
+			s := ours.ChunkStats(chunk, i)
+			// The reader does not trust the number of NULLs of a FLOAT, since NaN becomes NULL.
+			if f.Type != column.Float && s.Rows-s.Nulls != int64(len(values)) || len(values) > 0 &&
+				(s.Min != slices.MinFunc(values, column.Value.Compare) || s.Max != slices.MaxFunc(values, column.Value.Compare)) {
+				t.Errorf("column %s, row group %d: the statistics are %+v", f.Name, chunk, s)
+			}
+		}
 	}
 }
 
@@ -108,16 +129,11 @@ func TestDamagedPagesAreFound(t *testing.T) {
 		var b bytes.Buffer
 		w := NewWriter(&b, fields)
 		w.Compress(compression)
-		if err := w.Append(func(i int, b *column.Builder) {
-			for row := range 20 {
-				if fields[i].Type == column.Int {
-					b.Append(column.IntValue(int64(row * row)))
-				} else {
-					b.Append(column.StringValue(fmt.Sprint("text ", row%3)))
-				}
+		for row := range 20 {
+			n, s := column.IntValue(int64(row*row)), column.StringValue(fmt.Sprint("text ", row%3))
+			if err := w.Write([]*vector.Vec{vectorOf(n), vectorOf(s)}); err != nil {
+				t.Fatal(err)
 			}
-		}); err != nil {
-			t.Fatal(err)
 		}
 		if err := w.Close(); err != nil {
 			t.Fatal(err)
