@@ -185,6 +185,7 @@ func (r *Rows) Write(w io.Writer, o WriteOptions) (rows int64, err error) {
 	if err != nil || len(r.Columns()) == 0 {
 		return 0, cmp.Or(err, r.Err())
 	}
+	defer r.inside().Hold()()
 	left := cmp.Or(o.MaxRows, math.MaxInt64)
 	next := func() (*vector.Batch, error) {
 		if left <= 0 || !r.nextBatch() {

@@ -38,6 +38,7 @@ func (r *Result) Export(ctx context.Context, st *sql.Copy) (*Result, error) {
 }
 
 func (r *Result) export(ctx context.Context, st *sql.Copy) (rows int64, err error) {
+	defer r.Hold()()
 	o := st.Options
 	o.Kinds, o.Times = r.Kinds, r.TypedTimes(st.Times)
 	if objstore.Is(st.Path.Name) {

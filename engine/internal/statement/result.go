@@ -98,6 +98,19 @@ func (r *Result) finish() {
 	}
 }
 
+// Hold retains the tables of the statement beyond its last row, for batches that are still read
+// then. The caller must call release.
+func (r *Result) Hold() (release func()) {
+	end := r.End
+	r.End = nil
+	return func() {
+		if r.End = end; r.Batches == nil && end != nil {
+			r.End = nil
+			end()
+		}
+	}
+}
+
 // warnOf adds warnings for the losses of the statement: at once if it has ended, and else after
 // its last row.
 func (r *Result) warnOf(losses *loss.Tally) {
