@@ -15,18 +15,9 @@ import (
 // an empty field, and the empty string is "".
 func newCSV(w io.Writer, columns []column.Field, o Options) (Writer, error) {
 	separator := cmp.Or(o.Delimiter, ',')
-	quoted := "\"\r\n" + string([]byte{separator})
-	special := special(quoted)
 	return newDelimited(w, columns, o, separator, func(b []byte, s string) []byte {
-		switch {
-		case s == o.Null || s == "":
-			return appendQuoted(b, s)
-		case index(s, special) == len(s):
-			return append(b, s...)
-		case strings.ContainsAny(s, quoted):
-			return appendQuoted(b, s)
-		}
-		return appendValid(b, s)
+		quote, splits, ascii := scanField(s, separator)
+		return appendField(b, s, quote || splits || s == o.Null || s == "", quote, ascii)
 	})
 }
 
@@ -35,16 +26,9 @@ func newCSV(w io.Writer, columns []column.Field, o Options) (Writer, error) {
 // both empty fields.
 func newTSV(w io.Writer, columns []column.Field, o Options) (Writer, error) {
 	separator := cmp.Or(o.Delimiter, '\t')
-	quoted := "\r\n" + string([]byte{separator})
-	special := special(quoted + `"`)
 	return newDelimited(w, columns, o, separator, func(b []byte, s string) []byte {
-		switch {
-		case index(s, special) == len(s):
-			return append(b, s...)
-		case strings.HasPrefix(s, `"`) || strings.ContainsAny(s, quoted):
-			return appendQuoted(b, s)
-		}
-		return appendValid(b, s)
+		quote, splits, ascii := scanField(s, separator)
+		return appendField(b, s, splits || quote && s[0] == '"', quote, ascii)
 	})
 }
 
@@ -85,18 +69,22 @@ func newDelimited(w io.Writer, columns []column.Field, o Options, separator byte
 	return t, nil
 }
 
-// appendQuoted appends s in quotes, and doubles the quotes in s.
-func appendQuoted(b []byte, s string) []byte {
-	b = append(b, '"')
-	for {
-		before, after, found := strings.Cut(s, `"`)
-		b = appendValid(b, before)
-		if !found {
-			return append(b, '"')
-		}
-		b = append(b, `""`...)
-		s = after
+// appendField appends s as valid UTF-8. If quoted is set, it appends s in quotes, and doubles those
+// in s.
+func appendField(b []byte, s string, quoted, hasQuote, ascii bool) []byte {
+	if !ascii {
+		s = validText(s)
 	}
+	if !quoted {
+		return append(b, s...)
+	}
+	for b = append(b, '"'); hasQuote; {
+		at := strings.IndexByte(s, '"')
+		if hasQuote = at >= 0; hasQuote {
+			b, s = append(append(b, s[:at+1]...), '"'), s[at+1:]
+		}
+	}
+	return append(append(b, s...), '"')
 }
 
 // isFormula reports whether a spreadsheet would run a string instead of showing it. It may do that

@@ -3,12 +3,13 @@ package format
 import (
 	"cmp"
 	"context"
+	"encoding/binary"
 	"io"
 	"runtime"
 	"strconv"
-	"strings"
 	"sync"
 	"unicode/utf8"
+	"unsafe"
 
 	"golang.org/x/sync/semaphore"
 
@@ -75,26 +76,30 @@ func (t *text) flush() error {
 type textPart struct {
 	columns []*vector.Vec
 	rows    int
-	bytes   int64 // of the batch, taken from the room for all
-	b       []byte
-	made    int // rows in b; the others would take much memory
+	bytes   int64   // of the batch, taken from the room for all
+	b       *[]byte // from partBuffers
+	made    int     // rows in b; the others would take much memory
 	err     error
 	done    chan struct{} // closed when b is complete
 }
 
 const (
-	partBytes = 4 * textBytes // amount of text of a batch that is made in advance
-	partsRoom = 16 << 20      // bytes of the batches that wait or are written
+	partBytes = 16 * textBytes // amount of text of a batch that is made in advance
+	partsRoom = 16 << 20       // bytes of the batches that wait or are written
 )
 
-func (t *text) part(b *vector.Batch, bytes int64) *textPart {
+var partBuffers = sync.Pool{New: func() any { return new([]byte) }}
+
+func (t *text) part(formatting *sync.WaitGroup, b *vector.Batch, bytes int64) *textPart {
 	p := &textPart{rows: b.Len(), bytes: bytes, done: make(chan struct{})}
-	task.Go(new(sync.WaitGroup), func() error {
+	task.Go(formatting, func() error {
 		p.columns = columnsOf(b)
-		p.b = make([]byte, 0, partBytes/2)
-		for ; p.made < p.rows && len(p.b) < partBytes; p.made++ {
-			p.b = t.row(append(p.b, t.between...), p.columns, p.made)
+		p.b = partBuffers.Get().(*[]byte)
+		text, row := (*p.b)[:0], 0
+		for ; row < p.rows && len(text) < partBytes; row++ {
+			text = t.row(append(text, t.between...), p.columns, row)
 		}
+		*p.b, p.made = text, row
 		return nil
 	}, func(err error) {
 		p.err = err
@@ -106,9 +111,10 @@ func (t *text) part(b *vector.Batch, bytes int64) *textPart {
 // writeAll writes the batches that next returns. The text of several is made at the same time.
 // There must have been a row before them.
 func (t *text) writeAll(next func() (*vector.Batch, error)) (rows int64, err error) {
-	parts, room := make(chan *textPart, runtime.GOMAXPROCS(0)), semaphore.NewWeighted(partsRoom)
+	parts, room := make(chan *textPart, 4*runtime.GOMAXPROCS(0)), semaphore.NewWeighted(partsRoom)
 	g, ctx := task.WithContext(context.Background()) // ends when the output fails
 	g.Go(func() error { return t.writeParts(parts, room) })
+	var formatting sync.WaitGroup
 	for err == nil {
 		var b *vector.Batch
 		if b, err = next(); b == nil || err != nil {
@@ -120,11 +126,12 @@ func (t *text) writeAll(next func() (*vector.Batch, error)) (rows int64, err err
 		}
 		rows += int64(b.Len())
 		select {
-		case parts <- t.part(b, n):
+		case parts <- t.part(&formatting, b, n):
 		case <-ctx.Done():
 		}
 	}
 	close(parts)
+	formatting.Wait()
 	return rows, cmp.Or(g.Wait(), err)
 }
 
@@ -134,8 +141,11 @@ func (t *text) writeParts(parts <-chan *textPart, room *semaphore.Weighted) erro
 		if <-p.done; p.err != nil {
 			return p.err
 		}
-		if _, err := t.w.Write(p.b); err != nil {
+		if _, err := t.w.Write(*p.b); err != nil {
 			return err
+		}
+		if cap(*p.b) <= 2*partBytes {
+			partBuffers.Put(p.b)
 		}
 		if err := t.write(p.columns, p.made, p.rows); err != nil {
 			return err
@@ -159,32 +169,37 @@ func appendValue(b []byte, v *vector.Vec, i int, str func(b []byte, s string) []
 	return str(b, v.Text(i))
 }
 
-// appendValid appends s, with U+FFFD for each byte that is not valid UTF-8.
-func appendValid(b []byte, s string) []byte {
+// validText returns s with U+FFFD for each byte that is not valid UTF-8.
+func validText(s string) string {
 	if utf8.ValidString(s) {
-		return append(b, s...)
+		return s
 	}
-	for _, r := range s {
-		b = utf8.AppendRune(b, r)
-	}
-	return b
+	return string([]rune(s))
 }
 
-// special is the set of the bytes in chars, and of all that are not ASCII.
-func special(chars string) *[256]bool {
-	var set [256]bool
-	for i := range set {
-		set[i] = i >= utf8.RuneSelf || strings.IndexByte(chars, byte(i)) >= 0
+// scanField reports whether s has a quote, whether it has the separator or a line break, and
+// whether it is all ASCII. It looks at eight bytes at a time.
+func scanField(s string, separator byte) (quote, splits, ascii bool) {
+	const ones, highs = 0x0101010101010101, 0x8080808080808080
+	b, w := unsafe.Slice(unsafe.StringData(s), len(s)), uint64(0)
+	switch {
+	case len(b) >= 8:
+		w = binary.LittleEndian.Uint64(b[len(b)-8:])
+	case len(b) >= 4:
+		w = uint64(binary.LittleEndian.Uint32(b))<<32 | uint64(binary.LittleEndian.Uint32(b[len(b)-4:]))
+	case len(b) > 0:
+		w = uint64(b[0])*ones<<16 | uint64(b[len(b)/2])<<8 | uint64(b[len(b)-1])
+	default:
+		return false, false, true
 	}
-	return &set
-}
-
-// index returns the index of the first byte of s that is in set, or len(s) if there is none.
-func index(s string, set *[256]bool) int {
-	for i := range len(s) {
-		if set[s[i]] {
-			return i
+	var quotes, splitters, all uint64
+	for separators := uint64(separator) * ones; ; b = b[8:] {
+		// x-ones has a high bit that x lacks if, and only if, a byte of x is zero.
+		q, d, n, r := w^('"'*ones), w^separators, w^('\n'*ones), w^('\r'*ones)
+		quotes, splitters, all = quotes|(q-ones)&^q, splitters|(d-ones)&^d|((n-ones)|(r-ones))&^w, all|w
+		if len(b) <= 8 {
+			return quotes&highs != 0, splitters&highs != 0, all&highs == 0
 		}
+		w = binary.LittleEndian.Uint64(b)
 	}
-	return len(s)
 }
