@@ -18,6 +18,7 @@ import (
 // hashIndex is the index of build rows by their keys.
 type hashIndex struct {
 	layout *key.Layout
+	ranks  ranks   // dense: if not nil, the slot of a key is the rank of its index
 	unique []int32 // if no two rows share a key, this replaces the table: see newUnique
 	table  table
 	keys   [][]uint64 // packed: the words of the keys, by word and position in the table
@@ -49,22 +50,26 @@ func (o *operands) encoder(memory *key.Account) key.Encoder {
 	return e
 }
 
-// sparse is the number of slots for each row up to which keys are used as slots, without hashing.
-const sparse = 8
+// Keys are not hashed if there are few possible ones for each row: up to sparse they are used as
+// slots, and up to sparseRanks their ranks are.
+const sparse, sparseRanks = 8, 256
 
 // newHashIndex returns the index of the rows of all, which have n rows together.
 func (j *Join) newHashIndex(ctx context.Context, all []*vector.Batch, n int) (*hashIndex, error) {
 	comps := j.survey.Components()
 	x := &hashIndex{probe: j.probeKeys}
 	slots, _ := key.Slots(comps)
-	if slots != 0 && slots <= min(uint64(sparse*n+1<<16), math.MaxUint32) {
-		x.layout = key.DenseLayout(comps)
+	var rankBytes int64
+	if slots != 0 && slots <= min(uint64(sparseRanks*n+1<<18), math.MaxUint32-64) {
+		if x.layout = key.DenseLayout(comps); slots > uint64(sparse*n+1<<16) {
+			rankBytes, slots = int64(slots/4), uint64(n)
+		}
 	} else {
 		x.layout = key.PackedLayout(comps)
 		width := max(bits.Len(uint(n)), 1)
 		x.shift, slots = uint(64-width), 1<<width
 	}
-	if err := j.builders[0].memory.Use(5*int64(slots) + int64(n)*int64(8+16*x.layout.Words)); err != nil {
+	if err := j.builders[0].memory.Use(rankBytes + 5*int64(slots) + int64(n)*int64(8+16*x.layout.Words)); err != nil {
 		return nil, err
 	}
 	at := column.MakeHuge[uint32](n)
@@ -110,6 +115,12 @@ func (j *Join) newHashIndex(ctx context.Context, all []*vector.Batch, n int) (*h
 	if err != nil {
 		return nil, err
 	}
+	if rankBytes > 0 {
+		if x.ranks, err = newRanks(ctx, at, x.layout.Slots, j.threads); err != nil {
+			return nil, err
+		}
+		slots = uint64(x.ranks.used())
+	}
 	if x.layout.Dense {
 		if x.unique, err = newUnique(ctx, at, int(slots), j.threads); x.unique != nil || err != nil {
 			return x, err
@@ -152,6 +163,15 @@ func (x *hashIndex) slots(enc *key.Encoder, at []uint32) {
 	}
 }
 
+// encode is enc.Encode for probe rows. In a dense layout, enc.Off then has their slots.
+func (x *hashIndex) encode(enc *key.Encoder, b *vector.Batch) error {
+	err := enc.Encode(x.layout, b)
+	if err == nil && x.ranks != nil {
+		x.ranks.replace(enc.Off, x.ranks.used())
+	}
+	return err
+}
+
 func (x *hashIndex) search(m *key.Account) search {
 	if x.unique != nil {
 		return &uniqueSearch{hashIndex: x, enc: x.probe.encoder(m)}
@@ -172,7 +192,7 @@ type keySearch struct {
 
 func (s *keySearch) begin(b *vector.Batch) error {
 	n := b.Len()
-	if err := s.enc.Encode(s.layout, b); err != nil {
+	if err := s.encode(&s.enc, b); err != nil {
 		return err
 	}
 	s.row, s.rows = 0, append(s.rows[:0], each[:n]...)

@@ -46,7 +46,7 @@ type uniqueSearch struct {
 }
 
 func (s *uniqueSearch) begin(b *vector.Batch) error {
-	err := s.enc.Encode(s.layout, b)
+	err := s.encode(&s.enc, b)
 	s.slots = s.enc.Off
 	return err
 }
