@@ -25,8 +25,11 @@ const (
 	maxSparseRows = 1 << 12
 	// maxRemoteSparseRows is the same for a scan on other nodes, whose dropped rows need not travel.
 	maxRemoteSparseRows = 1 << 19
-	// setBytes and sparseBytes are the maximum memory per number in a dense and in a sparse set.
-	setBytes, sparseBytes = 8, 160
+	// sparseBytes is the maximum memory per number in a sparse set.
+	sparseBytes = 160
+	// A filter is a bitmap if that takes up to bitmapBytes for each build row, or if it fits in
+	// cachedBytes and has fewer bytes than the scan has rows.
+	bitmapBytes, cachedBytes = 32, 1 << 20
 )
 
 // runtimeFilter is a condition for a scan, and the fraction of the values that passes it.
@@ -49,8 +52,10 @@ func (q *query) addRuntimeFilters(j *join.Join, probe plan.Node, memory *Memory)
 				maxSparse := maxSparseRows
 				if plan.Has[*plan.Remote](probe) {
 					maxSparse = max(maxSparse, int(min(s.Rows()/16, maxRemoteSparseRows)))
+				} else if _, ok := s.Table.(interface{ Decodes() }); ok { // dropped rows are not decoded
+					maxSparse = max(maxSparse, int(min(s.Rows()/128, maxRemoteSparseRows)))
 				}
-				in = valuesOf(build, k, maxValues, maxSparse, memory)
+				in = valuesOf(build, k, maxValues, maxSparse, min(s.Rows(), cachedBytes), memory)
 			}
 			if in.List == nil && in.Set == nil || in.Set != nil && float64(in.Set.Len()) > maxValues {
 				return
@@ -76,26 +81,23 @@ func (q *query) addRuntimeFilters(j *join.Join, probe plan.Node, memory *Memory)
 
 // valuesOf returns an In with the values of a build column, which may be an INT or have a
 // dictionary. It returns an empty In for other columns, if there are too many values, and if memory
-// has no room for them. maxSparse limits the rows if their keys are sparse.
-func valuesOf(build *vector.Batch, k join.KeyColumns, most float64, maxSparse int, memory *Memory) *plan.In {
+// has no room for them. maxSparse limits the rows if their keys are sparse, unless their bitmap
+// has at most cheapBytes.
+func valuesOf(build *vector.Batch, k join.KeyColumns, most float64, maxSparse int, cheapBytes int64, memory *Memory) *plan.In {
 	a, _, _, encoded := build.Array(k.Build)
 	switch {
 	case encoded && a.Type == column.Int:
-		lo, hi, size := k.Lo, k.Hi, int64(setBytes)
-		if words := (uint64(hi) - uint64(lo)) / bitsPerRow; words > uint64(a.N) {
-			if size = sparseBytes; a.N > maxSparse {
-				break
-			}
-			if words > sparseBytes/16*uint64(a.N) { // else a window is faster, and fits in that size
-				lo, hi = 1, 0
-			}
+		bytes := int64((uint64(k.Hi) - uint64(k.Lo)) / 8)
+		if bytes <= max(bitmapBytes*int64(a.N), cheapBytes) && memory.Grow(bytes, "a join") == nil {
+			numbers := set.NewCollector(k.Lo, k.Hi)
+			CollectInts(numbers, build, k.Build)
+			return &plan.In{Set: numbers.Set()}
 		}
-		if memory.Grow(size*int64(a.N), "a join") != nil {
-			break
+		if a.N <= maxSparse && memory.Grow(sparseBytes*int64(a.N), "a join") == nil {
+			numbers := set.NewCollector(1, 0)
+			CollectInts(numbers, build, k.Build)
+			return &plan.In{Set: set.Union(numbers)}
 		}
-		numbers := set.NewCollector(lo, hi)
-		CollectInts(numbers, build, k.Build)
-		return &plan.In{Set: set.Union(numbers)}
 	case encoded && a.Dict != nil:
 		return &plan.In{List: usedStrings(build, k.Build, a, int(min(most, maxFilterStrings)))}
 	}

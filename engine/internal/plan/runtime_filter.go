@@ -20,10 +20,29 @@ func PushRuntimeFilter(n Node, col int, f func(s *Scan, col int)) {
 	case *Window:
 		passes = n.byPartition(ColumnsOf(n)[col])
 	case *Join: // a row that loses its match in an outer join gets NULLs, so it is dropped, too
-		passes = n.Kind == Inner || col < widthOf(n.Left)
+		if passes = n.Kind == Inner || col < widthOf(n.Left); passes && n.Kind != Single {
+			n.pushToBuildSide(col, f)
+		}
 	}
 	if passes && s.Column() >= 0 {
 		PushRuntimeFilter(s.Input, s.Column(), f)
+	}
+}
+
+// pushToBuildSide is PushRuntimeFilter for the build columns that must equal col, if that is a
+// column of the probe side. Build rows with other values could match only rows that are dropped.
+func (n *Join) pushToBuildSide(col int, f func(s *Scan, col int)) {
+	keys, _ := n.Keys()
+	for _, k := range keys {
+		l, _ := k.Left.(*Column)
+		r, _ := k.Right.(*Column)
+		switch {
+		case l == nil || r == nil:
+		case n.BuildLeft && col == widthOf(n.Left)+r.Index:
+			PushRuntimeFilter(n.Left, l.Index, f)
+		case !n.BuildLeft && col == l.Index:
+			PushRuntimeFilter(n.Right, r.Index, f)
+		}
 	}
 }
 

@@ -96,6 +96,14 @@ const containerBytes = 100
 // the copy that it makes to add some more.
 func (c *Collector) Bytes() int64 { return 8*int64(cap(c.pending)) + 3*c.bytes }
 
+// Set is Union for c alone, but keeps the dense form however few numbers lie within the bounds.
+func (c *Collector) Set() *Set {
+	if c.pending == nil {
+		return &Set{dense: c.dense}
+	}
+	return Union(c)
+}
+
 // Union returns the set of the numbers in all Collectors, which must have been made with the same
 // bounds. The Collectors cannot be used afterwards.
 func Union(cs ...*Collector) *Set {
