@@ -2,6 +2,7 @@ package exec
 
 import (
 	"context"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
@@ -17,14 +18,14 @@ const sampleWindows = 8
 const sampleRoom = 1 << 20
 
 // Sample is a plan.Sampler. It runs the filter of s over rows from all parts of the table, but only
-// from chunks that are on this node and fit in memory. It does not run functions of the user's
-// program.
+// from chunks that are on this node and fit in memory. Of a file it decodes one chunk. It does not
+// run functions of the user's program.
 func Sample(ctx context.Context, s *plan.Scan) (part float64, ok bool) {
 	var read, cols []int // of the scan, and of its table
 	plan.Walk(s.Filter, func(e plan.Expr) bool {
 		c, is := e.(*plan.Call)
 		_, subquery := e.(*plan.Subquery)
-		if x, is := e.(*plan.Column); is {
+		if x, is := e.(*plan.Column); is && !slices.Contains(read, x.Index) {
 			read, cols = append(read, x.Index), append(cols, s.Cols[x.Index])
 		}
 		ok = ok || subquery || is && (c.Func.IsUser() || c.Func.Varies != function.Never)
@@ -36,6 +37,12 @@ func Sample(ctx context.Context, s *plan.Scan) (part float64, ok bool) {
 	here, partly := s.Table.(interface{ Has(chunk int) bool })
 	filter, arrays := eval.New(s.Filter), make([]*column.Array, len(s.Cols))
 	chunks, rows, passed := s.ChunkList(), 0, 0
+	total := int(s.Rows())
+	if _, file := s.Table.(interface{ Decodes() }); file {
+		chunks, partly = chunks[len(chunks)/2:][:1], false
+		total = s.Table.ChunkRows(chunks[0])
+	}
+	loaded := -1 // the chunk of arrays
 	for w := range sampleWindows {
 		// The windows lie in the middle of equal ranges of the chunks.
 		at := (2*w + 1) * len(chunks)
@@ -43,12 +50,13 @@ func Sample(ctx context.Context, s *plan.Scan) (part float64, ok bool) {
 		if partly && !here.Has(chunk) || !fitsStatement(ctx, s, chunk, cols...) {
 			continue
 		}
-		for _, i := range read {
+		for k := 0; k < len(read) && chunk != loaded; k++ {
 			var err error
-			if arrays[i], err = s.Column(ctx, chunk, i); err != nil {
+			if arrays[read[k]], err = s.Column(ctx, chunk, read[k]); err != nil {
 				return 0, false
 			}
 		}
+		loaded = chunk
 		all := s.Table.ChunkRows(chunk)
 		lo := all * (at % (2 * sampleWindows)) / (2 * sampleWindows)
 		var b vector.Batch
@@ -56,7 +64,7 @@ func Sample(ctx context.Context, s *plan.Scan) (part float64, ok bool) {
 			// A small table is often sorted, as a calendar is. Windows would miss most of its
 			// ranges.
 			b.SetWindow(arrays, 0, all)
-			b.Select(scattered(all, min(all, max(1, len(chunks)*all*vector.Size/2/int(s.Rows())), vector.Size), w))
+			b.Select(scattered(all, min(all, max(1, len(chunks)*all*vector.Size/2/total), vector.Size), w))
 		}
 		b.Stop = ctx.Err
 		b.Within(vector.ShortRoom(sampleRoom))

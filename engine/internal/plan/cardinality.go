@@ -51,16 +51,20 @@ func Distinct(n Node, e Expr) float64 {
 	return unknownDistinct
 }
 
-// distinct estimates the number of distinct values of column i from the numbers in its chunks.
+// distinct estimates the number of distinct values of column i from the numbers in its chunks. A
+// chunk that does not know its number has as many as its rows and its bounds allow.
 func (n *Scan) distinct(i int) float64 {
 	var rows, values, sum, spans float64
 	chunks := n.ChunkList()
 	for _, chunk := range chunks {
 		s := n.Stats(chunk, i)
-		rows, values, sum = max(rows, float64(s.Rows)), max(values, float64(s.Distinct)), sum+float64(s.Distinct)
-		if s.Min.Valid && s.Max.Valid {
-			spans += float64(s.Max.Int) - float64(s.Min.Int) + 1
+		all, span := float64(n.Table.ChunkRows(chunk)), math.Inf(1)
+		if s.Min.Valid && s.Max.Valid && (s.Min.Type == column.Int || s.Min == s.Max) {
+			span = float64(s.Max.Int) - float64(s.Min.Int) + 1
+			spans += span
 		}
+		d := cmp.Or(float64(s.Distinct), min(all-float64(s.Nulls), span))
+		rows, values, sum = max(rows, all), max(values, d), sum+d
 	}
 	d := population(values, rows)
 	if b := n.bounds(i); b.Min.Valid && b.Min.Type == column.Int {
@@ -89,7 +93,7 @@ func scanOf(n Node, e Expr) (_ *Scan, col int) {
 }
 
 // lacksDistinctCount reports whether e is a column of a table that does not know its number of
-// distinct values, such as a Parquet file. Distinct returns 1 then.
+// distinct values, as many Parquet files do not. Distinct returns an upper bound then.
 func lacksDistinctCount(n Node, e Expr) bool {
 	scan, col := scanOf(n, e)
 	return scan != nil && !slices.ContainsFunc(scan.ChunkList(), func(chunk int) bool { return scan.Stats(chunk, col).Distinct > 0 })
@@ -258,9 +262,9 @@ func (s *estimator) joinRows(n *Join) float64 {
 	match := 1.0 // fraction of the left rows with a match
 	l, r := compositeKey{rows: float64(MaxRows(n.Left))}, compositeKey{rows: float64(MaxRows(n.Right))}
 	for _, k := range keys {
-		both := overlap(BoundsOf(n.Left, k.Left), BoundsOf(n.Right, k.Right))
-		l.keys, r.keys = append(l.keys, s.domainIn(n.Left, k.Left, both)), append(r.keys, s.domainIn(n.Right, k.Right, both))
-		match *= min(1, r.keys[len(r.keys)-1]/l.keys[len(l.keys)-1])
+		d := s.keyDomains(n.Inputs(), []Expr{k.Left, k.Right})
+		l.keys, r.keys = append(l.keys, d[0]), append(r.keys, d[1])
+		match *= min(1, d[1]/d[0])
 	}
 	match = min(match, right/r.distinct())
 	others := math.Pow(defaultSelectivity, float64(len(Conjuncts(rest))))
@@ -314,6 +318,25 @@ func overlap(bounds ...Bounds) float64 {
 		}
 	}
 	return max(hi-lo+1, 1)
+}
+
+// keyDomains returns the domains of keys that must be equal, each over one of ins. A column of
+// which little more is known than its number of rows is taken for a foreign key: it has no more
+// values than any of the others.
+func (s *estimator) keyDomains(ins []Node, keys []Expr) []float64 {
+	bounds, domains := make([]Bounds, len(ins)), make([]float64, len(ins))
+	for i, in := range ins {
+		bounds[i] = BoundsOf(in, keys[i])
+	}
+	for i, in := range ins {
+		domains[i] = s.domainIn(in, keys[i], overlap(bounds...))
+		if scan, col := scanOf(in, keys[i]); lacksDistinctCount(in, keys[i]) && 2*scan.distinct(col) > float64(scan.Rows()) {
+			for k, other := range ins {
+				domains[i] = min(domains[i], Distinct(other, keys[k]))
+			}
+		}
+	}
+	return domains
 }
 
 // domainIn is domain for the key of a join, of which only some values can match. Conditions usually

@@ -105,11 +105,6 @@ func (s *estimator) aggregateBelowJoin(a *Aggregate, j *Join) Node {
 		at[i] += len(first.Names) - width
 	}
 	groups := s.rows(first)
-	for _, k := range first.Keys {
-		if lacksDistinctCount(first.Input, k) { // it may have any value within its bounds
-			groups *= overlap(BoundsOf(first.Input, k))
-		}
-	}
 	if first.Keys == nil || groups > eagerMaxGroups || groups*eagerMinRows > min(s.rows(j), s.rows(first.Input)) {
 		return nil
 	}

@@ -41,14 +41,12 @@ func newJoinGraph(r *region, s *estimator) *joinGraph {
 	}
 	for _, class := range r.classes {
 		var c classDistinct
-		var bounds []Bounds
-		local := func(col int) Expr { return shift(r.columns[col], -slices.Index(r.owners, r.owners[col])) }
-		for _, col := range class {
-			bounds = append(bounds, BoundsOf(r.relations[r.owners[col]], local(col)))
+		ins, keys := make([]Node, len(class)), make([]Expr, len(class))
+		for i, col := range class {
+			ins[i], keys[i] = r.relations[r.owners[col]], shift(r.columns[col], -slices.Index(r.owners, r.owners[col]))
 		}
-		for _, col := range class {
-			owner := r.owners[col]
-			values := math.Log(s.domainIn(r.relations[owner], local(col), overlap(bounds...)))
+		for i, domain := range s.keyDomains(ins, keys) {
+			owner, values := r.owners[class[i]], math.Log(domain)
 			if c.uses&(1<<owner) != 0 {
 				values = min(values, c.values[owner])
 			}

@@ -141,7 +141,7 @@ func (s *estimator) windowToJoin(n Node) Node {
 		}
 		a.Aggs, a.Names = append(a.Aggs, c.Agg), append(a.Names, c.Agg.String())
 	}
-	if s.rows(a) > maxJoinedPartitions {
+	if s.rows(a) > maxJoinedPartitions && !slices.ContainsFunc(a.Keys, func(k Expr) bool { return lacksDistinctCount(a.Input, k) }) {
 		return n
 	}
 	cols := ColumnsOf(j)
