@@ -185,6 +185,9 @@ func (c *Core) runSubqueries(ctx context.Context, n plan.Node, tables *Tables) (
 	if changed {
 		n = n.WithInputs(done)
 	}
+	if f, ok := n.(*plan.Filter); ok && len(plan.Subqueries(f)) > 0 {
+		n = plan.JoinSubqueries(f, func(n plan.Node) plan.Node { return fold(ctx, n) })
+	}
 	needless := len(done) == 1 && plan.MaxRows(done[0]) == 0 // no row will ask for the results
 	var failed error
 	n = plan.MapExprs(n, func(x plan.Expr) plan.Expr {
