@@ -32,6 +32,7 @@ type Aggregation struct {
 	words   int           // of the state in a record
 
 	tableWords int // usually the constant tableWords
+	openSlots  int // the most slots of an open layout; only tests lower it
 	hotRows    int64
 	morsels    []morsel
 	readers    []*reader
@@ -48,7 +49,7 @@ func New(n *plan.Aggregate, threads int, budget column.Budget) (*Aggregation, er
 	if err != nil {
 		return nil, err
 	}
-	a := &Aggregation{program: p, node: n, budget: budget, baseDicts: make(baseDicts, len(p.exprs)), tableWords: tableWords, hotRows: hotMinRows}
+	a := &Aggregation{program: p, node: n, budget: budget, baseDicts: make(baseDicts, len(p.exprs)), tableWords: tableWords, openSlots: maxOpenWords, hotRows: hotMinRows}
 	for w := range threads {
 		a.workers = append(a.workers, a.newWorker(w))
 	}
@@ -68,7 +69,7 @@ func (a *Aggregation) arrange(w *Worker) {
 	}
 	a.active = a.accumulators
 	a.place()
-	first := chooseLayout(comps, a.words, a.rows)
+	first := a.chooseLayout(comps)
 	if !first.Dense && !a.useRows {
 		// Only dense records need the count, because it says which of them exist.
 		a.active = a.accumulators[1:]

@@ -66,28 +66,34 @@ func (g *grouping) add(w *Worker, accumulators []accumulator) error {
 }
 
 func (g *grouping) addDense(w *Worker, accumulators []accumulator) error {
-	if g.hotPlan != nil && w.phase == 0 {
+	slots := w.enc.Reach(g.Layout)
+	if g.hotPlan != nil && w.phase == 0 && slots == g.Slots {
 		return g.addHot(w)
 	}
-	if err := g.makeDense(); err != nil {
+	if err := g.makeDense(slots); err != nil {
 		return err
 	}
-	if g.Slots == 1 {
+	if slots == 1 {
 		return w.updateOne(accumulators, g.dense)
 	}
 	w.enc.Index(g.Layout, w.rows, g.stride)
 	return w.update(accumulators, g.dense, w.enc.Off)
 }
 
-// makeDense makes the full dense records, if there are none.
-func (g *grouping) makeDense() error {
-	if g.dense != nil {
-		return nil
+// makeDense makes the full dense records, so that there are at least slots.
+func (g *grouping) makeDense(slots int) error {
+	n := slots * g.stride
+	if n > cap(g.dense) {
+		size := n
+		if slots > g.Slots { // more will follow
+			size = max(n+n/2, min(4*n, maxDenseWords))
+		}
+		if err := g.memory.Use(8 * int64(size-cap(g.dense))); err != nil {
+			return err
+		}
+		g.dense = append(column.MakeHuge[uint64](size)[:0], g.dense...)
 	}
-	if err := g.memory.Use(8 * int64(g.Slots*g.stride)); err != nil {
-		return err
-	}
-	g.dense = column.MakeHuge[uint64](g.Slots * g.stride)
+	g.dense = g.dense[:max(n, len(g.dense))]
 	return nil
 }
 

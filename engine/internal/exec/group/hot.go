@@ -194,7 +194,7 @@ func (g *grouping) addHot(w *Worker) error {
 	if len(h.rest) == 0 {
 		return nil
 	}
-	if err := g.makeDense(); err != nil {
+	if err := g.makeDense(g.Slots); err != nil {
 		return err
 	}
 	w.enc.Index(g.Layout, w.rows, g.stride)
@@ -297,7 +297,7 @@ func (w *Worker) hotProducts(x, y *key.Values) *key.Values {
 // flushHot adds the hot records to the full ones and clears them.
 func (g *grouping) flushHot(a *Aggregation) error {
 	g.hotRows = 0
-	if err := g.makeDense(); err != nil {
+	if err := g.makeDense(g.Slots); err != nil {
 		return err
 	}
 	g.hotPlan.drain(g.hot, g.Slots, 0, g.Slots, g.dense, g.stride)

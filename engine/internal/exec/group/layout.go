@@ -14,15 +14,22 @@ type layout struct {
 const (
 	maxDenseWords   = 1 << 21
 	maxGuessedSlots = 1 << 16
+	// maxOpenWords is the limit for the records of all workers in an open layout, which has few unused
+	// slots.
+	maxOpenWords = 1 << 25
 )
 
-// chooseLayout returns the layout for components with known ranges. rows is the maximum number of
-// input rows.
-func chooseLayout(comps []key.Component, stateWords int, rows int64) *layout {
-	if fitsDense(comps, stateWords, rows) {
-		return &layout{Layout: key.DenseLayout(comps), stride: stateWords}
+// chooseLayout returns the layout for components with known ranges.
+func (a *Aggregation) chooseLayout(comps []key.Component) *layout {
+	dense := fitsDense(comps, a.words, a.rows)
+	switch {
+	case len(comps) == 1 && a.isText(a.keys[0]) && (dense || comps[0].Interned()):
+		limit := max(maxDenseWords, maxOpenWords/len(a.workers)) / a.words
+		return &layout{Layout: key.OpenLayout(comps[0], min(limit, a.openSlots)), stride: a.words}
+	case dense:
+		return &layout{Layout: key.DenseLayout(comps), stride: a.words}
 	}
-	return packed(key.PackedLayout(comps), stateWords)
+	return packed(key.PackedLayout(comps), a.words)
 }
 
 // packed returns the layout whose records begin with a packed key.

@@ -15,7 +15,7 @@ import (
 type morsel struct {
 	*layout
 	// groups are the groupings of all workers, for a dense layout. The records lo to hi of all are
-	// merged into the first that has any.
+	// merged into the first that has them.
 	groups []*grouping
 	lo, hi int
 	blocks [][]uint64 // packed
@@ -63,8 +63,12 @@ func (a *Aggregation) divideDense(l *layout, groups []*grouping) {
 		}
 		groups = []*grouping{{layout: l}} // without keys, no rows give one row, too
 	}
-	for lo := 0; lo < l.Slots; lo += denseRange {
-		a.morsels = append(a.morsels, morsel{layout: l, groups: groups, lo: lo, hi: min(l.Slots, lo+denseRange)})
+	slots := l.Slots
+	for _, g := range groups {
+		slots = max(slots, len(g.dense)/l.stride)
+	}
+	for lo := 0; lo < slots; lo += denseRange {
+		a.morsels = append(a.morsels, morsel{layout: l, groups: groups, lo: lo, hi: min(slots, lo+denseRange)})
 	}
 }
 
@@ -236,23 +240,22 @@ func (r *reader) readDense(p *morsel) error {
 func (r *reader) mergeDense(p *morsel) []uint64 {
 	var recs []uint64
 	from, to := p.lo*p.stride, p.hi*p.stride
-	for _, g := range p.groups {
-		switch {
-		case g.dense == nil:
-		case recs == nil:
-			recs = g.dense[from:to]
-		default:
-			r.mergeRecords(p.stride, recs, g.dense[from:to])
-		}
-	}
-	if recs == nil {
+	into := slices.IndexFunc(p.groups, func(g *grouping) bool { return len(g.dense) >= to })
+	if into >= 0 {
+		recs = p.groups[into].dense[from:to]
+	} else {
 		r.scratch = key.Resize(r.scratch, to-from)
 		recs = r.scratch
 		clear(recs)
 	}
+	for i, g := range p.groups {
+		if i != into && len(g.dense) > from {
+			r.mergeRecords(p.stride, recs, g.dense[from:min(to, len(g.dense))])
+		}
+	}
 	for _, g := range p.groups {
-		if g.hot != nil {
-			p.hotPlan.drain(g.hot, p.Slots, p.lo, p.hi, recs, p.stride)
+		if g.hot != nil && p.lo < p.Slots {
+			p.hotPlan.drain(g.hot, p.Slots, p.lo, min(p.hi, p.Slots), recs, p.stride)
 		}
 	}
 	return recs
@@ -263,7 +266,7 @@ func (r *reader) mergeRecords(stride int, dst, src []uint64) {
 	// A record without rows is empty.
 	counted := len(r.a.phases) == 1 && r.a.layouts[0].hotPlan == nil && !r.a.merging.Load()
 	r.off = r.off[:0]
-	for o := 0; o < len(dst); o += stride {
+	for o := 0; o < len(src); o += stride {
 		if src[o] != 0 || !counted {
 			r.off = append(r.off, uint32(o))
 		}

@@ -33,6 +33,7 @@ type Worker struct {
 	// positions are the positions of the rows for which the rows of a child's batch stand. They are
 	// nil for other batches.
 	positions []int64
+	split     [2][]int32 // the rows of the batch for each layout
 	sub       vector.Batch
 	argRow    []int32       // rows of the last args; nil for all
 	batch     *vector.Batch // the batch that is being added
@@ -137,11 +138,11 @@ func (w *Worker) add(b *vector.Batch) error {
 	if w.enc.OutOfRange == nil {
 		return w.addTo(0, b)
 	}
-	var rows [2][]int32
+	w.split[0], w.split[1] = w.split[0][:0], w.split[1][:0]
 	for i, bad := range vector.BoolBytes(w.enc.OutOfRange) {
-		rows[bad] = append(rows[bad], int32(i))
+		w.split[bad] = append(w.split[bad], int32(i))
 	}
-	for table, sel := range rows {
+	for table, sel := range w.split {
 		if len(sel) == 0 {
 			continue
 		}
@@ -151,7 +152,7 @@ func (w *Worker) add(b *vector.Batch) error {
 		if err := w.load(&w.sub, w.a.keys); err != nil {
 			return err
 		}
-		if err := w.enc.Check(w.a.layouts[table].Layout, len(sel)); err != nil {
+		if err := w.enc.Subset(w.a.layouts[table].Layout, sel); err != nil {
 			return err
 		}
 		if err := w.addTo(table, &w.sub); err != nil {

@@ -78,6 +78,9 @@ func (c *Component) guess(o *Operand) {
 	c.grow(3*width + 32)
 }
 
+// Interned reports whether c is a STRING without a base dictionary.
+func (c *Component) Interned() bool { return c.ids != nil && c.ids.codes == 0 }
+
 // codes returns the number of codes, or 0 if there are 2^64 or more.
 func (c *Component) codes() uint64 {
 	if c.span == 0 || !c.nullable {

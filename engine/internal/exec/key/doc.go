@@ -14,6 +14,13 @@
 // An [Encoder] computes the keys of a batch. Two rows have the same key if, and only if, their
 // values are equal. A row is out of range if one of its values has no code.
 //
+// # Strings
+//
+// The codes of the first dictionary are ids as they are. All other strings are interned in one hash
+// table that the workers share, a batch at a time and without a lock for each string. The strings
+// of the first dictionary enter it only when another string appears. Of any other dictionary, only
+// the entries that rows have are looked up, each once.
+//
 // # Ranges
 //
 // Codes are small if the ranges of the values are known. An operator that must encode the first row

@@ -117,10 +117,43 @@ func (e *Encoder) number(c *Component, i int) (err error) {
 	e.numbers[i] = nil
 	if o := e.Operands[c.operand]; o.All.Dict == nil || o.All.Dict != c.ids.baseDict {
 		// If most strings are interned, copies would free little of the text that they are borrowed from.
+		// The dictionary of a vector may be that of a single chunk.
 		w := e.interns[i]
-		e.numbers[i], err = w.numbers(&o.All, o.Null, e.CopyStrings || o.Borrowed && !(o.dense && 2*w.added > w.rows))
+		borrowed := o.Borrowed || o.array == nil && o.All.Dict != nil
+		e.numbers[i], err = w.numbers(&o.All, o.Null, e.CopyStrings || borrowed && !(o.dense && 2*w.added > w.rows))
+		w.whole = e.numbers[i]
 	}
 	return err
+}
+
+// Subset takes the place of Check when the operands have loaded some rows of the batch that was
+// checked last, which are all in the range of l. It looks up no string again.
+func (e *Encoder) Subset(l *Layout, rows []int32) error {
+	e.OutOfRange = nil
+	for i, w := range e.interns {
+		if w == nil {
+			continue
+		}
+		if e.numbers[i] != nil && w.whole != nil {
+			e.numbers[i] = pick(&w.subset, w.whole, rows)
+			continue
+		}
+		if err := e.number(&l.Comps[i], i); err != nil {
+			return err
+		}
+		w.whole = nil
+	}
+	return nil
+}
+
+// Reach returns a number that is larger than the index of any row so far in l, a dense layout. It
+// exceeds Slots only if l is open.
+func (e *Encoder) Reach(l *Layout) int {
+	if !l.Open() {
+		return l.Slots
+	}
+	c := &l.Comps[0]
+	return max(l.Slots, int(min(c.ids.issued(), c.span)+c.base()))
 }
 
 // checkRange marks as out of range the rows that are not NULL and whose value is not one of the

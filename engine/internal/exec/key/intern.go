@@ -3,18 +3,24 @@ package key
 import (
 	"errors"
 	"hash/maphash"
-	"strings"
+	"math/bits"
+	"slices"
 	"sync"
+	"sync/atomic"
+	"weak"
 
 	"github.com/eau2db/eau2/column"
 )
 
 const (
-	internShards = 64
-	internCache  = 1 << 10
-	maxStringID  = 1<<32 - 2
-	unknownID    = 1<<32 - 1
-	stringCost   = 72 // bytes for an interned string, besides its text
+	maxStringID = 1<<32 - 2
+	unknownID   = 1<<32 - 1
+	pageIDs     = 1 << 8 // ids that a worker takes at a time
+	// probeRows is the number of strings whose cache misses overlap. What they load stays in the
+	// cache until it is used.
+	probeRows       = 1 << 8
+	cachedSlots     = 1 << 15 // a table of up to so many slots needs no prefetching
+	maxTranslations = 32
 )
 
 // stringSeed protects against hash flooding.
@@ -23,7 +29,8 @@ var stringSeed = maphash.MakeSeed()
 var errTooManyStrings = errors.New("more than 4 billion different strings in one key")
 
 // stringIDs interns the strings of a key, for all workers. The first ids are the codes of a
-// dictionary. All other strings get the next ids. Equal strings always have the same id.
+// dictionary. All other strings get the next ids, with few gaps. Equal strings always have the same
+// id.
 type stringIDs struct {
 	baseDict *column.Dict // the dictionary whose codes are the first ids; may be nil
 	codes    uint32       // number of codes that baseDict and the dictionaries that extend it can have here
@@ -31,13 +38,31 @@ type stringIDs struct {
 	// using the stringIDs when this changes.
 	complete bool
 
-	seed   sync.Once // of start, before the first string that is not in latest
-	shards [internShards]internShard
+	// growing is held for reading while a batch is looked up and inserted, and for writing to replace
+	// slots and pages.
+	growing sync.RWMutex
+	// slots is a hash table with linear probing, which workers fill by compare-and-swap. A slot has the
+	// upper half of the hash of a string, and its id plus 1. So the table grows without a look at its
+	// strings.
+	slots []uint64
+	pages []*[pageIDs]string // the strings with the ids from codes on
+	taken atomic.Int64       // pages that workers have taken; changed under mu
 
-	mu     sync.Mutex                // guards the fields below
-	latest *column.Dict              // baseDict, or a dictionary that extends it
-	seeded bool                      // latest does not change any more
-	trans  map[*column.Dict][]uint32 // ids for the codes of other dictionaries
+	nextCode atomic.Int64   // the first code of latest that no worker has begun to insert
+	seeding  sync.WaitGroup // counts the codes that are not inserted yet
+
+	mu     sync.Mutex    // guards the fields below
+	latest *column.Dict  // baseDict, or a dictionary that extends it
+	seeded bool          // latest does not change any more
+	spare  []string      // memory for more pages
+	trans  []translation // the most recently used last
+}
+
+// translation has the id plus 2 for each code of a dictionary, or 0 until a row has that code.
+// Workers fill it together.
+type translation struct {
+	of  weak.Pointer[column.Dict]
+	ids []uint32
 }
 
 func newStringIDs(baseDict *column.Dict) *stringIDs {
@@ -48,52 +73,42 @@ func newStringIDs(baseDict *column.Dict) *stringIDs {
 	return s
 }
 
-// internShard is a hash table with linear probing. A slot has the upper half of the hash of a
-// string, and its id plus 1. So a table grows without a look at its strings, unlike a map.
-type internShard struct {
-	mu    sync.Mutex
-	slots []uint64
-	used  int
-	strs  []string // by id
+// hashString returns a hash in the upper half of a word.
+func hashString(str string) uint64 { return maphash.Comparable(stringSeed, str) >> 32 << 32 }
+
+// home returns the first slot for a hash. Slots are in the order of their hashes, so that a table
+// is copied to a larger one sequentially.
+func home(slots []uint64, h uint64) int {
+	at, _ := bits.Mul64(h, uint64(len(slots)))
+	return int(at)
 }
 
-// add records the id of a string whose hash is h.
-func (sh *internShard) add(h uint64, id uint32) {
-	if sh.used++; 2*sh.used > len(sh.slots) {
-		old := sh.slots
-		sh.slots = make([]uint64, max(16, 2*len(old)))
-		for _, slot := range old {
-			if slot != 0 {
-				sh.put(slot)
-			}
+// probe returns the first slot from at on that is free or has the hash h, and its place.
+func probe(slots []uint64, at int, h uint64) (slot uint64, _ int) {
+	for ; ; at++ {
+		if uint(at) >= uint(len(slots)) {
+			at = 0
+		}
+		if slot = atomic.LoadUint64(&slots[at]); (slot^h)>>32 == 0 || slot == 0 {
+			return slot, at
 		}
 	}
-	sh.put(h>>32<<32 | uint64(id+1))
 }
 
-func (sh *internShard) put(slot uint64) {
-	at, mask := slot>>32, uint64(len(sh.slots)-1)
-	for sh.slots[at&mask] != 0 {
-		at++
-	}
-	sh.slots[at&mask] = slot
-}
-
-// find returns the id of str, whose hash is h, or unknownID.
-func (s *stringIDs) find(sh *internShard, str string, h uint64) uint32 {
-	for at, mask := h>>32, uint64(len(sh.slots)-1); sh.slots != nil && sh.slots[at&mask] != 0; at++ {
-		if slot := sh.slots[at&mask]; slot>>32 == h>>32 && s.value(uint32(slot)-1) == str {
-			return uint32(slot) - 1
+// prefetch loads the first slots of hashes. Its loop is so short that many cache misses overlap.
+func prefetch(slots, hashes []uint64) {
+	if len(slots) > cachedSlots {
+		for _, h := range hashes {
+			atomic.LoadUint64(&slots[home(slots, h)])
 		}
 	}
-	return unknownID
 }
 
-// value returns the string with an id. No worker may add strings to its shard at the same time.
+// value returns the string with an id.
 func (s *stringIDs) value(id uint32) string {
 	if id >= s.codes {
 		id -= s.codes
-		return s.shards[id%internShards].strs[id/internShards]
+		return s.pages[id/pageIDs][id%pageIDs]
 	}
 	return s.latest.Value(id)
 }
@@ -107,184 +122,146 @@ func (s *stringIDs) known() uint64 {
 	return uint64(s.latest.Len())
 }
 
-// extend reports whether the codes of d are the ids of its strings. While a file is read, its
-// dictionaries extend each other.
-func (s *stringIDs) extend(d *column.Dict) bool {
-	if s.baseDict == nil || !d.Extends(s.baseDict) && !s.baseDict.Extends(d) {
-		return false
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if !s.seeded && !s.complete && d.Len() > s.latest.Len() && d.Len() <= int(s.codes) {
-		s.latest = d
-	}
-	return d.Len() <= s.latest.Len()
-}
-
-// start puts the strings of the base dictionary into the shards, if nobody has done it yet.
-func (s *stringIDs) start(memory *Account) (err error) {
-	s.seed.Do(func() {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		s.seeded = true
-		if err = memory.Use(stringCost * int64(s.known())); err != nil || s.latest == nil {
-			return
-		}
-		for c := range uint32(s.latest.Len()) {
-			h := maphash.String(stringSeed, s.latest.Value(c))
-			s.shards[h%internShards].add(h, c)
-		}
-	})
-	return err
-}
-
 // span returns a number that is larger than all ids. No worker may add strings at the same time.
 func (s *stringIDs) span() uint64 {
-	most := 0
-	for i := range s.shards {
-		most = max(most, len(s.shards[i].strs))
-	}
-	if most == 0 {
+	if s.taken.Load() == 0 {
 		return s.known()
 	}
-	return uint64(s.codes) + uint64(most)*internShards
+	return s.issued()
 }
 
-// id returns the id of str, whose hash is h. A new string gets a new id, and is stored. If
-// copyStrings is true, only a copy is stored. kept is the string that the id stands for.
-func (s *stringIDs) id(str string, h uint64, copyStrings bool) (id uint32, kept string, isNew bool, err error) {
-	sh := &s.shards[h%internShards]
-	if s.complete {
-		if id = s.find(sh, str, h); id != unknownID {
-			str = s.value(id)
-		}
-		return id, str, false, nil
-	}
-	sh.mu.Lock()
-	defer sh.mu.Unlock()
-	if id := s.find(sh, str, h); id != unknownID {
-		return id, s.value(id), false, nil
-	}
-	n := uint64(s.codes) + uint64(len(sh.strs))*internShards + h%internShards
-	if n >= maxStringID {
-		return 0, "", false, errTooManyStrings
-	}
-	if copyStrings {
-		str = strings.Clone(str)
-	}
-	sh.strs = append(sh.strs, str)
-	sh.add(h, uint32(n))
-	return uint32(n), str, true, nil
-}
+// issued returns the first id that is neither reserved for codes nor taken by a worker.
+func (s *stringIDs) issued() uint64 { return uint64(s.codes) + uint64(s.taken.Load())*pageIDs }
 
-// internWorker gives one worker access to a stringIDs.
-type internWorker struct {
-	rows, added int // plain strings so far, and strings that were new
-
-	ids     *stringIDs
-	memory  *Account
-	cache   []internEntry
-	buf     []uint32
-	ownDict *column.Dict // the last dictionary that was translated
-	own     []uint32
-}
-
-type internEntry struct {
-	str string
-	id  uint32
-	tag uint32 // of its hash, so that other strings seldom need a look at str; 0 if it is not set
-}
-
-// numbers returns the id of each value, or nil if these are the codes of v. Rows that are NULL have
-// any id. If copyStrings is true, strings must be copied to keep them.
-func (w *internWorker) numbers(v *Values, null []bool, copyStrings bool) ([]uint32, error) {
-	w.buf = Resize(w.buf, v.N)
-	if v.Dict != nil {
-		t, err := w.translation(v.Dict)
-		if t == nil || err != nil {
-			return nil, err
-		}
-		for i, c := range v.Codes(&w.buf) {
-			w.buf[i] = t[c]
-		}
-		return w.buf, nil
-	}
-	if err := w.ids.start(w.memory); err != nil {
-		return nil, err
-	}
-	if w.cache == nil {
-		w.cache = make([]internEntry, internCache)
-	}
-	w.rows += v.N
-	for i, str := range v.Str {
-		if null != nil && null[i] {
-			w.buf[i] = 0
-			continue
-		}
-		h := maphash.String(stringSeed, str)
-		e := &w.cache[h>>32%internCache]
-		if tag := uint32(h) | 1; e.tag != tag || e.str != str {
-			id, kept, err := w.intern(str, h, copyStrings)
-			if err != nil {
-				return nil, err
-			}
-			if copyStrings && id == unknownID {
-				w.buf[i] = id
-				continue
-			}
-			*e = internEntry{kept, id, tag}
-		}
-		w.buf[i] = e.id
-	}
-	return w.buf, nil
-}
-
-func (w *internWorker) intern(str string, h uint64, copyStrings bool) (id uint32, kept string, err error) {
-	id, kept, isNew, err := w.ids.id(str, h, copyStrings)
-	if err == nil && isNew {
-		w.added++
-		err = w.memory.Use(stringCost + int64(len(str)))
-	}
-	return id, kept, err
-}
-
-// translation returns the ids for the codes of d, or nil if they are the codes.
-func (w *internWorker) translation(d *column.Dict) ([]uint32, error) {
-	if w.ownDict == d {
-		return w.own, nil
-	}
-	s := w.ids
-	if s.extend(d) {
-		w.ownDict, w.own = d, nil
-		return nil, nil
-	}
-	if err := s.start(w.memory); err != nil {
-		return nil, err
-	}
+// translation returns the ids of a translation of d, or nil if the codes of d are the ids of its
+// strings. That is so for the dictionaries of a file that is being read, which extend each other.
+func (s *stringIDs) translation(d *column.Dict, memory *Account) ([]uint32, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	t := s.trans[d]
-	if t == nil {
-		if err := w.memory.Use(4 * int64(d.Len())); err != nil {
+	if s.baseDict != nil && (d.Extends(s.baseDict) || s.baseDict.Extends(d)) {
+		if !s.seeded && !s.complete && d.Len() > s.latest.Len() && d.Len() <= int(s.codes) {
+			s.latest = d
+		}
+		if d.Len() <= s.latest.Len() {
+			return nil, nil
+		}
+	}
+	t := translation{of: weak.Make(d)}
+	if i := slices.IndexFunc(s.trans, func(old translation) bool { return old.of == t.of }); i >= 0 {
+		t = s.trans[i]
+		s.trans = slices.Delete(s.trans, i, i+1)
+	} else {
+		if len(s.trans) == maxTranslations {
+			memory.Free(4 * int64(len(s.trans[0].ids)))
+			s.trans = slices.Delete(s.trans, 0, 1)
+		}
+		if err := memory.Use(4 * int64(d.Len())); err != nil {
 			return nil, err
 		}
-		t = make([]uint32, d.Len())
-		for c, str := range d.Strings() {
-			if uint64(c) < s.known() && s.latest.Value(uint32(c)) == str {
-				t[c] = uint32(c)
-				continue
-			}
-			id, _, err := w.intern(str, maphash.String(stringSeed, str), false)
-			if err != nil {
-				return nil, err
-			}
-			t[c] = id
-		}
-		if s.trans == nil {
-			s.trans = map[*column.Dict][]uint32{}
-		}
-		s.trans[d] = t
+		t.ids = column.MakeHuge[uint32](d.Len())
 	}
-	w.ownDict, w.own = d, t
-	return t, nil
+	s.trans = append(s.trans, t)
+	return t.ids, nil
+}
+
+// seed returns when the table has the strings of the base dictionary. All workers that call it
+// share the work.
+func (s *stringIDs) seed(memory *Account) error {
+	if err := s.beginSeed(memory); err != nil {
+		return err
+	}
+	for n := int(s.known()); ; {
+		hi := int(s.nextCode.Add(16 * probeRows))
+		lo := hi - 16*probeRows
+		if lo >= n {
+			s.seeding.Wait()
+			return nil
+		}
+		s.insertCodes(lo, min(hi, n))
+	}
+}
+
+func (s *stringIDs) beginSeed(memory *Account) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.seeded {
+		return nil
+	}
+	if err := s.resize(2*int(s.known())+8*pageIDs, memory); err != nil {
+		return err
+	}
+	s.seeded = true
+	s.seeding.Add(int(s.known()))
+	return nil
+}
+
+func (s *stringIDs) insertCodes(lo, hi int) {
+	defer s.seeding.Add(lo - hi)
+	var buf [probeRows]uint64
+	for ; lo < hi; lo += probeRows {
+		hashes := buf[:min(probeRows, hi-lo)]
+		for i := range hashes {
+			hashes[i] = hashString(s.latest.Value(uint32(lo + i)))
+		}
+		prefetch(s.slots, hashes)
+		for i, h := range hashes {
+			at := home(s.slots, h)
+			for atomic.LoadUint64(&s.slots[at]) != 0 || !atomic.CompareAndSwapUint64(&s.slots[at], 0, h|uint64(lo+i+1)) {
+				if at++; at == len(s.slots) {
+					at = 0
+				}
+			}
+		}
+	}
+}
+
+// takePage returns the first of pageIDs ids that no string has, and makes room for them in the
+// table. The caller must not hold growing.
+func (s *stringIDs) takePage(memory *Account) (uint32, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	first, taken := s.issued(), int(s.taken.Load())
+	if first+pageIDs > maxStringID {
+		return 0, errTooManyStrings
+	}
+	if n := len(s.slots); int(s.known())+(taken+1)*pageIDs > n/3*2 {
+		if err := s.resize(max(2*n, min(8*n, 1<<21)), memory); err != nil {
+			return 0, err
+		}
+	}
+	if len(s.spare) == 0 {
+		n := min(taken/2+1, 1<<12) * pageIDs
+		if err := memory.Use(16 * int64(n)); err != nil {
+			return 0, err
+		}
+		s.spare = column.MakeHuge[string](n)
+	}
+	s.pages[taken], s.spare = (*[pageIDs]string)(s.spare), s.spare[pageIDs:]
+	s.taken.Add(1)
+	return uint32(first), nil
+}
+
+// resize moves the strings to a table of n slots.
+func (s *stringIDs) resize(n int, memory *Account) error {
+	if err := memory.Use(8 * int64(n-len(s.slots))); err != nil {
+		return err
+	}
+	slots, pages := column.MakeHuge[uint64](n), make([]*[pageIDs]string, n/pageIDs)
+	s.growing.Lock()
+	defer s.growing.Unlock()
+	for _, slot := range s.slots {
+		if slot == 0 {
+			continue
+		}
+		at := home(slots, slot>>32<<32)
+		for slots[at] != 0 {
+			if at++; at == n {
+				at = 0
+			}
+		}
+		slots[at] = slot
+	}
+	copy(pages, s.pages)
+	s.slots, s.pages = slots, pages
+	return nil
 }

@@ -13,7 +13,7 @@ import (
 type Layout struct {
 	Comps []Component
 	Dense bool
-	Slots int // dense: the indexes are less than this
+	Slots int // dense: the indexes are less than this, unless the layout is open
 	Words int // packed: words of a key, at least 1
 }
 
@@ -45,12 +45,27 @@ func DenseLayout(comps []Component) *Layout {
 	return l
 }
 
+// OpenLayout returns the dense layout of c, a STRING. Beyond its Slots for the codes of the base
+// dictionary, it takes other strings as they are interned, up to limit in all.
+func OpenLayout(c Component, limit int) *Layout {
+	c.span = max(1, uint64(c.ids.codes))
+	l := DenseLayout([]Component{c})
+	l.Comps[0].span = max(c.span, uint64(limit))
+	return l
+}
+
+// Open reports whether l is dense, and may have indexes beyond Slots.
+func (l *Layout) Open() bool {
+	return l.Dense && len(l.Comps) == 1 && l.Comps[0].codes() > uint64(l.Slots)
+}
+
 // PackedLayout returns the layout in which the codes of a key are side by side, in one or more
 // words.
 func PackedLayout(comps []Component) *Layout {
 	l := &Layout{Comps: slices.Clone(comps)}
 	l.widen()
 	l.pack()
+	l.widenStrings()
 	return l
 }
 
@@ -90,8 +105,6 @@ func (l *Layout) widen() {
 		}
 		extra := (64 - used) / guesses
 		switch w := c.width() + extra; {
-		case c.typ == column.String:
-			c.span = 1<<min(w, 32) - 2
 		case w >= 63:
 			c.lo, c.span = math.MinInt64, 0
 			if c.nullable { // one value has no code, and goes to the second table
@@ -99,6 +112,26 @@ func (l *Layout) widen() {
 			}
 		default:
 			c.grow(1<<w - 2)
+		}
+	}
+}
+
+// widenStrings gives the free bits to the STRINGs, for strings that their base dictionaries lack.
+func (l *Layout) widenStrings() {
+	for wider := true; wider; {
+		wider = false
+		for i := range l.Comps {
+			c := &l.Comps[i]
+			if c.typ != column.String || c.ids.complete || c.span == maxStringID {
+				continue
+			}
+			span, words := c.span, l.Words
+			c.span = min(maxStringID, uint64(1)<<(c.bits+4)-1)
+			if l.pack(); l.Words > words {
+				c.span = span
+				l.pack()
+			}
+			wider = wider || c.span > span
 		}
 	}
 }

@@ -27,7 +27,7 @@ type Operand struct {
 
 	col             int // column of the input, or -1
 	eval            *eval.Evaluator
-	dense           bool       // All has a whole range of an array
+	dense           bool       // All has a whole range of an array, whose strings are never overwritten
 	loaded, compact bool       // All and Some belong to the current batch
 	buf             [3]Buffers // memory for All, Some and zeroed
 	zeroed          Values
@@ -82,7 +82,10 @@ func (o *Operand) Load(b *vector.Batch) error {
 		o.fromVec(b.Col(o.col))
 		return nil
 	}
-	o.array, o.Borrowed, o.dense = a, a.Transient, sel == nil
+	o.array, o.Borrowed, o.dense = a, a.Transient, sel == nil && !a.Reused
+	if a.Dict != nil {
+		o.dense = sel == nil && a.Dict.Len() <= a.N
+	}
 	o.fromArray(a, lo, b.Len(), sel)
 	return nil
 }

@@ -278,8 +278,10 @@ func keyOf(row []column.Value, nullable bool) (s string) {
 func numbered(comps []Component) (n int) {
 	for _, c := range comps {
 		if c.ids != nil {
-			for i := range c.ids.shards {
-				n += len(c.ids.shards[i].strs)
+			for _, slot := range c.ids.slots {
+				if uint32(slot) > c.ids.codes {
+					n++
+				}
 			}
 		}
 	}

@@ -1,0 +1,242 @@
+package key
+
+import (
+	"sync/atomic"
+	"unsafe"
+
+	"github.com/eau2db/eau2/column"
+)
+
+// internWorker gives one worker access to a stringIDs.
+type internWorker struct {
+	rows, added int // strings that were looked up so far, and those that were new
+
+	ids       *stringIDs
+	memory    *Account
+	seeded    bool
+	next, end uint32 // the unused ids of its page
+	arena     []byte // free memory for copies of strings
+	copied    int    // bytes of all copies
+
+	dict  *column.Dict // of the last batch with codes
+	trans []uint32     // the ids of its translation
+
+	whole, subset []uint32 // the ids of a batch, and of some of its rows: see Encoder.Subset
+
+	buf, codes []uint32
+	some       []int32
+	strs       []string
+	touched    byte // so that the compiler keeps the loads that prefetch strings
+}
+
+// numbers returns the id of each value, or nil if these are the codes of v. Rows that are NULL have
+// any id. If copyStrings is true, strings must be copied to keep them.
+func (w *internWorker) numbers(v *Values, null []bool, copyStrings bool) ([]uint32, error) {
+	w.buf, w.some = Resize(w.buf, v.N), Resize(w.some, v.N)
+	if v.Dict != nil {
+		return w.translate(v, copyStrings)
+	}
+	// Many columns are empty in most rows, so the empty string is looked up only once.
+	n, least := 0, 1
+	for i, str := range v.Str {
+		if null == nil || !null[i] {
+			w.some[n] = int32(i)
+			n, least = n+min(len(str), 1), min(least, len(str))
+		}
+	}
+	if least == 0 {
+		var id [1]uint32
+		if err := w.intern(id[:], []string{""}, []int32{0}, false); err != nil {
+			return nil, err
+		}
+		for i := range w.buf {
+			w.buf[i] = id[0]
+		}
+	}
+	return w.buf, w.intern(w.buf, v.Str, w.some[:n], copyStrings)
+}
+
+// translate is numbers for codes. It interns only the strings that rows have.
+func (w *internWorker) translate(v *Values, copyStrings bool) ([]uint32, error) {
+	if w.dict != v.Dict {
+		t, err := w.ids.translation(v.Dict, w.memory)
+		if err != nil {
+			return nil, err
+		}
+		w.dict, w.trans = v.Dict, t
+	}
+	if w.trans == nil {
+		return nil, nil
+	}
+	codes := v.Codes(&w.codes)
+	if gatherIDs(w.buf, w.trans, codes) {
+		return w.buf, nil
+	}
+	var listed [1 << 10]uint32 // codes plus 1, by their last bits
+	rows := w.some[:0]
+	w.strs = Resize(w.strs, v.N)
+	for i, c := range codes {
+		if at := &listed[c%uint32(len(listed))]; w.buf[i]+2 == 0 && *at != c+1 {
+			*at, rows, w.strs[i] = c+1, append(rows, int32(i)), v.Dict.Value(c)
+		}
+	}
+	if err := w.intern(w.buf, w.strs, rows, copyStrings); err != nil {
+		return nil, err
+	}
+	for _, i := range rows {
+		atomic.StoreUint32(&w.trans[codes[i]], w.buf[i]+2)
+	}
+	gatherIDs(w.buf, w.trans, codes)
+	return w.buf, nil
+}
+
+// gatherIDs sets ids to those of codes in a translation, and reports whether it has them all.
+func gatherIDs(ids, trans, codes []uint32) bool {
+	least, ids := uint32(1), ids[:len(codes)]
+	for i, c := range codes {
+		id := atomic.LoadUint32(&trans[c])
+		ids[i], least = id-2, min(least, id)
+	}
+	return least > 0
+}
+
+// intern sets ids[i] to the id of strs[i], for each i in rows.
+func (w *internWorker) intern(ids []uint32, strs []string, rows []int32, copyStrings bool) error {
+	s := w.ids
+	if !w.seeded {
+		if err := s.seed(w.memory); err != nil {
+			return err
+		}
+		w.seeded = true
+	}
+	w.rows += len(rows)
+	s.growing.RLock()
+	defer s.growing.RUnlock()
+	var buf [probeRows]uint64
+	var rowBuf [probeRows]int32
+	for len(rows) > 0 {
+		n := copy(rowBuf[:], rows)
+		part, hashes := rowBuf[:n], buf[:n]
+		rows = rows[n:]
+		for k, i := range part {
+			hashes[k] = hashString(strs[i])
+		}
+		for k, i := range part[:w.find(ids, strs, part, hashes)] {
+			var err error
+			if ids[i], err = w.insert(strs[i], hashes[k], copyStrings); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// find sets the ids of the rows whose strings are the first with their hashes in the table. It
+// moves the other rows and their hashes to the front, and returns their number. Each step has a
+// loop of its own, so that its cache misses overlap.
+func (w *internWorker) find(ids []uint32, strs []string, rows []int32, hashes []uint64) (missed int) {
+	s, slots := w.ids, w.ids.slots
+	prefetch(slots, hashes)
+	var hits [probeRows]struct {
+		row  int32
+		id   uint32
+		hash uint64
+		str  string
+	}
+	n := 0
+	for k, h := range hashes {
+		slot, _ := probe(slots, home(slots, h), h)
+		hit, found := &hits[uint8(n)], int(min(slot, 1))
+		hit.row, hit.id, hit.hash = rows[k], uint32(slot)-1, h
+		rows[missed], hashes[missed] = rows[k], h
+		n, missed = n+found, missed+1-found
+	}
+	for k := range hits[:n] {
+		hits[k].str = s.value(hits[k].id)
+	}
+	if len(slots) > cachedSlots {
+		var sum byte
+		for k := range hits[:n] {
+			if str := hits[k].str; str != "" {
+				sum += str[0] + str[len(str)-1]
+			}
+		}
+		w.touched = sum
+	}
+	for k := range hits[:n] {
+		hit := &hits[k]
+		if ids[hit.row] = hit.id; hit.str != strs[hit.row] {
+			rows[missed], hashes[missed] = hit.row, hit.hash
+			missed++
+		}
+	}
+	return missed
+}
+
+// insert returns the id of str, whose hash is h. It adds a new string to the table, unless that is
+// complete.
+func (w *internWorker) insert(str string, h uint64, copyStrings bool) (uint32, error) {
+	s, kept := w.ids, false
+	for at := home(s.slots, h); ; {
+		var slot uint64
+		switch slot, at = probe(s.slots, at, h); {
+		case slot != 0:
+			if s.value(uint32(slot)-1) == str {
+				return uint32(slot) - 1, nil
+			}
+			at++
+		case s.complete:
+			return unknownID, nil
+		case w.next == w.end:
+			if err := w.takePage(); err != nil {
+				return 0, err
+			}
+			at = home(s.slots, h)
+		case !kept:
+			if err := w.keep(str, copyStrings); err != nil {
+				return 0, err
+			}
+			kept = true
+			fallthrough
+		default:
+			if atomic.CompareAndSwapUint64(&s.slots[at], 0, h|uint64(w.next+1)) {
+				w.next, w.added = w.next+1, w.added+1
+				return w.next - 1, nil
+			}
+		}
+	}
+}
+
+// takePage gets more ids. The table may grow meanwhile.
+func (w *internWorker) takePage() error {
+	w.ids.growing.RUnlock()
+	defer w.ids.growing.RLock()
+	first, err := w.ids.takePage(w.memory)
+	if err == nil {
+		w.next, w.end = first, first+pageIDs
+	}
+	return err
+}
+
+// keep makes str, or a copy, the string of the worker's next id.
+func (w *internWorker) keep(str string, copyString bool) error {
+	switch {
+	case !copyString || str == "":
+		if err := w.memory.Use(int64(len(str))); err != nil {
+			return err
+		}
+	default:
+		if len(str) > len(w.arena) {
+			n := max(len(str), 1<<10, min(w.copied/2, 16<<20))
+			if err := w.memory.Use(int64(n)); err != nil {
+				return err
+			}
+			w.arena = column.MakeHuge[byte](n)
+		}
+		n := copy(w.arena, str)
+		str, w.arena, w.copied = unsafe.String(&w.arena[0], n), w.arena[n:], w.copied+n
+	}
+	id := w.next - w.ids.codes
+	w.ids.pages[id/pageIDs][id%pageIDs] = str
+	return nil
+}
