@@ -100,7 +100,7 @@ func register(name string, args []column.Type, overloads []function.Overload) *f
 
 func kernel1[A, R Native](in string, f func(A) R) []function.Overload {
 	return kernel[R](in, []column.Type{nativeType[A]()}, func(args []*vector.Vec, out *vector.Vec) error {
-		a, r := nativeSlice[A](args[0]), nativeSlice[R](out)
+		a, r := nativeSlice[A](args[0].Owned()), nativeSlice[R](out)
 		return function.InBatches(len(a), out.Stop, func(lo, hi int) error {
 			for i, v := range a[lo:hi] {
 				if i += lo; out.Null == nil || !out.Null[i] {
@@ -114,7 +114,7 @@ func kernel1[A, R Native](in string, f func(A) R) []function.Overload {
 
 func kernel2[A, B, R Native](in string, f func(A, B) R) []function.Overload {
 	return kernel[R](in, []column.Type{nativeType[A](), nativeType[B]()}, func(args []*vector.Vec, out *vector.Vec) error {
-		a, b, r := nativeSlice[A](args[0]), nativeSlice[B](args[1]), nativeSlice[R](out)
+		a, b, r := nativeSlice[A](args[0].Owned()), nativeSlice[B](args[1].Owned()), nativeSlice[R](out)
 		return function.InBatches(len(a), out.Stop, func(lo, hi int) error {
 			for i, v := range a[lo:hi] {
 				if i += lo; out.Null == nil || !out.Null[i] {

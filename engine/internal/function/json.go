@@ -40,11 +40,12 @@ func ofJSON(result column.Type, optional int, f func(out *vector.Vec, i int, par
 			}
 			return eachRow(out, func(i int) (err error) {
 				if paths != nil && paths[i] != text {
-					next, err := jsontext.ParsePath(paths[i])
+					own := strings.Clone(paths[i]) // the path has substrings of it
+					next, err := jsontext.ParsePath(own)
 					if err != nil {
 						return err
 					}
-					path, text = next, strings.Clone(paths[i])
+					path, text = next, own
 				}
 				part, ok, broken := path.Search(docs[i])
 				switch {

@@ -57,6 +57,7 @@ func (c regexpCache) compile(pat, flags string) (*expression, error) {
 			return nil, fmt.Errorf("unknown flag %q: the flags are c (case matters), i (it does not), m (lines), n or s (dot matches line ends), g (replace all), u (only \\n ends a line)", f)
 		}
 	}
+	pat = strings.Clone(pat) // the expression has substrings of it
 	full := pat
 	if set += ignoreCase; set != "" {
 		full = "(?" + set + ")" + pat
@@ -70,7 +71,7 @@ func (c regexpCache) compile(pat, flags string) (*expression, error) {
 	if len(c) >= maxExpressions {
 		clear(c)
 	}
-	c[[2]string{strings.Clone(pat), strings.Clone(flags)}] = e
+	c[[2]string{pat, strings.Clone(flags)}] = e
 	return e, nil
 }
 
@@ -216,10 +217,10 @@ func likeKernel() Kernel {
 				}
 				if p == nil || pats[i] != pat || esc != escape {
 					var err error
-					if p, err = match.Compile(pats[i], esc); err != nil {
+					pat, escape = strings.Clone(pats[i]), strings.Clone(esc)
+					if p, err = match.Compile(pat, escape); err != nil {
 						return err
 					}
-					pat, escape = strings.Clone(pats[i]), strings.Clone(esc)
 				}
 			}
 			out.Bool[i] = p.Match(s)

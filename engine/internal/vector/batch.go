@@ -382,6 +382,17 @@ func (b *Batch) Take(i int) *Vec {
 	return v
 }
 
+// Owned returns v, or a copy with strings of its own if they are Borrowed.
+func (v *Vec) Owned() *Vec {
+	if !v.Borrowed {
+		return v
+	}
+	v = v.Clone()
+	v.Borrowed = false
+	ownStrings(v.Str)
+	return v
+}
+
 // ownStrings replaces strings by copies.
 func ownStrings(all []string) {
 	text := strings.Join(all, "")
