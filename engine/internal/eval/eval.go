@@ -138,23 +138,12 @@ func constantOf(e plan.Expr, b *vector.Batch) (x column.Value, err error) {
 		}
 		return err
 	}
-	if !callsUser(e) {
+	if !plan.CallsUser(e) {
 		return x, value()
 	}
 	var g task.Group // the function may end its goroutine, but not that of the caller
 	g.Go(value)
 	return x, g.Wait()
-}
-
-// callsUser reports whether e calls a user-defined function.
-func callsUser(e plan.Expr) (calls bool) {
-	plan.Walk(e, func(e plan.Expr) bool {
-		if c, ok := e.(*plan.Call); ok && c.Func.IsUser() {
-			calls = true
-		}
-		return !calls
-	})
-	return calls
 }
 
 // grow returns a slice of n undefined elements. It uses the memory of s if that is large enough.

@@ -219,7 +219,7 @@ type conjunction struct {
 // itself. It must if a second run could be noticed.
 func (p *Program) conjunctionOf(e plan.Expr) *conjunction {
 	args := plan.Conjuncts(e)
-	if len(args) < 2 || !p.traits(e).lossy || callsUser(e) || plan.VariesPerRow(e) {
+	if len(args) < 2 || !p.traits(e).lossy || plan.CallsUser(e) || plan.VariesPerRow(e) {
 		return nil
 	}
 	return &conjunction{program: p, args: args}

@@ -159,7 +159,7 @@ func (l *Lookup) Run(ctx context.Context, t plan.Table, values []column.Value) (
 func (w *lookupWorker) open(ctx context.Context, scan *plan.Scan, chunk int) (err error) {
 	if size := unpackedSize(scan, chunk, scan.Cols...); size > smallChunk {
 		memory := MemoryOf(ctx, nil)
-		taken, whole := memory.reserveChunk(size, 1)
+		taken, whole := memory.reserveChunk(size, 1, 1)
 		if !whole {
 			return ErrNoLookup
 		}

@@ -14,35 +14,43 @@ const allRows = math.MaxInt64
 // orderedPrefix returns the number of leading rows whose order matters to s: none, those of a
 // limit, or allRows.
 func orderedPrefix(s sink) int64 {
-	rowByRow := true
-	for {
+	for rowByRow := true; ; s = downstream(s) {
 		switch k := s.(type) {
-		case *observedSink:
-			s = k.sink
-		case *countSink:
-			s = k.sink
-		case *seqSink:
-			s = k.down
-		case *projectSink:
-			s = k.down
-		case *filterSink:
-			s, rowByRow = k.down, false
-		case *flatSink:
-			s, rowByRow = k.down, false
-		case probeSink:
-			s, rowByRow = k.down, false
+		case *filterSink, *flatSink, probeSink:
+			rowByRow = false
 		case *ordered:
 			if rowByRow {
 				return k.want
 			}
-			return allRows
-		default:
-			if k, ok := s.(interface{ Ordered() bool }); ok && !k.Ordered() {
+		case interface{ Ordered() bool }:
+			if !k.Ordered() {
 				return 0
 			}
+		case nil:
 			return allRows
 		}
 	}
+}
+
+// downstream returns the sink to which s passes its rows at once, or nil if it may retain them.
+func downstream(s sink) sink {
+	switch k := s.(type) {
+	case *observedSink:
+		return k.sink
+	case *countSink:
+		return k.sink
+	case *seqSink:
+		return k.down
+	case *projectSink:
+		return k.down
+	case *filterSink:
+		return k.down
+	case *flatSink:
+		return k.down
+	case probeSink:
+		return k.down
+	}
+	return nil
 }
 
 // anyOrder is a sink to which the order of its rows does not matter.

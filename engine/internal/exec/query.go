@@ -79,17 +79,7 @@ func (q *query) end() {
 func (q *query) feed(n plan.Node, s sink) error {
 	switch n := n.(type) {
 	case *plan.Scan:
-		src := newScan(q.withRuntimeFilters(n).WithRuntimeFilter(), q.threads, q.opt.Rows)
-		src.step, src.memory = q.rows, q.opt.Memory
-		if q.opt.Chunks != nil {
-			src.keep(q.opt.Chunks)
-			q.globalSeq = func(m uint64) uint64 { return src.globalSeqs[m] }
-		}
-		if q.pruner != nil && q.pruner.scan == n {
-			src.pruner = q.pruner
-			q.pruner.order(src.parts)
-		}
-		return q.run(n, src, s)
+		return q.scan(n, n, s)
 	case *plan.Read:
 		return q.read(n, s)
 	case *plan.Values:
@@ -103,6 +93,7 @@ func (q *query) feed(n plan.Node, s sink) error {
 	case *plan.Limit:
 		return q.feed(n.Input, q.observe(n.Input, n, newOrdered(q, n.Limit, n.Offset, s)))
 	case *plan.Sort:
+		n, s = q.fetchLate(n, s)
 		return q.blocking(n, s, func(m *Memory) (breaker, error) {
 			b := newSort(n, q.threads, m)
 			q.pruner = newPruner(b, n.Input)
@@ -118,7 +109,7 @@ func (q *query) feed(n plan.Node, s sink) error {
 		return q.run(n, q.rounds[n], s)
 	case *plan.Union:
 		return q.union(n, s, true)
-	case interface{ feed(*query, sink) error }: // made by an operator that spills
+	case interface{ feed(*query, sink) error }: // made by a top-k, or an operator that spills
 		return n.feed(q, s)
 	case *plan.Join:
 		return q.join(n, s)

@@ -1,7 +1,10 @@
 package exec
 
 import (
+	"cmp"
 	"context"
+	"slices"
+	"sync"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
@@ -22,14 +25,30 @@ type scan struct {
 	parts      []scanMorsel
 	globalSeqs []uint64 // by Seq: the morsel's number in a run over all chunks; nil if this is such a run
 	pruner     *pruner  // skips chunks for a top-k; may be nil
+	filter     *stage   // all of it; nil if there is none
 	workers    []scanWorker
 	rows       *atomic.Int64
-	unpacks    bool // see prefetch
+	rowIDs     bool // see withRowIDs
+
+	// For chunks that are not cached; see scan_stages.go.
+	table    column.CursorTable
+	all      []int // the indexes of the columns
+	stages   []*stage
+	complete bool  // the stages are all of the filter
+	sharers  int   // workers that read a chunk together
+	want     int64 // the rows of a chunk that can be needed, or 0 for all
+	total    int64 // the rows of all chunks
+	lends    bool  // the sink may get Reused arrays
+
+	mu      sync.Mutex // guards the fields below
+	idle    []*chunkReader
+	cursors []column.Cursor
 }
 
 type scanMorsel struct {
 	chunk, lo, n int
 	seq          uint64
+	staged       *stagedChunk // nil if the chunk is cached
 }
 
 type scanWorker struct {
@@ -42,21 +61,89 @@ type scanWorker struct {
 	ranges *rangeScan // nil unless the arrays are those of a range
 }
 
-func newScan(n *plan.Scan, threads int, rows *atomic.Int64) *scan {
-	s := &scan{node: n, step: vector.Size, workers: make([]scanWorker, threads), rows: rows}
-	if t, ok := n.Table.(interface{ Unpacks() bool }); ok {
-		s.unpacks = t.Unpacks() && threads > 1
+// scan runs n, which is node or stands for it, into s.
+func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
+	src := newScan(q.withRuntimeFilters(node).WithRuntimeFilter(), q.opt, n != node)
+	defer func() {
+		for _, c := range src.cursors {
+			c.Close()
+		}
+	}()
+	src.step, src.want, src.lends = q.rows, orderedPrefix(s), borrows(s)
+	if q.opt.Chunks != nil {
+		q.globalSeq = func(m uint64) uint64 { return src.globalSeqs[m] }
 	}
-	most := morselRows
-	if _, ok := n.Table.(interface{ Decodes() }); ok {
-		most = column.ChunkRows // each chunk is decoded by one worker, while the others decode the next
+	if q.pruner != nil && q.pruner.scan == node {
+		src.pruner = q.pruner
+		q.pruner.order(src.parts)
 	}
+	return q.run(n, src, s)
+}
+
+func newScan(n *plan.Scan, o Options, rowIDs bool) *scan {
+	s := &scan{node: n, step: vector.Size, memory: o.Memory, workers: make([]scanWorker, o.ThreadCount()), rows: o.Rows, rowIDs: rowIDs}
+	if s.table, _ = n.Table.(column.CursorTable); n.Filter != nil {
+		s.filter = newStage(n.Filter)
+	}
+	for i := range n.Cols {
+		s.all = append(s.all, i)
+	}
+	wanted, global := slices.Sorted(slices.Values(o.Chunks)), 0
 	for _, c := range n.ChunkList() {
-		for lo, rows := 0, n.Table.ChunkRows(c); lo < rows; lo += most {
-			s.parts = append(s.parts, scanMorsel{chunk: c, lo: lo, n: min(most, rows-lo), seq: uint64(len(s.parts))})
+		rows, most, first := n.Table.ChunkRows(c), morselRows, global
+		global += (rows + morselRows - 1) / morselRows
+		if _, ok := slices.BinarySearch(wanted, c); !ok && o.Chunks != nil {
+			continue
+		}
+		var staged *stagedChunk
+		if rowIDs || !s.cached(c, s.all) {
+			if s.sharers == 0 {
+				s.planStages(c, cmp.Or(len(o.Chunks), len(n.ChunkList())))
+			}
+			if s.sharers == 1 {
+				most = max(rows, 1)
+			}
+			staged = &stagedChunk{morsels: (rows + most - 1) / most}
+		}
+		for lo := 0; lo < rows; lo += most {
+			s.parts = append(s.parts, scanMorsel{chunk: c, lo: lo, n: min(most, rows-lo), seq: uint64(len(s.parts)), staged: staged})
+			if o.Chunks != nil {
+				s.globalSeqs = append(s.globalSeqs, uint64(first+lo/morselRows))
+			}
 		}
 	}
 	return s
+}
+
+// planStages prepares for chunks that are not cached, from the first on. Each is one morsel, so
+// that a worker uses what it has decoded. But the workers share them if there are few, or if the
+// budget has no room for a chunk each.
+func (s *scan) planStages(first, chunks int) {
+	stages, complete := plan.Stages(s.node.Filter)
+	for _, st := range stages {
+		s.stages = append(s.stages, newStage(st))
+	}
+	threads := len(s.workers)
+	s.total = s.node.Rows()
+	if s.complete, s.sharers = complete, 1; s.node.Table.ChunkRows(first) > vector.Size {
+		s.sharers = max(threads/chunks, 1)
+	}
+	if !s.memory.fitsChunk(unpackedSize(s.node, first, s.node.Cols...), threads*chunkWorkers) {
+		s.sharers = min(threads, chunkWorkers)
+	}
+}
+
+// cached reports whether some columns of a chunk need no cursor.
+func (s *scan) cached(chunk int, cols []int) bool {
+	return s.table == nil || !slices.ContainsFunc(cols, func(i int) bool { return !s.table.Cached(chunk, s.node.Cols[i]) })
+}
+
+// newArrays returns room for the arrays of a batch.
+func (s *scan) newArrays() []*column.Array {
+	if s.rowIDs {
+		return make([]*column.Array, len(s.all)+1)
+	}
+	return make([]*column.Array, len(s.all))
 }
 
 func (s *scan) morsels() int { return len(s.parts) }
@@ -69,19 +156,24 @@ func (s *scan) read(ctx context.Context, w, m int, push func(*vector.Batch) erro
 	if s.rows != nil {
 		defer s.rows.Add(int64(p.n))
 	}
-	if s.pruner != nil && s.pruner.canSkip(w, p) {
+	sharers := chunkWorkers
+	if p.staged != nil {
+		defer s.endStaged(p.staged)
+		sharers = min(s.sharers, chunkWorkers)
+	}
+	if s.pruner.canSkip(p) {
 		return nil
 	}
 	s.prepare(sw, push)
-	taken, whole := s.memory.reserveChunk(unpackedSize(s.node, p.chunk, s.node.Cols...), len(s.workers))
+	taken, whole := s.memory.reserveChunk(unpackedSize(s.node, p.chunk, s.node.Cols...), len(s.workers), sharers)
 	if !whole {
 		return s.readRanges(ctx, sw, p)
 	}
 	if taken > 0 {
 		defer s.memory.Shrink(taken)
 	}
-	if s.unpacks && s.pruner == nil && p.lo == 0 {
-		s.prefetch(ctx, m)
+	if p.staged != nil {
+		return s.readStaged(ctx, sw, p)
 	}
 	if err := s.open(ctx, sw, p.chunk); err != nil {
 		return err
@@ -103,26 +195,6 @@ func (s *scan) pushRows(ctx context.Context, sw *scanWorker, p scanMorsel, lo, h
 	return nil
 }
 
-// prefetch reads a chunk shortly after that of morsel m, so that its table unpacks it. The workers
-// share each chunk, and would otherwise all wait for the one that unpacks it.
-func (s *scan) prefetch(ctx context.Context, m int) {
-	for chunks := len(s.workers); chunks > 0; {
-		if m++; m == len(s.parts) {
-			return
-		} else if s.parts[m].lo == 0 {
-			chunks--
-		}
-	}
-	taken, whole := s.memory.reserveChunk(unpackedSize(s.node, s.parts[m].chunk, s.node.Cols...), len(s.workers))
-	if !whole {
-		return
-	}
-	defer s.memory.Shrink(taken)
-	for _, col := range s.node.Cols {
-		_, _ = s.node.Table.Column(ctx, s.parts[m].chunk, col) // the scan will report the error
-	}
-}
-
 // pass pushes the rows of b that pass the filter.
 func (sw *scanWorker) pass(b *vector.Batch) error {
 	if sw.filter == nil {
@@ -137,7 +209,7 @@ func (sw *scanWorker) run(b *vector.Batch) error {
 		return err
 	}
 	if sw.ranges != nil {
-		if err := sw.ranges.load(nil); err != nil {
+		if err := sw.ranges.load(sw.ranges.all); err != nil {
 			return err
 		}
 	}
@@ -150,9 +222,9 @@ func (s *scan) prepare(sw *scanWorker, push func(*vector.Batch) error) {
 	if sw.push = push; sw.arrays != nil {
 		return
 	}
-	sw.arrays, sw.chunk = make([]*column.Array, len(s.node.Cols)), -1
-	if s.node.Filter != nil {
-		sw.filter, sw.room = eval.New(s.node.Filter), vector.NewRoom(s.memory, sw.run)
+	sw.arrays, sw.chunk = s.newArrays(), -1
+	if s.filter != nil {
+		sw.filter, sw.room = s.filter.program.New(), vector.NewRoom(s.memory, sw.run)
 	}
 }
 
@@ -197,7 +269,7 @@ func (v *values) read(_ context.Context, _, m int, push func(*vector.Batch) erro
 // A fragment may run over only some of the chunks that its Scan lists (Options.Chunks). Its morsels
 // are numbered from 0 on, as always. The global Seq of a morsel is its number in a run over all
 // chunks. Rows from several runs are ordered by it, so it is the Seq of the batches that leave a
-// Stream or go into a partial aggregate.
+// Stream or go into a partial aggregate. A whole chunk has the number of its first morsel.
 
 // withGlobalSeq sets b.Seq to the global Seq of its morsel.
 func (q *query) withGlobalSeq(b *vector.Batch) *vector.Batch {
@@ -205,20 +277,4 @@ func (q *query) withGlobalSeq(b *vector.Batch) *vector.Batch {
 		b.Seq = q.globalSeq(b.Seq)
 	}
 	return b
-}
-
-// keep removes the morsels of all other chunks, and notes the global Seq of the rest.
-func (s *scan) keep(chunks []int) {
-	wanted := map[int]bool{}
-	for _, c := range chunks {
-		wanted[c] = true
-	}
-	var parts []scanMorsel
-	for m, p := range s.parts {
-		if wanted[p.chunk] {
-			p.seq = uint64(len(parts))
-			parts, s.globalSeqs = append(parts, p), append(s.globalSeqs, uint64(m))
-		}
-	}
-	s.parts = parts
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
@@ -55,12 +56,13 @@ func fitsStatement(ctx context.Context, n *plan.Scan, chunk int, cols ...int) bo
 }
 
 // reserveChunk takes the share of one of the workers in a chunk, unless it must be read in ranges.
-func (m *Memory) reserveChunk(size int64, workers int) (taken int64, ok bool) {
+// sharers is the number of those that have the same chunk.
+func (m *Memory) reserveChunk(size int64, workers, sharers int) (taken int64, ok bool) {
 	if size <= smallChunk {
 		return 0, true
 	}
-	taken = size / int64(min(workers, chunkWorkers))
-	if !m.fitsChunk(size, workers) || m.Grow(taken, unpackedRows) != nil {
+	taken = size / int64(min(workers, sharers))
+	if !m.fitsChunk(size, workers*chunkWorkers/sharers) || m.Grow(taken, unpackedRows) != nil {
 		return 0, false
 	}
 	return taken, true
@@ -70,6 +72,7 @@ func (m *Memory) reserveChunk(size int64, workers int) (taken int64, ok bool) {
 type rangeScan struct {
 	ctx    context.Context
 	node   *plan.Scan
+	all    []int // the indexes of its columns
 	worker *scanWorker
 	reader *cluster.RangeReader
 	lo, n  int // the current range
@@ -85,17 +88,23 @@ func (s *scan) readRanges(ctx context.Context, sw *scanWorker, p scanMorsel) err
 	if memory > smallChunk {
 		defer s.memory.Shrink(memory)
 	}
-	r := &rangeScan{ctx: ctx, node: s.node, worker: sw, lo: p.lo, n: vector.Size}
+	r := &rangeScan{ctx: ctx, node: s.node, all: s.all, worker: sw, lo: p.lo, n: vector.Size}
 	r.reader = s.node.Table.(packedTable).ReadRanges(p.chunk, p.lo+p.n, memory/4*3)
 	defer r.reader.Close()
 	sw.chunk, sw.ranges = -1, r
 	defer func() { sw.ranges = nil; clear(sw.arrays) }()
+	first := s.all
+	if s.filter != nil {
+		first = s.filter.cols
+	}
 	for end := p.lo + p.n; r.lo < end; r.lo += r.n {
 		if err := r.fit(min(2*r.n, vector.Size, end-r.lo), max(memory/4, smallChunk)+blockBytes*int64(len(s.node.Cols))); err != nil {
 			return err
 		}
-		clear(sw.arrays)
-		if err := r.load(s.node.Filter); err != nil {
+		if clear(sw.arrays); s.rowIDs {
+			sw.arrays[len(s.all)] = rowIDs(p.chunk, r.lo, r.n, nil)
+		}
+		if err := r.load(first); err != nil {
 			return err
 		}
 		if err := s.pushRows(ctx, sw, p, 0, r.n, r.lo); err != nil {
@@ -123,26 +132,21 @@ func (r *rangeScan) fit(n int, memory int64) error {
 	return r.ctx.Err()
 }
 
-// load unpacks the columns that e reads, or all if e is nil, unless the worker has them.
-func (r *rangeScan) load(e plan.Expr) (err error) {
-	column := func(i int) {
+// load unpacks those of some columns that the worker does not have.
+func (r *rangeScan) load(cols []int) (err error) {
+	for _, i := range cols {
 		if arrays := r.worker.arrays; arrays[i] == nil && err == nil {
-			if arrays[i], err = r.reader.Column(r.ctx, r.node.Cols[i], r.lo, r.n); err == nil {
-				arrays[i], err = r.node.Viewed(i, arrays[i])
-			}
+			arrays[i], err = readRange(r.ctx, r.node, r.reader, i, r.lo, r.n)
 		}
 	}
-	if e == nil {
-		for i := range r.node.Cols {
-			column(i)
-		}
-		return err
-	}
-	plan.Walk(e, func(e plan.Expr) bool {
-		if c, ok := e.(*plan.Column); ok {
-			column(c.Index)
-		}
-		return true
-	})
 	return err
+}
+
+// readRange returns n rows from lo on of column i of a scan.
+func readRange(ctx context.Context, s *plan.Scan, r *cluster.RangeReader, i, lo, n int) (*column.Array, error) {
+	a, err := r.Column(ctx, s.Cols[i], lo, n)
+	if err != nil {
+		return nil, err
+	}
+	return s.Viewed(i, a)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"slices"
+	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
@@ -25,6 +26,7 @@ type sorter struct {
 	threads int
 	mem     *Memory
 	workers []*sortWorker
+	cutoff  atomic.Pointer[threshold] // the first of their thresholds, for the scan
 
 	order   []sortEntry
 	columns []sortedColumn
@@ -141,6 +143,9 @@ func (w *sortWorker) trim(stop func() error) error {
 		keys[k] = w.rows.key(at, k).Value(i)
 	}
 	w.limit = newThreshold(w.s.node.Keys, keys, w.rows.parts[at].seq)
+	if t := w.s.cutoff.Load(); t == nil || compareKeys(w.s.node.Keys, func(k int) column.Value { return keys[k] }, t.last) < 0 {
+		w.s.cutoff.Store(w.limit) // any of them is right, so the race does not matter
+	}
 	w.rows = w.rows.pick(order)
 	kept := min(w.memory, w.rows.bytes())
 	w.s.mem.Shrink(w.memory - kept)

@@ -13,8 +13,8 @@ import (
 // threshold is the cutoff of a top-k. It finds the rows that can still be among the first rows of
 // an ORDER BY with a limit. It compares them with the last row that was kept.
 type threshold struct {
-	first column.Value // first key of the last row
-	seq   uint64       // Seq of the last row
+	last []column.Value // the keys of the last row
+	seq  uint64         // Seq of the last row
 	// later is for rows that come after the last row in the input. It is true if they come before
 	// it in the order. earlier is for all other rows, and is also true for equal keys.
 	later, earlier *eval.Evaluator
@@ -24,7 +24,7 @@ func newThreshold(keys []plan.SortKey, last []column.Value, seq uint64) *thresho
 	all := len(keys) <= thresholdKeys
 	keys = keys[:min(len(keys), thresholdKeys)]
 	return &threshold{
-		first: last[0], seq: seq,
+		last: last, seq: seq,
 		later: eval.New(sortsBefore(keys, last, !all)), earlier: eval.New(sortsBefore(keys, last, true)),
 	}
 }
@@ -58,7 +58,12 @@ func sortsBefore(keys []plan.SortKey, last []column.Value, orTies bool) plan.Exp
 // keyBefore returns the condition that a key comes before v, or nil if no key does. NULLs come
 // first in ascending order and last in descending order.
 func keyBefore(key plan.SortKey, v column.Value) plan.Expr {
+	null, isNull := key.Expr.(*plan.IsNull)
 	switch {
+	case isNull && v.Bool() == key.Desc:
+		return nil
+	case isNull:
+		return ties(null, column.BoolValue(key.Desc))
 	case v.Valid && key.Desc:
 		return compared(">", key.Expr, v)
 	case v.Valid:
@@ -70,6 +75,9 @@ func keyBefore(key plan.SortKey, v column.Value) plan.Expr {
 }
 
 func ties(key plan.Expr, v column.Value) plan.Expr {
+	if null, ok := key.(*plan.IsNull); ok { // without a comparison, it works on encoded data
+		return &plan.IsNull{X: null.X, Negate: null.Negate == v.Bool()}
+	}
 	if !v.Valid {
 		return &plan.IsNull{X: key}
 	}
@@ -87,28 +95,44 @@ func compared(op string, key plan.Expr, v column.Value) plan.Expr {
 // pruner makes a scan begin with the chunks that have the first rows of an ORDER BY with a limit,
 // and skip chunks that cannot have any of them. It uses their minimum and maximum.
 type pruner struct {
-	sorter *sorter
-	scan   *plan.Scan
-	column int // column of the scan that is the first key
-	desc   bool
+	sorter           *sorter
+	scan             *plan.Scan
+	column           int            // column of the scan that is the first key
+	keys             []plan.SortKey // over the scan: this column, perhaps after an IS NULL of it
+	desc, nullsFirst bool
+	text             bool // the column has strings
+	lossy            bool // the rows may give warnings on their way to the sort
 }
 
 // newPruner returns nil if s has no limit, or if its first key is not a column of a scan below n,
 // the input of s.
 func newPruner(s *sorter, n plan.Node) *pruner {
-	key := s.node.Keys[0]
+	keys := s.node.Keys
+	key, b := keys[0].Expr, &pruner{sorter: s, desc: keys[0].Desc, nullsFirst: !keys[0].Desc}
+	null, _ := key.(*plan.IsNull)
+	if null != nil && len(keys) > 1 && plan.Equal(null.X, keys[1].Expr) { // NULLS FIRST or LAST
+		key, b.desc, b.nullsFirst = null.X, keys[1].Desc, keys[0].Desc != null.Negate
+	}
 	for s.keep >= 0 {
-		c, ok := key.Expr.(*plan.Column)
+		c, ok := key.(*plan.Column)
 		if !ok {
 			break
 		}
+		b.lossy = b.lossy || plan.Reporters(plan.Exprs(n)...) > 0
 		switch in := n.(type) {
 		case *plan.Scan:
-			return &pruner{s, in, c.Index, key.Desc}
+			b.scan, b.column, b.text = in, c.Index, c.T == column.String
+			if null != nil {
+				b.keys = append(b.keys, plan.SortKey{Expr: &plan.IsNull{X: c, Negate: null.Negate}, Desc: keys[0].Desc})
+			}
+			b.keys = append(b.keys, plan.SortKey{Expr: c, Desc: b.desc})
+			return b
+		case withRowIDs:
+			n = in.Scan
 		case *plan.Filter:
 			n = in.Input
 		case *plan.Project:
-			key.Expr, n = in.Exprs[c.Index], in.Input
+			key, n = in.Exprs[c.Index], in.Input
 		default:
 			return nil
 		}
@@ -134,31 +158,52 @@ func (b *pruner) first(chunk int) (v column.Value, ok bool) {
 	if v = s.Min; b.desc {
 		v = s.Max // may be missing even if Min is there: see column.Stats
 	}
-	if s.Nulls > 0 && (s.Nulls == s.Rows || !b.desc) {
-		return column.Value{}, true
+	if s.Nulls > 0 && s.Nulls == s.Rows || b.nullsFirst && (s.Nulls > 0 || s.Rows == 0) {
+		return column.Value{}, true // Rows is 0 if the number of NULLs is not known
 	}
 	return v, v.Valid
 }
 
 func (b *pruner) compare(v, w column.Value) int {
-	if b.desc {
+	if v.Valid && w.Valid && b.desc || v.Valid != w.Valid && !b.nullsFirst {
 		v, w = w, v
 	}
 	return v.Compare(w)
 }
 
-// canSkip reports whether all rows of a part come after the rows that worker w has kept.
-func (b *pruner) canSkip(w int, p scanMorsel) bool {
-	limit := b.sorter.workers[w].limit
-	if limit == nil {
+// cutoff returns the best threshold that a worker has found, or nil. ties says whether rows of p
+// that equal it in b.keys may come before it. b may be nil.
+func (b *pruner) cutoff(p scanMorsel) (t *threshold, ties bool) {
+	if b != nil {
+		t = b.sorter.cutoff.Load()
+	}
+	return t, t != nil && (len(b.keys) < len(t.last) || p.seq <= t.seq)
+}
+
+// canSkip reports whether all rows of a part come after the cutoff.
+func (b *pruner) canSkip(p scanMorsel) bool {
+	t, ties := b.cutoff(p)
+	if t == nil {
 		return false
 	}
 	first, ok := b.first(p.chunk)
 	if !ok {
 		return false
 	}
-	c := b.compare(first, limit.first)
-	return c > 0 || c == 0 && len(b.sorter.node.Keys) == 1 && p.seq > limit.seq
+	c := b.compare(first, t.last[len(b.keys)-1])
+	return c > 0 || c == 0 && !ties
+}
+
+// stage returns the condition that a row of p may come before the cutoff, or nil.
+func (b *pruner) stage(p scanMorsel) plan.Expr {
+	t, ties := b.cutoff(p)
+	if t == nil || b.lossy {
+		return nil
+	}
+	if cond := sortsBefore(b.keys, t.last, ties); plan.ColumnsIn(cond) != nil {
+		return cond
+	}
+	return nil
 }
 
 // top is the breaker of a plan.Top. It selects rows like a sort, but keeps them in the order of the

@@ -58,10 +58,14 @@ func (v View) stats(s column.Stats) column.Stats {
 // array returns an array as v sees it. Most arrays keep their memory.
 func (v View) array(a *column.Array) (*column.Array, error) {
 	if v.Scale == nil {
-		return a.Texts(), nil
+		r := a.Texts()
+		if r != a && a.Reused {
+			r.Valid = slices.Clone(r.Valid)
+		}
+		return r, nil
 	}
 	n := collate.NotesOf(a.Stats)
-	r := &column.Array{Type: column.Int, Layout: column.Int8, N: a.N, Valid: a.Valid, Stats: v.stats(a.Stats), Transient: a.Transient}
+	r := &column.Array{Type: column.Int, Layout: column.Int8, N: a.N, Valid: a.Valid, Stats: v.stats(a.Stats), Transient: a.Transient, Reused: a.Reused}
 	switch {
 	case a.Stats.Nulls == int64(a.N):
 		r.I8 = make([]int8, a.N)

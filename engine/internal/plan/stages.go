@@ -1,0 +1,69 @@
+package plan
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+)
+
+// ColumnsIn returns the indexes of the columns that some expressions read, in ascending order.
+func ColumnsIn(es ...Expr) (cols []int) {
+	for _, e := range es {
+		eachColumn(e, func(c *Column) { cols = append(cols, c.Index) })
+	}
+	slices.Sort(cols)
+	return slices.Compact(cols)
+}
+
+// Renumber returns n over another input, which has column i of the old one at at[i].
+func Renumber(n, input Node, at []int) Node {
+	return MapExprs(n, func(e Expr) Expr { return remap(e, at) }).WithInputs([]Node{input})
+}
+
+// Stages cuts a filter into stages that each read more columns than those before. Comparisons of
+// numbers come first and those of strings next. The others may fail, so they keep their order.
+// complete is false if the stages leave out some of the filter, which must run exactly once.
+func Stages(filter Expr) (stages []Expr, complete bool) {
+	rank := func(e Expr) int {
+		if cost(e) == 3 {
+			return 2
+		}
+		text := 0
+		eachColumn(e, func(c *Column) {
+			if c.T == column.String {
+				text = 1
+			}
+		})
+		return text
+	}
+	conds := slices.Clone(Conjuncts(filter))
+	slices.SortStableFunc(conds, func(a, b Expr) int { return cmp.Compare(rank(a), rank(b)) })
+	var groups [][]Expr
+	read := map[int]bool{}
+	for _, cond := range conds {
+		if complete = ColumnsIn(cond) != nil && !VariesPerRow(cond) && !CallsUser(cond); !complete {
+			break
+		}
+		before := len(read)
+		if eachColumn(cond, func(c *Column) { read[c.Index] = true }); len(read) > before {
+			groups = append(groups, nil)
+		}
+		groups[len(groups)-1] = append(groups[len(groups)-1], cond)
+	}
+	for _, g := range groups {
+		stages = append(stages, And(g...))
+	}
+	return stages, complete || filter == nil
+}
+
+// CallsUser reports whether e calls a user-defined function.
+func CallsUser(e Expr) (calls bool) {
+	Walk(e, func(e Expr) bool {
+		if c, ok := e.(*Call); ok && c.Func.IsUser() {
+			calls = true
+		}
+		return !calls
+	})
+	return calls
+}
