@@ -52,7 +52,7 @@ func (q *query) addRuntimeFilters(j *join.Join, probe plan.Node, memory *Memory)
 				maxSparse := maxSparseRows
 				if plan.Has[*plan.Remote](probe) {
 					maxSparse = max(maxSparse, int(min(s.Rows()/16, maxRemoteSparseRows)))
-				} else if _, ok := s.Table.(interface{ Decodes() }); ok { // dropped rows are not decoded
+				} else if readsFile(s) { // dropped rows are not decoded
 					maxSparse = max(maxSparse, int(min(s.Rows()/128, maxRemoteSparseRows)))
 				}
 				in = valuesOf(build, k, maxValues, maxSparse, min(s.Rows(), cachedBytes), memory)

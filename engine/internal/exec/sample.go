@@ -38,7 +38,7 @@ func Sample(ctx context.Context, s *plan.Scan) (part float64, ok bool) {
 	filter, arrays := eval.New(s.Filter), make([]*column.Array, len(s.Cols))
 	chunks, rows, passed := s.ChunkList(), 0, 0
 	total := int(s.Rows())
-	if _, file := s.Table.(interface{ Decodes() }); file {
+	if readsFile(s) {
 		chunks, partly = chunks[len(chunks)/2:][:1], false
 		total = s.Table.ChunkRows(chunks[0])
 	}
@@ -75,6 +75,12 @@ func Sample(ctx context.Context, s *plan.Scan) (part float64, ok bool) {
 		rows, passed = rows+b.Len(), passed+n
 	}
 	return max(0.5, float64(passed)) / float64(rows), rows > 0
+}
+
+// readsFile reports whether the table of s is a Parquet or Arrow file, or several.
+func readsFile(s *plan.Scan) bool {
+	_, ok := s.Table.(interface{ Files([]int) (int, int) })
+	return ok
 }
 
 // scattered returns n of the rows below all, at equal distances, and others for each window.
