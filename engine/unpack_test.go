@@ -58,7 +58,8 @@ func TestAFileLargerThanMemoryObeysTheSettingsOfTemporaryFiles(t *testing.T) {
 	for i := range 150_000 {
 		fmt.Fprintf(&text, "%d,%d\n", i, i*7919%1000003*1000003)
 	}
-	query := "SELECT SUM(k) FROM '" + WriteFile(t, "large.csv", text.String()) + "' a JOIN (VALUES (1)) b(id) USING (id)"
+	file := "'" + WriteFile(t, "large.csv", text.String()) + "'" // read twice, so it is not streamed
+	query := "SELECT SUM(k) FROM " + file + " WHERE id = (SELECT MIN(id) + 1 FROM " + file + ")"
 	dir := t.TempDir()
 	for _, c := range []struct {
 		o    Options

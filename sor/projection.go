@@ -7,8 +7,9 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// Use describes a read whose chunks are consumed at once, and not retained. Their Arrays with
-// codes then have a Dict when they are emitted, which extends those of earlier chunks.
+// Use describes a read of some columns. Unless Options.Kept is set, its chunks are consumed at
+// once. Their Arrays with codes then have a Dict when they are emitted, which extends those of
+// earlier chunks.
 type Use struct {
 	// Columns are the projection: the positions of the columns that the caller needs. The Arrays of
 	// the others have nothing but N, and their types in the Report may be too narrow.
@@ -16,6 +17,9 @@ type Use struct {
 	// First is the number of rows from which the types come at first; 0 means DefaultSample.
 	First int
 }
+
+// streams reports whether the caller consumes each chunk at once.
+func (o *Options) streams() bool { return o.Use != nil && !o.Kept }
 
 // unused reports whether the caller has no use for column j.
 func (o *Options) unused(j int) bool { return o.Use != nil && !slices.Contains(o.Use.Columns, j) }

@@ -252,7 +252,7 @@ func (rd *reader) head(ctx context.Context) error {
 	for i, f := range s.Fields {
 		if f.Type == column.String {
 			limit := 0
-			if rd.o.Use != nil {
+			if rd.o.streams() {
 				limit = column.ChunkRows // it is copied whenever it has grown
 			}
 			rd.dicts[i] = column.NewDictBuilder(limit)

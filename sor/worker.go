@@ -202,7 +202,7 @@ func (w *worker) finish(ctx context.Context, p part) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if w.o.Use != nil {
+		if w.o.streams() {
 			w.rd.complete(c)
 		}
 		if err := w.rd.emit(c); err != nil {

@@ -59,6 +59,13 @@ func Open(ctx context.Context, path string) (*File, error) {
 	return &File{File: plain}, err
 }
 
+// InPlace reports whether others may see what is written to path before Commit, as with a pipe.
+func InPlace(path string) bool {
+	end, fd, _ := follow(path) // Create reports the error
+	old, err := os.Stat(end)
+	return fd >= 0 || err == nil && !old.Mode().IsRegular() && !old.IsDir()
+}
+
 // open opens anything but a regular file. For a file, it returns the path at the end of all links,
 // and what is there, or nil.
 func open(ctx context.Context, path string) (f *File, end string, old fs.FileInfo, err error) {

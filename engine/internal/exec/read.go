@@ -17,8 +17,11 @@ import (
 var errNoMorsel = errors.New("exec: no more morsels")
 
 // reading is the source of a plan.Read. Each chunk is a morsel. The goroutine that has made it
-// waits until a worker takes it, so few chunks are in memory.
+// waits until a worker is done with it. So the two take turns on one core, whose cache has the
+// chunk, and few chunks are in memory.
 type reading struct {
+	done []chan struct{} // by worker: that of its last chunk
+
 	mu     sync.Mutex
 	chunks map[int]chan readChunk
 	ended  chan struct{}
@@ -28,22 +31,27 @@ type reading struct {
 type readChunk struct {
 	rows   int
 	arrays []*column.Array
+	done   chan struct{}
 }
 
 // read runs n into s.
 func (q *query) read(n *plan.Read, s sink) error {
 	ctx, cancel := context.WithCancel(q.ctx)
-	r := &reading{chunks: map[int]chan readChunk{}, ended: make(chan struct{})}
+	r := &reading{done: make([]chan struct{}, q.threads), chunks: map[int]chan readChunk{}, ended: make(chan struct{})}
 	var running sync.WaitGroup
 	defer running.Wait()
 	defer cancel()
 	task.Go(&running, func() error {
-		return n.Chunks(ctx, func(number, rows int, arrays []*column.Array) error {
-			select {
-			case r.chunk(number) <- readChunk{rows, arrays}:
-				return nil
-			case <-ctx.Done():
-				return ctx.Err()
+		return n.Sample.Table.(plan.Streamer).Stream(ctx, n.Sample, func(number, rows int, arrays []*column.Array) error {
+			c := readChunk{rows, arrays, make(chan struct{})}
+			for to := r.chunk(number); ; to = nil {
+				select {
+				case to <- c:
+				case <-c.done:
+					return nil
+				case <-ctx.Done():
+					return ctx.Err()
+				}
 			}
 		})
 	}, func(err error) {
@@ -65,7 +73,10 @@ func (r *reading) chunk(number int) chan readChunk {
 
 func (r *reading) morsels() int { return math.MaxInt32 }
 
-func (r *reading) read(ctx context.Context, _, m int, push func(*vector.Batch) error) error {
+func (r *reading) read(ctx context.Context, w, m int, push func(*vector.Batch) error) error {
+	if r.done[w] != nil {
+		close(r.done[w])
+	}
 	var c readChunk
 	select {
 	case c = <-r.chunk(m):
@@ -74,14 +85,14 @@ func (r *reading) read(ctx context.Context, _, m int, push func(*vector.Batch) e
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+	r.done[w] = c.done
 	r.mu.Lock()
 	delete(r.chunks, m)
 	r.mu.Unlock()
 	var b vector.Batch
 	for lo := 0; lo < c.rows; lo += vector.Size {
-		// Operators account for the memory of copies, but not that of the arrays which they refer to.
 		b.SetWindow(c.arrays, lo, min(vector.Size, c.rows-lo))
-		if err := push(b.Detach()); err != nil {
+		if err := push(&b); err != nil {
 			return err
 		}
 	}

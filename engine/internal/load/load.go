@@ -5,11 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
+	"time"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/distribute"
+	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -166,7 +169,7 @@ func (l *Loader) readOpen(ctx context.Context, w *cluster.Writer, in *sor.Input,
 
 // readSingleNode reads an open input into w on this node, and commits the table.
 func (l *Loader) readSingleNode(ctx context.Context, w *cluster.Writer, in *sor.Input, from Input, o Options) (*sor.Report, *cluster.Table, error) {
-	so := l.textOptions(ctx, from, o)
+	so := l.TextOptions(ctx, from, o)
 	so.Restart = func() error { return w.Restart(ctx) }
 	report, dicts, err := in.Read(ctx, so, func(c sor.Chunk) error { return w.Write(ctx, c.Seq, c.Arrays) })
 	if err != nil {
@@ -174,6 +177,27 @@ func (l *Loader) readSingleNode(ctx context.Context, w *cluster.Writer, in *sor.
 	}
 	t, err := commit(ctx, w, report, dicts, o.Dates)
 	return report, t, err
+}
+
+// TextOptions returns the options with which a text file is read on this node alone.
+func (l *Loader) TextOptions(ctx context.Context, from Input, o Options) sor.Options {
+	progress, start := exec.ProgressOf(ctx), time.Now()
+	if p := from.Partitions; p != nil {
+		if o.Columns, p = p.As(o.Columns).Among(o.Columns); p != nil {
+			o.FileFields, o.FileValues = p.Fields, p.Values
+			given := o.Kinds
+			o.Kinds = map[string]column.TextKind{}
+			for _, f := range p.Fields {
+				o.Kinds[f.Name] = p.Kind(f.Name)
+			}
+			maps.Copy(o.Kinds, given)
+		}
+	}
+	so := l.readOptions(o)
+	so.Progress = func(p sor.Progress) {
+		progress(exec.Progress{Statement: "LOAD", Bytes: p.Bytes, Total: max(p.Total, from.Size), Rows: p.Rows, Elapsed: time.Since(start)})
+	}
+	return so
 }
 
 func (l *Loader) readOptions(o Options) sor.Options {

@@ -167,6 +167,8 @@ func stringCheck(n Node, e Expr, between func(least, greatest string) function.C
 			check = between("2000-01-01", b.Max.Str)
 		}
 		return check
+	case *Read:
+		return stringCheck(n.Sample, e, between)
 	case *Values:
 		var least, greatest string
 		for _, row := range n.Rows {

@@ -84,6 +84,8 @@ func Kinds(n Node) (kinds collate.Kinds) {
 		for i, c := range n.Cols {
 			kinds.Set(i, n.Kinds.At(c))
 		}
+	case *Read:
+		return Kinds(n.Sample)
 	case *Values:
 		return n.Kinds
 	case *Working:

@@ -41,6 +41,9 @@ func pruneColumns(n Node, need []bool) (Node, []int) {
 	switch n := n.(type) {
 	case *Scan:
 		return pruneScan(n, need)
+	case *Read:
+		sample, at := pruneScan(n.Sample, need)
+		return n.with(sample), at
 	case *Filter:
 		in, at := pruneInput(n.Input, need, []Expr{n.Cond})
 		return &Filter{Input: in, Cond: remap(n.Cond, at)}, at

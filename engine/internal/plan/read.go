@@ -2,24 +2,28 @@ package plan
 
 import (
 	"context"
-	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
 )
 
 // Read returns the rows of a text file while it is read. Nothing is known of them before, not even
-// their number.
+// their number. So rules take only estimates from its sample, and no facts.
 type Read struct {
-	Name   string
-	Schema []column.Field
-	// Chunks reads the file once more, and returns after the last call of emit. Several goroutines
-	// call emit. The chunks are numbered from 0 on, in the order of the rows.
-	Chunks func(ctx context.Context, emit func(number, rows int, arrays []*column.Array) error) error
+	Sample   *Scan // of a Streamer, without a filter; it has the columns of the Read
+	Estimate int64 // of the rows
+}
+
+// Streamer is a Table with the first rows of a file.
+type Streamer interface {
+	Table
+	// Stream reads the columns of s from the whole file, and returns after the last call of emit.
+	// Several goroutines call emit. The chunks are numbered from 0 on, in the order of the rows.
+	Stream(ctx context.Context, s *Scan, emit func(number, rows int, arrays []*column.Array) error) error
 }
 
 // Fields returns the columns that are read.
-func (n *Read) Fields() []column.Field { return n.Schema }
+func (n *Read) Fields() []column.Field { return n.Sample.Fields() }
 
 // Inputs returns nothing: a Read is a leaf.
 func (n *Read) Inputs() []Node { return nil }
@@ -29,23 +33,19 @@ func (n *Read) WithInputs([]Node) Node { return n }
 
 // String names the file and the columns.
 func (n *Read) String() string {
-	return "Read " + n.Name + " (" + strings.Join(NamesOf(n), ", ") + ")"
+	return "Read " + n.Sample.Table.Name() + " (" + strings.Join(NamesOf(n), ", ") + ")"
 }
 
-// ReadInstead returns n with a Read in place of s, which is its only scan and has all columns. open
-// gets the columns that n uses.
-func ReadInstead(n Node, s *Scan, open func(cols []int) *Read) Node {
-	var cols []int
-	eachScan(n, s.Table, func(s *Scan) { cols = append(cols, s.Cols...) })
-	slices.Sort(cols)
-	cols = slices.Compact(cols)
-	p := &Project{Input: open(cols), Names: NamesOf(s)}
-	for i, f := range s.Fields() {
-		var e Expr = &Const{Value: column.Null(f.Type)}
-		if at := slices.Index(cols, i); at >= 0 {
-			e = &Column{Index: at, Name: f.Name, T: f.Type}
+// with returns n with the columns of another Scan of its sample.
+func (n *Read) with(sample Node) *Read { return &Read{sample.(*Scan), n.Estimate} }
+
+// ReadInstead returns n with a Read of about so many rows from a file in place of its scan of t.
+func ReadInstead(n Node, t Table, file Streamer, rows int64) Node {
+	return Transform(n, func(n Node) Node {
+		s, ok := n.(*Scan)
+		if !ok || s.Table != t {
+			return n
 		}
-		p.Exprs = append(p.Exprs, e)
-	}
-	return Replace(n, s, p)
+		return &Read{&Scan{Table: file, Cols: s.Cols, Kinds: s.Kinds}, rows}
+	})
 }

@@ -28,6 +28,9 @@ func useScales(n Node) (Node, []Expr) {
 	switch n := n.(type) {
 	case *Scan:
 		return n.useScales()
+	case *Read:
+		sample, columns := n.Sample.useScales()
+		return n.with(sample), columns
 	case *Filter, *Limit:
 		return overScales(n)
 	case *Sort:

@@ -15,6 +15,14 @@ func ReadChunks(n Node, t Table) (chunks []int) {
 	return slices.Compact(chunks)
 }
 
+// ReadColumns returns the columns of t that a plan uses, in ascending order, and the number of its
+// scans of t. The plan need not be optimized.
+func ReadColumns(n Node, t Table) (cols []int, scans int) {
+	eachScan(n, t, func(s *Scan) { cols, scans = append(cols, s.Cols...), scans+1 })
+	slices.Sort(cols)
+	return slices.Compact(cols), scans
+}
+
 // eachScan calls f for the scans of t in a plan that is not optimized, and in its subqueries, with
 // the conditions and columns that they would get.
 func eachScan(n Node, t Table, f func(*Scan)) {

@@ -374,6 +374,7 @@ func typeForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 	if err != nil {
 		return nil, err
 	}
+	*b.showsTypes = true
 	return &plan.Const{Value: column.StringValue(x.Type().String())}, nil
 }
 

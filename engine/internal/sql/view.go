@@ -51,7 +51,7 @@ func (b *binder) view(at int, name, text string) (*rel, error) {
 	}
 	v := newBinder(b.ctx, q, b.cat)
 	v.tables, v.once, v.budget, v.views = b.tables, b.once, b.budget, append(slices.Clone(b.views), name)
-	v.untyped, v.varies = b.untyped, b.varies
+	v.untyped, v.varies, v.showsTypes = b.untyped, b.varies, b.showsTypes
 	if err := v.bindParams(nil); err != nil {
 		return nil, b.inView(at, name, err)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/source"
 	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/internal/machine"
 	"github.com/eau2db/eau2/internal/tempfile"
@@ -51,8 +52,7 @@ type Core struct {
 	numbered int            // statements that have got a number
 	active   sync.WaitGroup // counts the running statements
 	plans    planCache
-	files    fileCache
-	columns  columnFiles
+	files    *source.Cache
 	closing  []func() // the functions given to OnClose
 }
 
@@ -72,17 +72,13 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	if c.temp = new(tempfile.Space); o.Space != nil {
 		c.temp = &o.Space.Space
 	}
-	c.temp.Evict = c.files.evictFromDisk
 	c.Loader = &load.Loader{Runner: r}
 	if !o.ReadOnly {
 		c.Loader.Dir = o.Dir
 	}
-	c.files.budget = memory.Part(o.Memory / 2) // the rest is for what queries do with them
-	c.files.budget.SetEvict(c.files.evict)
-	c.columns.budget = memory.Part(o.Memory / 2)
-	c.columns.budget.SetEvict(func() bool { return c.columns.evict(2) }) // a large file does not evict its own columns
+	c.files = source.NewCache(c.Loader, c.temp)
 	tables.SetEvict(node.Evict)
-	memory.SetEvict(func() bool { return c.columns.evict(1) || c.files.evict() || node.Evict() })
+	memory.SetEvict(func() bool { return c.files.Evict() || node.Evict() })
 	c.Runner.Serve()
 	c.Loader.Serve()
 	c.serveQueries()
@@ -104,8 +100,7 @@ func (c *Core) Close() error {
 	c.mu.Unlock()
 	c.Stop(distribute.ErrClosed)
 	c.active.Wait()
-	c.columns.close()
-	err := errors.Join(c.files.close(), c.Node.Close())
+	err := errors.Join(c.files.Close(), c.Node.Close())
 	for _, f := range c.closing {
 		f()
 	}

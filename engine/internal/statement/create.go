@@ -24,6 +24,7 @@ func (s *statement) createTable(st *sql.CreateTableAs) (*Result, error) {
 		var rows *Result
 		if rows, err = s.query(st.Query); err == nil {
 			defer rows.Close()
+			rows.End = nil // see restarting
 			n, err = s.Save(s.ctx, name, rows)
 		}
 	}

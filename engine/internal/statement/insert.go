@@ -166,7 +166,7 @@ func (s *statement) insertQuery(st *sql.Insert, w *load.Writer, of []int) (int64
 				fmt.Sprintf("CAST(… AS %s) converts it", f.Type), nil)
 		}
 	}
-	s.warnings = append(append(s.warnings, b.Warnings...), s.tables.warnings...)
+	s.warnings = append(append(s.warnings, b.Warnings...), s.tables.files.Warnings()...)
 	n, err := s.finish(p)
 	if err != nil {
 		return 0, err

@@ -80,12 +80,15 @@ func (c *Core) begin(ctx context.Context, text string, client *Client) (_ contex
 	if err := context.Cause(ctx); err != nil {
 		return nil, nil, Refine(ctx, err)
 	}
+	c.files.Busy()
 	c.active.Add(1)
 	ctx, r.cancel = context.WithCancelCause(tempfile.WithSpace(ctx, c.temp))
 	c.running[r] = true
 	return ctx, sync.OnceFunc(func() {
 		c.mu.Lock()
-		delete(c.running, r)
+		if delete(c.running, r); len(c.running) == 0 {
+			c.files.Idle()
+		}
 		c.mu.Unlock()
 		r.cancel(nil)
 		c.active.Done()

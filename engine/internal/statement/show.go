@@ -33,7 +33,7 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 			return nil, err
 		}
 		n := b.Plan
-		s.warnings = append(append(s.warnings, b.Warnings...), s.tables.warnings...)
+		s.warnings = append(append(s.warnings, b.Warnings...), s.tables.files.Warnings()...)
 		var rows [][]any
 		kinds := plan.Kinds(n)
 		for i, f := range n.Fields() {
@@ -49,6 +49,9 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 	})
 	if err != nil {
 		return nil, err
+	}
+	if estimated {
+		s.warnings = append(s.warnings, s.tables.files.Warnings()...)
 	}
 	_, scan := n.(*plan.Scan)
 	fields, kinds := n.Fields(), plan.Kinds(n)

@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/destination"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -166,6 +167,7 @@ type statement struct {
 
 	warnings []string
 	planOnly bool // the plan does not run
+	restarts bool // see restarting
 	retrying bool // it is retried because others replaced its table
 }
 
@@ -223,13 +225,19 @@ func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 	case *sql.CreateTable:
 		return s.createEmpty(st)
 	case *sql.CreateTableAs:
-		return s.createTable(st)
+		if st.Replace {
+			return s.createTable(st)
+		}
+		return s.restarting(func() (*Result, error) { return s.createTable(st) })
 	case *sql.CreateView:
 		return s.createView(st)
 	case *sql.Insert:
 		return s.insert(st)
 	case *sql.Copy:
-		return s.copyTo(st)
+		if !objstore.Is(st.Path.Name) && destination.InPlace(st.Path.Name) {
+			return s.copyTo(st)
+		}
+		return s.restarting(func() (*Result, error) { return s.copyTo(st) })
 	case *sql.Backup:
 		return s.backup(st)
 	case *sql.Explain:
@@ -294,7 +302,7 @@ func (s *statement) boundPlan(q *sql.Query) (plan.Node, error) {
 func (s *statement) bindWithWarnings(q *sql.Query) (*sql.Bound, error) {
 	b, err := s.bindTables(q)
 	if err == nil {
-		s.warnings = append(append(s.warnings, b.Warnings...), s.tables.warnings...)
+		s.warnings = append(append(s.warnings, b.Warnings...), s.tables.files.Warnings()...)
 	}
 	return b, err
 }
@@ -400,7 +408,7 @@ func (s *statement) copyRows(st *sql.Copy, end func()) (*Result, error) {
 	if st.Query != nil {
 		n, err = s.boundPlan(st.Query)
 	} else {
-		_, n, err = s.scan(st.Table)
+		n, err = s.boundScan(st.Table)
 	}
 	if err == nil && st.PartitionBy != nil {
 		n, err = s.byPartition(st, n)
@@ -417,6 +425,7 @@ func (s *statement) copyTo(st *sql.Copy) (*Result, error) {
 		return nil, err
 	}
 	defer rows.Close()
+	rows.End = nil // see restarting
 	r, err := rows.Export(s.ctx, st)
 	if err != nil && rows.Err() == nil {
 		err = s.at(st.Path, err)

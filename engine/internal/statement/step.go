@@ -54,7 +54,7 @@ func (c *Core) runStep(ctx context.Context, s *step, push func(*vector.Batch) er
 
 // Values runs a plan for the binder, and returns its first column.
 func (s *Tables) Values(ctx context.Context, n plan.Node) (values []column.Value, err error) {
-	if len(s.pruning)+len(s.samples) > 0 { // bindTables then binds the query to all rows
+	if s.files.Provisional() { // bindTables then binds the query to all rows
 		return nil, errors.New("the files have not been read")
 	}
 	defer func(was bool) { s.planOnly = was }(s.planOnly)

@@ -10,12 +10,9 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/engine/internal/format"
-	"github.com/eau2db/eau2/engine/internal/lakehouse"
-	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/source"
 	"github.com/eau2db/eau2/engine/internal/sql"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/sor"
 )
@@ -27,25 +24,18 @@ type Tables struct {
 	mu    sync.Mutex
 	taken *cluster.Snapshot // nil until the first table is looked up
 	stale bool              // a table was dropped after the snapshot was taken; see lookUp
-	named map[string]heldTable
-	held  []heldTable
+	named map[string]source.Table
+	held  []source.Table
 
 	asked       []askedTable
 	uncacheable bool // the plan depends on more than these tables: on files, steps or what is missing
-
-	pruning map[string]*pruningTable // those in named
-	chosen  map[string]fileSet       // the files that the query needs, by their key in named
-
-	sampleSize int          // if not 0, File returns samples of this many bytes of large files
-	estimates  bool         // the same for DESCRIBE
-	samples    []fileSample // those in named
 
 	explains bool // the statement is EXPLAIN, and wants its steps
 	planOnly bool // they do not run
 	steps    []*step
 
-	noFiles  error    // why File fails, or nil
-	warnings []string // about what was lost when files were read
+	files   source.Files
+	noFiles error // why File fails, or nil
 }
 
 // askedTable is a table of the engine, with the name that the statement has for it.
@@ -54,14 +44,9 @@ type askedTable struct {
 	table *cluster.Table
 }
 
-// heldTable is a table that a statement reads.
-type heldTable interface {
-	plan.Table
-	Kinds() collate.Kinds
-	Release() error
+func (c *Core) newTables() *Tables {
+	return &Tables{core: c, named: map[string]source.Table{}, files: source.Files{Cache: c.files}}
 }
-
-func (c *Core) newTables() *Tables { return &Tables{core: c, named: map[string]heldTable{}} }
 
 // Table returns a table of the engine.
 func (s *Tables) Table(ctx context.Context, name string) (plan.Table, error) {
@@ -86,7 +71,7 @@ func (s *Tables) table(ctx context.Context, name string) (plan.Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.lookup(tableKey+name, func() (heldTable, error) {
+	return s.lookup(name, func() (source.Table, error) {
 		t, err := now.Table(ctx, name)
 		if errors.Is(err, cluster.ErrNoTable) {
 			err = fmt.Errorf("%w: %w", sql.ErrNoTable, err)
@@ -95,9 +80,6 @@ func (s *Tables) table(ctx context.Context, name string) (plan.Table, error) {
 		return t, err
 	})
 }
-
-// tableKey begins the keys of the engine's tables in Tables.named.
-const tableKey = "table "
 
 // snapshot returns the snapshot of the statement, which is taken at its first table lookup.
 func (s *Tables) snapshot() cluster.Snapshot {
@@ -118,13 +100,11 @@ func (s *Tables) lookUp(f func() error) error {
 			return err
 		}
 		s.mu.Lock()
-		for key, t := range s.named {
-			if strings.HasPrefix(key, tableKey) {
-				delete(s.named, key)
-				s.held = slices.DeleteFunc(s.held, func(h heldTable) bool { return h == t })
-				t.Release()
-			}
+		for _, t := range s.named {
+			s.held = slices.DeleteFunc(s.held, func(h source.Table) bool { return h == t })
+			t.Release()
 		}
+		clear(s.named)
 		s.taken, s.stale, s.asked = nil, false, nil
 		s.mu.Unlock()
 	}
@@ -187,43 +167,10 @@ func (s *Tables) File(ctx context.Context, written string, o *sor.Options) (_ pl
 		return nil, fmt.Errorf("file %s: %w", address, s.noFiles)
 	}
 	s.uncacheable = true
-	key := "file " + path + fileSet{how: o}.options()
-	return s.lookup(key, func() (heldTable, error) {
-		delta, warnings, err := lakehouse.Find(ctx, address)
-		if err != nil {
-			return nil, err
-		}
-		s.warnings = append(s.warnings, warnings...)
-		if delta != nil || format.HasColumns(path) {
-			return s.core.columns.open(ctx, path, delta)
-		}
-		files, known := s.chosen[key]
-		if !known {
-			files = fileSet{path: path, partitions: load.PartitionsOf(path), how: o}
-		}
-		if s.sampleSize > 0 && !known {
-			if v := s.core.newPruningTable(ctx, files); v != nil {
-				if s.pruning == nil {
-					s.pruning = map[string]*pruningTable{}
-				}
-				s.pruning[key] = v
-				return v, nil
-			}
-		}
-		if t := s.sampleOf(ctx, files); t != nil {
-			s.samples = append(s.samples, fileSample{t, files, key})
-			return files.counted(t), nil
-		}
-		t, warnings, err := s.core.prunedTable(ctx, files)
-		s.warnings = append(s.warnings, warnings...)
-		if err != nil {
-			return nil, err
-		}
-		return files.counted(t), nil
-	})
+	return s.files.Table(ctx, address, o)
 }
 
-func (s *Tables) lookup(key string, find func() (heldTable, error)) (plan.Table, error) {
+func (s *Tables) lookup(key string, find func() (source.Table, error)) (plan.Table, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if t, ok := s.named[key]; ok {
@@ -242,12 +189,12 @@ func (s *Tables) lookup(key string, find func() (heldTable, error)) (plan.Table,
 func (s *Tables) reads(name string) *cluster.Table {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	t, _ := s.named[tableKey+name].(*cluster.Table)
+	t, _ := s.named[name].(*cluster.Table)
 	return t
 }
 
 // hold retains t until release.
-func (s *Tables) hold(t heldTable) {
+func (s *Tables) hold(t source.Table) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.held = append(s.held, t)
@@ -265,5 +212,6 @@ func (s *Tables) release() {
 	for _, t := range s.held {
 		t.Release()
 	}
+	s.files.Release()
 	s.held, s.named = nil, nil
 }

@@ -1,0 +1,400 @@
+package source
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/lakehouse"
+	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/spool"
+	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/tempfile"
+	"github.com/eau2db/eau2/sor"
+)
+
+// Cache holds the files that are used as tables (SELECT … FROM 'file.sor'). A file is read when it
+// is first used, and again after it has changed. What was read stays in memory until something else
+// needs the memory.
+type Cache struct {
+	loader *load.Loader
+	budget *exec.Memory
+	temp   *tempfile.Space
+
+	mu    sync.Mutex
+	node  *cluster.Node // stores the tables in memory, apart from the tables of the engine
+	files map[string]*entry
+	uses  int // number of uses so far
+
+	idle idleLoad
+}
+
+// entry is a file that has been used as a table.
+type entry struct {
+	lock     chan struct{} // a lock: held while a statement looks up the table or reads the file
+	reads    int
+	how      string      // the options of the last read
+	lost     *sor.Stamp  // the pipe, if reading it has failed
+	streamed atomic.Bool // a query has streamed it to its end
+
+	cached *cached // nil if there is none; guarded by the mu of Cache
+}
+
+// cached is the table of a text file, or an open Parquet or Arrow file.
+type cached struct {
+	table   *cluster.Table
+	columns *load.ColumnFile // in place of table
+	some    *projection      // nil if table has all columns
+	set     fileSet
+	pending bool // the other columns should be loaded when the engine is idle
+
+	warnings []string      // what was lost when the file was read
+	stamp    sor.Stamp     // of the file, before it was read
+	settled  bool          // the file was old enough for its stamp to show every later change
+	disk     *cluster.Node // that caches its unpacked columns; nil if the table is in memory
+	used     int           // number of its last use
+}
+
+// NewCache returns a Cache that takes up to half of the memory of l. The rest is for what queries
+// do with the files.
+func NewCache(l *load.Loader, temp *tempfile.Space) *Cache {
+	c := &Cache{loader: l, budget: l.Memory.Part(l.Memory.Limit() / 2), temp: temp, files: map[string]*entry{}}
+	c.idle.delay = 500 * time.Millisecond
+	c.budget.SetEvict(func() bool { return c.evict(true) })
+	temp.Evict = func() bool {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		return c.releaseOnDisk()
+	}
+	return c
+}
+
+// text returns the table of some text files, with all columns if some is nil, and warnings about
+// what was lost when they were read. The caller must release the table. Standard input, and any
+// other pipe that this process was given, can be read only once, so later statements see the same
+// rows.
+func (c *Cache) text(ctx context.Context, set fileSet, some *projection) (Table, []string, error) {
+	path := set.path
+	stamp, err := sor.StampOf(path)
+	if err != nil {
+		return nil, nil, err
+	}
+	k := &cached{set: set, some: some, stamp: stamp, settled: stamp.Settled()}
+	once, alike := !stamp.Regular && !namedPipe(path), set
+	if once { // it cannot be read again in another way
+		alike.how = nil
+	}
+	key, err := alike.key()
+	if err != nil {
+		return nil, nil, err
+	}
+	f := c.entry(key)
+	select {
+	case f.lock <- struct{}{}:
+		defer func() { <-f.lock }()
+	case <-ctx.Done():
+		return nil, nil, context.Cause(ctx)
+	}
+	if once && f.reads > 0 && f.how != set.options() {
+		return nil, nil, fmt.Errorf("read %s: it can be read only once, and it has been read with other options", path)
+	}
+	if t, warnings, err := c.find(ctx, key, set, stamp, some != nil); t != nil || err != nil {
+		return t, warnings, err
+	}
+	if once && f.lost != nil && f.lost.SameFile(stamp) {
+		return nil, nil, fmt.Errorf("read %s: it can be read only once, and the statement that read it has failed", path)
+	}
+	f.reads++
+	f.how = set.options()
+	name := fmt.Sprintf("%s#%d", key, f.reads)
+	if set.some != nil || objstore.Is(path) { // the key is long
+		name = c.unique(set.name())
+	}
+	if err := c.readFile(ctx, k, name); err != nil {
+		if once {
+			f.lost = &stamp
+		}
+		return nil, nil, err
+	}
+	if !stamp.Regular && !once { // the next writer to the pipe may write something else
+		return k.table, k.warnings, nil
+	}
+	return c.add(ctx, f, k)
+}
+
+// namedPipe reports whether path is a named pipe. A link to a pipe that this process was given,
+// such as /dev/stdin, is not.
+func namedPipe(path string) bool {
+	info, err := os.Lstat(path)
+	return err == nil && info.Mode()&fs.ModeNamedPipe != 0
+}
+
+// readFile makes the table of k. It is in memory, or on disk if a statement needs all columns and
+// the memory budget is too small.
+func (c *Cache) readFile(ctx context.Context, k *cached, name string) error {
+	read := func(w *cluster.Writer) (r *sor.Report, t *cluster.Table, err error) {
+		if k.some != nil {
+			r, t, err = k.some.load(ctx, w)
+		} else {
+			r, t, err = c.loader.Read(ctx, w, k.set.input(), k.set.loadOptions())
+		}
+		if err == nil {
+			k.table, k.warnings = t, load.Warnings(k.set.name(), r)
+		}
+		return r, t, err
+	}
+	_, _, err := c.temporary(ctx, nil, name, read)
+	if !errors.Is(err, exec.ErrOutOfMemory) || !k.stamp.Regular || k.some != nil || c.idle.loading.Load() {
+		return err
+	}
+	disk := spool.NewFS(c.temp)
+	defer disk.Close() // the files stay until the table is released
+	k.disk, err = cluster.Open(ctx, cluster.Options{Dir: "temporary", FS: disk, Memory: c.budget})
+	if err == nil {
+		_, _, err = c.temporary(ctx, k.disk, name, read)
+		err = errors.Join(err, k.disk.Close())
+	}
+	if errors.Is(err, tempfile.ErrFull) {
+		why := fmt.Sprintf("%v of %d MB", tempfile.ErrFull, c.temp.Limit>>20)
+		return &exec.ErrMemory{What: k.set.name(), Limit: c.loader.Memory.Limit(), Disk: why}
+	}
+	return err
+}
+
+// temporary returns the table that read commits, on node n, or in memory if n is nil. The table is
+// in no catalogue, and stays until it is released.
+func (c *Cache) temporary(ctx context.Context, n *cluster.Node, name string,
+	read func(*cluster.Writer) (*sor.Report, *cluster.Table, error)) (_ *sor.Report, _ *cluster.Table, err error) {
+	if n == nil {
+		if n, err = c.inMemory(ctx); err != nil {
+			return nil, nil, err
+		}
+	}
+	w, err := n.Create(ctx, name)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer w.Abort()
+	report, t, err := read(w)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := n.Drop(context.WithoutCancel(ctx), name); err != nil {
+		return nil, nil, errors.Join(err, t.Release())
+	}
+	return report, t, nil
+}
+
+// inMemory returns the node that stores the tables in memory.
+func (c *Cache) inMemory(ctx context.Context) (_ *cluster.Node, err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.node == nil {
+		c.node, err = cluster.Open(ctx, cluster.Options{Memory: c.budget})
+	}
+	return c.node, err
+}
+
+// columnFile returns a Parquet or Arrow file, which the caller must release. delta is the version
+// of a Delta table at the path, or nil.
+func (c *Cache) columnFile(ctx context.Context, path string, delta *lakehouse.Snapshot) (Table, error) {
+	set, stamped := fileSet{path: path}, path
+	if delta != nil {
+		stamped = delta.Commit
+	}
+	key, err := set.key()
+	if err != nil {
+		return nil, err
+	}
+	stamp, err := sor.StampOf(stamped)
+	k := &cached{stamp: stamp, settled: err == nil && stamp.Regular && stamp.Settled()}
+	if k.settled {
+		if t, _, err := c.find(ctx, key, set, stamp, false); t != nil || err != nil {
+			return t, err
+		}
+	}
+	if k.columns, err = load.OpenColumns(ctx, load.Found(path, delta), c.budget); err != nil {
+		return nil, err
+	} else if !k.settled {
+		return k.columns, nil
+	}
+	t, _, err := c.add(ctx, c.entry(key), k)
+	return t, err
+}
+
+// entry returns the entry with a key. If there is none, it makes one.
+func (c *Cache) entry(key string) *entry {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.files[key] == nil {
+		c.files[key] = &entry{lock: make(chan struct{}, 1)}
+	}
+	c.uses++ // the file that was used last may be evicted for this one
+	return c.files[key]
+}
+
+// unique returns a name for a table in memory that no other has.
+func (c *Cache) unique(what string) string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.uses++
+	return fmt.Sprintf("%s#%d", what, c.uses)
+}
+
+// find returns the table of a file, or nil if there is none or the file has changed. With some set,
+// it may lack columns. The caller must release the table.
+func (c *Cache) find(ctx context.Context, key string, set fileSet, now sor.Stamp, some bool) (Table, []string, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	f := c.files[key]
+	if f == nil || f.cached == nil {
+		return nil, nil, nil
+	}
+	switch k := f.cached; {
+	case now.Regular && (k.stamp != now || !k.settled), !k.stamp.SameFile(now):
+		return nil, nil, f.release()
+	case k.some != nil && !some:
+		return nil, nil, nil
+	}
+	return c.use(ctx, f.cached, set)
+}
+
+// use returns the table in k. The caller must release it, and hold c.mu.
+func (c *Cache) use(ctx context.Context, k *cached, set fileSet) (Table, []string, error) {
+	c.uses++
+	if k.used = c.uses; k.columns != nil {
+		k.columns.Acquire() // k has a reference
+		return k.columns, nil, nil
+	}
+	t, err := k.table.Acquire()
+	if err != nil {
+		return nil, nil, err
+	} else if k.some == nil {
+		return set.counted(t), k.warnings, nil
+	}
+	if k.pending && !task.IsOnce(ctx) {
+		c.idle.wanted.Store(true)
+	}
+	return &projected{t, set, k.some}, k.warnings, nil
+}
+
+// maxOpen is the number of files that stay open. A system allows a process some thousand.
+const maxOpen = 100
+
+// add stores k in f, and returns its table as find does.
+func (c *Cache) add(ctx context.Context, f *entry, k *cached) (Table, []string, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if f.cached != nil {
+		_ = f.release() // releasing a table that was only read loses nothing
+	}
+	if k.disk != nil { // cache only one of these, so that they do not fill the disk
+		c.releaseOnDisk()
+	}
+	if key, open := c.oldest(func(k *cached) bool { return k.columns != nil }); open >= maxOpen {
+		_ = c.files[key].release()
+		delete(c.files, key)
+	}
+	f.cached, k.pending = k, k.some != nil && !objstore.Is(k.set.path)
+	return c.use(ctx, k, k.set)
+}
+
+// oldest returns the key of the least recently used of some cached files, and their number. The
+// caller must hold c.mu.
+func (c *Cache) oldest(among func(*cached) bool) (oldest string, n int) {
+	for key, f := range c.files {
+		if f.cached == nil || !among(f.cached) {
+			continue
+		}
+		if n++; n == 1 || f.cached.used < c.files[oldest].cached.used {
+			oldest = key
+		}
+	}
+	return oldest, n
+}
+
+// releaseOnDisk releases the table that is cached in temporary files. It returns false if there is
+// none. The caller must hold c.mu.
+func (c *Cache) releaseOnDisk() bool {
+	key, n := c.oldest(func(k *cached) bool { return k.disk != nil })
+	if n > 0 {
+		_ = c.files[key].release()
+	}
+	return n > 0
+}
+
+// release empties f.
+func (f *entry) release() error {
+	k := f.cached
+	if f.cached = nil; k.columns != nil {
+		return k.columns.Release()
+	}
+	return k.table.Release()
+}
+
+// Evict frees the memory of the least recently used file. It returns false if there was nothing to
+// free.
+func (c *Cache) Evict() bool { return c.evict(false) }
+
+// evict is Evict. If the memory is for the cache itself, the columns of the file that was used last
+// stay: a large file should not evict its own.
+func (c *Cache) evict(forCache bool) bool {
+	if c.idle.loading.Load() { // nobody has asked for its columns yet
+		return false
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if key, n := c.oldest(func(k *cached) bool { return k.disk != nil }); n > 0 && c.files[key].cached.disk.Evict() {
+		return true
+	}
+	key, n := c.oldest(func(k *cached) bool {
+		if k.columns != nil {
+			return k.columns.Cached() && (!forCache || k.used < c.uses)
+		}
+		return k.stamp.Regular && k.disk == nil
+	})
+	if n == 0 {
+		return false
+	}
+	if f := c.files[key].cached.columns; f != nil {
+		f.Evict()
+		return true
+	}
+	return c.files[key].release() == nil
+}
+
+// Has reports whether the table of a text file is cached, with some of its columns or all.
+func (c *Cache) Has(path string) bool { return c.has(fileSet{path: path}) }
+
+func (c *Cache) has(set fileSet) bool {
+	key, err := set.key()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	f := c.files[key]
+	return err == nil && f != nil && f.cached != nil && f.cached.table != nil
+}
+
+// Close releases all files. No statement may run.
+func (c *Cache) Close() error {
+	c.Busy()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	var errs []error
+	for _, f := range c.files {
+		if f.cached != nil {
+			errs = append(errs, f.release())
+		}
+	}
+	if c.node != nil {
+		errs = append(errs, c.node.Close())
+	}
+	return errors.Join(errs...)
+}

@@ -1,0 +1,10 @@
+// Package source makes tables of the files that queries name.
+//
+// A statement gets them from its [Files]. A large text file is only a sample of its first rows at
+// first, which gives the schema and the estimates. The plan that is bound to it shows which
+// partitions and columns the query needs. Then the file is streamed, or these columns are loaded.
+// If a later row has other types than the sample, the query is bound again.
+//
+// The [Cache] of an engine has the tables of text files and the open Parquet and Arrow files, for
+// later statements.
+package source

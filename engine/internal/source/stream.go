@@ -1,0 +1,142 @@
+package source
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/sor"
+)
+
+var (
+	errScanLimit = errors.New("the rows are far from the start of the file")
+	errScale     = errors.New("the first times of the file are not like the others")
+)
+
+// streamRows is the number of rows in a chunk of a stream. They are few, so that they stay in the
+// processor's cache, and a LIMIT ends it soon.
+const streamRows = 1 << 14
+
+// stream is a text file that a query reads without making a table of it. As a table it is the
+// sample, with bounds for times that later rows are unlikely to leave.
+type stream struct {
+	*sample
+	file    *file
+	used    []int // the columns that the bound plan uses
+	maxRows int64 // rows to read, about; 0 for all
+	strings bool  // its times are not read as numbers
+
+	mu     sync.Mutex
+	stats  map[int][]column.Stats // of the chunks so far, by their numbers, for each column that is read
+	rows   int64                  // of these
+	report *sor.Report            // of the last read that reached the end, or nil
+	err    error                  // of the last read
+}
+
+// Name returns the path of the file.
+func (s *stream) Name() string { return s.name() }
+
+// OnlyTexts is for plan.ScaleOf.
+func (s *stream) OnlyTexts() bool { return s.strings }
+
+func (s *stream) ChunkStats(chunk, col int) column.Stats {
+	stats := s.sample.ChunkStats(chunk, col)
+	if stats.Times == nil || stats.Times.Unit == 0 {
+		return stats
+	}
+	n, from, to := *stats.Times, 1800, 2400
+	if n.Unit == times.Nano { // see Unit.Number
+		from, to = 1910, 2190
+	}
+	for _, year := range [...]int{from, to} {
+		at, _ := n.Unit.Number(times.Time{Sec: time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC).Unix()})
+		n.Lo, n.Hi = min(n.Lo, at), max(n.Hi, at)
+	}
+	stats.Times = &n
+	return stats
+}
+
+// Stream implements plan.Streamer.
+func (s *stream) Stream(ctx context.Context, scan *plan.Scan, emit func(number, rows int, arrays []*column.Array) error) error {
+	cols := slices.Concat(scan.Cols, s.used)
+	o := s.readOptions(ctx, cols)
+	if o.ChunkRows = streamRows; s.maxRows > 0 {
+		o.Threads = 1 // so the query has seen all rows before the limit is reached
+	}
+	s.stats, s.rows = map[int][]column.Stats{}, 0
+	report, _, err := s.read(ctx, o, func(seq, rows int, arrays []*column.Array) (err error) {
+		if err := s.add(seq, rows, cols, arrays); err != nil {
+			return err
+		}
+		for i, c := range scan.Cols {
+			if scan.Views != nil && !s.fits(scan.Views[i].Scale, c, arrays[i]) {
+				return errScale
+			}
+			arrays[i].Transient = true
+			if arrays[i], err = scan.Viewed(i, arrays[i]); err != nil {
+				return err
+			}
+		}
+		return emit(seq, rows, arrays[:len(scan.Cols)])
+	})
+	if err == nil && !s.sameKinds(cols) {
+		err = errSchemaChanged
+	}
+	if s.err = err; err == nil {
+		s.report = report
+	}
+	return err
+}
+
+// fits reports whether a scale of a column, which may be nil, has numbers for all values of a.
+func (s *stream) fits(scale *times.Scale, col int, a *column.Array) bool {
+	if scale == nil || a.Stats.Nulls == int64(a.N) {
+		return true
+	}
+	var notes []*times.Notes
+	for c := range s.Chunks() {
+		if n := s.ChunkStats(c, col).Times; n != nil {
+			notes = append(notes, n)
+		}
+	}
+	both := times.ScaleOf(append(notes, a.Stats.Times))
+	return both != nil && both.Encode() == scale.Encode()
+}
+
+// add notes a chunk, and returns an error unless the rows so far are like the first.
+func (s *stream) add(seq, rows int, cols []int, arrays []*column.Array) error {
+	stats := make([]column.Stats, len(arrays))
+	for i, a := range arrays {
+		stats[i] = column.Stats{Rows: a.Stats.Rows, Nulls: a.Stats.Nulls, Times: a.Stats.Times}
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.maxRows > 0 && s.rows > s.maxRows {
+		return errScanLimit
+	}
+	if s.stats[seq] = stats; seq&(seq-1) == 0 && !s.sameKinds(cols) { // each check scans all chunks
+		return errSchemaChanged
+	}
+	s.rows += int64(rows)
+	return nil
+}
+
+// sameKinds reports whether the chunks before the first missing one have the kinds of the sample.
+func (s *stream) sameKinds(cols []int) bool {
+	kinds := s.Kinds()
+	for i, col := range cols {
+		all := func(yield func(column.Stats) bool) {
+			for n := 0; s.stats[n] != nil && yield(s.stats[n][i]); n++ {
+			}
+		}
+		if s.stats[0] != nil && s.fields[col].Type == column.String && s.declared[col].Decide(all, all) != kinds.At(col) {
+			return false
+		}
+	}
+	return true
+}

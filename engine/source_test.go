@@ -1,0 +1,133 @@
+package engine_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	. "github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/enginetest"
+)
+
+// visits returns a CSV of two chunks of a stream. late replaces values in a row near its end.
+func visits(t *testing.T, late map[int]string) string {
+	const rows = 20_000
+	r := NewRand(3)
+	text := []byte("id,at,day,guest,note,rare\n")
+	for i := range rows {
+		at := time.Unix(1_700_000_000+r.Int64N(9e6), 0).UTC()
+		values := []string{fmt.Sprint(i), at.Format(time.DateTime), at.Format(time.DateOnly), fmt.Sprint(r.IntN(6000)), `"` + []string{"", "a,b", `x""y`, fmt.Sprint("n", i)}[r.IntN(4)] + `"`, ""}
+		if i%11 == 5 {
+			values[1], values[2] = "", "n/a"
+		}
+		for col, v := range late {
+			if i == rows-5 {
+				values[col] = v
+			}
+		}
+		text = append(text, strings.Join(values, ",")+"\n"...)
+	}
+	return WriteFile(t, "visits.csv", string(text))
+}
+
+func TestStreamsAndProjectionsGiveWhatTablesGive(t *testing.T) {
+	t.Parallel()
+	text := "guest,town,since,unused\n"
+	for i := range 5000 {
+		text += fmt.Sprintf("%d,town %d,2023-12-%02d,x\n", i, i%7, 1+i%28)
+	}
+	guests, out := WriteFile(t, "guests.csv", text), filepath.Join(t.TempDir(), "out.csv")
+	queries := []struct {
+		text    string
+		streams bool
+	}{
+		{"SELECT CAST(at AS DATE) AS d, COUNT(*), MIN(at), MAX(day) FROM $v GROUP BY d ORDER BY d", true},
+		{"SELECT DATE_TRUNC('month', at) AS m, YEAR(day) AS y, COUNT(DISTINCT note) FROM $v WHERE at >= '2024-1-1' GROUP BY ALL ORDER BY ALL", true},
+		{"FROM $v ORDER BY at DESC, id LIMIT 5", true},
+		{"SELECT town, COUNT(*), MAX(note) FROM $g LEFT JOIN $v USING (guest) WHERE at > since GROUP BY town ORDER BY town", true},
+		{"SELECT COUNT(*) FROM $v WHERE guest IN (SELECT guest FROM $g WHERE town = 'town 1') AND NOT EXISTS (FROM $g g WHERE g.guest = id)", true},
+		{"SELECT COUNT(*) FROM $v a JOIN $v b ON a.id = b.guest", false},
+		{"SELECT TYPEOF(id), COUNT(*) FROM $v GROUP BY 1", false},
+		{"COPY $v TO '" + out + "'", true},
+		{"COPY (SELECT id + 1, at FROM $v) TO '" + out + "'", true},
+		{"CREATE TABLE made AS FROM $v", true},
+	}
+	for _, late := range []map[int]string{nil, {1: "2024-01-05T10:00:00.5Z", 2: "9999-12-31"}, {0: "0.5", 2: "2024-01-05 10:00", 5: "7"}} {
+		file, whole := visits(t, late), OpenEngine(t, Options{})
+		settle(t, file)
+		names := strings.NewReplacer("$v", "'"+file+"'", "$g", "'"+guests+"'")
+		RowsOf(t, whole, names.Replace("SUMMARIZE $v"))
+		for _, q := range queries {
+			var outcomes [2]string
+			e := OpenEngine(t, Options{Threads: 2})
+			for i, e := range []*Engine{e, whole} {
+				outcomes[i] = outcome(e.Query(Once(t.Context()), names.Replace(q.text)))
+				if written, err := os.ReadFile(out); err == nil && os.Remove(out) == nil {
+					outcomes[i] += string(written)
+				} else if strings.HasPrefix(q.text, "CREATE") {
+					outcomes[i] += outcome(e.Query(t.Context(), "FROM made"))
+				}
+			}
+			if outcomes[0] != outcomes[1] {
+				t.Errorf("with %v, %s returns\n%s\nwant\n%s", late, q.text, head(outcomes[0]), head(outcomes[1]))
+			}
+			if late[0] == "" && Core(e).HasCached(file) == q.streams {
+				t.Errorf("with %v, %s streams: %v", late, q.text, !q.streams)
+			}
+		}
+	}
+}
+
+func TestALimitStopsEarlyAfterAColumnGetsItsFirstValue(t *testing.T) {
+	t.Parallel()
+	file := WriteFile(t, "f.csv", "a,b\n"+strings.Repeat("1000000,\n", 10_000)+strings.Repeat("1000000,7\n", 50_000))
+	e := OpenEngine(t, Options{})
+	if got := answer(t, e, "SELECT b FROM '"+file+"' LIMIT 1 OFFSET 12000"); got != "7" || Core(e).HasCached(file) {
+		t.Errorf("got %s; the whole file was read: %v", got, Core(e).HasCached(file))
+	}
+}
+
+func TestAStreamIsJoinedToATableOfACluster(t *testing.T) {
+	t.Parallel()
+	e := OpenNodes(t, 2, 1, Options{})[0]
+	RowsOf(t, e, "CREATE TABLE t AS SELECT i FROM RANGE(300000) i")
+	got := outcome(e.Query(Once(t.Context()), "SELECT COUNT(*) AS n FROM t JOIN '"+visits(t, nil)+"' ON i = id"))
+	if !strings.Contains(got, `{"n":20000}`) {
+		t.Error(got)
+	}
+}
+
+func TestTheFirstQueryLoadsOnlyItsColumns(t *testing.T) {
+	t.Parallel()
+	var text strings.Builder
+	text.WriteString("id,note\n")
+	for i := range 18_000 {
+		fmt.Fprintf(&text, "%d,n%01000d\n", i, i)
+	}
+	file := WriteFile(t, "wide.csv", text.String())
+	settle(t, file)
+	for _, waits := range []bool{false, true} {
+		e := OpenEngine(t, Options{})
+		var plans []string
+		used := func() int64 { n, _ := e.MemoryUsed(); return n }
+		if got := answer(t, e, "SELECT SUM(id) FROM '"+file+"'"); got != "161991000" || !Core(e).HasCached(file) {
+			t.Fatalf("the sum is %s", got)
+		}
+		if waits {
+			WaitFor(t, func() bool { return used() > 16<<20 })
+		}
+		for _, q := range []string{"MAX(LENGTH(note)) + MAX(id)", "COUNT(DISTINCT note) + 1000"} {
+			if got := answer(t, e, "SELECT "+q+" FROM '"+file+"'"); got != "19000" {
+				t.Errorf("%s is %s", q, got)
+			}
+			plans = append(plans, Text(t, e, "EXPLAIN FROM '"+file+"'", false))
+		}
+		if len(slices.Compact(plans)) != 1 || strings.Contains(plans[0], "#1") {
+			t.Errorf("the file was not read once for id, and once more for all columns: %q", plans)
+		}
+	}
+}
