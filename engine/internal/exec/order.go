@@ -32,6 +32,12 @@ func orderedPrefix(s sink) int64 {
 	}
 }
 
+// streams reports whether the rows of s reach a LIMIT or the result before the pipeline ends.
+func streams(s sink) bool {
+	_, ok := s.(*ordered)
+	return ok || s != nil && streams(downstream(s))
+}
+
 // downstream returns the sink to which s passes its rows at once, or nil if it may retain them.
 func downstream(s sink) sink {
 	switch k := s.(type) {

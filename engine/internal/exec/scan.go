@@ -28,6 +28,7 @@ type scan struct {
 	filter     *stage   // all of it; nil if there is none
 	workers    []scanWorker
 	rows       *atomic.Int64
+	merges     bool // see pushRows
 	rowIDs     bool // see withRowIDs
 
 	// For chunks that are not cached; see scan_stages.go.
@@ -59,6 +60,8 @@ type scanWorker struct {
 	arrays []*column.Array
 	chunk  int        // of arrays, or -1
 	ranges *rangeScan // nil unless the arrays are those of a range
+	few    int        // if fewer rows of a batch pass the filter, they wait in passed
+	passed []int32    // rows of the arrays
 }
 
 // scan runs n, which is node or stands for it, into s.
@@ -70,6 +73,7 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 		}
 	}()
 	src.step, src.want, src.lends = q.rows, orderedPrefix(s), borrows(s)
+	src.merges = !streams(s)
 	if q.opt.Chunks != nil {
 		q.globalSeq = func(m uint64) uint64 { return src.globalSeqs[m] }
 	}
@@ -182,14 +186,28 @@ func (s *scan) read(ctx context.Context, w, m int, push func(*vector.Batch) erro
 }
 
 // pushRows passes on the rows from lo to hi of the arrays of a worker, which begin with row first
-// of the chunk.
+// of the chunk. If the filter leaves few, those of several windows make one batch, since each batch
+// costs all operators some time. But no row waits that could end the scan early, or is a result.
 func (s *scan) pushRows(ctx context.Context, sw *scanWorker, p scanMorsel, lo, hi, first int) error {
+	if s.merges && s.pruner == nil && sw.ranges == nil && len(sw.arrays) > 0 {
+		sw.few, sw.passed = s.step/4, sw.passed[:0]
+		defer func() { sw.few = 0 }()
+	}
 	for stop := ctx.Err; lo < hi; lo += s.step {
 		b := &sw.batch
 		b.SetWindow(sw.arrays, lo, min(s.step, hi-lo))
 		b.Seq, b.Stop, b.Place = p.seq, stop, vector.Place{Table: s.node.Table.Name(), Chunk: p.chunk, Row: first + lo}
 		if err := sw.pass(b); err != nil {
 			return err
+		}
+		if n := len(sw.passed); n > 0 && (n > s.step/2 || lo+s.step >= hi) {
+			b.SetWindow(sw.arrays, 0, hi)
+			b.Select(sw.passed)
+			b.Place = vector.Place{Table: s.node.Table.Name(), Chunk: p.chunk, Row: first + int(sw.passed[0])}
+			sw.passed = sw.passed[:0]
+			if err := sw.push(b); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
@@ -213,8 +231,17 @@ func (sw *scanWorker) run(b *vector.Batch) error {
 			return err
 		}
 	}
-	b.Select(sel)
-	return sw.push(b)
+	if b.Select(sel); len(sel) >= sw.few && len(sw.passed) == 0 {
+		return sw.push(b)
+	}
+	_, lo, rows, _ := b.Array(0)
+	if rows == nil {
+		rows = sel // all
+	}
+	for _, row := range rows {
+		sw.passed = append(sw.passed, int32(lo)+row)
+	}
+	return nil
 }
 
 // prepare makes a worker ready for a morsel.
