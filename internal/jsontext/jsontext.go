@@ -1,7 +1,9 @@
 package jsontext
 
 import (
+	"encoding/binary"
 	"encoding/json"
+	"math/bits"
 	"strings"
 	"unicode/utf8"
 )
@@ -62,40 +64,65 @@ func Text(value string) string {
 	return s
 }
 
+// trimLeft returns s without the blanks at its start.
+func trimLeft(s string) string {
+	for s != "" && s[0] <= ' ' && (s[0] == ' ' || s[0] == '\n' || s[0] == '\t' || s[0] == '\r') {
+		s = s[1:]
+	}
+	return s
+}
+
 // end returns the index after the value at the start of s, or -1 if there is none.
 func end(s string) int {
-	depth := 0
-	for i := 0; i < len(s); i++ {
-		switch s[i] {
+	switch {
+	case s == "":
+		return -1
+	case s[0] == '"':
+		return stringEnd(s, 1)
+	case !endsWord(s[0]):
+		i := 1
+		for i < len(s) && !endsWord(s[i]) {
+			i++
+		}
+		return i
+	case s[0] != '{' && s[0] != '[':
+		return -1
+	}
+	for i, depth := 1, 1; i < len(s); {
+		c := s[i]
+		switch i++; c {
 		case '{', '[':
 			depth++
-			continue
 		case '}', ']':
-			depth--
-		case ',', ':', ' ', '\t', '\r', '\n':
-			if depth == 0 {
-				return -1
+			if depth--; depth == 0 {
+				return i
 			}
-			continue
 		case '"':
-			for i++; i < len(s) && s[i] != '"'; i++ {
-				if s[i] == '\\' {
-					i++
-				}
-			}
-			if i >= len(s) {
+			if i = stringEnd(s, i); i < 0 {
 				return -1
 			}
-		default:
-			for i+1 < len(s) && strings.IndexByte("{}[],:\" \t\r\n", s[i+1]) < 0 {
-				i++
+		}
+	}
+	return -1
+}
+
+// stringEnd returns the index after the quote that ends a string whose content begins at i, or -1.
+func stringEnd(s string, i int) int {
+	const ones, highs = 0x0101010101010101, 0x8080808080808080
+	for ; i < len(s); i++ {
+		for ; i+8 <= len(s); i += 8 { // skips to the next quote or backslash
+			w := binary.LittleEndian.Uint64([]byte(s[i : i+8]))
+			if found := (((w ^ '"'*ones) - ones) | ((w ^ '\\'*ones) - ones)) &^ w & highs; found != 0 {
+				i += bits.TrailingZeros64(found) / 8
+				break
 			}
 		}
-		if depth < 0 {
-			return -1
-		}
-		if depth == 0 {
+		switch {
+		case i == len(s):
+		case s[i] == '"':
 			return i + 1
+		case s[i] == '\\':
+			i++
 		}
 	}
 	return -1

@@ -16,29 +16,29 @@ func Members(s string) iter.Seq2[string, string] {
 
 // members passes the Members of s to yield. It returns the rest of s after them.
 func members(s string, yield func(key, value string) bool) (rest string) {
-	s = strings.TrimLeft(s, blanks)
+	s = trimLeft(s)
 	if s == "" || s[0] != '{' && s[0] != '[' {
 		return s
 	}
 	for object := s[0] == '{'; ; {
-		rest, s = s, strings.TrimLeft(s[1:], blanks) // after a bracket or comma
+		rest, s = s, trimLeft(s[1:]) // after a bracket or comma
 		key := ""
 		if object {
 			n := end(s)
 			if n < 0 {
 				return rest
 			}
-			key, s = s[:n], strings.TrimLeft(s[n:], blanks)
+			key, s = s[:n], trimLeft(s[n:])
 			if key[0] != '"' || s == "" || s[0] != ':' {
 				return rest
 			}
-			s = strings.TrimLeft(s[1:], blanks)
+			s = trimLeft(s[1:])
 		}
 		n := end(s)
 		if n < 0 || !yield(key, s[:n]) {
 			return rest
 		}
-		if s = strings.TrimLeft(s[n:], blanks); s == "" || s[0] != ',' {
+		if s = trimLeft(s[n:]); s == "" || s[0] != ',' {
 			return s
 		}
 	}
@@ -114,7 +114,9 @@ func (p Path) Find(s string) (part string, ok bool) {
 
 // Search is Find. broken says that the search ended at a syntax error.
 func (p Path) Search(s string) (part string, ok, broken bool) {
-	s = strings.Trim(s, blanks)
+	if s == "" || s[0] <= ' ' || s[len(s)-1] <= ' ' {
+		s = strings.Trim(s, blanks)
+	}
 	if len(p) == 0 {
 		ok = end(s) == len(s) && s != ""
 		return s, ok, !ok
