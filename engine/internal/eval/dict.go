@@ -11,10 +11,13 @@ import (
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
-// stepSize is the number of a dictionary's strings that are computed with one batch, until all are
-// done. It is large enough to complete a useful dictionary soon, and small enough that a query that
-// reads few rows, or is cancelled, loses little.
-const stepSize = 4 * vector.Size
+// With each batch, stringsPerRow strings of a dictionary are computed for each of its rows, until
+// all are done. That completes a useful dictionary soon, and a query that reads few rows, or is
+// cancelled, loses little. A dictionary of up to smallDict strings is computed at once.
+const (
+	stringsPerRow = 4
+	smallDict     = vector.Size
+)
 
 // maxDictBytes is the greatest number of bytes of strings computed for a dictionary. If there would
 // be more, the expression is evaluated for the rows.
@@ -39,6 +42,7 @@ func (d *dictValues) of(dict *column.Dict, b *vector.Batch) *dictValue {
 	}
 	v := &dictValue{dict: dict, room: vector.RoomLike(b, maxDictBytes)}
 	if len(d.list) >= maxDicts {
+		d.list[0].evict()
 		d.list = d.list[1:]
 	}
 	d.list = append(d.list, v)
@@ -50,27 +54,37 @@ func (d *dictValues) of(dict *column.Dict, b *vector.Batch) *dictValue {
 type dictValue struct {
 	dict   *column.Dict
 	done   atomic.Pointer[vector.Vec] // row i is for code i, the last one for NULL
-	failed atomic.Bool                // a string gives an error, perhaps one that no row has
+	failed atomic.Bool                // no more are computed: a string gives an error, or d is evicted
 	// lossy says for each row of done whether it has a loss to report. It is nil if none has, and
 	// does not change once done is set.
 	lossy []bool
 
 	mu    sync.Mutex   // protects the fields below
-	room  *vector.Room // for the computed strings, retained until the query ends
+	room  *vector.Room // for the computed strings
 	next  int
 	vals  vector.Vec
 	codes map[string]uint32 // of STRING results
 	strs  []string
 }
 
+// evict returns the memory of d to the budget. A file may have a dictionary in each chunk.
+func (d *dictValue) evict() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.failed.Store(true)
+	d.room.Free()
+}
+
 // get returns the values, or nil if they are not all there yet. It uses the node by to compute some
-// of them.
-func (d *dictValue) get(by *dictNode) *vector.Vec {
+// of them, for a batch with this number of rows.
+func (d *dictValue) get(by *dictNode, rows int) *vector.Vec {
 	if v := d.done.Load(); v != nil || d.failed.Load() {
 		return v
 	}
-	if d.dict.Len() <= stepSize {
+	step := stringsPerRow * rows
+	if d.dict.Len() <= max(step, smallDict) {
 		d.mu.Lock()
+		step = d.dict.Len()
 	} else if !d.mu.TryLock() {
 		return nil // another worker is computing them
 	}
@@ -78,15 +92,16 @@ func (d *dictValue) get(by *dictNode) *vector.Vec {
 	if v := d.done.Load(); v != nil || d.failed.Load() {
 		return v
 	}
-	strs := d.dict.Strings()
-	for end := min(d.next+stepSize, len(strs)); d.next < end; {
-		n := min(vector.Size, end-d.next)
-		if !d.compute(by, strs[d.next:d.next+n], false) {
+	for end := min(d.next+step, d.dict.Len()); d.next < end; d.next += len(by.entries) {
+		by.entries = grow(by.entries, min(vector.Size, end-d.next))
+		for i := range by.entries {
+			by.entries[i] = d.dict.Value(uint32(d.next + i))
+		}
+		if !d.compute(by, by.entries, false) {
 			return nil
 		}
-		d.next += n
 	}
-	if d.next < len(strs) || !d.compute(by, []string{""}, true) {
+	if d.next < d.dict.Len() || !d.compute(by, []string{""}, true) {
 		return nil
 	}
 	if d.vals.Type == column.String {
@@ -169,15 +184,16 @@ func (d *dictValue) addStrings(v *vector.Vec) {
 // dictNode is an expression over one STRING column. If the column has a dictionary, the result is
 // looked up by code.
 type dictNode struct {
-	col    int
-	inner  node
-	values *dictValues
-	last   *dictValue
-	strs   vector.Vec // strings to compute values for
-	null   [1]bool
-	cols   []*vector.Vec
-	batch  vector.Batch
-	out    vector.Vec
+	col     int
+	inner   node
+	values  *dictValues
+	last    *dictValue
+	strs    vector.Vec // strings to compute values for
+	entries []string   // their memory
+	null    [1]bool
+	cols    []*vector.Vec
+	batch   vector.Batch
+	out     vector.Vec
 
 	probe loss.Tally   // of batch
 	sub   vector.Batch // the rows with losses
@@ -206,7 +222,7 @@ func (n *dictNode) lookup(d *column.Dict, b *vector.Batch) *vector.Vec {
 	}
 	n.batch.Stop, n.batch.Losses = b.Stop, &n.probe
 	n.batch.Within(n.last.room)
-	return n.last.get(n)
+	return n.last.get(n, b.Len())
 }
 
 func (n *dictNode) compute(strs []string, null bool) (*vector.Vec, error) {
