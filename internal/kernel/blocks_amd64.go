@@ -65,6 +65,9 @@ func betweenBlocks(variant int, n int, dst *byte, src *byte, pairs *byte, lo uin
 func masksBlocks(variant int, n int, m *byte, src *byte, open uint64, closing uint64)
 
 //go:noescape
+func candidatesBlocks(variant int, n int, m *byte, first *byte, middle *byte, last *byte, a uint64, b uint64, c uint64)
+
+//go:noescape
 func utf8Blocks(variant int, n int, src *byte, tables *byte) (failed uint64)
 
 //go:noescape

@@ -4883,6 +4883,97 @@ variant32_loop:
 	VZEROUPPER
 	RET
 
+// func candidatesBlocks(variant int, n int, m *byte, first *byte, middle *byte, last *byte, a uint64, b uint64, c uint64)
+// Requires: AVX, AVX2, AVX512BW, AVX512F
+TEXT ·candidatesBlocks(SB), NOSPLIT, $0-72
+	MOVQ variant+0(FP), AX
+	CMPQ AX, $0x00000000
+	JEQ  variant0
+	CMPQ AX, $0x00000020
+	JEQ  variant32
+	UD2
+
+variant0:
+	XORQ         AX, AX
+	MOVQ         first+24(FP), CX
+	MOVQ         middle+32(FP), DX
+	MOVQ         last+40(FP), BX
+	MOVQ         a+48(FP), SI
+	VMOVQ        SI, X0
+	VPBROADCASTB X0, Y0
+	MOVQ         b+56(FP), SI
+	VMOVQ        SI, X1
+	VPBROADCASTB X1, Y1
+	MOVQ         c+64(FP), SI
+	VMOVQ        SI, X2
+	VPBROADCASTB X2, Y2
+	MOVQ         $0x0000000000000000, SI
+	VMOVQ        SI, X3
+	VPBROADCASTB X3, Y3
+	MOVQ         n+8(FP), SI
+	MOVQ         m+16(FP), DI
+
+variant0_word:
+	XORQ R8, R8
+
+variant0_loop:
+	VPXOR     (CX)(AX*1), Y0, Y4
+	VPXOR     (DX)(AX*1), Y1, Y5
+	VPOR      Y4, Y5, Y4
+	VPXOR     (BX)(AX*1), Y2, Y5
+	VPOR      Y4, Y5, Y4
+	VPCMPEQB  Y4, Y3, Y4
+	VPMOVMSKB Y4, R9
+	ORQ       R9, R8
+	ADDQ      $0x00000020, AX
+	RORQ      $0x20, R8
+	TESTQ     $0x0000003f, AX
+	JNE       variant0_loop
+	MOVQ      R8, (DI)
+	ADDQ      $0x08, DI
+	CMPQ      AX, SI
+	JLT       variant0_word
+	VZEROUPPER
+	RET
+
+variant32:
+	XORQ         AX, AX
+	MOVQ         first+24(FP), CX
+	MOVQ         middle+32(FP), DX
+	MOVQ         last+40(FP), BX
+	MOVQ         a+48(FP), SI
+	VMOVQ        SI, X0
+	VPBROADCASTB X0, Z0
+	MOVQ         b+56(FP), SI
+	VMOVQ        SI, X1
+	VPBROADCASTB X1, Z1
+	MOVQ         c+64(FP), SI
+	VMOVQ        SI, X2
+	VPBROADCASTB X2, Z2
+	MOVQ         $0x0000000000000000, SI
+	VMOVQ        SI, X3
+	VPBROADCASTB X3, Z3
+	MOVQ         n+8(FP), SI
+	MOVQ         m+16(FP), DI
+
+variant32_word:
+	XORQ     R8, R8
+	VPXORQ   (CX)(AX*1), Z0, Z4
+	VPXORQ   (DX)(AX*1), Z1, Z5
+	VPORQ    Z4, Z5, Z4
+	VPXORQ   (BX)(AX*1), Z2, Z5
+	VPORQ    Z4, Z5, Z4
+	VPCMPEQB Z4, Z3, K1
+	KMOVQ    K1, R9
+	ORQ      R9, R8
+	ADDQ     $0x00000040, AX
+	MOVQ     R8, (DI)
+	ADDQ     $0x08, DI
+	CMPQ     AX, SI
+	JLT      variant32_word
+	VZEROUPPER
+	RET
+
 // func utf8Blocks(variant int, n int, src *byte, tables *byte) (failed uint64)
 // Requires: AVX, AVX2, AVX512BW, AVX512F
 TEXT ·utf8Blocks(SB), NOSPLIT, $0-40

@@ -1,3 +1,3 @@
-// Package match matches data and names with LIKE patterns, and finds the name that a misspelt one
-// may mean. It also compiles regular expressions on first use.
+// Package match matches data and names with LIKE patterns and regular expressions, and finds the
+// name that a misspelt one may mean.
 package match

@@ -118,6 +118,24 @@ func Name(pattern, name string) bool {
 	return pattern == "" || err == nil && p.Match(strings.ToLower(name))
 }
 
+// MatchAll sets matches[i] to Match(strs[i]).
+func (p *Pattern) MatchAll(matches []bool, strs []string) {
+	required := "" // the longest literal between two %
+	for i := 1; i < len(p.segments)-1; i++ {
+		for _, piece := range p.segments[i] {
+			if len(piece.lit) > len(required) {
+				required = piece.lit
+			}
+		}
+	}
+	if Contains(matches, strs, required); p.shape == contains {
+		return
+	}
+	for i, s := range strs {
+		matches[i] = matches[i] && p.Match(s)
+	}
+}
+
 // Match reports whether the whole string s matches.
 func (p *Pattern) Match(s string) bool {
 	switch p.shape {

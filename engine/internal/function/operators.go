@@ -35,7 +35,7 @@ var operators = []*Func{
 	{Name: "LIKE", Class: classOperator, Usage: "s LIKE pattern [ESCAPE c]", Doc: "whether s matches: % is any text, _ one character; case matters",
 		Overloads: overloads(like)},
 	{Name: "REGEXP", Aliases: []string{"RLIKE"}, Class: classOperator, Usage: "s REGEXP pattern", Doc: "whether a part of s matches the regular expression (RE2); case matters",
-		Overloads: overloads(regexpOverload(column.Bool, nil, 0, -1, regexpMatch))},
+		Overloads: overloads(regexpOverload(column.Bool, nil, 0, -1, 1, regexpMatch))},
 
 	{Name: "&", Class: classOperator, Usage: "a & b", Doc: "bits set in both INTs",
 		Overloads: overloads(fn2(func(a, b int64) int64 { return a & b }))},

@@ -2,39 +2,24 @@ package function
 
 import (
 	"fmt"
-	"regexp"
-	"regexp/syntax"
+	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/match"
 )
 
-// expression is a compiled regular expression.
-type expression struct {
-	*regexp.Regexp
-	lit   string // the literal that the expression matches, if isLit
-	isLit bool
-}
-
-func (e *expression) match(s string) bool {
-	if e.isLit {
-		return strings.Contains(s, e.lit)
-	}
-	return e.MatchString(s)
-}
-
 // regexpCache compiles regular expressions, and caches up to maxExpressions of them.
-type regexpCache map[[2]string]*expression
+type regexpCache map[[2]string]*match.Expression
 
 const (
 	maxExpressions = 64
 	maxPattern     = 1 << 18 // bytes; a compiled expression takes up to a thousand times as much
 )
 
-func (c regexpCache) compile(pat, flags string) (*expression, error) {
+// compile returns an expression. few says that it may serve only one string.
+func (c regexpCache) compile(pat, flags string, few bool) (*match.Expression, error) {
 	if e, ok := c[[2]string{pat, flags}]; ok {
 		return e, nil
 	}
@@ -62,12 +47,10 @@ func (c regexpCache) compile(pat, flags string) (*expression, error) {
 	if set += ignoreCase; set != "" {
 		full = "(?" + set + ")" + pat
 	}
-	re, err := regexp.Compile(full)
+	e, err := match.CompileExpression(full, few)
 	if err != nil {
 		return nil, fmt.Errorf("bad regular expression '%s': %w", pat, err)
 	}
-	e := &expression{Regexp: re}
-	e.lit, e.isLit = literalOf(full)
 	if len(c) >= maxExpressions {
 		clear(c)
 	}
@@ -75,94 +58,73 @@ func (c regexpCache) compile(pat, flags string) (*expression, error) {
 	return e, nil
 }
 
-// literalOf returns the literal that a regular expression matches, if it has no operators.
-// Regexp.LiteralPrefix is not enough, because it ignores anchors.
-func literalOf(pat string) (string, bool) {
-	re, err := syntax.Parse(pat, syntax.Perl)
-	if err != nil || re.Op != syntax.OpLiteral || re.Flags&syntax.FoldCase != 0 {
-		return "", false
-	}
-	lit := string(re.Rune)
-	return lit, !strings.ContainsRune(lit, utf8.RuneError) // RuneError also matches invalid bytes
-}
+// regexpRow computes row i from its string, and from the matches in it: see match.Expression.Find.
+type regexpRow func(out *vector.Vec, i int, e *match.Expression, s string, at []int, args []*vector.Vec) error
 
-// regexpOverload returns an overload with the arguments (s, pattern, more...). f computes a row
-// from its string, its compiled pattern and all arguments. flags is the index of the argument with
-// flags, or -1.
-func regexpOverload(result column.Type, more []column.Type, optional, flags int, f func(out *vector.Vec, i int, e *expression, s string, args []*vector.Vec) error) Overload {
+// regexpOverload returns an overload with the arguments (s, pattern, more...). flags is the index
+// of the argument with flags, or -1. f needs the first n matches, or all if n is -1.
+func regexpOverload(result column.Type, more []column.Type, optional, flags, n int, f regexpRow) Overload {
 	types := append([]column.Type{column.String, column.String}, more...)
 	return Overload{Args: types, Optional: optional, Result: result, Prepare: func() Kernel {
-		cache := regexpCache{}
+		cache, candidates := regexpCache{}, []bool(nil)
 		return func(args []*vector.Vec, out *vector.Vec) error {
 			strs, pats := args[0].Strings(), args[1].Strings()
 			steady := args[1].Const && (flags < 0 || flags >= len(args) || args[flags].Const)
-			var e *expression
+			var e *match.Expression
 			return eachRow(out, func(i int) (err error) {
 				if e == nil || !steady {
 					flag := ""
 					if flags >= 0 && flags < len(args) {
 						flag = args[flags].Strings()[i]
 					}
-					if e, err = cache.compile(pats[i], flag); err != nil {
+					if e, err = cache.compile(pats[i], flag, !steady); err != nil {
 						return err
 					}
+					if steady {
+						candidates = slices.Grow(candidates[:0], len(strs))[:len(strs)]
+						e.Prefilter(candidates, strs)
+					}
 				}
-				return f(out, i, e, strs[i], args)
+				if steady && !candidates[i] {
+					return f(out, i, e, strs[i], nil, args)
+				}
+				return f(out, i, e, strs[i], e.Find(strs[i], n), args)
 			})
 		}
 	}}
 }
 
-func regexpMatch(out *vector.Vec, i int, e *expression, s string, _ []*vector.Vec) error {
-	out.Bool[i] = e.match(s)
+func regexpMatch(out *vector.Vec, i int, _ *match.Expression, _ string, at []int, _ []*vector.Vec) error {
+	out.Bool[i] = len(at) > 0
 	return nil
 }
 
-func regexpSubstr(out *vector.Vec, i int, e *expression, s string, _ []*vector.Vec) error {
-	at := e.FindStringIndex(s)
-	if at == nil {
-		return errAbsent
-	}
-	out.Str[i] = s[at[0]:at[1]]
-	return nil
-}
-
-func regexpExtract(out *vector.Vec, i int, e *expression, s string, args []*vector.Vec) error {
+func regexpExtract(out *vector.Vec, i int, e *match.Expression, s string, at []int, args []*vector.Vec) error {
 	group := int64(0)
 	if len(args) > 2 {
 		group = args[2].Int[i]
 	}
-	if group < 0 || group > int64(e.NumSubexp()) {
+	if group < 0 || group > int64(e.Groups()) {
 		return fmt.Errorf("the pattern has no group %d", group)
 	}
-	at := e.FindStringSubmatchIndex(s)
-	if at == nil || at[2*group] < 0 {
+	if len(at) == 0 || at[2*group] < 0 {
 		return errAbsent
 	}
 	out.Str[i] = s[at[2*group]:at[2*group+1]]
 	return nil
 }
 
-func regexpInstr(out *vector.Vec, i int, e *expression, s string, _ []*vector.Vec) error {
-	out.Int[i] = 0
-	if at := e.FindStringIndex(s); at != nil {
-		out.Int[i] = int64(utf8.RuneCountInString(s[:at[0]])) + 1
+func regexpInstr(out *vector.Vec, i int, _ *match.Expression, s string, at []int, _ []*vector.Vec) error {
+	if out.Int[i] = 0; len(at) > 0 {
+		out.Int[i] = length(s[:at[0]]) + 1
 	}
 	return nil
 }
 
-func regexpReplace(out *vector.Vec, i int, e *expression, s string, args []*vector.Vec) error {
-	to := args[2].Strings()[i]
-	plain := !strings.ContainsAny(to, `$\`)
-	b := out.Tail()
-	end := 0
-	for _, at := range e.FindAllStringSubmatchIndex(s, -1) {
-		b = append(b, s[end:at[0]]...)
-		if plain {
-			b = append(b, to...)
-		} else {
-			b = expand(b, to, s, at)
-		}
+func regexpReplace(out *vector.Vec, i int, e *match.Expression, s string, matches []int, args []*vector.Vec) error {
+	to, b, end := args[2].Strings()[i], out.Tail(), 0
+	for at := range slices.Chunk(matches, 2+2*e.Groups()) {
+		b = expand(append(b, s[end:at[0]]...), to, s, at)
 		if end = at[1]; len(b) > maxString {
 			return errTooLong
 		}
@@ -207,21 +169,23 @@ func likeKernel() Kernel {
 		strs, pats := args[0].Strings(), args[1].Strings()
 		steady := args[1].Const && (len(args) < 3 || args[2].Const)
 		for i, s := range strs {
-			if i == 0 || !steady {
-				if !steady && out.IsNull(i) {
-					continue
+			if !steady && out.IsNull(i) {
+				continue
+			}
+			esc := `\`
+			if len(args) == 3 {
+				esc = args[2].Strings()[i]
+			}
+			if p == nil || pats[i] != pat || esc != escape {
+				var err error
+				pat, escape = strings.Clone(pats[i]), strings.Clone(esc)
+				if p, err = match.Compile(pat, escape); err != nil {
+					return err
 				}
-				esc := `\`
-				if len(args) == 3 {
-					esc = args[2].Strings()[i]
-				}
-				if p == nil || pats[i] != pat || esc != escape {
-					var err error
-					pat, escape = strings.Clone(pats[i]), strings.Clone(esc)
-					if p, err = match.Compile(pat, escape); err != nil {
-						return err
-					}
-				}
+			}
+			if steady {
+				p.MatchAll(out.Bool, strs)
+				break
 			}
 			out.Bool[i] = p.Match(s)
 		}
@@ -232,3 +196,16 @@ func likeKernel() Kernel {
 var like = Overload{
 	Args: []column.Type{column.String, column.String, column.String}, Optional: 1, Result: column.Bool, Prepare: likeKernel,
 }
+
+// contains is CONTAINS.
+var contains = Overload{Args: []column.Type{column.String, column.String}, Result: column.Bool, Eval: func(args []*vector.Vec, out *vector.Vec) error {
+	strs, parts := args[0].Strings(), args[1].Strings()
+	if args[1].Const && len(parts) > 0 {
+		match.Contains(out.Bool, strs, parts[0])
+		return nil
+	}
+	for i, s := range strs {
+		out.Bool[i] = strings.Contains(s, parts[i])
+	}
+	return nil
+}}

@@ -8,12 +8,16 @@ import (
 // checkMatch compares a match with one by package regexp alone, without our shortcuts.
 func checkMatch(t *testing.T, s, pat string) {
 	model, err := regexp.Compile(pat)
-	e, err2 := regexpCache{}.compile(pat, "")
+	e, err2 := regexpCache{}.compile(pat, "", false)
 	if (err != nil) != (err2 != nil) {
 		t.Fatalf("REGEXP '%s': %v, want %v", pat, err2, err)
 	}
-	if err == nil && e.match(s) != model.MatchString(s) {
-		t.Errorf("%q REGEXP %q = %v, want %v", s, pat, e.match(s), model.MatchString(s))
+	if err != nil {
+		return
+	}
+	candidate := []bool{false}
+	if e.Prefilter(candidate, []string{s}); (candidate[0] && len(e.Find(s, 1)) > 0) != model.MatchString(s) {
+		t.Errorf("%q REGEXP %q is not %v", s, pat, model.MatchString(s))
 	}
 }
 

@@ -1,6 +1,9 @@
 package function
 
-import "unicode/utf8"
+import (
+	"encoding/binary"
+	"unicode/utf8"
+)
 
 // width returns the number of bytes of the first character of s. s must not be empty. An invalid
 // byte counts as a character.
@@ -48,16 +51,51 @@ func takeLast(s string, n int64) string {
 }
 
 // length returns the number of characters of s.
-func length(s string) int64 { return int64(utf8.RuneCountInString(s)) }
+func length(s string) int64 {
+	ascii := 0
+	for ascii+16 <= len(s) && (word(s, ascii)|word(s, ascii+8))&highBits == 0 {
+		ascii += 16
+	}
+	if end := len(s); end >= 16 && end-ascii < 16 && (word(s, end-16)|word(s, end-8))&highBits == 0 {
+		return int64(end)
+	}
+	return int64(ascii + utf8.RuneCountInString(s[ascii:]))
+}
+
+const lowBits, highBits = 0x0101010101010101, 0x8080808080808080 // of the bytes of a word
+
+// word returns eight bytes of s.
+func word(s string, at int) uint64 { return binary.LittleEndian.Uint64([]byte(s[at : at+8])) }
+
+// appendCase appends s in one case. f changes a character, and a is the first of the ASCII letters
+// that it changes. Invalid bytes do not change.
+func appendCase(dst []byte, s string, a byte, f func(rune) rune) []byte {
+	for i := 0; i < len(s); {
+		if i+8 <= len(s) && word(s, i)&highBits == 0 {
+			w := word(s, i)
+			letters := (w + uint64(0x80-a)*lowBits) &^ (w + uint64(0x80-a-26)*lowBits) & highBits
+			dst, i = binary.LittleEndian.AppendUint64(dst, w^letters>>2), i+8
+			continue
+		}
+		if c := s[i]; c < utf8.RuneSelf {
+			if c-a < 26 {
+				c ^= 'a' - 'A'
+			}
+			dst, i = append(dst, c), i+1
+			continue
+		}
+		end := i + 1
+		for end < len(s) && s[end] >= utf8.RuneSelf {
+			end++
+		}
+		dst, i = appendMapped(dst, s[i:end], f), end
+	}
+	return dst
+}
 
 // appendMapped appends s with f applied to every character. Invalid bytes do not change.
 func appendMapped(dst []byte, s string, f func(rune) rune) []byte {
 	for i := 0; i < len(s); {
-		if c := s[i]; c < utf8.RuneSelf {
-			dst = append(dst, byte(f(rune(c))))
-			i++
-			continue
-		}
 		r, w := utf8.DecodeRuneInString(s[i:])
 		if r == utf8.RuneError && w == 1 {
 			dst = append(dst, s[i])

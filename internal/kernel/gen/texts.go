@@ -10,6 +10,7 @@ import (
 
 func texts() {
 	function("masks", "m, src *byte, open, closing uint64)", only, 1, masks)
+	function("candidates", "m, first, middle, last *byte, a, b, c uint64)", only, 1, candidates)
 	function("utf8", "src, tables *byte) (failed uint64)", only, 1, utf8)
 	function("digits", "dst, m, low, high, length *byte)", only, 1, digits)
 	function("decimals", "dst, m, whole, fraction, wholeDigits, fractDigits, scale *byte)", only, 1, decimals)
@@ -28,6 +29,15 @@ func masks(v *variant) {
 		}
 		ADDQ(U8(40), m)
 	})
+}
+
+func candidates(v *variant) {
+	first, middle, last := v.values("first", 1), v.values("middle", 1), v.values("last", 1)
+	a, b, c, zero := v.all(1, argument("a")), v.all(1, argument("b")), v.all(1, argument("c")), v.constant(1, 0)
+	v.wordLoop(v.bytes, func() reg.Register {
+		differ := v.do(v.or, v.do(v.xor, first, a), v.do(v.xor, middle, b))
+		return v.equal(1, v.do(v.or, differ, v.do(v.xor, last, c)), zero)
+	}, MOVQ)
 }
 
 // utf8 checks the bytes from the fourth on, each with the three before it: see ValidUTF8.
