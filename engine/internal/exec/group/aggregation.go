@@ -2,7 +2,6 @@ package group
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -76,18 +75,10 @@ func (a *Aggregation) arrange(w *Worker) {
 		a.place()
 		first.stride = first.Words + a.words
 	}
-	if !first.Dense && slices.ContainsFunc(a.node.Keys, a.clustered) {
-		a.tableWords = min(a.tableWords, smallTableWords)
-	}
 	if first.Dense && first.Slots > 1 {
 		first.hotPlan = a.planHot(first.Slots, a.hotRows)
 	}
 	a.layouts = [2]*layout{first, packed(key.AnyLayout(comps), a.words)}
-}
-
-// clustered reports whether the input is clustered by a key, in short runs.
-func (a *Aggregation) clustered(k plan.Expr) bool {
-	return plan.MostlyUnique(a.input, k) && plan.Ranges(a.input, k) != nil
 }
 
 func (a *Aggregation) place() {

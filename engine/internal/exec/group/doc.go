@@ -35,12 +35,13 @@
 //
 // # Many groups
 //
-// The hash table of a worker stays small enough for the CPU cache. When it is full, its records are
-// radix-partitioned by the first bits of their hashes. If almost no row finds its group in the
-// table, the worker skips pre-aggregation for a while, and makes a record for each row. Read merges
-// one partition of all workers at a time, in a table that fits in the cache again. It also merges
-// the dense arrays of the workers, a range of records at a time. If the input is clustered by a
-// key, the table is much smaller, because it needs only the latest groups.
+// Adjacent rows with equal keys are looked up once. The hash table of a worker stays small enough
+// for the CPU cache. When it is full, its records are radix-partitioned by the first bits of their
+// hashes. If almost no row finds its group in the table, the worker skips pre-aggregation for a
+// while, and makes a record for each row. Now and then it counts the groups in one partition: if
+// they have several records each, it goes on with a large table of the size that they suggest. Read
+// merges one partition of all workers at a time, in a table that fits in the cache again. It also
+// merges the dense arrays of the workers, a range of records at a time.
 //
 // # Partial results
 //

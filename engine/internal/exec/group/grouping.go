@@ -1,16 +1,18 @@
 package group
 
 import (
+	"slices"
+
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 )
 
 const (
-	// tableWords is the number of words at which the records of a worker's hash table move to the
-	// partitions.
+	// The records of a worker's hash table move to the partitions when there are smallTable of them,
+	// which fit in the cache next to the processor. If a large table pays, they move when they have
+	// tableWords words.
+	smallTable = 1 << 13
 	tableWords = 1 << 20
-	// smallTableWords are enough if the rows of a group are adjacent.
-	smallTableWords = tableWords / 16
 
 	partitionBits = 8
 	partitions    = 1 << partitionBits
@@ -26,12 +28,16 @@ type grouping struct {
 	hotRows    int      // number of rows in hot
 	table      *table
 	parts      *partitioned
-	seen       int // number of rows since the table was empty
-	direct     int // number of rows for which pre-aggregation is still skipped
+	large      bool // the table may have tableWords
+	reviewed   int  // number of records in parts at the last review
+	seen       int  // number of keys since the table was empty
+	direct     int  // number of keys for which pre-aggregation is still skipped
 	directRecs []uint64
-	sparse     bool // at least once, most rows were groups of their own
+	sparse     bool // most rows were groups of their own, and a large table would not help
 	turn       int  // partition that took the last records of a Partial
 	off        []uint32
+	run        []uint32 // for each row, the number of its run of equal keys
+	noRuns     int      // number of batches in which runs are not looked for
 }
 
 // add adds the rows of the batch of w to records. w must have loaded the keys.
@@ -40,29 +46,74 @@ func (g *grouping) add(w *Worker, accumulators []accumulator) error {
 		return g.addDense(w, accumulators)
 	}
 	w.enc.Pack(g.Layout, w.rows)
-	if g.direct > 0 {
-		return g.addDirect(w, accumulators)
-	}
+	keys := w.enc.Keys[:g.Words]
+	n := g.collapseRuns(keys, w.rows)
+	g.off = key.Resize(g.off, w.rows)
 	if g.table == nil {
 		g.table = &table{words: g.Words, stride: g.stride, memory: g.memory}
 	}
-	g.off = key.Resize(g.off, w.rows)
-	if err := g.table.find(w.enc.Keys, g.off); err != nil {
+	var recs []uint64
+	if g.direct > 0 {
+		recs = g.makeRecords(keys, g.off[:n])
+	} else if err := g.table.find(keys, g.off[:n]); err != nil {
 		return err
+	} else {
+		recs = g.table.recs
 	}
 	if w.a.words > 0 {
-		if err := w.update(accumulators, g.table.recs[g.Words:], g.off); err != nil {
+		for i := w.rows - 1; n < w.rows && i > 0; i-- {
+			g.off[i] = g.off[g.run[i]]
+		}
+		if err := w.update(accumulators, recs[g.Words:], g.off); err != nil {
 			return err
 		}
 	}
-	g.seen += w.rows
-	if len(g.table.recs) < w.a.tableWords {
+	if g.direct > 0 {
+		g.direct -= n
+		return g.move(w.a, recs)
+	}
+	g.seen += n
+	if len(recs) < w.a.tableWords && (g.large || g.table.count < smallTable) {
 		return nil
 	}
 	if 3*g.table.count > 2*g.seen && w.a.small {
-		g.direct, g.sparse = 16*g.table.count, true
+		g.direct = 16 * g.table.count
 	}
-	return g.flush()
+	g.table.empty()
+	g.seen = 0
+	return g.move(w.a, recs)
+}
+
+// collapseRuns leaves only one key of each run of equal keys, and returns their number. If that is
+// less than rows, it sets g.run. Tables are often sorted by their keys, or by something close.
+func (g *grouping) collapseRuns(keys [][]uint64, rows int) int {
+	if g.noRuns--; g.noRuns >= 0 {
+		return rows
+	}
+	g.run = key.Resize(g.run, rows)
+	run := g.run
+	clear(run)
+	for _, k := range keys {
+		k := k[:len(run)]
+		for i := 1; i < len(run); i++ {
+			run[i] |= uint32(min(k[i]^k[i-1], 1))
+		}
+	}
+	last := uint32(0)
+	for i, differs := range run {
+		last += differs
+		run[i] = last
+	}
+	if 8*int(last) >= 7*rows {
+		g.noRuns = 16
+		return rows
+	}
+	for _, k := range keys {
+		for i, to := range run {
+			k[to] = k[i]
+		}
+	}
+	return int(last) + 1
 }
 
 func (g *grouping) addDense(w *Worker, accumulators []accumulator) error {
@@ -97,33 +148,48 @@ func (g *grouping) makeDense(slots int) error {
 	return nil
 }
 
-// addDirect skips pre-aggregation: it makes a record for each row, and moves it to its partition.
-// The rows of a group meet when the partitions are merged.
-func (g *grouping) addDirect(w *Worker, accumulators []accumulator) error {
-	g.direct -= w.rows
-	n := w.rows * g.stride
-	g.directRecs = key.Resize(g.directRecs, n)
+// makeRecords skips pre-aggregation: it returns a new record for each key, and sets off to their
+// starts. The records of a group meet when the partitions are merged.
+func (g *grouping) makeRecords(keys [][]uint64, off []uint32) []uint64 {
+	g.directRecs = key.Resize(g.directRecs, len(off)*g.stride)
 	clear(g.directRecs)
-	g.off = key.Resize(g.off, w.rows)
-	for i := range g.off {
-		g.off[i] = uint32(i * g.stride)
+	for i := range off {
+		off[i] = uint32(i * g.stride)
 	}
-	for k := range g.Words {
-		rec := g.directRecs[k:]
-		for i, x := range w.enc.Keys[k] {
-			rec[i*g.stride] = x
+	for w, k := range keys {
+		recs := g.directRecs[w:]
+		for i, o := range off {
+			recs[o] = k[i]
 		}
 	}
-	if w.a.words > 0 {
-		if err := w.update(accumulators, g.directRecs[g.Words:], g.off); err != nil {
-			return err
-		}
-	}
-	if w.a.partial { // the receiver of the state merges by key, so any partition will do
+	return g.directRecs
+}
+
+// move copies records to the partitions.
+func (g *grouping) move(a *Aggregation, recs []uint64) error {
+	p := g.partitioned()
+	settled := g.large || p.count*g.stride > 2*a.tableWords
+	g.sparse = g.sparse || settled && g.direct > 0
+	if a.partial && g.sparse { // the receiver of the state merges by key, so any partition will do
 		g.turn = (g.turn + 1) % partitions
-		return g.partitioned().addTo(g.turn, g.directRecs)
+		return p.addTo(g.turn, recs)
 	}
-	return g.partitioned().add(g.directRecs, g.Words)
+	if err := p.add(recs, g.Words); err != nil || settled || p.count < max(4*smallTable, g.reviewed+g.reviewed/2) {
+		return err
+	}
+	// One partition is a sample of the groups. A large table pays if they have several records.
+	var hashes []uint64
+	for _, b := range p.blocks(0) {
+		p.hashes = hashRecords(p.hashes, b, g.Words, g.stride)
+		hashes = append(hashes, p.hashes...)
+	}
+	slices.Sort(hashes)
+	groups := len(slices.Compact(hashes))
+	if g.reviewed = p.count; 3*groups >= 2*len(hashes) || groups*partitions*g.stride > a.tableWords {
+		return nil
+	}
+	g.large, g.direct = true, 0
+	return g.table.reserve(min(groups*partitions*3/2, a.tableWords/g.stride))
 }
 
 func (g *grouping) partitioned() *partitioned {
@@ -133,47 +199,41 @@ func (g *grouping) partitioned() *partitioned {
 	return g.parts
 }
 
-// flush moves the records of the table to the partitions.
-func (g *grouping) flush() error {
-	if err := g.partitioned().add(g.table.recs, g.Words); err != nil {
-		return err
-	}
-	g.table.empty()
-	g.seen = 0
-	return nil
-}
-
 // partitioned has records in blocks, by the first bits of their hashes.
 type partitioned struct {
 	stride int
 	slabs  slabs
+	count  int // of the records that add has copied
+	hashes []uint64
 	last   [partitions][]uint64   // the blocks that are being filled
 	full   [partitions][][]uint64 // the blocks before them
 }
 
 const (
 	firstBlock = 16      // records
-	lastBlock  = 1 << 13 // words
+	lastBlock  = 1 << 11 // words
 )
 
 // add copies records to their partitions. words is the number of words of a key.
 func (p *partitioned) add(recs []uint64, words int) error {
 	stride := p.stride
-	for o := 0; o < len(recs); o += stride {
-		rec := recs[o : o+stride : o+stride]
-		h := key.HashKey(rec[:words])
-		q := h >> partitionTop
-		b := p.last[q]
-		if len(b)+stride > cap(b) {
-			if err := p.grow(int(q)); err != nil {
-				return err
+	p.count += len(recs) / stride
+	for part := range slices.Chunk(recs, findRows*stride) {
+		p.hashes = hashRecords(p.hashes, part, words, stride)
+		for i, h := range p.hashes {
+			b := &p.last[h>>partitionTop]
+			if len(*b)+stride > cap(*b) {
+				if err := p.grow(int(h >> partitionTop)); err != nil {
+					return err
+				}
 			}
-			b = p.last[q]
+			n := len(*b)
+			*b = (*b)[:n+stride]
+			to, rec := (*b)[n:], part[i*stride:][:stride]
+			for w := range to { // faster than a call of copy
+				to[w] = rec[w]
+			}
 		}
-		n := len(b)
-		b = b[:n+stride]
-		copy(b[n:], rec)
-		p.last[q] = b
 	}
 	return nil
 }

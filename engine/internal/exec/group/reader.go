@@ -2,10 +2,8 @@ package group
 
 import (
 	"context"
-	"math/bits"
 	"slices"
 
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/task"
@@ -152,10 +150,11 @@ func (a *Aggregation) Read(ctx context.Context, w, m int, push func(*vector.Batc
 	}
 	blocks := p.blocks
 	if p.merge {
-		var err error
-		if blocks, err = r.merge(p); err != nil {
+		recs, err := r.merge(p)
+		if err != nil {
 			return err
 		}
+		blocks = [][]uint64{recs}
 	}
 	for _, b := range blocks {
 		for o := 0; o < len(b); {
@@ -180,9 +179,10 @@ type reader struct {
 	push   func(*vector.Batch) error
 
 	off     []uint32
-	first   int      // index of the first dense record
-	scratch []uint64 // memory for dense records
-	index   []uint64
+	first   int           // index of the first dense record
+	scratch []uint64      // memory for dense records
+	table   table         // merges packed records
+	keys    [][]uint64    // of those, by word
 	some    []uint32      // the records of off that have rows in the result
 	many    []uint32      // off, with each record repeated for each of its rows
 	manyNth []int         // for each of many: the number of the row in its record
@@ -276,95 +276,41 @@ func (r *reader) mergeRecords(stride int, dst, src []uint64) {
 	}
 }
 
-// merge merges all records with the same key into one, in the memory of the blocks. It returns the
-// blocks that remain. An entry of the index has 16 bits of the hash, 16 bits for the number of the
-// block, and the offset plus 1.
-func (r *reader) merge(p *morsel) ([][]uint64, error) {
-	blocks, err := joined(p.blocks)
-	if err != nil {
-		return nil, err
+// merge merges all records with the same key into one. The result is valid until the next call.
+func (r *reader) merge(p *morsel) ([]uint64, error) {
+	t := &r.table
+	if t.stride != p.stride || t.words != p.Words {
+		r.memory.Free(t.bytes())
+		*t = table{words: p.Words, stride: p.stride, memory: &r.memory}
+		r.keys = make([][]uint64, p.Words)
 	}
-	if err := r.reserve(p, blocks); err != nil {
-		return nil, err
-	}
-	mask := uint64(len(r.index) - 1)
-	words, stride := p.Words, p.stride
-	toBlock, to := 0, 0
-	for n, b := range blocks {
-		if err := r.ctx.Err(); err != nil {
-			return nil, err
-		}
-	records:
-		for o := 0; o < len(b); o += stride {
-			rec := b[o : o+stride : o+stride]
-			h := key.HashKey(rec[:words])
-			q := h & mask
-			for ; r.index[q] != 0; q = (q + 1) & mask {
-				e := r.index[q]
-				if (e^h)>>48 != 0 {
-					continue
-				}
-				old := blocks[e>>32&0xffff][uint32(e)-1:][:stride]
-				if equalKeys(old[:words], rec[:words]) {
-					for _, f := range r.a.active {
-						f.merge(r.a, old[words:], rec[words:])
-					}
-					continue records
+	t.empty()
+	for _, b := range p.blocks {
+		for recs := range slices.Chunk(b, vector.Size*p.stride) {
+			if err := r.ctx.Err(); err != nil {
+				return nil, err
+			}
+			n := len(recs) / p.stride
+			r.off, r.some = key.Resize(r.off, n), key.Resize(r.some, n)
+			for i := range r.some {
+				r.some[i] = uint32(i * p.stride)
+			}
+			for w := range r.keys {
+				r.keys[w] = key.Resize(r.keys[w], n)
+				keys, words := r.keys[w], recs[w:]
+				for i, o := range r.some {
+					keys[i] = words[o]
 				}
 			}
-			for to+stride > len(blocks[toBlock]) {
-				toBlock, to = toBlock+1, 0
+			if err := t.find(r.keys, r.off); err != nil {
+				return nil, err
 			}
-			if toBlock != n || to != o {
-				copy(blocks[toBlock][to:to+stride], rec)
+			for _, f := range r.a.active {
+				r.a.mergeAll(f, t.recs[p.Words:], r.off, recs[p.Words:], r.some)
 			}
-			r.index[q] = h&^(1<<48-1) | uint64(toBlock)<<32 | uint64(to+1)
-			to += stride
 		}
 	}
-	blocks = blocks[:toBlock+1]
-	blocks[toBlock] = blocks[toBlock][:to]
-	return blocks, nil
-}
-
-// joined returns the blocks. If there are too many to number them, it joins them into one.
-func joined(blocks [][]uint64) ([][]uint64, error) {
-	if len(blocks) <= 1<<16 {
-		return append([][]uint64(nil), blocks...), nil
-	}
-	all := make([]uint64, 0, len(blocks)*lastBlock)
-	for _, b := range blocks {
-		all = append(all, b...)
-	}
-	return [][]uint64{all}, nil
-}
-
-// reserve makes an empty index for all records of a morsel.
-func (r *reader) reserve(p *morsel, blocks [][]uint64) error {
-	n := 0
-	for _, b := range blocks {
-		n += len(b) / p.stride
-	}
-	size := 1 << bits.Len(uint(2*n))
-	if cap(r.index) < size {
-		if err := r.memory.Use(8 * int64(size-cap(r.index))); err != nil {
-			return err
-		}
-		r.index = column.MakeHuge[uint64](size)
-		return nil
-	}
-	r.index = r.index[:size]
-	clear(r.index)
-	return nil
-}
-
-func equalKeys(a, b []uint64) bool {
-	for i, x := range a {
-		if b[i] != x {
-			return false
-		}
-	}
-	return true
+	return t.recs, nil
 }
 
 // emit pushes the results of the groups whose records start at r.off.

@@ -2,6 +2,7 @@ package group
 
 import (
 	"math/bits"
+	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
@@ -13,50 +14,87 @@ type table struct {
 	words  int // of a key
 	stride int // of a record
 	recs   []uint64
-	// An entry of index has the upper half of the hash, and then the offset of the record plus 1.
-	// It is 0 if it is free.
-	index  []uint64
+	// An entry of index has the number of a record plus 1 in the bits that number the entries, and
+	// part of its hash in the others. It is 0 if it is free.
+	index  []uint32
 	count  int
 	hashes []uint64
 	memory *key.Account
 }
 
-const minIndex = 1 << 10
+const (
+	minIndex    = 1 << 10
+	cachedIndex = 1 << 16 // an index of up to so many entries needs no prefetching
+	findRows    = 1 << 8  // keys whose cache misses overlap
+)
+
+// tag returns the bits of a hash that choose neither the partition nor the place in a small index.
+func tag(h uint64) uint32 { return uint32(h >> (partitionTop - 32)) }
 
 // bytes returns the memory of the records and their index.
-func (t *table) bytes() int64 { return 8 * int64(cap(t.recs)+len(t.index)) }
+func (t *table) bytes() int64 { return 8*int64(cap(t.recs)) + 4*int64(cap(t.index)) }
 
 // reserve makes room for n more records.
 func (t *table) reserve(n int) error {
-	if need := (t.count + n) * t.stride; need > cap(t.recs) {
+	n += t.count
+	if need := n * t.stride; need > cap(t.recs) {
 		c := max(need, 2*cap(t.recs))
 		if err := t.memory.Use(8 * int64(c-cap(t.recs))); err != nil {
 			return err
 		}
-		recs := column.MakeHuge[uint64](c)[:len(t.recs)]
-		copy(recs, t.recs)
-		t.recs = recs
+		t.recs = append(column.MakeHuge[uint64](c)[:0], t.recs...)
 	}
-	if 3*(t.count+n) > 2*len(t.index) {
-		size := max(minIndex, 1<<bits.Len(uint(2*(t.count+n)-1)))
-		if err := t.memory.Use(8 * int64(size-len(t.index))); err != nil {
-			return err
+	if 2*n <= len(t.index) {
+		return nil
+	}
+	size := max(minIndex, 1<<bits.Len(uint(3*n-1)))
+	if err := t.memory.Use(4 * int64(size-len(t.index))); err != nil {
+		return err
+	}
+	t.index = column.MakeHuge[uint32](size)
+	mask := uint32(size - 1)
+	for lo := 0; lo < t.count; lo += findRows {
+		t.hashes = hashRecords(t.hashes, t.recs[lo*t.stride:min(lo+findRows, t.count)*t.stride], t.words, t.stride)
+		t.prefetchIndex(t.hashes)
+		for i, h := range t.hashes {
+			p := uint32(h) & mask
+			for t.index[p] != 0 {
+				p = (p + 1) & mask
+			}
+			t.index[p] = tag(h)&^mask | uint32(lo+i+1)
 		}
-		t.rehash(size)
 	}
 	return nil
 }
 
-func (t *table) rehash(size int) {
-	t.index = column.MakeHuge[uint64](size)
-	mask := uint64(size - 1)
-	for o := 0; o < len(t.recs); o += t.stride {
-		h := key.HashKey(t.recs[o : o+t.words])
-		p := h & mask
-		for t.index[p] != 0 {
-			p = (p + 1) & mask
+// hashRecords returns the hashes of the keys of records, in the memory of h.
+func hashRecords(h, recs []uint64, words, stride int) []uint64 {
+	h = key.Resize(h, len(recs)/stride)
+	for i := range h {
+		h[i] = key.HashKey(recs[i*stride:][:words])
+	}
+	return h
+}
+
+// prefetchIndex loads the entries for hashes, in a loop so short that the cache misses overlap.
+func (t *table) prefetchIndex(hashes []uint64) {
+	index := t.index
+	for _, h := range hashes {
+		atomic.LoadUint32(&index[h&uint64(len(index)-1)])
+	}
+}
+
+// prefetch loads the entries for hashes, and the records that they seem to find.
+func (t *table) prefetch(hashes []uint64) {
+	t.prefetchIndex(hashes)
+	index, recs, stride := t.index, t.recs[:cap(t.recs)], uint32(t.stride)
+	mask := uint32(len(index) - 1)
+	for _, h := range hashes {
+		e := index[uint32(h)&mask] ^ (tag(h) &^ mask)
+		if e > mask {
+			e = 0
 		}
-		t.index[p] = h&^0xffffffff | uint64(o+1)
+		atomic.LoadUint64(&recs[(max(e, 1)-1)*stride])
 	}
 }
 
@@ -68,77 +106,49 @@ func (t *table) find(keys [][]uint64, off []uint32) error {
 	}
 	t.hashes = key.Resize(t.hashes, len(off))
 	key.HashKeys(t.hashes, keys[:t.words])
-	if t.words == 1 {
-		t.find1(keys[0], off)
-	} else {
-		t.findN(keys, off)
+	for lo := 0; lo < len(off); lo += findRows {
+		hi := min(lo+findRows, len(off))
+		if len(t.index) > cachedIndex {
+			t.prefetch(t.hashes[lo:hi])
+		}
+		t.probe(keys, off, lo, hi)
 	}
 	return nil
 }
 
-func (t *table) find1(key []uint64, off []uint32) {
-	index, recs := t.index, t.recs
-	mask := uint64(len(index) - 1)
-	key = key[:len(off)]
-	for i, h := range t.hashes[:len(off)] {
-		k := key[i]
-		for p := h & mask; ; p = (p + 1) & mask {
-			e := index[p&uint64(len(index)-1)]
+// probe is find for the rows from lo to hi, whose hashes are known.
+func (t *table) probe(keys [][]uint64, off []uint32, lo, hi int) {
+	index, stride, count := t.index, uint32(t.stride), uint32(t.count)
+	recs := t.recs[:(t.count+hi-lo)*t.stride]
+	clear(recs[len(t.recs):])
+	mask := uint32(len(index) - 1)
+	first, rest, hashes := keys[0][:hi], keys[1:t.words], t.hashes[:hi]
+	for i := lo; i < hi; i++ {
+		want := tag(hashes[i]) &^ mask
+	entries:
+		for p := uint32(hashes[i]); ; p++ {
+			e := index[p&mask]
 			if e == 0 {
-				o := len(recs)
-				recs = recs[:o+t.stride]
-				clear(recs[o:])
-				recs[o] = k
-				t.count++
-				index[p] = h&^0xffffffff | uint64(o+1)
-				off[i] = uint32(o)
+				o := count * stride
+				count++
+				recs[o], index[p&mask], off[i] = first[i], want|count, o
+				for w, k := range rest {
+					recs[int(o)+1+w] = k[i]
+				}
 				break
 			}
-			if o := uint32(e) - 1; (e^h)>>32 == 0 && recs[o] == k {
+			if o := ((e ^ want) - 1) * stride; e^want <= mask && recs[o] == first[i] {
+				for w, k := range rest {
+					if recs[int(o)+1+w] != k[i] {
+						continue entries
+					}
+				}
 				off[i] = o
 				break
 			}
 		}
 	}
-	t.recs = recs
-}
-
-func (t *table) findN(keys [][]uint64, off []uint32) {
-	mask := uint64(len(t.index) - 1)
-	for i, h := range t.hashes[:len(off)] {
-		for p := h & mask; ; p = (p + 1) & mask {
-			e := t.index[p]
-			if e == 0 {
-				off[i] = t.insert(keys, i)
-				t.index[p] = h&^0xffffffff | uint64(off[i]+1)
-				break
-			}
-			if o := uint32(e) - 1; (e^h)>>32 == 0 && t.equal(keys, i, o) {
-				off[i] = o
-				break
-			}
-		}
-	}
-}
-
-func (t *table) insert(keys [][]uint64, i int) uint32 {
-	o := len(t.recs)
-	t.recs = t.recs[:o+t.stride]
-	clear(t.recs[o:])
-	for w := range t.words {
-		t.recs[o+w] = keys[w][i]
-	}
-	t.count++
-	return uint32(o)
-}
-
-func (t *table) equal(keys [][]uint64, i int, o uint32) bool {
-	for w := range t.words {
-		if t.recs[int(o)+w] != keys[w][i] {
-			return false
-		}
-	}
-	return true
+	t.recs, t.count = recs[:count*stride], int(count)
 }
 
 // empty removes all records but keeps the memory.
