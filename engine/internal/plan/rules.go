@@ -15,7 +15,7 @@ func OptimizeWith(n Node, s Sampler) Node {
 	n = e.order(n)
 	n = MergeProjects(n)
 	n = e.aggregateEagerly(n)
-	n = PushLimits(n)
+	n = PushLimits(ReduceAggregates(n))
 	n = DropEmpty(PruneChunks(n))
 	n = PruneColumns(n)
 	n = MergeProjects(n)

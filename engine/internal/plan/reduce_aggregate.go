@@ -1,0 +1,145 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+)
+
+// safeInt is a magnitude below which INTs do not overflow, even if it was computed with FLOATs.
+const safeInt = 1 << 62
+
+// ReduceAggregates computes once for each group what need not be computed for each row: keys that
+// are constants or arithmetic on other keys, and SUM(x + c) beside another sum of x, which is
+// SUM(x) + c * COUNT(x). It does so only if the statistics exclude an overflow.
+func ReduceAggregates(n Node) Node {
+	return Transform(n, func(n Node) Node {
+		a, ok := n.(*Aggregate)
+		if !ok {
+			return n
+		}
+		derived := func(k Expr) bool { return derivedKey(a, k) }
+		keys := slices.DeleteFunc(slices.Clone(a.Keys), derived)
+		if len(keys) == 0 {
+			keys = a.Keys // without keys, no rows would give a group
+		}
+		sums := map[int]int{} // by column
+		for _, g := range a.Aggs {
+			if x, _ := shiftedSum(a.Input, g, false); x != nil {
+				sums[x.Index]++
+			}
+		}
+		split := func(g Agg) (*Column, *Call) {
+			if x, shift := shiftedSum(a.Input, g, false); shift != nil && sums[x.Index] > 1 {
+				return shiftedSum(a.Input, g, true)
+			}
+			return nil, nil
+		}
+		if len(keys) == len(a.Keys) && !slices.ContainsFunc(a.Aggs, func(g Agg) bool { x, _ := split(g); return x != nil }) {
+			return a
+		}
+		return reduce(a, keys, split)
+	})
+}
+
+// reduce returns a as a projection of an aggregate with only some of its keys. split returns the
+// parts of the sums that it rewrites, as shiftedSum does.
+func reduce(a *Aggregate, keys []Expr, split func(Agg) (*Column, *Call)) Node {
+	r := &Aggregate{Input: a.Input, Keys: keys}
+	for _, k := range keys {
+		r.Names = append(r.Names, a.Names[slices.Index(a.Keys, k)])
+	}
+	key := func(k Expr) Expr {
+		i := slices.IndexFunc(keys, func(o Expr) bool { return o == k || isColumn(k) && Equal(o, k) })
+		if i < 0 {
+			return k
+		}
+		return ColumnFor(keys[i], i, r.Names[i])
+	}
+	p := &Project{Input: r, Exprs: ColumnsOf(a), Names: a.Names}
+	for i, k := range a.Keys {
+		if p.Exprs[i] = key(k); p.Exprs[i] == k {
+			p.Exprs[i] = rewrite(k, func(e Expr) Expr {
+				if isColumn(e) {
+					return key(e)
+				}
+				return e
+			})
+		}
+	}
+	add := func(g Agg, name string) int {
+		r.Aggs, r.Names = append(r.Aggs, g), append(r.Names, name)
+		return len(r.Names) - 1
+	}
+	part := func(f *function.Aggregate, x Expr) Expr {
+		g := Agg{Func: f, Args: []Expr{x}, T: column.Int}
+		i := len(keys) + slices.IndexFunc(r.Aggs, func(o Agg) bool { return EqualAgg(g, o) })
+		if i < len(keys) {
+			i = add(g, g.String())
+		}
+		return &Column{Index: i, Name: r.Names[i], T: column.Int}
+	}
+	for i, g := range a.Aggs {
+		out := p.Exprs[len(a.Keys)+i].(*Column)
+		if x, shift := split(g); x == nil {
+			out.Index = add(g, a.Names[out.Index])
+		} else {
+			args := slices.Clone(shift.Args)
+			at := slices.Index(args, Expr(x))
+			args[at], args[1-at] = part(function.Sum, x), operator("*", args[1-at], part(function.Count, x))
+			p.Exprs[len(a.Keys)+i] = mustCall(shift.Func, args...)
+		}
+	}
+	return p
+}
+
+func isColumn(e Expr) bool { _, ok := e.(*Column); return ok }
+
+// derivedKey reports whether the key k of a is a constant, or arithmetic on columns that are keys.
+func derivedKey(a *Aggregate, k Expr) bool {
+	switch k.(type) {
+	case *Const:
+		return true
+	case *Call:
+		ok := k.Type() == column.Int
+		eachColumn(k, func(c *Column) { ok = ok && contains(a.Keys, c) })
+		return ok && intMagnitude(a.Input, k) < safeInt
+	}
+	return false
+}
+
+// intMagnitude is magnitude for sums and products of INT columns and constants.
+func intMagnitude(n Node, e Expr) float64 {
+	if c, ok := e.(*Call); ok && c.Type() == column.Int && len(c.Args) == 2 {
+		switch c.Func.Name {
+		case "+", "-":
+			return intMagnitude(n, c.Args[0]) + intMagnitude(n, c.Args[1])
+		case "*":
+			return intMagnitude(n, c.Args[0]) * intMagnitude(n, c.Args[1])
+		}
+	}
+	return magnitude(n, e)
+}
+
+// shiftedSum returns x if g is the SUM of an INT column x, or of shift, which is the sum or
+// difference of x and a constant. If safe is set, it returns nil unless no sum over in can
+// overflow.
+func shiftedSum(in Node, g Agg, safe bool) (x *Column, shift *Call) {
+	if g.Func != function.Sum || g.Distinct || g.Args[0].Type() != column.Int {
+		return nil, nil
+	}
+	shift, ok := g.Args[0].(*Call)
+	if !ok || len(shift.Args) != 2 || shift.Func.Name != "+" && shift.Func.Name != "-" {
+		x, _ = g.Args[0].(*Column)
+		return x, nil
+	}
+	for i, arg := range shift.Args {
+		x, _ := arg.(*Column)
+		c, _ := shift.Args[1-i].(*Const)
+		if x != nil && x.T == column.Int && c != nil && (!safe || intMagnitude(in, shift)*float64(MaxRows(in)) < safeInt) {
+			return x, shift
+		}
+	}
+	return nil, nil
+}
