@@ -18,6 +18,7 @@ import (
 	flatbuffers "github.com/google/flatbuffers/go"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
@@ -272,8 +273,8 @@ func (r *arrowReader) Kinds() (kinds collate.Kinds) {
 	return kinds
 }
 
-func (r *arrowReader) ReadNumbers(context.Context, int, int, *column.Builder) error {
-	return errors.ErrUnsupported
+func (r *arrowReader) Decode(context.Context, *parquet.Decoder, int, int, []int32) (*column.Array, error) {
+	return nil, nil
 }
 
 // ChunkStats returns nothing, because an Arrow file has no statistics.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
@@ -200,10 +201,16 @@ func (t *multiFile) Kinds() collate.Kinds {
 	return kinds
 }
 
-func (t *multiFile) ReadNumbers(ctx context.Context, chunk, col int, b *column.Builder) error {
+func (t *multiFile) Decode(ctx context.Context, d *parquet.Decoder, chunk, col int, rows []int32) (*column.Array, error) {
 	c := t.chunks[chunk]
-	if err := t.readers[c.file].ReadNumbers(ctx, c.chunk, t.columns[c.file][col], b); err != nil {
-		return fmt.Errorf("%s: %w", t.names[c.file], err)
+	r := t.readers[c.file]
+	from, _ := t.locate(c.file, col)
+	if from < 0 || r.Fields()[from].Type != t.fields[col].Type {
+		return nil, nil
 	}
-	return nil
+	a, err := r.Decode(ctx, d, c.chunk, from, rows)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", t.names[c.file], err)
+	}
+	return a, nil
 }

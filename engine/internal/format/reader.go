@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/fileformat"
 	"github.com/eau2db/eau2/sor"
@@ -26,9 +27,9 @@ type Reader interface {
 	ChunkStats(chunk, col int) column.Stats
 	// ReadColumn appends a column of a chunk to b.
 	ReadColumn(ctx context.Context, chunk, col int, b *column.Builder) error
-	// ReadNumbers appends the numbers of a column whose ChunkStats have Times to b, a Builder of
-	// INTs.
-	ReadNumbers(ctx context.Context, chunk, col int, b *column.Builder) error
+	// Decode returns a column of a chunk, or some rows of it, in the memory of d. Times may be
+	// numbers. It returns nil for a column that only ReadColumn reads.
+	Decode(ctx context.Context, d *parquet.Decoder, chunk, col int, rows []int32) (*column.Array, error)
 }
 
 // Open returns a Reader of all files of an input, which must stay open, and their size in bytes.

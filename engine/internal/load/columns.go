@@ -33,6 +33,7 @@ type fileColumn struct {
 	typ      column.Type
 	dict     *column.DictBuilder // nil unless the column has strings
 	builders sync.Pool
+	asked    sync.Map // the chunks of which some rows were read
 
 	latestMu sync.Mutex   // guards latest; locked before the others
 	latest   *column.Dict // of all strings so far
@@ -89,9 +90,6 @@ func (f *ColumnFile) Rows() int64 { return f.rows }
 // Has returns false, so that planning a query reads nothing.
 func (f *ColumnFile) Has(int) bool { return false }
 
-// Decodes says that Column takes time, so that workers should read different chunks.
-func (f *ColumnFile) Decodes() {}
-
 // Acquire adds a reference, which Release must drop. It returns false if the file is closed.
 func (f *ColumnFile) Acquire() bool {
 	for {
@@ -114,8 +112,8 @@ func (f *ColumnFile) Release() error {
 	return f.in.Close()
 }
 
-// Cached reports whether columns are cached.
-func (f *ColumnFile) Cached() bool { return f.cachedBytes.Load() > 0 }
+// HasCache reports whether columns are cached.
+func (f *ColumnFile) HasCache() bool { return f.cachedBytes.Load() > 0 }
 
 // Evict evicts all columns. Queries can go on using those that they have.
 func (f *ColumnFile) Evict() {
@@ -134,34 +132,38 @@ func (f *ColumnFile) Evict() {
 	}
 }
 
-// Column returns a column of a chunk.
-func (f *ColumnFile) Column(ctx context.Context, chunk, col int) (*column.Array, error) {
-	c := f.columns[col].Load()
+// Cached reports whether a column of a chunk is cached.
+func (f *ColumnFile) Cached(chunk, col int) bool { return f.columns[col].Load().cached(chunk) != nil }
+
+func (c *fileColumn) cached(chunk int) *column.Array {
 	c.mu.Lock()
-	a := c.chunks[chunk]
-	c.mu.Unlock()
-	if a != nil {
-		return c.complete(a, f.Chunks()), nil
+	defer c.mu.Unlock()
+	return c.chunks[chunk]
+}
+
+// askedAgain reports whether it was called for the chunk before.
+func (c *fileColumn) askedAgain(chunk int) bool {
+	_, again := c.asked.LoadOrStore(chunk, true)
+	return again
+}
+
+// cache caches a if there is room, and returns it or its copy.
+func (f *ColumnFile) cache(c *fileColumn, chunk int, a *column.Array) *column.Array {
+	size := a.Size()
+	if a.Dict != nil {
+		off, text := a.Dict.Text()
+		size += int64(4*len(off) + len(text))
 	}
-	b, _ := c.builders.Get().(*column.Builder)
-	if b == nil {
-		b = column.NewBuilder(c.typ, c.dict)
-		b.Brief() // ChunkStats tells what the file knows, and nobody asks later
+	if f.reserve(c, size) != nil {
+		return a
 	}
-	a, err := readColumn(ctx, f.Reader, chunk, col, b, true)
-	if err != nil {
-		return nil, fmt.Errorf("read %s: %w", f.name, err)
+	a = a.Owned()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.evicted {
+		c.chunks[chunk] = a
 	}
-	c.builders.Put(b)
-	a.Transient = true
-	if size := a.Size(); f.reserve(c, size) == nil {
-		c.mu.Lock()
-		if !c.evicted {
-			c.chunks[chunk] = a
-		}
-		c.mu.Unlock()
-	}
-	return c.complete(a, f.Chunks()), nil
+	return a
 }
 
 // reserve takes memory for what c caches, or returns an error.
@@ -187,13 +189,11 @@ func (f *ColumnFile) take(c *fileColumn, n int64) {
 	}
 }
 
-// complete returns a with the latest dictionary. It has all codes of earlier ones, and the chunks
-// of a query are faster to compare if they have the same. chunks is the number of chunks of the
-// file.
+// complete returns a with the latest dictionary, unless it has its own. That has all codes of
+// earlier ones, and the chunks of a query are faster to compare if they have the same. chunks is
+// the number of chunks of the file.
 func (c *fileColumn) complete(a *column.Array, chunks int) *column.Array {
-	switch a.Layout {
-	case column.Code8, column.Code16, column.Code32:
-	default:
+	if a.Layout < column.Code8 || a.Layout > column.Code32 || a.Dict != nil {
 		return a
 	}
 	c.latestMu.Lock()

@@ -130,7 +130,7 @@ func (c *columnCopy) run(ctx context.Context) error {
 		arrays := make([]*column.Array, len(builders))
 		for i, b := range builders {
 			var err error
-			if arrays[i], err = readColumn(ctx, c.r, chunk, c.cols[i], b, false); err != nil {
+			if arrays[i], err = readColumn(ctx, c.r, chunk, c.cols[i], b); err != nil {
 				return err
 			}
 		}

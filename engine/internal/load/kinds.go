@@ -7,6 +7,8 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/parquet"
+	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/times"
 	"github.com/eau2db/eau2/sor"
@@ -41,32 +43,36 @@ func invalidTimes(w *cluster.Writer, fields []column.Field, chunks int, stats fu
 	return warnings
 }
 
-// readColumn returns a column of a chunk of a file. Times that the file has as numbers stay such,
-// and b makes all other arrays.
-func readColumn(ctx context.Context, r format.Reader, chunk, col int, b *column.Builder, brief bool) (*column.Array, error) {
-	var known *times.Notes
-	if b.Type() == column.String {
-		known = r.ChunkStats(chunk, col).Times
-	}
-	if known != nil {
-		numbers := column.NewBuilder(column.Int, nil)
-		if brief {
-			numbers.Brief()
-		}
-		if err := r.ReadNumbers(ctx, chunk, col, numbers); err != nil {
+// readColumn returns a column of a chunk of a file, for a table. Times that the file has as numbers
+// stay such, and b makes all other arrays.
+func readColumn(ctx context.Context, r format.Reader, chunk, col int, b *column.Builder) (*column.Array, error) {
+	if b.Type() == column.String && r.ChunkStats(chunk, col).Times != nil {
+		d := parquet.NewDecoder()
+		defer d.Close()
+		a, err := r.Decode(ctx, d, chunk, col, nil)
+		if err != nil {
 			return nil, err
 		}
-		a := numbers.Finish()
-		lo, hi := a.Stats.Min.Int, a.Stats.Max.Int
-		if a.Stats.Min.Valid && lo >= known.Lo && hi <= known.Hi {
-			n := times.OfOneForm(known.Forms[0], known.Unit, lo, hi, int64(a.N)-a.Stats.Nulls)
-			least, greatest, _ := n.Bounds()
-			a.Type, a.Stats.Times, a.Stats.Min, a.Stats.Max = column.String, n, column.StringValue(least), column.StringValue(greatest)
-			return a, nil
+		if a != nil && a.HasNumbers() {
+			return withTimeStats(a), nil
 		}
 	}
 	if err := r.ReadColumn(ctx, chunk, col, b); err != nil {
 		return nil, err
 	}
 	return b.Finish(), nil
+}
+
+// withTimeStats returns a copy of the numbers of times in one form, with exact statistics.
+func withTimeStats(a *column.Array) *column.Array {
+	var v vector.Vec
+	numbers, b, known := *a, column.NewBuilder(column.Int, nil), a.Stats.Times
+	numbers.Type = column.Int
+	vector.Load(&v, &numbers, 0, a.N, nil)
+	v.AppendTo(b, 0, a.N)
+	a = b.Finish()
+	n := times.OfOneForm(known.Forms[0], known.Unit, a.Stats.Min.Int, a.Stats.Max.Int, int64(a.N)-a.Stats.Nulls)
+	least, greatest, _ := n.Bounds()
+	a.Type, a.Stats.Times, a.Stats.Min, a.Stats.Max = column.String, n, column.StringValue(least), column.StringValue(greatest)
+	return a
 }

@@ -1,139 +1,52 @@
 package parquet
 
 import (
-	"slices"
+	"context"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
-// fill appends n values after the first skip of a page. Numbers are decoded where they stay. whole
-// says that these are the only rows.
-func (r *reader) fill(b *column.Builder, h pageHeader, data []byte, skip, n int, whole bool) error {
-	from, v := b.Len(), &r.page
-	var ints []int64
-	var floats []float64
-	switch t := r.node.typ(); {
-	case t == column.Int:
-		ints = b.ExtendInts(n)
-		v.ints = ints[:0:n]
-	case t == column.Float && whole:
-		v.floats = nil
-	case t == column.Float:
-		floats = b.ExtendFloats(n)
-		v.floats = floats[:0:n]
-	}
-	if _, err := r.values(h, data, skip, n); err != nil {
-		return err
-	}
-	switch {
-	case ints != nil:
-		copy(ints, v.ints) // nothing, if it is the same memory
-		v.ints = nil
-	case r.node.typ() == column.Float:
-		if whole {
-			b.TakeFloats(v.floats)
-		} else {
-			copy(floats, v.floats)
-		}
-		dropNaN(b, from, v.floats)
-		v.floats = nil
-	default:
-		r.add(b, false, n)
-	}
-	return nil
+// ReadColumn appends one column of a chunk to b, which must be of its type.
+func (f *File) ReadColumn(ctx context.Context, chunk, col int, b *column.Builder) error {
+	d := NewDecoder()
+	defer d.Close()
+	return f.read(ctx, d, chunk, col, nil, false, func() { d.appendTo(b) })
 }
 
-// dropNaN makes the rows from an index on NULL whose values are NaN or infinite.
-func dropNaN(b *column.Builder, from int, values []float64) {
-	for i, x := range values {
-		if x-x != 0 {
-			b.SetNull(from + i)
-		}
-	}
-}
-
-// add appends n rows with the values that were read. r.defs says which are not NULL, if it is not
-// empty.
-func (r *reader) add(b *column.Builder, coded bool, n int) {
+// appendTo appends the rows that d has collected to b.
+func (d *Decoder) appendTo(b *column.Builder) {
 	from := b.Len()
-	switch t := r.node.typ(); t {
+	switch b.Type() {
 	case column.String:
-		r.addStrings(b, coded, n)
+		d.appendStrings(b)
 		return
 	case column.Float:
-		dst := b.ExtendFloats(n)
-		spread(dst, r.page.floats, r.dict.floats, r.codes, r.defs, coded)
-		dropNaN(b, from, dst)
+		copy(b.ExtendFloats(d.n), d.rowFloats())
 	case column.Int:
-		spread(b.ExtendInts(n), r.page.ints, r.dict.ints, r.codes, r.defs, coded)
+		d.expand()
+		rows := b.ExtendInts(d.n)
+		copy(rows, d.ints)
+		spread(rows, d.defs, 0)
 	case column.Bool:
-		ints := make([]int64, n)
-		spread(ints, r.page.ints, r.dict.ints, r.codes, r.defs, coded)
-		for i, dst := 0, b.ExtendBools(n); i < n; i++ {
-			dst[i] = ints[i] != 0
-		}
+		d.expand()
+		copy(view[uint8](b.ExtendBools(d.n), d.n), narrowed[uint8](d, &d.narrow, d.ints))
 	}
-	for i, d := range r.defs {
-		if d == 0 {
+	for i, def := range d.defs {
+		if def == 0 {
 			b.SetNull(from + i)
 		}
 	}
 }
 
-// spread sets dst to values, or to those of the dictionary if they are coded. Rows for which defs
-// is 0 have none, and become zero.
-func spread[T int64 | float64](dst, values, dict []T, codes, defs []uint32, coded bool) {
-	switch {
-	case len(defs) == 0 && coded:
-		for i, c := range codes {
-			dst[i] = dict[c]
-		}
-	case len(defs) == 0:
-		copy(dst, values)
-	default:
-		next := 0
-		for i, d := range defs {
-			dst[i] = 0
-			if d == 0 {
-				continue
-			}
-			if coded {
-				dst[i] = dict[codes[next]]
-			} else {
-				dst[i] = values[next]
-			}
-			next++
-		}
-	}
-}
-
-// addStrings does what add does for strings.
-func (r *reader) addStrings(b *column.Builder, coded bool, n int) {
-	if !coded {
-		v := &r.page
-		if len(r.defs) > 0 {
-			v.start, v.end = withNulls(v.start, r.defs, 1), withNulls(v.end, r.defs, 0)
-		}
-		b.ExtendStrings(v.text, v.start, v.end)
+// appendStrings is appendTo for strings. To b, a NULL is a string that ends before it starts.
+func (d *Decoder) appendStrings(b *column.Builder) {
+	if v := &d.dict; d.coded() {
+		b.ExtendRepeated(v.text, append(v.start, 1), append(v.end, 0), spread(resize(d.codes, d.n), d.defs, uint32(d.entries)))
 		return
 	}
-	if len(r.defs) > 0 {
-		r.codes = withNulls(r.codes, r.defs, uint32(r.strings))
-	}
-	b.ExtendRepeated(r.dict.text, r.dict.start, r.dict.end, r.codes)
-}
-
-// withNulls returns s with null in the rows for which defs is 0.
-func withNulls(s, defs []uint32, null uint32) []uint32 {
-	next := len(s)
-	s = slices.Grow(s, len(defs)-next)[:len(defs)]
-	for i := len(defs) - 1; i >= 0; i-- { // backwards, because the values move towards the end
-		if defs[i] == 0 {
-			s[i] = null
-			continue
-		}
-		next--
-		s[i] = s[next]
-	}
-	return s
+	start, end := resize(d.page.start, d.n), resize(d.page.end, d.n)
+	kernel.Convert(start, d.off[:len(d.off)-1])
+	kernel.Convert(end, d.off[1:])
+	b.ExtendStrings(d.text, spread(start, d.defs, 1), spread(end, d.defs, 0))
 }

@@ -106,7 +106,7 @@ func (v *values) intervals() {
 
 // decimals makes numbers of integers, which are stored as such or as big-endian bytes.
 func (v *values) decimals(scale int) {
-	v.floats = v.floats[:0]
+	v.floats = grow(v.floats[:0], len(v.ints)+len(v.start))
 	for _, x := range v.ints {
 		v.floats = append(v.floats, scaled(x, scale))
 	}

@@ -3,21 +3,47 @@ package parquet
 import (
 	"encoding/binary"
 	"math"
-	"slices"
 	"unsafe"
+
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // values are some values of a column without its NULLs. Integers and booleans are in ints,
 // floating-point numbers in floats, and strings in text[start[i]:end[i]].
 type values struct {
-	ints       []int64
+	ints       []int64 // in own, or in the page, which must not change
+	own        []int64
 	floats     []float64
 	text       []byte
 	start, end []uint32
 }
 
 func (v *values) reset() {
-	v.ints, v.floats, v.start, v.end = v.ints[:0], v.floats[:0], v.start[:0], v.end[:0]
+	v.ints, v.floats, v.start, v.end = nil, v.floats[:0], v.start[:0], v.end[:0]
+}
+
+// makeInts gives v n integers, which the caller must set.
+func (v *values) makeInts(n int) []int64 {
+	v.own = resize(v.own[:0], n)
+	v.ints = v.own
+	return v.ints
+}
+
+// pick sets v to some values of from. If that is v, picks must ascend.
+func (v *values) pick(from *values, picks []uint32) {
+	v.own = pick(v.own, from.ints, picks)
+	v.ints, v.floats, v.text = v.own, pick(v.floats, from.floats, picks), from.text
+	v.start, v.end = pick(v.start, from.start, picks), pick(v.end, from.end, picks)
+}
+
+// pick returns some values of from, in the memory of dst. It returns none if from has none.
+func pick[T any](dst, from []T, picks []uint32) []T {
+	if len(from) == 0 {
+		return dst[:0]
+	}
+	dst = resize(dst[:0], len(picks))
+	kernel.Gather(dst, from, view[int32](picks, len(picks)))
+	return dst
 }
 
 // add appends the string text[lo:hi].
@@ -36,12 +62,11 @@ func (v *values) decode(e encoding, kind physical, length int, b []byte, skip, n
 	case e == rle && kind == boolean && len(b) >= 4:
 		codes, h := make([]uint32, n), hybrid{b: b[4:], width: 1}
 		if ok = h.skip(skip) && h.read(codes); ok {
-			for _, c := range codes {
-				v.ints = append(v.ints, int64(c))
-			}
+			kernel.Convert(v.makeInts(n), codes)
 		}
 	case e == deltaBinary && (kind == int32s || kind == int64s):
-		if v.ints, _, ok = deltas(v.ints, b, kind == int32s); ok {
+		if v.own, _, ok = deltas(v.own[:0], b, kind == int32s); ok {
+			v.ints = v.own
 			ok = v.cut(skip, n)
 		}
 	case e == deltaLength && kind == byteArrays:
@@ -103,23 +128,20 @@ func (v *values) plain(kind physical, length int, b []byte, skip, n int) bool {
 		if skip+n > 8*len(b) {
 			return false
 		}
-		for i := skip; i < skip+n; i++ {
-			v.ints = append(v.ints, int64(b[i/8]>>(i%8)&1))
+		for i := range v.makeInts(n) {
+			v.ints[i] = int64(b[(skip+i)/8] >> ((skip + i) % 8) & 1)
 		}
 	case int32s:
-		v.ints = slices.Grow(v.ints, n)[:n]
-		for i, x := range view[int32](b, n) {
-			v.ints[i] = int64(x)
-		}
+		kernel.Convert(v.makeInts(n), view[int32](b, n))
 	case int64s:
-		v.ints = append(v.ints, view[int64](b, n)...)
+		v.ints = view[int64](b, n)
 	case floats:
-		v.floats = slices.Grow(v.floats, n)[:n]
+		v.floats = resize(v.floats, n)
 		for i, x := range view[float32](b, n) {
 			v.floats[i] = float64(x)
 		}
 	case doubles:
-		v.floats = append(v.floats, view[float64](b, n)...)
+		v.floats = append(grow(v.floats, n), view[float64](b, n)...)
 	case byteArrays:
 		return v.strings(b, skip, n)
 	default:
@@ -132,15 +154,18 @@ func (v *values) plain(kind physical, length int, b []byte, skip, n int) bool {
 }
 
 // view returns the first n numbers of b, which has them in native byte order.
-func view[T int32 | int64 | float32 | float64](b []byte, n int) []T {
+func view[T, S any](b []S, n int) []T {
 	return unsafe.Slice((*T)(unsafe.Pointer(unsafe.SliceData(b))), n)
 }
 
 // strings reads length-prefixed strings.
 func (v *values) strings(b []byte, skip, n int) bool {
 	v.text = b
-	v.start, v.end = slices.Grow(v.start, n)[:n], slices.Grow(v.end, n)[:n]
-	at := 0
+	if skip+n > len(b)/4 {
+		return false
+	}
+	v.start, v.end = resize(v.start, n), resize(v.end, n)
+	at, start, end := 0, v.start, v.end
 	for i := -skip; i < n; i++ {
 		if at+4 > len(b) {
 			return false
@@ -151,7 +176,7 @@ func (v *values) strings(b []byte, skip, n int) bool {
 			return false
 		}
 		if i >= 0 {
-			v.start[i], v.end[i] = uint32(at), uint32(at+size)
+			start[i], end[i] = uint32(at), uint32(at+size)
 		}
 		at += size
 	}

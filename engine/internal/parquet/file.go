@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io"
 	"math"
-	"sync"
 
 	"github.com/eau2db/eau2/column"
 )
@@ -19,8 +18,7 @@ type File struct {
 	groups  []rowGroup
 	chunks  []chunk
 	quirks  quirks
-	orders  []int     // see footer
-	readers sync.Pool // of *reader
+	orders  []int // see footer
 }
 
 // chunk is a range of the rows of a row group.
@@ -63,7 +61,6 @@ func Open(r io.ReaderAt, size int64) (*File, error) {
 		return nil, errEncrypted
 	}
 	f := &File{r: r, groups: meta.groups, quirks: meta.quirks, orders: meta.orders}
-	f.readers.New = func() any { return &reader{file: f} }
 	if f.columns, err = tree(meta.schema); err != nil {
 		return nil, err
 	}

@@ -209,9 +209,17 @@ func readAll(file []byte) error {
 	if err != nil {
 		return err
 	}
+	d := NewDecoder()
+	defer d.Close()
 	for i := range f.Fields() {
 		for c := range f.Chunks() {
 			f.ChunkStats(c, i)
+			if _, err := decoded(f, d, c, i, nil); err != nil {
+				return err
+			}
+			if _, err := decoded(f, d, c, i, []int32{int32(f.ChunkRows(c) / 2)}); err != nil {
+				return err
+			}
 		}
 		if _, err := texts(f, i); err != nil {
 			return err

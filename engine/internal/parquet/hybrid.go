@@ -46,7 +46,7 @@ func (h *hybrid) run() bool {
 		h.value |= uint32(c) << (8 * i)
 	}
 	h.b = h.b[size:]
-	return true
+	return h.value>>h.width == 0
 }
 
 // skip skips n numbers. It returns false if there are fewer.

@@ -202,6 +202,7 @@ type columnChunk struct {
 // statistics are those of a columnChunk. min and max are nil if they are not known.
 type statistics struct {
 	nulls              int64 // -1 if not known
+	distinct           int64 // 0 if not known
 	min, max           []byte
 	minExact, maxExact exactness
 	oldMin, oldMax     []byte // by an order that is not defined for all types
@@ -315,6 +316,8 @@ func (t *thrift) statistics(s *statistics) {
 			s.oldMin = t.binary()
 		case 3:
 			s.nulls = t.int()
+		case 4:
+			s.distinct = t.int()
 		case 5:
 			s.max = t.binary()
 		case 6:

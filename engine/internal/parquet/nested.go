@@ -2,6 +2,7 @@ package parquet
 
 import (
 	"context"
+	"math"
 	"strconv"
 	"unsafe"
 
@@ -9,34 +10,41 @@ import (
 	"github.com/eau2db/eau2/internal/jsontext"
 )
 
-// nested appends the rows of a chunk of a column with groups or lists, as JSON.
-func (f *File) nested(ctx context.Context, n *node, p chunk, b *column.Builder) error {
-	a := assembler{}
+// nested collects rows of a column with groups or lists, as JSON.
+func (d *Decoder) nested(ctx context.Context, f *File, p chunk, rows []int32) error {
+	n, a := d.node, assembler{}
 	for _, leaf := range n.appendLeaves(nil) {
-		r := f.readers.Get().(*reader)
-		r.open(leaf, p.group)
+		r := reader{scratch: d.scratch}
+		r.open(f, leaf, p.group)
 		s, err := r.stream(ctx, p.lo, p.lo+p.n)
-		f.readers.Put(r)
 		if err != nil {
 			return err
 		}
 		a[leaf] = s
 	}
-	text := []byte{}
-	for range p.n {
+	d.codes, d.plain = d.codes[:0], true
+	for row := range p.n {
 		if !a.aligned() {
 			return damaged("its columns have different rows")
 		}
-		if n.repetition == optional && a.first(n).def() < n.def {
-			a.skip(n)
-			b.AppendNull()
-			continue
-		}
-		text = a.append(text[:0], n)
-		if err := column.CheckString(len(text)); err != nil {
+		from, null := len(d.text), n.repetition == optional && a.first(n).def() < n.def
+		d.text = a.append(d.text, n)
+		if err := column.CheckString(len(d.text) - from); err != nil {
 			return err
 		}
-		b.AppendString(string(text))
+		switch {
+		case len(d.text) > math.MaxInt32:
+			return column.ErrTooMuchText
+		case rows != nil && (d.n == len(rows) || int(rows[d.n]) != row):
+			d.text = d.text[:from]
+			continue
+		case null:
+			d.padDefs(true)
+			d.text, d.defs = d.text[:from], append(d.defs, 0)
+		default:
+			d.off = append(d.off, int32(len(d.text)))
+		}
+		d.n++
 	}
 	return nil
 }
@@ -60,11 +68,10 @@ func (r *reader) stream(ctx context.Context, lo, hi int) (*stream, error) {
 			return nil, err
 		}
 		r.left -= int64(h.values)
-		data, err := r.data(h)
-		if err != nil {
+		if r.body, err = r.data(h, r.body[:0]); err != nil {
 			return nil, err
 		}
-		reps, data, err := levels(h, data, h.reps, r.node.rep)
+		reps, data, err := levels(h, r.body, h.reps, r.node.rep)
 		if err != nil {
 			return nil, err
 		}
@@ -96,11 +103,11 @@ func (r *reader) stream(ctx context.Context, lo, hi int) (*stream, error) {
 			s.reps, s.defs = append(s.reps, rep[i]), append(s.defs, def[i])
 		}
 		if len(s.defs) > from {
-			coded, err := r.values(h, data, skip, n)
-			if err != nil {
+			r.codes = r.codes[:0]
+			if err := r.values(h, data, skip, n, nil); err != nil {
 				return nil, err
 			}
-			r.jsons(s, coded, n)
+			r.jsons(s, h.encoding.coded(), n)
 		}
 		r.at += int64(h.packed)
 	}

@@ -1,9 +1,6 @@
 package parquet
 
 import (
-	"context"
-
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/calendar"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/times"
@@ -44,16 +41,10 @@ func (n *node) notes(least, greatest string, rows int) *times.Notes {
 	return times.OfOneForm(form, unit, lo, hi, int64(rows))
 }
 
-// ReadNumbers appends the numbers of a column whose ChunkStats have Times to b, a Builder of INTs.
-func (f *File) ReadNumbers(ctx context.Context, chunk, col int, b *column.Builder) error {
-	n := *f.columns[col]
-	n.numbers = true
-	return f.read(ctx, &n, chunk, b)
-}
-
 // toMicros turns nanoseconds into microseconds, which is what their strings show.
 func (v *values) toMicros() {
-	for i, x := range v.ints {
-		v.ints[i], _ = calendar.Divide(x, 1000)
+	nanos := v.ints
+	for i := range v.makeInts(len(nanos)) {
+		v.ints[i], _ = calendar.Divide(nanos[i], 1000)
 	}
 }

@@ -11,6 +11,7 @@ import (
 type quirks struct {
 	ordered    bool // min_value and max_value have the order of their types, although the file does not say so
 	exact      bool // so they are the least and the greatest value
+	distinct   bool // a dictionary has each value once
 	loose      bool // they can be values that are in no row
 	miscounts  bool // the number of NULLs can be wrong
 	badBounds  bool // there can be values outside the bounds
@@ -27,6 +28,7 @@ func quirksOf(createdBy string) (a quirks) {
 	if strings.HasPrefix(name, "polars") { // it may name the language, too
 		name = "polars"
 	}
+	a.distinct = slices.Contains([]string{"eau2", "duckdb", "parquet-cpp-arrow", "parquet-mr"}, name)
 	switch name {
 	case "eau2":
 		a.exact = true

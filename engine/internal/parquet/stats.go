@@ -19,6 +19,7 @@ func (f *File) ChunkStats(chunk, col int) column.Stats {
 	}
 	rows, from := f.groups[p.group].rows, &f.groups[p.group].columns[n.leaf].stats
 	nulls := f.nulls(n, from, rows)
+	s.Distinct = min(max(from.distinct, 0), int64(p.n))
 	switch {
 	case nulls == rows:
 		s.Rows, s.Nulls = int64(p.n), int64(p.n)
@@ -67,9 +68,8 @@ func (f *File) hasOverflow(n *node, group int) bool {
 		// Some writers compared as signed integers, so that such a number is their minimum.
 		return s.max[7] >= 0x80 || len(s.min) == 8 && s.min[7] >= 0x80
 	}
-	r := f.readers.Get().(*reader)
-	defer f.readers.Put(r)
-	r.open(n, group)
+	r := reader{scratch: new(scratch)}
+	r.open(f, n, group)
 	err := recovering(func() error {
 		_, err := r.stream(context.Background(), 0, int(g.rows))
 		return err

@@ -357,7 +357,7 @@ func (c *Cache) evict(forCache bool) bool {
 	}
 	key, n := c.oldest(func(k *cached) bool {
 		if k.columns != nil {
-			return k.columns.Cached() && (!forCache || k.used < c.uses)
+			return k.columns.HasCache() && (!forCache || k.used < c.uses)
 		}
 		return k.stamp.Regular && k.disk == nil
 	})

@@ -1,0 +1,92 @@
+package load
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/parquet"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// fileCursor is the column.Cursor of a ColumnFile.
+type fileCursor struct {
+	file     *ColumnFile
+	caches   bool
+	decoders map[int]*parquet.Decoder // by column
+}
+
+// Cursor returns a cursor, which caches what it reads unless ctx is that of a last statement.
+func (f *ColumnFile) Cursor(ctx context.Context) column.Cursor {
+	return &fileCursor{f, !task.IsOnce(ctx), map[int]*parquet.Decoder{}}
+}
+
+// Column returns a column of a chunk.
+func (f *ColumnFile) Column(ctx context.Context, chunk, col int) (*column.Array, error) {
+	c := f.columns[col].Load()
+	if a := c.cached(chunk); a != nil {
+		return c.complete(a, f.Chunks()), nil
+	}
+	cursor := f.Cursor(ctx)
+	defer cursor.Close()
+	a, err := cursor.Read(ctx, chunk, col, nil)
+	if err != nil {
+		return nil, err
+	}
+	return a.Owned(), nil
+}
+
+func (r *fileCursor) Close() {
+	for _, d := range r.decoders {
+		d.Close()
+	}
+	clear(r.decoders)
+}
+
+func (r *fileCursor) Read(ctx context.Context, chunk, col int, rows []int32) (*column.Array, error) {
+	f, c := r.file, r.file.columns[col].Load()
+	a, some := c.cached(chunk), rows
+	if a == nil {
+		// A query that is repeated finds the column in memory, unless it needs only a few rows.
+		if r.caches && (len(rows) > f.ChunkRows(chunk)/64 || len(rows) > 16 && c.askedAgain(chunk)) {
+			some = nil
+		}
+		var err error
+		if a, err = r.decode(ctx, c, chunk, col, some); err != nil {
+			return nil, fmt.Errorf("read %s: %w", f.name, err)
+		}
+		if r.caches && a.N == f.ChunkRows(chunk) {
+			a = f.cache(c, chunk, a)
+		}
+	}
+	if rows != nil && a.N > len(rows) {
+		a = a.Gather(rows)
+	}
+	return c.complete(a, f.Chunks()), nil
+}
+
+// decode returns a column of a chunk: these rows, or all.
+func (r *fileCursor) decode(ctx context.Context, c *fileColumn, chunk, col int, rows []int32) (*column.Array, error) {
+	d := r.decoders[col]
+	if d == nil {
+		d = parquet.NewDecoder()
+		r.decoders[col] = d
+	}
+	d.Shared, d.ShareAll = c.dict, r.caches
+	a, err := r.file.Decode(ctx, d, chunk, col, rows)
+	if a != nil || err != nil {
+		return a, err
+	}
+	b, _ := c.builders.Get().(*column.Builder)
+	if b == nil {
+		b = column.NewBuilder(c.typ, c.dict)
+		b.Brief() // ChunkStats tells what the file knows, and nobody asks later
+	}
+	if err := r.file.ReadColumn(ctx, chunk, col, b); err != nil {
+		return nil, err
+	}
+	a = b.Finish()
+	a.Transient = true
+	c.builders.Put(b)
+	return a, nil
+}
