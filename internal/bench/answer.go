@@ -3,11 +3,13 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
-	"hash/maphash"
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/zeebo/xxh3"
 )
 
 // keepRows is the greatest number of rows of an answer that is compared row by row.
@@ -19,20 +21,54 @@ const tolerance = 1e-9
 
 // An answer is a result in a form that can be compared with the answers of other systems.
 type answer struct {
-	rows int
-	kept [][]any // all rows if there are at most keepRows
-	sums []columnSum
+	Rows int
+	Kept [][]any // all rows if there are at most keepRows
+	Sums []columnSum
 }
 
 // A columnSum identifies a column, whatever the order of its rows. Numbers that are not exact are
 // summed twice: plainly, and weighted by the exact values of their row, so that two swapped numbers
 // are noticed.
 type columnSum struct {
-	hash            uint64
-	float, weighted float64
+	Hash            uint64
+	Float, Weighted float64
 }
 
-var seed = maphash.MakeSeed()
+// hashOf returns the hash of an exact value, which is the same in every process.
+func hashOf(v any) uint64 {
+	switch v := v.(type) {
+	case int64:
+		r := random(v)
+		return r.Uint64()
+	case string:
+		return xxh3.HashString(v)
+	}
+	return ^xxh3.HashString(fmt.Sprint(v))
+}
+
+// A system is eau2 or DuckDB.
+type system interface {
+	Name() string
+	// Run runs a statement to the end of its result, as cheaply as the system can.
+	Run(ctx context.Context, sql string) error
+	// Rows passes each row of a result to row, as bool, int64, float64, string or nil. The slice is
+	// valid only during the call.
+	Rows(ctx context.Context, sql string, row func([]any) error) error
+	Close() error
+}
+
+// compare returns an error unless two systems give the same answer to q.
+func compare(ctx context.Context, s, t system, q query) error {
+	a, errA := read(ctx, s, q.SQL, false)
+	b, errB := read(ctx, t, q.SQL, false)
+	if err := errors.Join(errA, errB); err != nil {
+		return err
+	}
+	if err := a.differs(b, q.Slack); err != nil {
+		return fmt.Errorf("%s: the answers of %s and %s differ: %w", q.Name, s.Name(), t.Name(), err)
+	}
+	return nil
+}
 
 // read runs a query and returns its answer. If ascending is set, the first column must be in
 // ascending order.
@@ -40,11 +76,11 @@ func read(ctx context.Context, s system, sql string, ascending bool) (*answer, e
 	a := &answer{}
 	var last any
 	err := s.Rows(ctx, sql, func(row []any) error {
-		if a.sums == nil {
-			a.sums = make([]columnSum, len(row))
+		if a.Sums == nil {
+			a.Sums = make([]columnSum, len(row))
 		}
 		if ascending {
-			if a.rows > 0 && compareValues(last, row[0]) > 0 {
+			if a.Rows > 0 && compareValues(last, row[0]) > 0 {
 				return fmt.Errorf("%s: %s: %v after %v", s.Name(), sql, row[0], last)
 			}
 			last = row[0]
@@ -59,20 +95,20 @@ func (a *answer) add(row []any) {
 	var key uint64
 	for i, v := range row {
 		if _, inexact := v.(float64); !inexact {
-			h := maphash.Comparable(seed, v)
-			a.sums[i].hash += h
+			h := hashOf(v)
+			a.Sums[i].Hash += h
 			key = key*31 + h
 		}
 	}
 	weight := 1 + float64(key>>32)/(1<<32)
 	for i, v := range row {
 		if f, inexact := v.(float64); inexact {
-			a.sums[i].float += f
-			a.sums[i].weighted += f * weight
+			a.Sums[i].Float += f
+			a.Sums[i].Weighted += f * weight
 		}
 	}
-	if a.rows++; a.rows > keepRows {
-		a.kept = nil
+	if a.Rows++; a.Rows > keepRows {
+		a.Kept = nil
 		return
 	}
 	row = slices.Clone(row)
@@ -81,33 +117,48 @@ func (a *answer) add(row []any) {
 			row[i] = strings.Clone(s)
 		}
 	}
-	a.kept = append(a.kept, row)
+	a.Kept = append(a.Kept, row)
+}
+
+// withoutTies leaves only the sort key of the rows that a LIMIT or an OFFSET may have chosen from
+// several with that key.
+func (a *answer) withoutTies(q query) *answer {
+	key := q.Ties - 1
+	for _, row := range a.Kept {
+		if q.Ties < 0 {
+			clear(row)
+		} else if q.Ties > 0 && (row[key] == a.Kept[a.Rows-1][key] || row[key] == a.Kept[0][key] && strings.Contains(q.SQL, " OFFSET ")) {
+			clear(row[:key])
+			clear(row[key+1:])
+		}
+	}
+	return a
 }
 
 // differs returns an error that says how b differs from a, or nil. Rows may come in any order, and
 // numbers may differ by slack.
 func (a *answer) differs(b *answer, slack float64) error {
-	if a.rows != b.rows {
-		return fmt.Errorf("%d rows and %d rows", a.rows, b.rows)
+	if a.Rows != b.Rows {
+		return fmt.Errorf("%d rows and %d rows", a.Rows, b.Rows)
 	}
-	if len(a.sums) != len(b.sums) {
-		return fmt.Errorf("%d columns and %d columns", len(a.sums), len(b.sums))
+	if len(a.Sums) != len(b.Sums) {
+		return fmt.Errorf("%d columns and %d columns", len(a.Sums), len(b.Sums))
 	}
-	if a.kept == nil {
-		slack *= float64(a.rows)
-		for i, s := range a.sums {
-			t := b.sums[i]
-			if s.hash != t.hash || !near(s.float, t.float, slack) || !near(s.weighted, t.weighted, slack) {
-				return fmt.Errorf("column %d: the sums of %d rows differ: %v and %v", i+1, a.rows, s, t)
+	if a.Kept == nil {
+		slack *= float64(a.Rows)
+		for i, s := range a.Sums {
+			t := b.Sums[i]
+			if s.Hash != t.Hash || !near(s.Float, t.Float, slack) || !near(s.Weighted, t.Weighted, slack) {
+				return fmt.Errorf("column %d: the sums of %d rows differ: %v and %v", i+1, a.Rows, s, t)
 			}
 		}
 		return nil
 	}
-	slices.SortFunc(a.kept, compareRows)
-	slices.SortFunc(b.kept, compareRows)
-	for i, row := range a.kept {
-		if !slices.EqualFunc(row, b.kept[i], func(v, w any) bool { return same(v, w, slack) }) {
-			return fmt.Errorf("row %d of %d, sorted: %v and %v", i+1, a.rows, row, b.kept[i])
+	slices.SortFunc(a.Kept, compareRows)
+	slices.SortFunc(b.Kept, compareRows)
+	for i, row := range a.Kept {
+		if !slices.EqualFunc(row, b.Kept[i], func(v, w any) bool { return same(v, w, slack) }) {
+			return fmt.Errorf("row %d of %d, sorted: %v and %v", i+1, a.Rows, row, b.Kept[i])
 		}
 	}
 	return nil

@@ -5,6 +5,8 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -18,18 +20,129 @@ import (
 	"github.com/eau2db/eau2/internal/proctest"
 )
 
+func TestMain(m *testing.M) {
+	if os.Getenv(childVariable) != "" {
+		exitOn(serve())
+		return
+	}
+	os.Exit(m.Run())
+}
+
+func tiny(t *testing.T, only string) options {
+	return options{rows: 10_000, runs: 1, only: regexp.MustCompile(only), systems: "eau2,duckdb", data: t.TempDir(), scale: 0.01, oneProcess: true}
+}
+
 func TestEverySystemGivesTheSameAnswers(t *testing.T) {
-	var out bytes.Buffer
-	o := options{rows: 2000, runs: 1, only: regexp.MustCompile(""), systems: "eau2,duckdb", data: t.TempDir(), scale: 0.01}
-	if err := o.bench(context.Background(), &out); err != nil {
+	var head, out bytes.Buffer
+	o := tiny(t, "")
+	if err := o.bench(t.Context(), &head, &out); err != nil {
+		t.Fatal(err, "\n", &head)
+	}
+	for _, s := range o.suites() {
+		_, section, _ := strings.Cut(out.String(), "("+s.name+"/"+s.mode.name+")")
+		section, _, _ = strings.Cut(section, "##")
+		counted := 0
+		for _, q := range s.queries {
+			if !strings.Contains(section, "| "+q.Name+" ") {
+				t.Errorf("no result of %s in\n%s", q.Name, section)
+			}
+			if !q.Statistics {
+				counted++
+			}
+		}
+		if want := fmt.Sprintf(`\| %s, %s +\|.* of %d \|`, s.title, s.mode.title, counted); !regexp.MustCompile(want).Match(head.Bytes()) {
+			t.Errorf("no %s in\n%s", want, &head)
+		}
+	}
+}
+
+// lines measures queries of the table of h2o in child processes, and returns their lines and errors.
+func lines(t *testing.T, s *session, m mode, memory int, queries ...query) (all []line, errs []error) {
+	t.Helper()
+	s.oneProcess = false
+	err := s.measure(t.Context(), suite{mode: m, source: source{"h2o", h2oTables, memory}, queries: queries}, func(l line, err error) {
+		all, errs = append(all, l), append(errs, err)
+	})
+	if err != nil {
 		t.Fatal(err)
 	}
-	if strings.Count(out.String(), "| parquet_q5 ") != 2 {
-		t.Errorf("no results of a Parquet file in\n%s", &out)
+	return all, errs
+}
+
+func TestChildProcessesReportAnswersErrorsAndMemory(t *testing.T) {
+	const large = "SELECT i FROM RANGE(300001) t(i)"
+	s := &session{tiny(t, ""), map[string]bool{}}
+	for range 2 { // the second time with DuckDB's file and its large answer of the first
+		all, errs := lines(t, s, hot, 0,
+			query{SQL: "SELECT id1, NULL, SUM(v3) FROM x GROUP BY id1"},
+			query{SQL: large},
+			query{SQL: "SELECT i + 1 FROM RANGE(300001) t(i)", DuckDB: large},
+			query{SQL: "SELECT 1", DuckDB: "SELECT 2"},
+			query{SQL: "SELECT nothing FROM x"})
+		for i, want := range []string{"<nil>", "<nil>", "the answers differ", "the answers differ", "nothing"} {
+			if !strings.Contains(fmt.Sprint(errs[i]), want) {
+				t.Fatalf("%s: got %v, want %s", all[i].SQL, errs[i], want)
+			}
+		}
+		if runtime.GOOS == "linux" && slices.ContainsFunc(all[0].best, func(s sample) bool { return s.Peak < 1e6 }) {
+			t.Errorf("no peak memory in %v", all[0].best)
+		}
 	}
-	for _, q := range slices.Concat(groupings, scans, joins, timeQueries, tpchQueries(o.scale, parametersOf(o.parameters))) {
-		if !strings.Contains(out.String(), "| "+q.Name+" ") {
-			t.Errorf("no result of %s in\n%s", q.Name, &out)
+}
+
+func TestDuckDBGetsMoreMemoryIfItRunsOut(t *testing.T) {
+	s := &session{tiny(t, ""), map[string]bool{}}
+	s.systems = "duckdb"
+	// A list cannot go to disk. Find a limit that is too small, while twice as much is enough.
+	for memory := 8 << 20; memory < 1<<30; memory *= 2 {
+		if all, errs := lines(t, s, fromFiles, memory, query{SQL: "SELECT LEN(LIST(i)) FROM RANGE(2000000) t(i)"}); errs[0] == nil {
+			if all[0].note == "" {
+				t.Errorf("%d bytes are enough at once, but half as many with a second try were not", memory)
+			}
+			return
+		}
+	}
+	t.Error("no limit is enough")
+}
+
+func TestSummaryBeginsWithTheWorstAndTakesTheBestPeer(t *testing.T) {
+	r := &report{out: io.Discard, options: tiny(t, "")}
+	for title, times := range map[string][]time.Duration{"fast": {1, 8, 4}, "slow": {8, 2, 4}} {
+		r.suite(suite{title: title, mode: hot}, func(add func(line, error)) error {
+			add(line{query: query{Name: "a"}, best: []sample{{Took: times[0], Peak: 6}, {Took: times[1], Peak: 3}, {Took: times[2], Peak: 2}}}, nil)
+			add(line{query: query{Name: "b"}, best: []sample{{Took: 2}, {Took: 2}, {Took: 2}}}, nil)
+			add(line{query: query{Statistics: true}, best: []sample{{Took: 1}, {Took: 999}, {Took: 999}}}, nil)
+			add(line{query: query{Name: "c"}}, io.EOF)
+			return nil
+		})
+	}
+	var out bytes.Buffer
+	err := r.summary(t.Context(), &out)
+	const want = "|slow,hot|0.50|0.40|1of2|a:0.25|3.00|\n|fast,hot|2.00|2.00|0of2|b:1.00|3.00|\n\n**Failed"
+	if !errors.Is(err, errFailed) || !strings.Contains(strings.ReplaceAll(out.String(), " ", ""), want) {
+		t.Errorf("%v\n%s", err, &out)
+	}
+}
+
+func TestOnlyTiesAtTheEndsAreNotCompared(t *testing.T) {
+	of := func(names string) *answer {
+		var rows [][]any
+		for i, key := range []int64{9, 5, 2, 2} {
+			rows = append(rows, []any{names[i : i+1], key})
+		}
+		return answerOf(rows, true)
+	}
+	limit, offset := query{Ties: 2}, query{Ties: 2, SQL: "LIMIT 4 OFFSET 1"}
+	for _, test := range []struct {
+		q     query
+		names string
+		same  bool
+	}{
+		{query{}, "abcx", false}, {limit, "abxy", true}, {limit, "axcd", false}, {limit, "xbcd", false},
+		{offset, "xbyz", true}, {offset, "axcd", false}, {query{Ties: -1}, "wxyz", true},
+	} {
+		if err := of("abcd").withoutTies(test.q).differs(of(test.names).withoutTies(test.q), 0); (err == nil) != test.same {
+			t.Errorf("%+v: %v", test, err)
 		}
 	}
 }
@@ -60,7 +173,7 @@ func TestDataIsTheSameOnEveryMachine(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	history, err := commits(dir, 1000)
+	history, err := commitTables(t.Context(), options{data: dir, rows: 1000})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,10 +182,10 @@ func TestDataIsTheSameOnEveryMachine(t *testing.T) {
 		t.Fatal(err)
 	}
 	for path, want := range map[string]string{
-		table.SoR:     "012426cda7a92a71",
-		table.CSV:     "fc11c04b9ae72989",
-		history.SoR:   "77829eb46ad48e65",
-		joined[2].SoR: "baadc599781c9ee9",
+		table.SoR:      "012426cda7a92a71",
+		table.CSV:      "fc11c04b9ae72989",
+		history[0].SoR: "77829eb46ad48e65",
+		joined[2].SoR:  "baadc599781c9ee9",
 	} {
 		f, err := os.Open(path)
 		if err != nil {
@@ -140,12 +253,12 @@ func TestAnswersDiffer(t *testing.T) {
 
 // answerOf collects rows as read does. It keeps the rows, or only their sums, as for big results.
 func answerOf(rows [][]any, keep bool) *answer {
-	a := &answer{sums: make([]columnSum, len(rows[0]))}
+	a := &answer{Sums: make([]columnSum, len(rows[0]))}
 	for _, row := range rows {
 		a.add(row)
 	}
 	if !keep {
-		a.kept = nil
+		a.Kept = nil
 	}
 	return a
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -13,14 +14,36 @@ import (
 	"strings"
 )
 
-// A dataset is a table as text, once as SoR and once as CSV.
+// A dataset is a table: as text, once as SoR and once as CSV, or as another file, or as the
+// statement that makes it.
 type dataset struct {
 	Table   string
-	Columns []field
+	Columns []field // of the text
 	Rows    int
 	SoR     string // path
 	CSV     string
-	Bars    bool // the CSV has | between fields in place of commas, and no header
+	File    string
+	Create  string
+}
+
+// load returns the statement that gives a side the table.
+func (d dataset) load(s side) string {
+	switch {
+	case d.Create != "":
+		return d.Create
+	case !s.Duck && d.SoR != "":
+		return fmt.Sprintf("LOAD '%s' INTO %s (%s)", d.SoR, d.Table, d.names())
+	case !s.Duck:
+		return fmt.Sprintf("LOAD '%s' INTO %s", d.File, d.Table)
+	case d.CSV == "":
+		return fmt.Sprintf("CREATE TABLE %s AS FROM '%s'", d.Table, d.File)
+	}
+	var columns []string
+	for _, f := range d.Columns {
+		columns = append(columns, fmt.Sprintf("'%s': '%s'", f.Name, f.Type))
+	}
+	return fmt.Sprintf("CREATE TABLE %s AS FROM read_csv('%s', header=true, delim=',', auto_detect=false, quote='', escape='', columns={%s})",
+		d.Table, d.CSV, strings.Join(columns, ", "))
 }
 
 // A field is a column with its type in DuckDB; eau2 infers its own.
@@ -44,7 +67,20 @@ func h2o(dir string, n int) (dataset, error) {
 		{"id1", "VARCHAR"}, {"id2", "VARCHAR"}, {"id3", "VARCHAR"}, {"id4", "INTEGER"}, {"id5", "INTEGER"}, {"id6", "INTEGER"},
 		{"v1", "INTEGER"}, {"v2", "INTEGER"}, {"v3", "DOUBLE"},
 	}}
-	return d, d.generate(dir, "h2o", 108, h2oRows(n))
+	err := d.generate(dir, "h2o", 108, h2oRows(n))
+	return d, err
+}
+
+func h2oTables(_ context.Context, o options) ([]dataset, error) {
+	d, err := h2o(o.data, o.rows)
+	return []dataset{d}, err
+}
+
+// h2oFromCSV is that table for an eau2 that loads the CSV, and finds its types itself.
+func h2oFromCSV(_ context.Context, o options) ([]dataset, error) {
+	d, err := h2o(o.data, o.rows)
+	d.SoR, d.File = "", d.CSV
+	return []dataset{d}, err
 }
 
 func h2oRows(n int) func(int, *random) rowWriter {
@@ -69,13 +105,14 @@ func appendValue(b []byte, r *random) []byte {
 	return pad(append(b, '.'), millionths%1_000_000, 6)
 }
 
-// commits makes the history of many projects. Each row has a project, an author and a committer.
+// commitTables makes the history of many projects. Each row has a project, an author and a committer.
 // All are numbers, and a few of them are in very many rows.
-func commits(dir string, n int) (dataset, error) {
+func commitTables(_ context.Context, o options) ([]dataset, error) {
+	n := o.rows
 	d := dataset{Table: "commits", Rows: n, Columns: []field{{"pid", "INTEGER"}, {"author", "INTEGER"}, {"committer", "INTEGER"}}}
 	projects, users := max(n/12, 100), max(n/40, 100)
 	spread := func(rank uint64, size int) int64 { return int64(rank * 2654435761 % uint64(size)) }
-	return d, d.generate(dir, "commits", 3, func(_ int, r *random) rowWriter {
+	err := d.generate(o.data, "commits", 3, func(_ int, r *random) rowWriter {
 		project := rand.NewZipf(rand.New(r), 1.1, 8, uint64(projects-1))
 		user := rand.NewZipf(rand.New(r), 1.2, 8, uint64(users-1))
 		return func(b []byte) []byte {
@@ -89,7 +126,12 @@ func commits(dir string, n int) (dataset, error) {
 			return strconv.AppendInt(append(b, ','), spread(committer, users), 10)
 		}
 	})
+	return []dataset{d}, err
 }
+
+// shopTable makes a table with prices, dates and names. DuckDB has its own types for them.
+const shopTable = `CREATE TABLE sales AS SELECT i AS id, CAST(h % 100000 / 100 AS DECIMAL(9, 2)) AS price, CAST(DATE '2020-01-01' + INTERVAL (h // 7 % 1800) DAY AS DATE) AS day,
+	'customer ' || h // 11 % 50000 AS name FROM (SELECT i, i * i % 2147483647 * 48271 % 2147483647 AS h FROM RANGE($n) t(i))`
 
 // A rowWriter appends the fields of the next row to b, with commas between them.
 type rowWriter func(b []byte) []byte

@@ -1,54 +1,76 @@
-// Command bench compares eau2 with DuckDB on one machine. It runs the group-by and join queries of
-// the h2o.ai database benchmark, simple scans, questions about times and the queries of TPC-H, and
-// loads tables from text.
+// Command bench compares eau2 with DuckDB on one machine: on a wide table of page views, TPC-H,
+// one-shots on files, nested events, the group-by and join queries of the h2o.ai database
+// benchmark, scans, windows, times, loads and small statements.
 //
-//	go run . -n 10000000                      everything, with ten million rows
-//	go run . -n 1000000 -only '^q'            the group-by queries; '^j' are the joins
-//	go run . -only '^null'                    groupings, scans and joins; one value in seven is NULL
-//	go run . -only '^(window|recursion)'      window functions and WITH RECURSIVE
-//	go run . -only beyond -beyond 100000000   a hundred million rows with 1 GB of memory
-//	go run . -only '^(small|sizes)'           what a service asks, and the bytes on disk
+// A query has the name suite/mode/query, and -only takes a regular expression for these names.
+// suites.go lists the suites and their modes.
+//
+//	go run . -results FILE                    everything; also writes the report to that file
+//	go run . -n 1000000 -scale 0.1            everything at a tenth of the size
+//	go run . -only ^pageviews/file/           the page views, from Parquet
+//	go run . -only '^tpch/hot/tpch(9|11)$'    two queries
+//	go run . -only ^tpch -parameters 7        TPC-H with other parameters than the usual ones
+//	go run . -only ^beyond -beyond 100000000  a hundred million rows with 1 GB of memory
+//	go run . -runs 9 -patience 10s            steadier figures
+//	go run . -systems eau2 -cpu               processor time of eau2 alone, on a busy machine
+//	go run . -systems eau2 -only grouping/hot/q6 -cpuprofile cpu.prof
 //	GODEBUG=cpu.avx512f=off go run .          eau2 with AVX2, on a processor that has AVX-512
-//	go run . -only '^tpch' -scale 0.1         TPC-H with a tenth of a gigabyte
-//	go run . -only '^tpch' -parameters 7      TPC-H with other parameters than the usual ones
-//	go run . -only q6 -systems eau2 -cpuprofile cpu.prof
-//	go run . -results FILE                    also writes the output to that file
+//
+// # Modes
+//
+//	hot     The tables are loaded, and the query has run before. DuckDB has them in memory and in a
+//	        file, and its better time counts. eau2 has them in memory, the page views in a directory.
+//	disk    Each run has a new engine, which opens eau2's directory or DuckDB's file. A load ends
+//	        when its tables are on stable storage.
+//	memory  Each run loads into the memory of a new engine.
+//	file    Each run has a new engine, which reads the files in place. They are Parquet that DuckDB
+//	        has written, except for the events (JSON) and most one-shots (CSV).
+//	again   The same with one engine for all runs, which may keep what it has read.
 //
 // # How it measures
 //
-// All systems run in this process with the same number of threads. Each query runs on all of them
-// in turn, so that a machine that slows down slows down all. After one run to warm up, the median
-// of -runs runs counts. Before the measurement the answers are compared. They must have the same
-// rows, with floating-point numbers equal to 1e-9 of their size. Results that are too big to keep
-// are compared by the number of rows and by sums over each column.
+// Each side runs in a child process, with a thread for each core. A new engine has a new process.
+// Neither the start of the process is timed nor that of DuckDB's empty instance; opening eau2 and
+// attaching DuckDB's file are. All files are in the page cache.
 //
-// Until Go first collects garbage after a load, eau2's queries allocate pages that are new to the
-// process. In a virtual machine that can double the time of one with much garbage, such as tpch9.
+// The fastest of -runs runs counts, or of fewer once they have taken -patience. So a slow query
+// that is not hot runs only once. Memory is the peak of the resident size during that run, on
+// Linux. It includes the program, and for hot queries the tables. The summary divides eau2's
+// greatest peak in a suite by DuckDB's, for which the smaller of its two sides counts.
 //
-// Each system makes its whole result in its own columnar form, which nobody reads. eau2 streams the
-// result in chunks, and is asked for each column. DuckDB keeps it, which is its cheapest way: its
-// Arrow interface and CREATE TABLE AS took longer. The ratio is the better time of DuckDB, in
-// memory or in a file, divided by that of eau2.
+// The first run of a query reads its answer; of a COPY, the file is read back. Both systems must
+// give the same rows, with floating-point numbers equal to 1e-9 of their size. Where a LIMIT
+// chooses among ties, only their sort key is compared. Results that are too big to keep are
+// compared by the number of rows and by sums over each column. A query that fails or differs is
+// named in the summary, and the exit status is 1.
 //
-// A load is measured from text on disk (in the page cache) to a table that can be queried. For a
-// directory or a file, the measurement ends when the table is on stable storage. eau2 reads SoR,
-// and once CSV, whose types it finds itself. DuckDB reads the same CSV, with given types. GB/s
-// refer to the text that each system reads.
+// In the other runs each system makes its whole result in its own columnar form, which nobody
+// reads. eau2 streams it in chunks, and is asked for each column. DuckDB keeps it, which is cheaper
+// than CREATE TABLE AS.
 //
-// # Parquet
+// # DuckDB at its best
 //
-//	go run . -only '^parquet'
+// DuckDB has its own types: DATE and DECIMAL in TPC-H, and structs for the events. It gets the
+// types of the narrow CSV files that it loads, of which eau2 reads the SoR, or once the CSV without
+// types. Three things would make DuckDB 2.0 slower than it need be:
 //
-// Both systems read the same file in place. DuckDB has written it, and it is in the page cache.
-// eau2 keeps the columns that it has read, so it is measured twice: with a new engine for each run,
-// and with one that has read them before.
+//   - Its allocator returns the memory of a large result to the system, and the next run of a join
+//     pays for new pages. So hot sides keep their memory.
+//   - A median appends to a linked list for each group, at twice the cost of version 1.5. So q6
+//     sorts its rows by group first.
+//   - A filter on ROW_NUMBER becomes an arg_max, at twice the cost of the max(x, n) of version 1.5.
+//     So q8 and window_first_3 call that.
 //
-// # TPC-H
+// # Data
 //
-// The program in ../systest/tpch makes the data. Both systems get dates as strings, in which eau2
-// finds the dates, and decimals as floating-point numbers. So the times say nothing about DuckDB
-// with its own types, and are no results in the sense of the TPC. With the usual parameters and
-// scale 1 the answers are those of the specification.
+// The first run makes the data in the folder -data, and later ones reuse it. It is the same for the
+// same -n and -scale. DuckDB generates TPC-H, and with the scripts in sql/make the page views and
+// the orders (0.3 n rows each) and the events (0.1 n). DuckDB's databases and the sums of its large
+// answers are kept, too, so remove the folder after a change of DuckDB or of a generator. eau2's
+// directories are written anew by each run of the program.
+//
+// The times of TPC-H are no results in the sense of the TPC. Its decimals are floating-point
+// numbers in eau2.
 //
 // # Many nodes
 //
@@ -59,6 +81,4 @@
 // than one. The figure is the processor time of all of them together: the mean of -runs runs.
 // Loads come from a client, whose time is included. Answers are compared as above. Each node has a
 // thread for each core, so the nodes also take the caches from each other.
-//
-// The first run makes the data in ./data. It is the same for the same -n.
 package main

@@ -3,78 +3,47 @@ package main
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"math"
 	"math/big"
-	"os"
 	"runtime"
-	"strings"
 	"time"
 
-	_ "github.com/duckdb/duckdb-go/v2" // the driver "duckdb"
+	"github.com/duckdb/duckdb-go/v2"
 )
 
-// duck is a DuckDB database.
+// duck is an instance of DuckDB.
 type duck struct {
-	name, path string // path is "" in memory
-	db         *sql.DB
-	conn       *sql.Conn // the only connection, because temporary tables belong to it
+	name string
+	db   *sql.DB
+	conn *sql.Conn // the only connection, because temporary tables belong to it
 }
 
-// openDuck opens an empty database, in memory if path is "".
-func openDuck(ctx context.Context, name, path string) (*duck, error) {
-	if path != "" {
-		for _, p := range []string{path, path + ".wal"} {
-			if err := os.RemoveAll(p); err != nil {
-				return nil, err
-			}
-		}
-	}
-	db, err := sql.Open("duckdb", fmt.Sprintf("%s?threads=%d", path, runtime.GOMAXPROCS(0)))
+// openDuck starts DuckDB with an empty database in memory.
+func openDuck(ctx context.Context, s setup) (*duck, error) {
+	db, err := sql.Open("duckdb", fmt.Sprintf("?threads=%d", runtime.GOMAXPROCS(0)))
 	if err != nil {
 		return nil, err
 	}
 	conn, err := db.Conn(ctx)
 	if err != nil {
-		db.Close()
-		return nil, fmt.Errorf("%s: %w", name, err)
+		return nil, errors.Join(err, db.Close())
 	}
-	return &duck{name, path, db, conn}, nil
+	d, settings := &duck{s.Side.Name, db, conn}, fmt.Sprintf("SET temp_directory = '%s';", s.Temp)
+	if !s.Once { // keep freed memory for the next run
+		settings += "SET allocator_flush_threshold = '100GB'; SET allocator_bulk_deallocation_flush_threshold = '100GB';"
+	}
+	if s.Memory > 0 {
+		settings += fmt.Sprintf("SET memory_limit = '%dB'", s.Memory)
+	}
+	if err := d.Run(ctx, settings); err != nil {
+		return nil, errors.Join(err, d.Close())
+	}
+	return d, nil
 }
 
 func (d *duck) Name() string { return d.name }
-
-func (d *duck) Drop(ctx context.Context, table string) error {
-	if err := d.Run(ctx, "DROP TABLE IF EXISTS "+table); err != nil {
-		return err
-	}
-	return d.checkpoint(ctx)
-}
-
-// checkpoint writes everything into the database file.
-func (d *duck) checkpoint(ctx context.Context) error {
-	if d.path == "" {
-		return nil
-	}
-	return d.Run(ctx, "CHECKPOINT")
-}
-
-func (d *duck) Load(ctx context.Context, data dataset) error {
-	var columns []string
-	for _, f := range data.Columns {
-		columns = append(columns, fmt.Sprintf("'%s': '%s'", f.Name, f.Type))
-	}
-	form := "header=true, delim=','"
-	if data.Bars {
-		form = "header=false, delim='|'"
-	}
-	err := d.Run(ctx, fmt.Sprintf("CREATE TABLE %s AS SELECT * FROM read_csv('%s', %s, auto_detect=false, quote='', escape='', columns={%s})",
-		data.Table, data.CSV, form, strings.Join(columns, ", ")))
-	if err != nil {
-		return err
-	}
-	return d.checkpoint(ctx)
-}
 
 func (d *duck) Run(ctx context.Context, text string) error {
 	if _, err := d.conn.ExecContext(ctx, text); err != nil {
@@ -125,6 +94,10 @@ func plain(v any) (any, error) {
 		return v, nil
 	case time.Time:
 		return instantText(v.UTC().Format(time.DateTime)), nil
+	case duckdb.Decimal:
+		return v.Float64(), nil
+	case int16:
+		return int64(v), nil
 	case int32:
 		return int64(v), nil
 	case *big.Int: // HUGEINT, the type of a sum of integers
@@ -135,21 +108,13 @@ func plain(v any) (any, error) {
 	return nil, fmt.Errorf("unexpected value %v (%T)", v, v)
 }
 
-func (d *duck) Size(ctx context.Context) (size int64, err error) {
-	if d.path != "" {
-		info, err := os.Stat(d.path)
-		if err != nil {
-			return 0, err
-		}
-		return info.Size(), nil
+func duckVersion(ctx context.Context) (v string, err error) {
+	db, err := sql.Open("duckdb", "")
+	if err != nil {
+		return "", err
 	}
-	err = d.conn.QueryRowContext(ctx, "SELECT sum(memory_usage_bytes)::BIGINT FROM duckdb_memory()").Scan(&size)
-	return size, err
-}
-
-// version returns the version of DuckDB.
-func (d *duck) version(ctx context.Context) (v string, err error) {
-	err = d.conn.QueryRowContext(ctx, "SELECT version()").Scan(&v)
+	defer db.Close()
+	err = db.QueryRowContext(ctx, "SELECT version()").Scan(&v)
 	return v, err
 }
 

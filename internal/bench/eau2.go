@@ -3,50 +3,25 @@ package main
 import (
 	"context"
 	"fmt"
-	"io/fs"
-	"os"
-	"path/filepath"
 
 	"github.com/eau2db/eau2/engine"
 )
 
 // eau2 is an eau2 engine.
 type eau2 struct {
-	name, dir string // dir is "" in memory
-	csv       bool   // loads CSV, not SoR
-	engine    *engine.Engine
+	name   string
+	engine *engine.Engine
 }
 
-// openEau2 opens an engine without tables, in memory if dir is "".
-func openEau2(ctx context.Context, name, dir string) (*eau2, error) {
-	if dir != "" {
-		if err := os.RemoveAll(dir); err != nil {
-			return nil, err
-		}
-	}
-	e, err := engine.Open(ctx, engine.Options{Dir: dir})
+func openEau2(ctx context.Context, s setup) (*eau2, error) {
+	e, err := engine.Open(ctx, engine.Options{Dir: s.Path, Memory: int64(s.Memory)})
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", name, err)
+		return nil, fmt.Errorf("%s: %w", s.Side.Name, err)
 	}
-	return &eau2{name: name, dir: dir, engine: e}, nil
+	return &eau2{s.Side.Name, e}, nil
 }
 
 func (e *eau2) Name() string { return e.name }
-
-func (e *eau2) Drop(ctx context.Context, table string) error {
-	return e.Run(ctx, "DROP TABLE IF EXISTS "+table)
-}
-
-func (e *eau2) Load(ctx context.Context, d dataset) error {
-	if e.csv {
-		return e.Run(ctx, fmt.Sprintf("LOAD '%s' INTO %s", d.CSV, d.Table))
-	}
-	return e.Run(ctx, loadOf(d))
-}
-
-func loadOf(d dataset) string {
-	return fmt.Sprintf("LOAD '%s' INTO %s (%s)", d.SoR, d.Table, d.names())
-}
 
 func (e *eau2) Run(ctx context.Context, text string) error { return runOn(ctx, e.name, e.engine, text) }
 
@@ -96,30 +71,6 @@ func rowsOf(ctx context.Context, name string, q querier, text string, row func([
 		}
 	}
 	return rows.Close()
-}
-
-func (e *eau2) Size(ctx context.Context) (size int64, err error) {
-	if e.dir == "" {
-		tables, err := e.engine.Tables(ctx)
-		if err != nil {
-			return 0, err
-		}
-		for _, t := range tables {
-			size += t.Bytes
-		}
-		return size, nil
-	}
-	err = filepath.WalkDir(e.dir, func(path string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
-			return err
-		}
-		info, err := entry.Info()
-		if err == nil {
-			size += info.Size()
-		}
-		return err
-	})
-	return size, err
 }
 
 func (e *eau2) Close() error { return e.engine.Close() }

@@ -2,161 +2,320 @@ package main
 
 import (
 	"context"
+	"encoding/gob"
+	"errors"
 	"fmt"
+	"io"
+	"io/fs"
 	"os"
-	"os/exec"
-	"runtime"
+	"path/filepath"
+	"regexp"
 	"slices"
+	"strings"
 	"time"
+
+	"github.com/zeebo/xxh3"
 )
 
-// A result is the time that one query or load took on each system, in the order of the systems.
-type result struct {
-	Name string
-	Took []time.Duration
+// A line is the best run of a query on each side.
+type line struct {
+	query
+	best   []sample
+	stored []int64 // bytes on disk after a load
+	note   string
 }
 
-// inTurn runs each function once to warm up and then runs times, one after the other in each round,
-// and returns the median times. The functions in before are not timed.
-func inTurn(runs int, before, timed []func() error) ([]time.Duration, error) {
-	took := make([][]time.Duration, len(timed))
-	for round := range 1 + runs {
-		for i := range timed {
-			if err := before[i](); err != nil {
-				return nil, err
-			}
-			start := time.Now()
-			if err := timed[i](); err != nil {
-				return nil, err
-			}
-			if round > 0 {
-				took[i] = append(took[i], time.Since(start))
-			}
+// A session measures suites.
+type session struct {
+	options
+	loaded map[string]bool // the directories that eau2 has written in this session
+}
+
+// sides returns those of a mode that -systems names.
+func (o options) sides(m mode) []side {
+	return slices.DeleteFunc(slices.Clone(m.sides), func(s side) bool {
+		return !strings.Contains(o.systems, map[bool]string{false: "eau2", true: "duckdb"}[s.Duck])
+	})
+}
+
+func (s *session) worker(side side, from source) *worker {
+	w := &worker{setup: setup{Side: side, Memory: from.memory, Temp: filepath.Join(s.data, "temp")}, here: s.oneProcess}
+	if side.Stored {
+		w.Path = filepath.Join(s.data, from.name+map[bool]string{false: ".eau2", true: ".duckdb"}[side.Duck])
+	}
+	return w
+}
+
+// measure passes the line of each query to report, or the reason why it has none.
+func (s *session) measure(ctx context.Context, suite suite, report func(line, error)) (err error) {
+	if suite.source.tables == nil {
+		for _, q := range suite.queries {
+			report(s.loadLine(ctx, s.sides(suite.mode), q))
 		}
+		return ctx.Err()
 	}
-	medians := make([]time.Duration, len(timed))
-	for i := range took {
-		medians[i] = median(took[i])
+	tables, err := suite.source.tables(ctx, s.options)
+	if err != nil {
+		return err
 	}
-	return medians, nil
-}
-
-func median(d []time.Duration) time.Duration {
-	slices.Sort(d)
-	return d[len(d)/2]
-}
-
-// load measures the loading of d, which stays loaded.
-func load(ctx context.Context, runs int, systems []system, d dataset) (result, error) {
-	var before, timed []func() error
-	for _, s := range systems {
-		before = append(before, func() error {
-			err := s.Drop(ctx, d.Table)
-			runtime.GC() // the garbage of the dropped table is not this load's work
+	if suite.mode.inPlace {
+		if suite.queries, err = s.onFiles(ctx, suite.queries, tables); err != nil {
 			return err
-		})
-		timed = append(timed, func() error { return s.Load(ctx, d) })
-	}
-	took, err := inTurn(runs, before, timed)
-	return result{d.Table, took}, err
-}
-
-// run compares the answers of all systems to q, and measures q.
-func run(ctx context.Context, runs int, systems []system, q query) (result, error) {
-	if err := compare(ctx, systems, q); err != nil {
-		return result{}, err
-	}
-	var before, timed []func() error
-	for _, s := range systems {
-		before = append(before, func() error { return q.prepare(ctx, s) })
-		timed = append(timed, func() error { return s.Run(ctx, q.on(s)) })
-	}
-	took, err := inTurn(runs, before, timed)
-	for _, s := range systems {
-		if err == nil {
-			err = q.prepare(ctx, s)
 		}
 	}
-	return result{q.Name, took}, err
-}
-
-// prepare drops the table that an earlier run of q made.
-func (q query) prepare(ctx context.Context, s system) error {
-	if q.Check == "" {
-		return nil
-	}
-	return s.Run(ctx, "DROP TABLE IF EXISTS srt")
-}
-
-// compare returns an error unless the systems give the same answer to q.
-func compare(ctx context.Context, systems []system, q query) error {
-	var first *answer
-	for _, s := range systems {
-		text := q.on(s)
-		if q.Check != "" {
-			if err := s.Run(ctx, text); err != nil {
+	var workers []*worker
+	for _, side := range s.sides(suite.mode) {
+		w := s.worker(side, suite.source)
+		defer func() { err = errors.Join(err, w.Close()) }()
+		workers, w.Once = append(workers, w), suite.mode.cold
+		if !suite.mode.inPlace {
+			if err := s.fill(ctx, w, suite.source, tables); err != nil {
 				return err
 			}
-			text = q.Check
-		}
-		a, err := read(ctx, s, text, q.Check != "")
-		if err != nil {
-			return err
-		}
-		if first == nil {
-			first = a
-		} else if err := first.differs(a, q.Slack); err != nil {
-			return fmt.Errorf("%s: the answers of %s and %s differ: %w", q.Name, systems[0].Name(), s.Name(), err)
-		}
-		if err := q.prepare(ctx, s); err != nil {
-			return err
 		}
 	}
-	return nil
+	for _, q := range suite.queries {
+		if ctx.Err() == nil {
+			report(s.queryLine(ctx, workers, suite.source, q))
+		}
+	}
+	return ctx.Err()
 }
 
-// oneShot measures a whole run of the program at path, with a tiny file.
-func oneShot(ctx context.Context, path, dir string) (time.Duration, error) {
-	file, err := os.CreateTemp(dir, "tiny-*.sor")
-	if err != nil {
-		return 0, err
-	}
-	defer os.Remove(file.Name())
-	if _, err := file.WriteString("<1><\"one\">\n<2><\"two\">\n"); err != nil {
-		return 0, err
-	}
-	if err := file.Close(); err != nil {
-		return 0, err
-	}
-	nothing := func() error { return nil }
-	start := func() error {
-		out, err := exec.CommandContext(ctx, path, "--no-init", "-e", "SELECT COUNT(*) FROM '"+file.Name()+"'").CombinedOutput()
-		if err != nil {
-			return fmt.Errorf("%s: %w\n%s", path, err, out)
+// onFiles returns queries that name the files of the tables. If a table is text, DuckDB makes a
+// Parquet file of it.
+func (s *session) onFiles(ctx context.Context, queries []query, tables []dataset) ([]query, error) {
+	queries = slices.Clone(queries)
+	for _, d := range tables {
+		if d.File == "" {
+			d.File = strings.TrimSuffix(d.CSV, ".csv") + ".parquet"
+			err := makeOnce(d.File, func(path string) error {
+				return s.inDuck(ctx, fmt.Sprintf("%s; COPY %s TO '%s' (FORMAT parquet)", d.load(duckMemory), d.Table, path))
+			})
+			if err != nil {
+				return nil, err
+			}
 		}
+		if _, err := readThrough(d.File); err != nil {
+			return nil, err
+		}
+		name := regexp.MustCompile(`\b` + d.Table + `\b`)
+		for i := range queries {
+			for _, text := range []*string{&queries[i].SQL, &queries[i].DuckDB} {
+				*text = name.ReplaceAllLiteralString(*text, "'"+d.File+"'")
+			}
+		}
+	}
+	return queries, nil
+}
+
+// fill gives a worker its tables. DuckDB's file is made once, and eau2's directory once in each
+// session. DuckDB in memory copies the file.
+func (s *session) fill(ctx context.Context, w *worker, from source, tables []dataset) (err error) {
+	if w.Side == eau2Memory {
+		_, err = w.run(ctx, loadJob(w.Side, tables))
+		return err
+	}
+	store := s.worker(eau2Dir, from)
+	if w.Side.Duck {
+		store = s.worker(duckFile, from)
+	}
+	if !s.loaded[store.Path] && !(w.Side.Duck && exists(store.Path)) {
+		if _, err := s.load(ctx, *store, tables); err != nil {
+			return err
+		}
+	}
+	if _, err = readThrough(store.Path); err == nil && w.Side == duckMemory {
+		_, err = w.run(ctx, job{SQL: []string{"ATTACH '" + store.Path + "' AS db (READ_ONLY); COPY FROM DATABASE db TO memory; DETACH db"}})
+	}
+	return err
+}
+
+func loadJob(side side, tables []dataset) (j job) {
+	for _, d := range tables {
+		j.SQL = append(j.SQL, d.load(side))
+	}
+	if side == duckFile {
+		j.SQL = append(j.SQL, "CHECKPOINT")
+	}
+	return j
+}
+
+// load loads tables into a new engine. If that stores them, they replace what is at w.Path.
+func (s *session) load(ctx context.Context, w worker, tables []dataset) (took sample, err error) {
+	run := func(path string) error {
+		w.Path, w.Writes, w.Once = path, true, true
+		took, err = w.run(ctx, loadJob(w.Side, tables))
+		return errors.Join(err, w.Close())
+	}
+	path := w.Path
+	if path == "" {
+		err = run("")
+	} else if err = os.RemoveAll(path); err == nil {
+		err = makeOnce(path, run)
+		s.loaded[path] = err == nil
+	}
+	return took, err
+}
+
+func (s *session) loadLine(ctx context.Context, sides []side, q query) (l line, err error) {
+	l.query = q
+	tables, err := q.Load.tables(ctx, s.options)
+	if err != nil {
+		return l, err
+	}
+	for _, d := range tables {
+		if _, err := readThrough(d.SoR, d.CSV, d.File); err != nil {
+			return l, err
+		}
+	}
+	for _, side := range sides {
+		w := s.worker(side, *q.Load)
+		best, err := s.bestOf(false, func() (sample, error) { return s.load(ctx, *w, tables) })
+		size, errSize := readThrough(w.Path)
+		if err := errors.Join(err, errSize); err != nil {
+			return l, err
+		}
+		l.best, l.stored = append(l.best, best), append(l.stored, size)
+	}
+	return l, nil
+}
+
+// bestOf returns the fastest of -runs runs, or of fewer if they take longer than -patience. A run
+// to warm up comes on top of these, and so does one that has read a long answer.
+func (o options) bestOf(warmUp bool, run func() (sample, error)) (best sample, err error) {
+	var spent time.Duration
+	for round, left := 0, o.runs; left > 0 && spent <= o.patience; round++ {
+		s, err := run()
+		if err != nil {
+			return s, err
+		}
+		if round > 0 || !warmUp && (s.Answer == nil || s.Answer.Rows < 10_000) {
+			spent, left = spent+s.Took, left-1
+		}
+		if o.cpu {
+			s.Took = s.CPU
+		}
+		if round == 0 || s.Took < best.Took {
+			best = s
+		}
+	}
+	return best, nil
+}
+
+// queryLine measures a query on each side, and compares the answers of the first and the last.
+func (s *session) queryLine(ctx context.Context, workers []*worker, from source, q query) (line, error) {
+	l := line{query: q}
+	var answers []*answer
+	for i, w := range workers {
+		compared := len(workers) > 1 && (i == 0 || i == len(workers)-1)
+		// Reading millions of rows through DuckDB's driver is slow, so their sums are kept.
+		memo := filepath.Join(s.data, "answers", fmt.Sprintf("%s_%x", from.name, xxh3.HashString(q.on(w.Side)+q.Check)))
+		var a *answer
+		reads := compared || w.Side == duckFile
+		if reads && w.Side.Duck {
+			a = recall(memo)
+		}
+		run := func() (sample, error) {
+			took, err := s.runQuery(ctx, w, q, reads && a == nil)
+			if took.Answer != nil && err == nil {
+				if a = took.Answer; w.Side.Duck && a.Rows > keepRows {
+					err = remember(memo, a)
+				}
+			}
+			return took, err
+		}
+		// DuckDB in memory has nothing to cache.
+		warmUp := !w.Once && (reads || !w.Side.Duck)
+		best, err := s.bestOf(warmUp, run)
+		if err != nil && w.Memory > 0 && strings.Contains(err.Error(), "Out of Memory Error") {
+			l.note = fmt.Sprintf("DuckDB ran out of memory in %s, and got twice as much for it.", q.Name)
+			w.Memory *= 2
+			best, err = s.bestOf(warmUp, run)
+			w.Memory /= 2
+		}
+		if err != nil {
+			return l, err
+		}
+		if l.best = append(l.best, best); compared {
+			answers = append(answers, a.withoutTies(q))
+		}
+	}
+	if answers != nil {
+		if err := answers[0].differs(answers[1], q.Slack); err != nil {
+			return l, fmt.Errorf("the answers differ: %w", err)
+		}
+	}
+	return l, nil
+}
+
+// runQuery runs a query once, and removes what it has made.
+func (s *session) runQuery(ctx context.Context, w *worker, q query, answer bool) (took sample, err error) {
+	if w.Once {
+		defer func() { err = errors.Join(err, w.Close()) }()
+	}
+	dir, err := os.MkdirTemp(s.data, "out-")
+	if err != nil {
+		return took, err
+	}
+	defer os.RemoveAll(dir)
+	sql := func(text string) []string { return []string{strings.ReplaceAll(text, "$dir", dir)} }
+	took, err = w.run(ctx, job{SQL: sql(q.on(w.Side)), Answer: answer && q.Check == ""})
+	if q.Check != "" && answer && err == nil {
+		var check sample
+		check, err = w.run(ctx, job{SQL: sql(q.Check), Answer: true, Ascending: true})
+		took.Answer = check.Answer
+	}
+	if q.Undo != "" && err == nil {
+		_, err = w.run(ctx, job{SQL: sql(q.Undo)})
+	}
+	return took, err
+}
+
+// recall returns the answer in a file, or nil.
+func recall(path string) (a *answer) {
+	f, err := os.Open(path)
+	if err != nil {
 		return nil
 	}
-	took, err := inTurn(21, []func() error{nothing}, []func() error{start})
-	if err != nil {
-		return 0, err
+	defer f.Close()
+	if gob.NewDecoder(f).Decode(&a) != nil {
+		return nil
 	}
-	return took[0], nil
+	return a
 }
 
-// A system is eau2 or DuckDB, in memory or on disk.
-type system interface {
-	Name() string
-	// Drop removes a table if it is there.
-	Drop(ctx context.Context, table string) error
-	// Load reads the text of a dataset into a new table. If the system is on disk, it also makes
-	// the table durable.
-	Load(ctx context.Context, d dataset) error
-	// Run runs a statement to the end of its result, as cheaply as the system can.
-	Run(ctx context.Context, sql string) error
-	// Rows passes each row of a result to row, as bool, int64, float64, string or nil. The slice is
-	// valid only during the call.
-	Rows(ctx context.Context, sql string, row func([]any) error) error
-	// Size returns the bytes that the tables take, on disk or in memory.
-	Size(ctx context.Context) (int64, error)
-	Close() error
+func remember(path string, a *answer) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
+		return err
+	}
+	f, err := os.Create(path)
+	if err != nil {
+		return err
+	}
+	return errors.Join(gob.NewEncoder(f).Encode(a), f.Close())
+}
+
+// readThrough brings the files and folders that match patterns into the page cache, and returns
+// their size.
+func readThrough(patterns ...string) (size int64, err error) {
+	for _, pattern := range patterns {
+		roots, _ := filepath.Glob(pattern)
+		for _, root := range roots {
+			err = errors.Join(err, filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
+				if err != nil || entry.IsDir() {
+					return err
+				}
+				f, err := os.Open(path)
+				if err != nil {
+					return err
+				}
+				defer f.Close()
+				n, err := io.Copy(io.Discard, f)
+				size += n
+				return err
+			}))
+		}
+	}
+	return size, err
 }

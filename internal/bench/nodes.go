@@ -40,7 +40,7 @@ func (o options) benchNodes(ctx context.Context, out io.Writer) (err error) {
 	if err := r.load(ctx, d, filepath.Join(dir, "embedded")); err != nil {
 		return err
 	}
-	if err := r.queries(ctx, "Grouping", o.chosen(groupings)); err != nil {
+	if err := r.queries(ctx, "Grouping", o.chosen("grouping/hot", groupings)); err != nil {
 		return err
 	}
 	if err := r.joins(ctx); err != nil {
@@ -101,14 +101,14 @@ func (r nodesReport) load(ctx context.Context, d dataset, dir string) error {
 				return err
 			}
 		}
-		c := exec.CommandContext(ctx, r.options.eau2sh, "--no-init", "--dir", dir, "-e", loadOf(d))
+		c := exec.CommandContext(ctx, r.options.eau2sh, "--no-init", "--dir", dir, "-e", d.load(eau2Dir))
 		if text, err := c.CombinedOutput(); err != nil {
 			return fmt.Errorf("load: %w\n%s", err, text)
 		}
 		used[0] += c.ProcessState.UserTime() + c.ProcessState.SystemTime()
 		for i, n := range []*nodes{r.one, r.many} {
 			before := n.cpu()
-			c := exec.CommandContext(ctx, r.options.eau2sh, "--no-init", "--connect", n.list[0].addr, "-e", loadOf(d))
+			c := exec.CommandContext(ctx, r.options.eau2sh, "--no-init", "--connect", n.list[0].addr, "-e", d.load(eau2Dir))
 			if text, err := c.CombinedOutput(); err != nil {
 				return fmt.Errorf("load: %w\n%s", err, text)
 			}
@@ -126,11 +126,11 @@ func (r nodesReport) load(ctx context.Context, d dataset, dir string) error {
 // joins measures the queries of TPC-H.
 func (r nodesReport) joins(ctx context.Context) error {
 	o := r.options
-	all := o.chosen(tpchQueries(o.scale, parametersOf(o.parameters)))
+	all := o.chosen("tpch/hot", tpchQueries(o.scale, parametersOf(o.parameters)))
 	if len(all) == 0 {
 		return nil // without making the tables
 	}
-	tables, err := tpchTables(ctx, o)
+	tables, err := o.tpch().tables(ctx, o)
 	if err != nil {
 		return err
 	}
@@ -157,10 +157,7 @@ func (r nodesReport) queries(ctx context.Context, title string, all []query) err
 		t.row(name, milliseconds(used[0]), milliseconds(used[1]), fmt.Sprintf("%.2f", float64(used[1])/float64(used[0])))
 	}
 	for _, q := range all {
-		if q.Check != "" {
-			continue
-		}
-		if err := compare(ctx, []system{r.one, r.many}, q); err != nil {
+		if err := compare(ctx, r.one, r.many, q); err != nil {
 			return err
 		}
 		var used [2]time.Duration
@@ -215,7 +212,7 @@ func (r nodesReport) killed(ctx context.Context, d dataset, dir string) (err err
 	if err := <-killed; err != nil {
 		return err
 	}
-	if err := compare(ctx, []system{r.one, n}, slowQuery); err != nil {
+	if err := compare(ctx, r.one, n, slowQuery); err != nil {
 		return err
 	}
 	fmt.Fprintf(r.out, "\n## %s with a node killed in the middle, two copies\n\n%.2f s; without, %.2f s.\n",

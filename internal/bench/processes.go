@@ -122,10 +122,7 @@ func (n *nodes) cpu() (used time.Duration) {
 // resident returns the memory of the node that uses most.
 func (n *nodes) resident() (most int64) {
 	for _, p := range n.list {
-		var kilobytes int64
-		if _, err := fmt.Sscan(procField(fmt.Sprintf("/proc/%d/status", p.process.Process.Pid), "VmRSS", ""), &kilobytes); err == nil {
-			most = max(most, kilobytes<<10)
-		}
+		most = max(most, procBytes(fmt.Sprintf("/proc/%d/status", p.process.Process.Pid), "VmRSS"))
 	}
 	return most
 }
@@ -136,7 +133,7 @@ func (n *nodes) Drop(ctx context.Context, table string) error {
 	return n.Run(ctx, "DROP TABLE IF EXISTS "+table)
 }
 
-func (n *nodes) Load(ctx context.Context, d dataset) error { return n.Run(ctx, loadOf(d)) }
+func (n *nodes) Load(ctx context.Context, d dataset) error { return n.Run(ctx, d.load(eau2Dir)) }
 
 func (n *nodes) Run(ctx context.Context, text string) error {
 	return runOn(ctx, n.name, n.client, text)
@@ -144,12 +141,4 @@ func (n *nodes) Run(ctx context.Context, text string) error {
 
 func (n *nodes) Rows(ctx context.Context, text string, row func([]any) error) error {
 	return rowsOf(ctx, n.name, n.client, text, row)
-}
-
-func (n *nodes) Size(ctx context.Context) (size int64, err error) {
-	tables, err := n.client.Tables(ctx)
-	for _, t := range tables {
-		size += t.Bytes
-	}
-	return size, err
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -8,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 
@@ -16,117 +18,131 @@ import (
 
 // report writes the results as Markdown that is also easy to read in a terminal.
 type report struct {
-	out     io.Writer
-	options options
-	systems []system
+	out      io.Writer
+	options  options
+	means    []mean
+	failures []string
 }
 
-// head writes what was measured, and on what machine.
-func (r *report) head(ctx context.Context) error {
-	duckVersion := ""
-	for _, s := range r.systems {
-		if d, ok := s.(*duck); ok {
-			v, err := d.version(ctx)
-			if err != nil {
-				return err
-			}
-			duckVersion = ", DuckDB " + v
-		}
-	}
-	fmt.Fprintf(r.out, "# eau2 and DuckDB, %d rows\n\n", r.options.rows)
-	fmt.Fprintf(r.out, "%s: eau2 %s, %s%s, on %s, with %s.\n",
-		time.Now().Format(time.DateOnly), version(), runtime.Version(), duckVersion, machine(), kernel.Instructions())
-	fmt.Fprintf(r.out, "Hot, %d threads, median of %d runs in turn, answers compared; doc.go in this folder says how.\n",
-		runtime.GOMAXPROCS(0), r.options.runs)
-	return nil
+// A mean sums up the lines of a suite in which eau2 is compared with DuckDB.
+type mean struct {
+	title          string
+	lines, slower  int
+	logs           float64 // the sum of those of the ratios
+	worst          line
+	eau2, duck     time.Duration
+	peak, duckPeak int64
 }
 
-// load reports the loading of d, and its size after that.
-func (r *report) load(ctx context.Context, d dataset, took result) error {
-	fmt.Fprintf(r.out, "\n## Load %s(%s)\n\n", d.Table, d.names())
-	t := newTable(r.out, len(duckFile), "", "seconds", "GB/s of text", "loaded MB")
-	for i, s := range r.systems {
-		text := d.CSV
-		if e, ok := s.(*eau2); ok && !e.csv {
-			text = d.SoR
-		}
-		info, err := os.Stat(text)
-		if err != nil {
-			return err
-		}
-		size, err := s.Size(ctx)
-		if err != nil {
-			return err
-		}
-		seconds := took.Took[i].Seconds()
-		t.row(s.Name(), fmt.Sprintf("%.3f", seconds), fmt.Sprintf("%.2f", float64(info.Size())/1e9/seconds),
-			fmt.Sprintf("%.1f", float64(size)/1e6))
+func (m *mean) add(l line) {
+	if m.lines++; m.lines == 1 || l.ratio() < m.worst.ratio() {
+		m.worst = l
 	}
-	return nil
+	if l.ratio() < 1 {
+		m.slower++
+	}
+	m.logs += math.Log(l.ratio())
+	m.eau2, m.duck = m.eau2+l.best[0].Took, m.duck+l.peer().Took
+	m.peak, m.duckPeak = max(m.peak, l.best[0].Peak), max(m.duckPeak, l.peer().Peak)
 }
 
-// queries measures a group of queries and reports the times, their totals, and the geometric mean
-// of eau2's ratios.
-func (r *report) queries(title string, queries []query, measure func(query) (result, error)) error {
-	if len(queries) == 0 {
-		return nil
+func (m mean) geometric() float64 { return math.Exp(m.logs / float64(m.lines)) }
+
+// peer returns the least time and the least memory of the sides after the first.
+func (l line) peer() sample {
+	best := l.best[1]
+	for _, s := range l.best[2:] {
+		best.Took, best.Peak = min(best.Took, s.Took), min(best.Peak, s.Peak)
 	}
+	return best
+}
+
+func (l line) ratio() float64 { return float64(l.peer().Took) / float64(l.best[0].Took) }
+
+// suite writes the table of a suite, with the lines that measure adds.
+func (r *report) suite(s suite, measure func(add func(line, error)) error) {
+	m, sides, name := mean{title: s.title + ", " + s.mode.title}, r.options.sides(s.mode), s.name+"/"+s.mode.name
+	compared, onDisk := len(sides) == len(s.mode.sides), s.source.tables == nil && sides[0].Stored
 	head := []string{"ms"}
-	for _, s := range r.systems {
-		head = append(head, s.Name())
+	columns := func(suffix string) {
+		for _, side := range sides {
+			head = append(head, side.Name+suffix)
+		}
 	}
-	compared := len(r.systems) > 1 && r.systems[0].Name() == eau2Memory
-	if compared {
+	if columns(""); compared {
 		head = append(head, "times faster")
 	}
-	fmt.Fprintf(r.out, "\n## %s\n\n", title)
-	t := newTable(r.out, len("null_sum_float_filter2"), head...)
-	logs := 0.0
-	total := result{"total", make([]time.Duration, len(r.systems))}
-	line := func(result result) {
-		row := []string{result.Name}
-		for _, took := range result.Took {
-			row = append(row, milliseconds(took))
-		}
-		if compared {
-			row = append(row, fmt.Sprintf("%.2f", result.ratio()))
-		}
-		t.row(row...)
+	if columns(", MB"); onDisk {
+		columns(", MB on disk")
 	}
-	for _, q := range queries {
-		result, err := measure(q)
+	fmt.Fprintf(r.out, "\n## %s (%s)\n\n", m.title, name)
+	t, notes := newTable(r.out, len("null_sum_float_filter2"), head...), ""
+	err := measure(func(l line, err error) {
 		if err != nil {
-			return err
+			r.failures = append(r.failures, fmt.Sprintf("%s/%s: %v", name, l.Name, err))
+			t.row(l.Name, "failed")
+			return
 		}
-		line(result)
-		for i, took := range result.Took {
-			total.Took[i] += took
+		row := []string{l.Name}
+		for _, best := range l.best {
+			row = append(row, milliseconds(best.Took))
 		}
 		if compared {
-			logs += math.Log(result.ratio())
+			row = append(row, fmt.Sprintf("%.2f", l.ratio()))
 		}
+		for _, best := range l.best {
+			row = append(row, fmt.Sprint(best.Peak/1e6))
+		}
+		for i := 0; i < len(sides) && onDisk; i++ {
+			row = append(row, fmt.Sprintf("%.1f", float64(l.stored[i])/1e6))
+		}
+		if l.Statistics {
+			row[0] += " †"
+		} else if compared {
+			m.add(l)
+		}
+		if t.row(row...); l.note != "" {
+			notes += "\n" + l.note + "\n"
+		}
+	})
+	fmt.Fprint(r.out, notes)
+	if err != nil {
+		r.failures = append(r.failures, fmt.Sprintf("%s: %v", name, err))
 	}
-	line(total)
-	if compared {
-		mean := make([]string, len(head))
-		mean[0] = "geometric mean"
-		mean[len(mean)-1] = fmt.Sprintf("%.2f", math.Exp(logs/float64(len(queries))))
-		t.row(mean...)
+	if m.lines > 0 {
+		r.means = append(r.means, m)
 	}
-	return nil
 }
 
-// ratio returns the best time of the other systems divided by the time of the first.
-func (q result) ratio() float64 {
-	best := q.Took[1]
-	for _, t := range q.Took[1:] {
-		best = min(best, t)
+// summary writes what was measured, on what machine, and the means, from the worst to the best.
+func (r *report) summary(ctx context.Context, out io.Writer) error {
+	o, clock := r.options, "Clock"
+	if o.cpu {
+		clock = "Processor"
 	}
-	return float64(best) / float64(q.Took[0])
-}
-
-func (r *report) oneShot(took time.Duration) {
-	fmt.Fprintf(r.out, "\n## One shot\n\n`eau2sh -e \"SELECT COUNT(*) FROM 'tiny.sor'\"`, from start to end: %s ms.\n", milliseconds(took))
+	duck, err := duckVersion(ctx)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(r.out)
+	fmt.Fprintf(out, "# eau2 and DuckDB, %d rows\n\n%s: eau2 %s, %s, DuckDB %s, on %s, with %s.\n", o.rows,
+		time.Now().Format(time.DateOnly), version(), runtime.Version(), duck, machine(), kernel.Instructions())
+	fmt.Fprintf(out, "%s time with %d threads, the best of up to %d runs; internal/bench/doc.go describes the method.\n",
+		clock, runtime.GOMAXPROCS(0), o.runs)
+	fmt.Fprint(out, "Ratios of time are DuckDB's divided by eau2's: **below 1, eau2 is slower**. Peak memory is eau2's divided by DuckDB's.\n",
+		"Queries marked † can be answered from statistics, and are in none of the means.\n\n")
+	slices.SortStableFunc(r.means, func(a, b mean) int { return cmp.Compare(a.geometric(), b.geometric()) })
+	t := newTable(out, 54, "suite", "geometric mean", "by total time", "  slower", fmt.Sprintf("%28s", "worst query"), "peak memory")
+	for _, m := range r.means {
+		t.row(m.title, fmt.Sprintf("%.2f", m.geometric()), fmt.Sprintf("%.2f", float64(m.duck)/float64(m.eau2)),
+			fmt.Sprintf("%d of %d", m.slower, m.lines), fmt.Sprintf("%s: %.2f", m.worst.Name, m.worst.ratio()),
+			fmt.Sprintf("%.2f", float64(m.peak)/float64(m.duckPeak)))
+	}
+	for _, failure := range r.failures {
+		fmt.Fprintf(out, "\n**Failed, and in none of the means:** %s\n", failure)
+		err = errFailed
+	}
+	return err
 }
 
 func milliseconds(d time.Duration) string {
@@ -178,15 +194,15 @@ func version() string {
 
 // machine returns the processor, the cores and the memory.
 func machine() string {
-	return fmt.Sprintf("%s, %d cores, %s", procField("/proc/cpuinfo", "model name", runtime.GOARCH), runtime.NumCPU(), memory())
+	return fmt.Sprintf("%s, %d cores, %.0f GiB", procField("/proc/cpuinfo", "model name", runtime.GOARCH), runtime.NumCPU(),
+		float64(procBytes("/proc/meminfo", "MemTotal"))/(1<<30))
 }
 
-func memory() string {
-	var kilobytes float64
-	if _, err := fmt.Sscan(procField("/proc/meminfo", "MemTotal", ""), &kilobytes); err != nil {
-		return "unknown memory"
-	}
-	return fmt.Sprintf("%.0f GiB", kilobytes/(1<<20))
+// procBytes returns a size in a file of /proc, or 0 if there is none.
+func procBytes(path, name string) int64 {
+	var kilobytes int64
+	_, _ = fmt.Sscan(procField(path, name, ""), &kilobytes)
+	return kilobytes << 10
 }
 
 // procField returns the value of "name: value" in a file of /proc, or otherwise if there is none.

@@ -5,8 +5,10 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -21,12 +23,12 @@ import (
 type service struct {
 	*sql.DB
 	point *sql.Stmt
+	while time.Duration // of a measurement with all users
 }
 
 const (
 	serviceRows  = 1_000_000
 	serviceUsers = 64
-	serviceTime  = 2 * time.Second // of a measurement with all users
 )
 
 func openService(ctx context.Context, driver, source string) (s service, err error) {
@@ -65,7 +67,7 @@ func repeat(goroutines int, while, pause time.Duration, f func() error) ([]time.
 	end := time.Now().Add(while)
 	for g := range goroutines {
 		all.Go(func() {
-			for errs[g] == nil && time.Now().Before(end) {
+			for errs[g] == nil && (took[g] == nil || time.Now().Before(end)) {
 				wait := rand.N(2*pause + 1)
 				due := time.Now().Add(wait)
 				if pause > 0 {
@@ -84,18 +86,18 @@ func repeat(goroutines int, while, pause time.Duration, f func() error) ([]time.
 func (s service) besideLongQuery(pause time.Duration) (float64, error) {
 	long := make(chan error)
 	go func() {
-		_, err := repeat(1, serviceTime, 0, func() error {
+		_, err := repeat(1, s.while, 0, func() error {
 			return s.QueryRow("SELECT COUNT(*) FROM (SELECT (id * 31 + i) % 100003, SUM(credit) FROM users, RANGE(20) r(i) GROUP BY 1 HAVING SUM(credit) > 0)").Scan(new(int))
 		})
 		long <- err
 	}()
-	took, err := repeat(serviceUsers, serviceTime, pause, s.ask)
+	took, err := repeat(serviceUsers, s.while, pause, s.ask)
 	return took[len(took)*99/100].Seconds() * 1e3, errors.Join(err, <-long)
 }
 
-func medianTime(f func() error) (float64, error) {
-	took, err := repeat(1, serviceTime/2, 0, f)
-	return median(took).Seconds() * 1e3, err
+func (s service) medianTime(f func() error) (float64, error) {
+	took, err := repeat(1, s.while/2, 0, f)
+	return took[len(took)/2].Seconds() * 1e3, err
 }
 
 // smallMeasures are what a service cares about.
@@ -103,8 +105,8 @@ var smallMeasures = []struct {
 	name, title string
 	measure     func(service) (float64, error)
 }{
-	{"small_point", "a point query of 1e6 rows, ms", func(s service) (float64, error) { return medianTime(s.ask) }},
-	{"small_garbage", "its garbage in Go, kB", func(s service) (_ float64, err error) {
+	{"point", "a point query of 1e6 rows, ms", func(s service) (float64, error) { return s.medianTime(s.ask) }},
+	{"garbage", "its garbage in Go, kB", func(s service) (_ float64, err error) {
 		const n = 2000
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
@@ -114,19 +116,19 @@ var smallMeasures = []struct {
 		runtime.ReadMemStats(&after)
 		return float64(after.TotalAlloc-before.TotalAlloc) / n / 1e3, err
 	}},
-	{"small_p99", "its p99 beside a long GROUP BY, 64 goroutines, ms", func(s service) (float64, error) { return s.besideLongQuery(0) }},
-	{"small_p99_pauses", "the same with pauses of 20 ms", func(s service) (float64, error) { return s.besideLongQuery(20 * time.Millisecond) }},
-	{"small_insert", "INSERT of 1,000 rows as text, ms", func(s service) (float64, error) {
+	{"p99", "its p99 beside a long GROUP BY, 64 goroutines, ms", func(s service) (float64, error) { return s.besideLongQuery(0) }},
+	{"p99_pauses", "the same with pauses of 20 ms", func(s service) (float64, error) { return s.besideLongQuery(20 * time.Millisecond) }},
+	{"insert", "INSERT of 1,000 rows as text, ms", func(s service) (float64, error) {
 		rows := make([]string, 1000)
 		for i := range rows {
 			rows[i] = fmt.Sprintf("(%d, 'name %d', %d.25)", i, i%100, i)
 		}
 		text := "INSERT INTO events VALUES " + strings.Join(rows, ", ")
-		return medianTime(func() error { _, err := s.Exec(text); return err })
+		return s.medianTime(func() error { _, err := s.Exec(text); return err })
 	}},
-	{"small_commits", "single rows from 64 goroutines, a second", func(s service) (float64, error) {
+	{"commits", "single rows from 64 goroutines, a second", func(s service) (float64, error) {
 		start := time.Now()
-		took, err := repeat(serviceUsers, serviceTime, 0, func() error {
+		took, err := repeat(serviceUsers, s.while, 0, func() error {
 			_, err := s.Exec("INSERT INTO events VALUES (?, ?, ?)", rand.Int64(), "a name", 2.5)
 			return err
 		})
@@ -135,13 +137,13 @@ var smallMeasures = []struct {
 }
 
 // small measures small statements.
-func (o options) small(ctx context.Context, r *report) error {
+func (o options) small(ctx context.Context, out io.Writer) error {
 	dir := filepath.Join(o.data, "small")
 	defer os.RemoveAll(dir)
 	var services []service
 	var t *table
 	for _, m := range smallMeasures {
-		if !o.only.MatchString(m.name) {
+		if !o.only.MatchString("small/hot/" + m.name) {
 			continue
 		}
 		if t == nil {
@@ -149,18 +151,19 @@ func (o options) small(ctx context.Context, r *report) error {
 				return err
 			}
 			names := []string{""}
-			for _, d := range [][3]string{{"eau2", "dir=" + filepath.Join(dir, "eau2"), eau2Dir}, {"duckdb", filepath.Join(dir, "duck.db"), duckFile}} {
+			for _, d := range [][3]string{{"eau2", "dir=" + filepath.Join(dir, "eau2"), eau2Dir.Name}, {"duckdb", filepath.Join(dir, "duck.db"), duckFile.Name}} {
 				if strings.Contains(o.systems, d[0]) {
 					s, err := openService(ctx, d[0], d[1])
 					if err != nil {
 						return err
 					}
 					defer s.Close()
+					s.while = 4 * o.patience
 					services, names = append(services, s), append(names, d[2])
 				}
 			}
-			fmt.Fprintf(r.out, "\n## Small statements, prepared, through database/sql\n\n")
-			t = newTable(r.out, 50, names...)
+			fmt.Fprintf(out, "\n## Small statements, prepared, through database/sql (small/hot)\n\n")
+			t = newTable(out, 50, names...)
 		}
 		row := []string{m.title}
 		for _, s := range services {
@@ -172,5 +175,25 @@ func (o options) small(ctx context.Context, r *report) error {
 		}
 		t.row(row...)
 	}
+	return nil
+}
+
+// start measures a whole run of the shell, with a tiny file.
+func (o options) start(ctx context.Context, out io.Writer) error {
+	if !exists(o.eau2sh) || !o.only.MatchString("small/file/start") {
+		return nil
+	}
+	path := filepath.Join(o.data, "tiny.sor")
+	if err := os.WriteFile(path, []byte("<1><\"one\">\n<2><\"two\">\n"), 0o666); err != nil {
+		return err
+	}
+	took, err := repeat(1, o.patience, 0, func() error {
+		return exec.CommandContext(ctx, o.eau2sh, "--no-init", "-e", "SELECT COUNT(*) FROM '"+path+"'").Run()
+	})
+	if err != nil {
+		return fmt.Errorf("%s: %w", o.eau2sh, err)
+	}
+	fmt.Fprintf(out, "\n## The start of the shell (small/file)\n\n`eau2sh -e \"SELECT COUNT(*) FROM 'tiny.sor'\"`, from start to end: %s ms.\n",
+		milliseconds(took[len(took)/2]))
 	return nil
 }

@@ -43,13 +43,5 @@ func timeTables(_ context.Context, o options) ([]dataset, error) {
 	return []dataset{trips, weather}, err
 }
 
-// times measures the queries about times, from tables and from Parquet files.
-func (o options) times(ctx context.Context, r *report) error {
-	if err := o.withTables(ctx, r, "Times", timeQueries, timeTables); err != nil {
-		return err
-	}
-	return o.parquet(ctx, r, "Times in Parquet files", timeQueries, timeTables)
-}
-
 // instantText returns a time as all systems should write it: a midnight is its date.
 func instantText(s string) string { return strings.TrimSuffix(s, " 00:00:00") }

@@ -11,12 +11,12 @@ import (
 )
 
 func TestTimesAnswerAsInDuckDB(t *testing.T) {
-	e, err := openEau2(t.Context(), eau2Memory, "")
+	e, err := openEau2(t.Context(), setup{Side: eau2Memory})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer e.Close()
-	d, err := openDuck(t.Context(), duckMemory, "")
+	d, err := openDuck(t.Context(), setup{Side: duckMemory})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,7 +72,7 @@ func TestTimesAnswerAsInDuckDB(t *testing.T) {
 		}
 	}
 	for _, q := range queries {
-		if err := compare(t.Context(), []system{e, d}, query{Name: q, SQL: q}); err != nil {
+		if err := compare(t.Context(), e, d, query{Name: q, SQL: q}); err != nil {
 			t.Error(err)
 		}
 	}

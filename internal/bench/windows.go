@@ -12,7 +12,8 @@ var windows = []query{
 	{Name: "window_running_sum", SQL: "SELECT id4, SUM(v1) OVER (PARTITION BY id4 ORDER BY v3) AS s FROM x"},
 	{Name: "window_moving_avg", SQL: "SELECT id4, AVG(v3) OVER (PARTITION BY id4 ORDER BY v3 ROWS 99 PRECEDING) AS a FROM x"},
 	{Name: "window_lag", SQL: "SELECT id3, v3 - LAG(v3) OVER (PARTITION BY id3 ORDER BY v3) AS d FROM x"},
-	{Name: "window_first_3", SQL: "SELECT id6, v3 FROM x QUALIFY ROW_NUMBER() OVER (PARTITION BY id6 ORDER BY v3 DESC) <= 3"},
+	{Name: "window_first_3", SQL: "SELECT id6, v3 FROM x QUALIFY ROW_NUMBER() OVER (PARTITION BY id6 ORDER BY v3 DESC) <= 3",
+		DuckDB: "SELECT id6, unnest(max(v3, 3)) AS v3 FROM x GROUP BY id6"},
 	{Name: "window_share", SQL: "SELECT id4, v3 / SUM(v3) OVER (PARTITION BY id4) AS s FROM x"},
 }
 

@@ -135,7 +135,7 @@ func compareRandom(t *testing.T, g grammar, peer func(table, queries []string) [
 		for i := range queries {
 			queries[i] = g.make(r, "{query}")
 		}
-		e, err := openEau2(t.Context(), eau2Memory, "")
+		e, err := openEau2(t.Context(), setup{Side: eau2Memory})
 		table := randomTable(r)
 		if err != nil || errors.Join(e.Run(t.Context(), table[0]), e.Run(t.Context(), table[1])) != nil {
 			t.Fatal("no table", err)
@@ -156,7 +156,7 @@ func compareRandom(t *testing.T, g grammar, peer func(table, queries []string) [
 
 func TestWindowsAnswerAsInDuckDB(t *testing.T) {
 	compareRandom(t, richer(), func(table, queries []string) (answers [][]string) {
-		d, err := openDuck(t.Context(), duckMemory, "")
+		d, err := openDuck(t.Context(), setup{Side: duckMemory})
 		if err == nil {
 			defer d.Close()
 			err = d.Run(t.Context(), strings.Join(table, ";"))

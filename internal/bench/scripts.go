@@ -1,0 +1,94 @@
+package main
+
+import (
+	"context"
+	"embed"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+//go:embed sql
+var scripts embed.FS
+
+// script returns a file of the folder sql, with size in place of $size.
+func script(name string, size any) string {
+	text, err := scripts.ReadFile("sql/" + name + ".sql")
+	if err != nil {
+		panic(err)
+	}
+	return strings.ReplaceAll(string(text), "$size", fmt.Sprint(size))
+}
+
+// queriesIn returns the queries of a script. Each follows a line "-- name: NAME", which may end
+// with "statistics" or with "ties COLUMN". A second statement is its Check.
+func queriesIn(name string, size int) (queries []query) {
+	for _, text := range strings.Split(script(name, size), "-- name: ")[1:] {
+		head, text, _ := strings.Cut(text, "\n")
+		words, statements := strings.Fields(head), strings.Split(text, ";\n")
+		q := query{Name: words[0], SQL: statements[0], Check: strings.TrimSpace(statements[1])}
+		q.Statistics = strings.HasSuffix(head, " statistics")
+		q.Ties, _ = strconv.Atoi(words[len(words)-1])
+		queries = append(queries, q)
+	}
+	return queries
+}
+
+var jsonPath = regexp.MustCompile(` ->> '\$(.*?)'`)
+
+// withStructs lets DuckDB use the structs that it makes of nested objects, its fastest way.
+func withStructs(queries []query) []query {
+	for i, q := range queries {
+		queries[i].DuckDB = jsonPath.ReplaceAllString(q.SQL, "$1")
+	}
+	return queries
+}
+
+// generated returns the files that DuckDB writes with a script of sql/make, unless their folder
+// exists. tables are "name=file".
+func generated(name string, size any, tables ...string) source {
+	folder := fmt.Sprint(name, "_", size)
+	return source{name: folder, tables: func(ctx context.Context, o options) (all []dataset, err error) {
+		dir := filepath.Join(o.data, folder)
+		for _, t := range tables {
+			table, file, _ := strings.Cut(t, "=")
+			all = append(all, dataset{Table: table, File: filepath.Join(dir, file)})
+		}
+		return all, makeOnce(dir, func(path string) error {
+			text := strings.ReplaceAll(script("make/macros", size)+script("make/"+name, size), "$dir", path)
+			return errors.Join(os.Mkdir(path, 0o777), o.inDuck(ctx, text))
+		})
+	}}
+}
+
+// computed returns the tables that each system makes with statements, in which $n is rows.
+func computed(name string, rows, memory int, statements ...string) source {
+	var all []dataset
+	for _, text := range statements {
+		all = append(all, dataset{Create: strings.ReplaceAll(text, "$n", strconv.Itoa(rows))})
+	}
+	return source{fmt.Sprint(name, "_", rows), func(context.Context, options) ([]dataset, error) { return all, nil }, memory}
+}
+
+// makeOnce has write make a file or a folder under another name, unless path exists.
+func makeOnce(path string, write func(path string) error) error {
+	if exists(path) {
+		return nil
+	}
+	fmt.Fprintln(os.Stderr, "making", path)
+	if err := errors.Join(os.RemoveAll(path+".tmp"), write(path+".tmp")); err != nil {
+		return err
+	}
+	return os.Rename(path+".tmp", path)
+}
+
+// inDuck runs statements in a new DuckDB.
+func (o options) inDuck(ctx context.Context, text string) error {
+	w := &worker{setup: setup{Side: duckMemory, Temp: filepath.Join(o.data, "temp")}, here: o.oneProcess}
+	_, err := w.run(ctx, job{SQL: []string{text}})
+	return errors.Join(err, w.Close())
+}

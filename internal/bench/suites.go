@@ -1,0 +1,122 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+)
+
+// A side is eau2 or DuckDB, with its tables in memory or on disk.
+type side struct {
+	Name         string
+	Duck, Stored bool
+}
+
+var (
+	eau2Memory = side{Name: "eau2"}
+	eau2Dir    = side{Name: "eau2 dir", Stored: true}
+	duckMemory = side{Name: "DuckDB mem", Duck: true}
+	duckFile   = side{Name: "DuckDB file", Duck: true, Stored: true}
+)
+
+// A mode is the state in which the sides get a query.
+type mode struct {
+	name, title string
+	sides       []side // eau2 is the first. Its answers are compared with those of the last.
+	cold        bool   // each run has a new process
+	inPlace     bool   // queries read files, not tables
+}
+
+var (
+	hot       = mode{name: "hot", title: "hot", sides: []side{eau2Memory, duckMemory, duckFile}}
+	hotStored = mode{name: "hot", title: "hot", sides: []side{eau2Dir, duckMemory, duckFile}}
+	stored    = mode{name: "disk", title: "a new engine on a directory", sides: []side{eau2Dir, duckFile}, cold: true}
+	inMemory  = mode{name: "memory", title: "a new engine in memory", sides: []side{eau2Memory, duckMemory}, cold: true}
+	fromFiles = mode{name: "file", title: "from files", sides: inMemory.sides, cold: true, inPlace: true}
+	again     = mode{name: "again", title: "from files, read again", sides: inMemory.sides, inPlace: true}
+)
+
+// A source is a group of tables.
+type source struct {
+	name   string // differs for each size
+	tables func(context.Context, options) ([]dataset, error)
+	memory int // the limit of both systems in bytes, or 0 for their defaults
+}
+
+// A suite is a group of queries in one mode, and a line of the summary.
+type suite struct {
+	name, title string
+	mode        mode
+	source      source // none if the queries are loads
+	queries     []query
+}
+
+// suites returns all suites. Loads come first, because the others use what those have stored.
+func (o options) suites() []suite {
+	sized := func(name string, size any, tables func(context.Context, options) ([]dataset, error)) source {
+		return source{name: fmt.Sprint(name, "_", size), tables: tables}
+	}
+	var (
+		history   = sized("commits", o.rows, commitTables)
+		x         = sized("h2o", o.rows, h2oTables)
+		xFromCSV  = sized("h2o", o.rows, h2oFromCSV)
+		nulls     = sized("nulls", o.rows, nullTables)
+		joined    = sized("join", o.rows, joinTables)
+		trips     = sized("trips", o.rows, timeTables)
+		graph     = sized("edges", o.rows, graphTables)
+		shop      = computed("shop", o.rows, 0, shopTable)
+		tpch      = o.tpch()
+		pageViews = generated("pageviews", o.rows*3/10, "pageviews=pageviews.parquet")
+		events    = generated("events", o.rows/10, "events=events.jsonl")
+		orders    = generated("orders", o.rows*3/10, "orders_csv=orders.csv", "orders_gzip=orders_part.csv.gz",
+			"customers_csv=customers.csv", "orders_parquet=orders.parquet", "daily_parquet=daily/*/*.parquet")
+		many   = cmp.Or(o.beyondRows, 4*o.rows)
+		beyond = computed("beyond", many, max(10*many, 400e6), beyondTables...)
+
+		views, nested = queriesIn("pageviews", o.rows*3/10), withStructs(queriesIn("events", 0))
+		decisions     = tpchQueries(o.scale, parametersOf(o.parameters))
+	)
+	return []suite{
+		{"load", "Loads", inMemory, source{}, []query{
+			{Name: "commits", Load: &history}, {Name: "h2o", Load: &x}, {Name: "h2o_csv", Load: &xFromCSV}}},
+		{"load", "Loads", stored, source{}, []query{
+			{Name: "commits", Load: &history}, {Name: "h2o", Load: &x}, {Name: "tpch", Load: &tpch}, {Name: "shop", Load: &shop}}},
+		{"pageviews_load", "Load of the page views", stored, source{}, []query{{Name: "pageviews", Load: &pageViews}}},
+		{"pageviews", "Page views", hotStored, pageViews, views},
+		{"pageviews", "Page views", stored, pageViews, views},
+		{"pageviews", "Page views", fromFiles, pageViews, views},
+		{"tpch", "TPC-H", hot, tpch, decisions},
+		{"tpch", "TPC-H", fromFiles, tpch, decisions},
+		{"reports", "Reports from the tables of TPC-H", hot, tpch, reports},
+		{"oneshot", "One-shots", fromFiles, orders, queriesIn("oneshot", 0)},
+		{"events", "Nested events", hot, events, nested},
+		{"events", "Nested events", fromFiles, events, nested},
+		{"grouping", "Grouping", hot, x, groupings},
+		{"grouping", "Grouping", fromFiles, x, groupings[:5]},
+		{"grouping", "Grouping", again, x, groupings[:5]},
+		{"scans", "Scans", hot, x, slices.Concat(scans, selfJoins)},
+		{"windows", "Windows", hot, x, windows},
+		{"nulls", "Grouping and scans with NULLs", hot, nulls, nullQueries()},
+		{"joins", "Joins", hot, joined, joins},
+		{"times", "Times", hot, trips, timeQueries},
+		{"times", "Times", fromFiles, trips, timeQueries},
+		{"times", "Times", again, trips, timeQueries},
+		{"recursion", "Recursion", hot, graph, recursions},
+		{"beyond", fmt.Sprintf("%d rows with %d MB", many, beyond.memory/1e6), stored, beyond, beyondQueries},
+	}
+}
+
+// tpch returns the tables of TPC-H as DuckDB generates them, with DATE and DECIMAL.
+func (o options) tpch() source {
+	var tables []string
+	for _, t := range []string{"region", "nation", "supplier", "customer", "part", "partsupp", "orders", "lineitem"} {
+		tables = append(tables, t+"="+t+".parquet")
+	}
+	return generated("dbgen", o.scale, tables...)
+}
+
+// chosen returns the queries whose full names -only matches. prefix is "suite/mode".
+func (o options) chosen(prefix string, all []query) []query {
+	return slices.DeleteFunc(slices.Clone(all), func(q query) bool { return !o.only.MatchString(prefix + "/" + q.Name) })
+}
