@@ -116,9 +116,9 @@ long: ## run the long forms of tests: attacks, a day of INSERTs, simulations of 
 	$(GO) test -vet off ./cluster -run 'TestSimulation|DuringADay' -minutes 60 -seeds 12
 	$(GO) test -vet off ./cluster/gossip -run TestSimulation -hours 6 -seeds 12
 
-modules: ## test the modules of their own: benchmarks, other clients, sqllogictest, TPC-H
+modules: ## test the modules of their own: benchmarks, other clients, sqllogictest
 	$(if $(COMPILER),cd internal/bench && $(CGO) test -vet all .)
-	for module in clients sqllogictest tpch; do (cd internal/systest/$$module && $(GO) test -vet all .) || exit 1; done
+	for module in clients sqllogictest; do (cd internal/systest/$$module && $(GO) test -vet all .) || exit 1; done
 
 lint: ## gofmt, go vet, staticcheck, go.mod
 	@unformatted=$$(gofmt -l .) && if [ -n "$$unformatted" ]; then echo "not gofmt'ed:" $$unformatted; exit 1; fi
