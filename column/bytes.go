@@ -82,24 +82,11 @@ func textType(text []byte) arrow.DataType {
 // needs their dictionary d. Unless it was packed, the array points into b, which must not change
 // afterwards. The error wraps ErrCorrupt or ErrVersion.
 func ReadArray(b []byte, d *Dict) (*Array, error) {
-	a, err := readArray(b)
+	a, err := new(Unpacker).Array(b, nil)
 	if err != nil {
 		return nil, err
 	}
-	if err := a.setDict(d); err != nil {
-		return nil, fmt.Errorf("read array: %w", err)
-	}
-	return a, nil
-}
-
-// readArray is ReadArray without the dictionary.
-func readArray(b []byte) (*Array, error) {
-	r, err := readBatch(b, KindArray)
-	if err != nil {
-		return nil, err
-	}
-	a, err := r.array()
-	if err != nil {
+	if err := a.SetDict(d); err != nil {
 		return nil, fmt.Errorf("read array: %w", err)
 	}
 	return a, nil
@@ -296,8 +283,9 @@ func textBuffers(c *batchColumn, n int) (off []int32, text []byte, err error) {
 	return off, text, err
 }
 
-// setDict sets the dictionary of an array with codes. It checks that d has all of them.
-func (a *Array) setDict(d *Dict) error {
+// SetDict sets the dictionary of an array that was read from bytes, if it has codes. Unless d has
+// all of them, the error wraps ErrCorrupt.
+func (a *Array) SetDict(d *Dict) error {
 	var top uint32
 	switch a.Layout {
 	case Code8:

@@ -184,10 +184,10 @@ func TestEveryOtherLengthIsAnError(t *testing.T) {
 
 func TestNewerVersionIsToldFromDamage(t *testing.T) {
 	b := AppendFrame(nil, KindArray, []byte("of tomorrow"))
-	b[4] = packedVersion + 1
+	b[4] = pagedVersion + 1
 	sealAgain(b)
 	_, err := ReadArray(b, nil)
-	if !errors.Is(err, ErrVersion) || errors.Is(err, ErrCorrupt) || !strings.Contains(err.Error(), "format 3") {
+	if !errors.Is(err, ErrVersion) || errors.Is(err, ErrCorrupt) || !strings.Contains(err.Error(), "format 4") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -30,8 +30,11 @@ func (d *Dict) AppendBytes(dst []byte) ([]byte, error) {
 // ReadDict reads the frame b, which Dict.AppendBytes or AppendPacked wrote. Unless they were
 // packed, the strings point into b, which must not change afterwards. The error wraps ErrCorrupt or
 // ErrVersion.
-func ReadDict(b []byte) (*Dict, error) {
-	r, err := readBatch(b, KindDict)
+func ReadDict(b []byte) (*Dict, error) { return new(Unpacker).Dict(b) }
+
+// Dict is ReadDict. u must not reuse its memory.
+func (u *Unpacker) Dict(b []byte) (*Dict, error) {
+	r, err := u.batch(b, KindDict, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -39,4 +39,6 @@
 // bytes, and [ErrVersion] for bytes of a later format. [AppendFrame] and [ReadFrame] do the same
 // for other values. [AppendPacked] makes the frame of an array or a dictionary smaller, for a file:
 // integers are bit-packed, decimal floats are scaled to integers, and strings are compressed.
+// [AppendPaged] also gives a large frame an index and a checksum for each page, and compresses each
+// string alone. An [Unpacker] then reads some rows, or some strings of a dictionary, at their cost.
 package column

@@ -68,6 +68,7 @@ const (
 	FrameHeader   = 64 // bytes before the payload
 	frameVersion  = 1
 	packedVersion = 2 // of arrays and dictionaries; see AppendPacked
+	pagedVersion  = 3 // the same; see AppendPaged
 	frameMagic    = "EAU2"
 )
 
@@ -95,6 +96,8 @@ func endFrameOf(b []byte, kind Kind, version uint16) {
 	binary.LittleEndian.PutUint64(b[16:], uint64(len(b)-FrameHeader))
 	binary.LittleEndian.PutUint64(b[8:], frameSum(b))
 }
+
+func versionOf(b []byte) uint16 { return binary.LittleEndian.Uint16(b[4:]) }
 
 func frameSum(b []byte) uint64 {
 	return xxh3.HashSeed(b[16:], binary.LittleEndian.Uint64(b))
@@ -131,9 +134,9 @@ func ReadFrame(b []byte, kind Kind) (payload []byte, err error) {
 	if sum := binary.LittleEndian.Uint64(b[8:]); sum != frameSum(b) {
 		return nil, fmt.Errorf("read %v: %w: wrong checksum over %d bytes", kind, ErrCorrupt, len(b))
 	}
-	if v := binary.LittleEndian.Uint16(b[4:]); v > frameVersion && !IsPacked(b) {
+	if v := versionOf(b); v > frameVersion && !IsPacked(b) {
 		return nil, fmt.Errorf("read %v: %w: it has format %d, and this program reads up to format %d",
-			kind, ErrVersion, v, packedVersion)
+			kind, ErrVersion, v, pagedVersion)
 	}
 	if n := binary.LittleEndian.Uint64(b[16:]); n != uint64(len(b)-FrameHeader) {
 		return nil, fmt.Errorf("read %v: %w: the payload has %d bytes instead of %d",

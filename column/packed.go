@@ -3,7 +3,6 @@ package column
 import (
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"sync"
 	"unsafe"
 
@@ -23,11 +22,13 @@ import (
 //	for each column its Arrow type, its number of NULLs, their bitmap, and its values
 //
 // Integers and codes are bit-packed in blocks, FLOATs are decimals (see packed_numbers.go), and
-// strings are their lengths, in blocks, and then their text in zstd.
+// strings are their lengths, in blocks, and then their text in zstd. A paged frame has symbols
+// instead (see symbols.go), and ends with an index (see pages.go).
 
 // Limits of what is packed.
 const (
 	minPackedBytes = 4 << 10 // bytes of a frame
+	minPagedBytes  = 128 << 10
 	mostPackedRows = 1 << 21
 	mostPackedText = 256 << 20
 	textWindow     = 1 << 20 // of zstd
@@ -38,26 +39,40 @@ var errNotPacked = errors.New("the values cannot be packed")
 // AppendPacked appends frame, which the AppendBytes of an Array or a Dict has written, in its
 // packed form. It appends frame as it is if that saves less than an eighth, or if frame is damaged.
 // ReadArray and ReadDict read both forms, and return the same values to the last bit.
-func AppendPacked(dst, frame []byte) []byte {
+func AppendPacked(dst, frame []byte) []byte { return appendPacked(dst, frame, packedVersion) }
+
+// AppendPaged is AppendPacked, but a large frame becomes a paged one. An [Unpacker] reads any rows
+// of that without reading or checking the others.
+func AppendPaged(dst, frame []byte) []byte {
+	if len(frame) < minPagedBytes {
+		return AppendPacked(dst, frame)
+	}
+	return appendPacked(dst, frame, pagedVersion)
+}
+
+func appendPacked(dst, frame []byte, version uint16) []byte {
 	if len(frame) < minPackedBytes || IsPacked(frame) {
 		return append(dst, frame...)
 	}
 	kind := Kind(frame[6])
 	packed, at := beginFrame(dst)
-	r, err := readBatch(frame, kind)
+	r, err := new(Unpacker).batch(frame, kind, nil)
 	if err == nil {
-		packed, err = r.appendPacked(packed)
+		packed, err = r.appendPacked(packed, version == pagedVersion)
+	}
+	if err == nil && version == pagedVersion {
+		packed = appendIndex(packed, at+FrameHeader)
 	}
 	if err != nil || len(packed)-at > len(frame)-len(frame)/8 {
 		return append(packed[:at], frame...)
 	}
-	endFrameOf(packed[at:], kind, packedVersion)
+	endFrameOf(packed[at:], kind, version)
 	return packed
 }
 
-// IsPacked reports whether a frame has the packed form. It does not check the frame.
+// IsPacked reports whether a frame has the packed form, with or without pages. It does not check the frame.
 func IsPacked(frame []byte) bool {
-	return len(frame) >= FrameHeader && binary.LittleEndian.Uint16(frame[4:]) == packedVersion &&
+	return len(frame) >= FrameHeader && (versionOf(frame) == packedVersion || versionOf(frame) == pagedVersion) &&
 		(Kind(frame[6]) == KindArray || Kind(frame[6]) == KindDict)
 }
 
@@ -70,31 +85,14 @@ func AppendUnpacked(dst, frame []byte) ([]byte, error) {
 		}
 		return d.AppendBytes(dst)
 	}
-	a, err := readArray(frame)
+	a, err := new(Unpacker).Array(frame, nil)
 	if err != nil {
 		return nil, err
 	}
 	return a.AppendBytes(dst)
 }
 
-// readBatch checks a frame in either form, and returns its record batch.
-func readBatch(frame []byte, kind Kind) (r *batch, err error) {
-	payload, err := ReadFrame(frame, kind)
-	if err != nil {
-		return nil, err
-	}
-	if IsPacked(frame) {
-		r, err = readPacked(payload)
-	} else {
-		r, err = readStream(payload)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read %v: %w", kind, err)
-	}
-	return r, nil
-}
-
-func (r *batch) appendPacked(dst []byte) (_ []byte, err error) {
+func (r *batch) appendPacked(dst []byte, paged bool) (_ []byte, err error) {
 	if r.rows == 0 || r.rows > mostPackedRows || len(r.columns) > 2 {
 		return dst, errNotPacked
 	}
@@ -104,12 +102,12 @@ func (r *batch) appendPacked(dst []byte) (_ []byte, err error) {
 	}
 	dst = append(dst, byte(len(r.columns)))
 	for i := 0; i < len(r.columns) && err == nil; i++ {
-		dst, err = r.columns[i].appendPacked(dst, r.rows)
+		dst, err = r.columns[i].appendPacked(dst, r.rows, paged)
 	}
 	return dst, err
 }
 
-func (c *batchColumn) appendPacked(dst []byte, n int) (_ []byte, err error) {
+func (c *batchColumn) appendPacked(dst []byte, n int, paged bool) (_ []byte, err error) {
 	var valid []byte
 	if c.nulls > 0 {
 		if valid, err = first(c.buffers[0], (n+7)/8); err != nil {
@@ -135,6 +133,9 @@ func (c *batchColumn) appendPacked(dst []byte, n int) (_ []byte, err error) {
 		if err != nil || len(text) > mostPackedText {
 			return dst, errNotPacked
 		}
+		if paged {
+			return appendSymbols(dst, off, text), nil
+		}
 		lengths := make([]int32, n)
 		for i := range lengths {
 			lengths[i] = off[i+1] - off[i]
@@ -155,7 +156,7 @@ func zeroIfNull[T kernel.Integer | float64](v []T, valid []byte) bool {
 // integerCodec packs and reads the buffer of integers of one type.
 type integerCodec struct {
 	pack  func(dst, buffer []byte, n int, valid []byte) ([]byte, error)
-	read  func(r *codec.Reader, n int, valid []byte) []byte
+	store func(buffer []byte, numbers []int64)
 	width int // bytes of a number
 }
 
@@ -168,7 +169,10 @@ func codecOf[T int8 | int16 | int32 | int64 | uint8 | uint16 | uint32]() integer
 			}
 			return appendIntegers(dst, numbers, valid), nil
 		},
-		func(r *codec.Reader, n int, valid []byte) []byte { return bytesOf(readIntegers[T](r, n, valid)) },
+		func(buffer []byte, numbers []int64) {
+			to, _ := values[T](buffer, len(numbers))
+			kernel.Convert(to, numbers)
+		},
 		int(unsafe.Sizeof(T(0))),
 	}
 }

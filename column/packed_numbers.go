@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"math"
 	"math/bits"
+	"slices"
 
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -180,19 +181,6 @@ func appendIntegers[T kernel.Integer](dst []byte, numbers []T, valid []byte) []b
 	return dst
 }
 
-// readIntegers returns n numbers that appendIntegers has written, with zeros in NULL rows.
-func readIntegers[T kernel.Integer](r *codec.Reader, n int, valid []byte) []T {
-	var block numberBlock
-	numbers := make([]T, n)
-	for lo := 0; lo < n && r.Err == nil; lo += packedBlock {
-		v := block[:min(packedBlock, n-lo)]
-		readBlock(r, v)
-		eachNull(valid, lo, len(v), func(i int) { v[i] = 0 })
-		kernel.Convert(numbers[lo:], v)
-	}
-	return numbers
-}
-
 // fillNullSlots gives the NULL rows of v, which are those from lo on, the values of their
 // neighbours. Their zeros would make the range wider.
 func fillNullSlots(v []int64, valid []byte, lo int) []int64 {
@@ -284,31 +272,16 @@ func appendDecimals(dst []byte, floats []float64, valid []byte) (_ []byte, ok bo
 	return dst, true
 }
 
-// readDecimals returns n floats from the blocks that appendDecimals has written.
-func readDecimals(r *codec.Reader, digits, n int, valid []byte) []float64 {
-	var block numberBlock
-	var scales [packedBlock]float64
-	for i, scale := 0, powersOfTen[digits]; i < len(scales); i++ {
-		scales[i] = scale
-	}
-	floats := make([]float64, n)
-	for lo := 0; lo < n && r.Err == nil; lo += packedBlock {
-		v := block[:min(packedBlock, n-lo)]
-		readBlock(r, v)
-		eachNull(valid, lo, len(v), func(i int) { v[i] = 0 })
-		to := floats[lo : lo+len(v)]
-		kernel.Convert(to, v)
-		kernel.DivFloats(to, to, scales[:len(v)])
-	}
-	return floats
-}
-
 // readExceptions reads the floats of a column of n rows that are exceptions. It sets those that
-// belong to floats, which are the rows from lo on.
-func readExceptions(r *codec.Reader, n, lo int, floats []float64) {
+// belong to floats, which are the given rows, or all if rows is nil.
+func readExceptions(r *codec.Reader, n int, rows []int32, floats []float64) {
 	for odd := r.Count(n); odd > 0 && r.Err == nil; odd-- {
-		if row, x := r.Count(n-1)-lo, r.Uint64(); row >= 0 && row < len(floats) {
-			floats[row] = math.Float64frombits(x)
+		row, x := r.Count(n-1), math.Float64frombits(r.Uint64())
+		if rows == nil && floats != nil {
+			floats[row] = x
+		}
+		for i, _ := slices.BinarySearch(rows, int32(row)); i < len(rows) && int(rows[i]) == row; i++ {
+			floats[i] = x
 		}
 	}
 }

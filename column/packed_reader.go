@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"sync"
 
 	"github.com/apache/arrow-go/v18/arrow"
@@ -21,9 +22,13 @@ type Packed struct {
 	meta    []string
 	columns []packedColumn
 	starts  []int64 // where the text of each block begins, and the last one ends; nil without text
+	paged   bool
+	pages   *pages       // nil if the whole frame was checked
+	symbols *symbolTable // nil unless a paged frame with text is open
 
 	stream *zstd.Decoder // nil until ReadAt, and after Close
-	at     int64         // of stream, in the text
+	block  []byte        // the same for a paged frame: the text of a block
+	at     int64         // of stream or block, in the text
 }
 
 // packedColumn says where the parts of a column are.
@@ -32,10 +37,10 @@ type packedColumn struct {
 	nulls  int
 	valid  []byte
 	body   []byte  // begins with the blocks of its numbers, or of the lengths of its strings
-	blocks []int32 // where each begins in body
+	blocks []int32 // where each begins in body, and where the last one ends
 	digits int     // of FLOATs
 	odd    []byte  // the exceptions: FLOATs that are not decimals
-	zipped []byte  // the compressed string data
+	zipped []byte  // the compressed string data; in a paged frame the symbol table
 }
 
 func (c *packedColumn) isText() bool { return c.typ == arrow.STRING || c.typ == arrow.BINARY }
@@ -51,10 +56,11 @@ func (c *packedColumn) width() int {
 	return packedIntegers[c.typ].width
 }
 
-// parsePacked finds the parts of what batch.appendPacked wrote.
-func parsePacked(payload []byte) (*Packed, error) {
-	in := &codec.Reader{B: payload}
-	p := &Packed{rows: in.Count(mostPackedRows)}
+// parse finds the parts of what batch.appendPacked wrote. It walks over all blocks unless index,
+// which appendIndex wrote, says where they are.
+func (p *Packed) parse(payload []byte, index *codec.Reader) error {
+	in, head := &codec.Reader{B: payload}, payload // head begins after the last block
+	p.rows = in.Count(mostPackedRows)
 	for n := in.Count(len(payload)); n > 0 && in.Err == nil; n-- {
 		p.meta = append(p.meta, in.Text())
 	}
@@ -62,12 +68,18 @@ func parsePacked(payload []byte) (*Packed, error) {
 		in.Failf("%d rows and %d texts in %d bytes", p.rows, len(p.meta), len(payload))
 	}
 	for n := in.Count(2); n > 0 && in.Err == nil; n-- {
-		p.columns = append(p.columns, parsePackedColumn(in, p.rows))
+		c := p.parseColumn(in, index)
+		p.columns = append(p.columns, c)
+		if in.Err == nil {
+			p.pages.check(in, head[:len(head)-len(c.body)])
+			head = c.body[c.blocks[len(c.blocks)-1]:]
+		}
 	}
+	p.pages.check(in, head)
 	if len(p.columns) == 0 || len(p.columns) == 2 && p.columns[1].isText() {
 		in.Failf("columns that are neither an array nor a dictionary")
 	}
-	return p, corrupt(in.End())
+	return corrupt(in.End())
 }
 
 func corrupt(err error) error {
@@ -77,7 +89,8 @@ func corrupt(err error) error {
 	return fmt.Errorf("%w: %w", ErrCorrupt, err)
 }
 
-func parsePackedColumn(in *codec.Reader, n int) (c packedColumn) {
+func (p *Packed) parseColumn(in, index *codec.Reader) (c packedColumn) {
+	n := p.rows
 	c.typ, c.nulls = arrow.Type(in.Byte()), in.Count(n)
 	if c.valid = in.Bytes(); len(c.valid) != min(c.nulls, 1)*((n+7)/8) {
 		in.Failf("a bitmap of %d bytes for %d rows", len(c.valid), n)
@@ -88,18 +101,46 @@ func parsePackedColumn(in *codec.Reader, n int) (c packedColumn) {
 	if c.typ == arrow.FLOAT64 {
 		c.digits = in.Count(len(powersOfTen) - 1)
 	}
-	c.body, c.blocks = in.B, make([]int32, (n+packedBlock-1)/packedBlock)
-	for i := 0; i < len(c.blocks) && in.Err == nil; i++ {
+	symbols := p.paged && c.isText()
+	if symbols {
+		c.zipped, p.starts = in.Bytes(), []int64{0}
+	}
+	c.body, c.blocks = in.B, make([]int32, 1+(n+packedBlock-1)/packedBlock)
+	for i := 1; i < len(c.blocks) && in.Err == nil; i++ {
+		if index != nil {
+			if in.B = in.B[index.Count(len(in.B)):]; symbols {
+				p.starts = append(p.starts, p.starts[i-1]+int64(index.Count(mostPackedText)))
+			}
+			if index.Err != nil {
+				in.Fail(index.Err)
+			}
+		} else if skipBlock(in); symbols {
+			skipBlock(in)
+			in.Bytes()
+		}
 		c.blocks[i] = int32(len(c.body) - len(in.B))
-		skipBlock(in)
 	}
 	if c.typ == arrow.FLOAT64 {
 		c.odd = in.B
-		readExceptions(in, n, 0, nil)
-	} else if c.isText() {
+		readExceptions(in, n, nil, nil)
+	} else if c.isText() && !symbols {
 		c.zipped = in.Bytes()
 	}
 	return c
+}
+
+// parseFrame finds the parts of a packed frame. With byPages, it and all later reads check the
+// pages of a paged frame that they use.
+func parseFrame(frame []byte, byPages bool) (*Packed, error) {
+	p, payload := &Packed{paged: versionOf(frame) == pagedVersion}, frame[FrameHeader:]
+	if !p.paged {
+		return p, p.parse(payload, nil)
+	}
+	payload, index, pages := splitPaged(payload, byPages)
+	if p.pages = pages; index.Err != nil {
+		return nil, corrupt(index.Err)
+	}
+	return p, p.parse(payload, index)
 }
 
 // UnpackedSize returns about the bytes that ReadArray or ReadDict needs for a frame: 0 if it is not
@@ -108,17 +149,17 @@ func UnpackedSize(frame []byte) (size int64) {
 	if !IsPacked(frame) {
 		return 0
 	}
-	p, err := parsePacked(frame[FrameHeader:])
+	p, err := parseFrame(frame, false)
 	if err != nil {
 		return 0
 	}
 	for _, c := range p.columns {
 		var h zstd.Header // only that of a very short text lacks the size
-		if size += int64(p.rows*c.width() + len(c.valid)); c.isText() && h.Decode(c.zipped) == nil {
+		if size += int64(p.rows*c.width() + len(c.valid)); !p.paged && c.isText() && h.Decode(c.zipped) == nil {
 			size += int64(min(h.FrameContentSize, mostPackedText))
 		}
 	}
-	return size
+	return size + min(p.textLen(), mostPackedText)
 }
 
 // OpenPacked checks a frame of an array or a dictionary for which IsPacked is true.
@@ -126,25 +167,46 @@ func OpenPacked(frame []byte) (*Packed, error) {
 	if !IsPacked(frame) {
 		return nil, fmt.Errorf("%w: the frame is not packed", ErrCorrupt)
 	}
-	payload, err := ReadFrame(frame, Kind(frame[6]))
-	if err != nil {
-		return nil, err
+	return openPacked(frame, Kind(frame[6]), false)
+}
+
+// openPacked is OpenPacked for a frame that is packed. With byPages, a paged frame is not checked as
+// a whole.
+func openPacked(frame []byte, kind Kind, byPages bool) (*Packed, error) {
+	_, whole := FirstFrame(frame)
+	if byPages = byPages && whole && versionOf(frame) == pagedVersion && Kind(frame[6]) == kind; !byPages {
+		if _, err := ReadFrame(frame, kind); err != nil {
+			return nil, err
+		}
 	}
-	p, err := parsePacked(payload)
+	p, err := parseFrame(frame, byPages)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("read %v: %w", kind, err)
 	}
-	if c := &p.columns[0]; c.isText() {
-		p.starts = make([]int64, 1, len(c.blocks)+1)
+	if c := &p.columns[0]; c.isText() && p.paged {
+		p.symbols = readSymbols(c.zipped)
+	} else if c.isText() {
+		p.starts = make([]int64, 1, len(c.blocks))
 		for lo := 0; lo < p.rows; lo += packedBlock {
 			size, err := c.textSize(p.rows, lo, min(packedBlock, p.rows-lo))
 			if err != nil {
 				return nil, err
 			}
-			p.starts = append(p.starts, p.starts[len(p.starts)-1]+size)
+			p.starts = append(p.starts, p.textLen()+size)
 		}
 	}
+	if p.textLen() > mostPackedText {
+		return nil, fmt.Errorf("%w: a text of %d bytes", ErrCorrupt, p.textLen())
+	}
 	return p, nil
+}
+
+// textLen returns the length of all strings.
+func (p *Packed) textLen() int64 {
+	if p.starts == nil {
+		return 0
+	}
+	return p.starts[len(p.starts)-1]
 }
 
 // textSize returns the length of n strings from lo on, the first row of a block, of all rows.
@@ -168,7 +230,7 @@ func (p *Packed) TextOffset(row int) int64 {
 	}
 	at, within := p.starts[row/packedBlock], row%packedBlock
 	if within > 0 {
-		size, _ := p.columns[0].textSize(p.rows, row-within, within) // OpenPacked has read the block
+		size, _ := p.columns[0].textSize(p.rows, row-within, within) // a read of these rows fails, too
 		at += size
 	}
 	return at
@@ -190,6 +252,9 @@ var textStreams = sync.Pool{New: func() any {
 // ReadAt reads the text of the strings. It is fast only if each call begins at or after the end of
 // the last one.
 func (p *Packed) ReadAt(b []byte, at int64) (n int, err error) {
+	if p.paged {
+		return p.readBlocksAt(b, at)
+	}
 	if p.stream == nil || at < p.at {
 		p.Close()
 		p.stream = textStreams.Get().(*zstd.Decoder)
@@ -208,26 +273,42 @@ func (p *Packed) ReadAt(b []byte, at int64) (n int, err error) {
 	return n, nil
 }
 
+// readBlocksAt is ReadAt for a paged frame.
+func (p *Packed) readBlocksAt(b []byte, at int64) (n int, err error) {
+	for n < len(b) {
+		if pos := at + int64(n); pos < p.at || pos >= p.at+int64(len(p.block)) {
+			next, _ := slices.BinarySearch(p.starts, pos+1)
+			if next == 0 || next == len(p.starts) {
+				return n, fmt.Errorf("%w: no text at %d", ErrCorrupt, pos)
+			}
+			p.at, p.block = p.starts[next-1], extend(p.block[:0], int(p.starts[next]-p.starts[next-1]))
+			if err := p.eachBlock(&p.columns[0], next-1, next, nil, func(b *blockRows) { p.decodeBlock(b, p.block) }); err != nil {
+				p.Close()
+				return n, err
+			}
+		}
+		n += copy(b[n:], p.block[at+int64(n)-p.at:])
+	}
+	return n, nil
+}
+
 // Close frees the memory of ReadAt. A later ReadAt must unpack the text from its beginning.
 func (p *Packed) Close() {
 	if p.stream != nil {
 		_ = p.stream.Reset(nil) // it must not keep the frame
 		textStreams.Put(p.stream)
 	}
-	p.stream, p.at = nil, 0
+	p.stream, p.block, p.at = nil, nil, 0
 }
 
 // Array returns n rows of an array from lo on, as ReadArray and then Slice would. It reads their
 // text from text, which is p or a copy.
 func (p *Packed) Array(lo, n int, d *Dict, text io.ReaderAt) (*Array, error) {
-	r, err := p.batch(lo, n, func(size int64) ([]byte, error) {
-		b := make([]byte, size)
-		if size == 0 {
-			return b, nil
-		}
-		_, err := text.ReadAt(b, p.TextOffset(lo))
-		return b, err
-	})
+	rows := make([]int32, n)
+	for i := range rows {
+		rows[i] = int32(lo + i)
+	}
+	r, err := new(Unpacker).unpack(p, rows, text)
 	if err != nil {
 		return nil, err
 	}
@@ -236,74 +317,15 @@ func (p *Packed) Array(lo, n int, d *Dict, text io.ReaderAt) (*Array, error) {
 		return nil, err
 	}
 	a.Stats = a.sliceStats(a.Stats)
-	return a, a.setDict(d)
+	return a, a.SetDict(d)
 }
 
 // Dict returns a dictionary, as ReadDict would. Its strings point into text, which is a copy of all
 // that ReadAt returns.
 func (p *Packed) Dict(text []byte) (*Dict, error) {
-	r, err := p.batch(0, p.rows, func(int64) ([]byte, error) { return text, nil })
+	r, err := (&Unpacker{text: text}).unpack(p, nil, nil)
 	if err != nil {
 		return nil, err
 	}
 	return r.dict()
-}
-
-// readPacked reads all that batch.appendPacked wrote.
-func readPacked(payload []byte) (*batch, error) {
-	p, err := parsePacked(payload)
-	if err != nil {
-		return nil, err
-	}
-	return p.batch(0, p.rows, func(size int64) ([]byte, error) {
-		const slack = 64 // with which zstd copies faster
-		text, err := textReader().DecodeAll(p.columns[0].zipped, make([]byte, 0, size+slack))
-		if err != nil || int64(len(text)) != size {
-			return nil, fmt.Errorf("%w: a text of %d bytes instead of %d: %v", ErrCorrupt, len(text), size, err)
-		}
-		return text, nil
-	})
-}
-
-// batch returns n rows from lo on, in memory of their own. text returns their text.
-func (p *Packed) batch(lo, n int, text func(size int64) ([]byte, error)) (r *batch, err error) {
-	r = &batch{rows: n, meta: p.meta, columns: make([]batchColumn, len(p.columns))}
-	for i := 0; i < len(p.columns) && err == nil; i++ {
-		r.columns[i], err = p.columns[i].read(p.rows, lo, n, text)
-	}
-	return r, err
-}
-
-// read is Packed.batch for a column of the given number of rows.
-func (c *packedColumn) read(rows, lo, n int, text func(size int64) ([]byte, error)) (to batchColumn, err error) {
-	skip := lo % packedBlock // whole blocks are read
-	count := min((skip+n+packedBlock-1)/packedBlock*packedBlock, rows-lo+skip)
-	in := &codec.Reader{B: c.body[c.blocks[lo/packedBlock]:]}
-	var valid []byte
-	if to.typ = c.typ; c.nulls > 0 {
-		valid, to.buffers[0] = c.valid[(lo-skip)/8:], sliceBits(c.valid, lo, n)
-		to.nulls = n - onesCount(to.buffers[0])
-	}
-	switch {
-	case c.typ == arrow.FLOAT64:
-		floats := readDecimals(in, c.digits, count, valid)[skip : skip+n]
-		readExceptions(&codec.Reader{B: c.odd}, rows, lo, floats)
-		to.buffers[1] = bytesOf(floats)
-	case c.isText():
-		off, size := make([]int32, n+1), int64(0)
-		for i, length := range readIntegers[uint32](in, count, nil)[skip : skip+n] {
-			size += int64(length)
-			off[i+1] = int32(size)
-		}
-		if to.buffers[1] = bytesOf(off); size > mostPackedText {
-			in.Failf("a text of %d bytes", size)
-		}
-		if in.Err == nil {
-			to.buffers[2], err = text(size)
-			return to, err
-		}
-	default:
-		to.buffers[1] = packedIntegers[c.typ].read(in, count, valid)[skip*c.width() : (skip+n)*c.width()]
-	}
-	return to, corrupt(in.Err)
 }

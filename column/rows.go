@@ -92,7 +92,7 @@ func (r *batch) rowsColumn(i int, t Type, dict func(column int) (*Dict, error)) 
 	if err != nil {
 		return nil, err
 	}
-	return a, a.setDict(d)
+	return a, a.SetDict(d)
 }
 
 // NarrowInts returns an INT Array of vals without statistics. valid is the validity bitmap, or nil

@@ -1,0 +1,182 @@
+package column
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// someRows returns about every step-th of n rows, and at least one.
+func someRows(r *rand.Rand, n, step int) (rows []int32) {
+	for row := r.IntN(min(n, step)); row < n; row += 1 + r.IntN(2*step-1) {
+		rows = append(rows, int32(row))
+	}
+	return rows
+}
+
+func checkRows(t *testing.T, name string, got, want *Array) {
+	t.Helper()
+	if !slices.Equal(valuesOf(got), valuesOf(want)) || got.Stats.Nulls != want.Stats.Nulls || got.Stats.Rows != want.Stats.Rows ||
+		got.Stats.Loose != want.Stats.Loose || got.Stats.Time != want.Stats.Time {
+		t.Fatalf("%s: %d rows are others, or have %+v instead of %+v", name, want.N, got.Stats, want.Stats)
+	}
+}
+
+// oddText has empty and long strings, all bytes, and those with which the encoder pads.
+func oddText(i int) Value {
+	r := rand.New(rand.NewPCG(uint64(i), 3))
+	var s string
+	for range r.IntN(6) * (1 + 150*(i%997/996)) {
+		s += []string{"\xff\xff\xff", "\x00\x00", "https://example.org/", "страница", string([]byte{byte(r.IntN(256))})}[r.IntN(5)]
+	}
+	return StringValue(s)
+}
+
+func TestUnpackerReadsTheRowsOfAllForms(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 2))
+	values := map[string]func(int) Value{"odd": oddText, "empty": func(int) Value { return StringValue("") }}
+	for name, value := range packedValues {
+		values[name] = value
+	}
+	u := &Unpacker{Reuse: true}
+	for name, value := range values {
+		for i, n := range []int{3072, 4097} {
+			frame := packable(t, n, i == 1, value)
+			whole, _ := ReadArray(frame, nil)
+			paged := appendPacked([]byte("before"), frame, pagedVersion)[len("before"):]
+			if again, err := AppendUnpacked(nil, paged); err != nil || versionOf(paged) != pagedVersion || !bytes.Equal(again, frame) {
+				t.Fatalf("%s: not paged, or other bytes: %v", name, err)
+			}
+			if size := UnpackedSize(paged); size > whole.Size() || size < whole.Size()-8 {
+				t.Errorf("%s: %d bytes instead of %d", name, size, whole.Size())
+			}
+			for _, form := range [][]byte{frame, AppendPacked(nil, frame), paged} {
+				for _, rows := range [][]int32{nil, {0}, {7, 7, int32(n - 1)}, someRows(r, n, 1), someRows(r, n, 9), someRows(r, n, 1500)} {
+					got, err := u.Array(form, rows)
+					if err != nil || got.Reused != IsPacked(form) {
+						t.Fatal(name, err)
+					}
+					if want := whole; rows == nil {
+						checkRows(t, name, got, want)
+					} else {
+						checkRows(t, name, got, want.Gather(rows))
+					}
+				}
+			}
+		}
+	}
+}
+
+func pagedDict(t testing.TB, n int) (*Dict, []byte) {
+	strs := make([]string, n)
+	for i := range strs {
+		strs[i] = fmt.Sprint(i, strings.Repeat("/page", i%4))
+	}
+	d := NewDict(strs)
+	frame, err := d.AppendBytes(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return d, appendPacked(nil, frame, pagedVersion)
+}
+
+func TestPagedDictionary(t *testing.T) {
+	want, frame := pagedDict(t, 100_001)
+	d, err := (&Unpacker{Threads: func() int { return 3 }}).Dict(frame)
+	if err != nil || !slices.Equal(d.Strings(), want.Strings()) || !slices.Equal(d.Rank(), want.Rank()) {
+		t.Fatal("the dictionary is another:", err)
+	}
+	p, err := OpenPacked(frame)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := io.ReadAll(io.NewSectionReader(p, 0, p.TextOffset(p.Len())))
+	d, err2 := p.Dict(text)
+	if err := errors.Join(err, err2); err != nil || !slices.Equal(d.Strings(), want.Strings()) {
+		t.Errorf("a copy of the text has other strings: %v", err)
+	}
+	r, u := rand.New(rand.NewPCG(1, 2)), &Unpacker{}
+	for _, most := range []int{1, 200, 60_000, want.Len()} {
+		codes, valid := make([]uint32, 800), bytes.Repeat([]byte{0xfe}, 100)
+		for i := range codes {
+			codes[i] = uint32(r.IntN(most) * min(i%8, 1))
+		}
+		a := NarrowCodes(codes, valid, NewDict(want.Strings()[:most]))
+		got, err := u.LookUp(a, frame)
+		if err != nil || got.Dict.Len() > min(most, len(codes)) {
+			t.Fatal(most, err)
+		}
+		checkRows(t, "codes", got, a)
+	}
+	if _, err := u.LookUp(&Array{C32: []uint32{100_001}}, frame); !errors.Is(err, ErrCorrupt) {
+		t.Errorf("a code beyond the dictionary: %v", err)
+	}
+}
+
+// A read of some rows fails or is right, wherever the damage is. Most damage is not in its way.
+func TestRowsOfADamagedFrame(t *testing.T) {
+	for name, value := range map[string]func(int) Value{
+		"strings": oddText,
+		"floats":  func(i int) Value { return FloatValue([]float64{float64(i*i%99991) / 10, 1.0 / 3}[i%211/210]) },
+	} {
+		frame, rows := appendPacked(nil, packable(t, 30_000, true, value), pagedVersion), []int32{13_924, 13_925, 13_930}
+		want, _ := new(Unpacker).Array(frame, rows)
+		tried, read := 0, 0
+		for at := 0; at < len(frame); at, tried = at+1+min(at, len(frame)-at, 900)/4, tried+1 {
+			frame[at] ^= 1 << (tried % 8)
+			if got, err := new(Unpacker).Array(frame, rows); err == nil {
+				checkRows(t, name, got, want)
+				read++
+			} else if !errors.Is(err, ErrCorrupt) {
+				t.Fatal(name, at, err)
+			}
+			if _, err := ReadArray(frame, nil); !errors.Is(err, ErrCorrupt) {
+				t.Fatal(name, at, err)
+			}
+			frame[at] ^= 1 << (tried % 8)
+		}
+		if read < tried/3 {
+			t.Errorf("%s: only %d of %d reads succeeded", name, read, tried)
+		}
+	}
+}
+
+// FuzzPaged reads any payload with right checksums, as an array and as a dictionary.
+func FuzzPaged(f *testing.F) {
+	_, dict := pagedDict(f, 1100)
+	seeds := [][]byte{dict}
+	for _, value := range packedValues {
+		seeds = append(seeds, appendPacked(nil, packable(f, 2100, true, value), pagedVersion))
+	}
+	for _, frame := range seeds {
+		_, _, pages := splitPaged(frame[FrameHeader:], true)
+		f.Add(pages.data, uint16(1000))
+	}
+	f.Fuzz(func(t *testing.T, payload []byte, row uint16) {
+		frame := appendPageSums(append(make([]byte, FrameHeader), payload...), FrameHeader)
+		use := func(a *Array, err error) {
+			if err != nil && !errors.Is(err, ErrCorrupt) {
+				t.Fatalf("untyped error: %v", err)
+			} else if err == nil && a.N < 1e4 && (a.Dict != nil || a.SetDict(NewDict([]string{"a"})) == nil) {
+				valuesOf(a)
+			}
+		}
+		endFrameOf(frame, KindArray, pagedVersion)
+		UnpackedSize(frame)
+		use(new(Unpacker).Array(frame, nil))
+		use(new(Unpacker).Array(frame, []int32{int32(row / 2), int32(row)}))
+		endFrameOf(frame, KindDict, pagedVersion)
+		use(new(Unpacker).LookUp(&Array{C16: []uint16{row, 0}}, frame))
+		if p, err := OpenPacked(frame); err == nil {
+			_, _ = p.ReadAt(make([]byte, 5000), int64(row))
+		}
+		if d, err := ReadDict(frame); err == nil {
+			d.Find("")
+		}
+	})
+}
