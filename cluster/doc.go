@@ -44,8 +44,9 @@
 // only reads them, and another process may use the directory meanwhile.
 //
 // Files are mapped into memory, and a value is checked when it is first read. Most arrays and
-// dictionaries are packed, and a cache has those that were unpacked last. A [RangeReader] unpacks a
-// chunk a few rows at a time, if it is too large for the cache.
+// dictionaries are packed, and a cache has those that were unpacked last. [Table.Cursor] unpacks
+// only the rows that a scan needs. A [RangeReader] unpacks a chunk a few rows at a time, if it is
+// too large for the cache.
 //
 // # Several nodes
 //

@@ -91,6 +91,13 @@ func (c *Cache) Get(ctx context.Context, key CacheKey, fetch func() (*column.Arr
 	}
 }
 
+// Has reports whether an array is in the cache, or is being fetched.
+func (c *Cache) Has(key CacheKey) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.all[key] != nil
+}
+
 // fetched stores the result of fetch if there is room, and evicts the least recently used arrays.
 func (c *Cache) fetched(e *cacheEntry) {
 	// The budget may call Evict.

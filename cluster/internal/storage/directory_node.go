@@ -15,7 +15,7 @@ import (
 // The node file marks the directory as one of eau2. It is text:
 //
 //	eau2 store
-//	format 5
+//	format 6
 //	node vhkq3bd6nfx2jza5yrt4cwmeso
 //	cluster 3wz5r6mbqk…                 once it is one of several
 //	xxh3 0123456789abcdef
@@ -30,7 +30,7 @@ import (
 const (
 	nodeCopy        = nodeFile + ".copy"
 	nodeTitle       = "eau2 store"
-	DirectoryFormat = 5 // 1 had no appended rows and no times as numbers, 2 no tombstoneFile, 3 no kinds, 4 nothing packed
+	DirectoryFormat = 6 // 1 had no appended rows and no times as numbers, 2 no tombstoneFile, 3 no kinds, 4 nothing packed, 5 no pages
 )
 
 // writeNode writes the node file and its copy, unless they are up to date.

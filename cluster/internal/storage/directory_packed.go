@@ -5,13 +5,14 @@ import (
 	"io"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"weak"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
 
-// Most values in a directory are packed (see column.AppendPacked). They are unpacked for their
+// Most values in a directory are packed (see column.AppendPaged). They are unpacked for their
 // first reader, and stay in the node's cache while nobody else needs the memory. Other nodes never
 // see the packed form.
 
@@ -22,7 +23,7 @@ type LimitedBudget interface{ Limit() int64 }
 func appendPacked(dst []byte, sizes []int64, frames []byte) (packed []int64, _ []byte) {
 	for _, size := range sizes {
 		at := len(dst)
-		dst = column.AppendPacked(dst, frames[:size])
+		dst = column.AppendPaged(dst, frames[:size])
 		packed = append(packed, int64(len(dst)-at))
 		dst, frames = Pad(dst), frames[Aligned(size):]
 	}
@@ -84,12 +85,16 @@ type unpackedDict struct {
 	mu   sync.Mutex
 	dict weak.Pointer[column.Dict]
 	text *tempfile.Mapping // until the values are closed; nil if the text is in memory
+
+	waiting atomic.Int64 // callers that have nothing else to do while it is unpacked
 }
 
 // unpackedDict returns the packed dictionary of a column.
 func (v *DirectoryValues) unpackedDict(ctx context.Context, col int) (*column.Dict, error) {
+	u := &v.unpackedDicts[col]
+	u.waiting.Add(1)
+	defer u.waiting.Add(-1)
 	holder, err := v.unpacked.Get(ctx, v.cacheKey(ValueID{Kind: DictValue, Col: col}), func() (_ *column.Array, size int64, err error) {
-		u := &v.unpackedDicts[col]
 		u.mu.Lock()
 		defer u.mu.Unlock()
 		d := u.dict.Value()
@@ -143,7 +148,7 @@ func (v *DirectoryValues) readDict(ctx context.Context, col int) (d *column.Dict
 				return err
 			}
 		}
-		d, err = column.ReadDict(b)
+		d, err = (&column.Unpacker{Threads: func() int { return int(u.waiting.Load()) }}).Dict(b)
 		return err
 	})
 	return d, err

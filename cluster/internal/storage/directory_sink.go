@@ -214,7 +214,7 @@ func (s *directorySink) writeTail(m *Manifest, dicts []*column.Dict) error {
 		if err != nil {
 			return fmt.Errorf("dictionary of column %s: %w", m.Fields[col].Name, err)
 		}
-		if err := s.storeOne(ValueID{Kind: DictValue, Col: col}, column.AppendPacked(nil, b)); err != nil {
+		if err := s.storeOne(ValueID{Kind: DictValue, Col: col}, column.AppendPaged(nil, b)); err != nil {
 			return err
 		}
 	}

@@ -34,6 +34,7 @@ type lazy[T any] struct {
 	recheck atomic.Bool // the next reader must check the bytes again
 	packed  atomic.Bool
 	size    atomic.Int64 // see unpackedSize; 1 more, and 0 if it is not known yet
+	spent   atomic.Int64 // rows that ColumnReaders have unpacked
 }
 
 func (l *lazy[T]) get(read func([]byte) (*T, error)) (*T, error) {
@@ -225,11 +226,7 @@ func (v *DirectoryValues) Array(ctx context.Context, i, col int) (*column.Array,
 		return nil, ErrNoValue
 	}
 	read := func(b []byte) (*column.Array, error) {
-		d, err := v.Dict(ctx, col)
-		if err != nil {
-			return nil, err
-		}
-		a, err := column.ReadArray(b, d)
+		a, err := ReadArray(b, func() (*column.Dict, error) { return v.Dict(ctx, col) })
 		if err != nil {
 			return nil, err
 		}

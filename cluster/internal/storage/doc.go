@@ -47,8 +47,8 @@
 // Values, indexes and entries are frames of package column, with a version and a checksum. Only the
 // padding, which must be zero, and the text in the lock file have no checksum. Packs are mapped
 // into memory. A value is checked when it is first read. Most arrays and dictionaries are packed
-// (see column.AppendPacked), and a [Cache] has those that were unpacked last. Others are used in
-// place.
+// (see column.AppendPaged), and a [Cache] has those that were unpacked last. Others are used in
+// place. A [ColumnReader] checks and unpacks only the pages of a large value that have its rows.
 //
 // A segment has an entry, too. If a node without a cluster makes a small segment, its only pack
 // contains the entry twice, so that one file and two syncs are enough. An entry in a file of its

@@ -1,0 +1,92 @@
+package storage
+
+import (
+	"context"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// Estimates of what a read of some rows costs.
+const (
+	rowCost    = 1024 // rows that are unpacked with one that is asked for
+	lookUpCost = 64   // bytes of a whole dictionary that are unpacked in the time of one look-up
+)
+
+// ColumnReader reads packed arrays of a column without caching them, into memory that it reuses.
+// Only one goroutine may use it at a time.
+type ColumnReader struct {
+	Col    int
+	Merged bool // the table has segments, so that the column's dictionary is not that of the values
+
+	unpacker column.Unpacker
+	dict     *column.Dict // stays unpacked, whatever the cache does
+}
+
+// Read returns the given rows of the i-th chunk, or all if rows is nil. expected is the number of
+// rows in all chunks of the scan. Read returns nil if v.Array is the better way.
+func (r *ColumnReader) Read(ctx context.Context, v *DirectoryValues, i int, rows []int32, expected int64) (a *column.Array, err error) {
+	m := v.manifest
+	l, dict, n := &v.arrays[i*len(m.Fields)+r.Col], &v.dicts[r.Col], int64(m.Rows[i])
+	if !l.isPacked() {
+		return nil, nil
+	}
+	cost := n
+	if rows != nil {
+		cost, expected = min(n, rowCost*int64(len(rows))), expected*int64(len(rows))/n
+	}
+	lookUp := m.HasDict[r.Col] && !v.unpacked.Has(v.cacheKey(ValueID{Kind: DictValue, Col: r.Col})) && expected*lookUpCost < dict.unpackedSize()
+	// Caching pays when earlier reads have cost about as much as it does.
+	again := l.spent.Add(cost)-cost >= n/4
+	if (again || rows == nil && !lookUp) && !task.IsOnce(ctx) && l.unpackedSize()*int64(len(m.Chunks)) <= v.unpacked.limit {
+		return nil, nil
+	}
+	r.unpacker.Reuse = true
+	err = l.at.Read(func(b []byte) (err error) {
+		a, err = r.unpacker.Array(b, rows)
+		return err
+	})
+	switch {
+	case err != nil || a.Type != m.Fields[r.Col].Type || rows == nil && a.N != m.Rows[i]:
+		return nil, err
+	case !IsCoded(a.Layout):
+		return a, nil
+	case lookUp:
+		var own *column.Array
+		err = dict.at.Read(func(b []byte) (err error) {
+			own, err = r.unpacker.LookUp(a, b)
+			return err
+		})
+		if own != nil || err != nil {
+			return own, err
+		}
+	}
+	if r.Merged {
+		return nil, nil
+	}
+	if r.dict, err = v.Dict(ctx, r.Col); err != nil {
+		return nil, err
+	}
+	if err := dict.touch(); err != nil {
+		return nil, err
+	}
+	return a, a.SetDict(r.dict)
+}
+
+// Cached reports whether Array has nothing to unpack or check for an array of the i-th chunk.
+func (v *DirectoryValues) Cached(i, col int) bool {
+	return !v.Has(i) || v.arrays[i*len(v.manifest.Fields)+col].value.Load() != nil || v.unpacked.Has(v.cacheKey(ValueID{Chunk: i, Col: col}))
+}
+
+// ReadArray is column.ReadArray, but calls dict only for an array with codes.
+func ReadArray(frame []byte, dict func() (*column.Dict, error)) (*column.Array, error) {
+	a, err := new(column.Unpacker).Array(frame, nil)
+	if err != nil || !IsCoded(a.Layout) {
+		return a, err
+	}
+	d, err := dict()
+	if err != nil {
+		return nil, err
+	}
+	return a, a.SetDict(d)
+}
