@@ -22,14 +22,19 @@ import (
 )
 
 // heldWhile returns the most memory that was in use while f ran, as the garbage collector found it.
-func heldWhile(f func()) (most uint64) {
+func heldWhile(f func()) uint64 {
 	runtime.GC() // else it is what an earlier test held
+	runtime.GC() // pools are emptied in two steps
+	return watchHeap(f)
+}
+
+// watchHeap is heldWhile without collections before f, which take long if the heap is large.
+func watchHeap(f func()) (most uint64) {
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	look := func() {
 		metrics.Read(live)
 		most = max(most, live[0].Value.Uint64())
 	}
-	runtime.GC() // forget what earlier tests held
 	done, gone := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(gone)
@@ -68,37 +73,48 @@ func many(n int, format string) string {
 // Strings that functions make take memory on their way, in operators that keep rows, and in
 // constants.
 func TestLongStringsStayWithinTheBudget(t *testing.T) {
-	e := Large(t, 20000, Options{Threads: 2, Memory: smallBudget})
+	type table struct {
+		*Engine
+		budget uint64
+	}
+	load := func(rows int, budget int64) table {
+		return table{Large(t, rows, Options{Threads: 2, Memory: budget}), uint64(budget)}
+	}
+	// Strings for all rows are about eleven times the budget. The large one has room for results
+	// with whole batches of them, and its batches are split before it refuses anything.
+	small, large := load(5000, smallBudget/4), load(20000, smallBudget)
+	before := heldWhile(func() {})
 	for _, c := range []struct {
+		table
 		query string
 		fails bool
 	}{
-		{"SELECT " + many(60, "REPEAT('a', 120000 + row %% (%d + 2))") + " FROM t LIMIT 100", false},
-		{"SELECT " + many(60, "MAX(LENGTH(REPEAT('a', 120000 + row %% (%d + 2))))") + " FROM t WHERE row < 100", false},
-		{"SELECT COUNT(*) FROM t WHERE row < 3000 AND REPEAT(text, 4000 + row % 2) LIKE '%b'", false},
-		{"SELECT SUBSTRING(REPEAT(text, 1000 + row % 2), 7, 3) s, row FROM t ORDER BY s, row", false},
-		{"SELECT SUBSTRING(REPEAT(text, 1000 + row % 2), 7, 3) s, COUNT(*) FROM t GROUP BY s", false},
-		{"SELECT row, REPEAT(text, 1000) s FROM t ORDER BY s", false},
-		{"SELECT row FROM t ORDER BY REPEAT(text, 1000 + row % 2)", false},
-		{"SELECT REPEAT(text, 1000) s, COUNT(*) FROM t GROUP BY s", false},
-		{"SELECT row, MAX(REPEAT(text, 1000 + row % 2)) FROM t GROUP BY row", false},
-		{"SELECT GROUP_CONCAT(REPEAT(text, 1000 + row % 2)) FROM t", true},
-		{"SELECT COUNT(*) FROM t WHERE text IN (SELECT REPEAT(text, 1000 + row % 2) FROM t)", false},
-		{"SELECT row, ARG_MAX(REPEAT(text, 1000 + row % 2), row) FROM t GROUP BY row", false},
-		{"SELECT COUNT(*) FROM t a JOIN t b ON a.row = b.row AND REPEAT(a.text, 30000 + a.row % 2) < REPEAT(b.text, 30000) WHERE a.row < 800", false},
-		{"SELECT COUNT(*) FROM t a JOIN t b ON a.row = b.row AND LENGTH(REPEAT(a.text, 30000 + a.row % 2)) = LENGTH(REPEAT(b.text, 30000 + b.row % 2)) WHERE a.row < 800", false},
-		{"SELECT " + many(1000, "REPEAT('a', 16000000 - %d)"), true},
+		{large, "SELECT " + many(60, "REPEAT('a', 120000 + row %% (%d + 2))") + " FROM t LIMIT 100", false},
+		{small, "SELECT " + many(60, "MAX(LENGTH(REPEAT('a', 120000 + row %% (%d + 2))))") + " FROM t WHERE row < 25", false},
+		{large, "SELECT COUNT(*) FROM t WHERE row < 3000 AND REPEAT(text, 4000 + row % 2) LIKE '%b'", false},
+		{small, "SELECT SUBSTRING(REPEAT(text, 1000 + row % 2), 7, 3) s, row FROM t ORDER BY s, row", false},
+		{small, "SELECT SUBSTRING(REPEAT(text, 1000 + row % 2), 7, 3) s, COUNT(*) FROM t GROUP BY s", false},
+		{large, "SELECT row, REPEAT(text, 1000) s FROM t ORDER BY s", false},
+		{small, "SELECT row FROM t ORDER BY REPEAT(text, 1000 + row % 2)", false},
+		{small, "SELECT REPEAT(text, 1000) s, COUNT(*) FROM t GROUP BY s", false},
+		{small, "SELECT row, MAX(REPEAT(text, 1000 + row % 2)) FROM t GROUP BY row", false},
+		{small, "SELECT GROUP_CONCAT(REPEAT(text, 1000 + row % 2)) FROM t", true},
+		{large, "SELECT COUNT(*) FROM t WHERE text IN (SELECT REPEAT(text, 1000 + row % 2) FROM t)", false},
+		{small, "SELECT row, ARG_MAX(REPEAT(text, 1000 + row % 2), row) FROM t GROUP BY row", false},
+		{small, "SELECT COUNT(*) FROM t a JOIN t b ON a.row = b.row AND REPEAT(a.text, 30000 + a.row % 2) < REPEAT(b.text, 30000) WHERE a.row < 200", false},
+		{small, "SELECT COUNT(*) FROM t a JOIN t b ON a.row = b.row AND LENGTH(REPEAT(a.text, 30000 + a.row % 2)) = LENGTH(REPEAT(b.text, 30000 + b.row % 2)) WHERE a.row < 200", false},
+		{large, "SELECT " + many(1000, "REPEAT('a', 16000000 - %d)"), true},
 	} {
 		var err error
 		held := heldWhile(func() {
 			var rows *Rows
-			if rows, err = e.Query(t.Context(), c.query); err == nil {
+			if rows, err = c.Query(t.Context(), c.query); err == nil {
 				for rows.Next() {
 				}
 				err = rows.Close()
 			}
 		})
-		if (err != nil) != c.fails || held > mostHeld {
+		if (err != nil) != c.fails || held > min(mostHeld, before+8*c.budget) {
 			t.Errorf("%.100s: %d MB were held, %v", c.query, held>>20, err)
 		}
 	}
@@ -192,12 +208,13 @@ func FuzzHostileStatements(f *testing.F) {
 		f.Add(seed)
 	}
 	e := Large(f, 5000, Options{Threads: 2, Memory: smallBudget})
+	heldWhile(func() {}) // forgets what earlier tests held
 	f.Fuzz(func(t *testing.T, seed uint64) {
 		stmt := hostile{NewRand(seed)}.statement()
 		ctx, cancel := context.WithTimeout(t.Context(), time.Duration(10+seed%50)*time.Millisecond)
 		defer cancel()
 		var err error
-		held := heldWhile(func() {
+		held := watchHeap(func() {
 			var rows *Rows
 			if rows, err = e.Query(ctx, stmt); err == nil {
 				for rows.Next() {
