@@ -3832,6 +3832,14 @@ variant18:
 	MOVQ         $0x000000000000001f, BX
 	VMOVQ        BX, X2
 	VPBROADCASTD X2, Y2
+	MOVQ         $0x0000000000000007, BX
+	VMOVQ        BX, X3
+	VPBROADCASTD X3, Y3
+	VPSRLD       $0x05, Y1, Y4
+	VPSUBD       Y3, Y4, Y3
+	MOVQ         $0xfffffffffffffff8, BX
+	VMOVQ        BX, X4
+	VPBROADCASTD X4, Y4
 	MOVQ         n+8(FP), BX
 	MOVQ         m+16(FP), SI
 
@@ -3839,25 +3847,37 @@ variant18_word:
 	XORQ DI, DI
 
 variant18_loop:
-	VPMOVSXWD  (CX)(AX*2), Y3
-	VPSUBD     Y0, Y3, Y3
-	VPMINUD    Y1, Y3, Y4
-	VPCMPEQD   Y3, Y4, Y4
-	VPSRLD     $0x05, Y3, Y5
-	VPXOR      Y2, Y2, Y6
-	VPGATHERDD Y4, (DX)(Y5*4), Y6
-	VPANDN     Y2, Y3, Y3
-	VPSLLVD    Y3, Y6, Y3
-	VMOVMSKPS  Y3, R8
-	ORQ        R8, DI
-	ADDQ       $0x00000008, AX
-	RORQ       $0x08, DI
-	TESTQ      $0x0000003f, AX
-	JNE        variant18_loop
-	ANDQ       DI, (SI)
-	ADDQ       $0x08, SI
-	CMPQ       AX, BX
-	JLT        variant18_word
+	VPMOVSXWD    (CX)(AX*2), Y5
+	VPSUBD       Y0, Y5, Y5
+	VPSRLD       $0x05, Y5, Y6
+	VPMINUD      Y3, Y6, Y7
+	VPBROADCASTD X7, Y8
+	VPSUBD       Y8, Y6, Y8
+	VPTEST       Y4, Y8
+	JNE          variant18_far
+	VMOVD        X7, R8
+	VPERMD       (DX)(R8*4), Y8, Y7
+	JMP          variant18_found
+
+variant18_far:
+	VPMINUD    Y1, Y5, Y7
+	VPCMPEQD   Y5, Y7, Y8
+	VPXOR      Y2, Y2, Y7
+	VPGATHERDD Y8, (DX)(Y6*4), Y7
+
+variant18_found:
+	VPANDN    Y2, Y5, Y5
+	VPSLLVD   Y5, Y7, Y5
+	VMOVMSKPS Y5, R8
+	ORQ       R8, DI
+	ADDQ      $0x00000008, AX
+	RORQ      $0x08, DI
+	TESTQ     $0x0000003f, AX
+	JNE       variant18_loop
+	ANDQ      DI, (SI)
+	ADDQ      $0x08, SI
+	CMPQ      AX, BX
+	JLT       variant18_word
 	VZEROUPPER
 	RET
 
@@ -3874,6 +3894,14 @@ variant50:
 	MOVQ         $0x000000000000001f, BX
 	VMOVQ        BX, X2
 	VPBROADCASTD X2, Y2
+	MOVQ         $0x0000000000000007, BX
+	VMOVQ        BX, X3
+	VPBROADCASTD X3, Y3
+	VPSRLD       $0x05, Y1, Y4
+	VPSUBD       Y3, Y4, Y3
+	MOVQ         $0xfffffffffffffff8, BX
+	VMOVQ        BX, X4
+	VPBROADCASTD X4, Y4
 	MOVQ         n+8(FP), BX
 	MOVQ         m+16(FP), SI
 
@@ -3881,25 +3909,37 @@ variant50_word:
 	XORQ DI, DI
 
 variant50_loop:
-	VPMOVSXWD  (CX)(AX*2), Y3
-	VPSUBD     Y0, Y3, Y3
-	VPMINUD    Y1, Y3, Y4
-	VPCMPEQD   Y3, Y4, Y4
-	VPSRLD     $0x05, Y3, Y5
-	VPXOR      Y2, Y2, Y6
-	VPGATHERDD Y4, (DX)(Y5*4), Y6
-	VPANDN     Y2, Y3, Y3
-	VPSLLVD    Y3, Y6, Y3
-	VMOVMSKPS  Y3, R8
-	ORQ        R8, DI
-	ADDQ       $0x00000008, AX
-	RORQ       $0x08, DI
-	TESTQ      $0x0000003f, AX
-	JNE        variant50_loop
-	ANDQ       DI, (SI)
-	ADDQ       $0x08, SI
-	CMPQ       AX, BX
-	JLT        variant50_word
+	VPMOVSXWD    (CX)(AX*2), Y5
+	VPSUBD       Y0, Y5, Y5
+	VPSRLD       $0x05, Y5, Y6
+	VPMINUD      Y3, Y6, Y7
+	VPBROADCASTD X7, Y8
+	VPSUBD       Y8, Y6, Y8
+	VPTEST       Y4, Y8
+	JNE          variant50_far
+	VMOVD        X7, R8
+	VPERMD       (DX)(R8*4), Y8, Y7
+	JMP          variant50_found
+
+variant50_far:
+	VPMINUD    Y1, Y5, Y7
+	VPCMPEQD   Y5, Y7, Y8
+	VPXOR      Y2, Y2, Y7
+	VPGATHERDD Y8, (DX)(Y6*4), Y7
+
+variant50_found:
+	VPANDN    Y2, Y5, Y5
+	VPSLLVD   Y5, Y7, Y5
+	VMOVMSKPS Y5, R8
+	ORQ       R8, DI
+	ADDQ      $0x00000008, AX
+	RORQ      $0x08, DI
+	TESTQ     $0x0000003f, AX
+	JNE       variant50_loop
+	ANDQ      DI, (SI)
+	ADDQ      $0x08, SI
+	CMPQ      AX, BX
+	JLT       variant50_word
 	VZEROUPPER
 	RET
 
@@ -3916,6 +3956,14 @@ variant20:
 	MOVQ         $0x000000000000001f, BX
 	VMOVQ        BX, X2
 	VPBROADCASTD X2, Y2
+	MOVQ         $0x0000000000000007, BX
+	VMOVQ        BX, X3
+	VPBROADCASTD X3, Y3
+	VPSRLD       $0x05, Y1, Y4
+	VPSUBD       Y3, Y4, Y3
+	MOVQ         $0xfffffffffffffff8, BX
+	VMOVQ        BX, X4
+	VPBROADCASTD X4, Y4
 	MOVQ         n+8(FP), BX
 	MOVQ         m+16(FP), SI
 
@@ -3923,25 +3971,37 @@ variant20_word:
 	XORQ DI, DI
 
 variant20_loop:
-	VMOVUPS    (CX)(AX*4), Y3
-	VPSUBD     Y0, Y3, Y3
-	VPMINUD    Y1, Y3, Y4
-	VPCMPEQD   Y3, Y4, Y4
-	VPSRLD     $0x05, Y3, Y5
-	VPXOR      Y2, Y2, Y6
-	VPGATHERDD Y4, (DX)(Y5*4), Y6
-	VPANDN     Y2, Y3, Y3
-	VPSLLVD    Y3, Y6, Y3
-	VMOVMSKPS  Y3, R8
-	ORQ        R8, DI
-	ADDQ       $0x00000008, AX
-	RORQ       $0x08, DI
-	TESTQ      $0x0000003f, AX
-	JNE        variant20_loop
-	ANDQ       DI, (SI)
-	ADDQ       $0x08, SI
-	CMPQ       AX, BX
-	JLT        variant20_word
+	VMOVUPS      (CX)(AX*4), Y5
+	VPSUBD       Y0, Y5, Y5
+	VPSRLD       $0x05, Y5, Y6
+	VPMINUD      Y3, Y6, Y7
+	VPBROADCASTD X7, Y8
+	VPSUBD       Y8, Y6, Y8
+	VPTEST       Y4, Y8
+	JNE          variant20_far
+	VMOVD        X7, R8
+	VPERMD       (DX)(R8*4), Y8, Y7
+	JMP          variant20_found
+
+variant20_far:
+	VPMINUD    Y1, Y5, Y7
+	VPCMPEQD   Y5, Y7, Y8
+	VPXOR      Y2, Y2, Y7
+	VPGATHERDD Y8, (DX)(Y6*4), Y7
+
+variant20_found:
+	VPANDN    Y2, Y5, Y5
+	VPSLLVD   Y5, Y7, Y5
+	VMOVMSKPS Y5, R8
+	ORQ       R8, DI
+	ADDQ      $0x00000008, AX
+	RORQ      $0x08, DI
+	TESTQ     $0x0000003f, AX
+	JNE       variant20_loop
+	ANDQ      DI, (SI)
+	ADDQ      $0x08, SI
+	CMPQ      AX, BX
+	JLT       variant20_word
 	VZEROUPPER
 	RET
 
@@ -3958,6 +4018,14 @@ variant52:
 	MOVQ         $0x000000000000001f, BX
 	VMOVQ        BX, X2
 	VPBROADCASTD X2, Y2
+	MOVQ         $0x0000000000000007, BX
+	VMOVQ        BX, X3
+	VPBROADCASTD X3, Y3
+	VPSRLD       $0x05, Y1, Y4
+	VPSUBD       Y3, Y4, Y3
+	MOVQ         $0xfffffffffffffff8, BX
+	VMOVQ        BX, X4
+	VPBROADCASTD X4, Y4
 	MOVQ         n+8(FP), BX
 	MOVQ         m+16(FP), SI
 
@@ -3965,25 +4033,37 @@ variant52_word:
 	XORQ DI, DI
 
 variant52_loop:
-	VMOVUPS    (CX)(AX*4), Y3
-	VPSUBD     Y0, Y3, Y3
-	VPMINUD    Y1, Y3, Y4
-	VPCMPEQD   Y3, Y4, Y4
-	VPSRLD     $0x05, Y3, Y5
-	VPXOR      Y2, Y2, Y6
-	VPGATHERDD Y4, (DX)(Y5*4), Y6
-	VPANDN     Y2, Y3, Y3
-	VPSLLVD    Y3, Y6, Y3
-	VMOVMSKPS  Y3, R8
-	ORQ        R8, DI
-	ADDQ       $0x00000008, AX
-	RORQ       $0x08, DI
-	TESTQ      $0x0000003f, AX
-	JNE        variant52_loop
-	ANDQ       DI, (SI)
-	ADDQ       $0x08, SI
-	CMPQ       AX, BX
-	JLT        variant52_word
+	VMOVUPS      (CX)(AX*4), Y5
+	VPSUBD       Y0, Y5, Y5
+	VPSRLD       $0x05, Y5, Y6
+	VPMINUD      Y3, Y6, Y7
+	VPBROADCASTD X7, Y8
+	VPSUBD       Y8, Y6, Y8
+	VPTEST       Y4, Y8
+	JNE          variant52_far
+	VMOVD        X7, R8
+	VPERMD       (DX)(R8*4), Y8, Y7
+	JMP          variant52_found
+
+variant52_far:
+	VPMINUD    Y1, Y5, Y7
+	VPCMPEQD   Y5, Y7, Y8
+	VPXOR      Y2, Y2, Y7
+	VPGATHERDD Y8, (DX)(Y6*4), Y7
+
+variant52_found:
+	VPANDN    Y2, Y5, Y5
+	VPSLLVD   Y5, Y7, Y5
+	VMOVMSKPS Y5, R8
+	ORQ       R8, DI
+	ADDQ      $0x00000008, AX
+	RORQ      $0x08, DI
+	TESTQ     $0x0000003f, AX
+	JNE       variant52_loop
+	ANDQ      DI, (SI)
+	ADDQ      $0x08, SI
+	CMPQ      AX, BX
+	JLT       variant52_word
 	VZEROUPPER
 	RET
 

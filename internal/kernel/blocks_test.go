@@ -72,6 +72,11 @@ func ofMembers[T int16 | int32](r *rand.Rand, n int) []any {
 	for i := range n / 64 {
 		m[i] |= r.Uint64() | r.Uint64()
 	}
+	for i := 1; i < n; i++ {
+		if i/200%2 == 0 { // ascending, for the path without a gather
+			v[i] = v[i-1] + T(r.Intn(40))
+		}
+	}
 	Member(m, v, mixed[uint64](r, 1+r.Intn(40)), int64(v[r.Intn(n)])-r.Int63n(200))
 	return []any{m}
 }

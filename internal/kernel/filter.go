@@ -141,9 +141,16 @@ func bit64(b bool) uint64 {
 
 // Member clears the bits of m whose values are not in a set. Bit i of words stands for first+i.
 func Member[T int8 | int16 | int32 | int64](m []uint64, vals []T, words []uint64, first int64) {
-	base, size := uint64(first), 64*int64(len(words))
-	if n := blocks(len(vals)); n > 0 && (sizeOf[T]() == 2 || sizeOf[T]() == 4) && size > 0 && first >= math.MinInt32 && first <= math.MaxInt32-size &&
-		bits.OnesCount64(m[0])+bits.OnesCount64(m[n/64-1]) > 3*Sparse {
+	var padded [4]uint64
+	if len(words) < len(padded) {
+		copy(padded[:], words)
+		words = padded[:]
+	}
+	base, size, left := uint64(first), 64*int64(len(words)), 0
+	for _, w := range m {
+		left += bits.OnesCount64(w)
+	}
+	if n := blocks(len(vals)); n > 0 && (sizeOf[T]() == 2 || sizeOf[T]() == 4) && first >= math.MinInt32 && first <= math.MaxInt32-size && left > n/8 {
 		memberBlocks(variantOf[T](), n, start(m), start(vals), start(words), base, uint64(size-1))
 		m, vals = m[n/64:], vals[n:]
 	}

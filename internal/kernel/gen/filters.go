@@ -108,15 +108,27 @@ func between(v *variant) {
 }
 
 // member has the same code for both widths, because a gather reads one value at a time anyway.
+// Sorted values often lie within 256 bits of the set, which need no gather. The set has that many.
 func member(v *variant) {
 	v.wide, v.bytes = false, 32
 	src, set := v.values("src", v.size), argument("set")
 	base, last, low := v.all(4, argument("base")), v.all(4, argument("last")), v.constant(4, 31)
+	top, beyond := v.do(VPSUBD, v.constant(4, 7), v.do(VPSRLD, U8(5), last)), v.constant(4, ^uint64(7))
 	v.wordLoop(8, func() reg.Register {
 		at := v.do(VPSUBD, base, v.load32(src))
+		index, words, r := v.do(VPSRLD, U8(5), at), YMM(), GP64()
+		first := v.do(VPMINUD, top, index).AsX()
+		near := v.do(VPSUBD, v.do(VPBROADCASTD, first), index)
+		VPTEST(beyond, near)
+		JNE(LabelRef(v.name + "_far"))
+		VMOVD(first, r.As32())
+		VPERMD(Mem{Base: set, Index: r, Scale: 4}, near, words)
+		JMP(LabelRef(v.name + "_found"))
+		Label(v.name + "_far")
 		inside := v.do(VPCMPEQD, at, v.do(VPMINUD, last, at))
-		index, words, r := v.do(VPSRLD, U8(5), at), v.do(v.xor, low, low), GP64()
+		VPXOR(low, low, words)
 		VPGATHERDD(inside, Mem{Base: set, Index: index, Scale: 4}, words)
+		Label(v.name + "_found")
 		VMOVMSKPS(v.do(VPSLLVD, v.do(three(VPANDN), low, at), words), r.As32())
 		return r
 	}, func(bits, word Op) { ANDQ(bits, word) })
