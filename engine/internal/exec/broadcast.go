@@ -50,7 +50,7 @@ func (q *query) runBroadcast(n *plan.Join) (*plan.Broadcast, error) {
 	if err := q.feed(kept, q.observe(kept, n, buildSink{j: j})); err != nil {
 		return nil, err
 	}
-	q.addRuntimeFilters(j, passing, memory) // until the end of the query
+	q.addRuntimeFilters(j, kept, passing, memory) // until the end of the query
 	rows, _ := j.Needed()
 	s := *kept.(*plan.Broadcast)
 	s.Input, s.Count = nil, rows.Len()

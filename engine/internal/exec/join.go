@@ -35,7 +35,7 @@ func (q *query) join(n *plan.Join, s sink) error {
 		if !stays && q.opt.Chunks == nil && q.opt.Shuffled == nil { // else the scan is in another plan
 			filters := memory.child()
 			defer filters.close()
-			q.addRuntimeFilters(j, probe, filters)
+			q.addRuntimeFilters(j, build, probe, filters)
 		}
 		c := &countSink{sink: q.observe(probe, n, probeSink{j, u})}
 		if err := q.feed(probe, c); err != nil {

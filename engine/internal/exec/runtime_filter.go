@@ -39,15 +39,20 @@ type runtimeFilter struct {
 }
 
 // addRuntimeFilters gives the scans below probe the runtime filters that follow from the build rows
-// of j. It leaves out those that do not fit in memory.
-func (q *query) addRuntimeFilters(j *join.Join, probe plan.Node, memory *Memory) {
+// of j, which are those of from. It leaves out those that do not fit in memory.
+func (q *query) addRuntimeFilters(j *join.Join, from, probe plan.Node, memory *Memory) {
 	build, by := j.Needed()
 	for _, k := range by {
 		var in *plan.In
+		whole := false // the build rows are a whole table, which probably has all foreign keys
+		plan.PushRuntimeFilter(from, k.Build, func(s *plan.Scan, _ int) { whole = whole || s.Table.Rows() == int64(build.Len()) })
 		plan.PushRuntimeFilter(probe, k.Probe, func(s *plan.Scan, col int) {
 			c := &plan.Column{Index: col, Name: s.Fields()[col].Name, T: s.Fields()[col].Type}
 			all := plan.Distinct(s, c)
 			maxValues := cmp.Or(q.opt.Trial.Useful, maxSelectivity) * all
+			if whole && float64(build.Len()) > maxValues/8 && plan.Ranges(s, c) != nil {
+				return // the estimate for a sorted column is too high if it has runs of equal values
+			}
 			if in == nil {
 				maxSparse := maxSparseRows
 				if plan.Has[*plan.Remote](probe) {
