@@ -35,3 +35,39 @@ func TestJoinsOfSpreadKeysFindWhatNestedLoopsFind(t *testing.T) {
 		}
 	}
 }
+
+// Unique keys in their order need no table, and the rows of a key may fill several batches.
+func TestJoinsOfSortedKeysFindEachPair(t *testing.T) {
+	fields := []column.Field{{Name: "k", Type: column.Int}, {Name: "row", Type: column.Int}}
+	for seed, c := range []struct{ gap, repeats int }{{1, 1}, {2, 1}, {100, 1}, {100, 3}, {1 << 40, 1}, {1 << 40, 5}, {1 << 40, 2500}, {1, 2500}} {
+		r := rand.New(rand.NewPCG(uint64(seed), 3))
+		var build, probe [][]column.Value
+		rows, want := map[int64][]int64{}, [][2]int64{}
+		for i := range int64(5000) {
+			k := (i/int64(c.repeats) - 1) * int64(c.gap)
+			build, rows[k] = append(build, []column.Value{column.IntValue(k), column.IntValue(i)}), append(rows[k], i)
+		}
+		for i := range int64(5000/c.repeats + 9) {
+			k := column.IntValue(int64((r.IntN(5000/c.repeats+4)-3)*c.gap + r.IntN(9)/8))
+			if r.IntN(50) == 0 {
+				k = column.Null(column.Int)
+			}
+			if probe = append(probe, []column.Value{k, column.IntValue(i)}); k.Valid {
+				for _, row := range rows[k.Int] {
+					want = append(want, [2]int64{i, row})
+				}
+			}
+		}
+		on, _ := plan.NewCall("=", &plan.Column{T: column.Int}, &plan.Column{Index: 2, T: column.Int})
+		n := &plan.Join{KeepLeft: true, Left: scanAll(newTable(fields, probe, 3000)), Right: scanAll(newTable(fields, build, 999)), On: on}
+		var got [][2]int64
+		for _, row := range collect(t, n, 2) {
+			if row[3].Valid {
+				got = append(got, [2]int64{row[1].Int, row[3].Int})
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%+v: %d pairs, want %d others", c, len(got), len(want))
+		}
+	}
+}

@@ -19,6 +19,7 @@ import (
 type hashIndex struct {
 	layout *key.Layout
 	ranks  ranks   // dense: if not nil, the slot of a key is the rank of its index
+	direct bool    // dense: the slot of a row is its number, so there is no table
 	unique []int32 // if no two rows share a key, this replaces the table: see newUnique
 	table  table
 	keys   [][]uint64 // packed: the words of the keys, by word and position in the table
@@ -54,22 +55,33 @@ func (o *operands) encoder(memory *key.Account) key.Encoder {
 // slots, and up to sparseRanks their ranks are.
 const sparse, sparseRanks = 8, 256
 
+// cachedSlots is the number of slots above which ranks are faster if they need no table.
+const cachedSlots = 1 << 18
+
+// ascends reports whether each row has a slot, and a later one than the row before.
+func ascends(at []uint32) bool {
+	for i := 1; i < len(at); i++ {
+		if at[i] <= at[i-1] {
+			return false
+		}
+	}
+	return len(at) > 0 && at[len(at)-1] != noSlot
+}
+
 // newHashIndex returns the index of the rows of all, which have n rows together.
 func (j *Join) newHashIndex(ctx context.Context, all []*vector.Batch, n int) (*hashIndex, error) {
 	comps := j.survey.Components()
 	x := &hashIndex{probe: j.probeKeys}
 	slots, _ := key.Slots(comps)
-	var rankBytes int64
 	if slots != 0 && slots <= min(uint64(sparseRanks*n+1<<18), math.MaxUint32-64) {
-		if x.layout = key.DenseLayout(comps); slots > uint64(sparse*n+1<<16) {
-			rankBytes, slots = int64(slots/4), uint64(n)
-		}
+		x.layout = key.DenseLayout(comps)
 	} else {
 		x.layout = key.PackedLayout(comps)
 		width := max(bits.Len(uint(n)), 1)
 		x.shift, slots = uint(64-width), 1<<width
 	}
-	if err := j.builders[0].memory.Use(rankBytes + 5*int64(slots) + int64(n)*int64(8+16*x.layout.Words)); err != nil {
+	memory := &j.builders[0].memory
+	if err := memory.Use(int64(n) * int64(8+16*x.layout.Words)); err != nil {
 		return nil, err
 	}
 	at := column.MakeHuge[uint32](n)
@@ -115,11 +127,21 @@ func (j *Join) newHashIndex(ctx context.Context, all []*vector.Batch, n int) (*h
 	if err != nil {
 		return nil, err
 	}
-	if rankBytes > 0 {
+	ascend := x.layout.Dense && ascends(at)
+	if x.layout.Dense && slots > uint64(sparse*n+1<<16) || ascend && slots > max(uint64(n), cachedSlots) {
+		if err := memory.Use(int64(slots / 4)); err != nil {
+			return nil, err
+		}
 		if x.ranks, err = newRanks(ctx, at, x.layout.Slots, j.threads); err != nil {
 			return nil, err
 		}
 		slots = uint64(x.ranks.used())
+	}
+	if x.direct = ascend && slots == uint64(n); x.direct {
+		return x, nil
+	}
+	if err := memory.Use(5 * int64(slots)); err != nil {
+		return nil, err
 	}
 	if x.layout.Dense {
 		if x.unique, err = newUnique(ctx, at, int(slots), j.threads); x.unique != nil || err != nil {
@@ -163,17 +185,24 @@ func (x *hashIndex) slots(enc *key.Encoder, at []uint32) {
 	}
 }
 
-// encode is enc.Encode for probe rows. In a dense layout, enc.Off then has their slots.
+// encode is enc.Encode for probe rows. In a dense layout, enc.Off then has their slots. Rows
+// without one have an empty slot, or noSlot in a direct index.
 func (x *hashIndex) encode(enc *key.Encoder, b *vector.Batch) error {
 	err := enc.Encode(x.layout, b)
-	if err == nil && x.ranks != nil {
+	switch {
+	case err != nil:
+	case x.ranks != nil && x.direct:
+		x.ranks.replace(enc.Off, noSlot)
+	case x.ranks != nil:
 		x.ranks.replace(enc.Off, x.ranks.used())
+	case x.direct && enc.OutOfRange != nil:
+		kernel.Fill(enc.Off, enc.Off, enc.OutOfRange, noSlot)
 	}
 	return err
 }
 
 func (x *hashIndex) search(m *key.Account) search {
-	if x.unique != nil {
+	if x.unique != nil || x.direct {
 		return &uniqueSearch{hashIndex: x, enc: x.probe.encoder(m)}
 	}
 	return &keySearch{hashIndex: x, enc: x.probe.encoder(m)}
@@ -226,30 +255,50 @@ func (s *keySearch) begin(b *vector.Batch) error {
 	return nil
 }
 
-func (s *keySearch) next(p, k []int32) int {
-	n := 0
-	for ; s.row < len(s.from); s.row++ {
-		for at := s.from[s.row]; at < s.to[s.row]; at++ {
-			if !s.layout.Dense && !s.equal(int(at)) {
-				continue
+// next works in passes that each read one array, so that their cache misses overlap.
+func (s *keySearch) next(p, k []int32) (n int) {
+	for n < len(p) && s.row < len(s.from) {
+		p, k := p[n:], k[n:]
+		found := s.positions(p, k)
+		for w, words := range s.keys {
+			keys, same := s.enc.Keys[w], 0
+			for i, at := range k[:found] {
+				row := p[i]
+				p[same], k[same] = row, at
+				differ := words[at] ^ keys[row]
+				same += int(^(differ | -differ) >> 63) // a branch would often be mispredicted
 			}
-			if n == len(p) {
-				s.from[s.row] = at
-				return n
-			}
-			p[n], k[n] = s.rows[s.row], s.table.row(at)
-			n++
+			found = same
 		}
+		n += found
+	}
+	if s.table.rows != nil {
+		kernel.Gather(k[:n], s.table.rows, k[:n])
 	}
 	return n
 }
 
-// equal reports whether the current row has the key at a position of the table.
-func (s *keySearch) equal(at int) bool {
-	for w, words := range s.keys {
-		if words[at] != s.enc.Keys[w][s.rows[s.row]] {
-			return false
+// slack is the capacity that the arguments of next have beyond their length.
+const slack = 4
+
+// positions is next for all rows of the slots, with their positions in the table in k.
+func (s *keySearch) positions(p, k []int32) (n int) {
+	i := s.row
+	for ; i < len(s.from) && n < len(p); i++ {
+		row, from, count := s.rows[i], int32(s.from[i]), int(s.to[i]-s.from[i])
+		// Most slots have few rows, and the end of a loop over them would be mispredicted.
+		rows, at := (*[slack]int32)(p[n:n+slack]), (*[slack]int32)(k[n:n+slack])
+		rows[0], rows[1], rows[2], rows[3] = row, row, row, row
+		at[0], at[1], at[2], at[3] = from, from+1, from+2, from+3
+		fit := min(count, len(p)-n)
+		for c := slack; c < fit; c++ {
+			p[n+c], k[n+c] = row, from+int32(c)
+		}
+		if n += fit; fit < count {
+			s.from[i] += uint32(fit)
+			break
 		}
 	}
-	return true
+	s.row = i
+	return n
 }

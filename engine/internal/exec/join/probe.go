@@ -66,7 +66,7 @@ func (p *Prober) probe(b *vector.Batch) error {
 	clear(p.null)
 	p.between.probe, p.between.next = b, 0
 	for {
-		p.p, p.k = key.Resize(p.p, vector.Size), key.Resize(p.k, vector.Size)
+		p.p, p.k = key.Resize(p.p, vector.Size+slack)[:vector.Size], key.Resize(p.k, vector.Size+slack)[:vector.Size]
 		n := p.search.next(p.p, p.k)
 		if n == 0 {
 			break

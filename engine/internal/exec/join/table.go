@@ -16,14 +16,6 @@ type table struct {
 	rows  []int32  // by position; nil if every row is at the position of its number
 }
 
-// row returns the row at a position.
-func (t *table) row(at uint32) int32 {
-	if t.rows == nil {
-		return int32(at)
-	}
-	return t.rows[at]
-}
-
 // noSlot is the slot of rows that match nothing.
 const noSlot = ^uint32(0)
 

@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // newUnique returns the index for unique keys: by slot, the number of its row plus 1, or 0 for an
@@ -55,11 +56,17 @@ func (s *uniqueSearch) next(p, k []int32) int {
 	// One loop for both steps would be slower: each read would wait for the one before.
 	n, unique := 0, s.unique
 	p, k = p[:len(s.slots)], k[:len(s.slots)]
-	for i, slot := range s.slots {
-		k[i] = unique[slot] - 1
+	if s.direct {
+		kernel.Convert(k, s.slots)
+	} else {
+		for i, slot := range s.slots {
+			k[i] = unique[slot] - 1
+		}
 	}
-	for n < len(k) && k[n] >= 0 {
-		n++
+	if len(k) > 0 {
+		if least, _ := kernel.MinMax(k); least >= 0 {
+			n = len(k)
+		}
 	}
 	copy(p, each[:n])
 	for i := n; i < len(k); i++ {
