@@ -1,8 +1,11 @@
 package eval
 
 import (
+	"bytes"
+	"strings"
 	"sync"
 	"sync/atomic"
+	"unsafe"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
@@ -15,7 +18,7 @@ import (
 // all are done. That completes a useful dictionary soon, and a query that reads few rows, or is
 // cancelled, loses little. A dictionary of up to smallDict strings is computed at once.
 const (
-	stringsPerRow = 4
+	stringsPerRow = 16
 	smallDict     = vector.Size
 )
 
@@ -42,7 +45,7 @@ func (d *dictValues) of(dict *column.Dict, b *vector.Batch) *dictValue {
 	}
 	v := &dictValue{dict: dict, room: vector.RoomLike(b, maxDictBytes)}
 	if len(d.list) >= maxDicts {
-		d.list[0].evict()
+		d.list[0].fail() // a file may have a dictionary in each chunk
 		d.list = d.list[1:]
 	}
 	d.list = append(d.list, v)
@@ -52,133 +55,140 @@ func (d *dictValues) of(dict *column.Dict, b *vector.Batch) *dictValue {
 // dictValue has the values of an expression for the strings of one dictionary. The workers that
 // need them compute them in steps, and evaluate rows until all values are there.
 type dictValue struct {
-	dict   *column.Dict
-	done   atomic.Pointer[vector.Vec] // row i is for code i, the last one for NULL
-	failed atomic.Bool                // no more are computed: a string gives an error, or d is evicted
+	dict    *column.Dict
+	done    atomic.Pointer[vector.Vec] // row i is for code i, the last one for NULL
+	failed  atomic.Bool                // no more are computed: a string gives an error, or d is evicted
+	claimed atomic.Int64               // strings that workers have begun to compute
+	whole   sync.Mutex                 // held by a worker that computes all strings
 	// lossy says for each row of done whether it has a loss to report. It is nil if none has, and
 	// does not change once done is set.
 	lossy []bool
 
-	mu    sync.Mutex   // protects the fields below
-	room  *vector.Room // for the computed strings
-	next  int
-	vals  vector.Vec
-	codes map[string]uint32 // of STRING results
-	strs  []string
+	mu     sync.Mutex   // protects the fields below
+	room   *vector.Room // for strs
+	stored int          // number of values in vals
+	vals   vector.Vec
+	codes  map[string]uint32 // of STRING results
+	strs   []string
 }
 
-// evict returns the memory of d to the budget. A file may have a dictionary in each chunk.
-func (d *dictValue) evict() {
+// fail gives up, and returns the memory of d to the budget. Values that are done stay.
+func (d *dictValue) fail() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.failed.Store(true)
+	d.codes, d.strs = nil, nil
 	d.room.Free()
 }
 
 // get returns the values, or nil if they are not all there yet. It uses the node by to compute some
-// of them, for a batch with this number of rows.
-func (d *dictValue) get(by *dictNode, rows int) *vector.Vec {
+// of them, in proportion to the rows of b.
+func (d *dictValue) get(by *dictNode, b *vector.Batch) *vector.Vec {
 	if v := d.done.Load(); v != nil || d.failed.Load() {
 		return v
 	}
-	step := stringsPerRow * rows
-	if d.dict.Len() <= max(step, smallDict) {
-		d.mu.Lock()
-		step = d.dict.Len()
-	} else if !d.mu.TryLock() {
-		return nil // another worker is computing them
+	step, all := max(stringsPerRow*b.Len(), 1), d.dict.Len()
+	if all <= max(step/4, smallDict) {
+		d.whole.Lock()
+		defer d.whole.Unlock()
+		step = all + 1
 	}
-	defer d.mu.Unlock()
-	if v := d.done.Load(); v != nil || d.failed.Load() {
-		return v
-	}
-	for end := min(d.next+step, d.dict.Len()); d.next < end; d.next += len(by.entries) {
-		by.entries = grow(by.entries, min(vector.Size, end-d.next))
+	hi := int(d.claimed.Add(int64(step)))
+	for lo := hi - step; lo < min(hi, all) && !d.failed.Load(); lo += len(by.entries) {
+		by.entries = grow(by.entries, min(vector.Size, min(hi, all)-lo))
 		for i := range by.entries {
-			by.entries[i] = d.dict.Value(uint32(d.next + i))
+			by.entries[i] = d.dict.Value(uint32(lo + i))
 		}
-		if !d.compute(by, by.entries, false) {
-			return nil
-		}
+		d.compute(by, b, lo, by.entries)
 	}
-	if d.next < d.dict.Len() || !d.compute(by, []string{""}, true) {
-		return nil
+	if hi-step <= all && all < hi {
+		d.compute(by, b, all, []string{""})
 	}
-	if d.vals.Type == column.String {
-		d.vals.Dict = column.NewDict(d.strs)
-	}
-	d.codes = nil
-	d.done.Store(&d.vals)
-	return &d.vals
+	return d.done.Load()
 }
 
-// compute appends the values for the next strings, and reports whether that was possible.
-func (d *dictValue) compute(by *dictNode, strs []string, null bool) bool {
-	if !d.add(by.compute(strs, null)) {
-		return false
+// compute stores the values for some strings, the first of which has a code. That after the last
+// code stands for NULL.
+func (d *dictValue) compute(by *dictNode, b *vector.Batch, code int, strs []string) {
+	room, null := vector.RoomLike(b, maxDictBytes), code == d.dict.Len()
+	defer room.Free()
+	by.batch.Stop, by.batch.Losses = b.Stop, &by.probe
+	by.batch.Within(room)
+	v, err := by.compute(strs, null)
+	if lost := by.probe.Take() != nil; err == nil {
+		var lossy []bool
+		if lost {
+			v, lossy = v.Clone(), make([]bool, len(strs))
+		}
+		for i := range lossy {
+			_, err := by.compute(strs[i:i+1], null)
+			lossy[i] = by.probe.Take() != nil || err != nil
+		}
+		err = d.store(code, v, lossy)
 	}
-	if by.probe.Take() == nil {
-		return true
-	}
-	if d.lossy == nil {
-		d.lossy = make([]bool, d.dict.Len()+1)
-	}
-	for i := range strs {
-		_, err := by.compute(strs[i:i+1], null)
-		d.lossy[d.next+i] = by.probe.Take() != nil || err != nil
-	}
-	return true
-}
-
-// add appends computed values. If err is not nil, it gives up and returns false.
-func (d *dictValue) add(v *vector.Vec, err error) bool {
 	if err != nil {
-		d.failed.Store(true)
-		d.vals, d.codes, d.strs = vector.Vec{}, nil, nil
-		d.room.Free()
-		return false
+		d.fail()
 	}
-	old := d.vals.Null
-	if v.Null != nil || old != nil {
-		if old == nil {
-			old = make([]bool, d.next, d.dict.Len()+1)
-		}
-		if v.Null != nil {
-			old = append(old, v.Null...)
-		} else {
-			old = append(old, make([]bool, v.Len())...)
-		}
-		d.vals.Null = old
+}
+
+// store sets the values from a code on to v. lossy may be nil.
+func (d *dictValue) store(code int, v *vector.Vec, lossy []bool) (err error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	n := d.dict.Len() + 1
+	if d.failed.Load() {
+		return nil
 	}
 	switch d.vals.Type = v.Type; v.Type {
 	case column.Bool:
-		d.vals.Bool = append(d.vals.Bool, v.Bool...)
+		place(&d.vals.Bool, n, code, v.Bool)
 	case column.Int:
-		d.vals.Int = append(d.vals.Int, v.Int...)
+		place(&d.vals.Int, n, code, v.Int)
 	case column.Float:
-		d.vals.Float = append(d.vals.Float, v.Float...)
+		place(&d.vals.Float, n, code, v.Float)
 	case column.String:
-		d.addStrings(v)
+		d.vals.Code = grow(d.vals.Code, n)
+		if err := d.storeStrings(d.vals.Code[code:], v); err != nil {
+			return err
+		}
 	}
-	return true
+	place(&d.vals.Null, n, code, v.Null)
+	place(&d.lossy, n, code, lossy)
+	if d.stored += v.Len(); d.stored == n {
+		if v.Type == column.String {
+			d.vals.Dict, d.codes = column.NewDict(d.strs), nil
+		}
+		d.done.Store(&d.vals)
+	}
+	return nil
 }
 
-func (d *dictValue) addStrings(v *vector.Vec) {
+// place copies some values to a position in all, which gets n values if it has none yet.
+func place[T any](all *[]T, n, at int, some []T) {
+	if len(some) > 0 {
+		*all = grow(*all, n)
+		copy((*all)[at:], some)
+	}
+}
+
+// storeStrings sets codes to those of the strings of v, and retains copies of the new ones.
+func (d *dictValue) storeStrings(codes []uint32, v *vector.Vec) error {
 	if d.codes == nil {
 		d.codes = map[string]uint32{}
 	}
+	added := 0
 	for i, s := range v.Strings() {
 		if v.IsNull(i) {
 			s = "" // NULL rows have a code, too
 		}
 		c, ok := d.codes[s]
 		if !ok {
-			c = uint32(len(d.strs))
-			d.codes[s] = c
-			d.strs = append(d.strs, s)
+			c, s, added = uint32(len(d.strs)), strings.Clone(s), added+len(s)
+			d.codes[s], d.strs = c, append(d.strs, s)
 		}
-		d.vals.Code = append(d.vals.Code, c)
+		codes[i] = c
 	}
+	return d.room.Take(added)
 }
 
 // dictNode is an expression over one STRING column. If the column has a dictionary, the result is
@@ -220,9 +230,7 @@ func (n *dictNode) lookup(d *column.Dict, b *vector.Batch) *vector.Vec {
 	if n.last == nil || n.last.dict != d {
 		n.last = n.values.of(d, b)
 	}
-	n.batch.Stop, n.batch.Losses = b.Stop, &n.probe
-	n.batch.Within(n.last.room)
-	return n.last.get(n, b.Len())
+	return n.last.get(n, b)
 }
 
 func (n *dictNode) compute(strs []string, null bool) (*vector.Vec, error) {
@@ -331,12 +339,9 @@ type codeRun struct {
 	count       int
 }
 
-func (r *codeRun) add(c uint32) {
-	if r.count == 0 {
-		r.first = c
-	}
-	r.last = c
-	r.count++
+// runOf returns the codes for which table has the value x.
+func runOf(table []uint8, x uint8) codeRun {
+	return codeRun{uint32(bytes.IndexByte(table, x)), uint32(bytes.LastIndexByte(table, x)), bytes.Count(table, []byte{x})}
 }
 
 func (r *codeRun) consecutive() bool { return r.count > 0 && int(r.last-r.first)+1 == r.count }
@@ -368,13 +373,15 @@ func (k *dictMask) ready(b *vector.Batch) bool {
 func (k *dictMask) fill(vals *vector.Vec) {
 	k.vals, k.n = vals, len(vals.Bool)-1
 	k.table = grow(k.table, max(k.n, 256))
-	clear(k.table)
-	k.runs = [2]codeRun{}
-	for c, t := range vals.Bool[:k.n] {
-		meets := t != k.negate && !vals.IsNull(c)
-		k.table[c] = uint8(bit64(meets))
-		k.runs[k.table[c]].add(uint32(c))
+	clear(k.table[k.n:])
+	table := k.table[:copy(k.table, unsafe.Slice((*uint8)(unsafe.Pointer(&vals.Bool[0])), k.n))]
+	for c := 0; k.negate && c < len(table); c++ {
+		table[c] ^= 1
 	}
+	for c := 0; c < min(len(vals.Null), len(table)); c++ {
+		table[c] &^= uint8(bit64(vals.Null[c]))
+	}
+	k.runs = [2]codeRun{runOf(table, 0), runOf(table, 1)}
 	k.nullTrue = vals.Bool[k.n] != k.negate && !vals.IsNull(k.n)
 }
 

@@ -76,7 +76,7 @@ var testStrings = []string{"", "a", "b", "abc", "äöü", "12", "-3.5", "2024-02
 // dictArray returns an array of codes. The dictionary has strings that no row has, after the others
 // or before them.
 func dictArray(layout column.Layout, strs []string, valid []bool) *column.Array {
-	n := map[column.Layout]int{column.Code8: 0, column.Code16: 1000, column.Code32: 2 * stringsPerRow * vector.Size}[layout]
+	n := map[column.Layout]int{column.Code8: 0, column.Code16: 1000, column.Code32: 2 * smallDict}[layout]
 	all := make([]string, 0, n+len(testStrings))
 	for i := range n {
 		all = append(all, "unused "+strconv.Itoa(i))

@@ -53,8 +53,8 @@ func RoomLike(b *Batch, n int) *Room {
 	return r
 }
 
-// take takes n bytes, or returns ErrRoom.
-func (r *Room) take(n int) error {
+// Take takes n bytes, or returns ErrRoom.
+func (r *Room) Take(n int) error {
 	if r.left -= n; r.left >= 0 {
 		return nil
 	}
@@ -152,7 +152,7 @@ func (v *Vec) Take(n int) error {
 	if v.room == nil {
 		return nil
 	}
-	return v.room.take(n)
+	return v.room.Take(n)
 }
 
 // For prepares v to be computed for b from args.
