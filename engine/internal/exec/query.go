@@ -9,6 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/exec/group"
 	"github.com/eau2db/eau2/engine/internal/exec/join"
 	"github.com/eau2db/eau2/engine/internal/loss"
@@ -85,9 +86,9 @@ func (q *query) feed(n plan.Node, s sink) error {
 	case *plan.Values:
 		return q.run(n, &values{fields: n.Columns, rows: n.Rows}, s)
 	case *plan.Filter:
-		return q.feed(n.Input, q.observe(n.Input, n, &filterSink{n.Cond, q.opt.Memory, s}))
+		return q.feed(n.Input, q.observe(n.Input, n, &filterSink{eval.Prepare(n.Cond), q.opt.Memory, s}))
 	case *plan.Project:
-		return q.feed(n.Input, q.observe(n.Input, n, &projectSink{n.Exprs, q.opt.Memory, s}))
+		return q.feed(n.Input, q.observe(n.Input, n, newProject(n.Exprs, q.opt.Memory, s)))
 	case *plan.FlatMap:
 		return q.feed(n.Input, q.observe(n.Input, n, &flatSink{node: n, down: s}))
 	case *plan.Limit:

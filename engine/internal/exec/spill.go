@@ -389,7 +389,7 @@ func (p *spiller) writeRows(q *query, rows *spool.Spool, in plan.Node, keys []pl
 		}
 	}
 	if len(columns) > width {
-		s = &projectSink{columns, q.opt.Memory, s}
+		s = newProject(columns, q.opt.Memory, s)
 	}
 	err := q.feed(in, q.observe(in, p.node, s))
 	for w := 0; w < len(workers) && err == nil; w++ {

@@ -78,7 +78,7 @@ func (p *spiller) splitters(in plan.Node, keys []plan.SortKey) (splitters [][]co
 	})
 	err = p.isolated(func(q *query) error {
 		q.opt.Stats, q.opt.Rows = nil, nil
-		return q.feed(in, &projectSink{plan.Exprs(p.node), q.opt.Memory, take})
+		return q.feed(in, newProject(plan.Exprs(p.node), q.opt.Memory, take))
 	})
 	slices.SortFunc(sample, func(a, b []column.Value) int { return compareKeys(keys, func(k int) column.Value { return a[k] }, b) })
 	for i := 1; i < p.parts && sample != nil; i++ {

@@ -14,14 +14,14 @@ import (
 
 // filterSink passes on the rows for which cond is true.
 type filterSink struct {
-	cond   plan.Expr
+	cond   *eval.Program
 	memory *Memory
 	down   sink
 }
 
 func (f *filterSink) worker(w int) (sinkWorker, error) {
 	down, err := f.down.worker(w)
-	fw := &filterWorker{sinkWorker: down, cond: eval.New(f.cond)}
+	fw := &filterWorker{sinkWorker: down, cond: f.cond.New()}
 	fw.room = vector.NewRoom(f.memory, fw.run)
 	return fw, err
 }
@@ -47,9 +47,20 @@ func (f *filterWorker) run(b *vector.Batch) error {
 
 // projectSink computes columns.
 type projectSink struct {
-	exprs  []plan.Expr
-	memory *Memory
-	down   sink
+	exprs    []plan.Expr
+	programs []*eval.Program // nil for a plain column
+	memory   *Memory
+	down     sink
+}
+
+func newProject(exprs []plan.Expr, memory *Memory, down sink) *projectSink {
+	p := &projectSink{exprs, make([]*eval.Program, len(exprs)), memory, down}
+	for i, e := range exprs {
+		if _, plain := e.(*plan.Column); !plain {
+			p.programs[i] = eval.Prepare(e)
+		}
+	}
+	return p
 }
 
 func (p *projectSink) worker(w int) (sinkWorker, error) {
@@ -59,7 +70,7 @@ func (p *projectSink) worker(w int) (sinkWorker, error) {
 		if c, ok := e.(*plan.Column); ok {
 			pw.from[i] = c.Index
 		} else {
-			pw.exprs[i] = eval.New(e)
+			pw.exprs[i] = p.programs[i].New()
 		}
 	}
 	pw.room = vector.NewRoom(p.memory, pw.run)

@@ -13,7 +13,7 @@ import (
 func (q *query) window(n *plan.Window, s sink) error {
 	return q.blocking(n, s, func(m *Memory) (breaker, error) {
 		w, columns := window.New(n, q.threads, m)
-		return windowed{&projectSink{columns, q.opt.Memory, eachSink(w.Keep)}, w}, nil
+		return windowed{newProject(columns, q.opt.Memory, eachSink(w.Keep)), w}, nil
 	})
 }
 
