@@ -75,3 +75,6 @@ func digitsBlocks(variant int, n int, dst *byte, m *byte, low *byte, high *byte,
 
 //go:noescape
 func decimalsBlocks(variant int, n int, dst *byte, m *byte, whole *byte, fraction *byte, wholeDigits *byte, fractDigits *byte, scale *byte)
+
+//go:noescape
+func snappyBlocks(first *byte, dst *byte, dstEnd *byte, src *byte, srcEnd *byte, tables *byte) (written int, read int)

@@ -5549,3 +5549,97 @@ variant32_loop:
 	JLT        variant32_word
 	VZEROUPPER
 	RET
+
+// func snappyBlocks(first *byte, dst *byte, dstEnd *byte, src *byte, srcEnd *byte, tables *byte) (written int, read int)
+// Requires: AVX, AVX2, CMOV
+TEXT ·snappyBlocks(SB), NOSPLIT, $0-64
+	MOVQ first+0(FP), AX
+	MOVQ dst+8(FP), CX
+	MOVQ src+24(FP), DX
+	MOVQ tables+40(FP), BX
+	MOVQ dstEnd+16(FP), SI
+	MOVQ srcEnd+32(FP), DI
+
+start:
+	MOVBLZX (DX), R8
+
+element:
+	CMPQ    DX, DI
+	JCC     end
+	CMPQ    CX, SI
+	JCC     end
+	MOVL    1(DX), R12
+	ANDL    1024(BX)(R8*4), R12
+	ADDL    2048(BX)(R8*4), R12
+	MOVLQSX (BX)(R8*4), R9
+	MOVQ    CX, R10
+	SUBQ    R12, R10
+	CMPQ    R10, AX
+	JLT     end
+	CMPQ    R12, R9
+	JCS     overlap
+	MOVL    R8, R12
+	SHRL    $0x02, R12
+	MOVL    R8, R11
+	INCQ    DX
+	ANDL    $0x03, R11
+	MOVBLZX 1(DX)(R12*1), R12
+	MOVBLZX (DX)(R11*1), R8
+	CMOVQEQ R12, R8
+	CMOVQEQ DX, R10
+	CMOVQEQ R9, R11
+	ADDQ    R11, DX
+	VMOVUPS (R10), Y0
+	VMOVUPS Y0, (CX)
+	ADDQ    R9, CX
+	CMPQ    R9, $0x20
+	JLS     element
+	SUBQ    R9, CX
+	VMOVUPS 32(R10), Y0
+	VMOVUPS Y0, 32(CX)
+	ADDQ    R9, CX
+	JMP     element
+
+overlap:
+	MOVL           R8, R11
+	ANDL           $0x03, R11
+	JEQ            end
+	CMPQ           R11, $0x03
+	SBBQ           $-1, R11
+	MOVBLZX        R9, R9
+	TESTQ          R12, R12
+	JEQ            end
+	CMPQ           R12, $0x10
+	JHI            far
+	SHLQ           $0x06, R12
+	VBROADCASTI128 (R10), Y0
+	VPSHUFB        3072(BX)(R12*1), Y0, Y1
+	VMOVUPS        Y1, (CX)
+	VPSHUFB        3104(BX)(R12*1), Y0, Y0
+	VMOVUPS        Y0, 32(CX)
+	JMP            copied
+
+far:
+	VMOVUPS (R10), X0
+	VMOVUPS X0, (CX)
+	VMOVUPS 16(R10), X0
+	VMOVUPS X0, 16(CX)
+	VMOVUPS 32(R10), X0
+	VMOVUPS X0, 32(CX)
+	VMOVUPS 48(R10), X0
+	VMOVUPS X0, 48(CX)
+
+copied:
+	LEAQ 1(DX)(R11*1), DX
+	ADDQ R9, CX
+	JMP  start
+
+end:
+	MOVQ dst+8(FP), AX
+	SUBQ AX, CX
+	MOVQ src+24(FP), AX
+	SUBQ AX, DX
+	MOVQ CX, written+48(FP)
+	MOVQ DX, read+56(FP)
+	VZEROUPPER
+	RET

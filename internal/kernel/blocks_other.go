@@ -75,3 +75,7 @@ func utf8Blocks(variant int, n int, src *byte, tables *byte) (failed uint64) { p
 func candidatesBlocks(variant int, n int, m *byte, first *byte, middle *byte, last *byte, a uint64, b uint64, c uint64) {
 	panic(noAssembly)
 }
+
+func snappyBlocks(first *byte, dst *byte, dstEnd *byte, src *byte, srcEnd *byte, tables *byte) (written int, read int) {
+	panic(noAssembly)
+}

@@ -1,10 +1,14 @@
 package parquet
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+
+	"github.com/eau2db/eau2/internal/kernel"
+)
 
 // padding is the number of bytes that must be readable after the end of encoded numbers. It lets
-// them be read eight bytes at a time.
-const padding = 8
+// them be read a register at a time.
+const padding = kernel.Padding
 
 // hybrid reads the RLE/bit-packing hybrid encoding: runs of equal numbers, and runs of bit-packed
 // numbers with width bits each.

@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // reader reads the pages of a column chunk. Its memory is used again for the next chunk.
@@ -168,7 +169,7 @@ func (r *reader) data(h pageHeader, dst []byte) ([]byte, error) {
 	dst = resize(dst, len(dst)+h.size)
 	page := dst[len(dst)-h.size:]
 	copy(page, b[:levels])
-	if h.size == levels {
+	if h.size == levels || r.codec == snappyCodec && kernel.Snappy(page[levels:], b[levels:]) {
 		return dst, nil
 	}
 	return dst, r.codec.unpack(page[levels:], b[levels:])

@@ -29,6 +29,7 @@ func main() {
 	reductions()
 	filters()
 	texts()
+	snappy()
 	Generate()
 }
 

@@ -1,0 +1,68 @@
+package kernel
+
+import (
+	"bytes"
+	"math/rand"
+	"slices"
+	"testing"
+
+	"github.com/klauspost/compress/snappy"
+)
+
+// padded returns a copy of b with Padding, and no more.
+func padded(b []byte) []byte { return append(make([]byte, 0, len(b)+Padding), b...) }
+
+// repetitive returns about n bytes with literals and copies of all lengths and offsets.
+func repetitive(r *rand.Rand, n int) (b []byte) {
+	for len(b) < n {
+		for range r.Intn(1 << r.Intn(9)) {
+			b = append(b, byte(r.Intn(256)))
+		}
+		if offset := 1 + r.Intn(1<<r.Intn(16)); offset <= len(b) {
+			for range r.Intn(1 << r.Intn(9)) {
+				b = append(b, b[len(b)-offset])
+			}
+		}
+	}
+	return b
+}
+
+func TestSnappyGivesWhatWasCompressed(t *testing.T) {
+	if !fast {
+		t.Skip("there is only plain Go")
+	}
+	r := rand.New(rand.NewSource(1))
+	for _, n := range append(slices.Repeat([]int{0, 1, 70, 300, 5000}, 40), 3*longest) {
+		want := repetitive(r, n)
+		got := padded(make([]byte, len(want)))
+		if !Snappy(got, padded(snappy.Encode(nil, want))) || !bytes.Equal(got, want) {
+			t.Fatalf("%d bytes differ", len(want))
+		}
+	}
+}
+
+// FuzzSnappy checks that Snappy accepts only what another decoder does, and stays in its slices.
+func FuzzSnappy(f *testing.F) {
+	r := rand.New(rand.NewSource(1))
+	for range 200 {
+		block := snappy.Encode(nil, repetitive(r, 200))
+		block[r.Intn(len(block))] = byte(r.Intn(256))
+		f.Add(block)
+	}
+	f.Fuzz(func(t *testing.T, block []byte) {
+		n, err := snappy.DecodedLen(block)
+		if err != nil || n > 1<<20 {
+			return
+		}
+		const guard = 100
+		all := make([]byte, guard+n+Padding+guard)
+		got := all[guard : guard+n : guard+n+Padding]
+		ok := Snappy(got, padded(block))
+		if want, err := snappy.Decode(nil, block); ok && (err != nil || !bytes.Equal(got, want)) {
+			t.Errorf("%q, not %q, %v", got, want, err)
+		}
+		if slices.Max(all[:guard])|slices.Max(all[len(all)-guard:]) != 0 {
+			t.Error("it wrote outside of its slice")
+		}
+	})
+}
