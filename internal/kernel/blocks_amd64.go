@@ -78,3 +78,9 @@ func decimalsBlocks(variant int, n int, dst *byte, m *byte, whole *byte, fractio
 
 //go:noescape
 func snappyBlocks(first *byte, dst *byte, dstEnd *byte, src *byte, srcEnd *byte, tables *byte) (written int, read int)
+
+//go:noescape
+func concatBlocks(variant int, n int, dst *byte, off *byte, src *byte, start *byte, end *byte, at int)
+
+//go:noescape
+func unpackBlocks(n int, dst *byte, src *byte, table *byte, size int, half int, mask uint64)

@@ -5643,3 +5643,181 @@ end:
 	MOVQ DX, read+56(FP)
 	VZEROUPPER
 	RET
+
+// func concatBlocks(variant int, n int, dst *byte, off *byte, src *byte, start *byte, end *byte, at int)
+// Requires: AVX, AVX512F
+TEXT ·concatBlocks(SB), NOSPLIT, $0-64
+	MOVQ variant+0(FP), AX
+	CMPQ AX, $0x00000000
+	JEQ  variant0
+	CMPQ AX, $0x00000020
+	JEQ  variant32
+	CMPQ AX, $0x00000040
+	JEQ  variant64
+	CMPQ AX, $0x00000060
+	JEQ  variant96
+	UD2
+
+variant0:
+	XORQ AX, AX
+	MOVQ dst+16(FP), CX
+	MOVQ src+32(FP), DX
+	MOVQ at+56(FP), BX
+	MOVQ off+24(FP), SI
+	MOVQ start+40(FP), DI
+	MOVQ end+48(FP), R8
+	MOVQ n+8(FP), R9
+
+variant0_loop:
+	MOVL (DI)(AX*4), R10
+	MOVL (R8)(AX*4), R11
+	LEAQ (CX)(BX*1), R12
+	SUBQ R10, BX
+	ADDQ R11, BX
+	MOVL BX, (SI)(AX*4)
+
+variant0_step:
+	VMOVUPS (DX)(R10*1), Y0
+	VMOVUPS Y0, (R12)
+	VMOVUPS 32(DX)(R10*1), Y0
+	VMOVUPS Y0, 32(R12)
+	ADDQ    $0x00000040, R12
+	ADDQ    $0x00000040, R10
+	CMPQ    R10, R11
+	JLT     variant0_step
+	ADDQ    $0x00000001, AX
+	CMPQ    AX, R9
+	JLT     variant0_loop
+	VZEROUPPER
+	RET
+
+variant32:
+	XORQ AX, AX
+	MOVQ dst+16(FP), CX
+	MOVQ src+32(FP), DX
+	MOVQ at+56(FP), BX
+	MOVQ off+24(FP), SI
+	MOVQ start+40(FP), DI
+	MOVQ end+48(FP), R8
+	MOVQ n+8(FP), R9
+
+variant32_loop:
+	MOVL (DI)(AX*4), R10
+	MOVL (R8)(AX*4), R11
+	LEAQ (CX)(BX*1), R12
+	SUBQ R10, BX
+	ADDQ R11, BX
+	MOVL BX, (SI)(AX*4)
+
+variant32_step:
+	VMOVUPS (DX)(R10*1), Z0
+	VMOVUPS Z0, (R12)
+	ADDQ    $0x00000040, R12
+	ADDQ    $0x00000040, R10
+	CMPQ    R10, R11
+	JLT     variant32_step
+	ADDQ    $0x00000001, AX
+	CMPQ    AX, R9
+	JLT     variant32_loop
+	VZEROUPPER
+	RET
+
+variant64:
+	XORQ AX, AX
+	MOVQ dst+16(FP), CX
+	MOVQ src+32(FP), DX
+	MOVQ at+56(FP), BX
+	MOVQ off+24(FP), SI
+	MOVQ start+40(FP), DI
+	MOVQ end+48(FP), R8
+	MOVQ n+8(FP), R9
+
+variant64_loop:
+	MOVL (DI)(AX*4), R10
+	MOVL (R8)(AX*4), R11
+	LEAQ (CX)(BX*1), R12
+	SUBQ R10, BX
+	ADDQ R11, BX
+	MOVL BX, (SI)(AX*4)
+
+variant64_step:
+	VMOVUPS (DX)(R10*1), Y0
+	VMOVUPS Y0, (R12)
+	VMOVUPS 32(DX)(R10*1), Y0
+	VMOVUPS Y0, 32(R12)
+	VMOVUPS 64(DX)(R10*1), Y0
+	VMOVUPS Y0, 64(R12)
+	VMOVUPS 96(DX)(R10*1), Y0
+	VMOVUPS Y0, 96(R12)
+	ADDQ    $0x00000080, R12
+	ADDQ    $0x00000080, R10
+	CMPQ    R10, R11
+	JLT     variant64_step
+	ADDQ    $0x00000001, AX
+	CMPQ    AX, R9
+	JLT     variant64_loop
+	VZEROUPPER
+	RET
+
+variant96:
+	XORQ AX, AX
+	MOVQ dst+16(FP), CX
+	MOVQ src+32(FP), DX
+	MOVQ at+56(FP), BX
+	MOVQ off+24(FP), SI
+	MOVQ start+40(FP), DI
+	MOVQ end+48(FP), R8
+	MOVQ n+8(FP), R9
+
+variant96_loop:
+	MOVL (DI)(AX*4), R10
+	MOVL (R8)(AX*4), R11
+	LEAQ (CX)(BX*1), R12
+	SUBQ R10, BX
+	ADDQ R11, BX
+	MOVL BX, (SI)(AX*4)
+
+variant96_step:
+	VMOVUPS (DX)(R10*1), Z0
+	VMOVUPS Z0, (R12)
+	VMOVUPS 64(DX)(R10*1), Z0
+	VMOVUPS Z0, 64(R12)
+	ADDQ    $0x00000080, R12
+	ADDQ    $0x00000080, R10
+	CMPQ    R10, R11
+	JLT     variant96_step
+	ADDQ    $0x00000001, AX
+	CMPQ    AX, R9
+	JLT     variant96_loop
+	VZEROUPPER
+	RET
+
+// func unpackBlocks(n int, dst *byte, src *byte, table *byte, size int, half int, mask uint64)
+// Requires: AVX, AVX2
+TEXT ·unpackBlocks(SB), NOSPLIT, $0-56
+	MOVQ         dst+8(FP), CX
+	MOVQ         src+16(FP), DX
+	MOVQ         table+24(FP), AX
+	MOVQ         size+32(FP), BX
+	MOVQ         half+40(FP), SI
+	MOVQ         mask+48(FP), DI
+	VMOVQ        DI, X0
+	VPBROADCASTD X0, Y0
+	VMOVUPS      (AX), Y1
+	VMOVUPS      32(AX), Y2
+	XORQ         AX, AX
+	MOVQ         n+0(FP), DI
+
+unpack_loop:
+	VMOVUPS     (DX), X3
+	VINSERTI128 $0x01, (DX)(SI*1), Y3, Y3
+	VPSHUFB     Y1, Y3, Y4
+	VPSRLVD     Y2, Y4, Y4
+	VPAND       Y0, Y4, Y4
+	VMOVUPS     Y4, (CX)(AX*4)
+	ADDQ        BX, DX
+	ADDQ        $0x00000008, AX
+	CMPQ        AX, DI
+	JLT         unpack_loop
+	VZEROUPPER
+	RET

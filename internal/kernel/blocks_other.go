@@ -79,3 +79,11 @@ func candidatesBlocks(variant int, n int, m *byte, first *byte, middle *byte, la
 func snappyBlocks(first *byte, dst *byte, dstEnd *byte, src *byte, srcEnd *byte, tables *byte) (written int, read int) {
 	panic(noAssembly)
 }
+
+func concatBlocks(variant int, n int, dst *byte, off *byte, src *byte, start *byte, end *byte, at int) {
+	panic(noAssembly)
+}
+
+func unpackBlocks(n int, dst *byte, src *byte, table *byte, size int, half int, mask uint64) {
+	panic(noAssembly)
+}

@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"math"
 	"math/big"
+	"slices"
 	"strconv"
 
 	"github.com/eau2db/eau2/engine/internal/typetext"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // errOverflow is the error for a uint64 that overflows an INT, in a column that should have none.
@@ -107,8 +109,21 @@ func (v *values) intervals() {
 // decimals makes numbers of integers, which are stored as such or as big-endian bytes.
 func (v *values) decimals(scale int) {
 	v.floats = grow(v.floats[:0], len(v.ints)+len(v.start))
-	for _, x := range v.ints {
-		v.floats = append(v.floats, scaled(x, scale))
+	var by [512]float64
+	for i := range by[:min(len(by), len(v.ints))] {
+		by[i] = math.Pow10(scale)
+	}
+	for ints := range slices.Chunk(v.ints, len(by)) {
+		if lo, hi := kernel.MinMax(ints); isExact(lo, scale) && isExact(hi, scale) {
+			n := len(v.floats)
+			v.floats = v.floats[:n+len(ints)]
+			kernel.Convert(v.floats[n:], ints)
+			kernel.DivFloats(v.floats[n:], v.floats[n:], by[:])
+			continue
+		}
+		for _, x := range ints {
+			v.floats = append(v.floats, scaled(x, scale))
+		}
 	}
 	for i := range v.start {
 		b := v.text[v.start[i]:v.end[i]]
@@ -132,10 +147,12 @@ func (v *values) decimals(scale int) {
 	}
 }
 
+// isExact reports whether x and 10^scale are FLOATs.
+func isExact(x int64, scale int) bool { return x >= -1<<53 && x <= 1<<53 && scale <= 22 }
+
 // scaled returns the FLOAT that is nearest to x / 10^scale.
 func scaled(x int64, scale int) float64 {
-	const exact = 1 << 53 // a FLOAT has all integers up to here, and all powers of ten up to 10^22
-	if x >= -exact && x <= exact && scale <= 22 {
+	if isExact(x, scale) {
 		return float64(x) / math.Pow10(scale)
 	}
 	f, _ := strconv.ParseFloat(strconv.FormatInt(x, 10)+"e-"+strconv.Itoa(scale), 64)

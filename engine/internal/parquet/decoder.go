@@ -229,7 +229,7 @@ func pickValues(picks, levels []uint32) []uint32 {
 func (d *Decoder) padDefs(nulls bool) {
 	if n := len(d.defs); nulls {
 		d.defs = resize(d.defs, d.n)
-		kernel.Affine32(d.defs[n:], d.defs[n:], 0, 1)
+		fill(d.defs[n:], 1)
 	}
 }
 
@@ -270,10 +270,7 @@ func (v *values) appendStrings(off []int32, text []byte) ([]int32, []byte) {
 		panic(column.ErrTooMuchText)
 	}
 	off, text = resize(off, n+len(v.start)), resize(text, at+size)
-	for i, lo := range v.start {
-		at += copy(text[at:], v.text[lo:v.end[i]])
-		off[n+i] = int32(at)
-	}
+	kernel.Concat(text, at, off[n:], v.text, v.start, v.end)
 	return off, text
 }
 

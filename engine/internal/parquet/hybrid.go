@@ -36,8 +36,8 @@ func (h *hybrid) run() bool {
 		h.bit = 0
 		// The last run may be cut off after the last number that is needed.
 		h.left = 8 * int(head>>1)
-		if h.width > 0 {
-			h.left = min(h.left, 8*len(h.b)/int(h.width))
+		if h.left*int(h.width) > 8*len(h.b) {
+			h.left = 8 * len(h.b) / int(h.width)
 		}
 		return h.left > 0
 	}
@@ -75,12 +75,10 @@ func (h *hybrid) read(dst []uint32) bool {
 		}
 		m := min(len(dst), h.left)
 		if h.bitPacked {
-			unpack(dst[:m], h.b, h.bit, h.width)
+			kernel.Unpack(dst[:m], h.b, h.bit, int(h.width))
 			h.bit += m * int(h.width)
 		} else {
-			for i := range dst[:m] {
-				dst[i] = h.value
-			}
+			fill(dst[:m], h.value)
 		}
 		h.left -= m
 		dst = dst[m:]
@@ -96,26 +94,17 @@ func (h *hybrid) equal(n int, v uint32) int {
 	return min(n, h.left)
 }
 
-// unpack sets dst to the numbers of width bits each that begin at a bit of b.
-func unpack(dst []uint32, b []byte, bit int, width uint) {
-	mask := uint64(1)<<width - 1
-	if width <= 8 && bit%8 == 0 { // eight numbers fit in one word
-		at, next := bit/8, width&63
-		for len(dst) >= 8 {
-			w := binary.LittleEndian.Uint64(b[at : at+8])
-			v := w >> (4 * next & 63)
-			d := (*[8]uint32)(dst)
-			d[0], d[4] = uint32(w&mask), uint32(v&mask)
-			d[1], d[5] = uint32(w>>next&mask), uint32(v>>next&mask)
-			d[2], d[6] = uint32(w>>(2*next&63)&mask), uint32(v>>(2*next&63)&mask)
-			d[3], d[7] = uint32(w>>(3*next&63)&mask), uint32(v>>(3*next&63)&mask)
-			dst, at = dst[8:], at+int(width)
+// fill sets all of dst to v.
+func fill(dst []uint32, v uint32) {
+	if len(dst) < 8 {
+		for i := range dst {
+			dst[i] = v
 		}
-		bit = 8 * at
+		return
 	}
-	for i := range dst {
-		at := bit >> 3
-		dst[i] = uint32(binary.LittleEndian.Uint64(b[at:at+8]) >> (bit & 7) & mask)
-		bit += int(width)
+	eight := [8]uint32{v, v, v, v, v, v, v, v}
+	for i := 8; i < len(dst); i += 8 {
+		*(*[8]uint32)(dst[i-8:]) = eight
 	}
+	*(*[8]uint32)(dst[len(dst)-8:]) = eight
 }

@@ -30,6 +30,7 @@ func main() {
 	filters()
 	texts()
 	snappy()
+	unpacking()
 	Generate()
 }
 
