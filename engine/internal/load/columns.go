@@ -33,6 +33,7 @@ type fileColumn struct {
 	typ      column.Type
 	dict     *column.DictBuilder // nil unless the column has strings
 	builders sync.Pool
+	slabs    *slabs   // of all columns
 	asked    sync.Map // the chunks of which some rows were read
 
 	latestMu sync.Mutex   // guards latest; locked before the others
@@ -117,8 +118,9 @@ func (f *ColumnFile) HasCache() bool { return f.cachedBytes.Load() > 0 }
 
 // Evict evicts all columns. Queries can go on using those that they have.
 func (f *ColumnFile) Evict() {
+	memory := new(slabs)
 	for i, field := range f.Fields() {
-		c := &fileColumn{typ: field.Type, chunks: map[int]*column.Array{}}
+		c := &fileColumn{typ: field.Type, slabs: memory, chunks: map[int]*column.Array{}}
 		if c.typ == column.String {
 			c.dict = column.NewDictBuilder(column.ChunkRows) // a larger one is worthwhile for few queries
 			c.dict.Ask(func(n int64) error { return f.reserve(c, n) })
@@ -157,7 +159,9 @@ func (f *ColumnFile) cache(c *fileColumn, chunk int, a *column.Array) *column.Ar
 	if f.reserve(c, size) != nil {
 		return a
 	}
-	a = a.Owned()
+	if a.Reused {
+		a = copyTo(c.slabs.take(wordsOf(a)), a)
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !c.evicted {

@@ -3,6 +3,8 @@ package load
 import (
 	"context"
 	"fmt"
+	"sync"
+	"unsafe"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/parquet"
@@ -89,4 +91,47 @@ func (r *fileCursor) decode(ctx context.Context, c *fileColumn, chunk, col int, 
 	a.Transient = true
 	c.builders.Put(b)
 	return a, nil
+}
+
+// slabs hands out memory in huge pages, which cost much less to touch first than small ones.
+type slabs struct {
+	mu    sync.Mutex
+	free  []uint64
+	taken int
+}
+
+func (s *slabs) take(words int) []uint64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if words > len(s.free) {
+		size := min(s.taken, 2<<20)
+		if s.taken += max(size, words); words > size/4 {
+			return column.MakeHuge[uint64](words)
+		}
+		s.free = column.MakeHuge[uint64](size)
+	}
+	part := s.free[:words]
+	s.free = s.free[words:]
+	return part
+}
+
+// wordsOf returns the memory that copyTo needs for a decoded array, which has up to three slices.
+func wordsOf(a *column.Array) int { return int(a.Size()/8) + 4 }
+
+// copyTo returns a copy of a in the memory of to.
+func copyTo(to []uint64, a *column.Array) *column.Array {
+	r := *a
+	r.Valid, r.Bits, r.F64, r.Off, r.Data = moved(&to, a.Valid), moved(&to, a.Bits), moved(&to, a.F64), moved(&to, a.Off), moved(&to, a.Data)
+	r.I8, r.I16, r.I32, r.I64 = moved(&to, a.I8), moved(&to, a.I16), moved(&to, a.I32), moved(&to, a.I64)
+	r.C8, r.C16, r.C32, r.Reused = moved(&to, a.C8), moved(&to, a.C16), moved(&to, a.C32), false
+	return &r
+}
+
+func moved[T any](to *[]uint64, s []T) []T {
+	if s == nil {
+		return nil
+	}
+	r := unsafe.Slice((*T)(unsafe.Pointer(&(*to)[0])), len(s))
+	*to = (*to)[(copy(r, s)*int(unsafe.Sizeof(s[0]))+7)/8:]
+	return r
 }
