@@ -15,25 +15,26 @@ import (
 
 // frequencies is the state of MODE and HISTOGRAM: the count of each value.
 type frequencies struct {
-	rows   map[column.Value]int64
-	grown  int64 // bytes, since the last call of Grown
+	rows   map[column.Value]*int64 // an assignment would replace the key by a string of the batch
+	grown  int64                   // bytes, since the last call of Grown
 	result func(s *frequencies) (column.Value, error)
 }
 
 func newFrequencies(result func(s *frequencies) (column.Value, error)) func() PortableState {
-	return func() PortableState { return &frequencies{rows: map[column.Value]int64{}, result: result} }
+	return func() PortableState { return &frequencies{rows: map[column.Value]*int64{}, result: result} }
 }
 
 // entrySize is roughly the number of bytes that a map takes for a value, besides its string.
 const entrySize = 128
 
 func (s *frequencies) add(v column.Value, rows int64) {
-	n, known := s.rows[v]
-	if !known {
-		v.Str = strings.Clone(v.Str)
+	n := s.rows[v]
+	if n == nil {
+		n, v.Str = new(int64), strings.Clone(v.Str)
+		s.rows[v] = n
 		s.grown += entrySize + int64(len(v.Str))
 	}
-	s.rows[v] = n + rows
+	*n += rows
 }
 
 func (s *frequencies) Add(args []*vector.Vec, i int) error {
@@ -49,7 +50,7 @@ func (s *frequencies) Grown() int64 {
 
 func (s *frequencies) Merge(other State) {
 	for v, rows := range other.(*frequencies).rows {
-		s.add(v, rows)
+		s.add(v, *rows)
 	}
 }
 
@@ -62,7 +63,7 @@ func (s *frequencies) Result(out *vector.Vec, i int) error {
 func (s *frequencies) AppendBinary(b []byte) ([]byte, error) {
 	b = binary.AppendUvarint(b, uint64(len(s.rows)))
 	for v, rows := range s.rows {
-		b = binary.AppendVarint(appendValue(b, v), rows)
+		b = binary.AppendVarint(appendValue(b, v), *rows)
 	}
 	return b, nil
 }
@@ -81,8 +82,8 @@ func (s *frequencies) mode() (column.Value, error) {
 	var best column.Value
 	most := int64(0)
 	for v, rows := range s.rows {
-		if rows > most || rows == most && v.Compare(best) < 0 {
-			best, most = v, rows
+		if *rows > most || *rows == most && v.Compare(best) < 0 {
+			best, most = v, *rows
 		}
 	}
 	return best, nil
@@ -100,7 +101,7 @@ func (s *frequencies) histogram() (column.Value, error) {
 		if i > 0 {
 			b = append(b, ", "...)
 		}
-		b = fmt.Appendf(jsontext.AppendString(b, v.String()), ": %d", s.rows[v])
+		b = fmt.Appendf(jsontext.AppendString(b, v.String()), ": %d", *s.rows[v])
 		if err := column.CheckString(len(b)); err != nil {
 			return column.Value{}, err
 		}
