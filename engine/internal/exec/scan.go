@@ -54,6 +54,7 @@ type scanMorsel struct {
 
 type scanWorker struct {
 	filter *eval.Evaluator
+	cutoff *eval.Evaluator // of a top-k, which comes before the filter; may be nil
 	room   *vector.Room
 	push   func(*vector.Batch) error // takes the rows that pass the filter
 	batch  vector.Batch
@@ -182,6 +183,12 @@ func (s *scan) read(ctx context.Context, w, m int, push func(*vector.Batch) erro
 	if err := s.open(ctx, sw, p.chunk); err != nil {
 		return err
 	}
+	if s.filter != nil && s.pruner != nil && !s.pruner.text {
+		if cond := s.pruner.stage(p); cond != nil {
+			sw.cutoff = eval.New(cond)
+			defer func() { sw.cutoff = nil }()
+		}
+	}
 	return s.pushRows(ctx, sw, p, p.lo, p.lo+p.n, 0)
 }
 
@@ -217,6 +224,15 @@ func (s *scan) pushRows(ctx context.Context, sw *scanWorker, p scanMorsel, lo, h
 func (sw *scanWorker) pass(b *vector.Batch) error {
 	if sw.filter == nil {
 		return sw.push(b)
+	}
+	if sw.cutoff != nil {
+		sel, err := sw.cutoff.Filter(b)
+		if err != nil || len(sel) == 0 {
+			return err
+		}
+		if len(sel) <= b.Len()/fewRows { // else the filter is faster for all
+			b.Select(sel)
+		}
 	}
 	return sw.room.Run(b)
 }

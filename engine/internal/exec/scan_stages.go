@@ -185,7 +185,7 @@ func (r *chunkReader) read(ctx context.Context, p scanMorsel) error {
 	if err := r.load(ctx, s.all); err != nil {
 		return err
 	}
-	copies := slices.ContainsFunc(r.arrays[:len(s.all)], func(a *column.Array) bool { return a.Reused && (!s.lends || a.Layout == column.Plain) })
+	copies := !s.lends && slices.ContainsFunc(r.arrays[:len(s.all)], func(a *column.Array) bool { return a.Reused })
 	if r.narrowed && (copies || s.rowIDs) {
 		r.compact()
 	} else if copies {

@@ -71,7 +71,7 @@ func (c *comparer) makeWords(k, threads int, stop func() error) error {
 }
 
 // keyForm returns the form of key k in all parts. exact is true if its words are enough to compare.
-// dict is the dictionary if all strings are codes of the same one.
+// dict is the dictionary if all strings are codes of the same one, and enough to pay for its ranks.
 func (r *sortedRows) keyForm(k int) (dict *column.Dict, exact bool) {
 	exact = true
 	for p := range r.parts {
@@ -83,7 +83,7 @@ func (r *sortedRows) keyForm(k int) (dict *column.Dict, exact bool) {
 		if p == 0 {
 			dict = d
 		}
-		if d == nil || d != dict {
+		if d == nil || d != dict || r.n <= min(d.Len()/4, 4*vector.Size) {
 			dict, exact = nil, false
 		}
 	}
