@@ -148,7 +148,7 @@ func (c *chanSink) morselDone(uint64) error        { return nil }
 
 func (c *chanSink) push(b *vector.Batch) error {
 	n := b.Bytes()
-	w := waiting{c.q.withGlobalSeq(b), min(n, c.most), n}
+	w := waiting{b, min(n, c.most), n}
 	refused := c.memory.Grow(n, "the result")
 	if refused != nil {
 		w.bytes, w.taken = c.most, 0 // wait until no other batch waits
@@ -159,11 +159,18 @@ func (c *chanSink) push(b *vector.Batch) error {
 	}
 	if refused != nil && n > freeBytes {
 		if err := c.memory.Grow(n, "the result"); err != nil {
-			c.bytes.Release(w.bytes)
-			return err
+			if c.bytes.Release(w.bytes); b.Len() == 1 {
+				return err
+			}
+			// The operator that made the rows may still count them, as a sort does.
+			if err := c.push(b.Part(0, b.Len()/2).Detach()); err != nil {
+				return err
+			}
+			return c.push(b.Part(b.Len()/2, b.Len()).Detach())
 		}
 		w.taken = n
 	}
+	c.q.withGlobalSeq(b)
 	select {
 	case c.ch <- w:
 		c.begun = true
