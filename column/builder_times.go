@@ -43,12 +43,13 @@ func (b *Builder) FindTimes(kind TextKind) *Builder {
 
 // extendTimes is extendStrings for times. It returns false if the chunk must store strings.
 func (b *Builder) extendTimes(text []byte, start, end []uint32) bool {
-	for i, s := range start {
-		if end[i] < s {
+	for i := 0; i < len(start); i++ {
+		if end[i] < start[i] {
 			b.times.AddNull()
-		} else if !b.times.add(text[s:end[i]]) {
+		} else if !b.times.add(text[start[i]:end[i]]) {
 			return false
 		}
+		i += b.times.AddLike(text, start[i+1:], end[i+1:])
 	}
 	b.n += len(start)
 	return true
@@ -96,7 +97,9 @@ func (b *Builder) finishTimes(a *Array) bool {
 	if least, greatest, ok := n.Bounds(); ok {
 		a.Stats.Min, a.Stats.Max = StringValue(least), StringValue(greatest)
 	}
-	a.Stats.Distinct = min(estimateInts(t.Numbers, a.Stats.Nulls), max(0, n.Hi-n.Lo)+int64(len(n.Forms)))
+	if !b.brief {
+		a.Stats.Distinct = min(estimateInts(t.Numbers, a.Stats.Nulls), max(0, n.Hi-n.Lo)+int64(len(n.Forms)))
+	}
 	a.setInts(t.Numbers, min(n.Lo, 0), max(n.Hi, 0))
 	if len(n.Forms) > 1 {
 		a.Forms = slices.Clone(t.Codes)

@@ -1,6 +1,7 @@
 package times
 
 import (
+	"encoding/binary"
 	"math"
 	"slices"
 )
@@ -53,6 +54,59 @@ func (c *Collector) Add(text []byte) bool {
 	}
 	c.Numbers, c.Codes = append(c.Numbers, n), append(c.Codes, int8(c.last))
 	return true
+}
+
+// AddLike adds the strings text[start[i]:end[i]] for as long as they have the form of the last
+// time, and returns their number. It is faster than Add, and leaves rare forms to that.
+func (c *Collector) AddLike(text []byte, start, end []uint32) (n int) {
+	if !c.some {
+		return 0
+	}
+	f, r := &c.forms[c.last], &c.reader
+	if f.Len == minuteLen || f.Digits > 6 || f.Ahead != 0 || f.unit() != c.unit {
+		return 0
+	}
+	tail, between := int(f.Len)+int(f.Digits)+int(min(f.Digits, 1)), byte(' ')
+	if f.T {
+		between = 'T'
+	}
+	perSecond, perDigit := int64(Second/c.unit), int64(lastDigit[f.Digits])/int64(c.unit)
+	numbers, size := slices.Grow(c.Numbers, len(start)), uint32(tail+len(f.Tail))
+	for ; n < len(start) && end[n]-start[n] == size; n++ {
+		s := text[start[n]:end[n]]
+		ym, d := binary.LittleEndian.Uint64(s), uint64(binary.LittleEndian.Uint16(s[8:]))
+		if (ym != r.yearMonth || d != r.day) && !r.readDate(ym, d) || r.Form.Slash != f.Slash || tail < len(s) && string(s[tail:]) != f.Tail {
+			break
+		}
+		if tail < secondLen {
+			numbers = append(numbers, r.sec/daySeconds)
+			continue
+		}
+		// The colons become 0 and the digits their values. A sum overflows if its byte is too large.
+		x := binary.LittleEndian.Uint64(s[11:secondLen]) ^ 0x30303a30303a3030
+		pairs := x*10 + x>>8
+		if (x|(x+0x767a7f767a7f767d))&0x8080808080808080 != 0 || byte(pairs) > 23 || s[10] != between {
+			break
+		}
+		number := r.sec + int64(pairs&0xff*3600+pairs>>24&0xff*60+pairs>>48&0xff)
+		if tail > secondLen {
+			fraction, bad := int64(0), s[secondLen] != '.'
+			for _, digit := range s[secondLen+1 : tail] {
+				fraction, bad = fraction*10+int64(digit-'0'), bad || digit-'0' > 9
+			}
+			if bad {
+				break
+			}
+			number, c.padded[c.last] = number*perSecond+fraction*perDigit, c.padded[c.last] || s[tail-1] == '0'
+		}
+		numbers = append(numbers, number)
+	}
+	codes := slices.Grow(c.Codes, n)[:len(numbers)]
+	for i := len(c.Codes); i < len(codes); i++ {
+		codes[i] = int8(c.last)
+	}
+	c.Numbers, c.Codes = numbers, codes
+	return n
 }
 
 // writes reports whether f gives the same text as the form in which a time was read.
@@ -131,7 +185,10 @@ func (c *Collector) AppendText(dst []byte, row int) []byte {
 // Notes describes the rows, and returns how many of them have ISO times. isNull may be nil. Forms
 // that no row has any more are dropped.
 func (c *Collector) Notes(isNull func(row int) bool) (n *Notes, iso int) {
-	n = &Notes{Unit: c.unit, Lo: math.MaxInt64, Hi: math.MinInt64}
+	if iso = len(c.Numbers); iso > 0 && isNull == nil && c.some && len(c.forms) == 1 {
+		return OfOneForm(c.forms[0], c.unit, slices.Min(c.Numbers), slices.Max(c.Numbers), int64(iso)), iso
+	}
+	n, iso = &Notes{Unit: c.unit, Lo: math.MaxInt64, Hi: math.MinInt64}, 0
 	var used [maxForms]bool
 	for row, code := range c.Codes {
 		if isNull != nil && isNull(row) {
