@@ -44,15 +44,14 @@ func (b *Builder) finishPlain(a *Array, first int) {
 	a.Off, a.Data = make([]int32, b.n+1), make([]byte, len(b.data))
 	copy(a.Off, b.off)
 	copy(a.Data, b.data)
-	if b.brief {
-		return
-	}
-	e := extremes{data: a.Data}
-	e.start(a.Off[first], a.Off[first+1])
-	e.scan(a.Off, nil, b.isNull)
-	e.store(&a.Stats)
 	row := func(i int) string { return text(a.Data, a.Off[i], a.Off[i+1]) }
-	a.Stats.Distinct = estimate(b.n, a.Stats.Nulls, func(i int) uint64 { return hashText(row(i)) })
+	if !b.brief {
+		e := extremes{data: a.Data}
+		e.start(a.Off[first], a.Off[first+1])
+		e.scan(a.Off, nil, b.isNull)
+		e.store(&a.Stats)
+		a.Stats.Distinct = estimate(b.n, a.Stats.Nulls, func(i int) uint64 { return hashText(row(i)) })
+	}
 	a.Stats.Times = b.noteTimes(row, func(yield func(string)) {
 		for i := range b.n {
 			if !b.isNull(i) {
@@ -66,7 +65,7 @@ func (b *Builder) finishCodes(a *Array, first int) {
 	fillNulls(b.codes, b.null, b.codes[first])
 	table := b.dictEncoder.finish(true)
 	top := table.size() - 1
-	if !b.brief {
+	if !b.brief || b.times.anyForm {
 		top = b.describe(&a.Stats, table)
 	}
 	fillNulls(b.codes, b.null, 0)

@@ -29,6 +29,10 @@ func (w *worker) convert(v *vector) bool {
 	w.misfits, w.giveUp = w.misfits[:0], false
 	for j, t := range w.types {
 		w.nulls, w.found = w.nulls[:0], 0
+		if w.skips(j) {
+			w.builders[j].ExtendBools(v.n)
+			continue
+		}
 		switch t {
 		case column.Bool:
 			w.bools(j)
@@ -150,10 +154,6 @@ func (w *worker) floats(j int) {
 // strings reads a STRING column.
 func (w *worker) strings(j int) {
 	v := &w.scanner.vector
-	if w.ignores(j) {
-		w.builders[j].ExtendBools(v.n)
-		return
-	}
 	starts, ends := w.starts[:v.n], w.ends[:v.n]
 	place, stride, json := v.column(j), 2*v.stride, w.rd.layout.Format == JSON
 	if w.giveUp = w.empty(j) && !w.absent(j); w.giveUp {
@@ -162,13 +162,14 @@ func (w *worker) strings(j int) {
 	if json && !w.tally.plain[j] {
 		w.tally.plain[j] = w.hasPlain(j)
 	}
+	quoted := false
 	for i := range starts {
 		s, e := place[i*stride]+2, place[i*stride+1]
 		switch {
 		case e == s:
 			e-- // NULL
 		case v.quotes && v.buf[s] == '"' && v.quoted(s, e):
-			s, e = s+1, e-1
+			s, e, quoted = s+1, e-1, true
 		case json && v.buf[s] != '{' && v.buf[s] != '[' && !isJSONWord(v.buf[s:e]):
 			w.giveUp = true // the row is malformed
 			return
@@ -183,7 +184,7 @@ func (w *worker) strings(j int) {
 		return
 	}
 	text := v.buf
-	if v.escapes {
+	if v.escapes && quoted {
 		text = w.unescape(starts, ends)
 	}
 	w.builders[j].ExtendStrings(text, starts, ends)

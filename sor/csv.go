@@ -218,17 +218,17 @@ func word(text []byte) (value, ok bool) {
 
 func trimBlanks(text []byte) []byte { return bytes.Trim(text, " \t") }
 
-var twoQuotes = []byte(`""`)
-
 // unescape puts one quote in place of each two.
 func (csvText) unescape(to, text []byte) []byte {
 	for {
-		n := bytes.Index(text, twoQuotes)
-		if n < 0 {
+		n := bytes.IndexByte(text, '"')
+		if n < 0 || n+1 == len(text) {
 			return append(to, text...)
 		}
 		to = append(to, text[:n+1]...)
-		text = text[n+2:]
+		if text = text[n+1:]; text[0] == '"' {
+			text = text[1:]
+		}
 	}
 }
 
@@ -243,59 +243,69 @@ func (csvText) unescape(to, text []byte) []byte {
 // text is between two of these pairs, so it is read twice at most.
 func (f csvText) scan(s *scanner, buf []byte, lo, hi int) bool {
 	s.begin(buf, lo)
-	var c carry
-	start := lo
-	first, maskEnd := lo, lo // range of the masks
-	for base := lo; base < hi; base += 64 {
-		if base >= maskEnd || base < first {
-			n := min(len(s.masks), (hi-base+63)/64)
-			kernel.FindMasks(s.masks[:n], buf[base:], f.delimiter, '\r')
-			first, maskEnd = base, base+64*n
-		}
-		m := &s.masks[(base-first)/64]
-		live, begin := ^uint64(0), uint64(0)
-		if start >= base {
-			begin = 1 << (start - base)
-			live = -begin
-			c = carry{}
-		}
-		if rest := hi - base; rest < 64 {
-			live &= 1<<rest - 1
-		}
-		mark, line, ret := (m.Open|m.Line)&live, m.Line&live, m.Close&live
-		after := begin | c.close // the first bytes of fields
-		bad := uint64(0)
-		if quote := m.Quote & live; quote|c.inside|c.closed != 0 {
-			s.quotes = true
-			in := prefixXor(quote) ^ c.inside
-			mark, line, ret = mark&^in, line&^in, ret&^in
-			left, right := quote&in, quote&^in
-			closed := right<<1 | c.closed
-			s.escapes = s.escapes || left&closed != 0
-			s.openRows = s.openRows || m.Line&live&in != 0
-			bad = left&^(after|mark<<1|closed) | closed&^(mark|ret|left)
-			c.inside, c.closed = uint64(int64(in)>>63), right>>63
-		}
-		afterLine := begin | line<<1 | c.line
-		bad |= afterLine&(line|ret) | (ret<<1|c.ret)&^line
-		bad &= live
-		s.returns = s.returns || ret|c.ret != 0
-		c.close, c.line, c.ret = mark>>63, line>>63, ret>>63
-
-		good := ^uint64(0)
-		if bad != 0 {
-			good = bad&-bad - 1
-		}
-		ordinary, more := s.marks(base, mark&good, line&good)
-		if more && (bad != 0 || !ordinary) {
-			if start, more = s.odd(hi); start == hi { // the last row may continue after the block
-				return more && s.flush()
+	c, steps := rowStart, 1 // few after an odd row, since the next one discards what follows it
+	for base := lo; base < hi; {
+		masks := s.masks[:min(steps, (hi-base+63)/64)]
+		kernel.FindMasks(masks, buf[base:], f.delimiter, '\r')
+		live := ^uint64(0) >> max(0, base+64*len(masks)-hi)
+		last := &masks[len(masks)-1]
+		last.Open, last.Close, last.Quote, last.Line = last.Open&live, last.Close&live, last.Quote&live, last.Line&live
+		n, bad := c.csvMarks(s, masks)
+		ordinary, more := true, true
+		for i := 0; i < n && ordinary && more; i, base = i+1, base+64 {
+			if m := &masks[i]; m.Line != 0 {
+				ordinary, more = s.marks(base, m.Open, m.Line)
+			} else {
+				s.emit(base, m.Open)
+				ordinary = s.next <= s.row+s.stride
 			}
-			base = lo + (start-lo)&^63 - 64
+		}
+		if steps = min(2*steps, len(s.masks)); more && (bad || !ordinary) {
+			base, more = s.odd(hi) // the last row may continue after the block
+			c, steps = rowStart, 2
 		}
 		if !more {
 			return false
 		}
 	}
 	return s.flush()
+}
+
+// rowStart is the carry before the first byte of a row of a CSV.
+var rowStart = carry{close: 1, line: 1}
+
+// csvMarks changes n of the masks: Open gets the delimiters and line breaks outside of quotes, and
+// Line these line breaks. If bad is set, they end before a byte that makes a row odd.
+func (c *carry) csvMarks(s *scanner, masks []kernel.Masks) (n int, bad bool) {
+	for i := range masks {
+		m := &masks[i]
+		mark, line, ret, odd := m.Open|m.Line, m.Line, m.Close, uint64(0)
+		if quote := m.Quote; s.quotes || quote != 0 {
+			s.quotes = true
+			in := prefixXor(quote) ^ c.inside
+			left, right := quote&in, quote&^in
+			closed := right<<1 | c.closed
+			if left&closed != 0 {
+				s.escapes = true
+			}
+			if line&in != 0 {
+				s.openRows = true
+			}
+			mark, line, ret = mark&^in, line&^in, ret&^in
+			odd = left&^(mark<<1|c.close|closed) | closed&^(mark|ret|left)
+			c.inside, c.closed = uint64(int64(in)>>63), right>>63
+		}
+		odd |= (line<<1 | c.line) & (line | ret)
+		if s.returns || ret != 0 {
+			odd |= (ret<<1 | c.ret) &^ line
+			s.returns, c.ret = true, ret>>63
+		}
+		c.close, c.line = mark>>63, line>>63
+		if odd != 0 {
+			m.Open, m.Line = mark&(odd&-odd-1), line&(odd&-odd-1)
+			return i + 1, true
+		}
+		m.Open, m.Line = mark, line
+	}
+	return len(masks), false
 }

@@ -30,6 +30,12 @@ func (w *worker) ignores(j int) bool {
 	return w.unused[j] && w.open(j) && w.rd.layout.Format != JSON
 }
 
+// skips reports whether the fields of column j need no look. In SoR, a number may be too large for
+// any type.
+func (w *worker) skips(j int) bool {
+	return w.ignores(j) && (w.types[j] == column.String || w.rd.layout.Format == CSV)
+}
+
 // dictsSoFar has the dictionaries for the chunks of a read with a Use.
 type dictsSoFar struct {
 	mu     sync.Mutex

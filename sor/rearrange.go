@@ -94,7 +94,7 @@ func (a *rearranger) row(line []byte) {
 			a.out.Write(line[v.start-1 : v.end+1])
 		case bytes.IndexByte(text, a.to.Delimiter) >= 0 || bytes.IndexByte(text, '"') >= 0:
 			a.out.WriteByte('"')
-			a.out.Write(bytes.ReplaceAll(text, []byte{'"'}, twoQuotes))
+			a.out.Write(bytes.ReplaceAll(text, []byte{'"'}, []byte(`""`)))
 			a.out.WriteByte('"')
 		default:
 			a.out.Write(text)

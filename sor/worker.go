@@ -99,10 +99,13 @@ func newWorker(rd *reader) *worker {
 		w.types = append(w.types, f.Type)
 		w.rowBytes += slotBytes[f.Type]
 		b := column.NewBuilder(f.Type, rd.dicts[i]).AllowTimes()
+		if rd.o.streams() {
+			b.Brief()
+		}
 		if rd.schema.Kinds != nil {
 			b.FindTimes(rd.schema.Kinds[i])
 		}
-		if w.unused = append(w.unused, rd.o.unused(i)); w.unused[i] && f.Type == column.String {
+		if w.unused = append(w.unused, rd.o.unused(i)); w.unused[i] && f.Type == column.String || w.skips(i) {
 			b = column.NewBuilder(column.Bool, nil) // it only counts the rows
 		}
 		w.checks = w.checks || f.Type == column.String && !w.unused[i] && rd.layout.Format != SoR
