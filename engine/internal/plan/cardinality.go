@@ -38,6 +38,8 @@ func Distinct(n Node, e Expr) float64 {
 	switch n := n.(type) {
 	case *Scan:
 		return n.distinct(c.Index)
+	case *Read:
+		return max(1, min(population(n.Sample.distinct(c.Index), float64(n.Sample.Rows())), float64(n.Estimate)))
 	case *Union:
 		most := 1.0
 		for _, in := range n.Ins {
@@ -208,7 +210,12 @@ func (s *estimator) estimate(n Node) float64 {
 	switch n := n.(type) {
 	case *Scan:
 		return s.scanRows(n)
+	case *Read:
+		return float64(n.Estimate)
 	case *Filter:
+		if r, ok := n.Input.(*Read); ok && Subqueries(n) == nil {
+			return s.rows(r) * max(0.5, s.scanRows(r.Sample.Narrow(Conjuncts(n.Cond)...))) / float64(max(1, r.Sample.Rows()))
+		}
 		return s.rows(n.Input) * Selectivity(n.Input, n.Cond)
 	case *Sort, *Limit:
 		return min(s.rows(n.Inputs()[0]), float64(MaxRows(n)))
