@@ -71,8 +71,10 @@ func (c *Component) guess(o *Operand) {
 	width := uint64(hi-lo) + 1
 	c.lo, c.span = lo, width
 	if width == 0 || width >= 1<<40 {
-		c.span = 1 << 62 // a guess is no use, so take all numbers that fit
-		c.lo = -1 << 61
+		c.lo, c.span = -1<<61, 1<<62 // a guess is no use, so take all numbers that fit
+		if !c.holds(lo) || !c.holds(hi) {
+			c.lo, c.span = math.MinInt64, 0
+		}
 		return
 	}
 	c.grow(3*width + 32)

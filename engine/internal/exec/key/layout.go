@@ -63,9 +63,8 @@ func (l *Layout) Open() bool {
 // words.
 func PackedLayout(comps []Component) *Layout {
 	l := &Layout{Comps: slices.Clone(comps)}
-	l.widen()
 	l.pack()
-	l.widenStrings()
+	l.widen()
 	return l
 }
 
@@ -86,53 +85,46 @@ func AnyLayout(comps []Component) *Layout {
 	return l
 }
 
-// widen gives the free bits of a single word to the guessed ranges.
+// widen gives the free bits of each word to its guessed ranges, and to its STRINGs, for strings
+// that their base dictionaries lack. l must be packed.
 func (l *Layout) widen() {
-	used, guesses := uint(0), uint(0)
-	for i := range l.Comps {
-		used += l.Comps[i].width()
-		if l.Comps[i].guessed {
-			guesses++
-		}
+	open := func(c *Component) bool {
+		return c.guessed && c.span != 0 || c.typ == column.String && !c.ids.complete && c.span < maxStringID
 	}
-	if guesses == 0 || used >= 64 {
-		return
-	}
-	for i := range l.Comps {
-		c := &l.Comps[i]
-		if !c.guessed {
+	wider := Layout{Comps: slices.Clone(l.Comps)}
+	for i := range wider.Comps {
+		c := &wider.Comps[i]
+		if !open(c) {
 			continue
 		}
-		extra := (64 - used) / guesses
-		switch w := c.width() + extra; {
-		case w >= 63:
+		free, takers := uint(64), uint(0)
+		for k := range l.Comps {
+			o := &l.Comps[k]
+			if o.split && o.nullWord == c.word {
+				free--
+			}
+			if o.word != c.word {
+				continue
+			}
+			if free -= o.bits; open(o) {
+				takers++
+			}
+		}
+		switch w := c.bits + free/takers; {
+		case w == c.bits:
+		case c.typ == column.String:
+			c.span = min(maxStringID, uint64(1)<<w-1)
+		case w == 64:
 			c.lo, c.span = math.MinInt64, 0
 			if c.nullable { // one value has no code, and goes to the second table
 				c.lo, c.span = math.MinInt64+1, math.MaxUint64
 			}
 		default:
-			c.grow(1<<w - 2)
+			c.grow(1<<w - 1)
 		}
 	}
-}
-
-// widenStrings gives the free bits to the STRINGs, for strings that their base dictionaries lack.
-func (l *Layout) widenStrings() {
-	for wider := true; wider; {
-		wider = false
-		for i := range l.Comps {
-			c := &l.Comps[i]
-			if c.typ != column.String || c.ids.complete || c.span == maxStringID {
-				continue
-			}
-			span, words := c.span, l.Words
-			c.span = min(maxStringID, uint64(1)<<(c.bits+4)-1)
-			if l.pack(); l.Words > words {
-				c.span = span
-				l.pack()
-			}
-			wider = wider || c.span > span
-		}
+	if wider.pack(); wider.Words == l.Words {
+		*l = wider
 	}
 }
 

@@ -149,9 +149,8 @@ func (v *Values) Texts(buf *[]string) []string {
 		return v.Str
 	}
 	*buf = Resize(*buf, v.N)
-	var codes []uint32
-	for i, c := range v.Codes(&codes) {
-		(*buf)[i] = v.Dict.Value(c)
+	for i := range *buf {
+		(*buf)[i] = v.Dict.Value(v.Code(i))
 	}
 	return *buf
 }
