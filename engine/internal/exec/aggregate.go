@@ -2,18 +2,47 @@ package exec
 
 import (
 	"context"
+	"slices"
 
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/exec/group"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
 // aggregate is the breaker of a plan.Aggregate.
-type aggregate struct{ *group.Aggregation }
+type aggregate struct {
+	*group.Aggregation
+	top    *sorter // takes all rows of the result; may be nil
+	column int     // the first key of top
+}
 
-func newAggregate(n *plan.Aggregate, threads int, mem *Memory) (breaker, error) {
+// newAggregate returns the breaker of n, whose result goes to s.
+func newAggregate(n *plan.Aggregate, threads int, mem *Memory, s sink) (aggregate, error) {
 	a, err := group.New(n, threads, mem)
-	return aggregate{a}, err
+	top, column := sorterOf(s)
+	return aggregate{a, top, column}, err
+}
+
+// sorterOf returns the sorter that gets the rows of s with no more than their columns rearranged,
+// and the column of these rows that is its first key. It returns nil if that is a STRING.
+func sorterOf(s sink) (*sorter, int) {
+	switch s := s.(type) {
+	case *sorter:
+		if c, ok := s.node.Keys[0].Expr.(*plan.Column); ok && c.T != column.String {
+			return s, c.Index
+		}
+	case *projectSink:
+		top, i := sorterOf(s.down)
+		if top == nil || slices.ContainsFunc(s.exprs, func(e plan.Expr) bool { return len(plan.Children(e)) > 0 }) {
+			break
+		}
+		if c, ok := s.exprs[i].(*plan.Column); ok {
+			return top, c.Index
+		}
+	}
+	return nil, 0
 }
 
 func (a aggregate) worker(w int) (sinkWorker, error) { return aggregateWorker{a.Worker(w)}, nil }
@@ -22,7 +51,15 @@ func (a aggregate) morsels() int                     { return a.Morsels() }
 func (a aggregate) release()                         { a.Release() }
 
 func (a aggregate) read(ctx context.Context, w, m int, push func(*vector.Batch) error) error {
-	return a.Read(ctx, w, m, push)
+	cutoff := group.Cutoff{Column: a.column}
+	if a.top != nil {
+		if t := a.top.cutoff.Load(); t != nil {
+			first := a.top.node.Keys[0]
+			first.Expr = &plan.Column{T: first.Expr.Type()}
+			cutoff.Passes = eval.New(sortsBefore([]plan.SortKey{first}, t.last, len(t.last) > 1 || uint64(m) <= t.seq))
+		}
+	}
+	return a.ReadTop(ctx, w, m, cutoff, push)
 }
 
 type aggregateWorker struct{ *group.Worker }

@@ -10,7 +10,6 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/engine/internal/eval"
-	"github.com/eau2db/eau2/engine/internal/exec/group"
 	"github.com/eau2db/eau2/engine/internal/exec/join"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -101,7 +100,7 @@ func (q *query) feed(n plan.Node, s sink) error {
 			return b, nil
 		})
 	case *plan.Aggregate:
-		return q.blocking(n, s, func(m *Memory) (breaker, error) { return newAggregate(n, q.threads, m) })
+		return q.blocking(n, s, func(m *Memory) (breaker, error) { return newAggregate(n, q.threads, m, s) })
 	case *plan.Window:
 		return q.window(n, s)
 	case *plan.Recursion:
@@ -140,11 +139,11 @@ func (q *query) feed(n plan.Node, s sink) error {
 	case *plan.Partial:
 		return q.partial(n, s)
 	case *plan.Merge:
-		a, err := group.New(n.Aggregate, q.threads, q.memory(n))
+		a, err := newAggregate(n.Aggregate, q.threads, q.memory(n), s)
 		if err != nil {
 			return err
 		}
-		return q.runBreaker(n, n.Input, merge{aggregate{a}}, s)
+		return q.runBreaker(n, n.Input, merge{a}, s)
 	case *plan.Top:
 		return q.top(n, s)
 	}

@@ -78,6 +78,11 @@ func (a *Aggregation) arrange(w *Worker) {
 	if first.Dense && first.Slots > 1 {
 		first.hotPlan = a.planHot(first.Slots, a.hotRows)
 	}
+	// If the first batch of a scan is full, its runtime filters cannot be very selective.
+	scan, _ := a.input.(*plan.Scan)
+	if first.Dense && first.Slots > 4*denseRange && a.small && (scan == nil || scan.Filter != nil || w.rows < vector.Size) {
+		first.fewRows = first.Slots / 8
+	}
 	a.layouts = [2]*layout{first, packed(key.AnyLayout(comps), a.words)}
 }
 

@@ -11,7 +11,9 @@
 // ranges of the keys, which are known from statistics and the first batch:
 //
 //   - dense: there are few possible keys, and the key is an index into an array of records, one for
-//     each possible group. With a single STRING key, the array grows as strings are interned;
+//     each possible group. With a single STRING key, the array grows as strings are interned. If a
+//     filter may leave few rows for many slots, the first rows wait as records of their own, and
+//     the array is made only if more follow;
 //   - packed: the key is one or more words, and a hash table finds the record.
 //
 // A guessed range may be too narrow. A row with a code outside of it goes to a second table, whose

@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 const (
@@ -23,6 +24,7 @@ const (
 type grouping struct {
 	*layout
 	memory     *key.Account
+	slots      int // dense: larger than the index of any row so far
 	dense      []uint64
 	hot        []uint64 // compact dense records, by lane
 	hotRows    int      // number of rows in hot
@@ -30,7 +32,7 @@ type grouping struct {
 	parts      *partitioned
 	large      bool // the table may have tableWords
 	reviewed   int  // number of records in parts at the last review
-	seen       int  // number of keys since the table was empty
+	seen       int  // number of keys since the table was empty; dense: of all rows
 	direct     int  // number of keys for which pre-aggregation is still skipped
 	directRecs []uint64
 	sparse     bool // most rows were groups of their own, and a large table would not help
@@ -54,7 +56,7 @@ func (g *grouping) add(w *Worker, accumulators []accumulator) error {
 	}
 	var recs []uint64
 	if g.direct > 0 {
-		recs = g.makeRecords(keys, g.off[:n])
+		recs = g.makeRecords(keys, g.off[:n], g.stride)
 	} else if err := g.table.find(keys, g.off[:n]); err != nil {
 		return err
 	} else {
@@ -118,6 +120,10 @@ func (g *grouping) collapseRuns(keys [][]uint64, rows int) int {
 
 func (g *grouping) addDense(w *Worker, accumulators []accumulator) error {
 	slots := w.enc.Reach(g.Layout)
+	g.slots = slots
+	if g.seen += w.rows; g.seen <= g.fewRows && slots <= partitions*denseRange {
+		return g.addFew(w, accumulators)
+	}
 	if g.hotPlan != nil && w.phase == 0 && slots == g.Slots {
 		return g.addHot(w)
 	}
@@ -129,6 +135,25 @@ func (g *grouping) addDense(w *Worker, accumulators []accumulator) error {
 	}
 	w.enc.Index(g.Layout, w.rows, g.stride)
 	return w.update(accumulators, g.dense, w.enc.Off)
+}
+
+// addFew makes a record for each row, with its index as its key, and moves it to the partition for
+// its range of slots. A filter may leave so few rows that clearing all slots would take longer.
+func (g *grouping) addFew(w *Worker, accumulators []accumulator) error {
+	w.enc.Index(g.Layout, w.rows, 1)
+	w.wordBuf, g.off = key.Resize(w.wordBuf, w.rows), key.Resize(g.off, w.rows)
+	kernel.Shift64(w.wordBuf, w.enc.Off, 0, 0)
+	stride := 1 + g.stride
+	recs := g.makeRecords([][]uint64{w.wordBuf}, g.off, stride)
+	if err := w.update(accumulators, recs[1:], g.off); err != nil {
+		return err
+	}
+	p := g.partitioned(stride)
+	p.hashes = key.Resize(p.hashes, w.rows)
+	for i := range p.hashes {
+		p.hashes[i] = recs[i*stride] / denseRange << partitionTop
+	}
+	return p.scatter(recs)
 }
 
 // makeDense makes the full dense records, so that there are at least slots.
@@ -150,11 +175,11 @@ func (g *grouping) makeDense(slots int) error {
 
 // makeRecords skips pre-aggregation: it returns a new record for each key, and sets off to their
 // starts. The records of a group meet when the partitions are merged.
-func (g *grouping) makeRecords(keys [][]uint64, off []uint32) []uint64 {
-	g.directRecs = key.Resize(g.directRecs, len(off)*g.stride)
+func (g *grouping) makeRecords(keys [][]uint64, off []uint32, stride int) []uint64 {
+	g.directRecs = key.Resize(g.directRecs, len(off)*stride)
 	clear(g.directRecs)
 	for i := range off {
-		off[i] = uint32(i * g.stride)
+		off[i] = uint32(i * stride)
 	}
 	for w, k := range keys {
 		recs := g.directRecs[w:]
@@ -167,7 +192,7 @@ func (g *grouping) makeRecords(keys [][]uint64, off []uint32) []uint64 {
 
 // move copies records to the partitions.
 func (g *grouping) move(a *Aggregation, recs []uint64) error {
-	p := g.partitioned()
+	p := g.partitioned(g.stride)
 	settled := g.large || p.count*g.stride > 2*a.tableWords
 	g.sparse = g.sparse || settled && g.direct > 0
 	if a.partial && g.sparse { // the receiver of the state merges by key, so any partition will do
@@ -192,9 +217,9 @@ func (g *grouping) move(a *Aggregation, recs []uint64) error {
 	return g.table.reserve(min(groups*partitions*3/2, a.tableWords/g.stride))
 }
 
-func (g *grouping) partitioned() *partitioned {
+func (g *grouping) partitioned(stride int) *partitioned {
 	if g.parts == nil {
-		g.parts = &partitioned{stride: g.stride, slabs: slabs{memory: g.memory}}
+		g.parts = &partitioned{stride: stride, slabs: slabs{memory: g.memory}}
 	}
 	return g.parts
 }
@@ -216,23 +241,31 @@ const (
 
 // add copies records to their partitions. words is the number of words of a key.
 func (p *partitioned) add(recs []uint64, words int) error {
+	p.count += len(recs) / p.stride
+	for part := range slices.Chunk(recs, findRows*p.stride) {
+		p.hashes = hashRecords(p.hashes, part, words, p.stride)
+		if err := p.scatter(part); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// scatter copies records to the partitions for p.hashes.
+func (p *partitioned) scatter(recs []uint64) error {
 	stride := p.stride
-	p.count += len(recs) / stride
-	for part := range slices.Chunk(recs, findRows*stride) {
-		p.hashes = hashRecords(p.hashes, part, words, stride)
-		for i, h := range p.hashes {
-			b := &p.last[h>>partitionTop]
-			if len(*b)+stride > cap(*b) {
-				if err := p.grow(int(h >> partitionTop)); err != nil {
-					return err
-				}
+	for i, h := range p.hashes {
+		b := &p.last[h>>partitionTop]
+		if len(*b)+stride > cap(*b) {
+			if err := p.grow(int(h >> partitionTop)); err != nil {
+				return err
 			}
-			n := len(*b)
-			*b = (*b)[:n+stride]
-			to, rec := (*b)[n:], part[i*stride:][:stride]
-			for w := range to { // faster than a call of copy
-				to[w] = rec[w]
-			}
+		}
+		n := len(*b)
+		*b = (*b)[:n+stride]
+		to, rec := (*b)[n:], recs[i*stride:][:stride]
+		for w := range to { // faster than a call of copy
+			to[w] = rec[w]
 		}
 	}
 	return nil

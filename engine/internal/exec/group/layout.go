@@ -7,6 +7,7 @@ type layout struct {
 	*key.Layout
 	stride  int      // words of a record
 	hotPlan *hotPlan // dense: compact form of the records; may be nil
+	fewRows int      // dense: a worker makes its array only when it has more rows
 }
 
 // These are the limits of dense layouts: the number of words of all records of a worker, and the

@@ -1,6 +1,7 @@
 package group
 
 import (
+	"fmt"
 	"maps"
 	"math/rand"
 	"testing"
@@ -63,6 +64,49 @@ func TestTableIsLargeOnlyIfGroupsRecur(t *testing.T) {
 		}
 		if err != nil || len(rows) != len(want) || !maps.Equal(got, want) {
 			t.Errorf("%s: got %d groups and the error %v, want %d groups, or their sums differ", name, len(rows), err, len(want))
+		}
+	}
+}
+
+// TestFewRowsInManySlots has workers with and without an array of dense records.
+func TestFewRowsInManySlots(t *testing.T) {
+	tab, data := newTable(rand.New(rand.NewSource(2)), 600, 100)
+	scan := tab.scan()
+	scan.Filter = tab.col("flag")
+	n := &plan.Aggregate{Input: scan, Keys: []plan.Expr{tab.col("medium")}, Aggs: []plan.Agg{
+		{Func: function.Count, T: column.Int},
+		{Func: function.Sum, Args: []plan.Expr{tab.col("small")}, T: column.Int},
+		{Func: function.Min, Args: []plan.Expr{tab.col("overflow")}, T: column.String},
+		{Func: function.Count, Args: []plan.Expr{tab.col("tinynull")}, Distinct: true, T: column.Int},
+	}}
+	var want string
+	for _, fewRows := range []int{0, 250, len(data)} {
+		a, err := New(n, 2, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		a.rows = 1 << 20
+		a.once.Do(func() {
+			a.arrange(a.Worker(0))
+			if a.layouts[0].fewRows == 0 {
+				t.Fatal("the array is made at once")
+			}
+			a.layouts[0].fewRows = fewRows
+		})
+		for i := range 2 * len(tab.chunks) {
+			var b vector.Batch
+			b.SetWindow(tab.chunks[i%len(tab.chunks)], 0, 50)
+			if err := a.Worker(min(i%4, 1)).Push(&b); err != nil {
+				t.Fatal(err)
+			}
+		}
+		rows, err := readAll(a, 1)
+		a.Release()
+		if fewRows == 0 {
+			want = fmt.Sprint(rows)
+		}
+		if got := fmt.Sprint(rows); err != nil || got != want || len(rows) < 290 {
+			t.Errorf("with an array after %d rows: got %s, %v, want %s", fewRows, got, err, want)
 		}
 	}
 }

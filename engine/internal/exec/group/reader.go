@@ -16,7 +16,7 @@ type morsel struct {
 	// merged into the first that has them.
 	groups []*grouping
 	lo, hi int
-	blocks [][]uint64 // packed
+	blocks [][]uint64 // packed records, or those of grouping.addFew
 	merge  bool       // a group may have several records in blocks
 }
 
@@ -63,10 +63,18 @@ func (a *Aggregation) divideDense(l *layout, groups []*grouping) {
 	}
 	slots := l.Slots
 	for _, g := range groups {
-		slots = max(slots, len(g.dense)/l.stride)
+		slots = max(slots, g.slots)
 	}
 	for lo := 0; lo < slots; lo += denseRange {
-		a.morsels = append(a.morsels, morsel{layout: l, groups: groups, lo: lo, hi: min(slots, lo+denseRange)})
+		p, empty := morsel{layout: l, groups: groups, lo: lo, hi: min(slots, lo+denseRange)}, len(a.keys) > 0
+		for _, g := range groups {
+			if empty = empty && g.dense == nil && g.hot == nil; g.parts != nil && lo < partitions*denseRange {
+				p.blocks = append(p.blocks, g.parts.blocks(lo/denseRange)...)
+			}
+		}
+		if !empty || p.blocks != nil {
+			a.morsels = append(a.morsels, p)
+		}
 	}
 }
 
@@ -103,7 +111,7 @@ func (a *Aggregation) dividePacked(ctx context.Context, l *layout, groups []*gro
 				if err := ctx.Err(); err != nil {
 					return err
 				}
-				if err := g.partitioned().add(g.table.recs[o:min(o+size, len(g.table.recs))], g.Words); err != nil {
+				if err := g.partitioned(g.stride).add(g.table.recs[o:min(o+size, len(g.table.recs))], g.Words); err != nil {
 					return err
 				}
 			}
@@ -137,13 +145,18 @@ func (a *Aggregation) Morsels() int { return len(a.morsels) }
 // Read pushes the rows of morsel m. w is the number of the reader. Each morsel can be read only
 // once.
 func (a *Aggregation) Read(ctx context.Context, w, m int, push func(*vector.Batch) error) error {
+	return a.ReadTop(ctx, w, m, Cutoff{}, push)
+}
+
+// ReadTop is Read for a top-k. It may leave out the groups that fail the cutoff.
+func (a *Aggregation) ReadTop(ctx context.Context, w, m int, c Cutoff, push func(*vector.Batch) error) error {
 	r := a.readers[w]
 	if r == nil {
 		r = &reader{a: a}
 		r.memory = key.NewAccount(a.budget, operator, &a.used)
 		a.readers[w] = r
 	}
-	r.ctx, r.push = ctx, push
+	r.ctx, r.push, r.cutoff = ctx, push, c
 	p := &a.morsels[m]
 	if p.layout.Dense {
 		return r.readDense(p)
@@ -177,6 +190,7 @@ type reader struct {
 	memory key.Account
 	ctx    context.Context
 	push   func(*vector.Batch) error
+	cutoff Cutoff
 
 	off     []uint32
 	first   int           // index of the first dense record
@@ -258,6 +272,15 @@ func (r *reader) mergeDense(p *morsel) []uint64 {
 			p.hotPlan.drain(g.hot, p.Slots, p.lo, min(p.hi, p.Slots), recs, p.stride)
 		}
 	}
+	for _, b := range p.blocks {
+		r.off, r.some = r.off[:0], r.some[:0]
+		for o := 0; o < len(b); o += 1 + p.stride {
+			r.off, r.some = append(r.off, uint32((int(b[o])-p.lo)*p.stride)), append(r.some, uint32(o+1))
+		}
+		for _, f := range r.a.active {
+			r.a.mergeAll(f, recs, r.off, b, r.some)
+		}
+	}
 	return recs
 }
 
@@ -327,6 +350,9 @@ func (r *reader) emit(l *layout, recs []uint64) error {
 		}
 	}
 	if !r.a.unnest {
+		if err := r.cut(l, recs); err != nil || len(r.off) == 0 {
+			return err
+		}
 		return r.emitRows(l, recs, r.off)
 	}
 	r.some, r.many, r.manyNth, r.manyOf = r.some[:0], r.many[:0], r.manyNth[:0], r.manyOf[:0]
