@@ -331,7 +331,8 @@ func (b *Batch) Detach() *Batch {
 }
 
 // Retain returns a batch of the same rows, as Detach does. But ranges of arrays stay where they
-// are, so the caller must not keep the batch for longer than their table.
+// are, so the caller must not keep the batch for longer than their table. Selected numbers and codes
+// keep their narrow layout.
 func (b *Batch) Retain() *Batch {
 	if b.fresh {
 		return b.Detach()
@@ -341,6 +342,9 @@ func (b *Batch) Retain() *Batch {
 	ranges := false
 	for i := range b.cols {
 		a, lo, sel, ok := b.Array(i)
+		if ok && len(sel) > 0 && a.Valid == nil && a.Layout != column.Plain && a.Layout != column.Bits && k.rows[0].lo == 0 {
+			a, lo, sel = a.Slice(lo, a.N-lo).Gather(sel), 0, nil
+		}
 		if !ok || sel != nil || ranges && lo != k.rows[0].lo {
 			k.vecs[i] = b.Take(i)
 			continue
