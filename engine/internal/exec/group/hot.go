@@ -17,7 +17,7 @@ import (
 // rows of a hot record. Before a field can overflow, the hot records are added to the full records
 // and start again from zero.
 type hotPlan struct {
-	stride int // words of a record: first the fields, then the floats
+	stride int // words of a record: first the fields, then the floats, then the pairs
 	words  int // words with fields
 	// lanes is the number of copies of all records. Rows take them in turn, so that rows with equal
 	// keys do not form a dependency chain.
@@ -26,6 +26,7 @@ type hotPlan struct {
 	fields []hotField
 	consts []uint64 // by word: the sum of what every row adds
 	floats []*sumFloat
+	pairs  []*sumFloat   // with their rounding errors; they are here only to have lanes
 	rest   []accumulator // accumulators without a compact form
 }
 
@@ -50,6 +51,7 @@ const (
 	hotFloatRows = 1 << 22
 	hotLaneWords = 1 << 10 // largest size of the records with several lanes
 	hotLanes     = 4
+	hotPairSlots = 32      // with more, few rows have the key of the row before
 	hotMinRows   = 1 << 12 // at least the rows of a batch
 )
 
@@ -62,11 +64,13 @@ func (p *program) planHot(slots int, minRows int64) *hotPlan {
 			h.fields = append(h.fields, field)
 		} else if s, ok := f.(*sumFloat); ok && p.hotFloat(s) {
 			h.floats = append(h.floats, s)
+		} else if ok && slots <= hotPairSlots {
+			h.pairs = append(h.pairs, s)
 		} else {
 			h.rest = append(h.rest, f)
 		}
 	}
-	if len(h.fields)+len(h.floats) < 2 || len(h.fields) == 0 {
+	if len(h.fields)+len(h.floats)+len(h.pairs) < 2 || len(h.fields) == 0 {
 		return nil
 	}
 	most := int64(1) << 31
@@ -82,7 +86,7 @@ func (p *program) planHot(slots int, minRows int64) *hotPlan {
 		}
 	}
 	h.words = h.pack(int64(h.rows))
-	h.stride = h.words + len(h.floats)
+	h.stride = h.words + len(h.floats) + 2*len(h.pairs)
 	h.lanes = 1
 	if slots*h.stride <= hotLaneWords {
 		h.lanes = hotLanes
@@ -190,6 +194,9 @@ func (g *grouping) addHot(w *Worker) error {
 	}
 	for k, f := range h.floats {
 		addFloats(g.hot[h.words+k:], off, w.summands(f.args[0], f.args).F64)
+	}
+	for k, f := range h.pairs {
+		addPairs(g.hot[h.stride-2*k-2:], off, w.summands(f.args[0], f.args).Floats(&w.floatBuf[0]))
 	}
 	if len(h.rest) == 0 {
 		return nil
@@ -318,6 +325,11 @@ func (h *hotPlan) drain(hot []uint64, slots, lo, hi int, recs []uint64, stride i
 				if from[o] != 0 {
 					addPair(recs[to:], math.Float64frombits(from[o]), 0)
 				}
+			}
+		}
+		for k, s := range h.pairs {
+			for o, to := h.stride-2*k-2, s.at; o < len(from); o, to = o+h.stride, to+stride {
+				addPair(recs[to:], math.Float64frombits(from[o]), math.Float64frombits(from[o+1]))
 			}
 		}
 	}

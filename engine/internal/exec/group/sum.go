@@ -143,15 +143,18 @@ type sumFloat struct {
 func (*sumFloat) words() int { return 2 }
 
 func (f *sumFloat) update(w *Worker, state []uint64, off []uint32) error {
-	p := state[f.at:]
-	v := w.summands(f.args[0], f.args).Floats(&w.floatBuf[0])[:len(off)]
+	addPairs(state[f.at:], off, w.summands(f.args[0], f.args).Floats(&w.floatBuf[0]))
+	return nil
+}
+
+func addPairs(p []uint64, off []uint32, v []float64) {
+	v = v[:len(off)]
 	for i, o := range off {
 		q := p[o : o+2 : o+2]
 		s, e := function.TwoSum(math.Float64frombits(q[0]), v[i])
 		q[0] = math.Float64bits(s)
 		q[1] = math.Float64bits(math.Float64frombits(q[1]) + e)
 	}
-	return nil
 }
 
 func (f *sumFloat) updateOne(w *Worker, rec []uint64) {

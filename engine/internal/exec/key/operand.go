@@ -78,7 +78,7 @@ func (o *Operand) Load(b *vector.Batch) error {
 		return nil
 	}
 	a, lo, sel, ok := b.Array(o.col)
-	if !ok {
+	if !ok || sel != nil && a.Layout == column.Float64 { // expressions may need the same vector
 		o.fromVec(b.Col(o.col))
 		return nil
 	}
