@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
@@ -161,16 +162,20 @@ func (f *extremeString) update(w *Worker, state []uint64, off []uint32) error {
 	return nil
 }
 
-// updateRanks compares ranks in the dictionary instead of strings.
+// updateRanks compares ranks in the dictionary instead of strings. As ranks may need a sort, a
+// large dictionary must first have many rows.
 func (f *extremeString) updateRanks(v *key.Values, w *Worker, p []uint64, off []uint32) error {
-	rank := v.Dict.Rank()
+	var rank []uint32
 	strs := w.strings(f.args[0])
+	if strs.ranked += v.N; v.Dict.Len() <= vector.Size || strs.ranked > 2*v.Dict.Len() && !w.operands[f.args[0]].Borrowed {
+		rank = v.Dict.Rank()
+	}
 	for i, c := range v.Codes(&w.codeBuf) {
 		o := off[i]
 		switch old := p[o]; {
 		case old == 0:
 			p[o] = codeHandle(c)
-		case old&pooled != 0:
+		case old&pooled != 0 || rank == nil:
 			if f.better(v.Dict.Value(c), strs.value(old)) {
 				p[o] = codeHandle(c)
 			}

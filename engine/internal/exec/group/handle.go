@@ -27,6 +27,7 @@ type baseDicts []atomic.Pointer[column.Dict]
 type stringHandles struct {
 	baseDict *atomic.Pointer[column.Dict]
 	worker   int
+	ranked   int // rows with codes that MIN or MAX has seen
 	pool     []string
 	memory   *key.Account
 }
