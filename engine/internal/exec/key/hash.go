@@ -81,6 +81,12 @@ func (k *keyHashes) of(keys []*vector.Vec, n int, memory *Account) ([]uint64, er
 			continue
 		}
 		if v.Dict != nil && k.dicts[v.Dict] == nil {
+			if len(k.dicts) >= 8*len(keys) { // each chunk may have a dictionary of its own
+				for _, hashes := range k.dicts {
+					memory.Free(8 * int64(len(hashes)))
+				}
+				clear(k.dicts)
+			}
 			if err := memory.Use(8 * int64(v.Dict.Len())); err != nil {
 				return nil, err
 			}
