@@ -2,6 +2,7 @@ package group
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -24,6 +25,8 @@ type Aggregation struct {
 	used      atomic.Int64
 	workers   []*Worker
 	baseDicts baseDicts
+	strings   []*key.Strings // by operand; a child shares those of its parent's keys
+	asIDs     []bool         // of a child: the keys that its parent reads as ids
 
 	once    sync.Once // of layouts
 	layouts [2]*layout
@@ -49,6 +52,15 @@ func New(n *plan.Aggregate, threads int, budget column.Budget) (*Aggregation, er
 		return nil, err
 	}
 	a := &Aggregation{program: p, node: n, budget: budget, baseDicts: make(baseDicts, len(p.exprs)), tableWords: tableWords, openSlots: maxOpenWords, hotRows: hotMinRows}
+	for range a.exprs {
+		a.strings = append(a.strings, &key.Strings{})
+	}
+	for _, ph := range a.phases[1:] {
+		for i, k := range a.keys {
+			ph.child.strings[ph.child.keys[i]] = a.strings[k]
+			ph.child.asIDs = append(ph.child.asIDs, a.isText(k) && !slices.Contains(ph.loads, k))
+		}
+	}
 	for w := range threads {
 		a.workers = append(a.workers, a.newWorker(w))
 	}
@@ -64,7 +76,7 @@ func (a *Aggregation) Worker(w int) *Worker { return a.workers[w] }
 func (a *Aggregation) arrange(w *Worker) {
 	comps := make([]key.Component, len(a.keys))
 	for i, k := range a.keys {
-		comps[i] = key.NewComponent(w.operands[k], k, a.bounds[k])
+		comps[i] = key.NewComponent(w.operands[k], k, a.bounds[k], a.strings[k])
 	}
 	a.active = a.accumulators
 	a.place()

@@ -31,6 +31,7 @@ type program struct {
 	rowCount     *countRows         // the first accumulator
 	useRows      bool               // a result reads rowCount
 	unnest       bool               // a result has several rows for a group
+	onlyDistinct bool               // the first child finds all groups, and the first phase has no other job
 	small        bool               // no accumulator has memory outside of its words
 }
 
@@ -64,6 +65,10 @@ func compile(n *plan.Aggregate, threads int, budget column.Budget) (*program, er
 			return nil, err
 		}
 		p.results = append(p.results, r)
+	}
+	if len(p.phases) > 1 && len(p.phases[0].accumulators) == 1 && !p.useRows && plan.Reporters(n.Keys...) == 0 {
+		p.onlyDistinct = true
+		p.phases[1].accumulators = append(p.phases[1].accumulators, p.rowCount)
 	}
 	p.small = true
 	for _, f := range p.accumulators {

@@ -153,6 +153,9 @@ func (a *Aggregation) ReadTop(ctx context.Context, w, m int, c Cutoff, push func
 	r := a.readers[w]
 	if r == nil {
 		r = &reader{a: a}
+		if !a.partial {
+			r.dec.AsIDs = a.asIDs
+		}
 		r.memory = key.NewAccount(a.budget, operator, &a.used)
 		a.readers[w] = r
 	}

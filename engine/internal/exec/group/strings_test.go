@@ -23,16 +23,19 @@ func TestStringKeysInAllForms(t *testing.T) {
 		forms           []int
 		distinct, limit int
 		keys            int
+		distinctCount   bool // of the second key, by the first
 	}{
-		{[]int{plain}, 40000, maxOpenWords, 1},
-		{[]int{plain}, 3000, 700, 1},
-		{[]int{own}, 9000, maxOpenWords, 1},
-		{[]int{own}, 9000, maxOpenWords, 2},
-		{[]int{shared, plain, own}, 20000, maxOpenWords, 1},
-		{[]int{shared, shared, shared, plain}, 300, maxOpenWords, 1},
-		{[]int{shared, own, plain}, 3000, 2500, 1},
-		{[]int{shared, own, plain}, 300, maxOpenWords, 2},
-		{[]int{plain, shared}, 5000, maxOpenWords, 2},
+		{[]int{plain}, 40000, maxOpenWords, 1, false},
+		{[]int{plain}, 3000, 700, 1, false},
+		{[]int{own}, 9000, maxOpenWords, 1, false},
+		{[]int{own}, 9000, maxOpenWords, 2, false},
+		{[]int{shared, plain, own}, 20000, maxOpenWords, 1, false},
+		{[]int{shared, shared, shared, plain}, 300, maxOpenWords, 1, false},
+		{[]int{shared, own, plain}, 3000, 2500, 1, false},
+		{[]int{shared, own, plain}, 300, maxOpenWords, 2, false},
+		{[]int{plain, shared}, 5000, maxOpenWords, 2, false},
+		{[]int{own, plain}, 5000, 4000, 2, true},
+		{[]int{shared, plain}, 500, maxOpenWords, 2, true},
 	} {
 		r := rand.New(rand.NewSource(int64(seed)))
 		strs := make([]string, c.distinct)
@@ -80,6 +83,15 @@ func TestStringKeysInAllForms(t *testing.T) {
 			Input: tab.scan(), Keys: []plan.Expr{tab.col("s"), tab.col("n")}[:c.keys],
 			Aggs: []plan.Agg{{Func: function.Count, T: column.Int}, {Func: function.Sum, Args: []plan.Expr{tab.col("n")}, T: column.Int}},
 		}
+		if c.distinctCount {
+			n.Keys, n.Aggs = []plan.Expr{n.Keys[0], n.Keys[0]}, []plan.Agg{{Func: function.Count, Args: n.Keys[1:], Distinct: true, T: column.Int}}
+			pairs := want
+			want = map[[2]column.Value]int64{}
+			for k := range pairs {
+				want[[2]column.Value{k[0], column.IntValue(0)}]++
+			}
+			c.keys = 1
+		}
 		const workers = 3
 		a, err := New(n, workers, nil)
 		if err != nil {
@@ -113,7 +125,10 @@ func TestStringKeysInAllForms(t *testing.T) {
 		for _, row := range rows {
 			k := [2]column.Value{row[0], column.IntValue(0)}
 			copy(k[:], row[:c.keys])
-			got[k] = row[c.keys].Int
+			got[k] = row[len(n.Keys)].Int
+			if c.distinctCount && row[1] != row[0] {
+				t.Fatalf("%+v: a key that is there twice has the values %v", c, row[:2])
+			}
 		}
 		if err != nil || len(rows) != len(want) || !maps.Equal(got, want) {
 			t.Errorf("%+v: got %d groups and the error %v, want %d groups, or their counts differ", c, len(rows), err, len(want))

@@ -74,6 +74,7 @@ func (a *Aggregation) newWorker(n int) *Worker {
 	w.enter(0)
 	for _, ph := range a.phases[1:] {
 		w.children = append(w.children, ph.child.Worker(n))
+		ph.child.Worker(n).enc.Memory = &w.memory // the strings of the keys outlive the child
 	}
 	return w
 }
@@ -107,8 +108,10 @@ func (w *Worker) push(b *vector.Batch) error {
 	if !w.began || w.seq != b.Seq {
 		w.began, w.seq, w.done = true, b.Seq, 0
 	}
-	if err := w.add(b); err != nil {
-		return err
+	if w.phase > 0 || !w.a.onlyDistinct || w.a.partial {
+		if err := w.add(b); err != nil {
+			return err
+		}
 	}
 	w.done += uint64(b.Len())
 	if w.phase > 0 {

@@ -3,6 +3,7 @@ package key
 import (
 	"math"
 	"math/bits"
+	"sync"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -35,17 +36,23 @@ type Component struct {
 // never a value, so that the code 0 is free for NULL.
 const floatNull = 0x7FF8_0000_DEAD_BEEF
 
+// Strings lets several components share the ids of their strings. Its zero value is ready for use.
+type Strings struct {
+	once sync.Once
+	ids  *stringIDs
+}
+
 // NewComponent returns the component of a key with these bounds. If the bounds of an INT are
 // unknown, it guesses them from the batch that o has loaded. operand is the place of o in every
-// Encoder.
-func NewComponent(o *Operand, operand int, b plan.Bounds) Component {
+// Encoder. A STRING gets its ids from strs.
+func NewComponent(o *Operand, operand int, b plan.Bounds, strs *Strings) Component {
 	c := Component{typ: o.Type, operand: operand, nullable: !b.NonNull}
 	switch c.typ {
 	case column.Bool:
 		c.span = 2
 	case column.String:
-		c.ids = newStringIDs(o.All.Dict)
-		c.span = maxStringID
+		strs.once.Do(func() { strs.ids = newStringIDs(o.All.Dict) })
+		c.ids, c.span = strs.ids, maxStringID
 		if c.ids.codes > 0 {
 			c.span = uint64(c.ids.codes)
 		}

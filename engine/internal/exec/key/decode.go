@@ -8,7 +8,12 @@ import (
 )
 
 // Decoder turns the codes of keys back into values, for one reader.
-type Decoder struct{ codes []uint64 }
+type Decoder struct {
+	// AsIDs says for the first keys whether they become the ids of their strings, as INTs. An Encoder
+	// takes these in place of the strings, for a component with the same Strings.
+	AsIDs []bool
+	codes []uint64
+}
 
 // Decode sets out to the values of key i in the records that start at off and have stride words. In
 // a packed layout, they begin with their keys. In a dense layout, first is the index of the first
@@ -34,6 +39,9 @@ func (d *Decoder) Decode(l *Layout, i int, recs []uint64, off []uint32, stride, 
 		for r, o := range off {
 			d.codes[r] = w[o] >> (c.shift & 63) & mask
 		}
+	}
+	if i < len(d.AsIDs) && d.AsIDs[i] {
+		c = &Component{typ: column.Int, nullable: c.nullable}
 	}
 	c.values(d.codes, out)
 	if c.split {

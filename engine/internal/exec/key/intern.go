@@ -225,7 +225,7 @@ func (s *stringIDs) takePage(memory *Account) (uint32, error) {
 		return 0, errTooManyStrings
 	}
 	if n := len(s.slots); int(s.known())+(taken+1)*pageIDs > n/3*2 {
-		if err := s.resize(max(2*n, min(8*n, 1<<21)), memory); err != nil {
+		if err := s.resize(max(2*n, min(4*n, 1<<21)), memory); err != nil {
 			return 0, err
 		}
 	}

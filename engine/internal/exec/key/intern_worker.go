@@ -36,6 +36,12 @@ func (w *internWorker) numbers(v *Values, null []bool, copyStrings bool) ([]uint
 	if v.Dict != nil {
 		return w.translate(v, copyStrings)
 	}
+	if v.Form == Int64 { // see Decoder.AsIDs
+		for i, id := range v.I64 {
+			w.buf[i] = uint32(id)
+		}
+		return w.buf, nil
+	}
 	// Many columns are empty in most rows, so the empty string is looked up only once.
 	n, least := 0, 1
 	for i, str := range v.Str {
