@@ -77,7 +77,7 @@ func digitsBlocks(variant int, n int, dst *byte, m *byte, low *byte, high *byte,
 func decimalsBlocks(variant int, n int, dst *byte, m *byte, whole *byte, fraction *byte, wholeDigits *byte, fractDigits *byte, scale *byte)
 
 //go:noescape
-func snappyBlocks(first *byte, dst *byte, dstEnd *byte, src *byte, srcEnd *byte, tables *byte) (written int, read int)
+func snappyBlocks(n int, first *byte, dst *byte, dstEnd *byte, src *byte, tables *byte, notes *byte, left int, reach int) (written int, read int)
 
 //go:noescape
 func concatBlocks(variant int, n int, dst *byte, off *byte, src *byte, start *byte, end *byte, at int)

@@ -5550,97 +5550,205 @@ variant32_loop:
 	VZEROUPPER
 	RET
 
-// func snappyBlocks(first *byte, dst *byte, dstEnd *byte, src *byte, srcEnd *byte, tables *byte) (written int, read int)
-// Requires: AVX, AVX2, CMOV
-TEXT ·snappyBlocks(SB), NOSPLIT, $0-64
-	MOVQ first+0(FP), AX
-	MOVQ dst+8(FP), CX
-	MOVQ src+24(FP), DX
-	MOVQ tables+40(FP), BX
-	MOVQ dstEnd+16(FP), SI
-	MOVQ srcEnd+32(FP), DI
+// func snappyBlocks(n int, first *byte, dst *byte, dstEnd *byte, src *byte, tables *byte, notes *byte, left int, reach int) (written int, read int)
+// Requires: AVX, AVX2, BMI2, CMOV
+TEXT ·snappyBlocks(SB), NOSPLIT, $0-88
+	MOVQ         n+0(FP), DX
+	MOVQ         dst+16(FP), BX
+	MOVQ         dstEnd+24(FP), SI
+	MOVQ         src+32(FP), DI
+	MOVQ         tables+40(FP), R8
+	MOVQ         notes+48(FP), R9
+	MOVQ         reach+64(FP), AX
+	VMOVQ        AX, X0
+	VPBROADCASTB X0, Y0
+	XORQ         AX, AX
+	LEAQ         32(DX), CX
 
-start:
-	MOVBLZX (DX), R8
+notes:
+	VMOVUPS    16(DI)(AX*1), Y1
+	VPAND      96(R8), Y1, Y2
+	VPSRLW     $0x02, Y1, Y1
+	VPAND      2016(R8), Y1, Y1
+	VPADDB     32(R8), Y1, Y1
+	VPCMPEQB   (R8), Y2, Y3
+	VPADDB     32(R8), Y2, Y2
+	VPAND      Y3, Y1, Y1
+	VPADDB     Y2, Y1, Y1
+	VMOVUPS    (DI)(AX*1), Y2
+	VPAND      96(R8), Y2, Y3
+	VPSRLW     $0x02, Y2, Y4
+	VPAND      2016(R8), Y4, Y4
+	VPADDB     32(R8), Y4, Y4
+	VPCMPEQB   (R8), Y3, Y5
+	VPADDB     32(R8), Y3, Y6
+	VPAND      Y5, Y4, Y7
+	VPADDB     Y6, Y7, Y6
+	VPADDB     5120(R8), Y6, Y7
+	VPADDB     3584(R8), Y7, Y8
+	VPSHUFB    Y8, Y6, Y8
+	VPSUBB     512(R8), Y7, Y9
+	VPSHUFB    Y9, Y1, Y1
+	VPOR       Y8, Y1, Y1
+	VMOVUPS    Y6, (R9)(AX*1)
+	VPADDB     Y1, Y6, Y1
+	VMOVUPS    Y1, 1088(R9)(AX*1)
+	VPCMPEQB   32(R8), Y3, Y1
+	VPSRLW     $0x02, Y2, Y6
+	VPAND      224(R8), Y6, Y6
+	VPADDB     128(R8), Y6, Y6
+	VPBLENDVB  Y1, Y6, Y4, Y4
+	VMOVUPS    1(DI)(AX*1), Y6
+	VPSRLW     $0x05, Y2, Y2
+	VPAND      224(R8), Y2, Y2
+	VMOVUPS    2(DI)(AX*1), Y8
+	VPBLENDVB  Y1, Y2, Y8, Y1
+	VPSUBB     32(R8), Y4, Y2
+	VPSUBUSB   Y2, Y6, Y2
+	VPOR       Y1, Y2, Y2
+	VPCMPEQB   (R8), Y2, Y2
+	VPMAXUB    Y0, Y1, Y8
+	VPCMPEQB   Y1, Y8, Y8
+	VPCMPEQB   96(R8), Y3, Y3
+	VPOR       Y8, Y3, Y3
+	VPOR       Y2, Y3, Y2
+	VPANDN     Y2, Y5, Y2
+	VPCMPGTB   992(R8), Y7, Y3
+	VPOR       Y2, Y3, Y2
+	VMOVUPS    4064(R8), Y3
+	VPANDN     Y2, Y3, Y2
+	VPOR       Y4, Y2, Y2
+	VMOVUPS    Y2, 2176(R9)(AX*1)
+	VPANDN     Y6, Y5, Y2
+	VPERMQ     $0xd8, Y2, Y2
+	VPANDN     Y1, Y5, Y1
+	VPERMQ     $0xd8, Y1, Y1
+	VPUNPCKLBW Y1, Y2, Y3
+	VMOVUPS    Y3, 3264(R9)(AX*2)
+	VPUNPCKHBW Y1, Y2, Y1
+	VMOVUPS    Y1, 3296(R9)(AX*2)
+	ADDQ       $0x20, AX
+	CMPQ       AX, CX
+	JLT        notes
+	MOVB       $0x80, 2176(R9)(DX*1)
+	XORQ       AX, AX
+	JMP        next
 
-element:
-	CMPQ    DX, DI
-	JCC     end
-	CMPQ    CX, SI
-	JCC     end
-	MOVL    1(DX), R12
-	ANDL    1024(BX)(R8*4), R12
-	ADDL    2048(BX)(R8*4), R12
-	MOVLQSX (BX)(R8*4), R9
-	MOVQ    CX, R10
-	SUBQ    R12, R10
-	CMPQ    R10, AX
-	JLT     end
-	CMPQ    R12, R9
-	JCS     overlap
-	MOVL    R8, R12
-	SHRL    $0x02, R12
-	MOVL    R8, R11
-	INCQ    DX
-	ANDL    $0x03, R11
-	MOVBLZX 1(DX)(R12*1), R12
-	MOVBLZX (DX)(R11*1), R8
-	CMOVQEQ R12, R8
-	CMOVQEQ DX, R10
-	CMOVQEQ R9, R11
-	ADDQ    R11, DX
-	VMOVUPS (R10), Y0
-	VMOVUPS Y0, (CX)
-	ADDQ    R9, CX
-	CMPQ    R9, $0x20
-	JLS     element
-	SUBQ    R9, CX
-	VMOVUPS 32(R10), Y0
-	VMOVUPS Y0, 32(CX)
-	ADDQ    R9, CX
-	JMP     element
+pair:
+	MOVBLZX 2176(R9)(AX*1), R10
+	MOVWLZX 3264(R9)(AX*2), R11
+	CMPQ    R10, $0x20
+	JHI     any
+	NEGQ    R11
+	LEAQ    (BX)(R11*1), R12
+	LEAQ    1(DI)(AX*1), R11
+	CMOVQEQ R11, R12
+	VMOVUPS (R12), Y0
+	VMOVUPS Y0, (BX)
+	ADDQ    R10, BX
+	MOVBLZX (R9)(AX*1), CX
+	MOVBLZX 1088(R9)(AX*1), R10
+	ADDQ    AX, CX
+	ADDQ    R10, AX
+	MOVBLZX 2176(R9)(CX*1), R10
+	MOVWLZX 3264(R9)(CX*2), R11
+	CMPQ    R10, $0x20
+	JHI     second
+	NEGQ    R11
+	LEAQ    (BX)(R11*1), R12
+	LEAQ    1(DI)(CX*1), R11
+	CMOVQEQ R11, R12
+	VMOVUPS (R12), Y0
+	VMOVUPS Y0, (BX)
+	ADDQ    R10, BX
 
-overlap:
-	MOVL           R8, R11
-	ANDL           $0x03, R11
+next:
+	CMPQ BX, SI
+	JCC  end
+	CMPQ AX, DX
+	JLT  pair
+	JMP  end
+
+second:
+	MOVQ CX, AX
+	CMPQ AX, DX
+	JGE  end
+
+any:
+	ANDL           $0x7f, R10
+	MOVBLZX        (DI)(AX*1), CX
+	ANDL           $0x03, CX
+	JEQ            literal
+	CMPQ           CX, $0x03
+	CMOVLEQ        1(DI)(AX*1), R11
+	SBBQ           $-1, CX
+	MOVQ           BX, R12
+	SUBQ           R11, R12
+	MOVQ           first+8(FP), R13
+	CMPQ           R12, R13
+	JLT            end
+	CMPQ           R12, BX
 	JEQ            end
-	CMPQ           R11, $0x03
-	SBBQ           $-1, R11
-	MOVBLZX        R9, R9
-	TESTQ          R12, R12
-	JEQ            end
-	CMPQ           R12, $0x10
-	JHI            far
-	SHLQ           $0x06, R12
-	VBROADCASTI128 (R10), Y0
-	VPSHUFB        3072(BX)(R12*1), Y0, Y1
-	VMOVUPS        Y1, (CX)
-	VPSHUFB        3104(BX)(R12*1), Y0, Y0
-	VMOVUPS        Y0, 32(CX)
-	JMP            copied
+	LEAQ           1(AX)(CX*1), AX
+	CMPQ           R11, $0x10
+	JHI            copy
+	SHLQ           $0x06, R11
+	VBROADCASTI128 (R12), Y0
+	VPSHUFB        4096(R8)(R11*1), Y0, Y1
+	VMOVUPS        Y1, (BX)
+	VPSHUFB        4128(R8)(R11*1), Y0, Y0
+	VMOVUPS        Y0, 32(BX)
+	ADDQ           R10, BX
+	JMP            next
 
-far:
-	VMOVUPS (R10), X0
-	VMOVUPS X0, (CX)
-	VMOVUPS 16(R10), X0
-	VMOVUPS X0, 16(CX)
-	VMOVUPS 32(R10), X0
-	VMOVUPS X0, 32(CX)
-	VMOVUPS 48(R10), X0
-	VMOVUPS X0, 48(CX)
+copy:
+	VMOVUPS (R12), X0
+	VMOVUPS X0, (BX)
+	VMOVUPS 16(R12), X0
+	VMOVUPS X0, 16(BX)
+	VMOVUPS 32(R12), X0
+	VMOVUPS X0, 32(BX)
+	VMOVUPS 48(R12), X0
+	VMOVUPS X0, 48(BX)
+	ADDQ    R10, BX
+	JMP     next
 
-copied:
-	LEAQ 1(DX)(R11*1), DX
-	ADDQ R9, CX
-	JMP  start
+literal:
+	LEAQ  1(AX), R12
+	CMPQ  R10, $0x3c
+	JLS   sized
+	LEAQ  -60(R10), CX
+	SHLQ  $0x03, R10
+	ADDQ  $0x20, R10
+	BZHIQ R10, (DI)(R12*1), R10
+	INCQ  R10
+	ADDQ  CX, R12
+
+sized:
+	LEAQ (R12)(R10*1), CX
+	MOVQ left+56(FP), R11
+	CMPQ CX, R11
+	JGT  end
+	LEAQ (BX)(R10*1), R10
+	CMPQ R10, SI
+	JHI  end
+
+bytes:
+	VMOVUPS (DI)(R12*1), Y0
+	VMOVUPS Y0, (BX)
+	ADDQ    $0x20, R12
+	ADDQ    $0x20, BX
+	CMPQ    BX, R10
+	JCS     bytes
+	MOVQ    R10, BX
+	MOVQ    CX, AX
+	JMP     next
 
 end:
-	MOVQ dst+8(FP), AX
-	SUBQ AX, CX
-	MOVQ src+24(FP), AX
-	SUBQ AX, DX
-	MOVQ CX, written+48(FP)
-	MOVQ DX, read+56(FP)
+	MOVQ dst+16(FP), CX
+	SUBQ CX, BX
+	MOVQ BX, written+72(FP)
+	MOVQ AX, read+80(FP)
 	VZEROUPPER
 	RET
 

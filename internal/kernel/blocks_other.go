@@ -76,7 +76,7 @@ func candidatesBlocks(variant int, n int, m *byte, first *byte, middle *byte, la
 	panic(noAssembly)
 }
 
-func snappyBlocks(first *byte, dst *byte, dstEnd *byte, src *byte, srcEnd *byte, tables *byte) (written int, read int) {
+func snappyBlocks(n int, first *byte, dst *byte, dstEnd *byte, src *byte, tables *byte, notes *byte, left int, reach int) (written int, read int) {
 	panic(noAssembly)
 }
 

@@ -2,31 +2,21 @@ package kernel
 
 import (
 	"encoding/binary"
-	"unsafe"
+
+	"golang.org/x/sys/cpu"
 )
 
 // Padding is the number of bytes that decoders may touch after the end of a slice. They must be
 // within its capacity.
 const Padding = 128
 
-// snappyTables describes an element by its tag. The offset of a copy is high plus the bits of the
-// next bytes that mask has. A literal has an offset that looks harmless, and rare elements have a
-// negative length. repeat has the shuffle for each short offset.
+// snappyTables has registers for each small number, and the shuffles that repeat 1 to 16 bytes.
 var snappyTables = func() (t struct {
-	length, mask, high [256]uint32
-	repeat             [17][64]byte
+	all    [128][32]byte
+	repeat [17][64]byte
 }) {
-	for tag := range uint32(256) {
-		switch t.length[tag] = tag>>2 + 1; {
-		case tag&3 == 0 && tag>>2 < 60:
-			t.high[tag] = 64
-		case tag&3 == 1:
-			t.length[tag], t.mask[tag], t.high[tag] = tag>>2&7+4, 0xff, tag>>5<<8
-		case tag&3 == 2:
-			t.mask[tag] = 0xffff
-		default:
-			t.length[tag], t.mask[tag] = t.length[tag]|1<<31, 1<<32-1
-		}
+	for i := range 128 * 32 {
+		t.all[i/32][i%32] = byte(i / 32)
 	}
 	for i := 64; i < 17*64; i++ {
 		t.repeat[i/64][i%64] = byte(i % 64 % (i / 64))
@@ -35,31 +25,27 @@ var snappyTables = func() (t struct {
 }()
 
 // Snappy decompresses a block of the format Snappy into all of dst. Both slices must have Padding.
-// Literals and copies take the same path, since a branch between them cannot be predicted. It
-// returns false if the block is left to another decoder: if it is damaged, or if assembly does not
-// run.
+// It returns false if the block is damaged, or if assembly does not run.
+//
+// An element begins where the last one ends, so a plain decoder waits for a load and a branch at
+// each. This one takes a window of the input, notes with vector instructions what an element at
+// each byte would mean, and then follows the notes two elements at a time. Literals and copies take
+// the same path, since a branch between them cannot be predicted.
 func Snappy(dst, src []byte) bool {
 	size, in := binary.Uvarint(src)
-	if !fast || in <= 0 || size != uint64(len(dst)) {
+	if !fast || !cpu.X86.HasBMI2 || in <= 0 || size != uint64(len(dst)) {
 		return false
 	}
+	const window = 1024 // as in gen
+	var notes [5 * (window + 64)]byte
 	out, to, from := 0, dst[:len(dst)+Padding], src[:len(src)+Padding]
 	for out < len(dst) && in < len(src) {
-		end := min(len(dst), out+longest)
-		a, b := snappyBlocks(&to[0], &to[out], &to[end], &from[in], &from[len(src)], (*byte)(unsafe.Pointer(&snappyTables)))
-		if out, in = out+a, in+b; out >= end || in >= len(src) {
-			continue
-		}
-		tag, n := from[in], uint64(from[in]>>2)
-		if in++; n >= 60 {
-			bytes := int(n - 59)
-			n, in = binary.LittleEndian.Uint64(from[in:])&(1<<(8*bytes)-1), in+bytes
-		}
-		if tag&3 != 0 || int64(n) >= int64(min(len(dst)-out, len(src)-in)) {
+		n := min(len(src)-in, window)
+		written, read := snappyBlocks(n, &to[0], &to[out], &to[len(dst)], &from[in], &snappyTables.all[0][0], &notes[0], len(src)-in, min(out>>8, 255))
+		if read < n {
 			return false
 		}
-		copied := copy(dst[out:], src[in:][:n+1])
-		out, in = out+copied, in+copied
+		out, in = out+written, in+read
 	}
 	return out == len(dst) && in == len(src)
 }

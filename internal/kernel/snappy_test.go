@@ -45,7 +45,7 @@ func TestSnappyGivesWhatWasCompressed(t *testing.T) {
 func FuzzSnappy(f *testing.F) {
 	r := rand.New(rand.NewSource(1))
 	for range 200 {
-		block := snappy.Encode(nil, repetitive(r, 200))
+		block := snappy.Encode(nil, repetitive(r, 200<<r.Intn(5)))
 		block[r.Intn(len(block))] = byte(r.Intn(256))
 		f.Add(block)
 	}
