@@ -196,6 +196,15 @@ func (d *Decoder) addPage(h pageHeader, lo, hi int, picks []uint32, shared, last
 			d.defs = append(d.defs, levels[:rows]...)
 		}
 	}
+	// Strings are moved while the look at their lengths has them in the processor's cache.
+	const step = 512
+	for ; n > step && picks == nil && h.encoding == plain && d.node.kind == byteArrays; skip, n, last = 0, n-step, false {
+		if err := d.values(h, data, skip, step, nil); err != nil {
+			return err
+		}
+		data = data[d.page.end[step-1]:]
+		d.addValues(false)
+	}
 	from := len(d.codes)
 	if err := d.values(h, data, skip, n, picks); err != nil {
 		return err
