@@ -40,7 +40,10 @@ func Snappy(dst, src []byte) bool {
 	var notes [5 * (window + 64)]byte
 	out, to, from := 0, dst[:len(dst)+Padding], src[:len(src)+Padding]
 	for out < len(dst) && in < len(src) {
-		n := min(len(src)-in, window)
+		n := len(src) - in
+		if n > window {
+			n = min(window, n-64) // a pair that begins in the window must not reach the end
+		}
 		written, read := snappyBlocks(n, &to[0], &to[out], &to[len(dst)], &from[in], &snappyTables.all[0][0], &notes[0], len(src)-in, min(out>>8, 255))
 		if read < n {
 			return false

@@ -2,6 +2,7 @@ package kernel
 
 import (
 	"bytes"
+	"encoding/binary"
 	"math/rand"
 	"slices"
 	"testing"
@@ -65,4 +66,15 @@ func FuzzSnappy(f *testing.F) {
 			t.Error("it wrote outside of its slice")
 		}
 	})
+}
+
+func TestSnappyEndsAnywhereInAWindow(t *testing.T) {
+	block, want := []byte{1 << 2, 'a', 'b'}, []byte("ab")
+	for i := range 1000 {
+		block, want = append(block, 1<<2, byte(i), 'x'), append(want, byte(i), 'x')
+		got := padded(make([]byte, len(want)))
+		if ok := Snappy(got, padded(append(binary.AppendUvarint(nil, uint64(len(want))), block...))); fast && !(ok && bytes.Equal(got, want)) {
+			t.Fatalf("%d bytes differ", len(want))
+		}
+	}
 }
