@@ -94,9 +94,9 @@ func ReadOnly(ctx context.Context) context.Context { return statement.ReadOnly(c
 // Deprecated: Use [ReadOnly].
 func Harmless(ctx context.Context) context.Context { return ReadOnly(ctx) }
 
-// Once returns a context for statements whose text files no later statement needs. A query that
-// filters, groups or limits the rows of one such file then streams them, with little memory, and
-// caches no table for the next query.
+// Once returns a context for statements whose files no later statement needs. A query that filters,
+// groups or limits the rows of a text file then streams them, with little memory, and caches no
+// table for the next query. No columns of Parquet and Arrow files are cached either.
 func Once(ctx context.Context) context.Context { return task.Once(ctx) }
 
 // Split cuts a script at its semicolons into statements, leaving out blank and comment-only pieces.

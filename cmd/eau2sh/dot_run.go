@@ -26,7 +26,7 @@ func (sh *shell) dotRead(ctx context.Context, args string) error {
 	}
 	sh.depth++
 	defer func() { sh.depth-- }()
-	if err := sh.readFile(ctx, expandHome(path, sh.env.getenv)); err != nil {
+	if err := sh.readFile(ctx, expandHome(path, sh.env.getenv), false); err != nil {
 		return reportedError{err}
 	}
 	return nil

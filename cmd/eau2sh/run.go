@@ -138,13 +138,10 @@ func (sh *shell) runSteps(ctx context.Context, steps []step) error {
 	var first error
 	for i, s := range steps {
 		var err error
-		switch {
-		case s.file != "":
-			err = sh.readFile(ctx, s.file)
-		case i == len(steps)-1:
-			err = sh.runLast(ctx, s.text)
-		default:
-			err = sh.runScript(ctx, strings.NewReader(s.text), "")
+		if last := i == len(steps)-1; s.file != "" {
+			err = sh.readFile(ctx, s.file, last)
+		} else {
+			err = sh.runScript(ctx, strings.NewReader(s.text), "", last)
 		}
 		if first == nil {
 			first = err
@@ -205,7 +202,7 @@ func (sh *shell) runInit(ctx context.Context) {
 		return
 	}
 	defer f.Close()
-	sh.runScript(ctx, f, path)
+	sh.runScript(ctx, f, path, false)
 	sh.last, sh.quit = statement{}, false
 }
 

@@ -88,21 +88,9 @@ func (sh *shell) interrupt(cause error) bool {
 }
 
 // runScript runs the statements in r as they arrive. It reports errors, with name if it is not "",
-// and returns the first. Unless keepGoing is set, it stops at the first error.
-func (sh *shell) runScript(ctx context.Context, r io.Reader, name string) error {
-	return sh.runLines(ctx, r, name, func(*bufio.Reader) bool { return false })
-}
-
-// runLast is runScript for the text after which the shell ends.
-func (sh *shell) runLast(ctx context.Context, text string) error {
-	r := strings.NewReader(text)
-	return sh.runLines(ctx, r, "", func(in *bufio.Reader) bool {
-		return strings.TrimSpace(text[len(text)-r.Len()-in.Buffered():]) == ""
-	})
-}
-
-// runLines does the work of runScript. ends reports whether the shell ends after the lines so far.
-func (sh *shell) runLines(ctx context.Context, r io.Reader, name string, ends func(*bufio.Reader) bool) error {
+// and returns the first. Unless keepGoing is set, it stops at the first error. last says that the
+// shell ends after the script, and that a look ahead in r does not wait.
+func (sh *shell) runScript(ctx context.Context, r io.Reader, name string, last bool) error {
 	s := sh.newScript()
 	var first error
 	in := bufio.NewReaderSize(r, 1<<16)
@@ -123,8 +111,9 @@ func (sh *shell) runLines(ctx context.Context, r io.Reader, name string, ends fu
 		if err != nil {
 			stmts = append(stmts, s.finish()...)
 		}
-		if len(stmts) > 0 && s.blank() && ends(in) {
-			stmts[len(stmts)-1].final = true
+		if len(stmts) > 0 && s.blank() && last {
+			rest, err := in.Peek(4 << 10)
+			stmts[len(stmts)-1].final = err == io.EOF && strings.TrimSpace(string(rest)) == ""
 		}
 		if failed := sh.runAll(ctx, stmts, name); failed != nil {
 			if first == nil {
@@ -327,9 +316,9 @@ func hasUTF8(getenv func(string) string) bool {
 }
 
 // readFile runs a script from a file, or from standard input for "-", and reports its errors.
-func (sh *shell) readFile(ctx context.Context, path string) error {
+func (sh *shell) readFile(ctx context.Context, path string, last bool) error {
 	if path == "-" {
-		return sh.runScript(ctx, sh.env.stdin, "stdin")
+		return sh.runScript(ctx, sh.env.stdin, "stdin", false)
 	}
 	f, err := os.Open(path)
 	if err != nil {
@@ -338,5 +327,6 @@ func (sh *shell) readFile(ctx context.Context, path string) error {
 		return err
 	}
 	defer f.Close()
-	return sh.runScript(ctx, f, path)
+	info, err := f.Stat()
+	return sh.runScript(ctx, f, path, last && err == nil && info.Mode().IsRegular())
 }
