@@ -6,6 +6,9 @@
 // goroutines can read different parts of it. It trusts nothing in the file: what does not follow
 // the format gives an error that wraps [ErrDamaged].
 //
+// A [Decoder] makes the arrays for queries, in memory that it reuses: of a whole chunk, or of some
+// of its rows. [File.ReadColumn] passes the same values to a column.Builder, for tables.
+//
 // The levels of a value tell whether it, or a group around it, is NULL (definition), and whether it
 // continues a list (repetition). Columns with lists or groups become JSON.
 //
