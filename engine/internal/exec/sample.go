@@ -39,10 +39,16 @@ func Sample(ctx context.Context, s *plan.Scan) (part float64, ok bool) {
 	chunks, rows, passed := s.ChunkList(), 0, 0
 	total := int(s.Rows())
 	if readsFile(s) {
-		chunks, partly = chunks[len(chunks)/2:][:1], false
+		chunks = chunks[len(chunks)/2:][:1]
 		total = s.Table.ChunkRows(chunks[0])
 	}
-	loaded := -1 // the chunk of arrays
+	var cursor column.Cursor
+	packed, _ := s.Table.(column.CursorTable)
+	if packed != nil {
+		cursor = newCursor(ctx, packed, sampleWindows*vector.Size)
+		defer cursor.Close()
+	}
+	loaded := -1 // the chunk of which arrays have all rows
 	for w := range sampleWindows {
 		// The windows lie in the middle of equal ranges of the chunks.
 		at := (2*w + 1) * len(chunks)
@@ -50,17 +56,29 @@ func Sample(ctx context.Context, s *plan.Scan) (part float64, ok bool) {
 		if partly && !here.Has(chunk) || !fitsStatement(ctx, s, chunk, cols...) {
 			continue
 		}
-		for k := 0; k < len(read) && chunk != loaded; k++ {
+		all, small := s.Table.ChunkRows(chunk), len(chunks) <= sampleWindows/2
+		lo := all * (at % (2 * sampleWindows)) / (2 * sampleWindows)
+		size := min(vector.Size, all-lo)
+		var window []int32 // the rows to unpack, unless the whole chunk is read
+		if cursor != nil && !small && size > 0 && slices.ContainsFunc(cols, func(col int) bool { return !packed.Cached(chunk, col) }) {
+			window, lo = vector.Range(lo, lo+size), 0
+		}
+		for k := 0; k < len(read) && (chunk != loaded || window != nil); k++ {
 			var err error
-			if arrays[read[k]], err = s.Column(ctx, chunk, read[k]); err != nil {
+			if i := read[k]; window != nil {
+				arrays[i], err = readColumn(ctx, s, cursor, chunk, i, window)
+			} else {
+				arrays[i], err = s.Column(ctx, chunk, i)
+			}
+			if err != nil {
 				return 0, false
 			}
 		}
-		loaded = chunk
-		all := s.Table.ChunkRows(chunk)
-		lo := all * (at % (2 * sampleWindows)) / (2 * sampleWindows)
+		if loaded = chunk; window != nil {
+			loaded = -1
+		}
 		var b vector.Batch
-		if b.SetWindow(arrays, lo, min(vector.Size, all-lo)); len(chunks) <= sampleWindows/2 && all > 0 {
+		if b.SetWindow(arrays, lo, size); small && all > 0 {
 			// A small table is often sorted, as a calendar is. Windows would miss most of its
 			// ranges.
 			b.SetWindow(arrays, 0, all)

@@ -88,9 +88,6 @@ func (f *ColumnFile) Files(chunks []int) (some, all int) {
 // Rows returns the number of rows.
 func (f *ColumnFile) Rows() int64 { return f.rows }
 
-// Has returns false, so that planning a query reads nothing.
-func (f *ColumnFile) Has(int) bool { return false }
-
 // Acquire adds a reference, which Release must drop. It returns false if the file is closed.
 func (f *ColumnFile) Acquire() bool {
 	for {
