@@ -1,0 +1,71 @@
+package eval
+
+import (
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+)
+
+// searchedPerRow is the number of a dictionary's strings that a textIs looks at for each row.
+const searchedPerRow = 256
+
+// textIs is column = constant for a STRING column, or <> if negate is set. At most one code has the
+// constant, so it needs no value for each string of a dictionary.
+type textIs struct {
+	dictMask
+	text string
+	dict *column.Dict
+	code int // of text in dict, or how far it has been searched
+}
+
+// textMask returns the textIs for e, which depends only on the column of k, or else k.
+func textMask(e plan.Expr, k *dictMask) mask {
+	c, ok := e.(*plan.Call)
+	if !ok || c.Func.Name != "=" && c.Func.Name != "<>" || plan.MayLose(c) {
+		return k
+	}
+	_, plain := c.Args[0].(*plan.Column)
+	text, ok := c.Args[1].(*plan.Const)
+	if !plain || !ok || !text.Value.Valid {
+		return k
+	}
+	k.negate = k.negate != (c.Func.Name == "<>")
+	return &textIs{dictMask: *k, text: text.Value.Str}
+}
+
+func (k *textIs) ready(b *vector.Batch) bool {
+	d := dictOf(b, k.node.col)
+	if d == nil {
+		_, _, _, stored := b.Array(k.node.col)
+		return stored
+	}
+	code, n := k.code, d.Len()
+	if d != k.dict {
+		code = 0
+	}
+	end := min(code+searchedPerRow*b.Len(), n)
+	for code < end && d.Value(uint32(code)) != k.text {
+		code++
+	}
+	k.dict, k.code = d, code
+	equal := codeRun{uint32(code), uint32(code), min(n-code, 1)}
+	k.runs[bit64(!k.negate)], k.runs[bit64(k.negate)] = equal, codeRun{count: 2} // not consecutive
+	return code < end || code == n
+}
+
+func (k *textIs) narrow(b *vector.Batch, m bitmap) {
+	a, lo, sel, ok := b.Array(k.node.col)
+	if !ok || a.Layout != column.Plain {
+		k.dictMask.narrow(b, m)
+		return
+	}
+	for i := range b.Len() {
+		row := lo + i
+		if sel != nil {
+			row = lo + int(sel[i])
+		}
+		if a.IsNull(row) || (string(a.Data[a.Off[row]:a.Off[row+1]]) == k.text) == k.negate {
+			m[i/64] &^= 1 << (i % 64)
+		}
+	}
+}
