@@ -1,6 +1,7 @@
 package column
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -12,60 +13,56 @@ type prefixed struct {
 	code   uint32
 }
 
-// sortStrings returns the indexes of strs in the order of their strings. It skips the bytes that
-// all strings begin with, sorts by the next eight with a radix sort, and then compares only strings
-// that have the same eight.
+// sortStrings returns the indexes of strs in the order of their strings.
 func sortStrings(strs []string) []uint32 {
-	common := commonPrefix(strs)
-	rows := make([]prefixed, len(strs))
-	for i, s := range strs {
-		rows[i] = prefixed{head(s[common:]), uint32(i)}
+	rows, order := make([]prefixed, len(strs)), make([]uint32, len(strs))
+	for i := range rows {
+		rows[i].code = uint32(i)
 	}
-	rows = radixSort(rows)
-	order := make([]uint32, len(strs))
+	sortFrom(0, strs, rows, make([]prefixed, len(strs)))
 	for i, r := range rows {
 		order[i] = r.code
-	}
-	for i := 0; i < len(rows); {
-		k := i + 1
-		for k < len(rows) && rows[k].prefix == rows[i].prefix {
-			k++
-		}
-		if k-i > 1 {
-			slices.SortFunc(order[i:k], func(a, b uint32) int { return strings.Compare(strs[a], strs[b]) })
-		}
-		i = k
 	}
 	return order
 }
 
-// commonPrefix returns the number of bytes that all strings begin with.
-func commonPrefix(strs []string) int {
-	if len(strs) == 0 {
-		return 0
+// sortFrom sorts strings whose first bytes, up to depth, are the same. It sorts by the next eight,
+// and then those that have the same eight. So it fetches a string from memory once for each step,
+// and not for each comparison.
+func sortFrom(depth int, strs []string, rows, buf []prefixed) {
+	const few, deepest = 12, 256
+	if len(rows) <= few || depth >= deepest {
+		slices.SortFunc(rows, func(a, b prefixed) int { return strings.Compare(strs[a.code], strs[b.code]) })
+		return
 	}
-	first := strs[0]
-	for _, s := range strs[1:] {
-		n := min(len(first), len(s))
-		i := 0
-		for i < n && first[i] == s[i] {
-			i++
+	for i, r := range rows {
+		s := strs[r.code]
+		rows[i].prefix = head(s[min(depth, len(s)):])
+	}
+	if len(rows) < 256 {
+		slices.SortFunc(rows, func(a, b prefixed) int { return cmp.Compare(a.prefix, b.prefix) })
+	} else {
+		copy(rows, radixSort(rows, buf[:len(rows)]))
+	}
+	for i, k := 0, 0; i < len(rows); i = k {
+		for k < len(rows) && rows[k].prefix == rows[i].prefix {
+			k++
 		}
-		first = first[:i]
+		if k-i > 1 {
+			sortFrom(depth+8, strs, rows[i:k], buf)
+		}
 	}
-	return len(first)
 }
 
 // radixSort sorts rows by prefix. It is stable, starts with the least significant byte, and skips
-// bytes that are the same in all rows.
-func radixSort(rows []prefixed) []prefixed {
+// bytes that are the same in all rows. The result is in rows or buf.
+func radixSort(rows, buf []prefixed) []prefixed {
 	var count [8][256]int
 	for _, r := range rows {
 		for b := range count {
 			count[b][byte(r.prefix>>(8*b))]++
 		}
 	}
-	buf := make([]prefixed, len(rows))
 	for b := range count {
 		if len(rows) == 0 || count[b][byte(rows[0].prefix>>(8*b))] == len(rows) {
 			continue
