@@ -22,6 +22,8 @@ func (t *Table) UnpackedSize(chunk, col int) int64 {
 }
 
 // Unpacks reports whether the first Column of a chunk may take long, and later ones do not.
+//
+// Deprecated: Cached says that of each array.
 func (t *Table) Unpacks() bool {
 	_, ok := t.content.values.(*storage.DirectoryValues)
 	return ok

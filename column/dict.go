@@ -21,8 +21,9 @@ type Dict struct {
 	lazyText func() (off []int32, data []byte) // makes off and data, if strs is set
 
 	sortOnce sync.Once
-	first    *Dict    // has the first strings, in the same order of codes; may be nil, and is after sorting
-	rank     []uint32 // set from the start if the dictionary was read from bytes
+	first    *Dict // has the first strings, in the same order of codes; may be nil, and is after sorting
+	ranked   bool  // rank is set from the start, because the dictionary was read from bytes
+	rank     []uint32
 	order    []uint32
 }
 
@@ -110,7 +111,9 @@ func (d *Dict) Text() (off []int32, data []byte) {
 // compare two strings, compare their ranks. The first call sorts the strings, unless the dictionary
 // was read from bytes.
 func (d *Dict) Rank() []uint32 {
-	d.sortOnce.Do(d.sort)
+	if !d.ranked {
+		d.sortOnce.Do(d.sort)
+	}
 	return d.rank
 }
 
@@ -122,14 +125,18 @@ func (d *Dict) Order() []uint32 {
 
 func (d *Dict) sort() {
 	switch {
-	case d.rank != nil:
+	case d.ranked:
 		d.order = inverse(d.rank)
 		return
 	case d.first != nil:
 		d.order = d.insertLater(d.first.Order())
 		d.first = nil
 	default:
-		d.order = sortStrings(d.Strings())
+		strs := d.strs
+		if strs == nil {
+			strs = splitText(d.off, d.data) // Strings would retain them
+		}
+		d.order = sortStrings(strs)
 	}
 	d.rank = inverse(d.order)
 }

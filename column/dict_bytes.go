@@ -2,6 +2,7 @@ package column
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/apache/arrow-go/v18/arrow"
 
@@ -25,6 +26,23 @@ func (d *Dict) AppendBytes(dst []byte) ([]byte, error) {
 	}
 	endFrame(dst[at:], KindDict)
 	return dst, nil
+}
+
+// AppendPaged appends what AppendPaged makes of AppendBytes, without a copy of a large text.
+func (d *Dict) AppendPaged(dst []byte) ([]byte, error) {
+	off, text := d.Text()
+	if size := len(text) + 8*d.n; size >= minPagedBytes {
+		r := &batch{rows: d.n, columns: []batchColumn{
+			{typ: arrow.BINARY, buffers: [3][]byte{nil, bytesOf(off), text}},
+			{typ: arrow.UINT32, buffers: [3][]byte{nil, bytesOf(d.Rank())}},
+		}}
+		if packed, ok := r.appendFrame(slices.Grow(dst, size/2), KindDict, pagedVersion, size); ok {
+			return packed, nil
+		}
+		return d.AppendBytes(dst)
+	}
+	frame, err := d.AppendBytes(nil)
+	return AppendPacked(dst, frame), err
 }
 
 // ReadDict reads the frame b, which Dict.AppendBytes or AppendPacked wrote. Unless they were
@@ -62,6 +80,6 @@ func (r *batch) dict() (*Dict, error) {
 		return nil, fmt.Errorf("%w: ranks beyond %d", ErrCorrupt, r.rows)
 	}
 	d := newTextDict(off, text)
-	d.rank = rank
+	d.rank, d.ranked = rank, true
 	return d, nil
 }

@@ -12,17 +12,16 @@ const hugePage = 2 << 20
 
 // MakeHuge returns n zeros. Many zeros lie in huge pages if the system allows it, which makes
 // access faster.
-func MakeHuge[T any](n int) []T {
+func MakeHuge[T any](n int) []T { return makeHuge[T](n, hugePage) }
+
+// makeHuge is MakeHuge with huge pages from least bytes on. The first and the last page are shared
+// with other objects of the heap, whose arenas consist of whole huge pages.
+func makeHuge[T any](n, least int) []T {
 	s := make([]T, n)
-	if size := n * int(unsafe.Sizeof(*new(T))); size >= hugePage {
-		adviseHuge(unsafe.Pointer(unsafe.SliceData(s)), size)
+	if size := uintptr(n) * unsafe.Sizeof(*new(T)); size >= uintptr(least) {
+		at := uintptr(unsafe.Pointer(unsafe.SliceData(s)))
+		from, to := at&^(hugePage-1), (at+size+hugePage-1)&^(hugePage-1)
+		_, _, _ = unix.Syscall(unix.SYS_MADVISE, from, to-from, unix.MADV_HUGEPAGE)
 	}
 	return s
-}
-
-func adviseHuge(p unsafe.Pointer, size int) {
-	lead := int(-uintptr(p) & (hugePage - 1))
-	if size = (size - lead) &^ (hugePage - 1); size > 0 {
-		_ = unix.Madvise(unsafe.Slice((*byte)(unsafe.Add(p, lead)), size), unix.MADV_HUGEPAGE)
-	}
 }

@@ -54,23 +54,31 @@ func appendPacked(dst, frame []byte, version uint16) []byte {
 	if len(frame) < minPackedBytes || IsPacked(frame) {
 		return append(dst, frame...)
 	}
-	kind := Kind(frame[6])
-	packed, at := beginFrame(dst)
-	r, err := new(Unpacker).batch(frame, kind, nil)
-	if err == nil {
-		packed, err = r.appendPacked(packed, version == pagedVersion)
+	if r, err := new(Unpacker).batch(frame, Kind(frame[6]), nil); err == nil {
+		var ok bool
+		if dst, ok = r.appendFrame(dst, Kind(frame[6]), version, len(frame)); ok {
+			return dst
+		}
 	}
-	if err == nil && version == pagedVersion {
-		packed = appendIndex(packed, at+FrameHeader)
-	}
-	if err != nil || len(packed)-at > len(frame)-len(frame)/8 {
-		return append(packed[:at], frame...)
-	}
-	endFrameOf(packed[at:], kind, version)
-	return packed
+	return append(dst, frame...)
 }
 
-// IsPacked reports whether a frame has the packed form, with or without pages. It does not check the frame.
+// appendFrame appends r as a packed frame, but only if that saves an eighth of size.
+func (r *batch) appendFrame(dst []byte, kind Kind, version uint16, size int) (_ []byte, ok bool) {
+	dst, at := beginFrame(dst)
+	dst, err := r.appendPacked(dst, version == pagedVersion)
+	if err != nil || len(dst)-at > size-size/8 {
+		return dst[:at], false
+	}
+	if version == pagedVersion {
+		dst = appendIndex(dst, at+FrameHeader)
+	}
+	endFrameOf(dst[at:], kind, version)
+	return dst, true
+}
+
+// IsPacked reports whether a frame has the packed form, with or without pages. It does not check
+// the frame.
 func IsPacked(frame []byte) bool {
 	return len(frame) >= FrameHeader && (versionOf(frame) == packedVersion || versionOf(frame) == pagedVersion) &&
 		(Kind(frame[6]) == KindArray || Kind(frame[6]) == KindDict)

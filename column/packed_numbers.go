@@ -5,6 +5,7 @@ import (
 	"math"
 	"math/bits"
 	"slices"
+	"unsafe"
 
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/kernel"
@@ -25,10 +26,11 @@ const (
 	packedBlock = 1024
 	deltaBlock  = 0x80
 	widestBits  = 56 // that one load of eight bytes gets wherever they begin; wider values take 64
+	runSlack    = 8  // words after its numbers that readRuns may overwrite
 )
 
 // numberBlock has the values of a block.
-type numberBlock [packedBlock]int64
+type numberBlock [packedBlock + runSlack]int64
 
 func widthOf(lo, hi int64) int {
 	if w := bits.Len64(uint64(hi - lo)); w <= widestBits {
@@ -110,22 +112,41 @@ func deltaWidth(v []int64) int {
 	return widthOf(lo, hi)
 }
 
-// readBlock fills v with a block.
-func readBlock(r *codec.Reader, v []int64) {
-	if head := r.Byte(); head != runsBlock {
-		readBits(r, head, v)
+// readBlock reads a block of n numbers.
+func readBlock(r *codec.Reader, to *numberBlock, n int) {
+	if len(r.B) > 0 && r.B[0] == runsBlock {
+		readRuns(r, bytesOf(to[:]), 8, n, new(numberBlock))
+	} else {
+		readBits(r, r.Byte(), to[:n])
+	}
+}
+
+// readRuns reads a block of n numbers in runs, and gives each width bytes of dst. It fills a run
+// with whole words, and the next one overwrites those that were too many.
+func readRuns(r *codec.Reader, dst []byte, width, n int, scratch *numberBlock) {
+	r.Byte()
+	var begins [packedBlock/64 + 1]uint64
+	b := r.Bytes()
+	runs := onesCount(b)
+	if len(b) != (n+7)/8 || b[0]&1 == 0 || b[len(b)-1]>>((n-1)%8) > 1 {
+		r.Failf("%d runs in %d numbers", runs, n)
 		return
 	}
-	begins := r.Bytes()
-	runs := onesCount(begins)
-	if len(begins) != (len(v)+7)/8 || begins[0]&1 == 0 || runs > len(v) {
-		r.Failf("%d runs in %d numbers", runs, len(v))
-		return
-	}
-	readBits(r, r.Byte(), v[:runs])
-	for i := len(v) - 1; i >= 0; i-- {
-		v[i] = v[runs-1]
-		runs -= int(begins[i/8] >> (i % 8) & 1)
+	readBits(r, r.Byte(), scratch[:runs])
+	copy(bytesOf(begins[:]), b)
+	begins[0] &^= 1 // so each bit ends a run
+	begins[n/64] |= 1 << (n % 64)
+	mask, values, at := ^uint64(0)>>(64-8*width), scratch[:runs], 0
+	out, spread := unsafe.Pointer(&dst[:n*width+8*runSlack][0]), ^uint64(0)/mask
+	for i, w := range begins {
+		for ; w != 0; w, values = w&(w-1), values[1:] {
+			x, end := uint64(values[0])&mask*spread, (64*i+bits.TrailingZeros64(w))*width
+			for ; at < end; at += 8 * runSlack {
+				to := (*[runSlack]uint64)(unsafe.Add(out, at))
+				to[0], to[1], to[2], to[3], to[4], to[5], to[6], to[7] = x, x, x, x, x, x, x, x
+			}
+			at = end
+		}
 	}
 }
 
@@ -154,12 +175,18 @@ func readBits(r *codec.Reader, head byte, v []int64) {
 		r.Failf("a block of %d bytes for %d numbers of %d bits", len(packed), len(v), width)
 		return
 	}
-	var padded [8*packedBlock + 8]byte // so that every load has eight bytes, and needs no check
-	copy(padded[:], packed)
-	mask, at := uint64(1)<<width-1, uint(0)
-	for i := range v {
-		v[i] = least + int64(binary.LittleEndian.Uint64(padded[at/8%(8*packedBlock):])>>(at%8)&mask)
-		at += width
+	if cap(packed)-len(packed) < kernel.Padding {
+		packed = append(make([]byte, 0, len(packed)+kernel.Padding), packed...)
+	}
+	if width <= 32 {
+		var narrow [packedBlock]uint32
+		kernel.Unpack(narrow[:len(v)], packed, 0, int(width))
+		kernel.Shift64(unsafe.Slice((*uint64)(unsafe.Pointer(&v[0])), len(v)), narrow[:], 0, uint64(least))
+	} else {
+		packed = packed[:len(packed)+8]
+		for i, mask, at := 0, uint64(1)<<width-1, uint(0); i < len(v); i, at = i+1, at+width {
+			v[i] = least + int64(binary.LittleEndian.Uint64(packed[at/8:at/8+8])>>(at%8)&mask)
+		}
 	}
 	if head&deltaBlock != 0 {
 		v[0] = first

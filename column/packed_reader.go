@@ -170,8 +170,8 @@ func OpenPacked(frame []byte) (*Packed, error) {
 	return openPacked(frame, Kind(frame[6]), false)
 }
 
-// openPacked is OpenPacked for a frame that is packed. With byPages, a paged frame is not checked as
-// a whole.
+// openPacked is OpenPacked for a frame that is packed. With byPages, a paged frame is not checked
+// as a whole.
 func openPacked(frame []byte, kind Kind, byPages bool) (*Packed, error) {
 	_, whole := FirstFrame(frame)
 	if byPages = byPages && whole && versionOf(frame) == pagedVersion && Kind(frame[6]) == kind; !byPages {
@@ -213,7 +213,7 @@ func (p *Packed) textLen() int64 {
 func (c *packedColumn) textSize(rows, lo, n int) (size int64, err error) {
 	var block numberBlock
 	in := &codec.Reader{B: c.body[c.blocks[lo/packedBlock]:]}
-	readBlock(in, block[:min(packedBlock, rows-lo)])
+	readBlock(in, &block, min(packedBlock, rows-lo))
 	for _, length := range block[:n] {
 		size += int64(uint32(length))
 	}
@@ -275,6 +275,10 @@ func (p *Packed) ReadAt(b []byte, at int64) (n int, err error) {
 
 // readBlocksAt is ReadAt for a paged frame.
 func (p *Packed) readBlocksAt(b []byte, at int64) (n int, err error) {
+	decode := func(b *blockRows) {
+		skipBlock(&b.Reader)
+		p.decodeBlock(b, p.block)
+	}
 	for n < len(b) {
 		if pos := at + int64(n); pos < p.at || pos >= p.at+int64(len(p.block)) {
 			next, _ := slices.BinarySearch(p.starts, pos+1)
@@ -282,7 +286,7 @@ func (p *Packed) readBlocksAt(b []byte, at int64) (n int, err error) {
 				return n, fmt.Errorf("%w: no text at %d", ErrCorrupt, pos)
 			}
 			p.at, p.block = p.starts[next-1], extend(p.block[:0], int(p.starts[next]-p.starts[next-1]))
-			if err := p.eachBlock(&p.columns[0], next-1, next, nil, func(b *blockRows) { p.decodeBlock(b, p.block) }); err != nil {
+			if err := p.eachBlock(&p.columns[0], next-1, next, nil, decode); err != nil {
 				p.Close()
 				return n, err
 			}

@@ -141,7 +141,8 @@ func (e *symbolEncoder) appendCodes(dst []uint16, s []byte) []uint16 {
 	return dst
 }
 
-// match returns an entry of the index if the words lo and hi begin with its symbol, and otherwise 0.
+// match returns an entry of the index if the words lo and hi begin with its symbol, and otherwise
+// 0.
 func (t *symbolTable) match(entry uint16, lo, hi uint64) int {
 	s, mask := &t[entry%maxSymbols], &symbolMasks[entry>>12]
 	_, same := bits.Sub64((binary.LittleEndian.Uint64(s[:])^lo)&mask[0]|(binary.LittleEndian.Uint64(s[8:])^hi)&mask[1], 1, 0)

@@ -111,16 +111,17 @@ func (u *Unpacker) batch(frame []byte, kind Kind, rows []int32) (r *batch, err e
 	return r, nil
 }
 
-// buffer returns memory for size bytes. They have any values.
+// buffer returns memory for size bytes. They have any values, and runSlack words follow them.
 func (u *Unpacker) buffer(i, size int) []byte {
-	if u.Reuse && cap(u.buffers[i]) >= size {
+	if u.Reuse && cap(u.buffers[i]) >= size+8*runSlack {
 		return u.buffers[i][:size]
 	}
-	b := bytesOf(MakeHuge[uint64]((size+7)/8 + 8))[:size] // the slack lets zstd copy faster
-	if u.Reuse {
-		u.buffers[i] = b
+	words := (size+7)/8 + runSlack
+	if !u.Reuse { // the arrays of many chunks fill huge pages, which cost half as much to touch first
+		return bytesOf(makeHuge[uint64](words, ChunkRows))[:size]
 	}
-	return b
+	u.buffers[i] = bytesOf(MakeHuge[uint64](words))[:size]
+	return u.buffers[i]
 }
 
 // unpack returns the given rows of p, or all if rows is nil. Without symbols, it reads the text of
@@ -160,12 +161,19 @@ func (u *Unpacker) unpack(p *Packed, rows []int32, text io.ReaderAt) (r *batch, 
 
 // blockRows is a block of a column, with the rows that a read wants of it.
 type blockRows struct {
-	codec.Reader         // of what follows the numbers
-	index        int     // of the block
-	numbers      []int64 // of all its rows
+	codec.Reader         // of the block
+	index, n     int     // its position, and its number of rows
 	rows         []int32 // nil for all
 	at           int     // of the first of them in the result
 	block, spare numberBlock
+}
+
+// numbers reads a number for each row of the block. They are zeros after an error.
+func (b *blockRows) numbers(to *numberBlock) []int64 {
+	if readBlock(&b.Reader, to, b.n); b.Err != nil {
+		clear(to[:])
+	}
+	return to[:b.n]
 }
 
 // eachBlock calls f with each block that has some of rows. If rows is nil, these are the blocks
@@ -179,9 +187,8 @@ func (p *Packed) eachBlock(c *packedColumn, lo, hi int, rows []int32, f func(*bl
 			n, _ = slices.BinarySearch(rows[:min(n, len(rows))], int32(b.index+1)*packedBlock)
 			b.rows, rows = rows[:n], rows[n:]
 		}
-		b.B, b.numbers = c.body[c.blocks[b.index]:c.blocks[b.index+1]], b.block[:min(packedBlock, p.rows-b.index*packedBlock)]
-		p.pages.check(&b.Reader, b.B)
-		if readBlock(&b.Reader, b.numbers); b.Err == nil {
+		b.B, b.n = c.body[c.blocks[b.index]:c.blocks[b.index+1]], min(packedBlock, p.rows-b.index*packedBlock)
+		if p.pages.check(&b.Reader, b.B); b.Err == nil {
 			f(b)
 		}
 		b.at += n
@@ -198,7 +205,11 @@ func (p *Packed) readNumbers(c *packedColumn, rows []int32, buffer []byte) error
 	}
 	numbers := packedIntegers[c.typ]
 	err := p.eachBlock(c, 0, len(c.blocks)-1, rows, func(b *blockRows) {
-		v := b.numbers
+		if floats == nil && b.rows == nil && c.nulls == 0 && len(b.B) > 0 && b.B[0] == runsBlock {
+			readRuns(&b.Reader, buffer[b.at*numbers.width:], numbers.width, b.n, &b.block)
+			return
+		}
+		v := b.numbers(&b.block)
 		if c.nulls > 0 {
 			eachNull(c.valid, b.index*packedBlock, len(v), func(i int) { v[i] = 0 })
 		}
@@ -236,8 +247,8 @@ func (u *Unpacker) allStrings(p *Packed) (off []int32, text []byte, err error) {
 	}
 	return off, text, u.inParallel(len(c.blocks)-1, func(lo, hi int) error {
 		return p.eachBlock(c, lo, hi, nil, func(b *blockRows) {
-			at, ends := p.starts[b.index], off[b.at+1:][:len(b.numbers)]
-			for i, n := range b.numbers {
+			at, ends := p.starts[b.index], off[b.at+1:][:b.n]
+			for i, n := range b.numbers(&b.block) {
 				at += int64(uint32(n))
 				ends[i] = int32(at)
 			}
@@ -250,7 +261,7 @@ func (u *Unpacker) allStrings(p *Packed) (off []int32, text []byte, err error) {
 	})
 }
 
-// decodeBlock fills text with all strings of a block.
+// decodeBlock fills text with all strings of a block, whose lengths have been read.
 func (p *Packed) decodeBlock(b *blockRows, text []byte) {
 	skipBlock(&b.Reader)
 	if codes := b.Bytes(); p.symbols.decode(text, codes, 0, 2*len(codes)/3) != len(text) {
@@ -301,11 +312,10 @@ func (u *Unpacker) someStrings(p *Packed, rows []int32, from io.ReaderAt) (off [
 	off[0], text = 0, u.buffer(2, int(p.textLen()*int64(len(rows))/int64(p.rows)*9/8))[:0]
 	var starts numberBlock // of the strings of a block: in span, or in codes
 	err = p.eachBlock(&p.columns[0], 0, 0, rows, func(b *blockRows) {
-		sizes, at := b.numbers, p.starts[b.index]-first
+		sizes, at := b.numbers(&b.block), p.starts[b.index]-first
 		var codes []byte
 		if p.paged {
-			sizes, at = b.spare[:len(sizes)], 0
-			readBlock(&b.Reader, sizes)
+			sizes, at = b.numbers(&b.spare), 0
 			codes = b.Bytes()
 		}
 		for i, n := range sizes[:b.rows[len(b.rows)-1]%packedBlock+1] {
@@ -313,7 +323,7 @@ func (u *Unpacker) someStrings(p *Packed, rows []int32, from io.ReaderAt) (off [
 		}
 		for i, row := range b.rows {
 			k := uint32(row) % packedBlock
-			n := int(uint32(b.numbers[k]))
+			n := int(uint32(b.block[k]))
 			if len(text)+n > mostPackedText {
 				b.Failf("too much text")
 				return

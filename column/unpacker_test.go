@@ -86,7 +86,8 @@ func pagedDict(t testing.TB, n int) (*Dict, []byte) {
 }
 
 func TestPagedDictionary(t *testing.T) {
-	want, frame := pagedDict(t, 100_001)
+	want, _ := pagedDict(t, 100_001)
+	frame, _ := want.AppendPaged(nil)
 	d, err := (&Unpacker{Threads: func() int { return 3 }}).Dict(frame)
 	if err != nil || !slices.Equal(d.Strings(), want.Strings()) || !slices.Equal(d.Rank(), want.Rank()) {
 		t.Fatal("the dictionary is another:", err)

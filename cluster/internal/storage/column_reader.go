@@ -28,14 +28,14 @@ type ColumnReader struct {
 func (r *ColumnReader) Read(ctx context.Context, v *DirectoryValues, i int, rows []int32, expected int64) (a *column.Array, err error) {
 	m := v.manifest
 	l, dict, n := &v.arrays[i*len(m.Fields)+r.Col], &v.dicts[r.Col], int64(m.Rows[i])
-	if !l.isPacked() {
-		return nil, nil
-	}
 	cost := n
 	if rows != nil {
 		cost, expected = min(n, rowCost*int64(len(rows))), expected*int64(len(rows))/n
 	}
 	lookUp := m.HasDict[r.Col] && !v.unpacked.Has(v.cacheKey(ValueID{Kind: DictValue, Col: r.Col})) && expected*lookUpCost < dict.unpackedSize()
+	if !lookUp && !l.isPacked() {
+		return nil, nil
+	}
 	// Caching pays when earlier reads have cost about as much as it does.
 	again := l.spent.Add(cost)-cost >= n/4
 	if (again || rows == nil && !lookUp) && !task.IsOnce(ctx) && l.unpackedSize()*int64(len(m.Chunks)) <= v.unpacked.limit {
@@ -49,8 +49,10 @@ func (r *ColumnReader) Read(ctx context.Context, v *DirectoryValues, i int, rows
 	switch {
 	case err != nil || a.Type != m.Fields[r.Col].Type || rows == nil && a.N != m.Rows[i]:
 		return nil, err
-	case !IsCoded(a.Layout):
+	case !IsCoded(a.Layout) && a.Reused:
 		return a, nil
+	case !IsCoded(a.Layout):
+		return nil, nil // it is used in place, and need not be checked again
 	case lookUp:
 		var own *column.Array
 		err = dict.at.Read(func(b []byte) (err error) {

@@ -146,9 +146,15 @@ func (v *Vec) Strings() []string {
 		return v.Str
 	}
 	v.Str = resize(v.Str, len(v.Code))
-	strs := v.Dict.Strings()
-	for i, c := range v.Code {
-		v.Str[i] = strs[c]
+	if v.Dict.Len() > 1<<16 { // Strings would take long to make them all
+		for i, c := range v.Code {
+			v.Str[i] = v.Dict.Value(c)
+		}
+	} else {
+		strs := v.Dict.Strings()
+		for i, c := range v.Code {
+			v.Str[i] = strs[c]
+		}
 	}
 	if v.Null != nil {
 		for i, null := range v.Null {
