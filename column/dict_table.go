@@ -118,6 +118,9 @@ func (t *dictTable) same(code uint32, b []byte) bool {
 // add adds the string b, which the table must not hold yet, and returns its code.
 func (t *dictTable) add(k *key, b []byte) (code uint32) {
 	code = uint32(t.size())
+	if need := len(t.text) + len(b); need > cap(t.text) { // append would copy a large text five times
+		t.text = append(MakeHuge[byte](1 << bits.Len(uint(need-1)))[:0], t.text...)
+	}
 	t.text = append(t.text, b...)
 	t.off = append(t.off, int32(len(t.text)))
 	if 2*t.size() > len(t.slots) {
@@ -143,13 +146,21 @@ func (t *dictTable) growth() int {
 	if 2*(t.size()+1) <= len(t.slots) {
 		return 0
 	}
-	return 4 * len(t.slots) * int(unsafe.Sizeof(slot{}))
+	return t.nextSlots() * int(unsafe.Sizeof(slot{}))
+}
+
+// nextSlots returns the size of the next table. Small ones grow faster.
+func (t *dictTable) nextSlots() int {
+	if len(t.slots) >= 1<<18 {
+		return 2 * len(t.slots)
+	}
+	return 4 * len(t.slots)
 }
 
 // grow moves the entries to a larger table. Readers keep the old one.
 func (t *dictTable) grow() {
 	old := t.slots
-	t.slots = MakeHuge[slot](4 * len(old))
+	t.slots = MakeHuge[slot](t.nextSlots())
 	t.mask = uint32(len(t.slots) - 1)
 	for i := range old {
 		if s := &old[i]; s.meta != 0 {

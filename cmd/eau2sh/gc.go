@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	gauges "runtime/metrics"
+	"sync"
 	"time"
 
 	"github.com/eau2db/eau2/engine"
@@ -43,16 +44,19 @@ const (
 	metricObjects   = "/memory/classes/heap/objects:bytes"
 )
 
-// tuneGC sets how much garbage there may be, and does so again after each collection. GOGC in the
-// environment has priority.
-func tuneGC() {
+// limitGarbage keeps Go's rule for a small heap, but does not let a large one double.
+var limitGarbage = sync.OnceFunc(func() { tuneGC(100) })
+
+// tuneGC sets how much garbage there may be, up to most percent of the live bytes, and does so
+// again after each collection. GOGC in the environment has priority.
+func tuneGC(most int) {
 	if os.Getenv("GOGC") != "" {
 		return
 	}
 	type sentinel struct{ _ [16]byte }
 	var collected func(*sentinel)
 	collected = func(s *sentinel) {
-		debug.SetGCPercent(gcPercent(metric(metricLive)))
+		debug.SetGCPercent(min(gcPercent(metric(metricLive)), most))
 		runtime.SetFinalizer(s, collected)
 	}
 	collected(&sentinel{})

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"math"
 	"net"
 	"os"
 	"os/signal"
@@ -175,7 +176,7 @@ func (o *serveOptions) run(ctx context.Context, stdout, stderr io.Writer) (err e
 		return err
 	}
 	defer web.close()
-	tuneGC()
+	tuneGC(math.MaxInt)
 	setMemoryLimit(e)
 	memory, stop := context.WithCancel(ctx)
 	var idle sync.WaitGroup

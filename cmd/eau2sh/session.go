@@ -53,6 +53,7 @@ func openEngine(ctx context.Context, o engine.Options) (session, error) {
 	if err != nil {
 		return nil, err
 	}
+	limitGarbage()
 	setMemoryLimit(e)
 	return dbSession{e}, nil
 }

@@ -19,17 +19,6 @@ import (
 // LimitedBudget is a budget that knows its size.
 type LimitedBudget interface{ Limit() int64 }
 
-// appendPacked appends frames in their packed forms, each with its padding. It returns their sizes.
-func appendPacked(dst []byte, sizes []int64, frames []byte) (packed []int64, _ []byte) {
-	for _, size := range sizes {
-		at := len(dst)
-		dst = column.AppendPaged(dst, frames[:size])
-		packed = append(packed, int64(len(dst)-at))
-		dst, frames = Pad(dst), frames[Aligned(size):]
-	}
-	return packed, dst
-}
-
 // isPacked reports whether the value is packed. If it cannot be read, its reader finds out.
 func (l *lazy[T]) isPacked() bool {
 	if !l.packed.Load() && l.value.Load() == nil {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -90,18 +91,38 @@ func EncodeChunk(arrays []*column.Array, f func(sizes []int64, frames []byte) er
 }
 
 func (s *directorySink) Write(chunk int, arrays []*column.Array) error {
-	return EncodeChunk(arrays, func(sizes []int64, frames []byte) error { return s.WriteFrames(chunk, sizes, frames) })
+	buf := buffers.Get().(*[]byte)
+	defer buffers.Put(buf)
+	return s.writePacked(chunk, len(arrays), func(col int) (_ []byte, err error) {
+		*buf, err = arrays[col].AppendBytes((*buf)[:0])
+		return *buf, err
+	})
 }
 
 func (s *directorySink) WriteFrames(chunk int, sizes []int64, frames []byte) error {
+	return s.writePacked(chunk, len(sizes), func(col int) (frame []byte, _ error) {
+		frame, frames = frames[:sizes[col]], frames[Aligned(sizes[col]):]
+		return frame, nil
+	})
+}
+
+// writePacked stores the packed forms of the frames of a chunk, which it asks for in order.
+func (s *directorySink) writePacked(chunk, columns int, frame func(col int) ([]byte, error)) error {
 	buf := buffers.Get().(*[]byte)
 	defer buffers.Put(buf)
-	sizes, *buf = appendPacked((*buf)[:0], sizes, frames)
-	entries := make([]packEntry, len(sizes))
-	for col, size := range sizes {
-		entries[col] = packEntry{ValueID{Chunk: chunk, Col: col}.Name(s.id), size}
+	b, entries := (*buf)[:0], make([]packEntry, columns)
+	for col := range entries {
+		unpacked, err := frame(col)
+		if err != nil {
+			return fmt.Errorf("column %d: %w", col, err)
+		}
+		at := len(b)
+		b = column.AppendPaged(b, unpacked)
+		entries[col] = packEntry{ValueID{Chunk: chunk, Col: col}.Name(s.id), int64(len(b) - at)}
+		b = Pad(b)
 	}
-	return s.store(entries, *buf)
+	*buf = b
+	return s.store(entries, b)
 }
 
 // store writes values, each with its padding, into the pack that is being filled.
@@ -205,16 +226,31 @@ func (s *directorySink) files() []string {
 	return files
 }
 
+// dictPackers is the number of dictionaries that are sorted and packed at a time, at most.
+const dictPackers = 4
+
 func (s *directorySink) writeTail(m *Manifest, dicts []*column.Dict) error {
+	var g task.Group
+	g.SetLimit(min(runtime.GOMAXPROCS(0), dictPackers))
+	frames := make([][]byte, len(dicts))
 	for col, d := range dicts {
-		if d == nil {
+		if d != nil {
+			g.Go(func() (err error) {
+				if frames[col], err = d.AppendPaged(nil); err != nil {
+					return fmt.Errorf("dictionary of column %s: %w", m.Fields[col].Name, err)
+				}
+				return nil
+			})
+		}
+	}
+	if err := g.Wait(); err != nil {
+		return err
+	}
+	for col, frame := range frames {
+		if frame == nil {
 			continue
 		}
-		b, err := d.AppendBytes(nil)
-		if err != nil {
-			return fmt.Errorf("dictionary of column %s: %w", m.Fields[col].Name, err)
-		}
-		if err := s.storeOne(ValueID{Kind: DictValue, Col: col}, column.AppendPaged(nil, b)); err != nil {
+		if err := s.storeOne(ValueID{Kind: DictValue, Col: col}, frame); err != nil {
 			return err
 		}
 	}

@@ -123,8 +123,13 @@ type columnCopy struct {
 // run copies chunks until there are none left.
 func (c *columnCopy) run(ctx context.Context) error {
 	builders := make([]*column.Builder, len(c.cols))
+	shared := map[column.Type]*column.Builder{} // the columns are read one after the other
 	for i, col := range c.cols {
-		builders[i] = column.NewBuilder(c.r.Fields()[col].Type, c.dicts[i]).FindTimes(c.kinds[i])
+		t := c.r.Fields()[col].Type
+		if t == column.String || shared[t] == nil {
+			shared[t] = column.NewBuilder(t, c.dicts[i]).FindTimes(c.kinds[i])
+		}
+		builders[i] = shared[t]
 	}
 	for chunk := int(c.next.Add(1) - 1); chunk < c.r.Chunks(); chunk = int(c.next.Add(1) - 1) {
 		arrays := make([]*column.Array, len(builders))
