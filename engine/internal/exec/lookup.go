@@ -155,7 +155,8 @@ func (l *Lookup) Run(ctx context.Context, t plan.Table, values []column.Value) (
 	return result, nil
 }
 
-// open reads the arrays of a chunk, if the budget has room for them.
+// open reads the arrays of a chunk, if the budget has room for them. Unless all are cached, it
+// reads only the rows that were found.
 func (w *lookupWorker) open(ctx context.Context, scan *plan.Scan, chunk int) (err error) {
 	if size := unpackedSize(scan, chunk, scan.Cols...); size > smallChunk {
 		memory := MemoryOf(ctx, nil)
@@ -164,6 +165,18 @@ func (w *lookupWorker) open(ctx context.Context, scan *plan.Scan, chunk int) (er
 			return ErrNoLookup
 		}
 		defer memory.Shrink(taken)
+	}
+	if t, ok := scan.Table.(column.CursorTable); ok && slices.ContainsFunc(scan.Cols, func(col int) bool { return !t.Cached(chunk, col) }) {
+		c := newCursor(ctx, t, int64(scan.Table.ChunkRows(chunk)))
+		defer c.Close()
+		for i := range w.arrays {
+			if w.arrays[i], err = readColumn(ctx, scan, c, chunk, i, w.rows); err != nil {
+				return err
+			}
+			w.arrays[i] = w.arrays[i].Owned()
+		}
+		w.rows = append(w.rows[:0], vector.Range(0, len(w.rows))...)
+		return nil
 	}
 	for i := 0; i < len(w.arrays) && err == nil; i++ {
 		w.arrays[i], err = scan.Column(ctx, chunk, i)
