@@ -71,3 +71,27 @@ func TestJoinsOfSortedKeysFindEachPair(t *testing.T) {
 		}
 	}
 }
+
+// The 10^10 pairs of these rows would outlast the test.
+func TestSemiJoinsDoNotListThePairsOfAKey(t *testing.T) {
+	fields := []column.Field{{Name: "k", Type: column.Int}}
+	on, _ := plan.NewCall("=", &plan.Column{T: column.Int}, &plan.Column{Index: 1, T: column.Int})
+	for _, gap := range []int64{1, 1 << 40} {
+		side := func(keys ...int64) plan.Node {
+			rows := make([][]column.Value, 150_000)
+			for i := range rows {
+				rows[i] = []column.Value{column.IntValue(keys[i%3] * gap)}
+			}
+			return scanAll(newTable(fields, rows, 60_000))
+		}
+		left, right := side(1, 1, 2), side(1, 3, 1)
+		for kind, want := range map[plan.JoinKind]int{plan.Semi: 100_000, plan.Anti: 50_000} {
+			for _, buildLeft := range []bool{false, true} {
+				n := &plan.Join{Kind: kind, Left: left, Right: right, On: on, BuildLeft: buildLeft}
+				if got := len(collect(t, n, 2)); got != want {
+					t.Errorf("%v: %d rows, want %d", n, got, want)
+				}
+			}
+		}
+	}
+}

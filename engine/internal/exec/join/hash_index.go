@@ -255,6 +255,44 @@ func (s *keySearch) begin(b *vector.Batch) error {
 	return nil
 }
 
+// skipRepeats drops candidates that a join does not need if it only asks whether a key has a match:
+// all but the first, or if the matched build rows count, all for a key that has been seen before.
+func (s *keySearch) skipRepeats(matched bitmap) {
+	for i, at := range s.from {
+		if s.to[i]-at <= slack {
+			continue
+		}
+		for at < s.to[i] && !s.equal(at, s.rows[i]) {
+			at++
+		}
+		if s.from[i] = at; at == s.to[i] {
+			continue
+		}
+		row := int(at)
+		if s.table.rows != nil {
+			row = int(s.table.rows[at])
+		}
+		switch {
+		case matched == nil:
+			s.to[i] = at + 1
+		case matched.has(row):
+			s.to[i] = at
+		default:
+			matched.set(row)
+		}
+	}
+}
+
+// equal reports whether a probe row has the key at a position of the table.
+func (s *keySearch) equal(at uint32, row int32) bool {
+	for w, words := range s.keys {
+		if words[at] != s.enc.Keys[w][row] {
+			return false
+		}
+	}
+	return true
+}
+
 // next works in passes that each read one array, so that their cache misses overlap.
 func (s *keySearch) next(p, k []int32) (n int) {
 	for n < len(p) && s.row < len(s.from) {

@@ -61,6 +61,9 @@ func (p *Prober) probe(b *vector.Batch) error {
 	if err := p.search.begin(b); err != nil {
 		return err
 	}
+	if s, ok := p.search.(*keySearch); ok && !p.inner() && p.on == nil && p.test == nil {
+		s.skipRepeats(p.matched)
+	}
 	p.found, p.null = key.Resize(p.found, b.Len()), key.Resize(p.null, b.Len())
 	clear(p.found)
 	clear(p.null)
