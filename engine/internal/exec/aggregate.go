@@ -14,15 +14,17 @@ import (
 // aggregate is the breaker of a plan.Aggregate.
 type aggregate struct {
 	*group.Aggregation
+	memory *Memory // also has the values that expressions cache for dictionaries
 	top    *sorter // takes all rows of the result; may be nil
 	column int     // the first key of top
 }
 
 // newAggregate returns the breaker of n, whose result goes to s.
 func newAggregate(n *plan.Aggregate, threads int, mem *Memory, s sink) (aggregate, error) {
+	mem = mem.child()
 	a, err := group.New(n, threads, mem)
 	top, column := sorterOf(s)
-	return aggregate{a, top, column}, err
+	return aggregate{a, mem, top, column}, err
 }
 
 // sorterOf returns the sorter that gets the rows of s with no more than their columns rearranged,
@@ -48,7 +50,11 @@ func sorterOf(s sink) (*sorter, int) {
 func (a aggregate) worker(w int) (sinkWorker, error) { return aggregateWorker{a.Worker(w)}, nil }
 func (a aggregate) finish(ctx context.Context) error { return a.Finish(ctx) }
 func (a aggregate) morsels() int                     { return a.Morsels() }
-func (a aggregate) release()                         { a.Release() }
+
+func (a aggregate) release() {
+	a.Release()
+	a.memory.close()
+}
 
 func (a aggregate) read(ctx context.Context, w, m int, push func(*vector.Batch) error) error {
 	cutoff := group.Cutoff{Column: a.column}
