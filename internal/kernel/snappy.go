@@ -24,14 +24,15 @@ var snappyTables = func() (t struct {
 	return t
 }()
 
-// Snappy decompresses a block of the format Snappy into all of dst. Both slices must have Padding.
-// It returns false if the block is damaged, or if assembly does not run.
+// Snappy decompresses a block of the format Snappy into dst, which has the length of its content:
+// the first bytes that are wanted, and maybe more. Both slices must have Padding. It returns false
+// if the block is damaged, or if assembly does not run.
 //
 // An element begins where the last one ends, so a plain decoder waits for a load and a branch at
 // each. This one takes a window of the input, notes with vector instructions what an element at
 // each byte would mean, and then follows the notes two elements at a time. Literals and copies take
 // the same path, since a branch between them cannot be predicted.
-func Snappy(dst, src []byte) bool {
+func Snappy(dst, src []byte, wanted int) bool {
 	size, in := binary.Uvarint(src)
 	if !fast || !cpu.X86.HasBMI2 || in <= 0 || size != uint64(len(dst)) {
 		return false
@@ -40,6 +41,9 @@ func Snappy(dst, src []byte) bool {
 	var notes [5 * (window + 64)]byte
 	out, to, from := 0, dst[:len(dst)+Padding], src[:len(src)+Padding]
 	for out < len(dst) && in < len(src) {
+		if out >= wanted {
+			return true
+		}
 		n := len(src) - in
 		if n > window {
 			n = min(window, n-64) // a pair that begins in the window must not reach the end

@@ -36,7 +36,8 @@ func TestSnappyGivesWhatWasCompressed(t *testing.T) {
 	for _, n := range append(slices.Repeat([]int{0, 1, 70, 300, 5000}, 40), 3*longest) {
 		want := repetitive(r, n)
 		got := padded(make([]byte, len(want)))
-		if !Snappy(got, padded(snappy.Encode(nil, want))) || !bytes.Equal(got, want) {
+		wanted := min(r.Intn(4*len(want)+1), len(want))
+		if !Snappy(got, padded(snappy.Encode(nil, want)), wanted) || !bytes.Equal(got[:wanted], want[:wanted]) {
 			t.Fatalf("%d bytes differ", len(want))
 		}
 	}
@@ -58,7 +59,7 @@ func FuzzSnappy(f *testing.F) {
 		const guard = 100
 		all := make([]byte, guard+n+Padding+guard)
 		got := all[guard : guard+n : guard+n+Padding]
-		ok := Snappy(got, padded(block))
+		ok := Snappy(got, padded(block), n)
 		if want, err := snappy.Decode(nil, block); ok && (err != nil || !bytes.Equal(got, want)) {
 			t.Errorf("%q, not %q, %v", got, want, err)
 		}
@@ -73,7 +74,7 @@ func TestSnappyEndsAnywhereInAWindow(t *testing.T) {
 	for i := range 1000 {
 		block, want = append(block, 1<<2, byte(i), 'x'), append(want, byte(i), 'x')
 		got := padded(make([]byte, len(want)))
-		if ok := Snappy(got, padded(append(binary.AppendUvarint(nil, uint64(len(want))), block...))); fast && !(ok && bytes.Equal(got, want)) {
+		if ok := Snappy(got, padded(append(binary.AppendUvarint(nil, uint64(len(want))), block...)), len(want)); fast && !(ok && bytes.Equal(got, want)) {
 			t.Fatalf("%d bytes differ", len(want))
 		}
 	}

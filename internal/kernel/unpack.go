@@ -35,8 +35,9 @@ func Unpack(dst []uint32, src []byte, bit, size int) {
 	}
 }
 
-// Concat copies the strings src[starts[i]:ends[i]] to dst, from at to its end, and sets off to their
-// ends there. dst must have Padding. src may overlap it if each string moves back by Padding or more.
+// Concat copies the strings src[starts[i]:ends[i]] to dst, from at to its end, and sets off to
+// their ends there. dst must have Padding. src may overlap it if each string moves back by Padding
+// or more.
 func Concat(dst []byte, at int, off []int32, src []byte, starts, ends []uint32) {
 	long := option * int(bit64(len(dst)-at > 40*len(off)))
 	for lo := 0; lo < len(off); lo += 1024 {

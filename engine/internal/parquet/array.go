@@ -158,7 +158,11 @@ func (d *Decoder) setStrings(a *column.Array, some bool) {
 		a.Layout, a.Off, a.Data = column.Plain, d.rowOffsets(), grow(d.text, 0)
 		return
 	}
-	switch _, most := kernel.MinMax(codes); {
+	_, most := kernel.MinMax(codes)
+	if a.Dict != nil {
+		_ = d.dict.start[most] // see recovering
+	}
+	switch {
 	case most < 1<<8:
 		a.Layout, a.C8 = column.Code8, narrowed[uint8](d, &d.narrow, codes)
 	case most < 1<<16:

@@ -2,6 +2,7 @@ package parquet
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -27,6 +28,7 @@ type Decoder struct {
 	own      *column.Dict // of the strings in dict; may be nil
 	mapping  []uint32     // their codes in Shared; may be empty
 	ownTried bool
+	guesses  bool // the end of a page may be left compressed
 
 	// The rows so far. Those that are not NULL have the values below, and then the codes.
 	n      int
@@ -78,9 +80,18 @@ func (f *File) Decode(ctx context.Context, d *Decoder, chunk, col int, rows []in
 
 // read collects rows in d, and calls finish.
 func (f *File) read(ctx context.Context, d *Decoder, chunk, col int, rows []int32, numbers bool, finish func()) error {
-	n, p := f.columns[col], f.chunks[chunk]
 	d.borrow()
 	defer d.giveBack()
+	for d.guesses = rows != nil; ; d.guesses = false {
+		if err := f.try(ctx, d, chunk, col, rows, numbers, finish); !d.guesses || !errors.Is(err, ErrDamaged) {
+			return err
+		}
+	}
+}
+
+// try does the work of read. After a wrong guess a page seems damaged.
+func (f *File) try(ctx context.Context, d *Decoder, chunk, col int, rows []int32, numbers bool, finish func()) error {
+	n, p := f.columns[col], f.chunks[chunk]
 	d.n, d.plain, d.ints, d.floats, d.off, d.text = 0, false, nil, d.floats[:0], append(d.off[:0], 0), d.text[:0]
 	d.codes, d.defs = d.codes[:0], d.defs[:0]
 	if to := (place{f, col, p.group, numbers, d.Shared}); d.place != to || d.row > p.lo {
@@ -159,17 +170,21 @@ func (d *Decoder) addPage(h pageHeader, lo, hi int, picks []uint32, shared, last
 	switch {
 	case shared:
 		if d.heldAt != h.at {
-			d.held, err = d.data(h, d.held[:0])
+			d.held, err = d.data(h, d.held[:0], h.size)
 		}
 		data, d.heldAt = d.held, h.at
-	case !coded && d.node.kind == byteArrays:
+	case !coded && d.node.kind == byteArrays && picks == nil:
 		// The strings are uncompressed behind those so far, and then moved together.
 		n := len(d.text)
-		if data, err = d.data(h, resize(d.text, n+padding)); err == nil {
+		if data, err = d.data(h, resize(d.text, n+padding), h.size); err == nil {
 			d.text, data = data[:n], data[n+padding:]
 		}
 	default:
-		d.body, err = d.data(h, d.body[:0])
+		wanted := h.size
+		if h.encoding == plain && picks != nil && d.guesses { // where the last row ends
+			wanted = h.size*hi/h.values + h.size/16
+		}
+		d.body, err = d.data(h, d.body[:0], wanted)
 		data = d.body
 	}
 	if err != nil {
@@ -205,15 +220,10 @@ func (d *Decoder) addPage(h pageHeader, lo, hi int, picks []uint32, shared, last
 		data = data[d.page.end[step-1]:]
 		d.addValues(false)
 	}
-	from := len(d.codes)
 	if err := d.values(h, data, skip, n, picks); err != nil {
 		return err
 	}
-	if codes := d.codes[from:]; len(codes) > 0 {
-		if _, most := kernel.MinMax(codes); int(most) >= d.entries {
-			return damaged("a code is not in the dictionary")
-		}
-	} else if !coded {
+	if !coded {
 		d.addValues(last && d.n == 0)
 	}
 	d.n += rows

@@ -185,3 +185,19 @@ func TestDecoderGivesWhatWasWritten(t *testing.T) {
 		}
 	}
 }
+
+// The end of a row is guessed from its number, which is wrong if the first strings are the longest.
+func TestRowsOfAPageWithUnevenStrings(t *testing.T) {
+	values := make([]string, 500)
+	for i := range 20 {
+		values[i] = strings.Repeat(fmt.Sprint(i*i*7919), 1000)
+	}
+	file := made{rows: len(values), schema: "required binary a", columns: []madeColumn{{codec: snappyCodec, pages: []madePage{{values: strs(values...)}}}}}.file(t)
+	f, err := Open(bytes.NewReader(file), int64(len(file)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := decoded(f, new(Decoder), 0, 0, []int32{0, 19}); err != nil || !slices.Equal(got, []string{values[0], values[19]}) {
+		t.Errorf("other strings, %v", err)
+	}
+}

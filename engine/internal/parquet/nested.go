@@ -68,7 +68,7 @@ func (r *reader) stream(ctx context.Context, lo, hi int) (*stream, error) {
 			return nil, err
 		}
 		r.left -= int64(h.values)
-		if r.body, err = r.data(h, r.body[:0]); err != nil {
+		if r.body, err = r.data(h, r.body[:0], h.size); err != nil {
 			return nil, err
 		}
 		reps, data, err := levels(h, r.body, h.reps, r.node.rep)

@@ -149,8 +149,9 @@ func (r *reader) load(n, more int) ([]byte, error) {
 	return b[:n], nil
 }
 
-// data appends the page whose header was just read to dst: its levels, and then its values.
-func (r *reader) data(h pageHeader, dst []byte) ([]byte, error) {
+// data appends the page whose header was just read to dst: its levels, and then its values. It
+// may end after the bytes that are wanted.
+func (r *reader) data(h pageHeader, dst []byte, wanted int) ([]byte, error) {
 	b, err := r.load(h.packed, shortHeader)
 	if err != nil {
 		return nil, err
@@ -169,8 +170,8 @@ func (r *reader) data(h pageHeader, dst []byte) ([]byte, error) {
 	dst = resize(dst, len(dst)+h.size)
 	page := dst[len(dst)-h.size:]
 	copy(page, b[:levels])
-	if h.size == levels || r.codec == snappyCodec && kernel.Snappy(page[levels:], b[levels:]) {
-		return dst, nil
+	if wanted = min(wanted+levels, h.size); h.size == levels || r.codec == snappyCodec && kernel.Snappy(page[levels:], b[levels:], wanted-levels) {
+		return dst[:len(dst)-h.size+wanted], nil
 	}
 	return dst, r.codec.unpack(page[levels:], b[levels:])
 }
@@ -183,7 +184,7 @@ func (r *reader) dictionary(h pageHeader) error {
 	if r.entries >= 0 {
 		return damaged("it has two dictionaries")
 	}
-	b, err := r.data(h, r.dictPage[:0])
+	b, err := r.data(h, r.dictPage[:0], h.size)
 	if err != nil {
 		return err
 	}
@@ -239,7 +240,7 @@ func (r *reader) values(h pageHeader, data []byte, skip, n int, picks []uint32) 
 	if n == 0 {
 		return nil
 	}
-	if r.entries < 0 {
+	if r.entries <= 0 {
 		return damaged("it has no dictionary")
 	}
 	if len(data) == 0 || data[0] > 32 {

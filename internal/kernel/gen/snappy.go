@@ -51,7 +51,8 @@ func snappyNotes(v *variant, src, notes Mem, tables, reach reg.Register) {
 	VMOVUPS(v.do(VPUNPCKHBW, high, low), notes.Offset(noteOffset+32))
 }
 
-// snappy decodes the elements that begin in the first n bytes of src. It stops early at a wrong one.
+// snappy decodes the elements that begin in the first n bytes of src. It stops early at a wrong
+// one.
 func snappy() {
 	TEXT("snappyBlocks", NOSPLIT, "func(n int, first, dst, dstEnd, src, tables, notes *byte, left, reach int) (written, read int)")
 	Pragma("noescape")
