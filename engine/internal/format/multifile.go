@@ -1,6 +1,7 @@
 package format
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -204,8 +205,13 @@ func (t *multiFile) Kinds() collate.Kinds {
 func (t *multiFile) Decode(ctx context.Context, d *parquet.Decoder, chunk, col int, rows []int32) (*column.Array, error) {
 	c := t.chunks[chunk]
 	r := t.readers[c.file]
-	from, _ := t.locate(c.file, col)
-	if from < 0 || r.Fields()[from].Type != t.fields[col].Type {
+	from, constant := t.locate(c.file, col)
+	if from < 0 {
+		b := column.NewBuilder(t.fields[col].Type, d.Shared)
+		b.Append(constant)
+		return b.Finish().Gather(make([]int32, cmp.Or(len(rows), r.ChunkRows(c.chunk)))), nil
+	}
+	if r.Fields()[from].Type != t.fields[col].Type {
 		return nil, nil
 	}
 	a, err := r.Decode(ctx, d, c.chunk, from, rows)

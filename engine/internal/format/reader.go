@@ -5,11 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/fileformat"
+	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -50,23 +52,31 @@ func Open(ctx context.Context, in *sor.Input, fileColumn string, p *Partitions, 
 	return newMultiFile(names, readers, fileColumn, p), size, nil
 }
 
+// openers is the number of footers that are read at a time.
+const openers = 8
+
 // openEach returns the name and a Reader of each file, and the size of all.
 func openEach(ctx context.Context, files []*sor.Input, temp string) (names []string, readers []Reader, size int64, err error) {
-	for _, f := range files {
-		content, err := f.Content(ctx, temp)
-		if err != nil {
-			return nil, nil, 0, err
+	var g task.Group
+	g.SetLimit(openers)
+	readers, errs := make([]Reader, len(files)), make([]error, len(files))
+	var failed atomic.Bool
+	for i := 0; i < len(files) && !failed.Load(); i++ {
+		var content Source
+		if content, errs[i] = files[i].Content(ctx, temp); errs[i] != nil {
+			break
 		}
-		r, err := openReader(f.Name(), content)
-		if err != nil && len(files) > 1 {
-			err = fmt.Errorf("%s: %w", f.Name(), err)
-		}
-		if err != nil {
-			return nil, nil, 0, err
-		}
-		names, readers, size = append(names, f.Name()), append(readers, r), size+content.Size()
+		names, size = append(names, files[i].Name()), size+content.Size()
+		g.Go(func() error {
+			if readers[i], errs[i] = openReader(files[i].Name(), content); errs[i] != nil && len(files) > 1 {
+				errs[i] = fmt.Errorf("%s: %w", files[i].Name(), errs[i])
+				failed.Store(true)
+			}
+			return nil
+		})
 	}
-	return names, readers, size, nil
+	err = g.Wait()
+	return names, readers, size, cmp.Or(err, cmp.Or(errs...))
 }
 
 // openReader returns a Reader of s. name is that of the file.

@@ -28,8 +28,8 @@ const magic, encrypted = "PAR1", "PARE"
 
 // Open reads the footer of a file of size bytes.
 func Open(r io.ReaderAt, size int64) (*File, error) {
-	const tail = 8 // the length of the footer, and the magic
-	b := make([]byte, min(size, 64<<10))
+	const tail = 8                                             // the length of the footer, and the magic
+	b := make([]byte, min(size, max(size/256, 4<<10), 64<<10)) // probably has the footer
 	if _, err := r.ReadAt(b, size-int64(len(b))); err != nil && !errors.Is(err, io.EOF) {
 		return nil, err
 	}

@@ -224,7 +224,11 @@ func readFooter(b []byte) (*footer, error) {
 		case 2:
 			t.list(func(byte) { f.schema = append(f.schema, t.element()) })
 		case 4:
-			t.list(func(byte) { f.groups = append(f.groups, t.rowGroup()) })
+			columns := 0
+			t.list(func(byte) {
+				g := t.rowGroup(make([]columnChunk, 0, columns))
+				f.groups, columns = append(f.groups, g), len(g.columns)
+			})
 		case 6:
 			f.quirks = quirksOf(string(t.binary()))
 		case 7:
@@ -250,7 +254,8 @@ func readFooter(b []byte) (*footer, error) {
 	return f, nil
 }
 
-func (t *thrift) rowGroup() (g rowGroup) {
+func (t *thrift) rowGroup(room []columnChunk) rowGroup {
+	g := rowGroup{columns: room}
 	t.fields(func(id int, kind byte) bool {
 		switch id {
 		case 1:
