@@ -26,6 +26,7 @@ type Builder struct {
 	n     int
 	null  []uint64 // bit i is set if row i is NULL; rows beyond its end are not
 	brief bool     // Arrays have only the statistics that their layout needs
+	lends bool     // see Lend
 	whole *Array   // has all rows; may be nil
 
 	bools  []bool

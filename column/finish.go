@@ -36,6 +36,14 @@ func (b *Builder) Finish() *Array {
 	return a
 }
 
+// Lend is Finish, but plain strings stay in the memory of b: their Array is Reused, and valid until
+// the next row is added.
+func (b *Builder) Lend() *Array {
+	b.lends = true
+	defer func() { b.lends = false }()
+	return b.Finish()
+}
+
 // validity returns the validity bitmap of the rows, or nil if no row is NULL.
 func (b *Builder) validity() []byte {
 	if b.firstNull() < 0 {

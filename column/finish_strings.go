@@ -41,9 +41,13 @@ func (b *Builder) finishStrings(a *Array) {
 
 func (b *Builder) finishPlain(a *Array, first int) {
 	a.Layout = Plain
-	a.Off, a.Data = make([]int32, b.n+1), make([]byte, len(b.data))
-	copy(a.Off, b.off)
-	copy(a.Data, b.data)
+	if b.lends {
+		a.Off, a.Data, a.Transient, a.Reused = b.off, b.data, true, true
+	} else {
+		a.Off, a.Data = make([]int32, b.n+1), make([]byte, len(b.data))
+		copy(a.Off, b.off)
+		copy(a.Data, b.data)
+	}
 	row := func(i int) string { return text(a.Data, a.Off[i], a.Off[i+1]) }
 	if !b.brief {
 		e := extremes{data: a.Data}

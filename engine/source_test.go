@@ -82,6 +82,31 @@ func TestStreamsAndProjectionsGiveWhatTablesGive(t *testing.T) {
 	}
 }
 
+func TestOperatorsCopyTheStringsThatAStreamOverwrites(t *testing.T) {
+	t.Parallel()
+	r, text := NewRand(5), []byte("id,k,s\n")
+	for i := range 70_000 {
+		text = fmt.Appendf(text, "%d,%d,%s\n", i, i/9000, []string{"", `""`, fmt.Sprintf("s%x", r.Uint32())}[min(2, r.IntN(20))])
+	}
+	file := "'" + WriteFile(t, "f.csv", string(text)) + "'"
+	whole := OpenEngine(t, Options{})
+	RowsOf(t, whole, "SUMMARIZE "+file)
+	for _, q := range []string{
+		"SELECT k, MIN(s), MAX(COALESCE(s, 'a')), ARG_MAX(s, id), COUNT(DISTINCT s), FIRST(s), MAX(CASE WHEN id % 2 = 0 THEN SUBSTR(s, 2) END), " +
+			"STRING_AGG(s, '') FILTER (WHERE id % 999 = 0), MODE(s), MIN(TRIM(s)), ARG_MIN(id, NULLIF(s, '')) FROM $ GROUP BY k ORDER BY k",
+		"SELECT COUNT(*), MAX(p), MIN(s) FROM (SELECT LEFT(s, 5) AS p, s FROM $ JOIN RANGE(8) i ON i = k GROUP BY ALL) q",
+		"SELECT s, COALESCE(s, 'x'), id FROM $ ORDER BY SUBSTR(s, 3) DESC, id LIMIT 20",
+		"SELECT s FROM $ ORDER BY id DESC LIMIT 3 OFFSET 30000",
+		"SELECT s FROM $ WHERE id % 5000 = 0",
+	} {
+		q, e := strings.ReplaceAll(q, "$", file), OpenEngine(t, Options{Threads: 1})
+		rows, err := e.Query(Once(t.Context()), q)
+		if got, want := outcome(rows, err), outcome(whole.Query(t.Context(), q)); err != nil || got != want || Core(e).HasCached(strings.Trim(file, "'")) {
+			t.Errorf("%s returns\n%s\nwant\n%s", q, head(got), head(want))
+		}
+	}
+}
+
 func TestALimitStopsEarlyAfterAColumnGetsItsFirstValue(t *testing.T) {
 	t.Parallel()
 	file := WriteFile(t, "f.csv", "a,b\n"+strings.Repeat("1000000,\n", 10_000)+strings.Repeat("1000000,7\n", 50_000))

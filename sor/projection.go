@@ -16,6 +16,8 @@ type Use struct {
 	Columns []int
 	// First is the number of rows from which the types come at first; 0 means DefaultSample.
 	First int
+	// Borrows allows Arrays that are Reused, and valid only until emit returns.
+	Borrows bool
 }
 
 // streams reports whether the caller consumes each chunk at once.

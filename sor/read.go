@@ -253,7 +253,7 @@ func (rd *reader) head(ctx context.Context) error {
 		if f.Type == column.String {
 			limit := 0
 			if rd.o.streams() {
-				limit = column.ChunkRows // it is copied whenever it has grown
+				limit = 1 << 14 // it is copied whenever it has grown, and a larger one does not pay for one query
 			}
 			rd.dicts[i] = column.NewDictBuilder(limit)
 			if rd.o.Memory != nil {

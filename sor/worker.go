@@ -179,7 +179,7 @@ func (w *worker) read(ctx context.Context, blocks blocks) error {
 			return err
 		}
 	}
-	w.cut()
+	w.cut(w.o.streams() && w.o.Use.Borrows)
 	w.setLimit()
 	return nil
 }
@@ -219,8 +219,8 @@ func (w *worker) finish(ctx context.Context, p part) error {
 	return nil
 }
 
-// cut makes a chunk of the collected rows.
-func (w *worker) cut() {
+// cut makes a chunk of the collected rows. lend says that it is consumed before more are collected.
+func (w *worker) cut(lend bool) {
 	if len(w.builders) == 0 || w.builders[0].Len() == 0 {
 		return
 	}
@@ -231,7 +231,11 @@ func (w *worker) cut() {
 			b.Truncate(0)
 			continue
 		}
-		c.Arrays[i] = b.Finish()
+		if lend {
+			c.Arrays[i] = b.Lend()
+		} else {
+			c.Arrays[i] = b.Finish()
+		}
 		w.made += c.Arrays[i].Size()
 	}
 	c.Arrays = put(&w.rd.files, c.Arrays, func(i int) *column.Array { return w.files[i].Finish() })
@@ -273,7 +277,7 @@ func (w *worker) rows() bool {
 		}
 	}
 	if w.builders[0].Len() >= w.most {
-		w.cut()
+		w.cut(false)
 	}
 	w.setLimit()
 	return true

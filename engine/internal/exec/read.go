@@ -38,11 +38,15 @@ type readChunk struct {
 func (q *query) read(n *plan.Read, s sink) error {
 	ctx, cancel := context.WithCancel(q.ctx)
 	r := &reading{done: make([]chan struct{}, q.threads), chunks: map[int]chan readChunk{}, ended: make(chan struct{})}
+	lends := borrows(s) || lendToTopK(s)
 	var running sync.WaitGroup
 	defer running.Wait()
 	defer cancel()
 	task.Go(&running, func() error {
 		return n.Sample.Table.(plan.Streamer).Stream(ctx, n.Sample, func(number, rows int, arrays []*column.Array) error {
+			for i := 0; i < len(arrays) && !lends; i++ {
+				arrays[i] = arrays[i].Owned()
+			}
 			c := readChunk{rows, arrays, make(chan struct{})}
 			for to := r.chunk(number); ; to = nil {
 				select {
@@ -59,6 +63,19 @@ func (q *query) read(n *plan.Read, s sink) error {
 		close(r.ended)
 	})
 	return q.run(n, r, s)
+}
+
+// lendToTopK reports whether the rows of s go to a top-k, and makes that copy the few that it
+// retains.
+func lendToTopK(s sink) bool {
+	switch s := s.(type) {
+	case *sorter:
+		s.copies = s.keep >= 0
+		return s.copies
+	case nil, *flatSink:
+		return false
+	}
+	return lendToTopK(downstream(s))
 }
 
 // chunk returns the channel through which a chunk comes.

@@ -23,6 +23,7 @@ type sorter struct {
 	node    *plan.Sort
 	keep    int64 // number of rows that can be needed, negative for all
 	trimAt  int64 // number of rows beyond keep at which trimming is worthwhile
+	copies  bool  // its input may have Reused arrays
 	threads int
 	mem     *Memory
 	workers []*sortWorker
@@ -84,6 +85,9 @@ func (w *sortWorker) run(b *vector.Batch) error {
 			return err
 		}
 		b.Select(sel)
+	}
+	if w.s.copies {
+		b = b.Copy()
 	}
 	keys := make([]*vector.Vec, len(w.keys))
 	for i, e := range w.keys {

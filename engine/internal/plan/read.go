@@ -19,6 +19,7 @@ type Streamer interface {
 	Table
 	// Stream reads the columns of s from the whole file, and returns after the last call of emit.
 	// Several goroutines call emit. The chunks are numbered from 0 on, in the order of the rows.
+	// Their arrays may be Reused once emit has returned.
 	Stream(ctx context.Context, s *Scan, emit func(number, rows int, arrays []*column.Array) error) error
 }
 

@@ -65,7 +65,7 @@ func (s *stream) ChunkStats(chunk, col int) column.Stats {
 func (s *stream) Stream(ctx context.Context, scan *plan.Scan, emit func(number, rows int, arrays []*column.Array) error) error {
 	cols := slices.Concat(scan.Cols, s.used)
 	o := s.readOptions(ctx, cols)
-	if o.ChunkRows = streamRows; s.maxRows > 0 {
+	if o.ChunkRows, o.Use.Borrows = streamRows, true; s.maxRows > 0 {
 		o.Threads = 1 // so the query has seen all rows before the limit is reached
 	}
 	s.stats, s.rows = map[int][]column.Stats{}, 0
