@@ -25,6 +25,8 @@ import (
 //
 // A jsonText is stateful, so each scanner has its own.
 type jsonText struct {
+	brackets brackets
+
 	names  []string       // of the columns
 	places map[string]int // of the names
 	found  []bool         // columns for which split has found a value or null

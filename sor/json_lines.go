@@ -113,7 +113,7 @@ func (o *objectReader) add(n int) error {
 		m := &o.masks[i]
 		quote := m.Quote
 		if slashes {
-			quote &^= o.escaped(o.slash[i].Open)
+			quote &^= escaped(o.slash[i].Open, &o.escape)
 		}
 		in := prefixXor(quote) ^ o.inside
 		torn := uint64(0)                     // ends of lines within quotes
@@ -161,16 +161,17 @@ func (o *objectReader) add(n int) error {
 	return nil
 }
 
-// escaped returns the bytes that follow a backslash, given the backslashes among 64 bytes.
-func (o *objectReader) escaped(slashes uint64) (after uint64) {
-	if o.escape {
+// escaped returns the bytes that follow a backslash, given the backslashes among 64 bytes. next
+// says that of the first byte, and is set for the next 64.
+func escaped(slashes uint64, next *bool) (after uint64) {
+	if *next {
 		after, slashes = 1, slashes&^1
 	}
-	o.escape = false
+	*next = false
 	for slashes != 0 {
 		first := slashes & -slashes
 		after |= first << 1
-		o.escape = first>>63 != 0
+		*next = first>>63 != 0
 		slashes &^= first | first<<1
 	}
 	return after

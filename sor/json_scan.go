@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"math/bits"
 	"strings"
+
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // jsonKey is a key that scan expects.
@@ -37,7 +39,7 @@ func (k *jsonKey) short(t text, place uint32) bool {
 // the same blanks. Rows may leave out some of them. All other rows take the slow path, odd.
 func (f *jsonText) scan(s *scanner, buf []byte, lo, hi int) bool {
 	s.begin(buf, lo)
-	s.quotes = true
+	s.quotes, f.brackets.to = true, 0
 	f.expect(buf[lo:hi], s.width)
 	for s.start < hi {
 		end := s.start + bytes.IndexByte(buf[s.start:hi], '\n')
@@ -140,7 +142,7 @@ func (f *jsonText) row(s *scanner, end int) bool {
 			}
 			at++
 		case '{', '[':
-			n := nestedEnd(s.buf[:stop], int(at))
+			n := f.brackets.end(s.buf, int(at), end)
 			if n < 0 {
 				return false
 			}
@@ -190,6 +192,47 @@ func (f *jsonText) row(s *scanner, end int) bool {
 			return false
 		}
 	}
+}
+
+// brackets has the masks of the text from one position to another, for nested values.
+type brackets struct {
+	from, to             int
+	curly, square, slash [32]kernel.Masks
+	slashes              bool // slash is set
+}
+
+// end is nestedEnd for the line that ends at stop.
+func (b *brackets) end(buf []byte, start, stop int) int {
+	depth, inside, escape := 0, uint64(0), false
+	for at := start; at < stop; {
+		if at < b.from || at >= b.to {
+			n := min(len(b.curly), (len(buf)-at)/64)
+			b.from, b.to = at, at+64*n
+			kernel.FindMasks(b.curly[:n], buf[at:], '{', '}')
+			kernel.FindMasks(b.square[:n], buf[at:], '[', ']')
+			if b.slashes = bytes.IndexByte(buf[at:b.to], '\\') >= 0; b.slashes {
+				kernel.FindMasks(b.slash[:n], buf[at:], '\\', '\\')
+			}
+		}
+		i, skipped := uint(at-b.from)/64, uint(at-b.from)%64
+		curly, square, live, slash := &b.curly[i], &b.square[i], ^uint64(0)<<skipped, uint64(0)
+		if b.slashes {
+			slash = b.slash[i].Open & live
+		}
+		in := prefixXor(curly.Quote&live&^escaped(slash, &escape)) ^ inside
+		if slash&^in != 0 { // it escapes nothing there
+			return nestedEnd(buf[:stop], start)
+		}
+		base, open := at-int(skipped), curly.Open|square.Open
+		for marks := (open | curly.Close | square.Close) & live &^ in; marks != 0; marks &= marks - 1 {
+			bit := bits.TrailingZeros64(marks)
+			if depth += 2*int(open>>bit&1) - 1; depth == 0 && base+bit < stop {
+				return base + bit + 1
+			}
+		}
+		at, inside = base+64, uint64(int64(in)>>63)
+	}
+	return -1
 }
 
 // missing makes a field of the row whose positions are p missing.
