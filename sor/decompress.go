@@ -11,10 +11,10 @@ import (
 	"unicode/utf16"
 	"unicode/utf8"
 
-	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/eau2db/eau2/internal/fileformat"
+	"github.com/eau2db/eau2/internal/gunzip"
 )
 
 // magicBytes is the length of the beginning of a file that tells its compression and encoding.
@@ -61,11 +61,11 @@ func unpack(name string, r io.Reader) (io.ReadCloser, error) {
 	}
 	switch packing(name, start) {
 	case fileformat.Gzip.Name:
-		z, err := gzip.NewReader(b)
+		z, err := gunzip.NewReader(b)
 		if err != nil {
 			return nil, fmt.Errorf("uncompress: %w", err)
 		}
-		return plainText(bufio.NewReader(z), z), nil
+		return plainText(bufio.NewReader(z), io.NopCloser(nil)), nil
 	case fileformat.Zstd.Name:
 		z, err := zstd.NewReader(b, zstd.WithDecoderMaxWindow(maxWindow))
 		if err != nil {
