@@ -97,7 +97,7 @@ func Sample(ctx context.Context, s *plan.Scan) (part float64, ok bool) {
 
 // readsFile reports whether the table of s is a Parquet or Arrow file, or several.
 func readsFile(s *plan.Scan) bool {
-	_, ok := s.Table.(interface{ Files([]int) (int, int) })
+	_, ok := s.Table.(interface{ HasCache() bool })
 	return ok
 }
 
