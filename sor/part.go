@@ -87,6 +87,9 @@ func (r *ranges) take(ctx context.Context, lines *lineReader) (part, error) {
 			r.mu.Unlock()
 			return part{}, err
 		}
+		if r.cutter.ahead != nil {
+			hi = r.pos
+		}
 	}
 	var p part
 	r.relay.link(&p)

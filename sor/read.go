@@ -431,12 +431,17 @@ func (rd *reader) countFromTop(ctx context.Context, before int64, err error) err
 	return err
 }
 
+// guessesCuts reports whether parts may be cut within a row, because the read can restart.
+func (rd *reader) guessesCuts() bool { return rd.schema.First && rd.o.Schema == nil }
+
 // ranges cuts the slice of a Source into parts.
 func (rd *reader) ranges(state *runningTotal, chunk int64) *ranges {
 	size := rd.in.source.Size()
 	r := &ranges{source: rd.in.source, relay: newRelay(state), pos: min(rd.from(), size), end: size}
 	if rd.layout.OpenRows {
-		r.cutter = newCutter(rd)
+		if r.cutter = newCutter(rd); rd.guessesCuts() {
+			r.cutter.ahead = make([]byte, 32<<10)
+		}
 	}
 	if rd.o.Len > 0 && rd.o.Len < size-rd.o.From {
 		r.end = max(rd.o.From+rd.o.Len, r.pos)

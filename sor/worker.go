@@ -94,7 +94,7 @@ type worker struct {
 
 func newWorker(rd *reader) *worker {
 	w := &worker{rd: rd, o: &rd.o, lines: newLineReader(rd.o.MaxRow, rd.o.block)}
-	w.lines.blind = !rd.layout.OpenRows
+	w.lines.blind = !rd.layout.OpenRows || rd.guessesCuts()
 	for i, f := range rd.report.Fields {
 		w.types = append(w.types, f.Type)
 		w.rowBytes += slotBytes[f.Type]
