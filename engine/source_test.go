@@ -107,6 +107,18 @@ func TestOperatorsCopyTheStringsThatAStreamOverwrites(t *testing.T) {
 	}
 }
 
+func TestManySmallFilesAreStreamed(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	for i := range 300 {
+		writeFile(t, filepath.Join(dir, fmt.Sprint(i, ".csv")), "n,s\n"+strings.Repeat(fmt.Sprintf("%d,s%0600d\n", i, i), 100))
+	}
+	e := OpenEngine(t, Options{})
+	if got := outcome(e.Query(Once(t.Context()), "SELECT SUM(n) AS n FROM '"+dir+"'")); !strings.Contains(got, `{"n":4485000}`) || Core(e).HasCached(dir) {
+		t.Errorf("got %s; there is a table: %v", got, Core(e).HasCached(dir))
+	}
+}
+
 func TestALimitStopsEarlyAfterAColumnGetsItsFirstValue(t *testing.T) {
 	t.Parallel()
 	file := WriteFile(t, "f.csv", "a,b\n"+strings.Repeat("1000000,\n", 10_000)+strings.Repeat("1000000,7\n", 50_000))

@@ -53,10 +53,13 @@ func (c *Cache) sample(ctx context.Context, f fileSet, size int) *sample {
 	defer in.Close()
 	name := in.Files()[0].Name()
 	head, err := in.Head(ctx, size)
+	from := f.input()
+	if paths := sor.Files(f.path); head == nil && len(paths) > 1 && f.some == nil && stamp.Size() > largeText { // the first is small
+		head, err = sor.OpenFiles(f.path, paths[:1+int64(len(paths)*size)/stamp.Size()])
+	}
 	if head == nil || err != nil {
 		return nil
 	}
-	from := f.input()
 	from.Open = func() (*sor.Input, error) { return head, nil }
 	report, t, err := c.temporary(ctx, nil, c.unique("the first rows of "+f.name()), func(w *cluster.Writer) (*sor.Report, *cluster.Table, error) {
 		return c.loader.Read(ctx, w, from, f.loadOptions())
