@@ -2,11 +2,9 @@ package cluster
 
 import (
 	"context"
-	"io"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/tempfile"
 )
 
 // UnpackedSize returns about the memory that Column takes for an array: to unpack it, and to merge
@@ -57,16 +55,13 @@ func (t *Table) MergedDictSize(col int) int64 {
 // of each column ascend. Only one goroutine may use it. Close it before its Table is released.
 // The codes in a chunk of a segment are those of its own dictionary, and not of the table's.
 //
-// The text of a column can be unpacked only from its beginning, by a stream that needs memory. If
-// there are more columns than streams, the text of the others goes to a temporary file. Without
-// room there, it is unpacked again for each range.
+// Without pages, the text of a column can be unpacked only from its beginning, by a stream that
+// needs memory. If there are more columns than streams, the others begin again for each range.
 type RangeReader struct {
-	table      *Table // a piece
-	chunk, end int
-	streams    int // that further columns may have
-	columns    map[int]*rangeColumn
-	file       *tempfile.File // nil until a text is copied
-	noFile     bool
+	table   *Table // a piece
+	chunk   int
+	streams int // that further columns may have
+	columns map[int]*rangeColumn
 }
 
 // rangeColumn has either the whole array or its packed form.
@@ -75,8 +70,7 @@ type rangeColumn struct {
 	packed *column.Packed
 	at     storage.Location // of packed
 	dict   *column.Dict     // of its codes
-	text   io.ReaderAt      // nil while each range needs a new stream
-	read   bool             // a range was read
+	stream bool             // it has one from range to range
 }
 
 // ReadRanges returns a reader for the rows of a chunk before end. Beside the ranges, it takes about
@@ -87,7 +81,7 @@ func (t *Table) ReadRanges(chunk, end int, memory int64) *RangeReader {
 		return t.version.pieces[piece].ReadRanges(at, end, memory)
 	}
 	streams := int(max(memory/column.PackedStreamBytes, 1))
-	return &RangeReader{table: t, chunk: chunk, end: end, streams: streams, columns: map[int]*rangeColumn{}}
+	return &RangeReader{table: t, chunk: chunk, streams: streams, columns: map[int]*rangeColumn{}}
 }
 
 // open returns a column, and opens it if it is the first time.
@@ -107,6 +101,9 @@ func (r *RangeReader) open(ctx context.Context, col int) (c *rangeColumn, err er
 		if c.whole, err = r.table.Column(ctx, r.chunk, col); err != nil {
 			return nil, err
 		}
+	}
+	if c.stream = c.packed != nil && c.packed.TextOffset(c.packed.Len()) > 0 && r.streams > 0; c.stream {
+		r.streams--
 	}
 	r.columns[col] = c
 	return c, nil
@@ -132,12 +129,10 @@ func (r *RangeReader) Column(ctx context.Context, col, lo, n int) (a *column.Arr
 	}
 	t := r.table
 	err = c.at.Read(func([]byte) (err error) {
-		text := r.textOf(ctx, c, lo)
-		if text == nil {
-			text = c.packed
+		if !c.stream {
 			defer c.packed.Close()
 		}
-		if a, err = c.packed.Array(lo, n, c.dict, text); err == nil && a.Type != t.Fields()[col].Type {
+		if a, err = c.packed.Array(lo, n, c.dict, c.packed); err == nil && a.Type != t.Fields()[col].Type {
 			err = ErrCorrupt
 		}
 		return err
@@ -149,67 +144,11 @@ func (r *RangeReader) Column(ctx context.Context, col, lo, n int) (a *column.Arr
 	return a, nil
 }
 
-// textOf returns the text of a column for the rows from lo on, or nil if it gets no lasting one.
-func (r *RangeReader) textOf(ctx context.Context, c *rangeColumn, lo int) io.ReaderAt {
-	again := c.read
-	c.read = true
-	switch {
-	case c.text != nil:
-	case c.packed.TextOffset(c.packed.Len()) == 0:
-		c.text = c.packed
-	case r.streams > 0:
-		r.streams--
-		c.text = c.packed
-	case again && !r.noFile: // a query for a few rows reads a column only once
-		c.text = r.copyText(ctx, c.packed, lo)
-		r.noFile = c.text == nil
-	}
-	return c.text
-}
-
-// copyText copies the text of the rows from lo on to the temporary file. It returns nil if it
-// cannot.
-func (r *RangeReader) copyText(ctx context.Context, p *column.Packed, lo int) io.ReaderAt {
-	defer p.Close()
-	from, to, space := p.TextOffset(lo), p.TextOffset(r.end), tempfile.SpaceOf(ctx, "")
-	if !storage.HasTempSpace(space, to-from) {
-		return nil
-	}
-	var err error
-	if r.file == nil {
-		if r.file, err = space.CreateTemp(); err != nil {
-			return nil
-		}
-	}
-	text := copiedText{p, r.file, from, r.file.Size()}
-	if _, err := io.Copy(r.file, io.NewSectionReader(p, from, to-from)); err != nil {
-		return nil
-	}
-	return text
-}
-
-// copiedText is a text whose bytes after from are in a file.
-type copiedText struct {
-	packed   *column.Packed
-	file     *tempfile.File
-	from, at int64 // in the text, and in the file
-}
-
-func (c copiedText) ReadAt(b []byte, at int64) (int, error) {
-	if at < c.from {
-		return c.packed.ReadAt(b, at)
-	}
-	return c.file.ReadAt(b, at-c.from+c.at)
-}
-
-// Close frees the memory and the file of the reader. Its arrays stay valid.
+// Close frees the memory of the reader. Its arrays stay valid.
 func (r *RangeReader) Close() {
 	for _, c := range r.columns {
 		if c.packed != nil {
 			c.packed.Close()
 		}
-	}
-	if r.file != nil {
-		_ = r.file.Close() // nothing in it is needed any more
 	}
 }

@@ -11,10 +11,10 @@ import (
 	"github.com/eau2db/eau2/internal/tempfile"
 )
 
-// The second column of strings gets no stream of its own.
+// The second column of strings gets no stream of its own, and the third has pages.
 func TestRangesOfMoreTextsThanStreams(t *testing.T) {
 	const rows = 3000
-	value := func(row, col int) string { return fmt.Sprint(row, strings.Repeat(" text", col+row%9)) }
+	value := func(row, col int) string { return fmt.Sprint(row, strings.Repeat(" text", col*col+row%9)) }
 	n := open(t, Options{Dir: dataDir, FS: vfstest.NewDisk()})
 	var fields []column.Field
 	var arrays []*column.Array
@@ -31,23 +31,17 @@ func TestRangesOfMoreTextsThanStreams(t *testing.T) {
 	tab, err := w.Commit(t.Context(), fields, make([]*column.Dict, len(fields)))
 	must(t, err)
 	defer tab.Release()
-	for _, limit := range []int64{0, 200_000, 1 << 30} { // for no text, one, and both
-		space := &tempfile.Space{Dir: t.TempDir(), Limit: limit}
-		ctx, r := tempfile.WithSpace(t.Context(), space), tab.ReadRanges(0, rows, 0)
-		for _, lo := range []int{100, 800, 1500, 2300, 0} {
-			for col := range fields {
-				a, err := r.Column(ctx, col, lo, 700)
-				must(t, err)
-				for i := range 700 {
-					if got := a.Value(i).Str; got != value(lo+i, col) {
-						t.Fatalf("limit %d: row %d of column %d is %q", limit, lo+i, col, got)
-					}
+	r := tab.ReadRanges(0, rows, 0)
+	defer r.Close()
+	for _, lo := range []int{100, 800, 1500, 2300, 0} {
+		for col := range fields {
+			a, err := r.Column(t.Context(), col, lo, 700)
+			must(t, err)
+			for i := range 700 {
+				if got := a.Value(i).Str; got != value(lo+i, col) {
+					t.Fatalf("row %d of column %d is %q", lo+i, col, got)
 				}
 			}
-		}
-		used := space.Used()
-		if r.Close(); (used > 0) != (limit > 0) || space.Used() != 0 {
-			t.Errorf("limit %d: %d bytes were used, and %d are left", limit, used, space.Used())
 		}
 	}
 }

@@ -101,17 +101,16 @@ func (r *remote) array(ctx context.Context, c *content, i, col int) (*column.Arr
 	p := storage.ValueID{Chunk: m.Chunks[i], Col: col}
 	return r.cache.Get(ctx, c.cacheKey(p), func() (a *column.Array, size int64, err error) {
 		c.fetched.Store(r.cache)
-		d, err := c.dict(ctx, r, col)
-		if err != nil {
-			return nil, 0, err
-		}
 		err = r.value(ctx, m.ID, p, func(b []byte) (err error) {
 			size = int64(len(b))
-			if a, err = column.ReadArray(b, d); err == nil {
+			if a, err = new(column.Unpacker).Array(b, nil); err == nil {
 				err = m.CheckArray(a, i, col)
 			}
 			return err
 		})
+		if err == nil {
+			err = storage.SetDict(a, func() (*column.Dict, error) { return c.dict(ctx, r, col) })
+		}
 		return a, size, err
 	})
 }

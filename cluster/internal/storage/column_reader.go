@@ -80,15 +80,14 @@ func (v *DirectoryValues) Cached(i, col int) bool {
 	return !v.Has(i) || v.arrays[i*len(v.manifest.Fields)+col].value.Load() != nil || v.unpacked.Has(v.cacheKey(ValueID{Chunk: i, Col: col}))
 }
 
-// ReadArray is column.ReadArray, but calls dict only for an array with codes.
-func ReadArray(frame []byte, dict func() (*column.Dict, error)) (*column.Array, error) {
-	a, err := new(column.Unpacker).Array(frame, nil)
-	if err != nil || !IsCoded(a.Layout) {
-		return a, err
+// SetDict is column.Array.SetDict, but calls dict only for an array with codes.
+func SetDict(a *column.Array, dict func() (*column.Dict, error)) error {
+	if !IsCoded(a.Layout) {
+		return nil
 	}
 	d, err := dict()
 	if err != nil {
-		return nil, err
+		return err
 	}
-	return a, a.SetDict(d)
+	return a.SetDict(d)
 }

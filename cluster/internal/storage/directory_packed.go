@@ -124,7 +124,7 @@ func (v *DirectoryValues) readDict(ctx context.Context, col int) (d *column.Dict
 		}
 	}()
 	err = l.at.Read(func(b []byte) (err error) {
-		if u.text != nil || limited && crowded && size >= minMappedDict && HasTempSpace(space, size) {
+		if u.text != nil || limited && crowded && size >= minMappedDict && space.Used()+size <= space.Limit/2 {
 			p, err := column.OpenPacked(b)
 			if err != nil {
 				return err
@@ -164,9 +164,6 @@ func (v *DirectoryValues) cacheKey(p ValueID) CacheKey {
 	return CacheKey{v.cached.Load(), p}
 }
 
-// HasTempSpace reports whether a copy that only saves time or memory leaves enough to other files.
-func HasTempSpace(s *tempfile.Space, size int64) bool { return s.Used()+size <= s.Limit/2 }
-
 // ArraySize returns the memory that an array of the i-th chunk takes when it is unpacked. It is 0
 // if the array is used in place, is not here or cannot be read.
 func (v *DirectoryValues) ArraySize(i, col int) int64 {
@@ -187,9 +184,6 @@ func (v *DirectoryValues) DictSize(col int) (unpacked, stored int64) {
 // OpenPacked opens a packed array of the i-th chunk without unpacking it, and returns it with the
 // dictionary of its codes. p reads from a mapped file: use it only within at.Read.
 func (v *DirectoryValues) OpenPacked(ctx context.Context, i, col int) (p *column.Packed, d *column.Dict, at Location, err error) {
-	if d, err = v.Dict(ctx, col); err != nil {
-		return nil, nil, at, err
-	}
 	at = v.arrays[i*len(v.manifest.Fields)+col].at
 	err = at.Read(func(b []byte) (err error) {
 		if p, err = column.OpenPacked(b); err != nil {
@@ -200,5 +194,8 @@ func (v *DirectoryValues) OpenPacked(ctx context.Context, i, col int) (p *column
 		}
 		return v.dicts[col].touch()
 	})
+	if err == nil && p.TextOffset(p.Len()) == 0 { // else it has plain strings
+		d, err = v.Dict(ctx, col)
+	}
 	return p, d, at, err
 }

@@ -226,7 +226,10 @@ func (v *DirectoryValues) Array(ctx context.Context, i, col int) (*column.Array,
 		return nil, ErrNoValue
 	}
 	read := func(b []byte) (*column.Array, error) {
-		a, err := ReadArray(b, func() (*column.Dict, error) { return v.Dict(ctx, col) })
+		a, err := new(column.Unpacker).Array(b, nil)
+		if err == nil {
+			err = SetDict(a, func() (*column.Dict, error) { return v.Dict(ctx, col) })
+		}
 		if err != nil {
 			return nil, err
 		}
