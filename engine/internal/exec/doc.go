@@ -23,9 +23,10 @@
 // # Rules
 //
 // A worker owns its batches, its evaluators and its sinkWorker, so the inner loops share and lock
-// nothing. A sink copies what it retains, or refers to its arrays. So only aggregates get arrays
-// that are Reused, and they must copy each string that is Borrowed before they keep it. Every loop
-// over batches checks the context, so that a query ends within a few milliseconds after it was
-// cancelled. An operator reserves from the [Memory] budget before it allocates memory that grows
-// with the data. If that is refused, a sort, aggregate, join or window spills to disk (spill.go).
+// nothing. A sink copies what it retains, or refers to its arrays. So only aggregates and top-ks
+// get arrays that are Reused, and they must copy each string that is Borrowed before they keep it.
+// Every loop over batches checks the context, so that a query ends within a few milliseconds after
+// it was cancelled. An operator reserves from the [Memory] budget before it allocates memory that
+// grows with the data. If that is refused, a sort, aggregate, join or window spills to disk
+// (spill.go).
 package exec

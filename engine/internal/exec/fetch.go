@@ -14,9 +14,10 @@ import (
 // ids of the rows. The other columns are fetched for the rows that remain. This is no part of the
 // plan, because it depends on what this node has cached.
 
-// rowIDs returns the ids of some rows of a chunk, or of n rows from lo on if rows is nil.
-func rowIDs(chunk, lo, n int, rows []int32) *column.Array {
-	ids, first := make([]int64, n), int64(chunk)<<32+int64(lo)
+// rowIDs returns the ids of some rows of a chunk, or of n rows from lo on if rows is nil. It uses
+// the memory of buf.
+func rowIDs(buf []int64, chunk, lo, n int, rows []int32) *column.Array {
+	ids, first := slices.Grow(buf[:0], n)[:n], int64(chunk)<<32+int64(lo)
 	for i := range ids {
 		if ids[i] = first + int64(i); rows != nil {
 			ids[i] = first + int64(rows[i])

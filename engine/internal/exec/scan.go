@@ -81,6 +81,7 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 	if q.pruner != nil && q.pruner.scan == node {
 		src.pruner = q.pruner
 		q.pruner.order(src.parts)
+		src.lends = src.sharers > 0 && q.pruner.sorter.keep <= vector.Size && lendToTopK(s)
 	}
 	return q.run(n, src, s)
 }
@@ -183,7 +184,7 @@ func (s *scan) read(ctx context.Context, w, m int, push func(*vector.Batch) erro
 	if err := s.open(ctx, sw, p.chunk); err != nil {
 		return err
 	}
-	if s.filter != nil && s.pruner != nil && !s.pruner.text {
+	if s.filter != nil {
 		if cond := s.pruner.stage(p); cond != nil {
 			sw.cutoff = eval.New(cond)
 			defer func() { sw.cutoff = nil }()

@@ -102,7 +102,7 @@ func (s *scan) readRanges(ctx context.Context, sw *scanWorker, p scanMorsel) err
 			return err
 		}
 		if clear(sw.arrays); s.rowIDs {
-			sw.arrays[len(s.all)] = rowIDs(p.chunk, r.lo, r.n, nil)
+			sw.arrays[len(s.all)] = rowIDs(nil, p.chunk, r.lo, r.n, nil)
 		}
 		if err := r.load(first); err != nil {
 			return err

@@ -54,6 +54,7 @@ type chunkReader struct {
 	n        int             // rows of each array
 	rows     []int32         // of the chunk that the arrays have; nil for all
 	sel      []int32         // the rows of the arrays that are left, if narrowed
+	ids      []int64         // memory for the ids of the rows
 	narrowed bool
 	filtered bool // all of the filter has been applied
 }
@@ -158,11 +159,7 @@ func (r *chunkReader) read(ctx context.Context, p scanMorsel) error {
 	if cond := s.pruner.stage(p); cond != nil {
 		cutoff := newStage(cond)
 		defer delete(r.filters, cutoff)
-		at := 0
-		if s.pruner.text {
-			at = len(stages)
-		}
-		stages = slices.Insert(slices.Clip(stages), at, cutoff)
+		stages = append([]*stage{cutoff}, stages...)
 	}
 	for _, st := range stages {
 		if err := r.load(ctx, st.cols); err != nil {
@@ -186,7 +183,7 @@ func (r *chunkReader) read(ctx context.Context, p scanMorsel) error {
 		return err
 	}
 	copies := !s.lends && slices.ContainsFunc(r.arrays[:len(s.all)], func(a *column.Array) bool { return a.Reused })
-	if r.narrowed && (copies || s.rowIDs) {
+	if r.narrowed && (copies || s.rowIDs && len(r.sel) <= r.n/fewRows) {
 		r.compact()
 	} else if copies {
 		for i := range s.all {
@@ -194,7 +191,11 @@ func (r *chunkReader) read(ctx context.Context, p scanMorsel) error {
 		}
 	}
 	if s.rowIDs {
-		r.arrays[len(s.all)] = rowIDs(r.chunk, 0, r.n, r.rows)
+		if !s.lends {
+			r.ids = nil
+		}
+		ids := rowIDs(r.ids, r.chunk, 0, r.n, r.rows)
+		r.arrays[len(s.all)], r.ids, ids.Reused = ids, ids.I64, s.lends
 	}
 	return nil
 }

@@ -149,6 +149,8 @@ var coldQueries = []string{
 	"SELECT * FROM t WHERE u LIKE '%1%' ORDER BY f DESC LIMIT 10 OFFSET 5",
 	"SELECT u, p, u, id + 1 FROM t ORDER BY LENGTH(s), f LIMIT 2000",
 	"SELECT id, u FROM t WHERE CAST(p AS INT) > 0 ORDER BY f, id LIMIT 3",
+	"SELECT id, TRIM(u), u, SUBSTR(u, 7) FROM t ORDER BY f DESC, LEFT(u, 7), id LIMIT 40",
+	"SELECT * FROM t ORDER BY f, u LIMIT 2000 OFFSET 100",
 	"SELECT * FROM t ORDER BY i NULLS LAST LIMIT 5",
 	"SELECT * FROM t ORDER BY u DESC NULLS FIRST, f LIMIT 5",
 }
@@ -263,5 +265,18 @@ func TestTopKFindsTheNullsInEveryOrder(t *testing.T) {
 			}
 			return n
 		}), 1), want)
+	}
+}
+
+func TestTopKOfStringsGivesTheFirstRowsOfTheSort(t *testing.T) {
+	table := textTable(7000, 2100)
+	for _, key := range []string{"s", "u"} {
+		for _, order := range []string{"", " DESC", " NULLS LAST", " DESC NULLS FIRST"} {
+			query := "SELECT id, " + key + " FROM t WHERE i < 9 ORDER BY " + key + order + ", f"
+			all := collect(t, optimised(t, query, table), 1)
+			for _, limit := range []int{3, 1200} {
+				checkRows(t, collect(t, optimised(t, fmt.Sprint(query, " LIMIT ", limit), table), 1), all[:limit])
+			}
+		}
 	}
 }

@@ -65,6 +65,7 @@ type sortWorker struct {
 	keys   []*eval.Evaluator // nil for a plain column
 	rows   sortedRows
 	limit  *threshold
+	text   textCutoff
 	memory int64
 	room   *vector.Room
 }
@@ -76,6 +77,9 @@ func (w *sortWorker) run(b *vector.Batch) error {
 		return errStop
 	}
 	if w.limit != nil {
+		if w.text.narrow(b, leadingKeys(w.s.node.Keys), w.limit); b.Len() == 0 {
+			return nil
+		}
 		filter := w.limit.later
 		if b.Seq < w.limit.seq {
 			filter = w.limit.earlier

@@ -3,6 +3,7 @@ package exec
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
@@ -92,6 +93,50 @@ func compared(op string, key plan.Expr, v column.Value) plan.Expr {
 	return c
 }
 
+// leadingKeys returns the first key, or the two that it takes for NULLS FIRST or NULLS LAST.
+func leadingKeys(keys []plan.SortKey) []plan.SortKey {
+	if null, ok := keys[0].Expr.(*plan.IsNull); ok && !null.Negate && len(keys) > 1 && plan.Equal(null.X, keys[1].Expr) {
+		return keys[:2]
+	}
+	return keys[:1]
+}
+
+// textCutoff drops the rows whose first key, a STRING column, comes after a threshold. Thresholds
+// only get stricter, so it compares each string of a dictionary once for all of them.
+type textCutoff struct {
+	dict  *column.Dict
+	after []bool // by code
+	rows  []int32
+}
+
+// narrow drops such rows from b. keys are the leadingKeys.
+func (c *textCutoff) narrow(b *vector.Batch, keys []plan.SortKey, t *threshold) {
+	key, last := keys[len(keys)-1], t.last[len(keys)-1]
+	col, ok := key.Expr.(*plan.Column)
+	if !ok || col.T != column.String || !last.Valid {
+		return
+	}
+	v, sign := b.Col(col.Index), 1
+	if key.Desc {
+		sign = -1
+	}
+	if v.Dict != nil && v.Dict != c.dict {
+		c.dict, c.after = v.Dict, append(c.after[:0], make([]bool, v.Dict.Len())...)
+	}
+	c.rows = c.rows[:0]
+	for i := range b.Len() {
+		if v.Dict != nil && c.after[v.Code[i]] && !v.IsNull(i) {
+			continue
+		}
+		if v.IsNull(i) || strings.Compare(v.Text(i), last.Str) != sign {
+			c.rows = append(c.rows, int32(i))
+		} else if v.Dict != nil {
+			c.after[v.Code[i]] = true
+		}
+	}
+	b.Select(c.rows)
+}
+
 // pruner makes a scan begin with the chunks that have the first rows of an ORDER BY with a limit,
 // and skip chunks that cannot have any of them. It uses their minimum and maximum.
 type pruner struct {
@@ -100,19 +145,15 @@ type pruner struct {
 	column           int            // column of the scan that is the first key
 	keys             []plan.SortKey // over the scan: this column, perhaps after an IS NULL of it
 	desc, nullsFirst bool
-	text             bool // the column has strings
 	lossy            bool // the rows may give warnings on their way to the sort
 }
 
 // newPruner returns nil if s has no limit, or if its first key is not a column of a scan below n,
 // the input of s.
 func newPruner(s *sorter, n plan.Node) *pruner {
-	keys := s.node.Keys
-	key, b := keys[0].Expr, &pruner{sorter: s, desc: keys[0].Desc, nullsFirst: !keys[0].Desc}
-	null, _ := key.(*plan.IsNull)
-	if null != nil && len(keys) > 1 && plan.Equal(null.X, keys[1].Expr) { // NULLS FIRST or LAST
-		key, b.desc, b.nullsFirst = null.X, keys[1].Desc, keys[0].Desc != null.Negate
-	}
+	keys := leadingKeys(s.node.Keys)
+	first := keys[len(keys)-1]
+	key, b := first.Expr, &pruner{sorter: s, desc: first.Desc, nullsFirst: keys[0].Desc == (len(keys) == 2)}
 	for s.keep >= 0 {
 		c, ok := key.(*plan.Column)
 		if !ok {
@@ -121,11 +162,8 @@ func newPruner(s *sorter, n plan.Node) *pruner {
 		b.lossy = b.lossy || plan.Reporters(plan.Exprs(n)...) > 0
 		switch in := n.(type) {
 		case *plan.Scan:
-			b.scan, b.column, b.text = in, c.Index, c.T == column.String
-			if null != nil {
-				b.keys = append(b.keys, plan.SortKey{Expr: &plan.IsNull{X: c, Negate: null.Negate}, Desc: keys[0].Desc})
-			}
-			b.keys = append(b.keys, plan.SortKey{Expr: c, Desc: b.desc})
+			b.scan, b.column = in, c.Index
+			b.keys = []plan.SortKey{{Expr: &plan.IsNull{X: c}, Desc: b.nullsFirst}, {Expr: c, Desc: b.desc}}[2-len(keys):]
 			return b
 		case withRowIDs:
 			n = in.Scan
@@ -194,10 +232,11 @@ func (b *pruner) canSkip(p scanMorsel) bool {
 	return c > 0 || c == 0 && !ties
 }
 
-// stage returns the condition that a row of p may come before the cutoff, or nil.
+// stage returns the condition that a row of p may come before the cutoff. It returns nil unless
+// that is cheaper than a filter.
 func (b *pruner) stage(p scanMorsel) plan.Expr {
 	t, ties := b.cutoff(p)
-	if t == nil || b.lossy {
+	if t == nil || b.lossy || b.keys[len(b.keys)-1].Expr.Type() == column.String {
 		return nil
 	}
 	if cond := sortsBefore(b.keys, t.last, ties); plan.ColumnsIn(cond) != nil {
