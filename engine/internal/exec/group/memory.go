@@ -1,6 +1,7 @@
 package group
 
 import (
+	"math/bits"
 	"sync"
 
 	"github.com/eau2db/eau2/column"
@@ -10,19 +11,16 @@ import (
 // slabs is a worker's arena for many small allocations. It is allocated in large slabs.
 type slabs struct {
 	free   []uint64
-	next   int                // size of the next slab
-	full   []*[bigSlab]uint64 // big slabs that have been taken
+	taken  []*[]uint64 // the slabs that go back to the pools
 	memory *key.Account
 }
 
-const (
-	firstSlab = 1 << 13 // words
-	bigSlab   = 1 << 20
-)
+// Each slab is twice as large as the one before, up to 8 MiB.
+const firstSlab, slabSizes = 1 << 13, 8
 
-// bigSlabs pools big slabs between queries. The next query saves the page faults, which take longer
-// than using the pages. The garbage collector frees slabs that nobody uses for a while.
-var bigSlabs sync.Pool
+// slabPools pools slabs between queries, by size. The next query saves the page faults, which take
+// longer than using the pages. The garbage collector frees slabs that nobody uses for a while.
+var slabPools [slabSizes]sync.Pool
 
 // take returns n words. Their contents are undefined.
 func (s *slabs) take(n int) ([]uint64, error) {
@@ -37,28 +35,27 @@ func (s *slabs) take(n int) ([]uint64, error) {
 }
 
 func (s *slabs) more(n int) error {
-	s.next = max(firstSlab, min(2*s.next, bigSlab))
-	size := max(n, s.next)
+	class := min(max(len(s.taken), bits.Len(uint(n-1)/firstSlab)), slabSizes-1)
+	size := max(n, firstSlab<<class)
 	if err := s.memory.Use(8 * int64(size)); err != nil {
 		return err
 	}
-	if size != bigSlab {
+	if size > firstSlab<<class {
 		s.free = make([]uint64, size)
 		return nil
 	}
-	b, ok := bigSlabs.Get().(*[bigSlab]uint64)
+	b, ok := slabPools[class].Get().(*[]uint64)
 	if !ok {
-		b = (*[bigSlab]uint64)(column.MakeHuge[uint64](bigSlab))
+		b = new(column.MakeHuge[uint64](size))
 	}
-	s.full = append(s.full, b)
-	s.free = b[:]
+	s.taken, s.free = append(s.taken, b), *b
 	return nil
 }
 
 // release releases the memory. It must not be used afterwards.
 func (s *slabs) release() {
-	for _, b := range s.full {
-		bigSlabs.Put(b)
+	for _, b := range s.taken {
+		slabPools[bits.Len(uint(len(*b)-1)/firstSlab)].Put(b)
 	}
-	s.full, s.free = nil, nil
+	s.taken, s.free = nil, nil
 }
