@@ -42,8 +42,9 @@
 // hashes. If almost no row finds its group in the table, the worker skips pre-aggregation for a
 // while, and makes a record for each row. Now and then it counts the groups in one partition: if
 // they have several records each, it goes on with a large table of the size that they suggest. Read
-// merges one partition of all workers at a time, in a table that fits in the cache again. It also
-// merges the dense arrays of the workers, a range of records at a time.
+// merges one partition of all workers at a time, in a table that fits in the cache again. If nearly
+// all records are groups of their own, a bit filter finds most of these, and they skip the table.
+// It also merges the dense arrays of the workers, a range of records at a time.
 //
 // # Partial results
 //

@@ -95,25 +95,25 @@ func (g *grouping) collapseRuns(keys [][]uint64, rows int) int {
 	g.run = key.Resize(g.run, rows)
 	run := g.run
 	clear(run)
-	for _, k := range keys {
+	for _, k := range keys[1:] {
 		k := k[:len(run)]
 		for i := 1; i < len(run); i++ {
 			run[i] |= uint32(min(k[i]^k[i-1], 1))
 		}
 	}
-	last := uint32(0)
-	for i, differs := range run {
-		last += differs
-		run[i] = last
+	first := keys[0][:len(run)]
+	last, before := uint32(0), first[0]
+	for i, k := range first {
+		last += run[i] | uint32(min(k^before, 1))
+		run[i], first[last], before = last, k, k
 	}
-	if 8*int(last) >= 7*rows {
-		g.noRuns = 16
-		return rows
-	}
-	for _, k := range keys {
+	for _, k := range keys[1:] {
 		for i, to := range run {
 			k[to] = k[i]
 		}
+	}
+	if 8*int(last) >= 7*rows {
+		g.noRuns = 16
 	}
 	return int(last) + 1
 }

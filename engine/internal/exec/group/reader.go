@@ -166,11 +166,10 @@ func (a *Aggregation) ReadTop(ctx context.Context, w, m int, c Cutoff, push func
 	}
 	blocks := p.blocks
 	if p.merge {
-		recs, err := r.merge(p)
-		if err != nil {
+		if err := r.merge(p); err != nil {
 			return err
 		}
-		blocks = [][]uint64{recs}
+		blocks = [][]uint64{r.table.recs}
 	}
 	for _, b := range blocks {
 		for o := 0; o < len(b); {
@@ -200,6 +199,9 @@ type reader struct {
 	scratch []uint64      // memory for dense records
 	table   table         // merges packed records
 	keys    [][]uint64    // of those, by word
+	hashes  []uint64      // of those
+	seen    []uint64      // a filter for the hashes
+	unique  bool          // nearly all records of the last morsel were groups of their own
 	some    []uint32      // the records of off that have rows in the result
 	many    []uint32      // off, with each record repeated for each of its rows
 	manyNth []int         // for each of many: the number of the row in its record
@@ -300,43 +302,6 @@ func (r *reader) mergeRecords(stride int, dst, src []uint64) {
 	for _, f := range r.a.active {
 		r.a.mergeAll(f, dst, r.off, src, r.off)
 	}
-}
-
-// merge merges all records with the same key into one. The result is valid until the next call.
-func (r *reader) merge(p *morsel) ([]uint64, error) {
-	t := &r.table
-	if t.stride != p.stride || t.words != p.Words {
-		r.memory.Free(t.bytes())
-		*t = table{words: p.Words, stride: p.stride, memory: &r.memory}
-		r.keys = make([][]uint64, p.Words)
-	}
-	t.empty()
-	for _, b := range p.blocks {
-		for recs := range slices.Chunk(b, vector.Size*p.stride) {
-			if err := r.ctx.Err(); err != nil {
-				return nil, err
-			}
-			n := len(recs) / p.stride
-			r.off, r.some = key.Resize(r.off, n), key.Resize(r.some, n)
-			for i := range r.some {
-				r.some[i] = uint32(i * p.stride)
-			}
-			for w := range r.keys {
-				r.keys[w] = key.Resize(r.keys[w], n)
-				keys, words := r.keys[w], recs[w:]
-				for i, o := range r.some {
-					keys[i] = words[o]
-				}
-			}
-			if err := t.find(r.keys, r.off); err != nil {
-				return nil, err
-			}
-			for _, f := range r.a.active {
-				r.a.mergeAll(f, t.recs[p.Words:], r.off, recs[p.Words:], r.some)
-			}
-		}
-	}
-	return t.recs, nil
 }
 
 // emit pushes the results of the groups whose records start at r.off.

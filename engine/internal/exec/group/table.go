@@ -16,15 +16,16 @@ type table struct {
 	recs   []uint64
 	// An entry of index has the number of a record plus 1 in the bits that number the entries, and
 	// part of its hash in the others. It is 0 if it is free.
-	index  []uint32
-	count  int
-	hashes []uint64
-	memory *key.Account
+	index   []uint32
+	count   int
+	finding bool // most of the last keys had records
+	hashes  []uint64
+	memory  *key.Account
 }
 
 const (
 	minIndex    = 1 << 10
-	cachedIndex = 1 << 16 // an index of up to so many entries needs no prefetching
+	cachedIndex = 1 << 17 // an index of up to so many entries needs no prefetching
 	findRows    = 1 << 8  // keys whose cache misses overlap
 )
 
@@ -55,7 +56,7 @@ func (t *table) reserve(n int) error {
 	mask := uint32(size - 1)
 	for lo := 0; lo < t.count; lo += findRows {
 		t.hashes = hashRecords(t.hashes, t.recs[lo*t.stride:min(lo+findRows, t.count)*t.stride], t.words, t.stride)
-		t.prefetchIndex(t.hashes)
+		t.prefetch(t.hashes)
 		for i, h := range t.hashes {
 			p := uint32(h) & mask
 			for t.index[p] != 0 {
@@ -76,26 +77,38 @@ func hashRecords(h, recs []uint64, words, stride int) []uint64 {
 	return h
 }
 
-// prefetchIndex loads the entries for hashes, in a loop so short that the cache misses overlap.
-func (t *table) prefetchIndex(hashes []uint64) {
+// prefetch loads the entries for hashes, in a loop so short that the cache misses overlap.
+func (t *table) prefetch(hashes []uint64) {
 	index := t.index
 	for _, h := range hashes {
 		atomic.LoadUint32(&index[h&uint64(len(index)-1)])
 	}
 }
 
-// prefetch loads the entries for hashes, and the records that they seem to find.
-func (t *table) prefetch(hashes []uint64) {
-	t.prefetchIndex(hashes)
-	index, recs, stride := t.index, t.recs[:cap(t.recs)], uint32(t.stride)
-	mask := uint32(len(index) - 1)
-	for _, h := range hashes {
-		e := index[uint32(h)&mask] ^ (tag(h) &^ mask)
-		if e > mask {
-			e = 0
-		}
-		atomic.LoadUint64(&recs[(max(e, 1)-1)*stride])
+// guess looks for the keys of rows in their first two entries, and sets off for those that are
+// there. It returns the other rows. Its loops have no branches, so their cache misses overlap. The
+// table must not be empty.
+func (t *table) guess(keys [][]uint64, off []uint32, rows []int32) []int32 {
+	index, stride, count := t.index, uint32(t.stride), uint32(t.count)
+	mask, lo := uint32(len(index)-1), int(rows[0])
+	off = off[lo:][:len(rows)]
+	for i, h := range t.hashes[lo:][:len(off)] {
+		want := tag(h) &^ mask
+		off[i] = min((index[uint32(h)&mask]^want)-1, (index[uint32(h+1)&mask]^want)-1, count-1) * stride
 	}
+	var differs [findRows]uint64
+	for w, k := range keys[:t.words] {
+		recs, k := t.recs[w:], k[lo:][:len(off)]
+		for i, o := range off {
+			differs[uint8(i)] |= recs[o] ^ k[i]
+		}
+	}
+	n := 0
+	for i, d := range differs[:len(off)] {
+		rows[n] = int32(lo + i)
+		n += int((d | -d) >> 63)
+	}
+	return rows[:n]
 }
 
 // find sets off to the starts of the records with these keys. It makes the records that do not
@@ -106,24 +119,60 @@ func (t *table) find(keys [][]uint64, off []uint32) error {
 	}
 	t.hashes = key.Resize(t.hashes, len(off))
 	key.HashKeys(t.hashes, keys[:t.words])
-	for lo := 0; lo < len(off); lo += findRows {
-		hi := min(lo+findRows, len(off))
-		if len(t.index) > cachedIndex {
-			t.prefetch(t.hashes[lo:hi])
+	var buf [findRows]int32
+	for lo := 0; lo < len(off); {
+		large, n := len(t.index) > cachedIndex, findRows
+		if t.words == 1 && t.finding && !large {
+			lo += t.findKnown(keys[0][lo:], t.hashes[lo:], off[lo:])
+			n = 16
 		}
-		t.probe(keys, off, lo, hi)
+		rows, before := buf[:min(n, len(off)-lo)], t.count
+		if len(rows) == 0 {
+			break
+		}
+		for i := range rows {
+			rows[i] = int32(lo + i)
+		}
+		if large {
+			t.prefetch(t.hashes[lo:][:len(rows)])
+		}
+		if t.finding && n == findRows {
+			t.probe(keys, off, t.guess(keys, off, rows))
+		} else {
+			t.probe(keys, off, rows)
+		}
+		lo, t.finding = lo+len(rows), 2*(t.count-before) < len(rows)
 	}
 	return nil
 }
 
-// probe is find for the rows from lo to hi, whose hashes are known.
-func (t *table) probe(keys [][]uint64, off []uint32, lo, hi int) {
+// findKnown is find for keys of one word, up to the first that is new. It returns their number.
+func (t *table) findKnown(keys, hashes []uint64, off []uint32) int {
+	index, recs, stride := t.index, t.recs, uint32(t.stride)
+	mask := uint32(len(index) - 1)
+	keys, hashes = keys[:len(off)], hashes[:len(off)]
+	for i, k := range keys {
+		for p := uint32(hashes[i]); ; p++ {
+			e := index[p&mask] & mask
+			if e == 0 {
+				return i
+			}
+			if off[i] = (e - 1) * stride; recs[off[i]] == k {
+				break
+			}
+		}
+	}
+	return len(off)
+}
+
+// probe is find for some rows, whose hashes are known.
+func (t *table) probe(keys [][]uint64, off []uint32, rows []int32) {
 	index, stride, count := t.index, uint32(t.stride), uint32(t.count)
-	recs := t.recs[:(t.count+hi-lo)*t.stride]
+	recs := t.recs[:(t.count+len(rows))*t.stride]
 	clear(recs[len(t.recs):])
 	mask := uint32(len(index) - 1)
-	first, rest, hashes := keys[0][:hi], keys[1:t.words], t.hashes[:hi]
-	for i := lo; i < hi; i++ {
+	first, rest, hashes := keys[0], keys[1:t.words], t.hashes
+	for _, i := range rows {
 		want := tag(hashes[i]) &^ mask
 	entries:
 		for p := uint32(hashes[i]); ; p++ {
@@ -153,6 +202,6 @@ func (t *table) probe(keys [][]uint64, off []uint32, lo, hi int) {
 
 // empty removes all records but keeps the memory.
 func (t *table) empty() {
-	t.recs, t.count = t.recs[:0], 0
+	t.recs, t.count, t.finding = t.recs[:0], 0, false
 	clear(t.index)
 }
