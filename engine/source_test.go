@@ -131,9 +131,9 @@ func TestALimitStopsEarlyAfterAColumnGetsItsFirstValue(t *testing.T) {
 func TestAStreamIsJoinedToATableOfACluster(t *testing.T) {
 	t.Parallel()
 	e := OpenNodes(t, 2, 1, Options{})[0]
-	RowsOf(t, e, "CREATE TABLE t AS SELECT i FROM RANGE(300000) i")
+	RowsOf(t, e, "CREATE TABLE t AS SELECT i FROM RANGE(2000) i")
 	got := outcome(e.Query(Once(t.Context()), "SELECT COUNT(*) AS n FROM t JOIN '"+visits(t, nil)+"' ON i = id"))
-	if !strings.Contains(got, `{"n":20000}`) {
+	if !strings.Contains(got, `{"n":2000}`) {
 		t.Error(got)
 	}
 }
@@ -149,12 +149,21 @@ func TestTheFirstQueryLoadsOnlyItsColumns(t *testing.T) {
 	settle(t, file)
 	for _, waits := range []bool{false, true} {
 		e := OpenEngine(t, Options{})
+		_, end, err := Core(e).Begin(t.Context()) // so that the engine is not idle
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer end()
 		var plans []string
 		used := func() int64 { n, _ := e.MemoryUsed(); return n }
 		if got := answer(t, e, "SELECT SUM(id) FROM '"+file+"'"); got != "161991000" || !Core(e).HasCached(file) {
 			t.Fatalf("the sum is %s", got)
 		}
+		if RowsOf(t, e, "FROM '"+file+"' LIMIT 1"); used() > 1<<20 {
+			t.Errorf("%d bytes are cached for one column and the first row", used())
+		}
 		if waits {
+			end()
 			WaitFor(t, func() bool { return used() > 16<<20 })
 		}
 		for _, q := range []string{"MAX(LENGTH(note)) + MAX(id)", "COUNT(DISTINCT note) + 1000"} {

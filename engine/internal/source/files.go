@@ -53,6 +53,7 @@ type file struct {
 	// How to read it after a stream or a projection has failed.
 	sampleBytes            int // 0 to read it whole
 	timesAsText, mayStream bool
+	lacking                bool // its cached table lacks columns
 }
 
 // For sets the purpose of the files that are opened from now on. Those that are only partly read
@@ -120,13 +121,13 @@ func (s *Files) open(ctx context.Context, f *file) (Table, []string, error) {
 	stamp, err := sor.StampOf(f.path)
 	switch {
 	case err != nil:
-	case s.purpose == Describe && stamp.Size() > largeText:
+	case s.purpose == Describe && stamp.Size() > largeText && !c.has(f.fileSet):
 		size = smallSample
 	case s.purpose == Query && f.sampleBytes > 0:
 		if t := c.newPruningTable(ctx, f.fileSet); t != nil {
 			return t, nil, nil
 		}
-		if key, err := f.key(); err == nil && stamp.Regular {
+		if key, err := f.key(); err == nil && stamp.Regular && !f.lacking {
 			if t, warnings, err := c.find(ctx, key, f.fileSet, stamp, true); t != nil || err != nil {
 				return t, warnings, err
 			}
@@ -169,7 +170,7 @@ func (s *Files) Load(ctx context.Context, n plan.Node, to Consumer) plan.Node {
 		switch t := f.table.(type) {
 		case *projected:
 			if !t.serves(n) {
-				f.sampleBytes, again = 0, true
+				f.lacking, again = true, true // a sample or a stream may still do
 				f.replace(nil, nil)
 			}
 		case *sample:
@@ -199,7 +200,7 @@ func (s *Files) project(ctx context.Context, f *file, t *sample, n plan.Node) {
 	p := &projection{t.sampled, cols, slices.Clone(t.Kinds())}
 	f.sampleBytes = 0
 	f.replace(nil, nil)
-	if len(cols) < len(p.fields) && (p.textBytes > largeText || task.IsOnce(ctx)) {
+	if len(cols) < len(p.fields) && !f.lacking && (p.textBytes > largeText || task.IsOnce(ctx)) {
 		f.table, f.warnings, _ = s.Cache.text(ctx, f.fileSet, p)
 	}
 }

@@ -40,10 +40,10 @@ type sampled struct {
 }
 
 // sample returns a sample of size bytes. It returns nil if the files should be read whole, because
-// they are small, or have been read, or cannot be read twice. That will also report any error.
+// they are small or cannot be read twice. That will also report any error.
 func (c *Cache) sample(ctx context.Context, f fileSet, size int) *sample {
 	stamp, err := sor.StampOf(f.path)
-	if err != nil || !stamp.Regular || c.has(f) {
+	if err != nil || !stamp.Regular {
 		return nil
 	}
 	in, err := f.open()
