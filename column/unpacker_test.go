@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -147,37 +148,62 @@ func TestRowsOfADamagedFrame(t *testing.T) {
 	}
 }
 
-// FuzzPaged reads any payload with right checksums, as an array and as a dictionary.
-func FuzzPaged(f *testing.F) {
-	_, dict := pagedDict(f, 1100)
-	seeds := [][]byte{dict}
-	for _, value := range packedValues {
-		seeds = append(seeds, appendPacked(nil, packable(f, 2100, true, value), pagedVersion))
+// pagedPayloads returns those of some paged frames, without the checksums of their pages.
+func pagedPayloads(t testing.TB) (payloads [][]byte) {
+	_, dict := pagedDict(t, 1100)
+	frames := [][]byte{dict}
+	for _, name := range slices.Sorted(maps.Keys(packedValues)) {
+		frames = append(frames, appendPacked(nil, packable(t, 2100, name != "runs", packedValues[name]), pagedVersion))
 	}
-	for _, frame := range seeds {
+	for _, frame := range frames {
 		_, _, pages := splitPaged(frame[FrameHeader:], true)
-		f.Add(pages.data, uint16(1000))
+		payloads = append(payloads, pages.data)
 	}
-	f.Fuzz(func(t *testing.T, payload []byte, row uint16) {
-		frame := appendPageSums(append(make([]byte, FrameHeader), payload...), FrameHeader)
-		use := func(a *Array, err error) {
-			if err != nil && !errors.Is(err, ErrCorrupt) {
-				t.Fatalf("untyped error: %v", err)
-			} else if err == nil && a.N < 1e4 && (a.Dict != nil || a.SetDict(NewDict([]string{"a"})) == nil) {
-				valuesOf(a)
+	return payloads
+}
+
+// readPaged reads any payload with right checksums, as an array and as a dictionary.
+func readPaged(t *testing.T, payload []byte, row uint16) {
+	frame := appendPageSums(append(make([]byte, FrameHeader), payload...), FrameHeader)
+	use := func(a *Array, err error) {
+		if err != nil && !errors.Is(err, ErrCorrupt) {
+			t.Fatalf("untyped error: %v", err)
+		} else if err == nil && a.N < 1e4 && (a.Dict != nil || a.SetDict(NewDict([]string{"a"})) == nil) {
+			valuesOf(a)
+		}
+	}
+	endFrameOf(frame, KindArray, pagedVersion)
+	UnpackedSize(frame)
+	use(new(Unpacker).Array(frame, nil))
+	use(new(Unpacker).Array(frame, []int32{int32(row / 2), int32(row)}))
+	endFrameOf(frame, KindDict, pagedVersion)
+	use(new(Unpacker).LookUp(&Array{C16: []uint16{row, 0}}, frame))
+	if p, err := OpenPacked(frame); err == nil {
+		_, _ = p.ReadAt(make([]byte, 5000), int64(row))
+	}
+	if d, err := ReadDict(frame); err == nil {
+		d.Find("")
+	}
+}
+
+func FuzzPaged(f *testing.F) {
+	for _, payload := range pagedPayloads(f) {
+		f.Add(payload, uint16(1000))
+	}
+	f.Fuzz(readPaged)
+}
+
+// This is a small version of FuzzPaged. Most changes go to the heads and to the index.
+func TestCraftedPagesAreReadOrRefused(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 2))
+	for _, payload := range pagedPayloads(t) {
+		for range 150 {
+			b := slices.Clone(payload)
+			for range 1 + r.IntN(3) {
+				at := []int{r.IntN(len(b)), r.IntN(min(len(b), 500)), len(b) - 1 - r.IntN(20)}[r.IntN(3)]
+				b[at] = byte(r.IntN(256) >> r.IntN(8))
 			}
+			readPaged(t, b, uint16(r.IntN(2200)))
 		}
-		endFrameOf(frame, KindArray, pagedVersion)
-		UnpackedSize(frame)
-		use(new(Unpacker).Array(frame, nil))
-		use(new(Unpacker).Array(frame, []int32{int32(row / 2), int32(row)}))
-		endFrameOf(frame, KindDict, pagedVersion)
-		use(new(Unpacker).LookUp(&Array{C16: []uint16{row, 0}}, frame))
-		if p, err := OpenPacked(frame); err == nil {
-			_, _ = p.ReadAt(make([]byte, 5000), int64(row))
-		}
-		if d, err := ReadDict(frame); err == nil {
-			d.Find("")
-		}
-	})
+	}
 }
