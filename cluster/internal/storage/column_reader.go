@@ -7,10 +7,12 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// Estimates of what a read of some rows costs.
 const (
-	rowCost    = 1024 // rows that are unpacked with one that is asked for
-	lookUpCost = 64   // bytes of a whole dictionary that are unpacked in the time of one look-up
+	lookUpCost = 64 // bytes of a whole dictionary that are unpacked in the time of one look-up
+
+	// The second read of an array caches it. But a read of one row counts only as a fraction of
+	// one, and so does a read of a few rows if the array and its dictionary are large.
+	smallReads, fewRows, largeArray = 64, 16, 2 << 20
 )
 
 // ColumnReader reads packed arrays of a column without caching them, into memory that it reuses.
@@ -28,16 +30,20 @@ type ColumnReader struct {
 func (r *ColumnReader) Read(ctx context.Context, v *DirectoryValues, i int, rows []int32, expected int64) (a *column.Array, err error) {
 	m := v.manifest
 	l, dict, n := &v.arrays[i*len(m.Fields)+r.Col], &v.dicts[r.Col], int64(m.Rows[i])
-	cost := n
-	if rows != nil {
-		cost, expected = min(n, rowCost*int64(len(rows))), expected*int64(len(rows))/n
+	cost, dictSize := int64(smallReads), int64(0)
+	if m.HasDict[r.Col] && !v.unpacked.Has(v.cacheKey(ValueID{Kind: DictValue, Col: r.Col})) {
+		dictSize = dict.unpackedSize()
 	}
-	lookUp := m.HasDict[r.Col] && !v.unpacked.Has(v.cacheKey(ValueID{Kind: DictValue, Col: r.Col})) && expected*lookUpCost < dict.unpackedSize()
+	if rows != nil {
+		if expected = expected * int64(len(rows)) / n; len(rows) == 1 || len(rows) <= fewRows && l.unpackedSize()+dictSize > largeArray {
+			cost = 1
+		}
+	}
+	lookUp := expected*lookUpCost < dictSize
 	if !lookUp && !l.isPacked() {
 		return nil, nil
 	}
-	// Caching pays when earlier reads have cost about as much as it does.
-	again := l.spent.Add(cost)-cost >= n/4
+	again := l.reads.Add(cost)-cost >= smallReads
 	if (again || rows == nil && !lookUp) && !task.IsOnce(ctx) && l.unpackedSize()*int64(len(m.Chunks)) <= v.unpacked.limit {
 		return nil, nil
 	}

@@ -34,7 +34,7 @@ type lazy[T any] struct {
 	recheck atomic.Bool // the next reader must check the bytes again
 	packed  atomic.Bool
 	size    atomic.Int64 // see unpackedSize; 1 more, and 0 if it is not known yet
-	spent   atomic.Int64 // rows that ColumnReaders have unpacked
+	reads   atomic.Int64 // by ColumnReaders, in small reads
 }
 
 func (l *lazy[T]) get(read func([]byte) (*T, error)) (*T, error) {
