@@ -23,6 +23,22 @@ type File struct {
 	*os.File
 	replaces string // the path that gets the file; "" if it is written in place
 	stop     func() bool
+
+	written, flushing int64 // bytes; the system was asked to flush the first of them
+}
+
+// flushBytes is the number of bytes after which a file begins to go to the disk, so that Commit
+// need not wait for all of it.
+const flushBytes = 8 << 20
+
+// Write appends b to the file.
+func (f *File) Write(b []byte) (int, error) {
+	n, err := f.File.Write(b)
+	if f.written += int64(n); f.replaces != "" && f.written-f.flushing >= flushBytes {
+		startFlush(f.File, f.flushing, f.written-f.flushing)
+		f.flushing = f.written
+	}
+	return n, err
 }
 
 // Create opens the destination that path names. A file keeps its old content until Commit. Opening
