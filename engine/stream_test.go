@@ -144,8 +144,13 @@ func TestALargeFileIsStreamedOnce(t *testing.T) {
 	}
 	// A time of day at the end makes the column one of timestamps.
 	file = WriteFile(t, "times.csv", text.String()+"2024-02-01 10:00:00,1\n")
-	rows, err := e.Query(t.Context(), "SELECT MAX(day) FROM '"+file+"'")
-	if got := outcome(rows, err); !strings.Contains(got, "10:00:00") || !strings.Contains(got, "TIMESTAMP") {
-		t.Errorf("got %s", got)
+	if RowsOf(t, e, "CREATE VIEW v AS FROM '"+file+"'"); Core(e).HasCached(file) {
+		t.Error("CREATE VIEW has loaded the file")
+	}
+	for _, from := range []string{"v", "'" + file + "'"} {
+		rows, err := e.Query(t.Context(), "SELECT MAX(day) FROM "+from)
+		if got := outcome(rows, err); !strings.Contains(got, "10:00:00") || !strings.Contains(got, "TIMESTAMP") {
+			t.Errorf("%s has %s", from, got)
+		}
 	}
 }

@@ -10,7 +10,11 @@ import (
 
 // createView stores a query under a name. Its tables must exist, so that mistakes show at once.
 func (s *statement) createView(st *sql.CreateView) (*Result, error) {
-	b, err := s.tables.bind(s.ctx, st.Query, nil)
+	var b *sql.Bound
+	_, err := s.estimating(func() (err error) { // each query binds the view again, to all rows
+		b, err = s.tables.bind(s.ctx, st.Query, nil)
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
