@@ -18,6 +18,9 @@ type Use struct {
 	First int
 	// Borrows allows Arrays that are Reused, and valid only until emit returns.
 	Borrows bool
+	// Stopped, if not nil, gets the Report of the rows so far when a read ends because its context
+	// has. They include those of all chunks that were emitted.
+	Stopped func(*Report)
 }
 
 // streams reports whether the caller consumes each chunk at once.

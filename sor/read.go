@@ -66,16 +66,17 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 		err = errors.Join(err, in.joined.locate(ctx, &row.Problem))
 	}
 	if err != nil {
+		if ctx.Err() != nil {
+			rd.stopped(context.WithoutCancel(ctx))
+		}
 		return nil, nil, err
 	}
 	rd.meter.finish()
 	if o.Schema == nil {
 		rd.report.Totals = rd.totals.found()
 	}
-	for i := range rd.report.Problems {
-		if err := in.joined.locate(ctx, &rd.report.Problems[i]); err != nil {
-			return nil, nil, err
-		}
+	if err := rd.locateProblems(ctx); err != nil {
+		return nil, nil, err
 	}
 	if in.joined != nil {
 		in.joined.complete(rd.report)
@@ -108,6 +109,21 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 		return f.dicts[i].Dict()
 	})
 	return rd.report, dicts, nil
+}
+
+// locateProblems gives the problems in joined files their files and lines.
+func (rd *reader) locateProblems(ctx context.Context) (err error) {
+	for i := 0; i < len(rd.report.Problems) && err == nil; i++ {
+		err = rd.in.joined.locate(ctx, &rd.report.Problems[i])
+	}
+	return err
+}
+
+// stopped calls Use.Stopped.
+func (rd *reader) stopped(ctx context.Context) {
+	if u := rd.o.Use; u != nil && u.Stopped != nil && rd.report != nil && rd.locateProblems(ctx) == nil {
+		u.Stopped(rd.report)
+	}
 }
 
 // reader is the state of one Read.

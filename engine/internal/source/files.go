@@ -271,8 +271,10 @@ func (s *Files) Ended(err error) (again bool) {
 	switch {
 	case err == nil:
 		if st.report != nil {
-			s.entry(st).streamed.Store(true)
 			f.warnings = load.Warnings(f.name(), st.report)
+		}
+		if st.report != nil && st.err == nil {
+			s.entry(st).streamed.Store(true)
 		}
 		return false
 	case errors.Is(st.err, errScanLimit):

@@ -34,7 +34,7 @@ type stream struct {
 	mu     sync.Mutex
 	stats  map[int][]column.Stats // of the chunks so far, by their numbers, for each column that is read
 	rows   int64                  // of these
-	report *sor.Report            // of the last read that reached the end, or nil
+	report *sor.Report            // of the last read, or of its rows so far if the query ended it
 	err    error                  // of the last read
 }
 
@@ -68,6 +68,7 @@ func (s *stream) Stream(ctx context.Context, scan *plan.Scan, emit func(number, 
 	if o.ChunkRows, o.Use.Borrows = streamRows, true; s.maxRows > 0 {
 		o.Threads = 1 // so the query has seen all rows before the limit is reached
 	}
+	o.Use.Stopped = func(r *sor.Report) { s.report = r }
 	s.stats, s.rows = map[int][]column.Stats{}, 0
 	report, _, err := s.read(ctx, o, func(seq, rows int, arrays []*column.Array) (err error) {
 		if err := s.add(seq, rows, cols, arrays); err != nil {
