@@ -32,6 +32,9 @@ func mulInt8Blocks(variant int, n int, dst *byte, a *byte, b *byte)
 func divideBlocks(variant int, n int, dst *byte, src *byte, base int64, first int64, inverse uint64)
 
 //go:noescape
+func scatterSumsBlocks(variant int, n int, dst *byte, off *byte, a *byte, b *byte, c *byte, d *byte)
+
+//go:noescape
 func sumBlocks(variant int, n int, src *byte, lanes *byte)
 
 //go:noescape

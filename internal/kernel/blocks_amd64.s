@@ -2704,6 +2704,158 @@ variant32_loop:
 	VZEROUPPER
 	RET
 
+// func scatterSumsBlocks(variant int, n int, dst *byte, off *byte, a *byte, b *byte, c *byte, d *byte)
+// Requires: AVX
+TEXT ·scatterSumsBlocks(SB), NOSPLIT, $0-64
+	MOVQ variant+0(FP), AX
+	CMPQ AX, $0x00000000
+	JEQ  variant0
+	CMPQ AX, $0x00000020
+	JEQ  variant32
+	UD2
+
+variant0:
+	XORQ AX, AX
+	MOVQ dst+16(FP), CX
+	MOVQ off+24(FP), DX
+	MOVQ a+32(FP), BX
+	MOVQ b+40(FP), SI
+	MOVQ c+48(FP), DI
+	MOVQ d+56(FP), R8
+	MOVQ n+8(FP), R9
+
+variant0_loop:
+	VMOVUPS    (BX)(AX*8), Y0
+	VMOVUPS    (DI)(AX*8), Y1
+	VUNPCKLPD  (SI)(AX*8), Y0, Y2
+	VUNPCKHPD  (SI)(AX*8), Y0, Y0
+	VUNPCKLPD  (R8)(AX*8), Y1, Y3
+	VUNPCKHPD  (R8)(AX*8), Y1, Y1
+	VPERM2F128 $0x20, Y3, Y2, Y4
+	MOVL       (DX)(AX*4), R10
+	VMOVUPS    (CX)(R10*8), Y5
+	VADDPD     Y4, Y5, Y6
+	VMOVUPS    Y6, (CX)(R10*8)
+	VSUBPD     Y5, Y6, Y7
+	VSUBPD     Y7, Y6, Y6
+	VSUBPD     Y6, Y5, Y5
+	VSUBPD     Y7, Y4, Y4
+	VADDPD     Y5, Y4, Y4
+	VADDPD     32(CX)(R10*8), Y4, Y4
+	VMOVUPS    Y4, 32(CX)(R10*8)
+	VPERM2F128 $0x20, Y1, Y0, Y4
+	MOVL       4(DX)(AX*4), R10
+	VMOVUPS    (CX)(R10*8), Y5
+	VADDPD     Y4, Y5, Y6
+	VMOVUPS    Y6, (CX)(R10*8)
+	VSUBPD     Y5, Y6, Y7
+	VSUBPD     Y7, Y6, Y6
+	VSUBPD     Y6, Y5, Y5
+	VSUBPD     Y7, Y4, Y4
+	VADDPD     Y5, Y4, Y4
+	VADDPD     32(CX)(R10*8), Y4, Y4
+	VMOVUPS    Y4, 32(CX)(R10*8)
+	VPERM2F128 $0x31, Y3, Y2, Y2
+	MOVL       8(DX)(AX*4), R10
+	VMOVUPS    (CX)(R10*8), Y3
+	VADDPD     Y2, Y3, Y4
+	VMOVUPS    Y4, (CX)(R10*8)
+	VSUBPD     Y3, Y4, Y5
+	VSUBPD     Y5, Y4, Y4
+	VSUBPD     Y4, Y3, Y3
+	VSUBPD     Y5, Y2, Y2
+	VADDPD     Y3, Y2, Y2
+	VADDPD     32(CX)(R10*8), Y2, Y2
+	VMOVUPS    Y2, 32(CX)(R10*8)
+	VPERM2F128 $0x31, Y1, Y0, Y0
+	MOVL       12(DX)(AX*4), R10
+	VMOVUPS    (CX)(R10*8), Y1
+	VADDPD     Y0, Y1, Y2
+	VMOVUPS    Y2, (CX)(R10*8)
+	VSUBPD     Y1, Y2, Y3
+	VSUBPD     Y3, Y2, Y2
+	VSUBPD     Y2, Y1, Y1
+	VSUBPD     Y3, Y0, Y0
+	VADDPD     Y1, Y0, Y0
+	VADDPD     32(CX)(R10*8), Y0, Y0
+	VMOVUPS    Y0, 32(CX)(R10*8)
+	ADDQ       $0x00000004, AX
+	CMPQ       AX, R9
+	JLT        variant0_loop
+	VZEROUPPER
+	RET
+
+variant32:
+	XORQ AX, AX
+	MOVQ dst+16(FP), CX
+	MOVQ off+24(FP), DX
+	MOVQ a+32(FP), BX
+	MOVQ b+40(FP), SI
+	MOVQ c+48(FP), DI
+	MOVQ d+56(FP), R8
+	MOVQ n+8(FP), R9
+
+variant32_loop:
+	VMOVUPS    (BX)(AX*8), Y0
+	VMOVUPS    (DI)(AX*8), Y1
+	VUNPCKLPD  (SI)(AX*8), Y0, Y2
+	VUNPCKHPD  (SI)(AX*8), Y0, Y0
+	VUNPCKLPD  (R8)(AX*8), Y1, Y3
+	VUNPCKHPD  (R8)(AX*8), Y1, Y1
+	VPERM2F128 $0x20, Y3, Y2, Y4
+	MOVL       (DX)(AX*4), R10
+	VMOVUPS    (CX)(R10*8), Y5
+	VADDPD     Y4, Y5, Y6
+	VMOVUPS    Y6, (CX)(R10*8)
+	VSUBPD     Y5, Y6, Y7
+	VSUBPD     Y7, Y6, Y6
+	VSUBPD     Y6, Y5, Y5
+	VSUBPD     Y7, Y4, Y4
+	VADDPD     Y5, Y4, Y4
+	VADDPD     32(CX)(R10*8), Y4, Y4
+	VMOVUPS    Y4, 32(CX)(R10*8)
+	VPERM2F128 $0x20, Y1, Y0, Y4
+	MOVL       4(DX)(AX*4), R10
+	VMOVUPS    (CX)(R10*8), Y5
+	VADDPD     Y4, Y5, Y6
+	VMOVUPS    Y6, (CX)(R10*8)
+	VSUBPD     Y5, Y6, Y7
+	VSUBPD     Y7, Y6, Y6
+	VSUBPD     Y6, Y5, Y5
+	VSUBPD     Y7, Y4, Y4
+	VADDPD     Y5, Y4, Y4
+	VADDPD     32(CX)(R10*8), Y4, Y4
+	VMOVUPS    Y4, 32(CX)(R10*8)
+	VPERM2F128 $0x31, Y3, Y2, Y2
+	MOVL       8(DX)(AX*4), R10
+	VMOVUPS    (CX)(R10*8), Y3
+	VADDPD     Y2, Y3, Y4
+	VMOVUPS    Y4, (CX)(R10*8)
+	VSUBPD     Y3, Y4, Y5
+	VSUBPD     Y5, Y4, Y4
+	VSUBPD     Y4, Y3, Y3
+	VSUBPD     Y5, Y2, Y2
+	VADDPD     Y3, Y2, Y2
+	VADDPD     32(CX)(R10*8), Y2, Y2
+	VMOVUPS    Y2, 32(CX)(R10*8)
+	VPERM2F128 $0x31, Y1, Y0, Y0
+	MOVL       12(DX)(AX*4), R10
+	VMOVUPS    (CX)(R10*8), Y1
+	VADDPD     Y0, Y1, Y2
+	VMOVUPS    Y2, (CX)(R10*8)
+	VSUBPD     Y1, Y2, Y3
+	VSUBPD     Y3, Y2, Y2
+	VSUBPD     Y2, Y1, Y1
+	VSUBPD     Y3, Y0, Y0
+	VADDPD     Y1, Y0, Y0
+	VADDPD     32(CX)(R10*8), Y0, Y0
+	VMOVUPS    Y0, 32(CX)(R10*8)
+	ADDQ       $0x00000004, AX
+	CMPQ       AX, R9
+	JLT        variant32_loop
+	VZEROUPPER
+	RET
+
 // func sumBlocks(variant int, n int, src *byte, lanes *byte)
 // Requires: AVX, AVX2, AVX512BW, AVX512F
 TEXT ·sumBlocks(SB), NOSPLIT, $0-32

@@ -32,6 +32,10 @@ func sumBlocks(variant int, n int, src *byte, lanes *byte) { panic(noAssembly) }
 
 func sumFloatBlocks(variant int, n int, src *byte, sums *byte, lost *byte) { panic(noAssembly) }
 
+func scatterSumsBlocks(variant int, n int, dst *byte, off *byte, a *byte, b *byte, c *byte, d *byte) {
+	panic(noAssembly)
+}
+
 func minMaxBlocks(variant int, n int, src *byte, least *byte, most *byte) { panic(noAssembly) }
 
 func fallsBlocks(variant int, n int, src *byte) (found uint64) { panic(noAssembly) }

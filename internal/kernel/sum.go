@@ -1,5 +1,7 @@
 package kernel
 
+import "math"
+
 // Sum returns the sum of v, modulo 2^64.
 func Sum[T Integer](v []T) int64 {
 	if n := blocks(len(v)); n > 0 {
@@ -57,6 +59,26 @@ func sumFloat(v []float64) (s, c float64) {
 	s0, c0 = addPair(s0, c0, s1, c1)
 	s2, c2 = addPair(s2, c2, s3, c3)
 	return addPair(s0, c0, s2, c2)
+}
+
+// ScatterSums adds row i of up to four columns to the record at p[off[i]], for every i of off. A
+// record has the bits of four sums, and then those of their corrections, as in SumFloat. The places
+// of missing columns become undefined.
+func ScatterSums(p []uint64, off []uint32, columns [][]float64) {
+	n := blocks(len(off))
+	if n > 0 {
+		_, last := MinMax(off)
+		_ = p[int(last)+7]
+		at := func(k int) *byte { return start(columns[min(k, len(columns)-1)][:n]) }
+		scatterSumsBlocks(width, n, start(p), start(off), at(0), at(1), at(2), at(3))
+	}
+	for k, v := range columns {
+		for i := n; i < len(off); i++ {
+			q := p[int(off[i])+k:][:5]
+			s, c := addPair(math.Float64frombits(q[0]), math.Float64frombits(q[4]), v[i], 0)
+			q[0], q[4] = math.Float64bits(s), math.Float64bits(c)
+		}
+	}
 }
 
 func addPair(s, c, t, d float64) (float64, float64) {

@@ -155,6 +155,7 @@ func operator(v *variant) {
 
 // The reductions leave their lanes in memory, for the caller to join.
 func reductions() {
+	function("scatterSums", "dst, off, a, b, c, d *byte)", only, 1, scatterSums)
 	function("sum", "src, lanes *byte)", integers, 1, sum)
 	function("sumFloat", "src, sums, lost *byte)", only, 1, sumFloat)
 	function("minMax", "src, least, most *byte)", append([]int{8}, integers...), 1, minMax)
@@ -207,6 +208,30 @@ func sumFloat(v *variant) {
 		VMOVUPS(sums[k], Mem{Base: argument("sums"), Disp: k * v.bytes})
 		VMOVUPS(lost[k], Mem{Base: argument("lost"), Disp: k * v.bytes})
 	}
+}
+
+// scatterSums transposes four rows at a time, so that a register has the four values of a row.
+func scatterSums(v *variant) {
+	v.wide = false
+	dst, off := argument("dst"), v.values("off", 4)
+	a, b, c, d := v.values("a", 8), v.values("b", 8), v.values("c", 8), v.values("d", 8)
+	v.loop(4, func() {
+		a, c := v.load(a), v.load(c)
+		low := []vec{v.do(VUNPCKLPD, b, a), v.do(VUNPCKHPD, b, a)}
+		high := []vec{v.do(VUNPCKLPD, d, c), v.do(VUNPCKHPD, d, c)}
+		for k := range 4 {
+			x, at := YMM(), GP64()
+			VPERM2F128(U8(0x20+0x11*(k/2)), high[k%2], low[k%2], x)
+			MOVL(off.Offset(4*k), at.As32())
+			sums := Mem{Base: dst, Index: at, Scale: 8}
+			s := v.load(sums)
+			t := v.do(VADDPD, x, s)
+			VMOVUPS(t, sums)
+			b := v.do(VSUBPD, s, t)
+			lost := v.do(VADDPD, v.do(VSUBPD, v.do(VSUBPD, b, t), s), v.do(VSUBPD, b, x))
+			VMOVUPS(v.do(VADDPD, sums.Offset(32), lost), sums.Offset(32))
+		}
+	})
 }
 
 // minMax has 64 bytes of lanes. Eight bytes without a sign are a FLOAT, whose orderKey it takes.

@@ -26,7 +26,7 @@ type hotPlan struct {
 	fields []hotField
 	consts []uint64 // by word: the sum of what every row adds
 	floats []*sumFloat
-	pairs  []*sumFloat   // with their rounding errors; they are here only to have lanes
+	pairs  []*sumFloat   // with their rounding errors; four of them share eight words
 	rest   []accumulator // accumulators without a compact form
 }
 
@@ -52,6 +52,7 @@ const (
 	hotLaneWords = 1 << 10 // largest size of the records with several lanes
 	hotLanes     = 4
 	hotPairSlots = 32      // with more, few rows have the key of the row before
+	hotQuadSlots = 1 << 10 // up to so many, it pays to add several pairs at a time
 	hotMinRows   = 1 << 12 // at least the rows of a batch
 )
 
@@ -64,11 +65,14 @@ func (p *program) planHot(slots int, minRows int64) *hotPlan {
 			h.fields = append(h.fields, field)
 		} else if s, ok := f.(*sumFloat); ok && p.hotFloat(s) {
 			h.floats = append(h.floats, s)
-		} else if ok && slots <= hotPairSlots {
+		} else if ok && slots <= hotQuadSlots {
 			h.pairs = append(h.pairs, s)
 		} else {
 			h.rest = append(h.rest, f)
 		}
+	}
+	if len(h.pairs) == 1 && slots > hotPairSlots {
+		h.rest, h.pairs = append(h.rest, h.pairs[0]), nil
 	}
 	if len(h.fields)+len(h.floats)+len(h.pairs) < 2 || len(h.fields) == 0 {
 		return nil
@@ -86,9 +90,15 @@ func (p *program) planHot(slots int, minRows int64) *hotPlan {
 		}
 	}
 	h.words = h.pack(int64(h.rows))
-	h.stride = h.words + len(h.floats) + 2*len(h.pairs)
+	for len(h.pairs)%4 != 0 && len(h.floats) > 0 { // a free place costs nothing
+		h.pairs, h.floats = append(h.pairs, h.floats[0]), h.floats[1:]
+	}
+	if h.stride = h.words + len(h.floats); len(h.pairs) > 0 {
+		h.stride = (h.stride+3)&^3 + (len(h.pairs)+3)/4*8 // aligned for vector registers
+	}
 	h.lanes = 1
-	if slots*h.stride <= hotLaneWords {
+	// Additions to pairs take longest, and the growing dictionary of a file has unused slots.
+	if words := slots * h.stride; words <= hotLaneWords || len(h.pairs) > 0 && words <= 8*hotLaneWords {
 		h.lanes = hotLanes
 	}
 	h.consts = make([]uint64, h.words)
@@ -195,8 +205,16 @@ func (g *grouping) addHot(w *Worker) error {
 	for k, f := range h.floats {
 		addFloats(g.hot[h.words+k:], off, w.summands(f.args[0], f.args).F64)
 	}
+	var columns [4][]float64
 	for k, f := range h.pairs {
-		addPairs(g.hot[h.stride-2*k-2:], off, w.summands(f.args[0], f.args).Floats(&w.floatBuf[0]))
+		columns[k%4] = w.summands(f.args[0], f.args).F64
+		if buf := &w.floatBuf[k%4]; len(f.args) > 1 { // the next sum may zero other rows of it
+			*buf = append((*buf)[:0], columns[k%4]...)
+			columns[k%4] = *buf
+		}
+		if k%4 == 3 || k == len(h.pairs)-1 {
+			kernel.ScatterSums(g.hot[h.pairAt(k&^3):], off, columns[:k%4+1])
+		}
 	}
 	if len(h.rest) == 0 {
 		return nil
@@ -207,6 +225,9 @@ func (g *grouping) addHot(w *Worker) error {
 	w.enc.Index(g.Layout, w.rows, g.stride)
 	return w.update(h.rest, g.dense, w.enc.Off)
 }
+
+// pairAt returns the word of a record with the sum of pair k. Its error is four words later.
+func (h *hotPlan) pairAt(k int) int { return h.stride - 8*(k/4+1) + k%4 }
 
 func addFloats(p []uint64, off []uint32, v []float64) {
 	v = v[:len(off)]
@@ -328,8 +349,8 @@ func (h *hotPlan) drain(hot []uint64, slots, lo, hi int, recs []uint64, stride i
 			}
 		}
 		for k, s := range h.pairs {
-			for o, to := h.stride-2*k-2, s.at; o < len(from); o, to = o+h.stride, to+stride {
-				addPair(recs[to:], math.Float64frombits(from[o]), math.Float64frombits(from[o+1]))
+			for o, to := h.pairAt(k), s.at; o < len(from); o, to = o+h.stride, to+stride {
+				addPair(recs[to:], math.Float64frombits(from[o]), math.Float64frombits(from[o+4]))
 			}
 		}
 	}

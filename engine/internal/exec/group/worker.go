@@ -50,7 +50,7 @@ type Worker struct {
 	nullBuf  []bool
 
 	intBuf     [2][]int64
-	floatBuf   [2][]float64
+	floatBuf   [4][]float64
 	wordBuf    []uint64
 	codeBuf    []uint32
 	strBuf     []string
