@@ -16,6 +16,7 @@ type values struct {
 	floats     []float64
 	text       []byte
 	start, end []uint32
+	used       int // bytes of the page up to the end of the last plain string
 }
 
 func (v *values) reset() {
@@ -180,6 +181,7 @@ func (v *values) strings(b []byte, skip, n int) bool {
 		}
 		at += size
 	}
+	v.used = at
 	return true
 }
 

@@ -46,6 +46,7 @@ type place struct {
 	file       *File
 	col, group int
 	numbers    bool
+	shareAll   bool
 	shared     *column.DictBuilder
 }
 
@@ -56,6 +57,7 @@ func NewDecoder() *Decoder { return decoders.Get().(*Decoder) }
 
 // Close gives the memory of d, and that of its last array, to a later Decoder.
 func (d *Decoder) Close() {
+	d.drop()
 	d.Shared, d.ShareAll, d.place, d.file, d.own = nil, false, place{}, nil, nil
 	decoders.Put(d)
 }
@@ -94,7 +96,7 @@ func (f *File) try(ctx context.Context, d *Decoder, chunk, col int, rows []int32
 	n, p := f.columns[col], f.chunks[chunk]
 	d.n, d.plain, d.ints, d.floats, d.off, d.text = 0, false, nil, d.floats[:0], append(d.off[:0], 0), d.text[:0]
 	d.codes, d.defs = d.codes[:0], d.defs[:0]
-	if to := (place{f, col, p.group, numbers, d.Shared}); d.place != to || d.row > p.lo {
+	if to := (place{f, col, p.group, numbers, d.ShareAll, d.Shared}); d.place != to || d.row > p.lo {
 		if numbers {
 			n = new(*n)
 			n.numbers = true
@@ -169,10 +171,7 @@ func (d *Decoder) addPage(h pageHeader, lo, hi int, picks []uint32, shared, last
 	var data []byte
 	switch {
 	case shared:
-		if d.heldAt != h.at {
-			d.held, err = d.data(h, d.held[:0], h.size)
-		}
-		data, d.heldAt = d.held, h.at
+		data, err = d.hold(h)
 	case !coded && d.node.kind == byteArrays && picks == nil:
 		// The strings are uncompressed behind those so far, and then moved together.
 		n := len(d.text)
@@ -211,17 +210,24 @@ func (d *Decoder) addPage(h pageHeader, lo, hi int, picks []uint32, shared, last
 			d.defs = append(d.defs, levels[:rows]...)
 		}
 	}
+	strings, size, end := h.encoding == plain && d.node.kind == byteArrays, len(data), skip+n
+	if strings && shared && d.passed <= skip {
+		data, skip = data[d.passedBytes:], skip-d.passed
+	}
 	// Strings are moved while the look at their lengths has them in the processor's cache.
 	const step = 512
-	for ; n > step && picks == nil && h.encoding == plain && d.node.kind == byteArrays; skip, n, last = 0, n-step, false {
+	for ; n > step && picks == nil && strings; skip, n, last = 0, n-step, false {
 		if err := d.values(h, data, skip, step, nil); err != nil {
 			return err
 		}
-		data = data[d.page.end[step-1]:]
+		data = data[d.page.used:]
 		d.addValues(false)
 	}
 	if err := d.values(h, data, skip, n, picks); err != nil {
 		return err
+	}
+	if strings && shared {
+		d.passed, d.passedBytes = end, size-len(data)+d.page.used
 	}
 	if !coded {
 		d.addValues(last && d.n == 0)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"math"
+	"sync"
 
 	"github.com/eau2db/eau2/column"
 )
@@ -19,6 +20,9 @@ type File struct {
 	chunks  []chunk
 	quirks  quirks
 	orders  []int // see footer
+
+	mu     sync.Mutex            // guards shared
+	shared map[int64]*sharedPage // those in use, by offset
 }
 
 // chunk is a range of the rows of a row group.
@@ -60,7 +64,7 @@ func Open(r io.ReaderAt, size int64) (*File, error) {
 	if meta.encrypted {
 		return nil, errEncrypted
 	}
-	f := &File{r: r, groups: meta.groups, quirks: meta.quirks, orders: meta.orders}
+	f := &File{r: r, groups: meta.groups, quirks: meta.quirks, orders: meta.orders, shared: map[int64]*sharedPage{}}
 	if f.columns, err = tree(meta.schema); err != nil {
 		return nil, err
 	}

@@ -23,9 +23,12 @@ type reader struct {
 
 	dict     values
 	dictPage []byte
-	entries  int    // of dict; -1 if there is none
-	held     []byte // a page with rows of several chunks
-	heldAt   int64  // its offset, or -1
+	entries  int // of dict; -1 if there is none
+
+	held *sharedPage // may be nil
+	// The number of its plain strings that have been read or skipped, and their bytes. A string can
+	// only be found from the one before it.
+	passed, passedBytes int
 
 	*scratch // nil between reads
 }
@@ -74,9 +77,10 @@ func recovering(read func() error) (err error) {
 
 // open begins with the first page of a column in a row group.
 func (r *reader) open(f *File, n *node, group int) {
+	r.drop()
 	c := &f.groups[group].columns[n.leaf]
 	r.file, r.node, r.codec, r.at, r.end, r.left = f, n, c.codec, c.start(), c.start()+c.size, c.values
-	r.entries, r.heldAt = -1, -1
+	r.entries = -1
 	r.dict.reset()
 }
 
