@@ -18,6 +18,9 @@ import (
 // a ColumnFile.
 type ColumnFile struct {
 	format.Reader
+	// Incomplete, if not nil, is set when there is work for Complete.
+	Incomplete *atomic.Bool
+
 	name        string
 	in          *sor.Input
 	rows        int64
@@ -35,6 +38,8 @@ type fileColumn struct {
 	builders sync.Pool
 	slabs    *slabs   // of all columns
 	asked    sync.Map // the chunks of which some rows were read
+	judged   sync.Once
+	repeats  atomic.Bool // all strings should go to dict, as judged by one chunk
 
 	latestMu sync.Mutex   // guards latest; locked before the others
 	latest   *column.Dict // of all strings so far

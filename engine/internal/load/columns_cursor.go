@@ -3,6 +3,7 @@ package load
 import (
 	"context"
 	"fmt"
+	"hash/maphash"
 	"sync"
 	"unsafe"
 
@@ -52,6 +53,8 @@ func (r *fileCursor) Read(ctx context.Context, chunk, col int, rows []int32) (*c
 		// A query that is repeated finds the column in memory, unless it needs only a few rows.
 		if r.caches && (len(rows) > f.ChunkRows(chunk)/64 || len(rows) > 16 && c.askedAgain(chunk)) {
 			some = nil
+		} else if r.caches && len(rows) > 16 && f.Incomplete != nil {
+			f.Incomplete.Store(true)
 		}
 		var err error
 		if a, err = r.decode(ctx, c, chunk, col, some); err != nil {
@@ -74,8 +77,14 @@ func (r *fileCursor) decode(ctx context.Context, c *fileColumn, chunk, col int, 
 		d = parquet.NewDecoder()
 		r.decoders[col] = d
 	}
-	d.Shared, d.ShareAll = c.dict, r.caches
+	d.Shared, d.ShareAll = c.dict, r.caches && c.repeats.Load()
 	a, err := r.file.Decode(ctx, d, chunk, col, rows)
+	if a != nil && r.caches && !d.ShareAll && rows == nil && (a.Dict != nil || a.Layout == column.Plain) {
+		c.judged.Do(func() { c.repeats.Store(r.file.rows <= 2*column.ChunkRows || repeats(a)) })
+		if d.ShareAll = c.repeats.Load(); d.ShareAll {
+			a, err = r.file.Decode(ctx, d, chunk, col, nil)
+		}
+	}
 	if a != nil || err != nil {
 		return a, err
 	}
@@ -91,6 +100,42 @@ func (r *fileCursor) decode(ctx context.Context, c *fileColumn, chunk, col int, 
 	a.Transient = true
 	c.builders.Put(b)
 	return a, nil
+}
+
+// repeats reports whether a quarter of the distinct strings of a occur more than once, or whether
+// they are few. If not, those of a whole file would only overflow a shared dictionary.
+func repeats(a *column.Array) bool {
+	counts, seed := make([]uint8, 4*a.N), maphash.MakeSeed()
+	var reached [3]int // the hashes that occur at least once, and twice
+	for i := range a.N {
+		var h uint64
+		if a.Dict == nil {
+			h = maphash.Bytes(seed, a.Data[a.Off[i]:a.Off[i+1]])
+		} else {
+			h = maphash.String(seed, a.Value(i).Str)
+		}
+		n := &counts[h%uint64(len(counts))]
+		reached[*n]++
+		*n = min(*n+1, 2)
+	}
+	return reached[0] < column.ChunkRows/32 || 4*reached[1] >= reached[0]
+}
+
+// Complete caches the columns of which queries have read only some rows, while there is room.
+func (f *ColumnFile) Complete(ctx context.Context) {
+	cursor := f.Cursor(ctx)
+	defer cursor.Close()
+	for col := range f.columns {
+		c := f.columns[col].Load()
+		for chunk := range f.Chunks() {
+			if _, asked := c.asked.Load(chunk); asked && c.cached(chunk) == nil {
+				// The query that needs the column reports an error.
+				if _, err := cursor.Read(ctx, chunk, col, nil); err != nil || c.cached(chunk) == nil {
+					return
+				}
+			}
+		}
+	}
 }
 
 // slabs hands out memory in huge pages, which cost much less to touch first than small ones.

@@ -225,6 +225,8 @@ func (c *Cache) columnFile(ctx context.Context, path string, delta *lakehouse.Sn
 		return nil, err
 	} else if !k.settled {
 		return k.columns, nil
+	} else if !objstore.Is(path) {
+		k.columns.Incomplete = &c.idle.wanted
 	}
 	t, _, err := c.add(ctx, c.entry(key), k)
 	return t, err

@@ -6,12 +6,13 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
 
-// idleLoad loads the columns that the first query on a file did not use. It runs only while no
-// statement does, so it takes neither time nor memory from them.
+// idleLoad loads the columns that the first query on a file did not use, or only in part. It runs
+// only while no statement does, so it takes neither time nor memory from them.
 type idleLoad struct {
 	wanted  atomic.Bool
 	loading atomic.Bool
@@ -61,7 +62,24 @@ func (c *Cache) loadPending(ctx context.Context) {
 		}
 		k.pending = false
 	}
-	c.idle.wanted.Store(false)
+	for _, f := range c.localColumnFiles() {
+		f.Complete(ctx)
+		_ = f.Release() // it was only read
+	}
+	c.idle.wanted.Store(ctx.Err() != nil)
+}
+
+// localColumnFiles returns the Parquet and Arrow files that may be completed. The caller must
+// release them.
+func (c *Cache) localColumnFiles() (files []*load.ColumnFile) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, f := range c.files {
+		if k := f.cached; k != nil && k.columns != nil && k.columns.Incomplete != nil && k.columns.Acquire() {
+			files = append(files, k.columns)
+		}
+	}
+	return files
 }
 
 func (c *Cache) nextPending() *cached {

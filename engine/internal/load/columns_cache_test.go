@@ -1,0 +1,51 @@
+package load_test
+
+import (
+	"fmt"
+	"path/filepath"
+	"testing"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/sor"
+)
+
+func TestOnlyStringsThatRepeatShareADictionary(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "f.parquet")
+	RowsOf(t, OpenEngine(t, engine.Options{}), `COPY (SELECT 'a' || i % 20000, 'b' || i FROM RANGE(300000) i) TO '`+file+`'`)
+	f, err := load.OpenColumns(t.Context(), load.Found(file, nil), exec.NewMemory(1<<30))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Release()
+	for col, shares := range []bool{true, false} {
+		var dicts []*column.Dict
+		for chunk, first := 0, 0; chunk < f.Chunks(); chunk++ {
+			a, err := f.Column(t.Context(), chunk, col)
+			if want := []string{fmt.Sprint("a", (first+7)%20000), fmt.Sprint("b", first+7)}[col]; err != nil || a.Value(7).Str != want {
+				t.Fatalf("chunk %d does not have %s, %v", chunk, want, err)
+			}
+			dicts, first = append(dicts, a.Dict), first+a.N
+		}
+		if (dicts[0] != nil) != shares || shares && dicts[0] != dicts[1] {
+			t.Errorf("column %d has the dictionaries %p and %p", col, dicts[0], dicts[1])
+		}
+	}
+}
+
+func TestAnIdleEngineCachesColumnsThatWereReadInPart(t *testing.T) {
+	t.Parallel()
+	const rows = 50_000
+	file, e := filepath.Join(t.TempDir(), "f.parquet"), OpenEngine(t, engine.Options{})
+	RowsOf(t, e, fmt.Sprintf(`COPY (SELECT i %% 100 AS k, i * 0.5 AS x FROM RANGE(%d) i) TO '%s'`, rows, file))
+	WaitFor(t, func() bool { stamp, err := sor.StampOf(file); return err == nil && stamp.Settled() })
+	query := "SELECT SUM(x) FROM '" + file + "' WHERE k = 0"
+	first := Text(t, e, query, false)
+	WaitFor(t, func() bool { used, _ := e.MemoryUsed(); return used > 8*rows })
+	if second := Text(t, e, query, false); second != first {
+		t.Errorf("%s, and then %s", first, second)
+	}
+}
