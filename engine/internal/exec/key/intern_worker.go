@@ -25,6 +25,7 @@ type internWorker struct {
 
 	buf, codes []uint32
 	some       []int32
+	missing    []int32
 	strs       []string
 	touched    byte // so that the compiler keeps the loads that prefetch strings
 }
@@ -79,11 +80,16 @@ func (w *internWorker) translate(v *Values, copyStrings bool) ([]uint32, error) 
 		return w.buf, nil
 	}
 	var listed [1 << 10]uint32 // codes plus 1, by their last bits
-	rows := w.some[:0]
-	w.strs = Resize(w.strs, v.N)
-	for i, c := range codes {
-		if at := &listed[c%uint32(len(listed))]; w.buf[i]+2 == 0 && *at != c+1 {
-			*at, rows, w.strs[i] = c+1, append(rows, int32(i)), v.Dict.Value(c)
+	w.strs, w.missing = Resize(w.strs, v.N), Resize(w.missing, v.N)
+	rows, missing, n := w.some[:0], w.missing, 0
+	for i, id := range w.buf {
+		missing[n] = int32(i)
+		n += int((uint64(id+2) - 1) >> 63)
+	}
+	for _, i := range missing[:n] {
+		c := codes[i]
+		if at := &listed[c%uint32(len(listed))]; *at != c+1 {
+			*at, rows, w.strs[i] = c+1, append(rows, i), v.Dict.Value(c)
 		}
 	}
 	if err := w.intern(w.buf, w.strs, rows, copyStrings); err != nil {
@@ -92,7 +98,9 @@ func (w *internWorker) translate(v *Values, copyStrings bool) ([]uint32, error) 
 	for _, i := range rows {
 		atomic.StoreUint32(&w.trans[codes[i]], w.buf[i]+2)
 	}
-	gatherIDs(w.buf, w.trans, codes)
+	for _, i := range missing[:n] {
+		w.buf[i] = atomic.LoadUint32(&w.trans[codes[i]]) - 2
+	}
 	return w.buf, nil
 }
 
@@ -124,6 +132,7 @@ func (w *internWorker) intern(ids []uint32, strs []string, rows []int32, copyStr
 		n := copy(rowBuf[:], rows)
 		part, hashes := rowBuf[:n], buf[:n]
 		rows = rows[n:]
+		w.prefetchScattered(strs, part)
 		for k, i := range part {
 			hashes[k] = hashString(strs[i])
 		}
@@ -135,6 +144,21 @@ func (w *internWorker) intern(ids []uint32, strs []string, rows []int32, copyStr
 		}
 	}
 	return nil
+}
+
+// prefetchScattered loads the strings of rows if they do not lie together, as after a join.
+func (w *internWorker) prefetchScattered(strs []string, rows []int32) {
+	at := func(k int) uintptr { return uintptr(unsafe.Pointer(unsafe.StringData(strs[rows[k]]))) }
+	if at(len(rows)-1)-at(0) <= probeRows<<9 {
+		return
+	}
+	var sum byte
+	for _, i := range rows {
+		if str := strs[i]; str != "" {
+			sum += str[0] + str[len(str)-1]
+		}
+	}
+	w.touched = sum
 }
 
 // find sets the ids of the rows whose strings are the first with their hashes in the table. It
