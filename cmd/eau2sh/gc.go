@@ -44,7 +44,10 @@ const (
 	metricObjects   = "/memory/classes/heap/objects:bytes"
 )
 
-// limitGarbage keeps Go's rule for a small heap, but does not let a large one double.
+// minHeadroomBytes of garbage are always allowed. With less, a short query collects several times.
+const minHeadroomBytes = 16 << 20
+
+// limitGarbage keeps Go's rule for a heap of medium size, but does not let a large one double.
 var limitGarbage = sync.OnceFunc(func() { tuneGC(100) })
 
 // tuneGC sets how much garbage there may be, up to most percent of the live bytes, and does so
@@ -56,7 +59,8 @@ func tuneGC(most int) {
 	type sentinel struct{ _ [16]byte }
 	var collected func(*sentinel)
 	collected = func(s *sentinel) {
-		debug.SetGCPercent(min(gcPercent(metric(metricLive)), most))
+		live := metric(metricLive)
+		debug.SetGCPercent(max(min(gcPercent(live), most), int(minHeadroomBytes*100/max(live, 4<<20))))
 		runtime.SetFinalizer(s, collected)
 	}
 	collected(&sentinel{})
