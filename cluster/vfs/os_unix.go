@@ -64,6 +64,9 @@ type mapping struct{ b []byte }
 
 func (m *mapping) Bytes() []byte { return m.b }
 
+// Release takes the pages out of the memory of the process. The next read maps them again.
+func (m *mapping) Release() { _ = unix.Madvise(m.b, unix.MADV_DONTNEED) }
+
 func (m *mapping) Close() error {
 	if m.b == nil {
 		return nil

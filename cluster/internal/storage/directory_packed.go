@@ -54,6 +54,18 @@ func (l *lazy[T]) touch() error {
 	})
 }
 
+// releaseEvery is the number of bytes that are unpacked from a pack between two releases of its
+// mapped pages.
+const releaseEvery = 16 << 20
+
+// cached notes that a value of p was unpacked to so many bytes for the cache. Now and then it
+// releases the mapped pages, or the process would hold such values in both forms.
+func (p *pack) cached(size int64) {
+	if m, ok := p.m.(interface{ Release() }); ok && p.unpacked.Add(size)%releaseEvery < size {
+		m.Release()
+	}
+}
+
 // unpackedArray returns the packed array at a location. read reads its bytes.
 func (v *DirectoryValues) unpackedArray(ctx context.Context, p ValueID, at Location, read func([]byte) (*column.Array, error)) (*column.Array, error) {
 	return v.unpacked.Get(ctx, v.cacheKey(p), func() (a *column.Array, size int64, err error) {
@@ -65,6 +77,7 @@ func (v *DirectoryValues) unpackedArray(ctx context.Context, p ValueID, at Locat
 			return nil, 0, err
 		}
 		a.Transient = true
+		at.pack.cached(a.Size())
 		return a, a.Size(), nil
 	})
 }
@@ -92,6 +105,7 @@ func (v *DirectoryValues) unpackedDict(ctx context.Context, col int) (*column.Di
 				return nil, 0, err
 			}
 			u.dict = weak.Make(d)
+			v.dicts[col].at.pack.cached(v.dicts[col].unpackedSize())
 		}
 		off, text := d.Text()
 		if u.text != nil {

@@ -75,6 +75,8 @@ type pack struct {
 	watch      *task.Mapped
 	invalidate func() // called when reading a value has failed, although it was good before
 
+	unpacked atomic.Int64 // bytes that its values have taken in the cache so far
+
 	mapped *atomic.Int64 // counts it while it is mapped; may be nil
 	copyOf vfs.FS        // has the file if m is a copy; else nil
 }
