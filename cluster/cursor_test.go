@@ -83,7 +83,7 @@ func TestCursorUnpacksAndCachesOnlyWhatPays(t *testing.T) {
 		t.Error("the last statement has its own memory")
 	}
 	readPages(ctx, t, tab, tab.Rows(), 0, 1, []int32{5, 5999})
-	if a := readPages(ctx, t, tab, pageRows, 1, 1, nil); a.Dict.Len() > pageRows {
+	if a := readPages(once, t, tab, pageRows, 1, 1, nil); a.Dict.Len() > pageRows {
 		t.Errorf("a scan of one chunk has %d strings", a.Dict.Len())
 	}
 	cached(0)
@@ -93,10 +93,16 @@ func TestCursorUnpacksAndCachesOnlyWhatPays(t *testing.T) {
 	if cached(3); !tab.Cached(1, 1) || tab.Cached(2, 1) {
 		t.Error("other arrays are cached")
 	}
-	for range 2 {
+	for read := range 2 {
 		readPages(ctx, t, tab, tab.Rows(), 2, 0, []int32{1, 2000, 4000})
+		cached(3 + read)
 	}
-	cached(4)
+	many := make([]int32, 20)
+	for i := range many {
+		many[i] = int32(100 * i)
+	}
+	readPages(ctx, t, tab, tab.Rows(), 1, 0, many)
+	cached(5)
 }
 
 func TestCursorReadsSegments(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 const (
 	lookUpCost = 64 // bytes of a whole dictionary that are unpacked in the time of one look-up
 
-	// The second read of an array caches it. But a read of one row counts only as a fraction of
-	// one, and so does a read of a few rows if the array and its dictionary are large.
+	// The first read of an array caches it, but a read of few rows counts as half of one. It is only
+	// a small read if the array and its dictionary are large, and so is a read of one row.
 	smallReads, fewRows, largeArray = 64, 16, 2 << 20
 )
 
@@ -37,14 +37,15 @@ func (r *ColumnReader) Read(ctx context.Context, v *DirectoryValues, i int, rows
 	if rows != nil {
 		if expected = expected * int64(len(rows)) / n; len(rows) == 1 || len(rows) <= fewRows && l.unpackedSize()+dictSize > largeArray {
 			cost = 1
+		} else if len(rows) <= fewRows {
+			cost /= 2
 		}
 	}
 	lookUp := expected*lookUpCost < dictSize
 	if !lookUp && !l.isPacked() {
 		return nil, nil
 	}
-	again := l.reads.Add(cost)-cost >= smallReads
-	if (again || rows == nil && !lookUp) && !task.IsOnce(ctx) && l.unpackedSize()*int64(len(m.Chunks)) <= v.unpacked.limit {
+	if l.reads.Add(cost) >= smallReads && !task.IsOnce(ctx) && l.unpackedSize()*int64(len(m.Chunks)) <= v.unpacked.limit {
 		return nil, nil
 	}
 	r.unpacker.Reuse = true
