@@ -2,7 +2,6 @@ package function
 
 import (
 	"strings"
-	"unicode"
 
 	"github.com/eau2db/eau2/column"
 )
@@ -19,9 +18,9 @@ var stringFunctions = []*Func{
 	{Name: "BIT_LENGTH", Class: classString, Usage: "BIT_LENGTH(s)", Doc: "the number of bits",
 		Overloads: overloads(fn1(func(s string) int64 { return 8 * int64(len(s)) }))},
 	{Name: "UPPER", Aliases: []string{"UCASE"}, Class: classString, Usage: "UPPER(s)", Doc: "s in upper case",
-		Overloads: overloads(text1(func(dst []byte, s string) ([]byte, error) { return appendCase(dst, s, 'a', unicode.ToUpper), nil }))},
+		Overloads: overloads(text1(toUpper.append))},
 	{Name: "LOWER", Aliases: []string{"LCASE"}, Class: classString, Usage: "LOWER(s)", Doc: "s in lower case",
-		Overloads: overloads(text1(func(dst []byte, s string) ([]byte, error) { return appendCase(dst, s, 'A', unicode.ToLower), nil }))},
+		Overloads: overloads(text1(toLower.append))},
 	{Name: "INITCAP", Class: classString, Usage: "INITCAP(s)", Doc: "s with the first letter of each word in upper case, and the others in lower case",
 		Overloads: overloads(text1(initcap))},
 	{Name: "CONCAT", Class: classString, Usage: "CONCAT(a, ...)", Doc: "the arguments, of any types, one after the other, without NULLs; in the dialect of MySQL, NULL if one is", Overloads: overloads(concat)},

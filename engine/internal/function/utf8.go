@@ -2,6 +2,8 @@ package function
 
 import (
 	"encoding/binary"
+	"sync"
+	"unicode"
 	"unicode/utf8"
 )
 
@@ -67,30 +69,58 @@ const lowBits, highBits = 0x0101010101010101, 0x8080808080808080 // of the bytes
 // word returns eight bytes of s.
 func word(s string, at int) uint64 { return binary.LittleEndian.Uint64([]byte(s[at : at+8])) }
 
-// appendCase appends s in one case. f changes a character, and a is the first of the ASCII letters
-// that it changes. Invalid bytes do not change.
-func appendCase(dst []byte, s string, a byte, f func(rune) rune) []byte {
-	for i := 0; i < len(s); {
-		if i+8 <= len(s) && word(s, i)&highBits == 0 {
+// letterCase is a conversion to upper or lower case.
+type letterCase struct {
+	first byte // of the ASCII letters that it changes
+	to    func(rune) rune
+	// pairs has, for each character of two bytes, those of its result, or 0 if these are not two.
+	pairs func() *[1 << 11]uint16
+}
+
+var toUpper, toLower = newLetterCase('a', unicode.ToUpper), newLetterCase('A', unicode.ToLower)
+
+func newLetterCase(first byte, to func(rune) rune) *letterCase {
+	return &letterCase{first, to, sync.OnceValue(func() *[1 << 11]uint16 {
+		pairs := new([1 << 11]uint16)
+		for r := rune(utf8.RuneSelf); int(r) < len(pairs); r++ {
+			if s := string(to(r)); len(s) == 2 {
+				pairs[r] = uint16(s[0]) | uint16(s[1])<<8
+			}
+		}
+		return pairs
+	})}
+}
+
+// append appends s in this case. Invalid bytes do not change.
+func (l *letterCase) append(dst []byte, s string) ([]byte, error) {
+	var pairs *[1 << 11]uint16
+	for i, a := 0, l.first; i < len(s); {
+		c := s[i]
+		switch {
+		case c >= utf8.RuneSelf:
+			if pairs == nil {
+				pairs = l.pairs()
+			}
+			if c&0xe0 == 0xc0 && i+1 < len(s) && s[i+1]&0xc0 == 0x80 {
+				if p := pairs[int(c&0x1f)<<6|int(s[i+1]&0x3f)]; p != 0 {
+					dst, i = append(dst, byte(p), byte(p>>8)), i+2
+					continue
+				}
+			}
+			_, n := utf8.DecodeRuneInString(s[i:])
+			dst, i = appendMapped(dst, s[i:i+n], l.to), i+n
+		case i+8 <= len(s) && word(s, i)&highBits == 0:
 			w := word(s, i)
 			letters := (w + uint64(0x80-a)*lowBits) &^ (w + uint64(0x80-a-26)*lowBits) & highBits
 			dst, i = binary.LittleEndian.AppendUint64(dst, w^letters>>2), i+8
-			continue
-		}
-		if c := s[i]; c < utf8.RuneSelf {
+		default:
 			if c-a < 26 {
 				c ^= 'a' - 'A'
 			}
 			dst, i = append(dst, c), i+1
-			continue
 		}
-		end := i + 1
-		for end < len(s) && s[end] >= utf8.RuneSelf {
-			end++
-		}
-		dst, i = appendMapped(dst, s[i:end], f), end
 	}
-	return dst
+	return dst, nil
 }
 
 // appendMapped appends s with f applied to every character. Invalid bytes do not change.

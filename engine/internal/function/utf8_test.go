@@ -4,7 +4,6 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
-	"unicode"
 	"unicode/utf8"
 )
 
@@ -20,7 +19,8 @@ func TestLengthAndCaseOfLongStrings(t *testing.T) {
 			runes[i] = letters[r.IntN(len(letters))]
 		}
 		s := string(runes)
-		lower, upper := appendCase(nil, s, 'A', unicode.ToLower), appendCase(nil, s, 'a', unicode.ToUpper)
+		lower, _ := toLower.append(nil, s)
+		upper, _ := toUpper.append(nil, s)
 		if length(s) != int64(utf8.RuneCountInString(s)) || string(lower) != strings.ToLower(s) || string(upper) != strings.ToUpper(s) {
 			t.Fatalf("%q has %d characters, and is %q and %q", s, length(s), lower, upper)
 		}
