@@ -6,6 +6,7 @@ import (
 	"io"
 	"math/bits"
 	"slices"
+	"sync"
 	"sync/atomic"
 
 	"github.com/apache/arrow-go/v18/arrow"
@@ -168,6 +169,8 @@ type blockRows struct {
 	block, spare numberBlock
 }
 
+var spareBlocks = sync.Pool{New: func() any { return new(blockRows) }}
+
 // numbers reads a number for each row of the block. They are zeros after an error.
 func (b *blockRows) numbers(to *numberBlock) []int64 {
 	if readBlock(&b.Reader, to, b.n); b.Err != nil {
@@ -179,7 +182,12 @@ func (b *blockRows) numbers(to *numberBlock) []int64 {
 // eachBlock calls f with each block that has some of rows. If rows is nil, these are the blocks
 // from lo up to hi.
 func (p *Packed) eachBlock(c *packedColumn, lo, hi int, rows []int32, f func(*blockRows)) error {
-	b := &blockRows{index: lo, at: lo * packedBlock}
+	b := spareBlocks.Get().(*blockRows)
+	b.index, b.at = lo, lo*packedBlock
+	defer func() {
+		b.Reader, b.rows = codec.Reader{}, nil
+		spareBlocks.Put(b)
+	}()
 	for ; b.Err == nil && (rows == nil && b.index < hi || len(rows) > 0); b.index++ {
 		n := packedBlock
 		if rows != nil {
