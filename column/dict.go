@@ -89,6 +89,40 @@ func (d *Dict) Value(code uint32) string {
 	return text(d.data, d.off[code], d.off[code+1])
 }
 
+// Values fills dst with the strings whose codes begin at first.
+func (d *Dict) Values(dst []string, first int) {
+	if d.strs != nil {
+		copy(dst, d.strs[first:][:len(dst)])
+		return
+	}
+	all, at := text(d.data, 0, int32(len(d.data))), d.off[first]
+	for i, end := range d.off[first+1:][:len(dst)] {
+		dst[i], at = all[at:end], end
+	}
+}
+
+// Index returns the code of s if it is from lo up to hi, and otherwise hi. Unlike Find, it needs no
+// sorted dictionary.
+func (d *Dict) Index(s string, lo, hi int) int {
+	if d.strs != nil {
+		if i := slices.Index(d.strs[lo:hi], s); i >= 0 {
+			return lo + i
+		}
+		return hi
+	}
+	at, size := d.off[lo], int32(len(s))
+	for i, end := range d.off[lo+1 : hi+1] {
+		if end-at == size && string(d.data[at:end]) == s {
+			return lo + i
+		}
+		at = end
+	}
+	return hi
+}
+
+// Ranked reports whether the dictionary came with its ranks, so that Rank costs nothing.
+func (d *Dict) Ranked() bool { return d.ranked }
+
 // Strings returns all strings, indexed by code. The caller must not change them. The first call
 // makes them; for a few strings, Value is faster.
 func (d *Dict) Strings() []string {

@@ -2,6 +2,7 @@ package eval
 
 import (
 	"bytes"
+	"encoding/binary"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -16,7 +17,8 @@ import (
 
 // With each batch, stringsPerRow strings of a dictionary are computed for each of its rows, until
 // all are done. That completes a useful dictionary soon, and a query that reads few rows, or is
-// cancelled, loses little. A dictionary of up to smallDict strings is computed at once.
+// cancelled, loses little. A dictionary of up to smallDict strings is computed at once. A larger
+// one waits while the scan is expected to have fewer rows, until these prove to be as many.
 const (
 	stringsPerRow = 16
 	smallDict     = vector.Size
@@ -59,6 +61,7 @@ type dictValue struct {
 	done    atomic.Pointer[vector.Vec] // row i is for code i, the last one for NULL
 	failed  atomic.Bool                // no more are computed: a string gives an error, or d is evicted
 	claimed atomic.Int64               // strings that workers have begun to compute
+	rows    atomic.Int64               // that were evaluated while it waited
 	whole   sync.Mutex                 // held by a worker that computes all strings
 	// lossy says for each row of done whether it has a loss to report. It is nil if none has, and
 	// does not change once done is set.
@@ -92,13 +95,13 @@ func (d *dictValue) get(by *dictNode, b *vector.Batch) *vector.Vec {
 		d.whole.Lock()
 		defer d.whole.Unlock()
 		step = all + 1
+	} else if 0 < b.Expected && b.Expected < int64(all) && d.rows.Add(int64(b.Len())) < int64(all) {
+		return nil
 	}
 	hi := int(d.claimed.Add(int64(step)))
 	for lo := hi - step; lo < min(hi, all) && !d.failed.Load(); lo += len(by.entries) {
 		by.entries = grow(by.entries, min(vector.Size, min(hi, all)-lo))
-		for i := range by.entries {
-			by.entries[i] = d.dict.Value(uint32(lo + i))
-		}
+		d.dict.Values(by.entries, lo)
 		d.compute(by, b, lo, by.entries)
 	}
 	if hi-step <= all && all < hi {
@@ -335,13 +338,17 @@ type dictMask struct {
 
 // codeRun says whether a set of codes is consecutive.
 type codeRun struct {
-	first, last uint32
+	first, last uint32 // last is first if they are not consecutive
 	count       int
 }
 
 // runOf returns the codes for which table has the value x.
 func runOf(table []uint8, x uint8) codeRun {
-	return codeRun{uint32(bytes.IndexByte(table, x)), uint32(bytes.LastIndexByte(table, x)), bytes.Count(table, []byte{x})}
+	first, n := max(bytes.IndexByte(table, x), 0), bytes.Count(table, []byte{x})
+	if bytes.IndexByte(table[first:first+n], x^1) >= 0 {
+		return codeRun{uint32(first), uint32(first), n}
+	}
+	return codeRun{uint32(first), uint32(first + n - 1), n}
 }
 
 func (r *codeRun) consecutive() bool { return r.count > 0 && int(r.last-r.first)+1 == r.count }
@@ -372,12 +379,13 @@ func (k *dictMask) ready(b *vector.Batch) bool {
 // fill makes the table from vals.
 func (k *dictMask) fill(vals *vector.Vec) {
 	k.vals, k.n = vals, len(vals.Bool)-1
-	k.table = grow(k.table, max(k.n, 256))
-	clear(k.table[k.n:])
+	k.table = grow(k.table, max(k.n+7, 256)) // whole words
 	table := k.table[:copy(k.table, unsafe.Slice((*uint8)(unsafe.Pointer(&vals.Bool[0])), k.n))]
-	for c := 0; k.negate && c < len(table); c++ {
-		table[c] ^= 1
+	for c := 0; k.negate && c < k.n; c += 8 {
+		w := k.table[c : c+8]
+		binary.LittleEndian.PutUint64(w, binary.LittleEndian.Uint64(w)^0x0101010101010101)
 	}
+	clear(k.table[k.n:])
 	for c := 0; c < min(len(vals.Null), len(table)); c++ {
 		table[c] &^= uint8(bit64(vals.Null[c]))
 	}

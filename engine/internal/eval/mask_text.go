@@ -44,9 +44,7 @@ func (k *textIs) ready(b *vector.Batch) bool {
 		code = 0
 	}
 	end := min(code+searchedPerRow*b.Len(), n)
-	for code < end && d.Value(uint32(code)) != k.text {
-		code++
-	}
+	code = d.Index(k.text, code, end)
 	k.dict, k.code = d, code
 	equal := codeRun{uint32(code), uint32(code), min(n-code, 1)}
 	k.runs[bit64(!k.negate)], k.runs[bit64(k.negate)] = equal, codeRun{count: 2} // not consecutive

@@ -28,8 +28,9 @@ type scan struct {
 	filter     *stage   // all of it; nil if there is none
 	workers    []scanWorker
 	rows       *atomic.Int64
-	merges     bool // see pushRows
-	rowIDs     bool // see withRowIDs
+	total      int64 // the rows of all chunks
+	merges     bool  // see pushRows
+	rowIDs     bool  // see withRowIDs
 
 	// For chunks that are not cached; see scan_stages.go.
 	table    column.CursorTable
@@ -38,7 +39,6 @@ type scan struct {
 	complete bool  // the stages are all of the filter
 	sharers  int   // workers that read a chunk together
 	want     int64 // the rows of a chunk that can be needed, or 0 for all
-	total    int64 // the rows of all chunks
 	lends    bool  // the sink may get Reused arrays
 
 	mu      sync.Mutex // guards the fields below
@@ -101,6 +101,7 @@ func newScan(n *plan.Scan, o Options, rowIDs bool) *scan {
 		if _, ok := slices.BinarySearch(wanted, c); !ok && o.Chunks != nil {
 			continue
 		}
+		s.total += int64(rows)
 		var staged *stagedChunk
 		if rowIDs || !s.cached(c, s.all) {
 			if s.sharers == 0 {
@@ -130,7 +131,6 @@ func (s *scan) planStages(first, chunks int) {
 		s.stages = append(s.stages, newStage(st))
 	}
 	threads := len(s.workers)
-	s.total = s.node.Rows()
 	if s.complete, s.sharers = complete, 1; s.node.Table.ChunkRows(first) > vector.Size {
 		s.sharers = max(threads/chunks, 1)
 	}
@@ -204,6 +204,7 @@ func (s *scan) pushRows(ctx context.Context, sw *scanWorker, p scanMorsel, lo, h
 	for stop := ctx.Err; lo < hi; lo += s.step {
 		b := &sw.batch
 		b.SetWindow(sw.arrays, lo, min(s.step, hi-lo))
+		b.Expected = s.total
 		b.Seq, b.Stop, b.Place = p.seq, stop, vector.Place{Table: s.node.Table.Name(), Chunk: p.chunk, Row: first + lo}
 		if err := sw.pass(b); err != nil {
 			return err
@@ -211,6 +212,7 @@ func (s *scan) pushRows(ctx context.Context, sw *scanWorker, p scanMorsel, lo, h
 		if n := len(sw.passed); n > 0 && (n > s.step/2 || lo+s.step >= hi) {
 			b.SetWindow(sw.arrays, 0, hi)
 			b.Select(sw.passed)
+			b.Expected = s.total * int64(n) / int64(min(lo+s.step, hi)-int(sw.passed[0]))
 			b.Place = vector.Place{Table: s.node.Table.Name(), Chunk: p.chunk, Row: first + int(sw.passed[0])}
 			sw.passed = sw.passed[:0]
 			if err := sw.push(b); err != nil {

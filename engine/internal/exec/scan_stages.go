@@ -210,17 +210,16 @@ func (r *chunkReader) left() int {
 
 // window makes b those from lo to hi of the rows that are left. It returns the first.
 func (r *chunkReader) window(b *vector.Batch, lo, hi int) (first int) {
-	if !r.narrowed {
-		b.SetWindow(r.arrays, lo, hi-lo)
-		return lo
+	if first = lo; r.narrowed {
+		first = int(r.sel[lo])
 	}
-	sel := r.sel[lo:hi]
-	if first = int(sel[0]); int(sel[len(sel)-1])-first == len(sel)-1 {
-		b.SetWindow(r.arrays, first, len(sel))
+	if !r.narrowed || int(r.sel[hi-1])-first == hi-lo-1 {
+		b.SetWindow(r.arrays, first, hi-lo)
 	} else {
 		b.SetWindow(r.arrays, 0, r.n)
-		b.Select(sel)
+		b.Select(r.sel[lo:hi])
 	}
+	b.Expected = r.scan.total * int64(r.left()) / int64(r.scan.node.Table.ChunkRows(r.chunk))
 	return first
 }
 
@@ -250,6 +249,9 @@ func (r *chunkReader) run(b *vector.Batch) error {
 	kept, err := r.filter.Filter(b)
 	_, lo, sel, _ := b.Array(r.stage.cols[0])
 	at := len(r.passed)
+	if len(kept) > cap(r.passed)-at && at+len(kept) > vector.Size { // growing in steps touches five times the memory
+		r.passed = append(make([]int32, 0, r.n), r.passed...)
+	}
 	r.passed = append(r.passed, kept...)
 	if passed := r.passed[at:]; sel == nil {
 		for i := range passed {

@@ -24,7 +24,10 @@ type Batch struct {
 	Losses *loss.Tally
 	// Place is where the rows come from. A selection of the rows keeps the Place of the whole batch.
 	Place Place
-	room  *Room // for strings
+	// Expected is the number of rows that would get here from the whole scan if all batches were as
+	// selective as this one. It is 0 if that is not known.
+	Expected int64
+	room     *Room // for strings
 
 	n    int
 	cols []*Vec // nil if not loaded yet
@@ -53,14 +56,14 @@ func NewBatch(n int, cols []*Vec) *Batch {
 
 // SetWindow makes b the rows lo to lo+n of a chunk's arrays. Row 0 of the window is row lo.
 func (b *Batch) SetWindow(arrays []*column.Array, lo, n int) {
-	b.arrays, b.vecs, b.n, b.fresh, b.Place = arrays, nil, n, false, Place{}
+	b.arrays, b.vecs, b.n, b.fresh, b.Place, b.Expected = arrays, nil, n, false, Place{}, 0
 	b.oneSource(lo)
 	b.unload(len(arrays))
 }
 
 // SetCols makes b a batch of computed vectors with n rows each.
 func (b *Batch) SetCols(n int, cols []*Vec) {
-	b.arrays, b.vecs, b.n, b.cols, b.fresh, b.Place = nil, cols, n, cols, false, Place{}
+	b.arrays, b.vecs, b.n, b.cols, b.fresh, b.Place, b.Expected = nil, cols, n, cols, false, Place{}, 0
 	b.oneSource(0)
 }
 
@@ -75,6 +78,7 @@ func (b *Batch) oneSource(lo int) {
 // possible. src must not change while b is in use.
 func (b *Batch) Project(src *Batch, computed []*Vec, from []int) {
 	b.Seq, b.Stop, b.Losses, b.Place, b.n, b.fresh = src.Seq, src.Stop, src.Losses, src.Place, src.n, false
+	b.Expected = src.Expected
 	b.unload(len(computed))
 	b.arrays, b.vecs, b.source = resize(b.arrays, len(computed)), resize(b.vecs, len(computed)), resize(b.source, len(computed))
 	last := len(src.rows) // the rows of computed vectors, which are all
@@ -113,7 +117,7 @@ func (b *Batch) Join(left *Batch, l []int32, right *Batch, r []int32) {
 	if len(left.rows)+len(right.rows) > maxSources {
 		left, right = left.Detach(), right.Detach()
 	}
-	b.n, b.fresh, b.Place, b.Losses = left.n, false, Place{}, cmp.Or(left.Losses, right.Losses)
+	b.n, b.fresh, b.Place, b.Expected, b.Losses = left.n, false, Place{}, 0, cmp.Or(left.Losses, right.Losses)
 	if l != nil {
 		b.n = len(l)
 	}
@@ -286,6 +290,9 @@ func (b *Batch) choose(src *Batch, sel []int32) {
 	}
 	for i := range b.rows {
 		b.rows[i].compose(&src.rows[i], sel)
+	}
+	if b.Expected = src.Expected; b.Expected > 0 {
+		b.Expected = b.Expected*int64(len(sel))/int64(max(src.n, 1)) + 1
 	}
 	b.n, b.fresh = len(sel), false
 	b.unload(len(src.cols))
