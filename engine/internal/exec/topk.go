@@ -2,6 +2,7 @@ package exec
 
 import (
 	"context"
+	"math"
 	"slices"
 	"strings"
 
@@ -102,10 +103,12 @@ func leadingKeys(keys []plan.SortKey) []plan.SortKey {
 }
 
 // textCutoff drops the rows whose first key, a STRING column, comes after a threshold. Thresholds
-// only get stricter, so it compares each string of a dictionary once for all of them.
+// only get stricter, so it compares each string of a dictionary once for all of them. If the
+// dictionary has ranks, one string also decides for all that come after it.
 type textCutoff struct {
 	dict  *column.Dict
-	after []bool // by code
+	after []bool // by code; only without ranks
+	bound uint32 // greater ranks are after the threshold; they are inverted for DESC
 	rows  []int32
 }
 
@@ -116,25 +119,48 @@ func (c *textCutoff) narrow(b *vector.Batch, keys []plan.SortKey, t *threshold) 
 	if !ok || col.T != column.String || !last.Valid {
 		return
 	}
-	v, sign := b.Col(col.Index), 1
+	v, sign, flip := b.Col(col.Index), 1, uint32(0)
 	if key.Desc {
-		sign = -1
+		sign, flip = -1, math.MaxUint32
+	}
+	var rank []uint32
+	if v.Dict != nil && v.Dict.Ranked() {
+		rank = v.Dict.Rank()
 	}
 	if v.Dict != nil && v.Dict != c.dict {
-		c.dict, c.after = v.Dict, append(c.after[:0], make([]bool, v.Dict.Len())...)
+		c.dict, c.bound, c.after = v.Dict, math.MaxUint32, append(c.after[:0], make([]bool, v.Dict.Len()-len(rank))...)
 	}
 	c.rows = c.rows[:0]
-	for i := range b.Len() {
-		if v.Dict != nil && c.after[v.Code[i]] && !v.IsNull(i) {
-			continue
+	for i, n := 0, b.Len(); i < n; i++ {
+		if rank != nil && v.Null == nil {
+			if i += firstRanked(v.Code[i:n], rank, flip, c.bound); i == n {
+				break
+			}
 		}
-		if v.IsNull(i) || strings.Compare(v.Text(i), last.Str) != sign {
+		switch {
+		case v.IsNull(i):
 			c.rows = append(c.rows, int32(i))
-		} else if v.Dict != nil {
+		case rank != nil && rank[v.Code[i]]^flip > c.bound, rank == nil && v.Dict != nil && c.after[v.Code[i]]:
+		case strings.Compare(v.Text(i), last.Str) != sign:
+			c.rows = append(c.rows, int32(i))
+		case rank != nil:
+			c.bound = max(rank[v.Code[i]]^flip, 1) - 1
+		case v.Dict != nil:
 			c.after[v.Code[i]] = true
 		}
 	}
 	b.Select(c.rows)
+}
+
+// firstRanked returns the index of the first code whose rank, XOR flip, is at most bound, or the
+// number of codes.
+func firstRanked(codes, rank []uint32, flip, bound uint32) int {
+	for i, c := range codes {
+		if rank[c]^flip <= bound {
+			return i
+		}
+	}
+	return len(codes)
 }
 
 // pruner makes a scan begin with the chunks that have the first rows of an ORDER BY with a limit,
