@@ -131,8 +131,10 @@ func (s *scan) planStages(first, chunks int) {
 		s.stages = append(s.stages, newStage(st))
 	}
 	threads := len(s.workers)
-	if s.complete, s.sharers = complete, 1; s.node.Table.ChunkRows(first) > vector.Size {
-		s.sharers = max(threads/chunks, 1)
+	s.complete, s.sharers = complete, 1
+	if rows := int64(s.node.Table.ChunkRows(first)); rows > vector.Size {
+		full := max(int((s.node.Rows()+rows/2)/rows), 1) // a short last chunk keeps no worker busy
+		s.sharers = max(threads/min(chunks, full), 1)
 	}
 	if !s.memory.fitsChunk(unpackedSize(s.node, first, s.node.Cols...), threads*chunkWorkers) {
 		s.sharers = min(threads, chunkWorkers)
