@@ -1,6 +1,7 @@
 package column
 
 import (
+	"slices"
 	"sync"
 	"sync/atomic"
 	"unsafe"
@@ -133,13 +134,15 @@ func (d *DictBuilder) Len() int {
 
 // Dict returns the dictionary of all strings so far, or nil if no chunk has codes. Chunks that are
 // made later may have other codes, too.
-func (d *DictBuilder) Dict() *Dict {
+func (d *DictBuilder) Dict() *Dict { return d.dict(exact, exact) }
+
+func (d *DictBuilder) dict(off func([]int32) []int32, text func([]byte) []byte) *Dict {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if !d.used || d.table.size() == 0 {
 		return nil
 	}
-	dict := newTextDict(exact(d.table.off), exact(d.table.text))
+	dict := newTextDict(off(d.table.off), text(d.table.text))
 	dict.from = d.table.seed
 	return dict
 }
@@ -147,7 +150,7 @@ func (d *DictBuilder) Dict() *Dict {
 // Partial returns Dict for chunks that are used before all are made. It guesses how many strings
 // are still to come: many, if more than every eighth row has brought one.
 func (d *DictBuilder) Partial() *Dict {
-	dict := d.Dict()
+	dict := d.dict(slices.Clip, slices.Clip) // the table is only appended to
 	if dict != nil {
 		d.mu.Lock()
 		defer d.mu.Unlock()
