@@ -18,7 +18,7 @@ import (
 // With each batch, stringsPerRow strings of a dictionary are computed for each of its rows, until
 // all are done. That completes a useful dictionary soon, and a query that reads few rows, or is
 // cancelled, loses little. A dictionary of up to smallDict strings is computed at once. A larger
-// one waits while the scan is expected to have fewer rows, until these prove to be as many.
+// one waits while the expected rows of the scan cost less, until they prove to cost as much.
 const (
 	stringsPerRow = 16
 	smallDict     = vector.Size
@@ -95,7 +95,7 @@ func (d *dictValue) get(by *dictNode, b *vector.Batch) *vector.Vec {
 		d.whole.Lock()
 		defer d.whole.Unlock()
 		step = all + 1
-	} else if 0 < b.Expected && b.Expected < int64(all) && d.rows.Add(int64(b.Len())) < int64(all) {
+	} else if worth := int64(all / by.rowCost); 0 < b.Expected && b.Expected < worth && d.rows.Add(int64(b.Len())) < worth {
 		return nil
 	}
 	hi := int(d.claimed.Add(int64(step)))
@@ -199,6 +199,7 @@ func (d *dictValue) storeStrings(codes []uint32, v *vector.Vec) error {
 type dictNode struct {
 	col     int
 	inner   node
+	rowCost int // strings of a dictionary that are computed in the time of one row
 	values  *dictValues
 	last    *dictValue
 	strs    vector.Vec // strings to compute values for
@@ -222,9 +223,24 @@ func (p *Program) dict(e plan.Expr, c *plan.Column) *dictNode {
 		p.dicts[e] = v
 	}
 	p.mu.Unlock()
-	n := &dictNode{col: c.Index, inner: compiler{p, true}.op(e), values: v, cols: make([]*vector.Vec, c.Index+1)}
+	n := &dictNode{col: c.Index, inner: compiler{p, true}.op(e), rowCost: rowCost(e), values: v, cols: make([]*vector.Vec, c.Index+1)}
 	n.cols[c.Index] = &n.strs
 	return n
+}
+
+// rowCost returns dictNode.rowCost for e. A search for a substring is much faster in strings that
+// are adjacent in memory.
+func rowCost(e plan.Expr) int {
+	cost := 1
+	plan.Walk(e, func(e plan.Expr) bool {
+		if c, ok := e.(*plan.Call); ok && (c.Func.Name == "LIKE" || c.Func.Name == "CONTAINS") {
+			if p, ok := c.Args[1].(*plan.Const); ok && (c.Func.Name == "CONTAINS" || strings.HasPrefix(p.Value.Str, "%")) {
+				cost = 4
+			}
+		}
+		return true
+	})
+	return cost
 }
 
 // lookup returns the values for the strings of d, the dictionary of b's column, or nil if they are
@@ -386,8 +402,9 @@ func (k *dictMask) fill(vals *vector.Vec) {
 		binary.LittleEndian.PutUint64(w, binary.LittleEndian.Uint64(w)^0x0101010101010101)
 	}
 	clear(k.table[k.n:])
-	for c := 0; c < min(len(vals.Null), len(table)); c++ {
-		table[c] &^= uint8(bit64(vals.Null[c]))
+	nulls := unsafe.Slice((*uint8)(unsafe.Pointer(unsafe.SliceData(vals.Null))), min(len(vals.Null), k.n))
+	for c := bytes.IndexByte(nulls, 1); 0 <= c && c < len(nulls); c++ { // often only NULL gives NULL
+		table[c] &^= nulls[c]
 	}
 	k.runs = [2]codeRun{runOf(table, 0), runOf(table, 1)}
 	k.nullTrue = vals.Bool[k.n] != k.negate && !vals.IsNull(k.n)
