@@ -53,6 +53,25 @@ func adjacent(strs []string) (n, size int) {
 	return n, int(end - start)
 }
 
+// AdjacentASCII reports whether strs, which is not empty, lie one after the other in memory and
+// have only ASCII. It may return false all the same, as it does for a short text.
+//
+//go:nocheckptr // the text may span several allocations
+//go:norace // and others may write to the gaps between the strings
+func AdjacentASCII(strs []string) bool {
+	n, size := adjacent(strs)
+	if n < len(strs) || size < 64 || !kernel.Vectorized() { // other processors may need alignment
+		return false
+	}
+	for at, text := 0, unsafe.Pointer(unsafe.StringData(strs[0])); at < size; at += 64 {
+		w := (*[8]uint64)(unsafe.Add(text, min(at, size-64)))
+		if (w[0]|w[1]|w[2]|w[3]|w[4]|w[5]|w[6]|w[7])&0x8080808080808080 != 0 {
+			return false
+		}
+	}
+	return true
+}
+
 // searchAdjacent is Contains for adjacent strings of size bytes, but for the last few. It returns
 // the number of strings that it has searched.
 //

@@ -12,7 +12,7 @@ var str1 = []column.Type{column.String}
 
 var stringFunctions = []*Func{
 	{Name: "LENGTH", Aliases: []string{"CHAR_LENGTH", "CHARACTER_LENGTH", "LEN"}, Class: classString, Usage: "LENGTH(s)", Doc: "the number of characters",
-		Overloads: overloads(fn1(length))},
+		Overloads: overloads(lengths)},
 	{Name: "OCTET_LENGTH", Aliases: []string{"STRLEN"}, Class: classString, Usage: "OCTET_LENGTH(s)", Doc: "the number of bytes",
 		Overloads: overloads(fn1(func(s string) int64 { return int64(len(s)) }))},
 	{Name: "BIT_LENGTH", Class: classString, Usage: "BIT_LENGTH(s)", Doc: "the number of bits",

@@ -2,9 +2,14 @@ package function
 
 import (
 	"encoding/binary"
+	"slices"
 	"sync"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/match"
 )
 
 // width returns the number of bytes of the first character of s. s must not be empty. An invalid
@@ -63,6 +68,21 @@ func length(s string) int64 {
 	}
 	return int64(ascii + utf8.RuneCountInString(s[ascii:]))
 }
+
+// lengths is LENGTH. It looks at the text of several strings at once, as most have only ASCII.
+var lengths = Overload{Args: []column.Type{column.String}, Result: column.Int, Eval: func(args []*vector.Vec, out *vector.Vec) error {
+	to := out.Int
+	for strs := range slices.Chunk(args[0].Strings()[:len(to)], 16) {
+		ascii := match.AdjacentASCII(strs)
+		for i, s := range strs {
+			if to[i] = int64(len(s)); !ascii {
+				to[i] = length(s)
+			}
+		}
+		to = to[len(strs):]
+	}
+	return nil
+}}
 
 const lowBits, highBits = 0x0101010101010101, 0x8080808080808080 // of the bytes of a word
 
