@@ -41,6 +41,8 @@ type scan struct {
 	want     int64 // the rows of a chunk that can be needed, or 0 for all
 	lends    bool  // the sink may get Reused arrays
 
+	aggregated []int // the columns of the table that are read for an aggregate, not for the filter
+
 	mu      sync.Mutex // guards the fields below
 	idle    []*chunkReader
 	cursors []column.Cursor
@@ -75,6 +77,11 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 	}()
 	src.step, src.want, src.lends = q.rows, orderedPrefix(s), borrows(s)
 	src.merges = !streams(s)
+	for i := 0; src.lends && src.sharers > 0 && i < len(node.Cols); i++ {
+		if src.filter == nil || !slices.Contains(src.filter.cols, i) {
+			src.aggregated = append(src.aggregated, node.Cols[i])
+		}
+	}
 	if q.opt.Chunks != nil {
 		q.globalSeq = func(m uint64) uint64 { return src.globalSeqs[m] }
 	}
@@ -200,7 +207,7 @@ func (s *scan) read(ctx context.Context, w, m int, push func(*vector.Batch) erro
 // costs all operators some time. But no row waits that could end the scan early, or is a result.
 func (s *scan) pushRows(ctx context.Context, sw *scanWorker, p scanMorsel, lo, hi, first int) error {
 	if s.merges && s.pruner == nil && sw.ranges == nil && len(sw.arrays) > 0 {
-		sw.few, sw.passed = s.step/4, sw.passed[:0]
+		sw.few, sw.passed = s.step/8, sw.passed[:0]
 		defer func() { sw.few = 0 }()
 	}
 	for stop := ctx.Err; lo < hi; lo += s.step {
@@ -259,10 +266,18 @@ func (sw *scanWorker) run(b *vector.Batch) error {
 	if rows == nil {
 		rows = sel // all
 	}
-	for _, row := range rows {
-		sw.passed = append(sw.passed, int32(lo)+row)
-	}
+	sw.passed = appendShifted(sw.passed, rows, lo)
 	return nil
+}
+
+// appendShifted appends each of rows plus by.
+func appendShifted(dst, rows []int32, by int) []int32 {
+	dst = append(dst, rows...)
+	shifted := dst[len(dst)-len(rows):]
+	for i := range shifted {
+		shifted[i] += int32(by)
+	}
+	return dst
 }
 
 // prepare makes a worker ready for a morsel.

@@ -120,7 +120,11 @@ func (s *scan) idleReader(ctx context.Context) (r *chunkReader) {
 	r = &chunkReader{scan: s, filters: map[*stage]*eval.Evaluator{}, arrays: s.newArrays()}
 	r.room = vector.NewRoom(s.memory, r.run)
 	for range s.sharers {
-		r.cursors = append(r.cursors, newCursor(ctx, s.table, s.total))
+		c := newCursor(ctx, s.table, s.total)
+		if c, ok := c.(interface{ PreferCodes(cols []int) }); ok {
+			c.PreferCodes(s.aggregated)
+		}
+		r.cursors = append(r.cursors, c)
 	}
 	s.cursors = append(s.cursors, r.cursors...)
 	return r

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"hash/maphash"
+	"slices"
 	"sync"
 	"unsafe"
 
@@ -17,11 +18,20 @@ type fileCursor struct {
 	file     *ColumnFile
 	caches   bool
 	decoders map[int]*parquet.Decoder // by column
+	coded    []int                    // see PreferCodes
 }
+
+// shortString is the mean length up to which strings find their codes in a dictionary with one
+// cache miss. That is faster than an operator can intern them.
+const shortString = 16
+
+// PreferCodes names the columns whose strings may become keys. If these are short and repeat, they
+// get codes even though they are not cached.
+func (r *fileCursor) PreferCodes(cols []int) { r.coded = cols }
 
 // Cursor returns a cursor, which caches what it reads unless ctx is that of a last statement.
 func (f *ColumnFile) Cursor(ctx context.Context) column.Cursor {
-	return &fileCursor{f, !task.IsOnce(ctx), map[int]*parquet.Decoder{}}
+	return &fileCursor{file: f, caches: !task.IsOnce(ctx), decoders: map[int]*parquet.Decoder{}}
 }
 
 // Column returns a column of a chunk.
@@ -77,9 +87,10 @@ func (r *fileCursor) decode(ctx context.Context, c *fileColumn, chunk, col int, 
 		d = parquet.NewDecoder()
 		r.decoders[col] = d
 	}
-	d.Shared, d.ShareAll = c.dict, r.caches && c.repeats.Load()
+	keys := slices.Contains(r.coded, col)
+	d.Shared, d.ShareAll = c.dict, (r.caches || keys) && c.repeats.Load()
 	a, err := r.file.Decode(ctx, d, chunk, col, rows)
-	if a != nil && r.caches && !d.ShareAll && rows == nil && (a.Dict != nil || a.Layout == column.Plain) {
+	if a != nil && !d.ShareAll && rows == nil && (r.caches && (a.Dict != nil || a.Layout == column.Plain) || keys && isShort(a)) {
 		c.judged.Do(func() { c.repeats.Store(r.file.rows <= 2*column.ChunkRows || repeats(a)) })
 		if d.ShareAll = c.repeats.Load(); d.ShareAll {
 			a, err = r.file.Decode(ctx, d, chunk, col, nil)
@@ -100,6 +111,18 @@ func (r *fileCursor) decode(ctx context.Context, c *fileColumn, chunk, col int, 
 	a.Transient = true
 	c.builders.Put(b)
 	return a, nil
+}
+
+// isShort reports whether a has plain strings, and those that are not empty are short.
+func isShort(a *column.Array) bool {
+	if a.Layout != column.Plain || len(a.Data) > shortString*a.N {
+		return false
+	}
+	filled := 0
+	for i, end := range a.Off[1:] {
+		filled += int(min(end-a.Off[i], 1))
+	}
+	return len(a.Data) <= shortString*filled
 }
 
 // repeats reports whether a quarter of the distinct strings of a occur more than once, or whether
