@@ -281,3 +281,12 @@ func TestLoadOfColumnFilesExplainsWhatItCannotDo(t *testing.T) {
 		}
 	}
 }
+
+// The footer does not tell the number of NULLs of a FLOAT, because NaN becomes NULL, too.
+func TestTopKFindsTheNullInALateRowGroup(t *testing.T) {
+	e, file := OpenEngine(t, Options{Threads: 1}), t.TempDir()+"/late.parquet"
+	RowsOf(t, e, "COPY (SELECT i, CASE WHEN i <> 299999 THEN i / 2 END AS f FROM RANGE(300000) r(i)) TO '"+file+"'")
+	if got := answer(t, e, "SELECT i FROM '"+file+"' ORDER BY f LIMIT 1"); got != "299999" {
+		t.Errorf("row %s comes first", got)
+	}
+}
