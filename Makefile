@@ -33,7 +33,7 @@ SERIAL = TestWindowsOfManyRowsHaveTheOrderOfASort TestQueriesOfColumnFilesGiveWh
 	TestSparseTablesInMemoryStayInTheBudget TestLineOfOneGigabyte TestSmallInputsThatWantMuch
 
 # NO_RACE are the packages that start no goroutines, and two that test programs which they build themselves.
-NO_RACE = plan function fragment typetext kernel times jsontext match codec fileformat fileset machine docs chaos
+NO_RACE = plan function fragment typetext kernel times jsontext match gunzip codec fileformat fileset machine docs chaos
 
 # The race detector and the comparison with DuckDB need a C++ compiler; without one they are left out.
 COMPILER = $(shell command -v $$($(GO) env CXX))

@@ -96,7 +96,8 @@ func Harmless(ctx context.Context) context.Context { return ReadOnly(ctx) }
 
 // Once returns a context for statements whose files no later statement needs. A query that filters,
 // groups or limits the rows of a text file then streams them, with little memory, and caches no
-// table for the next query. No columns of Parquet and Arrow files are cached either.
+// table for the next query. No columns of Parquet or Arrow files, or of a directory, are cached
+// either.
 func Once(ctx context.Context) context.Context { return task.Once(ctx) }
 
 // Split cuts a script at its semicolons into statements, leaving out blank and comment-only pieces.
