@@ -13,7 +13,7 @@ func TestPartsGiveTheColumnsInUse(t *testing.T) {
 	type part struct {
 		Schema *Schema
 		Slice
-		Use *Use
+		Columns []int
 	}
 	for _, row := range []string{"%d,\"a, b\",url %d\n", "<%d><b><\"url %d\">\n", `{"n": %d, "other": [1], "s": "url %d"}` + "\n"} {
 		var text strings.Builder
@@ -31,10 +31,10 @@ func TestPartsGiveTheColumnsInUse(t *testing.T) {
 		}
 		for _, slice := range Cut(int64(text.Len()), Options{}, 7, 1) {
 			var p part
-			if sent, err := json.Marshal(part{schema, slice, &Use{Columns: []int{0, 2}}}); err != nil || json.Unmarshal(sent, &p) != nil {
+			if sent, err := json.Marshal(part{schema, slice, []int{0, 2}}); err != nil || json.Unmarshal(sent, &p) != nil {
 				t.Fatalf("%s cannot be sent: %v", sent, err)
 			}
-			o := Options{Schema: p.Schema, From: p.From, Len: p.Len, Use: p.Use, Threads: 1}
+			o := Options{Schema: p.Schema, From: p.From, Len: p.Len, Use: &Use{Columns: p.Columns}, Threads: 1}
 			if _, _, err := fromText(text.String()).Read(t.Context(), o, func(c Chunk) error {
 				for i := range c.Arrays[0].N {
 					got = append(got, fmt.Sprint(c.Arrays[0].Value(i), " ", c.Arrays[2].Value(i)))
