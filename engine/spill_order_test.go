@@ -130,3 +130,14 @@ func TestLargeGroupsAndPartitionsFitInLittleMemory(t *testing.T) {
 	}
 	checkNothingLeft(t, small, before)
 }
+
+// This query becomes several nested operators when it spills, and each has an account for each
+// worker.
+func TestSmallOperatorsReserveLittleMemory(t *testing.T) {
+	t.Parallel()
+	e := withTies(t, 30_000, Options{Threads: 2, Memory: 1280 << 10})
+	const q = "SELECT COUNT(DISTINCT id * 1000003), COUNT(DISTINCT id || s), LAST(id) FROM o"
+	if got := Text(t, e, q, false); !strings.Contains(got, "30000 | 27175 | 29999") {
+		t.Errorf("got %s", got)
+	}
+}

@@ -400,7 +400,7 @@ func TestMemoryIsAskedForAndGivenBack(t *testing.T) {
 		one(function.ApproxCountDistinct, column.Int, tab.col("large")), one(function.Max, column.String, tab.col("plain")),
 		{{Func: function.Count, Args: []plan.Expr{tab.col("large")}, Distinct: true, T: column.Int}},
 	} {
-		for _, limit := range []int64{0, key.MinGrant, 1 << 40} {
+		for _, limit := range []int64{0, key.MaxGrant, 1 << 40} {
 			b := newBudget(limit)
 			n := aggregateOf(tab, []string{"large", "plain"}, aggs)
 			a, err := New(n, 2, b)

@@ -6,8 +6,9 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// MinGrant is the smallest amount that is reserved from a budget.
-const MinGrant = 1 << 18
+// An account reserves at least as much at a time as it has already, within these limits. So the
+// budget is asked seldom, and the many small accounts of a query that spills take little of it.
+const firstGrant, MaxGrant = 1 << 13, 1 << 18
 
 // Account counts what one goroutine has reserved from the budget of its operator. Small amounts
 // come from a larger grant.
@@ -16,6 +17,7 @@ type Account struct {
 	operator string
 	total    *atomic.Int64 // of all goroutines
 	grant    int64         // taken from the budget, but not used yet
+	taken    int64         // from the budget, in all
 }
 
 // NewAccount returns an account for one goroutine of an operator. The errors of budget, which may
@@ -30,17 +32,14 @@ func (a *Account) Use(n int64) error {
 		a.grant -= n
 		return nil
 	}
-	want := n
-	if n < MinGrant {
-		want = MinGrant
-	}
+	want := max(n, min(max(a.taken, firstGrant), MaxGrant))
 	if a.budget != nil {
 		if err := a.budget.Grow(want, a.operator); err != nil {
 			return err
 		}
 	}
 	a.total.Add(want)
-	a.grant += want - n
+	a.grant, a.taken = a.grant+want-n, a.taken+want
 	return nil
 }
 
