@@ -66,7 +66,7 @@ func TestJoinsKeepToTheirBudget(t *testing.T) {
 		"many matches of a few": {&plan.Join{Left: rows(n, same), Right: rows(100, same), On: compareColumns("=", 0, 0)}, 100 * n, 4 << 20},
 	} {
 		refused := false
-		for limit := int64(1 << 18); ; limit *= 2 {
+		for limit := int64(1 << 12); ; limit *= 2 {
 			m := NewMemory(limit)
 			var found atomic.Int64
 			err := Each(t.Context(), c.join, Options{Threads: 2, Memory: m}, func(_ int, b *vector.Batch) error {
