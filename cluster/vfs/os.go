@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
+
+	"github.com/eau2db/eau2/internal/writeback"
 )
 
 // OS is the operating system's file system.
@@ -92,7 +94,4 @@ func (osFS) Remove(name string) error { return os.Remove(name) }
 
 type osFile struct{ *os.File }
 
-// startWriteBack does nothing, except on Linux.
-var startWriteBack = func(f *os.File, off, n int64) {}
-
-func (f osFile) StartWriteBack(off, n int64) { startWriteBack(f.File, off, n) }
+func (f osFile) StartWriteBack(off, n int64) { writeback.Start(f.File, off, n) }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/writeback"
 )
 
 // Standard is the name of standard output.
@@ -35,7 +36,7 @@ const flushBytes = 8 << 20
 func (f *File) Write(b []byte) (int, error) {
 	n, err := f.File.Write(b)
 	if f.written += int64(n); f.replaces != "" && f.written-f.flushing >= flushBytes {
-		startFlush(f.File, f.flushing, f.written-f.flushing)
+		writeback.Start(f.File, f.flushing, f.written-f.flushing)
 		f.flushing = f.written
 	}
 	return n, err

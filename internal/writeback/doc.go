@@ -1,0 +1,2 @@
+// Package writeback starts writing a file to the disk early, so that a later sync waits for less.
+package writeback
