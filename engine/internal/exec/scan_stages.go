@@ -130,8 +130,8 @@ func (s *scan) idleReader(ctx context.Context) (r *chunkReader) {
 	return r
 }
 
-// newCursor returns a cursor for a scan of about so many rows. If these are few, it need not unpack
-// a dictionary that serves all rows of the table.
+// newCursor returns a cursor for a scan of an estimated number of rows. If these are few, it need
+// not unpack a dictionary that serves all rows of the table.
 func newCursor(ctx context.Context, t column.CursorTable, rows int64) column.Cursor {
 	c := t.Cursor(ctx)
 	if e, ok := c.(interface{ Expect(rows int64) }); ok {
@@ -256,15 +256,14 @@ func (r *chunkReader) run(b *vector.Batch) error {
 	if len(kept) > cap(r.passed)-at && at+len(kept) > vector.Size { // growing in steps touches five times the memory
 		r.passed = append(make([]int32, 0, r.n), r.passed...)
 	}
+	if sel == nil {
+		r.passed = appendShifted(r.passed, kept, lo)
+		return err
+	}
 	r.passed = append(r.passed, kept...)
-	if passed := r.passed[at:]; sel == nil {
-		for i := range passed {
-			passed[i] += int32(lo)
-		}
-	} else {
-		for i, k := range passed {
-			passed[i] = int32(lo) + sel[k]
-		}
+	passed := r.passed[at:]
+	for i, k := range passed {
+		passed[i] = int32(lo) + sel[k]
 	}
 	return err
 }

@@ -58,12 +58,9 @@ func Stages(filter Expr) (stages []Expr, complete bool) {
 }
 
 // CallsUser reports whether e calls a user-defined function.
-func CallsUser(e Expr) (calls bool) {
-	Walk(e, func(e Expr) bool {
-		if c, ok := e.(*Call); ok && c.Func.IsUser() {
-			calls = true
-		}
-		return !calls
+func CallsUser(e Expr) bool {
+	return anySubexpr(e, func(e Expr) bool {
+		c, ok := e.(*Call)
+		return ok && c.Func.IsUser()
 	})
-	return calls
 }
