@@ -54,8 +54,10 @@ func (c *Cache) sample(ctx context.Context, f fileSet, size int) *sample {
 	name := in.Files()[0].Name()
 	head, err := in.Head(ctx, size)
 	from := f.input()
-	if paths := sor.Files(f.path); head == nil && len(paths) > 1 && f.some == nil && stamp.Size() > largeText { // the first is small
-		head, err = sor.OpenFiles(f.path, paths[:1+int64(len(paths)*size)/stamp.Size()])
+	if head == nil && f.some == nil && stamp.Size() > largeText {
+		if paths := sor.Files(f.path); len(paths) > 1 { // the first is small
+			head, err = sor.OpenFiles(f.path, paths[:1+int64(len(paths)*size)/stamp.Size()])
+		}
 	}
 	if head == nil || err != nil {
 		return nil
