@@ -15,9 +15,10 @@ func (t *Table) Cached(chunk, col int) bool {
 	return !ok || v.Cached(i, col)
 }
 
-// Cursor returns a cursor that unpacks only the rows that are asked for. It caches an array of which
-// more than a few rows are read, or a few often, unless the statement is the last one or the column
-// is too large. Its arrays may have dictionaries of their own. Close it before t is released.
+// Cursor returns a cursor that unpacks only the rows that are asked for. It caches an array of
+// which more than a few rows are read, or a few often, unless the statement is the last one or the
+// column is too large. Its arrays may have dictionaries of their own. Close it before t is
+// released.
 func (t *Table) Cursor(context.Context) column.Cursor {
 	return &cursor{table: t, expected: t.Rows(), columns: map[int]*storage.ColumnReader{}}
 }

@@ -56,7 +56,7 @@ func (t *Table) MergedDictSize(col int) int64 {
 // The codes in a chunk of a segment are those of its own dictionary, and not of the table's.
 //
 // Without pages, the text of a column can be unpacked only from its beginning, by a stream that
-// needs memory. If there are more columns than streams, the others begin again for each range.
+// needs memory. If there are more columns than streams, the others restart for each range.
 type RangeReader struct {
 	table   *Table // a piece
 	chunk   int

@@ -1,7 +1,7 @@
 package column
 
 // NewTextDict returns a dictionary of the strings text[off[i]:off[i+1]], which must be distinct, or
-// nil if a dictionary cannot have so many or such long ones. It keeps both slices.
+// nil if they are too many or too long for a dictionary. It keeps both slices.
 func NewTextDict(off []int32, text []byte) *Dict {
 	for i, end := range off[1:] {
 		if end-off[i] > maxDictString || end > maxDictText || i == maxDictStrings {

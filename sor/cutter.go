@@ -50,9 +50,9 @@ func (c *cutter) cut(ctx context.Context, source Source, lo, hi int64) (int64, e
 	}
 }
 
-// guess returns a line break soon after hi that is followed by some rows of the usual width, without
-// stray quotes. This spares one thread a scan of all text. If the line break is within a value all
-// the same, the worker of the range finds out, and the read restarts.
+// guess returns a line break soon after hi that is followed by some rows of the usual width,
+// without stray quotes. This spares one thread a scan of all text. If the line break is within a
+// value after all, the worker of the range finds out, and the read restarts.
 func (c *cutter) guess(source Source, hi int64) (end int64, ok bool) {
 	const tries, rows = 32, 3
 	if c.ahead == nil {

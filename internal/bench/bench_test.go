@@ -56,7 +56,8 @@ func TestEverySystemGivesTheSameAnswers(t *testing.T) {
 	}
 }
 
-// lines measures queries of the table of h2o in child processes, and returns their lines and errors.
+// lines measures queries of the table of h2o in child processes, and returns their lines and
+// errors.
 func lines(t *testing.T, s *session, m mode, memory int, queries ...query) (all []line, errs []error) {
 	t.Helper()
 	s.oneProcess = false

@@ -105,8 +105,8 @@ func appendValue(b []byte, r *random) []byte {
 	return pad(append(b, '.'), millionths%1_000_000, 6)
 }
 
-// commitTables makes the history of many projects. Each row has a project, an author and a committer.
-// All are numbers, and a few of them are in very many rows.
+// commitTables makes the history of many projects. Each row has a project, an author and a
+// committer. All are numbers, and a few of them are in very many rows.
 func commitTables(_ context.Context, o options) ([]dataset, error) {
 	n := o.rows
 	d := dataset{Table: "commits", Rows: n, Columns: []field{{"pid", "INTEGER"}, {"author", "INTEGER"}, {"committer", "INTEGER"}}}

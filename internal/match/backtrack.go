@@ -161,7 +161,8 @@ func (b *backtracker) find(at int) bool {
 	return false
 }
 
-// try reports whether the program from pc on matches at a position. If not, groups stay as they are.
+// try reports whether the program from pc on matches at a position. If not, groups stay as they
+// are.
 func (b *backtracker) try(pc, at, depth int) bool {
 	if depth > maxDepth {
 		b.steps = -1

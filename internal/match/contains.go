@@ -54,7 +54,7 @@ func adjacent(strs []string) (n, size int) {
 }
 
 // AdjacentASCII reports whether strs, which is not empty, lie one after the other in memory and
-// have only ASCII. It may return false all the same, as it does for a short text.
+// have only ASCII. It may still return false, as it does for a short text.
 //
 //go:nocheckptr // the text may span several allocations
 //go:norace // and others may write to the gaps between the strings

@@ -58,7 +58,7 @@ func (l *lazy[T]) touch() error {
 // mapped pages.
 const releaseEvery = 16 << 20
 
-// cached notes that a value of p was unpacked to so many bytes for the cache. Now and then it
+// cached notes that a value of p was unpacked to the given size for the cache. Now and then it
 // releases the mapped pages, or the process would hold such values in both forms.
 func (p *pack) cached(size int64) {
 	if m, ok := p.m.(interface{ Release() }); ok && p.unpacked.Add(size)%releaseEvery < size {

@@ -6,8 +6,8 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// An IN becomes a join if its subquery reads at least inJoinValues values, and inJoinFactor times as
-// many as the outer query has rows.
+// An IN becomes a join if its subquery reads at least inJoinValues values, and inJoinFactor times
+// as many as the outer query has rows.
 const inJoinValues, inJoinFactor = 1 << 13, 16
 
 // JoinSubqueries returns n with some conditions x IN (subquery) marked so that Unnest makes semi

@@ -40,7 +40,8 @@ func (n *Read) String() string {
 // with returns n with the columns of another Scan of its sample.
 func (n *Read) with(sample Node) *Read { return &Read{sample.(*Scan), n.Estimate} }
 
-// ReadInstead returns n with a Read of about so many rows from a file in place of its scan of t.
+// ReadInstead returns n with a Read of an estimated number of rows from a file in place of its scan
+// of t.
 func ReadInstead(n Node, t Table, file Streamer, rows int64) Node {
 	return Transform(n, func(n Node) Node {
 		s, ok := n.(*Scan)

@@ -338,8 +338,8 @@ func (b *Batch) Detach() *Batch {
 }
 
 // Retain returns a batch of the same rows, as Detach does. But ranges of arrays stay where they
-// are, so the caller must not keep the batch for longer than their table. Selected numbers and codes
-// keep their narrow layout.
+// are, so the caller must not keep the batch for longer than their table. Selected numbers and
+// codes keep their narrow layout.
 func (b *Batch) Retain() *Batch {
 	if b.fresh {
 		return b.Detach()

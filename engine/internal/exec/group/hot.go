@@ -52,7 +52,7 @@ const (
 	hotLaneWords = 1 << 10 // largest size of the records with several lanes
 	hotLanes     = 4
 	hotPairSlots = 32      // with more, few rows have the key of the row before
-	hotQuadSlots = 1 << 10 // up to so many, it pays to add several pairs at a time
+	hotQuadSlots = 1 << 10 // up to this number, it pays to add several pairs at a time
 	hotMinRows   = 1 << 12 // at least the rows of a batch
 )
 

@@ -25,7 +25,7 @@ type table struct {
 
 const (
 	minIndex    = 1 << 10
-	cachedIndex = 1 << 17 // an index of up to so many entries needs no prefetching
+	cachedIndex = 1 << 17 // an index of up to this number of entries needs no prefetching
 	findRows    = 1 << 8  // keys whose cache misses overlap
 )
 

@@ -19,7 +19,7 @@ const (
 	// probeRows is the number of strings whose cache misses overlap. What they load stays in the
 	// cache until it is used.
 	probeRows       = 1 << 8
-	cachedSlots     = 1 << 15 // a table of up to so many slots needs no prefetching
+	cachedSlots     = 1 << 15 // a table of up to this number of slots needs no prefetching
 	maxTranslations = 32
 )
 
