@@ -8,7 +8,7 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// Declare says what is known of the STRING columns of a new table, by their positions. Call it
+// Declare says what is known of the columns of a new table, by their positions. Call it
 // before Commit. Without it their values decide.
 func (w *Writer) Declare(columns []collate.Declaration) { w.declared = columns }
 
@@ -31,7 +31,10 @@ func (w *Writer) SetNested(columns []bool) {
 // Nested reports whether a column is of the kind column.JSON.
 //
 // Deprecated: Use Kinds.
-func (t *Table) Nested(col int) bool { return t.Kinds().At(col) == collate.JSON }
+func (t *Table) Nested(col int) bool {
+	k := t.Kinds().At(col)
+	return k == collate.JSON || k.IsNested()
+}
 
 // Kinds returns the kinds of the table to which w appends, or those that were declared.
 func (w *Writer) Kinds() (kinds collate.Kinds) {
@@ -64,13 +67,14 @@ func (t *Table) Kinds() (kinds collate.Kinds) {
 	m, pieces := t.content.manifest, t.pieces()
 	for col, f := range m.Fields {
 		if f.Type != column.String {
+			kinds.Set(col, collate.NewType(f.Type, m.Declaration(col).Kind).Kind)
 			continue
 		}
 		d, first := m.Declaration(col), pieces
 		if slices.ContainsFunc(m.Stats[col], func(s column.Stats) bool { return s.Nulls < s.Rows }) {
 			first = pieces[:1]
 		} else if len(pieces) > 1 && !d.Given {
-			d.Of = column.NoKind // NULLs alone do not make later strings JSON
+			d.Kind = collate.Kind{Order: d.Order} // NULLs alone do not make later strings JSON
 		}
 		kinds.Set(col, d.Decide(statsOf(first, col), statsOf(pieces, col)))
 	}
@@ -97,6 +101,21 @@ func (t *Table) OnlyTexts() bool {
 // lacksKinds reports whether a node runs a release that cannot read kinds, nor the numbers of times
 // that have no column.TimeForm.
 func lacksKinds(m Member) bool { return m.Protocol != 0 && m.Protocol < kindsProtocol }
+
+// lacksTypes reports whether a node runs a release that knows only the kinds that fit a byte.
+func lacksTypes(m Member) bool { return m.Protocol != 0 && m.Protocol < typesProtocol }
+
+// declarations returns those of w as all nodes can read them.
+func (w *Writer) declarations() []collate.Declaration {
+	if s, ok := w.sink.(*replicatingSink); !ok || !slices.ContainsFunc(s.members, lacksTypes) {
+		return w.declared
+	}
+	declared := slices.Clone(w.declared)
+	for i, d := range declared {
+		declared[i].Kind = collate.OfByte(d.Byte())
+	}
+	return declared
+}
 
 // needsLegacyFormat reports whether w must write what a node can read that lacks kinds.
 func (w *Writer) needsLegacyFormat() bool {

@@ -19,11 +19,12 @@ import (
 // Neither must be raised for a new function, operator, or kind of request: older nodes answer it
 // with an error. TestMessagesBetweenNodes in several packages fails when a message changes.
 const (
-	protocolVersion = 4
+	protocolVersion = 5
 	oldestProtocol  = 2
 
 	kindsProtocol  = 3 // the first with kinds; see lacksKinds
 	rangesProtocol = 4 // the first that shuffles by ranges; see Member.OnlyHashes
+	typesProtocol  = 5 // the first with decimals, intervals and shapes; see lacksTypes
 )
 
 // OnlyHashes reports whether the node runs a release that shuffles rows by their hashes only.

@@ -216,7 +216,7 @@ func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*col
 	if err != nil {
 		return nil, err
 	}
-	if m.Declared = w.declared; w.needsLegacyFormat() {
+	if m.Declared = w.declarations(); w.needsLegacyFormat() {
 		m.MakeLegacy()
 	}
 	defer w.cancelWith(ctx)()

@@ -14,18 +14,23 @@ const (
 	// JSON is objects and arrays, which JSON output does not quote. They are compared as text, and
 	// results show them as NoKind.
 	JSON
+	Time     // a time of day
+	Interval // months, days and microseconds
+	Amount   // a number with a currency, separators or a fraction, whose text must stay
+	Decimal  // the only kind of FLOAT: it is exact to a number of digits after the point
+	Nested   // lists, structs and maps, as JSON text of a known shape
 )
 
 // String returns the word for the kind in SQL, or "" for NoKind.
 func (k TextKind) String() string {
-	if k > JSON {
+	if k > Nested {
 		return ""
 	}
-	return [...]string{"", "DATE", "TIMESTAMP", "DIGITS", "LONG_DIGITS", "JSON"}[k]
+	return [...]string{"", "DATE", "TIMESTAMP", "DIGITS", "LONG_DIGITS", "JSON", "TIME", "INTERVAL", "AMOUNT", "DECIMAL", "NESTED"}[k]
 }
 
 // IsTime reports whether k is Date or Timestamp.
 func (k TextKind) IsTime() bool { return k == Date || k == Timestamp }
 
-// IsNumber reports whether k is Digits or LongDigits.
-func (k TextKind) IsNumber() bool { return k == Digits || k == LongDigits }
+// IsNumber reports whether k is that of strings that stand for numbers: Digits, LongDigits or Amount.
+func (k TextKind) IsNumber() bool { return k == Digits || k == LongDigits || k == Amount }

@@ -89,6 +89,11 @@ const (
 	Timestamp  = column.Timestamp
 	Digits     = column.Digits     // integers with leading zeros
 	LongDigits = column.LongDigits // integers beyond 64 bits
+	TimeOfDay  = column.Time
+	Interval   = column.Interval // months, days and microseconds
+	Amount     = column.Amount   // numbers such as $1,250.00
+	Decimal    = column.Decimal  // FLOATs that are exact to some digits after the point
+	Nested     = column.Nested   // lists, structs and maps, as JSON text
 )
 
 // ParseSize reads a number of bytes: 512MB (10^6), 4GiB and 4G (2^30), 1e9.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // Errors that concern an input as a whole.
@@ -57,6 +58,28 @@ type Report struct {
 	// Kinds has the kind of each STRING column that was given its type, or that has numbers, by its
 	// position. The values of the others decide whether they are times.
 	Kinds map[int]column.TextKind `json:",omitempty"`
+	// Types has the logical types that a kind alone does not describe, or that older nodes do not
+	// know, by the position of the column: decimals, amounts and the shapes of nested values.
+	Types map[int]string `json:",omitempty"`
+}
+
+// SetType notes the logical type of a column.
+func (r *Report) SetType(col int, t collate.Type) {
+	if r.Types == nil {
+		r.Types = map[int]string{}
+	}
+	r.Types[col] = t.Encode()
+}
+
+// Declaration returns what the reader knows of a column.
+func (r *Report) Declaration(col int) collate.Declaration {
+	_, given := r.Kinds[col]
+	if s, ok := r.Types[col]; ok {
+		if t, err := collate.DecodeType(s); err == nil {
+			return collate.Declaration{Kind: t.Kind, Given: given}
+		}
+	}
+	return collate.Declaration{Kind: collate.Kind{Of: r.Kind(col)}, Given: given}
 }
 
 // Kind returns the kind of a column as far as the reader knows it: that in Kinds, or else

@@ -8,7 +8,7 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// Declaration is what the maker of a table has said about a STRING column. With the zero value the
+// Declaration is what the maker of a table has said about a column. With the zero value the
 // values decide.
 type Declaration struct {
 	Kind       // its Order counts in any case
@@ -28,8 +28,9 @@ func (s Schema) Declarations() []Declaration {
 // it has times, and all chunks whether the day or the month comes first.
 func (d Declaration) Decide(first, all iter.Seq[column.Stats]) Kind {
 	k := d.Kind
-	if d.Given && !k.Of.IsTime() {
-		return Kind{Of: k.Of}
+	if k.Of > column.JSON || d.Given && !k.Of.IsTime() {
+		k.Order = 0
+		return k
 	}
 	var seen, clear, needOrder float64
 	clock := false

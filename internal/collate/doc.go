@@ -2,17 +2,17 @@
 // compared.
 //
 // A [Type] is a storage type (BOOL, INT, FLOAT or STRING) and a [Kind], which says what the values
-// stand for: dates, timestamps, digits or nested JSON. A kind never changes a value. Whatever else
-// a type must know, as dates know their order of day and month, belongs into its Kind, and then
-// travels with it.
+// stand for: times, intervals, digits, amounts, decimals, or nested values of some shape. A kind
+// never changes a value. Whatever else a type must know, as dates know their order of day and
+// month, belongs into its Kind, and then travels with it.
 //
 // A [Schema] has the names and types of the columns of a plan or a result. A table stores a
 // [Declaration] for each STRING column in its manifest, and its values decide what that leaves
-// open. Manifests and messages have a kind as [Kind.Byte]. A release reads a kind that it does not
-// know as text, so a new kind needs no new format or protocol.
+// open. Plans, manifests, messages and files have a type as [Type.Encode], beside the [Kind.Byte]
+// that older releases read.
 //
 // The [Kind.Collation] of a type gives each string a key, and keys compare by their bytes. So there
 // is one order and one equality for all values, and no comparison fails because of an odd string.
-// JSON has the collation of text. It only tells JSON output to leave out the quotes, and what is
-// computed from it is text.
+// The kind JSON, which has no shape, has the collation of text. It only tells JSON output to leave
+// out the quotes, and what is computed from it is text.
 package collate

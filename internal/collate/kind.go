@@ -1,6 +1,7 @@
 package collate
 
 import (
+	"cmp"
 	"database/sql/driver"
 	"encoding/binary"
 	"reflect"
@@ -11,11 +12,17 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// Kind is what is known of the texts of a column or an expression. The zero Kind is plain text, and
-// that of all other types.
+// Kind is what the values of a column or an expression stand for. The zero Kind adds nothing to the
+// storage type.
 type Kind struct {
 	Of    column.TextKind
 	Order times.Order // of day and month in 01/02/2024
+	Local bool        // a timestamp is the local time of some zone, and not in UTC
+	Point byte        // the decimal separator of amounts: '.' or ',', or 0 if it is not known
+
+	Precision, Scale uint8 // of a DECIMAL: the number of all digits, and of those after the point
+
+	Shape string // of nested values: see shape.go
 }
 
 // The kinds of ISO times, and of nested JSON.
@@ -25,8 +32,26 @@ var (
 	JSON      = Kind{Of: column.JSON}
 )
 
-// Collation returns the kind by which values are compared and computed with. JSON is text there.
+// Type returns the type that has k, which is STRING for the zero Kind.
+func (k Kind) Type() Type {
+	if k.Of == column.Decimal {
+		return Type{column.Float, k}
+	}
+	return Type{column.String, k}
+}
+
+// Collation returns the kind by which strings are compared. JSON is text there, and a DECIMAL needs
+// none.
 func (k Kind) Collation() Kind {
+	if k.Of == column.JSON || k.Of == column.Decimal {
+		return Kind{}
+	}
+	return k
+}
+
+// Computed returns the kind of values that are chosen among those of k. JSON without a shape stays
+// that only where a column is passed on unchanged.
+func (k Kind) Computed() Kind {
 	if k.Of == column.JSON {
 		return Kind{}
 	}
@@ -38,10 +63,10 @@ func (k Kind) Unclear() bool { return k.Order&times.Unclear == times.Unclear }
 
 // Shown returns the kind that users see. Unclear dates and JSON are text.
 func (k Kind) Shown() column.TextKind {
-	if k.Unclear() {
+	if k.Unclear() || k.Of == column.JSON {
 		return column.NoKind
 	}
-	return k.Collation().Of
+	return k.Of
 }
 
 // Time returns the instant of a value. ok is false if it is no time.
@@ -49,21 +74,31 @@ func (k Kind) Time(s string) (t times.Time, ok bool) { return times.Parse(s, k.O
 
 // NumberType returns the type that digits have in calculations.
 func (k Kind) NumberType() column.Type {
-	if k.Of == column.LongDigits {
+	if k.Of == column.LongDigits || k.Of == column.Amount {
 		return column.Float
 	}
 	return column.Int
 }
 
-// With returns the kind of a column that has values of both kinds. It is JSON only if both are.
+// With returns the collation of a STRING column that has values of both kinds. Text takes the kind
+// of the other side, and kinds that do not mix give text. It is JSON only if both are.
 func (k Kind) With(o Kind) Kind {
-	if k != o {
-		k, o = k.Collation(), o.Collation()
+	if k == o {
+		return k
 	}
-	if k.Of.IsTime() && o.Of.IsNumber() || k.Of.IsNumber() && o.Of.IsTime() {
-		return Kind{}
+	switch k, o = k.Collation(), o.Collation(); {
+	case k.Of == column.NoKind:
+		return o
+	case o.Of == column.NoKind:
+		return k
+	case k.IsNested() && o.IsNested():
+		return Merge(k.Type(), o.Type()).Kind
+	case k.Of.IsTime() && o.Of.IsTime():
+		return Kind{Of: max(k.Of, o.Of), Order: k.Beside(o).Order | o.Beside(k).Order, Local: k.Local && o.Local}
+	case k.Of.IsNumber() && o.Of.IsNumber():
+		return Kind{Of: max(k.Of, o.Of), Point: cmp.Or(k.Point, o.Point)}
 	}
-	return Kind{max(k.Of, o.Of), k.Beside(o).Order | o.Beside(k).Order}
+	return Kind{}
 }
 
 // Beside returns the kind in which values of k are read next to values of o. Text takes the kind of
@@ -71,28 +106,20 @@ func (k Kind) With(o Kind) Kind {
 func (k Kind) Beside(o Kind) Kind {
 	switch {
 	case k.Of == column.NoKind:
-		return Kind{Of: o.Of, Order: o.Order}
+		return o
 	case k.Unclear() && o.Order.Known():
 		k.Order = o.Order
 	}
 	return k
 }
 
-// Byte returns k as a byte, for files and messages.
-func (k Kind) Byte() byte { return byte(k.Of) | byte(k.Order)<<3 }
-
-// OfByte is the inverse of Byte. A kind of a later version is text.
-func OfByte(b byte) Kind {
-	if column.TextKind(b&7) > column.JSON {
-		return Kind{}
-	}
-	return Kind{Of: column.TextKind(b & 7), Order: times.Order(b >> 3 & 7)}
-}
-
 // AppendKey appends the key of a value to dst.
 func (k Kind) AppendKey(dst []byte, s string) []byte {
-	if k.Of.IsNumber() {
+	switch {
+	case k.Of.IsNumber():
 		return appendNumberKey(dst, s)
+	case k.Of > column.JSON:
+		return append(dst, s...)
 	}
 	return times.AppendKey(dst, s, k.Order)
 }
@@ -154,20 +181,4 @@ func OfGo(v any) Kind {
 		}
 	}
 	return Kind{}
-}
-
-// Bytes returns the Byte of each kind.
-func (ks Kinds) Bytes() (b []byte) {
-	for _, k := range ks {
-		b = append(b, k.Byte())
-	}
-	return b
-}
-
-// OfBytes is the inverse of Bytes.
-func OfBytes(b []byte) (ks Kinds) {
-	for i := range b {
-		ks.Set(i, OfByte(b[i]))
-	}
-	return ks
 }

@@ -14,20 +14,35 @@ type Type struct {
 	Kind
 }
 
-// NewType returns a Type. It drops a kind that the storage type cannot have: only STRINGs have one.
+// NewType returns a Type. It drops a kind that the storage type cannot have.
 func NewType(storage column.Type, k Kind) Type {
-	if storage != column.String {
+	if k.Type().Storage != storage {
 		k = Kind{}
 	}
 	return Type{storage, k}
 }
 
-// String returns the word for t in CREATE TABLE.
-func (t Type) String() string {
-	if of := t.Collation().Of; of != column.NoKind {
-		return of.String()
+// Decimal returns the type DECIMAL(precision, scale).
+func Decimal(precision, scale int) Type {
+	return Kind{Of: column.Decimal, Precision: uint8(precision), Scale: uint8(scale)}.Type()
+}
+
+// With returns the type of a column that has values of both types, which are both strings or both
+// not. A DECIMAL stays one beside whole numbers and other DECIMALs.
+func (t Type) With(o Type) Type {
+	if t.Storage < o.Storage {
+		t, o = o, t
 	}
-	return t.Storage.String()
+	switch {
+	case t.Storage == column.String:
+		return Type{column.String, t.Kind.With(o.Kind)}
+	case t.Of == column.Decimal && o.Storage < column.Float:
+		return t.With(Decimal(19, 0))
+	case t.Of == column.Decimal && o.Of == column.Decimal:
+		scale := max(t.Scale, o.Scale)
+		return Decimal(int(max(t.Precision-t.Scale, o.Precision-o.Scale)+scale), int(scale))
+	}
+	return Type{Storage: t.Storage}
 }
 
 // Convert returns v as a value of a column of type t. Digits take an INT, too.

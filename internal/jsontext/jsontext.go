@@ -64,6 +64,20 @@ func Text(value string) string {
 	return s
 }
 
+// First returns the first byte of s that is no blank, or 0.
+func First(s string) byte {
+	if s = trimLeft(s); s != "" {
+		return s[0]
+	}
+	return 0
+}
+
+// IsValue reports whether s is one value, as far as its quotes and brackets tell.
+func IsValue(s string) bool {
+	s = strings.Trim(s, blanks)
+	return end(s) == len(s)
+}
+
 // trimLeft returns s without the blanks at its start.
 func trimLeft(s string) string {
 	for s != "" && s[0] <= ' ' && (s[0] == ' ' || s[0] == '\n' || s[0] == '\t' || s[0] == '\r') {

@@ -130,9 +130,9 @@ func FuzzText(f *testing.F) {
 		if Text(text) != got {
 			t.Fatalf("%q is %q, not %q", text, Text(text), got)
 		}
-		if value, ok := (Path{{key: got}}).Find(`{"":0,` + text + ":[" + text + "]}"); got != "" && (!ok || value != "["+text+"]") {
+		if value, ok := (Path{{Key: got}}).Find(`{"":0,` + text + ":[" + text + "]}"); got != "" && (!ok || value != "["+text+"]") {
 			t.Fatalf("%q: %s", s, value)
 		}
-		Path{{key: s}, {index: -1, array: true}}.Find(s)
+		Path{{Key: s}, {Index: -1, Array: true}}.Find(s)
 	})
 }

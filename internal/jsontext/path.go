@@ -54,12 +54,29 @@ func Len(s string) int64 {
 }
 
 // Path is the way from a value to a part of it.
-type Path []step
+type Path []Step
 
-type step struct {
-	key   string // of an object
-	index int64  // in an array, from its end if negative
-	array bool
+// Step leads to a member of an object, or to an element of an array.
+type Step struct {
+	Key   string // of an object
+	Index int64  // in an array: from 0, or from its end if negative
+	Array bool
+}
+
+// String returns p as ParsePath reads it. Equal paths give equal strings.
+func (p Path) String() string {
+	b := []byte{'$'}
+	for _, s := range p {
+		switch {
+		case s.Array:
+			b = append(strconv.AppendInt(append(b, '['), s.Index, 10), ']')
+		case s.Key == "" || s.Key == "*" || strings.ContainsAny(s.Key, `.["`):
+			b = AppendString(append(b, '.'), s.Key)
+		default:
+			b = append(append(b, '.'), s.Key...)
+		}
+	}
+	return string(b)
 }
 
 // maxSteps limits a Path, because each step looks for the end of the value that it finds.
@@ -70,33 +87,33 @@ const maxSteps = 1000
 func ParsePath(s string) (Path, error) {
 	rest, ok := strings.CutPrefix(s, "$")
 	if !ok {
-		return Path{{key: s}}, nil
+		return Path{{Key: s}}, nil
 	}
 	var p Path
 	for rest != "" {
 		if len(p) == maxSteps {
 			return nil, fmt.Errorf("a path has more than %d steps", maxSteps)
 		}
-		var next step
+		var next Step
 		n := -1
 		if strings.HasPrefix(rest, `."`) {
 			n = end(rest[1:])
 		}
 		switch {
 		case n > 0:
-			next.key, rest = Text(rest[1:n+1]), rest[n+1:]
+			next.Key, rest = Text(rest[1:n+1]), rest[n+1:]
 		case rest[0] == '.':
 			if n = strings.IndexAny(rest[1:], ".["); n < 0 {
 				n = len(rest) - 1
 			}
-			next.key, rest = rest[1:n+1], rest[n+1:]
-			ok = next.key != "" && next.key != "*" && next.key[0] != '"'
+			next.Key, rest = rest[1:n+1], rest[n+1:]
+			ok = next.Key != "" && next.Key != "*" && next.Key[0] != '"'
 		default:
 			var inside string
 			var err error
 			inside, rest, ok = strings.Cut(rest, "]")
-			next.index, err = strconv.ParseInt(strings.TrimPrefix(strings.TrimPrefix(inside, "["), "#"), 10, 64)
-			ok, next.array = ok && inside[0] == '[' && err == nil, true
+			next.Index, err = strconv.ParseInt(strings.TrimPrefix(strings.TrimPrefix(inside, "["), "#"), 10, 64)
+			ok, next.Array = ok && inside[0] == '[' && err == nil, true
 		}
 		if !ok {
 			return nil, fmt.Errorf(`bad path '%s': a path is $.name, $.list[0] or $."a name"`, s)
@@ -122,13 +139,13 @@ func (p Path) Search(s string) (part string, ok, broken bool) {
 		return s, ok, !ok
 	}
 	for _, next := range p {
-		left := next.index
+		left := next.Index
 		if left < 0 {
 			left += Len(s)
 		}
 		ok = false
 		rest := members(s, func(key, value string) bool {
-			if next.array && key == "" && left == 0 || !next.array && key != "" && Text(key) == next.key {
+			if next.Array && key == "" && left == 0 || !next.Array && key != "" && Text(key) == next.Key {
 				part, ok = value, true
 			}
 			left--

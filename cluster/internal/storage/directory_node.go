@@ -28,9 +28,11 @@ import (
 // this one. It then refuses the directory with ErrVersion. This release must read all formats
 // before.
 const (
-	nodeCopy        = nodeFile + ".copy"
-	nodeTitle       = "eau2 store"
-	DirectoryFormat = 6 // 1 had no appended rows and no times as numbers, 2 no tombstoneFile, 3 no kinds, 4 nothing packed, 5 no pages
+	nodeCopy  = nodeFile + ".copy"
+	nodeTitle = "eau2 store"
+	// 1 had no appended rows and no times as numbers, 2 no tombstoneFile, 3 no kinds, 4 nothing
+	// packed, 5 no pages, 6 no decimals, intervals and shapes.
+	DirectoryFormat = 7
 )
 
 // writeNode writes the node file and its copy, unless they are up to date.

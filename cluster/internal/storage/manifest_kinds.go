@@ -1,6 +1,8 @@
 package storage
 
 import (
+	"encoding/binary"
+
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/collate"
@@ -15,7 +17,8 @@ func (m *Manifest) Declaration(col int) collate.Declaration {
 }
 
 // appendKinds appends the end of a manifest: of each STRING column its declaration, and the Notes
-// of each chunk.
+// of each chunk. From format 7 on, the number and the encoded type follow of each column whose kind
+// does not fit a byte.
 func (m *Manifest) appendKinds(b []byte) []byte {
 	for col, f := range m.Fields {
 		if f.Type != column.String || m.Legacy {
@@ -24,6 +27,11 @@ func (m *Manifest) appendKinds(b []byte) []byte {
 		b = codec.AppendFlag(append(b, m.Declaration(col).Byte()), m.Declaration(col).Given)
 		for _, s := range m.Stats[col] {
 			b = s.Times.Append(b)
+		}
+	}
+	for col, f := range m.Fields {
+		if t := collate.NewType(f.Type, m.Declaration(col).Kind); !t.FitsByte() {
+			b = codec.AppendText(binary.AppendUvarint(b, uint64(col)), t.Encode())
 		}
 	}
 	return b
@@ -46,6 +54,18 @@ func (r *manifestReader) kinds(m *Manifest) {
 		for i := range m.Stats[col] {
 			m.Stats[col][i].Times = times.ReadNotes(&r.Reader)
 		}
+	}
+	for next := 0; len(r.B) > 0 && r.Err == nil; {
+		col := r.Count(len(m.Fields))
+		t, err := collate.DecodeType(r.Text())
+		if err != nil || col < next || col >= len(m.Fields) || t.FitsByte() || t.Storage != m.Fields[col].Type {
+			r.Failf("column %d has a wrong type", col)
+			return
+		}
+		if m.Declared == nil {
+			m.Declared = make([]collate.Declaration, len(m.Fields))
+		}
+		m.Declared[col].Kind, next = t.Kind, col+1
 	}
 }
 

@@ -149,7 +149,7 @@ func (r *reporter) describe(name string) loss.Loss {
 			break
 		}
 		kind, _ := e.Args[len(e.Args)-1].(*plan.Const)
-		l.Effect, l.Advice = e.Check.Describe(x, s, kind != nil && collate.OfByte(byte(kind.Value.Int)).Of.IsNumber())
+		l.Effect, l.Advice = e.Check.Describe(x, s, kind != nil && collate.OfArg(kind.Value).Of.IsNumber())
 	}
 	return l
 }

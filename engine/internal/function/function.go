@@ -71,7 +71,12 @@ var classes = [][]*Func{operators, numericFunctions, stringFunctions, conditiona
 var all, byName = index(classes)
 
 func init() {
-	for _, f := range []*Func{TimeText, TimeStart, Rescale, Key, Sortable, Original, ISO, AgePart} {
+	hide(TimeText, TimeStart, Rescale, Key, Sortable, Original, ISO, AgePart, Path, Cardinality)
+}
+
+// hide lets plans name functions that SQL cannot name, because their names have a blank.
+func hide(fs ...*Func) {
+	for _, f := range fs {
 		byName[f.Name] = f
 	}
 }

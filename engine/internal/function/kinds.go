@@ -10,44 +10,80 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// The binder puts these functions around strings that have a kind. Their second argument is the
-// byte of a collate.Kind.
+// The binder puts these functions around strings that have a kind. Their second argument is a
+// constant from collate.Kind.Arg.
 var (
 	// Key returns the collation key by which a string is compared.
-	Key = withKind("KEY OF", Overload{Args: []column.Type{column.String, column.Int}, Result: column.String, Eval: keys})
+	Key = ofKind("KEY OF", keys)
 	// Sortable returns the key and then the string, for functions that choose a value by its key.
-	Sortable = withKind("KEY AND TEXT", Overload{Args: []column.Type{column.String, column.Int}, Result: column.String, Eval: sortables})
+	Sortable = ofKind("KEY AND TEXT", sortables)
 	// Original returns the original string in a result of Sortable.
 	Original = withKind("TEXT OF", fn1(func(s string) string {
 		_, text, _ := strings.Cut(s, keyEnd)
 		return text
 	}))
 	// ISO returns a time that needs an order of day and month as one that needs none.
-	ISO = withKind("ISO TIME", text2(func(dst []byte, s string, kind int64) ([]byte, error) {
-		if t, ok := collate.OfByte(byte(kind)).Time(s); ok {
-			return dateTimeOf(t).append(dst), nil
-		}
-		return append(dst, s...), nil
-	}))
+	ISO = ofKind("ISO TIME", func(k collate.Kind, texts []string, out *vector.Vec) error {
+		return eachString(out, func(dst []byte, i int) ([]byte, error) {
+			if t, ok := k.Time(texts[i]); ok {
+				return dateTimeOf(t).append(dst), nil
+			}
+			return append(dst, texts[i]...), nil
+		})
+	})
 )
 
 // keyEnd is less than anything that can follow within a key, where a 1 comes after each 0.
 const keyEnd = "\x00\x00"
 
-func withKind(name string, o Overload) *Func {
-	return &Func{Name: name, Class: "kind", Usage: name + "(s, kind)", Overloads: overloads(o)}
+func withKind(name string, os ...Overload) *Func {
+	return &Func{Name: name, Class: "kind", Usage: name + "(s, kind)", Overloads: os}
 }
 
-func keys(args []*vector.Vec, out *vector.Vec) error {
+// ofKind returns a function of a string and its kind.
+func ofKind(name string, f func(k collate.Kind, texts []string, out *vector.Vec) error) *Func {
+	return withKind(name,
+		Overload{Args: []column.Type{column.String, column.Int}, Result: column.String, Eval: func(args []*vector.Vec, out *vector.Vec) error {
+			if out.Len() == 0 {
+				return nil
+			}
+			return f(collate.OfArg(args[1].Value(0)), args[0].Strings(), out)
+		}},
+		Overload{Args: []column.Type{column.String, column.String}, Result: column.String, Prepare: WithType(1, func(t collate.Type) Kernel {
+			return func(args []*vector.Vec, out *vector.Vec) error { return f(t.Kind, args[0].Strings(), out) }
+		})})
+}
+
+// WithType returns the Prepare of an overload whose argument at is a constant from plan.TypeArg.
+// prepare gets the type once.
+func WithType(at int, prepare func(t collate.Type) Kernel) func() Kernel {
+	return func() Kernel {
+		var kernel Kernel
+		return func(args []*vector.Vec, out *vector.Vec) error {
+			if out.Len() == 0 {
+				return nil
+			}
+			if kernel == nil {
+				t, err := collate.DecodeType(strings.Clone(args[at].Text(0)))
+				if err != nil {
+					return err
+				}
+				kernel = prepare(t)
+			}
+			return kernel(args, out)
+		}
+	}
+}
+
+func keys(k collate.Kind, texts []string, out *vector.Vec) error {
 	var r times.Reader
 	var w times.Writer
-	texts := args[0].Strings()
 	out.Own()
 	for i, s := range texts {
 		if out.IsNull(i) {
 			continue
 		}
-		k, key := collate.OfByte(byte(args[1].Int[i])), out.Tail()
+		key := out.Tail()
 		if t, ok := r.Read(unsafe.Slice(unsafe.StringData(s), len(s))); ok && k.Of.IsTime() {
 			key = w.Append(key, &times.Full, t)
 		} else {
@@ -61,10 +97,10 @@ func keys(args []*vector.Vec, out *vector.Vec) error {
 	return nil
 }
 
-func sortables(args []*vector.Vec, out *vector.Vec) error {
-	texts, key := args[0].Strings(), make([]byte, 0, 40)
+func sortables(k collate.Kind, texts []string, out *vector.Vec) error {
+	key := make([]byte, 0, 40)
 	return eachString(out, func(dst []byte, i int) ([]byte, error) {
-		key = appendKey(key[:0], texts[i], collate.OfByte(byte(args[1].Int[i])), out, i)
+		key = appendKey(key[:0], texts[i], k, out, i)
 		for _, c := range key {
 			if dst = append(dst, c); c == 0 {
 				dst = append(dst, 1)
@@ -77,13 +113,13 @@ func sortables(args []*vector.Vec, out *vector.Vec) error {
 // appendKey appends the key of s, which is for row i of out. It notes the row as lost if s is not a
 // valid value of its kind, so that its key is made of its bytes.
 func appendKey(dst []byte, s string, k collate.Kind, out *vector.Vec, i int) []byte {
-	if !k.Of.IsNumber() {
+	if k.Of.IsTime() {
 		if t, ok := k.Time(s); ok {
 			return times.Full.Append(dst, t)
 		}
 	}
 	key := k.AppendKey(dst, s)
-	if !k.Of.IsNumber() || key[len(dst)] == 't' {
+	if k.Of.IsTime() || k.Of.IsNumber() && key[len(dst)] == 't' {
 		out.Lost = append(out.Lost, int32(i))
 	}
 	return key

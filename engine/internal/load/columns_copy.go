@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
 )
@@ -42,11 +43,15 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	for i, col := range cols {
 		f := r.Fields()[col]
 		report.Fields = append(report.Fields, f)
+		if k := declared.At(col); !k.FitsByte() || k.Order != 0 {
+			report.SetType(i, k.Type())
+		}
 		if f.Type == column.String {
-			c.dicts[i], c.kinds[i] = column.NewDictBuilder(0), declared.At(col).Of
+			c.dicts[i], c.kinds[i] = column.NewDictBuilder(0), collate.OfByte(declared.At(col).Byte()).Of
 			for _, given := range slices.Concat(o.Columns, o.Types) {
 				if given.Typed && strings.EqualFold(given.Name, f.Name) {
 					c.kinds[i] = o.Kinds[given.Name]
+					delete(report.Types, i)
 				}
 			}
 		}

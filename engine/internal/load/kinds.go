@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -22,8 +23,8 @@ func commit(ctx context.Context, w *cluster.Writer, r *sor.Report, dicts []*colu
 	}
 	declared := make([]collate.Declaration, len(r.Fields))
 	for i := range declared {
-		_, given := r.Kinds[i]
-		declared[i] = collate.Declaration{Kind: collate.Kind{Of: r.Kind(i), Order: order}, Given: given}
+		declared[i] = r.Declaration(i)
+		declared[i].Order = cmp.Or(order, declared[i].Order)
 	}
 	w.Declare(declared)
 	return w.Commit(ctx, r.Fields, dicts)

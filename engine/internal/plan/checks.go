@@ -121,7 +121,7 @@ func checkComparison(in Node, e Expr) Expr {
 func isTime(v column.Value) bool { return function.IsTime(v.Str) }
 
 func checkEquality(e Expr) Expr {
-	if args := callOf(function.Key, e); args != nil && collate.OfByte(byte(constAt(e.(*Call), 1).Int)).Of.IsTime() {
+	if args := callOf(function.Key, e); args != nil && collate.OfArg(constAt(e.(*Call), 1)).Of.IsTime() {
 		return withCheck(e.(*Call), function.CheckEquality)
 	}
 	return e

@@ -302,7 +302,7 @@ func DistinctRows(n Node) Node {
 }
 
 func wrap(f *function.Func, e Expr, k collate.Kind) Expr {
-	return mustCall(f, e, integer(int64(k.Byte())))
+	return mustCall(f, e, &Const{Value: k.Arg()})
 }
 
 // mustCall returns a call whose arguments are known to fit.

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
@@ -12,14 +13,17 @@ import (
 // write into the plan what follows from them: see collate.go. Rules neither keep nor need them.
 func TypeOf(e Expr) collate.Type { return collate.Type{Storage: e.Type(), Kind: kindOf(e)} }
 
-// KindOf returns the collation of an expression. What is computed from e gets its kind from this,
-// so only a value that is passed on unchanged stays JSON.
+// KindOf returns the collation of an expression: the kind of a STRING, by which it is compared.
 func KindOf(e Expr) collate.Kind { return kindOf(e).Collation() }
 
 func kindOf(e Expr) collate.Kind {
-	if e.Type() != column.String {
-		return collate.Kind{}
+	if t := e.Type(); t >= column.Float {
+		return collate.NewType(t, ownKind(e)).Kind
 	}
+	return collate.Kind{}
+}
+
+func ownKind(e Expr) collate.Kind {
 	switch e := e.(type) {
 	case *Column:
 		return e.Kind
@@ -32,14 +36,14 @@ func kindOf(e Expr) collate.Kind {
 	case *Cast:
 		return e.Kind
 	case *Case:
-		k := KindOf(e.Else)
+		results := []Expr{e.Else}
 		for _, w := range e.Whens {
-			k = k.With(KindOf(w.Then))
+			results = append(results, w.Then)
 		}
-		return k
+		return commonKind(results).Computed()
 	case *Subquery:
 		if len(e.Args) == 0 { // it becomes a constant
-			return Kinds(e.Plan).At(0).Collation()
+			return Kinds(e.Plan).At(0).Computed()
 		}
 		return Kinds(e.Plan).At(0)
 	case interface{ Kind() collate.Kind }:
@@ -59,11 +63,23 @@ func CommonKind(es ...Expr) (k collate.Kind) {
 // CommonType is Unify with the kind: it returns the type of a column with the values of all es.
 func CommonType(es ...Expr) (_ collate.Type, at int, ok bool) {
 	storage, at, ok := Unify(es...)
-	k := kindOf(es[0])
-	for _, e := range es[1:] {
-		k = k.With(kindOf(e))
+	return collate.NewType(storage, commonKind(es)), at, ok
+}
+
+// commonKind returns the kind of a column with the values of all es. A plain NULL has no say.
+func commonKind(es []Expr) collate.Kind {
+	var common collate.Type
+	first := true
+	for _, e := range es {
+		switch t := TypeOf(e); {
+		case t.Of == column.NoKind && IsAlwaysNull(e):
+		case first:
+			common, first = t, false
+		default:
+			common = common.With(t)
+		}
 	}
-	return collate.NewType(storage, k), at, ok
+	return common.Kind
 }
 
 // SchemaOf returns the columns of a plan that no rule has changed yet.
@@ -72,7 +88,7 @@ func SchemaOf(n Node) collate.Schema { return collate.Schema{Columns: n.Fields()
 // Kind returns the kind of the result.
 func (a Agg) Kind() collate.Kind {
 	if a.Func.Picks() {
-		return KindOf(a.Args[0])
+		return kindOf(a.Args[0]).Computed()
 	}
 	return collate.Kind{}
 }
@@ -138,7 +154,7 @@ func NewColumn(index int, name string, t collate.Type) *Column {
 	return &Column{Index: index, Name: name, T: t.Storage, Kind: t.Kind}
 }
 
-// WithKind returns a STRING expression with the values of e and another kind.
+// WithKind returns an expression with the values of e and another kind, which must fit its type.
 func WithKind(e Expr, k collate.Kind) Expr {
 	switch e := e.(type) {
 	case *Const:
@@ -148,8 +164,26 @@ func WithKind(e Expr, k collate.Kind) Expr {
 		c.Kind = k
 		return &c
 	}
-	return &Cast{X: e, To: column.String, Kind: k}
+	return &Cast{X: e, To: e.Type(), Kind: k}
 }
+
+// TypedCall returns a call of a function whose result has a type that the binder derives. It takes
+// the overload with that storage type and the types of args, which must exist.
+func TypedCall(f *function.Func, result collate.Type, args ...Expr) *Call {
+	types := make([]column.Type, len(args))
+	for i, x := range args {
+		types[i] = x.Type()
+	}
+	for i := range f.Overloads {
+		if o := &f.Overloads[i]; o.Result == result.Storage && o.Takes(types) {
+			return &Call{Func: f, Overload: o, Args: args, Kind: result.Kind}
+		}
+	}
+	panic(fmt.Sprintf("%s has no overload from %v to %s", f.Name, types, result))
+}
+
+// TypeArg returns t as an argument of a call. The kernel decodes it with function.WithType.
+func TypeArg(t collate.Type) Expr { return text(t.Encode()) }
 
 // KnownOf returns what is known of the STRING arguments of a function.
 func KnownOf(args []Expr) (known []function.Known) {

@@ -231,7 +231,7 @@ func (p *pruner) onlyValue(e Expr) (valueRange, bool) {
 	}
 	r, ok := p.rangeOf(args[0])
 	if r.bounded = r.bounded && r.lo == r.hi; r.bounded {
-		r.lo.Str = string(collate.OfByte(byte(constAt(e.(*Call), 1).Int)).AppendKey(nil, r.lo.Str))
+		r.lo.Str = string(collate.OfArg(constAt(e.(*Call), 1)).AppendKey(nil, r.lo.Str))
 		r.hi = r.lo
 	}
 	return r, ok

@@ -66,7 +66,7 @@ func (t scaled) to(s *times.Scale) (_ scaled, ok bool) {
 // hasKeys reports whether the numbers of t have the order of its keys in a kind.
 func (t scaled) hasKeys(kind Expr) bool {
 	k, ok := kind.(*Const)
-	return ok && collate.OfByte(byte(k.Value.Int)).Of.IsTime() && t.Whole()
+	return ok && collate.OfArg(k.Value).Of.IsTime() && t.Whole()
 }
 
 // timeOf is scaledOf for an argument of a date function, which may be a constant, too.
@@ -341,7 +341,7 @@ func scaledString(c *Call) string {
 	case function.TimeText, function.Original, function.ISO:
 		return c.Args[0].String()
 	case function.Key, function.Sortable:
-		return c.Args[0].String() + " AS " + collate.OfByte(byte(constAt(c, 1).Int)).Of.String()
+		return c.Args[0].String() + " AS " + collate.OfArg(constAt(c, 1)).Of.String()
 	case function.TimeStart:
 		return "DATE_TRUNC(" + list([]Expr{c.Args[2], c.Args[0]}) + ")"
 	case function.Rescale:

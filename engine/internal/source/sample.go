@@ -80,6 +80,12 @@ func (c *Cache) sample(ctx context.Context, f fileSet, size int) *sample {
 	return &sample{t, s}
 }
 
+// sameKind reports whether a reader's kinds are the same. The order of dates is not up to it.
+func sameKind(a, b collate.Kind) bool {
+	a.Order = b.Order
+	return a == b
+}
+
 // readOptions returns the options that convert only some columns of the files.
 func (s *sampled) readOptions(ctx context.Context, cols []int) sor.Options {
 	o := s.loader.TextOptions(ctx, s.input(), s.loadOptions())
@@ -106,7 +112,7 @@ func (s *sampled) read(ctx context.Context, o sor.Options, emit func(seq, rows i
 		return nil, nil, err
 	}
 	if len(report.Fields) != len(s.fields) || slices.ContainsFunc(cols, func(i int) bool {
-		return report.Fields[i] != s.fields[i] || report.Kind(i) != s.declared[i].Of
+		return report.Fields[i] != s.fields[i] || !sameKind(report.Declaration(i).Kind, s.declared[i].Kind)
 	}) {
 		return nil, nil, errSchemaChanged
 	}

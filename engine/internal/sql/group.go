@@ -98,7 +98,7 @@ func (s *selectBinder) overGroups(e plan.Expr, a *aggregates) (plan.Expr, error)
 	if i := indexOf(a.keys, e); i >= 0 {
 		c := plan.ColumnFor(e, i, a.names[i])
 		if c.Null = plan.IsAlwaysNull(e); len(a.sets) > 1 { // a UNION with NULLs
-			c.Kind = c.Kind.Collation()
+			c.Kind = c.Kind.Computed()
 		}
 		return c, nil
 	}

@@ -35,7 +35,7 @@ func withoutJSON(cols []scopeCol, passed collate.Kinds) []scopeCol {
 	cols = slices.Clone(cols)
 	for i := range cols {
 		if passed.At(i) != collate.JSON {
-			cols[i].t.Kind = cols[i].t.Collation()
+			cols[i].t.Kind = cols[i].t.Computed()
 		}
 	}
 	return cols

@@ -108,5 +108,5 @@ func (b *binder) cell(e ast.Expr, outer *scope, losses *loss.Tally) (plan.Expr, 
 	if err != nil {
 		return nil, b.wrap(start(e), "", err)
 	}
-	return &plan.Const{Value: v, Kind: plan.KindOf(x)}, nil
+	return &plan.Const{Value: v, Kind: plan.TypeOf(x).Computed()}, nil
 }

@@ -80,7 +80,7 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 				hi = st.Max
 			}
 		}
-		if scan && kinds.At(i).Shown() != column.NoKind {
+		if scan && kinds.At(i).Collation().Shown() != column.NoKind {
 			if scale := plan.ScaleOf(t, i); counted && (scale == nil || !scale.Ordered()) {
 				if lo, hi, err = s.minMax(n, i); err != nil {
 					return nil, err
@@ -106,7 +106,7 @@ func kindName(k collate.Kind) any {
 	if k.Shown() == column.NoKind {
 		return nil
 	}
-	return k.Of.String()
+	return k.Type().String()
 }
 
 // minMax returns MIN and MAX of a STRING column, for one whose statistics have another order.

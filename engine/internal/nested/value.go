@@ -1,0 +1,86 @@
+package nested
+
+import (
+	"math"
+	"strconv"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/jsontext"
+)
+
+// Set makes row i of out the value of a part of a JSON text. out has the storage type of t, and its
+// strings may be substrings of part. null and "" are NULL. So is a part of another type, and then
+// Set returns false.
+func Set(out *vector.Vec, i int, part string, t *collate.Type) bool {
+	ok := part != "" && part != "null"
+	absent := !ok
+	switch t.Storage {
+	case column.Bool:
+		out.Bool[i] = part == "true"
+		ok = out.Bool[i] || part == "false"
+	case column.Int:
+		out.Int[i], ok = parseInt(part)
+	case column.Float:
+		out.Float[i], ok = parseFloat(part)
+	default:
+		if out.Str[i] = ""; ok && t.IsNested() {
+			out.Str[i] = part
+		} else if ok {
+			out.Str[i] = jsontext.Text(part)
+		}
+	}
+	if !ok {
+		out.SetNull(i)
+	}
+	return ok || absent
+}
+
+func parseInt(s string) (int64, bool) {
+	if s == "" || s == "null" {
+		return 0, false
+	}
+	if n, err := strconv.ParseInt(s, 10, 64); err == nil {
+		return n, true
+	}
+	if f, ok := parseFloat(s); ok && f == math.Trunc(f) && math.Abs(f) < 1<<53 {
+		return int64(f), true
+	}
+	return 0, false
+}
+
+func parseFloat(s string) (float64, bool) {
+	if s == "" || s == "null" {
+		return 0, false
+	}
+	f, err := strconv.ParseFloat(s, 64)
+	if err != nil {
+		return 0, false
+	}
+	return f, true
+}
+
+// Append appends row i of v, which has the type t, as JSON text.
+func Append(dst []byte, v *vector.Vec, i int, t *collate.Type) []byte {
+	switch {
+	case v.IsNull(i):
+		return append(dst, "null"...)
+	case v.Type == column.Int:
+		return strconv.AppendInt(dst, v.Int[i], 10)
+	case v.Type != column.String:
+		return v.Value(i).Append(dst)
+	case t.IsNested() || t.Of == column.JSON:
+		return appendNested(dst, v.Text(i), t.Kind)
+	}
+	return jsontext.AppendString(dst, v.Text(i))
+}
+
+// appendNested appends s as it is if it is one JSON value, and else as a string. So no text can add
+// members to the value around it.
+func appendNested(dst []byte, s string, k collate.Kind) []byte {
+	if jsontext.IsValue(s) && (k == collate.AnyJSON.Kind || jsontext.BeginsNested(s)) {
+		return append(dst, s...)
+	}
+	return jsontext.AppendString(dst, s)
+}

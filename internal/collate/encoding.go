@@ -1,0 +1,197 @@
+package collate
+
+import (
+	"bytes"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// String returns t as it is written in CREATE TABLE.
+func (t Type) String() string {
+	switch {
+	case t.IsList():
+		return t.Elem().String() + "[]"
+	case t.IsMap():
+		return "MAP(" + t.KeyType().String() + ", " + t.Elem().String() + ")"
+	case t.IsStruct():
+		var parts []string
+		for _, m := range t.Members() {
+			if !plainName().MatchString(m.Name) {
+				m.Name = `"` + strings.ReplaceAll(m.Name, `"`, `""`) + `"`
+			}
+			parts = append(parts, m.Name+" "+m.Type.String())
+		}
+		return "STRUCT(" + strings.Join(parts, ", ") + ")"
+	case t.IsNested():
+		return t.Shape
+	case t.Of == column.Decimal:
+		return fmt.Sprintf("DECIMAL(%d, %d)", t.Precision, t.Scale)
+	case t.Of != column.NoKind && t.Of != column.JSON:
+		return t.Of.String()
+	}
+	return t.Storage.String()
+}
+
+var plainName = match.Regexp(`^[\pL_][\pL\pN_]*$`)
+
+// Encode returns all that t knows as text, for plans, manifests, messages and the metadata of
+// files. It is the name of the type, followed by # and a number if that leaves something out.
+func (t Type) Encode() string {
+	if t.IsNested() {
+		return t.Shape
+	}
+	if n := int(t.Order) | flag(t.Local)<<8 | flag(t.Of == column.JSON)<<9 | int(t.Point)<<16; n != 0 {
+		return t.String() + "#" + strconv.Itoa(n)
+	}
+	return t.String()
+}
+
+func flag(b bool) int {
+	if b {
+		return 1
+	}
+	return 0
+}
+
+// DecodeType is the inverse of Encode. It checks s, which may come from a file.
+func DecodeType(s string) (Type, error) {
+	t := partType(s)
+	if !t.valid(MaxDepth) || t.Encode() != s {
+		return Type{Storage: column.String}, fmt.Errorf("%.100q is not a type that this version knows", s)
+	}
+	return t, nil
+}
+
+// valid reports whether t is what the functions of this package make of its parts.
+func (t Type) valid(depth int) bool {
+	switch {
+	case t.IsList():
+		return depth > 0 && t.Elem().valid(depth-1) && ListOf(t.Elem()) == t
+	case t.IsMap():
+		return depth > 0 && len(t.parts()) == 2 && t.KeyType().valid(depth-1) && t.Elem().valid(depth-1) && MapOf(t.KeyType(), t.Elem()) == t
+	case t.IsStruct():
+		members := t.Members()
+		for _, m := range members {
+			if depth == 0 || !m.Type.valid(depth-1) {
+				return false
+			}
+		}
+		return StructOf(members...) == t
+	}
+	return t.Scale <= t.Precision
+}
+
+// partType decodes a type without looking into its shape. What it does not know is STRING.
+func partType(s string) Type {
+	if t := shaped(s); t.IsList() || t.IsStruct() || t.IsMap() || t == AnyJSON || t == Unknown {
+		return t
+	}
+	name, details, _ := strings.Cut(s, "#")
+	n, _ := strconv.Atoi(details)
+	t := Type{column.String, Kind{Order: times.Order(n), Local: n>>8&1 != 0, Point: byte(n >> 16)}}
+	if n>>9&1 != 0 {
+		t.Of = column.JSON
+	}
+	for storage := column.Bool; storage < column.String; storage++ {
+		if name == storage.String() {
+			return Type{Storage: storage}
+		}
+	}
+	if strings.HasPrefix(name, "DECIMAL(") {
+		t = Decimal(0, 0)
+		_, _ = fmt.Sscanf(name, "DECIMAL(%d, %d)", &t.Precision, &t.Scale) // DecodeType notices an error
+	}
+	for of := column.Date; of < column.Decimal; of++ {
+		if name == of.String() {
+			t.Of = of
+		}
+	}
+	return t
+}
+
+// Byte returns what the releases know of k that have only this byte for a kind.
+func (k Kind) Byte() byte {
+	switch {
+	case k.IsNested():
+		return byte(column.JSON)
+	case k.Of > column.JSON:
+		return 0
+	}
+	return byte(k.Of) | byte(k.Order&7)<<3
+}
+
+// FitsByte reports whether Byte has all of k.
+func (k Kind) FitsByte() bool { return OfByte(k.Byte()) == k }
+
+// OfByte is the inverse of Byte. A kind of a later version is text.
+func OfByte(b byte) Kind {
+	if column.TextKind(b&7) > column.JSON {
+		return Kind{}
+	}
+	return Kind{Of: column.TextKind(b & 7), Order: times.Order(b >> 3 & 7)}
+}
+
+// Bytes returns the Byte of each kind, for messages. If some kinds do not fit, a separator and the
+// encodings of these follow, a line for each column. They are written in half bytes that OfByte
+// reads as text, so older releases need not know.
+func (ks Kinds) Bytes() (b []byte) {
+	var lines []byte
+	for _, k := range ks {
+		if b = append(b, k.Byte()); !k.FitsByte() {
+			lines = append(lines, k.Type().Encode()...)
+		}
+		lines = append(lines, '\n')
+	}
+	if len(lines) > len(ks) {
+		b = append(b, separator)
+		for _, c := range lines {
+			b = append(b, c>>4<<3|7, c&15<<3|7)
+		}
+	}
+	return b
+}
+
+const separator = 0xff
+
+// OfBytes is the inverse of Bytes.
+func OfBytes(b []byte) (ks Kinds) {
+	b, halves, _ := bytes.Cut(b, []byte{separator})
+	lines := make([]byte, len(halves)/2)
+	for i := range lines {
+		lines[i] = halves[2*i]>>3<<4 | halves[2*i+1]>>3&15
+	}
+	for i := range b {
+		var line []byte
+		line, lines, _ = bytes.Cut(lines, []byte{'\n'})
+		if ks.Set(i, OfByte(b[i])); len(line) == 0 {
+			continue
+		}
+		if t, err := DecodeType(string(line)); err == nil {
+			ks.Set(i, t.Kind)
+		}
+	}
+	return ks
+}
+
+// Arg returns k as a constant argument of a function in a plan: its Byte as an INT if that has all
+// of it, because older nodes know only that, and else its encoding as a STRING.
+func (k Kind) Arg() column.Value {
+	if k.FitsByte() {
+		return column.IntValue(int64(k.Byte()))
+	}
+	return column.StringValue(k.Type().Encode())
+}
+
+// OfArg is the inverse of Arg.
+func OfArg(v column.Value) Kind {
+	if v.Type != column.String {
+		return OfByte(byte(v.Int))
+	}
+	t, _ := DecodeType(strings.Clone(v.Str))
+	return t.Kind
+}
