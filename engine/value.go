@@ -82,7 +82,7 @@ func NullValue(t Type) Value { return Value{Type: t} }
 // Kind says what the strings of a STRING column stand for, and so how they are compared.
 type Kind = column.TextKind
 
-// The kinds. See docs/times.md.
+// The kinds. See docs/types.md.
 const (
 	NoKind     = column.NoKind // plain strings, and all other types
 	Date       = column.Date
