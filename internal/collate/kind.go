@@ -3,9 +3,7 @@ package collate
 import (
 	"cmp"
 	"database/sql/driver"
-	"encoding/binary"
 	"reflect"
-	"strings"
 	"time"
 
 	"github.com/eau2db/eau2/column"
@@ -122,28 +120,6 @@ func (k Kind) AppendKey(dst []byte, s string) []byte {
 		return append(dst, s...)
 	}
 	return times.AppendKey(dst, s, k.Order)
-}
-
-// appendNumberKey appends the sign of a whole number, the count of its digits, and the digits.
-// Other texts come after all numbers.
-func appendNumberKey(dst []byte, s string) []byte {
-	digits, negative := strings.CutPrefix(strings.Trim(s, " \t"), "-")
-	if !negative {
-		digits = strings.TrimPrefix(digits, "+")
-	}
-	if digits == "" || strings.ContainsFunc(digits, func(r rune) bool { return r < '0' || r > '9' }) {
-		return append(append(dst, 't'), s...)
-	}
-	digits = strings.TrimLeft(digits, "0")
-	at := len(dst)
-	dst = append(binary.BigEndian.AppendUint32(append(dst, 'p'), uint32(len(digits))), digits...)
-	if negative && digits != "" {
-		dst[at] = 'n'
-		for i := at + 1; i < len(dst); i++ {
-			dst[i] = ^dst[i]
-		}
-	}
-	return dst
 }
 
 // Kinds has the kind of each column. It may be shorter, if the others are plain.
