@@ -23,10 +23,12 @@ type Kind struct {
 	Shape string // of nested values: see shape.go
 }
 
-// The kinds of ISO times, and of nested JSON.
+// The kinds of ISO times, of intervals, and of nested JSON.
 var (
 	Date      = Kind{Of: column.Date}
 	Timestamp = Kind{Of: column.Timestamp}
+	TimeOfDay = Kind{Of: column.Time}
+	Interval  = Kind{Of: column.Interval}
 	JSON      = Kind{Of: column.JSON}
 )
 
@@ -93,6 +95,8 @@ func (k Kind) With(o Kind) Kind {
 		return Merge(k.Type(), o.Type()).Kind
 	case k.Of.IsTime() && o.Of.IsTime():
 		return Kind{Of: max(k.Of, o.Of), Order: k.Beside(o).Order | o.Beside(k).Order, Local: k.Local && o.Local}
+	case min(k.Of, o.Of) == column.Time && max(k.Of, o.Of) == column.Interval:
+		return Interval
 	case k.Of.IsNumber() && o.Of.IsNumber():
 		return Kind{Of: max(k.Of, o.Of), Point: cmp.Or(k.Point, o.Point)}
 	}
@@ -116,6 +120,10 @@ func (k Kind) AppendKey(dst []byte, s string) []byte {
 	switch {
 	case k.Of.IsNumber():
 		return appendNumberKey(dst, s)
+	case k.Of == column.Time:
+		return appendTimeOfDayKey(dst, s)
+	case k.Of == column.Interval:
+		return appendIntervalKey(dst, s)
 	case k.Of > column.JSON:
 		return append(dst, s...)
 	}
