@@ -13,20 +13,10 @@ import (
 // typeOfArrow returns the type of a column in eau2: the same as for the column of a Parquet file
 // that is made of it.
 func typeOfArrow(t arrow.DataType) column.Type {
-	switch t := t.(type) {
-	case *arrow.DictionaryType:
-		return typeOfArrow(t.ValueType)
-	case *arrow.RunEndEncodedType:
-		return typeOfArrow(t.Encoded())
-	case arrow.ExtensionType:
-		return typeOfArrow(t.StorageType())
-	case *arrow.BooleanType:
+	switch t = valuesOf(t); {
+	case t.ID() == arrow.BOOL:
 		return column.Bool
-	case *arrow.DurationType:
-		return column.Int
-	}
-	switch {
-	case arrow.IsInteger(t.ID()):
+	case arrow.IsInteger(t.ID()), t.ID() == arrow.DURATION:
 		return column.Int
 	case arrow.IsFloating(t.ID()), arrow.IsDecimal(t.ID()):
 		return column.Float
@@ -108,17 +98,7 @@ func appendArrow(b *column.Builder, f arrow.Field, a arrow.Array, lo, hi int) {
 }
 
 // hasUints reports whether a column has unsigned 64-bit integers.
-func hasUints(t arrow.DataType) bool {
-	switch t := t.(type) {
-	case *arrow.DictionaryType:
-		return hasUints(t.ValueType)
-	case *arrow.RunEndEncodedType:
-		return hasUints(t.Encoded())
-	case arrow.ExtensionType:
-		return hasUints(t.StorageType())
-	}
-	return t.ID() == arrow.UINT64
-}
+func hasUints(t arrow.DataType) bool { return valuesOf(t).ID() == arrow.UINT64 }
 
 // overflowsInt reports whether a has a number that overflows an INT.
 func overflowsInt(a arrow.Array) bool {

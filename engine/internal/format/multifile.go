@@ -190,12 +190,23 @@ func (t *multiFile) read(ctx context.Context, r Reader, chunk, col int, b *colum
 }
 
 func (t *multiFile) Kinds() collate.Kinds {
-	kinds := slices.Clone(t.constantKinds)
+	kinds, seen := slices.Clone(t.constantKinds), make([]bool, len(t.fields))
 	for file, r := range t.readers {
-		own := r.Kinds()
-		for col := 0; own != nil && col < len(t.fields); col++ {
-			if from, _ := t.locate(file, col); from >= 0 {
+		own, fields := r.Kinds(), r.Fields()
+		for col, f := range t.fields {
+			switch from, _ := t.locate(file, col); {
+			case from < 0:
+			case f.Type == column.String && fields[from].Type == column.String:
 				kinds.Set(col, kinds.At(col).With(own.At(from)))
+			case f.Type == column.Float && fields[from].Type != column.String:
+				typ := collate.NewType(fields[from].Type, own.At(from))
+				if seen[col] {
+					typ = typ.With(collate.NewType(column.Float, kinds.At(col)))
+				} else if typ.Storage == column.Int {
+					typ = collate.Decimal(19, 0) // until a FLOAT comes
+				}
+				kinds.Set(col, typ.Kind)
+				seen[col] = true
 			}
 		}
 	}

@@ -113,21 +113,6 @@ func timeArray[T int32 | int64](t *TypedTimes, i int, name string, texts *array.
 	return array.MakeFromData(array.NewData(typ, len(values), buffers, nil, nulls, 0))
 }
 
-// KindOfArrow returns the kind of the strings for values of a type of Arrow.
-func KindOfArrow(t arrow.DataType) collate.Kind {
-	switch t := t.(type) {
-	case *arrow.Date32Type, *arrow.Date64Type:
-		return collate.Date
-	case *arrow.TimestampType:
-		return collate.Timestamp
-	case *arrow.DictionaryType:
-		return KindOfArrow(t.ValueType)
-	case *arrow.RunEndEncodedType:
-		return KindOfArrow(t.Encoded())
-	}
-	return collate.Kind{}
-}
-
 // TextOfArrow returns a value that is not NULL as the text that it has when it is read from a file.
 func TextOfArrow(a arrow.Array, i int) string {
 	return string(stringAppender(arrow.Field{}, a)(nil, i))

@@ -101,13 +101,13 @@ func (s *state) snapshot(root string) (*Snapshot, error) {
 		out.files = append(out.files, file)
 	}
 	for col, f := range fields {
-		typ, kind := typeOf(f.Type)
-		out.Schema.Fields = append(out.Schema.Fields, column.Field{Name: f.Name, Type: typ})
-		out.Schema.Kinds.Set(col, collate.Kind{Of: kind})
+		typ := typeOf(f.Type, collate.MaxDepth)
+		out.Schema.Fields = append(out.Schema.Fields, column.Field{Name: f.Name, Type: typ.Storage})
+		out.Schema.Kinds.Set(col, typ.Kind)
 		at := slices.IndexFunc(s.metadata.PartitionColumns, func(name string) bool { return strings.EqualFold(name, f.Name) })
 		for i := 0; at >= 0 && i < len(keys); i++ {
 			text := s.files[keys[i]].partitionValue(f.Name)
-			v, err := parseValue(text, typ, kind)
+			v, err := parseValue(text, typ.Storage, typ.Of)
 			if err != nil {
 				return nil, fmt.Errorf("%q is no value of the partition column %s, which is %v", text, f.Name, f.Type)
 			}
@@ -149,22 +149,44 @@ func checkTypes(tree any) error {
 	return nil
 }
 
-// typeOf returns what package parquet makes of a type of Delta.
-func typeOf(delta any) (column.Type, column.TextKind) {
-	name, _ := delta.(string)
-	switch name, _, _ = strings.Cut(name, "("); name {
-	case "long", "integer", "short", "byte":
-		return column.Int, column.NoKind
-	case "float", "double", "decimal":
-		return column.Float, column.NoKind
-	case "boolean":
-		return column.Bool, column.NoKind
-	case "date":
-		return column.String, column.Date
-	case "timestamp", "timestamp_ntz":
-		return column.String, column.Timestamp
+// typeOf returns what package parquet makes of a type of Delta. What lies deeper than depth is JSON.
+func typeOf(delta any, depth int) collate.Type {
+	switch t, _ := delta.(map[string]any); {
+	case t == nil:
+	case depth == 0:
+		return collate.AnyJSON
+	case t["type"] == "array":
+		return collate.ListOf(typeOf(t["elementType"], depth-1))
+	case t["type"] == "map":
+		return collate.MapOf(typeOf(t["keyType"], depth-1), typeOf(t["valueType"], depth-1))
+	case t["type"] == "struct":
+		var members []collate.Member
+		fields, _ := t["fields"].([]any)
+		for _, f := range fields {
+			f, _ := f.(map[string]any)
+			members = append(members, collate.Member{Name: fmt.Sprint(f["name"]), Type: typeOf(f["type"], depth-1)})
+		}
+		return collate.StructOf(members...)
 	}
-	return column.String, column.NoKind
+	name, _ := delta.(string)
+	name, digits, _ := strings.Cut(name, "(")
+	switch name {
+	case "long", "integer", "short", "byte":
+		return collate.Type{Storage: column.Int}
+	case "float", "double", "decimal":
+		var p, s uint8
+		if _, err := fmt.Sscanf(digits, "%d,%d)", &p, &s); err == nil && s <= p {
+			return collate.Decimal(int(p), int(s))
+		}
+		return collate.Type{Storage: column.Float}
+	case "boolean":
+		return collate.Type{Storage: column.Bool}
+	case "date":
+		return collate.Date.Type()
+	case "timestamp", "timestamp_ntz":
+		return collate.Timestamp.Type()
+	}
+	return collate.Type{Storage: column.String}
 }
 
 // partitionValue returns the partition value of a column, whose name is matched case-insensitively.

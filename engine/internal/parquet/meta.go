@@ -39,6 +39,8 @@ const (
 	timeOfDay logical = 7
 	timestamp logical = 8
 	integer   logical = 10
+	nullType  logical = 11
+	jsonType  logical = 12
 	uuid      logical = 14
 	float16   logical = 15
 	interval  logical = 100 // it has no number
@@ -59,6 +61,7 @@ type element struct {
 	repetition int
 	children   int
 	logical    logical
+	precision  int // of decimal
 	scale      int // of decimal
 	unit       int // of times: the number of digits of fractional seconds
 	unsigned   bool
@@ -85,6 +88,8 @@ func (t *thrift) element() (e element) {
 			converted = t.small()
 		case 7:
 			scale = t.small()
+		case 8:
+			e.precision = t.small()
 		case 10:
 			t.logical(&e)
 		default:
@@ -130,6 +135,8 @@ func (t *thrift) logical(e *element) {
 			switch {
 			case e.logical == decimal && id == 1:
 				e.scale = t.small()
+			case e.logical == decimal && id == 2:
+				e.precision = t.small()
 			case (e.logical == timeOfDay || e.logical == timestamp) && id == 2:
 				t.fields(func(id int, kind byte) bool {
 					e.unit = 3 * id
@@ -168,6 +175,8 @@ func (e *element) convert(converted, scale int) {
 		e.logical, e.unit = timestamp, 6
 	case 11, 12, 13, 14:
 		e.logical, e.unsigned = integer, true
+	case 19:
+		e.logical = jsonType
 	case 21:
 		e.logical = interval
 	}

@@ -235,12 +235,6 @@ func (a assembler) value(b []byte, n *node) []byte {
 	return a.object(b, n)
 }
 
-// wraps reports whether the elements of a list are not n, which repeats, but the only field in it.
-// These are the backward-compatibility rules in LogicalTypes.md of the format.
-func (n *node) wraps(list *node) bool {
-	return len(n.children) == 1 && n.children[0].repetition != repeated && n.name != "array" && n.name != list.name+"_tuple"
-}
-
 // list appends a list. items is what repeats, and each is the part of it that makes an element.
 func (a assembler) list(b []byte, items, each *node) []byte {
 	return a.repeat(b, items, "[]", func(b []byte) []byte {

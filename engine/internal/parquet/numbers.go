@@ -2,23 +2,8 @@ package parquet
 
 import (
 	"github.com/eau2db/eau2/internal/calendar"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/times"
 )
-
-// Kinds returns the kinds that the schema gives to the columns.
-func (f *File) Kinds() (kinds collate.Kinds) {
-	for i, n := range f.columns {
-		switch {
-		case !n.flat():
-		case n.logical == date:
-			kinds.Set(i, collate.Date)
-		case n.logical == timestamp, n.kind == int96s:
-			kinds.Set(i, collate.Timestamp)
-		}
-	}
-	return kinds
-}
 
 // notes returns the Notes of dates or timestamps between two bounds, and nil for other columns.
 func (n *node) notes(least, greatest string, rows int) *times.Notes {

@@ -1,0 +1,75 @@
+package format
+
+import (
+	"github.com/apache/arrow-go/v18/arrow"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// KindOfArrow returns the kind of a column of Arrow.
+func KindOfArrow(t arrow.DataType) collate.Kind {
+	if e, ok := t.(arrow.ExtensionType); ok && e.ExtensionName() == "arrow.json" {
+		return collate.AnyJSON.Kind
+	}
+	if t = valuesOf(t); t.ID() == arrow.NULL || arrow.IsUnion(t.ID()) {
+		return collate.Kind{}
+	}
+	return shapeOfArrow(t, collate.MaxDepth).Kind
+}
+
+// valuesOf returns t without the encodings and extensions around it.
+func valuesOf(t arrow.DataType) arrow.DataType {
+	switch t := t.(type) {
+	case *arrow.DictionaryType:
+		return valuesOf(t.ValueType)
+	case *arrow.RunEndEncodedType:
+		return valuesOf(t.Encoded())
+	case arrow.ExtensionType:
+		return valuesOf(t.StorageType())
+	}
+	return t
+}
+
+// leafOfArrow returns the logical type of the values of a flat column, or of a leaf.
+func leafOfArrow(t arrow.DataType) collate.Type {
+	var k collate.Kind
+	switch t := t.(type) {
+	case *arrow.Date32Type, *arrow.Date64Type:
+		k = collate.Date
+	case *arrow.TimestampType:
+		k = collate.Timestamp
+	case *arrow.Time32Type, *arrow.Time64Type:
+		k.Of = column.Time
+	case *arrow.MonthIntervalType, *arrow.DayTimeIntervalType, *arrow.MonthDayNanoIntervalType:
+		k.Of = column.Interval
+	case arrow.DecimalType:
+		if p, s := int(t.GetPrecision()), int(t.GetScale()); s >= 0 && s <= p && p > 0 && p <= 76 {
+			k = collate.Decimal(p, s).Kind
+		}
+	}
+	return collate.NewType(typeOfArrow(t), k)
+}
+
+// shapeOfArrow returns the type of a part of a nested value. What lies deeper than depth is JSON.
+func shapeOfArrow(t arrow.DataType, depth int) collate.Type {
+	t = valuesOf(t)
+	if _, nested := t.(arrow.NestedType); nested && depth == 0 || arrow.IsUnion(t.ID()) {
+		return collate.AnyJSON
+	}
+	switch t := t.(type) {
+	case *arrow.NullType:
+		return collate.Unknown
+	case *arrow.MapType:
+		return collate.MapOf(shapeOfArrow(t.KeyType(), depth-1), shapeOfArrow(t.ItemType(), depth-1))
+	case arrow.ListLikeType:
+		return collate.ListOf(shapeOfArrow(t.Elem(), depth-1))
+	case *arrow.StructType:
+		var members []collate.Member
+		for _, f := range t.Fields() {
+			members = append(members, collate.Member{Name: f.Name, Type: shapeOfArrow(f.Type, depth-1)})
+		}
+		return collate.StructOf(members...)
+	}
+	return leafOfArrow(t)
+}

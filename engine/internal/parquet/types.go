@@ -1,0 +1,105 @@
+package parquet
+
+import (
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// Kinds returns the kinds that the schema gives to the columns.
+func (f *File) Kinds() (kinds collate.Kinds) {
+	for i, n := range f.columns {
+		if n.flat() {
+			kinds.Set(i, n.leafType().Kind)
+		} else {
+			kinds.Set(i, n.part().shape(collate.MaxDepth).Kind)
+		}
+	}
+	return kinds
+}
+
+// leafType returns the logical type of the values of a flat column, or of a leaf.
+func (n *node) leafType() collate.Type {
+	var k collate.Kind
+	switch {
+	case n.logical == date:
+		k = collate.Date
+	case n.logical == timestamp, n.kind == int96s:
+		k = collate.Timestamp
+	case n.logical == timeOfDay:
+		k.Of = column.Time
+	case n.logical == interval:
+		k.Of = column.Interval
+	case n.logical == jsonType:
+		k = collate.AnyJSON.Kind
+	case n.logical == decimal && n.scale <= n.precision && n.precision > 0 && n.precision <= 76:
+		k = collate.Decimal(n.precision, n.scale).Kind
+	}
+	return collate.NewType(n.scalar(), k)
+}
+
+// A part is a nested value or a piece of one, without the groups that only wrap others: a list or
+// map if it has items, a struct if it has members, and else a leaf.
+type part struct {
+	*node
+	present int // the definition level from which it is not NULL
+
+	items     *node // what repeats
+	key, elem *part // key is nil for a list
+	members   []*part
+}
+
+// part returns what n is in its parent.
+func (n *node) part() *part {
+	if n.repetition == repeated {
+		return &part{node: n, present: n.def - 1, items: n, elem: n.value()}
+	}
+	return n.value()
+}
+
+// value returns what a value of n is. If n is repeated, this is one of its elements.
+func (n *node) value() *part {
+	p := &part{node: n, present: n.def}
+	if (n.logical == listType || n.logical == mapType) && len(n.children) == 1 && n.children[0].repetition == repeated {
+		switch items := n.children[0]; {
+		case n.logical == mapType && len(items.children) == 2:
+			p.items, p.key, p.elem = items, items.children[0].part(), items.children[1].part()
+		case n.logical == mapType && len(items.children) == 1 || n.logical == listType && items.wraps(n):
+			p.items, p.elem = items, items.children[0].part()
+		case n.logical == listType:
+			p.items, p.elem = items, items.value()
+		}
+	}
+	for i := 0; p.items == nil && i < len(n.children); i++ {
+		p.members = append(p.members, n.children[i].part())
+	}
+	return p
+}
+
+// wraps reports whether the elements of a list are not n, which repeats, but the only field in it.
+// These are the backward-compatibility rules in LogicalTypes.md of the format.
+func (n *node) wraps(list *node) bool {
+	return len(n.children) == 1 && n.children[0].repetition != repeated && n.name != "array" && n.name != list.name+"_tuple"
+}
+
+// shape returns the type of p within a nested value. What lies deeper than depth is JSON.
+func (p *part) shape(depth int) collate.Type {
+	switch leaf := p.items == nil && p.members == nil; {
+	case leaf && p.logical == nullType:
+		return collate.Unknown
+	case leaf && p.logical == jsonType: // it is in quotes there
+		return collate.Type{Storage: p.scalar()}
+	case leaf:
+		return p.leafType()
+	case depth == 0:
+		return collate.AnyJSON
+	case p.key != nil:
+		return collate.MapOf(p.key.shape(depth-1), p.elem.shape(depth-1))
+	case p.items != nil:
+		return collate.ListOf(p.elem.shape(depth - 1))
+	}
+	members := make([]collate.Member, len(p.members))
+	for i, m := range p.members {
+		members[i] = collate.Member{Name: m.name, Type: m.shape(depth - 1)}
+	}
+	return collate.StructOf(members...)
+}
