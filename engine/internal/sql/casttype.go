@@ -43,7 +43,7 @@ var castTypes = map[string]castType{
 	"DECIMAL": {t: floatType, decimal: true}, "NUMERIC": {t: floatType, decimal: true}, "DEC": {t: floatType, decimal: true},
 	"CHAR": {t: stringType}, "CHARACTER": {t: stringType}, "NCHAR": {t: stringType}, "NVARCHAR": {t: stringType},
 	"DIGITS": {t: kindType(column.Digits)}, "LONG_DIGITS": {t: kindType(column.LongDigits)},
-	"JSON": {t: stringType}, "JSONB": {t: stringType}, "UUID": {t: stringType},
+	"JSON": {t: collate.AnyJSON}, "JSONB": {t: collate.AnyJSON}, "UUID": {t: stringType}, "INTERVAL": {t: kindType(column.Interval)},
 	"DATE": {t: kindType(column.Date), date: "DATE"}, "TIME": {t: stringType, date: "TIME"}, "DATETIME": {t: kindType(column.Timestamp), date: "DATETIME"},
 	"TIMESTAMP": {t: kindType(column.Timestamp), date: "TIMESTAMP"}, "TIMESTAMPTZ": {t: kindType(column.Timestamp), date: "TIMESTAMP"},
 }
@@ -51,10 +51,9 @@ var castTypes = map[string]castType{
 // typeWords has the second words of types, which make no difference.
 var typeWords = map[string]string{"SIGNED": "INTEGER", "UNSIGNED": "INTEGER", "CHARACTER": "VARYING", "CHAR": "VARYING", "DOUBLE": "PRECISION"}
 
-// parseCastType reads the type of CAST(x AS type), x::type or a column, which starts at token lo.
-// It returns the type and the token after it. It knows the types of eau2 and those of other
-// databases.
-func (s *source) parseCastType(lo int) (c castType, next int, err error) {
+// parseScalarType is parseCastType for a type without parts. It knows the types of eau2 and those of
+// other databases.
+func (s *source) parseScalarType(lo int) (c castType, next int, err error) {
 	if s.kind(lo) != word {
 		return c, lo, s.errorf(lo, typesHint, "a type is missing")
 	}

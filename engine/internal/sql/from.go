@@ -47,7 +47,7 @@ func (b *binder) table(e *ast.Source, outer *scope) (*rel, error) {
 	case *ast.Call:
 		name := aliasOf(e, strings.ToLower(of.Name))
 		if of.Name == "UNNEST" {
-			return b.unnest(of.Args[0].(*ast.Row), name, outer)
+			return b.unnest(of, name, outer)
 		}
 		return b.series(of, name, outer)
 	}

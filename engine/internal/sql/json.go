@@ -12,17 +12,17 @@ import (
 )
 
 // jsonPart binds x -> path and x ->> path. The path is a string, or an index of an array.
-func (b *binder) jsonPart(x plan.Expr, written *ast.Literal) (plan.Expr, error) {
-	path, err := b.literal(written)
+func (b *binder) jsonPart(x plan.Expr, e *ast.Binary, sc *scope) (plan.Expr, error) {
+	path, err := b.expr(e.Right, sc)
 	if err != nil {
 		return nil, err
 	}
-	op, sign := written.Lo-1, ""
-	if b.isOp(op, "-") {
-		op, sign = op-1, "-"
+	op, sign := opAfter(e.Left), ""
+	if b.isOp(op+1, "-") {
+		sign = "-"
 	}
-	if path.Value.Valid && path.Value.Type == column.Int {
-		path = &plan.Const{Value: column.StringValue("$[" + sign + path.Value.String() + "]")}
+	if c, ok := path.(*plan.Const); ok && c.Value.Valid && c.Type() == column.Int {
+		path = &plan.Const{Value: column.StringValue("$[" + sign + c.Value.String() + "]")}
 	}
 	name := "JSON_EXTRACT"
 	if b.isOp(op, "->>") {

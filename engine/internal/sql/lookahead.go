@@ -59,7 +59,7 @@ func (s *source) isSetOperator(i int) bool {
 
 // afterFrom reports whether a FROM clause has begun between the last SELECT and token i.
 func (s *source) afterFrom(i int) bool {
-	for i--; i >= 0 && s.kind(i) != open && !s.is(i, "select"); i = min(i, s.mate(i)) - 1 {
+	for i--; i >= 0 && !s.kind(i).opens() && !s.is(i, "select"); i = min(i, s.mate(i)) - 1 {
 		if s.is(i, "from") && !s.is(i-1, "distinct") {
 			return true
 		}
@@ -75,7 +75,7 @@ func (s *source) startsOperand(i int) bool {
 	case op:
 		return s.isSign(i)
 	}
-	return !slices.Contains([]kind{closed, comma, dot, semi, eof}, s.kind(i))
+	return !slices.Contains([]kind{closed, comma, colon, assign, dot, semi, eof}, s.kind(i))
 }
 
 // startsLimit reports whether token i is the LIMIT, OFFSET or FETCH FIRST at the end of a query.
@@ -123,22 +123,6 @@ func hasUnit(s string) bool {
 	return strings.ContainsFunc(s, func(r rune) bool { return r|0x20 >= 'a' && r|0x20 <= 'z' })
 }
 
-// startsList reports whether a list such as [1, 2] may start at token i. There are no lists as
-// values, but IN [1, 2], = ANY (ARRAY[1, 2]) and FROM UNNEST([1, 2]) have the same meaning as
-// something else.
-func (s *source) startsList(i int) bool {
-	if s.is(i-1, "array") {
-		i--
-	}
-	return s.is(i-1, "in") || s.kind(i-1) == open && s.is(i-2, "unnest", "any", "some", "all")
-}
-
-// isList reports whether token i is the [ or ] of a list.
-func (s *source) isList(i int) bool {
-	k := s.kind(i)
-	return k == open && s.raw(i) == "[" || k == closed && s.raw(i) == "]"
-}
-
 // selectsSeries reports whether the statement is SELECT UNNEST([1, 2]) or SELECT GENERATE_SERIES(1,
 // 9) without FROM, which returns the rows of SELECT * FROM the call.
 func (p *parser) selectsSeries() bool {
@@ -151,7 +135,7 @@ func (p *parser) selectsSeries() bool {
 
 // skip returns the token after token i, or after the parentheses that open there.
 func (s *source) skip(i int) int {
-	if s.kind(i) == open {
+	if s.kind(i).opens() {
 		return s.mate(i) + 1
 	}
 	return i + 1

@@ -20,7 +20,7 @@ func (b *binder) binary(e *ast.Binary, sc *scope) (plan.Expr, error) {
 		if zone {
 			return b.atZone(x, e.Right, sc)
 		}
-		return b.jsonPart(x, e.Right.(*ast.Literal))
+		return b.jsonPart(x, e, sc)
 	}
 	if iv, ok := e.Right.(*ast.Interval); ok && (name == "+" || name == "-") {
 		return b.shiftDate(shifts[name], e.Left, iv, opAfter(e.Left), sc)
@@ -82,7 +82,7 @@ func (s *source) meansOr(i int) bool {
 			return true
 		case s.kind(i) == closed:
 			i = s.mate(i)
-		case s.kind(i) == open, s.kind(i) == comma, s.is(i, "select", "where", "and", "or"):
+		case s.kind(i).opens(), s.kind(i) == comma, s.is(i, "select", "where", "and", "or"):
 			return false
 		}
 	}

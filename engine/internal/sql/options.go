@@ -24,7 +24,7 @@ func (p *parser) options(usage string, set func(option) error) error {
 		}
 		seen[o.name] = true
 		p.i++
-		assigned := p.i < p.end && p.isOp(p.i, "=")
+		assigned := p.i < p.end && (p.isOp(p.i, "=") || p.kind(p.i) == assign)
 		if assigned {
 			p.i++
 		}

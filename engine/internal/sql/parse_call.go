@@ -10,10 +10,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
 
-// call reads a call of a function, with all that may follow it.
-func (p *queryParser) call() *ast.Call {
+// call reads a call of a function, with all that may follow it. first is the x of x.f().
+func (p *queryParser) call(first ...ast.Expr) *ast.Call {
 	lo := p.i
-	c := &ast.Call{Name: p.upper()}
+	c := &ast.Call{Name: p.upper(), Args: first}
 	if c.Name == "COLUMNS" && p.columns == nil {
 		p.columns = c
 	}
@@ -62,7 +62,7 @@ func (p *queryParser) call() *ast.Call {
 }
 
 // plainCalls look like calls of functions, but the binder reads only their arguments.
-var plainCalls = []string{"COLUMNS", "CUBE", "GENERATE_SERIES", "RANGE", "ROLLUP", "SETS"}
+var plainCalls = []string{"COLUMNS", "CUBE", "GENERATE_SERIES", "RANGE", "ROLLUP", "SETS", "UNNEST"}
 
 func (p *queryParser) nulls(c *ast.Call) {
 	if !p.peekWord("ignore", "respect") || !p.is(p.i+1, "nulls") {
@@ -101,11 +101,7 @@ func (p *queryParser) arguments(c *ast.Call) {
 	}
 	part := c.Name == "SUBSTRING" || c.Name == "SUBSTR" || c.Name == "MID"
 	for {
-		if p.startsStar(p.i) {
-			c.Args = append(c.Args, p.star())
-		} else {
-			p.appendExpr(&c.Args)
-		}
+		p.argument(c)
 		switch {
 		case p.acceptKind(comma), (part || c.Name == "EXTRACT") && p.acceptWords("from"):
 		case c.Name == "TRIM" && p.acceptWords("from"):

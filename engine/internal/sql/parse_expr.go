@@ -118,20 +118,20 @@ func (p *queryParser) sign() {
 
 // inList reads the right side of IN.
 func (p *queryParser) inList() ast.Expr {
-	if p.isList(p.i + 1) {
-		p.acceptWords("array")
-	}
 	switch lo := p.i; {
 	case p.kind(lo) == param:
 		x := p.literal()
 		return &ast.Row{Span: x.Span, Items: []ast.Expr{x}}
 	case p.isQuery(lo, false):
 		return p.subquery()
-	case p.mate(lo)-lo > longList && p.constants(lo):
+	case p.mate(lo)-lo > longList && p.kind(p.mate(lo)+1) != bracket && p.constants(lo):
 		p.i = p.mate(lo) + 1
 		return &ast.Constants{Span: p.span(lo)}
+	case p.kind(lo) == open:
+		return p.row()
 	}
-	return p.row()
+	x := p.operand()
+	return elements(&ast.Elements{Span: x.Place(), X: x})
 }
 
 // maxOperands is the largest number of operands in a query. Long lists of constants count once.
@@ -150,13 +150,17 @@ func (p *queryParser) operand() ast.Expr {
 			p.castType()
 			x = &ast.Cast{Span: p.span(lo), X: x, Type: at + 1}
 		case p.isOp(at, "->"), p.isOp(at, "->>"):
-			if p.i++; p.isOp(p.i, "-") {
+			if p.i++; p.isOp(p.i, "-") && p.kind(p.i+1) == number {
 				p.i++
 			}
-			if k := p.kind(p.i); !p.isString(p.i) && k != number && k != param {
+			if !p.startsOperand(p.i) || p.kind(p.i) == op {
 				p.fail(p.i, "write json -> 'name', json -> 0 or json -> '$.list[0].name'", "expected a path after %s", p.raw(at))
 			}
-			x = &ast.Binary{Op: p.raw(at), Left: x, Right: p.literal(), Span: p.span(lo)}
+			x = &ast.Binary{Op: p.raw(at), Left: x, Right: p.path(), Span: p.span(lo)}
+		case p.kind(at) == dot:
+			x = p.member(x, lo)
+		case p.kind(at) == bracket:
+			x = p.subscript(x, lo)
 		case p.acceptWords("at", "time", "zone"):
 			if !p.isFile(p.i) && !p.isName(p.i) {
 				p.fail(p.i, "", "expected a zone such as 'Europe/Berlin', or a column, after AT TIME ZONE")
@@ -167,6 +171,14 @@ func (p *queryParser) operand() ast.Expr {
 		}
 	}
 	return x
+}
+
+// path reads the right side of -> and ->>.
+func (p *queryParser) path() ast.Expr {
+	if p.isString(p.i) {
+		return p.literal()
+	}
+	return p.primary()
 }
 
 // castType skips ::, AS or a comma, and the type after it.
@@ -194,6 +206,10 @@ func (p *queryParser) primary() ast.Expr {
 		return p.subquery()
 	case k == open:
 		return p.parens()
+	case k == bracket:
+		return p.list(lo)
+	case k == brace:
+		return p.braces(lo)
 	case k == word && p.kind(lo+1) != dot:
 		if x := p.keyword(); x != nil {
 			return x
@@ -206,8 +222,9 @@ func (p *queryParser) primary() ast.Expr {
 		return p.call()
 	}
 	n := p.qualified()
-	if p.kind(p.i) == open {
-		p.fail(lo, "", "unknown function %s.%s", p.value(lo), n.Name)
+	if last := len(n.Qualifiers) - 1; p.kind(p.i) == open { // x.f()
+		p.i -= 2
+		n = &ast.Name{Span: p.span(lo), Name: n.Qualifiers[last], Qualifiers: append([]string(nil), n.Qualifiers[:last]...)}
 	}
 	return n
 }
@@ -219,10 +236,8 @@ func (p *queryParser) parens() ast.Expr {
 		p.i += 2
 		return &ast.Row{Span: p.span(lo)}
 	}
-	for i := lo + 1; i < end-1; i = p.skip(i) {
-		if p.kind(i) == comma {
-			return p.row()
-		}
+	if p.hasComma(lo) {
+		return p.row()
 	}
 	x := &ast.Paren{Span: ast.Span{Lo: lo, Hi: end}}
 	p.i++
@@ -232,7 +247,17 @@ func (p *queryParser) parens() ast.Expr {
 	return x
 }
 
-// row reads (a, …) or [a, …].
+// hasComma reports whether the parentheses that open at token lo have several elements.
+func (s *source) hasComma(lo int) bool {
+	for i := lo + 1; i < s.mate(lo)-1; i = s.skip(i) {
+		if s.kind(i) == comma {
+			return true
+		}
+	}
+	return false
+}
+
+// row reads (a, …).
 func (p *queryParser) row() *ast.Row {
 	r := &ast.Row{Span: ast.Span{Lo: p.i, Hi: p.mate(p.i)}}
 	p.expectKind(open)
@@ -263,6 +288,20 @@ func (p *queryParser) keyword() ast.Expr {
 	case "exists":
 		if next == open {
 			return p.subquery()
+		}
+	case "array":
+		if next == bracket {
+			p.i++
+			return p.list(lo)
+		}
+		if p.isQuery(lo+1, true) {
+			p.i++
+			return &ast.Subquery{Array: true, Query: p.inParens(), Span: p.span(lo)}
+		}
+	case "map":
+		if next == brace {
+			p.i++
+			return p.braces(lo)
 		}
 	case "any", "some", "all":
 		if next == open && (p.kind(lo-1) == op || p.is(lo-1, patternWords...)) {
@@ -352,18 +391,19 @@ func (p *queryParser) quantified() *ast.Quantified {
 	lo := p.i
 	q := &ast.Quantified{Span: ast.Span{Lo: lo, Hi: p.mate(lo + 1)}, Word: p.upper()}
 	pattern := p.is(lo-1, patternWords...) || p.isOp(lo-1, "~") || p.isOp(lo-1, "*") && p.isOp(lo-2, "~")
-	switch query := p.isQuery(p.i, true); {
-	case p.isList(p.i + 1), p.is(p.i+1, "array") && p.isList(p.i+2):
-		p.i++
-		p.acceptWords("array")
-		q.X = p.row()
-		p.expectKind(closed)
+	switch query, first := p.isQuery(p.i, true), p.i+1; {
 	case query && comparison[p.raw(lo-1)]:
 		q.X = p.subquery()
-	case p.kind(p.i+1) == param, pattern && !query && !strings.HasPrefix(p.value(p.i+1), "{"):
+	case query || p.kind(first) == stringLit && (!pattern || strings.HasPrefix(p.value(first), "{")):
+		p.fail(lo, "write a comparison with "+q.Word+" (ARRAY['a', 'b'])", "%s needs a list, or after = and < a subquery", q.Word)
+	case p.kind(first) == param && first+1 == q.Hi, pattern && (p.kind(first) == stringLit || p.hasComma(p.i)):
 		q.X = p.row()
 	default:
-		p.fail(lo, "write a comparison with "+q.Word+" (ARRAY['a', 'b'])", "%s needs a list, or after = and < a subquery", q.Word)
+		list := &ast.Elements{Span: ast.Span{Lo: first, Hi: q.Hi - 1}}
+		p.i++
+		p.expr(&list.X)
+		p.expectKind(closed)
+		q.X = elements(list)
 	}
 	return q
 }

@@ -80,7 +80,7 @@ func (p *queryParser) joinKind() string {
 // table reads an operand of JOIN.
 func (p *queryParser) table() ast.Node {
 	t, lo := &ast.Source{With: p.with}, p.i
-	t.Lateral = (p.kind(lo+1) == open || p.is(lo+1, "generate_series", "range", "unnest") && p.kind(lo+2) == open) && p.acceptWords("lateral")
+	t.Lateral = (p.kind(lo+1) == open || p.kind(lo+1) == word && p.kind(lo+2) == open && !p.is(lo+1, "as", "on", "using", "where", "join", "pivot", "unpivot")) && p.acceptWords("lateral")
 	switch {
 	case p.i >= p.end || p.isReserved(p.i):
 		p.unexpected("")
@@ -96,6 +96,7 @@ func (p *queryParser) table() ast.Node {
 		t.Of = p.anyName()
 	case p.kind(p.i) == word && p.kind(p.i+1) == open:
 		p.tableFunction(t)
+		t.Ordinality = p.acceptWords("with", "ordinality")
 	default:
 		t.Of = p.qualified()
 	}
@@ -132,19 +133,8 @@ func (p *queryParser) tableFunction(t *ast.Source) {
 	switch name := strings.ToUpper(p.raw(lo)); {
 	case readers[strings.ToLower(name)]:
 		p.reader(t)
-	case name == "GENERATE_SERIES", name == "RANGE":
+	case name == "GENERATE_SERIES", name == "RANGE", name == "UNNEST":
 		t.Of = p.call()
-	case name == "UNNEST":
-		p.i += 2
-		if p.acceptWords("array"); !p.isList(p.i) {
-			p.fail(lo, "write the values: UNNEST([1, 2]). For an array x in JSON: FROM t, RANGE(JSON_LENGTH(x)) AS i, and JSON_EXTRACT_STRING(x, '$[' || i || ']')", "UNNEST needs a list")
-		}
-		if p.kind(p.i+1) == closed {
-			p.fail(lo, "", "UNNEST needs at least one value")
-		}
-		list := p.row()
-		p.expectKind(closed)
-		t.Of = &ast.Call{Span: p.span(lo), Name: name, Args: []ast.Expr{list}}
 	case tableLists[strings.ToLower(name)] != nil && p.kind(lo+2) == closed: // duckdb_tables()
 		t.Of = p.name()
 		p.i += 2

@@ -211,13 +211,19 @@ func (p *queryParser) items() (all []*ast.Item) {
 
 // star reads * or t.*, and what changes its columns.
 func (p *queryParser) star() *ast.Star {
-	s, lo := &ast.Star{}, p.i
-	if p.isName(p.i) {
-		s.Table = p.value(p.i)
-		p.i += 2
+	if lo := p.i; p.isName(lo) {
+		of := p.qualified()
+		p.i++
+		return p.starOf(of, lo)
 	}
-	if !p.isOp(p.i, "*") {
-		p.fail(lo, "write table.*", "eau2 has no databases: only a table can stand before *")
+	return p.starOf(nil, p.i)
+}
+
+// starOf is star after the dot that follows of, which begins at token lo.
+func (p *queryParser) starOf(of ast.Expr, lo int) *ast.Star {
+	s := &ast.Star{Of: of}
+	if n, ok := of.(*ast.Name); ok && n.Qualifiers == nil {
+		s.Table = n.Name
 	}
 	for p.i++; p.i < p.end && p.isStarChange(p.i); {
 		op := p.upper()

@@ -118,10 +118,10 @@ func (p *queryParser) anyName() *ast.Name {
 	return &ast.Name{Span: p.span(p.i - 1), Name: p.value(p.i - 1)}
 }
 
-// qualified reads a, a.b or a.b.c.
+// qualified reads names with dots between them.
 func (p *queryParser) qualified() *ast.Name {
 	n := p.name()
-	for len(n.Qualifiers) < 2 && p.acceptKind(dot) {
+	for !p.isOp(p.i+1, "*") && p.acceptKind(dot) {
 		last := p.name()
 		n.Qualifiers, n.Name, n.Hi = append(n.Qualifiers, n.Name), last.Name, last.Hi
 	}

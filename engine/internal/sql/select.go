@@ -144,6 +144,9 @@ func (s *selectBinder) add(it item) error {
 // star returns the columns of * or t.* as items.
 func (s *selectBinder) star(e *ast.Star) ([]item, error) {
 	table, tok := e.Table, e.Lo
+	if e.Of != nil && table == "" {
+		return nil, s.errorf(tok, "write table.*", "eau2 has no databases: only a table can stand before *")
+	}
 	cols := s.starCols
 	if table != "" {
 		cols = nil

@@ -83,7 +83,14 @@ func (b *binder) series(call *ast.Call, name string, outer *scope) (*rel, error)
 }
 
 // unnest binds UNNEST([1, 2]) in FROM, which has a row for each value.
-func (b *binder) unnest(list *ast.Row, name string, outer *scope) (*rel, error) {
+func (b *binder) unnest(call *ast.Call, name string, outer *scope) (*rel, error) {
+	var list *ast.List
+	if len(call.Args) == 1 {
+		list, _ = call.Args[0].(*ast.List)
+	}
+	if list == nil || list.Items == nil {
+		return nil, b.errorf(call.Lo, "", "UNNEST needs a list")
+	}
 	r, err := b.values(list.Items, outer)
 	if err != nil {
 		return nil, err

@@ -64,7 +64,7 @@ type guard struct {
 // sign follows the values in a list. One with a sign needs no operator, however long the list is.
 func (g *guard) sign(t token, s string) {
 	switch {
-	case t.kind == open, t.kind == comma, t.kind == closed:
+	case t.kind.opens(), t.kind == comma, t.kind == colon, t.kind == closed:
 		if g.signed == 3 {
 			g.operators--
 		}
@@ -87,7 +87,7 @@ func (g *guard) add(t token, s string) string {
 	case op:
 		g.operators++
 		unary = true
-	case open:
+	case open, bracket, brace:
 		g.parens++
 		unary = g.unary > 0
 	case closed:
@@ -164,22 +164,19 @@ func scan(text string, limits Limits, d Dialect, escapes bool) (*source, error) 
 				return nil, err
 			}
 		}
+		if text := text[t.pos:t.end]; (t.kind == param && text[0] == ':' || text == "::") && s.separates(int(up), text, l) {
+			l.pos = int(t.pos) + 1
+			t = l.tok(colon, int(t.pos))
+		}
 		t.up = up
 		if msg := g.add(t, text[t.pos:t.end]); msg != "" {
 			return nil, NewError(text, int(t.pos), msg, "", nil)
 		}
 		switch t.kind {
-		case open:
-			if text[t.pos] == '[' && !s.startsList(len(s.toks)) {
-				err := l.bracket(int(t.pos))
-				return nil, NewError(text, err.pos, err.msg, err.hint, nil)
-			}
+		case open, bracket, brace:
 			up = i
 		case closed:
-			pair := "("
-			if text[t.pos] == ']' {
-				pair = "["
-			}
+			pair := mates[text[t.pos]]
 			if up < 0 || s.raw(int(up)) != pair {
 				return nil, NewError(text, int(t.pos), "this "+text[t.pos:t.end]+" has no matching "+pair, "", nil)
 			}
@@ -193,7 +190,7 @@ func scan(text string, limits Limits, d Dialect, escapes bool) (*source, error) 
 			continue
 		}
 		if up >= 0 {
-			return nil, NewError(text, s.pos(int(up)), "this ( has no matching )", "", nil)
+			return nil, NewError(text, s.pos(int(up)), "this "+s.raw(int(up))+" has no matching "+mates[s.raw(int(up))[0]], "", nil)
 		}
 		if s.given = limits.args; s.given != nil {
 			var err error
@@ -204,6 +201,8 @@ func scan(text string, limits Limits, d Dialect, escapes bool) (*source, error) 
 		return s, nil
 	}
 }
+
+var mates = [...]string{'(': ")", ')': "(", '[': "]", ']': "[", '{': "}", '}': "{"}
 
 // tok returns token i, or an eof without text if there is no such token. All code reads tokens
 // through it, because what comes before and after a token is up to the user.

@@ -129,10 +129,10 @@ func (c *stmtScanner) read(text string, shell bool) {
 			} else {
 				c.nonBlank = true
 			}
-		case '(', '[':
+		case '(', '[', '{':
 			c.parens++
 			c.nonBlank = true
-		case ')', ']':
+		case ')', ']', '}':
 			c.parens--
 			c.nonBlank, c.invalid = true, c.invalid || c.parens < 0
 		case '\\':

@@ -62,8 +62,12 @@ func (b *binder) quantified(e *ast.Compare, q *ast.Quantified, sc *scope) (plan.
 		one.Op, one.Not, one.Right = "IN", all, q.X
 		return b.comparison(&one, sc)
 	}
+	row, ok := q.X.(*ast.Row)
+	if !ok {
+		return b.expr(q.X, sc)
+	}
 	var conds []plan.Expr
-	for _, one.Right = range q.X.(*ast.Row).Items {
+	for _, one.Right = range row.Items {
 		cond, err := b.comparison(&one, sc)
 		if err != nil {
 			return nil, err

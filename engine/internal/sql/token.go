@@ -20,12 +20,19 @@ const (
 	hexLit            // x'4142', a string
 	param             // ?, $1, ?1 or :name
 	op                // + <= || …
-	open              // (, or the [ of a list: see source.startsList
-	closed            // ) or ]
+	open              // (
+	bracket           // [
+	brace             // {
+	closed            // ), ] or }
+	colon             // in slices, structs and lambdas
+	assign            // := or =>
 	comma
 	dot
 	semi
 )
+
+// opens reports whether a token of this kind has a mate that closes it.
+func (k kind) opens() bool { return k == open || k == bracket || k == brace }
 
 // token is a piece of a statement. Its text goes from byte pos to byte end.
 type token struct {
@@ -84,7 +91,7 @@ func (l *lexer) next() (token, *errAt) {
 	switch c {
 	case '(':
 		return l.tok(open, start), nil
-	case ')':
+	case ')', ']', '}':
 		return l.tok(closed, start), nil
 	case ',':
 		return l.tok(comma, start), nil
@@ -99,13 +106,18 @@ func (l *lexer) next() (token, *errAt) {
 	case 0:
 		return token{}, &errAt{start, "the statement has a NUL byte", ""}
 	case '[':
-		return l.tok(open, start), nil
-	case ']':
-		return l.tok(closed, start), nil
+		return l.tok(bracket, start), nil
+	case '{':
+		return l.tok(brace, start), nil
+	case '=':
+		if l.at(0) == '>' {
+			l.pos++
+			return l.tok(assign, start), nil
+		}
 	case '@':
 		return token{}, &errAt{start, "variables (@name) are not supported", "use a parameter, ? or :name"}
 	case ':':
-		return l.colon(start)
+		return l.colon(start), nil
 	}
 	return l.operator(start)
 }
@@ -315,60 +327,35 @@ func (l *lexer) quote(delim byte, k kind) (token, *errAt) {
 	return l.tok(k, start), nil
 }
 
-func (l *lexer) colon(start int) (token, *errAt) {
+// colon reads what begins with a colon. Whether :name is a parameter depends on the tokens before
+// it: see source.separates.
+func (l *lexer) colon(start int) token {
 	switch {
 	case l.at(0) == ':':
 		l.pos++
-		return l.tok(op, start), nil
+		return l.tok(op, start)
 	case l.at(0) == '=':
-		return token{}, &errAt{start, ":= is not supported", ""}
+		l.pos++
+		return l.tok(assign, start)
 	case !isWordStart(l.at(0)):
-		return token{}, &errAt{start, "unexpected character :", "parameters are ? or :name"}
+		return l.tok(colon, start)
 	}
 	for isWordByte(l.at(0)) {
 		l.pos++
 	}
-	return l.tok(param, start), nil
+	return l.tok(param, start)
 }
 
-// operators has the longer operators first. Those that SQL does not have come with an error
-// message.
-var operators = []struct{ sign, msg, hint string }{
-	{"<=>", "", ""}, {"->>", "", ""}, {"->", "", ""},
-	{"<=", "", ""}, {"<>", "", ""}, {"<<", "", ""}, {">=", "", ""}, {">>", "", ""}, {"!=", "", ""},
-	{"==", "", ""}, {"**", "", ""}, {"||", "", ""}, {"&&", "", ""}, {"//", "", ""},
-	{"+", "", ""}, {"-", "", ""}, {"*", "", ""}, {"/", "", ""}, {"%", "", ""}, {"&", "", ""}, {"|", "", ""},
-	{"{", "there are no structs and maps", "write a column for each value"},
-	{"^", "", ""}, {"~", "", ""}, {"!", "", ""}, {"=", "", ""}, {"<", "", ""}, {">", "", ""},
-}
-
-// bracket returns the error for a [, with a hint for what it seems to mean.
-func (l *lexer) bracket(start int) *errAt {
-	end := start + 1
-	for end < len(l.text) && isWordByte(l.text[end]) {
-		end++
-	}
-	name := l.text[start+1 : end]
-	switch {
-	case start > 0 && (isWordByte(l.text[start-1]) || strings.IndexByte(")'\"]", l.text[start-1]) >= 0) && !strings.HasSuffix(strings.ToUpper(l.text[:start]), "ARRAY"):
-		return &errAt{start, "there are no lists", "write SUBSTRING(s, from, length) for a part of a string, or JSON_EXTRACT(json, '$[0]') for a member of an array in JSON"}
-	case name != "" && isWordStart(name[0]) && end < len(l.text) && l.text[end] == ']':
-		return &errAt{start, "names do not go in brackets", "write \"" + name + "\""}
-	}
-	return &errAt{start, "there are no lists", "write a row for each value: VALUES (1), (2)"}
-}
+// operators has the longer operators first.
+var operators = strings.Fields("<=> ->> -> <= <> << >= >> != == ** || && // + - * / % & | ^ ~ ! = < >")
 
 func (l *lexer) operator(start int) (token, *errAt) {
 	rest := l.text[start:]
-	for _, o := range operators {
-		if !strings.HasPrefix(rest, o.sign) {
-			continue
+	for _, sign := range operators {
+		if strings.HasPrefix(rest, sign) {
+			l.pos = start + len(sign)
+			return l.tok(op, start), nil
 		}
-		if o.msg != "" {
-			return token{}, &errAt{start, o.msg, o.hint}
-		}
-		l.pos = start + len(o.sign)
-		return l.tok(op, start), nil
 	}
 	return token{}, &errAt{start, "unexpected character " + rest[:1], ""}
 }

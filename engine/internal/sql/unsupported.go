@@ -69,6 +69,10 @@ func (p *parser) syntaxError(at int, hint string) *Error {
 	prev, w := p.kind(at-1), strings.ToLower(near)
 	switch k := p.kind(at); {
 	case hint != "":
+	case k == colon:
+		hint = "parameters are ? or :name"
+	case k == bracket && p.isName(at+1) && p.kind(at+2) == closed:
+		hint = "names do not go in brackets: write " + Name(p.value(at+1))
 	case k == stringLit && prev == stringLit:
 		hint = joinHint
 	case p.is(at-2, "interval") && prev == stringLit:

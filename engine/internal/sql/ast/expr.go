@@ -2,7 +2,7 @@ package ast
 
 import "github.com/eau2db/eau2/column"
 
-// Expr is one of the nodes in this file.
+// Expr is one of the nodes in this file and in nested.go.
 type Expr = Node
 
 // Name is the name of a column, table or anything else. Qualifiers are the names before it.
@@ -27,7 +27,8 @@ type Constants struct{ Span }
 // Star is *, t.*, or * EXCLUDE (a) REPLACE (x AS b).
 type Star struct {
 	Span
-	Table   string
+	Of      Expr   // what stands before the dot, or nil
+	Table   string // Of, if that is one name: of a table, or else of a struct
 	Changes []Change
 }
 
@@ -85,7 +86,7 @@ type Compare struct {
 type Quantified struct {
 	Span
 	Word string
-	X    Expr // *Subquery or *Row
+	X    Expr // *Subquery, *Row or *Elements
 }
 
 // Between is x BETWEEN a AND b.
@@ -111,7 +112,8 @@ type Case struct {
 	Else         Expr
 }
 
-// Call is a call of a function. The words in EXTRACT, TRIM and the like stand for commas.
+// Call is a call of a function. The words in EXTRACT, TRIM and the like stand for commas. x.f(y) is
+// a Paren around f(x, y), which begins at f. A comprehension is calls that begin at its bracket.
 type Call struct {
 	Span
 	Name      string // in upper case
@@ -138,10 +140,11 @@ type Interval struct {
 	X Expr
 }
 
-// Subquery is (SELECT …), or EXISTS (SELECT …).
+// Subquery is (SELECT …), EXISTS (SELECT …) or ARRAY(SELECT …).
 type Subquery struct {
 	Span
 	Exists bool
+	Array  bool
 	Query  *Query
 }
 

@@ -77,13 +77,14 @@ type Values struct {
 // Source is a table, file, function or query in FROM.
 type Source struct {
 	Span
-	Of      Node         // *Name, also of a file; *Call or *Query
-	With    *With        // the innermost one that a Name may refer to, or nil
-	Options *sor.Options // how to read a file, or nil
-	Lateral bool
-	Alias   *Name
-	Columns []*Name
-	Sample  *Sample
+	Of         Node         // *Name, also of a file; *Call or *Query
+	With       *With        // the innermost one that a Name may refer to, or nil
+	Options    *sor.Options // how to read a file, or nil
+	Lateral    bool
+	Ordinality bool // WITH ORDINALITY follows a *Call
+	Alias      *Name
+	Columns    []*Name
+	Sample     *Sample
 }
 
 // Join is a join, or a comma in FROM.
