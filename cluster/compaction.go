@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -211,7 +212,11 @@ func (n *Node) mergeSegments(ctx context.Context, run []mergeInput, bytes int64)
 	defer w.Abort()
 	kinds := table.Kinds()
 	arrays, dicts := make([]*column.Array, len(w.fields)), make([]*column.Dict, len(w.fields))
+	w.declared = make([]collate.Declaration, len(w.fields))
 	for col, f := range w.fields {
+		if kinds.At(col).IsNested() { // the segments may have widened the shape
+			w.declared[col].Kind = kinds.At(col)
+		}
 		var strings *column.DictBuilder
 		if f.Type == column.String {
 			strings = column.NewDictBuilder(0)

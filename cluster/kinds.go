@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/shapes"
 )
 
 // Declare says what is known of the columns of a new table, by their positions. Call it
@@ -53,6 +54,8 @@ func (t *Table) Declared() []collate.Declaration {
 	for col := range all {
 		if t.Rows() == 0 || all[col].Order != 0 && !t.content.manifest.Legacy { // later rows have a say
 			all[col] = t.content.manifest.Declaration(col)
+		} else if all[col].IsNested() {
+			all[col].Given = t.Declaration(col).Given
 		}
 	}
 	return all
@@ -75,6 +78,11 @@ func (t *Table) Kinds() (kinds collate.Kinds) {
 			first = pieces[:1]
 		} else if len(pieces) > 1 && !d.Given {
 			d.Kind = collate.Kind{Order: d.Order} // NULLs alone do not make later strings JSON
+		}
+		for _, p := range pieces[1:] {
+			if own := p.Declaration(col); d.IsNested() && own.IsNested() && !d.Given {
+				d.Kind = shapes.Widen(d.Type(), own.Type()).Kind
+			}
 		}
 		kinds.Set(col, d.Decide(statsOf(first, col), statsOf(pieces, col)))
 	}

@@ -54,6 +54,7 @@ func (w *worker) convert(v *vector) bool {
 			w.builders[j].SetNull(before + row)
 		}
 	}
+	w.addShapes(v)
 	w.addFiles(v.n, v.at)
 	w.tally.rows += int64(v.n)
 	w.settle()

@@ -14,6 +14,8 @@ type Use struct {
 	// Columns are the projection: the positions of the columns that the caller needs. The Arrays of
 	// the others have nothing but N, and their types in the Report may be too narrow.
 	Columns []int
+	// Shapeless are those of the Columns whose nested values need no shape in the Report.
+	Shapeless []int
 	// First is the number of rows from which the types come at first; 0 means DefaultSample.
 	First int
 	// Borrows allows Arrays that are Reused, and valid only until emit returns.
@@ -28,6 +30,8 @@ func (o *Options) streams() bool { return o.Use != nil && !o.Kept }
 
 // unused reports whether the caller has no use for column j.
 func (o *Options) unused(j int) bool { return o.Use != nil && !slices.Contains(o.Use.Columns, j) }
+
+func (o *Options) shapeless(j int) bool { return o.Use != nil && slices.Contains(o.Use.Shapeless, j) }
 
 // ignores reports whether any value fits column j, because its type would only become wider, and
 // the caller does not use it. A JSON may have words that fit no type.

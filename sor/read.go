@@ -92,6 +92,7 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	rd.report.Kinds = maps.Clone(rd.report.Kinds)
 	for i, place := range f.places {
 		delete(rd.report.Kinds, place)
+		delete(rd.report.Types, place)
 		if kind := o.Kinds[f.fields[i].Name]; o.ForTable && kind.IsNumber() && f.fields[i].Type == column.String {
 			rd.report.Kinds[place] = kind
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/shapes"
 )
 
 // Errors that concern an input as a whole.
@@ -78,6 +79,9 @@ func (r *Report) Declaration(col int) collate.Declaration {
 		if t, err := collate.DecodeType(s); err == nil {
 			return collate.Declaration{Kind: t.Kind, Given: given}
 		}
+	}
+	if r.Kind(col) == column.Nested { // no value has shown a shape
+		return collate.Declaration{Kind: collate.JSON, Given: given}
 	}
 	return collate.Declaration{Kind: collate.Kind{Of: r.Kind(col)}, Given: given}
 }
@@ -192,6 +196,7 @@ type tally struct {
 	headers, loose, looseLine                     int64
 	invalid, invalidLine, invalidAt               int64
 	plain                                         []bool // columns with a value that is not an object or array
+	shapes                                        map[int]*shapes.Tree
 }
 
 func (t *tally) reset(width int) {
@@ -210,6 +215,7 @@ type runningTotal struct {
 	report *Report
 	lines  int64 // line breaks so far
 	chunks int
+	shapes collate.Kinds // of the nested columns so far
 }
 
 // add adds the next part. If a problem ends the read, add returns it as an error.
@@ -246,6 +252,7 @@ func (s *runningTotal) add(t *tally) error {
 	for i := range r.Nested {
 		r.Nested[i] = r.Nested[i] && !t.plain[i]
 	}
+	s.addShapes(t)
 	s.lines += t.lines
 	return nil
 }

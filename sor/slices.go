@@ -184,16 +184,18 @@ func (in *Input) join(ctx context.Context, o *Options, slices []*Report, failed 
 		if len(s.Mismatches) != len(o.Schema.Fields) {
 			return nil, fmt.Errorf("a report of %d columns instead of %d", len(s.Mismatches), len(o.Schema.Fields))
 		}
-		plain := make([]bool, len(s.Mismatches))
-		for i := range plain {
-			plain[i] = s.Kind(i) != column.JSON
-		}
-		// add can only return t.failure, and there is none.
-		_ = state.add(&tally{
+		t := &tally{
 			rows: s.Rows, bytes: s.Bytes, lines: s.Lines, dropped: s.Dropped, malformed: s.Malformed, extra: s.ExtraFields,
 			mismatches: s.Mismatches, problems: s.Problems, headers: s.Headers, loose: s.Loose, looseLine: s.LooseLine,
-			invalid: s.Invalid, invalidLine: s.InvalidLine, plain: plain,
-		})
+			invalid: s.Invalid, invalidLine: s.InvalidLine,
+		}
+		for i := range s.Mismatches {
+			t.plain = append(t.plain, s.Kind(i) != column.JSON)
+			if k := s.Declaration(i).Kind; k.IsNested() && i < len(state.report.Nested) {
+				t.shape(i).Widen(k.Type())
+			}
+		}
+		_ = state.add(t) // it can only return t.failure, and there is none
 	}
 	r := state.report
 	r.Lines = state.lines

@@ -6,6 +6,7 @@ import (
 	"runtime"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // Defaults for Options.
@@ -130,6 +131,14 @@ type Progress struct{ Bytes, Total, Rows int64 }
 type Chunk struct {
 	Seq    int
 	Arrays []*column.Array // those with codes have no Dict until Read returns, except with a Use
+	Nested *Nested         // nil unless the read is ForTable and has found objects or arrays
+}
+
+// Nested lets a table store parts of the nested values of a Chunk. Its slices are by column, and
+// may be shorter than the Arrays.
+type Nested struct {
+	Shapes collate.Kinds         // of the rows up to those of the chunk
+	Dicts  []*column.DictBuilder // for the Arrays with codes
 }
 
 // Budget limits the memory for data. A Read reserves memory before it allocates it, and releases

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 )
@@ -198,6 +199,9 @@ func (w *worker) finish(ctx context.Context, p part) error {
 	}
 	for i := range w.chunks {
 		w.chunks[i].Seq = s.chunks
+		if s.shapes != nil {
+			w.chunks[i].Nested = &Nested{slices.Clone(s.shapes), w.rd.dicts}
+		}
 		s.chunks++
 	}
 	p.next <- s
@@ -361,7 +365,9 @@ func (w *worker) row(at int, line []byte) {
 		if w.unused[i] {
 			w.values[i] = column.Null(b.Type())
 		}
-		b.Append(w.values[i])
+		if b.Append(w.values[i]); w.values[i].Valid && w.findsShape(i) && !fields[i].quoted {
+			w.addShape(i, line[fields[i].start:fields[i].end])
+		}
 	}
 	w.addFiles(1, func(int) int { return at })
 	w.tally.rows++

@@ -1,0 +1,26 @@
+package shapes
+
+import (
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// Leaf is a column with a part of each value of a nested column. It has exactly what the path gives
+// for the text, and no row has a value of another type there. So a STRING leaf is also the result
+// of ->>, and the digits of an INT leaf are that result.
+type Leaf struct {
+	Col    int          // the nested column
+	Path   string       // as jsontext.Path.String writes it
+	Type   collate.Type // not a nested one
+	Length bool         // it has the number of elements of the list or map at Path, as an INT
+	Unused bool         // some value did not fit, so nothing may read it
+}
+
+// Field returns the name and storage type of l, given the columns of its table.
+func (l Leaf) Field(columns []column.Field) column.Field {
+	name := columns[l.Col].Name + l.Path[1:]
+	if l.Length {
+		name = "length of " + name
+	}
+	return column.Field{Name: name, Type: l.Type.Storage}
+}

@@ -1,0 +1,203 @@
+package shapes
+
+import (
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// Limits of inferred types. Deeper values are JSON, and once a Tree has maxNodes, an object with a
+// new member is a map.
+const (
+	maxDepth = collate.MaxDepth / 2 // a query may wrap the values further
+	maxNodes = 1 << 14
+)
+
+// class is a set of the classes of JSON values other than null.
+type class uint16
+
+const (
+	isBool class = 1 << iota
+	isInt
+	isLong // a whole number beyond INT
+	isFloat
+	isDate
+	isTimestamp
+	isText
+	isList
+	isObject
+
+	isNumber = isInt | isLong | isFloat
+	isString = isDate | isTimestamp | isText
+)
+
+// scalars are the types of the classes from isBool to isText.
+var scalars = [...]collate.Type{
+	{Storage: column.Bool}, {Storage: column.Int}, collate.Kind{Of: column.LongDigits}.Type(), {Storage: column.Float},
+	collate.Date.Type(), collate.Timestamp.Type(), {Storage: column.String},
+}
+
+// Tree has the type of some JSON texts. The zero Tree has none. Only one goroutine may use it.
+type Tree struct {
+	root  node
+	nodes int
+
+	// For a Splitter.
+	fixed bool // it skips the members that it does not have
+	row   int  // the number of the current text, from 1
+	left  int  // it stops when so many further leaves are found
+}
+
+// node has what was found at one path.
+type node struct {
+	seen    class
+	given   collate.Type // a type that no JSON text shows, such as DECIMAL; it stays
+	members []*node
+	named   map[string]*node
+	elem    *node // of a list
+	values  *node // of a map, which has no members
+
+	name        string
+	key         string // the name as it was first written, with its quotes
+	first, next *node  // the member that came first in the last object, and the one after this
+
+	// For a Splitter.
+	skipped, leaf bool
+	row           int // in which it was last found
+	lo, hi, count int // its place in that text, and the number of its elements
+}
+
+// Widen returns the type of the values of both types. Unlike collate.Merge it gives what a Tree
+// gives for their texts.
+func Widen(a, b collate.Type) collate.Type {
+	if a == b {
+		return a
+	}
+	var t Tree
+	t.Widen(a)
+	t.Widen(b)
+	return t.Type()
+}
+
+// Type returns the type of all texts so far. Values of types that do not mix are collate.AnyJSON,
+// and those that were only null are collate.Unknown.
+func (t *Tree) Type() collate.Type { return t.root.typ() }
+
+// Widen makes t as wide as values of a type would.
+func (t *Tree) Widen(by collate.Type) { t.widen(&t.root, by) }
+
+func (n *node) typ() collate.Type {
+	switch {
+	case n.given.Of != column.NoKind:
+		return n.given
+	case n.seen == 0:
+		return collate.Unknown
+	case n.seen == isList:
+		return collate.ListOf(n.elem.typ())
+	case n.seen == isObject && n.values != nil:
+		return collate.MapOf(collate.Type{Storage: column.String}, n.values.typ())
+	case n.seen == isObject:
+		var members []collate.Member
+		for _, m := range n.members {
+			if !m.skipped {
+				members = append(members, collate.Member{Name: m.name, Type: m.typ()})
+			}
+		}
+		return collate.StructOf(members...)
+	case n.seen == isBool || n.seen&^isNumber == 0 || n.seen&^isString == 0:
+		widest := len(scalars) - 1
+		for n.seen>>widest == 0 {
+			widest--
+		}
+		return scalars[widest]
+	}
+	return collate.AnyJSON
+}
+
+func (t *Tree) widen(n *node, by collate.Type) {
+	switch {
+	case by == collate.Unknown:
+	case by == collate.AnyJSON:
+		n.seen = ^class(0)
+	case by.IsList():
+		t.widen(t.list(n), by.Elem())
+	case by.IsStruct():
+		n.seen |= isObject
+		for _, m := range by.Members() {
+			t.widen(t.member(n, m.Name), m.Type)
+		}
+	case by.IsMap() && by.KeyType() == collate.Type{Storage: column.String}:
+		n.seen |= isObject
+		t.widen(t.toMap(n), by.Elem())
+	default:
+		for i, scalar := range scalars {
+			if by == scalar {
+				n.seen |= 1 << i
+				return
+			}
+		}
+		n.given = by
+	}
+}
+
+// list notes that n has a list, and returns the node of its elements.
+func (t *Tree) list(n *node) *node {
+	if n.seen |= isList; n.elem == nil {
+		n.elem = &node{skipped: t.fixed}
+		t.nodes++
+	}
+	return n.elem
+}
+
+// ignored stands for all members that a Splitter has no room for. Nothing writes to it.
+var ignored = &node{skipped: true}
+
+// member returns the node for a member of the objects of n, and adds it if it is new.
+func (t *Tree) member(n *node, name string) *node {
+	if m := n.named[name]; m != nil {
+		return m
+	}
+	if n.values != nil || len(n.members) >= collate.MaxMembers || t.nodes >= maxNodes {
+		if t.fixed {
+			return ignored
+		}
+		return t.toMap(n)
+	}
+	return t.add(n, name)
+}
+
+func (t *Tree) add(n *node, name string) *node {
+	m := &node{name: strings.Clone(name), skipped: t.fixed}
+	if n.named == nil {
+		n.named = map[string]*node{}
+	}
+	n.members, n.named[m.name] = append(n.members, m), m
+	t.nodes++
+	return m
+}
+
+// toMap makes maps of the objects of n, and returns the node of their values.
+func (t *Tree) toMap(n *node) *node {
+	if n.values == nil {
+		members := n.members
+		t.nodes -= n.size() - n.elem.size() - 2
+		n.values, n.members, n.named, n.first = &node{}, nil, nil, nil
+		for _, m := range members {
+			t.widen(n.values, m.typ())
+		}
+	}
+	return n.values
+}
+
+// size returns the number of nodes from n down.
+func (n *node) size() int {
+	if n == nil {
+		return 0
+	}
+	size := 1 + n.elem.size() + n.values.size()
+	for _, m := range n.members {
+		size += m.size()
+	}
+	return size
+}
