@@ -65,7 +65,7 @@ func tableDicts(ctx context.Context, s *plan.Scan) (map[*column.Dict]int, error)
 	dicts := map[*column.Dict]int{}
 	if t, ok := s.Table.(*cluster.Table); ok {
 		for _, i := range s.Cols {
-			if t.Fields()[i].Type != column.String || !exec.MergesDict(ctx, t, i) {
+			if plan.FieldOf(t, i).Type != column.String || !exec.MergesDict(ctx, t, i) {
 				continue
 			}
 			d, err := t.Dict(ctx, i)

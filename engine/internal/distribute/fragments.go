@@ -184,7 +184,7 @@ func writerOf(ctx context.Context, n plan.Node, out func([]byte) error) (*batchW
 func readerOf(ctx context.Context, n plan.Node) *batchReader {
 	t := (&plan.Remote{Fragment: n}).Scan().Table.(*cluster.Table)
 	return &batchReader{fields: n.Fields(), dict: func(col int) (*column.Dict, error) {
-		if col >= len(t.Fields()) {
+		if col >= plan.ColumnCount(t) {
 			return nil, cluster.ErrGarbled
 		}
 		return t.Dict(ctx, col)

@@ -133,7 +133,7 @@ func (d planDecoder) scan() plan.Node {
 	}
 	s := &plan.Scan{Table: t, Cols: []int{}}
 	for n := d.count(); n > 0 && d.Err == nil; n-- {
-		s.Cols = append(s.Cols, d.index(len(t.Fields()), "column"))
+		s.Cols = append(s.Cols, d.index(plan.ColumnCount(t), "column"))
 	}
 	if d.Flag() {
 		s.Views = d.views(len(s.Cols))

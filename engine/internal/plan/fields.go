@@ -4,10 +4,9 @@ import "github.com/eau2db/eau2/column"
 
 // Fields returns the scanned columns.
 func (n *Scan) Fields() []column.Field {
-	all := n.Table.Fields()
 	f := make([]column.Field, len(n.Cols))
 	for i, c := range n.Cols {
-		f[i] = all[c]
+		f[i] = FieldOf(n.Table, c)
 		if n.view(i).Scale != nil {
 			f[i].Type = column.Int
 		}

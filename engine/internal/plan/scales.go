@@ -85,9 +85,9 @@ func (n *Scan) useScales() (Node, []Expr) {
 	}
 	var columns []Expr
 	var views []View
-	cols, fields := slices.Clip(n.Cols), n.Table.Fields()
+	cols, fields := slices.Clip(n.Cols), n.Fields()
 	for i, c := range n.Cols {
-		if fields[c].Type != column.String {
+		if fields[i].Type != column.String {
 			continue
 		}
 		t := scaled{Scale: ScaleOf(n.Table, c)}
@@ -97,9 +97,9 @@ func (n *Scan) useScales() (Node, []Expr) {
 		if columns == nil {
 			columns, views = ColumnsOf(n), make([]View, len(n.Cols))
 		}
-		t.n, views[i] = &Column{Index: i, Name: fields[c].Name, T: column.Int}, View{Scale: t.Scale}
+		t.n, views[i] = &Column{Index: i, Name: fields[i].Name, T: column.Int}, View{Scale: t.Scale}
 		if len(t.Forms) > 1 {
-			t.code = &Column{Index: len(cols), Name: fields[c].Name, T: column.Int}
+			t.code = &Column{Index: len(cols), Name: fields[i].Name, T: column.Int}
 			cols, views = append(cols, c), append(views, View{Scale: t.Scale, Codes: true})
 		}
 		columns[i] = t.text()

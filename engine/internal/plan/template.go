@@ -65,8 +65,11 @@ func Template(n Node, index func(Table) int) Node {
 		if !ok {
 			return n
 		}
-		c := *s
-		c.Table = &Slot{Pending{Title: s.Table.Name(), Schema: s.Table.Fields()}, index(s.Table)}
+		c, fields := *s, make([]column.Field, ColumnCount(s.Table))
+		for _, col := range s.Cols {
+			fields[col] = FieldOf(s.Table, col)
+		}
+		c.Table = &Slot{Pending{Title: s.Table.Name(), Schema: fields}, index(s.Table)}
 		return &c
 	})
 }

@@ -1,0 +1,275 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/shapes"
+)
+
+// LeafTable is a Table that has parts of its nested columns as further columns. Fields does not
+// list them, but all methods that take the number of a column accept theirs: leaf i is column
+// len(Fields())+i.
+type LeafTable interface {
+	Table
+	Leaves() []shapes.Leaf // always the same; it is called often
+}
+
+// LeavesOf returns the leaves of t, if it has any.
+func LeavesOf(t Table) []shapes.Leaf {
+	if t, ok := t.(LeafTable); ok {
+		return t.Leaves()
+	}
+	return nil
+}
+
+// FieldOf returns a column or a leaf of t.
+func FieldOf(t Table, col int) column.Field {
+	fields := t.Fields()
+	if col < len(fields) {
+		return fields[col]
+	}
+	return LeavesOf(t)[col-len(fields)].Field(fields)
+}
+
+// ColumnCount returns the number of columns and leaves of t.
+func ColumnCount(t Table) int { return len(t.Fields()) + len(LeavesOf(t)) }
+
+// UseLeaves makes scans read leaves in place of the constant paths and the lengths that operators
+// above compute from nested columns. PruneColumns then removes the texts that nothing else needs.
+func UseLeaves(n Node) Node {
+	if !hasLeaves(n) {
+		return n
+	}
+	m, at, _ := useLeaves(n, nil)
+	if widthOf(m) == len(at) {
+		return m
+	}
+	p := &Project{Input: m, Names: NamesOf(n)}
+	for _, c := range ColumnsOf(n) {
+		p.Exprs = append(p.Exprs, remap(c, at))
+	}
+	return p
+}
+
+func hasLeaves(n Node) bool {
+	switch n := n.(type) {
+	case *Scan:
+		return LeavesOf(n.Table) != nil
+	case *Read:
+		return hasLeaves(n.Sample)
+	}
+	return slices.ContainsFunc(n.Inputs(), hasLeaves)
+}
+
+// part is a path in a nested column of an operator, or the length of the value there.
+type part struct {
+	col    int
+	path   string
+	length bool
+}
+
+// leafColumns has the columns of an operator that are parts of its others.
+type leafColumns map[part]*Column
+
+// useLeaves returns n with further columns for those of the wanted parts that scans have, and the
+// new index of each of its columns.
+func useLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
+	switch n := n.(type) {
+	case *Scan:
+		s, found := n.useLeaves(wanted)
+		return s, identity(len(n.Cols)), found
+	case *Read:
+		s, found := n.Sample.useLeaves(wanted)
+		return n.with(s), identity(len(n.Sample.Cols)), found
+	case *Project:
+		p, found := n.useLeaves(wanted)
+		return p, identity(len(n.Exprs)), found
+	}
+	passed, ok := passedColumns(n)
+	if !ok {
+		return mapInputs(n, UseLeaves), identity(widthOf(n)), nil
+	}
+	wanted = slices.DeleteFunc(slices.Clone(wanted), func(p part) bool { return p.col >= passed })
+	m, at, found := overLeaves(n, wanted)
+	now, _ := passedColumns(m)
+	at = at[:passed]
+	for i := range widthOf(n) - passed {
+		at = append(at, now+i)
+	}
+	for p := range found {
+		if p.col >= passed {
+			delete(found, p)
+		}
+	}
+	return m, at, found
+}
+
+// passedColumns returns how many columns of its inputs n begins with. ok is false unless n works on
+// inputs with further columns, too.
+func passedColumns(n Node) (passed int, ok bool) {
+	switch n := n.(type) {
+	case *Aggregate:
+		return 0, true
+	case *Filter, *Sort, *Limit, *Window:
+		return widthOf(n.Inputs()[0]), true
+	case *Join:
+		if n.Kind == Inner || n.Kind == Single {
+			return widthOf(n), true
+		}
+		return widthOf(n.Left), true
+	}
+	return 0, false
+}
+
+// overLeaves returns n over inputs that have the wanted parts and its own. The other results are
+// those of useLeaves for its inputs side by side.
+func overLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
+	for _, e := range Exprs(n) {
+		Walk(e, func(e Expr) bool {
+			if p, ok := partOf(e); ok {
+				wanted = append(wanted, p)
+			}
+			return true
+		})
+	}
+	ins, width, found := slices.Clone(n.Inputs()), 0, leafColumns{}
+	for i, in := range ins {
+		var own []part
+		first, columns := len(at), widthOf(in)
+		for _, p := range wanted {
+			if p.col -= first; p.col >= 0 && p.col < columns {
+				own = append(own, p)
+			}
+		}
+		m, moved, leaves := useLeaves(in, own)
+		for _, to := range moved {
+			at = append(at, width+to)
+		}
+		for p, c := range leaves {
+			p.col += first
+			found[p] = NewColumn(width+c.Index, c.Name, TypeOf(c))
+		}
+		ins[i], width = m, width+widthOf(m)
+	}
+	var replace func(e Expr) (Expr, error)
+	replace = func(e Expr) (Expr, error) {
+		if c, ok := e.(*Column); ok {
+			return remap(c, at), nil
+		}
+		if leaf := found.compute(e); leaf != nil {
+			return leaf, nil
+		}
+		return MapChildren(e, replace)
+	}
+	return MapExprs(n, func(e Expr) Expr { e, _ = replace(e); return e }).WithInputs(ins), at, found
+}
+
+func (n *Scan) useLeaves(wanted []part) (*Scan, leafColumns) {
+	if len(wanted) == 0 || n.Views != nil {
+		return n, nil
+	}
+	s, found := *n, leafColumns{}
+	s.Cols = slices.Clip(n.Cols)
+	fields := n.Table.Fields()
+	for i, l := range LeavesOf(n.Table) {
+		if p := (part{slices.Index(n.Cols, l.Col), l.Path, l.Length}); !l.Unused && slices.Contains(wanted, p) {
+			found[p] = NewColumn(len(s.Cols), l.Field(fields).Name, l.Type)
+			s.Cols = append(s.Cols, len(fields)+i)
+		}
+	}
+	return &s, found
+}
+
+func (n *Project) useLeaves(wanted []part) (*Project, leafColumns) {
+	var above, below []part
+	for _, p := range wanted {
+		if col, path, ok := placeOf(n.Exprs[p.col]); ok && !slices.Contains(above, p) {
+			above, below = append(above, p), append(below, part{col, path + p.path[1:], p.length})
+		}
+	}
+	m, _, leaves := overLeaves(n, slices.Clip(below))
+	p, found := *m.(*Project), leafColumns{}
+	p.Exprs, p.Names = slices.Clip(p.Exprs), slices.Clip(p.Names)
+	for i, from := range below {
+		if c := leaves[from]; c != nil {
+			found[above[i]] = ColumnFor(c, len(p.Exprs), c.Name)
+			p.Exprs, p.Names = append(p.Exprs, c), append(p.Names, c.Name)
+		}
+	}
+	return &p, found
+}
+
+// pathCall returns the arguments of e if it takes a constant path. asJSON says that it returns the
+// part as it is written.
+func pathCall(e Expr) (x Expr, path jsontext.Path, asJSON, ok bool) {
+	if x, path, t, ok := PathOf(e); ok {
+		return x, path, t.IsNested(), true
+	}
+	c, ok := e.(*Call)
+	if !ok || c.Func.IsUser() || c.Func.Name != "JSON_EXTRACT" && c.Func.Name != "JSON_EXTRACT_STRING" || !constAt(c, 1).Valid {
+		return nil, nil, false, false
+	}
+	path, err := jsontext.ParsePath(constAt(c, 1).Str)
+	return c.Args[0], path, c.Func.Name == "JSON_EXTRACT", err == nil
+}
+
+// placeOf returns the column and the path in it whose JSON text e is.
+func placeOf(e Expr) (col int, path string, ok bool) {
+	if c, ok := e.(*Column); ok {
+		return c.Index, "$", true
+	}
+	x, steps, asJSON, ok := pathCall(e)
+	if !ok || !asJSON {
+		return 0, "", false
+	}
+	col, path, ok = placeOf(x)
+	return col, path + steps.String()[1:], ok
+}
+
+// partOf returns the part from which a leaf could compute e.
+func partOf(e Expr) (p part, ok bool) {
+	if args := callOf(function.Cardinality, e); args != nil {
+		p.col, p.path, ok = placeOf(args[0])
+		p.length = true
+	} else if x, steps, asJSON, isPath := pathCall(e); isPath && !asJSON {
+		p.col, p.path, ok = placeOf(x)
+		p.path += steps.String()[1:]
+	}
+	return p, ok
+}
+
+// compute returns e as an expression over a leaf, or nil if it is none.
+func (leaves leafColumns) compute(e Expr) Expr {
+	if len(leaves) == 0 {
+		return nil
+	}
+	cast, _ := e.(*Cast)
+	if cast != nil {
+		e = cast.X
+	}
+	p, ok := partOf(e)
+	leaf := leaves[p]
+	if !ok || leaf == nil {
+		return nil
+	}
+	has, want := TypeOf(leaf), collate.Type{Storage: e.Type()}
+	if _, _, t, typed := PathOf(e); typed {
+		want = t
+	}
+	isText := func(t collate.Type) bool { return t.Storage == column.String && t.Of <= column.LongDigits }
+	switch {
+	case cast != nil:
+		if isText(want) && cast.Kind.Of == column.NoKind && (has.Storage == cast.To && cast.To != column.String || has.Storage == column.Int && cast.To == column.Float) {
+			return Convert(leaf, cast.To)
+		}
+	case has == want || isText(want) && has.Storage == column.String:
+		return ColumnFor(e, leaf.Index, leaf.Name)
+	case isText(want) && has.Storage == column.Int:
+		return &Cast{X: leaf, To: column.String}
+	}
+	return nil
+}
