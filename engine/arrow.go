@@ -12,30 +12,30 @@ import (
 )
 
 // Arrow returns the remaining rows as an Arrow record reader: BOOL as bool, INT as int64, FLOAT as
-// float64, STRING as utf8. With Options.Times, DATE is date32 and TIMESTAMP microseconds in UTC; a
-// string that is not a time is then NULL, and Warnings names it.
+// float64, STRING as utf8. With Options.Typed or Options.Times, logical types get the types that Arrow
+// has for them; a value that does not fit is then NULL, and Warnings names it.
 //
 // The reader takes ownership of the Rows: its last Release closes them.
 func (r *Rows) Arrow() (array.RecordReader, error) {
 	if err := r.Err(); err != nil {
 		return nil, err
 	}
-	return &arrowReader{rows: r, schema: format.ArrowSchema(r.Columns()), times: r.inside().TypedTimes(r.inside().Times), refs: 1, text: format.ArrowText}, nil
+	return &arrowReader{rows: r, schema: format.ArrowSchema(r.Columns()), converter: r.inside().Converter(r.inside().Typing), refs: 1, text: format.ArrowText}, nil
 }
 
 // arrowReader turns batches into records.
 type arrowReader struct {
-	rows   *Rows
-	schema *arrow.Schema // with times as strings
-	times  format.TypedTimes
-	record arrow.RecordBatch
-	refs   int64
-	text   int // bytes that a column's strings may have together in a record
+	rows      *Rows
+	schema    *arrow.Schema // before the conversion
+	converter format.Converter
+	record    arrow.RecordBatch
+	refs      int64
+	text      int // bytes that a column's strings may have together in a record
 }
 
 var errReleased = errors.New("arrow: the reader was released")
 
-func (a *arrowReader) Schema() *arrow.Schema          { return a.times.Schema(a.schema) }
+func (a *arrowReader) Schema() *arrow.Schema          { return a.converter.Schema(a.schema) }
 func (a *arrowReader) RecordBatch() arrow.RecordBatch { return a.record }
 func (a *arrowReader) Record() arrow.RecordBatch      { return a.record }
 func (a *arrowReader) Retain()                        { atomic.AddInt64(&a.refs, 1) }
@@ -70,7 +70,7 @@ func (a *arrowReader) Next() bool {
 	var n int
 	err := task.Read(func() error {
 		a.record, n = format.ArrowRecord(a.schema, r.batch, a.text)
-		a.record = a.times.Record(a.record)
+		a.record = a.converter.Record(a.record)
 		return nil
 	})
 	if err != nil {

@@ -9,10 +9,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
 
@@ -45,8 +47,10 @@ type Options struct {
 	// and PostgreSQL; "mysql" is the other one. SET dialect = 'mysql' changes it for all later
 	// statements.
 	Dialect string
-	// Times makes Rows.Arrow return dates and timestamps, and not their strings. SET times = true does
-	// the same.
+	// Typed makes Rows.Arrow return dates, times, intervals, decimals, lists, structs and maps, and
+	// not strings and doubles. SET typed = true does the same.
+	Typed bool
+	// Times is Typed for dates and timestamps alone.
 	Times bool
 
 	// OnStatement is called when a SQL statement, local or from a client, has ended and its rows have
@@ -99,6 +103,8 @@ type Engine struct{ core *statement.Core }
 func init() {
 	statement.Inside.Core = func(e any) *statement.Core { return e.(*Engine).inside() }
 	statement.Inside.Rows = func(r *statement.Result) any { return &Rows{result: r} }
+	statement.Inside.Result = func(rows any) *statement.Result { return rows.(*Rows).inside() }
+	statement.Inside.Assign = func(dest, v any, k collate.Kind) error { return assign(dest, v.(Value), k) }
 	statement.Inside.Error = asError
 	statement.Inside.Writer = func(ctx context.Context, name string, columns []Column, open func([]Column) (load.Sink, error)) (any, error) {
 		return newTableWriter(ctx, name, columns, open, func(int64, error) {})
@@ -127,7 +133,7 @@ func Open(ctx context.Context, o Options) (*Engine, error) {
 	if !ok {
 		return nil, fmt.Errorf("there is no dialect %q, only standard and mysql", o.Dialect)
 	}
-	core, err := statement.Open(ctx, statement.Options{Space: o.space(), Dir: o.Dir, ReadOnly: o.ReadOnly, Memory: o.Memory, Threads: o.Threads, Logger: o.Logger, Settings: statement.Settings{Dialect: dialect, Times: o.Times}})
+	core, err := statement.Open(ctx, statement.Options{Space: o.space(), Dir: o.Dir, ReadOnly: o.ReadOnly, Memory: o.Memory, Threads: o.Threads, Logger: o.Logger, Settings: statement.Settings{Dialect: dialect, Typing: format.TypingOf(o.Times, o.Typed)}})
 	if err != nil {
 		return nil, err
 	}

@@ -7,8 +7,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
 )
 
 // Expr is an expression over the columns of a DataFrame. It is bound to their types where it is
@@ -65,11 +65,12 @@ func indexOf(name string, fields []plan.Column) (int, error) {
 	return 0, fmt.Errorf("no column %q; there are %q", name, names)
 }
 
-// Lit is a literal: nil, a bool, a number, a string, a time.Time or a Value.
+// Lit is a literal: nil, a bool, a number, a string, a time.Time, a Value, or a slice, map or
+// struct of these.
 func Lit(v any) Expr {
 	return Expr{name: fmt.Sprint(v), bind: func([]plan.Column) (plan.Expr, error) {
-		c, err := valueOf(v)
-		return &plan.Const{Value: c, Kind: collate.OfGo(v)}, err
+		c, k, err := nested.ValueOf(v, inner)
+		return &plan.Const{Value: c, Kind: k}, err
 	}}
 }
 

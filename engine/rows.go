@@ -61,8 +61,17 @@ func (r *Rows) inside() *statement.Result {
 // rows.
 func (r *Rows) Columns() []Column { return r.inside().Columns }
 
-// Kind returns the kind of the STRING column i, such as Digits.
+// Kind returns the kind of column i, such as Digits.
 func (r *Rows) Kind(i int) Kind { return r.inside().Kinds.At(i).Shown() }
+
+// LogicalType returns the type of column i as CREATE TABLE writes it, such as INT, DECIMAL(10, 2) or
+// STRUCT(day DATE)[].
+func (r *Rows) LogicalType(i int) string {
+	if r.Kind(i) == NoKind {
+		return r.Columns()[i].Type.String()
+	}
+	return r.inside().Type(i).String()
+}
 
 // Time returns column i of the current row as an instant in UTC. It returns an error for NULL, and
 // for a value that is not a time.
@@ -175,6 +184,8 @@ type WriteOptions struct {
 	EscapeFormulas bool
 	// Times writes dates and timestamps to arrow and parquet, and not their strings.
 	Times bool
+	// Typed is Times for times of day, intervals, decimals, lists, structs and maps, too.
+	Typed bool
 }
 
 // Write writes the remaining rows to w, as COPY writes them to a file, and returns how many it has
@@ -200,7 +211,7 @@ func (r *Rows) Write(w io.Writer, o WriteOptions) (rows int64, err error) {
 		return b, nil
 	}
 	err = task.Read(func() error {
-		rows, err = f.Copy(w, r.Columns(), format.Options{NoHeader: o.NoHeader, Delimiter: o.Delimiter, EscapeFormulas: o.EscapeFormulas, Kinds: r.inside().Kinds, Times: r.inside().TypedTimes(o.Times)}, next)
+		rows, err = f.Copy(w, r.Columns(), format.Options{NoHeader: o.NoHeader, Delimiter: o.Delimiter, EscapeFormulas: o.EscapeFormulas, Converter: r.inside().Converter(format.TypingOf(o.Times, o.Typed))}, next)
 		return err
 	})
 	return rows, err

@@ -239,7 +239,7 @@ func TestParameters(t *testing.T) {
 		{"SELECT ?, ?", []any{1, math.NaN()}, "argument 2: NaN"},
 		{"SELECT ?", []any{math.Inf(-1)}, "-Inf"},
 		{"SELECT ?", []any{uint64(math.MaxUint64)}, "beyond the greatest INT"},
-		{"SELECT ?", []any{[]int{1}}, "right side of IN"},
+		{"SELECT 1 = ?", []any{[]int{1}}, "right side of IN"},
 		{"SELECT :a", []any{stdsql.Named("b", 1)}, ":a"},
 		{"SELECT 1 LIMIT ?", []any{"x"}, "LIMIT"},
 		{"SELECT 1 LIMIT ?", []any{-1}, "LIMIT"},

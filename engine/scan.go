@@ -5,20 +5,25 @@ import (
 	stdsql "database/sql"
 	"errors"
 	"fmt"
+	"math"
 	"reflect"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // Scan copies the current row into dest, one pointer per column: to a bool, integer, float,
 // string, []byte, time.Time, any or Value, or a Scanner of database/sql. A NULL needs a pointer to
 // a pointer, to any or to Value, or a Scanner such as sql.Null. A number that does not fit is an
 // error. A time.Time takes a STRING in any supported time format; without a zone it is UTC. A
-// number takes a STRING of the kinds Digits and LongDigits.
+// number takes digits and amounts, and a float the days of an interval. A time.Duration takes a time
+// of day, and an interval without months. A slice or array takes a list, and a map or struct takes a
+// map or struct, whose members find their fields as the columns of Collect do.
 func (r *Rows) Scan(dest ...any) error {
 	if !r.atRow() {
 		return errors.New("scan: no row; call Next first")
@@ -74,13 +79,13 @@ func (r *Row) Scan(dest ...any) error {
 //
 // A struct takes each column into the exported field of the same name, whatever its case and
 // underscores, or whose tag names the column (`db:"column"`). Every column must have a field. Any
-// other T takes the only column, as Scan does.
+// other T takes the only column, as Scan does, and so does a struct if that is one, too.
 func Collect[T any](rows *Rows, err error) ([]T, error) {
 	if err != nil {
 		return nil, err
 	}
 	defer rows.Close()
-	into, err := destinations(reflect.TypeFor[T](), rows.Columns())
+	into, err := destinations(reflect.TypeFor[T](), rows.inside().Schema)
 	if err != nil {
 		return nil, asError(fmt.Errorf("collect rows: %w", err))
 	}
@@ -96,22 +101,16 @@ func Collect[T any](rows *Rows, err error) ([]T, error) {
 }
 
 // destinations returns a function that gives the destinations for columns in a value of type t.
-func destinations(t reflect.Type, columns []Column) (func(v reflect.Value) []any, error) {
-	_, scans := reflect.New(t).Interface().(stdsql.Scanner)
-	if t.Kind() != reflect.Struct || scans || t == reflect.TypeFor[time.Time]() || t == reflect.TypeFor[Value]() {
-		return func(v reflect.Value) []any { return []any{v.Addr().Interface()} }, nil
+func destinations(t reflect.Type, s collate.Schema) (func(v reflect.Value) []any, error) {
+	whole := func(v reflect.Value) []any { return []any{v.Addr().Interface()} }
+	if t.Kind() != reflect.Struct || isScanner(t) || t == reflect.TypeFor[time.Time]() || t == reflect.TypeFor[Value]() {
+		return whole, nil
 	}
-	plain := func(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", "")) }
-	fields := make([][]int, len(columns))
-	for i, c := range columns {
-		for _, f := range reflect.VisibleFields(t) {
-			tag := f.Tag.Get("db")
-			if f.IsExported() && !f.Anonymous && reachable(t, f.Index) && (tag == c.Name || tag == "" && plain(f.Name) == plain(c.Name)) {
-				fields[i] = f.Index
-				break
-			}
-		}
-		if fields[i] == nil {
+	fields, all := make([][]int, len(s.Columns)), nested.FieldsOf(t)
+	for i, c := range s.Columns {
+		if fields[i] = fieldFor(all, c.Name); fields[i] == nil && len(fields) == 1 && s.Kinds.At(0).IsStruct() {
+			return whole, nil
+		} else if fields[i] == nil {
 			return nil, fmt.Errorf("%s has no field for column %s", t, c.Name)
 		}
 	}
@@ -139,7 +138,7 @@ func assign(dest any, v Value, k collate.Kind) error {
 	case stdsql.Scanner:
 		err := d.Scan(v.Any())
 		if err != nil && v.Valid && v.Type == String { // it may want what the string stands for, as sql.NullTime does
-			if t, wrong := timeOf(v.Str, k); wrong == nil && d.Scan(t) == nil || k.Of.IsNumber() && d.Scan(numberOf(v, k).Any()) == nil {
+			if t, wrong := timeOf(v.Str, k); wrong == nil && d.Scan(t) == nil || (k.Of.IsNumber() || k.Of == Interval) && d.Scan(numberOf(v, k).Any()) == nil {
 				return nil
 			}
 		}
@@ -176,11 +175,24 @@ func assignReflect(d reflect.Value, v Value, k collate.Kind) error {
 		d.Set(reflect.New(d.Type().Elem()))
 		return assignReflect(d.Elem(), v, k)
 	}
+	if !v.Valid && (d.Kind() == reflect.Slice || d.Kind() == reflect.Map) && nested.IsGo(d.Type()) {
+		d.SetZero()
+		return nil
+	}
 	if !v.Valid {
 		return fmt.Errorf("NULL does not fit %s; use a pointer to it", d.Type())
 	}
 	if t, ok := d.Addr().Interface().(*time.Time); ok && v.Type == String {
 		return assignTime(t, v.Str, k)
+	}
+	if t, ok := d.Addr().Interface().(*time.Duration); ok && (k.Of == Interval || k.Of == TimeOfDay) {
+		return assignDuration(t, v.Str, k)
+	}
+	if v.Type == String && nested.IsGo(d.Type()) {
+		return assignNested(d, v.Str, k, 0)
+	}
+	if k.Of == Interval && d.CanFloat() {
+		v = numberOf(v, k)
 	}
 	if k.Of.IsNumber() && (d.CanInt() || d.CanUint() || d.CanFloat()) {
 		if n, err := strconv.ParseUint(v.Str, 10, 64); err == nil && d.CanUint() && !d.OverflowUint(n) {
@@ -210,15 +222,36 @@ func assignReflect(d reflect.Value, v Value, k collate.Kind) error {
 	return nil
 }
 
-// reachable reports whether a field of t is in no struct that is embedded by a pointer, which may
-// be nil.
-func reachable(t reflect.Type, index []int) bool {
-	for _, i := range index[:len(index)-1] {
-		if t = t.Field(i).Type; t.Kind() == reflect.Pointer {
-			return false
+// fieldFor returns the index of the field for a column or member, or nil. The tag json counts last.
+func fieldFor(fields []nested.Field, name string) (index []int) {
+	plain := func(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", "")) }
+	for _, f := range fields {
+		switch tag := f.Tag.Get("db"); {
+		case tag == name || tag == "" && plain(f.Name) == plain(name):
+			return f.Index
+		case index == nil && f.Member == name:
+			index = f.Index
 		}
 	}
-	return true
+	return index
+}
+
+func isScanner(t reflect.Type) bool {
+	return reflect.PointerTo(t).Implements(reflect.TypeFor[stdsql.Scanner]())
+}
+
+// assignDuration reads a time of day or an interval.
+func assignDuration(d *time.Duration, s string, k collate.Kind) error {
+	iv, ok := times.ParseInterval(s)
+	if k.Of == TimeOfDay {
+		iv = times.Interval{}
+		iv.Micros, ok = times.ParseTimeOfDay(s)
+	}
+	if !ok || iv.Months != 0 || math.Abs(iv.InDays()) > 106751 {
+		return fmt.Errorf("%s %s does not fit time.Duration, which has no months, and up to 292 years", k.Type(), s)
+	}
+	*d = time.Duration(iv.Days)*24*time.Hour + time.Duration(iv.Micros)*time.Microsecond
+	return nil
 }
 
 // assignTime reads a time. One that is written as in RFC 3339 keeps its offset.
@@ -241,6 +274,12 @@ func timeOf(s string, k collate.Kind) (time.Time, error) {
 
 // numberOf returns the number for a string of digits, or v if it is none.
 func numberOf(v Value, k collate.Kind) Value {
+	if k.Of == Interval {
+		if iv, ok := times.ParseInterval(v.Str); ok {
+			return FloatValue(iv.InDays())
+		}
+		return v
+	}
 	if n, ok := function.ParseInt(v.Str); ok && k.Of == Digits {
 		return IntValue(n)
 	}

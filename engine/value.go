@@ -79,7 +79,7 @@ func StringValue(s string) Value { return Value(column.StringValue(s)) }
 // NullValue returns the NULL of type t.
 func NullValue(t Type) Value { return Value{Type: t} }
 
-// Kind says what the strings of a STRING column stand for, and so how they are compared.
+// Kind says what the values of a STRING or FLOAT column stand for, and so how they are compared.
 type Kind = column.TextKind
 
 // The kinds. See docs/types.md.

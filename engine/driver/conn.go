@@ -1,14 +1,11 @@
 package driver
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"database/sql/driver"
 	"errors"
-	"fmt"
 	"io"
-	"reflect"
 
 	"github.com/eau2db/eau2/engine"
 	sqltext "github.com/eau2db/eau2/engine/internal/sql"
@@ -38,7 +35,7 @@ func (c *conn) QueryContext(ctx context.Context, text string, args []driver.Name
 	if err != nil {
 		return nil, c.note(err)
 	}
-	return &rows{conn: c, from: r}, nil
+	return newRows(c, r), nil
 }
 
 // ExecContext runs a statement and returns the number of rows that it loaded, saved or wrote.
@@ -140,70 +137,3 @@ func (s *stmt) Query([]driver.Value) (driver.Rows, error) { return nil, errOld }
 func (s *stmt) Exec([]driver.Value) (driver.Result, error) { return nil, errOld }
 
 var errOld = errors.New("statements of eau2 run with QueryContext and ExecContext only")
-
-// rows are the result of a statement.
-type rows struct {
-	conn *conn
-	from *engine.Rows
-}
-
-var (
-	_ driver.RowsColumnTypeDatabaseTypeName = (*rows)(nil)
-	_ driver.RowsColumnTypeNullable         = (*rows)(nil)
-	_ driver.RowsColumnTypeScanType         = (*rows)(nil)
-)
-
-// Columns returns the column names.
-func (r *rows) Columns() []string {
-	names := make([]string, len(r.from.Columns()))
-	for i, c := range r.from.Columns() {
-		names[i] = c.Name
-	}
-	return names
-}
-
-// Next puts the next row into dest. It returns io.EOF after the last.
-func (r *rows) Next(dest []driver.Value) error {
-	if !r.from.Next() {
-		return cmp.Or(r.conn.note(r.from.Err()), io.EOF)
-	}
-	for i := range dest {
-		if dest[i] = r.from.Value(i).Any(); dest[i] == nil || !r.isTime(i) {
-			continue
-		}
-		var err error
-		if dest[i], err = r.from.Time(i); err != nil {
-			return fmt.Errorf("column %s: %w", r.from.Columns()[i].Name, err)
-		}
-	}
-	return nil
-}
-
-// isTime reports whether the values of a column are time.Time.
-func (r *rows) isTime(i int) bool { return r.conn.from.source.times && r.from.Kind(i).IsTime() }
-
-// Close ends the statement if it still runs.
-func (r *rows) Close() error { return r.from.Close() }
-
-// ColumnTypeDatabaseTypeName returns BOOL, INT, FLOAT or STRING.
-func (r *rows) ColumnTypeDatabaseTypeName(i int) string { return r.from.Columns()[i].Type.String() }
-
-// ColumnTypeNullable reports that every column may have NULLs.
-func (r *rows) ColumnTypeNullable(int) (nullable, ok bool) { return true, true }
-
-// ColumnTypeScanType returns a type that takes every value of the column, NULL too.
-func (r *rows) ColumnTypeScanType(i int) reflect.Type {
-	if r.isTime(i) {
-		return reflect.TypeFor[sql.NullTime]()
-	}
-	switch r.from.Columns()[i].Type {
-	case engine.Bool:
-		return reflect.TypeFor[sql.NullBool]()
-	case engine.Int:
-		return reflect.TypeFor[sql.NullInt64]()
-	case engine.Float:
-		return reflect.TypeFor[sql.NullFloat64]()
-	default:
-		return reflect.TypeFor[sql.NullString]()
-	}
-}

@@ -30,5 +30,6 @@
 // BOOL, INT, FLOAT and STRING come as bool, int64, float64 and string, and scan into what
 // database/sql makes of those. So a BOOL does not scan into an int; a column of 0 and 1 alone is
 // BOOL unless LOAD is told its type. With the option times=true, DATE and TIMESTAMP come as
-// time.Time.
+// time.Time. With typed=true, so does TIME; an INTERVAL without months comes as time.Duration, a
+// DECIMAL as its digits, a list as []any, and a struct or map as map[string]any.
 package driver

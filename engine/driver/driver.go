@@ -63,6 +63,11 @@ func NewTimesConnector(db engine.DB) driver.Connector {
 	return &connector{db: db, source: source{times: true}}
 }
 
+// NewTypedConnector is NewConnector with the option typed=true.
+func NewTypedConnector(db engine.DB) driver.Connector {
+	return &connector{db: db, source: source{typed: true}}
+}
+
 // connector makes the connections of one sql.DB.
 type connector struct {
 	db     engine.DB    // of all connections; nil if source has nodes: each connection is a client then

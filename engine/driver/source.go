@@ -17,7 +17,7 @@ import (
 type source struct {
 	engine            engine.Options // unless there are nodes
 	nodes             string         // HOST:PORT,…
-	times             bool           // return time.Time for dates and timestamps
+	times, typed      bool           // see format.TypingOf
 	dialect           string         // for nodes; may be ""
 	tokenFile, caFile string         // for nodes
 }
@@ -35,7 +35,7 @@ func parseSource(name string) (s source, err error) {
 				return s, fmt.Errorf("%q is not the HOST:PORT of a node", addr)
 			}
 		}
-		err = setters{"dialect": dialect(&s.dialect), "times": flag(&s.times), "token-file": text(&s.tokenFile), "tls-ca": text(&s.caFile)}.parse(options)
+		err = setters{"dialect": dialect(&s.dialect), "times": flag(&s.times), "typed": flag(&s.typed), "token-file": text(&s.tokenFile), "tls-ca": text(&s.caFile)}.parse(options)
 		return s, err
 	}
 	if name != "" && !strings.Contains(name, "=") {
@@ -55,6 +55,7 @@ func parseSource(name string) (s source, err error) {
 		},
 		"read-only": flag(&s.engine.ReadOnly),
 		"times":     flag(&s.times),
+		"typed":     flag(&s.typed),
 	}.parse(name)
 	return s, err
 }

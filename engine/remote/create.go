@@ -48,11 +48,7 @@ func (c *Client) Append(ctx context.Context, name string) (*engine.TableWriter, 
 	if err := rows.Close(); err != nil {
 		return nil, err
 	}
-	var kinds collate.Kinds
-	for i := range rows.Columns() {
-		kinds.Set(i, collate.Kind{Of: rows.Kind(i)})
-	}
-	return c.write(ctx, newTable{Name: []byte(name), Append: true}, rows.Columns(), kinds)
+	return c.write(ctx, newTable{Name: []byte(name), Append: true}, rows.Columns(), statement.Inside.Result(rows).Kinds)
 }
 
 func (c *Client) write(ctx context.Context, t newTable, columns []engine.Column, kinds collate.Kinds) (*engine.TableWriter, error) {

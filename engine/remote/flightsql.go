@@ -116,16 +116,19 @@ func (f *flightSQL) schemaOf(ctx context.Context, text string, params []sql.Arg)
 	if err != nil || r.Columns == nil {
 		return nil, err
 	}
-	times := r.TypedTimes(r.Times)
-	return times.Schema(format.ArrowSchema(r.Columns)), nil
+	converter := r.Converter(r.Typing)
+	return converter.Schema(format.ArrowSchema(r.Columns)), nil
 }
 
-// conn returns the session of a call. It has the engine's current dialect. Unless SET times has run
-// on the connection, the header "times" decides that setting.
+// conn returns the session of a call. It has the engine's current dialect. Unless SET typed or SET
+// times has run on the connection, the headers of these names decide that setting.
 func (f *flightSQL) conn(ctx context.Context) *server.Conn {
 	c := f.service.conn(ctx)
 	c.Defaults.Dialect = f.Core.Session().Settings().Dialect
-	c.Defaults.Times = slices.Contains(metadata.ValueFromIncomingContext(ctx, "times"), "true")
+	on := func(header string) bool {
+		return slices.Contains(metadata.ValueFromIncomingContext(ctx, header), "true")
+	}
+	c.Defaults.Typing = format.TypingOf(on("times"), on("typed"))
 	return c
 }
 
@@ -179,7 +182,7 @@ func (f *flightSQL) run(ctx context.Context, text string, params []sql.Arg) (*ar
 		end(err)
 		return nil, nil, err
 	}
-	times := rows.TypedTimes(rows.Times)
+	converter := rows.Converter(rows.Typing)
 	ch := make(chan flight.StreamChunk)
 	give := func(c flight.StreamChunk) error {
 		select {
@@ -191,7 +194,7 @@ func (f *flightSQL) run(ctx context.Context, text string, params []sql.Arg) (*ar
 	}
 	free := func() {}
 	task.Go(&f.feeding, func() (err error) { // it ends with ctx; the server of Flight SQL reads ch to its end
-		free, err = f.sendRecords(ctx, rows, func(r arrow.RecordBatch) error { return give(flight.StreamChunk{Data: times.Record(r)}) })
+		free, err = f.sendRecords(ctx, rows, func(r arrow.RecordBatch) error { return give(flight.StreamChunk{Data: converter.Record(r)}) })
 		return err
 	}, func(err error) {
 		rows.Close()
@@ -204,7 +207,7 @@ func (f *flightSQL) run(ctx context.Context, text string, params []sql.Arg) (*ar
 		<-ctx.Done() // the answer has been sent
 		free()
 	})
-	return times.Schema(format.ArrowSchema(rows.Columns)), ch, nil
+	return converter.Schema(format.ArrowSchema(rows.Columns)), ch, nil
 }
 
 // update runs a statement without rows.

@@ -79,7 +79,10 @@ func valueOfArrow(a arrow.Array) (column.Value, error) {
 		return column.Value{}, nil
 	}
 	switch a := a.(type) {
-	case *array.Date32, *array.Date64, *array.Timestamp:
+	case *array.Decimal128:
+		return column.CheckedFloat(a.Value(0).ToFloat64(a.DataType().(*arrow.Decimal128Type).Scale))
+	case *array.Date32, *array.Date64, *array.Timestamp, *array.Time32, *array.Time64, *array.Duration, *array.MonthDayNanoInterval,
+		array.ListLike, *array.Struct:
 		return column.StringValue(format.TextOfArrow(a, 0)), nil
 	case *array.Boolean:
 		return column.BoolValue(a.Value(0)), nil

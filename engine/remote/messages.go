@@ -44,15 +44,16 @@ const (
 
 // param is a parameter of a statement.
 type param struct {
-	Name  string      `json:"name,omitempty"`
-	Type  column.Type `json:"type"`
-	Kind  byte        `json:"kind,omitempty"` // of a collate.Kind
-	Null  bool        `json:"null,omitempty"`
-	Int   int64       `json:"int,omitempty"` // also for a BOOL
-	Float float64     `json:"float,omitempty"`
-	Str   []byte      `json:"str,omitempty"`
-	Set   []byte      `json:"set,omitempty"`  // instead of a value
-	List  []param     `json:"list,omitempty"` // the values of a parameter of type listType
+	Name    string      `json:"name,omitempty"`
+	Type    column.Type `json:"type"`
+	Kind    byte        `json:"kind,omitempty"`    // of a collate.Kind
+	Logical string      `json:"logical,omitempty"` // the encoded type, if Kind does not have all of it
+	Null    bool        `json:"null,omitempty"`
+	Int     int64       `json:"int,omitempty"` // also for a BOOL
+	Float   float64     `json:"float,omitempty"`
+	Str     []byte      `json:"str,omitempty"`
+	Set     []byte      `json:"set,omitempty"`  // instead of a value
+	List    []param     `json:"list,omitempty"` // the values of a parameter of type listType
 }
 
 // note is a message of a node about a statement, besides its rows.
@@ -108,7 +109,7 @@ func encodeParams(args []sql.Arg) (ps []param, err error) {
 			continue
 		}
 		if a.List != nil {
-			p := param{Name: a.Name, Type: listType, Kind: a.Kind.Byte(), List: make([]param, len(a.List))}
+			p := param{Name: a.Name, Type: listType, Kind: a.Kind.Byte(), Logical: a.Kind.Arg().Str, List: make([]param, len(a.List))}
 			for i, v := range a.List {
 				p.List[i] = encodeValue(v)
 			}
@@ -116,7 +117,7 @@ func encodeParams(args []sql.Arg) (ps []param, err error) {
 			continue
 		}
 		p := encodeValue(a.Value)
-		p.Name, p.Kind = a.Name, a.Kind.Byte()
+		p.Name, p.Kind, p.Logical = a.Name, a.Kind.Byte(), a.Kind.Arg().Str
 		ps = append(ps, p)
 	}
 	return ps, nil
@@ -125,6 +126,9 @@ func encodeParams(args []sql.Arg) (ps []param, err error) {
 func decodeParams(ps []param) (args []sql.Arg, err error) {
 	for _, p := range ps {
 		a := sql.Arg{Name: p.Name, Value: column.Null(p.Type), Kind: collate.OfByte(p.Kind)}
+		if p.Logical != "" {
+			a.Kind = collate.OfArg(column.StringValue(p.Logical))
+		}
 		switch {
 		case p.Set != nil:
 			a.Set = &set.Set{}

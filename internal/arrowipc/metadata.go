@@ -17,6 +17,9 @@ type offset = flatbuffers.UOffsetT
 const (
 	headerSchema, headerBatch                          = 1, 3
 	typeInt, typeFloat, typeBinary, typeUTF8, typeBool = 2, 3, 4, 5, 6
+	typeDecimal, typeTime, typeInterval                = 7, 9, 11
+	typeList, typeStruct, typeMap                      = 12, 13, 17
+	monthDayNano, defaultTimeUnit, defaultTimeBits     = 2, 1, 32
 	typeDate, typeTimestamp                            = 8, 10
 	versionV5, precisionDouble                         = 4, 2
 	dateDays, dateMilliseconds                         = 0, 1
@@ -49,28 +52,40 @@ func (w *Writer) footerTable() offset {
 }
 
 func (w *Writer) schemaTable() offset {
-	b, meta := w.meta, w.schema.Metadata()
-	fields := tables(b, w.schema.NumFields(), func(i int) offset {
-		f := w.schema.Field(i)
+	fields, pairs := w.fieldTables(w.schema.Fields()), w.pairTables(w.schema.Metadata())
+	w.meta.StartObject(3)
+	return endWith(w.meta, 1, fields, pairs)
+}
+
+func (w *Writer) fieldTables(fields []arrow.Field) offset {
+	b := w.meta
+	return tables(b, len(fields), func(i int) offset {
+		f := fields[i]
 		name := b.CreateString(f.Name)
 		kind, typ := w.typeTable(f.Type)
-		children := tables(b, 0, nil)
-		b.StartObject(6)
+		var within []arrow.Field
+		if t, ok := f.Type.(arrow.NestedType); ok {
+			within = t.Fields()
+		}
+		children, pairs := w.fieldTables(within), w.pairTables(f.Metadata)
+		b.StartObject(7)
 		b.PrependUOffsetTSlot(0, name, 0)
 		b.PrependBoolSlot(1, f.Nullable, false)
 		b.PrependByteSlot(2, kind, 0)
-		return endWith(b, 3, typ, 0, children)
+		return endWith(b, 3, typ, 0, children, pairs)
 	})
-	var pairs offset
-	if meta.Len() > 0 {
-		pairs = tables(b, meta.Len(), func(i int) offset {
-			key, value := b.CreateString(meta.Keys()[i]), b.CreateString(meta.Values()[i])
-			b.StartObject(2)
-			return endWith(b, 0, key, value)
-		})
+}
+
+// pairTables builds a vector of KeyValues, and returns 0 if there are none.
+func (w *Writer) pairTables(meta arrow.Metadata) offset {
+	if meta.Len() == 0 {
+		return 0
 	}
-	b.StartObject(3)
-	return endWith(b, 1, fields, pairs)
+	return tables(w.meta, meta.Len(), func(i int) offset {
+		key, value := w.meta.CreateString(meta.Keys()[i]), w.meta.CreateString(meta.Values()[i])
+		w.meta.StartObject(2)
+		return endWith(w.meta, 0, key, value)
+	})
 }
 
 // typeTable builds the member of the union Type for t. It sets w.err if t is not supported.
@@ -101,6 +116,23 @@ func (w *Writer) typeTable(t arrow.DataType) (kind byte, table offset) {
 	case id == arrow.TIMESTAMP:
 		kind = typeTimestamp
 		b.PrependInt16Slot(0, int16(t.(*arrow.TimestampType).Unit), 0)
+	case id == arrow.TIME64:
+		kind = typeTime
+		b.PrependInt16Slot(0, int16(t.(*arrow.Time64Type).Unit), defaultTimeUnit)
+		b.PrependInt32Slot(1, 64, defaultTimeBits)
+	case id == arrow.INTERVAL_MONTH_DAY_NANO:
+		kind = typeInterval
+		b.PrependInt16Slot(0, monthDayNano, 0)
+	case id == arrow.DECIMAL128:
+		kind = typeDecimal
+		b.PrependInt32Slot(0, t.(*arrow.Decimal128Type).Precision, 0)
+		b.PrependInt32Slot(1, t.(*arrow.Decimal128Type).Scale, 0)
+	case id == arrow.LIST:
+		kind = typeList
+	case id == arrow.STRUCT:
+		kind = typeStruct
+	case id == arrow.MAP:
+		kind = typeMap
 	default:
 		w.err = fmt.Errorf("cannot write the Arrow type %v", t)
 	}

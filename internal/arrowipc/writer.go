@@ -49,9 +49,16 @@ func (w *Writer) Write(columns []arrow.Array) error {
 	var rows, size int64
 	body := make([][]byte, 0, 3*len(columns))
 	nodes, ranges := make([]int64, 0, 2*len(columns)), make([]int64, 0, 6*len(columns))
+	var add func(c arrow.ArrayData, nulls int)
+	add = func(c arrow.ArrayData, nulls int) {
+		nodes, body = append(nodes, int64(c.Len()), int64(nulls)), appendBuffers(body, c, nulls)
+		for _, child := range c.Children() {
+			add(child, child.NullN())
+		}
+	}
 	for _, c := range columns {
 		rows = int64(c.Len())
-		nodes, body = append(nodes, rows, int64(c.NullN())), appendBuffers(body, c)
+		add(c.Data(), c.NullN())
 	}
 	for _, b := range body {
 		ranges = append(ranges, size, int64(len(b)))
@@ -80,15 +87,15 @@ func (w *Writer) Close() error {
 }
 
 // appendBuffers appends the buffers of a column, without the bytes that its rows do not need.
-func appendBuffers(body [][]byte, c arrow.Array) [][]byte {
-	n, buffers := c.Len(), c.Data().Buffers()
+func appendBuffers(body [][]byte, c arrow.ArrayData, nulls int) [][]byte {
+	n, buffers := c.Len(), c.Buffers()
 	part := func(i, from, to int) []byte {
 		if from == to {
 			return nil
 		}
 		return buffers[i].Bytes()[from:to]
 	}
-	switch c.NullN() {
+	switch nulls {
 	case 0:
 		body = append(body, nil)
 	case n: // it needs no bitmap in memory
@@ -96,8 +103,13 @@ func appendBuffers(body [][]byte, c arrow.Array) [][]byte {
 	default:
 		body = append(body, part(0, 0, (n+7)/8))
 	}
-	if t, ok := c.DataType().(arrow.FixedWidthDataType); ok {
+	switch t := c.DataType().(type) {
+	case arrow.FixedWidthDataType:
 		return append(body, part(1, 0, (n*t.BitWidth()+7)/8))
+	case *arrow.StructType:
+		return body
+	case arrow.NestedType:
+		return append(body, part(1, 0, 4*(n+1)))
 	}
 	if buffers[1] == nil || buffers[1].Len() == 0 {
 		return append(body, nil, nil)

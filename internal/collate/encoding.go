@@ -67,6 +67,18 @@ func DecodeType(s string) (Type, error) {
 	return t, nil
 }
 
+// OrEncoded returns the type that the metadata of a file has for a column whose schema says t. It
+// returns t if encoded is no type, or one with another storage type.
+func (t Type) OrEncoded(encoded string) Type {
+	if encoded == "" {
+		return t
+	}
+	if own, err := DecodeType(encoded); err == nil && own.Storage == t.Storage {
+		return own
+	}
+	return t
+}
+
 // valid reports whether t is what the functions of this package make of its parts.
 func (t Type) valid(depth int) bool {
 	switch {

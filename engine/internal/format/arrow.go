@@ -13,19 +13,25 @@ import (
 // arrowWriter writes an Arrow IPC file, also known as Feather version 2.
 type arrowWriter struct {
 	*arrowipc.Writer
-	schema *arrow.Schema
-	times  *TypedTimes
+	schema    *arrow.Schema
+	converter *Converter
 }
 
 func newArrow(w io.Writer, columns []column.Field, o Options) (Writer, error) {
 	schema := ArrowSchema(withUniqueNames(columns))
-	return arrowWriter{arrowipc.NewFileWriter(w, o.Times.Schema(schema)), schema, &o.Times}, nil
+	fields := o.Schema(schema).Fields()
+	for i := range fields {
+		if t := o.written(i); t != "" {
+			fields[i].Metadata = arrow.NewMetadata([]string{typeKey}, []string{t})
+		}
+	}
+	return arrowWriter{arrowipc.NewFileWriter(w, arrow.NewSchema(fields, nil)), schema, &o.Converter}, nil
 }
 
 func (w arrowWriter) Write(b *vector.Batch) error {
 	for {
 		r, n := ArrowRecord(w.schema, b, ArrowText)
-		r = w.times.Record(r)
+		r = w.converter.Record(r)
 		err := w.Writer.Write(r.Columns())
 		r.Release()
 		if err != nil || n == b.Len() {

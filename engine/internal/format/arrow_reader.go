@@ -268,7 +268,9 @@ func (r *arrowReader) ChunkRows(chunk int) int { return r.chunks[chunk].n }
 
 func (r *arrowReader) Kinds() (kinds collate.Kinds) {
 	for i := range r.fields {
-		kinds.Set(i, KindOfArrow(r.schema.Field(i).Type))
+		f := r.schema.Field(i)
+		written, _ := f.Metadata.GetValue(typeKey)
+		kinds.Set(i, collate.NewType(r.fields[i].Type, KindOfArrow(f.Type)).OrEncoded(written).Kind)
 	}
 	return kinds
 }

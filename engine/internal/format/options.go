@@ -11,7 +11,6 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/fileformat"
 )
 
@@ -27,10 +26,9 @@ type Options struct {
 	EscapeFormulas bool
 	// Compression is gzip, zstd, snappy or Uncompressed. "" is that of the format.
 	Compression string
-	// Kinds are those of the columns. json and jsonl write the kind JSON without quotes.
-	Kinds collate.Kinds
-	// Times has the columns that arrow and parquet write as dates and timestamps.
-	Times TypedTimes
+	// Converter has the kinds of the columns, and says which of them arrow and parquet convert. json
+	// and jsonl write nested values without quotes.
+	Converter
 }
 
 // Uncompressed is the Compression of a file without one.

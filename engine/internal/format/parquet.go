@@ -2,58 +2,34 @@ package format
 
 import (
 	"io"
-	"slices"
+
+	"github.com/apache/arrow-go/v18/arrow"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 func openParquet(s Source) (Reader, error) { return parquet.Open(s, s.Size()) }
 
 // parquetWriter writes a Parquet file.
-type parquetWriter struct {
-	*parquet.Writer
-	columns []column.Field
-	times   *TypedTimes
-}
+type parquetWriter struct{ *parquet.Writer }
 
-func newParquet(w io.Writer, columns []column.Field, o Options) (Writer, error) {
-	stored := slices.Clone(withUniqueNames(columns))
-	for i := range stored {
-		if o.Times.kind(i) != column.NoKind {
-			stored[i].Type = column.Int
+func newParquet(w io.Writer, fields []column.Field, o Options) (Writer, error) {
+	o.parquet = true
+	columns := make([]parquet.Column, len(fields))
+	for i, f := range withUniqueNames(fields) {
+		t := collate.NewType(f.Type, o.Kinds.At(i))
+		if columns[i] = (parquet.Column{Name: f.Name, Type: o.arrowType(t), Logical: o.written(i)}); o.Converts(t.Kind) {
+			columns[i].Convert = func(v *vector.Vec, lo, hi int) arrow.ArrayData {
+				return o.convert(f.Name, t, hi-lo, func(row int) column.Value { return v.Value(lo + row) })
+			}
 		}
 	}
-	p := parquet.NewWriter(w, stored)
-	for i := range stored {
-		p.Mark(i, o.Times.kind(i))
-	}
+	p := parquet.NewWriter(w, columns)
 	p.Compress(o.Compression)
-	return parquetWriter{p, columns, &o.Times}, nil
+	return parquetWriter{p}, nil
 }
 
-func (w parquetWriter) Write(b *vector.Batch) error {
-	columns := columnsOf(b)
-	for i, v := range columns {
-		if w.times.kind(i) != column.NoKind && v.Type == column.String {
-			columns[i] = w.numbers(i, v)
-		}
-	}
-	return w.Writer.Write(columns)
-}
-
-// numbers returns the numbers for the times in a column.
-func (w parquetWriter) numbers(col int, v *vector.Vec) *vector.Vec {
-	numbers := vector.Make(column.Int, v.Len())
-	for row := range numbers.Int {
-		ok := !v.IsNull(row)
-		if ok {
-			numbers.Int[row], ok = w.times.number(col, w.columns[col].Name, v.Text(row))
-		}
-		if !ok {
-			numbers.SetNull(row)
-		}
-	}
-	return numbers
-}
+func (w parquetWriter) Write(b *vector.Batch) error { return w.Writer.Write(columnsOf(b)) }

@@ -16,16 +16,19 @@ import (
 type piece struct {
 	values *vector.Vec
 	lo, hi int
+	slots  []slot // the levels, if the vector has only the values that are not NULL
 }
 
 // encoder makes the pages of a column chunk. Its buffers are used again for the next.
 type encoder struct {
 	chunk *columnChunk // its offsets are relative to the first page
-	pages []byte       // so far
+	leaf  *leaf
+	pages []byte // so far
 
 	// Of the current page:
 	rows, nulls  int
-	valid        []byte // a bit for each row; empty while none is NULL
+	valid        []byte   // a bit for each row; empty while none is NULL
+	def, rep     []uint32 // instead of valid, for pieces with slots
 	codes        []uint32
 	ints         []int64
 	floats       []float64
@@ -44,10 +47,12 @@ var encoders = sync.Pool{New: func() any { return &encoder{known: map[string]uin
 
 // encode appends the pages of a column chunk to pages, and describes them in c. c.dict is -1 if
 // there is no dictionary.
-func (c *columnChunk) encode(pages []byte, pieces []piece) []byte {
+func (c *columnChunk) encode(pages []byte, l *leaf, pieces []piece) []byte {
 	e := encoders.Get().(*encoder)
 	c.dict, e.chunk, e.pages, e.dict, e.codes = -1, c, pages, e.dict[:0], e.codes[:0]
-	switch c.kind {
+	switch e.leaf = l; c.kind {
+	case fixedArrays:
+		e.encodeFixed(pieces)
 	case byteArrays:
 		e.encodeStrings(pieces)
 	case boolean:
@@ -67,7 +72,7 @@ func (c *columnChunk) encode(pages []byte, pieces []piece) []byte {
 // present appends the values that are not NULL to dst, and notes the levels of all.
 func present[T any](e *encoder, dst []T, pieces []piece, of func(*vector.Vec) []T) []T {
 	for _, p := range pieces {
-		e.addLevels(p.values, p.lo, p.hi)
+		e.addLevels(p)
 		if p.values.Null == nil {
 			dst = append(dst, of(p.values)[p.lo:p.hi]...)
 			continue
@@ -99,6 +104,15 @@ func (e *encoder) encodeBools(pieces []piece) {
 		e.chunk.stats.max[0] = 1
 	}
 	e.body = append(e.appendLevels(e.body[:0]), bits...)
+	e.dataPage(plain)
+}
+
+func (e *encoder) encodeFixed(pieces []piece) {
+	values := present(e, nil, pieces, func(v *vector.Vec) []string { return v.Str })
+	e.body = e.appendLevels(e.body[:0])
+	for _, s := range values {
+		e.body = append(e.body, s...)
+	}
 	e.dataPage(plain)
 }
 
@@ -161,9 +175,16 @@ func (e *encoder) appendNumber(b []byte, x int64) []byte {
 	return binary.LittleEndian.AppendUint64(b, uint64(x))
 }
 
-// addLevels adds some rows of v to the definition levels of the current page.
-func (e *encoder) addLevels(v *vector.Vec, lo, hi int) {
-	at := e.rows
+// addLevels adds a piece to the levels of the current page.
+func (e *encoder) addLevels(p piece) {
+	at, v, lo, hi := e.rows, p.values, p.lo, p.hi
+	if p.slots != nil {
+		for _, s := range p.slots {
+			e.def, e.rep = append(e.def, uint32(s.def)), append(e.rep, uint32(s.rep))
+		}
+		e.rows, e.nulls = e.rows+len(p.slots), e.nulls+len(p.slots)-(hi-lo)
+		return
+	}
 	if e.rows += hi - lo; v.Null == nil {
 		return
 	}
@@ -183,8 +204,20 @@ func (e *encoder) padLevels(n int) {
 	}
 }
 
-// appendLevels appends the definition levels of the current page as one run, after its length.
+// appendLevels appends the repetition and definition levels of the current page, each as one run
+// after its length.
 func (e *encoder) appendLevels(b []byte) []byte {
+	if len(e.def) > 0 {
+		add := func(levels []uint32, greatest int) {
+			run := appendCodes(nil, levels, greatest+1)[1:]
+			b = append(binary.LittleEndian.AppendUint32(b, uint32(len(run))), run...)
+		}
+		if e.leaf.rep > 0 {
+			add(e.rep, e.leaf.rep)
+		}
+		add(e.def, e.leaf.def)
+		return b
+	}
 	at := len(b)
 	b = append(b, 0, 0, 0, 0)
 	if e.nulls == 0 {
@@ -227,7 +260,11 @@ func appendCodes(b []byte, codes []uint32, n int) []byte {
 func (e *encoder) dataPage(as encoding) {
 	e.page(dataPage, as, e.rows, e.body)
 	e.chunk.values, e.chunk.stats.nulls = e.chunk.values+int64(e.rows), e.chunk.stats.nulls+int64(e.nulls)
-	e.rows, e.nulls, e.valid = 0, 0, e.valid[:0]
+	e.clearLevels()
+}
+
+func (e *encoder) clearLevels() {
+	e.rows, e.nulls, e.valid, e.def, e.rep = 0, 0, e.valid[:0], e.def[:0], e.rep[:0]
 }
 
 // page compresses body, and writes it after its header.

@@ -78,7 +78,7 @@ func (e *encoder) buildDictionary(pieces []piece) bool {
 		if n > maxDictStrings || before < trialRows && rows >= trialRows && n > rows-rows/10 {
 			return false
 		}
-		e.addLevels(v, p.lo, p.hi)
+		e.addLevels(p)
 	}
 	return len(e.known) > 0 && len(e.known) < len(e.codes)
 }
@@ -97,7 +97,8 @@ func (e *encoder) code(s string) uint32 {
 
 // plainStrings writes pages without a dictionary.
 func (e *encoder) plainStrings(pieces []piece) {
-	e.valid, e.rows, e.nulls, e.plain = e.valid[:0], 0, 0, e.plain[:0]
+	e.clearLevels()
+	e.plain = e.plain[:0]
 	for i, p := range pieces {
 		for row := p.lo; row < p.hi; row++ {
 			if !p.values.IsNull(row) {
@@ -106,7 +107,7 @@ func (e *encoder) plainStrings(pieces []piece) {
 				e.observe(s)
 			}
 		}
-		if e.addLevels(p.values, p.lo, p.hi); len(e.plain) >= pageBytes || i == len(pieces)-1 {
+		if e.addLevels(p); len(e.plain) >= pageBytes || i == len(pieces)-1 {
 			e.body = append(e.appendLevels(e.body[:0]), e.plain...)
 			e.dataPage(plain)
 			e.plain = e.plain[:0]

@@ -19,7 +19,8 @@ type File struct {
 	groups  []rowGroup
 	chunks  []chunk
 	quirks  quirks
-	orders  []int // see footer
+	orders  []int             // see footer
+	types   map[string]string // likewise
 
 	mu     sync.Mutex            // guards shared
 	shared map[int64]*sharedPage // those in use, by offset
@@ -64,7 +65,7 @@ func Open(r io.ReaderAt, size int64) (*File, error) {
 	if meta.encrypted {
 		return nil, errEncrypted
 	}
-	f := &File{r: r, groups: meta.groups, quirks: meta.quirks, orders: meta.orders, shared: map[int64]*sharedPage{}}
+	f := &File{r: r, groups: meta.groups, quirks: meta.quirks, orders: meta.orders, types: meta.types, shared: map[int64]*sharedPage{}}
 	if f.columns, err = tree(meta.schema); err != nil {
 		return nil, err
 	}

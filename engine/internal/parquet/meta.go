@@ -1,6 +1,7 @@
 package parquet
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 )
@@ -189,6 +190,7 @@ type footer struct {
 	quirks    quirks
 	orders    []int // how the statistics of each column are ordered; empty if not known
 	encrypted bool
+	types     map[string]string // by the name of the column: see typeKey
 }
 
 type rowGroup struct {
@@ -238,8 +240,13 @@ func readFooter(b []byte) (*footer, error) {
 				g := t.rowGroup(make([]columnChunk, 0, columns))
 				f.groups, columns = append(f.groups, g), len(g.columns)
 			})
+		case 5:
+			f.types = t.types()
 		case 6:
-			f.quirks = quirksOf(string(t.binary()))
+			by := string(t.binary())
+			if f.quirks = quirksOf(by); by != creator {
+				f.types = nil
+			}
 		case 7:
 			t.list(func(byte) {
 				order := 0
@@ -261,6 +268,24 @@ func readFooter(b []byte) (*footer, error) {
 		return nil, damaged("its footer cannot be read")
 	}
 	return f, nil
+}
+
+// types reads a list of KeyValues, and returns the logical types among them.
+func (t *thrift) types() map[string]string {
+	types := map[string]string{}
+	t.list(func(byte) {
+		var pair [3][]byte
+		t.fields(func(id int, _ byte) bool {
+			if id == 1 || id == 2 {
+				pair[id] = t.binary()
+			}
+			return id == 1 || id == 2
+		})
+		if name, ok := bytes.CutPrefix(pair[1], []byte(typeKey)); ok {
+			types[string(name)] = string(pair[2])
+		}
+	})
+	return types
 }
 
 func (t *thrift) rowGroup(room []columnChunk) rowGroup {

@@ -9,9 +9,9 @@ import (
 func (f *File) Kinds() (kinds collate.Kinds) {
 	for i, n := range f.columns {
 		if n.flat() {
-			kinds.Set(i, n.leafType().Kind)
+			kinds.Set(i, n.leafType().OrEncoded(f.types[n.name]).Kind)
 		} else {
-			kinds.Set(i, n.part().shape(collate.MaxDepth).Kind)
+			kinds.Set(i, n.part().shape(collate.MaxDepth).OrEncoded(f.types[n.name]).Kind)
 		}
 	}
 	return kinds

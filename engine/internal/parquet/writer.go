@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"io"
 	"runtime"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -21,13 +22,13 @@ const pendingBytes = 32 << 20
 // Writer writes a file. It encodes row groups and their columns on all threads, and writes them in
 // order. It must be closed or aborted.
 type Writer struct {
-	w      io.Writer
-	codec  codec
-	at     int64
-	fields []column.Field
-	times  map[int]column.TextKind // see Mark
-	groups []rowGroup              // that are written
-	rows   int64                   // of these
+	w       io.Writer
+	codec   codec
+	at      int64
+	columns []Column
+	schema  schemaWriter
+	groups  []rowGroup // that are written
+	rows    int64      // of these
 
 	current *pendingGroup   // collects rows; nil before its first
 	pending []*pendingGroup // that are being encoded
@@ -39,17 +40,18 @@ type Writer struct {
 type pendingGroup struct {
 	rowGroup
 	bytes    int
-	pieces   [][]piece // by column
-	pages    [][]byte  // by column
+	pieces   [][]piece // by leaf
+	pages    [][]byte  // by leaf
 	encoding task.Group
 }
 
 // NewWriter returns a Writer of a file with the given columns.
-func NewWriter(w io.Writer, fields []column.Field) *Writer {
-	return &Writer{
-		w: w, fields: fields, codec: snappyCodec, times: map[int]column.TextKind{},
-		threads: make(chan struct{}, runtime.GOMAXPROCS(0)),
+func NewWriter(out io.Writer, columns []Column) *Writer {
+	w := &Writer{w: out, columns: columns, codec: snappyCodec, threads: make(chan struct{}, runtime.GOMAXPROCS(0))}
+	for _, c := range columns {
+		w.schema.element(leaf{}, c.Name, c.Type, optional)
 	}
+	return w
 }
 
 // Compress chooses zstd or none as the compression instead of snappy.
@@ -62,24 +64,11 @@ func (w *Writer) Compress(compression string) {
 	}
 }
 
-// Mark says that an INT column counts the days of dates, or the microseconds of timestamps.
-func (w *Writer) Mark(col int, kind column.TextKind) { w.times[col] = kind }
-
-// physical returns the type in which a column is stored.
-func (w *Writer) physical(col int) physical {
-	if w.times[col] == column.Date {
-		return int32s
-	}
-	return kinds[w.fields[col].Type]
-}
-
-var kinds = [...]physical{column.Bool: boolean, column.Int: int64s, column.Float: doubles, column.String: byteArrays}
-
 // Write adds rows, with a vector for each column. These must not change until the Writer is closed.
 func (w *Writer) Write(columns []*vector.Vec) error {
 	for lo, rows := 0, columns[0].Len(); lo < rows; {
 		if w.current == nil {
-			w.current = &pendingGroup{pieces: make([][]piece, len(columns))}
+			w.current = &pendingGroup{pieces: make([][]piece, len(w.schema.leaves))}
 		}
 		g := w.current
 		n := min(rows-lo, column.ChunkRows-int(g.rows), vector.Size)
@@ -87,8 +76,11 @@ func (w *Writer) Write(columns []*vector.Vec) error {
 		for ; bytes > groupBytes && n > 1; bytes = sizeOf(columns, lo, lo+n) {
 			n /= 2
 		}
+		at := 0
 		for i, v := range columns {
-			g.pieces[i] = append(g.pieces[i], piece{v, lo, lo + n})
+			for _, p := range w.columns[i].piecesOf(v, lo, lo+n) {
+				g.pieces[at], at, bytes = append(g.pieces[at], p), at+1, bytes+16*len(p.slots)
+			}
 		}
 		lo, g.rows, g.bytes = lo+n, g.rows+int64(n), g.bytes+bytes
 		if g.rows == column.ChunkRows || g.bytes >= groupBytes {
@@ -113,16 +105,16 @@ func sizeOf(columns []*vector.Vec, lo, hi int) (n int) {
 // each thread is pending.
 func (w *Writer) flush() error {
 	g, bytes := w.current, 0
-	g.columns, g.pages = make([]columnChunk, len(w.fields)), make([][]byte, len(w.fields))
+	g.columns, g.pages = make([]columnChunk, len(g.pieces)), make([][]byte, len(g.pieces))
 	if n := len(w.spare); n > 0 {
 		g.pages, w.spare = w.spare[n-1], w.spare[:n-1]
 	}
 	for i := range g.columns {
-		g.columns[i].codec, g.columns[i].kind = w.codec, w.physical(i)
+		g.columns[i].codec, g.columns[i].kind = w.codec, w.schema.leaves[i].kind
 		g.encoding.Go(func() error {
 			w.threads <- struct{}{}
 			defer func() { <-w.threads }()
-			g.pages[i], g.pieces[i] = g.columns[i].encode(g.pages[i][:0], g.pieces[i]), nil
+			g.pages[i], g.pieces[i] = g.columns[i].encode(g.pages[i][:0], &w.schema.leaves[i], g.pieces[i]), nil
 			return nil
 		})
 	}
@@ -200,42 +192,29 @@ func (w *Writer) footer() []byte {
 	t := &thriftWriter{}
 	t.begin()
 	t.int32(1, 1)
-	t.list(2, kindStruct, 1+len(w.fields))
+	t.list(2, kindStruct, 1+w.schema.elements)
 	t.begin()
 	t.text(4, "schema")
-	t.int32(5, len(w.fields))
+	t.int32(5, len(w.columns))
 	t.end()
-	for i, f := range w.fields {
-		t.begin()
-		t.int32(1, int(w.physical(i)))
-		t.int32(3, optional)
-		t.text(4, f.Name)
-		switch {
-		case w.times[i] == column.Date:
-			t.int32(6, 6) // DATE
-			t.group(10, func() { t.group(6, func() {}) })
-		case w.times[i] == column.Timestamp:
-			t.int32(6, 10) // TIMESTAMP_MICROS
-			t.group(10, func() {
-				t.group(8, func() {
-					t.field(1, kindTrue) // in UTC
-					t.group(2, func() { t.group(2, func() {}) })
-				})
-			})
-		case f.Type == column.String:
-			t.int32(6, 0) // UTF8
-			t.group(10, func() { t.group(1, func() {}) })
-		}
-		t.end()
-	}
+	t.b = append(t.b, w.schema.b...)
 	t.int(3, w.rows)
 	t.list(4, kindStruct, len(w.groups))
 	for i := range w.groups {
-		t.rowGroup(&w.groups[i], w.fields)
+		t.rowGroup(&w.groups[i], w.schema.leaves)
 	}
-	t.text(6, "eau2")
-	t.list(7, kindStruct, len(w.fields)) // the order of values is that of their types
-	for range w.fields {
+	if typed := slices.DeleteFunc(slices.Clone(w.columns), func(c Column) bool { return c.Logical == "" }); len(typed) > 0 {
+		t.list(5, kindStruct, len(typed))
+		for _, c := range typed {
+			t.begin()
+			t.text(1, typeKey+c.Name)
+			t.text(2, c.Logical)
+			t.end()
+		}
+	}
+	t.text(6, creator)
+	t.list(7, kindStruct, len(w.schema.leaves)) // the order of values is that of their types
+	for range w.schema.leaves {
 		t.begin()
 		t.group(1, func() {})
 		t.end()
@@ -245,7 +224,7 @@ func (w *Writer) footer() []byte {
 }
 
 // rowGroup writes a RowGroup.
-func (t *thriftWriter) rowGroup(g *rowGroup, fields []column.Field) {
+func (t *thriftWriter) rowGroup(g *rowGroup, leaves []leaf) {
 	t.begin()
 	t.list(1, kindStruct, len(g.columns))
 	size := int64(0)
@@ -254,7 +233,7 @@ func (t *thriftWriter) rowGroup(g *rowGroup, fields []column.Field) {
 		size += c.plain
 		t.begin()
 		t.int(2, 0)
-		t.group(3, func() { t.columnMeta(c, fields[i].Name) })
+		t.group(3, func() { t.columnMeta(c, leaves[i].path) })
 		t.end()
 	}
 	t.int(2, size)
@@ -263,7 +242,7 @@ func (t *thriftWriter) rowGroup(g *rowGroup, fields []column.Field) {
 }
 
 // columnMeta writes the fields of a ColumnMetaData.
-func (t *thriftWriter) columnMeta(c *columnChunk, name string) {
+func (t *thriftWriter) columnMeta(c *columnChunk, path []string) {
 	encodings := []encoding{plain, rle}
 	if c.dict >= 0 {
 		encodings = append(encodings, rleDictionary)
@@ -273,8 +252,10 @@ func (t *thriftWriter) columnMeta(c *columnChunk, name string) {
 	for _, e := range encodings {
 		t.zigzag(int64(e))
 	}
-	t.list(3, kindBinary, 1)
-	t.str(name)
+	t.list(3, kindBinary, len(path))
+	for _, name := range path {
+		t.str(name)
+	}
 	t.int32(4, int(c.codec))
 	t.int(5, c.values)
 	t.int(6, c.plain)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 	"github.com/apache/arrow-go/v18/parquet"
@@ -59,7 +60,7 @@ func TestOthersReadOurFiles(t *testing.T) {
 		}
 	}
 	var b bytes.Buffer
-	w := NewWriter(&b, fields)
+	w := NewWriter(&b, plainColumns(fields))
 	for lo := 0; lo < rows; lo += 1001 {
 		vecs := make([]*vector.Vec, len(fields))
 		for i := range vecs {
@@ -127,7 +128,7 @@ func TestDamagedPagesAreFound(t *testing.T) {
 	fields := []column.Field{{Name: "n", Type: column.Int}, {Name: "s", Type: column.String}}
 	for _, compression := range []string{"snappy", "zstd", "none"} {
 		var b bytes.Buffer
-		w := NewWriter(&b, fields)
+		w := NewWriter(&b, plainColumns(fields))
 		w.Compress(compression)
 		for row := range 20 {
 			n, s := column.IntValue(int64(row*row)), column.StringValue(fmt.Sprint("text ", row%3))
@@ -163,4 +164,12 @@ func TestDamagedPagesAreFound(t *testing.T) {
 			}
 		}
 	}
+}
+
+func plainColumns(fields []column.Field) (columns []Column) {
+	types := [...]arrow.DataType{arrow.FixedWidthTypes.Boolean, arrow.PrimitiveTypes.Int64, arrow.PrimitiveTypes.Float64, arrow.BinaryTypes.String}
+	for _, f := range fields {
+		columns = append(columns, Column{Name: f.Name, Type: types[f.Type]})
+	}
+	return columns
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -71,7 +72,8 @@ func (b *binder) literalAt(i int) (column.Value, error) {
 		case a.Set != nil:
 			return column.Value{}, b.errorf(i, "", "a set can only be the right side of IN: x IN ?")
 		case a.List != nil:
-			return column.Value{}, b.errorf(i, "", "a slice can only be the right side of IN: x IN ?")
+			v, _ := nested.ListOf(a.List, a.Kind)
+			return v, nil
 		}
 		return b.params[i].Value, nil
 	case number:

@@ -54,8 +54,8 @@ func (p *parser) copy() (Statement, error) {
 	if st.Format == nil {
 		return nil, p.errorf(at, "the endings are "+format.Endings()+"; (FORMAT csv) writes CSV to any file", "%q does not have the ending of a known format", address.Parse(st.Path.Name))
 	}
-	if st.Times && st.Format.Open == nil {
-		return nil, p.errorf(at, "", "%s has only strings for times: parquet and arrow have types", st.Format.Name)
+	if st.Options.Typing != format.Untyped && st.Format.Open == nil {
+		return nil, p.errorf(at, "", "%s has only strings for times and lists: parquet and arrow have types", st.Format.Name)
 	}
 	if err := st.Format.Check(st.Options); err != nil {
 		return nil, p.wrap(at, "", err)
@@ -127,7 +127,7 @@ func (p *parser) copyOptions(usage string, set func(option) error) error {
 	return nil
 }
 
-const copyOptionsHint = "the options are FORMAT csv|tsv|json|jsonl|parquet|arrow|sor, HEADER true|false, DELIMITER character, NULL text, ESCAPE_FORMULAS true|false, TIMES true|false, COMPRESSION gzip|zstd|snappy|none and PARTITION_BY (column, …)"
+const copyOptionsHint = "the options are FORMAT csv|tsv|json|jsonl|parquet|arrow|sor, HEADER true|false, DELIMITER character, NULL text, ESCAPE_FORMULAS true|false, TYPED true|false, COMPRESSION gzip|zstd|snappy|none and PARTITION_BY (column, …)"
 
 // copyOption sets an option.
 func (p *parser) copyOption(st *Copy, o option) (err error) {
@@ -150,8 +150,10 @@ func (p *parser) copyOption(st *Copy, o option) (err error) {
 		st.Options.Null = o.value
 	case "escape_formulas":
 		st.Options.EscapeFormulas, err = p.flag(o, copyOptionsHint)
-	case "times":
-		st.Times, err = p.flag(o, copyOptionsHint)
+	case "times", "typed":
+		on, err := p.flag(o, copyOptionsHint)
+		st.Options.Typing = max(st.Options.Typing, format.TypingOf(on, on && o.name == "typed"))
+		return err
 	case "partition_by":
 		return p.partitionBy(st, o)
 	case "compression", "codec":

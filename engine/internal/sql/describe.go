@@ -3,6 +3,7 @@ package sql
 import (
 	"strings"
 
+	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/internal/config"
 )
 
@@ -73,18 +74,18 @@ func (p *parser) set() (Statement, error) {
 	if p.i >= p.end || !p.isName(p.i) {
 		return nil, p.expected("the name of a setting", setUsage)
 	}
-	if p.accept("times") {
+	if name := strings.ToLower(p.value(p.i)); p.accept("times", "typed") {
 		if p.isOp(p.i, "=") || p.is(p.i, "to") {
 			p.i++
 		}
-		on, err := p.flag(option{name: "times", value: p.value(min(p.i, p.end)), at: p.i, of: p.i}, "")
+		on, err := p.flag(option{name: name, value: p.value(min(p.i, p.end)), at: p.i, of: p.i}, "")
 		if p.i++; err != nil {
 			return nil, err
 		}
-		return p.finish(&SetTimes{on}, "SET times = true")
+		return p.finish(&SetTyping{name, format.TypingOf(on, on && name == "typed")}, "SET typed = true")
 	}
 	if !p.is(p.i, "dialect") {
-		hint := "the settings are times and dialect: " + setUsage
+		hint := "the settings are typed and dialect: " + setUsage
 		if options[strings.ToLower(p.value(p.i))] != "" {
 			hint = atStart
 		}

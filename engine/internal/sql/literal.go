@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -27,6 +28,9 @@ func (b *binder) literal(v *ast.Literal) (*plan.Const, error) {
 	}
 	if b.kind(v.Lo) == param {
 		b.fromArgs[c] = v.Lo
+		if a := b.params[v.Lo]; a.List != nil {
+			c.Value, c.Kind = nested.ListOf(a.List, a.Kind)
+		}
 	}
 	return c, nil
 }

@@ -83,7 +83,6 @@ type Copy struct {
 	Path    Ref            // destination.Standard is standard output
 	Format  *format.Format // according to the option FORMAT, or the extension of the path
 	Options format.Options
-	Times   bool // write dates and timestamps as such
 	// PartitionBy has the columns whose values name the directories of the files. If there are any,
 	// Path is that of a new directory for them.
 	PartitionBy []Ref
@@ -256,14 +255,19 @@ type NoOp struct{ What, Why string }
 // Properties implements Statement.
 func (s *NoOp) Properties() Properties { return Properties{Kind: s.What, Access: ReadsTables} }
 
-// SetTimes is SET times = true or false: whether Arrow gets dates and timestamps, or their strings.
-type SetTimes struct{ On bool }
+// SetTyping is SET typed or SET times: which logical types Arrow gets as types of their own.
+type SetTyping struct {
+	Name   string
+	Typing format.Typing
+}
 
 // Properties implements Statement.
-func (*SetTimes) Properties() Properties { return Properties{Kind: "SET", Access: NoWrites} }
+func (*SetTyping) Properties() Properties { return Properties{Kind: "SET", Access: NoWrites} }
 
 // Message says what the statement has done.
-func (s *SetTimes) Message() string { return "times is " + strconv.FormatBool(s.On) }
+func (s *SetTyping) Message() string {
+	return s.Name + " is " + strconv.FormatBool(s.Typing != format.Untyped)
+}
 
 // SetDialect is SET dialect = 'name'. It holds for the following statements.
 type SetDialect struct{ Dialect Dialect }

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/source"
 	"github.com/eau2db/eau2/engine/internal/spool"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/machine"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
@@ -124,11 +125,14 @@ var errNoEngine = errors.New("this Engine is empty: make one with engine.Open")
 // Inside gives engine/remote and engine/app access to the internals of the types of package engine,
 // and back. Package engine sets it, because it imports this package.
 var Inside struct {
-	Core  func(engine any) *Core   // of an *engine.Engine; nil if it is empty
-	Rows  func(result *Result) any // returns an *engine.Rows
-	Error func(err error) error    // returns err as an *engine.Error
+	Core   func(engine any) *Core   // of an *engine.Engine; nil if it is empty
+	Rows   func(result *Result) any // returns an *engine.Rows
+	Result func(rows any) *Result   // of an *engine.Rows
+	Error  func(err error) error    // returns err as an *engine.Error
 	// Writer returns an *engine.TableWriter for the Sink that open returns.
 	Writer func(ctx context.Context, name string, columns []column.Field, open func([]column.Field) (load.Sink, error)) (any, error)
+	// Assign is Rows.Scan for one engine.Value.
+	Assign func(dest, value any, k collate.Kind) error
 	Arg    func(arg any) any // returns the inner value of an *engine.Set or engine.Value
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
@@ -33,6 +34,11 @@ func (r *Result) Export(ctx context.Context, st *sql.Copy) (*Result, error) {
 		path = "standard output"
 	}
 	copied := done("%s written to %s", plan.Plural(rows, "row"), path)
+	if c := r.Converter(st.Options.Typing); st.Format.Open != nil {
+		if names := c.LeftAsText(r.Columns, len(st.PartitionBy)); names != nil {
+			copied.Message += "; other programs read " + strings.Join(names, ", ") + " as text, unless you add WITH (typed)"
+		}
+	}
 	copied.Affected, copied.Warnings = rows, r.Warnings
 	return copied, nil
 }
@@ -40,7 +46,7 @@ func (r *Result) Export(ctx context.Context, st *sql.Copy) (*Result, error) {
 func (r *Result) export(ctx context.Context, st *sql.Copy) (rows int64, err error) {
 	defer r.Hold()()
 	o := st.Options
-	o.Kinds, o.Times = r.Kinds, r.TypedTimes(st.Times)
+	o.Converter = r.Converter(o.Typing)
 	if objstore.Is(st.Path.Name) {
 		return r.upload(ctx, st, o)
 	}

@@ -97,7 +97,6 @@ func (p *partitions) writeOne() (rows int64, err error) {
 		dir += "/" + partitionDir(p.Columns[i].Name, values[i])
 	}
 	o := p.options
-	o.Times.Kinds = o.Times.Kinds[min(by, len(o.Times.Kinds)):]
 	o.Kinds = o.Kinds[min(by, len(o.Kinds)):]
 	// Several partitions can have one directory, because NULL and the empty string have the same name.
 	var f io.WriteCloser

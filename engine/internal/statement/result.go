@@ -26,11 +26,11 @@ import (
 type Result struct {
 	collate.Schema // no columns if the statement returns no rows
 
-	Times    bool        // Arrow should get dates and timestamps, instead of strings
-	Message  string      // of a statement without rows, such as "t: 1,000 rows loaded"
-	Affected int64       // rows that a statement without rows loaded, saved or wrote
-	Loaded   *sor.Report // of a LOAD
-	Warnings []string    // about dropped rows and lost values; complete after the last row
+	Typing   format.Typing // of the session, for Arrow
+	Message  string        // of a statement without rows, such as "t: 1,000 rows loaded"
+	Affected int64         // rows that a statement without rows loaded, saved or wrote
+	Loaded   *sor.Report   // of a LOAD
+	Warnings []string      // about dropped rows and lost values; complete after the last row
 
 	Batches  Batches           // the rows; nil if there are no more
 	Refine   func(error) error // puts an error of Batches into the user's words; may be nil
@@ -119,13 +119,9 @@ func (r *Result) warnOf(losses *loss.Tally) {
 	}
 }
 
-// TypedTimes returns the converter of strings to dates and timestamps, which works if on is set.
-// Its warnings become those of r.
-func (r *Result) TypedTimes(on bool) format.TypedTimes {
-	if !on {
-		return format.TypedTimes{}
-	}
-	return format.TypedTimes{Kinds: r.Kinds, Warn: func(text string) {
+// Converter returns what gives the columns types of their own. Its warnings become those of r.
+func (r *Result) Converter(y format.Typing) format.Converter {
+	return format.Converter{Typing: y, Kinds: r.Kinds, Warn: func(text string) {
 		if !slices.Contains(r.Warnings, text) {
 			r.Warnings = append(r.Warnings, text)
 		}

@@ -68,7 +68,7 @@ func (c *Core) collect(ctx context.Context, build Build) (result *Result, err er
 		return nil, c.refine(ctx, err)
 	}
 	result = c.start(ctx, n, kinds, tables, end)
-	result.Times = c.local.Settings().Times
+	result.Typing = c.local.Settings().Typing
 	result.warnOf(losses)
 	return result, nil
 }

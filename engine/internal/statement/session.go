@@ -6,13 +6,14 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/sql"
 )
 
 // Settings are what SET can change.
 type Settings struct {
 	Dialect sql.Dialect
-	Times   bool // see Result.Times
+	Typing  format.Typing
 }
 
 // Session is the state in which statements run. An engine has one for its own process, a server
@@ -34,7 +35,7 @@ type Session struct {
 // overrides are the settings that SET has changed. The others are nil.
 type overrides struct {
 	dialect atomic.Pointer[sql.Dialect]
-	times   atomic.Pointer[bool]
+	typing  atomic.Pointer[format.Typing]
 }
 
 // NewSession returns a session with default settings. If c is nil, it cannot run statements.
@@ -54,8 +55,8 @@ func (s *Session) Settings() Settings {
 	if d := s.set.dialect.Load(); d != nil {
 		now.Dialect = *d
 	}
-	if on := s.set.times.Load(); on != nil {
-		now.Times = *on
+	if y := s.set.typing.Load(); y != nil {
+		now.Typing = *y
 	}
 	return now
 }
@@ -69,8 +70,8 @@ func (s *Session) Set(st sql.Statement) (*Result, error) {
 		}
 		s.set.dialect.Store(&st.Dialect)
 		return done("%s", st.Message()), nil
-	case *sql.SetTimes:
-		s.set.times.Store(&st.On)
+	case *sql.SetTyping:
+		s.set.typing.Store(&st.Typing)
 		return done("%s", st.Message()), nil
 	}
 	return nil, nil

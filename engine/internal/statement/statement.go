@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/sql"
@@ -54,7 +55,7 @@ func (c *Core) run(ctx context.Context, session *Session, st sql.Statement, text
 		return nil, c.refine(ctx, err)
 	}
 	result.Warnings = append(append(result.Warnings, s.warnings...), late.all()...)
-	result.Times = session.Settings().Times
+	result.Typing = session.Settings().Typing
 	result.warnOf(&late.losses)
 	return result, nil
 }
@@ -76,15 +77,14 @@ func Args(args []any) ([]sql.Arg, error) {
 		if list := reflect.ValueOf(a); isList(list) {
 			as[i].List = make([]column.Value, list.Len())
 			for j := range as[i].List {
-				v := Inside.Arg(list.Index(j).Interface())
-				if as[i].List[j], err = column.ValueOf(v); err != nil {
+				var k collate.Kind
+				if as[i].List[j], k, err = nested.ValueOf(list.Index(j).Interface(), Inside.Arg); err != nil {
 					break
 				}
-				as[i].Kind = as[i].Kind.With(collate.OfGo(v))
+				as[i].Kind = as[i].Kind.With(k)
 			}
 		} else {
-			as[i].Value, err = column.ValueOf(a)
-			as[i].Kind = collate.OfGo(a)
+			as[i].Value, as[i].Kind, err = nested.ValueOf(a, Inside.Arg)
 		}
 		if err != nil {
 			return nil, asError(fmt.Errorf("argument %d: %w", i+1, err))
@@ -93,7 +93,7 @@ func Args(args []any) ([]sql.Arg, error) {
 	return as, nil
 }
 
-// isList reports whether an argument is a slice of values for IN. A []byte is a single value, and
+// isList reports whether an argument is a slice, which IN takes as several values. A []byte is a single value, and
 // so is a driver.Valuer.
 func isList(a reflect.Value) bool {
 	return a.Kind() == reflect.Slice && a.Type().Elem().Kind() != reflect.Uint8 && !a.Type().Implements(reflect.TypeFor[driver.Valuer]())
@@ -144,7 +144,7 @@ func (s *Session) queryFields(ctx context.Context, q *sql.Select, args []sql.Arg
 	defer end()
 	tables := s.newTables(ctx)
 	defer tables.release()
-	r := &Result{Times: s.Settings().Times}
+	r := &Result{Typing: s.Settings().Typing}
 	err = task.Run(func() error {
 		b, err := tables.bind(ctx, q.Query, args)
 		if err == nil {

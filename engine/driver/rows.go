@@ -1,0 +1,137 @@
+package driver
+
+import (
+	"cmp"
+	"database/sql"
+	"database/sql/driver"
+	"fmt"
+	"io"
+	"reflect"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// rows are the result of a statement.
+type rows struct {
+	conn      *conn
+	from      *engine.Rows
+	converted collate.Kinds // of the columns that the option typed or times converts
+}
+
+func newRows(c *conn, from *engine.Rows) *rows {
+	r := &rows{conn: c, from: from}
+	for i, k := range statement.Inside.Result(from).Kinds {
+		if format.TypingOf(c.from.source.times, c.from.source.typed).Converts(k) {
+			r.converted.Set(i, k)
+		}
+	}
+	return r
+}
+
+var (
+	_ driver.RowsColumnTypeDatabaseTypeName = (*rows)(nil)
+	_ driver.RowsColumnTypeNullable         = (*rows)(nil)
+	_ driver.RowsColumnTypeScanType         = (*rows)(nil)
+)
+
+// Columns returns the column names.
+func (r *rows) Columns() []string {
+	names := make([]string, len(r.from.Columns()))
+	for i, c := range r.from.Columns() {
+		names[i] = c.Name
+	}
+	return names
+}
+
+// Next puts the next row into dest. It returns io.EOF after the last.
+func (r *rows) Next(dest []driver.Value) error {
+	if !r.from.Next() {
+		return cmp.Or(r.conn.note(r.from.Err()), io.EOF)
+	}
+	for i := range dest {
+		var err error
+		if dest[i], err = r.value(i); err != nil {
+			return fmt.Errorf("column %s: %w", r.from.Columns()[i].Name, err)
+		}
+	}
+	return nil
+}
+
+// value returns column i of the current row.
+func (r *rows) value(i int) (_ driver.Value, err error) {
+	v, k := r.from.Value(i), r.converted.At(i)
+	switch {
+	case !v.Valid || k.Of == engine.NoKind:
+	case k.Of.IsTime():
+		return r.from.Time(i)
+	case k.Of == engine.Decimal: // as other drivers give them, so that no digit is lost
+		whole, fraction, _ := strings.Cut(strconv.FormatFloat(v.Float, 'f', -1, 64), ".")
+		return strings.TrimSuffix(whole+"."+fraction+strings.Repeat("0", max(0, int(k.Scale)-len(fraction))), "."), nil
+	case k.Of == engine.TimeOfDay:
+		if micros, ok := times.ParseTimeOfDay(v.Str); ok {
+			return time.Time{}.Add(time.Duration(micros) * time.Microsecond), nil
+		}
+		return nil, fmt.Errorf("%q is not a time of day", v.Str)
+	default:
+		dest := reflect.New(scanType(k))
+		if err = statement.Inside.Assign(dest.Interface(), v, k); err == nil || k.Of != engine.Interval { // months stay text
+			return dest.Elem().Interface(), err
+		}
+	}
+	return v.Any(), nil
+}
+
+// scanType returns the type for the values of an interval, list, struct or map.
+func scanType(k collate.Kind) reflect.Type {
+	switch {
+	case k.IsList():
+		return reflect.TypeFor[[]any]()
+	case k.IsNested():
+		return reflect.TypeFor[map[string]any]()
+	}
+	return reflect.TypeFor[time.Duration]()
+}
+
+// Close ends the statement if it still runs.
+func (r *rows) Close() error { return r.from.Close() }
+
+// ColumnTypeDatabaseTypeName returns BOOL, INT, FLOAT or STRING, or with the option typed the logical
+// type.
+func (r *rows) ColumnTypeDatabaseTypeName(i int) string {
+	if r.conn.from.source.typed {
+		return r.from.LogicalType(i)
+	}
+	return r.from.Columns()[i].Type.String()
+}
+
+// ColumnTypeNullable reports that every column may have NULLs.
+func (r *rows) ColumnTypeNullable(int) (nullable, ok bool) { return true, true }
+
+// ColumnTypeScanType returns a type that takes every value of the column, NULL too.
+func (r *rows) ColumnTypeScanType(i int) reflect.Type {
+	switch k := r.converted.At(i); {
+	case k.Of.IsTime() || k.Of == engine.TimeOfDay:
+		return reflect.TypeFor[sql.NullTime]()
+	case k.Of == engine.Decimal:
+		return reflect.TypeFor[sql.NullString]()
+	case k.Of != engine.NoKind:
+		return reflect.TypeFor[any]()
+	}
+	switch r.from.Columns()[i].Type {
+	case engine.Bool:
+		return reflect.TypeFor[sql.NullBool]()
+	case engine.Int:
+		return reflect.TypeFor[sql.NullInt64]()
+	case engine.Float:
+		return reflect.TypeFor[sql.NullFloat64]()
+	default:
+		return reflect.TypeFor[sql.NullString]()
+	}
+}

@@ -1,0 +1,166 @@
+package format
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// Typing says which logical types other programs get as types of their own.
+type Typing uint8
+
+// The levels of Typing.
+const (
+	Untyped    Typing = iota // strings and doubles
+	TypedTimes               // the option times: only dates and timestamps
+	Typed                    // the option typed: also times of day, intervals, decimals and nested values
+)
+
+// TypingOf returns the Typing for the options times and typed.
+func TypingOf(times, typed bool) Typing {
+	switch {
+	case typed:
+		return Typed
+	case times:
+		return TypedTimes
+	}
+	return Untyped
+}
+
+// Converts reports whether values of a kind get a type of their own.
+func (y Typing) Converts(k collate.Kind) bool {
+	switch k.Shown() {
+	case column.Date, column.Timestamp:
+		return y >= TypedTimes
+	case column.Time, column.Interval, column.Decimal:
+		return y == Typed
+	}
+	return y == Typed && (k.IsList() || k.IsMap() || len(k.Members()) > 0)
+}
+
+// Converter turns strings and doubles into the types that Arrow and Parquet have for their logical
+// types. The zero value leaves all values as they are.
+type Converter struct {
+	Typing
+	Kinds collate.Kinds // of the columns
+	// Warn gets a message for the first value of a column that is lost. It may get the same again.
+	Warn func(text string)
+
+	parquet bool // intervals are limited to what Parquet can store
+	warned  map[[2]string]bool
+}
+
+func (c *Converter) warn(name, what, text string) {
+	if c.warned[[2]string{name, what}] || c.Warn == nil {
+		return
+	}
+	if c.warned == nil {
+		c.warned = map[[2]string]bool{}
+	}
+	c.warned[[2]string{name, what}] = true
+	c.Warn(fmt.Sprintf("column %s: %s, as in %s", name, what, times.Quote(text)))
+}
+
+// maxDigits is the precision of Arrow's decimal128.
+const maxDigits = 38
+
+// arrowType returns the type that values of t get.
+func (c *Converter) arrowType(t collate.Type) arrow.DataType {
+	switch {
+	case !c.Converts(t.Kind):
+		return ArrowType(t.Storage)
+	case t.Of == column.Date:
+		return arrow.FixedWidthTypes.Date32
+	case t.Of == column.Timestamp && t.Local && c.Typing == Typed:
+		return &arrow.TimestampType{Unit: arrow.Microsecond}
+	case t.Of == column.Timestamp:
+		return arrow.FixedWidthTypes.Timestamp_us
+	case t.Of == column.Time:
+		return arrow.FixedWidthTypes.Time64us
+	case t.Of == column.Interval:
+		return arrow.FixedWidthTypes.MonthDayNanoInterval
+	case t.Of == column.Decimal:
+		return &arrow.Decimal128Type{Precision: int32(min(max(t.Precision, 1), maxDigits)), Scale: int32(min(t.Scale, maxDigits))}
+	case t.IsList():
+		return arrow.ListOf(c.arrowType(t.Elem()))
+	case t.IsMap():
+		return arrow.MapOf(c.arrowType(t.KeyType()), c.arrowType(t.Elem()))
+	}
+	var fields []arrow.Field
+	for _, m := range t.Members() {
+		fields = append(fields, arrow.Field{Name: m.Name, Type: c.arrowType(m.Type), Nullable: true})
+	}
+	return arrow.StructOf(fields...)
+}
+
+// Schema returns the schema of what Record makes of records with the schema plain.
+func (c *Converter) Schema(plain *arrow.Schema) *arrow.Schema {
+	fields := plain.Fields()
+	for i := range fields {
+		if k := c.Kinds.At(i); c.Converts(k) {
+			fields[i].Type = c.arrowType(k.Type())
+		}
+	}
+	return arrow.NewSchema(fields, nil)
+}
+
+// Record returns r with its columns converted. It takes ownership of r.
+func (c *Converter) Record(r arrow.RecordBatch) arrow.RecordBatch {
+	if !slices.ContainsFunc(c.Kinds, c.Converts) {
+		return r
+	}
+	defer r.Release()
+	columns := slices.Clone(r.Columns())
+	for i, plain := range columns {
+		if k := c.Kinds.At(i); c.Converts(k) {
+			columns[i] = array.MakeFromData(c.convert(r.ColumnName(i), k.Type(), plain.Len(), func(row int) column.Value {
+				if floats, ok := plain.(*array.Float64); ok && plain.IsValid(row) {
+					return column.FloatValue(floats.Value(row))
+				}
+				if texts, ok := plain.(*array.String); ok && plain.IsValid(row) {
+					return column.StringValue(texts.Value(row))
+				}
+				return column.Value{}
+			}))
+			defer columns[i].Release()
+		}
+	}
+	return array.NewRecordBatch(c.Schema(r.Schema()), columns, r.NumRows())
+}
+
+// typeKey is the key of a column's logical type in the metadata of an Arrow field.
+const typeKey = "eau2.type"
+
+// written returns the logical type that the metadata of a file has for a column, or "".
+func (c *Converter) written(col int) string {
+	k := c.Kinds.At(col)
+	if c.Converts(k) {
+		k.Order = 0
+	}
+	if k == (collate.Kind{}) {
+		return ""
+	}
+	return k.Type().Encode()
+}
+
+// LeftAsText returns the names of the columns that go out as strings, but would not with Typed.
+// The first skip columns are not written.
+func (c *Converter) LeftAsText(columns []column.Field, skip int) (names []string) {
+	for i, f := range columns {
+		if k := c.Kinds.At(i); i >= skip && f.Type == column.String && Typed.Converts(k) && !c.Converts(k) {
+			names = append(names, f.Name)
+		}
+	}
+	return names
+}
+
+// TextOfArrow returns a value that is not NULL as the text that it has when it is read from a file.
+func TextOfArrow(a arrow.Array, i int) string {
+	return string(stringAppender(arrow.Field{}, a)(nil, i))
+}

@@ -1,0 +1,229 @@
+package parquet
+
+import (
+	"encoding/binary"
+	"slices"
+	"unsafe"
+
+	"github.com/apache/arrow-go/v18/arrow"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
+)
+
+// Column describes a column of a file that is written.
+type Column struct {
+	Name string
+	Type arrow.DataType
+	// Convert returns the rows lo to hi of a vector in Type. It is nil if that is the vector's own:
+	// bool, int64, float64 or utf8. Intervals must not be negative.
+	Convert func(v *vector.Vec, lo, hi int) arrow.ArrayData
+	Logical string // the encoded logical type for the metadata, or ""
+}
+
+// typeKey, followed by the name of a column, is the key of its logical type in the metadata. It
+// counts only in files of the creator, because other programs copy metadata when they change values.
+const typeKey, creator = "eau2.type.", "eau2"
+
+// leaf is a column with values, which may be within lists, structs and maps.
+type leaf struct {
+	path     []string
+	kind     physical
+	def, rep int // the greatest levels
+}
+
+// maxInt64Digits is the greatest precision of a DECIMAL that is stored as an INT64.
+const maxInt64Digits = 18
+
+// schemaWriter writes the SchemaElements of columns, and collects their leaves.
+type schemaWriter struct {
+	thriftWriter
+	elements int
+	leaves   []leaf
+}
+
+// element writes the elements for a value of a type. at has the path and levels of its parent.
+func (s *schemaWriter) element(at leaf, name string, typ arrow.DataType, repetition int) {
+	at.path = append(slices.Clip(at.path), name)
+	if repetition != required {
+		at.def++
+	}
+	if repetition == repeated {
+		at.rep++
+	}
+	s.elements++
+	s.begin()
+	group := func(children, converted int, as logical) {
+		s.int32(3, repetition)
+		s.text(4, name)
+		if s.int32(5, children); as != noLogical {
+			s.annotate(converted, as, func() {})
+		}
+		s.end()
+	}
+	switch t := typ.(type) {
+	case *arrow.MapType:
+		group(1, 1, mapType)
+		s.element(at, "key_value", t.Elem(), repeated)
+	case *arrow.ListType:
+		group(1, 3, listType)
+		s.element(at, "list", arrow.StructOf(arrow.Field{Name: "element", Type: t.Elem(), Nullable: true}), repeated)
+	case *arrow.StructType:
+		group(t.NumFields(), 0, noLogical)
+		for _, f := range t.Fields() {
+			if f.Nullable {
+				s.element(at, f.Name, f.Type, optional)
+			} else {
+				s.element(at, f.Name, f.Type, required)
+			}
+		}
+	default:
+		at.kind = s.value(name, typ, repetition)
+		s.leaves = append(s.leaves, at)
+		s.end()
+	}
+}
+
+// annotate writes a ConvertedType, unless it is negative, and a LogicalType.
+func (s *schemaWriter) annotate(converted int, as logical, fields func()) {
+	if converted >= 0 {
+		s.int32(6, converted)
+	}
+	s.group(10, func() { s.group(int(as), fields) })
+}
+
+// value writes the fields of the element of a leaf.
+func (s *schemaWriter) value(name string, typ arrow.DataType, repetition int) physical {
+	kind := map[arrow.Type]physical{
+		arrow.BOOL: boolean, arrow.DATE32: int32s, arrow.INT64: int64s, arrow.TIMESTAMP: int64s, arrow.TIME64: int64s, arrow.DECIMAL128: int64s,
+		arrow.FLOAT64: doubles, arrow.STRING: byteArrays, arrow.INTERVAL_MONTH_DAY_NANO: fixedArrays,
+	}[typ.ID()]
+	length := 12
+	if d, ok := typ.(*arrow.Decimal128Type); ok && d.Precision > maxInt64Digits {
+		kind, length = fixedArrays, 16
+	}
+	if s.int32(1, int(kind)); kind == fixedArrays {
+		s.int32(2, length)
+	}
+	s.int32(3, repetition)
+	s.text(4, name)
+	micros := func(inUTC byte) func() {
+		return func() {
+			s.field(1, inUTC)
+			s.group(2, func() { s.group(2, func() {}) })
+		}
+	}
+	switch t := typ.(type) {
+	case *arrow.StringType:
+		s.annotate(0, 1, func() {})
+	case *arrow.Date32Type:
+		s.annotate(6, date, func() {})
+	case *arrow.Time64Type:
+		s.annotate(8, timeOfDay, micros(kindFalse))
+	case *arrow.TimestampType:
+		if t.TimeZone == "" {
+			s.annotate(10, timestamp, micros(kindFalse))
+		} else {
+			s.annotate(10, timestamp, micros(kindTrue))
+		}
+	case *arrow.MonthDayNanoIntervalType:
+		s.int32(6, 21)
+	case *arrow.Decimal128Type:
+		s.int32(6, 5)
+		s.int32(7, int(t.Scale))
+		s.int32(8, int(t.Precision))
+		s.annotate(-1, decimal, func() {
+			s.int32(1, int(t.Scale))
+			s.int32(2, int(t.Precision))
+		})
+	}
+	return kind
+}
+
+// slot is a value of a leaf, or the NULL or empty list above it that stands in its place.
+type slot struct {
+	row      int32 // in the current array; negative if the way to the leaf has ended
+	def, rep uint8
+}
+
+// shred appends a piece for each leaf of an array. slots are those of its parent, and rep is the
+// number of lists around it.
+func shred(pieces []piece, a arrow.ArrayData, nullable bool, slots []slot, rep uint8) []piece {
+	slots = slices.Clone(slots)
+	for i := range slots {
+		switch s := &slots[i]; {
+		case s.row < 0 || !nullable:
+		case a.NullN() > 0 && a.Buffers()[0].Bytes()[s.row>>3]>>(s.row&7)&1 == 0:
+			s.row = -1
+		default:
+			s.def++
+		}
+	}
+	switch t := a.DataType().(type) {
+	case *arrow.ListType, *arrow.MapType:
+		offsets, elements := arrow.GetData[int32](a.Buffers()[1].Bytes()), make([]slot, 0, len(slots)+a.Children()[0].Len())
+		for _, s := range slots {
+			if s.row < 0 || offsets[s.row] == offsets[s.row+1] {
+				elements = append(elements, slot{-1, s.def, s.rep})
+				continue
+			}
+			for row, r := offsets[s.row], s.rep; row < offsets[s.row+1]; row, r = row+1, rep+1 {
+				elements = append(elements, slot{row, s.def + 1, r})
+			}
+		}
+		return shred(pieces, a.Children()[0], t.ID() == arrow.LIST, elements, rep+1)
+	case *arrow.StructType:
+		for i, child := range a.Children() {
+			pieces = shred(pieces, child, t.Field(i).Nullable, slots, rep)
+		}
+		return pieces
+	}
+	values := &vector.Vec{}
+	for _, s := range slots {
+		if s.row >= 0 {
+			appendLeaf(values, a, int(s.row))
+		}
+	}
+	return append(pieces, piece{values, 0, values.Len(), slots})
+}
+
+// appendLeaf appends a value of a to v, as the encoder of its physical type takes it.
+func appendLeaf(v *vector.Vec, a arrow.ArrayData, row int) {
+	b, le := a.Buffers()[1].Bytes(), binary.LittleEndian
+	switch t := a.DataType().(type) {
+	case *arrow.BooleanType:
+		v.Bool = append(v.Bool, b[row>>3]>>(row&7)&1 != 0)
+	case *arrow.Float64Type:
+		v.Type, v.Float = column.Float, append(v.Float, arrow.GetData[float64](b)[row])
+	case *arrow.Date32Type:
+		v.Type, v.Int = column.Int, append(v.Int, int64(int32(le.Uint32(b[4*row:]))))
+	case *arrow.StringType:
+		text := a.Buffers()[2].Bytes()[le.Uint32(b[4*row:]):le.Uint32(b[4*row+4:])]
+		v.Type, v.Str = column.String, append(v.Str, unsafe.String(unsafe.SliceData(text), len(text)))
+	case *arrow.MonthDayNanoIntervalType:
+		fixed := le.AppendUint32(slices.Clone(b[16*row:][:8]), uint32(le.Uint64(b[16*row+8:])/1e6))
+		v.Type, v.Str = column.String, append(v.Str, string(fixed))
+	case *arrow.Decimal128Type:
+		if t.Precision <= maxInt64Digits {
+			v.Type, v.Int = column.Int, append(v.Int, int64(le.Uint64(b[16*row:])))
+			break
+		}
+		fixed := slices.Clone(b[16*row:][:16])
+		slices.Reverse(fixed)
+		v.Type, v.Str = column.String, append(v.Str, string(fixed))
+	default:
+		v.Type, v.Int = column.Int, append(v.Int, int64(le.Uint64(b[8*row:])))
+	}
+}
+
+// piecesOf returns the piece of each leaf of a column for some of its rows.
+func (c *Column) piecesOf(v *vector.Vec, lo, hi int) []piece {
+	if c.Convert == nil {
+		return []piece{{values: v, lo: lo, hi: hi}}
+	}
+	slots := make([]slot, hi-lo)
+	for i := range slots {
+		slots[i].row = int32(i)
+	}
+	return shred(nil, c.Convert(v, lo, hi), true, slots, 0)
+}
