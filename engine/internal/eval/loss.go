@@ -145,7 +145,7 @@ func (r *reporter) describe(name string) loss.Loss {
 		l.Effect, l.Advice = "CAST to "+e.To.String()+" gave NULL for", function.CastAdvice(x, s, e.To)
 	case *plan.Call:
 		if e.Check == function.NoCheck {
-			l.Effect, l.Advice = e.Func.Name+" gave NULL for", e.Func.Advice(x, r.example)
+			l.Effect, l.Advice = e.Func.Effect(), e.Func.Advice(x, r.example)
 			break
 		}
 		kind, _ := e.Args[len(e.Args)-1].(*plan.Const)

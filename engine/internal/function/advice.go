@@ -33,6 +33,8 @@ func CastAdvice(x, s string, t column.Type) string {
 func (f *Func) Advice(x string, v column.Value) string {
 	_, parses := parsers[f.Name]
 	switch {
+	case f.Class == classDecimal:
+		return decimalAdvice
 	case v.Type != column.String:
 	case f.Class == classJSON:
 		return "it is not valid JSON, and WHERE JSON_VALID(" + x + ") leaves such rows out"

@@ -13,6 +13,8 @@ func (f *Func) MayLose(o *Overload) bool {
 	switch f.Class {
 	case classOperator:
 		return (f.Name == "+" || f.Name == "-") && o.Result == typeOf[string]()
+	case classDecimal:
+		return f != AsWhole
 	case classDate, classJSON:
 		return !strings.Contains(f.Name, " ")
 	}

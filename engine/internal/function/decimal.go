@@ -61,7 +61,9 @@ func ParseInt(s string) (int64, bool) {
 // the shortest decimal representation of x, because that is what people see: ROUND(2.345, 2) is
 // 2.35, although the FLOAT is a little less than 2.345.
 func roundFloat(x float64, digits int64) (float64, error) {
-	if y, p, ok := scaled(x, digits); ok {
+	if y, p, ok := scaled(x, digits); math.Abs(y) < MaxUnits && math.RoundToEven(y)/p == x {
+		return x + 0, nil
+	} else if ok {
 		if f := math.Abs(y - math.Trunc(y)); math.Abs(f-0.5) > 1e-6 {
 			return math.Round(y)/p + 0, nil
 		}

@@ -187,17 +187,21 @@ func (b *binder) converted(x plan.Expr, e *ast.Cast) (plan.Expr, error) {
 	if c.date != "" {
 		return b.apply(tok, c.date, x)
 	}
+	if c.decimal {
+		return toDecimal(x, c), nil
+	}
 	if plan.IsAlwaysNull(x) {
 		return &plan.Cast{X: plan.Convert(x, c.t.Storage), To: c.t.Storage}, nil
 	}
 	if x = plan.Convert(x, c.t.Storage); plan.KindOf(x).Of != c.t.Of {
 		x = plan.WithKind(x, c.t.Kind)
 	}
+	if c.t == floatType {
+		x = plan.Inexact(x)
+	}
 	switch {
 	case c.unsigned:
 		return b.apply(tok, "UNSIGNED", x)
-	case c.decimal:
-		return b.apply(tok, "ROUND", x, &plan.Const{Value: column.IntValue(int64(c.size))})
 	case c.size > 0:
 		return b.apply(tok, "LEFT", x, &plan.Const{Value: column.IntValue(int64(c.size))})
 	}

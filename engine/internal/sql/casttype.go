@@ -12,13 +12,12 @@ import (
 type castType struct {
 	t    collate.Type
 	date string // DATE, DATETIME or TIME; the value is a string in ISO format
-	// size is the largest number of characters of CHAR(n), or 0 if there is no limit. It is s, the
-	// number of digits after the point, of DECIMAL(p, s).
+	// size is the largest number of characters of CHAR(n), or 0 if there is no limit. It is the p
+	// of DECIMAL(p, s).
 	size int
 
 	unsigned bool // INT that must not be negative
-	decimal  bool // FLOAT that is rounded to size digits
-
+	decimal  bool // it was written as DECIMAL
 }
 
 const typesHint = "the types are BOOL, INT, FLOAT and STRING"
@@ -42,7 +41,7 @@ var castTypes = map[string]castType{
 	"FLOAT4": {t: floatType}, "FLOAT8": {t: floatType}, "FLOAT64": {t: floatType},
 	"DECIMAL": {t: floatType, decimal: true}, "NUMERIC": {t: floatType, decimal: true}, "DEC": {t: floatType, decimal: true},
 	"CHAR": {t: stringType}, "CHARACTER": {t: stringType}, "NCHAR": {t: stringType}, "NVARCHAR": {t: stringType},
-	"DIGITS": {t: kindType(column.Digits)}, "LONG_DIGITS": {t: kindType(column.LongDigits)},
+	"DIGITS": {t: kindType(column.Digits)}, "LONG_DIGITS": {t: kindType(column.LongDigits)}, "UBIGINT": {t: kindType(column.LongDigits)},
 	"JSON": {t: collate.AnyJSON}, "JSONB": {t: collate.AnyJSON}, "UUID": {t: stringType}, "INTERVAL": {t: kindType(column.Interval)},
 	"DATE": {t: kindType(column.Date), date: "DATE"}, "TIME": {t: stringType, date: "TIME"}, "DATETIME": {t: kindType(column.Timestamp), date: "DATETIME"},
 	"TIMESTAMP": {t: kindType(column.Timestamp), date: "TIMESTAMP"}, "TIMESTAMPTZ": {t: kindType(column.Timestamp), date: "TIMESTAMP"},
@@ -75,8 +74,7 @@ func (s *source) parseScalarType(lo int) (c castType, next int, err error) {
 		next += 3 // all times are in UTC
 	}
 	if c.decimal {
-		c.decimal = s.dialect == MySQL || s.kind(next) == open // others keep all digits without (p, s)
-		if c.size, next = s.decimals(next); c.size < 0 {
+		if c, next, ok = s.decimalType(next); !ok {
 			return c, next, s.errorf(next, "write DECIMAL(p, s): p digits, up to 65, and s of them after the point", "malformed %s", w)
 		}
 	}
@@ -89,28 +87,4 @@ func (s *source) parseScalarType(lo int) (c castType, next int, err error) {
 		next += 3
 	}
 	return c, next, nil
-}
-
-// decimals reads the (p, s) of DECIMAL at token i, which may be missing. It returns s and the next
-// token. If the form is wrong, s is -1. p has no effect, because a FLOAT always has the same
-// precision.
-func (s *source) decimals(i int) (digits, next int) {
-	if s.kind(i) != open {
-		return 0, i
-	}
-	numbers := []int{0, 0}
-	for k := range numbers {
-		n, err := strconv.Atoi(s.raw(i + 1))
-		if err != nil || n > 65 || s.kind(i+1) != number {
-			return -1, i + 1
-		}
-		numbers[k] = n
-		if i += 2; s.kind(i) != comma {
-			break
-		}
-	}
-	if s.kind(i) != closed || numbers[1] > numbers[0] {
-		return -1, i
-	}
-	return numbers[1], i + 1
 }
