@@ -1,7 +1,6 @@
 package sql
 
 import (
-	"strconv"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -49,9 +48,6 @@ func (s *source) logical(c castType, lo int) collate.Type {
 	switch {
 	case c.date == "TIME":
 		return kindType(column.Time)
-	case c.decimal && s.kind(lo+1) == open:
-		precision, _ := strconv.Atoi(s.raw(lo + 2))
-		return collate.Decimal(precision, c.size)
 	}
 	return c.t
 }
