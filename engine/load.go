@@ -56,7 +56,7 @@ type LoadOptions struct {
 	Types []LoadColumn
 	// Kinds makes some of the columns STRINGs of these kinds, by their names.
 	Kinds map[string]Kind
-	// Dates says how to read 01/02/2024 and 1/2/24: "dmy" or "mdy". With "" the values decide.
+	// Dates says how to read 01/02/2024 and 1/2/24: "dmy", "mdy" or "ymd". With "" the values decide.
 	Dates      string
 	OnError    sor.OnError
 	OnMismatch sor.OnMismatch

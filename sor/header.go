@@ -446,8 +446,7 @@ func (f *headField) isFigure() bool {
 	}
 	_, dayFirst := times.Parse(f.text, times.DayFirst|times.ShortYears)
 	_, monthFirst := times.Parse(f.text, times.MonthFirst|times.ShortYears)
-	_, month := times.Parse("1 "+f.text, 0)
-	return dayFirst || monthFirst || month
+	return dayFirst || monthFirst
 }
 
 // year reports whether the value is a recent year.

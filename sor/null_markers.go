@@ -1,17 +1,10 @@
 package sor
 
 import (
-	"bytes"
 	"strings"
+
+	"github.com/eau2db/eau2/internal/times"
 )
-
-// missingWords has the NULL markers of numeric columns, in lower case. In a column whose other
-// values are all numbers, they are NULL; in any other they are strings.
-var missingWords = setOf(`na n/a n.a. #n/a #na <na> nan -nan null (null) none nil \n unknown missing ? - -- . .. ` +
-	"inf -inf +inf infinity -infinity #div/0! #num!")
-
-// longestMissing is the length of the longest of these.
-const longestMissing = len("-infinity")
 
 // setOf returns the words of a text.
 func setOf(words string) map[string]bool {
@@ -22,10 +15,8 @@ func setOf(words string) map[string]bool {
 	return set
 }
 
-// isMissing reports whether a text is one of the missingWords.
+// isMissing reports whether a text is a NULL marker of numeric columns. In a column whose other
+// values are all numbers, these are NULL; in any other they are strings.
 func isMissing(text []byte) bool {
-	if len(text) == 0 || len(text) > longestMissing || isDigit(text[0]) {
-		return false
-	}
-	return missingWords[string(bytes.ToLower(text))]
+	return len(text) <= len("-infinity") && (times.IsMissing(string(text)) || times.Infinity(string(text)) != "")
 }

@@ -5,6 +5,7 @@ import (
 	"iter"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -38,7 +39,8 @@ func (d Declaration) Decide(first, all iter.Seq[column.Stats]) Kind {
 		n := cmp.Or(s.Times, &times.Notes{Seen: int(min(s.Rows-s.Nulls, times.SampleSize))})
 		part := min(1, (times.SampleSize-seen)/float64(max(n.Seen, 1)))
 		seen, clear, needOrder = seen+part*float64(n.Seen), clear+part*float64(n.Clear), needOrder+part*float64(n.NeedOrder)
-		if k.Order&times.ShortYears != 0 {
+		// Some codes look like dates with short years, so nearly all values must be such.
+		if k.Order&times.ShortYears != 0 || n.Orders&times.ShortYears != 0 && 10*(n.Clear+n.NeedOrder+n.Short) >= 9*n.Seen {
 			needOrder += part * float64(n.Short)
 		}
 		if !d.Given && seen >= times.SampleSize && 2*(clear+needOrder) <= seen {
@@ -62,10 +64,16 @@ func (d Declaration) Decide(first, all iter.Seq[column.Stats]) Kind {
 		}
 	}
 	if k.Unclear() || k.Order == 0 && needOrder > clear {
-		k.Order = cmp.Or(orders, times.Unclear)
+		if k.Order = orders; !orders.Known() {
+			k.Order |= times.Unclear
+		}
 	}
 	return k
 }
+
+// oldSpelling matches the times among those of today that the releases without Notes knew. Other
+// columns of their tables stay text.
+var oldSpelling = match.Regexp(`(?i)^ *([a-z]+\W+)?(\d{4}[-/]\d+[-/]\d+|(\d\d?\W+\w+|[a-z]+\W+\d+)\W+\d{4})([t,: ] *\d[\d:., ]*([ap]m)? *(z|utc|gmt)?([-+][\w: ]*)?)? *$`)
 
 // NoteOld gives Notes to chunks that were made without, as far as their statistics show times: by
 // the form of their numbers, or because the least and the greatest value of each are times.
@@ -79,8 +87,10 @@ func NoteOld(chunks []column.Stats) {
 		default:
 			n := &times.Notes{}
 			for _, v := range [...]string{s.Min.Str, s.Max.Str} {
-				n.Sample(v)
-				n.Look(v)
+				if oldSpelling().MatchString(v) {
+					n.Sample(v)
+					n.Look(v)
+				}
 			}
 			if notes[i] = n; n.Clear+n.NeedOrder < 2 {
 				return

@@ -59,7 +59,7 @@ func (k Kind) Computed() Kind {
 }
 
 // Unclear reports whether the values are dates whose order of day and month is not known.
-func (k Kind) Unclear() bool { return k.Order&times.Unclear == times.Unclear }
+func (k Kind) Unclear() bool { return k.Order.Unclear() }
 
 // Shown returns the kind that users see. Unclear dates and JSON are text.
 func (k Kind) Shown() column.TextKind {
@@ -110,7 +110,7 @@ func (k Kind) Beside(o Kind) Kind {
 	case k.Of == column.NoKind:
 		return o
 	case k.Unclear() && o.Order.Known():
-		k.Order = o.Order
+		k.Order = o.Order | k.Order&times.ShortYears
 	}
 	return k
 }

@@ -13,12 +13,13 @@ const SampleSize = 1000
 
 // Notes describe the times in a STRING column of a chunk. A chunk without times has none.
 type Notes struct {
-	// Seen counts the first values that are not empty, up to SampleSize. Of them, Clear are times
-	// by themselves, NeedOrder are times with an Order, and Short with ShortYears.
+	// Seen counts the first values that are not empty, missing or infinite, up to SampleSize. Of
+	// them, Clear are times by themselves, NeedOrder are times with an Order, and Short with
+	// ShortYears.
 	Seen, Clear, NeedOrder, Short int
 
 	Clock  bool   // a value has a time of day
-	Orders Order  // those that some value needs: DayFirst for 31/12/2023
+	Orders Order  // those that some value needs: DayFirst for 31/12/2023, ShortYears for 1/2/24
 	Odd    string // a value that is not a time in any order, in quotes; "" if there is none
 
 	// The rest is for a chunk that has numbers in place of strings.
@@ -29,33 +30,34 @@ type Notes struct {
 
 // Sample counts the next value of the chunk, and reports whether more are wanted.
 func (n *Notes) Sample(s string) (more bool) {
-	if s == "" || n.Seen == SampleSize {
+	if s == "" || n.Seen == SampleSize || IsMissing(s) || Infinity(s) != "" || strings.HasPrefix(s, "0000-00-00") {
 		return n.Seen < SampleSize
 	}
 	n.Seen++
 	if _, ok := inAnyOrder(s); !ok {
 		return true
 	}
-	switch _, ok := Parse(s, 0); {
-	case ok:
+	if _, ok := Parse(s, 0); ok {
 		n.Clear++
-	case OrdersOf(s) != 0:
+	} else if _, o, _ := orders(s); o != 0 && o&ShortYears == 0 {
 		n.NeedOrder++
-	default:
+	} else {
 		n.Short++
 	}
 	return true
 }
 
-// inAnyOrder is Parse with the first Order that makes s a time.
-func inAnyOrder(s string) (Time, bool) {
-	if len(s) > maxTail || !mayBegin(s) || !strings.ContainsAny(s, "-/., ") {
-		return Time{}, false
+// inAnyOrder is Parse with the first Order that makes s a time. Digits alone are rather a code.
+func inAnyOrder(s string) (t Time, ok bool) {
+	if len(s) > 2*maxTail || !mayBegin(s) || strings.TrimLeft(s, "0123456789") == "" {
+		return t, false
 	}
-	if t, ok := Parse(s, MonthFirst|ShortYears); ok {
-		return t, true
+	for _, o := range [...]Order{MonthFirst, DayFirst, YearFirst} {
+		if t, ok = Parse(s, o|ShortYears); ok {
+			break
+		}
 	}
-	return Parse(s, DayFirst|ShortYears)
+	return t, ok
 }
 
 // mayBegin reports whether a time can begin as s does: not with three letters of no month or day.
@@ -75,12 +77,13 @@ func mayBegin(s string) bool {
 func (n *Notes) Look(s string) {
 	t, ok := Parse(s, n.Orders) // once there is an order, most values need nothing more
 	if !ok {
-		if o := OrdersOf(s); o != Unclear {
-			n.Orders |= o
+		var o Order
+		if t, o, ok = orders(s); !o.Known() {
+			o &= ShortYears
 		}
-		t, ok = inAnyOrder(s)
+		n.Orders |= o
 	}
-	if n.Clock = n.Clock || ok && t.Clock; !ok && n.Odd == "" {
+	if n.Clock = n.Clock || ok && t.Clock; !ok && n.Odd == "" && Infinity(s) == "" {
 		n.Odd = Quote(s)
 	}
 }

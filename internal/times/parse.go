@@ -1,7 +1,6 @@
 package times
 
 import (
-	"fmt"
 	"strings"
 	"time"
 
@@ -24,68 +23,32 @@ const (
 // UTC returns t as a time of Go.
 func (t Time) UTC() time.Time { return time.Unix(t.Sec, int64(t.Nano)).UTC() }
 
-// Order says how to read a date such as 01/02/2024. With the zero Order and with Unclear it is an
-// odd text.
-type Order uint8
-
-// The orders. They are bits, so the orders of two values can be joined by |.
-const (
-	DayFirst Order = 1 << iota
-	MonthFirst
-	ShortYears // beside one of the two: a year may have two digits, for 1969 to 2068
-
-	Unclear = DayFirst | MonthFirst
-)
-
-// Known reports whether o says which of day and month comes first.
-func (o Order) Known() bool { return o&Unclear == DayFirst || o&Unclear == MonthFirst }
-
-// ParseOrder returns the Order for the option dates: dmy, mdy, or "" if it is not given.
-func ParseOrder(name string) (Order, error) {
-	switch strings.ToLower(name) {
-	case "":
-		return 0, nil
-	case "dmy":
-		return DayFirst | ShortYears, nil
-	case "mdy":
-		return MonthFirst | ShortYears, nil
-	}
-	return 0, fmt.Errorf("dates must be 'dmy' or 'mdy', not '%s'", name)
-}
-
-// OrdersOf returns the orders in which s is a time, if it needs one: Unclear for 01/02/2024, and
-// DayFirst for 31/12/2023. It returns 0 for all other strings.
-func OrdersOf(s string) (o Order) {
-	if _, ok := Parse(s, 0); ok {
-		return 0
-	}
-	for _, try := range [...]Order{DayFirst, MonthFirst} {
-		if _, ok := Parse(s, try); ok {
-			o |= try
-		}
-	}
-	return o
-}
-
-// Parse returns the instant of a text. The date is written as 2024-01-05, 2024/1/5, 5.1.2024,
-// 5 Jan 2024, Fri, Jan 5 2024 or, in the order o, 5/1/2024. A time of day may follow, with seconds,
-// a fraction, AM or PM, and Z, UTC or an offset.
+// Parse returns the instant of a text. The date is written as 2024-01-05, 2024/1/5, 20240105,
+// 5.1.2024, 5-Jan-24, Fri, Jan 5 2024, Jan 2024 or, in the order o, 5/1/2024. A time of day may
+// follow, with seconds, a fraction, AM or PM, and an offset or a zone. docs/types.md has all forms.
 func Parse(s string, o Order) (t Time, ok bool) {
-	if len(s) < len("1/1/24") {
+	p := parser{s: s}
+	return p.time(o)
+}
+
+func (p *parser) time(o Order) (t Time, ok bool) {
+	if len(p.s) < len("1/1/24") {
 		return t, false
 	}
-	p := parser{s: s}
 	p.blanks()
 	y, m, d := p.date(o)
 	if p.bad || m < 1 || m > 12 || d < 1 || d > calendar.DaysInMonth(y, m) {
 		return t, false
 	}
-	t.Sec = int64(calendar.Day(y, m, d)) * daySeconds
-	marked := p.eat('T') || p.eat('t') || p.eat(',') || p.eat(':')
-	if apart := p.blanks(); marked || apart && p.s != "" {
-		sec, nano := p.clock()
-		t.Sec, t.Nano, t.Clock = t.Sec+int64(sec-p.zone()), int32(nano), true
+	if !p.read.Clock && p.s != "" {
+		marked := p.eatAny("Tt,:-")
+		if apart := p.blanks(); marked || apart && p.s != "" {
+			_ = p.eatWord("at ") || p.eatWord("@ ") || p.eatWord("- ")
+			p.timeOfDay()
+		}
 	}
+	t = p.read
+	t.Sec = p.instant(t.Sec + int64(calendar.Day(y, m, d))*daySeconds)
 	return t, !p.bad && p.s == "" && t.Sec >= firstSec && t.Sec <= lastSec
 }
 
@@ -93,11 +56,43 @@ func Parse(s string, o Order) (t Time, ok bool) {
 type parser struct {
 	s   string
 	bad bool // a part was missing or wrong
+
+	short  bool           // the year had two digits
+	points bool           // the time of day is written as 19.30.00
+	read   Time           // the time of day
+	ahead  int            // the seconds that it is ahead of UTC
+	place  *time.Location // its zone, if the offset depends on the date
 }
 
 func (p *parser) need(ok bool) { p.bad = p.bad || !ok }
 
 func (p *parser) atDigit() bool { return p.s != "" && p.s[0]-'0' <= 9 }
+
+// peek returns a byte of the rest, or 0 after its end.
+func (p *parser) peek(i int) byte {
+	if i < len(p.s) {
+		return p.s[i]
+	}
+	return 0
+}
+
+// digits counts the digits that come next.
+func (p *parser) digits() (n int) {
+	for p.peek(n)-'0' <= 9 {
+		n++
+	}
+	return n
+}
+
+// eatAny is eat for one of some bytes.
+func (p *parser) eatAny(set string) bool {
+	for i := range len(set) {
+		if p.eat(set[i]) {
+			return true
+		}
+	}
+	return false
+}
 
 // eat skips c, and reports whether it was there.
 func (p *parser) eat(c byte) bool {
@@ -117,9 +112,9 @@ func (p *parser) eatWord(w string) bool {
 	return true
 }
 
-// blanks is eat for any number of blanks.
+// blanks is eat for any number of blanks, also those at which no line breaks.
 func (p *parser) blanks() (some bool) {
-	for p.eat(' ') {
+	for p.eat(' ') || p.peek(0) > 0x7f && (p.eatWord("\u202f") || p.eatWord("\u00a0")) {
 		some = true
 	}
 	return some
@@ -158,16 +153,18 @@ func (p *parser) month() int {
 	return 0
 }
 
-func (p *parser) year(o Order) int {
-	if o&ShortYears == 0 || len(p.s) > 2 && p.s[2]-'0' <= 9 {
+// year reads four digits, or two if short allows that.
+func (p *parser) year(short bool) int {
+	if !short || p.digits() > 2 {
 		return p.number(4, 4)
 	}
+	p.short = true
 	return 1969 + (p.number(2, 2)+31)%100
 }
 
 // gap skips what stands between the parts of a date with the name of its month.
 func (p *parser) gap() {
-	mark := p.eat('-') || p.eat('/') || p.eat(',') || p.eat('.')
+	mark := p.eatAny("-/,.")
 	p.need(p.blanks() || mark)
 }
 
@@ -178,56 +175,145 @@ func (p *parser) date(o Order) (y, m, d int) {
 			break
 		}
 	}
-	if !p.atDigit() {
+	digits, short := p.digits(), o&ShortYears != 0
+	switch {
+	case digits == 0:
+		m = p.month()
+		if p.gap(); p.digits() == 4 && len(p.s) == 4 {
+			return p.year(false), m, 1
+		}
+		d = p.day()
+		p.gap()
+		return p.lastYear(), m, d
+	case digits == 8 || digits == 14:
+		return p.compact()
+	case digits == 4:
+		return p.yearFirst()
+	case digits == 2 && o&anyOrder == YearFirst:
+		start := *p
+		if y, m, d = p.yearFirst(); !p.bad && !p.atDigit() {
+			return y, m, d
+		}
+		*p = start // 15 Jan 2024
+	}
+	first := p.day()
+	if isLetter(p.peek(0)) { // 15JAN2024
+		m = p.month()
+		return p.year(true), m, first
+	}
+	if p.peek(1)-'0' > 9 && (p.peek(0) != '.' || p.peek(2)-'0' > 9) {
+		p.gap()
 		m = p.month()
 		p.gap()
-		d = p.number(1, 2)
-		p.gap()
-		return p.year(o), m, d
-	}
-	before := len(p.s)
-	first := p.number(1, 4)
-	digits := before - len(p.s)
-	if len(p.s) < 2 || digits == 3 {
-		return 0, 0, 0
+		return p.lastYear(), m, first
 	}
 	between := p.s[0]
-	if digits < 4 && p.s[1]-'0' > 9 {
-		p.gap()
-		m = p.month()
-		p.gap()
-		return p.year(o), m, first
-	}
-	p.need(p.eat('-') || p.eat('/') || digits < 4 && p.eat('.'))
+	p.need(p.eatAny("-/."))
+	spaced := between == '.' && p.eat(' ')
 	second := p.number(1, 2)
-	p.need(p.eat(between))
+	p.need(p.eat(between) && (!spaced || p.eat(' ')))
 	switch {
-	case digits == 4:
-		return first, second, p.number(1, 2)
-	case between == '.', o&Unclear == DayFirst:
-		return p.year(o), second, first
-	case o&Unclear == MonthFirst:
-		return p.year(o), first, second
+	case between == '.', o&anyOrder == DayFirst:
+		return p.year(short), second, first
+	case o&anyOrder == MonthFirst:
+		return p.year(short), first, second
 	}
 	return 0, 0, 0
+}
+
+func (p *parser) yearFirst() (y, m, d int) {
+	y = p.year(true)
+	between, least := p.peek(0), 1
+	p.need(p.eatAny("-/.: "))
+	spaced := between == '.' && p.eat(' ')
+	if between == ':' || between == '.' && !spaced {
+		least = 2 // 2024.1.2 is a version
+	}
+	if p.atDigit() && between != ' ' {
+		m = p.number(least, 2)
+	} else {
+		m = p.month()
+	}
+	p.need(p.eat(between) && (!spaced || p.eat(' ')))
+	if d = p.number(least, 2); spaced {
+		p.eat('.')
+	}
+	return y, m, d
+}
+
+// compact reads 20240115, and a time of day without colons after it.
+func (p *parser) compact() (y, m, d int) {
+	y, m, d = p.number(4, 4), p.number(2, 2), p.number(2, 2)
+	p.need(y >= 1000)
+	date := p.s
+	if p.eatAny("T;_- "); p.digits() != 6 {
+		p.s = date
+		return y, m, d
+	}
+	hour, minute, sec := p.number(2, 2), p.number(2, 2), p.number(2, 2)
+	p.need(hour < 24 && minute < 60 && sec < 60)
+	p.read = Time{Sec: int64(hour*3600 + minute*60 + sec), Nano: int32(p.fraction()), Clock: true}
+	p.anyZone()
+	return y, m, d
+}
+
+// day reads a day of the month, such as 2 or 2nd.
+func (p *parser) day() int {
+	d := p.number(1, 2)
+	if p.peek(0) >= 'a' && p.peek(2)|0x20 < 'a' {
+		_ = p.eatWord("th") || p.eatWord("st") || p.eatWord("nd") || p.eatWord("rd")
+	}
+	return d
+}
+
+// lastYear reads the year after the name of a month and a day. A time may stand before it.
+func (p *parser) lastYear() int {
+	if n := p.digits(); n > 2 || p.peek(n) != ':' {
+		return p.year(true)
+	}
+	p.timeOfDay()
+	p.blanks()
+	y := p.year(false)
+	if p.ahead == 0 && p.place == nil {
+		p.anyZone()
+	}
+	return y
+}
+
+// timeOfDay reads the time of a date, and its zone.
+func (p *parser) timeOfDay() {
+	p.points = p.peek(2) == '.' && p.peek(5) == '.'
+	sec, nano := p.clock()
+	p.read = Time{Sec: int64(sec), Nano: int32(nano), Clock: true}
+	p.anyZone()
+}
+
+// fraction reads the fraction of a second, if there is one, as nanoseconds.
+func (p *parser) fraction() (nano int) {
+	if p.eatAny(".,") || p.peek(3)-'0' <= 9 && p.peek(4)-'0' > 9 && p.eat(':') {
+		for unit := int(1e8); p.atDigit(); unit /= 10 {
+			nano += unit * p.number(1, 1)
+		}
+	}
+	return nano
 }
 
 // clock reads a time of day. It ignores digits beyond nanoseconds.
 func (p *parser) clock() (sec, nano int) {
 	hour, minute := p.number(1, 3), 0
-	hasMinute := p.eat(':')
+	between := byte(':')
+	if p.points {
+		between = '.'
+	}
+	hasMinute := p.eat(between)
 	if hasMinute {
 		minute = p.number(1, 2)
 	}
-	if p.eat(':') {
-		if sec = p.number(1, 2); p.eat('.') || p.eat(',') {
-			for unit := int(1e8); p.atDigit(); unit /= 10 {
-				nano += unit * p.number(1, 1)
-			}
-		}
+	if p.eat(between) {
+		sec, nano = p.number(1, 2), p.fraction()
 	}
 	p.blanks()
-	if pm := p.eatWord("pm"); pm || p.eatWord("am") {
+	if pm := p.eatWord("pm") || p.eatWord("p.m."); pm || p.peek(2)|0x20 < 'a' && p.eatWord("am") || p.eatWord("a.m.") {
 		p.need(hour <= 12)
 		if hour %= 12; pm {
 			hour += 12
@@ -237,28 +323,4 @@ func (p *parser) clock() (sec, nano int) {
 	}
 	p.need(hour < 24 && minute < 60 && sec < 60)
 	return hour*3600 + minute*60 + sec, nano
-}
-
-// zone reads what may follow a time of day, and returns how many seconds it is ahead of UTC.
-func (p *parser) zone() (ahead int) {
-	p.blanks()
-	if p.s == "" {
-		return 0
-	}
-	named := p.eatWord("z") || p.eatWord("utc") || p.eatWord("gmt")
-	if west := p.eat('-'); west || p.eat('+') {
-		hours, minutes := p.number(1, 2), 0
-		if p.eat(':') || p.atDigit() {
-			minutes = p.number(1, 2)
-		}
-		p.need(hours < 24 && minutes < 60)
-		if ahead = hours*3600 + minutes*60; west {
-			ahead = -ahead
-		}
-		if p.blanks() && !named && len(p.s) <= 5 { // Go adds the zone's name: +0100 CET
-			p.s = strings.TrimLeft(p.s, "ABCDEFGHIJKLMNOPQRSTUVWXYZ")
-		}
-	}
-	p.blanks()
-	return ahead
 }

@@ -140,6 +140,18 @@ func (s *Scale) Last() int64 { return s.Hi + int64(len(s.Above)) }
 // HasOdd reports whether there are non-time strings.
 func (s *Scale) HasOdd() bool { return len(s.Below)+len(s.Above) > 0 }
 
+// Infinite reports whether infinity or -infinity is among these.
+func (s *Scale) Infinite() bool {
+	return slices.Contains(s.Below, "-infinity") || slices.Contains(s.Above, "infinity")
+}
+
+// Without returns s without some of its non-time strings.
+func (s *Scale) Without(drop func(string) bool) *Scale {
+	less := *s
+	less.Below, less.Above = slices.DeleteFunc(slices.Clone(s.Below), drop), slices.DeleteFunc(slices.Clone(s.Above), drop)
+	return &less
+}
+
 // Whole reports whether the strings are times, and not only their years or months.
 func (s *Scale) Whole() bool { return s.Forms[0].Verbatim() || s.Forms[0].HasDay() }
 

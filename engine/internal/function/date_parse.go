@@ -5,6 +5,7 @@ import (
 	"unicode"
 
 	"github.com/eau2db/eau2/internal/calendar"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // strToDate reads a date in a format with MySQL's % codes. The result is NULL if s does not begin
@@ -19,10 +20,10 @@ func strToDate(dst []byte, s, format string) ([]byte, error) {
 }
 
 // wholeDate is strToDate for functions that do not come from MySQL. The month and the day may be
-// missing in the format. s may end before the format only if early is set, and go on after it only
+// missing in the format, and without early the year. s may end before the format only if early is set, and go on after it only
 // if more says so.
 func wholeDate(dst []byte, s, format string, early bool, more func(rest string) bool) ([]byte, error) {
-	p := dateParts{month: 1, day: 1}
+	p := dateParts{year: 1900, hasYear: !early, month: 1, day: 1}
 	rest, ok := p.parse(s, format)
 	if !ok || p.early && !early || strings.TrimSpace(rest) != "" && !more(rest) {
 		return nil, errNull
@@ -38,6 +39,14 @@ func (p *dateParts) append(dst []byte, format string) ([]byte, error) {
 		return nil, errNull
 	}
 	hasTime := hasCode(format, timeCodes)
+	if p.zone != "" {
+		days, _ := p.date()
+		shown := int64(days)*(day/second) + t/second
+		sec, known := times.InZone(shown, p.zone)
+		if p.ahead = (shown - sec) * second; !known {
+			return nil, errNull
+		}
+	}
 	if !hasCode(format, dateCodes) {
 		if !hasTime {
 			return nil, errNull
@@ -77,9 +86,10 @@ type dateParts struct {
 	weekYearCode, weekCode    byte // the codes that gave the year and the week, or 0
 	hour, minute, second      int
 	micros                    int64
-	ahead                     int64 // how far the time zone is ahead of UTC, in microseconds
+	ahead                     int64  // how far the time zone is ahead of UTC, in microseconds
+	zone                      string // its name, if it has that in place of an offset
 	hour12, pm                bool
-	hasYear                   bool
+	hasYear, hasOffset        bool
 	early                     bool // the input has ended before the format
 }
 
@@ -126,7 +136,9 @@ func (p *dateParts) clock() (int64, bool) {
 func (p *dateParts) parse(s, format string) (rest string, ok bool) {
 	for i := 0; i < len(format); i++ {
 		c := format[i]
-		s = strings.TrimLeft(s, " \t")
+		if s != "" && (s[0] <= ' ' || s[0] > 0x7f) {
+			s = strings.TrimLeft(s, " \t\u00a0\u202f")
+		}
 		if c == ' ' || c == '\t' {
 			continue
 		}
@@ -193,11 +205,14 @@ func (p *dateParts) parseCode(s string, code byte) (rest string, ok bool) {
 		p.pm = s[0]|0x20 == 'p'
 		return s[2:], true
 	case cZone, cZoneName:
-		if name := strings.TrimLeftFunc(s, unicode.IsLetter); len(name) < len(s) {
-			zone := s[:len(s)-len(name)]
-			return name, zone == "Z" || zone == "z" || zone == "UTC" || zone == "GMT"
+		if name := times.ZoneName(s); name != "" {
+			if !p.hasOffset { // %z %Z
+				p.zone = name
+			}
+			return s[len(name):], true
 		}
 		p.ahead, rest, ok = offset(s)
+		p.hasOffset, p.zone = true, ""
 		return rest, ok
 	case 'T':
 		return p.parse(s, "%H:%i:%s")

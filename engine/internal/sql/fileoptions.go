@@ -67,7 +67,7 @@ func (p *parser) fileOption(o *sor.Options, given option) (known bool, err error
 	case "dates":
 		o.Dates = value
 		if order, _ := times.ParseOrder(value); order == 0 {
-			err = p.bad(given, "'dmy' or 'mdy'", "")
+			err = p.bad(given, "'dmy', 'mdy' or 'ymd'", "")
 		}
 	case "skip":
 		var n int64

@@ -89,7 +89,7 @@ func (b *binder) atZone(x plan.Expr, written ast.Expr, sc *scope) (plan.Expr, er
 		return nil, err
 	}
 	if first, ok := x.(*plan.Call); ok && first.Func == function.InZone {
-		if c, ok := first.Args[0].(*plan.Const); !ok || !function.IsUTC(c.Value.Str) {
+		if c, ok := first.Args[0].(*plan.Const); !ok || !times.IsUTC(c.Value.Str) {
 			return nil, b.errorf(tok, fmt.Sprintf("write CONVERT_TZ(%s, %s, %s)", first.Args[1], first.Args[0], zone), "AT TIME ZONE takes a time in UTC, and this is one in %s", first.Args[0])
 		}
 		x = first.Args[1]
