@@ -63,6 +63,7 @@ func flat(t *testing.T, e Querier, query string, args ...any) string {
 
 func TestTimesOfAllSpellingsCompareAsInstants(t *testing.T) {
 	r := NewRand(20)
+	isWord := func(place string) bool { return place[0] != '2' } // it is before and after no time
 	holds := map[string][3]bool{"=": {1: true}, "<>": {true, false, true}, "<": {true}, "<=": {true, true}, ">": {2: true}, ">=": {false, true, true}}
 	for round, odd := range [][]string{nil, {"n/a", "-", "n/a"}, {"2024-01", "x"}} {
 		e := OpenNodes(t, 1+round%2, 1, Options{Threads: 2})[0]
@@ -97,7 +98,9 @@ func TestTimesOfAllSpellingsCompareAsInstants(t *testing.T) {
 			}
 			want(fmt.Sprintf("SELECT at FROM t%d ORDER BY at, id", i), order...)
 			want(fmt.Sprintf("SELECT at, COUNT(*) FROM t%d GROUP BY at ORDER BY at", i), groups...)
-			want(fmt.Sprintf("SELECT MIN(at), MAX(at), COUNT(DISTINCT at) FROM t%d", i), groups[0], slices.Max(texts[places[len(places)-1]]), len(places))
+			placed := slices.DeleteFunc(slices.Clone(places), isWord)
+			present := slices.DeleteFunc(places, func(p string) bool { return p == "n/a" || p == "-" })
+			want(fmt.Sprintf("SELECT MIN(at), MAX(at), COUNT(DISTINCT at) FROM t%d", i), slices.Min(texts[placed[0]]), slices.Max(texts[placed[len(placed)-1]]), len(present))
 			for j, b := range columns {
 				op := slices.Sorted(maps.Keys(holds))[(i+j+round)%6]
 				pairs, equal, found, beside, both := 0, 0, 0, 0, maps.Clone(texts)
@@ -108,7 +111,7 @@ func TestTimesOfAllSpellingsCompareAsInstants(t *testing.T) {
 						if x.place == y.place {
 							equal++
 						}
-						if holds[op][1+cmp.Compare(x.place, y.place)] {
+						if holds[op][1+cmp.Compare(x.place, y.place)] && (op == "=" || op == "<>" || !isWord(x.place) && !isWord(y.place)) {
 							pairs++
 							beside += max(0, 1-k)
 						}

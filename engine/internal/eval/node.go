@@ -50,7 +50,7 @@ func (c compiler) op(e plan.Expr) node {
 	case *plan.Column:
 		return columnRef(e.Index)
 	case *plan.Call:
-		if e.Check != function.NoCheck && len(e.Args) == 1 {
+		if e.Check != function.NoCheck && len(e.Args) == 1 && function.SkipOf(e.Func) == nil {
 			return &checked{reporter: reporter{e: e}, x: c.compile(e.Args[0]), check: e.Check, scale: e.Scale}
 		}
 		if n := c.onTimes(e); n != nil {

@@ -151,9 +151,14 @@ func (c *Converter) leaf(dst []byte, name string, t collate.Type, v column.Value
 
 // instant returns the days of a date, or the microseconds of a timestamp.
 func (c *Converter) instant(name string, k collate.Kind, text string) (n int64, ok bool) {
-	unit, lost := times.Micro, "digits beyond microseconds are"
+	unit, lost, infinite := times.Micro, "digits beyond microseconds are", int64(math.MaxInt64)
 	if k.Of == column.Date {
-		unit, lost = times.Day, "times of day are"
+		unit, lost, infinite = times.Day, "times of day are", math.MaxInt32
+	}
+	if name := times.Infinity(text); name == "infinity" { // as DuckDB writes them
+		return infinite, true
+	} else if name != "" {
+		return -infinite, true
 	}
 	at, ok := k.Time(text)
 	if !ok {

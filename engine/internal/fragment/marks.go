@@ -52,7 +52,7 @@ func (d *decoder) mark(x plan.Expr) {
 		d.marked++
 		m := d.marks.ByExpr[d.marked]
 		x.Try, x.Check = m.Try, m.Check
-		if m.Check != function.NoCheck && x.Func != function.Key && x.Func != function.Sortable && (x.Func.Name != "COALESCE" || len(x.Args) != 1) {
+		if m.Check != function.NoCheck && x.Func != function.Key && x.Func != function.Sortable && function.SkipOf(x.Func) == nil && (x.Func.Name != "COALESCE" || len(x.Args) != 1) {
 			d.Failf("a check on %s", x.Func.Name)
 		}
 		if m.Scale != nil {

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // The functions in this file suggest what to write instead of a conversion that failed. x is how to
@@ -54,6 +55,10 @@ func (c Check) Describe(x, s string, digits bool) (effect, advice string) {
 	switch _, clock := parseTime(s); {
 	case c == CheckNull:
 		return "a date function gave NULL for", timeAdvice(x, s)
+	case c == CheckPlaced:
+		return "a comparison of times left out", timeAdvice(x, s)
+	case c == CheckPresent:
+		return "a count of times left out", excludeAdvice(x, s)
 	case c == CheckSeconds:
 		return "bytes were compared instead of times for", "write the other side with all digits, such as '09:00:00'"
 	case c == CheckDuration:
@@ -82,6 +87,11 @@ func amountAdvice(x, s string) string {
 func timeAdvice(x, s string) string {
 	if _, ok := parseTime(s); ok {
 		return "write TIME(" + x + ")"
+	}
+	if times.Infinity(s) != "" {
+		return "ISFINITE(" + x + ") is false for such values"
+	} else if len(s) > len("20240115") && allDigits(s) {
+		return "TO_TIMESTAMP(" + x + ") reads a number that counts seconds"
 	}
 	formats := formatsOf(s)
 	for i, f := range formats {

@@ -40,14 +40,20 @@ const (
 	CheckText           // numbers or times are ordered as strings: the values with digits
 	CheckDuration       // results of AGE are ordered: all values
 	CheckSeconds        // a time of day such as 17:00 is compared: the values with seconds
+	CheckPlaced         // see SkipUnplaced
+	CheckPresent        // see SkipMissing
 )
 
 // Reports reports whether c is about the value s. For the checks of times, s is known not to be a
 // time.
 func (c Check) Reports(s string) bool {
 	switch {
-	case IsBlank(s):
+	case IsBlank(s), times.Infinity(s) != "":
 		return false
+	case c == CheckPlaced:
+		return !times.HasPlace(s)
+	case c == CheckPresent:
+		return times.IsMissing(s)
 	case c == CheckOrder:
 		return !times.IsBeginning(s) // 2024-02 has its place among times
 	case c == CheckEquality:
@@ -104,7 +110,7 @@ func isISO(s string) bool { return IsTime(s) && len(s) >= len("2024-01-15") && a
 
 // isPlaceholder reports whether s is a usual word for a missing value.
 func isPlaceholder(s string) bool {
-	return slices.Contains([]string{"-", "--", "?", "#n/a", "n/a", "na", "nan", "none", "null", "pending", "tbd", "unknown"}, strings.ToLower(s))
+	return times.IsMissing(s) || strings.EqualFold(s, "pending") || strings.EqualFold(s, "tbd")
 }
 
 // isUnsortedTime reports whether s is a date or a time of day that does not sort correctly as

@@ -81,13 +81,15 @@ var dateFunctions = []*Func{
 	{Name: "TIMESTAMP", Aliases: []string{"DATETIME"}, Class: classDate, Usage: "TIMESTAMP(date)", Doc: "the date with its time",
 		Overloads: dateTimeString(func(dst []byte, m dateTime) []byte { m.hasTime = true; return m.append(dst) })},
 	{Name: "LAST_DAY", Class: classDate, Usage: "LAST_DAY(date)", Doc: "the last day of the month", Overloads: dateTimeString(lastDay)},
-	{Name: "DATE_TRUNC", Class: classDate, Usage: "DATE_TRUNC(unit, date)", Doc: "the start of the unit, such as 'MONTH', in which the date is", Overloads: overloads(text2(dateTrunc))},
+	{Name: "DATE_TRUNC", Class: classDate, Usage: "DATE_TRUNC(unit, date[, zone])", Doc: "the start of the unit, such as 'MONTH', in which the date is", Overloads: overloads(text2(dateTrunc))},
 
-	{Name: "TIME_BUCKET", Class: classDate, Usage: "TIME_BUCKET(INTERVAL n unit, date[, origin])", Doc: "the start of the n units in which the date is, counted from origin or Monday 2000-01-03", Overloads: bucket},
+	{Name: "TIME_BUCKET", Class: classDate, Usage: "TIME_BUCKET(INTERVAL n unit, date[, origin or zone])", Doc: "the start of the n units in which the date is, counted from origin or Monday 2000-01-03", Overloads: bucket},
 	{Name: "DATE_BIN", Class: classDate, Usage: "DATE_BIN(INTERVAL n unit, date[, origin])", Doc: "the same as TIME_BUCKET", Overloads: bucket},
 	{Name: "AGE", Class: classDate, Usage: "AGE([a, ]b)", Doc: "the years, months, days and time from b to a, or to today; YEAR(AGE(b)) is one of them", Overloads: overloads(text2(ageText))},
 	{Name: "CONVERT_TZ", Class: classDate, Usage: "CONVERT_TZ(date, from, to)", Doc: "the local time in zone to, of a local time in zone from", Overloads: overloads(convertZone)},
 	InZone,
+	{Name: "ISINF", Class: classDate, Usage: "ISINF(x)", Doc: "whether a date or a number is infinity or -infinity", Overloads: isInfinite(true)},
+	{Name: "ISFINITE", Class: classDate, Usage: "ISFINITE(x)", Doc: "whether a date or a number is neither infinity nor -infinity", Overloads: isInfinite(false)},
 	{Name: "DATE_ADD", Aliases: []string{"ADDDATE"}, Class: classDate, Usage: "DATE_ADD(date, INTERVAL n unit)", Doc: "the date n units later",
 		Overloads: shifts(1)},
 	{Name: "DATE_SUB", Aliases: []string{"SUBDATE"}, Class: classDate, Usage: "DATE_SUB(date, INTERVAL n unit)", Doc: "the date n units earlier",
@@ -253,7 +255,9 @@ func shift(dst []byte, s, name string, sign int64, amount func(u unit) (interval
 // be a number that somebody wants to add.
 func operand(s string) (dateTime, error) {
 	m, ok := parseDateTime(s)
-	if !ok {
+	if !ok && times.Infinity(s) != "" {
+		return m, errNull
+	} else if !ok {
 		return m, fmt.Errorf("'%s' is not a date; + and - take numbers or dates: CAST(x AS FLOAT) makes a number of a text", s)
 	}
 	return m, nil

@@ -66,6 +66,7 @@ var registered Registry[*Func] // by name in upper case
 // overridable has the built-in functions whose names were free in an earlier release. A program
 // that registers one keeps its own function.
 var overridable = map[string]bool{
+	"ISFINITE": true, "ISINF": true,
 	"AGE": true, "CONVERT_TZ": true, "DATE_BIN": true, "PARSE_NUMBER": true, "TRY_PARSE_NUMBER": true, "STRLEN": true, "TIME_BUCKET": true, "TIMEZONE": true, "URL_DECODE": true, "URL_ENCODE": true,
 }
 

@@ -28,6 +28,9 @@ func (c asOf) limitsDistance(cond Expr, width int) bool {
 // withoutKey returns e without what makes it comparable with the other side.
 func withoutKey(e Expr) Expr {
 	if args := callOf(function.Key, e); args != nil {
+		return withoutKey(args[0])
+	}
+	if args := callOf(function.SkipUnplaced.Func, e); args != nil {
 		return args[0]
 	}
 	if c, ok := e.(*Cast); ok && c.To == column.Float && c.X.Type() == column.Int {

@@ -2,11 +2,13 @@ package plan
 
 import (
 	"fmt"
+	"math"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // NewCall returns a call of the function or operator called name. It casts args to the types that
@@ -60,6 +62,11 @@ func Convert(e Expr, t column.Type) Expr {
 			return &Const{Value: column.Null(t)}
 		case v.Type == column.Int && t == column.String:
 			return text(v.String())
+		case t == column.Float && times.Infinity(v.Str) != "": // as near as a FLOAT comes
+			if v.Str[0] == '-' {
+				return &Const{Value: column.FloatValue(-math.MaxFloat64)}
+			}
+			return &Const{Value: column.FloatValue(math.MaxFloat64)}
 		case v.Type == column.Bool && t == column.Int:
 			return &Const{Value: column.IntValue(v.Int)}
 		case (v.Type == column.Bool || v.Type == column.Int) && t == column.Float:

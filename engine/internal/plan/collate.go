@@ -33,7 +33,7 @@ func Apply(f *function.Func, args ...Expr) (Expr, error) {
 				return NewCallOf(function.AgePart, age.Args[0], age.Args[1], text(f.Name))
 			}
 		}
-		args = InISO(args)
+		return applyToTimes(f, args)
 	}
 	x, err := NewCallOf(f, asNumbers(f, args)...)
 	if c, ok := x.(*Call); ok && c.Type() == column.String {
@@ -76,7 +76,7 @@ func applyConditional(f *function.Func, args []Expr) (Expr, error) {
 		}
 	}
 	for i, k := range kinds {
-		values[i] = wrap(function.Sortable, values[i], k)
+		values[i] = wrap(function.Sortable, skipping(function.SkipUnplaced, values[i], k.Of.IsTime()), k)
 	}
 	x, err := NewCallOf(f, args...)
 	if err != nil {
@@ -152,19 +152,22 @@ func InISO(args []Expr) []Expr {
 // Keys returns the collation keys to compare in place of es. ordered says that their order counts,
 // and not only their equality.
 func Keys(ordered bool, es ...Expr) ([]Expr, error) {
-	es = unified(es)
+	es = unified(AsDates(es...))
 	kinds, err := comparisonKinds(ordered, es)
 	for i, k := range kinds {
-		es[i] = key(es[i], k)
+		es[i] = key(skipping(function.SkipUnplaced, es[i], ordered && k.Of.IsTime()), k)
 	}
 	return es, err
 }
 
 // OrderHint is the advice for dates whose order of day and month is not known.
-const OrderHint = "LOAD … WITH (dates = 'dmy') or (dates = 'mdy') says which, and read_csv takes the same option"
+const OrderHint = "LOAD … WITH (dates = 'dmy'), 'mdy' or 'ymd' says which, and read_csv takes the same option"
 
 // Unclear returns the cause why e, whose kind is unclear, is no time.
 func Unclear(e Expr) string {
+	if KindOf(e).Order&times.ShortYears != 0 {
+		return fmt.Sprintf("%s does not show which of day, month and year comes first in 01/02/24", e)
+	}
 	return fmt.Sprintf("%s does not show whether 01/02/2024 is 1 February or January 2", e)
 }
 
@@ -196,6 +199,8 @@ func comparisonKinds(ordered bool, es []Expr) ([]collate.Kind, error) {
 			if k.Order, err = orderOf(c.Value.Str); ordered && err != nil {
 				return nil, err
 			}
+		} else if o := times.OrdersOf(c.Value.Str); k.Order.Known() {
+			k.Order |= o & times.ShortYears
 		}
 	}
 	switch {
@@ -210,8 +215,10 @@ func comparisonKinds(ordered bool, es []Expr) ([]collate.Kind, error) {
 // orderOf returns the order of day and month that a string shows by itself.
 func orderOf(s string) (times.Order, error) {
 	o := times.OrdersOf(s)
-	if o != times.Unclear {
+	if !o.Unclear() {
 		return o, nil
+	} else if o&times.ShortYears != 0 {
+		return 0, fmt.Errorf("'%s' can be several dates; write the year first, with four digits", s)
 	}
 	a, _ := times.Parse(s, times.DayFirst)
 	b, _ := times.Parse(s, times.MonthFirst)
@@ -285,12 +292,16 @@ func Grouped(a *Aggregate) Node {
 func keyed(a Agg) (_ Agg, sortable bool) {
 	a.Args = slices.Clone(a.Args)
 	for j, x := range a.Args {
-		switch f := a.Func; {
+		switch f, k := a.Func, KindOf(x); {
 		case !needsKey(x):
-		case f == function.Count && a.Distinct, f == function.ApproxCountDistinct, f.Picks() && j == 1:
-			a.Args[j] = KeyOf(x)
+		case f == function.Count, f == function.ApproxCountDistinct:
+			if a.Args[j] = skipping(function.SkipMissing, x, k.Of.IsTime()); a.Distinct || f != function.Count {
+				a.Args[j] = key(a.Args[j], k)
+			}
+		case f.Picks() && j == 1:
+			a.Args[j] = key(skipping(function.SkipUnplaced, x, k.Of.IsTime() && !f.WindowOnly()), k)
 		case f.Picks() && !f.Ordered:
-			a.Args[j], sortable = wrap(function.Sortable, x, KindOf(x)), true
+			a.Args[j], sortable = wrap(function.Sortable, skipping(function.SkipUnplaced, x, k.Of.IsTime() && (f == function.Min || f == function.Max)), k), true
 		}
 	}
 	return a, sortable
@@ -302,6 +313,7 @@ func DistinctRows(n Node) Node {
 }
 
 func wrap(f *function.Func, e Expr, k collate.Kind) Expr {
+	k.Local = false // no key depends on it, and older nodes do not know it
 	return mustCall(f, e, &Const{Value: k.Arg()})
 }
 

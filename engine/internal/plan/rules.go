@@ -9,7 +9,7 @@ func Optimize(n Node) Node { return OptimizeWith(n, nil) }
 // OptimizeWith is Optimize with better estimates from s, which reads some data.
 func OptimizeWith(n Node, s Sampler) Node {
 	e := newEstimator(s)
-	n = UseScales(UseLeaves(optimizeSubqueries(n)))
+	n = UseScales(UseLeaves(Transform(optimizeSubqueries(n), dropSkips)))
 	n = SimplifyAll(n)
 	n = Transform(PushFilters(n), e.windowToJoin)
 	n = e.order(n)

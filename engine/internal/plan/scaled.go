@@ -80,7 +80,7 @@ func timeOf(e Expr) (scaled, bool) {
 		return scaled{Scale: s, n: integer(s.Lo)}, true
 	}
 	t, ok := scaledOf(e)
-	return t, ok && t.Whole()
+	return t, ok && t.Whole() && !t.Infinite()
 }
 
 // Micros returns the microseconds since 1970 of an argument of a date function, or nil if it is
@@ -159,7 +159,10 @@ func simplifyScaled(c *Call) Expr {
 		return c
 	}
 	t, ok := scaledOf(c.Args[at])
-	if !ok || !t.Whole() {
+	if s := function.SkipOf(c.Func); ok && s != nil {
+		return t.skip(s)
+	}
+	if !ok || !t.Whole() || t.Infinite() && c.Func != function.Key {
 		return c
 	}
 	marked := checkTimes(c)

@@ -249,7 +249,7 @@ func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.
 	if err != nil {
 		return nil, err
 	}
-	if x.Type() != column.String && !plan.IsAlwaysNull(x) {
+	if x = plan.AsDate(x); x.Type() != column.String && !plan.IsAlwaysNull(x) {
 		return nil, b.errorf(start(args[1]), "a - b of two dates is a number of days; TIMESTAMPDIFF(SECOND, b, a) counts its seconds", "%s needs a date, not %s", strings.ToUpper(b.value(tok)), x.Type())
 	}
 	call := func(name string, args ...plan.Expr) (r plan.Expr) {

@@ -59,7 +59,7 @@ const compareHint = "write the string as a number, or turn one side into the oth
 
 // compare binds a comparison. The operator is token at.
 func (b *binder) compare(name string, l, r plan.Expr, at int) (plan.Expr, error) {
-	if _, _, ok := plan.Unify(l, r); !ok {
+	if _, _, ok := plan.Unify(plan.AsDates(l, r)...); !ok {
 		hint := compareHint
 		for _, p := range [][2]plan.Expr{{l, r}, {r, l}} {
 			if p[1].Type() != column.String {

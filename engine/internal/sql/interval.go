@@ -20,7 +20,7 @@ func (b *binder) shiftDate(name string, date ast.Expr, iv *ast.Interval, at int,
 	if err != nil {
 		return nil, err
 	}
-	if d.Type() != column.String && !plan.IsAlwaysNull(d) {
+	if d = plan.AsDate(d); d.Type() != column.String && !plan.IsAlwaysNull(d) {
 		return nil, b.errorf(start(date), "", "INTERVAL needs a date, which is a STRING such as '2020-12-31', not %s", d.Type())
 	}
 	unit := iv.Hi

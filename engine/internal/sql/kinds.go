@@ -57,7 +57,8 @@ func (b *binder) warnOfKinds(f *function.Func, args []plan.Expr) (unclear bool) 
 		if k.Unclear() || !plan.Orders(f) {
 			continue
 		}
-		if c, ok := x.(*plan.Const); ok && c.Value.Str != "" && !times.IsBeginning(c.Value.Str) {
+		if c, ok := x.(*plan.Const); ok && c.Value.Str != "" && !times.IsBeginning(c.Value.Str) && times.Infinity(c.Value.Str) == "" {
+			k.Order |= times.OrdersOf(c.Value.Str) & times.ShortYears
 			if _, ok := k.Time(c.Value.Str); !ok && (k.Order != 0 || times.OrdersOf(c.Value.Str) == 0) {
 				b.warn(times.Quote(c.Value.Str) + " is no time, and is compared as a string")
 			}
@@ -89,10 +90,12 @@ func (b *binder) atZone(x plan.Expr, written ast.Expr, sc *scope) (plan.Expr, er
 		return nil, err
 	}
 	if first, ok := x.(*plan.Call); ok && first.Func == function.InZone {
-		if c, ok := first.Args[0].(*plan.Const); !ok || !times.IsUTC(c.Value.Str) {
+		// Other programs mean opposite things by two zones, depending on the type of the time.
+		if !first.Kind.Local {
+			x = first.Args[1]
+		} else if !plan.Equal(first.Args[0], zone) {
 			return nil, b.errorf(tok, fmt.Sprintf("write CONVERT_TZ(%s, %s, %s)", first.Args[1], first.Args[0], zone), "AT TIME ZONE takes a time in UTC, and this is one in %s", first.Args[0])
 		}
-		x = first.Args[1]
 	}
 	if _, ok := zone.(*plan.Const); ok { // so that the error has a position
 		trial, err := plan.NewCallOf(function.InZone, zone, &plan.Const{Value: column.StringValue("2000-01-01")})

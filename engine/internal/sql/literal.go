@@ -109,6 +109,9 @@ func (b *binder) dateLiteral(i int, kind, s string) (column.Value, error) {
 		}
 		return column.StringValue(s), nil
 	}
+	if name := times.Infinity(s); name != "" && kind != "time" {
+		return column.StringValue(name), nil
+	}
 	if t, ok := times.Parse(s, times.OrdersOf(s)); ok && kind != "time" && (kind != "date" || !t.Clock) {
 		form := times.Computed
 		if kind == "date" {

@@ -22,6 +22,9 @@ const shown = 6
 
 // Date appends the day that is the given number of days after 1970-01-01.
 func (t *Times) Date(b []byte, day int64) []byte {
+	if name := infinity(day, math.MaxInt32); name != "" {
+		return append(b, name...)
+	}
 	if t.text == nil || day != t.day {
 		t.text, t.day = time.Unix(86400*day, 0).UTC().AppendFormat(t.text[:0], time.DateOnly), day
 	}
@@ -43,7 +46,22 @@ func (t *Times) OfOneDay(x int64) bool { return x >= 0 && x <= t.perDay() }
 func (t *Times) perDay() int64 { return 86400 * int64(math.Pow10(t.Digits)) }
 
 // Timestamp appends a timestamp.
-func (t *Times) Timestamp(b []byte, x int64) []byte { return t.TimestampOn(b, 0, x) }
+func (t *Times) Timestamp(b []byte, x int64) []byte {
+	if name := infinity(x, math.MaxInt64); name != "" {
+		return append(b, name...)
+	}
+	return t.TimestampOn(b, 0, x)
+}
+
+// infinity returns what DuckDB and PostgreSQL mean by the extreme numbers of a type, or "".
+func infinity(x, greatest int64) string {
+	if x >= greatest {
+		return "infinity"
+	} else if x <= -greatest {
+		return "-infinity"
+	}
+	return ""
+}
 
 // TimestampOn appends the timestamp that is x after the beginning of a day.
 func (t *Times) TimestampOn(b []byte, day, x int64) []byte {

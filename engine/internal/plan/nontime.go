@@ -1,0 +1,65 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/engine/internal/function"
+)
+
+// A column of times may have other strings, such as n/a. The binder makes them NULL where they must
+// not count, and the optimizer takes that back for columns that have none.
+
+// skipping returns e with NULL for the strings that s drops, if its kind is one of times.
+func skipping(s *function.Skip, e Expr, isTime bool) Expr {
+	if _, constant := e.(*Const); constant || !isTime || onlyTimes(nil, e) {
+		return e
+	}
+	return withCheck(mustCall(s.Func, e).(*Call), s.Check)
+}
+
+// dropSkips removes the calls from skipping that the statistics show to do nothing.
+func dropSkips(n Node) Node {
+	in := n
+	if _, join := n.(*Join); !join && len(n.Inputs()) == 1 {
+		in = n.Inputs()[0]
+	}
+	return MapExprs(n, func(e Expr) Expr {
+		return rewrite(e, func(e Expr) Expr {
+			if c, ok := e.(*Call); ok && function.SkipOf(c.Func) != nil && onlyTimes(in, c.Args[0]) {
+				return c.Args[0]
+			}
+			return e
+		})
+	})
+}
+
+// onlyTimes reports whether e is known to have no other strings. n has its columns, and may be nil.
+func onlyTimes(n Node, e Expr) bool {
+	switch e := e.(type) {
+	case *Call:
+		return e.Func.TakesTimes() && e.Func != function.TimeText && e.Kind.Of.IsTime()
+	case *Column:
+		if n == nil || e.Index >= widthOf(n) {
+			return false
+		}
+		if scan, ok := n.(*Scan); ok {
+			return !slices.ContainsFunc(scan.ChunkList(), func(chunk int) bool {
+				s := scan.Stats(chunk, e.Index)
+				if s.Times != nil {
+					return s.Times.Odd != ""
+				}
+				return (s.Rows == 0 || s.Nulls < s.Rows) && (s.Min != s.Max || !isTime(s.Min))
+			})
+		}
+		s := Origin(n, e)
+		return onlyTimes(s.Input, s.Expr)
+	}
+	return false
+}
+
+// skip is skipping for the numbers of times.
+func (t scaled) skip(s *function.Skip) Expr {
+	less, _ := t.checked(s.Check).to(t.Without(s.Drops))
+	less.code = t.code
+	return less.text()
+}
