@@ -52,12 +52,12 @@ func Infinity(s string) string {
 }
 
 // HasPlace reports whether s comes before or after other times: if it is a time in some Order, is
-// infinite, or at least begins as an ISO time.
+// infinite, or at least begins with a date.
 func HasPlace(s string) bool {
-	_, ok := Parse(s[:min(len(s), dateLen)], 0)
-	if !ok {
-		_, ok = inAnyOrder(s)
+	if _, ok := Parse(s[:min(len(s), dateLen)], MonthFirst); ok {
+		return true
 	}
+	_, ok := inAnyOrder(s)
 	return ok || IsBeginning(s) || Infinity(s) != ""
 }
 

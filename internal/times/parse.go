@@ -41,14 +41,14 @@ func (p *parser) time(o Order) (t Time, ok bool) {
 		return t, false
 	}
 	if !p.read.Clock && p.s != "" {
-		marked := p.eatAny("Tt,:-")
-		if apart := p.blanks(); marked || apart && p.s != "" {
-			_ = p.eatWord("at ") || p.eatWord("@ ") || p.eatWord("- ")
+		apart := p.eat(' ')
+		marked := !apart && p.eatAny("Tt,:-")
+		if apart = p.blanks() || apart; marked || apart && p.s != "" {
+			_ = p.atDigit() || p.eatWord("at ") || p.eatWord("@ ") || p.eatWord("- ")
 			p.timeOfDay()
 		}
 	}
-	t = p.read
-	t.Sec = p.instant(t.Sec + int64(calendar.Day(y, m, d))*daySeconds)
+	t = Time{p.instant(p.read.Sec + int64(calendar.Day(y, m, d))*daySeconds), p.read.Nano, p.read.Clock}
 	return t, !p.bad && p.s == "" && t.Sec >= firstSec && t.Sec <= lastSec
 }
 
@@ -113,7 +113,9 @@ func (p *parser) eatWord(w string) bool {
 }
 
 // blanks is eat for any number of blanks, also those at which no line breaks.
-func (p *parser) blanks() (some bool) {
+func (p *parser) blanks() bool { return p.s != "" && p.s[0]-'!' > 0x7f-'!' && p.someBlanks() }
+
+func (p *parser) someBlanks() (some bool) {
 	for p.eat(' ') || p.peek(0) > 0x7f && (p.eatWord("\u202f") || p.eatWord("\u00a0")) {
 		some = true
 	}
@@ -168,7 +170,23 @@ func (p *parser) gap() {
 	p.need(p.blanks() || mark)
 }
 
+// pair returns the number of the two digits at s[i], or a very negative one.
+func pair(s string, i int) int {
+	if a, b := s[i]-'0', s[i+1]-'0'; a <= 9 && b <= 9 {
+		return int(a*10 + b)
+	}
+	return -1e5
+}
+
 func (p *parser) date(o Order) (y, m, d int) {
+	if s := p.s; len(s) >= dateLen && s[2] == s[5] && (s[2] == '.' || s[2] == '/' && o.Known()) && o&YearFirst == 0 { // the most common of the slow forms
+		if d, m, y = pair(s, 0), pair(s, 3), 100*pair(s, 6)+pair(s, 8); d|m|y >= 0 {
+			if p.s = s[dateLen:]; s[2] == '/' && o&MonthFirst != 0 {
+				return y, d, m
+			}
+			return y, m, d
+		}
+	}
 	for day := time.Sunday; day <= time.Saturday && !p.atDigit(); day++ {
 		if p.name(day.String()) {
 			p.gap()
@@ -208,7 +226,7 @@ func (p *parser) date(o Order) (y, m, d int) {
 		return p.lastYear(), m, first
 	}
 	between := p.s[0]
-	p.need(p.eatAny("-/."))
+	p.need(between-'-' <= '/'-'-' && p.eat(between)) // one of -./
 	spaced := between == '.' && p.eat(' ')
 	second := p.number(1, 2)
 	p.need(p.eat(between) && (!spaced || p.eat(' ')))
@@ -284,13 +302,14 @@ func (p *parser) lastYear() int {
 func (p *parser) timeOfDay() {
 	p.points = p.peek(2) == '.' && p.peek(5) == '.'
 	sec, nano := p.clock()
-	p.read = Time{Sec: int64(sec), Nano: int32(nano), Clock: true}
-	p.anyZone()
+	if p.read = (Time{Sec: int64(sec), Nano: int32(nano), Clock: true}); p.s != "" {
+		p.anyZone()
+	}
 }
 
 // fraction reads the fraction of a second, if there is one, as nanoseconds.
 func (p *parser) fraction() (nano int) {
-	if p.eatAny(".,") || p.peek(3)-'0' <= 9 && p.peek(4)-'0' > 9 && p.eat(':') {
+	if p.eat('.') || p.eat(',') || p.peek(3)-'0' <= 9 && p.peek(4)-'0' > 9 && p.eat(':') {
 		for unit := int(1e8); p.atDigit(); unit /= 10 {
 			nano += unit * p.number(1, 1)
 		}
@@ -298,24 +317,41 @@ func (p *parser) fraction() (nano int) {
 	return nano
 }
 
+// meridiem is eat for AM or P.M., whose first letter the caller has seen.
+func (p *parser) meridiem() bool {
+	if p.peek(1)|0x20 == 'm' && !isLetter(p.peek(2)) {
+		p.s = p.s[2:]
+		return true
+	}
+	return p.eatWord("a.m.") || p.eatWord("p.m.")
+}
+
 // clock reads a time of day. It ignores digits beyond nanoseconds.
 func (p *parser) clock() (sec, nano int) {
-	hour, minute := p.number(1, 3), 0
-	between := byte(':')
-	if p.points {
-		between = '.'
+	var hour, minute int
+	hasMinute, hasSecond := true, true
+	if s := p.s; len(s) >= 8 && s[2] == ':' && s[5] == ':' && pair(s, 0)|pair(s, 3)|pair(s, 6) >= 0 {
+		hour, minute, sec, p.s = pair(s, 0), pair(s, 3), pair(s, 6), s[8:]
+	} else {
+		hour = p.number(1, 3)
+		between := byte(':')
+		if p.points {
+			between = '.'
+		}
+		if hasMinute = p.eat(between); hasMinute {
+			minute = p.number(1, 2)
+		}
+		if hasSecond = p.eat(between); hasSecond {
+			sec = p.number(1, 2)
+		}
 	}
-	hasMinute := p.eat(between)
-	if hasMinute {
-		minute = p.number(1, 2)
-	}
-	if p.eat(between) {
-		sec, nano = p.number(1, 2), p.fraction()
+	if hasSecond && p.peek(0) > ' ' {
+		nano = p.fraction()
 	}
 	p.blanks()
-	if pm := p.eatWord("pm") || p.eatWord("p.m."); pm || p.peek(2)|0x20 < 'a' && p.eatWord("am") || p.eatWord("a.m.") {
+	if half := p.peek(0) | 0x20; (half == 'a' || half == 'p') && p.meridiem() {
 		p.need(hour <= 12)
-		if hour %= 12; pm {
+		if hour %= 12; half == 'p' {
 			hour += 12
 		}
 	} else {

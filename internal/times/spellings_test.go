@@ -1,6 +1,10 @@
 package times
 
-import "testing"
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+)
 
 func TestSpellingsOfExports(t *testing.T) {
 	for _, c := range []struct {
@@ -39,6 +43,20 @@ func TestOrdersOfShortYears(t *testing.T) {
 		}
 		if got := OrdersOf(s); got != want {
 			t.Errorf("%s has the orders %04b, want %04b", s, got, want)
+		}
+	}
+}
+
+// Parse has shortcuts for parts of two digits, which a part with one digit does not take.
+func TestZerosInFrontMakeNoDifference(t *testing.T) {
+	r := rand.New(rand.NewPCG(3, 4))
+	for range 5000 {
+		between, o := "/.-"[r.IntN(3)], Order(r.IntN(16))
+		parts := []any{r.IntN(10), between, r.IntN(33), between, 1990 + r.IntN(50), r.IntN(10), r.IntN(62), r.IntN(62), []string{"", ".5", " PM", "+01", "x"}[r.IntN(5)]}
+		padded, plain := fmt.Sprintf("%02d%c%02d%c%d %02d:%02d:%02d%s", parts...), fmt.Sprintf("%d%c%d%c%d %d:%d:%d%s", parts...)
+		a, ok := Parse(padded, o)
+		if b, ok2 := Parse(plain, o); ok != ok2 || ok && a != b {
+			t.Fatalf("in order %d, %s is %v, %v, and %s is %v, %v", o, padded, a, ok, plain, b, ok2)
 		}
 	}
 }
