@@ -332,11 +332,15 @@ func withCursors(cursors []column.Cursor, n int, f func(c column.Cursor, k int) 
 
 // borrows reports whether s copies whatever it retains, so that it may get Reused arrays.
 func borrows(s sink) bool {
-	switch s.(type) {
+	switch s := s.(type) {
 	case aggregate, partial:
 		return true
-	case nil, *flatSink: // its function is the user's
+	case nil:
 		return false
+	case *flatSink:
+		if s.node.Func != nil { // it is the user's
+			return false
+		}
 	}
 	return borrows(downstream(s))
 }

@@ -6,10 +6,8 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/engine/internal/eval"
-	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/internal/collate"
 )
 
 // filterSink passes on the rows for which cond is true.
@@ -168,42 +166,3 @@ func (s *seqWorker) push(b *vector.Batch) error {
 }
 
 func (s *seqWorker) morselDone(seq uint64) error { return s.sinkWorker.morselDone(seq + s.u.base) }
-
-// flatSink computes the rows of a plan.FlatMap.
-type flatSink struct {
-	node *plan.FlatMap
-	down sink
-}
-
-func (f *flatSink) worker(w int) (sinkWorker, error) {
-	down, err := f.down.worker(w)
-	fields := f.node.Input.Fields()
-	width := len(fields)
-	fw := &flatWorker{sinkWorker: down, run: f.node.Func.New(collate.Schema{Columns: fields, Kinds: f.node.Kinds}), own: make([]vector.Vec, width), cols: make([]*vector.Vec, width+1)}
-	for i := range fw.own {
-		fw.cols[i] = &fw.own[i]
-	}
-	return fw, err
-}
-
-func (f *flatSink) finish(ctx context.Context) error { return f.down.finish(ctx) }
-
-type flatWorker struct {
-	sinkWorker // downstream
-	run        function.FlatRun
-	own        []vector.Vec
-	cols       []*vector.Vec // own, and then the values
-	out        vector.Batch
-}
-
-func (f *flatWorker) push(b *vector.Batch) error {
-	return f.run(b, func(rows []int32, values *vector.Vec) error {
-		for i := range f.own {
-			f.own[i].Gather(b.Col(i), rows)
-		}
-		f.cols[len(f.own)] = values
-		f.out.SetCols(len(rows), f.cols)
-		f.out.Seq, f.out.Stop, f.out.Losses, f.out.Place = b.Seq, b.Stop, b.Losses, b.Place
-		return f.sinkWorker.push(&f.out)
-	})
-}

@@ -74,6 +74,8 @@ func (d planDecoder) node() plan.Node {
 		}
 		f.Func, f.Name, f.Kinds = fn, d.shared(), collate.OfBytes([]byte(d.shared()))
 		n = f
+	case nodeUnnest:
+		n = d.unnest()
 	case nodeAggregate:
 		n = d.aggregate()
 	case nodePartial:

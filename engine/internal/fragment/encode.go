@@ -47,6 +47,7 @@ const (
 	nodeJoin
 	nodeBroadcast
 	nodeWindow
+	nodeUnnest
 )
 
 const (
@@ -196,6 +197,11 @@ func (e *encoder) node(n plan.Node) {
 		e.exprs(n.Exprs)
 		e.names(n.Names, len(n.Exprs))
 	case *plan.FlatMap:
+		if n.Func == nil {
+			e.byte(nodeUnnest)
+			e.unnest(n)
+			break
+		}
 		e.byte(nodeFlatMap)
 		e.node(n.Input)
 		e.program()

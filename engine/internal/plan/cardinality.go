@@ -238,6 +238,9 @@ func (s *estimator) estimate(n Node) float64 {
 	case *Join:
 		return s.joinRows(n)
 	case *FlatMap:
+		if n.Func == nil {
+			return s.rows(n.Input) * n.elements()
+		}
 		if v, ok := n.Input.(*Values); ok && n.Func == function.Series {
 			return seriesRows(v)
 		}

@@ -13,6 +13,9 @@ type domain struct {
 	*unnester
 	of   *Subquery
 	rows Node
+
+	// lists, if not nil, has the columns of rows and then the values that some of them are digests of.
+	lists Node
 }
 
 func (o *outer) domain(s *Subquery) *domain {
@@ -26,7 +29,7 @@ func (o *outer) domain(s *Subquery) *domain {
 	for _, x := range s.Args {
 		a.Names = append(a.Names, x.String())
 	}
-	d := &domain{o.unnester, s, a}
+	d := &domain{unnester: o.unnester, of: s, rows: a}
 	if Varies(PruneColumns(a)) {
 		d.fail("a subquery cannot use a random value of the query around it in this way: store the rows as a table first")
 	}
@@ -66,17 +69,18 @@ func Varies(n Node) bool {
 // decorrelate returns the rows of n for all rows of d, and the conditions that choose those for
 // certain values of the Params. The result has the columns of n and then those of d.
 func (d *domain) decorrelate(n Node) (Node, []Expr) {
+	keys := d.digestLists(n)
 	all := d.evalPerRow(n)
-	return all, d.matchParams(ColumnsOf(all)[len(n.Fields()):])
+	return all, d.same(keys, ColumnsOf(all)[len(n.Fields()):])
 }
 
-// matchParams returns the conditions that cols, the columns of d, have the values of the Params.
-func (d *domain) matchParams(cols []Expr) []Expr {
+// paramsFor returns a Param for each of cols, the columns of a domain.
+func paramsFor(cols []Expr) []Expr {
 	params := make([]Expr, len(cols))
 	for i, c := range cols {
 		params[i] = &Param{Index: i, Name: c.String(), T: c.Type()}
 	}
-	return d.same(params, cols)
+	return params
 }
 
 // evalPerRow returns the rows of n for all rows of d: the columns of n and then those of d.
@@ -99,6 +103,9 @@ func (d *domain) evalPerRow(n Node) Node {
 			d.fail("INTERSECT ALL and EXCEPT ALL cannot use columns of the query around a subquery")
 			return d.emptyResult(n)
 		}
+		if d.lists != nil && slices.ContainsFunc(Exprs(n), hasParam) {
+			return d.unnest(n)
+		}
 	}
 	in := d.evalPerRow(n.Inputs()[0])
 	width := len(n.Inputs()[0].Fields())
@@ -118,8 +125,7 @@ func (d *domain) evalPerRow(n Node) Node {
 	case *Window:
 		return n.within(in, cols)
 	case *FlatMap:
-		out := n.WithInputs([]Node{in})
-		return selectColumns(out, ColumnsOf(in)[:width], ColumnsOf(out)[widthOf(in):], cols)
+		return n.over(in, cols)
 	}
 	return bound.WithInputs([]Node{in}) // a Filter, or a Sort, which has no limit yet
 }
@@ -131,8 +137,8 @@ func (d *domain) recursion(n *Recursion) Node {
 	w.Columns = slices.Concat(w.Columns, d.rows.Fields())
 	width := widthOf(n)
 	cols := ColumnsOf(w)[width:]
-	going := &domain{d.unnester, d.of, &Aggregate{Input: w, Keys: cols, Names: NamesOf(d.rows)}}
-	last := firstColumns(filter(w, d.matchParams(cols)), width)
+	going := &domain{d.unnester, d.of, &Aggregate{Input: w, Keys: cols, Names: NamesOf(d.rows)}, d.lists}
+	last := firstColumns(filter(w, d.same(paramsFor(cols), cols)), width)
 	r := &Recursion{First: d.evalPerRow(n.First), Next: going.evalPerRow(Replace(n.Next, n.Working, last)), Working: w}
 	if n.Distinct != nil {
 		r.Distinct = slices.Concat(n.Distinct, cols)

@@ -81,6 +81,9 @@ func equalNodes(a, b Node) bool {
 	case *Window:
 		b, ok := b.(*Window)
 		same = ok && a.SortsAs(b) && slices.EqualFunc(a.Calls, b.Calls, WindowCall.equal)
+	case *FlatMap:
+		b, ok := b.(*FlatMap)
+		same = ok && a.Func == nil && a.Outer == b.Outer && slices.EqualFunc(a.Lists, b.Lists, List.equal) && slices.Equal(a.Parts, b.Parts)
 	case *Union:
 		_, same = b.(*Union)
 	case *Join:

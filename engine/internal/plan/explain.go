@@ -1,6 +1,9 @@
 package plan
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // Format returns the plan as a tree with one operator a line. The inputs of an operator follow it,
 // and are indented by two more spaces. Subqueries follow the operator that uses them.
@@ -86,6 +89,13 @@ func MapExprs(n Node, f func(Expr) Expr) Node {
 			w.Calls = append(w.Calls, g)
 		}
 		c = w
+	case *FlatMap:
+		f := *n
+		f.Lists = slices.Clone(n.Lists)
+		for i, l := range n.Lists {
+			f.Lists[i].X = one(l.X)
+		}
+		c = &f
 	case *Join:
 		j := *n
 		j.On, j.Test = one(n.On), one(n.Test)

@@ -69,6 +69,12 @@ func (p *pusher) push(n Node, conds []Expr) Node {
 			u.Ins[i] = p.push(in, through)
 		}
 		return filter(u, stay)
+	case *FlatMap:
+		if n.Func == nil {
+			width := widthOf(n.Input)
+			through, stay := split(conds, func(e Expr) bool { return !refersTo(e, func(i int) bool { return i >= width }) })
+			return filter(n.WithInputs([]Node{p.push(n.Input, through)}), stay)
+		}
 	case *Window:
 		return p.pushWindow(n, conds)
 	case *Join:

@@ -113,6 +113,12 @@ func Kinds(n Node) (kinds collate.Kinds) {
 		for i, c := range n.Calls {
 			kinds.Set(widthOf(n.Input)+i, c.Kind())
 		}
+	case *FlatMap:
+		kinds = slices.Clone(Kinds(n.Input))
+		width := widthOf(n.Input)
+		for i, p := range n.Parts {
+			kinds.Set(width+i, p.Type.Kind)
+		}
 	case passThrough:
 		return Kinds(n.passes())
 	case *Project:

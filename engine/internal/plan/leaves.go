@@ -62,7 +62,7 @@ func hasLeaves(n Node) bool {
 	case *Read:
 		return hasLeaves(n.Sample)
 	}
-	return slices.ContainsFunc(n.Inputs(), hasLeaves)
+	return unnestOf(n) != nil || slices.ContainsFunc(n.Inputs(), hasLeaves)
 }
 
 // part is a path in a nested column of an operator, or the length of the value there.
@@ -93,8 +93,7 @@ func useLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 	if !ok {
 		return mapInputs(n, UseLeaves), identity(widthOf(n)), nil
 	}
-	wanted = slices.DeleteFunc(slices.Clone(wanted), func(p part) bool { return p.col >= passed })
-	m, at, found := overLeaves(n, wanted)
+	m, at, found := overLeaves(n, slices.DeleteFunc(slices.Clone(wanted), func(p part) bool { return p.col >= passed }))
 	now, _ := passedColumns(m)
 	at = at[:passed]
 	for i := range widthOf(n) - passed {
@@ -105,6 +104,9 @@ func useLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 			delete(found, p)
 		}
 	}
+	if f := unnestOf(m); f != nil {
+		f.addPaths(wanted, passed, found)
+	}
 	return m, at, found
 }
 
@@ -114,6 +116,8 @@ func passedColumns(n Node) (passed int, ok bool) {
 	switch n := n.(type) {
 	case *Aggregate:
 		return 0, true
+	case *FlatMap:
+		return widthOf(n.Input), n.Func == nil
 	case *Filter, *Sort, *Limit, *Window:
 		return widthOf(n.Inputs()[0]), true
 	case *Join:

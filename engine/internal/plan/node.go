@@ -2,10 +2,8 @@ package plan
 
 import (
 	"context"
-	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
@@ -112,27 +110,3 @@ type Limit struct {
 // Union returns the rows of its inputs, one input after the other (UNION ALL). All inputs have
 // columns of the same types.
 type Union struct{ Ins []Node }
-
-// FlatMap calls Func with all columns of each row of Input. For each value that Func returns, it
-// returns a row with the columns of Input and then the value, in a column called Name. The rows
-// keep their order. The values of a row may go on forever, if a Limit ends them.
-type FlatMap struct {
-	Input Node
-	Kinds collate.Kinds // of Input, for Func
-	Func  *function.Flat
-	Name  string
-}
-
-// Fields returns the input's columns and the new one.
-func (n *FlatMap) Fields() []column.Field {
-	return append(slices.Clone(n.Input.Fields()), column.Field{Name: n.Name, Type: n.Func.Result})
-}
-
-// Inputs returns the one input.
-func (n *FlatMap) Inputs() []Node { return []Node{n.Input} }
-
-// WithInputs returns a copy of n over in[0].
-func (n *FlatMap) WithInputs(in []Node) Node { c := *n; c.Input = in[0]; return &c }
-
-// String names the function.
-func (n *FlatMap) String() string { return "FlatMap " + n.Func.Name }

@@ -64,6 +64,10 @@ func pruneColumns(n Node, need []bool) (Node, []int) {
 		return pruneJoin(n, need)
 	case *Window:
 		return pruneWindow(n, need)
+	case *FlatMap:
+		if n.Func == nil {
+			return pruneUnnest(n, need)
+		}
 	}
 	return mapInputs(n, PruneColumns), identity(len(need)) // it may use any column
 }

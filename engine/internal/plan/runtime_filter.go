@@ -13,8 +13,10 @@ func PushRuntimeFilter(n Node, col int, f func(s *Scan, col int)) {
 		for _, in := range n.Ins {
 			PushRuntimeFilter(in, col, f)
 		}
-	case *Limit, *Top, *FlatMap:
+	case *Limit, *Top:
 		passes = false
+	case *FlatMap:
+		passes = n.Func == nil
 	case *Sort:
 		passes = n.Limit < 0 && n.Offset == 0
 	case *Window:

@@ -44,6 +44,10 @@ func useScales(n Node) (Node, []Expr) {
 		return m.(*Aggregate).useScales()
 	case *Window:
 		return n.useScales()
+	case *FlatMap:
+		if n.Func == nil {
+			return n.useScales()
+		}
 	case *Union:
 		return n.useScales()
 	case *Join:

@@ -140,6 +140,10 @@ func MaxRows(n Node) int64 {
 		return rows
 	case *Join:
 		return maxJoined(n)
+	case *FlatMap:
+		if n.Func == nil {
+			return maxJoinRows
+		}
 	}
 	return unknownRows
 }

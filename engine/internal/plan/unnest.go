@@ -26,6 +26,9 @@ func Lateral(n *Join, args []Expr, at func(error) error) (Node, error) {
 		}
 		return filter(&Project{Input: in, Exprs: append(ColumnsOf(n.Left), bindAll(exprs, args, widthOf(n.Left))...), Names: NamesOf(n)}, Conjuncts(n.On)), nil
 	}
+	if rows := lateralUnnest(n, args); rows != nil {
+		return rows, nil
+	}
 	u := &unnester{}
 	right, conds := u.outer(n.Left).decorrelate(u.plan(n.Right), &Subquery{Args: args, At: at})
 	j := *n
@@ -80,6 +83,9 @@ func (u *unnester) node(n Node) Node {
 	n = MapExprs(n, o.replace)
 	if w, ok := n.(*Window); ok {
 		return firstColumns(w.within(o.rows, nil), widthOf(w))
+	}
+	if f, ok := n.(*FlatMap); ok {
+		return f.over(o.rows, nil)
 	}
 	n = n.WithInputs([]Node{o.rows})
 	if _, ok := n.(*Sort); ok {

@@ -62,6 +62,9 @@ func (b *binder) form(e ast.Expr, sc *scope) (plan.Expr, error) {
 	case *ast.Cast:
 		return b.cast(e, sc)
 	case *ast.Call:
+		if isUnnest(e) {
+			return b.unnestCall(e, sc)
+		}
 		return b.call(e, sc)
 	case *ast.Subquery:
 		return b.subquery(e, sc)

@@ -28,7 +28,7 @@ func (b *binder) from(n ast.Node, outer *scope) (*rel, error) {
 	case *ast.Source:
 		r, err := b.table(n, outer)
 		if err == nil {
-			r, err = b.rename(r, n.Alias, n.Columns)
+			r, err = b.named(r, n)
 		}
 		if err != nil {
 			return nil, err
@@ -46,8 +46,8 @@ func (b *binder) table(e *ast.Source, outer *scope) (*rel, error) {
 		return b.tableName(e, of, outer)
 	case *ast.Call:
 		name := aliasOf(e, strings.ToLower(of.Name))
-		if of.Name == "UNNEST" {
-			return b.unnest(of, name, outer)
+		if listTables[strings.ToLower(of.Name)] {
+			return b.listTable(e, of, name, outer)
 		}
 		return b.series(of, name, outer)
 	}

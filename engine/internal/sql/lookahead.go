@@ -123,10 +123,10 @@ func hasUnit(s string) bool {
 	return strings.ContainsFunc(s, func(r rune) bool { return r|0x20 >= 'a' && r|0x20 <= 'z' })
 }
 
-// selectsSeries reports whether the statement is SELECT UNNEST([1, 2]) or SELECT GENERATE_SERIES(1,
-// 9) without FROM, which returns the rows of SELECT * FROM the call.
+// selectsSeries reports whether the statement is SELECT GENERATE_SERIES(1, 9) without FROM, which
+// returns the rows of SELECT * FROM the call.
 func (p *parser) selectsSeries() bool {
-	if !p.is(0, "select") || !p.is(1, "unnest", "generate_series") || p.kind(2) != open {
+	if !p.is(0, "select") || !p.is(1, "generate_series") || p.kind(2) != open {
 		return false
 	}
 	end := p.mate(2) + 1

@@ -133,13 +133,13 @@ func (p *queryParser) tableFunction(t *ast.Source) {
 	switch name := strings.ToUpper(p.raw(lo)); {
 	case readers[strings.ToLower(name)]:
 		p.reader(t)
-	case name == "GENERATE_SERIES", name == "RANGE", name == "UNNEST":
+	case name == "GENERATE_SERIES", name == "RANGE", listTables[strings.ToLower(name)]:
 		t.Of = p.call()
 	case tableLists[strings.ToLower(name)] != nil && p.kind(lo+2) == closed: // duckdb_tables()
 		t.Of = p.name()
 		p.i += 2
 	default:
-		p.fail(lo, cmp.Or(foreignFunctions[name], "a file is read with FROM 'file'; the functions in FROM are GENERATE_SERIES and RANGE"), "unknown function %s in FROM", name)
+		p.fail(lo, cmp.Or(foreignFunctions[name], "a file is read with FROM 'file'; the functions in FROM are GENERATE_SERIES, RANGE, UNNEST and JSON_EACH"), "unknown function %s in FROM", name)
 	}
 }
 

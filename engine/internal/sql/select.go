@@ -21,9 +21,9 @@ func (b *binder) selectStmt(s *ast.Select, around *ast.Query, outer *scope) (*re
 	if err != nil {
 		return nil, err
 	}
-	sel := &selectBinder{binder: b, stmt: s, enclosing: around, node: in.node, cols: in.cols, starCols: in.starIndexes(), outer: outer, at: s.Lo, before: before}
+	sel := &selectBinder{binder: b, stmt: s, enclosing: around, source: in.node, node: in.node, cols: in.cols, starCols: in.starIndexes(), outer: outer, at: s.Lo, before: before}
 	sel.windows.named = s.Windows
-	steps := []func() error{sel.where, sel.list, sel.groupBy, sel.having, sel.orderBy, sel.qualify, sel.aggregate, sel.addWindows, sel.project}
+	steps := []func() error{sel.where, sel.list, sel.groupBy, sel.having, sel.orderBy, sel.qualify, sel.aggregate, sel.addWindows, sel.unnest, sel.project}
 	for _, step := range steps {
 		if err := step(); err != nil {
 			return nil, err
@@ -45,6 +45,7 @@ type selectBinder struct {
 	at        int // the token SELECT
 	before    int // the remainder of maxSize before this SELECT
 
+	source    plan.Node // that of FROM
 	node      plan.Node // the plan so far
 	cols      []scopeCol
 	starCols  []int // the columns of *
@@ -113,6 +114,9 @@ func (s *selectBinder) listItems(a *ast.Item, sc *scope) ([]item, error) {
 	}
 	if a.Columns != nil {
 		return s.eachColumn(a, sc)
+	}
+	if call, ok := ast.Bare(a.X).(*ast.Call); ok && isUnnest(call) {
+		return s.unnestItems(a, call, sc)
 	}
 	x, err := s.expr(a.X, sc)
 	if err != nil {
@@ -240,8 +244,12 @@ func (s *selectBinder) aggregate() error {
 	for _, w := range s.windows.list {
 		*w = *plan.MapExprs(w, lift).(*plan.Window)
 	}
+	if s.filter != nil {
+		s.filter = lift(s.filter)
+	}
+	s.expand(s.aggs.keys)
 	if s.node = s.aggs.node(s.node); s.filter != nil {
-		s.node = &plan.Filter{Input: s.node, Cond: lift(s.filter)}
+		s.node = &plan.Filter{Input: s.node, Cond: s.filter}
 	}
 	return failed
 }

@@ -81,21 +81,3 @@ func (b *binder) series(call *ast.Call, name string, outer *scope) (*rel, error)
 	}
 	return relOf(&plan.Project{Input: flat, Exprs: []plan.Expr{value}, Names: []string{name}}).as(name), nil
 }
-
-// unnest binds UNNEST([1, 2]) in FROM, which has a row for each value.
-func (b *binder) unnest(call *ast.Call, name string, outer *scope) (*rel, error) {
-	var list *ast.List
-	if len(call.Args) == 1 {
-		list, _ = call.Args[0].(*ast.List)
-	}
-	if list == nil || list.Items == nil {
-		return nil, b.errorf(call.Lo, "", "UNNEST needs a list")
-	}
-	r, err := b.values(list.Items, outer)
-	if err != nil {
-		return nil, err
-	}
-	r = r.as(name)
-	r.cols[0].name = name
-	return r, nil
-}

@@ -31,7 +31,6 @@ var foreignFunctions = map[string]string{
 	"SUMIF":             "write SUM(x) FILTER (WHERE condition)",
 	"SUM_IF":            "write SUM(x) FILTER (WHERE condition)",
 	"TO_NUMBER":         amountHint,
-	"UNNEST":            "it stands in FROM: SELECT * FROM UNNEST([1, 2])",
 }
 
 func (b *binder) unknownFunction(name string, tok int) error {

@@ -1,0 +1,201 @@
+package plan
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/jsontext"
+)
+
+// FlatMap returns any number of rows for each row of Input, with its columns and then further ones.
+// The rows keep their order.
+//
+// With a Func, it calls that with all columns, and returns a row for each value, in a column called
+// Name. The values of a row may go on forever, if a Limit ends them.
+//
+// Otherwise it is UNNEST. It returns a row for each element of the longest of Lists, with the Parts
+// of the elements at that position.
+type FlatMap struct {
+	Input Node
+	Kinds collate.Kinds // of Input, for Func
+	Func  *function.Flat
+	Name  string
+
+	Lists []List
+	Parts []Part
+	Outer bool // a row without elements is returned once, and its Parts are NULL
+}
+
+// List is a STRING whose elements a FlatMap returns: a JSON array, unless the fields say otherwise.
+type List struct {
+	X         Expr
+	Separator string // the elements are the texts between these
+	Members   bool   // X may be any JSON; what is no array or object is its own only element
+}
+
+// Part is a column that a FlatMap makes of the elements of a list. It is NULL after their end.
+type Part struct {
+	Name string
+	List int // -1 for the Position in the longest list
+	Of   PartKind
+	Path string // of a Value or Length in the element, as jsontext.Path.String writes it
+	Type collate.Type
+}
+
+// PartKind says what a Part has of an element.
+type PartKind uint8
+
+// The kinds of parts.
+const (
+	Value    PartKind = iota
+	Length            // the number of elements of a list or map
+	Position          // from 1
+	Key               // of a member of an object, or the index in an array from 0, as a STRING
+	Text              // the element as it is written
+)
+
+// NewList returns the List with the elements of x, and the Part that has them whole.
+func NewList(x Expr) (List, Part) {
+	if c, ok := x.(*Call); ok && c.Func.Name == "STRING_SPLIT" && !c.Func.IsUser() && constAt(c, 1).Str != "" {
+		return List{X: c.Args[0], Separator: constAt(c, 1).Str}, Part{Of: Text, Type: collate.Type{Storage: column.String}}
+	}
+	return List{X: x}, Part{Path: "$", Type: TypeOf(x).Elem()}
+}
+
+// Add returns the column of n that has a part of a list. It adds both, unless n has them.
+func (n *FlatMap) Add(l List, p Part) *Column {
+	if p.List = slices.IndexFunc(n.Lists, l.equal); p.List < 0 {
+		p.List, n.Lists = len(n.Lists), append(n.Lists, l)
+	}
+	return n.addPart(p)
+}
+
+func (n *FlatMap) addPart(p Part) *Column {
+	i := slices.Index(n.Parts, p)
+	if i < 0 {
+		i, n.Parts = len(n.Parts), append(slices.Clip(n.Parts), p)
+	}
+	return NewColumn(widthOf(n.Input)+i, p.Name, p.Type)
+}
+
+func (l List) equal(o List) bool {
+	return l.Separator == o.Separator && l.Members == o.Members && Equal(l.X, o.X)
+}
+
+// Fields returns the input's columns and the new ones.
+func (n *FlatMap) Fields() []column.Field {
+	fields := slices.Clone(n.Input.Fields())
+	if n.Func != nil {
+		return append(fields, column.Field{Name: n.Name, Type: n.Func.Result})
+	}
+	for _, p := range n.Parts {
+		fields = append(fields, column.Field{Name: p.Name, Type: p.Type.Storage})
+	}
+	return fields
+}
+
+// Inputs returns the one input.
+func (n *FlatMap) Inputs() []Node { return []Node{n.Input} }
+
+// WithInputs returns a copy of n over in[0].
+func (n *FlatMap) WithInputs(in []Node) Node { c := *n; c.Input = in[0]; return &c }
+
+// String names the function, or the lists and their parts.
+func (n *FlatMap) String() string {
+	if n.Func != nil {
+		return "FlatMap " + n.Func.Name
+	}
+	var lists []string
+	for _, l := range n.Lists {
+		if lists = append(lists, l.X.String()); l.Separator != "" {
+			lists[len(lists)-1] += " split at " + text(l.Separator).String()
+		}
+	}
+	s := "Unnest " + strings.Join(lists, ", ")
+	if n.Outer {
+		s = "Left " + s
+	}
+	if n.Parts != nil {
+		s += ": " + strings.Join(NamesOf(n)[widthOf(n.Input):], ", ")
+	}
+	return s
+}
+
+// unnestOf returns n if it is an UNNEST, and else nil.
+func unnestOf(n Node) *FlatMap {
+	if f, ok := n.(*FlatMap); ok && f.Func == nil {
+		return f
+	}
+	return nil
+}
+
+// usualElements is the estimated length of a list.
+const usualElements = 4
+
+// elements estimates the rows that n returns for each row of its input.
+func (n *FlatMap) elements() float64 {
+	if c, ok := n.Lists[0].X.(*Const); ok && n.Lists[0].Separator == "" {
+		return float64(jsontext.Len(c.Value.Str))
+	}
+	return usualElements
+}
+
+// pruneUnnest drops unused parts. It also drops the columns that only the lists need, because an
+// operator above would keep a copy of them for each element.
+func pruneUnnest(n *FlatMap, need []bool) (Node, []int) {
+	width := widthOf(n.Input)
+	in, at := pruneInput(n.Input, need[:width], Exprs(n))
+	m := MapExprs(n, func(e Expr) Expr { return remap(e, at) }).WithInputs([]Node{in}).(*FlatMap)
+	m.Parts = nil
+	p := &Project{Input: m}
+	for i, f := range n.Fields() {
+		switch {
+		case !need[i]:
+			continue
+		case i < width:
+			p.Exprs = append(p.Exprs, &Column{Index: at[i], Name: f.Name, T: f.Type})
+		default:
+			p.Exprs = append(p.Exprs, m.addPart(n.Parts[i-width]))
+		}
+		p.Names = append(p.Names, f.Name)
+	}
+	return p, prunedIndexes(need)
+}
+
+// useScales lets the numbers of times pass an UNNEST.
+func (n *FlatMap) useScales() (Node, []Expr) {
+	m, columns := overScales(n)
+	if columns == nil {
+		return m, nil
+	}
+	return m, slices.Concat(columns, ColumnsOf(m)[widthOf(m)-len(n.Parts):])
+}
+
+// addPaths gives n the Parts that are wanted of its elements, and notes them in found. The wanted
+// ones count the Parts that n has from column first on.
+func (n *FlatMap) addPaths(wanted []part, first int, found leafColumns) {
+	for _, w := range wanted {
+		if w.col < first || n.Parts[w.col-first].Of != Value || !n.Parts[w.col-first].Type.IsNested() {
+			continue
+		}
+		p := n.Parts[w.col-first]
+		steps, _ := jsontext.ParsePath(w.path)
+		for _, step := range steps {
+			members := p.Type.Members()
+			if i := slices.IndexFunc(members, func(m collate.Member) bool { return m.Name == step.Key && !step.Array }); i >= 0 {
+				p.Type = members[i].Type
+			} else {
+				p.Type = p.Type.Elem()
+			}
+		}
+		if p.Name, p.Path = p.Name+w.path[1:], w.path; w.length {
+			p.Name, p.Of, p.Type = "length of "+p.Name, Length, collate.Type{Storage: column.Int}
+		} else if p.Type.IsNested() { // as ->> returns it
+			p.Type = collate.Type{Storage: column.String}
+		}
+		found[w] = n.addPart(p)
+	}
+}

@@ -1,0 +1,51 @@
+package jsontext
+
+// Cursor returns the Members of an object or array one at a time. The zero Cursor has none.
+type Cursor struct {
+	rest   string // from the bracket or comma before the next member, or what follows the last
+	object bool
+	more   bool
+}
+
+// NewCursor returns a Cursor before the first member of s.
+func NewCursor(s string) Cursor {
+	s = trimLeft(s)
+	return Cursor{rest: s, object: s != "" && s[0] == '{', more: s != "" && (s[0] == '{' || s[0] == '[')}
+}
+
+// Next returns the next member. Its value is "" if there is none.
+func (c *Cursor) Next() (key, value string) {
+	if !c.more {
+		return "", ""
+	}
+	s := trimLeft(c.rest[1:])
+	if c.more = false; c.object {
+		n := end(s)
+		if n < 0 {
+			return "", ""
+		}
+		if key, s = s[:n], trimLeft(s[n:]); key[0] != '"' || s == "" || s[0] != ':' {
+			return "", ""
+		}
+		s = trimLeft(s[1:])
+	}
+	n := end(s)
+	if n < 0 {
+		return "", ""
+	}
+	c.rest = trimLeft(s[n:])
+	c.more = c.rest != "" && c.rest[0] == ','
+	return key, s[:n]
+}
+
+// Complete reports whether the members that Next has returned were all of a whole object or array.
+func (c *Cursor) Complete() bool {
+	s, brackets := c.rest, "[]"
+	if c.object {
+		brackets = "{}"
+	}
+	if s != "" && s[0] == brackets[0] {
+		s = trimLeft(s[1:])
+	}
+	return s != "" && s[0] == brackets[1] && trimLeft(s[1:]) == ""
+}
