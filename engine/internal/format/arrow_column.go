@@ -1,13 +1,11 @@
 package format
 
 import (
-	"math"
-	"strconv"
-
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/typetext"
 )
 
 // typeOfArrow returns the type of a column in eau2: the same as for the column of a Parquet file
@@ -59,12 +57,9 @@ func appendArrow(b *column.Builder, f arrow.Field, a arrow.Array, lo, hi int) {
 	case *array.Uint32:
 		appendInts(b, a.Uint32Values()[lo:hi])
 	case *array.Uint64:
-		if b.Type() == column.Float {
-			dst := b.ExtendFloats(hi - lo)
-			for i, x := range a.Uint64Values()[lo:hi] {
-				dst[i] = float64(x)
-			}
-			break
+		if b.Type() == column.String {
+			appendStrings(b, f, a, lo, hi)
+			return
 		}
 		appendInts(b, a.Uint64Values()[lo:hi])
 	case *array.Float32:
@@ -85,6 +80,13 @@ func appendArrow(b *column.Builder, f arrow.Field, a arrow.Array, lo, hi int) {
 			}
 			break
 		}
+		if b.Type() == column.Int { // a wide decimal
+			for i, dst := lo, b.ExtendInts(hi-lo); i < hi; i++ {
+				units, _ := decimalAt(new([32]byte), a, i)
+				dst[i-lo], _ = typetext.Units(units)
+			}
+			break
+		}
 		appendStrings(b, f, a, lo, hi)
 		return
 	}
@@ -95,28 +97,6 @@ func appendArrow(b *column.Builder, f arrow.Field, a arrow.Array, lo, hi int) {
 			}
 		}
 	}
-}
-
-// hasUints reports whether a column has unsigned 64-bit integers.
-func hasUints(t arrow.DataType) bool { return valuesOf(t).ID() == arrow.UINT64 }
-
-// overflowsInt reports whether a has a number that overflows an INT.
-func overflowsInt(a arrow.Array) bool {
-	switch a := a.(type) {
-	case array.ExtensionArray:
-		return overflowsInt(a.Storage())
-	case *array.Dictionary:
-		return overflowsInt(a.Dictionary())
-	case *array.RunEndEncoded:
-		return overflowsInt(a.Values())
-	case *array.Uint64:
-		for i, x := range a.Uint64Values() {
-			if x > math.MaxInt64 && a.IsValid(i) {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 func appendInts[T ~int8 | ~int16 | ~int32 | ~int64 | uint8 | uint16 | uint32 | uint64](b *column.Builder, values []T) {
@@ -146,10 +126,7 @@ func arrowFloat(a arrow.Array, i int) float64 {
 	case *array.Float64:
 		return a.Value(i)
 	}
-	x, err := strconv.ParseFloat(a.ValueStr(i), 64) // a decimal
-	if err != nil {
-		return math.NaN()
-	}
+	x, _ := typetext.Decimal(decimalAt(new([32]byte), a, i))
 	return x
 }
 

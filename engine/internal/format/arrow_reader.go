@@ -28,6 +28,7 @@ type arrowReader struct {
 	source  Source
 	schema  *arrow.Schema
 	fields  []column.Field
+	kinds   collate.Kinds
 	head    []byte         // the message with the schema
 	dicts   []arrowMessage // messages with dictionaries
 	records []arrowMessage
@@ -61,10 +62,10 @@ func openArrow(s Source) (Reader, error) {
 	return r, recovering(r.widen)
 }
 
-// widen makes columns FLOAT that have numbers that overflow INT. Only the numbers tell: Arrow has
-// no statistics.
+// widen gives columns the types that their numbers need. Only the numbers tell: Arrow has no
+// statistics.
 func (r *arrowReader) widen() error {
-	if !slices.ContainsFunc(r.schema.Fields(), func(f arrow.Field) bool { return hasUints(f.Type) }) {
+	if !slices.ContainsFunc(r.schema.Fields(), mayBeWide) {
 		return nil
 	}
 	for i := range r.records {
@@ -73,9 +74,9 @@ func (r *arrowReader) widen() error {
 			return record.err
 		}
 		for col, a := range record.batch.Columns() {
-			if overflowsInt(a) {
-				r.fields[col].Type = column.Float
-			}
+			t := widened(collate.NewType(r.fields[col].Type, r.kinds.At(col)), a)
+			r.fields[col].Type = t.Storage
+			r.kinds.Set(col, t.Kind)
 		}
 	}
 	return nil
@@ -256,7 +257,8 @@ func (r *arrowReader) readSchema(m arrowMessage) error {
 	}
 	defer s.Release()
 	r.schema = s.Schema()
-	for _, f := range r.schema.Fields() {
+	for i, f := range r.schema.Fields() {
+		r.kinds.Set(i, KindOfArrow(f.Type))
 		r.fields = append(r.fields, column.Field{Name: f.Name, Type: typeOfArrow(f.Type)})
 	}
 	return nil
@@ -270,7 +272,7 @@ func (r *arrowReader) Kinds() (kinds collate.Kinds) {
 	for i := range r.fields {
 		f := r.schema.Field(i)
 		written, _ := f.Metadata.GetValue(typeKey)
-		kinds.Set(i, collate.NewType(r.fields[i].Type, KindOfArrow(f.Type)).OrEncoded(written).Kind)
+		kinds.Set(i, collate.NewType(r.fields[i].Type, r.kinds.At(i)).OrEncoded(written).Kind)
 	}
 	return kinds
 }

@@ -120,6 +120,11 @@ func stringAppender(f arrow.Field, a arrow.Array) func(b []byte, i int) []byte {
 			v := a.Value(i)
 			return t.Interval(b, int64(v.Months), int64(v.Days), v.Nanoseconds)
 		}
+	case *array.Decimal64, *array.Decimal128, *array.Decimal256:
+		return func(b []byte, i int) []byte {
+			units, scale := decimalAt(new([32]byte), a, i)
+			return typetext.AppendDecimal(b, units, scale)
+		}
 	case array.Union:
 		return func(b []byte, i int) []byte {
 			part, at := unionChild(a, i)
@@ -173,6 +178,12 @@ func appendArrowJSON(b []byte, f arrow.Field, a arrow.Array, i int) []byte {
 		return strconv.AppendBool(b, a.Value(i))
 	case *array.Duration:
 		return strconv.AppendInt(b, int64(a.Value(i)), 10)
+	}
+	if d, ok := a.DataType().(arrow.DecimalType); ok && d.GetPrecision() > 15 {
+		units, scale := decimalAt(new([32]byte), a, i)
+		if _, width := typetext.Decimal(units, scale); width != typetext.Narrow {
+			return typetext.AppendDecimal(b, units, scale)
+		}
 	}
 	switch typeOfArrow(a.DataType()) {
 	case column.Int:

@@ -246,7 +246,7 @@ func TestArrowOfOthers(t *testing.T) {
 	}{
 		{arrow.Null, `[null, null]`, []column.Value{column.Null(column.String), column.Null(column.String)}},
 		{uint64s, `[9223372036854775807, null]`, []column.Value{column.IntValue(math.MaxInt64), column.Null(column.Int)}},
-		{uint64s, `[18446744073709551615, 3, null]`, []column.Value{column.FloatValue(math.MaxUint64), column.FloatValue(3), column.Null(column.Float)}},
+		{uint64s, `[18446744073709551615, 3, null]`, []column.Value{column.StringValue("18446744073709551615"), column.StringValue("3"), column.Null(column.String)}},
 		{arrow.ListOf(uint64s), `[[18446744073709551615], null]`, []column.Value{column.StringValue("[18446744073709551615]"), column.Null(column.String)}},
 	} {
 		a, _, err := array.FromJSON(memory.DefaultAllocator, c.typ, strings.NewReader(c.values))

@@ -73,6 +73,7 @@ func newMultiFile(names []string, readers []Reader, fileColumn string, p *Partit
 			}
 		}
 	}
+	t.widen()
 	t.addFileColumn(fileColumn)
 	return t
 }
@@ -179,6 +180,9 @@ func (t *multiFile) read(ctx context.Context, r Reader, chunk, col int, b *colum
 		v := a.Value(i)
 		if v.Valid && b.Type() == column.String {
 			v = column.StringValue(v.String())
+		}
+		if v.Valid && v.Type == column.Float && b.Type() == column.Int { // see widen
+			v = column.IntValue(int64(v.Float))
 		}
 		v, err := v.As(b.Type())
 		if err != nil {

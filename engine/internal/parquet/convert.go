@@ -2,18 +2,10 @@ package parquet
 
 import (
 	"encoding/binary"
-	"fmt"
 	"math"
-	"math/big"
-	"slices"
-	"strconv"
 
 	"github.com/eau2db/eau2/engine/internal/typetext"
-	"github.com/eau2db/eau2/internal/kernel"
 )
-
-// errOverflow is the error for a uint64 that overflows an INT, in a column that should have none.
-var errOverflow = fmt.Errorf("%w: a number is greater than its statistics say", ErrDamaged)
 
 // convert turns the stored values of a column into those of its type in eau2.
 func (n *node) convert(v *values) error {
@@ -33,7 +25,7 @@ func (n *node) convert(v *values) error {
 	case n.kind == int96s:
 		v.int96s()
 	case n.logical == decimal:
-		v.decimals(n.scale)
+		return v.decimals(n)
 	case n.logical == float16:
 		v.floats = v.floats[:0]
 		for _, at := range v.start {
@@ -47,17 +39,8 @@ func (n *node) convert(v *values) error {
 		for i, x := range v.ints {
 			v.ints[i] = int64(uint32(x))
 		}
-	case n.overflows:
-		v.floats = v.floats[:0]
-		for _, x := range v.ints {
-			v.floats = append(v.floats, float64(uint64(x)))
-		}
 	case n.unsigned && n.kind == int64s:
-		for _, x := range v.ints {
-			if x < 0 {
-				return errOverflow
-			}
-		}
+		return v.uint64s(n.width)
 	}
 	return nil
 }
@@ -104,59 +87,6 @@ func (v *values) intervals() {
 		part := func(i int) int64 { return int64(binary.LittleEndian.Uint32(value[4*i:])) }
 		return t.Interval(b, part(0), part(1), part(2))
 	})
-}
-
-// decimals makes numbers of integers, which are stored as such or as big-endian bytes.
-func (v *values) decimals(scale int) {
-	v.floats = grow(v.floats[:0], len(v.ints)+len(v.start))
-	var by [512]float64
-	for i := range by[:min(len(by), len(v.ints))] {
-		by[i] = math.Pow10(scale)
-	}
-	for ints := range slices.Chunk(v.ints, len(by)) {
-		if lo, hi := kernel.MinMax(ints); isExact(lo, scale) && isExact(hi, scale) {
-			n := len(v.floats)
-			v.floats = v.floats[:n+len(ints)]
-			kernel.Convert(v.floats[n:], ints)
-			kernel.DivFloats(v.floats[n:], v.floats[n:], by[:])
-			continue
-		}
-		for _, x := range ints {
-			v.floats = append(v.floats, scaled(x, scale))
-		}
-	}
-	for i := range v.start {
-		b := v.text[v.start[i]:v.end[i]]
-		if len(b) <= 8 {
-			x := int64(0)
-			if len(b) > 0 && b[0] >= 0x80 {
-				x = -1
-			}
-			for _, c := range b {
-				x = x<<8 | int64(c)
-			}
-			v.floats = append(v.floats, scaled(x, scale))
-			continue
-		}
-		x := new(big.Int).SetBytes(b)
-		if b[0] >= 0x80 {
-			x.Sub(x, new(big.Int).Lsh(big.NewInt(1), uint(8*len(b))))
-		}
-		f, _ := strconv.ParseFloat(x.String()+"e-"+strconv.Itoa(scale), 64)
-		v.floats = append(v.floats, f)
-	}
-}
-
-// isExact reports whether x and 10^scale are FLOATs.
-func isExact(x int64, scale int) bool { return x >= -1<<53 && x <= 1<<53 && scale <= 22 }
-
-// scaled returns the FLOAT that is nearest to x / 10^scale.
-func scaled(x int64, scale int) float64 {
-	if isExact(x, scale) {
-		return float64(x) / math.Pow10(scale)
-	}
-	f, _ := strconv.ParseFloat(strconv.FormatInt(x, 10)+"e-"+strconv.Itoa(scale), 64)
-	return f
 }
 
 // half returns the value of a half-precision float.

@@ -7,6 +7,7 @@ import (
 	"math"
 	"math/rand"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -118,8 +119,9 @@ func appendRandom(b array.Builder, x int64, shift int) column.Value {
 		b.Append(float64(x) / 8)
 		return column.FloatValue(float64(x) / 8)
 	case *array.Decimal128Builder:
-		b.Append(decimal128.FromI64(x << shift))
-		return column.FloatValue(scaled(x<<shift, 2))
+		b.Append(decimal128.FromI64(x << (shift / 2)))
+		f, _ := strconv.ParseFloat(fmt.Sprint(x<<(shift/2), "e-2"), 64)
+		return column.FloatValue(f)
 	case *array.Date32Builder:
 		b.Append(arrow.Date32(x))
 		return column.StringValue(time.Unix(x*86400, 0).UTC().Format(time.DateOnly))

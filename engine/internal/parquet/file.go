@@ -76,8 +76,8 @@ func Open(r io.ReaderAt, size int64) (*File, error) {
 		return nil, err
 	}
 	for _, n := range f.leaves {
-		for g := 0; n.unsigned && n.kind == int64s && !n.overflows && g < len(f.groups); g++ {
-			n.overflows = f.hasOverflow(n, g)
+		for g := 0; n.mayBeWide() && g < len(f.groups); g++ {
+			f.widen(n, g)
 		}
 	}
 	for _, c := range f.columns {

@@ -107,7 +107,9 @@ func (r *reader) stream(ctx context.Context, lo, hi int) (*stream, error) {
 			if err := r.values(h, data, skip, n, nil); err != nil {
 				return nil, err
 			}
-			r.jsons(s, h.encoding.coded(), n)
+			if !r.checks {
+				r.jsons(s, h.encoding.coded(), n)
+			}
 		}
 		r.at += int64(h.packed)
 	}
@@ -136,7 +138,11 @@ func (r *reader) jsons(s *stream, coded bool, n int) {
 				s.text = column.AppendFloat(s.text, x)
 			}
 		case column.String:
-			s.text = appendJSON(s.text, v.text[v.start[i]:v.end[i]])
+			if text := v.text[v.start[i]:v.end[i]]; r.node.mayBeWide() {
+				s.text = append(s.text, text...)
+			} else {
+				s.text = appendJSON(s.text, text)
+			}
 		}
 		s.end = append(s.end, len(s.text))
 	}

@@ -25,6 +25,8 @@ type reader struct {
 	dictPage []byte
 	entries  int // of dict; -1 if there is none
 
+	checks bool // stream only converts the values, and keeps none
+
 	held *sharedPage // may be nil
 	// The number of its plain strings that have been read or skipped, and their bytes. A string can
 	// only be found from the one before it.

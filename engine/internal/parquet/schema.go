@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/typetext"
 )
 
 // node is a column of a file, or a group of columns.
@@ -16,8 +17,8 @@ type node struct {
 	// the repetition level of all elements but the first.
 	def, rep int
 
-	// overflows is true for a column of uint64 with numbers that overflow an INT.
-	overflows bool
+	// width is what the values of a decimal or uint64 need.
+	width typetext.Width
 	// numbers is true if dates and timestamps are read as INTs.
 	numbers bool
 }
@@ -89,7 +90,11 @@ func (n *node) typ() column.Type {
 // scalar returns the type of one value.
 func (n *node) scalar() column.Type {
 	switch {
-	case n.logical == decimal, n.logical == float16, n.kind == floats, n.kind == doubles, n.overflows:
+	case n.width == typetext.WideDigits:
+		return column.String
+	case n.width == typetext.WideInt:
+		return column.Int
+	case n.logical == decimal, n.logical == float16, n.kind == floats, n.kind == doubles:
 		return column.Float
 	case n.kind == boolean:
 		return column.Bool

@@ -1,9 +1,6 @@
 package parquet
 
 import (
-	"context"
-	"errors"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/typetext"
 )
@@ -24,7 +21,7 @@ func (f *File) ChunkStats(chunk, col int) column.Stats {
 	case nulls == rows:
 		s.Rows, s.Nulls = int64(p.n), int64(p.n)
 		return s
-	case t == column.Float: // NaN is NULL, and the footer does not count it
+	case t == column.Float && n.logical != decimal: // NaN is NULL, and the footer does not count it
 	case nulls == 0 || nulls > 0 && int(rows) == p.n:
 		s.Rows, s.Nulls = int64(p.n), nulls
 	}
@@ -60,23 +57,6 @@ func (f *File) nulls(n *node, s *statistics, rows int64) int64 {
 	return s.nulls
 }
 
-// hasOverflow reports whether a column has a number in a row group that overflows an INT. It reads
-// the column if the footer does not tell.
-func (f *File) hasOverflow(n *node, group int) bool {
-	g := &f.groups[group]
-	if s := &g.columns[n.leaf].stats; f.ordered(n) && !f.quirks.badBounds && len(s.max) == 8 {
-		// Some writers compared as signed integers, so that such a number is their minimum.
-		return s.max[7] >= 0x80 || len(s.min) == 8 && s.min[7] >= 0x80
-	}
-	r := reader{scratch: new(scratch)}
-	r.open(f, n, group)
-	err := recovering(func() error {
-		_, err := r.stream(context.Background(), 0, int(g.rows))
-		return err
-	})
-	return errors.Is(err, errOverflow) // a later read reports other errors
-}
-
 // The orders of values, by the numbers of the fields of ColumnOrder.
 const (
 	typeOrder  = 1
@@ -104,23 +84,30 @@ func (f *File) loose(n *node, s *statistics) bool {
 // longBound is the length from which a string in the footer may be truncated.
 const longBound = 64
 
-// bound returns a minimum or a maximum of the footer, or NULL if it cannot be used.
-func (n *node) bound(b []byte) column.Value {
-	null := column.Null(n.typ())
-	if b == nil || len(b) >= longBound || n.kind == int96s || n.logical == interval || n.logical == decimal && n.kind >= byteArrays {
-		return null
-	}
-	var v values
+// readBound sets v to a minimum or a maximum of the footer as it is stored, if it has one.
+func (n *node) readBound(v *values, b []byte) bool {
+	v.reset()
 	switch size := width(n.kind, n.length); {
+	case b == nil || len(b) >= longBound:
+		return false
 	case n.kind == byteArrays:
 		v.text = b
 		v.add(0, len(b))
 	case len(b) < max(size, 1):
-		return null
+		return false
 	default:
-		if v.plain(n.kind, n.length, b, 0, 1); size == 0 && n.kind != boolean {
-			return null
-		}
+		v.plain(n.kind, n.length, b, 0, 1)
+		return size > 0 || n.kind == boolean
+	}
+	return true
+}
+
+// bound returns a minimum or a maximum of the footer, or NULL if it cannot be used.
+func (n *node) bound(b []byte) column.Value {
+	null := column.Null(n.typ())
+	var v values
+	if n.kind == int96s || n.logical == interval || n.logical == decimal && n.kind >= byteArrays || n.width == typetext.WideDigits || !n.readBound(&v, b) {
+		return null
 	}
 	if n.logical == timeOfDay && !(&typetext.Times{Digits: n.unit}).OfOneDay(v.ints[0]) {
 		return null // the order of such times is not that of their strings

@@ -77,14 +77,14 @@ func TestStatisticsAreUsedAsFarAsTheyCanBeTrusted(t *testing.T) {
 	}
 }
 
-// A column of uint64 is FLOAT if it has numbers that no INT can be, also if only its values say so.
+// A column of uint64 has digits if it has numbers that no INT can be, also if only its values say so.
 func TestLargeNumbersWithoutStatistics(t *testing.T) {
 	for _, c := range []struct {
 		values []int64
 		want   string
 	}{
 		{[]int64{1, math.MaxInt64}, "INT [1 NULL 9223372036854775807]"},
-		{[]int64{1, -1}, "FLOAT [1.0 NULL 1.8446744073709552e+19]"},
+		{[]int64{1, -1}, "STRING [1 NULL 18446744073709551615]"},
 	} {
 		file := made{rows: 3, schema: "optional int64 a (UINT_64)", columns: []madeColumn{flat("101", ints64(c.values...), madeStats{nulls: 1})}}.file(t)
 		f, err := Open(bytes.NewReader(file), int64(len(file)))
@@ -105,7 +105,7 @@ func TestLargeNumbersThatWereComparedWithASign(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if typ, s := f.Fields()[0].Type, f.ChunkStats(0, 0); typ.String() != "FLOAT" || s.Max.Valid {
+	if typ, s := f.Fields()[0].Type, f.ChunkStats(0, 0); typ.String() != "STRING" || s.Max.Valid {
 		t.Errorf("%s, up to %s", typ, s.Max)
 	}
 }

@@ -34,7 +34,7 @@ func (n *node) leafType() collate.Type {
 	case n.logical == decimal && n.scale <= n.precision && n.precision > 0 && n.precision <= 76:
 		k = collate.Decimal(n.precision, n.scale).Kind
 	}
-	return collate.NewType(n.scalar(), k)
+	return n.width.Type(collate.NewType(n.scalar(), k))
 }
 
 // A part is a nested value or a piece of one, without the groups that only wrap others: a list or

@@ -1,0 +1,113 @@
+package parquet
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+
+	"github.com/eau2db/eau2/engine/internal/typetext"
+	"github.com/eau2db/eau2/internal/kernel"
+)
+
+// errOverflow is the error for a number that the type of its column does not hold.
+var errOverflow = fmt.Errorf("%w: a number is greater than its statistics say", ErrDamaged)
+
+// mayBeWide reports whether a column may have numbers that the type of its schema does not hold.
+func (n *node) mayBeWide() bool {
+	return n.logical == decimal && n.precision > 15 || n.unsigned && n.kind == int64s
+}
+
+// widen gives a leaf the width that its numbers in a row group need. It reads them if the footer
+// does not tell.
+func (f *File) widen(n *node, group int) {
+	g := &f.groups[group]
+	s := &g.columns[n.leaf].stats
+	known := f.ordered(n) && !f.quirks.badBounds
+	// Some writers compared numbers as signed ones, or their bytes, so both bounds count.
+	for _, b := range [][]byte{s.min, s.max} {
+		var v values
+		for n.width < typetext.WideDigits && n.readBound(&v, b) && n.convert(&v) != nil {
+			n.width++
+		}
+		// Between larger bounds, a number may have more digits after the point than they have.
+		known = known && n.width < typetext.WideDigits && n.readBound(&v, b) && n.convert(&v) == nil &&
+			(n.scale == 0 || math.Abs(v.floats[0])*math.Pow10(n.scale) < 1e15)
+	}
+	for ; !known && s.nulls != g.rows && n.width < typetext.WideDigits; n.width++ {
+		r := reader{scratch: new(scratch), checks: true}
+		r.open(f, n, group)
+		err := recovering(func() error {
+			_, err := r.stream(context.Background(), 0, int(g.rows))
+			return err
+		})
+		if !errors.Is(err, errOverflow) { // a later read reports other errors
+			return
+		}
+	}
+}
+
+// uint64s checks that the numbers are INTs, unless the column has their digits.
+func (v *values) uint64s(width typetext.Width) error {
+	if width == typetext.WideDigits {
+		v.format(func(b []byte, x int64) []byte { return strconv.AppendUint(b, uint64(x), 10) })
+	} else if slices.ContainsFunc(v.ints, func(x int64) bool { return x < 0 }) {
+		return errOverflow
+	}
+	return nil
+}
+
+// decimals converts whole numbers of units, which are stored as such or as big-endian bytes.
+func (v *values) decimals(n *node) error {
+	var buf [8]byte
+	count := len(v.ints) + len(v.start)
+	stored := func(i int) []byte {
+		if n.kind >= byteArrays {
+			return v.text[v.start[i]:v.end[i]]
+		}
+		return binary.BigEndian.AppendUint64(buf[:0], uint64(v.ints[i]))
+	}
+	switch {
+	case n.width == typetext.WideDigits && n.kind >= byteArrays:
+		v.formatBytes(n.precision, func(b, value []byte) []byte { return typetext.AppendDecimal(b, value, n.scale) })
+	case n.width == typetext.WideDigits:
+		v.format(func(b []byte, x int64) []byte {
+			return typetext.AppendDecimal(b, binary.BigEndian.AppendUint64(buf[:0], uint64(x)), n.scale)
+		})
+	case n.width == typetext.WideInt && n.scale != 0:
+		return errOverflow
+	case n.width == typetext.WideInt && n.kind >= byteArrays:
+		for i := range v.makeInts(count) {
+			var ok bool
+			if v.ints[i], ok = typetext.Units(stored(i)); !ok {
+				return errOverflow
+			}
+		}
+	case n.width == typetext.Narrow:
+		v.floats = resize(v.floats[:0], count)
+		var by [512]float64
+		for i := range by[:min(len(by), len(v.ints))] {
+			by[i] = math.Pow10(n.scale)
+		}
+		for at := 0; at < count; at += len(by) {
+			floats := v.floats[at:min(count, at+len(by))]
+			if n.kind < byteArrays && n.scale <= 22 {
+				if lo, hi := kernel.MinMax(v.ints[at:][:len(floats)]); lo > -1e15 && hi < 1e15 {
+					kernel.Convert(floats, v.ints[at:][:len(floats)])
+					kernel.DivFloats(floats, floats, by[:])
+					continue
+				}
+			}
+			for i := range floats {
+				var width typetext.Width
+				if floats[i], width = typetext.Decimal(stored(at+i), n.scale); width != typetext.Narrow && n.mayBeWide() {
+					return errOverflow
+				}
+			}
+		}
+	}
+	return nil
+}
