@@ -321,7 +321,7 @@ func (p *program) aggregate(ph int, a *plan.Agg) (result, error) {
 		if l, ok := p.listOf(ph, o); ok {
 			return p.fromList(l, a), nil
 		}
-		return &sumResult{agg: a, sum: p.sum(ph, false, o), n: p.count(ph, o)}, nil
+		return &sumResult{agg: a, sum: p.sum(ph, false, o), n: p.count(ph, o), of: plan.SummandsOf(p.input, a)}, nil
 	case function.Avg:
 		o := p.number(a.Args[0])
 		if l, ok := p.listOf(ph, o); ok {
@@ -372,11 +372,11 @@ func (p *program) aggregate(ph int, a *plan.Agg) (result, error) {
 func (p *program) fromList(l *list, a *plan.Agg) result {
 	for _, r := range p.results {
 		if r, ok := r.(*listResult); ok && r.all.list == l {
-			r.all.aggs = append(r.all.aggs, a)
+			r.all.aggs, r.all.of = append(r.all.aggs, a), append(r.all.of, plan.SummandsOf(p.input, a))
 			return &listResult{r.all, len(r.all.aggs) - 1}
 		}
 	}
-	return &listResult{&listResults{l, []*plan.Agg{a}}, 0}
+	return &listResult{&listResults{l, []*plan.Agg{a}, []function.Summands{plan.SummandsOf(p.input, a)}}, 0}
 }
 
 func (p *program) corr(ph int, a *plan.Agg) result {

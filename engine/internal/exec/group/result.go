@@ -66,6 +66,7 @@ type sumResult struct {
 	agg *plan.Agg
 	sum sum
 	n   *slot
+	of  function.Summands
 }
 
 func (s *sumResult) emit(_ *reader, state []uint64, off []uint32, out *vector.Vec) error {
@@ -76,7 +77,7 @@ func (s *sumResult) emit(_ *reader, state []uint64, off []uint32, out *vector.Ve
 		case n[o] == 0:
 			setNull(out, i)
 		case s.sum.kind == floatSum:
-			out.Float[i] = math.Float64frombits(p[o]) + math.Float64frombits(p[o+1])
+			out.Float[i] = s.of.Round(math.Float64frombits(p[o])+math.Float64frombits(p[o+1]), int64(n[o]))
 			if !finite(out.Float[i]) {
 				return rangeError(s.agg)
 			}

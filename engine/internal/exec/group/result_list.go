@@ -20,6 +20,7 @@ import (
 type listResults struct {
 	list *list
 	aggs []*plan.Agg
+	of   []function.Summands // for each of aggs
 }
 
 // listResult is the result of one of these aggregates.
@@ -96,6 +97,7 @@ func (s *listResults) compute(r *reader, state []uint64, off []uint32, out []*ve
 					if x, ok = momentOf(a.Func, values); ok && !finite(x) {
 						return rangeError(a)
 					}
+					x = s.of[k].Round(x, int64(len(values)))
 				}
 				if out[k].Float[i] = x; !ok {
 					setNull(out[k], i)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
 )
@@ -67,8 +68,9 @@ func (r *run) sumInts(v []int64, counts counter) {
 
 func (r *run) sumFloats(v []float64, counts counter) {
 	add := func(s function.FloatSum, i int32) function.FloatSum { return s.Plus(function.FloatSum{Sum: v[i]}) }
+	of := plan.SummandsOf(r.node.Input, &r.call.Agg)
 	slide(r, counts, monoid[function.FloatSum]{add, function.FloatSum.Plus}, func(i int, s function.FloatSum, n int32) {
-		x := s.Sum + s.Lost
+		x := of.Round(s.Sum+s.Lost, int64(n))
 		if r.call.Func == function.Avg {
 			x /= float64(n)
 		}

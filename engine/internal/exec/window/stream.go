@@ -226,6 +226,7 @@ func (s *stream) aggregate(c *plan.WindowCall) call {
 		return to
 	}
 	unused := queue{add: add, plus: merger(fresh), in: cursor{s: s}, out: cursor{s: s}}
+	of := plan.SummandsOf(s.node.Input, &c.Agg)
 	queues, frames := [...]queue{unused, unused, unused}, s.frames(c.Frame)
 	return func(out *vector.Vec, k int) error {
 		var all function.State
@@ -233,7 +234,7 @@ func (s *stream) aggregate(c *plan.WindowCall) call {
 			all = unused.plus(all, queues[i].slide(e))
 		}
 		if all != nil {
-			return all.Result(out, k)
+			return of.Result(all, out, k)
 		}
 		if !c.Func.Counts {
 			out.SetNull(k)

@@ -1,0 +1,92 @@
+package plan
+
+import (
+	"math"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+)
+
+// notRounded leaves a result as it is.
+var notRounded = function.Summands{Scale: function.MaxSumScale + 1}
+
+// SummandsOf guesses from the bounds of columns what the values are like that g adds up, over the
+// rows of n. All nodes make the same guess.
+func SummandsOf(n Node, g *Agg) function.Summands {
+	if g.Func != function.Sum || g.T != column.Float {
+		return notRounded
+	}
+	return summands(n, g.Args[0], new(int))
+}
+
+// maxVisits limits the work on an expression, whose columns may stand for expressions, and so on.
+const maxVisits = 1000
+
+func summands(n Node, e Expr, visits *int) (s function.Summands) {
+	if *visits++; *visits > maxVisits {
+		return notRounded
+	}
+	add := func(o function.Summands) {
+		s.Scale, s.Largest, s.Signed = max(s.Scale, o.Scale), max(s.Largest, o.Largest), s.Signed || o.Signed
+	}
+	value := func(v column.Value) {
+		x, scale := v.Float+float64(v.Int), 0
+		for p := 1.0; scale <= function.MaxSumScale && math.Round(x*p)/p != x; p *= 10 {
+			scale++
+		}
+		add(function.Summands{Scale: scale, Largest: math.Abs(x), Signed: x < 0})
+	}
+	switch x := e.(type) {
+	case *Const:
+		value(x.Value)
+	case *Column:
+		switch n := n.(type) {
+		case *Read:
+			return summands(n.Sample, e, visits)
+		case *Scan:
+			for _, c := range n.ChunkList() {
+				stats := n.Stats(c, x.Index)
+				value(stats.Min)
+				value(stats.Max)
+			}
+		case *Broadcast:
+			value(n.Limits[x.Index].Min)
+			value(n.Limits[x.Index].Max)
+		case *Values:
+			for _, row := range n.Rows {
+				value(row[x.Index])
+			}
+		case *Union:
+			for _, in := range n.Ins {
+				add(summands(in, e, visits))
+			}
+		default:
+			if from := Origin(n, x); from.Input != nil {
+				return summands(from.Input, from.Expr, visits)
+			}
+			if a, ok := n.(*Aggregate); ok && a.Aggs[x.Index-len(a.Keys)].Func == function.Sum {
+				s = summands(a.Input, a.Aggs[x.Index-len(a.Keys)].Args[0], visits)
+				s.Largest *= 1000
+			}
+		}
+	default:
+		name := ""
+		if c, ok := e.(*Call); ok && c.Func == function.Units {
+			return notRounded // the sum is exact
+		} else if ok {
+			name = c.Func.Name
+		}
+		for i, arg := range Children(e) {
+			if arg.Type() != column.Int && arg.Type() != column.Float {
+				continue
+			}
+			o := summands(n, arg, visits)
+			if name == "*" && i > 0 {
+				o.Scale, o.Largest = s.Scale+o.Scale, s.Largest*o.Largest
+			}
+			add(o)
+		}
+		s.Signed = s.Signed || name == "-" || name == "NEG"
+	}
+	return s
+}
