@@ -261,7 +261,7 @@ func (g *Grouped) Agg(aggs ...Agg) *DataFrame {
 			n.Aggs = append(n.Aggs, b)
 			n.Names = append(n.Names, a.name)
 		}
-		return plan.Grouped(n), nil
+		return plan.ExactAggregate(n), nil
 	})
 }
 

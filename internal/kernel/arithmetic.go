@@ -100,6 +100,20 @@ func DivFloats(r, a, b []float64) bool {
 	return ok
 }
 
+// Units sets dst to the whole numbers nearest to src * by, and reports whether none is further from
+// 0 than limit, which must be below 2^51. If one is, the results have no meaning.
+func Units(dst, src []float64, by, limit float64) bool {
+	const rounds = 3 << 51 // a sum with it has no fraction
+	n := blocks(len(dst))
+	src = src[:len(dst)]
+	ok := n == 0 || unitsBlocks(width, n, start(dst), start(src), math.Float64bits(by), math.Float64bits(limit)) == 0
+	for i := n; i < len(dst); i++ {
+		dst[i] = float64(src[i]*by) + rounds - rounds
+		ok = ok && math.Abs(dst[i]) <= limit
+	}
+	return ok
+}
+
 // DivideDown sets dst to src / by, rounded down, for the values from lo to hi. Other results have
 // no meaning. by must be at least 2. It multiplies by the inverse. In floating point that is exact
 // up to 2^50, if a half is added first, and in integers for 63 bits (Granlund and Montgomery,

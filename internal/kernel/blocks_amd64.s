@@ -2620,6 +2620,102 @@ variant32_loop:
 	VZEROUPPER
 	RET
 
+// func unitsBlocks(variant int, n int, dst *byte, src *byte, by uint64, limit uint64) (failed uint64)
+// Requires: AVX, AVX2, AVX512BW, AVX512F
+TEXT ·unitsBlocks(SB), NOSPLIT, $0-56
+	MOVQ variant+0(FP), AX
+	CMPQ AX, $0x00000000
+	JEQ  variant0
+	CMPQ AX, $0x00000020
+	JEQ  variant32
+	UD2
+
+variant0:
+	XORQ         AX, AX
+	MOVQ         dst+16(FP), CX
+	MOVQ         src+24(FP), DX
+	MOVQ         by+32(FP), BX
+	VMOVQ        BX, X0
+	VPBROADCASTQ X0, Y0
+	MOVQ         limit+40(FP), BX
+	VMOVQ        BX, X1
+	VPBROADCASTQ X1, Y1
+	MOVQ         $0x4338000000000000, BX
+	VMOVQ        BX, X2
+	VPBROADCASTQ X2, Y2
+	MOVQ         $0x7fffffffffffffff, BX
+	VMOVQ        BX, X3
+	VPBROADCASTQ X3, Y3
+	MOVQ         $0x0000000000000000, BX
+	VMOVQ        BX, X4
+	VPBROADCASTQ X4, Y4
+	MOVQ         n+8(FP), BX
+
+variant0_loop:
+	VMULPD       (DX)(AX*8), Y0, Y5
+	VADDPD       Y2, Y5, Y5
+	VSUBPD       Y2, Y5, Y5
+	VMOVUPS      Y5, (CX)(AX*8)
+	VPAND        Y3, Y5, Y5
+	VPSUBQ       Y5, Y1, Y5
+	VPOR         Y5, Y4, Y4
+	ADDQ         $0x00000004, AX
+	CMPQ         AX, BX
+	JLT          variant0_loop
+	VPSRLQ       $0x3f, Y4, Y0
+	MOVQ         $0x0000000000000000, AX
+	VMOVQ        AX, X1
+	VPBROADCASTQ X1, Y1
+	VPCMPEQQ     Y0, Y1, Y0
+	VMOVMSKPD    Y0, AX
+	XORQ         $0x0000000f, AX
+	MOVQ         AX, failed+48(FP)
+	VZEROUPPER
+	RET
+
+variant32:
+	XORQ         AX, AX
+	MOVQ         dst+16(FP), CX
+	MOVQ         src+24(FP), DX
+	MOVQ         by+32(FP), BX
+	VMOVQ        BX, X0
+	VPBROADCASTQ X0, Z0
+	MOVQ         limit+40(FP), BX
+	VMOVQ        BX, X1
+	VPBROADCASTQ X1, Z1
+	MOVQ         $0x4338000000000000, BX
+	VMOVQ        BX, X2
+	VPBROADCASTQ X2, Z2
+	MOVQ         $0x7fffffffffffffff, BX
+	VMOVQ        BX, X3
+	VPBROADCASTQ X3, Z3
+	MOVQ         $0x0000000000000000, BX
+	VMOVQ        BX, X4
+	VPBROADCASTQ X4, Z4
+	MOVQ         n+8(FP), BX
+
+variant32_loop:
+	VMULPD       (DX)(AX*8), Z0, Z5
+	VADDPD       Z2, Z5, Z5
+	VSUBPD       Z2, Z5, Z5
+	VMOVUPS      Z5, (CX)(AX*8)
+	VPANDQ       Z3, Z5, Z5
+	VPSUBQ       Z5, Z1, Z5
+	VPORQ        Z5, Z4, Z4
+	ADDQ         $0x00000008, AX
+	CMPQ         AX, BX
+	JLT          variant32_loop
+	VPSRLQ       $0x3f, Z4, Z0
+	MOVQ         $0x0000000000000000, AX
+	VMOVQ        AX, X1
+	VPBROADCASTQ X1, Z1
+	VPCMPEQQ     Z0, Z1, K1
+	KMOVQ        K1, AX
+	XORQ         $0x000000ff, AX
+	MOVQ         AX, failed+48(FP)
+	VZEROUPPER
+	RET
+
 // func divideBlocks(variant int, n int, dst *byte, src *byte, base int64, first int64, inverse uint64)
 // Requires: AVX, AVX2, AVX512F
 TEXT ·divideBlocks(SB), NOSPLIT, $0-56

@@ -24,6 +24,10 @@ func spreadBlocks(variant int, n int, dst *byte, steps *byte) { panic(noAssembly
 
 func mulInt8Blocks(variant int, n int, dst *byte, a *byte, b *byte) { panic(noAssembly) }
 
+func unitsBlocks(variant int, n int, dst *byte, src *byte, by uint64, limit uint64) (failed uint64) {
+	panic(noAssembly)
+}
+
 func divideBlocks(variant int, n int, dst *byte, src *byte, base int64, first int64, inverse uint64) {
 	panic(noAssembly)
 }

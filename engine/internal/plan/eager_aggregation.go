@@ -66,7 +66,11 @@ func (s *estimator) aggregateBelowJoin(a *Aggregate, j *Join) Node {
 			if c, ok := x.(*Case); ok && len(c.Whens) == 1 && isNull(c.Else) {
 				cond, x = c.Whens[0].Cond, c.Whens[0].Then
 			}
-			if c, ok := x.(*Column); ok && other(c.Index) && g.Func == function.Sum && neverFails(j, Agg{Func: g.Func, Args: []Expr{x}}) {
+			c, ok := x.(*Column)
+			if units := callOf(function.Units, x); units != nil {
+				c, ok = units[0].(*Column)
+			}
+			if ok && other(c.Index) && g.Func == function.Sum && neverFails(j, Agg{Func: g.Func, Args: []Expr{x}}) {
 				g, factor = Agg{Func: function.Count, T: column.Int}, x // it counts once for each row
 			} else {
 				g.Args = []Expr{shift(x, -from)}
@@ -127,7 +131,13 @@ func neverFails(in Node, g Agg) bool {
 
 // magnitude returns a bound for the absolute values of a sum or product of columns and of its
 // parts, or infinity.
-func magnitude(n Node, e Expr) float64 {
+func magnitude(n Node, e Expr) float64 { return magnitudeWithin(n, e, new(int)) }
+
+func magnitudeWithin(n Node, e Expr, visits *int) float64 {
+	if *visits++; *visits > maxVisits {
+		return math.Inf(1)
+	}
+	magnitude := func(n Node, e Expr) float64 { return magnitudeWithin(n, e, visits) }
 	size := func(v column.Value) float64 { return max(1, math.Abs(v.Float), math.Abs(float64(v.Int))) }
 	switch x := e.(type) {
 	case *Const:
@@ -137,8 +147,16 @@ func magnitude(n Node, e Expr) float64 {
 			return magnitude(n, x.X)
 		}
 	case *Call:
-		if name := x.Func.Name; e.Type() == column.Float && (name == "+" || name == "-" || name == "*") {
-			return 2 * magnitude(n, x.Args[0]) * magnitude(n, x.Args[1])
+		switch name := x.Func.Name; {
+		case e.Type() != column.Float:
+		case name == "+", name == "-":
+			return magnitude(n, x.Args[0]) + magnitude(n, x.Args[1])
+		case name == "*":
+			return magnitude(n, x.Args[0]) * magnitude(n, x.Args[1])
+		case x.Func == function.Units:
+			return magnitude(n, x.Args[0]) * math.Pow10(int(constAt(x, 1).Int))
+		case x.Func == function.OfUnits:
+			return max(1, magnitude(n, x.Args[0])/constAt(x, 1).Float)
 		}
 	case *Column:
 		if u, ok := n.(*Union); ok {

@@ -69,9 +69,16 @@ func CommonType(es ...Expr) (_ collate.Type, at int, ok bool) {
 // commonKind returns the kind of a column with the values of all es. A plain NULL has no say.
 func commonKind(es []Expr) collate.Kind {
 	var common collate.Type
-	first := true
-	for _, e := range es {
-		switch t := TypeOf(e); {
+	first, types := true, make([]collate.Type, len(es))
+	for i, e := range es {
+		types[i] = TypeOf(e)
+	}
+	if slices.ContainsFunc(types, func(t collate.Type) bool { return t.Of == column.Decimal }) {
+		common, _ = commonDecimal(es, types)
+		return common.Kind
+	}
+	for i, e := range es {
+		switch t := types[i]; {
 		case t.Of == column.NoKind && IsAlwaysNull(e):
 		case first:
 			common, first = t, false

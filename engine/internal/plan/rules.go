@@ -13,7 +13,7 @@ func OptimizeWith(n Node, s Sampler) Node {
 	n = SimplifyAll(n)
 	n = Transform(PushFilters(n), e.windowToJoin)
 	n = e.order(n)
-	n = MergeProjects(n)
+	n = RoundOnce(MergeProjects(n))
 	n = e.aggregateEagerly(n)
 	n = PushLimits(ReduceAggregates(n))
 	n = DropEmpty(PruneChunks(n))

@@ -2,8 +2,10 @@ package plan
 
 import (
 	"context"
+	"math"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 )
 
 // ChunkList returns the numbers of the chunks that the scan reads. The caller must not change it.
@@ -57,6 +59,11 @@ type Bounds struct {
 func BoundsOf(n Node, e Expr) Bounds {
 	if c, ok := e.(*Cast); ok && c.To == column.Int && c.X.Type() == column.Bool {
 		return BoundsOf(n, c.X)
+	}
+	if args := callOf(function.Units, e); args != nil {
+		b, p := BoundsOf(n, args[0]), math.Pow10(int(constAt(e.(*Call), 1).Int))
+		b.Min.Float, b.Max.Float = math.RoundToEven(b.Min.Float*p), math.RoundToEven(b.Max.Float*p)
+		return b
 	}
 	if c, ok := e.(*Call); ok {
 		return boundsOfScaled(n, c)

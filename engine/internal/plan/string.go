@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 )
 
 // String returns the column's name.
@@ -30,6 +31,12 @@ func literal(v column.Value) string {
 func (e *Call) String() string {
 	if s := scaledString(e); s != "" {
 		return s
+	}
+	if e.Func == function.Units || e.Func == function.OfUnits {
+		return e.Args[0].String()
+	}
+	if e.Func == function.AsDecimal {
+		return "ROUND(" + list(e.Args[:2]) + ")"
 	}
 	if e.Func.Class == "operator" {
 		switch len(e.Args) {

@@ -114,6 +114,11 @@ func (b *binder) addAggregate(g plan.Agg, tok int, sc *scope) (plan.Expr, error)
 		}
 		g.Args = append([]plan.Expr{onlyIf(sc.filter, g.Args[0])}, g.Args[1:]...)
 	}
+	return plan.Exactly(g, func(g plan.Agg) (plan.Expr, error) { return b.addTo(sc, g, tok) })
+}
+
+// addTo adds g to the aggregates or the window of sc, and returns its result.
+func (b *binder) addTo(sc *scope, g plan.Agg, tok int) (plan.Expr, error) {
 	if sc.over != nil {
 		return b.addCall(g, nil, sc.over, tok)
 	}

@@ -117,6 +117,16 @@ func arithmetic() {
 		dst, a, b := v.values("dst", 2), v.values("a", 1), v.values("b", 1)
 		v.loop(v.bytes/2, func() { VMOVUPS(v.do(VPMULLW, v.do(VPMOVSXBW, a), v.do(VPMOVSXBW, b)), dst) })
 	})
+	function("units", "dst, src *byte, by, limit uint64) (failed uint64)", only, 1, func(v *variant) {
+		dst, src, by := v.values("dst", 8), v.values("src", 8), v.all(8, argument("by"))
+		limit, magic, abs, failed := v.all(8, argument("limit")), v.constant(8, math.Float64bits(3<<51)), v.constant(8, math.MaxInt64), v.constant(8, 0)
+		v.loop(v.bytes/8, func() {
+			x := v.do(VSUBPD, magic, v.do(VADDPD, magic, v.do(VMULPD, src, by)))
+			VMOVUPS(x, dst)
+			v.or(v.do(VPSUBQ, v.do(v.and, abs, x), limit), failed, failed)
+		})
+		Store(v.nonZero(v.do(VPSRLQ, U8(63), failed), v.constant(8, 0)), ReturnIndex(0))
+	})
 	// first + floor((src-base+0.5) * inverse)
 	function("divide", "dst, src *byte, base, first int64, inverse uint64)", only, 1, func(v *variant) {
 		dst, src, magic := v.values("dst", 8), v.values("src", 8), v.constant(8, two52)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // A DECIMAL is the FLOAT that is nearest to its digits. The functions of this class keep it so.
@@ -17,7 +18,7 @@ const classDecimal = "decimal"
 const MaxUnits = 1e15
 
 func decimalFunc(name string, os ...Overload) *Func {
-	f := &Func{Name: name, Class: classDecimal, Usage: name + "(x, scale)", Overloads: os}
+	f := &Func{Name: name, Class: classDecimal, Usage: name + "(x, …)", Overloads: os}
 	hide(f)
 	return f
 }
@@ -28,7 +29,52 @@ var (
 	AsDecimal = decimalFunc("AS DECIMAL", Overload{Args: []column.Type{column.Float, column.Int, column.String}, Optional: 1, Result: column.Float, Eval: asDecimal})
 	// AsWhole is AsDecimal for the scale 0. It returns all digits.
 	AsWhole = decimalFunc("AS WHOLE", try2(func(x float64, s string) (string, error) { return roundText(x, s, 0), nil }))
+	// Units returns a DECIMAL as a whole number of its last digit. It also takes what a few
+	// operations on FLOATs have made of DECIMALs, and drops their rounding errors.
+	Units = decimalFunc("IN UNITS", Overload{Args: []column.Type{column.Float, column.Int}, Result: column.Float, Eval: toUnits})
+	// OfUnits is the inverse of Units. Its constant is 10 to the power of the scale.
+	OfUnits = decimalFunc("OF UNITS", Overload{Args: twoFloats, Result: column.Float, Eval: ofUnits})
 )
+
+func toUnits(args []*vector.Vec, out *vector.Vec) error {
+	if out.Len() == 0 {
+		return nil
+	}
+	x, p := args[0].Float, math.Pow10(int(args[1].Int[0]))
+	if kernel.Units(out.Float, x, p, MaxUnits-1) {
+		return nil
+	}
+	for i := range out.Float {
+		if out.Float[i] = math.RoundToEven(x[i]*p) + 0; math.Abs(out.Float[i]) >= MaxUnits && !out.IsNull(i) {
+			out.Lost = append(out.Lost, int32(i))
+		}
+	}
+	return checkFinite(out)
+}
+
+func ofUnits(args []*vector.Vec, out *vector.Vec) error {
+	if out.Len() == 0 {
+		return nil
+	}
+	u, p := args[0].Float[:out.Len()], args[1].Float[0]
+	kernel.DivFloats(out.Float, u, args[1].Float)
+	if lo, hi := kernel.MinMax(u); lo > -MaxUnits && hi < MaxUnits && p <= 1e22 { // a FLOAT holds p
+		return nil
+	}
+	return eachRow(out, func(i int) error {
+		x, digits := out.Float[i], math.Round(math.Log10(p))
+		if math.Abs(u[i]) >= MaxUnits {
+			out.Lost = append(out.Lost, int32(i))
+			digits = 12 - math.Floor(math.Log10(math.Abs(x))) // a large scale is seldom used up
+		}
+		if p >= 1e9 && digits > 0 {
+			if short := cutDecimal(x, int64(digits), true); math.Abs(short-x) <= math.Abs(x)*0x1p-51 {
+				out.Float[i] = short
+			}
+		}
+		return nil
+	})
+}
 
 func asDecimal(args []*vector.Vec, out *vector.Vec) error {
 	var texts []string
