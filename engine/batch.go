@@ -20,9 +20,9 @@ import (
 // A Batch and its slices are valid only during the call, or until the next one in a loop.
 //
 // A column can be read as its own type or as a wider number: BOOL as INT, 0 or 1, and both as
-// FLOAT. (A file's column of 0 and 1 is BOOL, and one of integers is INT.) Digits can be read as
-// numbers, too. Any other type gives zeros, and the statement ends after the call with an error
-// that names both types.
+// FLOAT. (A file's column of 0 and 1 is BOOL, and one of integers is INT.) Digits and amounts can
+// be read as numbers, too. Any other type gives zeros, and the statement ends after the call with
+// an error that names both types.
 type Batch struct {
 	rows *vector.Batch
 	use  *batchUse
@@ -79,7 +79,7 @@ func (b Batch) cast(i int, t Type) *vector.Vec {
 	err := fmt.Errorf("column %s is %s, not %s", field.Name, field.Type, t)
 	var v *vector.Vec
 	if field.Type < t && t <= Float || k.Of.IsNumber() && t >= k.NumberType() {
-		v, err = eval.New(&plan.Cast{X: &plan.Column{Index: i, T: field.Type}, To: t}).Eval(b.rows)
+		v, err = eval.New(plan.Convert(plan.NewColumn(i, field.Name, b.use.Type(i)), t)).Eval(b.rows)
 	}
 	if err != nil {
 		v, b.use.err = vector.Make(t, b.Len()), cmp.Or(b.use.err, err)

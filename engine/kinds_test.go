@@ -230,7 +230,7 @@ func TestDigitsAreFoundInLateRows(t *testing.T) {
 	const long = "89445000000000000001"
 	for _, c := range [][3]string{
 		{"7", "007", "STRING DIGITS 007"}, {"7", `"007"`, "STRING DIGITS 007"}, {"7", "00000000000000007", "STRING DIGITS 00000000000000007"},
-		{"7", long, "STRING LONG_DIGITS " + long}, {"07", long, "STRING LONG_DIGITS " + long}, {"07", "x", "STRING NULL x"}, {"07", "1.5", "FLOAT NULL 1.5"},
+		{"7", long, "STRING LONG_DIGITS " + long}, {"07", long, "STRING LONG_DIGITS " + long}, {"07", "x", "STRING NULL x"}, {"07", "1.5", "STRING LONG_DIGITS 1.5"},
 		{"07", "NA", "STRING DIGITS NULL"}, {"07", "true", "STRING NULL true"}, {"07", " -3", "STRING DIGITS -3"}, {"7", "0", "INT NULL 0"}, {"-7", "-07", "INT NULL -7"},
 	} {
 		file := WriteFile(t, "t.csv", "id,n\n"+strings.Repeat("1,"+c[0]+"\n", 3000)+"2,"+c[1]+"\n")

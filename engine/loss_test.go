@@ -16,7 +16,7 @@ import (
 )
 
 // dirtyRows is the number of rows of dirtyFile. Every fourth has a word instead of its number and
-// its dates.
+// its dates. No amount shows what its comma means.
 const dirtyRows = 24
 
 func dirtyFile(t *testing.T, rows int) string {
@@ -28,7 +28,7 @@ func dirtyFile(t *testing.T, rows int) string {
 			n, iso, us, doc = "many", "Pending", "Pending", `"{""b"": 1"`
 		}
 		closed := []string{"-", "2024-05-06", "Pending"}[i%3]
-		fmt.Fprintf(&text, "%d,%t,%s,$%d.50,%s,%s,1/%d/24,%d%%,name %d,%s,%s\n", i, i%4 != 0, n, i%12, iso, us, 13+i%9, i%12, i, doc, closed)
+		fmt.Fprintf(&text, "%d,%t,%s,\"%d,500\",%s,%s,1/%d/24,\"%d,125%%\",name %d,%s,%s\n", i, i%4 != 0, n, 1+i%9, iso, us, 13+i%9, 1+i%9, i, doc, closed)
 	}
 	return WriteFile(t, "dirty.csv", text.String())
 }
@@ -56,8 +56,8 @@ func shortLosses(warnings []string) string {
 
 var lossCases = []struct{ stmt, want string }{
 	// A want that begins with the count leaves out the name of an expression.
-	{"SELECT SUM(price::FLOAT) FROM t", "price 24 '$0.50'"},
-	{"SELECT n::FLOAT, CAST(price AS INT) FROM t", "n 6 'many'; price 24 '$0.50'"},
+	{"SELECT SUM(price::FLOAT) FROM t", "price 24 '1,500'"},
+	{"SELECT n::FLOAT, CAST(price AS INT) FROM t", "n 6 'many'; price 24 '1,500'"},
 	{"SELECT id % 5, SUM(n::FLOAT) FROM t GROUP BY 1", "n 6 'many'"},
 	{"SELECT id, SUM(n::FLOAT) FROM t GROUP BY 1", "n 6 'many'"},
 	{"SELECT COUNT(*) FROM t WHERE n::FLOAT > 2", "n 6 'many'"},
@@ -88,9 +88,9 @@ var lossCases = []struct{ stmt, want string }{
 	{"SELECT id FROM t WHERE short = DATE '2024-01-15'", "short 24 '1/13/24'"},
 	{"SELECT id FROM t WHERE short IN (DATE '2024-01-15', DATE '2024-01-16')", "short 24 '1/13/24'"},
 	{"SELECT id FROM t ORDER BY short", "short 24 '1/13/24'"},
-	{"SELECT id FROM t ORDER BY rate DESC", "rate 24 '0%'"},
-	{"SELECT MAX(price) FROM t", "price 24 '$0.50'"},
-	{"SELECT id FROM t WHERE price > '$5.00'", "price 24 '$0.50'"},
+	{"SELECT id FROM t ORDER BY rate DESC", "rate 24 '1,125%'"},
+	{"SELECT MAX(price) FROM t", "price 24 '1,500'"},
+	{"SELECT id FROM t WHERE price > '$5.00'", "price 24 '1,500'"},
 	{"SELECT id FROM t WHERE MAKETIME(id, 0, 0) BETWEEN TIME '09:00' AND TIME '17:00' AND id = 17", "1 '17:00:00'"},
 	{"SELECT id, 'x'::INT FROM t", "a constant 1 'x'"},
 	{"SELECT YEAR('soon')", "a constant 1 'soon'"},
@@ -111,7 +111,7 @@ var lossCases = []struct{ stmt, want string }{
 	{"SELECT iso, COUNT(*), MAX(name) FROM t WHERE iso = '2024-03-02' OR iso = 'Pending' GROUP BY iso", ""},
 	{"SELECT id FROM t WHERE MAKETIME(id, 0, 0) >= '09:00' AND MAKETIME(id, 0, 0) <= '17:00:00' ORDER BY name", ""},
 	{"SELECT MODE(price), FIRST(iso), LAG(MIN(name)) OVER () FROM t", ""},
-	{"SUMMARIZE t", ""},
+	{"SUMMARIZE t", "price 24 '1,500'; rate 24 '1,125%'"},
 	{"DESCRIBE t", ""},
 }
 
@@ -183,7 +183,7 @@ func TestStatementsWithoutRowsWarnOfLosses(t *testing.T) {
 	file := dirtyFile(t, dirtyRows)
 	for _, c := range []struct{ stmt, want string }{
 		{fmt.Sprintf("CREATE TABLE u AS SELECT n::FLOAT AS x FROM '%s'", file), "n 6 'many'"},
-		{fmt.Sprintf("INSERT INTO u SELECT price::FLOAT FROM '%s'", file), "price 24 '$0.50'"},
+		{fmt.Sprintf("INSERT INTO u SELECT price::FLOAT FROM '%s'", file), "price 24 '1,500'"},
 		{"INSERT INTO u VALUES ('b'::FLOAT), ('1'::FLOAT), ('a'::FLOAT), (TRY_CAST('c' AS FLOAT))", "x 2 'a'"},
 		{fmt.Sprintf("COPY (SELECT YEAR(iso) AS y FROM '%s') TO '%s'", file, filepath.Join(t.TempDir(), "y.csv")), "iso 6 'Pending'"},
 		{fmt.Sprintf("EXPLAIN SELECT n::FLOAT FROM '%s' WHERE n::FLOAT > 1", file), ""},
@@ -197,7 +197,7 @@ func TestStatementsWithoutRowsWarnOfLosses(t *testing.T) {
 
 func TestStreamedFilesWarnOfLosses(t *testing.T) {
 	e, file := OpenEngine(t, Options{Threads: 2}), dirtyFile(t, 6000)
-	for query, want := range map[string]string{"SUM(n::FLOAT)": "n 1500 'many'", "MAX(rate)": "rate 6000 '0%'"} {
+	for query, want := range map[string]string{"SUM(n::FLOAT)": "n 1500 'many'", "MAX(rate)": "rate 6000 '1,125%'"} {
 		rows, err := e.Query(Once(t.Context()), fmt.Sprintf("SELECT %s FROM '%s'", query, file))
 		if ReadAll(t, rows, err); shortLosses(rows.Warnings()) != want {
 			t.Errorf("%s: %q, want %s", query, rows.Warnings(), want)
@@ -239,7 +239,7 @@ func TestLossesOfOtherNodes(t *testing.T) {
 	}
 	if got := fail(func(ctx context.Context, request []byte, out func([]byte) error) error {
 		return fmt.Errorf("%w, %v", cluster.ErrUnavailable, answer(ctx, request, out))
-	}); got != "price 24 '$0.50'" {
+	}); got != "price 24 '1,500'" {
 		t.Errorf("after a node has failed at the end of its answer: %s", got)
 	}
 	got := fail(func(context.Context, []byte, func([]byte) error) error { return fmt.Errorf("unknown request %q", kind) })
@@ -257,9 +257,8 @@ func TestAdviceOfWarningsIsRight(t *testing.T) {
 		expr, values, want string
 		warns              bool
 	}{
-		{"x::FLOAT", "$9.50|$1,250.00|(20.25)|-$3|12%", "9.5 1250.0 -20.25 -3.0 12.0", false},
-		{"x::FLOAT", "9,50|1.250,00 €|1 250,5|7", "9.5 1250.0 1250.5 7.0", false},
-		{"x::FLOAT", "$1,250.00|9,50|0,125|1,2345|1.250,00", "1250.0 NULL NULL NULL NULL", true},
+		{"MAX(x)", "$9.50|$1,250.00|(20.25)|-$3|12%", "'$9.50' '$1,250.00' '(20.25)' '-$3' '12%'", false},
+		{"x::FLOAT", "1,250|$1,250.00|9,50|0,125", "1250.0 1250.0 NULL NULL", true},
 		{"x::FLOAT", "n/a|7", "NULL '7'", false},
 		{"x::INT", "99999999999999999998|7", "'99999999999999999998' '7'", false},
 		{"YEAR(x)", "1/15/24|12/28/23|2/1/24", "'2024-01-15' '2023-12-28' '2024-02-01'", false},

@@ -280,6 +280,15 @@ func numberOf(v Value, k collate.Kind) Value {
 		}
 		return v
 	}
+	if k.Of == Amount {
+		a, valid := collate.ParseAmount(v.Str, k.Point)
+		if n, ok := function.ParseInt(string(a.Append(nil))); valid && ok && k.Whole && !a.HasFraction() {
+			return IntValue(n)
+		}
+		if x, ok := a.Float(); valid && ok {
+			return FloatValue(x)
+		}
+	}
 	if n, ok := function.ParseInt(v.Str); ok && k.Of == Digits {
 		return IntValue(n)
 	}

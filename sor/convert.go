@@ -112,13 +112,13 @@ func (w *worker) ints(j int) {
 	place, stride, text := v.column(j), 2*v.stride, textOf(v.buf)
 	d.gather(text, place, stride, v.n)
 	d.Read(slots)
-	w.giveUp = w.losesLeadingZeros(j) && w.hasLeadingZeros(j, slots)
+	w.giveUp = w.watches(j) && w.hasLeadingZeros(j, slots)
 	for k, bad := range d.Bad[:(v.n+7)/8] {
 		for ; bad != 0; bad &= bad - 1 {
 			i := k*8 + bits.TrailingZeros8(bad)
 			s, e := place[i*stride]+2, place[i*stride+1]
 			n, ok := text.int(s, e)
-			if !ok {
+			if !ok || text.byte(s) == '+' && w.mayBeCode(j, s, e) {
 				n = w.unusual(j, i, s, e).Int
 			}
 			slots[i] = n
@@ -144,7 +144,7 @@ func (w *worker) floats(j int) {
 			i := k*8 + bits.TrailingZeros8(bad)
 			s, e := place[i*stride]+2, place[i*stride+1]
 			f, ok := text.float(s, e)
-			if !ok {
+			if !ok || w.mayBeCode(j, s, e) {
 				f = w.unusual(j, i, s, e).Float
 			}
 			slots[i] = f
@@ -272,8 +272,8 @@ func (w *worker) typed(j int, text []byte, quoted bool) (column.Value, fit) {
 		return w.asDigits(j, text, quoted)
 	}
 	v, fit := w.scanner.format.convert(text, quoted, w.types[j])
-	if v.Valid && v.Type == column.Int && w.losesLeadingZeros(j) && digitsOf(text, v.Type) != column.NoKind {
-		return column.Null(column.Int), misfits
+	if v.Valid && (v.Type == column.Int || v.Type == column.Float) && w.changesKind(j, text, v) {
+		return column.Null(v.Type), misfits
 	}
 	if fit == misfits && quoted && w.rd.layout.Format == JSON && w.rd.schema.Typed[j] {
 		text, quoted = w.scanner.format.unescape(nil, text), false
@@ -281,6 +281,9 @@ func (w *worker) typed(j int, text []byte, quoted bool) (column.Value, fit) {
 	}
 	if fit == misfits && w.types[j] == column.Bool && w.digitsAreBools(j) {
 		return convert(text, quoted, column.Bool)
+	}
+	if fit == misfits && w.types[j] != column.Bool && w.rd.schema.Typed[j] && w.rd.schema.Notes != nil && w.scanner.format != sorFormat {
+		return w.asPlain(j, text)
 	}
 	return v, fit
 }

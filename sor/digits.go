@@ -29,7 +29,8 @@ func (d *digits) gather(t text, place []uint32, stride, n int) {
 
 type decimals struct{ kernel.Decimals }
 
-// gather takes the texts of n fields, as digits.gather does.
+// gather takes the texts of n fields, as digits.gather does. Those with a plus or a leading zero
+// are Bad, too, because they may be codes.
 func (d *decimals) gather(t text, place []uint32, stride, n int) {
 	_ = place[(n-1)*stride+1]
 	p := unsafe.Pointer(unsafe.SliceData(place))
@@ -42,6 +43,8 @@ func (d *decimals) gather(t text, place []uint32, stride, n int) {
 			s++
 			if c == '-' {
 				scales = &negativePowers
+			} else {
+				d.Bad[i>>3&(len(d.Bad)-1)] |= 1 << (i & 7)
 			}
 		}
 		x := t.load(s) ^ '.'*ones
@@ -52,7 +55,7 @@ func (d *decimals) gather(t text, place []uint32, stride, n int) {
 			fract = e - point - 1
 		}
 		k := i & (vectorRows - 1)
-		if whole+fract-1 >= 16 || fract > 8 || point < e && t.byte(point) != '.' {
+		if whole+fract-1 >= 16 || fract > 8 || point < e && t.byte(point) != '.' || t.load(s)&0xf0ff == '0'<<8|'0' && whole > 1 {
 			d.Bad[i>>3&(len(d.Bad)-1)] |= 1 << (i & 7)
 			whole, fract = 0, 0
 		}

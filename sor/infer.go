@@ -24,7 +24,7 @@ type survey struct {
 // newSurvey returns a survey of rows that are mostly as wide as those of head, which are among
 // them.
 func newSurvey(head *sample, o *Options) *survey {
-	s := &survey{sample: sample{types: slices.Clone(head.types), offsets: slices.Clone(head.offsets), text: head.text, header: head.header}}
+	s := &survey{sample: sample{types: slices.Clone(head.types), notes: slices.Clone(head.notes), offsets: slices.Clone(head.offsets), text: head.text, header: head.header}}
 	s.scanner = newScanner(head.format, s, max(len(head.types), 1), o)
 	s.sample.format = s.scanner.format
 	return s
@@ -52,11 +52,11 @@ func (s *survey) rows() bool {
 		s.sample.types = []column.Type{column.Bool}
 	}
 	s.types = append(s.types[:0], s.sample.types...)
-	words := slices.Clone(s.sample.words)
+	words, notes := slices.Clone(s.sample.words), slices.Clone(s.sample.notes)
 	again := v.hasLine(s.sample.header)
 	for j := range s.types[:min(len(s.types), v.width)] {
 		if again || !s.widen(v, j) {
-			s.sample.words = words
+			s.sample.words, s.sample.notes = words, notes
 			for row := range v.n {
 				line := v.line(row)
 				fields, err := s.scanner.split(line)
@@ -77,7 +77,7 @@ func (s *survey) widen(v *vector, j int) bool {
 	place, stride, text, t := v.column(j), 2*v.stride, textOf(v.buf), s.types[j]
 	_, json := s.sample.format.(*jsonText)
 	csv, _ := s.sample.format.(csvText)
-	comma, zeros := csv.comma, s.sample.format == sorFormat || s.sample.digits[j] != column.NoKind
+	sor, n := s.sample.format == sorFormat, s.sample.notesOf(j)
 	for i := range v.n {
 		lo, hi := place[i*stride]+2, place[i*stride+1]
 		if lo == hi {
@@ -89,18 +89,18 @@ func (s *survey) widen(v *vector, j int) bool {
 			ok = hi-lo == 1 && v.buf[lo]-'0' <= 1 && s.sample.format == sorFormat
 		case column.Int:
 			_, ok = text.int(lo, hi)
-			ok = ok && !s.phone(v.buf[lo:hi]) && (v.buf[lo] != '0' || hi-lo == 1 || zeros)
+			ok = ok && (sor || n.cover(v.buf[lo:hi]))
 		case column.Float:
 			_, ok = text.float(lo, hi)
-			ok = ok && !comma && !s.phone(v.buf[lo:hi])
+			ok = ok && (sor || !csv.comma && n&hasPoint != 0 && n.cover(v.buf[lo:hi]))
 		case column.String:
 			if json {
-				ok = v.buf[lo] == '"' || v.buf[lo] == '{' || v.buf[lo] == '['
+				ok = n&hasText != 0 && (v.buf[lo] == '"' || v.buf[lo] == '{' || v.buf[lo] == '[')
 				break
 			}
 			// The shortest number beyond FLOAT is 1e309.
-			ok = s.sample.format != sorFormat || j < len(s.sample.text) && s.sample.text[j] || hi-lo < 5 ||
-				v.buf[lo] > '9' || v.buf[lo] == '"' || !isDigit(v.buf[hi-1])
+			ok = n&hasText != 0 || sor && (j < len(s.sample.text) && s.sample.text[j] || hi-lo < 5 ||
+				v.buf[lo] > '9' || v.buf[lo] == '"' || !isDigit(v.buf[hi-1]))
 		}
 		if ok {
 			continue
@@ -114,14 +114,10 @@ func (s *survey) widen(v *vector, j int) bool {
 			return false
 		}
 		t = s.sample.wider(j, t, field, value)
+		n = s.sample.notesOf(j)
 	}
 	s.types[j] = t
 	return true
-}
-
-// phone reports whether a number is a telephone number. SoR has none.
-func (s *survey) phone(number []byte) bool {
-	return number[0] == '+' && s.sample.format != sorFormat && isPhone(number)
 }
 
 // odd implements rowSink.

@@ -276,13 +276,13 @@ func hexRune(text []byte) (r rune, ok bool) {
 func (s *sample) arrange(names []string) {
 	places := s.format.(*jsonText).places
 	types, words := make([]column.Type, len(names)), make([]bool, len(names))
-	digits := map[int]column.TextKind{}
+	all := make([]notes, len(names))
 	for i, name := range names {
 		if j, ok := places[name]; ok {
-			types[i], digits[i], words[i] = s.types[j], s.digits[j], j < len(s.words) && s.words[j]
+			types[i], all[i], words[i] = s.types[j], s.notesOf(j), j < len(s.words) && s.words[j]
 		}
 	}
-	s.types, s.digits, s.words = types, digits, words
+	s.types, s.notes, s.words = types, all, words
 }
 
 // joinKeys returns the keys that the surveys of a text have found, in the order in which they first

@@ -2,52 +2,53 @@ package sor
 
 import (
 	"bytes"
+	"cmp"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
-// Postcodes and long ids look like integers, but an INT would lose their leading zeros, and a
-// FLOAT their last digits. With Options.ForTable, such a column of a CSV or JSON file stays a
-// STRING.
+// Postcodes and long ids look like numbers, but an INT would lose their leading zeros, and a FLOAT
+// their last digits. With Options.ForTable, such a column of a CSV or JSON file stays a STRING with
+// a kind, as does a column of amounts in a CSV.
 
-// digitsOf returns the kind that a column needs for a number, which has been parsed as t.
-func digitsOf(text []byte, t column.Type) column.TextKind {
-	switch text = trimBlanks(text); {
-	case t == column.Int && len(text) > 1 && text[0] == '0':
-		return column.Digits
-	case t == column.Float && len(text) > 18 && len(bytes.TrimLeft(text[1:], "0123456789")) == 0 && text[0] != '.' && text[0] != ',':
-		return column.LongDigits
+// addKinds makes STRINGs of the columns of a schema that need a kind, and sets Kinds and Notes.
+func (s *sample) addKinds(o *Options, to *Schema) *Schema {
+	if !o.ForTable {
+		return to
 	}
-	return column.NoKind
-}
-
-// noteDigits notes that column i needs a kind.
-func (s *sample) noteDigits(i int, kind column.TextKind) {
-	if s.digits == nil {
-		s.digits = map[int]column.TextKind{}
-	}
-	s.digits[i] = max(s.digits[i], kind)
-}
-
-// keepDigits makes STRINGs of the columns of integers that need a kind, and returns Schema.Kinds.
-func (s *sample) keepDigits(o *Options, fields []column.Field, typed []bool) map[int]column.TextKind {
-	kinds := map[int]column.TextKind{}
-	for i := range fields {
-		switch f := &fields[i]; {
-		case typed[i] && f.Type == column.String:
-			kinds[i] = o.kindOf(f.Name)
-		case typed[i] || f.Type != column.Int || s.digits[i] == column.NoKind:
-		case o.ForTable:
-			f.Type, kinds[i] = column.String, s.digits[i]
-		case s.digits[i] == column.LongDigits:
-			f.Type = column.Float
+	to.Kinds, to.Notes = map[int]column.TextKind{}, make([]uint32, len(to.Fields))
+	file := s.fileNotes(o, &to.Layout)
+	for i := range to.Fields {
+		f, n := &to.Fields[i], s.notesOf(i)|file
+		switch to.Notes[i] = uint32(n); {
+		case to.Typed[i] && f.Type == column.String:
+			to.Kinds[i] = o.kindOf(f.Name)
+		case !to.Typed[i] && n.kind().Of != column.NoKind:
+			f.Type, to.Kinds[i] = column.String, n.kind().Of
 		}
 	}
-	if !o.ForTable {
-		return nil
+	return to
+}
+
+// notes returns the notes on column i.
+func (s *Schema) notes(i int) notes {
+	if i < len(s.Notes) {
+		return notes(s.Notes[i])
 	}
-	return kinds
+	return 0
+}
+
+// reportAmounts gives r the types of amounts, and the FLOATs that may be whole numbers instead.
+func (s *Schema) reportAmounts(r *Report) {
+	for i, f := range s.Fields {
+		if n := s.notes(i); s.Kinds[i] == column.Amount {
+			r.SetType(i, (n | when(s.Typed[i], hasUnit)).amount().Type()) // a declaration allows fractions
+		} else if f.Type == column.Float && !s.Typed[i] && s.Layout.Delimiter == ';' && n.mayHaveThousands() && n&filePoint == 0 {
+			r.unclear = append(r.unclear, f.Name)
+		}
+	}
 }
 
 // kindOf returns the kind that the caller has given to a column.
@@ -60,9 +61,25 @@ func (o *Options) kindOf(name string) column.TextKind {
 	return o.Kinds[name]
 }
 
-// losesLeadingZeros reports whether a leading zero would show that column j is not an INT.
-func (w *worker) losesLeadingZeros(j int) bool {
+// watches reports whether a value may still show that column j needs another kind.
+func (w *worker) watches(j int) bool {
 	return w.open(j) && !w.unused[j] && w.rd.schema.Kinds != nil && w.scanner.format != sorFormat
+}
+
+// changesKind reports whether a field, parsed as v, shows that column j needs another kind.
+func (w *worker) changesKind(j int, text []byte, v column.Value) bool {
+	if !w.watches(j) {
+		return false
+	}
+	n := w.rd.schema.notes(j)
+	more := n.with(text, v)
+	return more != n && (more.kind() != n.kind() || more&hasText != 0)
+}
+
+// mayBeCode reports whether the number of column j between s and e needs a look by changesKind.
+func (w *worker) mayBeCode(j int, s, e uint32) bool {
+	text := w.scanner.vector.buf[s:e]
+	return w.watches(j) && (hasLeadingZero(text) || isPhone(text) || text[0] == '+' && w.rd.schema.notes(j)&(hasMinus|hasFraction) == 0)
 }
 
 // leastOf has the least number with n digits and no leading zero.
@@ -87,14 +104,32 @@ func (w *worker) hasLeadingZeros(j int, numbers []int64) bool {
 
 // asDigits returns a field as a value of column j, whose kind is one of numbers.
 func (w *worker) asDigits(j int, text []byte, quoted bool) (column.Value, fit) {
-	v := w.scanner.format.parse(text, quoted && !w.rd.schema.Typed[j])
-	switch kind := digitsOf(text, v.Type); {
+	v, number := w.scanner.format.parse(text, quoted && !w.rd.schema.Typed[j]), trimBlanks(text)
+	switch kind := w.kinds[j]; {
 	case !v.Valid:
 		return column.Null(column.String), fits
-	case v.Type > column.Int && kind == column.NoKind, !isDigit(trimBlanks(text)[len(trimBlanks(text))-1]), kind > w.kinds[j] && w.open(j):
-		return column.Null(column.String), misfits
+	case w.changesKind(j, text, v):
+	case kind == column.Amount && bytes.IndexByte(text, '"') < 0 && bytes.IndexByte(text, '\\') < 0:
+		return convert(text, false, column.String)
+	case kind == column.Amount: // a text among them stays, as among dates
+		return w.scanner.format.convert(text, quoted, column.String)
+	case v.Type == column.Bool || v.Type == column.String:
+	case shapeOf(number) == shapeInt || kind == column.LongDigits && shapeOf(number) == shapeFloat && !w.rd.layout.Comma:
+		return convert(number, false, column.String)
 	}
-	return convert(trimBlanks(text), false, column.String)
+	return column.Null(column.String), misfits
+}
+
+// asPlain returns an amount as a value of column j, which has been given the type INT or FLOAT. Its
+// decimal separator must be that of the plain numbers.
+func (w *worker) asPlain(j int, text []byte) (column.Value, fit) {
+	point := (w.o.CSV.Decimal + "\x00")[0]
+	a, _ := collate.ParseAmount(string(text), point)
+	if a.Point != 0 && a.Point != cmp.Or(point, '.') {
+		return column.Null(w.types[j]), misfits
+	}
+	v, fit := convert([]byte(a.Plain()), false, w.types[j])
+	return v, min(fit, misfits)
 }
 
 // checkDigits checks the fields of column j, whose kind is one of numbers, and makes missing ones
@@ -107,7 +142,7 @@ func (w *worker) checkDigits(j int, starts, ends []uint32) bool {
 			continue
 		}
 		quoted := buf[s-1] == '"'
-		if _, ok := textOf(buf).digits(e, e-s); ok && e > s && (!quoted || w.rd.layout.Format == CSV) {
+		if _, ok := textOf(buf).digits(e, e-s); ok && e > s && (!quoted || w.rd.layout.Format == CSV) && (w.kinds[j] != column.Amount || buf[s] != '0' && e-s < 16) {
 			continue
 		}
 		v, fit := w.asDigits(j, buf[s:e], quoted)

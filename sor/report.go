@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
@@ -53,9 +54,10 @@ type Report struct {
 	InvalidFile string   `json:",omitempty"` // in place of the line, if there are several files
 	Repaired    bool     `json:",omitempty"` // their values were read as Windows-1252
 
-	invalidAt int64  // offset of InvalidLine
-	typed     []bool // columns whose type the caller gave
-	all       bool   // the schema is that of all rows
+	invalidAt int64    // offset of InvalidLine
+	typed     []bool   // columns whose type the caller gave
+	unclear   []string // names of the FLOATs whose points may separate thousands
+	all       bool     // the schema is that of all rows
 	// Kinds has the kind of each STRING column that was given its type, or that has numbers, by its
 	// position. The values of the others decide whether they are times.
 	Kinds map[int]column.TextKind `json:",omitempty"`
@@ -165,9 +167,14 @@ func (r *Report) Warnings() []string {
 	return w
 }
 
-// TextWarnings returns those of the Warnings that are about rows of totals and invalid bytes.
+// TextWarnings returns those of the Warnings that are about rows of totals, separators of thousands
+// and invalid bytes.
 func (r *Report) TextWarnings() []string {
 	w := totalsWarnings(r.Totals)
+	if r.unclear != nil {
+		w = append(w, fmt.Sprintf("numbers such as 1.250 in %s were read as fractions; if the point separates thousands, write decimal = ',' in read_csv(…) "+
+			"or LOAD … WITH (…), and else decimal = '.'", strings.Join(r.unclear, ", ")))
+	}
 	if r.Invalid == 0 {
 		return w
 	}

@@ -15,7 +15,7 @@ type CSVOptions struct {
 	Escape    string // the character before quotes within values, if they are not doubled
 	Comment   string // lines that begin with it are skipped
 	Null      string // a string that stands for NULL in all columns, if it is not in quotes
-	Decimal   string // "," if numbers have a decimal comma
+	Decimal   string // "," if numbers have a decimal comma, "." for a point; with "" the values decide
 	Encoding  string // of the text; see Encodings
 	Skip      int    // lines to skip before the first row
 	// Totals says what becomes of a last row with a label such as Total, and of the notes below it:

@@ -29,11 +29,11 @@ type sample struct {
 	huge []bool // columns with numbers beyond FLOAT; rows with them were not used
 	text []bool // columns where such numbers are text, as an earlier pass has shown
 
-	digits   map[int]column.TextKind // of the columns with numbers that need one
-	words    []bool                  // columns with true or false in words
-	offsets  []int64                 // of the row in which each column came first
-	openRows bool                    // some rows have several lines
-	header   []byte                  // see Layout.Header
+	notes    []notes // of each column of a CSV or JSON
+	words    []bool  // columns with true or false in words
+	offsets  []int64 // of the row in which each column came first
+	openRows bool    // some rows have several lines
+	header   []byte  // see Layout.Header
 }
 
 // block adds rows of a block from source until there are limit, and reports whether more are
@@ -116,7 +116,7 @@ func (s *sample) widen(line []byte) error {
 		if i == len(s.types) {
 			s.types = append(s.types, column.Bool)
 		}
-		if !f.missing() && s.types[i] != column.String {
+		if !f.missing() && (s.types[i] != column.String || s.mayHaveAmounts(i)) {
 			s.types[i] = s.wider(i, s.types[i], line[f.start:f.end], s.format.parse(line[f.start:f.end], f.quoted))
 		}
 	}
@@ -125,9 +125,8 @@ func (s *sample) widen(line []byte) error {
 
 // wider returns the type of column i, which is t so far, with a further value.
 func (s *sample) wider(i int, t column.Type, text []byte, v column.Value) column.Type {
-	if kind := digitsOf(text, v.Type); kind != column.NoKind && s.format != sorFormat {
-		s.noteDigits(i, kind)
-		v.Type = column.Int
+	if s.format != sorFormat {
+		s.note(i, s.notesOf(i).with(text, v))
 	}
 	if v.Valid && v.Type == column.Bool && s.format != sorFormat {
 		s.words = mark(s.words, i)
@@ -178,8 +177,8 @@ func (s *sample) merge(t *sample) {
 			s.words = mark(s.words, i)
 		}
 	}
-	for i, kind := range t.digits {
-		s.noteDigits(i, kind)
+	for i, n := range t.notes {
+		s.note(i, n)
 	}
 	s.openRows = s.openRows || t.openRows
 	if t.first != nil && (s.first == nil || t.first.Offset < s.first.Offset) {

@@ -22,6 +22,7 @@ type Schema struct {
 	RowBytes int64  // mean length of the rows it was inferred from
 	Layout   Layout
 	Kinds    map[int]column.TextKind // as Report.Kinds; nil without Options.ForTable
+	Notes    []uint32                `json:",omitempty"` // on the spelling of the numbers in each column, if Kinds is set
 	// End, if not 0, is the offset of a row of totals. Neither it nor the text after it has rows.
 	End    int64    `json:",omitempty"`
 	Totals []Totals `json:",omitempty"` // as Report.Totals
@@ -87,12 +88,11 @@ func (rd *reader) infer(ctx context.Context, first bool) (*Schema, error) {
 	for i := range empty {
 		empty[i] = first && !typed[i] && rd.sample.empty(i)
 	}
-	return &Schema{
-		Kinds:  rd.sample.keepDigits(o, fields, typed),
+	return rd.sample.addKinds(o, &Schema{
 		Fields: fields, Typed: typed, All: o.Sample <= 0, First: first, Empty: empty,
 		Named:    len(o.Columns) > 0 || rd.layout.Format == CSV && rd.layout.Names != nil,
 		RowBytes: rd.sample.rowBytes(), Layout: *rd.layout, End: rd.end, Totals: rd.totals.found(),
-	}, nil
+	}), nil
 }
 
 // whole reports whether o selects the whole input.
@@ -147,6 +147,7 @@ func (s *Schema) report() *Report {
 		Fields: s.Fields, Kinds: s.Kinds, Mismatches: make([]int64, len(s.Fields)), typed: s.Typed, all: s.All,
 		Totals: s.Totals, Repaired: s.Layout.repairs(),
 	}
+	s.reportAmounts(r)
 	if s.Layout.Format == JSON {
 		for _, f := range s.Fields {
 			r.Nested = append(r.Nested, f.Type == column.String)

@@ -46,8 +46,8 @@ type Options struct {
 	// names there.
 	Kinds map[string]column.TextKind
 	// ForTable prepares the chunks for a table. Dates and times of all ISO forms become numbers, as
-	// with column.Builder.FindTimes. In CSV and JSON, a column of integers is a STRING if one of them
-	// has a leading zero, or is beyond 64 bits: see Report.Kinds.
+	// with column.Builder.FindTimes. In CSV and JSON, a column of numbers is a STRING if an INT or
+	// FLOAT would lose some of their digits, and amounts such as $9.50 get a kind: see Report.Kinds.
 	ForTable bool
 	// InOrder refuses a CSV whose header has names of Columns at other positions. Without it, names
 	// in a header do not matter if Columns has others.

@@ -17,6 +17,8 @@ type Kind struct {
 	Order times.Order // of day and month in 01/02/2024
 	Local bool        // a timestamp is the local time of some zone, and not in UTC
 	Point byte        // the decimal separator of amounts: '.' or ',', or 0 if it is not known
+	Units bool        // the keys of amounts tell currencies apart
+	Whole bool        // amounts are counts such as 1,250, and INTs in calculations
 
 	Precision, Scale uint8 // of a DECIMAL: the number of all digits, and of those after the point
 
@@ -74,7 +76,7 @@ func (k Kind) Time(s string) (t times.Time, ok bool) { return times.Parse(s, k.O
 
 // NumberType returns the type that digits have in calculations.
 func (k Kind) NumberType() column.Type {
-	if k.Of == column.LongDigits || k.Of == column.Amount {
+	if k.Of == column.LongDigits || k.Of == column.Amount && !k.Whole {
 		return column.Float
 	}
 	return column.Int
@@ -98,6 +100,9 @@ func (k Kind) With(o Kind) Kind {
 	case min(k.Of, o.Of) == column.Time && max(k.Of, o.Of) == column.Interval:
 		return Interval
 	case k.Of.IsNumber() && o.Of.IsNumber():
+		if k.Point != 0 && o.Point != 0 && k.Point != o.Point {
+			return Kind{Of: column.Amount} // no separator fits both
+		}
 		return Kind{Of: max(k.Of, o.Of), Point: cmp.Or(k.Point, o.Point)}
 	}
 	return Kind{}
@@ -118,6 +123,8 @@ func (k Kind) Beside(o Kind) Kind {
 // AppendKey appends the key of a value to dst.
 func (k Kind) AppendKey(dst []byte, s string) []byte {
 	switch {
+	case k.Of == column.Amount:
+		return k.appendAmountKey(dst, s)
 	case k.Of.IsNumber():
 		return appendNumberKey(dst, s)
 	case k.Of == column.Time:

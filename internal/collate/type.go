@@ -45,12 +45,14 @@ func (t Type) With(o Type) Type {
 	return Type{Storage: t.Storage}
 }
 
-// Convert returns v as a value of a column of type t. Digits take an INT, too.
+// Convert returns v as a value of a column of type t. Digits and amounts take numbers, too.
 func (t Type) Convert(v column.Value) (column.Value, error) {
 	switch {
 	case !t.Of.IsNumber() || !v.Valid:
 	case v.Type == column.Int:
 		return column.StringValue(v.String()), nil
+	case v.Type == column.Float && t.Of == column.Amount:
+		return column.StringValue(t.amountOf(v.Float)), nil
 	case v.Type == column.Float && t.Of == column.LongDigits && v.Float == math.Trunc(v.Float):
 		return column.StringValue(strconv.FormatFloat(v.Float, 'f', 0, 64)), nil
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
@@ -119,20 +120,37 @@ func castString(out, v *vector.Vec) {
 
 // castFromString converts STRING to another type.
 func castFromString(out, v *vector.Vec) {
+	commas := false
 	for i, s := range v.Strings() {
 		ok := true
 		switch s = strings.Trim(s, " \t\r\n"); out.Type {
 		case column.Bool:
 			out.Bool[i], ok = parseBool(s)
 		case column.Int:
-			out.Int[i], ok = function.ParseInt(s)
+			if out.Int[i], ok = function.ParseInt(s); !ok && !out.IsNull(i) {
+				out.Int[i], ok = function.ParseInt(plain(s, &commas))
+			}
 		case column.Float:
-			out.Float[i], ok = function.ParseFloat(s)
+			if out.Float[i], ok = function.ParseFloat(s); !ok && !out.IsNull(i) {
+				out.Float[i], ok = function.ParseFloat(plain(s, &commas))
+			}
 		}
 		if !ok && !out.IsNull(i) {
 			out.Lose(i)
 		}
 	}
+	for i := 0; commas && i < out.Len(); i++ { // 1.250 is still 1.25, which is doubtful next to 9,50
+		if !out.IsNull(i) && function.IsUnclearAmount(v.Text(i)) {
+			out.Lost = append(out.Lost, int32(i))
+		}
+	}
+}
+
+// plain returns the number in an amount, or "". It sets commas if that has a decimal comma.
+func plain(s string, commas *bool) string {
+	a, _ := collate.ParseAmount(s, 0)
+	*commas = *commas || a.Point == ','
+	return a.Plain()
 }
 
 func parseBool(s string) (b, ok bool) {

@@ -142,8 +142,16 @@ func (r *reporter) describe(name string) loss.Loss {
 	}
 	switch e := r.e.(type) {
 	case *plan.Cast:
+		if _, read := function.ParseFloat(strings.TrimSpace(s)); read && function.IsUnclearAmount(s) {
+			l.Effect, l.Advice = function.AmountOf.DescribeAmount(x, s)
+			break
+		}
 		l.Effect, l.Advice = "CAST to "+e.To.String()+" gave NULL for", function.CastAdvice(x, s, e.To)
 	case *plan.Call:
+		if e.Func == function.AmountOf || e.Func == function.OneUnit {
+			l.Effect, l.Advice = e.Func.DescribeAmount(x, s)
+			break
+		}
 		if e.Check == function.NoCheck {
 			l.Effect, l.Advice = e.Func.Effect(), e.Func.Advice(x, r.example)
 			break

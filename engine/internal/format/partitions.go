@@ -22,14 +22,9 @@ type Partitions struct {
 
 // PartitionsOf returns the columns of some files, or nil if there are none. A column is INT if all
 // of its values are integers, and otherwise STRING. If an INT would lose a leading zero, it is a
-// STRING of the kind DIGITS, or plain text if only zeros tell two values apart.
+// STRING of the kind DIGITS.
 func PartitionsOf(files []string) *Partitions {
 	p := &Partitions{kinds: map[string]column.TextKind{}, texts: map[string]bool{}}
-	type number struct {
-		column string
-		value  int64
-	}
-	spellings := map[number]string{}
 	for _, file := range files {
 		for name, value := range pathValues(file) {
 			i := p.index(name)
@@ -44,9 +39,7 @@ func PartitionsOf(files []string) *Partitions {
 			if err == nil && value[0] != '+' && len(value) <= 2 && isCalendarUnit(name) {
 				continue
 			}
-			other, seen := spellings[number{name, n}]
-			spellings[number{name, n}] = value
-			if err != nil || value[0] == '+' || seen && other != value {
+			if err != nil || value[0] == '+' {
 				p.Fields[i].Type, p.texts[name] = column.String, true
 			} else if value != strconv.FormatInt(n, 10) {
 				p.Fields[i].Type, p.kinds[name] = column.String, column.Digits

@@ -64,6 +64,8 @@ func (c Check) Describe(x, s string, digits bool) (effect, advice string) {
 	case c == CheckDuration:
 		return "bytes were compared instead of durations for", "compare TIMESTAMPDIFF(SECOND, b, a) instead of AGE(a, b)"
 	case c == CheckText && (clock || isUnsortedTime(s)):
+	case digits && IsUnclearAmount(s):
+		return pointAssumed, pointAdvice(x)
 	case (digits || c == CheckText) && !isAmount(s):
 		return "bytes were compared instead of numbers for", excludeAdvice(x, s)
 	case digits, c == CheckText:
@@ -73,15 +75,10 @@ func (c Check) Describe(x, s string, digits bool) (effect, advice string) {
 }
 
 func amountAdvice(x, s string) string {
-	a, point := parseAmount(s, ".")
-	b, comma := parseAmount(s, ",")
-	switch {
-	case point && comma && a != b || point && comma && !strings.ContainsAny(s, ".,"):
+	if IsUnclearAmount(s) {
 		return "write PARSE_NUMBER(" + x + ", '.'), or PARSE_NUMBER(" + x + ", ',') if the decimal mark is a comma"
-	case point:
-		return "write PARSE_NUMBER(" + x + ", '.')"
 	}
-	return "write PARSE_NUMBER(" + x + ", ',')"
+	return "write CAST(" + x + " AS AMOUNT)"
 }
 
 func timeAdvice(x, s string) string {

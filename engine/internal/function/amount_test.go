@@ -3,6 +3,7 @@ package function
 import (
 	"strings"
 	"testing"
+	"unicode"
 )
 
 func TestAmounts(t *testing.T) {
@@ -14,8 +15,8 @@ func TestAmounts(t *testing.T) {
 		"--3": {none, none}, "(-3)": {none, none}, "1,2,3": {none, none}, "1,000 000": {none, none}, "$": {none, none}, "-": {none, none}, "5k": {none, none},
 	} {
 		for i, point := range []string{".", ","} {
-			if got, ok := parseAmount(s, point); ok != (want[i] != none) || ok && got != want[i] {
-				t.Errorf("%s with %s: %v, %v", s, point, got, ok)
+			if got, err := parseNumber(s, point); (err == nil) != (want[i] != none) || err == nil && got != want[i] {
+				t.Errorf("%s with %s: %v, %v", s, point, got, err)
 			}
 		}
 	}
@@ -27,8 +28,8 @@ func FuzzAmounts(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, s string) {
 		swapped := strings.NewReplacer(".", ",", ",", ".").Replace(s)
-		a, ok := parseAmount(s, ".")
-		if b, ok2 := parseAmount(swapped, ","); ok != ok2 || a != b {
+		a, err := parseNumber(s, ".")
+		if b, err2 := parseNumber(swapped, ","); (err != err2 || a != b) && !strings.ContainsFunc(s, unicode.IsLetter) { // Fr. is not Fr,
 			t.Errorf("%q is %v, but %q is %v", s, a, swapped, b)
 		}
 		CheckText.Describe("x", s, false)

@@ -15,6 +15,8 @@ func (f *Func) MayLose(o *Overload) bool {
 		return (f.Name == "+" || f.Name == "-") && o.Result == typeOf[string]()
 	case classDecimal:
 		return f != AsWhole
+	case "kind":
+		return f == AmountOf || f == OneUnit
 	case classDate, classJSON:
 		return !strings.Contains(f.Name, " ")
 	}

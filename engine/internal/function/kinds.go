@@ -119,7 +119,7 @@ func appendKey(dst []byte, s string, k collate.Kind, out *vector.Vec, i int) []b
 		}
 	}
 	key := k.AppendKey(dst, s)
-	if k.Of.IsTime() || k.Of.IsNumber() && key[len(dst)] == 't' {
+	if k.Of.IsTime() || k.Of.IsNumber() && key[len(dst)] == 't' || k.Of == column.Amount && k.Point == 0 && IsUnclearAmount(s) {
 		out.Lost = append(out.Lost, int32(i))
 	}
 	return key

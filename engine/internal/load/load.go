@@ -135,6 +135,11 @@ func (l *Loader) begin(ctx context.Context, name string, o *Options) (*cluster.W
 			}
 		}
 	}
+	for i := 0; err == nil && o.CSV.Decimal != "" && i < len(w.Kinds()); i++ {
+		if k := w.Kinds()[i]; k.Of == column.Amount && k.Point != 0 && k.Point != o.CSV.Decimal[0] {
+			return nil, errors.Join(fmt.Errorf("the amounts in column %s of %s have decimal = '%c', and new rows cannot change that", w.Fields()[i].Name, name, k.Point), w.Abort())
+		}
+	}
 	if err == nil && o.Columns == nil {
 		o.InOrder, o.Kinds = true, map[string]column.TextKind{}
 		for i, f := range w.Fields() {

@@ -55,6 +55,9 @@ func Convert(e Expr, t column.Type) Expr {
 	if e.Type() == t {
 		return e
 	}
+	if KindOf(e).Of == column.Amount {
+		return fromAmount(e, t)
+	}
 	if c, ok := e.(*Const); ok {
 		v := c.Value
 		switch {

@@ -152,8 +152,12 @@ func InISO(args []Expr) []Expr {
 // Keys returns the collation keys to compare in place of es. ordered says that their order counts,
 // and not only their equality.
 func Keys(ordered bool, es ...Expr) ([]Expr, error) {
+	written := es
 	es = unified(AsDates(es...))
 	kinds, err := comparisonKinds(ordered, es)
+	if !ordered && len(kinds) > 0 && kinds[0].Of.IsNumber() {
+		kinds = equalityKinds(kinds, written)
+	}
 	for i, k := range kinds {
 		es[i] = key(skipping(function.SkipUnplaced, es[i], ordered && k.Of.IsTime()), k)
 	}
@@ -244,7 +248,16 @@ func KeyOf(e Expr) Expr {
 	if !needsKey(e) {
 		return e
 	}
-	return key(e, KindOf(e))
+	return ownKey(e, KindOf(e))
+}
+
+// ownKey returns the key that tells the values of one column apart, also codes with the same number.
+func ownKey(e Expr, k collate.Kind) Expr {
+	if k.IsCode() {
+		return wrap(function.Sortable, e, k)
+	}
+	k.Units = k.Of == column.Amount
+	return key(e, k)
 }
 
 // needsKey reports whether the strings of e may have another order or equality than its values.
@@ -263,7 +276,7 @@ func needsKey(e Expr) bool {
 // Grouped returns a plan with the columns of a that respects the kinds of its keys and arguments. A
 // group shows the smallest string of its rows.
 func Grouped(a *Aggregate) Node {
-	if !slices.ContainsFunc(Exprs(a), needsKey) {
+	if !slices.ContainsFunc(Exprs(a), needsKey) && !slices.ContainsFunc(a.Aggs, func(g Agg) bool { return addedAmounts(g) != nil }) {
 		return a
 	}
 	g := &Aggregate{Input: a.Input, Keys: slices.Clone(a.Keys), Aggs: slices.Clone(a.Aggs), Names: slices.Clone(a.Names)}
@@ -275,10 +288,12 @@ func Grouped(a *Aggregate) Node {
 		var sortable bool
 		if g.Aggs[i], sortable = keyed(agg); sortable {
 			written(len(a.Keys)+i, len(a.Keys)+i)
+		} else if x := addedAmounts(agg); x != nil {
+			p.Exprs[len(a.Keys)+i] = withOneUnit(g, p.Exprs[len(a.Keys)+i], x)
 		}
 	}
 	for i, x := range a.Keys {
-		if needsKey(x) {
+		if needsKey(x) && !KindOf(x).IsCode() {
 			written(i, len(g.Names))
 			g.Keys[i], g.Names = KeyOf(x), append(g.Names, a.Names[i])
 			g.Aggs = append(g.Aggs, Agg{Func: function.Min, Args: []Expr{wrap(function.Sortable, x, KindOf(x))}, T: column.String})
@@ -293,13 +308,13 @@ func keyed(a Agg) (_ Agg, sortable bool) {
 	a.Args = slices.Clone(a.Args)
 	for j, x := range a.Args {
 		switch f, k := a.Func, KindOf(x); {
-		case !needsKey(x):
+		case !needsKey(x), k.IsCode() && !f.Picks():
 		case f == function.Count, f == function.ApproxCountDistinct:
 			if a.Args[j] = skipping(function.SkipMissing, x, k.Of.IsTime()); a.Distinct || f != function.Count {
-				a.Args[j] = key(a.Args[j], k)
+				a.Args[j] = ownKey(a.Args[j], k)
 			}
 		case f.Picks() && j == 1:
-			a.Args[j] = key(skipping(function.SkipUnplaced, x, k.Of.IsTime() && !f.WindowOnly()), k)
+			a.Args[j] = ownKey(skipping(function.SkipUnplaced, x, k.Of.IsTime() && !f.WindowOnly()), k)
 		case f.Picks() && !f.Ordered:
 			a.Args[j], sortable = wrap(function.Sortable, skipping(function.SkipUnplaced, x, k.Of.IsTime() && (f == function.Min || f == function.Max)), k), true
 		}

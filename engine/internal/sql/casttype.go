@@ -42,7 +42,8 @@ var castTypes = map[string]castType{
 	"DECIMAL": {t: floatType, decimal: true}, "NUMERIC": {t: floatType, decimal: true}, "DEC": {t: floatType, decimal: true},
 	"CHAR": {t: stringType}, "CHARACTER": {t: stringType}, "NCHAR": {t: stringType}, "NVARCHAR": {t: stringType},
 	"DIGITS": {t: kindType(column.Digits)}, "LONG_DIGITS": {t: kindType(column.LongDigits)}, "UBIGINT": {t: kindType(column.LongDigits)},
-	"JSON": {t: collate.AnyJSON}, "JSONB": {t: collate.AnyJSON}, "UUID": {t: stringType}, "INTERVAL": {t: kindType(column.Interval)},
+	"AMOUNT": {t: kindType(column.Amount)},
+	"JSON":   {t: collate.AnyJSON}, "JSONB": {t: collate.AnyJSON}, "UUID": {t: stringType}, "INTERVAL": {t: kindType(column.Interval)},
 	"DATE": {t: kindType(column.Date), date: "DATE"}, "TIME": {t: stringType, date: "TIME"}, "DATETIME": {t: kindType(column.Timestamp), date: "DATETIME"},
 	"TIMESTAMP": {t: kindType(column.Timestamp), date: "TIMESTAMP"}, "TIMESTAMPTZ": {t: kindType(column.Timestamp), date: "TIMESTAMP"},
 }

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"errors"
 	"strconv"
 	"strings"
@@ -58,8 +59,17 @@ func (p *parser) fileOption(o *sor.Options, given option) (known bool, err error
 		err = p.csvOption(o, given, "what such a line begins with")
 	case "null", "nullstr":
 		o.CSV.Null = given.value
-	case "decimal", "decimal_separator":
-		o.CSV.Decimal = given.value
+	case "decimal", "decimal_separator", "thousands":
+		point := given.value
+		if given.name == "thousands" { // blanks and apostrophes are read in any case
+			if point = map[string]string{",": ".", ".": ","}[point]; point == "" && strings.Trim(given.value, " \u00a0\u202f'’") != "" {
+				return true, p.bad(given, "',', '.', a blank or an apostrophe", "")
+			}
+		}
+		if point != "" && o.CSV.Decimal != "" && point != o.CSV.Decimal {
+			return true, p.errorf(given.at, "", "decimal and thousands need different separators")
+		}
+		o.CSV.Decimal = cmp.Or(point, o.CSV.Decimal)
 		err = p.csvOption(o, given, "',' or '.'")
 	case "encoding":
 		o.CSV.Encoding = given.value

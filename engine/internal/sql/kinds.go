@@ -22,7 +22,7 @@ func (b *binder) kindAt(i int) collate.Kind {
 	case b.kind(i) == param:
 		return b.params[i].Kind
 	case b.kind(i) == number: // if it is a STRING at all
-		return collate.Kind{Of: column.LongDigits}
+		return collate.Kind{Of: column.LongDigits, Point: '.'}
 	case b.kind(i+1) == stringLit:
 		word = b.raw(i)
 	}

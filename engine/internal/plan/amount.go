@@ -1,0 +1,66 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// fromAmount returns the numbers of amounts as a type other than STRING.
+func fromAmount(e Expr, to column.Type) Expr {
+	number := collate.Type{Storage: column.Float}
+	if to == column.Int {
+		number.Storage = to
+	}
+	return Convert(TypedCall(function.AmountOf, number, e, TypeArg(TypeOf(e))), to)
+}
+
+// equalityKinds returns the kinds by which es are tested for equality, given those for their order.
+// Next to a number only the numbers count. Else codes are equal if their texts are, and a text
+// next to an amount needs the same currency, unless it is a constant without one.
+func equalityKinds(kinds []collate.Kind, es []Expr) []collate.Kind {
+	if slices.ContainsFunc(es, func(e Expr) bool { return e.Type() != column.String && !IsAlwaysNull(e) }) {
+		return kinds
+	}
+	if !slices.ContainsFunc(kinds, func(k collate.Kind) bool { return !k.IsCode() }) {
+		return nil
+	}
+	amounts, bare := 0, false
+	for _, e := range es {
+		if c, ok := e.(*Const); KindOf(e).Of != column.NoKind {
+			amounts++
+		} else if ok {
+			a, ok := collate.ParseAmount(c.Value.Str, 0)
+			bare = bare || ok && a.Unit == ""
+		}
+	}
+	for i := range kinds {
+		kinds[i].Units = kinds[i].Of == column.Amount && amounts == 1 && !bare
+	}
+	return kinds
+}
+
+// addedAmounts returns the amounts that a adds up, or nil.
+func addedAmounts(a Agg) Expr {
+	if a.Func != function.Sum && a.Func != function.Avg {
+		return nil
+	}
+	if args := callOf(function.AmountOf, a.Args[0]); args != nil && a.T == column.Float {
+		return args[0]
+	}
+	return nil
+}
+
+// withOneUnit returns sum, a column of g that adds up amounts, so that it warns of groups with
+// several currencies. It adds the aggregates for that to g.
+func withOneUnit(g *Aggregate, sum, amounts Expr) Expr {
+	args := []Expr{sum}
+	for _, f := range []*function.Aggregate{function.Min, function.Max} {
+		args = append(args, &Column{Index: len(g.Names), Name: amounts.String(), T: column.String})
+		g.Aggs = append(g.Aggs, Agg{Func: f, Args: []Expr{mustCall(function.UnitOf, amounts)}, T: column.String})
+		g.Names = append(g.Names, amounts.String())
+	}
+	return TypedCall(function.OneUnit, TypeOf(sum), args...)
+}
