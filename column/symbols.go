@@ -126,19 +126,39 @@ func (e *symbolEncoder) entry(s *symbol) *uint16 {
 
 // appendCodes appends the codes of s.
 func (e *symbolEncoder) appendCodes(dst []uint16, s []byte) []uint16 {
-	e.padded = append(append(e.padded[:0], s...), "\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff"...)
-	for t, padded, at := e.table, e.padded, 0; at < len(s); {
-		p := (*symbol)(padded[at:])
-		lo, hi := binary.LittleEndian.Uint64(p[:]), binary.LittleEndian.Uint64(p[8:])
-		best := longer(
-			longer(t.match(e.index[0][prefixHash(lo, 2)], lo, hi), t.match(e.index[1][prefixHash(lo, 3)], lo, hi)),
-			longer(t.match(e.index[2][prefixHash(lo, 5)], lo, hi), t.match(e.index[3][prefixHash(lo, 8)], lo, hi)))
-		if best = longer(best, 1<<12|int(p[0])); at+best>>12 > len(s) {
-			best = 1<<12 | int(p[0])
-		}
-		dst, at = append(dst, uint16(best&(maxSymbols-1))), at+best>>12
-	}
+	dst, _ = e.appendPair(dst, nil, s, nil)
 	return dst
+}
+
+// appendPair appends the codes of a to x, and those of b to y. Each look-up waits for the one
+// before it, so two strings side by side take little longer than one.
+func (e *symbolEncoder) appendPair(x, y []uint16, a, b []byte) (_, _ []uint16) {
+	const padding = "\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff"
+	e.padded = append(append(append(append(e.padded[:0], a...), padding...), b...), padding...)
+	padded, i, j := e.padded, 0, len(a)+len(padding)
+	for end := j + len(b); i < len(a) || j < end; {
+		if i < len(a) {
+			best := e.longest((*symbol)(padded[i:]), len(a)-i)
+			x, i = append(x, uint16(best&(maxSymbols-1))), i+best>>12
+		}
+		if j < end {
+			best := e.longest((*symbol)(padded[j:]), end-j)
+			y, j = append(y, uint16(best&(maxSymbols-1))), j+best>>12
+		}
+	}
+	return x, y
+}
+
+// longest returns the entry of the longest symbol at the start of p, of which left bytes count.
+func (e *symbolEncoder) longest(p *symbol, left int) int {
+	t, lo, hi := e.table, binary.LittleEndian.Uint64(p[:]), binary.LittleEndian.Uint64(p[8:])
+	best := longer(
+		longer(t.match(e.index[0][prefixHash(lo, 2)], lo, hi), t.match(e.index[1][prefixHash(lo, 3)], lo, hi)),
+		longer(t.match(e.index[2][prefixHash(lo, 5)], lo, hi), t.match(e.index[3][prefixHash(lo, 8)], lo, hi)))
+	if best = longer(best, 1<<12|int(p[0])); best>>12 > left {
+		return 1<<12 | int(p[0])
+	}
+	return best
 }
 
 // match returns an entry of the index if the words lo and hi begin with its symbol, and otherwise
@@ -170,13 +190,14 @@ func appendSymbols(dst []byte, off []int32, text []byte) []byte {
 	}
 	dst = append(binary.AppendUvarint(dst, uint64(len(table))), table...)
 	var lengths, counts numberBlock
-	var codes []uint16
+	var codes, second []uint16
 	for ; len(off) > 1; codes = codes[:0] {
 		n := min(packedBlock, len(off)-1)
-		for i := range n {
-			before := len(codes)
-			codes = e.appendCodes(codes, text[off[i]:off[i+1]])
-			lengths[i], counts[i] = int64(off[i+1]-off[i]), int64(len(codes)-before)
+		for i := 0; i < n; i += 2 { // a block has room for an even number
+			before, a, b := len(codes), text[off[i]:off[i+1]], text[off[i+1]:off[min(i+2, n)]]
+			codes, second = e.appendPair(codes, second[:0], a, b)
+			lengths[i], counts[i] = int64(len(a)), int64(len(codes)-before)
+			lengths[i+1], counts[i+1], codes = int64(len(b)), int64(len(second)), append(codes, second...)
 		}
 		size := (3*len(codes) + 1) / 2
 		dst = binary.AppendUvarint(appendBlock(appendBlock(dst, lengths[:n]), counts[:n]), uint64(size))
