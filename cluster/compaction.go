@@ -203,7 +203,7 @@ func (n *Node) mergeSegments(ctx context.Context, run []mergeInput, bytes int64)
 		size.rows += s.rows
 	}
 	w := &Writer{
-		node: n, name: pieces[0].name, home: pieces[0].Home(), fields: pieces[0].Fields(), size: size,
+		node: n, name: pieces[0].name, home: pieces[0].Home(), fields: pieces[0].Fields(), size: size, tableLeaves: table.pieces()[0].Leaves(),
 		entry: Entry{Of: first.Of, Made: last.Made, From: cmp.Or(first.From, first.Made.Count)},
 	}
 	if err := w.begin(ctx); err != nil {
@@ -213,6 +213,7 @@ func (n *Node) mergeSegments(ctx context.Context, run []mergeInput, bytes int64)
 	kinds := table.Kinds()
 	arrays, dicts := make([]*column.Array, len(w.fields)), make([]*column.Dict, len(w.fields))
 	w.declared = make([]collate.Declaration, len(w.fields))
+	builders := make([]*column.DictBuilder, len(w.fields))
 	for col, f := range w.fields {
 		if kinds.At(col).IsNested() { // the segments may have widened the shape
 			w.declared[col].Kind = kinds.At(col)
@@ -226,10 +227,10 @@ func (n *Node) mergeSegments(ctx context.Context, run []mergeInput, bytes int64)
 			return err
 		}
 		if arrays[col] = b.Finish(); strings != nil {
-			dicts[col] = strings.Dict()
+			dicts[col], builders[col] = strings.Dict(), strings
 		}
 	}
-	if err := w.Write(ctx, 0, arrays); err != nil {
+	if err := w.WriteNested(ctx, 0, arrays, nil, builders); err != nil {
 		return err
 	}
 	t, err := w.Commit(ctx, w.fields, dicts)

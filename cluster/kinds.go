@@ -68,7 +68,7 @@ func (t *Table) Declaration(col int) collate.Declaration { return t.content.mani
 // permanently, if they have values.
 func (t *Table) Kinds() (kinds collate.Kinds) {
 	m, pieces := t.content.manifest, t.pieces()
-	for col, f := range m.Fields {
+	for col, f := range t.Fields() {
 		if f.Type != column.String {
 			kinds.Set(col, collate.NewType(f.Type, m.Declaration(col).Kind).Kind)
 			continue

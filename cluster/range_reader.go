@@ -30,7 +30,7 @@ func (t *Table) Unpacks() bool {
 // MergedDictSize returns about how much memory Dict may take to merge the dictionaries of segments
 // in a directory.
 func (t *Table) MergedDictSize(col int) int64 {
-	if t.version == nil || t.Fields()[col].Type != column.String {
+	if t.version == nil || t.content.manifest.Fields[col].Type != column.String {
 		return 0
 	}
 	m := &t.version.dicts.columns[col]
@@ -132,7 +132,7 @@ func (r *RangeReader) Column(ctx context.Context, col, lo, n int) (a *column.Arr
 		if !c.stream {
 			defer c.packed.Close()
 		}
-		if a, err = c.packed.Array(lo, n, c.dict, c.packed); err == nil && a.Type != t.Fields()[col].Type {
+		if a, err = c.packed.Array(lo, n, c.dict, c.packed); err == nil && a.Type != t.content.manifest.Fields[col].Type {
 			err = ErrCorrupt
 		}
 		return err

@@ -38,7 +38,7 @@ func (t *Table) ID() string {
 func (t *Table) Home() string { return storage.HomeOf(t.stored.id) }
 
 // Fields returns the columns. The caller must not change them.
-func (t *Table) Fields() []column.Field { return t.content.manifest.Fields }
+func (t *Table) Fields() []column.Field { return t.content.manifest.Columns() }
 
 // View returns the query if the table is a view, and otherwise "".
 func (t *Table) View() string { return t.stored.view }
@@ -193,17 +193,17 @@ func (t *Table) check(ctx context.Context, col int) error {
 	if t.released.Load() {
 		return ErrClosed
 	}
-	if col < 0 || col >= len(t.Fields()) {
+	if col < 0 || col >= len(t.Fields())+len(t.Leaves()) {
 		return fmt.Errorf("there are %d columns", len(t.Fields()))
 	}
 	return nil
 }
 
 func (t *Table) columnName(col int) string {
-	if col < 0 || col >= len(t.Fields()) {
-		return fmt.Sprint(col)
+	if fields := t.content.manifest.Fields; col >= 0 && col < len(fields) {
+		return fields[col].Name
 	}
-	return t.Fields()[col].Name
+	return fmt.Sprint(col)
 }
 
 // Acquire returns the same table with a Release of its own. t must not have been released.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/shapes"
 )
 
 // tableVersion is a table to which rows were appended, in one version. Its pieces are the table as
@@ -20,6 +21,7 @@ type tableVersion struct {
 	chunks int
 	rows   int64
 	dicts  *mergedDicts
+	leaves []shapes.Leaf
 }
 
 // idSeparator stands between the ids of the pieces in the id of a version.
@@ -32,7 +34,7 @@ func newVersion(name string, pieces []*Table) (*Table, error) {
 	if len(pieces) == 1 {
 		return first, nil
 	}
-	g := &tableVersion{pieces: pieces, first: make([]int, len(pieces))}
+	g := &tableVersion{pieces: pieces, first: make([]int, len(pieces)), leaves: commonLeaves(pieces)}
 	ids, all := make([]string, len(pieces)), make([]*content, len(pieces))
 	for i, p := range pieces {
 		if !slices.Equal(p.Fields(), first.Fields()) {

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/shapes"
 )
 
 // Writer writes the chunks of a new table. Write may be called by several goroutines. The table is
@@ -27,6 +28,9 @@ type Writer struct {
 	declared       []collate.Declaration // see Declare
 	kinds          collate.Kinds         // of the table to which it appends
 	size           *segmentSize          // of a merged segment
+	tableLeaves    []shapes.Leaf         // of the table to which it appends
+	skipsLeaves    bool
+	leaves         *leafWriter
 
 	end  sync.RWMutex // Write holds it for reading, Commit and Abort for writing
 	done bool
@@ -57,6 +61,7 @@ func (w *Writer) begin(ctx context.Context) error {
 	w.node.noteLoad(w.id, false) // of an earlier attempt
 	w.id, w.sink, w.chunks, w.err = id, s, map[int]*storage.ChunkInfo{}, nil
 	w.node.noteLoad(id, true)
+	w.resetLeaves()
 	return nil
 }
 
@@ -68,6 +73,7 @@ func (w *Writer) Restart(ctx context.Context) error {
 	if w.done {
 		return failTable("load", w.name, ErrClosed)
 	}
+	w.resetLeaves()
 	err := w.sink.Abort()
 	if err == nil {
 		err = w.begin(ctx)
@@ -81,12 +87,17 @@ func (w *Writer) Restart(ctx context.Context) error {
 // with codes need no Dict before Commit. A chunk without rows needs a number too, but will not be
 // in the table.
 func (w *Writer) Write(ctx context.Context, seq int, arrays []*column.Array) error {
+	return w.WriteNested(ctx, seq, arrays, nil, nil)
+}
+
+// write is Write with a function that returns the arrays of the leaves.
+func (w *Writer) write(ctx context.Context, seq int, arrays []*column.Array, leaves func() []*column.Array) error {
 	w.end.RLock()
 	defer w.end.RUnlock()
 	if w.done {
 		return w.fail(seq, ErrClosed)
 	}
-	if err := w.add(ctx, seq, arrays); err != nil {
+	if err := w.add(ctx, seq, append(slices.Clip(arrays), leaves()...)); err != nil {
 		err = w.fail(seq, err)
 		w.mu.Lock()
 		defer w.mu.Unlock()
@@ -158,6 +169,7 @@ func (w *Writer) Commit(ctx context.Context, fields []column.Field, dicts []*col
 	}
 	w.done = true
 	defer w.node.noteLoad(w.id, false)
+	defer w.resetLeaves()
 	appends := w.entry.Of != "" && w.entry.From == 0
 	if appends {
 		w.node.stall(ctx, w.entry.Of)
@@ -212,11 +224,12 @@ func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*col
 	if w.fields != nil && !slices.Equal(fields, w.fields) {
 		return nil, fmt.Errorf("the table has the columns %s, and the new rows have %s", formatFields(w.fields), formatFields(fields))
 	}
+	fields, dicts, leaves := w.withLeaves(fields, dicts)
 	m, err := storage.NewManifest(w.id, w.node.id, w.name, fields, dicts, w.chunks)
 	if err != nil {
 		return nil, err
 	}
-	if m.Declared = w.declarations(); w.needsLegacyFormat() {
+	if m.Declared, m.Leaves = w.declarations(), leaves; w.needsLegacyFormat() {
 		m.MakeLegacy()
 	}
 	defer w.cancelWith(ctx)()
@@ -248,5 +261,6 @@ func (w *Writer) Abort() error {
 	}
 	w.done = true
 	w.node.noteLoad(w.id, false)
+	w.resetLeaves()
 	return failTable("abort load of", w.name, w.sink.Abort())
 }

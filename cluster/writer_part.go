@@ -41,6 +41,7 @@ func (w *Writer) Share(ctx context.Context) ([]byte, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
+	w.SkipLeaves() // their dictionaries would need merging
 	var g task.Group
 	for _, m := range s.members {
 		if st := s.streams[m.ID]; st != nil {
@@ -111,7 +112,7 @@ func (n *Node) Part(ctx context.Context, share []byte) (*Part, error) {
 	}
 	s := &replicatingSink{node: n, id: sh.ID, kind: kindPart, members: sh.Members, placed: newPlacement(sh.ID, sh.Members, sh.Replicas), local: local}
 	s.begin(ctx)
-	return &Part{w: &Writer{node: n, name: sh.Name, id: sh.ID, sink: s, chunks: map[int]*storage.ChunkInfo{}}, s: s, local: local}, nil
+	return &Part{w: &Writer{node: n, name: sh.Name, id: sh.ID, sink: s, leaves: &leafWriter{}, chunks: map[int]*storage.ChunkInfo{}}, s: s, local: local}, nil
 }
 
 // Write is like Writer.Write. Each chunk number may be used in one part only.

@@ -17,6 +17,9 @@
 // Package cluster exports Entry, Entries, Stamp, Key, Error and Scratch as aliases. An exported
 // method of theirs would be public API, so helpers such as [HasValues] are functions.
 //
+// The last columns of a manifest may be leaves: parts of its nested columns, which package cluster
+// derives and hides. They are stored, replicated, repaired and cached like all others.
+//
 // # Files of a directory
 //
 // ID is the id of a table:

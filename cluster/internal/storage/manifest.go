@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/shapes"
 )
 
 // Manifest says what a table consists of. It never changes. The name of the table is in the
@@ -30,6 +31,7 @@ type Manifest struct {
 
 	Declared []collate.Declaration // by column; may be nil
 	Legacy   bool                  // it is written without kinds
+	Leaves   []shapes.Leaf         // what the last of the Fields are
 }
 
 // MaxBoundLen is the length up to which strings are stored as the minimum or maximum of a chunk.
@@ -123,6 +125,7 @@ func bound(v column.Value) column.Value {
 //	  of its TimeForm if it has one, else 0, and of each chunk: nulls, distinct values, least and
 //	  greatest value
 //	from format 4 on, what appendKinds writes
+//	from format 7 on, what appendLeaves writes
 //
 // A type is its SQL name. A minimum or maximum is 0 if it is unknown. Otherwise it is 1 and the
 // value: a signed varint for BOOL and INT, eight bytes for FLOAT, a string for STRING.
@@ -151,7 +154,7 @@ func (m *Manifest) Encode() []byte {
 			b = appendBound(appendBound(b, s.Min), s.Max)
 		}
 	}
-	return column.AppendFrame(nil, column.KindManifest, m.appendKinds(b))
+	return column.AppendFrame(nil, column.KindManifest, m.appendLeaves(m.appendKinds(b)))
 }
 
 // strings returns the number that says how a STRING column is stored.

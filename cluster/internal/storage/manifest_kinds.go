@@ -57,8 +57,12 @@ func (r *manifestReader) kinds(m *Manifest) {
 	}
 	for next := 0; len(r.B) > 0 && r.Err == nil; {
 		col := r.Count(len(m.Fields))
+		if col == len(m.Fields) {
+			r.leaves(m)
+			return
+		}
 		t, err := collate.DecodeType(r.Text())
-		if err != nil || col < next || col >= len(m.Fields) || t.FitsByte() || t.Storage != m.Fields[col].Type {
+		if err != nil || col < next || t.FitsByte() || t.Storage != m.Fields[col].Type {
 			r.Failf("column %d has a wrong type", col)
 			return
 		}

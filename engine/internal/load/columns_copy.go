@@ -56,6 +56,9 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 			}
 		}
 	}
+	for i := range cols {
+		c.shapes.Set(i, report.Declaration(i).Kind)
+	}
 	for chunk := range r.Chunks() {
 		report.Rows += int64(r.ChunkRows(chunk))
 	}
@@ -118,6 +121,7 @@ type columnCopy struct {
 	r        format.Reader
 	cols     []int
 	kinds    map[int]column.TextKind
+	shapes   collate.Kinds
 	dicts    []*column.DictBuilder // nil for columns without strings
 	w        *cluster.Writer
 	progress func(rows int64)
@@ -144,7 +148,7 @@ func (c *columnCopy) run(ctx context.Context) error {
 				return err
 			}
 		}
-		if err := c.w.Write(ctx, chunk, arrays); err != nil {
+		if err := c.w.WriteNested(ctx, chunk, arrays, c.shapes, c.dicts); err != nil {
 			return err
 		}
 		c.progress(c.rows.Add(int64(c.r.ChunkRows(chunk))))

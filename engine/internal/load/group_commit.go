@@ -109,7 +109,7 @@ func (c *waitingCommit) lead(others []*waitingCommit) error {
 		arrays = c.finish()
 		dicts = c.dictionaries()
 	}
-	if err := c.w.Write(ctx, 0, arrays); err != nil {
+	if err := c.w.WriteNested(ctx, 0, arrays, nil, c.Writer.dicts); err != nil {
 		return err
 	}
 	table, err := c.w.Commit(ctx, c.fields, dicts)

@@ -179,7 +179,7 @@ func (t *Writer) added(ctx context.Context) error {
 
 func (t *Writer) flush(ctx context.Context) error {
 	t.chunk++
-	return t.w.Write(ctx, t.chunk-1, t.finish())
+	return t.w.WriteNested(ctx, t.chunk-1, t.finish(), nil, t.dicts)
 }
 
 // finish returns the rows of the current chunk, and begins the next.

@@ -141,6 +141,9 @@ func namedPipe(path string) bool {
 // the memory budget is too small.
 func (c *Cache) readFile(ctx context.Context, k *cached, name string) error {
 	read := func(w *cluster.Writer) (r *sor.Report, t *cluster.Table, err error) {
+		if task.IsOnce(ctx) {
+			w.SkipLeaves()
+		}
 		if k.some != nil {
 			r, t, err = k.some.load(ctx, w)
 		} else {

@@ -218,7 +218,7 @@ func (s *Files) choose(ctx context.Context, n plan.Node, to Consumer) *stream {
 		return nil
 	}
 	var scans int
-	st.used, scans = plan.ReadColumns(n, st.sample)
+	st.used, scans = plan.ReadColumns(plan.UseLeaves(n), st.sample)
 	switch {
 	case scans != 1:
 		return nil
@@ -279,6 +279,7 @@ func (s *Files) Ended(err error) (again bool) {
 		return false
 	case errors.Is(st.err, errScanLimit):
 		f.mayStream = false
+	case errors.Is(st.err, errShape): // the sample has the shapes now
 	case errors.Is(st.err, errScale):
 		f.timesAsText = true
 	case errors.Is(st.err, errSchemaChanged) && f.sampleBytes == firstSample && st.rows*st.rowBytes < larger:

@@ -25,6 +25,7 @@ var errSchemaChanged = errors.New("the first rows of the file are not like the o
 type sample struct {
 	*cluster.Table
 	*sampled
+	shapes collate.Kinds // see checkShapes
 }
 
 // sampled is what a sample tells about its files.
@@ -77,13 +78,14 @@ func (c *Cache) sample(ctx context.Context, f fileSet, size int) *sample {
 	if fileformat.Uncompressed(name) != name {
 		s.textBytes *= 4
 	}
-	return &sample{t, s}
+	return &sample{Table: t, sampled: s}
 }
 
-// sameKind reports whether a reader's kinds are the same. The order of dates is not up to it.
+// sameKind reports whether a reader's kinds are the same. The order of dates is not up to it, and
+// shapes may differ.
 func sameKind(a, b collate.Kind) bool {
 	a.Order = b.Order
-	return a == b
+	return a == b || b.IsNested() && (a.IsNested() || a == collate.JSON)
 }
 
 // readOptions returns the options that convert only some columns of the files.
@@ -143,7 +145,13 @@ func (p *projection) load(ctx context.Context, w *cluster.Writer) (*sor.Report, 
 	if err != nil {
 		return nil, nil, err
 	}
-	w.Declare(pick(p.declared, p.cols))
+	declared := pick(p.declared, p.cols)
+	for i, col := range p.cols {
+		if declared[i].IsNested() {
+			declared[i] = report.Declaration(col)
+		}
+	}
+	w.Declare(declared)
 	t, err := w.Commit(ctx, pick(p.fields, p.cols), dicts)
 	for i := 0; i < len(p.cols) && err == nil; i++ {
 		p.kinds.Set(p.cols[i], t.Kinds().At(i))

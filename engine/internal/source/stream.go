@@ -64,13 +64,18 @@ func (s *stream) ChunkStats(chunk, col int) column.Stats {
 // Stream implements plan.Streamer.
 func (s *stream) Stream(ctx context.Context, scan *plan.Scan, emit func(number, rows int, arrays []*column.Array) error) error {
 	cols := slices.Concat(scan.Cols, s.used)
-	o := s.readOptions(ctx, cols)
+	leaves := s.newLeafReader(cols)
+	o := s.readOptions(ctx, leaves.read)
+	o.Use.Shapeless = leaves.shapeless
 	if o.ChunkRows, o.Use.Borrows = streamRows, true; s.maxRows > 0 {
 		o.Threads = 1 // so the query has seen all rows before the limit is reached
 	}
 	o.Use.Stopped = func(r *sor.Report) { s.report = r }
 	s.stats, s.rows = map[int][]column.Stats{}, 0
 	report, _, err := s.read(ctx, o, func(seq, rows int, arrays []*column.Array) (err error) {
+		if err := leaves.split(rows, arrays); err != nil {
+			return err
+		}
 		if err := s.add(seq, rows, cols, arrays); err != nil {
 			return err
 		}
@@ -87,6 +92,9 @@ func (s *stream) Stream(ctx context.Context, scan *plan.Scan, emit func(number, 
 	})
 	if err == nil && !s.sameKinds(cols) {
 		err = errSchemaChanged
+	}
+	if err == nil {
+		err = s.checkShapes(report)
 	}
 	if s.err = err; err == nil {
 		s.report = report
@@ -135,7 +143,7 @@ func (s *stream) sameKinds(cols []int) bool {
 			for n := 0; s.stats[n] != nil && yield(s.stats[n][i]); n++ {
 			}
 		}
-		if s.stats[0] != nil && s.fields[col].Type == column.String && s.declared[col].Decide(all, all) != kinds.At(col) {
+		if s.stats[0] != nil && col < len(s.fields) && !kinds.At(col).IsNested() && s.fields[col].Type == column.String && s.declared[col].Decide(all, all) != kinds.At(col) {
 			return false
 		}
 	}

@@ -1,0 +1,163 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/shapes"
+)
+
+// A Writer splits nested columns into leaves, and stores them as further columns, which Fields does
+// not list. The shapes that are known at the first chunk decide which leaves a table has, and its
+// segments have the same. They only save time: a query can always use the text instead.
+
+// Leaves returns the parts of nested columns that t stores as columns. Leaf i is column
+// len(Fields())+i for all methods. The caller must not change them.
+func (t *Table) Leaves() []shapes.Leaf {
+	if t.version != nil {
+		return t.version.leaves
+	}
+	return t.content.manifest.Leaves
+}
+
+// commonLeaves returns the leaves of a table with these pieces.
+func commonLeaves(pieces []*Table) []shapes.Leaf {
+	all := slices.Clone(pieces[0].Leaves())
+	for _, p := range pieces[1:] {
+		if len(p.Leaves()) != len(all) {
+			return nil
+		}
+		for i, l := range p.Leaves() {
+			all[i].Unused = all[i].Unused || l != all[i]
+		}
+	}
+	return all
+}
+
+// leafWriter is the part of a Writer that makes the leaves.
+type leafWriter struct {
+	once     sync.Once
+	splitter *shapes.Splitter // nil if there are no leaves
+	held     atomic.Int64     // bytes of the budget, for dictionaries
+}
+
+// SkipLeaves makes w store no leaves, because the table is read only once. Call it before Write.
+func (w *Writer) SkipLeaves() { w.skipsLeaves = true }
+
+// WriteNested is Write with what lets the table store leaves: the kinds of the columns of a new
+// table if they are not declared yet, and the dictionaries of the arrays that have codes but no
+// Dict. Both are by column, and may be shorter than arrays.
+func (w *Writer) WriteNested(ctx context.Context, seq int, arrays []*column.Array, kinds collate.Kinds, dicts []*column.DictBuilder) error {
+	return w.write(ctx, seq, arrays, func() []*column.Array {
+		texts := func(col int) *column.Array {
+			if col >= len(arrays) || arrays[col].Type != column.String {
+				return nil
+			}
+			a := *arrays[col]
+			if storage.IsCoded(a.Layout) && a.Dict == nil {
+				if col >= len(dicts) || dicts[col] == nil {
+					return nil
+				}
+				a.Dict = dicts[col].Partial()
+			}
+			return &a
+		}
+		s := w.splitter(kinds, arrays)
+		if s == nil || len(arrays) == 0 {
+			return nil
+		}
+		size := splitBytes(s.Leaves(), arrays)
+		if w.hasRoom(size) && w.node.memory.Grow(size, "the leaves of a table") == nil {
+			defer w.node.memory.Shrink(size)
+		} else {
+			texts = func(int) *column.Array { return nil }
+		}
+		return s.Split(arrays[0].N, texts)
+	})
+}
+
+// splitter chooses the leaves when it is first called, for a first chunk that may be nil.
+func (w *Writer) splitter(kinds collate.Kinds, first []*column.Array) *shapes.Splitter {
+	lw := w.leaves
+	lw.once.Do(func() {
+		leaves := w.tableLeaves
+		if w.fields == nil {
+			if kinds == nil {
+				kinds = w.Kinds()
+			}
+			leaves = shapes.LeavesOf(kinds)
+		}
+		if leaves == nil || w.skipsLeaves || slices.ContainsFunc(w.Members(), lacksTypes) || !w.hasRoom(splitBytes(leaves, first)) && w.fields == nil {
+			return
+		}
+		lw.splitter = shapes.NewSplitter(leaves, func(bytes int64) error {
+			if !w.hasRoom(4 * (lw.held.Load() + bytes)) {
+				return errNoRoom
+			}
+			err := w.node.memory.Grow(bytes, "the leaves of a table")
+			if err == nil {
+				lw.held.Add(bytes)
+			}
+			return err
+		})
+	})
+	return lw.splitter
+}
+
+var errNoRoom = errors.New("the leaves have used up their share of the memory")
+
+// splitBytes returns about the memory that it takes to make the leaves of a chunk.
+func splitBytes(leaves []shapes.Leaf, arrays []*column.Array) (size int64) {
+	counted := map[int]bool{}
+	for _, l := range leaves {
+		if l.Col < len(arrays) {
+			if size += 12 * int64(arrays[l.Col].N); !counted[l.Col] {
+				size, counted[l.Col] = size+int64(len(arrays[l.Col].Data)), true
+			}
+		}
+	}
+	return size
+}
+
+// hasRoom reports whether leaves may take further memory. They must leave enough for the texts,
+// above all where tables stay in memory.
+func (w *Writer) hasRoom(bytes int64) bool {
+	b, ok := w.node.memory.(interface {
+		storage.LimitedBudget
+		Used() int64
+	})
+	if !ok {
+		return true
+	}
+	if _, onDisk := w.node.backend.(*storage.Directory); !onDisk {
+		return b.Used()+bytes <= b.Limit()/2
+	}
+	return bytes <= b.Limit()/4
+}
+
+// withLeaves returns the columns and dictionaries of the manifest, and its leaves.
+func (w *Writer) withLeaves(fields []column.Field, dicts []*column.Dict) ([]column.Field, []*column.Dict, []shapes.Leaf) {
+	s := w.splitter(nil, nil)
+	if s == nil {
+		return fields, dicts, nil
+	}
+	all, leaves := slices.Clone(fields), s.Leaves()
+	for _, l := range leaves {
+		all = append(all, l.Field(fields))
+	}
+	return all, slices.Concat(dicts, s.Dicts()), leaves
+}
+
+// resetLeaves releases the memory of the leaves, and forgets them.
+func (w *Writer) resetLeaves() {
+	if w.leaves != nil {
+		w.node.memory.Shrink(w.leaves.held.Swap(0))
+	}
+	w.leaves = &leafWriter{}
+}

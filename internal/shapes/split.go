@@ -1,0 +1,243 @@
+package shapes
+
+import (
+	"math"
+	"slices"
+	"strconv"
+	"sync"
+	"unicode/utf8"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/jsontext"
+)
+
+// MaxLeaves is the greatest number of leaves of a table.
+const MaxLeaves = 256
+
+// LeavesOf returns the leaves for columns of some kinds: the members of structs that are not
+// nested, and the lengths of lists. If there are too many, the deepest are left out.
+func LeavesOf(kinds collate.Kinds) (leaves []Leaf) {
+	var queue []Leaf
+	for col, k := range kinds {
+		if k.IsNested() {
+			queue = append(queue, Leaf{Col: col, Path: "$", Type: k.Type()})
+		}
+	}
+	for ; len(queue) > 0 && len(leaves) < MaxLeaves; queue = queue[1:] {
+		switch l := queue[0]; {
+		case l.Type.IsList():
+			leaves = append(leaves, Leaf{Col: l.Col, Path: l.Path, Type: collate.Type{Storage: column.Int}, Length: true})
+		case !l.Type.IsNested():
+			leaves = append(leaves, l)
+		default:
+			for _, m := range l.Type.Members() {
+				if step := (jsontext.Path{{Key: m.Name}}).String()[1:]; utf8.ValidString(m.Name) {
+					queue = append(queue, Leaf{Col: l.Col, Path: l.Path + step, Type: m.Type})
+				}
+			}
+		}
+	}
+	return leaves
+}
+
+// Splitter makes the arrays of some leaves, with one pass over each text. Any number of goroutines
+// may use it.
+type Splitter struct {
+	dicts []*column.DictBuilder // nil for leaves without strings
+	// For a stream: the kinds of the columns. A leaf is Unused as soon as the texts would widen a
+	// type on its path.
+	kinds collate.Kinds
+
+	mu     sync.Mutex
+	leaves []Leaf
+	latest []*column.Dict // for a stream
+	idle   [][]*leafBuilder
+}
+
+// NewSplitter returns a Splitter for the chunks of a table. grow reserves memory for dictionaries.
+func NewSplitter(leaves []Leaf, grow func(bytes int64) error) *Splitter {
+	return newSplitter(leaves, 0, grow)
+}
+
+// NewStreamSplitter returns a Splitter whose arrays are consumed at once, and have dictionaries that
+// extend the earlier ones. The texts must have closed quotes and brackets, because it reads each
+// only up to its last leaf.
+func NewStreamSplitter(leaves []Leaf, kinds collate.Kinds) *Splitter {
+	s := newSplitter(leaves, 1<<14, nil) // a larger dictionary does not pay for one query
+	s.kinds, s.latest = kinds, make([]*column.Dict, len(leaves))
+	return s
+}
+
+func newSplitter(leaves []Leaf, dictLimit int, grow func(int64) error) *Splitter {
+	s := &Splitter{leaves: slices.Clone(leaves), dicts: make([]*column.DictBuilder, len(leaves))}
+	for i, l := range leaves {
+		if l.Type.Storage == column.String {
+			s.dicts[i] = column.NewDictBuilder(dictLimit)
+			s.dicts[i].Ask(grow)
+		}
+	}
+	return s
+}
+
+// Leaves returns the leaves. Those are Unused that some text so far did not fit.
+func (s *Splitter) Leaves() []Leaf {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Clone(s.leaves)
+}
+
+// Dicts returns the dictionary of each leaf, or nil. Call it after the last Split.
+func (s *Splitter) Dicts() []*column.Dict {
+	dicts := make([]*column.Dict, len(s.dicts))
+	for i, d := range s.dicts {
+		if d != nil {
+			dicts[i] = d.Dict()
+		}
+	}
+	return dicts
+}
+
+// Split returns an array of n rows for each leaf. texts returns the array of a nested column. If
+// that is nil, its leaves become Unused.
+func (s *Splitter) Split(n int, texts func(col int) *column.Array) []*column.Array {
+	all := s.builders()
+	byColumn := map[int][]*leafBuilder{}
+	for _, b := range all {
+		if !b.Unused {
+			byColumn[b.Col] = append(byColumn[b.Col], b)
+		}
+	}
+	for col, some := range byColumn {
+		if a := texts(col); a == nil || !s.split(a, some) {
+			for _, b := range some {
+				b.Unused = true
+			}
+		}
+	}
+	arrays := make([]*column.Array, len(all))
+	for i, b := range all {
+		if b.flush(); b.Unused {
+			for b.Truncate(0); b.Len() < n; {
+				b.AppendNull()
+			}
+		}
+		arrays[i] = b.Finish()
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for i, b := range all {
+		s.leaves[i].Unused = s.leaves[i].Unused || b.Unused
+		if a := arrays[i]; s.kinds != nil && a.Layout >= column.Code8 && a.Layout <= column.Code32 {
+			if s.latest[i] == nil || s.latest[i].Len() < s.dicts[i].Len() {
+				s.latest[i] = s.dicts[i].Partial()
+			}
+			a.Dict = s.latest[i]
+		}
+	}
+	if s.kinds != nil { // those of a table are too large to keep
+		s.idle = append(s.idle, all)
+	}
+	return arrays
+}
+
+// builders returns an empty builder for each leaf.
+func (s *Splitter) builders() (all []*leafBuilder) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if last := len(s.idle) - 1; last >= 0 {
+		all, s.idle = s.idle[last], s.idle[:last]
+		return all
+	}
+	for i, l := range s.leaves {
+		b := &leafBuilder{Leaf: l, Builder: column.NewBuilder(l.Type.Storage, s.dicts[i]).FindTimes(l.Type.Of)}
+		if all = append(all, b); s.kinds != nil {
+			b.Brief()
+		}
+	}
+	return all
+}
+
+// split adds the parts of the texts in a to some leaves of its column. It returns false if that is
+// not possible for any of them.
+func (s *Splitter) split(a *column.Array, leaves []*leafBuilder) bool {
+	var t Tree
+	for _, b := range leaves {
+		path, err := jsontext.ParsePath(b.Path)
+		if b.node = &t.root; err != nil {
+			return false
+		}
+		for _, step := range path {
+			if b.node.named[step.Key] == nil {
+				t.add(b.node, step.Key)
+			}
+			b.node = b.node.named[step.Key]
+		}
+		b.node.leaf = true
+	}
+	t.fixed = true
+	for row := range a.N {
+		v := a.Value(row)
+		if t.row, t.left = row+1, -1; s.kinds != nil {
+			t.left = len(leaves)
+		}
+		if v.Valid && !t.Add(v.Str) {
+			return false
+		}
+		for _, b := range leaves {
+			if n := b.node; n.row == t.row {
+				b.add(v.Str[n.lo:n.hi])
+			} else {
+				b.add("null")
+			}
+		}
+	}
+	k := s.kinds.At(leaves[0].Col)
+	return !k.IsNested() || Widen(k.Type(), t.Type()).Kind == k
+}
+
+// leafBuilder collects the values of a leaf. Strings wait in text, because a dictionary looks up
+// many faster than one.
+type leafBuilder struct {
+	Leaf
+	*column.Builder
+	node         *node
+	text         []byte
+	starts, ends []uint32
+}
+
+// add adds the value of a part of a text, which the Tree has checked.
+func (b *leafBuilder) add(part string) {
+	switch storage := b.Leaf.Type.Storage; {
+	case storage == column.String:
+		start, end := uint32(1), uint32(0) // NULL
+		if part != "null" {
+			start, b.text = uint32(len(b.text)), append(b.text, jsontext.Text(part)...)
+			end = uint32(len(b.text))
+		}
+		if b.starts, b.ends = append(b.starts, start), append(b.ends, end); len(b.starts) == 512 {
+			b.flush()
+		}
+	case part == "null":
+		b.AppendNull()
+	case b.Length:
+		b.AppendInt(int64(b.node.count))
+		b.Unused = b.Unused || part[0] != '['
+	case storage == column.Bool:
+		b.AppendBool(part == "true")
+		b.Unused = b.Unused || part != "true" && part != "false"
+	case storage == column.Int:
+		n, err := strconv.ParseInt(part, 10, 64)
+		b.AppendInt(n)
+		b.Unused = b.Unused || err != nil || part == "-0"
+	default:
+		f, err := strconv.ParseFloat(part, 64)
+		b.AppendFloat(f)
+		b.Unused = b.Unused || err != nil || math.IsNaN(f) || math.IsInf(f, 0)
+	}
+}
+
+func (b *leafBuilder) flush() {
+	b.ExtendStrings(b.text, b.starts, b.ends)
+	b.text, b.starts, b.ends = b.text[:0], b.starts[:0], b.ends[:0]
+}
