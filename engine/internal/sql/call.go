@@ -52,7 +52,9 @@ func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
 		return form(b, tok, written, sc)
 	}
 	f, ok := function.Lookup(name)
-	if !ok {
+	if form, nested := nestedForms[name]; nested && !ok {
+		return b.nestedCall(form, e, sc)
+	} else if !ok {
 		return nil, b.unknownFunction(name, tok)
 	}
 	if n := len(written); n > 0 {
@@ -80,6 +82,9 @@ func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
 	args, err := b.exprs(written, sc)
 	if err != nil {
 		return nil, err
+	}
+	if x, err := b.ofList(e, f, args, sc); x != nil || err != nil {
+		return x, err
 	}
 	if f.Class == "date" {
 		for i := range args {
@@ -184,6 +189,13 @@ func (b *binder) converted(x plan.Expr, e *ast.Cast) (plan.Expr, error) {
 		tok = e.Type
 	}
 	c, _, _ := b.parseCastType(e.Type) // the parser has checked it
+	if c.t.IsNested() {
+		to, err := plan.ConvertNested(x, c.t)
+		return to, b.at(tok, err)
+	}
+	if _, _, _, path := plan.PathOf(x); path || c.t != stringType { // json::STRING is its text
+		x = plan.Unquoted(x)
+	}
 	if c.date != "" {
 		return b.apply(tok, c.date, x)
 	}
@@ -403,7 +415,7 @@ var grammarForms = []Form{
 	{"AND", "operator", "a AND b, a && b", "whether both conditions are true"},
 	{"BETWEEN", "operator", "x [NOT] BETWEEN a AND b", "whether x lies from a to b, both included"},
 	{"CASE", "conditional", "CASE WHEN c THEN a … [ELSE b] END, CASE x WHEN v THEN a … END", "the result of the first condition that is true"},
-	{"CAST", "conversion", "CAST(x AS type), CONVERT(x, type), x::type", "x as BOOL, INT, FLOAT or STRING; NULL, with a warning, where a string is not one"},
+	{"CAST", "conversion", "CAST(x AS type), CONVERT(x, type), x::type", "x as a value of the type; NULL, with a warning, where a string is not one"},
 	{"DATE_PART", "date", "DATE_PART(unit, date)", "the part of a date that EXTRACT returns; WEEK is the ISO week"},
 	{"EXISTS", "operator", "[NOT] EXISTS (SELECT …)", "whether the subquery has rows"},
 	{"EXTRACT", "date", "EXTRACT(unit FROM date)", "the YEAR, MONTH, DAY, HOUR, DOW (0 for Sunday), EPOCH, … of a date"},
@@ -414,10 +426,10 @@ var grammarForms = []Form{
 	{"NOT", "operator", "NOT a, !a", "whether the condition is false"},
 	{"ILIKE", "operator", "s [NOT] ILIKE pattern", "LIKE that ignores upper and lower case"},
 	{"OR", "operator", "a OR b", "whether one of the conditions is true"},
-	{"||", "operator", "a || b", "a and b as one string; NULL if one of them is"},
+	{"||", "operator", "a || b", "a and b as one string or list; NULL if one of them is"},
 	{"TRY_CAST", "conversion", "TRY_CAST(x AS type)", "the same as CAST, without the warning"},
 	{"TYPEOF", "conversion", "TYPEOF(x)", "the type of x: BOOL, INT, FLOAT or STRING"},
 }
 
-// Forms returns all forms, sorted by name. The caller must not change the list.
+// Forms returns all forms. The caller must not change the list.
 func Forms() []Form { return grammarForms }

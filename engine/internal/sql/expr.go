@@ -38,7 +38,7 @@ func (b *binder) form(e ast.Expr, sc *scope) (plan.Expr, error) {
 	case *ast.Literal:
 		return b.literal(e)
 	case *ast.Name:
-		return b.columnName(sc, e)
+		return b.dotted(sc, e)
 	case *ast.Value:
 		return &plan.Const{Value: e.Value}, nil
 	case *pivotCell:
@@ -71,11 +71,14 @@ func (b *binder) form(e ast.Expr, sc *scope) (plan.Expr, error) {
 	case *ast.Quantified:
 		return nil, b.errorf(e.Lo, "put the comparison in parentheses", "%s (SELECT …) must be the whole right side of a comparison", e.Word)
 	case *ast.Row:
-		return nil, b.errorf(start(e), "", "a row (a, b) can only be compared, or looked up with IN")
+		if len(e.Items) > 1 {
+			return b.rowLiteral(e, sc)
+		}
+		return nil, b.errorf(start(e), "", "the parentheses are empty")
 	case *ast.Interval:
 		return nil, b.errorf(start(e), "write date + INTERVAL n unit, or DATE_ADD(date, INTERVAL n unit)", "INTERVAL must be added to a date or subtracted from one")
 	}
-	return nil, b.errorf(start(e), "", "unsupported expression")
+	return b.nestedExpr(e, sc)
 }
 
 // exprs binds several expressions.

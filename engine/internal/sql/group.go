@@ -102,6 +102,9 @@ func (s *selectBinder) overGroups(e plan.Expr, a *aggregates) (plan.Expr, error)
 		}
 		return c, nil
 	}
+	if x := belowKey(e, a); x != nil {
+		return x, nil
+	}
 	switch e := e.(type) {
 	case *aggRef:
 		if err := s.checkGrouping(e, a); err != nil {

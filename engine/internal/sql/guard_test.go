@@ -43,18 +43,18 @@ var hostile = []struct {
 	{"bytes that are not UTF-8", "SELECT \xff\xfe", "not UTF-8"},
 	{"a misplaced mark", "SELECT a\xff FROM t", "not UTF-8"},
 	{"queries that double", doubling(40), "too large"},
-	{"stars that multiply", nested(10, "SELECT *, *, *, * FROM (", "SELECT 1 AS x", ") q"), "at most 4096 columns"},
+	{"stars that multiply", enclosed(10, "SELECT *, *, *, * FROM (", "SELECT 1 AS x", ") q"), "at most 4096 columns"},
 	{"wide queries", "WITH w AS (SELECT 1" + strings.Repeat(", 1", 4000) + ") SELECT 1 FROM w" + strings.Repeat(" UNION ALL SELECT 1 FROM w", 400), "too large"},
 	{"joins of wide queries", "WITH w AS (SELECT 1" + strings.Repeat(", 1", 4000) + ") SELECT 1 FROM w" + selfJoins(90), "too large"},
-	{"BETWEENs", "SELECT " + nested(40, "(", "a", " BETWEEN 0 AND 1)") + " FROM t", "too large"},
-	{"INs", "SELECT a FROM t WHERE " + nested(40, "(", "a", " IN (a, 1, 2 + a))"), "too large"},
-	{"CASEs of CASEs", "SELECT a FROM t ORDER BY " + nested(40, "CASE (", "a", ") WHEN a THEN 1 WHEN 2 THEN 2 END"), "too large"},
-	{"rows", "SELECT a FROM t GROUP BY " + nested(40, "((", "a", ", 1, 1) < (a, 2, 3))"), "too large"},
-	{"aggregates", "SELECT MAX(" + nested(14, "(", "a", " BETWEEN 0 AND 1)") + ")" + strings.Repeat(", 1 + MAX("+nested(14, "(", "a", " BETWEEN 0 AND 1)")+")", 20) + " FROM t", "too large"},
+	{"BETWEENs", "SELECT " + enclosed(40, "(", "a", " BETWEEN 0 AND 1)") + " FROM t", "too large"},
+	{"INs", "SELECT a FROM t WHERE " + enclosed(40, "(", "a", " IN (a, 1, 2 + a))"), "too large"},
+	{"CASEs of CASEs", "SELECT a FROM t ORDER BY " + enclosed(40, "CASE (", "a", ") WHEN a THEN 1 WHEN 2 THEN 2 END"), "too large"},
+	{"rows", "SELECT a FROM t GROUP BY " + enclosed(40, "((", "a", ", 1, 1) < (a, 2, 3))"), "too large"},
+	{"aggregates", "SELECT MAX(" + enclosed(14, "(", "a", " BETWEEN 0 AND 1)") + ")" + strings.Repeat(", 1 + MAX("+enclosed(14, "(", "a", " BETWEEN 0 AND 1)")+")", 20) + " FROM t", "too large"},
 }
 
-// nested returns core with n copies of head before it and n copies of tail after it.
-func nested(n int, head, core, tail string) string {
+// enclosed returns core with n copies of head before it and n copies of tail after it.
+func enclosed(n int, head, core, tail string) string {
 	return strings.Repeat(head, n) + core + strings.Repeat(tail, n)
 }
 

@@ -1,9 +1,6 @@
 package sql
 
 import (
-	"fmt"
-	"strings"
-
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
@@ -28,17 +25,26 @@ func (b *binder) jsonPart(x plan.Expr, e *ast.Binary, sc *scope) (plan.Expr, err
 	if b.isOp(op, "->>") {
 		name = "JSON_EXTRACT_STRING"
 	}
+	if plan.KindOf(path).IsList() {
+		return b.eachPath(name, x, e.Right, sc)
+	}
 	return b.apply(op, name, x, path)
 }
 
-// memberHint returns the hint for column.member, or column.*.
-func memberHint(column, member string) string {
-	x := Name(column)
-	if member == "*" {
-		return fmt.Sprintf("%s is a column: JSON_KEYS(%s) lists the members of its JSON, and %[2]s->>'name' is one of them", column, x)
+// eachPath returns the list of what a function of JSON finds in x at each of some constant paths.
+func (b *binder) eachPath(name string, x plan.Expr, paths ast.Expr, sc *scope) (plan.Expr, error) {
+	list, err := b.constant(paths, sc)
+	if err != nil {
+		return nil, err
 	}
-	if strings.HasPrefix(member, "$") { // it would be a path
-		member = string(jsontext.AppendString([]byte("$."), member))
+	var parts []plan.Expr
+	for _, path := range jsontext.Members(list.Str) {
+		part, err := b.apply(start(paths), name, x, &plan.Const{Value: column.StringValue(jsontext.Text(path))})
+		if err != nil {
+			return nil, err
+		}
+		parts = append(parts, part)
 	}
-	return fmt.Sprintf("%s is a column, and upper and lower case matter in its JSON: write %s->>%s", column, x, QuoteString(member))
+	x, err = plan.ListLiteral(parts)
+	return x, b.at(start(paths), err)
 }

@@ -5,7 +5,9 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -89,10 +91,13 @@ func (s *source) meansOr(i int) bool {
 	return false
 }
 
-// concat binds l || r, which joins strings.
+// concat binds l || r, which joins strings or lists.
 func (b *binder) concat(at int, l, r plan.Expr) (plan.Expr, error) {
 	if l.Type() == column.Bool && r.Type() == column.Bool && !plan.IsAlwaysNull(l) && !plan.IsAlwaysNull(r) {
 		return nil, b.errorf(at, orHint, "there is no BOOL || BOOL")
+	}
+	if lt, rt := plan.TypeOf(l), plan.TypeOf(r); lt.IsList() && rt.IsList() {
+		return plan.TypedCall(function.JoinedLists, collate.Merge(lt, rt), l, r), nil
 	}
 	return b.apply(at, "CONCAT", l, r)
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // ordered binds a call of an aggregate that may have an ORDER BY and a FILTER.
@@ -153,7 +154,7 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 	joined := args[0]
 	if f == function.ArrayAgg {
 		g.Separator = ", "
-		joined, err = b.toJSON(written[0], joined)
+		joined = plan.ToJSON(joined)
 	} else if len(args) > 1 {
 		joined, err = b.apply(tok, "CONCAT", args...)
 	}
@@ -168,5 +169,8 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 	if err != nil || f != function.ArrayAgg {
 		return x, err
 	}
-	return b.apply(tok, "CONCAT", &plan.Const{Value: column.StringValue("[")}, x, &plan.Const{Value: column.StringValue("]")})
+	if x, err = b.apply(tok, "CONCAT", &plan.Const{Value: column.StringValue("[")}, x, &plan.Const{Value: column.StringValue("]")}); err != nil {
+		return nil, err
+	}
+	return plan.WithKind(x, collate.ListOf(plan.TypeOf(args[0])).Kind), nil
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/sor"
 )
 
 // from reads what follows FROM. A comma joins the tables on its sides, but binds less tightly than
@@ -150,20 +151,41 @@ var readers = wordSet("read_csv", "read_csv_auto", "read_parquet", "parquet_scan
 func (p *queryParser) reader(t *ast.Source) {
 	end, name := p.mate(p.i+1), p.upper()
 	p.i++
-	switch more := p.kind(p.i+1) == comma; {
-	case p.isFile(p.i) && more && !strings.Contains(name, "PARQUET"):
+	files, next := p.isFile(p.i) || p.kind(p.i) == bracket, p.skip(p.i)
+	switch more := p.kind(next) == comma; {
+	case files && more && !strings.Contains(name, "PARQUET"):
 		var err error
-		t.Options, err = p.readOptions(p.i+2, end)
+		t.Options, err = p.readOptions(next+1, end)
 		p.check(err)
-	case !p.isFile(p.i) || p.i+1 != end:
+	case !files || next != end:
 		hint := "write FROM 'file', or LOAD 'file' INTO t WITH (…), which has options"
 		if p.kind(p.i) == stringLit && more {
 			hint = "such a file needs no options: write FROM " + p.raw(p.i)
 		}
 		p.fail(p.i, hint, "%s takes only the name of a file", name)
 	}
-	t.Of = p.anyName()
+	if p.acceptKind(bracket) {
+		t.Of = p.files(t.Options)
+	} else {
+		t.Of = p.anyName()
+	}
 	p.i = end + 1
+}
+
+// files reads the rest of ['a.csv', 'b.csv'] as the UNION ALL BY NAME of these files.
+func (p *queryParser) files(o *sor.Options) *ast.Query {
+	all := &ast.Set{Span: ast.Span{Lo: p.i - 1, Hi: p.mate(p.i - 1)}}
+	p.each(func() {
+		if !p.isFile(p.i) {
+			p.fail(p.i, "", "expected the name of a file in quotes")
+		}
+		name := p.anyName()
+		rows := &ast.Select{Span: name.Span, Items: []*ast.Item{{X: &ast.Star{Span: name.Span}}}, From: &ast.Source{Span: name.Span, Of: name, Options: o}}
+		all.Rest = append(all.Rest, ast.SetOperand{Op: "UNION", All: true, ByName: true, Body: rows})
+	})
+	p.expectKind(closed)
+	all.First, all.Rest = all.Rest[0].Body, all.Rest[1:]
+	return &ast.Query{Span: all.Span, Body: all}
 }
 
 const sampleHint = "write USING SAMPLE 10% or USING SAMPLE 100 ROWS"

@@ -23,7 +23,8 @@ func (s *source) separates(up int, next string, l *lexer) bool {
 	switch s.kind(up) {
 	case bracket, brace:
 		key := s.kind(up) == brace && (last-1 == up || s.kind(last-1) == comma)
-		return key || s.kind(last-1) == dot || s.isOperandEnd(last) && !s.is(last, beforeOperand...)
+		call := l.at(0) == '(' // x[:len(x) - 1]
+		return key || call || s.kind(last-1) == dot || s.isOperandEnd(last) && !s.is(last, beforeOperand...)
 	case open:
 		for s.isName(last) && s.kind(last-1) == comma {
 			last -= 2

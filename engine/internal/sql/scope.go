@@ -292,10 +292,7 @@ func (b *binder) ambiguous(sc *scope, name string, at int) error {
 // unknownQualifier returns the error for table.name, at token at, if table is unknown.
 func (b *binder) unknownQualifier(sc *scope, table, name string, at int) error {
 	hint, names := "", tablesOf(sc.cols)
-	same, _ := sc.find("", table)
 	switch {
-	case same >= 0 && sc.cols[same].t.Storage == column.String:
-		hint = memberHint(table, name)
 	case sc.clause == "ON":
 		hint = "ON sees the two sides of its own JOIN only: " + strings.Join(names, ", ")
 	case len(names) == 1:

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // concatForm binds CONCAT, which leaves out NULLs, except in the dialect of MySQL.
@@ -105,33 +106,16 @@ func jsonForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 			return nil, err
 		}
 		if marks == "{}" && i%2 == 0 {
-			x = plan.Convert(x, column.String)
-		}
-		if x, err = b.toJSON(e, x); err != nil {
-			return nil, err
+			x = plan.WithKind(plan.Convert(x, column.String), collate.Kind{})
 		}
 		if i > 0 {
 			parts = append(parts, &plan.Const{Value: column.StringValue(between[(i-1)%len(between)])})
 		}
-		parts = append(parts, x)
+		parts = append(parts, plan.ToJSON(x))
 	}
-	return b.apply(tok, "CONCAT", append(parts, &plan.Const{Value: column.StringValue(marks[1:])})...)
-}
-
-// toJSON returns x, the bound e, in JSON.
-func (b *binder) toJSON(e ast.Expr, x plan.Expr) (plan.Expr, error) {
-	if b.isJSON(e) {
-		return b.apply(start(e), "COALESCE", x, &plan.Const{Value: column.StringValue("null")})
+	x, err := b.apply(tok, "CONCAT", append(parts, &plan.Const{Value: column.StringValue(marks[1:])})...)
+	if err != nil {
+		return nil, err
 	}
-	return b.apply(start(e), "TO_JSON", x)
-}
-
-// isJSON reports whether e is a call that returns a JSON object or array.
-func (b *binder) isJSON(e ast.Expr) bool {
-	c, ok := ast.Bare(e).(*ast.Call)
-	if !ok {
-		return false
-	}
-	f, _ := function.LookupAggregate(c.Name)
-	return f == function.ArrayAgg || b.is(c.Lo, "json_object", "json_build_object", "json_array", "json_build_array", "json_keys")
+	return plan.WithKind(x, collate.AnyJSON.Kind), nil
 }

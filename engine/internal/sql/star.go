@@ -13,7 +13,7 @@ import (
 
 // starColumns returns the columns of *, t.*, or * EXCLUDE … as items.
 func (s *selectBinder) starColumns(e *ast.Star, sc *scope) ([]item, error) {
-	items, err := s.star(e)
+	items, err := s.starOf(e, sc)
 	for i := 0; i < len(e.Changes) && err == nil; i++ {
 		items, err = s.changeStar(items, e.Changes[i], sc)
 	}

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -11,7 +12,6 @@ const amountHint = "CAST(x AS FLOAT) reads 9.50, PARSE_NUMBER(x, '.') also $1,25
 
 // foreignFunctions says what to write instead of functions that other databases have.
 var foreignFunctions = map[string]string{
-	"ARRAY_LENGTH":      "arrays are strings in JSON: JSON_ARRAY_LENGTH(x)",
 	"BIT_AND":           "write a & b for two numbers; there is no aggregate",
 	"CENTURY":           "write (YEAR(date) + 99) DIV 100",
 	"CURRENT_USER":      "there are no users",
@@ -19,7 +19,6 @@ var foreignFunctions = map[string]string{
 	"GENERATE_SERIES":   "it stands in FROM: SELECT * FROM GENERATE_SERIES(1, 10)",
 	"GLOB":              "FROM 'folder/*.csv' reads all files of this kind",
 	"JULIANDAY":         "write a - b for the days between two dates, or TO_DAYS(date)",
-	"LIST_VALUE":        "write JSON_ARRAY(a, b)",
 	"NEXTVAL":           "there are no sequences",
 	"PERCENTILE_DISC":   "PERCENTILE_CONT(p) WITHIN GROUP (ORDER BY x) interpolates",
 	"PG_SIZE_PRETTY":    "write ROUND(x / 1e6, 1) for megabytes",
@@ -71,6 +70,7 @@ func nearestFunction(name string) string {
 	for n := range forms {
 		add(n)
 	}
+	add(slices.Collect(maps.Keys(nestedForms))...)
 	add(castNames...)
 	return match.Nearest(name, names)
 }

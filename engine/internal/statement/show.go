@@ -106,7 +106,7 @@ func kindName(k collate.Kind) any {
 	if k.Shown() == column.NoKind {
 		return nil
 	}
-	return k.Type().String()
+	return k.Type().Brief()
 }
 
 // minMax returns MIN and MAX of a STRING column, for one whose statistics have another order.

@@ -1,0 +1,261 @@
+package function
+
+import (
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+	"unsafe"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// NestedCast converts a text or a nested value to a nested type. Its other arguments are the type
+// that it has, and the new one. A part that cannot be converted becomes NULL.
+var NestedCast = withKind("NESTED CAST", Overload{Args: []column.Type{column.String, column.String, column.String}, Result: column.String, Prepare: WithType(1, func(from collate.Type) Kernel {
+	return WithType(2, func(to collate.Type) Kernel { return castKernel(collate.NewTree(from), collate.NewTree(to)) })()
+})})
+
+func castKernel(from, to *collate.Tree) Kernel {
+	var c caster
+	return func(args []*vector.Vec, out *vector.Vec) error {
+		return eachString(out, func(dst []byte, i int) ([]byte, error) {
+			s := args[0].Text(i)
+			if c.lost = false; from.IsNested() && jsontext.IsValue(s) {
+				dst = c.value(dst, strings.TrimSpace(s), from, to)
+			} else {
+				dst = c.text(dst, s, to)
+			}
+			if c.lost {
+				out.Lost = append(out.Lost, int32(i))
+			}
+			if string(dst) == "null" && (c.lost || to.Type != collate.AnyJSON) {
+				out.SetNull(i)
+			}
+			return dst, nil
+		})
+	}
+}
+
+// caster converts JSON texts from one type to another.
+type caster struct {
+	lost  bool     // a part has become NULL
+	stack []string // the values of the members of the structs that are being converted
+}
+
+func (c *caster) lose(dst []byte) []byte {
+	c.lost = true
+	return append(dst, "null"...)
+}
+
+func isJSON(s string) bool { return json.Valid(unsafe.Slice(unsafe.StringData(s), len(s))) }
+
+// text appends what a string spells, as a value of the nested type to.
+func (c *caster) text(dst []byte, s string, to *collate.Tree) []byte {
+	if to.Type == collate.AnyJSON {
+		if !isJSON(s) {
+			return c.lose(dst)
+		}
+		return append(dst, s...)
+	}
+	if s = strings.TrimSpace(s); !isJSON(s) {
+		s = looseJSON(s)
+	}
+	if s != "null" && !jsontext.BeginsNested(s) {
+		return c.lose(dst)
+	}
+	return c.value(dst, s, collate.AnyTree, to)
+}
+
+// value appends the JSON value s in the type to.
+func (c *caster) value(dst []byte, s string, from, to *collate.Tree) []byte {
+	switch {
+	case s == "" || s == "null":
+		return append(dst, "null"...)
+	case from.Type == to.Type || to.Type == collate.AnyJSON || to.Type == collate.Unknown:
+		return append(dst, s...)
+	case !to.IsNested():
+		return c.leaf(dst, jsontext.Text(s), from.Type, to.Type)
+	case s[0] == '"':
+		return c.text(dst, jsontext.Text(s), to)
+	case s[0] == '{' && to.IsStruct():
+		return c.members(dst, s, from, to)
+	case !(s[0] == '[' && to.IsList() || s[0] == '{' && to.IsMap()):
+		return c.lose(dst)
+	}
+	dst = append(dst, s[0])
+	start := len(dst)
+	for key, part := range jsontext.Members(s) {
+		before, of := len(dst), from.Inner
+		if before > maxString {
+			break
+		} else if before > start {
+			dst = append(dst, ',')
+		}
+		if key != "" {
+			if i := from.Index(jsontext.Text(key)); i >= 0 {
+				of = from.Parts[i]
+			}
+			if key = string(c.value(nil, key, from.Key, to.Key)); key == "null" {
+				dst = dst[:before]
+				continue
+			}
+			dst = append(jsontext.AppendString(dst, jsontext.Text(key)), ':')
+		}
+		dst = c.value(dst, part, of, to.Inner)
+	}
+	return append(dst, s[0]+2) // ] or }
+}
+
+// members appends an object as a struct.
+func (c *caster) members(dst []byte, s string, from, to *collate.Tree) []byte {
+	base, byPosition := len(c.stack), from.IsRowFor(to)
+	c.stack = append(c.stack, make([]string, 2*len(to.Names))...) // a name and a value for each
+	for key, part := range jsontext.Members(s) {
+		name := jsontext.Text(key)
+		i := to.Find(name)
+		if byPosition {
+			i = from.Index(name)
+		}
+		if at := base + 2*i; i >= 0 && i < len(to.Names) && (c.stack[at+1] == "" || name == to.Names[i] && name != c.stack[at]) {
+			c.stack[at], c.stack[at+1] = name, part
+		}
+	}
+	dst = append(dst, '{')
+	for i, name := range to.Names {
+		if i > 0 {
+			dst = append(dst, ',')
+		}
+		of := from.Inner
+		if at := from.Index(c.stack[base+2*i]); at >= 0 {
+			of = from.Parts[at]
+		}
+		dst = c.value(append(jsontext.AppendString(dst, name), ':'), c.stack[base+2*i+1], of, to.Parts[i])
+	}
+	c.stack = c.stack[:base]
+	return append(dst, '}')
+}
+
+// leaf appends the text of a scalar as a CAST converts it.
+func (c *caster) leaf(dst []byte, s string, from, to collate.Type) []byte {
+	if to.Storage == column.String && (to.Shown() == column.NoKind || to.Of.IsNumber()) {
+		return jsontext.AppendString(dst, s)
+	}
+	if s = strings.TrimSpace(s); s == "" {
+		return append(dst, "null"...)
+	}
+	if i := slices.Index([]string{"false", "true"}, s); i >= 0 && to.Storage != column.String && (from.Storage == column.Bool || from.IsNested()) {
+		s = strconv.Itoa(i)
+	}
+	ok, before := false, len(dst)
+	switch {
+	case to.Storage == column.Bool:
+		var b bool
+		b, ok = ParseBool(s)
+		dst = strconv.AppendBool(dst, b)
+	case to.Storage == column.Int:
+		var n int64
+		n, ok = ParseInt(s)
+		dst = strconv.AppendInt(dst, n, 10)
+	case to.Storage == column.Float:
+		var f float64
+		if f, ok = ParseFloat(s); ok && to.Of == column.Decimal {
+			f, _ = roundFloat(f, int64(to.Scale))
+		}
+		dst = column.AppendFloat(dst, f)
+	default:
+		dst, ok = appendTimeAs(append(dst, '"'), s, from.Kind, to.Of)
+		dst = append(dst, '"')
+	}
+	if !ok {
+		return c.lose(dst[:before])
+	}
+	return dst
+}
+
+// appendTimeAs appends s, which has the kind from, as a date, timestamp, time of day or interval.
+func appendTimeAs(dst []byte, s string, from collate.Kind, to column.TextKind) (_ []byte, ok bool) {
+	if to == column.Interval {
+		iv, ok := times.ParseInterval(s)
+		return iv.Append(dst), ok
+	}
+	if micros, ok := times.ParseTimeOfDay(s); ok && to == column.Time {
+		return times.AppendTimeOfDay(dst, micros), true
+	}
+	t, ok := from.Time(s)
+	switch {
+	case !ok:
+		return dst, false
+	case to == column.Date:
+		return times.Date.Append(dst, t), true
+	case to == column.Time:
+		_, clock, ok := strings.Cut(string(times.Computed.Append(nil, t)), " ")
+		return append(dst, clock...), ok
+	}
+	return times.Computed.Append(dst, t), true
+}
+
+// looseJSON returns a list, struct or map as DuckDB prints it, such as [a, 'b c'], {a: 1} or {a=1},
+// as JSON whose parts are strings. It returns "" if s is none of these.
+func looseJSON(s string) string {
+	if len(s) < 2 || s[0] != '[' && s[0] != '{' || s[len(s)-1] != s[0]+2 {
+		return ""
+	}
+	b, start, depth, quote, inKey := []byte{s[0]}, 1, 0, byte(0), s[0] == '{'
+	for i := 1; i < len(s); i++ {
+		switch c := s[i]; {
+		case quote != 0 && c == '\\':
+			i++
+		case quote != 0:
+			if c == quote {
+				quote = 0
+			}
+		case (c == '\'' || c == '"') && strings.IndexByte(" [{,:=", s[i-1]) >= 0:
+			quote = c
+		case depth == 0 && inKey && (c == ':' || c == '='):
+			b, start, inKey = append(jsontext.AppendString(b, unquoteLoose(s[start:i])), ':'), i+1, false
+		case depth == 0 && !inKey && (c == ',' || i == len(s)-1):
+			if strings.EqualFold(strings.TrimSpace(s[start:i]), "null") {
+				b = append(b, "null"...)
+			} else {
+				b = jsontext.AppendString(b, unquoteLoose(s[start:i]))
+			}
+			b, start, inKey = append(b, c), i+1, s[0] == '{'
+		case c == '[' || c == '{':
+			depth++
+		case c == ']' || c == '}':
+			if depth--; depth < 0 {
+				return ""
+			}
+		}
+	}
+	if start != len(s) {
+		return ""
+	}
+	return string(b)
+}
+
+var looseEscapes = strings.NewReplacer(`\\`, `\`, `\'`, `'`, `\"`, `"`)
+
+func unquoteLoose(s string) string {
+	if s = strings.TrimSpace(s); len(s) > 1 && (s[0] == '\'' || s[0] == '"') && s[len(s)-1] == s[0] {
+		return looseEscapes.Replace(s[1 : len(s)-1])
+	}
+	return s
+}
+
+// ParseBool reads a BOOL as CAST does.
+func ParseBool(s string) (b, ok bool) {
+	switch strings.ToLower(s) {
+	case "true", "t", "yes", "y":
+		return true, true
+	case "false", "f", "no", "n":
+		return false, true
+	}
+	f, ok := ParseFloat(s)
+	return f != 0, ok
+}

@@ -1,0 +1,192 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/jsontext"
+)
+
+var stringType = collate.Type{Storage: column.String}
+
+// AsJSON returns x with the type JSON if its strings are JSON of no shape: those of a column of an
+// old table, and the results of JSON_EXTRACT on a plain string.
+func AsJSON(x Expr) Expr {
+	if kindOf(x) == collate.JSON || isExtract(x) {
+		return WithKind(x, collate.AnyJSON.Kind)
+	}
+	return x
+}
+
+func isExtract(x Expr) bool {
+	c, ok := x.(*Call)
+	return ok && c.Func.Name == "JSON_EXTRACT"
+}
+
+// ToJSON returns x as JSON text, which is null for NULL. A nested value is not quoted again.
+func ToJSON(x Expr) Expr {
+	if t := TypeOf(x); t.IsNested() {
+		return TypedCall(function.AsPart, collate.AnyJSON, x, TypeArg(t))
+	} else if isExtract(x) {
+		return ToJSON(AsJSON(x))
+	}
+	f, _ := function.Lookup("TO_JSON")
+	return TypedCall(f, collate.AnyJSON, x)
+}
+
+// partType returns the type that x has within a nested value.
+func partType(x Expr) collate.Type {
+	if _, constant := x.(*Const); IsAlwaysNull(x) && (constant || x.Type() != column.String) {
+		return collate.Unknown
+	}
+	return TypeOf(AsJSON(x))
+}
+
+// ListLiteral returns the list of elems, which have the same storage type.
+func ListLiteral(elems []Expr) (Expr, error) {
+	elem, parts := collate.Unknown, []Expr{text("[")}
+	elems = slices.Clone(elems)
+	for i, x := range elems {
+		if elems[i] = AsJSON(x); partType(x) != collate.Unknown {
+			elem = partType(x)
+		}
+	}
+	if elem != collate.Unknown {
+		elem, _, _ = CommonType(elems...)
+	}
+	for i, x := range elems {
+		if i > 0 {
+			parts = append(parts, text(","))
+		}
+		if elem.IsNested() && !IsAlwaysNull(x) && !KindOf(x).IsNested() {
+			x, _ = ConvertNested(x, elem) // a string always fits
+		} else if !elem.IsNested() && KindOf(x).IsNested() {
+			x = WithKind(x, elem.Kind)
+		}
+		parts = append(parts, ToJSON(x))
+	}
+	return joined(append(parts, text("]")), collate.ListOf(elem))
+}
+
+// StructLiteral returns the struct with these members.
+func StructLiteral(names []string, values []Expr) (Expr, error) {
+	members, parts, seen := make([]collate.Member, len(names)), []Expr{text("{")}, map[string]bool{}
+	for i, name := range names {
+		if seen[name] {
+			return nil, fmt.Errorf("two members are called %s", name)
+		}
+		key := string(jsontext.AppendString([]byte(","[:min(i, 1)]), name)) + ":"
+		members[i], seen[name] = collate.Member{Name: name, Type: partType(values[i])}, true
+		parts = append(parts, text(key), ToJSON(AsJSON(values[i])))
+	}
+	return joined(append(parts, text("}")), collate.StructOf(members...))
+}
+
+// maxShape limits the encoded type of a literal, which may double in each subquery.
+const maxShape = 1 << 20
+
+// joined returns the value of type t whose text consists of parts.
+func joined(parts []Expr, t collate.Type) (Expr, error) {
+	if len(t.Shape) > maxShape || t.Depth() > collate.MaxDepth {
+		return nil, fmt.Errorf("the type is too large: the limits are %d levels and %d MiB of names", collate.MaxDepth, maxShape>>20)
+	}
+	concat, _ := function.Lookup("CONCAT")
+	return TypedCall(concat, t, parts...), nil
+}
+
+// ConvertNested returns x as a value of the nested type to, as CAST does. A string is read as JSON,
+// or as DuckDB prints such values. Members are matched by name, and those of a ROW by position; one
+// that to lacks is dropped. A part that does not convert becomes NULL, with a warning.
+func ConvertNested(x Expr, to collate.Type) (Expr, error) {
+	from := TypeOf(x)
+	switch {
+	case IsAlwaysNull(x):
+		return &Cast{X: Convert(x, column.String), To: column.String, Kind: to.Kind}, nil
+	case from == to:
+		return x, nil
+	case to == collate.AnyJSON && from.IsNested():
+		return WithKind(x, to.Kind), nil
+	case to == collate.AnyJSON && (from.Storage != column.String || from.Shown() != column.NoKind):
+		return TypedCall(function.NestedCast, to, ToJSON(x), TypeArg(to), TypeArg(collate.Unknown)), nil // null is NULL again
+	case !castable(collate.NewTree(from), collate.NewTree(to)):
+		return nil, fmt.Errorf("cannot convert %s to %s", from.Brief(), to.Brief())
+	}
+	return TypedCall(function.NestedCast, to, x, TypeArg(from), TypeArg(to)), nil
+}
+
+// castable reports whether values of one type may convert to another.
+func castable(from, to *collate.Tree) bool {
+	open := func(t *collate.Tree) bool {
+		return t.Type == collate.AnyJSON || t.Type == collate.Unknown || t.Storage == column.String && t.Shown() == column.NoKind
+	}
+	switch {
+	case open(from) || open(to) || !from.IsNested() && !to.IsNested():
+		return true
+	case from.IsNested() != to.IsNested() || from.IsList() != to.IsList():
+		return false
+	case !from.IsStruct() || !to.IsStruct():
+		return castable(from.Inner, to.Inner)
+	case from.IsRowFor(to):
+		return slices.EqualFunc(from.Parts, to.Parts, castable)
+	}
+	common := len(from.Names) == 0
+	for i, name := range from.Names {
+		if at := to.Find(name); at >= 0 {
+			if common = true; !castable(from.Parts[i], to.Parts[at]) {
+				return false
+			}
+		}
+	}
+	return common
+}
+
+// Unquoted returns a JSON value as a CAST to a scalar type reads it: a string without its quotes,
+// and null as NULL. It returns any other x as it is.
+func Unquoted(x Expr) Expr {
+	if t := TypeOf(x); t != collate.AnyJSON && t != collate.Unknown {
+		return x
+	}
+	return NewPath(x, nil, stringType)
+}
+
+// applyJSON is Apply for the functions of JSON.
+func applyJSON(f *function.Func, args []Expr) (Expr, error) {
+	x, err := NewCallOf(f, args...)
+	if err != nil {
+		return nil, err
+	}
+	args = x.(*Call).Args
+	path := ""
+	if len(args) == 2 && f.Name != "JSON_CONTAINS" {
+		path = constAt(x.(*Call), 1).Str
+	}
+	switch _, _, wildcard := function.CutWildcard(path); {
+	case wildcard != 0 && strings.HasPrefix(f.Name, "JSON_EXTRACT"):
+		all := TypedCall(function.AllMatches, collate.ListOf(collate.AnyJSON), args...)
+		if f.Name == "JSON_EXTRACT" {
+			return all, nil
+		}
+		return ConvertNested(all, collate.ListOf(stringType))
+	case strings.HasPrefix(path, "/"):
+		part := TypedCall(function.Pointer, stringType, args...)
+		if f.Name == "JSON_EXISTS" {
+			return &IsNull{X: part, Negate: true}, nil
+		}
+		x = mustCall(f, part, text("$"))
+	}
+	switch f.Name {
+	case "TO_JSON":
+		return ToJSON(args[0]), nil
+	case "JSON_KEYS":
+		return WithKind(x, collate.ListOf(stringType).Kind), nil
+	case "JSON", "JSON_STRUCTURE", "JSON_EXTRACT":
+		if f.Name != "JSON_EXTRACT" || KindOf(args[0]).IsNested() { // parts of plain strings compare as text
+			return WithKind(x, collate.AnyJSON.Kind), nil
+		}
+	}
+	return x, nil
+}

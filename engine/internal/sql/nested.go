@@ -1,0 +1,251 @@
+package sql
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/jsontext"
+)
+
+// nestedExpr binds the paths and literals of nested values.
+func (b *binder) nestedExpr(e ast.Expr, sc *scope) (plan.Expr, error) {
+	switch e := e.(type) {
+	case *ast.Member:
+		x, err := b.expr(e.X, sc)
+		if err != nil {
+			return nil, err
+		}
+		return b.member(x, e.Name, e.Hi)
+	case *ast.Index:
+		return b.index(e, sc)
+	case *ast.Slice:
+		return b.slice(e, sc)
+	case *ast.List:
+		return b.listLiteral(e, sc)
+	case *ast.Struct:
+		if e.Map {
+			return b.mapLiteral(e, sc)
+		}
+		return b.structLiteral(e, nil, nil, sc)
+	case *ast.Named:
+		return nil, b.errorf(e.Lo, "", "this function has no argument called %s", e.Name)
+	}
+	return nil, b.errorf(start(e), "", "unsupported expression")
+}
+
+func (b *binder) listLiteral(e *ast.List, sc *scope) (plan.Expr, error) {
+	xs, err := b.exprs(e.Items, sc)
+	if err != nil {
+		return nil, err
+	}
+	t, bad, ok := plan.Unify(xs...)
+	if !ok {
+		return nil, b.errorf(start(e.Items[bad]), "CAST one of them", "one element is %s and another %s", t, xs[bad].Type())
+	}
+	for i := range xs {
+		xs[i] = plan.Convert(xs[i], t)
+	}
+	x, err := plan.ListLiteral(xs)
+	return x, b.at(e.Lo, err)
+}
+
+// at returns err with the position of token tok, or nil.
+func (b *binder) at(tok int, err error) error {
+	if err == nil {
+		return nil
+	}
+	return b.wrap(tok, "", err)
+}
+
+// structLiteral binds a struct that has some members before those of e.
+func (b *binder) structLiteral(e *ast.Struct, names []string, values []plan.Expr, sc *scope) (plan.Expr, error) {
+	xs, err := b.exprs(e.Values, sc)
+	if err != nil {
+		return nil, err
+	}
+	for _, key := range e.Keys {
+		names = append(names, key.(*ast.Name).Name)
+	}
+	x, err := plan.StructLiteral(names, append(values, xs...))
+	return x, b.at(e.Lo, err)
+}
+
+// rowLiteral binds (a, b) or ROW(a, b) as a value, which is a struct of v1, v2 and so on.
+func (b *binder) rowLiteral(e *ast.Row, sc *scope) (plan.Expr, error) {
+	s := &ast.Struct{Span: e.Span, Values: e.Items}
+	for i := range e.Items {
+		s.Keys = append(s.Keys, &ast.Name{Name: collate.RowMember(i)})
+	}
+	return b.structLiteral(s, nil, nil, sc)
+}
+
+// packed binds STRUCT_PACK(a := 1, b) or STRUCT_INSERT(s, a := 1).
+func (b *binder) packed(e *ast.Call, sc *scope) (plan.Expr, error) {
+	var names []string
+	var values []plan.Expr
+	s, args := &ast.Struct{Span: e.Span}, e.Args
+	if e.Name == "STRUCT_INSERT" {
+		x, err := b.expr(args[0], sc)
+		if err != nil {
+			return nil, err
+		}
+		if args = args[1:]; !plan.KindOf(x).IsStruct() {
+			return nil, b.errorf(e.Lo, "", "STRUCT_INSERT needs a STRUCT, not %s", plan.TypeOf(x).Brief())
+		}
+		for _, m := range plan.KindOf(x).Members() {
+			names, values = append(names, m.Name), append(values, newPath(x, jsontext.Step{Key: m.Name}, m.Type))
+		}
+	}
+	for _, arg := range args {
+		switch arg := arg.(type) {
+		case *ast.Named:
+			s.Keys, s.Values = append(s.Keys, &ast.Name{Name: arg.Name}), append(s.Values, arg.X)
+		case *ast.Name:
+			s.Keys, s.Values = append(s.Keys, arg), append(s.Values, arg)
+		default:
+			return nil, b.errorf(start(arg), "write name := value", "a member needs a name")
+		}
+	}
+	return b.structLiteral(s, names, values, sc)
+}
+
+// mapLiteral binds MAP {k: v, …}.
+func (b *binder) mapLiteral(e *ast.Struct, sc *scope) (plan.Expr, error) {
+	return b.expr(&ast.Call{Span: e.Span, Name: "MAP", Args: []ast.Expr{&ast.List{Span: e.Span, Items: e.Keys}, &ast.List{Span: e.Span, Items: e.Values}}}, sc)
+}
+
+// nestedForm describes calls that stand for paths, literals and casts. A program may register a
+// function of such a name.
+type nestedForm struct {
+	Form
+	least, most int // number of arguments
+}
+
+var nestedForms = map[string]nestedForm{}
+
+func init() {
+	for _, f := range []nestedForm{
+		{Form{"ARRAY_LENGTH CARDINALITY", "list", "(list)", "the number of elements of a list, as LEN, or of the entries of a map"}, 1, 2},
+		{Form{"LIST_EXTRACT ARRAY_EXTRACT LIST_ELEMENT", "list", "(list, i)", "list[i]: an element, from 1 or from the end"}, 2, 2},
+		{Form{"LIST_SLICE ARRAY_SLICE", "list", "(list, from, to[, step])", "list[from:to:step]"}, 3, 4},
+		{Form{"LIST_VALUE", "list", "(a, …)", "[a, …]"}, 0, maxSize},
+		{Form{"ROW", "struct", "(a, …)", "a struct of v1, v2, …, which a CAST converts by position"}, 1, maxSize},
+		{Form{"STRUCT_EXTRACT", "struct", "(struct, 'name')", "struct.name"}, 2, 2},
+		{Form{"STRUCT_INSERT", "struct", "(struct, name := value, …)", "the struct with further members"}, 1, maxSize},
+		{Form{"STRUCT_PACK", "struct", "(name := value, …)", "{name: value, …}"}, 1, maxSize},
+		{Form{"FROM_JSON JSON_TRANSFORM", "json", `(json, '{"a": "INT", "b": ["DATE"]}')`, "json as a value of this structure"}, 2, 2},
+	} {
+		names := strings.Fields(f.Name)
+		f.Name, f.Usage = names[0], names[0]+f.Usage
+		for _, name := range names {
+			nestedForms[name] = f
+		}
+		if len(names) > 1 {
+			f.Doc += "; also " + strings.Join(names[1:], ", ")
+		}
+		grammarForms = append(grammarForms, f.Form)
+	}
+}
+
+// nestedCall binds a call of one of the nestedForms.
+func (b *binder) nestedCall(f nestedForm, e *ast.Call, sc *scope) (plan.Expr, error) {
+	args := e.Args
+	if err := b.wantArgs(e.Lo, f.least, f.most, args, f.Usage); err != nil {
+		return nil, err
+	}
+	switch f.Name {
+	case "LIST_EXTRACT", "STRUCT_EXTRACT":
+		return b.index(&ast.Index{Span: e.Span, X: args[0], At: args[1]}, sc)
+	case "LIST_SLICE":
+		args = append(args[:len(args):len(args)], nil)
+		return b.slice(&ast.Slice{Span: e.Span, X: args[0], From: args[1], To: args[2], Step: args[3]}, sc)
+	case "LIST_VALUE":
+		return b.listLiteral(&ast.List{Span: e.Span, Items: args}, sc)
+	case "ROW":
+		return b.rowLiteral(&ast.Row{Span: e.Span, Items: args}, sc)
+	case "STRUCT_PACK", "STRUCT_INSERT":
+		return b.packed(e, sc)
+	}
+	x, err := b.expr(args[0], sc)
+	if err != nil {
+		return nil, err
+	}
+	second := column.IntValue(1)
+	if len(args) > 1 {
+		if second, err = b.constant(args[1], sc); err != nil {
+			return nil, err
+		}
+	}
+	switch {
+	case f.Name == "FROM_JSON":
+		t, err := b.structureType(strings.TrimSpace(second.Str), collate.MaxDepth)
+		if err == nil && !t.IsNested() {
+			err = errStructure
+		} else if err == nil {
+			x, err = plan.ConvertNested(x, t)
+		}
+		return x, b.at(start(args[1]), err)
+	case second != column.IntValue(1):
+		return nil, b.errorf(start(args[1]), "", "%s counts only the first dimension", e.Name)
+	case !hasParts(x) || plan.KindOf(x).IsStruct():
+		return nil, b.errorf(e.Lo, "", "%s needs a list or a map, not %s", e.Name, plan.TypeOf(x).Brief())
+	}
+	return plan.NewCallOf(function.Cardinality, x)
+}
+
+var errStructure = errors.New(`a structure is JSON such as {"a": "INT", "b": ["DATE"]}`)
+
+// structureType returns the type that a structure of FROM_JSON stands for.
+func (b *binder) structureType(s string, depth int) (t collate.Type, err error) {
+	if !jsontext.IsValue(s) || depth < 0 {
+		return t, errStructure
+	}
+	if s[0] == '"' {
+		name, err := scan(jsontext.Text(s), Limits{}, b.dialect, false)
+		if err != nil || name.is(0, "null") {
+			return collate.AnyJSON, err
+		}
+		t, next, err := name.parseType(0)
+		if err != nil || name.kind(next) != eof || t.Depth() > depth {
+			return t, errors.New("unknown type " + s)
+		}
+		return t, nil
+	}
+	var members []collate.Member
+	for key, part := range jsontext.Members(s) {
+		if t, err = b.structureType(part, depth-1); err != nil {
+			return t, err
+		}
+		members = append(members, collate.Member{Name: jsontext.Text(key), Type: t})
+	}
+	switch {
+	case s[0] == '{' && members != nil:
+		return collate.StructOf(members...), nil
+	case len(members) == 1:
+		return collate.ListOf(t), nil
+	}
+	return t, errStructure
+}
+
+// ofList binds the calls that mean something else for a list, and warns of those that seem to. It
+// returns nil if f sees the text.
+func (b *binder) ofList(e *ast.Call, f *function.Func, args []plan.Expr, sc *scope) (plan.Expr, error) {
+	switch {
+	case len(args) == 0 || f.IsUser():
+	case f.Class == "json" && f.Name != "JSON_CONTAINS" && len(args) == 2 && plan.KindOf(args[1]).IsList():
+		return b.eachPath(f.Name, args[0], e.Args[1], sc)
+	case !plan.KindOf(args[0]).IsList():
+	case e.Name == "LEN" && len(args) == 1:
+		return plan.NewCallOf(function.Cardinality, args[0])
+	case e.Name == "LENGTH":
+		b.warn("LENGTH counts the characters in the text of a list; LEN counts its elements")
+	case e.Name == "CONTAINS":
+		b.warn("CONTAINS searches the text of a list; LIST_CONTAINS looks for an element")
+	}
+	return nil, nil
+}
