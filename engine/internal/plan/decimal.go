@@ -92,7 +92,7 @@ func decimal(whole, scale int) collate.Type {
 // result one. It returns nil for all others. Arithmetic on literals alone is exact, too, but its
 // result is a literal again.
 func applyDecimal(f *function.Func, args []Expr) Expr {
-	if f.IsUser() || len(args) == 0 || !slices.ContainsFunc(args, func(x Expr) bool { return x.Type() == column.Float }) {
+	if f.IsUser() || flipped[f.Name] != "" || !slices.ContainsFunc(args, func(x Expr) bool { return x.Type() == column.Float }) {
 		return nil
 	}
 	types, literals, some := make([]collate.Type, len(args)), true, false
@@ -267,4 +267,16 @@ func unrounded(e Expr, p float64, steps *int) Expr {
 		return operator("/", e, &Const{Value: column.FloatValue(p)})
 	}
 	return e
+}
+
+// SmallUnits returns the column whose units e is, and how many of them make 1. It returns 0 unless
+// the rows of n are so few and small that their precise sum can be rounded in place of each value.
+func SmallUnits(n Node, e Expr) (x Expr, unit float64) {
+	if args := callOf(function.Units, e); args != nil && isColumn(args[0]) {
+		b := BoundsOf(n, e)
+		if b.Min.Valid && max(-b.Min.Float, b.Max.Float)*float64(MaxRows(n)) < function.MaxUnits {
+			return args[0], math.Pow10(int(constAt(e.(*Call), 1).Int))
+		}
+	}
+	return nil, 0
 }

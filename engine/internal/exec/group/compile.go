@@ -313,10 +313,18 @@ func (p *program) aggregate(ph int, a *plan.Agg) (result, error) {
 	case function.Count:
 		args := make([]int, len(a.Args))
 		for i, e := range a.Args {
+			if x, unit := plan.SmallUnits(p.input, e); unit > 0 && !a.Distinct {
+				e = x
+			}
 			args[i] = p.operand(e)
 		}
 		return &countResult{p.count(ph, args...)}, nil
 	case function.Sum:
+		if x, unit := plan.SmallUnits(p.input, a.Args[0]); unit > 0 && !a.Distinct {
+			o := p.operand(x)
+			f := share(p, ph, &sumFloat{args: p.need(ph, o), unit: unit})
+			return &sumResult{agg: a, sum: sum{&f.slot, floatSum}, n: p.count(ph, o), unit: unit}, nil
+		}
 		o := p.operand(a.Args[0])
 		if l, ok := p.listOf(ph, o); ok {
 			return p.fromList(l, a), nil

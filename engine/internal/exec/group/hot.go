@@ -116,7 +116,7 @@ func (p *program) planHot(slots int, minRows int64) *hotPlan {
 // hotFloat reports whether a plain sum is precise enough for f.
 func (p *program) hotFloat(f *sumFloat) bool {
 	b := p.bounds[f.args[0]]
-	return !p.precise[f] && len(f.args) == 1 && b.Min.Valid && (b.Min.Float >= 0 || b.Max.Float <= 0)
+	return f.unit > 0 || !p.precise[f] && len(f.args) == 1 && b.Min.Valid && (b.Min.Float >= 0 || b.Max.Float <= 0)
 }
 
 // hotField returns f as a field. ok is false unless f is a count or a sum that fits.
@@ -203,7 +203,11 @@ func (g *grouping) addHot(w *Worker) error {
 		h.add(w, word, g.hot, off)
 	}
 	for k, f := range h.floats {
-		addFloats(g.hot[h.words+k:], off, w.summands(f.args[0], f.args).F64)
+		if v := w.summands(f.args[0], f.args).F64; f.unit == 0 {
+			addFloats(g.hot[h.words+k:], off, v)
+		} else {
+			addUnits(g.hot[h.words+k:], off, v, f.unit)
+		}
 	}
 	var columns [4][]float64
 	for k, f := range h.pairs {
@@ -233,6 +237,15 @@ func addFloats(p []uint64, off []uint32, v []float64) {
 	v = v[:len(off)]
 	for i, o := range off {
 		p[o] = math.Float64bits(math.Float64frombits(p[o]) + v[i])
+	}
+}
+
+// addUnits is addFloats for whole units, whose plain sums have no errors.
+func addUnits(p []uint64, off []uint32, v []float64, unit float64) {
+	const rounds = 3 << 51 // a sum with it has no fraction
+	v = v[:len(off)]
+	for i, o := range off {
+		p[o] = math.Float64bits(math.Float64frombits(p[o]) + (v[i]*unit + rounds - rounds))
 	}
 }
 
@@ -344,7 +357,7 @@ func (h *hotPlan) drain(hot []uint64, slots, lo, hi int, recs []uint64, stride i
 		for k, s := range h.floats {
 			for o, to := h.words+k, s.at; o < len(from); o, to = o+h.stride, to+stride {
 				if from[o] != 0 {
-					addPair(recs[to:], math.Float64frombits(from[o]), 0)
+					addPair(recs[to:], math.Float64frombits(from[o])/max(1, s.unit), 0)
 				}
 			}
 		}

@@ -63,10 +63,11 @@ func (s sum) float(state []uint64, o uint32) (x, rest float64) {
 }
 
 type sumResult struct {
-	agg *plan.Agg
-	sum sum
-	n   *slot
-	of  function.Summands
+	agg  *plan.Agg
+	sum  sum
+	n    *slot
+	of   function.Summands
+	unit float64 // as in sumFloat; the result is then a number of units
 }
 
 func (s *sumResult) emit(_ *reader, state []uint64, off []uint32, out *vector.Vec) error {
@@ -76,6 +77,8 @@ func (s *sumResult) emit(_ *reader, state []uint64, off []uint32, out *vector.Ve
 		switch {
 		case n[o] == 0:
 			setNull(out, i)
+		case s.unit > 0:
+			out.Float[i] = math.RoundToEven((math.Float64frombits(p[o])+math.Float64frombits(p[o+1]))*s.unit) + 0
 		case s.sum.kind == floatSum:
 			out.Float[i] = s.of.Round(math.Float64frombits(p[o])+math.Float64frombits(p[o+1]), int64(n[o]))
 			if !finite(out.Float[i]) {

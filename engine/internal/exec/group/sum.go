@@ -138,6 +138,7 @@ func (f *sumWide) merge(_ *Aggregation, dst, src []uint64) {
 type sumFloat struct {
 	slot
 	args []int
+	unit float64 // if not 0, the values are DECIMALs, and whole numbers when multiplied by it
 }
 
 func (*sumFloat) words() int { return 2 }
