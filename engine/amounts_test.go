@@ -90,6 +90,7 @@ func TestSeparatorsAndWarningsOfAmounts(t *testing.T) {
 		"SUM(x) FROM read_csv(" + columnFile(t, "$5|free") + ", types = 'x AMOUNT')":   {"5.0", "NULLIF(x, 'free')"},
 		"SUM(x::FLOAT) FROM (VALUES ('9,50'), ('1.250')) v(x)":                         {"10.75", "PARSE_NUMBER(x, ',')"},
 		"SUM(x) FROM " + mixed:                                                         {"7.0", "different currencies"},
+		"SUM(x::DECIMAL(5, 2)) FROM " + mixed + " GROUP BY ROLLUP (x) ORDER BY 1 DESC": {"7.0", "different currencies"},
 		"SUM(x) FILTER (WHERE x LIKE '$%') FROM " + mixed:                              {"5.0"},
 		"SUM(x) FROM " + mixed + " GROUP BY REGEXP_REPLACE(x, '[0-9]', '') ORDER BY 1": {"2.0"},
 	} {

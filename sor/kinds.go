@@ -136,13 +136,19 @@ func (w *worker) asPlain(j int, text []byte) (column.Value, fit) {
 // NULL. It returns false if the rows must be read one by one.
 func (w *worker) checkDigits(j int, starts, ends []uint32) bool {
 	buf := w.scanner.vector.buf
+	var fitting [64]uint64 // patterns of amounts
 	for i, s := range starts {
 		e := ends[i]
 		if int32(e-s) < 0 {
 			continue
 		}
 		quoted := buf[s-1] == '"'
-		if _, ok := textOf(buf).digits(e, e-s); ok && e > s && (!quoted || w.rd.layout.Format == CSV) && (w.kinds[j] != column.Amount || buf[s] != '0' && e-s < 16) {
+		pattern := uint64(1)
+		if w.kinds[j] == column.Amount {
+			if pattern = patternOf(buf[s:e]); fitting[pattern>>58] == pattern {
+				continue
+			}
+		} else if _, ok := textOf(buf).digits(e, e-s); ok && e > s && (!quoted || w.rd.layout.Format == CSV) {
 			continue
 		}
 		v, fit := w.asDigits(j, buf[s:e], quoted)
@@ -151,7 +157,23 @@ func (w *worker) checkDigits(j int, starts, ends []uint32) bool {
 		}
 		if !v.Valid {
 			ends[i] = s - 1
+		} else if e-s < 16 {
+			fitting[pattern>>58] = pattern
 		}
 	}
 	return true
+}
+
+// patternOf returns a hash that is the same for amounts with the same notes. Of their digits only a
+// leading zero counts, and those of an exponent.
+func patternOf(text []byte) uint64 {
+	hash, last, exponent := uint64(1), byte(0), false
+	for _, c := range text {
+		exponent = exponent || isDigit(last) && c|0x20 == 'e'
+		if isDigit(c) && !exponent && (c != '0' || isDigit(last)) {
+			c = '1'
+		}
+		hash, last = (hash^uint64(c))*0x9e3779b97f4a7c15, c
+	}
+	return hash
 }

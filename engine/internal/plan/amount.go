@@ -42,12 +42,19 @@ func equalityKinds(kinds []collate.Kind, es []Expr) []collate.Kind {
 	return kinds
 }
 
+// AddsAmounts reports whether a adds up amounts, which may have several currencies.
+func AddsAmounts(a Agg) bool { return addedAmounts(a) != nil }
+
 // addedAmounts returns the amounts that a adds up, or nil.
 func addedAmounts(a Agg) Expr {
 	if a.Func != function.Sum && a.Func != function.Avg {
 		return nil
 	}
-	if args := callOf(function.AmountOf, a.Args[0]); args != nil && a.T == column.Float {
+	x := a.Args[0]
+	if args := callOf(function.AsDecimal, x); args != nil {
+		x = args[0]
+	}
+	if args := callOf(function.AmountOf, x); args != nil && a.T == column.Float {
 		return args[0]
 	}
 	return nil

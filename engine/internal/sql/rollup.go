@@ -39,7 +39,7 @@ const maxChained = 32
 // twoPhase returns aggregates whose results can be aggregated again, those that do so, and the keys
 // and results of a as expressions over the columns of either. All are nil if that is not possible.
 func (a *aggregates) twoPhase() (parts, again *aggregates, results []plan.Expr) {
-	if len(a.keys) > maxChained {
+	if len(a.keys) > maxChained || slices.ContainsFunc(a.list, plan.AddsAmounts) { // each total checks its currencies
 		return nil, nil, nil
 	}
 	parts, again = &aggregates{keys: a.keys, names: a.names}, &aggregates{names: a.names}
