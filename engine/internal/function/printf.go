@@ -9,19 +9,24 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// printf takes its arguments as strings, and turns them into the numbers that the format asks for.
-var printf = Overload{
-	Args: []column.Type{column.String, column.String}, Optional: 1, Variadic: true, AsText: true, Result: column.String,
-	Eval: func(args []*vector.Vec, out *vector.Vec) error {
-		cols := strs(args)
-		row := make([]string, len(cols)-1)
-		return eachString(out, func(dst []byte, i int) ([]byte, error) {
-			for k, c := range cols[1:] {
-				row[k] = c[i]
-			}
-			return appendFormatted(dst, cols[0][i], row)
-		})
-	},
+var printf = formatter(appendFormatted)
+
+// formatter returns the overload of PRINTF or FORMAT. It takes its arguments as strings, which f
+// turns into the numbers that the format asks for.
+func formatter(f func(dst []byte, format string, args []string) ([]byte, error)) Overload {
+	return Overload{
+		Args: []column.Type{column.String, column.String}, Optional: 1, Variadic: true, AsText: true, Result: column.String,
+		Eval: func(args []*vector.Vec, out *vector.Vec) error {
+			cols := strs(args)
+			row := make([]string, len(cols)-1)
+			return eachString(out, func(dst []byte, i int) ([]byte, error) {
+				for k, c := range cols[1:] {
+					row[k] = c[i]
+				}
+				return f(dst, cols[0][i], row)
+			})
+		},
+	}
 }
 
 func appendFormatted(dst []byte, format string, args []string) ([]byte, error) {

@@ -60,8 +60,9 @@ var stringFunctions = []*Func{
 	{Name: "CURRENT_SCHEMA", Aliases: []string{"CURRENT_DATABASE", "DATABASE", "SCHEMA"}, Class: classString, Usage: "CURRENT_SCHEMA()", Doc: "main: a table t is also main.t",
 		Varies: PerStatement, Overloads: overloads(nullary(func() string { return "main" }))},
 	{Name: "QUOTE", Class: classString, Usage: "QUOTE(s)", Doc: "s as an SQL literal; the word NULL if s is NULL", Overloads: overloads(quote)},
-	{Name: "FORMAT", Class: classString, Usage: "FORMAT(x, digits)", Doc: "x with commas between thousands, rounded to digits after the decimal point",
-		Overloads: overloads(text2(formatInt), text2(formatFloat))},
+	{Name: "FORMAT", Class: classString, Usage: "FORMAT(x, digits) or FORMAT(format, a, ...)",
+		Doc:       "x with commas between thousands, rounded to digits after the decimal point; or the format with the arguments in place of {}, {0}, {:>8}, {:,.2f} and the like, as in Python",
+		Overloads: overloads(text2(formatInt), text2(formatFloat), prepared(func() Overload { return formatter(placeholders{}.append) }))},
 	{Name: "PRINTF", Class: classString, Usage: "PRINTF(format, a, ...)", Doc: "the format with the arguments in place of %s, %d, %5.2f and the like, as in C",
 		Overloads: overloads(printf)},
 
