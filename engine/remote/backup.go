@@ -97,12 +97,8 @@ func (s *service) stored(ctx context.Context, request []byte, out *wire.Sender) 
 // backup copies the tables of the node into a directory of the client.
 func (c *Client) backup(ctx context.Context, st *sql.Backup, text string) (*statement.Result, error) {
 	r, err := statement.Backup(ctx, st.Dir.Name, statement.Source{
-		Tables: func(ctx context.Context) ([]statement.TableInfo, error) {
-			list, err := c.Tables(ctx)
-			tables := make([]statement.TableInfo, len(list))
-			for i, t := range list {
-				tables[i] = statement.TableInfo(t)
-			}
+		Tables: func(ctx context.Context) (tables []statement.TableInfo, err error) {
+			err = c.call(ctx, nameTables, &tables, 1) // with the macros
 			return tables, err
 		},
 		Table: c.storedTable,

@@ -155,11 +155,11 @@ func (c *Client) Functions(ctx context.Context) ([]engine.FunctionInfo, error) {
 	return c.functions, err
 }
 
-func (c *Client) call(ctx context.Context, name string, reply any) error {
+func (c *Client) call(ctx context.Context, name string, reply any, request ...byte) error {
 	if c.conn == nil {
 		return statement.Inside.Error(errNoClient)
 	}
-	b, err := c.conn.Call(ctx, name, nil)
+	b, err := c.conn.Call(ctx, name, request)
 	if err != nil {
 		return statement.Inside.Error(c.refine(ctx, err, ""))
 	}
@@ -220,6 +220,9 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 	}
 	dialect := c.session.Settings().Dialect
 	q := query{Text: []byte(text), Params: params, Progress: exec.WantsProgress(ctx), MySQL: dialect == sql.MySQL}
+	if q.Variables, err = encodeParams(c.session.Settings().Variables); err != nil {
+		return nil, err
+	}
 	st, _, err := statement.Parse(ctx, nil, dialect, text, as)
 	if err == nil {
 		err = statement.CheckReadOnly(ctx, st)
@@ -238,6 +241,13 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 			break // the file is on the node
 		}
 		return c.load(ctx, st, q)
+	case *sql.SetVariable: // the client keeps it, so that it outlasts a connection
+		q.Text = []byte(st.Query.Text())
+		rows, err := c.stream(ctx, q)
+		if err != nil {
+			return nil, err
+		}
+		return c.session.SetVariable(st.Name, rows)
 	case *sql.Copy:
 		return c.copyTo(ctx, st, q)
 	case *sql.Backup:

@@ -26,13 +26,14 @@ const (
 
 // query is a statement as it is sent to a node.
 type query struct {
-	Text     []byte  `json:"text"`
-	Params   []param `json:"params,omitempty"`
-	Progress bool    `json:"progress,omitempty"` // send the progress
-	MySQL    bool    `json:"mysql,omitempty"`    // the statement is in the dialect of MySQL
-	Size     int64   `json:"size,omitempty"`     // of the file of a LOAD, or 0 if not known
-	File     []byte  `json:"file,omitempty"`     // name of the file
-	Sending  int     `json:"sending,omitempty"`  // firstUpload or secondUpload, or 0 if the file comes only once
+	Text      []byte  `json:"text"`
+	Params    []param `json:"params,omitempty"`
+	Variables []param `json:"variables,omitempty"` // of the client's session
+	Progress  bool    `json:"progress,omitempty"`  // send the progress
+	MySQL     bool    `json:"mysql,omitempty"`     // the statement is in the dialect of MySQL
+	Size      int64   `json:"size,omitempty"`      // of the file of a LOAD, or 0 if not known
+	File      []byte  `json:"file,omitempty"`      // name of the file
+	Sending   int     `json:"sending,omitempty"`   // firstUpload or secondUpload, or 0 if the file comes only once
 }
 
 // A node need not buffer a file that the client can send again. It answers the first upload with

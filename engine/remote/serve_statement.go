@@ -30,6 +30,9 @@ func parse(ctx context.Context, session *statement.Session, request []byte) (q q
 	if params, err = decodeParams(q.Params); err != nil {
 		return q, nil, nil, release, err
 	}
+	if session.Defaults.Variables, err = decodeParams(q.Variables); err != nil {
+		return q, nil, nil, release, err
+	}
 	if q.MySQL {
 		session.Defaults.Dialect = sql.MySQL
 	}
@@ -216,10 +219,13 @@ func (c *counted) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// tables returns all tables.
-func (s *service) tables(ctx context.Context, _ []byte) ([]byte, error) {
+// tables returns all tables, and for a request that is not empty the macros, too.
+func (s *service) tables(ctx context.Context, request []byte) ([]byte, error) {
 	if err := s.WaitReady(ctx); err != nil {
 		return nil, err
+	}
+	if len(request) > 0 {
+		return json.Marshal(s.Core.Stored(ctx, nil))
 	}
 	return json.Marshal(s.Core.Tables(ctx))
 }

@@ -155,6 +155,7 @@ type binder struct {
 	inExpr      bool              // the expression to bind is part of another one
 	sizes       map[plan.Expr]int // sizes of bound expressions
 	views       []string          // whose queries are being bound, the innermost last
+	macro       *expansion        // whose text is being bound, or nil
 	budget      int               // remainder of maxSize; a CTE counts each time it is used
 }
 

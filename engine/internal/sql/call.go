@@ -55,7 +55,7 @@ func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if form, nested := nestedForms[name]; nested && !ok {
 		return b.nestedCall(form, e, sc)
 	} else if !ok {
-		return nil, b.unknownFunction(name, tok)
+		return b.macroCall(e, sc)
 	}
 	if n := len(written); n > 0 {
 		if iv, ok := written[n-1].(*ast.Interval); ok && n == 2 && (f.Name == "DATE_ADD" || f.Name == "DATE_SUB") {
@@ -420,6 +420,7 @@ var grammarForms = []Form{
 	{"EXISTS", "operator", "[NOT] EXISTS (SELECT …)", "whether the subquery has rows"},
 	{"EXTRACT", "date", "EXTRACT(unit FROM date)", "the YEAR, MONTH, DAY, HOUR, DOW (0 for Sunday), EPOCH, … of a date"},
 	{"FILTER", "aggregate", "SUM(x) FILTER (WHERE condition)", "what an aggregate returns for the rows where the condition is true"},
+	{"GETVARIABLE", "conversion", "GETVARIABLE(name)", "the value that SET VARIABLE has given to a name, or NULL"},
 	{"IN", "operator", "x [NOT] IN (a, …), x IN (SELECT …)", "whether x is one of the values"},
 	{"INTERVAL", "date", "date + INTERVAL n unit, date - INTERVAL n unit", "the date n units later or earlier"},
 	{"IS", "operator", "x IS [NOT] NULL, TRUE or FALSE", "whether x is that; never NULL itself"},

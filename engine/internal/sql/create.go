@@ -14,8 +14,6 @@ var notCreated = map[string]string{
 	"database": directories,
 	"schema":   directories,
 	"sequence": "write GENERATE_SERIES(1, n) in FROM",
-	"function": "in Go, engine.RegisterFunc1 and its sisters register functions",
-	"macro":    "CREATE VIEW v AS SELECT … names a query",
 }
 
 func (p *parser) create() (Statement, error) {
@@ -30,6 +28,11 @@ func (p *parser) create() (Statement, error) {
 		return p.createView(st.Replace)
 	}
 	st.Temporary = p.accept("temporary", "temp")
+	if p.accept("macro", "function") {
+		return parseTokens(p.source, p.i, p.end, func(q *queryParser) Statement {
+			return q.createMacro(&CreateMacro{Replace: st.Replace, Temporary: st.Temporary})
+		})
+	}
 	if hint := notCreated[strings.ToLower(p.value(p.i))]; hint != "" && p.i < p.end {
 		return nil, withOption(p.errorf(p.i, hint, "CREATE %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
 	}

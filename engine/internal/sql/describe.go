@@ -70,6 +70,9 @@ func withOption(e *Error, word string) *Error {
 }
 
 func (p *parser) set() (Statement, error) {
+	if p.accept("variable") {
+		return p.setVariable(false)
+	}
 	p.accept("session", "global", "local")
 	if p.i >= p.end || !p.isName(p.i) {
 		return nil, p.expected("the name of a setting", setUsage)

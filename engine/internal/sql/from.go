@@ -45,11 +45,7 @@ func (b *binder) table(e *ast.Source, outer *scope) (*rel, error) {
 	case *ast.Name:
 		return b.tableName(e, of, outer)
 	case *ast.Call:
-		name := aliasOf(e, strings.ToLower(of.Name))
-		if listTables[strings.ToLower(of.Name)] {
-			return b.listTable(e, of, name, outer)
-		}
-		return b.series(of, name, outer)
+		return b.tableFunction(e, of, outer)
 	}
 	r, err := b.query(e.Of, outer)
 	if err != nil {
@@ -113,15 +109,7 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 		return nil, b.errorf(at, "", "the name of a file is a STRING, not %s", b.args[at].Value.Type)
 	}
 	if b.isFile(at) || b.kind(at) == doubleQuoted && strings.Contains(name, ".") && !slices.Contains(b.cat.Names(), name) {
-		t, err := b.find(fmt.Sprintf("'%s%+v", name, e.Options), func() (plan.Table, error) { return b.cat.File(b.ctx, name, e.Options) })
-		if err != nil {
-			return nil, b.wrap(at, "", err)
-		}
-		r := scanOf(t)
-		for i := range r.cols { // a column without values has no declared type
-			r.cols[i].null = isEmpty(t, i)
-		}
-		return r.as(aliasOf(e, baseName(name))), b.charge(at, len(t.Fields()))
+		return b.file(e, name, at)
 	}
 	t, err := b.find(name, func() (plan.Table, error) { return b.cat.Table(b.ctx, name) })
 	switch {
@@ -142,6 +130,19 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 		r.cols[i].null = b.untyped && r.cols[i].t.Storage == column.String && isEmpty(t, i)
 	}
 	return r.as(aliasOf(e, name)), b.charge(at, len(t.Fields()))
+}
+
+// file binds the file with a name, which is at token at.
+func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
+	t, err := b.find(fmt.Sprintf("'%s%+v", name, e.Options), func() (plan.Table, error) { return b.cat.File(b.ctx, name, e.Options) })
+	if err != nil {
+		return nil, b.wrap(at, "", err)
+	}
+	r := scanOf(t)
+	for i := range r.cols { // a column without values has no declared type
+		r.cols[i].null = isEmpty(t, i)
+	}
+	return r.as(aliasOf(e, baseName(name))), b.charge(at, len(t.Fields()))
 }
 
 // noTable returns what a name in FROM means if no table has it. The name is token at.

@@ -165,6 +165,10 @@ func (p *parser) statement() (Statement, error) {
 		return p.pragma()
 	case "set":
 		return p.set()
+	case "reset":
+		if p.accept("variable") {
+			return p.setVariable(true)
+		}
 	case "show":
 		return p.show()
 	case "create":
@@ -328,7 +332,9 @@ const dropUsage = "DROP TABLE [IF EXISTS] t, or DROP VIEW [IF EXISTS] v"
 
 func (p *parser) drop() (Statement, error) {
 	st := &Drop{}
-	if st.View = p.accept("view"); !st.View && !p.accept("table") {
+	if st.Macro = p.accept("macro", "function"); st.Macro {
+		p.accept("table")
+	} else if st.View = p.accept("view"); !st.View && !p.accept("table") {
 		return nil, p.expected("TABLE or VIEW", dropUsage)
 	}
 	if p.accept("if") {

@@ -134,13 +134,11 @@ func (p *queryParser) tableFunction(t *ast.Source) {
 	switch name := strings.ToUpper(p.raw(lo)); {
 	case readers[strings.ToLower(name)]:
 		p.reader(t)
-	case name == "GENERATE_SERIES", name == "RANGE", listTables[strings.ToLower(name)]:
-		t.Of = p.call()
 	case tableLists[strings.ToLower(name)] != nil && p.kind(lo+2) == closed: // duckdb_tables()
 		t.Of = p.name()
 		p.i += 2
 	default:
-		p.fail(lo, cmp.Or(foreignFunctions[name], "a file is read with FROM 'file'; the functions in FROM are GENERATE_SERIES, RANGE, UNNEST and JSON_EACH"), "unknown function %s in FROM", name)
+		t.Of = p.call()
 	}
 }
 
@@ -153,6 +151,16 @@ func (p *queryParser) reader(t *ast.Source) {
 	p.i++
 	files, next := p.isFile(p.i) || p.kind(p.i) == bracket, p.skip(p.i)
 	switch more := p.kind(next) == comma; {
+	case p.kind(p.i) == word && p.kind(p.i+1) != dot: // a parameter of a macro, or a function
+		c := &ast.Call{Span: ast.Span{Lo: p.i - 2, Hi: end}, Name: name}
+		if p.appendExpr(&c.Args); p.i != end {
+			p.expectKind(comma)
+			var err error
+			t.Options, err = p.readOptions(p.i, end)
+			p.check(err)
+		}
+		t.Of, p.i = c, end+1
+		return
 	case files && more && !strings.Contains(name, "PARQUET"):
 		var err error
 		t.Options, err = p.readOptions(next+1, end)

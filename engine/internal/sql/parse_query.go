@@ -294,6 +294,10 @@ func (p *queryParser) rowCount(clause string) ast.Expr {
 		p.unexpected("")
 	case p.accept("all", "null"):
 		return nil
+	case p.is(p.i, "getvariable") && p.kind(p.i+1) == open:
+		return p.call()
+	case p.inMacro && k == word:
+		return p.name()
 	case k != number && k != param && k != stringLit, p.kind(p.i+1) == op && !p.isOp(p.i+1, "%"):
 		p.fail(p.i, "", needsNumber, clause)
 	}

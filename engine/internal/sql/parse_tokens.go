@@ -14,6 +14,7 @@ type queryParser struct {
 	with     *ast.With   // the innermost CTE that names can refer to
 	current  *ast.Select // the last SELECT in these parentheses, for USING SAMPLE
 	columns  *ast.Call   // the first COLUMNS(…) of the item that is being read
+	inMacro  bool
 	joins    int
 	operands int
 }

@@ -65,6 +65,9 @@ type item struct {
 // columnName resolves the name of a column, with or without a table.
 func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
 	table, name, at := "", n.Name, n.Hi
+	if x, err := b.macroArg(sc, name, at); n.Qualifiers == nil && (x != nil || err != nil) {
+		return x, err
+	}
 	if len(n.Qualifiers) > 1 {
 		return nil, b.errorf(n.Lo, "write table.column", "eau2 has no databases: only a table can stand before a column")
 	}

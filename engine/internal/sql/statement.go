@@ -228,10 +228,11 @@ type CreateView struct {
 // Properties implements Statement.
 func (*CreateView) Properties() Properties { return writer("CREATE VIEW") }
 
-// Drop is DROP TABLE [IF EXISTS] name, or DROP VIEW [IF EXISTS] name.
+// Drop is DROP TABLE [IF EXISTS] name, DROP VIEW or DROP MACRO.
 type Drop struct {
 	Name     Ref
 	View     bool
+	Macro    bool
 	IfExists bool
 }
 
@@ -239,6 +240,8 @@ type Drop struct {
 func (s *Drop) Properties() Properties {
 	if s.View {
 		return writer("DROP VIEW")
+	} else if s.Macro {
+		return writer("DROP MACRO")
 	}
 	return writer("DROP TABLE")
 }

@@ -17,7 +17,7 @@ var foreignFunctions = map[string]string{
 	"CURRENT_USER":      "there are no users",
 	"FORMAT_BYTES":      "write ROUND(x / 1e6, 1) for megabytes",
 	"GENERATE_SERIES":   "it stands in FROM: SELECT * FROM GENERATE_SERIES(1, 10)",
-	"GLOB":              "FROM 'folder/*.csv' reads all files of this kind",
+	"GLOB":              "it stands in FROM: SELECT * FROM GLOB('*.csv')",
 	"JULIANDAY":         "write a - b for the days between two dates, or TO_DAYS(date)",
 	"NEXTVAL":           "there are no sequences",
 	"PERCENTILE_DISC":   "PERCENTILE_CONT(p) WITHIN GROUP (ORDER BY x) interpolates",

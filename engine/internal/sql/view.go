@@ -18,20 +18,27 @@ func (q *Query) ViewText() string {
 
 // ParseView parses the text of a view.
 func ParseView(text string) (*Query, error) {
+	s, err := parseStored[*Select](text)
+	if err != nil {
+		return nil, err
+	}
+	return s.Query, nil
+}
+
+// ParseMacro parses the text of a macro.
+func ParseMacro(text string) (*CreateMacro, error) { return parseStored[*CreateMacro](text) }
+
+func parseStored[S Statement](text string) (s S, err error) {
 	word, rest, _ := strings.Cut(text, " ")
 	d, ok := ParseDialect(word)
 	if ok {
 		text = rest
 	}
 	st, err := d.Parse(text)
-	if err != nil {
-		return nil, err
+	if s, ok = st.(S); err == nil && !ok {
+		err = fmt.Errorf("%s is not a query", st.Properties().Kind)
 	}
-	s, ok := st.(*Select)
-	if !ok {
-		return nil, fmt.Errorf("%s is not a query", st.Properties().Kind)
-	}
-	return s.Query, nil
+	return s, err
 }
 
 // maxViews is how many views may be between a query and a table.
@@ -42,35 +49,41 @@ func (b *binder) view(at int, name, text string) (*rel, error) {
 	if slices.Contains(b.views, name) {
 		return nil, b.errorf(at, "", "view %s uses itself", name)
 	}
-	if len(b.views) == maxViews {
+	if len(b.views) >= maxViews {
 		return nil, b.errorf(at, materializeHint, "more than %d views, each of which uses the next", maxViews)
 	}
 	q, err := ParseView(text)
 	if err != nil {
-		return nil, b.inView(at, name, err)
+		return nil, b.within(at, "view", name, err)
 	}
-	v := newBinder(b.ctx, q, b.cat)
-	v.tables, v.once, v.budget, v.views = b.tables, b.once, b.budget, append(slices.Clone(b.views), name)
-	v.untyped, v.varies, v.showsTypes = b.untyped, b.varies, b.showsTypes
+	v := b.nested(q, name)
 	if err := v.bindParams(nil); err != nil {
-		return nil, b.inView(at, name, err)
+		return nil, b.within(at, "view", name, err)
 	}
 	r, err := v.query(q.body, nil)
 	if err != nil {
-		return nil, b.inView(at, name, err)
+		return nil, b.within(at, "view", name, err)
 	}
 	b.warnings = append(b.warnings, v.warnings...)
 	return r, b.charge(at, b.budget-v.budget)
 }
 
-// inView returns an error of the query of a view at the name of the view.
-func (b *binder) inView(at int, name string, err error) error {
+// nested returns the binder for the text of a view or macro that b uses.
+func (b *binder) nested(q *Query, name string) *binder {
+	v := newBinder(b.ctx, q, b.cat)
+	v.tables, v.once, v.budget, v.views = b.tables, b.once, b.budget, append(slices.Clone(b.views), name)
+	v.untyped, v.varies, v.showsTypes = b.untyped, b.varies, b.showsTypes
+	return v
+}
+
+// within returns an error in the text of a view or macro at its name.
+func (b *binder) within(at int, what, name string, err error) error {
 	msg, hint := err.Error(), ""
 	if e := (*Error)(nil); errors.As(err, &e) {
 		msg, hint = e.Msg, e.Hint
 	}
-	if !strings.HasPrefix(msg, "view ") { // the name of a view that this one uses says more
-		msg = "view " + name + ": " + msg
+	if !strings.HasPrefix(msg, "view ") && !strings.HasPrefix(msg, "macro ") { // the name of one that this one uses says more
+		msg = what + " " + name + ": " + msg
 	}
 	e := b.errorf(at, hint, "%s", msg)
 	e.Err = err

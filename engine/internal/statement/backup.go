@@ -46,7 +46,7 @@ func (s *statement) backup(st *sql.Backup) (*Result, error) {
 		return nil, errors.New("this client cannot write a directory: BACKUP works in eau2's own shell and with remote.Connect")
 	}
 	r, err := Backup(cluster.Once(s.ctx), st.Dir.Name, Source{
-		Tables: func(ctx context.Context) ([]TableInfo, error) { return s.Core.Tables(ctx), ctx.Err() },
+		Tables: func(ctx context.Context) ([]TableInfo, error) { return s.Stored(ctx, nil), ctx.Err() },
 		Table:  func(ctx context.Context, name string) (StoredTable, error) { return s.Node.Table(ctx, name) },
 	})
 	if err != nil {
@@ -69,6 +69,9 @@ func Backup(ctx context.Context, dir string, from Source) (*Result, error) {
 	if b.views > 0 {
 		views = " and " + plan.Plural(b.views, "view")
 	}
+	if b.macros > 0 {
+		views += " and " + plan.Plural(b.macros, "macro")
+	}
 	r := done("%s: %s%s with %s, %s, written in %v", dir, plan.Plural(b.tables, "table"), views,
 		plan.Plural(b.rows, "row"), plan.Plural(b.bytes, "byte"), time.Since(b.begun).Round(time.Millisecond))
 	r.Affected, r.Warnings = b.rows, b.warnings
@@ -83,8 +86,8 @@ type backup struct {
 	progress func(exec.Progress)
 	total    int64 // rows of all tables when the backup began
 
-	tables, views, rows, bytes int64 // that have been copied
-	warnings                   []string
+	tables, views, macros, rows, bytes int64 // that have been copied
+	warnings                           []string
 }
 
 // run copies the tables into a directory.
@@ -141,7 +144,11 @@ func (b *backup) copy(ctx context.Context, name string) error {
 	}
 	defer from.Release()
 	if from.View() != "" {
-		b.views++ // an error ends the backup
+		if isMacro(name) { // an error ends the backup
+			b.macros++
+		} else {
+			b.views++
+		}
 		return b.to.CreateView(ctx, name, from.View(), from.Fields(), false)
 	}
 	w, err := b.to.Create(ctx, name)

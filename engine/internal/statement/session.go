@@ -3,6 +3,8 @@ package statement
 import (
 	"context"
 	"errors"
+	"slices"
+	"strings"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/engine/internal/exec"
@@ -12,8 +14,9 @@ import (
 
 // Settings are what SET can change.
 type Settings struct {
-	Dialect sql.Dialect
-	Typing  format.Typing
+	Dialect   sql.Dialect
+	Typing    format.Typing
+	Variables []sql.Arg // never changed in place
 }
 
 // Session is the state in which statements run. An engine has one for its own process, a server
@@ -34,8 +37,9 @@ type Session struct {
 
 // overrides are the settings that SET has changed. The others are nil.
 type overrides struct {
-	dialect atomic.Pointer[sql.Dialect]
-	typing  atomic.Pointer[format.Typing]
+	dialect   atomic.Pointer[sql.Dialect]
+	typing    atomic.Pointer[format.Typing]
+	variables atomic.Pointer[[]sql.Arg]
 }
 
 // NewSession returns a session with default settings. If c is nil, it cannot run statements.
@@ -58,6 +62,9 @@ func (s *Session) Settings() Settings {
 	if y := s.set.typing.Load(); y != nil {
 		now.Typing = *y
 	}
+	if v := s.set.variables.Load(); v != nil {
+		now.Variables = *v
+	}
 	return now
 }
 
@@ -77,9 +84,44 @@ func (s *Session) Set(st sql.Statement) (*Result, error) {
 	return nil, nil
 }
 
+// Limits of the variables of a session.
+const (
+	maxVariables     = 1000
+	maxVariableBytes = 1 << 20
+)
+
+// SetVariable gives a variable the only value of rows, and closes them.
+func (s *Session) SetVariable(name string, rows *Result) (*Result, error) {
+	defer rows.Close()
+	v := sql.Arg{Name: name, Kind: rows.Kinds.At(0)}
+	for b := rows.Next(); b != nil; b = rows.Next() {
+		v.Value = b.Col(0).Value(0)
+		v.Value.Str = strings.Clone(v.Value.Str)
+	}
+	for rows.Err() == nil {
+		old := s.set.variables.Load()
+		all := slices.DeleteFunc(slices.Clone(s.Settings().Variables), func(a sql.Arg) bool { return a.Name == name })
+		if v.Value.Valid {
+			all = append(all, v)
+		}
+		size := 0
+		for _, a := range all {
+			size += len(a.Name) + len(a.Value.Str)
+		}
+		if len(all) > maxVariables || size > maxVariableBytes {
+			return nil, errors.New("a session can have 1,000 variables with 1 MiB in all: store more as a table")
+		}
+		if s.set.variables.CompareAndSwap(old, &all) {
+			return &Result{Message: "variable " + name + " changed", Warnings: rows.Warnings}, nil
+		}
+	}
+	return nil, rows.Err()
+}
+
 // newTables returns the Tables of a statement of s, which refuse files if it may not read any.
 func (s *Session) newTables(ctx context.Context) *Tables {
 	t := s.core.newTables()
+	t.variables, t.memory = s.Settings().Variables, exec.MemoryOf(ctx, s.Memory)
 	if IsReadOnly(ctx) {
 		t.noFiles = errOnlyTables
 	} else if s.Client != nil {

@@ -194,9 +194,9 @@ func (s *statement) showChunks(st *sql.ShowChunks) (*Result, error) {
 	return table([]column.Field{{Name: "chunk", Type: column.Int}, {Name: "rows", Type: column.Int}, {Name: "nodes", Type: column.String}}, rows...), nil
 }
 
-func showFunctions(st *sql.ShowFunctions) *Result {
+func (s *statement) showFunctions(st *sql.ShowFunctions) *Result {
 	var rows [][]any
-	for _, f := range Functions() {
+	for _, f := range append(Functions(), s.macros()...) {
 		if match.Name(st.Like, f.Name) {
 			rows = append(rows, []any{f.Name, f.Class, f.Usage, f.Doc})
 		}
@@ -291,9 +291,18 @@ type TableInfo struct {
 
 // Tables returns all tables, ordered by name.
 func (c *Core) Tables(ctx context.Context) []TableInfo {
+	return c.Stored(ctx, func(name string) bool { return !isMacro(name) })
+}
+
+// Stored is Tables for the names in the catalogue that keep accepts. If it is nil, these are all,
+// with those of macros.
+func (c *Core) Stored(ctx context.Context, keep func(name string) bool) []TableInfo {
 	var infos []TableInfo
 	_ = c.Node.Refresh() // after an error, the tables of the last statement are still readable
 	for _, name := range c.Node.Tables() {
+		if keep != nil && !keep(name) {
+			continue
+		}
 		t, err := c.Node.Table(ctx, name)
 		// It was dropped meanwhile, or ctx has ended.
 		if errors.Is(err, cluster.ErrNoTable) || ctx.Err() != nil {

@@ -231,6 +231,14 @@ func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 		return s.restarting(func() (*Result, error) { return s.createTable(st) })
 	case *sql.CreateView:
 		return s.createView(st)
+	case *sql.CreateMacro:
+		return s.createMacro(st)
+	case *sql.SetVariable:
+		rows, err := s.query(st.Query)
+		if err != nil {
+			return nil, err
+		}
+		return s.session.SetVariable(st.Name, rows)
 	case *sql.Insert:
 		return s.insert(st)
 	case *sql.Copy:
@@ -243,6 +251,9 @@ func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 	case *sql.Explain:
 		return s.explain(st)
 	case *sql.Drop:
+		if st.Macro {
+			return s.dropMacro(st)
+		}
 		return s.drop(st)
 	case *sql.Rename:
 		from, err := s.nameOf(st.From.Name)
@@ -266,7 +277,7 @@ func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 	case *sql.ShowTables:
 		return s.showTables(st)
 	case *sql.ShowFunctions:
-		return showFunctions(st), nil
+		return s.showFunctions(st), nil
 	case *sql.ShowNodes:
 		return s.showNodes()
 	case *sql.ShowReplicas:

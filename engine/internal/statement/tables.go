@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/source"
 	"github.com/eau2db/eau2/engine/internal/sql"
@@ -36,6 +37,11 @@ type Tables struct {
 
 	files   source.Files
 	noFiles error // why File fails, or nil
+
+	variables []sql.Arg
+	texts     map[string]string // the contents of files, by their paths
+	textBytes int64             // what they have of memory
+	memory    *exec.Memory
 }
 
 // askedTable is a table of the engine, with the name that the statement has for it.
@@ -45,7 +51,7 @@ type askedTable struct {
 }
 
 func (c *Core) newTables() *Tables {
-	return &Tables{core: c, named: map[string]source.Table{}, files: source.Files{Cache: c.files}}
+	return &Tables{core: c, named: map[string]source.Table{}, texts: map[string]string{}, files: source.Files{Cache: c.files}}
 }
 
 // Table returns a table of the engine.
@@ -203,8 +209,11 @@ func (s *Tables) hold(t source.Table) {
 // Names returns the names of all tables of the engine.
 func (s *Tables) Names() []string {
 	s.uncacheable = true
-	return s.snapshot().Tables()
+	return slices.DeleteFunc(s.snapshot().Tables(), isMacro)
 }
+
+// Variables returns those of the session.
+func (s *Tables) Variables() []sql.Arg { return s.variables }
 
 func (s *Tables) release() {
 	s.mu.Lock()
@@ -213,5 +222,6 @@ func (s *Tables) release() {
 		t.Release()
 	}
 	s.files.Release()
-	s.held, s.named = nil, nil
+	s.memory.Shrink(s.textBytes)
+	s.held, s.named, s.texts, s.textBytes = nil, nil, nil, 0
 }

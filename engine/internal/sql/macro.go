@@ -1,0 +1,232 @@
+package sql
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/match"
+)
+
+// CreateMacro is CREATE [OR REPLACE] MACRO name(a, b := default) AS expression, or AS TABLE query.
+// The macro is stored as a view with the name MacroName and the text Query.ViewText.
+type CreateMacro struct {
+	Name                            Ref
+	Replace, IfNotExists, Temporary bool
+	Query                           *Query // all of the statement; it has a body if the macro is a table
+
+	params []*ast.Named // X is the default, or nil
+	expr   ast.Expr
+}
+
+// Properties implements Statement.
+func (*CreateMacro) Properties() Properties { return writer("CREATE MACRO") }
+
+// MacroPrefix begins the names of macros in the catalogue, which lists of tables leave out.
+const MacroPrefix = "macro\x1f"
+
+// MacroName returns the name of a macro in the catalogue.
+func MacroName(name string) string { return MacroPrefix + strings.ToLower(name) }
+
+const macroUsage = "CREATE [OR REPLACE] MACRO name(a, b := default) AS expression, or … AS TABLE SELECT …"
+
+// createMacro reads what follows MACRO.
+func (p *queryParser) createMacro(m *CreateMacro) *CreateMacro {
+	p.inMacro, m.IfNotExists, m.Query = true, p.acceptWords("if", "not", "exists"), &Query{source: p.source, hi: p.end}
+	if p.kind(p.i) != word || p.kind(p.i+1) != open {
+		p.check(p.expected("a name and parameters in parentheses", macroUsage))
+	}
+	m.Name = Ref{Name: p.value(p.i), Pos: p.pos(p.i)}
+	if name := p.upper(); isFunction(name) || isTableFunction(name) || isNestedForm(name) || name == "GETVARIABLE" || FreeName(name) != nil {
+		p.fail(p.i-1, "give the macro another name", "%s is a function or keyword of SQL", name)
+	}
+	for p.i++; !p.acceptKind(closed); {
+		if m.params != nil {
+			p.expectKind(comma)
+		}
+		name := p.name()
+		if m.param(name.Name) >= 0 {
+			p.fail(name.Lo, "", "two parameters are called %s", name.Name)
+		}
+		m.params = append(m.params, &ast.Named{Name: name.Name})
+		if p.acceptKind(assign) {
+			p.expr(&m.params[len(m.params)-1].X)
+		}
+	}
+	if i := slices.IndexFunc(p.toks, func(t token) bool { return t.kind == param }); i >= 0 {
+		p.fail(i, "", "a macro cannot have the parameters of a statement")
+	}
+	if p.expectWord("as"); p.acceptWords("table") {
+		m.Query.body = p.query()
+	} else {
+		p.expr(&m.expr)
+	}
+	return m
+}
+
+func isNestedForm(name string) bool {
+	_, ok := nestedForms[name]
+	return ok
+}
+
+func (m *CreateMacro) param(name string) int {
+	return slices.IndexFunc(m.params, func(p *ast.Named) bool { return strings.EqualFold(p.Name, name) })
+}
+
+// isOfText matches the errors that no argument of a macro can cause or remove.
+var isOfText = match.Regexp(`^unknown function |there is no FROM$|uses itself$`)
+
+// Check returns an error if m is wrong with any arguments, as far as binding it with NULLs shows.
+func (m *CreateMacro) Check(ctx context.Context, cat Catalogue) error {
+	v := newBinder(ctx, m.Query, cat)
+	v.views, v.macro = []string{MacroName(m.Name.Name)}, &expansion{CreateMacro: m}
+	for range m.params {
+		v.macro.args = append(v.macro.args, &plan.Const{})
+	}
+	var err error
+	if m.expr != nil {
+		_, err = v.expr(m.expr, &scope{aggs: &aggregates{}, windows: &windows{}})
+	} else {
+		_, err = v.query(m.Query.body, nil)
+	}
+	if e := (*Error)(nil); errors.As(err, &e) && (!v.macro.used || isOfText().MatchString(e.Msg)) {
+		return err
+	}
+	return ctx.Err()
+}
+
+// expansion is a call of a macro.
+type expansion struct {
+	*CreateMacro
+	args  []plan.Expr // by parameter
+	used  bool        // one of them
+	depth int         // of the scopes to which they belong
+}
+
+func (sc *scope) depth() (n int) {
+	for ; sc.outer != nil; sc = sc.outer {
+		n++
+	}
+	return n
+}
+
+// macroArg returns the argument for a parameter of the macro that b binds, as sc sees it, or nil.
+func (b *binder) macroArg(sc *scope, name string, at int) (plan.Expr, error) {
+	if b.macro == nil || b.macro.param(name) < 0 {
+		return nil, nil
+	}
+	x := b.macro.args[b.macro.param(name)]
+	b.macro.used = true
+	if x != nil && sc.depth() > b.macro.depth {
+		x, err := b.macroArg(sc.outer, name, at)
+		if err != nil {
+			return nil, err
+		}
+		return sc.outer.param(x), nil
+	}
+	if x != nil && sc.inAgg && (hasAggregate(x) || has[*windowRef](x)) {
+		return nil, b.errorf(at, "", "%s is an aggregate or has OVER, so it cannot stand in an aggregate", name)
+	}
+	return x, nil
+}
+
+// expand binds the arguments of a call of a macro in sc, and calls body with a binder for the
+// macro's text. It returns false if there is no macro of that name.
+func (b *binder) expand(e *ast.Call, sc *scope, table bool, body func(v *binder) error) (found bool, err error) {
+	key, name := MacroName(e.Name), strings.ToLower(e.Name)
+	t, err := b.find(key, func() (plan.Table, error) { return b.cat.Table(b.ctx, key) })
+	stored, ok := t.(interface{ View() string })
+	switch {
+	case errors.Is(err, ErrNoTable), err == nil && !ok:
+		return false, nil
+	case err != nil:
+		return true, b.wrap(e.Lo, "", err)
+	case slices.Contains(b.views, key):
+		return true, b.errorf(e.Lo, "WITH RECURSIVE repeats a query", "macro %s uses itself", name)
+	}
+	m, err := parseStored[*CreateMacro](stored.View())
+	switch {
+	case err != nil:
+		return true, b.within(e.Lo, "macro", name, err)
+	case table != (m.expr == nil):
+		return true, b.errorf(e.Lo, "a macro with AS TABLE stands in FROM, and others in expressions", "macro %s cannot stand here", name)
+	}
+	v := b.nested(m.Query, key)
+	v.macro, v.sizes, v.depth = &expansion{CreateMacro: m, args: make([]plan.Expr, len(m.params))}, b.sizes, b.depth
+	for i, arg := range e.Args {
+		at := start(arg)
+		if named, ok := arg.(*ast.Named); ok {
+			i, arg = m.param(named.Name), named.X
+		}
+		if i < 0 || i >= len(m.params) || v.macro.args[i] != nil {
+			return true, b.errorf(at, "it is "+m.Usage(), "macro %s has no parameter for this argument", name)
+		}
+		if v.macro.args[i], err = b.expr(arg, sc); err != nil {
+			return true, err
+		}
+	}
+	*b.varies = *b.varies || len(b.params) > 0 // the macro may look at their values
+	v.budget, v.inExpr = b.budget, true
+	err = v.charge(0, tableSize/4+len(m.Query.toks))
+	for i, p := range m.params {
+		if v.macro.args[i] == nil && p.X == nil {
+			return true, b.errorf(e.Lo, "it is "+m.Usage(), "macro %s needs an argument for %s", name, p.Name)
+		} else if v.macro.args[i] == nil && err == nil {
+			v.macro.args[i], err = v.expr(p.X, &scope{clause: "a default"})
+		}
+	}
+	if err == nil {
+		err = body(v)
+	}
+	if err != nil {
+		return true, b.within(e.Lo, "macro", name, err)
+	}
+	for _, w := range v.warnings {
+		b.warn(w)
+	}
+	return true, b.charge(e.Lo, b.budget-v.budget)
+}
+
+// Usage returns the name and the parameters of m as they were written.
+func (m *CreateMacro) Usage() string {
+	first := slices.IndexFunc(m.Query.toks, func(t token) bool { return t.kind == open })
+	return m.Query.between(first-1, m.Query.mate(first)+1)
+}
+
+// macroCall binds a call in an expression that is of no function.
+func (b *binder) macroCall(e *ast.Call, sc *scope) (x plan.Expr, err error) {
+	if e.Name == "GETVARIABLE" {
+		return b.variable(e, sc)
+	}
+	found, err := b.expand(e, sc, false, func(v *binder) (err error) {
+		if !sc.inAgg {
+			if sc, err = b.filtered(e, sc); err != nil { // for PIVOT
+				return err
+			}
+		}
+		x, err = v.expr(v.macro.expr, &scope{clause: sc.clause, aggs: sc.aggs, windows: sc.windows, inAgg: sc.inAgg, filter: sc.filter})
+		return err
+	})
+	if !found {
+		return nil, b.unknownFunction(e.Name, e.Lo)
+	}
+	return x, err
+}
+
+// macroTable binds a call in FROM that is of no function.
+func (b *binder) macroTable(e *ast.Call, outer *scope) (r *rel, err error) {
+	sc := &scope{outer: outer, clause: "FROM"}
+	found, err := b.expand(e, sc, true, func(v *binder) (err error) {
+		v.macro.depth = sc.depth()
+		r, err = v.query(v.body, outer)
+		return err
+	})
+	if !found {
+		return nil, b.errorf(e.Lo, cmp.Or(foreignFunctions[e.Name], tableFunctionsHint), "unknown function %s in FROM", e.Name)
+	}
+	return r, err
+}

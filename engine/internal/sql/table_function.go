@@ -1,0 +1,82 @@
+package sql
+
+import (
+	"context"
+	"encoding/json"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+)
+
+const tableFunctionsHint = "a file is read with FROM 'file'; the functions in FROM are GENERATE_SERIES, RANGE, UNNEST, JSON_EACH, READ_TEXT and GLOB"
+
+func isTableFunction(name string) bool {
+	name = strings.ToLower(name)
+	return readers[name] || listTables[name] || tableLists[name] != nil || keywordIn(name, "generate_series", "range", "read_text", "glob")
+}
+
+// tableFunction binds a call in FROM.
+func (b *binder) tableFunction(e *ast.Source, call *ast.Call, outer *scope) (r *rel, err error) {
+	f := strings.ToLower(call.Name)
+	switch name := aliasOf(e, f); {
+	case listTables[f]:
+		return b.listTable(e, call, name, outer)
+	case f == "generate_series", f == "range":
+		return b.series(call, name, outer)
+	case !isTableFunction(f):
+		r, err = b.macroTable(call, outer)
+	default:
+		r, err = b.fileFunction(e, call)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return r.as(aliasOf(e, f)), nil
+}
+
+// fileLister is a Catalogue that has files.
+type fileLister interface {
+	// ListFiles returns a row for each file of a pattern: its name, and with content its text and
+	// size.
+	ListFiles(ctx context.Context, pattern string, content bool) ([][]column.Value, error)
+}
+
+// fileFunction binds READ_TEXT, GLOB, or a function such as read_csv with a name that is computed.
+func (b *binder) fileFunction(e *ast.Source, call *ast.Call) (*rel, error) {
+	if err := b.wantArgs(call.Lo, 1, 1, call.Args, call.Name+"('file')"); err != nil {
+		return nil, err
+	}
+	at := start(call.Args[0])
+	path, err := b.constant(call.Args[0], &scope{clause: "FROM"})
+	files, ok := b.cat.(fileLister)
+	switch {
+	case err != nil:
+		return nil, err
+	case !ok || !path.Valid || path.Type != column.String:
+		return nil, b.errorf(at, "", "%s takes the name of a file", call.Name)
+	case readers[strings.ToLower(call.Name)]:
+		return b.file(e, path.Str, at)
+	}
+	var patterns []string
+	if json.Unmarshal([]byte(path.Str), &patterns) != nil {
+		patterns = []string{path.Str}
+	}
+	v := &plan.Values{}
+	if call.Name == "GLOB" {
+		v.Add("file", stringType)
+	} else {
+		v.Add("filename", stringType)
+		v.Add("content", stringType)
+		v.Add("size", intType)
+	}
+	for _, pattern := range patterns {
+		rows, err := files.ListFiles(b.ctx, pattern, call.Name != "GLOB")
+		if err != nil {
+			return nil, b.wrap(at, "", err)
+		}
+		v.Rows = append(v.Rows, rows...)
+	}
+	return relOf(v), nil
+}

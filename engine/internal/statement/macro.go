@@ -1,0 +1,55 @@
+package statement
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/objstore"
+)
+
+func isMacro(name string) bool { return strings.HasPrefix(name, sql.MacroPrefix) }
+
+func (s *statement) createMacro(st *sql.CreateMacro) (*Result, error) {
+	_, err := s.estimating(func() error {
+		return s.tables.lookUp(func() error { return st.Check(s.ctx, s.tables) })
+	})
+	if err == nil {
+		err = s.Node.CreateView(s.ctx, sql.MacroName(st.Name.Name), st.Query.ViewText(), []column.Field{{Name: "macro"}}, st.Replace)
+	}
+	switch exists := errors.Is(err, cluster.ErrTableExists); {
+	case exists && st.IfNotExists:
+		return done("%s exists already", st.Name.Name), nil
+	case exists:
+		return nil, sql.NewError(s.text, st.Name.Pos, "macro "+st.Name.Name+" exists already", "CREATE OR REPLACE MACRO replaces it", err)
+	case err != nil:
+		return nil, s.at(st.Name, err)
+	case st.Temporary:
+		s.warnings = append(s.warnings, "there are no temporary macros: "+st.Name.Name+" stays until you drop it")
+	}
+	return done("macro %s created", st.Name.Name), nil
+}
+
+func (s *statement) dropMacro(st *sql.Drop) (*Result, error) {
+	switch err := s.Node.Drop(s.ctx, sql.MacroName(st.Name.Name)); {
+	case errors.Is(err, cluster.ErrNoTable) && st.IfExists:
+		return done("there was no %s", st.Name.Name), nil
+	case errors.Is(err, cluster.ErrNoTable):
+		return nil, sql.NewError(s.text, st.Name.Pos, "unknown macro "+st.Name.Name, "SHOW FUNCTIONS lists the macros, too", err)
+	case err != nil:
+		return nil, s.at(st.Name, err)
+	}
+	return done("%s dropped", st.Name.Name), nil
+}
+
+// macros describes the macros, each by its statement.
+func (s *statement) macros() (all []FunctionInfo) {
+	for _, t := range s.Stored(s.ctx, isMacro) {
+		if m, err := sql.ParseMacro(t.View); err == nil {
+			all = append(all, FunctionInfo{strings.ToUpper(m.Name.Name), "macro", objstore.Redact(m.Usage()), objstore.Redact(m.Query.Text())})
+		}
+	}
+	return all
+}
