@@ -131,6 +131,8 @@ func (k Kind) AppendKey(dst []byte, s string) []byte {
 		return appendTimeOfDayKey(dst, s)
 	case k.Of == column.Interval:
 		return appendIntervalKey(dst, s)
+	case k.IsNested(): // for many values, keep the Tree
+		return NewTree(k.Type()).AppendKey(dst, s)
 	case k.Of > column.JSON:
 		return append(dst, s...)
 	}

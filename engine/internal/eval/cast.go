@@ -125,7 +125,7 @@ func castFromString(out, v *vector.Vec) {
 		ok := true
 		switch s = strings.Trim(s, " \t\r\n"); out.Type {
 		case column.Bool:
-			out.Bool[i], ok = parseBool(s)
+			out.Bool[i], ok = function.ParseBool(s)
 		case column.Int:
 			if out.Int[i], ok = function.ParseInt(s); !ok && !out.IsNull(i) {
 				out.Int[i], ok = function.ParseInt(plain(s, &commas))
@@ -151,15 +151,4 @@ func plain(s string, commas *bool) string {
 	a, _ := collate.ParseAmount(s, 0)
 	*commas = *commas || a.Point == ','
 	return a.Plain()
-}
-
-func parseBool(s string) (b, ok bool) {
-	switch strings.ToLower(s) {
-	case "true", "t", "yes", "y":
-		return true, true
-	case "false", "f", "no", "n":
-		return false, true
-	}
-	f, ok := function.ParseFloat(s)
-	return f != 0, ok
 }

@@ -78,6 +78,7 @@ func WithType(at int, prepare func(t collate.Type) Kernel) func() Kernel {
 func keys(k collate.Kind, texts []string, out *vector.Vec) error {
 	var r times.Reader
 	var w times.Writer
+	appendKey := keyer(k)
 	out.Own()
 	for i, s := range texts {
 		if out.IsNull(i) {
@@ -98,7 +99,7 @@ func keys(k collate.Kind, texts []string, out *vector.Vec) error {
 }
 
 func sortables(k collate.Kind, texts []string, out *vector.Vec) error {
-	key := make([]byte, 0, 40)
+	key, appendKey := make([]byte, 0, 40), keyer(k)
 	return eachString(out, func(dst []byte, i int) ([]byte, error) {
 		key = appendKey(key[:0], texts[i], k, out, i)
 		for _, c := range key {
@@ -108,6 +109,15 @@ func sortables(k collate.Kind, texts []string, out *vector.Vec) error {
 		}
 		return append(append(dst, keyEnd...), texts[i]...), nil
 	})
+}
+
+// keyer returns appendKey, or for nested values a function like it that has decoded their shape.
+func keyer(k collate.Kind) func(dst []byte, s string, k collate.Kind, out *vector.Vec, i int) []byte {
+	if !k.IsNested() {
+		return appendKey
+	}
+	tree := collate.NewTree(k.Type())
+	return func(dst []byte, s string, _ collate.Kind, _ *vector.Vec, _ int) []byte { return tree.AppendKey(dst, s) }
 }
 
 // appendKey appends the key of s, which is for row i of out. It notes the row as lost if s is not a

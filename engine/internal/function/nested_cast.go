@@ -1,6 +1,7 @@
 package function
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"strconv"
@@ -150,6 +151,10 @@ func (c *caster) leaf(dst []byte, s string, from, to collate.Type) []byte {
 	}
 	if i := slices.Index([]string{"false", "true"}, s); i >= 0 && to.Storage != column.String && (from.Storage == column.Bool || from.IsNested()) {
 		s = strconv.Itoa(i)
+	}
+	if _, plain := ParseFloat(s); to.Storage != column.String && (!plain || from.Of == column.Amount) {
+		a, _ := collate.ParseAmount(s, from.Point)
+		s = cmp.Or(a.Plain(), s)
 	}
 	ok, before := false, len(dst)
 	switch {
