@@ -170,6 +170,10 @@ func Merge(a, b Type) Type {
 			return Type{Storage: column.String}
 		}
 		return a.With(b)
+	case a.Of == column.LongDigits && b.Storage != column.String, b.Of == column.LongDigits && a.Storage != column.String:
+		return Kind{Of: column.LongDigits, Point: '.'}.Type()
+	case min(a.Storage, b.Storage) == column.Int && max(a.Precision, b.Precision) > 15 && a.Scale+b.Scale == 0:
+		return Type{Storage: column.Int} // a FLOAT may not hold it
 	case a.Storage != column.String && b.Storage != column.String:
 		return a.With(b)
 	}

@@ -48,7 +48,9 @@ func (r *reporter) report(b *vector.Batch, out *vector.Vec, args ...*vector.Vec)
 	}
 	check := function.NoCheck
 	if c, ok := r.e.(*plan.Call); ok {
-		check = c.Check
+		if check = c.Check; c.Func == function.OfUnits { // its argument would mean nothing to users
+			args = []*vector.Vec{out}
+		}
 	}
 	var lost lostRows
 	at := r.culprit(args, int(out.Lost[0]))

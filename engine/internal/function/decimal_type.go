@@ -116,7 +116,7 @@ func roundText(x float64, s string, scale int) string {
 // Effect returns the words for what f did to the values that it reports.
 func (f *Func) Effect() string {
 	if f.Class == classDecimal {
-		return "DECIMAL is exact up to 15 digits, and may have rounded"
+		return "DECIMAL and FLOAT are exact up to 15 digits, which is too few for"
 	}
 	return f.Name + " gave NULL for"
 }

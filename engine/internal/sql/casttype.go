@@ -17,7 +17,7 @@ type castType struct {
 	size int
 
 	unsigned bool // INT that must not be negative
-	decimal  bool // it was written as DECIMAL
+	decimal  bool // DECIMAL, or a whole number that may be beyond INT
 }
 
 const typesHint = "the types are BOOL, INT, FLOAT and STRING"
@@ -36,12 +36,12 @@ func kindType(of column.TextKind) collate.Type {
 // castTypes has the names of types in other databases.
 var castTypes = map[string]castType{
 	"SIGNED": {t: intType}, "UNSIGNED": {t: intType, unsigned: true},
-	"TINYINT": {t: intType}, "SMALLINT": {t: intType}, "MEDIUMINT": {t: intType}, "HUGEINT": {t: intType}, "LONG": {t: intType},
+	"TINYINT": {t: intType}, "SMALLINT": {t: intType}, "MEDIUMINT": {t: intType}, "HUGEINT": {t: intType, decimal: true}, "LONG": {t: intType},
 	"INT8": {t: intType}, "INT4": {t: intType}, "INT2": {t: intType}, "INT64": {t: intType}, "INT32": {t: intType},
 	"FLOAT4": {t: floatType}, "FLOAT8": {t: floatType}, "FLOAT64": {t: floatType},
 	"DECIMAL": {t: floatType, decimal: true}, "NUMERIC": {t: floatType, decimal: true}, "DEC": {t: floatType, decimal: true},
 	"CHAR": {t: stringType}, "CHARACTER": {t: stringType}, "NCHAR": {t: stringType}, "NVARCHAR": {t: stringType},
-	"DIGITS": {t: kindType(column.Digits)}, "LONG_DIGITS": {t: kindType(column.LongDigits)}, "UBIGINT": {t: kindType(column.LongDigits)},
+	"DIGITS": {t: kindType(column.Digits)}, "LONG_DIGITS": {t: kindType(column.LongDigits)}, "UBIGINT": {t: wideType, decimal: true}, "UHUGEINT": {t: wideType, decimal: true},
 	"AMOUNT": {t: kindType(column.Amount)},
 	"JSON":   {t: collate.AnyJSON}, "JSONB": {t: collate.AnyJSON}, "UUID": {t: stringType}, "INTERVAL": {t: kindType(column.Interval)},
 	"DATE": {t: kindType(column.Date), date: "DATE"}, "TIME": {t: stringType, date: "TIME"}, "DATETIME": {t: kindType(column.Timestamp), date: "DATETIME"},
@@ -74,7 +74,7 @@ func (s *source) parseScalarType(lo int) (c castType, next int, err error) {
 	if (w == "TIMESTAMP" || w == "TIME") && s.is(next, "with", "without") && s.is(next+1, "time") && s.is(next+2, "zone") {
 		next += 3 // all times are in UTC
 	}
-	if c.decimal {
+	if c.decimal && c.t == floatType {
 		if c, next, ok = s.decimalType(next); !ok {
 			return c, next, s.errorf(next, "write DECIMAL(p, s): p digits, up to 65, and s of them after the point", "malformed %s", w)
 		}

@@ -1,13 +1,18 @@
 package sql
 
 import (
+	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
 )
+
+// wideType is the type of numbers with any number of digits.
+var wideType = collate.Kind{Of: column.LongDigits, Point: '.'}.Type()
 
 // decimalType reads the (p, s) of DECIMAL at token i, which may be missing. It returns the type and
 // the next token. Whole numbers that may be too long for a FLOAT get a type that holds them.
@@ -34,24 +39,77 @@ func (s *source) decimalType(i int) (c castType, next int, ok bool) {
 	}
 	c = castType{t: collate.Decimal(numbers[0], numbers[1]), decimal: true, size: numbers[0]}
 	if c.t.Scale == 0 && c.size > 18 {
-		c.t = kindType(column.LongDigits)
+		c.t = wideType
 	} else if c.t.Scale == 0 && c.size > 15 {
 		c.t = intType
 	}
 	return c, i, true
 }
 
-// toDecimal binds CAST(x AS DECIMAL(p, s)). The type is that of such a column, unless a FLOAT is
-// known to hold x.
+// toDecimal binds a CAST to DECIMAL(p, s), HUGEINT and the like. The type is that of such a column,
+// unless a simpler one is known to hold x.
 func toDecimal(x plan.Expr, c castType) plan.Expr {
 	k, constant := x.(*plan.Const)
-	switch {
+	short := x.Type() == column.Float || constant && len(k.Value.String()) <= 15
+	switch long := plan.KindOf(x).Of == column.LongDigits; {
 	case c.t.Of == column.Decimal:
 		return plan.ToDecimal(x, c.t)
-	case x.Type() == column.Float, constant && len(k.Value.String()) <= 15:
+	case short && c.size > 0:
 		return plan.ToDecimal(x, collate.Decimal(c.size, 0))
-	case x.Type() != column.String, c.t == intType:
+	case constant && x.Type() == column.String:
+		if _, fits := function.ParseInt(strings.TrimSpace(k.Value.Str)); fits || short {
+			return plan.Convert(x, column.Int)
+		}
+	case x.Type() != column.String, c.t == intType && !long:
 		return plan.Convert(x, column.Int)
 	}
-	return plan.TypedCall(function.AsWhole, c.t, plan.Convert(x, column.Float), x)
+	return plan.TypedCall(function.AsWhole, wideType, plan.Convert(x, column.Float), x)
+}
+
+// keepsDigits reports whether the number at token i is compared with or cast to a type that may have
+// more digits than INT and FLOAT.
+func (b *binder) keepsDigits(i int) bool {
+	cast := b.is(i+1, "as") && (b.is(i-2, "cast", "try_cast") || b.is(i-3, "cast", "try_cast")) // perhaps with a sign
+	if b.longNumbers || !cast && !b.isOp(i+1, "::") {
+		return b.longNumbers
+	}
+	c := castTypes[strings.ToUpper(b.value(i+2))]
+	return c.decimal || c.t.Of.IsNumber()
+}
+
+// withDecimals returns the two sides of a set operation with one type in the columns where a DECIMAL
+// meets other exact numbers. Large INTs next to FLOATs get a warning.
+func withDecimals(sides ...*rel) (l, r *rel) {
+	out := slices.Clone(sides)
+	for i := range sides[0].cols {
+		var xs []plan.Expr
+		for _, side := range sides {
+			x := plan.Expr(columnOf(side.cols, i))
+			if p, ok := side.node.(*plan.Project); ok {
+				if literal, ok := p.Exprs[i].(*plan.Const); ok {
+					x = literal
+				}
+			}
+			xs = append(xs, x)
+		}
+		t, _, ok := plan.CommonType(xs...)
+		for k, side := range sides {
+			x := plan.Expr(columnOf(side.cols, i))
+			switch {
+			case !ok || t.Storage != column.Float || side.cols[i].t == t:
+				continue
+			case t.Of == column.Decimal:
+				x = plan.ToDecimal(x, t)
+			case x.Type() == column.Int && plan.SummandsOf(side.node, &plan.Agg{Func: function.Sum, Args: []plan.Expr{x}, T: column.Float}).Largest >= 1<<53:
+				x = plan.Inexact(plan.ToDecimal(x, collate.Decimal(19, 0)))
+			default:
+				continue
+			}
+			if out[k] == side {
+				out[k] = &rel{node: &plan.Project{Input: side.node, Exprs: plan.ColumnsOf(side.node), Names: plan.NamesOf(side.node)}, cols: slices.Clone(side.cols)}
+			}
+			out[k].node.(*plan.Project).Exprs[i], out[k].cols[i].t = x, t
+		}
+	}
+	return out[0], out[1]
 }

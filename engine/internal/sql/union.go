@@ -38,6 +38,7 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 	if len(l.cols) != len(r.cols) {
 		return nil, b.errorf(start(o.Body), "", "%s needs the same number of columns: %d and %d", o.Op, len(l.cols), len(r.cols))
 	}
+	l, r = withDecimals(l, r)
 	types := make([]column.Type, len(l.cols))
 	for i := range types {
 		lt, rt := l.cols[i].t.Storage, r.cols[i].t.Storage
