@@ -10,6 +10,7 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/parquet"
 )
 
 // randomOrders returns JSON lines with null, empty and missing values at each level.
@@ -111,6 +112,45 @@ func TestUnnestOfALongList(t *testing.T) {
 	} {
 		if got := RowsOf(t, e, q); len(got) != 1 || got[0][0].Int != want {
 			t.Errorf("%s gives %v, want %d", q, got, want)
+		}
+	}
+}
+
+func TestLeavesOfParquetGiveWhatTheTextGives(t *testing.T) {
+	e, dir := OpenEngine(t, Options{Threads: 2}), t.TempDir()
+	loadOrders(t, e, 90)
+	for i, q := range []string{"* FROM o WHERE id < 80", "id, tags, grid, items FROM o WHERE id >= 80 AND JSON_LENGTH(items) = 0", "id, at FROM o WHERE id >= 80"} {
+		QueryAll(t, e, fmt.Sprintf("COPY (SELECT %s) TO '%s/%d.parquet' (typed)", q, dir, i))
+	}
+	queries := []string{
+		"SELECT id, at.n, at.s, at.day, at.at.n, at->>'n', LEN(tags), LEN(at.tags), items[1].s, items[3].at.n, tags[2], grid[1][1], LEN(grid[1]) FROM o",
+		"SELECT at.day, COUNT(*), COUNT(at.n), MAX(at.s) FROM o WHERE at.day > '2024-01-12' OR at.n IS NULL GROUP BY 1 ORDER BY 1",
+		"SELECT x.s, MIN(x.day), SUM(x.n * x.at.n), MAX(i) FROM o LEFT JOIN UNNEST(items) WITH ORDINALITY u(x, i) ON true GROUP BY 1 ORDER BY 1",
+		"SELECT id, x.n, y, LEN(x.tags) FROM (FROM o WHERE at.n > 1) o, UNNEST(o.items) u(x) LEFT JOIN UNNEST(o.at.tags) v(y) ON true",
+		"SELECT id, x.day, y FROM o, UNNEST(items) u(x), UNNEST(tags) v(y) WHERE x.s >= y ORDER BY 2, 1, 3",
+		"SELECT id, x.n FROM o LEFT JOIN UNNEST(items) u(x) ON true WHERE id IN (5, 81, 82, 83)",
+	}
+	for _, q := range unnestQueries {
+		queries = append(queries, q[0])
+	}
+	defer parquet.NoLeaves.Store(false)
+	for _, files := range []string{"0", "*"} {
+		answers := map[string]string{}
+		for _, off := range []bool{true, false} {
+			parquet.NoLeaves.Store(off)
+			e := OpenEngine(t, Options{Threads: 2})
+			Core(e).Trial.BatchRows = 7
+			QueryAll(t, e, "CREATE VIEW o AS FROM '"+dir+"/"+files+".parquet'")
+			for _, q := range append(queries, queries[:4]...) { // from the cache, too
+				if got := Text(t, e, q, false); off && !strings.Contains(got, "error") {
+					answers[q] = got
+				} else if got != answers[q] {
+					t.Errorf("%s of %s gives\n%s, want\n%s", q, files, head(got), head(answers[q]))
+				}
+			}
+			if plan := Text(t, e, "EXPLAIN "+queries[2], false); strings.Contains(plan, "(items[:])") == off {
+				t.Errorf("leaves are off: %v\n%s", off, plan)
+			}
 		}
 	}
 }

@@ -24,3 +24,11 @@ func (l Leaf) Field(columns []column.Field) column.Field {
 	}
 	return column.Field{Name: name, Type: l.Type.Storage}
 }
+
+// These follow the path of a list in the leaves from which UNNEST reads it. A chunk has a row of
+// the first for each list, and a row of the others for each element of all its lists.
+const (
+	Spans     = "[:]" // the row of its first element times 2^32, plus its length
+	Positions = "[#]" // in its list, from 1
+	Elements  = "[*]" // the element; a path in it may follow
+)

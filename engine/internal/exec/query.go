@@ -89,7 +89,7 @@ func (q *query) feed(n plan.Node, s sink) error {
 	case *plan.Project:
 		return q.feed(n.Input, q.observe(n.Input, n, newProject(n.Exprs, q.opt.Memory, s)))
 	case *plan.FlatMap:
-		return q.feed(n.Input, q.observe(n.Input, n, &flatSink{q, n, s}))
+		return q.flatMap(n, s)
 	case *plan.Limit:
 		return q.feed(n.Input, q.observe(n.Input, n, newOrdered(q, n.Limit, n.Offset, s)))
 	case *plan.Sort:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/shapes"
 )
 
 func TestShapesOfArrow(t *testing.T) {
@@ -35,6 +36,7 @@ type oneColumn struct {
 
 func (f oneColumn) Fields() []column.Field { return []column.Field{{Name: "a", Type: f.Storage}} }
 func (f oneColumn) Kinds() collate.Kinds   { return collate.Kinds{f.Kind} }
+func (f oneColumn) Leaves() []shapes.Leaf  { return nil }
 func (f oneColumn) Chunks() int            { return 0 }
 
 func TestTypesOfSeveralFilesAreMerged(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/shapes"
 )
 
 // multiFile reads several files as one. It has the columns of all of them, matched by name. A
@@ -19,6 +20,8 @@ type multiFile struct {
 	readers       []Reader
 	columns       [][]int // by file: the number of each column there, or -1
 	fields        []column.Field
+	leaves        []shapes.Leaf
+	leafColumns   [][]int // by leaf: its number in each file, or -1
 	chunks        []fileChunk
 	constants     map[int][]column.Value // by column: the value in all rows of each file
 	constantKinds collate.Kinds          // of the columns that come from directories or from a Schema
@@ -74,6 +77,7 @@ func newMultiFile(names []string, readers []Reader, fileColumn string, p *Partit
 		}
 	}
 	t.widen()
+	t.findLeaves()
 	t.addFileColumn(fileColumn)
 	return t
 }
@@ -124,7 +128,7 @@ func (t *multiFile) ChunkRows(chunk int) int {
 }
 
 func (t *multiFile) ChunkStats(chunk, col int) column.Stats {
-	c, typ := t.chunks[chunk], t.fields[col].Type
+	c, typ := t.chunks[chunk], TypeOf(t, col)
 	r := t.readers[c.file]
 	from, constant := t.locate(c.file, col)
 	if from < 0 {
@@ -134,7 +138,7 @@ func (t *multiFile) ChunkStats(chunk, col int) column.Stats {
 		}
 		return s
 	}
-	if r.Fields()[from].Type != typ {
+	if TypeOf(r, from) != typ {
 		return column.Stats{Min: column.Null(typ), Max: column.Null(typ)}
 	}
 	return r.ChunkStats(c.chunk, from)
@@ -143,10 +147,13 @@ func (t *multiFile) ChunkStats(chunk, col int) column.Stats {
 // locate returns the number of a column in a file, or -1 and the value that all rows of the file
 // have.
 func (t *multiFile) locate(file, col int) (from int, constant column.Value) {
+	if leaf := col - len(t.fields); leaf >= 0 {
+		return t.leafColumns[leaf][file], column.Null(TypeOf(t, col))
+	}
 	if values := t.constants[col]; values != nil {
 		return -1, values[file]
 	}
-	return t.columns[file][col], column.Null(t.fields[col].Type)
+	return t.columns[file][col], column.Null(TypeOf(t, col))
 }
 
 func (t *multiFile) ReadColumn(ctx context.Context, chunk, col int, b *column.Builder) error {
@@ -222,11 +229,11 @@ func (t *multiFile) Decode(ctx context.Context, d *parquet.Decoder, chunk, col i
 	r := t.readers[c.file]
 	from, constant := t.locate(c.file, col)
 	if from < 0 {
-		b := column.NewBuilder(t.fields[col].Type, d.Shared)
+		b := column.NewBuilder(TypeOf(t, col), d.Shared)
 		b.Append(constant)
 		return b.Finish().Gather(make([]int32, cmp.Or(len(rows), r.ChunkRows(c.chunk)))), nil
 	}
-	if r.Fields()[from].Type != t.fields[col].Type {
+	if TypeOf(r, from) != TypeOf(t, col) {
 		return nil, nil
 	}
 	a, err := r.Decode(ctx, d, c.chunk, from, rows)

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/parquet"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/fileformat"
+	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
 )
@@ -20,6 +21,8 @@ import (
 type Reader interface {
 	Fields() []column.Field
 	Kinds() collate.Kinds
+	// Leaves returns further columns for ChunkStats and Decode: see plan.LeafTable.
+	Leaves() []shapes.Leaf
 	Chunks() int
 	// ChunkRows returns the number of rows of a chunk: up to column.ChunkRows.
 	ChunkRows(chunk int) int
@@ -29,8 +32,8 @@ type Reader interface {
 	ChunkStats(chunk, col int) column.Stats
 	// ReadColumn appends a column of a chunk to b.
 	ReadColumn(ctx context.Context, chunk, col int, b *column.Builder) error
-	// Decode returns a column of a chunk, or some rows of it, in the memory of d. Times may be
-	// numbers. It returns nil for a column that only ReadColumn reads.
+	// Decode returns a column of a chunk, or perhaps only some rows of it, in the memory of d. Times
+	// may be numbers. It returns nil for a column that only ReadColumn reads.
 	Decode(ctx context.Context, d *parquet.Decoder, chunk, col int, rows []int32) (*column.Array, error)
 }
 

@@ -42,6 +42,7 @@ func OpenAs(ctx context.Context, in *sor.Input, s *Schema, fileColumn, temp stri
 		}
 	}
 	t.widen()
+	t.findLeaves()
 	t.addFileColumn(fileColumn)
 	return t, size, nil
 }

@@ -65,7 +65,7 @@ func OpenColumns(ctx context.Context, from Input, memory *exec.Memory) (*ColumnF
 	for c := range f.Chunks() {
 		f.rows += int64(f.ChunkRows(c))
 	}
-	f.columns = make([]atomic.Pointer[fileColumn], len(f.Fields()))
+	f.columns = make([]atomic.Pointer[fileColumn], len(f.Fields())+len(f.Leaves()))
 	f.refs.Store(1)
 	f.Evict()
 	return f, nil
@@ -121,8 +121,8 @@ func (f *ColumnFile) HasCache() bool { return f.cachedBytes.Load() > 0 }
 // Evict evicts all columns. Queries can go on using those that they have.
 func (f *ColumnFile) Evict() {
 	memory := new(slabs)
-	for i, field := range f.Fields() {
-		c := &fileColumn{typ: field.Type, slabs: memory, chunks: map[int]*column.Array{}}
+	for i := range f.columns {
+		c := &fileColumn{typ: format.TypeOf(f, i), slabs: memory, chunks: map[int]*column.Array{}}
 		if c.typ == column.String {
 			c.dict = column.NewDictBuilder(column.ChunkRows) // a larger one is worthwhile for few queries
 			c.dict.Ask(func(n int64) error { return f.reserve(c, n) })

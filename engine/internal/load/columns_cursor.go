@@ -70,7 +70,7 @@ func (r *fileCursor) Read(ctx context.Context, chunk, col int, rows []int32) (*c
 		if a, err = r.decode(ctx, c, chunk, col, some); err != nil {
 			return nil, fmt.Errorf("read %s: %w", f.name, err)
 		}
-		if r.caches && a.N == f.ChunkRows(chunk) {
+		if r.caches && (some == nil || a.N == f.ChunkRows(chunk)) {
 			a = f.cache(c, chunk, a)
 		}
 	}

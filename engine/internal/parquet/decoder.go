@@ -24,7 +24,6 @@ type Decoder struct {
 
 	reader
 	place    place
-	row      int          // of the row group, with which the next page begins
 	own      *column.Dict // of the strings in dict; may be nil
 	mapping  []uint32     // their codes in Shared; may be empty
 	ownTried bool
@@ -62,8 +61,9 @@ func (d *Decoder) Close() {
 	decoders.Put(d)
 }
 
-// Decode returns a column of a chunk, or only some rows of it, which ascend. The array is valid
-// until the next use of d. Times whose ChunkStats have Times are numbers, unless these are wrong.
+// Decode returns a column of a chunk, or only some rows of it, which ascend. It returns all
+// rows of a leaf in a list. The array is valid until the next use of d. Times whose ChunkStats have
+// Times are numbers, unless these are wrong.
 func (f *File) Decode(ctx context.Context, d *Decoder, chunk, col int, rows []int32) (a *column.Array, err error) {
 	if n := f.columns[col]; n.temporal() {
 		if s := f.ChunkStats(chunk, col); s.Times != nil {
@@ -102,14 +102,17 @@ func (f *File) try(ctx context.Context, d *Decoder, chunk, col int, rows []int32
 			n.numbers = true
 		}
 		d.place, d.row, d.own, d.mapping, d.ownTried = to, 0, nil, d.mapping[:0], false
-		if d.node = n; n.flat() {
+		if d.node = n; n.flat() || n.take != 0 {
 			d.open(f, n, p.group)
 		}
 	}
 	err := recovering(func() (err error) {
-		if n.flat() {
+		switch {
+		case n.take != 0:
+			err = d.list(ctx, p)
+		case n.flat():
 			err = d.flat(ctx, p, rows)
-		} else {
+		default:
 			err = d.nested(ctx, f, p, rows)
 		}
 		if err == nil {
@@ -197,9 +200,12 @@ func (d *Decoder) addPage(h pageHeader, lo, hi int, picks []uint32, shared, last
 	if picks != nil {
 		rows = len(picks)
 	}
-	if d.node.def > 0 && defs.equal(hi, 1) < hi {
+	if most := uint32(d.node.def); most > 0 && defs.equal(hi, most) < hi {
 		if d.levels = resize(d.levels, hi); !defs.read(d.levels) {
 			return damaged("a page has too few levels")
+		}
+		for i := 0; most > 1 && i < hi; i++ {
+			d.levels[i] = one(d.levels[i] == most)
 		}
 		levels := d.levels[lo:]
 		if skip, n = int(kernel.Sum(d.levels[:lo])), int(kernel.Sum(levels)); n < len(levels) {

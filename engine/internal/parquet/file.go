@@ -8,19 +8,23 @@ import (
 	"sync"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/shapes"
 )
 
 // File is an open file. Any number of goroutines may use it.
 type File struct {
 	r       io.ReaderAt
-	columns []*node
+	columns []*node // those of fields, and then those of parts
 	fields  []column.Field
 	leaves  []*node
+	parts   []shapes.Leaf
 	groups  []rowGroup
 	chunks  []chunk
 	quirks  quirks
 	orders  []int             // see footer
 	types   map[string]string // likewise
+
+	begun sync.Map // the number of rows that begin in a page of a list, by its offset, once known
 
 	mu     sync.Mutex            // guards shared
 	shared map[int64]*sharedPage // those in use, by offset
@@ -80,8 +84,10 @@ func Open(r io.ReaderAt, size int64) (*File, error) {
 			f.widen(n, g)
 		}
 	}
-	for _, c := range f.columns {
-		f.fields = append(f.fields, column.Field{Name: c.name, Type: c.typ()})
+	for col, c := range f.columns {
+		if f.fields = append(f.fields, column.Field{Name: c.name, Type: c.typ()}); !c.flat() && !NoLeaves.Load() {
+			f.addLeaves(col, "$", c.part(), access{})
+		}
 	}
 	return f, nil
 }
@@ -118,6 +124,9 @@ func (f *File) cut(size int64) error {
 			c := &group.columns[i]
 			if c.kind == byteArrays {
 				text = max(text, c.plain)
+			}
+			if f.leaves[i].rep > 0 {
+				text = max(text, 8*min(c.values, 1<<50))
 			}
 			if c.external {
 				return errors.New("its columns are in other files, and eau2 reads only whole files")

@@ -33,6 +33,7 @@ type logical int
 // These have the numbers of the fields of LogicalType.
 const (
 	noLogical logical = 0
+	textType  logical = 1
 	mapType   logical = 2
 	listType  logical = 3
 	decimal   logical = 5
@@ -158,6 +159,8 @@ func (t *thrift) logical(e *element) {
 // LogicalType.
 func (e *element) convert(converted, scale int) {
 	switch converted {
+	case 0:
+		e.logical = textType
 	case 1, 2:
 		e.logical = mapType
 	case 3:

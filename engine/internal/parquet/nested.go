@@ -8,36 +8,45 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // nested collects rows of a column with groups or lists, as JSON.
 func (d *Decoder) nested(ctx context.Context, f *File, p chunk, rows []int32) error {
-	n, a := d.node, assembler{}
-	for _, leaf := range n.appendLeaves(nil) {
+	root, streams := d.node.part(), map[*node]*stream{}
+	for _, leaf := range root.appendLeaves(nil) {
 		r := reader{scratch: d.scratch}
 		r.open(f, leaf, p.group)
 		s, err := r.stream(ctx, p.lo, p.lo+p.n)
 		if err != nil {
 			return err
 		}
-		a[leaf] = s
+		streams[leaf] = s
 	}
+	root.readFrom(streams)
 	d.codes, d.plain = d.codes[:0], true
 	for row := range p.n {
-		if !a.aligned() {
-			return damaged("its columns have different rows")
+		for _, s := range root.streams {
+			if s.at >= len(s.defs) || s.rep() != 0 {
+				return damaged("its columns have different rows")
+			}
 		}
-		from, null := len(d.text), n.repetition == optional && a.first(n).def() < n.def
-		d.text = a.append(d.text, n)
+		if rows != nil && (d.n == len(rows) || int(rows[d.n]) != row) {
+			for _, s := range root.streams {
+				for s.next(); s.rep() != 0; {
+					s.next()
+				}
+			}
+			continue
+		}
+		from, null := len(d.text), root.streams[0].def() < root.present
+		d.text = root.append(d.text)
 		if err := column.CheckString(len(d.text) - from); err != nil {
 			return err
 		}
 		switch {
 		case len(d.text) > math.MaxInt32:
 			return column.ErrTooMuchText
-		case rows != nil && (d.n == len(rows) || int(rows[d.n]) != row):
-			d.text = d.text[:from]
-			continue
 		case null:
 			d.padDefs(true)
 			d.text, d.defs = d.text[:from], append(d.defs, 0)
@@ -51,101 +60,64 @@ func (d *Decoder) nested(ctx context.Context, f *File, p chunk, rows []int32) er
 
 // stream has the values of one column in a group, as JSON, with their levels.
 type stream struct {
-	defs, reps []uint32
+	defs, reps []uint8
 	text       []byte
-	end        []int // of the text of each value that is not NULL
-	most       uint32
+	start, end []uint32 // of the text of each value that is not NULL
+	most       uint8
 	at, value  int // the next levels, and the next value
 }
 
 // stream reads the rows lo to hi.
 func (r *reader) stream(ctx context.Context, lo, hi int) (*stream, error) {
-	s, row := &stream{most: uint32(r.node.def)}, -1
-	// Only the next row or the end of the values shows where a row ends.
-	for row < hi-1 || row < hi && r.left > 0 {
-		h, err := r.next(ctx)
-		if err != nil {
-			return nil, err
+	defer r.drop()
+	s, dict := &stream{most: uint8(r.node.def)}, stream{}
+	return s, r.pages(ctx, lo, hi, func(h pageHeader, data []byte, reps, defs []uint32, skip int) error {
+		r.codes = r.codes[:0]
+		n, values := len(s.defs), countOf(defs, uint32(s.most))
+		if err := r.values(h, data, skip, values, nil); err != nil || r.checks {
+			return err
 		}
-		r.left -= int64(h.values)
-		if r.body, err = r.data(h, r.body[:0], h.size); err != nil {
-			return nil, err
+		s.reps, s.defs = resize(s.reps, n+len(reps)), resize(s.defs, n+len(defs))
+		kernel.Convert(s.reps[n:], reps)
+		kernel.Convert(s.defs[n:], defs)
+		if !h.encoding.coded() {
+			s.start, s.end = s.addJSON(s.start, s.end, r.node, &r.page, values)
+			return nil
 		}
-		reps, data, err := levels(h, r.body, h.reps, r.node.rep)
-		if err != nil {
-			return nil, err
+		if dict.start == nil {
+			dict.start, dict.end = s.addJSON(nil, nil, r.node, &r.dict, r.entries)
 		}
-		defs, data, err := levels(h, data, h.defs, r.node.def)
-		if err != nil {
-			return nil, err
+		s.start, s.end = grow(s.start, values), grow(s.end, values)
+		for _, code := range r.codes {
+			s.start, s.end = append(s.start, dict.start[code]), append(s.end, dict.end[code])
 		}
-		all := make([]uint32, 2*h.values)
-		rep, def := all[:h.values], all[h.values:]
-		if r.node.rep > 0 && !reps.read(rep) || r.node.def > 0 && !defs.read(def) {
-			return nil, damaged("a page has too few levels")
-		}
-		from, skip, n := len(s.defs), 0, 0
-		for i := range def {
-			if rep[i] == 0 {
-				if row++; row == hi {
-					break
-				}
-			}
-			has := 0
-			if def[i] == s.most {
-				has = 1
-			}
-			if row < lo {
-				skip += has
-				continue
-			}
-			n += has
-			s.reps, s.defs = append(s.reps, rep[i]), append(s.defs, def[i])
-		}
-		if len(s.defs) > from {
-			r.codes = r.codes[:0]
-			if err := r.values(h, data, skip, n, nil); err != nil {
-				return nil, err
-			}
-			if !r.checks {
-				r.jsons(s, h.encoding.coded(), n)
-			}
-		}
-		r.at += int64(h.packed)
-	}
-	return s, nil
+		return nil
+	})
 }
 
-// jsons appends the n values that were read.
-func (r *reader) jsons(s *stream, coded bool, n int) {
-	v := &r.page
-	if coded {
-		v = &r.dict
-	}
-	for i := range n {
-		if coded {
-			i = int(r.codes[i])
-		}
-		switch r.node.scalar() {
-		case column.Bool:
+// addJSON adds the text of n values of a column to s, and appends where each starts and ends.
+func (s *stream) addJSON(start, end []uint32, of *node, v *values, n int) (_, _ []uint32) {
+	for i, t := 0, of.scalar(); i < n; i++ {
+		start, s.text = append(start, uint32(len(s.text))), grow(s.text, 0)
+		switch {
+		case t == column.Bool:
 			s.text = strconv.AppendBool(s.text, v.ints[i] != 0)
-		case column.Int:
+		case t == column.Int:
 			s.text = strconv.AppendInt(s.text, v.ints[i], 10)
-		case column.Float:
-			if x := v.floats[i]; x-x != 0 {
-				s.text = append(s.text, "null"...)
-			} else {
-				s.text = column.AppendFloat(s.text, x)
-			}
-		case column.String:
-			if text := v.text[v.start[i]:v.end[i]]; r.node.mayBeWide() {
-				s.text = append(s.text, text...)
-			} else {
-				s.text = appendJSON(s.text, text)
-			}
+		case t == column.String && of.mayBeWide():
+			s.text = append(s.text, v.text[v.start[i]:v.end[i]]...)
+		case t == column.String:
+			s.text = appendJSON(s.text, v.text[v.start[i]:v.end[i]])
+		case v.floats[i]-v.floats[i] != 0:
+			s.text = append(s.text, "null"...)
+		default:
+			s.text = column.AppendFloat(s.text, v.floats[i])
 		}
-		s.end = append(s.end, len(s.text))
+		if end = append(end, uint32(len(s.text))); len(s.text) > math.MaxInt32 {
+			panic(column.ErrTooMuchText)
+		}
 	}
+	return start, end
 }
 
 // appendJSON appends a JSON string.
@@ -169,121 +141,64 @@ func (s *stream) rep() int {
 	return 0
 }
 
+var null = []byte("null")
+
 // next moves to the next levels, and returns the value of the last as JSON, or null.
 func (s *stream) next() []byte {
 	has := s.at < len(s.defs) && s.defs[s.at] == s.most
 	if s.at++; !has {
-		return []byte("null")
-	}
-	from := 0
-	if s.value > 0 {
-		from = s.end[s.value-1]
+		return null
 	}
 	s.value++
-	return s.text[from:s.end[s.value-1]]
+	return s.text[s.start[s.value-1]:s.end[s.value-1]]
 }
 
-// assembler assembles records from the columns of a group (Dremel's record assembly).
-type assembler map[*node]*stream
-
-// aligned reports whether all columns are at the beginning of a row.
-func (a assembler) aligned() bool {
-	for _, s := range a {
-		if s.at >= len(s.defs) || s.rep() != 0 {
-			return false
+// readFrom gives p and all parts in it the streams of their leaves.
+func (p *part) readFrom(streams map[*node]*stream) {
+	for _, leaf := range p.appendLeaves(nil) {
+		p.streams = append(p.streams, streams[leaf])
+	}
+	p.label = append(jsontext.AppendString(nil, p.name), ':')
+	for _, inner := range append([]*part{p.key, p.elem}, p.members...) {
+		if inner != nil {
+			inner.readFrom(streams)
 		}
 	}
-	return true
 }
 
-// first returns the first column in n, whose levels tell what there is of n.
-func (a assembler) first(n *node) *stream {
-	for n.leaf < 0 {
-		n = n.children[0]
+// append appends the next value of p (Dremel's record assembly). The levels of its first leaf tell
+// what there is of it.
+func (p *part) append(b []byte) []byte {
+	s, brackets := p.streams[0], "[]"
+	if p.elem == nil && p.members == nil {
+		return append(b, s.next()...)
 	}
-	return a[n]
-}
-
-// skip leaves out a part that is NULL or empty. It has one entry in each column.
-func (a assembler) skip(n *node) {
-	for _, leaf := range n.appendLeaves(nil) {
-		a[leaf].next()
+	if p.key != nil || p.elem == nil {
+		brackets = "{}"
 	}
-}
-
-// append appends the next value of n.
-func (a assembler) append(b []byte, n *node) []byte {
-	switch {
-	case n.repetition == repeated:
-		return a.list(b, n, n)
-	case n.repetition == optional && a.first(n).def() < n.def:
-		a.skip(n)
-		return append(b, "null"...)
-	}
-	return a.value(b, n)
-}
-
-// value appends a value of n that is there. If n is repeated, this is one of its elements.
-func (a assembler) value(b []byte, n *node) []byte {
-	if n.leaf >= 0 {
-		return append(b, a[n].next()...)
-	}
-	if (n.logical == listType || n.logical == mapType) && len(n.children) == 1 && n.children[0].repetition == repeated {
-		switch items := n.children[0]; {
-		case n.logical == mapType && len(items.children) == 2:
-			return a.pairs(b, items)
-		case n.logical == mapType && len(items.children) == 1 || n.logical == listType && items.wraps(n):
-			return a.list(b, items, items.children[0])
-		case n.logical == listType:
-			return a.list(b, items, items)
+	if def := s.def(); def < p.present || p.items != nil && def < p.items.def {
+		for _, s := range p.streams { // each has one entry for it
+			s.next()
 		}
-	}
-	return a.object(b, n)
-}
-
-// list appends a list. items is what repeats, and each is the part of it that makes an element.
-func (a assembler) list(b []byte, items, each *node) []byte {
-	return a.repeat(b, items, "[]", func(b []byte) []byte {
-		if each != items {
-			return a.append(b, each)
+		if def < p.present {
+			return append(b, null...)
 		}
-		return a.value(b, items)
-	})
-}
-
-// pairs appends a map as an object.
-func (a assembler) pairs(b []byte, items *node) []byte {
-	return a.repeat(b, items, "{}", func(b []byte) []byte {
-		key := a.append(nil, items.children[0])
-		if len(key) > 0 && key[0] != '"' {
-			key = appendJSON(nil, key)
-		}
-		return a.append(append(append(b, key...), ':'), items.children[1])
-	})
-}
-
-// repeat appends what item appends for each of items, in brackets and with commas between them.
-func (a assembler) repeat(b []byte, items *node, brackets string, item func([]byte) []byte) []byte {
-	s := a.first(items)
-	if s.def() < items.def {
-		a.skip(items)
 		return append(b, brackets...)
 	}
-	b = append(b, brackets[0])
-	for b = item(b); s.rep() == items.rep; {
-		b = item(append(b, ','))
+	from := len(b)
+	for _, m := range p.members {
+		b = m.append(append(append(grow(b, 0), ','), m.label...))
 	}
-	return append(b, brackets[1])
-}
-
-func (a assembler) object(b []byte, n *node) []byte {
-	b = append(b, '{')
-	for i, c := range n.children {
-		if i > 0 {
-			b = append(b, ',')
+	for more := p.items != nil; more; more = s.rep() == p.items.rep {
+		if b = append(grow(b, 0), ','); p.key != nil {
+			at := len(b)
+			if b = p.key.append(b); b[at] != '"' {
+				b = jsontext.AppendString(b[:at], string(b[at:]))
+			}
+			b = append(b, ':')
 		}
-		b = append(jsontext.AppendString(b, c.name), ':')
-		b = a.append(b, c)
+		b = p.elem.append(b)
 	}
-	return append(b, '}')
+	b[from] = brackets[0] // in place of the first comma
+	return append(b, brackets[1])
 }

@@ -19,6 +19,7 @@ type reader struct {
 	node *node
 	codec
 	at, end int64 // the next page, and the end of the chunk
+	row     int   // of the row group: the next that begins in the next page
 	left    int64 // values in the pages that were not read, for columns that are not flat
 
 	dict     values
@@ -96,7 +97,7 @@ func (r *reader) next(ctx context.Context) (pageHeader, error) {
 		if err != nil || h.kind == dataPage || h.kind == dataPage2 {
 			return h, err
 		}
-		if h.kind == dictionaryPage {
+		if h.kind == dictionaryPage && r.node.take < lengths {
 			err = r.dictionary(h)
 		}
 		if err != nil {

@@ -21,6 +21,8 @@ type node struct {
 	width typetext.Width
 	// numbers is true if dates and timestamps are read as INTs.
 	numbers bool
+
+	access
 }
 
 const maxSchemaDepth = 100
@@ -77,11 +79,14 @@ func tree(schema []element) ([]*node, error) {
 }
 
 // flat reports whether the column has one value in each row.
-func (n *node) flat() bool { return n.leaf >= 0 && n.repetition != repeated }
+func (n *node) flat() bool { return n.leaf >= 0 && n.rep == 0 }
 
 // typ returns the type of a column in eau2. Values that are not flat are JSON.
 func (n *node) typ() column.Type {
-	if !n.flat() {
+	switch {
+	case n.take >= lengths:
+		return column.Int
+	case n.take == 0 && !n.flat():
 		return column.String
 	}
 	return n.scalar()

@@ -9,7 +9,7 @@ import (
 // whole row group. Rows is 0 if the number of NULLs is not known.
 func (f *File) ChunkStats(chunk, col int) column.Stats {
 	n, p := f.columns[col], f.chunks[chunk]
-	t := f.fields[col].Type
+	t := n.typ()
 	s := column.Stats{Min: column.Null(t), Max: column.Null(t)}
 	if !n.flat() {
 		return s
@@ -49,8 +49,10 @@ func (f *File) hasBadStrings(n *node) bool { return f.quirks.badStrings && n.kin
 func (f *File) nulls(n *node, s *statistics, rows int64) int64 {
 	bounded := s.min != nil || s.max != nil || s.oldMin != nil || s.oldMax != nil
 	switch {
-	case n.repetition == required:
+	case n.def == 0:
 		return 0
+	case n.def > 1 || n.repetition == required: // some writers do not count the structs that are NULL
+		return -1
 	case f.quirks.miscounts, f.hasBadStrings(n), s.nulls > rows, s.nulls == rows && bounded:
 		return -1
 	}

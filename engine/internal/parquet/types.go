@@ -7,7 +7,7 @@ import (
 
 // Kinds returns the kinds that the schema gives to the columns.
 func (f *File) Kinds() (kinds collate.Kinds) {
-	for i, n := range f.columns {
+	for i, n := range f.columns[:len(f.fields)] {
 		if n.flat() {
 			kinds.Set(i, n.leafType().OrEncoded(f.types[n.name]).Kind)
 		} else {
@@ -46,6 +46,10 @@ type part struct {
 	items     *node // what repeats
 	key, elem *part // key is nil for a list
 	members   []*part
+
+	// For its text: the streams of its leaves, and its name as that of a member.
+	streams []*stream
+	label   []byte
 }
 
 // part returns what n is in its parent.

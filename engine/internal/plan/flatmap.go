@@ -27,6 +27,10 @@ type FlatMap struct {
 	Lists []List
 	Parts []Part
 	Outer bool // a row without elements is returned once, and its Parts are NULL
+
+	// Spans is nil, or a column with the leaf shapes.Spans of the only list. If all Parts that are
+	// used have a Leaf, PruneColumns puts it in place of the list, whose text is then not needed.
+	Spans Expr
 }
 
 // List is a STRING whose elements a FlatMap returns: a JSON array, unless the fields say otherwise.
@@ -43,6 +47,7 @@ type Part struct {
 	Of   PartKind
 	Path string // of a Value or Length in the element, as jsontext.Path.String writes it
 	Type collate.Type
+	Leaf int // the column of the table that has it for all elements, or 0
 }
 
 // PartKind says what a Part has of an element.
@@ -147,8 +152,15 @@ func (n *FlatMap) elements() float64 {
 // operator above would keep a copy of them for each element.
 func pruneUnnest(n *FlatMap, need []bool) (Node, []int) {
 	width := widthOf(n.Input)
-	in, at := pruneInput(n.Input, need[:width], Exprs(n))
-	m := MapExprs(n, func(e Expr) Expr { return remap(e, at) }).WithInputs([]Node{in}).(*FlatMap)
+	m, text := new(*n), n.Spans == nil
+	for i, p := range n.Parts {
+		text = text || need[width+i] && p.Leaf == 0
+	}
+	if m.Spans = nil; !text {
+		m.Lists = []List{{X: n.Spans}}
+	}
+	in, at := pruneInput(n.Input, need[:width], Exprs(m))
+	m = MapExprs(m, func(e Expr) Expr { return remap(e, at) }).WithInputs([]Node{in}).(*FlatMap)
 	m.Parts = nil
 	p := &Project{Input: m}
 	for i, f := range n.Fields() {
@@ -172,30 +184,4 @@ func (n *FlatMap) useScales() (Node, []Expr) {
 		return m, nil
 	}
 	return m, slices.Concat(columns, ColumnsOf(m)[widthOf(m)-len(n.Parts):])
-}
-
-// addPaths gives n the Parts that are wanted of its elements, and notes them in found. The wanted
-// ones count the Parts that n has from column first on.
-func (n *FlatMap) addPaths(wanted []part, first int, found leafColumns) {
-	for _, w := range wanted {
-		if w.col < first || n.Parts[w.col-first].Of != Value || !n.Parts[w.col-first].Type.IsNested() {
-			continue
-		}
-		p := n.Parts[w.col-first]
-		steps, _ := jsontext.ParsePath(w.path)
-		for _, step := range steps {
-			members := p.Type.Members()
-			if i := slices.IndexFunc(members, func(m collate.Member) bool { return m.Name == step.Key && !step.Array }); i >= 0 {
-				p.Type = members[i].Type
-			} else {
-				p.Type = p.Type.Elem()
-			}
-		}
-		if p.Name, p.Path = p.Name+w.path[1:], w.path; w.length {
-			p.Name, p.Of, p.Type = "length of "+p.Name, Length, collate.Type{Storage: column.Int}
-		} else if p.Type.IsNested() { // as ->> returns it
-			p.Type = collate.Type{Storage: column.String}
-		}
-		found[w] = n.addPart(p)
-	}
 }

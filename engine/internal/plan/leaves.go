@@ -93,7 +93,11 @@ func useLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 	if !ok {
 		return mapInputs(n, UseLeaves), identity(widthOf(n)), nil
 	}
-	m, at, found := overLeaves(n, slices.DeleteFunc(slices.Clone(wanted), func(p part) bool { return p.col >= passed }))
+	var spans []part
+	if f := unnestOf(n); f != nil {
+		spans = f.spans()
+	}
+	m, at, found := overLeaves(n, append(slices.DeleteFunc(slices.Clone(wanted), func(p part) bool { return p.col >= passed }), spans...))
 	now, _ := passedColumns(m)
 	at = at[:passed]
 	for i := range widthOf(n) - passed {
@@ -105,7 +109,9 @@ func useLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 		}
 	}
 	if f := unnestOf(m); f != nil {
-		f.addPaths(wanted, passed, found)
+		if f.addPaths(wanted, passed, found); spans != nil && found[spans[0]] != nil {
+			f.findLeaves(found[spans[0]])
+		}
 	}
 	return m, at, found
 }
