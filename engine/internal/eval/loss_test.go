@@ -68,7 +68,7 @@ func TestEveryNullOfAValueIsReported(t *testing.T) {
 			for at, typ := range c.Overload.Args {
 				c.Args = append(c.Args, &plan.Column{Index: at, Name: string(rune('a' + at)), T: typ})
 			}
-			if len(c.Args) > 0 && len(c.Args) < 5 {
+			if len(c.Args) > 0 && len(c.Args) < 5 && f.Class != function.ClassList { // these need the planner
 				check(c, slices.Contains(nullIsAnAnswer, f.Name))
 			}
 		}

@@ -56,10 +56,10 @@ func (c compiler) op(e plan.Expr) node {
 		if n := c.onTimes(e); n != nil {
 			return n
 		}
-		return &call{
-			f: e.Func, o: e.Overload, kernel: e.Overload.Kernel(), lost: reporterOf(e),
-			nodes: c.compileAll(e.Args), args: make([]*vector.Vec, len(e.Args)),
+		if e.Body != nil {
+			return c.lambda(e)
 		}
+		return c.call(e, e.Overload.Kernel())
 	case *plan.Cast:
 		if e.X.Type() == e.To {
 			return c.compile(e.X)
@@ -261,6 +261,10 @@ type call struct {
 	args   []*vector.Vec
 	out    vector.Vec
 	lost   *reporter // may be nil
+}
+
+func (c compiler) call(e *plan.Call, kernel function.Kernel) *call {
+	return &call{f: e.Func, o: e.Overload, kernel: kernel, lost: reporterOf(e), nodes: c.compileAll(e.Args), args: make([]*vector.Vec, len(e.Args))}
 }
 
 func (n *call) eval(b *vector.Batch) (*vector.Vec, error) {

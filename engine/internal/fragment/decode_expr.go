@@ -107,8 +107,19 @@ func (d *decoder) call(fields []column.Field, user bool) plan.Expr {
 	for i, a := range c.Args {
 		types[i] = a.Type()
 	}
+	if c.Overload.Lambda != nil { // the other arguments are for its body
+		types = types[:min(len(types), len(c.Overload.Args))]
+	}
 	if d.Err == nil && !c.Overload.Takes(types) {
 		d.Failf("%s does not take %v", f.Name, types)
+	}
+	if d.Err == nil && c.Overload.Lambda != nil {
+		fields, err := plan.BodyFields(c.Args)
+		if err != nil {
+			d.Fail(err)
+			return invalidExpr
+		}
+		c.Body = d.typed(fields, fields[function.LambdaResult].Type)
 	}
 	return c
 }

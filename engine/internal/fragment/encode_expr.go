@@ -96,7 +96,9 @@ func (e *encoder) call(x *plan.Call) {
 	}
 	e.shared(x.Func.Name)
 	e.count(n)
-	e.exprs(x.Args)
+	if e.exprs(x.Args); x.Body != nil {
+		e.expr(x.Body)
+	}
 }
 
 // overload returns the number of the overload that x calls, or -1 if other processes do not know

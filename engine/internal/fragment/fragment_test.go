@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -139,6 +140,10 @@ func TestEveryFunctionSurvivesItsBytes(t *testing.T) {
 			c := &plan.Call{Func: f, Overload: &f.Overloads[i]}
 			for _, ty := range c.Overload.Args {
 				c.Args = append(c.Args, &plan.Const{Value: column.Null(ty)})
+			}
+			if c.Overload.Lambda != nil {
+				ints := plan.TypeArg(collate.Type{Storage: column.Int})
+				c.Args[1], c.Args[2], c.Body = ints, ints, col(function.LambdaElement, column.Int)
 			}
 			b, err := encodeExpr(c)
 			if err != nil {

@@ -190,7 +190,7 @@ func portableExpr(e plan.Expr) bool {
 	plan.Walk(e, func(e plan.Expr) bool {
 		switch e := e.(type) {
 		case *plan.Call:
-			ok = ok && overload(e) >= 0
+			ok = ok && overload(e) >= 0 && (e.Body == nil || portableExpr(e.Body))
 		case *plan.Subquery:
 			ok = ok && e.Step != "" // it would be a constant
 		}

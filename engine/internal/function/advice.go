@@ -37,6 +37,8 @@ func (f *Func) Advice(x string, v column.Value) string {
 	case f.Class == classDecimal:
 		return decimalAdvice
 	case v.Type != column.String:
+	case f.Class == ClassList:
+		return "it is not the list or map that the function needs, or an element has another type; TRY_CAST(" + x + " AS type[]) makes such parts NULL without a warning"
 	case f.Class == classJSON:
 		return "it is not valid JSON, and WHERE JSON_VALID(" + x + ") leaves such rows out"
 	case f.Name == "PARSE_NUMBER":

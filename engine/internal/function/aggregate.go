@@ -94,20 +94,27 @@ var (
 	floatResult  = Types{column.Int: column.Float, column.Float: column.Float}
 	logical      = Types{column.Bool: column.Bool}
 	textual      = Types{column.String: column.String}
+	asText       = Types{column.Bool: column.String, column.Int: column.String, column.Float: column.String, column.String: column.String}
 )
 
 // These functions have their own state types, or stand for expressions with others.
 var (
-	ArgMax = &Aggregate{Name: "ARG_MAX", Aliases: []string{"MAX_BY", "ARGMAX"}, Usage: "ARG_MAX(x, y)", Doc: "x in the row with the largest y, the first if there are several",
+	ArgMax = &Aggregate{Name: "ARG_MAX", Aliases: []string{"MAX_BY", "ARGMAX"}, Usage: "ARG_MAX(x, y[, n])", Doc: "x in the row with the largest y, the first if there are several; or a list for n rows",
 		Args: 2, Types: likeArgument, Idempotent: true, Ordered: true, New: newArgExtreme(true)}
-	ArgMin = &Aggregate{Name: "ARG_MIN", Aliases: []string{"MIN_BY", "ARGMIN"}, Usage: "ARG_MIN(x, y)", Doc: "x in the row with the smallest y, the first if there are several",
+	ArgMin = &Aggregate{Name: "ARG_MIN", Aliases: []string{"MIN_BY", "ARGMIN"}, Usage: "ARG_MIN(x, y[, n])", Doc: "x in the row with the smallest y, the first if there are several; or a list for n rows",
 		Args: 2, Types: likeArgument, Idempotent: true, Ordered: true, New: newArgExtreme(false)}
-	ArrayAgg = &Aggregate{Name: "ARRAY_AGG", Aliases: []string{"LIST", "JSON_ARRAYAGG", "JSON_GROUP_ARRAY", "JSON_AGG"}, Usage: "ARRAY_AGG([DISTINCT] x [ORDER BY y [DESC], …])", Doc: "the values, with NULLs, as an array in JSON",
+	ArrayAgg = &Aggregate{Name: "ARRAY_AGG", Aliases: []string{"LIST", "JSON_ARRAYAGG", "JSON_GROUP_ARRAY", "JSON_AGG"}, Usage: "ARRAY_AGG([DISTINCT] x [ORDER BY y [DESC], …])", Doc: "the values, with NULLs, as a list",
 		Args: 1, Types: textual, Ordered: true}
 	CountIf = &Aggregate{Name: "COUNT_IF", Aliases: []string{"COUNTIF"}, Usage: "COUNT_IF(condition)", Doc: "the number of rows for which the condition is true",
 		Args: 1, Types: Types{column.Bool: column.Int}, Counts: true}
 	First = &Aggregate{Name: "FIRST", Usage: "FIRST(x [ORDER BY y [DESC]])", Doc: "the first value in the order of the rows, or of y",
 		Args: 1, Types: likeArgument, Idempotent: true, Ordered: true, Is: AnyValue}
+	GroupObject = &Aggregate{Name: "JSON_GROUP_OBJECT", Usage: "JSON_GROUP_OBJECT(name, x [ORDER BY y [DESC], …])", Doc: "an object in JSON with a member for each row",
+		Args: 2, Types: textual, Ordered: true}
+	Histogram = &Aggregate{Name: "HISTOGRAM", Usage: "HISTOGRAM(x)", Doc: "how often each value comes, as a map",
+		Args: 1, Types: asText, Grows: true, New: newFrequencies((*frequencies).histogram)}
+	QuantileDisc = &Aggregate{Name: "QUANTILE_DISC", Aliases: []string{"PERCENTILE_DISC"}, Usage: "QUANTILE_DISC(x, p)", Doc: "the smallest value up to which the part p of the values lies; a list of p gives a list",
+		Args: 1, Types: likeArgument, Param: Fraction, Grows: true, New: func() PortableState { return discrete(0.5) }}
 	Last = &Aggregate{Name: "LAST", Usage: "LAST(x [ORDER BY y [DESC]])", Doc: "the last value in the order of the rows, or of y",
 		Args: 1, Types: likeArgument, Idempotent: true, Ordered: true, New: newArgExtreme(true)}
 	Mode = &Aggregate{Name: "MODE", Usage: "MODE(x) or MODE() WITHIN GROUP (ORDER BY x)", Doc: "the value that comes most often, the smallest if there are several",
@@ -138,11 +145,11 @@ var (
 		Args: 1, Types: textual, Ordered: true}
 	Largest = &Aggregate{Name: "LARGEST", Usage: "LARGEST(x, k)", Doc: "the k largest values of each group, a row each",
 		Args: 1, Types: likeArgument, Param: RowLimit}
-	Max = &Aggregate{Name: "MAX", Usage: "MAX(x)", Doc: "the largest value",
+	Max = &Aggregate{Name: "MAX", Usage: "MAX(x[, n])", Doc: "the largest value, or a list of the n largest",
 		Args: 1, Types: likeArgument, Idempotent: true}
-	Min = &Aggregate{Name: "MIN", Usage: "MIN(x)", Doc: "the smallest value",
+	Min = &Aggregate{Name: "MIN", Usage: "MIN(x[, n])", Doc: "the smallest value, or a list of the n smallest",
 		Args: 1, Types: likeArgument, Idempotent: true}
-	Quantile = &Aggregate{Name: "QUANTILE", Aliases: []string{"QUANTILE_CONT", "PERCENTILE_CONT", "APPROX_QUANTILE"}, Usage: "QUANTILE(x, p)", Doc: "the value below which the part p (0 to 1) of the values lies, interpolated; also PERCENTILE_CONT(p) WITHIN GROUP (ORDER BY x)",
+	Quantile = &Aggregate{Name: "QUANTILE", Aliases: []string{"QUANTILE_CONT", "PERCENTILE_CONT", "APPROX_QUANTILE"}, Usage: "QUANTILE(x, p)", Doc: "the value below which the part p (0 to 1) of the values lies, interpolated; a list of p gives a list; also PERCENTILE_CONT(p) WITHIN GROUP (ORDER BY x)",
 		Args: 1, Types: floatResult, Param: Fraction, Grows: true}
 	Smallest = &Aggregate{Name: "SMALLEST", Usage: "SMALLEST(x, k)", Doc: "the k smallest values of each group, a row each",
 		Args: 1, Types: likeArgument, Param: RowLimit}
@@ -162,15 +169,13 @@ var (
 // New, and put its state type beside it.
 var aggregates = []*Aggregate{
 	AnyValue, ApproxCountDistinct, ArgMax, ArgMin, ArrayAgg, Avg, BoolAnd, BoolOr, Corr, Count, CountIf, CovarPop, CovarSamp, First, GroupConcat,
-	{Name: "HISTOGRAM", Usage: "HISTOGRAM(x)", Doc: "how often each value comes, as an object in JSON",
-		Args: 1, Types: Types{column.Bool: column.String, column.Int: column.String, column.Float: column.String, column.String: column.String}, Grows: true, New: newFrequencies((*frequencies).histogram)},
-	Largest, Last, Max,
+	Histogram, GroupObject, Largest, Last, Max,
 	{Name: "MEDIAN", Usage: "MEDIAN(x)", Doc: "the value in the middle, or the mean of the two in the middle",
 		Args: 1, Types: floatResult, Is: Quantile, At: 0.5},
 	Min, Mode,
 	{Name: "PRODUCT", Usage: "PRODUCT([DISTINCT] x)", Doc: "the values multiplied, as FLOAT",
 		Args: 1, Types: Types{column.Float: column.Float}, New: newProduct},
-	Quantile, Smallest, StddevSamp, StddevPop, Sum, VarSamp, VarPop,
+	Quantile, QuantileDisc, Smallest, StddevSamp, StddevPop, Sum, VarSamp, VarPop,
 }
 
 var aggregateByName = func() map[string]*Aggregate {
@@ -204,11 +209,18 @@ func Aggregates() []*Aggregate { return append(slices.Clone(aggregates), userAgg
 // LookupAggregate returns the aggregate function with a name or alias, in upper or lower case.
 func LookupAggregate(name string) (*Aggregate, bool) {
 	name = strings.ToUpper(name)
-	if a, ok := aggregateByName[name]; ok {
-		return a, ok
+	if own, ok := userAggregates.Lookup(name); ok {
+		return own, true
 	}
-	return userAggregates.Lookup(name)
+	if _, own := registered.Lookup(name); own && overridable[name] {
+		return nil, false
+	}
+	a, ok := aggregateByName[name]
+	return a, ok
 }
+
+// BuiltInAggregate is like BuiltIn, for a name in upper or lower case. It returns nil if there is none.
+func BuiltInAggregate(name string) *Aggregate { return aggregateByName[strings.ToUpper(name)] }
 
 // Takes returns the type to which an argument of type t is cast. ok is false if the function takes
 // no such argument.

@@ -17,6 +17,8 @@ func (f *Func) MayLose(o *Overload) bool {
 		return f != AsWhole
 	case "kind":
 		return f == AmountOf || f == OneUnit
+	case ClassList:
+		return true
 	case classDate, classJSON:
 		return !strings.Contains(f.Name, " ")
 	}

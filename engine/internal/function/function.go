@@ -13,7 +13,7 @@ import (
 type Func struct {
 	Name      string // upper case, or the operator's sign
 	Aliases   []string
-	Class     string // operator, numeric, string, date, conditional, json, user or closure
+	Class     string // operator, numeric, string, date, conditional, json, list, user or closure
 	Usage     string // for example SUBSTRING(s, from[, len])
 	Doc       string // one line
 	Overloads []Overload
@@ -52,6 +52,8 @@ type Overload struct {
 	// Prepare is set instead of Eval if the function keeps state between vectors, such as a
 	// compiled pattern. It returns a kernel for one evaluator and one goroutine.
 	Prepare func() Kernel
+	// Lambda is set instead of Prepare if a call has a body: see lambda.go.
+	Lambda func(Body) Kernel
 }
 
 // Kernel computes a function on vectors, as described at Overload.Eval.
@@ -66,7 +68,7 @@ func (o *Overload) Kernel() Kernel {
 }
 
 // classes lists all functions, in the order of SHOW FUNCTIONS.
-var classes = [][]*Func{operators, numericFunctions, stringFunctions, conditionalFunctions, dateFunctions, jsonFunctions}
+var classes = [][]*Func{operators, numericFunctions, stringFunctions, conditionalFunctions, dateFunctions, jsonFunctions, listFunctions}
 
 var all, byName = index(classes)
 
@@ -111,6 +113,9 @@ func Lookup(name string) (*Func, bool) {
 	}
 	return f, ok
 }
+
+// BuiltIn returns the function of SQL with a name, even if the program has registered its own.
+func BuiltIn(name string) *Func { return byName[name] }
 
 // All returns all functions in the order of SHOW FUNCTIONS. User-defined functions come last. The
 // caller must not change the functions.

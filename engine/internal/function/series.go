@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -19,6 +20,35 @@ var (
 func init() {
 	Flats.Add(Series.Name, Series)
 	Flats.Add(Dates.Name, Dates)
+}
+
+// seriesList returns an overload that makes a list of what a Flat returns for its arguments.
+func seriesList(f *Flat, args ...column.Type) Overload {
+	return Overload{Args: args, Result: column.String, Eval: func(args []*vector.Vec, out *vector.Vec) error {
+		l, row := lists{out: out}, 0
+		b := l.open('[')
+		endBefore := func(next int) (err error) {
+			for ; row < next && err == nil; row++ {
+				err = l.close(row, b, ']')
+				b = l.open('[')
+			}
+			return err
+		}
+		err := f.New(collate.Schema{})(vector.NewBatch(out.Len(), args), func(rows []int32, values *vector.Vec) error {
+			err := endBefore(int(rows[0]))
+			for i := range rows {
+				b = append(nested.Append(b, values, i, &collate.Type{}), ',')
+			}
+			if len(b) > maxString {
+				return errTooLong
+			}
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		return endBefore(out.Len())
+	}}
 }
 
 var errNoStep = errors.New("the step of a series must not be 0")

@@ -30,6 +30,8 @@ func (f *Aggregate) NewState(p float64, separator string) State {
 		return newFrequencies(func(s *frequencies) (column.Value, error) { return column.IntValue(int64(len(s.rows))), nil })()
 	case Quantile:
 		return &quantile{p: p}
+	case QuantileDisc:
+		return discrete(p)
 	case GroupConcat:
 		return &groupConcat{separator: separator}
 	}

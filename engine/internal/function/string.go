@@ -41,7 +41,7 @@ var stringFunctions = []*Func{
 		Overloads: overloads(fn3(substringIndex))},
 	{Name: "SPLIT_PART", Class: classString, Usage: "SPLIT_PART(s, separator, n)", Doc: "the n-th part of s between separators, from the end if negative; empty if there is none",
 		Overloads: overloads(fn3(splitPart))},
-	{Name: "STRING_SPLIT", Aliases: []string{"STR_SPLIT", "STRING_TO_ARRAY"}, Class: classString, Usage: "STRING_SPLIT(s, separator)", Doc: "the parts of s between separators, as an array in JSON",
+	{Name: "STRING_SPLIT", Aliases: []string{"SPLIT", "STR_SPLIT", "STRING_TO_ARRAY"}, Class: classString, Usage: "STRING_SPLIT(s, separator)", Doc: "the parts of s between separators, as a list",
 		Overloads: overloads(text2(stringSplit))},
 	{Name: "ELT", Class: classString, Usage: "ELT(n, a, ...)", Doc: "the n-th of the strings, NULL if there is none", Overloads: overloads(elt)},
 
@@ -106,7 +106,7 @@ var stringFunctions = []*Func{
 		Overloads: overloads(regexpOverload(column.Bool, str1, 1, 2, 1, regexpMatch))},
 	{Name: "REGEXP_SUBSTR", Class: classString, Usage: "REGEXP_SUBSTR(s, pattern)", Doc: "the first part of s that matches, NULL if there is none",
 		Overloads: overloads(regexpOverload(column.String, nil, 0, -1, 1, regexpExtract))},
-	{Name: "REGEXP_EXTRACT", Class: classString, Usage: "REGEXP_EXTRACT(s, pattern[, group[, flags]])", Doc: "the first part of s that matches, or what a group of the pattern matches there; NULL if there is none",
+	{Name: "REGEXP_EXTRACT", Class: classString, Usage: "REGEXP_EXTRACT(s, pattern[, group or names[, flags]])", Doc: "the first part of s that matches, or what a group of the pattern matches there; NULL if there is none. A list of names gives a struct of the groups",
 		Overloads: overloads(regexpOverload(column.String, []column.Type{column.Int, column.String}, 2, 3, 1, regexpExtract))},
 	{Name: "REGEXP_INSTR", Class: classString, Usage: "REGEXP_INSTR(s, pattern)", Doc: "the first position in s that matches, counted from 1; 0 if there is none",
 		Overloads: overloads(regexpOverload(column.Int, nil, 0, -1, 1, regexpInstr))},

@@ -25,6 +25,8 @@ func Apply(f *function.Func, args ...Expr) (Expr, error) {
 			return nil, err
 		}
 		return NewCallOf(f, args...)
+	case f.Class == function.ClassList, f.Name == "STRING_SPLIT":
+		return applyList(f, args)
 	case f.Class == "conditional":
 		return applyConditional(f, args)
 	case f.TakesTimes():

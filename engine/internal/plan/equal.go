@@ -17,7 +17,7 @@ func Equal(a, b Expr) bool {
 		return ok && a.Value == b.Value && a.Kind.Of == b.Kind.Of
 	case *Call:
 		b, ok := b.(*Call)
-		return ok && a.Func == b.Func && a.Overload == b.Overload && equalAll(a.Args, b.Args)
+		return ok && a.Func == b.Func && a.Overload == b.Overload && equalAll(a.Args, b.Args) && Equal(a.Body, b.Body)
 	case *Cast:
 		b, ok := b.(*Cast)
 		return ok && a.To == b.To && Equal(a.X, b.X)

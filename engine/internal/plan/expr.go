@@ -37,6 +37,7 @@ type Call struct {
 	Overload *function.Overload
 	Args     []Expr
 	Kind     collate.Kind
+	Body     Expr // of a function with a lambda, which uses the row only through Args: see Lambda
 
 	Try   bool           // it gives NULL without a warning
 	Check function.Check // the values of Args[0] that it reports: see checks.go

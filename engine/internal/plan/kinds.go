@@ -97,6 +97,9 @@ func (a Agg) Kind() collate.Kind {
 	if a.Func.Picks() {
 		return kindOf(a.Args[0]).Computed()
 	}
+	if a.Func == function.Histogram {
+		return collate.MapOf(TypeOf(a.Args[0]), intType).Kind
+	}
 	return collate.Kind{}
 }
 

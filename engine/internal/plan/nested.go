@@ -38,8 +38,8 @@ func ToJSON(x Expr) Expr {
 	return TypedCall(f, collate.AnyJSON, x)
 }
 
-// partType returns the type that x has within a nested value.
-func partType(x Expr) collate.Type {
+// PartType returns the type that x has within a nested value.
+func PartType(x Expr) collate.Type {
 	if _, constant := x.(*Const); IsAlwaysNull(x) && (constant || x.Type() != column.String) {
 		return collate.Unknown
 	}
@@ -51,8 +51,8 @@ func ListLiteral(elems []Expr) (Expr, error) {
 	elem, parts := collate.Unknown, []Expr{text("[")}
 	elems = slices.Clone(elems)
 	for i, x := range elems {
-		if elems[i] = AsJSON(x); partType(x) != collate.Unknown {
-			elem = partType(x)
+		if elems[i] = AsJSON(x); PartType(x) != collate.Unknown {
+			elem = PartType(x)
 		}
 	}
 	if elem != collate.Unknown {
@@ -80,7 +80,7 @@ func StructLiteral(names []string, values []Expr) (Expr, error) {
 			return nil, fmt.Errorf("two members are called %s", name)
 		}
 		key := string(jsontext.AppendString([]byte(","[:min(i, 1)]), name)) + ":"
-		members[i], seen[name] = collate.Member{Name: name, Type: partType(values[i])}, true
+		members[i], seen[name] = collate.Member{Name: name, Type: PartType(values[i])}, true
 		parts = append(parts, text(key), ToJSON(AsJSON(values[i])))
 	}
 	return joined(append(parts, text("}")), collate.StructOf(members...))
@@ -91,11 +91,14 @@ const maxShape = 1 << 20
 
 // joined returns the value of type t whose text consists of parts.
 func joined(parts []Expr, t collate.Type) (Expr, error) {
+	return TypedCall(lookup("CONCAT"), t, parts...), checkShape(t)
+}
+
+func checkShape(t collate.Type) error {
 	if len(t.Shape) > maxShape || t.Depth() > collate.MaxDepth {
-		return nil, fmt.Errorf("the type is too large: the limits are %d levels and %d MiB of names", collate.MaxDepth, maxShape>>20)
+		return fmt.Errorf("the type is too large: the limits are %d levels and %d MiB of names", collate.MaxDepth, maxShape>>20)
 	}
-	concat, _ := function.Lookup("CONCAT")
-	return TypedCall(concat, t, parts...), nil
+	return nil
 }
 
 // ConvertNested returns x as a value of the nested type to, as CAST does. A string is read as JSON,

@@ -61,6 +61,6 @@ func Stages(filter Expr) (stages []Expr, complete bool) {
 func CallsUser(e Expr) bool {
 	return anySubexpr(e, func(e Expr) bool {
 		c, ok := e.(*Call)
-		return ok && c.Func.IsUser()
+		return ok && (c.Func.IsUser() || CallsUser(c.Body))
 	})
 }

@@ -38,6 +38,9 @@ func (e *Call) String() string {
 	if e.Func == function.AsDecimal {
 		return "ROUND(" + list(e.Args[:2]) + ")"
 	}
+	if e.Body != nil {
+		return lambdaString(e)
+	}
 	if e.Func.Class == "operator" {
 		switch len(e.Args) {
 		case 1:

@@ -256,6 +256,9 @@ func (b *binder) in(e *ast.Compare, sc *scope) (plan.Expr, error) {
 	if q, ok := e.Right.(*ast.Subquery); ok {
 		return b.anyRow("IN", "=", false, e.Left, q, sc)
 	}
+	if list, ok := e.Right.(*ast.Elements); ok {
+		return b.inElements(e.Left, list, sc)
+	}
 	if t, ok := tuple(e.Left); ok {
 		return b.rowIn(t, e.Right, sc)
 	}

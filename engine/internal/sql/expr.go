@@ -41,6 +41,10 @@ func (b *binder) form(e ast.Expr, sc *scope) (plan.Expr, error) {
 		return b.dotted(sc, e)
 	case *ast.Value:
 		return &plan.Const{Value: e.Value}, nil
+	case *bound:
+		return e.x, nil
+	case *ast.Lambda:
+		return nil, b.errorf(e.Lo, "", "only LIST_TRANSFORM, LIST_FILTER and LIST_REDUCE take a lambda, after the list")
 	case *pivotCell:
 		return b.pivotCell(e, sc)
 	case *ast.Paren:
@@ -64,6 +68,9 @@ func (b *binder) form(e ast.Expr, sc *scope) (plan.Expr, error) {
 	case *ast.Call:
 		if isUnnest(e) {
 			return b.unnestCall(e, sc)
+		}
+		if x, err := b.listCall(e, sc); x != nil || err != nil {
+			return x, err
 		}
 		return b.call(e, sc)
 	case *ast.Subquery:

@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/times"
@@ -141,15 +142,7 @@ func (b *binder) constant(e ast.Expr, sc *scope) (column.Value, error) {
 	if err != nil {
 		return column.Value{}, err
 	}
-	constant := !plan.VariesPerRow(x)
-	plan.Walk(x, func(x plan.Expr) bool {
-		switch x.(type) {
-		case *plan.Column, *plan.Param, *plan.Subquery, *aggRef, *windowRef:
-			constant = false
-		}
-		return constant
-	})
-	if !constant {
+	if !isConstant(x) {
 		return column.Value{}, b.errorf(start(e), "", "this argument must be a constant")
 	}
 	v, err := eval.Constant(x)
@@ -157,4 +150,20 @@ func (b *binder) constant(e ast.Expr, sc *scope) (column.Value, error) {
 		return v, b.wrap(start(e), "", err)
 	}
 	return v, nil
+}
+
+// isConstant reports whether x has the same value in all rows, and needs no query.
+func isConstant(x plan.Expr) bool {
+	switch x := x.(type) {
+	case *plan.Const:
+		return true
+	case *plan.Subquery:
+		return false
+	case *plan.Call:
+		if len(x.Args) == 0 || x.Func.Varies == function.PerRow {
+			return x.Func.Varies != function.PerRow
+		}
+	}
+	parts := plan.Children(x)
+	return len(parts) > 0 && !slices.ContainsFunc(parts, func(x plan.Expr) bool { return !isConstant(x) })
 }

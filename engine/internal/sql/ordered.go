@@ -6,13 +6,15 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
 )
 
 // ordered binds a call of an aggregate that may have an ORDER BY and a FILTER.
 func (b *binder) ordered(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Expr, error) {
 	if e.Nulls == "RESPECT" && f != function.ArrayAgg { // which does so anyway
 		return b.respectNulls(f, e, sc)
+	}
+	if x, err := b.listAggregate(f, e, sc); x != nil || err != nil {
+		return x, err
 	}
 	tok, call := e.Lo, *e
 	sc, err := b.filtered(e, sc)
@@ -169,8 +171,5 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 	if err != nil || f != function.ArrayAgg {
 		return x, err
 	}
-	if x, err = b.apply(tok, "CONCAT", &plan.Const{Value: column.StringValue("[")}, x, &plan.Const{Value: column.StringValue("]")}); err != nil {
-		return nil, err
-	}
-	return plan.WithKind(x, collate.ListOf(plan.TypeOf(args[0])).Kind), nil
+	return b.bracketed(tok, x, args[0])
 }

@@ -26,7 +26,7 @@ func (b *binder) dotted(sc *scope, n *ast.Name) (plan.Expr, error) {
 		return b.columnName(sc, &ast.Name{Span: span, Qualifiers: append([]string(nil), names[:count-1]...), Name: names[count-1]})
 	}
 	used := 1
-	for s := sc; s != nil; s = s.outer {
+	for s := sc; s != nil && sc.lambdaParam(names[0]) == nil; s = s.outer {
 		if i, _ := s.find(names[0], names[1]); i >= 0 {
 			used = 2
 		}

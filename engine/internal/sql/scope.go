@@ -27,8 +27,9 @@ type scope struct {
 	used    []bool      // in PIVOT: marks the columns that were referenced, or is nil
 	aliases []item      // items of the SELECT list that can be used
 	// order decides between a column and an alias of the same name.
-	order aliasOrder
-	named []item // items of the SELECT list whose aliases stand for them if nothing else has the name
+	order        aliasOrder
+	named        []item // items of the SELECT list whose aliases stand for them if nothing else has the name
+	lambdaParams []item // of the lambdas around the expression, the innermost last
 	// args collects the expressions of this scope that the subquery in it uses. Each subquery has
 	// a copy of the scope.
 	args      []plan.Expr
@@ -65,6 +66,9 @@ type item struct {
 // columnName resolves the name of a column, with or without a table.
 func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
 	table, name, at := "", n.Name, n.Hi
+	if x := sc.lambdaParam(name); x != nil && n.Qualifiers == nil {
+		return x, nil
+	}
 	if x, err := b.macroArg(sc, name, at); n.Qualifiers == nil && (x != nil || err != nil) {
 		return x, err
 	}
@@ -162,7 +166,7 @@ func (sc *scope) has(table, name string) bool { return sc.hasBefore(nil, table, 
 // hasBefore is has for the scopes within end.
 func (sc *scope) hasBefore(end *scope, table, name string) bool {
 	for ; sc != nil && sc != end; sc = sc.outer {
-		if i, _ := sc.find(table, name); i >= 0 || table != "" && sc.hasTable(table) {
+		if i, _ := sc.find(table, name); i >= 0 || table != "" && sc.hasTable(table) || table == "" && sc.lambdaParam(name) != nil {
 			return true
 		}
 		for _, items := range [][]item{sc.aliases, sc.named} {

@@ -9,29 +9,56 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // series binds GENERATE_SERIES or RANGE in FROM. A row with the arguments becomes one for each
 // value. The column has the name of the table.
 func (b *binder) series(call *ast.Call, name string, outer *scope) (*rel, error) {
+	args, t, err := b.seriesArgs(call, &scope{outer: outer, clause: "FROM"})
+	if err != nil {
+		return nil, err
+	}
+	row := &plan.Project{Input: &plan.Values{Rows: [][]column.Value{{}}}, Exprs: args, Names: make([]string, len(args))}
+	flat := &plan.FlatMap{Input: row, Func: function.Series, Name: name}
+	if t.Storage == column.String {
+		flat.Func = function.Dates
+	}
+	return relOf(&plan.Project{Input: flat, Exprs: []plan.Expr{plan.NewColumn(len(args), name, t)}, Names: []string{name}}).as(name), nil
+}
+
+// seriesList binds GENERATE_SERIES or RANGE as a value.
+func (b *binder) seriesList(f *function.Func, call *ast.Call, sc *scope) (plan.Expr, error) {
+	args, t, err := b.seriesArgs(call, sc)
+	if err != nil {
+		return nil, err
+	}
+	list, err := plan.NewCallOf(f, args...)
+	if err != nil {
+		return nil, b.callError(call.Lo, err)
+	}
+	return plan.WithKind(list, collate.ListOf(t).Kind), nil
+}
+
+// seriesArgs returns the columns that function.Series or Dates takes, and the type of its values.
+func (b *binder) seriesArgs(call *ast.Call, sc *scope) (args []plan.Expr, values collate.Type, err error) {
 	f, tok := call.Name, call.Lo
 	usage := f + "(from, to[, step])"
 	written, err := b.callArgs(call.Args, f, tok)
 	if err != nil {
-		return nil, err
+		return nil, values, err
 	}
 	if err := b.wantArgs(tok, 1, 3, written, usage); err != nil {
-		return nil, err
+		return nil, values, err
 	}
 	constant := func(v column.Value) plan.Expr { return &plan.Const{Value: v} }
-	sc := &scope{outer: outer, clause: "FROM"}
 	var unit, step plan.Expr
 	if iv, ok := written[len(written)-1].(*ast.Interval); ok {
 		name := b.value(iv.Hi)
 		if n, rest, _ := strings.Cut(name, " "); iv.X == nil { // INTERVAL '1 day'
 			step, name = constant(column.StringValue(n)), rest
 		} else if step, err = b.expr(iv.X, sc); err != nil {
-			return nil, err
+			return nil, values, err
 		}
 		if c, ok := step.(*plan.Const); ok && c.Type() == column.String {
 			if n, err := strconv.ParseInt(c.Value.Str, 10, 64); err == nil {
@@ -40,9 +67,9 @@ func (b *binder) series(call *ast.Call, name string, outer *scope) (*rel, error)
 		}
 		unit, written = constant(column.StringValue(strings.ToUpper(name))), written[:len(written)-1]
 	}
-	args, err := b.exprs(written, sc)
+	args, err = b.exprs(written, sc)
 	if err != nil {
-		return nil, err
+		return nil, values, err
 	}
 	for i, x := range plan.InISO(args) {
 		args[i] = plan.AsNumber(x)
@@ -56,28 +83,21 @@ func (b *binder) series(call *ast.Call, name string, outer *scope) (*rel, error)
 	if len(args) == 2 {
 		args = append(args, constant(column.IntValue(1)))
 	}
-	of, t := function.Series, column.Int
+	t := column.Int
 	if args[0].Type() == column.String {
-		of, t = function.Dates, column.String
+		t = column.String
 		if unit == nil && len(written) == 2 {
 			unit = constant(column.StringValue("DAY"))
 		}
 	}
 	for i, x := range args {
 		if want := []column.Type{t, t, column.Int}[i]; x.Type() != want && !plan.IsAlwaysNull(x) || (unit != nil) != (t == column.String) {
-			return nil, b.errorf(tok, "write "+f+"(1, 10, 2) or "+f+"('2024-01-01', '2024-12-01', INTERVAL 1 MONTH)", "%s takes INTs, or two dates and an INTERVAL", f)
+			return nil, values, b.errorf(tok, "write "+f+"(1, 10, 2) or "+f+"('2024-01-01', '2024-12-01', INTERVAL 1 MONTH)", "%s takes INTs, or two dates and an INTERVAL", f)
 		}
 	}
 	args = append(args, constant(column.BoolValue(f == "RANGE")))
-	if unit != nil {
-		args = append(args, unit)
+	if values.Storage = t; unit != nil {
+		args, values.Of = append(args, unit), function.KindOfShift(plan.KnownOf([]plan.Expr{args[0], unit}))
 	}
-	names := make([]string, len(args))
-	row := &plan.Project{Input: &plan.Values{Rows: [][]column.Value{{}}}, Exprs: args, Names: names}
-	flat := &plan.FlatMap{Input: row, Func: of, Name: name}
-	value := &plan.Column{Index: len(args), Name: name, T: of.Result}
-	if unit != nil {
-		value.Kind.Of = function.KindOfShift(plan.KnownOf([]plan.Expr{args[0], unit}))
-	}
-	return relOf(&plan.Project{Input: flat, Exprs: []plan.Expr{value}, Names: []string{name}}).as(name), nil
+	return args, values, nil
 }

@@ -30,7 +30,11 @@ func (b *binder) subquery(e *ast.Subquery, sc *scope) (plan.Expr, error) {
 	if len(r.cols) != 1 {
 		return nil, b.errorf(start(e), "", "a subquery used as a value must have one column, not %s", strconv.Itoa(len(r.cols)))
 	}
-	return &plan.Subquery{Kind: plan.Scalar, Args: around.args, Plan: r.node, T: r.cols[0].t.Storage, At: b.positioned(e)}, nil
+	q := &plan.Subquery{Kind: plan.Scalar, Args: around.args, Plan: r.node, T: r.cols[0].t.Storage, At: b.positioned(e)}
+	if e.Array {
+		return b.array(e, q)
+	}
+	return q, nil
 }
 
 // inner binds the query of a subquery.
@@ -49,6 +53,9 @@ func (b *binder) positioned(q *ast.Subquery) func(error) error {
 
 // quantified binds a comparison with ANY or ALL of the rows of a subquery, or the values of a list.
 func (b *binder) quantified(e *ast.Compare, q *ast.Quantified, sc *scope) (plan.Expr, error) {
+	if list, ok := q.X.(*ast.Elements); ok {
+		return b.anyElement(*e, q, list, sc)
+	}
 	one, all := *e, q.Word == "ALL"
 	in := all && e.Op == "<>" || !all && e.Op == "="
 	if rows, ok := q.X.(*ast.Subquery); ok { // true for all means false for none

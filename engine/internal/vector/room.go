@@ -146,6 +146,13 @@ func (v *Vec) Own() { v.made, v.Borrowed = 0, false }
 // Within makes r the room for the strings that functions make from b. nil means no limit.
 func (b *Batch) Within(r *Room) { b.room = r }
 
+// LimitRoom gives b the room of one row, if it has no limit.
+func (b *Batch) LimitRoom() {
+	if b.room == nil {
+		b.room = ShortRoom(rowRoom)
+	}
+}
+
 // Take takes room for n bytes of text that a function has made for v.
 func (v *Vec) Take(n int) error {
 	v.made += n

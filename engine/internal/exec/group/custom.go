@@ -16,13 +16,18 @@ import (
 // states, from 1.
 type custom struct {
 	slot
-	args []int
-	agg  *function.Aggregate
-	size int64 // of a state
+	args  []int
+	agg   *function.Aggregate
+	param float64
+	size  int64 // of a state
+}
+
+func (f *custom) newState() function.PortableState {
+	return f.agg.NewState(f.param, "").(function.PortableState)
 }
 
 func (p *program) custom(ph int, a *plan.Agg) result {
-	f := &custom{agg: a.Func, size: 32 + int64(reflect.Indirect(reflect.ValueOf(a.Func.New())).Type().Size())}
+	f := &custom{agg: a.Func, param: a.Param, size: 32 + int64(reflect.Indirect(reflect.ValueOf(a.Func.New())).Type().Size())}
 	for _, e := range a.Args {
 		f.args = append(f.args, p.need(ph, p.operand(e))...)
 	}
@@ -71,7 +76,7 @@ func (f *custom) state(w *Worker, word *uint64) (function.PortableState, error) 
 		if err := w.memory.Use(f.size); err != nil {
 			return nil, err
 		}
-		w.states = append(w.states, f.agg.New())
+		w.states = append(w.states, f.newState())
 		*word = uint64(w.number)<<workerShift | uint64(len(w.states))
 	}
 	return w.a.customState(*word), nil
@@ -166,7 +171,7 @@ func (s customBytes) read(w *Worker, cols []*vector.Vec, state []uint64, off []u
 		if cols[0].IsNull(i) {
 			continue
 		}
-		came := s.of.agg.New()
+		came := s.of.newState()
 		if err := came.UnmarshalBinary([]byte(text)); err != nil {
 			return fmt.Errorf("%s: %w", s.of.agg.Name, err)
 		}

@@ -1,0 +1,28 @@
+package eval
+
+import (
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+)
+
+// lambda is a call with a body, which its kernel evaluates for batches of elements.
+type lambda struct {
+	*call
+	elements vector.Batch
+}
+
+func (c compiler) lambda(e *plan.Call) node {
+	n, body := &lambda{}, c.p.compile(e.Body)
+	kernel := e.Overload.Lambda(func(rows int, cols []*vector.Vec) (*vector.Vec, error) {
+		n.elements.SetCols(rows, cols)
+		return body.eval(&n.elements)
+	})
+	n.call = c.call(e, kernel)
+	return n
+}
+
+func (n *lambda) eval(b *vector.Batch) (*vector.Vec, error) {
+	n.elements.Like(b)
+	n.elements.LimitRoom()
+	return n.call.eval(b)
+}

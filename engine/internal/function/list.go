@@ -1,0 +1,111 @@
+package function
+
+import (
+	"math"
+
+	"github.com/eau2db/eau2/column"
+)
+
+// ClassList is the class of the functions of lists and maps. Their types depend on shapes, so
+// plan.Apply has a rule for each, which chooses the overload or writes it with other functions.
+const ClassList = "list"
+
+// These functions are written by the planner, which gives them the lambda or the types they need.
+var (
+	// AnyElement is true if the lambda is true for an element, else NULL if it is NULL for one.
+	AnyElement = &Func{Name: "ANY ELEMENT", Class: ClassList, Overloads: overloads(fold(column.Bool, anyElement))}
+	// SplitElement is an element of STRING_SPLIT, at an index of a jsontext.Step.
+	SplitElement = withKind("ELEMENT OF SPLIT", try3(splitElement))
+	// RegexpStruct and RegexpStructs are REGEXP_EXTRACT and REGEXP_EXTRACT_ALL with names.
+	RegexpStruct, RegexpStructs = withKind("REGEXP GROUPS", regexpGroups(false)), withKind("ALL REGEXP GROUPS", regexpGroups(true))
+)
+
+var seriesLists = overloads(seriesList(Series, column.Int, column.Int, column.Int, column.Bool),
+	seriesList(Dates, column.String, column.String, column.Int, column.Bool, column.String))
+
+var listFunctions = append([]*Func{
+	{Name: "LIST_TRANSFORM", Aliases: []string{"ARRAY_TRANSFORM", "LIST_APPLY", "ARRAY_APPLY", "APPLY"}, Usage: "LIST_TRANSFORM(l, lambda x[, i]: expression)", Doc: "the list of the expression's values for each element x, at position i",
+		Overloads: overloads(fold(column.String, transform))},
+	{Name: "LIST_FILTER", Aliases: []string{"ARRAY_FILTER", "FILTER"}, Usage: "LIST_FILTER(l, lambda x[, i]: condition)", Doc: "the elements for which the condition is true",
+		Overloads: overloads(fold(column.String, filter))},
+	{Name: "LIST_REDUCE", Aliases: []string{"ARRAY_REDUCE", "REDUCE"}, Usage: "LIST_REDUCE(l, lambda a, x[, i]: expression[, first])", Doc: "the expression for the last element, where a is its value for the element before",
+		Overloads: ofEachType(reduce)},
+	{Name: "LIST_CONTAINS", Aliases: []string{"LIST_HAS", "ARRAY_CONTAINS", "ARRAY_HAS"}, Usage: "LIST_CONTAINS(l, x) or x IN l", Doc: "whether an element equals x",
+		Overloads: overloads(fold(column.Bool, listContains, column.Bool))},
+	{Name: "LIST_POSITION", Aliases: []string{"LIST_INDEXOF", "ARRAY_POSITION", "ARRAY_INDEXOF"}, Usage: "LIST_POSITION(l, x)", Doc: "the position of the first element that is x, from 1; NULL if there is none",
+		Overloads: overloads(fold(column.Int, listPosition))},
+	{Name: "LIST_HAS_ANY", Aliases: []string{"ARRAY_HAS_ANY"}, Usage: "LIST_HAS_ANY(a, b)", Doc: "whether the lists have a common element"},
+	{Name: "LIST_HAS_ALL", Aliases: []string{"ARRAY_HAS_ALL"}, Usage: "LIST_HAS_ALL(a, b)", Doc: "whether a has all elements of b that are not NULL",
+		Overloads: overloads(fold(column.Bool, listHasAll, column.Int))},
+	{Name: "LIST_INTERSECT", Aliases: []string{"ARRAY_INTERSECT"}, Usage: "LIST_INTERSECT(a, b)", Doc: "the distinct elements of a that b has too",
+		Overloads: overloads(fold(column.String, listDistinct(true), column.Int))},
+	{Name: "LIST_DISTINCT", Aliases: []string{"ARRAY_DISTINCT"}, Usage: "LIST_DISTINCT(l)", Doc: "l without repeated elements and NULLs",
+		Overloads: overloads(fold(column.String, listDistinct(false)))},
+	{Name: "LIST_UNIQUE", Aliases: []string{"ARRAY_UNIQUE"}, Usage: "LIST_UNIQUE(l)", Doc: "the number of distinct elements that are not NULL"},
+	{Name: "LIST_SORT", Aliases: []string{"ARRAY_SORT"}, Usage: "LIST_SORT(l[, 'DESC'[, 'NULLS FIRST']])", Doc: "the elements in order, NULLs last",
+		Overloads: overloads(fold(column.String, listSort, column.Bool, column.Bool))},
+	{Name: "LIST_REVERSE_SORT", Aliases: []string{"ARRAY_REVERSE_SORT"}, Usage: "LIST_REVERSE_SORT(l[, 'NULLS FIRST'])", Doc: "the elements in descending order"},
+	{Name: "LIST_REVERSE", Aliases: []string{"ARRAY_REVERSE"}, Usage: "LIST_REVERSE(l)", Doc: "the elements from the last to the first",
+		Overloads: overloads(ofLists(column.String, listReverse, column.String))},
+	{Name: "LIST_CONCAT", Aliases: []string{"LIST_CAT", "ARRAY_CONCAT", "ARRAY_CAT"}, Usage: "LIST_CONCAT(a, …)", Doc: "the elements of all lists; a NULL has none",
+		Overloads: overloads(ofSeveral(listConcat))},
+	{Name: "LIST_APPEND", Aliases: []string{"ARRAY_APPEND", "ARRAY_PUSH_BACK"}, Usage: "LIST_APPEND(l, x)", Doc: "l with x at its end"},
+	{Name: "LIST_PREPEND", Aliases: []string{"ARRAY_PREPEND"}, Usage: "LIST_PREPEND(x, l)", Doc: "l with x at its start"},
+	{Name: "FLATTEN", Usage: "FLATTEN(l)", Doc: "the elements of a list of lists, as one list",
+		Overloads: overloads(ofLists(column.String, flatten, column.String))},
+	{Name: "LIST_ZIP", Aliases: []string{"ARRAY_ZIP"}, Usage: "LIST_ZIP(a, …[, shortest])", Doc: "structs of the elements at each position, up to the end of the longest list, or of the shortest",
+		Overloads: overloads(ofSeveral(listZip, column.Bool))},
+	{Name: "ARRAY_TO_STRING", Usage: "ARRAY_TO_STRING(l, separator)", Doc: "the elements that are not NULL, as one string",
+		Overloads: overloads(fold(column.String, join, column.String))},
+	{Name: "LIST_AGGREGATE", Aliases: []string{"LIST_AGGR", "ARRAY_AGGREGATE", "ARRAY_AGGR"}, Usage: "LIST_AGGREGATE(l, 'name'[, p or separator])", Doc: "the aggregate with this name, of the elements",
+		Overloads: ofEachType(aggregateElements)},
+	{Name: "LIST_FIRST", Usage: "LIST_FIRST(l)", Doc: "the first element"},
+	{Name: "LIST_LAST", Usage: "LIST_LAST(l)", Doc: "the last element"},
+	{Name: "LIST_DISTANCE", Aliases: []string{"ARRAY_DISTANCE"}, Usage: "LIST_DISTANCE(a, b)", Doc: "the Euclidean distance of two lists of numbers",
+		Overloads: ofVectors(func(_, _, _, squares float64) float64 { return math.Sqrt(squares) })},
+	{Name: "LIST_DOT_PRODUCT", Aliases: []string{"LIST_INNER_PRODUCT", "ARRAY_DOT_PRODUCT", "ARRAY_INNER_PRODUCT"}, Usage: "LIST_DOT_PRODUCT(a, b)", Doc: "the sum of the products of the elements",
+		Overloads: ofVectors(func(ab, _, _, _ float64) float64 { return ab })},
+	{Name: "LIST_COSINE_SIMILARITY", Aliases: []string{"ARRAY_COSINE_SIMILARITY"}, Usage: "LIST_COSINE_SIMILARITY(a, b)", Doc: "the cosine of the angle between two lists of numbers",
+		Overloads: ofVectors(cosine)},
+	{Name: "LIST_COSINE_DISTANCE", Aliases: []string{"ARRAY_COSINE_DISTANCE"}, Usage: "LIST_COSINE_DISTANCE(a, b)", Doc: "1 minus that cosine",
+		Overloads: ofVectors(func(ab, aa, bb, _ float64) float64 { return 1 - cosine(ab, aa, bb, 0) })},
+	{Name: "REGEXP_SPLIT_TO_ARRAY", Aliases: []string{"STRING_SPLIT_REGEX", "STR_SPLIT_REGEX"}, Usage: "REGEXP_SPLIT_TO_ARRAY(s, pattern[, flags])", Doc: "the parts of s between matches",
+		Overloads: overloads(regexpOverload(column.String, str1, 1, 2, -1, regexpSplit))},
+	{Name: "REGEXP_EXTRACT_ALL", Usage: "REGEXP_EXTRACT_ALL(s, pattern[, group or names[, flags]])", Doc: "all parts of s that match, or what a group of the pattern matches there",
+		Overloads: overloads(regexpOverload(column.String, []column.Type{column.Int, column.String}, 2, 3, -1, regexpExtractAll))},
+	{Name: "RANGE", Usage: "RANGE([from, ]to[, step])", Doc: "the list of the INTs or dates from from, or 0, up to but not including to", Overloads: seriesLists},
+	{Name: "GENERATE_SERIES", Usage: "GENERATE_SERIES([from, ]to[, step])", Doc: "the same, including to", Overloads: seriesLists},
+	{Name: "MAP", Usage: "MAP([keys, values])", Doc: "the map of a list of different keys and a list of their values",
+		Overloads: overloads(fold(column.String, makeMap, column.String, column.Bool))},
+	{Name: "MAP_FROM_ENTRIES", Usage: "MAP_FROM_ENTRIES(l)", Doc: "the map of a list of structs with a key and a value"},
+	{Name: "MAP_KEYS", Usage: "MAP_KEYS(m)", Doc: "the list of the keys",
+		Overloads: ofEntries(func(b []byte, key, _ string) []byte { return append(b, key...) })},
+	{Name: "MAP_VALUES", Usage: "MAP_VALUES(m)", Doc: "the list of the values",
+		Overloads: ofEntries(func(b []byte, _, value string) []byte { return append(b, value...) })},
+	{Name: "MAP_ENTRIES", Usage: "MAP_ENTRIES(m)", Doc: "a list of structs with the members key and value", Overloads: ofEntries(mapEntry)},
+	{Name: "MAP_CONTAINS", Usage: "MAP_CONTAINS(m, key) or key IN m", Doc: "whether m has the key"},
+	{Name: "MAP_EXTRACT", Aliases: []string{"ELEMENT_AT"}, Usage: "MAP_EXTRACT(m, key)", Doc: "a list with the value of the key, or an empty one"},
+	{Name: "MAP_CONCAT", Usage: "MAP_CONCAT(a, …)", Doc: "the entries of all maps; the last value of a key counts",
+		Overloads: overloads(ofSeveral(mapConcat))},
+}, aggregatesOfLists("ANY_VALUE", "AVG", "BOOL_AND", "BOOL_OR", "COUNT", "MAX", "MEDIAN", "MIN", "MODE", "PRODUCT", "STDDEV_SAMP", "SUM")...)
+
+func aggregatesOfLists(names ...string) (fs []*Func) {
+	for _, name := range names {
+		fs = append(fs, &Func{Name: "LIST_" + name, Usage: "LIST_" + name + "(l)", Doc: "the " + name + " of the elements that are not NULL"})
+	}
+	return fs
+}
+
+func init() {
+	hide(AnyElement, SplitElement, RegexpStruct, RegexpStructs)
+	for _, f := range listFunctions {
+		f.Class, overridable[f.Name] = ClassList, true
+		for _, name := range f.Aliases {
+			overridable[name] = true
+		}
+	}
+	for _, name := range []string{"SPLIT", "JSON_GROUP_OBJECT", "QUANTILE_DISC", "PERCENTILE_DISC"} {
+		overridable[name] = true
+	}
+	aggregateByName[MaxN.Name], aggregateByName[MinN.Name] = MaxN, MinN
+}

@@ -1,0 +1,137 @@
+package plan
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// Lambda makes a Call with a Body. The body is first written over its Params and the columns of the
+// row. Call then moves all that it uses of the row to Args, so rules need to know nothing about it.
+type Lambda struct {
+	elem collate.Type
+	once bool // the body evaluates even RAND() once for each row
+	args []Expr
+	err  error
+}
+
+// variable is a parameter of a Lambda whose Call has not been made yet.
+type variable struct {
+	of     *Lambda
+	column *Column
+}
+
+func (v *variable) Type() column.Type  { return v.column.T }
+func (v *variable) Kind() collate.Kind { return v.column.Kind }
+func (v *variable) String() string     { return v.column.Name }
+
+// NewLambda returns a lambda for elements of a type. once says that the user has not written it, so
+// that only what depends on the element is evaluated for each.
+func NewLambda(elem collate.Type, once bool) *Lambda { return &Lambda{elem: elem, once: once} }
+
+// Param returns a parameter, such as function.LambdaIndex, with a name and a type.
+func (l *Lambda) Param(index int, name string, t collate.Type) Expr {
+	if t == collate.Unknown {
+		return &Const{Value: column.Null(column.Bool)}
+	}
+	return &variable{l, NewColumn(index, name, t)}
+}
+
+// Element returns the parameter for the element.
+func (l *Lambda) Element(name string) Expr { return l.Param(function.LambdaElement, name, l.elem) }
+
+// UsedBy reports whether e has a parameter of l.
+func (l *Lambda) UsedBy(e Expr) bool {
+	return anySubexpr(e, func(e Expr) bool {
+		v, ok := e.(*variable)
+		return ok && v.of == l
+	})
+}
+
+// Call returns a call of f for a list and a body. more are the further arguments of the overload.
+func (l *Lambda) Call(f *function.Func, result collate.Type, list, body Expr, more ...Expr) (Expr, error) {
+	l.args = append([]Expr{Convert(list, column.String), TypeArg(l.elem), TypeArg(TypeOf(body))}, more...)
+	c := TypedCall(f, result, l.args...)
+	body = rewrite(body, func(e Expr) Expr { return checkComparison(nil, e) })
+	c.Body = Simplify(l.capture(body, false))
+	if VariesPerRow(c.Body) || CallsUser(c.Body) { // rules see only Args, and must not repeat the call
+		l.args = append(l.args, mustCall(lookup("RAND")))
+	}
+	c.Args = l.args
+	return c, cmp.Or(l.err, checkShape(result))
+}
+
+// capture returns a part of the body over the columns of the body. What is the same for all elements
+// is computed once, as an argument. lazy says that e may be evaluated only under a condition.
+func (l *Lambda) capture(e Expr, lazy bool) Expr {
+	if v, ok := e.(*variable); ok && v.of == l {
+		return v.column
+	}
+	if _, constant := e.(*Const); constant {
+		return e
+	}
+	if !l.UsedBy(e) && (!lazy || harmless(e)) && (l.once || !VariesPerRow(e)) {
+		i := slices.IndexFunc(l.args[function.LambdaParams:], func(x Expr) bool { return Equal(x, e) }) + function.LambdaParams
+		if i < function.LambdaParams {
+			i, l.args = len(l.args), append(l.args, e)
+		}
+		return ColumnFor(e, i, e.String())
+	}
+	conditional := false
+	switch e.(type) {
+	case *Subquery:
+		l.err = errors.New("a subquery cannot use the parameters of a lambda; UNNEST the list in the subquery")
+	case *Case, *Logic:
+		conditional = true
+	}
+	e, _ = MapChildren(e, func(x Expr) (Expr, error) {
+		x = l.capture(x, lazy)
+		lazy = lazy || conditional
+		return x, nil
+	})
+	return e
+}
+
+// harmless reports whether e can be evaluated for rows that do not need it.
+func harmless(e Expr) bool {
+	switch e := e.(type) {
+	case *Subquery:
+		return true
+	case *Call:
+		if e.Func.Class != "kind" && e.Func.Name != "LIST_AGGREGATE" && e.Func.Name != "LIST_POSITION" {
+			return false
+		}
+	case *Cast:
+		if e.X.Type() > e.To {
+			return false
+		}
+	}
+	return !slices.ContainsFunc(Children(e), func(x Expr) bool { return !harmless(x) })
+}
+
+// BodyFields returns the columns of the Body of a call with these arguments.
+func BodyFields(args []Expr) ([]column.Field, error) {
+	fields := make([]column.Field, len(args))
+	for i, x := range args {
+		fields[i].Type = x.Type()
+	}
+	fields[function.LambdaIndex].Type = column.Int
+	for i, param := range []int{function.LambdaElement, function.LambdaResult} {
+		t, err := collate.DecodeType(constAt(&Call{Args: args}, 1+i).Str)
+		if err != nil {
+			return nil, err
+		}
+		fields[param].Type = t.Storage
+	}
+	return fields, nil
+}
+
+// lambdaString returns a call with a Body as SQL.
+func lambdaString(c *Call) string {
+	more := c.Args[function.LambdaParams:len(c.Overload.Args)]
+	return c.Func.Name + "(" + list(append([]Expr{c.Args[0]}, more...)) + ", lambda: " + c.Body.String() + ")"
+}

@@ -1,0 +1,405 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/jsontext"
+)
+
+var (
+	boolType  = collate.Type{Storage: column.Bool}
+	intType   = collate.Type{Storage: column.Int}
+	floatType = collate.Type{Storage: column.Float}
+)
+
+// ElementType returns the type of the elements of a list. A plain STRING counts as a JSON array,
+// whose elements are read as the type beside them, unless that is AnyJSON.
+func ElementType(list Expr, beside collate.Type) collate.Type {
+	switch t := TypeOf(list).Elem(); {
+	case IsAlwaysNull(list):
+		return collate.Unknown
+	case t != collate.AnyJSON || beside == collate.Unknown:
+		return t
+	}
+	return beside
+}
+
+// CheckList returns an error if x cannot be the list that f takes.
+func CheckList(f string, x Expr) error {
+	if t := TypeOf(x); !IsAlwaysNull(x) && (t.Storage != column.String || t.IsStruct() || t.IsMap() || t.Collation().Of != column.NoKind && !t.IsNested()) {
+		return fmt.Errorf("%s takes a list, but %s is %s", f, x, t)
+	}
+	return nil
+}
+
+// listCall writes a call of a function of lists. After an error, its methods return anything.
+type listCall struct {
+	f    *function.Func
+	args []Expr
+	err  error
+}
+
+// applyList is Apply for the functions of function.ClassList.
+func applyList(f *function.Func, args []Expr) (Expr, error) {
+	c := &listCall{f: f, args: args}
+	if x := c.write(); c.err == nil {
+		return x, checkShape(TypeOf(x))
+	}
+	return nil, c.err
+}
+
+func (c *listCall) write() Expr {
+	f, args := c.f, c.args
+	switch f.Name {
+	case "LIST_TRANSFORM", "LIST_FILTER", "LIST_REDUCE":
+		c.failf("%s needs a lambda: %s", f.Name, f.Usage)
+	case "LIST_CONTAINS":
+		if c.takes("lx", 0) {
+			return c.search(boolType, "=", &IsNull{X: args[1]})
+		}
+	case "LIST_POSITION":
+		if c.takes("lx", 0) {
+			return c.search(intType, "<=>")
+		}
+	case "LIST_HAS_ANY":
+		if c.takes("ll", 0) {
+			return c.apply(">", lengthOf(c.apply("LIST_INTERSECT", args...)), integer(0))
+		}
+	case "LIST_HAS_ALL", "LIST_INTERSECT":
+		if c.takes("ll", 0) {
+			return c.ofTwo()
+		}
+	case "LIST_DISTINCT":
+		if c.takes("l", 0) {
+			return c.byKeys(f, c.listType(0), args[0], c.elem(0), false)
+		}
+	case "LIST_UNIQUE":
+		if c.takes("l", 0) {
+			return lengthOf(c.apply("LIST_DISTINCT", args...))
+		}
+	case "LIST_SORT":
+		if c.takes("lss", 2) {
+			return c.byKeys(f, c.listType(0), args[0], c.elem(0), true, c.choice(1, "ASC", "DESC"), c.choice(2, "NULLS LAST", "NULLS FIRST"))
+		}
+	case "LIST_REVERSE_SORT":
+		if c.takes("ls", 1) {
+			return c.apply("LIST_SORT", slices.Insert(slices.Clone(args), 1, text("DESC"))...)
+		}
+	case "LIST_REVERSE":
+		if c.takes("l", 0) {
+			return c.typed(c.listType(0), args...)
+		}
+	case "LIST_CONCAT":
+		if c.takes(strings.Repeat("l", max(len(args), 1)), 0) {
+			t := c.listType(0)
+			for i := range args {
+				t = collate.Merge(t, c.listType(i))
+			}
+			return c.typed(t, args...)
+		}
+	case "LIST_APPEND":
+		if c.takes("lx", 0) {
+			return c.apply("LIST_CONCAT", args[0], c.singleton(args[1], c.elem(0)))
+		}
+	case "LIST_PREPEND":
+		if c.takes("xl", 0) {
+			return c.apply("LIST_CONCAT", c.singleton(args[0], c.elem(1)), args[1])
+		}
+	case "FLATTEN":
+		if c.takes("l", 0) {
+			return c.flatten()
+		}
+	case "LIST_ZIP":
+		return c.zip()
+	case "ARRAY_TO_STRING":
+		if c.takes("ls", 0) {
+			l := NewLambda(ElementType(args[0], stringType), true)
+			return c.check(l.Call(f, stringType, args[0], Convert(l.Element("x"), column.String), Convert(args[1], column.String)))
+		}
+	case "LIST_FIRST", "LIST_LAST":
+		if c.takes("l", 0) {
+			return NewPath(Convert(args[0], column.String), jsontext.Path{{Array: true, Index: map[string]int64{"LIST_LAST": -1}[f.Name]}}, c.elem(0))
+		}
+	case "LIST_AGGREGATE":
+		if c.takes("lsx", 1) {
+			return c.aggregate(constAt(&Call{Args: args}, 1).Str, args[2:])
+		}
+	case "LIST_DISTANCE", "LIST_DOT_PRODUCT", "LIST_COSINE_SIMILARITY", "LIST_COSINE_DISTANCE":
+		if c.takes("ll", 0) {
+			return c.typed(floatType, args...)
+		}
+	case "STRING_SPLIT", "REGEXP_SPLIT_TO_ARRAY", "REGEXP_EXTRACT_ALL":
+		return c.typed(collate.ListOf(stringType), args...)
+	case "RANGE", "GENERATE_SERIES":
+		c.failf("%s needs SQL", f.Name)
+	default:
+		if strings.HasPrefix(f.Name, "MAP") {
+			return c.ofMaps()
+		}
+		if c.takes("l", 0) {
+			return c.aggregate(strings.TrimPrefix(f.Name, "LIST_"), nil)
+		}
+	}
+	return nil
+}
+
+func (c *listCall) ofMaps() Expr {
+	args := c.args
+	switch name := c.f.Name; {
+	case name == "MAP" && len(args) == 0:
+		return &Const{Value: column.StringValue("{}"), Kind: collate.MapOf(collate.Unknown, collate.Unknown).Kind}
+	case name == "MAP":
+		if c.takes("ll", 0) {
+			return c.check(NewMap(args[0], args[1], true))
+		}
+	case name == "MAP_FROM_ENTRIES":
+		if !c.takes("l", 0) {
+			break
+		}
+		members := c.elem(0).Members()
+		if len(members) != 2 {
+			c.failf("%s takes a list of structs with two members, but %s is %s", name, args[0], TypeOf(args[0]))
+			break
+		}
+		var lists []Expr
+		for _, m := range members {
+			l := NewLambda(c.elem(0), true)
+			lists = append(lists, c.check(l.Transform(args[0], NewPath(l.Element("x"), jsontext.Path{{Key: m.Name}}, m.Type))))
+		}
+		return c.apply("MAP", lists...)
+	case name == "MAP_CONTAINS":
+		if c.takes("mx", 0) {
+			return c.apply("LIST_CONTAINS", c.apply("MAP_KEYS", args[0]), args[1])
+		}
+	case name == "MAP_EXTRACT":
+		if c.takes("mx", 0) {
+			l, at := NewLambda(c.elem(0), true), c.apply("LIST_POSITION", c.apply("MAP_KEYS", args[0]), args[1])
+			return c.check(l.Call(lookup("LIST_FILTER"), c.listType(0), c.apply("MAP_VALUES", args[0]), c.apply("=", l.Param(function.LambdaIndex, "i", intType), at)))
+		}
+	case name == "MAP_CONCAT":
+		if c.takes(strings.Repeat("m", max(len(args), 1)), 0) {
+			t := collate.MapOf(collate.Unknown, collate.Unknown)
+			for i, m := range args {
+				if !IsAlwaysNull(m) {
+					t = collate.Merge(t, collate.MapOf(TypeOf(m).KeyType(), c.elem(i)))
+				}
+			}
+			return c.typed(t, args...)
+		}
+	case c.takes("m", 0):
+		key, value := TypeOf(args[0]).KeyType(), c.elem(0)
+		entry := collate.StructOf(collate.Member{Name: "key", Type: key}, collate.Member{Name: "value", Type: value})
+		t := map[string]collate.Type{"MAP_KEYS": key, "MAP_VALUES": value, "MAP_ENTRIES": entry}[name]
+		quoted := key.Storage == column.String && (!key.IsNested() || key == collate.AnyJSON)
+		return TypedCall(c.f, collate.ListOf(t), Convert(args[0], column.String), boolean(quoted))
+	}
+	return nil
+}
+
+// takes checks the arguments against a letter for each: a list, a map, a string, or any x. The last
+// ones are optional.
+func (c *listCall) takes(letters string, optional int) bool {
+	if n := len(c.args); n > len(letters) || n < len(letters)-optional {
+		c.failf("%s does not take %s: %s", c.f.Name, Plural(int64(n), "argument"), c.f.Usage)
+	}
+	for i := 0; i < len(c.args) && c.err == nil; i++ {
+		switch x, t := c.args[i], TypeOf(c.args[i]); {
+		case letters[i] == 'l':
+			c.err = CheckList(c.f.Name, x)
+		case letters[i] == 'x' || IsAlwaysNull(x):
+		case t.Storage != column.String || letters[i] == 'm' && t.IsList():
+			c.failf("%s takes a %s, but %s is %s", c.f.Name, map[byte]string{'m': "map", 's': "string"}[letters[i]], x, t)
+		}
+	}
+	return c.err == nil
+}
+
+func (c *listCall) failf(format string, args ...any) { c.check(nil, fmt.Errorf(format, args...)) }
+
+// check returns x, or after an error a NULL.
+func (c *listCall) check(x Expr, err error) Expr {
+	if c.err == nil {
+		c.err = err
+	}
+	if c.err != nil {
+		return &Const{Value: column.Null(column.String)}
+	}
+	return x
+}
+
+// lookup returns a built-in function, even if the program has registered one with its name.
+func lookup(name string) *function.Func { return function.BuiltIn(name) }
+
+func (c *listCall) apply(name string, args ...Expr) Expr {
+	return c.check(Apply(lookup(name), args...))
+}
+
+func (c *listCall) elem(arg int) collate.Type     { return ElementType(c.args[arg], collate.AnyJSON) }
+func (c *listCall) listType(arg int) collate.Type { return collate.ListOf(c.elem(arg)) }
+
+// typed returns a call of the function's own overload for lists or maps.
+func (c *listCall) typed(result collate.Type, args ...Expr) Expr {
+	return WithKind(c.check(NewCallOf(c.f, args...)), result.Kind)
+}
+
+func lengthOf(list Expr) Expr { return mustCall(function.Cardinality, list) }
+
+// choice returns whether an optional argument is the second of two words.
+func (c *listCall) choice(arg int, first, second string) Expr {
+	if arg >= len(c.args) {
+		return boolean(false)
+	}
+	word := strings.ToUpper(constAt(&Call{Args: c.args}, arg).Str)
+	if word != first && word != second {
+		c.failf("%s takes '%s' or '%s', not %s", c.f.Name, first, second, c.args[arg])
+	}
+	return boolean(word == second)
+}
+
+// search returns a call whose body compares the elements with the second argument.
+func (c *listCall) search(result collate.Type, op string, more ...Expr) Expr {
+	l, x := NewLambda(ElementType(c.args[0], PartType(c.args[1])), true), c.args[1]
+	elem := l.Element("an element of " + c.args[0].String())
+	if _, _, ok := Unify(elem, x); !ok {
+		c.failf("%s cannot compare %s with %s; CAST one of them", c.f.Name, l.elem, TypeOf(x))
+	}
+	return c.check(l.Call(c.f, result, c.args[0], c.apply(op, elem, x), more...))
+}
+
+// byKeys returns a call whose body has the keys of the elements. ordered is as for Keys.
+func (c *listCall) byKeys(f *function.Func, result collate.Type, list Expr, elem collate.Type, ordered bool, more ...Expr) Expr {
+	l := NewLambda(elem, true)
+	key := KeyOf(l.Element("an element of " + c.args[0].String()))
+	if ordered {
+		key = checkOrder(nil, key)
+	}
+	return c.check(l.Call(f, result, list, key, more...))
+}
+
+// ofTwo returns a call that compares the elements of two lists.
+func (c *listCall) ofTwo() Expr {
+	a, b := ElementType(c.args[0], c.elem(1)), ElementType(c.args[1], c.elem(0))
+	result := collate.ListOf(a)
+	if c.f.Name == "LIST_HAS_ALL" {
+		result = boolType
+	}
+	switch {
+	case a == collate.Unknown || b == collate.Unknown:
+		a = collate.Merge(a, b)
+	case (a.Storage == column.String) == (b.Storage == column.String):
+		a = a.With(b)
+	case b.Of.IsNumber():
+		a = b
+	case !a.Of.IsNumber():
+		c.failf("%s cannot compare %s with %s; CAST one of them", c.f.Name, a, b)
+	}
+	return c.byKeys(c.f, result, c.check(NewCallOf(function.JoinedLists, c.args...)), a, false, lengthOf(c.args[0]))
+}
+
+func (c *listCall) flatten() Expr {
+	t := c.elem(0)
+	if !t.IsList() && t != collate.AnyJSON && t != collate.Unknown {
+		c.failf("FLATTEN takes a list of lists, but %s is %s", c.args[0], TypeOf(c.args[0]))
+	} else if !t.IsList() {
+		t = collate.ListOf(t)
+	}
+	return c.typed(t, c.args...)
+}
+
+func (c *listCall) zip() Expr {
+	shortest, members := boolean(false), []collate.Member(nil)
+	if last := len(c.args) - 1; last > 0 && c.args[last].Type() == column.Bool && !IsAlwaysNull(c.args[last]) {
+		shortest, c.args = c.args[last], c.args[:last]
+	}
+	if !c.takes(strings.Repeat("l", max(len(c.args), 1)), 0) {
+		return nil
+	}
+	for i := range c.args {
+		members = append(members, collate.Member{Name: function.ZipMember(i + 1), Type: c.elem(i)})
+	}
+	return c.typed(collate.ListOf(collate.StructOf(members...)), append([]Expr{shortest}, c.args...)...)
+}
+
+// aggregate returns the aggregate with a name of the elements. more may have its parameter.
+func (c *listCall) aggregate(name string, more []Expr) Expr {
+	list := c.args[0]
+	f := function.BuiltInAggregate(name)
+	switch {
+	case f == nil:
+		c.failf("%s needs the name of an aggregate in quotes, such as 'sum', not %s", c.f.Name, c.args[1])
+		return nil
+	case f == function.GroupConcat:
+		return c.apply("ARRAY_TO_STRING", list, append(slices.Clip(more), text(","))[0])
+	case len(more) > 0 != (f.Param == function.Fraction):
+		c.failf("%s has other arguments than %s", c.f.Name, f.Usage)
+		return nil
+	case f == function.First || f == function.Last:
+		return c.apply("LIST_"+f.Name, list)
+	case f == function.ArrayAgg:
+		return list
+	}
+	g, beside := Agg{Func: f}, collate.AnyJSON
+	if f.Is != nil {
+		g.Func, g.Param = f.Is, f.At
+	} else if len(more) > 0 {
+		if g.Param = -1; constAt(&Call{Args: more}, 0).Valid {
+			g.Param = constAt(&Call{Args: []Expr{Convert(more[0], column.Float)}}, 0).Float
+		}
+	}
+	if !g.Func.OfElements() {
+		c.failf("%s cannot compute %s", c.f.Name, f.Name)
+		return nil
+	}
+	if _, ok := f.Takes(column.String); !ok {
+		if beside = floatType; f == function.BoolAnd || f == function.BoolOr {
+			beside = boolType
+		}
+	}
+	l := NewLambda(ElementType(list, beside), true)
+	g.Args = []Expr{l.Element("an element of " + list.String())}
+	if _, ok := f.Takes(AsNumber(g.Args[0]).Type()); !ok && l.elem == stringType {
+		c.failf("%s takes no strings, and %s is %s; CAST it, as in l::FLOAT[]", f.Name, list, TypeOf(list))
+	}
+	return c.check(Exactly(g, func(g Agg) (Expr, error) {
+		g, err := NewAgg(g)
+		if err != nil {
+			return nil, err
+		}
+		result := collate.NewType(g.T, g.Kind())
+		g, sortable := keyed(g)
+		x, err := l.Call(lookup("LIST_AGGREGATE"), result, list, checkAgg(nil, g).Args[0], text(g.Func.Name), &Const{Value: column.FloatValue(g.Param)})
+		if sortable {
+			x = WithKind(mustCall(function.Original, x), result.Kind)
+		}
+		return x, err
+	}))
+}
+
+// Transform returns LIST_TRANSFORM of a list and a body.
+func (l *Lambda) Transform(list, body Expr) (Expr, error) {
+	return l.Call(lookup("LIST_TRANSFORM"), collate.ListOf(PartType(body)), list, AsJSON(body))
+}
+
+// singleton returns the list of one element. A plain string takes the kind of the elements beside it.
+func (c *listCall) singleton(x Expr, beside collate.Type) Expr {
+	if _, constant := x.(*Const); constant && TypeOf(x) == stringType && beside.Storage == column.String && !beside.IsNested() {
+		x = WithKind(x, beside.Kind)
+	}
+	return c.check(ListLiteral([]Expr{x}))
+}
+
+// NewMap returns the map of two lists. Unless the keys must be unique, it is only some JSON object.
+func NewMap(keys, values Expr, unique bool) (Expr, error) {
+	c := &listCall{args: []Expr{keys, values}}
+	key, t := ElementType(keys, stringType), collate.AnyJSON
+	if unique {
+		t = collate.MapOf(key, c.elem(1))
+	}
+	x := c.byKeys(lookup("MAP"), t, keys, key, false, Convert(values, column.String), boolean(unique))
+	return x, c.err
+}

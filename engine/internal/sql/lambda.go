@@ -1,0 +1,260 @@
+package sql
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/nested"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// lambdaParam returns the parameter of the innermost lambda that has a name, or nil.
+func (sc *scope) lambdaParam(name string) plan.Expr {
+	for _, p := range slices.Backward(sc.lambdaParams) {
+		if strings.EqualFold(p.name, name) {
+			return p.expr
+		}
+	}
+	return nil
+}
+
+// listCall binds the calls of functions of lists whose arguments are not just values. It returns nil
+// for all others.
+func (b *binder) listCall(e *ast.Call, sc *scope) (plan.Expr, error) {
+	f, ok := function.Lookup(e.Name)
+	switch _, aggregate := function.LookupAggregate(e.Name); {
+	case !ok || aggregate || f.IsUser() || e.Distinct || e.Nulls != "" || e.Filter != nil || e.Over != nil:
+	case f.Name == "RANGE", f.Name == "GENERATE_SERIES":
+		return b.seriesList(f, e, sc)
+	case f.Name == "LIST_TRANSFORM", f.Name == "LIST_FILTER", f.Name == "LIST_REDUCE":
+		return b.lambdaCall(f, e.Lo, e.Args, sc)
+	case len(e.Args) > 2 && strings.HasPrefix(f.Name, "REGEXP_EXTRACT"):
+		if names, ok := e.Args[2].(*ast.List); ok && len(names.Items) > 0 && len(e.Args) < 5 {
+			return b.namedGroups(f, e, names.Items, sc)
+		}
+	}
+	return nil, nil
+}
+
+// namedGroups binds REGEXP_EXTRACT and REGEXP_EXTRACT_ALL with a list of names for the groups.
+func (b *binder) namedGroups(f *function.Func, e *ast.Call, names []ast.Expr, sc *scope) (plan.Expr, error) {
+	args, err := b.exprs(slices.Delete(slices.Clone(e.Args), 2, 3), sc)
+	if err != nil {
+		return nil, err
+	}
+	if len(args) == 2 {
+		args = append(args, &plan.Const{Value: column.StringValue("")})
+	}
+	var members []collate.Member
+	seen := map[string]bool{}
+	for _, written := range names {
+		name, err := b.constant(written, sc)
+		if err != nil {
+			return nil, err
+		}
+		if name.Str == "" || seen[name.Str] {
+			return nil, b.errorf(start(written), "", "the names of the groups must be different strings")
+		}
+		seen[name.Str] = true
+		members, args = append(members, collate.Member{Name: name.Str, Type: stringType}), append(args, &plan.Const{Value: name})
+	}
+	groups, t := function.RegexpStruct, collate.StructOf(members...)
+	if f.Name == "REGEXP_EXTRACT_ALL" {
+		groups, t = function.RegexpStructs, collate.ListOf(t)
+	}
+	x, err := plan.NewCallOf(groups, args...)
+	if err != nil {
+		return nil, b.errorf(e.Lo, "", "%s takes strings", f.Name)
+	}
+	return plan.WithKind(x, t.Kind), nil
+}
+
+// lambdaCall binds LIST_TRANSFORM, LIST_FILTER and LIST_REDUCE, whose second argument is a lambda.
+func (b *binder) lambdaCall(f *function.Func, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
+	most := 2
+	if f.Name == "LIST_REDUCE" {
+		most++
+	}
+	if len(args) < 2 || len(args) > most {
+		return nil, b.errorf(tok, "", "%s does not take %s: %s", f.Name, count(len(args), "argument"), f.Usage)
+	}
+	e, ok := args[1].(*ast.Lambda)
+	if !ok {
+		return nil, b.errorf(start(args[1]), "", "%s needs a lambda: %s", f.Name, f.Usage)
+	}
+	if n := len(e.Params); n > most || n < most-1 {
+		return nil, b.errorf(e.Lo, "", "the lambda cannot have %s: %s", count(n, "parameter"), f.Usage)
+	}
+	xs, err := b.exprs(slices.Delete(slices.Clone(args), 1, 2), sc)
+	if err != nil {
+		return nil, err
+	}
+	if err := plan.CheckList(f.Name, xs[0]); err != nil {
+		return nil, b.callError(start(args[0]), err)
+	}
+	list, elem := xs[0], plan.ElementType(xs[0], collate.AnyJSON)
+	if f.Name == "LIST_REDUCE" {
+		return b.reduce(f, e, list, xs[1:], sc)
+	}
+	l := plan.NewLambda(elem, false)
+	body, err := b.lambdaBody(l, e, sc, l.Element(e.Params[0].Name), indexParam(l, e))
+	if err != nil {
+		return nil, err
+	}
+	var x plan.Expr
+	if f.Name == "LIST_TRANSFORM" {
+		x, err = l.Transform(list, body)
+	} else if body, err = b.asCondition(body, e.Body); err != nil {
+		return nil, err
+	} else {
+		x, err = l.Call(f, collate.ListOf(elem), list, body)
+	}
+	return x, b.at(e.Lo, err)
+}
+
+func indexParam(l *plan.Lambda, e *ast.Lambda) plan.Expr {
+	return l.Param(function.LambdaIndex, e.Params[len(e.Params)-1].Name, intType)
+}
+
+// lambdaBody binds the body of e, whose parameters stand for the first of params.
+func (b *binder) lambdaBody(l *plan.Lambda, e *ast.Lambda, sc *scope, params ...plan.Expr) (plan.Expr, error) {
+	inner := *sc
+	inner.lambdaParams = slices.Clip(sc.lambdaParams)
+	for i, p := range e.Params {
+		if slices.ContainsFunc(e.Params[:i], func(o *ast.Name) bool { return strings.EqualFold(o.Name, p.Name) }) {
+			return nil, b.errorf(p.Lo, "", "the lambda has two parameters called %s", p.Name)
+		}
+		inner.lambdaParams = append(inner.lambdaParams, item{name: p.Name, expr: params[i]})
+	}
+	body, err := b.expr(e.Body, &inner)
+	if err != nil {
+		return nil, err
+	}
+	var within []plan.Expr
+	plan.Walk(body, func(x plan.Expr) bool {
+		switch x := x.(type) {
+		case *aggRef:
+			within = append(within, plan.Exprs(&plan.Aggregate{Aggs: []plan.Agg{x.agg}})...)
+		case *windowRef:
+			within = append(within, plan.Exprs(x.of)...)
+		}
+		return true
+	})
+	if slices.ContainsFunc(within, l.UsedBy) {
+		return nil, b.errorf(e.Lo, "LIST_SUM and LIST_AGGREGATE take a list", "an aggregate or window function cannot use the parameters of a lambda")
+	}
+	return body, b.charge(e.Lo, b.size(body))
+}
+
+// reduce binds LIST_REDUCE. first has its first value, if there is one. The result has a type that
+// holds this and the values of the body, so the body is bound again while that type grows.
+func (b *binder) reduce(f *function.Func, e *ast.Lambda, list plan.Expr, first []plan.Expr, sc *scope) (plan.Expr, error) {
+	elem := plan.ElementType(list, collate.AnyJSON)
+	t := elem
+	if len(first) > 0 {
+		t = plan.PartType(first[0])
+		head, err := plan.ListLiteral(first)
+		if err != nil {
+			return nil, b.at(e.Lo, err)
+		}
+		list = plan.TypedCall(function.JoinedLists, stringType, head, plan.Convert(list, column.String))
+	}
+	for round := 0; ; round++ {
+		l := plan.NewLambda(elem, false)
+		before, index := l.Param(function.LambdaResult, e.Params[0].Name, t), indexParam(l, e)
+		if len(first) > 0 {
+			index, _ = plan.NewCall("-", index, &plan.Const{Value: column.IntValue(1)})
+		}
+		body, err := b.lambdaBody(l, e, sc, before, l.Element(e.Params[1].Name), index)
+		if err != nil {
+			return nil, err
+		}
+		wider := collate.Merge(t, plan.PartType(body))
+		switch {
+		case wider == collate.AnyJSON && t != wider && !t.IsNested() || t == collate.AnyJSON:
+			wider = plan.TypeOf(body)
+		case wider.Of == column.Decimal && t.Of == column.Decimal && wider.Scale == t.Scale:
+			t = wider
+		case wider.Of == column.Decimal && round > 0: // products have ever more digits
+			wider = floatType
+		}
+		if wider == t {
+			x, err := l.Call(f, t, list, plan.WithKind(plan.Convert(body, t.Storage), t.Kind))
+			return x, b.at(e.Lo, err)
+		}
+		if t = wider; round == 3 {
+			return nil, b.errorf(e.Lo, "CAST its expression", "the lambda returns another type for each element")
+		}
+	}
+}
+
+// bound stands for an expression that is bound already.
+type bound struct {
+	ast.Span
+	x plan.Expr
+}
+
+// inElements binds x IN l and key IN m.
+func (b *binder) inElements(left ast.Expr, e *ast.Elements, sc *scope) (plan.Expr, error) {
+	xs, err := b.exprs([]ast.Expr{left, e.X}, sc)
+	if err != nil {
+		return nil, err
+	}
+	name, x, list := "LIST_CONTAINS", xs[0], xs[1]
+	switch t := plan.TypeOf(list); {
+	case t.IsMap():
+		name = "MAP_CONTAINS"
+	case !t.IsNested() && t.Of != column.JSON && !plan.IsAlwaysNull(list):
+		return nil, b.errorf(e.Lo, "write x IN (a, b), CONTAINS(s, part) for a string, or LIST_CONTAINS(s, x) for an array in JSON", "IN needs a list, but %s is %s", list, t)
+	}
+	return b.applyFunc(function.BuiltIn(name), e.Lo, []plan.Expr{list, x})
+}
+
+// anyElement binds a comparison with ANY or ALL of the elements of a list. A NULL has no elements.
+func (b *binder) anyElement(e ast.Compare, q *ast.Quantified, elements *ast.Elements, sc *scope) (plan.Expr, error) {
+	xs, err := b.exprs([]ast.Expr{e.Left, elements.X}, sc)
+	if err != nil {
+		return nil, err
+	}
+	if err := plan.CheckList(q.Word, xs[1]); err != nil {
+		return nil, b.callError(elements.Lo, err)
+	}
+	all, elem := q.Word == "ALL", plan.ElementType(xs[1], plan.PartType(xs[0]))
+	if values := constantElements(xs[1], elem); len(values) > 0 && (all && e.Op == "<>" || !all && e.Op == "=") {
+		x, err := b.inList(xs[0], values, func(int) int { return elements.Lo }, opAfter(e.Left))
+		return negate(x, all, err)
+	}
+	list, _ := plan.NewCall("COALESCE", plan.Convert(xs[1], column.String), &plan.Const{Value: column.StringValue("[]")})
+	l := plan.NewLambda(elem, true)
+	e.Left, e.Right = &bound{e.Left.Place(), xs[0]}, &bound{elements.Span, l.Element("an element of " + xs[1].String())}
+	e.Not = e.Not != all // true for all means false for none
+	body, err := b.comparison(&e, sc)
+	if err != nil {
+		return nil, err
+	}
+	x, err := l.Call(function.AnyElement, plan.TypeOf(body), list, body)
+	return negate(x, all, b.at(elements.Lo, err))
+}
+
+// constantElements returns the elements of a short constant list, and else nil.
+func constantElements(list plan.Expr, t collate.Type) (values []plan.Expr) {
+	if !isConstant(list) {
+		return nil
+	}
+	v, err := eval.ShortConstant(list)
+	parts, ok := nested.Elements(nil, v.Str)
+	var all vector.Vec
+	if nested.Decode(&all, parts, &t); err != nil || !ok || len(all.Lost) > 0 {
+		return nil
+	}
+	for i := range parts {
+		values = append(values, &plan.Const{Value: all.Value(i), Kind: t.Kind})
+	}
+	return values
+}

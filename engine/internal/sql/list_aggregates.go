@@ -1,0 +1,121 @@
+package sql
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// listAggregate binds the calls of aggregates that are written with others, or that have a further
+// argument and then return a list. It returns nil for all other calls.
+func (b *binder) listAggregate(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Expr, error) {
+	last := len(e.Args) - 1
+	switch f {
+	case function.GroupObject:
+		return b.groupObject(e, sc)
+	case function.Min, function.Max, function.ArgMin, function.ArgMax:
+		if last == f.Args && e.Order == nil && !e.Distinct {
+			return b.firstN(f, e, sc)
+		}
+	}
+	if f.Param != function.Fraction || last < 0 {
+		return nil, nil
+	}
+	fractions, ok := ast.Bare(e.Args[last]).(*ast.List)
+	if !ok || len(fractions.Items) == 0 {
+		return nil, nil
+	}
+	xs := make([]plan.Expr, len(fractions.Items))
+	for i, p := range fractions.Items {
+		one := *e
+		one.Args = append(slices.Clone(e.Args[:last]), p)
+		var err error
+		if xs[i], err = b.ordered(f, &one, sc); err != nil {
+			return nil, err
+		}
+	}
+	list, err := plan.ListLiteral(xs)
+	if err != nil {
+		return nil, b.at(e.Lo, err)
+	}
+	return onlyIf(&plan.IsNull{X: xs[0], Negate: true}, list), nil
+}
+
+// groupObject binds JSON_GROUP_OBJECT.
+func (b *binder) groupObject(e *ast.Call, sc *scope) (plan.Expr, error) {
+	if err := b.wantArgs(e.Lo, 2, 2, e.Args, function.GroupObject.Usage); err != nil {
+		return nil, err
+	}
+	if e.Distinct {
+		return nil, b.errorf(e.Lo, "", "%s does not take DISTINCT", e.Name)
+	}
+	var lists [2]plan.Expr
+	for i := range lists {
+		one := *e
+		one.Args = e.Args[i : i+1]
+		var err error
+		if lists[i], err = b.ordered(function.ArrayAgg, &one, sc); err != nil {
+			return nil, err
+		}
+	}
+	return plan.NewMap(lists[0], lists[1], false)
+}
+
+// firstN binds MIN(x, n), MAX(x, n), ARG_MIN(x, y, n) and ARG_MAX(x, y, n).
+func (b *binder) firstN(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Expr, error) {
+	written, inner, err := b.orderedArgs(e, f, e.Lo, sc)
+	if err != nil {
+		return nil, err
+	}
+	args, err := b.exprs(written, inner)
+	if err != nil {
+		return nil, err
+	}
+	var n column.Value
+	if isConstant(args[f.Args]) {
+		n, _ = eval.Constant(args[f.Args])
+	}
+	if n.Type != column.Int || !n.Valid || n.Int < 1 || n.Int > function.MaxRows {
+		return nil, b.errorf(start(written[f.Args]), twoArgHints[f], "the n of %s must be a whole number from 1 to %d", f.Usage, function.MaxRows)
+	}
+	if sc, err = b.filtered(e, sc); err != nil {
+		return nil, err
+	}
+	x, key := plan.AsJSON(args[0]), args[f.Args-1]
+	b.warnIfUnclear(key)
+	g := plan.Agg{Func: function.MinN, Args: []plan.Expr{x, plan.KeyOf(key), &plan.Const{Value: n}, &plan.Const{Value: column.BoolValue(plan.TypeOf(x).IsNested())}}}
+	if f == function.Max || f == function.ArgMax {
+		g.Func = function.MaxN
+	}
+	list, err := b.addAggregate(g, e.Lo, sc)
+	if err != nil {
+		return nil, err
+	}
+	return plan.WithKind(list, collate.ListOf(plan.PartType(x)).Kind), nil
+}
+
+// bracketed returns the list of the values of x, of which elements has the JSON texts.
+func (b *binder) bracketed(tok int, elements, x plan.Expr) (plan.Expr, error) {
+	list, err := b.apply(tok, "CONCAT", &plan.Const{Value: column.StringValue("[")}, elements, &plan.Const{Value: column.StringValue("]")})
+	if err != nil {
+		return nil, err
+	}
+	return plan.WithKind(list, collate.ListOf(plan.PartType(x)).Kind), nil
+}
+
+// array binds ARRAY(SELECT …), of which q is the scalar subquery.
+func (b *binder) array(e *ast.Subquery, q *plan.Subquery) (plan.Expr, error) {
+	x := plan.ColumnsOf(q.Plan)[0]
+	g := plan.Agg{Func: function.GroupConcat, Args: []plan.Expr{plan.ToJSON(x)}, Separator: ",", T: column.String}
+	q.Plan, q.T = &plan.Aggregate{Input: q.Plan, Aggs: []plan.Agg{g}, Names: []string{g.String()}}, column.String
+	elements, err := b.apply(e.Lo, "COALESCE", q, &plan.Const{Value: column.StringValue("")})
+	if err != nil {
+		return nil, err
+	}
+	return b.bracketed(e.Lo, elements, x)
+}
