@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // Series returns the INTs from the first column to the second, in steps of the third. If the fourth
@@ -84,6 +85,8 @@ func dateSeries(b *vector.Batch, push func(rows []int32, values *vector.Vec) err
 			return nil, err
 		case step == 0:
 			return nil, errNoStep
+		case times.Infinity(b.Col(0).Text(row))+times.Infinity(b.Col(1).Text(row)) != "":
+			return nil, errors.New("a series cannot begin or end with infinity")
 		case !ok || !ok2:
 			return nil, nil
 		}

@@ -81,7 +81,7 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 			}
 		}
 		if scan && kinds.At(i).Collation().Shown() != column.NoKind {
-			if scale := plan.ScaleOf(t, i); counted && (scale == nil || !scale.Ordered()) {
+			if scale := plan.ScaleOf(t, i); counted && (scale == nil || !scale.Ordered() || scale.HasOdd()) {
 				if lo, hi, err = s.minMax(n, i); err != nil {
 					return nil, err
 				}
