@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
 )
@@ -34,16 +33,6 @@ func queriesIn(name string, size int) (queries []query) {
 		q.Statistics = strings.HasSuffix(head, " statistics")
 		q.Ties, _ = strconv.Atoi(words[len(words)-1])
 		queries = append(queries, q)
-	}
-	return queries
-}
-
-var jsonPath = regexp.MustCompile(` ->> '\$(.*?)'`)
-
-// withStructs lets DuckDB use the structs that it makes of nested objects, its fastest way.
-func withStructs(queries []query) []query {
-	for i, q := range queries {
-		queries[i].DuckDB = jsonPath.ReplaceAllString(q.SQL, "$1")
 	}
 	return queries
 }

@@ -69,12 +69,13 @@ func (o options) suites() []suite {
 		tpch      = o.tpch()
 		pageViews = generated("pageviews", o.rows*3/10, "pageviews=pageviews.parquet")
 		events    = generated("events", o.rows/10, "events=events.jsonl")
+		baskets   = generated("baskets", o.rows/10, "baskets=baskets.parquet")
 		orders    = generated("orders", o.rows*3/10, "orders_csv=orders.csv", "orders_gzip=orders_part.csv.gz",
 			"customers_csv=customers.csv", "orders_parquet=orders.parquet", "daily_parquet=daily/*/*.parquet")
 		many   = cmp.Or(o.beyondRows, 4*o.rows)
 		beyond = computed("beyond", many, max(10*many, 400e6), beyondTables...)
 
-		views, nested = queriesIn("pageviews", o.rows*3/10), withStructs(queriesIn("events", 0))
+		views, nested = queriesIn("pageviews", o.rows*3/10), queriesIn("events", 0)
 		decisions     = tpchQueries(o.scale, parametersOf(o.parameters))
 	)
 	return []suite{
@@ -83,6 +84,7 @@ func (o options) suites() []suite {
 		{"load", "Loads", stored, source{}, []query{
 			{Name: "commits", Load: &history}, {Name: "h2o", Load: &x}, {Name: "tpch", Load: &tpch}, {Name: "shop", Load: &shop}}},
 		{"pageviews_load", "Load of the page views", stored, source{}, []query{{Name: "pageviews", Load: &pageViews}}},
+		{"events_load", "Load of the nested events", stored, source{}, []query{{Name: "events", Load: &events}}},
 		{"pageviews", "Page views", hotStored, pageViews, views},
 		{"pageviews", "Page views", stored, pageViews, views},
 		{"pageviews", "Page views", fromFiles, pageViews, views},
@@ -91,7 +93,9 @@ func (o options) suites() []suite {
 		{"reports", "Reports from the tables of TPC-H", hot, tpch, reports},
 		{"oneshot", "One-shots", fromFiles, orders, queriesIn("oneshot", 0)},
 		{"events", "Nested events", hot, events, nested},
+		{"events", "Nested events", stored, events, nested},
 		{"events", "Nested events", fromFiles, events, nested},
+		{"baskets", "Structs and lists in Parquet", fromFiles, baskets, queriesIn("baskets", 0)},
 		{"grouping", "Grouping", hot, x, groupings},
 		{"grouping", "Grouping", fromFiles, x, groupings[:5]},
 		{"grouping", "Grouping", again, x, groupings[:5]},
