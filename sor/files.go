@@ -52,7 +52,8 @@ func (in *Input) concatenate(ctx context.Context, o *Options) (*Input, error) {
 	case CSV:
 		err = j.addCSV(ctx, first, files)
 	case JSON:
-		j.files, err = objectLines(ctx, files)
+		j.files, err = objectLines(ctx, files, o.Rows)
+		o.Rows = ""
 	default:
 		j.files = files
 	}

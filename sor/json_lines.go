@@ -43,7 +43,11 @@ type objectReader struct {
 // objectReadBytes is the text that an objectReader reads at a time.
 const objectReadBytes = 64 << 10
 
-func newObjectReader(r io.Reader) *objectReader {
+// newObjectReader returns a reader of the objects in r. See Options.Rows for rows.
+func newObjectReader(r io.Reader, rows string) *objectReader {
+	if rows != "" {
+		r = &arrayReader{r: r, key: rows}
+	}
 	const words = objectReadBytes / 64
 	return &objectReader{r: r, buf: make([]byte, objectReadBytes), masks: make([]kernel.Masks, words), slash: make([]kernel.Masks, words)}
 }
@@ -209,10 +213,10 @@ func (o *objectReader) write(text []byte) {
 }
 
 // objectLines returns files with an object on each line, given files of JSON.
-func objectLines(ctx context.Context, files []*Input) ([]*Input, error) {
+func objectLines(ctx context.Context, files []*Input, rows string) ([]*Input, error) {
 	files = slices.Clone(files)
 	for i, f := range files {
-		rd := newReader(f, Options{Format: JSON})
+		rd := newReader(f, Options{Format: JSON, Rows: rows})
 		err := rd.detect(ctx)
 		rd.release()
 		if err != nil {
@@ -232,7 +236,7 @@ func objectLines(ctx context.Context, files []*Input) ([]*Input, error) {
 			if err != nil {
 				return nil, err
 			}
-			return readCloser{newObjectReader(text), text}, nil
+			return readCloser{newObjectReader(text, rows), text}, nil
 		}}
 	}
 	return files, nil

@@ -93,6 +93,12 @@ func (rd *reader) detect(ctx context.Context) error {
 		}
 		l.Format = CSV
 	}
+	if rd.o.Rows != "" {
+		if l.Format != Any && l.Format != JSON {
+			return fmt.Errorf("it is %s, and the option rows is for JSON", l.Format)
+		}
+		l.Format = JSON
+	}
 	if l.Format == SoR {
 		return nil
 	}
@@ -108,7 +114,7 @@ func (rd *reader) detect(ctx context.Context) error {
 		for i, c := range rd.o.Columns {
 			l.Names, l.Chosen = append(l.Names, cmp.Or(c.Name, fmt.Sprintf("c%d", i))), true
 		}
-		if l.Spread = rd.spread || isMultiline(text); l.Spread {
+		if l.Spread = rd.spread || rd.o.Rows != "" || isMultiline(text); l.Spread {
 			rd.toStream()
 		}
 		return nil

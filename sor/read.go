@@ -205,10 +205,10 @@ func (rd *reader) open(ctx context.Context, last bool) (io.Reader, error) {
 	if err != nil || !rd.layout.Spread {
 		return text, err
 	}
+	objects := newObjectReader(text, rd.o.Rows)
 	if !rd.o.partial {
-		return newObjectReader(text), nil
+		return objects, nil
 	}
-	objects := newObjectReader(text)
 	objects.part = true
 	lines, err := io.ReadAll(objects)
 	return bytes.NewReader(lines[:bytes.LastIndexByte(lines, '\n')+1]), err
@@ -271,6 +271,9 @@ func (rd *reader) head(ctx context.Context) error {
 			limit := 0
 			if rd.o.streams() {
 				limit = 1 << 14 // it is copied whenever it has grown, and a larger one does not pay for one query
+			}
+			if rd.o.shapeless(i) {
+				limit = 1 // the caller only takes it apart
 			}
 			rd.dicts[i] = column.NewDictBuilder(limit)
 			if rd.o.Memory != nil {

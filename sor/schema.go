@@ -289,6 +289,9 @@ func (l *Layout) checkOrder(columns []Column) error {
 
 // noGoodRow returns the error for a text whose first rows, or all, are malformed.
 func (l *Layout) noGoodRow(rows int64, first Problem) error {
+	if l.Format == JSON && strings.HasPrefix(first.Reason, tooLong) {
+		return fmt.Errorf("%s; if it is a document with a large array, such as the features of GeoJSON, the option rows='features' makes a row of each element", first)
+	}
 	if l.Format == JSON {
 		return fmt.Errorf("%w: none of its first %s is an object between { and }; %s", ErrNotJSON, count(rows, "line"), first)
 	}
@@ -323,7 +326,9 @@ func (s *sample) read(ctx context.Context, r io.Reader, pos int64, o *Options, l
 	}
 }
 
-func errTooLong(limit int) error { return fmt.Errorf("row longer than the limit of %d bytes", limit) }
+const tooLong = "row longer than the limit"
+
+func errTooLong(limit int) error { return fmt.Errorf("%s of %d bytes", tooLong, limit) }
 
 func errTooLarge(text []byte) error {
 	return fmt.Errorf("number too large for a FLOAT: %s", excerpt(text))

@@ -33,6 +33,9 @@ type Options struct {
 	Delimiter byte   // between the fields of a CSV; 0 detects it
 	Header    Header // of a CSV
 	CSV       CSVOptions
+	// Rows, if not "", is a key of the outermost objects of a JSON. The rows are the elements of its
+	// array, such as the features of GeoJSON.
+	Rows string
 
 	// Columns names the columns instead of c0, c1, … and fixes their number. A column without a
 	// name keeps the default.
@@ -131,14 +134,11 @@ type Progress struct{ Bytes, Total, Rows int64 }
 type Chunk struct {
 	Seq    int
 	Arrays []*column.Array // those with codes have no Dict until Read returns, except with a Use
-	Nested *Nested         // nil unless the read is ForTable and has found objects or arrays
-}
 
-// Nested lets a table store parts of the nested values of a Chunk. Its slices are by column, and
-// may be shorter than the Arrays.
-type Nested struct {
-	Shapes collate.Kinds         // of the rows up to those of the chunk
-	Dicts  []*column.DictBuilder // for the Arrays with codes
+	// These let a table store parts of nested values. They are by column, and may be shorter than
+	// Arrays.
+	Shapes collate.Kinds         // of the rows up to those of the chunk, with Options.ForTable
+	Dicts  []*column.DictBuilder // of the Arrays with codes
 }
 
 // Budget limits the memory for data. A Read reserves memory before it allocates it, and releases

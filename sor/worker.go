@@ -198,10 +198,7 @@ func (w *worker) finish(ctx context.Context, p part) error {
 		return err
 	}
 	for i := range w.chunks {
-		w.chunks[i].Seq = s.chunks
-		if s.shapes != nil {
-			w.chunks[i].Nested = &Nested{slices.Clone(s.shapes), w.rd.dicts}
-		}
+		w.chunks[i].Seq, w.chunks[i].Shapes, w.chunks[i].Dicts = s.chunks, slices.Clone(s.shapes), w.rd.dicts
 		s.chunks++
 	}
 	p.next <- s

@@ -1,11 +1,14 @@
 package shapes
 
 import (
+	"errors"
 	"math"
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"unicode/utf8"
+	"unsafe"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
@@ -44,14 +47,13 @@ func LeavesOf(kinds collate.Kinds) (leaves []Leaf) {
 // Splitter makes the arrays of some leaves, with one pass over each text. Any number of goroutines
 // may use it.
 type Splitter struct {
-	dicts []*column.DictBuilder // nil for leaves without strings
+	dicts []leafDict // without a DictBuilder for leaves without strings
 	// For a stream: the kinds of the columns. A leaf is Unused as soon as the texts would widen a
 	// type on its path.
 	kinds collate.Kinds
 
 	mu     sync.Mutex
 	leaves []Leaf
-	latest []*column.Dict // for a stream
 	idle   [][]*leafBuilder
 }
 
@@ -60,21 +62,26 @@ func NewSplitter(leaves []Leaf, grow func(bytes int64) error) *Splitter {
 	return newSplitter(leaves, 0, grow)
 }
 
-// NewStreamSplitter returns a Splitter whose arrays are consumed at once, and have dictionaries that
-// extend the earlier ones. The texts must have closed quotes and brackets, because it reads each
-// only up to its last leaf.
+// NewStreamSplitter returns a Splitter whose arrays are consumed at once, and have dictionaries
+// that extend the earlier ones. The texts must have closed quotes and brackets, because it reads
+// each only up to its last leaf.
 func NewStreamSplitter(leaves []Leaf, kinds collate.Kinds) *Splitter {
-	s := newSplitter(leaves, 1<<14, nil) // a larger dictionary does not pay for one query
-	s.kinds, s.latest = kinds, make([]*column.Dict, len(leaves))
+	s := newSplitter(leaves, 1<<14, func(int64) error { return nil }) // more do not pay for one query
+	s.kinds = kinds
 	return s
 }
 
 func newSplitter(leaves []Leaf, dictLimit int, grow func(int64) error) *Splitter {
-	s := &Splitter{leaves: slices.Clone(leaves), dicts: make([]*column.DictBuilder, len(leaves))}
+	s := &Splitter{leaves: slices.Clone(leaves), dicts: make([]leafDict, len(leaves))}
 	for i, l := range leaves {
-		if l.Type.Storage == column.String {
-			s.dicts[i] = column.NewDictBuilder(dictLimit)
-			s.dicts[i].Ask(grow)
+		if d := &s.dicts[i]; l.Type.Storage == column.String {
+			d.DictBuilder = column.NewDictBuilder(dictLimit)
+			d.Ask(func(bytes int64) error {
+				if d.unique.Load() {
+					return errUnique
+				}
+				return grow(bytes)
+			})
 		}
 	}
 	return s
@@ -90,8 +97,8 @@ func (s *Splitter) Leaves() []Leaf {
 // Dicts returns the dictionary of each leaf, or nil. Call it after the last Split.
 func (s *Splitter) Dicts() []*column.Dict {
 	dicts := make([]*column.Dict, len(s.dicts))
-	for i, d := range s.dicts {
-		if d != nil {
+	for i := range s.dicts {
+		if d := s.dicts[i].DictBuilder; d != nil {
 			dicts[i] = d.Dict()
 		}
 	}
@@ -129,15 +136,13 @@ func (s *Splitter) Split(n int, texts func(col int) *column.Array) []*column.Arr
 	for i, b := range all {
 		s.leaves[i].Unused = s.leaves[i].Unused || b.Unused
 		if a := arrays[i]; s.kinds != nil && a.Layout >= column.Code8 && a.Layout <= column.Code32 {
-			if s.latest[i] == nil || s.latest[i].Len() < s.dicts[i].Len() {
-				s.latest[i] = s.dicts[i].Partial()
+			if b.dict.latest == nil || b.dict.latest.Len() < b.dict.Len() {
+				b.dict.latest = b.dict.Partial()
 			}
-			a.Dict = s.latest[i]
+			a.Dict = b.dict.latest
 		}
 	}
-	if s.kinds != nil { // those of a table are too large to keep
-		s.idle = append(s.idle, all)
-	}
+	s.idle = append(s.idle, all)
 	return arrays
 }
 
@@ -150,7 +155,7 @@ func (s *Splitter) builders() (all []*leafBuilder) {
 		return all
 	}
 	for i, l := range s.leaves {
-		b := &leafBuilder{Leaf: l, Builder: column.NewBuilder(l.Type.Storage, s.dicts[i]).FindTimes(l.Type.Of)}
+		b := &leafBuilder{Leaf: l, dict: &s.dicts[i], Builder: column.NewBuilder(l.Type.Storage, s.dicts[i].DictBuilder).FindTimes(l.Type.Of)}
 		if all = append(all, b); s.kinds != nil {
 			b.Brief()
 		}
@@ -173,20 +178,22 @@ func (s *Splitter) split(a *column.Array, leaves []*leafBuilder) bool {
 			}
 			b.node = b.node.named[step.Key]
 		}
-		b.node.leaf = true
+		if b.node.leaf = true; s.kinds == nil {
+			b.node.seen = isText // so that no string is tried as a date
+		}
 	}
 	t.fixed = true
 	for row := range a.N {
-		v := a.Value(row)
 		if t.row, t.left = row+1, -1; s.kinds != nil {
 			t.left = len(leaves)
 		}
-		if v.Valid && !t.Add(v.Str) {
+		text := textOf(a, row)
+		if !a.IsNull(row) && !t.Add(text) {
 			return false
 		}
 		for _, b := range leaves {
 			if n := b.node; n.row == t.row {
-				b.add(v.Str[n.lo:n.hi])
+				b.add(text[n.lo:n.hi])
 			} else {
 				b.add("null")
 			}
@@ -196,12 +203,42 @@ func (s *Splitter) split(a *column.Array, leaves []*leafBuilder) bool {
 	return !k.IsNested() || Widen(k.Type(), t.Type()).Kind == k
 }
 
+// textOf returns a row of a without a copy.
+func textOf(a *column.Array, row int) string {
+	if a.Layout != column.Plain {
+		return a.Value(row).Str
+	}
+	text := a.Data[a.Off[row]:a.Off[row+1]]
+	return unsafe.String(unsafe.SliceData(text), len(text))
+}
+
+// leafDict is the dictionary of a leaf. It gives up sooner than that of a column if strings do not
+// repeat, because nested values often have many unique ids.
+type leafDict struct {
+	*column.DictBuilder
+	rows   atomic.Int64 // that are not NULL
+	unique atomic.Bool
+	latest *column.Dict // for a stream
+}
+
+var errUnique = errors.New("the strings do not repeat")
+
+// added notes that further strings were looked up.
+func (d *leafDict) added(n int) {
+	const enough = 1 << 15
+	if rows := d.rows.Add(int64(n)); rows >= enough && rows-int64(n) < enough {
+		d.unique.Store(int64(d.Len()) > rows-rows/64)
+	}
+}
+
 // leafBuilder collects the values of a leaf. Strings wait in text, because a dictionary looks up
 // many faster than one.
 type leafBuilder struct {
 	Leaf
 	*column.Builder
+	dict         *leafDict
 	node         *node
+	strings      int // in text
 	text         []byte
 	starts, ends []uint32
 }
@@ -213,7 +250,7 @@ func (b *leafBuilder) add(part string) {
 		start, end := uint32(1), uint32(0) // NULL
 		if part != "null" {
 			start, b.text = uint32(len(b.text)), append(b.text, jsontext.Text(part)...)
-			end = uint32(len(b.text))
+			end, b.strings = uint32(len(b.text)), b.strings+1
 		}
 		if b.starts, b.ends = append(b.starts, start), append(b.ends, end); len(b.starts) == 512 {
 			b.flush()
@@ -239,5 +276,6 @@ func (b *leafBuilder) add(part string) {
 
 func (b *leafBuilder) flush() {
 	b.ExtendStrings(b.text, b.starts, b.ends)
-	b.text, b.starts, b.ends = b.text[:0], b.starts[:0], b.ends[:0]
+	b.dict.added(b.strings)
+	b.text, b.starts, b.ends, b.strings = b.text[:0], b.starts[:0], b.ends[:0], 0
 }

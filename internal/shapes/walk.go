@@ -1,6 +1,7 @@
 package shapes
 
 import (
+	"encoding/binary"
 	"strconv"
 	"strings"
 
@@ -70,24 +71,27 @@ func (t *Tree) object(n *node, s string, i, depth int) int {
 	}
 	for expected := &n.first; ; i = blanks(s, i+1) {
 		m := *expected
-		if m != nil && strings.HasPrefix(s[i:], m.key) {
+		if m != nil && m.begins(s[i:]) {
 			i += len(m.key)
 		} else {
 			end := jsontext.End(s, i)
-			if end < 0 || s[i] != '"' {
+			colon := blanks(s, max(end, 0))
+			if end < 0 || s[i] != '"' || colon == len(s) || s[colon] != ':' {
 				return broken
 			}
 			if m = t.member(n, jsontext.Text(s[i:end])); m != ignored && m != n.values {
 				if *expected = m; m.key == "" {
-					m.key = strings.Clone(s[i:end])
+					m.setKey(s[i : colon+1])
 				}
 			}
-			i = end
+			i = colon + 1
 		}
-		if i = blanks(s, i); i == len(s) || s[i] != ':' {
-			return broken
+		if i = blanks(s, i); (m.skipped || !t.fixed && m.seen&isText != 0) && i < len(s) && s[i] == '"' {
+			i = jsontext.StringEnd(s, i)
+		} else {
+			i = t.value(m, s, i, depth)
 		}
-		if i = t.value(m, s, blanks(s, i+1), depth); i < 0 {
+		if i < 0 {
 			return i
 		}
 		switch i = blanks(s, i); {
@@ -99,6 +103,24 @@ func (t *Tree) object(n *node, s string, i, depth int) int {
 			expected = &m.next
 		}
 	}
+}
+
+func (n *node) setKey(key string) {
+	var head, mask [16]byte
+	n.key = strings.Clone(key)
+	copy(mask[:copy(head[:], key)], strings.Repeat("\xff", len(mask)))
+	for i := range n.head {
+		n.head[i], n.mask[i] = binary.LittleEndian.Uint64(head[8*i:]), binary.LittleEndian.Uint64(mask[8*i:])
+	}
+}
+
+// begins reports whether s begins with the key of n.
+func (n *node) begins(s string) bool {
+	if len(s) < 16 || len(n.key) > 16 {
+		return strings.HasPrefix(s, n.key)
+	}
+	b := []byte(s[:16])
+	return (binary.LittleEndian.Uint64(b)^n.head[0])&n.mask[0]|(binary.LittleEndian.Uint64(b[8:])^n.head[1])&n.mask[1] == 0
 }
 
 // elements is value for a list.

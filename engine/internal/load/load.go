@@ -176,7 +176,7 @@ func (l *Loader) readOpen(ctx context.Context, w *cluster.Writer, in *sor.Input,
 func (l *Loader) readSingleNode(ctx context.Context, w *cluster.Writer, in *sor.Input, from Input, o Options) (*sor.Report, *cluster.Table, error) {
 	so := l.TextOptions(ctx, from, o)
 	so.Restart = func() error { return w.Restart(ctx) }
-	report, dicts, err := in.Read(ctx, so, func(c sor.Chunk) error { return w.Write(ctx, c.Seq, c.Arrays) })
+	report, dicts, err := in.Read(ctx, so, func(c sor.Chunk) error { return w.WriteNested(ctx, c.Seq, c.Arrays, c.Shapes, c.Dicts) })
 	if err != nil {
 		return nil, nil, fmt.Errorf("load %s: %w", from.Name, err)
 	}

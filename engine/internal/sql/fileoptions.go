@@ -11,7 +11,7 @@ import (
 )
 
 const fileOptionsHint = "format=sor|csv|json, delimiter=text, header=true|false, quote=character|none, escape=character, comment=text, skip=lines, totals=keep|skip, null=text, " +
-	"decimal=','|'.', dates=dmy|mdy, encoding=name, types='column TYPE, …', filename=true|false, on_error=skip|fail, on_mismatch=null|skip|fail and sample=rows|all"
+	"decimal=','|'.', dates=dmy|mdy, encoding=name, rows=key, types='column TYPE, …', filename=true|false, on_error=skip|fail, on_mismatch=null|skip|fail and sample=rows|all"
 
 const readOptionsHint = "the options are " + fileOptionsHint
 
@@ -79,6 +79,8 @@ func (p *parser) fileOption(o *sor.Options, given option) (known bool, err error
 		if order, _ := times.ParseOrder(value); order == 0 {
 			err = p.bad(given, "'dmy', 'mdy' or 'ymd'", "")
 		}
+	case "rows":
+		o.Rows = given.value
 	case "skip":
 		var n int64
 		n, err = p.count(given, 0)
