@@ -63,11 +63,11 @@ func TestJSONIsTextExceptInOutput(t *testing.T) {
 	e := OpenEngine(t, Options{})
 	QueryAll(t, e, "LOAD '"+WriteFile(t, "f.jsonl", nestedRows)+"' INTO t")
 	for query, want := range map[string]string{
-		"DESCRIBE SELECT a FROM t":                                                  `{"column":"a","type":"STRING","kind":null}`,
-		"SHOW CREATE TABLE t":                                                       `{"table":"t","statement":"CREATE TABLE t (id INT, a STRING, late STRING, none STRING)"}`,
+		"DESCRIBE SELECT a FROM t":                                                  `{"column":"a","type":"STRING","kind":"JSON"}`,
+		"SHOW CREATE TABLE t":                                                       `{"table":"t","statement":"CREATE TABLE t (id INT, a JSON, late STRING, none STRING)"}`,
 		"SELECT DISTINCT a FROM t WHERE a < '{' ORDER BY a":                         `{"a":[10]} {"a":[9,1]}`,
-		"SELECT MIN(a) x, MIN(JSON_ARRAY(a)) y FROM t":                              `{"x":"[10]","y":"[\"[10]\"]"}`,
-		"SELECT CASE id WHEN 1 THEN a ELSE a END x FROM t WHERE id = 3":             `{"x":"[10]"}`,
+		"SELECT MIN(a) x, MIN(JSON_ARRAY(a)) y FROM t":                              `{"x":[9,1],"y":[[9,1]]}`,
+		"SELECT CASE id WHEN 1 THEN a ELSE a END x FROM t WHERE id = 3":             `{"x":[10]}`,
 		"SELECT late FROM t WHERE id = 1 UNION ALL SELECT a FROM t WHERE id = 3":    `{"late":"[1]"} {"late":"[10]"}`,
 		"SELECT a FROM t WHERE id = 1 UNION ALL SELECT a FROM t WHERE id = 3":       `{"a":[9,1]} {"a":[10]}`,
 		"DESCRIBE SELECT a FROM t UNION ALL SELECT DATE '2024-01-02'":               `{"column":"a","type":"STRING","kind":"DATE"}`,

@@ -156,8 +156,9 @@ func (s *Files) Prune(n plan.Node) (again bool) {
 
 // Consumer describes what happens to the rows of a plan.
 type Consumer struct {
-	Early    bool // a LIMIT may end it before its file ends
-	Restarts bool // it takes any number of rows, and can discard them
+	Early      bool // a LIMIT may end it before its file ends
+	Restarts   bool // it takes any number of rows, and can discard them
+	AllMembers bool // it depends on all members of a struct, also on those that the first rows lack
 }
 
 // Load reads the columns that n uses. It returns nil if the query must be bound again, to the
@@ -169,12 +170,13 @@ func (s *Files) Load(ctx context.Context, n plan.Node, to Consumer) plan.Node {
 	for _, f := range s.files {
 		switch t := f.table.(type) {
 		case *projected:
-			if !t.serves(n) {
+			if !t.serves(n) || to.AllMembers {
 				f.lacking, again = true, true // a sample or a stream may still do
 				f.replace(nil, nil)
 			}
 		case *sample:
 			if s.stream == nil || s.stream.file != f {
+				f.lacking = f.lacking || to.AllMembers
 				s.project(ctx, f, t, n)
 				again = true
 			}
@@ -219,6 +221,11 @@ func (s *Files) choose(ctx context.Context, n plan.Node, to Consumer) *stream {
 	}
 	var scans int
 	st.used, scans = plan.ReadColumns(plan.UseLeaves(n), st.sample)
+	for col, k := range st.Kinds() {
+		if to.AllMembers && k.IsNested() {
+			st.used = append(st.used, col)
+		}
+	}
 	switch {
 	case scans != 1:
 		return nil

@@ -51,6 +51,8 @@ type Bound struct {
 	Varies bool
 	// ShowsTypes means that the plan has the type of a value as a constant, from TYPEOF.
 	ShowsTypes bool
+	// AllMembers means that the plan has a path for each member of a struct, as from s.*.
+	AllMembers bool
 	// Args has the constants that were made of the values of parameters, with the index of each
 	// value. It is nil if a value was used in another way.
 	Args map[*plan.Const]int
@@ -104,13 +106,13 @@ func (b *binder) bind(args []Arg) (*Bound, error) {
 	for i, c := range r.cols {
 		nulls[i] = c.null
 	}
-	return &Bound{Plan: r.node, Nulls: nulls, Warnings: b.warnings, Varies: *b.varies, ShowsTypes: *b.showsTypes, Args: b.argConstants()}, nil
+	return &Bound{Plan: r.node, Nulls: nulls, Warnings: b.warnings, Varies: *b.varies, ShowsTypes: *b.showsTypes, AllMembers: *b.allMembers, Args: b.argConstants()}, nil
 }
 
 func newBinder(ctx context.Context, q *Query, cat Catalogue) *binder {
 	return &binder{Query: q, ctx: ctx, cat: cat, tokens: map[plan.Expr]int{}, tables: map[string]plan.Table{},
 		once: map[*function.Func]plan.Expr{}, params: map[int]Arg{}, ctes: map[*ast.With]boundCTE{}, sizes: map[plan.Expr]int{}, budget: maxSize,
-		cteScopes: map[*ast.With]*scope{}, varies: new(bool), showsTypes: new(bool), fromArgs: map[*plan.Const]int{}}
+		cteScopes: map[*ast.With]*scope{}, varies: new(bool), showsTypes: new(bool), allMembers: new(bool), fromArgs: map[*plan.Const]int{}}
 }
 
 // unique checks that all columns have distinct names, as a new table requires.
@@ -142,6 +144,7 @@ type binder struct {
 	tokens      map[plan.Expr]int            // the token of each column in an expression
 	once        map[*function.Func]plan.Expr // values of functions such as NOW(): one in a statement
 	showsTypes  *bool                        // see Bound
+	allMembers  *bool                        // see Bound
 	varies      *bool                        // see Bound
 	fromArgs    map[*plan.Const]int          // the token of each constant that a parameter has become
 	warnings    []string

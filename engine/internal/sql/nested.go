@@ -97,6 +97,7 @@ func (b *binder) packed(e *ast.Call, sc *scope) (plan.Expr, error) {
 		if args = args[1:]; !plan.KindOf(x).IsStruct() {
 			return nil, b.errorf(e.Lo, "", "STRUCT_INSERT needs a STRUCT, not %s", plan.TypeOf(x).Brief())
 		}
+		*b.allMembers = true
 		for _, m := range plan.KindOf(x).Members() {
 			names, values = append(names, m.Name), append(values, newPath(x, jsontext.Step{Key: m.Name}, m.Type))
 		}

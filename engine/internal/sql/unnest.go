@@ -138,6 +138,7 @@ func (s *selectBinder) unnestItems(a *ast.Item, e *ast.Call, sc *scope) ([]item,
 		it.name = strings.ToLower(e.Name) // as in SELECT * FROM UNNEST([1, 2])
 	}
 	items := appendMembers(nil, it, depth)
+	*s.allMembers = *s.allMembers || depth > 0 && plan.KindOf(x).IsStruct()
 	if items == nil {
 		return nil, s.errorf(e.Lo, "", "%s has no members", s.textOf(e.Args[0]))
 	}

@@ -53,7 +53,7 @@ func (s *statement) bindFiles(bind func() (*sql.Bound, error)) (*sql.Bound, erro
 			files.For(source.Whole)
 			continue
 		}
-		n := files.Load(s.ctx, b.Plan, source.Consumer{Early: early, Restarts: s.restarts})
+		n := files.Load(s.ctx, b.Plan, source.Consumer{Early: early, Restarts: s.restarts, AllMembers: b.AllMembers})
 		if n == nil {
 			continue
 		}
