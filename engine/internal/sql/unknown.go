@@ -8,7 +8,7 @@ import (
 	"github.com/eau2db/eau2/internal/match"
 )
 
-const amountHint = "CAST(x AS FLOAT) reads 9.50, PARSE_NUMBER(x, '.') also $1,250.00, and PARSE_NUMBER(x, ',') reads 1.250,00, as does decimal = ',' in read_csv and LOAD"
+const amountHint = "CAST(x AS AMOUNT) reads 9.50, $1,250.00 and 1.250,00; in read_csv and LOAD, decimal = ',' or '.' says what 1,250 means"
 
 // foreignFunctions says what to write instead of functions that other databases have.
 var foreignFunctions = map[string]string{
