@@ -17,6 +17,9 @@ import (
 // Apply is NewCallOf for what a user has written: it respects the kinds of args, and gives the
 // result its own.
 func Apply(f *function.Func, args ...Expr) (Expr, error) {
+	if x := applyDecimal(f, args); x != nil {
+		return x, nil
+	}
 	var err error
 	switch {
 	case f.IsUser():

@@ -129,7 +129,9 @@ func applyDecimal(f *function.Func, args []Expr) Expr {
 	case scale > maxScale:
 	case name == "*":
 		return Try(ofUnits(inUnits(plain, scale), decimal(whole, scale)), inUnits(plain, scale))
-	case name == "+", name == "-", name == "%":
+	case name == "%": // no remainder is -0
+		return ofUnits(inUnits(mustCall(f, inUnits(xs[0], scale), inUnits(xs[1], scale)), 0), decimal(whole, scale))
+	case name == "+", name == "-":
 		return ofUnits(mustCall(f, inUnits(xs[0], scale), inUnits(xs[1], scale)), decimal(whole+1, scale))
 	case name == "DIV":
 		return mustCall(f, inUnits(xs[0], scale), inUnits(xs[1], scale))
