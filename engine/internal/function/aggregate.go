@@ -114,7 +114,7 @@ var (
 	Histogram = &Aggregate{Name: "HISTOGRAM", Usage: "HISTOGRAM(x)", Doc: "how often each value comes, as a map",
 		Args: 1, Types: asText, Grows: true, New: newFrequencies((*frequencies).histogram)}
 	QuantileDisc = &Aggregate{Name: "QUANTILE_DISC", Aliases: []string{"PERCENTILE_DISC"}, Usage: "QUANTILE_DISC(x, p)", Doc: "the smallest value up to which the part p of the values lies; a list of p gives a list",
-		Args: 1, Types: likeArgument, Param: Fraction, Grows: true, New: func() PortableState { return discrete(0.5) }}
+		Args: 1, Types: likeArgument, Param: Fraction, Grows: true, New: func() PortableState { return &discrete{} }}
 	Last = &Aggregate{Name: "LAST", Usage: "LAST(x [ORDER BY y [DESC]])", Doc: "the last value in the order of the rows, or of y",
 		Args: 1, Types: likeArgument, Idempotent: true, Ordered: true, New: newArgExtreme(true)}
 	Mode = &Aggregate{Name: "MODE", Usage: "MODE(x) or MODE() WITHIN GROUP (ORDER BY x)", Doc: "the value that comes most often, the smallest if there are several",

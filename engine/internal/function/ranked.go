@@ -3,7 +3,6 @@ package function
 import (
 	"cmp"
 	"encoding/binary"
-	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -118,19 +117,68 @@ func (s *ranked) UnmarshalBinary(b []byte) error {
 	return r.End()
 }
 
-// discrete returns a state of QUANTILE_DISC.
-func discrete(p float64) PortableState {
-	return newFrequencies(func(s *frequencies) (value column.Value, _ error) {
-		all := int64(0)
-		for _, rows := range s.rows {
-			all += *rows
-		}
-		left := all - int64(float64(all)-float64(p*float64(all)))
-		for _, value = range slices.SortedFunc(maps.Keys(s.rows), column.Value.Compare) {
-			if left -= *s.rows[value]; left <= 0 {
-				break
-			}
-		}
-		return value, nil
-	})()
+// discrete is the state of QUANTILE_DISC. Numbers are words with the order of their values.
+type discrete struct {
+	p     float64
+	words []int64
+	texts []string
+	grown int64
+}
+
+// orderedBits converts between the bits of a FLOAT and a word with its order.
+func orderedBits(w int64) int64 { return w ^ int64(uint64(w>>63)>>1) }
+
+func (s *discrete) Add(args []*vector.Vec, i int) error {
+	switch v := args[0].Value(i); v.Type {
+	case column.String:
+		s.texts, s.grown = append(s.texts, strings.Clone(v.Str)), s.grown+int64(32+len(v.Str))
+	case column.Float:
+		s.words, s.grown = append(s.words, orderedBits(int64(math.Float64bits(v.Float)))), s.grown+16
+	default:
+		s.words, s.grown = append(s.words, v.Int), s.grown+16
+	}
+	return nil
+}
+
+// Grown implements GrowingState.
+func (s *discrete) Grown() (n int64) {
+	n, s.grown = s.grown, 0
+	return n
+}
+
+func (s *discrete) Merge(other State) {
+	o := other.(*discrete)
+	s.words, s.texts, s.grown = append(s.words, o.words...), append(s.texts, o.texts...), s.grown+max(o.grown, int64(16*(len(o.words)+len(o.texts))))
+}
+
+func (s *discrete) Result(out *vector.Vec, i int) error {
+	n := len(s.words) + len(s.texts)
+	k := max(n-int(float64(n)-float64(s.p*float64(n))), 1) - 1
+	if out.Type == column.String {
+		slices.Sort(s.texts)
+		out.Str[i] = s.texts[k]
+		return nil
+	}
+	slices.Sort(s.words)
+	out.Set(i, column.Value{Valid: true, Int: s.words[k], Float: math.Float64frombits(uint64(orderedBits(s.words[k])))})
+	return nil
+}
+
+func (s *discrete) AppendBinary(b []byte) ([]byte, error) {
+	for _, w := range s.words {
+		b = appendValue(b, column.IntValue(w))
+	}
+	for _, text := range s.texts {
+		b = appendValue(b, column.StringValue(text))
+	}
+	return b, nil
+}
+
+func (s *discrete) UnmarshalBinary(b []byte) error {
+	r, v := codec.Reader{B: b}, []*vector.Vec{new(vector.Vec)}
+	for first := true; (first || len(r.B) > 0) && r.Err == nil; first = false {
+		v[0].Fill(readValue(&r), 1)
+		_ = s.Add(v, 0) // it never fails
+	}
+	return r.End()
 }

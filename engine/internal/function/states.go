@@ -31,7 +31,7 @@ func (f *Aggregate) NewState(p float64, separator string) State {
 	case Quantile:
 		return &quantile{p: p}
 	case QuantileDisc:
-		return discrete(p)
+		return &discrete{p: p}
 	case GroupConcat:
 		return &groupConcat{separator: separator}
 	}
