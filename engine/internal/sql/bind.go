@@ -180,6 +180,9 @@ func (b *binder) size(e plan.Expr) int {
 		return n
 	}
 	parts := plan.Children(e)
+	if c, ok := e.(*plan.Call); ok && c.Body != nil {
+		parts = append(slices.Clip(parts), c.Body)
+	}
 	if a, ok := e.(*aggRef); ok {
 		parts = slices.Clone(a.agg.Args)
 		for _, k := range a.agg.OrderBy {
