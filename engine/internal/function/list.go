@@ -87,7 +87,7 @@ var listFunctions = append([]*Func{
 	{Name: "MAP_EXTRACT", Aliases: []string{"ELEMENT_AT"}, Usage: "MAP_EXTRACT(m, key)", Doc: "a list with the value of the key, or an empty one"},
 	{Name: "MAP_CONCAT", Usage: "MAP_CONCAT(a, …)", Doc: "the entries of all maps; the last value of a key counts",
 		Overloads: overloads(ofSeveral(mapConcat))},
-}, aggregatesOfLists("ANY_VALUE", "AVG", "BOOL_AND", "BOOL_OR", "COUNT", "MAX", "MEDIAN", "MIN", "MODE", "PRODUCT", "STDDEV_SAMP", "SUM")...)
+}, aggregatesOfLists("ANY_VALUE", "AVG", "BOOL_AND", "BOOL_OR", "COUNT", "MAX", "MEDIAN", "MIN", "MODE", "PRODUCT", "STDDEV_SAMP", "STRING_AGG", "SUM")...)
 
 func aggregatesOfLists(names ...string) (fs []*Func) {
 	for _, name := range names {

@@ -189,8 +189,8 @@ func ofVectors(f func(ab, aa, bb, squares float64) float64) []Overload {
 		for i, x := range a {
 			ab, aa, bb, squares = ab+x*b[i], aa+x*x, bb+b[i]*b[i], squares+(x-b[i])*(x-b[i])
 		}
-		if l.out.Float[row] = f(ab, aa, bb, squares); math.IsNaN(l.out.Float[row]) {
-			return errNull
+		if l.out.Float[row] = f(ab, aa, bb, squares); math.IsNaN(l.out.Float[row]) && aa*bb == 0 {
+			return errAbsent // as for a division by zero
 		}
 		return SetFinite(l.out, row, l.out.Float[row])
 	}, column.String, column.String))

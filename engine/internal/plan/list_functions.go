@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -32,7 +33,7 @@ func ElementType(list Expr, beside collate.Type) collate.Type {
 // CheckList returns an error if x cannot be the list that f takes.
 func CheckList(f string, x Expr) error {
 	if t := TypeOf(x); !IsAlwaysNull(x) && (t.Storage != column.String || t.IsStruct() || t.IsMap() || t.Collation().Of != column.NoKind && !t.IsNested()) {
-		return fmt.Errorf("%s takes a list, but %s is %s", f, x, t)
+		return fmt.Errorf("%s takes a list, but %s is %s", f, x, t.Brief())
 	}
 	return nil
 }
@@ -44,180 +45,161 @@ type listCall struct {
 	err  error
 }
 
-// applyList is Apply for the functions of function.ClassList.
-func applyList(f *function.Func, args []Expr) (Expr, error) {
-	c := &listCall{f: f, args: args}
-	if x := c.write(); c.err == nil {
-		return x, checkShape(TypeOf(x))
-	}
-	return nil, c.err
+// listArgs has a letter for each argument of a function: a list, a map, a string, or any x. Those
+// after a blank are optional, and + repeats a letter. The other functions take one list.
+var listArgs = map[string]string{
+	"LIST_CONTAINS": "lx", "LIST_POSITION": "lx", "LIST_APPEND": "lx", "LIST_PREPEND": "xl", "LIST_CONCAT": "l+", "LIST_ZIP": "l+",
+	"LIST_HAS_ANY": "ll", "LIST_HAS_ALL": "ll", "LIST_INTERSECT": "ll", "LIST_SORT": "l ss", "LIST_REVERSE_SORT": "l s",
+	"LIST_DISTANCE": "ll", "LIST_DOT_PRODUCT": "ll", "LIST_COSINE_SIMILARITY": "ll", "LIST_COSINE_DISTANCE": "ll",
+	"ARRAY_TO_STRING": "ls", "LIST_AGGREGATE": "ls x", "MAP": "ll", "MAP_KEYS": "m", "MAP_VALUES": "m", "MAP_ENTRIES": "m",
+	"MAP_CONTAINS": "mx", "MAP_EXTRACT": "mx", "MAP_CONCAT": "m+",
 }
 
-func (c *listCall) write() Expr {
-	f, args := c.f, c.args
-	switch f.Name {
-	case "LIST_TRANSFORM", "LIST_FILTER", "LIST_REDUCE":
-		c.failf("%s needs a lambda: %s", f.Name, f.Usage)
-	case "LIST_CONTAINS":
-		if c.takes("lx", 0) {
-			return c.search(boolType, "=", &IsNull{X: args[1]})
-		}
-	case "LIST_POSITION":
-		if c.takes("lx", 0) {
-			return c.search(intType, "<=>")
-		}
-	case "LIST_HAS_ANY":
-		if c.takes("ll", 0) {
-			return c.apply(">", lengthOf(c.apply("LIST_INTERSECT", args...)), integer(0))
-		}
-	case "LIST_HAS_ALL", "LIST_INTERSECT":
-		if c.takes("ll", 0) {
-			return c.ofTwo()
-		}
-	case "LIST_DISTINCT":
-		if c.takes("l", 0) {
-			return c.byKeys(f, c.listType(0), args[0], c.elem(0), false)
-		}
-	case "LIST_UNIQUE":
-		if c.takes("l", 0) {
-			return lengthOf(c.apply("LIST_DISTINCT", args...))
-		}
-	case "LIST_SORT":
-		if c.takes("lss", 2) {
-			return c.byKeys(f, c.listType(0), args[0], c.elem(0), true, c.choice(1, "ASC", "DESC"), c.choice(2, "NULLS LAST", "NULLS FIRST"))
-		}
-	case "LIST_REVERSE_SORT":
-		if c.takes("ls", 1) {
-			return c.apply("LIST_SORT", slices.Insert(slices.Clone(args), 1, text("DESC"))...)
-		}
-	case "LIST_REVERSE":
-		if c.takes("l", 0) {
-			return c.typed(c.listType(0), args...)
-		}
-	case "LIST_CONCAT":
-		if c.takes(strings.Repeat("l", max(len(args), 1)), 0) {
-			t := c.listType(0)
-			for i := range args {
-				t = collate.Merge(t, c.listType(i))
-			}
-			return c.typed(t, args...)
-		}
-	case "LIST_APPEND":
-		if c.takes("lx", 0) {
-			return c.apply("LIST_CONCAT", args[0], c.singleton(args[1], c.elem(0)))
-		}
-	case "LIST_PREPEND":
-		if c.takes("xl", 0) {
-			return c.apply("LIST_CONCAT", c.singleton(args[0], c.elem(1)), args[1])
-		}
-	case "FLATTEN":
-		if c.takes("l", 0) {
-			return c.flatten()
+// applyList is Apply for the functions of function.ClassList.
+func applyList(f *function.Func, args []Expr) (Expr, error) {
+	c, shortest := &listCall{f: f, args: args}, boolean(false)
+	switch last := len(args) - 1; f.Name {
+	case "LIST_TRANSFORM", "LIST_FILTER", "LIST_REDUCE", "RANGE", "GENERATE_SERIES":
+		return nil, fmt.Errorf("%s works only in SQL", f.Name)
+	case "STRING_SPLIT", "REGEXP_SPLIT_TO_ARRAY", "REGEXP_EXTRACT_ALL":
+		return c.result(c.typed(collate.ListOf(stringType), args...))
+	case "MAP":
+		if last < 0 {
+			return applyList(f, []Expr{WithKind(text("[]"), emptyList), WithKind(text("[]"), emptyList)})
 		}
 	case "LIST_ZIP":
-		return c.zip()
-	case "ARRAY_TO_STRING":
-		if c.takes("ls", 0) {
-			l := NewLambda(ElementType(args[0], stringType), true)
-			return c.check(l.Call(f, stringType, args[0], Convert(l.Element("x"), column.String), Convert(args[1], column.String)))
-		}
-	case "LIST_FIRST", "LIST_LAST":
-		if c.takes("l", 0) {
-			return NewPath(Convert(args[0], column.String), jsontext.Path{{Array: true, Index: map[string]int64{"LIST_LAST": -1}[f.Name]}}, c.elem(0))
-		}
-	case "LIST_AGGREGATE":
-		if c.takes("lsx", 1) {
-			return c.aggregate(constAt(&Call{Args: args}, 1).Str, args[2:])
-		}
-	case "LIST_DISTANCE", "LIST_DOT_PRODUCT", "LIST_COSINE_SIMILARITY", "LIST_COSINE_DISTANCE":
-		if c.takes("ll", 0) {
-			return c.typed(floatType, args...)
-		}
-	case "STRING_SPLIT", "REGEXP_SPLIT_TO_ARRAY", "REGEXP_EXTRACT_ALL":
-		return c.typed(collate.ListOf(stringType), args...)
-	case "RANGE", "GENERATE_SERIES":
-		c.failf("%s needs SQL", f.Name)
-	default:
-		if strings.HasPrefix(f.Name, "MAP") {
-			return c.ofMaps()
-		}
-		if c.takes("l", 0) {
-			return c.aggregate(strings.TrimPrefix(f.Name, "LIST_"), nil)
+		if last > 0 && args[last].Type() == column.Bool && !IsAlwaysNull(args[last]) {
+			shortest, c.args = args[last], args[:last]
 		}
 	}
-	return nil
+	if c.checkArgs(); c.err != nil {
+		return nil, c.err
+	}
+	if strings.HasPrefix(f.Name, "MAP") {
+		return c.result(c.ofMaps())
+	}
+	return c.result(c.ofLists(shortest))
+}
+
+var emptyList = collate.ListOf(collate.Unknown).Kind
+
+func (c *listCall) result(x Expr) (Expr, error) {
+	if c.err != nil {
+		return nil, c.err
+	}
+	return x, checkShape(TypeOf(x))
+}
+
+// ofLists returns the call of a function of lists. shortest is for LIST_ZIP.
+func (c *listCall) ofLists(shortest Expr) Expr {
+	switch f, args := c.f, c.args; f.Name {
+	case "LIST_CONTAINS":
+		return c.search(boolType, "=", &IsNull{X: args[1]})
+	case "LIST_POSITION":
+		return c.search(intType, "<=>")
+	case "LIST_HAS_ANY":
+		return c.apply(">", lengthOf(c.apply("LIST_INTERSECT", args...)), integer(0))
+	case "LIST_HAS_ALL", "LIST_INTERSECT":
+		return c.ofTwo()
+	case "LIST_DISTINCT":
+		return c.byKeys(f, c.listType(0), args[0], c.elem(0), false)
+	case "LIST_UNIQUE":
+		return lengthOf(c.apply("LIST_DISTINCT", args...))
+	case "LIST_SORT":
+		return c.byKeys(f, c.listType(0), args[0], c.elem(0), true, c.choice(1, "ASC", "DESC"), c.choice(2, "NULLS LAST", "NULLS FIRST"))
+	case "LIST_REVERSE_SORT":
+		return c.apply("LIST_SORT", slices.Insert(slices.Clone(args), 1, text("DESC"))...)
+	case "LIST_REVERSE":
+		return c.typed(c.listType(0), args...)
+	case "LIST_CONCAT":
+		t := c.listType(0)
+		for i := range args {
+			t = collate.Merge(t, c.listType(i))
+		}
+		return c.typed(t, args...)
+	case "LIST_APPEND":
+		return c.apply("LIST_CONCAT", args[0], c.singleton(args[1], c.elem(0)))
+	case "LIST_PREPEND":
+		return c.apply("LIST_CONCAT", c.singleton(args[0], c.elem(1)), args[1])
+	case "FLATTEN":
+		return c.flatten()
+	case "LIST_ZIP":
+		members := make([]collate.Member, len(args))
+		for i := range args {
+			members[i] = collate.Member{Name: function.ZipMember(i + 1), Type: c.elem(i)}
+		}
+		return c.typed(collate.ListOf(collate.StructOf(members...)), append([]Expr{shortest}, args...)...)
+	case "ARRAY_TO_STRING":
+		l := NewLambda(ElementType(args[0], stringType), true)
+		return c.check(l.Call(f, stringType, args[0], Convert(l.Element("x"), column.String), Convert(args[1], column.String)))
+	case "LIST_FIRST":
+		return NewPath(Convert(args[0], column.String), jsontext.Path{{Array: true}}, c.elem(0))
+	case "LIST_LAST":
+		return NewPath(Convert(args[0], column.String), jsontext.Path{{Array: true, Index: -1}}, c.elem(0))
+	case "LIST_AGGREGATE":
+		return c.aggregate(c.constant(1).Str, args[2:])
+	case "LIST_DISTANCE", "LIST_DOT_PRODUCT", "LIST_COSINE_SIMILARITY", "LIST_COSINE_DISTANCE":
+		return c.typed(floatType, args...)
+	}
+	return c.aggregate(strings.TrimPrefix(c.f.Name, "LIST_"), nil)
 }
 
 func (c *listCall) ofMaps() Expr {
 	args := c.args
-	switch name := c.f.Name; {
-	case name == "MAP" && len(args) == 0:
-		return &Const{Value: column.StringValue("{}"), Kind: collate.MapOf(collate.Unknown, collate.Unknown).Kind}
-	case name == "MAP":
-		if c.takes("ll", 0) {
-			return c.check(NewMap(args[0], args[1], true))
-		}
-	case name == "MAP_FROM_ENTRIES":
-		if !c.takes("l", 0) {
-			break
-		}
-		members := c.elem(0).Members()
-		if len(members) != 2 {
-			c.failf("%s takes a list of structs with two members, but %s is %s", name, args[0], TypeOf(args[0]))
-			break
-		}
+	switch c.f.Name {
+	case "MAP":
+		return c.check(NewMap(args[0], args[1], true))
+	case "MAP_FROM_ENTRIES":
 		var lists []Expr
-		for _, m := range members {
+		for _, m := range c.elem(0).Members() {
 			l := NewLambda(c.elem(0), true)
 			lists = append(lists, c.check(l.Transform(args[0], NewPath(l.Element("x"), jsontext.Path{{Key: m.Name}}, m.Type))))
 		}
+		if c.elem(0) == collate.Unknown {
+			lists = []Expr{args[0], args[0]}
+		} else if len(lists) != 2 {
+			c.failf("%s takes a list of structs with two members, not %s", c.f.Name, TypeOf(args[0]).Brief())
+		}
 		return c.apply("MAP", lists...)
-	case name == "MAP_CONTAINS":
-		if c.takes("mx", 0) {
-			return c.apply("LIST_CONTAINS", c.apply("MAP_KEYS", args[0]), args[1])
-		}
-	case name == "MAP_EXTRACT":
-		if c.takes("mx", 0) {
-			l, at := NewLambda(c.elem(0), true), c.apply("LIST_POSITION", c.apply("MAP_KEYS", args[0]), args[1])
-			return c.check(l.Call(lookup("LIST_FILTER"), c.listType(0), c.apply("MAP_VALUES", args[0]), c.apply("=", l.Param(function.LambdaIndex, "i", intType), at)))
-		}
-	case name == "MAP_CONCAT":
-		if c.takes(strings.Repeat("m", max(len(args), 1)), 0) {
-			t := collate.MapOf(collate.Unknown, collate.Unknown)
-			for i, m := range args {
-				if !IsAlwaysNull(m) {
-					t = collate.Merge(t, collate.MapOf(TypeOf(m).KeyType(), c.elem(i)))
-				}
+	case "MAP_CONTAINS":
+		return c.apply("LIST_CONTAINS", c.apply("MAP_KEYS", args[0]), args[1])
+	case "MAP_EXTRACT":
+		l, at := NewLambda(c.elem(0), true), c.apply("LIST_POSITION", c.apply("MAP_KEYS", args[0]), args[1])
+		return c.check(l.Call(lookup("LIST_FILTER"), c.listType(0), c.apply("MAP_VALUES", args[0]), c.apply("=", l.Param(function.LambdaIndex, "i", intType), at)))
+	case "MAP_CONCAT":
+		t := collate.MapOf(collate.Unknown, collate.Unknown)
+		for i, m := range args {
+			if !IsAlwaysNull(m) {
+				t = collate.Merge(t, collate.MapOf(TypeOf(m).KeyType(), c.elem(i)))
 			}
-			return c.typed(t, args...)
 		}
-	case c.takes("m", 0):
-		key, value := TypeOf(args[0]).KeyType(), c.elem(0)
-		entry := collate.StructOf(collate.Member{Name: "key", Type: key}, collate.Member{Name: "value", Type: value})
-		t := map[string]collate.Type{"MAP_KEYS": key, "MAP_VALUES": value, "MAP_ENTRIES": entry}[name]
-		quoted := key.Storage == column.String && (!key.IsNested() || key == collate.AnyJSON)
-		return TypedCall(c.f, collate.ListOf(t), Convert(args[0], column.String), boolean(quoted))
+		return c.typed(t, args...)
 	}
-	return nil
+	key, value := TypeOf(args[0]).KeyType(), c.elem(0)
+	entry := collate.StructOf(collate.Member{Name: "key", Type: key}, collate.Member{Name: "value", Type: value})
+	t := map[string]collate.Type{"MAP_KEYS": key, "MAP_VALUES": value, "MAP_ENTRIES": entry}[c.f.Name]
+	return c.typed(collate.ListOf(t), args[0], boolean(key.Storage == column.String && (!key.IsNested() || key == collate.AnyJSON)))
 }
 
-// takes checks the arguments against a letter for each: a list, a map, a string, or any x. The last
-// ones are optional.
-func (c *listCall) takes(letters string, optional int) bool {
-	if n := len(c.args); n > len(letters) || n < len(letters)-optional {
-		c.failf("%s does not take %s: %s", c.f.Name, Plural(int64(n), "argument"), c.f.Usage)
+// checkArgs compares the arguments with listArgs.
+func (c *listCall) checkArgs() {
+	letters, repeats := strings.CutSuffix(cmp.Or(listArgs[c.f.Name], "l"), "+")
+	needed, optional, _ := strings.Cut(letters, " ")
+	if letters = needed + optional; len(c.args) < len(needed) || len(c.args) > len(letters) && !repeats {
+		c.failf("%s does not take %s: %s", c.f.Name, Plural(int64(len(c.args)), "argument"), c.f.Usage)
 	}
-	for i := 0; i < len(c.args) && c.err == nil; i++ {
-		switch x, t := c.args[i], TypeOf(c.args[i]); {
-		case letters[i] == 'l':
-			c.err = CheckList(c.f.Name, x)
-		case letters[i] == 'x' || IsAlwaysNull(x):
-		case t.Storage != column.String || letters[i] == 'm' && t.IsList():
-			c.failf("%s takes a %s, but %s is %s", c.f.Name, map[byte]string{'m': "map", 's': "string"}[letters[i]], x, t)
+	for i, x := range c.args {
+		switch letter, t := letters[min(i, len(letters)-1)], TypeOf(x); {
+		case letter == 'l':
+			c.check(nil, CheckList(c.f.Name, x))
+		case letter == 'x' || IsAlwaysNull(x):
+		case t.Storage != column.String || letter == 'm' && t.IsList():
+			c.failf("%s takes a %s, but %s is %s", c.f.Name, map[byte]string{'m': "map", 's': "string"}[letter], x, t.Brief())
 		}
 	}
-	return c.err == nil
 }
+
+func (c *listCall) constant(arg int) column.Value { return constAt(&Call{Args: c.args}, arg) }
 
 func (c *listCall) failf(format string, args ...any) { c.check(nil, fmt.Errorf(format, args...)) }
 
@@ -254,7 +236,7 @@ func (c *listCall) choice(arg int, first, second string) Expr {
 	if arg >= len(c.args) {
 		return boolean(false)
 	}
-	word := strings.ToUpper(constAt(&Call{Args: c.args}, arg).Str)
+	word := strings.ToUpper(c.constant(arg).Str)
 	if word != first && word != second {
 		c.failf("%s takes '%s' or '%s', not %s", c.f.Name, first, second, c.args[arg])
 	}
@@ -311,20 +293,6 @@ func (c *listCall) flatten() Expr {
 	return c.typed(t, c.args...)
 }
 
-func (c *listCall) zip() Expr {
-	shortest, members := boolean(false), []collate.Member(nil)
-	if last := len(c.args) - 1; last > 0 && c.args[last].Type() == column.Bool && !IsAlwaysNull(c.args[last]) {
-		shortest, c.args = c.args[last], c.args[:last]
-	}
-	if !c.takes(strings.Repeat("l", max(len(c.args), 1)), 0) {
-		return nil
-	}
-	for i := range c.args {
-		members = append(members, collate.Member{Name: function.ZipMember(i + 1), Type: c.elem(i)})
-	}
-	return c.typed(collate.ListOf(collate.StructOf(members...)), append([]Expr{shortest}, c.args...)...)
-}
-
 // aggregate returns the aggregate with a name of the elements. more may have its parameter.
 func (c *listCall) aggregate(name string, more []Expr) Expr {
 	list := c.args[0]
@@ -347,8 +315,9 @@ func (c *listCall) aggregate(name string, more []Expr) Expr {
 	if f.Is != nil {
 		g.Func, g.Param = f.Is, f.At
 	} else if len(more) > 0 {
-		if g.Param = -1; constAt(&Call{Args: more}, 0).Valid {
-			g.Param = constAt(&Call{Args: []Expr{Convert(more[0], column.Float)}}, 0).Float
+		g.Param = -1
+		if p := c.constant(2); p.Valid && p.Type != column.String {
+			g.Param = p.Float + float64(p.Int)
 		}
 	}
 	if !g.Func.OfElements() {

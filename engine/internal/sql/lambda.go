@@ -99,6 +99,9 @@ func (b *binder) lambdaCall(f *function.Func, tok int, args []ast.Expr, sc *scop
 		return nil, b.callError(start(args[0]), err)
 	}
 	list, elem := xs[0], plan.ElementType(xs[0], collate.AnyJSON)
+	if elem == collate.AnyJSON && !plan.KindOf(list).IsNested() {
+		b.warn(f.Name + " takes the elements of a string as JSON, whose strings have quotes; CAST it to a list, as in l::STRING[] or l::INT[]")
+	}
 	if f.Name == "LIST_REDUCE" {
 		return b.reduce(f, e, list, xs[1:], sc)
 	}
