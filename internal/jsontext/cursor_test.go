@@ -2,6 +2,7 @@ package jsontext
 
 import (
 	"encoding/json"
+	"fmt"
 	"testing"
 )
 
@@ -11,13 +12,12 @@ func FuzzCursor(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, s string) {
 		c := NewCursor(s)
-		for key, value := range Members(s) {
-			if k, v := c.Next(); k != key || v != value {
-				t.Fatalf("%q: %q and %q, not %q and %q", s, k, v, key, value)
-			}
+		var got, want []json.RawMessage
+		for _, v := c.Next(); v != ""; _, v = c.Next() {
+			got = append(got, json.RawMessage(v))
 		}
-		if _, v := c.Next(); v != "" {
-			t.Fatalf("%q has one more member, %q", s, v)
+		if First(s) == '[' && json.Unmarshal([]byte(s), &want) == nil && fmt.Sprint(got) != fmt.Sprint(want) {
+			t.Fatalf("%q has %q, not %q", s, got, want)
 		}
 		if valid := json.Valid([]byte(s)) && BeginsNested(trimLeft(s)); valid && !c.Complete() || c.Complete() && !IsValue(s) {
 			t.Fatalf("%q is complete: %v", s, c.Complete())

@@ -16,30 +16,9 @@ func Members(s string) iter.Seq2[string, string] {
 
 // members passes the Members of s to yield. It returns the rest of s after them.
 func members(s string, yield func(key, value string) bool) (rest string) {
-	s = trimLeft(s)
-	if s == "" || s[0] != '{' && s[0] != '[' {
-		return s
-	}
-	for object := s[0] == '{'; ; {
-		rest, s = s, trimLeft(s[1:]) // after a bracket or comma
-		key := ""
-		if object {
-			n := end(s)
-			if n < 0 {
-				return rest
-			}
-			key, s = s[:n], trimLeft(s[n:])
-			if key[0] != '"' || s == "" || s[0] != ':' {
-				return rest
-			}
-			s = trimLeft(s[1:])
-		}
-		n := end(s)
-		if n < 0 || !yield(key, s[:n]) {
-			return rest
-		}
-		if s = trimLeft(s[n:]); s == "" || s[0] != ',' {
-			return s
+	for c := NewCursor(s); ; {
+		if key, value := c.Next(); value == "" || !yield(key, value) {
+			return c.rest
 		}
 	}
 }

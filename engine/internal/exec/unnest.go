@@ -120,7 +120,11 @@ func (l *listReader) next(b *vector.Batch, row int) (found bool) {
 	default:
 		key, value = l.cursor.Next()
 		if found, l.open = value != "", value != ""; !found && !l.cursor.Complete() && !function.IsBlank(l.text) && l.text != "null" {
-			lose(b, l, l.X.String(), "UNNEST found no whole JSON array in", l.text, "JSON_EACH takes objects, and STRING_SPLIT makes a list of a text")
+			effect, advice := "UNNEST found no whole JSON array in", "JSON_EACH takes objects, and STRING_SPLIT makes a list of a text"
+			if l.Members {
+				effect, advice = "JSON_EACH found no whole JSON in", "JSON_VALID tells which values are"
+			}
+			lose(b, l, l.X.String(), effect, l.text, advice)
 		}
 	}
 	if l.values, l.absent = append(l.values[:row], value), append(l.absent[:row], !found); l.Members {

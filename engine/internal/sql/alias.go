@@ -9,7 +9,7 @@ import (
 // foreignJoinWords has the words before JOIN in other databases, with what to write instead. Here
 // they would be taken for an alias of the table before them.
 var foreignJoinWords = map[string]string{
-	"all": oneMatch, "any": oneMatch, "apply": lateralHint, "array": "UNNEST([1, 2]) makes rows of values",
+	"all": oneMatch, "any": oneMatch, "apply": lateralHint, "array": "write FROM t, UNNEST(list) AS u(x)",
 	"broadcast": noJoinHints, "global": noJoinHints, "hash": noJoinHints, "lateral": lateralHint, "local": noJoinHints, "loop": noJoinHints,
 	"merge": noJoinHints, "paste": noPositions, "positional": noPositions, "remote": noJoinHints, "shuffle": noJoinHints,
 }
