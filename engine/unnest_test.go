@@ -68,6 +68,8 @@ var unnestQueries = [][2]string{
 	{"SELECT id, (SELECT SUM(n * id) FROM (SELECT UNNEST(items, max_depth := 2)), UNNEST(o.tags)) AS n FROM o ORDER BY 1",
 		"SELECT id, SUM(n * id) AS n FROM o LEFT JOIN (item JOIN tag USING (id)) USING (id) GROUP BY 1 ORDER BY 1"},
 	{"SELECT id, (SELECT COUNT(*) FROM (SELECT UNNEST(tags) FROM RANGE(2))) AS n FROM o ORDER BY 1", "SELECT id, 2 * COUNT(i) AS n FROM o LEFT JOIN tag USING (id) GROUP BY 1 ORDER BY 1"},
+	{"SELECT id, \"at.n\" FROM (SELECT id, UNNEST(items, recursive := true, keep_parent_names := true) FROM o)", "SELECT id, x.at.n AS \"at.n\" FROM o, UNNEST(items) u(x)"},
+	{"SELECT id, UNNEST(STRING_SPLIT(at.s, ',')) AS x FROM o", "SELECT id, x FROM (SELECT id, STRING_SPLIT(at.s, ',') AS l FROM o), UNNEST(l) u(x)"},
 	{"SELECT id, key, value FROM o, JSON_EACH(tags)", "SELECT id, CAST(i - 1 AS STRING) AS key, COALESCE(value, 'null') AS value FROM tag ORDER BY id, i"},
 }
 

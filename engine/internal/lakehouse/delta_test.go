@@ -273,3 +273,12 @@ func FuzzLog(f *testing.F) {
 		}
 	})
 }
+
+func TestNestedColumnsHaveTheShapeOfTheSchema(test *testing.T) {
+	t := newTable(test)
+	const schema = `{"fields": [{"name": "a", "type": {"type": "array", "elementType": {"type": "struct", "fields": [
+		{"name": "m", "type": {"type": "map", "keyType": "long", "valueType": "decimal(9,2)"}}, {"name": "day", "type": "date"}]}}}]}`
+	text, _ := json.Marshal(schema)
+	t.commit(0, plain, `{"metaData": {"schemaString": `+string(text)+`}}`)
+	t.has("DESCRIBE '@'", "STRUCT(m MAP(INT, DECIMAL(9, 2)), day DATE)[]")
+}

@@ -64,8 +64,8 @@ const (
 
 // NewList returns the List with the elements of x, and the Part that has them whole.
 func NewList(x Expr) (List, Part) {
-	if c, ok := x.(*Call); ok && c.Func.Name == "STRING_SPLIT" && !c.Func.IsUser() && constAt(c, 1).Str != "" {
-		return List{X: c.Args[0], Separator: constAt(c, 1).Str}, Part{Of: Text, Type: collate.Type{Storage: column.String}}
+	if args := callOf(lookup("STRING_SPLIT"), x); args != nil && TypeOf(x).Elem() == stringType && constAt(x.(*Call), 1).Str != "" {
+		return List{X: args[0], Separator: constAt(x.(*Call), 1).Str}, Part{Of: Text, Type: stringType}
 	}
 	return List{X: x}, Part{Path: "$", Type: TypeOf(x).Elem()}
 }

@@ -20,14 +20,17 @@ import (
 // groups and windows treat their arguments like any other. expand replaces them by columns.
 var unnestFunc, subscriptsFunc = placeholder("UNNEST"), placeholder("GENERATE_SUBSCRIPTS")
 
-const unnestHint = "it stands in the SELECT list or in FROM: FROM t, UNNEST(list) AS u(x)"
+const (
+	unnestHint  = "it stands in the SELECT list or in FROM: FROM t, UNNEST(list) AS u(x)"
+	keepParents = "keep_parent_names"
+)
 
 func placeholder(name string) *function.Func {
 	f := &function.Func{Name: name}
 	for t := column.Bool; t <= column.String; t++ {
 		f.Overloads = append(f.Overloads, function.Overload{Args: []column.Type{column.String}, Result: t, NullSafe: true,
 			Eval: func([]*vector.Vec, *vector.Vec) error {
-				return errors.New(name + " cannot be used here; " + unnestHint)
+				return errors.New("it cannot be used here; " + unnestHint)
 			}})
 	}
 	return f
@@ -96,11 +99,11 @@ func (b *binder) unnested(e *ast.Call, sc *scope) (x plan.Expr, depth int, err e
 
 // unnestDepth returns the number of levels that the options of a call ask for.
 func (b *binder) unnestDepth(e *ast.Call) (int, error) {
-	usage, recursive, depth := "UNNEST(list[, recursive := true][, max_depth := n])", 1, 0
+	usage, recursive, depth := "UNNEST(list[, recursive := true][, max_depth := n][, keep_parent_names := true])", 1, 0
 	if e.Name == subscriptsFunc.Name {
 		usage = "GENERATE_SUBSCRIPTS(list, 1)"
 	}
-	if err := b.wantArgs(e.Lo, 1, 3, e.Args, usage); err != nil {
+	if err := b.wantArgs(e.Lo, 1, 4, e.Args, usage); err != nil {
 		return 0, err
 	}
 	for _, arg := range e.Args[1:] {
@@ -118,6 +121,7 @@ func (b *binder) unnestDepth(e *ast.Call) (int, error) {
 			recursive = map[bool]int{true: collate.MaxDepth, false: 1}[v.Int != 0]
 		case name == "max_depth" && v.Int > 0:
 			depth = int(min(v.Int, collate.MaxDepth))
+		case name == keepParents && v.Valid:
 		case name != subscriptsFunc.Name || v.Int != 1:
 			return 0, b.errorf(start(arg), "write "+usage, "wrong argument of %s", e.Name)
 		}
@@ -137,7 +141,10 @@ func (s *selectBinder) unnestItems(a *ast.Item, e *ast.Call, sc *scope) ([]item,
 	} else if written && s.stmt.From == nil && len(s.stmt.Items) == 1 {
 		it.name = strings.ToLower(e.Name) // as in SELECT * FROM UNNEST([1, 2])
 	}
-	items := appendMembers(nil, it, depth)
+	items := appendMembers(nil, it, depth, "", slices.ContainsFunc(e.Args, func(arg ast.Expr) bool {
+		named, ok := arg.(*ast.Named)
+		return ok && strings.EqualFold(named.Name, keepParents) && !keywordIn(s.textOf(named.X), "false", "0")
+	}))
 	*s.allMembers = *s.allMembers || depth > 0 && plan.KindOf(x).IsStruct()
 	if items == nil {
 		return nil, s.errorf(e.Lo, "", "%s has no members", s.textOf(e.Args[0]))
@@ -145,14 +152,19 @@ func (s *selectBinder) unnestItems(a *ast.Item, e *ast.Call, sc *scope) ([]item,
 	return items, s.charge(e.Lo, len(items)*s.size(x))
 }
 
-// appendMembers appends an item, or the members of structs in it down to some depth.
-func appendMembers(items []item, it item, depth int) []item {
+// appendMembers appends an item, or the members of structs in it down to some depth. With
+// dotted, their names begin with those of the structs around them, which prefix has.
+func appendMembers(items []item, it item, depth int, prefix string, dotted bool) []item {
 	t := plan.TypeOf(it.expr)
 	if depth == 0 || !t.IsStruct() {
 		return append(items, it)
 	}
 	for _, m := range t.Members() {
-		items = appendMembers(items, item{name: m.Name, alias: true, tok: it.tok, expr: plan.NewPath(it.expr, jsontext.Path{{Key: m.Name}}, m.Type)}, depth-1)
+		member := item{name: m.Name, alias: true, tok: it.tok, expr: plan.NewPath(it.expr, jsontext.Path{{Key: m.Name}}, m.Type)}
+		if dotted {
+			member.name = prefix + m.Name
+		}
+		items = appendMembers(items, member, depth-1, member.name+".", dotted)
 	}
 	return items
 }
