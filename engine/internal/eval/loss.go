@@ -77,7 +77,7 @@ func (r *reporter) report(b *vector.Batch, out *vector.Vec, args ...*vector.Vec)
 // culprit returns the argument that is most likely the cause of a loss in a row.
 func (r *reporter) culprit(args []*vector.Vec, row int) int {
 	c, ok := r.e.(*plan.Call)
-	if !ok || len(args) == 1 || c.Check != function.NoCheck {
+	if !ok || len(args) == 1 || c.Check != function.NoCheck || c.Func.ReadsNested() && c.Func != function.JoinedLists {
 		return 0
 	}
 	if c.Func == function.InZone {
@@ -152,6 +152,10 @@ func (r *reporter) describe(name string) loss.Loss {
 	case *plan.Call:
 		if e.Func == function.AmountOf || e.Func == function.OneUnit {
 			l.Effect, l.Advice = e.Func.DescribeAmount(x, s)
+			break
+		}
+		if e.Func.ReadsNested() {
+			l.Effect, l.Advice = e.Func.DescribeNested(x)
 			break
 		}
 		if e.Check == function.NoCheck {

@@ -3,6 +3,7 @@ package function
 import (
 	"errors"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -137,4 +138,17 @@ func joinLists(dst []byte, a, b string) ([]byte, error) {
 		dst = append(dst, list...)
 	}
 	return append(dst, ']'), nil
+}
+
+// ReadsNested reports whether f is one of the binder's functions that may meet text that is no JSON.
+func (f *Func) ReadsNested() bool {
+	return slices.Contains([]*Func{Path, Cardinality, Element, ListSlice, JoinedLists, NestedCast, AllMatches, Pointer}, f)
+}
+
+// DescribeNested returns the effect and the advice for the values that such a function reports.
+func (f *Func) DescribeNested(x string) (effect, advice string) {
+	if f == NestedCast {
+		return "CAST gave NULL for all or a part of", "a type with STRING or JSON parts keeps more, and TRY_CAST gives NULL without a warning"
+	}
+	return "a path or a length gave NULL for", "it is not JSON of the expected shape; WHERE JSON_VALID(" + x + ") leaves out what is no JSON"
 }

@@ -30,6 +30,8 @@ func Apply(f *function.Func, args ...Expr) (Expr, error) {
 		return NewCallOf(f, args...)
 	case f.Class == function.ClassList, f.Name == "STRING_SPLIT":
 		return applyList(f, args)
+	case f.Class == "json":
+		return applyJSON(f, args)
 	case f.Class == "conditional":
 		return applyConditional(f, args)
 	case f.TakesTimes():
@@ -186,6 +188,9 @@ func comparisonKinds(ordered bool, es []Expr) ([]collate.Kind, error) {
 	all := CommonKind(es...)
 	if all.Of == column.NoKind || slices.ContainsFunc(es, func(e Expr) bool { return e.Type() != column.String }) {
 		return nil, nil
+	}
+	if all.IsNested() {
+		return nestedKinds(all, es)
 	}
 	kinds := make([]collate.Kind, len(es))
 	var unclear, time Expr

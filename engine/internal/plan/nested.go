@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -154,6 +155,22 @@ func Unquoted(x Expr) Expr {
 		return x
 	}
 	return NewPath(x, nil, stringType)
+}
+
+// nestedKinds is comparisonKinds for values whose common kind is nested. Beside a plain string they
+// are compared as text.
+func nestedKinds(all collate.Kind, es []Expr) ([]collate.Kind, error) {
+	plain := slices.IndexFunc(es, func(e Expr) bool { return !IsAlwaysNull(e) && !KindOf(AsJSON(e)).IsNested() })
+	if plain < 0 {
+		return slices.Repeat([]collate.Kind{all}, len(es)), nil
+	}
+	for _, e := range es {
+		c, constant := es[plain].(*Const)
+		if _, _, t, path := PathOf(e); path && t == collate.AnyJSON && !(constant && json.Valid([]byte(c.Value.Str))) {
+			return nil, fmt.Errorf("%s is JSON, whose strings have quotes; compare CAST(%[1]s AS STRING)", e)
+		}
+	}
+	return nil, nil
 }
 
 // applyJSON is Apply for the functions of JSON.

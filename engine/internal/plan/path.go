@@ -2,6 +2,7 @@ package plan
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/collate"
@@ -31,4 +32,29 @@ func PathOf(e Expr) (x Expr, path jsontext.Path, t collate.Type, ok bool) {
 		t, err = collate.DecodeType(constAt(c, 2).Str)
 	}
 	return c.Args[0], path, t, err == nil
+}
+
+// pathString returns a path or a length as SQL, and "" for any other call.
+func pathString(c *Call) string {
+	if c.Func == function.Cardinality {
+		return "LEN(" + c.Args[0].String() + ")"
+	}
+	x, path, _, ok := PathOf(c)
+	if !ok {
+		return ""
+	}
+	s := x.String()
+	for _, step := range path {
+		switch {
+		case step.Array && step.Index >= 0:
+			s += "[" + integer(step.Index+1).String() + "]"
+		case step.Array:
+			s += "[" + integer(step.Index).String() + "]"
+		case function.IsIdentifier(step.Key) && !strings.Contains(step.Key, "."):
+			s += "." + step.Key
+		default:
+			s += "[" + text(step.Key).String() + "]"
+		}
+	}
+	return s
 }
