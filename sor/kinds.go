@@ -19,12 +19,15 @@ func (s *sample) addKinds(o *Options, to *Schema) *Schema {
 		return to
 	}
 	to.Kinds, to.Notes = map[int]column.TextKind{}, make([]uint32, len(to.Fields))
+	to.Decimals = map[int]string{}
 	file := s.fileNotes(o, &to.Layout)
 	for i := range to.Fields {
 		f, n := &to.Fields[i], s.notesOf(i)|file
 		switch to.Notes[i] = uint32(n); {
 		case to.Typed[i] && f.Type == column.String:
-			to.Kinds[i] = o.kindOf(f.Name)
+			to.Kinds[i] = o.Kinds[o.givenName(f.Name)]
+		case to.Typed[i] && f.Type == column.Float && o.Decimals[o.givenName(f.Name)] != "":
+			to.Decimals[i] = o.Decimals[o.givenName(f.Name)]
 		case !to.Typed[i] && n.kind().Of != column.NoKind:
 			f.Type, to.Kinds[i] = column.String, n.kind().Of
 		}
@@ -51,14 +54,14 @@ func (s *Schema) reportAmounts(r *Report) {
 	}
 }
 
-// kindOf returns the kind that the caller has given to a column.
-func (o *Options) kindOf(name string) column.TextKind {
+// givenName returns the name of a column as the caller has written it.
+func (o *Options) givenName(name string) string {
 	for _, c := range o.Types {
 		if strings.EqualFold(c.Name, name) {
-			return o.Kinds[c.Name]
+			return c.Name
 		}
 	}
-	return o.Kinds[name]
+	return name
 }
 
 // watches reports whether a value may still show that column j needs another kind.

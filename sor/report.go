@@ -49,6 +49,7 @@ type Report struct {
 	Nested []bool
 
 	Totals      []Totals `json:",omitempty"` // one for each CSV file that ends with such a row
+	Long        int64    `json:",omitempty"` // values of Options.Decimals with more than 15 digits
 	Invalid     int64    `json:",omitempty"` // rows of a CSV or JSON with bytes that are not of its encoding
 	InvalidLine int64    `json:",omitempty"` // of the first of these, from 1
 	InvalidFile string   `json:",omitempty"` // in place of the line, if there are several files
@@ -175,6 +176,9 @@ func (r *Report) TextWarnings() []string {
 		w = append(w, fmt.Sprintf("numbers such as 1.250 in %s were read as fractions; if the point separates thousands, write decimal = ',' in read_csv(…) "+
 			"or LOAD … WITH (…), and else decimal = '.'", strings.Join(r.unclear, ", ")))
 	}
+	if r.Long > 0 {
+		w = append(w, "DECIMAL is exact up to 15 digits, which is too few for "+count(r.Long, "value")+"; the type LONG_DIGITS keeps all digits")
+	}
 	if r.Invalid == 0 {
 		return w
 	}
@@ -200,7 +204,7 @@ type tally struct {
 	mismatches                                    []int64
 	problems                                      []Problem
 	failure                                       *Problem // ends the read
-	headers, loose, looseLine                     int64
+	headers, loose, looseLine, long               int64
 	invalid, invalidLine, invalidAt               int64
 	plain                                         []bool // columns with a value that is not an object or array
 	shapes                                        map[int]*shapes.Tree
@@ -253,6 +257,7 @@ func (s *runningTotal) add(t *tally) error {
 		r.InvalidLine, r.invalidAt = t.invalidLine+s.lines, t.invalidAt
 	}
 	r.Invalid += t.invalid
+	r.Long += t.long
 	for i, n := range t.mismatches {
 		r.Mismatches[i] += n
 	}

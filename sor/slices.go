@@ -3,6 +3,7 @@ package sor
 import (
 	"context"
 	"fmt"
+	"maps"
 
 	"github.com/eau2db/eau2/column"
 )
@@ -23,6 +24,7 @@ type Schema struct {
 	Layout   Layout
 	Kinds    map[int]column.TextKind // as Report.Kinds; nil without Options.ForTable
 	Notes    []uint32                `json:",omitempty"` // on the spelling of the numbers in each column, if Kinds is set
+	Decimals map[int]string          `json:",omitempty"` // as Options.Decimals, by the numbers of the columns
 	// End, if not 0, is the offset of a row of totals. Neither it nor the text after it has rows.
 	End    int64    `json:",omitempty"`
 	Totals []Totals `json:",omitempty"` // as Report.Totals
@@ -147,6 +149,9 @@ func (s *Schema) report() *Report {
 		Fields: s.Fields, Kinds: s.Kinds, Mismatches: make([]int64, len(s.Fields)), typed: s.Typed, all: s.All,
 		Totals: s.Totals, Repaired: s.Layout.repairs(),
 	}
+	if len(s.Decimals) > 0 {
+		r.Types = maps.Clone(s.Decimals)
+	}
 	s.reportAmounts(r)
 	if s.Layout.Format == JSON {
 		for _, f := range s.Fields {
@@ -188,7 +193,7 @@ func (in *Input) join(ctx context.Context, o *Options, slices []*Report, failed 
 		t := &tally{
 			rows: s.Rows, bytes: s.Bytes, lines: s.Lines, dropped: s.Dropped, malformed: s.Malformed, extra: s.ExtraFields,
 			mismatches: s.Mismatches, problems: s.Problems, headers: s.Headers, loose: s.Loose, looseLine: s.LooseLine,
-			invalid: s.Invalid, invalidLine: s.InvalidLine,
+			long: s.Long, invalid: s.Invalid, invalidLine: s.InvalidLine,
 		}
 		for i := range s.Mismatches {
 			t.plain = append(t.plain, s.Kind(i) != column.JSON)

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // maxCells is the greatest number of values in a chunk, so that chunks of many columns have fewer
@@ -236,6 +237,10 @@ func (w *worker) cut(lend bool) {
 			c.Arrays[i] = b.Lend()
 		} else {
 			c.Arrays[i] = b.Finish()
+		}
+		if name := w.rd.schema.Decimals[i]; name != "" {
+			t, _ := collate.DecodeType(name)
+			w.tally.long += t.Round(c.Arrays[i])
 		}
 		w.made += c.Arrays[i].Size()
 	}

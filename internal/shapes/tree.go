@@ -106,6 +106,8 @@ func (n *node) typ() collate.Type {
 			}
 		}
 		return collate.StructOf(members...)
+	case n.seen&^isNumber == 0 && n.seen&isLong != 0: // a FLOAT would round it
+		return collate.Kind{Of: column.LongDigits}.Type()
 	case n.seen == isBool || n.seen&^isNumber == 0 || n.seen&^isString == 0:
 		widest := len(scalars) - 1
 		for n.seen>>widest == 0 {

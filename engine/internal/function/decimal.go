@@ -1,10 +1,11 @@
 package function
 
 import (
-	"bytes"
 	"math"
 	"strconv"
 	"strings"
+
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // ParseFloat reads a number as SQL writes it. Strings such as nan, inf, 0x10 and 1_000 are not
@@ -68,7 +69,7 @@ func roundFloat(x float64, digits int64) (float64, error) {
 			return math.Round(y)/p + 0, nil
 		}
 	}
-	return float(cutDecimal(x, digits, true))
+	return float(collate.CutDigits(x, digits, true))
 }
 
 // truncateFloat cuts the shortest decimal representation of x to a number of digits after the
@@ -79,7 +80,7 @@ func truncateFloat(x float64, digits int64) (float64, error) {
 			return math.Trunc(y)/p + 0, nil
 		}
 	}
-	return float(cutDecimal(x, digits, false))
+	return float(collate.CutDigits(x, digits, false))
 }
 
 // scaled returns x times p, where p is 10 to the power of digits. ok is false if the product is not
@@ -91,44 +92,4 @@ func scaled(x float64, digits int64) (y, p float64, ok bool) {
 	p = float64(powersOf10[digits])
 	y = x * p
 	return y, p, math.Abs(y) < 1e9
-}
-
-// cutDecimal rounds or truncates the shortest decimal representation of x.
-func cutDecimal(x float64, digits int64, round bool) float64 {
-	if x == 0 || digits > 400 {
-		return x
-	}
-	if digits < -400 {
-		return 0
-	}
-	var buf [32]byte
-	b := strconv.AppendFloat(buf[:0], math.Abs(x), 'e', -1, 64) // d.ddde±xx
-	at := bytes.IndexByte(b, 'e')
-	exp, err := strconv.Atoi(string(b[at+1:]))
-	if err != nil {
-		return x
-	}
-	digs := append([]byte{b[0]}, b[min(2, at):at]...)
-	keep := exp + 1 + int(digits) // number of digits that remain
-	if keep >= len(digs) {
-		return x
-	}
-	if keep < 0 {
-		return 0
-	}
-	up := round && digs[keep] >= '5'
-	digs = append([]byte{'0'}, digs[:keep]...)
-	if up {
-		i := len(digs) - 1
-		for digs[i] == '9' {
-			digs[i] = '0'
-			i--
-		}
-		digs[i]++
-	}
-	r, _ := strconv.ParseFloat(string(digs)+"e"+strconv.Itoa(exp+1-keep), 64)
-	if x < 0 {
-		return 0 - r
-	}
-	return r
 }

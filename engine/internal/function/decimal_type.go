@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
@@ -68,7 +69,7 @@ func ofUnits(args []*vector.Vec, out *vector.Vec) error {
 			digits = 12 - math.Floor(math.Log10(math.Abs(x))) // a large scale is seldom used up
 		}
 		if p >= 1e9 && digits > 0 {
-			if short := cutDecimal(x, int64(digits), true); math.Abs(short-x) <= math.Abs(x)*0x1p-51 {
+			if short := collate.CutDigits(x, int64(digits), true); math.Abs(short-x) <= math.Abs(x)*0x1p-51 {
 				out.Float[i] = short
 			}
 		}
