@@ -68,7 +68,7 @@ func (w *Writer) WriteNested(ctx context.Context, seq int, arrays []*column.Arra
 			}
 			return &a
 		}
-		s := w.splitter(kinds, arrays)
+		s := w.splitter(kinds, arrays, texts)
 		if s == nil || len(arrays) == 0 {
 			return nil
 		}
@@ -83,7 +83,7 @@ func (w *Writer) WriteNested(ctx context.Context, seq int, arrays []*column.Arra
 }
 
 // splitter chooses the leaves when it is first called, for a first chunk that may be nil.
-func (w *Writer) splitter(kinds collate.Kinds, first []*column.Array) *shapes.Splitter {
+func (w *Writer) splitter(kinds collate.Kinds, first []*column.Array, texts func(int) *column.Array) *shapes.Splitter {
 	lw := w.leaves
 	lw.once.Do(func() {
 		leaves := w.tableLeaves
@@ -91,7 +91,9 @@ func (w *Writer) splitter(kinds collate.Kinds, first []*column.Array) *shapes.Sp
 			if kinds == nil {
 				kinds = w.Kinds()
 			}
-			leaves = shapes.LeavesOf(kinds)
+			if leaves = shapes.LeavesOf(kinds); len(first) > 0 && first[0].N >= manyRows {
+				leaves = shapes.Affordable(leaves, texts)
+			}
 		}
 		if leaves == nil || w.skipsLeaves || slices.ContainsFunc(w.Members(), lacksTypes) || !w.hasRoom(splitBytes(leaves, first)) && w.fields == nil {
 			return
@@ -109,6 +111,9 @@ func (w *Writer) splitter(kinds collate.Kinds, first []*column.Array) *shapes.Sp
 	})
 	return lw.splitter
 }
+
+// manyRows in a first chunk show that the room for its leaves matters.
+const manyRows = 1 << 13
 
 var errNoRoom = errors.New("the leaves have used up their share of the memory")
 
@@ -136,14 +141,14 @@ func (w *Writer) hasRoom(bytes int64) bool {
 		return true
 	}
 	if _, onDisk := w.node.backend.(*storage.Directory); !onDisk {
-		return b.Used()+bytes <= b.Limit()/2
+		bytes += b.Used()
 	}
 	return bytes <= b.Limit()/4
 }
 
 // withLeaves returns the columns and dictionaries of the manifest, and its leaves.
 func (w *Writer) withLeaves(fields []column.Field, dicts []*column.Dict) ([]column.Field, []*column.Dict, []shapes.Leaf) {
-	s := w.splitter(nil, nil)
+	s := w.splitter(nil, nil, nil)
 	if s == nil {
 		return fields, dicts, nil
 	}

@@ -44,6 +44,24 @@ func LeavesOf(kinds collate.Kinds) (leaves []Leaf) {
 	return leaves
 }
 
+// Affordable returns the first leaves of each column that take no more room than its texts, even if
+// most rows lack them. texts returns an array of the column, or nil.
+func Affordable(leaves []Leaf, texts func(col int) *column.Array) []Leaf {
+	const nullBytes, sampled = 4, 1024
+	room := map[int]int{} // bytes of a row
+	return slices.DeleteFunc(leaves, func(l Leaf) bool {
+		if _, known := room[l.Col]; !known {
+			bytes, rows := 0, 0
+			for a := texts(l.Col); a != nil && rows < min(a.N, sampled); rows++ {
+				bytes += len(textOf(a, rows))
+			}
+			room[l.Col] = nullBytes + bytes/max(rows, 1)
+		}
+		room[l.Col] -= nullBytes
+		return room[l.Col] < 0
+	})
+}
+
 // Splitter makes the arrays of some leaves, with one pass over each text. Any number of goroutines
 // may use it.
 type Splitter struct {
@@ -155,7 +173,10 @@ func (s *Splitter) builders() (all []*leafBuilder) {
 		return all
 	}
 	for i, l := range s.leaves {
-		b := &leafBuilder{Leaf: l, dict: &s.dicts[i], Builder: column.NewBuilder(l.Type.Storage, s.dicts[i].DictBuilder).FindTimes(l.Type.Of)}
+		b := &leafBuilder{Leaf: l, dict: &s.dicts[i], Builder: column.NewBuilder(l.Type.Storage, s.dicts[i].DictBuilder)}
+		if l.Type.Of.IsTime() {
+			b.FindTimes(l.Type.Of)
+		}
 		if all = append(all, b); s.kinds != nil {
 			b.Brief()
 		}
