@@ -18,6 +18,8 @@ var foreignFunctions = map[string]string{
 	"FORMAT_BYTES":      "write ROUND(x / 1e6, 1) for megabytes",
 	"GLOB":              "it stands in FROM: SELECT * FROM GLOB('*.csv')",
 	"JULIANDAY":         "write a - b for the days between two dates, or TO_DAYS(date)",
+	"LIST_SELECT":       "write LIST_TRANSFORM(positions, lambda i: l[i])",
+	"MAP_EXTRACT_VALUE": "write m[key]",
 	"NEXTVAL":           "there are no sequences",
 	"PG_SIZE_PRETTY":    "write ROUND(x / 1e6, 1) for megabytes",
 	"PRAGMA_TABLE_INFO": "write DESCRIBE t, or FROM information_schema.columns",
