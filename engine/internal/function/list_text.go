@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unsafe"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/nested"
@@ -22,12 +23,13 @@ type lists struct {
 	out     *vector.Vec
 	scratch [][]string // for each argument
 	held    int        // elements for which out has taken memory
+	last    string     // of search
 	numbers [2][]float64
 	parsed  [2]string // the lists of numbers
 }
 
 func (l *lists) begin(args []*vector.Vec, out *vector.Vec) {
-	l.args, l.out, l.held = args, out, 0
+	l.args, l.out, l.held, l.last = args, out, 0, ""
 	l.scratch = append(l.scratch, make([][]string, len(args)-len(l.scratch))...)
 }
 
@@ -38,10 +40,10 @@ const elementSize = 40
 func (l *lists) split(dst []string, s string) ([]string, error) {
 	if len(s) > 1<<16 {
 		if more := int(jsontext.Len(s)) - l.held; more > 0 {
-			l.held += more
 			if err := l.out.Take(more * elementSize); err != nil {
 				return dst, err
 			}
+			l.held += more
 		}
 	}
 	if all, ok := nested.Elements(dst, s); ok {
@@ -57,6 +59,21 @@ func (l *lists) list(arg, row int) (_ []string, err error) {
 	}
 	l.scratch[arg], err = l.split(l.scratch[arg][:0], l.args[arg].Text(row))
 	return l.scratch[arg], err
+}
+
+// search returns the part of s at a step. A list that comes twice in a row, as in a lambda that
+// uses l[i], is taken apart once.
+func (l *lists) search(s string, step jsontext.Step) (part string, broken bool) {
+	if s == "" || len(s) != len(l.last) || unsafe.StringData(s) != unsafe.StringData(l.last) {
+		l.last, l.scratch[0] = s, l.scratch[0][:0]
+	} else if step.Array && len(l.scratch[0]) == 0 {
+		l.scratch[0], _ = l.split(l.scratch[0], s) // if it fails, the path finds out
+	}
+	if n := int64(len(l.scratch[0])); step.Array && step.Index >= -n && step.Index < n {
+		return l.scratch[0][(step.Index+n)%n], false
+	}
+	part, _, broken = jsontext.Path{step}.Search(s)
+	return part, broken
 }
 
 // open begins a list or an object. Each member that is appended to it must end with a comma.
@@ -321,8 +338,8 @@ func regexpExtractAll(out *vector.Vec, i int, e *match.Expression, s string, mat
 	return l.close(i, b, ']')
 }
 
-// regexpGroups returns an overload that makes a struct of the groups of the first match, or a list of
-// those of all. After s, the pattern and the flags, its arguments are the names of the groups.
+// regexpGroups returns an overload that makes a struct of the groups of the first match, or a list
+// of those of all. After s, the pattern and the flags, its arguments are the names of the groups.
 func regexpGroups(all bool) Overload {
 	o := regexpOverload(column.String, []column.Type{column.String, column.String}, 0, 2, map[bool]int{false: 1, true: -1}[all], func(out *vector.Vec, i int, e *match.Expression, s string, matches []int, args []*vector.Vec) error {
 		l, names, b := lists{out: out}, args[3:], out.Tail()

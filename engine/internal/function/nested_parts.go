@@ -43,13 +43,15 @@ func elementOverloads() (all []Overload) {
 		for _, by := range []column.Type{column.Int, column.String} {
 			all = append(all, Overload{Args: []column.Type{column.String, by, column.String}, Result: result, Prepare: WithType(2, func(t collate.Type) Kernel {
 				t.Storage = result
+				var l lists
 				return func(args []*vector.Vec, out *vector.Vec) error {
+					l.begin(args, out)
 					return eachRow(out, func(i int) error {
 						step, ok := StepTo(args[1].Value(i))
 						if !ok {
 							return errAbsent
 						}
-						if part, _, broken := (jsontext.Path{step}).Search(args[0].Text(i)); !nested.Set(out, i, part, &t) || broken {
+						if part, broken := l.search(args[0].Text(i), step); !nested.Set(out, i, part, &t) || broken {
 							return errNull
 						}
 						return nil
