@@ -11,8 +11,8 @@ import (
 )
 
 // A function with a lambda evaluates an expression, its body, for the elements of a list. Besides
-// those that users call with a lambda, these are all that compare or add elements: the planner gives
-// them a body that computes keys or numbers, so they need no rules of their own for types.
+// those that users call with a lambda, these are all that compare or add elements: the planner
+// gives them a body that computes keys or numbers, so they need no rules of their own for types.
 //
 // Their arguments are the list, the type of its elements, the type of the body, the other Args of
 // the overload, and then the values that the body uses of its row. The columns of the body are the

@@ -13,7 +13,8 @@ import (
 	"github.com/eau2db/eau2/internal/jsontext"
 )
 
-// The functions in this file compute one row from its elements and the values of the body: see fold.
+// The functions in this file compute one row from its elements and the values of the body: see
+// fold.
 
 func transform(l *lambda, s span) error {
 	b := l.open('[')
@@ -102,6 +103,7 @@ func aggregateElements(result column.Type) Overload {
 		state, empty := l.aggregate.NewState(l.args[LambdaParams+1].Float[0], ""), true
 		for i := s.lo; i < s.hi; i++ {
 			if l.values.IsNull(i) {
+				l.values.Set(i, column.Value{}) // for the bounds below
 				continue
 			}
 			if err := state.Add(l.stateArgs, i); err != nil {
@@ -111,6 +113,10 @@ func aggregateElements(result column.Type) Overload {
 		}
 		if empty && !l.aggregate.Counts {
 			return errAbsent
+		}
+		if l.aggregate == Sum && result == column.Float {
+			least, greatest := slices.Min(l.values.Float[s.lo:s.hi]), slices.Max(l.values.Float[s.lo:s.hi])
+			return (&Summands{Largest: max(-least, greatest), Signed: least < 0}).Result(state, l.out, s.row)
 		}
 		return state.Result(l.out, s.row)
 	}, column.String, column.Float)
