@@ -36,6 +36,8 @@ func TestListFunctionsAgreeWithRows(t *testing.T) {
 		"LIST_TRANSFORM(ss, x -> x || g)":                   "LIST(s || g ORDER BY at)",
 		"LIST_FILTER(ss, (x, i) -> x > 'a' OR i = 1)":       "LIST(s ORDER BY at) FILTER (WHERE s > 'a' OR at = 1)",
 		"LIST_REDUCE(ns, (a, x, i) -> a + IFNULL(x, i), g)": "g + SUM(IFNULL(n, at))",
+		"LIST_TRANSFORM(ns, (x, i) -> ns[-i])":              "LIST(n ORDER BY at DESC)",
+		"LIST_SUM(LIST_TRANSFORM(ns, x -> x / 10))":         "SUM(n) / 10",
 		"LIST_SORT(ss)":                   "LIST(s ORDER BY s NULLS LAST)",
 		"LIST_REVERSE_SORT(ns)":           "LIST(n ORDER BY n DESC NULLS LAST)",
 		"[LIST_UNIQUE(ss), LIST_SUM(ns)]": "[COUNT(DISTINCT s), SUM(n)]",
@@ -84,5 +86,15 @@ func TestListsThatGrowTooLargeAreRefused(t *testing.T) {
 		if got := Text(t, e, stmt, false); !strings.Contains(got, "MiB") && !strings.Contains(got, "too much text") {
 			t.Errorf("%s: %.200s", stmt, got)
 		}
+	}
+}
+
+func TestListFunctionsWithinEachOtherStaySmall(t *testing.T) {
+	x := "x"
+	for range 20 {
+		x = "LIST_SUM(LIST_TRANSFORM([n], lambda x: " + x + " + x))"
+	}
+	if plan := Text(t, OpenEngine(t, Options{}), "EXPLAIN SELECT "+x+" AS x FROM RANGE(2) t(n)", false); len(plan) > 10_000 {
+		t.Errorf("the plan has %d bytes", len(plan))
 	}
 }

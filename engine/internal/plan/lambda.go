@@ -44,6 +44,15 @@ func (l *Lambda) Param(index int, name string, t collate.Type) Expr {
 // Element returns the parameter for the element.
 func (l *Lambda) Element(name string) Expr { return l.Param(function.LambdaElement, name, l.elem) }
 
+// ElementOf is Element, with a name for warnings. It does not print a computed list, whose text
+// would double with each lambda around it.
+func (l *Lambda) ElementOf(list Expr) Expr {
+	if c, ok := list.(*Column); ok {
+		return l.Element("an element of " + c.Name)
+	}
+	return l.Element("an element of a list")
+}
+
 // UsedBy reports whether e has a parameter of l.
 func (l *Lambda) UsedBy(e Expr) bool {
 	return anySubexpr(e, func(e Expr) bool {
@@ -65,8 +74,9 @@ func (l *Lambda) Call(f *function.Func, result collate.Type, list, body Expr, mo
 	return c, cmp.Or(l.err, checkShape(result))
 }
 
-// capture returns a part of the body over the columns of the body. What is the same for all elements
-// is computed once, as an argument. lazy says that e may be evaluated only under a condition.
+// capture returns a part of the body over the columns of the body. What is the same for all
+// elements is computed once, as an argument. lazy says that e may be evaluated only under a
+// condition.
 func (l *Lambda) capture(e Expr, lazy bool) Expr {
 	if v, ok := e.(*variable); ok && v.of == l {
 		return v.column

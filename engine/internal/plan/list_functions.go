@@ -246,7 +246,7 @@ func (c *listCall) choice(arg int, first, second string) Expr {
 // search returns a call whose body compares the elements with the second argument.
 func (c *listCall) search(result collate.Type, op string, more ...Expr) Expr {
 	l, x := NewLambda(ElementType(c.args[0], PartType(c.args[1])), true), c.args[1]
-	elem := l.Element("an element of " + c.args[0].String())
+	elem := l.ElementOf(c.args[0])
 	if _, _, ok := Unify(elem, x); !ok {
 		c.failf("%s cannot compare %s with %s; CAST one of them", c.f.Name, l.elem, TypeOf(x))
 	}
@@ -256,7 +256,7 @@ func (c *listCall) search(result collate.Type, op string, more ...Expr) Expr {
 // byKeys returns a call whose body has the keys of the elements. ordered is as for Keys.
 func (c *listCall) byKeys(f *function.Func, result collate.Type, list Expr, elem collate.Type, ordered bool, more ...Expr) Expr {
 	l := NewLambda(elem, true)
-	key := KeyOf(l.Element("an element of " + c.args[0].String()))
+	key := KeyOf(l.ElementOf(c.args[0]))
 	if ordered {
 		key = checkOrder(nil, key)
 	}
@@ -330,7 +330,7 @@ func (c *listCall) aggregate(name string, more []Expr) Expr {
 		}
 	}
 	l := NewLambda(ElementType(list, beside), true)
-	g.Args = []Expr{l.Element("an element of " + list.String())}
+	g.Args = []Expr{l.ElementOf(list)}
 	if _, ok := f.Takes(AsNumber(g.Args[0]).Type()); !ok && l.elem == stringType {
 		c.failf("%s takes no strings, and %s is %s; CAST it, as in l::FLOAT[]", f.Name, list, TypeOf(list))
 	}
@@ -354,7 +354,8 @@ func (l *Lambda) Transform(list, body Expr) (Expr, error) {
 	return l.Call(lookup("LIST_TRANSFORM"), collate.ListOf(PartType(body)), list, AsJSON(body))
 }
 
-// singleton returns the list of one element. A plain string takes the kind of the elements beside it.
+// singleton returns the list of one element. A plain string takes the kind of the elements beside
+// it.
 func (c *listCall) singleton(x Expr, beside collate.Type) Expr {
 	if _, constant := x.(*Const); constant && TypeOf(x) == stringType && beside.Storage == column.String && !beside.IsNested() {
 		x = WithKind(x, beside.Kind)

@@ -24,8 +24,8 @@ func (sc *scope) lambdaParam(name string) plan.Expr {
 	return nil
 }
 
-// listCall binds the calls of functions of lists whose arguments are not just values. It returns nil
-// for all others.
+// listCall binds the calls of functions of lists whose arguments are not just values. It returns
+// nil for all others.
 func (b *binder) listCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 	f, ok := function.Lookup(e.Name)
 	switch _, aggregate := function.LookupAggregate(e.Name); {
@@ -235,7 +235,7 @@ func (b *binder) anyElement(e ast.Compare, q *ast.Quantified, elements *ast.Elem
 	}
 	list, _ := plan.NewCall("COALESCE", plan.Convert(xs[1], column.String), &plan.Const{Value: column.StringValue("[]")})
 	l := plan.NewLambda(elem, true)
-	e.Left, e.Right = &bound{e.Left.Place(), xs[0]}, &bound{elements.Span, l.Element("an element of " + xs[1].String())}
+	e.Left, e.Right = &bound{e.Left.Place(), xs[0]}, &bound{elements.Span, l.ElementOf(xs[1])}
 	e.Not = e.Not != all // true for all means false for none
 	body, err := b.comparison(&e, sc)
 	if err != nil {
