@@ -149,7 +149,8 @@ func checkTypes(tree any) error {
 	return nil
 }
 
-// typeOf returns what package parquet makes of a type of Delta. What lies deeper than depth is JSON.
+// typeOf returns what package parquet makes of a type of Delta. What lies deeper than depth is
+// JSON.
 func typeOf(delta any, depth int) collate.Type {
 	switch t, _ := delta.(map[string]any); {
 	case t == nil:

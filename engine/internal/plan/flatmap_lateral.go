@@ -106,7 +106,8 @@ func (d *domain) unnest(n *FlatMap) Node {
 	return MapExprs(n, func(e Expr) Expr { return d.bind(e, cols[keys:]) }).(*FlatMap).over(in, cols[:keys])
 }
 
-// over returns the columns of n, and then more, over an input that has further columns after its own.
+// over returns the columns of n, and then more, over an input that has further columns after its
+// own.
 func (n *FlatMap) over(in Node, more []Expr) Node {
 	out := n.WithInputs([]Node{in})
 	cols := ColumnsOf(out)
