@@ -117,7 +117,10 @@ func (b *Builder) noteTimes(row func(i int) string, distinct func(yield func(str
 	for i := 0; i < b.n && (b.isNull(i) || n.Sample(row(i))); i++ {
 	}
 	if n.Clear+n.NeedOrder+n.Short == 0 && n.Seen > 0 && !b.times.expected {
-		return nil
+		if n.OfDay <= 0 {
+			return nil
+		}
+		return &n
 	}
 	distinct(n.Look)
 	return &n

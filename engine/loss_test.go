@@ -91,7 +91,7 @@ var lossCases = []struct{ stmt, want string }{
 	{"SELECT id FROM t ORDER BY rate DESC", "rate 24 '1,125%'"},
 	{"SELECT MAX(price) FROM t", "price 24 '1,500'"},
 	{"SELECT id FROM t WHERE price > '$5.00'", "price 24 '1,500'"},
-	{"SELECT id FROM t WHERE MAKETIME(id, 0, 0) BETWEEN TIME '09:00' AND TIME '17:00' AND id = 17", "1 '17:00:00'"},
+	{"SELECT id FROM t WHERE MAKETIME(id, 0, 0) BETWEEN TIME '09:00' AND TIME '17:00' AND id = 17", ""},
 	{"SELECT id, 'x'::INT FROM t", "a constant 1 'x'"},
 	{"SELECT YEAR('soon')", "a constant 1 'soon'"},
 	{"VALUES ('x'::INT), ('1'::INT), ('y'::INT)", "VALUES 2 'x'"},
@@ -170,7 +170,7 @@ func TestLossesSayAtLeastIfRowsWereSkippedOrSeenTwice(t *testing.T) {
 		"SELECT n::FLOAT, n::INT FROM t":                          "n at least 6 'many'",
 		"SELECT id FROM t WHERE n::FLOAT > 1 LIMIT 1":             "n at least 6 'many'",
 		"SELECT id FROM t WHERE n::FLOAT > 1 ORDER BY id LIMIT 1": "n at least 6 'many'",
-		"SELECT id FROM t ORDER BY AGE('2025-01-01', iso)":        "AGE('2025-01-01', iso) 18 '9 months 10 days'; iso 6 'Pending'",
+		"SELECT id FROM t ORDER BY AGE('2025-01-01', iso)":        "iso 6 'Pending'",
 	} {
 		if got := lossesOf(t, e, stmt); got != want {
 			t.Errorf("%s:\n got %s\nwant %s", stmt, got, want)

@@ -16,6 +16,7 @@ type Kind struct {
 	Of    column.TextKind
 	Order times.Order // of day and month in 01/02/2024
 	Local bool        // a timestamp is the local time of some zone, and not in UTC
+	Days  bool        // an interval is a difference of timestamps, and counts days beside numbers
 	Point byte        // the decimal separator of amounts: '.' or ',', or 0 if it is not known
 	Units bool        // the keys of amounts tell currencies apart
 	Whole bool        // amounts are counts such as 1,250, and INTs in calculations
@@ -76,7 +77,7 @@ func (k Kind) Time(s string) (t times.Time, ok bool) { return times.Parse(s, k.O
 
 // NumberType returns the type that digits have in calculations.
 func (k Kind) NumberType() column.Type {
-	if k.Of == column.LongDigits || k.Of == column.Amount && !k.Whole {
+	if k.Days || k.Of == column.LongDigits || k.Of == column.Amount && !k.Whole {
 		return column.Float
 	}
 	return column.Int
@@ -97,7 +98,7 @@ func (k Kind) With(o Kind) Kind {
 		return Merge(k.Type(), o.Type()).Kind
 	case k.Of.IsTime() && o.Of.IsTime():
 		return Kind{Of: max(k.Of, o.Of), Order: k.Beside(o).Order | o.Beside(k).Order, Local: k.Local && o.Local}
-	case min(k.Of, o.Of) == column.Time && max(k.Of, o.Of) == column.Interval:
+	case min(k.Of, o.Of) >= column.Time && max(k.Of, o.Of) == column.Interval:
 		return Interval
 	case k.Of.IsNumber() && o.Of.IsNumber():
 		if k.Point != 0 && o.Point != 0 && k.Point != o.Point {
@@ -128,9 +129,15 @@ func (k Kind) AppendKey(dst []byte, s string) []byte {
 	case k.Of.IsNumber():
 		return appendNumberKey(dst, s)
 	case k.Of == column.Time:
-		return appendTimeOfDayKey(dst, s)
+		if micros, ok := times.ParseTimeOfDay(s); ok {
+			return times.AppendClock(dst, micros)
+		}
+		return append(dst, s...)
 	case k.Of == column.Interval:
-		return appendIntervalKey(dst, s)
+		if iv, ok := times.ParseInterval(s); ok {
+			return iv.AppendKey(dst)
+		}
+		return append(append(dst, 't'), s...)
 	case k.IsNested(): // for many values, keep the Tree
 		return NewTree(k.Type()).AppendKey(dst, s)
 	case k.Of > column.JSON:

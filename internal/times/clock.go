@@ -22,8 +22,14 @@ func ParseTimeOfDay(s string) (micros int64, ok bool) {
 }
 
 // AppendTimeOfDay appends microseconds as 09:30:00, with a fraction if there is one. They may be
-// negative, or more than a day. Within a day the texts have the order of the times.
-func AppendTimeOfDay(dst []byte, micros int64) []byte {
+// negative, or more than a day.
+func AppendTimeOfDay(dst []byte, micros int64) []byte { return appendClock(dst, micros, Trimmed) }
+
+// AppendClock is AppendTimeOfDay with six digits in a fraction, as date functions write it. These
+// texts are the keys of times of day.
+func AppendClock(dst []byte, micros int64) []byte { return appendClock(dst, micros, SixOrNone) }
+
+func appendClock(dst []byte, micros int64, digits int) []byte {
 	n := uint64(micros)
 	if micros < 0 {
 		dst, n = append(dst, '-'), -n
@@ -37,5 +43,5 @@ func AppendTimeOfDay(dst []byte, micros int64) []byte {
 	if fraction == 0 {
 		return dst
 	}
-	return appendFraction(dst, uint32(fraction*1e3), Trimmed)
+	return appendFraction(dst, uint32(fraction*1e3), digits)
 }

@@ -35,10 +35,9 @@ func (iv Interval) Plus(o Interval) (sum Interval, ok bool) {
 // Times returns iv multiplied by x. Fractions of months become days, and fractions of days
 // microseconds. ok is false if a part overflows.
 func (iv Interval) Times(x float64) (product Interval, ok bool) {
-	round := func(days float64) float64 { return math.Round(days*1e12) / 1e12 } // 0.1 * 30 is 3
-	months, ofMonth := math.Modf(float64(iv.Months) * x)
-	days, ofDay := math.Modf(float64(iv.Days) * x)
-	more, ofDay := math.Modf(round(ofMonth*30 + ofDay))
+	months, ofMonth := split(float64(iv.Months) * x)
+	days, ofDay := split(float64(iv.Days) * x)
+	more, ofDay := split(ofMonth*30 + ofDay)
 	days += more
 	micros := math.RoundToEven(float64(iv.Micros)*x + ofDay*DayMicros)
 	product = Interval{int32(months), int32(days), int64(micros)}
@@ -46,6 +45,12 @@ func (iv Interval) Times(x float64) (product Interval, ok bool) {
 		product.Micros = iv.Micros * int64(x) // exact beyond 53 bits
 	}
 	return product, max(math.Abs(months), math.Abs(days)) <= math.MaxInt32 && math.Abs(micros) < math.MaxInt64
+}
+
+// split is math.Modf for a number that may have missed a whole one by a rounding error.
+func split(x float64) (whole, fraction float64) {
+	whole = math.Trunc(x * (1 + 1e-14))
+	return whole, x - whole
 }
 
 // Append appends iv as 1 year 2 months 3 days 04:05:06.7, without the parts that are zero.
@@ -109,6 +114,9 @@ func IntervalUnit(name string) (unit Interval, ok bool) {
 // hours ago, 1h30m, 3 04:05, and P1Y2M3DT4H of ISO 8601. A last number without a unit counts
 // seconds. In a text without blanks, a sign at the start is that of all parts.
 func ParseInterval(s string) (sum Interval, ok bool) {
+	if micros, ok := ParseTimeOfDay(s); ok {
+		return Interval{Micros: micros}, true
+	}
 	s, negative := strings.CutSuffix(strings.Trim(s, "@ \t\r\n"), " ago")
 	if strings.HasPrefix(s, "-") && !strings.Contains(s, " ") {
 		s, negative = s[1:], !negative

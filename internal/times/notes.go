@@ -17,6 +17,9 @@ type Notes struct {
 	// them, Clear are times by themselves, NeedOrder are times with an Order, and Short with
 	// ShortYears.
 	Seen, Clear, NeedOrder, Short int
+	// OfDay counts the times of day among them. It is negative if there are values such as 25:10,
+	// because then all are rather durations.
+	OfDay int
 
 	Clock  bool   // a value has a time of day
 	Orders Order  // those that some value needs: DayFirst for 31/12/2023, ShortYears for 1/2/24
@@ -33,7 +36,9 @@ func (n *Notes) Sample(s string) (more bool) {
 	if s == "" || n.Seen == SampleSize || IsMissing(s) || Infinity(s) != "" || strings.HasPrefix(s, "0000-00-00") {
 		return n.Seen < SampleSize
 	}
-	n.Seen++
+	if n.Seen++; s[0]-'0' <= 9 && n.sampleClock(s) {
+		return true
+	}
 	if _, ok := inAnyOrder(s); !ok {
 		return true
 	}
@@ -43,6 +48,20 @@ func (n *Notes) Sample(s string) (more bool) {
 		n.NeedOrder++
 	} else {
 		n.Short++
+	}
+	return true
+}
+
+// sampleClock counts s if it begins as a time of day does, and reports whether it does.
+func (n *Notes) sampleClock(s string) bool {
+	minutes, ok := strings.CutPrefix(strings.TrimLeft(s, "0123456789"), ":")
+	if !ok || len(minutes) < 2 || minutes[1]-'0' > 9 {
+		return false
+	}
+	if _, ok := ParseTimeOfDay(s); ok {
+		n.OfDay++
+	} else if _, ok := ParseInterval(s); ok {
+		n.OfDay = -2 * SampleSize
 	}
 	return true
 }
@@ -120,7 +139,11 @@ func (n *Notes) Append(b []byte) []byte {
 		b = binary.AppendUvarint(b, uint64(count))
 	}
 	b = codec.AppendText(append(codec.AppendFlag(b, n.Clock), byte(n.Orders)), n.Odd)
-	b = binary.AppendVarint(binary.AppendVarint(binary.AppendVarint(b, int64(n.Unit)), n.Lo), n.Hi)
+	lo := n.Lo
+	if n.Unit == 0 { // older releases do not look at it then
+		lo = int64(n.OfDay)
+	}
+	b = binary.AppendVarint(binary.AppendVarint(binary.AppendVarint(b, int64(n.Unit)), lo), n.Hi)
 	return appendForms(b, n.Forms)
 }
 
@@ -134,7 +157,9 @@ func ReadNotes(r *codec.Reader) *Notes {
 		Seen: count(), Clear: count(), NeedOrder: count(), Short: count(), Clock: r.Flag(), Orders: Order(r.Byte()), Odd: r.Text(),
 		Unit: Unit(r.Varint()), Lo: r.Varint(), Hi: r.Varint(), Forms: readForms(r),
 	}
-	if n.Unit != 0 && (!n.Unit.Valid() || len(n.Forms) == 0) {
+	if n.Unit == 0 {
+		n.OfDay, n.Lo = int(n.Lo), 0
+	} else if !n.Unit.Valid() || len(n.Forms) == 0 {
 		r.Failf("times in %d forms and units of %d ns", len(n.Forms), n.Unit)
 	}
 	return n

@@ -116,6 +116,9 @@ func (s *Scale) In(u Unit, f Form) *Scale { return Between(s.Unit.Time(s.Lo), s.
 // With returns a Scale for the values of s and o, or nil. Both must be Ordered, and so is the
 // result.
 func (s *Scale) With(o *Scale) *Scale {
+	if s.OfLengths() && s == o {
+		return s
+	}
 	both := s.In(s.Unit.Common(o.Unit), s.Forms[0])
 	if both == nil || s.Forms[0] != o.Forms[0] || !both.include(o.Unit.Time(o.Lo), o.Unit.Time(o.Hi)) ||
 		!both.place(slices.Concat(s.Below, s.Above, o.Below, o.Above)) || !both.Ordered() {
@@ -157,7 +160,7 @@ func (s *Scale) Whole() bool { return s.Forms[0].Verbatim() || s.Forms[0].HasDay
 
 // Ordered reports whether the numbers have the order and the equality of the strings.
 func (s *Scale) Ordered() bool {
-	return len(s.Forms) == 1 && s.Forms[0].ordered() &&
+	return len(s.Forms) == 1 && s.Forms[0].ordered() && s != Durations &&
 		(len(s.Below) == 0 || s.Text(s.Lo-1) < s.Text(s.Lo)) && (len(s.Above) == 0 || s.Text(s.Hi) < s.Text(s.Hi+1))
 }
 
@@ -179,6 +182,8 @@ func (s *Scale) Ranked() bool {
 // AppendText appends the text for a number and the code of its form.
 func (s *Scale) AppendText(dst []byte, w *Writer, n int64, code int) []byte {
 	switch {
+	case s.OfLengths():
+		return s.appendLength(dst, n)
 	case n < s.Lo && n >= s.First():
 		return append(dst, s.Below[n-s.First()]...)
 	case n > s.Hi && n <= s.Last():

@@ -39,6 +39,8 @@ func (f *Func) Advice(x string, v column.Value) string {
 	case v.Type != column.String:
 	case f.Class == ClassList:
 		return "it is not the list or map that the function needs, or an element has another type; TRY_CAST(" + x + " AS type[]) makes such parts NULL without a warning"
+	case f.Class == classInterval && !isInterval(v.Str):
+		return "write numbers with units, such as '90 minutes'; TRY_CAST gives NULL without a warning"
 	case f.Class == classJSON:
 		return "it is not valid JSON, and WHERE JSON_VALID(" + x + ") leaves such rows out"
 	case f.Name == "PARSE_NUMBER":
@@ -61,10 +63,6 @@ func (c Check) Describe(x, s string, digits bool) (effect, advice string) {
 		return "a comparison of times left out", timeAdvice(x, s)
 	case c == CheckPresent:
 		return "a count of times left out", excludeAdvice(x, s)
-	case c == CheckSeconds:
-		return "bytes were compared instead of times for", "write the other side with all digits, such as '09:00:00'"
-	case c == CheckDuration:
-		return "bytes were compared instead of durations for", "compare TIMESTAMPDIFF(SECOND, b, a) instead of AGE(a, b)"
 	case c == CheckText && (clock || isUnsortedTime(s)):
 	case digits && IsUnclearAmount(s):
 		return pointAssumed, pointAdvice(x)

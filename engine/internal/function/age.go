@@ -1,24 +1,22 @@
 package function
 
 import (
+	"bytes"
 	"fmt"
-	"strconv"
 
 	"github.com/eau2db/eau2/internal/calendar"
+	"github.com/eau2db/eau2/internal/times"
 )
-
-// age is the time between two timestamps in calendar units. All parts have the same sign.
-type age struct{ months, days, micros int64 }
 
 // ageOf returns the time from b to a. Missing days are borrowed from the month of the earlier one,
 // as in PostgreSQL and DuckDB.
-func ageOf(a, b string) (age, error) {
+func ageOf(a, b string) (times.Interval, error) {
 	m, ok := parseDateTime(a)
 	n, ok2 := parseDateTime(b)
 	if !ok || !ok2 {
-		return age{}, errNull
+		return times.Interval{}, errNull
 	}
-	sign := int64(1)
+	sign := 1
 	if m.sinceEpoch() < n.sinceEpoch() {
 		m, n, sign = n, m, -1
 	}
@@ -31,45 +29,25 @@ func ageOf(a, b string) (age, error) {
 	if days < 0 {
 		months, days = months-1, days+calendar.DaysInMonth(y2, m2)
 	}
-	return age{sign * int64(months), sign * int64(days), sign * micros}, nil
+	return times.Interval{Months: int32(sign * months), Days: int32(sign * days), Micros: int64(sign) * micros}, nil
 }
 
 func ageText(dst []byte, a, b string) ([]byte, error) {
-	x, err := ageOf(a, b)
-	from := len(dst)
-	for i, n := range [...]int64{x.months / 12, x.months % 12, x.days} {
-		if n == 0 {
-			continue
-		}
-		if dst = append(strconv.AppendInt(dst, n, 10), [...]string{" year", " month", " day"}[i]...); n != 1 && n != -1 {
-			dst = append(dst, 's')
-		}
-		dst = append(dst, ' ')
+	iv, err := ageOf(a, b)
+	if dst = iv.Append(dst); iv.Micros%second != 0 { // with all six digits
+		dst = appendMicros(dst[:bytes.LastIndexByte(dst, '.')+1], int(max(iv.Micros, -iv.Micros)%second))
 	}
-	if x.micros != 0 || len(dst) == from {
-		return appendClock(dst, x.micros), err
-	}
-	return dst[:len(dst)-1], err
+	return dst, err
 }
 
-// AgePart returns what a function such as YEAR, given by its name, returns for AGE(a, b).
-var AgePart = &Func{Name: "PART OF AGE", Class: classDate, Usage: "PART OF AGE(a, b, name)", Overloads: overloads(try3(func(a, b, name string) (int64, error) {
-	x, err := ageOf(a, b)
-	switch name {
-	case "YEAR":
-		return x.months / 12, err
-	case "MONTH":
-		return x.months % 12, err
-	case "DAY":
-		return x.days, err
-	case "HOUR":
-		return x.micros / hour, err
-	case "MINUTE":
-		return x.micros / minute % 60, err
-	case "SECOND":
-		return x.micros / second % 60, err
-	case "UNIX_TIMESTAMP": // a year has 365.25 days, and a month 30
-		return (x.months/12*(365*day+6*hour) + (x.months%12*30+x.days)*day + x.micros) / second, err
+// agePart returns what a function such as YEAR, given by its name, returns for AGE(a, b). Only the
+// plans of older nodes have it.
+var agePart = &Func{Name: "PART OF AGE", Class: classDate, Usage: "PART OF AGE(a, b, name)", Overloads: overloads(try3(func(a, b, name string) (int64, error) {
+	iv, err := ageOf(a, b)
+	if part := intervalParts[name]; part != nil {
+		return part(iv), err
+	} else if name != "UNIX_TIMESTAMP" {
+		return 0, fmt.Errorf("an age has no %s", name)
 	}
-	return 0, fmt.Errorf("an age has no %s: its parts are YEAR, MONTH, DAY, HOUR, MINUTE, SECOND and EPOCH", name)
+	return intervalParts[EpochPart](iv) / second, err
 }))}

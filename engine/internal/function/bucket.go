@@ -2,9 +2,7 @@ package function
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
-	"unicode"
 
 	"github.com/eau2db/eau2/internal/calendar"
 	"github.com/eau2db/eau2/internal/times"
@@ -12,20 +10,11 @@ import (
 
 // parseWidth reads the width of a bucket, such as '15 minutes' or '1h 30m'.
 func parseWidth(s string) (width interval, err error) {
-	wrong := fmt.Errorf("'%.64s' is no width; write months or shorter units, such as INTERVAL '15 minutes'", s)
-	for rest := strings.TrimSpace(s); rest != ""; {
-		name := strings.TrimLeft(rest, "0123456789. ")
-		n, err := strconv.ParseFloat(strings.TrimSpace(rest[:len(rest)-len(name)]), 64)
-		rest = strings.TrimLeftFunc(name, unicode.IsLetter)
-		u, unknown := singleUnit(name[:len(name)-len(rest)])
-		months, micros := n*float64(u.months), n*float64(u.micros)
-		if err != nil || unknown != nil || months != float64(int64(months)) || months > float64(maxMonths-width.months) || micros > float64(maxMicros-width.micros) {
-			return width, wrong
-		}
-		width.months, width.micros = width.months+int64(months), width.micros+int64(micros+0.5)
-	}
-	if width.clock = width.micros%day != 0; (width.months > 0) == (width.micros > 0) {
-		return width, wrong
+	iv, ok := times.ParseInterval(s)
+	days, _ := iv.Length()
+	width = interval{int64(iv.Months), int64(iv.Days)*day + iv.Micros, iv.Micros%day != 0}
+	if _, number := ParseFloat(s); !ok || number || days > maxMicros/day || min(width.months, width.micros) != 0 || width.months == width.micros {
+		return width, fmt.Errorf("'%.64s' is no width; write months or shorter units, such as INTERVAL '15 minutes'", s)
 	}
 	return width, nil
 }

@@ -19,6 +19,8 @@ func (f *Func) MayLose(o *Overload) bool {
 		return f == AmountOf || f == OneUnit
 	case ClassList:
 		return true
+	case classInterval:
+		return true
 	case classDate, classJSON:
 		return !strings.Contains(f.Name, " ")
 	}
@@ -42,10 +44,10 @@ const (
 	CheckEquality       // times are tested for equality: those that do not parse, but have digits
 	CheckNull           // a date function takes the numbers of times: the values that are not times
 	CheckText           // numbers or times are ordered as strings: the values with digits
-	CheckDuration       // results of AGE are ordered: all values
-	CheckSeconds        // a time of day such as 17:00 is compared: the values with seconds
-	CheckPlaced         // see SkipUnplaced
-	CheckPresent        // see SkipMissing
+	_                   // older nodes send these two for AGE and for times of day, which have kinds now
+	_
+	CheckPlaced  // see SkipUnplaced
+	CheckPresent // see SkipMissing
 )
 
 // Reports reports whether c is about the value s. For the checks of times, s is known not to be a
@@ -62,8 +64,6 @@ func (c Check) Reports(s string) bool {
 		return !times.IsBeginning(s) // 2024-02 has its place among times
 	case c == CheckEquality:
 		return !times.IsBeginning(s) && strings.ContainsAny(s, "0123456789")
-	case c == CheckSeconds:
-		return hasSeconds(s)
 	case c == CheckText:
 		return strings.ContainsAny(s, "0123456789")
 	}
@@ -89,25 +89,6 @@ func CheckBetween(least, greatest string) Check {
 		}
 	}
 	return NoCheck
-}
-
-// CheckClock returns the CheckBetween for a comparison with the constant s, if its bytes are not
-// those of the same time of day with seconds. Otherwise it returns nil.
-func CheckClock(op, s string) func(least, greatest string) Check {
-	if _, ok := parseTime(s); !ok || s[1] != ':' && (hasSeconds(s) || op == "<" || op == ">=") {
-		return nil
-	}
-	return func(least, greatest string) Check {
-		if hasSeconds(greatest) && greatest[2] == ':' {
-			return CheckSeconds
-		}
-		return NoCheck
-	}
-}
-
-func hasSeconds(s string) bool {
-	_, ok := parseTime(s)
-	return ok && strings.Count(s, ":") == 2
 }
 
 func isISO(s string) bool { return IsTime(s) && len(s) >= len("2024-01-15") && allDigits(s[:4]) }

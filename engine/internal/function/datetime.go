@@ -64,8 +64,16 @@ func number2(s string) (n int, rest string, ok bool) {
 // maxTime is the longest time in MySQL: 838:59:59.
 const maxTime = 839*hour - second
 
-// parseTime reads '[-]H:MM[:SS[.ffffff]]'. It returns microseconds.
+// parseTime reads a time of day, or a time of MySQL. It returns microseconds.
 func parseTime(s string) (micros int64, ok bool) {
+	if micros, ok = parseLongTime(s); ok {
+		return micros, true
+	}
+	return times.ParseTimeOfDay(s)
+}
+
+// parseLongTime reads '[-]H:MM[:SS[.ffffff]]'.
+func parseLongTime(s string) (micros int64, ok bool) {
 	negative := false
 	if s != "" && s[0] == '-' {
 		negative, s = true, s[1:]
@@ -135,22 +143,7 @@ func append2(dst []byte, n int) []byte { return append(dst, byte('0'+n/10%10), b
 func append4(dst []byte, n int) []byte { return append2(append2(dst, n/100), n) }
 
 // appendClock appends a time, with microseconds if they are not 0.
-func appendClock(dst []byte, micros int64) []byte {
-	if micros < 0 {
-		dst, micros = append(dst, '-'), -micros
-	}
-	h := int(micros / hour)
-	if h >= 100 {
-		dst = append(dst, byte('0'+h/100%10))
-	}
-	dst = append(append2(dst, h), ':')
-	dst = append(append2(dst, int(micros/minute%60)), ':')
-	dst = append2(dst, int(micros/second%60))
-	if f := int(micros % second); f != 0 {
-		dst = appendMicros(append(dst, '.'), f)
-	}
-	return dst
-}
+func appendClock(dst []byte, micros int64) []byte { return times.AppendClock(dst, micros) }
 
 func appendMicros(dst []byte, f int) []byte {
 	return append2(append2(append2(dst, f/10000), f/100), f)

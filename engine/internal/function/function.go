@@ -68,12 +68,12 @@ func (o *Overload) Kernel() Kernel {
 }
 
 // classes lists all functions, in the order of SHOW FUNCTIONS.
-var classes = [][]*Func{operators, numericFunctions, stringFunctions, conditionalFunctions, dateFunctions, jsonFunctions, listFunctions}
+var classes = [][]*Func{operators, numericFunctions, stringFunctions, conditionalFunctions, slices.Concat(dateFunctions, timeFunctions()), jsonFunctions, listFunctions}
 
 var all, byName = index(classes)
 
 func init() {
-	hide(TimeText, TimeStart, Rescale, Key, Sortable, Original, ISO, AgePart, Path, Cardinality)
+	hide(TimeText, TimeStart, Rescale, Key, Sortable, Original, ISO, agePart, Path, Cardinality)
 }
 
 // hide lets plans name functions that SQL cannot name, because their names have a blank.

@@ -129,7 +129,8 @@ func appendKey(dst []byte, s string, k collate.Kind, out *vector.Vec, i int) []b
 		}
 	}
 	key := k.AppendKey(dst, s)
-	if k.Of.IsTime() || k.Of.IsNumber() && key[len(dst)] == 't' || k.Of == column.Amount && k.Point == 0 && IsUnclearAmount(s) {
+	if k.Of == column.Time && string(key[len(dst):]) == s && !isInterval(s) || k.Of == column.Interval && key[len(dst)] == 't' ||
+		k.Of.IsTime() || k.Of.IsNumber() && key[len(dst)] == 't' || k.Of == column.Amount && k.Point == 0 && IsUnclearAmount(s) {
 		out.Lost = append(out.Lost, int32(i))
 	}
 	return key
@@ -167,12 +168,20 @@ func (f *Func) KindOf(args []Known) (kind column.TextKind, oneForm bool) {
 		if err != nil || args[1].Text == "" {
 			return column.Timestamp, false
 		}
+		if _, ok := times.ParseTimeOfDay(string(text)); ok {
+			return column.Time, false
+		}
 		return kindOfText(string(text)), false
 	}
 	switch f.Name {
 	case "DATE", "LAST_DAY", "MAKEDATE", "MAKE_DATE", "FROM_DAYS", "CURDATE":
 		return column.Date, true
-	case "TIMESTAMP", "TO_TIMESTAMP", "EPOCH_MS", "NOW", "CONVERT_TZ", "TIMEZONE":
+	case "TIME", "MAKE_TIME", "CURTIME":
+		return column.Time, true
+	case "AGE", "MAKETIME", "SEC_TO_TIME", "TIMEDIFF", ToInterval.Name,
+		"TO_YEARS", "TO_MONTHS", "TO_WEEKS", "TO_HOURS", "TO_MINUTES", "TO_SECONDS", "TO_MILLISECONDS", "TO_MICROSECONDS":
+		return column.Interval, false
+	case "TIMESTAMP", "MAKE_TIMESTAMP", "TO_TIMESTAMP", "EPOCH_MS", "NOW", "CONVERT_TZ", "TIMEZONE":
 		return column.Timestamp, true
 	case "FROM_UNIXTIME":
 		if len(args) == 0 {
@@ -204,8 +213,8 @@ func KindOfShift(args []Known) column.TextKind {
 			if iv, _ := u.times(1); iv.clock {
 				kind = column.Timestamp
 			}
-		} else if _, clock := parseTime(a.Text); clock && a == args[0] {
-			return column.NoKind
+		} else if _, clock := parseTime(a.Text); clock && a == args[0] || a.Kind == column.Time || a.Kind == column.Interval {
+			return column.Interval // a time of MySQL
 		} else if a.Text == "" && a.Kind != column.Date {
 			kind = column.Timestamp
 		} else {

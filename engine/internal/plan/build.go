@@ -58,6 +58,9 @@ func Convert(e Expr, t column.Type) Expr {
 	if KindOf(e).Of == column.Amount {
 		return fromAmount(e, t)
 	}
+	if KindOf(e).Days {
+		return Convert(inDays(LengthOf(e)), t)
+	}
 	if c, ok := e.(*Const); ok {
 		v := c.Value
 		switch {
@@ -90,7 +93,7 @@ func Unify(es ...Expr) (t column.Type, at int, ok bool) {
 	// round them.
 	numbers, floats := make([]Expr, len(es)), false
 	for i, e := range es {
-		numbers[i], floats = AsNumber(e), floats || e.Type() == column.Float
+		numbers[i], floats = AsNumber(e), floats || e.Type() == column.Float || KindOf(e).Days
 	}
 	if wide, _, ok := unify(numbers); ok {
 		if wide == column.Float && !floats {

@@ -103,15 +103,6 @@ func checkComparison(in Node, e Expr) Expr {
 			check = checkEquality
 		}
 	}
-	if c, ok := e.(*Call); ok && flipped[c.Func.Name] != "" && len(c.Args) == 2 {
-		for i, op := range [...]string{c.Func.Name, flipped[c.Func.Name]} {
-			if between := function.CheckClock(op, constAt(c, 1-i).Str); between != nil && stringCheck(in, c.Args[i], between) == function.CheckSeconds {
-				args := slices.Clone(c.Args)
-				args[i] = checked(args[i], function.CheckSeconds, nil)
-				return withChildren(c, args)
-			}
-		}
-	}
 	if check != nil {
 		e, _ = MapChildren(e, func(x Expr) (Expr, error) { return check(x), nil })
 	}
@@ -138,23 +129,14 @@ func checkOrder(in Node, e Expr) Expr {
 		}
 		return withCheck(c, function.CheckOrder)
 	}
-	if check := stringCheck(in, e, function.CheckBetween); check != function.NoCheck && KindOf(e).Of == column.NoKind {
+	if check := stringCheck(in, e); check != function.NoCheck && KindOf(e).Of == column.NoKind {
 		return checked(e, check, nil)
 	}
 	return e
 }
 
-// stringCheck returns the check for a plain string, by where it comes from. between returns the
-// check for the bounds of its values.
-func stringCheck(n Node, e Expr, between func(least, greatest string) function.Check) function.Check {
-	if c, ok := e.(*Call); ok && !c.Func.IsUser() {
-		switch c.Func.Name {
-		case "AGE":
-			return function.CheckDuration
-		case "TIME", "MAKETIME", "SEC_TO_TIME":
-			return between("00:00:00", "23:59:59")
-		}
-	}
+// stringCheck returns the check for a plain string, by where it comes from.
+func stringCheck(n Node, e Expr) function.Check {
 	c, ok := e.(*Column)
 	if !ok || n == nil || c.Index >= widthOf(n) {
 		return function.NoCheck
@@ -162,13 +144,13 @@ func stringCheck(n Node, e Expr, between func(least, greatest string) function.C
 	switch n := n.(type) {
 	case *Scan:
 		b := n.bounds(c.Index)
-		check := between(b.Min.Str, b.Max.Str)
+		check := function.CheckBetween(b.Min.Str, b.Max.Str)
 		if check == function.NoCheck && n.hasDates(c.Index) { // between words, such as - and Pending
-			check = between("2000-01-01", b.Max.Str)
+			check = function.CheckBetween("2000-01-01", b.Max.Str)
 		}
 		return check
 	case *Read:
-		return stringCheck(n.Sample, e, between)
+		return stringCheck(n.Sample, e)
 	case *Values:
 		var least, greatest string
 		for _, row := range n.Rows {
@@ -177,16 +159,16 @@ func stringCheck(n Node, e Expr, between func(least, greatest string) function.C
 			}
 			greatest = max(greatest, row[c.Index].Str)
 		}
-		return between(least, greatest)
+		return function.CheckBetween(least, greatest)
 	case *Union:
 		check := function.NoCheck
 		for _, in := range n.Ins {
-			check = max(check, stringCheck(in, c, between))
+			check = max(check, stringCheck(in, c))
 		}
 		return check
 	}
 	s := Origin(n, c)
-	return stringCheck(s.Input, s.Expr, between)
+	return stringCheck(s.Input, s.Expr)
 }
 
 // hasDates reports whether a tenth of the first values of column i are dates.

@@ -17,6 +17,9 @@ import (
 // Apply is NewCallOf for what a user has written: it respects the kinds of args, and gives the
 // result its own.
 func Apply(f *function.Func, args ...Expr) (Expr, error) {
+	if x := applyToLengths(f, args); x != nil {
+		return x, nil
+	}
 	if x := applyDecimal(f, args); x != nil {
 		return x, nil
 	}
@@ -35,11 +38,6 @@ func Apply(f *function.Func, args ...Expr) (Expr, error) {
 	case f.Class == "conditional":
 		return applyConditional(f, args)
 	case f.TakesTimes():
-		if len(args) == 1 && f.Overloads[0].Result == column.Int {
-			if age, ok := args[0].(*Call); ok && age.Func.Name == "AGE" && !age.Func.IsUser() {
-				return NewCallOf(function.AgePart, age.Args[0], age.Args[1], text(f.Name))
-			}
-		}
 		return applyToTimes(f, args)
 	}
 	x, err := NewCallOf(f, asNumbers(f, args)...)
@@ -110,7 +108,7 @@ func unified(es []Expr) []Expr {
 
 // asNumbers returns args with numbers in place of numeric strings, where f takes numbers.
 func asNumbers(f *function.Func, args []Expr) []Expr {
-	if !slices.ContainsFunc(args, func(x Expr) bool { return KindOf(x).Of.IsNumber() }) {
+	if !slices.ContainsFunc(args, func(x Expr) bool { k := KindOf(x); return k.Of.IsNumber() || k.Days }) {
 		return args
 	}
 	numbers := make([]Expr, len(args))
@@ -131,7 +129,7 @@ func asNumbers(f *function.Func, args []Expr) []Expr {
 
 // AsNumber returns the number that a numeric string stands for, and any other e as it is.
 func AsNumber(e Expr) Expr {
-	if k := KindOf(e); k.Of.IsNumber() {
+	if k := KindOf(e); k.Of.IsNumber() || k.Days {
 		return Convert(e, k.NumberType())
 	}
 	return e
@@ -185,6 +183,9 @@ func Unclear(e Expr) string {
 // comparisonKinds returns the kind in which each of es is read next to the others, or nil if they
 // are compared as they are.
 func comparisonKinds(ordered bool, es []Expr) ([]collate.Kind, error) {
+	if err := checkIntervals(ordered, es); err != nil {
+		return nil, err
+	}
 	all := CommonKind(es...)
 	if all.Of == column.NoKind || slices.ContainsFunc(es, func(e Expr) bool { return e.Type() != column.String }) {
 		return nil, nil

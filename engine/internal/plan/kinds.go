@@ -208,13 +208,8 @@ func KnownOf(args []Expr) (known []function.Known) {
 			continue
 		}
 		k := function.Known{Kind: KindOf(x).Shown()}
-		switch x := x.(type) {
-		case *Const:
-			k.Text = x.Value.Str
-		case *Call:
-			if k.Kind == column.NoKind && slices.Contains([]string{"TIME", "MAKETIME", "SEC_TO_TIME", "TIMEDIFF", "DATE_ADD", "DATE_SUB"}, x.Func.Name) {
-				k.Text = "00:00" // some time of day
-			}
+		if c, ok := x.(*Const); ok {
+			k.Text = c.Value.Str
 		}
 		known = append(known, k)
 	}

@@ -20,6 +20,10 @@ type scaled struct {
 }
 
 func scaledOf(e Expr) (t scaled, ok bool) {
+	if args := callOf(function.LengthText, e); args != nil {
+		t.n, t.Scale = args[0], times.LengthScale(constAt(e.(*Call), 1).Int)
+		return t, t.Scale != nil
+	}
 	args := callOf(function.TimeText, e)
 	if args == nil {
 		return t, false
@@ -41,6 +45,9 @@ func scaleIn(e Expr) *times.Scale {
 }
 
 func (t scaled) text() Expr {
+	if t.OfLengths() {
+		return mustCall(function.LengthText, t.n, integer(int64(t.Forms[0].Len)))
+	}
 	if t.code == nil {
 		return mustCall(function.TimeText, t.n, text(t.Encode()))
 	}
@@ -66,7 +73,11 @@ func (t scaled) to(s *times.Scale) (_ scaled, ok bool) {
 // hasKeys reports whether the numbers of t have the order of its keys in a kind.
 func (t scaled) hasKeys(kind Expr) bool {
 	k, ok := kind.(*Const)
-	return ok && collate.OfArg(k.Value).Of.IsTime() && t.Whole()
+	if !ok {
+		return false
+	}
+	of := collate.OfArg(k.Value).Of
+	return of.IsTime() && t.Whole() || of == column.Interval && t.Scale == times.Durations || of == column.Time && t.Scale == times.Clocks
 }
 
 // timeOf is scaledOf for an argument of a date function, which may be a constant, too.
@@ -154,6 +165,9 @@ func simplifyScaled(c *Call) Expr {
 			return args[0]
 		}
 	}
+	if len(c.Args) > 0 && callOf(function.LengthText, c.Args[0]) != nil {
+		return simplifyLength(c)
+	}
 	at := slices.IndexFunc(c.Args, func(x Expr) bool { return callOf(function.TimeText, x) != nil })
 	if at < 0 || c.Func.IsUser() {
 		return c
@@ -201,6 +215,10 @@ func withNumbers(c *Call, at int, t scaled) Expr {
 		return scaled{Scale: t.Keys(), n: t.checked(c.Check).n}.text()
 	case name == "DATE":
 		return t.floor(times.Day)
+	case name == "TIME":
+		if micros := Micros(t.text()); micros != nil {
+			return Clock(micros)
+		}
 	case name == "TIMESTAMP":
 		return t.shift(0, true)
 	case name == "DATE_ADD" || name == "DATE_SUB":
@@ -341,8 +359,10 @@ func scaledString(c *Call) string {
 		return c.Args[0].String()
 	}
 	switch c.Func {
-	case function.TimeText, function.Original, function.ISO:
+	case function.TimeText, function.LengthText, function.Original, function.ISO:
 		return c.Args[0].String()
+	case function.IntervalPart:
+		return "EXTRACT(" + constAt(c, 1).Str + " FROM " + c.Args[0].String() + ")"
 	case function.Key, function.Sortable:
 		return c.Args[0].String() + " AS " + collate.OfArg(constAt(c, 1)).Of.String()
 	case function.TimeStart:

@@ -65,6 +65,9 @@ func (b *binder) aggregate(f *function.Aggregate, e *ast.Call, sc *scope) (plan.
 			g.Args = nil
 		}
 	}
+	if len(g.Args) == 1 && takesLength(f, g.Args[0]) {
+		return b.aggregateLengths(g, tok, sc)
+	}
 	if f == function.CountIf {
 		g.Func, g.Args[0] = function.Count, onlyIf(g.Args[0], g.Args[0])
 	}
@@ -160,7 +163,7 @@ func (b *binder) aggArgs(f *function.Aggregate, written []ast.Expr, sc *scope) (
 		return nil, err
 	}
 	for i, x := range args {
-		if _, ok := f.Takes(x.Type()); ok || plan.IsAlwaysNull(x) {
+		if _, ok := f.Takes(x.Type()); ok || plan.IsAlwaysNull(x) || takesLength(f, x) {
 			if f.Picks() && (i > 0 || !f.Ordered) {
 				b.warnIfUnclear(x)
 			}

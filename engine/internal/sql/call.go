@@ -196,6 +196,11 @@ func (b *binder) converted(x plan.Expr, e *ast.Cast) (plan.Expr, error) {
 	if _, _, _, path := plan.PathOf(x); path || c.t != stringType { // json::STRING is its text
 		x = plan.Unquoted(x)
 	}
+	if c.t.Of == column.Interval {
+		if x = plan.AsInterval(x); plan.KindOf(x).Of == column.Interval {
+			return plan.WithKind(x, c.t.Kind), nil
+		}
+	}
 	if c.date != "" {
 		return b.apply(tok, c.date, x)
 	}
@@ -245,11 +250,16 @@ func datePartForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, er
 }
 
 // namedParts has the functions for parts of a date that have no function of the same name.
-var namedParts = map[string]string{"DOW": "DAYOFWEEK", "DOY": "DAYOFYEAR", "EPOCH": "UNIX_TIMESTAMP", "ISODOW": "ISODOW", "ISOWEEK": "WEEKOFYEAR"}
+var namedParts = map[string]string{"DOW": "DAYOFWEEK", "DOY": "DAYOFYEAR", "EPOCH": "UNIX_TIMESTAMP", "ISODOW": "ISODOW", "ISOWEEK": "WEEKOFYEAR",
+	"ISOYEAR": "ISOYEAR", "MILLISECOND": "MILLISECOND", "MS": "MILLISECOND"}
 
 // partOf binds the part of the date args[1] that unit, which is args[0], names.
 func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.Expr, error) {
-	unit = strings.ToUpper(unit)
+	if unit = strings.ToUpper(unit); unit == "MICROSECONDS" || unit == "US" { // MICROSECOND is that of MySQL
+		unit = "SECOND_MICROSECOND"
+	} else if unit != "MS" {
+		unit = strings.TrimSuffix(unit, "S")
+	}
 	parts := function.Parts(unit)
 	if name := namedParts[unit]; name != "" {
 		parts = []string{name}
@@ -261,7 +271,7 @@ func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.
 	if err != nil {
 		return nil, err
 	}
-	if x = plan.AsDate(x); x.Type() != column.String && !plan.IsAlwaysNull(x) {
+	if x = plan.AsDate(plan.AsInterval(x)); x.Type() != column.String && !plan.IsAlwaysNull(x) {
 		return nil, b.errorf(start(args[1]), "a - b of two dates is a number of days; TIMESTAMPDIFF(SECOND, b, a) counts its seconds", "%s needs a date, not %s", strings.ToUpper(b.value(tok)), x.Type())
 	}
 	call := func(name string, args ...plan.Expr) (r plan.Expr) {
@@ -422,7 +432,7 @@ var grammarForms = []Form{
 	{"FILTER", "aggregate", "SUM(x) FILTER (WHERE condition)", "what an aggregate returns for the rows where the condition is true"},
 	{"GETVARIABLE", "conversion", "GETVARIABLE(name)", "the value that SET VARIABLE has given to a name, or NULL"},
 	{"IN", "operator", "x [NOT] IN (a, …), x IN (SELECT …)", "whether x is one of the values"},
-	{"INTERVAL", "date", "date + INTERVAL n unit, date - INTERVAL n unit", "the date n units later or earlier"},
+	{"INTERVAL", "date", "INTERVAL n unit, INTERVAL '1 day 02:30'", "an amount of time, to calculate with and to add to dates"},
 	{"IS", "operator", "x IS [NOT] NULL, TRUE or FALSE", "whether x is that; never NULL itself"},
 	{"NOT", "operator", "NOT a, !a", "whether the condition is false"},
 	{"ILIKE", "operator", "s [NOT] ILIKE pattern", "LIKE that ignores upper and lower case"},

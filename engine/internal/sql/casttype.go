@@ -11,7 +11,7 @@ import (
 // castType is the type in a CAST.
 type castType struct {
 	t    collate.Type
-	date string // DATE, DATETIME or TIME; the value is a string in ISO format
+	date string // the function that converts to a time or an interval
 	// size is the largest number of characters of CHAR(n), or 0 if there is no limit. It is the p
 	// of DECIMAL(p, s).
 	size int
@@ -43,8 +43,8 @@ var castTypes = map[string]castType{
 	"CHAR": {t: stringType}, "CHARACTER": {t: stringType}, "NCHAR": {t: stringType}, "NVARCHAR": {t: stringType},
 	"DIGITS": {t: kindType(column.Digits)}, "LONG_DIGITS": {t: kindType(column.LongDigits)}, "UBIGINT": {t: wideType, decimal: true}, "UHUGEINT": {t: wideType, decimal: true},
 	"AMOUNT": {t: kindType(column.Amount)},
-	"JSON":   {t: collate.AnyJSON}, "JSONB": {t: collate.AnyJSON}, "UUID": {t: stringType}, "INTERVAL": {t: kindType(column.Interval)},
-	"DATE": {t: kindType(column.Date), date: "DATE"}, "TIME": {t: stringType, date: "TIME"}, "DATETIME": {t: kindType(column.Timestamp), date: "DATETIME"},
+	"JSON":   {t: collate.AnyJSON}, "JSONB": {t: collate.AnyJSON}, "UUID": {t: stringType}, "INTERVAL": {t: kindType(column.Interval), date: "CAST AS INTERVAL"},
+	"DATE": {t: kindType(column.Date), date: "DATE"}, "TIME": {t: kindType(column.Time), date: "TIME"}, "DATETIME": {t: kindType(column.Timestamp), date: "DATETIME"},
 	"TIMESTAMP": {t: kindType(column.Timestamp), date: "TIMESTAMP"}, "TIMESTAMPTZ": {t: kindType(column.Timestamp), date: "TIMESTAMP"},
 }
 
@@ -68,7 +68,7 @@ func (s *source) parseScalarType(lo int) (c castType, next int, err error) {
 	if second := typeWords[w]; second != "" && s.is(next, second) || second == "INTEGER" && s.is(next, "INT") {
 		next++
 	}
-	if c.t.Of == column.Timestamp && s.kind(next) == open && s.kind(next+1) == number && s.kind(next+2) == closed {
+	if c.date != "" && c.t.Of != column.Date && s.kind(next) == open && s.kind(next+1) == number && s.kind(next+2) == closed {
 		next += 3 // all digits of a fraction are kept
 	}
 	if (w == "TIMESTAMP" || w == "TIME") && s.is(next, "with", "without") && s.is(next+1, "time") && s.is(next+2, "zone") {

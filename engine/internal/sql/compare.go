@@ -69,6 +69,8 @@ func (b *binder) compare(name string, l, r plan.Expr, at int) (plan.Expr, error)
 			switch day, isTime := bareDate(p[0]), plan.KindOf(p[1]).Of.IsTime(); {
 			case day != "":
 				hint = "dates need quotes: write '" + day + "'"
+			case plan.IsLength(p[1]):
+				hint = "compare it with a string such as '01:30', or its seconds with a number: EPOCH(x)"
 			case isTime && constant:
 				hint = "compare a date with a date in quotes, such as '2024-01-31', or a part of it with a number: YEAR(date)"
 			case isTime:

@@ -83,7 +83,7 @@ func (b *binder) form(e ast.Expr, sc *scope) (plan.Expr, error) {
 		}
 		return nil, b.errorf(start(e), "", "the parentheses are empty")
 	case *ast.Interval:
-		return nil, b.errorf(start(e), "write date + INTERVAL n unit, or DATE_ADD(date, INTERVAL n unit)", "INTERVAL must be added to a date or subtracted from one")
+		return b.interval(e, sc)
 	}
 	return b.nestedExpr(e, sc)
 }

@@ -83,15 +83,19 @@ func (b *binder) rangeBound(k *ast.Key, bound ast.Bound, sc *scope) (key, value 
 	if (bound.Side < 0) != k.Desc {
 		sign = "-"
 	}
+	by, err := b.expr(bound.X, sc)
 	_, interval := bound.X.(*ast.Interval)
+	if interval = interval || err == nil && plan.IsLength(by); interval && plan.IsLength(key) {
+		return b.lengthBound(key, sign, bound.X, sc)
+	}
 	if key = plan.AsNumber(key); key.Type() == column.Bool || interval != (key.Type() == column.String) && plan.KindOf(key).Of != column.Date {
 		return nil, nil, b.errorf(at, "", "RANGE needs a number as the distance between numbers, and an INTERVAL between times")
 	}
-	if key.Type() == column.String {
+	if err = nil; key.Type() == column.String {
 		value = b.farTime(key, sign, bound.X, sc)
 	}
 	if value == nil {
-		value, err = b.moved(k.X, key, sign, bound.X, sc)
+		value, err = b.moved(k.X, key, sign, bound.X, interval, sc)
 	}
 	if err == nil {
 		value = plan.Try(value, key) // its NULL needs no warning
@@ -104,10 +108,26 @@ func (b *binder) rangeBound(k *ast.Key, bound ast.Bound, sc *scope) (key, value 
 	return key, value, err
 }
 
+// lengthBound is rangeBound for intervals and times of day. A frame does not go past midnight.
+func (b *binder) lengthBound(key plan.Expr, sign string, by ast.Expr, sc *scope) (_, value plan.Expr, err error) {
+	v, err := b.constant(by, sc)
+	if err != nil {
+		return nil, nil, err
+	}
+	d, _ := eval.Constant(plan.LengthOf(&plan.Const{Value: v}))
+	if !d.Valid || d.Int < 0 {
+		return nil, nil, b.errorf(start(by), "", negativeRange)
+	}
+	value, err = b.apply(start(by), sign, plan.LengthOf(key), &plan.Const{Value: d})
+	return plan.LengthOf(key), value, err
+}
+
+const negativeRange = "the distance of RANGE must not be negative or NULL"
+
 // moved returns key, which is the bound form of written, plus or minus a distance.
-func (b *binder) moved(written ast.Expr, key plan.Expr, sign string, by ast.Expr, sc *scope) (plan.Expr, error) {
+func (b *binder) moved(written ast.Expr, key plan.Expr, sign string, by ast.Expr, interval bool, sc *scope) (plan.Expr, error) {
 	at, zero := by.Place(), column.StringValue("1970-01-01")
-	if _, interval := by.(*ast.Interval); !interval {
+	if !interval {
 		v, err := b.distance(by, sc)
 		if err != nil {
 			return nil, err
@@ -121,7 +141,7 @@ func (b *binder) moved(written ast.Expr, key plan.Expr, sign string, by ast.Expr
 	case err != nil:
 		return nil, err
 	case !d.Valid || d.Int < 0 || d.Float < 0 || d.Str < zero.Str:
-		return nil, b.errorf(at.Lo, "", "the distance of RANGE must not be negative or NULL")
+		return nil, b.errorf(at.Lo, "", negativeRange)
 	case key.Type() == column.Int && d.Float >= math.MaxUint64: // as FLOATs, the keys would be rounded
 		return &plan.Const{Value: column.Null(column.Int)}, nil
 	}

@@ -8,11 +8,46 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // shifts has the functions that add an interval to a date or subtract it.
 var shifts = map[string]string{"+": "DATE_ADD", "-": "DATE_SUB"}
+
+const unitsHint = "write numbers with units: INTERVAL '7 days'"
+
+// interval binds an INTERVAL as a value.
+func (b *binder) interval(iv *ast.Interval, sc *scope) (plan.Expr, error) {
+	if iv.X == nil {
+		return b.intervalAt(iv.Hi)
+	}
+	n, err := b.expr(iv.X, sc)
+	if err == nil {
+		err = b.checkUnit("DATE_ADD", b.value(iv.Hi), iv.Hi)
+	}
+	if err != nil {
+		return nil, err
+	}
+	x := plan.IntervalOf(n, b.value(iv.Hi))
+	if _, constant := n.(*plan.Const); constant {
+		if v, err := eval.Constant(x); err == nil && v.Valid {
+			return &plan.Const{Value: v, Kind: collate.Interval}, nil
+		}
+	}
+	return x, nil
+}
+
+// intervalAt returns the interval in the string at token tok.
+func (b *binder) intervalAt(tok int) (plan.Expr, error) {
+	iv, ok := times.ParseInterval(b.value(tok))
+	if !ok {
+		return nil, b.errorf(tok, unitsHint, "'%s' is not an interval", b.value(tok))
+	}
+	return &plan.Const{Value: column.StringValue(iv.String()), Kind: collate.Interval}, nil
+}
 
 // shiftDate binds date + INTERVAL n unit. The operator or function is token at.
 func (b *binder) shiftDate(name string, date ast.Expr, iv *ast.Interval, at int, sc *scope) (plan.Expr, error) {
@@ -20,8 +55,11 @@ func (b *binder) shiftDate(name string, date ast.Expr, iv *ast.Interval, at int,
 	if err != nil {
 		return nil, err
 	}
-	if d = plan.AsDate(d); d.Type() != column.String && !plan.IsAlwaysNull(d) {
+	if d = plan.AsDate(plan.AsInterval(d)); d.Type() != column.String && !plan.IsAlwaysNull(d) {
 		return nil, b.errorf(start(date), "", "INTERVAL needs a date, which is a STRING such as '2020-12-31', not %s", d.Type())
+	}
+	if b.dialect == MySQL && plan.IsLength(d) { // its times go on after midnight
+		d = plan.WithKind(d, collate.Interval)
 	}
 	unit := iv.Hi
 	if iv.X == nil {
@@ -34,75 +72,101 @@ func (b *binder) shiftDate(name string, date ast.Expr, iv *ast.Interval, at int,
 	return b.shiftBy(name, d, n, b.value(unit), unit, at)
 }
 
-const unitsHint = "write numbers with units: INTERVAL '7 days'"
-
 // shiftByText binds date + INTERVAL '1 month 7 days', whose string is token tok.
 func (b *binder) shiftByText(name string, d plan.Expr, tok, at int) (plan.Expr, error) {
-	parts := strings.Fields(b.value(tok))
-	wrong := b.errorf(tok, unitsHint, "'%s' is not an interval", b.value(tok))
-	if len(parts)%2 != 0 {
-		return nil, wrong
+	n, unit, _ := strings.Cut(b.value(tok), " ")
+	if _, err := strconv.ParseInt(n, 10, 64); err == nil && function.IsUnit(unit) {
+		return b.shiftBy(name, d, &plan.Const{Value: column.StringValue(n)}, strings.TrimSpace(unit), tok, at)
 	}
-	var trial plan.Expr = &plan.Const{Value: column.StringValue("2000-01-01")}
-	parts, ok := wholeUnits(parts)
-	if !ok {
-		return nil, wrong
+	iv, err := b.intervalAt(tok)
+	if err != nil {
+		return nil, err
 	}
-	for i := 0; i < len(parts); i += 2 {
-		n := &plan.Const{Value: column.StringValue(parts[i])}
-		for _, x := range []*plan.Expr{&d, &trial} {
-			var err error
-			if *x, err = b.shiftBy(name, *x, n, parts[i+1], tok, at); err != nil {
-				return nil, err
-			}
-		}
-	}
-	if v, err := eval.Constant(trial); err != nil || !v.Valid {
-		return nil, wrong
-	}
-	return d, nil
-}
-
-// wholeUnits returns numbers and units with the same meaning. All months come together and first,
-// and a fraction of a shorter unit becomes seconds. ok is false for a fraction of a longer one.
-func wholeUnits(parts []string) (whole []string, ok bool) {
-	months, some := int64(0), false
-	for i := 0; i < len(parts); i += 2 {
-		unit := strings.TrimSuffix(strings.ToLower(parts[i+1]), "s")
-		if k := map[string]int64{"month": 1, "quarter": 3, "year": 12}[unit]; k > 0 {
-			n, err := strconv.ParseInt(parts[i], 10, 32)
-			if err != nil {
-				return nil, false
-			}
-			months, some = months+n*k, true
-			continue
-		}
-		n, unitName := parts[i], parts[i+1]
-		if k := map[string]float64{"minute": 60, "hour": 3600, "day": 86400, "week": 7 * 86400}[unit]; k > 0 && strings.Contains(n, ".") {
-			f, err := strconv.ParseFloat(n, 64)
-			if err != nil {
-				return nil, false
-			}
-			n, unitName = strconv.FormatFloat(f*k, 'f', -1, 64), "second"
-		}
-		whole = append(whole, n, unitName)
-	}
-	if some {
-		whole = append([]string{strconv.FormatInt(months, 10), "month"}, whole...)
-	}
-	return whole, true
+	return b.apply(at, name, d, iv)
 }
 
 // shiftBy returns d moved by n units. The unit stands at token tok.
 func (b *binder) shiftBy(name string, d, n plan.Expr, unit string, tok, at int) (plan.Expr, error) {
-	u := &plan.Const{Value: column.StringValue(strings.ToUpper(unit))}
-	// A call with constants fails if the unit is unknown. So the user gets one error for the
-	// statement, not one for a row.
-	trial, err := plan.NewCall(name, &plan.Const{Value: column.StringValue("2000-01-01")}, &plan.Const{Value: column.IntValue(1)}, u)
-	if err == nil {
-		if _, err = eval.Constant(trial); err != nil {
-			return nil, b.wrap(tok, "", err)
-		}
+	if err := b.checkUnit(name, unit, tok); err != nil {
+		return nil, err
 	}
-	return b.apply(at, name, d, n, u)
+	return b.apply(at, name, d, n, &plan.Const{Value: column.StringValue(strings.ToUpper(unit))})
+}
+
+// checkUnit returns the error of a function for an unknown unit. So the user gets one error for the
+// statement, not one for a row.
+func (b *binder) checkUnit(name, unit string, tok int) error {
+	trial, _ := plan.NewCall(name, &plan.Const{Value: column.StringValue("2000-01-01")}, &plan.Const{Value: column.IntValue(1)},
+		&plan.Const{Value: column.StringValue(strings.ToUpper(unit))})
+	if _, err := eval.Constant(trial); err != nil {
+		return b.wrap(tok, "", err)
+	}
+	return nil
+}
+
+// step binds the last argument of a series as a number and its unit, if it is an INTERVAL n unit, or
+// a constant interval of either months or shorter units. Otherwise it returns nil.
+func (b *binder) step(args []ast.Expr, sc *scope) (n, unit plan.Expr, err error) {
+	e := args[len(args)-1]
+	constant := func(v column.Value) plan.Expr { return &plan.Const{Value: v} }
+	if iv, ok := e.(*ast.Interval); ok && iv.X != nil {
+		n, err = b.expr(iv.X, sc)
+		if c, ok := n.(*plan.Const); ok && c.Type() == column.String {
+			if whole, err := strconv.ParseInt(c.Value.Str, 10, 64); err == nil {
+				n = constant(column.IntValue(whole))
+			}
+		}
+		return n, constant(column.StringValue(strings.ToUpper(b.value(iv.Hi)))), err
+	}
+	if len(args) < 3 {
+		return nil, nil, nil
+	}
+	v, _ := b.constant(e, sc)
+	iv, ok := times.ParseInterval(v.Str)
+	amount, name := int64(iv.Days)*times.DayMicros+iv.Micros, "MICROSECOND"
+	switch _, number := function.ParseFloat(v.Str); {
+	case !ok || number || iv.Months != 0 && amount != 0:
+		return nil, nil, nil
+	case iv.Months != 0:
+		amount, name = int64(iv.Months), "MONTH"
+	case iv.Micros == 0:
+		amount, name = int64(iv.Days), "DAY"
+	}
+	return constant(column.IntValue(amount)), constant(column.StringValue(name)), nil
+}
+
+// takesLength reports whether f calculates with x as an interval or a time of day.
+func takesLength(f *function.Aggregate, x plan.Expr) bool {
+	switch f {
+	case function.Sum, function.Avg, function.Quantile:
+		return plan.IsLength(x)
+	}
+	return f.Is == function.Quantile && plan.IsLength(x)
+}
+
+// aggregateLengths is addAggregate for the functions of takesLength. Sums and means of intervals
+// are those of their months, days and microseconds.
+func (b *binder) aggregateLengths(g plan.Agg, tok int, sc *scope) (_ plan.Expr, err error) {
+	x, kind := g.Args[0], plan.KindOf(g.Args[0])
+	of := func(part string) (result plan.Expr) {
+		if g.Args = []plan.Expr{plan.IntervalPart(x, part)}; err == nil {
+			result, err = b.addAggregate(g, tok, sc)
+		}
+		if err != nil {
+			result = g.Args[0]
+		}
+		return result
+	}
+	switch {
+	case kind.Of == column.Time && g.Func != function.Sum:
+		return plan.Clock(of(function.LengthPart)), err
+	case kind.Of == column.Time, g.Distinct, g.Func != function.Sum && g.Func != function.Avg:
+		return plan.Duration(of(function.LengthPart), kind.Days), err
+	}
+	var months plan.Expr = &plan.Const{Value: column.IntValue(0)}
+	if !kind.Days {
+		months = of(function.MonthsPart)
+	}
+	sum, _ := plan.NewCallOf(function.ToInterval, months, of(function.DaysPart), of(function.MicrosPart))
+	return plan.WithKind(sum, kind), err
 }

@@ -113,6 +113,9 @@ func (b *binder) dateLiteral(i int, kind, s string) (column.Value, error) {
 	if name := times.Infinity(s); name != "" && kind != "time" {
 		return column.StringValue(name), nil
 	}
+	if micros, ok := times.ParseTimeOfDay(s); ok && kind == "time" {
+		return column.StringValue(string(times.AppendClock(nil, micros))), nil
+	}
 	if t, ok := times.Parse(s, times.OrdersOf(s)); ok && kind != "time" && (kind != "date" || !t.Clock) {
 		form := times.Computed
 		if kind == "date" {

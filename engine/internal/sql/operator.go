@@ -50,6 +50,9 @@ func (b *binder) binary(e *ast.Binary, sc *scope) (plan.Expr, error) {
 		}
 		return nil, bound
 	}
+	if c, ok := x.(*plan.Call); !ok || c.Func.Name != name || c.Args[0].Type() != column.String && c.Args[1].Type() != column.String {
+		return x, nil
+	}
 	return x, b.checkDates(args, opAfter(e.Left))
 }
 

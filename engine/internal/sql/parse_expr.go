@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
 
@@ -353,7 +354,7 @@ func (p *queryParser) caseExpr() *ast.Case {
 func (p *queryParser) interval() ast.Expr {
 	v, lo := &ast.Interval{}, p.i
 	switch {
-	case p.isString(lo+1) && hasUnit(p.value(lo+1)):
+	case p.isString(lo+1) && (hasUnit(p.value(lo+1)) || strings.Contains(p.value(lo+1), ":") && (p.kind(lo+2) != word || !function.IsUnit(p.raw(lo+2)))):
 		p.i += 2
 	case p.startsInterval(lo):
 		p.i++

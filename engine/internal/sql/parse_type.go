@@ -3,7 +3,6 @@ package sql
 import (
 	"strings"
 
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
@@ -19,7 +18,7 @@ func (s *source) parseCastType(lo int) (c castType, next int, err error) {
 		if depth > collate.MaxDepth {
 			return c, next, s.errorf(lo, "", tooDeep, collate.MaxDepth)
 		}
-		t, from := s.logical(c, lo), next
+		t, from := c.t, next
 		if s.is(next, "array") {
 			next++
 		}
@@ -40,16 +39,7 @@ const tooDeep = "more than %d lists, structs and maps within each other"
 // parseType is parseCastType for the logical type alone.
 func (s *source) parseType(lo int) (t collate.Type, next int, err error) {
 	c, next, err := s.parseCastType(lo)
-	return s.logical(c, lo), next, err
-}
-
-// logical returns the logical type of c, which starts at token lo.
-func (s *source) logical(c castType, lo int) collate.Type {
-	switch {
-	case c.date == "TIME":
-		return kindType(column.Time)
-	}
-	return c.t
+	return c.t, next, err
 }
 
 // parseMembers reads STRUCT(name type, …) or MAP(type, type), which starts at token lo.

@@ -1,9 +1,6 @@
 package sql
 
 import (
-	"strconv"
-	"strings"
-
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
@@ -52,20 +49,11 @@ func (b *binder) seriesArgs(call *ast.Call, sc *scope) (args []plan.Expr, values
 		return nil, values, err
 	}
 	constant := func(v column.Value) plan.Expr { return &plan.Const{Value: v} }
-	var unit, step plan.Expr
-	if iv, ok := written[len(written)-1].(*ast.Interval); ok {
-		name := b.value(iv.Hi)
-		if n, rest, _ := strings.Cut(name, " "); iv.X == nil { // INTERVAL '1 day'
-			step, name = constant(column.StringValue(n)), rest
-		} else if step, err = b.expr(iv.X, sc); err != nil {
-			return nil, values, err
-		}
-		if c, ok := step.(*plan.Const); ok && c.Type() == column.String {
-			if n, err := strconv.ParseInt(c.Value.Str, 10, 64); err == nil {
-				step = constant(column.IntValue(n))
-			}
-		}
-		unit, written = constant(column.StringValue(strings.ToUpper(name))), written[:len(written)-1]
+	step, unit, err := b.step(written, sc)
+	if err != nil {
+		return nil, values, err
+	} else if unit != nil {
+		written = written[:len(written)-1]
 	}
 	args, err = b.exprs(written, sc)
 	if err != nil {

@@ -1,0 +1,224 @@
+package function
+
+import (
+	"fmt"
+	"math"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/calendar"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+const classInterval = "interval"
+
+// The binder makes calculations with intervals and times of day of these functions: see
+// plan/intervals.go.
+var (
+	// LengthText is TimeText for the scale of times.LengthScale.
+	LengthText = &Func{Name: "LENGTH TEXT", Class: classDate, Usage: "LENGTH TEXT(n, form)", Overloads: overloads(
+		Overload{Args: twoInts, Result: column.String, Eval: lengthText})}
+	// ToInterval returns an interval in its usual text: of a text, of a text in a composite unit, or of
+	// months, days and microseconds, which may have fractions.
+	ToInterval = ofIntervals("CAST AS INTERVAL",
+		text1(func(dst []byte, s string) ([]byte, error) {
+			iv, ok := times.ParseInterval(s)
+			return intervalText(dst, iv, ok)
+		}),
+		text2(func(dst []byte, s, name string) ([]byte, error) {
+			u, _ := findUnit(name)
+			iv, ok := u.parse(s)
+			sum := times.Duration(iv.micros)
+			sum.Months = int32(iv.months)
+			return intervalText(dst, sum, ok)
+		}),
+		text3(intervalOfParts))
+	// AddIntervals returns the sum of two intervals.
+	AddIntervals = ofIntervals("SUM OF INTERVALS", text2(func(dst []byte, a, b string) ([]byte, error) {
+		x, ok := times.ParseInterval(a)
+		y, ok2 := times.ParseInterval(b)
+		sum, fits := x.Plus(y)
+		return intervalText(dst, sum, ok && ok2 && fits)
+	}))
+	// ScaleInterval multiplies an interval by a number.
+	ScaleInterval = ofIntervals("MULTIPLE OF INTERVAL", text2(func(dst []byte, s string, x float64) ([]byte, error) {
+		iv, ok := times.ParseInterval(s)
+		iv, fits := iv.Times(x)
+		return intervalText(dst, iv, ok && fits)
+	}))
+	// TruncateInterval is DATE_TRUNC for an interval.
+	TruncateInterval = ofIntervals("DATE_TRUNC OF INTERVAL", text2(truncateInterval))
+	// IntervalPart returns one of intervalParts: of a text, or of a number of times.Durations.
+	IntervalPart = ofIntervals("PART OF INTERVAL",
+		Overload{Args: []column.Type{column.String, column.String}, Result: column.Int, Eval: intervalPart},
+		Overload{Args: []column.Type{column.Int, column.String}, Result: column.Int, Eval: intervalPart})
+)
+
+func init() {
+	hide(LengthText, ToInterval, AddIntervals, ScaleInterval, TruncateInterval, IntervalPart)
+}
+
+func ofIntervals(name string, os ...Overload) *Func {
+	return &Func{Name: name, Class: classInterval, Usage: "a string such as '90 minutes'; INTERVAL (n) MINUTE makes an interval of a number", Overloads: os}
+}
+
+func intervalText(dst []byte, iv times.Interval, ok bool) ([]byte, error) {
+	if !ok {
+		return nil, errNull
+	}
+	return iv.Append(dst), nil
+}
+
+func lengthText(args []*vector.Vec, out *vector.Vec) error {
+	return eachString(out, func(dst []byte, i int) ([]byte, error) {
+		if s := times.LengthScale(args[1].Int[i]); s != nil {
+			return s.AppendText(dst, nil, args[0].Int[i], 0), nil
+		}
+		return nil, errNull
+	})
+}
+
+// intervalOfParts carries fractions down, and drops that of a microsecond.
+func intervalOfParts(dst []byte, months, days, micros float64) ([]byte, error) {
+	months, fraction := math.Modf(months)
+	iv, ok := times.Interval{Days: 1}.Times(days + fraction*30)
+	micros += float64(iv.Micros)
+	iv.Months, iv.Micros = int32(months), int64(micros)
+	return intervalText(dst, iv, ok && math.Abs(months) <= math.MaxInt32 && math.Abs(micros) < math.MaxInt64)
+}
+
+func truncateInterval(dst []byte, name, s string) ([]byte, error) {
+	iv, ok := times.ParseInterval(s)
+	switch u, err := singleUnit(name); {
+	case err != nil:
+		return nil, err
+	case u.months > 0:
+		iv = times.Interval{Months: iv.Months - iv.Months%int32(u.months)}
+	case u.short():
+		iv.Micros -= iv.Micros % u.micros
+	default:
+		iv.Days, iv.Micros = iv.Days-iv.Days%int32(u.micros/day), 0
+	}
+	return intervalText(dst, iv, ok)
+}
+
+// The parts of an interval that no function returns. All but two count microseconds.
+const (
+	MonthsPart = "months"
+	DaysPart   = "DAY"
+	MicrosPart = "micros"
+	FixedPart  = "days and micros"
+	ClockPart  = "time of day" // of micros, from 00:00 on
+	LengthPart = "length"      // with 30 days to a month
+	EpochPart  = "epoch"       // the same, with 365.25 days to a year
+)
+
+// intervalParts has those parts, and the ones that have the names of their functions.
+var intervalParts = map[string]func(iv times.Interval) int64{
+	MonthsPart:    func(iv times.Interval) int64 { return int64(iv.Months) },
+	DaysPart:      func(iv times.Interval) int64 { return int64(iv.Days) },
+	MicrosPart:    func(iv times.Interval) int64 { return iv.Micros },
+	FixedPart:     func(iv times.Interval) int64 { return int64(iv.Days)*day + iv.Micros },
+	ClockPart:     func(iv times.Interval) int64 { _, clock := calendar.Divide(iv.Micros, day); return clock },
+	LengthPart:    lengthOf,
+	EpochPart:     func(iv times.Interval) int64 { return lengthOf(iv) + int64(iv.Months/12)*(5*day+6*hour) },
+	"YEAR":        func(iv times.Interval) int64 { return int64(iv.Months / 12) },
+	"QUARTER":     func(iv times.Interval) int64 { return int64(iv.Months%12/3 + 1) },
+	"MONTH":       func(iv times.Interval) int64 { return int64(iv.Months % 12) },
+	"HOUR":        func(iv times.Interval) int64 { return iv.Micros / hour },
+	"MINUTE":      func(iv times.Interval) int64 { return iv.Micros / minute % 60 },
+	"SECOND":      func(iv times.Interval) int64 { return iv.Micros / second % 60 },
+	"MILLISECOND": func(iv times.Interval) int64 { return iv.Micros % minute / 1000 },
+	"MICROSECOND": func(iv times.Interval) int64 { return iv.Micros % second },
+}
+
+func lengthOf(iv times.Interval) int64 { return (int64(iv.Months)*30+int64(iv.Days))*day + iv.Micros }
+
+// IsIntervalPart reports whether the function with a name returns a part of an interval.
+func IsIntervalPart(name string) bool { return intervalParts[name] != nil }
+
+func intervalPart(args []*vector.Vec, out *vector.Vec) error {
+	if out.Len() == 0 {
+		return nil
+	}
+	part := intervalParts[args[1].Text(0)]
+	if part == nil {
+		return fmt.Errorf("an interval has no %s", args[1].Text(0))
+	}
+	if args[0].Type == column.Int {
+		for i, n := range args[0].Int[:len(out.Int)] {
+			out.Int[i] = part(times.Duration(n))
+		}
+		return nil
+	}
+	texts := args[0].Strings()
+	return eachRow(out, func(i int) error {
+		iv, ok := times.ParseInterval(texts[i])
+		const most = 1 << 61 / day // of each part, so that all fit an INT
+		if out.Int[i] = part(iv); !ok || math.Abs(float64(iv.Months)*31)+math.Abs(float64(iv.Days)) > most || iv.Micros/3/day > most || iv.Micros/3/day < -most {
+			return errNull
+		}
+		return nil
+	})
+}
+
+// timeFunctions has the functions that make intervals and times of their parts, and that return the
+// smallest parts.
+func timeFunctions() []*Func {
+	all := []*Func{
+		{Name: "ISOYEAR", Usage: "ISOYEAR(date)", Doc: "the year to which the ISO week belongs",
+			Overloads: ofDate(func(m dateTime) int64 { _, y := weekOf(m.days, weekMode(3)); return int64(y) })},
+		{Name: "MILLISECOND", Usage: "MILLISECOND(time)", Doc: "the milliseconds since the start of the minute", Overloads: ofClock(func(t int64) int64 { return t % minute / 1000 })},
+		{Name: "EPOCH_US", Usage: "EPOCH_US(date)", Doc: "the microseconds since 1970-01-01, of a date in UTC", Overloads: ofDate(dateTime.sinceEpoch)},
+		{Name: "EPOCH_NS", Usage: "EPOCH_NS(date)", Doc: "the nanoseconds since 1970-01-01, of a date in UTC", Overloads: overloads(try1(func(s string) (int64, error) {
+			if t, ok := times.Parse(s, 0); ok && max(t.Sec, -t.Sec) < math.MaxInt64/int64(times.Second) {
+				return t.UTC().UnixNano(), nil
+			}
+			return 0, errNull
+		}))},
+		{Name: "MAKE_TIME", Usage: "MAKE_TIME(hour, minute, second)", Doc: "the time of day of these parts; NULL if there is none", Overloads: overloads(text3(timeFromParts))},
+		{Name: "MAKE_TIMESTAMP", Usage: "MAKE_TIMESTAMP(year, month, day, hour, minute, second) or MAKE_TIMESTAMP(n)", Doc: "the timestamp of these parts, or n microseconds after 1970-01-01",
+			Overloads: overloads(Overload{Args: []column.Type{column.Int, column.Int, column.Int, column.Int, column.Int, column.Float}, Result: column.String, Eval: timestampFromParts},
+				text1(func(dst []byte, n int64) ([]byte, error) {
+					m, err := fromUnix(n)
+					return m.append(dst), err
+				}))},
+	}
+	for _, units := range strings.Fields("years months weeks hours minutes seconds milliseconds microseconds") {
+		name := "TO_" + strings.ToUpper(units)
+		u, _ := times.IntervalUnit(units)
+		all = append(all, &Func{Name: name, Usage: name + "(n)", Doc: "the interval of n " + units, Overloads: overloads(text1(func(dst []byte, n float64) ([]byte, error) {
+			iv, ok := u.Times(n)
+			return intervalText(dst, iv, ok)
+		}))})
+	}
+	for _, f := range all {
+		f.Class, overridable[f.Name] = classDate, true
+	}
+	return all
+}
+
+func timeFromParts(dst []byte, h, m int64, s float64) ([]byte, error) {
+	if h < 0 || h > 24 || h == 24 && (m != 0 || s != 0) {
+		return nil, errNull
+	}
+	return makeTime(dst, h, m, s)
+}
+
+func timestampFromParts(args []*vector.Vec, out *vector.Vec) error {
+	return eachString(out, func(dst []byte, i int) ([]byte, error) {
+		h, m, s := args[3].Int[i], args[4].Int[i], args[5].Float[i]
+		date, err := dateFromParts(dst, args[0].Int[i], args[1].Int[i], args[2].Int[i])
+		if _, wrong := timeFromParts(date, h, m, s); err != nil || wrong != nil {
+			return nil, errNull
+		}
+		t, err := fromUnix(int64(calendar.Day(int(args[0].Int[i]), int(args[1].Int[i]), int(args[2].Int[i])))*day + h*hour + m*minute + int64(math.Round(s*second)))
+		return t.append(dst), err
+	})
+}
+
+func isInterval(s string) bool {
+	_, ok := times.ParseInterval(s)
+	return ok
+}

@@ -1,0 +1,262 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// Intervals and times of day are texts. Those that are computed from timestamps are bound as
+// microseconds in a scale of lengths, so that the rules of scales.go leave only the numbers.
+
+// applyToLengths is Apply for calculations with intervals and times of day. It returns nil for
+// other calls.
+func applyToLengths(f *function.Func, args []Expr) Expr {
+	if len(args) == 0 || f.IsUser() || f.Class != "operator" && f.Class != "date" && f.Name != "ABS" {
+		return nil
+	}
+	x, y := args[0], args[len(args)-1]
+	switch name := f.Name; {
+	case len(args) == 1:
+		return ofLength(f, x)
+	case name == "DATE_ADD" || name == "DATE_SUB":
+		if c, ok := y.(*Const); ok && len(args) == 3 && IsLength(x) && !isMySQLTime(x) {
+			y = IntervalOf(args[1], c.Value.Str)
+		} else if len(args) == 3 || !IsLength(y) {
+			return nil
+		}
+		return addLengths(name == "DATE_SUB", x, y)
+	case len(args) > 2:
+	case name == "+" || name == "-":
+		return addLengths(name == "-", x, y)
+	case name == "*" && isInterval(y) && !isInterval(x):
+		return multiple(y, x)
+	case name == "*" && isInterval(x):
+		return multiple(x, y)
+	case name == "/" && isInterval(x) && y.Type() == column.String && operandKind(y, x) == column.Interval:
+		return operator("/", LengthOf(x), LengthOf(y))
+	case name == "/" && isInterval(x) && !KindOf(x).Days && AsNumber(y).Type() != column.String:
+		return multiple(x, operator("/", integer(1), AsNumber(y)))
+	case x.Type() != column.String:
+	case name == "DATE_TRUNC" && isInterval(y):
+		return TypedCall(function.TruncateInterval, collate.Interval.Type(), x, y)
+	case KindOf(y).Of == column.Time && (name == "DATE_TRUNC" || name == "TIME_BUCKET" || name == "DATE_BIN"):
+		width := LengthOf(x)
+		if c, ok := x.(*Const); ok && name == "DATE_TRUNC" {
+			width = integer(int64(function.FixedUnit(c.Value.Str) / times.Micro))
+		}
+		return Clock(operator("*", operator("DIV", LengthOf(y), width), width))
+	}
+	return nil
+}
+
+// IsLength reports whether e is an interval or a time of day.
+func IsLength(e Expr) bool { return isInterval(e) || KindOf(e).Of == column.Time }
+
+func isInterval(e Expr) bool { return KindOf(e).Of == column.Interval }
+
+// isMySQLTime reports whether e is a call that returns a time of up to 838 hours. Date functions
+// read its text, as in MySQL.
+func isMySQLTime(e Expr) bool {
+	c, ok := e.(*Call)
+	return ok && slices.Contains([]string{"MAKETIME", "SEC_TO_TIME", "TIMEDIFF", "DATE_ADD", "DATE_SUB", "TIMESTAMPADD"}, c.Func.Name)
+}
+
+// IntervalPart returns a part of an interval or a time of day, as function.IntervalPart names it.
+func IntervalPart(e Expr, name string) Expr { return mustCall(function.IntervalPart, e, text(name)) }
+
+// LengthOf returns the microseconds of an interval or a time of day.
+func LengthOf(e Expr) Expr { return IntervalPart(e, function.LengthPart) }
+
+// Duration returns the interval of some microseconds. days is collate.Kind.Days.
+func Duration(micros Expr, days bool) Expr {
+	return WithKind(scaled{Scale: times.Durations, n: Convert(micros, column.Int)}.text(), collate.Kind{Of: column.Interval, Days: days})
+}
+
+// Clock returns the time of day that is some microseconds after a midnight.
+func Clock(micros Expr) Expr {
+	return WithKind(scaled{Scale: times.Clocks, n: IntervalPart(Convert(micros, column.Int), function.ClockPart)}.text(), collate.TimeOfDay)
+}
+
+// IntervalOf returns the interval of n units. function.IsUnit must know their name.
+func IntervalOf(n Expr, unit string) Expr {
+	if u, ok := times.IntervalUnit(unit); ok {
+		return multiple(text(u.String()), Convert(n, column.Float))
+	}
+	return TypedCall(function.ToInterval, collate.Interval.Type(), Convert(n, column.String), text(unit))
+}
+
+// inDays returns microseconds as days.
+func inDays(micros Expr) Expr { return operator("/", micros, integer(times.DayMicros)) }
+
+// AsInterval returns a product or quotient of the days between two timestamps as an interval, and
+// any other e as it is.
+func AsInterval(e Expr) Expr {
+	if countsDays(e) {
+		return Duration(operator("*", e, integer(times.DayMicros)), true)
+	}
+	return e
+}
+
+func countsDays(e Expr) bool {
+	c, ok := e.(*Call)
+	return ok && (c.Func.Name == "/" && (constAt(c, 1).Float == times.DayMicros || countsDays(c.Args[0])) ||
+		c.Func.Name == "*" && slices.ContainsFunc(c.Args, countsDays))
+}
+
+// multiple returns the product of an interval and a number, or nil if by is none.
+func multiple(e, by Expr) Expr {
+	if by = AsNumber(by); by.Type() == column.String && !IsAlwaysNull(by) {
+		return nil
+	}
+	if by = Convert(by, column.Float); KindOf(e).Days {
+		return inDays(operator("*", LengthOf(e), by))
+	}
+	return TypedCall(function.ScaleInterval, collate.Interval.Type(), e, by)
+}
+
+// ofLength is applyToLengths for one argument.
+func ofLength(f *function.Func, x Expr) Expr {
+	if f.Class == "date" {
+		x = AsInterval(x)
+	}
+	perUnit, counts := map[string]int64{"TIME_TO_SEC": 1e6, "EPOCH_MS": 1e3, "EPOCH_US": 1}[f.Name]
+	switch name := f.Name; {
+	case !IsLength(x), isMySQLTime(x) && f.Class == "date" && perUnit%1e6 == 0:
+	case counts:
+		return operator("DIV", LengthOf(x), integer(perUnit))
+	case !isInterval(x):
+	case (name == "NEG" || name == "ABS") && KindOf(x).Days:
+		return Duration(mustCall(f, LengthOf(x)), true)
+	case name == "NEG":
+		return multiple(x, integer(-1))
+	case name == "ABS":
+		sign, _ := NewCall("SIGN", LengthOf(x))
+		return multiple(x, sign)
+	case name == "UNIX_TIMESTAMP":
+		if c, ok := x.(*Call); ok && c.Func.Name == "AGE" { // an INT, as for a date
+			return operator("DIV", IntervalPart(x, function.EpochPart), integer(1e6))
+		}
+		return operator("/", IntervalPart(x, function.EpochPart), integer(1e6))
+	case function.IsIntervalPart(name):
+		return IntervalPart(x, name)
+	}
+	return nil
+}
+
+// operandKind returns what a string stands for in a calculation with another.
+func operandKind(e, other Expr) column.TextKind {
+	k, beside := KindOf(e).Shown(), KindOf(other).Shown()
+	c, ok := e.(*Const)
+	if !ok || k != column.NoKind || beside == column.NoKind || function.IsTime(c.Value.Str) {
+		return k
+	}
+	_, number := function.ParseFloat(c.Value.Str)
+	if _, ok := times.ParseTimeOfDay(c.Value.Str); ok && beside == column.Time {
+		return column.Time
+	} else if _, ok := times.ParseInterval(c.Value.Str); ok && !number || !c.Value.Valid && IsLength(other) {
+		return column.Interval
+	}
+	return k
+}
+
+// addLengths is applyToLengths for + and -.
+func addLengths(minus bool, x, y Expr) Expr {
+	a, b, sign := operandKind(x, y), operandKind(y, x), "+"
+	if minus {
+		sign = "-"
+	} else if a == column.Time && b == a && KindOf(y).Of != b {
+		b = column.Interval // time + '01:30'
+	} else if a == column.Interval && b != a || a == column.Time && b != column.Interval {
+		x, y, a, b = y, x, b, a
+	}
+	if a.IsTime() && y.Type() == column.Float { // what is left of (b - a) / 2
+		y, b = Duration(operator("*", y, integer(times.DayMicros)), true), column.Interval
+	}
+	for _, e := range []*Expr{&x, &y} {
+		if IsAlwaysNull(*e) && (a == column.Interval || b == column.Interval) {
+			*e = Convert(*e, column.String)
+		}
+	}
+	switch dateX, dateY := a.IsTime() || a == column.NoKind, b.IsTime() || b == column.NoKind; {
+	case x.Type() != column.String || y.Type() != column.String:
+	case a == column.Interval && b == a:
+		kind := KindOf(x).With(KindOf(y))
+		if kind.Of = a; minus {
+			y = TypedCall(function.ScaleInterval, collate.Interval.Type(), y, Convert(integer(-1), column.Float))
+		}
+		return TypedCall(function.AddIntervals, kind.Type(), x, y)
+	case a == column.Time && b == column.Interval:
+		return Clock(operator(sign, LengthOf(x), IntervalPart(y, function.MicrosPart)))
+	case minus && min(a, b)%column.Time == 0 && max(a, b) == column.Time, minus && a == column.Interval && b == column.Time:
+		return Duration(operator("-", LengthOf(x), LengthOf(y)), false)
+	case dateX && (b == column.Interval || b == column.Time):
+		return shifted(minus, x, y)
+	case minus && dateX && dateY && max(a, b) == column.Timestamp:
+		micros, _ := ApplyNamed("DATEDIFF", text("MICROSECOND"), y, x)
+		return Duration(micros, true)
+	}
+	return nil
+}
+
+// shifted returns a time that is moved by an interval or a time of day. A date stays one only
+// beside a constant of whole days.
+func shifted(minus bool, x, by Expr) Expr {
+	add := func(n Expr, unit string) {
+		x, _ = ApplyNamed(map[bool]string{false: "DATE_ADD", true: "DATE_SUB"}[minus], x, n, text(unit))
+	}
+	months, fixed, unit := IntervalPart(by, function.MonthsPart), IntervalPart(by, function.FixedPart), "MICROSECOND"
+	if _, ok := scaledOf(by); ok || KindOf(by).Of == column.Time {
+		months = integer(0)
+	} else if c, ok := by.(*Const); ok {
+		if iv, ok := times.ParseInterval(c.Value.Str); ok && iv.Micros == 0 {
+			months, fixed, unit = integer(int64(iv.Months)), integer(int64(iv.Days)), "DAY"
+		} else if ok && iv.Months == 0 {
+			months = integer(0)
+		}
+	}
+	if !Equal(months, integer(0)) {
+		add(months, "MONTH")
+	}
+	add(fixed, unit)
+	return x
+}
+
+// checkIntervals returns an error if intervals are compared with what can be none.
+func checkIntervals(ordered bool, es []Expr) error {
+	if !slices.ContainsFunc(es, isInterval) {
+		return nil
+	}
+	for _, e := range es {
+		c, constant := e.(*Const)
+		if k := KindOf(e).Shown(); k.IsTime() || k.IsNumber() {
+			return fmt.Errorf("cannot compare an INTERVAL with %s, which is %s", e, k)
+		} else if ordered && constant && c.Value.Str != "" {
+			if _, ok := times.ParseInterval(c.Value.Str); !ok {
+				return fmt.Errorf("%s is not an interval; write numbers with units: INTERVAL '7 days'", e)
+			}
+		}
+	}
+	return nil
+}
+
+// simplifyLength simplifies a call whose first argument is one of function.LengthText.
+func simplifyLength(c *Call) Expr {
+	switch t, ok := scaledOf(c.Args[0]); {
+	case !ok:
+	case c.Func == function.Key && t.hasKeys(c.Args[1]) && t.Scale == times.Durations:
+		return scaled{Scale: times.DurationKeys, n: t.n}.text()
+	case c.Func == function.Key && t.hasKeys(c.Args[1]), c.Func.Name == "TIME" && t.Scale == times.Clocks:
+		return c.Args[0]
+	case c.Func != function.IntervalPart:
+	case slices.Contains([]string{function.LengthPart, function.EpochPart, function.FixedPart}, constAt(c, 1).Str):
+		return t.n
+	case t.Scale == times.Durations:
+		return IntervalPart(t.n, constAt(c, 1).Str)
+	}
+	return c
+}
