@@ -60,6 +60,7 @@ func TestQueriesOfCodesAndAmounts(t *testing.T) {
 		"SELECT REPLACE(x, ',', ''), PARSE_NUMBER(x, '.'), CONCAT(x) FROM a WHERE x = 1250":   "$1250.00 1250.0 $1,250.00",
 		"SELECT a.x, d.x FROM a JOIN d ON a.x = d.x WHERE d.x > 10":                           "$1,250.00 1.250",
 		"SELECT '9,50'::FLOAT, '$1,250'::INT, '(2.3450)'::DECIMAL(5, 2), '1 250'::AMOUNT + 1": "9.5 1250 -2.35 1251.0",
+		"SELECT TO_JSON(x), x::DIGITS + 1, x::AMOUNT + 1 FROM d WHERE x > 10":                 `"1.250" 1251 1251.0`,
 		"SELECT TRY_CAST('1,250' AS FLOAT), TRY_CAST('(1999)' AS INT)":                        "NULL NULL",
 	} {
 		if got := flat(t, e, query); got != want {
@@ -91,6 +92,7 @@ func TestSeparatorsAndWarningsOfAmounts(t *testing.T) {
 		"SUM(x::FLOAT) FROM (VALUES ('9,50'), ('1.250')) v(x)":                         {"10.75", "PARSE_NUMBER(x, ',')"},
 		"SUM(x) FROM " + mixed:                                                         {"7.0", "different currencies"},
 		"SUM(x::DECIMAL(5, 2)) FROM " + mixed + " GROUP BY ROLLUP (x) ORDER BY 1 DESC": {"7.0", "different currencies"},
+		"1.125::AMOUNT + 1":                                                            {"2.125"},
 		"SUM(x) FILTER (WHERE x LIKE '$%') FROM " + mixed:                              {"5.0"},
 		"SUM(x) FROM " + mixed + " GROUP BY REGEXP_REPLACE(x, '[0-9]', '') ORDER BY 1": {"2.0"},
 	} {

@@ -111,6 +111,9 @@ func asNumbers(f *function.Func, args []Expr) []Expr {
 	if !slices.ContainsFunc(args, func(x Expr) bool { k := KindOf(x); return k.Of.IsNumber() || k.Days }) {
 		return args
 	}
+	if f.Name == "TO_JSON" && !f.IsUser() && KindOf(args[0]).Of.IsNumber() { // as in JSON output
+		return args
+	}
 	numbers := make([]Expr, len(args))
 	for i, x := range args {
 		numbers[i] = AsNumber(x)
@@ -287,7 +290,7 @@ func needsKey(e Expr) bool {
 // Grouped returns a plan with the columns of a that respects the kinds of its keys and arguments. A
 // group shows the smallest string of its rows.
 func Grouped(a *Aggregate) Node {
-	if !slices.ContainsFunc(Exprs(a), needsKey) && !slices.ContainsFunc(a.Aggs, func(g Agg) bool { return addedAmounts(g) != nil }) {
+	if !slices.ContainsFunc(Exprs(a), needsKey) && !slices.ContainsFunc(a.Aggs, AddsAmounts) {
 		return a
 	}
 	g := &Aggregate{Input: a.Input, Keys: slices.Clone(a.Keys), Aggs: slices.Clone(a.Aggs), Names: slices.Clone(a.Names)}

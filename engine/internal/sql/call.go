@@ -210,6 +210,12 @@ func (b *binder) converted(x plan.Expr, e *ast.Cast) (plan.Expr, error) {
 	if plan.IsAlwaysNull(x) {
 		return &plan.Cast{X: plan.Convert(x, c.t.Storage), To: c.t.Storage}, nil
 	}
+	switch from := plan.KindOf(x).Of; {
+	case c.t.Of == column.Amount && (x.Type() != column.String || from.IsNumber()):
+		c.t.Point = '.'
+	case from == column.Amount && c.t.Of.IsNumber():
+		x = plan.AsNumber(x)
+	}
 	if x = plan.Convert(x, c.t.Storage); plan.KindOf(x).Of != c.t.Of {
 		x = plan.WithKind(x, c.t.Kind)
 	}
