@@ -162,8 +162,11 @@ func (r *reporter) describe(name string) loss.Loss {
 			l.Effect, l.Advice = e.Func.Effect(), e.Func.Advice(x, r.example)
 			break
 		}
-		kind, _ := e.Args[len(e.Args)-1].(*plan.Const)
-		l.Effect, l.Advice = e.Check.Describe(x, s, kind != nil && collate.OfArg(kind.Value).Of.IsNumber())
+		var of column.TextKind
+		if kind, ok := e.Args[len(e.Args)-1].(*plan.Const); ok {
+			of = collate.OfArg(kind.Value).Of
+		}
+		l.Effect, l.Advice = e.Check.Describe(x, s, of)
 	}
 	return l
 }

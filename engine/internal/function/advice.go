@@ -1,6 +1,7 @@
 package function
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -47,16 +48,23 @@ func (f *Func) Advice(x string, v column.Value) string {
 		return excludeAdvice(x, v.Str) + "; TRY_PARSE_NUMBER gives NULL without a warning"
 	case parses:
 		return "it does not fit the format; COALESCE(TRY_STRPTIME(" + x + ", format), STRPTIME(" + x + ", other)) tries two"
+	case f.Class == classDate && isInterval(v.Str) && strings.ContainsAny(v.Str, ": ") && !IsTime(v.Str):
+		return "it is an interval or a time of day, which the function does not take"
+	case slices.Contains([]string{"HOUR", "MINUTE", "SECOND", "TIME"}, f.Name) && !strings.ContainsAny(v.Str, "0123456789") && x[0] != '\'':
+		return excludeAdvice(x, v.Str) + ", and TRY_CAST(" + x + " AS TIME) all that have no time"
 	case f.Class == classDate && !IsTime(v.Str):
 		return timeAdvice(x, v.Str)
 	}
 	return "check the arguments, or leave such rows out with WHERE or CASE"
 }
 
-// Describe returns what happened to the values that c reports, and the advice. digits says that
-// they were compared as numbers.
-func (c Check) Describe(x, s string, digits bool) (effect, advice string) {
+// Describe returns what happened to the values that c reports, and the advice. of is the kind
+// in which they were compared.
+func (c Check) Describe(x, s string, of column.TextKind) (effect, advice string) {
+	digits := of.IsNumber()
 	switch _, clock := parseTime(s); {
+	case of == column.Time, of == column.Interval:
+		return "bytes were compared instead of times for", excludeAdvice(x, s) + ", and TRY_CAST(" + x + " AS " + of.String() + ") all such values"
 	case c == CheckNull:
 		return "a date function gave NULL for", timeAdvice(x, s)
 	case c == CheckPlaced:

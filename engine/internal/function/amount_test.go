@@ -32,7 +32,7 @@ func FuzzAmounts(f *testing.F) {
 		if b, err2 := parseNumber(swapped, ","); (err != err2 || a != b) && !strings.ContainsFunc(s, unicode.IsLetter) { // Fr. is not Fr,
 			t.Errorf("%q is %v, but %q is %v", s, a, swapped, b)
 		}
-		CheckText.Describe("x", s, false)
+		CheckText.Describe("x", s, 0)
 	})
 }
 

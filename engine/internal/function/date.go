@@ -85,7 +85,7 @@ var dateFunctions = []*Func{
 
 	{Name: "TIME_BUCKET", Class: classDate, Usage: "TIME_BUCKET(INTERVAL n unit, date[, origin or zone])", Doc: "the start of the n units in which the date is, counted from origin or Monday 2000-01-03", Overloads: bucket},
 	{Name: "DATE_BIN", Class: classDate, Usage: "DATE_BIN(INTERVAL n unit, date[, origin])", Doc: "the same as TIME_BUCKET", Overloads: bucket},
-	{Name: "AGE", Class: classDate, Usage: "AGE([a, ]b)", Doc: "the years, months, days and time from b to a, or to today; YEAR(AGE(b)) is one of them", Overloads: overloads(text2(ageText))},
+	{Name: "AGE", Class: classDate, Usage: "AGE([a, ]b)", Doc: "the interval from b to a, or to today, in years, months, days and time", Overloads: overloads(text2(ageText))},
 	{Name: "CONVERT_TZ", Class: classDate, Usage: "CONVERT_TZ(date, from, to)", Doc: "the local time in zone to, of a local time in zone from", Overloads: overloads(convertZone)},
 	InZone,
 	{Name: "ISINF", Class: classDate, Usage: "ISINF(x)", Doc: "whether a date or a number is infinity or -infinity", Overloads: isInfinite(true)},

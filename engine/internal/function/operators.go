@@ -11,7 +11,7 @@ const classOperator = "operator"
 var operators = []*Func{
 	{Name: "+", Class: classOperator, Usage: "a + b", Doc: "sum, or a date and a number of days; an error beyond INT or FLOAT",
 		Overloads: overloads(intOp(kernel.AddInts, addInt), floatOp(kernel.AddFloats), text2(datePlus), text2(func(dst []byte, n int64, s string) ([]byte, error) { return datePlus(dst, s, n) }))},
-	{Name: "-", Class: classOperator, Usage: "a - b", Doc: "difference, the days between two dates, or a date n days earlier; an error beyond INT or FLOAT",
+	{Name: "-", Class: classOperator, Usage: "a - b", Doc: "difference, the days between two dates, the interval between two times, or a date n days earlier; an error beyond INT or FLOAT",
 		Overloads: overloads(intOp(kernel.SubInts, subInt), floatOp(kernel.SubFloats), try2(dateMinus), text2(func(dst []byte, s string, n int64) ([]byte, error) { return datePlus(dst, s, -n) }))},
 	{Name: "*", Class: classOperator, Usage: "a * b", Doc: "product; an error beyond INT or FLOAT",
 		Overloads: overloads(intOp(kernel.MulInts, mulInt), floatOp(kernel.MulFloats))},

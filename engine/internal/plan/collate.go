@@ -119,6 +119,10 @@ func asNumbers(f *function.Func, args []Expr) []Expr {
 		numbers[i] = AsNumber(x)
 	}
 	x, err := NewCallOf(f, numbers...)
+	if i := slices.IndexFunc(args, func(x Expr) bool { return KindOf(x).Days }); err != nil && i >= 0 && !f.TakesTimes() {
+		numbers[i] = Convert(args[i], column.Int) // whole days
+		x, err = NewCallOf(f, numbers...)
+	}
 	if err != nil {
 		return args
 	}

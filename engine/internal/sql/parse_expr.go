@@ -354,7 +354,7 @@ func (p *queryParser) caseExpr() *ast.Case {
 func (p *queryParser) interval() ast.Expr {
 	v, lo := &ast.Interval{}, p.i
 	switch {
-	case p.isString(lo+1) && (hasUnit(p.value(lo+1)) || strings.Contains(p.value(lo+1), ":") && (p.kind(lo+2) != word || !function.IsUnit(p.raw(lo+2)))):
+	case p.isString(lo+1) && (hasUnit(p.value(lo+1)) || strings.Contains(p.value(lo+1), ":") && (p.kind(lo+2) != word || len(p.raw(lo+2)) < len("day") || !function.IsUnit(p.raw(lo+2)))):
 		p.i += 2
 	case p.startsInterval(lo):
 		p.i++
