@@ -331,8 +331,8 @@ func (c *listCall) aggregate(name string, more []Expr) Expr {
 	}
 	l := NewLambda(ElementType(list, beside), true)
 	g.Args = []Expr{l.ElementOf(list)}
-	if _, ok := f.Takes(AsNumber(g.Args[0]).Type()); !ok && l.elem == stringType {
-		c.failf("%s takes no strings, and %s is %s; CAST it, as in l::FLOAT[]", f.Name, list, TypeOf(list))
+	if _, ok := f.Takes(AsNumber(g.Args[0]).Type()); !ok && l.elem.Storage == column.String && l.elem != collate.Unknown {
+		c.failf("%s does not take the elements of %s; CAST the list, as in l::FLOAT[], or use LIST_REDUCE", f.Name, TypeOf(list).Brief())
 	}
 	return c.check(Exactly(g, func(g Agg) (Expr, error) {
 		g, err := NewAgg(g)
