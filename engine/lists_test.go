@@ -7,6 +7,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/internal/sql"
 )
 
 // The functions of lists agree with the operators on the rows from which the lists were made. Some
@@ -96,5 +97,19 @@ func TestListFunctionsWithinEachOtherStaySmall(t *testing.T) {
 	}
 	if plan := Text(t, OpenEngine(t, Options{}), "EXPLAIN SELECT "+x+" AS x FROM RANGE(2) t(n)", false); len(plan) > 10_000 {
 		t.Errorf("the plan has %d bytes", len(plan))
+	}
+}
+
+var _ = RegisterFunc1("ARRAY_APPLY", func(x int64) int64 { return -x })
+
+func TestProgramsKeepFunctionsWithTheNamesOfListFunctions(t *testing.T) {
+	for _, name := range []string{"map", "range", "filter", "split", "list_sum", "quantile_disc", "json_group_object"} {
+		if err := sql.FreeName(name); err != nil {
+			t.Error(err)
+		}
+	}
+	got := Text(t, OpenEngine(t, Options{}), "SELECT LIST_TRANSFORM([n, 2], x -> ARRAY_APPLY(x)) AS l FROM RANGE(1, 2) t(n)", false)
+	if !strings.Contains(got, "[-1,-2]") {
+		t.Error(got)
 	}
 }

@@ -70,6 +70,12 @@ var overridable = map[string]bool{
 	"AGE": true, "CONVERT_TZ": true, "DATE_BIN": true, "PARSE_NUMBER": true, "TRY_PARSE_NUMBER": true, "STRLEN": true, "TIME_BUCKET": true, "TIMEZONE": true, "URL_DECODE": true, "URL_ENCODE": true,
 }
 
+// Overridable reports whether a name is in overridable, and the program has no aggregate with it.
+func Overridable(name string) bool {
+	_, own := userAggregates.Lookup(name)
+	return overridable[name] && !own
+}
+
 var identifier = match.Regexp(`^[A-Za-z_][A-Za-z0-9_]*$`)
 
 // checkName returns an error if a user-defined function cannot have a name.

@@ -415,7 +415,7 @@ func typeForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 func FreeName(name string) error {
 	upper := strings.ToUpper(name)
 	_, aggregate := function.LookupAggregate(upper)
-	if _, form := forms[upper]; form || aggregate || slices.Contains(castNames, upper) {
+	if _, form := forms[upper]; form || aggregate && !function.Overridable(upper) || slices.Contains(castNames, upper) {
 		return fmt.Errorf("%s is a function of SQL", upper)
 	}
 	if _, err := Parse("SELECT " + name + "(1)"); err != nil {

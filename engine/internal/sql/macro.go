@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/match"
@@ -41,7 +42,7 @@ func (p *queryParser) createMacro(m *CreateMacro) *CreateMacro {
 		p.check(p.expected("a name and parameters in parentheses", macroUsage))
 	}
 	m.Name = Ref{Name: p.value(p.i), Pos: p.pos(p.i)}
-	if name := p.upper(); isFunction(name) || isTableFunction(name) || isNestedForm(name) || name == "GETVARIABLE" || FreeName(name) != nil {
+	if name := p.upper(); isFunction(name) || function.Overridable(name) || isTableFunction(name) || isNestedForm(name) || name == "GETVARIABLE" || FreeName(name) != nil {
 		p.fail(p.i-1, "give the macro another name", "%s is a function or keyword of SQL", name)
 	}
 	for p.i++; !p.acceptKind(closed); {
