@@ -62,12 +62,12 @@ func ParseInt(s string) (int64, bool) {
 // the shortest decimal representation of x, because that is what people see: ROUND(2.345, 2) is
 // 2.35, although the FLOAT is a little less than 2.345.
 func roundFloat(x float64, digits int64) (float64, error) {
-	if y, p, ok := scaled(x, digits); math.Abs(y) < MaxUnits && math.RoundToEven(y)/p == x {
-		return x + 0, nil
-	} else if ok {
-		if f := math.Abs(y - math.Trunc(y)); math.Abs(f-0.5) > 1e-6 {
-			return math.Round(y)/p + 0, nil
-		}
+	if y, p, _ := scaled(math.Abs(x), digits); p > 0 && y < MaxUnits/10 {
+		// The half between two results has at most 15 digits, so its FLOAT has its place among others.
+		units := math.Floor(y)
+		half := (units + 0.5) / p
+		units += float64(int64(^math.Float64bits(math.Abs(x)-half) >> 63))
+		return math.Copysign(units/p, x) + 0, nil
 	}
 	return float(collate.CutDigits(x, digits, true))
 }

@@ -88,10 +88,14 @@ func asDecimal(args []*vector.Vec, out *vector.Vec) error {
 			digits = roundText(x, texts[i], int(scale))
 			x, _ = ParseFloat(digits)
 		}
-		if x, err = roundFloat(x, scale); digits == "" && math.Abs(x)*math.Pow10(int(scale)) >= MaxUnits {
+		x, err = roundFloat(x, scale)
+		if out.Float[i] = x; digits == "" {
+			if math.Abs(x)*math.Pow10(int(scale)) < MaxUnits {
+				return err
+			}
 			digits, _, _ = strings.Cut(column.FormatFloat(x), "e")
 		}
-		if out.Float[i] = x; math.Abs(x) >= MaxUnits || len(strings.Trim(strings.Replace(digits, ".", "", 1), "-0")) > 15 {
+		if math.Abs(x) >= MaxUnits || len(strings.Trim(strings.Replace(digits, ".", "", 1), "-0")) > 15 {
 			out.Lost = append(out.Lost, int32(i))
 		}
 		return err
