@@ -51,7 +51,7 @@ func (b *binder) number(i int, sign string) (column.Value, error) {
 	}
 	if !strings.ContainsAny(s, ".eE") {
 		n, err := strconv.ParseInt(sign+s, 10, 64)
-		if err != nil && b.longNumbers {
+		if err != nil && b.keepsDigits(i) {
 			return column.StringValue(sign + s), nil
 		}
 		if err != nil {
@@ -60,6 +60,9 @@ func (b *binder) number(i int, sign string) (column.Value, error) {
 		return column.IntValue(n), nil
 	}
 	f, err := strconv.ParseFloat(sign+s, 64)
+	if !strings.ContainsAny(s, "eE") && strings.Trim(s, "0.") != strings.Trim(strconv.FormatFloat(math.Abs(f), 'f', -1, 64), "0.") && b.keepsDigits(i) {
+		return column.StringValue(sign + s), nil
+	}
 	if err != nil || math.IsInf(f, 0) {
 		return column.Value{}, b.errorf(i, "", "%s is outside the range of FLOAT", s)
 	}
