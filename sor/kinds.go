@@ -19,15 +19,17 @@ func (s *sample) addKinds(o *Options, to *Schema) *Schema {
 		return to
 	}
 	to.Kinds, to.Notes = map[int]column.TextKind{}, make([]uint32, len(to.Fields))
-	to.Decimals = map[int]string{}
+	to.Logical = map[int]string{}
 	file := s.fileNotes(o, &to.Layout)
 	for i := range to.Fields {
 		f, n := &to.Fields[i], s.notesOf(i)|file
 		switch to.Notes[i] = uint32(n); {
 		case to.Typed[i] && f.Type == column.String:
-			to.Kinds[i] = o.Kinds[o.givenName(f.Name)]
-		case to.Typed[i] && f.Type == column.Float && o.Decimals[o.givenName(f.Name)] != "":
-			to.Decimals[i] = o.Decimals[o.givenName(f.Name)]
+			if to.Kinds[i] = o.Kinds[o.givenName(f.Name)]; o.Logical[o.givenName(f.Name)] != "" {
+				to.Logical[i] = o.Logical[o.givenName(f.Name)]
+			}
+		case to.Typed[i] && f.Type == column.Float && o.Logical[o.givenName(f.Name)] != "":
+			to.Logical[i] = o.Logical[o.givenName(f.Name)]
 		case !to.Typed[i] && n.kind().Of != column.NoKind:
 			f.Type, to.Kinds[i] = column.String, n.kind().Of
 		}

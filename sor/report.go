@@ -49,7 +49,7 @@ type Report struct {
 	Nested []bool
 
 	Totals      []Totals `json:",omitempty"` // one for each CSV file that ends with such a row
-	Long        int64    `json:",omitempty"` // values of Options.Decimals with more than 15 digits
+	Long        int64    `json:",omitempty"` // DECIMALs of Options.Logical with more than 15 digits
 	Invalid     int64    `json:",omitempty"` // rows of a CSV or JSON with bytes that are not of its encoding
 	InvalidLine int64    `json:",omitempty"` // of the first of these, from 1
 	InvalidFile string   `json:",omitempty"` // in place of the line, if there are several files

@@ -24,7 +24,7 @@ type Schema struct {
 	Layout   Layout
 	Kinds    map[int]column.TextKind // as Report.Kinds; nil without Options.ForTable
 	Notes    []uint32                `json:",omitempty"` // on the spelling of the numbers in each column, if Kinds is set
-	Decimals map[int]string          `json:",omitempty"` // as Options.Decimals, by the numbers of the columns
+	Logical  map[int]string          `json:",omitempty"` // as Options.Logical, by the numbers of the columns
 	// End, if not 0, is the offset of a row of totals. Neither it nor the text after it has rows.
 	End    int64    `json:",omitempty"`
 	Totals []Totals `json:",omitempty"` // as Report.Totals
@@ -149,8 +149,8 @@ func (s *Schema) report() *Report {
 		Fields: s.Fields, Kinds: s.Kinds, Mismatches: make([]int64, len(s.Fields)), typed: s.Typed, all: s.All,
 		Totals: s.Totals, Repaired: s.Layout.repairs(),
 	}
-	if len(s.Decimals) > 0 {
-		r.Types = maps.Clone(s.Decimals)
+	if len(s.Logical) > 0 {
+		r.Types = maps.Clone(s.Logical)
 	}
 	s.reportAmounts(r)
 	if s.Layout.Format == JSON {

@@ -48,9 +48,9 @@ type Options struct {
 	// Kinds gives kinds to columns that Columns or Types make STRINGs, and to FileFields, by their
 	// names there.
 	Kinds map[string]column.TextKind
-	// Decimals gives types such as "DECIMAL(10, 2)" to columns that Columns or Types make FLOATs, by
-	// their names there. With ForTable, their values are rounded.
-	Decimals map[string]string
+	// Logical gives types such as "DECIMAL(10, 2)" or "INT[]" to columns of Columns or Types, by their
+	// names there. With ForTable, DECIMALs are rounded. Nested values stay as they are written.
+	Logical map[string]string
 	// ForTable prepares the chunks for a table. Dates and times of all ISO forms become numbers, as
 	// with column.Builder.FindTimes. In CSV and JSON, a column of numbers is a STRING if an INT or
 	// FLOAT would lose some of their digits, and amounts such as $9.50 get a kind: see Report.Kinds.

@@ -238,7 +238,7 @@ func (w *worker) cut(lend bool) {
 		} else {
 			c.Arrays[i] = b.Finish()
 		}
-		if name := w.rd.schema.Decimals[i]; name != "" {
+		if name := w.rd.schema.Logical[i]; name != "" && w.types[i] == column.Float {
 			t, _ := collate.DecodeType(name)
 			w.tally.long += t.Round(c.Arrays[i])
 		}

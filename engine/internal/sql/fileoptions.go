@@ -88,6 +88,8 @@ func (p *parser) fileOption(o *sor.Options, given option) (known bool, err error
 	case "totals":
 		o.CSV.Totals = value
 		err = p.csvOption(o, given, "keep or skip")
+	case "columns":
+		o.Columns, err = p.types(o, given)
 	case "types", "dtypes":
 		o.Types, err = p.types(o, given)
 	case "filename":

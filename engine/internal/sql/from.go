@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -142,7 +143,27 @@ func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
 	for i := range r.cols { // a column without values has no declared type
 		r.cols[i].null = isEmpty(t, i)
 	}
+	if e.Options != nil && e.Options.Logical != nil {
+		r = inDeclaredShapes(r, e.Options.Logical)
+	}
 	return r.as(aliasOf(e, baseName(name))), b.charge(at, len(t.Fields()))
+}
+
+// inDeclaredShapes returns the rows of a file with the texts of the named columns cast to their
+// lists, structs and maps.
+func inDeclaredShapes(r *rel, declared map[string]string) *rel {
+	p := &plan.Project{Input: r.node, Exprs: plan.ColumnsOf(r.node), Names: plan.NamesOf(r.node)}
+	names, same := slices.Collect(maps.Keys(declared)), true
+	for i, c := range r.cols {
+		if c.t.Depth() > 0 && hasName(names, c.name) {
+			p.Exprs[i], _ = plan.ConvertNested(plan.NewColumn(i, c.name, stringType), c.t) // a string always fits
+			same = false
+		}
+	}
+	if same {
+		return r
+	}
+	return &rel{node: p, cols: r.cols}
 }
 
 // noTable returns what a name in FROM means if no table has it. The name is token at.

@@ -58,11 +58,11 @@ func (p *parser) loadColumns(o *sor.Options) ([]sor.Column, error) {
 			if err != nil {
 				return nil, err
 			}
-			if c.Type, c.Typed, p.i = t.t.Storage, true, next; t.t.Of == column.Decimal {
-				if o.Decimals == nil {
-					o.Decimals = map[string]string{}
+			if c.Type, c.Typed, p.i = t.t.Storage, true, next; t.t.Of == column.Decimal || t.t.IsNested() {
+				if o.Logical == nil {
+					o.Logical = map[string]string{}
 				}
-				o.Decimals[c.Name] = t.t.Encode()
+				o.Logical[c.Name] = t.t.Encode()
 			} else if t.t.Of != column.NoKind {
 				if o.Kinds == nil {
 					o.Kinds = map[string]column.TextKind{}

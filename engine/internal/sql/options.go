@@ -32,6 +32,9 @@ func (p *parser) options(usage string, set func(option) error) error {
 		case p.i < p.end && (p.isName(p.i) || p.kind(p.i) == stringLit || p.kind(p.i) == number):
 			o.value, o.of = p.value(p.i), p.i
 			p.i++
+		case p.i < p.end && p.kind(p.i) == brace:
+			o.of = p.i
+			o.value, p.i = p.columnList(p.i), p.skip(p.i)
 		case assigned:
 			return p.expected("a value of option "+o.name, usage)
 		}
@@ -45,6 +48,23 @@ func (p *parser) options(usage string, set func(option) error) error {
 			return p.expected(", or ) in the list of options", usage)
 		}
 	}
+}
+
+// columnList returns {name: 'TYPE', …}, which opens at token lo, as the text name TYPE, ….
+func (s *source) columnList(lo int) string {
+	var words []string
+	for i := lo + 1; i < s.mate(lo); i++ {
+		switch {
+		case s.kind(i) == colon, s.kind(i) == comma && i+1 == s.mate(lo):
+		case s.kind(i+1) == colon:
+			words = append(words, "`"+strings.ReplaceAll(s.value(i), "`", "``")+"`")
+		case s.kind(i-1) == colon && s.isString(i):
+			words = append(words, s.value(i))
+		default:
+			words = append(words, s.raw(i))
+		}
+	}
+	return strings.Join(words, " ")
 }
 
 // bad returns the error for an option with a wrong value.
