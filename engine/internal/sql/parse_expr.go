@@ -395,7 +395,7 @@ func (p *queryParser) quantified() *ast.Quantified {
 	switch query, first := p.isQuery(p.i, true), p.i+1; {
 	case query && comparison[p.raw(lo-1)]:
 		q.X = p.subquery()
-	case query || p.kind(first) == stringLit && (!pattern || strings.HasPrefix(p.value(first), "{")):
+	case query || !pattern && p.hasComma(p.i) || p.kind(first) == stringLit && (!pattern || strings.HasPrefix(p.value(first), "{")):
 		p.fail(lo, "write a comparison with "+q.Word+" (ARRAY['a', 'b'])", "%s needs a list, or after = and < a subquery", q.Word)
 	case p.kind(first) == param && first+1 == q.Hi, pattern && (p.kind(first) == stringLit || p.hasComma(p.i)):
 		q.X = p.row()
