@@ -4,6 +4,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
@@ -48,6 +49,14 @@ func (w *Writer) Kinds() (kinds collate.Kinds) {
 	return kinds
 }
 
+// Declared returns what the maker of the table to which w appends has said about a column.
+func (w *Writer) Declared(col int) collate.Declaration {
+	return (&storage.Manifest{Declared: w.tableDeclared}).Declaration(col)
+}
+
+// First reports whether w appends to a table that had no rows when it began.
+func (w *Writer) First() bool { return w.first }
+
 // Declared returns the declarations for a copy of t that has the same kinds.
 func (t *Table) Declared() []collate.Declaration {
 	all := collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Declarations()
@@ -76,7 +85,7 @@ func (t *Table) Kinds() (kinds collate.Kinds) {
 		d, first := m.Declaration(col), pieces
 		if slices.ContainsFunc(m.Stats[col], func(s column.Stats) bool { return s.Nulls < s.Rows }) {
 			first = pieces[:1]
-		} else if len(pieces) > 1 && !d.Given {
+		} else if len(pieces) > 1 && !d.Given && !d.IsNested() {
 			d.Kind = collate.Kind{Order: d.Order} // NULLs alone do not make later strings JSON
 		}
 		for _, p := range pieces[1:] {

@@ -27,6 +27,8 @@ type Writer struct {
 	sink           storage.Sink
 	declared       []collate.Declaration // see Declare
 	kinds          collate.Kinds         // of the table to which it appends
+	tableDeclared  []collate.Declaration // likewise
+	first          bool                  // that table has no rows
 	size           *segmentSize          // of a merged segment
 	tableLeaves    []shapes.Leaf         // of the table to which it appends
 	skipsLeaves    bool

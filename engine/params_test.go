@@ -55,7 +55,7 @@ func TestParametersOfAllKinds(t *testing.T) {
 		{"SELECT a FROM t WHERE b NOT IN ?", []any{[]any{"x", nil}}, ""},
 		{"SELECT a FROM t WHERE a IN (?)", []any{[]string{"x"}}, "cannot compare"},
 		{"SELECT a FROM t WHERE a = ?", []any{[]int{1}}, "right side of IN"},
-		{"SELECT a FROM t WHERE a IN (?)", []any{[][]int{{1}}}, "argument 1"},
+		{"SELECT a FROM t WHERE a IN (?)", []any{[][]chan int{{nil}}}, "argument 1"},
 		{"SELECT ?", []any{[]byte("text")}, "text"},
 		{"CREATE VIEW v AS SELECT ? AS a", []any{1}, "parameter"},
 		{"SHOW TABLES", []any{1}, "0 parameters, but 1 value was given"},

@@ -61,9 +61,6 @@ func inner(v any) any {
 	return v
 }
 
-// valueOf returns a Go value as a value; see Engine.Query.
-func valueOf(v any) (column.Value, error) { return column.ValueOf(inner(v)) }
-
 // BoolValue returns b as a Value.
 func BoolValue(b bool) Value { return Value(column.BoolValue(b)) }
 

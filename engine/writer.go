@@ -7,10 +7,13 @@ import (
 	"fmt"
 	"iter"
 	"sync"
+	"time"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // TableWriter makes a table of rows, or appends them to one, in the order in which it gets them:
@@ -122,7 +125,10 @@ func (w *TableWriter) Row(values ...any) error {
 			return fmt.Errorf("%d values for %d columns", len(values), len(w.row))
 		}
 		for i, v := range values {
-			x, err := valueOf(v)
+			if d, ok := v.(time.Duration); ok && (w.kinds.At(i).Of == Interval || w.kinds.At(i).Of == TimeOfDay) {
+				v = string(times.AppendTimeOfDay(nil, d.Microseconds()))
+			}
+			x, _, err := nested.ValueOf(v, inner)
 			if err == nil {
 				w.row[i], err = collate.NewType(w.columns[i].Type, w.kinds.At(i)).Convert(x)
 			}
@@ -197,6 +203,17 @@ func (w *TableWriter) Commit(ctx context.Context) error {
 		err = refine(ctx, w.w.Commit(ctx))
 	}
 	return errors.Join(err, w.finish(errWritten, err))
+}
+
+// Warnings says after Commit which values the columns of a table have changed or cannot read, such
+// as a number that a DECIMAL has rounded.
+func (w *TableWriter) Warnings() []string {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.w == nil {
+		return nil
+	}
+	return w.w.Warnings()
 }
 
 // Abort removes all that was written. After Commit it does nothing.

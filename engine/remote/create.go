@@ -75,6 +75,7 @@ func (c *Client) write(ctx context.Context, t newTable, columns []engine.Column,
 type tableSender struct {
 	client   *Client
 	kinds    collate.Kinds
+	warnings []string
 	put      *wire.Put
 	builders []*column.Builder // of the buffered rows
 }
@@ -140,11 +141,18 @@ func (s *tableSender) send(ctx context.Context) error {
 }
 
 func (s *tableSender) finish(ctx context.Context) error {
-	if _, err := s.put.Finish(); err != nil {
+	answer, err := s.put.Finish()
+	if err != nil {
 		return s.client.refine(ctx, err, "")
 	}
-	return nil
+	if len(answer) == 0 {
+		return nil
+	}
+	return cluster.Decode(answer, &s.warnings)
 }
+
+// Warnings implements load.Sink.
+func (s *tableSender) Warnings() []string { return s.warnings }
 
 // Commit implements load.Sink.
 func (s *tableSender) Commit(ctx context.Context) error {
@@ -215,7 +223,10 @@ func (s *service) create(ctx context.Context, request []byte, in *wire.Receiver,
 	for {
 		m, err := in.Next()
 		if errors.Is(err, io.EOF) {
-			return nil, w.Commit(ctx)
+			if err := w.Commit(ctx); err != nil || w.Warnings() == nil {
+				return nil, err
+			}
+			return cluster.Encode(w.Warnings()), nil
 		}
 		if err != nil {
 			return nil, err

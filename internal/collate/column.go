@@ -25,6 +25,15 @@ func (s Schema) Declarations() []Declaration {
 	return all
 }
 
+// OfResult is Declarations for a table of the rows of a query. Later rows may widen its shapes.
+func (s Schema) OfResult() []Declaration {
+	all := s.Declarations()
+	for i := range all {
+		all[i].Given = !all[i].IsNested()
+	}
+	return all
+}
+
 // Decide returns the kind of a column. The values at the start of the chunks first decide whether
 // it has times, and all chunks whether the day or the month comes first.
 func (d Declaration) Decide(first, all iter.Seq[column.Stats]) Kind {

@@ -173,6 +173,8 @@ func OfGo(v any) Kind {
 	switch v := v.(type) {
 	case time.Time, *time.Time:
 		return Timestamp
+	case time.Duration: // an INT, which is an interval only next to times
+		return Interval
 	case driver.Valuer:
 		if r := reflect.ValueOf(v); r.Kind() != reflect.Pointer || !r.IsNil() {
 			if x, _ := v.Value(); reflect.TypeOf(x) == reflect.TypeFor[time.Time]() {

@@ -45,16 +45,23 @@ func (t Type) With(o Type) Type {
 	return Type{Storage: t.Storage}
 }
 
-// Convert returns v as a value of a column of type t. Digits and amounts take numbers, too.
+// Convert returns v as a value of a column of type t. Digits and amounts take numbers, too, and a
+// DECIMAL takes its digits as a string.
 func (t Type) Convert(v column.Value) (column.Value, error) {
 	switch {
+	case t.Of == column.Decimal && v.Valid && v.Type == column.String:
+		if x, err := strconv.ParseFloat(v.Str, 64); err == nil {
+			return column.CheckedFloat(x)
+		}
+	case t.Storage == column.Int && v.Valid && v.Type == column.Float && v.Float == math.Trunc(v.Float) && math.Abs(v.Float) < 1<<53:
+		return column.IntValue(int64(v.Float)), nil
 	case !t.Of.IsNumber() || !v.Valid:
 	case v.Type == column.Int:
 		return column.StringValue(v.String()), nil
 	case v.Type == column.Float && t.Of == column.Amount:
 		return column.StringValue(t.amountOf(v.Float)), nil
-	case v.Type == column.Float && t.Of == column.LongDigits && v.Float == math.Trunc(v.Float):
-		return column.StringValue(strconv.FormatFloat(v.Float, 'f', 0, 64)), nil
+	case v.Type == column.Float && t.Of == column.LongDigits && (t.Point != 0 || v.Float == math.Trunc(v.Float)):
+		return column.StringValue(strconv.FormatFloat(v.Float, 'f', -1, 64)), nil
 	}
 	return v.As(t.Storage)
 }

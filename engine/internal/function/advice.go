@@ -35,6 +35,8 @@ func CastAdvice(x, s string, t column.Type) string {
 func (f *Func) Advice(x string, v column.Value) string {
 	_, parses := parsers[f.Name]
 	switch {
+	case f == SameID:
+		return "they share a column with numbers; CAST all of them to STRING to keep ids and codes apart"
 	case f.Class == classDecimal:
 		return decimalAdvice
 	case v.Type != column.String:

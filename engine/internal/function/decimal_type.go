@@ -120,6 +120,9 @@ func roundText(x float64, s string, scale int) string {
 
 // Effect returns the words for what f did to the values that it reports.
 func (f *Func) Effect() string {
+	if f == SameID {
+		return "as a number it loses digits or zeros in front of"
+	}
 	if f.Class == classDecimal {
 		return "DECIMAL and FLOAT are exact up to 15 digits, which is too few for"
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
@@ -36,26 +37,57 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	if err != nil {
 		return fail(err)
 	}
-	c := columnCopy{r: r, cols: cols, w: w, dicts: make([]*column.DictBuilder, len(cols))}
+	c := columnCopy{conformer: o.conformer, r: r, cols: cols, w: w, dicts: make([]*column.DictBuilder, len(cols))}
 	report := &sor.Report{Bytes: size, Mismatches: make([]int64, len(cols)), Kinds: map[int]column.TextKind{}}
 	c.kinds = report.Kinds
 	declared := r.Kinds()
+	var schema collate.Schema
+	var fileKinds collate.Kinds
 	for i, col := range cols {
 		f := r.Fields()[col]
 		report.Fields = append(report.Fields, f)
-		if k := declared.At(col); !k.FitsByte() || k.Order != 0 {
-			report.SetType(i, k.Type())
+		own := collate.NewType(f.Type, declared.At(col))
+		if !own.FitsByte() || own.Order != 0 {
+			report.SetType(i, own)
 		}
 		if f.Type == column.String {
-			c.dicts[i], c.kinds[i] = column.NewDictBuilder(0), collate.OfByte(declared.At(col).Byte()).Of
-			for _, given := range slices.Concat(o.Columns, o.Types) {
-				if given.Typed && strings.EqualFold(given.Name, f.Name) {
-					c.kinds[i] = o.Kinds[given.Name]
-					delete(report.Types, i)
-				}
+			c.dicts[i], c.kinds[i] = column.NewDictBuilder(0), collate.OfByte(own.Byte()).Of
+		}
+		to := collate.Type{Storage: f.Type}
+		for _, given := range slices.Concat(o.Columns, o.Types) {
+			if !given.Typed || !strings.EqualFold(given.Name, f.Name) {
+				continue
 			}
+			if to = givenType(given, o); to.Storage == column.String {
+				c.kinds[i] = collate.OfByte(to.Byte()).Of
+			}
+			if _, err := plan.Assign(plan.NewColumn(0, f.Name, own), to); err != nil && to.Storage != f.Type {
+				if !slices.Contains(o.Columns, given) {
+					to = collate.Type{Storage: f.Type}
+					continue
+				}
+				return fail(fmt.Errorf("column %s is %s: CREATE TABLE … AS SELECT CAST(%s AS …) FROM 'file' makes it %s", given.Name, f.Type, given.Name, given.Type))
+			}
+			if delete(report.Types, i); !to.FitsByte() {
+				report.SetType(i, to)
+			}
+			report.Fields[i].Type = to.Storage
+		}
+		if to.FitsByte() && to.Storage == f.Type { // such a kind changes no value
+			to.Kind = collate.Kind{}
+		}
+		schema.Add(f.Name, to)
+		fileKinds.Set(i, own.Kind)
+	}
+	if c.conformer == nil {
+		c.conformer = &conformer{Schema: schema, w: w}
+	}
+	for i, k := range fileKinds {
+		if c.conformer.from.At(i).Order == 0 {
+			c.conformer.from.Set(i, k)
 		}
 	}
+	c.conformer.casts = true
 	for i := range cols {
 		c.shapes.Set(i, report.Declaration(i).Kind)
 	}
@@ -80,8 +112,13 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 			dicts[i] = d.Dict()
 		}
 	}
-	t, err := commit(ctx, w, report, dicts, o.Dates)
+	t, err := commit(ctx, w, report, dicts, o)
 	return report, t, err
+}
+
+// givenType returns the type that the options give to a column.
+func givenType(c sor.Column, o Options) collate.Type {
+	return collate.NewType(c.Type, collate.Kind{Of: o.Kinds[c.Name]}).OrEncoded(o.Logical[c.Name])
 }
 
 func threads(n int) int {
@@ -108,8 +145,6 @@ func chosen(fields []column.Field, named []sor.Column) (cols []int, err error) {
 				names = append(names, f.Name)
 			}
 			return nil, fmt.Errorf("it has no column %s, but %s", n.Name, strings.Join(names, ", "))
-		case n.Typed && n.Type != fields[i].Type:
-			return nil, fmt.Errorf("column %s is %s: CREATE TABLE … AS SELECT CAST(%s AS …) FROM 'file' makes it %s", n.Name, fields[i].Type, n.Name, n.Type)
 		}
 		cols = append(cols, i)
 	}
@@ -118,15 +153,16 @@ func chosen(fields []column.Field, named []sor.Column) (cols []int, err error) {
 
 // columnCopy copies the chunks of a file into a table.
 type columnCopy struct {
-	r        format.Reader
-	cols     []int
-	kinds    map[int]column.TextKind
-	shapes   collate.Kinds
-	dicts    []*column.DictBuilder // nil for columns without strings
-	w        *cluster.Writer
-	progress func(rows int64)
-	next     atomic.Int64
-	rows     atomic.Int64
+	conformer *conformer
+	r         format.Reader
+	cols      []int
+	kinds     map[int]column.TextKind
+	shapes    collate.Kinds
+	dicts     []*column.DictBuilder // nil for columns without strings
+	w         *cluster.Writer
+	progress  func(rows int64)
+	next      atomic.Int64
+	rows      atomic.Int64
 }
 
 // run copies chunks until there are none left.
@@ -148,7 +184,11 @@ func (c *columnCopy) run(ctx context.Context) error {
 				return err
 			}
 		}
-		if err := c.w.WriteNested(ctx, chunk, arrays, c.shapes, c.dicts); err != nil {
+		arrays, err := c.conformer.chunk(arrays, c.dicts)
+		if err == nil {
+			err = c.w.WriteNested(ctx, chunk, arrays, c.shapes, c.dicts)
+		}
+		if err != nil {
 			return err
 		}
 		c.progress(c.rows.Add(int64(c.r.ChunkRows(chunk))))

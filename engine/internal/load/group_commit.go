@@ -52,7 +52,11 @@ func (t *Writer) groupCommit(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	me, table, q := &waitingCommit{Writer: t, ctx: ctx, arrays: t.finish(), woken: make(chan struct{})}, t.w.Of(), t.queues
+	arrays, err := t.conformer.chunk(t.finish(), t.dicts)
+	if err != nil {
+		return err
+	}
+	me, table, q := &waitingCommit{Writer: t, ctx: ctx, arrays: arrays, woken: make(chan struct{})}, t.w.Of(), t.queues
 	me.dicts = t.dictionaries()
 	for i, d := range me.dicts {
 		if a := me.arrays[i]; a.Layout >= column.Code8 && a.Layout <= column.Code32 {
@@ -80,7 +84,7 @@ func (t *Writer) groupCommit(ctx context.Context) error {
 	}
 	_ = t.w.Abort() // of a Writer that has not led: it has stored nothing
 	if me.err == nil {
-		t.Warnings = invalidTimes(t.w, t.fields, 1, func(_, col int) column.Stats { return me.arrays[col].Stats })
+		t.warnings = append(t.conformer.warnings(), invalidTimes(t.w, t.fields, 1, func(_, col int) column.Stats { return me.arrays[col].Stats })...)
 	}
 	return me.err
 }
@@ -112,7 +116,11 @@ func (c *waitingCommit) lead(others []*waitingCommit) error {
 	if err := c.w.WriteNested(ctx, 0, arrays, nil, c.Writer.dicts); err != nil {
 		return err
 	}
-	table, err := c.w.Commit(ctx, c.fields, dicts)
+	var conformers []*conformer
+	for _, o := range others {
+		conformers = append(conformers, o.conformer)
+	}
+	table, err := c.commit(ctx, dicts, conformers...)
 	if err != nil {
 		return err
 	}

@@ -15,9 +15,9 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// commit commits a table with the columns and kinds of a report. dates is the option of this name.
-func commit(ctx context.Context, w *cluster.Writer, r *sor.Report, dicts []*column.Dict, dates string) (*cluster.Table, error) {
-	order, err := times.ParseOrder(dates)
+// commit commits a table with the columns and kinds of a report.
+func commit(ctx context.Context, w *cluster.Writer, r *sor.Report, dicts []*column.Dict, o Options) (*cluster.Table, error) {
+	order, err := times.ParseOrder(o.Dates)
 	if err != nil {
 		return nil, err
 	}
@@ -25,6 +25,9 @@ func commit(ctx context.Context, w *cluster.Writer, r *sor.Report, dicts []*colu
 	for i := range declared {
 		declared[i] = r.Declaration(i)
 		declared[i].Order = cmp.Or(order, declared[i].Order)
+	}
+	if declared, err = o.conformer.declare(declared); err != nil {
+		return nil, err
 	}
 	w.Declare(declared)
 	return w.Commit(ctx, r.Fields, dicts)

@@ -17,7 +17,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/objstore"
-	"github.com/eau2db/eau2/internal/times"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -50,6 +49,8 @@ type Options struct {
 	Home    string // id of a node that must store a replica of all rows; "" if any nodes may
 	FromAll bool   // all nodes read the file together
 	Append  bool   // add the rows to an existing table
+
+	conformer *conformer // of an append
 }
 
 // Input is a file that LOAD reads.
@@ -108,7 +109,7 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 	}
 	defer w.Abort()
 	var t *cluster.Table
-	if o.FromAll && len(w.Members()) > 1 && in.Partitions == nil && in.Schema == nil && !format.HasColumns(in.Name) {
+	if o.conformer = newConformer(w, o.Dates); o.FromAll && !o.conformer.needsAllRows() && len(w.Members()) > 1 && in.Partitions == nil && in.Schema == nil && !format.HasColumns(in.Name) {
 		report, t, warnings, err = l.readDistributed(ctx, w, in, o)
 	} else {
 		report, t, err = l.Read(ctx, w, in, o)
@@ -117,7 +118,7 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 		return nil, nil, err
 	}
 	defer t.Release()
-	return report, slices.Concat(in.warnings, warnings, invalidTimes(w, t.Fields(), t.Chunks(), t.ChunkStats)), nil
+	return report, slices.Concat(in.warnings, warnings, o.conformer.warnings(), invalidTimes(w, t.Fields(), t.Chunks(), t.ChunkStats)), nil
 }
 
 // begin starts the table, or a new segment of one. The rows of a segment get the columns of the
@@ -128,13 +129,6 @@ func (l *Loader) begin(ctx context.Context, name string, o *Options) (*cluster.W
 		return l.Node.CreateAt(ctx, name, o.Home)
 	}
 	w, err := l.Node.Append(ctx, name)
-	if order, _ := times.ParseOrder(o.Dates); err == nil && order != 0 {
-		for i, k := range w.Kinds() {
-			if k.Order != 0 && k.Order&times.Unclear != order&times.Unclear {
-				return nil, errors.Join(fmt.Errorf("column %s of %s was not loaded with dates = '%s', and new rows cannot change that", w.Fields()[i].Name, name, o.Dates), w.Abort())
-			}
-		}
-	}
 	for i := 0; err == nil && o.CSV.Decimal != "" && i < len(w.Kinds()); i++ {
 		if k := w.Kinds()[i]; k.Of == column.Amount && k.Point != 0 && k.Point != o.CSV.Decimal[0] {
 			return nil, errors.Join(fmt.Errorf("the amounts in column %s of %s have decimal = '%c', and new rows cannot change that", w.Fields()[i].Name, name, k.Point), w.Abort())
@@ -176,11 +170,17 @@ func (l *Loader) readOpen(ctx context.Context, w *cluster.Writer, in *sor.Input,
 func (l *Loader) readSingleNode(ctx context.Context, w *cluster.Writer, in *sor.Input, from Input, o Options) (*sor.Report, *cluster.Table, error) {
 	so := l.TextOptions(ctx, from, o)
 	so.Restart = func() error { return w.Restart(ctx) }
-	report, dicts, err := in.Read(ctx, so, func(c sor.Chunk) error { return w.WriteNested(ctx, c.Seq, c.Arrays, c.Shapes, c.Dicts) })
+	report, dicts, err := in.Read(ctx, so, func(c sor.Chunk) error {
+		arrays, err := o.conformer.chunk(c.Arrays, c.Dicts)
+		if err != nil {
+			return err
+		}
+		return w.WriteNested(ctx, c.Seq, arrays, c.Shapes, c.Dicts)
+	})
 	if err != nil {
 		return nil, nil, fmt.Errorf("load %s: %w", from.Name, err)
 	}
-	t, err := commit(ctx, w, report, dicts, o.Dates)
+	t, err := commit(ctx, w, report, dicts, o)
 	return report, t, err
 }
 

@@ -122,7 +122,7 @@ func (l *Loader) readRanges(ctx context.Context, w *cluster.Writer, in *sor.Inpu
 	if err != nil {
 		return nil, nil, fmt.Errorf("load %s: %w", from.Name, err)
 	}
-	t, err := commit(ctx, w, report, dicts, o.Dates)
+	t, err := commit(ctx, w, report, dicts, Options{Options: o})
 	return report, t, err
 }
 

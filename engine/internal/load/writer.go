@@ -27,15 +27,17 @@ type Sink interface {
 	Rows(ctx context.Context, n int, texts [][]string, put func(col int, b *column.Builder, lo, hi int)) error
 	// Commit makes the rows visible.
 	Commit(ctx context.Context) error
+	// Warnings says after Commit which values their columns have changed, or cannot read.
+	Warnings() []string
 	// Abort removes all that was written. After Commit it does nothing.
 	Abort() error
 }
 
 // Writer makes a new table from rows, or appends them to one. Only one goroutine may use it.
 type Writer struct {
-	Warnings []string // after Commit
-
+	warnings  []string
 	w         *cluster.Writer
+	conformer *conformer
 	fields    []column.Field
 	builders  []*column.Builder // of the current chunk
 	dicts     []*column.DictBuilder
@@ -78,7 +80,7 @@ func (l *Loader) Append(ctx context.Context, name string) (*Writer, error) {
 }
 
 func (l *Loader) writer(ctx context.Context, w *cluster.Writer, fields []column.Field) *Writer {
-	t := &Writer{w: w, queues: &l.queues, fields: fields, builders: make([]*column.Builder, len(fields)), dicts: make([]*column.DictBuilder, len(fields)), chunkRows: l.ChunkRows, chunkText: l.ChunkText, memory: exec.MemoryOf(ctx, l.Memory)}
+	t := &Writer{w: w, conformer: newConformer(w, ""), queues: &l.queues, fields: fields, builders: make([]*column.Builder, len(fields)), dicts: make([]*column.DictBuilder, len(fields)), chunkRows: l.ChunkRows, chunkText: l.ChunkText, memory: exec.MemoryOf(ctx, l.Memory)}
 	kinds := w.Kinds()
 	for i, f := range fields {
 		if f.Type == column.String {
@@ -95,6 +97,16 @@ func (t *Writer) Fields() []column.Field { return t.fields }
 
 // Kinds implements Sink.
 func (t *Writer) Kinds() collate.Kinds { return t.w.Kinds() }
+
+// Warnings implements Sink.
+func (t *Writer) Warnings() []string { return t.warnings }
+
+// From says that the values of a column have a kind, and are not plain text.
+func (t *Writer) From(col int, k collate.Kind) {
+	if t.conformer != nil {
+		t.conformer.from.Set(col, k)
+	}
+}
 
 // take reserves n bytes of memory.
 func (t *Writer) take(n int64) error {
@@ -179,7 +191,11 @@ func (t *Writer) added(ctx context.Context) error {
 
 func (t *Writer) flush(ctx context.Context) error {
 	t.chunk++
-	return t.w.WriteNested(ctx, t.chunk-1, t.finish(), nil, t.dicts)
+	arrays, err := t.conformer.chunk(t.finish(), t.dicts)
+	if err != nil {
+		return err
+	}
+	return t.w.WriteNested(ctx, t.chunk-1, arrays, nil, t.dicts)
 }
 
 // finish returns the rows of the current chunk, and begins the next.
@@ -213,12 +229,24 @@ func (t *Writer) Commit(ctx context.Context) error {
 			return err
 		}
 	}
-	table, err := t.w.Commit(ctx, t.fields, t.dictionaries())
+	table, err := t.commit(ctx, t.dictionaries())
 	if err != nil {
 		return err
 	}
-	t.Warnings = invalidTimes(t.w, t.fields, table.Chunks(), table.ChunkStats)
+	t.warnings = append(t.conformer.warnings(), invalidTimes(t.w, t.fields, table.Chunks(), table.ChunkStats)...)
 	return table.Release()
+}
+
+// commit commits the chunks that are written, which may have the rows of others, too.
+func (t *Writer) commit(ctx context.Context, dicts []*column.Dict, others ...*conformer) (*cluster.Table, error) {
+	if t.conformer != nil {
+		declared, err := t.conformer.declare(nil, others...)
+		if err != nil {
+			return nil, err
+		}
+		t.w.Declare(declared)
+	}
+	return t.w.Commit(ctx, t.fields, dicts)
 }
 
 // Abort removes what was written. After Commit it does nothing.

@@ -67,7 +67,9 @@ func applyConditional(f *function.Func, args []Expr) (Expr, error) {
 	if f.Name == "IF" && len(args) > 0 {
 		values = args[1:]
 	}
-	copy(values, unified(values))
+	if copy(values, unified(values)); !slices.ContainsFunc(values, func(x Expr) bool { return x.Type() != column.String }) {
+		copy(values, ConvertAll(values, column.String))
+	}
 	kind := CommonKind(values...)
 	if f.Name == "NULLIF" && len(args) == 2 && kind.Of != column.NoKind {
 		equal, err := ApplyNamed("=", args...)

@@ -66,6 +66,9 @@ func commonDecimal(es []Expr, types []collate.Type) (common collate.Type, ok boo
 	common = collate.Decimal(0, 0)
 	for i, e := range es {
 		t := collate.Type{Storage: e.Type()}
+		if args := callOf(function.SameID, e); args != nil {
+			e = args[1]
+		}
 		if c, ok := e.(*Cast); ok && c.X.Type() < column.Float && c.To == column.Float {
 			t.Storage = column.Int // beside the others, it has been converted
 		}

@@ -116,7 +116,7 @@ func (b *binder) applyFunc(f *function.Func, tok int, args []plan.Expr) (plan.Ex
 			return x, nil
 		}
 	}
-	x, err := plan.Apply(f, args...)
+	x, err := plan.Apply(f, b.withDurations(args)...)
 	if err != nil {
 		return nil, b.callError(tok, err)
 	}
@@ -349,8 +349,8 @@ func coalesceForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, er
 		return nil, b.errorf(start(args[bad]), "CAST one of them", "one argument is %s and another %s", t, xs[bad].Type())
 	}
 	plain := true
+	xs = plan.ConvertAll(xs, t)
 	for i := range xs {
-		xs[i] = plan.Convert(xs[i], t)
 		switch xs[i].(type) {
 		case *plan.Column, *plan.Const:
 		default:

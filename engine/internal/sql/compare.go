@@ -59,6 +59,9 @@ const compareHint = "write the string as a number, or turn one side into the oth
 
 // compare binds a comparison. The operator is token at.
 func (b *binder) compare(name string, l, r plan.Expr, at int) (plan.Expr, error) {
+	if b.isSlice(l) && !plan.KindOf(r).IsNested() || b.isSlice(r) && !plan.KindOf(l).IsNested() {
+		return nil, b.errorf(at, "", "a slice can be compared only with a list, or be the right side of IN: x IN ?")
+	}
 	if _, _, ok := plan.Unify(plan.AsDates(l, r)...); !ok {
 		hint := compareHint
 		for _, p := range [][2]plan.Expr{{l, r}, {r, l}} {

@@ -167,6 +167,9 @@ func (b *binder) row(values []column.Value, i int, into collate.Schema) (err err
 			if b.longNumbers = false; err != nil {
 				return err
 			}
+			if d, ok := b.duration(at); ok && into.Kinds.At(n-1).Of == column.Interval {
+				*v = d
+			}
 			if plain := b.kind(at) == number || b.kind(at) == stringLit; !plain || v.Type != of.Type {
 				if *v, err = into.Type(n - 1).Convert(*v); err != nil {
 					return b.wrap(at, "", fmt.Errorf("column %s: %w", of.Name, err))

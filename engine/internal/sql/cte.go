@@ -109,6 +109,9 @@ func (b *binder) withBody(w *ast.With, outer *scope) (*rel, error) {
 		if err != nil {
 			return nil, err
 		}
+		if reads(next.node, working) {
+			next = respelled(next, all, true)
+		}
 		before := all.cols
 		switch all, err = b.combine(all, next, last); {
 		case err != nil:

@@ -78,7 +78,7 @@ func (b *binder) keepsDigits(i int) bool {
 }
 
 // withDecimals returns the two sides of a set operation with one type in the columns where a DECIMAL
-// meets other exact numbers. Large INTs next to FLOATs get a warning.
+// meets other exact numbers.
 func withDecimals(sides ...*rel) (l, r *rel) {
 	out := slices.Clone(sides)
 	for i := range sides[0].cols {
@@ -95,16 +95,10 @@ func withDecimals(sides ...*rel) (l, r *rel) {
 		t, _, ok := plan.CommonType(xs...)
 		for k, side := range sides {
 			x := plan.Expr(columnOf(side.cols, i))
-			switch {
-			case !ok || t.Storage != column.Float || side.cols[i].t == t:
-				continue
-			case t.Of == column.Decimal:
-				x = plan.ToDecimal(x, t)
-			case x.Type() == column.Int && plan.SummandsOf(side.node, &plan.Agg{Func: function.Sum, Args: []plan.Expr{x}, T: column.Float}).Largest >= 1<<53:
-				x = plan.Inexact(plan.ToDecimal(x, collate.Decimal(19, 0)))
-			default:
+			if !ok || t.Of != column.Decimal || side.cols[i].t == t {
 				continue
 			}
+			x = plan.ToDecimal(x, t)
 			if out[k] == side {
 				out[k] = &rel{node: &plan.Project{Input: side.node, Exprs: plan.ColumnsOf(side.node), Names: plan.NamesOf(side.node)}, cols: slices.Clone(side.cols)}
 			}

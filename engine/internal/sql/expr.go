@@ -292,9 +292,10 @@ func (b *binder) unifyCase(c *plan.Case, at func(i int) int) (plan.Expr, error) 
 	if !ok {
 		return nil, b.errorf(at(bad), "CAST one of them", "one result is %s and another %s", t, results[bad].Type())
 	}
+	results = plan.ConvertAll(results, t)
 	for i := range c.Whens {
-		c.Whens[i].Then = plan.Convert(c.Whens[i].Then, t)
+		c.Whens[i].Then = results[i]
 	}
-	c.Else, c.T = plan.Convert(c.Else, t), t
+	c.Else, c.T = results[len(c.Whens)], t
 	return c, nil
 }

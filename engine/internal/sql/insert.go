@@ -145,6 +145,17 @@ func (b *binder) insertedValue(e ast.Expr, name string, t collate.Type, losses *
 	if err != nil {
 		return v, err
 	}
+	if d, ok := b.duration(start(e)); ok && t.Of == column.Interval && e.Place().Hi == start(e) {
+		return d, nil
+	}
+	if assigned, err := plan.Assign(x, t); err == nil && plan.KindOf(x).Of != column.NoKind { // else Convert says what is wrong
+		x = assigned
+	}
+	if t.IsStruct() && plan.KindOf(x).IsStruct() && plan.KindOf(x).Members()[0].Name == collate.RowMember(0) { // a ROW has no names
+		if x, err = plan.ConvertNested(x, t); err != nil {
+			return v, b.wrap(start(e), "", fmt.Errorf("column %s: %w", name, err))
+		}
+	}
 	if v, err = eval.Cell(x, name, losses); err == nil {
 		v, err = t.Convert(v)
 	}

@@ -47,10 +47,7 @@ func (b *binder) listLiteral(e *ast.List, sc *scope) (plan.Expr, error) {
 	if !ok {
 		return nil, b.errorf(start(e.Items[bad]), "CAST one of them", "one element is %s and another %s", t, xs[bad].Type())
 	}
-	for i := range xs {
-		xs[i] = plan.Convert(xs[i], t)
-	}
-	x, err := plan.ListLiteral(xs)
+	x, err := plan.ListLiteral(plan.ConvertAll(xs, t))
 	return x, b.at(e.Lo, err)
 }
 

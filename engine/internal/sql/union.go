@@ -38,7 +38,7 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 	if len(l.cols) != len(r.cols) {
 		return nil, b.errorf(start(o.Body), "", "%s needs the same number of columns: %d and %d", o.Op, len(l.cols), len(r.cols))
 	}
-	l, r = withDecimals(l, r)
+	l, r = withDecimals(l, respelled(r, l, false))
 	types := make([]column.Type, len(l.cols))
 	for i := range types {
 		lt, rt := l.cols[i].t.Storage, r.cols[i].t.Storage
@@ -58,9 +58,6 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 		if _, err := plan.Keys(false, columnOf(l.cols, i), columnOf(r.cols, i)); err != nil {
 			return nil, b.callError(start(o.Body), err)
 		}
-		if a, c := l.cols[i].t.Kind, r.cols[i].t.Kind; a.Order.Known() && c.Order.Known() && a.With(c).Unclear() {
-			return nil, b.errorf(start(o.Body), "CAST one of them", "column %d of the %s has the day first on one side, and the month first on the other", i+1, o.Op)
-		}
 	}
 	left, right := coerce(l.node, types), coerce(r.node, types)
 	out := &rel{cols: make([]scopeCol, len(types))}
@@ -77,6 +74,27 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 		out.cols[i] = scopeCol{name: l.cols[i].name, t: t, null: l.cols[i].null && r.cols[i].null}
 	}
 	return out, nil
+}
+
+// respelled returns r with its dates and amounts in spellings that mean the same in the columns of l.
+// In a recursion, numbers are also rounded to the DECIMALs there, whose scale would grow otherwise.
+func respelled(r, l *rel, recursion bool) *rel {
+	out, exprs := r, plan.ColumnsOf(r.node)
+	for i, c := range l.cols[:min(len(l.cols), len(r.cols))] {
+		switch own := r.cols[i].t; {
+		case c.t.Clashes(own.Kind):
+			exprs[i] = plan.Respell(exprs[i], c.t.Kind)
+		case recursion && c.t.Of == column.Decimal && own != c.t && own.Storage != column.String:
+			exprs[i] = plan.ToDecimal(exprs[i], c.t)
+		default:
+			continue
+		}
+		if out == r {
+			out = &rel{node: &plan.Project{Input: r.node, Exprs: exprs, Names: plan.NamesOf(r.node)}, cols: slices.Clone(r.cols)}
+		}
+		out.cols[i].t = plan.TypeOf(exprs[i])
+	}
+	return out
 }
 
 func hasName(names []string, name string) bool {
@@ -164,7 +182,7 @@ func coerce(n plan.Node, types []column.Type) plan.Node {
 	for i, t := range types {
 		if cols[i].Type() != t {
 			same = false
-			cols[i] = plan.Convert(cols[i], t)
+			cols[i] = plan.ConvertID(cols[i], t)
 		}
 	}
 	if same {

@@ -51,6 +51,9 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 		for r, cells := range rows {
 			all[r] = cells[i]
 		}
+		if t, _, ok := plan.Unify(all...); ok && t == column.String {
+			all = plan.ConvertAll(all, t)
+		}
 		common, bad, ok := plan.CommonType(all...)
 		t := common.Storage
 		if !ok {

@@ -71,7 +71,7 @@ func (s *statement) replaceTable(st *sql.CreateTableAs) (name string, n int64, e
 	if old != nil {
 		r.Read(old)
 	}
-	w, err := s.Replace(s.ctx, r, rows.Columns, rows.Declarations()...)
+	w, err := s.Replace(s.ctx, r, rows.Columns, rows.OfResult()...)
 	if err != nil {
 		return "", 0, err
 	}

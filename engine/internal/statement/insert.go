@@ -65,7 +65,7 @@ func (s *statement) insert(st *sql.Insert) (*Result, error) {
 		return nil, s.at(st.Table, err)
 	}
 	r := done("%s: %s inserted", st.Table.Name, plan.Plural(rows, "row"))
-	r.Affected, r.Warnings = rows, w.Warnings
+	r.Affected, r.Warnings = rows, w.Warnings()
 	return r, nil
 }
 
@@ -150,20 +150,16 @@ func (s *statement) insertQuery(st *sql.Insert, w *load.Writer, of []int) (int64
 		p.Exprs, p.Names = append(p.Exprs, &plan.Const{Value: column.Null(f.Type)}), append(p.Names, f.Name)
 	}
 	for i, c := range of {
-		f, x := w.Fields()[c], from[i]
-		if f.Type != column.String {
-			x = plan.AsNumber(x)
-		} else if k, to := plan.KindOf(x), w.Kinds().At(c); to.Order.Known() && k.Order.Known() && k.With(to).Unclear() {
-			return 0, sql.NewError(s.text, st.Table.Pos, fmt.Sprintf("column %s has day and month in another order than the query", f.Name),
-				fmt.Sprintf("CAST(… AS %s) converts it", k.Of), nil)
+		if b.Nulls != nil && b.Nulls[i] {
+			continue
 		}
-		switch {
-		case b.Nulls != nil && b.Nulls[i]:
-		case x.Type() == f.Type, x.Type() == column.Int && (f.Type == column.Float || w.Kinds().At(c).Of.IsNumber()):
-			p.Exprs[c] = plan.Convert(x, f.Type)
-		default:
-			return 0, sql.NewError(s.text, st.Table.Pos, fmt.Sprintf("column %s is %s, and the query returns %s for it", f.Name, f.Type, x.Type()),
-				fmt.Sprintf("CAST(… AS %s) converts it", f.Type), nil)
+		name, to := w.Fields()[c].Name, collate.NewType(w.Fields()[c].Type, w.Kinds().At(c))
+		if p.Exprs[c], err = plan.Assign(from[i], to); err != nil {
+			message, hint, _ := strings.Cut(err.Error(), "; ")
+			return 0, sql.NewError(s.text, st.Table.Pos, "column "+name+" "+message, hint, nil)
+		}
+		if k := plan.KindOf(p.Exprs[c]); k.IsNested() {
+			w.From(c, k)
 		}
 	}
 	s.warnings = append(append(s.warnings, b.Warnings...), s.tables.files.Warnings()...)

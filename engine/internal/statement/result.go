@@ -130,7 +130,7 @@ func (r *Result) Converter(y format.Typing) format.Converter {
 
 // Save reads all rows into a new table, and returns their number.
 func (c *Core) Save(ctx context.Context, name string, r *Result) (rows int64, err error) {
-	w, err := c.NewWriter(ctx, name, "", r.Columns, r.Declarations()...)
+	w, err := c.NewWriter(ctx, name, "", r.Columns, r.OfResult()...)
 	if err != nil {
 		return 0, err
 	}

@@ -1,0 +1,46 @@
+package function
+
+import (
+	"math"
+	"strconv"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// RespellAmount takes an amount, its type, and that of another column. It returns the amount in a
+// spelling that is the same number there.
+var RespellAmount = withKind("AMOUNT FOR", Overload{Args: []column.Type{column.String, column.String, column.String}, Result: column.String,
+	Prepare: WithType(1, func(from collate.Type) Kernel {
+		return WithType(2, func(to collate.Type) Kernel {
+			return func(args []*vector.Vec, out *vector.Vec) error {
+				return eachString(out, func(dst []byte, i int) ([]byte, error) { return to.AppendAmount(dst, args[0].Text(i), from.Point), nil })
+			}
+		})()
+	})})
+
+// SameID takes an INT or digits, and the number that it was converted to. It returns the number, and
+// notes the rows in which that may stand for another id or code, too.
+var SameID = withKind("SAME ID", sameID(column.Int, column.Float), sameID(column.String, column.Int), sameID(column.String, column.Float))
+
+func sameID(from, to column.Type) Overload {
+	return Overload{Args: []column.Type{from, to}, Result: to, Eval: func(args []*vector.Vec, out *vector.Vec) error {
+		copy(out.Int, args[1].Int)
+		copy(out.Float, args[1].Float)
+		for i := range out.Len() {
+			wide := to == column.Float && math.Abs(out.Float[i]) >= 1<<53
+			if !wide && from == column.Int || out.IsNull(i) {
+				continue
+			}
+			s := strings.TrimLeft(args[0].Value(i).String(), "+-")
+			if len(s) > 1 && s[0] == '0' && s[1] != '.' || wide && s != strconv.FormatFloat(math.Abs(out.Float[i]), 'f', 0, 64) {
+				out.Lost = append(out.Lost, int32(i))
+			}
+		}
+		return nil
+	}}
+}
+
+func init() { hide(RespellAmount, SameID) }

@@ -1,0 +1,250 @@
+package load
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// conformer gives the values of a new segment the meaning of their columns, whatever their way in:
+// a DATE drops the time of day, dates in another order are rewritten, a DECIMAL rounds, and a nested
+// value gets the declared shape, or widens one that came from values. A spelling that has this
+// meaning already stays. A nil conformer changes nothing. Several goroutines may call chunk.
+type conformer struct {
+	collate.Schema
+	w      *cluster.Writer
+	from   collate.Kinds // of the new rows, as far as a file or the user has said it
+	casts  bool          // numbers may have another storage type
+	losses loss.Tally
+
+	mu      sync.Mutex
+	shapes  map[int]*shapes.Tree // of the new rows, for the columns whose shape is not declared
+	foreign map[int]bool         // by column: some chunk has shown another order of day and month
+	guessed map[int]bool         // some chunk has shown none, and was read in that of the table
+}
+
+// newConformer returns nil unless w appends to a table with kinds. dates is the option of this name.
+func newConformer(w *cluster.Writer, dates string) *conformer {
+	if w.Fields() == nil || len(w.Kinds()) == 0 {
+		return nil
+	}
+	c := &conformer{Schema: collate.Schema{Columns: w.Fields(), Kinds: w.Kinds()}, w: w, foreign: map[int]bool{}, guessed: map[int]bool{}, shapes: map[int]*shapes.Tree{}}
+	order, _ := times.ParseOrder(dates) // commit reports the error
+	for col, k := range c.Kinds {
+		if k.Of.IsTime() && order != 0 {
+			c.from.Set(col, collate.Kind{Of: k.Of, Order: order})
+		} else if k.IsNested() && !w.Declared(col).Given {
+			c.shapes[col] = &shapes.Tree{}
+		}
+	}
+	return c
+}
+
+// needsAllRows reports whether the new rows must pass this node. Only timestamps in ISO form and
+// digits are cheap enough to go without.
+func (c *conformer) needsAllRows() bool {
+	return c != nil && slices.ContainsFunc(c.Kinds, func(k collate.Kind) bool { return k.Of > column.JSON || k.Of == column.Date || k.Order != 0 })
+}
+
+// chunk returns the columns of a chunk as the table takes them. dicts has the dictionaries of those
+// with codes.
+func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (_ []*column.Array, err error) {
+	if c == nil || len(arrays) != len(c.Columns) {
+		return arrays, nil
+	}
+	arrays = slices.Clone(arrays)
+	for col := 0; col < len(c.Columns) && err == nil; col++ {
+		a, t, from := *arrays[col], c.Type(col), collate.NewType(arrays[col].Type, c.from.At(col))
+		if a.Type == t.Storage && (a.Stats.Nulls == int64(a.N) || t.Of == column.NoKind) || a.Type != t.Storage && !c.casts { // Commit refuses another type
+			continue
+		}
+		if a.Layout >= column.Code8 && a.Layout <= column.Code32 && a.Dict == nil {
+			a.Dict = dicts[col].Partial()
+		}
+		var changed *column.Array
+		switch {
+		case a.Type != t.Storage:
+			changed, err = c.converted(col, &a, from)
+		case t.Of.IsTime():
+			changed, err = c.dateColumn(col, &a)
+		case c.shapes[col] != nil:
+			own := shapeOf(&a, from, func(v column.Value) { c.note(col, "cannot read", "they stay as they are", v) })
+			c.mu.Lock()
+			c.shapes[col].Widen(own)
+			c.mu.Unlock()
+		case t.Of == column.Decimal, t.Of == column.Time, t.Of == column.Interval, t.IsNested() && from != t, t.Of.IsNumber() && from.Of == column.Amount:
+			changed, err = c.converted(col, &a, from)
+		}
+		if changed != nil {
+			arrays[col] = changed
+		}
+	}
+	return arrays, err
+}
+
+// shapeOf returns the type of nested values, which have the type from or are plain text. It passes
+// those to wrong that are no JSON.
+func shapeOf(a *column.Array, from collate.Type, wrong func(column.Value)) collate.Type {
+	if from.IsNested() && from != collate.AnyJSON {
+		return from
+	}
+	var own shapes.Tree
+	for row := range a.N {
+		if v := a.Value(row); v.Valid && !own.Add(v.Str) {
+			wrong(v)
+		}
+	}
+	return own.Type()
+}
+
+// rebuild returns the array that f makes of the vectors of a.
+func rebuild(a *column.Array, t collate.Type, f func(v *vector.Vec, to *column.Builder) error) (*column.Array, error) {
+	to, v := column.NewBuilder(t.Storage, nil).FindTimes(t.Of), &vector.Vec{}
+	a = a.Texts()
+	for lo := 0; lo < a.N; lo += vector.Size {
+		vector.Load(v, a, lo, min(a.N, lo+vector.Size), nil)
+		if err := f(v, to); err != nil {
+			return nil, err
+		}
+	}
+	return to.Finish(), nil
+}
+
+// note counts a value that a column has changed or does not understand.
+func (c *conformer) note(col int, effect, advice string, v column.Value) {
+	c.losses.Sum(loss.Loss{Column: c.Columns[col].Name, Effect: "the type " + c.Type(col).Brief() + " " + effect, Advice: advice, Example: (&plan.Const{Value: v}).String(), Rows: 1})
+}
+
+// converted returns a column of the type from in that of the table.
+func (c *conformer) converted(col int, a *column.Array, from collate.Type) (_ *column.Array, err error) {
+	t, x := c.Type(col), plan.Expr(plan.NewColumn(0, c.Columns[col].Name, from))
+	switch {
+	case t.Of == column.Decimal:
+		x = plan.ToDecimal(x, t)
+	case t.IsNested():
+		if name := shapeOf(a, from, func(column.Value) {}).MemberBeyond(t); name != "" {
+			c.losses.Sum(loss.Loss{Column: c.Columns[col].Name, Effect: "its type has no place for", Rows: 1, AtLeast: true, Example: "the member " + times.Quote(name),
+				Advice: "it is left out; a column of the type JSON keeps all members"})
+		}
+		x, err = plan.ConvertNested(x, t)
+	default:
+		x, err = plan.Assign(x, t)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("column %s: %w", c.Columns[col].Name, err)
+	}
+	ev := eval.New(x)
+	return rebuild(a, t, func(v *vector.Vec, to *column.Builder) error {
+		b := vector.NewBatch(v.Len(), []*vector.Vec{v})
+		b.Losses = &c.losses
+		out, err := ev.Eval(b)
+		if err != nil {
+			return err
+		}
+		for i := range v.Len() {
+			switch {
+			case out.IsNull(i):
+			case t.Of == column.Decimal && v.Type == column.Float && out.Float[i] != v.Float[i]:
+				c.note(col, "has rounded", fmt.Sprintf("ROUND(…, %d) does so without a warning", t.Scale), v.Value(i))
+			case t.Storage == column.String && !t.Has(out.Text(i)):
+				c.note(col, "cannot read", "they stay as they are", v.Value(i))
+			}
+		}
+		out.AppendTo(to, 0, v.Len())
+		return nil
+	})
+}
+
+// dateColumn returns a column of dates or timestamps, or nil if its notes show that it can stay.
+func (c *conformer) dateColumn(col int, a *column.Array) (*column.Array, error) {
+	to, given, n := c.Kinds[col], c.from.At(col).Order, collate.NotesOf(a.Stats)
+	if n == nil {
+		return nil, nil
+	}
+	from := collate.Kind{Order: to.Order | n.Orders&times.ShortYears}
+	open := to.Unclear() || to.Order == 0 && c.w.First() && given == 0 // the new rows decide the order
+	c.mu.Lock()
+	switch {
+	case given.Known():
+		from.Order = given
+	case n.Orders.Known() && n.Orders|from.Order != from.Order:
+		from.Order, c.foreign[col] = n.Orders, c.foreign[col] || !open
+	case !n.Orders.Known() && n.NeedOrder+n.Short > 0 && to.Order.Known():
+		c.guessed[col] = true
+	}
+	c.mu.Unlock()
+	respell := !open && (from.Order|n.Orders|to.Order != to.Order || to.Order == 0 && n.NeedOrder > 0)
+	if !respell && !(to.Of == column.Date && n.Clock) {
+		return nil, nil
+	}
+	text := make([]byte, 0, 40)
+	return rebuild(a, to.Type(), func(v *vector.Vec, b *column.Builder) error {
+		for i := range v.Len() {
+			x := v.Value(i)
+			t, ok := from.Time(x.Str)
+			if !ok {
+				if t, ok = times.Parse(x.Str, times.OrdersOf(x.Str)); !ok && respell && times.OrdersOf(x.Str) != 0 {
+					c.note(col, "does not know the order of day and month in", "they stay as they are, so write the year first; "+plan.OrderHint, x)
+				}
+			}
+			switch own, read := to.Time(x.Str); {
+			case !x.Valid || !ok:
+			case to.Of == column.Date && t.Clock:
+				day, _ := times.Day.Number(t)
+				if t.Clock = false; times.Day.Time(day) == t && read && own.Sec == t.Sec { // midnight is the date
+					break
+				} else if times.Day.Time(day) != t {
+					c.note(col, "has dropped the time of day of", "DATE(…) does so without a warning, and a TIMESTAMP column keeps it", x)
+				}
+				x.Str = string(times.Date.Append(text, times.Day.Time(day)))
+			case respell && (!read || own != t) && t.Clock:
+				x.Str = string(times.Full.Append(text, t))
+			case respell && (!read || own != t):
+				x.Str = string(times.Date.Append(text, t))
+			}
+			b.Append(x)
+		}
+		return nil
+	})
+}
+
+// declare gives the segment the shapes of its rows, and of those of others that commit with it. It
+// returns an error if its chunks may have been read in different orders.
+func (c *conformer) declare(declared []collate.Declaration, others ...*conformer) ([]collate.Declaration, error) {
+	if c == nil {
+		return declared, nil
+	}
+	declared = append(declared, make([]collate.Declaration, max(0, len(c.Columns)-len(declared)))...)
+	for col, f := range c.Columns {
+		if c.foreign[col] && c.guessed[col] {
+			return nil, fmt.Errorf("column %s: only some of the new rows show that day and month have another order than in the table; %s", f.Name, plan.OrderHint)
+		}
+		if shape := c.shapes[col]; shape != nil {
+			for _, o := range others {
+				if o != nil && o.shapes[col] != nil {
+					shape.Widen(o.shapes[col].Type())
+				}
+			}
+			declared[col].Kind = shape.Type().Kind
+		}
+	}
+	return declared, nil
+}
+
+// warnings returns a warning for each column that has changed a value.
+func (c *conformer) warnings() []string {
+	if c == nil {
+		return nil
+	}
+	return c.losses.Warnings()
+}

@@ -1,0 +1,80 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// Assign returns x for a column of a table that has the type to. It converts what needs the type of
+// x. The writer of the table does the rest, as it does for values without a type: it rounds
+// decimals, and drops the time of day from dates.
+func Assign(x Expr, to collate.Type) (Expr, error) {
+	if k := KindOf(x); k.Days && to.Storage != column.String || k.Of.IsNumber() && to.Storage >= k.NumberType() && to.Storage != column.String {
+		return ConvertID(x, to.Storage), nil
+	} else if to.Storage != column.String || to.Of.IsNumber() && k.Days {
+		x = AsNumber(x)
+	}
+	switch from := TypeOf(x); {
+	case IsAlwaysNull(x):
+		return &Const{Value: column.Null(to.Storage)}, nil
+	case from.Storage == column.Int && to.Storage == column.Float:
+		return ConvertID(x, column.Float), nil
+	case from.Of == column.Decimal && from.Scale == 0 && to.Storage == column.Int:
+		return Convert(x, column.Int), nil
+	case from.Storage == column.String && to.Of == column.Decimal && from.Of == column.NoKind:
+		return Convert(x, column.Float), nil
+	case from.Storage == column.Int && to.Of.IsNumber():
+		return Convert(x, column.String), nil
+	case from.Storage == column.Float && (to.Of == column.Amount || to.Of == column.LongDigits):
+		return Respell(WithKind(Convert(x, column.String), collate.Kind{Of: column.Amount, Point: '.'}), to.Kind), nil
+	case from.Storage != to.Storage:
+		return nil, fmt.Errorf("is %s, and the query returns %s for it; CAST(… AS %[1]s) converts it", to.Brief(), from.Brief())
+	case to.Of == column.Time && from.Of.IsTime():
+		return ApplyNamed("TIME", x)
+	}
+	return Respell(x, to.Kind), nil
+}
+
+// Respell returns x in spellings that keep their meaning in a column of another kind.
+func Respell(x Expr, to collate.Kind) Expr {
+	switch from := KindOf(x); {
+	case from.Of.IsTime() && to.Of.IsTime() && from.Order.Known() && !to.Unclear() && from.Order|to.Order != to.Order:
+		iso := from
+		iso.Order = 0
+		return WithKind(wrap(function.ISO, x, from), iso)
+	case from.Of == column.Amount && to.Of.IsNumber() && from.Point != 0 && from.Point != to.Point:
+		t := from.Type()
+		t.Point = to.Point
+		return TypedCall(function.RespellAmount, t, x, TypeArg(from.Type()), TypeArg(to.Type()))
+	}
+	return x
+}
+
+// ConvertID is Convert for a value that enters a column. If e may be an id or a code, it warns of
+// values that lose digits.
+func ConvertID(e Expr, t column.Type) Expr {
+	x, of := Convert(e, t), KindOf(e).Of
+	if _, isColumn := e.(*Column); x == e || t == column.String || t == column.Bool || IsAlwaysNull(e) ||
+		of != column.Digits && of != column.LongDigits && (!isColumn || e.Type() != column.Int) {
+		return x
+	}
+	return TypedCall(function.SameID, collate.Type{Storage: t}, e, x)
+}
+
+// ConvertAll returns es as the values of one column with the storage type t. If their dates have
+// different orders, or their amounts different separators, the first one decides.
+func ConvertAll(es []Expr, t column.Type) []Expr {
+	es = slices.Clone(es)
+	var common collate.Kind
+	for i, e := range es {
+		if e = ConvertID(e, t); common.Clashes(KindOf(e)) {
+			e = Respell(e, common)
+		}
+		es[i], common = e, common.With(KindOf(e))
+	}
+	return es
+}
