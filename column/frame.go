@@ -69,14 +69,25 @@ const (
 	frameVersion  = 1
 	packedVersion = 2 // of arrays and dictionaries; see AppendPacked
 	pagedVersion  = 3 // the same; see AppendPaged
+	typedVersion  = 4 // of manifests; see AppendTypedManifest
 	frameMagic    = "EAU2"
 )
 
 // AppendFrame appends payload to dst as a frame.
 func AppendFrame(dst []byte, kind Kind, payload []byte) []byte {
+	return appendFrameOf(dst, kind, frameVersion, payload)
+}
+
+// AppendTypedManifest is AppendFrame for a manifest with decimals, intervals, shapes and the like.
+// Releases without these return ErrVersion for it, and so do not take it for damaged.
+func AppendTypedManifest(dst, payload []byte) []byte {
+	return appendFrameOf(dst, KindManifest, typedVersion, payload)
+}
+
+func appendFrameOf(dst []byte, kind Kind, version uint16, payload []byte) []byte {
 	dst, at := beginFrame(dst)
 	dst = append(dst, payload...)
-	endFrame(dst[at:], kind)
+	endFrameOf(dst[at:], kind, version)
 	return dst
 }
 
@@ -134,9 +145,8 @@ func ReadFrame(b []byte, kind Kind) (payload []byte, err error) {
 	if sum := binary.LittleEndian.Uint64(b[8:]); sum != frameSum(b) {
 		return nil, fmt.Errorf("read %v: %w: wrong checksum over %d bytes", kind, ErrCorrupt, len(b))
 	}
-	if v := versionOf(b); v > frameVersion && !IsPacked(b) {
-		return nil, fmt.Errorf("read %v: %w: it has format %d, and this program reads up to format %d",
-			kind, ErrVersion, v, pagedVersion)
+	if v := versionOf(b); v > frameVersion && !IsPacked(b) && (v != typedVersion || kind != KindManifest) {
+		return nil, fmt.Errorf("read %v: %w: it has format %d, which this program does not know", kind, ErrVersion, v)
 	}
 	if n := binary.LittleEndian.Uint64(b[16:]); n != uint64(len(b)-FrameHeader) {
 		return nil, fmt.Errorf("read %v: %w: the payload has %d bytes instead of %d",

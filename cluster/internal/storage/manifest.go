@@ -154,7 +154,10 @@ func (m *Manifest) Encode() []byte {
 			b = appendBound(appendBound(b, s.Min), s.Max)
 		}
 	}
-	return column.AppendFrame(nil, column.KindManifest, m.appendLeaves(m.appendKinds(b)))
+	if b = m.appendLeaves(m.appendKinds(b)); m.Typed() {
+		return column.AppendTypedManifest(nil, b)
+	}
+	return column.AppendFrame(nil, column.KindManifest, b)
 }
 
 // strings returns the number that says how a STRING column is stored.

@@ -16,6 +16,16 @@ func (m *Manifest) Declaration(col int) collate.Declaration {
 	return collate.Declaration{}
 }
 
+// Typed reports whether m has what releases before format 7 cannot read.
+func (m *Manifest) Typed() bool {
+	for col, f := range m.Fields {
+		if !collate.NewType(f.Type, m.Declaration(col).Kind).FitsByte() {
+			return true
+		}
+	}
+	return len(m.Leaves) > 0
+}
+
 // appendKinds appends the end of a manifest: of each STRING column its declaration, and the Notes
 // of each chunk. From format 7 on, the number and the encoded type follow of each column whose kind
 // does not fit a byte.
