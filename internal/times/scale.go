@@ -216,14 +216,14 @@ func (s *Scale) Search(text string) (n int64, equal bool) {
 
 // Number returns the number of a time or a non-time string. ok is false if it is beyond s.
 func (s *Scale) Number(text string) (n int64, ok bool) {
-	if t, ok := Parse(text, 0); ok {
-		n, ok = s.Unit.Number(t)
-		return n, ok && n >= s.Lo && n <= s.Hi
-	}
 	if i, ok := slices.BinarySearch(s.Below, text); ok {
 		return s.First() + int64(i), true
 	}
 	i, ok := slices.BinarySearch(s.Above, text)
+	if t, isTime := Parse(text, 0); isTime && !ok { // an older node may have taken a time for none
+		n, ok = s.Unit.Number(t)
+		return n, ok && n >= s.Lo && n <= s.Hi
+	}
 	return s.Hi + 1 + int64(i), ok
 }
 
