@@ -204,7 +204,7 @@ func (n *Node) mergeSegments(ctx context.Context, run []mergeInput, bytes int64)
 	}
 	w := &Writer{
 		node: n, name: pieces[0].name, home: pieces[0].Home(), fields: pieces[0].Fields(), size: size, tableLeaves: table.pieces()[0].Leaves(),
-		entry: Entry{Of: first.Of, Made: last.Made, From: cmp.Or(first.From, first.Made.Count)},
+		entry: Entry{Of: first.Of, Made: last.Made, From: cmp.Or(first.From, first.Made.Count)}, typed: table.Typed(),
 	}
 	if err := w.begin(ctx); err != nil {
 		return err

@@ -119,12 +119,14 @@ func (t *Table) OnlyTexts() bool {
 // that have no column.TimeForm.
 func lacksKinds(m Member) bool { return m.Protocol != 0 && m.Protocol < kindsProtocol }
 
-// lacksTypes reports whether a node runs a release that knows only the kinds that fit a byte.
-func lacksTypes(m Member) bool { return m.Protocol != 0 && m.Protocol < typesProtocol }
+// Typed reports whether t has types or leaves, so that a member that LacksTypes cannot read it.
+func (t *Table) Typed() bool {
+	return slices.ContainsFunc(t.pieces(), func(p *Table) bool { return p.content.manifest.Typed() })
+}
 
 // declarations returns those of w as all nodes can read them.
 func (w *Writer) declarations() []collate.Declaration {
-	if s, ok := w.sink.(*replicatingSink); !ok || !slices.ContainsFunc(s.members, lacksTypes) {
+	if s, ok := w.sink.(*replicatingSink); !ok || !slices.ContainsFunc(s.members, Member.LacksTypes) {
 		return w.declared
 	}
 	declared := slices.Clone(w.declared)

@@ -95,7 +95,7 @@ func (w *Writer) splitter(kinds collate.Kinds, first []*column.Array, texts func
 				leaves = shapes.Affordable(leaves, texts)
 			}
 		}
-		if leaves == nil || w.skipsLeaves || slices.ContainsFunc(w.Members(), lacksTypes) || !w.hasRoom(splitBytes(leaves, first)) && w.fields == nil {
+		if leaves == nil || w.skipsLeaves || slices.ContainsFunc(w.Members(), Member.LacksTypes) || !w.hasRoom(splitBytes(leaves, first)) && w.fields == nil {
 			return
 		}
 		lw.splitter = shapes.NewSplitter(leaves, func(bytes int64) error {

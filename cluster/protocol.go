@@ -24,11 +24,15 @@ const (
 
 	kindsProtocol  = 3 // the first with kinds; see lacksKinds
 	rangesProtocol = 4 // the first that shuffles by ranges; see Member.OnlyHashes
-	typesProtocol  = 5 // the first with decimals, intervals and shapes; see lacksTypes
+	typesProtocol  = 5 // the first with decimals, intervals and shapes; see Member.LacksTypes
 )
 
 // OnlyHashes reports whether the node runs a release that shuffles rows by their hashes only.
 func (m Member) OnlyHashes() bool { return m.Protocol != 0 && m.Protocol < rangesProtocol }
+
+// LacksTypes reports whether the node runs a release without decimals, intervals and shapes. Many
+// of its functions read fewer spellings, too.
+func (m Member) LacksTypes() bool { return m.Protocol != 0 && m.Protocol < typesProtocol }
 
 // Protocol says which versions of the messages between nodes a program understands.
 type Protocol struct {

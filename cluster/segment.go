@@ -42,7 +42,10 @@ func (n *Node) newSegmentWriter(ctx context.Context, name string) (*Writer, erro
 	if t.View() != "" {
 		return nil, errors.New("it is a view, which has no rows of its own")
 	}
-	w := &Writer{node: n, name: name, entry: Entry{Of: t.stored.id}, fields: t.Fields(), kinds: t.Kinds(), tableDeclared: t.content.manifest.Declared, first: t.Rows() == 0, tableLeaves: t.pieces()[0].Leaves()}
+	w := &Writer{
+		node: n, name: name, entry: Entry{Of: t.stored.id}, fields: t.Fields(), kinds: t.Kinds(), typed: t.Typed(),
+		tableDeclared: t.content.manifest.Declared, first: t.Rows() == 0, tableLeaves: t.pieces()[0].Leaves(),
+	}
 	if home := storage.HomeOf(t.stored.id); n.isMember(home) {
 		w.home = home
 	}

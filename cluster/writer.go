@@ -31,6 +31,7 @@ type Writer struct {
 	first          bool                  // that table has no rows
 	size           *segmentSize          // of a merged segment
 	tableLeaves    []shapes.Leaf         // of the table to which it appends
+	typed          bool                  // the table to which it appends is Typed
 	skipsLeaves    bool
 	leaves         *leafWriter
 
@@ -56,7 +57,7 @@ func (w *Writer) begin(ctx context.Context) error {
 		s = w.node.backend.NewTable(id, w.entry.Of != "")
 	} else {
 		var err error
-		if s, err = w.node.newReplicatingSink(ctx, id); err != nil {
+		if s, err = w.node.newReplicatingSink(ctx, id, w.typed); err != nil {
 			return err
 		}
 	}

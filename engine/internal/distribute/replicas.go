@@ -242,10 +242,10 @@ func AtData[R any](ctx context.Context, r *Runner, n plan.Node, here func(contex
 	return slices.Concat(results...), nil
 }
 
-// Streams reports whether AtData can run a plan: there must be several nodes, and the plan may only
-// select rows and compute columns.
+// Streams reports whether AtData can run a plan: there must be several nodes, none of which lacks
+// types, and the plan may only select rows and compute columns.
 func (r *Runner) Streams(n plan.Node) bool {
-	return len(r.Node.Members()) > 1 && fragment.Streams(n, shared)
+	return len(r.Node.Members()) > 1 && !r.places().Basic && fragment.Streams(n, shared)
 }
 
 // runPart runs a part with try. If the node fails, it splits the part among other replicas and

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
@@ -66,7 +67,7 @@ func (r *Runner) Serve() {
 func (r *Runner) Options(ctx context.Context) exec.Options {
 	o := exec.Options{Space: r.Space, Threads: r.Threads, Memory: exec.MemoryOf(ctx, r.Memory), Remote: distributor{runner: r}, Trial: r.Trial}
 	if r.Space != nil {
-		o.Gather = gathered
+		o.Gather = func(n plan.Node) plan.Node { return fragment.Gather(n, r.places()) }
 	}
 	return o
 }
@@ -74,8 +75,8 @@ func (r *Runner) Options(ctx context.Context) exec.Options {
 // Split cuts out of a plan what should run on the nodes that have the data. With one node it
 // returns the plan unchanged.
 func (r *Runner) Split(ctx context.Context, n plan.Node) (plan.Node, error) {
-	o := fragment.Options{Remote: shared, Nodes: len(r.Node.Members()), Always: r.ShuffleAlways}
-	if o.Nodes < 2 {
+	o := r.places()
+	if o.Nodes, o.Always = len(r.Node.Members()), r.ShuffleAlways; o.Nodes < 2 {
 		return n, nil
 	}
 	if m := exec.MemoryOf(ctx, r.Memory); m != nil {
@@ -93,7 +94,7 @@ const maxProbeRows = 1 << 12
 
 // read returns the first rows of a plan that helps to split another one.
 func (r *Runner) read(ctx context.Context, n plan.Node) (rows [][]column.Value, err error) {
-	if n, err = fragment.Split(n, fragment.Options{Remote: shared}); err != nil {
+	if n, err = fragment.Split(n, r.places()); err != nil {
 		return nil, err
 	}
 	err = exec.InOrder(ctx, &plan.Limit{Input: n, Limit: maxProbeRows}, r.Options(ctx), func(b *vector.Batch) error {
@@ -109,7 +110,14 @@ func (r *Runner) read(ctx context.Context, n plan.Node) (rows [][]column.Value, 
 	return rows, err
 }
 
-func gathered(n plan.Node) plan.Node { return fragment.Gather(n, shared) }
+// places returns what other nodes can do. While one lacks types, this node itself scans the tables
+// that have some.
+func (r *Runner) places() fragment.Options {
+	if !slices.ContainsFunc(r.Node.Members(), cluster.Member.LacksTypes) {
+		return fragment.Options{Remote: shared}
+	}
+	return fragment.Options{Basic: true, Remote: func(s *plan.Scan) bool { return shared(s) && !s.Table.(*cluster.Table).Typed() }}
+}
 
 // shared reports whether a scan may read chunks of other nodes.
 func shared(s *plan.Scan) bool {

@@ -22,6 +22,9 @@
 // (plan.Broadcast): the coordinator computes them, before the fragment leaves. So a fragment has
 // one Scan, or two below a join of which both sides are shuffled.
 //
+// While a node runs a release without logical types, fragments have only what is known to give the
+// same there: see Options.Basic.
+//
 // # Encoding
 //
 // [Encode] and [Decode] carry fragments and expressions between nodes. A table is encoded as its id

@@ -16,13 +16,13 @@ func (s *splitter) broadcastJoin(n plan.Node) (plan.Node, bool) {
 	switch n := n.(type) {
 	case *plan.Filter, *plan.Project, *plan.FlatMap:
 		in, ok := s.broadcastJoin(n.Inputs()[0])
-		if !ok || !portable(n) {
+		if !ok || !s.portable(n) {
 			return nil, false
 		}
 		return n.WithInputs([]plan.Node{in}), true
 	case *plan.Join:
 		build, probe := join.Sides(n)
-		if !portable(n) || !s.shouldBroadcast(n) || plan.ReadsWorking(build) {
+		if !s.portable(n) || !s.shouldBroadcast(n) || plan.ReadsWorking(build) {
 			return nil, false
 		}
 		in, ok := s.broadcastJoin(probe)

@@ -15,12 +15,12 @@ func (s *splitter) shuffleJoin(n plan.Node) (plan.Node, bool) {
 	switch n := n.(type) {
 	case *plan.Filter, *plan.Project, *plan.FlatMap:
 		in, ok := s.shuffleJoin(n.Inputs()[0])
-		if !ok || !portable(n) {
+		if !ok || !s.portable(n) {
 			return nil, false
 		}
 		return n.WithInputs([]plan.Node{in}), true
 	case *plan.Join:
-		if s.opt.Nodes < 2 || !portable(n) || !s.streams(n.Left) || !s.streams(n.Right) || !s.shouldShuffle(n) {
+		if s.opt.Nodes < 2 || !s.portable(n) || !s.streams(n.Left) || !s.streams(n.Right) || !s.shouldShuffle(n) {
 			return nil, false
 		}
 		l, r := &plan.Shuffle{Input: n.Left}, &plan.Shuffle{Input: n.Right}

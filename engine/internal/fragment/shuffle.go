@@ -51,7 +51,7 @@ func (s *splitter) strategy(n *plan.Aggregate) strategy {
 }
 
 func (s *splitter) choose(n *plan.Aggregate) strategy {
-	if s.opt.Nodes < 2 || len(n.Keys) == 0 || !portable(n) || !s.streams(n.Input) {
+	if s.opt.Nodes < 2 || len(n.Keys) == 0 || !s.portable(n) || !s.streams(n.Input) {
 		return mergeStates
 	}
 	e, nodes, passing := group.EstimateOf(n), float64(s.opt.Nodes), plan.Rows(n.Input)
@@ -128,7 +128,7 @@ func (s *splitter) grouped(n plan.Node) (plan.Node, bool) {
 	case *plan.Window:
 		return s.windowed(n)
 	case *plan.Filter, *plan.Project:
-		if !portable(n) {
+		if !s.portable(n) {
 			return nil, false
 		}
 		in, ok := s.grouped(n.Inputs()[0])

@@ -2,6 +2,7 @@ package fragment
 
 import (
 	"math"
+	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/exec/group"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -13,6 +14,7 @@ type Options struct {
 	Nodes  int                   // nodes that can exchange rows; below 2 there is no Shuffle
 	Always bool                  // use a Shuffle wherever possible, for tests
 	Memory int64                 // bytes that a query may use on this node; 0 if there is no limit
+	Basic  bool                  // a node runs an older release, so fragments may have only what isBasic accepts
 	Read   plan.Reader           // runs the plans that measure groups; may be nil
 }
 
@@ -26,8 +28,8 @@ func Split(n plan.Node, o Options) (plan.Node, error) {
 
 // Gather returns a plan that was split as one in which other nodes only scan, filter and project.
 // It returns nil if that is so already.
-func Gather(n plan.Node, remote func(*plan.Scan) bool) plan.Node {
-	s, changed := splitter{opt: Options{Remote: remote}, gathers: true}, false
+func Gather(n plan.Node, o Options) plan.Node {
+	s, changed := splitter{opt: o, gathers: true}, false
 	n = plan.Transform(n, func(n plan.Node) plan.Node {
 		switch n := n.(type) {
 		case *plan.Remote:
@@ -72,28 +74,28 @@ func (s *splitter) split(n plan.Node) plan.Node {
 	switch n := n.(type) {
 	case *plan.Scan:
 		if s.reads(n) { // the filter cannot run remotely
-			return withoutFilter(n)
+			return s.withoutFilter(n)
 		}
 	case *plan.Aggregate:
 		if s.gathers || s.strategy(n) == gatherRows {
 			break
 		}
-		if s.streams(n.Input) && portable(n) {
+		if s.streams(n.Input) && s.portable(n) {
 			return s.aggregate(n)
 		}
 		in, ok := s.broadcastJoin(n.Input)
 		if !ok && !group.EstimateOf(n).Order { // rows lose their order in a Shuffle
 			in, ok = s.shuffleJoin(n.Input)
 		}
-		if ok && portable(n) && s.reduces(n) {
+		if ok && s.portable(n) && s.reduces(n) {
 			return s.aggregate(n.WithInputs([]plan.Node{in}).(*plan.Aggregate))
 		}
 	case *plan.Sort:
-		if in, k, ok := s.pushLimit(n.Input, n.Limit, n.Offset); ok && !s.gathers && portable(n) {
+		if in, k, ok := s.pushLimit(n.Input, n.Limit, n.Offset); ok && !s.gathers && s.portable(n) {
 			top := &plan.Top{Input: in, Keys: n.Keys, K: k}
 			return n.WithInputs([]plan.Node{&plan.Remote{Fragment: top}})
 		}
-		if in, ok := s.broadcastJoin(n.Input); ok && portable(n) && n.Limit > 0 && n.Offset <= math.MaxInt64-n.Limit {
+		if in, ok := s.broadcastJoin(n.Input); ok && s.portable(n) && n.Limit > 0 && n.Offset <= math.MaxInt64-n.Limit {
 			top := &plan.Top{Input: in, Keys: n.Keys, K: n.Limit + n.Offset}
 			return n.WithInputs([]plan.Node{&plan.Remote{Fragment: top}})
 		}
@@ -145,6 +147,9 @@ func (s *splitter) reads(n *plan.Scan) bool {
 	if _, ok := n.Table.(Identified); !ok {
 		return false
 	}
+	if s.opt.Basic && slices.ContainsFunc(n.Views, parsesTimes) {
+		return false
+	}
 	return n.Table.Chunks() > 0 && (n.Chunks == nil || len(n.Chunks) > 0) && s.opt.Remote(n)
 }
 
@@ -152,19 +157,20 @@ func (s *splitter) reads(n *plan.Scan) bool {
 func (s *splitter) streams(n plan.Node) bool {
 	switch n := n.(type) {
 	case *plan.Scan:
-		return portable(n) && s.reads(n)
+		return s.portable(n) && s.reads(n)
 	case *plan.Filter, *plan.Project, *plan.FlatMap:
-		return portable(n) && s.streams(n.Inputs()[0])
+		return s.portable(n) && s.streams(n.Inputs()[0])
 	}
 	return false
 }
 
 // withoutFilter returns n as a plan.Remote, with those conditions in a Filter above it that cannot
 // run remotely.
-func withoutFilter(n *plan.Scan) plan.Node {
+func (s *splitter) withoutFilter(n *plan.Scan) plan.Node {
 	var there, here []plan.Expr
 	for _, c := range plan.Conjuncts(n.Filter) {
-		if portableExpr(c) {
+		// A condition may keep a later one from failing, and that must hold during an upgrade, too.
+		if portableExpr(c) && (!s.opt.Basic || here == nil && isBasicExpr(c)) {
 			there = append(there, c)
 		} else {
 			here = append(here, c)
@@ -176,13 +182,13 @@ func withoutFilter(n *plan.Scan) plan.Node {
 }
 
 // portable reports whether the expressions of n give the same in another process.
-func portable(n plan.Node) bool {
+func (s *splitter) portable(n plan.Node) bool {
 	for _, e := range plan.Exprs(n) {
 		if !portableExpr(e) {
 			return false
 		}
 	}
-	return true
+	return !s.opt.Basic || isBasic(n)
 }
 
 func portableExpr(e plan.Expr) bool {

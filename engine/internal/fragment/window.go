@@ -12,7 +12,7 @@ const ownOrder = " with ORDER BY"
 // windowed returns n with a Shuffle by its partitions below it, if the nodes should compute it.
 // Rows lose their order in a Shuffle, and without ORDER BY a window has no other.
 func (s *splitter) windowed(n *plan.Window) (plan.Node, bool) {
-	if s.opt.Nodes < 2 || len(n.Order) == 0 || !portable(n) || !s.streams(n.Input) {
+	if s.opt.Nodes < 2 || len(n.Order) == 0 || !s.portable(n) || !s.streams(n.Input) {
 		return nil, false
 	}
 	shuffle, partitions := &plan.Shuffle{Input: n.Input}, 1.0

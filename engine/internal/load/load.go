@@ -109,16 +109,20 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 	}
 	defer w.Abort()
 	var t *cluster.Table
-	if o.conformer = newConformer(w, o.Dates); o.FromAll && !o.conformer.needsAllRows() && len(w.Members()) > 1 && in.Partitions == nil && in.Schema == nil && !format.HasColumns(in.Name) {
-		report, t, warnings, err = l.readDistributed(ctx, w, in, o)
-	} else {
+	switch o.conformer = newConformer(w, o.Dates); {
+	case !o.FromAll || o.conformer.needsAllRows() || len(w.Members()) < 2 || in.Partitions != nil || in.Schema != nil || format.HasColumns(in.Name):
 		report, t, err = l.Read(ctx, w, in, o)
+	case slices.ContainsFunc(w.Members(), cluster.Member.LacksTypes):
+		warnings = []string{in.Name + " was read by one node, because another runs an older release"}
+		report, t, err = l.Read(ctx, w, in, o)
+	default:
+		report, t, warnings, err = l.readDistributed(ctx, w, in, o)
 	}
 	if err != nil {
 		return nil, nil, err
 	}
 	defer t.Release()
-	return report, slices.Concat(in.warnings, warnings, o.conformer.warnings(), invalidTimes(w, t.Fields(), t.Chunks(), t.ChunkStats)), nil
+	return report, slices.Concat(in.warnings, warnings, o.conformer.warnings(), lostTypes(w, t.Fields()), invalidTimes(w, t.Fields(), t.Chunks(), t.ChunkStats)), nil
 }
 
 // begin starts the table, or a new segment of one. The rows of a segment get the columns of the

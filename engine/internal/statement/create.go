@@ -25,7 +25,11 @@ func (s *statement) createTable(st *sql.CreateTableAs) (*Result, error) {
 		if rows, err = s.query(st.Query); err == nil {
 			defer rows.Close()
 			rows.End = nil // see restarting
-			n, err = s.Save(s.ctx, name, rows)
+			var w *load.Writer
+			if w, err = s.NewWriter(s.ctx, name, "", rows.Columns, rows.Declarations()...); err == nil {
+				s.warnings = append(s.warnings, w.LostTypes()...)
+				n, err = save(s.ctx, w, rows)
+			}
 		}
 	}
 	if errors.Is(err, cluster.ErrTableExists) {
@@ -76,6 +80,7 @@ func (s *statement) replaceTable(st *sql.CreateTableAs) (name string, n int64, e
 		return "", 0, err
 	}
 	defer w.Abort()
+	s.warnings = append(s.warnings, w.LostTypes()...)
 	if n, err = writeAll(s.ctx, w, rows); err != nil {
 		return "", 0, err
 	}

@@ -22,6 +22,7 @@ func (s *statement) createEmpty(st *sql.CreateTable) (*Result, error) {
 	w, err := s.NewWriter(s.ctx, st.Name.Name, "", st.Columns, st.Declarations()...)
 	if err == nil {
 		defer w.Abort()
+		s.warnings = append(s.warnings, w.LostTypes()...)
 		err = w.Commit(s.ctx)
 	}
 	if st.IfNotExists && errors.Is(err, cluster.ErrTableExists) { // another node was faster
