@@ -42,7 +42,7 @@ func TestJSONStaysNestedAfterInsertsAndARestart(t *testing.T) {
 	}
 	e = OpenEngine(t, o)
 	for _, table := range []string{"t", "copied"} {
-		checkJSONL(t, e, "SELECT a FROM "+table+" WHERE id > 2", `{"a":[10]} {"a":[4]} {"a":"null"} {"a":"[6"} {"a":[10]}`)
+		checkJSONL(t, e, "SELECT a FROM "+table+" WHERE id > 2", `{"a":[10]} {"a":[4]} {"a":null} {"a":"[6"} {"a":[10]}`)
 		checkJSONL(t, e, "SELECT late, none FROM "+table+" WHERE id = 4", `{"late":"[4]","none":"[4]"}`)
 	}
 }
@@ -65,12 +65,12 @@ func TestJSONIsTextExceptInOutput(t *testing.T) {
 	for query, want := range map[string]string{
 		"DESCRIBE SELECT a FROM t":                                                  `{"column":"a","type":"STRING","kind":"JSON"}`,
 		"SHOW CREATE TABLE t":                                                       `{"table":"t","statement":"CREATE TABLE t (id INT, a JSON, late STRING, none STRING)"}`,
-		"SELECT DISTINCT a FROM t WHERE a < '{' ORDER BY a":                         `{"a":[10]} {"a":[9,1]}`,
+		"SELECT DISTINCT a FROM t WHERE a < '{' ORDER BY a":                         `{"a":[9,1]} {"a":[10]}`,
 		"SELECT MIN(a) x, MIN(JSON_ARRAY(a)) y FROM t":                              `{"x":[9,1],"y":[[9,1]]}`,
 		"SELECT CASE id WHEN 1 THEN a ELSE a END x FROM t WHERE id = 3":             `{"x":[10]}`,
 		"SELECT late FROM t WHERE id = 1 UNION ALL SELECT a FROM t WHERE id = 3":    `{"late":"[1]"} {"late":"[10]"}`,
 		"SELECT a FROM t WHERE id = 1 UNION ALL SELECT a FROM t WHERE id = 3":       `{"a":[9,1]} {"a":[10]}`,
-		"DESCRIBE SELECT a FROM t UNION ALL SELECT DATE '2024-01-02'":               `{"column":"a","type":"STRING","kind":"DATE"}`,
+		"DESCRIBE SELECT a FROM t UNION ALL SELECT DATE '2024-01-02'":               `{"column":"a","type":"STRING","kind":null}`,
 		"SELECT (SELECT a FROM t u WHERE u.id = t.id) x FROM t WHERE id = 3":        `{"x":[10]}`,
 		"SELECT value FROM (UNPIVOT (SELECT a, a b FROM t WHERE id = 3) ON a, b) u": `{"value":[10]} {"value":[10]}`,
 	} {

@@ -34,7 +34,7 @@ func dirtyFile(t *testing.T, rows int) string {
 }
 
 // lost matches the column, the count and the example of a warning about lost values.
-var lost = regexp.MustCompile(`^(.*?): .* for ((?:at least )?\d+) values?, (?:such as )?(.*?); `)
+var lost = regexp.MustCompile(`^(.*?): .* (?:for|out) ((?:at least )?\d+) values?, (?:such as )?(.*?); `)
 
 // lossesOf runs a statement, and returns its warnings about lost values in a short form.
 func lossesOf(t *testing.T, q Querier, stmt string, args ...any) string {
@@ -84,10 +84,10 @@ var lossCases = []struct{ stmt, want string }{
 	{"SELECT RANK() OVER (ORDER BY iso) FROM t", "iso 6 'Pending'"},
 	{"SELECT id FROM t ORDER BY iso", "iso 6 'Pending'"},
 	{"SELECT id FROM t WHERE iso > '2024-03-05'", "iso 6 'Pending'"},
-	{"SELECT id FROM t WHERE short >= DATE '2024-02-01'", "short 24 '1/13/24'"},
-	{"SELECT id FROM t WHERE short = DATE '2024-01-15'", "short 24 '1/13/24'"},
-	{"SELECT id FROM t WHERE short IN (DATE '2024-01-15', DATE '2024-01-16')", "short 24 '1/13/24'"},
-	{"SELECT id FROM t ORDER BY short", "short 24 '1/13/24'"},
+	{"SELECT id FROM t WHERE short >= DATE '2024-02-01'", ""},
+	{"SELECT id FROM t WHERE short = DATE '2024-01-15'", ""},
+	{"SELECT id FROM t WHERE short IN (DATE '2024-01-15', DATE '2024-01-16')", ""},
+	{"SELECT id FROM t ORDER BY short", ""},
 	{"SELECT id FROM t ORDER BY rate DESC", "rate 24 '1,125%'"},
 	{"SELECT MAX(price) FROM t", "price 24 '1,500'"},
 	{"SELECT id FROM t WHERE price > '$5.00'", "price 24 '1,500'"},

@@ -161,20 +161,20 @@ func TestValuesTakeTheMeaningOfTheirColumn(t *testing.T) {
 		c.create(t, e)
 		QueryAll(t, e, fmt.Sprintf("COPY (SELECT i + 100 AS i, v FROM %s) TO ?", c.name), filepath.Join(files, c.name+".parquet"))
 	}
-	for _, to := range typedColumns {
-		for _, from := range typedColumns {
+	for i, to := range typedColumns {
+		for j, from := range typedColumns {
 			rows := "SELECT i + 100 AS i, v FROM " + from.name
-			for _, way := range []string{
+			for k, way := range []string{
 				"INSERT INTO t " + rows,
 				"COPY t FROM '" + filepath.Join(files, from.name+".parquet") + "'",
 				"CREATE OR REPLACE TABLE t AS FROM " + to.name + " UNION ALL " + rows,
 				fmt.Sprintf("CREATE OR REPLACE TABLE t AS SELECT b.i + 100 AS i, CASE WHEN b.i < 0 THEN a.v ELSE b.v END AS v FROM %s a, %s b WHERE a.i = 1", to.name, from.name),
 				fmt.Sprintf("CREATE OR REPLACE TABLE t AS WITH RECURSIVE r(i, v) AS (FROM %s WHERE i = 1 UNION ALL SELECT b.i + 100, b.v FROM r, %s b WHERE r.i = 1) FROM r", to.name, from.name),
 			} {
-				want := to.meaning("s.v")
-				if strings.HasPrefix(way, "CREATE") { // the column is wide enough for both
-					want = "s.v"
-				} else {
+				if testing.Short() && from.family() != to.family() && (i+j+k)%5 > 0 { // one way for each pair
+					continue
+				}
+				if !strings.HasPrefix(way, "CREATE") {
 					QueryAll(t, e, "CREATE OR REPLACE TABLE t AS FROM "+to.name)
 				}
 				_, message := run(way)
@@ -187,7 +187,7 @@ func TestValuesTakeTheMeaningOfTheirColumn(t *testing.T) {
 				}
 				// A value that is kept as it was has lost nothing either.
 				same := "SELECT COUNT(*) FROM t JOIN " + from.name + " s ON t.i = s.i + 100 WHERE t.v IS NOT DISTINCT FROM "
-				converted, _ := run(same + want)
+				converted, _ := run(same + to.meaning("s.v"))
 				kept, _ := run(same + "s.v")
 				if max(converted.Int, kept.Int) != n.Int && (message == "" || to.family() == from.family()) {
 					t.Errorf("%s into %s: %s: %s%s", from.name, to.name, way, Text(t, e, "FROM t", false), message)

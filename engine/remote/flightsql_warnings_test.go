@@ -14,7 +14,7 @@ import (
 
 func TestFlightSQLSendsWarningsInTheTrailer(t *testing.T) {
 	c := flightClient(t, OpenEngine(t, Options{}), ServeOptions{})
-	info, err := c.Execute(t.Context(), "SELECT SUM(price::FLOAT) FROM (VALUES ('9,50 €'), ('3')) AS v(price)")
+	info, err := c.Execute(t.Context(), "SELECT SUM(price::FLOAT) FROM (VALUES ('ask us'), ('3')) AS v(price)")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -26,7 +26,7 @@ func TestFlightSQLSendsWarningsInTheTrailer(t *testing.T) {
 	defer r.Release()
 	for r.Next() {
 	}
-	if got := trailer.Get("eau2-warning-bin"); r.Err() != nil || len(got) != 1 || !strings.Contains(got[0], "'9,50 €'") {
+	if got := trailer.Get("eau2-warning-bin"); r.Err() != nil || len(got) != 1 || !strings.Contains(got[0], "'ask us'") {
 		t.Errorf("%q, %v", got, r.Err())
 	}
 }

@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -79,8 +80,8 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 		schema.Add(f.Name, to)
 		fileKinds.Set(i, own.Kind)
 	}
-	if c.conformer == nil {
-		c.conformer = &conformer{Schema: schema, w: w}
+	if c.conformer = cmp.Or(c.conformer, &conformer{w: w}); c.conformer.Columns == nil {
+		c.conformer.Schema = schema
 	}
 	for i, k := range fileKinds {
 		if c.conformer.from.At(i).Order == 0 {

@@ -69,6 +69,9 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 			continue
 		}
 		if a.Layout >= column.Code8 && a.Layout <= column.Code32 && a.Dict == nil {
+			if col >= len(dicts) || dicts[col] == nil { // it comes from the name of a file
+				continue
+			}
 			a.Dict = dicts[col].Partial()
 		}
 		var changed *column.Array
@@ -130,7 +133,7 @@ func (c *conformer) converted(col int, a *column.Array, from collate.Type) (_ *c
 	t, x := c.Type(col), plan.Expr(plan.NewColumn(0, c.Columns[col].Name, from))
 	switch {
 	case t.Of == column.Decimal:
-		x = plan.ToDecimal(x, t)
+		x = plan.ToDecimal(plan.CodeAsNumber(x), t)
 	case t.IsNested():
 		if name := shapeOf(a, from, func(column.Value) {}).MemberBeyond(t); name != "" {
 			c.losses.Sum(loss.Loss{Column: c.Columns[col].Name, Effect: "its type has no place for", Rows: 1, AtLeast: true, Example: "the member " + times.Quote(name),

@@ -50,7 +50,7 @@ type Options struct {
 	FromAll bool   // all nodes read the file together
 	Append  bool   // add the rows to an existing table
 
-	conformer *conformer // of an append
+	conformer *conformer // nil except in Load
 }
 
 // Input is a file that LOAD reads.
@@ -109,7 +109,7 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 	}
 	defer w.Abort()
 	var t *cluster.Table
-	switch o.conformer = newConformer(w, o.Dates); {
+	switch o.conformer = cmp.Or(newConformer(w, o.Dates), &conformer{w: w}); {
 	case !o.FromAll || o.conformer.needsAllRows() || len(w.Members()) < 2 || in.Partitions != nil || in.Schema != nil || format.HasColumns(in.Name):
 		report, t, err = l.Read(ctx, w, in, o)
 	case slices.ContainsFunc(w.Members(), cluster.Member.LacksTypes):

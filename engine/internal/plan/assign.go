@@ -65,6 +65,14 @@ func ConvertID(e Expr, t column.Type) Expr {
 	return TypedCall(function.SameID, collate.Type{Storage: t}, e, x)
 }
 
+// CodeAsNumber is ConvertID for digits that enter a column of DECIMALs. Any other e stays.
+func CodeAsNumber(e Expr) Expr {
+	if KindOf(e).Of == column.Digits {
+		return ConvertID(e, column.Int)
+	}
+	return e
+}
+
 // ConvertAll returns es as the values of one column with the storage type t. If their dates have
 // different orders, or their amounts different separators, the first one decides.
 func ConvertAll(es []Expr, t column.Type) []Expr {

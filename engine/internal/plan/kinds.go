@@ -80,6 +80,8 @@ func commonKind(es []Expr) collate.Kind {
 	for i, e := range es {
 		switch t := types[i]; {
 		case t.Of == column.NoKind && IsAlwaysNull(e):
+		case t.Kind == collate.Kind{} && t.Storage == column.String && !isConst(e) && slices.ContainsFunc(types, func(t collate.Type) bool { return t.IsNested() }):
+			return collate.Kind{} // it may have any text
 		case first:
 			common, first = t, false
 		default:
@@ -214,4 +216,9 @@ func KnownOf(args []Expr) (known []function.Known) {
 		known = append(known, k)
 	}
 	return known
+}
+
+func isConst(e Expr) bool {
+	_, ok := e.(*Const)
+	return ok
 }

@@ -359,6 +359,10 @@ func scaledString(c *Call) string {
 		return c.Args[0].String()
 	}
 	switch c.Func {
+	case function.SameID:
+		return c.Args[1].String()
+	case function.RespellAmount:
+		return c.Args[0].String()
 	case function.TimeText, function.LengthText, function.Original, function.ISO:
 		return c.Args[0].String()
 	case function.IntervalPart:

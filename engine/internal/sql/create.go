@@ -82,7 +82,7 @@ func (p *parser) createView(replace bool) (Statement, error) {
 	}
 	for i := st.Query.lo; i < st.Query.hi; i++ {
 		if p.kind(i) == param {
-			return nil, p.errorf(i, "write the value", "a view cannot have parameters")
+			return nil, p.errorf(i, "a macro takes arguments", "a view cannot have parameters")
 		}
 	}
 	st.Query.uniqueNames = true

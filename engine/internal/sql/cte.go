@@ -110,7 +110,7 @@ func (b *binder) withBody(w *ast.With, outer *scope) (*rel, error) {
 			return nil, err
 		}
 		if reads(next.node, working) {
-			next = respelled(next, all, true)
+			next = respelled(next, all, asAnchor)
 		}
 		before := all.cols
 		switch all, err = b.combine(all, next, last); {

@@ -98,7 +98,7 @@ func withDecimals(sides ...*rel) (l, r *rel) {
 			if !ok || t.Of != column.Decimal || side.cols[i].t == t {
 				continue
 			}
-			x = plan.ToDecimal(x, t)
+			x = plan.ToDecimal(plan.CodeAsNumber(x), t)
 			if out[k] == side {
 				out[k] = &rel{node: &plan.Project{Input: side.node, Exprs: plan.ColumnsOf(side.node), Names: plan.NamesOf(side.node)}, cols: slices.Clone(side.cols)}
 			}

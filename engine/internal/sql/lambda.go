@@ -192,7 +192,7 @@ func (b *binder) reduce(f *function.Func, e *ast.Lambda, list plan.Expr, first [
 			return x, b.at(e.Lo, err)
 		}
 		if t = wider; round == 3 {
-			return nil, b.errorf(e.Lo, "CAST its expression", "the lambda returns another type for each element")
+			return nil, b.errorf(e.Lo, "", "the lambda returns another type for each element, and needs a cast")
 		}
 	}
 }

@@ -149,7 +149,7 @@ func (s *selectBinder) add(it item) error {
 func (s *selectBinder) star(e *ast.Star) ([]item, error) {
 	table, tok := e.Table, e.Lo
 	if e.Of != nil && table == "" {
-		return nil, s.errorf(tok, "write table.*", "eau2 has no databases: only a table can stand before *")
+		return nil, s.errorf(tok, "", "only a table or a struct can stand before *")
 	}
 	cols := s.starCols
 	if table != "" {

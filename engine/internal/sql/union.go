@@ -38,7 +38,7 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 	if len(l.cols) != len(r.cols) {
 		return nil, b.errorf(start(o.Body), "", "%s needs the same number of columns: %d and %d", o.Op, len(l.cols), len(r.cols))
 	}
-	l, r = withDecimals(l, respelled(r, l, false))
+	l, r = withDecimals(respelled(l, r, textOnly), respelled(r, l, asFirst))
 	types := make([]column.Type, len(l.cols))
 	for i := range types {
 		lt, rt := l.cols[i].t.Storage, r.cols[i].t.Storage
@@ -76,15 +76,31 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 	return out, nil
 }
 
-// respelled returns r with its dates and amounts in spellings that mean the same in the columns of l.
-// In a recursion, numbers are also rounded to the DECIMALs there, whose scale would grow otherwise.
-func respelled(r, l *rel, recursion bool) *rel {
+// What respelled does, each beside what comes before.
+const (
+	textOnly = iota // nested values become text beside a column of text
+	asFirst         // dates and amounts get spellings that mean the same in the other column
+	asAnchor        // in a recursion, numbers are rounded to its DECIMALs, whose scale would grow
+)
+
+// isLiteralColumn reports whether a column of n is a literal.
+func isLiteralColumn(n plan.Node, col int) (ok bool) {
+	if p, is := n.(*plan.Project); is {
+		_, ok = p.Exprs[col].(*plan.Const)
+	}
+	return ok
+}
+
+// respelled returns r as it can share its columns with l.
+func respelled(r, l *rel, how int) *rel {
 	out, exprs := r, plan.ColumnsOf(r.node)
 	for i, c := range l.cols[:min(len(l.cols), len(r.cols))] {
 		switch own := r.cols[i].t; {
-		case c.t.Clashes(own.Kind):
+		case own.IsNested() && c.t == stringType && !c.null && !isLiteralColumn(l.node, i):
+			exprs[i] = plan.WithKind(exprs[i], collate.Kind{})
+		case how != textOnly && c.t.Clashes(own.Kind):
 			exprs[i] = plan.Respell(exprs[i], c.t.Kind)
-		case recursion && c.t.Of == column.Decimal && own != c.t && own.Storage != column.String:
+		case how == asAnchor && c.t.Of == column.Decimal && own != c.t && own.Storage != column.String:
 			exprs[i] = plan.ToDecimal(exprs[i], c.t)
 		default:
 			continue
@@ -182,7 +198,12 @@ func coerce(n plan.Node, types []column.Type) plan.Node {
 	for i, t := range types {
 		if cols[i].Type() != t {
 			same = false
-			cols[i] = plan.ConvertID(cols[i], t)
+			sum := &plan.Agg{Func: function.Sum, Args: []plan.Expr{cols[i]}, T: column.Float}
+			if cols[i].Type() == column.Int && plan.SummandsOf(n, sum).Largest < 1<<53 { // filters can still be pushed down
+				cols[i] = plan.Convert(cols[i], t)
+			} else {
+				cols[i] = plan.ConvertID(cols[i], t)
+			}
 		}
 	}
 	if same {

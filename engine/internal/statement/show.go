@@ -112,11 +112,12 @@ func kindName(k collate.Kind) any {
 // minMax returns MIN and MAX of a STRING column, for one whose statistics have another order.
 func (s *statement) minMax(n plan.Node, col int) (lo, hi column.Value, err error) {
 	x := plan.ColumnsOf(n)[col : col+1]
-	both, err := s.prepare(loss.With(s.ctx, nil), plan.Grouped(&plan.Aggregate{Input: n, Names: []string{"min", "max"}, Aggs: []plan.Agg{
+	ctx := loss.With(s.ctx, nil) // they are not the user's, and give no warnings
+	both, err := s.prepare(ctx, plan.Grouped(&plan.Aggregate{Input: n, Names: []string{"min", "max"}, Aggs: []plan.Agg{
 		{Func: function.Min, Args: x, T: column.String}, {Func: function.Max, Args: x, T: column.String},
 	}}), s.tables)
 	if err == nil {
-		err = exec.InOrder(s.ctx, both, s.Options(s.ctx), func(b *vector.Batch) error {
+		err = exec.InOrder(ctx, both, s.Options(s.ctx), func(b *vector.Batch) error {
 			lo, hi = b.Col(0).Value(0), b.Col(1).Value(0)
 			return nil
 		})

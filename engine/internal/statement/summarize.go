@@ -60,11 +60,12 @@ func (s *statement) summarize(st *sql.Summarize) (*Result, error) {
 		}
 	}
 	// Its MIN and MAX are not the user's, and get no checks.
-	n, err := s.prepare(loss.With(s.ctx, nil), plan.Grouped(all), s.tables)
+	ctx := loss.With(s.ctx, nil)
+	n, err := s.prepare(ctx, plan.Grouped(all), s.tables)
 	if err != nil {
 		return nil, err
 	}
-	r := s.start(s.ctx, n, nil, s.tables, func() {})
+	r := s.start(ctx, n, nil, s.tables, func() {})
 	defer r.Close()
 	b := r.Next()
 	if b == nil {

@@ -1,0 +1,17 @@
+package engine_test
+
+import (
+	"strings"
+	"testing"
+
+	. "github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/enginetest"
+)
+
+func TestAMacroTakesTheNameOfAFile(t *testing.T) {
+	e, file := OpenEngine(t, Options{}), WriteFile(t, "a.txt", "one\ntwo\n")
+	QueryAll(t, e, "CREATE MACRO rows_of(path) AS TABLE FROM read_csv(path, header = false)")
+	if got := RowsOf(t, e, "SELECT COUNT(*) FROM rows_of('"+strings.TrimSuffix(file, ".txt")+"' || '.txt')"); got[0][0].Int != 2 {
+		t.Errorf("got %v rows, want 2", got[0][0])
+	}
+}
