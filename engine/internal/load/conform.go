@@ -155,17 +155,28 @@ func (c *conformer) converted(col int, a *column.Array, from collate.Type) (_ *c
 			return err
 		}
 		for i := range v.Len() {
-			switch {
-			case out.IsNull(i):
-			case t.Of == column.Decimal && v.Type == column.Float && out.Float[i] != v.Float[i]:
+			y := out.Value(i)
+			if y.Valid && t.Of == column.Decimal && v.Type == column.Float && y.Float != v.Float[i] {
 				c.note(col, "has rounded", fmt.Sprintf("ROUND(…, %d) does so without a warning", t.Scale), v.Value(i))
-			case t.Storage == column.String && !t.Has(out.Text(i)):
-				c.note(col, "cannot read", "they stay as they are", v.Value(i))
+			} else if y.Valid && !t.Has(y.Str) {
+				y = c.unreadable(col, y)
 			}
+			to.Append(y)
 		}
-		out.AppendTo(to, 0, v.Len())
 		return nil
 	})
+}
+
+// unreadable returns what a column of times of day or intervals stores for another text.
+func (c *conformer) unreadable(col int, v column.Value) column.Value {
+	if t, ok := times.Parse(v.Str, 0); ok && t.Clock && c.Kinds[col].Of == column.Time {
+		c.note(col, "has dropped the day of", "CAST(… AS TIME) does so without a warning", v)
+		day, _ := times.Day.Number(t)
+		micros, _ := times.Micro.Number(t)
+		return column.StringValue(string(times.AppendTimeOfDay(nil, micros-day*times.DayMicros)))
+	}
+	c.note(col, "cannot read", "they stay as they are", v)
+	return v
 }
 
 // dateColumn returns a column of dates or timestamps, or nil if its notes show that it can stay.

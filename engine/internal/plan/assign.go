@@ -11,7 +11,7 @@ import (
 
 // Assign returns x for a column of a table that has the type to. It converts what needs the type of
 // x. The writer of the table does the rest, as it does for values without a type: it rounds
-// decimals, and drops the time of day from dates.
+// decimals, and drops the time of day for a DATE, and the day for a TIME.
 func Assign(x Expr, to collate.Type) (Expr, error) {
 	if k := KindOf(x); k.Days && to.Storage != column.String || k.Of.IsNumber() && to.Storage >= k.NumberType() && to.Storage != column.String {
 		return ConvertID(x, to.Storage), nil
@@ -33,8 +33,8 @@ func Assign(x Expr, to collate.Type) (Expr, error) {
 		return Respell(WithKind(Convert(x, column.String), collate.Kind{Of: column.Amount, Point: '.'}), to.Kind), nil
 	case from.Storage != to.Storage:
 		return nil, fmt.Errorf("is %s, and the query returns %s for it; CAST(… AS %[1]s) converts it", to.Brief(), from.Brief())
-	case to.Of == column.Time && from.Of.IsTime():
-		return ApplyNamed("TIME", x)
+	case to.Of == column.Time && from.Of == column.Timestamp:
+		return Respell(x, collate.Timestamp), nil
 	}
 	return Respell(x, to.Kind), nil
 }
