@@ -38,7 +38,7 @@ func AsDates(es ...Expr) []Expr {
 // isSurelyTime reports whether e has the kind of a time, and not only because it is text + 1.
 func isSurelyTime(e Expr) bool {
 	if c, ok := e.(*Call); ok && c.Func.Class == "operator" {
-		return slices.ContainsFunc(c.Args, isSurelyTime)
+		return KindOf(e).Of.IsTime() && slices.ContainsFunc(c.Args, isSurelyTime)
 	}
 	return KindOf(e).Of.IsTime()
 }
