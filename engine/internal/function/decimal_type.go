@@ -102,15 +102,21 @@ func asDecimal(args []*vector.Vec, out *vector.Vec) error {
 	})
 }
 
-// roundText returns the digits of x, which was read from s, rounded half away from zero.
-func roundText(x float64, s string, scale int) string {
+// exactly returns x, which was read from s, with all digits of s. It returns nil if x is infinite.
+func exactly(x float64, s string) *big.Rat {
 	s = strings.TrimSpace(s)
 	if _, plain := ParseFloat(s); !plain || x == 0 || len(s) > 1000 {
 		s = column.FormatFloat(x)
 	}
-	r, ok := new(big.Rat).SetString(s)
-	if !ok { // infinite
-		return s
+	r, _ := new(big.Rat).SetString(s)
+	return r
+}
+
+// roundText returns the digits of x, which was read from s, rounded half away from zero.
+func roundText(x float64, s string, scale int) string {
+	r := exactly(x, s)
+	if r == nil {
+		return column.FormatFloat(x)
 	}
 	if s = r.FloatString(scale); s == "-0" {
 		return "0"

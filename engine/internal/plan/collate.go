@@ -31,6 +31,9 @@ func Apply(f *function.Func, args ...Expr) (Expr, error) {
 			return nil, err
 		}
 		return NewCallOf(f, args...)
+	case function.OnWide[f.Name] != nil && areWide(args):
+		return NewCallOf(function.OnWide[f.Name], Convert(args[0], column.Float), Convert(args[1], column.Float),
+			Convert(args[0], column.String), Convert(args[1], column.String))
 	case f.Class == function.ClassList, f.Name == "STRING_SPLIT":
 		return applyList(f, args)
 	case f.Class == "json":
@@ -45,6 +48,14 @@ func Apply(f *function.Func, args ...Expr) (Expr, error) {
 		c.Kind.Of, _ = f.KindOf(KnownOf(c.Args))
 	}
 	return x, err
+}
+
+// areWide reports whether two operands have exact digits, and one may have more than a FLOAT.
+func areWide(args []Expr) bool {
+	long := func(x Expr) bool { return KindOf(x).Of == column.LongDigits }
+	return len(args) == 2 && slices.ContainsFunc(args, long) && !slices.ContainsFunc(args, func(x Expr) bool {
+		return x.Type() != column.Int && KindOf(x).Of != column.Digits && !long(x) || VariesPerRow(x)
+	})
 }
 
 // ApplyNamed is Apply for the function with a name.
