@@ -107,7 +107,7 @@ func Unify(es ...Expr) (t column.Type, at int, ok bool) {
 func unify(es []Expr) (t column.Type, at int, ok bool) {
 	first, nulls := true, column.Bool
 	for i, e := range es {
-		if IsAlwaysNull(e) {
+		if IsAlwaysNull(e) || e.Type() == column.String && TypeOf(e) == collate.Unknown {
 			nulls = max(nulls, e.Type())
 			continue
 		}

@@ -121,7 +121,7 @@ func unified(es []Expr) []Expr {
 
 // asNumbers returns args with numbers in place of numeric strings, where f takes numbers.
 func asNumbers(f *function.Func, args []Expr) []Expr {
-	if !slices.ContainsFunc(args, func(x Expr) bool { k := KindOf(x); return k.Of.IsNumber() || k.Days }) {
+	if !slices.ContainsFunc(args, func(x Expr) bool { k := KindOf(x); return k.Of.IsNumber() || k.Days || k == collate.Unknown.Kind }) {
 		return args
 	}
 	if f.Name == "TO_JSON" && !f.IsUser() && KindOf(args[0]).Of.IsNumber() { // as in JSON output
@@ -147,9 +147,10 @@ func asNumbers(f *function.Func, args []Expr) []Expr {
 	return numbers
 }
 
-// AsNumber returns the number that a numeric string stands for, and any other e as it is.
+// AsNumber returns the number that a numeric string stands for, and any other e as it is. A part of
+// a nested value that has only been null counts as a number.
 func AsNumber(e Expr) Expr {
-	if k := KindOf(e); k.Of.IsNumber() || k.Days {
+	if k := KindOf(e); k.Of.IsNumber() || k.Days || k == collate.Unknown.Kind {
 		return Convert(e, k.NumberType())
 	}
 	return e
