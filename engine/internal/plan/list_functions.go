@@ -302,7 +302,8 @@ func (c *listCall) aggregate(name string, more []Expr) Expr {
 		c.failf("%s needs the name of an aggregate in quotes, such as 'sum', not %s", c.f.Name, c.args[1])
 		return nil
 	case f == function.GroupConcat:
-		return c.apply("ARRAY_TO_STRING", list, append(slices.Clip(more), text(","))[0])
+		joined := c.apply("ARRAY_TO_STRING", list, append(slices.Clip(more), text(","))[0])
+		return c.apply("IF", c.apply(">", c.aggregate("COUNT", nil), integer(0)), joined, &Const{Value: column.Null(column.String)})
 	case len(more) > 0 != (f.Param == function.Fraction):
 		c.failf("%s has other arguments than %s", c.f.Name, f.Usage)
 		return nil
@@ -361,6 +362,12 @@ func (c *listCall) singleton(x Expr, beside collate.Type) Expr {
 		x = WithKind(x, beside.Kind)
 	}
 	return c.check(ListLiteral([]Expr{x}))
+}
+
+// ValueAt returns the value of a map whose key equals key, however the two are written.
+func ValueAt(m, key Expr) (Expr, error) {
+	c := &listCall{}
+	return c.result(c.apply("LIST_FIRST", c.apply("MAP_EXTRACT", m, key)))
 }
 
 // NewMap returns the map of two lists. Unless the keys must be unique, it is only some JSON object.

@@ -15,7 +15,11 @@ import (
 // dotted binds names with dots between them: a column, with or without its table, and its members.
 func (b *binder) dotted(sc *scope, n *ast.Name) (plan.Expr, error) {
 	if n.Qualifiers == nil {
-		return b.columnName(sc, n)
+		x, err := b.columnName(sc, n)
+		if isUnknownColumn(err) && sc.hasTable(n.Name) {
+			return b.wholeRow(sc, n)
+		}
+		return x, err
 	}
 	names := append(slices.Clip(n.Qualifiers), n.Name)
 	if len(names) > maxDepth {
@@ -45,6 +49,27 @@ func (b *binder) dotted(sc *scope, n *ast.Name) (plan.Expr, error) {
 		x, err = b.member(x, names[i], n.Lo+2*i)
 	}
 	return x, err
+}
+
+func isUnknownColumn(err error) bool {
+	e, ok := err.(*Error)
+	return ok && strings.HasPrefix(e.Msg, "unknown column")
+}
+
+// wholeRow binds the name of a table, which stands for the struct of its columns.
+func (b *binder) wholeRow(sc *scope, table *ast.Name) (plan.Expr, error) {
+	s := &ast.Struct{Span: table.Span}
+	for _, c := range sc.cols {
+		if strings.EqualFold(c.table, table.Name) {
+			n := &ast.Name{Span: table.Span, Qualifiers: []string{c.table}, Name: c.name}
+			x, err := b.columnName(sc, n)
+			if err != nil {
+				return nil, err
+			}
+			s.Keys, s.Values = append(s.Keys, n), append(s.Values, &bound{Span: n.Span, x: x})
+		}
+	}
+	return b.structLiteral(s, nil, nil, sc)
 }
 
 // member returns x.name. The name is token at.
@@ -136,6 +161,9 @@ func (b *binder) index(e *ast.Index, sc *scope) (plan.Expr, error) {
 			return b.member(x, members[c.Value.Int-1].Name, tok)
 		}
 		return nil, b.errorf(tok, "a MAP takes computed keys", "a member of a STRUCT is chosen by a constant name or position")
+	case t.IsMap() && (t.KeyType().Collation().Shown() != column.NoKind || t.KeyType().Storage == column.Int && key.Type() == column.Float):
+		x, err = plan.ValueAt(x, key) // one key has several texts
+		return x, b.at(tok, err)
 	case t.IsMap():
 		key = mapKey(key, t.KeyType())
 	case t.Storage != column.String && !plan.IsAlwaysNull(x):
