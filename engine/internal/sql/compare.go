@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -30,6 +31,10 @@ func (b *binder) compared(e *ast.Compare, sc *scope) (plan.Expr, error) {
 		return b.in(e, sc)
 	case "LIKE", "REGEXP":
 		return b.match(name, e, sc)
+	case "@>":
+		return b.ofLists("LIST_HAS_ALL", e.Left, e.Right, sc)
+	case "<@":
+		return b.ofLists("LIST_HAS_ALL", e.Right, e.Left, sc)
 	}
 	lt, lok := tuple(e.Left)
 	rt, rok := tuple(e.Right)
@@ -44,6 +49,10 @@ func (b *binder) compared(e *ast.Compare, sc *scope) (plan.Expr, error) {
 	r, err := b.expr(e.Right, sc)
 	if err != nil {
 		return nil, err
+	}
+	if c, ok := r.(*plan.Const); ok && (name == "=" || name == "<>") && plan.KindOf(l).IsList() && !c.Kind.IsNested() &&
+		strings.HasPrefix(c.Value.Str, "[") && !json.Valid([]byte(c.Value.Str)) {
+		b.warn("a list is compared with a string by its JSON text; write a list such as ['a', 'b'], or CAST the string")
 	}
 	return b.compare(name, l, r, opAfter(e.Left))
 }
@@ -145,8 +154,11 @@ func tuple(e ast.Expr) ([]ast.Expr, bool) {
 // compareRows binds (a, b) op (c, d). Rows are ordered by their first values that differ.
 func (b *binder) compareRows(name string, l, r []ast.Expr, e *ast.Compare, sc *scope) (plan.Expr, error) {
 	at := opAfter(e.Left)
+	if l == nil || r == nil {
+		return b.compareWithStruct(name, e, sc)
+	}
 	if len(l) != len(r) {
-		return nil, b.errorf(at, "", "both rows of a comparison need the same number of values")
+		return nil, b.errorf(at, "", unequalRows)
 	}
 	ls, err := b.exprs(l, sc)
 	if err != nil {
@@ -157,6 +169,33 @@ func (b *binder) compareRows(name string, l, r []ast.Expr, e *ast.Compare, sc *s
 		return nil, err
 	}
 	return b.rows(name, ls, rs, at)
+}
+
+const unequalRows = "both rows of a comparison need the same number of values"
+
+// compareWithStruct binds s op (a, b) or the reverse. The row takes the names of the members of s.
+func (b *binder) compareWithStruct(name string, e *ast.Compare, sc *scope) (_ plan.Expr, err error) {
+	sides, xs, row := []ast.Expr{e.Left, e.Right}, make([]plan.Expr, 2), 1
+	if _, ok := tuple(e.Left); ok {
+		row = 0
+	}
+	if xs[1-row], err = b.expr(sides[1-row], sc); err != nil {
+		return nil, err
+	}
+	s := &ast.Struct{Span: e.Span}
+	if k := plan.KindOf(xs[1-row]); k.IsStruct() {
+		*b.allMembers = true
+		for _, m := range k.Members() {
+			s.Keys = append(s.Keys, &ast.Name{Name: m.Name})
+		}
+	}
+	if s.Values, _ = tuple(sides[row]); len(s.Values) != len(s.Keys) {
+		return nil, b.errorf(opAfter(e.Left), "", unequalRows)
+	}
+	if xs[row], err = b.expr(s, sc); err != nil {
+		return nil, err
+	}
+	return b.compare(name, xs[0], xs[1], opAfter(e.Left))
 }
 
 // rows compares rows of bound expressions.

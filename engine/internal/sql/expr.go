@@ -125,10 +125,17 @@ func (b *binder) asCondition(x plan.Expr, e ast.Expr) (plan.Expr, error) {
 
 // logic binds AND and OR.
 func (b *binder) logic(e *ast.Logic, sc *scope) (plan.Expr, error) {
-	conds := make([]plan.Expr, len(e.Args))
-	for i, x := range e.Args {
-		var err error
-		if conds[i], err = b.cond(x, sc); err == nil {
+	conds := make([]plan.Expr, 0, len(e.Args))
+	for i := 0; i < len(e.Args); i++ {
+		arg := e.Args[i]
+		x, err := b.expr(arg, sc)
+		if err == nil && i+1 < len(e.Args) && b.isOp(opAfter(arg), "&&") && plan.KindOf(x).IsList() {
+			i++
+			x, err = b.ofLists("LIST_HAS_ANY", &bound{Span: arg.Place(), x: x}, e.Args[i], sc)
+		} else if err == nil {
+			x, err = b.asCondition(x, arg)
+		}
+		if conds = append(conds, x); err == nil {
 			continue
 		}
 		if bound, ok := err.(*Error); ok && strings.Contains(bound.Msg, "STRING is not a condition") && b.isOp(opAfter(e.Args[max(i-1, 0)]), "||") {

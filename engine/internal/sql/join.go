@@ -16,11 +16,15 @@ func (b *binder) join(e *ast.Join, outer *scope) (*rel, error) {
 	if err != nil {
 		return nil, err
 	}
-	around := outer
+	around, left := outer, (&scope{outer: outer, cols: l.cols, clause: "FROM"}).forSubquery()
 	if isLateral(e.Right) {
-		around = (&scope{outer: outer, cols: l.cols, clause: "FROM"}).forSubquery()
+		around = left
 	}
 	r, err := b.from(e.Right, around)
+	if err != nil && around == outer && lacksFrom(e.Right) { // only now, so that its own names come first
+		around = left
+		r, err = b.from(e.Right, around)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -77,6 +81,17 @@ func isLateral(n ast.Node) bool {
 	}
 	_, call := n.(*ast.Source).Of.(*ast.Call)
 	return call || n.(*ast.Source).Lateral
+}
+
+// lacksFrom reports whether n is a derived table without FROM, such as (SELECT UNNEST(list)).
+func lacksFrom(n ast.Node) bool {
+	if source, ok := n.(*ast.Source); ok {
+		if q, ok := source.Of.(*ast.Query); ok {
+			s, ok := q.Body.(*ast.Select)
+			return ok && s.From == nil
+		}
+	}
+	return false
 }
 
 // pair is a column of the left side and one of the right side that USING or NATURAL merges. Both

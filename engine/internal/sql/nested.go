@@ -131,7 +131,7 @@ func init() {
 		{Form{"ARRAY_LENGTH CARDINALITY", "list", "(list)", "the number of elements of a list, as LEN, or of the entries of a map"}, 1, 2},
 		{Form{"LIST_EXTRACT ARRAY_EXTRACT LIST_ELEMENT", "list", "(list, i)", "list[i]: an element, from 1 or from the end"}, 2, 2},
 		{Form{"LIST_SLICE ARRAY_SLICE", "list", "(list, from, to[, step])", "list[from:to:step]"}, 3, 4},
-		{Form{"LIST_VALUE", "list", "(a, …)", "[a, …]"}, 0, maxSize},
+		{Form{"LIST_VALUE ARRAY_VALUE", "list", "(a, …)", "[a, …]"}, 0, maxSize},
 		{Form{"ROW", "struct", "(a, …)", "a struct of v1, v2, …, which a CAST converts by position"}, 1, maxSize},
 		{Form{"STRUCT_EXTRACT", "struct", "(struct, 'name')", "struct.name"}, 2, 2},
 		{Form{"STRUCT_INSERT", "struct", "(struct, name := value, …)", "the struct with further members"}, 1, maxSize},
@@ -228,6 +228,15 @@ func (b *binder) structureType(s string, depth int) (t collate.Type, err error) 
 		return collate.ListOf(t), nil
 	}
 	return t, errStructure
+}
+
+// ofLists binds an operator of two lists, which stands for the built-in function called name.
+func (b *binder) ofLists(name string, l, r ast.Expr, sc *scope) (plan.Expr, error) {
+	xs, err := b.exprs([]ast.Expr{l, r}, sc)
+	if err != nil {
+		return nil, err
+	}
+	return b.applyFunc(function.BuiltIn(name), start(l), xs)
 }
 
 // ofList binds the calls that mean something else for a list, and warns of those that seem to. It

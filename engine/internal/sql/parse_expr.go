@@ -91,7 +91,7 @@ func (p *queryParser) infix() bool {
 }
 
 // signs has the operators that sqlparser lacks, with one of the same precedence.
-var signs = map[string]string{"==": "=", "//": "div", "**": "^"}
+var signs = map[string]string{"==": "=", "//": "div", "**": "^", "@>": ">", "<@": "<"}
 
 // sign reads an operator that is a symbol.
 func (p *queryParser) sign() {

@@ -138,6 +138,9 @@ func (p *queryParser) comparison(e *sqlparser.ComparisonExpr) *ast.Compare {
 		x.Op = "<>"
 	}
 	first, last := x.Left.Place().Hi+1, x.Right.Place().Lo-1
+	if p.isOp(first, "@>") || p.isOp(first, "<@") {
+		x.Op = p.raw(first)
+	}
 	x.Not = x.Not || p.is(first, "is") && !p.is(first+1, "not")
 	x.Fold = p.is(last, "ilike") || p.isOp(last, "*")
 	if e.Escape != nil {

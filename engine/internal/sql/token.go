@@ -115,6 +115,9 @@ func (l *lexer) next() (token, *errAt) {
 			return l.tok(assign, start), nil
 		}
 	case '@':
+		if l.at(0) == '>' {
+			break
+		}
 		return token{}, &errAt{start, "variables (@name) are not supported", "use a parameter, ? or :name"}
 	case ':':
 		return l.colon(start), nil
@@ -347,7 +350,7 @@ func (l *lexer) colon(start int) token {
 }
 
 // operators has the longer operators first.
-var operators = strings.Fields("<=> ->> -> <= <> << >= >> != == ** || && // + - * / % & | ^ ~ ! = < >")
+var operators = strings.Fields("<=> ->> -> @> <@ <= <> << >= >> != == ** || && // + - * / % & | ^ ~ ! = < >")
 
 func (l *lexer) operator(start int) (token, *errAt) {
 	rest := l.text[start:]
