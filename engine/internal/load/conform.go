@@ -80,10 +80,11 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 			changed, err = c.converted(col, &a, from)
 		case t.Of.IsTime():
 			changed, err = c.dateColumn(col, &a)
-		case c.shapes[col] != nil:
+		case c.shapes[col] != nil || t == collate.AnyJSON:
 			own := shapeOf(&a, from, func(v column.Value) { c.note(col, "cannot read", "they stay as they are", v) })
-			c.mu.Lock()
-			c.shapes[col].Widen(own)
+			if c.mu.Lock(); c.shapes[col] != nil {
+				c.shapes[col].Widen(own)
+			}
 			c.mu.Unlock()
 		case t.Of == column.Decimal, t.Of == column.Time, t.Of == column.Interval, t.IsNested() && from != t, t.Of.IsNumber() && from.Of == column.Amount:
 			changed, err = c.converted(col, &a, from)

@@ -26,7 +26,7 @@ func (s *statement) createTable(st *sql.CreateTableAs) (*Result, error) {
 			defer rows.Close()
 			rows.End = nil // see restarting
 			var w *load.Writer
-			if w, err = s.NewWriter(s.ctx, name, "", rows.Columns, rows.Declarations()...); err == nil {
+			if w, err = s.NewWriter(s.ctx, name, "", rows.Columns, rows.OfResult()...); err == nil {
 				s.warnings = append(s.warnings, w.LostTypes()...)
 				n, err = save(s.ctx, w, rows)
 			}
