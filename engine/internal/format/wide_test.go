@@ -19,7 +19,7 @@ import (
 
 // numbersIn returns a file with a column in each of the ways to store it.
 func numbersIn(t *testing.T, typ arrow.DataType, values string) map[string]Reader {
-	a, _, err := array.FromJSON(memory.DefaultAllocator, typ, strings.NewReader(values), array.WithUseNumber())
+	a, _, err := array.FromJSON(memory.DefaultAllocator, typ, strings.NewReader(values))
 	if err != nil {
 		t.Fatal(err)
 	}
