@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // Declare says what is known of the columns of a new table, by their positions. Call it
@@ -93,7 +94,14 @@ func (t *Table) Kinds() (kinds collate.Kinds) {
 				d.Kind = shapes.Widen(d.Type(), own.Type()).Kind
 			}
 		}
-		kinds.Set(col, d.Decide(statsOf(first, col), statsOf(pieces, col)))
+		k := d.Decide(statsOf(first, col), statsOf(pieces, col))
+		if len(first) > 1 && k.Of.IsTime() && k.Order == 0 { // ISO dates of later rows do not take away the order of earlier ones
+			d.Order = times.Unclear
+			if ordered := d.Decide(statsOf(first, col), statsOf(pieces, col)); ordered.Order.Known() {
+				k = ordered
+			}
+		}
+		kinds.Set(col, k)
 	}
 	return kinds
 }

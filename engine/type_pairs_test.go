@@ -199,3 +199,12 @@ func TestValuesTakeTheMeaningOfTheirColumn(t *testing.T) {
 		}
 	}
 }
+
+func TestAppendedAmountsShowTheirOwnSeparator(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	QueryAll(t, e, "LOAD ? INTO t", WriteFile(t, "us.csv", "id,p\n1,\"$1,250.00\"\n2,$3.50\n"))
+	QueryAll(t, e, "COPY t FROM ?", WriteFile(t, "de.csv", "id,p\n3,\"1.250,50\"\n4,1.250\n"))
+	if got := RowsOf(t, e, "SELECT SUM(p + 0) FROM t")[0][0]; got.Float != 3754 {
+		t.Errorf("the sum is %v, want 3754", got)
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // Type is the logical type of a column or an expression: how its values are stored, and what they
@@ -45,8 +46,8 @@ func (t Type) With(o Type) Type {
 	return Type{Storage: t.Storage}
 }
 
-// Convert returns v as a value of a column of type t. Digits and amounts take numbers, too, and a
-// DECIMAL takes its digits as a string.
+// Convert returns v as a value of a column of type t. Digits and amounts take numbers, too. A
+// DECIMAL takes its digits as a string, an INT a whole FLOAT, and a DATE a number such as 20240115.
 func (t Type) Convert(v column.Value) (column.Value, error) {
 	switch {
 	case t.Of == column.Decimal && v.Valid && v.Type == column.String:
@@ -55,6 +56,10 @@ func (t Type) Convert(v column.Value) (column.Value, error) {
 		}
 	case t.Storage == column.Int && v.Valid && v.Type == column.Float && v.Float == math.Trunc(v.Float) && math.Abs(v.Float) < 1<<53:
 		return column.IntValue(int64(v.Float)), nil
+	case t.Of.IsTime() && v.Valid && v.Type == column.Int && v.Int >= 1e7 && v.Int < 1e8:
+		if day, ok := times.Parse(v.String(), 0); ok {
+			return column.StringValue(string(times.Date.Append(nil, day))), nil
+		}
 	case !t.Of.IsNumber() || !v.Valid:
 	case v.Type == column.Int:
 		return column.StringValue(v.String()), nil

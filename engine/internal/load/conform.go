@@ -74,6 +74,9 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 			}
 			a.Dict = dicts[col].Partial()
 		}
+		if t.Of == column.Amount && t.Point != 0 && from.Of == column.NoKind && a.Type == column.String {
+			from.Kind = otherSeparator(&a, t.Point)
+		}
 		var changed *column.Array
 		switch {
 		case a.Type != t.Storage:
@@ -94,6 +97,21 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 		}
 	}
 	return arrays, err
+}
+
+// otherSeparator returns the kind of amounts if some show another decimal separator than point, and
+// none shows that. Otherwise it returns the zero Kind.
+func otherSeparator(a *column.Array, point byte) (k collate.Kind) {
+	for row := range a.N {
+		switch amount, _ := collate.ParseAmount(a.Value(row).Str, point); amount.Point {
+		case 0:
+		case point:
+			return collate.Kind{}
+		default:
+			k = collate.Kind{Of: column.Amount, Point: amount.Point}
+		}
+	}
+	return k
 }
 
 // shapeOf returns the type of nested values, which have the type from or are plain text. It passes
