@@ -46,7 +46,7 @@ type Tree struct {
 	// For a Splitter.
 	fixed bool // it skips the members that it does not have
 	row   int  // the number of the current text, from 1
-	left  int  // it stops when so many further leaves are found
+	left  int  // the number of further leaves after which it stops
 }
 
 // node has what was found at one path.

@@ -20,8 +20,8 @@ func strToDate(dst []byte, s, format string) ([]byte, error) {
 }
 
 // wholeDate is strToDate for functions that do not come from MySQL. The month and the day may be
-// missing in the format, and without early the year. s may end before the format only if early is set, and go on after it only
-// if more says so.
+// missing in the format, and without early the year. s may end before the format only if early is
+// set, and go on after it only if more says so.
 func wholeDate(dst []byte, s, format string, early bool, more func(rest string) bool) ([]byte, error) {
 	p := dateParts{year: 1900, hasYear: !early, month: 1, day: 1}
 	rest, ok := p.parse(s, format)

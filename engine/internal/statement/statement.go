@@ -93,8 +93,8 @@ func Args(args []any) ([]sql.Arg, error) {
 	return as, nil
 }
 
-// isList reports whether an argument is a slice, which IN takes as several values. A []byte is a single value, and
-// so is a driver.Valuer.
+// isList reports whether an argument is a slice, which IN takes as several values. A []byte is a
+// single value, and so is a driver.Valuer.
 func isList(a reflect.Value) bool {
 	return a.Kind() == reflect.Slice && a.Type().Elem().Kind() != reflect.Uint8 && !a.Type().Implements(reflect.TypeFor[driver.Valuer]())
 }
