@@ -30,7 +30,7 @@ SERIAL = TestWindowsOfManyRowsHaveTheOrderOfASort TestQueriesOfColumnFilesGiveWh
 	TestRowsAreGivenOnceHoweverTheyAreRead TestRowsBeyondMemoryGiveTheSameAnswers/alone TestQueriesOfTextFilesNeedNoTable \
 	TestTimesAnswerAsTheirStringsDo TestTimesOfAllSpellingsCompareAsInstants TestStatementsTooLongOrTooDeep \
 	TestQueriesOfFoldersOfTextsGiveWhatTablesGive TestOthersReadOurFiles TestCSVLikeTheStandardLibrary TestMalformedJSON \
-	TestSparseTablesInMemoryStayInTheBudget TestLineOfOneGigabyte TestSmallInputsThatWantMuch
+	TestSparseTablesInMemoryStayInTheBudget TestLineOfOneGigabyte TestSmallInputsThatWantMuch TestValuesTakeTheMeaningOfTheirColumn
 
 # NO_RACE are the packages that start no goroutines, and two that test programs which they build themselves.
 NO_RACE = plan function fragment typetext kernel times jsontext match gunzip codec fileformat fileset machine docs chaos
