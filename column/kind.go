@@ -32,5 +32,6 @@ func (k TextKind) String() string {
 // IsTime reports whether k is Date or Timestamp.
 func (k TextKind) IsTime() bool { return k == Date || k == Timestamp }
 
-// IsNumber reports whether k is that of strings that stand for numbers: Digits, LongDigits or Amount.
+// IsNumber reports whether k is that of strings that stand for numbers: Digits, LongDigits or
+// Amount.
 func (k TextKind) IsNumber() bool { return k == Digits || k == LongDigits || k == Amount }

@@ -64,7 +64,8 @@ var leafQueries = []string{
 	`SELECT COUNT(*) FROM (SELECT DISTINCT d.o.* FROM @)`,
 }
 
-// leafAnswers returns those to leafQueries from a table or file. Of an error it keeps the first line.
+// leafAnswers returns those to leafQueries from a table or file. Of an error it keeps the first
+// line.
 func leafAnswers(t *testing.T, e *engine.Engine, from string) (all []string) {
 	for _, q := range leafQueries {
 		text := enginetest.Text(t, onceQuerier{e}, strings.ReplaceAll(q, "@", from), true)

@@ -64,8 +64,8 @@ func (r *Rows) Columns() []Column { return r.inside().Columns }
 // Kind returns the kind of column i, such as Digits.
 func (r *Rows) Kind(i int) Kind { return r.inside().Kinds.At(i).Shown() }
 
-// LogicalType returns the type of column i as CREATE TABLE writes it, such as INT, DECIMAL(10, 2) or
-// STRUCT(day DATE)[].
+// LogicalType returns the type of column i as CREATE TABLE writes it, such as INT, DECIMAL(10, 2)
+// or STRUCT(day DATE)[].
 func (r *Rows) LogicalType(i int) string {
 	if r.Kind(i) == NoKind {
 		return r.Columns()[i].Type.String()

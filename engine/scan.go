@@ -23,9 +23,9 @@ import (
 // string, []byte, time.Time, any or Value, or a Scanner of database/sql. A NULL needs a pointer to
 // a pointer, to any or to Value, or a Scanner such as sql.Null. A number that does not fit is an
 // error. A time.Time takes a STRING in any supported time format; without a zone it is UTC. A
-// number takes digits and amounts, and a float the days of an interval. A time.Duration takes a time
-// of day, and an interval without months. A slice or array takes a list, and a map or struct takes a
-// map or struct, whose members find their fields as the columns of Collect do.
+// number takes digits and amounts, and a float the days of an interval. A time.Duration takes a
+// time of day, and an interval without months. A slice or array takes a list, and a map or struct
+// takes a map or struct, whose members find their fields as the columns of Collect do.
 func (r *Rows) Scan(dest ...any) error {
 	if !r.atRow() {
 		return errors.New("scan: no row; call Next first")

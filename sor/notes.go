@@ -131,7 +131,8 @@ func (n notes) mayHaveThousands() bool {
 	return n&(hasUnclear|hasPoint|hasComma|commaSplits|allowsCommas) == hasUnclear|allowsCommas
 }
 
-// amount returns the kind of amounts. The column decides on the decimal separator, or else the file.
+// amount returns the kind of amounts. The column decides on the decimal separator, or else the
+// file.
 func (n notes) amount() collate.Kind {
 	k := collate.Kind{Of: column.Amount}
 	switch cmp.Or(n&(hasPoint|hasComma), n&(filePoint|fileComma)) {

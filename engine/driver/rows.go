@@ -102,8 +102,8 @@ func scanType(k collate.Kind) reflect.Type {
 // Close ends the statement if it still runs.
 func (r *rows) Close() error { return r.from.Close() }
 
-// ColumnTypeDatabaseTypeName returns BOOL, INT, FLOAT or STRING, or with the option typed the logical
-// type.
+// ColumnTypeDatabaseTypeName returns BOOL, INT, FLOAT or STRING, or with the option typed the
+// logical type.
 func (r *rows) ColumnTypeDatabaseTypeName(i int) string {
 	if r.conn.from.source.typed {
 		return r.from.LogicalType(i)

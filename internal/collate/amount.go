@@ -201,7 +201,8 @@ func (a *Amount) Append(dst []byte) []byte {
 	return append(dst, a.exponent...)
 }
 
-// HasFraction reports whether a is written with digits other than zeros after its decimal separator.
+// HasFraction reports whether a is written with digits other than zeros after its decimal
+// separator.
 func (a *Amount) HasFraction() bool { return strings.Trim(a.fraction, "0") != "" }
 
 // Float returns the nearest FLOAT. ok is false if the number is too large.

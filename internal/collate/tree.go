@@ -93,7 +93,8 @@ const (
 )
 
 // AppendKey is Kind.AppendKey for nested values. Lists are ordered by their elements, structs by
-// their members in the order of the type, and other objects by their sorted entries. NULL comes last.
+// their members in the order of the type, and other objects by their sorted entries. NULL comes
+// last.
 func (t *Tree) AppendKey(dst []byte, s string) []byte {
 	if s = strings.Trim(s, " \t\r\n"); s != "" && s[0] == '"' && !jsontext.IsValue(s) {
 		return appendTextKey(dst, keyMalformed, s)

@@ -204,7 +204,8 @@ func (c *Converter) interval(dst []byte, name, text string) bool {
 	return true
 }
 
-// putDecimal writes x in units of its scale as 128 bits. It returns false if it has too many digits.
+// putDecimal writes x in units of its scale as 128 bits. It returns false if it has too many
+// digits.
 func putDecimal(dst []byte, x float64, precision, scale int) bool {
 	if units := math.Round(x * math.Pow10(scale)); math.Abs(units) < 1e15 {
 		binary.LittleEndian.PutUint64(dst, uint64(int64(units)))

@@ -219,7 +219,8 @@ func LookupAggregate(name string) (*Aggregate, bool) {
 	return a, ok
 }
 
-// BuiltInAggregate is like BuiltIn, for a name in upper or lower case. It returns nil if there is none.
+// BuiltInAggregate is like BuiltIn, for a name in upper or lower case. It returns nil if there is
+// none.
 func BuiltInAggregate(name string) *Aggregate { return aggregateByName[strings.ToUpper(name)] }
 
 // Takes returns the type to which an argument of type t is cast. ok is false if the function takes

@@ -21,8 +21,8 @@ var RespellAmount = withKind("AMOUNT FOR", Overload{Args: []column.Type{column.S
 		})()
 	})})
 
-// SameID takes an INT or digits, and the number that it was converted to. It returns the number, and
-// notes the rows in which that may stand for another id or code, too.
+// SameID takes an INT or digits, and the number that it was converted to. It returns the number,
+// and notes the rows in which that may stand for another id or code, too.
 var SameID = withKind("SAME ID", sameID(column.Int, column.Float), sameID(column.String, column.Int), sameID(column.String, column.Float))
 
 func sameID(from, to column.Type) Overload {

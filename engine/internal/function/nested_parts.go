@@ -142,7 +142,8 @@ func joinLists(dst []byte, a, b string) ([]byte, error) {
 	return append(dst, ']'), nil
 }
 
-// ReadsNested reports whether f is one of the binder's functions that may meet text that is no JSON.
+// ReadsNested reports whether f is one of the binder's functions that may meet text that is no
+// JSON.
 func (f *Func) ReadsNested() bool {
 	return slices.Contains([]*Func{Path, Cardinality, Element, ListSlice, JoinedLists, NestedCast, AllMatches, Pointer}, f)
 }

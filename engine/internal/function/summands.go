@@ -16,8 +16,8 @@ type Summands struct {
 // MaxSumScale is the largest Scale for which a sum is rounded.
 const MaxSumScale = 6
 
-// Round returns the sum of n values without the error that a FLOAT adds to a number such as a price:
-// 0.1 + 0.2 becomes 0.3. It takes a number with few digits only if the sum is within its own
+// Round returns the sum of n values without the error that a FLOAT adds to a number such as a
+// price: 0.1 + 0.2 becomes 0.3. It takes a number with few digits only if the sum is within its own
 // rounding error of it, so a wrong guess of the scale does no harm.
 func (s *Summands) Round(sum float64, n int64) float64 {
 	size := math.Abs(sum)

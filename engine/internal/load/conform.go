@@ -17,9 +17,9 @@ import (
 )
 
 // conformer gives the values of a new segment the meaning of their columns, whatever their way in:
-// a DATE drops the time of day, dates in another order are rewritten, a DECIMAL rounds, and a nested
-// value gets the declared shape, or widens one that came from values. A spelling that has this
-// meaning already stays. A nil conformer changes nothing. Several goroutines may call chunk.
+// a DATE drops the time of day, dates in another order are rewritten, a DECIMAL rounds, and a
+// nested value gets the declared shape, or widens one that came from values. A spelling that has
+// this meaning already stays. A nil conformer changes nothing. Several goroutines may call chunk.
 type conformer struct {
 	collate.Schema
 	w      *cluster.Writer
@@ -33,7 +33,8 @@ type conformer struct {
 	guessed map[int]bool         // some chunk has shown none, and was read in that of the table
 }
 
-// newConformer returns nil unless w appends to a table with kinds. dates is the option of this name.
+// newConformer returns nil unless w appends to a table with kinds. dates is the option of this
+// name.
 func newConformer(w *cluster.Writer, dates string) *conformer {
 	if w.Fields() == nil || len(w.Kinds()) == 0 {
 		return nil

@@ -22,7 +22,8 @@ type Column struct {
 }
 
 // typeKey, followed by the name of a column, is the key of its logical type in the metadata. It
-// counts only in files of the creator, because other programs copy metadata when they change values.
+// counts only in files of the creator, because other programs copy metadata when they change
+// values.
 const typeKey, creator = "eau2.type.", "eau2"
 
 // leaf is a column with values, which may be within lists, structs and maps.

@@ -77,7 +77,8 @@ func TestStatisticsAreUsedAsFarAsTheyCanBeTrusted(t *testing.T) {
 	}
 }
 
-// A column of uint64 has digits if it has numbers that no INT can be, also if only its values say so.
+// A column of uint64 has digits if it has numbers that no INT can be, also if only its values say
+// so.
 func TestLargeNumbersWithoutStatistics(t *testing.T) {
 	for _, c := range []struct {
 		values []int64

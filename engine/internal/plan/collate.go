@@ -283,7 +283,8 @@ func KeyOf(e Expr) Expr {
 	return ownKey(e, KindOf(e))
 }
 
-// ownKey returns the key that tells the values of one column apart, also codes with the same number.
+// ownKey returns the key that tells the values of one column apart, also codes with the same
+// number.
 func ownKey(e Expr, k collate.Kind) Expr {
 	if k.IsCode() {
 		return wrap(function.Sortable, e, k)

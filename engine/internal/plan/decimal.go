@@ -32,8 +32,8 @@ func Inexact(x Expr) Expr {
 	return x
 }
 
-// decimalOf returns the type that e, of type t, has next to a DECIMAL. ok is false unless its values
-// are exact: those of a DECIMAL, whole numbers, and literals of up to 15 digits.
+// decimalOf returns the type that e, of type t, has next to a DECIMAL. ok is false unless its
+// values are exact: those of a DECIMAL, whole numbers, and literals of up to 15 digits.
 func decimalOf(e Expr, t collate.Type) (_ collate.Type, ok bool) {
 	switch c, _ := e.(*Case); {
 	case t.Of == column.Decimal:
@@ -168,8 +168,8 @@ func ofUnits(x Expr, t collate.Type) Expr {
 	return TypedCall(function.OfUnits, t, x, &Const{Value: column.FloatValue(math.Pow10(int(t.Scale)))})
 }
 
-// Exactly returns the result of g. add must compute an aggregate and return its result. DECIMALs are
-// added as whole units, whose sums do not depend on the order of the rows.
+// Exactly returns the result of g. add must compute an aggregate and return its result. DECIMALs
+// are added as whole units, whose sums do not depend on the order of the rows.
 func Exactly(g Agg, add func(Agg) (Expr, error)) (Expr, error) {
 	if len(g.Args) != 1 || g.Func != function.Sum && g.Func != function.Avg && (g.Func != function.Quantile || g.Param != 0.5) {
 		return add(g)
@@ -226,8 +226,8 @@ func ExactAggregate(a *Aggregate) Node {
 	return p
 }
 
-// RoundOnce computes with DECIMALs as with FLOATs, and rounds only the result, where statistics show
-// that the errors stay far below its last digit.
+// RoundOnce computes with DECIMALs as with FLOATs, and rounds only the result, where statistics
+// show that the errors stay far below its last digit.
 func RoundOnce(n Node) Node {
 	return Transform(n, func(n Node) Node {
 		ins := n.Inputs()

@@ -51,8 +51,8 @@ var castTypes = map[string]castType{
 // typeWords has the second words of types, which make no difference.
 var typeWords = map[string]string{"SIGNED": "INTEGER", "UNSIGNED": "INTEGER", "CHARACTER": "VARYING", "CHAR": "VARYING", "DOUBLE": "PRECISION"}
 
-// parseScalarType is parseCastType for a type without parts. It knows the types of eau2 and those of
-// other databases.
+// parseScalarType is parseCastType for a type without parts. It knows the types of eau2 and those
+// of other databases.
 func (s *source) parseScalarType(lo int) (c castType, next int, err error) {
 	if s.kind(lo) != word {
 		return c, lo, s.errorf(lo, typesHint, "a type is missing")

@@ -66,8 +66,8 @@ func toDecimal(x plan.Expr, c castType) plan.Expr {
 	return plan.TypedCall(function.AsWhole, wideType, plan.Convert(x, column.Float), x)
 }
 
-// keepsDigits reports whether the number at token i is compared with or cast to a type that may have
-// more digits than INT and FLOAT.
+// keepsDigits reports whether the number at token i is compared with or cast to a type that may
+// have more digits than INT and FLOAT.
 func (b *binder) keepsDigits(i int) bool {
 	cast := b.is(i+1, "as") && (b.is(i-2, "cast", "try_cast") || b.is(i-3, "cast", "try_cast")) // perhaps with a sign
 	if b.longNumbers || !cast && !b.isOp(i+1, "::") {
@@ -77,8 +77,8 @@ func (b *binder) keepsDigits(i int) bool {
 	return c.decimal || c.t.Of.IsNumber()
 }
 
-// withDecimals returns the two sides of a set operation with one type in the columns where a DECIMAL
-// meets other exact numbers.
+// withDecimals returns the two sides of a set operation with one type in the columns where a
+// DECIMAL meets other exact numbers.
 func withDecimals(sides ...*rel) (l, r *rel) {
 	out := slices.Clone(sides)
 	for i := range sides[0].cols {

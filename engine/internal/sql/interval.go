@@ -104,8 +104,8 @@ func (b *binder) checkUnit(name, unit string, tok int) error {
 	return nil
 }
 
-// step binds the last argument of a series as a number and its unit, if it is an INTERVAL n unit, or
-// a constant interval of either months or shorter units. Otherwise it returns nil.
+// step binds the last argument of a series as a number and its unit, if it is an INTERVAL n unit,
+// or a constant interval of either months or shorter units. Otherwise it returns nil.
 func (b *binder) step(args []ast.Expr, sc *scope) (n, unit plan.Expr, err error) {
 	e := args[len(args)-1]
 	constant := func(v column.Value) plan.Expr { return &plan.Const{Value: v} }

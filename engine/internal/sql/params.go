@@ -141,8 +141,8 @@ func (b *binder) duration(i int) (_ column.Value, ok bool) {
 	return column.StringValue(times.Interval{Micros: a.Value.Int / 1000}.String()), a.Kind.Of == column.Interval && a.Value.Type == column.Int
 }
 
-// withDurations returns args with an interval for each time.Duration, if they have a time. Elsewhere
-// a time.Duration is its nanoseconds.
+// withDurations returns args with an interval for each time.Duration, if they have a time.
+// Elsewhere a time.Duration is its nanoseconds.
 func (b *binder) withDurations(args []plan.Expr) []plan.Expr {
 	for i, x := range args {
 		c, _ := x.(*plan.Const)

@@ -12,8 +12,8 @@ import (
 var beforeOperand = []string{"case", "when", "then", "else", "div", "mod", "escape", "interval", "zone", "binary", "if", "limit", "offset"}
 
 // separates reports whether next, which is :name or :: and which l has just read, begins with a
-// colon that is a token of its own. That is so after an operand in brackets or braces, and after the
-// names of a lambda. up is the token that opens what is around it.
+// colon that is a token of its own. That is so after an operand in brackets or braces, and after
+// the names of a lambda. up is the token that opens what is around it.
 func (s *source) separates(up int, next string, l *lexer) bool {
 	last := len(s.toks) - 1
 	if next == "::" { // x[1::2], but not x[a::INT]
@@ -91,8 +91,8 @@ func (p *queryParser) list(lo int) ast.Expr {
 	return l
 }
 
-// comprehension reads the rest of [e FOR x IN l IF c], which is LIST_TRANSFORM(LIST_FILTER(l, lambda
-// x: c), lambda x: e).
+// comprehension reads the rest of [e FOR x IN l IF c], which is LIST_TRANSFORM(LIST_FILTER(l,
+// lambda x: c), lambda x: e).
 func (p *queryParser) comprehension(span ast.Span) ast.Expr {
 	each := &ast.Lambda{Span: span}
 	c := &ast.Call{Span: span, Name: "LIST_TRANSFORM", Args: []ast.Expr{nil, each}}

@@ -40,8 +40,8 @@ func Units(b []byte) (n int64, ok bool) {
 	return n, true
 }
 
-// Decimal returns the FLOAT that is nearest to the number b, as in Units, divided by 10^scale. It is
-// Narrow if the FLOAT is written with the same digits.
+// Decimal returns the FLOAT that is nearest to the number b, as in Units, divided by 10^scale. It
+// is Narrow if the FLOAT is written with the same digits.
 func Decimal(b []byte, scale int) (float64, Width) {
 	n, small := Units(b)
 	switch {
