@@ -65,7 +65,7 @@ func TestTypesAreShownAsSQL(t *testing.T) {
 }
 
 func FuzzDecodeType(f *testing.F) {
-	for _, s := range []string{`STRUCT("a" INT, "b" MAP(STRING, DATE#1))[]`, "MAP(", "MAP(INT)", `STRUCT("`, "DECIMAL(1, 2)", "[][]"} {
+	for _, s := range []string{`STRUCT("a" INT, "b" MAP(STRING, DATE#1))[]`, "MAP(", "MAP(INT)", `STRUCT("`, "DECIMAL(1, 2)", "[][]", "STRUCT(a,,b)", "MAP(,,)"} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {

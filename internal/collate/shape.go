@@ -122,7 +122,10 @@ func (k Kind) parts() (parts []string) {
 			depth--
 		case ',':
 			if depth == 0 {
-				parts, start = append(parts, s[start:i]), min(i+2, len(s))
+				parts, start = append(parts, s[start:i]), i+1
+				if strings.HasPrefix(s[start:], " ") {
+					start++
+				}
 			}
 		}
 	}
