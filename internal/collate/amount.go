@@ -27,15 +27,11 @@ type Amount struct {
 // ParseAmount reads an amount. point is the decimal separator to take if s allows both. If that is
 // 0, it takes '.'.
 func ParseAmount(s string, point byte) (a Amount, ok bool) {
-	lo, hi := span(s)
+	lo, hi, rest := span(s)
 	if lo == hi { // spreadsheets write zero as $ -
 		unit, sign, ok := affix(s)
 		ok = ok && unit != "" && sign == '-'
 		return Amount{Unit: unit, valid: ok}, ok
-	}
-	rest := s[hi:]
-	if isPoint(s[hi-1]) { // 12,- is 12
-		rest = strings.TrimLeft(rest, "-–—")
 	}
 	before, sign, ok1 := affix(s[:lo])
 	after, last, ok2 := affix(rest)
@@ -80,8 +76,8 @@ func ParseAmount(s string, point byte) (a Amount, ok bool) {
 	return a, true
 }
 
-// span returns where the digits in s begin and end, with a decimal separator next to them.
-func span(s string) (lo, hi int) {
+// span returns the bounds of the digits in s, with a decimal separator next to them, and the rest.
+func span(s string) (lo, hi int, rest string) {
 	for lo < len(s) && s[lo]-'0' > 9 {
 		lo++
 	}
@@ -94,13 +90,16 @@ func span(s string) (lo, hi int) {
 	if hi < len(s) && isPoint(s[hi]) {
 		hi++
 	}
-	return lo, hi
+	if hi > 0 && isPoint(s[hi-1]) { // 12,- is 12
+		return lo, hi, strings.TrimLeft(s[hi:], "-–—")
+	}
+	return lo, hi, s[hi:]
 }
 
 // UnitOf returns the Unit of an amount, without reading its digits.
 func UnitOf(s string) string {
-	lo, hi := span(s)
-	for _, side := range [...]string{s[hi:], s[:lo]} {
+	lo, _, rest := span(s)
+	for _, side := range [...]string{rest, s[:lo]} {
 		if unit, _, ok := affix(side); ok && unit != "" {
 			return unit
 		}

@@ -28,7 +28,7 @@ func TestAmountsWithoutAKnownSeparator(t *testing.T) {
 }
 
 func FuzzParseAmount(f *testing.F) {
-	for _, s := range []string{"$1,250.00", "(1.250,5 €)", "1\u00a0000-", "1\xe2\x80", "Fr. 12.–", "1e-5", "$ -"} {
+	for _, s := range []string{"$1,250.00", "(1.250,5 €)", "1\u00a0000-", "1\xe2\x80", "Fr. 12.–", "1e-5", "$ -", "(0,-€)", "12,-- €", "12.— CHF"} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {
