@@ -9,8 +9,13 @@ type Cursor struct {
 
 // NewCursor returns a Cursor before the first member of s.
 func NewCursor(s string) Cursor {
-	s = trimLeft(s)
-	return Cursor{rest: s, object: s != "" && s[0] == '{', more: s != "" && (s[0] == '{' || s[0] == '[')}
+	if s = trimLeft(s); s == "" || s[0] != '{' && s[0] != '[' {
+		return Cursor{}
+	}
+	if rest := trimLeft(s[1:]); rest != "" && (rest[0] == '}' || rest[0] == ']') {
+		return Cursor{rest: rest, object: s[0] == '{'}
+	}
+	return Cursor{rest: s, object: s[0] == '{', more: true}
 }
 
 // Next returns the next member. Its value is "" if there is none.
@@ -40,12 +45,9 @@ func (c *Cursor) Next() (key, value string) {
 
 // Complete reports whether the members that Next has returned were all of a whole object or array.
 func (c *Cursor) Complete() bool {
-	s, brackets := c.rest, "[]"
+	bracket := byte(']')
 	if c.object {
-		brackets = "{}"
+		bracket = '}'
 	}
-	if s != "" && s[0] == brackets[0] {
-		s = trimLeft(s[1:])
-	}
-	return s != "" && s[0] == brackets[1] && trimLeft(s[1:]) == ""
+	return c.rest != "" && c.rest[0] == bracket && trimLeft(c.rest[1:]) == ""
 }

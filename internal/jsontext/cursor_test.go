@@ -7,7 +7,7 @@ import (
 )
 
 func FuzzCursor(f *testing.F) {
-	for _, s := range []string{"", "[]", " { } ", `[1, "a]" ,{"b":[2]}]`, `{"a":1,"b" : null}`, "[1,]", "[1", "[1]x", `{"a"}`, "5", "[,", "[1}"} {
+	for _, s := range []string{"", "[]", " { } ", `[1, "a]" ,{"b":[2]}]`, `{"a":1,"b" : null}`, "[1,]", "[1", "[1]x", `{"a"}`, "5", "[,", "[1}", "]", "[1 []", `{"a":1{}`} {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {
