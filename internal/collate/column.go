@@ -48,9 +48,7 @@ func (d Declaration) Decide(first, all iter.Seq[column.Stats]) Kind {
 		n := cmp.Or(s.Times, &times.Notes{Seen: int(min(s.Rows-s.Nulls, times.SampleSize))})
 		part := min(1, (times.SampleSize-seen)/float64(max(n.Seen, 1)))
 		seen, clear, needOrder = seen+part*float64(n.Seen), clear+part*float64(n.Clear), needOrder+part*float64(n.NeedOrder)
-		if n.Unit == 0 {
-			ofDay += part * float64(n.OfDay)
-		}
+		ofDay += part * float64(n.OfDay)
 		// Some codes look like dates with short years, so nearly all values must be such.
 		if k.Order&times.ShortYears != 0 || n.Orders&times.ShortYears != 0 && 10*(n.Clear+n.NeedOrder+n.Short) >= 9*n.Seen {
 			needOrder += part * float64(n.Short)

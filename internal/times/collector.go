@@ -222,5 +222,6 @@ func (c *Collector) Notes(isNull func(row int) bool) (n *Notes, iso int) {
 		c.Codes[row] = renamed[uint8(code)]
 	}
 	c.forms = n.Forms
+	n.OfDay = 0 // Append keeps it only for strings
 	return n, iso
 }

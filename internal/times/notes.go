@@ -17,8 +17,8 @@ type Notes struct {
 	// them, Clear are times by themselves, NeedOrder are times with an Order, and Short with
 	// ShortYears.
 	Seen, Clear, NeedOrder, Short int
-	// OfDay counts the times of day among them. It is negative if there are values such as 25:10,
-	// because then all are rather durations.
+	// OfDay counts the times of day among them, in a chunk with strings. It is negative if there are
+	// values such as 25:10, because then all are rather durations.
 	OfDay int
 
 	Clock  bool   // a value has a time of day

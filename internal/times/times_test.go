@@ -111,6 +111,8 @@ func TestFractionsOfGoAreOneForm(t *testing.T) {
 func FuzzTimes(f *testing.F) {
 	f.Add("2024-01-05T10:30:00.5Z|2024-01-05 10:30+01|n/a|2024/02/29")
 	f.Add("Jan 5 2024 3 PM|31/12/2023|9999-12-31 23:59:59.999999999")
+	f.Add("0:000")
+	f.Add("2024-01-05|2024-01-06|9:30")
 	f.Fuzz(func(t *testing.T, s string) {
 		if scale := collect(t, strings.Split(s, "|")); scale != nil {
 			if again, err := DecodeScale(scale.Encode()); err != nil || again.Encode() != scale.Encode() {
