@@ -133,29 +133,29 @@ func arrowFloat(a arrow.Array, i int) float64 {
 // appendCoded appends the rows lo to hi of a dictionary- or run-end-encoded array. at returns the
 // index of the value of a row, or -1 for NULL.
 func appendCoded(b *column.Builder, f arrow.Field, values arrow.Array, lo, hi int, at func(i int) int) {
+	index, used := make([]uint32, hi-lo), 0 // index is one more, so that 0 is NULL
+	for i := range index {
+		v := max(0, at(lo+i)+1)
+		index[i], used = uint32(v), max(used, v)
+	}
 	all := column.NewBuilder(b.Type(), nil)
-	appendArrow(all, f, values, 0, values.Len())
+	appendArrow(all, f, values, 0, min(used, values.Len())) // a damaged file may claim any length
 	d := all.Finish()
 	if d.Type != column.String {
-		for i := lo; i < hi; i++ {
-			if v := at(i); v < 0 {
+		for _, v := range index {
+			if v == 0 {
 				b.AppendNull()
 			} else {
-				b.Append(d.Value(v))
+				b.Append(d.Value(int(v - 1)))
 			}
 		}
 		return
 	}
-	start, end, index := make([]uint32, d.N+1), make([]uint32, d.N+1), make([]uint32, hi-lo)
+	start, end := make([]uint32, d.N+1), make([]uint32, d.N+1)
+	start[0] = 1 // NULL
 	for i := range d.N {
-		if start[i], end[i] = uint32(d.Off[i]), uint32(d.Off[i+1]); d.IsNull(i) {
-			start[i], end[i] = 1, 0
-		}
-	}
-	start[d.N] = 1 // NULL
-	for i := range index {
-		if index[i] = uint32(d.N); at(lo+i) >= 0 {
-			index[i] = uint32(at(lo + i))
+		if start[i+1], end[i+1] = uint32(d.Off[i]), uint32(d.Off[i+1]); d.IsNull(i) {
+			start[i+1], end[i+1] = 1, 0
 		}
 	}
 	b.ExtendRepeated(d.Data, start, end, index)

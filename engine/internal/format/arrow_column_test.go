@@ -171,30 +171,62 @@ func TestWrittenColumnsHaveDifferentNames(t *testing.T) {
 	}
 }
 
-func FuzzArrow(f *testing.F) {
+// smallArrowFiles returns files with a column of each layout.
+func smallArrowFiles(t testing.TB) (files [][]byte) {
 	ints, words := arrow.PrimitiveTypes.Int64, arrow.BinaryTypes.String
-	for _, a := range []arrow.Array{
-		fromJSON(f, arrow.MapOf(words, arrow.ListOf(ints)), `[[{"key": "a", "value": [1, null]}], null, []]`),
-		fromJSON(f, arrow.StructOf(arrow.Field{Name: "at", Type: arrow.FixedWidthTypes.Timestamp_us}), `[{"at": "2024-03-01T10:30:00Z"}, null]`),
-		fromJSON(f, arrow.FixedWidthTypes.MonthDayNanoInterval, `[{"months": 1, "days": -2, "nanoseconds": 3}, null]`),
-		fromJSON(f, arrow.PrimitiveTypes.Uint64, `[18446744073709551615, null]`),
-		fromJSON(f, &arrow.DictionaryType{IndexType: arrow.PrimitiveTypes.Int8, ValueType: words}, `["x", null, "x"]`),
-		array.NewRunEndEncodedArray(fromJSON(f, arrow.PrimitiveTypes.Int32, `[2, 3]`), fromJSON(f, words, `["x", null]`), 3, 0),
-	} {
-		file, _ := arrowFile(f, arrow.Field{Name: "a", Type: a.DataType(), Nullable: true}, a)
-		f.Add(file)
+	coded := func(values arrow.DataType, text string) arrow.Array {
+		typ := &arrow.DictionaryType{IndexType: arrow.PrimitiveTypes.Int8, ValueType: values}
+		return array.NewDictionaryArray(typ, fromJSON(t, typ.IndexType, `[0, null, 0]`), fromJSON(t, values, text))
 	}
-	f.Fuzz(func(t *testing.T, file []byte) {
-		r, err := openArrow(bytes.NewReader(file))
-		if err != nil {
-			return
-		}
-		for i, field := range r.Fields() {
-			for c := range r.Chunks() {
-				if r.ReadColumn(t.Context(), c, i, column.NewBuilder(field.Type, nil)) != nil {
-					break
-				}
+	runs := func(values arrow.DataType, text string) arrow.Array {
+		return array.NewRunEndEncodedArray(fromJSON(t, arrow.PrimitiveTypes.Int32, `[2, 3]`), fromJSON(t, values, text), 3, 0)
+	}
+	views := fromJSON(t, arrow.BinaryTypes.StringView, `["more than twelve bytes", null, "x"]`)
+	both, err := array.NewStructArray([]arrow.Array{views, coded(views.DataType(), `["more than twelve bytes"]`)}, []string{"plain", "coded"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, a := range []arrow.Array{
+		views, both,
+		fromJSON(t, arrow.MapOf(words, arrow.ListOf(ints)), `[[{"key": "a", "value": [1, null]}], null, []]`),
+		fromJSON(t, arrow.StructOf(arrow.Field{Name: "at", Type: arrow.FixedWidthTypes.Timestamp_us}), `[{"at": "2024-03-01T10:30:00Z"}, null]`),
+		fromJSON(t, arrow.FixedWidthTypes.MonthDayNanoInterval, `[{"months": 1, "days": -2, "nanoseconds": 3}, null]`),
+		fromJSON(t, arrow.PrimitiveTypes.Uint64, `[18446744073709551615, null]`),
+		fromJSON(t, arrow.ListOf(&arrow.Decimal128Type{Precision: 30, Scale: 2}), `[["1234567890123456789.25", null]]`),
+		fromJSON(t, arrow.ListOf(arrow.Null), `[[null], []]`),
+		coded(words, `["x"]`),
+		fromJSON(t, &arrow.DictionaryType{IndexType: arrow.PrimitiveTypes.Int8, ValueType: words}, `[null]`),
+		coded(&arrow.Decimal128Type{Precision: 9, Scale: 2}, `["1.25"]`),
+		runs(words, `["x", null]`),
+		runs(arrow.FixedWidthTypes.Boolean, `[true, false]`),
+		runs(arrow.Null, `[null, null]`),
+	} {
+		file, _ := arrowFile(t, arrow.Field{Name: "a", Type: a.DataType(), Nullable: true, Metadata: arrow.MetadataFrom(map[string]string{"k": "v"})}, a)
+		files = append(files, file)
+	}
+	return files
+}
+
+// readArrow reads each column of a file up to its first error.
+func readArrow(t *testing.T, file []byte) error {
+	r, err := openArrow(bytes.NewReader(file))
+	if err != nil {
+		return err
+	}
+	for i, field := range r.Fields() {
+		for c := range r.Chunks() {
+			if failed := r.ReadColumn(t.Context(), c, i, column.NewBuilder(field.Type, nil)); failed != nil {
+				err = failed
+				break
 			}
 		}
-	})
+	}
+	return err
+}
+
+func FuzzArrow(f *testing.F) {
+	for _, file := range smallArrowFiles(f) {
+		f.Add(file)
+	}
+	f.Fuzz(func(t *testing.T, file []byte) { readArrow(t, file) })
 }

@@ -31,6 +31,7 @@ type arrowReader struct {
 	kinds   collate.Kinds
 	head    []byte         // the message with the schema
 	dicts   []arrowMessage // messages with dictionaries
+	views   map[any]int    // number of columns of views, by the id of their dictionary or nil
 	records []arrowMessage
 	chunks  []arrowChunk
 
@@ -55,7 +56,7 @@ type arrowRecord struct {
 }
 
 func openArrow(s Source) (Reader, error) {
-	r := &arrowReader{source: s, recent: map[int]weak.Pointer[arrowRecord]{}}
+	r := &arrowReader{source: s, views: map[any]int{}, recent: map[int]weak.Pointer[arrowRecord]{}}
 	if err := recovering(r.open); err != nil {
 		return nil, err
 	}
@@ -139,35 +140,58 @@ func (r *arrowReader) open() error {
 	}
 }
 
-// These are numbers of the format: the offsets of fields in the tables of a message, and its kinds.
+// These are numbers of the format: the offsets of fields in the tables of a message, its kinds, and
+// types.
 const (
-	messageKind, messageHeader, messageBody, recordLength = 6, 8, 10, 4
+	messageKind, messageHeader, messageBody, messageMetadata   = 6, 8, 10, 12
+	dictionaryID, dictionaryData, recordLength, recordVariadic = 4, 6, 4, 12
+	schemaFields, schemaMetadata                               = 6, 8
+	fieldType, fieldDictionary, fieldChildren, fieldMetadata   = 8, 12, 14, 16
 
-	arrowSchema, arrowDictionary, arrowRows = 1, 2, 3
-
-	schemaFields, fieldChildren = 6, 14
+	arrowSchema, arrowDictionary, arrowRows, arrowBinaryView, arrowTextView = 1, 2, 3, 23, 24
 
 	maxArrowFields, maxArrowDepth = 1 << 16, 100
 )
 
-// checkFields returns an error if a vector of fields, with all their children, is too large. A
-// field of a hostile file may contain itself.
-func checkFields(t *flatbuffers.Table, slot flatbuffers.VOffsetT, depth int, count *int) error {
-	o := flatbuffers.UOffsetT(t.Offset(slot))
-	if o == 0 {
-		return nil
+// checkVector returns the start and the length of a vector whose elements have size bytes. It
+// panics unless all are in the message, because arrow-go allocates for them before it reads any.
+func checkVector(t *flatbuffers.Table, slot flatbuffers.VOffsetT, size int) (start flatbuffers.UOffsetT, n int) {
+	if o := flatbuffers.UOffsetT(t.Offset(slot)); o != 0 {
+		start, n = t.Vector(o), t.VectorLen(o)
 	}
-	start := t.Vector(o)
-	for i := range t.VectorLen(o) {
+	if n > (len(t.Bytes)-int(start))/size {
+		panic(fmt.Sprintf("%d elements in a message of %d bytes", n, len(t.Bytes)))
+	}
+	return start, n
+}
+
+// checkFields panics if a vector of fields, with all their children, is too large. A field of a
+// hostile file may contain itself. It adds the views among them to r.views[dict].
+func (r *arrowReader) checkFields(t *flatbuffers.Table, slot flatbuffers.VOffsetT, dict any, depth int, count *int) {
+	for at, n := checkVector(t, slot, 4); n > 0; at, n = at+4, n-1 {
 		if *count++; *count > maxArrowFields || depth > maxArrowDepth {
-			return fmt.Errorf("%w: it has more than %d fields, or one within %d others", errArrow, maxArrowFields, maxArrowDepth)
+			panic(fmt.Sprintf("it has more than %d fields, or one within %d others", maxArrowFields, maxArrowDepth))
 		}
-		at := start + flatbuffers.UOffsetT(i*flatbuffers.SizeUOffsetT)
-		if err := checkFields(&flatbuffers.Table{Bytes: t.Bytes, Pos: t.Indirect(at)}, fieldChildren, depth+1, count); err != nil {
-			return err
+		field, dict := &flatbuffers.Table{Bytes: t.Bytes, Pos: t.Indirect(at)}, dict
+		if o := flatbuffers.UOffsetT(field.Offset(fieldDictionary)); o != 0 {
+			dict = (&flatbuffers.Table{Bytes: t.Bytes, Pos: t.Indirect(field.Pos + o)}).GetInt64Slot(dictionaryID, 0)
+			r.views[dict] = 0 // fields may share it
+		}
+		if typ := field.GetByteSlot(fieldType, 0); typ == arrowBinaryView || typ == arrowTextView {
+			r.views[dict]++
+		}
+		checkVector(field, fieldMetadata, 4)
+		r.checkFields(field, fieldChildren, dict, depth+1, count)
+	}
+}
+
+// checkViews panics if one of n columns of views claims more buffers than its record can describe.
+func checkViews(record *flatbuffers.Table, n int) {
+	for at, _ := checkVector(record, recordVariadic, 8); at > 0 && n > 0; at, n = at+8, n-1 {
+		if buffers := record.GetUint64(at); buffers > uint64(len(record.Bytes)) {
+			panic(fmt.Sprintf("a column has %d buffers", buffers))
 		}
 	}
-	return nil
 }
 
 // boundedMemory refuses to allocate far more than a file can contain, because arrow-go trusts the
@@ -230,18 +254,24 @@ func (r *arrowReader) message(at int64) (kind byte, rows int, m arrowMessage, er
 	if body < 0 || m.size > left {
 		return 0, 0, m, fmt.Errorf("%w: it ends within a message", errArrow)
 	}
+	checkVector(&t, messageMetadata, 4)
 	var record flatbuffers.Table
+	t.Union(&record, flatbuffers.UOffsetT(t.Offset(messageHeader)))
 	switch kind = t.GetByteSlot(messageKind, 0); kind {
 	case arrowSchema:
-		t.Union(&record, flatbuffers.UOffsetT(t.Offset(messageHeader)))
-		return kind, 0, m, checkFields(&record, schemaFields, 0, new(int))
+		checkVector(&record, schemaMetadata, 4)
+		r.checkFields(&record, schemaFields, nil, 0, new(int))
+	case arrowDictionary:
+		views := r.views[record.GetInt64Slot(dictionaryID, 0)]
+		record.Union(&record, flatbuffers.UOffsetT(record.Offset(dictionaryData)))
+		checkViews(&record, views)
 	case arrowRows:
-		t.Union(&record, flatbuffers.UOffsetT(t.Offset(messageHeader)))
 		length := record.GetInt64Slot(recordLength, 0)
 		if length < 0 || length > math.MaxInt32 {
 			return 0, 0, m, fmt.Errorf("%w: a record has %d rows", errArrow, length)
 		}
 		rows = int(length)
+		checkViews(&record, r.views[nil])
 	}
 	return kind, rows, m, nil
 }

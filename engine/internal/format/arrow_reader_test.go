@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"os"
+	"runtime/metrics"
 	"testing"
 
 	"github.com/eau2db/eau2/column"
@@ -22,6 +23,25 @@ func TestHostileArrowFiles(t *testing.T) {
 		}
 		if !errors.Is(err, errArrow) {
 			t.Errorf("%s: error is %v", file, err)
+		}
+	}
+}
+
+func TestADamagedByteOfArrowTakesLittleMemory(t *testing.T) {
+	allocated := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}}
+	metrics.Read(allocated)
+	for n, file := range smallArrowFiles(t) {
+		if err := readArrow(t, file); err != nil {
+			t.Fatalf("file %d: %v", n, err)
+		}
+		for i := range file {
+			before := allocated[0].Value.Uint64()
+			file[i] ^= 8
+			readArrow(t, file)
+			file[i] ^= 8
+			if metrics.Read(allocated); allocated[0].Value.Uint64()-before > 100<<20 {
+				t.Fatalf("byte %d of file %d takes %d bytes", i, n, allocated[0].Value.Uint64()-before)
+			}
 		}
 	}
 }
