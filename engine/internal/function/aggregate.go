@@ -44,8 +44,8 @@ type State interface {
 	// Add adds row i of the arguments. None of them is NULL. If the function is Ordered, the last
 	// of args is an INT with the position of the row in the input.
 	Add(args []*vector.Vec, i int) error
-	// Merge adds the rows of other, which has the same type. Only the state of a user-defined aggregate
-	// may change other or share its memory.
+	// Merge adds the rows of other, which has the same type. Only the state of a user-defined
+	// aggregate may change other or share its memory.
 	Merge(other State)
 	// Result sets value i of out, a vector of the result's type.
 	Result(out *vector.Vec, i int) error

@@ -19,8 +19,8 @@ var (
 	// LengthText is TimeText for the scale of times.LengthScale.
 	LengthText = &Func{Name: "LENGTH TEXT", Class: classDate, Usage: "LENGTH TEXT(n, form)", Overloads: overloads(
 		Overload{Args: twoInts, Result: column.String, Eval: lengthText})}
-	// ToInterval returns an interval in its usual text: of a text, of a text in a composite unit, or of
-	// months, days and microseconds, which may have fractions.
+	// ToInterval returns an interval in its usual text: of a text, of a text in a composite unit,
+	// or of months, days and microseconds, which may have fractions.
 	ToInterval = ofIntervals("CAST AS INTERVAL",
 		text1(func(dst []byte, s string) ([]byte, error) {
 			iv, ok := times.ParseInterval(s)

@@ -27,8 +27,8 @@ import (
 // Snapshot is one version of a Delta table.
 type Snapshot struct {
 	Schema format.Schema
-	// Commit is the path of a file of the log that belongs to this version. Its sor.Stamp distinguishes
-	// the version from all others.
+	// Commit is the path of a file of the log that belongs to this version. Its sor.Stamp
+	// distinguishes the version from all others.
 	Commit string
 
 	root  string

@@ -29,8 +29,8 @@ type Vec struct {
 	// Lost has the rows whose values a function could not convert, for a warning.
 	Lost []int32
 
-	// Borrowed means that the strings may be substrings of the text of a Transient array. A few of them
-	// would keep all of it from being freed, so whoever keeps some must copy them.
+	// Borrowed means that the strings may be substrings of the text of a Transient array. A few of
+	// them would keep all of it from being freed, so whoever keeps some must copy them.
 	Borrowed bool
 
 	Stop func() error // from the batch for which a function computes this vector

@@ -34,16 +34,16 @@ var errTooManyStrings = errors.New("more than 4 billion different strings in one
 type stringIDs struct {
 	baseDict *column.Dict // the dictionary whose codes are the first ids; may be nil
 	codes    uint32       // number of codes that baseDict and the dictionaries that extend it can have here
-	// If complete is true, a string without an id gets unknownID, and is not interned. No worker may be
-	// using the stringIDs when this changes.
+	// If complete is true, a string without an id gets unknownID, and is not interned. No worker
+	// may be using the stringIDs when this changes.
 	complete bool
 
-	// growing is held for reading while a batch is looked up and inserted, and for writing to replace
-	// slots and pages.
+	// growing is held for reading while a batch is looked up and inserted, and for writing to
+	// replace slots and pages.
 	growing sync.RWMutex
-	// slots is a hash table with linear probing, which workers fill by compare-and-swap. A slot has the
-	// upper half of the hash of a string, and its id plus 1. So the table grows without a look at its
-	// strings.
+	// slots is a hash table with linear probing, which workers fill by compare-and-swap. A slot has
+	// the upper half of the hash of a string, and its id plus 1. So the table grows without a look
+	// at its strings.
 	slots []uint64
 	pages []*[pageIDs]string // the strings with the ids from codes on
 	taken atomic.Int64       // pages that workers have taken; changed under mu
