@@ -108,7 +108,7 @@ func loadBlocks(t testing.TB, s sample, id string) (blocks [][]byte) {
 	chunks, dicts := s.arrays()
 	written := map[int]*storage.ChunkInfo{}
 	for seq, arrays := range chunks {
-		err := storage.EncodeChunk(arrays, func(sizes []int64, frames []byte) error {
+		err := storage.EncodeChunk(arrays, false, func(sizes []int64, frames []byte) error {
 			blocks = append(blocks, chunkHead(seq, sizes), slices.Clone(frames))
 			return nil
 		})

@@ -98,18 +98,48 @@ func (w *Writer) splitter(kinds collate.Kinds, first []*column.Array, texts func
 		if leaves == nil || w.skipsLeaves || slices.ContainsFunc(w.Members(), Member.LacksTypes) || !w.hasRoom(splitBytes(leaves, first)) && w.fields == nil {
 			return
 		}
-		lw.splitter = shapes.NewSplitter(leaves, func(bytes int64) error {
-			if !w.hasRoom(4 * (lw.held.Load() + bytes)) {
-				return errNoRoom
-			}
-			err := w.node.memory.Grow(bytes, "the leaves of a table")
-			if err == nil {
-				lw.held.Add(bytes)
-			}
-			return err
-		})
+		lw.splitter = shapes.NewSplitter(leaves, w.growLeaves)
 	})
 	return lw.splitter
+}
+
+// growLeaves reserves memory for the dictionaries of the leaves.
+func (w *Writer) growLeaves(bytes int64) error {
+	if !w.hasRoom(4 * (w.leaves.held.Load() + bytes)) {
+		return errNoRoom
+	}
+	err := w.node.memory.Grow(bytes, "the leaves of a table")
+	if err == nil {
+		w.leaves.held.Add(bytes)
+	}
+	return err
+}
+
+// SetLeaves says which leaves the chunks of parts have after their columns. It returns the
+// dictionary of each, or nil, which the caller must fill before Commit.
+func (w *Writer) SetLeaves(leaves []shapes.Leaf) (dicts []*column.DictBuilder) {
+	w.resetLeaves()
+	w.leaves.once.Do(func() {
+		if leaves != nil {
+			w.leaves.splitter = shapes.NewSplitter(leaves, w.growLeaves)
+			dicts = w.leaves.splitter.Dicts()
+		}
+	})
+	return dicts
+}
+
+// Leaves returns the leaves of the chunks so far, and the dictionary of each, or nil.
+func (w *Writer) Leaves() (leaves []shapes.Leaf, dicts []*column.Dict) {
+	s := w.splitter(nil, nil, nil)
+	if s == nil {
+		return nil, nil
+	}
+	for i, d := range s.Dicts() {
+		if dicts = append(dicts, nil); d != nil {
+			dicts[i] = d.Dict()
+		}
+	}
+	return s.Leaves(), dicts
 }
 
 // manyRows in a first chunk show that the room for its leaves matters.
@@ -148,15 +178,12 @@ func (w *Writer) hasRoom(bytes int64) bool {
 
 // withLeaves returns the columns and dictionaries of the manifest, and its leaves.
 func (w *Writer) withLeaves(fields []column.Field, dicts []*column.Dict) ([]column.Field, []*column.Dict, []shapes.Leaf) {
-	s := w.splitter(nil, nil, nil)
-	if s == nil {
-		return fields, dicts, nil
-	}
-	all, leaves := slices.Clone(fields), s.Leaves()
+	leaves, leafDicts := w.Leaves()
+	all := slices.Clone(fields)
 	for _, l := range leaves {
 		all = append(all, l.Field(fields))
 	}
-	return all, slices.Concat(dicts, s.Dicts()), leaves
+	return all, slices.Concat(dicts, leafDicts), leaves
 }
 
 // resetLeaves releases the memory of the leaves, and forgets them.

@@ -30,6 +30,7 @@ type replicatingSink struct {
 	local   storage.Sink
 	streams map[string]*replicaStream // by id of the member
 
+	packs     bool // it compresses a chunk once for all replicas; a coordinator leaves that to them
 	committed bool // members may have stored the table
 }
 
@@ -72,7 +73,7 @@ func (s *replicatingSink) Write(chunk int, arrays []*column.Array) error {
 	if len(homes) == 1 && homes[0].ID == s.node.id {
 		return s.node.atMember(homes[0], s.local.Write(chunk, arrays))
 	}
-	return storage.EncodeChunk(arrays, func(sizes []int64, frames []byte) error { return s.WriteFrames(chunk, sizes, frames) })
+	return storage.EncodeChunk(arrays, s.packs, func(sizes []int64, frames []byte) error { return s.WriteFrames(chunk, sizes, frames) })
 }
 
 func (s *replicatingSink) WriteFrames(chunk int, sizes []int64, frames []byte) error {

@@ -112,13 +112,11 @@ func (s *Splitter) Leaves() []Leaf {
 	return slices.Clone(s.leaves)
 }
 
-// Dicts returns the dictionary of each leaf, or nil. Call it after the last Split.
-func (s *Splitter) Dicts() []*column.Dict {
-	dicts := make([]*column.Dict, len(s.dicts))
+// Dicts returns the dictionary of each leaf, or nil.
+func (s *Splitter) Dicts() []*column.DictBuilder {
+	dicts := make([]*column.DictBuilder, len(s.dicts))
 	for i := range s.dicts {
-		if d := s.dicts[i].DictBuilder; d != nil {
-			dicts[i] = d.Dict()
-		}
+		dicts[i] = s.dicts[i].DictBuilder
 	}
 	return dicts
 }

@@ -72,15 +72,21 @@ func (d *Directory) sink(id string) *directorySink {
 var buffers = sync.Pool{New: func() any { return new([]byte) }}
 
 // EncodeChunk calls f with the frames of arrays, each with its padding, and their sizes. The frames
-// are valid until f returns.
-func EncodeChunk(arrays []*column.Array, f func(sizes []int64, frames []byte) error) (err error) {
-	buf := buffers.Get().(*[]byte)
+// are valid until f returns. If packed is set, they are as a directory stores them.
+func EncodeChunk(arrays []*column.Array, packed bool, f func(sizes []int64, frames []byte) error) (err error) {
+	buf, unpacked := buffers.Get().(*[]byte), buffers.Get().(*[]byte)
 	defer buffers.Put(buf)
+	defer buffers.Put(unpacked)
 	var sizes []int64
 	b := (*buf)[:0]
 	for col, a := range arrays {
 		at := len(b)
-		if b, err = a.AppendBytes(b); err != nil {
+		if !packed {
+			b, err = a.AppendBytes(b)
+		} else if *unpacked, err = a.AppendBytes((*unpacked)[:0]); err == nil {
+			b = column.AppendPaged(b, *unpacked)
+		}
+		if err != nil {
 			return fmt.Errorf("column %d: %w", col, err)
 		}
 		sizes = append(sizes, int64(len(b)-at))

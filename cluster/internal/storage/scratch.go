@@ -91,7 +91,7 @@ func (d *Directory) Scratch() Scratch {
 }
 
 func (s *directoryScratch) Add(seq int, arrays []*column.Array) error {
-	return EncodeChunk(arrays, func(sizes []int64, b []byte) error {
+	return EncodeChunk(arrays, false, func(sizes []int64, b []byte) error {
 		f, at, err := s.reserve(seq, sizes, int64(len(b)))
 		if err != nil {
 			return err

@@ -107,13 +107,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	if err := g.Wait(); err != nil {
 		return fail(err)
 	}
-	dicts := make([]*column.Dict, len(cols))
-	for i, d := range c.dicts {
-		if d != nil {
-			dicts[i] = d.Dict()
-		}
-	}
-	t, err := commit(ctx, w, report, dicts, o)
+	t, err := commit(ctx, w, report, dictionaries(c.dicts), o)
 	return report, t, err
 }
 

@@ -10,8 +10,8 @@ import (
 // Types for the tests of package load_test.
 type (
 	RangeRequest = rangeRequest
-	RangeNote    = rangeNote
-	RangeRead    = rangeRead
+	RangeNote    = partNote
+	RangeRead    = partResult
 )
 
 // OpenRange opens the file of a request.

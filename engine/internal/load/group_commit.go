@@ -57,7 +57,7 @@ func (t *Writer) groupCommit(ctx context.Context) error {
 		return err
 	}
 	me, table, q := &waitingCommit{Writer: t, ctx: ctx, arrays: arrays, woken: make(chan struct{})}, t.w.Of(), t.queues
-	me.dicts = t.dictionaries()
+	me.dicts = dictionaries(t.dicts)
 	for i, d := range me.dicts {
 		if a := me.arrays[i]; a.Layout >= column.Code8 && a.Layout <= column.Code32 {
 			a.Dict = d
@@ -111,7 +111,7 @@ func (c *waitingCommit) lead(others []*waitingCommit) error {
 			}
 		}
 		arrays = c.finish()
-		dicts = c.dictionaries()
+		dicts = dictionaries(c.Writer.dicts)
 	}
 	if err := c.w.WriteNested(ctx, 0, arrays, nil, c.Writer.dicts); err != nil {
 		return err

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
@@ -32,14 +33,19 @@ type Loader struct {
 	RangeBytes int64 // smallest part of a file to ask another node for
 	LineBytes  int64 // text at which a chunk of lines is full
 
-	queues queues
-	ranges rangeLoads // loads by several nodes that this node coordinates
+	queues      queues
+	coordinated sync.Map // the *parts of the tables that several nodes write for this one, by id
 }
 
 // Serve answers the loaders of other nodes.
 func (l *Loader) Serve() {
-	l.Handle(kindRange, l.serveRange)
-	l.Handle(kindCodes, l.serveCodes)
+	for kind, f := range l.handlers() {
+		l.Handle(kind, f)
+	}
+}
+
+func (l *Loader) handlers() map[string]distribute.Handler {
+	return map[string]distribute.Handler{kindRange: l.serveRange, kindCodes: l.serveCodes}
 }
 
 // Options says how to read a file. The Loader sets what the sor.Options say about its own

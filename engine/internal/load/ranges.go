@@ -22,19 +22,14 @@ import (
 // range itself, and asks the workers to read theirs (see serveRange). The table is the same as
 // after a load by one node, because of these rules:
 //
-//   - Dictionaries. Each node has its own. It stores its chunks, and sends its dictionaries when it
-//     has read its range. The coordinator merges them in the order of the ranges, one range at a
-//     time. It answers with the number of the node's first chunk, and with the new codes of its
-//     strings. The codes of the first range never change, so its chunks are written at once. A node
-//     need not wait for those that read later ranges.
+//   - Dictionaries. Each range is one of the parts. The dictionaries of the first become those of
+//     the table, so its chunks are written at once.
 //   - The report. Each node counts lines from the beginning of its range, and sor.Input.Join adds
 //     them up. A bad row ends the load only when all earlier ranges are known to have none.
 //   - The schema. It comes from the first rows, unless the load says otherwise. If a node finds a
 //     value that does not fit, the load retries with a schema from all rows.
-//   - Failure. The request for a range lives as long as the load, so the end of one ends the other.
 type rangeLoad struct {
-	loader  *Loader
-	w       *cluster.Writer
+	*parts
 	in      *sor.Input
 	o       sor.Options // of the whole, with the schema
 	request rangeRequest
@@ -43,10 +38,9 @@ type rangeLoad struct {
 	progressMu sync.Mutex // held during a call of progress, so that the numbers never decrease
 	progress   func()
 
-	mu      sync.Mutex
-	mergers []*column.DictMerger // one for each STRING column; used by the range whose turn it is
-	failed  *sor.RowError        // the first bad row that is known
-	at      int                  // index of its range
+	mu     sync.Mutex
+	failed *sor.RowError // the first bad row that is known
+	at     int           // index of its range
 }
 
 // fileRange is the range of a file that one node reads.
@@ -56,12 +50,7 @@ type fileRange struct {
 	node        cluster.Member
 	bytes, rows atomic.Int64
 	cancel      context.CancelCauseFunc
-
-	read   *rangeRead       // the result, guarded by the load's mu
-	merged chan struct{}    // closed when first and codes are set; then it is the next range's turn
-	first  int              // number of its first chunk in the table
-	chunks int              // number of its chunks
-	codes  map[int][]uint32 // by column; the node fetches them
+	report      *sor.Report // guarded by the load's mu
 }
 
 // minRangeBytes is the number of bytes for which it pays to ask another node.
@@ -111,10 +100,11 @@ var errUnsplittable = errors.New("some rows have several lines")
 
 // readRanges reads each slice of a file on another member of w, and commits w.
 func (l *Loader) readRanges(ctx context.Context, w *cluster.Writer, in *sor.Input, from Input, print sor.Fingerprint, o sor.Options, cuts []sor.Slice) (*sor.Report, *cluster.Table, error) {
-	load := &rangeLoad{loader: l, w: w, in: in, o: o}
-	if err := load.prepare(ctx, from, print, cuts); err != nil {
+	load := &rangeLoad{in: in, o: o}
+	if err := load.prepare(ctx, l, w, from, print, cuts); err != nil {
 		return nil, nil, fmt.Errorf("load %s: %w", from.Name, err)
 	}
+	defer load.close()
 	if load.o.Schema.Layout.OpenRows {
 		return nil, nil, errUnsplittable
 	}
@@ -127,7 +117,7 @@ func (l *Loader) readRanges(ctx context.Context, w *cluster.Writer, in *sor.Inpu
 }
 
 // prepare infers the schema and gives each node its range.
-func (l *rangeLoad) prepare(ctx context.Context, from Input, print sor.Fingerprint, cuts []sor.Slice) error {
+func (l *rangeLoad) prepare(ctx context.Context, loader *Loader, w *cluster.Writer, from Input, print sor.Fingerprint, cuts []sor.Slice) error {
 	progress, start := exec.ProgressOf(ctx), time.Now()
 	o := l.o
 	o.Progress = func(p sor.Progress) {
@@ -143,27 +133,26 @@ func (l *rangeLoad) prepare(ctx context.Context, from Input, print sor.Fingerpri
 	} else if path, err = filepath.Abs(from.Name); err != nil {
 		return err
 	}
-	share, err := l.w.Share(ctx)
-	if err != nil {
+	dicts := make([]*column.DictBuilder, len(l.o.Schema.Fields))
+	for i, f := range l.o.Schema.Fields {
+		if f.Type == column.String {
+			dicts[i] = column.NewDictBuilder(0)
+		}
+	}
+	if l.parts, err = loader.newParts(ctx, w, len(cuts), dicts); err != nil {
 		return err
 	}
-	self := l.loader.Node.Self()
+	self := loader.Node.Self()
 	l.request = rangeRequest{
-		Load: l.w.ID(), Share: share, From: self.ID, Name: self.String(), Path: []byte(path), Print: print,
-		Schema: l.o.Schema, OnError: l.o.OnError, OnMismatch: l.o.OnMismatch, ChunkRows: l.o.ChunkRows, Progress: exec.WantsProgress(ctx),
+		partRequest: l.parts.request, Name: self.String(), Path: []byte(path), Print: print,
+		Schema: l.o.Schema, OnError: l.o.OnError, OnMismatch: l.o.OnMismatch, Progress: exec.WantsProgress(ctx),
 	}
 	nodes := append([]cluster.Member{self}, slices.DeleteFunc(l.w.Members(), func(m cluster.Member) bool { return m.ID == self.ID })...)
 	for i, c := range cuts {
 		if end := l.o.Schema.End; c.Len == 0 && c.From < end-1 { // older nodes do not know End
 			c.Len = end - 1 - c.From
 		}
-		l.ranges = append(l.ranges, &fileRange{Slice: c, index: i, node: nodes[i], merged: make(chan struct{})})
-	}
-	l.mergers = make([]*column.DictMerger, len(l.o.Schema.Fields))
-	for i, f := range l.o.Schema.Fields {
-		if f.Type == column.String {
-			l.mergers[i] = column.NewDictMerger()
-		}
+		l.ranges = append(l.ranges, &fileRange{Slice: c, index: i, node: nodes[i]})
 	}
 	var surveyed int64 // bytes read to infer the schema
 	if s := l.o.Schema; s.All && !s.First && slices.Contains(s.Typed, false) {
@@ -191,8 +180,6 @@ var errNotNeeded = errors.New("the load has failed at another node")
 
 // run reads all ranges. It returns the report and the dictionaries of the table.
 func (l *rangeLoad) run(ctx context.Context) (*sor.Report, []*column.Dict, error) {
-	forget := l.loader.ranges.add(l)
-	defer forget()
 	g, gctx := task.WithContext(ctx)
 	contexts := make([]context.Context, len(l.ranges))
 	for i, r := range l.ranges {
@@ -201,7 +188,11 @@ func (l *rangeLoad) run(ctx context.Context) (*sor.Report, []*column.Dict, error
 	for i, r := range l.ranges {
 		g.Go(func() error {
 			defer r.cancel(nil)
-			err := l.read(contexts[i], r)
+			read := l.readRemote
+			if i == 0 {
+				read = l.readLocal
+			}
+			err := read(contexts[i], r)
 			if context.Cause(contexts[i]) == errNotNeeded {
 				return nil
 			}
@@ -216,26 +207,17 @@ func (l *rangeLoad) run(ctx context.Context) (*sor.Report, []*column.Dict, error
 		if l.failed != nil && r.index == l.at {
 			break
 		}
-		reports = append(reports, r.read.Report)
+		reports = append(reports, r.report)
 	}
 	report, err := l.in.Join(ctx, l.o, reports, l.failed)
-	if err != nil {
-		return nil, nil, err
-	}
-	dicts := make([]*column.Dict, len(l.mergers))
-	for i, m := range l.mergers {
-		if m != nil {
-			dicts[i] = m.Dict()
-		}
-	}
-	return report, dicts, nil
+	return report, dictionaries(l.dicts), err
 }
 
 // done stores the result of a range.
-func (l *rangeLoad) done(r *fileRange, read *rangeRead) {
+func (l *rangeLoad) done(r *fileRange, report *sor.Report) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	r.read, r.chunks = read, read.Chunks
+	r.report = report
 	l.settle()
 }
 
@@ -260,7 +242,7 @@ func (l *rangeLoad) settle() {
 		return
 	}
 	for _, r := range l.ranges[:l.at] {
-		if r.read == nil {
+		if r.report == nil {
 			return
 		}
 	}

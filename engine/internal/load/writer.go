@@ -208,9 +208,9 @@ func (t *Writer) finish() []*column.Array {
 }
 
 // dictionaries returns the dictionary of each column so far, or nil.
-func (t *Writer) dictionaries() []*column.Dict {
-	dicts := make([]*column.Dict, len(t.dicts))
-	for i, d := range t.dicts {
+func dictionaries(builders []*column.DictBuilder) []*column.Dict {
+	dicts := make([]*column.Dict, len(builders))
+	for i, d := range builders {
 		if d != nil {
 			dicts[i] = d.Dict()
 		}
@@ -229,7 +229,7 @@ func (t *Writer) Commit(ctx context.Context) error {
 			return err
 		}
 	}
-	table, err := t.commit(ctx, t.dictionaries())
+	table, err := t.commit(ctx, dictionaries(t.dicts))
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,156 @@
+package load
+
+import (
+	"context"
+	"errors"
+	"math"
+	"slices"
+	"sync"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// partWriter is the worker's side of parts. It holds chunks in scratch space until it knows their
+// numbers and the codes of their strings.
+type partWriter struct {
+	*cluster.Part
+	loader  *Loader
+	request partRequest
+	kept    cluster.Scratch
+
+	mu     sync.Mutex
+	chunks int
+	plain  map[int]bool // by column: the latest chunk has plain strings
+}
+
+// newPartWriter begins a part. The caller must call close.
+func (l *Loader) newPartWriter(ctx context.Context, q partRequest) (*partWriter, error) {
+	part, err := l.Node.Part(ctx, q.Share)
+	if err != nil {
+		return nil, err
+	}
+	return &partWriter{Part: part, loader: l, request: q, kept: l.Node.Scratch(), plain: map[int]bool{}}, nil
+}
+
+// close adds its error to *err.
+func (p *partWriter) close(err *error) {
+	p.Abort()
+	*err = errors.Join(*err, p.kept.Close())
+}
+
+// add holds a chunk. Several goroutines may call it.
+func (p *partWriter) add(seq int, arrays []*column.Array) error {
+	p.mu.Lock()
+	p.chunks++
+	for col, a := range arrays {
+		p.plain[col] = a.Layout == column.Plain && len(a.Data) > 0
+	}
+	p.mu.Unlock()
+	return p.kept.Add(seq, arrays)
+}
+
+// largeDict is the number of strings above which a dictionary must pay for its merging.
+const largeDict = 1 << 16
+
+// finish reports the chunks to the coordinator, and writes them to the table. dicts are those of
+// the fields and of the leaves. A large one is dropped if it has given up, or its strings hardly
+// repeat: it would cost the coordinator and every node time, and serve few rows.
+func (p *partWriter) finish(ctx context.Context, result *partResult, fields []column.Field, dicts []*column.Dict, out func([]byte) error) error {
+	result.Chunks = p.chunks
+	codes := make([][]uint32, len(dicts))
+	for col, d := range dicts {
+		switch {
+		case d == nil:
+		case d.Len() > largeDict && (p.plain[col] || int64(d.Len()) > result.Rows*3/4):
+			codes[col] = slices.Repeat([]uint32{column.NoCode}, d.Len())
+		default:
+			result.Dicts = append(result.Dicts, col)
+		}
+	}
+	err := out(cluster.Encode(partNote{Read: result}))
+	for i := 0; err == nil && i < len(result.Dicts); i++ {
+		var b []byte
+		if b, err = dicts[result.Dicts[i]].AppendBytes(nil); err == nil {
+			err = out(b)
+		}
+	}
+	var numbers, leaves []int
+	if err == nil && result.Chunks > 0 {
+		numbers, leaves, err = p.fetchCodes(ctx, result, dicts, codes)
+	}
+	if err != nil {
+		return err
+	}
+	stored := slices.Clone(fields)
+	for _, l := range leaves {
+		stored = append(stored, result.Leaves[l].Field(fields))
+	}
+	g, gctx := task.WithContext(ctx)
+	g.SetLimit(threads(p.loader.Threads))
+	for seq, number := range numbers {
+		g.Go(func() error {
+			if err := gctx.Err(); err != nil {
+				return err
+			}
+			all, err := p.kept.Chunk(seq, dicts)
+			if err != nil {
+				return err
+			}
+			arrays := make([]*column.Array, len(stored))
+			for i := range arrays {
+				col := i
+				if i >= len(fields) {
+					col = len(fields) + leaves[i-len(fields)]
+				}
+				arrays[i] = all[col].Recode(codes[col])
+			}
+			return p.Write(gctx, number, arrays)
+		})
+	}
+	if err := g.Wait(); err != nil {
+		return err
+	}
+	chunks, err := p.Finish(ctx, stored)
+	if err != nil || result.Chunks == 0 {
+		return err
+	}
+	return out(chunks)
+}
+
+// fetchCodes waits for all parts. It returns the number of each chunk, and which of its leaves the
+// table has. It sets the codes for the dictionaries that were sent.
+func (p *partWriter) fetchCodes(ctx context.Context, result *partResult, dicts []*column.Dict, codes [][]uint32) (numbers, leaves []int, err error) {
+	got := -1 // number of columns received; -1 before the numbers
+	err = p.loader.fetch(ctx, cluster.Member{ID: p.request.From}, kindCodes, p.request.codesRequest, func(block []byte) (err error) {
+		switch {
+		case got < 0:
+			in := codec.Reader{B: block}
+			for _, r := range result.runs() {
+				first := in.Count(math.MaxInt32)
+				for i := range r.Chunks {
+					numbers = append(numbers, first+i)
+				}
+			}
+			for in.Err == nil && len(in.B) > 0 && len(leaves) < len(result.Leaves) {
+				leaves = append(leaves, in.Count(len(result.Leaves)-1))
+			}
+			if in.End() != nil {
+				err = cluster.ErrGarbled
+			}
+		case got < len(result.Dicts):
+			col := result.Dicts[got]
+			codes[col], err = readCodes(block, dicts[col].Len())
+		default:
+			err = cluster.ErrGarbled
+		}
+		got++
+		return err
+	})
+	if err == nil && got < len(result.Dicts) {
+		err = cluster.ErrGarbled
+	}
+	return numbers, leaves, err
+}

@@ -1,0 +1,242 @@
+package load
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"fmt"
+	"slices"
+	"sync/atomic"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/shapes"
+)
+
+// parts is the coordinator's side of a table that several nodes write, each one part: a range of a
+// file, or some rows of a query.
+//
+//  1. Each node encodes its rows with dictionaries of its own, and holds the chunks (partWriter).
+//  2. When all have reported their chunks, the coordinator numbers these. The table gets the leaves
+//     that all parts have.
+//  3. It merges the dictionaries of one part after the other into those of the table. These give
+//     up when strings hardly repeat, as on one node.
+//  4. Each node fetches its numbers and codes, and sends its chunks to their replicas.
+//
+// The request for a part lives as long as the load, so the end of one ends the other.
+type parts struct {
+	loader  *Loader
+	w       *cluster.Writer
+	request partRequest
+	all     []*part
+	missing atomic.Int64  // parts that have not reported
+	placed  chan struct{} // closed after step 2
+
+	// The part whose turn it is uses these. They are nil for columns without strings.
+	dicts     []*column.DictBuilder
+	leafDicts map[shapes.Leaf]*column.DictBuilder // none of the keys is Unused
+}
+
+// part is what the coordinator knows of a part.
+type part struct {
+	result *partResult
+	place  []byte        // see serveCodes
+	codes  [][]uint32    // for each of its dictionaries
+	merged chan struct{} // closed when codes is set; then it is the next part's turn
+}
+
+// newParts lets n nodes write to w. The caller must call close.
+func (l *Loader) newParts(ctx context.Context, w *cluster.Writer, n int, dicts []*column.DictBuilder) (*parts, error) {
+	share, err := w.Share(ctx)
+	if err != nil {
+		return nil, err
+	}
+	s := &parts{loader: l, w: w, dicts: dicts, placed: make(chan struct{})}
+	s.request = partRequest{codesRequest: codesRequest{Load: w.ID()}, Share: share, From: l.Node.ID(), ChunkRows: l.ChunkRows}
+	for range n {
+		s.all = append(s.all, &part{merged: make(chan struct{})})
+	}
+	s.missing.Store(int64(n))
+	l.coordinated.Store(s.request.Load, s)
+	return s, nil
+}
+
+func (s *parts) close() { s.loader.coordinated.Delete(s.request.Load) }
+
+// fetch is Node.Fetch, also for this node.
+func (l *Loader) fetch(ctx context.Context, node cluster.Member, kind string, request any, f func([]byte) error) error {
+	if node.ID == l.Node.ID() {
+		return l.handlers()[kind](ctx, cluster.Encode(request), f)
+	}
+	return l.Node.Fetch(ctx, node, kind, cluster.Encode(request), f)
+}
+
+// receive asks a node for a part, and adds its chunks to the table. onNote sees each note first.
+func (s *parts) receive(ctx context.Context, index int, node cluster.Member, kind string, request any, onNote func(partNote) error) error {
+	p, chunks := s.all[index], []byte(nil)
+	var result *partResult
+	err := s.loader.fetch(ctx, node, kind, request, func(block []byte) (err error) {
+		switch {
+		case result == nil:
+			var n partNote
+			if err = cluster.Decode(block, &n); err == nil {
+				err = onNote(n)
+			}
+			if result = n.Read; err != nil || result == nil || result.Failed != nil {
+				return err
+			}
+			err = s.report(ctx, index, result)
+		case result.Failed == nil && len(p.codes) < len(result.Dicts):
+			err = s.merge(p, block)
+		case chunks == nil && result.Chunks > 0:
+			chunks = block
+			return nil
+		default:
+			return cluster.ErrGarbled
+		}
+		if err == nil && len(p.codes) == len(result.Dicts) {
+			close(p.merged)
+		}
+		return err
+	})
+	switch {
+	case err != nil, result != nil && result.Failed != nil:
+	case result == nil || len(p.codes) < len(result.Dicts) || result.Chunks > 0 && chunks == nil:
+		err = cluster.ErrGarbled
+	case chunks != nil:
+		err = s.w.Add(chunks)
+	}
+	if err != nil {
+		return fmt.Errorf("node %s: %w", node, err)
+	}
+	return nil
+}
+
+// report stores the result of a part, and waits for its turn to merge dictionaries.
+func (s *parts) report(ctx context.Context, index int, result *partResult) error {
+	if slices.ContainsFunc(result.runs(), func(r chunkRun) bool { return r.Chunks < 0 }) {
+		return cluster.ErrGarbled
+	}
+	if s.all[index].result = result; s.missing.Add(-1) == 0 {
+		s.numberChunks()
+		s.chooseLeaves()
+		close(s.placed)
+	}
+	if index == 0 {
+		return wait(ctx, s.placed)
+	}
+	return wait(ctx, s.all[index-1].merged)
+}
+
+func wait(ctx context.Context, closed <-chan struct{}) error {
+	select {
+	case <-closed:
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+// numberChunks finds the first chunk of each run. The runs of a part are in order.
+func (s *parts) numberChunks() {
+	type ownedRun struct {
+		chunkRun
+		owner *part
+	}
+	var runs []ownedRun
+	for _, p := range s.all {
+		for _, r := range p.result.runs() {
+			runs = append(runs, ownedRun{r, p})
+		}
+	}
+	slices.SortStableFunc(runs, func(a, b ownedRun) int { return cmp.Compare(a.Position, b.Position) })
+	first := 0
+	for _, r := range runs {
+		r.owner.place = binary.AppendUvarint(r.owner.place, uint64(first))
+		first += r.Chunks
+	}
+}
+
+// chooseLeaves gives the table the leaves that all parts have.
+func (s *parts) chooseLeaves() {
+	var leaves []shapes.Leaf
+	for _, l := range s.all[0].result.Leaves {
+		same := func(o shapes.Leaf) bool { return used(o) == used(l) }
+		if l.Col < 0 || l.Col >= len(s.dicts) || l.Path == "" || slices.ContainsFunc(s.all, func(p *part) bool { return !slices.ContainsFunc(p.result.Leaves, same) }) {
+			continue
+		}
+		for _, p := range s.all {
+			at := slices.IndexFunc(p.result.Leaves, same)
+			p.place, l.Unused = binary.AppendUvarint(p.place, uint64(at)), l.Unused || p.result.Leaves[at].Unused
+		}
+		leaves = append(leaves, l)
+	}
+	s.leafDicts = map[shapes.Leaf]*column.DictBuilder{}
+	for i, d := range s.w.SetLeaves(leaves) {
+		s.leafDicts[used(leaves[i])] = d
+	}
+}
+
+// used returns l without the mark Unused, in which parts differ.
+func used(l shapes.Leaf) shapes.Leaf {
+	l.Unused = false
+	return l
+}
+
+// merge adds the next dictionary of a part to that of the table.
+func (s *parts) merge(p *part, block []byte) error {
+	var into *column.DictBuilder // nil for a leaf that the table does not get
+	switch col := p.result.Dicts[len(p.codes)]; {
+	case col >= 0 && col < len(s.dicts) && s.dicts[col] != nil:
+		into = s.dicts[col]
+	case col >= len(s.dicts) && col-len(s.dicts) < len(p.result.Leaves):
+		into = s.leafDicts[used(p.result.Leaves[col-len(s.dicts)])]
+	default:
+		return cluster.ErrGarbled
+	}
+	d, err := column.ReadDict(block)
+	if err != nil {
+		return err
+	}
+	const step = 1 << 12 // strings; into watches how many rows bring new ones
+	off, text := d.Text()
+	bounds, codes, done := make([]uint32, len(off)), make([]uint32, d.Len()), 0
+	for i, at := range off {
+		bounds[i] = uint32(at)
+	}
+	for rows := p.result.Rows; into != nil && done < len(codes); {
+		end := min(done+step, len(codes))
+		if !into.Codes(codes[done:end], text, bounds[done:end], bounds[done+1:end+1], int(rows*int64(end-done)/int64(len(codes)))) {
+			break
+		}
+		done = end
+	}
+	for i := range codes[done:] {
+		codes[done+i] = column.NoCode
+	}
+	p.codes = append(p.codes, codes)
+	return nil
+}
+
+// serveCodes answers the node that writes a part. The first block has varints: the number of the
+// first chunk of each run, and for each leaf of the table its index among those of the part. The
+// codes of the strings follow, in the order in which the dictionaries came.
+func (l *Loader) serveCodes(ctx context.Context, request []byte, out func([]byte) error) error {
+	var q codesRequest
+	if err := cluster.Decode(request, &q); err != nil {
+		return err
+	}
+	found, ok := l.coordinated.Load(q.Load)
+	if !ok || q.Index < 0 || q.Index >= len(found.(*parts).all) {
+		return cluster.ErrGarbled
+	}
+	p := found.(*parts).all[q.Index]
+	err := wait(ctx, p.merged)
+	if err == nil {
+		err = out(p.place)
+	}
+	for i := 0; err == nil && i < len(p.codes); i++ {
+		err = out(appendCodes(nil, p.codes[i]))
+	}
+	return err
+}
