@@ -99,6 +99,10 @@ func stampOne(path string) (Stamp, error) {
 // SameFile reports whether two stamps are of one file, even if it has changed.
 func (s Stamp) SameFile(o Stamp) bool { return s.device == o.device && s.inode == o.inode }
 
+// Version returns the Stamp as a string that is the same on all machines that share the file
+// system. That of a copy of the file differs.
+func (s Stamp) Version() string { return fmt.Sprint(s.inode, s.size, s.modified, s.changed) }
+
 // Settled reports whether the next change of the file will change its Stamp. Right after a change
 // it may not, because the clocks of file systems advance in steps of up to 10 ms.
 func (s Stamp) Settled() bool { return time.Since(time.Unix(0, s.changed)) > 50*time.Millisecond }

@@ -1,9 +1,11 @@
 package sor
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 )
@@ -54,6 +56,23 @@ func (in *Input) infer(ctx context.Context, o Options) (*Schema, error) {
 }
 
 var errNotSliced = fmt.Errorf("it cannot be read in slices, because it is compressed or a stream")
+
+// Concatenate returns the text of all files of in as one Input, and its size. Any number of
+// goroutines may read slices of it, with the Options that it leaves in o. It fails if some file can
+// only be read from its beginning.
+func (in *Input) Concatenate(ctx context.Context, o *Options) (all *Input, size int64, err error) {
+	if slices.ContainsFunc(in.Files(), func(f *Input) bool { return f.source == nil || f.isArchive(ctx) }) {
+		return nil, 0, errNotSliced
+	}
+	if *o, err = o.filled(); err == nil && in.files != nil {
+		in, err = in.concatenate(ctx, o)
+	}
+	if err != nil || in.source == nil {
+		return nil, 0, cmp.Or(err, errNotSliced)
+	}
+	in.unpacked = true
+	return in, in.source.Size(), nil
+}
 
 // infer infers the schema from the first rows, or from all. first says that the first rows are
 // enough to begin with.
