@@ -31,10 +31,10 @@ type ServeOptions struct {
 	// that begin with # are comments. The file is read again when it has changed.
 	TokenFile string
 
-	// Files are directories of this machine. The node reads only files below them for LOAD … WITH
-	// (from_node=true) and (from_all=true) of clients, and for other nodes that load a file
-	// together with it. Without any, it reads none. A relative path is looked up in each directory in
-	// turn. Links work if they are relative and stay in the directory.
+	// Files are directories of this machine. The node reads only files below them for statements of
+	// clients with from_node=true or from_all=true, and for other nodes that load or query a file
+	// together with it. Without any, it reads none. A relative path is looked up in each directory
+	// in turn. Links work if they are relative and stay in the directory.
 	Files []string
 
 	MaxStatements int           // most that run at the same time, of all clients; 0 means 256

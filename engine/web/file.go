@@ -24,7 +24,7 @@ const (
 )
 
 var (
-	errChanged = permanentError{errors.New("the file has changed while it was read")}
+	errChanged = permanentError{objstore.ErrChanged}
 	errNoRange = permanentError{errors.New("the answer is not the range that was asked for")}
 )
 
@@ -38,6 +38,7 @@ type file struct {
 	name    string // without secrets
 	size    int64
 	version string
+	strict  bool // other nodes may read it too, so another version is an error
 	space   *tempfile.Space
 	// get sends a request, with retries, and passes the response to read if it has content.
 	get func(ctx context.Context, s span, read func(http.Header, io.Reader) error) error
@@ -50,7 +51,7 @@ type file struct {
 }
 
 func newFile(ctx context.Context, name string) *file {
-	return &file{name: name, space: tempfile.SpaceOf(ctx, ""), seen: map[span]uint64{}}
+	return &file{name: name, strict: objstore.IsConfined(ctx), space: tempfile.SpaceOf(ctx, ""), seen: map[span]uint64{}}
 }
 
 func (f *file) object(path string) objstore.Object {
@@ -105,7 +106,7 @@ func (f *file) readRanges(ctx context.Context, p []byte, at int64) (err error) {
 			switch {
 			case !ok || h.Get("Content-Encoding") != f.encoding:
 				return errNoRange
-			case size != f.size:
+			case size != f.size || f.strict && versionOf(h) != f.version:
 				return errChanged
 			case versionOf(h) != f.version || got.at != at || got.n < min(want.n, minRange):
 				return errNoRange

@@ -154,6 +154,7 @@ func TestANodeFetchesOnlyWhatItsOperatorLists(t *testing.T) {
 	ask("LOAD '@/opener/a.csv' INTO by_client", "1 row")
 	ask("LOAD '@/open/a.csv.gz' INTO a WITH (from_node=true)", "1 row")
 	ask("LOAD '@/open/a.parquet' INTO b WITH (from_node=true)", "1 row")
+	ask("FROM read_parquet('@/open/a.parquet', from_node=true)", "\n1\n")
 	s.trouble.Store(func(w http.ResponseWriter, r *http.Request) bool {
 		if r.URL.Path != "/open/moved.csv" {
 			t.Errorf("the node asks for %s", r.URL)
@@ -163,6 +164,7 @@ func TestANodeFetchesOnlyWhatItsOperatorLists(t *testing.T) {
 	})
 	for _, name := range []string{"opener/a.csv", "open/../opener/a.csv", "open/%2e%2e/opener/a.csv", "open/moved.csv"} {
 		ask("LOAD '@/"+name+"' INTO c WITH (from_node=true)", "error")
+		ask("FROM read_csv('@/"+name+"', from_node=true)", "error")
 	}
 	ask("FROM '@/opener/a.csv'", "error")
 }

@@ -74,7 +74,7 @@ var salt = rand.Text()
 // secrets, so that different addresses have different paths. [Name] removes the digest.
 func (a Address) Path() string {
 	whole := a.Reveal()
-	if name := Name(whole); name != whole {
+	if name := Name(whole); name != whole && Is(name) {
 		sum := sha256.Sum256([]byte(salt + whole))
 		return fmt.Sprintf("%s?%x", name, sum[:12])
 	}
@@ -99,7 +99,9 @@ func Is(path string) bool {
 
 // Name returns a path as users see it: a URL loses its user info and what follows its path.
 func Name(path string) string {
-	if !Is(path) {
+	if local, ok := localPath(path); ok {
+		return local
+	} else if !Is(path) {
 		return path
 	}
 	user, host, _ := split(path)

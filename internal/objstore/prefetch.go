@@ -26,7 +26,7 @@ func Prefetch(paths []string) {
 	slots.TryAcquire(spare.Load())
 	for _, path := range paths {
 		found, ctx := lookUp(path)
-		if found == nil || failed.Load() || slots.Acquire(ctx, 1) != nil {
+		if found == nil || found[0].cache == nil || failed.Load() || slots.Acquire(ctx, 1) != nil {
 			break
 		}
 		g.Go(func() error {

@@ -35,9 +35,12 @@ type Object struct {
 	// Release frees what Read has on disk. Read still works afterwards.
 	Release func()
 
-	cache *cache
+	cache *cache // nil for a Local file
 	key   string // in a cache
 }
+
+// ErrChanged is the error of Object.Read for a file that is no longer of its version.
+var ErrChanged = errors.New("the file has changed while it was read")
 
 // Stores has the Store for each scheme. It must be changed only while the program starts.
 var Stores = map[string]Store{}
@@ -56,6 +59,12 @@ func StoreOf(address Address) (Store, error) {
 
 // list returns the files of an address, with a cache that lasts until ctx ends.
 func list(ctx context.Context, address Address, direct bool) (objects []Object, err error) {
+	if guard, ok := ctx.Value(guardKey{}).(Guard); ok {
+		if objects, err = guard(address); objects != nil || err != nil {
+			return objects, err
+		}
+		direct = true
+	}
 	s, err := StoreOf(address)
 	if err == nil {
 		objects, err = s.List(ctx, address, direct)
@@ -169,6 +178,9 @@ func Found(path string) []Object {
 // Open returns the content of a file that was found. Later statements that find it may read it,
 // too.
 func (o Object) Open() *io.SectionReader {
+	if o.cache == nil {
+		return io.NewSectionReader(direct{o}, 0, o.Size)
+	}
 	return newReader(o, func() (context.Context, *cache) {
 		now, ctx := lookUp(o.Address)
 		if now != nil && o.cache.isClosed() {

@@ -25,7 +25,8 @@ type Table interface {
 
 // Files has the files of one statement, until Release. Only one goroutine may use it at a time.
 type Files struct {
-	Cache *Cache
+	Cache   *Cache
+	Folders *load.Folders // below which all files must be; nil if they may be anywhere
 
 	files   []*file
 	purpose Purpose
@@ -47,6 +48,7 @@ const largeText = 16 << 20
 // file is a path with options.
 type file struct {
 	fileSet
+	written         string   // the path that the statement has
 	table           Table    // nil until the binder asks for it, or asks again
 	found, warnings []string // about the choice of the files, and about their rows
 
@@ -93,14 +95,18 @@ func (f *file) replace(t Table, warnings []string) {
 
 // Table returns a file as a table. o says how to read it, and may be nil.
 func (s *Files) Table(ctx context.Context, address objstore.Address, o *sor.Options) (plan.Table, error) {
-	set := fileSet{path: address.Path(), how: o}
-	i := slices.IndexFunc(s.files, func(f *file) bool { return f.path == set.path && f.options() == set.options() })
+	set, written := fileSet{how: o}, address.Path()
+	i := slices.IndexFunc(s.files, func(f *file) bool { return f.written == written && f.options() == set.options() })
 	if i < 0 {
+		if s.Folders != nil {
+			ctx, address = s.Folders.Confine(ctx, address)
+		}
 		delta, warnings, err := lakehouse.Find(ctx, address)
 		if err != nil {
 			return nil, err
 		}
-		f := &file{fileSet: set, found: warnings, sampleBytes: firstSample, mayStream: true}
+		set.path = address.Path()
+		f := &file{fileSet: set, written: written, found: warnings, sampleBytes: firstSample, mayStream: true}
 		if delta == nil && !format.HasColumns(f.path) {
 			f.partitions = load.PartitionsOf(f.path)
 		} else if f.table, err = s.Cache.columnFile(ctx, f.path, delta); err != nil {

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/times"
 	"github.com/eau2db/eau2/sor"
 )
@@ -155,15 +156,27 @@ func (p *parser) types(to *sor.Options, o option) ([]sor.Column, error) {
 	return nil, p.errorf(o.of, "", "%s is a list such as 'zip STRING, n INT': %s", o.name, err)
 }
 
-// readOptions reads the options of READ_CSV and the like, from token lo to the closing parenthesis.
-func (s *source) readOptions(lo, end int) (*sor.Options, error) {
-	o, p := &sor.Options{}, &parser{source: s, i: lo, end: end + 1}
-	err := p.options("read_csv('file', option = value, …)", func(given option) error {
-		known, err := p.fileOption(o, given)
+// isFromNode reports whether an option of READ_CSV and the like chooses a file of the node. Both
+// names of LOAD do, since all nodes that see a file read it.
+func isFromNode(name string) bool {
+	return strings.EqualFold(name, "from_node") || strings.EqualFold(name, "from_all")
+}
+
+// readOptions reads the options of READ_CSV and the like into t, from token lo to the closing
+// parenthesis.
+func (s *source) readOptions(t *ast.Source, lo, end int) error {
+	p := &parser{source: s, i: lo, end: end + 1}
+	return p.options("read_csv('file', option = value, …)", func(given option) error {
+		if isFromNode(given.name) {
+			set, err := p.flag(given, "")
+			t.FromNode = t.FromNode || set
+			return err
+		}
+		t.Options = cmp.Or(t.Options, &sor.Options{})
+		known, err := p.fileOption(t.Options, given)
 		if !known {
 			return p.errorf(given.at, readOptionsHint, "unknown option %s", p.value(given.at))
 		}
 		return err
 	})
-	return o, err
 }

@@ -2,6 +2,7 @@ package sql
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -15,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/sor"
 )
 
 // from binds the FROM clause or a part of it.
@@ -133,9 +135,19 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 	return r.as(aliasOf(e, name)), b.charge(at, len(t.Fields()))
 }
 
+// nodeFiler is a Catalogue whose File has the files of a client.
+type nodeFiler interface {
+	// NodeFile is File for a file of the node.
+	NodeFile(ctx context.Context, path string, o *sor.Options) (plan.Table, error)
+}
+
 // file binds the file with a name, which is at token at.
 func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
-	t, err := b.find(fmt.Sprintf("'%s%+v", name, e.Options), func() (plan.Table, error) { return b.cat.File(b.ctx, name, e.Options) })
+	open := b.cat.File
+	if node, ok := b.cat.(nodeFiler); ok && e.FromNode {
+		open = node.NodeFile
+	}
+	t, err := b.find(fmt.Sprintf("'%s%+v%t", name, e.Options, e.FromNode), func() (plan.Table, error) { return open(b.ctx, name, e.Options) })
 	if err != nil {
 		return nil, b.wrap(at, "", err)
 	}

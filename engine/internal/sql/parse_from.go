@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/sor"
 )
 
 // from reads what follows FROM. A comma joins the tables on its sides, but binds less tightly than
@@ -155,16 +154,12 @@ func (p *queryParser) reader(t *ast.Source) {
 		c := &ast.Call{Span: ast.Span{Lo: p.i - 2, Hi: end}, Name: name}
 		if p.appendExpr(&c.Args); p.i != end {
 			p.expectKind(comma)
-			var err error
-			t.Options, err = p.readOptions(p.i, end)
-			p.check(err)
+			p.check(p.readOptions(t, p.i, end))
 		}
 		t.Of, p.i = c, end+1
 		return
-	case files && more && !strings.Contains(name, "PARQUET"):
-		var err error
-		t.Options, err = p.readOptions(next+1, end)
-		p.check(err)
+	case files && more && (!strings.Contains(name, "PARQUET") || isFromNode(p.raw(next+1)) && end <= next+4):
+		p.check(p.readOptions(t, next+1, end))
 	case !files || next != end:
 		hint := "write FROM 'file', or LOAD 'file' INTO t WITH (…), which has options"
 		if p.kind(p.i) == stringLit && more {
@@ -173,7 +168,7 @@ func (p *queryParser) reader(t *ast.Source) {
 		p.fail(p.i, hint, "%s takes only the name of a file", name)
 	}
 	if p.acceptKind(bracket) {
-		t.Of = p.files(t.Options)
+		t.Of = p.files(t)
 	} else {
 		t.Of = p.anyName()
 	}
@@ -181,14 +176,14 @@ func (p *queryParser) reader(t *ast.Source) {
 }
 
 // files reads the rest of ['a.csv', 'b.csv'] as the UNION ALL BY NAME of these files.
-func (p *queryParser) files(o *sor.Options) *ast.Query {
+func (p *queryParser) files(t *ast.Source) *ast.Query {
 	all := &ast.Set{Span: ast.Span{Lo: p.i - 1, Hi: p.mate(p.i - 1)}}
 	p.each(func() {
 		if !p.isFile(p.i) {
 			p.fail(p.i, "", "expected the name of a file in quotes")
 		}
 		name := p.anyName()
-		rows := &ast.Select{Span: name.Span, Items: []*ast.Item{{X: &ast.Star{Span: name.Span}}}, From: &ast.Source{Span: name.Span, Of: name, Options: o}}
+		rows := &ast.Select{Span: name.Span, Items: []*ast.Item{{X: &ast.Star{Span: name.Span}}}, From: &ast.Source{Span: name.Span, Of: name, Options: t.Options, FromNode: t.FromNode}}
 		all.Rest = append(all.Rest, ast.SetOperand{Op: "UNION", All: true, ByName: true, Body: rows})
 	})
 	p.expectKind(closed)

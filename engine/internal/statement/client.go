@@ -13,7 +13,7 @@ import (
 // it uploads the file of a LOAD, and COPY returns its rows for the client to write.
 type Client struct {
 	Addr    string
-	Folders load.Folders // of the node, from which LOAD may read if the statement says so
+	Folders load.Folders // of the node, from which a statement may read if it says so
 	Upload  *Upload      // nil if the client has not sent a file
 }
 
@@ -25,7 +25,8 @@ type Upload struct {
 }
 
 // ErrClientFile is the error for a statement that uses a file of the client as a table.
-var ErrClientFile = errors.New("a statement over a connection cannot use a file as a table: load it with LOAD 'file.sor' INTO t")
+var ErrClientFile = errors.New("a statement over a connection cannot use a file as a table: load it with LOAD 'file.sor' INTO t, " +
+	"or name one that the nodes see with from_node=true in read_parquet(…) or read_csv(…)")
 
 // input returns the file of the client that LOAD reads.
 func (c *Client) input(ctx context.Context) (load.Input, error) {

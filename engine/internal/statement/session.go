@@ -3,6 +3,7 @@ package statement
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -10,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/access"
 )
 
 // Settings are what SET can change.
@@ -123,9 +125,11 @@ func (s *Session) newTables(ctx context.Context) *Tables {
 	t := s.core.newTables()
 	t.variables, t.memory = s.Settings().Variables, exec.MemoryOf(ctx, s.Memory)
 	if IsReadOnly(ctx) {
-		t.noFiles = errOnlyTables
+		t.noFiles, t.noNodeFiles = errOnlyTables, errOnlyTables
 	} else if s.Client != nil {
-		t.noFiles = ErrClientFile
+		if t.noFiles, t.files.Folders = ErrClientFile, &s.Client.Folders; !s.MayWrite {
+			t.noNodeFiles = fmt.Errorf("%w: a file of the node needs a token that may write", access.ErrDenied)
+		}
 	}
 	return t
 }

@@ -35,8 +35,8 @@ type Tables struct {
 	planOnly bool // they do not run
 	steps    []*step
 
-	files   source.Files
-	noFiles error // why File fails, or nil
+	files                source.Files
+	noFiles, noNodeFiles error // why File and NodeFile fail, or nil
 
 	variables []sql.Arg
 	texts     map[string]string // the contents of files, by their paths
@@ -161,19 +161,25 @@ func nameIn(now cluster.Snapshot, name string) (string, error) {
 }
 
 // File returns a file as a table. o says how to read it, and may be nil.
-func (s *Tables) File(ctx context.Context, written string, o *sor.Options) (_ plan.Table, err error) {
-	address := objstore.Parse(written)
-	path := address.Path()
-	defer func() {
-		if err != nil && objstore.Is(path) { // after a cancel, the file is no longer found
-			err = cmp.Or(ctx.Err(), err)
-		}
-	}()
-	if s.noFiles != nil {
-		return nil, fmt.Errorf("file %s: %w", address, s.noFiles)
+func (s *Tables) File(ctx context.Context, written string, o *sor.Options) (plan.Table, error) {
+	return s.file(ctx, objstore.Parse(written), o, s.noFiles)
+}
+
+// NodeFile is File for a file of the node. A client needs the right that LOAD needs.
+func (s *Tables) NodeFile(ctx context.Context, written string, o *sor.Options) (plan.Table, error) {
+	return s.file(ctx, objstore.Parse(written), o, s.noNodeFiles)
+}
+
+func (s *Tables) file(ctx context.Context, address objstore.Address, o *sor.Options, refusal error) (plan.Table, error) {
+	if refusal != nil {
+		return nil, fmt.Errorf("file %s: %w", address, refusal)
 	}
 	s.uncacheable = true
-	return s.files.Table(ctx, address, o)
+	t, err := s.files.Table(ctx, address, o)
+	if err != nil { // after a cancel, a file that was listed is no longer found
+		return nil, cmp.Or(ctx.Err(), err)
+	}
+	return t, nil
 }
 
 func (s *Tables) lookup(key string, find func() (source.Table, error)) (plan.Table, error) {

@@ -80,6 +80,7 @@ type Source struct {
 	Of         Node         // *Name, also of a file; *Call or *Query
 	With       *With        // the innermost one that a Name may refer to, or nil
 	Options    *sor.Options // how to read a file, or nil
+	FromNode   bool         // the file is one of the node, not of the client
 	Lateral    bool
 	Ordinality bool // WITH ORDINALITY follows a *Call
 	Alias      *Name

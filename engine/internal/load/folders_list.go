@@ -1,0 +1,119 @@
+package load
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"syscall"
+
+	"github.com/eau2db/eau2/internal/fileset"
+	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/sor"
+)
+
+// Confine returns a context in which objstore.Find finds only files below the Folders, by the rules
+// of Open, and the address under which it finds those of a file, directory or pattern.
+func (f Folders) Confine(ctx context.Context, address objstore.Address) (context.Context, objstore.Address) {
+	space := fmt.Sprintf("%.8x", sha256.Sum256([]byte(f.String())))
+	if path := address.String(); !objstore.Is(path) {
+		address = objstore.Local(space, filepath.ToSlash(filepath.Clean(path)))
+	}
+	return objstore.Confine(ctx, func(a objstore.Address) ([]objstore.Object, error) {
+		if len(f) == 0 {
+			return nil, errNoFolders
+		}
+		for _, folder := range f {
+			if a.Below(objstore.Parse(folder)) {
+				return nil, nil
+			} else if _, ok := below(folder, a.String()); !ok {
+				continue
+			}
+			if objects, err := listBelow(folder, a.String(), space); err != nil {
+				return nil, fmt.Errorf("open %s: below %s: %w", a, folder, reason(err))
+			} else if objects != nil {
+				return objects, nil
+			}
+		}
+		return nil, f.refuse(a.String())
+	}), address
+}
+
+// listBelow returns the files that a path stands for below a directory.
+func listBelow(folder, path, space string) (objects []objstore.Object, err error) {
+	t := &tree{folder: folder}
+	if t.root, err = os.OpenRoot(folder); err != nil {
+		return nil, err
+	}
+	defer t.root.Close()
+	for _, file := range fileset.Files(t, path) {
+		name, _ := below(folder, file)
+		info, err := t.root.Stat(name)
+		if err != nil {
+			return nil, err
+		}
+		stamp, err := sor.StampOf(filepath.Join(folder, name)) // after info, so that it is not older
+		if err != nil {
+			return nil, err
+		} else if !info.Mode().IsRegular() {
+			return nil, fmt.Errorf("%s is not a plain file", file)
+		}
+		o := objstore.Object{Address: objstore.Local(space, file).Path(), Size: info.Size(), Version: stamp.Version(), Release: func() {}}
+		if !stamp.Settled() {
+			o.Version = rand.Text()
+		}
+		o.Read = func(_ context.Context, p []byte, at int64) error { return readBelow(folder, name, info, p, at) }
+		objects = append(objects, o)
+	}
+	return objects, t.err
+}
+
+// readBelow fills p from the file that want describes. No file stays open, so there can be many.
+func readBelow(folder, name string, want fs.FileInfo, p []byte, at int64) error {
+	f, err := openBelow(folder, name)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	_, err = f.ReadAt(p, at)
+	if now, _ := f.Stat(); now == nil || !os.SameFile(now, want) || now.Size() != want.Size() || !now.ModTime().Equal(want.ModTime()) {
+		return objstore.ErrChanged
+	}
+	return err
+}
+
+// tree is the fileset.Tree of what is below a directory.
+type tree struct {
+	folder string
+	root   *os.Root
+	err    error // of a file that exists but may not be read, such as a link that leads out
+}
+
+func (t *tree) is(path string, dir bool) bool {
+	name, ok := below(t.folder, path)
+	if !ok {
+		return false
+	}
+	info, err := t.root.Stat(name)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR) {
+		t.err = err
+	}
+	return err == nil && info.IsDir() == dir
+}
+
+func (t *tree) IsFile(name string) bool     { return t.is(name, false) }
+func (t *tree) IsFolder(folder string) bool { return t.is(folder, true) }
+
+func (t *tree) Entries(folder string) (entries []fileset.Entry) {
+	if name, _ := below(t.folder, folder); t.IsFolder(folder) {
+		all, _ := fs.ReadDir(t.root.FS(), filepath.ToSlash(name)) // see fileset.Tree
+		for _, e := range all {
+			entries = append(entries, fileset.Entry{Name: e.Name(), Folder: e.IsDir()})
+		}
+	}
+	return entries
+}
