@@ -54,7 +54,7 @@ func Join(o Options) func(context.Context, cluster.Local) (cluster.Network, erro
 		if o.Gossip.Log == nil {
 			o.Gossip.Log = slog.New(slog.DiscardHandler)
 		}
-		o.Client.Patience = peerTimeout
+		o.Client.Patience, o.Client.Link = peerTimeout, true
 		p := &peers{opt: o, local: l, pool: wire.NewPool(o.Client), log: o.Gossip.Log}
 		p.opt.Gossip.ID = l.ID
 		if p.opt.Gossip.Protocol == (cluster.Protocol{}) {

@@ -37,6 +37,8 @@ type ClientOptions struct {
 	Patience time.Duration
 	// MaxMessage is the size of received messages in bytes. 0 means 1 GiB.
 	MaxMessage int
+	// Link lets the streams of a node share a connection of their own, on which they are cheaper.
+	Link bool
 }
 
 // maxMessageOut is the largest message that can be sent, and that clients receive. It must be
@@ -65,6 +67,8 @@ type Conn struct {
 
 	waiting    atomic.Int64 // calls that wait for a message of the node
 	gone       atomic.Bool  // closed by Pool.Gone
+	link       atomic.Pointer[link]
+	linking    atomic.Bool // a goroutine opens or runs the link
 	mu         sync.Mutex
 	connecting error // the error of the last attempt to connect, or nil
 	silent     error // why the last connection ended, if nothing came from the node
@@ -89,12 +93,8 @@ func newConn(addr string, o ClientOptions) (*Conn, error) {
 	}
 	c := &Conn{addr: addr, opt: o}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
-	creds := insecure.NewCredentials()
-	if o.TLS != nil {
-		creds = credentials.NewTLS(o.TLS)
-	}
 	g, err := grpc.NewClient("passthrough:///"+addr,
-		grpc.WithTransportCredentials(watched{creds, c}),
+		grpc.WithTransportCredentials(watched{credentialsOf(o.TLS), c}),
 		grpc.WithContextDialer(c.dial),
 		grpc.WithDefaultCallOptions(
 			// After its first message, a call must not be retried transparently: gRPC holds the lock of the
@@ -139,6 +139,9 @@ func (c *Conn) pingWhileWaiting() {
 			return
 		}
 		if c.waiting.Load() > 0 {
+			if l := c.link.Load(); l != nil {
+				l.ping()
+			}
 			ctx, cancel := context.WithTimeout(c.ctx, c.opt.Patience)
 			_, _ = c.Call(ctx, helloName, nil) // the answer does not matter
 			cancel()
@@ -197,6 +200,14 @@ func (c *Conn) note(err error) {
 	c.connecting = err
 }
 
+// credentialsOf returns the credentials for config, which is nil without TLS.
+func credentialsOf(config *tls.Config) credentials.TransportCredentials {
+	if config == nil {
+		return insecure.NewCredentials()
+	}
+	return credentials.NewTLS(config)
+}
+
 // watched notes the errors of a TLS handshake and of reading, because gRPC would turn them into
 // text.
 type watched struct {
@@ -205,11 +216,7 @@ type watched struct {
 }
 
 func (w watched) ClientHandshake(ctx context.Context, host string, raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
-	creds := w.TransportCredentials
-	if w.conn.opt.TLS != nil {
-		creds = credentials.NewTLS(renewed(w.conn.opt.TLS))
-	}
-	conn, info, err := creds.ClientHandshake(ctx, host, raw)
+	conn, info, err := credentialsOf(renewed(w.conn.opt.TLS)).ClientHandshake(ctx, host, raw)
 	w.conn.note(err)
 	if err != nil {
 		return conn, info, err
@@ -377,6 +384,13 @@ func (c *Conn) Call(ctx context.Context, name string, request []byte) ([]byte, e
 // Stream sends a request to the handler with that name and returns the stream of its response.
 // Close the stream. If the handler fails, Next returns its error.
 func (c *Conn) Stream(ctx context.Context, name string, request []byte) (*Receiver, error) {
+	l := c.link.Load()
+	if l != nil && l.ctx.Err() == nil && ctx.Err() == nil && len(request) <= pieceBytes && l.running.Load() < maxLinkStreams {
+		return c.streamOn(ctx, l, address(name, request)), nil
+	}
+	if c.opt.Link && c.linking.CompareAndSwap(false, true) {
+		go c.runLink() // no call waits for it, so only gRPC reports why a node cannot be reached
+	}
 	k, err := c.ask(ctx, name, request)
 	if err != nil {
 		return nil, err

@@ -33,6 +33,15 @@
 // checked when they arrive, so that reading their values is safe. Senders must split large blocks,
 // because a server accepts messages of up to 1 MiB.
 //
+// # Links
+//
+// A call of gRPC costs several times as much CPU as its packets. So the streams from one node to
+// another share a link (ClientOptions.Link): a second connection to the same port, with the same
+// TLS. The caller gets a one-time ticket for it from a call that only nodes may make. The link
+// lasts as long as this call, so gRPC still authenticates the node and notices its failure. Each
+// stream has its own window. gRPC carries the streams while there is no link, as with nodes of
+// earlier releases, and those with requests of more than 1 MiB.
+//
 // # Cancellation
 //
 // A call ends with its context, on both sides at once. The context of the handler also ends when

@@ -49,6 +49,9 @@ func (f *frame) bodyBytes() (n int) {
 	return n
 }
 
+// size returns the length of a message that is not the first of a request.
+func (f *frame) size() int { return len(f.header) + len(f.metadata) + f.bodyBytes() }
+
 // marshal returns f encoded for protobuf. The result shares the memory of the body.
 func (f *frame) marshal() mem.BufferSlice {
 	b := make([]byte, 0, len(f.command)+len(f.header)+len(f.metadata)+64)

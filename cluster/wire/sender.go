@@ -83,7 +83,7 @@ func (s *Sender) Metadata(metadata []byte) error { return s.Block(nil, metadata)
 
 // write sends a frame. s.mu must be held.
 func (s *Sender) write(f *frame) error {
-	if n := len(f.header) + len(f.metadata) + f.bodyBytes(); n > s.limit {
+	if n := f.size(); n > s.limit {
 		return fmt.Errorf("send %d bytes: %w of %d", n, ErrTooLarge, s.limit)
 	}
 	return s.send(f)

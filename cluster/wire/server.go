@@ -8,13 +8,13 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/apache/arrow-go/v18/arrow/flight"
 	gen "github.com/apache/arrow-go/v18/arrow/flight/gen/flight"
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/keepalive"
 
 	"github.com/eau2db/eau2/internal/config"
@@ -77,9 +77,13 @@ type Server struct {
 	clients, nodes requests     // separate, so that clients do not starve nodes
 	unread         atomic.Int64 // bytes of responses that other programs have not read yet
 	conns          *connections
+	links          atomic.Int64 // number of open ones
+	tickets        sync.Map     // of links that wait for their connections; see serveLink
 
-	ctx    context.Context // ends when the server closes
-	cancel context.CancelFunc
+	ctx      context.Context // ends when the server closes
+	cancel   context.CancelFunc
+	draining context.Context // ends when Shutdown begins
+	drain    context.CancelFunc
 }
 
 // CallFunc returns the reply to a request. Both are small.
@@ -117,7 +121,9 @@ func New(o Options) (*Server, error) {
 		conns: &connections{Listener: o.Listener, max: o.MaxConns, open: map[*connection]struct{}{}},
 	}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
+	s.draining, s.drain = context.WithCancel(s.ctx)
 	opts := []grpc.ServerOption{
+		grpc.Creds(dispatcher{credentialsOf(o.TLS), &s.tickets}),
 		grpc.ForceServerCodecV2(newCodec()),
 		grpc.MaxRecvMsgSize(o.MaxMessage),
 		grpc.MaxSendMsgSize(maxMessageOut),
@@ -134,9 +140,6 @@ func New(o Options) (*Server, error) {
 		grpc.WaitForHandlers(true),
 		grpc.ChainStreamInterceptor(s.admitStream),
 	}
-	if o.TLS != nil {
-		opts = append(opts, grpc.Creds(credentials.NewTLS(o.TLS)))
-	}
 	var err error
 	if s.tokens, err = newTokens(o); err != nil {
 		s.cancel()
@@ -145,6 +148,7 @@ func New(o Options) (*Server, error) {
 	s.grpc = grpc.NewServer(opts...)
 	s.grpc.RegisterService(streaming(gen.FlightService_ServiceDesc), &service{Server: s})
 	s.HandleCall(helloName, s.hello)
+	s.HandleStream(linkName, s.serveLink)
 	return s, nil
 }
 
@@ -201,6 +205,7 @@ func (s *Server) Serve() error {
 
 // Shutdown waits until running calls have ended or ctx ends. Then it closes the server.
 func (s *Server) Shutdown(ctx context.Context) {
+	s.drain()
 	done := make(chan struct{})
 	go func() {
 		defer close(done)

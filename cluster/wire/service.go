@@ -60,15 +60,7 @@ func (s *service) handle(stream grpc.ServerStream, name string, f func(ctx conte
 	ctx, cancel := context.WithCancel(stream.Context())
 	defer cancel()
 	defer context.AfterFunc(s.ctx, cancel)()
-	err := task.Run(func() error {
-		if err := s.admitName(ctx, name); err != nil {
-			return err
-		}
-		return f(ctx)
-	})
-	if p := (*task.Panic)(nil); errors.As(err, &p) {
-		s.opt.Logger.Error("a handler panicked", "name", name, "panic", p.Cause(), "stack", string(p.Stack))
-	}
+	err := s.run(ctx, name, f)
 	if err == nil {
 		return nil
 	}
@@ -78,6 +70,20 @@ func (s *service) handle(stream grpc.ServerStream, name string, f func(ctx conte
 	}
 	trailer, err := statusOf(err)
 	stream.SetTrailer(trailer)
+	return err
+}
+
+// run calls a handler if the caller may, and logs its panic.
+func (s *Server) run(ctx context.Context, name string, f func(ctx context.Context) error) error {
+	err := task.Run(func() error {
+		if err := s.admitName(ctx, name); err != nil {
+			return err
+		}
+		return f(ctx)
+	})
+	if p := (*task.Panic)(nil); errors.As(err, &p) {
+		s.opt.Logger.Error("a handler panicked", "name", name, "panic", p.Cause(), "stack", string(p.Stack))
+	}
 	return err
 }
 
@@ -96,19 +102,24 @@ func (s *service) DoExchange(stream flight.FlightService_DoExchangeServer) error
 		return err
 	}
 	return s.handle(stream, name, func(ctx context.Context) error {
-		out := newSender(func(f *frame) error { return stream.SendMsg(f) }, maxMessageOut)
-		if f := s.calls[name]; f != nil {
-			reply, err := f(ctx, request)
-			if err != nil {
-				return err
-			}
-			return out.Block(reply, nil)
-		}
-		if f := s.streams[name]; f != nil {
-			return f(ctx, request, out)
-		}
-		return fmt.Errorf("call %s: %w", name, ErrNoHandler)
+		return s.exchange(ctx, name, request, func(f *frame) error { return stream.SendMsg(f) })
 	})
+}
+
+// exchange calls the handler of a call or stream.
+func (s *Server) exchange(ctx context.Context, name string, request []byte, send func(*frame) error) error {
+	out := newSender(send, maxMessageOut)
+	if f := s.calls[name]; f != nil {
+		reply, err := f(ctx, request)
+		if err != nil {
+			return err
+		}
+		return out.Block(reply, nil)
+	}
+	if f := s.streams[name]; f != nil {
+		return f(ctx, request, out)
+	}
+	return fmt.Errorf("call %s: %w", name, ErrNoHandler)
 }
 
 // Limits for requests with several messages: their size, and how many are received at the same
