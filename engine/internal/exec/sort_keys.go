@@ -83,7 +83,7 @@ func (r *sortedRows) keyForm(k int) (dict *column.Dict, exact bool) {
 		if p == 0 {
 			dict = d
 		}
-		if d == nil || d != dict || r.n <= min(d.Len()/4, 4*vector.Size) {
+		if d == nil || d != dict || r.by[k].Tie && d.Len() > r.n/16 && !d.Ranked() || r.n <= min(d.Len()/4, 4*vector.Size) {
 			dict, exact = nil, false
 		}
 	}

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"math/bits"
 	"slices"
 
@@ -146,6 +147,9 @@ const radixBits = 24
 // bits.
 func radixSort(a, tmp []sortEntry) {
 	var diff uint64
+	if slices.IsSortedFunc(a, func(x, y sortEntry) int { return cmp.Compare(x.word, y.word) }) {
+		return
+	}
 	for _, e := range a {
 		diff |= e.word ^ a[0].word
 	}

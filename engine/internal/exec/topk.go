@@ -54,6 +54,9 @@ func sortsBefore(keys []plan.SortKey, last []column.Value, orTies bool) plan.Exp
 	if len(before) == 0 {
 		return &plan.Const{Value: column.BoolValue(false)}
 	}
+	if own := slices.IndexFunc(keys, func(k plan.SortKey) bool { return k.Tie }); own > 0 { // most rows fail early
+		return plan.And(sortsBefore(keys[:own], last, true), plan.Or(before...))
+	}
 	return plan.Or(before...)
 }
 

@@ -23,7 +23,7 @@ func AsOf(n *Join) (Node, error) {
 	// The right rows get numbers, nearer ones greater. Each left row finds the number of its match,
 	// and an ordinary join does the rest.
 	numbered := Numbered(n.Right)
-	numbered.Order = []SortKey{{c.by.Right, c.sign[0] == '<'}}
+	numbered.Order = []SortKey{{Expr: c.by.Right, Desc: c.sign[0] == '<'}}
 	width, own := widthOf(n.Left), widthOf(n)
 	pairs := &Join{KeepLeft: n.KeepLeft, Left: n.Left, Right: numbered, On: n.On}
 	var nearest Node
@@ -124,7 +124,7 @@ func (c asOf) merge(n *Join) Node {
 	}}
 	cols := ColumnsOf(both)
 	time, isRight := cols[len(cols)-2], cols[len(cols)-1]
-	w := &Window{Input: both, Partition: cols[all : len(cols)-2], Order: []SortKey{{time, c.sign[0] == '<'}, {isRight, len(c.sign) == 2}}}
+	w := &Window{Input: both, Partition: cols[all : len(cols)-2], Order: []SortKey{{Expr: time, Desc: c.sign[0] == '<'}, {Expr: isRight, Desc: len(c.sign) == 2}}}
 	last := func(x Expr) Expr {
 		return w.Add(WindowCall{Agg{Func: function.LastValue, Args: []Expr{x}, T: x.Type()}, Frame{Unit: ByRows, From: DefaultFrame.From}, isRight}, w.Result)
 	}

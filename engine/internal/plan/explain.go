@@ -58,7 +58,7 @@ func MapExprs(n Node, f func(Expr) Expr) Node {
 	keys := func(ks []SortKey) []SortKey {
 		r := make([]SortKey, len(ks))
 		for i, k := range ks {
-			r[i] = SortKey{Expr: one(k.Expr), Desc: k.Desc}
+			r[i] = SortKey{Expr: one(k.Expr), Desc: k.Desc, Tie: k.Tie}
 		}
 		return r
 	}
@@ -82,7 +82,7 @@ func MapExprs(n Node, f func(Expr) Expr) Node {
 	case *Sort:
 		c = &Sort{Input: n.Input, Keys: keys(n.Keys), Limit: n.Limit, Offset: n.Offset}
 	case *Window:
-		w := &Window{Input: n.Input, Partition: each(n.Partition), Order: keys(n.Order), Top: n.Top}
+		w := &Window{Input: n.Input, Partition: each(n.Partition), Order: keys(n.Order), Ties: keys(n.Ties), Top: n.Top}
 		for _, g := range n.Calls {
 			g.Args, g.OrderBy, g.Only = each(g.Args), keys(g.OrderBy), one(g.Only)
 			g.Frame.From.Value, g.Frame.To.Value = one(g.Frame.From.Value), one(g.Frame.To.Value)

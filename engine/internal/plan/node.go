@@ -42,6 +42,8 @@ type Scan struct {
 	Views  []View        // how each of Cols is read; nil reads all as they are
 	Kinds  collate.Kinds // of the columns of Table; see KindOf
 
+	Tiebreakers []Expr // the columns of Table that [Tiebreakers] has returned for its rows
+
 	// RuntimeFilter is a further condition. It became known while the query ran, so nothing else in
 	// the plan may follow from it. All parts of a fragment must choose the same layout for their
 	// groups.
@@ -87,6 +89,7 @@ type Aggregate struct {
 type SortKey struct {
 	Expr Expr
 	Desc bool
+	Tie  bool // BreakTies has added the key, which only few rows may need
 }
 
 // Sort is a stable sort. Unless Limit is negative, it skips the first Offset rows and returns at

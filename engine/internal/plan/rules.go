@@ -19,7 +19,7 @@ func OptimizeWith(n Node, s Sampler) Node {
 	n = DropEmpty(PruneChunks(n))
 	n = PruneColumns(n)
 	n = MergeProjects(n)
-	return Unshare(e.chooseBuildSides(AnswerFromStats(n)))
+	return Unshare(BreakTies(e.chooseBuildSides(AnswerFromStats(n))))
 }
 
 func optimizeSubqueries(n Node) Node {

@@ -147,6 +147,8 @@ func keys(ks []SortKey) string {
 		s[i] = k.Expr.String()
 		if k.Desc {
 			s[i] += " DESC"
+		} else if k.Tie && i > 0 && !ks[i-1].Tie {
+			s[i] = "ties by " + s[i]
 		}
 	}
 	return strings.Join(s, ", ")

@@ -13,12 +13,12 @@ import (
 
 // Window returns the rows of its input in their order, with one more column for each call. A call
 // sees the rows with the same Partition, sorted by Order. Rows that are equal in Order are peers,
-// and keep their order.
+// and are sorted by Ties or else keep their order.
 type Window struct {
-	Input     Node
-	Partition []Expr
-	Order     []SortKey
-	Calls     []WindowCall
+	Input       Node
+	Partition   []Expr
+	Order, Ties []SortKey
+	Calls       []WindowCall
 	// Top says that nothing needs the rows whose RANK is above it, so they may be left out. All
 	// calls are then ROW_NUMBER or RANK. It is 0 if all rows are needed.
 	Top int64
@@ -188,7 +188,7 @@ func (n *Window) String() string {
 		s += " for each " + list(n.Partition)
 	}
 	if len(n.Order) > 0 {
-		s += " in the order of " + keys(n.Order)
+		s += " in the order of " + keys(slices.Concat(n.Order, n.Ties))
 	}
 	if n.Top > 0 {
 		s += fmt.Sprintf(", the first %d", n.Top)

@@ -107,19 +107,19 @@ func (c *Core) materialize(ctx context.Context, n plan.Node, tables *Tables) (pl
 		return nil, err
 	}
 	n, rows.Exprs = plan.Stored(n)
+	n, ties := plan.Tiebreakers(n, nil)
 	if n, err = c.Split(ctx, n); err != nil {
 		return nil, err
 	}
 	s := tables.addStep(n)
+	var t plan.Table
 	if tables.planOnly {
-		rows.Input = plan.NewScan(&plan.Pending{Title: s.name, Schema: n.Fields(), Estimate: int64(min(plan.Rows(n), 1e15))})
-		return rows, nil
-	}
-	t, err := c.fill(ctx, s, tables)
-	if err != nil {
+		t = &plan.Pending{Title: s.name, Schema: n.Fields(), Estimate: int64(min(plan.Rows(n), 1e15))}
+	} else if t, err = c.fill(ctx, s, tables); err != nil {
 		return nil, err
 	}
-	rows.Input = plan.NewScan(t)
+	scan := plan.NewScan(t)
+	scan.Tiebreakers, rows.Input = ties, scan
 	return rows, nil
 }
 

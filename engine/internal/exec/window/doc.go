@@ -6,7 +6,8 @@
 //
 //   - keys.go turns the partition of a row into 32 bits, and its position in the order into 64.
 //     Keys that need more are replaced by their ranks first.
-//   - sort.go sorts these by radix. top.go leaves out rows that cannot be among the first.
+//   - sort.go sorts these by radix. top.go leaves out rows that cannot be among the first, and
+//     ties.go sorts peers.
 //   - Workers take runs of whole partitions (run.go). frame.go finds the rows that each row sees.
 //   - rank.go has the ranking functions. navigation.go finds the row whose value LAG and the like
 //     return.

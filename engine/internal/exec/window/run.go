@@ -52,6 +52,7 @@ func (r *run) compute(ctx context.Context, w *Window, entries []entry) error {
 	}
 	defer w.shrink(rowBytes * len(entries))
 	r.Window, r.ctx, r.entries, r.ends, r.peers = w, ctx, entries, r.ends[:0], r.peers[:0]
+	r.breakTies(entries)
 	r.numbers = r.sized(r.numbers)
 	for i, e := range entries {
 		if r.numbers[i] = e.row; i+1 == len(entries) || entries[i+1].partition != e.partition {

@@ -117,7 +117,7 @@ func (w *Window) Finish(ctx context.Context) error {
 
 // prepare gathers the columns that the calls read, and makes room for their results.
 func (w *Window) prepare(ctx context.Context) (err error) {
-	read := plan.Exprs(&plan.Window{Calls: w.node.Calls})
+	read := plan.Exprs(&plan.Window{Ties: w.node.Ties, Calls: w.node.Calls})
 	for _, c := range w.node.Calls {
 		if c.Frame.From.Value != nil || c.Frame.To.Value != nil {
 			read = append(read, w.node.Order[len(w.node.Order)-1].Expr)
