@@ -9,24 +9,37 @@ import (
 	"github.com/eau2db/eau2/cluster"
 )
 
-// replicaCacheTTL is how long the locations of replicas are cached. Asking all nodes costs more
+// The locations of replicas are cached for half as long as the cluster has been calm, within these
+// limits, because repair moves them after the members have changed. Asking all nodes costs more
 // than a small query. A query that finds them stale asks again.
-const replicaCacheTTL = 2 * time.Second
+const (
+	minReplicaTTL = 2 * time.Second
+	maxReplicaTTL = time.Minute
+)
+
+// maxCachedChunks limits the size of the cache. The largest table may exceed it.
+const maxCachedChunks = 1 << 17
 
 // replicaCache caches which nodes have replicas of the chunks of tables.
 type replicaCache struct {
 	mu      sync.Mutex
-	since   time.Time
+	calm    time.Time // since when the members are the same, and no request has failed
+	expires time.Time
 	members []cluster.Member
 	tables  map[string][][]cluster.Member // by id
+	size    int
 }
 
 // of returns the holders of the chunks of a table, or nil if the nodes must be asked.
 func (h *replicaCache) of(t *cluster.Table, members []cluster.Member) [][]cluster.Member {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if time.Since(h.since) > replicaCacheTTL || !slices.Equal(members, h.members) {
-		h.since, h.members, h.tables = time.Now(), members, nil
+	if !slices.Equal(members, h.members) {
+		h.members, h.calm, h.expires = members, time.Now(), time.Time{}
+	}
+	if now := time.Now(); now.After(h.expires) || h.size > maxCachedChunks && h.tables[t.ID()] == nil {
+		h.expires = now.Add(min(max(now.Sub(h.calm)/2, minReplicaTTL), maxReplicaTTL))
+		h.tables, h.size = map[string][][]cluster.Member{}, 0
 	}
 	return h.tables[t.ID()]
 }
@@ -37,12 +50,12 @@ func (h *replicaCache) ask(ctx context.Context, t *cluster.Table) ([][]cluster.M
 	holders, err := t.Holders(ctx)
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	if h.tables[t.ID()] != nil { // a request has failed
+		h.calm, h.expires = time.Now(), time.Now().Add(minReplicaTTL)
+	}
 	delete(h.tables, t.ID())
 	if err == nil && !slices.ContainsFunc(holders, func(m []cluster.Member) bool { return m == nil }) {
-		if h.tables == nil {
-			h.tables = map[string][][]cluster.Member{}
-		}
-		h.tables[t.ID()] = holders
+		h.tables[t.ID()], h.size = holders, h.size+len(holders)+len(t.ID())/8
 	}
 	return holders, err
 }
