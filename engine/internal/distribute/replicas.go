@@ -28,11 +28,12 @@ type replicas struct {
 	cached  bool               // holders come from the cache
 	lost    map[string]error   // nodes that have failed, and their errors
 	moved   map[string]int     // how often a node no longer had a chunk
+	given   map[string]int     // rows that holder has given to a node
 }
 
 // replicasOf finds out which nodes have the chunks of a table.
 func (r *Runner) replicasOf(ctx context.Context, t *cluster.Table) (*replicas, error) {
-	at := &replicas{node: r.Node, table: t, recent: &r.holders, lost: map[string]error{}}
+	at := &replicas{node: r.Node, table: t, recent: &r.holders, lost: map[string]error{}, moved: map[string]int{}, given: map[string]int{}}
 	at.holders = r.holders.of(t, r.Node.Members())
 	if at.cached = at.holders != nil; at.cached {
 		return at, nil
@@ -92,37 +93,103 @@ func (r *replicas) usable(chunk int) ([]cluster.Member, error) {
 	return nil, err
 }
 
-// holder returns a node that has a chunk: this node if it is one, else the one whose turn it is.
-func (r *replicas) holder(chunk, turn int) (cluster.Member, error) {
+// localRows is the number of rows that cost the coordinator about as much as a request.
+const localRows = 1 << 16
+
+// holder returns the node that should read the next chunk of a scan that streams: this node while
+// that is cheaper than a request, and then the replica that has got the fewest rows so far.
+func (r *replicas) holder(chunk, _ int) (cluster.Member, error) {
 	nodes, err := r.usable(chunk)
-	switch {
-	case err != nil:
+	if err != nil {
 		return cluster.Member{}, err
-	case nodes[0].ID == r.node.ID():
-		return nodes[0], nil
 	}
-	return nodes[turn%len(nodes)], nil
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	best := nodes[0]
+	if best.ID != r.node.ID() || r.given[best.ID] >= localRows {
+		slices.Reverse(nodes) // so that this node loses a tie
+		best = slices.MinFunc(nodes, func(a, b cluster.Member) int { return r.given[a.ID] - r.given[b.ID] })
+	}
+	r.given[best.ID] += r.table.ChunkRows(chunk)
+	return best, nil
 }
 
-// assign assigns each chunk to the replica that has the fewest rows to read so far.
+// assign assigns each chunk to a replica, so that the busiest node has as few rows as possible. The
+// coordinator has other work too, so it loses a tie, unless there is only one chunk.
 func (r *replicas) assign(chunks []int) ([]part, error) {
-	var parts []part
-	rows := map[string]int{}
-	for _, c := range chunks {
+	parts, numbers := []part{{node: r.node.Self()}}, map[string]int{r.node.ID(): 0}
+	rows, choices := make([]int, len(chunks)), make([][]int, len(chunks))
+	for i, c := range chunks {
 		nodes, err := r.usable(c)
 		if err != nil {
 			return nil, err
 		}
-		best := nodes[0]
-		for _, m := range nodes[1:] {
-			if rows[m.ID] < rows[best.ID] {
-				best = m
+		if len(chunks) == 1 {
+			return []part{{nodes[0], []int{c}}}, nil
+		}
+		rows[i] = r.table.ChunkRows(c)
+		for _, m := range nodes {
+			if _, ok := numbers[m.ID]; !ok {
+				numbers[m.ID], parts = len(parts), append(parts, part{node: m})
+			}
+			choices[i] = append(choices[i], numbers[m.ID])
+		}
+	}
+	for i, node := range balance(rows, choices, len(parts)) {
+		parts[node].chunks = append(parts[node].chunks, chunks[i])
+	}
+	return slices.DeleteFunc(parts, func(p part) bool { return p.chunks == nil }), nil
+}
+
+// balance returns one of its choices of nodes for each chunk. It begins greedily, and then moves
+// chunks along chains of nodes while that relieves the first without making another as busy. These
+// are the augmenting paths of a semi-matching, so the result is optimal for chunks of one size.
+// Node 0 loses ties. The search has a limit, which matters only if each node has many chunks.
+func balance(rows []int, choices [][]int, nodes int) []int {
+	owner, load, owned := make([]int, len(rows)), make([]int, nodes), make([][]int, nodes)
+	size := slices.Max(append([]int{0}, rows...))
+	load[0] = 1 + size/16
+	give := func(c, to int) { owner[c], load[to], owned[to] = to, load[to]+rows[c], append(owned[to], c) }
+	for c := range rows {
+		give(c, slices.MinFunc(choices[c], func(a, b int) int { return load[a] - load[b] }))
+	}
+	work := 512 * nodes
+	relieve := func(first int) bool {
+		gets := map[int]int{first: -1} // by node: the chunk that it would get
+		for queue := []int{first}; len(queue) > 0; queue = queue[1:] {
+			from, extra := queue[0], 0
+			if from != first {
+				extra = rows[gets[from]]
+			}
+			if from != first && load[from]+extra < load[first] {
+				for to := from; to != first; to = from {
+					c := gets[to]
+					from = owner[c]
+					load[from], owned[from] = load[from]-rows[c], slices.DeleteFunc(owned[from], func(d int) bool { return d == c })
+					give(c, to)
+				}
+				return true
+			}
+			work -= len(owned[from])
+			for _, c := range owned[from] {
+				for _, to := range choices[c] {
+					if _, seen := gets[to]; !seen && load[from]+extra-rows[c] < load[first] {
+						gets[to], queue = c, append(queue, to)
+					}
+				}
 			}
 		}
-		rows[best.ID] += r.table.ChunkRows(c)
-		parts = withChunk(parts, best, c)
+		return false
 	}
-	return parts, nil
+	for moved := true; moved; {
+		moved = false
+		for node := range nodes {
+			for work > 0 && load[node] > slices.Min(load)+size/2 && relieve(node) {
+				moved = true
+			}
+		}
+	}
+	return owner
 }
 
 // withChunk adds a chunk to the part of a node.
@@ -160,9 +227,6 @@ func (r *replicas) lose(ctx context.Context, p part, err error) error {
 	r.mu.Lock()
 	moved := errors.Is(err, cluster.ErrMoved) && r.moved[node.ID] < maxMoves
 	if moved {
-		if r.moved == nil {
-			r.moved = map[string]int{}
-		}
 		r.moved[node.ID]++
 	} else {
 		r.lost[node.ID] = err
