@@ -203,8 +203,8 @@ func appendArrowJSON(b []byte, f arrow.Field, a arrow.Array, i int) []byte {
 func appendItems(b []byte, brackets string, a array.ListLike, i int, item func(b []byte, at int) []byte) []byte {
 	b = append(b, brackets[0])
 	from, to := a.ValueOffsets(i)
-	if from < to && (from < 0 || to > int64(a.ListValues().Len())) { // no buffer limits the type Null
-		panic("a list is outside of its elements")
+	if n := uint64(to - from); from < to && n > 1<<20 && n/8 > a.Data().SizeInBytes() { // of the type Null, or of runs
+		panic("a list has more than a million elements that take no space")
 	}
 	for at := from; at < to; at++ {
 		if at > from {
