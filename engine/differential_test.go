@@ -62,7 +62,7 @@ func sameTable(t *testing.T, table Table, chunkRows int) map[string]*Engine {
 	Core(nodes[1]).ChunkRows = max(chunkRows, 30)
 	LoadTable(t, nodes[1], "t", file, table.Columns)
 	engines["one of 3 nodes"] = nodes[2]
-	Core(nodes[0]).ShuffleAlways = true
+	Core(nodes[0]).Force = 1
 	engines["one that shuffles"] = nodes[0]
 	engines["2 threads, reopened"] = OpenEngine(t, Options{Threads: 2, Dir: dir})
 	if infos := TablesOf(t, engines["2 threads, reopened"]); chunkRows > 0 && infos[0].Chunks < len(table.Rows)/chunkRows/2 {

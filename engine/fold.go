@@ -105,7 +105,7 @@ func (f *namedFolding[A, T]) run(ctx context.Context, d *DataFrame, arg A) (tota
 		core := d.engine.core
 		if core.Streams(n) {
 			total, err = f.runAtData(ctx, core, n, fold, arg)
-		} else if n, err = core.Split(ctx, n); err == nil {
+		} else {
 			total, err = fold.rows(ctx, n, core.Options(ctx))
 		}
 		return err

@@ -135,7 +135,7 @@ func TestLostValuesAreCounted(t *testing.T) {
 		{"3 nodes", true, func(t *testing.T) Querier { return OpenNodes(t, 3, 1, Options{Threads: 2})[0] }},
 		{"3 nodes that shuffle", false, func(t *testing.T) Querier {
 			nodes := OpenNodes(t, 3, 1, Options{Threads: 2})
-			shuffleAlways(nodes)
+			forcePlans(nodes)
 			return nodes[0]
 		}},
 		{"on disk", false, func(t *testing.T) Querier { return one(t, func(e *Engine) { Core(e).Trial.Spill = 1 }) }},

@@ -27,6 +27,7 @@ func TestMessagesBetweenNodes(t *testing.T) {
 	}
 	asks := OpenEngine(t, Options{}) // has no chunk
 	JoinMesh(t, asks, 2, mesh.Join("asks"))
+	Core(asks).Trial.NoStages = true
 	var mu sync.Mutex
 	var last []byte
 	answer := Handlers(nodes[0])["fragment"]

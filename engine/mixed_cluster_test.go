@@ -49,7 +49,7 @@ func TestOlderNodesGetOnlyWhatTheyComputeAlike(t *testing.T) {
 	create(t, `CREATE TABLE t AS SELECT i, i % 3 k, CONCAT('$', i % 7) price, CONCAT('[', i, ',1]') l,
 		CASE WHEN i = 5 THEN 'Jan 2024' ELSE CONCAT('2024-01-1', i % 9) END AS day FROM range(60) r (i)`, 10, nodes[0], one)
 	create(t, "CREATE TABLE typed AS SELECT i, [i, 2] l FROM range(60) r (i)", 10, nodes[0], one)
-	shuffleAlways(nodes)
+	forcePlans(nodes)
 	for _, c := range []struct{ query, part string }{
 		{"SELECT SUM(CAST(price AS INT)) FROM t", "CAST"},
 		{"SELECT i FROM t WHERE i > 3 AND CAST(price AS INT) = 2", "CAST"},

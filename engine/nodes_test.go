@@ -59,10 +59,10 @@ func answers(t *testing.T, e *Engine) []string {
 	return all
 }
 
-// shuffleAlways makes nodes group by shuffling rows wherever they can.
-func shuffleAlways(nodes []*Engine) {
-	for _, e := range nodes {
-		Core(e).ShuffleAlways = true
+// forcePlans makes nodes choose among all valid plans at random, since small tables would be gathered.
+func forcePlans(nodes []*Engine) {
+	for i, e := range nodes {
+		Core(e).Force = uint64(1 + i)
 	}
 }
 
@@ -73,7 +73,7 @@ func TestEveryNodeGivesTheAnswersOfOne(t *testing.T) {
 		for n, replicas := range map[int]int{2: 1, 5: 2, 3: 2} {
 			nodes := OpenNodes(t, n, replicas, Options{Threads: 2})
 			if n != 2 {
-				shuffleAlways(nodes)
+				forcePlans(nodes)
 			}
 			table := RandomTable(NewRand(3), rows)
 			Core(nodes[n-1]).ChunkRows = 100
@@ -98,13 +98,13 @@ func TestQueriesOutliveANode(t *testing.T) {
 	const rows = 800
 	want := answers(t, Sample(t, rows, Options{Threads: 2}))
 	for k, q := range queriesOverNodes {
-		for _, when := range []string{"", "fragment", "reduce", "share"} {
+		for _, when := range []string{"", "fragment", "stage", "pull"} {
 			nodes, mesh := OpenMesh(t, 4, 2, Options{Threads: 2})
 			table := RandomTable(NewRand(3), rows)
 			Core(nodes[0]).ChunkRows = 25
 			LoadTable(t, nodes[0], "t", WriteSoR(t, table), table.Columns)
 			if when != "fragment" {
-				shuffleAlways(nodes)
+				forcePlans(nodes)
 			}
 			for _, e := range nodes[1:] {
 				id := Core(e).Node.ID()
@@ -139,7 +139,7 @@ func TestChunksThatAreLostAreNamed(t *testing.T) {
 	LoadTable(t, nodes[0], "t", WriteSoR(t, table), table.Columns)
 	mesh.Kill(Core(nodes[1]).Node.ID())
 	for k, q := range append(queriesOverNodes, queriesOverNodes...) {
-		Core(nodes[0]).ShuffleAlways = k >= len(queriesOverNodes)
+		Core(nodes[0]).Force = uint64(k / len(queriesOverNodes) * k)
 		got := Text(t, nodes[0], q, false)
 		if !strings.HasPrefix(got, "error: ") || !strings.Contains(got, "table t") || !strings.Contains(got, "chunk ") {
 			t.Errorf("%s gives\n%s", q, head(got))
@@ -170,8 +170,8 @@ func TestAnotherNodeReadsAgainWhatOneAnswersBadly(t *testing.T) {
 		for kind := range Handlers(nodes[1]) {
 			Core(nodes[1]).Node.Handle(kind, func(_ context.Context, _ []byte, out func([]byte) error) error { return bad(out) })
 		}
-		for _, always := range []bool{false, true} {
-			Core(nodes[2]).ShuffleAlways = always
+		for force := range uint64(2) {
+			Core(nodes[2]).Force = force
 			for k, got := range answers(t, nodes[2]) {
 				if got != want[k] {
 					t.Errorf("%s: %s gives\n%s, want\n%s", name, queriesOverNodes[k], head(got), head(want[k]))
@@ -243,12 +243,12 @@ func TestExplainTellsWhereFragmentsRun(t *testing.T) {
 	Core(nodes[0]).ChunkRows = 50
 	LoadTable(t, nodes[0], "t", WriteSoR(t, table), table.Columns)
 	got := Text(t, nodes[0], "EXPLAIN SELECT a, COUNT(*) FROM t WHERE w > 0 GROUP BY a ORDER BY a", false)
-	want := regexp.MustCompile(`(?s)Merge .*Remote; node0: \d+ chunks; node1: \d+ chunks.*Partial .*Scan t`)
+	want := regexp.MustCompile(`(?s)Merge .*Gather; stage 1; node0: \d+ chunks; node1: \d+ chunks.*Partial .*Scan t`)
 	if !want.MatchString(got) {
 		t.Errorf("EXPLAIN gives\n%s", got)
 	}
 	got = Text(t, nodes[0], "EXPLAIN SELECT t.a FROM t JOIN t u ON t.row = u.row AND u.w > 0", false)
-	want = regexp.MustCompile(`(?s)Join on .*Remote; node0: \d+ chunks; node1: \d+ chunks.*Scan t.*Remote; node0: \d+ chunks; node1: \d+ chunks.*Scan t`)
+	want = regexp.MustCompile(`(?s)Join on .*Remote; node0: \d+ chunks; node1: \d+ chunks.*Scan t.*Scan t`)
 	if !want.MatchString(got) {
 		t.Errorf("EXPLAIN gives\n%s", got)
 	}

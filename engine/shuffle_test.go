@@ -98,7 +98,7 @@ func TestRowsInTheOrderOfTheirKeysStayWhereTheyAre(t *testing.T) {
 	})
 	create(t, orderedRows, 500, nodes[0], one)
 	nodes = append(nodes, asks)
-	shuffleAlways(nodes)
+	forcePlans(nodes)
 	seen := watch(nodes, "share")
 	for _, q := range overRanges {
 		var bytes [2]int64
@@ -120,7 +120,7 @@ func TestAShuffleByRangesOutlivesANode(t *testing.T) {
 	for _, q := range overRanges {
 		nodes, mesh := OpenMesh(t, 4, 2, Options{Threads: 2})
 		create(t, orderedRows, 500, nodes[0])
-		shuffleAlways(nodes)
+		forcePlans(nodes)
 		f := Handlers(nodes[1])["reduce"]
 		Core(nodes[1]).Node.Handle("reduce", func(ctx context.Context, request []byte, out func([]byte) error) error {
 			return f(ctx, request, func(b []byte) error {
@@ -170,7 +170,7 @@ func TestMeasuredGroupsDecideWhatTravels(t *testing.T) {
 
 // A node remembers where chunks were. It must not rely on that when a node fails.
 func TestChunksAreFoundWhereTheyHaveMoved(t *testing.T) {
-	for _, always := range []bool{false, true} {
+	for force := range uint64(2) {
 		nodes, mesh := OpenMesh(t, 2, 2, Options{Threads: 2})
 		one, asks := OpenEngine(t, Options{}), OpenEngine(t, Options{Threads: 2})
 		create(t, orderedRows, 500, nodes[0], one)
@@ -180,7 +180,7 @@ func TestChunksAreFoundWhereTheyHaveMoved(t *testing.T) {
 			net, err := mesh.Join("asks")(ctx, l)
 			return hiding{net, Core(nodes[1]).Node.ID(), &hidden}, err
 		})
-		Core(asks).ShuffleAlways = always
+		Core(asks).Force = force
 		sameAnswer(t, asks, one, overRanges[0])
 		hidden.Store(false)
 		for kind := range Handlers(nodes[0]) {

@@ -41,7 +41,7 @@ var suiteEngines = []struct {
 	{"3 nodes", func(t *testing.T) Querier { return &turns{nodes: OpenNodes(t, 3, 2, Options{Threads: 2})} }},
 	{"3 nodes that shuffle", func(t *testing.T) Querier {
 		nodes := OpenNodes(t, 3, 2, Options{Threads: 2})
-		shuffleAlways(nodes)
+		forcePlans(nodes)
 		return &turns{nodes: nodes}
 	}},
 	{"over a connection", func(t *testing.T) Querier {

@@ -164,7 +164,7 @@ func nearly(a, b Value) bool {
 func TestWindowsFollowTheirDefinition(t *testing.T) {
 	t.Parallel()
 	for name, nodes := range map[string][]*Engine{"one node": {OpenEngine(t, Options{Threads: 3})}, "2 nodes": OpenNodes(t, 2, 1, Options{Threads: 2})} {
-		shuffleAlways(nodes)
+		forcePlans(nodes)
 		Core(nodes[0]).ChunkRows = 17
 		makeWindowTable(t, nodes[0], 60)
 		table, r := RowsOf(t, nodes[0], "FROM w"), NewRand(*seed)

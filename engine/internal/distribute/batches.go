@@ -22,13 +22,13 @@ import (
 //
 //	kind            'b'
 //	rows            number of rows
-//	for each STRING column: 0, or 1 + the column of the table whose dictionary has the codes
+//	for each STRING column: 0, or 1 + the number of the dictionary that has the codes
 //	runs            rows with the same Seq: their number, Seq
 //
 // The last block has kind 'e' and the number of blocks before it. Only losses may follow it.
 type batchWriter struct {
 	fields []column.Field
-	dicts  map[*column.Dict]int // columns of the table, by dictionary
+	dicts  map[*column.Dict]int // the numbers of the dictionaries that the reader has
 	out    func(block []byte) error
 	rows   int // at which a block is full
 
@@ -59,25 +59,29 @@ func newBatchWriter(fields []column.Field, dicts map[*column.Dict]int, out func(
 	return &batchWriter{fields: fields, dicts: dicts, out: out, rows: blockRows}
 }
 
-// tableDicts returns the columns of a table by their dictionaries, for those that s reads. It
-// leaves out dictionaries that this node does not have, or has no memory for.
+// tableDicts returns the columns of a table by their dictionaries, for those that s reads.
 func tableDicts(ctx context.Context, s *plan.Scan) (map[*column.Dict]int, error) {
 	dicts := map[*column.Dict]int{}
 	if t, ok := s.Table.(*cluster.Table); ok {
 		for _, i := range s.Cols {
-			if plan.FieldOf(t, i).Type != column.String || !exec.MergesDict(ctx, t, i) {
-				continue
-			}
-			d, err := t.Dict(ctx, i)
-			if err != nil {
+			if err := addDict(ctx, dicts, t, i, i); err != nil {
 				return nil, err
-			}
-			if d != nil {
-				dicts[d] = i
 			}
 		}
 	}
 	return dicts, nil
+}
+
+// addDict gives a number to the dictionary of a column, if this node has it and has memory for it.
+func addDict(ctx context.Context, dicts map[*column.Dict]int, t *cluster.Table, col, number int) error {
+	if plan.FieldOf(t, col).Type != column.String || !exec.MergesDict(ctx, t, col) {
+		return nil
+	}
+	d, err := t.Dict(ctx, col)
+	if d != nil {
+		dicts[d] = number
+	}
+	return err
 }
 
 // write adds the rows of a batch. It keeps nothing of the batch.
@@ -189,14 +193,18 @@ func endAll(writers []*batchWriter, out func([]byte) error) error {
 		}
 		blocks += w.blocks
 	}
-	return out(withTail(nil, binary.AppendUvarint([]byte{blockEnd}, blocks)))
+	return out(endBlock(blocks))
+}
+
+func endBlock(blocks uint64) []byte {
+	return withTail(nil, binary.AppendUvarint([]byte{blockEnd}, blocks))
 }
 
 // batchReader reads what a batchWriter has written. It keeps the blocks, because they take less
 // memory than the rows in vectors.
 type batchReader struct {
 	fields []column.Field
-	dict   func(col int) (*column.Dict, error) // of a column of the table
+	dict   func(number int) (*column.Dict, error)
 	blocks uint64
 	ended  bool
 
@@ -247,6 +255,15 @@ func cutTail(block []byte) (rows, tail []byte, ok bool) {
 		return nil, nil, false
 	}
 	return block[: at-n : at-n], block[at-n : at], true
+}
+
+// rowsIn returns the number of rows that a block claims to have.
+func rowsIn(block []byte) int64 {
+	_, tail, ok := cutTail(block)
+	if !ok || tail[0] != blockBatch {
+		return 0
+	}
+	return (&codec.Reader{B: tail[1:]}).Size()
 }
 
 // arrays reads the columns, whose layouts the tail describes.

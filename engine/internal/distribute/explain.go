@@ -6,7 +6,11 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"sync"
+	"time"
 
+	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
@@ -43,33 +47,135 @@ func totalsOf(parts []doneUnit) []nodeTotal {
 	return all
 }
 
-// Trace runs fragments as a Runner does, and records where they run, for EXPLAIN.
-type Trace struct{ distributor }
+// Trace runs one plan as a Runner does, and records where its parts run, for EXPLAIN.
+type Trace struct {
+	*distributor
+	// Plan is what the coordinator has run, or would. Its Exchanges lead to the stages. It is nil if
+	// the plan was not distributed.
+	Plan plan.Node
 
-// Trace returns a Trace for one plan.
-func (r *Runner) Trace() Trace { return Trace{distributor{r, map[*plan.Remote]*fragmentRun{}}} }
-
-// Planned returns where a fragment would run. It does not encode the fragment, which is not
-// possible while it waits for the result of a step.
-func (t Trace) Planned(ctx context.Context, n *plan.Remote) (string, error) {
-	if _, err := t.units(ctx, n, n.Fragment, nil, nil, math.MaxInt); err != nil {
-		return "", err
-	}
-	return t.runs[n].places(), nil
+	mu     sync.Mutex
+	runs   map[*plan.Remote]*fragmentRun
+	stages []*stageRun
 }
 
-// Ran returns where a fragment has run, or "" if it has not.
-func (t Trace) Ran(n *plan.Remote) string {
-	if r := t.runs[n]; r != nil {
-		return r.outcome()
+// Trace returns a Trace for one plan.
+func (r *Runner) Trace() *Trace {
+	t := &Trace{runs: map[*plan.Remote]*fragmentRun{}}
+	t.distributor = &distributor{runner: r, trace: t}
+	return t
+}
+
+func (t *Trace) addRun(n *plan.Remote, r *fragmentRun) {
+	if t != nil {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.runs[n] = r
+	}
+}
+
+// Estimate sets Plan to what would run for n if the estimates of its rows were right.
+func (t *Trace) Estimate(ctx context.Context, n plan.Node) (err error) {
+	if members := t.runner.Node.Members(); len(members) > 1 {
+		q := t.newQuery(ctx, t.runner.workerOptions(ctx))
+		q.dry, q.nodes = true, members
+		t.Plan, err = fragment.Split(n, q.options())
+		t.stages = q.stages
+	}
+	return err
+}
+
+// Planned returns where n would run, if it reads the rows of other nodes. It encodes nothing, which
+// is not possible while a fragment waits for the result of a step.
+func (t *Trace) Planned(ctx context.Context, n plan.Node) (string, error) {
+	switch n := n.(type) {
+	case *plan.Exchange:
+		if n.Again {
+			return t.Ran(n), nil
+		}
+		s := t.stages[n.Stage-1]
+		return fmt.Sprintf("; stage %d%s", s.Number, places(s.parts)), nil
+	case *plan.Remote:
+		if _, err := t.units(ctx, n, n.Fragment, nil, nil, math.MaxInt); err != nil {
+			return "", err
+		}
+		return places(t.runs[n].planned), nil
+	}
+	return "", nil
+}
+
+// Ran returns what other nodes have done for n, or "".
+func (t *Trace) Ran(n plan.Node) string {
+	switch n := n.(type) {
+	case *plan.Exchange:
+		if n.Again {
+			return fmt.Sprint(" from stage ", n.Stage)
+		}
+		return t.stages[n.Stage-1].outcome()
+	case *plan.Remote:
+		if r := t.runs[n]; r != nil {
+			return r.outcome()
+		}
 	}
 	return ""
 }
 
-// places returns the nodes that are planned for a fragment.
-func (r *fragmentRun) places() string {
-	parts := make([]doneUnit, len(r.planned))
-	for i, p := range r.planned {
+// outcome returns the size and the cost of a stage.
+func (s *stageRun) outcome() string {
+	var longest, all time.Duration
+	var spilled int64
+	nodes := 0
+	for _, r := range s.replies {
+		if r.Rows != nil {
+			nodes, longest, all, spilled = nodes+1, max(longest, r.CPU), all+r.CPU, spilled+r.Spilled
+		}
+	}
+	text := fmt.Sprintf("; stage %d: %s, %d bytes sent, %.1f ms on the busiest of %s, %.1f ms on all", s.Number,
+		plan.Plural(s.Rows, "row"), s.sent.Load(), longest.Seconds()*1e3, plan.Plural(int64(nodes), "node"), all.Seconds()*1e3)
+	if spilled > 0 {
+		text += fmt.Sprintf(", %.1f MB to disk", float64(spilled)/1e6)
+	}
+	return text
+}
+
+// operatorStats are the statistics of an operator on a worker.
+type operatorStats struct{ Rows, Busy, Memory, Spilled int64 }
+
+// operators returns n and all operators below it in its stage.
+func operators(n plan.Node) []plan.Node {
+	all := []plan.Node{n}
+	for _, in := range n.Inputs() {
+		all = append(all, operators(in)...)
+	}
+	return all
+}
+
+// statsOf returns the statistics of the operators of n.
+func statsOf(stats *exec.Stats, n plan.Node) (all []operatorStats) {
+	for _, n := range operators(n) {
+		s := stats.Node(n)
+		all = append(all, operatorStats{s.Rows.Load(), s.Busy.Load(), s.Memory.Load(), s.Spilled.Load()})
+	}
+	return all
+}
+
+// addStats adds the result of statsOf on one node to the statistics of all. Memory is that of the
+// node that needs most.
+func addStats(stats *exec.Stats, n plan.Node, of []operatorStats) {
+	for i, n := range operators(n) {
+		if s := stats.Node(n); i < len(of) {
+			s.Rows.Add(of[i].Rows)
+			s.Busy.Add(of[i].Busy)
+			s.Spilled.Add(of[i].Spilled)
+			s.Memory.Store(max(s.Memory.Load(), of[i].Memory))
+		}
+	}
+}
+
+// places returns the nodes that are planned for some parts.
+func places(planned []part) string {
+	parts := make([]doneUnit, len(planned))
+	for i, p := range planned {
 		parts[i].part = p
 	}
 	var b strings.Builder

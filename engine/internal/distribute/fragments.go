@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/exec/join"
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -68,7 +69,7 @@ func answer(ctx context.Context, n plan.Node, o exec.Options, out func([]byte) e
 
 // inOrder reports whether the rows of a fragment must leave in their order.
 func inOrder(n plan.Node, o exec.Options) bool {
-	if o.Shuffled != nil {
+	if o.Inputs != nil {
 		return false
 	}
 	switch n.(type) {
@@ -77,7 +78,7 @@ func inOrder(n plan.Node, o exec.Options) bool {
 	case *plan.Top, *plan.Limit:
 		return true
 	}
-	return len(o.Chunks) < 2
+	return len(o.Chunks[leaf(n)]) < 2
 }
 
 // answerUnordered runs a fragment with a writer for each worker, so that no batch has to wait for
@@ -119,61 +120,80 @@ func (f *fragmentTables) release() {
 	}
 }
 
-// decode returns the plan of a fragment.
-func (f *fragmentTables) decode(ctx context.Context, text []byte, marks *fragment.Marks) (plan.Node, error) {
-	return fragment.DecodeMarked(text, marks, func(ref fragment.TableRef) (plan.Table, error) {
-		t := f.tables[ref.ID]
-		if t == nil {
-			var err error
-			if t, err = f.runner.Node.TableOf(ctx, ref.ID); err != nil {
-				return nil, err
-			}
-			f.tables[ref.ID] = t
+// table returns the table with an id, and holds it.
+func (f *fragmentTables) table(ctx context.Context, id string) (t *cluster.Table, err error) {
+	if t = f.tables[id]; t == nil {
+		if t, err = f.runner.Node.TableOf(ctx, id); err == nil {
+			f.tables[id] = t
 		}
-		return t, nil
-	})
+	}
+	return t, err
+}
+
+// resolver returns the function that finds the tables of fragments.
+func (f *fragmentTables) resolver(ctx context.Context) fragment.Resolve {
+	return func(ref fragment.TableRef) (plan.Table, error) { return f.table(ctx, ref.ID) }
 }
 
 // open reads a request to run a fragment. It returns an error if a chunk is not on this node.
 func (f *fragmentTables) open(ctx context.Context, request []byte, marks *fragment.Marks) (n plan.Node, o exec.Options, err error) {
-	o = f.runner.Options(ctx)
 	chunks, text, err := cutChunks(request)
 	if err != nil {
 		return nil, o, err
 	}
-	o.Chunks = chunks
-	if n, err = f.decode(ctx, text, marks); err != nil {
+	if n, err = fragment.DecodeMarked(text, marks, f.resolver(ctx)); err != nil {
 		return nil, o, err
 	}
-	scan := leaf(n)
-	if scan == nil {
+	if leaf(n) == nil {
 		return nil, o, cluster.ErrGarbled
 	}
-	if t, ok := scan.Table.(*cluster.Table); ok {
-		for _, c := range chunks {
-			if !t.Has(c) {
-				return nil, o, fmt.Errorf("read table %s, chunk %d: %w", t.Name(), c, cluster.ErrMoved)
-			}
+	return n, f.runner.partOptions(ctx, n, chunks), checkChunks(leaf(n), chunks)
+}
+
+// checkChunks returns an error unless this node has some chunks of the table of a scan.
+func checkChunks(scan *plan.Scan, chunks []int) error {
+	t, stored := scan.Table.(*cluster.Table)
+	for _, c := range chunks {
+		if c < 0 || c >= scan.Table.Chunks() {
+			return cluster.ErrGarbled
+		}
+		if stored && !t.Has(c) {
+			return fmt.Errorf("read table %s, chunk %d: %w", t.Name(), c, cluster.ErrMoved)
 		}
 	}
-	return n, o, nil
+	return nil
 }
 
 // leaf returns the Scan of a fragment, or nil if it has none or several.
 func leaf(n plan.Node) *plan.Scan {
+	if scans := plan.Leaves[*plan.Scan](n); len(scans) == 1 {
+		return scans[0]
+	}
+	return nil
+}
+
+// firstScan returns the Scan whose table has the dictionaries for the blocks of a fragment.
+func firstScan(n plan.Node) *plan.Scan {
 	for {
-		if s, ok := n.(*plan.Scan); ok {
-			return s
-		}
-		if n = plan.ScanInput(n); n == nil {
-			return nil
+		switch at := n.(type) {
+		case *plan.Scan:
+			return at
+		case *plan.Exchange:
+			n = at.Input
+		case *plan.Join:
+			_, n = join.Sides(at)
+		default:
+			if n == nil || len(n.Inputs()) == 0 {
+				return &plan.Scan{}
+			}
+			n = n.Inputs()[0]
 		}
 	}
 }
 
 // writerOf returns a writer for the rows of a fragment.
 func writerOf(ctx context.Context, n plan.Node, out func([]byte) error) (*batchWriter, error) {
-	dicts, err := tableDicts(ctx, (&plan.Remote{Fragment: n}).Scan())
+	dicts, err := tableDicts(ctx, firstScan(n))
 	if err != nil {
 		return nil, err
 	}
@@ -182,9 +202,9 @@ func writerOf(ctx context.Context, n plan.Node, out func([]byte) error) (*batchW
 
 // readerOf returns a reader for the rows that the writer of a fragment writes.
 func readerOf(ctx context.Context, n plan.Node) *batchReader {
-	t := (&plan.Remote{Fragment: n}).Scan().Table.(*cluster.Table)
+	t, _ := firstScan(n).Table.(*cluster.Table)
 	return &batchReader{fields: n.Fields(), dict: func(col int) (*column.Dict, error) {
-		if col >= plan.ColumnCount(t) {
+		if t == nil || col >= plan.ColumnCount(t) {
 			return nil, cluster.ErrGarbled
 		}
 		return t.Dict(ctx, col)

@@ -293,9 +293,7 @@ func AtData[R any](ctx context.Context, r *Runner, n plan.Node, here func(contex
 				if p.node.ID != r.Node.ID() {
 					return there(ctx, p.node, append(appendChunks(p.chunks), text...))
 				}
-				o := r.Options(ctx)
-				o.Chunks = p.chunks
-				return here(ctx, o)
+				return here(ctx, r.partOptions(ctx, n, p.chunks))
 			})
 			return err
 		})

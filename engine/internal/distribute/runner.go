@@ -7,14 +7,11 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/spool"
-	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -26,11 +23,12 @@ type Runner struct {
 	Threads int          // 0 means one per core
 	// Begin starts a statement. end must be called before the engine closes.
 	Begin func(context.Context) (_ context.Context, end func(), err error)
-	// ShuffleAlways shuffles rows for every GROUP BY that allows it, for tests.
-	ShuffleAlways bool
+	// Force is for tests. Unless it is 0, it seeds a random choice among all valid distributed plans.
+	Force uint64
 	// Trial changes how plans run, for tests.
 	Trial exec.Trial
 
+	outputs outputs
 	shares  shares
 	holders replicaCache
 }
@@ -59,55 +57,29 @@ func (r *Runner) Handle(kind string, f Handler) {
 func (r *Runner) Serve() {
 	r.Handle(kindFragment, r.fragmentRequested)
 	r.Handle(kindMarkedFragment, r.markedFragmentRequested)
+	r.Handle(kindStage, r.stageRequested)
+	r.Handle(kindPull, r.pullRequested)
 	r.Handle(kindReduce, r.reduceRequested)
 	r.Handle(kindShare, r.shareRequested)
 }
 
-// Options returns the options with which exec runs a plan.
+// Options returns the options with which exec runs one plan, as its coordinator.
 func (r *Runner) Options(ctx context.Context) exec.Options {
-	o := exec.Options{Space: r.Space, Threads: r.Threads, Memory: exec.MemoryOf(ctx, r.Memory), Remote: distributor{runner: r}, Trial: r.Trial}
-	if r.Space != nil {
-		o.Gather = func(n plan.Node) plan.Node { return fragment.Gather(n, r.places()) }
-	}
+	o := r.workerOptions(ctx)
+	o.Remote = &distributor{runner: r}
 	return o
 }
 
-// Split cuts out of a plan what should run on the nodes that have the data. With one node it
-// returns the plan unchanged.
-func (r *Runner) Split(ctx context.Context, n plan.Node) (plan.Node, error) {
-	o := r.places()
-	if o.Nodes, o.Always = len(r.Node.Members()), r.ShuffleAlways; o.Nodes < 2 {
-		return n, nil
-	}
-	if m := exec.MemoryOf(ctx, r.Memory); m != nil {
-		o.Memory = m.Limit()
-	}
-	o.Read = func(n plan.Node) ([][]column.Value, bool) {
-		rows, err := r.read(loss.With(ctx, nil), n)
-		return rows, err == nil // the query itself will report the error
-	}
-	return fragment.Split(n, o)
+// workerOptions returns the options with which exec runs a plan on this node alone.
+func (r *Runner) workerOptions(ctx context.Context) exec.Options {
+	return exec.Options{Space: r.Space, Threads: r.Threads, Memory: exec.MemoryOf(ctx, r.Memory), Trial: r.Trial}
 }
 
-// maxProbeRows is the number of rows that are enough to choose a plan.
-const maxProbeRows = 1 << 12
-
-// read returns the first rows of a plan that helps to split another one.
-func (r *Runner) read(ctx context.Context, n plan.Node) (rows [][]column.Value, err error) {
-	if n, err = fragment.Split(n, r.places()); err != nil {
-		return nil, err
-	}
-	err = exec.InOrder(ctx, &plan.Limit{Input: n, Limit: maxProbeRows}, r.Options(ctx), func(b *vector.Batch) error {
-		for i := range b.Len() {
-			row := make([]column.Value, b.Width())
-			for c := range row {
-				row[c] = b.Col(c).Value(i)
-			}
-			rows = append(rows, row)
-		}
-		return nil
-	})
-	return rows, err
+// partOptions returns the options with which exec runs a fragment over some chunks of its one scan.
+func (r *Runner) partOptions(ctx context.Context, n plan.Node, chunks []int) exec.Options {
+	o := r.workerOptions(ctx)
+	o.Chunks, o.GlobalSeq = map[*plan.Scan][]int{leaf(n): append([]int{}, chunks...)}, true
+	return o
 }
 
 // places returns what other nodes can do. While one lacks types, this node itself scans the tables

@@ -13,12 +13,6 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// distributor runs the fragments of one query on the nodes that have their chunks.
-type distributor struct {
-	runner *Runner
-	runs   map[*plan.Remote]*fragmentRun // for EXPLAIN; nil if nobody needs them
-}
-
 // fragmentRun is a running fragment.
 type fragmentRun struct {
 	*replicas
@@ -37,7 +31,7 @@ type doneUnit struct {
 	failed      bool
 }
 
-func (d distributor) Units(ctx context.Context, n *plan.Remote, what plan.Node, room int) ([]exec.Unit, error) {
+func (d *distributor) Units(ctx context.Context, n *plan.Remote, what plan.Node, room int) ([]exec.Unit, error) {
 	text, marks, err := fragment.EncodeMarked(what)
 	if err != nil {
 		return nil, err
@@ -46,19 +40,14 @@ func (d distributor) Units(ctx context.Context, n *plan.Remote, what plan.Node, 
 }
 
 // units is Units for a fragment whose encoding is text.
-func (d distributor) units(ctx context.Context, n *plan.Remote, what plan.Node, text []byte, marks *fragment.Marks, room int) ([]exec.Unit, error) {
+func (d *distributor) units(ctx context.Context, n *plan.Remote, what plan.Node, text []byte, marks *fragment.Marks, room int) ([]exec.Unit, error) {
 	scan := leaf(what).WithRuntimeFilter()
 	at, err := d.runner.replicasOf(ctx, scan.Table.(*cluster.Table))
 	if err != nil {
 		return nil, err
 	}
 	r := &fragmentRun{replicas: at, runner: d.runner, node: what, text: text, marks: marks}
-	if d.runs != nil {
-		d.runs[n] = r
-	}
-	if sh := (&plan.Remote{Fragment: what}).Shuffles(); sh != nil {
-		return r.shuffled(ctx, sh)
-	}
+	d.trace.addRun(n, r)
 	switch what.(type) {
 	case *plan.Top, *plan.Partial:
 		return r.byNode(scan.ChunkList())
@@ -167,8 +156,7 @@ func (r *fragmentRun) run(ctx context.Context, p part) ([]exec.Run, error) {
 			if p.node.ID != r.runner.Node.ID() {
 				return r.runner.fetchFragment(ctx, p.node, append(appendChunks(p.chunks), r.text...), r.marks, out)
 			}
-			o := r.runner.Options(ctx)
-			o.Chunks = p.chunks
+			o := r.runner.partOptions(ctx, r.node, p.chunks)
 			return counting(ctx, r.marks, out, func(ctx context.Context) error { return answer(ctx, r.node, o, out) })
 		})
 	})

@@ -15,8 +15,8 @@
 //
 // # Fragments
 //
-// A fragment (see plan.Remote) runs like any plan, but [Options] may limit it to some of its
-// chunks. Its rows then have the Seq that they would have in a run over all chunks. The coordinator
+// A fragment runs like any plan, but [Options] limit its scans to some chunks, and give it the rows
+// of earlier stages. Its rows can have the Seq that they would have in a run over all chunks. The coordinator
 // needs it to restore the order, and a partial aggregate needs it to know the positions of its
 // rows.
 //

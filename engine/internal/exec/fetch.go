@@ -48,7 +48,7 @@ func (q *query) fetchLate(n *plan.Sort, s sink) (*plan.Sort, sink) {
 		in, exprs = p.Input, p.Exprs
 	}
 	scan, ok := in.(*plan.Scan)
-	if !ok || n.Limit <= 0 || n.Limit > int64(q.rows) || scan.RuntimeFilter != nil || q.opt.Chunks != nil {
+	if !ok || n.Limit <= 0 || n.Limit > int64(q.rows) || scan.RuntimeFilter != nil || q.opt.Chunks[scan] != nil {
 		return n, s
 	}
 	table, ok := scan.Table.(column.CursorTable)

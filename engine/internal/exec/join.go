@@ -11,6 +11,9 @@ import (
 // join builds from one input of n, probes with the other, and then adds the unmatched or matched
 // build rows that are part of the result.
 func (q *query) join(n *plan.Join, s sink) error {
+	if n.OnlyFilters {
+		return q.filterBy(n, s)
+	}
 	memory := q.budget(n)
 	build, probe := join.Sides(n)
 	ordered := orderedPrefix(s) > 0
@@ -32,7 +35,7 @@ func (q *query) join(n *plan.Join, s sink) error {
 	j.Interleave = ordered
 	u := &seqSink{down: s, workers: make([]sinkWorker, q.threads)}
 	if !j.NeedsNoProbe() {
-		if !stays && q.opt.Chunks == nil && q.opt.Shuffled == nil { // else the scan is in another plan
+		if !stays {
 			filters := memory.child()
 			defer filters.close()
 			q.addRuntimeFilters(j, build, probe, filters)

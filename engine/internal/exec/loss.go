@@ -22,7 +22,7 @@ func (q *query) countLosses(ctx context.Context, src source, workers []pipelineW
 		if len(losses) == 0 {
 			return
 		}
-		_, isBroadcast := src.(broadcast)
+		x, _ := src.(*exchanged)
 		s, _ := src.(*scan)
 		all := new(loss.Tally)
 		for _, l := range losses {
@@ -30,7 +30,7 @@ func (q *query) countLosses(ctx context.Context, src source, workers []pipelineW
 			all.Sum(l)
 		}
 		for _, l := range all.Take() {
-			l.Repeated = l.Repeated || isBroadcast
+			l.Repeated = l.Repeated || x != nil && x.repeated
 			q.losses.Merge(l)
 		}
 	}

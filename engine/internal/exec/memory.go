@@ -93,6 +93,9 @@ func (e *ErrMemory) Error() string {
 // Grow reserves n more bytes for what, or returns an *ErrMemory. A nil Memory has no limit.
 func (m *Memory) Grow(n int64, what string) error { return m.grow(n, what, false, 0) }
 
+// GrowLeaving is Grow, but also fails if less than room bytes would be left.
+func (m *Memory) GrowLeaving(n, room int64, what string) error { return m.grow(n, what, false, room) }
+
 // 1/reserveDivisor of a budget is reserved for small queries.
 const reserveDivisor = 8
 

@@ -16,7 +16,7 @@ const allRows = math.MaxInt64
 func orderedPrefix(s sink) int64 {
 	for rowByRow := true; ; s = downstream(s) {
 		switch k := s.(type) {
-		case *filterSink, *flatSink, probeSink:
+		case *filterSink, *flatSink, probeSink, *ownerSink:
 			rowByRow = false
 		case *ordered:
 			if rowByRow {
@@ -52,6 +52,8 @@ func downstream(s sink) sink {
 	case *filterSink:
 		return k.down
 	case *flatSink:
+		return k.down
+	case *ownerSink:
 		return k.down
 	case probeSink:
 		return k.down

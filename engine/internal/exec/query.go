@@ -49,8 +49,19 @@ func newQuery(ctx context.Context, cancel context.CancelCauseFunc, o Options) *q
 	return q
 }
 
-// start runs n into s. Its batches are as long as the memory for the vectors of the workers allows.
-func (q *query) start(n plan.Node, s sink) error {
+// start runs n into the sink that last returns for what is left of n on this node. Its batches are
+// as long as the memory for the vectors of the workers allows.
+func (q *query) start(n plan.Node, last func(plan.Node) sink) error {
+	if q.opt.Remote != nil && q.opt.Inputs == nil {
+		rest, err := q.opt.Remote.Distribute(q.ctx, n, q.opt)
+		if err != nil {
+			return err
+		}
+		if rest != nil {
+			defer rest.Release()
+			n, q.opt.Inputs = rest.Plan, rest.Inputs
+		}
+	}
 	const rowBytes = 16 // memory for a value of a vector
 	bytes := int64(plan.Size(n)*q.threads) * rowBytes
 	for q.rows = cmp.Or(q.opt.Trial.BatchRows, vector.Size); ; q.rows /= 2 {
@@ -60,7 +71,7 @@ func (q *query) start(n plan.Node, s sink) error {
 		}
 		err := q.opt.Memory.Grow(share, "the columns of a query")
 		if err == nil {
-			return q.feed(n, s)
+			return q.feed(n, last(n))
 		}
 		if q.rows == 1 {
 			return err
@@ -122,20 +133,10 @@ func (q *query) feed(n plan.Node, s sink) error {
 			return err
 		}
 		return q.run(n, r, s)
-	case *plan.Broadcast:
-		if p := q.partitionOf(n); p != nil {
-			return q.run(n, p, s)
-		}
-		if n.Input != nil {
-			return q.feed(n.Input, q.observe(n.Input, n, s))
-		}
-		return q.run(n, broadcast{n}, s)
-	case *plan.Shuffle:
-		rows := q.opt.Shuffled[n]
-		if rows == nil {
-			return q.feed(n.Input, q.observe(n.Input, n, s))
-		}
-		return q.run(n, shuffled{q.threads, rows}, s)
+	case *plan.Exchange:
+		return q.exchange(n, s)
+	case *plan.Colocated:
+		return q.colocated(n, s)
 	case *plan.Partial:
 		return q.partial(n, s)
 	case *plan.Merge:
@@ -194,9 +195,11 @@ func Each(ctx context.Context, n plan.Node, o Options, f func(w int, b *vector.B
 	ctx, cancel := context.WithCancelCause(ctx)
 	q := newQuery(ctx, cancel, o)
 	defer q.end()
-	return q.start(n, q.observe(n, nil, eachSink(func(w int, b *vector.Batch) error {
-		return f(w, q.withGlobalSeq(b))
-	})))
+	var s sink = eachSink(func(w int, b *vector.Batch) error { return f(w, q.withGlobalSeq(b)) })
+	if o.AnyOrder {
+		s = anyOrder{s}
+	}
+	return q.start(n, func(n plan.Node) sink { return q.observe(n, nil, s) })
 }
 
 // eachSink calls a function for every batch.
@@ -227,20 +230,22 @@ type Options struct {
 	Space   *spool.Space  // for rows that do not fit in Memory; nil makes that an error
 	Stats   *Stats        // filled for EXPLAIN ANALYZE; may be nil
 	Rows    *atomic.Int64 // counts the scanned rows, for progress; may be nil
-	Remote  Distributor   // runs the Remotes of the plan; nil runs them here
+	Remote  Distributor   // runs parts of the plan on other nodes; nil runs all here
 
-	// Gather returns a plan in which other nodes materialize no rows, or nil if that is so already.
-	// Start runs it if a node runs out of memory. Gather may be nil.
-	Gather func(plan.Node) plan.Node
-	// Shuffled has the rows of the Shuffles of the plan. One that is not in it runs here,
-	// completely.
-	Shuffled map[*plan.Shuffle]Shuffled
+	// Chunks are the chunks that a Scan should read, from those that it lists. A Scan that is not
+	// here reads all.
+	Chunks map[*plan.Scan][]int
+	// Inputs has the rows of the Exchanges. A plan with Inputs, even none, has been distributed.
+	Inputs map[*plan.Exchange]Input
+	// Node is the number of this node in the placements of the plan.
+	Node int
+	// GlobalSeq gives each batch of the result the Seq that its morsel has in a run over all chunks
+	// and partitions. The rows must not pass a union, a window, a sort or a whole aggregate.
+	GlobalSeq bool
+	// AnyOrder says that the order of the rows does not matter to the function of Each.
+	AnyOrder bool
 
-	// Chunks are the chunks that the only Scan of the plan should read, from those that it lists;
-	// nil means all. Each batch of the result has the Seq that its morsel has in a run over all
-	// chunks.
-	Chunks []int
-	Done   func() // called when the query and its goroutines have ended; may be nil
+	Done func() // called when the query and its goroutines have ended; may be nil
 
 	Trial Trial
 }
@@ -250,6 +255,7 @@ type Trial struct {
 	BatchRows int     // the most rows of a batch; 0 means vector.Size
 	Spill     int     // how often each operator partitions its rows to disk, even if they fit
 	Useful    float64 // overrides maxSelectivity unless it is 0
+	NoStages  bool    // other nodes run only plan.Remote
 }
 
 // ThreadCount returns the number of workers of the query.

@@ -3,8 +3,6 @@ package exec
 import (
 	"cmp"
 	"context"
-	"errors"
-	"io"
 	"slices"
 	"sync"
 
@@ -15,14 +13,26 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// Distributor decides where the fragments of a plan run.
+// Distributor runs parts of one plan on other nodes.
 type Distributor interface {
-	// Units cuts a fragment into parts that can run separately. It is that of n, but has the rows
-	// of each plan.Broadcast, and its Scan may have a condition in RuntimeFilter. If the rows of the
-	// fragment stream, each part has consecutive rows of the table, and the parts are in the order
-	// of the rows. Such a part may fetch the rows of its neighbours, too, but of no more than room
-	// chunks.
+	// Distribute runs the stages of n, and returns what is left to do on this node. It returns nil
+	// if that is n.
+	Distribute(ctx context.Context, n plan.Node, o Options) (*Distributed, error)
+	// SaveMemory lets the next call of Distribute choose a slower plan, of which more can spill. It
+	// returns false if there is none.
+	SaveMemory() bool
+	// Units cuts a fragment into parts that can run separately. It is that of n, but its Scan may
+	// have a condition in RuntimeFilter. If the rows of the fragment stream, each part has
+	// consecutive rows of the table, and the parts are in the order of the rows. Such a part may fetch
+	// the rows of its neighbours, too, but of no more than room chunks.
 	Units(ctx context.Context, n *plan.Remote, fragment plan.Node, room int) ([]Unit, error)
+}
+
+// Distributed is the part of a plan that the coordinator runs after the stages.
+type Distributed struct {
+	Plan    plan.Node
+	Inputs  map[*plan.Exchange]Input
+	Release func() // frees the rows of Inputs
 }
 
 // Unit runs a part of a fragment, here or on another node, with retries. It returns the whole
@@ -100,10 +110,12 @@ type unitResult struct {
 }
 
 func newRemoteSource(q *query, n *plan.Remote) (*remote, error) {
-	fragment, err := q.resolveFragment(n.Fragment)
-	if err != nil {
-		return nil, err
-	}
+	fragment := plan.Transform(n.Fragment, func(n plan.Node) plan.Node {
+		if scan, ok := n.(*plan.Scan); ok {
+			return q.withRuntimeFilters(scan)
+		}
+		return n
+	})
 	// The response for a chunk takes most memory if all of its rows pass.
 	const valueBytes = 16
 	scan := n.Scan()
@@ -114,8 +126,8 @@ func newRemoteSource(q *query, n *plan.Remote) (*remote, error) {
 		return nil, err
 	}
 	_, top := n.Fragment.(*plan.Top)
-	r := &remote{q: q, node: n, units: units, own: top && n.Shuffles() == nil, ahead: unitsAhead}
-	if _, state := n.Fragment.(*plan.Partial); !state && !top && n.Shuffles() == nil {
+	r := &remote{q: q, node: n, units: units, own: top, ahead: unitsAhead}
+	if _, state := n.Fragment.(*plan.Partial); !state && !top {
 		r.ahead = min(unitsAhead, room)
 	}
 	r.batches, r.results = make([]vector.Batch, q.threads), make([]chan unitResult, len(units))
@@ -210,37 +222,4 @@ func (r *remote) unit(ctx context.Context, u int) (unitResult, error) {
 func scanned(n *plan.Scan, m, of int) int64 {
 	rows := n.Rows()
 	return rows*int64(m+1)/int64(of) - rows*int64(m)/int64(of)
-}
-
-// Shuffled has the rows of a Shuffle, for the node that runs the plan above it.
-type Shuffled interface {
-	// Next waits for more rows. It returns io.EOF after the last. Several goroutines may call it.
-	Next(ctx context.Context) ([]Run, error)
-}
-
-// shuffled is the source of a plan.Shuffle. It has a morsel for each worker. A worker takes rows
-// for its morsel until there are no more.
-type shuffled struct {
-	threads int
-	rows    Shuffled
-}
-
-func (s shuffled) morsels() int { return s.threads }
-
-func (s shuffled) read(ctx context.Context, _, _ int, push func(*vector.Batch) error) error {
-	var b vector.Batch
-	for {
-		runs, err := s.rows.Next(ctx)
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		for _, run := range runs {
-			if err := run.readInto(&b, push); err != nil {
-				return err
-			}
-		}
-	}
 }

@@ -117,7 +117,7 @@ func runParts(t *testing.T, remote *plan.Remote, tab *memTable, parts int, r *ra
 	}
 	var batches []*vector.Batch
 	for _, list := range chunks {
-		s := Start(t.Context(), there, Options{Threads: 2, Chunks: append([]int{}, list...)})
+		s := Start(t.Context(), there, Options{Threads: 2, Chunks: map[*plan.Scan][]int{plan.Leaves[*plan.Scan](there)[0]: append([]int{}, list...)}, GlobalSeq: true})
 		for {
 			b, err := s.Next()
 			if err == io.EOF {

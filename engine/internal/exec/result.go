@@ -57,7 +57,7 @@ func Start(ctx context.Context, n plan.Node, o Options) *Stream {
 		q := newQuery(ctx, cancel, o)
 		defer q.end()
 		return task.Run(func() error {
-			return q.start(n, newOrdered(q, -1, 0, q.observe(n, nil, &chanSink{q, s})))
+			return q.start(n, func(n plan.Node) sink { return newOrdered(q, -1, 0, q.observe(n, nil, &chanSink{q, s})) })
 		})
 	}
 	task.Go(&s.running, func() error {
@@ -65,13 +65,8 @@ func Start(ctx context.Context, n plan.Node, o Options) *Stream {
 		if task.IsFault(err) && !s.begun {
 			err = run()
 		}
-		if errors.Is(err, ErrOutOfMemory) && !s.begun && o.Gather != nil {
-			if n = o.Gather(n); n != nil {
-				if o.Stats != nil {
-					o.Stats.Fallback = n
-				}
-				err = run()
-			}
+		for errors.Is(err, ErrOutOfMemory) && !s.begun && o.Remote != nil && o.Remote.SaveMemory() {
+			err = run()
 		}
 		return err
 	}, func(err error) {

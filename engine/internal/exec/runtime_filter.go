@@ -2,6 +2,7 @@ package exec
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
@@ -42,25 +43,33 @@ type runtimeFilter struct {
 // of j, which are those of from. It leaves out those that do not fit in memory.
 func (q *query) addRuntimeFilters(j *join.Join, from, probe plan.Node, memory *Memory) {
 	build, by := j.Needed()
+	share := 1.0 // of all build rows; the probe rows of this node have a like share of the keys
+	if x, ok := from.(*plan.Exchange); ok && x.Stage > 0 && !x.All {
+		share = float64(build.Len()+1) / float64(x.Most+1)
+	}
 	for _, k := range by {
 		var in *plan.In
 		whole := false // the build rows are a whole table, which probably has all foreign keys
 		plan.PushRuntimeFilter(from, k.Build, func(s *plan.Scan, _ int) { whole = whole || s.Table.Rows() == int64(build.Len()) })
 		plan.PushRuntimeFilter(probe, k.Probe, func(s *plan.Scan, col int) {
 			c := &plan.Column{Index: col, Name: s.Fields()[col].Name, T: s.Fields()[col].Type}
-			all := plan.Distinct(s, c)
+			all := plan.Distinct(s, c) * share
 			maxValues := cmp.Or(q.opt.Trial.Useful, maxSelectivity) * all
 			if whole && float64(build.Len()) > maxValues/8 && plan.Ranges(s, c) != nil {
 				return // the estimate for a sorted column is too high if it has runs of equal values
 			}
 			if in == nil {
 				maxSparse := maxSparseRows
-				if plan.Has[*plan.Remote](probe) {
+				if j.OnlyFilters() || plan.Has[*plan.Remote](probe) {
 					maxSparse = max(maxSparse, int(min(s.Rows()/16, maxRemoteSparseRows)))
 				} else if readsFile(s) { // dropped rows are not decoded
 					maxSparse = max(maxSparse, int(min(s.Rows()/128, maxRemoteSparseRows)))
 				}
-				in = valuesOf(build, k, maxValues, maxSparse, min(s.Rows(), cachedBytes), memory)
+				cheapBytes := min(s.Rows(), cachedBytes)
+				if share < 1 || j.OnlyFilters() { // the keys are spread thinly, or the rows would travel
+					cheapBytes = max(cheapBytes, s.Rows()/4)
+				}
+				in = valuesOf(build, k, maxValues, maxSparse, cheapBytes, memory)
 			}
 			if in.List == nil && in.Set == nil || in.Set != nil && float64(in.Set.Len()) > maxValues {
 				return
@@ -82,6 +91,22 @@ func (q *query) addRuntimeFilters(j *join.Join, from, probe plan.Node, memory *M
 			}
 		})
 	}
+}
+
+// filterBy runs a join that only makes runtime filters. It does without them if its build rows do
+// not fit in memory.
+func (q *query) filterBy(n *plan.Join, s sink) error {
+	memory := q.opt.Memory.child()
+	defer memory.close()
+	j := join.New(n, q.threads, memory)
+	err := q.isolated(func(q *query) error { return q.feed(n.Right, q.observe(n.Right, n, buildSink{j: j})) })
+	if err == nil {
+		q.addRuntimeFilters(j, n.Right, n.Left, memory)
+	}
+	if j.Release(); err != nil && !errors.Is(err, ErrOutOfMemory) {
+		return err
+	}
+	return q.feed(n.Left, q.observe(n.Left, n, s))
 }
 
 // valuesOf returns an In with the values of a build column, which may be an INT or have a

@@ -69,7 +69,7 @@ type scanWorker struct {
 
 // scan runs n, which is node or stands for it, into s.
 func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
-	src := newScan(q.withRuntimeFilters(node).WithRuntimeFilter(), q.opt, n != node)
+	src := newScan(q.withRuntimeFilters(node).WithRuntimeFilter(), q.opt.Chunks[node], q.opt, n != node)
 	defer func() {
 		for _, c := range src.cursors {
 			c.Close()
@@ -82,7 +82,7 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 			src.aggregated = append(src.aggregated, node.Cols[i])
 		}
 	}
-	if q.opt.Chunks != nil {
+	if q.opt.GlobalSeq && q.opt.Chunks[node] != nil {
 		q.globalSeq = func(m uint64) uint64 { return src.globalSeqs[m] }
 	}
 	if q.pruner != nil && q.pruner.scan == node {
@@ -93,7 +93,8 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 	return q.run(n, src, s)
 }
 
-func newScan(n *plan.Scan, o Options, rowIDs bool) *scan {
+// newScan returns the source of n for some of its chunks, or for all if chunks is nil.
+func newScan(n *plan.Scan, chunks []int, o Options, rowIDs bool) *scan {
 	s := &scan{node: n, step: vector.Size, memory: o.Memory, workers: make([]scanWorker, o.ThreadCount()), rows: o.Rows, rowIDs: rowIDs}
 	if s.table, _ = n.Table.(column.CursorTable); n.Filter != nil {
 		s.filter = newStage(n.Filter)
@@ -101,18 +102,18 @@ func newScan(n *plan.Scan, o Options, rowIDs bool) *scan {
 	for i := range n.Cols {
 		s.all = append(s.all, i)
 	}
-	wanted, global := slices.Sorted(slices.Values(o.Chunks)), 0
+	wanted, global := slices.Sorted(slices.Values(chunks)), 0
 	for _, c := range n.ChunkList() {
 		rows, most, first := n.Table.ChunkRows(c), morselRows, global
 		global += (rows + morselRows - 1) / morselRows
-		if _, ok := slices.BinarySearch(wanted, c); !ok && o.Chunks != nil {
+		if _, ok := slices.BinarySearch(wanted, c); !ok && chunks != nil {
 			continue
 		}
 		s.total += int64(rows)
 		var staged *stagedChunk
 		if rowIDs || !s.cached(c, s.all) {
 			if s.sharers == 0 {
-				s.planStages(c, cmp.Or(len(o.Chunks), len(n.ChunkList())))
+				s.planStages(c, cmp.Or(len(chunks), len(n.ChunkList())))
 			}
 			if s.sharers == 1 {
 				most = max(rows, 1)
@@ -121,7 +122,7 @@ func newScan(n *plan.Scan, o Options, rowIDs bool) *scan {
 		}
 		for lo := 0; lo < rows; lo += most {
 			s.parts = append(s.parts, scanMorsel{chunk: c, lo: lo, n: min(most, rows-lo), seq: uint64(len(s.parts)), staged: staged})
-			if o.Chunks != nil {
+			if chunks != nil {
 				s.globalSeqs = append(s.globalSeqs, uint64(first+lo/morselRows))
 			}
 		}

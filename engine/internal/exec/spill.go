@@ -34,11 +34,11 @@ const (
 type spillState struct {
 	memory  *Memory                  // of the query
 	refused map[plan.Node]*ErrMemory // the operators that did not fit
-	parts   map[*plan.Broadcast]*partition
+	parts   map[*plan.Exchange]*partition
 	writing int // spools whose Writers have memory while the operators below them run
 }
 
-// partition is the source with one partition of a spool. A plan.Broadcast stands for it in a plan.
+// partition is the source with one partition of a spool. A plan.Exchange stands for it in a plan.
 type partition struct {
 	*spool.Spool
 	number, depth int
@@ -51,8 +51,8 @@ func (p *partition) read(_ context.Context, _, m int, push func(*vector.Batch) e
 }
 
 func (q *query) partitionOf(n plan.Node) *partition {
-	if broadcast, ok := n.(*plan.Broadcast); ok && q.disk != nil {
-		return q.disk.parts[broadcast]
+	if x, ok := n.(*plan.Exchange); ok && q.disk != nil {
+		return q.disk.parts[x]
 	}
 	return nil
 }
@@ -70,10 +70,10 @@ func (q *query) depth(n plan.Node) (depth int) {
 // budget returns the memory for n. It has headroom if n can spill.
 func (q *query) budget(n plan.Node) *Memory {
 	m := q.memory(n)
-	if q.disk == nil || q.opt.Space == nil || q.opt.Chunks != nil || q.opt.Shuffled != nil || q.rounds != nil || q.depth(n) >= maxSpillDepth {
+	if q.disk == nil || q.opt.Space == nil || q.rounds != nil || q.depth(n) >= maxSpillDepth {
 		return m
 	}
-	if !spills(n) {
+	if !spills(n) || q.opt.GlobalSeq && len(n.Inputs()) > 1 { // the rows of a join would lose their Seq
 		return m
 	}
 	m = m.child()
@@ -131,7 +131,7 @@ func (q *query) fill(n, input plan.Node, s sink, memory *Memory) (fits bool, err
 		q.opt.Stats.forget(input)
 	}
 	if q.disk.refused == nil {
-		q.disk.refused, q.disk.parts = map[plan.Node]*ErrMemory{}, map[*plan.Broadcast]*partition{}
+		q.disk.refused, q.disk.parts = map[plan.Node]*ErrMemory{}, map[*plan.Exchange]*partition{}
 	}
 	q.disk.refused[n] = refusal
 	return false, nil
@@ -214,7 +214,7 @@ func (p *spiller) close(n int) {
 	for _, s := range p.spools[:n] {
 		s.Close()
 	}
-	maps.DeleteFunc(p.disk.parts, func(_ *plan.Broadcast, of *partition) bool { return slices.Contains(p.spools[:n], of.Spool) })
+	maps.DeleteFunc(p.disk.parts, func(_ *plan.Exchange, of *partition) bool { return slices.Contains(p.spools[:n], of.Spool) })
 	p.spools, p.rows = p.spools[n:], p.rows[n:]
 }
 
@@ -330,10 +330,10 @@ func (p *spiller) write(in plan.Node, keys []plan.Expr, n int, ordered bool, rou
 		return nil, err
 	}
 	p.opt.Stats.spilled(p.node, rows.Size())
-	whole, parts := plan.NewBroadcast(in), make([]plan.Node, n)
+	whole, parts := plan.NewExchange(in), make([]plan.Node, n)
 	for i, count := range rows.Rows() {
-		broadcast := &plan.Broadcast{Schema: whole.Schema, Limits: whole.Limits, Most: count}
-		parts[i], p.disk.parts[broadcast] = broadcast, &partition{rows, i, p.depth(p.node) + 1}
+		x := &plan.Exchange{Schema: whole.Schema, Limits: whole.Limits, Most: count}
+		parts[i], p.disk.parts[x] = x, &partition{rows, i, p.depth(p.node) + 1}
 	}
 	return parts, nil
 }

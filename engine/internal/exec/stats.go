@@ -15,8 +15,6 @@ import (
 // Stats has the statistics of each operator, for EXPLAIN ANALYZE. The zero value is ready for one
 // query.
 type Stats struct {
-	Fallback plan.Node // the plan of Options.Gather, if it ran
-
 	mu    sync.Mutex
 	nodes map[plan.Node]*NodeStats
 }

@@ -23,12 +23,8 @@ func Decode(b []byte, resolve Resolve) (plan.Node, error) { return DecodeMarked(
 
 // DecodeMarked is Decode for the results of EncodeMarked.
 func DecodeMarked(b []byte, marks *Marks, resolve Resolve) (plan.Node, error) {
-	d := newDecoder(b)
-	if marks != nil {
-		d.marks = *marks
-	}
-	p := planDecoder{decoder: d, resolve: resolve}
-	n := p.node()
+	d := newPlanDecoder(b, marks, resolve)
+	n := d.node()
 	if err := d.End(); err != nil {
 		return nil, fmt.Errorf("decode a fragment: %w", err)
 	}
@@ -39,6 +35,15 @@ func DecodeMarked(b []byte, marks *Marks, resolve Resolve) (plan.Node, error) {
 type planDecoder struct {
 	*decoder
 	resolve Resolve
+	nodes   int // of the query, if the plan is that of a stage
+}
+
+func newPlanDecoder(b []byte, marks *Marks, resolve Resolve) planDecoder {
+	d := newDecoder(b)
+	if marks != nil {
+		d.marks = *marks
+	}
+	return planDecoder{decoder: d, resolve: resolve}
 }
 
 // invalidNode replaces an operator that could not be read.
@@ -85,13 +90,15 @@ func (d planDecoder) node() plan.Node {
 	case nodeRemote:
 		n = d.remote()
 	case nodeShuffle:
-		s := &plan.Shuffle{Input: d.node()}
-		for n := d.count(); n > 0 && d.Err == nil; n-- {
-			s.Keys = append(s.Keys, d.index(len(s.Input.Fields()), "column"))
-		}
+		s := plan.NewExchange(d.node())
+		s.Keys = d.columns(len(s.Schema))
 		n = s
-	case nodeJoin:
-		n = d.join()
+	case nodeJoin, nodeRuntimeFilter:
+		n = d.join(kind == nodeRuntimeFilter)
+	case nodeExchange:
+		n = d.exchange()
+	case nodeColocated:
+		n = d.colocated()
 	case nodeWindow:
 		n = d.window()
 	case nodeBroadcast:
@@ -347,11 +354,8 @@ func (d planDecoder) merge() plan.Node {
 
 func (d planDecoder) remote() plan.Node {
 	n := d.node()
-	for in := n; in != nil && d.Err == nil; in = plan.ScanInput(in) {
-		if _, ok := in.(*plan.Scan); ok {
-			return &plan.Remote{Fragment: n}
-		}
+	if len(plan.Leaves[*plan.Scan](n)) != 1 {
+		d.Failf("a remote without a scan, or with several")
 	}
-	d.Failf("a remote without a scan, or with several")
-	return invalidNode
+	return &plan.Remote{Fragment: n}
 }

@@ -1,29 +1,34 @@
-// Package fragment splits a plan into the part that the coordinator runs and the fragments that it
-// pushes down to the data nodes, and encodes these.
+// Package fragment cuts a plan into the stages that the nodes of a cluster run, and encodes these.
 //
-// [Split] takes an optimised plan and finds the part that can run where the chunks are: a Scan with
-// its filters and projections. The part may end with a partial aggregate or DISTINCT
-// (plan.Partial), the candidates of a top-k (plan.Top), or a LIMIT. In the resulting plan it is the
-// input of a plan.Remote:
+// [Split] walks an optimised plan from its leaves up, while the query runs. Each operator joins the
+// pending fragment of its input, if the rows are on the nodes where it needs them. If not, that
+// fragment runs as a [Stage], and a plan.Exchange reads its output. So the exact size of a join's
+// build side is known before the planner chooses which rows move. What is left at the end runs on
+// the coordinator:
 //
-//	Project                       Project
-//	  Aggregate                     Merge
-//	    Filter             =>         Remote
-//	      Scan t                        Partial
-//	                                      Filter
-//	                                        Scan t
+//	Sort                      Sort
+//	  Aggregate                 Merge
+//	    Join           =>         Gather                stage 2
+//	      Scan big                  Partial
+//	      Scan small                  Join
+//	                                    Scan big
+//	                                    Broadcast       stage 1
+//	                                      Scan small
 //
-// The fragment names all chunks of the scan, and each node reads a part of them. The choice of the
-// part is not in the plan. So all parts and the Merge see the same statistics, from which an
-// aggregate chooses the layout of its groups. Every part can be retried on any node that has its
-// chunks, and returns the same rows.
+// A fragment names all chunks of its scans, and each node reads a part of them. So all nodes see the
+// same statistics, from which the two halves of an aggregate choose the state of its groups.
 //
-// A fragment may have joins above its Scan. The rows of their other sides are part of the fragment
-// (plan.Broadcast): the coordinator computes them, before the fragment leaves. So a fragment has
-// one Scan, or two below a join of which both sides are shuffled.
+// A scan whose rows go straight to the coordinator is no stage, but a plan.Remote: its rows stream,
+// and each part can be retried on any node that has its chunks. While a node runs an older release,
+// there are only these, with a partial aggregate or a top-k at most, and they have only what is
+// known to give the same there: see Options.Basic.
 //
-// While a node runs a release without logical types, fragments have only what is known to give the
-// same there: see Options.Basic.
+// # Order
+//
+// Batches keep the Seq of their morsel through a stage if an operator above needs the order of the
+// rows, and readers merge their sources by it. Seq does not order the rows of one morsel that have
+// gone to several nodes. So below a sort, a window or an aggregate such as FIRST, the probe rows of
+// a join stay on their nodes, or all go to the coordinator.
 //
 // # Encoding
 //
@@ -33,10 +38,6 @@
 // aggregates take. Invalid bytes cause an error, never a panic, and take memory in proportion to
 // their length. So does a function that only newer versions know. What changes only the warnings of
 // a plan travels beside these bytes, as [Marks].
-//
-// If it would cost too much to merge partial aggregates, the whole aggregate is part of the
-// fragment, above a plan.Shuffle. Each node then gets all rows of its groups, from all nodes that
-// have chunks.
 //
 // Go functions that are closures and tables without an id cannot go to another node: Encode returns
 // [ErrNotPortable], and [Split] keeps them outside fragments. Go functions that the program has

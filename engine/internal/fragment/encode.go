@@ -42,12 +42,15 @@ const (
 	nodeUnion
 	nodeMerge
 	nodeRemote
-	nodeShuffle
+	nodeShuffle // only older coordinators send it
 	nodeFlatMap
 	nodeJoin
-	nodeBroadcast
+	nodeBroadcast // only older coordinators send it
 	nodeWindow
 	nodeUnnest
+	nodeExchange
+	nodeColocated
+	nodeRuntimeFilter
 )
 
 const (
@@ -71,8 +74,12 @@ func Encode(n plan.Node) ([]byte, error) {
 
 // EncodeMarked is Encode, and also returns the marks of n. They are nil if n cannot lose values.
 func EncodeMarked(n plan.Node) ([]byte, *Marks, error) {
+	return encode(func(e *encoder) { e.node(n) })
+}
+
+func encode(write func(*encoder)) ([]byte, *Marks, error) {
 	e := newEncoder()
-	e.node(n)
+	write(e)
 	if e.err != nil {
 		return nil, nil, fmt.Errorf("encode a fragment: %w", e.err)
 	}
@@ -221,22 +228,22 @@ func (e *encoder) node(n plan.Node) {
 	case *plan.Remote:
 		e.byte(nodeRemote)
 		e.node(n.Fragment)
-	case *plan.Shuffle:
-		e.byte(nodeShuffle)
-		e.node(n.Input)
-		e.count(len(n.Keys))
-		for _, k := range n.Keys {
-			e.count(k)
-		}
 	case *plan.Join:
-		e.byte(nodeJoin)
+		if n.OnlyFilters {
+			e.byte(nodeRuntimeFilter)
+		} else {
+			e.byte(nodeJoin)
+		}
 		e.join(n)
 	case *plan.Window:
 		e.byte(nodeWindow)
 		e.window(n)
-	case *plan.Broadcast:
-		e.byte(nodeBroadcast)
-		e.broadcast(n)
+	case *plan.Exchange:
+		e.byte(nodeExchange)
+		e.exchange(n)
+	case *plan.Colocated:
+		e.byte(nodeColocated)
+		e.colocated(n)
 	case *plan.Sort:
 		e.byte(nodeSort)
 		e.node(n.Input)

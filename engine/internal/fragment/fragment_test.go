@@ -192,14 +192,22 @@ func TestChunksAreWrittenAsRuns(t *testing.T) {
 }
 
 func TestSentRowsSurvive(t *testing.T) {
-	s := plan.NewBroadcast(scan(storedT))
-	s.Input, s.Count = nil, 2
+	s := plan.NewExchange(scan(storedT))
+	s.Count = 2
 	dict := column.NewDict([]string{"x", "yy"})
 	s.Columns = []*column.Array{
 		column.NarrowInts([]int64{7, -1e12}, nil), column.Floats([]float64{0, 2.5}, []byte{2}),
 		column.NarrowCodes([]uint32{1, 0}, nil, dict), column.Bools([]bool{true, false}, nil),
 	}
-	b, err := Encode(s)
+	b, _, err := encode(func(e *encoder) { // as a coordinator of protocol 4 does
+		e.byte(nodeBroadcast)
+		e.bounds(s)
+		e.count(s.Count)
+		text, _ := dict.AppendBytes(nil)
+		rows, _ := column.AppendRows(nil, s.Columns)
+		e.text(string(text))
+		e.text(string(rows))
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -207,7 +215,7 @@ func TestSentRowsSurvive(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	back := n.(*plan.Broadcast)
+	back := n.(*plan.Exchange)
 	if back.Most != s.Most || fmt.Sprint(back.Limits) != fmt.Sprint(s.Limits) {
 		t.Errorf("at most %d rows within %v came back as %d within %v", s.Most, s.Limits, back.Most, back.Limits)
 	}

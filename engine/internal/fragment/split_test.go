@@ -15,24 +15,56 @@ import (
 var everywhere = Options{Remote: func(*plan.Scan) bool { return true }}
 
 // TestSplit runs the scripts in testdata. The command split cuts the plan of a query; t and u are
-// on other nodes, and m is on this one. The command shuffle does the same, but uses a Shuffle over
-// three nodes wherever possible. -rewrite updates the scripts.
+// on other nodes, and m is on this one. The command stages does the same with stages on three
+// nodes, which a seed chooses. -rewrite updates the scripts.
 func TestSplit(t *testing.T) {
 	datadriven.RunTest(t, "testdata/split", func(t *testing.T, d *datadriven.TestData) string {
 		o := everywhere
-		if d.Cmd == "shuffle" {
-			o.Nodes, o.Always = 3, true
+		if d.Cmd == "stages" {
+			o.Cluster = threeNodes{t}
+			d.ScanArgs(t, "seed", &o.Force)
 		}
 		n, err := Split(optimised(t, d.Input), o)
 		if err != nil {
 			return err.Error()
 		}
-		if !strings.Contains(plan.Format(n), "Scan m") {
+		if o.Cluster == nil && !strings.Contains(plan.Format(n), "Scan m") {
 			survives(t, n)
 		}
 		checkRemotes(t, n)
 		return plan.Format(n)
 	})
+}
+
+// threeNodes is a Cluster that only encodes and decodes its stages.
+type threeNodes struct{ t *testing.T }
+
+func (threeNodes) Nodes() int { return 3 }
+
+func (threeNodes) Assign(s *plan.Scan) ([][]int, error) {
+	chunks := make([][]int, 3)
+	for _, c := range s.ChunkList() {
+		chunks[c%3] = append(chunks[c%3], c)
+	}
+	return chunks, nil
+}
+
+func (c threeNodes) Run(s *Stage) error {
+	if s.Local {
+		return nil
+	}
+	b, marks, err := s.Encode()
+	if err != nil {
+		return err
+	}
+	back, err := DecodeStage(b, marks, 3, resolve)
+	if err != nil {
+		return err
+	}
+	if again, _, _ := back.Encode(); string(again) != string(b) {
+		c.t.Errorf("%s\ncame back as\n%s", plan.Format(s.Plan), plan.Format(back.Plan))
+	}
+	return nil
 }
 
 // checkRemotes encodes and decodes every fragment of a plan.
@@ -53,14 +85,6 @@ func checkRemotes(t *testing.T, n plan.Node) {
 // survives fails unless n is the same after it was encoded and decoded.
 func survives(t *testing.T, n plan.Node) {
 	t.Helper()
-	n = plan.Transform(n, func(n plan.Node) plan.Node {
-		if s, ok := n.(*plan.Broadcast); ok { // other nodes get only its rows
-			c := *s
-			c.Input = nil
-			return &c
-		}
-		return n
-	})
 	b, err := Encode(n)
 	if err != nil {
 		t.Fatalf("%v\n%s", err, plan.Format(n))

@@ -9,23 +9,6 @@ import (
 // nodes, which would ignore the order, refuse the name.
 const ownOrder = " with ORDER BY"
 
-// windowed returns n with a Shuffle by its partitions below it, if the nodes should compute it.
-// Rows lose their order in a Shuffle, and without ORDER BY a window has no other.
-func (s *splitter) windowed(n *plan.Window) (plan.Node, bool) {
-	if s.opt.Nodes < 2 || len(n.Order) == 0 || !s.portable(n) || !s.streams(n.Input) {
-		return nil, false
-	}
-	shuffle, partitions := &plan.Shuffle{Input: n.Input}, 1.0
-	for _, k := range n.Partition {
-		if c, ok := k.(*plan.Column); ok {
-			shuffle.Keys = append(shuffle.Keys, c.Index)
-			partitions *= plan.Distinct(n.Input, c)
-		}
-	}
-	pays := s.opt.Always || plan.Rows(n.Input) >= minShuffleRows && partitions >= 2*float64(s.opt.Nodes)
-	return n.WithInputs([]plan.Node{shuffle}), pays && shuffle.Keys != nil
-}
-
 func (e *encoder) window(n *plan.Window) {
 	e.node(n.Input)
 	e.exprs(n.Partition)

@@ -78,33 +78,17 @@ func (n *Scan) distinct(i int) float64 {
 	return max(min(d, sum), 1)
 }
 
-// scanOf returns the scan from which the values of e come unchanged, and their column there. It
-// returns nil if there is none.
-func scanOf(n Node, e Expr) (_ *Scan, col int) {
-	c, ok := e.(*Column)
-	if !ok {
-		return nil, 0
-	}
-	if scan, ok := n.(*Scan); ok {
-		return scan, c.Index
-	}
-	if s := Origin(n, c); s.Input != nil {
-		return scanOf(s.Input, s.Expr)
-	}
-	return nil, 0
-}
-
 // lacksDistinctCount reports whether e is a column of a table that does not know its number of
 // distinct values, as many Parquet files do not. Distinct returns an upper bound then.
 func lacksDistinctCount(n Node, e Expr) bool {
-	scan, col := scanOf(n, e)
+	scan, col := ScanOf(n, e)
 	return scan != nil && !slices.ContainsFunc(scan.ChunkList(), func(chunk int) bool { return scan.Stats(chunk, col).Distinct > 0 })
 }
 
 // DistinctByChunk returns the sum over all chunks of the number of distinct values of e, or
 // infinity if that is not known.
 func DistinctByChunk(n Node, e Expr) (sum float64) {
-	scan, col := scanOf(n, e)
+	scan, col := ScanOf(n, e)
 	if scan == nil {
 		return math.Inf(1)
 	}
@@ -340,7 +324,7 @@ func (s *estimator) keyDomains(ins []Node, keys []Expr) []float64 {
 	}
 	for i, in := range ins {
 		domains[i] = s.domainIn(in, keys[i], overlap(bounds...))
-		if scan, col := scanOf(in, keys[i]); lacksDistinctCount(in, keys[i]) && 2*scan.distinct(col) > float64(scan.Rows()) {
+		if scan, col := ScanOf(in, keys[i]); lacksDistinctCount(in, keys[i]) && 2*scan.distinct(col) > float64(scan.Rows()) {
 			for k, other := range ins {
 				domains[i] = min(domains[i], Distinct(other, keys[k]))
 			}

@@ -6,8 +6,8 @@
 // pointers into chunks. A [Scan] names a table and a list of chunks, so the same plan can run
 // elsewhere over other chunks. Such a plan is called a fragment.
 //
-// The exchange operators in remote.go connect the halves of a plan that package fragment has split
-// between the coordinator and the workers.
+// The operators in exchange.go and remote.go connect the stages into which package fragment cuts a
+// plan for a cluster.
 //
 // [Optimize] applies the rules. Each rule is a pure function from plan to plan in a file of its
 // own: simplify.go, filter_pushdown.go, join_order.go, projects.go, limit_pushdown.go,

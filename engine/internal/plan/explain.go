@@ -21,6 +21,9 @@ func format(b *strings.Builder, n Node, depth int) {
 		b.WriteString(strings.Repeat("  ", depth+1) + "Subquery\n")
 		format(b, s.Plan, depth+2)
 	}
+	if x, ok := n.(*Exchange); ok && x.Input != nil && !x.Again {
+		format(b, x.Input, depth+1)
+	}
 	for _, in := range n.Inputs() {
 		format(b, in, depth+1)
 	}

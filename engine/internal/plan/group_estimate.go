@@ -61,7 +61,7 @@ func MeasureGroups(n *Aggregate, read Reader) (low, high float64, ok bool) {
 func keyScan(n *Aggregate) *Scan {
 	var keys, first *Scan
 	for _, k := range n.Keys {
-		scan, col := scanOf(n.Input, k)
+		scan, col := ScanOf(n.Input, k)
 		if first = cmp.Or(first, scan); scan == nil || scan != first || len(scan.ChunkList()) == 0 {
 			return nil
 		}

@@ -39,6 +39,9 @@ type Join struct {
 	// BuildLeft says that Left is the build side, whose rows are kept in memory, and Right the
 	// probe side. Otherwise it is the other way round.
 	BuildLeft bool
+	// OnlyFilters says that a Semi only gives runtime filters to the scans of Left, and passes on all
+	// rows that these leave. It saves moving rows that a join in a later stage would drop.
+	OnlyFilters bool
 }
 
 // JoinKey is a condition Left = Right between the two sides of a Join. NullSafe is Left <=> Right.
@@ -75,6 +78,23 @@ func joinKey(e Expr, width int) (k JoinKey, ok bool) {
 		return k, false
 	}
 	return JoinKey{Left: l, Right: shift(r, -width), NullSafe: c.Func.Name == "<=>"}, true
+}
+
+// PreservesProbe reports whether unmatched probe rows are part of the result.
+func (n *Join) PreservesProbe() bool {
+	if n.BuildLeft {
+		return n.KeepRight
+	}
+	return n.KeepLeft || n.Kind == Mark || n.Kind == Anti
+}
+
+// EmitsBuild reports whether build rows are part of the result because they have a match, or none.
+// That is known only after all probe rows with their key.
+func (n *Join) EmitsBuild() bool {
+	if n.BuildLeft {
+		return n.KeepLeft || n.Kind == Semi || n.Kind == Anti
+	}
+	return n.KeepRight
 }
 
 // side says which inputs of a Join an expression uses.
@@ -132,6 +152,8 @@ func (n *Join) WithInputs(in []Node) Node { c := *n; c.Left, c.Right = in[0], in
 func (n *Join) String() string {
 	name := ""
 	switch {
+	case n.OnlyFilters:
+		name = "Runtime filter"
 	case n.KeepLeft && n.KeepRight:
 		name = "Full join"
 	case n.KeepLeft:

@@ -17,7 +17,7 @@ type ChunkRange struct {
 // of which each chunk has its own range, as ids and times often have. Otherwise it returns nil. The
 // range of a chunk may reach into the next one, and a tenth of the chunks may have any values.
 func Ranges(n Node, e Expr) (ranges []ChunkRange) {
-	scan, col := scanOf(n, e)
+	scan, col := ScanOf(n, e)
 	if scan == nil || e.Type() != column.Int {
 		return nil
 	}
@@ -44,7 +44,7 @@ func Ranges(n Node, e Expr) (ranges []ChunkRange) {
 // chunk estimates its distinct count from a sample. It finds a quarter as many as it has rows only
 // if more than nine in ten rows of the sample have a unique value.
 func MostlyUnique(n Node, e Expr) bool {
-	scan, col := scanOf(n, e)
+	scan, col := ScanOf(n, e)
 	if scan == nil || e.Type() == column.String {
 		return false
 	}

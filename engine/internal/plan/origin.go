@@ -3,14 +3,14 @@ package plan
 // passThrough is an operator with one input, whose columns it returns as its own first columns.
 type passThrough interface{ passes() Node }
 
-func (n *Filter) passes() Node  { return n.Input }
-func (n *Sort) passes() Node    { return n.Input }
-func (n *Limit) passes() Node   { return n.Input }
-func (n *Top) passes() Node     { return n.Input }
-func (n *FlatMap) passes() Node { return n.Input }
-func (n *Window) passes() Node  { return n.Input }
-func (n *Shuffle) passes() Node { return n.Input }
-func (n *Remote) passes() Node  { return n.Fragment }
+func (n *Filter) passes() Node    { return n.Input }
+func (n *Sort) passes() Node      { return n.Input }
+func (n *Limit) passes() Node     { return n.Input }
+func (n *Top) passes() Node       { return n.Input }
+func (n *FlatMap) passes() Node   { return n.Input }
+func (n *Window) passes() Node    { return n.Input }
+func (n *Colocated) passes() Node { return n.Input }
+func (n *Remote) passes() Node    { return n.Fragment }
 
 // Source says where the values of a column come from.
 type Source struct {
@@ -26,7 +26,7 @@ func Origin(n Node, c *Column) Source {
 		if in := n.passes(); c.Index < widthOf(in) {
 			return Source{Input: in, Expr: c}
 		}
-	case *Broadcast:
+	case *Exchange:
 		return Source{Input: n.Input, Expr: c}
 	case *Project:
 		return Source{Input: n.Input, Expr: n.Exprs[c.Index]}

@@ -13,7 +13,7 @@ func PushRuntimeFilter(n Node, col int, f func(s *Scan, col int)) {
 		for _, in := range n.Ins {
 			PushRuntimeFilter(in, col, f)
 		}
-	case *Limit, *Top:
+	case *Limit, *Top, *Exchange:
 		passes = false
 	case *FlatMap:
 		passes = n.Func == nil

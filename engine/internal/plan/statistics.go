@@ -73,7 +73,7 @@ func BoundsOf(n Node, e Expr) Bounds {
 		return Bounds{}
 	}
 	switch n := n.(type) {
-	case *Broadcast:
+	case *Exchange:
 		return n.Limits[c.Index]
 	case *Scan:
 		return n.bounds(c.Index)
@@ -127,11 +127,11 @@ func MaxRows(n Node) int64 {
 		return n.Rows()
 	case *Values:
 		return int64(len(n.Rows))
-	case *Filter, *Project, *Window, *Shuffle, *Top, *Remote:
+	case *Filter, *Project, *Window, *Colocated, *Top, *Remote:
 		return MaxRows(n.Inputs()[0])
 	case *Merge:
 		return MaxRows(n.Aggregate)
-	case *Broadcast:
+	case *Exchange:
 		return n.Most
 	case *Aggregate:
 		return max(1, MaxRows(n.Input))

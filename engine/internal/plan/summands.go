@@ -49,7 +49,10 @@ func summands(n Node, e Expr, visits *int) (s function.Summands) {
 				value(stats.Min)
 				value(stats.Max)
 			}
-		case *Broadcast:
+		case *Exchange:
+			if n.Summands != nil {
+				return n.Summands[x.Index]
+			}
 			value(n.Limits[x.Index].Min)
 			value(n.Limits[x.Index].Max)
 		case *Values:

@@ -151,8 +151,8 @@ func (s *estimator) windowToJoin(n Node) Node {
 // Rescannable reports whether n only scans, filters and projects, with the same result each time.
 func Rescannable(n Node) bool {
 	switch n.(type) {
-	case *Broadcast:
-		return len(n.Inputs()) == 0
+	case *Exchange:
+		return true
 	case *Scan, *Filter, *Project:
 		return !slices.ContainsFunc(Exprs(n), volatile) && (len(n.Inputs()) == 0 || Rescannable(n.Inputs()[0]))
 	}

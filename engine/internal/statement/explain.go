@@ -39,15 +39,18 @@ func (s *statement) explain(st *sql.Explain) (*Result, error) {
 		if step != last {
 			rows, depth = append(rows, []any{"First, as " + step.name, nil, nil, nil}[:len(columns)]), 1
 		}
-		walkPlan(cmp.Or(step.stats.Fallback, step.plan), depth, func(n plan.Node, depth int) {
+		if !st.Analyze && err == nil {
+			err = step.trace.Estimate(s.ctx, step.plan)
+		}
+		walkPlan(cmp.Or(step.trace.Plan, step.plan), depth, func(n plan.Node, depth int) {
 			text := strings.Repeat("  ", depth) + n.String()
 			if st.Analyze {
 				rows = append(rows, step.analyzeRow(n, text))
 				return
 			}
 			where := ""
-			if r, ok := n.(*plan.Remote); ok && err == nil {
-				where, err = step.trace.Planned(s.ctx, r)
+			if err == nil {
+				where, err = step.trace.Planned(s.ctx, n)
 			}
 			rows = append(rows, []any{text + where})
 		})
@@ -69,9 +72,7 @@ var analyzed = []column.Field{
 
 // analyzeRow returns the row of EXPLAIN ANALYZE for an operator of s, whose line is text.
 func (s *step) analyzeRow(n plan.Node, text string) []any {
-	if r, ok := n.(*plan.Remote); ok {
-		text += s.trace.Ran(r)
-	}
+	text += s.trace.Ran(n)
 	f := s.stats.Node(n)
 	for _, in := range f.RuntimeFilters {
 		values := int64(len(in.List))
@@ -94,6 +95,9 @@ func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 
 
 func walkPlan(n plan.Node, depth int, f func(plan.Node, int)) {
 	f(n, depth)
+	if x, ok := n.(*plan.Exchange); ok && !x.Again {
+		walkPlan(x.Input, depth+1, f)
+	}
 	for _, in := range n.Inputs() {
 		walkPlan(in, depth+1, f)
 	}

@@ -164,7 +164,7 @@ func (s *statement) insertQuery(st *sql.Insert, w *load.Writer, of []int) (int64
 		}
 	}
 	s.warnings = append(append(s.warnings, b.Warnings...), s.tables.files.Warnings()...)
-	n, err := s.finish(p)
+	n, err := s.optimized(p)
 	if err != nil {
 		return 0, err
 	}

@@ -138,7 +138,7 @@ func (s *statement) runCached(k *cachedStatement) (*Result, error) {
 			return nil, err
 		}
 		if s.tables.uncacheable { // it has the results of steps
-			return s.startSplit(n, plan.Kinds(b.Plan), s.end)
+			return s.start(s.ctx, n, plan.Kinds(b.Plan), s.tables, s.end), nil
 		}
 	default:
 		if n = plan.WithParams(b.Plan, b.Args); n != nil {
@@ -207,7 +207,7 @@ func (s *statement) runTemplate(t *template, tables []plan.Table) (*Result, erro
 			return r, nil
 		}
 	}
-	return s.startSplit(plan.Fill(t.plan, tables, values), t.schema.Kinds, s.end)
+	return s.start(s.ctx, plan.Fill(t.plan, tables, values), t.schema.Kinds, s.tables, s.end), nil
 }
 
 // batchList is a Batches whose rows are already computed.

@@ -60,7 +60,7 @@ func (c *Core) collect(ctx context.Context, build Build) (result *Result, err er
 	err = task.Run(func() error {
 		if n, err = tables.plan(ctx, build); err == nil {
 			kinds = plan.Kinds(n)
-			n, err = c.prepare(ctx, n, tables)
+			n, err = c.optimize(ctx, n, tables)
 		}
 		return err
 	})
@@ -73,7 +73,7 @@ func (c *Core) collect(ctx context.Context, build Build) (result *Result, err er
 	return result, nil
 }
 
-// Do calls f with an optimized plan that is not yet split into fragments.
+// Do calls f with an optimized plan.
 func (c *Core) Do(ctx context.Context, build Build, f func(ctx context.Context, n plan.Node, kinds collate.Kinds) error) (err error) {
 	ctx, ended := c.Watch(ctx, dataFrameKind, dataFrame)
 	defer func() { ended(0, err) }()
@@ -98,7 +98,7 @@ func (c *Core) Do(ctx context.Context, build Build, f func(ctx context.Context, 
 	return c.refine(ctx, err)
 }
 
-// start runs a prepared plan. It calls end when the plan has stopped. The tables are released when
+// start runs an optimized plan. It calls end when the plan has stopped. The tables are released when
 // the Result is closed.
 func (c *Core) start(ctx context.Context, n plan.Node, kinds collate.Kinds, tables *Tables, end func()) *Result {
 	o := c.Options(ctx)
@@ -112,17 +112,8 @@ func (c *Core) start(ctx context.Context, n plan.Node, kinds collate.Kinds, tabl
 	}
 }
 
-// prepare makes a bound plan ready to run. It replaces subqueries by their results or by joins,
-// folds constants, optimizes the plan, and splits it into fragments for several nodes.
-func (c *Core) prepare(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
-	n, err := c.optimize(ctx, n, tables)
-	if err != nil {
-		return nil, err
-	}
-	return c.Split(ctx, n)
-}
-
-// optimize does what prepare does, but does not split the plan.
+// optimize makes a bound plan ready to run. It replaces subqueries by their results or by joins,
+// folds constants, and applies the rules.
 func (c *Core) optimize(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
 	n, err := c.countPercent(ctx, n, tables)
 	if err == nil {

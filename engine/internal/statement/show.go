@@ -113,7 +113,7 @@ func kindName(k collate.Kind) any {
 func (s *statement) minMax(n plan.Node, col int) (lo, hi column.Value, err error) {
 	x := plan.ColumnsOf(n)[col : col+1]
 	ctx := loss.With(s.ctx, nil) // they are not the user's, and give no warnings
-	both, err := s.prepare(ctx, plan.Grouped(&plan.Aggregate{Input: n, Names: []string{"min", "max"}, Aggs: []plan.Agg{
+	both, err := s.optimize(ctx, plan.Grouped(&plan.Aggregate{Input: n, Names: []string{"min", "max"}, Aggs: []plan.Agg{
 		{Func: function.Min, Args: x, T: column.String}, {Func: function.Max, Args: x, T: column.String},
 	}}), s.tables)
 	if err == nil {

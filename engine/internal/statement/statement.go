@@ -324,19 +324,10 @@ func (s *statement) bind(q *sql.Query) (plan.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.finish(n)
+	return s.optimized(n)
 }
 
-// finish prepares a bound plan.
-func (s *statement) finish(n plan.Node) (plan.Node, error) {
-	n, err := s.optimized(n)
-	if err != nil {
-		return nil, err
-	}
-	return s.Split(s.ctx, n)
-}
-
-// optimized does what finish does, but does not split the plan.
+// optimized makes a bound plan ready to run.
 func (s *statement) optimized(n plan.Node) (plan.Node, error) {
 	n, err := s.optimize(s.ctx, n, s.tables)
 	if err != nil {
@@ -366,16 +357,7 @@ func (s *statement) rowsOf(bound plan.Node, end func()) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.startSplit(n, plan.Kinds(bound), end)
-}
-
-// startSplit splits an optimized plan into fragments, and runs it.
-func (s *statement) startSplit(n plan.Node, kinds collate.Kinds, end func()) (*Result, error) {
-	n, err := s.Split(s.ctx, n)
-	if err != nil {
-		return nil, err
-	}
-	return s.start(s.ctx, n, kinds, s.tables, end), nil
+	return s.start(s.ctx, n, plan.Kinds(bound), s.tables, end), nil
 }
 
 func (s *statement) loadFile(st *sql.Load) (*Result, error) {

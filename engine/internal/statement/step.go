@@ -19,19 +19,19 @@ type step struct {
 	name  string
 	plan  plan.Node
 	stats *exec.Stats // for EXPLAIN ANALYZE, or nil
-	trace distribute.Trace
+	trace *distribute.Trace
 }
 
 // newStep prepares n as the next step of a statement.
 func (c *Core) newStep(ctx context.Context, n plan.Node, tables *Tables) (*step, error) {
-	n, err := c.prepare(ctx, n, tables)
+	n, err := c.optimize(ctx, n, tables)
 	if err != nil {
 		return nil, err
 	}
 	return tables.addStep(n), nil
 }
 
-// addStep returns the step for a prepared plan.
+// addStep returns the step for an optimized plan.
 func (s *Tables) addStep(n plan.Node) *step {
 	s.uncacheable = true
 	st := &step{name: fmt.Sprint("step ", len(s.steps)+1), plan: n}
@@ -108,9 +108,6 @@ func (c *Core) materialize(ctx context.Context, n plan.Node, tables *Tables) (pl
 	}
 	n, rows.Exprs = plan.Stored(n)
 	n, ties := plan.Tiebreakers(n, nil)
-	if n, err = c.Split(ctx, n); err != nil {
-		return nil, err
-	}
 	s := tables.addStep(n)
 	var t plan.Table
 	if tables.planOnly {

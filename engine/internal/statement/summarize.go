@@ -61,7 +61,7 @@ func (s *statement) summarize(st *sql.Summarize) (*Result, error) {
 	}
 	// Its MIN and MAX are not the user's, and get no checks.
 	ctx := loss.With(s.ctx, nil)
-	n, err := s.prepare(ctx, plan.Grouped(all), s.tables)
+	n, err := s.optimize(ctx, plan.Grouped(all), s.tables)
 	if err != nil {
 		return nil, err
 	}

@@ -125,7 +125,7 @@ func (j *Join) Finish(ctx context.Context) error {
 	if err := j.gather(ctx, all, n); err != nil {
 		return err
 	}
-	if j.survey == nil {
+	if j.survey == nil || j.OnlyFilters() {
 		j.index = crossIndex(n)
 	} else {
 		x, err := j.newHashIndex(ctx, all, n)
@@ -134,7 +134,7 @@ func (j *Join) Finish(ctx context.Context) error {
 		}
 		j.index = x
 	}
-	if j.emitsBuild() {
+	if j.node.EmitsBuild() {
 		if err := j.builders[0].memory.Use(int64(j.threads+1) * int64(n) / 8); err != nil {
 			return err
 		}
@@ -143,13 +143,16 @@ func (j *Join) Finish(ctx context.Context) error {
 	return nil
 }
 
+// OnlyFilters reports whether nobody will probe the join, so that it needs no index.
+func (j *Join) OnlyFilters() bool { return j.node.OnlyFilters }
+
 // NeedsNoProbe reports whether the result is known to have no more rows than Read returns, whatever
 // the rows of the other side are.
 func (j *Join) NeedsNoProbe() bool {
 	if j.build.Len() > 0 {
 		return false
 	}
-	return !j.preservesProbe() && (j.node.Kind == plan.Inner || j.node.Kind == plan.Semi || j.node.BuildLeft)
+	return !j.node.PreservesProbe() && (j.node.Kind == plan.Inner || j.node.Kind == plan.Semi || j.node.BuildLeft)
 }
 
 // KeyColumns are a column of the build rows and one of the probe rows that are equal in a match.
@@ -162,7 +165,7 @@ type KeyColumns struct {
 // Needed returns the build rows, and the columns that a probe row must share with one of them to
 // reach the result. There are none if unmatched probe rows are part of the result.
 func (j *Join) Needed() (build *vector.Batch, by []KeyColumns) {
-	if j.preservesProbe() {
+	if j.node.PreservesProbe() {
 		return j.build, nil
 	}
 	for i := range j.equal {
@@ -172,24 +175,8 @@ func (j *Join) Needed() (build *vector.Batch, by []KeyColumns) {
 	return j.build, j.equal
 }
 
-// preservesProbe reports whether unmatched probe rows are part of the result.
-func (j *Join) preservesProbe() bool {
-	if j.node.BuildLeft {
-		return j.node.KeepRight
-	}
-	return j.node.KeepLeft || j.node.Kind == plan.Mark || j.node.Kind == plan.Anti
-}
-
 // Reusable reports whether new Probers may follow those that are done.
-func (j *Join) Reusable() bool { return !j.emitsBuild() }
-
-// emitsBuild reports whether Read returns rows.
-func (j *Join) emitsBuild() bool {
-	if j.node.BuildLeft {
-		return j.node.KeepLeft || j.node.Kind == plan.Semi || j.node.Kind == plan.Anti
-	}
-	return j.node.KeepRight
-}
+func (j *Join) Reusable() bool { return !j.node.EmitsBuild() }
 
 // missingSides returns the rows of NULLs that stand for a missing row of the probe side, and of
 // the build side.

@@ -151,7 +151,7 @@ func (p *Prober) match(pairs *vector.Batch) error {
 func (p *Prober) matches(rows, build []int32, pairs *vector.Batch) error {
 	kind := p.j.node.Kind
 	_, unique := p.search.(*uniqueSearch)
-	if kind != plan.Inner && (kind != plan.Single || !unique) || p.j.preservesProbe() {
+	if kind != plan.Inner && (kind != plan.Single || !unique) || p.j.node.PreservesProbe() {
 		for _, r := range rows {
 			if kind == plan.Single && p.found[r] {
 				return errSecondRow
@@ -167,7 +167,7 @@ func (p *Prober) matches(rows, build []int32, pairs *vector.Batch) error {
 	switch {
 	case !p.inner():
 		return nil
-	case p.j.Interleave && p.j.preservesProbe():
+	case p.j.Interleave && p.j.node.PreservesProbe():
 		return p.interleave(rows, build, pairs)
 	}
 	return p.push(pairs)
@@ -193,7 +193,7 @@ func (p *Prober) emitByMatch(b *vector.Batch) error {
 		}
 		b.Select(p.rows)
 		return p.push(b)
-	case !p.j.preservesProbe():
+	case !p.j.node.PreservesProbe():
 		return nil
 	}
 	if p.rows = rowsWhere(p.rows, p.found, false); len(p.rows) == 0 {

@@ -18,7 +18,7 @@ const unmatchedRows = 16 * vector.Size
 
 // Morsels returns the number of morsels that Read has. All Probers must be done.
 func (j *Join) Morsels() int {
-	if !j.emitsBuild() {
+	if !j.node.EmitsBuild() {
 		return 0
 	}
 	all := newBitmap(j.build.Len())

@@ -24,8 +24,8 @@ func (e *encoder) join(n *plan.Join) {
 	e.shared(n.Name)
 }
 
-func (d planDecoder) join() plan.Node {
-	n := &plan.Join{Left: d.node(), Right: d.node(), Kind: plan.JoinKind(d.Byte())}
+func (d planDecoder) join(onlyFilters bool) plan.Node {
+	n := &plan.Join{Left: d.node(), Right: d.node(), Kind: plan.JoinKind(d.Byte()), OnlyFilters: onlyFilters}
 	n.KeepLeft, n.KeepRight, n.BuildLeft = d.Flag(), d.Flag(), d.Flag()
 	both := slices.Concat(n.Left.Fields(), n.Right.Fields())
 	for _, c := range []*plan.Expr{&n.On, &n.Test} {
@@ -36,49 +36,20 @@ func (d planDecoder) join() plan.Node {
 	n.Name = d.shared()
 	single, mark := n.Kind == plan.Single, n.Kind == plan.Mark
 	if n.Kind > plan.Single || (n.KeepLeft || n.KeepRight) && n.Kind != plan.Inner && !single ||
-		n.KeepRight && single || n.BuildLeft && (single || mark) || n.Test != nil && !mark {
+		n.KeepRight && single || n.BuildLeft && (single || mark) || n.Test != nil && !mark || onlyFilters && (n.Kind != plan.Semi || n.BuildLeft) {
 		d.Failf("no join is of this kind")
 	}
 	return n
 }
 
-// broadcast writes the bounds of the columns, since the layout of groups depends on them, and then
-// the rows. STRINGs are codes, and their dictionaries come first.
-func (e *encoder) broadcast(n *plan.Broadcast) {
-	e.fields(n.Schema)
-	e.number(n.Most)
-	for _, b := range n.Limits {
-		e.value(b.Min)
-		e.value(b.Max)
-		e.flag(b.NonNull)
-	}
-	e.count(n.Count)
-	if n.Count == 0 || len(n.Columns) == 0 {
-		return
-	}
-	for _, a := range n.Columns {
-		if a.Dict != nil {
-			e.frame(a.Dict.AppendBytes(nil))
-		}
-	}
-	e.frame(column.AppendRows(nil, n.Columns))
-}
-
-func (e *encoder) frame(b []byte, err error) {
-	if err != nil {
-		e.fail(err)
-		return
-	}
-	e.count(len(b))
-	e.b = append(e.b, b...)
-}
-
+// broadcast reads rows that an older coordinator has put into the plan. STRINGs are codes, and their
+// dictionaries come first.
 func (d planDecoder) broadcast() plan.Node {
-	n := &plan.Broadcast{Schema: d.fields(), Most: d.Varint()}
+	n := d.bounds()
+	n.All = true
 	var types []column.Type
 	for _, f := range n.Schema {
 		types = append(types, f.Type)
-		n.Limits = append(n.Limits, plan.Bounds{Min: d.value(f.Type), Max: d.value(f.Type), NonNull: d.Flag()})
 	}
 	n.Count = d.Count(math.MaxInt32)
 	if n.Count == 0 || len(types) == 0 || d.Err != nil {

@@ -1,0 +1,301 @@
+package distribute
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// inputSpec says where a node finds the rows of a plan.Exchange.
+type inputSpec struct {
+	Output  string
+	Dicts   []dictRef `json:",omitempty"`
+	Sources []source  `json:",omitempty"`
+	Inline  int       `json:",omitempty"` // the number of further blocks, which come with the request
+
+	inline [][]byte
+	local  *output // has the inline blocks on the coordinator
+}
+
+// source is a node that holds rows of an output.
+type source struct {
+	Node string
+	Rows int64
+}
+
+// dictRef names the dictionary of a column of a table. Blocks have its number among those of their
+// stage.
+type dictRef struct {
+	Table  string
+	Column int
+
+	table *cluster.Table // nil until it is found
+}
+
+// dictsOf returns the dictionaries that the first columns of n may have.
+func dictsOf(n plan.Node, width int) (refs []dictRef) {
+	for _, c := range plan.ColumnsOf(n)[:width] {
+		if scan, col := plan.ScanOf(n, c); scan != nil && c.Type() == column.String {
+			if t, ok := scan.Table.(*cluster.Table); ok && t.Shared() {
+				refs = append(refs, dictRef{t.ID(), scan.Cols[col], t})
+			}
+		}
+	}
+	return refs
+}
+
+// readerWith returns a reader for the blocks of a stage.
+func readerWith(ctx context.Context, fields []column.Field, dicts []dictRef) *batchReader {
+	return &batchReader{fields: fields, dict: func(k int) (*column.Dict, error) {
+		if k >= len(dicts) {
+			return nil, cluster.ErrGarbled
+		}
+		return dicts[k].table.Dict(ctx, dicts[k].Column)
+	}}
+}
+
+// findDicts finds the tables of dictionaries that another node has named.
+func (f *fragmentTables) findDicts(ctx context.Context, refs []dictRef) (err error) {
+	for i := range refs {
+		ref := &refs[i]
+		if ref.table, err = f.table(ctx, ref.Table); err != nil {
+			return err
+		}
+		if ref.Column < 0 || ref.Column >= plan.ColumnCount(ref.table) {
+			return cluster.ErrGarbled
+		}
+	}
+	return nil
+}
+
+// sourceError is the error of a node that should have sent rows to another.
+type sourceError struct{ Node, Text string }
+
+func (e *sourceError) Error() string { return fmt.Sprintf("node %s: %s", e.Node, e.Text) }
+
+func init() {
+	cluster.RegisterErrorType("source",
+		func(e *sourceError) []byte { b, _ := json.Marshal(e); return b },
+		func(b []byte) (*sourceError, error) { e := &sourceError{}; return e, json.Unmarshal(b, e) })
+}
+
+// blame returns the error of a request to a node as a sourceError, if another node may succeed.
+func blame(ctx context.Context, node string, err error) error {
+	if err != nil && ctx.Err() == nil && retriable(err) {
+		return &sourceError{node, err.Error()}
+	}
+	return err
+}
+
+// input is the exec.Input of a plan.Exchange. It has all rows on this node before the first is read.
+// So operators can read them again to spill, and the death of a node no longer matters.
+type input struct {
+	reader   batchReader // is copied for each use
+	pulled   *output     // the blocks from other nodes
+	sources  [][]inputBlock
+	morsels  [][]piece
+	received int64                        // bytes
+	recent   []map[*inputBlock][]exec.Run // by worker: the last blocks that it has read from a file
+}
+
+// inputBlock is a block of an input.
+type inputBlock struct {
+	*block
+	of   *output
+	runs []exec.Run // only their Seq and Rows if the block is in a file
+	file bool
+}
+
+// piece is a run of a block, or all its runs if run is negative.
+type piece struct {
+	*inputBlock
+	run int
+}
+
+// newInput returns an input without rows, for the blocks of a number of sources. It must be closed.
+func (r *Runner) newInput(reader *batchReader, sources int, o exec.Options) *input {
+	return &input{reader: *reader, pulled: r.newOutput(o, 1), sources: make([][]inputBlock, sources), recent: make([]map[*inputBlock][]exec.Run, o.ThreadCount())}
+}
+
+// receive stores a block of a source. Each source may have a goroutine of its own.
+func (in *input) receive(source int, data []byte) error {
+	b, err := in.pulled.add(0, data)
+	if err != nil {
+		return err
+	}
+	return in.add(source, in.pulled, b, data, b.data != nil)
+}
+
+// add checks a block, and adds it to those of a source.
+func (in *input) add(source int, of *output, b *block, data []byte, cached bool) error {
+	reader := in.reader
+	runs, err := reader.read(data)
+	for i := 0; i < len(runs) && !cached; i++ {
+		runs[i] = exec.Run{Seq: runs[i].Seq, Rows: runs[i].Rows}
+	}
+	in.sources[source] = append(in.sources[source], inputBlock{b, of, runs, !cached})
+	return err
+}
+
+// addOwn adds a partition of an output of this node, or all, without a copy.
+func (in *input) addOwn(source int, of *output, part int) error {
+	for _, b := range of.blocks(part) {
+		data, cached, err := of.read(b, false)
+		if err == nil {
+			err = in.add(source, of, b, data, cached)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// rows returns the number of rows from a source.
+func (in *input) rows(source int) (rows int64) {
+	for _, b := range in.sources[source] {
+		rows += rowsOf(b.runs)
+	}
+	return rows
+}
+
+// index cuts the rows into morsels, after the last block.
+func (in *input) index(ordered bool) {
+	var pieces []piece
+	for _, blocks := range in.sources {
+		for i := range blocks {
+			if !ordered {
+				in.morsels = append(in.morsels, []piece{{&blocks[i], -1}})
+				continue
+			}
+			for k := range blocks[i].runs {
+				pieces = append(pieces, piece{&blocks[i], k})
+			}
+		}
+	}
+	slices.SortStableFunc(pieces, func(a, b piece) int { return cmp.Compare(a.seq(), b.seq()) })
+	for lo, hi := 0, 1; lo < len(pieces); hi++ {
+		if hi == len(pieces) || pieces[hi].seq() != pieces[lo].seq() {
+			in.morsels, lo = append(in.morsels, pieces[lo:hi]), hi
+		}
+	}
+	in.received = in.pulled.bytes
+}
+
+func (p piece) seq() uint64 { return p.runs[p.run].Seq }
+
+func (in *input) Morsels() int     { return len(in.morsels) }
+func (in *input) Seq(m int) uint64 { return in.morsels[m][0].seq() }
+
+// recentBlocks is the number of blocks from a file that a worker keeps while it merges their runs.
+const recentBlocks = 16
+
+func (in *input) Read(worker, m int, read func(*exec.Run) error) error {
+	for _, p := range in.morsels[m] {
+		runs, err := in.runsOf(worker, p)
+		if err == nil && p.run >= 0 {
+			runs = runs[p.run : p.run+1]
+		}
+		for i := 0; i < len(runs) && err == nil; i++ {
+			err = read(&runs[i])
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// runsOf returns the runs of the block of a piece, with their rows.
+func (in *input) runsOf(worker int, p piece) ([]exec.Run, error) {
+	if !p.file {
+		return p.runs, nil
+	}
+	if runs := in.recent[worker][p.inputBlock]; runs != nil {
+		return runs, nil
+	}
+	data, _, err := p.of.read(p.block, false)
+	if err != nil {
+		return nil, err
+	}
+	reader := in.reader
+	runs, err := reader.read(data)
+	if p.run >= 0 && err == nil {
+		if n := len(in.recent[worker]); n == 0 || n == recentBlocks {
+			in.recent[worker] = map[*inputBlock][]exec.Run{}
+		}
+		in.recent[worker][p.inputBlock] = runs
+	}
+	return runs, err
+}
+
+// inputs are the inputs of a plan, in the order of its Exchanges.
+type inputs []*input
+
+func (all inputs) close() {
+	for _, in := range all {
+		in.pulled.close()
+	}
+}
+
+// pull gets the rows for the Exchanges of n, from all their sources at the same time, and sets
+// o.Inputs. The result must be closed, also after an error.
+func (r *Runner) pull(ctx context.Context, n plan.Node, specs []inputSpec, o *exec.Options) (all inputs, _ error) {
+	exchanges := plan.Leaves[*plan.Exchange](n)
+	if len(exchanges) != len(specs) {
+		return nil, cluster.ErrGarbled
+	}
+	o.Inputs = map[*plan.Exchange]exec.Input{}
+	g, pulling := task.WithContext(ctx)
+	for i, x := range exchanges {
+		spec := specs[i]
+		in := r.newInput(readerWith(ctx, x.Schema, spec.Dicts), len(spec.Sources)+1, *o)
+		all, o.Inputs[x] = append(all, in), in
+		q := pullRequest{Output: spec.Output, Part: o.Node, Take: !x.All && !x.Again}
+		if x.All {
+			q.Part = allParts
+		}
+		for k, from := range spec.Sources {
+			g.Go(func() error { return blame(pulling, from.Node, r.pullFrom(pulling, from, q, in, k)) })
+		}
+		g.Go(func() (err error) {
+			if spec.local != nil {
+				return in.addOwn(len(spec.Sources), spec.local, q.Part)
+			}
+			for k := 0; k < len(spec.inline) && err == nil; k++ {
+				err = in.receive(len(spec.Sources), spec.inline[k])
+			}
+			return err
+		})
+	}
+	if err := g.Wait(); err != nil {
+		return all, err
+	}
+	for i, in := range all {
+		in.index(exchanges[i].Ordered)
+	}
+	return all, nil
+}
+
+// pullFrom gets the blocks of source k of an input.
+func (r *Runner) pullFrom(ctx context.Context, from source, q pullRequest, in *input, k int) (err error) {
+	if from.Node != r.Node.ID() {
+		err = r.Node.Fetch(ctx, cluster.Member{ID: from.Node}, kindPull, cluster.Encode(q), func(data []byte) error { return in.receive(k, data) })
+	} else if own, gone := r.outputs.find(q.Output); gone != nil {
+		err = gone
+	} else {
+		err = in.addOwn(k, own, q.Part)
+	}
+	if err == nil && in.rows(k) != from.Rows {
+		return fmt.Errorf("%w: %d rows instead of %d", cluster.ErrGarbled, in.rows(k), from.Rows)
+	}
+	return err
+}

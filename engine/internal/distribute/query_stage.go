@@ -1,0 +1,254 @@
+package distribute
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync/atomic"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/fragment"
+	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// stageRun is a stage as its coordinator sees it.
+type stageRun struct {
+	*fragment.Stage
+	runner  *Runner
+	id      string // of its output
+	dicts   []dictRef
+	parts   []part       // the chunks that each node reads
+	replies []stageReply // by node
+	own     *output      // the coordinator's part of the output, unless that is inline
+	inline  *output      // the parts that have come with the replies
+	cancel  func()       // ends the requests, and so frees the parts of other nodes
+	sent    atomic.Int64 // bytes, for EXPLAIN ANALYZE
+}
+
+func (s *stageRun) reader(ctx context.Context) *batchReader {
+	return readerWith(ctx, s.Plan.Fields()[:s.Width], s.dicts)
+}
+
+// free frees the output on all nodes.
+func (s *stageRun) free() {
+	s.cancel()
+	s.runner.outputs.Delete(s.id)
+	s.own.close()
+	s.inline.close()
+}
+
+func (q *query) Run(stage *fragment.Stage) error {
+	ctx, cancel := context.WithCancel(q.ctx)
+	s := &stageRun{
+		Stage: stage, runner: q.runner, id: fmt.Sprint(q.id, stage.Number), dicts: dictsOf(stage.Plan, stage.Width),
+		replies: make([]stageReply, len(q.nodes)), inline: q.runner.newOutput(q.opt, len(q.nodes)), cancel: cancel,
+	}
+	q.stages = append(q.stages, s)
+	for _, chunks := range s.Chunks {
+		for node, some := range chunks {
+			if len(some) > 0 {
+				s.parts = append(s.parts, part{q.nodes[node], some})
+			}
+		}
+	}
+	if q.dry {
+		return nil
+	}
+	if err := q.runParts(ctx, s); err != nil {
+		return err
+	}
+	s.Rows, s.Parts = 0, make([]int64, len(q.nodes))
+	var losses loss.Tally
+	exchanges := plan.Leaves[*plan.Exchange](s.Plan)
+	for _, reply := range s.replies {
+		for part, rows := range reply.Rows {
+			s.Rows, s.Parts[part] = s.Rows+rows, s.Parts[part]+rows
+		}
+		if losses.Sum(reply.Losses...); q.opt.Stats != nil {
+			addStats(q.opt.Stats, s.Plan, reply.Operators)
+			for i, bytes := range reply.Received[:min(len(reply.Received), len(exchanges))] {
+				q.stages[exchanges[i].Stage-1].sent.Add(bytes)
+			}
+		}
+	}
+	q.losses.Merge(losses.Take()...)
+	for _, x := range exchanges {
+		if !x.Again {
+			q.stages[x.Stage-1].free()
+		}
+	}
+	for scan := range s.Chunks {
+		if q.opt.Rows != nil {
+			q.opt.Rows.Add(scan.Rows())
+		}
+	}
+	return nil
+}
+
+// runParts runs a stage on the nodes that have some of its rows, and waits for their replies.
+func (q *query) runParts(ctx context.Context, s *stageRun) (err error) {
+	var text []byte
+	marks := new(fragment.Marks)
+	if !s.Local {
+		if text, marks, err = s.Encode(); err != nil {
+			return err
+		}
+	}
+	done, running := make(chan error, len(q.nodes)), 0
+	var own *stageRequest
+	for node := 0; node < len(q.nodes) && err == nil; node++ {
+		var r *stageRequest
+		if r, err = q.request(s, node); r == nil {
+			continue
+		}
+		if r.Marks = marks; node == q.self {
+			own = r
+			continue
+		}
+		running++
+		q.ask(ctx, s, r, text, done)
+	}
+	if own != nil && err == nil {
+		running++
+		task.Go(&q.holding, func() error { return q.runOwn(ctx, s, own) }, func(err error) { done <- s.failure(q.self, q.runner.Named(err)) })
+	}
+	for range running {
+		if failed := <-done; failed != nil && err == nil {
+			err = failed
+			s.cancel()
+		}
+	}
+	return err
+}
+
+func (s *stageRun) failure(node int, err error) error {
+	if err == nil {
+		return nil
+	}
+	return &stageError{s, node, err}
+}
+
+// request returns the request for a node's part of a stage, or nil if it has no rows to read.
+func (q *query) request(s *stageRun, node int) (_ *stageRequest, err error) {
+	r := &stageRequest{Output: s.id, Node: node, Nodes: len(q.nodes), Dicts: s.dicts, Deliver: s.Deliver, Analyze: q.opt.Stats != nil}
+	works := slices.ContainsFunc(plan.Leaves[*plan.Exchange](s.Plan), func(x *plan.Exchange) bool { return !x.All && q.stages[x.Stage-1].Parts[node] > 0 })
+	for _, scan := range plan.Leaves[*plan.Scan](s.Plan) {
+		var chunks []int
+		if all := s.Chunks[scan]; all != nil {
+			chunks = append([]int{}, all[node]...)
+		}
+		r.Chunks, works = append(r.Chunks, chunks), works || len(chunks) > 0
+	}
+	if s.Local {
+		works = node == q.self
+	}
+	if !works {
+		return nil, nil
+	}
+	if r.Inputs, err = q.inputsOf(s.Plan, node); err != nil {
+		return nil, err
+	}
+	return r, nil
+}
+
+// inputsOf says where a node finds the rows for the Exchanges of n.
+func (q *query) inputsOf(n plan.Node, node int) (specs []inputSpec, err error) {
+	for _, x := range plan.Leaves[*plan.Exchange](n) {
+		s, part := q.stages[x.Stage-1], node
+		spec := inputSpec{Output: s.id, Dicts: s.dicts}
+		if x.All {
+			part = allParts
+		}
+		for i, reply := range s.replies {
+			from := source{Node: q.nodes[i].ID}
+			for k, rows := range reply.Rows {
+				if part == allParts || part == k {
+					from.Rows += rows
+				}
+			}
+			if reply.Held && from.Rows > 0 {
+				spec.Sources = append(spec.Sources, from)
+			}
+		}
+		if node == q.self {
+			spec.local = s.inline
+		} else {
+			err = s.inline.send(part, false, func(block []byte) error {
+				spec.inline, spec.Inline = append(spec.inline, block), spec.Inline+1
+				return nil
+			})
+		}
+		if specs = append(specs, spec); err != nil {
+			return nil, err
+		}
+	}
+	return specs, nil
+}
+
+// ask sends a request to another node, and its result to done. If the node holds its output, the
+// request stays open after that.
+func (q *query) ask(ctx context.Context, s *stageRun, r *stageRequest, text []byte, done chan<- error) {
+	reply, part, left := &s.replies[r.Node], -1, int64(0)
+	first, answered := true, false
+	next := func() { // finds the partition of the next block
+		for ; left == 0 && part+1 < len(reply.Rows); left = reply.Rows[part] {
+			part++
+		}
+	}
+	receive := func(block []byte) error {
+		if first {
+			if first = false; cluster.Decode(block, reply) != nil || len(reply.Rows) != r.Nodes || slices.Min(reply.Rows) < 0 {
+				return cluster.ErrGarbled
+			}
+			if answered = reply.Held; answered {
+				done <- nil
+			}
+			return nil
+		}
+		rows := rowsIn(block)
+		if next(); answered || rows == 0 || rows > left {
+			return cluster.ErrGarbled
+		}
+		left -= rows
+		s.sent.Add(int64(len(block)))
+		if _, err := s.reader(ctx).read(block); err != nil { // later, it would be the fault of another node
+			return err
+		}
+		_, err := s.inline.add(part, block)
+		return err
+	}
+	task.Go(&q.holding, func() error { return q.runner.Node.Fetch(ctx, q.nodes[r.Node], kindStage, r.bytes(text), receive) }, func(err error) {
+		if answered { // those who pull the output notice if it is gone
+			return
+		}
+		if next(); err == nil && (first || left > 0) {
+			err = fmt.Errorf("%w: it is cut short", cluster.ErrGarbled)
+		}
+		done <- s.failure(r.Node, err)
+	})
+}
+
+// runOwn runs the coordinator's part of a stage.
+func (q *query) runOwn(ctx context.Context, s *stageRun, r *stageRequest) (err error) {
+	o := q.runner.workerOptions(ctx)
+	if s.Local {
+		o.Remote, o.Rows = q.distributor, q.opt.Rows
+	}
+	reply := &s.replies[q.self]
+	if s.own, *reply, err = q.runner.produce(ctx, r, s.Stage, o); err != nil {
+		return err
+	}
+	if reply.Held = s.own.bytes > inlineBytes; reply.Held {
+		q.runner.outputs.Store(s.id, s.own)
+		return nil
+	}
+	for part := 0; part < r.Nodes && err == nil; part++ {
+		err = s.own.send(part, true, func(block []byte) error {
+			_, err := s.inline.add(part, block)
+			return err
+		})
+	}
+	return err
+}

@@ -1,0 +1,115 @@
+package distribute
+
+import (
+	"context"
+	"math/bits"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/fragment"
+	"github.com/eau2db/eau2/engine/internal/vector"
+)
+
+// scatterRows is the number of rows that may be buffered in all partitions of a worker together.
+const scatterRows = 128 << 10
+
+// scatter runs the plan of a stage, and adds each row to its partitions of an output. dicts has the
+// numbers of the dictionaries that readers have.
+func scatter(ctx context.Context, s *fragment.Stage, o exec.Options, dicts map[*column.Dict]int, to *output) error {
+	o.AnyOrder, o.GlobalSeq = !s.Ordered, s.Ordered && !s.Local
+	var ranges *key.Ranges
+	if s.Placement != nil {
+		ranges = key.NewRanges(s.Placement.From)
+	}
+	fields, routers := s.Plan.Fields()[:s.Width], make([]*router, o.ThreadCount())
+	for w := range routers {
+		r := &router{stage: s, node: o.Node, ranges: ranges, hasher: key.NewHasher(o.Memory, outputRows), rows: make([][]int32, len(to.parts))}
+		defer r.hasher.Release()
+		for part := range to.parts {
+			writer := newBatchWriter(fields, dicts, func(data []byte) error {
+				_, err := to.add(part, data)
+				return err
+			})
+			if s.Keys != nil {
+				writer.rows = min(blockRows, max(vector.Size, scatterRows/len(to.parts)))
+			}
+			r.parts = append(r.parts, writer)
+		}
+		routers[w] = r
+	}
+	err := exec.Each(ctx, s.Plan, o, func(w int, b *vector.Batch) error { return routers[w].push(b) })
+	for _, r := range routers {
+		for i := 0; i < len(r.parts) && err == nil; i++ {
+			err = r.parts[i].flush()
+		}
+	}
+	return err
+}
+
+// router writes the rows of one worker to their partitions.
+type router struct {
+	stage  *fragment.Stage
+	node   int
+	ranges *key.Ranges // nil if the stage has no placement
+	hasher *key.Hasher
+	parts  []*batchWriter
+
+	vecs  []*vector.Vec
+	of    []uint32
+	rows  [][]int32 // of the batch, by partition
+	batch vector.Batch
+}
+
+// push keeps nothing of b.
+func (r *router) push(b *vector.Batch) error {
+	if !r.stage.Ordered {
+		b.Seq = 0
+	}
+	if r.stage.Keys == nil {
+		return r.parts[r.node].write(b)
+	}
+	if r.ranges != nil {
+		if i, same := r.ranges.Same(b.Col(r.stage.Keys[0])); same && len(r.stage.Placement.Nodes[i]) == 1 {
+			return r.parts[r.stage.Placement.Nodes[i][0]].write(b)
+		}
+	}
+	if err := r.route(b); err != nil {
+		return err
+	}
+	for part, rows := range r.rows {
+		if r.rows[part] = rows[:0]; len(rows) == 0 {
+			continue
+		}
+		r.batch.Sub(b, rows)
+		if err := r.parts[part].write(&r.batch); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// route lists the rows of b for each partition.
+func (r *router) route(b *vector.Batch) error {
+	rows := r.rows
+	if r.ranges != nil {
+		nodes := r.stage.Placement.Nodes
+		r.of = r.ranges.Find(r.of, b.Col(r.stage.Keys[0]))
+		for row, i := range r.of {
+			for _, part := range nodes[i] {
+				rows[part] = append(rows[part], int32(row))
+			}
+		}
+		return nil
+	}
+	r.vecs = r.vecs[:0]
+	for _, k := range r.stage.Keys {
+		r.vecs = append(r.vecs, b.Col(k))
+	}
+	hashes, err := r.hasher.Of(r.vecs, b.Len())
+	for row, h := range hashes {
+		part, _ := bits.Mul64(h, uint64(len(rows)))
+		rows[part] = append(rows[part], int32(row))
+	}
+	return err
+}

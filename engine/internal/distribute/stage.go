@@ -1,0 +1,160 @@
+package distribute
+
+import (
+	"bytes"
+	"context"
+	"time"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/fragment"
+	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/machine"
+)
+
+// kindStage is the request to run a node's part of a stage. It holds a stageRequest, the encoded
+// stage, and the inline blocks of its inputs, each after its length. The response begins with a
+// stageReply. If the output is small, or only for the coordinator, its blocks follow. Otherwise the
+// node holds it until the coordinator cancels the request, or dies.
+const kindStage = "stage"
+
+// inlineBytes is the size up to which the output of a node travels in its reply, and then in the
+// next requests. That costs less than a request from each node.
+const inlineBytes = 8 << 10
+
+// maxNodes limits the partitions of an output.
+const maxNodes = 1 << 16
+
+type stageRequest struct {
+	Output      string          // the id of the output
+	Node, Nodes int             // the number of this node, and of all
+	Chunks      [][]int         // for each Scan; nil for all
+	Inputs      []inputSpec     `json:",omitempty"` // for each Exchange
+	Dicts       []dictRef       `json:",omitempty"`
+	Marks       *fragment.Marks `json:",omitempty"`
+	Deliver     bool            `json:",omitempty"`
+	Analyze     bool            `json:",omitempty"`
+}
+
+type stageReply struct {
+	Rows   []int64     // by partition
+	Held   bool        `json:",omitempty"` // no blocks follow
+	Losses []loss.Loss `json:",omitempty"`
+
+	// For EXPLAIN ANALYZE.
+	CPU       time.Duration   `json:",omitempty"` // of the whole process
+	Spilled   int64           `json:",omitempty"` // bytes of the output and the inputs
+	Received  []int64         `json:",omitempty"` // bytes of each input
+	Operators []operatorStats `json:",omitempty"`
+}
+
+// bytes returns the request for a stage whose encoding is text.
+func (q *stageRequest) bytes(text []byte) []byte {
+	b := codec.AppendText(codec.AppendText(nil, string(cluster.Encode(q))), string(text))
+	for _, in := range q.Inputs {
+		for _, block := range in.inline {
+			b = codec.AppendText(b, string(block))
+		}
+	}
+	return b
+}
+
+// openStage reads a request of kindStage.
+func (f *fragmentTables) openStage(ctx context.Context, request []byte) (*stageRequest, *fragment.Stage, error) {
+	q, in := new(stageRequest), codec.Reader{B: request}
+	if err := cluster.Decode(in.Bytes(), q); err != nil {
+		return nil, nil, err
+	}
+	text, err := in.Bytes(), f.findDicts(ctx, q.Dicts)
+	for i := 0; i < len(q.Inputs) && err == nil; i++ {
+		spec := &q.Inputs[i]
+		for k := 0; k < spec.Inline && in.Err == nil; k++ {
+			spec.inline = append(spec.inline, bytes.Clone(in.Bytes())) // arrays must be aligned
+		}
+		err = f.findDicts(ctx, spec.Dicts)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	if in.End() != nil || q.Node < 0 || q.Node >= q.Nodes || q.Nodes > maxNodes {
+		return nil, nil, cluster.ErrGarbled
+	}
+	s, err := fragment.DecodeStage(text, q.Marks, q.Nodes, f.resolver(ctx))
+	return q, s, err
+}
+
+func (r *Runner) stageRequested(ctx context.Context, request []byte, out func([]byte) error) error {
+	tables := r.newFragmentTables()
+	defer tables.release()
+	q, s, err := tables.openStage(ctx, request)
+	if err != nil {
+		return err
+	}
+	rows, reply, err := r.produce(ctx, q, s, r.workerOptions(ctx))
+	defer rows.close()
+	if err != nil {
+		return err
+	}
+	if reply.Held = !q.Deliver && rows.bytes > inlineBytes; reply.Held {
+		r.outputs.Store(q.Output, rows)
+		defer r.outputs.Delete(q.Output)
+	}
+	if err := out(cluster.Encode(reply)); err != nil {
+		return err
+	}
+	if reply.Held {
+		<-ctx.Done()
+		return nil
+	}
+	return rows.send(allParts, true, out)
+}
+
+// produce runs this node's part of a stage. The output must be closed, also after an error.
+func (r *Runner) produce(ctx context.Context, q *stageRequest, s *fragment.Stage, o exec.Options) (rows *output, reply stageReply, err error) {
+	var began time.Duration
+	if o.Node, o.Chunks, o.Stats = q.Node, map[*plan.Scan][]int{}, nil; q.Analyze {
+		o.Stats, began = &exec.Stats{}, machine.CPUTime()
+	}
+	scans := plan.Leaves[*plan.Scan](s.Plan)
+	if len(scans) != len(q.Chunks) {
+		return nil, reply, cluster.ErrGarbled
+	}
+	for i, scan := range scans {
+		if o.Chunks[scan] = q.Chunks[i]; err == nil {
+			err = checkChunks(scan, q.Chunks[i])
+		}
+	}
+	dicts := map[*column.Dict]int{}
+	for i := 0; i < len(q.Dicts) && err == nil; i++ {
+		err = addDict(ctx, dicts, q.Dicts[i].table, q.Dicts[i].Column, i)
+	}
+	if err != nil {
+		return nil, reply, err
+	}
+	ins, err := r.pull(ctx, s.Plan, q.Inputs, &o)
+	defer ins.close()
+	if err != nil {
+		return nil, reply, err
+	}
+	var losses *loss.Tally
+	if _, strays := s.Plan.(*plan.Colocated); q.Marks != nil && !strays { // the next stage reads the strays, too
+		losses = new(loss.Tally)
+	}
+	rows = r.newOutput(o, q.Nodes)
+	if err = scatter(loss.With(ctx, losses), s, o, dicts, rows); err != nil {
+		return rows, reply, err
+	}
+	if reply.Rows = rows.rows; losses != nil {
+		reply.Losses = losses.Take()
+	}
+	if q.Analyze {
+		reply.CPU, reply.Spilled, reply.Operators = machine.CPUTime()-began, rows.spilled(), statsOf(o.Stats, s.Plan)
+		for _, in := range ins {
+			reply.Spilled, reply.Received = reply.Spilled+in.pulled.spilled(), append(reply.Received, in.received)
+		}
+	}
+	return rows, reply, nil
+}

@@ -1,0 +1,124 @@
+package exec
+
+import (
+	"context"
+
+	"github.com/eau2db/eau2/engine/internal/exec/key"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+)
+
+// Input has the rows of a plan.Exchange. They can be read any number of times.
+type Input interface {
+	Morsels() int
+	// Read calls read for the runs of a morsel, as a worker. If the Exchange is Ordered, they have the
+	// same Seq, which ascends with m.
+	Read(worker, m int, read func(*Run) error) error
+	// Seq returns that Seq.
+	Seq(m int) uint64
+}
+
+// exchange runs n into s.
+func (q *query) exchange(n *plan.Exchange, s sink) error {
+	if p := q.partitionOf(n); p != nil {
+		return q.run(n, p, s)
+	}
+	in := q.opt.Inputs[n]
+	if in == nil {
+		in = inPlan{n}
+	}
+	if q.opt.GlobalSeq && n.Ordered && !n.All {
+		q.globalSeq = func(m uint64) uint64 { return in.Seq(int(m)) }
+	}
+	return q.run(n, &exchanged{in, n.All && q.opt.Remote == nil, make([]vector.Batch, q.threads)}, s)
+}
+
+// exchanged is the source of a plan.Exchange.
+type exchanged struct {
+	in       Input
+	repeated bool           // other nodes read the same rows
+	batches  []vector.Batch // by worker
+}
+
+func (x *exchanged) morsels() int { return x.in.Morsels() }
+
+func (x *exchanged) read(_ context.Context, w, m int, push func(*vector.Batch) error) error {
+	return x.in.Read(w, m, func(r *Run) error { return r.readInto(&x.batches[w], push) })
+}
+
+// inPlan is the Input of an Exchange whose rows came with the plan.
+type inPlan struct{ *plan.Exchange }
+
+func (x inPlan) Morsels() int     { return (x.Count + morselRows - 1) / morselRows }
+func (x inPlan) Seq(m int) uint64 { return uint64(m) }
+
+func (x inPlan) Read(_, m int, read func(*Run) error) error {
+	return read(&Run{0, min(morselRows, x.Count-m*morselRows), x.Columns, m * morselRows})
+}
+
+// colocated runs n into s.
+func (q *query) colocated(n *plan.Colocated, s sink) error {
+	owned := func(in plan.Node) plan.Node { return owned{n, in} }
+	if n.Moved != nil {
+		return q.union(&plan.Union{Ins: []plan.Node{owned(n.Input), n.Moved}}, s, false)
+	}
+	strays := n.Strays(q.opt.Chunks[n.Input.(*plan.Scan)], q.opt.Node)
+	for _, in := range strays.Ins {
+		q.opt.Stats.alias(in, n.Input)
+	}
+	return q.feed(owned(strays), s)
+}
+
+// owned has those rows of in that a plan.Colocated returns.
+type owned struct {
+	*plan.Colocated
+	in plan.Node
+}
+
+func (n owned) feed(q *query, s sink) error {
+	k := &ownerSink{down: s, column: n.Column, ranges: key.NewRanges(n.Owners.From)}
+	for _, nodes := range n.Owners.Nodes {
+		k.passes = append(k.passes, (nodes[0] == q.opt.Node) == (n.Moved != nil))
+	}
+	return q.feed(n.in, q.observe(n.Input, n.Colocated, k))
+}
+
+// ownerSink passes on the rows that have a column's value in some ranges.
+type ownerSink struct {
+	down   sink
+	column int
+	ranges *key.Ranges
+	passes []bool // by range
+}
+
+func (k *ownerSink) worker(w int) (sinkWorker, error) {
+	down, err := k.down.worker(w)
+	return &ownerWorker{sinkWorker: down, k: k}, err
+}
+
+func (k *ownerSink) finish(ctx context.Context) error { return k.down.finish(ctx) }
+
+type ownerWorker struct {
+	sinkWorker // downstream
+	k          *ownerSink
+	of         []uint32
+	rows       []int32
+}
+
+func (w *ownerWorker) push(b *vector.Batch) error {
+	v := b.Col(w.k.column)
+	if i, ok := w.k.ranges.Same(v); ok && w.k.passes[i] {
+		return w.sinkWorker.push(b)
+	}
+	w.of, w.rows = w.k.ranges.Find(w.of, v), w.rows[:0]
+	for row, i := range w.of {
+		if w.k.passes[i] {
+			w.rows = append(w.rows, int32(row))
+		}
+	}
+	if len(w.rows) == 0 {
+		return nil
+	}
+	b.Select(w.rows)
+	return w.sinkWorker.push(b)
+}

@@ -1,0 +1,299 @@
+package fragment
+
+import (
+	"cmp"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"sync"
+
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
+
+// Options say where a plan can run.
+type Options struct {
+	Remote  func(*plan.Scan) bool // reports whether the chunks of a scan are on other nodes
+	Cluster Cluster               // nil allows no stages, only plan.Remote
+	Basic   bool                  // a node runs an older release, so fragments may have only what isBasic accepts
+	Frugal  bool                  // workers may run only operators that can spill
+	Read    plan.Reader           // runs the plans that measure groups; may be nil
+	Force   uint64                // for tests: unless 0, it seeds a random choice among all valid plans
+}
+
+// Split runs the stages of n, an optimised plan, and returns the plan that is left for the
+// coordinator. It returns n itself if no other node has anything to do.
+func Split(n plan.Node, o Options) (plan.Node, error) {
+	p := newPlanner(o)
+	if !p.readsRemote(n) {
+		return n, nil
+	}
+	all := need{order: wanted, streams: true}
+	return p.gather(p.place(plan.Unshare(n), all), all).node, p.err
+}
+
+// Streams reports whether all of n can run on the data nodes, row by row. n must not be split yet.
+func Streams(n plan.Node, remote func(*plan.Scan) bool) bool {
+	return newPlanner(Options{Remote: remote}).streams(n)
+}
+
+// planner walks a plan from its leaves up. It adds each operator to the pending fragment of its
+// input. If the rows are not where the operator needs them, it runs that fragment as a stage first,
+// and so knows their number before it goes on.
+type planner struct {
+	opt     Options
+	nodes   float64
+	err     error // the first; no stage runs after it
+	stages  int
+	chunks  map[*plan.Scan][][]int // see chunksOf
+	whole   map[*plan.Scan]bool    // the scans that each node runs over all chunks
+	filters map[*plan.Scan][]*keyFilter
+	random  *rand.Rand // nil unless choices are forced
+}
+
+func newPlanner(o Options) *planner {
+	p := &planner{opt: o, chunks: map[*plan.Scan][][]int{}, whole: map[*plan.Scan]bool{}, filters: map[*plan.Scan][]*keyFilter{}}
+	if o.Cluster != nil {
+		p.nodes = float64(o.Cluster.Nodes())
+	}
+	if o.Force != 0 {
+		p.random = rand.New(rand.NewPCG(o.Force, 0))
+	}
+	return p
+}
+
+// order says how much the order that one node gives to some rows matters.
+type order uint8
+
+const (
+	anyOrder order = iota
+	wanted         // scans and unions must keep it, but joins need not
+	required       // a sort, a window or an aggregate such as FIRST would notice another
+)
+
+// need is what an operator needs of its input.
+type need struct {
+	order   order
+	streams bool // the rows go to the client as they come
+	limited bool // and only the first of them
+}
+
+// pending is a fragment that has not run.
+type pending struct {
+	node    plan.Node
+	spread  bool // each node has some of its rows; else the coordinator has all
+	ordered bool // the Seq of its batches gives the order that one node would
+	rows    func() float64
+
+	by     *partitioning // nil if rows may be on any node
+	driver *plan.Scan    // each row is on the node that has read it in this scan; may be nil
+	pinned bool          // and must stay there, since a join has sent its build rows there
+}
+
+func known(rows float64) func() float64 { return func() float64 { return rows } }
+
+// onCoordinator returns a fragment that the coordinator runs.
+func onCoordinator(n plan.Node) pending {
+	return pending{node: n, ordered: true, rows: func() float64 { return plan.Rows(n) }}
+}
+
+// with returns f with n, an operator with one input, on top.
+func (f pending) with(n plan.Node) pending {
+	if n.Inputs()[0] != f.node {
+		n = n.WithInputs([]plan.Node{f.node})
+	}
+	f.node = n
+	return f
+}
+
+// place returns the pending fragment for the rows of n.
+func (p *planner) place(n plan.Node, want need) pending {
+	if !p.readsRemote(n) {
+		return onCoordinator(n)
+	}
+	switch n := n.(type) {
+	case *plan.Scan:
+		if !p.portable(n) {
+			return onCoordinator(p.withoutFilter(n))
+		}
+		return pending{node: n, spread: true, ordered: true, driver: n, rows: sync.OnceValue(func() float64 { return plan.Rows(n) })}
+	case *plan.Filter, *plan.Project, *plan.FlatMap:
+		return p.rowByRow(n, want)
+	case *plan.Limit:
+		return p.limit(n, want)
+	case *plan.Sort:
+		return p.sort(n)
+	case *plan.Aggregate:
+		return p.aggregate(n)
+	case *plan.Recursion: // its rounds are too small and too many for stages
+		defer func(c Cluster) { p.opt.Cluster = c }(p.opt.Cluster)
+		p.opt.Cluster = nil
+	}
+	if p.opt.Cluster != nil && p.portable(n) {
+		switch n := n.(type) {
+		case *plan.Join:
+			return p.join(n, want)
+		case *plan.Window:
+			return p.window(n)
+		case *plan.Union:
+			return p.union(n, want)
+		}
+	}
+	ins := slices.Clone(n.Inputs())
+	for i, in := range ins {
+		inOrder := need{order: required, streams: want.streams}
+		ins[i] = p.gather(p.place(in, inOrder), inOrder).node
+	}
+	return onCoordinator(n.WithInputs(ins))
+}
+
+// rowByRow places a filter, a projection or a flat map.
+func (p *planner) rowByRow(n plan.Node, want need) pending {
+	in := p.place(n.Inputs()[0], want)
+	if !p.portable(n) {
+		in = p.gather(in, want)
+	}
+	f := in.with(n)
+	switch n := n.(type) {
+	case *plan.Project:
+		f.by = in.by.through(n.Exprs)
+	case *plan.Filter:
+		f.rows = func() float64 { return in.rows() * plan.Selectivity(n.Input, n.Cond) }
+	case *plan.FlatMap:
+		f.rows = func() float64 { return in.rows() * plan.Rows(n) / plan.Rows(n.Input) }
+	}
+	return f
+}
+
+// firstRows returns the number of rows that a limit and an offset need, or 0 if they need all.
+func firstRows(limit, offset int64) int64 {
+	if limit < 0 || offset > math.MaxInt64-limit {
+		return 0
+	}
+	return limit + offset
+}
+
+func (p *planner) limit(n *plan.Limit, want need) pending {
+	want = need{order: max(want.order, wanted), streams: true, limited: true}
+	in := p.place(n.Input, want)
+	if k := firstRows(n.Limit, n.Offset); in.spread && k > 0 {
+		in = in.with(&plan.Limit{Input: in.node, Limit: k})
+	}
+	return onCoordinator(p.gather(in, want).with(n).node)
+}
+
+func (p *planner) sort(n *plan.Sort) pending {
+	want := need{order: required}
+	in := p.place(n.Input, want)
+	if k := firstRows(n.Limit, n.Offset); in.spread && k > 0 && p.portable(n) && !p.opt.Frugal {
+		in = in.with(&plan.Top{Input: in.node, Keys: n.Keys, K: k})
+	}
+	return onCoordinator(p.gather(in, want).with(n).node)
+}
+
+func (p *planner) window(n *plan.Window) pending {
+	want := need{order: required}
+	in := p.place(n.Input, want)
+	switch {
+	case !in.spread || in.by.within(n.Partition):
+	case p.canPartition(n.Partition) && p.prefer(p.flow(in) >= minExchangeRows && groupsOf(n.Input, n.Partition) >= 2*p.nodes):
+		in = p.partitionBy(in, n.Partition, want)
+	default:
+		in = p.gather(in, want)
+	}
+	f := in.with(n)
+	f.ordered, f.driver = !f.spread, nil
+	return f
+}
+
+// union keeps the rows of all inputs on their nodes, unless their order matters.
+func (p *planner) union(n *plan.Union, want need) pending {
+	var fs []pending
+	spread, rows := false, 0.0
+	for _, in := range n.Ins {
+		f := p.place(in, want)
+		fs, spread = append(fs, f), spread || f.spread && want.order == anyOrder
+	}
+	ins := make([]plan.Node, len(fs))
+	for i, f := range fs {
+		if !spread {
+			f = p.gather(f, want)
+		} else if !f.spread {
+			f = p.materialize(f, want)
+		}
+		ins[i], rows = f.node, rows+f.rows()
+	}
+	return pending{node: n.WithInputs(ins), spread: spread, ordered: !spread, rows: known(rows)}
+}
+
+// prefer returns its argument, which says whether the first of two valid plans is the better one.
+func (p *planner) prefer(first bool) bool {
+	if p.random != nil {
+		return p.random.IntN(2) == 0
+	}
+	return first
+}
+
+func (p *planner) fail(err error) { p.err = cmp.Or(p.err, err) }
+
+// readsRemote reports whether a scan in n reads chunks on other nodes.
+func (p *planner) readsRemote(n plan.Node) bool {
+	s, ok := n.(*plan.Scan)
+	if !ok {
+		return slices.ContainsFunc(n.Inputs(), p.readsRemote)
+	}
+	if _, ok := s.Table.(Identified); !ok || p.opt.Basic && slices.ContainsFunc(s.Views, parsesTimes) {
+		return false
+	}
+	return s.Table.Chunks() > 0 && (s.Chunks == nil || len(s.Chunks) > 0) && p.opt.Remote(s)
+}
+
+// streams reports whether all of n can run on the data nodes, row by row.
+func (p *planner) streams(n plan.Node) bool {
+	switch n := n.(type) {
+	case *plan.Scan:
+		return p.portable(n) && p.readsRemote(n)
+	case *plan.Filter, *plan.Project, *plan.FlatMap:
+		return p.portable(n) && p.streams(n.Inputs()[0])
+	}
+	return false
+}
+
+// withoutFilter returns n with those conditions in a Filter above it that cannot run remotely.
+func (p *planner) withoutFilter(n *plan.Scan) plan.Node {
+	var there, here []plan.Expr
+	for _, c := range plan.Conjuncts(n.Filter) {
+		// A condition may keep a later one from failing, and that must hold during an upgrade, too.
+		if portableExpr(c) && (!p.opt.Basic || here == nil && isBasicExpr(c)) {
+			there = append(there, c)
+		} else {
+			here = append(here, c)
+		}
+	}
+	scan := *n
+	scan.Filter = plan.And(there...)
+	return &plan.Filter{Input: &plan.Remote{Fragment: &scan}, Cond: plan.And(here...)}
+}
+
+// portable reports whether the expressions of n give the same in another process.
+func (p *planner) portable(n plan.Node) bool {
+	for _, e := range plan.Exprs(n) {
+		if !portableExpr(e) {
+			return false
+		}
+	}
+	return !p.opt.Basic || isBasic(n)
+}
+
+func portableExpr(e plan.Expr) bool {
+	ok := true
+	plan.Walk(e, func(e plan.Expr) bool {
+		switch e := e.(type) {
+		case *plan.Call:
+			ok = ok && overload(e) >= 0 && (e.Body == nil || portableExpr(e.Body))
+		case *plan.Subquery:
+			ok = ok && e.Step != "" // it would be a constant
+		}
+		return ok
+	})
+	return ok
+}

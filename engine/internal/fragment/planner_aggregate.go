@@ -1,0 +1,158 @@
+package fragment
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/exec/group"
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
+
+// minReduction is the number of rows for each group on a node from which it is cheaper to send
+// groups than rows.
+const minReduction = 3
+
+// minMeasuredRows is the number of rows from which it pays to measure their groups.
+const minMeasuredRows = 1 << 20
+
+// groupsOf estimates how many values some keys have in n. It takes them for independent.
+func groupsOf(n plan.Node, keys []plan.Expr) float64 {
+	groups := 1.0
+	for _, k := range keys {
+		groups *= plan.Distinct(n, k)
+	}
+	return groups
+}
+
+// aggregate runs n where its groups are if each is on one node. Otherwise the nodes exchange the
+// states of their groups, or the rows if these are hardly more.
+func (p *planner) aggregate(n *plan.Aggregate) pending {
+	e, want := group.EstimateOf(n), need{}
+	if e.Order {
+		want.order = required
+	} else if e.Grows && p.splitsDistinct(n, e) {
+		return p.aggregate(plan.Unshare(n.Split()).(*plan.Aggregate))
+	}
+	in := p.place(n.Input, want)
+	if !in.spread || !p.portable(n) || p.opt.Frugal && (len(n.Keys) > 0 || e.Grows) && !p.canPartition(n.Keys) {
+		return onCoordinator(p.gather(in, want).with(n).node)
+	}
+	if !p.canPartition(n.Keys) {
+		return p.merge(n, in, false)
+	}
+	rows := p.flow(in)
+	groups := min(e.Groups, rows)
+	reduces := !e.Grows && groups*minReduction < rows/p.nodes
+	few := rows < minExchangeRows || groups < 2*p.nodes || !e.Grows && groups*p.nodes < minExchangeRows
+	key := slices.IndexFunc(n.Keys, func(k plan.Expr) bool { _, ranges := clustered(in, k); return ranges != nil })
+	switch {
+	case in.by.within(n.Keys):
+	case p.prefer(few) && !p.opt.Frugal:
+		return p.merge(n, in, false)
+	case key >= 0 && !in.pinned && !e.Order && p.prefer(groups*costPerRow > float64(in.driver.Rows())*costPerStray):
+		in = p.colocate(in, n.Keys[key])
+	case !p.opt.Frugal && p.prefer(reduces || !e.Grows && p.measuresFew(n, in, rows)):
+		return p.merge(n, in, true)
+	default:
+		narrow, columns := withoutUnused(n)
+		in = p.partitionBy(in.with(columns), narrow.Keys, want)
+		n = narrow
+	}
+	f := in.with(n)
+	f.by, f.ordered, f.driver, f.rows = in.by.through(n.Keys), false, nil, known(groups)
+	return f
+}
+
+// withoutUnused returns n over a projection that has only its keys and the columns that its
+// aggregates read.
+func withoutUnused(n *plan.Aggregate) (*plan.Aggregate, *plan.Project) {
+	columns := &plan.Project{Input: n.Input, Exprs: slices.Clone(n.Keys), Names: slices.Clone(n.Names[:len(n.Keys)])}
+	all, at := plan.ColumnsOf(n.Input), make([]int, len(n.Input.Fields()))
+	args := &plan.Aggregate{Input: n.Input, Names: n.Names, Aggs: n.Aggs}
+	for _, c := range plan.ColumnsIn(plan.Exprs(args)...) {
+		if at[c] = slices.IndexFunc(n.Keys, func(k plan.Expr) bool { return isOneOf(k, []int{c}) }); at[c] < 0 {
+			at[c], columns.Exprs, columns.Names = len(columns.Exprs), append(columns.Exprs, all[c]), append(columns.Names, all[c].String())
+		}
+	}
+	narrow := plan.Renumber(args, columns, at).(*plan.Aggregate)
+	narrow.Keys = plan.ColumnsOf(columns)[:len(n.Keys)]
+	return narrow, columns
+}
+
+// measuresFew reports whether n has far fewer groups than rows on each node, although its keys could
+// make more: statistics do not tell how keys are correlated.
+func (p *planner) measuresFew(n *plan.Aggregate, in pending, rows float64) bool {
+	if len(n.Keys) < 2 || p.opt.Read == nil || rows < minMeasuredRows || !p.streams(in.node) || 8*rows < float64(in.driver.Rows()) {
+		return false
+	}
+	if slices.ContainsFunc(n.Keys, func(k plan.Expr) bool { return plan.Distinct(n.Input, k)*minReduction >= rows/p.nodes }) {
+		return false
+	}
+	_, high, ok := plan.MeasureGroups(n, p.opt.Read)
+	return ok && high*float64(in.driver.Rows())*minReduction < rows/p.nodes
+}
+
+// merge runs the partial half of n on the nodes of in. The states of the groups are merged on the
+// coordinator, or on all nodes if they may be many, and turn out to be.
+func (p *planner) merge(n *plan.Aggregate, in pending, many bool) pending {
+	n = in.with(n).node.(*plan.Aggregate)
+	partial, err := group.PartialOf(n)
+	if err != nil {
+		p.fail(err)
+		return onCoordinator(n)
+	}
+	if p.opt.Cluster == nil {
+		return onCoordinator(&plan.Merge{Aggregate: n, Input: &plan.Remote{Fragment: partial}})
+	}
+	e := group.EstimateOf(n)
+	groups := min(e.Groups, in.rows())
+	in.node, in.rows = partial, known(min(groups*p.nodes, in.rows()))
+	var keys []plan.Expr
+	for i, c := range plan.ColumnsOf(partial) {
+		if many && strings.HasPrefix(partial.Schema[i].Name, "key ") {
+			keys = append(keys, c)
+		}
+	}
+	var states pending
+	s := &Stage{Ordered: e.Order && in.ordered, Deliver: keys == nil} // positions need the global Seq
+	if keys == nil {
+		states = p.run(in, s, need{}, "")
+	} else {
+		if len(n.Keys) == 1 && keys[0].Type() == n.Keys[0].Type() {
+			s.Placement = p.denseRanges(n.Input, n.Keys)
+		}
+		states = p.route(in, s, keys, need{})
+	}
+	if keys == nil || p.prefer(states.rows() < minExchangeRows) {
+		states = p.gather(states, need{})
+	}
+	f := pending{node: &plan.Merge{Aggregate: n, Input: states.node}, spread: states.spread, ordered: !states.spread, rows: known(min(groups, states.rows()))}
+	if f.spread && s.Placement != nil {
+		f.by = &partitioning{[][]int{{0}}, s.Placement}
+	}
+	return f
+}
+
+// splitsDistinct reports whether the DISTINCT aggregates of n should be aggregations of their own,
+// by the keys and their arguments. Those spread over the nodes, however few groups n has.
+func (p *planner) splitsDistinct(n *plan.Aggregate, e group.Estimate) bool {
+	if p.opt.Cluster == nil || !n.Splits() || plan.Reporters(plan.Exprs(n)...) > 0 {
+		return false
+	}
+	tuples, once := 0.0, true
+	for _, a := range n.Aggs {
+		if a.Func.Grows || a.Func.User {
+			return false
+		}
+		if a.Distinct {
+			tuples += min(e.Groups*groupsOf(n.Input, a.Args), e.Rows)
+		}
+		once = once && a.Distinct && slices.EqualFunc(a.Args, n.Aggs[0].Args, plan.Equal)
+	}
+	return (once || plan.Rescannable(n.Input) && !mayLose(n.Input)) && p.prefer(e.Groups < 16*p.nodes && tuples >= minExchangeRows)
+}
+
+// mayLose reports whether n or one of its inputs may report values that it cannot convert.
+func mayLose(n plan.Node) bool {
+	return plan.Reporters(plan.Exprs(n)...) > 0 || slices.ContainsFunc(n.Inputs(), mayLose)
+}

@@ -1,0 +1,285 @@
+package fragment
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
+
+// minExchangeRows is the number of rows from which an operator should run on all nodes, if that
+// takes a further stage.
+const minExchangeRows = 1 << 14
+
+// partitioning says that rows with equal keys are on the same node.
+type partitioning struct {
+	keys      [][]int         // for each key, the columns that have it
+	placement *plan.Placement // nil if the hash of the keys chooses the node
+}
+
+// among returns for each key the index of an expression that is this key, or nil if one has none.
+func (b *partitioning) among(exprs []plan.Expr) (at []int) {
+	for i := 0; b != nil && i < len(b.keys); i++ {
+		k := slices.IndexFunc(exprs, func(e plan.Expr) bool { return isOneOf(e, b.keys[i]) })
+		if k < 0 {
+			return nil
+		}
+		at = append(at, k)
+	}
+	return at
+}
+
+func isOneOf(e plan.Expr, cols []int) bool {
+	c, ok := e.(*plan.Column)
+	return ok && slices.Contains(cols, c.Index)
+}
+
+// within reports whether rows with equal values of exprs are on the same node.
+func (b *partitioning) within(exprs []plan.Expr) bool { return b.among(exprs) != nil }
+
+// through returns the partitioning of rows that begin with the columns exprs, or nil.
+func (b *partitioning) through(exprs []plan.Expr) *partitioning {
+	if !b.within(exprs) {
+		return nil
+	}
+	out := &partitioning{keys: make([][]int, len(b.keys)), placement: b.placement}
+	for i, cols := range b.keys {
+		for k, e := range exprs {
+			if isOneOf(e, cols) {
+				out.keys[i] = append(out.keys[i], k)
+			}
+		}
+	}
+	return out
+}
+
+// run runs f as the stage s, and returns the fragment that reads its output on each node.
+func (p *planner) run(f pending, s *Stage, want need, title string) pending {
+	x := plan.NewExchange(f.node)
+	s.Width = cmp.Or(s.Width, len(x.Schema))
+	s.Rows = int64(min(p.flow(f), float64(x.Most)))
+	s.Plan, s.Local, s.Chunks = p.withKeyFilters(f), !f.spread, map[*plan.Scan][][]int{}
+	for _, scan := range plan.Leaves[*plan.Scan](s.Plan) {
+		if f.spread && !p.whole[scan] {
+			s.Chunks[scan] = p.chunksOf(scan)
+		}
+	}
+	ordered := f.ordered && want.order != anyOrder
+	p.stages++
+	if s.Number, s.Ordered = p.stages, s.Ordered || ordered; p.err == nil {
+		p.fail(p.opt.Cluster.Run(s))
+	}
+	x.Schema, x.Limits, x.Summands = x.Schema[:s.Width], x.Limits[:s.Width], x.Summands[:s.Width]
+	x.Input, x.Stage, x.Ordered, x.Title = s.Plan, s.Number, ordered, title
+	if s.Parts != nil {
+		x.Most = s.Rows
+	}
+	return pending{node: x, spread: true, rows: known(float64(s.Rows))}
+}
+
+// chunksOf returns for each node the chunks that it reads for a scan.
+func (p *planner) chunksOf(scan *plan.Scan) [][]int {
+	if p.chunks[scan] == nil && p.err == nil {
+		chunks, err := p.opt.Cluster.Assign(scan)
+		p.chunks[scan] = chunks
+		p.fail(err)
+	}
+	return p.chunks[scan]
+}
+
+// materialize runs f, unless it only reads an output. Its rows stay on their nodes.
+func (p *planner) materialize(f pending, want need) pending {
+	if _, done := f.node.(*plan.Exchange); done && f.spread {
+		return f
+	}
+	out := p.run(f, &Stage{}, want, "Materialize")
+	out.by, out.ordered = f.by, out.node.(*plan.Exchange).Ordered
+	return out
+}
+
+// readAll returns an Exchange that reads all partitions of f, which is materialized.
+func readAll(f pending, title string) *plan.Exchange {
+	x := *f.node.(*plan.Exchange)
+	x.All, x.Title = true, title
+	return &x
+}
+
+// gather returns the rows of f on the coordinator. Those of a scan stream there.
+func (p *planner) gather(f pending, want need) pending {
+	if !f.spread {
+		return f
+	}
+	lowest := f.node
+	if _, limit := lowest.(*plan.Limit); limit {
+		lowest = lowest.Inputs()[0]
+	}
+	if p.opt.Cluster == nil || p.streams(lowest) {
+		return pending{node: &plan.Remote{Fragment: f.node}, ordered: true, rows: f.rows}
+	}
+	if _, done := f.node.(*plan.Exchange); !done {
+		f = p.run(f, &Stage{Deliver: true}, want, "")
+	}
+	return pending{node: readAll(f, "Gather"), ordered: true, rows: f.rows}
+}
+
+// canPartition reports whether rows can be partitioned by keys, which are then computed again.
+func (p *planner) canPartition(keys []plan.Expr) bool {
+	return p.opt.Cluster != nil && len(keys) > 0 && !slices.ContainsFunc(keys, plan.VariesPerRow)
+}
+
+// partitionBy returns the rows of f so that those with equal keys are on the same node.
+func (p *planner) partitionBy(f pending, keys []plan.Expr, want need) pending {
+	keys = pick(keys, spreadingKeys(f.node, keys))
+	return p.partition(f, keys, p.denseRanges(f.node, keys), want)
+}
+
+// partition returns the rows of f on the nodes that a placement, or else the hash, gives their keys.
+func (p *planner) partition(f pending, keys []plan.Expr, placement *plan.Placement, want need) pending {
+	return p.route(f, &Stage{Placement: placement}, keys, want)
+}
+
+// route is partition for a stage of which something is set already.
+func (p *planner) route(f pending, s *Stage, keys []plan.Expr, want need) pending {
+	all := &plan.Project{Input: f.node, Exprs: plan.ColumnsOf(f.node), Names: plan.NamesOf(f.node)}
+	s.Width = len(all.Exprs)
+	by, names := &partitioning{placement: s.Placement}, make([]string, len(keys))
+	for i, k := range keys {
+		if c, ok := k.(*plan.Column); ok {
+			s.Keys, names[i] = append(s.Keys, c.Index), all.Names[c.Index]
+		} else {
+			s.Keys, names[i] = append(s.Keys, len(all.Exprs)), k.String()
+			all.Exprs, all.Names, f.node = append(all.Exprs, k), append(all.Names, names[i]), all
+		}
+		by.keys = append(by.keys, s.Keys[i:i+1])
+	}
+	how := "Exchange by hash of "
+	if s.Placement != nil {
+		how = "Exchange by ranges of "
+	}
+	out := p.run(f, s, want, how+strings.Join(names, ", "))
+	if f.node != all {
+		out.by = by
+	}
+	return out
+}
+
+// spreadingKeys returns the indexes of those keys by which the rows of n should be partitioned. Any
+// of them keeps equal rows together, and one is enough if it spreads the rows evenly.
+func spreadingKeys(n plan.Node, keys []plan.Expr) (at []int) {
+	for i, k := range keys {
+		if len(keys) > 1 && plan.MostlyUnique(n, k) {
+			return []int{i}
+		}
+		at = append(at, i)
+	}
+	return at
+}
+
+func pick(exprs []plan.Expr, at []int) (some []plan.Expr) {
+	for _, i := range at {
+		some = append(some, exprs[i])
+	}
+	return some
+}
+
+// denseRanges returns equal ranges if keys are one INT that has most values of its range in n, and
+// otherwise nil. A hash would make the keys of each node sparse, so that it needs a hash table
+// instead of an array.
+func (p *planner) denseRanges(n plan.Node, keys []plan.Expr) *plan.Placement {
+	if len(keys) > 1 || keys[0].Type() != column.Int {
+		return nil
+	}
+	b := plan.BoundsOf(n, keys[0])
+	span := float64(b.Max.Int) - float64(b.Min.Int) + 1
+	if !b.Min.Valid || span > math.MaxInt64/2 || !p.prefer(span >= 64*p.nodes && span <= 4*plan.Distinct(n, keys[0])) {
+		return nil
+	}
+	all := &plan.Placement{}
+	for node := range int(p.nodes) {
+		all.Add(b.Min.Int+int64((span-1)*float64(node)/p.nodes), node)
+	}
+	return all
+}
+
+// clustered returns the column of the scan of f that is key, if nearly each chunk has its own range
+// of it, and these ranges.
+func clustered(f pending, key plan.Expr) (col int, ranges []plan.ChunkRange) {
+	scan, col := plan.ScanOf(f.node, key)
+	if scan == nil || scan != f.driver {
+		return 0, nil
+	}
+	return col, plan.Ranges(scan, plan.ColumnsOf(scan)[col])
+}
+
+// colocate returns f partitioned by a clustered key. Each node owns the ranges of the chunks that it
+// reads, and a stage moves the few rows that lie in the range of another.
+func (p *planner) colocate(f pending, key plan.Expr) pending {
+	col, ranges := clustered(f, key)
+	scan, reader := f.driver, map[int]int{}
+	for node, chunks := range p.chunksOf(scan) {
+		for _, c := range chunks {
+			reader[c] = node
+		}
+	}
+	owners := &plan.Placement{}
+	for _, r := range ranges {
+		owners.Add(r.From, reader[r.Chunk])
+	}
+	same := *scan // without the key filters of scan
+	p.chunks[&same] = p.chunks[scan]
+	strays := pending{node: &plan.Colocated{Input: &same, Column: col, Owners: owners}, spread: true, rows: known(float64(len(ranges)))}
+	moved := p.partition(strays, plan.ColumnsOf(scan)[col:col+1], owners, need{}).node.(*plan.Exchange)
+	f.node = plan.Transform(f.node, func(n plan.Node) plan.Node {
+		if n == scan {
+			return &plan.Colocated{Input: scan, Moved: moved, Column: col, Owners: owners}
+		}
+		return n
+	})
+	f.by, f.driver, f.ordered = &partitioning{[][]int{{key.(*plan.Column).Index}}, owners}, nil, false
+	return f
+}
+
+// readers returns a placement that gives each value of a column to all nodes that read a chunk in
+// which it may be, and how many these are on average.
+func (p *planner) readers(scan *plan.Scan, col int) (_ *plan.Placement, copies float64) {
+	type edge struct {
+		at         int64
+		node, step int
+	}
+	var edges []edge
+	for node, chunks := range p.chunksOf(scan) {
+		for _, c := range chunks {
+			s := scan.Stats(c, col)
+			switch complete := s.Rows == int64(scan.Table.ChunkRows(c)); {
+			case complete && s.Nulls == s.Rows:
+			case !complete || !s.Min.Valid || !s.Max.Valid || s.Max.Int == math.MaxInt64:
+				return nil, 0
+			default:
+				edges = append(edges, edge{s.Min.Int, node, 1}, edge{s.Max.Int + 1, node, -1})
+			}
+		}
+	}
+	slices.SortFunc(edges, func(a, b edge) int { return cmp.Compare(a.at, b.at) })
+	all, open, values := &plan.Placement{Nodes: [][]int{nil}}, make([]int, int(p.nodes)), 0.0
+	var nodes []int
+	for i, e := range edges {
+		if i > 0 && nodes != nil {
+			n := float64(e.at) - float64(edges[i-1].at)
+			values, copies = values+n, copies+n*float64(len(nodes))
+		}
+		if open[e.node] += e.step; i+1 < len(edges) && edges[i+1].at == e.at {
+			continue
+		}
+		nodes = nil
+		for node, chunks := range open {
+			if chunks > 0 {
+				nodes = append(nodes, node)
+			}
+		}
+		all.Add(e.at, nodes...)
+	}
+	return all, copies / max(values, 1)
+}

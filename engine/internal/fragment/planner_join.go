@@ -1,0 +1,295 @@
+package fragment
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec/join"
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
+
+// Plans are compared by the nanoseconds of CPU time that they cost the busiest node.
+const (
+	costPerStage  = 1e6
+	costPerByte   = 1       // that is encoded, sent and received
+	costPerRoute  = 6       // to find the partition of a row
+	costPerBuild  = 15      // of a row in a hash table
+	costPerRow    = 20      // of the operators that a row still passes
+	costPerKey    = 4       // in a runtime filter
+	costPerStray  = 0.5     // to look for strays, for each row of the scan
+	maxStreamRows = 1 << 20 // of a build side that the coordinator takes, so that the probe rows stream
+)
+
+// moveCost returns the cost of sending a row of n.
+func moveCost(n plan.Node) (cost float64) {
+	for _, f := range n.Fields() {
+		cost += costPerByte * [...]float64{column.Bool: 1, column.Int: 4, column.Float: 8, column.String: 16}[f.Type]
+	}
+	return cost
+}
+
+// joiner places one join, of which the build side has run, unless each node can run all of it.
+type joiner struct {
+	*planner
+	node                 *plan.Join
+	build, probe         pending
+	replicated           bool
+	buildKeys, probeKeys []plan.Expr
+	nullSafe             []bool
+	buildNeed, probeNeed need
+	inPlace              bool // the probe rows must stay on their nodes, to keep their order
+}
+
+// strategy is a way to bring the rows of a join together.
+type strategy struct {
+	cost float64
+	run  func() pending
+}
+
+// join runs the build side of n, and then chooses which rows should move.
+func (p *planner) join(n *plan.Join, want need) pending {
+	build, probe := join.Sides(n)
+	j := &joiner{planner: p, node: n, probeNeed: want}
+	if want.order == required && (n.Kind == plan.Inner || n.BuildLeft) {
+		j.buildNeed.order = required
+	}
+	if n.BuildLeft && n.Kind != plan.Inner {
+		j.probeNeed = need{}
+	}
+	keys, _ := n.Keys()
+	for _, k := range keys {
+		if n.BuildLeft {
+			k.Left, k.Right = k.Right, k.Left
+		}
+		j.buildKeys, j.probeKeys, j.nullSafe = append(j.buildKeys, k.Right), append(j.probeKeys, k.Left), append(j.nullSafe, k.NullSafe)
+	}
+	switch {
+	case !p.readsRemote(probe):
+		j.build, j.probe = p.place(build, j.buildNeed), onCoordinator(probe)
+		return j.onCoordinator()
+	case p.replicable(build) && !n.EmitsBuild() && p.prefer(true):
+		j.build, j.replicated = p.replicate(build), true
+	default:
+		j.build = p.materialize(p.place(build, j.buildNeed), j.buildNeed)
+	}
+	filters := j.addKeyFilters(probe)
+	j.probe = p.place(probe, j.probeNeed)
+	j.inPlace = want.order == required && (j.probe.ordered && j.probeNeed.order == required || n.EmitsBuild() && j.build.ordered)
+	rows := j.estimate(build, probe, filters)
+	var f pending
+	if j.probeNeed.streams && (want.limited || rows > column.ChunkRows) && (j.build.rows() <= maxStreamRows || len(keys) == 0) {
+		f = j.onCoordinator()
+	} else {
+		f = j.cheapest().run()
+	}
+	for _, k := range filters {
+		p.filters[k.scan] = slices.DeleteFunc(p.filters[k.scan], func(o *keyFilter) bool { return o == k })
+	}
+	f.rows = known(rows)
+	return f
+}
+
+// replicable reports whether each node should run all of n: its tables are so small that the nodes
+// cache them, and it has the same rows each time.
+func (p *planner) replicable(n plan.Node) bool {
+	switch n := n.(type) {
+	case *plan.Scan:
+		if n.Table.Rows() > column.ChunkRows || !p.readsRemote(n) {
+			return false
+		}
+	case *plan.Join:
+		if keys, _ := n.Keys(); len(keys) == 0 || plan.Rows(n) > column.ChunkRows {
+			return false
+		}
+	case *plan.Filter, *plan.Project:
+	default:
+		return false
+	}
+	exprs := plan.Exprs(n)
+	return p.portable(n) && plan.Reporters(exprs...) == 0 && !slices.ContainsFunc(exprs, plan.VariesPerRow) && !slices.ContainsFunc(exprs, plan.CallsUser) &&
+		!slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return !p.replicable(in) })
+}
+
+// replicate returns a copy of n that each node runs over all chunks.
+func (p *planner) replicate(n plan.Node) pending {
+	return pending{ordered: true, rows: known(plan.Rows(n)), node: plan.Transform(n, func(n plan.Node) plan.Node {
+		if s, ok := n.(*plan.Scan); ok {
+			c := *s
+			p.whole[&c] = true
+			return &c
+		}
+		return n
+	})}
+}
+
+// estimate returns the rows of the join.
+func (j *joiner) estimate(build, probe plan.Node, filters []*keyFilter) float64 {
+	n, rows, matches := j.node, j.probe.rows(), j.build.rows()
+	if len(j.buildKeys) > 0 {
+		matches /= max(groupsOf(probe, j.probeKeys[:1]), min(groupsOf(build, j.buildKeys), float64(plan.MaxRows(build))), 1)
+	}
+	for _, k := range filters {
+		if k.applied { // the rows that it drops are gone already
+			matches /= k.selectivity
+		}
+	}
+	switch {
+	case n.BuildLeft && n.Kind != plan.Inner:
+		return j.build.rows()
+	case n.Kind == plan.Semi:
+		return rows * min(matches, 1)
+	case n.Kind != plan.Inner:
+		return rows
+	case n.PreservesProbe():
+		matches = max(matches, 1)
+	}
+	if n.EmitsBuild() {
+		return max(rows*matches, j.build.rows())
+	}
+	return rows * matches
+}
+
+// cheapest returns the best of the valid strategies.
+func (j *joiner) cheapest() strategy {
+	buildRows, probeRows := j.build.rows(), j.flow(j.probe)
+	build, moveBuild, moveProbe := buildRows*costPerBuild, buildRows*moveCost(j.build.node), probeRows*moveCost(j.probe.node)
+	routeBuild := costPerStage + (moveBuild+buildRows*costPerRoute)/j.nodes
+	routeProbe, rest := moveProbe+probeRows*costPerRoute, probeRows*costPerRow
+	if j.probe.spread {
+		routeProbe /= j.nodes
+	} else {
+		moveProbe = 0
+	}
+	routeProbe += costPerStage
+	local := (build + rest) / j.nodes
+	all := []strategy{{build + moveBuild + moveProbe + rest, j.onCoordinator}}
+	add := func(valid bool, cost float64, run func() pending) {
+		if valid {
+			all = append(all, strategy{cost, run})
+		}
+	}
+	// A join whose rows keep their order cannot spill on a worker.
+	stays := j.probe.spread && !(j.opt.Frugal && j.probe.ordered && j.probeNeed.order != anyOrder)
+	add(stays && !j.node.EmitsBuild(), costPerStage/4+build+moveBuild+rest/j.nodes, j.broadcast)
+	if !j.replicated && j.canPartition(j.buildKeys) {
+		if at := j.probe.by.among(j.probeKeys); at != nil && !j.inPlace {
+			if j.isPartitioned(j.build, pick(j.buildKeys, at), j.probe.by.placement) {
+				routeBuild = 0
+			}
+			add(true, routeBuild+local, func() pending { return j.partitioned(at, j.probe.by.placement) })
+		}
+		if at := j.build.by.among(j.buildKeys); at != nil {
+			add(!j.inPlace, routeProbe+local, func() pending { return j.partitioned(at, j.build.by.placement) })
+		}
+		add(!j.inPlace, routeBuild+routeProbe+local, func() pending {
+			at := spreadingKeys(j.probe.node, j.probeKeys)
+			return j.partitioned(at, j.denseRanges(j.build.node, pick(j.buildKeys, at)))
+		})
+		for i, k := range j.probeKeys {
+			col, ranges := clustered(j.probe, k)
+			if ranges == nil || j.buildKeys[i].Type() != column.Int {
+				continue
+			}
+			add(!j.inPlace && !j.probe.pinned, costPerStage+float64(j.probe.driver.Rows())*costPerStray/j.nodes+routeBuild+local, func() pending {
+				j.probe = j.colocate(j.probe, k)
+				return j.partitioned([]int{i}, j.probe.by.placement)
+			})
+			if stays && !j.node.EmitsBuild() && !j.nullSafe[i] {
+				placement, copies := j.readers(j.probe.driver, col)
+				add(placement != nil, routeBuild+local+(copies-1)*(build+moveBuild)/j.nodes, func() pending { return j.multicast(i, placement) })
+			}
+		}
+	}
+	if j.random != nil {
+		return all[j.random.IntN(len(all))]
+	}
+	return slices.MinFunc(all, func(a, b strategy) int { return cmp.Compare(a.cost, b.cost) })
+}
+
+// over returns the join of two sides.
+func (j *joiner) over(build, probe plan.Node) plan.Node {
+	if j.node.BuildLeft {
+		return j.node.WithInputs([]plan.Node{build, probe})
+	}
+	return j.node.WithInputs([]plan.Node{probe, build})
+}
+
+func (j *joiner) onCoordinator() pending {
+	probe := j.gather(j.probe, j.probeNeed) // first, since its key filters read the build rows
+	return onCoordinator(j.over(j.gather(j.build, j.buildNeed).node, probe.node))
+}
+
+// broadcast gives all build rows to each node.
+func (j *joiner) broadcast() pending {
+	if j.replicated {
+		return j.besideProbe(j.build.node)
+	}
+	return j.besideProbe(readAll(j.build, "Broadcast"))
+}
+
+// multicast sends each build row to the nodes that read the chunks in which a key may match.
+func (j *joiner) multicast(key int, readers *plan.Placement) pending {
+	f := j.besideProbe(j.partition(j.build, j.buildKeys[key:key+1], readers, j.buildNeed).node)
+	f.pinned = true
+	return f
+}
+
+// besideProbe returns the join on the nodes that have the probe rows.
+func (j *joiner) besideProbe(build plan.Node) pending {
+	f := j.probe
+	f.node, f.by = j.over(build, f.node), j.partitioningOf(nil, f.by)
+	return f
+}
+
+// isPartitioned reports whether the rows of f are where a placement gives their keys.
+func (p *planner) isPartitioned(f pending, keys []plan.Expr, placement *plan.Placement) bool {
+	return f.by != nil && f.by.placement.Equal(placement) && slices.EqualFunc(keys, f.by.keys, isOneOf)
+}
+
+// partitioned joins on each node the rows that a placement of some of the keys gives to it.
+func (j *joiner) partitioned(at []int, placement *plan.Placement) pending {
+	if keys := pick(j.probeKeys, at); !j.isPartitioned(j.probe, keys, placement) {
+		j.probe = j.partition(j.probe, keys, placement, need{})
+	}
+	if keys := pick(j.buildKeys, at); !j.isPartitioned(j.build, keys, placement) {
+		j.build = j.partition(j.build, keys, placement, need{})
+	}
+	return pending{node: j.over(j.build.node, j.probe.node), spread: true, by: j.partitioningOf(j.build.by, j.probe.by)}
+}
+
+// partitioningOf returns the partitioning of the join, from those of its sides. They may be nil. A
+// side that an outer join pads with NULLs does not count.
+func (j *joiner) partitioningOf(build, probe *partitioning) *partitioning {
+	n, left, right := j.node, probe, build
+	if n.BuildLeft {
+		left, right = build, probe
+	}
+	width := len(n.Left.Fields())
+	var by *partitioning
+	switch {
+	case left != nil && !n.KeepRight:
+		by = &partitioning{slices.Clone(left.keys), left.placement}
+	case right != nil && !n.KeepLeft && n.Kind == plan.Inner:
+		by = &partitioning{make([][]int, len(right.keys)), right.placement}
+		for i, cols := range right.keys {
+			for _, c := range cols {
+				by.keys[i] = append(by.keys[i], width+c)
+			}
+		}
+	}
+	if by == nil || n.Kind != plan.Inner || n.KeepLeft || n.KeepRight {
+		return by
+	}
+	keys, _ := n.Keys()
+	for _, k := range keys {
+		l, _ := k.Left.(*plan.Column)
+		r, _ := k.Right.(*plan.Column)
+		for i, cols := range by.keys {
+			if l != nil && r != nil && (slices.Contains(cols, l.Index) || slices.Contains(cols, width+r.Index)) {
+				by.keys[i] = append(slices.Clip(cols), l.Index, width+r.Index)
+			}
+		}
+	}
+	return by
+}
