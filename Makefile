@@ -3,6 +3,7 @@
 GO        ?= go
 VERSION   ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 N         ?= 10000000# rows of `make bench`
+SCALE     ?= 10# of TPC-H in `make bench-cluster`
 FUZZTIME  ?= 20000x# of each fuzz target in `make fuzz`
 MINUTES   ?= 2# of faults in `make chaos`
 SEED      ?= 0# of their order; 0 takes a new one
@@ -147,8 +148,8 @@ fuzz: ## run every fuzz target for FUZZTIME (20000x) inputs
 bench: build ## the comparison with DuckDB at N rows (10000000); internal/bench/doc.go lists FLAGS
 	cd internal/bench && $(CGO) run . -n $(N) $(FLAGS)
 
-bench-cluster: build ## what four nodes cost against one, on this machine, at N rows
-	cd internal/bench && $(CGO) run . -nodes 4 -n $(N) $(FLAGS)
+bench-cluster: build ## how much faster eight nodes can be than one, at N rows and TPC-H of SCALE (10)
+	cd internal/bench && $(CGO) run . -nodes 8 -n $(N) -scale $(SCALE) $(FLAGS)
 
 cover: ## tests with coverage, summed up by function
 	$(GO) test -coverprofile coverage.out -coverpkg ./... ./...

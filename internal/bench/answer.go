@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -55,19 +54,6 @@ type system interface {
 	// valid only during the call.
 	Rows(ctx context.Context, sql string, row func([]any) error) error
 	Close() error
-}
-
-// compare returns an error unless two systems give the same answer to q.
-func compare(ctx context.Context, s, t system, q query) error {
-	a, errA := read(ctx, s, q.SQL, false)
-	b, errB := read(ctx, t, q.SQL, false)
-	if err := errors.Join(errA, errB); err != nil {
-		return err
-	}
-	if err := a.differs(b, q.Slack); err != nil {
-		return fmt.Errorf("%s: the answers of %s and %s differ: %w", q.Name, s.Name(), t.Name(), err)
-	}
-	return nil
 }
 
 // read runs a query and returns its answer. If ascending is set, the first column must be in

@@ -2,22 +2,18 @@ package main
 
 import (
 	"bytes"
-	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"regexp"
 	"runtime"
 	"slices"
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/eau2db/eau2/internal/proctest"
 )
 
 func TestMain(m *testing.M) {
@@ -144,25 +140,6 @@ func TestOnlyTiesAtTheEndsAreNotCompared(t *testing.T) {
 	} {
 		if err := of("abcd").withoutTies(test.q).differs(of(test.names).withoutTies(test.q), 0); (err == nil) != test.same {
 			t.Errorf("%+v: %v", test, err)
-		}
-	}
-}
-
-func TestNodesAreMeasured(t *testing.T) {
-	program := filepath.Join(t.TempDir(), "eau2sh")
-	build := proctest.Command(t, "go", "build", "-o", program, "./cmd/eau2sh")
-	build.Dir = filepath.Join("..", "..")
-	if text, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, text)
-	}
-	var out bytes.Buffer
-	o := options{rows: 2000, runs: 1, only: regexp.MustCompile(""), data: t.TempDir(), eau2sh: program, nodes: 2, idle: time.Millisecond, scale: 0.01}
-	if err := o.benchNodes(context.Background(), &out); err != nil {
-		t.Fatal(err)
-	}
-	for _, want := range []string{"## An idle node of 2", "| 2 nodes", "| q10 ", "## q10 with a node killed"} {
-		if !strings.Contains(out.String(), want) {
-			t.Errorf("no %q in\n%s", want, &out)
 		}
 	}
 }

@@ -74,11 +74,22 @@
 //
 // # Many nodes
 //
-//	go run . -nodes 4                         what four nodes cost, compared with one
-//	go run . -nodes 4 -results ../../docs/bench/CLUSTER.md
+//	go run . -nodes 8 -scale 10                       eight nodes beside one: make bench-cluster
+//	go run . -nodes 8 -scale 10 -only '^(tpch|csv)/'  two suites; nodesuites.go lists them
 //
-// The nodes are processes of eau2sh serve on loopback of this machine, so they cannot be faster
-// than one. The figure is the processor time of all of them together: the mean of -runs runs.
-// Loads come from a client, whose time is included. Answers are compared as above. Each node has a
-// thread for each core, so the nodes also take the caches from each other.
+// Here a query has the name suite/query. With -results, the sections of the suites that -only
+// leaves out stay in the file, so a report can be made in pieces.
+//
+// The nodes are processes of eau2sh serve on this Linux machine, with one thread each and two
+// replicas. They share its cores and caches, so the figures are processor time. The ceiling, the
+// time of a single node divided by that of the busiest of the cluster, is the greatest speed-up on
+// separate machines. It hides that a stage waits for the one before it; the sum of the stages'
+// longest times, from EXPLAIN ANALYZE, does not. The bytes sent are all traffic on loopback, so
+// other programs should be quiet. The suite clock pins two nodes to cores 0 and 1 with taskset.
+//
+// Each figure is the least of a first run and -runs more, or twenty times as many for a short
+// query. The first answer must be that of the single node. A query is heavy if it takes one node
+// more than 0.5 s at scale 10, or in proportion at another scale. TPC-DS, whose data and queries
+// come from DuckDB, and TPC-H in random order have 0.3 times -scale. The nodes' directories stay in
+// -data, in nodes_1, nodes_2 and so on: remove them after a change of how tables are stored.
 package main

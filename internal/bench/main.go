@@ -28,7 +28,6 @@ type options struct {
 	parameters int
 	beyondRows int
 	nodes      int
-	idle       time.Duration
 	patience   time.Duration
 	cpu        bool
 	oneProcess bool // all sides run in this process, so their memory is not measured
@@ -42,7 +41,7 @@ func main() {
 	var o options
 	only := flag.String("only", "", "regular expression for the queries to run, by their names suite/mode/query")
 	flag.IntVar(&o.rows, "n", 10_000_000, "rows")
-	flag.IntVar(&o.beyondRows, "beyond", 0, "rows of the tables beyond memory; 0 is four times -n")
+	flag.IntVar(&o.beyondRows, "beyond", 0, "rows of the tables beyond memory; 0 is four times -n, or twice with -nodes")
 	flag.IntVar(&o.runs, "runs", 3, "runs of each query; the fastest counts")
 	flag.DurationVar(&o.patience, "patience", time.Second/2, "a query is not run again after its runs took this long")
 	flag.BoolVar(&o.cpu, "cpu", false, "report processor time, for a machine that is busy")
@@ -54,15 +53,14 @@ func main() {
 	flag.Float64Var(&o.scale, "scale", 1, "size of the tables of TPC-H: 1 is a gigabyte")
 	flag.IntVar(&o.parameters, "parameters", 0, "run TPC-H with other parameters than the usual ones, chosen by this number")
 	flag.IntVar(&o.nodes, "nodes", 0, "compare a cluster of this many nodes with one node, instead of eau2 with DuckDB")
-	flag.DurationVar(&o.idle, "idle", 20*time.Second, "how long idle nodes are watched")
 	flag.Parse()
 	var err error
 	if o.only, err = regexp.Compile(*only); err != nil {
 		fmt.Fprintln(os.Stderr, "bench: -only:", err)
 		os.Exit(2)
 	}
-	if o.runs < 1 || o.patience < 0 || len(o.sides(hot)) == 0 {
-		fmt.Fprintln(os.Stderr, "bench: -runs must be positive, -patience not negative, and -systems name eau2 or duckdb")
+	if o.runs < 1 || o.nodes == 1 || o.patience < 0 || len(o.sides(hot)) == 0 {
+		fmt.Fprintln(os.Stderr, "bench: -runs must be positive, -nodes not 1, -patience not negative, and -systems name eau2 or duckdb")
 		os.Exit(2)
 	}
 	o.oneProcess = o.cpuprofile != ""
@@ -96,7 +94,10 @@ func (o options) main(ctx context.Context) error {
 	}
 	var head, text bytes.Buffer
 	if o.nodes > 0 {
-		err = o.benchNodes(ctx, io.MultiWriter(os.Stdout, &text))
+		earlier, _ := os.ReadFile(o.results) // if there are any
+		var all string
+		all, err = o.benchNodes(ctx, os.Stdout, string(earlier))
+		text.WriteString(all)
 	} else {
 		err = o.bench(ctx, io.MultiWriter(os.Stdout, &head), io.MultiWriter(os.Stdout, &text))
 	}

@@ -1,221 +1,261 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
-	"os/exec"
 	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 )
 
-// benchNodes measures what several nodes cost, compared with one, and writes a report to out.
-func (o options) benchNodes(ctx context.Context, out io.Writer) (err error) {
-	d, err := h2o(o.data, o.rows)
+// benchNodes compares many nodes with one. It writes the sections of the chosen suites to out, and
+// then the summary. It returns the whole report, whose other sections are those of earlier.
+func (o options) benchNodes(ctx context.Context, out io.Writer, earlier string) (_ string, err error) {
+	if o.data, err = filepath.Abs(o.data); err != nil {
+		return "", err
+	}
+	suites, err := o.nodeSuites(ctx)
 	if err != nil {
-		return err
+		return "", err
 	}
-	dir, err := os.MkdirTemp(o.data, "nodes-")
-	if err != nil {
-		return err
+	var sections, summary strings.Builder
+	for _, s := range suites {
+		if s.queries = o.chosen(s.name, s.queries); len(s.queries) == 0 {
+			sections.WriteString(sectionOf(earlier, s.name))
+			continue
+		}
+		r := &nodesReport{nodeSuite: s, options: o, out: io.MultiWriter(out, &sections)}
+		fmt.Fprintf(r.out, "\n## %s (%s)\n\n%s, eau2 %s.\n\n", s.title, s.name, time.Now().Format(time.DateOnly), version())
+		if failure := errors.Join(s.measure(r, ctx), r.close()); ctx.Err() != nil {
+			return "", ctx.Err()
+		} else if failure != nil {
+			r.failures = append(r.failures, failure.Error())
+		}
+		for _, failure := range r.failures {
+			r.result("**failed**: %s", strings.Join(strings.Fields(failure), " "))
+			err = errFailed
+		}
 	}
-	defer os.RemoveAll(dir)
-	one, err := startNodes(ctx, o.eau2sh, filepath.Join(dir, "one"), 1, 1)
-	if err != nil {
-		return err
+	fmt.Fprintf(&summary, "# eau2 on %d nodes and on one\n\nAll nodes are processes with one thread, on one machine: %s.\n", o.nodes, machine())
+	fmt.Fprint(&summary, "Each chunk has two replicas. The **ceiling** is the CPU time of one node alone divided by that of the busiest of all:\n",
+		"separate machines can be at most so many times as fast. internal/bench/doc.go describes the method.\n\n")
+	for line := range strings.Lines(sections.String()) {
+		if strings.HasPrefix(line, "- ") {
+			summary.WriteString(line)
+		}
 	}
-	defer func() { err = errors.Join(err, one.Close()) }()
-	many, err := startNodes(ctx, o.eau2sh, filepath.Join(dir, "many"), o.nodes, 1)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, many.Close()) }()
-	r := nodesReport{&report{out: out, options: o}, one, many}
-	r.head()
-	if err := r.idle(ctx); err != nil {
-		return err
-	}
-	if err := r.load(ctx, d, filepath.Join(dir, "embedded")); err != nil {
-		return err
-	}
-	if err := r.queries(ctx, "Grouping", o.chosen("grouping/hot", groupings)); err != nil {
-		return err
-	}
-	if err := r.joins(ctx); err != nil {
-		return err
-	}
-	return r.killed(ctx, d, filepath.Join(dir, "killed"))
+	fmt.Fprint(out, "\n", &summary)
+	return summary.String() + sections.String(), err
 }
 
-// nodesReport reports on a cluster and on a single node.
+// sectionOf returns the section of a suite in a report, if it has one.
+func sectionOf(report, name string) string {
+	for _, section := range strings.Split(report, "\n## ") {
+		if title, _, _ := strings.Cut(section, "\n"); strings.HasSuffix(title, "("+name+")") {
+			return "\n## " + section
+		}
+	}
+	return ""
+}
+
+// A nodesReport measures one suite, and writes its section.
 type nodesReport struct {
-	*report
+	nodeSuite
+	options   options
+	out       io.Writer
 	one, many *nodes
+	failures  []string
 }
 
-func (r nodesReport) head() {
+// result writes a line that the summary repeats.
+func (r *nodesReport) result(format string, args ...any) {
+	fmt.Fprintf(r.out, "- %s: %s\n", r.title, fmt.Sprintf(format, args...))
+}
+
+// start starts one node and n nodes with the tables of the suite.
+func (r *nodesReport) start(ctx context.Context, n int, how nodeSetup) (err error) {
+	if r.one, err = r.open(ctx, 1, how); err == nil {
+		r.many, err = r.open(ctx, n, how)
+	}
+	return err
+}
+
+// open starts n nodes. It loads their tables only if no earlier run has left its directories.
+func (r *nodesReport) open(ctx context.Context, n int, how nodeSetup) (*nodes, error) {
 	o := r.options
-	fmt.Fprintf(r.out, "# eau2 on %d nodes and on one, %d rows\n\n", o.nodes, o.rows)
-	fmt.Fprintf(r.out, "%s: eau2 %s, on %s.\n", time.Now().Format(time.DateOnly), version(), machine())
-	fmt.Fprintf(r.out, "All nodes are processes of this machine; doc.go in this folder says how it is measured.\n")
+	dir := filepath.Join(o.data, fmt.Sprint("nodes_", n), cmp.Or(r.source.name, "empty"))
+	err := makeOnce(dir, func(dir string) error {
+		if r.source.name == "" {
+			return os.MkdirAll(dir, 0o777)
+		}
+		tables, err := r.source.tables(ctx, o)
+		if err != nil {
+			return err
+		}
+		all, err := o.startNodes(ctx, dir, n, nodeSetup{allThreads: true})
+		for i := 0; i < len(tables) && err == nil; i++ {
+			err = all.Run(ctx, tables[i].load(eau2Dir))
+		}
+		return errors.Join(err, all.Close())
+	})
+	if err != nil {
+		return nil, err
+	}
+	return o.startNodes(ctx, dir, n, how)
 }
 
-// idle measures nodes that have nothing to do.
-func (r nodesReport) idle(ctx context.Context) error {
-	if err := pause(ctx, 2*time.Second); err != nil { // work that is left after the start
-		return err
+func (r *nodesReport) close() error { return errors.Join(r.one.Close(), r.many.Close()) }
+
+// each measures the queries on one node and on many, and passes those with equal answers to line.
+func (r *nodesReport) each(ctx context.Context, line func(q query, one, many usage) error) (err error) {
+	var files []dataset
+	if r.source.name == "" {
+		if files, err = r.source.tables(ctx, r.options); err != nil {
+			return err
+		}
 	}
-	before := r.many.cpu()
-	if err := pause(ctx, r.options.idle); err != nil {
-		return err
+	if r.above > 0 {
+		defer fmt.Fprintf(r.out, "\nThese are the queries that take one node more than %.2g s.\n", r.above.Seconds())
 	}
-	used := (r.many.cpu() - before).Seconds() / r.options.idle.Seconds() / float64(len(r.many.list))
-	fmt.Fprintf(r.out, "\n## An idle node of %d\n\n%.2f %% of a core, %.0f MB resident at most.\n",
-		len(r.many.list), used*100, float64(r.many.resident())/1e6)
+	for _, q := range r.queries {
+		for _, d := range files {
+			q.SQL = strings.ReplaceAll(q.SQL, "$"+d.Table, d.File)
+		}
+		var many usage
+		one, err := r.one.measure(ctx, q, r.options.runs, r.above)
+		if err == nil && one.busiest < r.above {
+			continue
+		} else if err == nil {
+			many, err = r.many.measure(ctx, q, r.options.runs, 0)
+		}
+		if err == nil {
+			if err = one.answer.differs(many.answer, 0); err == nil {
+				err = line(q, one, many)
+			}
+		}
+		if err != nil {
+			r.failures = append(r.failures, q.Name+": "+strings.ReplaceAll(err.Error(), q.SQL+": ", ""))
+		}
+	}
 	return nil
 }
 
-func pause(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
+// mean writes the geometric mean of ratios, if there are any.
+func (r *nodesReport) mean(what string, ratios []float64, target float64) {
+	logs := 0.0
+	for _, ratio := range ratios {
+		logs += math.Log(ratio) / float64(len(ratios))
+	}
+	if len(ratios) > 0 {
+		r.result("%s %s, geometric mean of %d", what, against(math.Exp(logs), target), len(ratios))
 	}
 }
 
-// load measures loading into a directory of a separate process, into one node, and into many. The
-// table stays loaded in the nodes.
-func (r nodesReport) load(ctx context.Context, d dataset, dir string) error {
-	var used [3]time.Duration
-	for round := range r.options.runs {
-		if round > 0 {
-			for _, n := range []*nodes{r.one, r.many} {
-				if err := n.Drop(ctx, d.Table); err != nil {
-					return err
-				}
-			}
-			if err := os.RemoveAll(dir); err != nil {
+// against returns a figure with its target, if it has one.
+func against(figure, target float64) string {
+	if target == 0 {
+		return fmt.Sprintf("**%.2f**", figure)
+	}
+	return fmt.Sprintf("**%.2f** (target %g)", figure, target)
+}
+
+// ceilings reports how the work of each query is spread over the nodes.
+func (r *nodesReport) ceilings(ctx context.Context) error {
+	if err := r.start(ctx, r.options.nodes, nodeSetup{}); err != nil {
+		return err
+	}
+	var all, heavy []float64
+	t := newTable(r.out, len("running_sum"), "CPU ms", "one node", "busiest", "ceiling", "sum of stages", "all nodes", "MB sent")
+	err := r.each(ctx, func(q query, one, many usage) error {
+		stages, ceiling := "", float64(one.busiest)/float64(many.busiest)
+		if q.Check == "" { // a write cannot be explained
+			a, err := r.many.analyze(ctx, q.SQL)
+			if stages = milliseconds(a.stages); err != nil {
 				return err
 			}
 		}
-		c := exec.CommandContext(ctx, r.options.eau2sh, "--no-init", "--dir", dir, "-e", d.load(eau2Dir))
-		if text, err := c.CombinedOutput(); err != nil {
-			return fmt.Errorf("load: %w\n%s", err, text)
+		t.row(q.Name, milliseconds(one.busiest), milliseconds(many.busiest), fmt.Sprintf("%.2f", ceiling), stages,
+			milliseconds(many.all), fmt.Sprintf("%.3f", float64(many.sent)/1e6))
+		if all = append(all, ceiling); one.busiest >= r.options.heavy() {
+			heavy = append(heavy, ceiling)
 		}
-		used[0] += c.ProcessState.UserTime() + c.ProcessState.SystemTime()
-		for i, n := range []*nodes{r.one, r.many} {
-			before := n.cpu()
-			c := exec.CommandContext(ctx, r.options.eau2sh, "--no-init", "--connect", n.list[0].addr, "-e", d.load(eau2Dir))
-			if text, err := c.CombinedOutput(); err != nil {
-				return fmt.Errorf("load: %w\n%s", err, text)
-			}
-			used[1+i] += n.cpu() - before + c.ProcessState.UserTime() + c.ProcessState.SystemTime()
-		}
-	}
-	fmt.Fprintf(r.out, "\n## Load %s(%s), one copy\n\n", d.Table, d.names())
-	t := newTable(r.out, len("embedded, in a directory"), "", "CPU s", "times")
-	for i, name := range []string{"embedded, in a directory", "one node", fmt.Sprintf("%d nodes", r.options.nodes)} {
-		t.row(name, fmt.Sprintf("%.2f", used[i].Seconds()/float64(r.options.runs)), fmt.Sprintf("%.2f", float64(used[i])/float64(used[0])))
-	}
-	return nil
-}
-
-// joins measures the queries of TPC-H.
-func (r nodesReport) joins(ctx context.Context) error {
-	o := r.options
-	all := o.chosen("tpch/hot", tpchQueries(o.scale, parametersOf(o.parameters)))
-	if len(all) == 0 {
-		return nil // without making the tables
-	}
-	tables, err := o.tpch().tables(ctx, o)
-	if err != nil {
-		return err
-	}
-	for _, d := range tables {
-		for _, n := range []*nodes{r.one, r.many} {
-			if err := n.Load(ctx, d); err != nil {
-				return err
-			}
-		}
-	}
-	return r.queries(ctx, fmt.Sprintf("TPC-H at scale %g", o.scale), all)
-}
-
-// queries measures a group of queries.
-func (r nodesReport) queries(ctx context.Context, title string, all []query) error {
-	if len(all) == 0 {
 		return nil
+	})
+	fmt.Fprintln(r.out)
+	if r.name != "points" { // which cannot gain from more nodes
+		r.mean("ceiling", all, r.target)
 	}
-	fmt.Fprintf(r.out, "\n## %s\n\n", title)
-	names := []string{"one node", fmt.Sprintf("%d nodes", r.options.nodes)}
-	t := newTable(r.out, 5, "CPU ms", names[0], names[1], "times")
-	var total [2]time.Duration
-	row := func(name string, used [2]time.Duration) {
-		t.row(name, milliseconds(used[0]), milliseconds(used[1]), fmt.Sprintf("%.2f", float64(used[1])/float64(used[0])))
+	if r.name == "tpch" && len(heavy) > 0 {
+		above := fmt.Sprintf("ceiling of the queries above %.2g s", r.options.heavy().Seconds())
+		r.mean(above, heavy, 6)
+		r.result("lowest %s %s", above, against(slices.Min(heavy), 3))
 	}
-	for _, q := range all {
-		if err := compare(ctx, r.one, r.many, q); err != nil {
-			return err
-		}
-		var used [2]time.Duration
-		for range r.options.runs {
-			for i, n := range []*nodes{r.one, r.many} {
-				before := n.cpu()
-				if err := n.Run(ctx, q.SQL); err != nil {
-					return err
-				}
-				used[i] += n.cpu() - before
-			}
-		}
-		for i := range used {
-			used[i] /= time.Duration(r.options.runs)
-			total[i] += used[i]
-		}
-		row(q.Name, used)
-	}
-	row("all", total)
-	return nil
+	return err
 }
 
-// slowQuery takes long enough to kill a node while it runs.
-var slowQuery = groupings[9]
+// clock reports the speed-up of two nodes that each have a core, as separate machines would.
+func (r *nodesReport) clock(ctx context.Context) error {
+	if err := r.start(ctx, 2, nodeSetup{pinned: true}); err != nil {
+		return err
+	}
+	var all []float64
+	t := newTable(r.out, 0, "clock ms", "one node", "two nodes", "speed-up")
+	err := r.each(ctx, func(q query, one, two usage) error {
+		all = append(all, float64(one.took)/float64(two.took))
+		t.row(q.Name, milliseconds(one.took), milliseconds(two.took), fmt.Sprintf("%.2f", all[len(all)-1]))
+		return nil
+	})
+	fmt.Fprintln(r.out)
+	r.mean("speed-up by the clock", all, r.target)
+	return err
+}
 
-// killed measures a query during which a node is killed, with two copies of everything.
-func (r nodesReport) killed(ctx context.Context, d dataset, dir string) (err error) {
-	n, err := startNodes(ctx, r.options.eau2sh, dir, r.options.nodes, 2)
+// spilling reports what goes to disk if each node has a quarter of the memory that a join needs.
+func (r *nodesReport) spilling(ctx context.Context) (err error) {
+	if r.one, err = r.open(ctx, 1, nodeSetup{}); err != nil {
+		return err
+	}
+	free, err := r.one.analyze(ctx, r.queries[0].SQL)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, n.Close()) }()
-	if err := n.Load(ctx, d); err != nil {
+	limit := max(free.memory/4, 16e6) // what buffers need
+	if err := errors.Join(r.one.Close(), r.start(ctx, r.options.nodes, nodeSetup{memory: limit})); err != nil {
 		return err
 	}
-	var normal time.Duration
-	for range 2 {
-		start := time.Now()
-		if err := n.Run(ctx, slowQuery.SQL); err != nil {
+	return r.each(ctx, func(q query, _, _ usage) error {
+		one, errOne := r.one.analyze(ctx, q.SQL)
+		many, errMany := r.many.analyze(ctx, q.SQL)
+		if errOne == nil && errMany == nil {
+			r.result("it needs %d MB; with %d MB each, one node spills %.0f MB, and %s spill **%.0f MB** (target 0)",
+				free.memory/1e6, limit/1e6, one.spilled, r.many.name, many.spilled)
+		}
+		return errors.Join(errOne, errMany)
+	})
+}
+
+// killed reports on a query in the middle of which a node is killed.
+func (r *nodesReport) killed(ctx context.Context) error {
+	if err := r.start(ctx, r.options.nodes, nodeSetup{}); err != nil {
+		return err
+	}
+	return r.each(ctx, func(q query, one, normal usage) error {
+		victim, killed, start := r.many.list[len(r.many.list)-1], make(chan error, 1), time.Now()
+		time.AfterFunc(normal.took/2, func() { killed <- victim.process.Process.Kill() })
+		got, err := read(ctx, r.many, q.SQL, false)
+		took := time.Since(start)
+		if err = errors.Join(err, <-killed); err != nil {
 			return err
 		}
-		normal = time.Since(start)
-	}
-	victim := n.list[len(n.list)-1]
-	killed := make(chan error, 1)
-	time.AfterFunc(normal/2, func() { killed <- victim.process.Process.Kill() })
-	start := time.Now()
-	if err := n.Run(ctx, slowQuery.SQL); err != nil {
-		return fmt.Errorf("with a node killed: %w", err)
-	}
-	took := time.Since(start)
-	if err := <-killed; err != nil {
+		if err = one.answer.differs(got, 0); err == nil {
+			r.result("the same answer after %.2f s, instead of %.2f s", took.Seconds(), normal.took.Seconds())
+		}
 		return err
-	}
-	if err := compare(ctx, r.one, n, slowQuery); err != nil {
-		return err
-	}
-	fmt.Fprintf(r.out, "\n## %s with a node killed in the middle, two copies\n\n%.2f s; without, %.2f s.\n",
-		slowQuery.Name, took.Seconds(), normal.Seconds())
-	return nil
+	})
 }

@@ -6,14 +6,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
 	"syscall"
 	"time"
-
-	"golang.org/x/sys/unix"
 
 	"github.com/eau2db/eau2/engine/remote"
 )
@@ -32,38 +31,63 @@ type process struct {
 	log     bytes.Buffer
 }
 
-// startNodes starts n nodes that keep their tables in folders below dir.
-func startNodes(ctx context.Context, eau2sh, dir string, n, replicas int) (_ *nodes, err error) {
+// A nodeSetup says how nodes run. By default each has one thread, and any core.
+type nodeSetup struct {
+	allThreads bool
+	pinned     bool  // each to the core of its number
+	memory     int64 // the limit in bytes, or 0 for the default
+}
+
+// startNodes starts n nodes that keep their tables in folders below dir, and waits until the first
+// knows all.
+func (o options) startNodes(ctx context.Context, dir string, n int, how nodeSetup) (_ *nodes, err error) {
 	all := &nodes{name: fmt.Sprintf("%d nodes", n)}
+	if n == 1 {
+		all.name = "one node"
+	}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, all.Close())
 		}
 	}()
-	join := ""
+	flags := []string{"--listen", "127.0.0.1:0", "--bind", "127.0.0.1:0", "--replicas", strconv.Itoa(min(n, 2)), "--files", o.data}
+	if how.memory > 0 {
+		flags = append(flags, "--memory", fmt.Sprint(how.memory))
+	}
 	for i := range n {
-		p, gossip, err := startNode(eau2sh, filepath.Join(dir, strconv.Itoa(i)), join, replicas)
+		args := append([]string{o.eau2sh, "serve", "--dir", filepath.Join(dir, strconv.Itoa(i))}, flags...)
+		if how.pinned {
+			args = append([]string{"taskset", "-c", strconv.Itoa(i)}, args...)
+		}
+		p, gossip, err := startNode(args, how)
 		if err != nil {
 			return nil, err
 		}
-		all.list = append(all.list, p)
-		if i == 0 {
-			join = gossip
+		if all.list = append(all.list, p); i == 0 {
+			flags = append(flags, "--join", gossip)
 		}
 	}
-	all.client, err = remote.Connect(ctx, all.list[0].addr, remote.ConnectOptions{})
-	return all, err
+	if all.client, err = remote.Connect(ctx, all.list[0].addr, remote.ConnectOptions{}); err != nil {
+		return nil, err
+	}
+	for range 300 {
+		known, err := read(ctx, all, "SHOW NODES", false)
+		if err != nil {
+			return nil, err
+		} else if known.Rows == n {
+			return all, nil
+		}
+		time.Sleep(time.Second / 10)
+	}
+	return nil, fmt.Errorf("the nodes in %s have not found each other", dir)
 }
 
-func startNode(eau2sh, dir, join string, replicas int) (*process, string, error) {
-	args := []string{
-		"serve", "--dir", dir, "--listen", "127.0.0.1:0", "--bind", "127.0.0.1:0",
-		"--replicas", strconv.Itoa(replicas),
+// startNode returns the process, and the address at which it gossips.
+func startNode(args []string, how nodeSetup) (*process, string, error) {
+	p := &process{process: exec.Command(args[0], args[1:]...)}
+	if !how.allThreads {
+		p.process.Env = append(os.Environ(), "GOMAXPROCS=1")
 	}
-	if join != "" {
-		args = append(args, "--join", join)
-	}
-	p := &process{process: exec.Command(eau2sh, args...)}
 	p.process.Stderr = &p.log
 	out, err := p.process.StdoutPipe()
 	if err != nil {
@@ -81,12 +105,16 @@ func startNode(eau2sh, dir, join string, replicas int) (*process, string, error)
 			return p, gossip, nil
 		}
 	}
-	return nil, "", errors.Join(fmt.Errorf("%s %s did not start", eau2sh, strings.Join(args, " ")),
+	return nil, "", errors.Join(fmt.Errorf("%s did not start", strings.Join(args, " ")),
 		p.process.Wait(), errors.New(p.log.String()))
 }
 
-// Close ends the processes. One may have been killed before.
+// Close ends the processes. One may have been killed before. n may be nil, or closed.
 func (n *nodes) Close() error {
+	if n == nil {
+		return nil
+	}
+	defer func() { n.client, n.list = nil, nil }()
 	var errs []error
 	if n.client != nil {
 		errs = append(errs, n.client.Close())
@@ -107,33 +135,7 @@ func (n *nodes) Close() error {
 	return errors.Join(errs...)
 }
 
-// cpu returns the processor time that the nodes have used.
-func (n *nodes) cpu() (used time.Duration) {
-	for _, p := range n.list {
-		const exact = 2 // with the inverted id, Linux's clock of a process: see clock_getcpuclockid(3)
-		var t unix.Timespec
-		if unix.ClockGettime(int32(^p.process.Process.Pid<<3|exact), &t) == nil { // or it was killed
-			used += time.Duration(t.Nano())
-		}
-	}
-	return used
-}
-
-// resident returns the memory of the node that uses most.
-func (n *nodes) resident() (most int64) {
-	for _, p := range n.list {
-		most = max(most, procBytes(fmt.Sprintf("/proc/%d/status", p.process.Process.Pid), "VmRSS"))
-	}
-	return most
-}
-
 func (n *nodes) Name() string { return n.name }
-
-func (n *nodes) Drop(ctx context.Context, table string) error {
-	return n.Run(ctx, "DROP TABLE IF EXISTS "+table)
-}
-
-func (n *nodes) Load(ctx context.Context, d dataset) error { return n.Run(ctx, d.load(eau2Dir)) }
 
 func (n *nodes) Run(ctx context.Context, text string) error {
 	return runOn(ctx, n.name, n.client, text)

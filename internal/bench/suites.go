@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // A side is eau2 or DuckDB, with its tables in memory or on disk.
@@ -112,15 +113,20 @@ func (o options) suites() []suite {
 }
 
 // tpch returns the tables of TPC-H as DuckDB generates them, with DATE and DECIMAL.
-func (o options) tpch() source {
+func (o options) tpch() source { return inParquet("dbgen", o.scale, tpchTables) }
+
+const tpchTables = "region nation supplier customer part partsupp orders lineitem"
+
+// inParquet returns the tables that a script writes, each to a Parquet file of its name.
+func inParquet(script string, scale float64, names string) source {
 	var tables []string
-	for _, t := range []string{"region", "nation", "supplier", "customer", "part", "partsupp", "orders", "lineitem"} {
+	for _, t := range strings.Fields(names) {
 		tables = append(tables, t+"="+t+".parquet")
 	}
-	return generated("dbgen", o.scale, tables...)
+	return generated(script, scale, tables...)
 }
 
-// chosen returns the queries whose full names -only matches. prefix is "suite/mode".
+// chosen returns the queries whose full names -only matches. prefix is "suite/mode" or "suite".
 func (o options) chosen(prefix string, all []query) []query {
 	return slices.DeleteFunc(slices.Clone(all), func(q query) bool { return !o.only.MatchString(prefix + "/" + q.Name) })
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -72,8 +73,10 @@ func TestTimesAnswerAsInDuckDB(t *testing.T) {
 		}
 	}
 	for _, q := range queries {
-		if err := compare(t.Context(), e, d, query{Name: q, SQL: q}); err != nil {
-			t.Error(err)
+		a, errA := read(t.Context(), e, q, false)
+		b, errB := read(t.Context(), d, q, false)
+		if err := errors.Join(errA, errB, a.differs(b, 0)); err != nil {
+			t.Errorf("%s: %v", q, err)
 		}
 	}
 }

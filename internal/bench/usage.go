@@ -1,0 +1,115 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"os"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// A usage is what a statement costs a group of nodes.
+type usage struct {
+	took, busiest, all time.Duration // by the clock; CPU of the node that used most, and of all
+	sent               int64         // bytes over loopback, by any process
+	answer             *answer
+}
+
+// use measures f.
+func (n *nodes) use(f func() error) (u usage, err error) {
+	var before []time.Duration
+	for _, p := range n.list {
+		before = append(before, p.cpu())
+	}
+	sent, start := loopbackBytes(), time.Now()
+	err = f()
+	u.took, u.sent = time.Since(start), loopbackBytes()-sent
+	for i, p := range n.list {
+		used := p.cpu() - before[i]
+		u.busiest, u.all = max(u.busiest, used), u.all+used
+	}
+	return u, err
+}
+
+// cpu returns the processor time that a node has used.
+func (p *process) cpu() time.Duration {
+	const exact = 2 // with the inverted id, Linux's clock of a process: see clock_getcpuclockid(3)
+	var t unix.Timespec
+	_ = unix.ClockGettime(int32(^p.process.Process.Pid<<3|exact), &t) // if it has died, the query shows that
+	return time.Duration(t.Nano())
+}
+
+func loopbackBytes() int64 {
+	text, _ := os.ReadFile("/sys/class/net/lo/statistics/tx_bytes")
+	n, _ := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64)
+	return n
+}
+
+// measure returns the answer of a first run of q, and the least of each figure in that and further
+// runs, until no node takes the time above. A q with a Check makes the table "made".
+func (n *nodes) measure(ctx context.Context, q query, runs int, above time.Duration) (best usage, err error) {
+	undo := func() error {
+		if q.Check == "" {
+			return nil
+		}
+		return n.Run(ctx, "DROP TABLE IF EXISTS made")
+	}
+	var a *answer
+	if err = undo(); err == nil { // an interrupt may have left the table
+		best, err = n.use(func() (err error) { a, err = read(ctx, n, q.SQL, false); return err })
+	}
+	if err == nil && q.Check != "" {
+		a, err = read(ctx, n, q.Check, true)
+	}
+	if best.answer = a; best.all < 20*time.Millisecond {
+		runs *= 20 // so that one of them is undisturbed
+	}
+	for ; err == nil && runs > 0 && best.busiest >= above; runs-- {
+		var u usage
+		if err = undo(); err == nil {
+			u, err = n.use(func() error { return n.Run(ctx, q.SQL) })
+		}
+		best = usage{min(best.took, u.took), min(best.busiest, u.busiest), min(best.all, u.all), min(best.sent, u.sent), a}
+	}
+	return best, errors.Join(err, undo())
+}
+
+// An analysis sums up EXPLAIN ANALYZE.
+type analysis struct {
+	stages  time.Duration // the sum of the times of each stage's busiest node
+	spilled float64       // MB
+	memory  int64         // of the operator that took most
+}
+
+var (
+	stageText   = regexp.MustCompile(`stage \d+: [^;]*?([\d.]+) ms on the busiest`)
+	spilledText = regexp.MustCompile(`([\d.]+) MB to disk`)
+)
+
+func (n *nodes) analyze(ctx context.Context, sql string) (analysis, error) {
+	a, err := read(ctx, n, "EXPLAIN ANALYZE "+sql, false)
+	return analysisOf(a.Kept), err
+}
+
+func analysisOf(rows [][]any) (a analysis) {
+	seen := map[string]bool{} // a stage may have several readers
+	for _, row := range rows {
+		text, _ := row[0].(string)
+		for _, m := range stageText.FindAllStringSubmatch(text, -1) {
+			if d, _ := time.ParseDuration(m[1] + "ms"); !seen[m[0]] {
+				a.stages, seen[m[0]] = a.stages+d, true
+			}
+		}
+		for _, m := range spilledText.FindAllStringSubmatch(text, -1) {
+			megabytes, _ := strconv.ParseFloat(m[1], 64)
+			a.spilled += megabytes
+		}
+		memory, _ := row[len(row)-1].(int64)
+		a.memory = max(a.memory, memory)
+	}
+	return a
+}
