@@ -18,7 +18,20 @@ func Run(f func() error) (err error) {
 			err = Error(p)
 		}
 	}()
+	growStack(-1)
 	return f()
+}
+
+// growStack has a large frame, which it does not touch if i is negative. So the stack of a new
+// goroutine grows once, while it has few frames to copy, and not three times during a query.
+//
+//go:noinline
+func growStack(i int) byte {
+	if i < 0 {
+		return 0
+	}
+	var frame [10 << 10]byte
+	return frame[i]
 }
 
 // Go calls f as Run does, but in a new goroutine of wg. It passes the error to end, also if f has
