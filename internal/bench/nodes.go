@@ -114,17 +114,17 @@ func (r *nodesReport) close() error { return errors.Join(r.one.Close(), r.many.C
 
 // each measures the queries on one node and on many, and passes those with equal answers to line.
 func (r *nodesReport) each(ctx context.Context, line func(q query, one, many usage) error) (err error) {
-	var files []dataset
 	if r.source.name == "" {
-		if files, err = r.source.tables(ctx, r.options); err != nil {
+		if r.one.files, err = r.source.tables(ctx, r.options); err != nil {
 			return err
 		}
+		r.many.files = r.one.files
 	}
 	if r.above > 0 {
 		defer fmt.Fprintf(r.out, "\nThese are the queries that take one node more than %.2g s.\n", r.above.Seconds())
 	}
 	for _, q := range r.queries {
-		for _, d := range files {
+		for _, d := range r.one.files {
 			q.SQL = strings.ReplaceAll(q.SQL, "$"+d.Table, d.File)
 		}
 		var many usage

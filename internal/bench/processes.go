@@ -22,6 +22,7 @@ type nodes struct {
 	name   string
 	list   []*process
 	client *remote.Client
+	files  []dataset // that queries read in place
 }
 
 // process is one node.

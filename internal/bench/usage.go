@@ -19,8 +19,13 @@ type usage struct {
 	answer             *answer
 }
 
-// use measures f.
+// use measures f. Files get a new time first, so that no node answers from its cache.
 func (n *nodes) use(f func() error) (u usage, err error) {
+	for _, d := range n.files {
+		if err := os.Chtimes(d.File, time.Time{}, time.Now()); err != nil {
+			return u, err
+		}
+	}
 	var before []time.Duration
 	for _, p := range n.list {
 		before = append(before, p.cpu())
@@ -91,7 +96,8 @@ var (
 )
 
 func (n *nodes) analyze(ctx context.Context, sql string) (analysis, error) {
-	a, err := read(ctx, n, "EXPLAIN ANALYZE "+sql, false)
+	a := &answer{}
+	_, err := n.use(func() (err error) { a, err = read(ctx, n, "EXPLAIN ANALYZE "+sql, false); return err })
 	return analysisOf(a.Kept), err
 }
 
