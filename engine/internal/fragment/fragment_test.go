@@ -23,16 +23,21 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// table is a table of four chunks without data.
+// table is a table of four chunks without data. They are large if its name begins with "big".
 type table struct{ name string }
 
 func (t table) Name() string { return t.name }
 func (t table) Fields() []column.Field {
 	return []column.Field{{Name: "a", Type: column.Int}, {Name: "f", Type: column.Float}, {Name: "s", Type: column.String}, {Name: "flag", Type: column.Bool}}
 }
-func (t table) Rows() int64                      { return 4000 }
-func (t table) Chunks() int                      { return 4 }
-func (t table) ChunkRows(int) int                { return 1000 }
+func (t table) Rows() int64 { return 4 * int64(t.ChunkRows(0)) }
+func (t table) Chunks() int { return 4 }
+func (t table) ChunkRows(int) int {
+	if strings.HasPrefix(t.name, "big") {
+		return 10_000_000
+	}
+	return 1000
+}
 func (t table) ChunkStats(_, _ int) column.Stats { return column.Stats{} }
 func (t table) Column(context.Context, int, int) (*column.Array, error) {
 	return nil, errors.New("not read in these tests")
@@ -50,12 +55,12 @@ func resolve(ref TableRef) (plan.Table, error) {
 	return stored{table{ref.Name}}, nil
 }
 
-// catalogue has the stored tables t and u, and table m in memory.
+// catalogue has the stored tables t, u, big and big2, and table m in memory.
 type catalogue struct{}
 
 func (catalogue) Table(_ context.Context, name string) (plan.Table, error) {
 	switch name {
-	case "t", "u":
+	case "t", "u", "big", "big2":
 		return stored{table{name}}, nil
 	case "m":
 		return table{name}, nil
@@ -191,7 +196,7 @@ func TestChunksAreWrittenAsRuns(t *testing.T) {
 	}
 }
 
-func TestSentRowsSurvive(t *testing.T) {
+func TestBroadcastRowsOfOlderCoordinatorsAreRead(t *testing.T) {
 	s := plan.NewExchange(scan(storedT))
 	s.Count = 2
 	dict := column.NewDict([]string{"x", "yy"})

@@ -1,6 +1,7 @@
 package fragment
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -36,12 +37,17 @@ func FuzzDecode(f *testing.F) {
 		add(n)
 		add(cut)
 	}
+	if b, err := Encode(scan(storedT)); err == nil {
+		f.Add(slices.Concat([]byte{nodeShuffle}, b, []byte{1, 2}))
+	}
 	f.Fuzz(func(t *testing.T, b []byte) {
 		n, err := Decode(b, resolve)
 		if err != nil {
 			return
 		}
-		plan.Format(n)
+		if plan.Format(n); isOlder(n) {
+			return
+		}
 		again, err := Encode(n)
 		if err != nil {
 			t.Fatalf("%v\n%s", err, plan.Format(n))
@@ -52,6 +58,41 @@ func FuzzDecode(f *testing.F) {
 		}
 		if third, _ := Encode(back); string(third) != string(again) {
 			t.Fatalf("%s\ncame back as\n%s", plan.Format(n), plan.Format(back))
+		}
+	})
+}
+
+// isOlder reports whether n has operators that only older coordinators encode.
+func isOlder(n plan.Node) bool {
+	return slices.ContainsFunc(plan.Leaves[*plan.Exchange](n), func(x *plan.Exchange) bool { return x.Input != nil || x.Summands == nil })
+}
+
+// FuzzDecodeStage is FuzzDecode for stages. Its seeds are those of plans that are chosen at random.
+func FuzzDecodeStage(f *testing.F) {
+	c := &threeNodes{t: f}
+	for _, q := range append(corpus, "SELECT RANK() OVER (PARTITION BY t.a ORDER BY u.f) FROM t FULL JOIN u ON t.s = u.s") {
+		for seed := range uint64(8) {
+			o := everywhere
+			o.Cluster, o.Force = c, seed
+			if _, err := Split(optimised(f, q), o); err != nil {
+				f.Fatal(q, err)
+			}
+		}
+	}
+	if err := c.Run(colocatedStage()); err != nil {
+		f.Fatal(err)
+	}
+	slices.SortFunc(c.encoded, slices.Compare)
+	for _, b := range slices.CompactFunc(c.encoded, slices.Equal) {
+		f.Add(b)
+	}
+	f.Fuzz(func(t *testing.T, b []byte) {
+		s, err := DecodeStage(b, nil, 3, resolve)
+		if err != nil || isOlder(s.Plan) {
+			return
+		}
+		if err := (&threeNodes{t: t}).Run(s); err != nil {
+			t.Fatalf("%v\n%s", err, plan.Format(s.Plan))
 		}
 	})
 }

@@ -14,15 +14,14 @@ import (
 // everywhere treats every scan as one of chunks on other nodes.
 var everywhere = Options{Remote: func(*plan.Scan) bool { return true }}
 
-// TestSplit runs the scripts in testdata. The command split cuts the plan of a query; t and u are
-// on other nodes, and m is on this one. The command stages does the same with stages on three
-// nodes, which a seed chooses. -rewrite updates the scripts.
+// TestSplit runs the scripts in testdata. The command split cuts the plan of a query as beside an
+// older node, without stages; m is on this node, and the other tables are not. The command stages
+// cuts it for three nodes. -rewrite updates the scripts.
 func TestSplit(t *testing.T) {
 	datadriven.RunTest(t, "testdata/split", func(t *testing.T, d *datadriven.TestData) string {
 		o := everywhere
 		if d.Cmd == "stages" {
-			o.Cluster = threeNodes{t}
-			d.ScanArgs(t, "seed", &o.Force)
+			o.Cluster = &threeNodes{t: t}
 		}
 		n, err := Split(optimised(t, d.Input), o)
 		if err != nil {
@@ -36,12 +35,15 @@ func TestSplit(t *testing.T) {
 	})
 }
 
-// threeNodes is a Cluster that only encodes and decodes its stages.
-type threeNodes struct{ t *testing.T }
+// threeNodes is a Cluster that only checks that its stages survive their bytes, and keeps these.
+type threeNodes struct {
+	t       testing.TB
+	encoded [][]byte
+}
 
-func (threeNodes) Nodes() int { return 3 }
+func (*threeNodes) Nodes() int { return 3 }
 
-func (threeNodes) Assign(s *plan.Scan) ([][]int, error) {
+func (*threeNodes) Assign(s *plan.Scan) ([][]int, error) {
 	chunks := make([][]int, 3)
 	for _, c := range s.ChunkList() {
 		chunks[c%3] = append(chunks[c%3], c)
@@ -49,7 +51,7 @@ func (threeNodes) Assign(s *plan.Scan) ([][]int, error) {
 	return chunks, nil
 }
 
-func (c threeNodes) Run(s *Stage) error {
+func (c *threeNodes) Run(s *Stage) error {
 	if s.Local {
 		return nil
 	}
@@ -64,6 +66,7 @@ func (c threeNodes) Run(s *Stage) error {
 	if again, _, _ := back.Encode(); string(again) != string(b) {
 		c.t.Errorf("%s\ncame back as\n%s", plan.Format(s.Plan), plan.Format(back.Plan))
 	}
+	c.encoded = append(c.encoded, b)
 	return nil
 }
 
@@ -90,7 +93,7 @@ func survives(t *testing.T, n plan.Node) {
 		t.Fatalf("%v\n%s", err, plan.Format(n))
 	}
 	back, err := Decode(b, resolve)
-	if err != nil || plan.Format(back) != plan.Format(n) {
+	if err != nil || plan.Format(back) != strings.ReplaceAll(plan.Format(n), "ties by ", "") { // they are keys like others
 		t.Fatalf("%s\ncame back as\n%s, %v", plan.Format(n), plan.Format(back), err)
 	}
 }
