@@ -368,7 +368,7 @@ func (n *Node) evictRetained() bool {
 // evictIfFull returns err. If it says that the disk is full, evictIfFull removes the tables that
 // are only retained for queries of other nodes, so that the next attempt succeeds.
 func (n *Node) evictIfFull(err error) error {
-	for isDiskError(err) && n.evictRetained() {
+	for IsDiskError(err) && n.evictRetained() {
 	}
 	return err
 }

@@ -49,7 +49,7 @@ func (s *store) replicate(ctx context.Context, k Key, value []byte) error {
 						err = s.putAt(ctx, m.ID, kindCopy, k, value)
 					}
 				}
-				if !errors.Is(err, ErrUnavailable) && !isDiskError(err) {
+				if !errors.Is(err, ErrUnavailable) && !IsDiskError(err) {
 					return err
 				}
 				next := n + int(spares.Add(1)) - 1

@@ -22,7 +22,8 @@ var diskErrors = map[string]error{
 	"disk full": syscall.ENOSPC, "quota": syscall.EDQUOT, "disk read only": syscall.EROFS, "disk error": syscall.EIO,
 }
 
-func isDiskError(err error) bool {
+// IsDiskError reports whether err says that a disk stores nothing more, maybe on another node.
+func IsDiskError(err error) bool {
 	for _, e := range diskErrors {
 		if errors.Is(err, e) {
 			return true
@@ -75,7 +76,7 @@ const (
 // atMember adds the name of a member to err. If the member could not store something, the next
 // tables may avoid it.
 func (n *Node) atMember(m Member, err error) error {
-	full, at := isDiskError(err), time.Time{}
+	full, at := IsDiskError(err), time.Time{}
 	switch {
 	case full:
 		at = time.Now()
@@ -136,7 +137,7 @@ func (n *Node) probeSpace(ctx context.Context, m Member) {
 // markDirty notes changes of the catalogue that could not be written, and returns nil. If no other
 // node has them, or the cause is not the disk, it returns err.
 func (n *Node) markDirty(entries []Entry, err error) error {
-	if n.net == nil || !isDiskError(err) || len(n.net.Members()) < 2 {
+	if n.net == nil || !IsDiskError(err) || len(n.net.Members()) < 2 {
 		return err
 	}
 	n.mu.Lock()

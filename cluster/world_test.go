@@ -339,5 +339,5 @@ func expected(err error) bool {
 			return true
 		}
 	}
-	return isDiskError(err)
+	return IsDiskError(err)
 }

@@ -9,6 +9,8 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -18,6 +20,11 @@ type sharedLoad struct {
 	Members  []Member // over which the chunks are spread
 	Replicas int
 	Protocol byte // of the coordinator
+
+	// For Part.Buffer: see the fields of Writer.
+	Appends, First bool
+	Given          []bool
+	Leaves         []shapes.Leaf
 }
 
 // ID returns the id of the table.
@@ -41,7 +48,7 @@ func (w *Writer) Share(ctx context.Context) ([]byte, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	w.SkipLeaves() // their dictionaries would need merging
+	w.SkipLeaves() // unless SetLeaves is called
 	var g task.Group
 	for _, m := range s.members {
 		if st := s.streams[m.ID]; st != nil {
@@ -57,7 +64,24 @@ func (w *Writer) Share(ctx context.Context) ([]byte, error) {
 	if err := g.Wait(); err != nil {
 		return nil, failTable("share the load of", w.name, err)
 	}
-	return json.Marshal(sharedLoad{ID: w.id, Name: w.name, Members: s.members, Replicas: s.placed.copies, Protocol: protocolVersion})
+	sh := sharedLoad{
+		ID: w.id, Name: w.name, Members: s.members, Replicas: s.placed.copies, Protocol: protocolVersion,
+		Appends: w.fields != nil, First: w.first, Leaves: w.tableLeaves,
+	}
+	for _, d := range w.tableDeclared {
+		sh.Given = append(sh.Given, d.Given)
+	}
+	return json.Marshal(sh)
+}
+
+// PartError adds the name of a member to the error of its part, which may be nil. If some node
+// could not be reached, the next table asks all members first. A full disk may be that of any
+// replica, so nobody is suspected for it.
+func (w *Writer) PartError(m Member, err error) error {
+	if IsDiskError(err) {
+		return atMember(m, err)
+	}
+	return w.node.atMember(m, err)
 }
 
 // Add adds the chunks of a part to the table. part is the result of Part.Finish.
@@ -89,6 +113,7 @@ type Part struct {
 	w     *Writer
 	s     *replicatingSink
 	local *incoming
+	share sharedLoad
 }
 
 // Part begins a part of a table. share is the result of Writer.Share. The part ends with ctx.
@@ -97,7 +122,7 @@ func (n *Node) Part(ctx context.Context, share []byte) (*Part, error) {
 	if err := json.Unmarshal(share, &sh); err != nil {
 		return nil, fmt.Errorf("%w: the description of a shared load: %w", ErrGarbled, err)
 	}
-	if !storage.IsTableID(sh.ID) || len(sh.Members) == 0 {
+	if !storage.IsTableID(sh.ID) || len(sh.Members) == 0 || slices.ContainsFunc(sh.Leaves, func(l shapes.Leaf) bool { return l.Col < 0 || l.Path == "" }) {
 		return nil, fmt.Errorf("%w: the description of a shared load", ErrGarbled)
 	}
 	if n.net == nil {
@@ -114,8 +139,29 @@ func (n *Node) Part(ctx context.Context, share []byte) (*Part, error) {
 	_, onDisk := n.backend.(*storage.Directory)
 	s.packs = onDisk && !slices.ContainsFunc(s.members, Member.LacksTypes)
 	s.begin(ctx)
-	return &Part{w: &Writer{node: n, name: sh.Name, id: sh.ID, sink: s, leaves: &leafWriter{}, chunks: map[int]*storage.ChunkInfo{}}, s: s, local: local}, nil
+	return &Part{w: &Writer{node: n, name: sh.Name, id: sh.ID, sink: s, leaves: &leafWriter{}, chunks: map[int]*storage.ChunkInfo{}}, s: s, local: local, share: sh}, nil
 }
+
+// Buffer returns a Writer that knows what the coordinator's knows of the table, given its columns,
+// and makes its leaves. It passes the chunks to add. It cannot commit, and must be aborted.
+func (p *Part) Buffer(fields []column.Field, kinds collate.Kinds, add func(seq int, arrays []*column.Array) error) *Writer {
+	w := &Writer{node: p.w.node, name: p.w.name, sink: bufferSink{add: add}, leaves: &leafWriter{}, chunks: map[int]*storage.ChunkInfo{}}
+	if w.declared = (collate.Schema{Columns: fields, Kinds: kinds}).Declarations(); p.share.Appends {
+		w.fields, w.kinds, w.first, w.tableLeaves = fields, kinds, p.share.First, p.share.Leaves
+	}
+	for _, given := range p.share.Given {
+		w.tableDeclared = append(w.tableDeclared, collate.Declaration{Given: given})
+	}
+	return w
+}
+
+type bufferSink struct {
+	storage.Sink // nil
+	add          func(int, []*column.Array) error
+}
+
+func (s bufferSink) Write(seq int, arrays []*column.Array) error { return s.add(seq, arrays) }
+func (s bufferSink) Abort() error                                { return nil }
 
 // Write is like Writer.Write. Each chunk number may be used in one part only.
 func (p *Part) Write(ctx context.Context, seq int, arrays []*column.Array) error {

@@ -304,13 +304,8 @@ func (d *DataFrame) run(ctx context.Context, f func(ctx context.Context, n plan.
 
 // Save runs the pipeline and stores its rows as a new table, which it returns.
 func (d *DataFrame) Save(ctx context.Context, name string) (*DataFrame, error) {
-	rows, err := d.Collect(ctx)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	if _, err := d.engine.core.Save(ctx, name, rows.result); err != nil {
-		return nil, refine(ctx, err)
+	if err := d.home().inside().Save(ctx, name, d.plan); err != nil {
+		return nil, asError(err)
 	}
 	return d.engine.Table(name), nil
 }

@@ -59,7 +59,8 @@ func answers(t *testing.T, e *Engine) []string {
 	return all
 }
 
-// forcePlans makes nodes choose among all valid plans at random, since small tables would be gathered.
+// forcePlans makes nodes choose among all valid plans at random, since small tables would be
+// gathered.
 func forcePlans(nodes []*Engine) {
 	for i, e := range nodes {
 		Core(e).Force = uint64(1 + i)
@@ -321,10 +322,10 @@ func TestChangesOutliveANode(t *testing.T) {
 		}
 		ctx := exec.WithProgress(t.Context(), 0, func(exec.Progress) { kill() })
 		for _, e := range nodes[1:] {
-			fragment := Handlers(e)["fragment"]
-			Core(e).Node.Handle("fragment", func(ctx context.Context, request []byte, out func([]byte) error) error {
+			rows := Handlers(e)["rows"]
+			Core(e).Node.Handle("rows", func(ctx context.Context, request []byte, out func([]byte) error) error {
 				kill()
-				return fragment(ctx, request, out)
+				return rows(ctx, request, out)
 			})
 		}
 		if _, err := nodes[0].Query(ctx, stmt); err != nil {

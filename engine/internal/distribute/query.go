@@ -23,13 +23,16 @@ type distributor struct {
 	trace  *Trace // may be nil
 	used   bool   // other nodes have run something
 	thrift int    // how often memory has run out
+
+	consumer Consumer // may be nil
+	consumed bool     // it has the result
 }
 
 // SaveMemory first lets the workers run only what can spill. If that fails too, since one of them
 // may have no disk, they only scan.
 func (d *distributor) SaveMemory() bool {
 	d.thrift++
-	return d.used && d.thrift <= 2 && d.runner.Space != nil
+	return d.used && !d.consumed && d.thrift <= 2 && d.runner.Space != nil
 }
 
 func (d *distributor) Distribute(ctx context.Context, n plan.Node, o exec.Options) (rest *exec.Distributed, err error) {
@@ -90,7 +93,9 @@ func (d *distributor) newQuery(ctx context.Context, o exec.Options) *query {
 func (q *query) options() fragment.Options {
 	o := q.runner.places()
 	if o.Frugal, o.Force, o.Read = q.thrift > 0, q.runner.Force, q.read; !o.Basic && q.thrift < 2 && !q.opt.Trial.NoStages {
-		o.Cluster = q
+		if o.Cluster = q; q.consumer != nil && len(q.nonMembers()) == 0 {
+			o.ChunkRows = q.consumer.ChunkRows()
+		}
 	}
 	return o
 }
@@ -141,6 +146,8 @@ func (q *query) exclude(err error) error {
 	var stage *stageError
 	var node string
 	switch {
+	case err == errRestart:
+		return nil
 	case errors.As(err, &source):
 		node, err = source.Node, fmt.Errorf("%w: %s", cluster.ErrUnavailable, source.Text)
 	case !errors.As(err, &stage):
@@ -222,12 +229,7 @@ func (q *query) Assign(scan *plan.Scan) (_ [][]int, err error) {
 // collect gets the rows for the plan that is left for the coordinator, and sets o.Inputs. After
 // that, no other node holds anything. The result must be closed, also after an error.
 func (q *query) collect(n plan.Node, o *exec.Options) (inputs, error) {
-	specs, err := q.inputsOf(n, q.self)
-	if err != nil {
-		return nil, err
-	}
-	o.Node = q.self
-	ins, err := q.runner.pull(q.ctx, n, specs, o)
+	ins, err := q.pull(n, o)
 	for i, x := range plan.Leaves[*plan.Exchange](n) {
 		if s := q.stages[x.Stage-1]; err == nil && !s.Deliver {
 			s.sent.Add(ins[i].received)
@@ -239,18 +241,36 @@ func (q *query) collect(n plan.Node, o *exec.Options) (inputs, error) {
 	return ins, err
 }
 
+// pull is Runner.pull for a plan that the coordinator runs.
+func (q *query) pull(n plan.Node, o *exec.Options) (inputs, error) {
+	specs, err := q.inputsOf(n, q.self, true)
+	if err != nil {
+		return nil, err
+	}
+	o.Node = q.self
+	return q.runner.pull(q.ctx, n, specs, o)
+}
+
 // maxProbeRows is the number of rows that are enough to choose a plan.
 const maxProbeRows = 1 << 12
 
-// read returns the first rows of a plan that helps to choose another one. It is a plan.Reader.
+// read returns the first rows of a plan that helps to choose another one, or all rows of an
+// Exchange. It is a plan.Reader.
 func (q *query) read(n plan.Node) (rows [][]column.Value, ok bool) {
 	ctx := loss.With(q.ctx, nil)
-	n, err := fragment.Split(&plan.Limit{Input: n, Limit: maxProbeRows}, q.runner.places())
+	if _, all := n.(*plan.Exchange); !all {
+		n = &plan.Limit{Input: n, Limit: maxProbeRows}
+	}
+	n, err := fragment.Split(n, q.runner.places())
 	if err != nil {
 		return nil, false
 	}
 	o := q.runner.Options(ctx)
-	o.Inputs = map[*plan.Exchange]exec.Input{}
+	ins, err := q.pull(n, &o)
+	defer ins.close()
+	if err != nil {
+		return nil, false
+	}
 	err = exec.InOrder(ctx, n, o, func(b *vector.Batch) error {
 		for i := range b.Len() {
 			row := make([]column.Value, b.Width())

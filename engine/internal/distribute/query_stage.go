@@ -56,6 +56,9 @@ func (q *query) Run(stage *fragment.Stage) error {
 	if q.dry {
 		return nil
 	}
+	if s.Consume {
+		return q.consume(s)
+	}
 	if err := q.runParts(ctx, s); err != nil {
 		return err
 	}
@@ -147,14 +150,15 @@ func (q *query) request(s *stageRun, node int) (_ *stageRequest, err error) {
 	if !works {
 		return nil, nil
 	}
-	if r.Inputs, err = q.inputsOf(s.Plan, node); err != nil {
+	if r.Inputs, err = q.inputsOf(s.Plan, node, node == q.self && !s.Consume); err != nil {
 		return nil, err
 	}
 	return r, nil
 }
 
-// inputsOf says where a node finds the rows for the Exchanges of n.
-func (q *query) inputsOf(n plan.Node, node int) (specs []inputSpec, err error) {
+// inputsOf says where a node finds the rows for the Exchanges of n. local means that they
+// will not be encoded.
+func (q *query) inputsOf(n plan.Node, node int, local bool) (specs []inputSpec, err error) {
 	for _, x := range plan.Leaves[*plan.Exchange](n) {
 		s, part := q.stages[x.Stage-1], node
 		spec := inputSpec{Output: s.id, Dicts: s.dicts}
@@ -172,7 +176,7 @@ func (q *query) inputsOf(n plan.Node, node int) (specs []inputSpec, err error) {
 				spec.Sources = append(spec.Sources, from)
 			}
 		}
-		if node == q.self {
+		if local {
 			spec.local = s.inline
 		} else {
 			err = s.inline.send(part, false, func(block []byte) error {

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/fragment"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
@@ -26,6 +27,13 @@ func scatter(ctx context.Context, s *fragment.Stage, o exec.Options, dicts map[*
 	for w := range routers {
 		r := &router{stage: s, node: o.Node, ranges: ranges, hasher: key.NewHasher(o.Memory, outputRows), rows: make([][]int32, len(to.parts))}
 		defer r.hasher.Release()
+		var keys []plan.SortKey
+		for i, desc := range s.Desc {
+			keys = append(keys, plan.SortKey{Expr: plan.ColumnsOf(s.Plan)[s.Keys[i]], Desc: desc})
+		}
+		if keys != nil {
+			r.sorts = exec.RangeRouter(keys, s.Splitters)
+		}
 		for part := range to.parts {
 			writer := newBatchWriter(fields, dicts, func(data []byte) error {
 				_, err := to.add(part, data)
@@ -51,7 +59,8 @@ func scatter(ctx context.Context, s *fragment.Stage, o exec.Options, dicts map[*
 type router struct {
 	stage  *fragment.Stage
 	node   int
-	ranges *key.Ranges // nil if the stage has no placement
+	ranges *key.Ranges                        // nil if the stage has no placement
+	sorts  func([]*vector.Vec, []uint8) error // nil unless it partitions for a sort
 	hasher *key.Hasher
 	parts  []*batchWriter
 
@@ -65,6 +74,9 @@ type router struct {
 func (r *router) push(b *vector.Batch) error {
 	if !r.stage.Ordered {
 		b.Seq = 0
+	}
+	if r.stage.Cuts != nil {
+		return r.parts[min(cutOf(r.stage, b), len(r.parts)-1)].write(b)
 	}
 	if r.stage.Keys == nil {
 		return r.parts[r.node].write(b)
@@ -105,6 +117,14 @@ func (r *router) route(b *vector.Batch) error {
 	r.vecs = r.vecs[:0]
 	for _, k := range r.stage.Keys {
 		r.vecs = append(r.vecs, b.Col(k))
+	}
+	if r.sorts != nil {
+		var parts [vector.Size]uint8
+		err := r.sorts(r.vecs, parts[:b.Len()])
+		for row, part := range parts[:b.Len()] {
+			rows[part/2] = append(rows[part/2], int32(row))
+		}
+		return err
 	}
 	hashes, err := r.hasher.Of(r.vecs, b.Len())
 	for row, h := range hashes {

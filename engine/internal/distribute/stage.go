@@ -37,6 +37,8 @@ type stageRequest struct {
 	Marks       *fragment.Marks `json:",omitempty"`
 	Deliver     bool            `json:",omitempty"`
 	Analyze     bool            `json:",omitempty"`
+
+	consume func(context.Context, exec.Options) error // runs the plan if it has no output
 }
 
 type stageReply struct {
@@ -144,7 +146,12 @@ func (r *Runner) produce(ctx context.Context, q *stageRequest, s *fragment.Stage
 		losses = new(loss.Tally)
 	}
 	rows = r.newOutput(o, q.Nodes)
-	if err = scatter(loss.With(ctx, losses), s, o, dicts, rows); err != nil {
+	if ctx := loss.With(ctx, losses); q.consume != nil {
+		err = q.consume(ctx, o)
+	} else {
+		err = scatter(ctx, s, o, dicts, rows)
+	}
+	if err != nil {
 		return rows, reply, err
 	}
 	if reply.Rows = rows.rows; losses != nil {

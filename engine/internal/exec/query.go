@@ -104,6 +104,10 @@ func (q *query) feed(n plan.Node, s sink) error {
 	case *plan.Limit:
 		return q.feed(n.Input, q.observe(n.Input, n, newOrdered(q, n.Limit, n.Offset, s)))
 	case *plan.Sort:
+		if q.opt.GlobalSeq { // each node sorts a range
+			q.opt.GlobalSeq, q.globalSeq = false, func(m uint64) uint64 { return uint64(q.opt.Node)<<24 + m }
+			defer func() { q.opt.GlobalSeq = true }()
+		}
 		n, s = q.fetchLate(n, s)
 		return q.blocking(n, s, func(m *Memory) (breaker, error) {
 			b := newSort(n, q.threads, m)
@@ -240,7 +244,7 @@ type Options struct {
 	// Node is the number of this node in the placements of the plan.
 	Node int
 	// GlobalSeq gives each batch of the result the Seq that its morsel has in a run over all chunks
-	// and partitions. The rows must not pass a union, a window, a sort or a whole aggregate.
+	// and partitions. The rows must not pass a union, a window or a whole aggregate.
 	GlobalSeq bool
 	// AnyOrder says that the order of the rows does not matter to the function of Each.
 	AnyOrder bool

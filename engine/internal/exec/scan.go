@@ -335,6 +335,16 @@ func (v *values) read(_ context.Context, _, m int, push func(*vector.Batch) erro
 // chunks. Rows from several runs are ordered by it, so it is the Seq of the batches that leave a
 // Stream or go into a partial aggregate. A whole chunk has the number of its first morsel.
 
+// FirstSeqs returns the global Seq of the first morsel of each chunk of a scan.
+func FirstSeqs(n *plan.Scan) (first []uint64) {
+	seq := 0
+	for _, c := range n.ChunkList() {
+		first = append(first, uint64(seq))
+		seq += (n.Table.ChunkRows(c) + morselRows - 1) / morselRows
+	}
+	return first
+}
+
 // withGlobalSeq sets b.Seq to the global Seq of its morsel.
 func (q *query) withGlobalSeq(b *vector.Batch) *vector.Batch {
 	if q.globalSeq != nil {

@@ -31,7 +31,7 @@ func (p *spiller) byRange() (plan.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	parts, err := p.write(in, keys, 2*len(splitters)+1, true, func(*Memory) router { return rangeRouter(n.Keys, splitters) })
+	parts, err := p.write(in, keys, 2*len(splitters)+1, true, func(*Memory) router { return RangeRouter(n.Keys, splitters) })
 	for i := 0; i < len(parts); i += 2 {
 		parts[i] = &plan.Sort{Input: parts[i], Keys: n.Keys, Limit: -1}
 	}
@@ -54,9 +54,15 @@ func compareKeys(keys []plan.SortKey, value func(k int) column.Value, splitter [
 	return 0
 }
 
+// longestText is the length to which the strings of splitters are cut.
+const longestText = 1 << 10
+
+// MaxSplitters is the most that a RangeRouter takes.
+const MaxSplitters = maxPartitions - 1
+
 // splitters samples in, and returns keys that cut it into partitions of about the same size.
 func (p *spiller) splitters(in plan.Node, keys []plan.SortKey) (splitters [][]column.Value, err error) {
-	const sampleRows, longestText = 1 << 12, 1 << 10
+	const sampleRows = 1 << 12
 	var mu sync.Mutex
 	var sample [][]column.Value
 	skip, step := 0, 1 // on average, one row in step is in the sample
@@ -80,15 +86,27 @@ func (p *spiller) splitters(in plan.Node, keys []plan.SortKey) (splitters [][]co
 		q.opt.Stats, q.opt.Rows = nil, nil
 		return q.feed(in, newProject(plan.Exprs(p.node), q.opt.Memory, take))
 	})
-	slices.SortFunc(sample, func(a, b []column.Value) int { return compareKeys(keys, func(k int) column.Value { return a[k] }, b) })
-	for i := 1; i < p.parts && sample != nil; i++ {
-		splitters = append(splitters, sample[i*len(sample)/p.parts])
-	}
-	return slices.CompactFunc(splitters, slices.Equal), err
+	return Splitters(sample, keys, p.parts), err
 }
 
-// rangeRouter returns the router for byRange. The word of the first key decides for most rows.
-func rangeRouter(keys []plan.SortKey, splitters [][]column.Value) router {
+// Splitters returns the rows of a sample of sort keys that cut it into at most n equal ranges.
+func Splitters(sample [][]column.Value, keys []plan.SortKey, n int) (splitters [][]column.Value) {
+	for _, row := range sample {
+		for k, v := range row {
+			row[k].Str = v.Str[:min(len(v.Str), longestText)]
+		}
+	}
+	slices.SortFunc(sample, func(a, b []column.Value) int { return compareKeys(keys, func(k int) column.Value { return a[k] }, b) })
+	for i, n := 1, min(n, MaxSplitters+1); i < n && sample != nil; i++ {
+		splitters = append(splitters, sample[i*len(sample)/n])
+	}
+	return slices.CompactFunc(splitters, slices.Equal)
+}
+
+// RangeRouter returns a function that sets the partition of each row from the values of its keys:
+// twice the number of splitters before it, plus 1 if it equals the next. The word of the first key
+// decides for most rows. Only one goroutine may use it.
+func RangeRouter(keys []plan.SortKey, splitters [][]column.Value) func(values []*vector.Vec, parts []uint8) error {
 	flip, first := uint64(0), vector.Make(keys[0].Expr.Type(), len(splitters))
 	if keys[0].Desc {
 		flip = math.MaxUint64

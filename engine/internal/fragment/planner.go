@@ -18,6 +18,9 @@ type Options struct {
 	Frugal  bool                  // workers may run only operators that can spill
 	Read    plan.Reader           // runs the plans that measure groups; may be nil
 	Force   uint64                // for tests: unless 0, it seeds a random choice among all valid plans
+
+	// ChunkRows is not 0 if a stage may Consume the result. It is the size of the chunks to write.
+	ChunkRows int
 }
 
 // Split runs the stages of n, an optimised plan, and returns the plan that is left for the
@@ -27,8 +30,12 @@ func Split(n plan.Node, o Options) (plan.Node, error) {
 	if !p.readsRemote(n) {
 		return n, nil
 	}
-	all := need{order: wanted, streams: true}
-	return p.gather(p.place(plan.Unshare(n), all), all).node, p.err
+	all, last := need{order: wanted, streams: o.ChunkRows == 0}, p.gather
+	if o.ChunkRows > 0 {
+		last = p.consume
+	}
+	n = last(p.place(plan.Unshare(n), all), all).node
+	return n, p.err
 }
 
 // Streams reports whether all of n can run on the data nodes, row by row. n must not be split yet.
@@ -82,6 +89,7 @@ type pending struct {
 	node    plan.Node
 	spread  bool // each node has some of its rows; else the coordinator has all
 	ordered bool // the Seq of its batches gives the order that one node would
+	ranged  bool // if ordered: the rows of each node come before those of the next
 	rows    func() float64
 
 	by     *partitioning // nil if rows may be on any node
@@ -177,15 +185,6 @@ func (p *planner) limit(n *plan.Limit, want need) pending {
 	in := p.place(n.Input, want)
 	if k := firstRows(n.Limit, n.Offset); in.spread && k > 0 {
 		in = in.with(&plan.Limit{Input: in.node, Limit: k})
-	}
-	return onCoordinator(p.gather(in, want).with(n).node)
-}
-
-func (p *planner) sort(n *plan.Sort) pending {
-	want := need{order: required}
-	in := p.place(n.Input, want)
-	if k := firstRows(n.Limit, n.Offset); in.spread && k > 0 && p.portable(n) && !p.opt.Frugal {
-		in = in.with(&plan.Top{Input: in.node, Keys: n.Keys, K: k})
 	}
 	return onCoordinator(p.gather(in, want).with(n).node)
 }

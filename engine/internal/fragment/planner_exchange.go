@@ -90,6 +90,17 @@ func (p *planner) chunksOf(scan *plan.Scan) [][]int {
 	return p.chunks[scan]
 }
 
+// readerOf returns the node that reads each chunk of a scan.
+func (p *planner) readerOf(scan *plan.Scan) map[int]int {
+	reader := map[int]int{}
+	for node, chunks := range p.chunksOf(scan) {
+		for _, c := range chunks {
+			reader[c] = node
+		}
+	}
+	return reader
+}
+
 // materialize runs f, unless it only reads an output. Its rows stay on their nodes.
 func (p *planner) materialize(f pending, want need) pending {
 	if _, done := f.node.(*plan.Exchange); done && f.spread {
@@ -136,7 +147,8 @@ func (p *planner) partitionBy(f pending, keys []plan.Expr, want need) pending {
 	return p.partition(f, keys, p.denseRanges(f.node, keys), want)
 }
 
-// partition returns the rows of f on the nodes that a placement, or else the hash, gives their keys.
+// partition returns the rows of f on the nodes that a placement, or else the hash, gives their
+// keys.
 func (p *planner) partition(f pending, keys []plan.Expr, placement *plan.Placement, want need) pending {
 	return p.route(f, &Stage{Placement: placement}, keys, want)
 }
@@ -214,16 +226,11 @@ func clustered(f pending, key plan.Expr) (col int, ranges []plan.ChunkRange) {
 	return col, plan.Ranges(scan, plan.ColumnsOf(scan)[col])
 }
 
-// colocate returns f partitioned by a clustered key. Each node owns the ranges of the chunks that it
-// reads, and a stage moves the few rows that lie in the range of another.
+// colocate returns f partitioned by a clustered key. Each node owns the ranges of the chunks that
+// it reads, and a stage moves the few rows that lie in the range of another.
 func (p *planner) colocate(f pending, key plan.Expr) pending {
 	col, ranges := clustered(f, key)
-	scan, reader := f.driver, map[int]int{}
-	for node, chunks := range p.chunksOf(scan) {
-		for _, c := range chunks {
-			reader[c] = node
-		}
-	}
+	scan, reader := f.driver, p.readerOf(f.driver)
 	owners := &plan.Placement{}
 	for _, r := range ranges {
 		owners.Add(r.From, reader[r.Chunk])

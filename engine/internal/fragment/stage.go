@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
@@ -22,16 +23,20 @@ type Cluster interface {
 	Run(*Stage) error
 }
 
-// Stage is a fragment whose output stays, immutable, on the nodes that made it, until the stage that
-// reads it has ended.
+// Stage is a fragment whose output stays, immutable, on the nodes that made it, until the stage
+// that reads it has ended.
 type Stage struct {
 	Plan  plan.Node
 	Width int // the columns of the output; further columns of Plan are only for Keys
 
-	// Keys are the columns that choose the partition of a row: by Placement, or by their hash if that
-	// is nil. Without Keys, all rows of a node are in its own partition.
+	// Keys are the columns that choose the partition of a row: by Placement, by the Splitters of a
+	// sort, or else by their hash. Without Keys, the number of Cuts up to its Seq is the partition.
+	// Without these too, all rows of a node are in its own partition.
 	Keys      []int
 	Placement *plan.Placement
+	Desc      []bool // of each key of a sort
+	Splitters [][]column.Value
+	Cuts      []uint64
 	Ordered   bool // the rows keep their global Seq
 
 	// These are not encoded.
@@ -39,6 +44,7 @@ type Stage struct {
 	Chunks  map[*plan.Scan][][]int // by node; every node reads all chunks of the other scans
 	Local   bool                   // only the coordinator runs it, so it need not be portable
 	Deliver bool                   // only the coordinator reads the output
+	Consume bool                   // it has no output: the nodes write its rows, in the order that Cuts give
 	Rows    int64                  // of the output; an estimate until the stage has run
 	Parts   []int64                // the rows of each partition, or nil until the stage has run
 }
@@ -51,6 +57,19 @@ func (s *Stage) Encode() ([]byte, *Marks, error) {
 		e.columns(s.Keys)
 		if e.flag(s.Placement != nil); s.Placement != nil {
 			e.placement(s.Placement)
+		}
+		if e.flag(s.Desc != nil); s.Desc != nil {
+			for _, desc := range s.Desc {
+				e.flag(desc)
+			}
+			e.count(len(s.Splitters))
+			for _, v := range slices.Concat(s.Splitters...) {
+				e.value(v)
+			}
+		}
+		e.count(len(s.Cuts))
+		for _, seq := range s.Cuts {
+			e.number(int64(seq))
 		}
 		e.flag(s.Ordered)
 	})
@@ -68,6 +87,20 @@ func DecodeStage(b []byte, marks *Marks, nodes int, resolve Resolve) (*Stage, er
 		if s.Placement = d.placement(); len(s.Keys) != 1 || fields[s.Keys[0]].Type != column.Int {
 			d.Failf("ranges of something other than an INT")
 		}
+	}
+	if d.Flag() && d.Err == nil && len(s.Keys) > 0 {
+		for range s.Keys {
+			s.Desc = append(s.Desc, d.Flag())
+		}
+		s.Splitters = make([][]column.Value, d.Count(min(nodes-1, exec.MaxSplitters)))
+		for i := range s.Splitters {
+			for _, k := range s.Keys {
+				s.Splitters[i] = append(s.Splitters[i], d.value(fields[k].Type))
+			}
+		}
+	}
+	for n := d.count(); n > 0 && d.Err == nil; n-- {
+		s.Cuts = append(s.Cuts, uint64(d.Varint()))
 	}
 	s.Ordered = d.Flag()
 	if err := d.End(); err != nil {

@@ -275,6 +275,44 @@ func (c *conformer) declare(declared []collate.Declaration, others ...*conformer
 	return declared, nil
 }
 
+// conformed is what the conformer of a part has found. See conformer for the fields.
+type conformed struct {
+	Losses           []loss.Loss
+	Shapes           map[int][]byte
+	Foreign, Guessed map[int]bool
+}
+
+// result returns what c has found, for add.
+func (c *conformer) result() *conformed {
+	if c == nil {
+		return nil
+	}
+	r := &conformed{Losses: c.losses.Take(), Shapes: map[int][]byte{}, Foreign: c.foreign, Guessed: c.guessed}
+	for col, shape := range c.shapes {
+		r.Shapes[col] = []byte(shape.Type().Encode())
+	}
+	return r
+}
+
+// add adds the result of a part.
+func (c *conformer) add(r *conformed) error {
+	if c == nil || r == nil {
+		return nil
+	}
+	c.losses.Sum(r.Losses...)
+	for col := range c.Columns {
+		c.foreign[col], c.guessed[col] = c.foreign[col] || r.Foreign[col], c.guessed[col] || r.Guessed[col]
+	}
+	for col, shape := range c.shapes {
+		t, err := collate.DecodeType(string(r.Shapes[col]))
+		if err != nil {
+			return err
+		}
+		shape.Widen(t)
+	}
+	return nil
+}
+
 // warnings returns a warning for each column that has changed a value.
 func (c *conformer) warnings() []string {
 	if c == nil {

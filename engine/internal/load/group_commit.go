@@ -56,7 +56,7 @@ func (t *Writer) groupCommit(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	me, table, q := &waitingCommit{Writer: t, ctx: ctx, arrays: arrays, woken: make(chan struct{})}, t.w.Of(), t.queues
+	me, table, q := &waitingCommit{Writer: t, ctx: ctx, arrays: arrays, woken: make(chan struct{})}, t.w.Of(), &t.loader.queues
 	me.dicts = dictionaries(t.dicts)
 	for i, d := range me.dicts {
 		if a := me.arrays[i]; a.Layout >= column.Code8 && a.Layout <= column.Code32 {

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/internal/shapes"
 	"github.com/eau2db/eau2/sor"
 )
@@ -13,6 +14,7 @@ import (
 // lists; and then, if it has chunks, what the table must know about them.
 const (
 	kindRange = "range" // a rangeRequest, for a part
+	kindRows  = "rows"  // a rowsRequest, for a part
 	kindCodes = "codes" // a codesRequest to the coordinator; see serveCodes
 )
 
@@ -56,6 +58,10 @@ type partResult struct {
 	Runs   []chunkRun    `json:"runs,omitempty"`   // nil if all chunks are one run at position 0
 	Leaves []shapes.Leaf `json:"leaves,omitempty"` // the last columns of its chunks
 	Dicts  []int         `json:"dicts,omitempty"`  // columns whose dictionaries follow
+
+	// For the rows of a query:
+	Losses    []loss.Loss `json:"losses,omitempty"`
+	Conformed *conformed  `json:"conformed,omitempty"`
 
 	// For a range of a file:
 	Report *sor.Report  `json:"report,omitempty"`

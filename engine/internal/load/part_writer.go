@@ -6,9 +6,11 @@ import (
 	"math"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/internal/codec"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -20,6 +22,8 @@ type partWriter struct {
 	loader  *Loader
 	request partRequest
 	kept    cluster.Scratch
+	memory  *exec.Memory // counts the chunks in kept; may be nil
+	held    atomic.Int64 // bytes of it
 
 	mu     sync.Mutex
 	chunks int
@@ -38,11 +42,16 @@ func (l *Loader) newPartWriter(ctx context.Context, q partRequest) (*partWriter,
 // close adds its error to *err.
 func (p *partWriter) close(err *error) {
 	p.Abort()
+	p.memory.Shrink(p.held.Load())
 	*err = errors.Join(*err, p.kept.Close())
 }
 
 // add holds a chunk. Several goroutines may call it.
 func (p *partWriter) add(seq int, arrays []*column.Array) error {
+	if err := p.memory.Grow(sizeOf(arrays), "a new table"); err != nil {
+		return err
+	}
+	p.held.Add(sizeOf(arrays))
 	p.mu.Lock()
 	p.chunks++
 	for col, a := range arrays {
@@ -50,6 +59,13 @@ func (p *partWriter) add(seq int, arrays []*column.Array) error {
 	}
 	p.mu.Unlock()
 	return p.kept.Add(seq, arrays)
+}
+
+func sizeOf(arrays []*column.Array) (bytes int64) {
+	for _, a := range arrays {
+		bytes += a.Size()
+	}
+	return bytes
 }
 
 // largeDict is the number of strings above which a dictionary must pay for its merging.
@@ -99,6 +115,8 @@ func (p *partWriter) finish(ctx context.Context, result *partResult, fields []co
 			if err != nil {
 				return err
 			}
+			p.held.Add(-sizeOf(all))
+			p.memory.Shrink(sizeOf(all))
 			arrays := make([]*column.Array, len(stored))
 			for i := range arrays {
 				col := i

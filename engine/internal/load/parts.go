@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
-	"fmt"
 	"slices"
 	"sync/atomic"
 
@@ -106,10 +105,7 @@ func (s *parts) receive(ctx context.Context, index int, node cluster.Member, kin
 	case chunks != nil:
 		err = s.w.Add(chunks)
 	}
-	if err != nil {
-		return fmt.Errorf("node %s: %w", node, err)
-	}
-	return nil
+	return s.w.PartError(node, err)
 }
 
 // report stores the result of a part, and waits for its turn to merge dictionaries.

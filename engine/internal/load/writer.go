@@ -44,7 +44,8 @@ type Writer struct {
 	chunk     int
 	chunkRows int // most rows of a chunk, or 0
 	chunkText int // bytes of plain strings in a column at which a chunk is full, or 0
-	queues    *queues
+	loader    *Loader
+	written   int64 // rows of the finished chunks
 	memory    *exec.Memory
 	held      int64 // bytes of memory, until the end
 	rows      int64 // the part of held for rows of the current chunk
@@ -80,20 +81,33 @@ func (l *Loader) Append(ctx context.Context, name string) (*Writer, error) {
 }
 
 func (l *Loader) writer(ctx context.Context, w *cluster.Writer, fields []column.Field) *Writer {
-	t := &Writer{w: w, conformer: newConformer(w, ""), queues: &l.queues, fields: fields, builders: make([]*column.Builder, len(fields)), dicts: make([]*column.DictBuilder, len(fields)), chunkRows: l.ChunkRows, chunkText: l.ChunkText, memory: exec.MemoryOf(ctx, l.Memory)}
-	kinds := w.Kinds()
-	for i, f := range fields {
+	t := &Writer{w: w, conformer: newConformer(w, ""), loader: l, fields: fields, builders: make([]*column.Builder, len(fields)), dicts: make([]*column.DictBuilder, len(fields)), chunkRows: l.ChunkRows, chunkText: l.ChunkText, memory: exec.MemoryOf(ctx, l.Memory)}
+	t.begin()
+	return t
+}
+
+// begin makes the builders for the first chunk.
+func (t *Writer) begin() {
+	kinds := t.Kinds()
+	for i, f := range t.fields {
 		if f.Type == column.String {
 			t.dicts[i] = column.NewDictBuilder(dictLimit)
 			t.dicts[i].Ask(t.take)
 		}
 		t.builders[i] = column.NewBuilder(f.Type, t.dicts[i]).FindTimes(kinds.At(i).Of)
 	}
-	return t
 }
 
 // Fields returns the columns of the table.
 func (t *Writer) Fields() []column.Field { return t.fields }
+
+// Len returns the number of rows so far. Call it before Commit.
+func (t *Writer) Len() int64 {
+	if len(t.builders) == 0 {
+		return 0
+	}
+	return t.written + int64(t.builders[0].Len())
+}
 
 // Kinds implements Sink.
 func (t *Writer) Kinds() collate.Kinds { return t.w.Kinds() }
@@ -140,7 +154,7 @@ func (t *Writer) Row(ctx context.Context, row []column.Value) error {
 // append the rows lo to hi to the builder of a column.
 func (t *Writer) Rows(ctx context.Context, n int, texts [][]string, put func(col int, b *column.Builder, lo, hi int)) error {
 	for lo := 0; lo < n; {
-		room := cmp.Or(t.chunkRows, column.ChunkRows) - t.builders[0].Len()
+		room := t.ChunkRows() - t.builders[0].Len()
 		hi := lo + min(n-lo, max(room, 1))
 		for _, text := range texts {
 			hi = lo + vector.FirstText(text[lo:hi], cmp.Or(t.chunkText, stringBatchBytes))
@@ -189,8 +203,12 @@ func (t *Writer) added(ctx context.Context) error {
 	return nil
 }
 
+// flush writes the current chunk, if it has rows.
 func (t *Writer) flush(ctx context.Context) error {
-	t.chunk++
+	if t.Len() == t.written {
+		return nil
+	}
+	t.chunk, t.written = t.chunk+1, t.Len()
 	arrays, err := t.conformer.chunk(t.finish(), t.dicts)
 	if err != nil {
 		return err
@@ -224,10 +242,8 @@ func (t *Writer) Commit(ctx context.Context) error {
 	if t.isSmall() {
 		return t.groupCommit(ctx)
 	}
-	if len(t.builders) > 0 && t.builders[0].Len() > 0 {
-		if err := t.flush(ctx); err != nil {
-			return err
-		}
+	if err := t.flush(ctx); err != nil {
+		return err
 	}
 	table, err := t.commit(ctx, dictionaries(t.dicts))
 	if err != nil {

@@ -1,15 +1,19 @@
 package statement
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
 // createTable makes a table of the rows of a query.
@@ -20,17 +24,10 @@ func (s *statement) createTable(st *sql.CreateTableAs) (*Result, error) {
 	name, n, err := st.Name.Name, int64(0), error(nil)
 	if st.Replace {
 		name, n, err = s.replaceTable(st)
+	} else if rows, schema, failed := s.bindForTable(st.Query); failed != nil {
+		return nil, failed
 	} else {
-		var rows *Result
-		if rows, err = s.query(st.Query); err == nil {
-			defer rows.Close()
-			rows.End = nil // see restarting
-			var w *load.Writer
-			if w, err = s.NewWriter(s.ctx, name, "", rows.Columns, rows.OfResult()...); err == nil {
-				s.warnings = append(s.warnings, w.LostTypes()...)
-				n, err = save(s.ctx, w, rows)
-			}
-		}
+		n, err = s.save(s.ctx, name, rows, schema, &s.warnings)
 	}
 	if errors.Is(err, cluster.ErrTableExists) {
 		if st.IfNotExists { // another node was faster
@@ -45,6 +42,50 @@ func (s *statement) createTable(st *sql.CreateTableAs) (*Result, error) {
 	r.Affected, r.Warnings = n, s.underReplicated(name)
 	s.warnNotTemporary(st.Name, st.Temporary)
 	return r, nil
+}
+
+// Save runs a plan into a new table.
+func (c *Core) Save(ctx context.Context, name string, build Build) error {
+	return c.Do(ctx, build, func(ctx context.Context, n plan.Node, kinds collate.Kinds) error {
+		_, err := c.save(ctx, name, n, collate.Schema{Columns: n.Fields(), Kinds: kinds}, new([]string))
+		return err
+	})
+}
+
+// save makes a new table of the rows of an optimized plan, and returns their number.
+func (c *Core) save(ctx context.Context, name string, n plan.Node, schema collate.Schema, warnings *[]string) (int64, error) {
+	w, err := c.NewWriter(ctx, name, "", schema.Columns, schema.OfResult()...)
+	if err != nil {
+		return 0, err
+	}
+	defer w.Abort()
+	*warnings = append(*warnings, w.LostTypes()...)
+	if err := c.write(ctx, w, n); err != nil {
+		return 0, err
+	}
+	rows := w.Len()
+	return rows, w.Commit(ctx)
+}
+
+// bindForTable returns the optimized plan of a query, and its columns.
+func (s *statement) bindForTable(q *sql.Query) (n plan.Node, schema collate.Schema, err error) {
+	if n, err = s.boundPlan(q); err != nil {
+		return nil, schema, err
+	}
+	schema.Kinds = plan.Kinds(n)
+	if n, err = s.optimized(n); err == nil {
+		schema.Columns = n.Fields()
+	}
+	return n, schema, err
+}
+
+// write adds the rows of an optimized plan to w, which must be empty. If they are many, the nodes
+// that compute them do so.
+func (c *Core) write(ctx context.Context, w *load.Writer, n plan.Node) error {
+	o := c.OptionsFor(ctx, w)
+	ctx, stop := c.report(ctx, n, &o)
+	defer stop()
+	return exec.InOrder(ctx, n, o, func(b *vector.Batch) error { return w.Batch(ctx, b) })
 }
 
 // replaceTable makes a table of the rows of a query, in the place of the one that has its name. If
@@ -66,25 +107,24 @@ func (s *statement) replaceTable(st *sql.CreateTableAs) (name string, n int64, e
 			return "", 0, err
 		}
 	}
-	rows, err := s.query(st.Query)
+	rows, schema, err := s.bindForTable(st.Query)
 	if err != nil {
 		return "", 0, err
 	}
-	defer rows.Close()
 	old := s.tables.reads(name)
 	if old != nil {
 		r.Read(old)
 	}
-	w, err := s.Replace(s.ctx, r, rows.Columns, rows.OfResult()...)
+	w, err := s.Replace(s.ctx, r, schema.Columns, schema.OfResult()...)
 	if err != nil {
 		return "", 0, err
 	}
 	defer w.Abort()
 	s.warnings = append(s.warnings, w.LostTypes()...)
-	if n, err = writeAll(s.ctx, w, rows); err != nil {
+	if err = s.write(s.ctx, w, rows); err != nil {
 		return "", 0, err
 	}
-	if old != nil {
+	if n = w.Len(); old != nil {
 		err = s.addLater(r, w) // most of them, so that others wait for less
 	}
 	if err == nil {
@@ -106,15 +146,11 @@ func (s *statement) addLater(r *cluster.Replacement, w *load.Writer) error {
 	if t == nil || err != nil {
 		return err
 	}
-	tables := s.newTables()
-	tables.hold(t)
-	rows := s.start(s.ctx, plan.NewScan(t), nil, tables, func() {})
-	defer rows.Close()
-	if !slices.Equal(rows.Columns, w.Fields()) {
+	defer t.Release()
+	if !slices.Equal(t.Fields(), w.Fields()) {
 		return cluster.ErrReplaced
 	}
-	_, err = writeAll(s.ctx, w, rows)
-	return err
+	return exec.InOrder(s.ctx, plan.NewScan(t), s.Options(s.ctx), func(b *vector.Batch) error { return w.Batch(s.ctx, b) })
 }
 
 // warnNotTemporary warns that a table will not be dropped, although the statement says TEMPORARY.

@@ -168,7 +168,6 @@ func (s *statement) insertQuery(st *sql.Insert, w *load.Writer, of []int) (int64
 	if err != nil {
 		return 0, err
 	}
-	r := s.start(s.ctx, n, nil, s.tables, func() {})
-	defer r.Close()
-	return writeAll(s.ctx, w, r)
+	err = s.write(s.ctx, w, n)
+	return w.Len(), err
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
-	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
@@ -126,35 +125,6 @@ func (r *Result) Converter(y format.Typing) format.Converter {
 			r.Warnings = append(r.Warnings, text)
 		}
 	}}
-}
-
-// Save reads all rows into a new table, and returns their number.
-func (c *Core) Save(ctx context.Context, name string, r *Result) (rows int64, err error) {
-	w, err := c.NewWriter(ctx, name, "", r.Columns, r.OfResult()...)
-	if err != nil {
-		return 0, err
-	}
-	return save(ctx, w, r)
-}
-
-// save writes all rows of r and commits w.
-func save(ctx context.Context, w *load.Writer, r *Result) (rows int64, err error) {
-	defer w.Abort()
-	if rows, err = writeAll(ctx, w, r); err != nil {
-		return 0, err
-	}
-	return rows, w.Commit(ctx)
-}
-
-// writeAll writes all rows of r, and returns their number.
-func writeAll(ctx context.Context, w *load.Writer, r *Result) (rows int64, err error) {
-	for b := r.Next(); b != nil; b = r.Next() {
-		if err := w.Batch(ctx, b); err != nil {
-			return 0, err
-		}
-		rows += int64(b.Len())
-	}
-	return rows, r.err
 }
 
 // done returns the Result of a statement without rows.

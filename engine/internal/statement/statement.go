@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"cmp"
 	"context"
 	stdsql "database/sql"
 	"database/sql/driver"
@@ -189,7 +190,7 @@ func (s *statement) run(st sql.Statement) (*Result, error) {
 	return s.runWithRetries(st)
 }
 
-// retryTime is how long a write is retried while too few nodes are available.
+// retryTime is how long after its first failure a write is retried while nodes are unavailable.
 const retryTime = 6 * time.Second
 
 // runWithRetries runs a statement. It retries it if it failed because a node was lost while it
@@ -197,13 +198,13 @@ const retryTime = 6 * time.Second
 func (s *statement) runWithRetries(st sql.Statement) (*Result, error) {
 	warnings, p := s.warnings, st.Properties()
 	retryable := p.Retryable && (s.session.Client == nil || !p.Uploads)
-	for begun := time.Now(); ; {
+	for failed := (time.Time{}); ; {
 		changed := s.Node.Changed()
 		r, err := s.dispatch(st)
 		s.tables.release()
 		s.retrying = errors.Is(err, cluster.ErrReplaced) && p.RetryOnConflict
 		if !s.retrying {
-			if !errors.Is(err, cluster.ErrUnavailable) || !retryable || time.Since(begun) > retryTime {
+			if failed = cmp.Or(failed, time.Now()); !errors.Is(err, cluster.ErrUnavailable) || !retryable || time.Since(failed) > retryTime {
 				return r, err
 			}
 			select {

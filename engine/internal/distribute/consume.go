@@ -1,0 +1,113 @@
+package distribute
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sort"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/fragment"
+	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// Consumer writes a large result to a table, on the nodes that compute it.
+type Consumer interface {
+	// ChunkRows returns the number of rows that fill a chunk.
+	ChunkRows() int
+	// Members returns the nodes that can write.
+	Members() []cluster.Member
+	// Consume lets the node of each share read it with ReadShare.
+	Consume(context.Context, []Share) error
+	// Restart undoes a Consume that has failed. It leaves dead nodes out of Members.
+	Restart(context.Context) error
+}
+
+// Share is a node's part of a result.
+type Share struct {
+	Node    cluster.Member
+	Request []byte
+}
+
+// OptionsFor is Options for a plan whose result may go to c. The plan then returns no rows.
+func (r *Runner) OptionsFor(ctx context.Context, c Consumer) exec.Options {
+	o := r.workerOptions(ctx)
+	o.Remote = &distributor{runner: r, consumer: c}
+	return o
+}
+
+// nonMembers returns the nodes of the query that the consumer cannot use.
+func (q *query) nonMembers() []cluster.Member {
+	members := q.consumer.Members()
+	return slices.DeleteFunc(slices.Clone(q.nodes), func(n cluster.Member) bool {
+		return slices.ContainsFunc(members, func(m cluster.Member) bool { return m.ID == n.ID })
+	})
+}
+
+// errRestart starts a query again on the same nodes.
+var errRestart = errors.New("the query must start again")
+
+// consume runs the last stage into the consumer. If a node has died, the query starts again without
+// it. If a node lacks data, memory or disk space, it starts again without the consumer.
+func (q *query) consume(s *stageRun) error {
+	text, marks, err := s.Encode()
+	if err != nil {
+		return err
+	}
+	var shares []Share
+	for node, m := range q.nodes {
+		r, err := q.request(s, node)
+		if err != nil {
+			return err
+		}
+		if r != nil {
+			r.Marks = marks
+			shares = append(shares, Share{m, r.bytes(text)})
+		}
+	}
+	err = q.consumer.Consume(loss.With(q.ctx, q.losses), shares)
+	died := errors.As(err, new(*sourceError)) || errors.Is(err, cluster.ErrUnavailable) && !cluster.IsDiskError(err)
+	lacks := retriable(err) || task.IsFault(err) || cluster.IsDiskError(err) || errors.Is(err, exec.ErrOutOfMemory)
+	if q.consumed = err == nil; q.ctx.Err() != nil || !died && !lacks {
+		return err
+	}
+	if err := q.consumer.Restart(q.ctx); err != nil {
+		return err
+	}
+	if dead := q.nonMembers(); died && len(dead) > 0 {
+		return &sourceError{dead[0].ID, err.Error()}
+	}
+	q.consumer = nil
+	return errRestart
+}
+
+// ReadShare calls push for the rows of a share in order. They must have the types of fields. The
+// result has the rows of all shares in the order of their positions, and then of the shares.
+func (r *Runner) ReadShare(ctx context.Context, request []byte, fields []column.Field, push func(position uint64, b *vector.Batch) error) error {
+	tables := r.newFragmentTables()
+	defer tables.release()
+	q, s, err := tables.openStage(ctx, request)
+	if err != nil {
+		return err
+	}
+	if !slices.EqualFunc(s.Plan.Fields(), fields, func(a, b column.Field) bool { return a.Type == b.Type }) {
+		return cluster.ErrGarbled
+	}
+	q.consume = func(ctx context.Context, o exec.Options) error {
+		o.GlobalSeq = s.Ordered
+		return exec.InOrder(ctx, s.Plan, o, func(b *vector.Batch) error { return push(uint64(cutOf(s, b)), b) })
+	}
+	rows, reply, err := r.produce(ctx, q, s, r.workerOptions(ctx))
+	rows.close()
+	loss.From(ctx).Merge(reply.Losses...)
+	return err
+}
+
+// cutOf returns the number of the Cuts of a stage that come before a batch.
+func cutOf(s *fragment.Stage, b *vector.Batch) int {
+	return sort.Search(len(s.Cuts), func(i int) bool { return s.Cuts[i] > b.Seq })
+}

@@ -1,0 +1,51 @@
+package fragment
+
+import (
+	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
+
+// consume lets the nodes of f write its rows to a table if they fill some chunks. It returns the
+// rows that are left for the coordinator: none, or all.
+func (p *planner) consume(f pending, want need) pending {
+	chunk := float64(p.opt.ChunkRows)
+	least, scan, ranged := chunk*max(p.nodes/2, 2), f.driver, f.ranged
+	if f.spread && !knowsRows(f.node) && float64(plan.MaxRows(f.node)) >= least {
+		f = p.materialize(f, want)
+	}
+	if !f.spread || p.flow(f) < least || f.ordered && !ranged && scan == nil {
+		return p.gather(f, want)
+	}
+	s := &Stage{Consume: true}
+	if f.ordered && !ranged {
+		chunks, first := scan.ChunkList(), exec.FirstSeqs(scan)
+		if p.prefer(f.rows() >= float64(len(chunks))*chunk/4) { // the rows of each chunk stay where they are
+			reader := p.readerOf(scan)
+			for i := 1; i < len(chunks); i++ {
+				if reader[chunks[i]] != reader[chunks[i-1]] {
+					s.Cuts = append(s.Cuts, first[i])
+				}
+			}
+		} else {
+			move := &Stage{}
+			for node := 1; node < int(p.nodes); node++ {
+				move.Cuts = append(move.Cuts, first[node*len(chunks)/int(p.nodes)])
+			}
+			f = p.run(f, move, want, "Exchange by position")
+		}
+	}
+	p.run(f, s, want, "")
+	return onCoordinator(plan.NewValues(f.node.Fields()))
+}
+
+// knowsRows reports whether the number of rows of n is more than an estimate.
+func knowsRows(n plan.Node) bool {
+	switch n := n.(type) {
+	case *plan.Scan:
+		return n.Filter == nil
+	case *plan.Project, *plan.Sort, *plan.Window:
+		return knowsRows(n.Inputs()[0])
+	}
+	_, done := n.(*plan.Exchange)
+	return done
+}

@@ -1,0 +1,131 @@
+package load
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/distribute"
+	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// rowsRequest asks a node to write its share of the result of a query.
+type rowsRequest struct {
+	partRequest
+	Rows      []byte // for distribute.Runner.ReadShare
+	Names     []string
+	Types     [][]byte // of the columns, and then of the new rows; see Writer.From
+	ChunkText int
+}
+
+// ChunkRows implements distribute.Consumer.
+func (t *Writer) ChunkRows() int { return cmp.Or(t.chunkRows, column.ChunkRows) }
+
+// Members implements distribute.Consumer.
+func (t *Writer) Members() []cluster.Member { return t.w.Members() }
+
+// Restart implements distribute.Consumer.
+func (t *Writer) Restart(ctx context.Context) error {
+	t.release()
+	t.begin()
+	return t.w.Restart(ctx)
+}
+
+// Consume implements distribute.Consumer: each node writes its share as one of the parts. Call it
+// before any row is added.
+func (t *Writer) Consume(ctx context.Context, shares []distribute.Share) error {
+	s, err := t.loader.newParts(ctx, t.w, len(shares), t.dicts)
+	if err != nil {
+		return err
+	}
+	defer s.close()
+	q := rowsRequest{partRequest: s.request, ChunkText: t.chunkText}
+	for _, kinds := range []collate.Kinds{t.Kinds(), cmp.Or(t.conformer, &conformer{}).from} {
+		for col, f := range t.fields {
+			q.Types = append(q.Types, []byte(collate.NewType(f.Type, kinds.At(col)).Encode()))
+		}
+	}
+	for _, f := range t.fields {
+		q.Names = append(q.Names, f.Name)
+	}
+	g, gctx := task.WithContext(ctx)
+	for i, share := range shares {
+		q := q
+		q.Index, q.Rows = i, share.Request
+		g.Go(func() error { return s.receive(gctx, i, share.Node, kindRows, q, func(partNote) error { return nil }) })
+	}
+	if err := g.Wait(); err != nil {
+		return err
+	}
+	var losses loss.Tally
+	for _, p := range s.all {
+		if err := t.conformer.add(p.result.Conformed); err != nil {
+			return err
+		}
+		losses.Sum(p.result.Losses...)
+		t.chunk, t.written = t.chunk+p.result.Chunks, t.written+p.result.Rows
+	}
+	loss.From(ctx).Merge(losses.Take()...)
+	return nil
+}
+
+// serveRows writes this node's share of the result of a query.
+func (l *Loader) serveRows(ctx context.Context, request []byte, out func([]byte) error) (err error) {
+	var q rowsRequest
+	if err := cluster.Decode(request, &q); err != nil {
+		return err
+	}
+	var all collate.Schema
+	for i, text := range q.Types {
+		t, err := collate.DecodeType(string(text))
+		if err != nil || len(q.Types) != 2*len(q.Names) {
+			return cluster.ErrGarbled
+		}
+		all.Add(q.Names[i%len(q.Names)], t)
+	}
+	p, err := l.newPartWriter(ctx, q.partRequest)
+	if err != nil {
+		return err
+	}
+	defer p.close(&err)
+	fields := slices.Clip(all.Columns[:len(all.Columns)/2])
+	t := l.writer(ctx, p.Buffer(fields, all.Kinds[:min(len(all.Kinds), len(fields))], p.add), fields)
+	defer t.Abort()
+	if t.chunkRows, t.chunkText = q.ChunkRows, q.ChunkText; l.Dir == "" {
+		p.memory = t.memory
+	}
+	for col := range fields {
+		t.From(col, all.Kinds.At(len(fields)+col))
+	}
+	result, losses := &partResult{}, new(loss.Tally)
+	endRun := func() error {
+		err := t.flush(ctx)
+		if last := len(result.Runs) - 1; last >= 0 {
+			result.Runs[last].Chunks, result.Chunks = t.chunk-result.Chunks, t.chunk
+		}
+		return err
+	}
+	err = l.ReadShare(loss.With(ctx, losses), q.Rows, fields, func(position uint64, b *vector.Batch) error {
+		if last := len(result.Runs) - 1; last < 0 || result.Runs[last].Position != position {
+			if err := endRun(); err != nil {
+				return err
+			}
+			result.Runs = append(result.Runs, chunkRun{Position: position})
+		}
+		return t.Batch(ctx, b)
+	})
+	if err == nil {
+		err = endRun()
+	}
+	if err != nil {
+		return err
+	}
+	leaves, leafDicts := t.w.Leaves()
+	result.Rows, result.Leaves, result.Losses, result.Conformed = t.written, leaves, losses.Take(), t.conformer.result()
+	return p.finish(ctx, result, fields, append(dictionaries(t.dicts), leafDicts...), out)
+}
