@@ -58,15 +58,14 @@ func (x inPlan) Read(_, m int, read func(*Run) error) error {
 
 // colocated runs n into s.
 func (q *query) colocated(n *plan.Colocated, s sink) error {
-	owned := func(in plan.Node) plan.Node { return owned{n, in} }
 	if n.Moved != nil {
-		return q.union(&plan.Union{Ins: []plan.Node{owned(n.Input), n.Moved}}, s, false)
+		return q.union(&plan.Union{Ins: []plan.Node{owned{n, n.Input}, n.Moved}}, s, true)
 	}
 	strays := n.Strays(q.opt.Chunks[n.Input.(*plan.Scan)], q.opt.Node)
 	for _, in := range strays.Ins {
 		q.opt.Stats.alias(in, n.Input)
 	}
-	return q.feed(owned(strays), s)
+	return q.feed(owned{n, strays}, s)
 }
 
 // owned has those rows of in that a plan.Colocated returns.

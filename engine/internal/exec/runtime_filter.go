@@ -67,7 +67,7 @@ func (q *query) addRuntimeFilters(j *join.Join, from, probe plan.Node, memory *M
 				}
 				cheapBytes := min(s.Rows(), cachedBytes)
 				if share < 1 || j.OnlyFilters() { // the keys are spread thinly, or the rows would travel
-					cheapBytes = max(cheapBytes, s.Rows()/4)
+					cheapBytes = max(cheapBytes, s.Rows())
 				}
 				in = valuesOf(build, k, maxValues, maxSparse, cheapBytes, memory)
 			}

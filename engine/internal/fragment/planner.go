@@ -192,6 +192,11 @@ func (p *planner) limit(n *plan.Limit, want need) pending {
 func (p *planner) window(n *plan.Window) pending {
 	want := need{order: required}
 	in := p.place(n.Input, want)
+	for i := 0; i < len(n.Partition) && !in.by.within(n.Partition); i++ {
+		if c := p.clustered(in, n.Partition[i]); c != nil && !c.strays {
+			in = p.colocate(in, n.Partition[i], c)
+		}
+	}
 	switch {
 	case !in.spread || in.by.within(n.Partition):
 	case p.canPartition(n.Partition) && p.prefer(p.flow(in) >= minExchangeRows && groupsOf(n.Input, n.Partition) >= 2*p.nodes):

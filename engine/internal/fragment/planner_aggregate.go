@@ -10,7 +10,7 @@ import (
 
 // minReduction is the number of rows for each group on a node from which it is cheaper to send
 // groups than rows.
-const minReduction = 3
+const minReduction = 2
 
 // minMeasuredRows is the number of rows from which it pays to measure their groups.
 const minMeasuredRows = 1 << 20
@@ -44,13 +44,16 @@ func (p *planner) aggregate(n *plan.Aggregate) pending {
 	groups := min(e.Groups, rows)
 	reduces := !e.Grows && groups*minReduction < rows/p.nodes
 	few := rows < minExchangeRows || groups < 2*p.nodes || !e.Grows && groups*p.nodes < minExchangeRows
-	key := slices.IndexFunc(n.Keys, func(k plan.Expr) bool { _, ranges := clustered(in, k); return ranges != nil })
+	for i := 0; i < len(n.Keys) && !in.by.within(n.Keys) && p.prefer(!few); i++ {
+		c := p.clustered(in, n.Keys[i])
+		if cost, ok := p.colocateCost(in, c, e.Order); ok && p.prefer(cost < costPerStage+groups*costPerRow/p.nodes) {
+			in = p.colocate(in, n.Keys[i], c)
+		}
+	}
 	switch {
 	case in.by.within(n.Keys):
 	case p.prefer(few) && !p.opt.Frugal:
 		return p.merge(n, in, false)
-	case key >= 0 && !in.pinned && !e.Order && p.prefer(groups*costPerRow > float64(in.driver.Rows())*costPerStray):
-		in = p.colocate(in, n.Keys[key])
 	case !p.opt.Frugal && p.prefer(reduces || !e.Grows && p.measuresFew(n, in, rows)):
 		return p.merge(n, in, true)
 	default:

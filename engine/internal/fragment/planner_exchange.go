@@ -127,7 +127,8 @@ func (p *planner) gather(f pending, want need) pending {
 	if _, limit := lowest.(*plan.Limit); limit {
 		lowest = lowest.Inputs()[0]
 	}
-	if p.opt.Cluster == nil || p.streams(lowest) {
+	// A stage sends its key filters to each node once, and a Remote with each request.
+	if p.opt.Cluster == nil || p.streams(lowest) && (want.streams || len(p.filters[f.driver]) == 0) {
 		return pending{node: &plan.Remote{Fragment: f.node}, ordered: true, rows: f.rows}
 	}
 	if _, done := f.node.(*plan.Exchange); !done {
@@ -216,36 +217,60 @@ func (p *planner) denseRanges(n plan.Node, keys []plan.Expr) *plan.Placement {
 	return all
 }
 
-// clustered returns the column of the scan of f that is key, if nearly each chunk has its own range
-// of it, and these ranges.
-func clustered(f pending, key plan.Expr) (col int, ranges []plan.ChunkRange) {
-	scan, col := plan.ScanOf(f.node, key)
-	if scan == nil || scan != f.driver {
-		return 0, nil
-	}
-	return col, plan.Ranges(scan, plan.ColumnsOf(scan)[col])
+// clustering says that nearly each chunk of a scan has its own range of a column. Each node owns the
+// ranges of the chunks that it reads.
+type clustering struct {
+	column int // of the scan
+	owners *plan.Placement
+	strays bool // some rows may lie in the range of another node
 }
 
-// colocate returns f partitioned by a clustered key. Each node owns the ranges of the chunks that
-// it reads, and a stage moves the few rows that lie in the range of another.
-func (p *planner) colocate(f pending, key plan.Expr) pending {
-	col, ranges := clustered(f, key)
-	scan, reader := f.driver, p.readerOf(f.driver)
-	owners := &plan.Placement{}
-	for _, r := range ranges {
-		owners.Add(r.From, reader[r.Chunk])
+// clustered returns the clustering of the scan of f by the column that key is, or nil.
+func (p *planner) clustered(f pending, key plan.Expr) *clustering {
+	scan, col := plan.ScanOf(f.node, key)
+	if scan == nil || scan != f.driver {
+		return nil
+	}
+	ranges := plan.Ranges(scan, plan.ColumnsOf(scan)[col])
+	if ranges == nil {
+		return nil
+	}
+	reader := p.readerOf(scan)
+	c := &clustering{column: col, owners: &plan.Placement{}, strays: len(ranges) < len(scan.ChunkList())}
+	for i, r := range ranges {
+		c.owners.Add(r.From, reader[r.Chunk])
+		s := scan.Stats(r.Chunk, col)
+		c.strays = c.strays || s.Nulls > 0 || !s.Max.Valid || s.Rows != int64(scan.Table.ChunkRows(r.Chunk)) || i+1 < len(ranges) && s.Max.Int >= ranges[i+1].From
+	}
+	return c
+}
+
+// colocateCost returns the cost of colocate, and whether it is possible without moving rows that
+// must stay.
+func (p *planner) colocateCost(f pending, c *clustering, inPlace bool) (cost float64, ok bool) {
+	if c == nil || !c.strays {
+		return 0, c != nil
+	}
+	return costPerStage + float64(f.driver.Rows())*costPerStray/p.nodes, !inPlace && !f.pinned
+}
+
+// colocate returns f partitioned by a clustered key. A stage moves the strays, if there may be any.
+func (p *planner) colocate(f pending, key plan.Expr, c *clustering) pending {
+	scan := f.driver
+	if f.by = (&partitioning{[][]int{{key.(*plan.Column).Index}}, c.owners}); !c.strays {
+		return f
 	}
 	same := *scan // without the key filters of scan
 	p.chunks[&same] = p.chunks[scan]
-	strays := pending{node: &plan.Colocated{Input: &same, Column: col, Owners: owners}, spread: true, rows: known(float64(len(ranges)))}
-	moved := p.partition(strays, plan.ColumnsOf(scan)[col:col+1], owners, need{}).node.(*plan.Exchange)
+	strays := pending{node: &plan.Colocated{Input: &same, Column: c.column, Owners: c.owners}, spread: true, rows: known(float64(len(c.owners.From)))}
+	moved := p.partition(strays, plan.ColumnsOf(scan)[c.column:][:1], c.owners, need{}).node.(*plan.Exchange)
 	f.node = plan.Transform(f.node, func(n plan.Node) plan.Node {
 		if n == scan {
-			return &plan.Colocated{Input: scan, Moved: moved, Column: col, Owners: owners}
+			return &plan.Colocated{Input: scan, Moved: moved, Column: c.column, Owners: c.owners}
 		}
 		return n
 	})
-	f.by, f.driver, f.ordered = &partitioning{[][]int{{key.(*plan.Column).Index}}, owners}, nil, false
+	f.driver, f.ordered = nil, false
 	return f
 }
 

@@ -78,10 +78,14 @@ func (p *planner) join(n *plan.Join, want need) pending {
 	j.inPlace = want.order == required && (j.probe.ordered && j.probeNeed.order == required || n.EmitsBuild() && j.build.ordered)
 	rows := j.estimate(build, probe, filters)
 	var f pending
-	if j.probeNeed.streams && (want.limited || rows > column.ChunkRows) && (j.build.rows() <= maxStreamRows || len(keys) == 0) {
+	switch {
+	case j.probeNeed.streams && (want.limited || rows > column.ChunkRows) && (j.build.rows() <= maxStreamRows || len(keys) == 0):
 		f = j.onCoordinator()
-	} else {
-		f = j.cheapest().run()
+	case j.looksUp() && p.prefer(true):
+		j.probeNeed.streams = true
+		f = j.onCoordinator()
+	default:
+		f = j.cheapest(filters).run()
 	}
 	for _, k := range filters {
 		p.filters[k.scan] = slices.DeleteFunc(p.filters[k.scan], func(o *keyFilter) bool { return o == k })
@@ -99,7 +103,7 @@ func (p *planner) replicable(n plan.Node) bool {
 			return false
 		}
 	case *plan.Join:
-		if keys, _ := n.Keys(); len(keys) == 0 || plan.Rows(n) > column.ChunkRows {
+		if keys, _ := n.Keys(); len(keys) == 0 && plan.MaxRows(n) > minExchangeRows || plan.Rows(n) > column.ChunkRows {
 			return false
 		}
 	case *plan.Filter, *plan.Project:
@@ -150,18 +154,30 @@ func (j *joiner) estimate(build, probe plan.Node, filters []*keyFilter) float64 
 	return rows * matches
 }
 
+// looksUp reports whether the join needs a few rows from a few chunks, so that most nodes need not
+// be asked.
+func (j *joiner) looksUp() bool {
+	return j.build.rows() < j.nodes && j.streams(j.probe.node) && j.flow(j.probe) < minExchangeRows &&
+		slices.ContainsFunc(j.probeKeys, func(k plan.Expr) bool { return plan.Ranges(j.probe.node, k) != nil })
+}
+
 // cheapest returns the best of the valid strategies.
-func (j *joiner) cheapest() strategy {
+func (j *joiner) cheapest(filters []*keyFilter) strategy {
 	buildRows, probeRows := j.build.rows(), j.flow(j.probe)
 	build, moveBuild, moveProbe := buildRows*costPerBuild, buildRows*moveCost(j.build.node), probeRows*moveCost(j.probe.node)
 	routeBuild := costPerStage + (moveBuild+buildRows*costPerRoute)/j.nodes
 	routeProbe, rest := moveProbe+probeRows*costPerRoute, probeRows*costPerRow
-	if j.probe.spread {
-		routeProbe /= j.nodes
-	} else {
-		moveProbe = 0
+	leaving := costPerStage // for any stage that the probe rows leave before the join
+	for _, k := range filters {
+		if !k.applied {
+			leaving += buildRows * (costPerKey + 4*costPerByte)
+		}
 	}
-	routeProbe += costPerStage
+	if j.probe.spread {
+		routeProbe, moveProbe = routeProbe/j.nodes+leaving, moveProbe+leaving
+	} else {
+		routeProbe, moveProbe = routeProbe+costPerStage, 0
+	}
 	local := (build + rest) / j.nodes
 	all := []strategy{{build + moveBuild + moveProbe + rest, j.onCoordinator}}
 	add := func(valid bool, cost float64, run func() pending) {
@@ -174,10 +190,11 @@ func (j *joiner) cheapest() strategy {
 	add(stays && !j.node.EmitsBuild(), costPerStage/4+build+moveBuild+rest/j.nodes, j.broadcast)
 	if !j.replicated && j.canPartition(j.buildKeys) {
 		if at := j.probe.by.among(j.probeKeys); at != nil && !j.inPlace {
-			if j.isPartitioned(j.build, pick(j.buildKeys, at), j.probe.by.placement) {
-				routeBuild = 0
+			cost := local
+			if !j.isPartitioned(j.build, pick(j.buildKeys, at), j.probe.by.placement) {
+				cost += routeBuild
 			}
-			add(true, routeBuild+local, func() pending { return j.partitioned(at, j.probe.by.placement) })
+			add(true, cost, func() pending { return j.partitioned(at, j.probe.by.placement) })
 		}
 		if at := j.build.by.among(j.buildKeys); at != nil {
 			add(!j.inPlace, routeProbe+local, func() pending { return j.partitioned(at, j.build.by.placement) })
@@ -187,17 +204,21 @@ func (j *joiner) cheapest() strategy {
 			return j.partitioned(at, j.denseRanges(j.build.node, pick(j.buildKeys, at)))
 		})
 		for i, k := range j.probeKeys {
-			col, ranges := clustered(j.probe, k)
-			if ranges == nil || j.buildKeys[i].Type() != column.Int {
+			c := j.clustered(j.probe, k)
+			if c == nil || j.buildKeys[i].Type() != column.Int {
 				continue
 			}
-			add(!j.inPlace && !j.probe.pinned, costPerStage+float64(j.probe.driver.Rows())*costPerStray/j.nodes+routeBuild+local, func() pending {
-				j.probe = j.colocate(j.probe, k)
-				return j.partitioned([]int{i}, j.probe.by.placement)
+			cost, ok := j.colocateCost(j.probe, c, false)
+			if !j.isPartitioned(j.build, j.buildKeys[i:i+1], c.owners) {
+				cost += routeBuild
+			}
+			add(ok && !j.inPlace, cost+local, func() pending {
+				j.probe = j.colocate(j.probe, k, c)
+				return j.partitioned([]int{i}, c.owners)
 			})
-			if stays && !j.node.EmitsBuild() && !j.nullSafe[i] {
-				placement, copies := j.readers(j.probe.driver, col)
-				add(placement != nil, routeBuild+local+(copies-1)*(build+moveBuild)/j.nodes, func() pending { return j.multicast(i, placement) })
+			if stays && !j.node.EmitsBuild() && !j.nullSafe[i] && (c.strays || j.probeNeed.order != anyOrder) {
+				placement, copies := j.readers(j.probe.driver, c.column)
+				add(placement != nil, routeBuild+local+(copies-1)*(build+moveBuild)/j.nodes-1, func() pending { return j.multicast(i, placement) })
 			}
 		}
 	}
@@ -255,7 +276,11 @@ func (j *joiner) partitioned(at []int, placement *plan.Placement) pending {
 	if keys := pick(j.buildKeys, at); !j.isPartitioned(j.build, keys, placement) {
 		j.build = j.partition(j.build, keys, placement, need{})
 	}
-	return pending{node: j.over(j.build.node, j.probe.node), spread: true, by: j.partitioningOf(j.build.by, j.probe.by)}
+	f := pending{node: j.over(j.build.node, j.probe.node), spread: true, by: j.partitioningOf(j.build.by, j.probe.by)}
+	if !j.node.EmitsBuild() {
+		f.driver, f.pinned = j.probe.driver, true
+	}
+	return f
 }
 
 // partitioningOf returns the partitioning of the join, from those of its sides. They may be nil. A
