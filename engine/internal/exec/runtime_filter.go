@@ -71,17 +71,22 @@ func (q *query) addRuntimeFilters(j *join.Join, from, probe plan.Node, memory *M
 				}
 				in = valuesOf(build, k, maxValues, maxSparse, cheapBytes, memory)
 			}
-			if in.List == nil && in.Set == nil || in.Set != nil && float64(in.Set.Len()) > maxValues {
+			if in.List == nil && in.Set == nil {
+				return
+			}
+			values := float64(len(in.List))
+			if in.Set != nil {
+				if values = float64(build.Len()); values > maxValues/4 { // else counting them decides nothing
+					values = float64(in.Set.Len())
+				}
+			}
+			if values > maxValues {
 				return
 			}
 			cond := *in
 			cond.X = c
 			if q.runtimeFilters == nil {
 				q.runtimeFilters = map[*plan.Scan][]runtimeFilter{}
-			}
-			values := float64(len(in.List))
-			if in.Set != nil {
-				values = float64(in.Set.Len())
 			}
 			q.runtimeFilters[s] = append(slices.Clip(q.runtimeFilters[s]), runtimeFilter{&cond, values / all})
 			slices.SortStableFunc(q.runtimeFilters[s], func(a, b runtimeFilter) int { return cmp.Compare(a.selectivity, b.selectivity) })

@@ -1,7 +1,6 @@
 package exec
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -19,18 +18,17 @@ const morselRows = 16 * vector.Size
 
 // scan is the source of a plan.Scan.
 type scan struct {
-	node       *plan.Scan
-	step       int     // rows of a batch
-	memory     *Memory // for strings that the filter computes
-	parts      []scanMorsel
-	globalSeqs []uint64 // by Seq: the morsel's number in a run over all chunks; nil if this is such a run
-	pruner     *pruner  // skips chunks for a top-k; may be nil
-	filter     *stage   // all of it; nil if there is none
-	workers    []scanWorker
-	rows       *atomic.Int64
-	total      int64 // the rows of all chunks
-	merges     bool  // see pushRows
-	rowIDs     bool  // see withRowIDs
+	node    *plan.Scan
+	step    int     // rows of a batch
+	memory  *Memory // for strings that the filter computes
+	parts   []scanMorsel
+	pruner  *pruner // skips chunks for a top-k; may be nil
+	filter  *stage  // all of it; nil if there is none
+	workers []scanWorker
+	rows    *atomic.Int64
+	total   int64 // the rows of all chunks
+	merges  bool  // see pushRows
+	rowIDs  bool  // see withRowIDs
 
 	// For chunks that are not cached; see scan_stages.go.
 	table    column.CursorTable
@@ -69,7 +67,11 @@ type scanWorker struct {
 
 // scan runs n, which is node or stands for it, into s.
 func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
-	src := newScan(q.withRuntimeFilters(node).WithRuntimeFilter(), q.opt.Chunks[node], q.opt, n != node)
+	own := q.withRuntimeFilters(node)
+	if chunks := q.opt.Chunks[node]; chunks != nil {
+		own = own.Within(chunks)
+	}
+	src := newScan(own.WithRuntimeFilter(), q.opt, n != node)
 	defer func() {
 		for _, c := range src.cursors {
 			c.Close()
@@ -83,7 +85,8 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 		}
 	}
 	if q.opt.GlobalSeq && q.opt.Chunks[node] != nil {
-		q.globalSeq = func(m uint64) uint64 { return src.globalSeqs[m] }
+		seqs := src.globalSeqs(node.WithRuntimeFilter()) // not by the filters that only this node has
+		q.globalSeq = func(m uint64) uint64 { return seqs[m] }
 	}
 	if q.pruner != nil && q.pruner.scan == node {
 		src.pruner = q.pruner
@@ -93,8 +96,7 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 	return q.run(n, src, s)
 }
 
-// newScan returns the source of n for some of its chunks, or for all if chunks is nil.
-func newScan(n *plan.Scan, chunks []int, o Options, rowIDs bool) *scan {
+func newScan(n *plan.Scan, o Options, rowIDs bool) *scan {
 	s := &scan{node: n, step: vector.Size, memory: o.Memory, workers: make([]scanWorker, o.ThreadCount()), rows: o.Rows, rowIDs: rowIDs}
 	if s.table, _ = n.Table.(column.CursorTable); n.Filter != nil {
 		s.filter = newStage(n.Filter)
@@ -102,18 +104,13 @@ func newScan(n *plan.Scan, chunks []int, o Options, rowIDs bool) *scan {
 	for i := range n.Cols {
 		s.all = append(s.all, i)
 	}
-	wanted, global := slices.Sorted(slices.Values(chunks)), 0
 	for _, c := range n.ChunkList() {
-		rows, most, first := n.Table.ChunkRows(c), morselRows, global
-		global += (rows + morselRows - 1) / morselRows
-		if _, ok := slices.BinarySearch(wanted, c); !ok && chunks != nil {
-			continue
-		}
+		rows, most := n.Table.ChunkRows(c), morselRows
 		s.total += int64(rows)
 		var staged *stagedChunk
 		if rowIDs || !s.cached(c, s.all) {
 			if s.sharers == 0 {
-				s.planStages(c, cmp.Or(len(chunks), len(n.ChunkList())))
+				s.planStages(c, len(n.ChunkList()))
 			}
 			if s.sharers == 1 {
 				most = max(rows, 1)
@@ -122,9 +119,6 @@ func newScan(n *plan.Scan, chunks []int, o Options, rowIDs bool) *scan {
 		}
 		for lo := 0; lo < rows; lo += most {
 			s.parts = append(s.parts, scanMorsel{chunk: c, lo: lo, n: min(most, rows-lo), seq: uint64(len(s.parts)), staged: staged})
-			if chunks != nil {
-				s.globalSeqs = append(s.globalSeqs, uint64(first+lo/morselRows))
-			}
 		}
 	}
 	return s
@@ -343,6 +337,18 @@ func FirstSeqs(n *plan.Scan) (first []uint64) {
 		seq += (n.Table.ChunkRows(c) + morselRows - 1) / morselRows
 	}
 	return first
+}
+
+// globalSeqs returns the global Seq of each morsel, which must still be in the order of the rows.
+func (s *scan) globalSeqs(all *plan.Scan) (seqs []uint64) {
+	first := 0
+	for _, c := range all.ChunkList() {
+		for len(seqs) < len(s.parts) && s.parts[len(seqs)].chunk == c {
+			seqs = append(seqs, uint64(first+s.parts[len(seqs)].lo/morselRows))
+		}
+		first += (all.Table.ChunkRows(c) + morselRows - 1) / morselRows
+	}
+	return seqs
 }
 
 // withGlobalSeq sets b.Seq to the global Seq of its morsel.

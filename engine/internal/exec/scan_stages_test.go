@@ -205,9 +205,10 @@ func TestWorkersShareASingleChunk(t *testing.T) {
 func TestWholeChunksHaveTheSeqOfTheirFirstMorsel(t *testing.T) {
 	fields, rows := randomRows(morselRows+30, 1)
 	cold := newColdTable(newTable(fields, rows, morselRows+10, 10))
-	s := newScan(cold.in(scanAll(cold.memTable)).(*plan.Scan), []int{2, 0}, Options{Threads: 1}, false)
-	if want := []uint64{0, 3}; !slices.Equal(s.globalSeqs, want) {
-		t.Errorf("got %v, want %v", s.globalSeqs, want)
+	all := cold.in(scanAll(cold.memTable)).(*plan.Scan)
+	got := newScan(all.Within([]int{2, 0}), Options{Threads: 1}, false).globalSeqs(all)
+	if want := []uint64{0, 3}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }
 

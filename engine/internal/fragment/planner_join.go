@@ -12,11 +12,11 @@ import (
 // Plans are compared by the nanoseconds of CPU time that they cost the busiest node.
 const (
 	costPerStage  = 1e6
-	costPerByte   = 1       // that is encoded, sent and received
-	costPerRoute  = 6       // to find the partition of a row
-	costPerBuild  = 15      // of a row in a hash table
+	costPerByte   = 1.5     // that is encoded, sent and received
+	costPerRoute  = 10      // to find the partition of a row
+	costPerBuild  = 10      // of a row in a hash table
 	costPerRow    = 20      // of the operators that a row still passes
-	costPerKey    = 4       // in a runtime filter
+	costPerKey    = 3       // in a runtime filter
 	costPerStray  = 0.5     // to look for strays, for each row of the scan
 	maxStreamRows = 1 << 20 // of a build side that the coordinator takes, so that the probe rows stream
 )
@@ -163,7 +163,7 @@ func (j *joiner) looksUp() bool {
 
 // cheapest returns the best of the valid strategies.
 func (j *joiner) cheapest(filters []*keyFilter) strategy {
-	buildRows, probeRows := j.build.rows(), j.flow(j.probe)
+	buildRows, probeRows := j.build.rows(), 2*j.flow(j.probe) // which is more often too low than too high
 	build, moveBuild, moveProbe := buildRows*costPerBuild, buildRows*moveCost(j.build.node), probeRows*moveCost(j.probe.node)
 	routeBuild := costPerStage + (moveBuild+buildRows*costPerRoute)/j.nodes
 	routeProbe, rest := moveProbe+probeRows*costPerRoute, probeRows*costPerRow

@@ -3,6 +3,7 @@ package plan
 import (
 	"context"
 	"math"
+	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -14,6 +15,18 @@ func (n *Scan) ChunkList() []int {
 		return n.Chunks
 	}
 	return identity(n.Table.Chunks())
+}
+
+// Within returns n with only those of its chunks that are among some.
+func (n *Scan) Within(chunks []int) *Scan {
+	s, all := *n, n.ChunkList()
+	s.Chunks = []int{}
+	for _, c := range slices.Compact(slices.Sorted(slices.Values(chunks))) {
+		if _, listed := slices.BinarySearch(all, c); listed {
+			s.Chunks = append(s.Chunks, c)
+		}
+	}
+	return &s
 }
 
 // Rows returns the number of rows that the scan reads, before its filter.

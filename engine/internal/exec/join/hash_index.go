@@ -18,7 +18,7 @@ import (
 // hashIndex is the index of build rows by their keys.
 type hashIndex struct {
 	layout *key.Layout
-	ranks  ranks   // dense: if not nil, the slot of a key is the rank of its index
+	ranks  *ranks  // dense: if not nil, the slot of a key is the rank of its index
 	direct bool    // dense: the slot of a row is its number, so there is no table
 	unique []int32 // if no two rows share a key, this replaces the table: see newUnique
 	table  table
@@ -68,12 +68,22 @@ func ascends(at []uint32) bool {
 	return len(at) > 0 && at[len(at)-1] != noSlot
 }
 
+// isPartition reports whether n has this node's part of the rows of an earlier stage.
+func isPartition(n plan.Node) bool {
+	x, ok := n.(*plan.Exchange)
+	return ok && x.Stage > 0 && !x.All
+}
+
 // newHashIndex returns the index of the rows of all, which have n rows together.
 func (j *Join) newHashIndex(ctx context.Context, all []*vector.Batch, n int) (*hashIndex, error) {
 	comps := j.survey.Components()
 	x := &hashIndex{probe: j.probeKeys}
 	slots, _ := key.Slots(comps)
-	if slots != 0 && slots <= min(uint64(sparseRanks*n+1<<18), math.MaxUint32-64) {
+	total := n
+	if build, _ := Sides(j.node); isPartition(build) { // its keys lie in parts of the range of all
+		total = int(min(plan.MaxRows(build), math.MaxInt32))
+	}
+	if slots != 0 && slots <= min(uint64(sparseRanks*total+1<<18), math.MaxUint32-64) {
 		x.layout = key.DenseLayout(comps)
 	} else {
 		x.layout = key.PackedLayout(comps)
@@ -129,10 +139,7 @@ func (j *Join) newHashIndex(ctx context.Context, all []*vector.Batch, n int) (*h
 	}
 	ascend := x.layout.Dense && ascends(at)
 	if x.layout.Dense && slots > uint64(sparse*n+1<<16) || ascend && slots > max(uint64(n), cachedSlots) {
-		if err := memory.Use(int64(slots / 4)); err != nil {
-			return nil, err
-		}
-		if x.ranks, err = newRanks(ctx, at, x.layout.Slots, j.threads); err != nil {
+		if x.ranks, err = newRanks(ctx, at, x.layout.Slots, j.threads, memory); err != nil {
 			return nil, err
 		}
 		slots = uint64(x.ranks.used())
