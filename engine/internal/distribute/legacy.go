@@ -6,13 +6,12 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"time"
+	"sync/atomic"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/fragment"
-	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/task"
 )
@@ -28,47 +27,41 @@ const (
 	kindShare  = "share"  // a shareRequest; the response consists of batches
 )
 
+// partitionRequest is what both requests have.
+type partitionRequest struct {
+	Session string // the same for all partitions that run together
+	Parts   int    // number of partitions of the keys
+	Wanted  []int  // the partitions that run together
+	Part    int    // the partition that this request is for
+	Plan    []byte // the encoded fragment
+
+	// Ranges cuts the values of the only key, an INT, into partitions. Without it, their hashes do.
+	Ranges *struct {
+		From  []int64 // where each range but the first begins, in ascending order
+		Parts []int   // the partition of each range; NULL is in the first
+	} `json:",omitempty"`
+}
+
 // reduceRequest asks for the rows of a fragment for one partition of the keys.
 type reduceRequest struct {
-	Session string  // the same for all partitions that run together
-	Parts   int     // number of partitions of the keys
-	Wanted  []int   // the partitions that run together
-	Part    int     // the partition that this request is for
-	Ranges  *ranges `json:",omitempty"`
-	Plan    []byte  // the encoded fragment
-	From    [][]struct {
+	partitionRequest
+	From [][]struct {
 		Node   string
 		Chunks []int
 	} // for each shuffle; the build side of a join comes last
-	Marks *fragment.Marks `json:",omitempty"`
 }
 
 // shareRequest asks for those rows of a fragment, over some chunks, whose keys fall into one
 // partition.
 type shareRequest struct {
-	Session string
-	Parts   int
-	Wanted  []int
-	Part    int
-	Keys    []int   // columns of the fragment's rows
-	Ranges  *ranges `json:",omitempty"`
-	Chunks  []int
-	Plan    []byte
-	Slow    bool            // some partitions may be requested much later than others
-	Marks   *fragment.Marks `json:",omitempty"`
+	partitionRequest
+	Keys   []int // columns of the fragment's rows
+	Chunks []int
+	Slow   bool // tells older nodes that some partitions may be requested much later than others
 }
 
-// wantsLosses reports whether the response should end with the losses of the fragment. Only one
-// partition gets them, so they count once.
-func (q shareRequest) wantsLosses() bool { return q.Marks != nil && q.Part == 0 }
-
-// ranges cuts the values of the only key of a shuffle, an INT, into partitions.
-type ranges struct {
-	From  []int64 // where each range but the first begins, in ascending order
-	Parts []int   // the partition of each range; NULL is in the first
-}
-
-// errUnshared means that a node could not share its rows with all partitions that wanted them.
+// errUnshared means that a node could not share its rows with all partitions that wanted them. The
+// coordinator tries again, and blames no node.
 var errUnshared = errors.New("not all nodes took part in a shuffle")
 
 func init() { cluster.RegisterError("unshared", errUnshared) }
@@ -80,7 +73,7 @@ func (r *Runner) reduceRequested(ctx context.Context, request []byte, out func([
 	}
 	tables := r.newFragmentTables()
 	defer tables.release()
-	n, err := fragment.DecodeMarked(q.Plan, q.Marks, tables.resolver(ctx))
+	n, err := fragment.Decode(q.Plan, tables.resolver(ctx))
 	if err != nil {
 		return err
 	}
@@ -91,55 +84,45 @@ func (r *Runner) reduceRequested(ctx context.Context, request []byte, out func([
 	if leaf(shuffles[0].Input) != firstScan(n) {
 		slices.Reverse(shuffles)
 	}
-	return counting(ctx, q.Marks, out, func(ctx context.Context) error {
-		o := r.workerOptions(ctx)
-		ins, err := r.takeShares(ctx, q, shuffles, &o)
-		defer ins.close()
-		if err != nil {
-			return err
-		}
-		return answer(ctx, n, o, out)
-	})
+	o := r.workerOptions(ctx)
+	ins, err := r.takeShares(ctx, q, shuffles, &o)
+	defer ins.close()
+	if err != nil {
+		return err
+	}
+	return answer(ctx, n, o, out)
 }
 
-// takeShares gets the rows of a partition from all nodes at the same time, because older ones begin
-// only when all have asked. It sets o.Inputs. The result must be closed, also after an error.
+// takeShares gets the rows of a partition from all nodes at the same time, because each of them
+// waits for all partitions. It sets o.Inputs. The result must be closed, also after an error.
 func (r *Runner) takeShares(ctx context.Context, q reduceRequest, shuffles []*plan.Exchange, o *exec.Options) (all inputs, _ error) {
 	o.Inputs = map[*plan.Exchange]exec.Input{}
-	losses := make([]loss.Tally, len(shuffles))
 	g, taking := task.WithContext(ctx)
 	for i, x := range shuffles {
 		in := r.newInput(readerOf(ctx, x.Input), len(q.From[i]), *o)
 		all, o.Inputs[x] = append(all, in), in
-		text, marks, err := fragment.EncodeMarked(x.Input)
 		for k, from := range q.From[i] {
-			share := shareRequest{fmt.Sprint(q.Session, i), q.Parts, q.Wanted, q.Part, x.Keys, q.Ranges, from.Chunks, text, i < len(shuffles)-1, nil}
-			if q.Marks != nil {
-				share.Marks = marks
-			}
-			g.Go(func() error {
-				if err != nil {
+			g.Go(func() (err error) {
+				share := shareRequest{q.partitionRequest, x.Keys, from.Chunks, i < len(shuffles)-1}
+				share.Session = fmt.Sprint(q.Session, i)
+				if share.Plan, err = fragment.Encode(x.Input); err != nil {
 					return err
 				}
-				return blame(taking, from.Node, r.takeShare(taking, from.Node, share, in, k, &losses[i]))
+				return blame(taking, from.Node, r.takeShare(taking, from.Node, share, in, k))
 			})
 		}
 	}
 	if err := g.Wait(); err != nil {
 		return all, err
 	}
-	for i, in := range all {
+	for _, in := range all {
 		in.index(false)
-		for _, l := range losses[i].Take() {
-			l.Repeated = true // they are about the rows of all partitions
-			loss.From(ctx).Merge(l)
-		}
 	}
 	return all, nil
 }
 
 // takeShare receives source k of an input from a node.
-func (r *Runner) takeShare(ctx context.Context, node string, q shareRequest, in *input, k int, losses *loss.Tally) (err error) {
+func (r *Runner) takeShare(ctx context.Context, node string, q shareRequest, in *input, k int) (err error) {
 	end := in.reader
 	take := func(block []byte) (err error) {
 		if rowsIn(block) == 0 || end.ended {
@@ -154,36 +137,23 @@ func (r *Runner) takeShare(ctx context.Context, node string, q shareRequest, in 
 	} else {
 		err = r.Node.Fetch(ctx, cluster.Member{ID: node}, kindShare, cluster.Encode(q), take)
 	}
-	if err == nil {
-		err = end.close()
+	if err != nil {
+		return err
 	}
-	if err == nil && q.wantsLosses() {
-		end.sumLosses(losses)
-	}
-	return err
+	return end.close()
 }
 
-// All wanted partitions must be requested within shareTimeout, or slowShareTimeout if they are slow.
-const shareTimeout, slowShareTimeout = 10 * time.Second, time.Hour
-
-// shares holds the fragments whose rows this node shares, by session.
-type shares struct {
-	mu   sync.Mutex
-	open map[string]*sharing
-}
+// shares has a *sharing for each session.
+type shares = sync.Map
 
 // sharing is a fragment whose rows this node shares.
 type sharing struct {
-	ctx    context.Context
-	cancel context.CancelCauseFunc
-	late   *time.Timer // ends the sharing if a partition is not requested in time
-	asked  int         // requests that have come; guarded by the mutex of shares
-	served int         // and that have ended
+	left   atomic.Int64  // the wanted partitions that have not been sent
+	served chan struct{} // closed when there are none
 
-	ran    chan struct{} // closed when the following are set
-	rows   *output
-	losses loss.Tally
-	err    error
+	ran  chan struct{} // closed when the following are set
+	rows *output
+	err  error
 }
 
 func (r *Runner) shareRequested(ctx context.Context, request []byte, out func([]byte) error) error {
@@ -194,88 +164,66 @@ func (r *Runner) shareRequested(ctx context.Context, request []byte, out func([]
 	return r.share(ctx, q, out)
 }
 
-// share sends the rows of a partition to out.
-func (r *Runner) share(ctx context.Context, q shareRequest, out func([]byte) error) (err error) {
-	if q.Parts > maxNodes || q.Part < 0 || q.Part >= q.Parts {
+// share sends the rows of a partition to out. The first request of a session runs the fragment, and
+// stays open until all partitions have their rows. So these are freed if the query ends before.
+func (r *Runner) share(ctx context.Context, q shareRequest, out func([]byte) error) error {
+	if q.Parts > maxNodes || q.Part < 0 || q.Part >= q.Parts || !slices.Contains(q.Wanted, q.Part) {
 		return cluster.ErrGarbled
 	}
-	sh, err := r.joinSharing(ctx, q)
-	if err != nil {
+	sh := &sharing{served: make(chan struct{}), ran: make(chan struct{})}
+	sh.left.Store(int64(len(q.Wanted)))
+	if first, ok := r.shares.LoadOrStore(q.Session, sh); ok {
+		return first.(*sharing).send(ctx, q.Part, out)
+	}
+	defer r.shares.Delete(q.Session)
+	sh.rows = r.newOutput(r.workerOptions(ctx), q.Parts)
+	defer sh.rows.close()
+	if sh.err = task.Run(func() error { return r.partition(ctx, q, sh.rows) }); ctx.Err() != nil {
+		sh.err = errUnshared
+	}
+	close(sh.ran)
+	if err := sh.send(ctx, q.Part, out); err != nil {
 		return err
 	}
+	select {
+	case <-sh.served:
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
+}
+
+// send waits for the fragment, and sends the rows of a partition to out.
+func (sh *sharing) send(ctx context.Context, part int, out func([]byte) error) error {
 	defer func() {
-		r.shares.mu.Lock()
-		defer r.shares.mu.Unlock()
-		if sh.served++; sh.served == len(q.Wanted) || err != nil && sh.err == nil {
-			sh.cancel(errUnshared) // the other nodes should not blame this one
+		if sh.left.Add(-1) == 0 {
+			close(sh.served)
 		}
 	}()
 	select {
 	case <-sh.ran:
 	case <-ctx.Done():
-		sh.cancel(errUnshared)
-		<-sh.ran
 	}
-	if err = sh.err; err == nil {
-		err = sh.rows.send(q.Part, true, out)
+	if err := context.Cause(ctx); err != nil {
+		return err
 	}
-	if err != nil && sh.ctx.Err() != nil {
-		return context.Cause(sh.ctx)
+	if sh.err != nil {
+		return sh.err
 	}
-	if err == nil {
-		err = out(endBlock(uint64(len(sh.rows.blocks(q.Part)))))
+	switch err := sh.rows.send(part, true, out); {
+	case errors.Is(err, errGone):
+		return errUnshared
+	case err != nil:
+		return err
 	}
-	if err == nil && q.wantsLosses() {
-		err = out(lossBlock(sh.losses.Take()))
-	}
-	return err
+	return out(endBlock(uint64(len(sh.rows.blocks(part)))))
 }
 
-// joinSharing adds a request for a partition. The first one starts the fragment.
-func (r *Runner) joinSharing(ctx context.Context, q shareRequest) (*sharing, error) {
-	all := &r.shares
-	all.mu.Lock()
-	defer all.mu.Unlock()
-	sh := all.open[q.Session]
-	if sh == nil {
-		runs, end, err := r.Begin(context.WithoutCancel(ctx)) // it must not end with the first request
-		if err != nil {
-			return nil, err
-		}
-		sh = &sharing{ran: make(chan struct{})}
-		sh.ctx, sh.cancel = context.WithCancelCause(loss.With(runs, &sh.losses))
-		within := shareTimeout
-		if q.Slow {
-			within = slowShareTimeout
-		}
-		sh.late = time.AfterFunc(within, func() { sh.cancel(fmt.Errorf("%w: not all parts were asked for in time", errUnshared)) })
-		if all.open == nil {
-			all.open = map[string]*sharing{}
-		}
-		all.open[q.Session] = sh
-		go func() {
-			defer end()
-			sh.err = task.Run(func() error { return sh.run(r, q) })
-			close(sh.ran)
-			<-sh.ctx.Done()
-			sh.late.Stop()
-			sh.rows.close()
-			all.mu.Lock()
-			defer all.mu.Unlock()
-			delete(all.open, q.Session)
-		}()
-	}
-	if sh.asked++; sh.asked == len(q.Wanted) {
-		sh.late.Stop()
-	}
-	return sh, nil
-}
-
-// run runs the fragment, and partitions its rows.
-func (sh *sharing) run(r *Runner, q shareRequest) error {
+// partition runs the fragment of a request, and adds its rows to their partitions.
+func (r *Runner) partition(ctx context.Context, q shareRequest, to *output) error {
 	tables := r.newFragmentTables()
 	defer tables.release()
-	n, o, err := tables.open(sh.ctx, append(appendChunks(q.Chunks), q.Plan...), q.Marks)
+	n, o, err := tables.open(ctx, append(appendChunks(q.Chunks), q.Plan...), nil)
 	if err != nil {
 		return err
 	}
@@ -290,10 +238,9 @@ func (sh *sharing) run(r *Runner, q shareRequest) error {
 		}
 		s.Placement = &plan.Placement{From: by.From, Nodes: slices.Collect(slices.Chunk(by.Parts, 1))}
 	}
-	dicts, err := tableDicts(sh.ctx, leaf(n))
+	dicts, err := tableDicts(ctx, leaf(n))
 	if err != nil {
 		return err
 	}
-	sh.rows = r.newOutput(o, q.Parts)
-	return scatter(sh.ctx, s, o, dicts, sh.rows)
+	return scatter(ctx, s, o, dicts, to)
 }
