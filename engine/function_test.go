@@ -55,7 +55,7 @@ func TestRegisteredFunctionsRunAtTheData(t *testing.T) {
 		if got := Text(t, nodes[1], q, false); got != want {
 			t.Errorf("%s gives\n%s, want\n%s", q, got, want)
 		}
-		if got := Text(t, nodes[1], "EXPLAIN "+q, false); regexp.MustCompile(`(?is)test_.*Remote`).MatchString(got) && !strings.Contains(got, "Sort") {
+		if got := Text(t, nodes[1], "EXPLAIN "+q, false); regexp.MustCompile(`(?is)test_.*(Remote|Gather)`).MatchString(got) && !strings.Contains(got, "Sort") {
 			t.Errorf("%s: a function runs at the asked node:\n%s", q, got)
 		}
 	}
@@ -135,7 +135,7 @@ func TestOtherProgramsAreRefused(t *testing.T) {
 		{"TEST_INITIAL", "TEST_INITIAN", function.ErrUnknown},
 	} {
 		nodes := randomNodes(t, 3, 800)
-		forge(nodes[1:], "fragment", c.old, c.new)
+		forge(nodes[1:], "stage", c.old, c.new)
 		rows, err := nodes[0].Query(t.Context(), "SELECT SUM(LENGTH(TEST_INITIAL(s))) FROM t")
 		if err == nil {
 			rows.Next()

@@ -16,11 +16,11 @@ func TestScansAreSharedFairly(t *testing.T) {
 	Core(nodes[0]).ChunkRows = 1 << 15
 	Text(t, nodes[0], "CREATE TABLE t AS SELECT range AS i FROM range(11 * 32768)", false)
 	for query, want := range map[string]int{
-		"SELECT SUM(i % 7) FROM t":             3,
-		"SELECT i FROM t WHERE i % 100000 = 1": 3,
-		"SELECT i FROM t WHERE i = 40000":      1,
+		"EXPLAIN SELECT SUM(i % 7) FROM t":                     3,
+		"EXPLAIN ANALYZE SELECT i FROM t WHERE i % 100000 = 1": 3,
+		"EXPLAIN ANALYZE SELECT i FROM t WHERE i = 40000":      1,
 	} {
-		plan := Text(t, nodes[0], "EXPLAIN ANALYZE "+query, false)
+		plan := Text(t, nodes[0], query, false)
 		got := regexp.MustCompile(`node0: (\d+) chunk`).FindStringSubmatch(plan)
 		if got == nil || got[1] != strconv.Itoa(want) {
 			t.Errorf("the coordinator should read %d chunks:\n%s", want, plan)

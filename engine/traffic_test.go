@@ -11,7 +11,6 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/engine/internal/exec"
 )
 
 // These tests are about what travels between nodes.
@@ -89,82 +88,71 @@ var overRanges = []string{
 
 func TestRowsInTheOrderOfTheirKeysStayWhereTheyAre(t *testing.T) {
 	t.Parallel()
-	nodes, mesh := OpenMesh(t, 3, 1, Options{Threads: 2})
-	one, asks := OpenEngine(t, Options{}), OpenEngine(t, Options{Threads: 2})
-	var version atomic.Uint32
-	JoinMesh(t, asks, 1, func(ctx context.Context, l cluster.Local) (cluster.Network, error) {
-		net, err := mesh.Join("asks")(ctx, l)
-		return withProtocol{net, &version}, err
-	})
-	create(t, orderedRows, 500, nodes[0], one)
-	nodes = append(nodes, asks)
-	forcePlans(nodes)
-	seen := watch(nodes, "share")
-	for _, q := range overRanges {
+	nodes, one := OpenNodes(t, 3, 1, Options{Threads: 2}), OpenEngine(t, Options{})
+	create(t, `CREATE TABLE t AS SELECT i, IF(i % 997 = 0, NULL, (i + i % 5 * 10) // 3 - 3000) id, i * 0.37 f
+		FROM range(240000) r (i)`, 8000, nodes[0], one)
+	create(t, "CREATE TABLE mixed AS SELECT * FROM t ORDER BY i * 7919 % 240007", 8000, nodes[0], one)
+	seen := watch(nodes, "pull")
+	for _, q := range []string{
+		"SELECT COUNT(*), MAX(m), SUM(n * id) FROM (SELECT id, COUNT(*) n, MEDIAN(f) m FROM $ GROUP BY id)",
+		"SELECT COUNT(*), MAX(s), SUM(k * id) FROM (SELECT i % 2 k, id, MAX(f) s FROM $ WHERE i % 7 > 0 GROUP BY k, id)",
+		"SELECT COUNT(*), MAX(a.f - b.f), SUM(a.i + b.i) FROM $ a JOIN $ b ON a.id = b.id",
+	} {
 		var bytes [2]int64
-		for i, v := range []uint32{0, 3} { // version 3 knows only hashes
-			version.Store(v)
-			sameAnswer(t, asks, one, q)
+		for i, table := range []string{"t", "mixed"} {
+			sameAnswer(t, nodes[1], one, strings.ReplaceAll(q, "$", table))
 			bytes[i] = seen.bytes.Swap(0)
 		}
-		if 4*bytes[0] > bytes[1] {
-			t.Errorf("%s: %d bytes travel by ranges, and %d by hashes", q, bytes[0], bytes[1])
+		if 4*bytes[0] >= bytes[1] {
+			t.Errorf("%s: %d bytes travel if the rows are in order, and %d if not", q, bytes[0], bytes[1])
 		}
 	}
 }
 
-func TestAShuffleByRangesOutlivesANode(t *testing.T) {
+func TestAnExchangeByRangesOutlivesANode(t *testing.T) {
 	t.Parallel()
 	one := OpenEngine(t, Options{})
 	create(t, orderedRows, 500, one)
 	for _, q := range overRanges {
 		nodes, mesh := OpenMesh(t, 4, 2, Options{Threads: 2})
 		create(t, orderedRows, 500, nodes[0])
-		forcePlans(nodes)
-		f := Handlers(nodes[1])["reduce"]
-		Core(nodes[1]).Node.Handle("reduce", func(ctx context.Context, request []byte, out func([]byte) error) error {
-			return f(ctx, request, func(b []byte) error {
-				mesh.Kill(Core(nodes[1]).Node.ID())
-				return ErrClosed
-			})
+		for force := &Core(nodes[0]).Force; !strings.Contains(Text(t, nodes[0], "EXPLAIN "+q, false), "by ranges of id"); *force++ {
+			if *force > 200 {
+				t.Fatalf("no plan for %s has ranges", q)
+			}
+		}
+		var stages atomic.Int32
+		f := Handlers(nodes[1])["stage"]
+		Core(nodes[1]).Node.Handle("stage", func(ctx context.Context, request []byte, out func([]byte) error) error {
+			if stages.Add(1) < 2 {
+				return f(ctx, request, out)
+			}
+			mesh.Kill(Core(nodes[1]).Node.ID()) // with the output of the first
+			return ErrClosed
 		})
-		sameAnswer(t, nodes[0], one, q)
+		if sameAnswer(t, nodes[0], one, q); stages.Load() != 2 {
+			t.Errorf("%s: the node got %d stages", q, stages.Load())
+		}
 	}
 }
 
 func TestMeasuredGroupsDecideWhatTravels(t *testing.T) {
 	t.Parallel()
 	nodes, one := OpenNodes(t, 3, 1, Options{Threads: 2}), OpenEngine(t, Options{})
-	// Each customer is there once in 9001 rows, and has one name. Each pair with day is there once.
-	create(t, `CREATE TABLE t AS SELECT customer, 'name ' || customer AS name, NULLIF(customer % 500, 7) town, day, day % 30 v,
-		IF(i % 10 = 0, customer, NULL) rare, IF(i % 10 = 0, day, NULL) seldom
-		FROM (SELECT i, i * 77 % 9001 customer, i * 13 % 8999 AS day FROM range(140000) r (i))`, 8192, nodes[0], one)
-	for q, want := range map[string]string{
-		"SELECT customer, name, town, SUM(v) FROM t GROUP BY ALL":                  "Partial",
-		"SELECT name, town, SUM(v) FROM t GROUP BY ALL":                            "Partial",
-		"SELECT customer, name, town, MEDIAN(v) FROM t GROUP BY ALL":               "Shuffle",
-		"SELECT customer, day, SUM(v) FROM t GROUP BY ALL":                         "",
-		"SELECT customer, day, SUM(v) FROM t WHERE v = 3 GROUP BY ALL":             "Partial",
-		"SELECT customer, day, SUM(v) s FROM t GROUP BY ALL HAVING s > 28":         "Shuffle",
-		"SELECT COUNT(*), MAX(s) FROM (SELECT SUM(v) s FROM t GROUP BY name, day)": "Shuffle",
-		"SELECT rare, seldom, SUM(v) FROM t GROUP BY ALL":                          "Shuffle",
+	// Each customer is there once in 2003 rows, and has one name. Each pair with day is there once.
+	create(t, `CREATE TABLE t AS SELECT customer, 'name ' || customer AS name, NULLIF(customer % 500, 7) town, day, day % 30 v
+		FROM (SELECT i * 77 % 2003 customer, i * 13 % 1999 AS day FROM range(1100000) r (i))`, 1<<16, nodes[0], one)
+	for q, states := range map[string]bool{
+		"SELECT customer, name, town, SUM(v) s FROM t GROUP BY ALL":    true,
+		"SELECT name, town, SUM(v) s FROM t GROUP BY ALL":              true,
+		"SELECT customer, name, town, MEDIAN(v) s FROM t GROUP BY ALL": false,
+		"SELECT customer, day, SUM(v) s FROM t GROUP BY ALL":           false,
+		"SELECT name, day, SUM(v) s FROM t GROUP BY ALL HAVING s > 28": false,
 	} {
-		plan := Text(t, nodes[1], "EXPLAIN "+q, false)
-		for _, op := range []string{"Partial", "Shuffle"} {
-			if strings.Contains(plan, op) != (op == want) {
-				t.Errorf("%s, want %q, has the plan\n%s", q, want, plan)
-			}
+		if plan := Text(t, nodes[1], "EXPLAIN "+q, false); strings.Contains(plan, "Partial") != states {
+			t.Errorf("%s has the plan\n%s", q, plan)
 		}
-		q = fmt.Sprintf("SELECT * FROM (%s) ORDER BY ALL", q)
-		sameAnswer(t, nodes[1], one, q)
-	}
-	// The groups take 4 MB. All nodes lend their memory if that keeps them off the disk.
-	for memory, want := range map[int64]bool{2800 << 10: false, 8 << 20: true, 64 << 20: false} {
-		Core(nodes[1]).Memory = exec.NewMemory(memory)
-		plan := Text(t, nodes[1], "EXPLAIN SELECT customer, day, SUM(v) FROM t GROUP BY ALL", false)
-		if strings.Contains(plan, "Shuffle") != want {
-			t.Errorf("with %d bytes the plan is\n%s", memory, plan)
-		}
+		sameAnswer(t, nodes[1], one, fmt.Sprintf("SELECT COUNT(*), MIN(s), SUM(s * s) FROM (%s)", q))
 	}
 }
 
