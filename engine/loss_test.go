@@ -282,3 +282,13 @@ func TestAdviceOfWarningsIsRight(t *testing.T) {
 		}
 	}
 }
+
+// An aggregate guesses the range of such a key from its first rows, and splits a batch that has
+// others.
+func TestLossesCountOnceWhereKeysOutgrowTheirRange(t *testing.T) {
+	e := OpenEngine(t, Options{Threads: 1})
+	create(t, "CREATE TABLE t AS SELECT IF(i < 2900, i % 2, i * i) || '' k, IF(i % 100 = 0, 'x', '1') s FROM range(3000) r (i)", 1000, e)
+	if got, want := lossesOf(t, e, "SELECT SUM(s::INT) FROM t GROUP BY k::INT"), "s 30 'x'"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}

@@ -150,7 +150,8 @@ func (w *Worker) add(b *vector.Batch) error {
 			continue
 		}
 		w.sub.Sub(b, sel)
-		w.sub.Within(nil) // there was room for all of b
+		w.sub.Within(nil)  // there was room for all of b
+		w.sub.Losses = nil // they have been counted
 		w.begin(len(sel), sel)
 		if err := w.load(&w.sub, w.a.keys); err != nil {
 			return err
