@@ -22,6 +22,7 @@ var queriesWithTies = []string{
 	"SELECT t.row, m FROM (SELECT MIN(a) a, MAX(row) m, w FROM t GROUP BY w) g JOIN t ON t.a = g.a AND t.row < 20 ORDER BY g.a{, g.w, t.row}",
 	"SELECT m FROM (SELECT u, MAX(row) m, MIN(a) a FROM t GROUP BY u) g WHERE EXISTS (SELECT 1 FROM t WHERE t.row = g.m + 1 AND p) ORDER BY a{, u}",
 	"SELECT m, e FROM (SELECT u, MAX(row) m FROM t GROUP BY u) g, UNNEST([2, 1]) l (e) ORDER BY m % 3{, u, e DESC} LIMIT 50",
+	"SELECT a, u FROM t EXCEPT ALL SELECT a, s FROM t ORDER BY a{, u}",
 	"WITH g AS (SELECT w, MAX(row) m, COUNT(*) n FROM t GROUP BY w) SELECT m FROM g WHERE n >= (SELECT MIN(n) FROM g) ORDER BY n{, w} LIMIT 40",
 	"SELECT MIN(row) m, ROW_NUMBER() OVER (PARTITION BY a ORDER BY COUNT(*){, u}) n FROM t GROUP BY a, u ORDER BY m",
 	"SELECT u, w FROM t GROUP BY a, u, w QUALIFY ROW_NUMBER() OVER (PARTITION BY a ORDER BY COUNT(*) DESC{, u, w}) <= 2 ORDER BY a{, u, w}",
@@ -33,6 +34,7 @@ var queriesWithTies = []string{
 func TestTiesBetweenGroupsAreBrokenByTheirKeys(t *testing.T) {
 	t.Parallel()
 	engines := sameTable(t, RandomTable(NewRand(*seed), 900), 150)
+	Core(engines["2 threads, reopened"]).Trial.Spill = 1
 	Core(engines["4 threads"]).Trial.BatchRows = 16
 	for _, q := range queriesWithTies {
 		parts := strings.FieldsFunc(q, func(r rune) bool { return r == '{' || r == '}' })

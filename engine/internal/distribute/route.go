@@ -18,7 +18,7 @@ const scatterRows = 128 << 10
 // scatter runs the plan of a stage, and adds each row to its partitions of an output. dicts has the
 // numbers of the dictionaries that readers have.
 func scatter(ctx context.Context, s *fragment.Stage, o exec.Options, dicts map[*column.Dict]int, to *output) error {
-	o.AnyOrder, o.GlobalSeq = !s.Ordered, s.Ordered && !s.Local
+	o.AnyOrder, o.GlobalSeq = !s.Ordered, s.GlobalSeq()
 	var ranges *key.Ranges
 	if s.Placement != nil {
 		ranges = key.NewRanges(s.Placement.From)

@@ -104,3 +104,32 @@ func (s *numberSink) push(b *vector.Batch) error {
 	out.Seq, out.Stop, out.Losses = b.Seq, b.Stop, b.Losses
 	return s.sinkWorker.push(out)
 }
+
+// positionSink runs a plan.Window with Positions. The number of a row begins with its global Seq.
+type positionSink struct {
+	sink // downstream
+	q    *query
+}
+
+func (s positionSink) worker(w int) (_ sinkWorker, err error) {
+	k := &positionWorker{q: s.q}
+	k.sinkWorker, err = s.sink.worker(w)
+	return k, err
+}
+
+type positionWorker struct {
+	numberSink
+	q *query
+}
+
+func (k *positionWorker) push(b *vector.Batch) error {
+	const rowBits = 31 // a join can make many rows of a morsel
+	seq := b.Seq
+	if k.q.globalSeq != nil {
+		seq = k.q.globalSeq(seq)
+	}
+	if k.last>>rowBits != int64(seq) {
+		k.last = int64(seq) << rowBits
+	}
+	return k.numberSink.push(b)
+}

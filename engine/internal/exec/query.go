@@ -248,6 +248,8 @@ type Options struct {
 	GlobalSeq bool
 	// AnyOrder says that the order of the rows does not matter to the function of Each.
 	AnyOrder bool
+	// ExactOrder says that even the rows of joins and windows must have the order of one node.
+	ExactOrder bool
 
 	Done func() // called when the query and its goroutines have ended; may be nil
 

@@ -56,7 +56,7 @@ func (p *spiller) aggregate(n *plan.Aggregate) (all plan.Node, err error) {
 	cols, b := plan.ColumnsOf(all), plan.BoundsOf(n.Input, n.Keys[0])
 	keys := slices.Clone(cols[:len(n.Keys)])
 	keys[0] = plan.Convert(keys[0], column.Int)
-	if slices.ContainsFunc(n.Aggs, func(a plan.Agg) bool { return a.K > 0 }) { // several rows for a group
+	if n.Unnests() {
 		all = number(all)
 		keys = append(keys, plan.ColumnsOf(all)[len(cols)])
 	}

@@ -11,6 +11,9 @@ import (
 // window materializes all rows of the input of n, and then passes them on with the results of its
 // calls.
 func (q *query) window(n *plan.Window, s sink) error {
+	if n.Positions {
+		return q.feed(n.Input, q.observe(n.Input, n, positionSink{s, q}))
+	}
 	return q.blocking(n, s, func(m *Memory) (breaker, error) {
 		w, columns := window.New(n, q.threads, m)
 		return windowed{newProject(columns, q.opt.Memory, eachSink(w.Keep)), w}, nil

@@ -266,7 +266,7 @@ func (d planDecoder) cond(fields []column.Field) plan.Expr {
 func (d planDecoder) keys(fields []column.Field) []plan.SortKey {
 	var ks []plan.SortKey
 	for n := d.count(); n > 0 && d.Err == nil; n-- {
-		ks = append(ks, plan.SortKey{Expr: d.expr(fields), Desc: d.Flag()})
+		ks = append(ks, plan.SortKey{Expr: d.expr(fields), Desc: d.Flag(), Tie: d.nodes > 0 && d.Flag()})
 	}
 	return ks
 }

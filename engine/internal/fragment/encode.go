@@ -92,10 +92,11 @@ func encode(write func(*encoder)) ([]byte, *Marks, error) {
 // encoder appends to b. Numbers are varints. A string is written only once: after that, its number
 // is written.
 type encoder struct {
-	b     []byte
-	texts map[string]int
-	depth int
-	err   error // the first error
+	staged bool // it writes a Stage, which no older node reads
+	b      []byte
+	texts  map[string]int
+	depth  int
+	err    error // the first error
 
 	marks  Marks
 	marked int  // Casts and Calls so far
@@ -375,6 +376,8 @@ func (e *encoder) keys(ks []plan.SortKey) {
 	e.count(len(ks))
 	for _, k := range ks {
 		e.expr(k.Expr)
-		e.flag(k.Desc)
+		if e.flag(k.Desc); e.staged {
+			e.flag(k.Tie)
+		}
 	}
 }

@@ -16,6 +16,7 @@ type Options struct {
 	Cluster Cluster               // nil allows no stages, only plan.Remote
 	Basic   bool                  // a node runs an older release, so fragments may have only what isBasic accepts
 	Frugal  bool                  // workers may run only operators that can spill
+	Exact   bool                  // the order of the result must be that of one node, also after a join
 	Read    plan.Reader           // runs the plans that measure groups; may be nil
 	Force   uint64                // for tests: unless 0, it seeds a random choice among all valid plans
 
@@ -31,6 +32,9 @@ func Split(n plan.Node, o Options) (plan.Node, error) {
 		return n, nil
 	}
 	all, last := need{order: wanted, streams: o.ChunkRows == 0}, p.gather
+	if o.Exact {
+		all.order = required
+	}
 	if o.ChunkRows > 0 {
 		last = p.consume
 	}
@@ -79,16 +83,17 @@ const (
 
 // need is what an operator needs of its input.
 type need struct {
-	order   order
-	streams bool // the rows go to the client as they come
-	limited bool // and only the first of them
+	order    order
+	streams  bool // the rows go to the client as they come
+	limited  bool // and only the first of them
+	numbered bool // their order is in a column: see plan.ByPositions
 }
 
 // pending is a fragment that has not run.
 type pending struct {
 	node    plan.Node
 	spread  bool // each node has some of its rows; else the coordinator has all
-	ordered bool // the Seq of its batches gives the order that one node would
+	ordered bool // the Seq of its batches gives the order that one node would, but for that of groups
 	ranged  bool // if ordered: the rows of each node come before those of the next
 	rows    func() float64
 
@@ -118,6 +123,9 @@ func (p *planner) place(n plan.Node, want need) pending {
 	if !p.readsRemote(n) {
 		return onCoordinator(n)
 	}
+	if numbered := p.byPositions(n, want); numbered != nil {
+		return p.place(numbered, need{numbered: true})
+	}
 	switch n := n.(type) {
 	case *plan.Scan:
 		if !p.portable(n) {
@@ -129,7 +137,7 @@ func (p *planner) place(n plan.Node, want need) pending {
 	case *plan.Limit:
 		return p.limit(n, want)
 	case *plan.Sort:
-		return p.sort(n)
+		return p.sort(n, want)
 	case *plan.Aggregate:
 		return p.aggregate(n)
 	case *plan.Recursion: // its rounds are too small and too many for stages
@@ -141,7 +149,7 @@ func (p *planner) place(n plan.Node, want need) pending {
 		case *plan.Join:
 			return p.join(n, want)
 		case *plan.Window:
-			return p.window(n)
+			return p.window(n, want)
 		case *plan.Union:
 			return p.union(n, want)
 		}
@@ -167,6 +175,7 @@ func (p *planner) rowByRow(n plan.Node, want need) pending {
 	case *plan.Filter:
 		f.rows = func() float64 { return in.rows() * plan.Selectivity(n.Input, n.Cond) }
 	case *plan.FlatMap:
+		f.ordered = f.ordered || want.order == required
 		f.rows = func() float64 { return in.rows() * plan.Rows(n) / plan.Rows(n.Input) }
 	}
 	return f
@@ -189,8 +198,26 @@ func (p *planner) limit(n *plan.Limit, want need) pending {
 	return onCoordinator(p.gather(in, want).with(n).node)
 }
 
-func (p *planner) window(n *plan.Window) pending {
-	want := need{order: required}
+// byPositions returns n so that the partitioned windows below it can run on all nodes, although that
+// loses the order of their rows. It returns nil if n does not need that.
+func (p *planner) byPositions(n plan.Node, want need) plan.Node {
+	_, sorts := n.(*plan.Sort)
+	w, _ := n.(*plan.Window)
+	if want.numbered || p.opt.Cluster == nil || !sorts && (w == nil || want.order == required || !w.OrdersPeers()) {
+		return nil
+	}
+	large := func(s *plan.Scan) bool { return s.Rows() >= minExchangeRows }
+	if numbered := plan.ByPositions(n); numbered != nil && p.prefer(slices.ContainsFunc(plan.Leaves[*plan.Scan](n), large)) {
+		return numbered
+	}
+	return nil
+}
+
+func (p *planner) window(n *plan.Window, above need) pending {
+	want := need{numbered: above.numbered && !n.Positions}
+	if above.order == required || n.OrdersPeers() && !want.numbered {
+		want.order = required
+	}
 	in := p.place(n.Input, want)
 	for i := 0; i < len(n.Partition) && !in.by.within(n.Partition); i++ {
 		if c := p.clustered(in, n.Partition[i]); c != nil && !c.strays {
@@ -198,14 +225,14 @@ func (p *planner) window(n *plan.Window) pending {
 		}
 	}
 	switch {
-	case !in.spread || in.by.within(n.Partition):
-	case p.canPartition(n.Partition) && p.prefer(p.flow(in) >= minExchangeRows && groupsOf(n.Input, n.Partition) >= 2*p.nodes):
+	case !in.spread || n.Positions || in.by.within(n.Partition):
+	case p.canPartition(n.Partition) && !(above.order == required && in.ordered) && p.prefer(p.flow(in) >= minExchangeRows && groupsOf(n.Input, n.Partition) >= 2*p.nodes):
 		in = p.partitionBy(in, n.Partition, want)
 	default:
 		in = p.gather(in, want)
 	}
 	f := in.with(n)
-	f.ordered, f.driver = !f.spread, nil
+	f.ordered, f.driver = !f.spread || above.order == required && in.ordered, nil
 	return f
 }
 

@@ -62,7 +62,7 @@ func (p *planner) aggregate(n *plan.Aggregate) pending {
 		n = narrow
 	}
 	f := in.with(n)
-	f.by, f.ordered, f.driver, f.rows = in.by.through(n.Keys), false, nil, known(groups)
+	f.by, f.ordered, f.driver, f.rows = in.by.through(n.Keys), n.Unnests(), nil, known(groups)
 	return f
 }
 
@@ -129,7 +129,7 @@ func (p *planner) merge(n *plan.Aggregate, in pending, many bool) pending {
 	if keys == nil || p.prefer(states.rows() < minExchangeRows) {
 		states = p.gather(states, need{})
 	}
-	f := pending{node: &plan.Merge{Aggregate: n, Input: states.node}, spread: states.spread, ordered: !states.spread, rows: known(min(groups, states.rows()))}
+	f := pending{node: &plan.Merge{Aggregate: n, Input: states.node}, spread: states.spread, ordered: !states.spread || n.Unnests(), rows: known(min(groups, states.rows()))}
 	if f.spread && s.Placement != nil {
 		f.by = &partitioning{[][]int{{0}}, s.Placement}
 	}

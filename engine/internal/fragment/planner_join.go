@@ -90,7 +90,8 @@ func (p *planner) join(n *plan.Join, want need) pending {
 	for _, k := range filters {
 		p.filters[k.scan] = slices.DeleteFunc(p.filters[k.scan], func(o *keyFilter) bool { return o == k })
 	}
-	f.rows = known(rows)
+	// The matches of a group have an order, although groups have none.
+	f.rows, f.ordered = known(rows), f.ordered || want.order == required && n.Kind == plan.Inner
 	return f
 }
 
@@ -274,7 +275,7 @@ func (j *joiner) partitioned(at []int, placement *plan.Placement) pending {
 		j.probe = j.partition(j.probe, keys, placement, need{})
 	}
 	if keys := pick(j.buildKeys, at); !j.isPartitioned(j.build, keys, placement) {
-		j.build = j.partition(j.build, keys, placement, need{})
+		j.build = j.partition(j.build, keys, placement, j.buildNeed)
 	}
 	f := pending{node: j.over(j.build.node, j.probe.node), spread: true, by: j.partitioningOf(j.build.by, j.probe.by)}
 	if !j.node.EmitsBuild() {

@@ -12,8 +12,11 @@ import (
 const minSortRows = 1 << 16
 
 // sort lets the nodes find the first rows if these are few, and otherwise sort a range each.
-func (p *planner) sort(n *plan.Sort) pending {
-	want := need{order: required}
+func (p *planner) sort(n *plan.Sort, above need) pending {
+	want := need{numbered: above.numbered}
+	if !want.numbered {
+		want.order = required
+	}
 	in := p.place(n.Input, want)
 	k := firstRows(n.Limit, n.Offset)
 	switch {
@@ -23,7 +26,7 @@ func (p *planner) sort(n *plan.Sort) pending {
 		if n.Limit < 0 && n.Offset == 0 {
 			return f
 		}
-		return onCoordinator(&plan.Limit{Input: p.gather(f, want).node, Limit: n.Limit, Offset: n.Offset})
+		return onCoordinator(&plan.Limit{Input: p.gather(f, need{order: required}).node, Limit: n.Limit, Offset: n.Offset})
 	case k > 0 && !p.opt.Frugal:
 		in = in.with(&plan.Top{Input: in.node, Keys: n.Keys, K: k})
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/exec/join"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
@@ -49,9 +50,36 @@ type Stage struct {
 	Parts   []int64                // the rows of each partition, or nil until the stage has run
 }
 
+// GlobalSeq reports whether the rows need the Seq that they would have on one node, and can get it.
+// Groups cannot. Only the order of the rows that come from one group counts, on the node that has
+// it.
+func (s *Stage) GlobalSeq() bool {
+	needs := s.Ordered
+	for n := s.Plan; !s.Local; {
+		switch m := n.(type) {
+		case *plan.Scan, *plan.Sort:
+			return needs
+		case *plan.Exchange:
+			return needs && m.Ordered
+		case *plan.Join:
+			_, n = join.Sides(m)
+		case *plan.Aggregate, *plan.Merge, *plan.Union, *plan.Colocated:
+			return false
+		case *plan.Window:
+			if n, needs = m.Input, true; !m.Positions {
+				return false
+			}
+		default:
+			n = n.Inputs()[0]
+		}
+	}
+	return false
+}
+
 // Encode returns the part of s that all nodes need, and its marks: see EncodeMarked.
 func (s *Stage) Encode() ([]byte, *Marks, error) {
 	return encode(func(e *encoder) {
+		e.staged = true
 		e.node(s.Plan)
 		e.count(s.Width)
 		e.columns(s.Keys)

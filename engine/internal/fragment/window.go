@@ -13,7 +13,10 @@ func (e *encoder) window(n *plan.Window) {
 	e.node(n.Input)
 	e.exprs(n.Partition)
 	e.keys(n.Order)
-	e.number(n.Top)
+	if e.number(n.Top); e.staged {
+		e.keys(n.Ties)
+		e.flag(n.Positions)
+	}
 	e.count(len(n.Calls))
 	for _, c := range n.Calls {
 		e.flag(c.Func.WindowOnly())
@@ -34,6 +37,9 @@ func (d planDecoder) window() plan.Node {
 	n := &plan.Window{Input: d.node()}
 	fields := n.Input.Fields()
 	n.Partition, n.Order, n.Top = d.exprs(fields), d.keys(fields), d.Varint()
+	if d.nodes > 0 {
+		n.Ties, n.Positions = d.keys(fields), d.Flag()
+	}
 	for calls := d.count(); calls > 0 && d.Err == nil; calls-- {
 		c := plan.WindowCall{Agg: d.agg(fields, d.Flag())}
 		c.Frame.Unit, c.Frame.Exclude = plan.FrameUnit(d.Byte()), plan.Exclusion(d.Byte())
@@ -48,6 +54,8 @@ func (d planDecoder) window() plan.Node {
 		}
 		if err := c.Check(n.Order); err != nil {
 			d.Fail(err)
+		} else if n.Positions && (c.Func != function.RowNumber || n.Calls != nil) {
+			d.Failf("positions as %s", c.Func.Name)
 		} else if n.Top != 0 && c.Func != function.RowNumber && c.Func != function.Rank {
 			d.Failf("the first rows for %s", c.Func.Name)
 		}

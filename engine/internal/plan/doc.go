@@ -12,9 +12,9 @@
 // [Optimize] applies the rules. Each rule is a pure function from plan to plan in a file of its
 // own: simplify.go, filter_pushdown.go, join_order.go, projects.go, limit_pushdown.go,
 // prune_chunks.go, prune_columns.go, empty.go, eager_aggregation.go, window_rules.go,
-// answer_from_stats.go, build_side.go. A rule never changes the rows of the result. At the root, it
-// also keeps their order and the names of the columns. The engine calls [FoldConstants] before the
-// rules, because it needs an evaluator.
+// answer_from_stats.go, build_side.go, ties.go. A rule never changes the rows of the result. At the
+// root, it also keeps their order and the names of the columns. The engine calls [FoldConstants]
+// before the rules, because it needs an evaluator.
 //
 // [Unnest] runs before all of them, and decorrelates subqueries into joins: unnest.go and outer.go
 // choose the join, decorrelate.go pulls the correlated predicates up into it, and domain.go joins

@@ -85,7 +85,7 @@ func MapExprs(n Node, f func(Expr) Expr) Node {
 	case *Sort:
 		c = &Sort{Input: n.Input, Keys: keys(n.Keys), Limit: n.Limit, Offset: n.Offset}
 	case *Window:
-		w := &Window{Input: n.Input, Partition: each(n.Partition), Order: keys(n.Order), Ties: keys(n.Ties), Top: n.Top}
+		w := &Window{Input: n.Input, Partition: each(n.Partition), Order: keys(n.Order), Ties: keys(n.Ties), Top: n.Top, Positions: n.Positions}
 		for _, g := range n.Calls {
 			g.Args, g.OrderBy, g.Only = each(g.Args), keys(g.OrderBy), one(g.Only)
 			g.Frame.From.Value, g.Frame.To.Value = one(g.Frame.From.Value), one(g.Frame.To.Value)

@@ -80,6 +80,28 @@ func (s *sharing) below(n Node, u *use) {
 	}
 }
 
+// OrderMatters reports whether a sort, a window or an aggregate in n would notice if the rows of
+// part came in another order.
+func OrderMatters(n, part Node) bool {
+	seen := map[bool]map[Node]bool{false: {}, true: {}}
+	var visit func(n Node, matters bool) bool
+	visit = func(n Node, matters bool) bool {
+		if n == part || seen[matters][n] {
+			return n == part && matters
+		}
+		seen[matters][n] = true
+		switch n := n.(type) {
+		case *Sort, *Window:
+			matters = true
+		case *Aggregate:
+			matters = ordered(n)
+		}
+		return slices.ContainsFunc(n.Inputs(), func(in Node) bool { return visit(in, matters) }) ||
+			slices.ContainsFunc(Subqueries(n), func(s *Subquery) bool { return visit(s.Plan, false) })
+	}
+	return visit(n, false)
+}
+
 // Subqueries returns the subqueries in the expressions of n itself.
 func Subqueries(n Node) (all []*Subquery) {
 	for _, e := range Exprs(n) {

@@ -25,7 +25,7 @@ func breakTies(n Node) Node {
 			return &Project{Input: s, Exprs: ColumnsOf(n), Names: NamesOf(n)}
 		}
 	case *Window:
-		if len(n.Order) == 0 || !slices.ContainsFunc(n.Calls, WindowCall.ordersPeers) {
+		if len(n.Order) == 0 || !n.OrdersPeers() {
 			break
 		}
 		if in, ties := Tiebreakers(n.Input, Exprs(&Window{Partition: n.Partition, Order: n.Order, Ties: n.Ties})); ties != nil {
@@ -49,9 +49,11 @@ func breakTies(n Node) Node {
 	return n
 }
 
-// ordersPeers reports whether the result of c depends on the order of peers.
-func (c WindowCall) ordersPeers() bool {
-	return c.Func.Ordered || c.Func == function.RowNumber || c.Func == function.Ntile || c.Frame.Unit == ByRows
+// OrdersPeers reports whether a result depends on the order of peers.
+func (n *Window) OrdersPeers() bool {
+	return slices.ContainsFunc(n.Calls, func(c WindowCall) bool {
+		return c.Func.Ordered || c.Func == function.RowNumber || c.Func == function.Ntile || c.Frame.Unit == ByRows
+	})
 }
 
 func thenBy(keys []SortKey, ties []Expr) []SortKey {
@@ -102,8 +104,8 @@ func Tiebreakers(n Node, known []Expr) (wide Node, ties []Expr) {
 		}
 		return p, ties
 	case *Filter, *Limit, *Window, *FlatMap:
-		if f, ok := n.(*FlatMap); !ok || f.Func == nil { // which would get the further columns
-			in, ties := Tiebreakers(n.Inputs()[0], known)
+		in, ties := Tiebreakers(n.Inputs()[0], known)
+		if f, ok := n.(*FlatMap); !ok || f.Func == nil || widthOf(in) == widthOf(f.Input) { // Func gets all columns
 			return moveLast(n.WithInputs([]Node{in}), n, ties)
 		}
 	case *Join:

@@ -22,6 +22,9 @@ type Window struct {
 	// Top says that nothing needs the rows whose RANK is above it, so they may be left out. All
 	// calls are then ROW_NUMBER or RANK. It is 0 if all rows are needed.
 	Top int64
+	// Positions says that the numbers of a Numbered need only ascend, so that each node can number
+	// its own rows.
+	Positions bool
 }
 
 // WindowCall is an aggregate over a frame, or a call of one of function.Windows.
@@ -177,6 +180,9 @@ func (n *Window) WithInputs(in []Node) Node { c := *n; c.Input = in[0]; return &
 
 // String returns the calls, the partitions and the order.
 func (n *Window) String() string {
+	if n.Positions {
+		return "Note the position of each row"
+	}
 	calls := make([]string, len(n.Calls))
 	for i, c := range n.Calls {
 		if calls[i] = c.Agg.String() + c.Frame.String(); c.Only != nil {

@@ -18,6 +18,7 @@ import (
 type step struct {
 	name  string
 	plan  plan.Node
+	exact bool        // see exec.Options.ExactOrder
 	stats *exec.Stats // for EXPLAIN ANALYZE, or nil
 	trace *distribute.Trace
 }
@@ -44,7 +45,7 @@ func (s *Tables) addStep(n plan.Node) *step {
 // runStep passes the rows of a step to push, in their order.
 func (c *Core) runStep(ctx context.Context, s *step, push func(*vector.Batch) error) error {
 	o := c.Options(ctx)
-	if s.stats != nil {
+	if o.ExactOrder = s.exact; s.stats != nil {
 		o.Stats, o.Remote = s.stats, s.trace
 	}
 	running, stop := c.report(ctx, s.plan, &o)
@@ -91,7 +92,7 @@ func (c *Core) runShared(ctx context.Context, n plan.Node, costly bool, tables *
 		if !must && plan.Rows(plan.OrderJoins(plan.PushFilters(fold(ctx, needed)), nil)) > maxSharedRows {
 			continue
 		}
-		if rows, err := c.materialize(ctx, needed, tables); err == nil {
+		if rows, err := c.materialize(ctx, needed, plan.OrderMatters(n, part), tables); err == nil {
 			n = plan.Replace(n, part, as(rows))
 		} else if must || !errors.Is(err, exec.ErrOutOfMemory) {
 			return nil, err
@@ -100,7 +101,7 @@ func (c *Core) runShared(ctx context.Context, n plan.Node, costly bool, tables *
 }
 
 // materialize runs n as a step, and returns a plan that reads its rows from memory.
-func (c *Core) materialize(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
+func (c *Core) materialize(ctx context.Context, n plan.Node, exact bool, tables *Tables) (plan.Node, error) {
 	rows := &plan.Project{Names: plan.NamesOf(n)}
 	n, err := c.optimize(ctx, n, tables)
 	if err != nil {
@@ -109,6 +110,7 @@ func (c *Core) materialize(ctx context.Context, n plan.Node, tables *Tables) (pl
 	n, rows.Exprs = plan.Stored(n)
 	n, ties := plan.Tiebreakers(n, nil)
 	s := tables.addStep(n)
+	s.exact = exact
 	var t plan.Table
 	if tables.planOnly {
 		t = &plan.Pending{Title: s.name, Schema: n.Fields(), Estimate: int64(min(plan.Rows(n), 1e15))}
