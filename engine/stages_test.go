@@ -73,12 +73,12 @@ var levels = []level{
 	{"SELECT COUNT(DISTINCT id) id, {COUNT(DISTINCT id)|SUM(DISTINCT b)} a, 1 b, 'n' s, 0.5 f FROM @ x {|GROUP BY x.b % 2}", noOrder, noOrder, false},
 	{"SELECT DISTINCT {id|id // #} id, a // # a, b, LEFT(s, 1) s, 1.5 f FROM @", noOrder, noOrder, false},
 	{"SELECT MIN(id) id, LARGEST(a, 2) a, COUNT(*) b, MIN(s) s, MIN(f) f FROM @ x GROUP BY x.id % #00", noOrder, noOrder, false},
-	{"SELECT FIRST(id) id, LAST(a) a, ARG_MAX(id, b) b, RIGHT(STRING_AGG({|DISTINCT} s), 30) s, ANY_VALUE(f) f FROM @ x {GROUP BY x.a|GROUP BY x.b|GROUP BY x.s|}", hiddenOrder, noOrder, false},
+	{"SELECT FIRST(id) id, LAST(a) a, ARG_MAX(id, b) b, RIGHT(STRING_AGG({|DISTINCT} s), 30) s, ANY_VALUE(f) f FROM @ x {GROUP BY x.id|GROUP BY x.a|GROUP BY x.b|GROUP BY x.s|}", hiddenOrder, noOrder, false},
 	{"SELECT MIN(id) id, MIN(a) a, COUNT(*) b, RIGHT(STRING_AGG(id, ',' ORDER BY b), 30) s, MIN(f) f FROM @ x GROUP BY {x.a // 9|x.s}", noOrder, noOrder, false},
 
-	{"SELECT id, a, {ROW_NUMBER()|RANK()|LAG(id)|SUM(b)} OVER ({|PARTITION BY a|PARTITION BY b|PARTITION BY s|PARTITION BY id % #, f} ORDER BY {b|f DESC|id % #}) b, s, f FROM @", noOrder, hiddenOrder, false},
+	{"SELECT id, a, {ROW_NUMBER()|RANK()|LAG(id)|SUM(b)} OVER ({|PARTITION BY id|PARTITION BY a|PARTITION BY b|PARTITION BY s|PARTITION BY id % #, f} ORDER BY {b|f DESC|id % #}) b, s, f FROM @", noOrder, hiddenOrder, false},
 	{"SELECT id, LEAD(id) OVER (PARTITION BY {a|s} ORDER BY b) a, COUNT(*) OVER (PARTITION BY {b|a}) b, s, f FROM @", noOrder, hiddenOrder, false},
-	{"SELECT id, a, {ROW_NUMBER()|LAG(id)} OVER ({|PARTITION BY a|PARTITION BY s}) b, s, f FROM @", hiddenOrder, hiddenOrder, false},
+	{"SELECT id, a, {ROW_NUMBER()|LAG(id)} OVER ({|PARTITION BY id|PARTITION BY a|PARTITION BY s}) b, s, f FROM @", hiddenOrder, hiddenOrder, false},
 	{"FROM @ QUALIFY ROW_NUMBER() OVER (PARTITION BY {a|b|s} ORDER BY {b|id % 2}) <= {1|#}", noOrder, hiddenOrder, false},
 }
 
@@ -119,8 +119,8 @@ func randomRelation(t *testing.T, r *rand.Rand, one *Engine, depth int) (string,
 	return choose(r, "{sorted|sorted|sorted|sorted|mixed|mixed|mixed|small|small|nothing}"), exactOrder
 }
 
-// stagedQuery returns a random query, and whether the order of its rows is promised.
-func stagedQuery(t *testing.T, r *rand.Rand, one *Engine) (q string, ordered bool) {
+// randomQuery returns a random query, and whether the order of its rows is promised.
+func randomQuery(t *testing.T, r *rand.Rand, one *Engine) (q string, ordered bool) {
 	from, order := randomRelation(t, r, one, 1+r.IntN(3))
 	switch r.IntN(6) {
 	case 0, 1:
@@ -164,7 +164,7 @@ func TestEveryDistributedPlanGivesTheAnswerOfOneNode(t *testing.T) {
 			createStageTables(t, 100+r.IntN(200), nodes[0], one)
 			idle := watchIdle(nodes)
 			for range 30 {
-				q, ordered := stagedQuery(t, r, one)
+				q, ordered := randomQuery(t, r, one)
 				want := Text(t, one, q, !ordered)
 				for try := range 4 {
 					asks, trial := nodes[r.IntN(len(nodes))], exec.Trial{BatchRows: []int{0, 0, 64}[r.IntN(3)], Spill: try / 3 * r.IntN(5) / 4}
@@ -195,6 +195,7 @@ func TestOrderSurvivesExchanges(t *testing.T) {
 			"JOIN small z ON y.b = z.b AND z.id < 200 ORDER BY n",
 		"SELECT e, LAG(e) OVER (PARTITION BY e % 5 ORDER BY a) FROM (SELECT a FROM sorted GROUP BY a), UNNEST([a + 10, a, a + 5]) l (e) ORDER BY a",
 		"SELECT id, LAG(id) OVER (PARTITION BY s), ROW_NUMBER() OVER (PARTITION BY a) n FROM sorted ORDER BY n DESC LIMIT 99",
+		"SELECT id, e, ROW_NUMBER() OVER (PARTITION BY id) n FROM sorted, UNNEST([b, a]) l (e) ORDER BY n",
 		"WITH c AS (SELECT x.id, y.b FROM sorted x JOIN mixed y ON x.a = y.id) SELECT STRING_AGG(id) FROM (FROM c WHERE b = 7 UNION ALL FROM c)",
 	} {
 		want := Text(t, one, q, false)

@@ -224,15 +224,23 @@ func (p *planner) window(n *plan.Window, above need) pending {
 			in = p.colocate(in, n.Partition[i], c)
 		}
 	}
+	below, _ := n.Input.(*plan.Window)
 	switch {
-	case !in.spread || n.Positions || in.by.within(n.Partition):
-	case p.canPartition(n.Partition) && !(above.order == required && in.ordered) && p.prefer(p.flow(in) >= minExchangeRows && groupsOf(n.Input, n.Partition) >= 2*p.nodes):
+	case !in.spread || n.Positions:
+		return in.with(n)
+	case above.order == required && in.ordered: // the rows of a window lose their global Seq
+		in = p.gather(in, want)
+	case in.by.within(n.Partition):
+		if below != nil && below.Positions { // which need that Seq
+			in = p.materialize(in, want)
+		}
+	case p.canPartition(n.Partition) && p.prefer(p.flow(in) >= minExchangeRows && groupsOf(n.Input, n.Partition) >= 2*p.nodes):
 		in = p.partitionBy(in, n.Partition, want)
 	default:
 		in = p.gather(in, want)
 	}
 	f := in.with(n)
-	f.ordered, f.driver = !f.spread || above.order == required && in.ordered, nil
+	f.ordered, f.driver = !f.spread, nil
 	return f
 }
 
