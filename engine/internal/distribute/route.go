@@ -25,7 +25,7 @@ func scatter(ctx context.Context, s *fragment.Stage, o exec.Options, dicts map[*
 	}
 	fields, routers := s.Plan.Fields()[:s.Width], make([]*router, o.ThreadCount())
 	for w := range routers {
-		r := &router{stage: s, node: o.Node, ranges: ranges, hasher: key.NewHasher(o.Memory, outputRows), rows: make([][]int32, len(to.parts))}
+		r := &router{stage: s, node: o.Node, ranges: ranges, hasher: key.NewHasher(o.Memory, outputRows)}
 		defer r.hasher.Release()
 		var keys []plan.SortKey
 		for i, desc := range s.Desc {
@@ -64,11 +64,15 @@ type router struct {
 	hasher *key.Hasher
 	parts  []*batchWriter
 
-	vecs  []*vector.Vec
-	of    []uint32
-	rows  [][]int32 // of the batch, by partition
-	batch vector.Batch
+	vecs   []*vector.Vec
+	of     []uint32
+	rows   []rowList // of the batch, by partition
+	counts []uint32  // of rows
+	batch  vector.Batch
 }
+
+// rowList is longer than a batch, so that the ends of the lists fall into different cache sets.
+type rowList [vector.Size + 80]int32
 
 // push keeps nothing of b.
 func (r *router) push(b *vector.Batch) error {
@@ -89,11 +93,11 @@ func (r *router) push(b *vector.Batch) error {
 	if err := r.route(b); err != nil {
 		return err
 	}
-	for part, rows := range r.rows {
-		if r.rows[part] = rows[:0]; len(rows) == 0 {
+	for part, n := range r.counts {
+		if r.counts[part] = 0; n == 0 {
 			continue
 		}
-		r.batch.Sub(b, rows)
+		r.batch.Sub(b, r.rows[part][:n])
 		if err := r.parts[part].write(&r.batch); err != nil {
 			return err
 		}
@@ -103,13 +107,20 @@ func (r *router) push(b *vector.Batch) error {
 
 // route lists the rows of b for each partition.
 func (r *router) route(b *vector.Batch) error {
-	rows := r.rows
+	if r.rows == nil {
+		r.rows, r.counts = make([]rowList, len(r.parts)), make([]uint32, len(r.parts))
+	}
+	rows, counts := r.rows, r.counts
+	add := func(part, row int) {
+		rows[part][counts[part]%vector.Size] = int32(row)
+		counts[part]++
+	}
 	if r.ranges != nil {
 		nodes := r.stage.Placement.Nodes
 		r.of = r.ranges.Find(r.of, b.Col(r.stage.Keys[0]))
 		for row, i := range r.of {
 			for _, part := range nodes[i] {
-				rows[part] = append(rows[part], int32(row))
+				add(part, row)
 			}
 		}
 		return nil
@@ -122,14 +133,14 @@ func (r *router) route(b *vector.Batch) error {
 		var parts [vector.Size]uint8
 		err := r.sorts(r.vecs, parts[:b.Len()])
 		for row, part := range parts[:b.Len()] {
-			rows[part/2] = append(rows[part/2], int32(row))
+			add(int(part/2), row)
 		}
 		return err
 	}
 	hashes, err := r.hasher.Of(r.vecs, b.Len())
 	for row, h := range hashes {
 		part, _ := bits.Mul64(h, uint64(len(rows)))
-		rows[part] = append(rows[part], int32(row))
+		add(int(part), row)
 	}
 	return err
 }

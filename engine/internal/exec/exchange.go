@@ -2,10 +2,14 @@ package exec
 
 import (
 	"context"
+	"math"
+	"slices"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // Input has the rows of a plan.Exchange. They can be read any number of times.
@@ -31,6 +35,40 @@ func (q *query) exchange(n *plan.Exchange, s sink) error {
 		q.globalSeq = func(m uint64) uint64 { return in.Seq(int(m)) }
 	}
 	return q.run(n, &exchanged{in, n.All && q.opt.Remote == nil, make([]vector.Batch, q.threads)}, s)
+}
+
+// withOwnBounds returns n with the bounds that its INT keys have on this node, if it reads a
+// partition. One of several ranges may allow a dense layout that all together do not.
+func (q *query) withOwnBounds(n *plan.Aggregate) *plan.Aggregate {
+	x, _ := n.Input.(*plan.Exchange)
+	in := q.opt.Inputs[x]
+	if in == nil || x.All || len(n.Keys) > 2 {
+		return n
+	}
+	own := *x
+	own.Limits = slices.Clone(x.Limits)
+	for _, k := range n.Keys {
+		c, _ := k.(*plan.Column)
+		if c == nil || c.T != column.Int || !x.Limits[c.Index].Min.Valid {
+			continue
+		}
+		lo, hi := int64(math.MaxInt64), int64(math.MinInt64)
+		var batch vector.Batch
+		bound := func(b *vector.Batch) error {
+			least, most := kernel.MinMax(b.Col(c.Index).Int) // NULLs can only widen them
+			lo, hi = min(lo, least), max(hi, most)
+			return nil
+		}
+		for m := range in.Morsels() {
+			if in.Read(0, m, func(r *Run) error { return r.readInto(&batch, bound) }) != nil {
+				return n // the aggregate will fail in the same way
+			}
+		}
+		if b := &own.Limits[c.Index]; max(lo, b.Min.Int) <= min(hi, b.Max.Int) {
+			b.Min.Int, b.Max.Int = max(lo, b.Min.Int), min(hi, b.Max.Int)
+		}
+	}
+	return n.WithInputs([]plan.Node{&own}).(*plan.Aggregate)
 }
 
 // exchanged is the source of a plan.Exchange.

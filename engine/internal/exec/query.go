@@ -115,7 +115,7 @@ func (q *query) feed(n plan.Node, s sink) error {
 			return b, nil
 		})
 	case *plan.Aggregate:
-		return q.blocking(n, s, func(m *Memory) (breaker, error) { return newAggregate(n, q.threads, m, s) })
+		return q.blocking(n, s, func(m *Memory) (breaker, error) { return newAggregate(q.withOwnBounds(n), q.threads, m, s) })
 	case *plan.Window:
 		return q.window(n, s)
 	case *plan.Recursion:

@@ -171,7 +171,10 @@ func (d planDecoder) placement() *plan.Placement {
 		p.From[i] = last
 	}
 	for range len(p.From) + 1 {
-		p.Nodes = append(p.Nodes, d.columns(d.nodes))
+		nodes := d.columns(d.nodes)
+		if p.Nodes = append(p.Nodes, nodes); len(nodes) > 1 && len(slices.Compact(slices.Sorted(slices.Values(nodes)))) < len(nodes) {
+			d.Failf("a range that goes to a node twice")
+		}
 	}
 	if !slices.IsSorted(p.From) {
 		d.Failf("ranges that do not ascend")

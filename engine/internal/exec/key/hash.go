@@ -64,8 +64,9 @@ func (h *Hasher) Release() {
 
 // keyHashes computes hashes of keys that are the same in every process.
 type keyHashes struct {
-	h     []uint64
-	dicts map[*column.Dict][]uint64 // by code; 0 if not computed yet
+	h      []uint64
+	dicts  map[*column.Dict][]uint64 // by code; 0 if not computed yet
+	filled int                       // calls of fill
 }
 
 // of returns the hashes of the keys of n rows. They are valid until the next call.
@@ -139,7 +140,7 @@ func (k *keyHashes) add(v *vector.Vec) {
 				continue
 			}
 			if byCode[c] == 0 {
-				byCode[c] = max(1, xxh3.HashString(v.Dict.Value(c)))
+				k.fill(v.Dict, byCode, c)
 			}
 			h[i] ^= byCode[c]
 		}
@@ -149,6 +150,20 @@ func (k *keyHashes) add(v *vector.Vec) {
 				h[i] ^= max(1, xxh3.HashString(s))
 			}
 		}
+	}
+}
+
+// fill sets the hash of a code. After many such calls it sets those of its neighbours too, which
+// takes less time than to find each of their strings later.
+func (k *keyHashes) fill(d *column.Dict, byCode []uint64, code uint32) {
+	const neighbours = 64
+	lo, hi := code, code+1
+	if k.filled++; k.filled > len(byCode)/neighbours {
+		lo = code &^ (neighbours - 1)
+		hi = min(lo+neighbours, uint32(len(byCode)))
+	}
+	for c := lo; c < hi; c++ {
+		byCode[c] = max(1, xxh3.HashString(d.Value(c)))
 	}
 }
 
