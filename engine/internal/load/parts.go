@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
+	"errors"
 	"slices"
 	"sync/atomic"
 
@@ -104,6 +105,9 @@ func (s *parts) receive(ctx context.Context, index int, node cluster.Member, kin
 		err = cluster.ErrGarbled
 	case chunks != nil:
 		err = s.w.Add(chunks)
+	}
+	if kind == kindRows && !errors.Is(err, cluster.ErrUnavailable) && !cluster.IsDiskError(err) {
+		return err // of the query, on whichever node it occurs
 	}
 	return s.w.PartError(node, err)
 }
