@@ -1,11 +1,13 @@
 // Package distribute runs plans on the nodes that have the data. As the coordinator of a query, it
-// splits fragments off the plan and sends them to the nodes that have replicas of the chunks. As a
-// worker, it runs the fragments that coordinators send.
+// runs the stages that package fragment chooses. As a worker, it runs its part of each.
 //
-// Begin with [Runner], which stands for this node. [Runner.Split] cuts a plan, and [Runner.Options]
-// lets exec run the fragments. A fragment travels as bytes, with the numbers of the chunks to read,
-// and its rows come back in blocks (units.go is the coordinator's side, and fragments.go the
-// worker's). If a node fails, its part is retried on other replicas. Aggregates with very many
-// groups are shuffled: each node gets the rows of some of the keys from all other nodes
-// (shuffle.go).
+// Begin with [Runner], which stands for this node. [Runner.Options] lets exec distribute a plan.
+// A stage is one request to each node that takes part (query_stage.go is the coordinator's side,
+// and stage.go the worker's). Its rows are routed to partitions (route.go), and stay on the node as
+// blocks (output.go) until later stages have pulled them (input.go). If a node fails, all stages
+// start again on the others (query.go).
+//
+// The rows of a plan.Remote stream to the coordinator instead, and the part of a node that fails is
+// retried on other replicas (units.go and fragments.go). legacy.go serves the shuffles of older
+// coordinators.
 package distribute
