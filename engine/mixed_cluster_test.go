@@ -25,7 +25,7 @@ func openMixed(t *testing.T) (nodes []*Engine, asks *Engine, version *atomic.Uin
 	return append(nodes, asks), asks, version
 }
 
-// remoteParts returns the lines of the fragments in the plan of a query.
+// remoteParts returns the lines of the fragments and stages in the plan of a query.
 func remoteParts(t *testing.T, e *Engine, q string) (parts string) {
 	depth := -1
 	for line := range strings.Lines(Text(t, e, "EXPLAIN "+q, false)) {
@@ -33,7 +33,7 @@ func remoteParts(t *testing.T, e *Engine, q string) (parts string) {
 		switch {
 		case depth >= 0 && at > depth:
 			parts += line
-		case strings.HasPrefix(line[at:], "Remote"):
+		case strings.HasPrefix(line[at:], "Remote"), strings.HasPrefix(line[at:], "Gather"):
 			depth = at
 		default:
 			depth = -1
@@ -49,7 +49,6 @@ func TestOlderNodesGetOnlyWhatTheyComputeAlike(t *testing.T) {
 	create(t, `CREATE TABLE t AS SELECT i, i % 3 k, CONCAT('$', i % 7) price, CONCAT('[', i, ',1]') l,
 		CASE WHEN i = 5 THEN 'Jan 2024' ELSE CONCAT('2024-01-1', i % 9) END AS day FROM range(60) r (i)`, 10, nodes[0], one)
 	create(t, "CREATE TABLE typed AS SELECT i, [i, 2] l FROM range(60) r (i)", 10, nodes[0], one)
-	forcePlans(nodes)
 	for _, c := range []struct{ query, part string }{
 		{"SELECT SUM(CAST(price AS INT)) FROM t", "CAST"},
 		{"SELECT i FROM t WHERE i > 3 AND CAST(price AS INT) = 2", "CAST"},
@@ -66,7 +65,12 @@ func TestOlderNodesGetOnlyWhatTheyComputeAlike(t *testing.T) {
 	} {
 		for _, v := range []uint32{4, 0} {
 			version.Store(v)
-			if parts := remoteParts(t, asks, c.query); strings.Contains(parts, c.part) != (v == 0) {
+			parts := ""
+			for force := uint64(1); force < 30 && !strings.Contains(parts, c.part); force++ {
+				Core(asks).Force = force
+				parts = remoteParts(t, asks, c.query)
+			}
+			if strings.Contains(parts, c.part) != (v == 0) {
 				t.Errorf("with protocol %d, other nodes run of %s:\n%s", v, c.query, parts)
 			}
 			sameAnswer(t, asks, one, c.query)
