@@ -66,17 +66,17 @@ func (s *argExtreme) Result(out *vector.Vec, i int) error {
 }
 
 func (s *argExtreme) AppendBinary(b []byte) ([]byte, error) {
-	return binary.AppendVarint(appendValue(appendValue(b, s.value), s.key), s.position), nil
+	return binary.AppendVarint(AppendValue(AppendValue(b, s.value), s.key), s.position), nil
 }
 
 func (s *argExtreme) UnmarshalBinary(b []byte) error {
 	r := codec.Reader{B: b}
-	s.value, s.key, s.position = readValue(&r), readValue(&r), r.Varint()
+	s.value, s.key, s.position = ReadValue(&r), ReadValue(&r), r.Varint()
 	return r.End()
 }
 
-// appendValue writes a value that is not NULL.
-func appendValue(b []byte, v column.Value) []byte {
+// AppendValue writes a value that is not NULL.
+func AppendValue(b []byte, v column.Value) []byte {
 	b = append(b, byte(v.Type))
 	switch v.Type {
 	case column.Float:
@@ -87,8 +87,8 @@ func appendValue(b []byte, v column.Value) []byte {
 	return binary.AppendVarint(b, v.Int)
 }
 
-// readValue reads a value that appendValue wrote.
-func readValue(r *codec.Reader) column.Value {
+// ReadValue reads a value that AppendValue wrote.
+func ReadValue(r *codec.Reader) column.Value {
 	switch t := column.Type(r.Byte()); t {
 	case column.Bool:
 		return column.BoolValue(r.Varint() != 0)

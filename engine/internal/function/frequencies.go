@@ -63,7 +63,7 @@ func (s *frequencies) Result(out *vector.Vec, i int) error {
 func (s *frequencies) AppendBinary(b []byte) ([]byte, error) {
 	b = binary.AppendUvarint(b, uint64(len(s.rows)))
 	for v, rows := range s.rows {
-		b = binary.AppendVarint(appendValue(b, v), *rows)
+		b = binary.AppendVarint(AppendValue(b, v), *rows)
 	}
 	return b, nil
 }
@@ -71,7 +71,7 @@ func (s *frequencies) AppendBinary(b []byte) ([]byte, error) {
 func (s *frequencies) UnmarshalBinary(b []byte) error {
 	r := codec.Reader{B: b}
 	for n := r.Count(math.MaxInt); n > 0 && r.Err == nil; n-- {
-		v := readValue(&r)
+		v := ReadValue(&r)
 		s.add(v, r.Varint())
 	}
 	return r.End()

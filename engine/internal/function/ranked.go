@@ -103,7 +103,7 @@ func (s *ranked) Result(out *vector.Vec, i int) error {
 func (s *ranked) AppendBinary(b []byte) ([]byte, error) {
 	b = binary.AppendUvarint(binary.AppendVarint(b, int64(s.n)), uint64(len(s.rows)))
 	for _, r := range s.rows {
-		b = codec.AppendText(binary.AppendVarint(appendValue(b, r.key), r.position), r.json)
+		b = codec.AppendText(binary.AppendVarint(AppendValue(b, r.key), r.position), r.json)
 	}
 	return b, nil
 }
@@ -112,7 +112,7 @@ func (s *ranked) UnmarshalBinary(b []byte) error {
 	r := codec.Reader{B: b}
 	n := int(r.Varint())
 	for rows := r.Count(math.MaxInt); rows > 0 && r.Err == nil; rows-- {
-		s.add(n, rankedRow{readValue(&r), r.Varint(), r.Text()})
+		s.add(n, rankedRow{ReadValue(&r), r.Varint(), r.Text()})
 	}
 	return r.End()
 }
@@ -166,10 +166,10 @@ func (s *discrete) Result(out *vector.Vec, i int) error {
 
 func (s *discrete) AppendBinary(b []byte) ([]byte, error) {
 	for _, w := range s.words {
-		b = appendValue(b, column.IntValue(w))
+		b = AppendValue(b, column.IntValue(w))
 	}
 	for _, text := range s.texts {
-		b = appendValue(b, column.StringValue(text))
+		b = AppendValue(b, column.StringValue(text))
 	}
 	return b, nil
 }
@@ -177,7 +177,7 @@ func (s *discrete) AppendBinary(b []byte) ([]byte, error) {
 func (s *discrete) UnmarshalBinary(b []byte) error {
 	r, v := codec.Reader{B: b}, []*vector.Vec{new(vector.Vec)}
 	for first := true; (first || len(r.B) > 0) && r.Err == nil; first = false {
-		v[0].Fill(readValue(&r), 1)
+		v[0].Fill(ReadValue(&r), 1)
 		_ = s.Add(v, 0) // it never fails
 	}
 	return r.End()

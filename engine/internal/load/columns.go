@@ -151,14 +151,19 @@ func (c *fileColumn) askedAgain(chunk int) bool {
 	return again
 }
 
-// cache caches a if there is room, and returns it or its copy.
-func (f *ColumnFile) cache(c *fileColumn, chunk int, a *column.Array) *column.Array {
+// CachedSize returns the memory of an array, with that of its dictionary if it has one.
+func CachedSize(a *column.Array) int64 {
 	size := a.Size()
 	if a.Dict != nil {
 		off, text := a.Dict.Text()
 		size += int64(4*len(off) + len(text))
 	}
-	if f.reserve(c, size) != nil {
+	return size
+}
+
+// cache caches a if there is room, and returns it or its copy.
+func (f *ColumnFile) cache(c *fileColumn, chunk int, a *column.Array) *column.Array {
+	if f.reserve(c, CachedSize(a)) != nil {
 		return a
 	}
 	if a.Reused {
