@@ -28,6 +28,9 @@ type Use struct {
 // streams reports whether the caller consumes each chunk at once.
 func (o *Options) streams() bool { return o.Use != nil && !o.Kept }
 
+// isQuerySlice reports whether the read is one of many short ones, each of a chunk of a query.
+func (o *Options) isQuerySlice() bool { return o.Use != nil && o.Schema != nil }
+
 // unused reports whether the caller has no use for column j.
 func (o *Options) unused(j int) bool { return o.Use != nil && !slices.Contains(o.Use.Columns, j) }
 

@@ -272,6 +272,9 @@ func (rd *reader) head(ctx context.Context) error {
 			if rd.o.streams() {
 				limit = 1 << 14 // it is copied whenever it has grown, and a larger one does not pay for one query
 			}
+			if rd.o.isQuerySlice() {
+				limit = 1 << 12 // it serves only one chunk
+			}
 			if rd.o.shapeless(i) {
 				limit = 1 // the caller only takes it apart
 			}

@@ -110,6 +110,13 @@ func newWorker(rd *reader) *worker {
 		if w.unused = append(w.unused, rd.o.unused(i)); w.unused[i] && f.Type == column.String || w.skips(i) {
 			b = column.NewBuilder(column.Bool, nil) // it only counts the rows
 		}
+		if o := &rd.o; o.isQuerySlice() { // growing would take as long as parsing
+			rows := int(min(o.total(rd.in.source.Size())/max(o.Schema.RowBytes, 1), int64(o.ChunkRows))) * 9 / 8
+			if b.Reserve(rows); b.Type() == column.Bool {
+				b.ExtendBools(rows)
+				b.Truncate(0)
+			}
+		}
 		w.checks = w.checks || f.Type == column.String && !w.unused[i] && rd.layout.Format != SoR
 		w.builders, w.kinds = append(w.builders, b), append(w.kinds, rd.schema.Kinds[i])
 	}
