@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
+	"strings"
 	"sync"
 
 	"github.com/eau2db/eau2/cluster"
@@ -107,16 +108,20 @@ func answerUnordered(ctx context.Context, n plan.Node, o exec.Options, out func(
 type fragmentTables struct {
 	runner *Runner
 	tables map[string]*cluster.Table
+	files  []OpenFile
 }
 
 func (r *Runner) newFragmentTables() *fragmentTables {
-	return &fragmentTables{r, map[string]*cluster.Table{}}
+	return &fragmentTables{runner: r, tables: map[string]*cluster.Table{}}
 }
 
 func (f *fragmentTables) release() {
 	for _, t := range f.tables {
 		// The error is about files that were removed meanwhile. It does not matter to this query.
 		_ = t.Release()
+	}
+	for _, t := range f.files {
+		_ = t.Release() // it was only read
 	}
 }
 
@@ -132,7 +137,12 @@ func (f *fragmentTables) table(ctx context.Context, id string) (t *cluster.Table
 
 // resolver returns the function that finds the tables of fragments.
 func (f *fragmentTables) resolver(ctx context.Context) fragment.Resolve {
-	return func(ref fragment.TableRef) (plan.Table, error) { return f.table(ctx, ref.ID) }
+	return func(ref fragment.TableRef) (plan.Table, error) {
+		if strings.HasPrefix(ref.ID, FilePrefix) {
+			return f.file(ref.ID)
+		}
+		return f.table(ctx, ref.ID)
+	}
 }
 
 // open reads a request to run a fragment. It returns an error if a chunk is not on this node.

@@ -199,7 +199,7 @@ func (q *query) Nodes() int { return len(q.nodes) }
 func (q *query) Assign(scan *plan.Scan) (_ [][]int, err error) {
 	at := q.tables[idOf(scan)]
 	if at == nil {
-		if at, err = q.runner.replicasOf(q.ctx, scan.Table.(*cluster.Table)); err != nil {
+		if at, err = q.runner.replicasOf(q.ctx, scan); err != nil {
 			return nil, err
 		}
 		q.tables[idOf(scan)] = at

@@ -18,7 +18,7 @@ import (
 // replicas says which nodes have the chunks of a table, as far as a query knows.
 type replicas struct {
 	node   *cluster.Node
-	table  *cluster.Table
+	table  plan.Table // a *cluster.Table or a File
 	recent *replicaCache
 
 	confirming sync.Mutex // lets parts that fail at the same time ask only once
@@ -31,10 +31,15 @@ type replicas struct {
 	given   map[string]int     // rows that holder has given to a node
 }
 
-// replicasOf finds out which nodes have the chunks of a table.
-func (r *Runner) replicasOf(ctx context.Context, t *cluster.Table) (*replicas, error) {
-	at := &replicas{node: r.Node, table: t, recent: &r.holders, lost: map[string]error{}, moved: map[string]int{}, given: map[string]int{}}
-	at.holders = r.holders.of(t, r.Node.Members())
+// replicasOf finds out which nodes have the chunks of the table of a scan.
+func (r *Runner) replicasOf(ctx context.Context, s *plan.Scan) (*replicas, error) {
+	at := &replicas{node: r.Node, table: s.Table, recent: &r.holders, lost: map[string]error{}, moved: map[string]int{}, given: map[string]int{}}
+	if f, ok := s.Table.(File); ok {
+		at.holders = make([][]cluster.Member, f.Chunks())
+		_, err := at.assignFile(f, s.ChunkList())
+		return at, err
+	}
+	at.holders = r.holders.of(s.Table.(*cluster.Table), r.Node.Members())
 	if at.cached = at.holders != nil; at.cached {
 		return at, nil
 	}
@@ -43,7 +48,11 @@ func (r *Runner) replicasOf(ctx context.Context, t *cluster.Table) (*replicas, e
 
 // ask asks the nodes which chunks they have.
 func (r *replicas) ask(ctx context.Context) error {
-	holders, err := r.recent.ask(ctx, r.table)
+	t, stored := r.table.(*cluster.Table)
+	if !stored {
+		return nil
+	}
+	holders, err := r.recent.ask(ctx, t)
 	if err != nil {
 		return err
 	}
@@ -117,6 +126,9 @@ func (r *replicas) holder(chunk, _ int) (cluster.Member, error) {
 // assign assigns each chunk to a replica, so that the busiest node has as few rows as possible. The
 // coordinator has other work too, so it loses a tie, unless there is only one chunk.
 func (r *replicas) assign(chunks []int) ([]part, error) {
+	if f, ok := r.table.(File); ok {
+		return r.assignFile(f, chunks)
+	}
 	parts, numbers := []part{{node: r.node.Self()}}, map[string]int{r.node.ID(): 0}
 	rows, choices := make([]int, len(chunks)), make([][]int, len(chunks))
 	for i, c := range chunks {
@@ -249,7 +261,7 @@ func (r *replicas) soleReplica(p part) bool {
 
 // exists reports whether the table still exists.
 func (r *replicas) exists(ctx context.Context) bool {
-	t, err := r.node.TableOf(ctx, r.table.ID())
+	t, err := r.node.TableOf(ctx, r.table.(fragment.Identified).ID())
 	if err == nil {
 		_ = t.Release() // the query still holds it
 	}
@@ -273,7 +285,7 @@ func retriable(err error) bool {
 // retried on other replicas.
 func AtData[R any](ctx context.Context, r *Runner, n plan.Node, here func(context.Context, exec.Options) (R, error), there func(_ context.Context, node cluster.Member, fragment []byte) (R, error)) ([]R, error) {
 	scan := leaf(n)
-	at, err := r.replicasOf(ctx, scan.Table.(*cluster.Table))
+	at, err := r.replicasOf(ctx, scan)
 	if err != nil {
 		return nil, err
 	}

@@ -23,6 +23,8 @@ type Runner struct {
 	Threads int          // 0 means one per core
 	// Begin starts a statement. end must be called before the engine closes.
 	Begin func(context.Context) (_ context.Context, end func(), err error)
+	// File returns the File with an ID as this node has opened it, or nil.
+	File func(id string) OpenFile
 	// Force is for tests. Unless it is 0, it seeds a random choice among all valid distributed plans.
 	Force uint64
 	// Trial changes how plans run, for tests.
@@ -86,7 +88,7 @@ func (r *Runner) partOptions(ctx context.Context, n plan.Node, chunks []int) exe
 // that have some.
 func (r *Runner) places() fragment.Options {
 	if !slices.ContainsFunc(r.Node.Members(), cluster.Member.LacksTypes) {
-		return fragment.Options{Remote: shared}
+		return fragment.Options{Remote: sharedOrFile}
 	}
 	return fragment.Options{Basic: true, Remote: func(s *plan.Scan) bool { return shared(s) && !s.Table.(*cluster.Table).Typed() }}
 }

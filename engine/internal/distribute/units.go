@@ -5,7 +5,6 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/loss"
@@ -42,7 +41,7 @@ func (d *distributor) Units(ctx context.Context, n *plan.Remote, what plan.Node,
 // units is Units for a fragment whose encoding is text.
 func (d *distributor) units(ctx context.Context, n *plan.Remote, what plan.Node, text []byte, marks *fragment.Marks, room int) ([]exec.Unit, error) {
 	scan := leaf(what).WithRuntimeFilter()
-	at, err := d.runner.replicasOf(ctx, scan.Table.(*cluster.Table))
+	at, err := d.runner.replicasOf(ctx, scan)
 	if err != nil {
 		return nil, err
 	}

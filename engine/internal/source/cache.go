@@ -25,14 +25,20 @@ import (
 // is first used, and again after it has changed. What was read stays in memory until something else
 // needs the memory.
 type Cache struct {
+	ShareAlways bool // lets all nodes read even small files, for tests
+
 	loader *load.Loader
 	budget *exec.Memory
 	temp   *tempfile.Space
 
-	mu    sync.Mutex
-	node  *cluster.Node // stores the tables in memory, apart from the tables of the engine
-	files map[string]*entry
-	uses  int // number of uses so far
+	mu     sync.Mutex
+	node   *cluster.Node // stores the tables in memory, apart from the tables of the engine
+	files  map[string]*entry
+	uses   int             // number of uses so far
+	ranges []*parsedRanges // the last was used last
+
+	shared  sync.Map       // the sharedTables, by ID
+	sharing sync.WaitGroup // the requests that keep them open on other nodes
 
 	idle idleLoad
 }
@@ -41,9 +47,10 @@ type Cache struct {
 type entry struct {
 	lock     chan struct{} // a lock: held while a statement looks up the table or reads the file
 	reads    int
-	how      string      // the options of the last read
-	lost     *sor.Stamp  // the pipe, if reading it has failed
-	streamed atomic.Bool // a query has streamed it to its end
+	how      string                     // the options of the last read
+	lost     *sor.Stamp                 // the pipe, if reading it has failed
+	streamed atomic.Bool                // a query has streamed it to its end
+	layout   atomic.Pointer[textLayout] // nil unless it has been shared
 
 	cached *cached // nil if there is none; guarded by the mu of Cache
 }
@@ -68,6 +75,8 @@ type cached struct {
 func NewCache(l *load.Loader, temp *tempfile.Space) *Cache {
 	c := &Cache{loader: l, budget: l.Memory.Part(l.Memory.Limit() / 2), temp: temp, files: map[string]*entry{}}
 	c.idle.delay = 500 * time.Millisecond
+	l.Handle(kindOpen, c.serveOpen)
+	l.Handle(kindSurvey, c.serveSurvey)
 	c.budget.SetEvict(func() bool { return c.evict(true) })
 	temp.Evict = func() bool {
 		c.mu.Lock()
@@ -208,7 +217,7 @@ func (c *Cache) inMemory(ctx context.Context) (_ *cluster.Node, err error) {
 
 // columnFile returns a Parquet or Arrow file, which the caller must release. delta is the version
 // of a Delta table at the path, or nil.
-func (c *Cache) columnFile(ctx context.Context, path string, delta *lakehouse.Snapshot) (Table, error) {
+func (c *Cache) columnFile(ctx context.Context, path string, delta *lakehouse.Snapshot) (*load.ColumnFile, error) {
 	set, stamped := fileSet{path: path}, path
 	if delta != nil {
 		stamped = delta.Commit
@@ -220,8 +229,10 @@ func (c *Cache) columnFile(ctx context.Context, path string, delta *lakehouse.Sn
 	stamp, err := sor.StampOf(stamped)
 	k := &cached{stamp: stamp, settled: err == nil && stamp.Regular && stamp.Settled()}
 	if k.settled {
-		if t, _, err := c.find(ctx, key, set, stamp, false); t != nil || err != nil {
-			return t, err
+		if t, _, err := c.find(ctx, key, set, stamp, false); err != nil {
+			return nil, err
+		} else if t != nil {
+			return t.(*load.ColumnFile), nil
 		}
 	}
 	if k.columns, err = load.OpenColumns(ctx, load.Found(path, delta), c.budget); err != nil {
@@ -232,7 +243,8 @@ func (c *Cache) columnFile(ctx context.Context, path string, delta *lakehouse.Sn
 		k.columns.Incomplete = &c.idle.wanted
 	}
 	t, _, err := c.add(ctx, c.entry(key), k)
-	return t, err
+	columns, _ := t.(*load.ColumnFile)
+	return columns, err
 }
 
 // entry returns the entry with a key. If there is none, it makes one.
@@ -360,6 +372,12 @@ func (c *Cache) evict(forCache bool) bool {
 	if key, n := c.oldest(func(k *cached) bool { return k.disk != nil }); n > 0 && c.files[key].cached.disk.Evict() {
 		return true
 	}
+	for _, p := range c.ranges {
+		if (!forCache || p.used < c.uses) && p.bytes > 0 {
+			p.evict()
+			return true
+		}
+	}
 	key, n := c.oldest(func(k *cached) bool {
 		if k.columns != nil {
 			return k.columns.HasCache() && (!forCache || k.used < c.uses)
@@ -390,8 +408,12 @@ func (c *Cache) has(set fileSet) bool {
 // Close releases all files. No statement may run.
 func (c *Cache) Close() error {
 	c.Busy()
+	c.sharing.Wait()
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	for _, p := range c.ranges {
+		p.evict()
+	}
 	var errs []error
 	for _, f := range c.files {
 		if f.cached != nil {

@@ -6,5 +6,6 @@
 // If a later row has other types than the sample, the query is bound again.
 //
 // The [Cache] of an engine has the tables of text files and the open Parquet and Arrow files, for
-// later statements.
+// later statements. In a cluster it also shares large files with the other nodes, as tables whose
+// chunks any of them can read.
 package source

@@ -56,6 +56,7 @@ type file struct {
 	sampleBytes            int // 0 to read it whole
 	timesAsText, mayStream bool
 	lacking                bool // its cached table lacks columns
+	shares                 bool // other nodes may read it too
 }
 
 // For sets the purpose of the files that are opened from now on. Those that are only partly read
@@ -71,7 +72,7 @@ func (s *Files) For(p Purpose) {
 
 func (f *file) provisional() bool {
 	switch f.table.(type) {
-	case *pruningTable, *sample, *projected:
+	case *pruningTable, *sample, partial:
 		return true
 	}
 	return false
@@ -98,18 +99,22 @@ func (s *Files) Table(ctx context.Context, address objstore.Address, o *sor.Opti
 	set, written := fileSet{how: o}, address.Path()
 	i := slices.IndexFunc(s.files, func(f *file) bool { return f.written == written && f.options() == set.options() })
 	if i < 0 {
-		if s.Folders != nil {
-			ctx, address = s.Folders.Confine(ctx, address)
+		folders, shares := s.Folders, s.Cache.mayShare(address)
+		if folders == nil && shares && s.Cache.inFolders(ctx, address) {
+			folders = &s.Cache.loader.Folders
+		}
+		if folders != nil {
+			ctx, address = folders.Confine(ctx, address)
 		}
 		delta, warnings, err := lakehouse.Find(ctx, address)
 		if err != nil {
 			return nil, err
 		}
 		set.path = address.Path()
-		f := &file{fileSet: set, written: written, found: warnings, sampleBytes: firstSample, mayStream: true}
+		f := &file{fileSet: set, written: written, found: warnings, sampleBytes: firstSample, mayStream: true, shares: shares && folders != nil}
 		if delta == nil && !format.HasColumns(f.path) {
 			f.partitions = load.PartitionsOf(f.path)
-		} else if f.table, err = s.Cache.columnFile(ctx, f.path, delta); err != nil {
+		} else if f.table, err = s.Cache.columnTable(ctx, f, delta); err != nil {
 			return nil, err
 		}
 		i, s.files = len(s.files), append(s.files, f)
@@ -171,12 +176,17 @@ type Consumer struct {
 // tables that have them. Otherwise it returns the plan to run, which may stream one file: see
 // Streams.
 func (s *Files) Load(ctx context.Context, n plan.Node, to Consumer) plan.Node {
+	if !to.AllMembers && s.share(ctx, n, to) {
+		return nil
+	}
 	s.stream = s.choose(ctx, n, to)
 	again := false
 	for _, f := range s.files {
 		switch t := f.table.(type) {
-		case *projected:
-			if !t.serves(n) || to.AllMembers {
+		case partial:
+			if !serves(t, n) || to.AllMembers {
+				_, surveyed := t.(*textTable) // another survey would have the same columns
+				f.shares = f.shares && !surveyed
 				f.lacking, again = true, true // a sample or a stream may still do
 				f.replace(nil, nil)
 			}
@@ -198,13 +208,33 @@ func (s *Files) Load(ctx context.Context, n plan.Node, to Consumer) plan.Node {
 	return n
 }
 
+// share replaces the samples of large files by tables that all nodes read, where it can. It reports
+// whether there are any. A LIMIT first gets its chance to end a stream early.
+func (s *Files) share(ctx context.Context, n plan.Node, to Consumer) (some bool) {
+	for _, f := range s.files {
+		if t, ok := f.table.(*sample); ok && f.shares && s.Cache.isLarge(t.size) && !(to.Early && f.mayStream) {
+			shared, warnings := s.Cache.shareText(ctx, t, neededColumns(n, t))
+			if f.shares = shared != nil; f.shares {
+				f.replace(shared, warnings)
+				some = true
+			}
+		}
+	}
+	return some
+}
+
+// neededColumns returns the columns of t that n uses, and at least one, to count the rows.
+func neededColumns(n plan.Node, t plan.Table) []int {
+	if cols, _ := plan.ReadColumns(n, t); len(cols) > 0 {
+		return cols
+	}
+	return []int{0}
+}
+
 // project replaces the sample t of f by the columns that n uses. If that fails or does not pay, the
 // next binding reads all columns, and reports any error.
 func (s *Files) project(ctx context.Context, f *file, t *sample, n plan.Node) {
-	cols, _ := plan.ReadColumns(n, t)
-	if len(cols) == 0 {
-		cols = []int{0} // to count the rows
-	}
+	cols := neededColumns(n, t)
 	p := &projection{t.sampled, cols, slices.Clone(t.Kinds())}
 	f.sampleBytes = 0
 	f.replace(nil, nil)

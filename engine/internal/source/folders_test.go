@@ -39,7 +39,7 @@ func TestAClientQueriesFilesBelowTheFoldersOfTheNode(t *testing.T) {
 	put(t, top+"/closed.csv", "k\n666\n")
 	put(t, dir+"/why?#@.csv", "k\n1\n")
 	put(t, dir+"/t/y=1/a.csv", "k\n2\n")
-	put(t, dir+"/t/y=2/a.csv", "k\n4\nx,y\n")
+	put(t, dir+"/t/y=2/a.csv", "k\n4\n")
 	put(t, dir+"/delta/_delta_log/00000000000000000000.json", `{"protocol": {"minReaderVersion": 1}}
 {"metaData": {"schemaString": "{\"fields\": [{\"name\": \"k\", \"type\": \"long\"}]}"}}
 {"add": {"path": "a.parquet"}}`)

@@ -181,15 +181,29 @@ func (t *projected) Column(ctx context.Context, chunk, col int) (*column.Array, 
 	if i, loaded := slices.BinarySearch(t.some.cols, col); loaded {
 		return t.Table.Column(ctx, chunk, i)
 	}
-	b := column.NewBuilder(t.some.fields[col].Type, nil) // a plan may carry it along without using it
-	for range t.ChunkRows(chunk) {
-		b.AppendNull()
-	}
-	return b.Finish(), nil
+	return nulls(t.some.fields[col].Type, t.ChunkRows(chunk)), nil
 }
 
+// nulls stands for a column that was not loaded. A plan may carry it along without using it.
+func nulls(t column.Type, rows int) *column.Array {
+	b := column.NewBuilder(t, nil)
+	for range rows {
+		b.AppendNull()
+	}
+	return b.Finish()
+}
+
+// partial is a table of which only some columns have values.
+type partial interface {
+	Table
+	loaded() []int
+}
+
+func (t *projected) loaded() []int { return t.some.cols }
+func (t *textTable) loaded() []int { return t.cols }
+
 // serves reports whether t has all columns that n uses.
-func (t *projected) serves(n plan.Node) bool {
+func serves(t partial, n plan.Node) bool {
 	cols, _ := plan.ReadColumns(n, t)
-	return !slices.ContainsFunc(cols, func(c int) bool { return !slices.Contains(t.some.cols, c) })
+	return !slices.ContainsFunc(cols, func(c int) bool { return !slices.Contains(t.loaded(), c) })
 }

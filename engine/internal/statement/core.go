@@ -78,6 +78,7 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 		c.Loader.Dir = o.Dir
 	}
 	c.files = source.NewCache(c.Loader, c.temp)
+	r.File = c.files.Shared
 	tables.SetEvict(node.Evict)
 	memory.SetEvict(func() bool { return c.files.Evict() || node.Evict() })
 	c.Runner.Serve()

@@ -171,3 +171,6 @@ func (s *statement) returnsExactly(n plan.Node, rows int64) bool {
 
 // HasCached reports whether the engine still has a table made from a file, for the next statement.
 func (c *Core) HasCached(path string) bool { return c.files.Has(path) }
+
+// ShareFilesAlways lets all nodes read even small files, for tests.
+func (c *Core) ShareFilesAlways() { c.files.ShareAlways = true }

@@ -1,0 +1,224 @@
+package source
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/zeebo/xxh3"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/distribute"
+	"github.com/eau2db/eau2/engine/internal/lakehouse"
+	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/sor"
+)
+
+// kindOpen is the request to open the files of a description. The response is one block, and stays
+// open until the statement ends. Meanwhile fragments find the table by its ID.
+const kindOpen = "open files"
+
+const (
+	minSharedBytes = 8 << 20          // of a scan for which it pays to ask other nodes
+	openTime       = 10 * time.Second // for other nodes; then the coordinator reads the files
+	chunkRun       = 8                // consecutive chunks that prefer one node, as those of a row group
+)
+
+// description is what another node needs to open the same table. It has no secrets.
+type description struct {
+	ID      string // of the table in one statement
+	Path    string // which the node looks for below its own folders
+	Version uint64 // see versionOf
+	Text    *textDescription
+}
+
+func newID() string { return distribute.FilePrefix + rand.Text() }
+
+// sharedTable is a table that requests of other nodes may use.
+type sharedTable interface {
+	Table
+	Acquire() bool
+}
+
+// versionOf returns a digest of the files that a running statement has found for a path. It is the
+// same on all nodes that see the same files.
+func versionOf(path string, delta *lakehouse.Snapshot) uint64 {
+	if delta != nil {
+		path = delta.Commit
+	}
+	h := xxh3.New()
+	for _, o := range objstore.Found(path) {
+		fmt.Fprintln(h, objstore.Name(o.Address), o.Size, o.Version)
+	}
+	return h.Sum64()
+}
+
+// mayShare reports whether other nodes may be asked to read an address: it has no secrets, and all
+// nodes know how.
+func (c *Cache) mayShare(a objstore.Address) bool {
+	nodes := c.loader.Node.Members()
+	return len(nodes) > 1 && !slices.ContainsFunc(nodes, cluster.Member.LacksTypes) && a.Reveal() == a.String()
+}
+
+// isLarge reports whether it pays to ask other nodes to read some bytes.
+func (c *Cache) isLarge(size int64) bool { return size >= minSharedBytes || c.ShareAlways }
+
+// inFolders reports whether an address that is not confined to the folders of the node stands for
+// large files below them.
+func (c *Cache) inFolders(ctx context.Context, a objstore.Address) bool {
+	if !objstore.Is(a.String()) && !filepath.IsAbs(a.String()) {
+		return false
+	}
+	path, err := objstore.Find(c.loader.Folders.Confine(ctx, a))
+	if err != nil {
+		return false
+	}
+	stamp, err := sor.StampOf(path)
+	return err == nil && c.isLarge(stamp.Size())
+}
+
+var errOtherFiles = errors.New("not all nodes see the same files")
+
+// share lets all nodes open the table t that d describes, until ctx ends. It returns those that can
+// be reached, and an error if one of them cannot open it.
+func (c *Cache) share(ctx context.Context, d description, t sharedTable) ([]cluster.Member, error) {
+	node, request := c.loader.Node, cluster.Encode(d)
+	if bytes.Contains(request, []byte(`\ufffd`)) { // JSON has replaced bytes that are not UTF-8
+		return nil, errOtherFiles
+	}
+	c.shared.Store(d.ID, t)
+	context.AfterFunc(ctx, func() { c.shared.Delete(d.ID) })
+	others := slices.DeleteFunc(slices.Clone(node.Members()), func(m cluster.Member) bool { return m.ID == node.ID() })
+	answers := make([]chan error, len(others))
+	for i, m := range others {
+		answers[i] = make(chan error, 2) // the first counts
+		task.Go(&c.sharing, func() error {
+			opened := sync.OnceValue(func() error { answers[i] <- nil; return nil })
+			return node.Fetch(ctx, m, kindOpen, request, func([]byte) error { return opened() })
+		}, func(err error) { answers[i] <- cmp.Or(err, cluster.ErrGarbled) })
+	}
+	readers, late := []cluster.Member{node.Self()}, time.After(openTime)
+	for i, m := range others {
+		select {
+		case err := <-answers[i]:
+			if err == nil {
+				readers = append(readers, m)
+			} else if !errors.Is(err, cluster.ErrUnavailable) {
+				return nil, err
+			}
+		case <-late:
+			return nil, errOtherFiles
+		}
+	}
+	return readers, nil
+}
+
+func (c *Cache) serveOpen(ctx context.Context, request []byte, out func([]byte) error) error {
+	var d description
+	if err := cluster.Decode(request, &d); err != nil {
+		return err
+	}
+	ctx, address := c.loader.Folders.Confine(ctx, objstore.Parse(d.Path))
+	delta, _, err := lakehouse.Find(ctx, address)
+	if err != nil {
+		return err
+	} else if versionOf(address.Path(), delta) != d.Version {
+		return errOtherFiles
+	}
+	var t sharedTable
+	if d.Text != nil {
+		t, err = c.newTextTable(ctx, address.Path(), d)
+	} else {
+		t, err = c.columnFile(ctx, address.Path(), delta)
+	}
+	if err != nil {
+		return err
+	}
+	defer t.Release()
+	if versionOf(address.Path(), delta) != d.Version { // another statement has found newer files
+		return errOtherFiles
+	}
+	c.shared.Store(d.ID, t)
+	defer c.shared.Delete(d.ID)
+	if err = out([]byte{1}); err == nil {
+		<-ctx.Done()
+	}
+	return err
+}
+
+// Shared returns the table with an ID that a statement shares, or nil. The caller must release it.
+func (c *Cache) Shared(id string) distribute.OpenFile {
+	if t, ok := c.shared.Load(id); ok && t.(sharedTable).Acquire() {
+		return t.(sharedTable)
+	}
+	return nil
+}
+
+// sharedColumns is a Parquet or Arrow file as a distribute.File.
+type sharedColumns struct {
+	*load.ColumnFile
+	cache *Cache
+	id    string
+	share func() ([]cluster.Member, error) // runs once, when a scan needs it
+}
+
+// columnTable is columnFile for a statement, which shares it if f allows that.
+func (c *Cache) columnTable(ctx context.Context, f *file, delta *lakehouse.Snapshot) (Table, error) {
+	version := versionOf(f.path, delta)
+	t, err := c.columnFile(ctx, f.path, delta)
+	if err != nil {
+		return nil, err
+	} else if !f.shares || versionOf(f.path, delta) != version {
+		return t, nil
+	}
+	d := description{ID: newID(), Path: f.name(), Version: version}
+	return &sharedColumns{t, c, d.ID, sync.OnceValues(func() ([]cluster.Member, error) { return c.share(ctx, d, t) })}, nil
+}
+
+func (t *sharedColumns) ID() string { return t.id }
+
+func (t *sharedColumns) Spreads(s *plan.Scan) bool {
+	const valueBytes = 4 // typically
+	if !t.cache.isLarge(s.Rows() * int64(max(len(s.Cols), 1)) * valueBytes) {
+		return false
+	}
+	_, err := t.share()
+	return err == nil
+}
+
+func (t *sharedColumns) Assign(chunks []int, nodes []cluster.Member) []int {
+	return assign(t.Name(), chunks, t.ChunkRows, nodes)
+}
+
+// assign returns for each of the chunks of a file the index of the node that should read it. That
+// is the one with the highest hash for the chunk, among those that do not have their share of the
+// weights yet (rendezvous hashing with bounded loads). So most chunks go where they are cached, also
+// when the nodes or the chunks are others than before.
+func assign(file string, chunks []int, weight func(chunk int) int, nodes []cluster.Member) (owners []int) {
+	total, loads := 0, make([]int, len(nodes))
+	for _, c := range chunks {
+		total += weight(c)
+	}
+	for _, c := range chunks {
+		best, bestExcess, bestHash, seed := -1, 0, uint64(0), xxh3.HashStringSeed(file, uint64(c/chunkRun))
+		for i, m := range nodes {
+			excess, hash := max(loads[i]+weight(c)-total/len(nodes), 0), xxh3.HashStringSeed(m.ID, seed)
+			if best < 0 || excess < bestExcess || excess == bestExcess && hash > bestHash {
+				best, bestExcess, bestHash = i, excess, hash
+			}
+		}
+		loads[best] += weight(c)
+		owners = append(owners, best)
+	}
+	return owners
+}
