@@ -1,11 +1,13 @@
 package engine_test
 
 import (
+	"context"
 	"flag"
 	"fmt"
 	"math/rand/v2"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
@@ -162,18 +164,30 @@ func TestEveryDistributedPlanGivesTheAnswerOfOneNode(t *testing.T) {
 			r := NewRand(*seed + round)
 			nodes, one := OpenNodes(t, 3+r.IntN(3), 1+r.IntN(2), Options{Threads: 1 + r.IntN(3)}), OpenEngine(t, Options{Threads: 1})
 			createStageTables(t, 100+r.IntN(200), nodes[0], one)
+			var full atomic.Bool // the next stage runs out of memory
+			for _, e := range nodes {
+				stage := Handlers(e)["stage"]
+				Core(e).Node.Handle("stage", func(ctx context.Context, request []byte, out func([]byte) error) error {
+					if full.Swap(false) {
+						return &exec.ErrMemory{What: "a test"}
+					}
+					return stage(ctx, request, out)
+				})
+			}
 			idle := watchIdle(nodes)
 			for range 30 {
 				q, ordered := randomQuery(t, r, one)
 				want := Text(t, one, q, !ordered)
 				for try := range 4 {
 					asks, trial := nodes[r.IntN(len(nodes))], exec.Trial{BatchRows: []int{0, 0, 64}[r.IntN(3)], Spill: try / 3 * r.IntN(5) / 4}
+					full.Store(try == 2 && r.IntN(2) == 0)
+					trial.NoStages = try == 1 && r.IntN(8) == 0
 					for _, e := range nodes {
 						Core(e).Trial = trial
 					}
 					Core(asks).Force = uint64(min(try, 1)) * r.Uint64()
 					if d := difference(Text(t, asks, q, !ordered), want); d != "" {
-						t.Errorf("%s\n%+v, Force %d: %s\n%s", q, trial, Core(asks).Force, d, Text(t, asks, "EXPLAIN ANALYZE "+q, false))
+						t.Errorf("%s\ntry %d, %+v, Force %d: %s\n%s", q, try, trial, Core(asks).Force, d, Text(t, asks, "EXPLAIN ANALYZE "+q, false))
 						break
 					}
 					idle(t)
