@@ -42,7 +42,7 @@ const outputRows = "the rows between two stages" // in out-of-memory errors
 var errGone = fmt.Errorf("%w: the output of a stage is gone", cluster.ErrUnavailable)
 
 func (r *Runner) newOutput(o exec.Options, parts int) *output {
-	return &output{memory: o.Memory, held: &r.outputs.held, space: o.Space, toDisk: o.Trial.Spill > 0, parts: make([][]*block, parts), rows: make([]int64, parts)}
+	return &output{memory: o.Memory, held: o.Memory.Staged(), space: o.Space, toDisk: o.Trial.Spill > 0, parts: make([][]*block, parts), rows: make([]int64, parts)}
 }
 
 // add adds a block to a partition, and keeps it.
@@ -177,10 +177,7 @@ func (o *output) close() {
 }
 
 // outputs has the outputs that other nodes may pull from this one, by their ids.
-type outputs struct {
-	sync.Map
-	held atomic.Int64 // bytes in memory, also of those that are not in the map
-}
+type outputs struct{ sync.Map }
 
 func (all *outputs) find(id string) (*output, error) {
 	if o, ok := all.Load(id); ok {

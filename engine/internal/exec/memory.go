@@ -23,6 +23,7 @@ type Memory struct {
 	// bytes free for the operators around it, and keep its query within its fair share.
 	headroom   int64
 	contenders atomic.Int64    // root budget only: the number of queries that need much of it
+	staged     atomic.Int64    // root budget only; see Staged
 	contending atomic.Bool     // query budget only: it counts among the contenders
 	mayWait    atomic.Bool     // query budget only: it has spilled, and waits for memory that contenders hold
 	ended      <-chan struct{} // query budget only
@@ -207,8 +208,14 @@ func (m *Memory) contend() {
 	}
 }
 
-// share returns the fair share of each contender.
-func (m *Memory) share() int64 { return m.limit / 4 * 3 / max(m.root().contenders.Load(), 1) }
+// Staged returns the counter of the bytes that the outputs of stages have of the whole budget.
+func (m *Memory) Staged() *atomic.Int64 { return &m.root().staged }
+
+// share returns the fair share of each contender. Outputs are not shared: nobody should wait for
+// them, since they stay until their readers end.
+func (m *Memory) share() int64 {
+	return max(m.limit/4*3-m.Staged().Load(), m.limit/8) / max(m.root().contenders.Load(), 1)
+}
 
 // exceedsShare reports whether n more bytes for m, the budget of a query, are unfair to the other
 // contenders.
