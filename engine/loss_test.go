@@ -2,6 +2,7 @@ package engine_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"regexp"
@@ -231,18 +232,21 @@ func TestLossesOfARepeatedBatchCountOnce(t *testing.T) {
 func TestLossesOfOtherNodes(t *testing.T) {
 	nodes := OpenNodes(t, 3, 2, Options{Threads: 2})
 	RowsOf(t, nodes[0], fmt.Sprintf("LOAD '%s' INTO t", dirtyFile(t, dirtyRows)))
-	const kind, stmt = "marked fragment", "SELECT SUM(price::FLOAT), COUNT(*) FROM t"
-	answer := Handlers(nodes[1])[kind]
-	fail := func(f func(ctx context.Context, request []byte, out func([]byte) error) error) string {
-		Core(nodes[1]).Node.Handle(kind, f)
-		return lossesOf(t, nodes[0], stmt)
+	const stmt = "SELECT SUM(price::FLOAT), COUNT(*) FROM t"
+	for _, kind := range []string{"stage", "marked fragment"} {
+		Core(nodes[0]).Trial.NoStages = kind != "stage"
+		answer := Handlers(nodes[1])[kind]
+		Core(nodes[1]).Node.Handle(kind, func(ctx context.Context, request []byte, out func([]byte) error) error {
+			return fmt.Errorf("%w, %v", cluster.ErrUnavailable, answer(ctx, request, out))
+		})
+		if got := lossesOf(t, nodes[0], stmt); got != "price 24 '1,500'" {
+			t.Errorf("after a node has failed at the end of its answer to a %s: %s", kind, got)
+		}
 	}
-	if got := fail(func(ctx context.Context, request []byte, out func([]byte) error) error {
-		return fmt.Errorf("%w, %v", cluster.ErrUnavailable, answer(ctx, request, out))
-	}); got != "price 24 '1,500'" {
-		t.Errorf("after a node has failed at the end of its answer: %s", got)
-	}
-	got := fail(func(context.Context, []byte, func([]byte) error) error { return fmt.Errorf("unknown request %q", kind) })
+	Core(nodes[1]).Node.Handle("marked fragment", func(context.Context, []byte, func([]byte) error) error {
+		return errors.New(`unknown request "marked fragment"`)
+	})
+	got := lossesOf(t, nodes[0], stmt)
 	if count := RowsOf(t, nodes[0], stmt)[0][1].Int; !strings.HasPrefix(got, "price at least ") || count != dirtyRows {
 		t.Errorf("with an older node: %d rows, %s", count, got)
 	}
