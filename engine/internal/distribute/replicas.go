@@ -107,7 +107,7 @@ const localRows = 1 << 16
 
 // holder returns the node that should read the next chunk of a scan that streams: this node while
 // that is cheaper than a request, and then the replica that has got the fewest rows so far.
-func (r *replicas) holder(chunk, _ int) (cluster.Member, error) {
+func (r *replicas) holder(chunk int) (cluster.Member, error) {
 	nodes, err := r.usable(chunk)
 	if err != nil {
 		return cluster.Member{}, err

@@ -33,6 +33,7 @@ type Runner struct {
 	outputs outputs
 	shares  shares
 	holders replicaCache
+	samples sampleCache
 }
 
 // ErrClosed is the error of Begin after the engine has closed.
@@ -61,6 +62,7 @@ func (r *Runner) Serve() {
 	r.Handle(kindMarkedFragment, r.markedFragmentRequested)
 	r.Handle(kindStage, r.stageRequested)
 	r.Handle(kindPull, r.pullRequested)
+	r.Handle(kindSample, r.sampleRequested)
 	r.Handle(kindReduce, r.reduceRequested)
 	r.Handle(kindShare, r.shareRequested)
 }

@@ -89,7 +89,7 @@ func (r *fragmentRun) inRounds(chunks []int, size int) (units []exec.Unit, err e
 	for some := range slices.Chunk(chunks, size) {
 		o := &round{of: r, pieces: make([][]exec.Run, len(some))}
 		for i, c := range some {
-			node, err := r.holder(c, len(units))
+			node, err := r.holder(c)
 			if err != nil {
 				return nil, err
 			}

@@ -17,31 +17,43 @@ const sampleWindows = 8
 // sampleRoom is the number of bytes that the strings of a filter may take in a batch.
 const sampleRoom = 1 << 20
 
-// Sample is a plan.Sampler. It runs the filter of s over rows from all parts of the table, but only
-// from chunks that are on this node and fit in memory. Of a file it decodes one chunk. It does not
-// run functions of the user's program.
-func Sample(ctx context.Context, s *plan.Scan) (part float64, ok bool) {
-	var read, cols []int // of the scan, and of its table
+// Sample is a plan.Sampler that uses rows from all parts of the table, or from one chunk of a file.
+// It calls count with a scan of the chunks that have them, which must add up the results of
+// CountSample. It does not run functions of the user's program.
+func Sample(s *plan.Scan, count func(*plan.Scan) (rows, passed int)) (part float64, ok bool) {
 	plan.Walk(s.Filter, func(e plan.Expr) bool {
 		c, is := e.(*plan.Call)
 		_, subquery := e.(*plan.Subquery)
-		if x, is := e.(*plan.Column); is && !slices.Contains(read, x.Index) {
-			read, cols = append(read, x.Index), append(cols, s.Cols[x.Index])
-		}
 		ok = ok || subquery || is && (c.Func.IsUser() || c.Func.Varies != function.Never)
 		return !ok
 	})
 	if ok {
 		return 0, false
 	}
-	here, partly := s.Table.(interface{ Has(chunk int) bool })
-	filter, arrays := eval.New(s.Filter), make([]*column.Array, len(s.Cols))
-	chunks, rows, passed := s.ChunkList(), 0, 0
-	total := int(s.Rows())
+	all, some := s.ChunkList(), *s
+	some.Chunks = make([]int, min(len(all), sampleWindows))
 	if readsFile(s) {
-		chunks = chunks[len(chunks)/2:][:1]
-		total = s.Table.ChunkRows(chunks[0])
+		some.Chunks = some.Chunks[:1]
 	}
+	for i := range some.Chunks {
+		some.Chunks[i] = all[(2*i+1)*len(all)/(2*len(some.Chunks))]
+	}
+	rows, passed := count(&some)
+	return max(0.5, float64(passed)) / float64(rows), rows > 0
+}
+
+// CountSample runs the filter of s over the rows of its sample that are in own, some of its chunks,
+// if these fit in memory.
+func CountSample(ctx context.Context, s *plan.Scan, own []int) (rows, passed int, err error) {
+	var read, cols []int // of the scan, and of its table
+	plan.Walk(s.Filter, func(e plan.Expr) bool {
+		if x, is := e.(*plan.Column); is && !slices.Contains(read, x.Index) {
+			read, cols = append(read, x.Index), append(cols, s.Cols[x.Index])
+		}
+		return true
+	})
+	filter, arrays := eval.New(s.Filter), make([]*column.Array, len(s.Cols))
+	chunks, total := s.ChunkList(), int(s.Rows())
 	var cursor column.Cursor
 	packed, _ := s.Table.(column.CursorTable)
 	if packed != nil {
@@ -53,7 +65,7 @@ func Sample(ctx context.Context, s *plan.Scan) (part float64, ok bool) {
 		// The windows lie in the middle of equal ranges of the chunks.
 		at := (2*w + 1) * len(chunks)
 		chunk := chunks[at/(2*sampleWindows)]
-		if partly && !here.Has(chunk) || !fitsStatement(ctx, s, chunk, cols...) {
+		if !slices.Contains(own, chunk) || !fitsStatement(ctx, s, chunk, cols...) {
 			continue
 		}
 		all, small := s.Table.ChunkRows(chunk), len(chunks) <= sampleWindows/2
@@ -64,14 +76,13 @@ func Sample(ctx context.Context, s *plan.Scan) (part float64, ok bool) {
 			window, lo = vector.Range(lo, lo+size), 0
 		}
 		for k := 0; k < len(read) && (chunk != loaded || window != nil); k++ {
-			var err error
 			if i := read[k]; window != nil {
 				arrays[i], err = readColumn(ctx, s, cursor, chunk, i, window)
 			} else {
 				arrays[i], err = s.Column(ctx, chunk, i)
 			}
 			if err != nil {
-				return 0, false
+				return 0, 0, err
 			}
 		}
 		if loaded = chunk; window != nil {
@@ -88,11 +99,11 @@ func Sample(ctx context.Context, s *plan.Scan) (part float64, ok bool) {
 		b.Within(vector.ShortRoom(sampleRoom))
 		n, err := filter.Count(&b)
 		if err != nil {
-			return 0, false
+			return 0, 0, err
 		}
 		rows, passed = rows+b.Len(), passed+n
 	}
-	return max(0.5, float64(passed)) / float64(rows), rows > 0
+	return rows, passed, nil
 }
 
 // readsFile reports whether the table of s is a Parquet or Arrow file, or several.

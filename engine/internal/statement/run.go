@@ -138,7 +138,7 @@ func (c *Core) optimize(ctx context.Context, n plan.Node, tables *Tables) (plan.
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	sample := func(s *plan.Scan) (float64, bool) { return exec.Sample(ctx, s) }
+	sample := func(s *plan.Scan) (float64, bool) { return c.Sample(ctx, s) }
 	if c.Optimize != nil {
 		return c.Optimize(n), ctx.Err()
 	}
