@@ -8,36 +8,44 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
 // TestMessagesBetweenNodes fails when nodes send other bytes than before for a plan. Then read the
 // comment at protocolVersion in cluster/protocol.go, raise it if necessary, and run the test with
-// -rewrite. The command fragment returns the encoded fragments of a query, and functions the
-// overloads, which are encoded as their numbers. A new function needs only -rewrite.
+// -rewrite. The command fragment returns the encoded fragments of a query, stage the plan of a
+// query as one stage, colocated that of colocatedStage, and functions the overloads, which are
+// encoded as their numbers. A new function needs only -rewrite.
 func TestMessagesBetweenNodes(t *testing.T) {
 	datadriven.RunTest(t, "testdata/messages", func(t *testing.T, d *datadriven.TestData) string {
-		if d.Cmd == "functions" {
-			return functions()
-		}
-		n, err := Split(optimised(t, d.Input), everywhere)
-		if err != nil {
-			t.Fatal(err)
-		}
 		var out strings.Builder
-		plan.Transform(n, func(n plan.Node) plan.Node {
-			if r, ok := n.(*plan.Remote); ok {
-				b, err := Encode(r.Fragment)
-				if err != nil {
-					t.Fatal(err)
-				}
-				for line := range slices.Chunk(b, 40) {
-					fmt.Fprintf(&out, "%x\n", line)
-				}
+		write := func(b []byte, _ *Marks, err error) {
+			if err != nil {
+				t.Fatal(err)
 			}
-			return n
-		})
+			for line := range slices.Chunk(b, 40) {
+				fmt.Fprintf(&out, "%x\n", line)
+			}
+		}
+		switch d.Cmd {
+		case "functions":
+			return functions()
+		case "colocated":
+			write(colocatedStage().Encode())
+		case "stage":
+			s := &Stage{Plan: optimised(t, d.Input), Width: 1, Keys: []int{0}, Desc: []bool{true}, Splitters: [][]column.Value{{column.IntValue(5)}}}
+			write(s.Encode())
+		default:
+			n, err := Split(optimised(t, d.Input), everywhere)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, r := range plan.Leaves[*plan.Remote](n) {
+				write(EncodeMarked(r.Fragment))
+			}
+		}
 		return out.String()
 	})
 }
