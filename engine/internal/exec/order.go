@@ -81,6 +81,7 @@ type numberSink struct {
 	sinkWorker // downstream
 	down       sink
 	last       int64
+	out        vector.Batch
 }
 
 func (s *numberSink) worker(w int) (_ sinkWorker, err error) {
@@ -96,13 +97,12 @@ func (s *numberSink) push(b *vector.Batch) error {
 		s.last++
 		numbers.Int[i] = s.last
 	}
-	cols := make([]*vector.Vec, b.Width(), b.Width()+1)
-	for i := range cols {
-		cols[i] = b.Take(i)
+	from := make([]int, b.Width())
+	for i := range from {
+		from[i] = i
 	}
-	out := vector.NewBatch(b.Len(), append(cols, numbers))
-	out.Seq, out.Stop, out.Losses = b.Seq, b.Stop, b.Losses
-	return s.sinkWorker.push(out)
+	s.out.Project(b, append(make([]*vector.Vec, b.Width()), numbers), from)
+	return s.sinkWorker.push(&s.out)
 }
 
 // positionSink runs a plan.Window with Positions. The number of a row begins with its global Seq.
