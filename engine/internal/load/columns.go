@@ -39,6 +39,8 @@ type fileColumn struct {
 	slabs    *slabs   // of all columns
 	asked    sync.Map // the chunks of which some rows were read
 	judged   sync.Once
+	sampled  sync.Once
+	sample   [2]int      // see CountDistinct
 	repeats  atomic.Bool // all strings should go to dict, as judged by one chunk
 
 	latestMu sync.Mutex   // guards latest; locked before the others
@@ -92,6 +94,23 @@ func (f *ColumnFile) Files(chunks []int) (some, all int) {
 
 // Rows returns the number of rows.
 func (f *ColumnFile) Rows() int64 { return f.rows }
+
+// CountDistinct returns the number of distinct values in some rows of a column, and that of the
+// rows. Both are 0 if it cannot be read.
+func (f *ColumnFile) CountDistinct(ctx context.Context, col int) (values, rows int) {
+	const most = 1 << 13
+	c := f.columns[col].Load()
+	c.sampled.Do(func() {
+		if a, err := f.Column(ctx, f.Chunks()/2, col); err == nil {
+			seen := map[column.Value]bool{}
+			for i := 0; i < a.N; i += 1 + a.N/most {
+				seen[a.Value(i)] = true
+				c.sample = [2]int{len(seen), c.sample[1] + 1}
+			}
+		}
+	})
+	return c.sample[0], c.sample[1]
+}
 
 // Acquire adds a reference, which Release must drop. It returns false if the file is closed.
 func (f *ColumnFile) Acquire() bool {

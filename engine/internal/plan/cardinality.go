@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"sync"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -54,16 +55,26 @@ func Distinct(n Node, e Expr) float64 {
 }
 
 // distinct estimates the number of distinct values of column i from the numbers in its chunks. A
-// chunk that does not know its number has as many as its rows and its bounds allow.
+// chunk that does not know its number has as many as its rows and its bounds allow, or
+// as a sample suggests if the table offers one.
 func (n *Scan) distinct(i int) float64 {
 	var rows, values, sum, spans float64
 	chunks := n.ChunkList()
+	sampled := sync.OnceValue(func() float64 {
+		if t, ok := n.Table.(interface{ SampleDistinct(col int) (int, int) }); ok {
+			values, rows := t.SampleDistinct(n.Cols[i])
+			return population(float64(values), float64(rows))
+		}
+		return math.Inf(1)
+	})
 	for _, chunk := range chunks {
 		s := n.Stats(chunk, i)
 		all, span := float64(n.Table.ChunkRows(chunk)), math.Inf(1)
 		if s.Min.Valid && s.Max.Valid && (s.Min.Type == column.Int || s.Min == s.Max) {
 			span = float64(s.Max.Int) - float64(s.Min.Int) + 1
 			spans += span
+		} else if s.Distinct == 0 {
+			span = sampled()
 		}
 		d := cmp.Or(float64(s.Distinct), min(all-float64(s.Nulls), span))
 		rows, values, sum = max(rows, all), max(values, d), sum+d

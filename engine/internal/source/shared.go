@@ -30,6 +30,7 @@ const kindOpen = "open files"
 
 const (
 	minSharedBytes = 8 << 20          // of a scan for which it pays to ask other nodes
+	valueBytes     = 4                // of a typical value in such a scan
 	openTime       = 10 * time.Second // for other nodes; then the coordinator reads the files
 	chunkRun       = 8                // consecutive chunks that prefer one node, as those of a row group
 )
@@ -167,6 +168,7 @@ func (c *Cache) Shared(id string) distribute.OpenFile {
 // sharedColumns is a Parquet or Arrow file as a distribute.File.
 type sharedColumns struct {
 	*load.ColumnFile
+	ctx   context.Context // of the statement
 	cache *Cache
 	id    string
 	share func() ([]cluster.Member, error) // runs once, when a scan needs it
@@ -182,18 +184,26 @@ func (c *Cache) columnTable(ctx context.Context, f *file, delta *lakehouse.Snaps
 		return t, nil
 	}
 	d := description{ID: newID(), Path: f.name(), Version: version}
-	return &sharedColumns{t, c, d.ID, sync.OnceValues(func() ([]cluster.Member, error) { return c.share(ctx, d, t) })}, nil
+	return &sharedColumns{t, ctx, c, d.ID, sync.OnceValues(func() ([]cluster.Member, error) { return c.share(ctx, d, t) })}, nil
 }
 
 func (t *sharedColumns) ID() string { return t.id }
 
 func (t *sharedColumns) Spreads(s *plan.Scan) bool {
-	const valueBytes = 4 // typically
 	if !t.cache.isLarge(s.Rows() * int64(max(len(s.Cols), 1)) * valueBytes) {
 		return false
 	}
 	_, err := t.share()
 	return err == nil
+}
+
+// SampleDistinct is for estimates. Most files do not count their distinct values, and without a
+// sample the nodes would exchange all rows for a few groups.
+func (t *sharedColumns) SampleDistinct(col int) (values, rows int) {
+	if t.Chunks() < 2 {
+		return 0, 0
+	}
+	return t.CountDistinct(t.ctx, col)
 }
 
 func (t *sharedColumns) Assign(chunks []int, nodes []cluster.Member) []int {
@@ -202,8 +212,8 @@ func (t *sharedColumns) Assign(chunks []int, nodes []cluster.Member) []int {
 
 // assign returns for each of the chunks of a file the index of the node that should read it. That
 // is the one with the highest hash for the chunk, among those that do not have their share of the
-// weights yet (rendezvous hashing with bounded loads). So most chunks go where they are cached, also
-// when the nodes or the chunks are others than before.
+// weights yet (rendezvous hashing with bounded loads). So most chunks go where they are cached,
+// also when the nodes or the chunks are others than before.
 func assign(file string, chunks []int, weight func(chunk int) int, nodes []cluster.Member) (owners []int) {
 	total, loads := 0, make([]int, len(nodes))
 	for _, c := range chunks {

@@ -132,6 +132,13 @@ func TestAllNodesReadWhatOneNodeReads(t *testing.T) {
 	r.wants(2, "SELECT 1")
 }
 
+func TestFewGroupsOfAFileWithoutDistinctCountsAreMerged(t *testing.T) {
+	r := newRig(t, engine.Options{})
+	contains(t, r.one, "COPY (SELECT CHR(65 + i % 3) AS s FROM RANGE(300000) i) TO '"+r.dir+"/a.parquet'", "written")
+	r.settle()
+	contains(t, r.nodes[0], "EXPLAIN SELECT s, COUNT(*) FROM '"+r.dir+"/a.parquet' GROUP BY s", "Partial Aggregate")
+}
+
 func TestLaterRowsOfASharedText(t *testing.T) {
 	r := newRig(t, engine.Options{})
 	breaks := `7,1,1,"` + strings.Repeat("8,1,1,w,2024-01-01,n\n", 400) + "\",2024-01-01,n\n"

@@ -28,7 +28,8 @@ type textDescription struct {
 	Cols    []int // those of Fields that the query uses
 }
 
-// textOptions hides the fields of sor.Options that JSON cannot express, and that a query never sets.
+// textOptions hides the fields of sor.Options that JSON cannot express, and that a query never
+// sets.
 type textOptions struct {
 	sor.Options
 	FileValues, Progress, Restart *struct{}
@@ -113,8 +114,8 @@ func (c *Cache) openText(ctx context.Context, f fileSet, version uint64) (*text,
 
 var errIrregular = errors.New("its rows need one reader for all")
 
-// parse returns some columns of a range. It fails where a table of all rows would have a warning, or
-// nested values, since these depend on all rows.
+// parse returns some columns of a range. It fails where a table of all rows would have a warning,
+// or nested values, since these depend on all rows.
 func (t *textTable) parse(ctx context.Context, r int, cols []int) (arrays []*column.Array, err error) {
 	in, err := t.text()
 	if err != nil {
