@@ -3,6 +3,7 @@ package distribute
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"sort"
 
@@ -70,9 +71,9 @@ func (q *query) consume(s *stageRun) error {
 		}
 	}
 	err = q.consumer.Consume(loss.With(q.ctx, q.losses), shares)
-	died := errors.As(err, new(*sourceError)) || errors.Is(err, cluster.ErrUnavailable) && !cluster.IsDiskError(err)
-	lacks := retriable(err) || task.IsFault(err) || cluster.IsDiskError(err) || errors.Is(err, exec.ErrOutOfMemory)
-	if q.consumed = err == nil; q.ctx.Err() != nil || !died && !lacks {
+	died := errors.Is(err, cluster.ErrUnavailable) && !cluster.IsDiskError(err)
+	again := retriable(err) || task.IsFault(err) || cluster.IsDiskError(err) || errors.Is(err, exec.ErrOutOfMemory)
+	if q.consumed = err == nil; q.ctx.Err() != nil || !again {
 		return err
 	}
 	if err := q.consumer.Restart(q.ctx); err != nil {
@@ -104,6 +105,9 @@ func (r *Runner) ReadShare(ctx context.Context, request []byte, fields []column.
 	rows, reply, err := r.produce(ctx, q, s, r.workerOptions(ctx))
 	rows.close()
 	loss.From(ctx).Merge(reply.Losses...)
+	if errors.As(err, new(*sourceError)) {
+		return fmt.Errorf("%w: %v", cluster.ErrUnavailable, err)
+	}
 	return err
 }
 

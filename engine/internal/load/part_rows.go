@@ -96,9 +96,7 @@ func (l *Loader) serveRows(ctx context.Context, request []byte, out func([]byte)
 	fields := slices.Clip(all.Columns[:len(all.Columns)/2])
 	t := l.writer(ctx, p.Buffer(fields, all.Kinds[:min(len(all.Kinds), len(fields))], p.add), fields)
 	defer t.Abort()
-	if t.chunkRows, t.chunkText = q.ChunkRows, q.ChunkText; l.Dir == "" {
-		p.memory = t.memory
-	}
+	t.chunkRows, t.chunkText, p.memory = q.ChunkRows, q.ChunkText, t.memory
 	for col := range fields {
 		t.From(col, all.Kinds.At(len(fields)+col))
 	}

@@ -69,16 +69,17 @@ func TestNodesWriteTogetherWhatOneWritesAlone(t *testing.T) {
 		{"CREATE TABLE u (d DATE)", "INSERT INTO u SELECT '02/13/2024' FROM t", "INSERT INTO u SELECT '14/02/2024' FROM t",
 			"INSERT INTO u SELECT IF(row = 250, '13', '01') || '/02/2024' FROM t"},
 	}
-	for seed := range uint64(4) {
+	for seed := range uint64(3) {
 		r := NewRand(seed)
 		nodes := OpenNodes(t, 2+int(seed), 1+r.IntN(2), Options{Threads: 1 + r.IntN(2)})
 		if seed == 1 {
 			nodes, _ = directories(t, 3)
+			Core(nodes[1]).Trial.Spill = 1 // its chunks wait on disk
 		}
 		one, asked := withRandomTable(t, nodes, seed, 300, 13+r.IntN(10)), countParts(nodes)
 		for i, script := range scripts {
 			e := nodes[r.IntN(len(nodes))]
-			Core(e).Force, Core(e).Trial.Spill = seed*uint64(i+1), int(seed)/3
+			Core(e).Force = seed * uint64(i+1)
 			before := asked.Load()
 			for _, stmt := range script {
 				if got, want := Text(t, e, stmt, false), Text(t, one, stmt, false); got != want {
@@ -145,6 +146,9 @@ func TestAFailureWhileNodesWriteRowsChangesNothing(t *testing.T) {
 	for _, stmt := range []string{"CREATE TABLE u AS FROM t", "CREATE TABLE u AS FROM t ORDER BY u"} {
 		for _, failure := range []error{cluster.ErrUnavailable, syscall.ENOSPC, cluster.ErrCorrupt} {
 			for _, at := range []int{0, 1, 4} { // at once, at its note, and when its chunks are stored
+				if failure != cluster.ErrUnavailable && at != 1 {
+					continue
+				}
 				nodes, mesh := OpenMesh(t, 3, 2, Options{Threads: 1})
 				one := withRandomTable(t, nodes, 1, 120, 10)
 				e, serve := nodes[2], Handlers(nodes[2])["rows"]

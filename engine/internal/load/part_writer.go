@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 	"sync"
-	"sync/atomic"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
@@ -15,19 +14,20 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// partWriter is the worker's side of parts. It holds chunks in scratch space until it knows their
-// numbers and the codes of their strings.
+// partWriter is the worker's side of parts. It holds chunks in memory or scratch space until it
+// knows their numbers and the codes of their strings.
 type partWriter struct {
 	*cluster.Part
 	loader  *Loader
 	request partRequest
 	kept    cluster.Scratch
-	memory  *exec.Memory // counts the chunks in kept; may be nil
-	held    atomic.Int64 // bytes of it
+	memory  *exec.Memory // for chunks that wait outside kept; nil if none may
 
 	mu     sync.Mutex
 	chunks int
-	plain  map[int]bool // by column: the latest chunk has plain strings
+	bytes  int64                   // of all chunks
+	held   map[int][]*column.Array // the chunks that memory counts
+	plain  map[int]bool            // by column: the latest chunk has plain strings
 }
 
 // newPartWriter begins a part. The caller must call close.
@@ -36,29 +36,56 @@ func (l *Loader) newPartWriter(ctx context.Context, q partRequest) (*partWriter,
 	if err != nil {
 		return nil, err
 	}
-	return &partWriter{Part: part, loader: l, request: q, kept: l.Node.Scratch(), plain: map[int]bool{}}, nil
+	return &partWriter{Part: part, loader: l, request: q, kept: l.Node.Scratch(), held: map[int][]*column.Array{}, plain: map[int]bool{}}, nil
 }
 
 // close adds its error to *err.
 func (p *partWriter) close(err *error) {
 	p.Abort()
-	p.memory.Shrink(p.held.Load())
+	for _, arrays := range p.held {
+		p.memory.Shrink(sizeOf(arrays))
+	}
 	*err = errors.Join(*err, p.kept.Close())
 }
 
 // add holds a chunk. Several goroutines may call it.
 func (p *partWriter) add(seq int, arrays []*column.Array) error {
-	if err := p.memory.Grow(sizeOf(arrays), "a new table"); err != nil {
-		return err
-	}
-	p.held.Add(sizeOf(arrays))
 	p.mu.Lock()
-	p.chunks++
 	for col, a := range arrays {
 		p.plain[col] = a.Layout == column.Plain && len(a.Data) > 0
 	}
+	p.chunks, p.bytes = p.chunks+1, p.bytes+sizeOf(arrays)
+	var refusal error
+	onDisk := p.loader.Dir != ""
+	holds := p.memory != nil && (!onDisk || p.bytes <= p.memory.Limit()/8 && p.loader.Trial.Spill == 0)
+	if holds {
+		if refusal = p.memory.Grow(sizeOf(arrays), "a new table"); refusal == nil {
+			p.held[seq] = arrays
+		}
+	}
 	p.mu.Unlock()
-	return p.kept.Add(seq, arrays)
+	if !holds || refusal != nil && onDisk {
+		return p.kept.Add(seq, arrays)
+	}
+	return refusal
+}
+
+// take returns a chunk and forgets it. Several goroutines may call it.
+func (p *partWriter) take(seq int, dicts []*column.Dict) ([]*column.Array, error) {
+	p.mu.Lock()
+	arrays := p.held[seq]
+	delete(p.held, seq)
+	p.mu.Unlock()
+	if arrays == nil {
+		return p.kept.Chunk(seq, dicts)
+	}
+	p.memory.Shrink(sizeOf(arrays))
+	for col, a := range arrays {
+		if a.Layout >= column.Code8 && a.Layout <= column.Code32 {
+			a.Dict = dicts[col]
+		}
+	}
+	return arrays, nil
 }
 
 func sizeOf(arrays []*column.Array) (bytes int64) {
@@ -111,12 +138,10 @@ func (p *partWriter) finish(ctx context.Context, result *partResult, fields []co
 			if err := gctx.Err(); err != nil {
 				return err
 			}
-			all, err := p.kept.Chunk(seq, dicts)
+			all, err := p.take(seq, dicts)
 			if err != nil {
 				return err
 			}
-			p.held.Add(-sizeOf(all))
-			p.memory.Shrink(sizeOf(all))
 			arrays := make([]*column.Array, len(stored))
 			for i := range arrays {
 				col := i
