@@ -135,7 +135,7 @@ func rebuild(a *column.Array, t collate.Type, f func(v *vector.Vec, to *column.B
 	to, v := column.NewBuilder(t.Storage, nil).FindTimes(t.Of), &vector.Vec{}
 	a = a.Texts()
 	for lo := 0; lo < a.N; lo += vector.Size {
-		vector.Load(v, a, lo, min(a.N, lo+vector.Size), nil)
+		vector.Load(v, a, lo, min(a.N-lo, vector.Size), nil)
 		if err := f(v, to); err != nil {
 			return nil, err
 		}
