@@ -90,7 +90,7 @@ func (t *Trace) Estimate(ctx context.Context, n plan.Node) (err error) {
 func (t *Trace) Planned(ctx context.Context, n plan.Node) (string, error) {
 	switch n := n.(type) {
 	case *plan.Exchange:
-		if n.Again {
+		if !n.Shows() {
 			return t.Ran(n), nil
 		}
 		s := t.stages[n.Stage-1]
@@ -108,7 +108,7 @@ func (t *Trace) Planned(ctx context.Context, n plan.Node) (string, error) {
 func (t *Trace) Ran(n plan.Node) string {
 	switch n := n.(type) {
 	case *plan.Exchange:
-		if n.Again {
+		if !n.Shows() {
 			return fmt.Sprint(" from stage ", n.Stage)
 		}
 		return t.stages[n.Stage-1].outcome()
@@ -130,8 +130,12 @@ func (s *stageRun) outcome() string {
 			nodes, longest, all, spilled = nodes+1, max(longest, r.CPU), all+r.CPU, spilled+r.Spilled
 		}
 	}
-	text := fmt.Sprintf("; stage %d: %s, %d bytes sent, %.1f ms on the busiest of %s, %.1f ms on all", s.Number,
-		plan.Plural(s.Rows, "row"), s.sent.Load(), longest.Seconds()*1e3, plan.Plural(int64(nodes), "node"), all.Seconds()*1e3)
+	most := ""
+	if s.Keys != nil && s.Parts != nil {
+		most = fmt.Sprintf(", %d for one node", slices.Max(s.Parts))
+	}
+	text := fmt.Sprintf("; stage %d: %s%s, %d bytes sent, %.1f ms on the busiest of %s, %.1f ms on all", s.Number,
+		plan.Plural(s.Rows, "row"), most, s.sent.Load(), longest.Seconds()*1e3, plan.Plural(int64(nodes), "node"), all.Seconds()*1e3)
 	if spilled > 0 {
 		text += fmt.Sprintf(", %.1f MB to disk", float64(spilled)/1e6)
 	}

@@ -20,6 +20,7 @@ type inputSpec struct {
 	Dicts   []dictRef `json:",omitempty"`
 	Sources []source  `json:",omitempty"`
 	Inline  int       `json:",omitempty"` // the number of further blocks, which come with the request
+	Own     bool      `json:",omitempty"` // all partitions of the Sources are read
 
 	inline [][]byte
 	local  *output // has the inline blocks on the coordinator
@@ -264,6 +265,10 @@ func (r *Runner) pull(ctx context.Context, n plan.Node, specs []inputSpec, o *ex
 			q.Part = allParts
 		}
 		for k, from := range spec.Sources {
+			q := q
+			if spec.Own {
+				q.Part = allParts
+			}
 			g.Go(func() error { return blame(pulling, from.Node, r.pullFrom(pulling, from, q, in, k)) })
 		}
 		g.Go(func() (err error) {

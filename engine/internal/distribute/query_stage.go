@@ -136,7 +136,10 @@ func (s *stageRun) failure(node int, err error) error {
 // request returns the request for a node's part of a stage, or nil if it has no rows to read.
 func (q *query) request(s *stageRun, node int) (_ *stageRequest, err error) {
 	r := &stageRequest{Output: s.id, Node: node, Nodes: len(q.nodes), Dicts: s.dicts, Deliver: s.Deliver, Analyze: q.opt.Stats != nil}
-	works := slices.ContainsFunc(plan.Leaves[*plan.Exchange](s.Plan), func(x *plan.Exchange) bool { return !x.All && q.stages[x.Stage-1].Parts[node] > 0 })
+	works := slices.ContainsFunc(plan.Leaves[*plan.Exchange](s.Plan), func(x *plan.Exchange) bool {
+		from := q.stages[x.Stage-1]
+		return !x.All && from.Parts[node] > 0 || x.Own && from.replies[node].Held
+	})
 	for _, scan := range plan.Leaves[*plan.Scan](s.Plan) {
 		var chunks []int
 		if all := s.Chunks[scan]; all != nil {
@@ -161,14 +164,14 @@ func (q *query) request(s *stageRun, node int) (_ *stageRequest, err error) {
 func (q *query) inputsOf(n plan.Node, node int, local bool) (specs []inputSpec, err error) {
 	for _, x := range plan.Leaves[*plan.Exchange](n) {
 		s, part := q.stages[x.Stage-1], node
-		spec := inputSpec{Output: s.id, Dicts: s.dicts}
+		spec := inputSpec{Output: s.id, Dicts: s.dicts, Own: x.Own && !x.All}
 		if x.All {
 			part = allParts
 		}
 		for i, reply := range s.replies {
 			from := source{Node: q.nodes[i].ID}
 			for k, rows := range reply.Rows {
-				if part == allParts || part == k {
+				if part == allParts || spec.Own && i == node || !spec.Own && part == k {
 					from.Rows += rows
 				}
 			}

@@ -65,6 +65,8 @@ type router struct {
 	parts  []*batchWriter
 
 	vecs   []*vector.Vec
+	hashes vector.Vec
+	turn   int // counts the batches
 	of     []uint32
 	rows   []rowList // of the batch, by partition
 	counts []uint32  // of rows
@@ -85,7 +87,7 @@ func (r *router) push(b *vector.Batch) error {
 	if r.stage.Keys == nil {
 		return r.parts[r.node].write(b)
 	}
-	if r.ranges != nil {
+	if r.ranges != nil && r.byValue(b) {
 		if i, same := r.ranges.Same(b.Col(r.stage.Keys[0])); same && len(r.stage.Placement.Nodes[i]) == 1 {
 			return r.parts[r.stage.Placement.Nodes[i][0]].write(b)
 		}
@@ -115,14 +117,8 @@ func (r *router) route(b *vector.Batch) error {
 		rows[part][counts[part]%vector.Size] = int32(row)
 		counts[part]++
 	}
-	if r.ranges != nil {
-		nodes := r.stage.Placement.Nodes
-		r.of = r.ranges.Find(r.of, b.Col(r.stage.Keys[0]))
-		for row, i := range r.of {
-			for _, part := range nodes[i] {
-				add(part, row)
-			}
-		}
+	if r.ranges != nil && r.byValue(b) {
+		r.place(b.Col(r.stage.Keys[0]))
 		return nil
 	}
 	r.vecs = r.vecs[:0]
@@ -138,9 +134,38 @@ func (r *router) route(b *vector.Batch) error {
 		return err
 	}
 	hashes, err := r.hasher.Of(r.vecs, b.Len())
+	if r.ranges != nil {
+		r.hashes.Int = r.hashes.Int[:0]
+		for _, h := range hashes {
+			r.hashes.Int = append(r.hashes.Int, int64(h))
+		}
+		r.place(&r.hashes)
+		return err
+	}
 	for row, h := range hashes {
 		part, _ := bits.Mul64(h, uint64(len(rows)))
 		add(int(part), row)
 	}
 	return err
+}
+
+// byValue reports whether the placement is one of the key, and not of its hash.
+func (r *router) byValue(b *vector.Batch) bool {
+	return len(r.stage.Keys) == 1 && b.Col(r.stage.Keys[0]).Type == column.Int
+}
+
+// place lists the rows for each node that the placement gives to their values in v.
+func (r *router) place(v *vector.Vec) {
+	rows, counts, nodes, one := r.rows, r.counts, r.stage.Placement.Nodes, r.stage.AnyOne
+	r.of, r.turn = r.ranges.Find(r.of, v), r.turn+1
+	for row, i := range r.of {
+		to := nodes[i]
+		if one && len(to) > 1 { // each node gets the rows of some batches
+			to = to[(r.node+r.turn)%len(to):][:1]
+		}
+		for _, part := range to {
+			rows[part][counts[part]%vector.Size] = int32(row)
+			counts[part]++
+		}
+	}
 }

@@ -52,14 +52,16 @@ func (p *planner) aggregate(n *plan.Aggregate) pending {
 	}
 	switch {
 	case in.by.within(n.Keys):
-	case p.prefer(few) && !p.opt.Frugal:
-		return p.merge(n, in, false)
+	case p.prefer(few) && !p.opt.Frugal: // an estimate that may be far too low, as beside a hot key
+		return p.merge(n, in, plan.MaxRows(in.node) >= 8*minExchangeRows && groupsOf(n.Input, n.Keys) >= 64*p.nodes)
 	case !p.opt.Frugal && p.prefer(reduces || !e.Grows && p.measuresFew(n, in, rows)):
 		return p.merge(n, in, true)
 	default:
 		narrow, columns := withoutUnused(n)
 		in = p.partitionBy(in.with(columns), narrow.Keys, want)
-		n = narrow
+		if n = narrow; !e.Grows && !e.Order && !p.opt.Frugal && p.skewed(in) { // by a hot key
+			return p.merge(n, unrouted(in), true)
+		}
 	}
 	f := in.with(n)
 	f.by, f.ordered, f.driver, f.rows = in.by.through(n.Keys), n.Unnests(), nil, known(groups)
@@ -124,7 +126,9 @@ func (p *planner) merge(n *plan.Aggregate, in pending, many bool) pending {
 		if len(n.Keys) == 1 && keys[0].Type() == n.Keys[0].Type() {
 			s.Placement = p.denseRanges(n.Input, n.Keys)
 		}
-		states = p.route(in, s, keys, need{})
+		if states = p.balance(p.route(in, s, keys, need{}), keys, need{}); s.Placement != nil {
+			s.Placement = states.by.placement
+		}
 	}
 	if keys == nil || p.prefer(states.rows() < minExchangeRows) {
 		states = p.gather(states, need{})

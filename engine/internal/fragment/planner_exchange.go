@@ -75,7 +75,7 @@ func (p *planner) run(f pending, s *Stage, want need, title string) pending {
 	x.Schema, x.Limits, x.Summands = x.Schema[:s.Width], x.Limits[:s.Width], x.Summands[:s.Width]
 	x.Input, x.Stage, x.Ordered, x.Title = s.Plan, s.Number, ordered, title
 	if s.Parts != nil {
-		x.Most = s.Rows
+		x.Most, x.Parts = s.Rows, s.Parts
 	}
 	return pending{node: x, spread: true, rows: known(float64(s.Rows))}
 }
@@ -145,7 +145,7 @@ func (p *planner) canPartition(keys []plan.Expr) bool {
 // partitionBy returns the rows of f so that those with equal keys are on the same node.
 func (p *planner) partitionBy(f pending, keys []plan.Expr, want need) pending {
 	keys = pick(keys, spreadingKeys(f.node, keys))
-	return p.partition(f, keys, p.denseRanges(f.node, keys), want)
+	return p.balance(p.partition(f, keys, p.denseRanges(f.node, keys), want), keys, want)
 }
 
 // partition returns the rows of f on the nodes that a placement, or else the hash, gives their

@@ -277,6 +277,7 @@ func (j *joiner) partitioned(at []int, placement *plan.Placement) pending {
 	if keys := pick(j.buildKeys, at); !j.isPartitioned(j.build, keys, placement) {
 		j.build = j.partition(j.build, keys, placement, j.buildNeed)
 	}
+	j.balance(at)
 	f := pending{node: j.over(j.build.node, j.probe.node), spread: true, by: j.partitioningOf(j.build.by, j.probe.by)}
 	if !j.node.EmitsBuild() {
 		f.driver, f.pinned = j.probe.driver, true

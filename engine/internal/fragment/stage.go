@@ -34,8 +34,9 @@ type Stage struct {
 	// sort, or else by their hash. Without Keys, the number of Cuts up to its Seq is the partition.
 	// Without these too, all rows of a node are in its own partition.
 	Keys      []int
-	Placement *plan.Placement
-	Desc      []bool // of each key of a sort
+	Placement *plan.Placement // of the key if that is one INT, and otherwise of the hash
+	AnyOne    bool            // a row goes to one of the nodes of its range, and not to all
+	Desc      []bool          // of each key of a sort
 	Splitters [][]column.Value
 	Cuts      []uint64
 	Ordered   bool // the rows keep their global Seq
@@ -85,6 +86,7 @@ func (s *Stage) Encode() ([]byte, *Marks, error) {
 		e.columns(s.Keys)
 		if e.flag(s.Placement != nil); s.Placement != nil {
 			e.placement(s.Placement)
+			e.flag(s.AnyOne)
 		}
 		if e.flag(s.Desc != nil); s.Desc != nil {
 			for _, desc := range s.Desc {
@@ -112,8 +114,8 @@ func DecodeStage(b []byte, marks *Marks, nodes int, resolve Resolve) (*Stage, er
 	fields := s.Plan.Fields()
 	s.Width, s.Keys = d.Count(len(fields)), d.columns(len(fields))
 	if d.Flag() && d.Err == nil {
-		if s.Placement = d.placement(); len(s.Keys) != 1 || fields[s.Keys[0]].Type != column.Int {
-			d.Failf("ranges of something other than an INT")
+		if s.Placement, s.AnyOne = d.placement(), d.Flag(); len(s.Keys) == 0 {
+			d.Failf("ranges without keys")
 		}
 	}
 	if d.Flag() && d.Err == nil && len(s.Keys) > 0 {

@@ -31,8 +31,7 @@ func TestBadStagesAreRefused(t *testing.T) {
 	}{
 		{"", func(s *Stage, _ *plan.Colocated) { s.Width = 5 }},
 		{"number 4 of 4", func(s *Stage, _ *plan.Colocated) { s.Keys[0] = 4 }},
-		{"other than an INT", func(s *Stage, _ *plan.Colocated) { s.Keys[0] = 2 }},
-		{"other than an INT", func(s *Stage, _ *plan.Colocated) { s.Keys = nil }},
+		{"ranges without keys", func(s *Stage, _ *plan.Colocated) { s.Keys = nil }},
 		{"number 3 of 3", func(s *Stage, _ *plan.Colocated) { s.Placement.Nodes[2][0] = 3 }},
 		{"do not ascend", func(s *Stage, _ *plan.Colocated) { s.Placement.From[1] = 6 }},
 		{"cannot be colocated", func(_ *Stage, n *plan.Colocated) { n.Column = 1 }},

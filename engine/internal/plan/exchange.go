@@ -24,8 +24,11 @@ type Exchange struct {
 	Again   bool // a later stage reads the rows, too
 
 	// These are not encoded.
-	Input Node   // makes the rows, and may have further columns; for estimates and EXPLAIN
-	Title string // says how the rows travel
+	Input Node    // makes the rows, and may have further columns; for estimates and EXPLAIN
+	Title string  // says how the rows travel
+	First bool    // of several that read a shared output
+	Own   bool    // a node reads all partitions of what it has made itself, in place of its own partition
+	Parts []int64 // the rows of each partition, or nil if the stage has not run
 
 	// These come from coordinators of protocol 4 and before, which have no stages.
 	Keys    []int           // the columns by which the rows of Input are shuffled, or nil
@@ -54,6 +57,9 @@ func (n *Exchange) Inputs() []Node { return nil }
 
 // WithInputs returns n.
 func (n *Exchange) WithInputs([]Node) Node { return n }
+
+// Shows reports whether EXPLAIN shows the stage below n. It does so for one of its readers.
+func (n *Exchange) Shows() bool { return !n.Again || n.First }
 
 func (n *Exchange) String() string { return cmp.Or(n.Title, "Exchange") }
 
