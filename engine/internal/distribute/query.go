@@ -36,7 +36,7 @@ func (d *distributor) SaveMemory() bool {
 }
 
 func (d *distributor) Distribute(ctx context.Context, n plan.Node, o exec.Options) (rest *exec.Distributed, err error) {
-	if len(d.runner.Node.Members()) < 2 {
+	if len(d.runner.Node.Members()) < 2 && !plan.HasDeferred(n) {
 		return nil, nil
 	}
 	q := d.newQuery(ctx, o)
@@ -66,6 +66,11 @@ func (d *distributor) Distribute(ctx context.Context, n plan.Node, o exec.Option
 	return rest, nil
 }
 
+// Spreads reports whether other nodes would run stages of n.
+func (r *Runner) Spreads(n plan.Node) bool {
+	return len(r.Node.Members()) > 1 && !r.places().Basic && !r.Trial.NoStages && fragment.Spreads(n, r.places())
+}
+
 // query runs the stages of a plan, as their coordinator. It is a fragment.Cluster.
 type query struct {
 	*distributor
@@ -92,6 +97,7 @@ func (d *distributor) newQuery(ctx context.Context, o exec.Options) *query {
 // options returns the options of the planner.
 func (q *query) options() fragment.Options {
 	o := q.runner.places()
+	o.Coordinator = q
 	o.Exact = q.opt.ExactOrder
 	if o.Frugal, o.Force, o.Read = q.thrift > 0, q.runner.Force, q.read; !o.Basic && q.thrift < 2 && !q.opt.Trial.NoStages {
 		if o.Cluster = q; q.consumer != nil && len(q.nonMembers()) == 0 {

@@ -15,13 +15,23 @@
 //	                                    Broadcast       stage 1
 //	                                      Scan small
 //
-// A fragment names all chunks of its scans, and each node reads a part of them. So all nodes see the
-// same statistics, from which the two halves of an aggregate choose the state of its groups.
+// A fragment names all chunks of its scans, and each node reads a part of them. So all nodes see
+// the same statistics, from which the two halves of an aggregate choose the state of its groups.
 //
 // A scan whose rows go straight to the coordinator is no stage, but a plan.Remote: its rows stream,
 // and each part can be retried on any node that has its chunks. While a node runs an older release,
 // there are only these, with a partial aggregate or a top-k at most, and they have only what is
 // known to give the same there: see Options.Basic.
+//
+// A plan.Deferred, such as a large WITH with several readers, runs first, once for each attempt.
+// Its output keeps its partitioning.
+//
+// # Skew
+//
+// A stage reports the rows of each partition. Only if one is far too large, the planner samples the
+// keys, and the nodes that made the rows partition them again, by ranges cut from the sample. In
+// a join, the many rows of a hot key go to any node, and their matches to all. An aggregate with a
+// hot key exchanges the states of its groups instead.
 //
 // # Order
 //

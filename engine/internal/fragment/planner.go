@@ -12,13 +12,14 @@ import (
 
 // Options say where a plan can run.
 type Options struct {
-	Remote  func(*plan.Scan) bool // reports whether the chunks of a scan are on other nodes
-	Cluster Cluster               // nil allows no stages, only plan.Remote
-	Basic   bool                  // a node runs an older release, so fragments may have only what isBasic accepts
-	Frugal  bool                  // workers may run only operators that can spill
-	Exact   bool                  // the order of the result must be that of one node, also after a join
-	Read    plan.Reader           // runs the plans that measure groups; may be nil
-	Force   uint64                // for tests: unless 0, it seeds a random choice among all valid plans
+	Remote      func(*plan.Scan) bool // reports whether the chunks of a scan are on other nodes
+	Cluster     Cluster               // nil allows no stages, only plan.Remote
+	Coordinator Cluster               // runs the Local stages of deferred tables if Cluster is nil
+	Basic       bool                  // a node runs an older release, so fragments may have only what isBasic accepts
+	Frugal      bool                  // workers may run only operators that can spill
+	Exact       bool                  // the order of the result must be that of one node, also after a join
+	Read        plan.Reader           // runs the plans that measure groups; may be nil
+	Force       uint64                // for tests: unless 0, it seeds a random choice among all valid plans
 
 	// ChunkRows is not 0 if a stage may Consume the result. It is the size of the chunks to write.
 	ChunkRows int
@@ -28,7 +29,7 @@ type Options struct {
 // coordinator. It returns n itself if no other node has anything to do.
 func Split(n plan.Node, o Options) (plan.Node, error) {
 	p := newPlanner(o)
-	if !p.readsRemote(n) {
+	if n = p.runDeferred(n); !p.readsRemote(n) {
 		return n, nil
 	}
 	all, last := need{order: wanted, streams: o.ChunkRows == 0}, p.gather
@@ -51,18 +52,21 @@ func Streams(n plan.Node, remote func(*plan.Scan) bool) bool {
 // input. If the rows are not where the operator needs them, it runs that fragment as a stage first,
 // and so knows their number before it goes on.
 type planner struct {
-	opt     Options
-	nodes   float64
-	err     error // the first; no stage runs after it
-	stages  int
-	chunks  map[*plan.Scan][][]int // see chunksOf
-	whole   map[*plan.Scan]bool    // the scans that each node runs over all chunks
-	filters map[*plan.Scan][]*keyFilter
-	random  *rand.Rand // nil unless choices are forced
+	opt      Options
+	nodes    float64
+	err      error // the first; no stage runs after it
+	stages   int
+	chunks   map[*plan.Scan][][]int // see chunksOf
+	whole    map[*plan.Scan]bool    // the scans that each node runs over all chunks
+	filters  map[*plan.Scan][]*keyFilter
+	deferred map[*plan.Deferred]pending // see runDeferred
+	kept     map[*plan.Exchange]pending
+	random   *rand.Rand // nil unless choices are forced
 }
 
 func newPlanner(o Options) *planner {
 	p := &planner{opt: o, chunks: map[*plan.Scan][][]int{}, whole: map[*plan.Scan]bool{}, filters: map[*plan.Scan][]*keyFilter{}}
+	p.deferred, p.kept = map[*plan.Deferred]pending{}, map[*plan.Exchange]pending{}
 	if o.Cluster != nil {
 		p.nodes = float64(o.Cluster.Nodes())
 	}
@@ -132,6 +136,8 @@ func (p *planner) place(n plan.Node, want need) pending {
 			return onCoordinator(p.withoutFilter(n))
 		}
 		return pending{node: n, spread: true, ordered: true, driver: n, rows: sync.OnceValue(func() float64 { return plan.Rows(n) })}
+	case *plan.Exchange:
+		return p.readKept(n)
 	case *plan.Filter, *plan.Project, *plan.FlatMap:
 		return p.rowByRow(n, want)
 	case *plan.Limit:
@@ -207,7 +213,7 @@ func (p *planner) byPositions(n plan.Node, want need) plan.Node {
 		return nil
 	}
 	large := func(s *plan.Scan) bool { return s.Rows() >= minExchangeRows }
-	if numbered := plan.ByPositions(n); numbered != nil && p.prefer(slices.ContainsFunc(plan.Leaves[*plan.Scan](n), large)) {
+	if numbered := plan.ByPositions(n); numbered != nil && p.prefer(slices.ContainsFunc(plan.Leaves[*plan.Scan](n), large) || plan.Has[*plan.Exchange](n)) {
 		return numbered
 	}
 	return nil
@@ -224,6 +230,7 @@ func (p *planner) window(n *plan.Window, above need) pending {
 			in = p.colocate(in, n.Partition[i], c)
 		}
 	}
+	in = p.topOnEachNode(n, in)
 	below, _ := n.Input.(*plan.Window)
 	switch {
 	case !in.spread || n.Positions:
@@ -246,6 +253,9 @@ func (p *planner) window(n *plan.Window, above need) pending {
 
 // union keeps the rows of all inputs on their nodes, unless their order matters.
 func (p *planner) union(n *plan.Union, want need) pending {
+	if n.Tied && !want.limited {
+		want = need{}
+	}
 	var fs []pending
 	spread, rows := false, 0.0
 	for _, in := range n.Ins {
@@ -278,7 +288,8 @@ func (p *planner) fail(err error) { p.err = cmp.Or(p.err, err) }
 func (p *planner) readsRemote(n plan.Node) bool {
 	s, ok := n.(*plan.Scan)
 	if !ok {
-		return slices.ContainsFunc(n.Inputs(), p.readsRemote)
+		x, _ := n.(*plan.Exchange)
+		return p.kept[x].node != nil || slices.ContainsFunc(n.Inputs(), p.readsRemote)
 	}
 	if _, ok := s.Table.(Identified); !ok || p.opt.Basic && slices.ContainsFunc(s.Views, parsesTimes) {
 		return false

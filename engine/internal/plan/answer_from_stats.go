@@ -14,7 +14,7 @@ func AnswerFromStats(n Node) Node {
 			return n
 		}
 		s, ok := a.Input.(*Scan)
-		if !ok {
+		if !ok || DeferredOf(s) != nil {
 			return n
 		}
 		if len(a.Keys) == 0 && s.Filter == nil {

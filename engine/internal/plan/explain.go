@@ -21,7 +21,7 @@ func format(b *strings.Builder, n Node, depth int) {
 		b.WriteString(strings.Repeat("  ", depth+1) + "Subquery\n")
 		format(b, s.Plan, depth+2)
 	}
-	if x, ok := n.(*Exchange); ok && x.Input != nil && !x.Again {
+	if x, ok := n.(*Exchange); ok && x.Input != nil && x.Shows() {
 		format(b, x.Input, depth+1)
 	}
 	for _, in := range n.Inputs() {

@@ -96,7 +96,7 @@ func (n *Sort) WithInputs(in []Node) Node { c := *n; c.Input = in[0]; return &c 
 func (n *Limit) WithInputs(in []Node) Node { c := *n; c.Input = in[0]; return &c }
 
 // WithInputs returns a union of in.
-func (n *Union) WithInputs(in []Node) Node { return &Union{Ins: in} }
+func (n *Union) WithInputs(in []Node) Node { return &Union{Ins: in, Tied: n.Tied} }
 
 // widthOf returns len(n.Fields()), but faster for joins of many tables.
 func widthOf(n Node) int {

@@ -52,3 +52,36 @@ func hasSubquery(e Expr) bool {
 func hasSubqueries(n Node) bool {
 	return slices.ContainsFunc(Exprs(n), hasSubquery) || slices.ContainsFunc(n.Inputs(), hasSubqueries)
 }
+
+// InValues estimates the rows of the subquery of an IN, and their distinct values. It returns 0 if
+// an estimate may be far too high, as that for a HAVING. repeatable says that n can run several
+// times, with the same rows and no further warnings.
+func InValues(n Node, sample Sampler) (rows, values float64, repeatable bool) {
+	if hasSubqueries(n) {
+		return 0, 0, false
+	}
+	known, repeatable, s := true, true, newEstimator(sample)
+	n = Transform(PushFilters(n), func(n Node) Node {
+		_, filter := n.(*Filter)
+		known = known && !(filter && (Has[*Aggregate](n) || Has[*Window](n)))
+		repeatable = repeatable && !nondeterministic(n) && Reporters(Exprs(n)...) == 0 && !slices.ContainsFunc(Exprs(n), volatile)
+		return n
+	})
+	if !known {
+		return 0, 0, false
+	}
+	n = s.order(n)
+	return s.rows(n), min(s.rows(n), Distinct(n, ColumnsOf(n)[0])), repeatable
+}
+
+// TakesAnyOrder reports whether the order of the input rows of n does not matter, given whether
+// that of its own rows does not.
+func TakesAnyOrder(n Node, above bool) bool {
+	switch n := n.(type) {
+	case *Aggregate:
+		return !ordered(n)
+	case *Filter, *Project, *Union, *Join:
+		return above
+	}
+	return false
+}

@@ -112,4 +112,9 @@ type Limit struct {
 
 // Union returns the rows of its inputs, one input after the other (UNION ALL). All inputs have
 // columns of the same types.
-type Union struct{ Ins []Node }
+type Union struct {
+	Ins []Node
+	// Tied says that the order of the inputs does not matter: all rows are groups, and their
+	// Tiebreakers have the number of their input.
+	Tied bool
+}

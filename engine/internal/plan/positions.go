@@ -60,6 +60,14 @@ func areGroups(n Node) bool {
 		return areGroups(n.Inputs()[0])
 	case *Aggregate:
 		return !n.Unnests()
+	case *Union:
+		return n.Tied
+	case *Exchange:
+		return !n.Ordered && areGroups(n.Input)
+	case *Merge:
+		return areGroups(n.Aggregate)
+	case *Scan:
+		return DeferredOf(n) != nil && DeferredOf(n).groups
 	}
 	return false
 }

@@ -31,7 +31,7 @@ func mergeProjects(n Node, names bool) Node {
 		}
 		return &a
 	case *Union:
-		u := &Union{Ins: make([]Node, len(n.Ins))}
+		u := &Union{Ins: make([]Node, len(n.Ins)), Tied: n.Tied}
 		for i, in := range n.Ins {
 			u.Ins[i] = mergeProjects(in, names && i == 0)
 		}

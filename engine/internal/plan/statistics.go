@@ -137,6 +137,9 @@ const unknownRows = int64(1) << 62
 func MaxRows(n Node) int64 {
 	switch n := n.(type) {
 	case *Scan:
+		if t := DeferredOf(n); t != nil {
+			return t.most
+		}
 		return n.Rows()
 	case *Values:
 		return int64(len(n.Rows))

@@ -177,7 +177,8 @@ func (n *Union) tiebreakers(known []Expr) (Node, []Expr) {
 			}
 		}
 	}
-	if len(slots) == 1 {
+	u.Tied = MaxRows(n) > int64(len(n.Ins)) && !slices.ContainsFunc(n.Ins, func(in Node) bool { return !areGroups(in) })
+	if len(slots) == 1 && !u.Tied {
 		return n, nil
 	}
 	for i, in := range u.Ins {

@@ -95,7 +95,7 @@ func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 
 
 func walkPlan(n plan.Node, depth int, f func(plan.Node, int)) {
 	f(n, depth)
-	if x, ok := n.(*plan.Exchange); ok && !x.Again {
+	if x, ok := n.(*plan.Exchange); ok && x.Shows() {
 		walkPlan(x.Input, depth+1, f)
 	}
 	for _, in := range n.Inputs() {

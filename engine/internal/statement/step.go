@@ -92,7 +92,7 @@ func (c *Core) runShared(ctx context.Context, n plan.Node, costly bool, tables *
 		if !must && plan.Rows(plan.OrderJoins(plan.PushFilters(fold(ctx, needed)), nil)) > maxSharedRows {
 			continue
 		}
-		if rows, err := c.materialize(ctx, needed, plan.OrderMatters(n, part), tables); err == nil {
+		if rows, err := c.materialize(ctx, needed, plan.OrderMatters(n, part), plan.ReadBySteps(n, part), tables); err == nil {
 			n = plan.Replace(n, part, as(rows))
 		} else if must || !errors.Is(err, exec.ErrOutOfMemory) {
 			return nil, err
@@ -100,8 +100,8 @@ func (c *Core) runShared(ctx context.Context, n plan.Node, costly bool, tables *
 	}
 }
 
-// materialize runs n as a step, and returns a plan that reads its rows from memory.
-func (c *Core) materialize(ctx context.Context, n plan.Node, exact bool, tables *Tables) (plan.Node, error) {
+// materialize runs n as a step unless it is deferred, and returns a plan that reads its rows.
+func (c *Core) materialize(ctx context.Context, n plan.Node, exact, readBySteps bool, tables *Tables) (plan.Node, error) {
 	rows := &plan.Project{Names: plan.NamesOf(n)}
 	n, err := c.optimize(ctx, n, tables)
 	if err != nil {
@@ -109,17 +109,29 @@ func (c *Core) materialize(ctx context.Context, n plan.Node, exact bool, tables 
 	}
 	n, rows.Exprs = plan.Stored(n)
 	n, ties := plan.Tiebreakers(n, nil)
-	s := tables.addStep(n)
-	s.exact = exact
 	var t plan.Table
-	if tables.planOnly {
-		t = &plan.Pending{Title: s.name, Schema: n.Fields(), Estimate: int64(min(plan.Rows(n), 1e15))}
-	} else if t, err = c.fill(ctx, s, tables); err != nil {
-		return nil, err
+	if c.defers(n, readBySteps) {
+		t, tables.uncacheable = plan.Defer(n, exact), true
+	} else {
+		s := tables.addStep(n)
+		if s.exact = exact; tables.planOnly {
+			t = &plan.Pending{Title: s.name, Schema: n.Fields(), Estimate: int64(min(plan.Rows(n), 1e15))}
+		} else if t, err = c.fill(ctx, s, tables); err != nil {
+			return nil, err
+		}
 	}
 	scan := plan.NewScan(t)
 	scan.Tiebreakers, rows.Input = ties, scan
 	return rows, nil
+}
+
+// minDeferredRows is the estimate from which shared rows should not all come to the coordinator.
+const minDeferredRows = 1 << 14
+
+// defers reports whether n, an optimized part with several readers, should be a plan.Deferred and
+// not a step. No step may read such a table, since it would see another computation of its rows.
+func (c *Core) defers(n plan.Node, readBySteps bool) bool {
+	return plan.HasDeferred(n) || !readBySteps && c.Spreads(n) && (c.Force != 0 || plan.Rows(n) >= minDeferredRows)
 }
 
 // fill runs a step, and returns a table with its rows, until the statement ends.
