@@ -33,5 +33,37 @@ func (c *Core) runWithin(ctx context.Context, n plan.Node, tables *Tables) (plan
 	if err != nil {
 		return nil, err
 	}
-	return c.runSubqueries(ctx, n, tables)
+	return c.runSubqueries(ctx, n, false, tables)
+}
+
+// An IN is large from this estimate of its values on. INTs may fit in a bitmap.
+const minJoinedValues, minJoinedInts = 1 << 15, 1 << 18
+
+// spreadIn is runSubquery, but brings fewer rows to the coordinator for a large IN in a cluster: it
+// becomes a join if the outer rows may come in anyOrder, or else its step returns distinct values.
+// filters says that only the rows for which it is true are needed.
+func (c *Core) spreadIn(ctx context.Context, q *plan.Subquery, anyOrder, filters bool, tables *Tables) (plan.Expr, error) {
+	forced := c.Force%4 == 3
+	if q.Kind != plan.InRows || !c.Spreads(q.Plan) || !forced && plan.MaxRows(q.Plan) < minJoinedValues {
+		return c.runSubquery(ctx, q, tables)
+	}
+	rows, values, repeatable := plan.InValues(fold(ctx, q.Plan), func(s *plan.Scan) (float64, bool) { return c.Sample(ctx, s) })
+	_, plain := q.X.(*plan.Column)
+	large := anyOrder && plain && rows > 0 && (forced || values >= minJoinedInts || values >= minJoinedValues && q.X.Type() != column.Int)
+	spread := *q
+	switch {
+	case large && filters:
+		spread.Args = []plan.Expr{q.X}
+		return &spread, nil
+	case large && repeatable:
+		some, err := c.runSubquery(ctx, &plan.Subquery{Kind: plan.Exists, Plan: q.Plan, T: column.Bool, At: q.At}, tables)
+		if err != nil {
+			return nil, err
+		}
+		in, err := c.inByJoin(ctx, q, tables)
+		return plan.And(some, in), err
+	case rows >= minJoinedValues && rows > 8*values:
+		spread.Plan = &plan.Aggregate{Input: q.Plan, Keys: plan.ColumnsOf(q.Plan), Names: plan.NamesOf(q.Plan)}
+	}
+	return c.runSubquery(ctx, &spread, tables)
 }

@@ -98,8 +98,8 @@ func (c *Core) Do(ctx context.Context, build Build, f func(ctx context.Context, 
 	return c.refine(ctx, err)
 }
 
-// start runs an optimized plan. It calls end when the plan has stopped. The tables are released when
-// the Result is closed.
+// start runs an optimized plan. It calls end when the plan has stopped. The tables are released
+// when the Result is closed.
 func (c *Core) start(ctx context.Context, n plan.Node, kinds collate.Kinds, tables *Tables, end func()) *Result {
 	o := c.Options(ctx)
 	ctx, stop := c.report(ctx, n, &o)
@@ -120,7 +120,7 @@ func (c *Core) optimize(ctx context.Context, n plan.Node, tables *Tables) (plan.
 		n, err = c.runShared(ctx, n, true, tables)
 	}
 	if err == nil {
-		n, err = c.runSubqueries(ctx, n, tables)
+		n, err = c.runSubqueries(ctx, n, false, tables)
 	}
 	if err == nil {
 		n, err = plan.Unnest(n)
@@ -161,13 +161,13 @@ func fold(ctx context.Context, n plan.Node) plan.Node {
 }
 
 // runSubqueries replaces the subqueries in the expressions of n by their results, except for those
-// that plan.Unnest replaces.
-func (c *Core) runSubqueries(ctx context.Context, n plan.Node, tables *Tables) (plan.Node, error) {
-	in := n.Inputs()
+// that plan.Unnest replaces. anyOrder says that the order of the rows of n does not matter.
+func (c *Core) runSubqueries(ctx context.Context, n plan.Node, anyOrder bool, tables *Tables) (plan.Node, error) {
+	in, anyOrder := n.Inputs(), plan.TakesAnyOrder(n, anyOrder)
 	done := make([]plan.Node, len(in))
 	changed := false
 	for i, from := range in {
-		d, err := c.runSubqueries(ctx, from, tables)
+		d, err := c.runSubqueries(ctx, from, anyOrder, tables)
 		if err != nil {
 			return nil, err
 		}
@@ -191,7 +191,8 @@ func (c *Core) runSubqueries(ctx context.Context, n plan.Node, tables *Tables) (
 				return &plan.Const{Value: column.Null(q.T)}, nil
 			}
 			if !q.Nested() {
-				return c.runSubquery(ctx, q, tables)
+				f, _ := n.(*plan.Filter)
+				return c.spreadIn(ctx, q, anyOrder, f != nil && slices.Contains(plan.Conjuncts(f.Cond), x), tables)
 			}
 			within, err := c.runWithin(ctx, q.Plan, tables)
 			if err != nil || within == q.Plan {
