@@ -113,3 +113,46 @@ func TestATableBesideOlderNodesWarnsOfItsTypes(t *testing.T) {
 		t.Errorf("the older node has rows of a table that it cannot read:\n%s", chunks)
 	}
 }
+
+// What is left of the plan after its stages was made for newer nodes.
+func TestAnOlderNodeThatJoinsDuringAQueryGetsNothing(t *testing.T) {
+	nodes, mesh := OpenMesh(t, 2, 2, Options{Threads: 2})
+	one, asks, version := OpenEngine(t, Options{}), OpenEngine(t, Options{Threads: 2}), new(atomic.Uint32)
+	create(t, "CREATE TABLE t AS SELECT CONCAT('$', i) price FROM range(60) r (i)", 10, nodes[0], one)
+	JoinMesh(t, asks, 2, func(ctx context.Context, l cluster.Local) (cluster.Network, error) {
+		net, err := mesh.Join("asks")(ctx, l)
+		return rejoining{net, Core(nodes[1]).Node.ID(), version}, err
+	})
+	f := Handlers(nodes[0])["stage"]
+	Core(nodes[0]).Node.Handle("stage", func(ctx context.Context, request []byte, out func([]byte) error) error {
+		version.Store(4)
+		return f(ctx, request, out)
+	})
+	seen := watch(nodes[1:], "fragment")
+	sameAnswer(t, asks, one, "SELECT MAX(LOWER(price)) FROM t UNION ALL SELECT LOWER(price) FROM t")
+	if version.Load() == 0 || seen.requests.Load() > 0 {
+		t.Errorf("the node of protocol %d got %d requests", version.Load(), seen.requests.Load())
+	}
+	if sameAnswer(t, asks, one, "SELECT price FROM t"); seen.requests.Load() == 0 {
+		t.Error("the next query does not use the node")
+	}
+}
+
+// rejoining is a Network that lacks a member until its version is set.
+type rejoining struct {
+	cluster.Network
+	node    string
+	version *atomic.Uint32
+}
+
+func (n rejoining) Members() (members []cluster.Member) {
+	for _, m := range n.Network.Members() {
+		if m.ID == n.node {
+			if m.Protocol = byte(n.version.Load()); m.Protocol == 0 {
+				continue
+			}
+		}
+		members = append(members, m)
+	}
+	return members
+}

@@ -20,6 +20,7 @@ type replicas struct {
 	node   *cluster.Node
 	table  plan.Table // a *cluster.Table or a File
 	recent *replicaCache
+	basic  bool // older nodes can run the fragment, too
 
 	confirming sync.Mutex // lets parts that fail at the same time ask only once
 
@@ -88,6 +89,9 @@ func (r *replicas) usable(chunk int) ([]cluster.Member, error) {
 	defer r.mu.Unlock()
 	var nodes []cluster.Member
 	for _, m := range r.holders[chunk] {
+		if r.lost[m.ID] == nil && m.LacksTypes() && !r.basic {
+			r.lost[m.ID] = fmt.Errorf("%w: it joined during the query, with an older release", cluster.ErrUnavailable)
+		}
 		if r.lost[m.ID] == nil {
 			nodes = append(nodes, m)
 		}

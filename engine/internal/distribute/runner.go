@@ -92,8 +92,10 @@ func (r *Runner) places() fragment.Options {
 	if !slices.ContainsFunc(r.Node.Members(), cluster.Member.LacksTypes) {
 		return fragment.Options{Remote: sharedOrFile}
 	}
-	return fragment.Options{Basic: true, Remote: func(s *plan.Scan) bool { return shared(s) && !s.Table.(*cluster.Table).Typed() }}
+	return fragment.Options{Basic: true, Remote: sharedWithOlder}
 }
+
+func sharedWithOlder(s *plan.Scan) bool { return shared(s) && !s.Table.(*cluster.Table).Typed() }
 
 // shared reports whether a scan may read chunks of other nodes.
 func shared(s *plan.Scan) bool {

@@ -12,7 +12,18 @@ import (
 // basicAggregates have the same states and results in all releases.
 var basicAggregates = []*function.Aggregate{
 	function.Count, function.Sum, function.Avg, function.Min, function.Max, function.AnyValue, function.BoolAnd, function.BoolOr,
-	function.Quantile, function.RowNumber, function.Rank,
+	function.Quantile,
+}
+
+// Basic reports whether all releases compute the same for the fragment of a plan.Remote.
+func Basic(n plan.Node) bool {
+	switch n := n.(type) {
+	case *plan.Scan:
+		return isBasic(n) && !slices.ContainsFunc(n.Views, parsesTimes)
+	case *plan.Partial:
+		return Basic(n.Aggregate)
+	}
+	return isBasic(n) && Basic(n.Inputs()[0])
 }
 
 // isBasic reports whether all releases compute the same for n, whatever its inputs are. It lists
@@ -20,15 +31,11 @@ var basicAggregates = []*function.Aggregate{
 func isBasic(n plan.Node) bool {
 	ok := true
 	switch n := n.(type) {
-	case *plan.FlatMap:
+	case *plan.FlatMap, *plan.Window:
 		return false
 	case *plan.Aggregate:
 		for _, a := range n.Aggs {
 			ok = ok && slices.Contains(basicAggregates, a.Func)
-		}
-	case *plan.Window:
-		for _, c := range n.Calls {
-			ok = ok && slices.Contains(basicAggregates, c.Func)
 		}
 	}
 	return ok && !slices.ContainsFunc(plan.Exprs(n), func(e plan.Expr) bool { return !isBasicExpr(e) })
