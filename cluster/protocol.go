@@ -10,7 +10,7 @@ import (
 //
 //   - a message changes, or gets a field that must not be ignored. Nodes send chunks, dictionaries
 //     and manifests as they are in the files, so this includes their encodings,
-//   - the state of an aggregate, or the hash that shuffles rows or places chunks, changes,
+//   - the state of an aggregate, or the hash that partitions rows or places chunks, changes,
 //   - a function or operator that exists gives other results.
 //
 // Raise oldestProtocol too, unless nodes of this version still send the older ones what those
@@ -24,14 +24,14 @@ const (
 
 	kindsProtocol  = 3 // the first with kinds; see lacksKinds
 	rangesProtocol = 4 // the first that shuffles by ranges; see Member.OnlyHashes
-	typesProtocol  = 5 // the first with decimals, intervals and shapes; see Member.LacksTypes
+	typesProtocol  = 5 // the first with decimals, intervals, shapes and stages; see LacksTypes
 )
 
 // OnlyHashes reports whether the node runs a release that shuffles rows by their hashes only.
 func (m Member) OnlyHashes() bool { return m.Protocol != 0 && m.Protocol < rangesProtocol }
 
 // LacksTypes reports whether the node runs a release without decimals, intervals and shapes. Many
-// of its functions read fewer spellings, too.
+// of its functions read fewer spellings, too, and it runs no stages of queries.
 func (m Member) LacksTypes() bool { return m.Protocol != 0 && m.Protocol < typesProtocol }
 
 // Protocol says which versions of the messages between nodes a program understands.
