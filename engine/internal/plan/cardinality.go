@@ -96,19 +96,6 @@ func lacksDistinctCount(n Node, e Expr) bool {
 	return scan != nil && !slices.ContainsFunc(scan.ChunkList(), func(chunk int) bool { return scan.Stats(chunk, col).Distinct > 0 })
 }
 
-// DistinctByChunk returns the sum over all chunks of the number of distinct values of e, or
-// infinity if that is not known.
-func DistinctByChunk(n Node, e Expr) (sum float64) {
-	scan, col := ScanOf(n, e)
-	if scan == nil {
-		return math.Inf(1)
-	}
-	for _, chunk := range scan.ChunkList() {
-		sum += float64(cmp.Or(scan.Stats(chunk, col).Distinct, int64(scan.Table.ChunkRows(chunk))))
-	}
-	return sum
-}
-
 // population estimates the number of values from which rows were drawn at random, given the number
 // of distinct values among them.
 func population(distinct, rows float64) float64 {
