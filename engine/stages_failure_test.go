@@ -58,11 +58,12 @@ func onEvents(nodes []*Engine, event func(node int, kind string)) {
 
 // queriesInStages have outputs that are too large for a reply, and a result in a promised order.
 var queriesInStages = []string{
-	"SELECT x.b, COUNT(*), SUM(y.f), MAX(y.s), SUM(x.s::INT) FROM sorted x JOIN mixed y ON x.a = y.id GROUP BY x.b ORDER BY 2",
-	"SELECT x.id, y.s, x.s FROM sorted x FULL JOIN mixed y ON x.s = y.s AND x.id < y.id ORDER BY x.b",
-	"SELECT s, a, FIRST(id), COUNT(DISTINCT f) n FROM mixed GROUP BY s, a ORDER BY n LIMIT 900",
-	"SELECT id, s, LAG(s) OVER (PARTITION BY f ORDER BY b) FROM mixed WHERE id NOT IN (SELECT a FROM sorted WHERE b = 7 AND a > 0) ORDER BY b",
-	"SELECT MAX(s), COUNT(*) n FROM (FROM sorted UNION ALL FROM mixed) x WHERE EXISTS (FROM mixed y WHERE y.f = x.f AND y.s > x.s) GROUP BY id ORDER BY n",
+	"SELECT x.b, COUNT(*), MAX(y.s), SUM(x.s::INT) FROM sorted x JOIN wide y ON x.a = y.id GROUP BY x.b ORDER BY 2",
+	"SELECT COUNT(x.id), MIN(x.s), MAX(y.s) FROM wide x FULL JOIN wide y ON x.a = y.id AND x.s < y.s GROUP BY x.f ORDER BY 1",
+	"SELECT s, a, FIRST(id), COUNT(DISTINCT f) n FROM wide GROUP BY s, a ORDER BY n LIMIT 900",
+	"SELECT id, s, LAG(s) OVER (PARTITION BY f ORDER BY b) FROM wide WHERE id NOT IN (SELECT a FROM sorted WHERE b = 7 AND a > 0) ORDER BY b",
+	"SELECT MAX(s), COUNT(*) n FROM (FROM sorted UNION ALL FROM wide) x WHERE EXISTS (FROM wide y WHERE y.f = x.f AND y.s > x.s) GROUP BY id ORDER BY n",
+	"SELECT x.id, y.s FROM sorted x LEFT JOIN wide y ON x.a = y.id ORDER BY x.b",
 	"SELECT id, s, s::INT FROM mixed",
 }
 
@@ -71,6 +72,7 @@ func TestAStageOutlivesANodeAndEndsWithItsQuery(t *testing.T) {
 	t.Parallel()
 	one := OpenEngine(t, Options{Threads: 1})
 	createStageTables(t, 200, one)
+	tried := map[string]int{}
 	for round := range uint64(*rounds) {
 		r := NewRand(*seed + round)
 		for _, q := range queriesInStages {
@@ -87,7 +89,6 @@ func TestAStageOutlivesANodeAndEndsWithItsQuery(t *testing.T) {
 						}
 					})
 					at := func(event int64, f func(node int)) { action.Store(&f); left.Store(event) }
-					Core(nodes[0]).Force = r.Uint64()
 					for i, spill := 0, r.IntN(4)/3; i < len(nodes); i++ {
 						Core(nodes[i]).Trial = exec.Trial{Spill: spill}
 					}
@@ -98,8 +99,15 @@ func TestAStageOutlivesANodeAndEndsWithItsQuery(t *testing.T) {
 						}
 						idle(t)
 					}
-					check("without a fault")
-					events := max(-left.Load(), 1)
+					for try := 0; left.Load() == 0; try++ { // until a plan has such events
+						if try == 5 {
+							return
+						}
+						Core(nodes[0]).Force = r.Uint64()
+						check("without a fault")
+					}
+					events := -left.Load()
+					tried[kind]++
 
 					ctx, cancel := context.WithCancel(t.Context())
 					defer cancel()
@@ -120,6 +128,9 @@ func TestAStageOutlivesANodeAndEndsWithItsQuery(t *testing.T) {
 				})
 			}
 		}
+	}
+	if len(tried) < 3 {
+		t.Errorf("there were only the events %v", tried)
 	}
 }
 
@@ -144,17 +155,20 @@ func TestANodeMayDieWhileTheClientReads(t *testing.T) {
 
 func TestOutputsEndWithTheirCoordinator(t *testing.T) {
 	t.Parallel()
-	for force := range uint64(3) {
-		nodes, mesh := OpenMesh(t, 3, 2, Options{Threads: 2})
-		createStageTables(t, 200, nodes[0])
-		onEvents(nodes, func(_ int, kind string) {
-			if kind == "pull" {
-				mesh.Kill(Core(nodes[0]).Node.ID())
-			}
-		})
+	nodes, mesh := OpenMesh(t, 3, 2, Options{Threads: 2})
+	createStageTables(t, 200, nodes[0])
+	onEvents(nodes, func(_ int, kind string) {
+		if kind == "pull" {
+			mesh.Kill(Core(nodes[0]).Node.ID())
+		}
+	})
+	idle := watchIdle(nodes)
+	for force := range uint64(50) {
 		Core(nodes[0]).Force = *seed + force
-		idle := watchIdle(nodes)
 		Text(t, nodes[0], queriesInStages[1], false)
-		idle(t)
+		if idle(t); len(Core(nodes[1]).Node.Members()) < len(nodes) {
+			return
+		}
 	}
+	t.Error("no node has pulled an output")
 }

@@ -30,6 +30,7 @@ var stageTables = []string{
 	`CREATE TABLE mixed AS SELECT i * 1237 % 1801 id, IF(i % 7 = 0, NULL, IF(i % 3 = 0, i * 5, i * 1000000007)) a, IF(i % 2 = 0, 7, NULLIF(i % 23, 1)) b,
 		IF(i % 9 = 0, NULL, IF(i % 4 = 0, '' || i, 'a string that is longer than a word, ' || i % 700)) s, (i % 500 - 250) / 2 f FROM range(1801) r (i)`,
 	"CREATE TABLE small AS SELECT id, a, b, s, f FROM sorted WHERE id % 60 = 1",
+	"CREATE VIEW wide AS SELECT id, a, b, s || ' takes more room than a reply has, in row ' || id s, f FROM mixed",
 	"CREATE TABLE nothing AS FROM sorted LIMIT 0",
 }
 
@@ -118,7 +119,7 @@ func randomRelation(t *testing.T, r *rand.Rand, one *Engine, depth int) (string,
 			return "(" + sql + ")", order
 		}
 	}
-	return choose(r, "{sorted|sorted|sorted|sorted|mixed|mixed|mixed|small|small|nothing}"), exactOrder
+	return choose(r, "{sorted|sorted|sorted|sorted|mixed|mixed|wide|wide|small|small|nothing}"), exactOrder
 }
 
 // randomQuery returns a random query, and whether the order of its rows is promised.
@@ -128,7 +129,7 @@ func randomQuery(t *testing.T, r *rand.Rand, one *Engine) (q string, ordered boo
 	case 0, 1:
 		return choose(r, "FROM "+from+" ORDER BY {b % 3|s IS NULL|b DESC} {|LIMIT #0}"), true
 	case 2: // with a warning
-		return choose(r, "SELECT COUNT(*), SUM(id), SUM(b), MIN(s), SUM(s::INT) FROM "+from+" {|GROUP BY b}"), false
+		return choose(r, "SELECT COUNT(*), SUM(id), SUM(b), MIN(s), MAX(s::INT) FROM "+from+" {|GROUP BY b}"), false
 	case 3:
 		if order < noOrder {
 			return "SELECT STRING_AGG(id), STRING_AGG(b) FROM " + from, true
