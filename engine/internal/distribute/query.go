@@ -97,8 +97,9 @@ func (d *distributor) newQuery(ctx context.Context, o exec.Options) *query {
 // options returns the options of the planner.
 func (q *query) options() fragment.Options {
 	o := q.runner.places()
-	o.Coordinator = q
-	o.Exact = q.opt.ExactOrder
+	if o.Coordinator, o.Exact = q, q.opt.ExactOrder; q.opt.Memory != nil {
+		o.Memory = q.opt.Memory.Limit()
+	}
 	if o.Frugal, o.Force, o.Read = q.thrift > 0, q.runner.Force, q.read; !o.Basic && q.thrift < 2 && !q.opt.Trial.NoStages {
 		if o.Cluster = q; q.consumer != nil && len(q.nonMembers()) == 0 {
 			o.ChunkRows = q.consumer.ChunkRows()

@@ -247,7 +247,7 @@ func (q *query) runOwn(ctx context.Context, s *stageRun, r *stageRequest) (err e
 	if s.own, *reply, err = q.runner.produce(ctx, r, s.Stage, o); err != nil {
 		return err
 	}
-	if reply.Held = s.own.bytes > inlineBytes; reply.Held {
+	if reply.Held = s.own.bytes > inlineBytes(r.Nodes); reply.Held {
 		q.runner.outputs.Store(s.id, s.own)
 		return nil
 	}

@@ -21,9 +21,9 @@ import (
 // node holds it until the coordinator cancels the request, or dies.
 const kindStage = "stage"
 
-// inlineBytes is the size up to which the output of a node travels in its reply, and then in the
-// next requests. That costs less than a request from each node.
-const inlineBytes = 8 << 10
+// inlineBytes returns the size up to which the output of a node travels in its reply, and then in
+// the next requests. That costs less than a request from each node.
+func inlineBytes(nodes int) int64 { return min(8<<10, 64<<10/int64(nodes)) }
 
 // maxNodes limits the partitions of an output.
 const maxNodes = 1 << 16
@@ -100,7 +100,7 @@ func (r *Runner) stageRequested(ctx context.Context, request []byte, out func([]
 	if err != nil {
 		return err
 	}
-	if reply.Held = !q.Deliver && rows.bytes > inlineBytes; reply.Held {
+	if reply.Held = !q.Deliver && rows.bytes > inlineBytes(q.Nodes); reply.Held {
 		r.outputs.Store(q.Output, rows)
 		defer r.outputs.Delete(q.Output)
 	}

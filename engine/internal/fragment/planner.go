@@ -18,6 +18,7 @@ type Options struct {
 	Basic       bool                  // a node runs an older release, so fragments may have only what isBasic accepts
 	Frugal      bool                  // workers may run only operators that can spill
 	Exact       bool                  // the order of the result must be that of one node, also after a join
+	Memory      int64                 // bytes that the query may use on a node; 0 if there is no limit
 	Read        plan.Reader           // runs the plans that measure groups; may be nil
 	Force       uint64                // for tests: unless 0, it seeds a random choice among all valid plans
 

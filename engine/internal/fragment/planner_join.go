@@ -16,6 +16,7 @@ const (
 	costPerRoute  = 10      // to find the partition of a row
 	costPerBuild  = 10      // of a row in a hash table
 	costPerRow    = 20      // of the operators that a row still passes
+	costPerSpill  = 200     // of a row that goes to disk and back
 	costPerKey    = 3       // in a runtime filter
 	costPerStray  = 0.5     // to look for strays, for each row of the scan
 	maxStreamRows = 1 << 20 // of a build side that the coordinator takes, so that the probe rows stream
@@ -28,6 +29,9 @@ func moveCost(n plan.Node) (cost float64) {
 	}
 	return cost
 }
+
+// buildBytes returns roughly the memory of a row of n in a hash table.
+func buildBytes(n plan.Node) float64 { return 16 + 3*moveCost(n)/costPerByte }
 
 // joiner places one join, of which the build side has run, unless each node can run all of it.
 type joiner struct {
@@ -180,6 +184,9 @@ func (j *joiner) cheapest(filters []*keyFilter) strategy {
 		routeProbe, moveProbe = routeProbe+costPerStage, 0
 	}
 	local := (build + rest) / j.nodes
+	if j.opt.Memory > 0 && buildRows*buildBytes(j.build.node) > float64(j.opt.Memory)/2 { // a node that has all rows would spill
+		build += (buildRows + probeRows) * costPerSpill
+	}
 	all := []strategy{{build + moveBuild + moveProbe + rest, j.onCoordinator}}
 	add := func(valid bool, cost float64, run func() pending) {
 		if valid {
