@@ -353,7 +353,9 @@ func (c *Core) report(ctx context.Context, n plan.Node, o *exec.Options) (runnin
 // scanRows returns the number of rows that the scans of n read.
 func scanRows(n plan.Node) int64 {
 	var rows int64
-	if s, ok := n.(*plan.Scan); ok {
+	if t := plan.DeferredOf(n); t != nil {
+		rows = scanRows(t.Plan)
+	} else if s, ok := n.(*plan.Scan); ok {
 		rows = s.Rows()
 	}
 	for _, in := range n.Inputs() {

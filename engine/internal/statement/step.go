@@ -131,7 +131,11 @@ const minDeferredRows = 1 << 14
 // defers reports whether n, an optimized part with several readers, should be a plan.Deferred and
 // not a step. No step may read such a table, since it would see another computation of its rows.
 func (c *Core) defers(n plan.Node, readBySteps bool) bool {
-	return plan.HasDeferred(n) || !readBySteps && c.Spreads(n) && (c.Force != 0 || plan.Rows(n) >= minDeferredRows)
+	least := float64(minDeferredRows)
+	if scanRows(n) >= 128*minDeferredRows { // the estimate may be far too low, and stages cost little
+		least = 16
+	}
+	return plan.HasDeferred(n) || !readBySteps && c.Spreads(n) && (c.Force != 0 || plan.Rows(n) >= least)
 }
 
 // fill runs a step, and returns a table with its rows, until the statement ends.
