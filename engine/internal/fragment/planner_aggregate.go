@@ -42,7 +42,7 @@ func (p *planner) aggregate(n *plan.Aggregate) pending {
 	}
 	rows := p.flow(in)
 	groups := min(e.Groups, rows)
-	reduces := !e.Grows && groups*minReduction < rows/p.nodes
+	reduces := !e.Grows && (groups*minReduction < rows/p.nodes || groupsStayTogether(in.node, n.Keys, rows))
 	few := rows < minExchangeRows || groups < 2*p.nodes || !e.Grows && groups*p.nodes < minExchangeRows
 	for i := 0; i < len(n.Keys) && !in.by.within(n.Keys) && p.prefer(!few); i++ {
 		c := p.clustered(in, n.Keys[i])
@@ -66,6 +66,27 @@ func (p *planner) aggregate(n *plan.Aggregate) pending {
 	f := in.with(n)
 	f.by, f.ordered, f.driver, f.rows = in.by.through(n.Keys), n.Unnests(), nil, known(groups)
 	return f
+}
+
+// groupsStayTogether reports whether the keys with many values all come from one small, partitioned
+// side of a join. Each of its rows then has its few groups on one node.
+func groupsStayTogether(n plan.Node, keys []plan.Expr, rows float64) bool {
+	var side *plan.Exchange
+	for _, k := range keys {
+		if plan.Distinct(n, k) <= 256 {
+			continue
+		}
+		from := plan.Source{Input: n, Expr: k}
+		for from.Column() >= 0 && len(from.Input.Inputs()) > 0 {
+			from = plan.Origin(from.Input, from.Expr.(*plan.Column))
+		}
+		x, _ := from.Input.(*plan.Exchange)
+		if x == nil || x.All || side != nil && x != side {
+			return false
+		}
+		side = x
+	}
+	return side != nil && float64(side.Most)*2*minReduction < rows
 }
 
 // withoutUnused returns n over a projection that has only its keys and the columns that its
@@ -133,7 +154,7 @@ func (p *planner) merge(n *plan.Aggregate, in pending, many bool) pending {
 	if keys == nil || p.prefer(states.rows() < minExchangeRows) {
 		states = p.gather(states, need{})
 	}
-	f := pending{node: &plan.Merge{Aggregate: n, Input: states.node}, spread: states.spread, ordered: !states.spread || n.Unnests(), rows: known(min(groups, states.rows()))}
+	f := pending{node: &plan.Merge{Aggregate: n, Input: states.node}, spread: states.spread, ordered: !states.spread || n.Unnests(), rows: known(min(max(groups, states.rows()/p.nodes), states.rows()))}
 	if f.spread && s.Placement != nil {
 		f.by = &partitioning{[][]int{{0}}, s.Placement}
 	}

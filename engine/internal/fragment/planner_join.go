@@ -11,15 +11,16 @@ import (
 
 // Plans are compared by the nanoseconds of CPU time that they cost the busiest node.
 const (
-	costPerStage  = 1e6
-	costPerByte   = 1.5     // that is encoded, sent and received
-	costPerRoute  = 10      // to find the partition of a row
-	costPerBuild  = 10      // of a row in a hash table
-	costPerRow    = 20      // of the operators that a row still passes
-	costPerSpill  = 200     // of a row that goes to disk and back
-	costPerKey    = 3       // in a runtime filter
-	costPerStray  = 0.5     // to look for strays, for each row of the scan
-	maxStreamRows = 1 << 20 // of a build side that the coordinator takes, so that the probe rows stream
+	costPerStage   = 1e6
+	costPerByte    = 1.5      // that is encoded, sent and received
+	costPerRoute   = 10       // to find the partition of a row
+	costPerBuild   = 10       // of a row in a hash table
+	costPerRow     = 20       // of the operators that a row still passes
+	costPerSpill   = 200      // of a row that goes to disk and back
+	costPerKey     = 3        // in a runtime filter
+	costPerStray   = 0.5      // to look for strays, for each row of the scan
+	maxCachedBytes = 16 << 20 // of a broadcast side
+	maxStreamRows  = 1 << 20  // of a build side that the coordinator takes, so that the probe rows stream
 )
 
 // moveCost returns the cost of sending a row of n.
@@ -136,7 +137,12 @@ func (p *planner) replicate(n plan.Node) pending {
 func (j *joiner) estimate(build, probe plan.Node, filters []*keyFilter) float64 {
 	n, rows, matches := j.node, j.probe.rows(), j.build.rows()
 	if len(j.buildKeys) > 0 {
-		matches /= max(groupsOf(probe, j.probeKeys[:1]), min(groupsOf(build, j.buildKeys), float64(plan.MaxRows(build))), 1)
+		values := min(groupsOf(build, j.buildKeys), float64(plan.MaxRows(build)))
+		if b := plan.BoundsOf(probe, j.probeKeys[0]); len(j.buildKeys) == 1 && b.Min.Valid && b.Min.Type == column.Int {
+			// Conditions usually choose among the keys that can match, as the years of a calendar.
+			values = min(values, max(float64(b.Max.Int)-float64(b.Min.Int)+1, matches))
+		}
+		matches /= max(groupsOf(probe, j.probeKeys[:1]), values, 1)
 	}
 	for _, k := range filters {
 		if k.applied { // the rows that it drops are gone already
@@ -186,6 +192,9 @@ func (j *joiner) cheapest(filters []*keyFilter) strategy {
 	local := (build + rest) / j.nodes
 	if j.opt.Memory > 0 && buildRows*buildBytes(j.build.node) > float64(j.opt.Memory)/2 { // a node that has all rows would spill
 		build += (buildRows + probeRows) * costPerSpill
+	}
+	if moveBuild > maxCachedBytes*costPerByte { // there, each column of a match is a cache miss
+		rest += probeRows * moveCost(j.build.node) / 3
 	}
 	all := []strategy{{build + moveBuild + moveProbe + rest, j.onCoordinator}}
 	add := func(valid bool, cost float64, run func() pending) {
