@@ -196,6 +196,10 @@ func (p piece) seq() uint64 { return p.runs[p.run].Seq }
 func (in *input) Morsels() int     { return len(in.morsels) }
 func (in *input) Seq(m int) uint64 { return in.morsels[m][0].seq() }
 
+func (in *input) InMemory() bool {
+	return !slices.ContainsFunc(in.morsels, func(m []piece) bool { return slices.ContainsFunc(m, func(p piece) bool { return p.file }) })
+}
+
 // recentBlocks is the number of blocks from a file that a worker keeps while it merges their runs.
 const recentBlocks = 16
 

@@ -48,8 +48,8 @@ func (r *Runner) newOutput(o exec.Options, parts int) *output {
 // add adds a block to a partition, and keeps it.
 func (o *output) add(part int, data []byte) (*block, error) {
 	b, room := &block{data: data, size: len(data)}, int64(0)
-	if o.space != nil { // outputs cannot give memory back, so they leave as much to the operators
-		room = o.held.Load()
+	if o.space != nil { // outputs cannot give memory back, so they leave a third to the operators
+		room = o.held.Load() / 2
 	}
 	var refusal error = &exec.ErrMemory{What: outputRows}
 	if !o.toDisk || o.space == nil {

@@ -20,6 +20,8 @@ type Input interface {
 	Read(worker, m int, read func(*Run) error) error
 	// Seq returns that Seq.
 	Seq(m int) uint64
+	// InMemory reports whether all rows are in memory that has been reserved for them.
+	InMemory() bool
 }
 
 // exchange runs n into s.
@@ -88,6 +90,7 @@ func (x *exchanged) read(_ context.Context, w, m int, push func(*vector.Batch) e
 type inPlan struct{ *plan.Exchange }
 
 func (x inPlan) Morsels() int     { return (x.Count + morselRows - 1) / morselRows }
+func (x inPlan) InMemory() bool   { return false }
 func (x inPlan) Seq(m int) uint64 { return uint64(m) }
 
 func (x inPlan) Read(_, m int, read func(*Run) error) error {

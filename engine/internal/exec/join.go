@@ -20,6 +20,9 @@ func (q *query) join(n *plan.Join, s sink) error {
 	j, stays := q.builds[n]
 	if !stays {
 		j = join.New(n, q.threads, memory)
+		if x, ok := build.(*plan.Exchange); ok && q.opt.Inputs[x] != nil {
+			j.Reserved = q.opt.Inputs[x].InMemory()
+		}
 		if stays = q.builds != nil && j.Reusable() && plan.ReadsWorking(probe) && !plan.ReadsWorking(build) && !q.hasRuntimeFilter(build); stays {
 			q.builds[n] = j
 		} else {

@@ -21,6 +21,8 @@ type Join struct {
 	// Interleave lets unmatched probe rows keep their positions among the others. It must not change
 	// while Probers run.
 	Interleave bool
+	// Reserved says that the build batches refer to rows whose memory the caller has reserved.
+	Reserved bool
 
 	node     *plan.Join
 	threads  int
@@ -113,7 +115,7 @@ func (j *Join) Finish(ctx context.Context) error {
 	if n > math.MaxInt32 {
 		return fmt.Errorf("a join cannot keep %d rows at once", n)
 	}
-	if j.memory != nil {
+	if j.memory != nil && !j.Reserved {
 		// Until the index is made, there are two copies of the rows.
 		_, build := j.missingSides()
 		copied := 8 * int64(n) * int64(build.Width())
