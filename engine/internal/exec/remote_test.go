@@ -12,7 +12,6 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -44,8 +43,13 @@ func optimised(t *testing.T, query string, tab *memTable) plan.Node {
 	return plan.Optimize(b.Plan)
 }
 
-// everywhere cuts every plan, as if its table were on other nodes.
-var everywhere = fragment.Options{Remote: func(*plan.Scan) bool { return true }}
+// fragment_test.go sets these, because package fragment imports this one.
+var (
+	// Split cuts every plan, as if its table were on other nodes.
+	Split func(plan.Node) (plan.Node, error)
+	// Send returns a fragment over a table as another process decodes it.
+	Send func(plan.Node, plan.Table) (plan.Node, error)
+)
 
 var partQueries = []string{
 	"SELECT id, i, s FROM t",
@@ -80,7 +84,7 @@ func TestPartsOfAPlanGiveWhatItGives(t *testing.T) {
 		for _, query := range partQueries {
 			n := optimised(t, query, tab)
 			want := collect(t, n, 2)
-			cut, err := fragment.Split(n, everywhere)
+			cut, err := Split(n)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -102,11 +106,7 @@ func TestPartsOfAPlanGiveWhatItGives(t *testing.T) {
 // returns the rows in the order of their places.
 func runParts(t *testing.T, remote *plan.Remote, tab *memTable, parts int, r *rand.Rand) plan.Node {
 	t.Helper()
-	b, err := fragment.Encode(remote.Fragment)
-	if err != nil {
-		t.Fatal(err)
-	}
-	there, err := fragment.Decode(b, func(fragment.TableRef) (plan.Table, error) { return tab, nil })
+	there, err := Send(remote.Fragment, tab)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -183,7 +183,7 @@ func TestARemoteWithoutOthersRunsHere(t *testing.T) {
 	tab := newTable(fields, rows, 700)
 	for _, query := range partQueries {
 		n := optimised(t, query, tab)
-		cut, err := fragment.Split(n, everywhere)
+		cut, err := Split(n)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -196,7 +196,7 @@ func TestMemoryOfPartsIsGivenBack(t *testing.T) {
 	fields, rows := randomRows(6_000, 5)
 	tab := newTable(fields, rows, 1700)
 	for _, query := range partQueries {
-		cut, err := fragment.Split(optimised(t, query, tab), everywhere)
+		cut, err := Split(optimised(t, query, tab))
 		if err != nil {
 			t.Fatal(err)
 		}

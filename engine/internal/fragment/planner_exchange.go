@@ -200,8 +200,8 @@ func pick(exprs []plan.Expr, at []int) (some []plan.Expr) {
 
 // denseRanges returns equal ranges if keys are one INT that has most values of its range in n, and
 // otherwise nil. A hash would make the keys of each node sparse, so that it needs a hash table
-// instead of an array.
-func (p *planner) denseRanges(n plan.Node, keys []plan.Expr) *plan.Placement {
+// instead of an array. The ranges also cover the bounds of other rows, unless these are far wider.
+func (p *planner) denseRanges(n plan.Node, keys []plan.Expr, others ...plan.Bounds) *plan.Placement {
 	if len(keys) > 1 || keys[0].Type() != column.Int {
 		return nil
 	}
@@ -209,6 +209,12 @@ func (p *planner) denseRanges(n plan.Node, keys []plan.Expr) *plan.Placement {
 	span := float64(b.Max.Int) - float64(b.Min.Int) + 1
 	if !b.Min.Valid || span > math.MaxInt64/2 || !p.prefer(span >= 64*p.nodes && span <= 4*plan.Distinct(n, keys[0])) {
 		return nil
+	}
+	for _, o := range others {
+		lo, hi := min(b.Min.Int, o.Min.Int), max(b.Max.Int, o.Max.Int)
+		if both := float64(hi) - float64(lo) + 1; o.Min.Valid && both < 1.5*span {
+			b.Min.Int, span = lo, both
+		}
 	}
 	all := &plan.Placement{}
 	for node := range int(p.nodes) {

@@ -218,7 +218,7 @@ func (j *joiner) cheapest(filters []*keyFilter) strategy {
 		}
 		add(!j.inPlace, routeBuild+routeProbe+local, func() pending {
 			at := spreadingKeys(j.probe.node, j.probeKeys)
-			return j.partitioned(at, j.denseRanges(j.build.node, pick(j.buildKeys, at)))
+			return j.partitioned(at, j.denseRanges(j.build.node, pick(j.buildKeys, at), plan.BoundsOf(j.probe.node, j.probeKeys[at[0]])))
 		})
 		for i, k := range j.probeKeys {
 			c := j.clustered(j.probe, k)
