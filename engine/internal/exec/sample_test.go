@@ -38,7 +38,13 @@ func TestSample(t *testing.T) {
 	} {
 		s := scanAll(newTable(fields, rows, 25_000))
 		s.Filter = c.cond
-		part, ok := Sample(context.Background(), s)
+		part, ok := Sample(s, func(s *plan.Scan) (rows, passed int) {
+			rows, passed, err := CountSample(context.Background(), s, s.ChunkList())
+			if err != nil {
+				t.Error(err)
+			}
+			return rows, passed
+		})
 		if ok != c.ok || part < c.from || part > c.to {
 			t.Errorf("%s: %v, %v, want %v to %v", c.cond, part, ok, c.from, c.to)
 		}
