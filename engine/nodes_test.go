@@ -249,7 +249,7 @@ func TestExplainTellsWhereFragmentsRun(t *testing.T) {
 		t.Errorf("EXPLAIN gives\n%s", got)
 	}
 	got = Text(t, nodes[0], "EXPLAIN SELECT t.a FROM t JOIN t u ON t.row = u.row AND u.w > 0", false)
-	want = regexp.MustCompile(`(?s)Join on .*Remote; node0: \d+ chunks; node1: \d+ chunks.*Scan t.*Scan t`)
+	want = regexp.MustCompile(`(?s)Gather; stage 1; node0: \d+ chunks; node1: \d+ chunks.*Join on .*Scan t.*Scan t`)
 	if !want.MatchString(got) {
 		t.Errorf("EXPLAIN gives\n%s", got)
 	}
