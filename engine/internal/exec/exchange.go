@@ -39,38 +39,63 @@ func (q *query) exchange(n *plan.Exchange, s sink) error {
 	return q.run(n, &exchanged{in, n.All && q.opt.Remote == nil, make([]vector.Batch, q.threads)}, s)
 }
 
-// withOwnBounds returns n with the bounds that its INT keys have on this node, if it reads a
+// withOwnBounds returns n with the bounds that its INT keys have on this node, if they come from a
 // partition. One of several ranges may allow a dense layout that all together do not.
 func (q *query) withOwnBounds(n *plan.Aggregate) *plan.Aggregate {
-	x, _ := n.Input.(*plan.Exchange)
-	in := q.opt.Inputs[x]
-	if in == nil || x.All || len(n.Keys) > 2 {
+	if len(q.opt.Inputs) == 0 || len(n.Keys) > 2 {
 		return n
 	}
-	own := *x
-	own.Limits = slices.Clone(x.Limits)
+	own := map[*plan.Exchange]*plan.Exchange{}
 	for _, k := range n.Keys {
-		c, _ := k.(*plan.Column)
-		if c == nil || c.T != column.Int || !x.Limits[c.Index].Min.Valid {
+		x, col := exchangeOf(n.Input, k)
+		if q.opt.Inputs[x] == nil || x.All || k.Type() != column.Int || !x.Limits[col].Min.Valid {
 			continue
 		}
-		lo, hi := int64(math.MaxInt64), int64(math.MinInt64)
-		var batch vector.Batch
-		bound := func(b *vector.Batch) error {
-			least, most := kernel.MinMax(b.Col(c.Index).Int) // NULLs can only widen them
-			lo, hi = min(lo, least), max(hi, most)
-			return nil
+		if own[x] == nil {
+			c := *x
+			c.Limits, own[x] = slices.Clone(x.Limits), &c
 		}
-		for m := range in.Morsels() {
-			if in.Read(0, m, func(r *Run) error { return r.readInto(&batch, bound) }) != nil {
-				return n // the aggregate will fail in the same way
-			}
+		narrowTo(&own[x].Limits[col], q.opt.Inputs[x], col)
+	}
+	return plan.Transform(n, func(n plan.Node) plan.Node {
+		if x, ok := n.(*plan.Exchange); ok && own[x] != nil {
+			return own[x]
 		}
-		if b := &own.Limits[c.Index]; max(lo, b.Min.Int) <= min(hi, b.Max.Int) {
-			b.Min.Int, b.Max.Int = max(lo, b.Min.Int), min(hi, b.Max.Int)
+		return n
+	}).(*plan.Aggregate)
+}
+
+// exchangeOf returns the Exchange from which the values of e come unchanged, and their column there.
+// It returns nil if there is none.
+func exchangeOf(n plan.Node, e plan.Expr) (_ *plan.Exchange, col int) {
+	c, ok := e.(*plan.Column)
+	if !ok || n == nil {
+		return nil, 0
+	}
+	if x, ok := n.(*plan.Exchange); ok {
+		return x, c.Index
+	}
+	from := plan.Origin(n, c)
+	return exchangeOf(from.Input, from.Expr)
+}
+
+// narrowTo narrows b to the values that an INT column has in an input.
+func narrowTo(b *plan.Bounds, in Input, col int) {
+	lo, hi := int64(math.MaxInt64), int64(math.MinInt64)
+	var batch vector.Batch
+	bound := func(b *vector.Batch) error {
+		least, most := kernel.MinMax(b.Col(col).Int) // NULLs can only widen them
+		lo, hi = min(lo, least), max(hi, most)
+		return nil
+	}
+	for m := range in.Morsels() {
+		if in.Read(0, m, func(r *Run) error { return r.readInto(&batch, bound) }) != nil {
+			return // the aggregate will fail in the same way
 		}
 	}
-	return n.WithInputs([]plan.Node{&own}).(*plan.Aggregate)
+	if lo, hi = max(lo, b.Min.Int), min(hi, b.Max.Int); lo <= hi {
+		b.Min.Int, b.Max.Int = lo, hi
+	}
 }
 
 // exchanged is the source of a plan.Exchange.
