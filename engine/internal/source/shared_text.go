@@ -66,6 +66,7 @@ func (c *Cache) layoutOf(ctx context.Context, s *sample, version uint64, all boo
 	if l.report, _, err = in.Read(ctx, o, nil); err != nil {
 		return nil
 	}
+	//lint:ignore SA1019 Kind reads it, and without rows every column would seem nested
 	l.report.Nested = nil
 	return l
 }
