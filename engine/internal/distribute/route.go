@@ -133,20 +133,20 @@ func (r *router) route(b *vector.Batch) error {
 		}
 		return err
 	}
-	hashes, err := r.hasher.Of(r.vecs, b.Len())
+	hashes := r.hasher.Of(r.vecs, b.Len())
 	if r.ranges != nil {
 		r.hashes.Int = r.hashes.Int[:0]
 		for _, h := range hashes {
 			r.hashes.Int = append(r.hashes.Int, int64(h))
 		}
 		r.place(&r.hashes)
-		return err
+		return nil
 	}
 	for row, h := range hashes {
 		part, _ := bits.Mul64(h, uint64(len(rows)))
 		add(int(part), row)
 	}
-	return err
+	return nil
 }
 
 // byValue reports whether the placement is one of the key, and not of its hash.

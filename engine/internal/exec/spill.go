@@ -244,11 +244,10 @@ func (p *spiller) byHash(n plan.Node, ordered bool) (plan.Node, error) {
 			}
 			hasher := key.NewHasher(memory, onDisk)
 			return func(keys []*vector.Vec, parts []uint8) error {
-				hashes, err := hasher.Of(keys, len(parts))
-				for i, h := range hashes {
+				for i, h := range hasher.Of(keys, len(parts)) {
 					parts[i] = uint8(key.Mix(h+salt) >> 32 & uint64(p.parts-1))
 				}
-				return err
+				return nil
 			}
 		})
 		if err != nil {

@@ -44,14 +44,14 @@ type Hasher struct {
 	memory Account
 }
 
-// NewHasher returns a Hasher that takes its memory from budget, which may be nil. operator is its
-// name in errors.
+// NewHasher returns a Hasher that caches the hashes of dictionaries if budget, which may be nil, has
+// room for them. operator is its name there.
 func NewHasher(budget column.Budget, operator string) *Hasher {
-	return &Hasher{memory: NewAccount(budget, operator, &atomic.Int64{})}
+	return &Hasher{hashes: keyHashes{dicts: map[*column.Dict][]uint64{}}, memory: NewAccount(budget, operator, &atomic.Int64{})}
 }
 
 // Of returns the hashes of the keys of n rows. They are valid until the next call.
-func (h *Hasher) Of(keys []*vector.Vec, n int) ([]uint64, error) {
+func (h *Hasher) Of(keys []*vector.Vec, n int) []uint64 {
 	return h.hashes.of(keys, n, &h.memory)
 }
 
@@ -64,13 +64,14 @@ func (h *Hasher) Release() {
 
 // keyHashes computes hashes of keys that are the same in every process.
 type keyHashes struct {
-	h      []uint64
-	dicts  map[*column.Dict][]uint64 // by code; 0 if not computed yet
-	filled int                       // calls of fill
+	h       []uint64
+	dicts   map[*column.Dict][]uint64 // by code; 0 if not computed yet
+	filled  int                       // calls of fill
+	refused bool                      // there is no memory for further dicts
 }
 
 // of returns the hashes of the keys of n rows. They are valid until the next call.
-func (k *keyHashes) of(keys []*vector.Vec, n int, memory *Account) ([]uint64, error) {
+func (k *keyHashes) of(keys []*vector.Vec, n int, memory *Account) []uint64 {
 	k.h = Resize(k.h, n)
 	clear(k.h)
 	for _, v := range keys {
@@ -81,15 +82,15 @@ func (k *keyHashes) of(keys []*vector.Vec, n int, memory *Account) ([]uint64, er
 			}
 			continue
 		}
-		if v.Dict != nil && k.dicts[v.Dict] == nil {
+		if v.Dict != nil && k.dicts[v.Dict] == nil && !k.refused {
 			if len(k.dicts) >= 8*len(keys) { // each chunk may have a dictionary of its own
 				for _, hashes := range k.dicts {
 					memory.Free(8 * int64(len(hashes)))
 				}
 				clear(k.dicts)
 			}
-			if err := memory.Use(8 * int64(v.Dict.Len())); err != nil {
-				return nil, err
+			if k.refused = memory.Use(8*int64(v.Dict.Len())) != nil; !k.refused {
+				k.dicts[v.Dict] = make([]uint64, v.Dict.Len())
 			}
 		}
 		k.add(v)
@@ -102,7 +103,7 @@ func (k *keyHashes) of(keys []*vector.Vec, n int, memory *Account) ([]uint64, er
 			k.h[i] = Mix(h)
 		}
 	}
-	return k.h, nil
+	return k.h
 }
 
 const nullHash = 0x9ddfea08eb382d69
@@ -133,8 +134,8 @@ func (k *keyHashes) add(v *vector.Vec) {
 				h[i] ^= FloatCode(f)
 			}
 		}
-	case v.Dict != nil:
-		byCode := k.dict(v.Dict)
+	case v.Dict != nil && k.dicts[v.Dict] != nil:
+		byCode := k.dicts[v.Dict]
 		for i, c := range v.Code {
 			if null[i] {
 				continue
@@ -145,7 +146,7 @@ func (k *keyHashes) add(v *vector.Vec) {
 			h[i] ^= byCode[c]
 		}
 	default:
-		for i, s := range v.Str {
+		for i, s := range v.Strings() {
 			if !null[i] {
 				h[i] ^= max(1, xxh3.HashString(s))
 			}
@@ -168,13 +169,3 @@ func (k *keyHashes) fill(d *column.Dict, byCode []uint64, code uint32) {
 }
 
 var noNulls [vector.Size]bool
-
-func (k *keyHashes) dict(d *column.Dict) []uint64 {
-	if k.dicts == nil {
-		k.dicts = map[*column.Dict][]uint64{}
-	}
-	if k.dicts[d] == nil {
-		k.dicts[d] = make([]uint64, d.Len())
-	}
-	return k.dicts[d]
-}

@@ -21,11 +21,7 @@ func TestMessagesBetweenNodes(t *testing.T) {
 	var got []string
 	for _, keys := range [][]*vector.Vec{{ints}, {texts}, {floats}, {ints, texts}} {
 		h := NewHasher(nil, "test")
-		hashes, err := h.Of(keys, 3)
-		if err != nil {
-			t.Fatal(err)
-		}
-		got = append(got, fmt.Sprintf("%x", hashes))
+		got = append(got, fmt.Sprintf("%x", h.Of(keys, 3)))
 		h.Release()
 	}
 	want := []string{
