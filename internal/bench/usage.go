@@ -26,6 +26,9 @@ func (n *nodes) use(f func() error) (u usage, err error) {
 			return u, err
 		}
 	}
+	if len(n.files) > 0 {
+		time.Sleep(time.Second / 10) // nodes do not share a file that has just changed
+	}
 	var before []time.Duration
 	for _, p := range n.list {
 		before = append(before, p.cpu())
