@@ -16,9 +16,9 @@
 // # Fragments
 //
 // A fragment runs like any plan, but [Options] limit its scans to some chunks, and give it the rows
-// of earlier stages. Its rows can have the Seq that they would have in a run over all chunks. The coordinator
-// needs it to restore the order, and a partial aggregate needs it to know the positions of its
-// rows.
+// of earlier stages. Its rows can have the Seq that they would have in a run over all chunks. The
+// coordinator needs it to restore the order, and a partial aggregate needs it to know the positions
+// of its rows.
 //
 // # Rules
 //
