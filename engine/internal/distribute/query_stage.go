@@ -27,10 +27,6 @@ type stageRun struct {
 	sent    atomic.Int64 // bytes, for EXPLAIN ANALYZE
 }
 
-func (s *stageRun) reader(ctx context.Context) *batchReader {
-	return readerWith(ctx, s.Plan.Fields()[:s.Width], s.dicts)
-}
-
 // free frees the output on all nodes.
 func (s *stageRun) free() {
 	s.cancel()
@@ -199,6 +195,7 @@ func (q *query) inputsOf(n plan.Node, node int, local bool) (specs []inputSpec, 
 func (q *query) ask(ctx context.Context, s *stageRun, r *stageRequest, text []byte, done chan<- error) {
 	reply, part, left := &s.replies[r.Node], -1, int64(0)
 	first, answered := true, false
+	reader := readerWith(ctx, s.Plan.Fields()[:s.Width], s.dicts)
 	next := func() { // finds the partition of the next block
 		for ; left == 0 && part+1 < len(reply.Rows); left = reply.Rows[part] {
 			part++
@@ -220,7 +217,7 @@ func (q *query) ask(ctx context.Context, s *stageRun, r *stageRequest, text []by
 		}
 		left -= rows
 		s.sent.Add(int64(len(block)))
-		if _, err := s.reader(ctx).read(block); err != nil { // later, it would be the fault of another node
+		if _, err := reader.read(block); err != nil { // later, it would be the fault of another node
 			return err
 		}
 		_, err := s.inline.add(part, block)

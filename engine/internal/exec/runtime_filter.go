@@ -44,8 +44,8 @@ type runtimeFilter struct {
 func (q *query) addRuntimeFilters(j *join.Join, from, probe plan.Node, memory *Memory) {
 	build, by := j.Needed()
 	share := 1.0 // of all build rows; the probe rows of this node have a like share of the keys
-	if x, ok := from.(*plan.Exchange); ok && x.Stage > 0 && !x.All {
-		share = float64(build.Len()+1) / float64(x.Most+1)
+	if plan.IsPartition(from) {
+		share = float64(build.Len()+1) / float64(plan.MaxRows(from)+1)
 	}
 	for _, k := range by {
 		var in *plan.In

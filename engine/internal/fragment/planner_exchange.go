@@ -106,7 +106,12 @@ func (p *planner) materialize(f pending, want need) pending {
 	if _, done := f.node.(*plan.Exchange); done && f.spread {
 		return f
 	}
-	out := p.run(f, &Stage{}, want, "Materialize")
+	return p.runInPlace(f, want, "Materialize")
+}
+
+// runInPlace runs f as a stage whose rows stay on their nodes, and so keep their partitioning.
+func (p *planner) runInPlace(f pending, want need, title string) pending {
+	out := p.run(f, &Stage{}, want, title)
 	out.by, out.ordered = f.by, out.node.(*plan.Exchange).Ordered
 	return out
 }
@@ -223,8 +228,8 @@ func (p *planner) denseRanges(n plan.Node, keys []plan.Expr, others ...plan.Boun
 	return all
 }
 
-// clustering says that nearly each chunk of a scan has its own range of a column. Each node owns the
-// ranges of the chunks that it reads.
+// clustering says that nearly each chunk of a scan has its own range of a column. Each node owns
+// the ranges of the chunks that it reads.
 type clustering struct {
 	column int // of the scan
 	owners *plan.Placement

@@ -49,6 +49,12 @@ func NewExchange(n Node) *Exchange {
 	return x
 }
 
+// IsPartition reports whether n has one node's part of the rows of an earlier stage.
+func IsPartition(n Node) bool {
+	x, ok := n.(*Exchange)
+	return ok && x.Stage > 0 && !x.All
+}
+
 // Fields returns the columns of the rows.
 func (n *Exchange) Fields() []column.Field { return n.Schema }
 

@@ -68,19 +68,13 @@ func ascends(at []uint32) bool {
 	return len(at) > 0 && at[len(at)-1] != noSlot
 }
 
-// isPartition reports whether n has this node's part of the rows of an earlier stage.
-func isPartition(n plan.Node) bool {
-	x, ok := n.(*plan.Exchange)
-	return ok && x.Stage > 0 && !x.All
-}
-
 // newHashIndex returns the index of the rows of all, which have n rows together.
 func (j *Join) newHashIndex(ctx context.Context, all []*vector.Batch, n int) (*hashIndex, error) {
 	comps := j.survey.Components()
 	x := &hashIndex{probe: j.probeKeys}
 	slots, _ := key.Slots(comps)
 	total := n
-	if build, _ := Sides(j.node); isPartition(build) { // its keys lie in parts of the range of all
+	if build, _ := Sides(j.node); plan.IsPartition(build) { // its keys lie in parts of the range of all
 		total = int(min(plan.MaxRows(build), math.MaxInt32))
 	}
 	if slots != 0 && slots <= min(uint64(sparseRanks*total+1<<18), math.MaxUint32-64) {
