@@ -96,8 +96,8 @@ func blame(ctx context.Context, node string, err error) error {
 	return err
 }
 
-// input is the exec.Input of a plan.Exchange. It has all rows on this node before the first is read.
-// So operators can read them again to spill, and the death of a node no longer matters.
+// input is the exec.Input of a plan.Exchange. It has all rows on this node before the first is
+// read. So operators can read them again to spill, and the death of a node no longer matters.
 type input struct {
 	reader   batchReader // is copied for each use
 	pulled   *output     // the blocks from other nodes

@@ -13,8 +13,8 @@ import (
 	"github.com/eau2db/eau2/internal/tempfile"
 )
 
-// output has blocks of rows in partitions: in memory, or in a temporary file if memory is short. Any
-// number of goroutines may use it.
+// output has blocks of rows in partitions: in memory, or in a temporary file if memory is short.
+// Any number of goroutines may use it.
 type output struct {
 	memory *exec.Memory
 	held   *atomic.Int64 // bytes of all outputs of the node

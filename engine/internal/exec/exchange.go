@@ -65,8 +65,8 @@ func (q *query) withOwnBounds(n *plan.Aggregate) *plan.Aggregate {
 	}).(*plan.Aggregate)
 }
 
-// exchangeOf returns the Exchange from which the values of e come unchanged, and their column there.
-// It returns nil if there is none.
+// exchangeOf returns the Exchange from which the values of e come unchanged, and their column
+// there. It returns nil if there is none.
 func exchangeOf(n plan.Node, e plan.Expr) (_ *plan.Exchange, col int) {
 	c, ok := e.(*plan.Column)
 	if !ok || n == nil {

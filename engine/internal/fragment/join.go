@@ -42,8 +42,8 @@ func (d planDecoder) join(onlyFilters bool) plan.Node {
 	return n
 }
 
-// broadcast reads rows that an older coordinator has put into the plan. STRINGs are codes, and their
-// dictionaries come first.
+// broadcast reads rows that an older coordinator has put into the plan. STRINGs are codes, and
+// their dictionaries come first.
 func (d planDecoder) broadcast() plan.Node {
 	n := d.bounds()
 	n.All = true

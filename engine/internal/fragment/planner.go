@@ -205,8 +205,8 @@ func (p *planner) limit(n *plan.Limit, want need) pending {
 	return onCoordinator(p.gather(in, want).with(n).node)
 }
 
-// byPositions returns n so that the partitioned windows below it can run on all nodes, although that
-// loses the order of their rows. It returns nil if n does not need that.
+// byPositions returns n so that the partitioned windows below it can run on all nodes, although
+// that loses the order of their rows. It returns nil if n does not need that.
 func (p *planner) byPositions(n plan.Node, want need) plan.Node {
 	_, sorts := n.(*plan.Sort)
 	w, _ := n.(*plan.Window)

@@ -105,8 +105,8 @@ func withoutUnused(n *plan.Aggregate) (*plan.Aggregate, *plan.Project) {
 	return narrow, columns
 }
 
-// measuresFew reports whether n has far fewer groups than rows on each node, although its keys could
-// make more: statistics do not tell how keys are correlated.
+// measuresFew reports whether n has far fewer groups than rows on each node, although its keys
+// could make more: statistics do not tell how keys are correlated.
 func (p *planner) measuresFew(n *plan.Aggregate, in pending, rows float64) bool {
 	if len(n.Keys) < 2 || p.opt.Read == nil || rows < minMeasuredRows || !p.streams(in.node) || 8*rows < float64(in.driver.Rows()) {
 		return false

@@ -44,8 +44,8 @@ type Hasher struct {
 	memory Account
 }
 
-// NewHasher returns a Hasher that caches the hashes of dictionaries if budget, which may be nil, has
-// room for them. operator is its name there.
+// NewHasher returns a Hasher that caches the hashes of dictionaries if budget, which may be nil,
+// has room for them. operator is its name there.
 func NewHasher(budget column.Budget, operator string) *Hasher {
 	return &Hasher{hashes: keyHashes{dicts: map[*column.Dict][]uint64{}}, memory: NewAccount(budget, operator, &atomic.Int64{})}
 }
