@@ -132,7 +132,7 @@ func TestANewFileSystemIsEmpty(t *testing.T) {
 
 func TestOlderFormatIsRaised(t *testing.T) {
 	dir := t.TempDir()
-	id := storage.Identity{NodeID: storage.NewID(), Cluster: "some cluster"}
+	id := storage.NodeIdentity{NodeID: storage.NewID(), Cluster: "some cluster"}
 	must(t, os.WriteFile(filepath.Join(dir, nodeFile), storage.FormatNode(id, 1), 0o666))
 	n, err := Open(t.Context(), Options{Dir: dir})
 	must(t, err)

@@ -105,7 +105,7 @@ func (w *world) add() *machine {
 	must(w.t, errors.Join(m.disk.Mkdir(path.Dir(dataDir)), m.disk.Mkdir(dataDir), m.disk.SyncDir("/"), m.disk.SyncDir(path.Dir(dataDir))))
 	f, err := m.disk.Create(path.Join(dataDir, nodeFile))
 	must(w.t, err)
-	_, err = f.WriteAt(storage.FormatNode(storage.Identity{NodeID: m.ids()}, storage.DirectoryFormat), 0)
+	_, err = f.WriteAt(storage.FormatNode(storage.NodeIdentity{NodeID: m.ids()}, storage.DirectoryFormat), 0)
 	must(w.t, errors.Join(err, f.Sync(), f.Close(), m.disk.SyncDir(dataDir)))
 	m.host = w.network.Host(m.ip)
 	w.network.Name(m.name, m.ip)

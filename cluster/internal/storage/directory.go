@@ -21,7 +21,7 @@ import (
 type Directory struct {
 	fs   vfs.FS
 	path string
-	Identity
+	NodeIdentity
 	lock io.Closer // nil if the node only reads
 	// A pack is full at this size. A single chunk may exceed it.
 	PackSize int64
@@ -96,7 +96,7 @@ func (d *Directory) acquire() error {
 
 // identify returns the node and cluster that the directory belongs to. They are empty for an empty
 // directory, and for one whose first opening was interrupted.
-func (d *Directory) identify(files []string) (i Identity, err error) {
+func (d *Directory) identify(files []string) (i NodeIdentity, err error) {
 	if slices.Contains(files, nodeFile) || slices.Contains(files, nodeCopy) {
 		return d.readNode()
 	}
@@ -118,7 +118,7 @@ func (d *Directory) recover() error {
 	if err != nil {
 		return err
 	}
-	if d.Identity, err = d.identify(files); err != nil {
+	if d.NodeIdentity, err = d.identify(files); err != nil {
 		return err
 	}
 	known := d.NodeID != ""

@@ -37,7 +37,7 @@ const (
 
 // writeNode writes the node file and its copy, unless they are up to date.
 func (d *Directory) writeNode() error {
-	text := FormatNode(d.Identity, DirectoryFormat)
+	text := FormatNode(d.NodeIdentity, DirectoryFormat)
 	for _, name := range []string{nodeFile, nodeCopy} {
 		if b, err := d.fs.ReadFile(d.file(name)); err == nil && bytes.Equal(b, text) {
 			continue
@@ -49,8 +49,8 @@ func (d *Directory) writeNode() error {
 	return nil
 }
 
-// Identity is the node and the cluster that the directory belongs to.
-type Identity struct{ NodeID, Cluster string }
+// NodeIdentity is the node and the cluster that the directory belongs to.
+type NodeIdentity struct{ NodeID, Cluster string }
 
 func (d *Directory) ClusterID() string { return d.Cluster }
 
@@ -59,7 +59,7 @@ func (d *Directory) SetClusterID(id string) error {
 	return d.writeNode()
 }
 
-func FormatNode(i Identity, format int) []byte {
+func FormatNode(i NodeIdentity, format int) []byte {
 	text := fmt.Sprintf("%s\nformat %d\nnode %s\n", nodeTitle, format, i.NodeID)
 	if i.Cluster != "" {
 		text += "cluster " + i.Cluster + "\n"
@@ -68,7 +68,7 @@ func FormatNode(i Identity, format int) []byte {
 }
 
 // readNode reads the node file, or its copy if the file is damaged or missing.
-func (d *Directory) readNode() (Identity, error) {
+func (d *Directory) readNode() (NodeIdentity, error) {
 	i, err := d.readNodeFile(nodeFile)
 	if err == nil || errors.Is(err, ErrVersion) {
 		return i, err
@@ -79,7 +79,7 @@ func (d *Directory) readNode() (Identity, error) {
 	return i, err
 }
 
-func (d *Directory) readNodeFile(name string) (i Identity, err error) {
+func (d *Directory) readNodeFile(name string) (i NodeIdentity, err error) {
 	file := d.file(name)
 	b, err := d.fs.ReadFile(file)
 	if err != nil {
@@ -89,7 +89,7 @@ func (d *Directory) readNodeFile(name string) (i Identity, err error) {
 	return i, InFile(file, err)
 }
 
-func parseNode(text string) (i Identity, err error) {
+func parseNode(text string) (i NodeIdentity, err error) {
 	title, rest, _ := strings.Cut(text, "\n")
 	if title != nodeTitle {
 		return i, fmt.Errorf("%w: the file does not begin with %q", ErrForeign, nodeTitle)

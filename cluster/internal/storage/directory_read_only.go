@@ -23,7 +23,7 @@ func OpenReadOnly(fs vfs.FS, path string, unpacked *Cache) (*Directory, error) {
 	if err != nil {
 		return nil, err
 	}
-	if d.Identity, err = d.identify(files); err != nil {
+	if d.NodeIdentity, err = d.identify(files); err != nil {
 		return nil, err
 	}
 	if d.NodeID == "" {

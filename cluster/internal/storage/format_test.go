@@ -79,8 +79,8 @@ func withoutNaN(m *Manifest) *Manifest {
 }
 
 func FuzzParseNode(f *testing.F) {
-	f.Add(string(FormatNode(Identity{NewID(), ""}, 1)))
-	f.Add(string(FormatNode(Identity{NewID(), "some cluster"}, DirectoryFormat)))
+	f.Add(string(FormatNode(NodeIdentity{NewID(), ""}, 1)))
+	f.Add(string(FormatNode(NodeIdentity{NewID(), "some cluster"}, DirectoryFormat)))
 	for _, s := range []string{"", nodeTitle, nodeTitle + "\nformat 1\n", nodeTitle + "\nformat 2\n", nodeTitle + "\nformat -1\nnode \n", "x\n"} {
 		f.Add(s)
 	}
