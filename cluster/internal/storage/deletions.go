@@ -1,0 +1,76 @@
+package storage
+
+import (
+	"math/bits"
+	"slices"
+)
+
+// Deletions is a deletion vector: the rows that were deleted from a chunk. It never changes.
+type Deletions struct {
+	Bits  []uint64 // bit i%64 of word i/64 is set if row i is deleted; later rows are live
+	Count int      // of the set bits
+	// Nulls has the number of NULLs in the deleted rows, by column of the piece. It is exact for the
+	// columns in use that have both NULLs and values in the chunk. Missing numbers are 0.
+	Nulls []int
+}
+
+// Rows returns the rows of the chunk for some live rows, which must ascend.
+func (d *Deletions) Rows(live []int32) []int32 {
+	rows := make([]int32, len(live))
+	word, before := 0, 0 // the live rows in the earlier words
+	for i, r := range live {
+		for ; word < len(d.Bits) && before+bits.OnesCount64(^d.Bits[word]) <= int(r); word++ {
+			before += bits.OnesCount64(^d.Bits[word])
+		}
+		at := int(r) - before
+		if word < len(d.Bits) && d.Bits[word] != 0 {
+			rest := ^d.Bits[word]
+			for range at {
+				rest &= rest - 1
+			}
+			at = bits.TrailingZeros64(rest)
+		}
+		rows[i] = int32(64*word + at)
+	}
+	return rows
+}
+
+// Live returns the live rows among the n rows from lo on, counted from lo.
+func (d *Deletions) Live(lo, n int) []int32 {
+	rows := make([]int32, 0, n)
+	for r := lo; r < lo+n; r++ {
+		if !d.Has(r) {
+			rows = append(rows, int32(r-lo))
+		}
+	}
+	return rows
+}
+
+// Has reports whether a row is deleted. d may be nil.
+func (d *Deletions) Has(row int) bool {
+	return d != nil && row>>6 < len(d.Bits) && d.Bits[row>>6]>>(row&63)&1 != 0
+}
+
+// Len returns the number of deleted rows. d may be nil.
+func (d *Deletions) Len() int {
+	if d == nil {
+		return 0
+	}
+	return d.Count
+}
+
+// With returns d with further rows of the chunk, which must ascend and be live. d may be nil. The
+// caller adds their NULLs.
+func (d *Deletions) With(rows []int32) *Deletions {
+	var old Deletions
+	if d != nil {
+		old = *d
+	}
+	words := max(len(old.Bits), int(rows[len(rows)-1])>>6+1)
+	with := &Deletions{Bits: make([]uint64, words), Count: old.Count + len(rows), Nulls: slices.Clone(old.Nulls)}
+	copy(with.Bits, old.Bits)
+	for _, r := range rows {
+		with.Bits[r>>6] |= 1 << (r & 63)
+	}
+	return with
+}
