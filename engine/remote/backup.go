@@ -178,9 +178,7 @@ func (t *storedTable) Column(_ context.Context, _, col int) (*column.Array, erro
 		return a, err
 	}
 	b := column.NewBuilder(column.String, nil).FindTimes(column.Timestamp) // the node has numbers
-	for i := range a.N {
-		b.Append(a.Value(i))
-	}
+	b.AppendArray(a, 0, a.N)
 	return b.Finish(), nil
 }
 

@@ -109,6 +109,18 @@ func (c *Collector) AddLike(text []byte, start, end []uint32) (n int) {
 	return n
 }
 
+// Extend adds n rows and returns the slots for their numbers, which the caller must set. It returns
+// nil unless u and f are the unit and the form of the last time.
+func (c *Collector) Extend(u Unit, f *Form, n int) []int64 {
+	if !c.some || u != c.unit || *f != c.forms[c.last] {
+		return nil
+	}
+	at := len(c.Numbers)
+	c.Numbers, c.Codes = slices.Grow(c.Numbers, n)[:at+n], append(c.Codes, slices.Repeat([]int8{int8(c.last)}, n)...)
+	c.padded[c.last] = c.padded[c.last] || f.Digits > 0 && f.Digits != Trimmed // a fraction may end with a zero
+	return c.Numbers[at:]
+}
+
 // writes reports whether f gives the same text as the form in which a time was read.
 func (f *Form) writes(read *Form, padded bool) bool {
 	return (f.Digits == read.Digits || f.Digits == Trimmed && !padded) && f.like(read)

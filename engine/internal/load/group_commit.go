@@ -105,9 +105,7 @@ func (c *waitingCommit) lead(others []*waitingCommit) error {
 				}
 			})()
 			for col, a := range o.arrays {
-				for row := range a.N {
-					c.builders[col].Append(a.Value(row))
-				}
+				c.builders[col].AppendArray(a, 0, a.N)
 			}
 		}
 		arrays = c.finish()

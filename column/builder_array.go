@@ -1,0 +1,113 @@
+package column
+
+import (
+	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// AppendArray adds the rows of a from lo up to hi. a must be of the column's type. Only the strings
+// of these rows get into the dictionary. Their text must be far below 2 GiB: see Full.
+func (b *Builder) AppendArray(a *Array, lo, hi int) {
+	first := b.n - lo
+	switch {
+	case a.Type == Bool:
+		for i := lo; i < hi; i++ {
+			b.AppendBool(a.Bits[i>>3]&(1<<(i&7)) != 0)
+		}
+	case a.Type == Int:
+		a.widen(b.ExtendInts(hi-lo), lo)
+	case a.Type == Float:
+		copy(b.ExtendFloats(hi-lo), a.F64[lo:hi])
+	case a.HasNumbers():
+		b.appendTimes(a, lo, hi)
+	case a.Layout == Code8:
+		appendCodes(b, a, a.C8[lo:hi], lo)
+	case a.Layout == Code16:
+		appendCodes(b, a, a.C16[lo:hi], lo)
+	case a.Layout == Code32:
+		appendCodes(b, a, a.C32[lo:hi], lo)
+	default:
+		start, end := make([]uint32, hi-lo), make([]uint32, hi-lo)
+		for i := range start {
+			if start[i], end[i] = uint32(a.Off[lo+i]), uint32(a.Off[lo+i+1]); a.IsNull(lo + i) {
+				start[i]++
+			}
+		}
+		b.ExtendStrings(a.Data, start, end)
+	}
+	for i := lo; i < hi && a.Valid != nil; i++ {
+		if a.IsNull(i) {
+			b.markNull(first + i)
+		}
+	}
+}
+
+// widen fills dst with the numbers of an INT layout from row lo on.
+func (a *Array) widen(dst []int64, lo int) {
+	switch hi := lo + len(dst); a.Layout {
+	case Int8:
+		kernel.Convert(dst, a.I8[lo:hi])
+	case Int16:
+		kernel.Convert(dst, a.I16[lo:hi])
+	case Int32:
+		kernel.Convert(dst, a.I32[lo:hi])
+	default:
+		copy(dst, a.I64[lo:hi])
+	}
+}
+
+// appendTimes adds rows of an Array that HasNumbers. They go through text only until b collects
+// times of their form.
+func (b *Builder) appendTimes(a *Array, lo, hi int) {
+	var scale *times.Scale
+	if n := a.Stats.Times; a.Stats.Time != 0 {
+		scale = a.Stats.Time.Scale()
+	} else if a.Forms == nil {
+		scale = &times.Scale{Unit: n.Unit, Forms: n.Forms}
+	}
+	var w times.Writer
+	var buf []byte
+	for ; lo < hi; lo++ {
+		if a.IsNull(lo) {
+			b.AppendNull()
+			continue
+		}
+		if b.times.on && scale != nil {
+			if numbers := b.times.Extend(scale.Unit, &scale.Forms[0], hi-lo); numbers != nil {
+				a.widen(numbers, lo)
+				b.n += hi - lo
+				return
+			}
+		}
+		buf = a.appendText(buf[:0], &w, lo)
+		b.AppendString(text(buf, 0, int32(len(buf))))
+	}
+}
+
+// appendCodes adds the strings of codes, which are the rows of a from lo on.
+func appendCodes[C uint8 | uint16 | uint32](b *Builder, a *Array, codes []C, lo int) {
+	var text []byte
+	var start, end []uint32
+	var known []uint32 // by code: its place in start and end, plus one; nil for a large dictionary
+	if a.Dict.Len() <= 4*len(codes) {
+		known = make([]uint32, a.Dict.Len())
+	}
+	index := make([]uint32, len(codes))
+	for i, c := range codes {
+		switch {
+		case a.IsNull(lo + i):
+			start, end = append(start, 1), append(end, 0)
+		case known != nil && known[c] != 0:
+			index[i] = known[c] - 1
+			continue
+		default:
+			start = append(start, uint32(len(text)))
+			text = append(text, a.Dict.Value(uint32(c))...)
+			if end = append(end, uint32(len(text))); known != nil {
+				known[c] = uint32(len(end))
+			}
+		}
+		index[i] = uint32(len(end) - 1)
+	}
+	b.ExtendRepeated(text, start, end, index)
+}
