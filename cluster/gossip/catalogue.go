@@ -127,6 +127,15 @@ func (c *catalogue) put(changed []cluster.Entry) {
 	}
 }
 
+// clear removes all entries.
+func (c *catalogue) clear() {
+	c.changing.Lock()
+	defer c.changing.Unlock()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.entries, c.buckets, c.digest = cluster.Entries{}, [buckets]map[string]uint64{}, digest{}
+}
+
 func (c *catalogue) sum() digest {
 	c.mu.Lock()
 	defer c.mu.Unlock()

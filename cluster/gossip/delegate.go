@@ -20,7 +20,7 @@ type delegate struct{ *Gossip }
 // NodeMeta returns what other nodes should know of this one.
 func (d delegate) NodeMeta(int) []byte {
 	m := d.self
-	m.Departing = d.departing.Load()
+	m.Departing, m.standalone = d.departing.Load(), d.members.standalone.Load()
 	return encodeMeta(d.Cluster(), m)
 }
 
@@ -67,7 +67,7 @@ func (d delegate) note(n *memberlist.Node, s State) {
 
 func (d delegate) noteSelf(m Member, s State) {
 	if m.Session == d.self.Session && s == Alive {
-		m.State = Alive
+		m.State, m.Protocol, m.standalone = Alive, d.self.Protocol, false // Isolate changes no member
 		d.members.set(m)
 	}
 }
@@ -99,7 +99,21 @@ func (d delegate) NotifyAlive(n *memberlist.Node) error {
 	if d.members.later(m.ID, m.Session) {
 		return d.refusals.add(refusal{err: fmt.Errorf("this is an earlier session of member %s", m.ID)})
 	}
-	return nil
+	return d.checkStandalone(m)
+}
+
+// checkStandalone refuses another node if one of the two admits no members.
+func (d delegate) checkStandalone(m Member) error {
+	who := "the node at " + m.Gossip
+	if !m.standalone {
+		if d.members.admit(m) {
+			return nil
+		}
+		who = "this node"
+	}
+	err := fmt.Errorf("%s %w", who, ErrStandalone)
+	d.warnings.warn("node refused", "address", m.Gossip, "err", err)
+	return d.refusals.add(refusal{err: err})
 }
 
 // NotifyMerge is called on both sides when one node joins another, with all members that the other
@@ -110,6 +124,11 @@ func (d delegate) NotifyMerge(nodes []*memberlist.Node) error {
 	for _, n := range nodes {
 		alive := n.State == memberlist.StateAlive || n.State == memberlist.StateSuspect
 		m, theirs, err := parseNode(n, d.self.Protocol)
+		if err == nil && alive && m.ID != d.self.ID && (own == "" || theirs == "" || theirs == own) {
+			if err := d.checkStandalone(m); err != nil {
+				return err
+			}
+		}
 		if err != nil && (!errors.Is(err, cluster.ErrProtocol) || own == "" && alive) {
 			return d.refusals.add(refusal{err: err})
 		}

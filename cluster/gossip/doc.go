@@ -69,6 +69,8 @@
 //	      cluster                                       asks again; Rejoin: keeps trying
 //	any   somebody who has another key, or none         fails: ErrKey; Rejoin: keeps trying
 //	any   somebody whose protocol does not fit          fails: cluster.ErrProtocol
+//	any   a standalone node                             fails: ErrStandalone; Rejoin: keeps trying
+//	none  anything, and it is standalone itself         fails: ErrStandalone
 //
 // So all nodes may start at the same time with the same list of seeds, which may include
 // themselves. The node with the smallest address founds the cluster when a majority has answered
@@ -87,6 +89,12 @@
 // running, after a network partition or after a start without the others, one of them ends
 // ([Gossip.Err]): the one with fewer live nodes, or if they are equal the one with the newer
 // version.
+//
+// # Standalone nodes
+//
+// A node without others may refuse all members for a while ([Gossip.Isolate]). Its metadata says
+// so, because a node that joins gets the state of its seed before the seed can refuse it. Isolate
+// fails from the first exchange with a new node until that is a member, or has had time enough.
 //
 // # Rejoining
 //

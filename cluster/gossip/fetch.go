@@ -92,6 +92,12 @@ func (g *Gossip) fetchOne(ctx context.Context, joined []reply) error {
 		if err := g.await(ctx, q, changed); err != nil {
 			return err
 		}
+		// A single node may have become standalone just after it had sent its state.
+		if a, err := netip.ParseAddrPort(from.Gossip); err == nil && len(live) == 1 && g.asked.parts(q) == 0 && !g.asked.has(q, from) {
+			if r := g.contact(a); r.is == replyStandalone {
+				return r.err
+			}
+		}
 	}
 }
 

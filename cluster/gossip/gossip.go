@@ -81,6 +81,7 @@ func Start(ctx context.Context, o Options) (*Gossip, error) {
 		self: Member{ID: o.ID, Name: o.Name, Data: o.Data, Session: o.Session, Protocol: o.Protocol},
 	}
 	g.setCluster(o.Cluster)
+	g.members.standalone.Store(o.Standalone)
 	g.ctx, g.stop = context.WithCancelCause(context.Background())
 	if err := g.open(); err != nil {
 		g.stop(ErrClosed)

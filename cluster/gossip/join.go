@@ -38,6 +38,8 @@ const (
 	replyStarting // the seed has just started and does not know its cluster yet
 	replyRefused  // the seed cannot be understood
 	replyProtocol // the seed or another node of its cluster cannot work with this one, or with another member
+
+	replyStandalone // the seed or this node admits no members
 )
 
 // step is what a starting node does after the replies of its seeds.
@@ -175,12 +177,16 @@ func decide(own string, o Options, replies []reply) (next step, cluster string, 
 		return stepFound, "", nil
 	case len(replies) == 0:
 		return stepJoined, "", nil
+	case own == "" && o.Standalone && len(by[replySelf]) < len(replies):
+		return stepFail, "", fmt.Errorf("this node %w", ErrStandalone)
 	case own != "" && len(others) > 0:
 		return stepFail, "", belongs(own, o, by[replyOther][0])
 	case len(others) > 1:
 		return stepFail, "", reasons(fmt.Errorf("the seeds belong to %d clusters: %w", len(others), ErrOtherCluster), by[replyOther])
 	case len(others) == 1:
 		return stepAdopt, others[0], nil
+	case len(by[replyStandalone]) > 0:
+		return alone, "", by[replyStandalone][0].err
 	case len(by[replyKey]) > 0:
 		return alone, "", reasons(ErrKey, by[replyKey])
 	case len(by[replyRefused]) > 0:

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 	"unicode"
 
@@ -47,6 +48,8 @@ type Member struct {
 	Protocol cluster.Protocol // of the program
 
 	Departing bool // it is being decommissioned; see Depart
+
+	standalone bool // it admits no members; see Isolate
 }
 
 // sessionName returns the name by which memberlist knows a session.
@@ -65,13 +68,17 @@ func parseSessionName(name string) (id string, session uint64, err error) {
 
 // encodeMeta returns the metadata that memberlist sends with each member: the Protocol, two bytes,
 // and the cluster as a string, which later versions must keep. Name and data follow as strings, and
-// then whether the node is departing.
+// then whether the node is departing. A standalone node adds a further flag.
 func encodeMeta(cluster string, m Member) []byte {
 	b := []byte{m.Protocol.Version, m.Protocol.Oldest}
 	for _, s := range []string{cluster, m.Name, m.Data} {
 		b = codec.AppendText(b, s)
 	}
-	return codec.AppendFlag(b, m.Departing)
+	if b = codec.AppendFlag(b, m.Departing); m.standalone {
+		b[1] = m.Protocol.Version // earlier releases do not know the flag, but give up on this
+		b = codec.AppendFlag(b, true)
+	}
+	return b
 }
 
 // parseNode returns a node of memberlist as a Member, without State and Since, and the id of its
@@ -92,6 +99,9 @@ func parseNode(n *memberlist.Node, own cluster.Protocol) (m Member, clusterID st
 		return m, clusterID, err
 	}
 	m.Name, m.Data, m.Departing = r.Text(), r.Text(), r.Flag()
+	if m.standalone = len(r.B) > 0; m.standalone && !r.Flag() {
+		r.Failf("a flag that is not set")
+	}
 	if r.End() != nil || len(n.Meta) > memberlist.MetaMaxSize {
 		return Member{}, "", fmt.Errorf("%w: metadata of member %s", cluster.ErrGarbled, m.ID)
 	}
@@ -109,10 +119,13 @@ type members struct {
 	mu      sync.Mutex
 	byID    map[string]Member
 	changed chan struct{} // closed at the next change
+
+	joining    map[string]time.Time // when nodes were admitted that are not in byID yet, by id
+	standalone atomic.Bool          // set with mu held
 }
 
 func newMembers(known []Member, log *slog.Logger) *members {
-	t := &members{log: log, byID: map[string]Member{}, changed: make(chan struct{})}
+	t := &members{log: log, byID: map[string]Member{}, changed: make(chan struct{}), joining: map[string]time.Time{}}
 	for _, m := range known {
 		if m.State != Left {
 			m.State = Dead
@@ -143,6 +156,7 @@ func (t *members) set(m Member) bool {
 		}
 	}
 	t.byID[m.ID] = m
+	delete(t.joining, m.ID)
 	t.notify()
 	t.log.Info("member is "+m.State.String(), "id", m.ID, "name", m.Name, "address", m.Gossip)
 	return m.State == Alive && (old.State != Alive || old.Session != m.Session)

@@ -35,6 +35,8 @@ type Options struct {
 	Rejoin   bool          // if the node finds nobody it starts alone, and keeps trying
 	Known    []Member      // members of earlier sessions, which are asked too
 
+	Standalone bool // the node starts as after Gossip.Isolate
+
 	// Entries is the catalogue as the node has it. Store must make changed entries durable. If it
 	// fails they are not used. Only one goroutine at a time calls Store. Store must not call the
 	// Gossip.
@@ -101,7 +103,7 @@ func (o Options) withDefaults() (Options, error) {
 		return o, fmt.Errorf("id of the node: %w", err)
 	}
 	// The id of a cluster that the node does not know yet must fit too.
-	if n := len(encodeMeta(string(make([]byte, cluster.MaxID)), Member{Name: o.Name, Data: o.Data})); n > memberlist.MetaMaxSize {
+	if n := len(encodeMeta(string(make([]byte, cluster.MaxID)), Member{Name: o.Name, Data: o.Data, standalone: true})); n > memberlist.MetaMaxSize {
 		return o, fmt.Errorf("name and address of the node are too long together: %d bytes, more than %d", n, memberlist.MetaMaxSize)
 	}
 	if k := o.Key; k != nil {

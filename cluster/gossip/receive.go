@@ -53,7 +53,7 @@ func (g *Gossip) receive() {
 }
 
 func (g *Gossip) handle(m *message) {
-	if own := g.Cluster(); own == "" || m.cluster != own || m.from == g.self.ID {
+	if own := g.Cluster(); own == "" || m.cluster != own || m.from == g.self.ID || g.members.standalone.Load() {
 		g.log.Debug("gossip message dropped", "from", m.from, "cluster", m.cluster)
 		return
 	}

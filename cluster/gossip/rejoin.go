@@ -29,6 +29,9 @@ func (g *Gossip) rejoin() {
 	var seeds []netip.AddrPort
 	var resolved time.Time
 	for g.pause(g.ctx, jitter(g.options.Timing.Rejoin)) == nil && !g.left.Load() {
+		if g.members.standalone.Load() {
+			continue
+		}
 		if resolved.IsZero() || time.Since(resolved) > resolveEvery*g.options.Timing.Rejoin {
 			seeds, resolved = g.resolveSeeds(), time.Now()
 		}

@@ -259,6 +259,8 @@ func (g *Gossip) contact(address netip.AddrPort) reply {
 		switch {
 		case errors.Is(r.err, cluster.ErrProtocol):
 			r.is = replyProtocol
+		case errors.Is(r.err, ErrStandalone):
+			r.is = replyStandalone
 		case refused.starting:
 			r.is = replyStarting
 		case refused.cluster != "":

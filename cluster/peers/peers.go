@@ -152,6 +152,19 @@ func (p *peers) Stopped() (all []cluster.Member) {
 	return all
 }
 
+// Isolate makes the node admit no members, and reports whether there are none that may come back.
+// Before Serve it makes the node start that way.
+func (p *peers) Isolate() bool {
+	if g := p.gossip.Load(); g != nil {
+		return g.Isolate()
+	}
+	p.opt.Gossip.Standalone = true
+	return true
+}
+
+// Admit ends Isolate. entries is the whole catalogue.
+func (p *peers) Admit(entries []cluster.Entry) error { return p.gossip.Load().Admit(entries) }
+
 func (p *peers) Changed() <-chan struct{} {
 	if p.gossip.Load() == nil {
 		return nil // nothing changes before the node has joined

@@ -1,0 +1,60 @@
+package gossip
+
+import (
+	"errors"
+	"maps"
+	"time"
+
+	"github.com/eau2db/eau2/cluster"
+)
+
+// ErrStandalone means that two nodes cannot join, because one of them admits no members.
+var ErrStandalone = errors.New("has changes that only a single node can store: end its transactions and run VACUUM there, before it forms a cluster")
+
+// Isolate makes this node standalone: it admits no members until Admit. It returns false, and does
+// nothing, if another node is a member, may come back, or is just joining.
+func (g *Gossip) Isolate() bool {
+	if !g.members.isolate(g.self.ID, g.options.Timing.Stream) {
+		return false
+	}
+	_ = g.list.UpdateNode(g.options.Timing.Stream) // there is nobody to wait for
+	return true
+}
+
+// Admit ends Isolate. entries is the catalogue, which the node has changed by itself meanwhile.
+func (g *Gossip) Admit(entries []cluster.Entry) error {
+	g.catalogue.clear()
+	if err := g.catalogue.apply(entries, nil); err != nil {
+		return err
+	}
+	g.members.standalone.Store(false)
+	_ = g.list.UpdateNode(g.options.Timing.Stream) // those who join get the metadata anyway
+	return nil
+}
+
+// isolate sets standalone, unless there are other nodes, or one was admitted within patience.
+func (t *members) isolate(self string, patience time.Duration) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, m := range t.byID {
+		if m.ID != self && (m.State != Left || !m.Departing) {
+			return false
+		}
+	}
+	maps.DeleteFunc(t.joining, func(_ string, since time.Time) bool { return time.Since(since) > patience })
+	t.standalone.Store(len(t.joining) == 0)
+	return len(t.joining) == 0
+}
+
+// admit reports whether another node may join. If so, isolate fails while it does.
+func (t *members) admit(m Member) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.standalone.Load() {
+		return false
+	}
+	if t.byID[m.ID].Session < m.Session {
+		t.joining[m.ID] = time.Now()
+	}
+	return true
+}
