@@ -37,6 +37,13 @@ type FS interface {
 	Lock(name, note string) (io.Closer, error)
 }
 
+// Reopener is an FS that can write to a file again. With it, a directory with a commit log opens
+// and drops tables on a full disk.
+type Reopener interface {
+	// Reopen opens an existing file for writing, and keeps its content.
+	Reopen(name string) (File, error)
+}
+
 // File is a file being written.
 type File interface {
 	// WriteAt writes b at off. Several goroutines may call it for ranges that do not overlap.

@@ -47,6 +47,14 @@ func (osFS) Create(name string) (File, error) {
 	return osFile{f}, nil
 }
 
+func (osFS) Reopen(name string) (File, error) {
+	f, err := openRegular(name, os.O_WRONLY)
+	if err != nil {
+		return nil, err
+	}
+	return osFile{f}, nil
+}
+
 func (osFS) ReadFile(name string) ([]byte, error) {
 	f, err := openRegular(name, os.O_RDONLY)
 	if err != nil {

@@ -45,6 +45,15 @@ type Backend interface {
 	// Open does it.
 	RemoveValues(id string)
 
+	// State returns what the commit log says. It is never nil.
+	State() *State
+	// Commit makes all edits or none, and returns the new state, which has their New pointers. Their
+	// pieces must be durable. After a drop, call DeleteEntry, or PutEntry with a tombstone. Unless the
+	// error is ErrUnknownOutcome, nothing has changed; it may be ErrConflict.
+	Commit(edits []Edit) (*State, error)
+	// RemoveDamaged removes the files that Quarantine has left.
+	RemoveDamaged() error
+
 	Put(k Key, value []byte) error // ErrValueExists
 	Get(k Key) ([]byte, error)     // ErrNoValue
 	// Repair replaces a damaged value. If same is set, it refuses one that is not the value that was

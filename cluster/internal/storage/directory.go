@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -34,6 +35,10 @@ type Directory struct {
 	orphans  []string               // ids of tables whose entries had not come, when the directory was opened
 	changed  time.Time              // of the directory; a node that only reads need not read these two again until it changes
 
+	log        commitLog
+	overridden []Entry // by the log, when the directory was opened
+	ended      []Edit  // drops of tables that were replaced, which the log had not heard of then
+
 	mu           sync.Mutex
 	packs        map[string][]string    // the files of each table, by id
 	pending      map[string]*packWriter // packs that wait for the entry of their table, by its id
@@ -59,16 +64,19 @@ func OpenDirectory(fs vfs.FS, path string, unpacked *Cache) (*Directory, error) 
 		return nil, err
 	}
 	if err := d.recover(); err != nil {
-		return nil, WithCleanup(err, d.lock.Close())
+		return nil, WithCleanup(err, d.Close())
 	}
 	return d, nil
 }
 
 func newDirectory(fs vfs.FS, path string, unpacked *Cache) *Directory {
-	return &Directory{
+	d := &Directory{
 		fs: fs, path: path, PackSize: packSize, unpacked: unpacked,
 		packs: map[string][]string{}, pending: map[string]*packWriter{}, hasEntryFile: map[string]bool{}, damaged: map[string]EntryDamage{},
 	}
+	d.log.logContent = emptyLog()
+	d.log.current.Store(d.log.state)
+	return d
 }
 
 // acquire checks the directory and locks it.
@@ -121,14 +129,22 @@ func (d *Directory) recover() error {
 	if d.NodeIdentity, err = d.identify(files); err != nil {
 		return err
 	}
-	known := d.NodeID != ""
+	if err := d.recoverLog(); err != nil {
+		return err
+	}
+	known, unread := d.NodeID != "", d.log.half == 0 && slices.Contains(files, logFile)
 	if !known {
 		d.NodeID = NewID()
 	}
-	if err := d.writeNode(); err != nil && !known { // the node file or its copy is enough
+	nodeErr := d.writeNode()
+	if nodeErr != nil && !known { // the node file or its copy is enough
+		return nodeErr
+	}
+	d.log.announced = d.log.half > 0 && nodeErr == nil // the sync follows
+	d.readEntries(files)
+	if _, err := d.Commit(d.ended); err != nil {
 		return err
 	}
-	d.readEntries(files)
 	if err := d.removeObsolete(); err != nil {
 		return err
 	}
@@ -138,6 +154,10 @@ func (d *Directory) recover() error {
 	if err := d.fs.SyncDir(d.path); err != nil {
 		return err
 	}
+	if unread && nodeErr == nil {
+		_ = d.fs.Remove(d.file(logFile)) // it says nothing
+	}
+	d.forgetDrops(slices.Collect(maps.Keys(d.log.dropped))...)
 	return d.removeLeftovers(files)
 }
 
@@ -146,7 +166,7 @@ func (d *Directory) recover() error {
 // returns false if some of the files are gone, because another process changes the directory.
 func (d *Directory) readEntries(files []string) (all bool) {
 	all = true
-	replaced := map[string]bool{}
+	replaced, pieces := map[string]bool{}, d.loggedPieces()
 	d.readTombstones()
 	for _, f := range files {
 		if kind, id := Classify(f); kind == entrySuffix && !d.tombstones[id] {
@@ -161,7 +181,11 @@ func (d *Directory) readEntries(files []string) (all bool) {
 		if errors.Is(err, errNoEntry) {
 			continue
 		}
-		if kind, _ := Classify(f); err != nil && kind == packSuffix && d.Cluster != "" {
+		logged := pieces[id] || d.log.state.Tables[id] != nil || d.log.dropped[id]
+		if err != nil && logged && !errors.Is(err, fs.ErrNotExist) {
+			e, err = Entry{ID: id}, nil // the log knows enough
+		}
+		if kind, _ := Classify(f); err != nil && !logged && kind == packSuffix && d.Cluster != "" {
 			// In a cluster each table has a file for its entry, so these are rows that were replaced.
 			if d.lock != nil && errors.Is(err, ErrCorrupt) {
 				_ = d.fs.Rename(d.file(f), d.file(f)+damagedSuffix)
@@ -178,6 +202,7 @@ func (d *Directory) readEntries(files []string) (all bool) {
 			d.markDamaged(len(d.entries)-1, id, err)
 		}
 	}
+	d.overrideEntries()
 	named := map[string]int{} // positions in d.entries
 	for last, e := range d.entries {
 		id := e.ID
@@ -220,6 +245,10 @@ func (d *Directory) removeObsolete() error {
 		all.Put(e)
 	}
 	d.obsolete = all.Over()
+	for _, e := range d.overridden {
+		all.Put(e)
+		d.obsolete[e.ID] = true
+	}
 	for id := range d.obsolete {
 		if e, _ := all.Get(id); e.Of == "" && e.Named.Count > 0 {
 			e = Entry{ID: id, Dropped: true}
@@ -244,8 +273,9 @@ func (d *Directory) removeObsolete() error {
 func (d *Directory) removeLeftovers(files []string) error {
 	live := map[string]bool{}
 	for _, e := range d.entries {
-		live[e.ID] = HasValues(e)
+		live[e.ID] = HasValues(e) && d.log.state.Tables[e.ID] == nil
 	}
+	maps.Copy(live, d.loggedPieces())
 	for _, f := range files {
 		kind, id := Classify(f)
 		if kind == packSuffix {
@@ -301,7 +331,7 @@ func (d *Directory) awaited(id string) bool {
 func Classify(file string) (kind, id string) {
 	base, isTemporary := strings.CutSuffix(file, tempSuffix)
 	switch {
-	case base == nodeFile, base == nodeCopy, base == membersFile, base == tombstoneFile:
+	case base == nodeFile, base == nodeCopy, base == membersFile, base == tombstoneFile, base == logFile:
 		kind = base
 	case strings.HasSuffix(base, entrySuffix):
 		kind, id = entrySuffix, strings.TrimSuffix(base, entrySuffix)
@@ -333,6 +363,9 @@ func (d *Directory) Close() error {
 	if d.lock == nil {
 		return nil
 	}
+	d.log.mu.Lock()
+	defer d.log.mu.Unlock()
+	d.log.closeFile()
 	return d.lock.Close()
 }
 

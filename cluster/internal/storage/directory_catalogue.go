@@ -128,6 +128,14 @@ func (d *Directory) PutEntries(entries []Entry) error {
 }
 
 func (d *Directory) PutEntry(e Entry) error {
+	err := d.putEntry(e)
+	if err == nil && e.Dropped {
+		d.forgetDrops(e.ID)
+	}
+	return err
+}
+
+func (d *Directory) putEntry(e Entry) error {
 	if err := d.writable(); err != nil {
 		return err
 	}
@@ -279,6 +287,7 @@ func (d *Directory) DeleteEntry(id string) error {
 	if err := d.removeDurably(id + entrySuffix); err != nil {
 		return d.poison(err)
 	}
+	d.forgetDrops(id)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	delete(d.hasEntryFile, id)

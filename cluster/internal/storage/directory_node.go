@@ -33,11 +33,15 @@ const (
 	// 1 had no appended rows and no times as numbers, 2 no tombstoneFile, 3 no kinds, 4 nothing
 	// packed, 5 no pages, 6 no decimals, intervals and shapes.
 	DirectoryFormat = 7
+	LogFormat       = 8 // DirectoryFormat with a logFile
 )
 
-// writeNode writes the node file and its copy, unless they are up to date.
+// writeNode writes the node file and its copy, unless they are up to date. The log must be locked.
 func (d *Directory) writeNode() error {
 	text := FormatNode(d.NodeIdentity, DirectoryFormat)
+	if d.log.half > 0 {
+		text = FormatNode(d.NodeIdentity, LogFormat)
+	}
 	for _, name := range []string{nodeFile, nodeCopy} {
 		if b, err := d.fs.ReadFile(d.file(name)); err == nil && bytes.Equal(b, text) {
 			continue
@@ -49,12 +53,28 @@ func (d *Directory) writeNode() error {
 	return nil
 }
 
+// needsLog reports whether the node file or its copy has LogFormat.
+func (d *Directory) needsLog() (bool, error) {
+	b, err := d.fs.ReadFile(d.file(nodeFile))
+	copied, copyErr := d.fs.ReadFile(d.file(nodeCopy))
+	if err != nil && copyErr != nil && d.NodeID != "" {
+		return false, InFile(d.file(nodeFile), err)
+	}
+	says := func(b []byte) bool {
+		i, err := parseNode(string(b))
+		return err == nil && bytes.Equal(b, FormatNode(i, LogFormat))
+	}
+	return says(b) || says(copied), nil
+}
+
 // NodeIdentity is the node and the cluster that the directory belongs to.
 type NodeIdentity struct{ NodeID, Cluster string }
 
 func (d *Directory) ClusterID() string { return d.Cluster }
 
 func (d *Directory) SetClusterID(id string) error {
+	d.log.mu.Lock()
+	defer d.log.mu.Unlock()
 	d.Cluster = id
 	return d.writeNode()
 }
@@ -100,8 +120,8 @@ func parseNode(text string) (i NodeIdentity, err error) {
 	if !ok || err != nil {
 		return i, fmt.Errorf("%w: %q in place of a format", ErrCorrupt, line)
 	}
-	if format > DirectoryFormat {
-		return i, fmt.Errorf("%w: the directory has format %d, this program knows up to %d", ErrVersion, format, DirectoryFormat)
+	if format > LogFormat {
+		return i, fmt.Errorf("%w: the directory has format %d, this program knows up to %d", ErrVersion, format, LogFormat)
 	}
 	line, rest, _ = strings.Cut(rest, "\n")
 	i.NodeID, ok = strings.CutPrefix(line, "node ")

@@ -3,6 +3,7 @@ package storage
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/eau2db/eau2/cluster/vfs"
@@ -10,7 +11,8 @@ import (
 
 // A node with Options.ReadOnly reads a directory that another process may have open and change. It
 // writes nothing there, not even a lock. This is safe because files never change under their names:
-// the other process replaces or removes them, and mappings of the old files stay valid.
+// the other process replaces or removes them, and mappings of the old files stay valid. Only the
+// log grows in place, by records with checksums.
 
 // mtimeResolution is more than a step of the clock of any file system. Two changes of a directory
 // may have one time if less lies between them.
@@ -38,8 +40,17 @@ func OpenReadOnly(fs vfs.FS, path string, unpacked *Cache) (*Directory, error) {
 // the other was read. So only damage that is still there at a second look counts.
 func (d *Directory) Reload() (read bool, err error) {
 	changed, err := d.fs.Changed(d.path)
-	if err != nil || changed.Equal(d.changed) {
+	if err != nil {
 		return false, InFile(d.path, err)
+	}
+	if changed.Equal(d.changed) {
+		if d.log.half == 0 {
+			return false, nil
+		}
+		if grown, err := d.readLog(); !grown && err == nil { // that leaves the time of the directory
+			return false, nil
+		}
+		d.changed = time.Time{}
 	}
 	settled := time.Since(changed) > mtimeResolution
 	for before := (map[string]EntryDamage)(nil); ; before = d.damaged {
@@ -47,9 +58,22 @@ func (d *Directory) Reload() (read bool, err error) {
 		if err != nil {
 			return false, InFile(d.path, err)
 		}
+		// The log comes second: a segment that was not listed may be in a piece by now.
+		if _, err := d.readLog(); err != nil {
+			return false, err
+		}
 		d.entries, d.damaged, d.hasEntryFile = nil, map[string]EntryDamage{}, map[string]bool{}
 		if !d.readEntries(files) {
 			continue // the rows of a segment that is gone may be in a new one
+		}
+		if d.log.half > 0 || slices.Contains(files, logFile) {
+			again, err := d.fs.List(d.path)
+			if err != nil {
+				return false, InFile(d.path, err)
+			}
+			if slices.ContainsFunc(again, d.isNewEntry) {
+				continue // it may have the rows of a table that has left the log
+			}
 		}
 		if maps.EqualFunc(d.damaged, before, func(a, b EntryDamage) bool { return a.Name == b.Name }) {
 			if settled && len(d.damaged) == 0 {
@@ -58,6 +82,12 @@ func (d *Directory) Reload() (read bool, err error) {
 			return true, nil
 		}
 	}
+}
+
+// isNewEntry reports whether a file is an entry that readEntries has not seen.
+func (d *Directory) isNewEntry(file string) bool {
+	kind, id := Classify(file)
+	return kind == entrySuffix && !d.hasEntryFile[id] && !d.tombstones[id]
 }
 
 // packsOf returns the files of a table. A node that only reads must look for them each time.

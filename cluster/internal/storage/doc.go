@@ -28,6 +28,7 @@
 //	eau2.node.copy  a copy, for when eau2.node is damaged
 //	eau2.members    the other nodes that this one has seen, to find them again
 //	eau2.dropped    tombstones: ids of dropped tables, once there are many
+//	eau2.log        the commit log, while tables are in it
 //	eau2.lock       locked while a process uses the directory; contains the id of the process
 //	ID-N.pack       values of a table, about 256 MB each: arrays, dictionaries, the manifest
 //	ID.table        the table's entry in the catalogue, with its name
@@ -57,15 +58,34 @@
 // contains the entry twice, so that one file and two syncs are enough. An entry in a file of its
 // own overrides the one in the pack.
 //
+// # The commit log
+//
+// Packs never change, so deleted rows, altered columns and transactions are records in a log. Its
+// [State] has the name, the schema and the chunks of each table that it has changed, and overrides
+// their entries. A record has only what a commit changes, and no rows.
+//
+// The file has two halves with the same bytes: a snapshot of the state, further records, and zeros.
+// A commit writes its record into both, and syncs once. So a record that is bad in one half is
+// damaged, and one that is bad in both was never acknowledged, unless another follows. When the
+// file is full, one with a new snapshot replaces it. Its last bytes are kept for commits that only
+// drop tables, so that these work on a full disk.
+//
+// A directory has [LogFormat] while it has a log. The log goes when its last table does.
+//
 // # Order of writing
 //
 // A change is durable when its method returns nil, and after a crash a table is complete or absent:
 //
-//   - Every file is written under a temporary name, synced, and renamed. Then the directory is
+//   - Every new file is written under a temporary name, synced, and renamed. Then the directory is
 //     synced.
 //   - A table's entry is written after its packs, or in its only pack. When the table is dropped,
 //     the entry is removed first.
 //   - OpenDirectory syncs the directory before it removes packs without an entry, because the
 //     removal of the entry may not be durable yet. In a cluster it keeps them until the node has
 //     joined.
+//   - An empty log comes before the node file with LogFormat, and that before the first record. At
+//     the end the node file changes first, and then the log is removed.
+//   - Pieces come before the record that lists them. Entries and packs go after the record that
+//     makes them obsolete. The log remembers a drop until the entry is gone.
+//   - OpenDirectory repairs and syncs the log before it removes anything because of it.
 package storage

@@ -21,6 +21,12 @@ var (
 	ErrVersion     = column.ErrVersion
 )
 
+// Errors of commits. Package cluster exports them.
+var (
+	ErrConflict       = errors.New("conflict with another change")
+	ErrUnknownOutcome = errors.New("the outcome is unknown")
+)
+
 // Error says what failed, on what, and why. Fields that do not apply are empty.
 type Error struct {
 	Op     string // open, load, read, drop, rename, put, get, delete, …

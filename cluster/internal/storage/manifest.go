@@ -32,6 +32,7 @@ type Manifest struct {
 	Declared []collate.Declaration // by column; may be nil
 	Legacy   bool                  // it is written without kinds
 	Leaves   []shapes.Leaf         // what the last of the Fields are
+	Schema   *Schema               // with which the table was made; nil if it has no constraints or defaults
 }
 
 // MaxBoundLen is the length up to which strings are stored as the minimum or maximum of a chunk.
@@ -126,6 +127,7 @@ func bound(v column.Value) column.Value {
 //	  greatest value
 //	from format 4 on, what appendKinds writes
 //	from format 7 on, what appendLeaves writes
+//	if there is a Schema: 1 more than the number of columns, and what appendSchema writes
 //
 // A type is its SQL name. A minimum or maximum is 0 if it is unknown. Otherwise it is 1 and the
 // value: a signed varint for BOOL and INT, eight bytes for FLOAT, a string for STRING.
@@ -154,7 +156,10 @@ func (m *Manifest) Encode() []byte {
 			b = appendBound(appendBound(b, s.Min), s.Max)
 		}
 	}
-	if b = m.appendLeaves(m.appendKinds(b)); m.Typed() {
+	if b = m.appendLeaves(m.appendKinds(b)); m.Schema != nil {
+		b = appendSchema(appendCount(b, len(m.Fields)+1), m.Schema)
+	}
+	if m.Typed() {
 		return column.AppendTypedManifest(nil, b)
 	}
 	return column.AppendFrame(nil, column.KindManifest, b)
@@ -241,11 +246,7 @@ func (r *manifestReader) manifest() *Manifest {
 }
 
 func (r *manifestReader) column(m *Manifest) {
-	name := r.Text()
-	t, err := column.ParseType(r.Text())
-	if err != nil {
-		r.Fail(err)
-	}
+	name, t := r.Text(), r.storageType()
 	m.Fields = append(m.Fields, column.Field{Name: name, Type: t})
 	strings := r.Count(math.MaxUint8)
 	m.HasDict = append(m.HasDict, strings == 1)

@@ -23,7 +23,7 @@ func (m *Manifest) Typed() bool {
 			return true
 		}
 	}
-	return len(m.Leaves) > 0
+	return len(m.Leaves) > 0 || m.Schema != nil
 }
 
 // appendKinds appends the end of a manifest: of each STRING column its declaration, and the Notes
@@ -31,7 +31,7 @@ func (m *Manifest) Typed() bool {
 // does not fit a byte.
 func (m *Manifest) appendKinds(b []byte) []byte {
 	for col, f := range m.Fields {
-		if f.Type != column.String || m.Legacy {
+		if f.Type != column.String || m.Legacy && m.Schema == nil {
 			continue
 		}
 		b = codec.AppendFlag(append(b, m.Declaration(col).Byte()), m.Declaration(col).Given)
@@ -66,10 +66,18 @@ func (r *manifestReader) kinds(m *Manifest) {
 		}
 	}
 	for next := 0; len(r.B) > 0 && r.Err == nil; {
-		col := r.Count(len(m.Fields))
-		if col == len(m.Fields) {
-			r.leaves(m)
+		col := r.Count(len(m.Fields) + 1)
+		if col > len(m.Fields) {
+			m.Schema = r.schema()
 			return
+		}
+		if col == len(m.Fields) {
+			if next > col {
+				r.Failf("leaves come twice")
+			}
+			r.leaves(m)
+			next = col + 1
+			continue
 		}
 		t, err := collate.DecodeType(r.Text())
 		if err != nil || col < next || t.FitsByte() || t.Storage != m.Fields[col].Type {

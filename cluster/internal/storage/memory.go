@@ -16,9 +16,28 @@ type memory struct {
 	budget column.Budget // of the tables
 	mu     sync.Mutex
 	pairs  map[Key][]byte
+	state  *State
 }
 
-func NewMemory(b column.Budget) *memory { return &memory{budget: b, pairs: map[Key][]byte{}} }
+func NewMemory(b column.Budget) *memory {
+	return &memory{budget: b, pairs: map[Key][]byte{}, state: &State{}}
+}
+
+func (m *memory) State() *State {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.state
+}
+
+func (m *memory) Commit(edits []Edit) (*State, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	next, err := m.state.with(edits)
+	if err == nil {
+		m.state = next
+	}
+	return next, err
+}
 
 func (m *memory) NewTable(string, bool) Sink {
 	return &memorySink{budget: m.budget, chunks: map[int][]*column.Array{}, frames: map[int]frames{}}
@@ -34,6 +53,7 @@ func (m *memory) DeleteEntry(string) error  { return nil }
 func (m *memory) DiscardEntry(string)       {}
 func (m *memory) RemoveValues(string)       {}
 func (m *memory) Quarantine(string) error   { return nil }
+func (m *memory) RemoveDamaged() error      { return nil }
 func (m *memory) Orphans() []string         { return nil }
 func (m *memory) ClusterID() string         { return "" }
 func (m *memory) SetClusterID(string) error { return nil }

@@ -30,7 +30,7 @@ type Disk struct {
 // Op is an operation on a Disk.
 type Op struct {
 	Seq  int    // from 0, over all operations of the Disk
-	Kind string // mkdir, list, create, read, map, rename, remove, syncdir, lock, write, sync
+	Kind string // mkdir, list, create, reopen, read, map, rename, remove, syncdir, lock, write, sync
 	Name string
 	To   string // of rename
 	Off  int64  // of write
@@ -51,7 +51,7 @@ func (o Op) String() string {
 // Changes reports whether the operation can change what is on the disk.
 func (o Op) Changes() bool {
 	switch o.Kind {
-	case "list", "read", "map":
+	case "list", "reopen", "read", "map":
 		return false
 	}
 	return true
@@ -228,6 +228,18 @@ func (d *Disk) Create(name string) (vfs.File, error) {
 		return nil, err
 	}
 	n, err := d.make("create", name)
+	if err != nil {
+		return nil, err
+	}
+	d.open++
+	return &file{disk: d, name: name, n: n}, nil
+}
+
+// Reopen opens an existing file for writing.
+func (d *Disk) Reopen(name string) (vfs.File, error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	n, err := d.lookup(Op{Kind: "reopen", Name: name}, false)
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,256 @@
+package storage
+
+import (
+	"cmp"
+	"encoding/binary"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/eau2db/eau2/cluster/vfs"
+	"github.com/eau2db/eau2/internal/codec"
+)
+
+// commitLog is the log of a directory.
+type commitLog struct {
+	current atomic.Pointer[State] // for readers, who need not wait for a sync
+
+	mu sync.Mutex // comes before that of the Directory
+	logContent
+	file      vfs.File // nil if the next commit must write a new one
+	announced bool     // the node file and its copy have LogFormat, durably
+}
+
+const (
+	minLogHalf = 128 << 10
+	// Only commits that drop tables may use the last bytes of a half, so they work on a full disk.
+	logReserve, reservePerTable = 16 << 10, 128
+)
+
+func (d *Directory) State() *State { return d.log.current.Load() }
+
+func (d *Directory) Commit(edits []Edit) (*State, error) {
+	l := &d.log
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if err := d.writable(); err != nil {
+		return nil, err
+	}
+	if len(edits) == 0 {
+		return l.state, nil
+	}
+	next, err := l.state.with(edits)
+	if err != nil {
+		return nil, err
+	}
+	record := appendRecord(nil, l.state, edits)
+	if _, _, err := apply(l.state, record); err != nil { // the directory would never open again
+		return nil, fmt.Errorf("the commit cannot be stored: %w", err)
+	}
+	room := logHeader + len(record)
+	if slices.ContainsFunc(edits, func(e Edit) bool { return e.New != nil }) {
+		room += logReserve + reservePerTable*len(next.Tables)
+	}
+	if l.file == nil || l.end+room > l.half {
+		if err := d.rewriteLog(room); err != nil {
+			d.retireLog()
+			return nil, err
+		}
+	}
+	if !l.announced {
+		// An earlier attempt may have left the right text, but not durably.
+		if err := cmp.Or(d.writeNode(), InFile(d.path, d.fs.SyncDir(d.path))); err != nil {
+			d.retireLog()
+			return nil, err
+		}
+		l.announced = true
+	}
+	b := withHeader(record, l.end)
+	if err = l.writeTwice(l.file, b, l.end); err == nil {
+		err = l.file.Sync()
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrUnknownOutcome, d.poison(InFile(d.file(logFile), err)))
+	}
+	l.advance(next, edits, len(b))
+	l.current.Store(next)
+	d.retireLog()
+	return next, nil
+}
+
+func (c *logContent) writeTwice(f vfs.File, b []byte, off int) error {
+	_, err := f.WriteAt(b, int64(off))
+	if err == nil {
+		_, err = f.WriteAt(b, int64(c.half+off))
+	}
+	return err
+}
+
+// rewriteLog replaces the log by a snapshot, with room for at least so many further bytes. Both
+// files say the same, so it does not matter which one an error leaves.
+func (d *Directory) rewriteLog(room int) error {
+	l, name := &d.log, d.file(logFile)
+	c, snapshot := l.logContent, l.snapshot()
+	c.half = (minLogHalf + 3*len(snapshot) + 2*room) &^ 4095
+	b := withHeader(append(binary.AppendUvarint(codec.AppendText(nil, NewID()), uint64(c.half)), snapshot...), 0)
+	c.first, c.end = string(b[:logHeader]), len(b)
+	f, err := d.fs.Create(name + tempSuffix)
+	if err != nil {
+		return InFile(name, err)
+	}
+	err = c.writeTwice(f, b, 0)
+	zeros := make([]byte, min(c.half, 1<<20))
+	for off := c.end; off < c.half && err == nil; off += len(zeros) {
+		err = c.writeTwice(f, zeros[:min(len(zeros), c.half-off)], off)
+	}
+	if err == nil {
+		err = f.Sync()
+	}
+	if err == nil {
+		l.closeFile()
+		l.logContent, l.file = c, f
+		r, reopens := d.fs.(vfs.Reopener)
+		if reopens { // some systems rename no open file
+			l.closeFile()
+		}
+		if err = d.fs.Rename(name+tempSuffix, name); err == nil {
+			err = d.fs.SyncDir(d.path)
+		}
+		if err == nil && reopens {
+			l.file, err = r.Reopen(name)
+		}
+		if err != nil {
+			l.closeFile()
+		}
+	} else {
+		_ = f.Close()
+	}
+	if err != nil {
+		_ = d.fs.Remove(name + tempSuffix) // otherwise the next Open does it
+	}
+	return InFile(name, err)
+}
+
+func (l *commitLog) closeFile() {
+	if l.file != nil {
+		_ = l.file.Close() // all is synced
+		l.file = nil
+	}
+}
+
+// retireLog removes the log if it says nothing. After an error it stays.
+func (d *Directory) retireLog() {
+	l := &d.log
+	if l.half == 0 || len(l.state.Tables) > 0 || len(l.dropped) > 0 {
+		return
+	}
+	l.closeFile()
+	l.half, l.end, l.announced = 0, 0, false
+	if d.writeNode() == nil && d.fs.SyncDir(d.path) == nil {
+		_ = d.fs.Remove(d.file(logFile)) // otherwise the next Open does it
+	}
+}
+
+// forgetDrops notes that the entries of tables are durably gone.
+func (d *Directory) forgetDrops(ids ...string) {
+	l := &d.log
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, id := range ids {
+		delete(l.dropped, id)
+	}
+	d.retireLog()
+}
+
+// recoverLog reads the log, makes it whole and durable, and opens it for commits.
+func (d *Directory) recoverLog() (err error) {
+	l := &d.log
+	if _, err := d.readLog(); err != nil {
+		return err
+	}
+	r, reopens := d.fs.(vfs.Reopener)
+	switch {
+	case l.half == 0:
+		return nil
+	case !reopens:
+		return d.rewriteLog(logReserve + reservePerTable*len(l.state.Tables))
+	}
+	if l.file, err = r.Reopen(d.file(logFile)); err != nil {
+		return InFile(d.file(logFile), err)
+	}
+	if err := d.mapLog(func(file []byte) error { return l.repair(file, l.file) }); err != nil {
+		return err
+	}
+	return InFile(d.path, d.fs.SyncDir(d.path)) // its name may not be durable yet
+}
+
+// loggedPieces returns the ids of the pieces that the log uses.
+func (d *Directory) loggedPieces() map[string]bool {
+	ids := map[string]bool{}
+	for _, t := range d.log.state.Tables {
+		for id := range piecesOf(t.Chunks) {
+			ids[id] = true
+		}
+	}
+	return ids
+}
+
+// overrideEntries makes d.entries and State say what the log says. It moves the entries that no
+// longer count to d.overridden, and notes in d.ended the tables of the log that an entry has ended.
+func (d *Directory) overrideEntries() {
+	l := &d.log
+	own, gone := map[string]Entry{}, map[string]bool{}
+	for _, e := range d.entries {
+		if l.state.Tables[e.ID] != nil {
+			own[e.ID], gone[e.ID] = e, gone[e.ID] || e.Dropped
+		}
+		if l.state.Tables[e.Replaces] != nil || l.dropped[e.ID] && e.Replaces != "" {
+			gone[e.Replaces] = true
+		}
+	}
+	all := d.entries
+	d.entries, d.overridden, d.ended = nil, nil, nil
+	for id, t := range l.state.Tables {
+		if e := own[id]; gone[id] {
+			d.ended = append(d.ended, Edit{ID: id, Old: t})
+		} else {
+			e.ID, e.Name, e.View = id, t.Name, t.View
+			d.entries = append(d.entries, e)
+		}
+	}
+	for _, e := range all {
+		table, of := cmp.Or(e.Of, e.ID), l.state.Tables[e.Of]
+		switch {
+		case e.Dropped:
+			d.entries = append(d.entries, e)
+		case gone[table] || l.dropped[table] || of != nil && e.Made.Count <= of.Adopted:
+			d.overridden = append(d.overridden, e)
+		case l.state.Tables[e.ID] != nil:
+		case e.Name == "" && e.Of == "": // of a piece, and damaged
+			d.overridden = append(d.overridden, e)
+		default:
+			d.entries = append(d.entries, e)
+		}
+	}
+	s := l.state
+	if d.ended != nil {
+		s, _ = s.with(d.ended)
+	}
+	l.current.Store(s)
+}
+
+func (d *Directory) RemoveDamaged() error {
+	if err := d.writable(); err != nil {
+		return err
+	}
+	files, err := d.fs.List(d.path)
+	for _, f := range files {
+		name, damaged := strings.CutSuffix(f, damagedSuffix)
+		if kind, _ := Classify(name); damaged && kind != "" && err == nil {
+			err = InFile(d.file(f), d.fs.Remove(d.file(f)))
+		}
+	}
+	return InFile(d.path, cmp.Or(err, d.fs.SyncDir(d.path)))
+}

@@ -1,0 +1,297 @@
+package storage
+
+import (
+	"cmp"
+	"encoding/binary"
+	"fmt"
+	"maps"
+	"math/bits"
+	"slices"
+
+	"github.com/eau2db/eau2/internal/codec"
+)
+
+// Edit is what a commit does to one table.
+type Edit struct {
+	ID  string
+	Old *TableState // from which the edit was made; nil if the table is not in the log
+	New *TableState // nil if the table is dropped
+	// Release, with a nil New, means that the table stays. The log forgets it, because an entry now
+	// says the same.
+	Release bool
+}
+
+func (e Edit) drops() bool { return e.New == nil && !e.Release }
+
+// with returns the state after the edits, or ErrConflict.
+func (s *State) with(edits []Edit) (*State, error) {
+	next := &State{Tables: make(map[string]*TableState, len(s.Tables))}
+	maps.Copy(next.Tables, s.Tables)
+	edited, named := map[string]bool{}, map[string]string{} // ids, and ids by new name
+	for _, e := range edits {
+		now := s.Tables[e.ID]
+		if edited[e.ID] || (now == nil) != (e.Old == nil) || now != nil && now.Revision != e.Old.Revision {
+			return nil, fmt.Errorf("%w: table %s has changed", ErrConflict, cmp.Or(now, e.Old, &TableState{Name: e.ID}).Name)
+		}
+		edited[e.ID] = true
+		if e.New == nil {
+			delete(next.Tables, e.ID)
+			continue
+		}
+		if next.Tables[e.ID] = e.New; now == nil || now.Name != e.New.Name {
+			named[e.New.Name] = e.ID
+		}
+	}
+	if len(named) > 0 {
+		for id, t := range next.Tables {
+			if owner, ok := named[t.Name]; ok && owner != id {
+				return nil, fmt.Errorf("%w: another table is called %s", ErrConflict, t.Name)
+			}
+		}
+	}
+	return next, nil
+}
+
+// A record is a list of edits. It has only what differs from the state before. Each edit is:
+//
+//	the id, whether the table is in the log, and if so its revision
+//	Release, and whether there is a new state; if so:
+//	name, whether the view follows, the view, the counters, whether the schema follows, the schema
+//	steps that make the new list of chunks of the old one, each with a number n
+//
+// The revision says which list that is, so the steps need not name the old chunks.
+const (
+	stepEnd    = iota // the remaining chunks go
+	stepKeep          // n chunks stay
+	stepRemove        // n chunks go
+	stepDelete        // the next chunk stays with other deletions, which follow
+	stepPiece         // the id and the columns of the piece of the next insertions follow
+	stepInsert        // chunk n of that piece comes; its deletions follow
+	steps
+)
+
+// appendRecord appends the record of edits that s.with accepts.
+func appendRecord(b []byte, s *State, edits []Edit) []byte {
+	return appendList(b, edits, func(b []byte, e Edit) []byte {
+		old, t := cmp.Or(s.Tables[e.ID], &TableState{}), e.New
+		b = binary.AppendUvarint(codec.AppendFlag(codec.AppendText(b, e.ID), e.Old != nil), old.Revision)
+		if b = codec.AppendFlag(codec.AppendFlag(b, e.Release), t != nil); t == nil {
+			return b
+		}
+		if b = codec.AppendFlag(codec.AppendText(b, t.Name), t.View != old.View); t.View != old.View {
+			b = codec.AppendText(b, t.View)
+		}
+		for _, n := range []uint64{t.Version, t.Revision, t.SchemaVersion, t.Adopted, uint64(t.LastColumn)} {
+			b = binary.AppendUvarint(b, n)
+		}
+		if b = codec.AppendFlag(binary.AppendVarint(b, t.NextIdentity), t.Schema != old.Schema); t.Schema != old.Schema {
+			if b = codec.AppendFlag(b, t.Schema != nil); t.Schema != nil {
+				b = appendSchema(b, t.Schema)
+			}
+		}
+		return appendSteps(b, old.Chunks, t.Chunks)
+	})
+}
+
+func samePiece(p, q *Piece) bool {
+	return p == q || p != nil && q != nil && p.ID == q.ID && slices.Equal(p.Columns, q.Columns)
+}
+
+func appendSteps(b []byte, old, chunks []Chunk) []byte {
+	type key struct {
+		piece string
+		index int
+	}
+	var positions map[key]int // in old; most edits do without
+	var piece *Piece
+	at, kept := 0, 0
+	step := func(kind, n int) {
+		if kept > 0 {
+			b, kept = appendCount(b, kept*steps+stepKeep), 0
+		}
+		b = appendCount(b, n*steps+kind)
+	}
+	for _, c := range chunks {
+		next := func() bool { return at < len(old) && old[at].Index == c.Index && samePiece(old[at].Piece, c.Piece) }
+		if at < len(old) && !next() {
+			if positions == nil {
+				positions = make(map[key]int, len(old)-at)
+				for i, o := range old[at:] {
+					positions[key{o.Piece.ID, o.Index}] = at + i
+				}
+			}
+			if to := positions[key{c.Piece.ID, c.Index}]; to > at {
+				step(stepRemove, to-at)
+				at = to
+			}
+		}
+		switch {
+		case !next():
+			if !samePiece(piece, c.Piece) {
+				step(stepPiece, 0)
+				b, piece = appendList(codec.AppendText(b, c.Piece.ID), c.Piece.Columns, appendCount), c.Piece
+			}
+			step(stepInsert, c.Index)
+			b = appendDeletions(b, nil, c.Deleted)
+			continue
+		case old[at].Deleted == c.Deleted:
+			kept++
+		default:
+			step(stepDelete, 0)
+			b = appendDeletions(b, old[at].Deleted, c.Deleted)
+		}
+		at++
+	}
+	step(stepEnd, 0)
+	return b
+}
+
+// maxSparseRow limits the memory for which a few bytes of a record can ask.
+const maxSparseRow = 1 << 22
+
+// appendDeletions appends the rows in which d differs from old, and the Nulls of d. The rows are
+// either bits, or each the distance from the one before.
+func appendDeletions(b []byte, old, d *Deletions) []byte {
+	old, d = cmp.Or(old, &Deletions{}), cmp.Or(d, &Deletions{})
+	words, rows := make([]uint64, max(len(old.Bits), len(d.Bits))), 0
+	copy(words, old.Bits)
+	for i := range words {
+		if i < len(d.Bits) {
+			words[i] ^= d.Bits[i]
+		}
+		rows += bits.OnesCount64(words[i])
+	}
+	dense := rows > 6*len(words) || 64*len(words) > maxSparseRow
+	if b = codec.AppendFlag(b, dense); dense {
+		return appendList(appendList(b, words, binary.LittleEndian.AppendUint64), d.Nulls, appendCount)
+	}
+	b = appendCount(b, rows)
+	last := 0
+	for i, w := range words {
+		for ; w != 0; w &= w - 1 {
+			row := 64*i + bits.TrailingZeros64(w)
+			b, last = appendCount(b, row-last), row
+		}
+	}
+	return appendList(b, d.Nulls, appendCount)
+}
+
+// apply returns the state after a record, and its edits. It changes nothing. The error is
+// ErrConflict if the record was made for another state, or else ErrCorrupt.
+func apply(s *State, record []byte) (*State, []Edit, error) {
+	r := recordReader{manifestReader: manifestReader{codec.Reader{B: record}}}
+	edits := readList(&r.Reader, func() Edit { return r.edit(s) })
+	if r.missing {
+		return nil, nil, fmt.Errorf("%w: a chunk that the commit changes is gone", ErrConflict)
+	}
+	if err := r.End(); err != nil {
+		return nil, nil, fmt.Errorf("%w: %w", ErrCorrupt, err)
+	}
+	next, err := s.with(edits)
+	return next, edits, err
+}
+
+type recordReader struct {
+	manifestReader
+	missing bool // the steps went beyond the old chunks
+}
+
+func (r *recordReader) edit(s *State) Edit {
+	e := Edit{ID: r.Text()}
+	if logged, revision := r.Flag(), r.Uvarint(); logged {
+		e.Old = &TableState{Name: e.ID, Revision: revision}
+	}
+	if e.Release = r.Flag(); !r.Flag() {
+		return e
+	}
+	t := *cmp.Or(s.Tables[e.ID], &TableState{ID: e.ID})
+	if t.Name = r.Text(); r.Flag() {
+		t.View = r.Text()
+	}
+	t.Version, t.Revision, t.SchemaVersion, t.Adopted = r.Uvarint(), r.Uvarint(), r.Uvarint(), r.Uvarint()
+	if t.LastColumn, t.NextIdentity = r.number(), r.Varint(); r.Flag() {
+		if t.Schema = nil; r.Flag() {
+			t.Schema = r.schema()
+		}
+	}
+	t.Chunks, e.New = r.chunks(t.Chunks), &t
+	return e
+}
+
+// chunks reads what appendSteps wrote.
+func (r *recordReader) chunks(old []Chunk) (chunks []Chunk) {
+	var pieces map[string]*Piece
+	var piece *Piece
+	for rest := old; r.Err == nil; {
+		step := r.Uvarint()
+		kind, n := step%steps, int(min(step/steps, MaxChunks))
+		if kind == stepDelete {
+			n = 1
+		}
+		switch {
+		case kind == stepEnd:
+			return chunks
+		case kind == stepPiece:
+			if pieces == nil {
+				pieces = piecesOf(old)
+			}
+			if p := (&Piece{ID: r.Text(), Columns: readList(&r.Reader, r.number)}); !samePiece(pieces[p.ID], p) {
+				pieces[p.ID], piece = p, p
+			} else {
+				piece = pieces[p.ID]
+			}
+		case kind == stepInsert:
+			if chunks = append(chunks, Chunk{piece, n, r.deletions(nil)}); piece == nil {
+				r.Failf("a chunk without a piece")
+			}
+		case n > len(rest):
+			r.missing = true
+			r.Fail(ErrConflict)
+		default:
+			if kind != stepRemove {
+				chunks = append(slices.Grow(chunks, len(rest)), rest[:n]...)
+			}
+			if kind == stepDelete {
+				chunks[len(chunks)-1].Deleted = r.deletions(rest[0].Deleted)
+			}
+			rest = rest[n:]
+		}
+	}
+	return nil
+}
+
+// piecesOf returns the pieces of chunks, by id.
+func piecesOf(chunks []Chunk) map[string]*Piece {
+	pieces := map[string]*Piece{}
+	for i, c := range chunks {
+		if i == 0 || c.Piece != chunks[i-1].Piece {
+			pieces[c.Piece.ID] = c.Piece
+		}
+	}
+	return pieces
+}
+
+// deletions reads what appendDeletions wrote.
+func (r *recordReader) deletions(old *Deletions) *Deletions {
+	d := &Deletions{Bits: slices.Clone(cmp.Or(old, &Deletions{}).Bits)}
+	flip := func(word int, mask uint64) {
+		d.Bits = append(d.Bits, make([]uint64, max(word+1-len(d.Bits), 0))...)
+		d.Bits[word] ^= mask
+	}
+	dense, n := r.Flag(), r.Count(len(r.B))
+	for i, row := 0, 0; i < n && r.Err == nil; i++ {
+		if dense {
+			flip(i, r.Uint64())
+		} else {
+			row += r.Count(maxSparseRow - row)
+			flip(row>>6, 1<<(row&63))
+		}
+	}
+	for _, w := range d.Bits {
+		d.Count += bits.OnesCount64(w)
+	}
+	if d.Nulls = readList(&r.Reader, r.number); d.Count == 0 {
+		return nil
+	}
+	return d
+}

@@ -1,0 +1,83 @@
+package storage
+
+import (
+	"encoding/binary"
+	"math"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// appendList appends the length of a list, and each element with f.
+func appendList[T any](b []byte, list []T, f func([]byte, T) []byte) []byte {
+	b = appendCount(b, len(list))
+	for _, v := range list {
+		b = f(b, v)
+	}
+	return b
+}
+
+// readList reads what appendList wrote. An empty list is nil.
+func readList[T any](r *codec.Reader, f func() T) (list []T) {
+	for n := r.Count(len(r.B)); n > 0 && r.Err == nil; n-- {
+		list = append(list, f())
+	}
+	return list
+}
+
+func appendCount(b []byte, n int) []byte { return binary.AppendUvarint(b, uint64(n)) }
+
+// appendSchema appends a schema, for a manifest or a record of the log.
+func appendSchema(b []byte, s *Schema) []byte {
+	b = appendList(b, s.Columns, func(b []byte, c Column) []byte {
+		b = codec.AppendText(codec.AppendText(appendCount(b, c.ID), c.Name), c.Type.String())
+		k, encoded := c.Declared.Kind, ""
+		if collate.OfByte(k.Byte()) != k {
+			k, encoded = collate.Kind{}, k.Type().Encode()
+		}
+		b = codec.AppendFlag(codec.AppendText(append(b, k.Byte()), encoded), c.Declared.Given)
+		b = append(codec.AppendText(codec.AppendFlag(b, c.NotNull), c.Default), byte(c.Identity))
+		return appendBound(codec.AppendText(b, c.Fill.Type.String()), c.Fill)
+	})
+	b = appendList(b, s.Keys, func(b []byte, k UniqueKey) []byte {
+		return codec.AppendFlag(appendList(codec.AppendText(b, k.Name), k.Columns, codec.AppendText), k.Primary)
+	})
+	b = binary.AppendVarint(codec.AppendFlag(b, s.Enforced), s.NextIdentity)
+	return codec.AppendText(codec.AppendText(b, s.Retain), s.RetainBy)
+}
+
+// schema reads what appendSchema wrote.
+func (r *manifestReader) schema() *Schema {
+	return &Schema{
+		Columns: readList(&r.Reader, r.schemaColumn),
+		Keys: readList(&r.Reader, func() UniqueKey {
+			return UniqueKey{Name: r.Text(), Columns: readList(&r.Reader, r.Text), Primary: r.Flag()}
+		}),
+		Enforced: r.Flag(), NextIdentity: r.Varint(), Retain: r.Text(), RetainBy: r.Text(),
+	}
+}
+
+func (r *manifestReader) schemaColumn() Column {
+	c := Column{ID: r.number(), Field: column.Field{Name: r.Text(), Type: r.storageType()}}
+	c.Declared.Kind = collate.OfByte(r.Byte())
+	if encoded := r.Text(); encoded != "" {
+		t, err := collate.DecodeType(encoded)
+		if c.Declared.Kind = t.Kind; err != nil {
+			r.Fail(err)
+		}
+	}
+	c.Declared.Given, c.NotNull, c.Default, c.Identity = r.Flag(), r.Flag(), r.Text(), Identity(r.Count(int(IdentityAlways)))
+	c.Fill = r.bound(r.storageType())
+	return c
+}
+
+func (r *manifestReader) number() int { return r.Count(math.MaxInt32) }
+
+func (r *manifestReader) storageType() column.Type {
+	t, err := column.ParseType(r.Text())
+	if err != nil {
+		r.Fail(err)
+	}
+	return t
+}
