@@ -86,7 +86,7 @@ func FuzzParseNode(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		id, err := parseNode(text)
-		if err == nil && text != string(FormatNode(id, 1)) && text != string(FormatNode(id, DirectoryFormat)) {
+		if err == nil && text != string(FormatNode(id, 1)) && text != string(FormatNode(id, DirectoryFormat)) && text != string(FormatNode(id, LogFormat)) {
 			t.Fatalf("%q has node %s", text, id)
 		}
 		if err != nil && !errors.Is(err, ErrForeign) {

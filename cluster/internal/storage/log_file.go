@@ -149,8 +149,15 @@ func (c *logContent) readAll(file []byte) error {
 }
 
 // usedBytes returns the position from which both halves have only zeros.
-func usedBytes(file []byte) int {
-	return max(len(bytes.TrimRight(file[:len(file)/2], "\x00")), len(bytes.TrimRight(file[len(file)/2:], "\x00")))
+func usedBytes(file []byte) (used int) {
+	var zeros [512]byte
+	for _, half := range [][]byte{file[:len(file)/2], file[len(file)/2:]} {
+		for bytes.HasSuffix(half, zeros[:]) {
+			half = half[:len(half)-len(zeros)]
+		}
+		used = max(used, len(bytes.TrimRight(half, "\x00")))
+	}
+	return used
 }
 
 // repair writes the records over their damaged copies, and zeros over a torn one at the end.
