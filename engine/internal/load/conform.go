@@ -27,6 +27,8 @@ type conformer struct {
 	casts  bool          // numbers may have another storage type
 	losses loss.Tally
 
+	unchanged map[int]bool // see Writer.Unchanged
+
 	mu      sync.Mutex
 	shapes  map[int]*shapes.Tree // of the new rows, for the columns whose shape is not declared
 	foreign map[int]bool         // by column: some chunk has shown another order of day and month
@@ -39,7 +41,7 @@ func newConformer(w *cluster.Writer, dates string) *conformer {
 	if w.Fields() == nil || len(w.Kinds()) == 0 {
 		return nil
 	}
-	c := &conformer{Schema: collate.Schema{Columns: w.Fields(), Kinds: w.Kinds()}, w: w, foreign: map[int]bool{}, guessed: map[int]bool{}, shapes: map[int]*shapes.Tree{}}
+	c := &conformer{Schema: collate.Schema{Columns: w.Fields(), Kinds: w.Kinds()}, w: w, unchanged: map[int]bool{}, foreign: map[int]bool{}, guessed: map[int]bool{}, shapes: map[int]*shapes.Tree{}}
 	order, _ := times.ParseOrder(dates) // commit reports the error
 	for col, k := range c.Kinds {
 		if k.Of.IsTime() && order != 0 {
@@ -66,7 +68,7 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 	arrays = slices.Clone(arrays)
 	for col := 0; col < len(c.Columns) && err == nil; col++ {
 		a, t, from := *arrays[col], c.Type(col), collate.NewType(arrays[col].Type, c.from.At(col))
-		if a.Type == t.Storage && (a.Stats.Nulls == int64(a.N) || t.Of == column.NoKind) || a.Type != t.Storage && !c.casts { // Commit refuses another type
+		if a.Type == t.Storage && (a.Stats.Nulls == int64(a.N) || t.Of == column.NoKind || c.unchanged[col]) || a.Type != t.Storage && !c.casts { // Commit refuses another type
 			continue
 		}
 		if a.Layout >= column.Code8 && a.Layout <= column.Code32 && a.Dict == nil {

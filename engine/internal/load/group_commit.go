@@ -52,7 +52,7 @@ func (t *Writer) groupCommit(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	arrays, err := t.conformer.chunk(t.finish(), t.dicts)
+	arrays, err := t.finishConformed()
 	if err != nil {
 		return err
 	}
@@ -84,7 +84,7 @@ func (t *Writer) groupCommit(ctx context.Context) error {
 	}
 	_ = t.w.Abort() // of a Writer that has not led: it has stored nothing
 	if me.err == nil {
-		t.warnings = append(t.conformer.warnings(), invalidTimes(t.w, t.fields, 1, func(_, col int) column.Stats { return me.arrays[col].Stats })...)
+		t.warnings = t.warningsOf(1, func(_, col int) column.Stats { return me.arrays[col].Stats })
 	}
 	return me.err
 }

@@ -38,6 +38,7 @@ type Writer struct {
 	warnings  []string
 	w         *cluster.Writer
 	conformer *conformer
+	conformed bool // the rows have passed it already: see Conform
 	fields    []column.Field
 	builders  []*column.Builder // of the current chunk
 	dicts     []*column.DictBuilder
@@ -122,6 +123,37 @@ func (t *Writer) From(col int, k collate.Kind) {
 	if t.conformer != nil {
 		t.conformer.from.Set(col, k)
 	}
+}
+
+// Unchanged says that the values of a column were read from it. They stay as they are.
+func (t *Writer) Unchanged(col int) {
+	if c := t.conformer; c != nil {
+		if c.unchanged[col] = true; c.shapes[col] != nil {
+			c.shapes[col].Widen(c.Type(col))
+		}
+	}
+}
+
+// Conform replaces the first of cols by what the table will store for them. If it is called for
+// some rows, it must be called for all, before they are added.
+func (t *Writer) Conform(cols []*vector.Vec) error {
+	if t.conformed = true; t.conformer == nil {
+		return nil
+	}
+	given := make([]*column.Array, len(t.fields))
+	for i, f := range t.fields {
+		b := column.NewBuilder(f.Type, nil).FindTimes(t.Kinds().At(i).Of)
+		cols[i].AppendTo(b, 0, cols[i].Len())
+		given[i] = b.Finish()
+	}
+	stored, err := t.conformer.chunk(given, nil)
+	for i, a := range stored {
+		if a != given[i] {
+			cols[i] = &vector.Vec{}
+			vector.Load(cols[i], a.Texts(), 0, a.N, nil)
+		}
+	}
+	return err
 }
 
 // take reserves n bytes of memory.
@@ -230,7 +262,7 @@ func (t *Writer) flush(ctx context.Context) error {
 		return nil
 	}
 	t.chunk, t.written = t.chunk+1, t.Len()
-	arrays, err := t.conformer.chunk(t.finish(), t.dicts)
+	arrays, err := t.finishConformed()
 	if err != nil {
 		return err
 	}
@@ -244,6 +276,14 @@ func (t *Writer) finish() []*column.Array {
 		arrays[i] = b.Finish()
 	}
 	return arrays
+}
+
+// finishConformed is finish, and returns the rows as the table takes them.
+func (t *Writer) finishConformed() ([]*column.Array, error) {
+	if t.conformed {
+		return t.finish(), nil
+	}
+	return t.conformer.chunk(t.finish(), t.dicts)
 }
 
 // dictionaries returns the dictionary of each column so far, or nil.
@@ -270,8 +310,18 @@ func (t *Writer) Commit(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	t.warnings = append(t.conformer.warnings(), invalidTimes(t.w, t.fields, table.Chunks(), table.ChunkStats)...)
+	t.warnings = t.warningsOf(table.Chunks(), table.ChunkStats)
 	return table.Release()
+}
+
+// warningsOf returns the warnings about the new chunks, which have the given statistics.
+func (t *Writer) warningsOf(chunks int, stats func(chunk, col int) column.Stats) []string {
+	return append(t.conformer.warnings(), invalidTimes(t.w, t.fields, chunks, func(chunk, col int) (none column.Stats) {
+		if t.conformer != nil && t.conformer.unchanged[col] {
+			return none
+		}
+		return stats(chunk, col)
+	})...)
 }
 
 // commit commits the chunks that are written, which may have the rows of others, too.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/internal/collate"
@@ -56,6 +57,8 @@ type Bound struct {
 	// Args has the constants that were made of the values of parameters, with the index of each
 	// value. It is nil if a value was used in another way.
 	Args map[*plan.Const]int
+
+	Changes *Changes // of the query of a Change
 }
 
 // Bind resolves the names of a query with a catalogue, and returns its typed plan. The plan is not
@@ -93,7 +96,11 @@ func (b *binder) bind(args []Arg) (*Bound, error) {
 	if err := b.bindParams(args); err != nil {
 		return nil, err
 	}
-	r, err := b.query(q.body, nil)
+	bind := func() (*rel, error) { return b.query(q.body, nil) }
+	if q.change != nil {
+		bind = b.bindChange
+	}
+	r, err := bind()
 	if err != nil {
 		return nil, err
 	}
@@ -106,7 +113,7 @@ func (b *binder) bind(args []Arg) (*Bound, error) {
 	for i, c := range r.cols {
 		nulls[i] = c.null
 	}
-	return &Bound{Plan: r.node, Nulls: nulls, Warnings: b.warnings, Varies: *b.varies, ShowsTypes: *b.showsTypes, AllMembers: *b.allMembers, Args: b.argConstants()}, nil
+	return &Bound{Plan: r.node, Nulls: nulls, Warnings: b.warnings, Varies: *b.varies, ShowsTypes: *b.showsTypes, AllMembers: *b.allMembers, Args: b.argConstants(), Changes: b.changes}, nil
 }
 
 func newBinder(ctx context.Context, q *Query, cat Catalogue) *binder {
@@ -160,6 +167,8 @@ type binder struct {
 	views       []string          // whose queries are being bound, the innermost last
 	macro       *expansion        // whose text is being bound, or nil
 	budget      int               // remainder of maxSize; a CTE counts each time it is used
+	changes     *Changes          // see Bound
+	losses      *loss.Tally       // of the values that a Change computes while it is bound
 }
 
 const materializeHint = "store a part of the query as a table first: CREATE TABLE … AS SELECT …"

@@ -134,11 +134,8 @@ func describe(st Statement) string {
 		return fmt.Sprintf("%s %v ifNotExists=%v %s", s, st.Name, st.IfNotExists, st.Query.Text())
 	case *CreateView:
 		return fmt.Sprintf("%s %v replace=%v %s", s, st.Name, st.Replace, st.Query.Text())
-	case *Insert:
-		if st.Query != nil {
-			return fmt.Sprintf("%s %v %v %s", s, st.Table, st.Columns, st.Query.Text())
-		}
-		return fmt.Sprintf("%s %v %v VALUES %s", s, st.Table, st.Columns, st.Values.Text())
+	case *Change:
+		return fmt.Sprintf("%s %s %v", s, st.Kind, st.Table)
 	case *Copy:
 		options := ""
 		if !reflect.DeepEqual(st.Options, format.Options{}) {

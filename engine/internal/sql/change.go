@@ -1,139 +1,247 @@
 package sql
 
 import (
+	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
-// changes has functions that return a table and a query for what a statement would leave in it. The
-// query is "" if a function does not understand the statement. Token i follows the first word.
-var changes = map[string]func(p *parser, i int) (table int, query string){
-	"delete":   deleted,
-	"truncate": truncated,
-	"update":   updated,
-	"alter":    altered,
+// Change is a statement that changes the rows of a table, such as INSERT, UPDATE or DELETE. It
+// binds to one query, which returns the changes: see Changes.
+type Change struct {
+	Kind    string // its first word
+	Verb    string // what it has done to its rows, such as "updated"
+	Table   Ref
+	Appends bool // it only adds rows, and so needs no Target.Rows
+	All     bool // it deletes all rows, and returns none
+
+	query     *Query // has the tokens, and no body
+	at        int    // the token of Table
+	alias     string // of the table, or its name
+	action    func(*binder) (*changedRows, error)
+	returning []*ast.Item
+	constant  bool // it is INSERT … VALUES
 }
 
-// change returns the error for a statement that changes rows or columns. It says which statement
-// makes a changed copy of the table.
-func (p *parser) change(first string) error {
-	hint, what := "CREATE OR REPLACE TABLE t AS SELECT … makes a changed copy", strings.ToUpper(first)
-	if first == "alter" {
-		what = "ALTER TABLE … " + strings.ToUpper(p.raw(min(p.i, p.end-1)))
+// Properties implements Statement. An INSERT of a query may take long, so if its table was
+// replaced, its user decides whether it runs again.
+func (c *Change) Properties() Properties {
+	return Properties{Kind: c.Kind, ReturnsRows: c.returning != nil, Retryable: true, RetryOnConflict: c.constant || !c.Appends}
+}
+
+// Target is the table of a Change.
+type Target struct {
+	collate.Schema
+	Defaults []string   // by column: an expression, or ""; may be nil
+	Identity int        // the identity column, or -1
+	Always   bool       // it refuses given values
+	Rows     plan.Table // the table, with the ids of its rows as a last column
+}
+
+// For returns the query of c for a table. Bind returns its Changes.
+func (c *Change) For(t *Target) *Query {
+	q := *c.query
+	q.change, q.target = c, t
+	return &q
+}
+
+// Changes describes the plan of a Change. Each of its rows deletes a row of the table, writes a new
+// one, or does both.
+type Changes struct {
+	// Width is the number of leading columns with the values of the new row: one for each column of
+	// the table, or 0 if rows are only deleted. A NULL in the identity column of a row without an id
+	// stands for the next value.
+	Width     int
+	ID        int    // the column with the id of the row to delete, or NULL; -1 if none is deleted
+	Writes    int    // the BOOL column that says whether a row is written; -1 if Width decides
+	Repeats   bool   // an id may come twice, and counts once; otherwise that is an error
+	Unchanged []bool // by column of the table: all new rows have stored values in it; may be nil
+
+	// Returning is nil, or computes RETURNING. Its input stands for the columns Returned of the plan,
+	// with the values as they are stored.
+	Returning plan.Node
+	Returned  []int
+}
+
+// changedRows is what the action of a Change binds to. Its expressions refer to from.
+type changedRows struct {
+	from        *rel
+	values      []plan.Expr // by column of the table: the new value, or the old one if none is written
+	id          plan.Expr   // nil if no row is deleted
+	writes      plan.Expr   // nil if onlyDeletes decides
+	onlyDeletes bool
+	repeats     bool
+	unchanged   []bool
+	others      []int // the columns of from that RETURNING sees besides those of the table
+}
+
+// bindChange binds the query of a Change, and sets b.changes.
+func (b *binder) bindChange() (*rel, error) {
+	b.losses = new(loss.Tally)
+	rows, err := b.change.action(b)
+	if err != nil {
+		return nil, err
 	}
-	if f := changes[first]; f != nil && !p.narrowed() {
-		if table, query := f(p, 1); query != "" && p.isName(table) {
-			hint = "write CREATE OR REPLACE TABLE " + p.raw(table) + " AS " + query
+	loss.From(b.ctx).Merge(b.losses.Take()...)
+	p := &plan.Project{Input: rows.from.node}
+	add := func(x plan.Expr, name string) int {
+		if x == nil {
+			return -1
+		}
+		p.Exprs, p.Names = append(p.Exprs, x), append(p.Names, name)
+		return len(p.Exprs) - 1
+	}
+	c := &Changes{Repeats: rows.repeats, Unchanged: rows.unchanged}
+	for ; !rows.onlyDeletes && c.Width < len(rows.values); c.Width++ {
+		add(rows.values[c.Width], b.target.Columns[c.Width].Name)
+	}
+	c.ID, c.Writes, b.changes = add(rows.id, "rowid"), add(rows.writes, "writes"), c
+	if b.change.returning == nil {
+		return &rel{node: p}, nil
+	}
+	in, sources := relOf(&plan.Values{Schema: b.target.Schema}).as(b.change.alias), slices.Clip(rows.values)
+	for _, i := range rows.others {
+		in.cols, sources = append(in.cols, rows.from.cols[i]), append(sources, columnOf(rows.from.cols, i))
+	}
+	list, err := b.query(&ast.Select{Items: b.change.returning, From: boundFrom{rel: in}}, nil)
+	if err != nil {
+		return nil, err
+	}
+	if list.node.Inputs()[0] != in.node {
+		return nil, b.errorf(start(b.change.returning[0].X), "", "RETURNING cannot have aggregates, window functions or UNNEST")
+	}
+	read := plan.ColumnsIn(plan.Exprs(list.node)...)
+	if read == nil { // rows are counted in a column
+		read = []int{0}
+	}
+	at := make([]int, len(sources))
+	for k, i := range read {
+		if at[i] = k; i >= c.Width {
+			i = add(sources[i], in.cols[i].name)
+		}
+		c.Returned = append(c.Returned, i)
+	}
+	if c.Returning = plan.Renumber(list.node, in.node, at); c.Repeats {
+		return &rel{node: firstRows(p, nil, plan.ColumnsOf(p)[c.ID:c.ID+1])}, nil
+	}
+	return &rel{node: p}, nil
+}
+
+// targetRows returns the rows of the table. No name refers to the last column, which has their ids.
+func (b *binder) targetRows() *rel {
+	r, id := scanOf(b.target.Rows).as(b.change.alias), len(b.target.Columns)
+	r.star = r.starIndexes()[:id]
+	r.cols[id] = scopeCol{name: "rowid", t: intType, hidden: true}
+	return r
+}
+
+// targetColumns returns the indexes of some columns of the table, or of all if there are no names.
+func (b *binder) targetColumns(names []*ast.Name) (of []int, err error) {
+	all := relOf(&plan.Values{Schema: b.target.Schema}).as(b.change.alias)
+	if names == nil {
+		return all.starIndexes(), nil
+	}
+	for _, n := range names {
+		i, ambiguous := (&scope{cols: all.cols}).find(strings.Join(n.Qualifiers, "."), n.Name)
+		switch {
+		case i < 0 || ambiguous:
+			return nil, b.errorf(n.Lo, DidYouMean(n.Name, plan.NamesOf(all.node)), "%s has no column %s", b.change.Table.Name, strings.Join(append(slices.Clip(n.Qualifiers), n.Name), "."))
+		case slices.Contains(of, i):
+			return nil, b.errorf(n.Lo, "", "column %s is given twice", n.Name)
+		}
+		of = append(of, i)
+	}
+	return of, nil
+}
+
+// isDefault reports whether e is the word DEFAULT.
+func (b *binder) isDefault(e ast.Expr) bool {
+	n, ok := e.(*ast.Name)
+	return ok && n.Qualifiers == nil && b.is(n.Lo, "default")
+}
+
+// assigned binds the value of a column of the table, and converts it. An expression without columns
+// becomes a constant, and then only its value must fit. For e, see valueFor.
+func (b *binder) assigned(e ast.Expr, col int, sc *scope) (plan.Expr, error) {
+	x, err := b.valueFor(e, col, sc)
+	if err != nil {
+		return nil, err
+	}
+	at := b.change.at
+	if e != nil {
+		at = start(e)
+	}
+	if plan.ColumnsIn(x) != nil || needsRows(x) || plan.VariesPerRow(x) {
+		return b.assignable(x, col, at)
+	}
+	v, err := b.computed(x, col, at)
+	return &plan.Const{Value: v}, err
+}
+
+// valueFor binds e for a column of the table. If e is nil or DEFAULT, it binds the column's
+// default.
+func (b *binder) valueFor(e ast.Expr, col int, sc *scope) (x plan.Expr, err error) {
+	name, t := b.target.Columns[col].Name, b.target.Type(col)
+	if e == nil || b.isDefault(e) {
+		if b.target.Defaults == nil || b.target.Defaults[col] == "" {
+			return &plan.Const{Value: column.Null(t.Storage)}, nil
+		}
+		q, err := ParseView("SELECT " + b.target.Defaults[col])
+		if err == nil {
+			inner := b.nested(q, "")
+			inner.target = b.target
+			x, err = inner.valueFor(&ast.Paren{X: q.body.Body.(*ast.Select).Items[0].X}, col, &scope{clause: "DEFAULT"})
+		}
+		if err != nil {
+			return nil, b.within(b.change.at, "the default of", name, err)
+		}
+		return x, nil
+	}
+	_, literal := ast.Bare(e).(*ast.Literal)
+	if d, ok := b.duration(start(e)); ok && literal && t.Of == column.Interval {
+		return &plan.Const{Value: d}, nil
+	}
+	b.longNumbers = literal && t.Of.IsNumber()
+	x, err = b.expr(e, sc)
+	if b.longNumbers = false; err != nil {
+		return nil, err
+	}
+	if k := plan.KindOf(x); t.IsStruct() && k.IsStruct() && k.Members()[0].Name == collate.RowMember(0) { // a ROW has no names
+		if x, err = plan.ConvertNested(x, t); err != nil {
+			return nil, b.wrap(start(e), "", fmt.Errorf("column %s: %w", name, err))
 		}
 	}
-	return p.errorf(0, hint, "%s is not supported: rows never change", what)
+	return x, nil
 }
 
-// narrowed reports whether the statement has a clause that a changed copy would ignore. So nobody
-// is told to remove all rows in place of DELETE FROM t LIMIT 1.
-func (p *parser) narrowed() bool {
-	return slices.ContainsFunc([]string{"order", "limit", "returning", "using", "join"}, func(word string) bool {
-		return p.next(1, word) < p.end
-	})
+// computed returns the value of x for a column of the table. Errors refer to token at.
+func (b *binder) computed(x plan.Expr, col, at int) (column.Value, error) {
+	name, t := b.target.Columns[col].Name, b.target.Type(col)
+	if y, err := plan.Assign(x, t); err == nil && plan.KindOf(x).Of != column.NoKind { // else Convert says what is wrong
+		x = y
+	}
+	v, err := eval.Cell(x, name, b.losses)
+	if err == nil {
+		v, err = t.Convert(v)
+	}
+	if err != nil {
+		return v, b.wrap(at, "", fmt.Errorf("column %s: %w", name, err))
+	}
+	return v, nil
 }
 
-// deleted reads DELETE FROM t [WHERE condition].
-func deleted(p *parser, i int) (table int, query string) {
-	if p.is(i, "from") {
-		i++
+// assignable returns x for a column of the table, which its type must fit.
+func (b *binder) assignable(x plan.Expr, col, at int) (plan.Expr, error) {
+	x, err := plan.Assign(x, b.target.Type(col))
+	if err != nil {
+		return nil, b.callError(at, fmt.Errorf("column %s %w", b.target.Columns[col].Name, err))
 	}
-	switch {
-	case i+1 == p.end:
-		return truncated(p, i)
-	case !p.is(i+1, "where"):
-		return i, ""
-	}
-	return i, "SELECT * FROM " + p.raw(i) + " WHERE (" + p.rest(i+2) + ") IS NOT TRUE"
-}
-
-// truncated reads TRUNCATE [TABLE] t.
-func truncated(p *parser, i int) (table int, query string) {
-	if p.is(i, "table") {
-		i++
-	}
-	if p.kind(i+1) == comma || p.is(i+1, "where", "partition") { // more tables, or not all rows
-		return i, ""
-	}
-	return i, "SELECT * FROM " + p.raw(i) + " LIMIT 0"
-}
-
-// updated reads UPDATE t SET column = expression, … [WHERE condition].
-func updated(p *parser, i int) (table int, query string) {
-	where := min(p.next(i, "where"), p.end)
-	if !p.is(i+1, "set") || p.next(i, "from") < p.end {
-		return i, ""
-	}
-	var changed []string
-	for at := i + 2; at < where; at++ {
-		if !p.isName(at) || !p.isOp(at+1, "=") {
-			return i, ""
-		}
-		name, end := p.raw(at), at+2
-		for end < where && p.kind(end) != comma {
-			end = p.skip(end)
-		}
-		x := p.between(at+2, end)
-		if where < p.end {
-			x = "CASE WHEN " + p.rest(where+1) + " THEN " + x + " ELSE " + name + " END"
-		}
-		changed = append(changed, x+" AS "+name)
-		at = end
-	}
-	return i, "SELECT * REPLACE (" + strings.Join(changed, ", ") + ") FROM " + p.raw(i)
-}
-
-// altered reads ALTER TABLE t with one ADD, DROP, RENAME or ALTER COLUMN.
-func altered(p *parser, i int) (table int, query string) {
-	table = i + 1
-	what, name := table+1, table+2
-	if p.is(name, "column") {
-		name++
-	}
-	for p.is(name, "if", "not", "exists") {
-		name++
-	}
-	end := name
-	for end < p.end && p.kind(end) != comma {
-		end = p.skip(end)
-	}
-	if !p.isName(name) || end < p.end || p.startsKey(name) || p.is(name, "index", "key") {
-		return table, ""
-	}
-	list, column := "", p.raw(name)
-	switch typed := p.next(name, "type"); {
-	case p.is(what, "add") && name+1 < p.end:
-		typeEnd := name + 2
-		if p.is(name+1, "decimal", "numeric", "dec") && p.kind(typeEnd) == open { // its scale counts
-			typeEnd = p.skip(typeEnd)
-		}
-		list = "*, CAST(" + p.defaultValue(name+2) + " AS " + p.between(name+1, typeEnd) + ") AS " + column
-	case p.is(what, "drop"):
-		list = "* EXCLUDE (" + column + ")"
-	case p.is(what, "rename") && p.is(name+1, "to"):
-		list = "* RENAME (" + column + " AS " + p.rest(name+2) + ")"
-	case p.is(what, "alter", "modify") && typed+1 < p.end:
-		list = "* REPLACE (CAST(" + column + " AS " + p.rest(typed+1) + ") AS " + column + ")"
-	default:
-		return table, ""
-	}
-	return table, "SELECT " + list + " FROM " + p.raw(table)
-}
-
-// defaultValue returns what follows DEFAULT in the definition of a column that has token i, or
-// NULL.
-func (p *parser) defaultValue(i int) string {
-	from := p.next(i, "default") + 1
-	if from >= p.end {
-		return "NULL"
-	}
-	to := p.skip(from)
-	for to < p.end && !p.startsConstraint(to) && !p.is(to, "first", "after") {
-		to = p.skip(to)
-	}
-	return p.between(from, to)
+	return x, nil
 }

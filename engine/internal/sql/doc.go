@@ -32,8 +32,9 @@
 // A [Dialect] decides what quotes, backslashes and some operators and functions mean.
 //
 // Some statements of other databases are synonyms of one that eau2 has, such as TABLE t and SHOW
-// DATABASES. The statement layer rewrites them, and parses the result (source.parseRewritten). For
-// those that cannot run, the error suggests a statement to write instead (change.go).
+// DATABASES. The statement layer rewrites them, and parses the result (source.parseRewritten).
+//
+// A [Change], such as INSERT or UPDATE, binds to a query that returns what it changes (change.go).
 //
 // To add a function or an aggregate, see package function. To add a statement, see statement.go and
 // parse.go.

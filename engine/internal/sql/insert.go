@@ -1,75 +1,23 @@
 package sql
 
 import (
-	"context"
-	"fmt"
+	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/sql/ast"
-
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/eval"
-	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
 const insertUsage = "INSERT INTO t [(column, …)] VALUES (…), …, or INSERT INTO t [(column, …)] SELECT …"
 
-func (p *parser) insert() (Statement, error) {
-	st := &Insert{}
-	if p.is(p.i, "or", "ignore") {
-		return nil, p.errorf(p.i, "there are no keys: INSERT INTO adds all rows", "INSERT %s is not supported", strings.ToUpper(p.raw(p.i)))
-	}
-	if !p.accept("into") {
-		return nil, p.expected("INTO", insertUsage)
-	}
-	p.accept("table")
-	var err error
-	if st.Table, err = p.table(insertUsage); err != nil {
-		return nil, err
-	}
-	if p.i < p.end && p.kind(p.i) == open && !p.startsQuery(p.i+1) && p.kind(p.i+1) != open {
-		for p.i++; ; {
-			c, err := p.table(insertUsage)
-			if err != nil {
-				return nil, err
-			}
-			if st.Columns = append(st.Columns, c); p.acceptKind(closed) {
-				break
-			}
-			if !p.acceptKind(comma) {
-				return nil, p.expected(", or ) in the list of columns", insertUsage)
-			}
-		}
-	}
-	if !p.accept("values", "value") {
-		st.Query, err = p.query(insertUsage)
-		return st, err
-	}
-	q := &Query{source: p.source, lo: p.i, hi: p.end}
-	st.Values = &Values{query: q}
-	for {
-		if p.i >= p.end || p.kind(p.i) != open {
-			return nil, p.expected("( before the values of a row", insertUsage)
-		}
-		if err := st.Values.add(p.i); err != nil {
-			return nil, err
-		}
-		if p.i = p.mate(p.i) + 1; !p.acceptKind(comma) {
-			break
-		}
-	}
-	if p.is(p.i, "on") {
-		return nil, p.errorf(p.i, "there are no keys: INSERT INTO adds all rows", "ON CONFLICT is not supported")
-	}
-	return p.finish(st, insertUsage)
-}
-
-// Values are the rows of INSERT … VALUES.
-type Values struct {
-	query *Query
-	rows  []row
+// insert is an INSERT. With neither rows nor a query, it has DEFAULT VALUES.
+type insert struct {
+	columns    []*ast.Name // to which the values belong; none means all columns of the table
+	overriding bool        // OVERRIDING SYSTEM VALUE
+	rows       []row
+	query      *ast.Query
 }
 
 // row is a row of VALUES: the token of its parenthesis, and its expressions, or nil if it has only
@@ -79,88 +27,138 @@ type row struct {
 	exprs []ast.Expr
 }
 
-// add adds the row that opens at token i.
-func (v *Values) add(i int) error {
-	r := row{at: i}
-	if end := v.query.mate(i); end == i+1 || !v.query.constants(i) {
-		parsed, err := parseTokens(v.query.source, i, end+1, (*queryParser).row)
-		if err != nil {
-			return err
-		}
-		r.exprs = parsed.Items
+func (p *queryParser) insert(c *Change) {
+	if p.is(p.i, "or", "ignore") {
+		p.fail(p.i, "there are no keys: INSERT INTO adds all rows", "INSERT %s is not supported", strings.ToUpper(p.raw(p.i)))
 	}
-	v.rows = append(v.rows, r)
-	return nil
+	p.require("INTO", insertUsage)
+	p.accept("table")
+	p.target(c, insertUsage)
+	in := &insert{}
+	if !p.startsQuery(p.i+1) && p.kind(p.i+1) != open {
+		in.columns = p.columnNames()
+	}
+	switch in.overriding = p.acceptWords("overriding", "system", "value"); {
+	case p.accept("values", "value"):
+		in.rows = p.rows()
+	case p.i < p.end && (p.startsQuery(p.i) || p.kind(p.i) == open):
+		in.query = p.query()
+	case in.columns != nil || !p.acceptWords("default", "values"):
+		p.check(p.expected("SELECT", insertUsage))
+	}
+	c.Verb, c.Appends, c.constant, c.action = "inserted", true, in.query == nil, in.bind
+	if p.is(p.i, "on") {
+		p.fail(p.i, "there are no keys: INSERT INTO adds all rows", "ON CONFLICT is not supported")
+	}
+	if in.query == nil && p.i < p.end && !p.is(p.i, "returning") {
+		p.check(p.expected("the end of the statement", insertUsage))
+	}
 }
 
-// Text returns the rows as they were written.
-func (v *Values) Text() string { return v.query.Text() }
+// rows reads the rows of INSERT … VALUES.
+func (p *queryParser) rows() (rows []row) {
+	for more := true; more; more = p.acceptKind(comma) {
+		if p.i >= p.end || p.kind(p.i) != open {
+			p.check(p.expected("( before the values of a row", insertUsage))
+		}
+		r, end := row{at: p.i}, p.mate(p.i)
+		if end == p.i+1 || !p.constants(p.i) { // the limits of a query apply to each row
+			parsed, err := parseTokens(p.source, p.i, end+1, (*queryParser).row)
+			p.check(err)
+			r.exprs = parsed.Items
+		}
+		rows, p.i = append(rows, r), end+1
+	}
+	return rows
+}
 
-// Bind computes the rows, as values of the given columns.
-func (v *Values) Bind(ctx context.Context, cat Catalogue, args []Arg, into collate.Schema) ([][]column.Value, error) {
-	b := newBinder(ctx, v.query, cat)
-	if err := b.bindParams(args); err != nil {
+func (in *insert) bind(b *binder) (*changedRows, error) {
+	of, err := b.targetColumns(in.columns)
+	if err != nil {
 		return nil, err
 	}
-	var losses loss.Tally
-	rows := make([][]column.Value, len(v.rows))
-	for i, r := range v.rows {
-		if i&0xfff == 0 && ctx.Err() != nil {
-			return nil, ctx.Err()
-		}
-		if r.exprs == nil {
-			rows[i] = make([]column.Value, len(into.Columns))
-			if err := b.row(rows[i], r.at, into); err != nil {
-				return nil, err
-			}
-			continue
-		}
-		if len(r.exprs) != len(into.Columns) {
-			return nil, b.errorf(r.at, "", "a row has %s, for %s", count(len(r.exprs), "value"), count(len(into.Columns), "column"))
-		}
-		for c, e := range r.exprs {
-			x, err := b.insertedValue(e, into.Columns[c].Name, into.Type(c), &losses)
-			if err != nil {
-				return nil, err
-			}
-			rows[i] = append(rows[i], x)
+	if i := slices.Index(of, b.target.Identity); i >= 0 && b.target.Always && !in.overriding {
+		given := func(r row) bool { return i >= len(r.exprs) || !b.isDefault(r.exprs[i]) }
+		if in.query != nil || slices.ContainsFunc(in.rows, given) {
+			return nil, b.errorf(b.change.at, "leave the column out", "column %s is GENERATED ALWAYS, and takes values only after OVERRIDING SYSTEM VALUE", b.target.Columns[of[i]].Name)
 		}
 	}
-	loss.From(ctx).Merge(losses.Take()...)
-	return rows, nil
+	var r *rel
+	switch {
+	case in.query != nil:
+		r, err = b.query(in.query, nil)
+	case in.rows != nil:
+		r, err = b.insertedRows(in.rows, of)
+	default:
+		of = nil
+		r, err = b.from(nil, nil)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if len(r.cols) != len(of) {
+		return nil, b.errorf(b.change.at, "", "the query returns %s, for %s of %s", count(len(r.cols), "column"), count(len(of), "column"), b.change.Table.Name)
+	}
+	values := make([]plan.Expr, len(b.target.Columns))
+	for i, x := range plan.ColumnsOf(r.node) {
+		if r.cols[i].null {
+			x = &plan.Const{Value: column.Null(x.Type())}
+		}
+		if values[of[i]] = x; in.query != nil {
+			if values[of[i]], err = b.assignable(x, of[i], b.change.at); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return &changedRows{from: r, values: values}, b.addDefaults(values)
+}
+
+// addDefaults completes the values of a new row, in which the missing ones are nil.
+func (b *binder) addDefaults(values []plan.Expr) (err error) {
+	for col := 0; col < len(values) && err == nil; col++ {
+		if values[col] == nil {
+			values[col], err = b.assigned(nil, col, nil)
+		}
+	}
+	return err
+}
+
+// insertedRows computes the rows of VALUES, for the columns of of the table. They are plain text
+// and numbers, to which the writer of the table gives their meaning.
+func (b *binder) insertedRows(rows []row, of []int) (*rel, error) {
+	v, into := &plan.Values{Rows: make([][]column.Value, len(rows))}, collate.Schema{}
+	for _, col := range of {
+		into.Add(b.target.Columns[col].Name, b.target.Type(col))
+	}
+	v.Columns = into.Columns
+	for i, r := range rows {
+		if i&0xfff == 0 && b.ctx.Err() != nil {
+			return nil, b.ctx.Err()
+		}
+		var err error
+		if v.Rows[i] = make([]column.Value, len(of)); r.exprs == nil {
+			err = b.row(v.Rows[i], r.at, into)
+		} else if len(r.exprs) != len(of) {
+			err = b.errorf(r.at, "", "a row has %s, for %s", count(len(r.exprs), "value"), count(len(of), "column"))
+		}
+		for k := 0; k < len(r.exprs) && err == nil; k++ {
+			v.Rows[i][k], err = b.insertedValue(r.exprs[k], of[k])
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return relOf(v), nil
 }
 
 // insertedValue computes a value of a column.
-func (b *binder) insertedValue(e ast.Expr, name string, t collate.Type, losses *loss.Tally) (v column.Value, err error) {
-	x, err := b.expr(e, &scope{clause: "VALUES"})
+func (b *binder) insertedValue(e ast.Expr, col int) (column.Value, error) {
+	x, err := b.valueFor(e, col, &scope{clause: "VALUES"})
 	if err != nil {
-		return v, err
+		return column.Value{}, err
 	}
-	plan.Walk(x, func(x plan.Expr) bool {
-		if _, ok := x.(*plan.Subquery); ok {
-			err = b.errorf(start(e), "write INSERT INTO t SELECT …", "VALUES cannot have a subquery")
-		}
-		return err == nil
-	})
-	if err != nil {
-		return v, err
+	if has[*plan.Subquery](x) {
+		return column.Value{}, b.errorf(start(e), "write INSERT INTO t SELECT …", "VALUES cannot have a subquery")
 	}
-	if d, ok := b.duration(start(e)); ok && t.Of == column.Interval && e.Place().Hi == start(e) {
-		return d, nil
-	}
-	if assigned, err := plan.Assign(x, t); err == nil && plan.KindOf(x).Of != column.NoKind { // else Convert says what is wrong
-		x = assigned
-	}
-	if t.IsStruct() && plan.KindOf(x).IsStruct() && plan.KindOf(x).Members()[0].Name == collate.RowMember(0) { // a ROW has no names
-		if x, err = plan.ConvertNested(x, t); err != nil {
-			return v, b.wrap(start(e), "", fmt.Errorf("column %s: %w", name, err))
-		}
-	}
-	if v, err = eval.Cell(x, name, losses); err == nil {
-		v, err = t.Convert(v)
-	}
-	if err != nil {
-		return v, b.wrap(start(e), "", fmt.Errorf("column %s: %w", name, err))
-	}
-	return v, nil
+	return b.computed(x, col, start(e))
 }

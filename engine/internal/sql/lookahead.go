@@ -19,6 +19,9 @@ func (s *source) startsClause(i int) bool {
 		return s.is(i+1, "sample")
 	case s.is(i, "window"):
 		return s.isName(i+1) && s.is(i+2, "as") && s.kind(i+3) == open
+	case s.is(i, "returning"):
+		before, after := s.isOperandEnd(i-1) || s.isOp(i-1, "*"), s.startsOperand(i+1) || s.isOp(i+1, "*")
+		return before && after && !s.is(i+1, "returning", "join", "on") && !s.startsClause(i+1)
 	case s.is(i, "qualify"):
 		return s.isOperandEnd(i-1) && s.startsOperand(i+1) && !s.is(i+1, "from")
 	}

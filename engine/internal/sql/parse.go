@@ -131,11 +131,18 @@ func (p *parser) query(usage string) (*Query, error) {
 	return q, err
 }
 
-var firstWords = []string{"SELECT", "WITH", "LOAD", "COPY", "BACKUP", "EXPLAIN", "DESCRIBE", "SUMMARIZE", "SHOW", "CREATE", "INSERT", "DROP", "ALTER", "SET", "KILL", "LEAVE"}
+var firstWords = []string{"SELECT", "WITH", "LOAD", "COPY", "BACKUP", "EXPLAIN", "DESCRIBE", "SUMMARIZE", "SHOW", "CREATE", "INSERT", "UPDATE", "DELETE", "TRUNCATE", "DROP", "ALTER", "SET", "KILL", "LEAVE"}
 
 func (p *parser) statement() (Statement, error) {
 	if text := p.rewritten(); text != "" {
 		return p.parseRewritten(text)
+	}
+	if p.isChange(0) {
+		c, err := p.change()
+		if err != nil {
+			return nil, err
+		}
+		return c, nil
 	}
 	if p.kind(0) == open || p.startsQuery(0) {
 		q, err := p.query("")
@@ -184,10 +191,10 @@ func (p *parser) statement() (Statement, error) {
 		return p.finish(&LeaveCluster{}, leaveUsage)
 	case "alter":
 		return p.alter()
-	case "insert":
-		return p.insert()
-	case "update", "delete", "truncate", "replace", "merge":
-		return nil, p.change(first)
+	case "truncate":
+		return p.truncate()
+	case "replace", "merge":
+		return nil, p.errorf(0, "", "%s is not supported", strings.ToUpper(first))
 	default:
 		if why := noOps[first]; why != "" {
 			return &NoOp{strings.ToUpper(first), why}, nil
@@ -243,11 +250,15 @@ func (p *parser) explain() (Statement, error) {
 		p.accept("plan")
 	}
 	st := &Explain{Analyze: p.accept("analyze", "analyse")}
-	q, err := p.query(explainUsage)
+	var err error
+	if !st.Analyze && p.isChange(p.i) {
+		st.Change, err = p.change()
+	} else {
+		st.Query, err = p.query(explainUsage)
+	}
 	if err != nil {
 		return nil, err
 	}
-	st.Query = q
 	return st, nil
 }
 
@@ -363,7 +374,7 @@ func (p *parser) alter() (Statement, error) {
 		return nil, err
 	}
 	if !p.is(p.i, "rename") || p.is(p.i+1, "column") || p.is(p.i+2, "to") {
-		return nil, p.change("alter")
+		return nil, p.errorf(0, "", "ALTER TABLE … %s is not supported", strings.ToUpper(p.raw(min(p.i, p.end-1))))
 	}
 	if p.i++; !p.accept("to") {
 		p.accept("as")

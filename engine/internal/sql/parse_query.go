@@ -58,7 +58,7 @@ func (p *queryParser) withClause() (all []*ast.With) {
 		w.Query = p.inParens()
 		p.with, all = w, append(all, w)
 	}
-	if !p.startsQuery(p.i) && p.kind(p.i) != open {
+	if !p.startsQuery(p.i) && !p.startsChange(p.i) && p.kind(p.i) != open {
 		p.fail(p.i, "", "a SELECT must follow WITH … AS (…)")
 	}
 	return all

@@ -14,6 +14,9 @@ type Query struct {
 	lo, hi int // tokens of the query
 
 	uniqueNames bool // the result becomes a table, so its columns need distinct names
+
+	change *Change // if it is set, the query has no body: see Change.For
+	target *Target
 }
 
 // parseQuery parses the tokens from lo up to, but not including, hi.

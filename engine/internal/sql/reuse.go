@@ -2,7 +2,7 @@ package sql
 
 import "github.com/eau2db/eau2/engine/internal/plan"
 
-// Reusable is a parsed query or INSERT that can run any number of times, with other values of its
+// Reusable is a parsed query or Change that can run any number of times, with other values of its
 // parameters. Any number of goroutines may use it.
 type Reusable struct{ st Statement }
 
@@ -36,32 +36,25 @@ func queryOf(st Statement) *Query {
 	switch st := st.(type) {
 	case *Select:
 		return st.Query
-	case *Insert:
-		if st.Values != nil {
-			return st.Values.query
-		}
-		return st.Query
+	case *Change:
+		return st.query
 	}
 	return nil
 }
 
-// withSource returns a copy of a query or INSERT, with a source of its own that change has changed.
+// withSource returns a copy of a query or Change, with a source of its own that change has changed.
 func withSource(st Statement, change func(*source)) Statement {
 	q := *queryOf(st)
 	s := *q.source
 	q.source = &s
 	change(&s)
-	old, ok := st.(*Insert)
+	old, ok := st.(*Change)
 	if !ok {
 		return &Select{Query: &q}
 	}
-	insert := *old
-	if old.Values != nil {
-		insert.Values = &Values{query: &q, rows: old.Values.rows}
-	} else {
-		insert.Query = &q
-	}
-	return &insert
+	c := *old
+	c.query = &q
+	return &c
 }
 
 // argConstants returns Bound.Args.

@@ -8,7 +8,8 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// Statement is a parsed statement: a pointer to one of the types in this file.
+// Statement is a parsed statement: a pointer to one of the types in this file, or to a Change or
+// Truncate.
 type Statement interface{ Properties() Properties }
 
 // Properties is what sessions and servers know of a statement without looking at its type. The zero
@@ -100,7 +101,8 @@ func (*Backup) Properties() Properties { return Properties{Kind: "BACKUP", Acces
 // Explain is EXPLAIN [ANALYZE] query.
 type Explain struct {
 	Analyze bool
-	Query   *Query
+	Query   *Query  // nil if Change is set
+	Change  *Change // it does not run
 }
 
 // Properties implements Statement.
@@ -202,20 +204,6 @@ type CreateTableAs struct {
 // Properties implements Statement.
 func (*CreateTableAs) Properties() Properties {
 	return Properties{Kind: "CREATE TABLE", Retryable: true, RetryOnConflict: true}
-}
-
-// Insert is INSERT INTO table [(columns)] query, or INSERT INTO table [(columns)] VALUES (…), ….
-type Insert struct {
-	Table   Ref
-	Columns []Ref  // to which the values belong; none means all columns of the table
-	Query   *Query // nil if Values is set
-	Values  *Values
-}
-
-// Properties implements Statement. A query may take long, so after a conflict its user decides
-// whether it runs again.
-func (s *Insert) Properties() Properties {
-	return Properties{Kind: "INSERT", Retryable: true, RetryOnConflict: s.Values != nil}
 }
 
 // CreateView is CREATE [OR REPLACE] VIEW name AS query.

@@ -17,6 +17,9 @@ import (
 // the memory for the rows that it retained.
 func (s *statement) explain(st *sql.Explain) (*Result, error) {
 	s.planOnly, s.tables.planOnly, s.tables.explains = !st.Analyze, !st.Analyze, true
+	if st.Change != nil {
+		return nil, fmt.Errorf("EXPLAIN %s is not possible here", st.Change.Kind)
+	}
 	start := time.Now()
 	n, err := s.bind(st.Query)
 	if err != nil {

@@ -54,7 +54,7 @@ func (k *planCache) find(key statementKey) *cachedStatement {
 
 // add caches a statement if that is possible and may pay. It evicts others at random.
 func (k *planCache) add(key statementKey, st sql.Statement, args []sql.Arg) {
-	if _, inserts := st.(*sql.Insert); len(key.text) > maxCachedText || inserts && len(args) == 0 {
+	if _, changes := st.(*sql.Change); len(key.text) > maxCachedText || changes && len(args) == 0 {
 		return
 	}
 	r, ok := sql.Reuse(st)

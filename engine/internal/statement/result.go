@@ -26,10 +26,12 @@ type Result struct {
 	collate.Schema // no columns if the statement returns no rows
 
 	Typing   format.Typing // of the session, for Arrow
-	Message  string        // of a statement without rows, such as "t: 1,000 rows loaded"
-	Affected int64         // rows that a statement without rows loaded, saved or wrote
+	Message  string        // of a statement that is no query, such as "t: 1,000 rows loaded"
+	Affected int64         // rows that such a statement loaded, saved, wrote or changed
 	Loaded   *sor.Report   // of a LOAD
 	Warnings []string      // about dropped rows and lost values; complete after the last row
+
+	LastInsertID int64 // the identity column of the last row that the statement inserted, or 0
 
 	Batches  Batches           // the rows; nil if there are no more
 	Refine   func(error) error // puts an error of Batches into the user's words; may be nil

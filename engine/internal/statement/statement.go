@@ -240,8 +240,8 @@ func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 			return nil, err
 		}
 		return s.session.SetVariable(st.Name, rows)
-	case *sql.Insert:
-		return s.insert(st)
+	case *sql.Change:
+		return s.modify(st)
 	case *sql.Copy:
 		if !objstore.Is(st.Path.Name) && destination.InPlace(st.Path.Name) {
 			return s.copyTo(st)

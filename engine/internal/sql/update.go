@@ -1,0 +1,241 @@
+package sql
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+)
+
+const (
+	deleteUsage   = "DELETE FROM t [USING tables] [WHERE condition] [RETURNING …]"
+	updateUsage   = "UPDATE t SET column = value, … [FROM tables] [WHERE condition] [RETURNING …]"
+	truncateUsage = "TRUNCATE [TABLE] t, …"
+)
+
+// startsChange reports whether token i is the first word of a Change.
+func (s *source) startsChange(i int) bool { return s.is(i, "insert", "update", "delete") }
+
+// isChange reports whether a Change begins at token i, or after the WITH there.
+func (p *parser) isChange(i int) bool {
+	if p.is(i, "with") {
+		for i < p.end && (p.kind(i-1) != closed || p.kind(i) == comma || p.is(i, "as")) {
+			i = p.skip(i)
+		}
+	}
+	return p.startsChange(i)
+}
+
+// change reads the rest of the statement, for which isChange holds.
+func (p *parser) change() (*Change, error) {
+	c := &Change{query: &Query{source: p.source, lo: p.i, hi: p.end}}
+	return parseTokens(p.source, p.i, p.end, func(p *queryParser) *Change {
+		if p.accept("with") {
+			p.withClause()
+		}
+		switch c.Kind = p.upper(); c.Kind {
+		case "INSERT":
+			p.insert(c)
+		case "UPDATE":
+			p.update(c)
+		default:
+			p.delete(c)
+		}
+		if p.accept("returning") {
+			c.returning, c.All = p.items(), false
+		}
+		return c
+	})
+}
+
+// targetName reads the name of a table that a statement changes.
+func (p *parser) targetName(usage string) (Ref, error) {
+	if p.i < p.end && p.kind(p.i) == stringLit {
+		return Ref{}, p.errorf(p.i, "", "a file cannot be changed, only a table")
+	}
+	if p.is(p.i, "main", "public") && p.kind(p.i+1) == dot {
+		p.i += 2
+	}
+	return p.table(usage)
+}
+
+// target reads the table of c and its alias, which needs AS in an INSERT.
+func (p *queryParser) target(c *Change, usage string) {
+	var err error
+	c.Table, err = p.targetName(usage)
+	p.check(err)
+	if c.at, c.alias = p.i-1, c.Table.Name; p.is(p.i, "as") || c.Kind != "INSERT" && !p.is(p.i, "set", "using", "returning") {
+		if alias := p.alias(); alias != nil {
+			c.alias = alias.Name
+		}
+	}
+}
+
+// require skips the next token, which must be the given word.
+func (p *queryParser) require(word, usage string) {
+	if !p.accept(word) {
+		p.check(p.expected(word, usage))
+	}
+}
+
+// update is an UPDATE, or without set a DELETE.
+type update struct {
+	set   *assignments
+	join  *ast.Join // with the tables of FROM or USING on its right side, or nil
+	where ast.Expr
+	order []*ast.Key
+	limit *ast.Limit
+}
+
+func (p *queryParser) delete(c *Change) {
+	p.require("FROM", deleteUsage)
+	p.target(c, deleteUsage)
+	c.Verb, c.All, c.action = "deleted", p.i == p.end, p.matches(&update{}, "using").bind
+}
+
+func (p *queryParser) update(c *Change) {
+	p.target(c, updateUsage)
+	c.Verb, c.action = "updated", p.matches(&update{set: p.assignments(updateUsage)}, "from").bind
+}
+
+// matches reads the clauses that choose the rows of u. The word from precedes other tables.
+func (p *queryParser) matches(u *update, from string) *update {
+	if p.accept(from) {
+		u.join = p.newJoin(nil)
+		u.join.Right = p.from()
+	}
+	if p.accept("where") {
+		p.expr(&u.where)
+	}
+	at := p.i
+	if u.order, u.limit = p.orderBy(), p.limit(); p.i > at && u.join != nil {
+		p.fail(at, "", "ORDER BY and LIMIT are not allowed with other tables")
+	}
+	return u
+}
+
+// assignments is the clause SET: columns, and the value of each.
+type assignments struct {
+	columns []*ast.Name
+	values  []ast.Expr
+}
+
+// assignments reads SET a = x, (b, c) = (y, z), ….
+func (p *queryParser) assignments(usage string) *assignments {
+	a := &assignments{}
+	p.require("SET", usage)
+	p.each(func() {
+		names := p.columnNames()
+		several := names != nil
+		if !several {
+			names = []*ast.Name{p.qualified()}
+		}
+		if a.columns = append(a.columns, names...); !p.isOp(p.i, "=") {
+			p.check(p.expected("=", usage))
+		}
+		if p.i++; !several {
+			p.appendExpr(&a.values)
+			return
+		}
+		p.accept("row")
+		at := p.i
+		if !p.isQuery(at, true) && p.acceptKind(open) {
+			p.exprs(&a.values)
+			p.expectKind(closed)
+		}
+		if len(a.values) != len(a.columns) {
+			p.fail(at, "", "expected %s in parentheses", count(len(names), "value"))
+		}
+	})
+	return a
+}
+
+// assignAll returns the values of a row after SET, and which of them are those of old.
+func (b *binder) assignAll(a *assignments, old []plan.Expr, sc *scope) (values []plan.Expr, unchanged []bool, err error) {
+	of, err := b.targetColumns(a.columns)
+	values, unchanged = slices.Clone(old), slices.Repeat([]bool{true}, len(old))
+	for i := 0; i < len(of) && err == nil; i++ {
+		col, e := of[i], a.values[i]
+		if col == b.target.Identity && (b.target.Always || b.isDefault(e)) {
+			return nil, nil, b.errorf(start(e), "", "the identity column %s gets its value when a row is inserted", a.columns[i].Name)
+		}
+		unchanged[col] = false
+		values[col], err = b.assigned(e, col, sc)
+	}
+	return values, unchanged, err
+}
+
+func (u *update) bind(b *binder) (_ *changedRows, err error) {
+	r, width := b.targetRows(), len(b.target.Columns)
+	rows := &changedRows{id: columnOf(r.cols, width), onlyDeletes: u.set == nil, repeats: u.set == nil && u.join != nil}
+	if u.join == nil {
+		r.cols = r.cols[:width] // so that messages name columns without their table
+	} else {
+		join := *u.join
+		join.Left = boundFrom{rel: r}
+		if r, err = b.join(&join, nil); err != nil {
+			return nil, err
+		}
+		rows.others = r.star[width:]
+	}
+	if u.where != nil {
+		cond, err := b.cond(u.where, &scope{cols: r.cols, clause: "WHERE"})
+		if err != nil {
+			return nil, err
+		}
+		r.node = &plan.Filter{Input: r.node, Cond: cond}
+	}
+	var keys []plan.SortKey
+	for _, k := range u.order {
+		x, err := b.expr(k.X, &scope{cols: r.cols, clause: "ORDER BY"})
+		if err != nil {
+			return nil, err
+		}
+		if _, constant := x.(*plan.Const); constant {
+			return nil, b.errorf(start(k.X), "", "ORDER BY needs the name of a column here")
+		}
+		b.warnIfUnclear(x)
+		keys = append(keys, sortKeys(k, x)...)
+	}
+	if keys != nil {
+		r.node = &plan.Sort{Input: r.node, Keys: keys, Limit: -1}
+	}
+	if r.node, err = b.limit(r.node, u.limit, nil); err != nil {
+		return nil, err
+	}
+	for i := range width {
+		rows.values = append(rows.values, columnOf(r.cols, i))
+	}
+	if rows.from = r; u.set != nil {
+		rows.values, rows.unchanged, err = b.assignAll(u.set, rows.values, &scope{cols: r.cols, clause: "SET"})
+	}
+	return rows, err
+}
+
+// Truncate is TRUNCATE [TABLE] t, …, which deletes all rows.
+type Truncate struct {
+	Tables  []Ref
+	Restart bool // RESTART IDENTITY
+}
+
+// Properties implements Statement.
+func (*Truncate) Properties() Properties {
+	return Properties{Kind: "TRUNCATE", Retryable: true, RetryOnConflict: true}
+}
+
+func (p *parser) truncate() (Statement, error) {
+	st := &Truncate{}
+	p.accept("table")
+	for more := true; more; more = p.acceptKind(comma) {
+		t, err := p.targetName(truncateUsage)
+		if err != nil {
+			return nil, err
+		}
+		st.Tables = append(st.Tables, t)
+	}
+	if p.is(p.i, "restart", "continue") && p.is(p.i+1, "identity") {
+		st.Restart, p.i = p.is(p.i, "restart"), p.i+2
+	}
+	p.accept("cascade", "restrict") // nothing depends on a table
+	return p.finish(st, truncateUsage)
+}

@@ -1,0 +1,52 @@
+package statement
+
+import (
+	"context"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+)
+
+// beginReturning makes the table for the input of RETURNING. fields are the columns of the query.
+func (m *modifier) beginReturning(fields []column.Field) {
+	var kept []column.Field
+	for _, col := range m.Returned {
+		kept = append(kept, fields[col])
+	}
+	m.returned = exec.NewTable("RETURNING", kept, m.Options(m.ctx))
+	m.tables.hold(m.returned)
+}
+
+// computeReturning gives r the rows of RETURNING. They are computed before the commit, so that an
+// error changes nothing, and are read after the statement has released its tables.
+func (m *modifier) computeReturning(r *Result) error {
+	if err := m.returned.Flush(); err != nil {
+		return err
+	}
+	n, err := m.optimized(m.Returning.WithInputs([]plan.Node{plan.NewScan(m.returned)}))
+	if err != nil {
+		return err
+	}
+	rows := exec.NewTable("RETURNING", n.Fields(), m.Options(m.ctx))
+	r.Schema, r.End = plan.SchemaOf(m.Returning), func() { rows.Release() }
+	err = m.runStep(m.ctx, &step{plan: n}, func(b *vector.Batch) error {
+		cols := make([]*vector.Vec, b.Width())
+		for i := range cols {
+			if cols[i] = b.Col(i); cols[i].Dict != nil { // it may belong to a table
+				cols[i] = &vector.Vec{Type: column.String, Str: cols[i].Strings(), Null: cols[i].Null}
+			}
+		}
+		return rows.Add(vector.NewBatch(b.Len(), cols))
+	})
+	if err == nil {
+		err = rows.Flush()
+	}
+	if err != nil {
+		r.Close()
+		return err
+	}
+	r.Batches = exec.Start(context.Background(), plan.NewScan(rows), exec.Options{Threads: 1})
+	return nil
+}
