@@ -38,6 +38,7 @@ type Builder struct {
 	plain       bool // STRING values go to off and data, not to codes
 	codes       []uint32
 	dictEncoder dictEncoder
+	recoder     recoder
 	off         []int32
 	data        []byte
 

@@ -86,28 +86,13 @@ func (b *Builder) appendTimes(a *Array, lo, hi int) {
 
 // appendCodes adds the strings of codes, which are the rows of a from lo on.
 func appendCodes[C uint8 | uint16 | uint32](b *Builder, a *Array, codes []C, lo int) {
-	var text []byte
-	var start, end []uint32
-	var known []uint32 // by code: its place in start and end, plus one; nil for a large dictionary
-	if a.Dict.Len() <= 4*len(codes) {
-		known = make([]uint32, a.Dict.Len())
-	}
-	index := make([]uint32, len(codes))
-	for i, c := range codes {
-		switch {
-		case a.IsNull(lo + i):
-			start, end = append(start, 1), append(end, 0)
-		case known != nil && known[c] != 0:
-			index[i] = known[c] - 1
-			continue
-		default:
-			start = append(start, uint32(len(text)))
-			text = append(text, a.Dict.Value(uint32(c))...)
-			if end = append(end, uint32(len(text))); known != nil {
-				known[c] = uint32(len(end))
-			}
+	wide, null := make([]uint32, len(codes)), []bool(nil)
+	kernel.Convert(wide, codes)
+	if a.Valid != nil {
+		null = make([]bool, len(codes))
+		for i := range null {
+			null[i] = a.IsNull(lo + i)
 		}
-		index[i] = uint32(len(end) - 1)
 	}
-	b.ExtendRepeated(text, start, end, index)
+	b.ExtendCoded(a.Dict, wide, null)
 }

@@ -73,6 +73,8 @@ func TestAppendArrayIsAppendOfEachValue(t *testing.T) {
 		dicts := [2]*DictBuilder{NewDictBuilder(0), NewDictBuilder(0)}
 		if round%5 == 0 {
 			dicts = [2]*DictBuilder{}
+		} else if round%7 == 0 {
+			dicts = [2]*DictBuilder{NewDictBuilder(100), NewDictBuilder(100)}
 		}
 		fast, slow := NewBuilder(a.Type, dicts[0]), NewBuilder(a.Type, dicts[1])
 		if round%3 > 0 {

@@ -50,8 +50,6 @@ type Writer struct {
 	memory    *exec.Memory
 	held      int64 // bytes of memory, until the end
 	rows      int64 // the part of held for rows of the current chunk
-
-	starts, ends []uint32 // scratch for append
 }
 
 // NewWriter starts a table. If home is not "", the node with that id stores a replica.
@@ -208,30 +206,23 @@ func (t *Writer) Rows(ctx context.Context, n int, texts [][]string, put func(col
 func (t *Writer) Batch(ctx context.Context, b *vector.Batch) error {
 	var texts [][]string
 	for i, f := range t.fields {
-		if f.Type == column.String {
+		if f.Type == column.String && !fewCodedBytes(b.Col(i), cmp.Or(t.chunkText, stringBatchBytes)) {
 			texts = append(texts, b.Col(i).Strings())
 		}
 	}
-	return t.Rows(ctx, b.Len(), texts, func(i int, to *column.Builder, lo, hi int) { t.append(to, b.Col(i), lo, hi) })
+	return t.Rows(ctx, b.Len(), texts, func(i int, to *column.Builder, lo, hi int) { b.Col(i).AppendTo(to, lo, hi) })
 }
 
-// append is v.AppendTo, but looks up the strings of a dictionary together, so that their cache
-// misses overlap.
-func (t *Writer) append(to *column.Builder, v *vector.Vec, lo, hi int) {
-	if v.Type != column.String || v.Dict == nil {
-		v.AppendTo(to, lo, hi)
-		return
+// fewCodedBytes reports whether v has codes, for strings of at most so many bytes in all.
+func fewCodedBytes(v *vector.Vec, most int) bool {
+	if v.Dict == nil {
+		return false
 	}
-	off, text := v.Dict.Text()
-	t.starts, t.ends = t.starts[:0], t.ends[:0]
-	for i := lo; i < hi; i++ {
-		start, end := int32(1), int32(0) // NULL
-		if !v.IsNull(i) {
-			start, end = off[v.Code[i]], off[v.Code[i]+1]
-		}
-		t.starts, t.ends = append(t.starts, uint32(start)), append(t.ends, uint32(end))
+	off, _ := v.Dict.Text()
+	for _, c := range v.Code {
+		most -= int(off[c+1] - off[c])
 	}
-	to.ExtendStrings(text, t.starts, t.ends)
+	return most >= 0
 }
 
 // added writes the chunk if it is full. Call it when all builders have the same number of rows.

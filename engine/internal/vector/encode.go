@@ -181,7 +181,13 @@ func (v *Vec) AppendTo(b *column.Builder, lo, hi int) {
 	case column.Float:
 		copy(b.ExtendFloats(n), v.Float[lo:hi])
 	case column.String:
-		for i, s := range v.Strings()[lo:hi] {
+		if v.Dict != nil {
+			var part Vec
+			part.Slice(v, lo, hi)
+			b.ExtendCoded(v.Dict, part.Code, part.Null)
+			return
+		}
+		for i, s := range v.Str[lo:hi] {
 			if v.IsNull(lo + i) {
 				b.AppendNull()
 			} else {
