@@ -2,12 +2,14 @@ package load
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"sync"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -92,6 +94,7 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 				c.shapes[col].Widen(own)
 			}
 			c.mu.Unlock()
+		case t.Of == column.Decimal && a.Type == column.Float && areRounded(a.F64, int(t.Scale)):
 		case t.Of == column.Decimal, t.Of == column.Time, t.Of == column.Interval, t.IsNested() && from != t, t.Of.IsNumber() && from.Of == column.Amount:
 			changed, err = c.converted(col, &a, from)
 		}
@@ -100,6 +103,18 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 		}
 	}
 	return arrays, err
+}
+
+// areRounded reports whether a DECIMAL of this scale has all values as they are.
+func areRounded(values []float64, scale int) bool {
+	p := math.Pow10(scale)
+	for _, x := range values {
+		units := math.RoundToEven(x * p)
+		if !(math.Abs(units) < function.MaxUnits/10) || math.Float64bits(units/p+0) != math.Float64bits(x) {
+			return false
+		}
+	}
+	return scale <= 15
 }
 
 // otherSeparator returns the kind of amounts if some show another decimal separator than point, and
