@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -27,6 +26,9 @@ type nameIndex struct {
 	ids      map[string]string   // of live tables, by name
 	renamed  map[string]string   // names that differ from the name in the entry, by id
 	segments map[string][]string // ids of the segments of each table, in their order
+	// watermarks has the Made.Count of the last segment of each table, by its id.
+	watermarks map[string]uint64
+	logged     map[string]*storage.TableState // the tables of the log, by id
 
 	recovered map[string][]string // see Snapshot.Recovered
 }
@@ -73,7 +75,10 @@ func (c *catalogue) with(e Entry) (merged Entry, changed bool) {
 // resolve gives every live table a name of its own. The names depend only on the set of entries,
 // not on their order.
 func (c *catalogue) resolve() {
-	c.nameIndex = nameIndex{ids: make(map[string]string, len(c.live())), renamed: map[string]string{}, segments: map[string][]string{}}
+	c.nameIndex = nameIndex{
+		ids: make(map[string]string, len(c.live())), renamed: map[string]string{},
+		segments: map[string][]string{}, watermarks: map[string]uint64{}, logged: c.logged,
+	}
 	c.resolveSegments()
 	c.superseded = nil
 	var late []Entry
@@ -122,15 +127,6 @@ func (c *catalogue) name(id string) string {
 	}
 	return cmp.Or(c.renamed[id], e.Name)
 }
-
-// pieces returns the ids of a table and its segments in their order.
-func (n nameIndex) pieces(name string) []string {
-	id := n.ids[name]
-	return append([]string{id}, n.segments[id]...)
-}
-
-// names returns the names of live tables, sorted.
-func (n nameIndex) names() []string { return slices.Sorted(maps.Keys(n.ids)) }
 
 // list returns all entries, in order of ids.
 func (c *catalogue) list() []Entry {

@@ -142,3 +142,12 @@ func TestQueryOfAViewIsUTF8(t *testing.T) {
 		t.Error("a query that would change is stored")
 	}
 }
+
+// names returns the names of live tables, sorted.
+func (n nameIndex) names() []string { return Snapshot{nameIndex: n}.Tables() }
+
+// pieces returns the ids of a table that is not in the log, and of its segments.
+func (n nameIndex) pieces(name string) []string {
+	_, ids := n.version(name)
+	return ids
+}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -58,8 +57,13 @@ func (n *Node) compact(ctx context.Context, of string) (merged bool, err error) 
 	if table == nil {
 		return false, nil
 	}
+	groups := n.splitAtSnapshots(of, all)
 	for limit := n.mergeLimit(); limit > 0; limit /= 2 { // smaller merges may find room in the budget
-		run, bytes := nextMerge(all, limit)
+		var run []mergeInput
+		var bytes int64
+		for i := 0; i < len(groups) && run == nil; i++ {
+			run, bytes = nextMerge(groups[i], limit)
+		}
 		if run == nil {
 			if err == nil {
 				table.backlog.Store(0)
@@ -69,7 +73,7 @@ func (n *Node) compact(ctx context.Context, of string) (merged bool, err error) 
 		if err = n.memory.Grow(mergeCopies*bytes, "the compaction of a table"); err != nil {
 			continue
 		}
-		defer n.memory.Shrink(mergeCopies * bytes)
+		n.memory.Shrink(mergeCopies * bytes) // there is room, and the copier takes what it needs
 		if err := n.mergeSegments(ctx, run, bytes); err != nil {
 			for _, s := range run {
 				s.stored.size.Store(nil) // one that has become unreadable must not hold up the others
@@ -109,6 +113,31 @@ func (n *Node) mergeInputs(ctx context.Context, of string) (table *stored, all [
 		s.rows, s.bytes = size.rows, size.bytes
 	}
 	return table, all
+}
+
+// splitAtSnapshots returns the groups of segments within which they may be merged. A transaction
+// must be able to tell those of its snapshot from later ones. If it has locked the table, it needs
+// the segments themselves.
+func (n *Node) splitAtSnapshots(of string, all []mergeInput) (groups [][]mergeInput) {
+	n.mu.RLock()
+	defer n.mu.RUnlock()
+	ends, first := []int{len(all)}, 0
+	for tx := range n.transactions {
+		tx.mu.Lock()
+		end, _ := slices.BinarySearchFunc(all, tx.base.watermarks[of]+1, func(s mergeInput, count uint64) int {
+			return cmp.Compare(s.entry.Made.Count, count)
+		})
+		if ends = append(ends, end); tx.locks[lockReplacing+n.catalogue.name(of)] != nil {
+			first = max(first, end)
+		}
+		tx.mu.Unlock()
+	}
+	for _, end := range slices.Sorted(slices.Values(ends)) {
+		if end > first {
+			groups, first = append(groups, all[first:end]), end
+		}
+	}
+	return groups
 }
 
 // isLarge reports whether a segment stays as it is, if merges have at most limit bytes.
@@ -157,12 +186,24 @@ func (t *Table) unpackedSize() (size int64) {
 // nextMerge returns the neighbouring segments that should become one, or nil, and their bytes,
 // which are at most limit.
 func nextMerge(all []mergeInput, limit int64) (run []mergeInput, bytes int64) {
+	sizes := make([]segmentSize, len(all))
+	for i, s := range all {
+		sizes[i] = segmentSize{s.rows, s.bytes}
+	}
+	if r, bytes := nextRun(sizes, limit); r.hi > r.lo {
+		return all[r.lo:r.hi], bytes
+	}
+	return nil, 0
+}
+
+// nextRun is nextMerge for the sizes of segments or chunks.
+func nextRun(all []segmentSize, limit int64) (run chunkRange, bytes int64) {
 	start, rows := 0, int64(0)
 	for i, s := range all {
 		large := isLarge(s.rows, s.bytes, limit)
 		if large || rows+s.rows > maxMergedRows || bytes+s.bytes > limit || i-start == maxMergeInputs {
 			if i-start > 1 { // no later segment will join these
-				return all[start:i], bytes
+				return chunkRange{start, i}, bytes
 			}
 			start, rows, bytes = i, 0, 0
 		}
@@ -179,10 +220,10 @@ func nextMerge(all []mergeInput, limit int64) (run []mergeInput, bytes int64) {
 			bytes += all[from-1].bytes
 		}
 		if before-from >= compactionFanIn {
-			return all[from:], bytes
+			return chunkRange{from, len(all)}, bytes
 		}
 	}
-	return nil, 0
+	return chunkRange{}, 0
 }
 
 // mergeSegments makes one segment of several, which follow each other among those of this node.
@@ -202,58 +243,29 @@ func (n *Node) mergeSegments(ctx context.Context, run []mergeInput, bytes int64)
 		defer pieces[i].Release()
 		size.rows += s.rows
 	}
+	if !slices.Equal(table.Fields(), pieces[0].Fields()) {
+		return ErrReplaced
+	}
 	w := &Writer{
-		node: n, name: pieces[0].name, home: pieces[0].Home(), fields: pieces[0].Fields(), size: size, tableLeaves: table.pieces()[0].Leaves(),
+		node: n, name: pieces[0].name, home: pieces[0].Home(), fields: table.Fields(), size: size, tableLeaves: table.appendedLeaves(),
 		entry: Entry{Of: first.Of, Made: last.Made, From: cmp.Or(first.From, first.Made.Count)}, typed: table.Typed(),
+		schemaVersion: schemaVersion(table.state()),
 	}
 	if err := w.begin(ctx); err != nil {
 		return err
 	}
-	defer w.Abort()
-	kinds := table.Kinds()
-	arrays, dicts := make([]*column.Array, len(w.fields)), make([]*column.Dict, len(w.fields))
-	w.declared = make([]collate.Declaration, len(w.fields))
-	builders := make([]*column.DictBuilder, len(w.fields))
-	for col, f := range w.fields {
-		if kinds.At(col).IsNested() { // the segments may have widened the shape
-			w.declared[col].Kind = kinds.At(col)
-		}
-		var strings *column.DictBuilder
-		if f.Type == column.String {
-			strings = column.NewDictBuilder(0)
-		}
-		b := column.NewBuilder(f.Type, strings).FindTimes(kinds.At(col).Of)
-		if err := appendColumn(ctx, b, pieces, col); err != nil {
+	c := newCopier(w, table)
+	defer c.close()
+	for _, p := range pieces {
+		if err := c.add(ctx, p, chunkRange{0, p.Chunks()}); err != nil {
 			return err
 		}
-		if arrays[col] = b.Finish(); strings != nil {
-			dicts[col], builders[col] = strings.Dict(), strings
-		}
 	}
-	if err := w.WriteNested(ctx, 0, arrays, nil, builders); err != nil {
-		return err
-	}
-	t, err := w.Commit(ctx, w.fields, dicts)
+	t, err := c.commit(ctx)
 	if err != nil {
 		return err
 	}
 	return t.Release()
-}
-
-// appendColumn appends the values of a column of all pieces to b.
-func appendColumn(ctx context.Context, b *column.Builder, pieces []*Table, col int) error {
-	for _, p := range pieces {
-		for chunk := range p.Chunks() {
-			a, err := p.Column(ctx, chunk, col)
-			if err != nil {
-				return err
-			}
-			for i := range a.N {
-				b.Append(a.Value(i))
-			}
-		}
-	}
-	return nil
 }
 
 const (
@@ -287,7 +299,11 @@ func (n *Node) scheduleCompaction(of string) {
 		return
 	}
 	table.backlog.Add(1)
-	t := &n.compactor
+	n.compactor.schedule(n, of)
+}
+
+// schedule gives the table of n with the id of a turn, and starts the work.
+func (t *compactor) schedule(n *Node, of string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.closed {
@@ -319,7 +335,9 @@ func (n *Node) compactAll(ctx context.Context) {
 		t.mu.Unlock()
 		_ = task.Run(func() (err error) {
 			merged, err = n.compact(ctx, of)
-			return err
+			rewritten, failed := n.compactLogged(ctx, of)
+			merged = merged || rewritten
+			return cmp.Or(err, failed)
 		})
 		t.mu.Lock()
 		if merged {

@@ -16,6 +16,7 @@ type content struct {
 	damage    damageState
 	cached    atomic.Uint64                 // part of the keys of cached arrays, which refer to these dictionaries
 	fetched   atomic.Pointer[storage.Cache] // has its arrays from other nodes; nil before the first
+	live      atomic.Pointer[storage.Cache] // has the live rows of its chunks with deletions; likewise
 	dictsOnce sync.Once                     // sets dicts when rows were appended to the table
 	dicts     *sharedDicts
 }
@@ -26,6 +27,11 @@ func (c *content) cacheKey(p storage.ValueID) storage.CacheKey {
 		c.cached.CompareAndSwap(0, storage.NewCacheOwner())
 	}
 	return storage.CacheKey{Owner: c.cached.Load(), Value: p}
+}
+
+// liveKey returns the key for the live rows of an array.
+func (c *content) liveKey(chunk, col int) storage.CacheKey {
+	return c.cacheKey(storage.ValueID{Chunk: chunk, Col: -1 - col})
 }
 
 // hold adds a holder. There must be one already.
@@ -41,8 +47,10 @@ func (c *content) release() error {
 	if c.dicts != nil {
 		c.dicts.close()
 	}
-	if fetched := c.fetched.Load(); fetched != nil {
-		fetched.Invalidate(map[uint64]bool{c.cached.Load(): true})
+	for _, cache := range [...]*storage.Cache{c.fetched.Load(), c.live.Load()} {
+		if cache != nil {
+			cache.Invalidate(map[uint64]bool{c.cached.Load(): true})
+		}
 	}
 	return c.values.Close()
 }

@@ -10,16 +10,22 @@ import (
 // Cached reports whether Column returns an array of this node without unpacking or checking it. It
 // is also true for the chunks of other nodes, for which a Cursor saves nothing.
 func (t *Table) Cached(chunk, col int) bool {
-	c, i := t.at(chunk)
+	at := t.locate(chunk, col)
+	if at.col < 0 { // a cursor makes only the rows that are needed
+		return false
+	}
+	c := at.piece.content
 	v, ok := c.values.(*storage.DirectoryValues)
-	return !ok || v.Cached(i, col)
+	return !ok || v.Cached(at.chunk, at.col) || at.deleted != nil && t.stored.node.unpacked.Has(c.liveKey(at.chunk, at.col))
 }
 
 // Cursor returns a cursor that unpacks only the rows that are asked for. It caches an array of
 // which more than a few rows are read, or a few often, unless the statement is the last one or the
 // column is too large. Its arrays may have dictionaries of their own. Close it before t is
 // released.
-func (t *Table) Cursor(context.Context) column.Cursor {
+func (t *Table) Cursor(context.Context) column.Cursor { return t.newCursor() }
+
+func (t *Table) newCursor() *cursor {
 	return &cursor{table: t, expected: t.Rows(), columns: map[int]*storage.ColumnReader{}}
 }
 
@@ -27,6 +33,7 @@ type cursor struct {
 	table    *Table
 	expected int64
 	columns  map[int]*storage.ColumnReader
+	ownCodes bool // arrays have the dictionaries of their pieces, so that none is merged
 }
 
 // Expect says how many rows the chunks have that this and the other cursors of a scan will visit.
@@ -34,23 +41,58 @@ func (c *cursor) Expect(rows int64) { c.expected = rows }
 
 func (c *cursor) Read(ctx context.Context, chunk, col int, rows []int32) (*column.Array, error) {
 	t := c.table
-	if t.check(ctx, col) == nil && chunk >= 0 && chunk < t.Chunks() && !t.Cached(chunk, col) {
-		r := c.columns[col]
-		if r == nil {
-			r = &storage.ColumnReader{Col: col, Merged: t.version != nil}
-			c.columns[col] = r
-		}
-		content, i := t.at(chunk)
-		// After an error, Column finds the damage too, names it, and asks other nodes.
-		if a, err := r.Read(ctx, content.values.(*storage.DirectoryValues), i, rows, c.expected); a != nil && err == nil {
+	if t.check(ctx, col) == nil && chunk >= 0 && chunk < t.Chunks() {
+		if a := c.read(ctx, chunk, col, rows); a != nil {
 			return a, nil
 		}
 	}
-	a, err := t.Column(ctx, chunk, col)
+	a, err := t.Column(ctx, chunk, col) // it finds damage too, names it, and asks other nodes
 	if err != nil || rows == nil {
 		return a, err
 	}
 	return a.Gather(rows), nil
+}
+
+// read returns nil if Table.Column is the better way, and after an error.
+func (c *cursor) read(ctx context.Context, chunk, col int, rows []int32) (a *column.Array) {
+	t, at := c.table, c.table.locate(chunk, col)
+	switch n := t.ChunkRows(chunk); {
+	case at.col >= 0:
+	case t.version.isRowID(col) && rows != nil:
+		return rowIDs(chunk, 0, len(rows), rows)
+	case t.version.isRowID(col):
+		return nil
+	case rows != nil:
+		return repeat(t.version.fill(col), len(rows))
+	case c.ownCodes:
+		return repeat(t.version.fill(col), n)
+	default:
+		return nil
+	}
+	if rows != nil && at.deleted != nil {
+		rows = at.deleted.Rows(rows)
+	}
+	if !t.Cached(chunk, col) {
+		r := c.columns[col]
+		if r == nil {
+			r = &storage.ColumnReader{Merged: len(t.pieces()) > 1 && !c.ownCodes}
+			c.columns[col] = r
+		}
+		r.Col = at.col
+		var err error
+		if a, err = r.Read(ctx, at.piece.content.values.(*storage.DirectoryValues), at.chunk, rows, c.expected); err != nil {
+			return nil
+		}
+	}
+	if a == nil && c.ownCodes {
+		if a, _ = at.piece.array(ctx, at.chunk, at.col); a != nil && rows != nil {
+			a = a.Gather(rows)
+		}
+	}
+	if a != nil && rows == nil && at.deleted != nil {
+		a = a.Without(at.deleted.Bits)
+	}
+	return a
 }
 
 func (c *cursor) Close() { clear(c.columns) }

@@ -35,6 +35,17 @@ var (
 	ErrReadOnly = storage.ErrReadOnly
 )
 
+// Errors of changes.
+var (
+	// ErrConflict means that a transaction cannot take effect because of another change. It has
+	// changed nothing, and may succeed if it runs again.
+	ErrConflict = storage.ErrConflict
+	// ErrConstraint means that a row violates NOT NULL or a key.
+	ErrConstraint = errors.New("constraint violated")
+	// ErrUnknownOutcome means that a commit may or may not have taken effect.
+	ErrUnknownOutcome = storage.ErrUnknownOutcome
+)
+
 // Errors of damaged or newer data. They are those of package column.
 var (
 	ErrCorrupt = storage.ErrCorrupt
@@ -75,6 +86,7 @@ var registry = struct {
 		"canceled": context.Canceled, "deadline": context.DeadlineExceeded, "not exist": fs.ErrNotExist, "permission": fs.ErrPermission,
 		"no table": ErrNoTable, "replaced": ErrReplaced, "table exists": ErrTableExists, "no value": ErrNoValue, "value exists": ErrValueExists, "no node": ErrNoNode,
 		"moved": ErrMoved, "read only": ErrReadOnly, "corrupt": ErrCorrupt, "version": ErrVersion, "garbled": ErrGarbled, "node closed": ErrClosed, "node unavailable": ErrUnavailable,
+		"conflict": ErrConflict, "constraint": ErrConstraint, "unknown outcome": ErrUnknownOutcome,
 	},
 	types: map[string]errorType{},
 }

@@ -63,7 +63,7 @@ func (t *Table) Declared() []collate.Declaration {
 	all := collate.Schema{Columns: t.Fields(), Kinds: t.Kinds()}.Declarations()
 	for col := range all {
 		if t.Rows() == 0 || all[col].Order != 0 && !t.content.manifest.Legacy { // later rows have a say
-			all[col] = t.content.manifest.Declaration(col)
+			all[col] = t.Declaration(col)
 		} else if all[col].IsNested() {
 			all[col].Given = t.Declaration(col).Given
 		}
@@ -72,32 +72,47 @@ func (t *Table) Declared() []collate.Declaration {
 }
 
 // Declaration returns what the maker of t has said about a column.
-func (t *Table) Declaration(col int) collate.Declaration { return t.content.manifest.Declaration(col) }
+func (t *Table) Declaration(col int) collate.Declaration {
+	if state := t.state(); state != nil && col < len(state.Schema.Columns) {
+		return state.Schema.Columns[col].Declared
+	}
+	return t.content.manifest.Declaration(col)
+}
 
 // Kinds returns the kinds of the columns. The rows with which the table was made decide
 // permanently, if they have values.
-func (t *Table) Kinds() (kinds collate.Kinds) {
-	m, pieces := t.content.manifest, t.pieces()
-	for col, f := range t.Fields() {
+func (t *Table) Kinds() collate.Kinds {
+	if g := t.version; t.state() != nil {
+		g.deciding.Do(func() { g.kinds = t.decideKinds(g.fields) })
+		return slices.Clone(g.kinds)
+	}
+	return t.decideKinds(t.content.manifest.Columns())
+}
+
+func (t *Table) decideKinds(fields []column.Field) (kinds collate.Kinds) {
+	pieces := t.pieces()
+	for col, f := range fields {
+		d := t.Declaration(col)
 		if f.Type != column.String {
-			kinds.Set(col, collate.NewType(f.Type, m.Declaration(col).Kind).Kind)
+			kinds.Set(col, collate.NewType(f.Type, d.Kind).Kind)
 			continue
 		}
-		d, first := m.Declaration(col), pieces
-		if slices.ContainsFunc(m.Stats[col], func(s column.Stats) bool { return s.Nulls < s.Rows }) {
-			first = pieces[:1]
-		} else if len(pieces) > 1 && !d.Given && !d.IsNested() {
-			d.Kind = collate.Kind{Order: d.Order} // NULLs alone do not make later strings JSON
-		}
-		for _, p := range pieces[1:] {
-			if own := p.Declaration(col); d.IsNested() && own.IsNested() && !d.Given {
-				d.Kind = shapes.Widen(d.Type(), own.Type()).Kind
+		first, all := t.statsOf(min(1, len(pieces)), col), t.statsOf(len(pieces), col)
+		later := len(pieces) > 0 && pieces[0].stored.id != t.stored.id // the rows that decide came later
+		if !hasValues(first) && len(pieces) > 1 {
+			if first, later = all, true; !d.Given && !d.IsNested() {
+				d.Kind = collate.Kind{Order: d.Order} // NULLs alone do not make later strings JSON
 			}
 		}
-		k := d.Decide(statsOf(first, col), statsOf(pieces, col))
-		if len(first) > 1 && k.Of.IsTime() && k.Order == 0 { // ISO dates of later rows do not take away the order of earlier ones
+		for i := 0; t.version != nil && d.IsNested() && !d.Given && i < len(pieces); i++ {
+			if at := t.version.positions[i][col]; at >= 0 && pieces[i].stored.id != t.stored.id && pieces[i].Declaration(at).IsNested() {
+				d.Kind = shapes.Widen(d.Type(), pieces[i].Declaration(at).Type()).Kind
+			}
+		}
+		k := d.Decide(first, all)
+		if later && k.Of.IsTime() && k.Order == 0 { // ISO dates of later rows do not take away the order of earlier ones
 			d.Order = times.Unclear
-			if ordered := d.Decide(statsOf(first, col), statsOf(pieces, col)); ordered.Order.Known() {
+			if ordered := d.Decide(first, all); ordered.Order.Known() {
 				k = ordered
 			}
 		}
@@ -106,16 +121,34 @@ func (t *Table) Kinds() (kinds collate.Kinds) {
 	return kinds
 }
 
-func statsOf(pieces []*Table, col int) iter.Seq[column.Stats] {
+// statsOf returns the statistics of a column in the first n pieces, with their deleted rows.
+func (t *Table) statsOf(n, col int) iter.Seq[column.Stats] {
 	return func(yield func(column.Stats) bool) {
-		for _, p := range pieces {
-			for _, s := range p.content.manifest.Stats[col] {
+		for i, p := range t.pieces()[:n] {
+			var all []column.Stats
+			if g := t.version; g == nil {
+				all = p.content.manifest.Stats[col]
+			} else if at := g.positions[i][col]; at >= 0 {
+				all = p.content.manifest.Stats[at]
+			} else {
+				all = []column.Stats{g.fill(col).Stats}
+			}
+			for _, s := range all {
 				if !yield(s) {
 					return
 				}
 			}
 		}
 	}
+}
+
+func hasValues(all iter.Seq[column.Stats]) bool {
+	for s := range all {
+		if s.Nulls < s.Rows {
+			return true
+		}
+	}
+	return false
 }
 
 // OnlyTexts reports whether plans must read times as strings, because a node knows no scales.

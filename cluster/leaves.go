@@ -20,24 +20,23 @@ import (
 // Leaves returns the parts of nested columns that t stores as columns. Leaf i is column
 // len(Fields())+i for all methods. The caller must not change them.
 func (t *Table) Leaves() []shapes.Leaf {
-	if t.version != nil {
+	if t.hasRowIDs() {
+		return nil
+	} else if t.version != nil {
 		return t.version.leaves
 	}
 	return t.content.manifest.Leaves
 }
 
-// commonLeaves returns the leaves of a table with these pieces.
-func commonLeaves(pieces []*Table) []shapes.Leaf {
-	all := slices.Clone(pieces[0].Leaves())
-	for _, p := range pieces[1:] {
-		if len(p.Leaves()) != len(all) {
-			return nil
-		}
-		for i, l := range p.Leaves() {
-			all[i].Unused = all[i].Unused || l != all[i]
-		}
+// appendedLeaves returns the leaves that new rows of t get.
+func (t *Table) appendedLeaves() []shapes.Leaf {
+	g := t.version
+	if g == nil {
+		return t.Leaves()
+	} else if len(g.pieces) == 0 {
+		return shapes.LeavesOf(t.Kinds())
 	}
-	return all
+	return leavesAt(g.contents[0].manifest, g.positions[0][:len(g.fields)])
 }
 
 // leafWriter is the part of a Writer that makes the leaves.

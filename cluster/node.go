@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
@@ -66,6 +67,8 @@ type Node struct {
 	suspects        suspects
 	underReplicated underReplicated
 
+	checkKeys     KeyCheck
+	births        atomic.Uint64 // counts the stored pieces
 	compactor     compactor
 	retention     retention
 	commits       ctxMutex   // serializes commits and renames in a cluster
@@ -75,6 +78,8 @@ type Node struct {
 	catalogue     catalogue
 	tablesChanged chan struct{}      // closed when there is a new table or a new name
 	tables        map[string]*stored // by id; nil once closed
+	pieces        map[string]*stored // of the tables in the log, by id
+	transactions  map[*Tx]bool       // that have a snapshot
 	handlers      map[string]fetchHandler
 	prepared      map[string]*prepared // tables that are not in the catalogue yet, by id
 	repair        *repairer
@@ -94,6 +99,7 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 	n := &Node{tables: map[string]*stored{}, prepared: map[string]*prepared{}, replicas: max(o.Replicas, 1), commits: newCtxMutex()}
 	n.tableID = func(context.Context) string { return storage.NewID() }
 	n.tablesChanged = make(chan struct{})
+	n.pieces, n.transactions = map[string]*stored{}, map[*Tx]bool{}
 	n.coordinating = map[string]bool{}
 	n.loads, n.loading = map[string]*incoming{}, make(chan struct{})
 	n.catalogue.put()
@@ -124,7 +130,11 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 		if o.ReadOnly {
 			n.reader = d
 		}
-		n.adoptCatalogue(d)
+		if n.adoptCatalogue(d); !o.ReadOnly {
+			if err := n.dropReplaced(); err != nil {
+				return nil, storage.Wrap(Error{Op: "open", Chunk: -1, File: o.Dir}, storage.WithCleanup(err, n.Close()))
+			}
+		}
 	}
 	return n, nil
 }
@@ -155,8 +165,8 @@ func (n *Node) Close() error {
 	n.change.Lock()
 	defer n.change.Unlock()
 	n.mu.Lock()
-	tables, prepared := n.tables, n.prepared
-	n.tables, n.prepared = nil, nil
+	tables, pieces, prepared := n.tables, n.pieces, n.prepared
+	n.tables, n.pieces, n.prepared = nil, nil, nil
 	n.mu.Unlock()
 	if tables == nil {
 		return nil
@@ -168,11 +178,14 @@ func (n *Node) Close() error {
 	for _, s := range tables {
 		errs = append(errs, s.release())
 	}
+	for _, s := range pieces {
+		errs = append(errs, s.release())
+	}
 	return errors.Join(append(errs, n.backend.Close())...)
 }
 
-// openAll returns a table with these pieces. It takes over their references.
-func openAll(ctx context.Context, name string, all []*stored) (*Table, error) {
+// openAll opens pieces. It takes over their references.
+func openAll(ctx context.Context, name string, all []*stored) ([]*Table, error) {
 	pieces := make([]*Table, 0, len(all))
 	for i, s := range all {
 		p, err := s.table(ctx, name)
@@ -184,7 +197,7 @@ func openAll(ctx context.Context, name string, all []*stored) (*Table, error) {
 		}
 		pieces = append(pieces, p)
 	}
-	return newVersion(name, pieces)
+	return pieces, nil
 }
 
 // WaitTable is like Table, but waits until the table exists, ctx ends, or the node is closed.
@@ -208,6 +221,9 @@ func (n *Node) WaitTable(ctx context.Context, name string) (*Table, error) {
 
 // TableOf is like Table, but takes the id of a version of the table.
 func (n *Node) TableOf(ctx context.Context, id string) (*Table, error) {
+	if of, _, logged := strings.Cut(id, revisionSeparator); logged {
+		return n.loggedVersion(ctx, of, id)
+	}
 	var all []*stored
 	name := id
 	for id := range strings.SplitSeq(id, idSeparator) {
@@ -220,11 +236,21 @@ func (n *Node) TableOf(ctx context.Context, id string) (*Table, error) {
 		}
 		all, name = append(all, s), called
 	}
-	t, err := openAll(ctx, name, all)
+	pieces, err := openAll(ctx, name, all)
 	if err != nil {
 		return nil, failTable("open", name, err)
 	}
-	return t, nil
+	return newVersion(name, pieces)
+}
+
+// loggedVersion is TableOf for the table of the log with the id of. Only its present version
+// exists.
+func (n *Node) loggedVersion(ctx context.Context, of, id string) (*Table, error) {
+	t, err := n.Table(ctx, n.nameOf(of))
+	if err == nil && t.ID() != id {
+		return nil, failTable("open", id, storage.WithCleanup(ErrNoTable, t.Release()))
+	}
+	return t, err
 }
 
 // find returns a table with a new reference.
@@ -248,7 +274,7 @@ func (n *Node) findID(id string) (*stored, string, error) {
 	if n.tables == nil {
 		return nil, "", ErrClosed
 	}
-	if s := n.tables[id]; s != nil && s.acquire() {
+	if s := n.tables[id]; s != nil && !s.head && s.acquire() {
 		return s, n.catalogue.name(id), nil
 	}
 	if p := n.prepared[id]; p != nil { // other nodes may have its entry already
@@ -328,7 +354,10 @@ func (n *Node) create(ctx context.Context, e Entry, home string) (*Writer, error
 	if err == nil && n.reader != nil {
 		err = ErrReadOnly
 	}
-	if err == nil && e.Replaces == "" {
+	tx := n.txOf(ctx)
+	if err == nil && tx != nil {
+		err = tx.claim(ctx, name, e.Replaces != "")
+	} else if err == nil && e.Replaces == "" {
 		err = n.checkNameFree(name)
 	}
 	if err == nil && home != "" && !n.isMember(home) {
@@ -338,6 +367,9 @@ func (n *Node) create(ctx context.Context, e Entry, home string) (*Writer, error
 		return nil, failTable("load", name, err)
 	}
 	w := &Writer{node: n, name: name, home: home, entry: e}
+	if tx != nil {
+		w.deliver, w.buffered = tx.create, true
+	}
 	if err := w.begin(ctx); err != nil {
 		return nil, failTable("load", name, err)
 	}
@@ -356,12 +388,12 @@ func (n *Node) publish(ctx context.Context, w *Writer, s *stored, copies int) (*
 		}
 		defer release()
 	}
-	if n.net != nil {
+	if n.clustered() {
 		return n.announce(ctx, e, w, s, copies)
 	}
 	n.change.Lock()
 	defer n.change.Unlock()
-	if err := n.checkCommit(&e, w.replacement); err != nil {
+	if err := n.checkCommit(&e, w); err != nil {
 		return nil, err
 	}
 	if err := ctx.Err(); err != nil {
@@ -371,7 +403,7 @@ func (n *Node) publish(ctx context.Context, w *Writer, s *stored, copies int) (*
 		e.Made = n.nextStamp()
 	}
 	entries := []Entry{e}
-	if old, _ := n.entry(e.Replaces); storage.IsSupersedable(old) { // the directory is that of a node of a cluster
+	if old, _ := n.entry(e.Replaces); storage.IsSupersedable(old) && n.logged(old.ID) == nil { // the directory is that of a node of a cluster
 		entries = n.commitEntries(ctx, e, w.replacement)
 	}
 	if err := n.backend.PutEntries(entries); err != nil {
@@ -382,6 +414,9 @@ func (n *Node) publish(ctx context.Context, w *Writer, s *stored, copies int) (*
 		return nil, err
 	}
 	n.install(entries[0], s, entries[1:]...)
+	if e.Replaces != "" {
+		_ = n.dropReplaced() // else the next Open does it
+	}
 	n.sweep()
 	n.store.wakeTable(s.id)
 	return t, nil
@@ -390,9 +425,9 @@ func (n *Node) publish(ctx context.Context, w *Writer, s *stored, copies int) (*
 // anyTable stands for the id of the table, if there is one, that a new one replaces.
 const anyTable = "*"
 
-// checkCommit returns nil if the catalogue can take a new entry. It sets Replaces to the id that
-// the name belongs to now. replacement is the Replacement that the entry belongs to, or nil.
-func (n *Node) checkCommit(e *Entry, replacement *Replacement) error {
+// checkCommit returns nil if the catalogue can take a new entry of w. It sets Replaces to the id
+// that the name belongs to now.
+func (n *Node) checkCommit(e *Entry, w *Writer) error {
 	if e.Of == "" && e.Replaces == "" {
 		return n.checkNameFree(e.Name)
 	}
@@ -403,15 +438,15 @@ func (n *Node) checkCommit(e *Entry, replacement *Replacement) error {
 			return ErrClosed
 		}
 		e.Replaces = n.catalogue.ids[e.Name]
-		if replacement != nil && replacement.seen != "" && replacement.seen != strings.Join(n.catalogue.pieces(e.Name), idSeparator) {
+		if r := w.replacement; r != nil && r.seen != "" && r.seen != n.catalogue.versionID(e.Name) {
 			return ErrReplaced
 		}
 		return nil
 	}
-	switch {
+	switch state := n.catalogue.logged[e.Of]; {
 	case n.tables == nil:
 		return ErrClosed
-	case n.tables[e.Of] == nil:
+	case n.tables[e.Of] == nil, schemaVersion(state) != w.schemaVersion, state != nil && e.From > 0 && e.From <= state.Adopted:
 		return ErrReplaced
 	}
 	return nil
@@ -448,7 +483,9 @@ func (n *Node) Drop(ctx context.Context, name string) error {
 }
 
 func (n *Node) drop(ctx context.Context, name string) error {
-	if n.net != nil {
+	if tx := n.txOf(ctx); tx != nil {
+		return tx.drop(ctx, name)
+	} else if n.clustered() {
 		return n.dropInCluster(ctx, name)
 	}
 	n.change.Lock()
@@ -460,18 +497,21 @@ func (n *Node) drop(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	defer s.release()
-	if err := n.dropEntry(s.id); err != nil {
+	if state := n.logged(s.id); state != nil {
+		return storage.WithCleanup(n.commitEdits([]storage.Edit{{ID: s.id, Old: state}}, nil), s.release())
+	}
+	if err := storage.WithCleanup(n.dropEntry(s), s.release()); err != nil {
 		return err
 	}
-	n.backend.RemoveValues(s.id)
+	n.removeValues(s)
 	n.sweep()
 	return s.release()
 }
 
 // dropEntry removes a table from the catalogue. If other nodes know of the table, it leaves a
 // tombstone.
-func (n *Node) dropEntry(id string) error {
+func (n *Node) dropEntry(s *stored) error {
+	id := s.id
 	e, _ := n.entry(id)
 	if e.Named.Count > 0 {
 		e = Entry{ID: id, Dropped: true}
@@ -489,6 +529,7 @@ func (n *Node) dropEntry(id string) error {
 		n.catalogue.remove(id)
 	}
 	delete(n.tables, id)
+	n.handOver(s)
 	return nil
 }
 
@@ -499,7 +540,9 @@ func (n *Node) Rename(ctx context.Context, from, to string) error {
 }
 
 func (n *Node) rename(ctx context.Context, from, to string) error {
-	if n.net != nil {
+	if tx := n.txOf(ctx); tx != nil {
+		return tx.rename(ctx, from, to)
+	} else if n.clustered() {
 		return n.renameInCluster(ctx, from, to)
 	}
 	n.change.Lock()
@@ -511,6 +554,11 @@ func (n *Node) rename(ctx context.Context, from, to string) error {
 	defer s.release()
 	if from == to {
 		return nil
+	}
+	if old := n.logged(e.ID); old != nil {
+		next := successor(old, *old)
+		next.Name, next.Version = to, old.Version+1
+		return n.commitEdits([]storage.Edit{{ID: e.ID, Old: old, New: next}}, nil)
 	}
 	if e.Named.Count > 0 { // other nodes know of it
 		e.Named = n.nextStamp()

@@ -67,7 +67,7 @@ func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copi
 		return nil, err
 	}
 	defer n.commits.unlock()
-	if err := n.checkCommit(&e, w.replacement); err != nil {
+	if err := n.checkCommit(&e, w); err != nil {
 		return nil, err
 	}
 	e = n.stampEntry(e)
@@ -272,6 +272,7 @@ func (n *Node) applyTombstones(entries []Entry) error {
 		}
 		if s := n.tables[e.ID]; s != nil {
 			delete(n.tables, e.ID)
+			n.handOver(s)
 			n.retain(s, dropRetentionTime, false)
 		}
 	}

@@ -11,10 +11,12 @@ import (
 // the dictionaries of segments. It is 0 for one that is used in place. A RangeReader needs
 // less.
 func (t *Table) UnpackedSize(chunk, col int) int64 {
-	size := t.MergedDictSize(col)
-	c, i := t.at(chunk)
-	if v, ok := c.values.(*storage.DirectoryValues); ok {
-		size += v.ArraySize(i, col)
+	size, at := t.MergedDictSize(col), t.locate(chunk, col)
+	if v, ok := at.piece.content.values.(*storage.DirectoryValues); ok && at.col >= 0 {
+		size += v.ArraySize(at.chunk, at.col)
+	}
+	if at.deleted != nil { // for the live rows
+		size += max(size-t.MergedDictSize(col), 8*int64(t.ChunkRows(chunk)))
 	}
 	return size
 }
@@ -30,16 +32,17 @@ func (t *Table) Unpacks() bool {
 // MergedDictSize returns about how much memory Dict may take to merge the dictionaries of segments
 // in a directory.
 func (t *Table) MergedDictSize(col int) int64 {
-	if t.version == nil || t.content.manifest.Fields[col].Type != column.String {
+	if t.version == nil || t.version.isRowID(col) {
 		return 0
 	}
-	m := &t.version.dicts.columns[col]
+	m := &t.version.columns[col]
 	m.sizing.Do(func() {
 		const copies, mostText = 2, 64 << 20 // it grows by appending, up to the limit of a dictionary
 		size, grows := int64(0), false
 		for i, p := range t.version.pieces {
-			if v, ok := p.content.values.(*storage.DirectoryValues); ok && p.content.manifest.HasDict[col] {
-				unpacked, stored := v.DictSize(col)
+			at := t.version.positions[i][col]
+			if v, ok := p.content.values.(*storage.DirectoryValues); ok && at >= 0 && p.content.manifest.HasDict[at] {
+				unpacked, stored := v.DictSize(at)
 				size += max(unpacked, stored)
 				grows = i > 0
 			}
@@ -58,14 +61,15 @@ func (t *Table) MergedDictSize(col int) int64 {
 // Without pages, the text of a column can be unpacked only from its beginning, by a stream that
 // needs memory. If there are more columns than streams, the others restart for each range.
 type RangeReader struct {
-	table   *Table // a piece
+	table   *Table
 	chunk   int
 	streams int // that further columns may have
 	columns map[int]*rangeColumn
 }
 
-// rangeColumn has either the whole array or its packed form.
+// rangeColumn has either the whole array or its packed form, or neither if it is not stored.
 type rangeColumn struct {
+	from   location
 	whole  *column.Array
 	packed *column.Packed
 	at     storage.Location // of packed
@@ -76,10 +80,6 @@ type rangeColumn struct {
 // ReadRanges returns a reader for the rows of a chunk before end. Beside the ranges, it takes about
 // memory bytes, but at least column.PackedStreamBytes.
 func (t *Table) ReadRanges(chunk, end int, memory int64) *RangeReader {
-	if t.version != nil {
-		piece, at := t.version.at(chunk)
-		return t.version.pieces[piece].ReadRanges(at, end, memory)
-	}
 	streams := int(max(memory/column.PackedStreamBytes, 1))
 	return &RangeReader{table: t, chunk: chunk, streams: streams, columns: map[int]*rangeColumn{}}
 }
@@ -92,13 +92,17 @@ func (r *RangeReader) open(ctx context.Context, col int) (c *rangeColumn, err er
 	if err := r.table.check(ctx, col); err != nil {
 		return nil, failTable("read", r.table.name, err)
 	}
-	c = &rangeColumn{}
-	if r.table.UnpackedSize(r.chunk, col) != 0 {
-		c.packed, c.dict, c.at, err = r.table.content.values.(*storage.DirectoryValues).OpenPacked(ctx, r.chunk, col)
+	c = &rangeColumn{from: r.table.locate(r.chunk, col)}
+	p, chunk, at := c.from.piece, c.from.chunk, c.from.col
+	if at < 0 {
+		return c, nil
+	}
+	if p.UnpackedSize(chunk, at) != 0 {
+		c.packed, c.dict, c.at, err = p.content.values.(*storage.DirectoryValues).OpenPacked(ctx, chunk, at)
 	}
 	if c.packed == nil || err != nil {
 		c.packed = nil // after damage, Column finds it too, and asks other nodes
-		if c.whole, err = r.table.Column(ctx, r.chunk, col); err != nil {
+		if c.whole, err = p.Column(ctx, chunk, at); err != nil {
 			return nil, err
 		}
 	}
@@ -115,7 +119,16 @@ func (r *RangeReader) Size(ctx context.Context, col, lo, n int) (size int64, err
 	if err != nil || c.packed == nil {
 		return 0, err
 	}
-	return c.packed.Size(lo, n), nil
+	return c.packed.Size(c.stored(lo, n)), nil
+}
+
+// stored returns the range of stored rows that has n live rows from lo on.
+func (c *rangeColumn) stored(lo, n int) (first, rows int) {
+	if c.from.deleted == nil || n == 0 {
+		return lo, n
+	}
+	ends := c.from.deleted.Rows([]int32{int32(lo), int32(lo + n - 1)})
+	return int(ends[0]), int(ends[1]-ends[0]) + 1
 }
 
 // Column is Table.Column for n rows from lo on; see column.Array.Slice.
@@ -124,21 +137,39 @@ func (r *RangeReader) Column(ctx context.Context, col, lo, n int) (a *column.Arr
 	if err != nil {
 		return nil, err
 	}
+	switch g := r.table.version; {
+	case c.from.col >= 0:
+	case g.isRowID(col):
+		return rowIDs(r.chunk, lo, n, nil), nil
+	default:
+		return repeat(g.fill(col), n), nil
+	}
+	first, rows := c.stored(lo, n)
+	if a, err = c.read(first, rows); err != nil {
+		return nil, storage.Wrap(Error{Op: "read", Table: r.table.name, Chunk: r.chunk, Column: r.table.columnName(col)}, err)
+	}
+	if rows > n {
+		a = a.Gather(c.from.deleted.Live(first, rows))
+	}
+	return a, nil
+}
+
+// read returns n stored rows from lo on.
+func (c *rangeColumn) read(lo, n int) (a *column.Array, err error) {
 	if c.whole != nil {
 		return c.whole.Slice(lo, n), nil
 	}
-	t := r.table
 	err = c.at.Read(func([]byte) (err error) {
 		if !c.stream {
 			defer c.packed.Close()
 		}
-		if a, err = c.packed.Array(lo, n, c.dict, c.packed); err == nil && a.Type != t.content.manifest.Fields[col].Type {
+		if a, err = c.packed.Array(lo, n, c.dict, c.packed); err == nil && a.Type != c.from.piece.content.manifest.Fields[c.from.col].Type {
 			err = ErrCorrupt
 		}
 		return err
 	})
 	if err != nil {
-		return nil, storage.Wrap(Error{Op: "read", Table: t.name, Chunk: r.chunk, Column: t.columnName(col)}, err)
+		return nil, err
 	}
 	a.Transient = true
 	return a, nil

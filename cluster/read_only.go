@@ -41,19 +41,36 @@ func (n *Node) Refresh() error {
 // adoptCatalogue takes over the catalogue as the directory has read it, and returns the tables that
 // are gone.
 func (n *Node) adoptCatalogue(d *storage.Directory) (gone map[string]*stored) {
-	gone = n.tables
+	gone = n.pieces
+	for id, s := range n.tables {
+		if !s.head {
+			gone[id] = s
+		}
+	}
+	piece := func(id string) *stored {
+		s := gone[id]
+		if delete(gone, id); s == nil {
+			s = newStored(id, n, nil)
+		}
+		return s
+	}
 	entries, damaged := d.Catalogue()
-	n.damaged, n.tables, n.catalogue = damaged, map[string]*stored{}, catalogue{}
+	n.damaged, n.tables, n.pieces, n.catalogue = damaged, map[string]*stored{}, map[string]*stored{}, catalogue{}
+	n.catalogue.logged = d.State().Tables
 	n.catalogue.put(entries...)
+	for id, state := range n.catalogue.logged {
+		n.tables[id], n.catalogue.clock = newHead(id, n), max(n.catalogue.clock, state.Adopted)
+		for _, p := range piecesOf(state) {
+			n.pieces[p.ID] = piece(p.ID)
+		}
+	}
 	for _, e := range entries {
-		if !storage.HasValues(e) {
-			continue
+		if storage.HasValues(e) && n.tables[e.ID] == nil {
+			n.setTable(e, piece(e.ID))
 		}
-		if n.tables[e.ID] = gone[e.ID]; gone[e.ID] == nil {
-			n.tables[e.ID] = newStored(e.ID, n, nil)
-			n.tables[e.ID].view = storage.ViewQuery(e)
-		}
-		delete(gone, e.ID)
+	}
+	for _, s := range gone {
+		n.handOver(s)
 	}
 	return gone
 }

@@ -170,6 +170,9 @@ func (v *remoteValues) Raw(storage.ValueID) ([]byte, error) { return nil, ErrNoV
 // chunk, then others. Nodes that cannot be reached are left out.
 func (t *Table) Holders(ctx context.Context) ([][]Member, error) {
 	n := t.stored.node
+	if t.state() != nil { // only this node knows the version
+		return slices.Repeat([][]Member{{n.Self()}}, t.Chunks()), nil
+	}
 	members := n.Members()
 	have := make([][]byte, len(members))
 	var g task.Group

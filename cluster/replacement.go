@@ -28,22 +28,31 @@ type Replacement struct {
 	name    string
 	seen    string // the version whose rows the new table has; "" if it is not made from the old one
 	holds   bool   // others wait before they append
+	inTx    bool   // which has the locks, and checks for appends at its commit
 	release []func()
 }
 
 // Prefixes of locks. They cannot clash with names of tables, which are UTF-8.
 const (
-	lockReplacing  = "\xffreplacing " // by those who make a table from the one with the name
+	lockReplacing  = "\xffreplacing " // the write lock of the table with the name
 	lockCompacting = "\xffmerging "   // of small segments
 	lockAppending  = "\xffappending " // while a segment is published
 
 	lockRecovering = "\xffrecovering " // the late rows of a superseded table, whose id follows
+	lockRewriting  = "\xffrewriting "  // chunks of a table in the log, whose id follows
 )
 
 // Replacing starts a Replacement. Only one at a time runs for a name, and the table's segments are
 // not merged meanwhile. The caller must call End.
 func (n *Node) Replacing(ctx context.Context, name string) (*Replacement, error) {
 	r := &Replacement{node: n, name: name}
+	if tx := n.txOf(ctx); tx != nil {
+		r.holds, r.inTx = true, true
+		if err := tx.LockSchema(ctx, name); err != nil {
+			return nil, failTable("replace", name, err)
+		}
+		return r, nil
+	}
 	release, err := n.lock(ctx, lockReplacing+name)
 	if err == nil {
 		r.release = append(r.release, release)
@@ -87,6 +96,9 @@ func (r *Replacement) Read(t *Table) { r.seen = t.ID() }
 // call, or nil if there are none. The new table must have them, too. The error is ErrReplaced if
 // they cannot be told from the others, because the table is another one now.
 func (r *Replacement) Later(ctx context.Context) (*Table, error) {
+	if r.inTx {
+		return nil, nil
+	}
 	now, err := r.node.Table(ctx, r.name)
 	if errors.Is(err, ErrNoTable) {
 		err = ErrReplaced
@@ -94,16 +106,16 @@ func (r *Replacement) Later(ctx context.Context) (*Table, error) {
 	if err != nil {
 		return nil, failTable("replace", r.name, err)
 	}
-	seen := strings.Split(r.seen, idSeparator)
+	seen, all := strings.Split(r.seen, idSeparator), strings.Split(now.ID(), idSeparator)
 	var old, later []*Table
 	for _, p := range now.pieces() {
-		if slices.Contains(seen, p.ID()) {
+		if slices.Contains(seen, p.ID()) || !slices.Contains(all, p.ID()) {
 			old = append(old, p)
 		} else {
 			later = append(later, p)
 		}
 	}
-	if len(old) != len(seen) {
+	if len(all)-len(later) != len(seen) || all[0] != seen[0] {
 		return nil, failTable("replace", r.name, storage.WithCleanup(ErrReplaced, now.Release()))
 	}
 	r.seen = now.ID()
@@ -121,6 +133,44 @@ func (r *Replacement) Create(ctx context.Context) (*Writer, error) {
 		w.replacement = r
 	}
 	return w, err
+}
+
+// commitCopy commits a new table with the schema and the rows of t, and then those of Later.
+func (r *Replacement) commitCopy(ctx context.Context, t *Table) error {
+	home := t.Home()
+	if !r.node.isMember(home) {
+		home = ""
+	}
+	w, err := r.node.create(ctx, Entry{Name: r.name, View: t.View(), Replaces: anyTable}, home)
+	if err != nil {
+		return err
+	}
+	w.replacement = r
+	c := newCopier(w, t)
+	defer c.close()
+	addLater := func() error {
+		later, err := r.Later(ctx)
+		if later == nil {
+			return err
+		}
+		defer later.Release()
+		c.widen(later)
+		return c.add(ctx, later, chunkRange{0, later.Chunks()})
+	}
+	err = c.add(ctx, t, chunkRange{0, t.Chunks()})
+	for _, step := range []func() error{addLater, func() error { return r.Hold(ctx) }, addLater} { // so others wait for little
+		if err == nil {
+			err = step()
+		}
+	}
+	if err != nil {
+		return err
+	}
+	copied, err := c.commit(ctx)
+	if err != nil {
+		return err
+	}
+	return copied.Release()
 }
 
 // End lets others go on.

@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -17,9 +16,21 @@ func (c *catalogue) resolveSegments() {
 			c.segments[e.Of] = append(c.segments[e.Of], id)
 		}
 	}
-	for _, ids := range c.segments {
+	for of, ids := range c.segments {
 		slices.SortFunc(ids, func(a, b string) int { return compareAge(c.live()[a], c.live()[b]) })
+		c.watermarks[of] = c.live()[ids[len(ids)-1]].Made.Count
 	}
+}
+
+// segmentsUpTo returns the segments of a table up to a watermark. whole is false if some of their
+// rows were merged with later ones.
+func (c *catalogue) segmentsUpTo(of string, watermark uint64) (ids []string, whole bool) {
+	for i, id := range c.segments[of] {
+		if e := c.live()[id]; e.Made.Count > watermark {
+			return c.segments[of][:i], e.From == 0 || e.From > watermark
+		}
+	}
+	return c.segments[of], true
 }
 
 // Append starts a segment to a table: a Writer whose rows become the last of the table. They must
@@ -34,17 +45,39 @@ func (n *Node) newSegmentWriter(ctx context.Context, name string) (*Writer, erro
 	if n.reader != nil {
 		return nil, ErrReadOnly
 	}
+	tx := n.txOf(ctx)
+	if tx != nil {
+		if err := tx.Lock(ctx, name); err != nil {
+			return nil, err
+		}
+	}
 	t, err := n.Table(ctx, name)
 	if err != nil {
 		return nil, err
 	}
 	defer t.Release()
 	if t.View() != "" {
-		return nil, errors.New("it is a view, which has no rows of its own")
+		return nil, errIsView
 	}
 	w := &Writer{
 		node: n, name: name, entry: Entry{Of: t.stored.id}, fields: t.Fields(), kinds: t.Kinds(), typed: t.Typed(),
-		tableDeclared: t.content.manifest.Declared, first: t.Rows() == 0, tableLeaves: t.pieces()[0].Leaves(),
+		tableDeclared: t.content.manifest.Declared, first: t.Rows() == 0, tableLeaves: t.appendedLeaves(), schemaVersion: schemaVersion(t.state()),
+	}
+	if isConstrained(t.definition()) {
+		s := t.Schema()
+		if w.schema = &s; s.Enforced {
+			w.keys = s.Keys
+		}
+	}
+	if state := t.state(); state != nil {
+		for _, c := range state.Schema.Columns {
+			w.tableDeclared = append(w.tableDeclared, c.Declared)
+		}
+	}
+	if tx != nil {
+		w.deliver, w.buffered = tx.append, true
+	} else if needsTx(w.schema) {
+		w.deliver, w.buffered = n.appendAlone, true
 	}
 	if home := storage.HomeOf(t.stored.id); n.isMember(home) {
 		w.home = home
@@ -65,7 +98,8 @@ func (n *Node) sweep() {
 	for _, id := range n.catalogue.superseded { // its entry stays
 		if s := n.tables[id]; s != nil {
 			delete(n.tables, id)
-			if n.net != nil {
+			n.handOver(s)
+			if n.clustered() {
 				n.retain(s, retentionTime, false)
 			} else {
 				superseded = append(superseded, s)
@@ -79,13 +113,15 @@ func (n *Node) sweep() {
 				continue
 			}
 			s := n.tables[id]
-			delete(n.tables, id)
+			if delete(n.tables, id); s != nil {
+				n.handOver(s)
+			}
 			// Queries of other nodes may ask for it at any time.
 			ttl := retentionTime
 			if p := n.prepared[e.Of]; p != nil {
 				ttl = p.ttl
 			}
-			if kept[id] = n.net != nil && s != nil && (e.Of == "" || n.tables[e.Of] != nil || n.prepared[e.Of] != nil); kept[id] {
+			if kept[id] = n.clustered() && s != nil && (e.Of == "" || n.tables[e.Of] != nil || n.prepared[e.Of] != nil); kept[id] {
 				n.retain(s, ttl, false)
 				s = nil
 			}
@@ -94,8 +130,7 @@ func (n *Node) sweep() {
 	}
 	n.mu.Unlock()
 	for _, s := range superseded {
-		n.backend.RemoveValues(s.id)
-		_ = s.release()
+		n.discard(s)
 	}
 	for id, s := range gone {
 		e, _ := n.entry(id)
@@ -110,11 +145,10 @@ func (n *Node) sweep() {
 		if !dropped {
 			n.backend.DiscardEntry(id)
 		}
-		if !kept[id] {
-			n.backend.RemoveValues(id)
-		}
 		if s != nil {
-			_ = s.release()
+			n.discard(s)
+		} else if !kept[id] {
+			n.backend.RemoveValues(id)
 		}
 	}
 }

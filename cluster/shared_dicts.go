@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"sync"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
@@ -15,7 +16,15 @@ import (
 type sharedDicts struct {
 	recoded *storage.Cache
 	budget  column.Budget
-	columns []growingDict
+
+	mu      sync.Mutex
+	columns map[dictKey]*growingDict
+}
+
+// dictKey names a column in all versions of a table with the same first piece.
+type dictKey struct {
+	position int    // in that piece, or -1
+	added    Column // if the piece lacks it
 }
 
 type growingDict struct {
@@ -42,27 +51,34 @@ type recoding struct {
 func (t *Table) sharedDicts() *sharedDicts {
 	c := t.content
 	c.dictsOnce.Do(func() {
-		c.dicts = &sharedDicts{recoded: t.stored.node.recoded, budget: t.stored.node.memory, columns: make([]growingDict, len(c.manifest.Fields))}
-		for i := range c.dicts.columns {
-			c.dicts.columns[i].mu = newCtxMutex()
-		}
+		c.dicts = &sharedDicts{recoded: t.stored.node.recoded, budget: t.stored.node.memory, columns: map[dictKey]*growingDict{}}
 	})
 	return c.dicts
 }
 
-// merge returns the dictionary of a column of all pieces, and the codes there of each piece.
-func (g *sharedDicts) merge(ctx context.Context, pieces []*Table, col int) (*column.Dict, []*recoding, error) {
-	d := &g.columns[col]
+func (g *sharedDicts) column(key dictKey) *growingDict {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.columns[key] == nil {
+		g.columns[key] = &growingDict{mu: newCtxMutex()}
+	}
+	return g.columns[key]
+}
+
+// merge returns the dictionary of a column of all pieces, and the codes there of each piece. dictOf
+// returns the dictionary of a piece.
+func (g *sharedDicts) merge(ctx context.Context, pieces []*Table, key dictKey, dictOf func(piece int) (*column.Dict, error)) (*column.Dict, []*recoding, error) {
+	d := g.column(key)
 	if err := d.mu.lock(ctx); err != nil {
 		return nil, nil, err
 	}
 	defer d.mu.unlock()
 	fresh := d.strings == nil
-	codes, err := d.add(ctx, pieces, col)
-	if err == nil && !fresh && pieces[0].Shared() && !d.canonical(codes) {
+	codes, err := d.add(pieces, dictOf)
+	if err == nil && !fresh && (d.halfDead(codes) || pieces[0].Shared() && !d.canonical(codes)) {
 		g.forget(d, nil)
 		d.strings = nil
-		codes, err = d.add(ctx, pieces, col)
+		codes, err = d.add(pieces, dictOf)
 	}
 	if err != nil {
 		return nil, nil, err
@@ -81,10 +97,9 @@ func (g *sharedDicts) merge(ctx context.Context, pieces []*Table, col int) (*col
 }
 
 // add adds the strings of the pieces that are new, and returns the codes of all.
-func (d *growingDict) add(ctx context.Context, pieces []*Table, col int) ([]*recoding, error) {
-	remote := pieces[0].stored.node.remote
+func (d *growingDict) add(pieces []*Table, dictOf func(piece int) (*column.Dict, error)) ([]*recoding, error) {
 	if d.strings == nil {
-		first, err := pieces[0].content.dict(ctx, remote, col)
+		first, err := dictOf(0)
 		if err != nil {
 			return nil, err
 		}
@@ -96,7 +111,7 @@ func (d *growingDict) add(ctx context.Context, pieces []*Table, col int) ([]*rec
 	for i, p := range pieces[1:] {
 		r := d.codes[p.content]
 		if r == nil {
-			dict, err := p.content.dict(ctx, remote, col)
+			dict, err := dictOf(i + 1)
 			if err != nil {
 				return nil, err
 			}
@@ -110,6 +125,15 @@ func (d *growingDict) add(ctx context.Context, pieces []*Table, col int) ([]*rec
 		d.codes[pieces[news[i]].content] = codes[news[i]]
 	}
 	return codes, nil
+}
+
+// halfDead reports whether most strings are those of pieces that the table no longer has.
+func (d *growingDict) halfDead(codes []*recoding) bool {
+	live := d.first
+	for _, r := range codes[1:] {
+		live += r.strings
+	}
+	return lenOf(d.strings.Dict()) > 2*live+minGarbage
 }
 
 func lenOf(d *column.Dict) int {
@@ -167,8 +191,8 @@ func (g *sharedDicts) forget(d *growingDict, pieces []*Table) {
 
 // close frees everything. Nobody holds the table any more.
 func (g *sharedDicts) close() {
-	for i := range g.columns {
-		g.forget(&g.columns[i], nil)
-		g.budget.Shrink(g.columns[i].size)
+	for _, d := range g.columns {
+		g.forget(d, nil)
+		g.budget.Shrink(d.size)
 	}
 }

@@ -3,7 +3,10 @@ package cluster
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
 // Snapshot is the catalogue as it was at one time. The tables and views that it returns are
@@ -11,6 +14,8 @@ import (
 type Snapshot struct {
 	node *Node
 	nameIndex
+	tx      *Tx     // may be nil
+	changed changes // by tx
 }
 
 // ErrStaleSnapshot means that a table was dropped, replaced or compacted after the Snapshot was
@@ -21,7 +26,16 @@ var ErrStaleSnapshot = errors.New("the tables have changed meanwhile")
 func (n *Node) Snapshot() Snapshot {
 	n.mu.RLock()
 	defer n.mu.RUnlock()
-	return Snapshot{n, n.catalogue.nameIndex}
+	return Snapshot{node: n, nameIndex: n.catalogue.nameIndex}
+}
+
+// SnapshotOf is Snapshot, but within a transaction it returns the snapshot of that, with its
+// changes so far.
+func (n *Node) SnapshotOf(ctx context.Context) Snapshot {
+	if tx := n.txOf(ctx); tx != nil {
+		return tx.snapshot()
+	}
+	return n.Snapshot()
 }
 
 // Tables returns the names of all tables, sorted.
@@ -31,65 +45,118 @@ func (n *Node) Tables() []string { return n.Snapshot().Tables() }
 // table the error is ErrNoTable.
 func (n *Node) Table(ctx context.Context, name string) (*Table, error) {
 	for {
-		if t, err := n.Snapshot().Table(ctx, name); !errors.Is(err, ErrStaleSnapshot) {
+		if t, err := n.SnapshotOf(ctx).Table(ctx, name); !errors.Is(err, ErrStaleSnapshot) {
 			return t, err
 		}
 	}
 }
 
 // Tables returns the names of all tables, sorted.
-func (m Snapshot) Tables() []string { return m.names() }
+func (m Snapshot) Tables() []string {
+	all := slices.AppendSeq(slices.Collect(maps.Keys(m.ids)), maps.Keys(m.changed))
+	slices.Sort(all)
+	return slices.DeleteFunc(slices.Compact(all), func(name string) bool { return !m.Has(name) })
+}
 
 // Has reports whether there is a table with exactly this name.
-func (m Snapshot) Has(name string) bool { return m.ids[name] != "" }
+func (m Snapshot) Has(name string) bool {
+	if state, changed := m.changed[name]; changed {
+		return state != nil
+	}
+	return m.ids[name] != ""
+}
 
 // Table is like Node.Table. If the table is gone by now, or some of its rows are elsewhere, the
-// error is ErrStaleSnapshot.
+// error is ErrStaleSnapshot, or ErrConflict within a transaction.
 func (m Snapshot) Table(ctx context.Context, name string) (*Table, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	all, err := m.find(name)
+	t, err := m.open(ctx, name)
+	if m.tx != nil && errors.Is(err, ErrStaleSnapshot) {
+		err = errChanged(name)
+	}
+	return t, failTable("open", name, err)
+}
+
+func (m Snapshot) open(ctx context.Context, name string) (*Table, error) {
+	if m.tx != nil {
+		m.tx.noteRead(m.nameIndex, name)
+	}
+	state, ids := m.version(name)
+	if changed := m.changed[name]; changed != nil {
+		state, ids = changed, nil
+	}
+	if state != nil {
+		ids = append(pieceIDs(state), ids...)
+	}
+	head, all, err := m.find(name, state, ids)
 	if errors.Is(err, ErrNoTable) {
 		err = m.node.damageByName(ctx, name)
 	}
 	if err != nil {
-		return nil, failTable("open", name, err)
+		return nil, err
 	}
-	t, err := openAll(ctx, name, all)
-	if err != nil && m.node.Refresh() == nil && !slices.Equal(m.node.Snapshot().pieces(name), m.pieces(name)) {
-		err = ErrStaleSnapshot
+	pieces, err := openAll(ctx, name, all)
+	switch {
+	case err != nil && m.node.Refresh() == nil && m.node.Snapshot().versionID(name) != m.versionID(name):
+		return nil, ErrStaleSnapshot
+	case err != nil:
+		return nil, err
+	case state == nil:
+		return newVersion(name, pieces)
 	}
-	if err != nil {
-		return nil, failTable("open", name, err)
-	}
-	return t, nil
+	return head.version(name, state, pieces)
 }
 
-// find returns the pieces of a table, each with a new reference.
-func (m Snapshot) find(name string) ([]*stored, error) {
+// version returns what the log says of a table, or nil, and the ids of its other pieces.
+func (n nameIndex) version(name string) (*storage.TableState, []string) {
+	id := n.ids[name]
+	if state := n.logged[id]; state != nil {
+		return state, n.segments[id]
+	}
+	return nil, append([]string{id}, n.segments[id]...)
+}
+
+// versionID returns the Table.ID of a table.
+func (n nameIndex) versionID(name string) string { return versionID(n.version(name)) }
+
+func pieceIDs(state *storage.TableState) (ids []string) {
+	for _, p := range piecesOf(state) {
+		ids = append(ids, p.ID)
+	}
+	return ids
+}
+
+// find returns the pieces of a table, each with a new reference. If the table has a state, it also
+// returns what stands for the table.
+func (m Snapshot) find(name string, state *storage.TableState, ids []string) (head *stored, all []*stored, err error) {
 	n := m.node
 	n.mu.RLock()
 	defer n.mu.RUnlock()
 	if n.tables == nil {
-		return nil, ErrClosed
+		return nil, nil, ErrClosed
 	}
 	if !m.Has(name) {
-		return nil, ErrNoTable
+		return nil, nil, ErrNoTable
 	}
-	var all []*stored
-	for _, id := range m.pieces(name) {
-		s := n.tables[id]
+	for _, id := range ids {
+		s := n.piece(m.tx, id)
 		if s == nil || !s.acquire() {
 			for _, s := range all {
 				_ = s.release() // the catalogue still holds it
 			}
-			if slices.Equal(n.catalogue.pieces(name), m.pieces(name)) {
-				return nil, ErrNoTable
+			if state == nil && n.catalogue.versionID(name) == m.versionID(name) {
+				return nil, nil, ErrNoTable
 			}
-			return nil, ErrStaleSnapshot
+			return nil, nil, ErrStaleSnapshot
 		}
 		all = append(all, s)
 	}
-	return all, nil
+	if state != nil {
+		if head = n.tables[state.ID]; head == nil {
+			head = newHead(state.ID, n)
+		}
+	}
+	return head, all, nil
 }

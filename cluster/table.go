@@ -11,14 +11,14 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// Table is one version of a committed table: rows that are appended later are not in it. Release it
+// Table is one version of a table: later changes are not in it. It has no deleted rows. Release it
 // when you are done with it. It may be used by any number of goroutines. Arrays and dictionaries
 // are in memory that belongs to the table. Do not use them, or strings from them, after Release.
 type Table struct {
 	stored   *stored
 	content  *content
 	name     string
-	version  *tableVersion // nil if no rows were appended; else stored and content are those of the first piece
+	version  *tableVersion // nil if it is as it was made; else content is that of the first piece, or noContent
 	released atomic.Bool
 }
 
@@ -26,9 +26,11 @@ type Table struct {
 func (t *Table) Name() string { return t.name }
 
 // ID returns the id of this version of the table, for TableOf. No other table ever has the same id,
-// and Rename does not change it.
+// and Rename does not change it unless the table is in the log.
 func (t *Table) ID() string {
-	if t.version != nil {
+	if t.hasRowIDs() {
+		return t.version.id + RowIDName
+	} else if t.version != nil {
 		return t.version.id
 	}
 	return t.stored.id
@@ -38,13 +40,27 @@ func (t *Table) ID() string {
 func (t *Table) Home() string { return storage.HomeOf(t.stored.id) }
 
 // Fields returns the columns. The caller must not change them.
-func (t *Table) Fields() []column.Field { return t.content.manifest.Columns() }
+func (t *Table) Fields() []column.Field {
+	if t.hasRowIDs() {
+		return t.version.withIDs
+	} else if t.version != nil {
+		return t.version.fields
+	}
+	return t.content.manifest.Columns()
+}
+
+func (t *Table) hasRowIDs() bool { return t.version != nil && t.version.withIDs != nil }
 
 // View returns the query if the table is a view, and otherwise "".
-func (t *Table) View() string { return t.stored.view }
+func (t *Table) View() string {
+	if state := t.state(); state != nil {
+		return state.View
+	}
+	return t.stored.view
+}
 
-// Shared reports whether other nodes know of the table.
-func (t *Table) Shared() bool { return t.stored.node.net != nil }
+// Shared reports whether other nodes know of this version of the table.
+func (t *Table) Shared() bool { return t.stored.node.clustered() && t.state() == nil && !t.hasRowIDs() }
 
 // Rows returns the number of rows.
 func (t *Table) Rows() int64 {
@@ -57,12 +73,12 @@ func (t *Table) Rows() int64 {
 // Chunks returns the number of chunks. None of them is empty.
 func (t *Table) Chunks() int {
 	if t.version != nil {
-		return t.version.chunks
+		return len(t.version.chunks)
 	}
 	return len(t.content.manifest.Chunks)
 }
 
-// pieces returns the table as it was made, and then its segments.
+// pieces returns the tables and segments that have the rows of t.
 func (t *Table) pieces() []*Table {
 	if t.version == nil {
 		return []*Table{t}
@@ -70,13 +86,24 @@ func (t *Table) pieces() []*Table {
 	return t.version.pieces
 }
 
-// at returns the content that has a chunk, and the number of the chunk there.
-func (t *Table) at(chunk int) (*content, int) {
-	if t.version == nil {
-		return t.content, chunk
+// location is where a column of a chunk is stored.
+type location struct {
+	piece      *Table
+	chunk, col int // in the piece; col is -1 for row ids, and if the piece is older than the column
+	deleted    *storage.Deletions
+}
+
+func (t *Table) locate(chunk, col int) location {
+	g := t.version
+	if g == nil {
+		return location{t, chunk, col, nil}
 	}
-	piece, chunk := t.version.at(chunk)
-	return t.version.pieces[piece].content, chunk
+	c := g.chunks[chunk]
+	at := location{g.pieces[c.piece], c.index, -1, c.deleted}
+	if !g.isRowID(col) {
+		at.col = g.positions[c.piece][col]
+	}
+	return at
 }
 
 // Has reports whether a chunk is on this node. If so, it stays readable here until Release.
@@ -84,20 +111,29 @@ func (t *Table) Has(chunk int) bool {
 	if chunk < 0 || chunk >= t.Chunks() {
 		return false
 	}
-	c, i := t.at(chunk)
-	return c.values.Has(i)
+	at := t.locate(chunk, 0)
+	return at.piece.content.values.Has(at.chunk)
 }
 
 // ChunkRows returns the number of rows of a chunk.
 func (t *Table) ChunkRows(chunk int) int {
-	c, i := t.at(chunk)
-	return c.manifest.Rows[i]
+	if g := t.version; g != nil {
+		return g.liveRows(g.chunks[chunk])
+	}
+	return t.content.manifest.Rows[chunk]
 }
 
-// ChunkStats returns the statistics of one column of one chunk.
+// ChunkStats returns the statistics of one column of one chunk. If rows were deleted from it, the
+// bounds are Loose.
 func (t *Table) ChunkStats(chunk, col int) column.Stats {
-	c, i := t.at(chunk)
-	return c.manifest.Stats[col][i]
+	g := t.version
+	if g == nil {
+		return t.content.manifest.Stats[col][chunk]
+	} else if g.isRowID(col) {
+		n := t.ChunkRows(chunk)
+		return rowIDStats(rowID(chunk, 0), rowID(chunk, n-1), n)
+	}
+	return g.stats(g.chunks[chunk], col)
 }
 
 // TimeForm returns the form of the times in a STRING column, if all its arrays have numbers of that
@@ -106,10 +142,12 @@ func (t *Table) ChunkStats(chunk, col int) column.Stats {
 // Deprecated: chunks may differ in their forms. Use the Time of ChunkStats.
 func (t *Table) TimeForm(col int) column.TimeForm {
 	form := column.TimeForm(0)
-	for _, p := range t.pieces() {
-		var ok bool
-		if form, ok = p.content.manifest.TimeForm(col, form); !ok {
-			return 0
+	for chunk := range t.Chunks() {
+		if s := t.ChunkStats(chunk, col); s.Nulls < s.Rows {
+			if s.Time == 0 || form != 0 && form != s.Time {
+				return 0
+			}
+			form = s.Time
 		}
 	}
 	return form
@@ -200,8 +238,10 @@ func (t *Table) check(ctx context.Context, col int) error {
 }
 
 func (t *Table) columnName(col int) string {
-	if fields := t.content.manifest.Fields; col >= 0 && col < len(fields) {
+	if fields, leaves := t.Fields(), t.Leaves(); col >= 0 && col < len(fields) {
 		return fields[col].Name
+	} else if col >= 0 && col < len(fields)+len(leaves) {
+		return leaves[col-len(fields)].Field(fields).Name
 	}
 	return fmt.Sprint(col)
 }
@@ -238,7 +278,10 @@ type stored struct {
 	view string // see Entry
 	refs atomic.Int64
 
-	merged atomic.Pointer[mergedDicts] // of the table's last version, if rows were appended
+	head  bool   // see newHead
+	birth uint64 // counts those of the node; see Node.handOver
+
+	layout atomic.Pointer[layout] // of the version of the table that was opened last
 
 	backlog atomic.Int64                // of a table: its new segments that wait for compaction
 	size    atomic.Pointer[segmentSize] // of a segment; nil if it is not known yet
@@ -250,7 +293,7 @@ type stored struct {
 // newStored returns a table with one reference, for the catalogue. If c is nil the content is
 // loaded when it is first needed.
 func newStored(id string, n *Node, c *content) *stored {
-	s := &stored{id: id, node: n, content: c}
+	s := &stored{id: id, node: n, content: c, birth: n.births.Add(1)}
 	s.refs.Store(1)
 	return s
 }

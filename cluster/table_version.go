@@ -4,54 +4,44 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/shapes"
 )
 
-// tableVersion is a table to which rows were appended, in one version. Its pieces are the table as
-// it was made, and then its segments. A piece is a Table without a tableVersion.
+// tableVersion is one version of a table that has changed since it was made. Its pieces have its
+// rows. A piece is a Table without a tableVersion.
 type tableVersion struct {
-	id     string // see Table.ID
-	pieces []*Table
-	first  []int // the number of the first chunk of each piece
-	chunks int
-	rows   int64
-	dicts  *mergedDicts
-	leaves []shapes.Leaf
+	*layout
+	pieces  []*Table
+	withIDs []column.Field // the fields and the row id, or nil; see Table.WithRowIDs
 }
-
-// idSeparator stands between the ids of the pieces in the id of a version.
-const idSeparator = "+"
 
 // newVersion returns a table with the rows of all pieces. It takes over the pieces, also after an
 // error.
 func newVersion(name string, pieces []*Table) (*Table, error) {
-	first := pieces[0]
 	if len(pieces) == 1 {
-		return first, nil
+		return pieces[0], nil
 	}
-	g := &tableVersion{pieces: pieces, first: make([]int, len(pieces)), leaves: commonLeaves(pieces)}
-	ids, all := make([]string, len(pieces)), make([]*content, len(pieces))
-	for i, p := range pieces {
-		if !slices.Equal(p.Fields(), first.Fields()) {
-			return nil, storage.WithCleanup(errorOfPiece(p, ErrCorrupt), releaseAll(pieces))
-		}
-		ids[i], all[i] = p.ID(), p.content
-		g.first[i] = g.chunks
-		g.chunks += p.Chunks()
-		g.rows += p.Rows()
-	}
-	g.id = strings.Join(ids, idSeparator)
-	g.dicts = first.stored.dictsOf(all)
-	return &Table{stored: first.stored, content: first.content, name: name, version: g}, nil
+	return pieces[0].stored.version(name, nil, pieces)
 }
 
-func errorOfPiece(p *Table, err error) error {
-	return storage.Wrap(Error{Op: "open a segment of", Table: p.name, Chunk: -1}, errors.Join(err, errors.New("its columns are others")))
+// noContent is the content of a Table whose columns are those of a state.
+var noContent = &content{manifest: &storage.Manifest{}}
+
+// version returns a version of the table s; see layoutOf. It takes over the pieces, also after an
+// error.
+func (s *stored) version(name string, state *storage.TableState, pieces []*Table) (*Table, error) {
+	l, err := s.layoutOf(state, pieces)
+	if err != nil {
+		return nil, storage.WithCleanup(failTable("open", name, err), releaseAll(pieces))
+	}
+	t := &Table{stored: s, content: noContent, name: name, version: &tableVersion{layout: l, pieces: pieces}}
+	if state == nil {
+		t.content = pieces[0].content
+	}
+	return t, nil
 }
 
 func releaseAll(pieces []*Table) error {
@@ -76,61 +66,100 @@ func (g *tableVersion) acquire(t *Table) (*Table, error) {
 	return &Table{stored: t.stored, content: t.content, name: t.name, version: &again}, nil
 }
 
-// at returns the piece of a chunk, as its position, and the number of the chunk there.
-func (g *tableVersion) at(chunk int) (piece, at int) {
-	// Pieces without chunks begin where the next one does, so take the last that begins there.
-	piece, _ = slices.BinarySearchFunc(g.first, chunk, func(first, chunk int) int {
-		if first <= chunk {
-			return -1
-		}
-		return 1
-	})
-	piece--
-	return piece, chunk - g.first[piece]
+// liveVersion tells apart the arrays that the live rows of a stored one may have.
+type liveVersion struct {
+	deleted *storage.Deletions
+	codes   *recoding
 }
 
-// array returns an array whose codes, if it has any, are those of the merged dictionary.
-func (g *tableVersion) array(ctx context.Context, chunk, col int) (*column.Array, error) {
-	piece, at := g.at(chunk)
-	p := g.pieces[piece]
-	a, err := p.array(ctx, at, col)
+// array returns the live rows of an array. Its codes, if it has any, are those of the merged
+// dictionary.
+func (g *tableVersion) array(ctx context.Context, chunk, col int) (a *column.Array, err error) {
+	c := g.chunks[chunk]
+	if g.isRowID(col) {
+		return rowIDs(chunk, 0, g.liveRows(c), nil), nil
+	}
+	p, at := g.pieces[c.piece], g.positions[c.piece][col]
+	switch {
+	case at < 0:
+		if a, err = g.recoded(ctx, g.fill(col), c, col); err == nil {
+			a = repeat(a, g.liveRows(c))
+		}
+	case c.deleted == nil:
+		if a, err = p.array(ctx, c.index, at); err == nil {
+			a, err = g.recoded(ctx, a, c, col)
+		}
+	default:
+		a, err = g.liveArray(ctx, c, col)
+	}
 	if err != nil || !storage.IsCoded(a.Layout) {
 		return a, err
+	}
+	d, err := g.dict(ctx, col)
+	if err == nil && a.Dict != d.dict {
+		same := *a
+		same.Dict = d.dict
+		a = &same
+	}
+	return a, err
+}
+
+// repeat returns n rows with the only value of a.
+func repeat(a *column.Array, n int) *column.Array { return a.Gather(make([]int32, n)) }
+
+// liveArray returns an array of a chunk with deletions. The cache has one version of it, the last
+// that was read.
+func (g *tableVersion) liveArray(ctx context.Context, c chunkRef, col int) (*column.Array, error) {
+	p, at := g.pieces[c.piece], g.positions[c.piece][col]
+	version := liveVersion{deleted: c.deleted}
+	if p.content.manifest.HasDict[at] {
+		d, err := g.dict(ctx, col)
+		if err != nil {
+			return nil, err
+		}
+		version.codes = d.codes[c.piece]
+	}
+	cache := p.stored.node.unpacked
+	p.content.live.Store(cache)
+	return cache.GetVersion(ctx, p.content.liveKey(c.index, at), version, func() (*column.Array, int64, error) {
+		a, err := p.array(ctx, c.index, at)
+		if err != nil {
+			return nil, 0, err
+		}
+		if a = a.Without(c.deleted.Bits); version.codes != nil && version.codes.codes != nil {
+			a = a.Recode(version.codes.codes)
+		}
+		return a, a.Size(), nil
+	})
+}
+
+// recoded returns an array of a piece with the codes of the merged dictionary.
+func (g *tableVersion) recoded(ctx context.Context, a *column.Array, c chunkRef, col int) (*column.Array, error) {
+	if !storage.IsCoded(a.Layout) {
+		return a, nil
 	}
 	d, err := g.dict(ctx, col)
 	if err != nil {
 		return nil, err
 	}
-	if r := d.codes[piece]; r != nil && r.codes != nil {
-		a, err = p.stored.node.recoded.Get(ctx, storage.CacheKey{Owner: r.id, Value: storage.ValueID{Chunk: at, Col: col}}, func() (*column.Array, int64, error) {
-			a := a.Recode(r.codes)
-			return a, a.Size(), nil
-		})
-		if err != nil {
-			return nil, err
-		}
-		if r.gone.Load() {
-			p.stored.node.recoded.Invalidate(map[uint64]bool{r.id: true})
-		}
+	r, cache := d.codes[c.piece], g.pieces[c.piece].stored.node.recoded
+	if r == nil || r.codes == nil {
+		return a, nil
 	}
-	if storage.IsCoded(a.Layout) && a.Dict != d.dict {
-		same := *a
-		same.Dict = d.dict
-		a = &same
+	a, err = cache.Get(ctx, storage.CacheKey{Owner: r.id, Value: storage.ValueID{Chunk: c.index}}, func() (*column.Array, int64, error) {
+		a := a.Recode(r.codes)
+		return a, a.Size(), nil
+	})
+	if r.gone.Load() {
+		cache.Invalidate(map[uint64]bool{r.id: true})
 	}
-	return a, nil
+	return a, err
 }
 
 // recodedBytes limits the size of the cached arrays of segments.
 const recodedBytes = 256 << 20
 
-// mergedDicts are the dictionaries of a version. All Tables of the version share them. They may
-// contain strings of the first piece, which the Tables hold.
-type mergedDicts struct {
-	contents []*content
-	columns  []mergedDict
-}
-
+// mergedDict is the dictionary of a column of a version.
 type mergedDict struct {
 	mu    ctxMutex // held while the dictionaries are fetched and merged
 	done  bool
@@ -141,23 +170,12 @@ type mergedDict struct {
 	size   int64 // see Table.MergedDictSize
 }
 
-// dictsOf returns the merged dictionaries of a table with these contents. It caches those of the
-// last version.
-func (s *stored) dictsOf(all []*content) *mergedDicts {
-	if m := s.merged.Load(); m != nil && slices.Equal(m.contents, all) {
-		return m
-	}
-	m := &mergedDicts{contents: all, columns: make([]mergedDict, len(all[0].manifest.Fields))}
-	for i := range m.columns {
-		m.columns[i].mu = newCtxMutex()
-	}
-	s.merged.Store(m)
-	return m
-}
-
 // dict returns the merged dictionary of a column. It is merged when it is first needed.
 func (g *tableVersion) dict(ctx context.Context, col int) (*mergedDict, error) {
-	m := &g.dicts.columns[col]
+	if len(g.pieces) == 0 || g.isRowID(col) {
+		return &mergedDict{}, nil
+	}
+	m := &g.columns[col].mergedDict
 	if err := m.mu.lock(ctx); err != nil {
 		return nil, err
 	}
@@ -165,10 +183,63 @@ func (g *tableVersion) dict(ctx context.Context, col int) (*mergedDict, error) {
 	if m.done {
 		return m, nil
 	}
-	var err error
-	if m.dict, m.codes, err = g.pieces[0].sharedDicts().merge(ctx, g.pieces, col); err != nil {
-		return nil, err
+	key := dictKey{position: g.positions[0][col]}
+	if key.position < 0 {
+		key.added = g.state.Schema.Columns[col]
 	}
-	m.done = true
-	return m, nil
+	var err error
+	m.dict, m.codes, err = g.pieces[0].sharedDicts().merge(ctx, g.pieces, key, func(piece int) (*column.Dict, error) {
+		p, at := g.pieces[piece], g.positions[piece][col]
+		if at < 0 {
+			return g.fill(col).Dict, nil
+		}
+		return p.content.dict(ctx, p.stored.node.remote, at)
+	})
+	m.done = err == nil
+	return m, err
+}
+
+// RowIDName is the name of the column that Table.WithRowIDs adds. It is not UTF-8, so no other
+// column has it.
+const RowIDName = "\xffrow"
+
+// WithRowIDs returns t with a last INT column that identifies each row, for a RowSet, and without
+// leaves. Only this node can read the result. It is valid as long as t, and needs no Release.
+func (t *Table) WithRowIDs() *Table {
+	g := *t.asVersion()
+	g.withIDs = append(slices.Clip(g.fields), column.Field{Name: RowIDName, Type: column.Int})
+	return &Table{stored: t.stored, content: t.content, name: t.name, version: &g}
+}
+
+// asVersion returns the version of t, which for a piece is a new one that borrows it.
+func (t *Table) asVersion() *tableVersion {
+	if t.version != nil {
+		return t.version
+	}
+	l, _ := t.stored.layoutOf(nil, []*Table{t}) // it has its own columns
+	return &tableVersion{layout: l, pieces: []*Table{t}}
+}
+
+func (g *tableVersion) isRowID(col int) bool { return g.withIDs != nil && col == len(g.fields) }
+
+// rowID returns the id of a live row of a chunk.
+func rowID(chunk, row int) int64 { return int64(chunk)<<32 | int64(row) }
+
+// rowIDs returns the ids of some live rows of a chunk, or of n rows from lo on if rows is nil.
+func rowIDs(chunk, lo, n int, rows []int32) *column.Array {
+	ids, first := make([]int64, n), rowID(chunk, lo)
+	for i := range ids {
+		if ids[i] = first + int64(i); rows != nil {
+			ids[i] = first + int64(rows[i])
+		}
+	}
+	a := &column.Array{Type: column.Int, Layout: column.Int64, N: n, I64: ids, Transient: true}
+	if n > 0 {
+		a.Stats = rowIDStats(ids[0], ids[n-1], n)
+	}
+	return a
+}
+
+func rowIDStats(first, last int64, n int) column.Stats {
+	return column.Stats{Rows: int64(n), Distinct: int64(n), Min: column.IntValue(first), Max: column.IntValue(last)}
 }

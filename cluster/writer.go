@@ -35,6 +35,14 @@ type Writer struct {
 	skipsLeaves    bool
 	leaves         *leafWriter
 
+	schema        *Schema     // see Schema
+	schemaVersion uint64      // of the table to which it appends
+	keys          []UniqueKey // that Commit checks
+	// deliver takes the piece if it gets no entry, and stays on this node. If it needs the piece
+	// later, it adds a reference, and is responsible for the files.
+	deliver  func(context.Context, *Writer, *Table) error
+	buffered bool // that piece may stay in memory
+
 	end  sync.RWMutex // Write holds it for reading, Commit and Abort for writing
 	done bool
 
@@ -53,9 +61,12 @@ func (w *Writer) Of() string { return w.entry.Of }
 func (w *Writer) begin(ctx context.Context) error {
 	id := w.node.tableID(ctx) + w.home
 	var s storage.Sink
-	if w.node.net == nil {
+	switch {
+	case w.buffered:
+		s = &bufferedSink{node: w.node, id: id}
+	case w.deliver != nil || !w.node.clustered():
 		s = w.node.backend.NewTable(id, w.entry.Of != "")
-	} else {
+	default:
 		var err error
 		if s, err = w.node.newReplicatingSink(ctx, id, w.typed); err != nil {
 			return err
@@ -174,12 +185,19 @@ func (w *Writer) Commit(ctx context.Context, fields []column.Field, dicts []*col
 	defer w.node.noteLoad(w.id, false)
 	defer w.resetLeaves()
 	appends := w.entry.Of != "" && w.entry.From == 0
-	if appends {
+	if appends && w.deliver == nil {
 		w.node.stall(ctx, w.entry.Of)
 	}
 	s, err := w.finish(ctx, fields, dicts)
 	if err != nil {
 		return nil, failTable("load", w.name, storage.WithCleanup(err, w.sink.Abort()))
+	}
+	if w.deliver != nil {
+		t := &Table{stored: s, content: s.content.hold(), name: w.name}
+		if err := w.deliver(ctx, w, t); err != nil {
+			return nil, storage.WithCleanup(err, t.Release())
+		}
+		return t, nil
 	}
 	s.size.Store(w.knownSize())
 	copies := 1
@@ -221,7 +239,7 @@ func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*col
 		return nil, err
 	}
 	e := w.entry // publish asks again
-	if err := w.node.checkCommit(&e, w.replacement); err != nil {
+	if err := w.node.checkCommit(&e, w); err != nil && w.deliver == nil {
 		return nil, err
 	}
 	if w.fields != nil && !slices.Equal(fields, w.fields) {
@@ -231,6 +249,13 @@ func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*col
 	m, err := storage.NewManifest(w.id, w.node.id, w.name, fields, dicts, w.chunks)
 	if err != nil {
 		return nil, err
+	}
+	if err := w.checkNotNull(m); err != nil {
+		return nil, err
+	}
+	if w.fields == nil && w.schema != nil {
+		m.Schema = w.schema
+		m.Schema.Columns = columnsOf(m.Schema.Columns, fields[:len(fields)-len(leaves)])
 	}
 	if m.Declared, m.Leaves = w.declarations(), leaves; w.needsLegacyFormat() {
 		m.MakeLegacy()

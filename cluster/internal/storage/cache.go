@@ -36,12 +36,13 @@ var cacheOwners atomic.Uint64
 func NewCacheOwner() uint64 { return cacheOwners.Add(1) }
 
 type cacheEntry struct {
-	key   CacheKey
-	ready chan struct{} // closed when the array is there, or fetching has failed
-	array *column.Array
-	size  int64
-	err   error
-	at    *list.Element
+	key     CacheKey
+	version any           // see GetVersion
+	ready   chan struct{} // closed when the array is there, or fetching has failed
+	array   *column.Array
+	size    int64
+	err     error
+	at      *list.Element
 }
 
 func NewCache(limit int64, b column.Budget) *Cache {
@@ -59,6 +60,12 @@ func Once(ctx context.Context) context.Context { return context.WithValue(ctx, o
 // Get returns an array from the cache. If it is not there, Get calls fetch, which returns the array
 // and its size.
 func (c *Cache) Get(ctx context.Context, key CacheKey, fetch func() (*column.Array, int64, error)) (*column.Array, error) {
+	return c.GetVersion(ctx, key, nil, fetch)
+}
+
+// GetVersion is Get for an array that has several versions, which must be comparable. The cache has
+// only the last one that was asked for.
+func (c *Cache) GetVersion(ctx context.Context, key CacheKey, version any, fetch func() (*column.Array, int64, error)) (*column.Array, error) {
 	if ctx.Value(onceKey{}) != nil {
 		a, _, err := fetch()
 		return a, err
@@ -66,8 +73,12 @@ func (c *Cache) Get(ctx context.Context, key CacheKey, fetch func() (*column.Arr
 	for {
 		c.mu.Lock()
 		e, known := c.all[key]
+		if known && e.version != version && e.at != nil {
+			c.remove(e)
+			known = false
+		}
 		if !known {
-			e = &cacheEntry{key: key, ready: make(chan struct{})}
+			e = &cacheEntry{key: key, version: version, ready: make(chan struct{})}
 			c.all[key] = e
 		} else if e.at != nil {
 			c.lru.MoveToFront(e.at)
@@ -84,10 +95,10 @@ func (c *Cache) Get(ctx context.Context, key CacheKey, fetch func() (*column.Arr
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
-		if e.err == nil {
+		if e.err == nil && e.version == version {
 			return e.array, nil
 		}
-		// The other goroutine may have failed because its context ended: try again.
+		// The other goroutine wanted another version, or its context may have ended: try again.
 	}
 }
 

@@ -1,0 +1,169 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"math"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
+)
+
+// The compaction of a table in the log rewrites chunks in their places: those that are a quarter
+// deleted, those of a piece whose files are a third dead, and runs of small ones. It needs the lock
+// of the table only to commit.
+const (
+	minGarbage       = 1024 // deleted rows that are worth a rewrite
+	maxRewriteChunks = 8    // of one commit, unless they are small
+)
+
+// compactLogged rewrites some chunks of the table with an id, if it is in the log and that is due.
+func (n *Node) compactLogged(ctx context.Context, id string) (done bool, err error) {
+	release, free := n.locks.tryLock(lockRewriting + id)
+	if !free {
+		return false, nil
+	}
+	defer release()
+	if n.logged(id) == nil {
+		return false, nil
+	}
+	t, err := n.Table(ctx, n.nameOf(id))
+	if err != nil {
+		return false, err
+	}
+	defer t.Release()
+	if t.stored.id != id {
+		return false, nil
+	}
+	runs := t.version.dueRuns(n.mergeLimit())
+	if runs == nil {
+		return false, nil
+	}
+	r, err := rewriteChunks(ctx, t, runs, false)
+	if err != nil {
+		return false, err
+	}
+	defer r.piece.Release()
+	r.piece.stored.acquire()
+	err = n.commitRewritten(ctx, t, r)
+	return err == nil, err
+}
+
+// commitRewritten puts the chunks of r into the present version of t. It takes over a reference to
+// their piece.
+func (n *Node) commitRewritten(ctx context.Context, t *Table, r *rewritten) error {
+	piece := r.piece.stored
+	defer func() {
+		if piece != nil {
+			n.discard(piece)
+		}
+	}()
+	waiting, cancel := context.WithTimeout(ctx, deadlockTimeout) // the next commit schedules it again
+	defer cancel()
+	release, err := n.locks.lock(waiting, lockReplacing+t.name)
+	if err != nil {
+		return err
+	}
+	defer release()
+	n.change.Lock()
+	defer n.change.Unlock()
+	old := n.logged(t.stored.id)
+	if old == nil || n.tables == nil {
+		return ErrReplaced
+	}
+	next, err := r.apply(ctx, old)
+	if err != nil {
+		return err
+	}
+	pending := map[string]*stored{piece.id: piece}
+	piece = nil
+	return n.commitEdits([]storage.Edit{{ID: old.ID, Old: old, New: successor(old, *next)}}, pending)
+}
+
+// dueRuns returns the runs of the chunks of g's state that compaction should rewrite next, or nil.
+func (g *tableVersion) dueRuns(limit int64) (runs []chunkRange) {
+	listed := g.chunks[:len(g.state.Chunks)]
+	if runs = g.smallRun(len(listed), limit, func(*Table) bool { return true }); runs != nil {
+		return runs
+	}
+	live := make([]int64, len(g.pieces))
+	for _, c := range listed {
+		live[c.piece] += int64(g.liveRows(c))
+	}
+	taken := 0
+	for i, c := range listed {
+		m, deleted := g.contents[c.piece].manifest, c.deleted.Len()
+		dead := m.TotalRows - live[c.piece]
+		if (deleted < minGarbage || 4*deleted < m.Rows[c.index]) && (dead < minGarbage || 3*dead < m.TotalRows) {
+			continue
+		}
+		if last := len(runs) - 1; last >= 0 && runs[last].hi == i {
+			runs[last].hi++
+		} else {
+			runs = append(runs, chunkRange{i, i + 1})
+		}
+		if taken++; taken == maxRewriteChunks {
+			break
+		}
+	}
+	return runs
+}
+
+// smallRun returns small neighbours among the first n chunks that should become one, or nil. It
+// takes only those of the pieces that may be merged, and none that their writer found full.
+func (g *tableVersion) smallRun(n int, limit int64, mayMerge func(piece *Table) bool) []chunkRange {
+	sizes := make([]segmentSize, n)
+	for i, c := range g.chunks[:n] {
+		p, rows := g.pieces[c.piece], int64(g.liveRows(c))
+		sizes[i] = segmentSize{rows: rows, bytes: math.MaxInt64}
+		if full := c.deleted == nil && c.index < p.Chunks()-1 && rows >= minGarbage; !full && mayMerge(p) {
+			sizes[i].bytes = rows * (8*int64(len(g.fields)) + p.Bytes()/max(p.Rows(), minGarbage))
+		}
+	}
+	if run, _ := nextRun(sizes, limit); run.hi > run.lo {
+		return []chunkRange{run}
+	}
+	return nil
+}
+
+// Vacuum returns when the values that were deleted from a table have left the directory, and so
+// have the files that were set aside as damaged. A table of the log becomes a plain one, with
+// another id.
+func (n *Node) Vacuum(ctx context.Context, name string) error {
+	return failTable("vacuum", name, n.vacuum(ctx, name))
+}
+
+func (n *Node) vacuum(ctx context.Context, name string) error {
+	now := n.Snapshot()
+	switch id := now.ids[name]; {
+	case n.txOf(ctx) != nil:
+		return errors.New("that is not possible within a transaction")
+	case id == "":
+		return ErrNoTable
+	case now.logged[id] != nil:
+		release, err := n.locks.lock(ctx, lockRewriting+id) // a compaction may have copied deleted rows
+		if err != nil {
+			return err
+		}
+		defer release()
+		if err := n.makePlain(ctx, name); err != nil {
+			return err
+		}
+	}
+	return n.backend.RemoveDamaged()
+}
+
+// makePlain replaces a table by a copy.
+func (n *Node) makePlain(ctx context.Context, name string) error {
+	r, err := n.Replacing(ctx, name)
+	if err != nil {
+		return err
+	}
+	defer r.End()
+	t, err := n.Table(ctx, name)
+	if err != nil {
+		return err
+	}
+	defer t.Release()
+	r.Read(t)
+	return r.commitCopy(ctx, t)
+}

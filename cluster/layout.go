@@ -1,0 +1,251 @@
+package cluster
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/shapes"
+)
+
+// layout says where the chunks and columns of a table version are in its pieces. All Tables of the
+// version share it. Its dictionaries may contain strings of the first piece, which they hold.
+type layout struct {
+	id       string              // see Table.ID
+	state    *storage.TableState // nil unless the table is in the log, or a Tx has changed it
+	contents []*content          // of the pieces
+	chunks   []chunkRef
+	rows     int64
+
+	fields []column.Field
+	leaves []shapes.Leaf
+	// positions has the position in each piece of each column and leaf, or -1 if the piece is older
+	// than the column.
+	positions [][]int
+	columns   []layoutColumn // with the leaves
+
+	deciding sync.Once
+	kinds    collate.Kinds // if there is a state
+}
+
+// chunkRef is a chunk of a table version.
+type chunkRef struct {
+	piece, index int
+	deleted      *storage.Deletions // nil if all rows are live
+}
+
+// layoutColumn is what is computed for a column when it is first needed.
+type layoutColumn struct {
+	mergedDict
+	filling sync.Once
+	fill    *column.Array // see layout.fill
+}
+
+// Separators in the id of a version: between those of its pieces, and before the revision of a
+// table in the log.
+const (
+	idSeparator       = "+"
+	revisionSeparator = "@"
+)
+
+var uncommitted atomic.Uint64 // counts the versions that only a Tx sees
+
+// versionID returns the id of a table with these segments. Without a state, the first id is that of
+// the table.
+func versionID(state *storage.TableState, ids []string) string {
+	if state != nil {
+		revision := strconv.FormatUint(state.Revision, 10)
+		if state.Revision == 0 {
+			revision = "tx" + strconv.FormatUint(uncommitted.Add(1), 10)
+		}
+		ids = append([]string{state.ID + revisionSeparator + revision}, ids...)
+	}
+	return strings.Join(ids, idSeparator)
+}
+
+// piecesOf returns the pieces that have the chunks of a state, in the order of their first chunks.
+func piecesOf(state *storage.TableState) (pieces []*storage.Piece) {
+	if state == nil {
+		return nil
+	}
+	seen := map[string]bool{}
+	for i, c := range state.Chunks {
+		if (i == 0 || c.Piece != state.Chunks[i-1].Piece) && !seen[c.Piece.ID] {
+			seen[c.Piece.ID] = true
+			pieces = append(pieces, c.Piece)
+		}
+	}
+	return pieces
+}
+
+// layoutOf returns the layout of a version of the table s. Its pieces are those of the state, if
+// there is one, and then whole ones. It caches the last layout.
+func (s *stored) layoutOf(state *storage.TableState, pieces []*Table) (*layout, error) {
+	same := func(c *content, p *Table) bool { return c == p.content }
+	if l := s.layout.Load(); l != nil && l.state == state && slices.EqualFunc(l.contents, pieces, same) {
+		return l, nil
+	}
+	l := &layout{state: state, contents: make([]*content, len(pieces))}
+	for i, p := range pieces {
+		l.contents[i] = p.content
+	}
+	listed := piecesOf(state)
+	if state == nil {
+		l.fields = pieces[0].Fields()
+	} else if err := l.addListed(listed); err != nil {
+		return nil, err
+	}
+	var ids []string
+	for i := len(listed); i < len(pieces); i++ {
+		if !slices.Equal(pieces[i].Fields(), l.fields) {
+			return nil, errOtherColumns
+		}
+		for index := range pieces[i].Chunks() {
+			l.chunks = append(l.chunks, chunkRef{piece: i, index: index})
+		}
+		ids = append(ids, pieces[i].ID())
+	}
+	for _, c := range l.chunks {
+		l.rows += int64(l.liveRows(c))
+	}
+	l.id = versionID(state, ids)
+	l.placeColumns(listed)
+	l.columns = make([]layoutColumn, len(l.fields)+len(l.leaves))
+	for i := range l.columns {
+		l.columns[i].mu = newCtxMutex()
+	}
+	s.layout.Store(l)
+	return l, nil
+}
+
+var errOtherColumns = errors.Join(ErrCorrupt, errors.New("a segment has other columns"))
+
+// addListed adds the columns and chunks of the state, whose pieces are listed.
+func (l *layout) addListed(listed []*storage.Piece) error {
+	for _, c := range l.state.Schema.Columns {
+		l.fields = append(l.fields, c.Field)
+	}
+	numbers := make(map[string]int, len(listed))
+	for i, p := range listed {
+		if numbers[p.ID] = i; len(p.Columns) != len(l.contents[i].manifest.Columns()) {
+			return errOtherColumns
+		}
+	}
+	for _, c := range l.state.Chunks {
+		ref := chunkRef{numbers[c.Piece.ID], c.Index, c.Deleted}
+		if ref.index >= len(l.contents[ref.piece].manifest.Rows) || l.liveRows(ref) <= 0 {
+			return fmt.Errorf("%w: the log has a chunk that %s lacks", ErrCorrupt, c.Piece.ID)
+		}
+		l.chunks = append(l.chunks, ref)
+	}
+	return nil
+}
+
+// placeColumns finds the leaves, and the positions of all columns. The leaves are those of the
+// first piece, and are used only if all pieces have them.
+func (l *layout) placeColumns(listed []*storage.Piece) {
+	l.positions = make([][]int, len(l.contents))
+	plain := make([]int, len(l.fields))
+	for col := range plain {
+		plain[col] = col
+	}
+	for i, c := range l.contents {
+		at := plain
+		if i < len(listed) {
+			at = make([]int, len(l.fields))
+			for col, f := range l.state.Schema.Columns {
+				if at[col] = col; col >= len(listed[i].Columns) || listed[i].Columns[col] != f.ID {
+					at[col] = slices.Index(listed[i].Columns, f.ID)
+				}
+			}
+		}
+		if i == 0 {
+			l.leaves = leavesAt(c.manifest, at)
+		}
+		for k, leaf := range l.leaves {
+			leaf.Col = at[leaf.Col]
+			found := slices.IndexFunc(c.manifest.Leaves, func(own shapes.Leaf) bool { own.Unused = leaf.Unused; return own == leaf })
+			if found < 0 || c.manifest.Leaves[found].Unused {
+				l.leaves[k].Unused = true
+			}
+			if found >= 0 {
+				found += len(c.manifest.Columns())
+			}
+			at = append(slices.Clip(at), found)
+		}
+		l.positions[i] = at
+	}
+}
+
+// leavesAt returns the leaves of a piece as those of a table whose columns have these positions in
+// it.
+func leavesAt(m *storage.Manifest, positions []int) (leaves []shapes.Leaf) {
+	for _, leaf := range m.Leaves {
+		if leaf.Col = slices.Index(positions, leaf.Col); leaf.Col >= 0 {
+			leaves = append(leaves, leaf)
+		}
+	}
+	return leaves
+}
+
+// liveRows returns the number of rows of a chunk that are not deleted.
+func (l *layout) liveRows(c chunkRef) int {
+	return l.contents[c.piece].manifest.Rows[c.index] - c.deleted.Len()
+}
+
+// field returns a column or leaf.
+func (l *layout) field(col int) column.Field {
+	if col < len(l.fields) {
+		return l.fields[col]
+	}
+	return l.leaves[col-len(l.fields)].Field(l.fields)
+}
+
+// fill returns one row with what a column shows in the pieces that lack it.
+func (l *layout) fill(col int) *column.Array {
+	c := &l.columns[col]
+	c.filling.Do(func() {
+		var own storage.Column
+		if l.state != nil && col < len(l.fields) {
+			own = l.state.Schema.Columns[col]
+		}
+		strings := column.NewDictBuilder(0)
+		b := column.NewBuilder(l.field(col).Type, strings).FindTimes(own.Declared.Of)
+		b.Append(cmp.Or(own.Fill, column.Null(b.Type())))
+		if c.fill = b.Finish(); storage.IsCoded(c.fill.Layout) {
+			c.fill.Dict = strings.Dict()
+		}
+		c.fill.Stats.Times = collate.NotesOf(c.fill.Stats)
+	})
+	return c.fill
+}
+
+// stats returns the statistics of the live rows of a chunk.
+func (l *layout) stats(c chunkRef, col int) (s column.Stats) {
+	at, rows := l.positions[c.piece][col], int64(l.liveRows(c))
+	if at < 0 {
+		s = l.fill(col).Stats
+		s.Rows, s.Nulls = rows, s.Nulls*rows
+		return s
+	}
+	if s = l.contents[c.piece].manifest.Stats[at][c.index]; c.deleted == nil {
+		return s
+	}
+	if s.Nulls == s.Rows {
+		s.Nulls = rows
+	} else if at < len(c.deleted.Nulls) {
+		s.Nulls -= int64(c.deleted.Nulls[at])
+	}
+	if s.Rows, s.Distinct, s.Loose = rows, min(s.Distinct, rows-s.Nulls), true; s.Nulls == rows {
+		s.Min, s.Max = column.Null(s.Min.Type), column.Null(s.Max.Type)
+	}
+	return s
+}

@@ -1,0 +1,294 @@
+package cluster
+
+import (
+	"context"
+	"slices"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// copier writes the live rows of chunks to a Writer, with new statistics and dictionaries. So
+// nothing of a deleted row gets there.
+type copier struct {
+	w        *Writer
+	fields   []column.Field
+	builders []*column.Builder
+	dicts    []*column.DictBuilder
+	chunks   int   // that are written
+	limit    int64 // bytes in the builders at which a chunk is full
+	held     int64 // of the budget
+	reserved int64 // the part of held for the builders
+}
+
+// copyRows is the number of rows that are copied before the copier checks whether a chunk is full.
+const copyRows = 4096
+
+// newCopier returns a copier for rows with the columns of t. The caller must close it.
+func newCopier(w *Writer, t *Table) *copier {
+	c := &copier{w: w, fields: t.Fields(), limit: 1 << 30}
+	if limited, ok := w.node.memory.(storage.LimitedBudget); ok {
+		c.limit = min(c.limit, limited.Limit()/4/mergeCopies)
+	}
+	s, kinds := t.Schema(), t.Kinds()
+	w.Define(s)
+	w.declared = make([]collate.Declaration, len(c.fields))
+	for col, f := range c.fields {
+		var strings *column.DictBuilder
+		if f.Type == column.String {
+			strings = column.NewDictBuilder(0)
+			strings.Ask(c.take)
+		}
+		w.declared[col], c.dicts = s.Columns[col].Declared, append(c.dicts, strings)
+		c.builders = append(c.builders, column.NewBuilder(f.Type, strings).FindTimes(kinds.At(col).Of))
+	}
+	return c
+}
+
+// widen makes the shapes of the nested columns fit the rows of further segments.
+func (c *copier) widen(segments *Table) {
+	for _, p := range segments.pieces() {
+		for col, d := range c.w.declared {
+			if own := p.Declaration(col); d.IsNested() && !d.Given && own.IsNested() {
+				c.w.declared[col].Kind = shapes.Widen(d.Type(), own.Type()).Kind
+			}
+		}
+	}
+}
+
+func (c *copier) take(bytes int64) error {
+	err := c.w.node.memory.Grow(bytes, "the compaction of a table")
+	if err == nil {
+		c.held += bytes
+	}
+	return err
+}
+
+// close aborts the Writer unless it has committed.
+func (c *copier) close() {
+	_ = c.w.Abort() // else the next Open removes the files
+	c.w.node.memory.Shrink(c.held)
+	c.held = 0
+}
+
+// add copies a range of the chunks of t.
+func (c *copier) add(ctx context.Context, t *Table, chunks chunkRange) error {
+	from, arrays := t.newCursor(), make([]*column.Array, len(c.fields))
+	from.ownCodes = true
+	for chunk := chunks.lo; chunk < chunks.hi; chunk++ {
+		for col := range arrays {
+			var err error
+			if arrays[col], err = from.Read(task.Once(ctx), chunk, col, nil); err != nil {
+				return err
+			}
+		}
+		for lo, n := 0, t.ChunkRows(chunk); lo < n; {
+			hi := min(n, lo+copyRows, lo+column.ChunkRows-c.builders[0].Len())
+			for _, a := range arrays {
+				hi = endOfText(a, lo, hi, min(c.limit, column.ChunkText))
+			}
+			for col, a := range arrays {
+				c.builders[col].AppendArray(a, lo, hi)
+			}
+			if err := c.added(ctx); err != nil {
+				return err
+			}
+			lo = hi
+		}
+	}
+	return nil
+}
+
+// endOfText returns hi, or the end of the first rows from lo on whose strings exceed a limit.
+func endOfText(a *column.Array, lo, hi int, limit int64) int {
+	if a.Type != column.String || a.HasNumbers() || a.Layout == column.Plain && int64(a.Off[hi]-a.Off[lo]) <= limit {
+		return hi
+	}
+	if storage.IsCoded(a.Layout) {
+		if _, text := a.Dict.Text(); int64(len(text))*int64(hi-lo) <= limit {
+			return hi
+		}
+	}
+	for ; lo < hi && limit >= 0; lo++ {
+		limit -= int64(len(a.Value(lo).Str))
+	}
+	return lo
+}
+
+// added reserves memory for the rows in the builders, and writes them if they fill a chunk.
+func (c *copier) added(ctx context.Context) error {
+	bytes := int64(0)
+	for _, b := range c.builders {
+		bytes += 8*int64(b.Len()) + int64(b.TextLen())
+	}
+	if bytes > c.reserved {
+		if err := c.take(bytes - c.reserved); err != nil {
+			return err
+		}
+		c.reserved = bytes
+	}
+	if bytes >= c.limit || slices.ContainsFunc(c.builders, (*column.Builder).Full) {
+		return c.flush(ctx)
+	}
+	return nil
+}
+
+// flush ends the chunk, if it has rows.
+func (c *copier) flush(ctx context.Context) error {
+	if len(c.builders) == 0 || c.builders[0].Len() == 0 {
+		return nil
+	}
+	arrays := make([]*column.Array, len(c.builders))
+	for col, b := range c.builders {
+		arrays[col] = b.Finish()
+	}
+	c.chunks++
+	return c.w.WriteNested(ctx, c.chunks-1, arrays, nil, c.dicts)
+}
+
+// commit writes the remaining rows, and commits the Writer.
+func (c *copier) commit(ctx context.Context) (*Table, error) {
+	if err := c.flush(ctx); err != nil {
+		return nil, err
+	}
+	dicts := make([]*column.Dict, len(c.dicts))
+	for col, d := range c.dicts {
+		if d != nil {
+			dicts[col] = d.Dict()
+		}
+	}
+	return c.w.Commit(ctx, c.fields, dicts)
+}
+
+// chunkRange is the chunks from lo to before hi.
+type chunkRange struct{ lo, hi int }
+
+// rewritten is a new piece that has the live rows of some chunks of a table.
+type rewritten struct {
+	piece *Table // has no entry
+	runs  []rewrittenRun
+}
+
+// rewrittenRun has neighbouring chunks as they were read, and those that take their place.
+type rewrittenRun struct {
+	from []storage.Chunk
+	rows []int // of each of from, with the deleted ones
+	to   []storage.Chunk
+}
+
+// rewriteChunks copies runs of the chunks of t's state to a new piece, which may stay in memory if
+// buffered is set.
+func rewriteChunks(ctx context.Context, t *Table, runs []chunkRange, buffered bool) (*rewritten, error) {
+	w := &Writer{node: t.stored.node, name: t.name, fields: t.Fields(), tableLeaves: t.appendedLeaves(), buffered: buffered}
+	w.deliver = func(context.Context, *Writer, *Table) error { return nil }
+	if err := w.begin(ctx); err != nil {
+		return nil, err
+	}
+	c := newCopier(w, t)
+	defer c.close()
+	ends := make([]int, len(runs))
+	for i, run := range runs {
+		if err := c.add(ctx, t, run); err != nil {
+			return nil, err
+		}
+		if err := c.flush(ctx); err != nil {
+			return nil, err
+		}
+		ends[i] = c.chunks
+	}
+	piece, err := c.commit(ctx)
+	if err != nil {
+		return nil, err
+	}
+	g, r := t.version, &rewritten{piece: piece}
+	chunks, first := chunksOf(piece, g.state.Schema), 0
+	for i, run := range runs {
+		done := rewrittenRun{from: g.state.Chunks[run.lo:run.hi], to: chunks[first:ends[i]]}
+		for _, c := range g.chunks[run.lo:run.hi] {
+			done.rows = append(done.rows, g.contents[c.piece].manifest.Rows[c.index])
+		}
+		r.runs, first = append(r.runs, done), ends[i]
+	}
+	return r, nil
+}
+
+type chunkKey struct {
+	piece string
+	index int
+}
+
+func chunkKeyOf(c storage.Chunk) chunkKey { return chunkKey{c.Piece.ID, c.Index} }
+
+// apply returns a later state of the table with the new chunks in place of the old ones. Rows that
+// were deleted meanwhile are deleted in them, too.
+func (r *rewritten) apply(ctx context.Context, state *storage.TableState) (*storage.TableState, error) {
+	runs, left := map[chunkKey]*rewrittenRun{}, map[chunkKey]*storage.Deletions{}
+	for i, run := range r.runs {
+		for _, c := range run.from {
+			runs[chunkKeyOf(c)] = &r.runs[i]
+		}
+	}
+	for _, c := range state.Chunks {
+		if runs[chunkKeyOf(c)] != nil {
+			left[chunkKeyOf(c)] = c.Deleted
+		}
+	}
+	next, last := *state, (*rewrittenRun)(nil)
+	next.Chunks = make([]storage.Chunk, 0, len(state.Chunks))
+	for _, c := range state.Chunks {
+		run := runs[chunkKeyOf(c)]
+		if run == nil {
+			next.Chunks = append(next.Chunks, c)
+		} else if run != last {
+			chunks, err := run.without(ctx, r.piece, run.deletedSince(left))
+			if err != nil {
+				return nil, err
+			}
+			next.Chunks, last = append(next.Chunks, chunks...), run
+		}
+	}
+	return &next, nil
+}
+
+// deletedSince returns the numbers of the copied rows that are deleted by now. left has the
+// deletions of those old chunks that still have rows.
+func (r *rewrittenRun) deletedSince(left map[chunkKey]*storage.Deletions) (rows []int) {
+	next := 0
+	for i, c := range r.from {
+		now, live := left[chunkKeyOf(c)]
+		if live && now == c.Deleted {
+			next += r.rows[i] - now.Len()
+			continue
+		}
+		for row := range r.rows[i] {
+			if c.Deleted.Has(row) {
+				continue
+			}
+			if !live || now.Has(row) {
+				rows = append(rows, next)
+			}
+			next++
+		}
+	}
+	return rows
+}
+
+// without returns the new chunks, which are in piece, without some rows.
+func (r *rewrittenRun) without(ctx context.Context, piece *Table, rows []int) (chunks []storage.Chunk, err error) {
+	first := 0
+	for _, c := range r.to {
+		var own []int32
+		end := first + piece.ChunkRows(c.Index)
+		for ; len(rows) > 0 && rows[0] < end; rows = rows[1:] {
+			own = append(own, int32(rows[0]-first))
+		}
+		if c, err = withoutRows(ctx, piece, c, own); err != nil {
+			return nil, err
+		}
+		chunks, first = append(chunks, c), end
+	}
+	return slices.DeleteFunc(chunks, isGone), nil
+}

@@ -1,0 +1,193 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// Schema is the definition of a table: its Columns and Keys, whether their constraints are Enforced
+// or only declared, the NextIdentity, and for how long rows are retained (Retain, RetainBy).
+type Schema = storage.Schema
+
+// Column is a column of a Schema. Its ID is never used again in the table. Default is an expression
+// in SQL, and Fill is what rows show that are older than the column.
+type Column = storage.Column
+
+// UniqueKey is a PRIMARY KEY, a UNIQUE constraint or a unique index, by the names of its Columns.
+type UniqueKey = storage.UniqueKey
+
+// Identity says whether a column generates its values.
+type Identity = storage.Identity
+
+// The kinds of identity columns.
+const (
+	NoIdentity        = storage.NoIdentity
+	IdentityByDefault = storage.IdentityByDefault // an INSERT may give a value
+	IdentityAlways    = storage.IdentityAlways
+)
+
+// Schema returns the definition of t. The caller may change it.
+func (t *Table) Schema() Schema {
+	var s Schema
+	if defined := t.definition(); defined != nil {
+		s = storage.CloneSchema(*defined)
+	}
+	if state := t.state(); state != nil {
+		s.NextIdentity = state.NextIdentity
+	} else {
+		s.Columns = columnsOf(s.Columns, t.content.manifest.Columns())
+	}
+	kinds := t.Kinds()
+	for col := range s.Columns {
+		c := &s.Columns[col]
+		c.Declared = t.decided(col, kinds.At(col))
+		for chunk := 0; c.Identity != NoIdentity && chunk < t.Chunks(); chunk++ {
+			if most := t.ChunkStats(chunk, col).Max; most.Valid {
+				s.NextIdentity = max(s.NextIdentity, min(most.Int, math.MaxInt64-1)+1)
+			}
+		}
+		if c.Identity != NoIdentity {
+			s.NextIdentity = max(s.NextIdentity, 1)
+		}
+	}
+	return s
+}
+
+// columnsOf returns the columns of a table that is not in the log: fields with the constraints of
+// defined, which may be shorter.
+func columnsOf(defined []Column, fields []column.Field) []Column {
+	all := make([]Column, len(fields))
+	copy(all, defined)
+	for col, f := range fields {
+		c := &all[col]
+		c.ID, c.Field, c.Declared, c.Fill = col+1, f, collate.Declaration{}, column.Value{}
+	}
+	return all
+}
+
+// decided returns a declaration that keeps the kind of a column when the rows that have decided it
+// are deleted.
+func (t *Table) decided(col int, k collate.Kind) collate.Declaration {
+	d := t.Declaration(col)
+	switch {
+	case t.Fields()[col].Type != column.String:
+	case k.IsNested():
+		d.Kind = k
+	case hasValues(t.statsOf(len(t.pieces()), col)):
+		d = collate.Declaration{Kind: k, Given: true}
+	case !d.Given && t.state() == nil:
+		d.Kind = collate.Kind{Order: d.Order}
+	}
+	return d
+}
+
+// definition returns the schema as it is stored, or nil. The caller must not change it.
+func (t *Table) definition() *Schema {
+	if state := t.state(); state != nil {
+		return state.Schema
+	}
+	return t.content.manifest.Schema
+}
+
+// state returns what the log or a Tx says of t, or nil.
+func (t *Table) state() *storage.TableState {
+	if t.version == nil {
+		return nil
+	}
+	return t.version.state
+}
+
+// schemaVersion counts the ALTERs of a table. state may be nil.
+func schemaVersion(state *storage.TableState) uint64 {
+	if state == nil {
+		return 0
+	}
+	return state.SchemaVersion
+}
+
+// newState returns a state with all rows of t, which the caller may change until a Tx has it.
+func (t *Table) newState() *storage.TableState {
+	state := &storage.TableState{ID: t.stored.id, View: t.View(), LastColumn: len(t.Fields())}
+	if old := t.state(); old != nil {
+		*state = *old
+	}
+	s := t.Schema()
+	state.Name, state.Revision, state.NextIdentity, s.NextIdentity = t.name, 0, s.NextIdentity, 0
+	if state.Schema == nil || !slices.Equal(s.Columns, state.Schema.Columns) {
+		state.Schema = &s
+	}
+	segments := t.pieces()[len(piecesOf(state)):]
+	state.Chunks = slices.Clone(state.Chunks)
+	for _, p := range segments {
+		state.Chunks = append(state.Chunks, chunksOf(p, state.Schema)...)
+	}
+	return state
+}
+
+// chunksOf returns the chunks of a piece that has the columns of s.
+func chunksOf(p *Table, s *Schema) []storage.Chunk {
+	piece := &storage.Piece{ID: p.ID()}
+	for _, c := range s.Columns {
+		piece.Columns = append(piece.Columns, c.ID)
+	}
+	chunks := make([]storage.Chunk, p.Chunks())
+	for i := range chunks {
+		chunks[i] = storage.Chunk{Piece: piece, Index: i}
+	}
+	return chunks
+}
+
+// isConstrained reports whether s says more than the names and types of columns. s may be nil.
+func isConstrained(s *Schema) bool {
+	return s != nil && (s.Enforced || len(s.Keys) > 0 || s.Retain != "" ||
+		slices.ContainsFunc(s.Columns, func(c Column) bool { return c.NotNull || c.Default != "" || c.Identity != NoIdentity }))
+}
+
+// needsTx reports whether rows can be appended only in a transaction. s may be nil.
+func needsTx(s *Schema) bool {
+	return s != nil && (s.Enforced && len(s.Keys) > 0 || slices.ContainsFunc(s.Columns, func(c Column) bool { return c.Identity != NoIdentity }))
+}
+
+// Define gives a new table the constraints, defaults and retention of s, whose columns count by
+// their positions. Call it before Commit.
+func (w *Writer) Define(s Schema) {
+	if s = storage.CloneSchema(s); w.fields == nil && isConstrained(&s) {
+		w.schema = &s
+	}
+}
+
+// Schema returns that of the table to which w appends, or what was defined. It is nil if the table
+// has neither constraints nor defaults. The caller must not change it.
+func (w *Writer) Schema() *Schema { return w.schema }
+
+// Plain reports whether w appends outside a transaction to a table without enforced constraints.
+func (w *Writer) Plain() bool {
+	return w.entry.Of != "" && w.deliver == nil && (w.schema == nil || !w.schema.Enforced)
+}
+
+// CheckKeys makes Commit check only these keys, because the new rows cannot violate the others.
+func (w *Writer) CheckKeys(keys []UniqueKey) { w.keys = keys }
+
+// KeyCheck returns an error that wraps ErrConstraint if a row of t from the chunk firstChunk on has
+// one of the keys of another row.
+type KeyCheck func(ctx context.Context, t *Table, firstChunk int, keys []UniqueKey) error
+
+// SetKeyCheck sets the function that checks each append to a table with enforced keys. Without one,
+// these are refused. Call it before the first.
+func (n *Node) SetKeyCheck(f KeyCheck) { n.checkKeys = f }
+
+// checkNotNull returns an error if the rows of a manifest have a NULL where w allows none.
+func (w *Writer) checkNotNull(m *storage.Manifest) error {
+	for col := 0; w.schema != nil && w.schema.Enforced && col < min(len(w.schema.Columns), len(m.Fields)); col++ {
+		if w.schema.Columns[col].NotNull && slices.ContainsFunc(m.Stats[col], func(s column.Stats) bool { return s.Nulls > 0 }) {
+			return fmt.Errorf("%w: column %s of %s is NOT NULL, and a row has no value for it", ErrConstraint, m.Fields[col].Name, w.name)
+		}
+	}
+	return nil
+}

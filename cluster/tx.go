@@ -1,0 +1,339 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
+)
+
+// Tx is a transaction. It reads one snapshot of all tables, and its changes take effect together at
+// Commit. Call Commit or Rollback. Only one goroutine at a time may change tables with it, but any
+// may read or call Rollback.
+type Tx struct {
+	node *Node
+
+	mu         sync.Mutex // after Node.mu
+	ended      bool
+	base       *nameIndex             // the snapshot; nil before the first read
+	births     uint64                 // of the node when the snapshot was taken
+	read       map[string]readVersion // by name: the tables that were read or locked
+	changed    changes
+	locks      map[string]func() // their releases
+	savepoints map[*Savepoint]bool
+	pending    map[string]*stored // the pieces that it has written, by id
+	collected  int                // pending pieces after the last collection
+	retained   map[string]*stored // the pieces of the snapshot that have left the catalogue since
+}
+
+// changes has the new state of each table that a Tx has changed, by name, and nil for a name that
+// it has freed. A Tx replaces the map instead of changing it.
+type changes map[string]*storage.TableState
+
+// readVersion is what a snapshot has under a name.
+type readVersion struct {
+	id        string // "" if there is no such table
+	version   uint64 // see storage.TableState; 0 if the table is not in the log
+	watermark uint64 // see nameIndex.watermarks
+	segments  []string
+}
+
+func (n nameIndex) readVersion(name string) readVersion {
+	id := n.ids[name]
+	v := readVersion{id: id, watermark: n.watermarks[id], segments: n.segments[id]}
+	if state := n.logged[id]; state != nil {
+		v.version = state.Version
+	}
+	return v
+}
+
+// Begin starts a transaction. It takes its snapshot at the first read.
+func (n *Node) Begin() *Tx {
+	return &Tx{
+		node: n, read: map[string]readVersion{}, locks: map[string]func(){}, savepoints: map[*Savepoint]bool{},
+		pending: map[string]*stored{}, retained: map[string]*stored{},
+	}
+}
+
+type txKey struct{}
+
+// Context returns a context with which the methods of the Node read and change tables within tx:
+// SnapshotOf, Table, Create, CreateAt, CreateView, Replace, Replacing, Append, Rename and Drop.
+func (tx *Tx) Context(ctx context.Context) context.Context {
+	return context.WithValue(ctx, txKey{}, tx)
+}
+
+// TxOf returns the transaction of a context from Tx.Context, or nil.
+func TxOf(ctx context.Context) *Tx {
+	tx, _ := ctx.Value(txKey{}).(*Tx)
+	return tx
+}
+
+// txOf is TxOf for the transactions of n.
+func (n *Node) txOf(ctx context.Context) *Tx {
+	if tx := TxOf(ctx); tx != nil && tx.node == n {
+		return tx
+	}
+	return nil
+}
+
+var errTxEnded = fmt.Errorf("the transaction is %w", ErrClosed)
+
+// snapshot returns the catalogue as tx sees it. After its end, that is what everybody sees.
+func (tx *Tx) snapshot() Snapshot {
+	tx.mu.Lock()
+	base, changed, ended := tx.base, tx.changed, tx.ended
+	tx.mu.Unlock()
+	switch {
+	case ended:
+		return tx.node.Snapshot()
+	case base == nil:
+		_ = tx.advance() // it has read nothing that could conflict
+		return tx.snapshot()
+	}
+	return Snapshot{node: tx.node, nameIndex: *base, tx: tx, changed: changed}
+}
+
+// noteRead notes that tx depends on what a snapshot has under a name.
+func (tx *Tx) noteRead(in nameIndex, name string) {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if _, read := tx.read[name]; !read {
+		tx.read[name] = in.readVersion(name)
+	}
+}
+
+// advance moves the snapshot forward. The tables that tx has read must be unchanged, and keep the
+// segments that they had.
+func (tx *Tx) advance() error {
+	n := tx.node
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if tx.ended {
+		return errTxEnded
+	}
+	now, cloned := n.catalogue.nameIndex, false
+	if err := tx.checkReads(now); err != nil {
+		return err
+	}
+	for name, v := range tx.read {
+		if slices.Equal(v.segments, now.segments[v.id]) {
+			continue
+		}
+		if !n.clustered() { // they may have been merged
+			var whole bool
+			if v.segments, whole = n.catalogue.segmentsUpTo(v.id, v.watermark); !whole {
+				return errChanged(name)
+			}
+		}
+		if !cloned {
+			now.segments, now.watermarks, cloned = maps.Clone(now.segments), maps.Clone(now.watermarks), true
+		}
+		now.segments[v.id], now.watermarks[v.id] = v.segments, v.watermark
+	}
+	tx.base, tx.births = &now, n.births.Load()
+	n.transactions[tx] = true
+	return nil
+}
+
+// checkReads returns an error if a table that tx has read has changed, other than by plain appends.
+// tx.mu must be held.
+func (tx *Tx) checkReads(now nameIndex) error {
+	for name, v := range tx.read {
+		if is := now.readVersion(name); is.id != v.id || is.version != v.version {
+			return errChanged(name)
+		}
+	}
+	return nil
+}
+
+func errChanged(name string) error {
+	return fmt.Errorf("%w: table %s has changed since the transaction read it", ErrConflict, name)
+}
+
+// deadlockTimeout is how long a transaction that holds a lock waits for another.
+const deadlockTimeout = 5 * time.Second
+
+// Lock takes the write lock of a name until tx ends, and moves the snapshot forward. So call it
+// before reading what the change depends on. All methods that change a table call it. The error is
+// ErrConflict if a table that tx has read has changed, or if tx holds other locks and must wait
+// long.
+func (tx *Tx) Lock(ctx context.Context, name string) error {
+	return tx.lock(ctx, name, lockReplacing)
+}
+
+// LockSchema is Lock, and makes plain appends wait, too.
+func (tx *Tx) LockSchema(ctx context.Context, name string) error {
+	return tx.lock(ctx, name, lockReplacing, lockAppending)
+}
+
+func (tx *Tx) lock(ctx context.Context, name string, kinds ...string) error {
+	if tx.node.reader != nil {
+		return ErrReadOnly
+	}
+	taken := map[string]func(){}
+	defer func() { // unless tx has them
+		for _, release := range taken {
+			release()
+		}
+	}()
+	for _, kind := range kinds {
+		release, err := tx.wait(ctx, kind, name)
+		if err != nil {
+			return err
+		} else if release != nil {
+			taken[kind+name] = release
+		}
+	}
+	if len(taken) == 0 {
+		return nil
+	}
+	// A merge that is under way might remove segments of the new snapshot. Later ones spare them.
+	release, err := tx.node.locks.lock(ctx, lockCompacting+name)
+	if err != nil {
+		return err
+	}
+	defer release()
+	if err := tx.advance(); err != nil {
+		return err
+	}
+	tx.noteRead(tx.snapshot().nameIndex, name)
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if tx.ended {
+		return errTxEnded
+	}
+	maps.Copy(tx.locks, taken)
+	clear(taken)
+	return nil
+}
+
+// wait waits for a lock. It returns nil if tx has it already.
+func (tx *Tx) wait(ctx context.Context, kind, name string) (release func(), err error) {
+	tx.mu.Lock()
+	has, others, ended := tx.locks[kind+name] != nil, len(tx.locks) > 0, tx.ended
+	tx.mu.Unlock()
+	if ended {
+		return nil, errTxEnded
+	} else if has {
+		return nil, nil
+	}
+	waiting := ctx
+	if others {
+		var cancel context.CancelFunc
+		waiting, cancel = context.WithTimeout(ctx, deadlockTimeout)
+		defer cancel()
+	}
+	release, err = tx.takeLock(waiting, kind, name)
+	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
+		err = fmt.Errorf("%w: another transaction has held table %s for more than %v", ErrConflict, name, deadlockTimeout)
+	}
+	return release, err
+}
+
+// Savepoint is a state of a transaction.
+type Savepoint struct{ changed changes }
+
+// Savepoint returns the present state of tx, which is valid until Release.
+func (tx *Tx) Savepoint() *Savepoint {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	p := &Savepoint{tx.changed}
+	tx.savepoints[p] = true
+	return p
+}
+
+// RollbackTo undoes the changes since a savepoint. The locks stay.
+func (tx *Tx) RollbackTo(p *Savepoint) {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if tx.savepoints[p] {
+		tx.changed = p.changed
+	}
+}
+
+// Release says that tx will not be rolled back to a savepoint.
+func (tx *Tx) Release(p *Savepoint) {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	delete(tx.savepoints, p)
+}
+
+// Rollback ends tx, and removes what it has written. After the end it does nothing.
+func (tx *Tx) Rollback() {
+	n := tx.node
+	n.mu.Lock()
+	tx.mu.Lock()
+	delete(n.transactions, tx)
+	locks, pending, retained := tx.locks, tx.pending, tx.retained
+	tx.ended, tx.changed, tx.locks, tx.pending, tx.retained = true, nil, nil, nil, nil
+	clear(tx.savepoints)
+	tx.mu.Unlock()
+	n.mu.Unlock()
+	for _, s := range pending {
+		n.discard(s)
+	}
+	for _, s := range retained {
+		_ = s.release() // only a mapping is left of it
+	}
+	for _, release := range locks {
+		release()
+	}
+}
+
+// handOver lets the transactions whose snapshots may have a piece retain it, because it leaves the
+// catalogue. n.mu must be held.
+func (n *Node) handOver(s *stored) {
+	for tx := range n.transactions {
+		tx.mu.Lock()
+		if !s.head && s.birth <= tx.births && tx.retained[s.id] == nil && s.acquire() {
+			tx.retained[s.id] = s
+		}
+		tx.mu.Unlock()
+	}
+}
+
+// removeValues removes the files of a piece. Those who hold it can go on reading.
+func (n *Node) removeValues(s *stored) {
+	if s.head {
+		return
+	}
+	if s.refs.Load() > 1 {
+		if c, err := s.loadLocal(); err == nil { // else they get the error
+			_ = c.release()
+		}
+	}
+	n.backend.RemoveValues(s.id)
+}
+
+// discard removes a piece that is not in the catalogue, and releases it.
+func (n *Node) discard(s *stored) {
+	n.removeValues(s)
+	_ = s.release() // nothing depends on it any more
+}
+
+// piece returns the piece with an id as tx sees it, or nil. tx may be nil. n.mu must be held.
+func (n *Node) piece(tx *Tx, id string) *stored {
+	if s := n.pieces[id]; s != nil {
+		return s
+	}
+	if s := n.tables[id]; s != nil && !s.head {
+		return s
+	}
+	if tx == nil {
+		return nil
+	}
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if s := tx.pending[id]; s != nil {
+		return s
+	}
+	return tx.retained[id]
+}

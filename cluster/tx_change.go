@@ -1,0 +1,335 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"math/bits"
+	"slices"
+	"unicode/utf8"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/column"
+)
+
+// edit locks a table, and calls f with it and with its next state, which f changes.
+func (tx *Tx) edit(ctx context.Context, name string, f func(t *Table, next *storage.TableState) error) error {
+	if err := tx.Lock(ctx, name); err != nil {
+		return err
+	}
+	now := tx.snapshot()
+	t, err := now.Table(ctx, name)
+	if err != nil {
+		return err
+	}
+	defer t.Release()
+	next := t.newState()
+	if _, adopted := now.changed[name]; !adopted {
+		next.Adopted = max(next.Adopted, now.watermarks[next.ID])
+	}
+	if err := f(t, next); err != nil {
+		return err
+	}
+	c := changes{name: nil}
+	c[next.Name] = next
+	return tx.set(c)
+}
+
+// editRows is edit for a table that must not be a view.
+func (tx *Tx) editRows(ctx context.Context, name string, f func(t *Table, next *storage.TableState) error) error {
+	return tx.edit(ctx, name, func(t *Table, next *storage.TableState) error {
+		if t.View() != "" {
+			return errIsView
+		}
+		return f(t, next)
+	})
+}
+
+var errIsView = errors.New("it is a view, which has no rows of its own")
+
+// set adds changes to those of tx.
+func (tx *Tx) set(c changes) error {
+	now := tx.snapshot()
+	all := make(changes, len(now.changed)+len(c))
+	maps.Copy(all, now.changed)
+	maps.Copy(all, c)
+	if err := tx.checkInCluster(now, all); err != nil {
+		return err
+	}
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if tx.ended {
+		return errTxEnded
+	}
+	tx.changed = all
+	return nil
+}
+
+// RowSet is a set of the row ids of Table.WithRowIDs. It takes a bit for each row of the chunks
+// that it has rows of. The zero value is empty.
+type RowSet struct {
+	chunks map[int][]uint64
+	n      int64
+}
+
+// Add adds rows, and reports whether the set had one of them before.
+func (s *RowSet) Add(ids []int64) (repeated bool) {
+	if s.chunks == nil {
+		s.chunks = map[int][]uint64{}
+	}
+	for len(ids) > 0 {
+		chunk := ids[0] >> 32
+		set := s.chunks[int(chunk)]
+		for ; len(ids) > 0 && ids[0]>>32 == chunk; ids = ids[1:] {
+			word, bit := int(uint32(ids[0])>>6), uint64(1)<<(ids[0]&63)
+			if word >= len(set) {
+				set = append(set, make([]uint64, word+1-len(set))...)
+			}
+			if set[word]&bit != 0 {
+				repeated = true
+				continue
+			}
+			set[word] |= bit
+			s.n++
+		}
+		s.chunks[int(chunk)] = set
+	}
+	return repeated
+}
+
+// Len returns the number of rows.
+func (s *RowSet) Len() int64 { return s.n }
+
+// appendRows appends the rows that s has of a chunk.
+func (s *RowSet) appendRows(rows []int32, chunk int) []int32 {
+	for i, word := range s.chunks[chunk] {
+		for ; word != 0; word &= word - 1 {
+			rows = append(rows, int32(64*i+bits.TrailingZeros64(word)))
+		}
+	}
+	return rows
+}
+
+// Delete deletes rows of t, which must be the version of its table that tx has, opened after Lock.
+func (tx *Tx) Delete(ctx context.Context, t *Table, rows *RowSet) error {
+	if rows.Len() == 0 {
+		return nil
+	}
+	read := t.asVersion()
+	return failTable("delete from", t.name, tx.editRows(ctx, t.name, func(now *Table, next *storage.TableState) (err error) {
+		g := now.asVersion()
+		var some []int32
+		for chunk := range rows.chunks {
+			if chunk < 0 || chunk >= min(len(g.chunks), len(read.chunks)) || !sameChunk(g, read, chunk) {
+				return errChanged(t.name)
+			}
+			c := g.chunks[chunk]
+			if some = rows.appendRows(some[:0], chunk); int(some[len(some)-1]) >= g.liveRows(c) {
+				return fmt.Errorf("chunk %d has no row %d", chunk, some[len(some)-1])
+			}
+			if next.Chunks[chunk], err = withoutRows(ctx, g.pieces[c.piece], next.Chunks[chunk], some); err != nil {
+				return err
+			}
+		}
+		next.Chunks = slices.DeleteFunc(next.Chunks, isGone)
+		return nil
+	}))
+}
+
+// sameChunk reports whether two versions have the same rows in a chunk.
+func sameChunk(g, h *tableVersion, chunk int) bool {
+	c, d := g.chunks[chunk], h.chunks[chunk]
+	return g.pieces[c.piece].stored == h.pieces[d.piece].stored && c.index == d.index && c.deleted == d.deleted
+}
+
+// isGone reports whether withoutRows has left nothing of a chunk.
+func isGone(c storage.Chunk) bool { return c.Piece == nil }
+
+// withoutRows returns a chunk of the piece p without some of its live rows, which ascend. It counts
+// their NULLs, so that the statistics of the others stay exact.
+func withoutRows(ctx context.Context, p *Table, c storage.Chunk, rows []int32) (storage.Chunk, error) {
+	m := p.content.manifest
+	switch len(rows) {
+	case 0:
+		return c, nil
+	case m.Rows[c.Index] - c.Deleted.Len():
+		return storage.Chunk{}, nil
+	}
+	if c.Deleted != nil {
+		rows = c.Deleted.Rows(rows)
+	}
+	d, from := c.Deleted.With(rows), p.newCursor()
+	from.Expect(int64(m.Rows[c.Index]))
+	for col := range m.Fields {
+		if s := m.Stats[col][c.Index]; s.Nulls == 0 || s.Nulls == s.Rows {
+			continue
+		}
+		a, err := from.Read(ctx, c.Index, col, rows)
+		if err != nil {
+			return c, err
+		}
+		d.Nulls = append(d.Nulls, make([]int, max(0, col+1-len(d.Nulls)))...)
+		for row := range a.N {
+			if a.IsNull(row) {
+				d.Nulls[col]++
+			}
+		}
+	}
+	c.Deleted = d
+	return c, nil
+}
+
+// Truncate deletes all rows of a table, and returns their number.
+func (tx *Tx) Truncate(ctx context.Context, name string) (rows int64, err error) {
+	err = tx.editRows(ctx, name, func(t *Table, next *storage.TableState) error {
+		rows, next.Chunks = t.Rows(), nil
+		return nil
+	})
+	return rows, failTable("delete from", name, err)
+}
+
+// maxFill limits the length of Column.Fill, which an array may repeat for each of its rows.
+const maxFill = 1024
+
+// Alter gives a table another schema, and checks no rows. A column with the ID 0 is new; the others
+// keep their types and their Fill. Tables that are held stay as they are.
+func (tx *Tx) Alter(ctx context.Context, name string, s Schema) error {
+	if err := tx.LockSchema(ctx, name); err != nil {
+		return failTable("alter", name, err)
+	}
+	s = storage.CloneSchema(s)
+	return failTable("alter", name, tx.editRows(ctx, name, func(_ *Table, next *storage.TableState) error {
+		if len(s.Columns) == 0 {
+			return errors.New("a table needs a column")
+		}
+		old := map[int]Column{}
+		for _, c := range next.Schema.Columns {
+			old[c.ID] = c
+		}
+		for i := range s.Columns {
+			c := &s.Columns[i]
+			was, known := old[c.ID]
+			delete(old, c.ID)
+			switch {
+			case !utf8.ValidString(c.Name):
+				return fmt.Errorf("the name of column %d is not UTF-8: %q", i, c.Name)
+			case known:
+				c.Type, c.Declared, c.Fill = was.Type, was.Declared, was.Fill
+			case c.ID != 0 || c.Fill.Valid && c.Fill.Type != c.Type:
+				return fmt.Errorf("column %s has a wrong id or a wrong value for older rows", c.Name)
+			case len(c.Fill.Str) > maxFill && len(next.Chunks) > 0:
+				return fmt.Errorf("the value of column %s for the existing rows is longer than %d bytes: add it without a default, and then use UPDATE", c.Name, maxFill)
+			default:
+				if next.LastColumn++; len(next.Chunks) == 0 {
+					c.Fill = column.Value{}
+				}
+				c.ID = next.LastColumn
+			}
+		}
+		next.NextIdentity, s.NextIdentity = max(next.NextIdentity, s.NextIdentity), 0
+		next.Schema = &s
+		next.SchemaVersion++
+		return nil
+	}))
+}
+
+// claim locks the name of a new table, which must be free unless the table replaces another.
+func (tx *Tx) claim(ctx context.Context, name string, replaces bool) error {
+	if replaces {
+		return tx.LockSchema(ctx, name)
+	}
+	err := tx.Lock(ctx, name)
+	if err == nil && tx.snapshot().Has(name) {
+		err = ErrTableExists
+	}
+	return err
+}
+
+func (tx *Tx) drop(ctx context.Context, name string) error {
+	if err := tx.LockSchema(ctx, name); err != nil {
+		return err
+	}
+	if !tx.snapshot().Has(name) {
+		return ErrNoTable
+	}
+	return tx.set(changes{name: nil})
+}
+
+func (tx *Tx) rename(ctx context.Context, from, to string) error {
+	if from != to {
+		if err := cmp.Or(storage.CheckName(to), tx.Lock(ctx, from)); err != nil {
+			return err
+		}
+		if err := tx.claim(ctx, to, false); err != nil {
+			return failTable("to", to, err)
+		}
+	}
+	return tx.edit(ctx, from, func(_ *Table, next *storage.TableState) error {
+		next.Name = to
+		return nil
+	})
+}
+
+// create adds the new table that w has written.
+func (tx *Tx) create(ctx context.Context, w *Writer, p *Table) error {
+	if err := cmp.Or(tx.keep(p.stored), tx.claim(ctx, w.name, w.entry.Replaces != "")); err != nil {
+		return err
+	}
+	state := p.newState()
+	state.View = w.entry.View
+	return tx.set(changes{w.name: state})
+}
+
+// append adds the rows that w has written to their table.
+func (tx *Tx) append(ctx context.Context, w *Writer, p *Table) error {
+	if err := tx.keep(p.stored); err != nil || p.Rows() == 0 {
+		return err
+	}
+	before, first := tx.Savepoint(), 0
+	defer tx.Release(before)
+	err := tx.edit(ctx, w.name, func(_ *Table, next *storage.TableState) error {
+		if next.ID != w.entry.Of || next.SchemaVersion != w.schemaVersion {
+			return ErrReplaced
+		}
+		first, next.Chunks = len(next.Chunks), append(next.Chunks, chunksOf(p, next.Schema)...)
+		return nil
+	})
+	if errors.Is(err, ErrNoTable) {
+		return ErrReplaced
+	}
+	if err == nil && len(w.keys) > 0 {
+		err = tx.checkKeys(ctx, w.name, first, w.keys)
+	}
+	if err == nil {
+		err = tx.mergePending(ctx, w.name)
+	}
+	if err != nil {
+		tx.RollbackTo(before)
+	}
+	return err
+}
+
+func (tx *Tx) checkKeys(ctx context.Context, name string, firstChunk int, keys []UniqueKey) error {
+	if tx.node.checkKeys == nil {
+		return errors.New("the table has enforced keys, which only package engine can check")
+	}
+	t, err := tx.snapshot().Table(ctx, name)
+	if err != nil {
+		return err
+	}
+	defer t.Release()
+	return tx.node.checkKeys(ctx, t, firstChunk, keys)
+}
+
+// appendAlone is Tx.append in a transaction of its own.
+func (n *Node) appendAlone(ctx context.Context, w *Writer, p *Table) error {
+	tx := n.Begin()
+	defer tx.Rollback()
+	w.name = cmp.Or(n.nameOf(w.entry.Of), w.name)
+	if err := tx.append(ctx, w, p); err != nil {
+		return err
+	}
+	return tx.Commit(ctx)
+}

@@ -1,0 +1,199 @@
+package cluster
+
+import (
+	"context"
+	"sync"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/column"
+)
+
+// The pieces that a transaction writes are pending: they are on this node, and have no entry. Small
+// ones stay in memory and are merged, so that a thousand INSERTs make one file at Commit.
+
+// maxBuffered is the most bytes of a pending piece in memory.
+const maxBuffered = 1 << 20
+
+// bufferedSink stores a piece in memory if it has one small chunk, and else in the backend.
+type bufferedSink struct {
+	node *Node
+	id   string
+
+	mu     sync.Mutex
+	sink   storage.Sink // nil until it is decided
+	chunk  int
+	arrays []*column.Array // of that chunk
+}
+
+func (s *bufferedSink) Write(chunk int, arrays []*column.Array) error {
+	size := int64(0)
+	for _, a := range arrays {
+		size += a.Size()
+	}
+	s.mu.Lock()
+	waits := s.sink == nil && s.arrays == nil && size <= maxBuffered
+	if waits {
+		s.chunk, s.arrays = chunk, arrays
+	}
+	s.mu.Unlock()
+	if waits {
+		return nil
+	}
+	if err := s.decide(s.node.backend); err != nil {
+		return err
+	}
+	return s.sink.Write(chunk, arrays)
+}
+
+func (s *bufferedSink) WriteFrames(chunk int, sizes []int64, frames []byte) error {
+	if err := s.decide(s.node.backend); err != nil {
+		return err
+	}
+	return s.sink.WriteFrames(chunk, sizes, frames)
+}
+
+// decide makes the piece go to a backend, unless it has one.
+func (s *bufferedSink) decide(b storage.Backend) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.sink != nil {
+		return nil
+	}
+	if s.sink = b.NewTable(s.id, false); s.arrays == nil {
+		return nil
+	}
+	return s.sink.Write(s.chunk, s.arrays)
+}
+
+func (s *bufferedSink) Commit(m *storage.Manifest, dicts []*column.Dict) (storage.Values, error) {
+	var b storage.Backend = storage.NewMemory(s.node.memory)
+	text := 0
+	for _, d := range dicts {
+		if d != nil {
+			_, data := d.Text()
+			text += len(data)
+		}
+	}
+	if text > maxBuffered {
+		b = s.node.backend
+	}
+	if err := s.decide(b); err != nil {
+		return nil, err
+	}
+	return s.sink.Commit(m, dicts)
+}
+
+func (s *bufferedSink) Abort() error {
+	if s.sink == nil {
+		return nil
+	}
+	return s.sink.Abort()
+}
+
+// keep adds a reference to a pending piece for tx, and removes those that tx no longer needs.
+func (tx *Tx) keep(s *stored) error {
+	var garbage []*stored
+	defer func() {
+		for _, s := range garbage {
+			tx.node.discard(s)
+		}
+	}()
+	s.acquire()
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if tx.ended {
+		garbage = append(garbage, s)
+		return errTxEnded
+	}
+	if len(tx.pending) > 2*tx.collected+compactionFanIn {
+		used := map[string]bool{}
+		tx.changed.notePieces(used)
+		for p := range tx.savepoints {
+			p.changed.notePieces(used)
+		}
+		for id, s := range tx.pending {
+			if !used[id] {
+				garbage = append(garbage, s)
+				delete(tx.pending, id)
+			}
+		}
+		tx.collected = len(tx.pending)
+	}
+	tx.pending[s.id] = s
+	return nil
+}
+
+// notePieces adds the ids of all pieces of the changed tables to a set.
+func (c changes) notePieces(set map[string]bool) {
+	for _, state := range c {
+		for _, p := range piecesOf(state) {
+			set[p.ID] = true
+		}
+	}
+}
+
+func (tx *Tx) isPending(p *Table) bool {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	return tx.pending[p.stored.id] != nil
+}
+
+// mergePending merges small pending chunks of a table, if that is due.
+func (tx *Tx) mergePending(ctx context.Context, name string) error {
+	if state := tx.snapshot().changed[name]; state == nil || len(state.Chunks) < compactionFanIn {
+		return nil
+	}
+	return tx.rewrite(ctx, name, true, func(g *tableVersion) []chunkRange {
+		return g.smallRun(len(g.chunks), tx.node.mergeLimit(), tx.isPending)
+	})
+}
+
+// flush writes the pending pieces of a table that are in memory to the directory.
+func (tx *Tx) flush(ctx context.Context, name string) error {
+	if _, onDisk := tx.node.backend.(*storage.Directory); !onDisk {
+		return nil
+	}
+	return tx.rewrite(ctx, name, false, func(g *tableVersion) (runs []chunkRange) {
+		for i, c := range g.chunks {
+			if _, stored := g.contents[c.piece].values.(*storage.DirectoryValues); stored {
+				continue
+			}
+			if last := len(runs) - 1; last >= 0 && runs[last].hi == i {
+				runs[last].hi++
+			} else {
+				runs = append(runs, chunkRange{i, i + 1})
+			}
+		}
+		return runs
+	})
+}
+
+// rewrite replaces the runs of chunks that choose returns by those of one new piece. tx must have
+// changed the table.
+func (tx *Tx) rewrite(ctx context.Context, name string, buffered bool, choose func(*tableVersion) []chunkRange) error {
+	t, err := tx.snapshot().Table(ctx, name)
+	if err != nil {
+		return err
+	}
+	defer t.Release()
+	if t.state() == nil { // Rollback has ended tx
+		return errTxEnded
+	}
+	runs := choose(t.version)
+	if runs == nil {
+		return nil
+	}
+	r, err := rewriteChunks(ctx, t, runs, buffered)
+	if err != nil {
+		return err
+	}
+	defer r.piece.Release()
+	if err := tx.keep(r.piece.stored); err != nil {
+		return err
+	}
+	next, err := r.apply(ctx, t.state())
+	if err != nil {
+		return err
+	}
+	return tx.set(changes{name: next})
+}
