@@ -52,6 +52,8 @@ type Options struct {
 	Typed bool
 	// Times is Typed for dates and timestamps alone.
 	Times bool
+	// Constraints makes new tables enforce their keys and NOT NULL, as SET constraints = true does.
+	Constraints bool
 
 	// OnStatement is called when a SQL statement, local or from a client, has ended and its rows have
 	// been read or closed. It is called concurrently. It may be nil.
@@ -133,7 +135,7 @@ func Open(ctx context.Context, o Options) (*Engine, error) {
 	if !ok {
 		return nil, fmt.Errorf("there is no dialect %q, only standard and mysql", o.Dialect)
 	}
-	core, err := statement.Open(ctx, statement.Options{Space: o.space(), Dir: o.Dir, ReadOnly: o.ReadOnly, Memory: o.Memory, Threads: o.Threads, Logger: o.Logger, Settings: statement.Settings{Dialect: dialect, Typing: format.TypingOf(o.Times, o.Typed)}})
+	core, err := statement.Open(ctx, statement.Options{Space: o.space(), Dir: o.Dir, ReadOnly: o.ReadOnly, Memory: o.Memory, Threads: o.Threads, Logger: o.Logger, Settings: statement.Settings{Dialect: dialect, Typing: format.TypingOf(o.Times, o.Typed), Constraints: o.Constraints}})
 	if err != nil {
 		return nil, err
 	}

@@ -21,6 +21,11 @@ var (
 	ErrReadOnly    = cluster.ErrReadOnly    // the engine was opened with Options.ReadOnly
 	ErrOutOfMemory = exec.ErrOutOfMemory    // a statement needs more memory than Options.Memory leaves
 	ErrKilled      = statement.ErrKilled    // KILL has ended the statement
+
+	ErrConflict       = cluster.ErrConflict       // with another transaction: roll back, and run it again
+	ErrConstraint     = cluster.ErrConstraint     // a row violates a key or NOT NULL
+	ErrUnknownOutcome = cluster.ErrUnknownOutcome // a commit may have taken effect, or not
+	ErrTxDone         = statement.ErrTxDone       // the transaction was committed or rolled back
 )
 
 // OptionError is a cause of errors that another option of the program would have prevented. It is

@@ -74,6 +74,7 @@ var flightCodes = [...]codes.Code{
 	server.Invalid: codes.InvalidArgument, server.Canceled: codes.Canceled, server.Timeout: codes.DeadlineExceeded,
 	server.Exhausted: codes.ResourceExhausted, server.Denied: codes.PermissionDenied, server.Unavailable: codes.Unavailable,
 	server.Corrupt: codes.DataLoss, server.NotFound: codes.NotFound, server.Exists: codes.AlreadyExists,
+	server.Conflict: codes.Aborted, server.Constraint: codes.FailedPrecondition, server.Unknown: codes.Unknown,
 }
 
 // flightStatus returns err as a gRPC status, whose code tells Flight SQL clients its class.

@@ -33,11 +33,20 @@ const (
 	Corrupt                  // stored data is damaged
 	NotFound                 // a table or file
 	Exists                   // a table
+	Conflict                 // with another transaction; a new attempt may succeed
+	Constraint               // a row violates one
+	Unknown                  // whether a commit has taken effect
 )
 
 // ClassOf returns the class of an error.
 func ClassOf(err error) Class {
 	switch {
+	case errors.Is(err, cluster.ErrUnknownOutcome): // whatever its cause
+		return Unknown
+	case errors.Is(err, cluster.ErrConflict):
+		return Conflict
+	case errors.Is(err, cluster.ErrConstraint):
+		return Constraint
 	case errors.Is(err, context.Canceled), errors.Is(err, statement.ErrKilled):
 		return Canceled
 	case errors.Is(err, context.DeadlineExceeded):

@@ -26,7 +26,7 @@ const (
 	joinsHint   = "the joins are [INNER], CROSS, LEFT, RIGHT, FULL, NATURAL, SEMI, ANTI and ASOF JOIN"
 	lateralHint = "write CROSS JOIN LATERAL (SELECT …)"
 	noJoinHints = "leave it out: the order and the way of joins are chosen from the data"
-	noLocks     = "a statement sees one version of each table, so there is nothing to lock"
+	noLocks     = "leave it out: a query takes no locks, unless it says FOR UPDATE"
 	noPositions = "the rows of a table have no numbers: join by a column that both tables have"
 	noRecursion = "write WITH RECURSIVE"
 	oneMatch    = "for rows with a match, write SEMI JOIN; for one match of each, a derived table with SELECT DISTINCT ON"

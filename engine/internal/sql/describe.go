@@ -74,10 +74,13 @@ func (p *parser) set() (Statement, error) {
 		return p.setVariable(false)
 	}
 	p.accept("session", "global", "local")
+	if p.accept("transaction") {
+		return p.transactionModes(SetTransaction)
+	}
 	if p.i >= p.end || !p.isName(p.i) {
 		return nil, p.expected("the name of a setting", setUsage)
 	}
-	if name := strings.ToLower(p.value(p.i)); p.accept("times", "typed") {
+	if name := strings.ToLower(p.value(p.i)); p.accept("times", "typed", "constraints") {
 		if p.isOp(p.i, "=") || p.is(p.i, "to") {
 			p.i++
 		}
@@ -85,10 +88,13 @@ func (p *parser) set() (Statement, error) {
 		if p.i++; err != nil {
 			return nil, err
 		}
+		if name == "constraints" {
+			return p.finish(&SetConstraints{on}, "SET constraints = true")
+		}
 		return p.finish(&SetTyping{name, format.TypingOf(on, on && name == "typed")}, "SET typed = true")
 	}
 	if !p.is(p.i, "dialect") {
-		hint := "the settings are typed and dialect: " + setUsage
+		hint := "the settings are constraints, typed and dialect: " + setUsage
 		if options[strings.ToLower(p.value(p.i))] != "" {
 			hint = atStart
 		}

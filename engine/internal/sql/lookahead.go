@@ -25,7 +25,7 @@ func (s *source) startsClause(i int) bool {
 	case s.is(i, "qualify"):
 		return s.isOperandEnd(i-1) && s.startsOperand(i+1) && !s.is(i+1, "from")
 	}
-	return s.is(i, "from", "where", "having") || s.startsLimit(i) || s.isSetOperator(i)
+	return s.is(i, "from", "where", "having") || s.startsLimit(i) || s.isSetOperator(i) || s.startsLock(i)
 }
 
 // startsPath reports whether token i starts the name of a file without quotes, such as ./x.csv.

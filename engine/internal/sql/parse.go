@@ -131,7 +131,7 @@ func (p *parser) query(usage string) (*Query, error) {
 	return q, err
 }
 
-var firstWords = []string{"SELECT", "WITH", "LOAD", "COPY", "BACKUP", "EXPLAIN", "DESCRIBE", "SUMMARIZE", "SHOW", "CREATE", "INSERT", "UPDATE", "DELETE", "TRUNCATE", "DROP", "ALTER", "SET", "KILL", "LEAVE"}
+var firstWords = []string{"SELECT", "WITH", "LOAD", "COPY", "BACKUP", "EXPLAIN", "DESCRIBE", "SUMMARIZE", "SHOW", "CREATE", "INSERT", "UPDATE", "DELETE", "TRUNCATE", "DROP", "ALTER", "BEGIN", "COMMIT", "ROLLBACK", "SET", "KILL", "LEAVE"}
 
 func (p *parser) statement() (Statement, error) {
 	if text := p.rewritten(); text != "" {
@@ -182,6 +182,8 @@ func (p *parser) statement() (Statement, error) {
 		return p.create()
 	case "drop":
 		return p.drop()
+	case "begin", "start", "commit", "end", "rollback", "abort", "savepoint", "release":
+		return p.transaction(first)
 	case "kill":
 		return p.kill()
 	case "leave":
@@ -216,31 +218,24 @@ var noOps = map[string]string{
 // refused has the first words of statements that eau2 does not have, why not, and what to do
 // instead.
 var refused = map[string]struct{ why, hint string }{
-	"begin":     {noTransactions, atOnce},
-	"start":     {noTransactions, atOnce},
-	"commit":    {noTransactions, atOnce},
-	"rollback":  {noTransactions, atOnce},
-	"savepoint": {noTransactions, atOnce},
-	"lock":      {noTransactions, atOnce},
-	"use":       {noDatabases, directories},
-	"attach":    {noDatabases, directories},
-	"detach":    {noDatabases, directories},
-	"grant":     {"", readTokens},
-	"revoke":    {"", readTokens},
-	"call":      {"", "write the SELECT"},
-	"prepare":   {"", parameters},
-	"execute":   {"", parameters},
-	"export":    {"", backupUsage + " copies all tables, and COPY t TO 'file' writes one to a file"},
-	"install":   {": there are no extensions", "SHOW FUNCTIONS lists what is there"},
+	"lock":    {"", "in a transaction, SELECT 1 FROM t LIMIT 0 FOR UPDATE locks t"},
+	"use":     {noDatabases, directories},
+	"attach":  {noDatabases, directories},
+	"detach":  {noDatabases, directories},
+	"grant":   {"", readTokens},
+	"revoke":  {"", readTokens},
+	"call":    {"", "write the SELECT"},
+	"prepare": {"", parameters},
+	"execute": {"", parameters},
+	"export":  {"", backupUsage + " copies all tables, and COPY t TO 'file' writes one to a file"},
+	"install": {": there are no extensions", "SHOW FUNCTIONS lists what is there"},
 }
 
 const (
-	noTransactions = ": there are no transactions"
-	atOnce         = "each statement takes effect at once and completely"
-	noDatabases    = ": there are no databases"
-	directories    = "an engine has the tables of one directory"
-	readTokens     = "a node takes tokens of clients, which may be for reading only"
-	parameters     = "write the statement with ? or :name, and give the values each time that it runs"
+	noDatabases = ": there are no databases"
+	directories = "an engine has the tables of one directory"
+	readTokens  = "a node takes tokens of clients, which may be for reading only"
+	parameters  = "write the statement with ? or :name, and give the values each time that it runs"
 )
 
 const explainUsage = "EXPLAIN [ANALYZE] SELECT …"
@@ -310,7 +305,7 @@ func (p *parser) show() (Statement, error) {
 		return p.describe(showUsage)
 	}
 	if p.is(p.i, "variables", "settings", "status") {
-		return nil, withOption(p.errorf(p.i, "the only setting is dialect; "+atStart, "SHOW %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
+		return nil, withOption(p.errorf(p.i, "the settings are constraints, dialect and typed; "+atStart, "SHOW %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
 	}
 	return nil, p.expected("TABLES, FUNCTIONS, COLUMNS, NODES, QUERIES, REPLICAS or CHUNKS", showUsage)
 }

@@ -19,8 +19,10 @@ func (p *queryParser) query() *ast.Query {
 	last := p.i
 	q.Order = p.orderBy()
 	p.usingSample()
+	p.lockClause()
 	q.Limit = p.limit()
 	p.usingSample()
+	p.lockClause()
 	if p.i < p.end && p.isSetOperator(p.i) {
 		what, op := "LIMIT", p.setOperator().Op
 		if q.Order != nil {

@@ -20,6 +20,7 @@ type source struct {
 	args     map[int]Arg // of the parameters, by token; nil while they are unknown
 	given    *[]Arg      // the same in their order
 
+	locks      bool // it has FOR UPDATE
 	parsed     bool
 	parsedArgs bool // the parser has looked at the value of a parameter
 }

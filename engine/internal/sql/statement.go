@@ -59,7 +59,12 @@ type Select struct {
 }
 
 // Properties implements Statement.
-func (*Select) Properties() Properties { return reader("SELECT") }
+func (s *Select) Properties() Properties {
+	if s.Locks() {
+		return Properties{Kind: "SELECT FOR UPDATE", ReturnsRows: true}
+	}
+	return reader("SELECT")
+}
 
 // Load is LOAD 'path' INTO table [(columns)] [WITH (options)].
 type Load struct {

@@ -43,8 +43,8 @@ func (p *parser) unsupported(after bool) error {
 		return s.errorf(i, "write (a) <> (b)", "XOR is not supported")
 	case s.is(i, "collate") && after:
 		return s.errorf(i, "strings compare by their bytes; LOWER(x) ignores case", "COLLATE is not supported")
-	case s.is(i, "for") && s.is(i+1, "update", "share", "no", "key", "read"), s.is(i, "lock") && s.is(i+1, "in") && s.is(i+2, "share"):
-		return s.errorf(i, noLocks, "locking is not supported")
+	case s.is(i, "for") && s.is(i+1, "read"):
+		return s.errorf(i, noLocks, "FOR READ ONLY is not supported")
 	case s.is(i, "into") && after:
 		return s.errorf(i, "write CREATE TABLE "+s.raw(i+1)+" AS SELECT …, or COPY (SELECT …) TO 'file'", "SELECT … INTO is not supported")
 	case s.is(i, "use", "force", "ignore") && s.is(i+1, "index", "key"):

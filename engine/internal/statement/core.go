@@ -44,7 +44,8 @@ type Core struct {
 	// cluster.
 	Departed func()
 
-	local *Session
+	local        *Session
+	transactions sync.Map // its keys are the *Transaction that have something to roll back
 
 	mu       sync.Mutex
 	closed   bool
@@ -90,8 +91,8 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 // OnClose makes Close call f at its end.
 func (c *Core) OnClose(f func()) { c.closing = append(c.closing, f) }
 
-// Close ends the running statements, waits for them, and closes the node. A second Close does
-// nothing.
+// Close ends the running statements, waits for them, rolls back open transactions, and closes the
+// node. A second Close does nothing.
 func (c *Core) Close() error {
 	c.mu.Lock()
 	if c.closed {
@@ -102,6 +103,9 @@ func (c *Core) Close() error {
 	c.mu.Unlock()
 	c.Stop(distribute.ErrClosed)
 	c.active.Wait()
+	for t := range c.transactions.Range {
+		t.(*Transaction).Abort(distribute.ErrClosed)
+	}
 	err := errors.Join(c.files.Close(), c.Node.Close())
 	for _, f := range c.closing {
 		f()

@@ -161,5 +161,5 @@ func (s *statement) warnNotTemporary(table sql.Ref, temporary bool) {
 }
 
 func (s *statement) exists(name string) bool {
-	return slices.ContainsFunc(s.Node.Tables(), func(t string) bool { return strings.EqualFold(t, name) })
+	return slices.ContainsFunc(s.Node.SnapshotOf(s.ctx).Tables(), func(t string) bool { return strings.EqualFold(t, name) })
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/sql"
@@ -19,6 +20,8 @@ type Settings struct {
 	Dialect   sql.Dialect
 	Typing    format.Typing
 	Variables []sql.Arg // never changed in place
+
+	Constraints bool // new tables enforce their keys and NOT NULL
 }
 
 // Session is the state in which statements run. An engine has one for its own process, a server
@@ -32,6 +35,7 @@ type Session struct {
 	MayWrite bool                // the client may run statements that write; package server checks it
 	Memory   *exec.Memory        // budget of all its statements together
 	Prepared *PreparedStatements // nil if the client cannot prepare statements
+	Tx       *Transaction        // nil if the session is shared, and so cannot BEGIN
 
 	core *Core
 	set  *overrides
@@ -39,9 +43,10 @@ type Session struct {
 
 // overrides are the settings that SET has changed. The others are nil.
 type overrides struct {
-	dialect   atomic.Pointer[sql.Dialect]
-	typing    atomic.Pointer[format.Typing]
-	variables atomic.Pointer[[]sql.Arg]
+	dialect     atomic.Pointer[sql.Dialect]
+	typing      atomic.Pointer[format.Typing]
+	variables   atomic.Pointer[[]sql.Arg]
+	constraints atomic.Pointer[bool]
 }
 
 // NewSession returns a session with default settings. If c is nil, it cannot run statements.
@@ -67,6 +72,9 @@ func (s *Session) Settings() Settings {
 	if v := s.set.variables.Load(); v != nil {
 		now.Variables = *v
 	}
+	if on := s.set.constraints.Load(); on != nil {
+		now.Constraints = *on
+	}
 	return now
 }
 
@@ -78,6 +86,9 @@ func (s *Session) Set(st sql.Statement) (*Result, error) {
 			return nil, errors.New("this client cannot change the dialect: the node's holds")
 		}
 		s.set.dialect.Store(&st.Dialect)
+		return done("%s", st.Message()), nil
+	case *sql.SetConstraints:
+		s.set.constraints.Store(&st.On)
 		return done("%s", st.Message()), nil
 	case *sql.SetTyping:
 		s.set.typing.Store(&st.Typing)
@@ -123,7 +134,7 @@ func (s *Session) SetVariable(name string, rows *Result) (*Result, error) {
 // newTables returns the Tables of a statement of s, which refuse files if it may not read any.
 func (s *Session) newTables(ctx context.Context) *Tables {
 	t := s.core.newTables()
-	t.variables, t.memory = s.Settings().Variables, exec.MemoryOf(ctx, s.Memory)
+	t.variables, t.memory, t.tx = s.Settings().Variables, exec.MemoryOf(ctx, s.Memory), cluster.TxOf(ctx)
 	if IsReadOnly(ctx) {
 		t.noFiles, t.noNodeFiles = errOnlyTables, errOnlyTables
 	} else if s.Client != nil {

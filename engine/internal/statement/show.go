@@ -300,7 +300,7 @@ func (c *Core) Tables(ctx context.Context) []TableInfo {
 func (c *Core) Stored(ctx context.Context, keep func(name string) bool) []TableInfo {
 	var infos []TableInfo
 	_ = c.Node.Refresh() // after an error, the tables of the last statement are still readable
-	for _, name := range c.Node.Tables() {
+	for _, name := range c.Node.SnapshotOf(ctx).Tables() {
 		if keep != nil && !keep(name) {
 			continue
 		}

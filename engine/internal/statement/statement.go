@@ -49,7 +49,7 @@ func (c *Core) run(ctx context.Context, session *Session, st sql.Statement, text
 		}
 	}()
 	err = task.Run(func() (err error) {
-		result, err = s.run(st)
+		result, err = s.runInSession(st)
 		return err
 	})
 	if err != nil {
@@ -143,15 +143,18 @@ func (s *Session) queryFields(ctx context.Context, q *sql.Select, args []sql.Arg
 		return nil, err
 	}
 	defer end()
-	tables := s.newTables(ctx)
-	defer tables.release()
 	r := &Result{Typing: s.Settings().Typing}
-	err = task.Run(func() error {
-		b, err := tables.bind(ctx, q.Query, args)
-		if err == nil {
-			r.Schema = plan.SchemaOf(b.Plan)
-		}
-		return err
+	err = s.Tx.Do(ctx, func(ctx context.Context) error {
+		tables := s.newTables(ctx)
+		defer tables.release()
+		tables.locks = tables.tx != nil && q.Locks() && s.MayWrite && !s.Tx.readOnly // before it reads them
+		return task.Run(func() error {
+			b, err := tables.bind(ctx, q.Query, args)
+			if err == nil {
+				r.Schema = plan.SchemaOf(b.Plan)
+			}
+			return err
+		})
 	})
 	return r, err
 }
@@ -202,6 +205,9 @@ func (s *statement) runWithRetries(st sql.Statement) (*Result, error) {
 		changed := s.Node.Changed()
 		r, err := s.dispatch(st)
 		s.tables.release()
+		if s.session.Tx.Open() {
+			return r, err
+		}
 		s.retrying = errors.Is(err, cluster.ErrReplaced) && p.RetryOnConflict
 		if !s.retrying {
 			if failed = cmp.Or(failed, time.Now()); !errors.Is(err, cluster.ErrUnavailable) || !retryable || time.Since(failed) > retryTime {

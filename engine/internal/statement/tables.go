@@ -22,6 +22,8 @@ import (
 // one snapshot. They stay readable until release, even if they are dropped meanwhile.
 type Tables struct {
 	core  *Core
+	tx    *cluster.Tx // whose changes it sees; may be nil
+	locks bool        // tx locks each table before it is read
 	mu    sync.Mutex
 	taken *cluster.Snapshot // nil until the first table is looked up
 	stale bool              // a table was dropped after the snapshot was taken; see lookUp
@@ -72,11 +74,14 @@ func (s *Tables) Table(ctx context.Context, name string) (plan.Table, error) {
 }
 
 func (s *Tables) table(ctx context.Context, name string) (plan.Table, error) {
-	now := s.snapshot()
-	name, err := nameIn(now, name)
+	name, err := nameIn(s.snapshot(), name)
+	if err == nil {
+		err = s.lock(ctx, name)
+	}
 	if err != nil {
 		return nil, err
 	}
+	now := s.snapshot()
 	return s.lookup(name, func() (source.Table, error) {
 		t, err := now.Table(ctx, name)
 		if errors.Is(err, cluster.ErrNoTable) {
@@ -92,7 +97,11 @@ func (s *Tables) snapshot() cluster.Snapshot {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.taken == nil {
-		now := s.core.Node.Snapshot()
+		ctx := context.Background()
+		if s.tx != nil {
+			ctx = s.tx.Context(ctx)
+		}
+		now := s.core.Node.SnapshotOf(ctx)
 		s.taken = &now
 	}
 	return *s.taken
@@ -144,7 +153,9 @@ func (s *Tables) Scan(ctx context.Context, t plan.Table) (plan.Node, error) {
 
 // nameOf returns the name of the table that a statement calls name. If no table has exactly this
 // name, it is that of the only one that differs in nothing but upper and lower case.
-func (c *Core) nameOf(name string) (string, error) { return nameIn(c.Node.Snapshot(), name) }
+func (s *statement) nameOf(name string) (string, error) {
+	return nameIn(s.Node.SnapshotOf(s.ctx), name)
+}
 
 func nameIn(now cluster.Snapshot, name string) (string, error) {
 	if now.Has(name) {

@@ -1,0 +1,288 @@
+package statement
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/sql"
+)
+
+// ErrTxDone is the error of a statement whose transaction has ended.
+var ErrTxDone = errors.New("the transaction has ended")
+
+// Transaction is the transaction of a session, from BEGIN to COMMIT or ROLLBACK, and then the next
+// one. In the zero value none is open. Any number of goroutines may use it; its statements take
+// turns.
+//
+// A transaction that has failed as a whole is rolled back at once, to free its locks. But it stays
+// open and refuses all statements until the session ends it, so that none takes effect on its own.
+type Transaction struct {
+	Single bool // there is no next one: after the end, statements fail with ErrTxDone
+
+	mu         sync.Mutex
+	open       atomic.Bool
+	failed     error // of all further statements
+	core       *Core
+	tx         *cluster.Tx // nil if it has failed or is not open
+	readOnly   bool
+	savepoints []savepoint
+}
+
+type savepoint struct {
+	name string
+	at   *cluster.Savepoint
+}
+
+const maxSavepoints = 10_000
+
+// Open reports whether a transaction is open. t may be nil.
+func (t *Transaction) Open() bool { return t != nil && t.open.Load() }
+
+// Abort makes an open transaction fail with err, after its running statement.
+func (t *Transaction) Abort(err error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.tx != nil {
+		t.rollBack(err)
+	}
+}
+
+// rollBack undoes what has not been committed. Further statements fail with next, unless it is nil.
+func (t *Transaction) rollBack(next error) {
+	if t.tx != nil {
+		t.tx.Rollback()
+		t.core.transactions.Delete(t)
+	}
+	t.tx, t.savepoints, t.failed = nil, nil, next
+}
+
+func (t *Transaction) end() {
+	if t.rollBack(nil); t.Single {
+		t.failed = ErrTxDone
+	}
+	t.open.Store(false)
+}
+
+// Do calls f with the context of the open transaction, or with ctx if there is none. t may be nil.
+func (t *Transaction) Do(ctx context.Context, f func(context.Context) error) error {
+	if t == nil || !t.Single && !t.Open() {
+		return f(ctx)
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	switch {
+	case t.failed != nil:
+		return t.failed
+	case t.tx == nil:
+		return f(ctx)
+	}
+	err := f(t.tx.Context(ctx))
+	if errors.Is(err, cluster.ErrConflict) {
+		t.rollBack(MustRollBack("a conflict has ended the transaction", cluster.ErrConflict))
+		if e := (*sql.Error)(nil); errors.As(err, &e) {
+			return sql.NewError(e.Statement, e.Pos, e.Msg, rollBackHint, err)
+		}
+		return MustRollBack(err.Error(), err)
+	}
+	return err
+}
+
+const rollBackHint = "none of its changes remain: run ROLLBACK, and then the whole transaction again"
+
+// MustRollBack returns the error of a transaction that has failed as a whole.
+func MustRollBack(why string, cause error) error {
+	return sql.NewError("", -1, why, rollBackHint, cause)
+}
+
+// runInSession runs a statement in the transaction of its session, if one is open. An error undoes
+// only this statement.
+func (s *statement) runInSession(st sql.Statement) (r *Result, err error) {
+	t := s.session.Tx
+	if control, ok := st.(*sql.Transaction); ok {
+		defer s.end()
+		return s.control(control)
+	}
+	err = t.Do(s.ctx, func(ctx context.Context) error {
+		tx := cluster.TxOf(ctx)
+		if p := st.Properties(); tx != nil && p.Access == sql.Writes && p.Kind != "SET" {
+			if t != nil && t.readOnly {
+				return fmt.Errorf("%s is not allowed in a READ ONLY transaction", p.Kind)
+			}
+			before := tx.Savepoint()
+			defer func() {
+				if r == nil { // also after a panic
+					tx.RollbackTo(before)
+				}
+				tx.Release(before)
+			}()
+			q, ok := st.(*sql.Select)
+			s.tables.locks = ok && q.Locks()
+		}
+		s.ctx, s.tables.tx = ctx, tx
+		r, err = s.run(st)
+		return err
+	})
+	return r, err
+}
+
+// control runs BEGIN, COMMIT and their like.
+func (s *statement) control(st *sql.Transaction) (*Result, error) {
+	t := s.session.Tx
+	if t == nil && st.Op == sql.Begin {
+		return nil, sql.NewError(s.text, 0, "BEGIN is not possible in a session that others share",
+			"call Begin of the Engine or Client, or run it on an engine.Conn; other clients use the transactions of their driver", nil)
+	} else if t == nil {
+		t = new(Transaction)
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	switch open := t.Open(); {
+	case t.failed != nil:
+		return t.afterFailure(st.Op)
+	case open && st.Op == sql.Begin:
+		return &Result{Warnings: []string{"a transaction is open already"}}, nil
+	case !open && st.Savepoint.Name != "":
+		return nil, sql.NewError(s.text, 0, st.Op+" needs a transaction", "BEGIN starts one", nil)
+	case !open && st.Op != sql.Begin:
+		return &Result{Warnings: []string{NoTransaction}}, nil
+	}
+	switch st.Op {
+	case sql.Begin:
+		t.core, t.tx, t.readOnly = s.Core, s.Node.Begin(), st.ReadOnly != nil && *st.ReadOnly
+		t.open.Store(true)
+		s.transactions.Store(t, nil)
+		return done("transaction begun"), nil
+	case sql.SetTransaction:
+		if st.ReadOnly != nil && t.readOnly && !*st.ReadOnly {
+			return nil, errors.New("a READ ONLY transaction stays so")
+		}
+		t.readOnly = t.readOnly || st.ReadOnly != nil && *st.ReadOnly
+		return done("transaction set"), nil
+	case sql.Commit:
+		defer t.end()
+		if err := t.tx.Commit(s.ctx); err != nil {
+			return nil, err
+		}
+		return done("committed"), nil
+	case sql.Rollback:
+		t.end()
+		return done("rolled back"), nil
+	}
+	return s.savepoint(t, st)
+}
+
+// NoTransaction is the warning of a COMMIT or ROLLBACK that has nothing to end.
+const NoTransaction = "no transaction is open"
+
+// afterFailure answers a statement of a failed transaction. op is "" for most statements.
+func (t *Transaction) afterFailure(op string) (*Result, error) {
+	err := t.failed
+	if op == sql.Commit || op == sql.Rollback {
+		t.end()
+	}
+	if op == sql.Rollback {
+		return done("rolled back"), nil
+	}
+	if e := (*sql.Error)(nil); op == sql.Commit && errors.As(err, &e) {
+		err = sql.NewError("", -1, "nothing was committed: "+e.Msg, "", err)
+	}
+	return nil, err
+}
+
+// savepoint runs SAVEPOINT, RELEASE or ROLLBACK TO. A name stands for its latest savepoint.
+func (s *statement) savepoint(t *Transaction, st *sql.Transaction) (*Result, error) {
+	name := st.Savepoint.Name
+	if st.Op == sql.Savepoint {
+		if len(t.savepoints) == maxSavepoints {
+			return nil, errors.New("a transaction can have 10,000 savepoints at a time: RELEASE those that are no longer needed")
+		}
+		t.savepoints = append(t.savepoints, savepoint{strings.Clone(name), t.tx.Savepoint()})
+		return done("savepoint %s set", name), nil
+	}
+	for i, p := range slices.Backward(t.savepoints) {
+		if !strings.EqualFold(p.name, name) {
+			continue
+		}
+		r := done("savepoint %s released", name)
+		if st.Op == sql.RollbackTo {
+			t.tx.RollbackTo(p.at)
+			r, i = done("rolled back to %s", name), i+1
+		}
+		for _, later := range slices.Backward(t.savepoints[i:]) {
+			t.tx.Release(later.at)
+		}
+		t.savepoints = slices.Delete(t.savepoints, i, len(t.savepoints))
+		return r, nil
+	}
+	return nil, sql.NewError(s.text, st.Savepoint.Pos, "unknown savepoint "+name, "", nil)
+}
+
+// change runs f in a transaction that has locked a table, with the context and the tables of that
+// transaction. If alters is set, plain INSERTs wait, too. f gets the exact name of the table.
+// Without an open transaction, change begins one, commits it after f, and retries after a conflict.
+func (s *statement) change(table sql.Ref, alters bool, f func(tx *cluster.Tx, name string) (*Result, error)) (*Result, error) {
+	locked := func(tx *cluster.Tx) (*Result, error) {
+		lock := tx.Lock
+		if alters {
+			lock = tx.LockSchema
+		}
+		name, err := s.nameOf(table.Name)
+		if err == nil {
+			err = lock(s.ctx, name)
+		}
+		if err != nil {
+			return nil, s.at(table, err)
+		}
+		return f(tx, name)
+	}
+	if tx := cluster.TxOf(s.ctx); tx != nil {
+		s.renewTables(s.tables.locks)
+		return locked(tx)
+	}
+	ctx, warnings := s.ctx, s.warnings
+	attempt := func(again bool) (*Result, error) {
+		tx := s.Node.Begin()
+		defer func() { tx.Rollback(); s.ctx = ctx }()
+		s.ctx, s.warnings = tx.Context(ctx), warnings
+		s.renewTables(again) // or a table that it reads, and others keep changing, could starve it
+		r, err := locked(tx)
+		if err != nil {
+			return nil, err
+		}
+		if err := tx.Commit(ctx); err != nil {
+			r.Close()
+			return nil, s.at(table, err)
+		}
+		return r, nil
+	}
+	for again := false; ; again = true {
+		if r, err := attempt(again); !errors.Is(err, cluster.ErrConflict) || ctx.Err() != nil {
+			return r, err
+		}
+	}
+}
+
+// renewTables makes s look up its tables again, and lock them if locks is set.
+func (s *statement) renewTables(locks bool) {
+	s.tables.release()
+	s.tables = s.session.newTables(s.ctx)
+	s.tables.locks = locks
+}
+
+// lock takes the write lock of a table that exists. That moves the snapshot forward.
+func (s *Tables) lock(ctx context.Context, name string) error {
+	if !s.locks || isMacro(name) || !s.snapshot().Has(name) {
+		return nil
+	}
+	err := s.tx.Lock(ctx, name)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.taken = nil
+	return err
+}
