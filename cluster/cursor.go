@@ -14,9 +14,12 @@ func (t *Table) Cached(chunk, col int) bool {
 	if at.col < 0 { // a cursor makes only the rows that are needed
 		return false
 	}
-	c := at.piece.content
-	v, ok := c.values.(*storage.DirectoryValues)
-	return !ok || v.Cached(at.chunk, at.col) || at.deleted != nil && t.stored.node.unpacked.Has(c.liveKey(at.chunk, at.col))
+	if at.deleted != nil {
+		cached, _ := t.stored.node.unpacked.Version(at.piece.content.liveKey(at.chunk, at.col)).(liveVersion)
+		return cached.deleted == at.deleted
+	}
+	v, ok := at.piece.content.values.(*storage.DirectoryValues)
+	return !ok || v.Cached(at.chunk, at.col)
 }
 
 // Cursor returns a cursor that unpacks only the rows that are asked for. It caches an array of
@@ -72,7 +75,7 @@ func (c *cursor) read(ctx context.Context, chunk, col int, rows []int32) (a *col
 	if rows != nil && at.deleted != nil {
 		rows = at.deleted.Rows(rows)
 	}
-	if !t.Cached(chunk, col) {
+	if !at.piece.Cached(at.chunk, at.col) {
 		r := c.columns[col]
 		if r == nil {
 			r = &storage.ColumnReader{Merged: len(t.pieces()) > 1 && !c.ownCodes}
@@ -84,7 +87,7 @@ func (c *cursor) read(ctx context.Context, chunk, col int, rows []int32) (a *col
 			return nil
 		}
 	}
-	if a == nil && c.ownCodes {
+	if a == nil && (c.ownCodes || rows != nil && at.deleted != nil) { // few rows are not worth a copy of all live ones
 		if a, _ = at.piece.array(ctx, at.chunk, at.col); a != nil && rows != nil {
 			a = a.Gather(rows)
 		}

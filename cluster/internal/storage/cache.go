@@ -109,6 +109,16 @@ func (c *Cache) Has(key CacheKey) bool {
 	return c.all[key] != nil
 }
 
+// Version returns that of an array in the cache, or nil.
+func (c *Cache) Version(key CacheKey) any {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if e := c.all[key]; e != nil {
+		return e.version
+	}
+	return nil
+}
+
 // fetched stores the result of fetch if there is room, and evicts the least recently used arrays.
 func (c *Cache) fetched(e *cacheEntry) {
 	// The budget may call Evict.
