@@ -25,6 +25,39 @@
 // Release a Table when you are done with it. Its files stay mapped until every holder has released
 // it, even if it is dropped meanwhile.
 //
+// # Transactions
+//
+// A [Tx] deletes rows, alters tables, and groups these with the other changes. It travels in a
+// context:
+//
+//	tx := n.Begin()
+//	defer tx.Rollback()
+//	ctx = tx.Context(ctx)
+//	err = tx.Lock(ctx, "commits")
+//	t, err := n.Table(ctx, "commits") // find rows in t.WithRowIDs(), and add them to a RowSet
+//	err = tx.Delete(ctx, t, &rows)
+//	w, err := n.Append(ctx, "commits") // within tx, too
+//	err = tx.Commit(ctx)
+//
+// On a node without other members, Commit appends one record to the commit log. From then on the
+// log has the state of the table: its name, its [Schema], and a list of chunks of pieces, each with
+// a deletion vector. Columns have ids, so a piece may lack a column or have a dropped one. A Table
+// hides all this: it has only live rows and present columns (see the type layout).
+//
+// Appends outside a transaction are plain: they stay segments, and come after the list. A commit
+// adopts those of its snapshot, which a watermark names. So rows that it has not seen stay.
+// Segments are not merged across the watermark of an open transaction. An append fails with
+// ErrReplaced if the table was altered after it began.
+//
+// A transaction locks each name that it changes, and then moves its snapshot forward. The locks
+// only prevent retries. Commit checks that all tables which the transaction has read or written
+// still have the same version, so transactions are serializable. Pieces that leave the catalogue
+// are unlinked at once, and stay mapped for the snapshots that have them.
+//
+// Compaction rewrites chunks of the list in their places, without the lock. Its commit carries over
+// the deletions since then, and leaves the version as it is. [Node.Vacuum] replaces a table by a
+// plain copy, which leaves the log.
+//
 // # Values and keys
 //
 // Everything in the [Store] is a value under a [Key], which is a name and a home node. The names of
@@ -189,8 +222,8 @@
 //
 // # Guarantees
 //
-// When Commit, Drop, Rename, Put or Delete returns nil, the change is durable: it outlives a crash
-// of the machine. If one of them returns an error, or the process dies before it returns, the
+// When a Commit, Drop, Rename, Put or Delete returns nil, the change is durable: it outlives a
+// crash of the machine. If one of them returns an error, or the process dies before it returns, the
 // change has happened or it has not. A table is there as a whole or not at all, and other tables
 // are unaffected. This follows from the order of writing, which package storage describes.
 //
