@@ -39,9 +39,10 @@ func (c *Change) Properties() Properties {
 // Target is the table of a Change.
 type Target struct {
 	collate.Schema
-	Defaults []string   // by column: an expression, or ""; may be nil
-	Identity int        // the identity column, or -1
-	Always   bool       // it refuses given values
+	Defaults []string // by column: an expression, or ""; may be nil
+	Identity int      // the identity column, or -1
+	Always   bool     // it refuses given values
+	Keys     []Key
 	Rows     plan.Table // the table, with the ids of its rows as a last column
 }
 
@@ -64,6 +65,9 @@ type Changes struct {
 	Repeats   bool   // an id may come twice, and counts once; otherwise that is an error
 	Unchanged []bool // by column of the table: all new rows have stored values in it; may be nil
 
+	Guaranteed []bool      // by key of the table: the new rows cannot violate it; may be nil
+	Duplicates *Duplicates // nil if the plan leaves none to look for
+
 	// Returning is nil, or computes RETURNING. Its input stands for the columns Returned of the plan,
 	// with the values as they are stored.
 	Returning plan.Node
@@ -79,6 +83,8 @@ type changedRows struct {
 	onlyDeletes bool
 	repeats     bool
 	unchanged   []bool
+	guaranteed  []bool
+	duplicates  *duplicates
 	others      []int // the columns of from that RETURNING sees besides those of the table
 }
 
@@ -103,6 +109,7 @@ func (b *binder) bindChange() (*rel, error) {
 		add(rows.values[c.Width], b.target.Columns[c.Width].Name)
 	}
 	c.ID, c.Writes, b.changes = add(rows.id, "rowid"), add(rows.writes, "writes"), c
+	c.Guaranteed, c.Duplicates = rows.guaranteed, rows.duplicates.columns(add)
 	if b.change.returning == nil {
 		return &rel{node: p}, nil
 	}

@@ -2,7 +2,6 @@ package sql
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -28,9 +27,7 @@ type row struct {
 }
 
 func (p *queryParser) insert(c *Change) {
-	if p.is(p.i, "or", "ignore") {
-		p.fail(p.i, "there are no keys: INSERT INTO adds all rows", "INSERT %s is not supported", strings.ToUpper(p.raw(p.i)))
-	}
+	conflict := p.orConflict()
 	p.require("INTO", insertUsage)
 	p.accept("table")
 	p.target(c, insertUsage)
@@ -42,14 +39,12 @@ func (p *queryParser) insert(c *Change) {
 	case p.accept("values", "value"):
 		in.rows = p.rows()
 	case p.i < p.end && (p.startsQuery(p.i) || p.kind(p.i) == open):
-		in.query = p.query()
+		p.upTo(p.conflictClause(), func() { in.query = p.query() })
 	case in.columns != nil || !p.acceptWords("default", "values"):
 		p.check(p.expected("SELECT", insertUsage))
 	}
 	c.Verb, c.Appends, c.constant, c.action = "inserted", true, in.query == nil, in.bind
-	if p.is(p.i, "on") {
-		p.fail(p.i, "there are no keys: INSERT INTO adds all rows", "ON CONFLICT is not supported")
-	}
+	p.onConflict(c, in, conflict)
 	if in.query == nil && p.i < p.end && !p.is(p.i, "returning") {
 		p.check(p.expected("the end of the statement", insertUsage))
 	}
@@ -80,7 +75,7 @@ func (in *insert) bind(b *binder) (*changedRows, error) {
 	if i := slices.Index(of, b.target.Identity); i >= 0 && b.target.Always && !in.overriding {
 		given := func(r row) bool { return i >= len(r.exprs) || !b.isDefault(r.exprs[i]) }
 		if in.query != nil || slices.ContainsFunc(in.rows, given) {
-			return nil, b.errorf(b.change.at, "leave the column out", "column %s is GENERATED ALWAYS, and takes values only after OVERRIDING SYSTEM VALUE", b.target.Columns[of[i]].Name)
+			return nil, b.generatedAlways()
 		}
 	}
 	var r *rel
@@ -111,6 +106,11 @@ func (in *insert) bind(b *binder) (*changedRows, error) {
 		}
 	}
 	return &changedRows{from: r, values: values}, b.addDefaults(values)
+}
+
+// generatedAlways returns the error for a value that the identity column refuses.
+func (b *binder) generatedAlways() error {
+	return b.errorf(b.change.at, "leave the column out", "column %s is GENERATED ALWAYS, and takes values only after OVERRIDING SYSTEM VALUE", b.target.Columns[b.target.Identity].Name)
 }
 
 // addDefaults completes the values of a new row, in which the missing ones are nil.

@@ -131,7 +131,7 @@ func (p *parser) query(usage string) (*Query, error) {
 	return q, err
 }
 
-var firstWords = []string{"SELECT", "WITH", "LOAD", "COPY", "BACKUP", "EXPLAIN", "DESCRIBE", "SUMMARIZE", "SHOW", "CREATE", "INSERT", "UPDATE", "DELETE", "TRUNCATE", "DROP", "ALTER", "BEGIN", "COMMIT", "ROLLBACK", "SET", "KILL", "LEAVE"}
+var firstWords = []string{"SELECT", "WITH", "LOAD", "COPY", "BACKUP", "EXPLAIN", "DESCRIBE", "SUMMARIZE", "SHOW", "CREATE", "INSERT", "UPDATE", "DELETE", "MERGE", "TRUNCATE", "DROP", "ALTER", "BEGIN", "COMMIT", "ROLLBACK", "SET", "KILL", "LEAVE"}
 
 func (p *parser) statement() (Statement, error) {
 	if text := p.rewritten(); text != "" {
@@ -195,8 +195,6 @@ func (p *parser) statement() (Statement, error) {
 		return p.alter()
 	case "truncate":
 		return p.truncate()
-	case "replace", "merge":
-		return nil, p.errorf(0, "", "%s is not supported", strings.ToUpper(first))
 	default:
 		if why := noOps[first]; why != "" {
 			return &NoOp{strings.ToUpper(first), why}, nil

@@ -14,7 +14,9 @@ const (
 )
 
 // startsChange reports whether token i is the first word of a Change.
-func (s *source) startsChange(i int) bool { return s.is(i, "insert", "update", "delete") }
+func (s *source) startsChange(i int) bool {
+	return s.is(i, "insert", "replace", "update", "delete", "merge")
+}
 
 // isChange reports whether a Change begins at token i, or after the WITH there.
 func (p *parser) isChange(i int) bool {
@@ -34,8 +36,11 @@ func (p *parser) change() (*Change, error) {
 			p.withClause()
 		}
 		switch c.Kind = p.upper(); c.Kind {
-		case "INSERT":
+		case "INSERT", "REPLACE":
+			c.Kind = "INSERT"
 			p.insert(c)
+		case "MERGE":
+			p.merge(c)
 		case "UPDATE":
 			p.update(c)
 		default:

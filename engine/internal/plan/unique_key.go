@@ -1,0 +1,103 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+)
+
+// UniqueKey is a unique key over rows that have the columns of a table first. Its values compare as with
+// =, so one with a NULL equals no other.
+type UniqueKey struct {
+	Names   []string
+	Columns []Expr
+	Exprs   []Expr // the collation keys of Columns
+}
+
+// NewUniqueKey returns the key with some columns of n.
+func NewUniqueKey(n Node, cols []int) (k UniqueKey, err error) {
+	all := ColumnsOf(n)
+	for _, i := range cols {
+		keys, err := Keys(false, all[i], all[i])
+		if err != nil {
+			return k, err
+		}
+		k.Names, k.Columns, k.Exprs = append(k.Names, all[i].(*Column).Name), append(k.Columns, all[i]), append(k.Exprs, keys[0])
+	}
+	return k, nil
+}
+
+// Shifted returns es for rows that have n other columns before theirs.
+func Shifted(n int, es ...Expr) (shifted []Expr) {
+	for _, e := range es {
+		shifted = append(shifted, shift(e, n))
+	}
+	return shifted
+}
+
+// NotNull returns the condition that the key has no NULL.
+func (k UniqueKey) NotNull() (cond Expr) {
+	for _, c := range k.Columns {
+		cond = And(cond, &IsNull{X: c, Negate: true})
+	}
+	return cond
+}
+
+// Repeated returns the values of the key that several rows of n have.
+func (k UniqueKey) Repeated(n Node) Node {
+	a := &Aggregate{Input: &Filter{Input: n, Cond: k.NotNull()}, Keys: k.Exprs, Aggs: []Agg{{Func: function.Count, T: column.Int}}, Names: append(slices.Clone(k.Names), "rows")}
+	count := &Column{Index: len(k.Exprs), Name: "rows", T: column.Int}
+	p := &Project{Input: &Filter{Input: a, Cond: operator(">", count, integer(1))}, Names: k.Names}
+	for i, c := range k.Columns {
+		if c != k.Exprs[i] { // show it as it was written
+			a.Aggs = append(a.Aggs, Agg{Func: function.AnyValue, Args: []Expr{c}, T: c.Type()})
+			i, a.Names = len(a.Names), append(a.Names, k.Names[i])
+		}
+		p.Exprs = append(p.Exprs, ColumnFor(c, i, a.Names[i]))
+	}
+	return p
+}
+
+// Join joins the rows with the same key.
+func (k UniqueKey) Join(kind JoinKind, left, right Node) *Join {
+	j := &Join{Kind: kind, Left: left, Right: right}
+	for _, x := range k.Exprs {
+		j.On = And(j.On, operator("=", x, shift(x, widthOf(left))))
+	}
+	return j
+}
+
+// Overlapping returns old without the chunks whose statistics exclude all keys of added.
+func (k UniqueKey) Overlapping(old, added *Scan) *Scan {
+	s := *old
+	for i, c := range k.Columns {
+		if b := BoundsOf(added, c); c == k.Exprs[i] && b.Min.Valid && b.Max.Valid {
+			s.Filter = And(s.Filter, operator(">=", c, &Const{Value: b.Min}), operator("<=", c, &Const{Value: b.Max}))
+		}
+	}
+	s = *Prune(&s)
+	s.Filter = nil
+	return &s
+}
+
+// maxListedKeys is the number of rows up to which Narrowed lists their keys.
+const maxListedKeys = 1 << 12
+
+// Narrowed returns a bound join of a large side with a small one, in which the keys of the small
+// side filter the other. It does for strings and times what a runtime filter does for INTs.
+func (n *Join) Narrowed() *Join {
+	j := *n
+	keys, _ := n.Keys()
+	for _, k := range keys {
+		large, small, kept := &j.Left, n.Right, n.KeepLeft || n.Kind == Anti
+		if MaxRows(small) > maxListedKeys {
+			large, small, kept, k.Left, k.Right = &j.Right, n.Left, n.KeepRight, k.Right, k.Left
+		}
+		if !kept && !k.NullSafe && k.Left.Type() == column.String && MaxRows(small) <= maxListedKeys && MaxRows(*large) > maxListedKeys {
+			list := &Project{Input: small, Exprs: []Expr{k.Right}, Names: []string{"key"}}
+			*large = &Filter{Input: *large, Cond: &Subquery{Kind: InRows, X: k.Left, Plan: list, T: column.Bool, At: func(err error) error { return err }}}
+		}
+	}
+	return &j
+}

@@ -1,0 +1,293 @@
+package sql
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+)
+
+const mergeUsage = "MERGE INTO t USING source ON condition WHEN MATCHED [AND …] THEN UPDATE SET … | DELETE | DO NOTHING " +
+	"WHEN NOT MATCHED [AND …] THEN INSERT [(column, …)] VALUES (…) | DO NOTHING"
+
+// merge is a MERGE.
+type merge struct {
+	source   ast.Node
+	on       ast.Expr
+	branches []*branch
+}
+
+// matching says which sides a row of the join of a MERGE has.
+type matching uint8
+
+const (
+	matched    matching = iota
+	onlySource          // NOT MATCHED [BY TARGET]
+	onlyTarget          // NOT MATCHED BY SOURCE
+)
+
+// branch is a WHEN of a MERGE. Without set, insert and deletes, it does nothing.
+type branch struct {
+	at         int
+	when       matching
+	cond       ast.Expr // may be nil
+	set        *assignments
+	insert     *assignments
+	overriding bool
+	deletes    bool
+}
+
+func (p *queryParser) merge(c *Change) {
+	m := &merge{}
+	p.accept("into")
+	p.target(c, mergeUsage)
+	p.require("USING", mergeUsage)
+	m.source = p.joined()
+	p.require("ON", mergeUsage)
+	p.expr(&m.on)
+	p.require("WHEN", mergeUsage)
+	for more := true; more; more = p.accept("when") {
+		m.branches = append(m.branches, p.branch())
+	}
+	c.Verb, c.action = "changed", m.bind
+}
+
+// branch reads what follows WHEN.
+func (p *queryParser) branch() *branch {
+	w := &branch{at: p.i - 1}
+	if p.acceptWords("not", "matched", "by", "source") {
+		w.when = onlyTarget
+	} else if p.acceptWords("not", "matched") {
+		w.when = onlySource
+		p.acceptWords("by", "target")
+	} else {
+		p.require("MATCHED", mergeUsage)
+	}
+	if p.accept("and") {
+		p.expr(&w.cond)
+	}
+	switch p.require("THEN", mergeUsage); {
+	case p.acceptWords("do", "nothing"):
+	case w.when == onlySource:
+		p.require("INSERT", mergeUsage)
+		w.insert = &assignments{columns: p.columnNames()}
+		if w.overriding = p.acceptWords("overriding", "system", "value"); w.insert.columns == nil && p.acceptWords("default", "values") {
+			break
+		}
+		p.require("VALUES", mergeUsage)
+		p.expectKind(open)
+		p.exprs(&w.insert.values)
+		p.expectKind(closed)
+	case p.accept("delete"):
+		w.deletes = true
+	default:
+		p.require("UPDATE", mergeUsage)
+		w.set = p.assignments(mergeUsage)
+	}
+	return w
+}
+
+// action is a bound branch.
+type action struct {
+	when   matching
+	cond   plan.Expr   // may be nil
+	values []plan.Expr // of the row that it writes, or nil
+	acts   bool        // it is not DO NOTHING
+}
+
+func (m *merge) bind(b *binder) (*changedRows, error) {
+	source, err := b.from(m.source, nil)
+	if err != nil {
+		return nil, err
+	}
+	if (&scope{cols: source.cols}).hasTable(b.change.alias) {
+		return nil, b.errorf(start(m.source), "give one of them another name: "+b.change.alias+" AS x", "the table and the source are both called %s", b.change.alias)
+	}
+	target, width := b.targetRows(), len(b.target.Columns)
+	r := &rel{cols: slices.Concat(target.cols, source.cols)}
+	j := &plan.Join{Left: target.node, Right: source.node}
+	if j.On, err = b.cond(m.on, &scope{cols: r.cols, clause: "ON"}); err != nil {
+		return nil, err
+	}
+	var actions []action
+	unchanged := slices.Repeat([]bool{true}, width)
+	for _, w := range m.branches {
+		if slices.ContainsFunc(actions, func(a action) bool { return a.when == w.when && a.cond == nil }) {
+			return nil, b.errorf(w.at, "", "no row reaches this WHEN, because an earlier one has no condition")
+		}
+		a, same, err := b.branch(w, r.cols)
+		if err != nil {
+			return nil, err
+		}
+		for col := range a.values {
+			unchanged[col] = unchanged[col] && same != nil && same[col]
+		}
+		actions = append(actions, a)
+	}
+	rows := b.merged(j, r.cols, actions)
+	for _, i := range source.starIndexes() {
+		rows.others = append(rows.others, width+1+i)
+	}
+	rows.unchanged = unchanged
+	return rows, nil
+}
+
+// branch binds w. cols are those of the table, its ids, and those of the source, of which w sees
+// the sides that its rows have. unchanged is as for assignAll, or nil.
+func (b *binder) branch(w *branch, cols []scopeCol) (a action, unchanged []bool, err error) {
+	width, sc := len(b.target.Columns), &scope{cols: slices.Clone(cols), clause: "WHEN"}
+	for i := range sc.cols {
+		if w.when == onlySource && i < width || w.when == onlyTarget && i > width {
+			sc.cols[i].table, sc.cols[i].hidden = "", true
+		}
+	}
+	if a = (action{when: w.when, acts: w.deletes || w.set != nil || w.insert != nil}); w.cond != nil {
+		a.cond, err = b.cond(w.cond, sc)
+	}
+	switch {
+	case err != nil:
+	case w.set != nil:
+		a.values, unchanged, err = b.assignAll(w.set, columnsOf(cols, 0, width), sc)
+	case w.insert != nil:
+		a.values, err = b.insertedRow(w, sc)
+	}
+	return a, unchanged, err
+}
+
+// columnsOf returns n of cols, from index first on.
+func columnsOf(cols []scopeCol, first, n int) (all []plan.Expr) {
+	for i := range n {
+		all = append(all, columnOf(cols, first+i))
+	}
+	return all
+}
+
+// insertedRow returns the values of the row that w inserts.
+func (b *binder) insertedRow(w *branch, sc *scope) ([]plan.Expr, error) {
+	given, values := w.insert.values, make([]plan.Expr, len(b.target.Columns))
+	of, err := b.targetColumns(w.insert.columns)
+	if err == nil && given != nil && len(given) != len(of) {
+		err = b.errorf(start(given[0]), "", "a row has %s, for %s", count(len(given), "value"), count(len(of), "column"))
+	}
+	for i := 0; i < len(given) && err == nil; i++ {
+		if of[i] == b.target.Identity && b.target.Always && !w.overriding && !b.isDefault(given[i]) {
+			return nil, b.generatedAlways()
+		}
+		values[of[i]], err = b.assigned(given[i], of[i], sc)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return values, b.addDefaults(values)
+}
+
+// merged returns the changes that actions make for the rows of j, an inner join of the table and a
+// source, and for the rows without a match. cols are the columns of j.
+func (b *binder) merged(j *plan.Join, cols []scopeCol, actions []action) *changedRows {
+	width, yes, no := len(b.target.Columns), &plan.Const{Value: column.BoolValue(true)}, &plan.Const{Value: column.BoolValue(false)}
+	// The first action whose condition holds is chosen. Nested CASEs evaluate no other expression.
+	var choices [3]choice
+	for i, a := range slices.Backward(actions) {
+		nothing := &plan.Const{Value: column.Null(column.Int)}
+		number := nothing
+		if a.acts {
+			number = &plan.Const{Value: column.IntValue(int64(i))}
+			j.KeepRight, j.KeepLeft = j.KeepRight || a.when == onlySource, j.KeepLeft || a.when == onlyTarget
+		}
+		if c := &choices[a.when]; c.last == nil && a.cond != nil {
+			c.last = nothing
+		}
+		choices[a.when].prepend(a.cond, number)
+	}
+	rows, chosen := &changedRows{id: columnOf(cols, width), onlyDeletes: true}, choice{}
+	chosen.prepend(nil, choices[matched].expr(column.Int))
+	if j.KeepRight {
+		chosen.prepend(&plan.IsNull{X: rows.id}, choices[onlySource].expr(column.Int))
+	}
+	if j.KeepLeft {
+		j.Right = withColumns(j.Right, yes)
+		chosen.prepend(&plan.IsNull{X: plan.ColumnsOf(j)[len(cols)]}, choices[onlyTarget].expr(column.Int))
+	}
+	n := withColumns(j.Narrowed(), chosen.expr(column.Int))
+	number := plan.ColumnsOf(n)[len(n.Exprs)-1]
+	rows.from = &rel{node: &plan.Filter{Input: n, Cond: &plan.IsNull{X: number, Negate: true}}, cols: cols}
+
+	values, writes := make([]choice, width), choice{}
+	for i, a := range slices.Backward(actions) {
+		if !a.acts {
+			continue
+		}
+		taken := &plan.In{X: number, List: []column.Value{column.IntValue(int64(i))}}
+		if a.values != nil {
+			writes.prepend(taken, yes)
+			rows.onlyDeletes = false
+		} else if writes.prepend(taken, no); b.change.returning != nil {
+			a.values = columnsOf(cols, 0, width)
+		}
+		for col, x := range a.values {
+			values[col].prepend(taken, onlyWhere(taken, x))
+		}
+	}
+	for col, c := range values {
+		rows.values = append(rows.values, c.expr(b.target.Columns[col].Type))
+	}
+	if !rows.onlyDeletes && writes.whens != nil {
+		rows.writes = writes.expr(column.Bool)
+	}
+	return rows
+}
+
+// choice builds a CASE from its last result to its first.
+type choice struct {
+	whens []plan.When
+	last  plan.Expr
+}
+
+// prepend adds a result. The first one is ELSE, whatever its condition is.
+func (c *choice) prepend(cond, x plan.Expr) {
+	switch {
+	case c.last == nil:
+		c.last = x
+	case c.whens != nil || !plan.Equal(x, c.last):
+		c.whens = slices.Insert(c.whens, 0, plan.When{Cond: cond, Then: x})
+	}
+}
+
+// expr returns the CASE, which is NULL without results.
+func (c *choice) expr(t column.Type) plan.Expr {
+	switch {
+	case c.last == nil:
+		return &plan.Const{Value: column.Null(t)}
+	case c.whens == nil:
+		return c.last
+	}
+	return &plan.Case{Whens: c.whens, Else: c.last, T: t}
+}
+
+// onlyWhere returns x with NULLs as the outer values of its subqueries in the rows where cond is
+// false. They become joins, which would otherwise fail for rows that do not need them.
+func onlyWhere(cond, x plan.Expr) plan.Expr {
+	x, _ = plan.Map(x, func(x plan.Expr) (plan.Expr, error) {
+		q, ok := x.(*plan.Subquery)
+		if !ok || q.Args == nil {
+			return x, nil
+		}
+		guarded := *q
+		guarded.Args = nil
+		for _, arg := range q.Args {
+			guarded.Args = append(guarded.Args, &plan.Case{Whens: []plan.When{{Cond: cond, Then: arg}}, Else: &plan.Const{Value: column.Null(arg.Type())}, T: arg.Type()})
+		}
+		return &guarded, nil
+	})
+	return x
+}
+
+// withColumns returns the columns of n, and then more.
+func withColumns(n plan.Node, more ...plan.Expr) *plan.Project {
+	p := &plan.Project{Input: n, Exprs: append(plan.ColumnsOf(n), more...), Names: plan.NamesOf(n)}
+	for len(p.Names) < len(p.Exprs) {
+		p.Names = append(p.Names, "branch")
+	}
+	return p
+}
