@@ -82,6 +82,7 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	r.File = c.files.Shared
 	tables.SetEvict(node.Evict)
 	memory.SetEvict(func() bool { return c.files.Evict() || node.Evict() })
+	node.SetKeyCheck(c.checkKeys)
 	c.Runner.Serve()
 	c.Loader.Serve()
 	c.serveQueries()

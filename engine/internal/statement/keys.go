@@ -1,0 +1,95 @@
+package statement
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/vector"
+)
+
+// checkKeys returns an error that wraps cluster.ErrConstraint if a row of t from chunk firstChunk on
+// has the same key as another row. There is no index: it joins the new rows with those older chunks
+// whose statistics allow a match.
+func (c *Core) checkKeys(ctx context.Context, t *cluster.Table, firstChunk int, keys []cluster.UniqueKey) error {
+	added, old := plan.NewScan(t), plan.NewScan(t)
+	chunks := added.ChunkList()
+	if firstChunk >= len(chunks) {
+		return nil
+	}
+	old.Chunks, added.Chunks = chunks[:firstChunk], chunks[firstChunk:]
+	for _, k := range keys {
+		key, err := plan.NewUniqueKey(added, keyOf(t.Fields(), k).Columns)
+		if err != nil {
+			return err
+		}
+		var twice []column.Value
+		if added.Rows() > 1 {
+			twice, err = c.firstRow(ctx, key.Repeated(added))
+		}
+		if near := key.Overlapping(old, added); err == nil && twice == nil && len(near.Chunks) > 0 {
+			twice, err = c.firstRow(ctx, &plan.Project{Input: key.Join(plan.Semi, near, added).Narrowed(), Exprs: key.Columns, Names: key.Names})
+		}
+		if err != nil {
+			return err
+		}
+		if twice != nil {
+			return fmt.Errorf("%w: %s of %s would have %s twice", cluster.ErrConstraint, keyName(k), t.Name(), keyText(twice))
+		}
+	}
+	return nil
+}
+
+// firstRow returns the first row of a bound plan, or nil. It makes no warnings.
+func (c *Core) firstRow(ctx context.Context, n plan.Node) (row []column.Value, err error) {
+	ctx, tables := loss.With(ctx, nil), c.newTables()
+	defer tables.release()
+	if n, err = c.optimize(ctx, &plan.Limit{Input: n, Limit: 1}, tables); err != nil {
+		return nil, err
+	}
+	err = exec.InOrder(ctx, n, c.Options(ctx), func(b *vector.Batch) error {
+		for col := 0; col < b.Width() && b.Len() > 0; col++ {
+			row = append(row, b.Col(col).Value(0))
+		}
+		return nil
+	})
+	return row, err
+}
+
+// keyOf returns a key of a table with the given columns.
+func keyOf(fields []column.Field, k cluster.UniqueKey) sql.Key {
+	key := sql.Key{Name: k.Name}
+	for _, name := range k.Columns {
+		key.Columns = append(key.Columns, slices.IndexFunc(fields, func(f column.Field) bool { return f.Name == name }))
+	}
+	return key
+}
+
+// keyName returns a key as it is declared, for messages.
+func keyName(k cluster.UniqueKey) string {
+	names := make([]string, len(k.Columns))
+	for i, c := range k.Columns {
+		names[i] = sql.Name(c)
+	}
+	what := "UNIQUE"
+	if k.Primary {
+		what = "PRIMARY KEY"
+	}
+	return strings.TrimSpace(k.Name + " " + what + " (" + strings.Join(names, ", ") + ")")
+}
+
+// keyText returns the values of a key in parentheses.
+func keyText(values []column.Value) string {
+	texts := make([]string, len(values))
+	for i, v := range values {
+		texts[i] = fmt.Sprintf("%.100s", &plan.Const{Value: v})
+	}
+	return "(" + strings.Join(texts, ", ") + ")"
+}
