@@ -228,7 +228,7 @@ func (tx *Tx) Alter(ctx context.Context, name string, s Schema) error {
 				c.ID = next.LastColumn
 			}
 		}
-		next.NextIdentity, s.NextIdentity = max(next.NextIdentity, s.NextIdentity), 0
+		next.NextIdentity, s.NextIdentity = cmp.Or(s.NextIdentity, next.NextIdentity), 0
 		next.Schema = &s
 		next.SchemaVersion++
 		return nil

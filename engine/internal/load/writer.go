@@ -102,6 +102,15 @@ func (t *Writer) begin() {
 // Fields returns the columns of the table.
 func (t *Writer) Fields() []column.Field { return t.fields }
 
+// Schema returns the definition of the table to which t appends, or nil: see cluster.Writer.
+func (t *Writer) Schema() *cluster.Schema { return t.w.Schema() }
+
+// Plain reports whether t is a plain INSERT, which needs no transaction.
+func (t *Writer) Plain() bool { return t.w.Plain() }
+
+// CheckKeys says that the new rows can only violate these keys.
+func (t *Writer) CheckKeys(keys []cluster.UniqueKey) { t.w.CheckKeys(keys) }
+
 // Len returns the number of rows so far. Call it before Commit.
 func (t *Writer) Len() int64 {
 	if len(t.builders) == 0 {

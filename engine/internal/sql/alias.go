@@ -16,7 +16,7 @@ var foreignJoinWords = map[string]string{
 
 // foreignTableWords has the words that mean something after the name of a table in other databases.
 var foreignTableWords = map[string]string{
-	"connect": noRecursion, "distribute": sortHint, "final": "leave it out: rows never change, so there are no older ones", "indexed": "there are no indexes",
+	"connect": noRecursion, "distribute": sortHint, "final": "leave it out: a query sees no older versions of rows", "indexed": "there are no indexes",
 	"match_recognize": "", "nolock": noLocks, "option": noJoinHints, "partition": "write a condition in WHERE", "prewhere": "write WHERE",
 	"returning": "", "sort": sortHint, "start": noRecursion, "unpivot": "the statement is " + unpivotOfUsage,
 	"with": "",

@@ -95,7 +95,8 @@ type update struct {
 func (p *queryParser) delete(c *Change) {
 	p.require("FROM", deleteUsage)
 	p.target(c, deleteUsage)
-	c.Verb, c.All, c.action = "deleted", p.i == p.end, p.matches(&update{}, "using").bind
+	c.Verb, c.All = "deleted", p.i == p.end
+	c.action = p.matches(&update{}, "using").bind
 }
 
 func (p *queryParser) update(c *Change) {

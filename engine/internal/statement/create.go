@@ -80,9 +80,12 @@ func (s *statement) bindForTable(q *sql.Query) (n plan.Node, schema collate.Sche
 }
 
 // write adds the rows of an optimized plan to w, which must be empty. If they are many, the nodes
-// that compute them do so.
+// that compute them do so, except in a transaction.
 func (c *Core) write(ctx context.Context, w *load.Writer, n plan.Node) error {
 	o := c.OptionsFor(ctx, w)
+	if cluster.TxOf(ctx) != nil {
+		o = c.Options(ctx)
+	}
 	ctx, stop := c.report(ctx, n, &o)
 	defer stop()
 	return exec.InOrder(ctx, n, o, func(b *vector.Batch) error { return w.Batch(ctx, b) })

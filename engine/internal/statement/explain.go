@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
@@ -17,11 +18,14 @@ import (
 // the memory for the rows that it retained.
 func (s *statement) explain(st *sql.Explain) (*Result, error) {
 	s.planOnly, s.tables.planOnly, s.tables.explains = !st.Analyze, !st.Analyze, true
+	start, q := time.Now(), st.Query
 	if st.Change != nil {
-		return nil, fmt.Errorf("EXPLAIN %s is not possible here", st.Change.Kind)
+		var err error
+		if q, err = s.tables.queryOf(s.ctx, st.Change); err != nil {
+			return nil, s.at(st.Change.Table, err)
+		}
 	}
-	start := time.Now()
-	n, err := s.bind(st.Query)
+	n, err := s.bind(q)
 	if err != nil {
 		return nil, err
 	}
@@ -46,7 +50,7 @@ func (s *statement) explain(st *sql.Explain) (*Result, error) {
 			err = step.trace.Estimate(s.ctx, step.plan)
 		}
 		walkPlan(cmp.Or(step.trace.Plan, step.plan), depth, func(n plan.Node, depth int) {
-			text := strings.Repeat("  ", depth) + n.String()
+			text := strings.Repeat("  ", depth) + strings.ReplaceAll(n.String(), cluster.RowIDName, "rowid")
 			if st.Analyze {
 				rows = append(rows, step.analyzeRow(n, text))
 				return

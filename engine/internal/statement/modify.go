@@ -1,9 +1,15 @@
 package statement
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"math"
+	"slices"
+	"strings"
 
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
@@ -13,16 +19,111 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// modify runs a statement that changes rows.
+// errNotPlain says that an INSERT needs a transaction. It has done nothing yet.
+var errNotPlain = errors.New("the table has enforced constraints")
+
+// modify runs a statement that changes rows. Only a plain INSERT goes without a transaction.
 func (s *statement) modify(st *sql.Change) (*Result, error) {
-	if !st.Appends {
-		return nil, fmt.Errorf("%s is not possible here", st.Kind)
+	if st.All {
+		return s.truncate(&sql.Truncate{Tables: []sql.Ref{st.Table}})
 	}
-	name, err := s.nameOf(st.Table.Name)
+	run := func(tx *cluster.Tx, name string) (*Result, error) {
+		return (&modifier{statement: s, st: st, tx: tx, name: name}).run()
+	}
+	if st.Appends && cluster.TxOf(s.ctx) == nil {
+		name, err := s.nameOf(st.Table.Name)
+		if err != nil {
+			return nil, s.at(st.Table, err)
+		}
+		if r, err := run(nil, name); err != errNotPlain {
+			return r, err
+		}
+	}
+	return s.change(st.Table, false, run)
+}
+
+// truncate deletes all rows of some tables, in one transaction. It reads none of them.
+func (s *statement) truncate(st *sql.Truncate) (*Result, error) {
+	return s.change(st.Tables[0], st.Restart, func(*cluster.Tx, string) (*Result, error) {
+		names, rows := []string(nil), int64(0)
+		for _, ref := range st.Tables {
+			_, err := s.change(ref, st.Restart, func(tx *cluster.Tx, name string) (*Result, error) {
+				t, err := s.tables.changed(s.ctx, ref)
+				if err != nil {
+					return nil, err
+				}
+				if rows += t.Rows(); t.Rows() > 0 {
+					_, err = tx.Truncate(s.ctx, name)
+				}
+				if schema := t.Schema(); err == nil && st.Restart && schema.NextIdentity > 1 {
+					schema.NextIdentity = 1
+					err = tx.Alter(s.ctx, name, schema)
+				}
+				return nil, err
+			})
+			if names = append(names, ref.Name); err != nil {
+				return nil, s.at(ref, err)
+			}
+		}
+		r := done("%s: %s deleted", strings.Join(names, ", "), plan.Plural(rows, "row"))
+		r.Affected = rows
+		return r, nil
+	})
+}
+
+// changed returns a table that the statement changes.
+func (s *Tables) changed(ctx context.Context, ref sql.Ref) (*cluster.Table, error) {
+	name, err := nameIn(s.snapshot(), ref.Name)
+	if err == nil {
+		err = s.lock(ctx, name)
+	}
 	if err != nil {
-		return nil, s.at(st.Table, err)
+		return nil, err
 	}
-	return (&modifier{statement: s, st: st, name: name}).run()
+	t, err := s.core.Node.Table(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	if s.hold(t); t.View() != "" {
+		return nil, fmt.Errorf("%s is a view, and only a table can be changed", name)
+	}
+	return t, nil
+}
+
+// targetOf returns a table as the target of a sql.Change.
+func targetOf(t *cluster.Table) *sql.Target {
+	schema := t.Schema()
+	target := newTarget(t.Fields(), t.Kinds(), &schema)
+	target.Rows = t.WithRowIDs()
+	return target
+}
+
+// newTarget returns a target without rows. schema may be nil.
+func newTarget(fields []column.Field, kinds collate.Kinds, schema *cluster.Schema) *sql.Target {
+	t := &sql.Target{Schema: collate.Schema{Columns: fields, Kinds: kinds}, Identity: -1}
+	if schema == nil {
+		return t
+	}
+	for i, c := range schema.Columns {
+		if t.Defaults = append(t.Defaults, c.Default); c.Identity != cluster.NoIdentity {
+			t.Identity, t.Always = i, c.Identity == cluster.IdentityAlways
+		}
+	}
+	return t
+}
+
+// queryOf returns the query of a Select, or of a Change that does not run.
+func (s *Tables) queryOf(ctx context.Context, of sql.Statement) (*sql.Query, error) {
+	st, ok := of.(*sql.Change)
+	if !ok {
+		return of.(*sql.Select).Query, nil
+	}
+	t, err := s.changed(ctx, st.Table)
+	if err != nil {
+		return nil, err
+	}
+	s.locks = false // it will only read the others
+	return st.For(targetOf(t)), nil
 }
 
 // modifier is one attempt of a sql.Change. It streams the rows of its query into a set of deleted
@@ -31,52 +132,97 @@ type modifier struct {
 	*statement
 	*sql.Changes
 	st     *sql.Change
+	tx     *cluster.Tx // nil for a plain INSERT
 	name   string
+	table  *cluster.Table // nil if the statement only appends
 	target *sql.Target
 
-	w        *load.Writer // nil until it is needed
-	kinds    collate.Kinds
-	inserted int64       // rows without an id
-	next     int64       // of the identity column
-	last     int64       // its value in the last inserted row
-	returned *exec.Table // the input of RETURNING, or nil
+	deleted  cluster.RowSet
+	w        *load.Writer // nil if no row can be written
+	inserted int64        // rows without an id
+	next     int64        // of the identity column
+	last     int64        // its value in the last inserted row
+	returned *exec.Table  // the input of RETURNING, or nil
 }
 
-func (m *modifier) run() (r *Result, err error) {
-	if m.w, err = m.Append(m.ctx, m.name); err != nil {
-		return nil, m.noTable(m.st.Table, err)
-	}
-	defer m.w.Abort()
-	m.target = &sql.Target{Schema: collate.Schema{Columns: m.w.Fields(), Kinds: m.w.Kinds()}, Identity: -1}
-	b, err := m.bindChange(m.st.For(m.target))
+func (m *modifier) run() (*Result, error) {
+	defer func() {
+		if m.w != nil {
+			m.w.Abort()
+		}
+	}()
+	n, err := m.bind()
 	if err != nil {
 		return nil, err
 	}
-	m.warnings = append(append(m.warnings, b.Warnings...), m.tables.files.Warnings()...)
-	m.Changes, m.kinds = b.Changes, plan.Kinds(b.Plan)
-	m.describeRows()
 	if m.Returning == nil && m.ID < 0 && m.target.Identity < 0 {
-		err = m.insert(m.w, b.Plan)
+		err = m.insert(m.w, n)
 		m.inserted = m.w.Len()
 	} else {
-		err = m.stream(b.Plan)
+		err = m.stream(n)
 	}
 	if err != nil {
 		return nil, err
 	}
-	rows := m.inserted
-	r = done("%s: %s %s", m.st.Table.Name, plan.Plural(rows, "row"), m.st.Verb)
+	rows := m.inserted + m.deleted.Len()
+	r := done("%s: %s %s", m.st.Table.Name, plan.Plural(rows, "row"), m.st.Verb)
 	if r.Affected, r.LastInsertID = rows, m.last; m.Returning != nil {
 		if err := m.computeReturning(r); err != nil {
 			return nil, err
 		}
 	}
-	if err := m.w.Commit(m.ctx); err != nil {
+	if m.deleted.Len() > 0 {
+		err = m.tx.Delete(m.ctx, m.table, &m.deleted)
+	}
+	if err == nil && m.w != nil && (m.w.Len() > 0 || m.tx == nil) {
+		err = m.w.Commit(m.ctx)
+		r.Warnings = m.w.Warnings()
+	}
+	if err != nil {
 		r.Close()
 		return nil, m.at(m.st.Table, err)
 	}
-	r.Warnings = m.w.Warnings()
 	return r, nil
+}
+
+// bind opens the table and the writer, and returns the bound query. An INSERT does not open the
+// table, which takes time if it has many segments.
+func (m *modifier) bind() (_ plan.Node, err error) {
+	if m.st.Appends {
+		if err := m.openWriter(); err != nil {
+			return nil, err
+		}
+		m.target = newTarget(m.w.Fields(), m.w.Kinds(), m.w.Schema())
+	} else if m.table, err = m.tables.changed(m.ctx, m.st.Table); err != nil {
+		return nil, m.at(m.st.Table, err)
+	} else {
+		m.target = targetOf(m.table)
+	}
+	b, err := m.bindChange(m.st.For(m.target))
+	if err != nil {
+		return nil, err
+	}
+	m.warnings = append(append(m.warnings, b.Warnings...), m.tables.files.Warnings()...)
+	if m.Changes = b.Changes; m.w == nil && m.Width > 0 {
+		if err := m.openWriter(); err != nil {
+			return nil, err
+		}
+	}
+	m.describeRows(plan.Kinds(b.Plan))
+	return b.Plan, nil
+}
+
+func (m *modifier) openWriter() (err error) {
+	if m.w, err = m.Append(m.ctx, m.name); err != nil {
+		return m.noTable(m.st.Table, err)
+	}
+	if m.tx == nil && !m.w.Plain() {
+		return errNotPlain
+	}
+	if schema := m.w.Schema(); schema != nil {
+		m.next = max(schema.NextIdentity, 1)
+	}
+	return nil
 }
 
 // bindChange binds the query of a sql.Change.
@@ -92,14 +238,21 @@ func (s *statement) bindChange(q *sql.Query) (*sql.Bound, error) {
 }
 
 // describeRows tells the writer what is known of the values that it will get.
-func (m *modifier) describeRows() {
+func (m *modifier) describeRows(kinds collate.Kinds) {
 	for col := range m.Width {
 		if m.Unchanged != nil && m.Unchanged[col] {
 			m.w.Unchanged(col)
-		} else if k := m.kinds.At(col); k.IsNested() {
+		} else if k := kinds.At(col); k.IsNested() {
 			m.w.From(col, k)
 		}
 	}
+	if m.Unchanged == nil || m.w.Schema() == nil {
+		return
+	}
+	changed := func(name string) bool {
+		return !m.Unchanged[slices.IndexFunc(m.w.Fields(), func(f column.Field) bool { return f.Name == name })]
+	}
+	m.w.CheckKeys(slices.DeleteFunc(slices.Clone(m.w.Schema().Keys), func(k cluster.UniqueKey) bool { return !slices.ContainsFunc(k.Columns, changed) }))
 }
 
 // stream runs the bound query, and applies its rows.
@@ -116,7 +269,21 @@ func (m *modifier) stream(bound plan.Node) error {
 
 // apply applies some rows of the query.
 func (m *modifier) apply(b *vector.Batch) error {
-	m.inserted += int64(b.Len())
+	var ids []int64
+	if m.ID >= 0 {
+		v := b.Col(m.ID)
+		if ids = v.Int; v.Null != nil {
+			ids = nil
+			for row, id := range v.Int {
+				if !v.Null[row] {
+					ids = append(ids, id)
+				}
+			}
+		}
+	}
+	if m.inserted += int64(b.Len() - len(ids)); m.deleted.Add(ids) && !m.Repeats {
+		return sql.NewError(m.text, m.st.Table.Pos, "a row of "+m.st.Table.Name+" would be changed twice", "each of its rows may match only one row of the other tables", nil)
+	}
 	if m.Writes < 0 {
 		return m.add(b, m.Width > 0)
 	}

@@ -117,6 +117,10 @@ func (s *Session) Fields(ctx context.Context, text string, args []sql.Arg) (*Res
 			st = with.(*sql.Select)
 		}
 		return s.queryFields(ctx, st, args)
+	case *sql.Change:
+		if st.Properties().ReturnsRows {
+			return s.queryFields(ctx, st, args)
+		}
 	case *sql.Summarize:
 		return &Result{Schema: collate.Schema{Columns: summaryFields()}}, nil
 	case *sql.Explain:
@@ -136,8 +140,8 @@ func (s *Session) Fields(ctx context.Context, text string, args []sql.Arg) (*Res
 	return r, nil
 }
 
-// queryFields returns the columns of a query.
-func (s *Session) queryFields(ctx context.Context, q *sql.Select, args []sql.Arg) (*Result, error) {
+// queryFields returns the columns of a query, or of RETURNING.
+func (s *Session) queryFields(ctx context.Context, st sql.Statement, args []sql.Arg) (*Result, error) {
 	ctx, end, err := s.core.Begin(ctx)
 	if err != nil {
 		return nil, err
@@ -147,10 +151,16 @@ func (s *Session) queryFields(ctx context.Context, q *sql.Select, args []sql.Arg
 	err = s.Tx.Do(ctx, func(ctx context.Context) error {
 		tables := s.newTables(ctx)
 		defer tables.release()
-		tables.locks = tables.tx != nil && q.Locks() && s.MayWrite && !s.Tx.readOnly // before it reads them
+		tables.locks = tables.tx != nil && st.Properties().Access == sql.Writes && s.MayWrite && !s.Tx.readOnly // before it reads them
 		return task.Run(func() error {
-			b, err := tables.bind(ctx, q.Query, args)
-			if err == nil {
+			q, err := tables.queryOf(ctx, st)
+			if err != nil {
+				return err
+			}
+			b, err := tables.bind(ctx, q, args)
+			if err == nil && b.Changes != nil {
+				r.Schema = plan.SchemaOf(b.Changes.Returning)
+			} else if err == nil {
 				r.Schema = plan.SchemaOf(b.Plan)
 			}
 			return err
@@ -248,6 +258,8 @@ func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 		return s.session.SetVariable(st.Name, rows)
 	case *sql.Change:
 		return s.modify(st)
+	case *sql.Truncate:
+		return s.truncate(st)
 	case *sql.Copy:
 		if !objstore.Is(st.Path.Name) && destination.InPlace(st.Path.Name) {
 			return s.copyTo(st)

@@ -1,0 +1,105 @@
+package engine_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	. "github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/internal/statement"
+)
+
+// TestChangesAgreeWithAChangedCopy compares DELETE and UPDATE with queries that compute what they
+// leave and return. Small chunks make several statements meet in one, and some empty it.
+func TestChangesAgreeWithAChangedCopy(t *testing.T) {
+	for seed := range uint64(4) {
+		r, o := NewRand(seed), Options{Threads: 2}
+		if seed%2 == 1 {
+			o.Dir = t.TempDir()
+		}
+		e := OpenEngine(t, o)
+		Core(e).ChunkRows = 37
+		QueryAll(t, e, `CREATE TABLE t AS SELECT i, NULLIF(i % 7, 0) AS n, NULLIF(REPEAT('x', i % 4), 'x') AS s,
+			CAST(i / 8 AS DECIMAL(9, 2)) AS price, DATE '2024-01-01' + i AS day, {'a': i} AS p FROM RANGE(300) AS r (i)`)
+		rows := func(stmt string) string {
+			lines := strings.Split(Text(t, e, stmt, true), "\n")
+			return strings.Join(slices.DeleteFunc(lines, func(l string) bool { return strings.HasPrefix(l, "t: ") }), "\n")
+		}
+		for range 20 {
+			k := r.IntN(300)
+			cond := []string{fmt.Sprint("i = ", k), fmt.Sprintf("i BETWEEN %d AND %[1]d + 40", k), fmt.Sprintf("n = %d AND s <> ''", k%7),
+				fmt.Sprintf("p.a %% 29 = %d", k%29), "day = (SELECT MAX(day) FROM t)", "s IS NULL AND i % 5 = 0"}[r.IntN(6)]
+			stmt, changed := "DELETE FROM t WHERE "+cond, "FROM t WHERE "+cond
+			left := "FROM t WHERE (" + cond + ") IS NOT TRUE"
+			if r.IntN(3) > 0 {
+				set := [][2]string{{"n", "n + i"}, {"s", "s || n"}, {"price", "price + 1"}, {"day", "day - 3"}}[r.IntN(4)]
+				stmt = fmt.Sprintf("UPDATE t SET %s = %s WHERE %s", set[0], set[1], cond)
+				changed = fmt.Sprintf("SELECT * REPLACE (%s AS %s) %s", set[1], set[0], changed)
+				left += " UNION ALL " + changed
+			}
+			const summary = "SELECT COUNT(*), COUNT(n), MIN(i), MAX(s), MAX(day), SUM(p.a) FROM "
+			want := []string{"", rows(left), rows(summary + "(" + left + ")")}
+			if r.IntN(2) == 0 {
+				stmt, want[0] = stmt+" RETURNING *", rows(changed)
+			}
+			if got := []string{rows(stmt), rows("FROM t"), rows(summary + "t")}; !slices.Equal(got, want) {
+				t.Fatalf("seed %d: %s gives\n%q, want\n%q", seed, stmt, got, want)
+			}
+		}
+	}
+}
+
+func TestChangesTakeParameters(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	QueryAll(t, e, "CREATE TABLE t AS SELECT i, '' AS s FROM RANGE(5) AS r (i)")
+	for i, s := range []any{"a", nil, "c"} { // the statements are parsed once
+		got := Text(t, e, "UPDATE t SET s = $2 WHERE i = $1 RETURNING s IS NOT DISTINCT FROM $2 AS same", false, i, s)
+		if got != "same BOOL\ntrue\nt: 1 row updated\n" {
+			t.Errorf("%v: %s", s, got)
+		}
+		if r, err := e.Exec(t.Context(), "DELETE FROM t WHERE i IN (?)", []int{i, 4}); err != nil || r.Rows != int64(max(2-i, 1)) {
+			t.Errorf("%d: %v, %v", i, r, err)
+		}
+	}
+}
+
+func TestFieldsOfReturningChangeNothing(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	QueryAll(t, e, "CREATE TABLE t AS SELECT 1 AS i, DATE '2024-01-05' AS day")
+	args, _ := statement.Args([]any{nil})
+	for _, stmt := range []string{"DELETE FROM t WHERE i <> ?", "UPDATE t SET i = ?", "INSERT INTO t (i) VALUES (?)"} {
+		r, err := Core(e).Session().Fields(t.Context(), stmt+" RETURNING day, i / 2 AS half", args)
+		if err != nil || len(r.Columns) != 2 || r.Type(0).Brief() != "DATE" || r.Columns[1] != (Column{Name: "half", Type: Float}) {
+			t.Errorf("%s: %v, %v", stmt, r, err)
+		}
+		if plan := Text(t, e, "EXPLAIN "+stmt, false, 5); !strings.HasPrefix(plan, "plan STRING") || strings.Contains(plan, "\xff") {
+			t.Errorf("%s: %s", stmt, plan)
+		}
+	}
+	if got := Text(t, e, "SELECT i FROM t", false); got != "i INT\n1\n" {
+		t.Error(got)
+	}
+}
+
+func TestReturningSpillsAndOutlivesItsTable(t *testing.T) {
+	const rows = 80_000
+	e := OpenEngine(t, Options{Dir: t.TempDir(), Threads: 2, Memory: 12 << 20})
+	QueryAll(t, e, "CREATE TABLE t AS SELECT i, 'w' || i % 9 AS s FROM RANGE(?) AS r (i)", rows)
+	r, err := e.Query(t.Context(), "DELETE FROM t RETURNING i, s, REPEAT('x', 150) || i")
+	if err != nil {
+		t.Fatal(err)
+	}
+	QueryAll(t, e, "DROP TABLE t")
+	n := int64(0)
+	for row := range r.All() {
+		if row[0].Int != n || row[1].Str != fmt.Sprint("w", n%9) {
+			t.Fatalf("row %d is %v", n, row)
+		}
+		n++
+	}
+	if err := r.Close(); err != nil || n != rows || r.Affected() != rows || MemoryUsed(e) != 0 {
+		t.Errorf("%d rows, %d affected, %d bytes in use, %v", n, r.Affected(), MemoryUsed(e), err)
+	}
+}
