@@ -103,6 +103,12 @@ func (rd *reader) infer(ctx context.Context, first bool) (*Schema, error) {
 			}
 		}
 	}
+	for i, c := range o.Columns {
+		beyond := rd.layout.Format != JSON && rd.sample.rows > rd.sample.malformed && i >= max(len(rd.sample.types), len(rd.layout.Names))
+		if slices.Contains(o.Required, c.Name) && (beyond || slices.Contains(rd.layout.Absent, c.Name)) {
+			return nil, fmt.Errorf("it has no column %s; INSERT INTO … (column, …) SELECT … FROM the file fills the others with their defaults", c.Name)
+		}
+	}
 	// Rows beyond the sample may span lines, which a later Read would discover too late.
 	rd.layout.OpenRows = rd.layout.Spread || rd.layout.Stream || rd.layout.Format == CSV && (rd.layout.OpenRows || rd.sample.openRows || !first && !open)
 	empty := make([]bool, len(fields))

@@ -58,6 +58,9 @@ type Options struct {
 	// InOrder refuses a CSV whose header has names of Columns at other positions. Without it, names
 	// in a header do not matter if Columns has others.
 	InOrder bool
+	// Required has the names of those Columns that the first rows must have, if only as NULLs. Other
+	// columns that the rows lack are NULL.
+	Required []string
 	// FileColumn, if not "", is the name of an extra column with the name of the file of each row.
 	FileColumn string
 	// FileFields are extra columns that are constant for a file: FileValues returns them for its name.

@@ -116,7 +116,7 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 	defer w.Abort()
 	var t *cluster.Table
 	switch o.conformer = cmp.Or(newConformer(w, o.Dates), &conformer{w: w}); {
-	case !o.FromAll || o.conformer.needsAllRows() || len(w.Members()) < 2 || in.Partitions != nil || in.Schema != nil || format.HasColumns(in.Name):
+	case !o.FromAll || cluster.TxOf(ctx) != nil || o.conformer.needsAllRows() || len(w.Members()) < 2 || in.Partitions != nil || in.Schema != nil || format.HasColumns(in.Name):
 		report, t, err = l.Read(ctx, w, in, o)
 	case slices.ContainsFunc(w.Members(), cluster.Member.LacksTypes):
 		warnings = []string{in.Name + " was read by one node, because another runs an older release"}
@@ -149,6 +149,9 @@ func (l *Loader) begin(ctx context.Context, name string, o *Options) (*cluster.W
 		for i, f := range w.Fields() {
 			o.Columns = append(o.Columns, sor.Column{Name: f.Name, Type: f.Type, Typed: true})
 			o.Kinds[f.Name] = w.Kinds().At(i).Collation().Of
+			if s := w.Schema(); s != nil && (s.Columns[i].Default != "" || s.Columns[i].Identity != cluster.NoIdentity) {
+				o.Required = append(o.Required, f.Name)
+			}
 		}
 	}
 	return w, err
