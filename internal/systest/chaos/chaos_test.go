@@ -82,6 +82,7 @@ type chaos struct {
 	world  *world     // nil on loopback
 	nodes  []*node
 	tables *tables
+	ledger ledger
 	report *report
 	begun  time.Time
 
@@ -209,7 +210,8 @@ func (c *chaos) pick(count int) (picked []*node) {
 	return picked
 }
 
-// fillNumbers waits until the nodes are a cluster, and makes the table from which others are made.
+// fillNumbers waits until the nodes are a cluster, and makes the ledger and the table from which
+// others are made.
 func (c *chaos) fillNumbers() {
 	var text strings.Builder
 	for i := range allRows {
@@ -227,6 +229,9 @@ func (c *chaos) fillNumbers() {
 	}
 	if err == nil {
 		_, err = c.ask(c.nodes[0], "LOAD '"+path+"' INTO numbers (i)")
+	}
+	if err == nil {
+		_, err = c.ask(c.nodes[0], "CREATE TABLE ledger (id INT, v INT)")
 	}
 	if err != nil {
 		c.t.Fatal(err)
@@ -269,12 +274,16 @@ func (c *chaos) askShell(n, other *node, text string) (string, error) {
 
 // work runs statements at random nodes until ctx ends.
 func (c *chaos) work(ctx context.Context, r *rand.Rand) {
+	var own []*ledgerRow
 	for ctx.Err() == nil {
 		n := c.nodes[r.IntN(len(c.nodes))]
 		c.statements.RLock()
-		if r.IntN(3) == 0 {
+		switch r.IntN(4) {
+		case 0:
 			c.change(n, r)
-		} else {
+		case 1:
+			own = c.changeLedger(n, r, own)
+		default:
 			c.read(n, r)
 		}
 		c.statements.RUnlock()
@@ -386,7 +395,11 @@ func (c *chaos) disagreement() error {
 	if err := c.strangers(); err != nil {
 		return err
 	}
-	settled := []string{"numbers"}
+	settled, err := c.checkLedger()
+	if err != nil {
+		return err
+	}
+	settled = append(settled, "numbers")
 	for _, t := range c.tables.all() {
 		may, sure := t.contents()
 		if sure {

@@ -8,9 +8,11 @@
 // disk, and find flipped bits in their files, and a table is replaced while a node that is cut off
 // inserts into it. The test knows the answer to each query: each statement that adds rows adds a
 // batch whose content follows from its number, and a small model of each table lists the batches
-// that it may have (see the type table). The test fails if
+// that it may have (see the type table). DELETE and UPDATE change whole batches. Besides, all
+// clients insert, update and delete single rows of one table at once (see the type ledger). The
+// test fails if
 //
-//   - an answer is wrong, or an acknowledged change is lost;
+//   - an answer is wrong, an acknowledged change is lost or undone, or a refused one takes effect;
 //   - a node takes longer than WITHIN (10s) for a statement, with or without success;
 //   - a statement fails while nothing is wrong;
 //   - the nodes do not agree within a minute after a fault has ended, or do not have all copies;

@@ -27,8 +27,14 @@ func batchRows(b int) int {
 	return 100 + b*7919%5000
 }
 
+// updated is what an UPDATE adds to the number of a batch, which keeps its number of rows.
+const updated = 1_000_000
+
 // content lists the batches of a table, in order. nil means that there is no such table.
 type content []int
+
+// with returns c with a further batch.
+func (c content) with(b int) content { return slices.Sorted(slices.Values(append(slices.Clip(c), b))) }
 
 // question is a query of a table, and the answer that follows from its content.
 type question struct {
@@ -196,7 +202,9 @@ func (ts *tables) change(r *rand.Rand) (change, error) {
 			continue
 		}
 		old := may[0]
-		switch r.IntN(6) {
+		at := r.IntN(len(old))
+		others := slices.Delete(slices.Clone(old), at, at+1)
+		switch r.IntN(9) {
 		case 0:
 			return change{text: fmt.Sprintf("CREATE OR REPLACE TABLE %s AS %s", t.name, rows), after: map[*table]content{t: {b}}}, nil
 		case 1:
@@ -204,9 +212,15 @@ func (ts *tables) change(r *rand.Rand) (change, error) {
 			return change{text: fmt.Sprintf("ALTER TABLE %s RENAME TO %s", t.name, renamed.name), after: map[*table]content{t: nil, renamed: old}}, nil
 		case 2, 3:
 			return change{text: "DROP TABLE " + t.name, after: map[*table]content{t: nil}}, nil
-		default:
-			return change{text: fmt.Sprintf("INSERT INTO %s %s", t.name, rows), after: map[*table]content{t: append(slices.Clip(old), b)}}, nil
+		case 4:
+			text := fmt.Sprintf("UPDATE %s SET b = b + %d, x = x + i * %[2]d WHERE b = %d", t.name, updated, old[at])
+			return change{text: text, after: map[*table]content{t: others.with(old[at] + updated)}}, nil
+		case 5, 6:
+			if len(others) > 0 {
+				return change{text: fmt.Sprintf("DELETE FROM %s WHERE b = %d", t.name, old[at]), after: map[*table]content{t: others}}, nil
+			}
 		}
+		return change{text: fmt.Sprintf("INSERT INTO %s %s", t.name, rows), after: map[*table]content{t: old.with(b)}}, nil
 	}
 
 	if len(known) >= most {
