@@ -99,6 +99,9 @@ func (n *Node) askDurableChunks(ctx context.Context, id string, members []Member
 // member does not answer.
 func (n *Node) durableReplicas(ctx context.Context, s *stored, members []Member) (nodes int, err error) {
 	kept, err := n.askDurableChunks(ctx, s.id, members)
+	if s.manifest() == nil { // a segment that a standalone node began, and that could not be stored
+		return 0, err
+	}
 	nodes = len(kept)
 	for c := range s.manifest().Chunks {
 		safe := 0

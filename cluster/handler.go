@@ -33,6 +33,9 @@ const (
 	kindUncopy = "uncopy" // Call: a key whose home is another node
 	kindHold   = "hold"   // Call: keys; a byte for each, 1 if its value is here
 	kindList   = "list"   // Call: a prefix of names; the keys of values and replicas that are here
+
+	kindVersions = "versions" // Call: names of tables; a tableReport for each
+	kindPurge    = "purge"    // Call: nothing; see Node.purge
 )
 
 // handler is a Node as other nodes see it.
@@ -71,6 +74,10 @@ func (h *handler) Call(ctx context.Context, kind string, request []byte) ([]byte
 		return n.inUse(string(request)), nil
 	case kindLate:
 		return n.reportLate(ctx, string(request))
+	case kindVersions:
+		return n.reportVersions(ctx, request)
+	case kindPurge:
+		return nil, n.purge(ctx)
 	case kindHold:
 		return n.holds(ctx, request)
 	case kindList:

@@ -61,6 +61,11 @@ func (n *Node) Health(ctx context.Context) (Health, error) {
 		if !storage.HasValues(e) {
 			continue
 		}
+		if state := n.logged(e.ID); state != nil && len(members) > 0 { // this node is the only one
+			h.Nodes[0].Chunks += len(state.Chunks)
+			h.Tables = append(h.Tables, TableHealth{Name: state.Name, Chunks: len(state.Chunks), Copies: 1})
+			continue
+		}
 		err := n.tableHealth(ctx, e, members, reports, &h)
 		if err != nil && !errors.Is(err, ErrNoTable) {
 			h.Tables = append(h.Tables, TableHealth{Name: n.nameOf(e.ID), Err: err})

@@ -45,6 +45,13 @@ func (c *lockTable) tryLock(name string) (release func(), free bool) {
 	return func() { one.mu.unlock(); c.leave(name, one) }, true
 }
 
+// isHeld reports whether somebody holds the lock on a name, or waits for it.
+func (c *lockTable) isHeld(name string) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.all[name] != nil
+}
+
 // enter returns the lock of a name with one user more. c.mu must be held.
 func (c *lockTable) enter(name string) *namedLock {
 	one := c.all[name]

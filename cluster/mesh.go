@@ -70,6 +70,24 @@ type meshNode struct {
 	ctx     context.Context // ends when the node is killed or closed
 	cancel  context.CancelCauseFunc
 	serving sync.WaitGroup
+
+	standalone bool // guarded by mesh.mu
+}
+
+// Isolate makes the node admit no members, unless it has some, or has died.
+func (n *meshNode) Isolate() bool {
+	n.mesh.mu.Lock()
+	defer n.mesh.mu.Unlock()
+	n.standalone = n.handler == nil || len(n.mesh.nodes) == 1 && n.ctx.Err() == nil
+	return n.standalone
+}
+
+// Admit ends Isolate.
+func (n *meshNode) Admit([]Entry) error {
+	n.mesh.mu.Lock()
+	defer n.mesh.mu.Unlock()
+	n.standalone = false
+	return nil
 }
 
 func (n *meshNode) Self() Member {
@@ -125,6 +143,10 @@ func (n *meshNode) Serve(_ context.Context, h Handler) error {
 	n.handler = h
 	var others []*meshNode
 	for _, o := range n.mesh.nodes {
+		if n.standalone || o.standalone {
+			n.mesh.mu.Unlock()
+			return fmt.Errorf("join: one of the nodes %s and %s %w", n.self, o.self, ErrStandalone)
+		}
 		others = append(others, o)
 	}
 	n.mesh.nodes[n.self.ID] = n

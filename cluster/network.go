@@ -70,7 +70,7 @@ type Local struct {
 	Cluster    string                // id of the node's last cluster, or ""
 	SetCluster func(id string) error // stores that id for the next start
 	Known      []byte                // the last bytes passed to SetKnown, or nil
-	SetKnown   func(b []byte) error  // stores who the other nodes are, for the next start
+	SetKnown   func(b []byte) error  // stores a JSON array of all nodes, this one included, for the next start
 }
 
 // Outgoing is a stream of blocks to a node. Only one goroutine at a time may use it.
@@ -131,7 +131,7 @@ func (n *Node) Lost() []Lost {
 }
 
 // absent returns the ids of the nodes that may come back: those that have died, however long ago,
-// and those that were stopped, if the Network has a method Stopped that lists them.
+// and those that were stopped.
 func (n *Node) absent() (ids []string) {
 	if n.net == nil {
 		return nil
@@ -139,12 +139,18 @@ func (n *Node) absent() (ids []string) {
 	for _, l := range n.net.Lost() {
 		ids = append(ids, l.ID)
 	}
-	if net, ok := n.net.(interface{ Stopped() []Member }); ok {
-		for _, m := range net.Stopped() {
-			ids = append(ids, m.ID)
-		}
+	for _, m := range n.stopped() {
+		ids = append(ids, m.ID)
 	}
 	return slices.DeleteFunc(ids, n.isMember)
+}
+
+// stopped returns the nodes that were stopped, if the Network has a method Stopped that lists them.
+func (n *Node) stopped() []Member {
+	if net, ok := n.net.(interface{ Stopped() []Member }); ok {
+		return net.Stopped()
+	}
+	return nil
 }
 
 func (n *Node) isMember(id string) bool {
@@ -166,7 +172,8 @@ func (n *Node) SetReplicas(replicas int) { n.replicas = max(replicas, 1) }
 
 // Join makes a newly opened node a member of a cluster. join connects it: see Mesh.Join and package
 // peers. The other nodes learn of the tables that the node has already. After an error the node
-// must be closed.
+// must be closed. It is ErrStandalone if this node has a log and would meet another, or the
+// reverse.
 func (n *Node) Join(ctx context.Context, join func(context.Context, Local) (Network, error)) error {
 	if n.reader != nil {
 		return storage.Wrap(Error{Op: "join a cluster", Chunk: -1}, ErrReadOnly)
@@ -175,13 +182,7 @@ func (n *Node) Join(ctx context.Context, join func(context.Context, Local) (Netw
 	if err != nil {
 		return err
 	}
-	n.net = net
-	n.remote = newRemote(n)
-	n.retainOrphans()
-	n.change.Lock()
-	err = n.stampLocalTables()
-	n.change.Unlock()
-	if err != nil {
+	if err := n.connect(net); err != nil {
 		return err
 	}
 	if err := net.Serve(ctx, (*handler)(n)); err != nil {

@@ -69,6 +69,7 @@ type Node struct {
 
 	checkKeys     KeyCheck
 	births        atomic.Uint64 // counts the stored pieces
+	mode          mode
 	compactor     compactor
 	retention     retention
 	commits       ctxMutex   // serializes commits and renames in a cluster
@@ -388,6 +389,7 @@ func (n *Node) publish(ctx context.Context, w *Writer, s *stored, copies int) (*
 		}
 		defer release()
 	}
+	defer n.holdMode()()
 	if n.clustered() {
 		return n.announce(ctx, e, w, s, copies)
 	}
@@ -485,7 +487,13 @@ func (n *Node) Drop(ctx context.Context, name string) error {
 func (n *Node) drop(ctx context.Context, name string) error {
 	if tx := n.txOf(ctx); tx != nil {
 		return tx.drop(ctx, name)
-	} else if n.clustered() {
+	}
+	release, err := n.holdName(ctx, name)
+	if err != nil {
+		return err
+	}
+	defer release()
+	if n.clustered() {
 		return n.dropInCluster(ctx, name)
 	}
 	n.change.Lock()
@@ -542,7 +550,13 @@ func (n *Node) Rename(ctx context.Context, from, to string) error {
 func (n *Node) rename(ctx context.Context, from, to string) error {
 	if tx := n.txOf(ctx); tx != nil {
 		return tx.rename(ctx, from, to)
-	} else if n.clustered() {
+	}
+	release, err := n.holdName(ctx, from)
+	if err != nil {
+		return err
+	}
+	defer release()
+	if n.clustered() {
 		return n.renameInCluster(ctx, from, to)
 	}
 	n.change.Lock()

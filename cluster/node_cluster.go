@@ -89,6 +89,9 @@ func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copi
 		// The old entries are gone here, so the new one cannot be taken back. Other nodes have the
 		// old rows until they hear of it, and keep their parts of the new table.
 		few, err, ctx = err, nil, context.WithoutCancel(ctx)
+		if w.replacement != nil {
+			w.replacement.made = e.ID
+		}
 	}
 	if err != nil {
 		e.Dropped = true

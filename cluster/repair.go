@@ -175,6 +175,14 @@ func (r *repairer) updateProgress(f func(*Repair)) {
 
 // repairAll repairs all tables and values.
 func (r *repairer) repairAll() error {
+	release, err := r.node.locks.lock(r.ctx, lockRepairing)
+	if err != nil {
+		return err
+	}
+	defer release()
+	if !r.node.clustered() {
+		return nil
+	}
 	members := r.node.Members()
 	if !slices.Equal(members, r.members) {
 		r.members, r.healthy, r.valuesHealthy = members, map[string]bool{}, false

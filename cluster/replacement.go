@@ -30,6 +30,12 @@ type Replacement struct {
 	holds   bool   // others wait before they append
 	inTx    bool   // which has the locks, and checks for appends at its commit
 	release []func()
+
+	// For commitCopy:
+	check  func() error // is called when the others wait; may be nil
+	sealed bool         // the new table cannot take later rows
+	typed  bool         // see newReplicatingSink
+	made   string       // the id of the new table, once it has been announced
 }
 
 // Prefixes of locks. They cannot clash with names of tables, which are UTF-8.
@@ -37,6 +43,9 @@ const (
 	lockReplacing  = "\xffreplacing " // the write lock of the table with the name
 	lockCompacting = "\xffmerging "   // of small segments
 	lockAppending  = "\xffappending " // while a segment is published
+
+	lockEverywhere = "\xffeverywhere " // stands for lockReplacing and lockCompacting on all nodes
+	lockCommitting = "\xffcommitting " // while a transaction of this node replaces the table
 
 	lockRecovering = "\xffrecovering " // the late rows of a superseded table, whose id follows
 	lockRewriting  = "\xffrewriting "  // chunks of a table in the log, whose id follows
@@ -56,7 +65,7 @@ func (n *Node) Replacing(ctx context.Context, name string) (*Replacement, error)
 	release, err := n.lock(ctx, lockReplacing+name)
 	if err == nil {
 		r.release = append(r.release, release)
-		err = r.hold(ctx, lockCompacting)
+		err = r.hold(ctx, lockCompacting, "")
 	}
 	if err != nil {
 		r.End()
@@ -71,12 +80,15 @@ func (r *Replacement) Hold(ctx context.Context) error {
 		return nil
 	}
 	r.holds = true
-	return failTable("replace", r.name, r.hold(ctx, lockAppending))
+	return failTable("replace", r.name, r.hold(ctx, lockAppending, ""))
 }
 
-// hold takes a lock on each node, always in the same order.
-func (r *Replacement) hold(ctx context.Context, claim string) error {
+// hold takes a lock on each node but that with the id except, always in the same order.
+func (r *Replacement) hold(ctx context.Context, claim, except string) error {
 	for _, m := range r.node.Members() {
+		if m.ID == except {
+			continue
+		}
 		release, granted, err := r.node.lockAt(ctx, m, claim+r.name)
 		if err != nil {
 			return err
@@ -135,13 +147,18 @@ func (r *Replacement) Create(ctx context.Context) (*Writer, error) {
 	return w, err
 }
 
+// createLike starts a table with the name and the home of t, or a view with its query.
+func (n *Node) createLike(ctx context.Context, t *Table, replaces string, typed bool) (*Writer, error) {
+	w := &Writer{node: n, name: t.name, entry: Entry{Name: t.name, View: t.View(), Replaces: replaces}, typed: typed}
+	if n.isMember(t.Home()) {
+		w.home = t.Home()
+	}
+	return w, w.begin(ctx)
+}
+
 // commitCopy commits a new table with the schema and the rows of t, and then those of Later.
 func (r *Replacement) commitCopy(ctx context.Context, t *Table) error {
-	home := t.Home()
-	if !r.node.isMember(home) {
-		home = ""
-	}
-	w, err := r.node.create(ctx, Entry{Name: r.name, View: t.View(), Replaces: anyTable}, home)
+	w, err := r.node.createLike(ctx, t, anyTable, r.typed)
 	if err != nil {
 		return err
 	}
@@ -154,12 +171,15 @@ func (r *Replacement) commitCopy(ctx context.Context, t *Table) error {
 			return err
 		}
 		defer later.Release()
+		if r.sealed {
+			return ErrReplaced
+		}
 		c.widen(later)
 		return c.add(ctx, later, chunkRange{0, later.Chunks()})
 	}
 	err = c.add(ctx, t, chunkRange{0, t.Chunks()})
-	for _, step := range []func() error{addLater, func() error { return r.Hold(ctx) }, addLater} { // so others wait for little
-		if err == nil {
+	for _, step := range []func() error{addLater, func() error { return r.Hold(ctx) }, r.check, addLater} { // so others wait for little
+		if err == nil && step != nil {
 			err = step()
 		}
 	}

@@ -47,7 +47,7 @@ func (n *Node) newSegmentWriter(ctx context.Context, name string) (*Writer, erro
 	}
 	tx := n.txOf(ctx)
 	if tx != nil {
-		if err := tx.Lock(ctx, name); err != nil {
+		if err := tx.lockHere(ctx, name); err != nil {
 			return nil, err
 		}
 	}
@@ -67,6 +67,9 @@ func (n *Node) newSegmentWriter(ctx context.Context, name string) (*Writer, erro
 		s := t.Schema()
 		if w.schema = &s; s.Enforced {
 			w.keys = s.Keys
+		}
+		if err := checkShared(name, &s); err != nil && n.hasPeers() {
+			return nil, err
 		}
 	}
 	if state := t.state(); state != nil {

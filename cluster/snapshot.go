@@ -142,7 +142,8 @@ func (m Snapshot) find(name string, state *storage.TableState, ids []string) (he
 	}
 	for _, id := range ids {
 		s := n.piece(m.tx, id)
-		if s == nil || !s.acquire() {
+		gone := m.tx != nil && n.clustered() && n.tables[id] == nil && n.prepared[id] == nil && !m.tx.isPending(id) // from other nodes, too
+		if s == nil || gone || !s.acquire() {
 			for _, s := range all {
 				_ = s.release() // the catalogue still holds it
 			}

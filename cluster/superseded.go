@@ -36,7 +36,8 @@ func (n *Node) supersede(ctx context.Context, e Entry, replacement *Replacement)
 	hashed := map[string]int64{} // rows, by node
 	for _, s := range slices.Backward(segments) {
 		node, seen := s.Made.Node, storage.SpanOf(s)
-		if hashed[node] < maxMergedRows && !n.isMember(node) {
+		// A member may miss the announcement, and then the deleted rows must not count as late.
+		if hashed[node] < maxMergedRows && (!n.isMember(node) || replacement != nil && replacement.check != nil && node != n.id) {
 			seen.Rows, seen.Hash = n.hashSegment(ctx, s.ID, maxMergedRows-hashed[node])
 			hashed[node] += cmp.Or(seen.Rows, maxMergedRows)
 		}

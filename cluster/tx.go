@@ -20,6 +20,8 @@ type Tx struct {
 
 	mu         sync.Mutex // after Node.mu
 	ended      bool
+	logs       bool                   // it has a lock, and commits to the log
+	shared     bool                   // it has a lock, and commits to a cluster
 	base       *nameIndex             // the snapshot; nil before the first read
 	births     uint64                 // of the node when the snapshot was taken
 	read       map[string]readVersion // by name: the tables that were read or locked
@@ -164,20 +166,32 @@ const deadlockTimeout = 5 * time.Second
 // Lock takes the write lock of a name until tx ends, and moves the snapshot forward. So call it
 // before reading what the change depends on. All methods that change a table call it. The error is
 // ErrConflict if a table that tx has read has changed, or if tx holds other locks and must wait
-// long.
+// long. In a cluster it needs every node.
 func (tx *Tx) Lock(ctx context.Context, name string) error {
+	return tx.lock(ctx, name, lockEverywhere)
+}
+
+// lockHere is Lock for a change that does not rewrite the table, and so needs no other node.
+func (tx *Tx) lockHere(ctx context.Context, name string) error {
+	if tx.holds(lockEverywhere + name) {
+		return nil
+	}
 	return tx.lock(ctx, name, lockReplacing)
 }
 
 // LockSchema is Lock, and makes plain appends wait, too.
 func (tx *Tx) LockSchema(ctx context.Context, name string) error {
-	return tx.lock(ctx, name, lockReplacing, lockAppending)
+	return tx.lock(ctx, name, lockEverywhere, lockAppending)
 }
 
 func (tx *Tx) lock(ctx context.Context, name string, kinds ...string) error {
 	if tx.node.reader != nil {
 		return ErrReadOnly
 	}
+	if err := tx.begin(ctx); err != nil {
+		return err
+	}
+	shared := tx.isShared()
 	taken := map[string]func(){}
 	defer func() { // unless tx has them
 		for _, release := range taken {
@@ -185,6 +199,9 @@ func (tx *Tx) lock(ctx context.Context, name string, kinds ...string) error {
 		}
 	}()
 	for _, kind := range kinds {
+		if kind == lockEverywhere && !shared {
+			kind = lockReplacing
+		}
 		release, err := tx.wait(ctx, kind, name)
 		if err != nil {
 			return err
@@ -195,12 +212,13 @@ func (tx *Tx) lock(ctx context.Context, name string, kinds ...string) error {
 	if len(taken) == 0 {
 		return nil
 	}
-	// A merge that is under way might remove segments of the new snapshot. Later ones spare them.
-	release, err := tx.node.locks.lock(ctx, lockCompacting+name)
-	if err != nil {
-		return err
+	if !shared { // a merge that is under way might remove segments of the new snapshot; later ones spare them
+		release, err := tx.node.locks.lock(ctx, lockCompacting+name)
+		if err != nil {
+			return err
+		}
+		defer release()
 	}
-	defer release()
 	if err := tx.advance(); err != nil {
 		return err
 	}
@@ -273,6 +291,9 @@ func (tx *Tx) Rollback() {
 	tx.mu.Lock()
 	delete(n.transactions, tx)
 	locks, pending, retained := tx.locks, tx.pending, tx.retained
+	if tx.logs && !tx.ended {
+		defer n.endWriting()
+	}
 	tx.ended, tx.changed, tx.locks, tx.pending, tx.retained = true, nil, nil, nil, nil
 	clear(tx.savepoints)
 	tx.mu.Unlock()

@@ -16,7 +16,7 @@ import (
 
 // edit locks a table, and calls f with it and with its next state, which f changes.
 func (tx *Tx) edit(ctx context.Context, name string, f func(t *Table, next *storage.TableState) error) error {
-	if err := tx.Lock(ctx, name); err != nil {
+	if err := tx.lockHere(ctx, name); err != nil {
 		return err
 	}
 	now := tx.snapshot()
@@ -39,6 +39,9 @@ func (tx *Tx) edit(ctx context.Context, name string, f func(t *Table, next *stor
 
 // editRows is edit for a table that must not be a view.
 func (tx *Tx) editRows(ctx context.Context, name string, f func(t *Table, next *storage.TableState) error) error {
+	if err := tx.Lock(ctx, name); err != nil {
+		return err
+	}
 	return tx.edit(ctx, name, func(t *Table, next *storage.TableState) error {
 		if t.View() != "" {
 			return errIsView
@@ -240,7 +243,7 @@ func (tx *Tx) claim(ctx context.Context, name string, replaces bool) error {
 	if replaces {
 		return tx.LockSchema(ctx, name)
 	}
-	err := tx.Lock(ctx, name)
+	err := tx.lockHere(ctx, name)
 	if err == nil && tx.snapshot().Has(name) {
 		err = ErrTableExists
 	}
@@ -248,7 +251,11 @@ func (tx *Tx) claim(ctx context.Context, name string, replaces bool) error {
 }
 
 func (tx *Tx) drop(ctx context.Context, name string) error {
-	if err := tx.LockSchema(ctx, name); err != nil {
+	err := tx.lockHere(ctx, name)
+	if err == nil && !tx.isShared() {
+		err = tx.LockSchema(ctx, name)
+	}
+	if err != nil {
 		return err
 	}
 	if !tx.snapshot().Has(name) {
@@ -259,7 +266,7 @@ func (tx *Tx) drop(ctx context.Context, name string) error {
 
 func (tx *Tx) rename(ctx context.Context, from, to string) error {
 	if from != to {
-		if err := cmp.Or(storage.CheckName(to), tx.Lock(ctx, from)); err != nil {
+		if err := cmp.Or(storage.CheckName(to), tx.lockHere(ctx, from)); err != nil {
 			return err
 		}
 		if err := tx.claim(ctx, to, false); err != nil {

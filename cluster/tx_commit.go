@@ -22,7 +22,7 @@ func (tx *Tx) Commit(ctx context.Context) error {
 		return nil
 	}
 	n := tx.node
-	if !n.becomeStandalone() {
+	if tx.isShared() {
 		return tx.commitInCluster(ctx)
 	}
 	for name, state := range changed {

@@ -132,10 +132,10 @@ func (c changes) notePieces(set map[string]bool) {
 	}
 }
 
-func (tx *Tx) isPending(p *Table) bool {
+func (tx *Tx) isPending(id string) bool {
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
-	return tx.pending[p.stored.id] != nil
+	return tx.pending[id] != nil
 }
 
 // mergePending merges small pending chunks of a table, if that is due.
@@ -144,7 +144,7 @@ func (tx *Tx) mergePending(ctx context.Context, name string) error {
 		return nil
 	}
 	return tx.rewrite(ctx, name, true, func(g *tableVersion) []chunkRange {
-		return g.smallRun(len(g.chunks), tx.node.mergeLimit(), tx.isPending)
+		return g.smallRun(len(g.chunks), tx.node.mergeLimit(), func(p *Table) bool { return tx.isPending(p.stored.id) })
 	})
 }
 

@@ -253,7 +253,9 @@ func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*col
 	if err := w.checkNotNull(m); err != nil {
 		return nil, err
 	}
-	if w.fields == nil && w.schema != nil {
+	if stored, err := w.storesSchema(); err != nil {
+		return nil, err
+	} else if stored {
 		m.Schema = w.schema
 		m.Schema.Columns = columnsOf(m.Schema.Columns, fields[:len(fields)-len(leaves)])
 	}

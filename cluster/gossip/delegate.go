@@ -111,7 +111,7 @@ func (d delegate) checkStandalone(m Member) error {
 		}
 		who = "this node"
 	}
-	err := fmt.Errorf("%s %w", who, ErrStandalone)
+	err := fmt.Errorf("%s %w", who, cluster.ErrStandalone)
 	d.warnings.warn("node refused", "address", m.Gossip, "err", err)
 	return d.refusals.add(refusal{err: err})
 }

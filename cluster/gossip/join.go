@@ -178,7 +178,7 @@ func decide(own string, o Options, replies []reply) (next step, cluster string, 
 	case len(replies) == 0:
 		return stepJoined, "", nil
 	case own == "" && o.Standalone && len(by[replySelf]) < len(replies):
-		return stepFail, "", fmt.Errorf("this node %w", ErrStandalone)
+		return stepFail, "", errStandalone
 	case own != "" && len(others) > 0:
 		return stepFail, "", belongs(own, o, by[replyOther][0])
 	case len(others) > 1:

@@ -259,7 +259,7 @@ func (g *Gossip) contact(address netip.AddrPort) reply {
 		switch {
 		case errors.Is(r.err, cluster.ErrProtocol):
 			r.is = replyProtocol
-		case errors.Is(r.err, ErrStandalone):
+		case errors.Is(r.err, cluster.ErrStandalone):
 			r.is = replyStandalone
 		case refused.starting:
 			r.is = replyStarting

@@ -1,15 +1,12 @@
 package gossip
 
 import (
-	"errors"
+	"fmt"
 	"maps"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
 )
-
-// ErrStandalone means that two nodes cannot join, because one of them admits no members.
-var ErrStandalone = errors.New("has changes that only a single node can store: end its transactions and run VACUUM there, before it forms a cluster")
 
 // Isolate makes this node standalone: it admits no members until Admit. It returns false, and does
 // nothing, if another node is a member, may come back, or is just joining.
@@ -58,3 +55,5 @@ func (t *members) admit(m Member) bool {
 	}
 	return true
 }
+
+var errStandalone = fmt.Errorf("this node %w", cluster.ErrStandalone)

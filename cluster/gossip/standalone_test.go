@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/cluster/gossip"
 )
 
 func TestStandaloneNodeAdmitsNobody(t *testing.T) {
@@ -18,7 +17,7 @@ func TestStandaloneNodeAdmitsNobody(t *testing.T) {
 			t.Fatal("a single node cannot be standalone")
 		}
 		own := cluster.OwnProtocol()
-		if err := b.startAs(own.Version, own.Oldest, a.seed()); !errors.Is(err, gossip.ErrStandalone) {
+		if err := b.startAs(own.Version, own.Oldest, a.seed()); !errors.Is(err, cluster.ErrStandalone) {
 			t.Errorf("a new node: %v", err)
 		}
 		if err := b.startAs(own.Version-1, own.Oldest, a.seed()); !errors.Is(err, cluster.ErrProtocol) {
@@ -58,7 +57,7 @@ func TestStandaloneNodeJoinsNobody(t *testing.T) {
 		for _, seed := range []string{a.seed(), w.node(2).seed(), b.seed()} {
 			o := b.options(seed)
 			o.Standalone, o.Wait = true, true
-			if err := b.tryStart(t.Context(), o); errors.Is(err, gossip.ErrStandalone) == (seed == b.seed()) {
+			if err := b.tryStart(t.Context(), o); errors.Is(err, cluster.ErrStandalone) == (seed == b.seed()) {
 				t.Errorf("seed %s: %v", seed, err)
 			}
 			b.kill()
@@ -78,7 +77,7 @@ func TestIsolateRacesWithJoin(t *testing.T) {
 			isolated := make(chan bool)
 			time.AfterFunc(delay, func() { isolated <- a.g.Isolate() })
 			err := b.tryStart(t.Context(), b.options(a.seed()))
-			if alone := <-isolated; alone != errors.Is(err, gossip.ErrStandalone) || !alone && err != nil {
+			if alone := <-isolated; alone != errors.Is(err, cluster.ErrStandalone) || !alone && err != nil {
 				t.Errorf("after %v: standalone is %t, and the other node gets %v", delay, alone, err)
 			}
 		})

@@ -156,7 +156,8 @@ func (p *peers) Stopped() (all []cluster.Member) {
 // Before Serve it makes the node start that way.
 func (p *peers) Isolate() bool {
 	if g := p.gossip.Load(); g != nil {
-		return g.Isolate()
+		// If the list of its members was lost, it cannot know who may come back.
+		return (p.local.Cluster == "" || len(parseKnown(p.local.Known)) > 0) && g.Isolate()
 	}
 	p.opt.Gossip.Standalone = true
 	return true

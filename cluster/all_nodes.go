@@ -1,0 +1,181 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// needAllNodes returns an error that names an absent node, if there is one. It gives up on a node
+// after lostTime, and as soon as a member has its name and address.
+func (n *Node) needAllNodes() error {
+	missing, members := n.stopped(), n.Members()
+	for _, l := range n.Lost() {
+		missing = append(missing, l.Member)
+	}
+	for _, m := range missing {
+		if !slices.ContainsFunc(members, func(o Member) bool { return o.ID == m.ID || o.Name == m.Name && o.Addr == m.Addr }) {
+			return errMissing(m, fmt.Errorf("%w: start it, or an empty node with its name and address", ErrUnavailable))
+		}
+	}
+	return nil
+}
+
+func errMissing(m Member, err error) error {
+	return fmt.Errorf("in a cluster this needs every node: %w", atMember(m, err))
+}
+
+// askAll sends a request to members, and calls f with each answer. It skips nodes of earlier
+// releases, which do not know the request.
+func (n *Node) askAll(ctx context.Context, members []Member, kind string, request []byte, f func(reply []byte) error) error {
+	var g task.Group
+	for _, m := range members {
+		g.Go(func() error {
+			b, err := n.call(ctx, m, kind, request)
+			if err == nil {
+				return atMember(m, f(b))
+			} else if strings.Contains(err.Error(), errKind(kind).Error()) {
+				return nil
+			}
+			return errMissing(m, err)
+		})
+	}
+	return g.Wait()
+}
+
+// tableReport is what a node has under a name. The answer to kindVersions has one for each name.
+type tableReport struct {
+	Pieces     []string // ids of the table, which is "" if there is none, and of its segments
+	Committing string   // the id of the node if a transaction there is replacing the table
+}
+
+func (n *Node) reportVersions(ctx context.Context, request []byte) ([]byte, error) {
+	var names []string
+	if err := Decode(request, &names); err != nil || len(names) == 0 {
+		return nil, cmp.Or(err, ErrGarbled)
+	}
+	reports := make([]tableReport, len(names))
+	for i, name := range names { // before the versions, so that no commit falls between the two
+		if n.locks.isHeld(lockCommitting + name) {
+			reports[i].Committing = n.id
+		}
+	}
+	if reports[0].Committing == "" { // a CREATE OR REPLACE may be about to announce its table
+		if err := n.awaitCommits(ctx); err != nil {
+			return nil, err
+		}
+	}
+	now := n.Snapshot()
+	for i, name := range names {
+		_, reports[i].Pieces = now.version(name)
+	}
+	return Encode(reports), nil
+}
+
+// askVersions calls f with the reports of each member about some names.
+func (n *Node) askVersions(ctx context.Context, members []Member, names []string, f func([]tableReport) error) error {
+	return n.askAll(ctx, members, kindVersions, Encode(names), func(b []byte) error {
+		var reports []tableReport
+		if err := Decode(b, &reports); err != nil {
+			return err
+		}
+		if len(reports) != len(names) || slices.ContainsFunc(reports, func(r tableReport) bool { return len(r.Pieces) == 0 }) {
+			return ErrGarbled
+		}
+		return f(reports)
+	})
+}
+
+// How long a node waits for the entries that another one has, and how often it asks which these
+// are.
+const (
+	catchUpTime  = 250 * time.Millisecond
+	catchUpTries = 8
+)
+
+var errBehind = fmt.Errorf("%w: it has another version of the table", ErrUnavailable)
+
+// catchUp returns when this node has all rows that members have under the first name, and the same
+// tables under all names. The error is ErrConflict if another transaction is replacing one of them.
+func (n *Node) catchUp(ctx context.Context, members []Member, names []string) (err error) {
+	for range catchUpTries {
+		err = n.askVersions(ctx, members, names, func(reports []tableReport) error {
+			for i, r := range reports {
+				if r.Committing != "" && (i > 0 || r.Committing != n.id) {
+					return errChanged(names[i])
+				}
+				if i > 0 {
+					r.Pieces = r.Pieces[:1]
+				}
+				if !n.awaitPieces(ctx, names[i], r.Pieces) {
+					return errBehind
+				}
+			}
+			return nil
+		})
+		if !errors.Is(err, errBehind) {
+			break
+		}
+	}
+	return err
+}
+
+// awaitPieces reports whether the table of a name has some pieces, or gets them soon.
+func (n *Node) awaitPieces(ctx context.Context, name string, pieces []string) bool {
+	ctx, cancel := context.WithTimeout(ctx, catchUpTime)
+	defer cancel()
+	for {
+		n.mu.RLock()
+		_, have := n.catalogue.version(name)
+		changed := n.tablesChanged
+		n.mu.RUnlock()
+		slices.Sort(have)
+		if !slices.ContainsFunc(pieces, func(id string) bool { _, found := slices.BinarySearch(have, id); return !found }) {
+			return true
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return false
+		}
+	}
+}
+
+// purgeAll makes all nodes remove their retired tables and damaged files.
+func (n *Node) purgeAll(ctx context.Context) error {
+	if err := n.askAll(ctx, n.Members(), kindPurge, nil, func([]byte) error { return nil }); err != nil {
+		return err
+	}
+	return cmp.Or(n.needAllNodes(), n.admitMembers())
+}
+
+// purge removes the damaged files, and the tables that are retired now. In a cluster it waits for
+// the queries that read these.
+func (n *Node) purge(ctx context.Context) error {
+	_, retired := n.retainedTables()
+	for _, p := range retired {
+		for len(n.Members()) > 1 && p.isRetained() && n.collect() == nil && p.isRetained() {
+			select {
+			case <-time.After(catchUpTime):
+			case <-ctx.Done():
+				return ctx.Err()
+			}
+		}
+		if err := p.discard(); err != nil {
+			return err
+		}
+	}
+	return n.backend.RemoveDamaged()
+}
+
+func (p *prepared) isRetained() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.stored != nil
+}
