@@ -127,7 +127,7 @@ func (g *tableVersion) smallRun(n int, limit int64, mayMerge func(piece *Table) 
 
 // Vacuum returns when the values that were deleted from a table have left the directory, and so
 // have the files that were set aside as damaged. A table of the log becomes a plain one, with
-// another id.
+// another id, unless it has retention.
 func (n *Node) Vacuum(ctx context.Context, name string) error {
 	return failTable("vacuum", name, n.vacuum(ctx, name))
 }
@@ -145,11 +145,41 @@ func (n *Node) vacuum(ctx context.Context, name string) error {
 			return err
 		}
 		defer release()
-		if err := n.makePlain(ctx, name); err != nil {
+		if err := n.Retaining(ctx, now.logged[id].Schema, func(ctx context.Context) error { return n.makePlain(ctx, name) }); err != nil {
 			return err
 		}
 	}
 	return n.backend.RemoveDamaged()
+}
+
+// RemoveDamaged removes the files that were set aside as damaged.
+func (n *Node) RemoveDamaged() error { return n.backend.RemoveDamaged() }
+
+// Logged returns the schemas of the tables in the log, by name. The caller must not change them.
+func (n *Node) Logged() map[string]*Schema {
+	all := map[string]*Schema{}
+	for _, state := range n.Snapshot().logged {
+		all[state.Name] = state.Schema
+	}
+	return all
+}
+
+// Logged reports whether t is in the log, so that its dictionaries and statistics may have values
+// of deleted rows.
+func (t *Table) Logged() bool { return t.state() != nil }
+
+// Retaining calls f, which makes a table with the schema s. If that has retention, it does so in a
+// transaction. So all such tables are in the log, where they are found without being opened.
+func (n *Node) Retaining(ctx context.Context, s *Schema, f func(context.Context) error) error {
+	if s.Retain == "" || n.txOf(ctx) != nil {
+		return f(ctx)
+	}
+	tx := n.Begin()
+	defer tx.Rollback()
+	if err := f(tx.Context(ctx)); err != nil {
+		return err
+	}
+	return tx.Commit(ctx)
 }
 
 // makePlain replaces a table by a copy.

@@ -1,16 +1,14 @@
 package sql
 
 import (
+	"slices"
 	"strings"
-
-	"github.com/eau2db/eau2/internal/collate"
 )
 
 const createUsage = "CREATE [OR REPLACE] TABLE t AS SELECT …, CREATE TABLE t (name TYPE, …), or CREATE [OR REPLACE] VIEW v AS SELECT …"
 
 // notCreated says what to do instead of creating what eau2 does not have.
 var notCreated = map[string]string{
-	"unique":   "there are no keys; SELECT DISTINCT leaves out repeated rows",
 	"database": directories,
 	"schema":   directories,
 	"sequence": "write GENERATE_SERIES(1, n) in FROM",
@@ -32,6 +30,9 @@ func (p *parser) create() (Statement, error) {
 		return parseTokens(p.source, p.i, p.end, func(q *queryParser) Statement {
 			return q.createMacro(&CreateMacro{Replace: st.Replace, Temporary: st.Temporary})
 		})
+	}
+	if p.acceptWords("unique", "index") {
+		return p.createKey()
 	}
 	if hint := notCreated[strings.ToLower(p.value(p.i))]; hint != "" && p.i < p.end {
 		return nil, withOption(p.errorf(p.i, hint, "CREATE %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
@@ -89,86 +90,38 @@ func (p *parser) createView(replace bool) (Statement, error) {
 	return st, nil
 }
 
-// createEmpty reads the list of columns of CREATE TABLE.
-func (p *parser) createEmpty(as *CreateTableAs) (Statement, error) {
+// createEmpty reads the columns, constraints and options of CREATE TABLE.
+func (p *parser) createEmpty(as *CreateTableAs) (_ Statement, err error) {
 	st := &CreateTable{Name: as.Name, IfNotExists: as.IfNotExists, Temporary: as.Temporary}
 	seen := map[string]bool{}
+	var keys, options []Alteration
 	for p.i++; ; {
 		if p.startsKey(p.i) {
-			st.Unchecked = append(st.Unchecked, p.constraint())
+			keys = append(keys, p.constraint(Ref{}))
 		} else {
 			at := p.i
-			name, t, err := p.newColumn()
+			c, err := p.newColumn(createUsage)
 			if err != nil {
 				return nil, err
 			}
-			if seen[name] {
-				return nil, p.errorf(at, "", "two columns are called %s", name)
+			if seen[c.Name.Name] {
+				return nil, p.errorf(at, "", "two columns are called %s", c.Name.Name)
 			}
-			seen[name] = true
-			st.Add(name, t)
-			for p.startsConstraint(p.i) {
-				st.Unchecked = append(st.Unchecked, p.constraint())
-			}
+			seen[c.Name.Name] = true
+			st.Parts = append(st.Parts, c)
 		}
 		if p.acceptKind(closed) {
-			return p.finish(st, createUsage)
-		}
-		if p.is(p.i, "default", "generated", "auto_increment", "autoincrement", "identity") {
-			return nil, p.errorf(p.i, "leave it out, and give the value in each INSERT", "%s is not supported", strings.ToUpper(p.raw(p.i)))
+			break
 		}
 		if !p.acceptKind(comma) {
 			return nil, p.expected(", or ) in the list of columns", createUsage)
 		}
 	}
-}
-
-// newColumn reads the name and the type of a column.
-func (p *parser) newColumn() (name string, t collate.Type, err error) {
-	if p.i >= p.end || !p.isName(p.i) {
-		return name, t, p.expected("the name of a column", createUsage)
-	}
-	name = p.value(p.i)
-	p.i++
-	if p.kind(p.i) != word {
-		return name, t, p.errorf(p.i-1, "write "+name+" INT; "+typesHint, "column %s needs a type", name)
-	}
-	c, next, err := p.parseCastType(p.i)
-	p.i = next
-	return name, c.t, err
-}
-
-// startsConstraint reports whether a column constraint starts at token i.
-func (s *source) startsConstraint(i int) bool {
-	return s.isNamed(i) || s.is(i, "not", "null", "unique", "references", "check") || s.is(i, "primary") && s.is(i+1, "key")
-}
-
-// startsKey reports whether a table constraint starts at token i.
-func (s *source) startsKey(i int) bool {
-	if s.isNamed(i) {
-		i += 2
-	}
-	return s.is(i, "primary", "foreign") && s.is(i+1, "key") || s.is(i, "unique", "check") && s.kind(i+1) == open
-}
-
-// isNamed reports whether token i is the CONSTRAINT of CONSTRAINT name, before a constraint.
-func (s *source) isNamed(i int) bool { return s.is(i, "constraint") && s.isName(i+1) }
-
-// constraintWords are the words that can follow the first one of a constraint.
-var constraintWords = []string{"key", "not", "null", "primary", "foreign", "unique", "check", "references", "on", "delete", "update", "set", "cascade", "restrict", "no", "action",
-	"match", "full", "simple", "deferrable", "initially", "deferred", "immediate", "asc", "desc", "enforced"}
-
-// constraint skips a constraint, and returns its text. It ends before a word that it does not know.
-func (p *parser) constraint() string {
-	from := p.i
-	if p.isNamed(p.i) {
-		p.i += 2
-	}
-	for first := p.i; p.i < p.end; p.i = p.skip(p.i) {
-		known := p.kind(p.i) == open || p.is(p.i, constraintWords...) || p.is(p.i-1, "references")
-		if !known || p.i > first && p.startsConstraint(p.i) && !p.is(p.i-1, "not", "set") {
-			break
+	if p.accept("with") {
+		if options, err = p.tableOptions(false, createUsage); err != nil {
+			return nil, err
 		}
 	}
-	return p.between(from, p.i)
+	st.Parts = slices.Concat(st.Parts, keys, options)
+	return p.finish(st, createUsage)
 }

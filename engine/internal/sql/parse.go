@@ -191,6 +191,8 @@ func (p *parser) statement() (Statement, error) {
 			return nil, p.expected("CLUSTER", leaveUsage)
 		}
 		return p.finish(&LeaveCluster{}, leaveUsage)
+	case "vacuum":
+		return p.vacuum(), nil
 	case "alter":
 		return p.alter()
 	case "truncate":
@@ -209,7 +211,6 @@ func (p *parser) statement() (Statement, error) {
 // noOps has the first words of statements that are no-ops, and why.
 var noOps = map[string]string{
 	"analyze":    "the statistics of a table are always up to date",
-	"vacuum":     "the space of a dropped table is free at once",
 	"checkpoint": "each statement is on disk when it ends",
 }
 
@@ -335,6 +336,9 @@ const leaveUsage = "LEAVE CLUSTER, which ends this node for good"
 const dropUsage = "DROP TABLE [IF EXISTS] t, or DROP VIEW [IF EXISTS] v"
 
 func (p *parser) drop() (Statement, error) {
+	if p.accept("index") {
+		return p.dropIndex()
+	}
 	st := &Drop{}
 	if st.Macro = p.accept("macro", "function"); st.Macro {
 		p.accept("table")
@@ -353,27 +357,4 @@ func (p *parser) drop() (Statement, error) {
 	}
 	p.accept("cascade", "restrict") // nothing depends on a table
 	return p.finish(st, dropUsage)
-}
-
-const alterUsage = "ALTER TABLE t RENAME TO u"
-
-func (p *parser) alter() (Statement, error) {
-	st := &Rename{}
-	if !p.accept("table") {
-		return nil, p.expected("TABLE", alterUsage)
-	}
-	var err error
-	if st.From, err = p.table(alterUsage); err != nil {
-		return nil, err
-	}
-	if !p.is(p.i, "rename") || p.is(p.i+1, "column") || p.is(p.i+2, "to") {
-		return nil, p.errorf(0, "", "ALTER TABLE … %s is not supported", strings.ToUpper(p.raw(min(p.i, p.end-1))))
-	}
-	if p.i++; !p.accept("to") {
-		p.accept("as")
-	}
-	if st.To, err = p.table(alterUsage); err != nil {
-		return nil, err
-	}
-	return p.finish(st, alterUsage)
 }

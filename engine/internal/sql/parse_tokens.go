@@ -65,7 +65,7 @@ func (p *queryParser) peekWord(words ...string) bool {
 }
 
 // acceptWords skips the next tokens if they are all of words, and reports whether they are.
-func (p *queryParser) acceptWords(words ...string) bool {
+func (p *parser) acceptWords(words ...string) bool {
 	for k, w := range words {
 		if p.i+k >= p.end || !p.is(p.i+k, w) || p.kind(p.i+k+1) == dot {
 			return false

@@ -4,7 +4,6 @@ import (
 	"strconv"
 
 	"github.com/eau2db/eau2/engine/internal/format"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -190,8 +189,7 @@ type CreateTable struct {
 	Name        Ref
 	IfNotExists bool
 	Temporary   bool
-	collate.Schema
-	Unchecked []string // constraints such as NOT NULL, which have no effect
+	Parts       []Alteration // the columns, then the constraints of the table, then its options
 }
 
 // Properties implements Statement.
@@ -239,8 +237,11 @@ func (s *Drop) Properties() Properties {
 	return writer("DROP TABLE")
 }
 
-// Rename is ALTER TABLE from RENAME TO to.
-type Rename struct{ From, To Ref }
+// Rename is ALTER TABLE [IF EXISTS] from RENAME TO to.
+type Rename struct {
+	From, To Ref
+	IfExists bool
+}
 
 // Properties implements Statement.
 func (*Rename) Properties() Properties { return writer("ALTER TABLE") }

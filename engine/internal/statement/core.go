@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"sync"
+	"time"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
@@ -56,6 +57,8 @@ type Core struct {
 	plans    planCache
 	files    *source.Cache
 	closing  []func() // the functions given to OnClose
+
+	retention *time.Timer // nil until a table has retention
 }
 
 // Open opens a Core, with the tables in its directory. It removes what an interrupted load has left
@@ -86,6 +89,9 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	c.Runner.Serve()
 	c.Loader.Serve()
 	c.serveQueries()
+	if !o.ReadOnly && c.retaining() != nil {
+		c.startRetention()
+	}
 	return c, nil
 }
 
@@ -103,7 +109,9 @@ func (c *Core) Close() error {
 	c.closed = true
 	c.mu.Unlock()
 	c.Stop(distribute.ErrClosed)
-	c.active.Wait()
+	if c.active.Wait(); c.retention != nil {
+		c.retention.Stop()
+	}
 	for t := range c.transactions.Range {
 		t.(*Transaction).Abort(distribute.ErrClosed)
 	}

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
@@ -12,30 +11,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 )
-
-// createEmpty makes a table without rows, to insert into.
-func (s *statement) createEmpty(st *sql.CreateTable) (*Result, error) {
-	if st.IfNotExists && s.exists(st.Name.Name) {
-		return done("%s exists already", st.Name.Name), nil
-	}
-	w, err := s.NewWriter(s.ctx, st.Name.Name, "", st.Columns, st.Declarations()...)
-	if err == nil {
-		defer w.Abort()
-		s.warnings = append(s.warnings, w.LostTypes()...)
-		err = w.Commit(s.ctx)
-	}
-	if st.IfNotExists && errors.Is(err, cluster.ErrTableExists) { // another node was faster
-		return done("%s exists already", st.Name.Name), nil
-	}
-	if err != nil {
-		return nil, s.at(st.Name, err)
-	}
-	if len(st.Unchecked) > 0 {
-		s.warnings = append(s.warnings, "not checked, because there are no constraints: "+strings.Join(st.Unchecked, ", "))
-	}
-	s.warnNotTemporary(st.Name, st.Temporary)
-	return done("%s: 0 rows", st.Name.Name), nil
-}
 
 // noTable is at for the table of an INSERT. If there is none, it says how to make it.
 func (s *statement) noTable(ref sql.Ref, err error) error {

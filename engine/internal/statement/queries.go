@@ -27,6 +27,7 @@ var ErrKilled = errors.New("the statement was killed by a KILL")
 
 // running is a statement that has not ended.
 type running struct {
+	ctx    context.Context
 	cancel context.CancelCauseFunc
 
 	text   string // "" if SHOW QUERIES does not list the statement; then nothing below is set
@@ -54,7 +55,7 @@ func (c *Core) begin(ctx context.Context, text string, client *Client) (_ contex
 		return nil, nil, asError(err)
 	}
 	exec.Begun()
-	r := &running{text: text}
+	r := &running{ctx: ctx, text: text}
 	if text != "" {
 		r.begun, r.client = time.Now(), "local"
 		if client != nil {

@@ -19,7 +19,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/match"
-	"github.com/eau2db/eau2/internal/objstore"
 )
 
 func (s *statement) describe(st *sql.Describe) (*Result, error) {
@@ -80,13 +79,17 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 				hi = st.Max
 			}
 		}
+		stored, _ := t.(*cluster.Table)
+		compute := stored != nil && stored.Logged() && !(least && most) // the bounds may be those of deleted rows
 		if scan && kinds.At(i).Collation().Shown() != column.NoKind {
-			if scale := plan.ScaleOf(t, i); counted && (scale == nil || !scale.Ordered() || scale.HasOdd()) {
-				if lo, hi, err = s.minMax(n, i); err != nil {
-					return nil, err
-				}
-				least, most = true, true
+			scale := plan.ScaleOf(t, i)
+			compute = compute || counted && (scale == nil || !scale.Ordered() || scale.HasOdd())
+		}
+		if compute {
+			if lo, hi, err = s.minMax(n, i); err != nil {
+				return nil, err
 			}
+			least, most = true, true
 		}
 		if counted && scan { // nobody knows what is in a view
 			rows[i][2] = nulls
@@ -109,12 +112,12 @@ func kindName(k collate.Kind) any {
 	return k.Type().Brief()
 }
 
-// minMax returns MIN and MAX of a STRING column, for one whose statistics have another order.
+// minMax returns MIN and MAX of a column whose statistics do not tell them.
 func (s *statement) minMax(n plan.Node, col int) (lo, hi column.Value, err error) {
 	x := plan.ColumnsOf(n)[col : col+1]
 	ctx := loss.With(s.ctx, nil) // they are not the user's, and give no warnings
 	both, err := s.optimize(ctx, plan.Grouped(&plan.Aggregate{Input: n, Names: []string{"min", "max"}, Aggs: []plan.Agg{
-		{Func: function.Min, Args: x, T: column.String}, {Func: function.Max, Args: x, T: column.String},
+		{Func: function.Min, Args: x, T: x[0].Type()}, {Func: function.Max, Args: x, T: x[0].Type()},
 	}}), s.tables)
 	if err == nil {
 		err = exec.InOrder(ctx, both, s.Options(s.ctx), func(b *vector.Batch) error {
@@ -123,28 +126,6 @@ func (s *statement) minMax(n plan.Node, col int) (lo, hi column.Value, err error
 		})
 	}
 	return lo, hi, err
-}
-
-// showCreate returns the statement that makes a table with the columns of t, or a view like t.
-func showCreate(t plan.Table, s collate.Schema) *Result {
-	text := "CREATE TABLE " + sql.Name(t.Name()) + " ("
-	for i, f := range s.Columns {
-		if i > 0 {
-			text += ", "
-		}
-		text += sql.Name(f.Name) + " " + s.Type(i).String()
-	}
-	text += ")"
-	var warnings []string
-	if v, ok := t.(interface{ View() string }); ok && v.View() != "" {
-		query := objstore.Redact(v.View())
-		if text = "CREATE VIEW " + sql.Name(t.Name()) + " AS " + query; query != v.View() {
-			warnings = []string{"*** stands for a part of an address that may be a secret"}
-		}
-	}
-	r := table([]column.Field{{Name: "table", Type: column.String}, {Name: "statement", Type: column.String}}, []any{t.Name(), text})
-	r.Warnings = warnings
-	return r
 }
 
 func (s *statement) showTables(st *sql.ShowTables) (*Result, error) {

@@ -279,7 +279,9 @@ func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 		if err == nil {
 			err = s.Node.Rename(s.ctx, from, st.To.Name)
 		}
-		if err != nil {
+		if st.IfExists && errors.Is(err, cluster.ErrNoTable) {
+			return done("there was no %s", st.From.Name), nil
+		} else if err != nil {
 			ref := st.From
 			if errors.Is(err, cluster.ErrTableExists) {
 				ref = st.To
@@ -287,6 +289,12 @@ func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 			return nil, s.at(ref, err)
 		}
 		return done("%s renamed to %s", from, st.To.Name), nil
+	case *sql.AlterTable:
+		return s.alter(st)
+	case *sql.DropIndex:
+		return s.dropIndex(st)
+	case *sql.Vacuum:
+		return s.vacuum(st)
 	case *sql.Describe:
 		return s.describe(st)
 	case *sql.Summarize:

@@ -1,0 +1,98 @@
+package sql
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// checkExpr returns an error unless the tokens from lo up to the next one are an expression.
+func (p *parser) checkExpr(lo int) error {
+	_, err := parseTokens(p.source, lo, p.i, func(q *queryParser) bool { q.expr(new(ast.Expr)); return true })
+	return err
+}
+
+// defaultText reads the expression after DEFAULT, and returns it in the standard dialect. It has no
+// columns, so "…" is a string, as SQLite's clients write it.
+func (p *parser) defaultText(usage string) (string, error) {
+	lo := p.i
+	for cases := 0; p.i < p.end && p.kind(p.i) != comma && p.kind(p.i) != closed; p.i = p.skip(p.i) {
+		if p.is(p.i, "case") {
+			cases++
+		} else if p.is(p.i, "end") {
+			cases--
+		} else if p.i > lo && cases == 0 && p.startsPart(p.i) && p.isOperandEnd(p.i-1) {
+			break
+		}
+	}
+	if p.i == lo {
+		return "", p.expected("a value after DEFAULT", usage)
+	}
+	var text strings.Builder
+	for i := lo; i < p.i; i++ {
+		raw := p.raw(i)
+		switch {
+		case p.kind(i) == param || p.kind(i-1) == open && p.startsQuery(i) || p.is(i, "getvariable"):
+			return "", p.errorf(i, "", "a default cannot have parameters, variables or subqueries")
+		case p.dialect == MySQL && (raw == "||" || raw == "^" || p.kind(i+1) == open && p.is(i, "concat", "week", "yearweek")):
+			return "", p.errorf(i, "", "%s has another meaning in the standard dialect, in which defaults are stored", raw)
+		case p.kind(i) == stringLit, p.kind(i) == doubleQuoted:
+			if raw = QuoteString(p.value(i)); !utf8.ValidString(raw) {
+				raw = fmt.Sprintf("x'%x'", p.value(i))
+			}
+		}
+		if i > lo && p.pos(i) > int(p.tok(i-1).end) {
+			text.WriteByte(' ')
+		}
+		text.WriteString(raw)
+	}
+	return text.String(), p.checkExpr(lo)
+}
+
+// DefaultFor returns the text of a default for a column of type t. Other databases write 1 for
+// TRUE, TRUE for 1, and numbers in quotes.
+func DefaultFor(text string, t collate.Type) string {
+	bare := strings.Trim(text, "'()")
+	on, notBool := strconv.ParseBool(bare)
+	_, notNumber := strconv.ParseFloat(bare, 64)
+	switch {
+	case t.Storage == column.Bool && notBool == nil:
+		return strings.ToUpper(strconv.FormatBool(on))
+	case t.Storage == column.String:
+		if notNumber == nil && t.Of == column.NoKind {
+			return QuoteString(bare)
+		}
+	case notNumber == nil:
+		return bare
+	case notBool == nil:
+		return map[bool]string{false: "0", true: "1"}[on]
+	}
+	return text
+}
+
+// BindDefault binds the default of a column as INSERT does, and returns its value unless it varies.
+// It must not use macros, which may change.
+func BindDefault(ctx context.Context, cat Catalogue, text, name string, t collate.Type) (v column.Value, varies bool, err error) {
+	target := &Target{Defaults: []string{text}}
+	target.Add(name, t)
+	b := newBinder(ctx, &Query{source: &source{}, change: &Change{}, target: target}, noMacros{cat})
+	x, err := b.assigned(nil, 0, nil)
+	if c, ok := x.(*plan.Const); ok && err == nil && !*b.varies {
+		loss.From(ctx).Merge(b.losses.Take()...)
+		return c.Value, false, nil
+	}
+	return v, true, err
+}
+
+// noMacros is a Catalogue without tables and macros.
+type noMacros struct{ Catalogue }
+
+func (noMacros) Table(context.Context, string) (plan.Table, error) { return nil, ErrNoTable }

@@ -1,0 +1,220 @@
+package statement
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// alter runs ALTER TABLE, one part after the other.
+func (s *statement) alter(st *sql.AlterTable) (*Result, error) {
+	r, err := s.change(st.Table, true, func(tx *cluster.Tx, name string) (*Result, error) {
+		d, r := &definition{s: s, table: name}, done("%s is unchanged", name)
+		for i, parts := 0, st.Parts; len(parts) > 0; parts = parts[i:] {
+			for i = 1; i < len(parts) && parts[0].Action == sql.SetOption && parts[i].Action == sql.SetOption; {
+				i++ // options go together
+			}
+			changed, err := d.step(tx, parts[:i], st.Parts)
+			if err != nil {
+				return nil, s.at(st.Table, err)
+			}
+			if changed {
+				r = done("%s altered", name)
+			}
+		}
+		d.warn("ALTER TABLE " + sql.Name(name) + " SET (constraints = true)")
+		return r, nil
+	})
+	if st.IfExists && errors.Is(err, cluster.ErrNoTable) {
+		return done("there was no %s", st.Table.Name), nil
+	}
+	return r, err
+}
+
+// step applies some of all parts to the stored table, and reports whether it has changed.
+func (d *definition) step(tx *cluster.Tx, parts, all []sql.Alteration) (changed bool, err error) {
+	s, first := d.s, d.old == nil
+	if d.old, err = s.Node.Table(s.ctx, d.table); err != nil {
+		return false, err
+	}
+	defer d.old.Release()
+	if d.old.View() != "" {
+		return false, fmt.Errorf("%s is a view, not a table", d.table)
+	}
+	before, a := d.old.Schema(), parts[0]
+	if d.Schema = d.old.Schema(); first { // the setting counts for the first constraint of a table
+		d.enforce = d.Enforced || !constrained(before) && s.session.Settings().Constraints
+		d.decide(all)
+	}
+	if col, _ := d.column(a.Name); a.Action == sql.SetType && a.Text == "" && col >= 0 && d.typeOf(col) == a.Type {
+		return false, nil
+	}
+	if err := d.apply(parts...); err != nil || reflect.DeepEqual(d.Schema, before) {
+		return false, err
+	}
+	if a.Action == sql.SetOption || a.Action == sql.SetType {
+		if err := d.checkRetention(); err != nil {
+			return false, err
+		}
+	}
+	if a.Action == sql.SetType {
+		return true, d.rewrite(tx, a)
+	}
+	if err := tx.Alter(s.ctx, d.table, d.Schema); err != nil || !d.Enforced || a.Action == sql.RenameColumn {
+		return true, err
+	}
+	return true, d.checkRows(before)
+}
+
+// checkRows returns an error if the rows violate a constraint that was not enforced before.
+func (d *definition) checkRows(before cluster.Schema) error {
+	t, err := d.s.Node.Table(d.s.ctx, d.table)
+	if err != nil {
+		return err
+	}
+	defer t.Release()
+	for col, c := range d.Columns {
+		if !c.NotNull || before.Enforced && slices.ContainsFunc(before.Columns, func(b cluster.Column) bool { return b.NotNull && b.ID == c.ID }) {
+			continue
+		}
+		for chunk := range t.Chunks() {
+			if t.ChunkStats(chunk, col).Nulls > 0 {
+				return fmt.Errorf("%w: column %s of %s cannot be NOT NULL, because some rows have NULL there", cluster.ErrConstraint, c.Name, d.table)
+			}
+		}
+	}
+	keys := d.Keys
+	if before.Enforced { // new keys come last
+		keys = keys[min(len(before.Keys), len(keys)):]
+	}
+	return d.s.checkKeys(d.s.ctx, t, 0, keys)
+}
+
+// rewrite writes all rows again, with another type in one column. Their Writer checks the
+// constraints.
+func (d *definition) rewrite(tx *cluster.Tx, a sql.Alteration) error {
+	s, losses := d.s, new(loss.Tally)
+	col, _ := d.column(a.Name)
+	s.renewTables(s.tables.locks)
+	n, err := s.bind(a.Query)
+	if err != nil {
+		return err
+	}
+	if _, err := tx.Truncate(s.ctx, d.table); err != nil {
+		return err
+	}
+	if err := tx.Alter(s.ctx, d.table, d.Schema); err != nil {
+		return err
+	}
+	w, err := s.Append(s.ctx, d.table)
+	if err != nil {
+		return err
+	}
+	defer w.Abort()
+	for i := range d.Columns {
+		if t := d.typeOf(i); t.IsNested() {
+			w.From(i, t.Kind)
+		}
+	}
+	lost := func(example string) error {
+		return d.errorf(a.Name, "correct such values first, or add USING TRY_CAST(… AS "+a.Type.String()+")", "column %s cannot become %s: %.100s would be NULL", a.Name.Name, a.Type, example)
+	}
+	rounded := loss.Loss{Column: d.Columns[col].Name, Effect: "the type " + a.Type.Brief() + " has rounded", Advice: "USING CAST(… AS " + a.Type.String() + ") does so without a warning"}
+	err = exec.InOrder(loss.With(s.ctx, losses), n, s.Options(s.ctx), func(b *vector.Batch) error {
+		vecs := make([]*vector.Vec, len(d.Columns))
+		for i := range vecs {
+			vecs[i] = b.Col(i)
+		}
+		vecs[col] = b.Col(len(vecs))
+		for row, source := 0, b.Col(len(vecs)+1); row < b.Len(); row++ {
+			if from, to := source.Value(row), vecs[col].Value(row); from.Valid && !to.Valid {
+				return lost((&plan.Const{Value: from}).String())
+			} else if from.Valid && isRounded(from, to, a.Type) {
+				if rounded.Rows++; rounded.Rows == 1 {
+					rounded.Example = strings.Clone((&plan.Const{Value: from}).String())
+				}
+			}
+		}
+		return w.Batch(s.ctx, vector.NewBatch(b.Len(), vecs))
+	})
+	if err != nil {
+		return err
+	}
+	for _, l := range losses.Take() { // of USING
+		if strings.Contains(l.Effect, "NULL") {
+			return lost(l.Example)
+		}
+		s.warnings = append(s.warnings, l.String())
+	}
+	if rounded.Rows > 0 {
+		s.warnings = append(s.warnings, rounded.String())
+	}
+	err = w.Commit(s.ctx)
+	s.warnings = append(s.warnings, w.Warnings()...)
+	return err
+}
+
+// isRounded reports whether to, of type t, is another number or time than from.
+func isRounded(from, to column.Value, t collate.Type) bool {
+	if from.Type == column.String && t.Of == column.Date {
+		was, ok := t.Time(from.Str)
+		is, _ := t.Time(to.Str)
+		return ok && was.Sec != is.Sec
+	}
+	if from.Type == column.String {
+		if n, err := strconv.ParseInt(from.Str, 10, 64); err == nil {
+			from = column.IntValue(n)
+		} else if x, err := strconv.ParseFloat(from.Str, 64); err == nil {
+			from = column.FloatValue(x)
+		}
+	}
+	switch {
+	case from.Type == column.String || to.Type == column.String:
+		return false
+	case from.Type != column.Float && to.Type == column.Float:
+		return math.Abs(to.Float) >= 1<<63 || int64(to.Float) != from.Int
+	case from.Type == column.Float && to.Type != column.Float:
+		return from.Float != float64(to.Int)
+	}
+	return from.Compare(to) != 0
+}
+
+// dropIndex drops the key with a name, in whichever table has it.
+func (s *statement) dropIndex(st *sql.DropIndex) (*Result, error) {
+	var tables []string
+	for _, name := range s.tables.Names() {
+		if st.Table.Name != "" && !strings.EqualFold(name, st.Table.Name) {
+			continue
+		}
+		t, err := s.Node.Table(s.ctx, name)
+		if errors.Is(err, cluster.ErrNoTable) {
+			continue
+		} else if err != nil {
+			s.warnings = append(s.warnings, err.Error())
+			continue
+		}
+		if keyCalled(t.Schema(), name, st.Name.Name) >= 0 {
+			tables = append(tables, name)
+		}
+		t.Release()
+	}
+	if len(tables) == 0 {
+		return done("nothing to do: no key is called %s, and other indexes are not stored", st.Name.Name), s.ctx.Err()
+	} else if len(tables) > 1 {
+		return nil, s.at(st.Name, fmt.Errorf("%s have a key %s: add ON and the table", strings.Join(tables, " and "), st.Name.Name))
+	}
+	return s.alter(&sql.AlterTable{Table: sql.Ref{Name: tables[0], Pos: st.Name.Pos}, Parts: []sql.Alteration{{Action: sql.DropKey, Name: st.Name}}})
+}

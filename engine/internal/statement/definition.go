@@ -1,0 +1,361 @@
+package statement
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// definition is the schema of a table while CREATE TABLE or ALTER TABLE applies its parts.
+type definition struct {
+	cluster.Schema
+	s     *statement
+	table string
+	old   *cluster.Table // the table before the present part; nil if it is new
+
+	enforce   bool     // a constraint makes the table enforce all of its constraints
+	unchecked []string // the constraints of the statement that have no effect
+	declared  bool     // some of these would have one if the table enforced them
+}
+
+// constrained reports whether a table has constraints that it could enforce.
+func constrained(s cluster.Schema) bool {
+	return len(s.Keys) > 0 || slices.ContainsFunc(s.Columns, func(c cluster.Column) bool { return c.NotNull })
+}
+
+// createEmpty makes a table without rows, to insert into.
+func (s *statement) createEmpty(st *sql.CreateTable) (*Result, error) {
+	if st.IfNotExists && s.exists(st.Name.Name) {
+		return done("%s exists already", st.Name.Name), nil
+	}
+	d := &definition{s: s, table: st.Name.Name, enforce: s.session.Settings().Constraints}
+	d.decide(st.Parts)
+	err := d.apply(st.Parts...)
+	if err == nil {
+		err = d.checkRetention()
+	}
+	if err == nil {
+		err = s.Node.Retaining(s.ctx, &d.Schema, d.create)
+	}
+	if st.IfNotExists && errors.Is(err, cluster.ErrTableExists) { // another node was faster
+		return done("%s exists already", st.Name.Name), nil
+	}
+	if err != nil {
+		return nil, s.at(st.Name, err)
+	}
+	d.warn("SET constraints = true before CREATE TABLE")
+	s.warnNotTemporary(st.Name, st.Temporary)
+	return done("%s: 0 rows", st.Name.Name), nil
+}
+
+// create stores the new table.
+func (d *definition) create(ctx context.Context) error {
+	var columns collate.Schema
+	for i, c := range d.Columns {
+		columns.Add(c.Name, d.typeOf(i))
+	}
+	w, err := d.s.NewWriter(ctx, d.table, "", columns.Columns, columns.Declarations()...)
+	if err != nil {
+		return err
+	}
+	defer w.Abort()
+	w.Define(d.Schema)
+	d.s.warnings = append(d.s.warnings, w.LostTypes()...)
+	return w.Commit(ctx)
+}
+
+// decide looks ahead for the parts that say whether constraints are enforced.
+func (d *definition) decide(parts []sql.Alteration) {
+	for _, a := range parts {
+		if a.Action == sql.SetOption && a.Name.Name == "constraints" {
+			d.enforce = a.Text == "true"
+		}
+		d.enforce = d.enforce || a.Action == sql.AddIdentity
+		d.decide(a.Parts)
+	}
+}
+
+// warn says which constraints have no effect, and what would give them one.
+func (d *definition) warn(advice string) {
+	text := "not checked, because there are no constraints: " + strings.Join(d.unchecked, ", ")
+	switch {
+	case d.unchecked == nil:
+		return
+	case d.enforce:
+		text = "not checked, because only keys and NOT NULL are enforced: " + strings.Join(d.unchecked, ", ")
+	case d.declared:
+		text += "; " + advice + " enforces keys and NOT NULL"
+	}
+	d.s.warnings = append(d.s.warnings, text)
+}
+
+func (d *definition) errorf(at sql.Ref, hint, format string, args ...any) error {
+	err := fmt.Errorf(format, args...)
+	return sql.NewError(d.s.text, at.Pos, err.Error(), hint, err)
+}
+
+// column returns the position of a column, or -1 and an error.
+func (d *definition) column(ref sql.Ref) (int, error) {
+	names := make([]string, len(d.Columns))
+	for i, c := range d.Columns {
+		names[i] = c.Name
+	}
+	i := slices.Index(names, ref.Name)
+	if same := func(name string) bool { return strings.EqualFold(name, ref.Name) }; i < 0 {
+		if i = slices.IndexFunc(names, same); i < 0 || slices.ContainsFunc(names[i+1:], same) {
+			return -1, d.errorf(ref, sql.DidYouMean(ref.Name, names), "%s has no column %s", d.table, ref.Name)
+		}
+	}
+	return i, nil
+}
+
+// typeOf returns the type of a column.
+func (d *definition) typeOf(col int) collate.Type {
+	c := d.Columns[col]
+	if c.ID == 0 {
+		return collate.NewType(c.Type, c.Declared.Kind)
+	}
+	return collate.NewType(c.Type, d.old.Kinds().At(col))
+}
+
+// apply changes the schema. It reads no rows.
+func (d *definition) apply(parts ...sql.Alteration) (err error) {
+	for _, a := range parts {
+		switch a.Action {
+		case sql.AddColumn:
+			err = d.addColumn(a)
+		case sql.AddKey:
+			err = d.addKey(a)
+		case sql.DropKey:
+			d.dropKey(a)
+		case sql.AddUnchecked:
+			d.unchecked = append(d.unchecked, a.Text)
+		case sql.SetOption:
+			err = d.setOption(a)
+		default:
+			if col, missing := d.column(a.Name); missing == nil {
+				err = d.alterColumn(col, a)
+			} else if !a.Optional {
+				err = missing
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// constrain notes that the table gets a constraint.
+func (d *definition) constrain(text string) {
+	if d.Enforced = d.enforce; !d.Enforced {
+		d.unchecked, d.declared = append(d.unchecked, text), true
+	}
+}
+
+func (d *definition) addColumn(a sql.Alteration) error {
+	if col, _ := d.column(a.Name); col >= 0 && d.old != nil {
+		if a.Optional {
+			return nil
+		}
+		return d.errorf(a.Name, "", "%s has a column %s already", d.table, d.Columns[col].Name)
+	}
+	d.Columns = append(d.Columns, newColumn(a.Name.Name, a.Type))
+	if err := d.apply(a.Parts...); err != nil || d.old == nil || d.old.Rows() == 0 {
+		return err
+	}
+	c := &d.Columns[len(d.Columns)-1]
+	fill, varies, err := sql.BindDefault(d.s.ctx, d.s.tables, c.Default, c.Name, a.Type)
+	switch {
+	case err != nil:
+		return err
+	case c.Identity != cluster.NoIdentity:
+		return d.errorf(a.Name, "make a new table with it, and insert the rows there", "an identity column cannot be added to a table with rows")
+	case varies:
+		return d.errorf(a.Name, "add the column without it, UPDATE the rows, and then use ALTER COLUMN … SET DEFAULT", "the default of %s varies, so it cannot be given to the existing rows", c.Name)
+	}
+	fill, warnings, err := load.Conform(c.Name, a.Type, fill)
+	c.Fill, d.s.warnings = fill, append(d.s.warnings, warnings...)
+	return err
+}
+
+func newColumn(name string, t collate.Type) cluster.Column {
+	return cluster.Column{Field: column.Field{Name: name, Type: t.Storage}, Declared: collate.Declaration{Kind: t.Kind, Given: true}, Fill: column.Null(t.Storage)}
+}
+
+// alterColumn applies a part to an existing column.
+func (d *definition) alterColumn(col int, a sql.Alteration) (err error) {
+	c := &d.Columns[col]
+	has := func(k cluster.UniqueKey) bool { return slices.Contains(k.Columns, c.Name) }
+	switch a.Action {
+	case sql.DropColumn:
+		if len(d.Columns) == 1 {
+			return d.errorf(a.Name, "DROP TABLE removes the table", "%s is the last column of %s", c.Name, d.table)
+		}
+		if c.Name == d.RetainBy {
+			d.Retain, d.RetainBy, d.s.warnings = "", "", append(d.s.warnings, "the retention of "+d.table+" ends with the column")
+		}
+		for _, k := range d.Keys {
+			if has(k) {
+				d.s.warnings = append(d.s.warnings, keyName(k)+" was dropped with the column")
+			}
+		}
+		d.Keys = slices.DeleteFunc(d.Keys, has)
+		d.Columns = slices.Delete(d.Columns, col, col+1)
+		return nil
+	case sql.RenameColumn:
+		return d.renameColumn(col, a)
+	case sql.SetType:
+		typed := newColumn(c.Name, a.Type)
+		typed.NotNull, typed.Identity, typed.Default = c.NotNull, c.Identity, c.Default
+		*c = typed
+	case sql.SetDefault:
+		c.Default = a.Text
+	case sql.AddIdentity:
+		if slices.ContainsFunc(d.Columns[:col], isIdentity) {
+			return d.errorf(a.Name, "", "a table can have only one identity column")
+		}
+		if c.Identity = cluster.IdentityByDefault; a.Always {
+			c.Identity = cluster.IdentityAlways
+		}
+		c.NotNull, d.Enforced, d.NextIdentity = true, true, a.Start
+	case sql.SetNotNull:
+		c.NotNull = true
+		d.constrain(a.Text)
+		return nil
+	case sql.DropNotNull:
+		if isIdentity(*c) || slices.ContainsFunc(d.Keys, func(k cluster.UniqueKey) bool { return k.Primary && has(k) }) {
+			return d.errorf(a.Name, "", "%s stays NOT NULL: it is an identity column or a part of the primary key", c.Name)
+		}
+		c.NotNull = false
+		return nil
+	}
+	return d.checkValues(col, a.Name)
+}
+
+func isIdentity(c cluster.Column) bool { return c.Identity != cluster.NoIdentity }
+
+// checkValues returns an error if the default or the identity of a column does not fit its type.
+func (d *definition) checkValues(col int, at sql.Ref) error {
+	c, t := &d.Columns[col], d.typeOf(col)
+	if strings.EqualFold(c.Default, "NULL") {
+		c.Default = ""
+	}
+	if isIdentity(*c) && (c.Type != column.Int || c.Default != "") {
+		return d.errorf(at, "", "the identity column %s must be an INT without a default", c.Name)
+	} else if c.Default == "" {
+		return nil
+	}
+	c.Default = sql.DefaultFor(c.Default, t)
+	v, _, err := sql.BindDefault(d.s.ctx, d.s.tables, c.Default, c.Name, t)
+	if e := (*sql.Error)(nil); errors.As(err, &e) {
+		return d.errorf(at, e.Hint, "DEFAULT %s: %s", c.Default, e.Msg)
+	}
+	if _, ok := times.Parse(v.Str, times.OrdersOf(v.Str)); v.Valid && (t.Of.IsTime() && !ok || !t.Has(v.Str)) {
+		return d.errorf(at, "", "DEFAULT %s is not clearly a value of the type %s", c.Default, t)
+	}
+	return err
+}
+
+func (d *definition) renameColumn(col int, a sql.Alteration) error {
+	if other, _ := d.column(sql.Ref{Name: a.Text}); other >= 0 && other != col {
+		return d.errorf(a.Name, "", "%s has a column %s already", d.table, d.Columns[other].Name)
+	}
+	old := d.Columns[col].Name
+	if d.Columns[col].Name = a.Text; d.RetainBy == old {
+		d.RetainBy = a.Text
+	}
+	for _, k := range d.Keys {
+		if i := slices.Index(k.Columns, old); i >= 0 {
+			k.Columns[i] = a.Text
+		}
+	}
+	return nil
+}
+
+// addKey adds a key. One that it cannot store is an error only if it should be enforced.
+func (d *definition) addKey(a sql.Alteration) (err error) {
+	k := cluster.UniqueKey{Name: a.Name.Name, Primary: a.Primary}
+	var cols []int
+	for _, ref := range a.Columns {
+		col, missing := d.column(ref)
+		if err = cmp.Or(err, missing); missing == nil && !slices.Contains(cols, col) {
+			cols, k.Columns = append(cols, col), append(k.Columns, d.Columns[col].Name)
+		}
+	}
+	switch named := k.Name != "" && keyCalled(d.Schema, d.table, k.Name) >= 0; {
+	case named && a.Optional:
+		return nil
+	case named:
+		err = d.errorf(a.Name, "", "%s has a key %s already", d.table, k.Name)
+	case a.Columns == nil:
+		err = d.errorf(a.Name, "", "a key can only have columns, and no expression or condition")
+	case k.Primary && slices.ContainsFunc(d.Keys, isPrimary):
+		err = d.errorf(a.Name, "", "a table can have only one primary key")
+	}
+	if err != nil && !d.enforce && (d.old == nil || a.Columns == nil) {
+		d.unchecked = append(d.unchecked, a.Text)
+		return nil
+	}
+	for _, col := range cols {
+		d.Columns[col].NotNull = d.Columns[col].NotNull || k.Primary
+	}
+	d.Keys = append(d.Keys, k)
+	d.constrain(a.Text)
+	return err
+}
+
+func isPrimary(k cluster.UniqueKey) bool { return k.Primary }
+
+// keyCalled returns the position of a key, or -1. One without a name has that of PostgreSQL.
+func keyCalled(s cluster.Schema, table, name string) int {
+	return slices.IndexFunc(s.Keys, func(k cluster.UniqueKey) bool {
+		if k.Primary {
+			return strings.EqualFold(name, cmp.Or(k.Name, table+"_pkey"))
+		}
+		return strings.EqualFold(name, cmp.Or(k.Name, table+"_"+strings.Join(k.Columns, "_")+"_key"))
+	})
+}
+
+// dropKey drops a key. An unknown name may be that of a foreign key, so it is no error.
+func (d *definition) dropKey(a sql.Alteration) {
+	i := keyCalled(d.Schema, d.table, a.Name.Name)
+	if a.Primary {
+		i = slices.IndexFunc(d.Keys, isPrimary)
+	}
+	if i >= 0 {
+		d.Keys = slices.Delete(d.Keys, i, i+1)
+	} else if !a.Optional {
+		d.s.warnings = append(d.s.warnings, "nothing was dropped: "+d.table+" has no such key, and other constraints are not stored")
+	}
+}
+
+func (d *definition) setOption(a sql.Alteration) error {
+	switch {
+	case a.Name.Name == "constraints":
+		if d.Enforced = a.Text == "true"; !d.Enforced && slices.ContainsFunc(d.Columns, isIdentity) {
+			return d.errorf(a.Name, "", "a table with an identity column always enforces its constraints")
+		}
+	case a.Text == "":
+		d.Retain, d.RetainBy = "", ""
+	case a.Name.Name == "retain":
+		d.Retain = a.Text
+	default:
+		col, err := d.column(sql.Ref{Name: a.Text, Pos: a.Name.Pos})
+		if err != nil {
+			return err
+		}
+		d.RetainBy = d.Columns[col].Name
+	}
+	return nil
+}

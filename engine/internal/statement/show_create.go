@@ -1,0 +1,73 @@
+package statement
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/objstore"
+)
+
+// showCreate returns the statement that makes a table or a view like t.
+func showCreate(t plan.Table, columns collate.Schema) *Result {
+	s, view := cluster.Schema{Columns: make([]cluster.Column, len(columns.Columns))}, ""
+	if stored, ok := t.(*cluster.Table); ok {
+		if view = stored.View(); view == "" {
+			s = stored.Schema()
+		}
+	}
+	text := "CREATE TABLE " + sql.Name(t.Name()) + " " + definitionText(columns, s)
+	var warnings []string
+	if view != "" {
+		query := objstore.Redact(view)
+		if text = "CREATE VIEW " + sql.Name(t.Name()) + " AS " + query; query != view {
+			warnings = []string{"*** stands for a part of an address that may be a secret"}
+		}
+	}
+	r := table([]column.Field{{Name: "table", Type: column.String}, {Name: "statement", Type: column.String}}, []any{t.Name(), text})
+	r.Warnings = warnings
+	return r
+}
+
+// definitionText returns what follows the name in CREATE TABLE.
+func definitionText(columns collate.Schema, s cluster.Schema) string {
+	var parts, options []string
+	for i, c := range s.Columns {
+		text := sql.Name(columns.Columns[i].Name) + " " + columns.Type(i).String()
+		switch {
+		case isIdentity(c):
+			when := map[cluster.Identity]string{cluster.IdentityAlways: "ALWAYS", cluster.IdentityByDefault: "BY DEFAULT"}[c.Identity]
+			if text += " GENERATED " + when + " AS IDENTITY"; s.NextIdentity > 1 {
+				text += fmt.Sprintf(" (START WITH %d)", s.NextIdentity)
+			}
+		case c.NotNull:
+			text += " NOT NULL"
+		}
+		if c.Default != "" {
+			text += " DEFAULT " + c.Default
+		}
+		parts = append(parts, text)
+	}
+	for _, k := range s.Keys {
+		text := ""
+		if k.Name != "" {
+			text, k.Name = "CONSTRAINT "+sql.Name(k.Name)+" ", ""
+		}
+		parts = append(parts, text+keyName(k))
+	}
+	if s.Enforced || constrained(s) {
+		options = append(options, fmt.Sprint("constraints = ", s.Enforced))
+	}
+	if s.Retain != "" {
+		options = append(options, "retain = "+sql.QuoteString(s.Retain), "retain_by = "+sql.Name(s.RetainBy))
+	}
+	text := "(" + strings.Join(parts, ", ") + ")"
+	if options != nil {
+		text += " WITH (" + strings.Join(options, ", ") + ")"
+	}
+	return text
+}

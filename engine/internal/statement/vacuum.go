@@ -1,0 +1,48 @@
+package statement
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/access"
+)
+
+// vacuum rewrites tables that are in the log. Anybody may run it if there are none.
+func (s *statement) vacuum(st *sql.Vacuum) (*Result, error) {
+	if cluster.TxOf(s.ctx) != nil {
+		return nil, errors.New("VACUUM is not possible within a transaction")
+	}
+	logged, names := s.Node.Logged(), []string(nil)
+	if st.Tables == nil {
+		names = slices.Sorted(maps.Keys(logged))
+	}
+	for _, ref := range st.Tables {
+		if name, _ := s.nameOf(ref.Name); logged[name] != nil {
+			names = append(names, name)
+		} else if !s.exists(ref.Name) {
+			s.warnings = append(s.warnings, "there is no table "+ref.Name)
+		}
+	}
+	mayWrite := s.session.MayWrite && !IsReadOnly(s.ctx)
+	if names == nil {
+		if mayWrite {
+			if err := s.Node.RemoveDamaged(); err != nil && !errors.Is(err, cluster.ErrReadOnly) {
+				return nil, err
+			}
+		}
+		return done("nothing to do: the space of a dropped table is free at once"), nil
+	} else if !mayWrite {
+		return nil, fmt.Errorf("%w: VACUUM has tables to rewrite, and needs the right to write", access.ErrDenied)
+	}
+	for _, name := range names {
+		if err := s.Node.Vacuum(s.ctx, name); err != nil && !errors.Is(err, cluster.ErrNoTable) {
+			return nil, err
+		}
+	}
+	return done("%s rewritten", plan.Plural(int64(len(names)), "table")), nil
+}
