@@ -42,8 +42,10 @@ func (n *Node) askAll(ctx context.Context, members []Member, kind string, reques
 				return atMember(m, f(b))
 			} else if strings.Contains(err.Error(), errKind(kind).Error()) {
 				return nil
+			} else if errors.Is(err, ErrUnavailable) {
+				return errMissing(m, err)
 			}
-			return errMissing(m, err)
+			return atMember(m, err)
 		})
 	}
 	return g.Wait()
@@ -147,8 +149,10 @@ func (n *Node) awaitPieces(ctx context.Context, name string, pieces []string) bo
 	}
 }
 
-// purgeAll makes all nodes remove their retired tables and damaged files.
-func (n *Node) purgeAll(ctx context.Context) error {
+// Purge makes all nodes remove the tables that they retain for queries, as soon as these have
+// ended, and the files that were set aside as damaged. If a node is missing, the others do so, and
+// the error is ErrUnavailable.
+func (n *Node) Purge(ctx context.Context) error {
 	if err := n.askAll(ctx, n.Members(), kindPurge, nil, func([]byte) error { return nil }); err != nil {
 		return err
 	}

@@ -149,11 +149,8 @@ func (n *Node) vacuum(ctx context.Context, name string) error {
 			return err
 		}
 	}
-	return n.backend.RemoveDamaged()
+	return n.Purge(ctx)
 }
-
-// RemoveDamaged removes the files that were set aside as damaged.
-func (n *Node) RemoveDamaged() error { return n.backend.RemoveDamaged() }
 
 // Logged returns the schemas of the tables in the log, by name. The caller must not change them.
 func (n *Node) Logged() map[string]*Schema {

@@ -302,7 +302,7 @@ func (tx *Tx) replace(ctx context.Context, now Snapshot, t *Table) error {
 	if err := r.commitCopy(ctx, t); r.made == "" {
 		return err
 	}
-	asking, cancel := context.WithTimeout(context.WithoutCancel(ctx), rollbackTimeout)
+	asking, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*lockTimeout)
 	defer cancel()
 	err = n.askVersions(asking, members, []string{name}, func(reports []tableReport) error {
 		if reports[0].Pieces[0] != r.made {

@@ -237,3 +237,32 @@ func TestClusterRefusesWhatNeedsTheLog(t *testing.T) {
 		wantText(t, err, "a cluster cannot write")
 	}
 }
+
+func TestVacuumWaitsForQueriesOfAllNodes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m, ctx := startMesh(t, 3, 2, true), t.Context()
+		createNumbers(t, ctx, m.nodes[0], 3)
+		old, err := m.nodes[2].Table(ctx, "t")
+		must(t, err)
+		reader := m.nodes[1].Begin()
+		defer reader.Rollback()
+		readNumbers(t, reader.Context(ctx), m.nodes[1])
+		must(t, deleting(t, m.nodes[0], 0).Commit(ctx))
+		if got, _ := readNumbers(t, reader.Context(ctx), m.nodes[1]); len(got) != 3 {
+			t.Errorf("a transaction sees %v", got)
+		}
+		reader.Rollback()
+		done := make(chan error, 1)
+		go func() { done <- m.nodes[1].Vacuum(ctx, "t") }()
+		if synctest.Wait(); len(done) > 0 {
+			t.Error("VACUUM has not waited")
+		}
+		must(t, old.Release())
+		must(t, <-done)
+		for i, n := range m.nodes {
+			if _, _, err := n.backend.Load(old.ID()); !errors.Is(err, ErrNoValue) {
+				t.Errorf("node %d has the old table: %v", i, err)
+			}
+		}
+	})
+}

@@ -33,7 +33,7 @@ type Change struct {
 // Properties implements Statement. An INSERT of a query may take long, so if its table was
 // replaced, its user decides whether it runs again.
 func (c *Change) Properties() Properties {
-	return Properties{Kind: c.Kind, ReturnsRows: c.returning != nil, Retryable: true, RetryOnConflict: c.constant || !c.Appends}
+	return Properties{Kind: c.Kind, ReturnsRows: c.returning != nil, Retryable: c.Appends, RetryOnConflict: c.constant || !c.Appends}
 }
 
 // Target is the table of a Change.

@@ -226,7 +226,7 @@ type Truncate struct {
 
 // Properties implements Statement.
 func (*Truncate) Properties() Properties {
-	return Properties{Kind: "TRUNCATE", Retryable: true, RetryOnConflict: true}
+	return Properties{Kind: "TRUNCATE", RetryOnConflict: true}
 }
 
 func (p *parser) truncate() (Statement, error) {

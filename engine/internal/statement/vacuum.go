@@ -31,7 +31,9 @@ func (s *statement) vacuum(st *sql.Vacuum) (*Result, error) {
 	mayWrite := s.session.MayWrite && !IsReadOnly(s.ctx)
 	if names == nil {
 		if mayWrite {
-			if err := s.Node.RemoveDamaged(); err != nil && !errors.Is(err, cluster.ErrReadOnly) {
+			if err := s.Node.Purge(s.ctx); errors.Is(err, cluster.ErrUnavailable) {
+				s.warnings = append(s.warnings, "deleted values may still be on a disk: "+err.Error())
+			} else if err != nil && !errors.Is(err, cluster.ErrReadOnly) {
 				return nil, err
 			}
 		}
