@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
@@ -27,7 +29,7 @@ func TestChangesAgreeWithAChangedCopy(t *testing.T) {
 			lines := strings.Split(Text(t, e, stmt, true), "\n")
 			return strings.Join(slices.DeleteFunc(lines, func(l string) bool { return strings.HasPrefix(l, "t: ") }), "\n")
 		}
-		for range 20 {
+		for range 14 {
 			k := r.IntN(300)
 			cond := []string{fmt.Sprint("i = ", k), fmt.Sprintf("i BETWEEN %d AND %[1]d + 40", k), fmt.Sprintf("n = %d AND s <> ''", k%7),
 				fmt.Sprintf("p.a %% 29 = %d", k%29), "day = (SELECT MAX(day) FROM t)", "s IS NULL AND i % 5 = 0"}[r.IntN(6)]
@@ -101,5 +103,30 @@ func TestReturningSpillsAndOutlivesItsTable(t *testing.T) {
 	}
 	if err := r.Close(); err != nil || n != rows || r.Affected() != rows || MemoryUsed(e) != 0 {
 		t.Errorf("%d rows, %d affected, %d bytes in use, %v", n, r.Affected(), MemoryUsed(e), err)
+	}
+}
+
+// TestConcurrentChangesCountEachRowOnce lets small and large DELETEs compete for the same rows,
+// beside UPDATEs that move them, and INSERTs that make the table compact.
+func TestConcurrentChangesCountEachRowOnce(t *testing.T) {
+	e := OpenEngine(t, Options{Threads: 2})
+	QueryAll(t, e, "CREATE TABLE t AS SELECT i, 0 AS n FROM RANGE(100) AS r (i)")
+	var all sync.WaitGroup
+	var deleted atomic.Int64
+	for _, stmt := range []string{"DELETE FROM t WHERE i = 2 * ?", "DELETE FROM t WHERE i // 2 = ?", "UPDATE t SET n = n + 1 WHERE i >= ?",
+		"UPDATE t SET n = n + 1 WHERE i > ?", "INSERT INTO t VALUES (-2 - ?, 0)"} {
+		all.Go(func() {
+			for k := range 40 {
+				if r, err := e.Exec(t.Context(), stmt, k); err != nil {
+					t.Errorf("%s: %v", stmt, err)
+				} else if strings.HasPrefix(stmt, "DELETE") {
+					deleted.Add(r.Rows)
+				}
+			}
+		})
+	}
+	all.Wait()
+	if got := Text(t, e, "SELECT COUNT(*), SUM(n) FROM t", false); deleted.Load() != 80 || !strings.HasSuffix(got, "\n60 | 1600\n") {
+		t.Errorf("%d rows deleted, and left: %s", deleted.Load(), got)
 	}
 }

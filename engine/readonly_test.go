@@ -24,6 +24,7 @@ func TestReadOnlyEngineReadsAndRefusesToWrite(t *testing.T) {
 	for _, q := range []Querier{reader, client} {
 		for _, stmt := range []string{
 			"CREATE TABLE u AS SELECT 2 x", "LOAD '" + file + "' INTO u", "DROP TABLE t", "ALTER TABLE t RENAME TO u",
+			"DELETE FROM t", "DELETE FROM t WHERE x = 1", "UPDATE t SET x = 2", "TRUNCATE t", "INSERT INTO t VALUES (2) RETURNING x",
 		} {
 			_, err := q.Query(t.Context(), stmt)
 			if !errors.Is(err, ErrReadOnly) || !strings.Contains(err.Error(), "opened with ReadOnly") {

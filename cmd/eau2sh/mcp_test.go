@@ -38,6 +38,7 @@ func TestModelsQueryTables(t *testing.T) {
 		{"query", map[string]any{"sql": "SELECT item FROM prices", "rows": 1}, "item\npen\n… and more rows: only the first 1 are shown\n", false},
 		{"query", map[string]any{"sql": "SELECT x FROM prices"}, "       ^\nthe columns are item, price", true},
 		{"query", map[string]any{"sql": "DROP TABLE prices"}, "DROP TABLE is not allowed here", true},
+		{"query", map[string]any{"sql": "WITH x AS (SELECT 1) DELETE FROM prices RETURNING *"}, "DELETE is not allowed here", true},
 		{"query", map[string]any{"sql": "COPY prices TO 'x.csv'"}, "COPY is not allowed here", true},
 		{"query", map[string]any{"sql": "SELECT * FROM '" + file + "'"}, "can only read tables, and no files", true},
 		{"query", map[string]any{"sql": "SELECT COUNT(*) AS n FROM prices"}, "n\n2\n", false},
