@@ -112,6 +112,7 @@ func init() {
 		return newTableWriter(ctx, name, columns, open, func(int64, error) {})
 	}
 	statement.Inside.Arg = inner
+	statement.BeginTx = func(ctx context.Context, db any) (any, error) { return begin(ctx, db.(DB)) }
 }
 
 // inside returns the core of e, or nil if Open did not create e, whose methods then fail.
@@ -200,10 +201,14 @@ func (e *Engine) Tables(ctx context.Context) ([]TableInfo, error) {
 	}
 	defer end()
 	var infos []TableInfo
-	for _, t := range e.core.Tables(ctx) {
-		infos = append(infos, TableInfo(t))
-	}
-	return infos, refine(ctx, ctx.Err())
+	ctx, session := e.core.Session().Detach(ctx)
+	err = session.Tx.Do(ctx, func(ctx context.Context) error {
+		for _, t := range e.core.Tables(ctx) {
+			infos = append(infos, TableInfo(t))
+		}
+		return ctx.Err()
+	})
+	return infos, refine(ctx, err)
 }
 
 // MemoryUsed returns the bytes that statements and tables in memory use now, including cached

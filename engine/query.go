@@ -23,7 +23,7 @@ func (e *Engine) Query(ctx context.Context, text string, args ...any) (*Rows, er
 	if err != nil {
 		return nil, asError(err)
 	}
-	session := e.inside().Session()
+	ctx, session := e.inside().Session().Detach(ctx)
 	st, release, err := session.Parse(ctx, text, as)
 	defer release()
 	if err != nil {
@@ -50,9 +50,11 @@ func (e *Engine) Exec(ctx context.Context, text string, args ...any) (Result, er
 
 // Result says what a statement did.
 type Result struct {
-	Rows     int64    // loaded, saved, or written to a file
+	Rows     int64    // changed, loaded, saved, or written to a file
 	Message  string   // such as "t: 1,000 rows loaded"
 	Warnings []string // what the user should know: dropped rows, values that became NULL
+
+	LastInsertID int64 // the identity column of the last row that was inserted, or 0
 }
 
 // Finish reads a result to its end, closes it, and returns what the statement did. It takes what
@@ -66,7 +68,7 @@ func Finish(rows *Rows, err error) (Result, error) {
 	if err := rows.Close(); err != nil {
 		return Result{}, err
 	}
-	return Result{rows.Affected(), rows.Message(), rows.Warnings()}, nil
+	return Result{rows.Affected(), rows.Message(), rows.Warnings(), rows.inside().LastInsertID}, nil
 }
 
 // DB is what an Engine and a client of one in another process (see package remote) have in common.

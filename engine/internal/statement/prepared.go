@@ -11,14 +11,15 @@ import (
 
 // Prepared is a prepared statement and the values of its parameters.
 type Prepared struct {
-	Text  string
-	Names []string // of the parameters, "" for ?
-	Args  []sql.Arg
+	Text        string
+	Names       []string // of the parameters, "" for ?
+	Args        []sql.Arg
+	Transaction string // the id of the one in which it runs, or ""
 }
 
 // size returns about how many bytes p takes.
 func (p Prepared) size() int {
-	n := 256 + len(p.Text) + 64*len(p.Names)
+	n := 256 + len(p.Text) + len(p.Transaction) + 64*len(p.Names)
 	for _, a := range p.Args {
 		n += 64 + len(a.Value.Str)
 	}

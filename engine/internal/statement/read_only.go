@@ -17,6 +17,9 @@ func ReadOnly(ctx context.Context) context.Context {
 	return context.WithValue(ctx, readOnlyKey{}, true)
 }
 
+// Trusted undoes ReadOnly, for the statements by which a program begins and ends its transactions.
+func Trusted(ctx context.Context) context.Context { return context.WithValue(ctx, readOnlyKey{}, nil) }
+
 // CheckReadOnly returns an error if st may not run with ctx.
 func CheckReadOnly(ctx context.Context, st sql.Statement) error {
 	if !IsReadOnly(ctx) || st.Properties().Access == sql.ReadsTables {

@@ -32,6 +32,7 @@ type Transaction struct {
 	tx         *cluster.Tx // nil if it has failed or is not open
 	readOnly   bool
 	savepoints []savepoint
+	id         string // on the node, if the session is a client's; see Forward
 }
 
 type savepoint struct {
