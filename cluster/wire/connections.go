@@ -30,6 +30,8 @@ type connection struct {
 	since time.Time // when the last call began or ended, or the connection was opened
 
 	settings sync.Map
+	open     context.Context // ends with Close
+	closed   context.CancelFunc
 }
 
 // Settings returns a place for what the sender of a call has set. It lasts as long as its
@@ -39,6 +41,13 @@ func Settings(ctx context.Context) *sync.Map {
 		return &connectionOf(ctx).settings
 	}
 	return new(sync.Map)
+}
+
+// OnClose calls f in a goroutine when the connection of a call has been closed.
+func OnClose(ctx context.Context, f func()) {
+	if _, ok := peer.FromContext(ctx); ok {
+		context.AfterFunc(connectionOf(ctx).open, f)
+	}
 }
 
 // callerAddr is the address of a caller, together with its connection. CallerOf and connectionOf
@@ -56,6 +65,7 @@ func (l *connections) Accept() (net.Conn, error) {
 			return nil, err
 		}
 		c := &connection{Conn: raw, all: l, since: time.Now()}
+		c.open, c.closed = context.WithCancel(context.Background())
 		idle, ok := l.add(c)
 		if idle != nil {
 			idle.Close()
@@ -105,6 +115,7 @@ func (c *connection) Close() error {
 	c.all.mu.Lock()
 	delete(c.all.open, c)
 	c.all.mu.Unlock()
+	c.closed()
 	return c.Conn.Close()
 }
 

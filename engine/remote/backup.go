@@ -36,7 +36,11 @@ func (s *service) stored(ctx context.Context, request []byte, out *wire.Sender) 
 	}
 	defer done()
 	ctx = cluster.Once(ctx)
-	t, err := s.Core.Node.Table(ctx, string(request))
+	var t *cluster.Table
+	err = c.Tx.Do(ctx, func(ctx context.Context) (err error) {
+		t, err = s.Core.Node.Table(ctx, string(request))
+		return err
+	})
 	if err != nil {
 		return err
 	}

@@ -139,8 +139,13 @@ var errNoClient = errors.New("this Client is empty: make one with remote.Connect
 
 // Tables returns the tables of the node, ordered by name.
 func (c *Client) Tables(ctx context.Context) (tables []engine.TableInfo, err error) {
-	err = c.call(ctx, nameTables, &tables)
-	return tables, err
+	if c.conn == nil {
+		return nil, statement.Inside.Error(errNoClient)
+	}
+	_, err = c.forward(ctx, nil, func(ctx context.Context, _ string) (*statement.Result, error) {
+		return nil, c.call(ctx, nameTables, &tables)
+	})
+	return tables, statement.Inside.Error(err)
 }
 
 // Functions returns all functions, aggregates and operators of the node, ordered by class and name.
@@ -219,7 +224,7 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 		return nil, err
 	}
 	dialect := c.session.Settings().Dialect
-	q := query{Text: []byte(text), Params: params, Progress: exec.WantsProgress(ctx), MySQL: dialect == sql.MySQL}
+	q := query{Text: []byte(text), Params: params, Progress: exec.WantsProgress(ctx), MySQL: dialect == sql.MySQL, Constraints: c.session.Settings().Constraints}
 	if q.Variables, err = encodeParams(c.session.Settings().Variables); err != nil {
 		return nil, err
 	}
@@ -235,6 +240,14 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 	if r, err := c.session.Set(st); r != nil || err != nil {
 		return r, err
 	}
+	return c.forward(ctx, st, func(ctx context.Context, suffix string) (*statement.Result, error) {
+		q.suffix = suffix
+		return c.run(ctx, st, q)
+	})
+}
+
+// run runs a statement that needs the node. st is nil if the client cannot parse it.
+func (c *Client) run(ctx context.Context, st sql.Statement, q query) (*statement.Result, error) {
 	switch st := st.(type) {
 	case *sql.Load:
 		if st.FromNode {
@@ -251,7 +264,7 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 	case *sql.Copy:
 		return c.copyTo(ctx, st, q)
 	case *sql.Backup:
-		return c.backup(ctx, st, text)
+		return c.backup(ctx, st, string(q.Text))
 	}
 	return c.stream(ctx, q)
 }
@@ -276,7 +289,7 @@ func (c *Client) refine(ctx context.Context, err error, text string) error {
 // stream runs a statement. It returns when the columns are known, or when the statement has ended.
 func (c *Client) stream(ctx context.Context, q query) (*statement.Result, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
-	in, err := c.conn.Stream(ctx, nameQuery, cluster.Encode(q))
+	in, err := c.conn.Stream(ctx, nameQuery+q.suffix, cluster.Encode(q))
 	if err != nil {
 		cancel(nil)
 		return nil, c.refine(ctx, err, string(q.Text))
@@ -287,7 +300,7 @@ func (c *Client) stream(ctx context.Context, q query) (*statement.Result, error)
 	for r.Columns == nil && !s.done {
 		if err := s.read(); err != nil {
 			s.Close()
-			return nil, r.Refine(unexpectedEnd(err))
+			return nil, sent(err, r.Refine(unexpectedEnd(err)))
 		}
 	}
 	if s.done {
@@ -296,6 +309,14 @@ func (c *Client) stream(ctx context.Context, q query) (*statement.Result, error)
 	}
 	r.Batches = s
 	return r, nil
+}
+
+// sent returns the refined error of a statement that was sent, marked unless the node has answered.
+func sent(err, refined error) error {
+	if errors.As(err, new(*sql.Error)) {
+		return refined
+	}
+	return statement.Unanswered{Err: refined}
 }
 
 // unexpectedEnd returns ErrGarbled for a stream that ended too early, and other errors unchanged.

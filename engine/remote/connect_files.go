@@ -56,7 +56,7 @@ func (c *Client) load(ctx context.Context, st *sql.Load, q query) (*statement.Re
 // send runs a LOAD with its file. at gives an error of the file its position in the statement.
 func (c *Client) send(ctx context.Context, q query, f *sor.Raw, at func(error) error) (*statement.Result, error) {
 	progress := exec.ProgressOf(ctx)
-	put, err := c.conn.Put(ctx, nameLoad, cluster.Encode(q), func(b []byte) {
+	put, err := c.conn.Put(ctx, nameLoad+q.suffix, cluster.Encode(q), func(b []byte) {
 		var n note
 		if cluster.Decode(b, &n) == nil && n.Progress != nil {
 			progress(*n.Progress)
@@ -81,7 +81,7 @@ func (c *Client) send(ctx context.Context, q query, f *sor.Raw, at func(error) e
 	}
 	b, err := put.Finish()
 	if err != nil {
-		return nil, c.refine(ctx, err, string(q.Text))
+		return nil, sent(err, c.refine(ctx, err, string(q.Text)))
 	}
 	var o outcome
 	if err := cluster.Decode(b, &o); err != nil {

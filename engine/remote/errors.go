@@ -20,6 +20,7 @@ func init() {
 		"starting":      ErrStarting,
 		"ending":        ErrEnding,
 		"client file":   statement.ErrClientFile,
+		"tx done":       statement.ErrTxDone,
 		"killed":        statement.ErrKilled,
 		"sor no rows":   sor.ErrNoRows,
 		"sor not sor":   sor.ErrNotSoR,

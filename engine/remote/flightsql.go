@@ -36,18 +36,20 @@ type flightSQL struct {
 func newFlightSQL(s *service) flight.FlightServer {
 	f := &flightSQL{service: s, infos: map[uint32]bool{}}
 	for id, v := range map[flightsql.SqlInfo]any{
-		flightsql.SqlInfoFlightSqlServerName:         "eau2",
-		flightsql.SqlInfoFlightSqlServerVersion:      version(),
-		flightsql.SqlInfoFlightSqlServerArrowVersion: arrow.PkgVersion,
-		flightsql.SqlInfoFlightSqlServerReadOnly:     false,
-		flightsql.SqlInfoFlightSqlServerSql:          true,
-		flightsql.SqlInfoFlightSqlServerSubstrait:    false,
-		flightsql.SqlInfoFlightSqlServerTransaction:  int32(flightsql.SqlTransactionNone),
-		flightsql.SqlInfoFlightSqlServerCancel:       false,
-		flightsql.SqlInfoDDLCatalog:                  false,
-		flightsql.SqlInfoDDLSchema:                   false,
-		flightsql.SqlInfoDDLTable:                    true,
-		flightsql.SqlInfoIdentifierQuoteChar:         "`",
+		flightsql.SqlInfoFlightSqlServerName:               "eau2",
+		flightsql.SqlInfoFlightSqlServerVersion:            version(),
+		flightsql.SqlInfoFlightSqlServerArrowVersion:       arrow.PkgVersion,
+		flightsql.SqlInfoFlightSqlServerReadOnly:           false,
+		flightsql.SqlInfoFlightSqlServerSql:                true,
+		flightsql.SqlInfoFlightSqlServerSubstrait:          false,
+		flightsql.SqlInfoFlightSqlServerTransaction:        int32(flightsql.SqlTransactionSavepoint),
+		flightsql.SqlInfoFlightSqlServerTransactionTimeout: int32(server.IdleTime.Milliseconds()),
+		flightsql.SqlInfoTransactionsSupported:             true,
+		flightsql.SqlInfoFlightSqlServerCancel:             false,
+		flightsql.SqlInfoDDLCatalog:                        false,
+		flightsql.SqlInfoDDLSchema:                         false,
+		flightsql.SqlInfoDDLTable:                          true,
+		flightsql.SqlInfoIdentifierQuoteChar:               "`",
 	} {
 		if err := f.RegisterSqlInfo(id, v); err != nil {
 			panic(err) // Flight SQL does not have this type
@@ -125,7 +127,8 @@ func (f *flightSQL) schemaOf(ctx context.Context, text string, params []sql.Arg)
 // times has run on the connection, the headers of these names decide that setting.
 func (f *flightSQL) conn(ctx context.Context) *server.Conn {
 	c := f.service.conn(ctx)
-	c.Defaults.Dialect = f.Core.Session().Settings().Dialect
+	now := f.Core.Session().Settings()
+	c.Defaults.Dialect, c.Defaults.Constraints = now.Dialect, now.Constraints
 	on := func(header string) bool {
 		return slices.Contains(metadata.ValueFromIncomingContext(ctx, header), "true")
 	}
@@ -163,8 +166,8 @@ func schemaResult(schema *arrow.Schema, err error) (*flight.SchemaResult, error)
 }
 
 // run runs a statement and sends its rows to a channel. It closes the channel after the last row,
-// or when ctx ends.
-func (f *flightSQL) run(ctx context.Context, text string, params []sql.Arg) (*arrow.Schema, <-chan flight.StreamChunk, error) {
+// or when ctx ends. It sets changed if the statement changes rows.
+func (f *flightSQL) run(ctx context.Context, text string, params []sql.Arg, changed *int64) (*arrow.Schema, <-chan flight.StreamChunk, error) {
 	c := f.conn(ctx)
 	ctx, end, err := c.Admit(ctx, 0)
 	if err != nil {
@@ -182,6 +185,9 @@ func (f *flightSQL) run(ctx context.Context, text string, params []sql.Arg) (*ar
 	if err != nil {
 		end(err)
 		return nil, nil, err
+	}
+	if slices.Contains([]string{"INSERT", "UPDATE", "DELETE", "MERGE", "TRUNCATE"}, st.Properties().Kind) {
+		*changed = rows.Affected
 	}
 	converter := rows.Converter(rows.Typing)
 	ch := make(chan flight.StreamChunk)
@@ -211,9 +217,10 @@ func (f *flightSQL) run(ctx context.Context, text string, params []sql.Arg) (*ar
 	return converter.Schema(format.ArrowSchema(rows.Columns)), ch, nil
 }
 
-// update runs a statement without rows.
+// update runs a statement, and returns the number of rows that it has changed, or -1.
 func (f *flightSQL) update(ctx context.Context, text string, params []sql.Arg) (int64, error) {
-	_, ch, err := f.run(ctx, text, params)
+	changed := int64(-1)
+	_, ch, err := f.run(ctx, text, params, &changed)
 	if err != nil {
 		return 0, err
 	}
@@ -225,16 +232,16 @@ func (f *flightSQL) update(ctx context.Context, text string, params []sql.Arg) (
 			c.Data.Release()
 		}
 	}
-	return -1, err // the number of changed rows is not known
+	return changed, err
 }
 
 // GetFlightInfoStatement tells the client how to fetch the rows of a statement.
 func (f *flightSQL) GetFlightInfoStatement(ctx context.Context, q flightsql.StatementQuery, d *flight.FlightDescriptor) (*flight.FlightInfo, error) {
-	schema, err := f.schemaOf(ctx, q.GetQuery(), nil)
+	schema, err := f.schemaOf(withHeader(ctx, resumeHeader, q.GetTransactionId()), q.GetQuery(), nil)
 	if err != nil {
 		return nil, err
 	}
-	ticket, err := flightsql.CreateStatementQueryTicket([]byte(q.GetQuery()))
+	ticket, err := flightsql.CreateStatementQueryTicket(ticketOf(q))
 	if err != nil {
 		return nil, err
 	}
@@ -243,23 +250,24 @@ func (f *flightSQL) GetFlightInfoStatement(ctx context.Context, q flightsql.Stat
 
 // GetSchemaStatement returns the columns of a statement.
 func (f *flightSQL) GetSchemaStatement(ctx context.Context, q flightsql.StatementQuery, _ *flight.FlightDescriptor) (*flight.SchemaResult, error) {
-	return schemaResult(f.schemaOf(ctx, q.GetQuery(), nil))
+	return schemaResult(f.schemaOf(withHeader(ctx, resumeHeader, q.GetTransactionId()), q.GetQuery(), nil))
 }
 
 // DoGetStatement runs a statement and returns its rows.
 func (f *flightSQL) DoGetStatement(ctx context.Context, t flightsql.StatementQueryTicket) (*arrow.Schema, <-chan flight.StreamChunk, error) {
-	return f.run(ctx, string(t.GetStatementHandle()), nil)
+	id, text := readTicket(t.GetStatementHandle())
+	return f.run(withHeader(ctx, resumeHeader, id), text, nil, new(int64))
 }
 
 // DoPutCommandStatementUpdate runs a statement without rows.
 func (f *flightSQL) DoPutCommandStatementUpdate(ctx context.Context, u flightsql.StatementUpdate) (int64, error) {
-	return f.update(ctx, u.GetQuery(), nil)
+	return f.update(withHeader(ctx, resumeHeader, u.GetTransactionId()), u.GetQuery(), nil)
 }
 
 // CreatePreparedStatement stores a statement. It returns the columns only if the statement has no
 // parameters.
 func (f *flightSQL) CreatePreparedStatement(ctx context.Context, r flightsql.ActionCreatePreparedStatementRequest) (out flightsql.ActionCreatePreparedStatementResult, err error) {
-	c, p := f.conn(ctx), statement.Prepared{Text: r.GetQuery()}
+	c, p := f.conn(ctx), statement.Prepared{Text: r.GetQuery(), Transaction: string(r.GetTransactionId())}
 	if p.Names, err = sql.Params(p.Text); err != nil {
 		return out, err
 	}
@@ -268,7 +276,7 @@ func (f *flightSQL) CreatePreparedStatement(ctx context.Context, r flightsql.Act
 		return out, err
 	}
 	if len(p.Names) == 0 {
-		if out.DatasetSchema, err = f.schemaOf(ctx, p.Text, nil); err != nil {
+		if out.DatasetSchema, err = f.schemaOf(withHeader(ctx, resumeHeader, p.Transaction), p.Text, nil); err != nil {
 			return out, err
 		}
 	}
@@ -311,7 +319,7 @@ func (f *flightSQL) GetFlightInfoPreparedStatement(ctx context.Context, q flight
 	if err != nil {
 		return nil, err
 	}
-	schema, err := f.schemaOf(ctx, p.Text, p.Args)
+	schema, err := f.schemaOf(withHeader(ctx, resumeHeader, p.Transaction), p.Text, p.Args)
 	if err != nil {
 		return nil, err
 	}
@@ -324,7 +332,7 @@ func (f *flightSQL) GetSchemaPreparedStatement(ctx context.Context, q flightsql.
 	if err != nil {
 		return nil, err
 	}
-	return schemaResult(f.schemaOf(ctx, p.Text, p.Args))
+	return schemaResult(f.schemaOf(withHeader(ctx, resumeHeader, p.Transaction), p.Text, p.Args))
 }
 
 // DoGetPreparedStatement runs a prepared statement and returns its rows.
@@ -333,7 +341,7 @@ func (f *flightSQL) DoGetPreparedStatement(ctx context.Context, q flightsql.Prep
 	if err != nil {
 		return nil, nil, err
 	}
-	return f.run(ctx, p.Text, p.Args)
+	return f.run(withHeader(ctx, resumeHeader, p.Transaction), p.Text, p.Args, new(int64))
 }
 
 // DoPutPreparedStatementUpdate runs a prepared statement without rows.
@@ -347,18 +355,10 @@ func (f *flightSQL) DoPutPreparedStatementUpdate(ctx context.Context, u flightsq
 			return 0, err
 		}
 	}
-	return f.update(ctx, p.Text, p.Args)
+	return f.update(withHeader(ctx, resumeHeader, p.Transaction), p.Text, p.Args)
 }
 
-// The methods below return errors, because eau2 does not have these features. The errors name
-// alternatives.
-
-// BeginTransaction returns an error.
-func (f *flightSQL) BeginTransaction(context.Context, flightsql.ActionBeginTransactionRequest) ([]byte, error) {
-	return nil, status.Error(codes.Unimplemented, "eau2 has no transactions: each statement takes effect as a whole")
-}
-
-// DoPutCommandStatementIngest returns an error.
+// DoPutCommandStatementIngest returns an error that names alternatives.
 func (f *flightSQL) DoPutCommandStatementIngest(context.Context, flightsql.StatementIngest, flight.MessageReader) (int64, error) {
 	return 0, status.Error(codes.Unimplemented, "eau2 takes no rows from clients of Flight SQL: make tables with LOAD or CREATE TABLE … AS")
 }

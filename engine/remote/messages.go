@@ -22,6 +22,8 @@ const (
 	nameStored    = "sql/stored"    // stream: receives the name of a table, sends it as it is stored
 	nameTables    = "sql/tables"    // call: returns the tables
 	nameFunctions = "sql/functions" // call: returns the functions
+
+	inTransaction = "/transaction" // after nameQuery and nameLoad
 )
 
 // query is a statement as it is sent to a node.
@@ -34,6 +36,9 @@ type query struct {
 	Size      int64   `json:"size,omitempty"`      // of the file of a LOAD, or 0 if not known
 	File      []byte  `json:"file,omitempty"`      // name of the file
 	Sending   int     `json:"sending,omitempty"`   // firstUpload or secondUpload, or 0 if the file comes only once
+
+	Constraints bool   `json:"constraints,omitempty"` // the setting
+	suffix      string // of the name of the call; see Client.forward
 }
 
 // A node need not buffer a file that the client can send again. It answers the first upload with
@@ -68,13 +73,14 @@ type note struct {
 type outcome struct {
 	Kinds    []byte      `json:"kinds,omitempty"` // of the columns
 	Affected int64       `json:"affected,omitempty"`
+	LastID   int64       `json:"last_id,omitempty"`
 	Loaded   *sor.Report `json:"loaded,omitempty"`
 	Message  []byte      `json:"message,omitempty"`
 	Warnings [][]byte    `json:"warnings,omitempty"`
 }
 
 func outcomeOf(r *statement.Result) *outcome {
-	o := &outcome{Kinds: r.Kinds.Bytes(), Affected: r.Affected, Loaded: r.Loaded, Message: []byte(r.Message)}
+	o := &outcome{Kinds: r.Kinds.Bytes(), Affected: r.Affected, LastID: r.LastInsertID, Loaded: r.Loaded, Message: []byte(r.Message)}
 	for _, w := range r.Warnings {
 		o.Warnings = append(o.Warnings, []byte(w))
 	}
@@ -85,6 +91,7 @@ func outcomeOf(r *statement.Result) *outcome {
 func (o *outcome) apply(r *statement.Result) {
 	own := r.Warnings // those of an earlier outcome, and of the client
 	r.Kinds, r.Affected, r.Loaded, r.Message = collate.OfBytes(o.Kinds), o.Affected, o.Loaded, string(o.Message)
+	r.LastInsertID = o.LastID
 	for _, w := range o.Warnings {
 		if !slices.Contains(own, string(w)) {
 			r.Warnings = append(r.Warnings, string(w))

@@ -118,9 +118,11 @@ func register(core *statement.Core, s *wire.Server, o ServeOptions, files load.F
 	sv := &service{transport: s, Server: server.New(core, server.Options{
 		MaxStatements: o.MaxStatements, ClientMemory: o.ClientMemory, Folders: files, Stats: (*server.Stats)(o.Stats), Ready: ready,
 	})}
-	s.HandleStream(nameQuery, sv.query)
+	for _, suffix := range []string{"", inTransaction} {
+		s.HandleStream(nameQuery+suffix, sv.query)
+		s.HandlePut(nameLoad+suffix, sv.load)
+	}
 	s.HandleStream(nameStored, sv.stored)
-	s.HandlePut(nameLoad, sv.load)
 	s.HandlePut(nameCreate, sv.create)
 	s.HandleCall(nameTables, sv.tables)
 	s.HandleCall(nameFunctions, sv.functions)
@@ -138,16 +140,19 @@ type service struct {
 // connKey is the key under which a connection stores its *server.Conn.
 type connKey struct{}
 
-// conn returns a copy of the session of the connection that ctx comes from, with the rights of
-// this call. Each call has its own token.
+// conn returns a copy of the session of the connection that ctx comes from, with the rights and
+// the transaction of this call. Each call has its own token.
 func (s *service) conn(ctx context.Context) *server.Conn {
 	state, caller := wire.Settings(ctx), wire.CallerOf(ctx)
 	stored, ok := state.Load(connKey{})
 	if !ok {
-		stored, _ = state.LoadOrStore(connKey{}, s.NewConn(caller.Addr))
+		if stored, ok = state.LoadOrStore(connKey{}, s.NewConn(caller.Addr)); !ok {
+			wire.OnClose(ctx, stored.(*server.Conn).Close)
+		}
 	}
 	c := *stored.(*server.Conn)
 	c.MayWrite = caller.Right >= wire.RightWrite
+	joinTransaction(ctx, &c)
 	return &c
 }
 

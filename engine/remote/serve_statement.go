@@ -21,7 +21,7 @@ import (
 )
 
 // parse returns the contents of a request, and its parsed statement, whose memory release gives
-// back. It sets the dialect of the session, which each request names.
+// back. It sets the settings of the session, which each request names.
 func parse(ctx context.Context, session *statement.Session, request []byte) (q query, st sql.Statement, params []sql.Arg, release func(), err error) {
 	release = func() {}
 	if err = cluster.Decode(request, &q); err != nil {
@@ -33,7 +33,7 @@ func parse(ctx context.Context, session *statement.Session, request []byte) (q q
 	if session.Defaults.Variables, err = decodeParams(q.Variables); err != nil {
 		return q, nil, nil, release, err
 	}
-	if q.MySQL {
+	if session.Defaults.Constraints = q.Constraints; q.MySQL {
 		session.Defaults.Dialect = sql.MySQL
 	}
 	st, release, err = session.Parse(ctx, string(q.Text), params)
@@ -220,14 +220,19 @@ func (c *counted) Read(p []byte) (int, error) {
 }
 
 // tables returns all tables, and for a request that is not empty the macros, too.
-func (s *service) tables(ctx context.Context, request []byte) ([]byte, error) {
+func (s *service) tables(ctx context.Context, request []byte) (reply []byte, err error) {
 	if err := s.WaitReady(ctx); err != nil {
 		return nil, err
 	}
-	if len(request) > 0 {
-		return json.Marshal(s.Core.Stored(ctx, nil))
-	}
-	return json.Marshal(s.Core.Tables(ctx))
+	err = s.conn(ctx).Tx.Do(ctx, func(ctx context.Context) (err error) {
+		if len(request) > 0 {
+			reply, err = json.Marshal(s.Core.Stored(ctx, nil))
+		} else {
+			reply, err = json.Marshal(s.Core.Tables(ctx))
+		}
+		return err
+	})
+	return reply, err
 }
 
 // functions returns all functions.

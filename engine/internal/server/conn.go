@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"crypto/sha256"
 	"fmt"
 
 	"github.com/eau2db/eau2/engine/internal/sql"
@@ -13,12 +14,14 @@ import (
 type Conn struct {
 	statement.Session
 	server *Server
+	all    *transactions // of the connection
+	tx     *transaction  // has Session.Tx; may be nil
 }
 
 // NewConn returns the session of a new connection from addr. It may not write until the protocol
-// has checked a token and set MayWrite.
+// has checked a token and set MayWrite. Call Close when the connection has ended.
 func (s *Server) NewConn(addr string) *Conn {
-	c := &Conn{Session: *statement.NewSession(s.Core), server: s}
+	c := &Conn{Session: *statement.NewSession(s.Core), server: s, all: &transactions{open: map[[sha256.Size]byte]*transaction{}}}
 	c.Client = &statement.Client{Addr: addr, Folders: s.Folders}
 	c.Memory, c.Prepared = s.Core.Memory.Part(s.ClientMemory), &s.prepared
 	return c
@@ -29,7 +32,16 @@ func (c *Conn) Run(ctx context.Context, st sql.Statement, text string, args []sq
 	if p := st.Properties(); p.Access == sql.Writes && !c.MayWrite {
 		return nil, fmt.Errorf("%w: %s needs a token that may write", access.ErrDenied, p.Kind)
 	}
-	return c.Session.Run(ctx, st, text, args)
+	if c.tx != nil && st.Properties().Kind == sql.Begin {
+		if err := c.register(); err != nil {
+			return nil, err
+		}
+	}
+	r, err := c.Session.Run(ctx, st, text, args)
+	if c.tx != nil && !c.tx.Open() {
+		c.forget(c.tx)
+	}
+	return r, err
 }
 
 // Reserve reserves memory for buffers that do not ask for it themselves: n bytes, or an eighth of

@@ -8,5 +8,5 @@
 //	result, err := conn.Run(ctx, st, text, args)
 //
 // It sends the rows, closes the result, and calls release and end. [ClassOf] tells which of its
-// own codes an error gets.
+// own codes an error gets. BEGIN needs [Conn.NewTransaction] first.
 package server

@@ -39,11 +39,12 @@ type Server struct {
 	// handle on another connection.
 	prepared statement.PreparedStatements
 
-	mu       sync.Mutex
-	clients  map[string]int // running statements, by the address of their connection
-	running  int
-	draining bool
-	idle     chan struct{} // closed when it is draining and no statement runs
+	mu           sync.Mutex
+	clients      map[string]int // running statements, by the address of their connection
+	running      int
+	transactions int // that are open
+	draining     bool
+	idle         chan struct{} // closed when it is draining and no statement runs
 }
 
 // New returns a server of an engine.
@@ -103,7 +104,8 @@ func (c *Conn) Admit(ctx context.Context, requestBytes int) (_ context.Context, 
 	if s.draining {
 		return nil, nil, ErrEnding
 	}
-	if s.running >= s.MaxStatements {
+	// Those that run may wait for the locks of an open transaction, so that one must go on.
+	if s.running >= s.MaxStatements && (!c.Tx.Open() || c.tx.running > 0) {
 		stats.Failed.Add(1)
 		return nil, nil, fmt.Errorf("%w: the node runs %d and may not run more; try again later", ErrTooMany, s.running)
 	}
@@ -116,6 +118,7 @@ func (c *Conn) Admit(ctx context.Context, requestBytes int) (_ context.Context, 
 		stats.Clients.Add(1)
 	}
 	s.running++
+	c.count(c.tx, 1)
 	stats.Statements.Add(1)
 	stats.Running.Add(1)
 	return exec.WithMemory(ctx, c.Memory), func(err error) {
@@ -126,6 +129,7 @@ func (c *Conn) Admit(ctx context.Context, requestBytes int) (_ context.Context, 
 		c.Memory.Shrink(held)
 		s.mu.Lock()
 		defer s.mu.Unlock()
+		c.count(c.tx, -1)
 		if s.running--; s.draining && s.running == 0 {
 			close(s.idle)
 		}

@@ -1,0 +1,90 @@
+package server
+
+import (
+	"errors"
+	"log/slog"
+	"strconv"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/eau2db/eau2/engine/internal/statement"
+)
+
+func openConn(t *testing.T, o Options) *Conn {
+	core, err := statement.Open(t.Context(), statement.Options{Memory: 64 << 20, Logger: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { core.Close() })
+	c := New(core, o).NewConn("client")
+	c.MayWrite = true
+	return c
+}
+
+// run runs statements as a protocol does, up to the first error.
+func run(t *testing.T, c *Conn, texts ...string) error {
+	for _, text := range texts {
+		ctx, end, err := c.Admit(t.Context(), 0)
+		if err != nil {
+			return err
+		}
+		st, release, err := c.Parse(ctx, text, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, err := c.Run(ctx, st, text, nil)
+		if release(); err == nil {
+			err = r.Close()
+		}
+		if end(err); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func TestAnIdleTransactionIsRolledBack(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := openConn(t, Options{})
+		c.NewTransaction("")
+		err := run(t, c, "BEGIN", "CREATE TABLE t (x INT)")
+		_, end, _ := c.Admit(t.Context(), 0)
+		time.Sleep(2 * IdleTime) // in a long statement
+		end(nil)
+		time.Sleep(IdleTime - time.Second)
+		if err := errors.Join(err, run(t, c, "FROM t")); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(IdleTime + time.Second)
+		for _, text := range []string{"CREATE TABLE u (x INT)", "BEGIN", "COMMIT"} {
+			if err := run(t, c, text); !errors.Is(err, statement.ErrTxDone) {
+				t.Errorf("%s: %v", text, err)
+			}
+		}
+		if err := run(t, c, "BEGIN", "CREATE TABLE t (x INT)", "COMMIT"); err != nil || c.server.transactions != 0 {
+			t.Errorf("the next transaction: %v, with %d open", err, c.server.transactions)
+		}
+	})
+}
+
+func TestTransactionsAreLimitedAndCanAlwaysEnd(t *testing.T) {
+	c := openConn(t, Options{MaxStatements: 1})
+	for i := range maxTransactions + 1 {
+		call := *c
+		call.NewTransaction(strconv.Itoa(i))
+		if err := run(t, &call, "BEGIN"); errors.Is(err, ErrTooMany) != (i == maxTransactions) {
+			t.Fatalf("transaction %d: %v", i, err)
+		}
+	}
+	_, end, _ := c.Admit(t.Context(), 0)
+	defer end(nil)
+	call := *c
+	call.Resume("7")
+	if err := run(t, &call, "COMMIT"); err != nil {
+		t.Errorf("COMMIT on a full node: %v", err)
+	}
+	if c.Close(); c.server.transactions != 0 {
+		t.Errorf("%d transactions outlast their connection", c.server.transactions)
+	}
+}
