@@ -1,11 +1,13 @@
 package driver
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"database/sql/driver"
 	"errors"
 	"io"
+	"slices"
 
 	"github.com/eau2db/eau2/engine"
 	sqltext "github.com/eau2db/eau2/engine/internal/sql"
@@ -16,7 +18,7 @@ import (
 type conn struct {
 	from   *connector
 	losses int64 // what from.losses was when the connection was made
-	db     engine.DB
+	db     *engine.Conn
 	own    io.Closer // closes with the connection; may be nil
 }
 
@@ -27,6 +29,7 @@ var (
 	_ driver.NamedValueChecker = (*conn)(nil)
 	_ driver.Pinger            = (*conn)(nil)
 	_ driver.SessionResetter   = (*conn)(nil)
+	_ driver.Validator         = (*conn)(nil)
 )
 
 // QueryContext runs a statement and returns its rows.
@@ -38,13 +41,52 @@ func (c *conn) QueryContext(ctx context.Context, text string, args []driver.Name
 	return newRows(c, r), nil
 }
 
-// ExecContext runs a statement and returns the number of rows that it loaded, saved or wrote.
+// ExecContext runs a statement and returns the number of rows that it changed or wrote. With the
+// option multi-statements, text may be a script without parameters.
 func (c *conn) ExecContext(ctx context.Context, text string, args []driver.NamedValue) (driver.Result, error) {
-	r, err := c.db.Exec(ctx, text, values(args)...)
+	if !c.from.source.scripts || len(args) > 0 {
+		return c.exec(ctx, text, values(args))
+	}
+	var last driver.Result = result{}
+	for cut := (engine.Splitter{Dialect: cmp.Or(c.from.source.dialect, c.from.source.engine.Dialect)}); text != ""; {
+		n := cmp.Or(cut.Next(text, true), len(text))
+		if whole, rest := engine.Split(text[:n]); len(whole) > 0 || rest != "" {
+			var err error
+			if last, err = c.exec(ctx, text[:n], nil); err != nil {
+				return nil, err
+			}
+		}
+		text = text[n:]
+	}
+	return last, nil
+}
+
+func (c *conn) exec(ctx context.Context, text string, args []any) (driver.Result, error) {
+	r, err := c.db.Exec(ctx, text, args...)
 	if err != nil {
 		return nil, c.note(err)
 	}
-	return driver.RowsAffected(r.Rows), nil
+	if slices.Contains(r.Warnings, statement.NoTransaction) && c.from.abandoned.Swap(false) {
+		return nil, errAbandoned
+	}
+	return result{driver.RowsAffected(r.Rows), r.LastInsertID}, nil
+}
+
+// result is what a statement did.
+type result struct {
+	rows driver.RowsAffected
+	id   int64
+}
+
+// RowsAffected returns the number of rows that the statement changed or wrote.
+func (r result) RowsAffected() (int64, error) { return int64(r.rows), nil }
+
+// LastInsertId returns the value of the identity column that an INSERT made last.
+func (r result) LastInsertId() (int64, error) {
+	if r.id == 0 {
+		return r.rows.LastInsertId() // an error
+	}
+	return r.id, nil
 }
 
 // values returns arguments as Engine.Query takes them.
@@ -86,16 +128,8 @@ func (c *conn) ResetSession(context.Context) error {
 	return nil
 }
 
-// Close ends the connection.
-func (c *conn) Close() error { return closeOwn(c.own) }
-
-// Begin fails.
-func (c *conn) Begin() (driver.Tx, error) {
-	return nil, errors.New("eau2 has no transactions: each statement takes effect at once, whole or not at all")
-}
-
-// BeginTx fails.
-func (c *conn) BeginTx(context.Context, driver.TxOptions) (driver.Tx, error) { return c.Begin() }
+// Close ends the connection, and rolls back an open transaction.
+func (c *conn) Close() error { return errors.Join(c.db.Close(), closeOwn(c.own)) }
 
 // Prepare checks the syntax of a statement. Tables and columns are looked up each time that it
 // runs, and so is the dialect.

@@ -11,6 +11,8 @@
 //	db, err := sql.Open("eau2", "eau2://host:3282?token-file=token&tls-ca=ca.pem")
 //
 // Options have the names and meanings of eau2sh's flags. In their values, %26 is & and %25 is %.
+// constraints=true is SET constraints = true. With multi-statements=true, Exec without arguments
+// runs a script.
 //
 // All connections to memory or to a directory share one engine, which sql.Open opens and DB.Close
 // closes. A program that has an engine already shares it with sql.OpenDB and [NewConnector].
@@ -23,9 +25,10 @@
 // its tables itself.
 //
 // Parameters are ?, $1, or :name with sql.Named, and take the values that engine.Engine.Query
-// takes. RowsAffected returns how many rows a statement loaded, saved or wrote to a file. There are
-// no transactions, and database/sql cannot return warnings. For LOAD, WITH (on_error = fail) turns
-// dropped rows into errors.
+// takes. RowsAffected returns how many rows a statement changed, loaded or wrote to a file, and
+// LastInsertId the last value that an INSERT made for an identity column. Transactions come from
+// DB.Begin, or from the statement BEGIN on a sql.Conn. database/sql cannot return warnings. For
+// LOAD, WITH (on_error = fail) turns dropped rows into errors.
 //
 // BOOL, INT, FLOAT and STRING come as bool, int64, float64 and string, and scan into what
 // database/sql makes of those. So a BOOL does not scan into an int; a column of 0 and 1 alone is

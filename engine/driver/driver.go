@@ -1,12 +1,14 @@
 package driver
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"database/sql/driver"
 	"errors"
 	"fmt"
 	"io"
+	"strconv"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/engine"
@@ -74,6 +76,8 @@ type connector struct {
 	source source       // may be zero
 	own    io.Closer    // closes with the connector; may be nil
 	losses atomic.Int64 // how often a node did not answer any more
+
+	abandoned atomic.Bool // see IsValid
 }
 
 // Connect returns a new connection.
@@ -85,17 +89,17 @@ func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
 			return nil, err
 		}
 		db := client.(engine.DB)
-		if c.source.dialect != "" {
-			if _, err := db.Exec(ctx, "SET dialect = '"+c.source.dialect+"'"); err != nil {
+		for _, set := range []string{"dialect = " + cmp.Or(c.source.dialect, "standard"), "constraints = " + strconv.FormatBool(c.source.engine.Constraints)} {
+			if _, err := db.Exec(statement.Trusted(ctx), "SET "+set); err != nil {
 				return nil, errors.Join(err, db.Close())
 			}
 		}
-		return &conn{from: c, losses: losses, db: db, own: db}, nil
+		return &conn{from: c, losses: losses, db: engine.NewConn(db), own: db}, nil
 	}
 	if c.db == nil {
 		return nil, errors.New("connect to an engine: NewConnector was given none")
 	}
-	return &conn{from: c, losses: losses, db: c.db}, nil
+	return &conn{from: c, losses: losses, db: engine.NewConn(c.db)}, nil
 }
 
 // Driver returns the driver.

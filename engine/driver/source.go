@@ -15,9 +15,10 @@ import (
 
 // source is a data source, read from its name.
 type source struct {
-	engine            engine.Options // unless there are nodes
+	engine            engine.Options // with nodes, only Constraints is set
 	nodes             string         // HOST:PORT,…
 	times, typed      bool           // see format.TypingOf
+	scripts           bool           // Exec takes several statements
 	dialect           string         // for nodes; may be ""
 	tokenFile, caFile string         // for nodes
 }
@@ -35,7 +36,10 @@ func parseSource(name string) (s source, err error) {
 				return s, fmt.Errorf("%q is not the HOST:PORT of a node", addr)
 			}
 		}
-		err = setters{"dialect": dialect(&s.dialect), "times": flag(&s.times), "typed": flag(&s.typed), "token-file": text(&s.tokenFile), "tls-ca": text(&s.caFile)}.parse(options)
+		err = setters{
+			"constraints": flag(&s.engine.Constraints), "dialect": dialect(&s.dialect), "multi-statements": flag(&s.scripts),
+			"times": flag(&s.times), "typed": flag(&s.typed), "token-file": text(&s.tokenFile), "tls-ca": text(&s.caFile),
+		}.parse(options)
 		return s, err
 	}
 	if name != "" && !strings.Contains(name, "=") {
@@ -53,9 +57,11 @@ func parseSource(name string) (s source, err error) {
 			}
 			return nil
 		},
-		"read-only": flag(&s.engine.ReadOnly),
-		"times":     flag(&s.times),
-		"typed":     flag(&s.typed),
+		"constraints":      flag(&s.engine.Constraints),
+		"multi-statements": flag(&s.scripts),
+		"read-only":        flag(&s.engine.ReadOnly),
+		"times":            flag(&s.times),
+		"typed":            flag(&s.typed),
 	}.parse(name)
 	return s, err
 }
