@@ -86,5 +86,5 @@ func (n *node) open(ctx context.Context, o engine.Options) (session, error) {
 			return nil, err
 		}
 	}
-	return dbSession{client}, nil
+	return newSession(client), nil
 }

@@ -49,6 +49,9 @@ func (sh *shell) dotConnect(ctx context.Context, args string) error {
 	if args == "" {
 		return errors.New(".connect takes HOST:PORT")
 	}
+	if sh.inTransaction() {
+		return errors.New("a transaction is open: COMMIT or ROLLBACK first")
+	}
 	if err := n.check(engine.Options{}); err != nil {
 		return err
 	}

@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// prompt comes before the first line of a statement.
-const prompt = "eau2> "
+// prompt comes before the first line of a statement, and transactionPrompt within a transaction.
+const prompt, transactionPrompt = "eau2> ", "eau2*> "
 
 // nextPrompt returns what comes before the next line of a statement. It shows the quote that is
 // open there, if there is one.
@@ -48,7 +48,11 @@ func (sh *shell) repl() error {
 			editor.setHistory(sh.history.entries)
 			sh.history.changed = false
 		}
-		line, err := editor.readLine(promptFor(s))
+		shown := promptFor(s)
+		if shown == prompt && sh.inTransaction() {
+			shown = transactionPrompt
+		}
+		line, err := editor.readLine(shown)
 		switch {
 		case errors.Is(err, errInterrupted):
 			if draft := strings.TrimSpace(entry.String() + line); !slices.Contains(sh.history.entries, draft) {

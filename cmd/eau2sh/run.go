@@ -106,6 +106,12 @@ func start(o options, env environment, open opener) (err error) {
 		return err
 	}
 	defer func() {
+		if sh.inTransaction() && (interactive || err != nil) {
+			sh.note(errUncommitted.Error())
+		} else if sh.inTransaction() { // the script has not done what it says
+			sh.report(errUncommitted)
+			err = errUncommitted
+		}
 		closed := errors.Join(sh.close(), sh.session.Close())
 		if err == nil && closed != nil {
 			sh.report(closed)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"io"
 	"path/filepath"
 	"time"
@@ -42,7 +43,26 @@ type result interface {
 type opener func(ctx context.Context, o engine.Options) (session, error)
 
 // dbSession is the session of an engine in this process or on a node.
-type dbSession struct{ engine.DB }
+type dbSession struct {
+	*engine.Conn
+	db engine.DB
+}
+
+func newSession(db engine.DB) session { return dbSession{engine.NewConn(db), db} }
+
+func (s dbSession) Functions(ctx context.Context) ([]engine.FunctionInfo, error) {
+	return s.db.Functions(ctx)
+}
+
+func (s dbSession) Close() error { return errors.Join(s.Conn.Close(), s.db.Close()) }
+
+// inTransaction reports whether the shell has an open transaction.
+func (sh *shell) inTransaction() bool {
+	s, ok := sh.session.(dbSession)
+	return ok && s.InTransaction()
+}
+
+var errUncommitted = errors.New("the open transaction was rolled back, because it had no COMMIT")
 
 // openEngine opens the session of an engine in this process. It is an opener.
 func openEngine(ctx context.Context, o engine.Options) (session, error) {
@@ -55,11 +75,11 @@ func openEngine(ctx context.Context, o engine.Options) (session, error) {
 	}
 	limitGarbage()
 	setMemoryLimit(e)
-	return dbSession{e}, nil
+	return newSession(e), nil
 }
 
 func (s dbSession) Query(ctx context.Context, text string, args ...any) (result, error) {
-	rows, err := s.DB.Query(ctx, text, args...)
+	rows, err := s.Conn.Query(ctx, text, args...)
 	if err != nil {
 		return nil, err
 	}
