@@ -26,6 +26,7 @@ type Directory struct {
 	lock io.Closer // nil if the node only reads
 	// A pack is full at this size. A single chunk may exceed it.
 	PackSize int64
+	LogSize  int // the least size of a half of the log; 8 KiB or more
 	unpacked *Cache
 	mapped   atomic.Int64 // packs of tables
 
@@ -71,7 +72,7 @@ func OpenDirectory(fs vfs.FS, path string, unpacked *Cache) (*Directory, error) 
 
 func newDirectory(fs vfs.FS, path string, unpacked *Cache) *Directory {
 	d := &Directory{
-		fs: fs, path: path, PackSize: packSize, unpacked: unpacked,
+		fs: fs, path: path, PackSize: packSize, LogSize: logSize, unpacked: unpacked,
 		packs: map[string][]string{}, pending: map[string]*packWriter{}, hasEntryFile: map[string]bool{}, damaged: map[string]EntryDamage{},
 	}
 	d.log.logContent = emptyLog()

@@ -23,11 +23,11 @@ type commitLog struct {
 	announced bool     // the node file and its copy have LogFormat, durably
 }
 
-const (
-	minLogHalf = 128 << 10
-	// Only commits that drop tables may use the last bytes of a half, so they work on a full disk.
-	logReserve, reservePerTable = 16 << 10, 128
-)
+const logSize = 128 << 10
+
+// logReserve returns the bytes at the end of a half that only commits that drop tables may use, so
+// that these work on a full disk.
+func (d *Directory) logReserve(s *State) int { return d.LogSize/8 + 128*len(s.Tables) }
 
 func (d *Directory) State() *State { return d.log.current.Load() }
 
@@ -51,7 +51,7 @@ func (d *Directory) Commit(edits []Edit) (*State, error) {
 	}
 	room := logHeader + len(record)
 	if slices.ContainsFunc(edits, func(e Edit) bool { return e.New != nil }) {
-		room += logReserve + reservePerTable*len(next.Tables)
+		room += d.logReserve(next)
 	}
 	if l.file == nil || l.end+room > l.half {
 		if err := d.rewriteLog(room); err != nil {
@@ -93,7 +93,7 @@ func (c *logContent) writeTwice(f vfs.File, b []byte, off int) error {
 func (d *Directory) rewriteLog(room int) error {
 	l, name := &d.log, d.file(logFile)
 	c, snapshot := l.logContent, l.snapshot()
-	c.half = (minLogHalf + 3*len(snapshot) + 2*room) &^ 4095
+	c.half = (d.LogSize + 3*len(snapshot) + 2*room) &^ 4095
 	b := withHeader(append(binary.AppendUvarint(codec.AppendText(nil, NewID()), uint64(c.half)), snapshot...), 0)
 	c.first, c.end = string(b[:logHeader]), len(b)
 	f, err := d.fs.Create(name + tempSuffix)
@@ -175,7 +175,7 @@ func (d *Directory) recoverLog() (err error) {
 	case l.half == 0:
 		return nil
 	case !reopens:
-		return d.rewriteLog(logReserve + reservePerTable*len(l.state.Tables))
+		return d.rewriteLog(d.logReserve(l.state))
 	}
 	if l.file, err = r.Reopen(d.file(logFile)); err != nil {
 		return InFile(d.file(logFile), err)

@@ -15,12 +15,13 @@ import (
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 )
 
-const logPath = "/d/" + logFile
+const logPath, smallLog = "/d/" + logFile, 8 << 10
 
 func openDirectory(t *testing.T, fs vfs.FS) *Directory {
 	t.Helper()
 	d, err := OpenDirectory(fs, "/d", nil)
 	must(t, err)
+	d.LogSize = smallLog
 	return d
 }
 
@@ -58,7 +59,7 @@ func wantFormat(t *testing.T, disk *vfstest.Disk, format int) {
 // fillLog returns an edit that takes about a third of a small log.
 func fillLog(old *TableState) Edit {
 	e := nextVersion(old)
-	e.New.View = strings.Repeat(fmt.Sprint(e.New.Version%10), minLogHalf/3)
+	e.New.View = strings.Repeat(fmt.Sprint(e.New.Version%10), smallLog/3)
 	return e
 }
 
@@ -208,7 +209,7 @@ func TestLogDropsTablesOnAFullDisk(t *testing.T) {
 		}
 		return nil
 	})
-	for size := minLogHalf; size > 0; {
+	for size := smallLog; size > 0; {
 		e := nextVersion(table)
 		e.New.View = strings.Repeat(fmt.Sprint(e.New.Version%10), size)
 		if _, err := d.Commit([]Edit{e}); err == nil {
