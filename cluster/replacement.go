@@ -162,7 +162,9 @@ func (r *Replacement) commitCopy(ctx context.Context, t *Table) error {
 	if err != nil {
 		return err
 	}
-	w.replacement = r
+	if w.replacement = r; r.inTx {
+		w.deliver = r.node.txOf(ctx).create
+	}
 	c := newCopier(w, t)
 	defer c.close()
 	addLater := func() error {

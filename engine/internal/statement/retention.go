@@ -36,8 +36,6 @@ func (d *definition) checkRetention() error {
 		return fmt.Errorf("retain is a positive interval such as '30 days', not %s", sql.QuoteString(d.Retain))
 	case !d.typeOf(col).Of.IsTime():
 		return fmt.Errorf("retain_by needs a DATE or a TIMESTAMP, and %s is %s", d.RetainBy, d.typeOf(col).Brief())
-	case len(d.s.Node.Members()) > 1:
-		return errors.New("retention is not possible in a cluster, where each DELETE rewrites the whole table")
 	}
 	d.s.startRetention()
 	return nil
