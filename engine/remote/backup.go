@@ -20,6 +20,8 @@ type storedHeader struct {
 	View     []byte                `json:"view,omitempty"`
 	Columns  []newColumn           `json:"columns"`
 	Chunks   int                   `json:"chunks"`
+	Schema   cluster.Schema        `json:"schema"`
+	Logged   bool                  `json:"logged,omitempty"`
 }
 
 // stored sends a table as it is stored. The request is its name.
@@ -45,7 +47,7 @@ func (s *service) stored(ctx context.Context, request []byte, out *wire.Sender) 
 		return err
 	}
 	defer t.Release()
-	head := storedHeader{View: []byte(t.View()), Chunks: t.Chunks(), Declared: t.Declared()}
+	head := storedHeader{View: []byte(t.View()), Chunks: t.Chunks(), Declared: t.Declared(), Schema: t.Schema(), Logged: t.Logged()}
 	for _, f := range t.Fields() {
 		head.Columns = append(head.Columns, newColumn{[]byte(f.Name), f.Type})
 	}
@@ -129,13 +131,11 @@ func (c *Client) storedTable(ctx context.Context, name string) (statement.Stored
 
 // storedTable is a statement.StoredTable that a node sends.
 type storedTable struct {
-	in       *wire.Receiver
-	refine   func(error) error
-	view     string
-	fields   []column.Field
-	declared []collate.Declaration
-	chunks   int
-	dicts    []*column.Dict
+	in     *wire.Receiver
+	refine func(error) error
+	head   storedHeader
+	fields []column.Field
+	dicts  []*column.Dict
 }
 
 // begin receives the header.
@@ -144,20 +144,20 @@ func (t *storedTable) begin() error {
 	if err != nil {
 		return err
 	}
-	var head storedHeader
-	if err := cluster.Decode(m.Metadata, &head); err != nil {
+	if err := cluster.Decode(m.Metadata, &t.head); err != nil {
 		return err
 	}
-	t.view, t.chunks, t.dicts = string(head.View), head.Chunks, make([]*column.Dict, len(head.Columns))
-	t.declared = head.Declared
-	t.fields, err = columnsOf(head.Columns)
+	t.dicts = make([]*column.Dict, len(t.head.Columns))
+	t.fields, err = columnsOf(t.head.Columns)
 	return err
 }
 
-func (t *storedTable) Declared() []collate.Declaration { return t.declared }
-func (t *storedTable) View() string                    { return t.view }
+func (t *storedTable) Declared() []collate.Declaration { return t.head.Declared }
+func (t *storedTable) Schema() cluster.Schema          { return t.head.Schema }
+func (t *storedTable) Logged() bool                    { return t.head.Logged }
+func (t *storedTable) View() string                    { return string(t.head.View) }
 func (t *storedTable) Fields() []column.Field          { return t.fields }
-func (t *storedTable) Chunks() int                     { return t.chunks }
+func (t *storedTable) Chunks() int                     { return t.head.Chunks }
 
 // Dict returns the next dictionary, which is that of col.
 func (t *storedTable) Dict(_ context.Context, col int) (*column.Dict, error) {

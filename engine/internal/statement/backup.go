@@ -32,6 +32,8 @@ type Source struct {
 // the dictionaries and then the arrays, in their order.
 type StoredTable interface {
 	View() string
+	Schema() cluster.Schema
+	Logged() bool
 	Declared() []collate.Declaration
 	Fields() []column.Field
 	Chunks() int
@@ -151,16 +153,27 @@ func (b *backup) copy(ctx context.Context, name string) error {
 		}
 		return b.to.CreateView(ctx, name, from.View(), from.Fields(), false)
 	}
+	schema := from.Schema()
+	return b.to.Retaining(ctx, &schema, func(ctx context.Context) error { return b.copyRows(ctx, name, from) })
+}
+
+// copyRows copies a table. One from the log gets new dictionaries and statistics, without the
+// values of deleted rows.
+func (b *backup) copyRows(ctx context.Context, name string, from StoredTable) error {
 	w, err := b.to.Create(ctx, name)
 	if err != nil {
 		return err
 	}
 	defer w.Abort()
 	w.Declare(from.Declared())
-	dicts := make([]*column.Dict, len(from.Fields()))
-	for col := range dicts {
+	w.Define(from.Schema())
+	dicts, fresh := make([]*column.Dict, len(from.Fields())), make([]*column.DictBuilder, len(from.Fields()))
+	for col, f := range from.Fields() {
 		if dicts[col], err = from.Dict(ctx, col); err != nil {
 			return err
+		}
+		if from.Logged() && f.Type == column.String {
+			fresh[col] = column.NewDictBuilder(0)
 		}
 	}
 	rows := int64(0)
@@ -170,12 +183,22 @@ func (b *backup) copy(ctx context.Context, name string) error {
 			if arrays[col], err = from.Column(ctx, chunk, col); err != nil {
 				return err
 			}
+			if a := arrays[col]; from.Logged() {
+				to := column.NewBuilder(a.Type, fresh[col]).FindTimes(w.Kinds().At(col).Of)
+				to.AppendArray(a, 0, a.N)
+				arrays[col] = to.Finish()
+			}
 		}
-		if err := w.Write(ctx, chunk, arrays); err != nil {
+		if err := w.WriteNested(ctx, chunk, arrays, nil, fresh); err != nil {
 			return err
 		}
 		rows += int64(arrays[0].N)
 		b.progress(exec.Progress{Statement: "BACKUP", Rows: b.rows + rows, TotalRows: b.total, Elapsed: time.Since(b.begun)})
+	}
+	for col, d := range fresh {
+		if d != nil {
+			dicts[col] = d.Dict()
+		}
 	}
 	copied, err := w.Commit(ctx, from.Fields(), dicts)
 	if err != nil {

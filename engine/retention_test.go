@@ -1,0 +1,140 @@
+package engine_test
+
+import (
+	"bytes"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	. "github.com/eau2db/eau2/engine"
+	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/remote"
+)
+
+func TestRetentionDeletesOldRows(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir, copied := t.TempDir(), filepath.Join(t.TempDir(), "copy")
+		e := OpenEngine(t, Options{Dir: dir})
+		after := func(d time.Duration, want string) {
+			t.Helper()
+			time.Sleep(d) // of the bubble's clock
+			synctest.Wait()
+			if got := RowsOf(t, e, "SELECT STRING_AGG(n, '' ORDER BY n) FROM t")[0][0].Str; got != want {
+				t.Fatalf("the rows are %s, not %s", got, want)
+			}
+		}
+		reopen := func(o Options) {
+			if err := e.Close(); err != nil {
+				t.Fatal(err)
+			}
+			e = OpenEngine(t, o)
+		}
+		const old = "INSERT INTO t VALUES ('0', '1999-01-01')"
+		runAll(t, e, "CREATE TABLE t (n TEXT, at TIMESTAMP) WITH (retain = '1 hour', retain_by = at)", old,
+			"INSERT INTO t VALUES ('1', NOW() - INTERVAL 59 MINUTE), ('2', NOW()), ('3', NULL), ('4', '0 is no time')")
+		after(0, "01234")
+		after(30*time.Second, "1234")
+		runAll(t, e, "ALTER TABLE t RENAME at TO ts")
+		after(time.Minute, "234")
+
+		runAll(t, e, old, "VACUUM", "BACKUP TO '"+copied+"'")
+		reopen(Options{Dir: dir, ReadOnly: true})
+		after(2*time.Minute, "0234")
+		reopen(Options{Dir: copied})
+		after(30*time.Second, "234")
+		reopen(Options{Dir: dir})
+		after(30*time.Second, "234")
+
+		runAll(t, e, old, "ALTER TABLE t RESET (retain)")
+		after(2*time.Minute, "0234")
+		runAll(t, e, "ALTER TABLE t SET (retain_by = ts, retain = '1 day')")
+		after(time.Minute, "234")
+	})
+}
+
+func TestRetentionIsRefusedInACluster(t *testing.T) {
+	e := OpenNodes(t, 2, 1, Options{})[0]
+	runAll(t, e, "CREATE TABLE t (ts DATE)")
+	if _, err := e.Query(t.Context(), "ALTER TABLE t SET (retain = '1 day', retain_by = ts)"); err == nil || !strings.Contains(err.Error(), "cluster") {
+		t.Error(err)
+	}
+}
+
+// secrets are strings that no encoding hides, each as the least or greatest of its column.
+var secrets = []string{"~deleted#7Qz", "!overwritten%3Xw", "dropped&9Vk"}
+
+// withSecrets makes a table t from which the secrets are gone.
+func withSecrets(t *testing.T, e *Engine) {
+	runAll(t, e, "CREATE TABLE t (id SERIAL PRIMARY KEY, a TEXT NOT NULL DEFAULT 'x', b TEXT)",
+		"INSERT INTO t (a) SELECT 'v' || i % 5 FROM generate_series(1, 100) g(i)",
+		"INSERT INTO t (a, b) VALUES ('"+secrets[1]+"', NULL), ('v1', '"+secrets[2]+"'), ('v2', NULL), ('v3', NULL), ('v3', NULL), ('v3', NULL), ('v3', NULL), ('v3', NULL), ('v3', NULL), ('"+secrets[0]+"', NULL)",
+		"DELETE FROM t WHERE id = 110", "UPDATE t SET a = 'v0' WHERE id = 101", "ALTER TABLE t DROP b")
+}
+
+// secretsIn returns the secrets that the files of a directory have.
+func secretsIn(t *testing.T, dir string) (found []string) {
+	files, _ := filepath.Glob(filepath.Join(dir, "*"))
+	var all []byte
+	for _, f := range files {
+		b, err := os.ReadFile(f)
+		if err != nil && !errors.Is(err, os.ErrNotExist) {
+			t.Fatal(err)
+		}
+		all = append(all, b...)
+	}
+	for _, s := range secrets {
+		if bytes.Contains(all, []byte(s)) {
+			found = append(found, s)
+		}
+	}
+	return found
+}
+
+func TestVacuumRemovesDeletedValuesFromTheDisk(t *testing.T) {
+	dir := t.TempDir()
+	e := OpenEngine(t, Options{Dir: dir})
+	withSecrets(t, e)
+	if found := secretsIn(t, dir); len(found) != len(secrets) {
+		t.Fatalf("before VACUUM, the files have only %q", found)
+	}
+	if got := Cells(RowsOf(t, e, "DESCRIBE t")[1]); got[3] != Cell(ValueOf("v0")) || got[4] != Cell(ValueOf("v4")) {
+		t.Errorf("DESCRIBE has %q", got)
+	}
+	reader := OpenEngine(t, Options{Dir: dir, ReadOnly: true})
+	_, byReader := reader.Query(t.Context(), "VACUUM")
+	_, untrusted := e.Query(ReadOnly(t.Context()), "VACUUM t")
+	if byReader == nil || untrusted == nil {
+		t.Errorf("without the right to write: %v, %v", byReader, untrusted)
+	}
+	before := createText(t, e, "t")
+	runAll(t, e, "VACUUM FULL T")
+	if found := secretsIn(t, dir); found != nil || createText(t, e, "t") != before {
+		t.Errorf("the files have %q, and the table is %s", found, createText(t, e, "t"))
+	}
+	runAll(t, reader, "VACUUM")
+	if _, err := e.Query(ReadOnly(t.Context()), "VACUUM (ANALYZE) t"); err != nil {
+		t.Errorf("with nothing to do: %v", err)
+	}
+}
+
+func TestBackupHasTheSchemaAndNoDeletedValues(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	withSecrets(t, e)
+	runAll(t, e, "ALTER TABLE t ADD d DATE DEFAULT '2024-01-02', ADD l INT[] DEFAULT [1]")
+	const query = "SELECT *, YEAR(d), l[1] FROM t"
+	for _, q := range []Querier{e, ServeTo(t, e, remote.ServeOptions{})} {
+		dir := filepath.Join(t.TempDir(), "copy")
+		runAll(t, q, "BACKUP TO '"+dir+"'")
+		copied := OpenEngine(t, Options{Dir: dir})
+		if found := secretsIn(t, dir); found != nil || createText(t, copied, "t") != createText(t, e, "t") || Text(t, copied, query, true) != Text(t, e, query, true) {
+			t.Errorf("the copy has %q, and is %s", found, createText(t, copied, "t"))
+		}
+		if id := RowsOf(t, copied, "INSERT INTO t DEFAULT VALUES RETURNING id")[0][0].Int; id != 111 {
+			t.Errorf("the next id is %d", id)
+		}
+	}
+}
