@@ -8,13 +8,17 @@ type AlterTable struct {
 }
 
 // Properties implements Statement.
-func (*AlterTable) Properties() Properties { return writer("ALTER TABLE") }
+func (*AlterTable) Properties() Properties {
+	return Properties{Kind: "ALTER TABLE", RetryOnConflict: true}
+}
 
 // DropIndex is DROP INDEX [IF EXISTS] name [ON table].
 type DropIndex struct{ Name, Table Ref }
 
 // Properties implements Statement.
-func (*DropIndex) Properties() Properties { return writer("DROP INDEX") }
+func (*DropIndex) Properties() Properties {
+	return Properties{Kind: "DROP INDEX", RetryOnConflict: true}
+}
 
 // Vacuum is VACUUM [table, …].
 type Vacuum struct{ Tables []Ref }
@@ -46,10 +50,9 @@ func (p *parser) alter() (_ Statement, err error) {
 	}
 	for more := true; more; more = p.acceptKind(comma) {
 		parts := make([]Alteration, 1)
-		switch {
-		case p.accept("set", "reset"):
+		if p.accept("set", "reset") {
 			parts, err = p.tableOptions(p.is(p.i-1, "reset"), alterUsage)
-		default:
+		} else {
 			parts[0], err = p.alteration(st.Table)
 		}
 		if st.Parts = append(st.Parts, parts...); err != nil {

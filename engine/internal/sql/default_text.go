@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/match"
 )
 
 // checkExpr returns an error unless the tokens from lo up to the next one are an expression.
@@ -57,22 +58,20 @@ func (p *parser) defaultText(usage string) (string, error) {
 	return text.String(), p.checkExpr(lo)
 }
 
+var plainNumber = match.Regexp(`^-?\d+(\.\d+)?$`)
+
 // DefaultFor returns the text of a default for a column of type t. Other databases write 1 for
-// TRUE, TRUE for 1, and numbers in quotes.
+// TRUE, TRUE for 1, and numbers with or without quotes.
 func DefaultFor(text string, t collate.Type) string {
-	bare := strings.Trim(text, "'()")
-	on, notBool := strconv.ParseBool(bare)
-	_, notNumber := strconv.ParseFloat(bare, 64)
-	switch {
-	case t.Storage == column.Bool && notBool == nil:
-		return strings.ToUpper(strconv.FormatBool(on))
-	case t.Storage == column.String:
-		if notNumber == nil && t.Of == column.NoKind {
-			return QuoteString(bare)
-		}
-	case notNumber == nil:
+	bare := strings.TrimSuffix(strings.TrimPrefix(text, "'"), "'")
+	switch on, err := strconv.ParseBool(strings.ToLower(bare)); {
+	case err == nil && t.Storage == column.Bool:
+		return strconv.FormatBool(on)
+	case plainNumber().MatchString(bare) && t == stringType:
+		return QuoteString(bare)
+	case plainNumber().MatchString(bare) && t.Storage != column.String:
 		return bare
-	case notBool == nil:
+	case keywordIn(text, "true", "false") && t.Storage != column.String:
 		return map[bool]string{false: "0", true: "1"}[on]
 	}
 	return text

@@ -38,7 +38,7 @@ func (s *statement) alter(st *sql.AlterTable) (*Result, error) {
 		d.warn("ALTER TABLE " + sql.Name(name) + " SET (constraints = true)")
 		return r, nil
 	})
-	if st.IfExists && errors.Is(err, cluster.ErrNoTable) {
+	if st.IfExists && errors.Is(err, cluster.ErrNoTable) && !s.exists(st.Table.Name) {
 		return done("there was no %s", st.Table.Name), nil
 	}
 	return r, err
@@ -125,8 +125,10 @@ func (d *definition) rewrite(tx *cluster.Tx, a sql.Alteration) error {
 	}
 	defer w.Abort()
 	for i := range d.Columns {
-		if t := d.typeOf(i); t.IsNested() {
-			w.From(i, t.Kind)
+		if i != col {
+			w.Unchanged(i)
+		} else if a.Type.IsNested() {
+			w.From(i, a.Type.Kind)
 		}
 	}
 	lost := func(example string) error {
@@ -200,9 +202,7 @@ func (s *statement) dropIndex(st *sql.DropIndex) (*Result, error) {
 			continue
 		}
 		t, err := s.Node.Table(s.ctx, name)
-		if errors.Is(err, cluster.ErrNoTable) {
-			continue
-		} else if err != nil {
+		if err != nil {
 			s.warnings = append(s.warnings, err.Error())
 			continue
 		}
