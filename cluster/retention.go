@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -38,7 +39,8 @@ type retired struct {
 	number int // among the retirements
 }
 
-// retire notes that s has left the catalogue, and starts a collection if one is due.
+// retire notes that s has left the catalogue, and starts a collection if one is due. n.mu must be
+// held.
 func (n *Node) retire(s *stored) {
 	r := &n.retention
 	r.mu.Lock()
@@ -48,6 +50,9 @@ func (n *Node) retire(s *stored) {
 	}
 	r.count++
 	r.all[s.id] = retired{s, r.count}
+	if storage.IsSuperseded(n.catalogue.live()[s.id]) { // each DELETE leaves a copy of the whole table
+		r.collected -= collectEvery / 2
+	}
 	if r.running || !r.due() {
 		return
 	}

@@ -266,3 +266,17 @@ func TestVacuumWaitsForQueriesOfAllNodes(t *testing.T) {
 		}
 	})
 }
+
+func TestRewritesLeaveFewOldTables(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m := startMesh(t, 2, 2, false)
+		createNumbers(t, t.Context(), m.nodes[0], 6)
+		for number := range int64(5) {
+			must(t, deleting(t, m.nodes[0], number).Commit(t.Context()))
+			synctest.Wait()
+		}
+		if ids, _ := m.nodes[1].retainedTables(); len(ids) > 2 {
+			t.Errorf("%d old tables are retained", len(ids))
+		}
+	})
+}
