@@ -140,7 +140,7 @@ func (u *Unpacker) unpack(p *Packed, rows []int32, text io.ReaderAt) (r *batch, 
 			if rows == nil {
 				to.buffers[0] = sliceBits(c.valid, 0, p.rows)
 			} else {
-				to.buffers[0] = gatherBits(c.valid, rows)
+				to.buffers[0] = pickBits(c.valid, selection{n: len(rows), rows: rows})
 			}
 			to.nulls = r.rows - onesCount(to.buffers[0])
 		}

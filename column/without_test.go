@@ -36,7 +36,7 @@ func valuesOfArray(a *Array) (values []Value) {
 }
 
 func TestWithoutIsGatherOfTheOtherRows(t *testing.T) {
-	r := rand.New(rand.NewPCG(3, 4))
+	r, sieves := rand.New(rand.NewPCG(3, 4)), [16]Sieve{}
 	for _, n := range []int{0, 1, 63, 64, 65, 640, 1001} {
 		arrays := arraysOfAllLayouts(n, r)
 		for _, change := range []float64{0, 0.003, 0.03, 0.5, 1} {
@@ -51,8 +51,11 @@ func TestWithoutIsGatherOfTheOtherRows(t *testing.T) {
 				}
 				for i, a := range arrays {
 					got, want := a.Without(deleted), a.Gather(rows)
+					if r.IntN(2) == 0 {
+						got = sieves[i/2].Without(a, deleted)
+					}
 					if got.Stats != want.Stats || got.Size() != want.Size() || !slices.Equal(got.Valid, want.Valid) ||
-						!slices.Equal(valuesOfArray(got), valuesOfArray(want)) {
+						!slices.Equal(valuesOfArray(got), valuesOfArray(want)) || got.N > 0 && got.Value(0) != a.Value(int(rows[0])) {
 						t.Fatalf("array %d of %d rows without %x: got %+v, want %+v", i, n, deleted, got, want)
 					}
 				}
