@@ -29,13 +29,14 @@ func (t *Table) Cached(chunk, col int) bool {
 func (t *Table) Cursor(context.Context) column.Cursor { return t.newCursor() }
 
 func (t *Table) newCursor() *cursor {
-	return &cursor{table: t, expected: t.Rows(), columns: map[int]*storage.ColumnReader{}}
+	return &cursor{table: t, expected: t.Rows(), columns: map[int]*storage.ColumnReader{}, sieves: map[int]*column.Sieve{}}
 }
 
 type cursor struct {
 	table    *Table
 	expected int64
 	columns  map[int]*storage.ColumnReader
+	sieves   map[int]*column.Sieve
 	ownCodes bool // arrays have the dictionaries of their pieces, so that none is merged
 }
 
@@ -72,6 +73,9 @@ func (c *cursor) read(ctx context.Context, chunk, col int, rows []int32) (a *col
 	default:
 		return nil
 	}
+	if at.deleted != nil && !c.ownCodes && (t.Cached(chunk, col) || at.countRead(ctx, rows == nil) > uncachedReads) {
+		return nil
+	}
 	if rows != nil && at.deleted != nil {
 		rows = at.deleted.Rows(rows)
 	}
@@ -92,10 +96,52 @@ func (c *cursor) read(ctx context.Context, chunk, col int, rows []int32) (a *col
 			a = a.Gather(rows)
 		}
 	}
-	if a != nil && rows == nil && at.deleted != nil {
-		a = a.Without(at.deleted.Bits)
+	if rows != nil || at.deleted == nil {
+		return a
 	}
-	return a
+	if a == nil && !c.ownCodes {
+		whole := t.version.chunks[chunk]
+		whole.deleted = nil
+		a, _ = t.version.arrayOf(ctx, whole, col)
+	}
+	if a == nil {
+		return nil
+	}
+	if c.sieves[col] == nil {
+		c.sieves[col] = &column.Sieve{}
+	}
+	return c.sieves[col].Without(a, at.deleted.Bits)
 }
 
-func (c *cursor) Close() { clear(c.columns) }
+// uncachedReads is how often cursors read all live rows of an array before they are cached. New
+// memory costs as much as that many copies, and the next deletion would make it useless.
+const uncachedReads = 8
+
+// liveReads stands in the cache for live rows that are not there yet.
+type liveReads struct {
+	deleted *storage.Deletions
+	n       int
+}
+
+// countRead returns how often all live rows have been read since the last deletion, or 0 for a read
+// of only some. It removes earlier ones from the cache.
+func (at location) countRead(ctx context.Context, all bool) int {
+	cache, key := at.piece.stored.node.unpacked, at.piece.content.liveKey(at.chunk, at.col)
+	reads, _ := cache.Version(key).(liveReads)
+	if reads.deleted != at.deleted {
+		reads = liveReads{deleted: at.deleted}
+	}
+	if all {
+		reads.n++
+	}
+	at.piece.content.live.Store(cache)
+	if _, _ = cache.GetVersion(ctx, key, reads, func() (*column.Array, int64, error) { return nil, 0, nil }); !all {
+		return 0
+	}
+	return reads.n
+}
+
+func (c *cursor) Close() {
+	clear(c.columns)
+	clear(c.sieves)
+}

@@ -74,11 +74,14 @@ type liveVersion struct {
 
 // array returns the live rows of an array. Its codes, if it has any, are those of the merged
 // dictionary.
-func (g *tableVersion) array(ctx context.Context, chunk, col int) (a *column.Array, err error) {
-	c := g.chunks[chunk]
+func (g *tableVersion) array(ctx context.Context, chunk, col int) (*column.Array, error) {
 	if g.isRowID(col) {
-		return rowIDs(chunk, 0, g.liveRows(c), nil), nil
+		return rowIDs(chunk, 0, g.liveRows(g.chunks[chunk]), nil), nil
 	}
+	return g.arrayOf(ctx, g.chunks[chunk], col)
+}
+
+func (g *tableVersion) arrayOf(ctx context.Context, c chunkRef, col int) (a *column.Array, err error) {
 	p, at := g.pieces[c.piece], g.positions[c.piece][col]
 	switch {
 	case at < 0:
@@ -108,7 +111,7 @@ func (g *tableVersion) array(ctx context.Context, chunk, col int) (a *column.Arr
 func repeat(a *column.Array, n int) *column.Array { return a.Gather(make([]int32, n)) }
 
 // liveArray returns an array of a chunk with deletions. The cache has one version of it, the last
-// that was read.
+// that was read, in place of the array with the deleted rows.
 func (g *tableVersion) liveArray(ctx context.Context, c chunkRef, col int) (*column.Array, error) {
 	p, at := g.pieces[c.piece], g.positions[c.piece][col]
 	version := liveVersion{deleted: c.deleted}
@@ -125,6 +128,9 @@ func (g *tableVersion) liveArray(ctx context.Context, c chunkRef, col int) (*col
 		a, err := p.array(ctx, c.index, at)
 		if err != nil {
 			return nil, 0, err
+		}
+		if v, ok := p.content.values.(*storage.DirectoryValues); ok {
+			v.Uncache(c.index, at)
 		}
 		if a = a.Without(c.deleted.Bits); version.codes != nil && version.codes.codes != nil {
 			a = a.Recode(version.codes.codes)

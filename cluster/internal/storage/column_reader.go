@@ -87,6 +87,16 @@ func (v *DirectoryValues) Cached(i, col int) bool {
 	return !v.Has(i) || v.arrays[i*len(v.manifest.Fields)+col].value.Load() != nil || v.unpacked.Has(v.cacheKey(ValueID{Chunk: i, Col: col}))
 }
 
+// Uncache removes an unpacked array of the i-th chunk from the cache.
+func (v *DirectoryValues) Uncache(i, col int) {
+	c := v.unpacked
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if e := c.all[v.cacheKey(ValueID{Chunk: i, Col: col})]; e != nil && e.at != nil {
+		c.remove(e)
+	}
+}
+
 // SetDict is column.Array.SetDict, but calls dict only for an array with codes.
 func SetDict(a *column.Array, dict func() (*column.Dict, error)) error {
 	if !IsCoded(a.Layout) {
