@@ -73,7 +73,7 @@ func (tx *Tx) set(c changes) error {
 // RowSet is a set of the row ids of Table.WithRowIDs. It takes a bit for each row of the chunks
 // that it has rows of. The zero value is empty.
 type RowSet struct {
-	chunks map[int][]uint64
+	chunks map[int][]uint64 // nil for all rows
 	n      int64
 }
 
@@ -100,6 +100,12 @@ func (s *RowSet) Add(ids []int64) (repeated bool) {
 		s.chunks[int(chunk)] = set
 	}
 	return repeated
+}
+
+// AddChunk adds all n rows of a chunk, of which the set must have none. Add must get none, either.
+func (s *RowSet) AddChunk(chunk, n int) {
+	s.Add(nil)
+	s.chunks[chunk], s.n = nil, s.n+int64(n)
 }
 
 // Len returns the number of rows.
@@ -129,6 +135,10 @@ func (tx *Tx) Delete(ctx context.Context, t *Table, rows *RowSet) error {
 				return errChanged(t.name)
 			}
 			c := g.chunks[chunk]
+			if rows.chunks[chunk] == nil {
+				next.Chunks[chunk] = storage.Chunk{}
+				continue
+			}
 			if some = rows.appendRows(some[:0], chunk); int(some[len(some)-1]) >= g.liveRows(c) {
 				return fmt.Errorf("chunk %d has no row %d", chunk, some[len(some)-1])
 			}

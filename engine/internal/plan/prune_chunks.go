@@ -26,29 +26,38 @@ func Prune(s *Scan) *Scan {
 	if s.Filter == nil {
 		return s
 	}
-	kept, all := []int{}, true
-	p := newPruner(s.Filter)
-	cost, left := size(s.Filter, nil, maxPruning), maxPruning
-	for _, c := range s.ChunkList() {
-		if left -= cost; left < 0 {
-			kept, all = append(kept, c), false
-			continue
-		}
-		p.stats = func(i int) column.Stats { return s.Stats(c, i) }
-		o := p.outcomes(s.Filter)
-		if o.t {
-			kept = append(kept, c)
-			all = all && !o.f && !o.n
-		}
-	}
+	kept, open := Candidates(s)
 	r := *s
 	if len(kept) < s.Table.Chunks() {
 		r.Chunks = kept
 	}
-	if all {
+	if len(open) == 0 {
 		r.Filter = nil
 	}
 	return &r
+}
+
+// Candidates returns the chunks in which some row may pass the filter according to the statistics,
+// and those of them in which some row may not.
+func Candidates(s *Scan) (kept, open []int) {
+	if kept, open = []int{}, []int{}; s.Filter == nil {
+		return s.ChunkList(), open
+	}
+	p := newPruner(s.Filter)
+	cost, left := size(s.Filter, nil, maxPruning), maxPruning
+	for _, c := range s.ChunkList() {
+		o := anything
+		if left -= cost; left >= 0 {
+			p.stats = func(i int) column.Stats { return s.Stats(c, i) }
+			o = p.outcomes(s.Filter)
+		}
+		if o.t {
+			if kept = append(kept, c); o.f || o.n {
+				open = append(open, c)
+			}
+		}
+	}
+	return kept, open
 }
 
 // WithRuntimeFilter returns n with RuntimeFilter as a part of its Filter, and without the chunks

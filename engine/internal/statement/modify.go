@@ -263,8 +263,35 @@ func (m *modifier) stream(bound plan.Node) error {
 	}
 	if m.Returning != nil {
 		m.beginReturning(n.Fields())
+	} else if m.Width == 0 {
+		n = m.deleteChunks(n)
 	}
 	return m.runStep(m.ctx, &step{plan: n}, m.apply)
+}
+
+// deleteChunks deletes the chunks whose statistics show that n returns all their rows, without
+// reading them. It returns the query for the other rows.
+func (m *modifier) deleteChunks(n plan.Node) plan.Node {
+	input := n
+	if p, ok := n.(*plan.Project); ok && len(p.Exprs) == 1 {
+		input = p.Input
+	}
+	scan, ok := input.(*plan.Scan)
+	if !ok || scan.Table != m.target.Rows {
+		return n
+	}
+	kept, open := plan.Candidates(scan)
+	for _, chunk := range kept {
+		if _, reads := slices.BinarySearch(open, chunk); !reads {
+			m.deleted.AddChunk(chunk, m.table.ChunkRows(chunk))
+		}
+	}
+	return plan.Transform(n, func(n plan.Node) plan.Node {
+		if n == input {
+			return scan.Within(open)
+		}
+		return n
+	})
 }
 
 // apply applies some rows of the query.
