@@ -29,14 +29,14 @@ func (t *Table) Cached(chunk, col int) bool {
 func (t *Table) Cursor(context.Context) column.Cursor { return t.newCursor() }
 
 func (t *Table) newCursor() *cursor {
-	return &cursor{table: t, expected: t.Rows(), columns: map[int]*storage.ColumnReader{}, sieves: map[int]*column.Sieve{}}
+	return &cursor{table: t, expected: t.Rows(), columns: map[int]*storage.ColumnReader{}}
 }
 
 type cursor struct {
 	table    *Table
 	expected int64
 	columns  map[int]*storage.ColumnReader
-	sieves   map[int]*column.Sieve
+	sieve    column.Sieve
 	ownCodes bool // arrays have the dictionaries of their pieces, so that none is merged
 }
 
@@ -107,10 +107,7 @@ func (c *cursor) read(ctx context.Context, chunk, col int, rows []int32) (a *col
 	if a == nil {
 		return nil
 	}
-	if c.sieves[col] == nil {
-		c.sieves[col] = &column.Sieve{}
-	}
-	return c.sieves[col].Without(a, at.deleted.Bits)
+	return c.sieve.Without(a, col, at.deleted.Bits)
 }
 
 // uncachedReads is how often cursors read all live rows of an array before they are cached. New
@@ -143,5 +140,5 @@ func (at location) countRead(ctx context.Context, all bool) int {
 
 func (c *cursor) Close() {
 	clear(c.columns)
-	clear(c.sieves)
+	c.sieve = column.Sieve{}
 }

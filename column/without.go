@@ -3,6 +3,7 @@ package column
 import (
 	"math/bits"
 	"slices"
+	"unsafe"
 
 	"github.com/eau2db/eau2/internal/kernel"
 )
@@ -21,13 +22,25 @@ type Sieve struct {
 	live []uint64
 	rows []int32
 	runs []run
-	last Array
+
+	deleted *uint64 // the first word of the last bitmap
+	of      int     // the rows of its array
+	chosen  selection
+	last    map[int]Array // by column
 }
 
-// Without is Array.Without, but its result is Reused.
-func (s *Sieve) Without(a *Array, deleted []uint64) *Array {
-	r := a.pick(s.choose(a.N, deleted), &s.last)
-	r.Reused, s.last = true, *r
+// Without is Array.Without, but its result is Reused by the next call for the same column. deleted
+// must not change afterwards.
+func (s *Sieve) Without(a *Array, col int, deleted []uint64) *Array {
+	if len(deleted) == 0 || s.deleted != &deleted[0] || s.of != a.N {
+		s.deleted, s.of, s.chosen = unsafe.SliceData(deleted), a.N, s.choose(a.N, deleted)
+	}
+	if s.last == nil {
+		s.last = map[int]Array{}
+	}
+	old := s.last[col]
+	r := a.pick(s.chosen, &old)
+	r.Reused, s.last[col] = true, *r
 	return r
 }
 

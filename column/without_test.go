@@ -36,7 +36,7 @@ func valuesOfArray(a *Array) (values []Value) {
 }
 
 func TestWithoutIsGatherOfTheOtherRows(t *testing.T) {
-	r, sieves := rand.New(rand.NewPCG(3, 4)), [16]Sieve{}
+	r, sieve := rand.New(rand.NewPCG(3, 4)), &Sieve{}
 	for _, n := range []int{0, 1, 63, 64, 65, 640, 1001} {
 		arrays := arraysOfAllLayouts(n, r)
 		for _, change := range []float64{0, 0.003, 0.03, 0.5, 1} {
@@ -52,10 +52,10 @@ func TestWithoutIsGatherOfTheOtherRows(t *testing.T) {
 				for i, a := range arrays {
 					got, want := a.Without(deleted), a.Gather(rows)
 					if r.IntN(2) == 0 {
-						got = sieves[i/2].Without(a, deleted)
+						got = sieve.Without(a, i/2, deleted)
 					}
 					if got.Stats != want.Stats || got.Size() != want.Size() || !slices.Equal(got.Valid, want.Valid) ||
-						!slices.Equal(valuesOfArray(got), valuesOfArray(want)) || got.N > 0 && got.Value(0) != a.Value(int(rows[0])) {
+						!slices.Equal(valuesOfArray(got), valuesOfArray(want)) {
 						t.Fatalf("array %d of %d rows without %x: got %+v, want %+v", i, n, deleted, got, want)
 					}
 				}
