@@ -12,8 +12,11 @@ import (
 // deleted, those of a piece whose files are a third dead, and runs of small ones. It needs the lock
 // of the table only to commit.
 const (
-	minGarbage       = 1024 // deleted rows that are worth a rewrite
-	maxRewriteChunks = 8    // of one commit, unless they are small
+	minGarbage = 1024 // deleted rows that are worth a rewrite
+	// Chunks that are a quarter deleted wait until this part of the table is. So the oldest one, which
+	// loses more rows each time that old ones are deleted, is not rewritten again and again.
+	garbageShare     = 16
+	maxRewriteChunks = 8 // of one commit, unless they are small
 )
 
 // compactLogged rewrites some chunks of the table with an id, if it is in the log and that is due.
@@ -85,15 +88,17 @@ func (g *tableVersion) dueRuns(limit int64) (runs []chunkRange) {
 	if runs = g.smallRun(len(listed), limit, func(*Table) bool { return true }); runs != nil {
 		return runs
 	}
-	live := make([]int64, len(g.pieces))
+	live, garbage := make([]int64, len(g.pieces)), int64(0)
 	for _, c := range listed {
 		live[c.piece] += int64(g.liveRows(c))
+		garbage += int64(c.deleted.Len())
 	}
 	taken := 0
 	for i, c := range listed {
 		m, deleted := g.contents[c.piece].manifest, c.deleted.Len()
 		dead := m.TotalRows - live[c.piece]
-		if (deleted < minGarbage || 4*deleted < m.Rows[c.index]) && (dead < minGarbage || 3*dead < m.TotalRows) {
+		sparse := deleted >= minGarbage && 4*deleted >= m.Rows[c.index] && garbageShare*garbage >= g.rows
+		if !sparse && (dead < minGarbage || 3*dead < m.TotalRows) {
 			continue
 		}
 		if last := len(runs) - 1; last >= 0 && runs[last].hi == i {
