@@ -130,3 +130,26 @@ func TestConcurrentChangesCountEachRowOnce(t *testing.T) {
 		t.Errorf("%d rows deleted, and left: %s", deleted.Load(), got)
 	}
 }
+
+func TestDeletedValuesDoNotReturnWithAColumn(t *testing.T) {
+	e := OpenEngine(t, Options{Dir: t.TempDir()})
+	QueryAll(t, e, "CREATE TABLE t (id SERIAL PRIMARY KEY, s STRING)")
+	QueryAll(t, e, "INSERT INTO t (s) VALUES ('a'), ('b'), ('c')")
+	tx, err := e.Begin(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, stmt := range []string{"DELETE FROM t WHERE id = 1", "ALTER TABLE t DROP s", "ALTER TABLE t ADD s STRING DEFAULT 'new'",
+		"INSERT INTO t VALUES (1, 'again')", "UPDATE t SET id = 4 WHERE id = 2"} {
+		RowsOf(t, tx, stmt)
+	}
+	if r, err := tx.Exec(t.Context(), "INSERT INTO t (s) VALUES (NULL), (DEFAULT)"); err != nil || r.LastInsertID != 6 {
+		t.Errorf("%v, %v", r, err)
+	}
+	if err := tx.Commit(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if got := Text(t, e, "FROM t", true); !strings.HasSuffix(got, "\n1 | 'again'\n3 | 'new'\n4 | 'new'\n5 | NULL\n6 | 'new'\n") {
+		t.Error(got)
+	}
+}
