@@ -172,7 +172,11 @@ func (w *Writer) Plain() bool {
 }
 
 // CheckKeys makes Commit check only these keys, because the new rows cannot violate the others.
-func (w *Writer) CheckKeys(keys []UniqueKey) { w.keys = keys }
+func (w *Writer) CheckKeys(keys []UniqueKey) {
+	if len(w.keys) > 0 { // else they are only declared
+		w.keys = keys
+	}
+}
 
 // KeyCheck returns an error that wraps ErrConstraint if a row of t from the chunk firstChunk on has
 // one of the keys of another row.
