@@ -146,7 +146,7 @@ func TestDeletedValuesDoNotReturnWithAColumn(t *testing.T) {
 	if r, err := tx.Exec(t.Context(), "INSERT INTO t (s) VALUES (NULL), (DEFAULT)"); err != nil || r.LastInsertID != 6 {
 		t.Errorf("%v, %v", r, err)
 	}
-	if err := tx.Commit(t.Context()); err != nil {
+	if err := tx.Commit(); err != nil {
 		t.Fatal(err)
 	}
 	if got := Text(t, e, "FROM t", true); !strings.HasSuffix(got, "\n1 | 'again'\n3 | 'new'\n4 | 'new'\n5 | NULL\n6 | 'new'\n") {

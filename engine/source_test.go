@@ -128,6 +128,22 @@ func TestALimitStopsEarlyAfterAColumnGetsItsFirstValue(t *testing.T) {
 	}
 }
 
+func TestAColumnThatIsEmptyInTheFirstRowsIsNoConstant(t *testing.T) {
+	t.Parallel()
+	file := WriteFile(t, "f.csv", "a,b,none\n"+strings.Repeat("1000000,,\n", 60_000)+"1,late,\n")
+	for stmt, want := range map[string]string{
+		"SELECT MAX(CASE WHEN a > 0 THEN b END) FROM ?":                      "late",
+		"UPDATE t SET b = f.b FROM ? f WHERE f.a = t.a RETURNING t.b":        "late",
+		"SELECT SUM(COALESCE(none, 1)) + COUNT(none + 1) FROM ? WHERE a = 1": "1",
+	} {
+		e := OpenEngine(t, Options{})
+		QueryAll(t, e, "CREATE TABLE t AS SELECT 1 AS a, 'x' AS b")
+		if _, rows := QueryAll(t, e, stmt, file); rows[0][0].String() != want {
+			t.Errorf("%s: %v", stmt, rows)
+		}
+	}
+}
+
 func TestAStreamIsJoinedToATableOfACluster(t *testing.T) {
 	t.Parallel()
 	e := OpenNodes(t, 2, 1, Options{})[0]

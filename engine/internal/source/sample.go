@@ -28,6 +28,9 @@ type sample struct {
 	shapes collate.Kinds // see checkShapes
 }
 
+// FirstRows tells the binder that the files have more rows.
+func (*sample) FirstRows() {}
+
 // sampled is what a sample tells about its files.
 type sampled struct {
 	fileSet

@@ -152,8 +152,9 @@ func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
 		return nil, b.wrap(at, "", err)
 	}
 	r := scanOf(t)
-	for i := range r.cols { // a column without values has no declared type
-		r.cols[i].null = isEmpty(t, i)
+	_, sample := t.(interface{ FirstRows() }) // later rows may have values
+	for i := range r.cols {                   // a column without values has no declared type
+		r.cols[i].null = !sample && isEmpty(t, i)
 	}
 	if e.Options != nil && e.Options.Logical != nil {
 		r = inDeclaredShapes(r, e.Options.Logical)
