@@ -211,7 +211,9 @@ func (b *binder) merged(j *plan.Join, cols []scopeCol, actions []action) *change
 	}
 	n := withColumns(j.Narrowed(), chosen.expr(column.Int))
 	number := plan.ColumnsOf(n)[len(n.Exprs)-1]
-	rows.from = &rel{node: &plan.Filter{Input: n, Cond: &plan.IsNull{X: number, Negate: true}}, cols: cols}
+	if rows.from = (&rel{node: n, cols: cols}); choices[matched].last == nil || slices.ContainsFunc(actions, func(a action) bool { return !a.acts || a.cond != nil }) {
+		rows.from.node = &plan.Filter{Input: n, Cond: &plan.IsNull{X: number, Negate: true}}
+	}
 
 	values, writes := make([]choice, width), choice{}
 	for i, a := range slices.Backward(actions) {

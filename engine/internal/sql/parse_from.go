@@ -48,7 +48,7 @@ func (p *queryParser) joined() ast.Node {
 		case t.natural:
 		case p.acceptWords("on"):
 			p.expr(&j.On)
-		case p.isCondition(p.i):
+		case p.i < p.end && p.isCondition(p.i):
 			p.i++
 			j.Using = p.columnNames()
 		case t.needsCondition():

@@ -104,6 +104,9 @@ func newTarget(fields []column.Field, kinds collate.Kinds, schema *cluster.Schem
 	if schema == nil {
 		return t
 	}
+	for _, k := range schema.Keys {
+		t.Keys = append(t.Keys, keyOf(fields, k))
+	}
 	for i, c := range schema.Columns {
 		if t.Defaults = append(t.Defaults, c.Default); c.Identity != cluster.NoIdentity {
 			t.Identity, t.Always = i, c.Identity == cluster.IdentityAlways
@@ -138,6 +141,7 @@ type modifier struct {
 	target *sql.Target
 
 	deleted  cluster.RowSet
+	seen     seenKeys
 	w        *load.Writer // nil if no row can be written
 	inserted int64        // rows without an id
 	next     int64        // of the identity column
@@ -150,12 +154,13 @@ func (m *modifier) run() (*Result, error) {
 		if m.w != nil {
 			m.w.Abort()
 		}
+		exec.MemoryOf(m.ctx, m.Memory).Shrink(m.seen.bytes)
 	}()
 	n, err := m.bind()
 	if err != nil {
 		return nil, err
 	}
-	if m.Returning == nil && m.ID < 0 && m.target.Identity < 0 {
+	if m.Returning == nil && m.ID < 0 && m.Duplicates == nil && m.target.Identity < 0 {
 		err = m.insert(m.w, n)
 		m.inserted = m.w.Len()
 	} else {
@@ -246,13 +251,17 @@ func (m *modifier) describeRows(kinds collate.Kinds) {
 			m.w.From(col, k)
 		}
 	}
-	if m.Unchanged == nil || m.w.Schema() == nil {
+	if m.Unchanged == nil && m.Guaranteed == nil || m.w == nil || m.w.Schema() == nil {
 		return
 	}
-	changed := func(name string) bool {
-		return !m.Unchanged[slices.IndexFunc(m.w.Fields(), func(f column.Field) bool { return f.Name == name })]
+	var checked []cluster.UniqueKey
+	changed := func(col int) bool { return m.Unchanged == nil || !m.Unchanged[col] }
+	for i, k := range m.target.Keys {
+		if slices.ContainsFunc(k.Columns, changed) && (m.Guaranteed == nil || !m.Guaranteed[i]) {
+			checked = append(checked, m.w.Schema().Keys[i])
+		}
 	}
-	m.w.CheckKeys(slices.DeleteFunc(slices.Clone(m.w.Schema().Keys), func(k cluster.UniqueKey) bool { return !slices.ContainsFunc(k.Columns, changed) }))
+	m.w.CheckKeys(checked)
 }
 
 // stream runs the bound query, and applies its rows.
@@ -295,7 +304,12 @@ func (m *modifier) deleteChunks(n plan.Node) plan.Node {
 }
 
 // apply applies some rows of the query.
-func (m *modifier) apply(b *vector.Batch) error {
+func (m *modifier) apply(b *vector.Batch) (err error) {
+	if m.Duplicates != nil {
+		if b, err = m.withoutDuplicates(b); err != nil || b.Len() == 0 {
+			return err
+		}
+	}
 	var ids []int64
 	if m.ID >= 0 {
 		v := b.Col(m.ID)
