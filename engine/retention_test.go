@@ -52,6 +52,12 @@ func TestRetentionDeletesOldRows(t *testing.T) {
 		runAll(t, e, old, "ALTER TABLE t RESET (retain)")
 		after(2*time.Minute, "0234")
 		runAll(t, e, "ALTER TABLE t SET (retain_by = ts, retain = '1 day')")
+		last, err := e.Query(Once(t.Context()), "SELECT * FROM generate_series(1, 1000000000)")
+		if err != nil {
+			t.Fatal(err)
+		}
+		after(2*time.Minute, "0234") // the last statement of a program is not disturbed
+		last.Close()
 		after(time.Minute, "234")
 	})
 }
