@@ -44,23 +44,20 @@ func (s *statement) modify(st *sql.Change) (*Result, error) {
 
 // truncate deletes all rows of some tables, in one transaction. It reads none of them.
 func (s *statement) truncate(st *sql.Truncate) (*Result, error) {
-	return s.change(st.Tables[0], st.Restart, func(*cluster.Tx, string) (*Result, error) {
+	return s.change(st.Tables[0], false, func(tx *cluster.Tx, _ string) (*Result, error) {
 		names, rows := []string(nil), int64(0)
+		s.tables.locks = true
 		for _, ref := range st.Tables {
-			_, err := s.change(ref, st.Restart, func(tx *cluster.Tx, name string) (*Result, error) {
-				t, err := s.tables.changed(s.ctx, ref)
-				if err != nil {
-					return nil, err
-				}
-				if rows += t.Rows(); t.Rows() > 0 {
-					_, err = tx.Truncate(s.ctx, name)
-				}
-				if schema := t.Schema(); err == nil && st.Restart && schema.NextIdentity > 1 {
-					schema.NextIdentity = 1
-					err = tx.Alter(s.ctx, name, schema)
-				}
-				return nil, err
-			})
+			t, err := s.tables.changed(s.ctx, ref)
+			if err == nil && t.Rows() > 0 {
+				rows += t.Rows()
+				_, err = tx.Truncate(s.ctx, t.Name())
+			}
+			if err == nil && st.Restart && t.Schema().NextIdentity > 1 {
+				schema := t.Schema()
+				schema.NextIdentity = 1
+				err = tx.Alter(s.ctx, t.Name(), schema)
+			}
 			if names = append(names, ref.Name); err != nil {
 				return nil, s.at(ref, err)
 			}
@@ -190,8 +187,7 @@ func (m *modifier) run() (*Result, error) {
 	return r, nil
 }
 
-// bind opens the table and the writer, and returns the bound query. An INSERT does not open the
-// table, which takes time if it has many segments.
+// bind opens the writer and, unless the statement only appends, the table. It returns the query.
 func (m *modifier) bind() (_ plan.Node, err error) {
 	if m.st.Appends {
 		if err := m.openWriter(); err != nil {
@@ -271,7 +267,12 @@ func (m *modifier) stream(bound plan.Node) error {
 		return err
 	}
 	if m.Returning != nil {
-		m.beginReturning(n.Fields())
+		var kept []column.Field
+		for _, col := range m.Returned {
+			kept = append(kept, n.Fields()[col])
+		}
+		m.returned = exec.NewTable("RETURNING", kept, m.Options(m.ctx))
+		m.tables.hold(m.returned)
 	} else if m.Width == 0 {
 		n = m.deleteChunks(n)
 	}
@@ -337,15 +338,12 @@ func (m *modifier) apply(b *vector.Batch) (err error) {
 		}
 	}
 	for i, rows := range [][]int32{written, others} {
-		if rows != nil {
-			part := &vector.Batch{}
+		if part := new(vector.Batch); rows != nil && err == nil {
 			part.Sub(b, rows)
-			if err := m.add(part, i == 0); err != nil {
-				return err
-			}
+			err = m.add(part, i == 0)
 		}
 	}
-	return nil
+	return err
 }
 
 // add keeps some rows for RETURNING, and writes them if they are new.

@@ -9,16 +9,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// beginReturning makes the table for the input of RETURNING. fields are the columns of the query.
-func (m *modifier) beginReturning(fields []column.Field) {
-	var kept []column.Field
-	for _, col := range m.Returned {
-		kept = append(kept, fields[col])
-	}
-	m.returned = exec.NewTable("RETURNING", kept, m.Options(m.ctx))
-	m.tables.hold(m.returned)
-}
-
 // computeReturning gives r the rows of RETURNING. They are computed before the commit, so that an
 // error changes nothing, and are read after the statement has released its tables.
 func (m *modifier) computeReturning(r *Result) error {
