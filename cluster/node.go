@@ -131,11 +131,7 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 		if o.ReadOnly {
 			n.reader = d
 		}
-		if n.adoptCatalogue(d); !o.ReadOnly {
-			if err := n.dropReplaced(); err != nil {
-				return nil, storage.Wrap(Error{Op: "open", Chunk: -1, File: o.Dir}, storage.WithCleanup(err, n.Close()))
-			}
-		}
+		n.adoptCatalogue(d)
 	}
 	return n, nil
 }

@@ -219,7 +219,7 @@ func (n *Node) dropReplaced() error {
 	var edits []storage.Edit
 	n.mu.RLock()
 	for id, state := range n.catalogue.logged {
-		if _, live := n.catalogue.live()[id]; !live || n.catalogue.obsolete[id] {
+		if n.catalogue.obsolete[id] {
 			edits = append(edits, storage.Edit{ID: id, Old: state})
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
@@ -222,4 +223,27 @@ func TestCompactionCarriesOverLaterDeletions(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantNumbers(t, ctx, n, 9000, func(i int64) bool { return before(i) || after(i) })
+}
+
+func TestVacuumFailsWhileAFileWithDeletedRowsStays(t *testing.T) {
+	disk, ctx := vfstest.NewDisk(), t.Context()
+	n := openNumbers(t, disk, 10)
+	tx := n.Begin()
+	if err := errors.Join(deleteNumbers(t, tx, func(i int64) bool { return i == 1 }), tx.Commit(ctx)); err != nil {
+		t.Fatal(err)
+	}
+	broken := errors.New("broken")
+	disk.Fail(func(op vfstest.Op) error {
+		if op.Kind == "remove" && strings.HasSuffix(op.Name, ".pack") {
+			return broken
+		}
+		return nil
+	})
+	if err := n.Vacuum(ctx, "t"); !errors.Is(err, broken) {
+		t.Fatalf("Vacuum returned %v", err)
+	}
+	disk.Fail(nil)
+	if err := n.Vacuum(ctx, "t"); err != nil || len(disk.Files("/data")) > 5 {
+		t.Errorf("%v, and %d files", err, len(disk.Files("/data")))
+	}
 }

@@ -45,6 +45,7 @@ type Directory struct {
 	pending      map[string]*packWriter // packs that wait for the entry of their table, by its id
 	hasEntryFile map[string]bool        // ids with a file for their entry, also of dropped tables
 	tombstones   map[string]bool        // ids of dropped tables in tombstoneFile
+	leftovers    map[string]bool        // packs that could not be removed; RemoveDamaged and Open try again
 	broken       error                  // of a change that ended half way: the state of the files is unknown
 }
 
@@ -74,6 +75,7 @@ func newDirectory(fs vfs.FS, path string, unpacked *Cache) *Directory {
 	d := &Directory{
 		fs: fs, path: path, PackSize: packSize, LogSize: logSize, unpacked: unpacked,
 		packs: map[string][]string{}, pending: map[string]*packWriter{}, hasEntryFile: map[string]bool{}, damaged: map[string]EntryDamage{},
+		leftovers: map[string]bool{},
 	}
 	d.log.logContent = emptyLog()
 	d.log.current.Store(d.log.state)

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"path/filepath"
 	"slices"
 
@@ -334,6 +335,10 @@ func (d *Directory) RemoveValues(id string) {
 	delete(d.packs, id)
 	d.mu.Unlock()
 	for _, f := range files {
-		_ = d.fs.Remove(f) // otherwise the next Open does it
+		if err := d.fs.Remove(f); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			d.mu.Lock()
+			d.leftovers[filepath.Base(f)] = true
+			d.mu.Unlock()
+		}
 	}
 }

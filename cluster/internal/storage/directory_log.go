@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -88,7 +89,7 @@ func (c *logContent) writeTwice(f vfs.File, b []byte, off int) error {
 	return err
 }
 
-// rewriteLog replaces the log by a snapshot, with room for at least so many further bytes. Both
+// rewriteLog replaces the log by a snapshot, with room for at least room further bytes. Both
 // files say the same, so it does not matter which one an error leaves.
 func (d *Directory) rewriteLog(room int) error {
 	l, name := &d.log, d.file(logFile)
@@ -246,9 +247,12 @@ func (d *Directory) RemoveDamaged() error {
 		return err
 	}
 	files, err := d.fs.List(d.path)
+	d.mu.Lock()
+	leftovers := maps.Clone(d.leftovers)
+	d.mu.Unlock()
 	for _, f := range files {
 		name, damaged := strings.CutSuffix(f, damagedSuffix)
-		if kind, _ := Classify(name); damaged && kind != "" && err == nil {
+		if kind, _ := Classify(name); (damaged && kind != "" || leftovers[f]) && err == nil {
 			err = InFile(d.file(f), d.fs.Remove(d.file(f)))
 		}
 	}
