@@ -167,7 +167,6 @@ func TestADBCStatementsAndErrors(t *testing.T) {
 		{"an overflow", overflow, adbc.StatusInvalidArgument},
 		{"no table", update("DROP TABLE nowhere"), adbc.StatusNotFound},
 		{"a file that nobody writes", update("COPY t TO 't.csv'"), adbc.StatusInvalidArgument},
-		{"a transaction", c.(adbc.PostInitOptions).SetOption(adbc.OptionKeyAutoCommit, adbc.OptionValueDisabled), adbc.StatusNotImplemented},
 	} {
 		if code(e.err) != e.want {
 			t.Errorf("%s: %v", e.what, e.err)
@@ -181,5 +180,24 @@ func TestADBCStatementsAndErrors(t *testing.T) {
 	cancel()
 	if lines, err := read(r, nil); err == nil || len(lines) == rows {
 		t.Errorf("a cancelled query gives %d rows, %v", len(lines), err)
+	}
+}
+
+func TestADBCWithoutAutocommit(t *testing.T) {
+	c, ctx := openADBC(t), t.Context()
+	if err := c.(adbc.PostInitOptions).SetOption(adbc.OptionKeyAutoCommit, adbc.OptionValueDisabled); err != nil {
+		t.Fatal(err)
+	}
+	for _, end := range []func(context.Context) error{c.Rollback, c.Commit} {
+		if n, err := statement(t, c, "DELETE FROM t WHERE n < 3").ExecuteUpdate(ctx); n != 3 || err != nil {
+			t.Fatalf("%d rows are deleted, %v", n, err)
+		}
+		lines, err := execute(statement(t, c, "UPDATE t SET n = -n WHERE n = 3 RETURNING n"))
+		if err := errors.Join(err, end(ctx)); err != nil || len(lines) != 1 || !strings.Contains(lines[0], "-3") {
+			t.Fatalf("RETURNING gives %v, %v", lines, err)
+		}
+	}
+	if lines, err := execute(statement(t, c, "SELECT n FROM t WHERE n < 4")); err != nil || len(lines) != 1 {
+		t.Errorf("after the commit: %v, %v", lines, err)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"strings"
 	"testing"
 
 	_ "github.com/apache/arrow-go/v18/arrow/flight/flightsql/driver"
@@ -119,8 +118,17 @@ func TestSQLErrorsHaveCodes(t *testing.T) {
 			t.Errorf("%s: %v", s, err)
 		}
 	}
-	if _, err := db.Begin(); status.Code(err) != codes.Unimplemented || !strings.Contains(err.Error(), "transactions") {
-		t.Errorf("a transaction: %v", err)
+}
+
+func TestSQLTransactions(t *testing.T) {
+	db := openSQL(t)
+	for _, want := range []string{"0", "1"} {
+		tx, err := db.Begin()
+		if err != nil {
+			t.Fatal(err)
+		}
+		end := map[string]func() error{"0": tx.Rollback, "1": tx.Commit}[want]
+		expect(t, db, "SELECT COUNT(*) FROM information_schema.tables WHERE table_name = 'u'", want, errOf(tx.Exec("CREATE TABLE u (x INT)")), end())
 	}
 }
 
