@@ -164,7 +164,13 @@ func (p *peers) Isolate() bool {
 }
 
 // Admit ends Isolate. entries is the whole catalogue.
-func (p *peers) Admit(entries []cluster.Entry) error { return p.gossip.Load().Admit(entries) }
+func (p *peers) Admit(entries []cluster.Entry) error {
+	g := p.gossip.Load()
+	if g == nil {
+		return errNotJoined
+	}
+	return g.Admit(entries)
+}
 
 func (p *peers) Changed() <-chan struct{} {
 	if p.gossip.Load() == nil {
