@@ -2,6 +2,8 @@ package cluster
 
 import (
 	"context"
+	"errors"
+	"strings"
 	"sync"
 	"time"
 
@@ -97,6 +99,9 @@ func (n *Node) lockAt(ctx context.Context, m Member, name string) (release func(
 		release, err := n.locks.lock(ctx, name)
 		return release, err == nil, err
 	}
+	if !m.LacksTypes() {
+		name += holderSeparator + n.id
+	}
 	running, cancel := context.WithCancel(ctx)
 	answers, done := make(chan struct{}), make(chan struct{})
 	task.Go(new(sync.WaitGroup), func() error {
@@ -127,8 +132,14 @@ func (n *Node) lockAt(ctx context.Context, m Member, name string) (release func(
 	return release, true, nil
 }
 
-// serveLock holds a lock for another node, until that releases it by ending ctx.
-func (n *Node) serveLock(ctx context.Context, name string, out func([]byte) error) error {
+// holderSeparator follows the name in the request for a lock, before the id of the node that wants
+// it. Nodes of earlier releases send and expect only the name.
+const holderSeparator = "\xfe"
+
+// serveLock holds a lock for another node, until that releases it by ending ctx, or cannot be
+// reached. The connection of a node that is cut off would end much later.
+func (n *Node) serveLock(ctx context.Context, request string, out func([]byte) error) error {
+	name, holder, named := strings.Cut(request, holderSeparator)
 	if err := out([]byte{0}); err != nil {
 		return err
 	}
@@ -139,6 +150,16 @@ func (n *Node) serveLock(ctx context.Context, name string, out func([]byte) erro
 	defer release()
 	if err := out([]byte{1}); err != nil {
 		return err
+	}
+	for named {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(lockTimeout):
+		}
+		if _, err := n.net.Call(ctx, holder, kindAwait, nil); errors.Is(err, ErrUnavailable) {
+			return err
+		}
 	}
 	<-ctx.Done()
 	return nil

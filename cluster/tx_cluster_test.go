@@ -280,3 +280,13 @@ func TestRewritesLeaveFewOldTables(t *testing.T) {
 		}
 	})
 }
+
+func TestLockOfANodeThatIsCutOffEnds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := startMesh(t, 1, 1, false).nodes[0]
+		err := n.serveLock(t.Context(), "t"+holderSeparator+"away", func([]byte) error { return nil })
+		if wantErr(t, err, ErrUnavailable); n.locks.isHeld("t") {
+			t.Error("the lock is still held")
+		}
+	})
+}
