@@ -47,7 +47,7 @@ func (n *Node) newSegmentWriter(ctx context.Context, name string) (*Writer, erro
 	}
 	tx := n.txOf(ctx)
 	if tx != nil {
-		if err := tx.lockHere(ctx, name); err != nil {
+		if err := tx.LockLocal(ctx, name); err != nil {
 			return nil, err
 		}
 	}

@@ -171,8 +171,8 @@ func (tx *Tx) Lock(ctx context.Context, name string) error {
 	return tx.lock(ctx, name, lockEverywhere)
 }
 
-// lockHere is Lock for a change that does not rewrite the table, and so needs no other node.
-func (tx *Tx) lockHere(ctx context.Context, name string) error {
+// LockLocal is Lock for a change that does not rewrite the table, and so needs no other node.
+func (tx *Tx) LockLocal(ctx context.Context, name string) error {
 	if tx.holds(lockEverywhere + name) {
 		return nil
 	}

@@ -16,7 +16,7 @@ import (
 
 // edit locks a table, and calls f with it and with its next state, which f changes.
 func (tx *Tx) edit(ctx context.Context, name string, f func(t *Table, next *storage.TableState) error) error {
-	if err := tx.lockHere(ctx, name); err != nil {
+	if err := tx.LockLocal(ctx, name); err != nil {
 		return err
 	}
 	now := tx.snapshot()
@@ -253,7 +253,7 @@ func (tx *Tx) claim(ctx context.Context, name string, replaces bool) error {
 	if replaces {
 		return tx.LockSchema(ctx, name)
 	}
-	err := tx.lockHere(ctx, name)
+	err := tx.LockLocal(ctx, name)
 	if err == nil && tx.snapshot().Has(name) {
 		err = ErrTableExists
 	}
@@ -261,7 +261,7 @@ func (tx *Tx) claim(ctx context.Context, name string, replaces bool) error {
 }
 
 func (tx *Tx) drop(ctx context.Context, name string) error {
-	err := tx.lockHere(ctx, name)
+	err := tx.LockLocal(ctx, name)
 	if err == nil && !tx.isShared() {
 		err = tx.LockSchema(ctx, name)
 	}
@@ -276,7 +276,7 @@ func (tx *Tx) drop(ctx context.Context, name string) error {
 
 func (tx *Tx) rename(ctx context.Context, from, to string) error {
 	if from != to {
-		if err := cmp.Or(storage.CheckName(to), tx.lockHere(ctx, from)); err != nil {
+		if err := cmp.Or(storage.CheckName(to), tx.LockLocal(ctx, from)); err != nil {
 			return err
 		}
 		if err := tx.claim(ctx, to, false); err != nil {

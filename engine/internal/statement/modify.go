@@ -30,7 +30,10 @@ func (s *statement) modify(st *sql.Change) (*Result, error) {
 	run := func(tx *cluster.Tx, name string) (*Result, error) {
 		return (&modifier{statement: s, st: st, tx: tx, name: name}).run()
 	}
-	if st.Appends && cluster.TxOf(s.ctx) == nil {
+	if !st.Appends {
+		return s.change(st.Table, false, run)
+	}
+	if cluster.TxOf(s.ctx) == nil {
 		name, err := s.nameOf(st.Table.Name)
 		if err != nil {
 			return nil, s.at(st.Table, err)
@@ -39,7 +42,7 @@ func (s *statement) modify(st *sql.Change) (*Result, error) {
 			return r, err
 		}
 	}
-	return s.change(st.Table, false, run)
+	return s.changeWith((*cluster.Tx).LockLocal, st.Table, run)
 }
 
 // truncate deletes all rows of some tables, in one transaction. It reads none of them.
@@ -118,6 +121,7 @@ func (s *Tables) queryOf(ctx context.Context, of sql.Statement) (*sql.Query, err
 	if !ok {
 		return of.(*sql.Select).Query, nil
 	}
+	s.local = st.Appends
 	t, err := s.changed(ctx, st.Table)
 	if err != nil {
 		return nil, err

@@ -228,14 +228,18 @@ func (s *statement) savepoint(t *Transaction, st *sql.Transaction) (*Result, err
 // transaction. If alters is set, plain INSERTs wait, too. f gets the exact name of the table.
 // Without an open transaction, change begins one, commits it after f, and retries after a conflict.
 func (s *statement) change(table sql.Ref, alters bool, f func(tx *cluster.Tx, name string) (*Result, error)) (*Result, error) {
+	if alters {
+		return s.changeWith((*cluster.Tx).LockSchema, table, f)
+	}
+	return s.changeWith((*cluster.Tx).Lock, table, f)
+}
+
+// changeWith is change with a method of Tx that takes the lock.
+func (s *statement) changeWith(lock func(*cluster.Tx, context.Context, string) error, table sql.Ref, f func(*cluster.Tx, string) (*Result, error)) (*Result, error) {
 	locked := func(tx *cluster.Tx) (*Result, error) {
-		lock := tx.Lock
-		if alters {
-			lock = tx.LockSchema
-		}
 		name, err := s.nameOf(table.Name)
 		if err == nil {
-			err = lock(s.ctx, name)
+			err = lock(tx, s.ctx, name)
 		}
 		if err != nil {
 			return nil, s.at(table, err)
@@ -281,7 +285,11 @@ func (s *Tables) lock(ctx context.Context, name string) error {
 	if !s.locks || isMacro(name) || !s.snapshot().Has(name) {
 		return nil
 	}
-	err := s.tx.Lock(ctx, name)
+	lock := s.tx.Lock
+	if s.local {
+		lock = s.tx.LockLocal
+	}
+	err := lock(ctx, name)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.taken = nil
