@@ -139,8 +139,12 @@ func (l *layout) addListed(listed []*storage.Piece) error {
 			return errOtherColumns
 		}
 	}
+	l.chunks = make([]chunkRef, 0, len(l.state.Chunks))
+	var ref chunkRef
 	for _, c := range l.state.Chunks {
-		ref := chunkRef{numbers[c.Piece.ID], c.Index, c.Deleted}
+		if ref.index, ref.deleted = c.Index, c.Deleted; c.Piece != listed[ref.piece] {
+			ref.piece = numbers[c.Piece.ID]
+		}
 		if ref.index >= len(l.contents[ref.piece].manifest.Rows) || l.liveRows(ref) <= 0 {
 			return fmt.Errorf("%w: the log has a chunk that %s lacks", ErrCorrupt, c.Piece.ID)
 		}

@@ -140,7 +140,8 @@ func (tx *Tx) isPending(id string) bool {
 
 // mergePending merges small pending chunks of a table, if that is due.
 func (tx *Tx) mergePending(ctx context.Context, name string) error {
-	if state := tx.snapshot().changed[name]; state == nil || len(state.Chunks) < compactionFanIn {
+	state := tx.snapshot().changed[name]
+	if state == nil || len(state.Chunks) < compactionFanIn || !tx.isPending(state.Chunks[len(state.Chunks)-compactionFanIn].Piece.ID) {
 		return nil
 	}
 	return tx.rewrite(ctx, name, true, func(g *tableVersion) []chunkRange {

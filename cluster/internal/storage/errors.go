@@ -78,12 +78,13 @@ func InFile(file string, err error) error {
 	return Wrap(Error{Chunk: -1, File: file}, err)
 }
 
-// Wrap returns e with the given cause. If the cause is an Error, e takes over the fields that only
-// the cause has.
-func Wrap(e Error, cause error) error {
+// Wrap returns place with the given cause. If the cause is an Error, it takes over the fields that
+// only the cause has.
+func Wrap(place Error, cause error) error {
 	if cause == nil {
 		return nil
 	}
+	e := place // on the heap only now
 	e.Err = cause
 	if inner, ok := cause.(*Error); ok {
 		e.Err = inner.Err
