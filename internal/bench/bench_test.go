@@ -34,6 +34,11 @@ func TestEverySystemGivesTheSameAnswers(t *testing.T) {
 	if err := o.bench(t.Context(), &head, &out); err != nil {
 		t.Fatal(err, "\n", &head)
 	}
+	for _, c := range o.changeCases() {
+		if !strings.Contains(out.String(), "| "+c.title+" ") {
+			t.Errorf("no result of %s", c.name)
+		}
+	}
 	for _, s := range o.suites() {
 		_, section, _ := strings.Cut(out.String(), "("+s.name+"/"+s.mode.name+")")
 		section, _, _ = strings.Cut(section, "##")

@@ -1,6 +1,6 @@
 // Command bench compares eau2 with DuckDB on one machine: on a wide table of page views, TPC-H,
 // one-shots on files, nested events, the group-by and join queries of the h2o.ai database
-// benchmark, scans, windows, times, loads and small statements.
+// benchmark, scans, windows, times, loads, small statements and changes.
 //
 // A query has the name suite/mode/query, and -only takes a regular expression for these names.
 // suites.go lists the suites and their modes.
@@ -11,6 +11,7 @@
 //	go run . -only '^tpch/hot/tpch(9|11)$'    two queries
 //	go run . -only ^tpch -parameters 7        TPC-H with other parameters than the usual ones
 //	go run . -only ^beyond -beyond 100000000  a hundred million rows with 1 GB of memory
+//	go run . -changes -results FILE           the changes, as the last section of that file
 //	go run . -runs 9 -patience 10s            steadier figures
 //	go run . -systems eau2 -cpu               processor time of eau2 alone, on a busy machine
 //	go run . -systems eau2 -only grouping/hot/q6 -cpuprofile cpu.prof
@@ -71,6 +72,24 @@
 //
 // The times of TPC-H are no results in the sense of the TPC. Its decimals are floating-point
 // numbers in eau2.
+//
+// # Changes
+//
+// The table has -n rows: an id, a date in order, strings of 8 and of 100,000 values, an integer and
+// a DECIMAL. It has a primary key only for the upserts, which both systems then enforce. Each run
+// gets a new copy of it on disk and a new process, which reads all columns once before the timing
+// begins. Both systems run through database/sql. Then they must agree on sums over all columns.
+//
+// The figures are processor time. DuckDB's includes a CHECKPOINT. eau2 compacts in the background,
+// so its time runs until the process has been idle for -patience. A change of one row is the mean
+// of 100 statements, each with its own commit, and with one checkpoint for all. Half of the rows of
+// an upsert exist, spread over the whole table.
+//
+// A simulated day runs once. It has a statement for every 500 rows: half update a row, a quarter
+// delete one, and a quarter insert one. After every 64 comes a larger one, of a range of ids or of
+// all rows with one name. The same process then runs the queries. Its memory is what is resident
+// after these and a garbage collection. For comparison, a new process has the same rows in a new
+// table, in the order of their ids.
 //
 // # Many nodes
 //

@@ -13,16 +13,15 @@ import (
 	"github.com/duckdb/duckdb-go/v2"
 )
 
-// duck is an instance of DuckDB.
-type duck struct {
+// connection is a system behind database/sql: DuckDB, or eau2 if setup.Driver is set.
+type connection struct {
 	name string
 	db   *sql.DB
 	conn *sql.Conn // the only connection, because temporary tables belong to it
 }
 
-// openDuck starts DuckDB with an empty database in memory.
-func openDuck(ctx context.Context, s setup) (*duck, error) {
-	db, err := sql.Open("duckdb", fmt.Sprintf("?threads=%d", runtime.GOMAXPROCS(0)))
+func connect(ctx context.Context, name, driver, source string) (*connection, error) {
+	db, err := sql.Open(driver, source)
 	if err != nil {
 		return nil, err
 	}
@@ -30,7 +29,16 @@ func openDuck(ctx context.Context, s setup) (*duck, error) {
 	if err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
-	d, settings := &duck{s.Side.Name, db, conn}, fmt.Sprintf("SET temp_directory = '%s';", s.Temp)
+	return &connection{name, db, conn}, nil
+}
+
+// openDuck starts DuckDB with an empty database in memory.
+func openDuck(ctx context.Context, s setup) (*connection, error) {
+	d, err := connect(ctx, s.Side.Name, "duckdb", fmt.Sprintf("?threads=%d", runtime.GOMAXPROCS(0)))
+	if err != nil {
+		return nil, err
+	}
+	settings := fmt.Sprintf("SET temp_directory = '%s';", s.Temp)
 	if !s.Once { // keep freed memory for the next run
 		settings += "SET allocator_flush_threshold = '100GB'; SET allocator_bulk_deallocation_flush_threshold = '100GB';"
 	}
@@ -43,16 +51,16 @@ func openDuck(ctx context.Context, s setup) (*duck, error) {
 	return d, nil
 }
 
-func (d *duck) Name() string { return d.name }
+func (d *connection) Name() string { return d.name }
 
-func (d *duck) Run(ctx context.Context, text string) error {
+func (d *connection) Run(ctx context.Context, text string) error {
 	if _, err := d.conn.ExecContext(ctx, text); err != nil {
 		return fmt.Errorf("%s: %s: %w", d.name, text, err)
 	}
 	return nil
 }
 
-func (d *duck) Rows(ctx context.Context, text string, row func([]any) error) error {
+func (d *connection) Rows(ctx context.Context, text string, row func([]any) error) error {
 	rows, err := d.conn.QueryContext(ctx, text)
 	if err != nil {
 		return fmt.Errorf("%s: %s: %w", d.name, text, err)
@@ -118,7 +126,7 @@ func duckVersion(ctx context.Context) (v string, err error) {
 	return v, err
 }
 
-func (d *duck) Close() error {
+func (d *connection) Close() error {
 	d.conn.Close()
 	return d.db.Close()
 }

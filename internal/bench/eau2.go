@@ -13,7 +13,14 @@ type eau2 struct {
 	engine *engine.Engine
 }
 
-func openEau2(ctx context.Context, s setup) (*eau2, error) {
+func openEau2(ctx context.Context, s setup) (system, error) {
+	if s.Driver {
+		c, err := connect(ctx, s.Side.Name, "eau2", "dir="+s.Path)
+		if err != nil {
+			return nil, err
+		}
+		return c, nil
+	}
 	e, err := engine.Open(ctx, engine.Options{Dir: s.Path, Memory: int64(s.Memory)})
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", s.Side.Name, err)

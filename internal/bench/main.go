@@ -12,25 +12,27 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime/pprof"
+	"strings"
 	"time"
 )
 
 // options are the program's flags.
 type options struct {
-	rows, runs int
-	only       *regexp.Regexp
-	systems    string
-	data       string
-	eau2sh     string
-	results    string
-	cpuprofile string
-	scale      float64
-	parameters int
-	beyondRows int
-	nodes      int
-	patience   time.Duration
-	cpu        bool
-	oneProcess bool // all sides run in this process, so their memory is not measured
+	rows, runs  int
+	only        *regexp.Regexp
+	systems     string
+	data        string
+	eau2sh      string
+	results     string
+	cpuprofile  string
+	scale       float64
+	parameters  int
+	beyondRows  int
+	nodes       int
+	patience    time.Duration
+	cpu         bool
+	onlyChanges bool
+	oneProcess  bool // all sides run in this process, so their memory is not measured
 }
 
 func main() {
@@ -45,6 +47,7 @@ func main() {
 	flag.IntVar(&o.runs, "runs", 3, "runs of each query; the fastest counts")
 	flag.DurationVar(&o.patience, "patience", time.Second/2, "a query is not run again after its runs took this long")
 	flag.BoolVar(&o.cpu, "cpu", false, "report processor time, for a machine that is busy")
+	flag.BoolVar(&o.onlyChanges, "changes", false, "run only the changes to a table; with -results, replace only their section")
 	flag.StringVar(&o.systems, "systems", "eau2,duckdb", "systems to run")
 	flag.StringVar(&o.data, "data", "data", "folder of the data")
 	flag.StringVar(&o.eau2sh, "eau2sh", "../../bin/eau2sh", "program whose start is measured")
@@ -93,12 +96,16 @@ func (o options) main(ctx context.Context) error {
 		return err
 	}
 	var head, text bytes.Buffer
-	if o.nodes > 0 {
-		earlier, _ := os.ReadFile(o.results) // if there are any
+	earlier, _ := os.ReadFile(o.results) // if there are any
+	switch {
+	case o.nodes > 0:
 		var all string
 		all, err = o.benchNodes(ctx, os.Stdout, string(earlier))
 		text.WriteString(all)
-	} else {
+	case o.onlyChanges:
+		head.WriteString(strings.Replace(string(earlier), sectionOf(string(earlier), changesName), "", 1))
+		err = o.changes(ctx, io.MultiWriter(os.Stdout, &text))
+	default:
 		err = o.bench(ctx, io.MultiWriter(os.Stdout, &head), io.MultiWriter(os.Stdout, &text))
 	}
 	if o.results == "" || err != nil && !errors.Is(err, errFailed) {
@@ -122,7 +129,7 @@ func (o options) bench(ctx context.Context, head, out io.Writer) error {
 			return ctx.Err()
 		}
 	}
-	if err := errors.Join(o.small(ctx, out), o.start(ctx, out)); err != nil {
+	if err := errors.Join(o.small(ctx, out), o.start(ctx, out), o.changes(ctx, out)); err != nil {
 		r.failures = append(r.failures, err.Error())
 	}
 	return r.summary(ctx, head)

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"runtime/debug"
 	"syscall"
 	"time"
 
@@ -20,6 +21,7 @@ type setup struct {
 	Path   string // of eau2's directory or DuckDB's file, if the side is stored
 	Writes bool
 	Once   bool // the engine is for one job, which the shell also tells eau2
+	Driver bool // eau2 runs through database/sql, as DuckDB does, whose connection is a session
 	Memory int
 	Temp   string // the folder for rows that spill
 }
@@ -28,6 +30,10 @@ type setup struct {
 type job struct {
 	SQL               []string
 	Answer, Ascending bool // see read
+	// If Idle is set, the processor time also includes what runs in the background, until the process
+	// has been idle for so long.
+	Idle    time.Duration
+	Collect bool // Go returns its garbage to the system first
 }
 
 // A sample is one run of a job.
@@ -119,14 +125,15 @@ func (w *worker) runHere(ctx context.Context, j job) (s sample, err error) {
 			j.SQL = append([]string{fmt.Sprintf("ATTACH '%s' AS db (READ_ONLY %t); USE db", w.Path, !w.Writes)}, j.SQL...)
 		}
 	}
+	if j.Collect {
+		debug.FreeOSMemory()
+	}
 	_ = os.WriteFile("/proc/self/clear_refs", []byte("5"), 0) // resets VmHWM, on Linux
 	start, before := time.Now(), usedCPU()
 	if w.system == nil {
-		e, err := openEau2(ctx, w.setup)
-		if err != nil {
+		if w.system, err = openEau2(ctx, w.setup); err != nil {
 			return s, err
 		}
-		w.system = e
 	}
 	if w.Once {
 		ctx = engine.Once(ctx)
@@ -138,7 +145,13 @@ func (w *worker) runHere(ctx context.Context, j job) (s sample, err error) {
 			err = w.system.Run(ctx, j.SQL[i])
 		}
 	}
-	s.Took, s.CPU, s.Peak = time.Since(start), usedCPU()-before, procBytes("/proc/self/status", "VmHWM")
+	s.Took = time.Since(start)
+	for busy := j.Idle > 0; busy; {
+		used := usedCPU()
+		time.Sleep(j.Idle)
+		busy = usedCPU()-used > j.Idle/50
+	}
+	s.CPU, s.Peak = usedCPU()-before, procBytes("/proc/self/status", "VmHWM")
 	return s, err
 }
 
