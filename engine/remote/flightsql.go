@@ -31,7 +31,13 @@ type flightSQL struct {
 	*service
 
 	infos map[uint32]bool // ids of the SqlInfo values that the server has
+	// autocommit has the SqlInfo of a server without transactions; see announceHeader.
+	autocommit flightsql.BaseServer
 }
+
+// announceHeader asks the server to announce its transactions. Python's ADBC turns autocommit off
+// wherever it can, so programs that never commit would lose their writes otherwise.
+const announceHeader = "eau2-announce-transactions"
 
 func newFlightSQL(s *service) flight.FlightServer {
 	f := &flightSQL{service: s, infos: map[uint32]bool{}}
@@ -51,7 +57,14 @@ func newFlightSQL(s *service) flight.FlightServer {
 		flightsql.SqlInfoDDLTable:                          true,
 		flightsql.SqlInfoIdentifierQuoteChar:               "`",
 	} {
-		if err := f.RegisterSqlInfo(id, v); err != nil {
+		without := v
+		switch id {
+		case flightsql.SqlInfoFlightSqlServerTransaction:
+			without = int32(flightsql.SqlTransactionNone)
+		case flightsql.SqlInfoTransactionsSupported:
+			without = false
+		}
+		if err := errors.Join(f.RegisterSqlInfo(id, v), f.autocommit.RegisterSqlInfo(id, without)); err != nil {
 			panic(err) // Flight SQL does not have this type
 		}
 		f.infos[uint32(id)] = true

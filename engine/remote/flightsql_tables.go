@@ -10,6 +10,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/flight/flightsql"
 	"github.com/apache/arrow-go/v18/arrow/flight/flightsql/schema_ref"
 	"github.com/apache/arrow-go/v18/arrow/memory"
+	"google.golang.org/grpc/metadata"
 
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/internal/match"
@@ -99,6 +100,9 @@ func (f *flightSQL) DoGetSqlInfo(ctx context.Context, q flightsql.GetSqlInfo) (*
 	}
 	if len(known) == 0 && len(q.GetInfo()) > 0 {
 		return noRows(schema_ref.SqlInfo)
+	}
+	if !slices.Contains(metadata.ValueFromIncomingContext(ctx, announceHeader), "true") {
+		return f.autocommit.DoGetSqlInfo(ctx, known)
 	}
 	return f.BaseServer.DoGetSqlInfo(ctx, known)
 }

@@ -15,12 +15,16 @@ import (
 )
 
 // openADBC connects by ADBC's driver.
-func openADBC(t *testing.T) adbc.Connection {
+func openADBC(t *testing.T, headers ...string) adbc.Connection {
 	t.Helper()
-	db, err := flightsql.NewDriver(memory.DefaultAllocator).NewDatabase(map[string]string{
+	options := map[string]string{
 		adbc.OptionKeyURI:                   "grpc://" + serve(t),
 		flightsql.OptionAuthorizationHeader: "Bearer " + token,
-	})
+	}
+	for _, name := range headers {
+		options[flightsql.OptionRPCCallHeaderPrefix+name] = "true"
+	}
+	db, err := flightsql.NewDriver(memory.DefaultAllocator).NewDatabase(options)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -183,8 +187,16 @@ func TestADBCStatementsAndErrors(t *testing.T) {
 	}
 }
 
+// Python turns autocommit off if it can, and programs for earlier releases never commit.
+func TestADBCKeepsAutocommitUnlessItAsksForTransactions(t *testing.T) {
+	err := openADBC(t).(adbc.PostInitOptions).SetOption(adbc.OptionKeyAutoCommit, adbc.OptionValueDisabled)
+	if e := (adbc.Error{}); !errors.As(err, &e) || e.Code != adbc.StatusNotImplemented {
+		t.Errorf("turning autocommit off gives %v", err)
+	}
+}
+
 func TestADBCWithoutAutocommit(t *testing.T) {
-	c, ctx := openADBC(t), t.Context()
+	c, ctx := openADBC(t, "eau2-announce-transactions"), t.Context()
 	if err := c.(adbc.PostInitOptions).SetOption(adbc.OptionKeyAutoCommit, adbc.OptionValueDisabled); err != nil {
 		t.Fatal(err)
 	}
