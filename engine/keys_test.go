@@ -188,3 +188,16 @@ func TestLargeKeyChecksAndUpsertsSpill(t *testing.T) {
 	RowsOf(t, e, "REPLACE INTO t "+fmt.Sprintf(rows, 50_000, 250_000))
 	wantRow(t, e, "SELECT COUNT(*) FROM t", "250000")
 }
+
+func TestUpsertsGenerateIdentitiesForNewRowsOnly(t *testing.T) {
+	t.Parallel()
+	e := withKeys(t, Options{}, "CREATE TABLE t (id SERIAL PRIMARY KEY, s TEXT UNIQUE, n INT)", "INSERT INTO t (s) VALUES ('a'), ('b')")
+	wantRow(t, e, "REPLACE INTO t (s, n) VALUES ('c', 1), ('a', 2) RETURNING id, s", "3 'c'")
+	wantRow(t, e, "SELECT id, n FROM t WHERE s = 'a'", "1 2")
+	_, err := e.Exec(t.Context(), "INSERT INTO t (s) VALUES ('a') ON CONFLICT DO UPDATE SET n = excluded.id")
+	if err == nil || !strings.Contains(err.Error(), "excluded.id has no value") {
+		t.Error(err)
+	}
+	_, err = e.Exec(t.Context(), "INSERT INTO t (id, s) VALUES (DEFAULT, 'x'), (4, 'y') ON CONFLICT DO NOTHING")
+	wantDuplicate(t, err, "(4) twice")
+}

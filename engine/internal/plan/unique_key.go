@@ -7,8 +7,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 )
 
-// UniqueKey is a unique key over rows that have the columns of a table first. Its values compare as with
-// =, so one with a NULL equals no other.
+// UniqueKey is a unique key over rows that have the columns of a table first. Its values compare as
+// with =, so one with a NULL equals no other.
 type UniqueKey struct {
 	Names   []string
 	Columns []Expr
@@ -28,16 +28,8 @@ func NewUniqueKey(n Node, cols []int) (k UniqueKey, err error) {
 	return k, nil
 }
 
-// Shifted returns es for rows that have n other columns before theirs.
-func Shifted(n int, es ...Expr) (shifted []Expr) {
-	for _, e := range es {
-		shifted = append(shifted, shift(e, n))
-	}
-	return shifted
-}
-
-// NotNull returns the condition that the key has no NULL.
-func (k UniqueKey) NotNull() (cond Expr) {
+// notNull returns the condition that the key has no NULL.
+func (k UniqueKey) notNull() (cond Expr) {
 	for _, c := range k.Columns {
 		cond = And(cond, &IsNull{X: c, Negate: true})
 	}
@@ -46,7 +38,7 @@ func (k UniqueKey) NotNull() (cond Expr) {
 
 // Repeated returns the values of the key that several rows of n have.
 func (k UniqueKey) Repeated(n Node) Node {
-	a := &Aggregate{Input: &Filter{Input: n, Cond: k.NotNull()}, Keys: k.Exprs, Aggs: []Agg{{Func: function.Count, T: column.Int}}, Names: append(slices.Clone(k.Names), "rows")}
+	a := &Aggregate{Input: &Filter{Input: n, Cond: k.notNull()}, Keys: k.Exprs, Aggs: []Agg{{Func: function.Count, T: column.Int}}, Names: append(slices.Clone(k.Names), "rows")}
 	count := &Column{Index: len(k.Exprs), Name: "rows", T: column.Int}
 	p := &Project{Input: &Filter{Input: a, Cond: operator(">", count, integer(1))}, Names: k.Names}
 	for i, c := range k.Columns {
@@ -57,6 +49,30 @@ func (k UniqueKey) Repeated(n Node) Node {
 		p.Exprs = append(p.Exprs, ColumnFor(c, i, a.Names[i]))
 	}
 	return p
+}
+
+// OneEach returns the first or the last row of n for each value of the key, and those with a NULL
+// in it. They may have further columns.
+func (k UniqueKey) OneEach(n Node, last bool) Node {
+	if MaxRows(n) < 2 {
+		return n
+	}
+	w, kept := &Window{Input: n, Partition: k.Exprs}, integer(1)
+	if last {
+		kept = w.addCount(function.Count)
+	}
+	return &Filter{Input: w, Cond: Or(operator("=", w.addCount(function.RowNumber), kept), &Not{X: k.notNull()})}
+}
+
+// Shared returns n with a further column, and the condition that another row has the same key.
+func (k UniqueKey) Shared(n Node) (Node, Expr) {
+	w := &Window{Input: n, Partition: k.Exprs}
+	return w, And(operator(">", w.addCount(function.Count), integer(1)), k.notNull())
+}
+
+// addCount is Add for COUNT(*) or ROW_NUMBER().
+func (n *Window) addCount(f *function.Aggregate) Expr {
+	return n.Add(WindowCall{Agg: Agg{Func: f, T: column.Int}, Frame: DefaultFrame}, n.Result)
 }
 
 // Join joins the rows with the same key.

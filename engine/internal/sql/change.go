@@ -65,8 +65,14 @@ type Changes struct {
 	Repeats   bool   // an id may come twice, and counts once; otherwise that is an error
 	Unchanged []bool // by column of the table: all new rows have stored values in it; may be nil
 
-	Guaranteed []bool      // by key of the table: the new rows cannot violate it; may be nil
-	Duplicates *Duplicates // nil if the plan leaves none to look for
+	Guaranteed []bool // by key of the table: the new rows cannot violate it; may be nil
+	// InsertedKey is nil, or the columns with a key of the inserted rows, and NULLs in the others. It
+	// is an error if two have the same.
+	InsertedKey []int
+	// Keys is nil, or has the columns to compare for each of several keys. A row is skipped if an
+	// earlier one that stays has one of its keys. That can only be if the BOOL column Candidate is set.
+	Keys      [][]int
+	Candidate int
 
 	// Returning is nil, or computes RETURNING. Its input stands for the columns Returned of the plan,
 	// with the values as they are stored.
@@ -84,7 +90,9 @@ type changedRows struct {
 	repeats     bool
 	unchanged   []bool
 	guaranteed  []bool
-	duplicates  *duplicates
+	insertedKey []plan.Expr
+	keys        [][]plan.Expr
+	candidate   plan.Expr
 	others      []int // the columns of from that RETURNING sees besides those of the table
 }
 
@@ -109,7 +117,16 @@ func (b *binder) bindChange() (*rel, error) {
 		add(rows.values[c.Width], b.target.Columns[c.Width].Name)
 	}
 	c.ID, c.Writes, b.changes = add(rows.id, "rowid"), add(rows.writes, "writes"), c
-	c.Guaranteed, c.Duplicates = rows.guaranteed, rows.duplicates.columns(add)
+	addKey := func(key []plan.Expr) (cols []int) {
+		for _, x := range key {
+			cols = append(cols, add(x, "key"))
+		}
+		return cols
+	}
+	c.Guaranteed, c.InsertedKey, c.Candidate = rows.guaranteed, addKey(rows.insertedKey), add(rows.candidate, "candidate")
+	for _, key := range rows.keys {
+		c.Keys = append(c.Keys, addKey(key))
+	}
 	if b.change.returning == nil {
 		return &rel{node: p}, nil
 	}

@@ -136,7 +136,7 @@ func (m *merge) bind(b *binder) (*changedRows, error) {
 // branch binds w. cols are those of the table, its ids, and those of the source, of which w sees
 // the sides that its rows have. unchanged is as for assignAll, or nil.
 func (b *binder) branch(w *branch, cols []scopeCol) (a action, unchanged []bool, err error) {
-	width, sc := len(b.target.Columns), &scope{cols: slices.Clone(cols), clause: "WHEN"}
+	width, sc := len(b.target.Columns), &scope{cols: slices.Clone(cols), clause: b.change.Kind}
 	for i := range sc.cols {
 		if w.when == onlySource && i < width || w.when == onlyTarget && i > width {
 			sc.cols[i].table, sc.cols[i].hidden = "", true
@@ -206,10 +206,10 @@ func (b *binder) merged(j *plan.Join, cols []scopeCol, actions []action) *change
 		chosen.prepend(&plan.IsNull{X: rows.id}, choices[onlySource].expr(column.Int))
 	}
 	if j.KeepLeft {
-		j.Right = withColumns(j.Right, yes)
+		j.Right = withColumn(j.Right, yes)
 		chosen.prepend(&plan.IsNull{X: plan.ColumnsOf(j)[len(cols)]}, choices[onlyTarget].expr(column.Int))
 	}
-	n := withColumns(j.Narrowed(), chosen.expr(column.Int))
+	n := withColumn(j.Narrowed(), chosen.expr(column.Int))
 	number := plan.ColumnsOf(n)[len(n.Exprs)-1]
 	if rows.from = (&rel{node: n, cols: cols}); choices[matched].last == nil || slices.ContainsFunc(actions, func(a action) bool { return !a.acts || a.cond != nil }) {
 		rows.from.node = &plan.Filter{Input: n, Cond: &plan.IsNull{X: number, Negate: true}}
@@ -228,7 +228,7 @@ func (b *binder) merged(j *plan.Join, cols []scopeCol, actions []action) *change
 			a.values = columnsOf(cols, 0, width)
 		}
 		for col, x := range a.values {
-			values[col].prepend(taken, onlyWhere(taken, x))
+			values[col].prepend(taken, guardSubqueries(taken, x))
 		}
 	}
 	for col, c := range values {
@@ -267,9 +267,9 @@ func (c *choice) expr(t column.Type) plan.Expr {
 	return &plan.Case{Whens: c.whens, Else: c.last, T: t}
 }
 
-// onlyWhere returns x with NULLs as the outer values of its subqueries in the rows where cond is
-// false. They become joins, which would otherwise fail for rows that do not need them.
-func onlyWhere(cond, x plan.Expr) plan.Expr {
+// guardSubqueries returns x with NULLs as the outer values of its subqueries in the rows where cond
+// is false. They become joins, which would otherwise fail for rows that do not need them.
+func guardSubqueries(cond, x plan.Expr) plan.Expr {
 	x, _ = plan.Map(x, func(x plan.Expr) (plan.Expr, error) {
 		q, ok := x.(*plan.Subquery)
 		if !ok || q.Args == nil {
@@ -278,18 +278,14 @@ func onlyWhere(cond, x plan.Expr) plan.Expr {
 		guarded := *q
 		guarded.Args = nil
 		for _, arg := range q.Args {
-			guarded.Args = append(guarded.Args, &plan.Case{Whens: []plan.When{{Cond: cond, Then: arg}}, Else: &plan.Const{Value: column.Null(arg.Type())}, T: arg.Type()})
+			guarded.Args = append(guarded.Args, onlyIf(cond, arg))
 		}
 		return &guarded, nil
 	})
 	return x
 }
 
-// withColumns returns the columns of n, and then more.
-func withColumns(n plan.Node, more ...plan.Expr) *plan.Project {
-	p := &plan.Project{Input: n, Exprs: append(plan.ColumnsOf(n), more...), Names: plan.NamesOf(n)}
-	for len(p.Names) < len(p.Exprs) {
-		p.Names = append(p.Names, "branch")
-	}
-	return p
+// withColumn returns the columns of n, and then x.
+func withColumn(n plan.Node, x plan.Expr) *plan.Project {
+	return &plan.Project{Input: n, Exprs: append(plan.ColumnsOf(n), x), Names: append(plan.NamesOf(n), "branch")}
 }

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
@@ -15,7 +14,7 @@ const upsertUsage = "INSERT INTO t … ON CONFLICT [(column, …) | ON CONSTRAIN
 
 // Key is a unique key of a Target.
 type Key struct {
-	Name    string // may be ""
+	Name    string
 	Columns []int
 }
 
@@ -115,11 +114,9 @@ func (u *upsert) bind(b *binder) (*changedRows, error) {
 	if err != nil {
 		return nil, err
 	}
-	old, width := b.targetRows(), len(b.target.Columns)
-	source, written := b.excluded(given)
 	keys, guaranteed := make([]plan.UniqueKey, len(regarded)), make([]bool, len(b.target.Keys))
 	for i, k := range regarded {
-		if keys[i], err = plan.NewUniqueKey(old.node, b.target.Keys[k].Columns); err != nil {
+		if keys[i], err = plan.NewUniqueKey(b.targetRows().node, b.target.Keys[k].Columns); err != nil {
 			return nil, b.callError(u.at, err)
 		}
 		// The plan does not see the values that the writer generates or respells.
@@ -128,68 +125,90 @@ func (u *upsert) bind(b *binder) (*changedRows, error) {
 		})
 	}
 	if u.update.set == nil && !u.replaces {
-		for _, k := range keys {
-			source = k.Join(plan.Anti, source, b.targetRows().node).Narrowed()
-		}
-		rows := &changedRows{from: relOf(source), guaranteed: guaranteed}
-		for _, col := range written {
-			rows.values = append(rows.values, columnOf(rows.from.cols, col))
-		}
-		rows.from.node, rows.duplicates = withoutDuplicates(source, keys, 0, skipLater)
+		rows := b.unlessConflict(given, keys)
+		rows.guaranteed = guaranteed
 		return rows, nil
 	}
-
-	policy, first, cols := refuse, width+1, old.cols
-	if u.replaces {
-		policy = skipEarlier
+	rows, keepsKey, err := u.updating(b, given, keys[0], b.target.Keys[regarded[0]].Columns)
+	if err == nil && keepsKey {
+		rows.guaranteed = guaranteed
 	}
+	return rows, err
+}
+
+// unlessConflict returns the rows of an INSERT that have no key of the table or of an earlier one.
+func (b *binder) unlessConflict(given *changedRows, keys []plan.UniqueKey) *changedRows {
+	source, written := b.excluded(given)
+	for _, k := range keys {
+		source = k.Join(plan.Anti, source, b.targetRows().node).Narrowed()
+	}
+	rows := &changedRows{from: relOf(source)}
+	for _, col := range written {
+		rows.values = append(rows.values, columnOf(rows.from.cols, col))
+	}
+	if len(keys) == 1 || plan.MaxRows(source) < 2 {
+		rows.from.node = keys[0].OneEach(source, false)
+		return rows
+	}
+	for _, k := range keys {
+		var shared plan.Expr
+		rows.from.node, shared = k.Shared(rows.from.node)
+		rows.keys, rows.candidate = append(rows.keys, k.Exprs), plan.Or(rows.candidate, shared)
+	}
+	return rows
+}
+
+// updating returns the changes of an upsert that updates or replaces the rows with the same key,
+// which has the columns keyCols. keepsKey says that it leaves these as they are.
+func (u *upsert) updating(b *binder, given *changedRows, key plan.UniqueKey, keyCols []int) (_ *changedRows, keepsKey bool, err error) {
+	old, width := b.targetRows(), len(b.target.Columns)
+	source, written := b.excluded(given)
+	first, cols := len(old.cols), old.cols
 	for i, c := range relOf(source).cols {
 		if c.hidden = true; i < width {
 			c.table, c.t = "excluded", b.target.Type(i)
 		}
 		cols = append(cols, c)
 	}
-	source, repeated := withoutDuplicates(source, keys, first, policy)
-	if repeated != nil {
-		repeated.refused = &b.target.Keys[regarded[0]]
+	update, _, err := b.branch(&u.update, cols)
+	if err != nil {
+		return nil, false, err
 	}
-	ordered := b.change.returning != nil && plan.MaxRows(source) > 1 // programs pair the rows with theirs
+	if update.acts = true; u.replaces {
+		source, update.values = key.OneEach(source, true), columnsOf(cols, first, width)
+	}
+	several := plan.MaxRows(source) > 1
+	ordered := several && b.change.returning != nil // programs pair these rows with theirs
 	if ordered {
 		source = plan.Numbered(source)
 	}
-	update, _, err := b.branch(&u.update, cols)
-	if err != nil {
-		return nil, err
-	}
-	insert := action{when: onlySource, acts: true}
-	if update.acts = true; u.replaces {
-		update.values = columnsOf(cols, first, width)
-	}
-	j := keys[0].Join(plan.Inner, old.node, source)
-	joined := plan.ColumnsOf(j)
+	j, insert := key.Join(plan.Inner, old.node, source), action{when: onlySource, acts: true}
+	joined, generated, keepsKey := plan.ColumnsOf(j), b.target.Identity >= 0 && plan.IsAlwaysNull(given.values[b.target.Identity]), true
 	for col, x := range update.values {
-		own, excluded := columnOf(cols, col), columnOf(cols, first+col)
 		insert.values = append(insert.values, joined[first+written[col]])
-		if plan.Equal(x, excluded) {
+		switch own := joined[col]; {
+		case plan.Equal(x, joined[first+col]) && col == b.target.Identity: // no value is generated for a match
+			update.values[col], _ = plan.NewCall("COALESCE", x, own)
+		case generated && slices.Contains(plan.ColumnsIn(plan.Or(x, update.cond)), first+b.target.Identity):
+			return nil, false, b.errorf(u.at, "", "excluded.%s has no value, because it is generated only for rows that are inserted", b.target.Columns[b.target.Identity].Name)
+		case plan.Equal(x, joined[first+col]):
 			update.values[col] = insert.values[col]
-		} else if !plan.Equal(x, own) && slices.Contains(b.target.Keys[regarded[0]].Columns, col) {
-			guaranteed[regarded[0]] = false
-		}
-		if col == b.target.Identity && plan.Equal(x, excluded) { // no value is generated for a match
-			if update.values[col], err = plan.NewCall("COALESCE", x, own); err != nil {
-				return nil, err
-			}
+		case !plan.Equal(x, own) && slices.Contains(keyCols, col):
+			keepsKey = false
 		}
 	}
 	rows := b.merged(j, cols, []action{update, insert})
-	if rows.duplicates, rows.guaranteed = repeated, guaranteed; ordered {
+	for i := 0; i < len(keyCols) && several && !u.replaces; i++ {
+		rows.insertedKey = append(rows.insertedKey, onlyIf(&plan.IsNull{X: rows.id}, columnOf(cols, first+keyCols[i])))
+	}
+	if ordered {
 		rows.from.node = &plan.Sort{Input: rows.from.node, Keys: []plan.SortKey{{Expr: joined[len(joined)-1]}}, Limit: -1}
 	}
-	return rows, nil
+	return rows, keepsKey, nil
 }
 
-// excluded returns the new rows of an INSERT, first of all with the values that the table will have.
-// written are the columns with the values for its writer, which warns if it changes them.
+// excluded returns the new rows of an INSERT, first of all with the values that the table will
+// have. written are the columns with the values for its writer, which warns if it changes them.
 func (b *binder) excluded(given *changedRows) (_ plan.Node, written []int) {
 	p := &plan.Project{Input: given.from.node, Exprs: slices.Clone(given.values)}
 	for _, f := range b.target.Columns {
@@ -227,69 +246,4 @@ func asStored(x plan.Expr, t collate.Type) plan.Expr {
 		return x
 	}
 	return plan.Try(y, x)
-}
-
-// duplicatePolicy says what becomes of new rows with the same key.
-type duplicatePolicy uint8
-
-const (
-	skipLater duplicatePolicy = iota
-	skipEarlier
-	refuse
-)
-
-// Duplicates says how to find the rows of a plan that have a key of an earlier row.
-type Duplicates struct {
-	Candidate int     // the BOOL column that says whether another row may have one of the keys
-	Keys      [][]int // the columns to compare, for each key
-	Refused   *Key    // the only key, if a duplicate is an error; otherwise it is skipped
-}
-
-// duplicates has the expressions for Duplicates.
-type duplicates struct {
-	candidate plan.Expr
-	keys      [][]plan.Expr
-	refused   *Key
-}
-
-// columns returns d, which may be nil, as the columns that add makes.
-func (d *duplicates) columns(add func(plan.Expr, string) int) *Duplicates {
-	if d == nil {
-		return nil
-	}
-	found := &Duplicates{Candidate: add(d.candidate, "candidate"), Keys: make([][]int, len(d.keys)), Refused: d.refused}
-	for i, key := range d.keys {
-		for _, x := range key {
-			found.Keys[i] = append(found.Keys[i], add(x, "key"))
-		}
-	}
-	return found
-}
-
-// withoutDuplicates returns the rows of n with further columns. It drops those that the policy skips
-// for a single key. The rest is left to Duplicates, with the rows of n from column first on.
-func withoutDuplicates(n plan.Node, keys []plan.UniqueKey, first int, policy duplicatePolicy) (plan.Node, *duplicates) {
-	if plan.MaxRows(n) < 2 {
-		return n, nil
-	}
-	r := &duplicates{}
-	for _, k := range keys {
-		w := &plan.Window{Input: n, Partition: k.Exprs}
-		over := func(f *function.Aggregate) plan.Expr {
-			return w.Add(plan.WindowCall{Agg: plan.Agg{Func: f, T: column.Int}, Frame: plan.DefaultFrame}, w.Result)
-		}
-		var kept plan.Expr = &plan.Const{Value: column.IntValue(1)}
-		if n = w; len(keys) == 1 && policy != refuse {
-			if policy == skipEarlier {
-				kept = over(function.Count)
-			}
-			other, _ := plan.NewCall("<>", over(function.RowNumber), kept) // of two INTs
-			return &plan.Filter{Input: w, Cond: &plan.Not{X: plan.And(other, k.NotNull())}}, nil
-		}
-		several, _ := plan.NewCall("<>", over(function.Count), kept)
-		r.candidate = plan.Or(r.candidate, plan.And(several, k.NotNull()))
-		r.keys = append(r.keys, plan.Shifted(first, k.Exprs...))
-	}
-	r.candidate = plan.Shifted(first, r.candidate)[0]
-	return n, r
 }

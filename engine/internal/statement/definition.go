@@ -317,14 +317,17 @@ func (d *definition) addKey(a sql.Alteration) (err error) {
 
 func isPrimary(k cluster.UniqueKey) bool { return k.Primary }
 
-// keyCalled returns the position of a key, or -1. One without a name has that of PostgreSQL.
+// keyCalled returns the position of a key, or -1.
 func keyCalled(s cluster.Schema, table, name string) int {
-	return slices.IndexFunc(s.Keys, func(k cluster.UniqueKey) bool {
-		if k.Primary {
-			return strings.EqualFold(name, cmp.Or(k.Name, table+"_pkey"))
-		}
-		return strings.EqualFold(name, cmp.Or(k.Name, table+"_"+strings.Join(k.Columns, "_")+"_key"))
-	})
+	return slices.IndexFunc(s.Keys, func(k cluster.UniqueKey) bool { return strings.EqualFold(name, constraintName(table, k)) })
+}
+
+// constraintName returns the name of a key. One without a name has that of PostgreSQL.
+func constraintName(table string, k cluster.UniqueKey) string {
+	if k.Primary {
+		return cmp.Or(k.Name, table+"_pkey")
+	}
+	return cmp.Or(k.Name, table+"_"+strings.Join(k.Columns, "_")+"_key")
 }
 
 // dropKey drops a key. An unknown name may be that of a foreign key, so it is no error.

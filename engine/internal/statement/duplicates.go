@@ -1,76 +1,104 @@
 package statement
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
-	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
-// seenKeys has the keys of the rows of an upsert that sql.Duplicates calls candidates. A skipped row
-// takes none of its keys from later ones, so with several keys no query can decide which stay.
-type seenKeys struct {
-	keys  map[string]bool
-	bytes int64 // of the budget
+// applyOnce applies the rows of n, the optimized form of bound, and returns an error if two have
+// the same InsertedKey.
+func (m *modifier) applyOnce(n, bound plan.Node) error {
+	var schema collate.Schema
+	var all []int
+	for i, col := range m.InsertedKey {
+		schema.Add("key", plan.SchemaOf(bound).Type(col))
+		all = append(all, i)
+	}
+	keys := exec.NewTable("keys", schema.Columns, m.Options(m.ctx))
+	m.tables.hold(keys)
+	err := m.runStep(m.ctx, &step{plan: n}, func(b *vector.Batch) error {
+		var cols []*vector.Vec
+		for _, col := range m.InsertedKey {
+			cols = append(cols, b.Col(col))
+		}
+		return cmp.Or(keys.Add(vector.NewBatch(b.Len(), cols)), m.apply(b))
+	})
+	if err != nil || m.inserted < 2 {
+		return err
+	}
+	scan := plan.NewScan(materializedResult{keys, schema.Kinds})
+	key, err := plan.NewUniqueKey(scan, all)
+	if err := cmp.Or(err, keys.Flush()); err != nil {
+		return err
+	}
+	twice, err := m.firstRow(m.ctx, key.Repeated(scan))
+	if twice != nil {
+		return m.changedTwice(": two new rows have the key " + keyText(twice))
+	}
+	return err
 }
 
-// withoutDuplicates returns the rows of b that have no key of an earlier row.
-func (m *modifier) withoutDuplicates(b *vector.Batch) (*vector.Batch, error) {
-	d, before := m.Duplicates, m.seen.bytes
-	candidates := b.Col(d.Candidate).Bool[:b.Len()]
-	if !slices.Contains(candidates, true) {
-		return b, nil
+// changedTwice returns the error for a row that the statement meets twice.
+func (m *modifier) changedTwice(detail string) error {
+	hint := "each of its rows may match only one row of the other tables"
+	if m.InsertedKey != nil {
+		hint = "keep one new row of each key, as DISTINCT ON does"
 	}
-	if m.seen.keys == nil {
-		m.seen.keys = map[string]bool{}
-	}
-	var kept []int32
-	bytes := before
-	for row, candidate := range candidates {
-		var keys []string
-		for i := 0; candidate && i < len(d.Keys); i++ {
-			if values := valuesAt(b, row, d.Keys[i]); !slices.ContainsFunc(values, func(v column.Value) bool { return !v.Valid }) {
-				keys = append(keys, encodeKey(i, values))
+	return sql.NewError(m.text, m.st.Table.Pos, "a row of "+m.st.Table.Name+" would be changed twice"+detail, hint, nil)
+}
+
+// applyFirst applies the rows of n that have none of the Keys of an earlier one. A skipped row does
+// not keep later ones out, so no query can decide which stay.
+func (m *modifier) applyFirst(n plan.Node) error {
+	seen, memory, held := map[string]bool{}, exec.MemoryOf(m.ctx, m.Memory), int64(0)
+	defer func() { memory.Shrink(held) }()
+	return m.runStep(m.ctx, &step{plan: n, exact: true}, func(b *vector.Batch) error {
+		var kept []int32
+		bytes := int64(0)
+		for row, candidate := range b.Col(m.Candidate).Bool[:b.Len()] {
+			var keys []string
+			for i := 0; candidate && i < len(m.Keys); i++ {
+				if key, ok := encodeKey(b, row, m.Keys[i]); ok {
+					keys = append(keys, key)
+				}
 			}
-		}
-		if !slices.ContainsFunc(keys, func(key string) bool { return m.seen.keys[key] }) {
+			if slices.ContainsFunc(keys, func(key string) bool { return seen[key] }) {
+				continue
+			}
 			for _, key := range keys {
-				m.seen.keys[key], bytes = true, bytes+int64(len(key))+64
+				seen[key], bytes = true, bytes+int64(len(key))+64
 			}
 			kept = append(kept, int32(row))
-		} else if d.Refused != nil {
-			return nil, sql.NewError(m.text, m.st.Table.Pos, fmt.Sprintf("two new rows have the key %s, so a row of %s would be changed twice",
-				keyText(valuesAt(b, row, d.Refused.Columns)), m.st.Table.Name), "keep one row of each key, as DISTINCT ON does", nil)
 		}
-	}
-	if err := exec.MemoryOf(m.ctx, m.Memory).Grow(bytes-before, "the repeated keys of an upsert"); err != nil {
-		return nil, err
-	}
-	m.seen.bytes = bytes
-	part := &vector.Batch{}
-	part.Sub(b, kept)
-	return part, nil
+		if err := memory.Grow(bytes, "the repeated keys of new rows"); err != nil || kept == nil {
+			return err
+		}
+		held += bytes
+		part := &vector.Batch{}
+		part.Sub(b, kept)
+		return m.apply(part)
+	})
 }
 
-// valuesAt returns some columns of a row.
-func valuesAt(b *vector.Batch, row int, cols []int) (values []column.Value) {
+// encodeKey returns a string that stands for some columns and their values in a row. ok is false if
+// one is NULL.
+func encodeKey(b *vector.Batch, row int, cols []int) (_ string, ok bool) {
+	var key []byte
 	for _, col := range cols {
-		values = append(values, b.Col(col).Value(row))
-	}
-	return values
-}
-
-// encodeKey returns a string that is the same for equal values of key i.
-func encodeKey(i int, values []column.Value) string {
-	key := fmt.Append(nil, i)
-	for _, v := range values {
-		if v.Type == column.Float && v.Float == 0 {
+		v := b.Col(col).Value(row)
+		if !v.Valid {
+			return "", false
+		} else if v.Float == 0 {
 			v.Float = 0 // not -0
 		}
-		key = fmt.Appendf(key, "%q", v.String())
+		key = fmt.Appendf(key, "%d%q", col, v.String())
 	}
-	return string(key)
+	return string(key), true
 }

@@ -15,9 +15,9 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// checkKeys returns an error that wraps cluster.ErrConstraint if a row of t from chunk firstChunk on
-// has the same key as another row. There is no index: it joins the new rows with those older chunks
-// whose statistics allow a match.
+// checkKeys returns an error that wraps cluster.ErrConstraint if a row of t from chunk firstChunk
+// on has the same key as another row. There is no index: it joins the new rows with those older
+// chunks whose statistics allow a match.
 func (c *Core) checkKeys(ctx context.Context, t *cluster.Table, firstChunk int, keys []cluster.UniqueKey) error {
 	added, old := plan.NewScan(t), plan.NewScan(t)
 	chunks := added.ChunkList()
@@ -26,7 +26,7 @@ func (c *Core) checkKeys(ctx context.Context, t *cluster.Table, firstChunk int, 
 	}
 	old.Chunks, added.Chunks = chunks[:firstChunk], chunks[firstChunk:]
 	for _, k := range keys {
-		key, err := plan.NewUniqueKey(added, keyOf(t.Fields(), k).Columns)
+		key, err := plan.NewUniqueKey(added, keyOf(t, k).Columns)
 		if err != nil {
 			return err
 		}
@@ -63,11 +63,11 @@ func (c *Core) firstRow(ctx context.Context, n plan.Node) (row []column.Value, e
 	return row, err
 }
 
-// keyOf returns a key of a table with the given columns.
-func keyOf(fields []column.Field, k cluster.UniqueKey) sql.Key {
-	key := sql.Key{Name: k.Name}
+// keyOf returns a key of t for the binder.
+func keyOf(t *cluster.Table, k cluster.UniqueKey) sql.Key {
+	key := sql.Key{Name: constraintName(t.Name(), k)}
 	for _, name := range k.Columns {
-		key.Columns = append(key.Columns, slices.IndexFunc(fields, func(f column.Field) bool { return f.Name == name }))
+		key.Columns = append(key.Columns, slices.IndexFunc(t.Fields(), func(f column.Field) bool { return f.Name == name }))
 	}
 	return key
 }

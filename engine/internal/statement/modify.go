@@ -95,6 +95,9 @@ func targetOf(t *cluster.Table) *sql.Target {
 	schema := t.Schema()
 	target := newTarget(t.Fields(), t.Kinds(), &schema)
 	target.Rows = t.WithRowIDs()
+	for _, k := range schema.Keys {
+		target.Keys = append(target.Keys, keyOf(t, k))
+	}
 	return target
 }
 
@@ -103,9 +106,6 @@ func newTarget(fields []column.Field, kinds collate.Kinds, schema *cluster.Schem
 	t := &sql.Target{Schema: collate.Schema{Columns: fields, Kinds: kinds}, Identity: -1}
 	if schema == nil {
 		return t
-	}
-	for _, k := range schema.Keys {
-		t.Keys = append(t.Keys, keyOf(fields, k))
 	}
 	for i, c := range schema.Columns {
 		if t.Defaults = append(t.Defaults, c.Default); c.Identity != cluster.NoIdentity {
@@ -142,7 +142,6 @@ type modifier struct {
 	target *sql.Target
 
 	deleted  cluster.RowSet
-	seen     seenKeys
 	w        *load.Writer // nil if no row can be written
 	inserted int64        // rows without an id
 	next     int64        // of the identity column
@@ -155,13 +154,12 @@ func (m *modifier) run() (*Result, error) {
 		if m.w != nil {
 			m.w.Abort()
 		}
-		exec.MemoryOf(m.ctx, m.Memory).Shrink(m.seen.bytes)
 	}()
 	n, err := m.bind()
 	if err != nil {
 		return nil, err
 	}
-	if m.Returning == nil && m.ID < 0 && m.Duplicates == nil && m.target.Identity < 0 {
+	if m.Returning == nil && m.ID < 0 && m.Keys == nil && m.target.Identity < 0 {
 		err = m.insert(m.w, n)
 		m.inserted = m.w.Len()
 	} else {
@@ -280,6 +278,11 @@ func (m *modifier) stream(bound plan.Node) error {
 	} else if m.Width == 0 {
 		n = m.deleteChunks(n)
 	}
+	if m.InsertedKey != nil {
+		return m.applyOnce(n, bound)
+	} else if m.Keys != nil {
+		return m.applyFirst(n)
+	}
 	return m.runStep(m.ctx, &step{plan: n}, m.apply)
 }
 
@@ -310,11 +313,6 @@ func (m *modifier) deleteChunks(n plan.Node) plan.Node {
 
 // apply applies some rows of the query.
 func (m *modifier) apply(b *vector.Batch) (err error) {
-	if m.Duplicates != nil {
-		if b, err = m.withoutDuplicates(b); err != nil || b.Len() == 0 {
-			return err
-		}
-	}
 	var ids []int64
 	if m.ID >= 0 {
 		v := b.Col(m.ID)
@@ -328,7 +326,7 @@ func (m *modifier) apply(b *vector.Batch) (err error) {
 		}
 	}
 	if m.inserted += int64(b.Len() - len(ids)); m.deleted.Add(ids) && !m.Repeats {
-		return sql.NewError(m.text, m.st.Table.Pos, "a row of "+m.st.Table.Name+" would be changed twice", "each of its rows may match only one row of the other tables", nil)
+		return m.changedTwice("")
 	}
 	if m.Writes < 0 {
 		return m.add(b, m.Width > 0)
