@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"sync"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
@@ -36,8 +37,8 @@ type cursor struct {
 	table    *Table
 	expected int64
 	columns  map[int]*storage.ColumnReader
-	sieve    column.Sieve
-	ownCodes bool // arrays have the dictionaries of their pieces, so that none is merged
+	sieve    *column.Sieve // nil until a chunk has deletions
+	ownCodes bool          // arrays have the dictionaries of their pieces, so that none is merged
 }
 
 // Expect says how many rows the chunks have that this and the other cursors of a scan will visit.
@@ -107,8 +108,14 @@ func (c *cursor) read(ctx context.Context, chunk, col int, rows []int32) (a *col
 	if a == nil {
 		return nil
 	}
+	if c.sieve == nil {
+		c.sieve = sieves.Get().(*column.Sieve)
+	}
 	return c.sieve.Without(a, col, at.deleted.Bits)
 }
+
+// sieves spares short scans the new memory for a chunk, which costs more than filling it.
+var sieves = sync.Pool{New: func() any { return &column.Sieve{} }}
 
 // uncachedReads is how often cursors read all live rows of an array before they are cached. New
 // memory costs as much as that many copies, and the next deletion would make it useless.
@@ -139,6 +146,8 @@ func (at location) countRead(ctx context.Context, all bool) int {
 }
 
 func (c *cursor) Close() {
-	clear(c.columns)
-	c.sieve = column.Sieve{}
+	if clear(c.columns); c.sieve != nil {
+		sieves.Put(c.sieve)
+		c.sieve = nil
+	}
 }

@@ -40,7 +40,9 @@ func (s *Sieve) Without(a *Array, col int, deleted []uint64) *Array {
 	}
 	old := s.last[col]
 	r := a.pick(s.chosen, &old)
-	r.Reused, s.last[col] = true, *r
+	old, r.Reused = *r, true
+	old.Dict = nil // the memory of a dictionary counts for as long as anything refers to it
+	s.last[col] = old
 	return r
 }
 
