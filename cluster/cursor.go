@@ -74,7 +74,7 @@ func (c *cursor) read(ctx context.Context, chunk, col int, rows []int32) (a *col
 	default:
 		return nil
 	}
-	if at.deleted != nil && !c.ownCodes && (t.Cached(chunk, col) || at.countRead(ctx, rows == nil) > uncachedReads) {
+	if at.deleted != nil && !c.ownCodes && (t.Cached(chunk, col) || at.countRead(ctx, rows == nil) > uncachedReads*smallReads) {
 		return nil
 	}
 	if rows != nil && at.deleted != nil {
@@ -118,8 +118,9 @@ func (c *cursor) read(ctx context.Context, chunk, col int, rows []int32) (a *col
 var sieves = sync.Pool{New: func() any { return &column.Sieve{} }}
 
 // uncachedReads is how often cursors read all live rows of an array before they are cached. New
-// memory costs as much as that many copies, and the next deletion would make it useless.
-const uncachedReads = 8
+// memory costs as much as that many copies, and the next deletion would make it useless. One such
+// read counts as smallReads of some rows.
+const uncachedReads, smallReads = 8, 4
 
 // liveReads stands in the cache for live rows that are not there yet.
 type liveReads struct {
@@ -127,21 +128,19 @@ type liveReads struct {
 	n       int
 }
 
-// countRead returns how often all live rows have been read since the last deletion, or 0 for a read
-// of only some. It removes earlier ones from the cache.
+// countRead counts a read of all live rows or of some, and returns the small reads since the last
+// deletion. It removes the live rows of earlier versions from the cache.
 func (at location) countRead(ctx context.Context, all bool) int {
 	cache, key := at.piece.stored.node.unpacked, at.piece.content.liveKey(at.chunk, at.col)
 	reads, _ := cache.Version(key).(liveReads)
 	if reads.deleted != at.deleted {
 		reads = liveReads{deleted: at.deleted}
 	}
-	if all {
-		reads.n++
+	if reads.n++; all {
+		reads.n += smallReads - 1
 	}
 	at.piece.content.live.Store(cache)
-	if _, _ = cache.GetVersion(ctx, key, reads, func() (*column.Array, int64, error) { return nil, 0, nil }); !all {
-		return 0
-	}
+	_, _ = cache.GetVersion(ctx, key, reads, func() (*column.Array, int64, error) { return nil, 0, nil }) // the read notices an ended context
 	return reads.n
 }
 
