@@ -77,7 +77,9 @@ func TestKeysCompareAsEqualsDoes(t *testing.T) {
 		for _, rows := range []int{10, 5000} {
 			e := withKeys(t, Options{}, "CREATE TABLE t (k "+c.kind+" UNIQUE, n INT)",
 				fmt.Sprintf("INSERT INTO t SELECT %s, 0 FROM (SELECT i FROM range(%d) r (i) UNION SELECT 4999)", c.rows, rows))
-			_, err := e.Exec(t.Context(), "INSERT INTO t (k) VALUES (NULL), ("+c.same+")")
+			_, err := e.Exec(t.Context(), "INSERT INTO t (k) VALUES ("+c.same+")")
+			wantDuplicate(t, err, "twice")
+			_, err = e.Exec(t.Context(), "INSERT INTO t (k) VALUES (NULL), ("+c.same+")")
 			wantDuplicate(t, err, "twice")
 			RowsOf(t, e, "INSERT INTO t VALUES (NULL, 1), (NULL, 1), ("+c.other+", 1)")
 			RowsOf(t, e, "INSERT INTO t VALUES (NULL, 10), ("+c.same+", 99) ON CONFLICT DO NOTHING")

@@ -112,7 +112,12 @@ func (n *Join) Narrowed() *Join {
 		}
 		if !kept && !k.NullSafe && k.Left.Type() == column.String && MaxRows(small) <= maxListedKeys && MaxRows(*large) > maxListedKeys {
 			list := &Project{Input: small, Exprs: []Expr{k.Right}, Names: []string{"key"}}
-			*large = &Filter{Input: *large, Cond: &Subquery{Kind: InRows, X: k.Left, Plan: list, T: column.Bool, At: func(err error) error { return err }}}
+			values := &Subquery{Kind: InRows, X: k.Left, Plan: list, T: column.Bool, At: func(err error) error { return err }}
+			cond := Expr(values)
+			if MaxRows(small) == 1 { // = is faster
+				cond = operator("=", k.Left, &Subquery{Plan: list, T: column.String, At: values.At})
+			}
+			*large = &Filter{Input: *large, Cond: cond}
 		}
 	}
 	return &j
