@@ -85,6 +85,9 @@ func (s *RowSet) Add(ids []int64) (repeated bool) {
 	for len(ids) > 0 {
 		chunk := ids[0] >> 32
 		set := s.chunks[int(chunk)]
+		if len(set) > 64 { // it grows with each batch
+			set = slices.Grow(set, max(column.ChunkRows/64-len(set), 0))
+		}
 		for ; len(ids) > 0 && ids[0]>>32 == chunk; ids = ids[1:] {
 			word, bit := int(uint32(ids[0])>>6), uint64(1)<<(ids[0]&63)
 			if word >= len(set) {

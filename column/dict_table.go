@@ -49,7 +49,7 @@ type tableSeed struct {
 }
 
 func newDictTable() dictTable {
-	const slots = 256
+	const slots = 16
 	seed := &tableSeed{lo: rand.Uint64(), hi: rand.Uint64(), long: maphash.MakeSeed()}
 	return dictTable{slots: make([]slot, slots), mask: slots - 1, off: []int32{0}, seed: seed}
 }

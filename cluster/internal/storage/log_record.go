@@ -8,6 +8,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/codec"
 )
 
@@ -279,6 +280,7 @@ func (r *recordReader) deletions(old *Deletions) *Deletions {
 		d.Bits[word] ^= mask
 	}
 	dense, n := r.Flag(), r.Count(len(r.B))
+	d.Bits = slices.Grow(d.Bits, max(min(2*n, column.ChunkRows/64)-len(d.Bits), 0))
 	for i, row := 0, 0; i < n && r.Err == nil; i++ {
 		if dense {
 			flip(i, r.Uint64())
