@@ -58,6 +58,10 @@
 // the deletions since then, and leaves the version as it is. [Node.Vacuum] replaces a table by a
 // plain copy, which leaves the log.
 //
+// The log is not replicated. A node that uses it is standalone, and admits no members (see
+// [ErrStandalone]). In a cluster a transaction can change one table, and Commit writes it out: as a
+// segment, or as a [Replacement], which needs all nodes (tx_cluster.go).
+//
 // # Values and keys
 //
 // Everything in the [Store] is a value under a [Key], which is a name and a home node. The names of

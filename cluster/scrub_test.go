@@ -2,8 +2,10 @@ package cluster
 
 import (
 	"errors"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -66,11 +68,11 @@ func TestVerifyAcceptsTheDirectoriesOfAllFormats(t *testing.T) {
 		must(t, os.CopyFS(dir, os.DirFS(filepath.Dir(from))))
 		n, err := Open(t.Context(), Options{Dir: dir})
 		must(t, err)
-		for _, e := range n.entries() {
-			if e.Dropped {
+		for _, s := range slices.AppendSeq(slices.Collect(maps.Values(n.tables)), maps.Values(n.pieces)) {
+			if s.head {
 				continue
 			}
-			c, err := n.loadContent(e.ID)
+			c, err := n.loadContent(s.id)
 			must(t, err)
 			v := c.values.(*storage.DirectoryValues)
 			if err := v.Verify(func(int64) error { return nil }); err != nil {

@@ -99,6 +99,8 @@ func TestSuite(t *testing.T) {
 // The plans of EXPLAIN, which depend on where chunks are.
 func TestPlans(t *testing.T) { runScripts(t, "plans", suiteEngines[0].open) }
 
+func TestFilesInChanges(t *testing.T) { runScripts(t, "files", suiteEngines[0].open) }
+
 func runScripts(t *testing.T, folder string, open func(t *testing.T) Querier) {
 	scripts, err := filepath.Abs(filepath.Join("testdata", folder))
 	if err != nil {
