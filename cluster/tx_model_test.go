@@ -14,8 +14,8 @@ import (
 	"github.com/eau2db/eau2/column"
 )
 
-// modelTable is a table whose values follow from the numbers of its rows and columns. Both come from
-// one counter, so a row with a smaller number is older than the column.
+// modelTable is a table whose values follow from the numbers of its rows and columns. Both come
+// from one counter, so a row with a smaller number is older than the column.
 type modelTable struct{ columns, rows []int }
 
 var modelTypes = []column.Type{column.Int, column.String, column.Float, column.String}

@@ -189,7 +189,9 @@ func (w *Writer) Commit(ctx context.Context, fields []column.Field, dicts []*col
 		w.node.stall(ctx, w.entry.Of)
 	}
 	s, err := w.finish(ctx, fields, dicts)
-	if err != nil {
+	if errors.Is(err, ErrConstraint) { // it names the table
+		return nil, storage.WithCleanup(err, w.sink.Abort())
+	} else if err != nil {
 		return nil, failTable("load", w.name, storage.WithCleanup(err, w.sink.Abort()))
 	}
 	if w.deliver != nil {

@@ -1,0 +1,134 @@
+package cluster
+
+import (
+	"context"
+
+	"github.com/eau2db/eau2/cluster/internal/storage"
+)
+
+// Drop removes a table. Queries that hold it can finish. If there is no such table the error is
+// ErrNoTable.
+func (n *Node) Drop(ctx context.Context, name string) error {
+	return failTable("drop", name, n.drop(ctx, name))
+}
+
+func (n *Node) drop(ctx context.Context, name string) error {
+	if tx := n.txOf(ctx); tx != nil {
+		return tx.drop(ctx, name)
+	}
+	release, err := n.holdName(ctx, name)
+	if err != nil {
+		return err
+	}
+	defer release()
+	if n.clustered() {
+		return n.dropInCluster(ctx, name)
+	}
+	n.change.Lock()
+	defer n.change.Unlock()
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	s, err := n.find(name)
+	if err != nil {
+		return err
+	}
+	if state := n.logged(s.id); state != nil {
+		return storage.WithCleanup(n.commitEdits([]storage.Edit{{ID: s.id, Old: state}}, nil), s.release())
+	}
+	if err := storage.WithCleanup(n.dropEntry(s), s.release()); err != nil {
+		return err
+	}
+	n.removeValues(s)
+	n.sweep()
+	return s.release()
+}
+
+// dropEntry removes a table from the catalogue. If other nodes know of the table, it leaves a
+// tombstone.
+func (n *Node) dropEntry(s *stored) error {
+	id := s.id
+	e, _ := n.entry(id)
+	if e.Named.Count > 0 {
+		e = Entry{ID: id, Dropped: true}
+		if err := n.backend.PutEntry(e); err != nil {
+			return err
+		}
+	} else if err := n.backend.DeleteEntry(id); err != nil {
+		return err
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if e.Dropped {
+		n.catalogue.set(e)
+	} else {
+		n.catalogue.remove(id)
+	}
+	delete(n.tables, id)
+	n.handOver(s)
+	return nil
+}
+
+// Rename gives a table another name. Tables that are held keep the name with which they were
+// opened. The error may be ErrNoTable or ErrTableExists.
+func (n *Node) Rename(ctx context.Context, from, to string) error {
+	return failTable("rename", from, n.rename(ctx, from, to))
+}
+
+func (n *Node) rename(ctx context.Context, from, to string) error {
+	if tx := n.txOf(ctx); tx != nil {
+		return tx.rename(ctx, from, to)
+	}
+	release, err := n.holdName(ctx, from)
+	if err != nil {
+		return err
+	}
+	defer release()
+	if n.clustered() {
+		return n.renameInCluster(ctx, from, to)
+	}
+	n.change.Lock()
+	defer n.change.Unlock()
+	e, s, err := n.renamedEntry(ctx, from, to)
+	if err != nil {
+		return err
+	}
+	defer s.release()
+	if from == to {
+		return nil
+	}
+	if old := n.logged(e.ID); old != nil {
+		next := successor(old, *old)
+		next.Name, next.Version = to, old.Version+1
+		return n.commitEdits([]storage.Edit{{ID: e.ID, Old: old, New: next}}, nil)
+	}
+	if e.Named.Count > 0 { // other nodes know of it
+		e.Named = n.nextStamp()
+	}
+	if err := n.backend.PutEntry(e); err != nil {
+		return err
+	}
+	n.install(e, s)
+	return nil
+}
+
+// renamedEntry returns the entry of a table with its new name, and the table with a new reference.
+func (n *Node) renamedEntry(ctx context.Context, from, to string) (e Entry, s *stored, err error) {
+	if err := ctx.Err(); err != nil {
+		return e, nil, err
+	}
+	if s, err = n.find(from); err != nil {
+		return e, nil, err
+	}
+	e, _ = n.entry(s.id)
+	e.Name = to
+	if from != to {
+		if err = storage.CheckName(to); err == nil {
+			err = failTable("to", to, n.checkNameFree(to))
+		}
+	}
+	if err != nil {
+		return e, nil, storage.WithCleanup(err, s.release())
+	}
+	return e, s, nil
+}
