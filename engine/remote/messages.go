@@ -33,6 +33,7 @@ type query struct {
 	Variables []param `json:"variables,omitempty"` // of the client's session
 	Progress  bool    `json:"progress,omitempty"`  // send the progress
 	MySQL     bool    `json:"mysql,omitempty"`     // the statement is in the dialect of MySQL
+	Postgres  bool    `json:"postgres,omitempty"`  // or in that of PostgreSQL
 	Size      int64   `json:"size,omitempty"`      // of the file of a LOAD, or 0 if not known
 	File      []byte  `json:"file,omitempty"`      // name of the file
 	Sending   int     `json:"sending,omitempty"`   // firstUpload or secondUpload, or 0 if the file comes only once

@@ -12,9 +12,12 @@ const (
 	// MySQL takes "x" as a string if no column has that name, a backslash as the start of an escape,
 	// || as OR, and ^ as the exclusive or of bits. See also concatForm and withMode.
 	MySQL
+	// Postgres is written as Standard is, and means what PostgreSQL means: 7 / 2 is 3, NULLs sort
+	// last, and a cast that fails is an error.
+	Postgres
 )
 
-var dialects = []string{Standard: "standard", MySQL: "mysql"}
+var dialects = []string{Standard: "standard", MySQL: "mysql", Postgres: "postgres"}
 
 // String returns the name of the dialect, as in SET dialect = 'mysql'.
 func (d Dialect) String() string { return dialects[d] }

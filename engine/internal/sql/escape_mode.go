@@ -14,7 +14,7 @@ type escapeMode struct {
 
 // usesEscapes says whether a backslash escapes the quote after it in the strings of a statement.
 func usesEscapes(text string, d Dialect) (escapes bool, err error) {
-	if d == MySQL || !strings.Contains(text, `\'`) && !strings.Contains(text, `\"`) {
+	if d != Standard || !strings.Contains(text, `\'`) && !strings.Contains(text, `\"`) {
 		return d == MySQL, nil
 	}
 	s := Splitter{Dialect: d}
@@ -39,7 +39,7 @@ func (s *Splitter) read(text string, last bool) escapeMode {
 	p.escapes = s.Dialect == MySQL
 	p.read(text, s.Shell)
 	plain := escapeMode{end: p.pos, escapes: p.escapes}
-	if !p.ambiguous {
+	if !p.ambiguous || s.Dialect == Postgres {
 		return plain
 	}
 	// The decision must not depend on how many lines are already there.

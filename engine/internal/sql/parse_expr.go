@@ -108,7 +108,7 @@ func (p *queryParser) sign() {
 		if p.isOp(p.i, "*") {
 			p.i++
 		}
-	case sign == "||" && p.dialect == Standard:
+	case sign == "||" && p.dialect != MySQL:
 		p.operator("|", 1)
 	case sign == "::" || sign == "->" || sign == "->>":
 		p.unexpected("")

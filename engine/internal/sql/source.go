@@ -79,7 +79,7 @@ func (g *guard) sign(t token, s string) {
 
 // add counts a token whose text is s. If that exceeds a limit, it returns a message, or else "".
 func (g *guard) add(t token, s string) string {
-	if len(s) > longestWord && t.kind != stringLit && t.kind != hexLit && (t.kind != doubleQuoted || g.dialect == Standard) {
+	if len(s) > longestWord && t.kind != stringLit && t.kind != hexLit && (t.kind != doubleQuoted || g.dialect != MySQL) {
 		return fmt.Sprintf("a name or number of %d bytes: only strings can be so long", len(s))
 	}
 	unary := false

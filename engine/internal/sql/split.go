@@ -69,6 +69,29 @@ func Split(script string) (stmts []string, rest string) {
 	return stmts, strings.TrimSpace(script)
 }
 
+// Part is a statement of a script, without its semicolon.
+type Part struct {
+	Text   string
+	Offset int // of Text in the script, in bytes
+}
+
+// Split splits a whole script, which begins in this dialect, into statements. The last one needs no
+// semicolon. It skips those that are empty or have only comments.
+func (d Dialect) Split(script string) (parts []Part) {
+	s := Splitter{Dialect: d}
+	for at := 0; at < len(script); {
+		n := s.Next(script[at:], true)
+		if n == 0 {
+			n = len(script) - at + 1
+		}
+		if text := script[at : at+n-1]; !isBlank(text) {
+			parts = append(parts, Part{text, at})
+		}
+		at += n
+	}
+	return parts
+}
+
 // isBlank reports whether text has only white space and complete comments.
 func isBlank(text string) bool {
 	var c stmtScanner
