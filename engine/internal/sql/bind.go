@@ -39,6 +39,10 @@ type Arg struct {
 	Set   *set.Set       // the right side of IN; used instead of Value
 	List  []column.Value // values in the right side of IN; not nil means that it is used instead of Value
 
+	// Typed means that the value has exactly the type of Value and Kind, even if it is NULL, and that
+	// the statement need not use it.
+	Typed bool
+
 	index int // among the values of the statement
 }
 

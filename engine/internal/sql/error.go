@@ -21,6 +21,7 @@ type Error struct {
 	Msg       string
 	Hint      string // "did you mean `author`?", or empty
 	Err       error  // cause, may be nil
+	Code      string // SQLSTATE; if it is empty, it follows from the cause or the message
 }
 
 // NewError returns an Error at byte pos of a statement, with its line and column. pos is -1 if the
@@ -47,6 +48,9 @@ func (e *Error) Error() string {
 
 // Unwrap returns the cause.
 func (e *Error) Unwrap() error { return e.Err }
+
+// SQLState returns Code.
+func (e *Error) SQLState() string { return e.Code }
 
 // Detail returns the message, an excerpt of up to 80 columns, and the hint. It does not end in a
 // line break, and has no control characters that a terminal would obey.

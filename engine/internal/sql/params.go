@@ -62,6 +62,11 @@ func (s *source) assign(args []Arg) (map[int]Arg, error) {
 			return nil, s.errorf(t, "", "no value was given for %s: there are %d", s.raw(t), len(args))
 		}
 	}
+	for i, a := range args {
+		if a.Typed {
+			used[i], most = true, max(most, i+1)
+		}
+	}
 	if len(args) != most {
 		at := -1
 		if len(args) < len(marks) {
