@@ -42,6 +42,7 @@ type Error struct {
 	Msg       string
 	Hint      string // "did you mean `author`?", or ""
 	Err       error  // the cause; may be nil
+	Code      string // the SQLSTATE, unless it follows from the cause or the message
 }
 
 // Error returns the message with line and column.
