@@ -1,0 +1,272 @@
+package pgtype
+
+import (
+	"encoding/binary"
+	"encoding/json"
+	"math"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+	"unsafe"
+
+	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/nested"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+var be = binary.BigEndian
+
+// Encoder writes the values of a result in the types that Of gives. It is for one goroutine.
+type Encoder struct {
+	columns []writer
+	losses  loss.Tally
+}
+
+// NewEncoder returns an Encoder. As in a Bind message, binary is empty if all columns are text, or
+// has one format for all of them, or one for each.
+func NewEncoder(s collate.Schema, binary []bool) *Encoder {
+	e := &Encoder{columns: make([]writer, len(s.Columns))}
+	for i, f := range s.Columns {
+		e.columns[i] = newWriter(s.Type(i), len(binary) > 0 && binary[min(i, len(binary)-1)], reporter{f.Name, &e.losses})
+	}
+	return e
+}
+
+// AppendRows appends a DataRow message for each row of b from lo up to hi. It stops early after a
+// row that makes dst longer than limit, and returns the next row.
+func (e *Encoder) AppendRows(dst []byte, b *vector.Batch, lo, hi, limit int) (_ []byte, next int, _ error) {
+	for lo < hi {
+		at := len(dst)
+		dst = e.AppendTuple(append(dst, 'D', 0, 0, 0, 0), b, lo)
+		if len(dst)-at > math.MaxInt32 {
+			return dst[:at], lo, &Error{"54000", "a row is too long for PostgreSQL's protocol: the limit is 2 GiB"}
+		}
+		be.PutUint32(dst[at+1:], uint32(len(dst)-at-1))
+		if lo++; len(dst) > limit {
+			break
+		}
+	}
+	return dst, lo, nil
+}
+
+// AppendTuple appends the number of columns, and each value of a row after its length. That is the
+// body of a DataRow, and a row of a binary COPY.
+func (e *Encoder) AppendTuple(dst []byte, b *vector.Batch, row int) []byte {
+	dst = be.AppendUint16(dst, uint16(len(e.columns)))
+	for i := range e.columns {
+		dst = e.columns[i].field(dst, b.Col(i), row)
+	}
+	return dst
+}
+
+// AppendValue appends one value of a column, without its length. For NULL it appends nothing, and
+// ok is false.
+func (e *Encoder) AppendValue(dst []byte, b *vector.Batch, col, row int) (_ []byte, ok bool) {
+	return e.columns[col].value(dst, b.Col(col), row)
+}
+
+// Warnings returns those about the values since its last call.
+func (e *Encoder) Warnings() []string { return e.losses.Warnings() }
+
+// reporter counts the values of a column or parameter that are not passed on as they are.
+type reporter struct {
+	name   string
+	losses *loss.Tally
+}
+
+func (r reporter) lose(effect, example, advice string) {
+	r.losses.Add(effect, loss.Loss{Column: r.name, Effect: effect, Example: quote(example), Advice: advice, Rows: 1})
+}
+
+// quote returns the beginning of any bytes in a form that a message can have.
+func quote(s string) string { return string(appendClean(nil, times.Quote(s))) }
+
+// writer writes the values of one column, or the elements of its lists.
+type writer struct {
+	reporter
+	oid    OID
+	binary bool
+	typ    collate.Type
+	reader times.Reader
+	clock  times.Writer
+
+	elem    *writer     // of an array
+	one     *vector.Vec // an element
+	scratch []byte
+}
+
+func newWriter(t collate.Type, binary bool, r reporter) writer {
+	w := writer{reporter: r, binary: binary, typ: t}
+	if w.oid, _ = Of(t); t.IsList() && w.oid != JSON {
+		elem := newWriter(t.Elem(), binary, r)
+		w.elem, w.one = &elem, &vector.Vec{}
+	}
+	return w
+}
+
+// field appends a value after its length, which is -1 for NULL.
+func (w *writer) field(dst []byte, v *vector.Vec, row int) []byte {
+	at := len(dst)
+	dst, ok := w.value(append(dst, 0xff, 0xff, 0xff, 0xff), v, row)
+	if ok {
+		be.PutUint32(dst[at:], uint32(len(dst)-at-4))
+	}
+	return dst
+}
+
+func (w *writer) value(dst []byte, v *vector.Vec, row int) (_ []byte, ok bool) {
+	if v.IsNull(row) {
+		return dst, false
+	}
+	switch w.oid {
+	case Bool:
+		forms := "ft"
+		if w.binary {
+			forms = "\x00\x01"
+		}
+		if v.Bool[row] {
+			return append(dst, forms[1]), true
+		}
+		return append(dst, forms[0]), true
+	case Int8:
+		if w.binary {
+			return be.AppendUint64(dst, uint64(v.Int[row])), true
+		}
+		return strconv.AppendInt(dst, v.Int[row], 10), true
+	case Float8:
+		if w.binary {
+			return be.AppendUint64(dst, math.Float64bits(v.Float[row])), true
+		}
+		return appendFloat(dst, v.Float[row]), true
+	case Numeric:
+		if w.binary {
+			w.scratch = appendDecimal(w.scratch[:0], v.Float[row], int(w.typ.Scale))
+			return appendNumeric(dst, view(w.scratch)), true
+		}
+		return appendDecimal(dst, v.Float[row], int(w.typ.Scale)), true
+	case Text:
+		return w.text(dst, v.Text(row)), true
+	case JSON:
+		if s := v.Text(row); !json.Valid(bytesOf(s)) {
+			w.lose("JSON was made of", s, asText)
+			return jsontext.AppendNested(dst, s), true
+		}
+		return w.text(dst, v.Text(row)), true
+	case Date, Timestamp:
+		return w.instant(dst, v.Text(row))
+	case Time:
+		return w.timeOfDay(dst, v.Text(row))
+	case Interval:
+		return w.interval(dst, v.Text(row))
+	}
+	return w.array(dst, v.Text(row))
+}
+
+const asText = "a cast to text shows what is stored"
+
+// null reports a text that is not a value of the column's type.
+func (w *writer) null(dst []byte, s string) ([]byte, bool) {
+	w.lose("NULL was sent for", s, asText)
+	return dst, false
+}
+
+func (w *writer) text(dst []byte, s string) []byte {
+	if isClean(s) {
+		return append(dst, s...)
+	}
+	w.lose("NUL or invalid UTF-8 was replaced in", s, "the function hex shows the bytes")
+	return appendClean(dst, s)
+}
+
+// isClean reports whether s is UTF-8 without NUL, as all text of PostgreSQL is.
+func isClean(s string) bool {
+	const ones, high = 0x0101010101010101, 0x8080808080808080
+	for ; len(s) >= 8; s = s[8:] {
+		if x := binary.LittleEndian.Uint64(bytesOf(s)); (x|(x-ones))&high != 0 {
+			break
+		}
+	}
+	for i := range len(s) {
+		if s[i]-1 >= 0x7f {
+			return utf8.ValidString(s[i:]) && strings.IndexByte(s[i:], 0) < 0
+		}
+	}
+	return true
+}
+
+func appendClean(dst []byte, s string) []byte {
+	for _, r := range s {
+		if r == 0 {
+			r = utf8.RuneError
+		}
+		dst = utf8.AppendRune(dst, r)
+	}
+	return dst
+}
+
+// view and bytesOf convert without a copy.
+func view(b []byte) string    { return unsafe.String(unsafe.SliceData(b), len(b)) }
+func bytesOf(s string) []byte { return unsafe.Slice(unsafe.StringData(s), len(s)) }
+
+// array appends a list as an array of one dimension.
+func (w *writer) array(dst []byte, list string) (_ []byte, ok bool) {
+	at, n, nulls := len(dst), uint32(0), false
+	if w.binary { // dimensions, whether there are NULLs, the type, the length, the first index
+		dst = append(be.AppendUint32(append(dst, 0, 0, 0, 1, 0, 0, 0, 0), uint32(w.elem.oid)), 0, 0, 0, 0, 0, 0, 0, 1)
+	} else {
+		dst = append(dst, '{')
+	}
+	c := jsontext.NewCursor(list)
+	for _, part := c.Next(); part != ""; _, part = c.Next() {
+		if w.one.Reset(w.elem.typ.Storage, 1); !nested.Set(w.one, 0, part, &w.elem.typ) {
+			w.null(nil, part)
+		}
+		if n++; w.binary {
+			start := len(dst)
+			dst = w.elem.field(dst, w.one, 0)
+			nulls = nulls || dst[start] == 0xff
+			continue
+		}
+		if n > 1 {
+			dst = append(dst, ',')
+		}
+		if w.scratch, ok = w.elem.value(w.scratch[:0], w.one, 0); ok {
+			dst = appendElement(dst, view(w.scratch))
+		} else {
+			dst = append(dst, "NULL"...)
+		}
+	}
+	switch {
+	case !c.Complete() || jsontext.First(list) != '[':
+		return w.null(dst[:at], list)
+	case !w.binary:
+		return append(dst, '}'), true
+	case n == 0:
+		dst[at+3] = 0
+		return dst[:at+12], true
+	case nulls:
+		dst[at+7] = 1
+	}
+	be.PutUint32(dst[at+12:], n)
+	return dst, true
+}
+
+const blanks = " \t\n\r\v\f"
+
+// appendElement appends the text of an element of an array, in quotes if it needs them.
+func appendElement(dst []byte, s string) []byte {
+	if s != "" && !strings.ContainsAny(s, `{},"\`+blanks) && !strings.EqualFold(s, "null") {
+		return append(dst, s...)
+	}
+	dst = append(dst, '"')
+	for i := range len(s) {
+		if s[i] == '"' || s[i] == '\\' {
+			dst = append(dst, '\\')
+		}
+		dst = append(dst, s[i])
+	}
+	return append(dst, '"')
+}

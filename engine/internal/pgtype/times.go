@@ -1,0 +1,143 @@
+package pgtype
+
+import (
+	"math"
+	"strconv"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/calendar"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+const epochDay = 10957 // binary times count from 2000-01-01
+
+// instant appends a date or timestamp.
+func (w *writer) instant(dst []byte, s string) ([]byte, bool) {
+	t, ok := w.reader.Read(bytesOf(s))
+	if !ok {
+		t, ok = w.typ.Time(s)
+	}
+	unit, form, epoch, infinite := times.Micro, &times.Full, int64(epochDay*times.DayMicros), int64(math.MaxInt64)
+	if w.oid == Date {
+		unit, form, epoch, infinite = times.Day, &times.Date, epochDay, math.MaxInt32
+	}
+	n, _ := unit.Number(t)
+	if n -= epoch; !ok {
+		switch name := times.Infinity(s); {
+		case name == "":
+			return w.null(dst, s)
+		case !w.binary:
+			return append(dst, name...), true
+		case name == "infinity":
+			n = infinite
+		default:
+			n = -infinite - 1
+		}
+	} else if t.Nano%1e3 != 0 || w.oid == Date && (t.Sec%86400 != 0 || t.Nano != 0) {
+		w.lose("the end of the time was left out in", s, asText)
+		t = unit.Time(n + epoch)
+	}
+	switch {
+	case w.binary && w.oid == Date:
+		return be.AppendUint32(dst, uint32(n)), true
+	case w.binary:
+		return be.AppendUint64(dst, uint64(n)), true
+	}
+	at := len(dst)
+	if dst = w.clock.Append(dst, form, t); string(dst[at:at+4]) == "0000" { // the year before 1
+		dst[at+3] = '1'
+		dst = append(dst, " BC"...)
+	}
+	return dst, true
+}
+
+func (w *writer) timeOfDay(dst []byte, s string) ([]byte, bool) {
+	micros, ok := times.ParseTimeOfDay(s)
+	switch {
+	case !ok:
+		return w.null(dst, s)
+	case w.binary:
+		return be.AppendUint64(dst, uint64(micros)), true
+	}
+	return times.AppendTimeOfDay(dst, micros), true
+}
+
+// interval appends an interval; as text in the IntervalStyle postgres.
+func (w *writer) interval(dst []byte, s string) ([]byte, bool) {
+	iv, ok := times.ParseInterval(s)
+	switch {
+	case !ok:
+		return w.null(dst, s)
+	case w.binary:
+		return be.AppendUint32(be.AppendUint32(be.AppendUint64(dst, uint64(iv.Micros)), uint32(iv.Days)), uint32(iv.Months)), true
+	}
+	before := int64(0) // the last part that was written
+	for i, n := range [...]int64{int64(iv.Months / 12), int64(iv.Months % 12), int64(iv.Days), iv.Micros} {
+		if n == 0 && (i < 3 || before != 0) {
+			continue
+		}
+		if before != 0 {
+			dst = append(dst, ' ')
+		}
+		if before < 0 && n > 0 {
+			dst = append(dst, '+')
+		}
+		if before = n; i == 3 {
+			dst = times.AppendTimeOfDay(dst, n)
+		} else if dst = append(strconv.AppendInt(dst, n, 10), [...]string{" year", " mon", " day"}[i]...); n != 1 {
+			dst = append(dst, 's')
+		}
+	}
+	return dst, true
+}
+
+// instant reads the text of a date or timestamp. A timestamp is converted to UTC.
+func (d *Decoder) instant(s string) (column.Value, error) {
+	t, ok := d.reader.Read(bytesOf(s))
+	if f := &d.reader.Form; ok && !f.Slash && !f.T && f.Tail == "" && (d.typ.OID == Date && f.Len == times.Date.Len || d.typ.OID != Date && f.Len == times.Seconds.Len) {
+		return column.StringValue(s), nil
+	}
+	if name := times.Infinity(s); name != "" {
+		return column.StringValue(name), nil
+	}
+	text := s
+	if rest, first := strings.CutPrefix(s, "0001-"); first && strings.HasSuffix(s, " BC") {
+		text = "0000-" + strings.TrimSuffix(rest, " BC")
+	}
+	if n := int(times.Date.Len); len(text) > n && text[4] == '-' && text[7] == '-' {
+		if zone := strings.TrimLeft(text[n:], " "); zone != "" && strings.IndexByte("+-Z", zone[0]) >= 0 { // as JDBC writes dates
+			text = text[:n] + " 00:00" + zone
+		}
+		if t, ok = times.Parse(text, 0); ok && d.typ.OID == Date { // the day as it is written
+			text, ok = text[:n], false
+		}
+	}
+	if !ok {
+		t, ok = times.Parse(text, times.MonthFirst|times.ShortYears)
+	}
+	if !ok && !strings.EqualFold(s, "epoch") {
+		return d.invalid(s)
+	}
+	return d.time(t)
+}
+
+func (d *Decoder) time(t times.Time) (column.Value, error) {
+	if d.typ.OID == Date {
+		return d.made(d.clock.Append(d.buf[:0], &times.Date, t))
+	}
+	return d.made(d.clock.Append(d.buf[:0], &times.Full, t))
+}
+
+// binaryInstant reads a date or timestamp that counts in unit, perDay of which are a day.
+func (d *Decoder) binaryInstant(n, infinite, perDay int64, unit times.Unit) (column.Value, error) {
+	switch {
+	case n == infinite:
+		return column.StringValue("infinity"), nil
+	case n == -infinite-1:
+		return column.StringValue("-infinity"), nil
+	case n < (calendar.First-epochDay)*perDay || n >= (calendar.Last+1-epochDay)*perDay:
+		return column.Value{}, &Error{"22008", d.typ.Name + " out of range: the years are from 1 BC to 9999"}
+	}
+	return d.time(unit.Time(n + epochDay*perDay))
+}
