@@ -38,6 +38,7 @@ var castTypes = map[string]castType{
 	"SIGNED": {t: intType}, "UNSIGNED": {t: intType, unsigned: true},
 	"TINYINT": {t: intType}, "SMALLINT": {t: intType}, "MEDIUMINT": {t: intType}, "HUGEINT": {t: intType, decimal: true}, "LONG": {t: intType},
 	"INT8": {t: intType}, "INT4": {t: intType}, "INT2": {t: intType}, "INT64": {t: intType}, "INT32": {t: intType},
+	"OID": {t: intType}, "XID": {t: intType}, "BPCHAR": {t: stringType}, "NAME": {t: stringType},
 	"FLOAT4": {t: floatType}, "FLOAT8": {t: floatType}, "FLOAT64": {t: floatType},
 	"DECIMAL": {t: floatType, decimal: true}, "NUMERIC": {t: floatType, decimal: true}, "DEC": {t: floatType, decimal: true},
 	"CHAR": {t: stringType}, "CHARACTER": {t: stringType}, "NCHAR": {t: stringType}, "NVARCHAR": {t: stringType},
@@ -48,18 +49,31 @@ var castTypes = map[string]castType{
 	"TIMESTAMP": {t: kindType(column.Timestamp), date: "TIMESTAMP"}, "TIMESTAMPTZ": {t: kindType(column.Timestamp), date: "TIMESTAMP"},
 }
 
+// postgresTypes has the types that only the dialect of PostgreSQL has. Those of the catalogue are
+// numbers that stand for names.
+var postgresTypes = map[string]castType{
+	"REGCLASS": {t: intType}, "REGTYPE": {t: intType}, "REGPROC": {t: intType}, "REGPROCEDURE": {t: intType}, "REGNAMESPACE": {t: intType}, "REGROLE": {t: intType},
+	"INT2VECTOR": {t: collate.ListOf(intType)}, "OIDVECTOR": {t: collate.ListOf(intType)}, "BYTEA": {t: stringType},
+}
+
 // typeWords has the second words of types, which make no difference.
 var typeWords = map[string]string{"SIGNED": "INTEGER", "UNSIGNED": "INTEGER", "CHARACTER": "VARYING", "CHAR": "VARYING", "DOUBLE": "PRECISION"}
 
 // parseScalarType is parseCastType for a type without parts. It knows the types of eau2 and those
 // of other databases.
 func (s *source) parseScalarType(lo int) (c castType, next int, err error) {
-	if s.kind(lo) != word {
+	if s.dialect == Postgres && s.isSchema(lo, "pg_catalog") {
+		lo += 2
+	}
+	if s.kind(lo) != word && (s.kind(lo) != doubleQuoted || s.dialect != Postgres) {
 		return c, lo, s.errorf(lo, typesHint, "a type is missing")
 	}
 	next = lo + 1
-	w := strings.ToUpper(s.raw(lo))
+	w := strings.ToUpper(s.value(lo))
 	c, ok := castTypes[w]
+	if !ok && s.dialect == Postgres {
+		c, ok = postgresTypes[w]
+	}
 	if !ok {
 		if c.t.Storage, err = column.ParseType(w); err != nil {
 			return c, next, s.errorf(lo, typesHint, "unknown type %s", s.raw(lo))
@@ -68,7 +82,7 @@ func (s *source) parseScalarType(lo int) (c castType, next int, err error) {
 	if second := typeWords[w]; second != "" && s.is(next, second) || second == "INTEGER" && s.is(next, "INT") {
 		next++
 	}
-	if c.date != "" && c.t.Of != column.Date && s.kind(next) == open && s.kind(next+1) == number && s.kind(next+2) == closed {
+	if (c.date != "" && c.t.Of != column.Date || w == "FLOAT") && s.kind(next) == open && s.kind(next+1) == number && s.kind(next+2) == closed {
 		next += 3 // all digits of a fraction are kept
 	}
 	if (w == "TIMESTAMP" || w == "TIME") && s.is(next, "with", "without") && s.is(next+1, "time") && s.is(next+2, "zone") {

@@ -34,6 +34,9 @@ func (p *parser) create() (Statement, error) {
 	if p.acceptWords("unique", "index") {
 		return p.createKey()
 	}
+	if p.dialect == Postgres && p.accept("schema") {
+		return p.createSchema()
+	}
 	if hint := notCreated[strings.ToLower(p.value(p.i))]; hint != "" && p.i < p.end {
 		return nil, withOption(p.errorf(p.i, hint, "CREATE %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
 	}

@@ -36,7 +36,7 @@ func usesEscapes(text string, d Dialect) (escapes bool, err error) {
 // the statement parses in both modes, it is refused.
 func (s *Splitter) read(text string, last bool) escapeMode {
 	p, e := &s.plain, &s.escaped
-	p.escapes = s.Dialect == MySQL
+	p.escapes, p.postgres = s.Dialect == MySQL, s.Dialect == Postgres
 	p.read(text, s.Shell)
 	plain := escapeMode{end: p.pos, escapes: p.escapes}
 	if !p.ambiguous || s.Dialect == Postgres {

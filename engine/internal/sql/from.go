@@ -81,7 +81,7 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 	if n.Qualifiers != nil {
 		q = n.Lo
 	}
-	if len(n.Qualifiers) > 1 || q >= 0 && !b.is(q, "main", "public", "pg_catalog") {
+	if len(n.Qualifiers) > 1 || q >= 0 && !b.isSchema(q, "main", "public", "pg_catalog") {
 		if strings.EqualFold(b.value(q), "information_schema") {
 			r, err := b.schemaTable(at)
 			if err != nil {

@@ -113,6 +113,9 @@ func (b *binder) dateLiteral(i int, kind, s string) (column.Value, error) {
 		}
 		return column.StringValue(s), nil
 	}
+	if strings.EqualFold(s, "epoch") && kind != "time" {
+		return column.StringValue(time.Unix(0, 0).UTC().Format(layouts[0])), nil
+	}
 	if name := times.Infinity(s); name != "" && kind != "time" {
 		return column.StringValue(name), nil
 	}

@@ -101,8 +101,11 @@ func (p *parser) finish(st Statement, usage string) (Statement, error) {
 	return st, nil
 }
 
-// table reads the name of a table.
+// table reads the name of a table, which may follow that of the only schema.
 func (p *parser) table(usage string) (Ref, error) {
+	if p.isSchema(p.i, "main", "public") {
+		p.i += 2
+	}
 	if p.i >= p.end || !p.isName(p.i) {
 		return Ref{}, p.expected("the name of a table", usage)
 	}
@@ -191,6 +194,10 @@ func (p *parser) statement() (Statement, error) {
 			return nil, p.expected("CLUSTER", leaveUsage)
 		}
 		return p.finish(&LeaveCluster{}, leaveUsage)
+	case "comment":
+		if p.dialect == Postgres && p.accept("on") {
+			return &NoOp{"COMMENT", "comments are not stored"}, nil
+		}
 	case "vacuum":
 		return p.vacuum(), nil
 	case "alter":

@@ -328,6 +328,9 @@ func (p *queryParser) keyword() ast.Expr {
 	if reserved[w] || (w == "order" || w == "group") && p.is(lo+1, "by") {
 		p.unexpected("")
 	}
+	if p.dialect == Postgres {
+		return p.postgresOperand(w)
+	}
 	return nil
 }
 
@@ -392,12 +395,13 @@ func (p *queryParser) quantified() *ast.Quantified {
 	lo := p.i
 	q := &ast.Quantified{Span: ast.Span{Lo: lo, Hi: p.mate(lo + 1)}, Word: p.upper()}
 	pattern := p.is(lo-1, patternWords...) || p.isOp(lo-1, "~") || p.isOp(lo-1, "*") && p.isOp(lo-2, "~")
+	text := p.kind(p.i+1) == stringLit && p.dialect != Postgres // there it is an array
 	switch query, first := p.isQuery(p.i, true), p.i+1; {
 	case query && comparison[p.raw(lo-1)]:
 		q.X = p.subquery()
-	case query || !pattern && p.hasComma(p.i) || p.kind(first) == stringLit && (!pattern || strings.HasPrefix(p.value(first), "{")):
+	case query || !pattern && p.hasComma(p.i) || text && (!pattern || strings.HasPrefix(p.value(first), "{")):
 		p.fail(lo, "write a comparison with "+q.Word+" (ARRAY['a', 'b'])", "%s needs a list, or after = and < a subquery", q.Word)
-	case p.kind(first) == param && first+1 == q.Hi, pattern && (p.kind(first) == stringLit || p.hasComma(p.i)):
+	case p.kind(first) == param && first+1 == q.Hi, pattern && (text || p.hasComma(p.i)):
 		q.X = p.row()
 	default:
 		list := &ast.Elements{Span: ast.Span{Lo: first, Hi: q.Hi - 1}}

@@ -159,6 +159,10 @@ func (p *queryParser) selectBody() *ast.Select {
 }
 
 func (p *queryParser) selectList(s *ast.Select) {
+	if p.noColumns() {
+		s.Items = []*ast.Item{{X: &ast.Value{Span: p.span(p.i - 1), Value: column.IntValue(1)}}}
+		return
+	}
 	if p.startsTop(p.i) {
 		p.i++
 		s.Top = p.literal()

@@ -152,7 +152,7 @@ func scan(text string, limits Limits, d Dialect, escapes bool) (*source, error) 
 	}
 	s := &source{text: text, maxJoins: limits.Joins, dialect: d, escapes: escapes}
 	s.toks = make([]token, 0, min(len(text)/3+2, checked))
-	l, g := &lexer{text: text, escapes: escapes}, guard{Limits: limits, dialect: d}
+	l, g := &lexer{text: text, escapes: escapes, dialect: d}, guard{Limits: limits, dialect: d}
 	up := int32(-1)
 	for {
 		t, err := l.next()
@@ -192,6 +192,9 @@ func scan(text string, limits Limits, d Dialect, escapes bool) (*source, error) 
 		}
 		if up >= 0 {
 			return nil, NewError(text, s.pos(int(up)), "this "+s.raw(int(up))+" has no matching "+mates[s.raw(int(up))[0]], "", nil)
+		}
+		if d == Postgres {
+			s.dropRedundant()
 		}
 		if s.given = limits.args; s.given != nil {
 			var err error
@@ -257,7 +260,7 @@ func (s *source) value(i int) string {
 		r := s.raw(i)
 		return strings.ReplaceAll(r[1:len(r)-1], "``", "`")
 	case stringLit, doubleQuoted:
-		return unquote(s.raw(i), s.escapes, s.dialect == MySQL)
+		return unquote(s.raw(i), s.escapes, s.dialect)
 	case param:
 		text, _ := s.paramString(i)
 		return text

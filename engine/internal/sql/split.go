@@ -58,7 +58,7 @@ func Split(script string) (stmts []string, rest string) {
 		if n == 0 {
 			break
 		}
-		if stmt := script[:n-1]; !isBlank(stmt) {
+		if stmt := script[:n-1]; !isBlank(stmt, s.Dialect) {
 			stmts = append(stmts, strings.TrimSpace(stmt))
 		}
 		script = script[n:]
@@ -84,7 +84,7 @@ func (d Dialect) Split(script string) (parts []Part) {
 		if n == 0 {
 			n = len(script) - at + 1
 		}
-		if text := script[at : at+n-1]; !isBlank(text) {
+		if text := script[at : at+n-1]; !isBlank(text, s.Dialect) {
 			parts = append(parts, Part{text, at})
 		}
 		at += n
@@ -93,8 +93,8 @@ func (d Dialect) Split(script string) (parts []Part) {
 }
 
 // isBlank reports whether text has only white space and complete comments.
-func isBlank(text string) bool {
-	var c stmtScanner
+func isBlank(text string, d Dialect) bool {
+	c := stmtScanner{postgres: d == Postgres}
 	c.read(text, false)
 	return !c.nonBlank && c.quote == 0
 }
@@ -102,8 +102,10 @@ func isBlank(text string) bool {
 // stmtScanner reads a statement up to the semicolon at its end. It can stop after any line.
 type stmtScanner struct {
 	escapes  bool // a backslash in a string escapes the next character
+	postgres bool // comments nest, $$ begins a string, and # no comment
 	pos      int  // what it has read
 	quote    byte // the open quote, / in a comment, or 0
+	comments int  // how many are open
 	start    int  // of the open string
 	parens   int  // open parentheses
 	nonBlank bool // it has seen more than white space and comments
@@ -133,8 +135,13 @@ func (c *stmtScanner) read(text string, shell bool) {
 			return
 		case '\'', '"', '`':
 			c.quote, c.start, c.nonBlank = b, c.pos, true
+		case '$':
+			if c.nonBlank = true; c.postgres && dollarTag(text, c.pos) != "" {
+				c.quote, c.start = b, c.pos
+				c.pos += len(dollarTag(text, c.pos)) - 1
+			}
 		case '#':
-			if !isPath(text, c.pos) {
+			if !c.postgres && !isPath(text, c.pos) {
 				c.line(text)
 				continue
 			}
@@ -147,7 +154,7 @@ func (c *stmtScanner) read(text string, shell bool) {
 			c.nonBlank = true
 		case '/':
 			if strings.HasPrefix(text[c.pos:], "/*") {
-				c.quote, c.nonBlank = b, c.nonBlank || strings.HasPrefix(text[c.pos:], "/*!")
+				c.quote, c.comments, c.nonBlank = b, 1, c.nonBlank || !c.postgres && strings.HasPrefix(text[c.pos:], "/*!")
 				c.pos++
 			} else {
 				c.nonBlank = true
@@ -183,11 +190,15 @@ func (c *stmtScanner) line(text string) {
 // close goes on to the end of the open string, name or comment, or of the text.
 func (c *stmtScanner) close(text string) {
 	end := -1
-	if c.quote == '/' {
-		if i := strings.Index(text[c.pos:], "*/"); i >= 0 {
-			end = c.pos + i + 2
+	switch c.quote {
+	case '/':
+		end, c.comments = commentEnd(text, c.pos, c.comments, c.postgres)
+	case '$':
+		tag := dollarTag(text, c.start)
+		if i := strings.Index(text[c.pos:], tag); i >= 0 {
+			end = c.pos + i + len(tag)
 		}
-	} else {
+	default:
 		var doubt bool
 		end, doubt = closing(text, c.pos, c.quote, c.quote != '`' && (c.escapes || isEscaping(text, c.start)))
 		if doubt && c.quote != '`' && !c.ambiguous {

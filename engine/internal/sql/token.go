@@ -50,6 +50,7 @@ type lexer struct {
 	text    string
 	pos     int
 	escapes bool // a backslash in a string escapes the next character; see escapeMode
+	dialect Dialect
 }
 
 // errAt is an error of the lexer. The statement is added later.
@@ -76,6 +77,8 @@ func (l *lexer) next() (token, *errAt) {
 		}
 		l.pos = start // a name such as $1a
 		return l.word()
+	case c == '$' && l.dialect == Postgres && dollarTag(l.text, start) != "":
+		return l.dollarString(dollarTag(l.text, start))
 	case isWordStart(c):
 		return l.word()
 	case isDigit(c), c == '.' && start+1 < len(l.text) && isDigit(l.text[start+1]):
@@ -149,22 +152,24 @@ func (l *lexer) skip() *errAt {
 		switch c := l.text[l.pos]; {
 		case c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == '\f' || c == '\v':
 			l.pos++
+		case c == '#' && l.dialect == Postgres:
+			return nil
 		case isPath(l.text, l.pos):
 			return &errAt{l.pos, "#> and #>> are not supported", "write json ->> '$.list[0].name'"}
 		case c == '#' || c == '-' && l.at(1) == '-':
-			if c == '-' && l.glued() {
+			if c == '-' && l.dialect != Postgres && l.glued() {
 				return &errAt{l.pos, "-- starts a comment", "to subtract a negative number write a - -b"}
 			}
 			l.line()
 		case c == '/' && l.at(1) == '*':
-			if l.at(2) == '!' {
+			if l.at(2) == '!' && l.dialect != Postgres {
 				return &errAt{l.pos, "MySQL's executable comments (/*! … */) are not supported", ""}
 			}
-			end := strings.Index(l.text[l.pos+2:], "*/")
+			end, _ := commentEnd(l.text, l.pos+2, 1, l.dialect == Postgres)
 			if end < 0 {
 				return &errAt{l.pos, "the comment is not closed", "close it with */"}
 			}
-			l.pos += end + 4
+			l.pos = end
 		case c >= utf8.RuneSelf:
 			r, size := utf8.DecodeRuneInString(l.text[l.pos:])
 			if !unicode.IsSpace(r) && r != '\ufeff' {
@@ -364,10 +369,14 @@ func (l *lexer) operator(start int) (token, *errAt) {
 }
 
 // unquote returns the value of a string token. A backslash stands for itself, except before a quote
-// in the mode with escapes. With all, and in E'…', it begins an escape as in C: in E'…' that can be
-// the code of a character. Then \% and \_ keep their backslash, for LIKE.
-func unquote(s string, escapes, all bool) string {
-	codes := s[0]|0x20 == 'e'
+// in the mode with escapes. In MySQL, and in E'…', it begins an escape as in C: in E'…' that can be
+// the code of a character. Then \% and \_ keep their backslash, for LIKE, except in PostgreSQL.
+func unquote(s string, escapes bool, d Dialect) string {
+	if s[0] == '$' {
+		n := len(dollarTag(s, 0))
+		return s[n : len(s)-n]
+	}
+	codes, all := s[0]|0x20 == 'e', d == MySQL
 	if s[0] != '\'' && s[0] != '"' {
 		all, s = all || codes, s[1:]
 	}
@@ -385,13 +394,16 @@ func unquote(s string, escapes, all bool) string {
 		case c != '\\' || i+1 == len(s) || !escapes && !all:
 		case all:
 			i++
-			if value, n := coded(s[i:]); codes && n > 0 {
+			// \0 is one character whatever follows, as QuoteString writes it.
+			if value, n := coded(s[i:]); codes && n > 0 && (s[i] != '0' || d == Postgres) {
 				b = append(b, value...)
 				i += n - 1
 				continue
 			}
 			var keep bool
-			if c, keep = escaped(s[i]); keep {
+			if c, keep = escaped(s[i]); d == Postgres && (c == 'f' || s[i] == 'Z') {
+				c = map[byte]byte{'f': '\f', 'Z': 'Z'}[s[i]]
+			} else if keep && d != Postgres {
 				b = append(b, '\\')
 			}
 		case s[i+1] == delim:
@@ -408,11 +420,8 @@ func unquote(s string, escapes, all bool) string {
 }
 
 // coded returns the character whose code s begins with, as in E'\x41 \101 \u0041', and the length
-// of the code, or 0. \0 is one character whatever follows, as QuoteString writes it.
+// of the code, or 0.
 func coded(s string) (value string, length int) {
-	if s[0] == '0' {
-		return "", 0
-	}
 	for _, k := range []struct {
 		prefix      string
 		base        int

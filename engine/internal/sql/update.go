@@ -58,9 +58,6 @@ func (p *parser) targetName(usage string) (Ref, error) {
 	if p.i < p.end && p.kind(p.i) == stringLit {
 		return Ref{}, p.errorf(p.i, "", "a file cannot be changed, only a table")
 	}
-	if p.is(p.i, "main", "public") && p.kind(p.i+1) == dot {
-		p.i += 2
-	}
 	return p.table(usage)
 }
 

@@ -1,0 +1,46 @@
+package sql
+
+import (
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+)
+
+// bareCalls has the functions that PostgreSQL calls without parentheses.
+var bareCalls = wordSet("current_user", "session_user", "current_role", "current_schema", "current_catalog")
+
+// postgresOperand is keyword for the spellings of PostgreSQL. w is the word in lower case.
+func (p *queryParser) postgresOperand(w string) ast.Expr {
+	lo, next := p.i, p.kind(p.i+1)
+	if bareCalls[w] && next != open {
+		return &ast.Call{Name: p.upper(), Span: p.span(lo)}
+	}
+	after := lo + 1
+	if next == open {
+		after = p.skip(after)
+	}
+	if p.kind(after) != stringLit && !p.is(after, "with", "without", "precision", "varying") {
+		return nil
+	}
+	// A type before a string is a cast.
+	_, end, err := p.parseScalarType(lo)
+	if err != nil || end >= p.end || p.kind(end) != stringLit {
+		return nil
+	}
+	p.i = end
+	return &ast.Cast{X: p.literal(), Type: lo, Span: p.span(lo)}
+}
+
+// noColumns reports whether the SELECT that was just read is that of EXISTS (SELECT FROM …).
+func (p *queryParser) noColumns() bool {
+	return p.dialect == Postgres && p.is(p.i-3, "exists") && p.kind(p.i-2) == open && (p.peekWord("from", "where") || p.kind(p.i) == closed)
+}
+
+// createSchema reads what follows CREATE SCHEMA.
+func (p *parser) createSchema() (Statement, error) {
+	optional := p.acceptWords("if", "not", "exists")
+	if p.i+1 == p.end && strings.EqualFold(p.value(p.i), "public") && optional {
+		return &NoOp{"CREATE SCHEMA", "the schema public always exists"}, nil
+	}
+	return nil, p.errorf(1, "all tables are in the schema public", "CREATE SCHEMA is not supported")
+}
