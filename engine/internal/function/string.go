@@ -56,7 +56,7 @@ var stringFunctions = []*Func{
 	{Name: "RPAD", Class: classString, Usage: "RPAD(s, n[, pad])", Doc: "s with pad, or spaces, added at its end up to n characters, or cut to n characters",
 		Overloads: overloads(pad(false, 1), pad(false, 0))},
 	{Name: "UUID", Aliases: []string{"GEN_RANDOM_UUID", "NEWID"}, Class: classString, Usage: "UUID()", Doc: "a random UUID, another one for each row", Varies: PerRow, Overloads: overloads(nullary(uuid))},
-	{Name: "VERSION", Class: classString, Usage: "VERSION()", Doc: "the version of eau2", Varies: PerStatement, Overloads: overloads(nullary(version))},
+	{Name: "VERSION", Class: classString, Usage: "VERSION()", Doc: "the version of eau2", Varies: PerStatement, Overloads: overloads(nullary(Version))},
 	{Name: "CURRENT_SCHEMA", Aliases: []string{"CURRENT_DATABASE", "DATABASE", "SCHEMA"}, Class: classString, Usage: "CURRENT_SCHEMA()", Doc: "main: a table t is also main.t",
 		Varies: PerStatement, Overloads: overloads(nullary(func() string { return "main" }))},
 	{Name: "QUOTE", Class: classString, Usage: "QUOTE(s)", Doc: "s as an SQL literal; the word NULL if s is NULL", Overloads: overloads(quote)},

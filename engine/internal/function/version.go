@@ -8,8 +8,8 @@ import (
 
 const module = "github.com/eau2db/eau2"
 
-// version returns the version of this module in the running program.
-func version() string {
+// Version returns the version of this module in the running program.
+func Version() string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return "eau2"

@@ -3,7 +3,6 @@ package sql
 import (
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/internal/config"
 )
 
@@ -52,8 +51,6 @@ func (p *parser) pragma() (Statement, error) {
 
 const atStart = "memory and threads are given when the engine is opened"
 
-const setUsage = "SET dialect = 'standard' or 'mysql'"
-
 // options maps to the program options that do what other databases do by a statement or setting.
 var options = map[string]config.Option{
 	"memory_limit": "Memory", "max_memory": "Memory", "threads": "Threads", "variables": "Memory", "settings": "Memory", "status": "Memory",
@@ -67,50 +64,4 @@ func withOption(e *Error, word string) *Error {
 		e.Err = o
 	}
 	return e
-}
-
-func (p *parser) set() (Statement, error) {
-	if p.accept("variable") {
-		return p.setVariable(false)
-	}
-	p.accept("session", "global", "local")
-	if p.accept("transaction") {
-		return p.transactionModes(SetTransaction)
-	}
-	if p.i >= p.end || !p.isName(p.i) {
-		return nil, p.expected("the name of a setting", setUsage)
-	}
-	if name := strings.ToLower(p.value(p.i)); p.accept("times", "typed", "constraints") {
-		if p.isOp(p.i, "=") || p.is(p.i, "to") {
-			p.i++
-		}
-		on, err := p.flag(option{name: name, value: p.value(min(p.i, p.end)), at: p.i, of: p.i}, "")
-		if p.i++; err != nil {
-			return nil, err
-		}
-		if name == "constraints" {
-			return p.finish(&SetConstraints{on}, "SET constraints = true")
-		}
-		return p.finish(&SetTyping{name, format.TypingOf(on, on && name == "typed")}, "SET typed = true")
-	}
-	if !p.is(p.i, "dialect") {
-		hint := "the settings are constraints, typed and dialect: " + setUsage
-		if options[strings.ToLower(p.value(p.i))] != "" {
-			hint = atStart
-		}
-		return nil, withOption(p.errorf(p.i, hint, "there is no setting %s", p.value(p.i)), p.value(p.i))
-	}
-	p.i++
-	if !p.accept("to") && !p.isOp(p.i, "=") {
-		return nil, p.expected("= and a dialect", setUsage)
-	}
-	if p.isOp(p.i, "=") {
-		p.i++
-	}
-	d, ok := ParseDialect(p.value(min(p.i, p.end)))
-	if !ok {
-		return nil, p.expected("'standard' or 'mysql'", setUsage)
-	}
-	p.i++
-	return p.finish(&SetDialect{d}, setUsage)
 }

@@ -202,6 +202,8 @@ func (m *CreateMacro) Usage() string {
 func (b *binder) macroCall(e *ast.Call, sc *scope) (x plan.Expr, err error) {
 	if e.Name == "GETVARIABLE" {
 		return b.variable(e, sc)
+	} else if session, ok := b.cat.(Session); ok && b.dialect == Postgres && sessionFunctions[e.Name].usage != "" {
+		return b.sessionCall(e, sc, session)
 	}
 	found, err := b.expand(e, sc, false, func(v *binder) (err error) {
 		if !sc.inAgg {

@@ -176,9 +176,7 @@ func (p *parser) statement() (Statement, error) {
 	case "set":
 		return p.set()
 	case "reset":
-		if p.accept("variable") {
-			return p.setVariable(true)
-		}
+		return p.reset()
 	case "show":
 		return p.show()
 	case "create":
@@ -219,6 +217,7 @@ func (p *parser) statement() (Statement, error) {
 var noOps = map[string]string{
 	"analyze":    "the statistics of a table are always up to date",
 	"checkpoint": "each statement is on disk when it ends",
+	"unlisten":   "there are no notifications",
 }
 
 // refused has the first words of statements that eau2 does not have, why not, and what to do
@@ -313,7 +312,7 @@ func (p *parser) show() (Statement, error) {
 	if p.is(p.i, "variables", "settings", "status") {
 		return nil, withOption(p.errorf(p.i, "the settings are constraints, dialect and typed; "+atStart, "SHOW %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
 	}
-	return nil, p.expected("TABLES, FUNCTIONS, COLUMNS, NODES, QUERIES, REPLICAS or CHUNKS", showUsage)
+	return p.showSetting(p.expected("TABLES, FUNCTIONS, COLUMNS, NODES, QUERIES, REPLICAS or CHUNKS", showUsage))
 }
 
 func (p *parser) like() (string, error) {

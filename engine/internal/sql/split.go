@@ -25,7 +25,7 @@ func (s *Splitter) Next(script string, last bool) int {
 	d := s.Dialect
 	if word := strings.TrimSpace(script[:r.end]); len(word) > 3 && strings.EqualFold(word[:3], "set") {
 		if st, err := d.Parse(word); err == nil {
-			if set, ok := st.(*SetDialect); ok {
+			if set, ok := st.(*Set); ok {
 				d = set.Dialect
 			}
 		}

@@ -1,8 +1,6 @@
 package sql
 
 import (
-	"strconv"
-
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/sor"
 )
@@ -251,26 +249,3 @@ type NoOp struct{ What, Why string }
 
 // Properties implements Statement.
 func (s *NoOp) Properties() Properties { return Properties{Kind: s.What, Access: ReadsTables} }
-
-// SetTyping is SET typed or SET times: which logical types Arrow gets as types of their own.
-type SetTyping struct {
-	Name   string
-	Typing format.Typing
-}
-
-// Properties implements Statement.
-func (*SetTyping) Properties() Properties { return Properties{Kind: "SET", Access: NoWrites} }
-
-// Message says what the statement has done.
-func (s *SetTyping) Message() string {
-	return s.Name + " is " + strconv.FormatBool(s.Typing != format.Untyped)
-}
-
-// SetDialect is SET dialect = 'name'. It holds for the following statements.
-type SetDialect struct{ Dialect Dialect }
-
-// Properties implements Statement.
-func (*SetDialect) Properties() Properties { return Properties{Kind: "SET"} }
-
-// Message says what the statement has done.
-func (s *SetDialect) Message() string { return "the dialect is " + s.Dialect.String() }

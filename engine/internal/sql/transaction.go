@@ -2,7 +2,6 @@ package sql
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -10,7 +9,8 @@ import (
 type Transaction struct {
 	Op        string // one of the constants below
 	Savepoint Ref
-	ReadOnly  *bool // nil if the statement says neither READ ONLY nor READ WRITE
+	ReadOnly  *bool  // nil if the statement says neither READ ONLY nor READ WRITE
+	Isolation string // in lower case, such as "read committed"; "" if it names none
 }
 
 // The operations of a Transaction, which are their first words.
@@ -27,15 +27,6 @@ const (
 // Properties implements Statement. Untrusted SQL may not run it, because it could end the
 // transaction of its program, or leave one open.
 func (s *Transaction) Properties() Properties { return Properties{Kind: s.Op, Access: NoWrites} }
-
-// SetConstraints is SET constraints: whether new tables enforce their keys and NOT NULL.
-type SetConstraints struct{ On bool }
-
-// Properties implements Statement.
-func (*SetConstraints) Properties() Properties { return Properties{Kind: "SET", Access: NoWrites} }
-
-// Message says what the statement has done.
-func (s *SetConstraints) Message() string { return "constraints is " + strconv.FormatBool(s.On) }
 
 const (
 	beginUsage     = "BEGIN [ISOLATION LEVEL …] [READ ONLY]"
@@ -69,15 +60,18 @@ func (p *parser) transaction(first string) (Statement, error) {
 	return p.finish(&Transaction{Op: Rollback}, Rollback)
 }
 
-// harmlessModes change nothing, because all transactions are serializable.
-var harmlessModes = []string{"isolation level serializable", "isolation level repeatable read", "isolation level read committed",
-	"isolation level read uncommitted", "deferrable", "not deferrable", "with consistent snapshot"}
-
 func (p *parser) transactionModes(op string) (Statement, error) {
 	for st := (&Transaction{Op: op}); ; p.acceptKind(comma) {
 		if only := p.acceptPhrase("read only"); only || p.acceptPhrase("read write") {
 			st.ReadOnly = &only
-		} else if !slices.ContainsFunc(harmlessModes, p.acceptPhrase) {
+		} else if p.acceptPhrase("isolation level") {
+			levels := strings.Split(isolationLevels, "|")
+			i := slices.IndexFunc(levels, p.acceptPhrase)
+			if i < 0 {
+				return nil, p.expected("READ COMMITTED, REPEATABLE READ or SERIALIZABLE", beginUsage)
+			}
+			st.Isolation = levels[i]
+		} else if !slices.ContainsFunc([]string{"deferrable", "not deferrable", "with consistent snapshot"}, p.acceptPhrase) {
 			return p.finish(st, beginUsage)
 		}
 	}

@@ -12,9 +12,10 @@ import (
 // Client is the other end of a session over a connection. The files in its statements are its own:
 // it uploads the file of a LOAD, and COPY returns its rows for the client to write.
 type Client struct {
-	Addr    string
-	Folders load.Folders // of the node, from which a statement may read if it says so
-	Upload  *Upload      // nil if the client has not sent a file
+	Addr      string
+	ProcessID uint32       // for pg_backend_pid()
+	Folders   load.Folders // of the node, from which a statement may read if it says so
+	Upload    *Upload      // nil if the client has not sent a file
 }
 
 // Upload is the file that a client sends with a LOAD.

@@ -36,6 +36,7 @@ type Result struct {
 	Batches  Batches           // the rows; nil if there are no more
 	Refine   func(error) error // puts an error of Batches into the user's words; may be nil
 	End      func()            // called once, when the statement is over; may be nil
+	kind     string            // see Tag
 	err      error
 	returned int64       // rows
 	losses   *loss.Tally // become Warnings when the rows end; may be nil

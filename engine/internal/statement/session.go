@@ -41,12 +41,11 @@ type Session struct {
 	set  *overrides
 }
 
-// overrides are the settings that SET has changed. The others are nil.
+// overrides are what SET and the login have changed.
 type overrides struct {
-	dialect     atomic.Pointer[sql.Dialect]
-	typing      atomic.Pointer[format.Typing]
-	variables   atomic.Pointer[[]sql.Arg]
-	constraints atomic.Pointer[bool]
+	values    atomic.Pointer[assignments]
+	variables atomic.Pointer[[]sql.Arg]
+	login     map[string]string // see Login; nil for other sessions
 }
 
 // NewSession returns a session with default settings. If c is nil, it cannot run statements.
@@ -58,43 +57,6 @@ func (c *Core) Session() *Session {
 		return NewSession(nil)
 	}
 	return c.local
-}
-
-// Settings returns the current settings.
-func (s *Session) Settings() Settings {
-	now := s.Defaults
-	if d := s.set.dialect.Load(); d != nil {
-		now.Dialect = *d
-	}
-	if y := s.set.typing.Load(); y != nil {
-		now.Typing = *y
-	}
-	if v := s.set.variables.Load(); v != nil {
-		now.Variables = *v
-	}
-	if on := s.set.constraints.Load(); on != nil {
-		now.Constraints = *on
-	}
-	return now
-}
-
-// Set runs st if it is a SET. For other statements it returns nil and no error.
-func (s *Session) Set(st sql.Statement) (*Result, error) {
-	switch st := st.(type) {
-	case *sql.SetDialect:
-		if s.Client != nil {
-			return nil, errors.New("this client cannot change the dialect: the node's holds")
-		}
-		s.set.dialect.Store(&st.Dialect)
-		return done("%s", st.Message()), nil
-	case *sql.SetConstraints:
-		s.set.constraints.Store(&st.On)
-		return done("%s", st.Message()), nil
-	case *sql.SetTyping:
-		s.set.typing.Store(&st.Typing)
-		return done("%s", st.Message()), nil
-	}
-	return nil, nil
 }
 
 // Limits of the variables of a session.
@@ -134,6 +96,7 @@ func (s *Session) SetVariable(name string, rows *Result) (*Result, error) {
 // newTables returns the Tables of a statement of s, which refuse files if it may not read any.
 func (s *Session) newTables(ctx context.Context) *Tables {
 	t := s.core.newTables()
+	t.session = s
 	t.variables, t.memory, t.tx = s.Settings().Variables, exec.MemoryOf(ctx, s.Memory), cluster.TxOf(ctx)
 	if IsReadOnly(ctx) {
 		t.noFiles, t.noNodeFiles = errOnlyTables, errOnlyTables

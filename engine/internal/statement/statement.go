@@ -31,6 +31,7 @@ func (s *Session) Run(ctx context.Context, st sql.Statement, text string, args [
 }
 
 func (c *Core) run(ctx context.Context, session *Session, st sql.Statement, text string, args []sql.Arg) (result *Result, err error) {
+	defer func() { session.Tx.watch(result) }()
 	ctx, end, err := c.begin(ctx, text, session.Client)
 	if err != nil {
 		return nil, err
@@ -39,6 +40,7 @@ func (c *Core) run(ctx context.Context, session *Session, st sql.Statement, text
 		end()
 		return nil, err
 	}
+	ctx, end = session.limitTime(ctx, end)
 	late := new(warnings)
 	ctx = loss.With(context.WithValue(ctx, warningsKey{}, late), &late.losses)
 	s := &statement{Core: c, ctx: ctx, text: text, args: args, tables: session.newTables(ctx), end: end, session: session}
@@ -55,6 +57,11 @@ func (c *Core) run(ctx context.Context, session *Session, st sql.Statement, text
 	if err != nil {
 		return nil, c.refine(ctx, err)
 	}
+	if err := s.setConfig(st, result); err != nil {
+		result.Close()
+		return nil, asError(err)
+	}
+	result.kind = cmp.Or(result.kind, kindOf(st))
 	result.Warnings = append(append(result.Warnings, s.warnings...), late.all()...)
 	result.Typing = session.Settings().Typing
 	result.warnOf(&late.losses)

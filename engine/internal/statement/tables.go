@@ -41,6 +41,8 @@ type Tables struct {
 	files                source.Files
 	noFiles, noNodeFiles error // why File and NodeFile fail, or nil
 
+	session   *Session
+	assigned  assignments // by set_config
 	variables []sql.Arg
 	texts     map[string]string // the contents of files, by their paths
 	textBytes int64             // what they have of memory
@@ -54,7 +56,7 @@ type askedTable struct {
 }
 
 func (c *Core) newTables() *Tables {
-	return &Tables{core: c, named: map[string]source.Table{}, texts: map[string]string{}, files: source.Files{Cache: c.files}}
+	return &Tables{core: c, session: c.local, named: map[string]source.Table{}, texts: map[string]string{}, files: source.Files{Cache: c.files}}
 }
 
 // Table returns a table of the engine.

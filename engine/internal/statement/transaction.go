@@ -1,9 +1,9 @@
 package statement
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -33,11 +33,16 @@ type Transaction struct {
 	readOnly   bool
 	savepoints []savepoint
 	id         string // on the node, if the session is a client's; see Forward
+
+	// In the dialect postgres, settings are part of a transaction, and an error aborts it.
+	settings atomic.Pointer[assignments] // nil in other dialects, and if none is open
+	aborted  atomic.Bool
 }
 
 type savepoint struct {
-	name string
-	at   *cluster.Savepoint
+	name     string
+	at       *cluster.Savepoint
+	settings *assignments
 }
 
 const maxSavepoints = 10_000
@@ -68,6 +73,8 @@ func (t *Transaction) end() {
 		t.failed = ErrTxDone
 	}
 	t.open.Store(false)
+	t.settings.Store(nil)
+	t.aborted.Store(false)
 }
 
 // Do calls f with the context of the open transaction, or with ctx if there is none. t may be nil.
@@ -78,6 +85,8 @@ func (t *Transaction) Do(ctx context.Context, f func(context.Context) error) err
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	switch {
+	case t.aborted.Load():
+		return errAborted
 	case t.failed != nil:
 		return t.failed
 	case t.tx == nil:
@@ -111,10 +120,9 @@ func (s *statement) runInSession(st sql.Statement) (r *Result, err error) {
 	}
 	err = t.Do(s.ctx, func(ctx context.Context) error {
 		tx := cluster.TxOf(ctx)
-		if p := st.Properties(); tx != nil && p.Access == sql.Writes && p.Kind != "SET" {
-			if t != nil && t.readOnly {
-				return fmt.Errorf("%s is not allowed in a READ ONLY transaction", p.Kind)
-			}
+		if p := st.Properties(); p.Access == sql.Writes && s.session.readsOnly() {
+			return &sql.Error{Pos: -1, Code: "25006", Msg: p.Kind + " is not allowed in a READ ONLY transaction"}
+		} else if p.Access == sql.Writes && tx != nil {
 			before := tx.Savepoint()
 			defer func() {
 				if r == nil { // also after a panic
@@ -144,8 +152,16 @@ func (s *statement) control(st *sql.Transaction) (*Result, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	switch open := t.Open(); {
+	case t.aborted.Load() && st.Op == sql.Commit && s.session.set.login != nil: // its driver looks at the tag
+		t.end()
+		return &Result{kind: sql.Rollback}, nil
+	case t.aborted.Load() && st.Op == sql.Commit:
+		t.end()
+		return nil, errors.New("nothing was committed: a statement of the transaction has failed")
 	case t.failed != nil:
 		return t.afterFailure(st.Op)
+	case t.aborted.Load() && st.Op != sql.Rollback && st.Op != sql.RollbackTo:
+		return nil, errAborted
 	case open && st.Op == sql.Begin:
 		return &Result{Warnings: []string{"a transaction is open already"}}, nil
 	case !open && st.Savepoint.Name != "":
@@ -155,7 +171,10 @@ func (s *statement) control(st *sql.Transaction) (*Result, error) {
 	}
 	switch st.Op {
 	case sql.Begin:
-		t.core, t.tx, t.readOnly = s.Core, s.Node.Begin(), st.ReadOnly != nil && *st.ReadOnly
+		t.core, t.tx, t.readOnly = s.Core, s.Node.Begin(), *cmp.Or(st.ReadOnly, new(s.session.readsOnly()))
+		if s.session.Settings().Dialect == sql.Postgres {
+			t.settings.Store(&none)
+		}
 		t.open.Store(true)
 		s.transactions.Store(t, nil)
 		return done("transaction begun"), nil
@@ -170,6 +189,7 @@ func (s *statement) control(st *sql.Transaction) (*Result, error) {
 		if err := t.tx.Commit(s.ctx); err != nil {
 			return nil, err
 		}
+		s.session.keep(t.settings.Load())
 		return done("committed"), nil
 	case sql.Rollback:
 		t.end()
@@ -203,7 +223,7 @@ func (s *statement) savepoint(t *Transaction, st *sql.Transaction) (*Result, err
 		if len(t.savepoints) == maxSavepoints {
 			return nil, errors.New("a transaction can have 10,000 savepoints at a time: RELEASE those that are no longer needed")
 		}
-		t.savepoints = append(t.savepoints, savepoint{strings.Clone(name), t.tx.Savepoint()})
+		t.savepoints = append(t.savepoints, savepoint{strings.Clone(name), t.tx.Savepoint(), t.settings.Load()})
 		return done("savepoint %s set", name), nil
 	}
 	for i, p := range slices.Backward(t.savepoints) {
@@ -213,6 +233,8 @@ func (s *statement) savepoint(t *Transaction, st *sql.Transaction) (*Result, err
 		r := done("savepoint %s released", name)
 		if st.Op == sql.RollbackTo {
 			t.tx.RollbackTo(p.at)
+			t.settings.Store(p.settings)
+			t.aborted.Store(false)
 			r, i = done("rolled back to %s", name), i+1
 		}
 		for _, later := range slices.Backward(t.savepoints[i:]) {

@@ -1,0 +1,70 @@
+package sql
+
+import (
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+)
+
+// Session is a catalogue that knows the session of its statement.
+type Session interface {
+	// Setting returns the value of a setting, by the name that FindSetting has for it.
+	Setting(name string) (value string, ok bool)
+	// SetLater changes a setting if the statement runs.
+	SetLater(Assignment)
+	// ProcessID returns the number of the client's connection, or 0.
+	ProcessID() int64
+}
+
+// sessionFunctions are the functions of PostgreSQL that are about the session. Their arguments are
+// constants.
+var sessionFunctions = map[string]struct {
+	least, most int
+	usage       string
+}{
+	"CURRENT_SETTING":        {1, 2, "CURRENT_SETTING(name[, missing_ok])"},
+	"SET_CONFIG":             {3, 3, "SET_CONFIG(name, value, is_local)"},
+	"PG_BACKEND_PID":         {0, 0, "PG_BACKEND_PID()"},
+	"PG_ADVISORY_UNLOCK_ALL": {0, 0, "PG_ADVISORY_UNLOCK_ALL()"},
+}
+
+// sessionCall binds a call of one of sessionFunctions.
+func (b *binder) sessionCall(e *ast.Call, sc *scope, session Session) (_ plan.Expr, err error) {
+	f := sessionFunctions[e.Name]
+	if err := b.wantArgs(e.Lo, f.least, f.most, e.Args, f.usage); err != nil {
+		return nil, err
+	}
+	var args [3]column.Value
+	for i, a := range e.Args {
+		if args[i], err = b.constant(a, sc); err != nil {
+			return nil, err
+		}
+	}
+	isOn := func(v column.Value) bool { return v.Valid && (v.String() == "true" || v.String() == "t") }
+	*b.varies = true
+	null := &plan.Const{Value: column.Null(column.String)}
+	if e.Name == "PG_BACKEND_PID" {
+		return &plan.Const{Value: column.IntValue(session.ProcessID())}, nil
+	} else if !args[0].Valid {
+		return null, nil
+	}
+	s, err := FindSetting(args[0].Str)
+	value, known := session.Setting(s.Name)
+	switch {
+	case e.Name == "CURRENT_SETTING" && !known && isOn(args[1]):
+		return null, nil
+	case e.Name == "CURRENT_SETTING" && !known:
+		err = settingError("42704", "there is no setting %.100s", args[0].Str)
+	case e.Name == "SET_CONFIG" && err == nil:
+		a := Assignment{Name: s.Name, Value: s.Default, Reset: true}
+		if args[1].Valid {
+			a, err = s.Assign(args[1].String())
+		}
+		a.Local, value = isOn(args[2]), a.Value
+		session.SetLater(a)
+	}
+	if err != nil {
+		return nil, b.wrap(e.Lo, "", err)
+	}
+	return &plan.Const{Value: column.StringValue(value)}, nil
+}

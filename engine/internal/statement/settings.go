@@ -1,0 +1,280 @@
+package statement
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/sql"
+)
+
+// assignments are the settings that have been changed. The last one of a name holds. They are never
+// changed in place.
+type assignments []sql.Assignment
+
+// maxAssignments limits the settings that users make up.
+const maxAssignments = 300
+
+// with returns l with a, and without what a makes needless.
+func (l assignments) with(a sql.Assignment) assignments {
+	return append(slices.DeleteFunc(slices.Clone(l), func(b sql.Assignment) bool { return b.Name == a.Name && (b.Local || !a.Local) }), a)
+}
+
+// changed returns the value that SET or the login has given to a setting.
+func (s *Session) changed(name string) (value string, ok bool) {
+	for _, l := range [...]*assignments{s.Tx.assigned(), s.set.values.Load()} {
+		for i := len(*cmp.Or(l, &none)) - 1; i >= 0; i-- {
+			if a := &(*l)[i]; a.Name == name && !a.Reset {
+				return a.Value, true
+			} else if a.Name == name {
+				value, ok = s.set.login[name]
+				return value, ok
+			}
+		}
+	}
+	value, ok = s.set.login[name]
+	return value, ok
+}
+
+var none assignments
+
+// Settings returns the current settings.
+func (s *Session) Settings() Settings {
+	now := s.Defaults
+	if v := s.set.variables.Load(); v != nil {
+		now.Variables = *v
+	}
+	if d, ok := s.changed("dialect"); ok {
+		now.Dialect, _ = sql.ParseDialect(d)
+	}
+	if times, ok := s.changed("times"); ok {
+		typed, _ := s.changed("typed")
+		now.Typing = format.TypingOf(times == "on", typed == "on")
+	}
+	if on, ok := s.changed("constraints"); ok {
+		now.Constraints = on == "on"
+	} else if now.Dialect == sql.Postgres && !s.borrows() {
+		now.Constraints = true
+	}
+	return now
+}
+
+// borrows reports whether the dialect and the constraints come with each request.
+func (s *Session) borrows() bool { return s.Client != nil && s.set.login == nil }
+
+// Setting returns the value of a setting, by its name in sql.Settings.
+func (s *Session) Setting(name string) (value string, ok bool) {
+	switch name {
+	case "dialect":
+		return s.Settings().Dialect.String(), true
+	case "constraints":
+		return sql.OnOrOff(s.Settings().Constraints), true
+	case "times":
+		return sql.OnOrOff(s.Settings().Typing >= format.TypedTimes), true
+	case "typed":
+		return sql.OnOrOff(s.Settings().Typing == format.Typed), true
+	case "transaction_isolation", "transaction_read_only":
+		if value, ok = s.changed(name); ok {
+			return value, true
+		}
+		return s.Setting("default_" + name)
+	}
+	if value, ok = s.changed(name); ok {
+		return value, true
+	}
+	setting, err := sql.FindSetting(name)
+	return setting.Default, err == nil && !strings.Contains(name, ".")
+}
+
+// timeout returns the value of a setting that is a time, or else first.
+func (s *Session) timeout(name string, first time.Duration) time.Duration {
+	if value, ok := s.changed(name); ok {
+		first, _ = sql.ParseTimeout(value)
+	}
+	return first
+}
+
+// Login makes s the session of a client of PostgreSQL's protocol, before its first statement.
+// params are those of its startup message, with user, database and options. RESET goes back to
+// them.
+func (s *Session) Login(params map[string]string) (warnings []string, err error) {
+	all := map[string]string{}
+	words := strings.Fields(strings.ReplaceAll(params["options"], `\ `, "\x00"))
+	for _, w := range slices.DeleteFunc(words, func(w string) bool { return w == "-c" }) {
+		name, value, _ := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(w, "-c"), "--"), "=")
+		all[strings.ReplaceAll(name, "-", "_")] = strings.ReplaceAll(value, "\x00", " ")
+	}
+	maps.Copy(all, params)
+	user := cmp.Or(all["user"], "eau2")
+	s.Defaults.Dialect = sql.Postgres
+	s.set.login = map[string]string{"session_authorization": user, "database": cmp.Or(all["database"], user), "default_transaction_isolation": "read committed"}
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		if name == "user" || name == "database" || name == "options" || strings.HasPrefix(name, "_pq_.") {
+			continue
+		}
+		setting, err := sql.FindSetting(name)
+		if err != nil {
+			return nil, err
+		}
+		a, err := setting.Assign(all[name])
+		if err != nil {
+			return nil, err
+		} else if a.Warning != "" {
+			warnings = append(warnings, a.Warning)
+		}
+		s.set.login[a.Name] = a.Value
+	}
+	return warnings, nil
+}
+
+// Reported returns the settings that a client of PostgreSQL's protocol is told of. They only change
+// with a Result that has no rows, with the end of a transaction, or by set_config.
+func (s *Session) Reported() map[string]string {
+	all := map[string]string{}
+	for _, setting := range sql.Settings {
+		if setting.Reported {
+			value, ok := s.changed(setting.Name)
+			if !ok {
+				value = setting.Default
+			}
+			all[setting.Name] = value
+		}
+	}
+	return all
+}
+
+// Reset gives all settings their first values, and removes the variables.
+func (s *Session) Reset() {
+	s.set.values.Store(nil)
+	s.set.variables.Store(nil)
+}
+
+// Set runs st if it is a SET, RESET or SHOW of settings. For other statements it returns nil and no
+// error.
+func (s *Session) Set(st sql.Statement) (*Result, error) {
+	switch st := st.(type) {
+	case *sql.ShowSetting:
+		return s.show(st.Name)
+	case *sql.Set:
+		r, all := done("the settings are reset"), st.Assignments
+		if st.Kind == "RESET" && all == nil {
+			for _, a := range slices.Concat(*cmp.Or(s.set.values.Load(), &none), *cmp.Or(s.Tx.assigned(), &none)) {
+				if !strings.HasPrefix(a.Name, "transaction_") {
+					all = append(all, sql.Assignment{Name: a.Name, Reset: true})
+				}
+			}
+		}
+		if err := s.assign(r, all); err != nil {
+			return nil, err
+		}
+		for _, a := range st.Assignments {
+			value, _ := s.Setting(a.Name)
+			value = cmp.Or(map[string]string{"on": "true", "off": "false"}[value], value)
+			if r.Message = a.Name + " is " + value; a.Name == "dialect" {
+				r.Message = "the " + r.Message
+			}
+		}
+		return r, nil
+	}
+	return nil, nil
+}
+
+// assign changes settings, and adds the warnings to r. Within a transaction of the dialect postgres
+// they are part of it.
+func (s *Session) assign(r *Result, all []sql.Assignment) error {
+	for _, a := range all {
+		to, inside := &s.set.values, s.Tx.assigned() != nil
+		switch {
+		case a.Name == "dialect" && s.borrows():
+			return errors.New("this client cannot change the dialect: the node's holds")
+		case s.core == nil && (a.Name == "statement_timeout" || strings.Contains(a.Name, "transaction_")):
+			return errors.New("this client cannot change " + a.Name + ": use a context with a deadline, or the options of BEGIN")
+		case a.Local && !inside:
+			r.Warnings = append(r.Warnings, "SET LOCAL has no effect outside a transaction")
+			continue
+		case inside:
+			to = &s.Tx.settings
+		}
+		if a.Warning != "" {
+			r.Warnings = append(r.Warnings, a.Warning)
+		}
+		for done := false; !done; {
+			old := to.Load()
+			next := cmp.Or(old, &none).with(a)
+			if other := a; a.Name == "typed" { // the two are one scale
+				other.Name = "times"
+				next = next.with(other)
+			} else if a.Name == "times" {
+				other.Name, other.Value = "typed", "off"
+				next = next.with(other)
+			}
+			if len(next) > maxAssignments {
+				return errors.New("a session can change 300 settings")
+			}
+			done = to.CompareAndSwap(old, &next)
+		}
+	}
+	return nil
+}
+
+// keep makes the settings of a transaction that has committed those of s. l may be nil.
+func (s *Session) keep(l *assignments) {
+	for _, a := range *cmp.Or(l, &none) {
+		for done := a.Local; !done; {
+			old := s.set.values.Load()
+			next := cmp.Or(old, &none).with(a)
+			done = s.set.values.CompareAndSwap(old, &next)
+		}
+	}
+}
+
+// show runs SHOW name, or SHOW ALL for "".
+func (s *Session) show(name string) (*Result, error) {
+	text := func(name string) column.Field { return column.Field{Name: name, Type: column.String} }
+	if value, ok := s.Setting(name); ok {
+		return table([]column.Field{text(name)}, []any{value}), nil
+	} else if name != "" {
+		return nil, &sql.Error{Pos: -1, Code: "42704", Msg: "there is no setting " + name}
+	}
+	var rows [][]any
+	for _, setting := range sql.Settings {
+		value, _ := s.Setting(setting.Name)
+		rows = append(rows, []any{setting.Name, value, ""})
+	}
+	return table([]column.Field{text("name"), text("setting"), text("description")}, rows...), nil
+}
+
+// limitTime returns a context that ends after statement_timeout, and an end that also frees it.
+func (s *Session) limitTime(ctx context.Context, end func()) (context.Context, func()) {
+	limit := s.timeout("statement_timeout", 0)
+	if limit == 0 {
+		return ctx, end
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	return ctx, func() { end(); cancel() }
+}
+
+// Setting implements sql.Session.
+func (s *Tables) Setting(name string) (string, bool) { return s.session.Setting(name) }
+
+// SetLater implements sql.Session.
+func (s *Tables) SetLater(a sql.Assignment) { s.assigned = append(s.assigned, a) }
+
+// ProcessID implements sql.Session.
+func (s *Tables) ProcessID() int64 { return int64(cmp.Or(s.session.Client, &Client{}).ProcessID) }
+
+// setConfig makes the changes that the calls of set_config in a statement have asked for.
+func (s *statement) setConfig(st sql.Statement, r *Result) error {
+	if _, explains := st.(*sql.Explain); explains || s.tables.assigned == nil {
+		return nil
+	} else if err := CheckReadOnly(s.ctx, &sql.Set{Kind: "set_config"}); err != nil {
+		return err
+	}
+	return s.session.assign(r, s.tables.assigned)
+}

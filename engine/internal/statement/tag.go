@@ -1,0 +1,37 @@
+package statement
+
+import (
+	"strconv"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/sql"
+)
+
+// tags are the command tags that differ from the kinds of their statements. A count follows those
+// that end with a space.
+var tags = map[string]string{"INSERT": "INSERT 0 ", "UPDATE": "UPDATE ", "DELETE": "DELETE ", "MERGE": "MERGE ", "COPY": "COPY ", "LOAD": "COPY ",
+	"CREATE TABLE AS": "SELECT ", "TRUNCATE": "TRUNCATE TABLE", "SHOW": "SHOW", "EXPLAIN": "EXPLAIN", sql.RollbackTo: sql.Rollback, sql.SetTransaction: "SET"}
+
+// kindOf returns the kind of a statement for Tag.
+func kindOf(st sql.Statement) string {
+	if _, ok := st.(*sql.CreateTableAs); ok {
+		return "CREATE TABLE AS"
+	}
+	return st.Properties().Kind
+}
+
+// Tag returns PostgreSQL's command tag, such as "INSERT 0 5". It counts the rows that Next has
+// returned so far.
+func (r *Result) Tag() string {
+	tag, ok := tags[r.kind]
+	switch {
+	case !ok && r.Columns != nil:
+		tag = "SELECT "
+	case !ok:
+		return r.kind
+	}
+	if strings.HasSuffix(tag, " ") {
+		tag += strconv.FormatInt(max(r.Affected, r.returned), 10)
+	}
+	return tag
+}
