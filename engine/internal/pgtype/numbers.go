@@ -119,7 +119,7 @@ func (d *Decoder) float(s string) (column.Value, error) {
 		return d.invalid(s)
 	case err != nil || x == 0 && significant(s) != "":
 		return d.beyond(s)
-	case d.typ.OID == Numeric && len(s) > 15 && x-x == 0:
+	case d.typ.OID == Numeric && len(significant(s)) > 15:
 		var buf [32]byte
 		if !sameDigits(significant(s), significant(view(strconv.AppendFloat(buf[:0], x, 'e', -1, 64)))) {
 			d.lose("digits beyond the 15th were rounded in", s, "a text keeps all digits")
