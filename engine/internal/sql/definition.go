@@ -116,7 +116,10 @@ func (p *parser) identity(a *Alteration) error {
 	if a.Always = p.accept("always"); !a.Always && !p.acceptWords("by", "default") || !p.acceptWords("as", "identity") {
 		return p.errorf(p.i, "a view can have computed columns", "a generated column can only be "+identityUsage)
 	}
-	for more := p.acceptKind(open); more && !p.acceptKind(closed); p.i++ {
+	if !p.acceptKind(open) {
+		return nil
+	}
+	for ; !p.acceptKind(closed); p.i++ {
 		first := p.i
 		p.accept("start", "increment")
 		p.accept("with", "by")
