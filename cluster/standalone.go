@@ -41,6 +41,9 @@ const lockRepairing = "\xffrepairing"
 // clustered reports whether the node tells its Network of changes.
 func (n *Node) clustered() bool { return n.net != nil && !n.mode.standalone.Load() }
 
+// Clustered reports whether the node is one of several, whose transactions can do less.
+func (n *Node) Clustered() bool { return n.clustered() }
+
 // holdMode keeps the result of clustered the same until release is called.
 func (n *Node) holdMode() (release func()) {
 	n.mode.publishing.RLock()

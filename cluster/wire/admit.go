@@ -55,13 +55,18 @@ func (s *Server) identify(ctx context.Context, _ *tap.Info) (context.Context, er
 	secret := secretOf(ctx)
 	right := s.tokens.right(secret)
 	if right == RightNone && secret != "" {
-		s.tokens.refused(CallerOf(ctx).Addr)
-		select {
-		case <-time.After(authFailureDelay):
-		case <-s.ctx.Done():
-		}
+		s.wrongSecret(CallerOf(ctx).Addr)
 	}
 	return context.WithValue(ctx, rightKey{}, right), nil
+}
+
+// wrongSecret logs a wrong secret, and waits.
+func (s *Server) wrongSecret(addr string) {
+	s.tokens.refused(addr)
+	select {
+	case <-time.After(authFailureDelay):
+	case <-s.ctx.Done():
+	}
 }
 
 // authFailureDelay is the delay after a wrong secret.

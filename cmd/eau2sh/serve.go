@@ -40,6 +40,8 @@ type serveOptions struct {
 	engine    engine.Options
 	cluster   remote.ClusterOptions
 	listen    string
+	postgres  string
+	tables    []string // files
 	bind      string
 	advertise string
 	keyPath   string // of the gossip key
@@ -62,10 +64,11 @@ func (e commandError) Unwrap() error { return e.error }
 func newServeCommand() *cobra.Command {
 	var o serveOptions
 	c := &cobra.Command{
-		Use:   "serve",
+		Use:   "serve [--postgres [FILE ...]]",
 		Short: "Be a node: keep tables, with other nodes, and run statements for clients",
 		Long: `eau2sh serve keeps tables in a directory and runs statements for clients: eau2sh --connect, programs that use
-remote.Connect, and others that speak Arrow Flight SQL.
+remote.Connect, and others that speak Arrow Flight SQL. With --postgres it also serves psql and the other clients of
+PostgreSQL, and each FILE becomes a table, unless there is one of its name.
 
 Nodes that join each other act as one cluster: tables are spread over all nodes, and each node answers for all. The
 first node is started without --join and founds the cluster; the others need the address of at least one node. You can
@@ -78,11 +81,14 @@ statements go on for up to 6 seconds and ends in good order; a second signal end
 
 An address that is not loopback needs --gossip-key-file, --tls-cert, --tls-key, --tls-ca and --token-file, or --insecure.
 On loopback you can omit them all: every user of this machine can then do everything.`,
-		Example: `  eau2sh serve --dir data
+		Example: `  eau2sh serve --postgres sales.csv
+  eau2sh serve --dir data
   eau2sh serve --dir data2 --listen 127.0.0.1:3284 --bind 127.0.0.1:3285 --join ` + defaultBind + `
   eau2sh --connect ` + defaultAddr,
-		Args: cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
+		RunE: func(c *cobra.Command, args []string) error {
+			if o.tables = args; o.postgres == "" && len(args) > 0 {
+				return fmt.Errorf("%w: files go with --postgres", cobra.NoArgs(c, args))
+			}
 			if err := o.check(); err != nil {
 				return err
 			}
@@ -99,6 +105,8 @@ On loopback you can omit them all: every user of this machine can then do everyt
 	f.SortFlags = false
 	f.StringVar(&o.engine.Dir, "dir", "", "keep tables in `DIR`; without it they are in memory and end with the process")
 	f.StringVar(&o.listen, "listen", defaultAddr, "accept clients at `HOST:PORT`; port 0 means any free port")
+	f.StringVar(&o.postgres, "postgres", "", "also accept clients of PostgreSQL, at `HOST:PORT` or PORT")
+	f.Lookup("postgres").NoOptDefVal = defaultPostgres
 	f.StringVar(&o.cluster.Name, "name", "", "`NAME` of the node (default the name of the host)")
 	f.StringVar(&o.bind, "bind", defaultBind, "gossip with other nodes at `IP:PORT`; port 0 means any free port")
 	f.StringSliceVar(&o.cluster.Join, "join", nil, "join the nodes that gossip at `HOST:PORT`,…")
@@ -130,6 +138,8 @@ func (o *serveOptions) check() error {
 		return errors.New("--join-timeout must be more than 0")
 	case net.ParseIP(o.advertise) == nil && strings.ContainsAny(o.advertise, ":/[], "):
 		return errors.New("--advertise takes a host name or an IP address, without a port")
+	case len(o.tables) > 0 && looksLikeAddress.MatchString(o.tables[0]) && !fileExists(o.tables[0]):
+		return fmt.Errorf("--postgres takes its address after =, as in --postgres=%s", o.tables[0])
 	case o.engine.Threads < 0:
 		return errors.New("--threads must not be negative")
 	case o.pprof && o.http == "":
@@ -154,6 +164,14 @@ func (o *serveOptions) run(ctx context.Context, stdout, stderr io.Writer) (err e
 	serve, err := o.serveOptions(log)
 	if err != nil {
 		return err
+	}
+	var postgres *postgresListener
+	if o.postgres != "" {
+		if postgres, err = listenPostgres(o.postgres); err != nil {
+			return err
+		}
+		defer postgres.Close()
+		serve.Postgres = postgres
 	}
 	cluster, err := o.listenAt(serve)
 	if err != nil {
@@ -183,6 +201,12 @@ func (o *serveOptions) run(ctx context.Context, stdout, stderr io.Writer) (err e
 	idle.Go(func() { releaseIdleMemory(memory) })
 	defer idle.Wait()
 	defer stop()
+	var greeting strings.Builder
+	if postgres != nil {
+		if err := postgres.serveFiles(ctx, e, o.tables, &greeting); err != nil {
+			return err
+		}
+	}
 	name, address, gossip := node.Addresses()
 	log.Info("serving", "node", name, "address", address, "gossip", gossip, "dir", o.engine.Dir, "tls", serve.TLS != nil, "token", o.tokenFile != "", "version", versionText())
 	web.ready.Store(true)
@@ -190,7 +214,7 @@ func (o *serveOptions) run(ctx context.Context, stdout, stderr io.Writer) (err e
 	told := make(chan struct{})
 	go func() { // a terminal may block
 		defer close(told)
-		fmt.Fprintf(stdout, "listening on %s\nto join: --join %s\n", address, gossip)
+		fmt.Fprintf(stdout, "listening on %s\nto join: --join %s\n%s", address, gossip, &greeting)
 	}()
 	select {
 	case <-told:
@@ -247,9 +271,12 @@ func newKeygenCommand() *cobra.Command {
 		Example: "  (umask 077; eau2sh keygen > token)",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			key := make([]byte, 32)
-			rand.Read(key) // cannot fail
-			_, err := fmt.Fprintln(c.OutOrStdout(), base64.StdEncoding.EncodeToString(key))
+			key, text := make([]byte, 32), "/"
+			for strings.ContainsAny(text, "+/") { // a URL can hold it, and older nodes read it as a key
+				rand.Read(key) // cannot fail
+				text = base64.StdEncoding.EncodeToString(key)
+			}
+			_, err := fmt.Fprintln(c.OutOrStdout(), text)
 			return err
 		},
 	}

@@ -103,7 +103,9 @@ func Join(ctx context.Context, e *engine.Engine, o ClusterOptions) (*Member, err
 	in, end := context.WithCancelCause(context.Background())
 	m := &Member{node: core.Node, in: in}
 	if err := c.join(ctx, core, m, end); err != nil {
-		end(err)
+		if end(err); c.Serve.Postgres != nil {
+			c.Serve.Postgres.Close()
+		}
 		return nil, errors.Join(err, closeListener(c.Listener))
 	}
 	core.Departed = func() { end(errDeparted) }
@@ -143,6 +145,11 @@ func (c *ClusterOptions) join(ctx context.Context, core *statement.Core, m *Memb
 	joined := make(chan struct{})
 	clients := register(core, s, c.Serve, files, joined)
 	core.OnClose(clients.feeding.Wait)
+	if err := clients.servePostgres(c.Serve); err != nil {
+		s.Close()
+		return err
+	}
+	core.OnClose(clients.postgres.Close)
 	core.Node.SetReplicas(cmp.Or(c.Replicas, defaultReplicas))
 	core.Node.OnUnderReplication(m.short(core.Logger))
 	key, further := c.GossipKey, [][]byte(nil)

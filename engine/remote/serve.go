@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/pgwire"
 	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/asynclog"
@@ -36,6 +37,10 @@ type ServeOptions struct {
 	// together with it. Without any, it reads none. A relative path is looked up in each directory
 	// in turn. Links work if they are relative and stay in the directory.
 	Files []string
+
+	// Postgres is a second listener, for clients of PostgreSQL's protocol. It may be nil. Their
+	// password is a token, and the other options hold for them, too. The server closes it.
+	Postgres net.Listener
 
 	MaxStatements int           // most that run at the same time, of all clients; 0 means 256
 	ClientMemory  int64         // bytes for the statements of a client; 0 means 3/4 of Options.Memory
@@ -70,6 +75,9 @@ type ServeStats struct {
 // to end, closes all connections and l, and returns nil. Clients come from Connect, or use Arrow
 // Flight SQL.
 func Serve(ctx context.Context, e *engine.Engine, l net.Listener, o ServeOptions) error {
+	if o.Postgres != nil {
+		defer o.Postgres.Close()
+	}
 	if l == nil {
 		return errors.New("serve: there is no listener")
 	}
@@ -94,7 +102,14 @@ func Serve(ctx context.Context, e *engine.Engine, l net.Listener, o ServeOptions
 		l.Close()
 		return err
 	}
-	defer register(core, s, o, files, nil).feeding.Wait()
+	sv := register(core, s, o, files, nil)
+	defer sv.feeding.Wait()
+	if err := sv.servePostgres(o); err != nil {
+		s.Close()
+		l.Close()
+		return err
+	}
+	defer sv.postgres.Close()
 	if o.Ready != nil {
 		o.Ready()
 	}
@@ -108,7 +123,12 @@ func Serve(ctx context.Context, e *engine.Engine, l net.Listener, o ServeOptions
 	}
 	grace, cancel := context.WithTimeout(context.Background(), o.Grace)
 	defer cancel()
+	var draining sync.WaitGroup
+	if sv.postgres != nil {
+		draining.Go(func() { sv.Drain(grace) })
+	}
 	s.Shutdown(grace)
+	draining.Wait()
 	return <-served
 }
 
@@ -130,10 +150,22 @@ func register(core *statement.Core, s *wire.Server, o ServeOptions, files load.F
 	return sv
 }
 
+// servePostgres begins to serve o.Postgres, unless it is nil.
+func (s *service) servePostgres(o ServeOptions) error {
+	if o.Postgres == nil {
+		return nil
+	} else if err := s.transport.CheckAddr(o.Postgres.Addr()); err != nil {
+		return err
+	}
+	s.postgres = pgwire.Start(pgwire.Options{Server: s.Server, Listener: o.Postgres, Tokens: s.transport, TLS: o.TLS, MaxConns: s.transport.MaxConns() / 2})
+	return nil
+}
+
 // service serves an engine over gRPC, in eau2's own protocol and in Flight SQL.
 type service struct {
 	*server.Server
 	transport *wire.Server
+	postgres  *pgwire.Server // may be nil
 	feeding   sync.WaitGroup // goroutines that send Flight SQL results, or read uploaded files
 }
 
@@ -160,4 +192,5 @@ func (s *service) conn(ctx context.Context) *server.Conn {
 func (s *service) close(ctx context.Context) {
 	s.transport.Refuse(ErrEnding)
 	s.Drain(ctx)
+	s.postgres.Close()
 }

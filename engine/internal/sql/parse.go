@@ -203,6 +203,9 @@ func (p *parser) statement() (Statement, error) {
 	case "truncate":
 		return p.truncate()
 	default:
+		if op := cursorOps[first]; op != "" && p.dialect == Postgres {
+			return p.cursor(op)
+		}
 		if why := noOps[first]; why != "" {
 			return &NoOp{strings.ToUpper(first), why}, nil
 		}

@@ -1,0 +1,92 @@
+package pgwire
+
+import (
+	"context"
+	"slices"
+
+	"github.com/eau2db/eau2/engine/internal/sql"
+)
+
+// batch is the state of a simple query, or of the messages up to a Sync. Their statements are one
+// transaction, but that begins only when a change is followed by another statement. So a single
+// statement runs as it does in the shell. A cluster, whose transactions can do less than single
+// statements, begins none.
+type batch struct {
+	implicit  bool // the open transaction ends with the batch
+	committed int  // statements that have changed something on their own
+	inserts   []int
+}
+
+const answerBytes = 64
+
+func (c *conn) settle(last bool) error { return nil }
+func (c *conn) dropInserts()           {}
+
+// join makes st a part of the batch. done means that it is answered.
+func (c *conn) join(ctx context.Context, p *portal, st sql.Statement, last func() bool) (done bool, err error) {
+	if control, ok := st.(*sql.Transaction); ok && c.implicit {
+		if c.implicit = !slices.Contains([]string{sql.Begin, sql.Commit, sql.Rollback}, control.Op); control.Op == sql.Begin {
+			modes := *control
+			modes.Op = sql.SetTransaction
+			if err = c.control(&modes); err == nil {
+				c.complete(sql.Begin)
+			}
+			return true, err
+		}
+	}
+	if !c.Tx.Open() && needsTransaction(st) && !last() {
+		err = c.begin()
+	}
+	return false, err
+}
+
+// needsTransaction reports whether it matters to st that others run in a transaction with it.
+func needsTransaction(st sql.Statement) bool {
+	if set, ok := st.(*sql.Set); ok {
+		return slices.ContainsFunc(set.Assignments, func(a sql.Assignment) bool { return a.Local })
+	}
+	p := st.Properties()
+	return p.Access == sql.Writes && p.Kind != "VACUUM" || p.Kind == sql.SetTransaction
+}
+
+// begin begins the implicit transaction, unless the node is one of several.
+func (c *conn) begin() (err error) {
+	if !c.server.Server.Core.Node.Clustered() {
+		err = c.control(&sql.Transaction{Op: sql.Begin})
+		c.implicit = err == nil
+	}
+	return err
+}
+
+// control runs a statement of the implicit transaction.
+func (c *conn) control(st *sql.Transaction) error {
+	r, err := c.Run(c.ctx, st, st.Op, nil)
+	if err != nil {
+		return err
+	}
+	c.warn(r.Warnings)
+	return r.Close()
+}
+
+// commit ends a batch.
+func (c *conn) commit() error {
+	if err := c.settle(true); err != nil || !c.implicit {
+		return err
+	}
+	c.implicit = false
+	return c.control(&sql.Transaction{Op: sql.Commit})
+}
+
+// abort ends a batch that has failed. It returns the error for the client.
+func (c *conn) abort(err error) error {
+	if c.Tx.Fail(); c.implicit {
+		c.implicit = false
+		c.control(&sql.Transaction{Op: sql.Rollback}) // it only fails if the engine ends
+	}
+	return err
+}
+
+// resumable returns an error if the transaction refuses statements.
+func (c *conn) resumable() error {
+	return c.Tx.Do(c.ctx, func(context.Context) error { return nil })
+}

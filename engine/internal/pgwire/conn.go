@@ -1,0 +1,245 @@
+package pgwire
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"strings"
+	"sync/atomic"
+	"time"
+	"unicode/utf8"
+
+	"github.com/jackc/pgx/v5/pgproto3"
+
+	"github.com/eau2db/eau2/cluster/wire"
+	"github.com/eau2db/eau2/engine/internal/server"
+	"github.com/eau2db/eau2/engine/internal/sql"
+)
+
+// conn is a connection of a client.
+type conn struct {
+	stream
+	*server.Conn
+	server *Server
+	raw    net.Conn // without TLS
+	token  string
+	key    pgproto3.BackendKeyData
+	cancel atomic.Pointer[context.CancelCauseFunc] // of the running statement
+
+	reported   map[string]string // the settings that the client knows
+	statements map[string]*prepared
+	portals    map[string]*portal
+	at         place // of the statement that an error is about
+	failed     bool  // since the last Sync
+	batch
+}
+
+// place is a statement in the text that the client has sent.
+type place struct {
+	script string
+	sql.Part
+}
+
+func newConn(s *Server, raw net.Conn) *conn {
+	c := &conn{
+		stream: stream{net: raw, limit: maxLoginMessage, watched: make(chan struct{}, 1)}, Conn: s.Server.NewConn(raw.RemoteAddr().String()),
+		server: s, raw: raw, reported: map[string]string{}, statements: map[string]*prepared{}, portals: map[string]*portal{},
+	}
+	c.ctx, c.end = context.WithCancelCause(s.ctx)
+	c.budget = c.Memory
+	c.NewTransaction("")
+	return c
+}
+
+// serve logs the client in, and answers its messages. It returns why the connection has ended.
+func (c *conn) serve() error {
+	if err := c.login(); err != nil {
+		return err
+	}
+	c.limit, c.in = maxMessage, bufio.NewReaderSize(c.in, bufferBytes/4)
+	c.watcher, c.watching = time.AfterFunc(watchAfter, c.watch), true
+	for c.ready(); c.ctx.Err() == nil; {
+		kind, m, err := c.receive()
+		switch {
+		case kind == 'X':
+			return io.EOF
+		case c.failed && kind != 'S', kind == 'd', kind == 'c', kind == 'f': // the last three are left of a failed COPY
+			continue
+		case err == nil:
+			err = c.handle(m)
+		}
+		if err == nil {
+			err = c.flushIfFull()
+		}
+		if err != nil {
+			c.fail(err)
+		}
+		if kind == 'Q' || kind == 'S' || kind == 'F' {
+			c.ready()
+		}
+	}
+	return nil
+}
+
+func (c *conn) handle(m pgproto3.FrontendMessage) error {
+	switch m := m.(type) {
+	case *pgproto3.Query:
+		return c.query(m.String)
+	case *pgproto3.Parse:
+		return c.parse(m)
+	case *pgproto3.Bind:
+		return c.bind(m)
+	case *pgproto3.Describe:
+		return c.describe(m)
+	case *pgproto3.Execute:
+		p, err := c.portal(m.Portal)
+		if err != nil {
+			return err
+		}
+		return c.execute(p, int64(int32(m.MaxRows)), c.syncFollows)
+	case *pgproto3.Close:
+		if m.ObjectType == 'S' {
+			c.deallocate(m.Name)
+		} else {
+			c.closePortal(m.Name)
+		}
+		c.send(&pgproto3.CloseComplete{})
+	case *pgproto3.Flush:
+		return c.answer()
+	case *pgproto3.FunctionCall:
+		return errorf("0A000", "calls of functions by their OID, as for large objects, are not supported")
+	}
+	return nil
+}
+
+// answer sends the answers so far.
+func (c *conn) answer() error {
+	if err := c.settle(false); err != nil {
+		return err
+	}
+	return c.flush()
+}
+
+func (c *conn) flushIfFull() error {
+	if len(c.out) < bufferBytes+answerBytes*len(c.inserts) {
+		return nil
+	}
+	return c.answer()
+}
+
+// admit calls f as a statement of the node, with the rights that the token has now. A CancelRequest
+// ends its context.
+func (c *conn) admit(bytes int, f func(context.Context) error) (err error) {
+	right := c.server.Tokens.RightOf(c.token)
+	if c.MayWrite = right >= wire.RightWrite; right == wire.RightNone {
+		c.end(errorf("28P01", "the token of this connection is no longer valid"))
+		return c.lost(nil)
+	}
+	ctx, cancel := context.WithCancelCause(c.ctx)
+	defer cancel(nil)
+	c.cancel.Store(&cancel)
+	ctx, end, err := c.Admit(ctx, bytes)
+	if err != nil {
+		return err
+	}
+	defer func() { end(err) }()
+	return f(ctx)
+}
+
+// ready ends a simple query, or the messages up to a Sync.
+func (c *conn) ready() {
+	if c.ctx.Err() != nil {
+		return
+	}
+	if err := c.commit(); err != nil {
+		c.fail(err)
+	}
+	c.failed, c.at, c.batch = false, place{}, batch{}
+	status := c.Tx.Status()
+	if status == 'I' {
+		c.closePortals(false)
+	}
+	for name, value := range c.Reported() {
+		if known, ok := c.reported[name]; !ok || known != value {
+			c.reported[name] = value
+			c.send(&pgproto3.ParameterStatus{Name: name, Value: clean(value)})
+		}
+	}
+	c.send(&pgproto3.ReadyForQuery{TxStatus: status})
+	c.flush()
+}
+
+// fail sends an error, unless the connection has ended.
+func (c *conn) fail(err error) {
+	if c.ctx.Err() != nil {
+		return
+	}
+	r := c.response("ERROR", c.abort(err))
+	if c.failed = true; c.committed > 0 {
+		r.Detail = fmt.Sprintf("A cluster commits the statements of a batch one by one: the changes of %d stay.", c.committed)
+	}
+	c.send(r)
+	c.flush()
+}
+
+// response returns the message for an error.
+func (c *conn) response(severity string, err error) *pgproto3.ErrorResponse {
+	r := &pgproto3.ErrorResponse{Severity: severity, SeverityUnlocalized: severity, Code: server.SQLState(err), Message: err.Error()}
+	if e := (*sql.Error)(nil); errors.As(err, &e) {
+		r.Message, r.Hint = strings.Replace(r.Message, e.Error(), e.Msg, 1), clean(e.Hint)
+		if e.Line > 0 && strings.HasSuffix(c.at.Text, e.Statement) {
+			r.Position = int32(utf8.RuneCountInString(c.at.script[:c.at.Offset+len(c.at.Text)-len(e.Statement)+e.Pos]) + 1)
+		}
+	}
+	if r.Message = clean(r.Message); err == errChanged {
+		r.Routine = "RevalidateCachedQuery" // by which JDBC and asyncpg know to prepare again
+	}
+	return r
+}
+
+// warn sends warnings as notices.
+func (c *conn) warn(warnings []string) {
+	for _, w := range warnings {
+		c.send(&pgproto3.NoticeResponse{Severity: "WARNING", SeverityUnlocalized: "WARNING", Code: "01000", Message: clean(w)})
+	}
+}
+
+// clean returns a text that a message can hold.
+func clean(text string) string {
+	return strings.ToValidUTF8(strings.ReplaceAll(text, "\x00", "\uFFFD"), "\uFFFD")
+}
+
+// errorf returns an error with an SQLSTATE.
+func errorf(code, format string, args ...any) error {
+	err := fmt.Errorf(format, args...)
+	return &sql.Error{Pos: -1, Code: code, Msg: err.Error(), Err: errors.Unwrap(err)}
+}
+
+// close frees what the connection holds, and rolls its transaction back.
+func (c *conn) close() {
+	c.pause()
+	c.dropInserts()
+	c.closePortals(true)
+	c.deallocateAll()
+	c.Memory.Shrink(c.reserved)
+	c.Conn.Close()
+}
+
+// farewell tells the client why the connection ends.
+func (c *conn) farewell() {
+	if err := context.Cause(c.ctx); err != io.EOF {
+		c.send(c.response("FATAL", err))
+	}
+	if len(c.out) == 0 {
+		return
+	}
+	c.net.SetDeadline(time.Now().Add(farewellTime))
+	c.flush()
+	// Closing with unread input could destroy the answer on its way.
+	if half, ok := c.net.(interface{ CloseWrite() error }); ok && c.server.ctx.Err() == nil && half.CloseWrite() == nil {
+		io.Copy(io.Discard, c.raw)
+	}
+}

@@ -1,0 +1,74 @@
+package pgwire
+
+import (
+	"context"
+	"strconv"
+
+	"github.com/eau2db/eau2/engine/internal/sql"
+)
+
+// cursor runs a statement about the portals and prepared statements of the connection.
+func (c *conn) cursor(ctx context.Context, p *portal, st *sql.Cursor, last func() bool) error {
+	err, tag := c.resumable(), st.Op
+	if err != nil {
+		return err
+	}
+	switch st.Op {
+	case sql.Declare:
+		err = c.declare(ctx, p, st, last)
+	case sql.Fetch, sql.Move:
+		from := c.portals[st.Name]
+		if from == nil || from.result == nil {
+			return errorf("34000", "cursor %q does not exist", st.Name)
+		} else if p.simple {
+			p.formats = from.formats
+		}
+		if st.Op == sql.Move {
+			p = nil
+		}
+		var n int64
+		n, err = c.fetch(ctx, from, p, st.Count)
+		tag += " " + strconv.FormatInt(n, 10)
+	case sql.Close:
+		_, err = c.portal(st.Name)
+		c.closePortal(st.Name)
+	case sql.CloseAll:
+		c.closePortals(true)
+	case sql.Deallocate:
+		_, err = c.prepared(st.Name)
+		c.deallocate(st.Name)
+	case sql.DeallocateAll:
+		c.deallocateAll()
+	case sql.DiscardAll:
+		if c.Tx.Open() {
+			return errorf("25001", "DISCARD ALL is not possible within a transaction")
+		}
+		c.closePortals(true)
+		c.deallocateAll()
+		c.Reset()
+	}
+	if err == nil {
+		c.complete(tag)
+	}
+	return err
+}
+
+// declare opens a cursor, with the values of p.
+func (c *conn) declare(ctx context.Context, p *portal, st *sql.Cursor, last func() bool) error {
+	if !st.Hold && !c.Tx.Open() && last() {
+		return errorf("25P01", "DECLARE needs a transaction, or WITH HOLD")
+	}
+	query := place{p.script, sql.Part{Text: st.Query, Offset: p.Offset + len(p.Text) - len(st.Query)}}
+	cursor := &portal{prepared: &prepared{place: query}, args: p.args, hold: st.Hold}
+	if st.Binary {
+		cursor.formats = []int16{1}
+	}
+	if err := c.addPortal(st.Name, cursor); err != nil {
+		return err
+	}
+	err := c.start(ctx, cursor, last)
+	if err != nil {
+		c.closePortal(st.Name)
+	}
+	return err
+}

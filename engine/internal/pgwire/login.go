@@ -1,0 +1,195 @@
+package pgwire
+
+import (
+	"bufio"
+	"crypto/hmac"
+	"crypto/pbkdf2"
+	"crypto/rand"
+	"crypto/sha256"
+	"crypto/subtle"
+	"crypto/tls"
+	"encoding/base64"
+	"encoding/binary"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgproto3"
+
+	"github.com/eau2db/eau2/cluster/wire"
+)
+
+const loginTime = 10 * time.Second
+
+// The codes that the first message has in place of a version of the protocol.
+const (
+	cancelRequest = 1234<<16 | 5678 + iota
+	sslRequest
+	gssRequest
+)
+
+// login lets the client in, and applies the settings that it asks for.
+func (c *conn) login() error {
+	c.raw.SetDeadline(time.Now().Add(loginTime))
+	version, body, err := c.startup()
+	switch {
+	case err != nil:
+		return err
+	case version>>16 != 3:
+		return errorf("0A000", "the node speaks version 3.0 of PostgreSQL's protocol, not %d.%d", version>>16, uint16(version))
+	case c.server.TLS != nil && c.net == c.raw:
+		return errorf("28000", "this node needs TLS: connect with sslmode=verify-full")
+	}
+	settings := map[string]string{}
+	var unknown []string
+	for words := strings.Split(string(body), "\x00"); len(words) > 2 && words[0] != ""; words = words[2:] {
+		if settings[words[0]] = words[1]; strings.HasPrefix(words[0], "_pq_.") {
+			unknown = append(unknown, words[0])
+		}
+	}
+	if version != pgproto3.ProtocolVersion30 || unknown != nil {
+		c.send(&pgproto3.NegotiateProtocolVersion{NewestMinorProtocol: pgproto3.ProtocolVersion30, UnrecognizedOptions: unknown})
+	}
+	if c.in = bufio.NewReaderSize(c.net, 16); c.server.Tokens.RightOf("") == wire.RightNone {
+		err = c.authenticate()
+	}
+	if err == nil {
+		err = c.server.add(c)
+	}
+	if err != nil {
+		return err
+	}
+	c.raw.SetDeadline(time.Time{})
+	c.send(&pgproto3.AuthenticationOk{})
+	c.send(&c.key)
+	c.Client.ProcessID = c.key.ProcessID
+	warnings, err := c.Login(settings)
+	c.warn(warnings)
+	return err
+}
+
+// startup answers the requests that come before the startup message, and returns that one. It reads
+// without a buffer, so nothing that was sent before a TLS handshake counts after it.
+func (c *conn) startup() (version uint32, body []byte, err error) {
+	for asked := map[uint32]bool{}; ; asked[version] = true {
+		body = make([]byte, 4)
+		if _, err := io.ReadFull(c.net, body); err != nil {
+			return 0, nil, c.lost(err)
+		}
+		n := binary.BigEndian.Uint32(body)
+		if n < 8 || n > maxLoginMessage {
+			return 0, nil, c.otherProtocol(string(body))
+		}
+		body = make([]byte, n-4)
+		if _, err := io.ReadFull(c.net, body); err != nil {
+			return 0, nil, c.lost(err)
+		}
+		switch version = binary.BigEndian.Uint32(body); {
+		case version == cancelRequest:
+			if r := new(pgproto3.CancelRequest); r.Decode(body) == nil {
+				c.server.cancel(r)
+			}
+			return 0, nil, io.EOF
+		case version != sslRequest && version != gssRequest, asked[version]:
+			return version, body[4:], nil
+		case version == sslRequest && c.server.TLS != nil:
+			c.out = append(c.out, 'S')
+			c.flush()
+			c.net = tls.Server(c.raw, c.server.TLS)
+		default:
+			c.out = append(c.out, 'N')
+			c.flush()
+		}
+	}
+}
+
+// otherProtocol answers a client whose first bytes are not the length of a startup message.
+func (c *conn) otherProtocol(first string) error {
+	text := fmt.Sprintf("this port speaks PostgreSQL's protocol, as psql does; eau2sh --connect and Flight SQL use %v", c.server.Tokens.Addr())
+	switch {
+	case first == "PRI ": // HTTP/2: SETTINGS, and GOAWAY with the text
+		c.out = append(c.out, 0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 0, byte(8+len(text)), 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1)
+		c.out = append(c.out, text...)
+	case first[0] >= 'A' && first[0] <= 'Z':
+		c.out = fmt.Appendf(c.out, "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\n%s\n", text)
+	default:
+		return errorf("08P01", "a startup message has 8 to %d bytes: %s", maxLoginMessage, text)
+	}
+	return io.EOF
+}
+
+const (
+	mechanism  = "SCRAM-SHA-256"
+	iterations = 4096
+)
+
+var errSCRAM = errorf("08P01", "the client does not follow %s without channel binding", mechanism)
+
+// authenticate finds the token that the client knows, by SCRAM (RFC 5802 and 7677).
+func (c *conn) authenticate() error {
+	encode := base64.StdEncoding.EncodeToString
+	body, err := c.challenge(&pgproto3.AuthenticationSASL{AuthMechanisms: []string{mechanism}})
+	var initial pgproto3.SASLInitialResponse
+	if err != nil {
+		return err
+	} else if initial.Decode(body) != nil || initial.AuthMechanism != mechanism {
+		return errSCRAM
+	}
+	first := strings.Split(string(initial.Data), ",") // channel binding, identity, user, nonce
+	if len(first) < 4 || first[0] != "n" && first[0] != "y" || first[1] != "" || !strings.HasPrefix(first[3], "r=") {
+		return errSCRAM
+	}
+	nonce := first[3] + rand.Text()
+	challenge := fmt.Sprintf("%s,s=%s,i=%d", nonce, encode([]byte(c.server.salt)), iterations)
+	if body, err = c.challenge(&pgproto3.AuthenticationSASLContinue{Data: []byte(challenge)}); err != nil {
+		return err
+	}
+	final, encoded, _ := strings.Cut(string(body), ",p=")
+	proof, err := base64.StdEncoding.DecodeString(encoded)
+	if err != nil || len(proof) != sha256.Size || !strings.HasPrefix(final+",", "c="+encode([]byte(first[0]+",,"))+","+nonce+",") {
+		return errSCRAM
+	}
+	signed := strings.Join(first[2:], ",") + "," + challenge + "," + final
+	c.token = c.server.Tokens.FindToken(c.Client.Addr, func(token string) bool {
+		key := sign(c.server.salted(token), "Client Key")
+		stored := sha256.Sum256(key)
+		subtle.XORBytes(key, key, sign(stored[:], signed))
+		return hmac.Equal(key, proof)
+	})
+	if c.token == "" {
+		return errorf("28P01", "password authentication failed: the password must be a token of the node")
+	}
+	c.send(&pgproto3.AuthenticationSASLFinal{Data: []byte("v=" + encode(sign(sign(c.server.salted(c.token), "Server Key"), signed)))})
+	return nil
+}
+
+// challenge sends a message of the login, and returns the client's answer.
+func (c *conn) challenge(m pgproto3.BackendMessage) ([]byte, error) {
+	c.send(m)
+	c.flush()
+	kind, body, err := c.read()
+	if err == nil && kind != 'p' {
+		err = errSCRAM
+	}
+	return body, err
+}
+
+// salted returns SCRAM's salted password for a token.
+func (s *Server) salted(token string) []byte {
+	key, ok := s.keys.Load(token)
+	if !ok {
+		b, err := pbkdf2.Key(sha256.New, token, []byte(s.salt), iterations, sha256.Size)
+		if err != nil {
+			panic(err) // cannot happen for these lengths
+		}
+		key, _ = s.keys.LoadOrStore(token, b)
+	}
+	return key.([]byte)
+}
+
+func sign(key []byte, text string) []byte {
+	h := hmac.New(sha256.New, key)
+	io.WriteString(h, text)
+	return h.Sum(nil)
+}

@@ -1,0 +1,233 @@
+package pgwire
+
+import (
+	"context"
+	"math"
+
+	"github.com/jackc/pgx/v5/pgproto3"
+
+	"github.com/eau2db/eau2/engine/internal/pgtype"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/engine/internal/vector"
+)
+
+// portal is a statement with its values, and the rows that the client has not fetched yet. Between
+// two fetches it holds its memory, but is not admitted.
+type portal struct {
+	*prepared
+	args    []sql.Arg
+	formats []int16
+	simple  bool  // it is of a simple query, so its rows need a RowDescription
+	hold    bool  // it outlasts its transaction
+	held    int64 // bytes
+
+	ran     bool
+	stop    context.CancelCauseFunc // ends the statement; may be nil
+	release func()                  // of the parsed statement; may be nil
+	result  *statement.Result       // nil if the statement has not run, or is of this package
+	rows    *vector.Batch           // the last from result; may be nil
+	next    int                     // in rows
+}
+
+func (p *portal) size() int {
+	n := len(p.Text) + entryBytes*(1+len(p.args))
+	for _, a := range p.args {
+		n += len(a.Value.Str)
+	}
+	return n
+}
+
+func (p *portal) close() {
+	if p.result != nil {
+		p.result.Close()
+	}
+	if p.stop != nil {
+		p.stop(nil)
+	}
+	if p.release != nil {
+		p.release()
+	}
+	p.rows, p.release = nil, nil
+}
+
+func (c *conn) addPortal(name string, p *portal) error {
+	if name == "" {
+		c.closePortal("")
+	} else if c.portals[name] != nil {
+		return errorf("42P03", "cursor %q exists already", name)
+	} else if len(c.portals) >= maxPortals {
+		return errorf("54000", "a connection can have 1,000 cursors and portals: close some")
+	}
+	p.held = int64(len(name) + p.size())
+	if err := c.Memory.Grow(p.held, "a portal"); err != nil {
+		return err
+	}
+	c.portals[name] = p
+	return nil
+}
+
+func (c *conn) portal(name string) (*portal, error) {
+	if p := c.portals[name]; p != nil {
+		return p, nil
+	}
+	return nil, errorf("34000", "cursor %q does not exist", name)
+}
+
+func (c *conn) closePortal(name string) {
+	if p := c.portals[name]; p != nil {
+		p.close()
+		c.Memory.Shrink(p.held)
+		delete(c.portals, name)
+	}
+}
+
+// closePortals closes those of a transaction that has ended, or all.
+func (c *conn) closePortals(all bool) {
+	for name, p := range c.portals {
+		if all || !p.hold {
+			c.closePortal(name)
+		}
+	}
+}
+
+// query runs the statements of a simple query.
+func (c *conn) query(script string) error {
+	c.deallocate("")
+	c.closePortal("")
+	parts := c.Settings().Dialect.Split(script)
+	if len(parts) == 0 {
+		c.send(&pgproto3.EmptyQueryResponse{})
+	}
+	for i, part := range parts {
+		p := &portal{prepared: &prepared{place: place{script, part}}, simple: true}
+		err := c.execute(p, 0, func() bool { return i == len(parts)-1 })
+		if p.close(); err == nil {
+			err = c.flushIfFull()
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// execute runs a portal, or goes on with it, until it has sent limit rows if that is more than 0.
+// last reports whether no other statement follows before the Sync.
+func (c *conn) execute(p *portal, limit int64, last func() bool) error {
+	if c.at = p.place; p.Text == "" {
+		c.send(&pgproto3.EmptyQueryResponse{})
+		return nil
+	} else if limit <= 0 {
+		limit = math.MaxInt64
+	}
+	return c.admit(len(p.Text), func(ctx context.Context) (err error) {
+		if !p.ran {
+			if err := c.start(ctx, p, last); err != nil || p.result == nil {
+				return err
+			}
+		} else if p.result == nil || len(p.result.Columns) == 0 {
+			return errorf("55000", "the portal has run already")
+		} else if err := c.resumable(); err != nil {
+			return err
+		}
+		if n, err := c.fetch(ctx, p, p, limit); err != nil {
+			return err
+		} else if n == limit {
+			c.send(&pgproto3.PortalSuspended{})
+			return nil
+		}
+		c.complete(p.result.Tag())
+		return nil
+	})
+}
+
+func (c *conn) complete(tag string) { c.send(&pgproto3.CommandComplete{CommandTag: []byte(tag)}) }
+
+// start runs the statement of p up to its rows. If p gets no result, the answer has been sent.
+func (c *conn) start(ctx context.Context, p *portal, last func() bool) (err error) {
+	var st sql.Statement
+	p.ran = true
+	if st, p.release, err = c.Parse(ctx, p.Text, p.args); err != nil {
+		return err
+	}
+	if done, err := c.join(ctx, p, st, last); done || err != nil {
+		return err
+	}
+	switch st := st.(type) {
+	case *sql.Cursor:
+		return c.cursor(ctx, p, st, last)
+	case *sql.Copy, *sql.Backup:
+		return &sql.Error{Pos: -1, Code: "42501", Msg: st.Properties().Kind + " cannot write to the files of the node",
+			Hint: `COPY … TO STDOUT sends rows to the client, as \copy in psql does`}
+	case *sql.Change: // it must not commit rows that cannot be returned
+		if now := (&prepared{oids: p.oids}); !p.simple && st.Properties().ReturnsRows {
+			if err := c.prepare(ctx, now, p.Text); err != nil {
+				return err
+			} else if !sameTypes(p.Schema, now.Schema) {
+				return errChanged
+			}
+		}
+	}
+	running, stop := context.WithCancelCause(context.WithoutCancel(ctx))
+	p.stop = stop
+	defer p.within(ctx)()
+	open := c.Tx.Open()
+	if p.result, err = c.Run(running, st, p.Text, p.args); err != nil {
+		return err
+	}
+	if p.Description == nil {
+		p.Description = &statement.Description{Schema: p.result.Schema}
+	} else if !sameTypes(p.Schema, p.result.Schema) {
+		p.result.Fail(errChanged)
+		return errChanged
+	}
+	if open && !c.Tx.Open() {
+		c.closePortals(false)
+	} else if !open && st.Properties().Access == sql.Writes {
+		c.committed++
+	}
+	return nil
+}
+
+// within makes the end of ctx end the statement of p, until the returned function is called.
+func (p *portal) within(ctx context.Context) func() bool {
+	return context.AfterFunc(ctx, func() { p.stop(context.Cause(ctx)) })
+}
+
+// fetch sends up to limit rows of p, as the portal to wants them. It skips them if to is nil.
+func (c *conn) fetch(ctx context.Context, p, to *portal, limit int64) (n int64, err error) {
+	r := p.result
+	defer p.within(ctx)()
+	defer func() { c.warn(r.Warnings); r.Warnings = nil }()
+	var encoder *pgtype.Encoder
+	if to != nil && len(r.Columns) > 0 {
+		binary, err := formats(to.formats, len(r.Columns))
+		if err == nil && to.simple {
+			err = c.sendColumns(p.Description, to.formats)
+		}
+		if err != nil {
+			return 0, err
+		}
+		encoder = pgtype.NewEncoder(r.Schema, binary)
+		defer func() { c.warn(encoder.Warnings()) }()
+	}
+	for n < limit && err == nil {
+		if p.rows == nil || p.next == p.rows.Len() {
+			if p.rows, p.next = r.Next(), 0; p.rows == nil {
+				p.close()
+				return n, r.Err()
+			}
+		}
+		from, before := p.next, len(c.out)
+		if p.next += int(min(int64(p.rows.Len()-from), limit-n)); encoder != nil {
+			c.out, p.next, err = encoder.AppendRows(c.out, p.rows, from, p.next, bufferBytes)
+			c.server.Server.Stats.Rows.Add(int64(p.next - from))
+			c.server.Server.Stats.RowBytes.Add(int64(len(c.out) - before))
+		}
+		if n += int64(p.next - from); err == nil && len(c.out) >= bufferBytes {
+			err = c.flush()
+		}
+	}
+	return n, err
+}

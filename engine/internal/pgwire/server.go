@@ -1,0 +1,138 @@
+package pgwire
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/subtle"
+	"crypto/tls"
+	"errors"
+	"math"
+	"net"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgproto3"
+
+	"github.com/eau2db/eau2/cluster/wire"
+	"github.com/eau2db/eau2/engine/internal/server"
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// Options are the options of a Server.
+type Options struct {
+	Server   *server.Server
+	Listener net.Listener // Close closes it
+	Tokens   *wire.Server // of the node's other port
+	TLS      *tls.Config  // if it is not nil, clients must use it
+	MaxConns int          // that have logged in; as many may be logging in
+}
+
+// Server answers the clients of a listener.
+type Server struct {
+	Options
+	ctx     context.Context // ends with Close
+	stop    context.CancelCauseFunc
+	running sync.WaitGroup
+	salt    string   // for SCRAM
+	keys    sync.Map // the salted password of each token
+
+	mu      sync.Mutex
+	pending []net.Conn       // that are logging in, oldest first
+	conns   map[uint32]*conn // by process id
+	lastID  uint32
+}
+
+// Start returns a server that accepts connections until Close.
+func Start(o Options) *Server {
+	s := &Server{Options: o, salt: rand.Text(), conns: map[uint32]*conn{}}
+	s.ctx, s.stop = context.WithCancelCause(context.Background())
+	s.running.Go(func() {
+		for s.ctx.Err() == nil {
+			raw, err := s.Listener.Accept()
+			if errors.Is(err, net.ErrClosed) {
+				return
+			} else if err != nil { // such as too many open files
+				time.Sleep(100 * time.Millisecond)
+				continue
+			}
+			s.arrive(raw)
+			s.running.Go(func() { s.serve(raw) })
+		}
+	})
+	return s
+}
+
+// Close ends the statements and connections, and waits for them. s may be nil.
+func (s *Server) Close() {
+	if s != nil {
+		s.stop(errorf("57P01", "%w", server.ErrEnding))
+		s.Listener.Close()
+		s.running.Wait()
+	}
+}
+
+// farewellTime is how long a connection that ends may take to send its last messages.
+const farewellTime = time.Second
+
+func (s *Server) serve(raw net.Conn) {
+	defer raw.Close()
+	c := newConn(s, raw)
+	defer context.AfterFunc(s.ctx, func() {
+		raw.SetReadDeadline(time.Now())
+		time.AfterFunc(farewellTime, func() { raw.Close() })
+	})()
+	c.end(task.Run(c.serve))
+	c.close()
+	s.mu.Lock()
+	delete(s.conns, c.key.ProcessID)
+	s.mu.Unlock()
+	c.farewell()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.notPending(raw)
+}
+
+// arrive makes room for a login by ending the oldest, so that silent connections lock nobody out.
+func (s *Server) arrive(raw net.Conn) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.pending = append(s.pending, raw); len(s.pending) > max(s.MaxConns, 16) {
+		s.pending[0].Close()
+		s.notPending(s.pending[0])
+	}
+}
+
+func (s *Server) notPending(raw net.Conn) {
+	s.pending = slices.DeleteFunc(s.pending, func(other net.Conn) bool { return other == raw })
+}
+
+// add counts a connection that has logged in, and gives it its key.
+func (s *Server) add(c *conn) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.conns) >= s.MaxConns {
+		return errorf("53300", "too many connections: the node has %d and may not have more", len(s.conns))
+	}
+	for c.key.ProcessID == 0 || s.conns[c.key.ProcessID] != nil {
+		s.lastID = s.lastID%math.MaxInt32 + 1
+		c.key = pgproto3.BackendKeyData{ProcessID: s.lastID, SecretKey: make([]byte, 4)}
+	}
+	rand.Read(c.key.SecretKey) // cannot fail
+	s.conns[c.key.ProcessID] = c
+	s.notPending(c.raw)
+	return nil
+}
+
+var errCanceled = errorf("57014", "the statement was canceled by its client")
+
+// cancel ends the running statement of a connection, if the request has its key.
+func (s *Server) cancel(r *pgproto3.CancelRequest) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if c := s.conns[r.ProcessID]; c != nil && subtle.ConstantTimeCompare(c.key.SecretKey, r.SecretKey) == 1 {
+		if cancel := c.cancel.Load(); cancel != nil {
+			(*cancel)(errCanceled)
+		}
+	}
+}
