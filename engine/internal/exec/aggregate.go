@@ -32,7 +32,8 @@ func newAggregate(n *plan.Aggregate, threads int, mem *Memory, s sink) (aggregat
 func sorterOf(s sink) (*sorter, int) {
 	switch s := s.(type) {
 	case *sorter:
-		if c, ok := s.node.Keys[0].Expr.(*plan.Column); ok && c.T != column.String {
+		keys := leadingKeys(s.node.Keys)
+		if c, ok := keys[len(keys)-1].Expr.(*plan.Column); ok && c.T != column.String {
 			return s, c.Index
 		}
 	case *projectSink:
@@ -60,9 +61,9 @@ func (a aggregate) read(ctx context.Context, w, m int, push func(*vector.Batch) 
 	cutoff := group.Cutoff{Column: a.column}
 	if a.top != nil {
 		if t := a.top.cutoff.Load(); t != nil {
-			first := a.top.node.Keys[0]
-			first.Expr = &plan.Column{T: first.Expr.Type()}
-			cutoff.Passes = eval.New(sortsBefore([]plan.SortKey{first}, t.last, len(t.last) > 1 || uint64(m) <= t.seq))
+			keys := leadingKeys(a.top.node.Keys)
+			keys = keysOver(&plan.Column{T: keys[len(keys)-1].Expr.Type()}, keys)
+			cutoff.Passes = eval.New(sortsBefore(keys, t.last, len(t.last) > len(keys) || uint64(m) <= t.seq))
 		}
 	}
 	return a.ReadTop(ctx, w, m, cutoff, push)

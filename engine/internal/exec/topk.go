@@ -105,6 +105,11 @@ func leadingKeys(keys []plan.SortKey) []plan.SortKey {
 	return keys[:1]
 }
 
+// keysOver returns leadingKeys with c in place of their expression.
+func keysOver(c *plan.Column, keys []plan.SortKey) []plan.SortKey {
+	return []plan.SortKey{{Expr: &plan.IsNull{X: c}, Desc: keys[0].Desc}, {Expr: c, Desc: keys[len(keys)-1].Desc}}[2-len(keys):]
+}
+
 // textCutoff drops the rows whose first key, a STRING column, comes after a threshold. Thresholds
 // only get stricter, so it compares each string of a dictionary once for all of them. If the
 // dictionary has ranks, one string also decides for all that come after it.
@@ -192,7 +197,7 @@ func newPruner(s *sorter, n plan.Node) *pruner {
 		switch in := n.(type) {
 		case *plan.Scan:
 			b.scan, b.column = in, c.Index
-			b.keys = []plan.SortKey{{Expr: &plan.IsNull{X: c}, Desc: b.nullsFirst}, {Expr: c, Desc: b.desc}}[2-len(keys):]
+			b.keys = keysOver(c, keys)
 			return b
 		case withRowIDs:
 			n = in.Scan

@@ -16,7 +16,7 @@ func OptimizeWith(n Node, s Sampler) Node {
 	n = RoundOnce(MergeProjects(n))
 	n = e.aggregateEagerly(n)
 	n = PushLimits(ReduceAggregates(n))
-	n = DropEmpty(PruneChunks(n))
+	n = Transform(DropEmpty(PruneChunks(n)), dropNullKeys)
 	n = PruneColumns(n)
 	n = MergeProjects(n)
 	return Unshare(BreakTies(e.chooseBuildSides(AnswerFromStats(n))))

@@ -1,0 +1,62 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/engine/internal/function"
+)
+
+// dropNullKeys removes the keys for NULLS FIRST and NULLS LAST where no value is NULL.
+func dropNullKeys(n Node) Node {
+	needed := func(keys []SortKey) []SortKey {
+		for i := len(keys) - 2; i >= 0; i-- {
+			if null, ok := keys[i].Expr.(*IsNull); ok && hasNoNulls(n.Inputs()[0], null.X, new(int)) {
+				keys = slices.Concat(keys[:i], keys[i+1:])
+			}
+		}
+		return keys
+	}
+	switch n := n.(type) {
+	case *Sort:
+		if c := *n; len(n.Keys) > 1 {
+			c.Keys = needed(n.Keys)
+			return &c
+		}
+	case *Window:
+		if c := *n; len(n.Order) > 1 {
+			c.Order = needed(n.Order)
+			return &c
+		}
+	}
+	return n
+}
+
+// hasNoNulls reports whether e is known to have a value in each row of n.
+func hasNoNulls(n Node, e Expr, visits *int) bool {
+	if *visits++; *visits > maxVisits {
+		return false
+	}
+	all := func(n Node, es []Expr) bool {
+		return !slices.ContainsFunc(es, func(e Expr) bool { return !hasNoNulls(n, e, visits) })
+	}
+	switch x := e.(type) {
+	case *Const:
+		return x.Value.Valid
+	case *Cast:
+		return x.X.Type() <= x.To && all(n, Children(x))
+	case *Call:
+		if name := x.Func.Name; !x.Func.MayLose(x.Overload) && (name == "+" || name == "*" || name == "-" && x.Args[0].Type() == x.Type()) ||
+			x.Func == function.Units || x.Func == function.OfUnits {
+			return all(n, x.Args)
+		}
+	case *Column:
+		if a, ok := n.(*Aggregate); ok && x.Index >= len(a.Keys) {
+			g := a.Aggs[x.Index-len(a.Keys)]
+			return g.Func == function.Count || len(a.Keys) > 0 && all(a.Input, g.Args) &&
+				slices.Contains([]*function.Aggregate{function.Sum, function.Avg, function.Min, function.Max}, g.Func)
+		} else if from := Origin(n, x); from.Input != nil {
+			return !from.Padded && hasNoNulls(from.Input, from.Expr, visits)
+		}
+	}
+	return BoundsOf(n, e).NonNull
+}
