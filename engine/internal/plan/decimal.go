@@ -24,6 +24,19 @@ func ToDecimal(x Expr, t collate.Type) Expr {
 	return TypedCall(function.AsDecimal, t, args...)
 }
 
+// Numeric returns the INT x as a DECIMAL. It warns of values with too many digits.
+func Numeric(x Expr) Expr { return ofUnits(Convert(x, column.Float), decimal(maxScale, 0)) }
+
+// WholeOf returns the INT that Numeric has made x of, with all its digits, or nil.
+func WholeOf(x Expr) Expr {
+	if args := callOf(function.OfUnits, x); args != nil && constAt(x.(*Call), 1).Float == 1 {
+		if c, ok := args[0].(*Cast); ok && c.X.Type() == column.Int {
+			return c.X
+		}
+	}
+	return nil
+}
+
 // Inexact returns the FLOAT x as one that is neither a DECIMAL nor a literal.
 func Inexact(x Expr) Expr {
 	if _, ok := decimalOf(x, TypeOf(x)); ok {

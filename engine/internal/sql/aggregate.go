@@ -117,7 +117,11 @@ func (b *binder) addAggregate(g plan.Agg, tok int, sc *scope) (plan.Expr, error)
 		}
 		g.Args = append([]plan.Expr{onlyIf(sc.filter, g.Args[0])}, g.Args[1:]...)
 	}
-	return plan.Exactly(g, func(g plan.Agg) (plan.Expr, error) { return b.addTo(sc, g, tok) })
+	x, err := plan.Exactly(g, func(g plan.Agg) (plan.Expr, error) { return b.addTo(sc, g, tok) })
+	if err != nil {
+		return nil, err
+	}
+	return b.summed(g, x), nil
 }
 
 // addTo adds g to the aggregates or the window of sc, and returns its result.

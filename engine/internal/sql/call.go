@@ -116,8 +116,10 @@ func (b *binder) applyFunc(f *function.Func, tok int, args []plan.Expr) (plan.Ex
 			return x, nil
 		}
 	}
-	x, err := plan.Apply(f, b.withDurations(args)...)
-	if err != nil {
+	x, err := b.applied(f, tok, b.withDurations(args)...)
+	if _, placed := err.(*Error); placed {
+		return nil, err
+	} else if err != nil {
 		return nil, b.callError(tok, err)
 	}
 	if c, ok := x.(*plan.Call); b.warnOfKinds(f, args) && ok {
@@ -175,8 +177,12 @@ func (b *binder) cast(e *ast.Cast, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
+	try := !b.isOp(e.Type-1, "::") && strings.EqualFold(b.value(e.Lo), "TRY_CAST")
+	if b.dialect == Postgres && !try {
+		return b.strictCast(x, e)
+	}
 	to, err := b.converted(x, e)
-	if err == nil && !b.isOp(e.Type-1, "::") && strings.EqualFold(b.value(e.Lo), "TRY_CAST") {
+	if err == nil && try {
 		to = plan.Try(to, x)
 	}
 	return to, err
@@ -297,6 +303,9 @@ func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.
 	if unit == "DOW" { // 0 for Sunday, but DAYOFWEEK counts from 1
 		sum = call("-", sum, &plan.Const{Value: column.IntValue(1)})
 	}
+	if err == nil && b.dialect == Postgres {
+		return b.numericPart(tok, unit, x, sum)
+	}
 	return sum, err
 }
 
@@ -341,6 +350,9 @@ func coalesceForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, er
 		return nil, err
 	}
 	xs, err := b.exprs(args, sc)
+	if err == nil {
+		err = b.typeLiterals(tok, xs)
+	}
 	if err != nil {
 		return nil, err
 	}

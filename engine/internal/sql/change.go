@@ -248,6 +248,10 @@ func (b *binder) valueFor(e ast.Expr, col int, sc *scope) (x plan.Expr, err erro
 // computed returns the value of x for a column of the table. Errors refer to token at.
 func (b *binder) computed(x plan.Expr, col, at int) (column.Value, error) {
 	name, t := b.target.Columns[col].Name, b.target.Type(col)
+	x, err := b.stored(x, t)
+	if err != nil {
+		return column.Value{}, b.wrap(at, "", fmt.Errorf("column %s: %w", name, err))
+	}
 	if y, err := plan.Assign(x, t); err == nil && plan.KindOf(x).Of != column.NoKind { // else Convert says what is wrong
 		x = y
 	}
@@ -263,7 +267,10 @@ func (b *binder) computed(x plan.Expr, col, at int) (column.Value, error) {
 
 // assignable returns x for a column of the table, which its type must fit.
 func (b *binder) assignable(x plan.Expr, col, at int) (plan.Expr, error) {
-	x, err := plan.Assign(x, b.target.Type(col))
+	x, err := b.stored(x, b.target.Type(col))
+	if err == nil {
+		x, err = plan.Assign(x, b.target.Type(col))
+	}
 	if err != nil {
 		return nil, b.callError(at, fmt.Errorf("column %s %w", b.target.Columns[col].Name, err))
 	}

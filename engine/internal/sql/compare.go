@@ -71,6 +71,11 @@ func (b *binder) compare(name string, l, r plan.Expr, at int) (plan.Expr, error)
 	if b.isSlice(l) && !plan.KindOf(r).IsNested() || b.isSlice(r) && !plan.KindOf(l).IsNested() {
 		return nil, b.errorf(at, "", "a slice can be compared only with a list, or be the right side of IN: x IN ?")
 	}
+	sides := []plan.Expr{l, r}
+	if err := b.comparable(at, sides); err != nil {
+		return nil, err
+	}
+	l, r = sides[0], sides[1]
 	if _, _, ok := plan.Unify(plan.AsDates(l, r)...); !ok {
 		hint := compareHint
 		for _, p := range [][2]plan.Expr{{l, r}, {r, l}} {
@@ -365,7 +370,11 @@ const manyInts = 1000
 // inList binds x IN (list). The constants become one In. Each other expression becomes a
 // comparison, joined by OR.
 func (b *binder) inList(x plan.Expr, list []plan.Expr, tok func(i int) int, at int) (plan.Expr, error) {
-	keys, err := plan.Keys(false, append([]plan.Expr{x}, list...)...)
+	all := append([]plan.Expr{x}, list...)
+	if err := b.comparable(at, all); err != nil {
+		return nil, err
+	}
+	keys, err := plan.Keys(false, all...)
 	if err != nil {
 		return nil, b.callError(at, err)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
@@ -169,6 +170,15 @@ func (b *binder) row(values []column.Value, i int, into collate.Schema) (err err
 			}
 			if d, ok := b.duration(at); ok && into.Kinds.At(n-1).Of == column.Interval {
 				*v = d
+			}
+			if t := into.Type(n - 1); b.dialect == Postgres && b.kind(at) != param && (v.Type != t.Storage || t.Of.IsTime()) {
+				x, err := b.stored(b.numberConst(*v, b.value(b.afterConstant(at)-1)), t)
+				if err == nil {
+					*v, err = eval.Constant(x)
+				}
+				if err != nil {
+					return b.wrap(at, "", fmt.Errorf("column %s: %w", of.Name, err))
+				}
 			}
 			if plain := b.kind(at) == number || b.kind(at) == stringLit; !plain || v.Type != of.Type {
 				if *v, err = into.Type(n - 1).Convert(*v); err != nil {

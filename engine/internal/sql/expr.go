@@ -112,7 +112,10 @@ func (b *binder) cond(e ast.Expr, sc *scope) (plan.Expr, error) {
 
 // asCondition turns a bound expression into a condition. A number is true unless it is 0.
 func (b *binder) asCondition(x plan.Expr, e ast.Expr) (plan.Expr, error) {
+	x, err := b.literalAs(x, column.Bool)
 	switch x = plan.AsNumber(x); {
+	case err != nil:
+		return nil, b.wrap(start(e), "", err)
 	case plan.IsAlwaysNull(x):
 		return plan.Convert(x, column.Bool), nil
 	case x.Type() == column.Bool:
@@ -187,7 +190,7 @@ func (b *binder) unary(e *ast.Unary, sc *scope) (plan.Expr, error) {
 		if v, ok := e.X.(*ast.Literal); ok {
 			if i := v.Hi; b.kind(i) == number {
 				n, err := b.number(i, "-")
-				return &plan.Const{Value: n}, err
+				return b.numberConst(n, b.value(i)), err
 			}
 		}
 	}
@@ -294,6 +297,9 @@ func (b *binder) unifyCase(c *plan.Case, at func(i int) int) (plan.Expr, error) 
 	results = append(results, c.Else)
 	if !slices.ContainsFunc(results, func(x plan.Expr) bool { return !plan.IsAlwaysNull(x) }) {
 		return c.Else, nil
+	}
+	if err := b.typeLiterals(at(0), results); err != nil {
+		return nil, err
 	}
 	t, bad, ok := plan.Unify(results...)
 	if !ok {

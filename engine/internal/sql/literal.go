@@ -26,6 +26,8 @@ func (b *binder) literal(v *ast.Literal) (*plan.Const, error) {
 	c := &plan.Const{Value: x}
 	if x.Type == column.String {
 		c.Kind = b.kindAt(v.Lo)
+	} else if b.kind(v.Lo) == number {
+		c = b.numberConst(x, b.value(v.Lo))
 	}
 	if b.kind(v.Lo) == param {
 		b.fromArgs[c] = v.Lo

@@ -41,8 +41,11 @@ func (b *binder) binary(e *ast.Binary, sc *scope) (plan.Expr, error) {
 	case "||":
 		return b.concat(opAfter(e.Left), l, r)
 	}
-	x, err := plan.ApplyNamed(name, l, r)
-	if err != nil {
+	f, _ := function.Lookup(name)
+	x, err := b.applied(f, opAfter(e.Left), l, r)
+	if _, placed := err.(*Error); placed {
+		return nil, err
+	} else if err != nil {
 		bound := b.callError(opAfter(e.Left), err)
 		bound.Msg = "there is no " + l.Type().String() + " " + name + " " + r.Type().String()
 		if name == "+" && l.Type() == column.String && r.Type() == column.String {

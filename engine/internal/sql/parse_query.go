@@ -255,7 +255,7 @@ func (p *queryParser) orderBy() (keys []*ast.Key) {
 		k := &ast.Key{}
 		p.expr(&k.X)
 		k.Desc = !p.acceptWords("asc") && p.acceptWords("desc")
-		k.NullsFirst = p.acceptWords("nulls", "first") || !p.acceptWords("nulls", "last") && !k.Desc
+		k.NullsFirst = p.acceptWords("nulls", "first") || !p.acceptWords("nulls", "last") && k.Desc == (p.dialect == Postgres)
 		keys = append(keys, k)
 	})
 	return keys

@@ -130,6 +130,8 @@ func (s *selectBinder) listItems(a *ast.Item, sc *scope) ([]item, error) {
 		if col, ok := x.(*plan.Column); ok && strings.EqualFold(it.name, s.cols[col.Index].name) {
 			it.name = s.cols[col.Index].name
 		}
+	} else if s.dialect == Postgres {
+		it.name, _ = s.resultName(a.X)
 	} else {
 		it.name = s.textOf(a.X)
 	}

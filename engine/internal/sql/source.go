@@ -253,6 +253,9 @@ func (s *source) isOp(i int, sign string) bool { return s.kind(i) == op && s.raw
 func (s *source) value(i int) string {
 	switch s.kind(i) {
 	case word:
+		if s.dialect == Postgres {
+			return folded(s.raw(i))
+		}
 		return s.raw(i)
 	case number:
 		return strings.ReplaceAll(s.raw(i), "_", "")

@@ -51,6 +51,9 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 		for r, cells := range rows {
 			all[r] = cells[i]
 		}
+		if err := b.typeLiterals(start(list[0]), all); err != nil {
+			return nil, err
+		}
 		if t, _, ok := plan.Unify(all...); ok && t == column.String {
 			all = plan.ConvertAll(all, t)
 		}
@@ -59,7 +62,11 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 		if !ok {
 			return nil, b.errorf(start(list[bad]), "CAST one of them", "column %d of VALUES is %s and %s", i+1, t, all[bad].Type())
 		}
-		v.Add("col"+strconv.Itoa(i), common)
+		if b.dialect == Postgres {
+			v.Add("column"+strconv.Itoa(i+1), common)
+		} else {
+			v.Add("col"+strconv.Itoa(i), common)
+		}
 		if slices.ContainsFunc(all, needsRows) {
 			computed[i] = all
 		}

@@ -1,0 +1,178 @@
+package function
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// ClassStrict has the functions that compute as PostgreSQL does. Only plans name them.
+const ClassStrict = "strict"
+
+// ValueError is the error of a value that a function of ClassStrict refuses.
+type ValueError struct{ Code, Msg string }
+
+func (e *ValueError) Error() string { return e.Msg }
+
+// SQLState returns Code.
+func (e *ValueError) SQLState() string { return e.Code }
+
+func refuse(code, format string, args ...any) error {
+	return &ValueError{code, fmt.Sprintf(format, args...)}
+}
+
+func strict(name string, os ...Overload) *Func {
+	f := &Func{Name: "STRICT " + name, Class: ClassStrict, Usage: name + "(x, …)", Overloads: os}
+	hide(f)
+	return f
+}
+
+// Strict returns the variant of f that computes as PostgreSQL does, or nil.
+func Strict(f *Func) *Func { return byName["STRICT "+f.Name] }
+
+var (
+	// FromText reads a BOOL, an INT or a FLOAT. It has an overload for each result.
+	FromText = strict("CAST", try1(textToBool), try1(textToInt), try1(textToFloat))
+	// ToText writes a FLOAT with a scale, or a timestamp without zeros at its end.
+	ToText = strict("TEXT", text2(floatToText), fn1(func(s string) string {
+		if strings.Contains(s, ".") {
+			return strings.TrimSuffix(strings.TrimRight(s, "0"), ".")
+		}
+		return s
+	}))
+	// InRange returns its first argument, or an error unless that is from the second to the third.
+	InRange = strict("RANGE", try3(inRange[int64]), try3(inRange[float64]))
+)
+
+func init() {
+	for _, f := range []struct{ names, code, msg string }{
+		{"/,DIV,%", "22012", "division by zero"},
+		{"SQRT,POW", "2201F", "the result is not a real number"},
+		{"LN,LOG,LOG10", "2201E", "there is no logarithm of this number"},
+		{"ASIN,ACOS", "22003", "the argument is not from -1 to 1"},
+		{"DATE,DATETIME,TIMESTAMP,TIME,CAST AS INTERVAL", "22007", "is not a date, time or interval"},
+	} {
+		for name := range strings.SplitSeq(f.names, ",") {
+			var os []Overload
+			for _, o := range byName[name].Overloads {
+				os = append(os, failing(o, f.code, f.msg))
+			}
+			strict(name, os...)
+		}
+	}
+	strict("ROUND", fn1(whole(math.RoundToEven)))
+	strict("GREATEST", best(1, cmp.Compare[int64]), best(1, cmp.Compare[float64]), best(1, strings.Compare), best(1, compareBools))
+	strict("LEAST", best(-1, cmp.Compare[int64]), best(-1, cmp.Compare[float64]), best(-1, strings.Compare), best(-1, compareBools))
+	strict("LEFT", fn2(func(s string, n int64) string { return take(s, fromEnd(s, n)) }))
+	strict("RIGHT", fn2(func(s string, n int64) string { return takeLast(s, fromEnd(s, n)) }))
+	strict("SUBSTRING", fn2(func(s string, from int64) string { return skip(s, max(from, 1)-1) }), try3(func(s string, from, n int64) (string, error) {
+		if n < 0 {
+			return "", refuse("22011", "the length of a substring is negative")
+		}
+		return take(skip(s, max(from, 1)-1), max(n+min(from, 1), 1)-1), nil
+	}))
+	strict("REGEXP_REPLACE", regexpOverload(column.String, []column.Type{column.String, column.String}, 1, 3, 1, regexpReplace))
+}
+
+// failing returns o with an error in place of each NULL that no argument has.
+func failing(o Overload, code, msg string) Overload {
+	return Overload{Args: o.Args, Optional: o.Optional, Result: o.Result, Prepare: func() Kernel {
+		kernel := o.Kernel()
+		return func(args []*vector.Vec, out *vector.Vec) error {
+			err := kernel(args, out)
+			for i := 0; i < len(out.Null) && err == nil; i++ {
+				switch {
+				case !out.Null[i] || slices.ContainsFunc(args, func(v *vector.Vec) bool { return v.IsNull(i) }):
+				case args[0].Type == column.String:
+					err = refuse(code, "%s %s", times.Quote(args[0].Text(i)), msg)
+				default:
+					err = refuse(code, "%s", msg)
+				}
+			}
+			return err
+		}
+	}}
+}
+
+// best returns an overload of GREATEST, or with a negative sign of LEAST, that skips NULLs.
+func best[T value](sign int, compare func(a, b T) int) Overload {
+	t := typeOf[T]()
+	return Overload{Args: []column.Type{t}, Variadic: true, Result: t, NullSafe: true, Eval: func(args []*vector.Vec, out *vector.Vec) error {
+		r := of[T](out)
+		copy(r, of[T](args[0]))
+		out.AddNulls(args[0].Null)
+		null := out.Nulls()
+		for _, a := range args[1:] {
+			for i, x := range of[T](a)[:len(r)] {
+				if !a.IsNull(i) && (null[i] || compare(x, r[i]) == sign) {
+					r[i], null[i] = x, false
+				}
+			}
+		}
+		return nil
+	}}
+}
+
+// fromEnd returns n, or if that is negative, the number of characters of s without -n of them.
+func fromEnd(s string, n int64) int64 {
+	if n < 0 {
+		return length(s) + n
+	}
+	return n
+}
+
+func inRange[T int64 | float64](x, least, greatest T) (T, error) {
+	if x < least || x > greatest {
+		return 0, refuse("22003", "%v is outside the range of its type", x)
+	}
+	return x, nil
+}
+
+func textToBool(s string) (bool, error) {
+	if w := strings.ToLower(strings.TrimSpace(s)); w != "" && w != "o" {
+		for i, word := range []string{"false", "true", "no", "yes", "off", "on", "0", "1"} {
+			if strings.HasPrefix(word, w) {
+				return i%2 == 1, nil
+			}
+		}
+	}
+	return false, refuse("22P02", "%s is not a BOOL", times.Quote(s))
+}
+
+func textToInt(s string) (int64, error) {
+	n, err := strconv.ParseInt(strings.TrimSpace(s), 10, 64)
+	switch {
+	case err == nil:
+		return n, nil
+	case n != 0:
+		return 0, refuse("22003", "%s is outside the range of INT", times.Quote(s))
+	}
+	return 0, refuse("22P02", "%s is not an INT", times.Quote(s))
+}
+
+func textToFloat(s string) (float64, error) {
+	if x, ok := ParseFloat(strings.TrimSpace(s)); ok {
+		return x, nil
+	}
+	if x, _ := strconv.ParseFloat(strings.TrimSpace(s), 64); !finite(x) {
+		return 0, refuse("22003", "%s is outside the range of FLOAT", times.Quote(s))
+	}
+	return 0, refuse("22P02", "%s is not a number", times.Quote(s))
+}
+
+// floatToText appends the digits of a DECIMAL, or of a FLOAT if the scale is negative.
+func floatToText(dst []byte, x float64, scale int64) ([]byte, error) {
+	if a := math.Abs(x); scale < 0 && a != 0 && (a < 1e-4 || a >= 1e15) {
+		return strconv.AppendFloat(dst, x, 'e', -1, 64), nil
+	} else if scale < 0 {
+		return strconv.AppendFloat(dst, x, 'f', -1, 64), nil
+	}
+	return append(dst, roundText(x, "", int(min(scale, 100)))...), nil
+}

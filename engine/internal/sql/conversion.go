@@ -1,0 +1,188 @@
+package sql
+
+import (
+	"math"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// This file has the conversions of the dialect Postgres: a literal in quotes takes the type of its
+// place, and a value that does not fit a type is an error.
+
+// numberConst returns the constant of a number that is written as digits. In the dialect Postgres,
+// one with a point is a DECIMAL.
+func (b *binder) numberConst(v column.Value, digits string) *plan.Const {
+	whole, fraction, _ := strings.Cut(strings.TrimLeft(digits, "+-0"), ".")
+	n := len(whole) + len(fraction)
+	if b.dialect != Postgres || v.Type != column.Float || n > 15 || strings.ContainsAny(digits, "eE") {
+		return &plan.Const{Value: v}
+	}
+	return &plan.Const{Value: v, Kind: collate.Decimal(max(n, 1), len(fraction)).Kind}
+}
+
+func isText(x plan.Expr) bool { return plan.TypeOf(x) == stringType && !plan.IsAlwaysNull(x) }
+
+// quoted returns the text of x if it is a literal in quotes whose type is open.
+func (b *binder) quoted(x plan.Expr) (string, bool) {
+	c, ok := x.(*plan.Const)
+	if !ok || b.dialect != Postgres || !isText(c) {
+		return "", false
+	}
+	_, parameter := b.fromArgs[c]
+	return c.Value.Str, !parameter
+}
+
+// literalAs returns x in the type t if it is a literal in quotes, and else as it is.
+func (b *binder) literalAs(x plan.Expr, t column.Type) (plan.Expr, error) {
+	s, ok := b.quoted(x)
+	if !ok || t == column.String {
+		return x, nil
+	} else if t == column.Float && times.Infinity(s) != "" {
+		return plan.Convert(x, t), nil
+	}
+	v, err := eval.Constant(plan.TypedCall(function.FromText, collate.Type{Storage: t}, x))
+	return b.numberConst(v, strings.TrimSpace(s)), err
+}
+
+// typeLiterals gives the literals in quotes among xs the type of the others. Errors refer to token
+// at.
+func (b *binder) typeLiterals(at int, xs []plan.Expr) (err error) {
+	t := column.String
+	for i := 0; i < len(xs) && b.dialect == Postgres; i++ {
+		if own := xs[i].Type(); own != column.String && !plan.IsAlwaysNull(xs[i]) && (t == column.String || own > t) {
+			t = own
+		}
+	}
+	for i := 0; i < len(xs) && t != column.String; i++ {
+		if xs[i], err = b.literalAs(xs[i], t); err != nil {
+			return b.wrap(at, "", err)
+		}
+	}
+	return nil
+}
+
+// comparable is typeLiterals for the operands of a comparison, which may be times, too.
+func (b *binder) comparable(at int, xs []plan.Expr) (err error) {
+	if b.dialect != Postgres {
+		return nil
+	}
+	k := plan.CommonKind(xs...)
+	for i := 0; i < len(xs) && !b.is(at, "nullif"); i++ { // NULLIF(day, 'n/a') removes what is no date
+		if xs[i], err = b.timeLiteral(xs[i], k); err != nil {
+			return b.wrap(at, "", err)
+		}
+	}
+	return b.typeLiterals(at, xs)
+}
+
+// timeLiteral returns x as a value of the kind k if that is one of times and x a literal in quotes.
+func (b *binder) timeLiteral(x plan.Expr, k collate.Kind) (plan.Expr, error) {
+	s, ok := b.quoted(x)
+	if !ok || !k.Of.IsTime() || times.OrdersOf(s) != 0 || times.Infinity(s) != "" {
+		return x, nil
+	}
+	x = b.now(x)
+	switch t, ok := times.Parse(x.(*plan.Const).Value.Str, 0); {
+	case !ok:
+		return nil, &function.ValueError{Code: "22007", Msg: times.Quote(s) + " is not a " + k.Of.String()}
+	case t.Clock && k.Of == column.Date:
+		return &plan.Const{Value: column.StringValue(string(times.Date.Append(nil, t)))}, nil
+	}
+	return x, nil
+}
+
+// fromText returns the text x in the type t, which is not STRING.
+func (b *binder) fromText(x plan.Expr, t column.Type) (plan.Expr, error) {
+	if _, ok := b.quoted(x); ok {
+		return b.literalAs(x, t)
+	}
+	return plan.TypedCall(function.FromText, collate.Type{Storage: t}, x), nil
+}
+
+// asText returns x as the text that PostgreSQL makes of it.
+func asText(x plan.Expr) plan.Expr {
+	switch t := plan.TypeOf(x); {
+	case t.Of == column.Decimal:
+		return plan.TypedCall(function.ToText, stringType, x, intConst(int64(t.Scale)))
+	case t.Storage == column.Float:
+		return plan.TypedCall(function.ToText, stringType, x, intConst(-1))
+	case t.Of == column.Timestamp && !t.Unclear():
+		if y, err := plan.ApplyNamed("TIMESTAMP", x); err == nil {
+			return plan.TypedCall(function.ToText, stringType, y)
+		}
+	}
+	return plan.Convert(x, column.String)
+}
+
+// asInt returns the FLOAT x as an INT.
+func asInt(x plan.Expr) plan.Expr {
+	if n := plan.WholeOf(x); n != nil {
+		return n
+	} else if isDouble(x) {
+		x = plan.TypedCall(function.Strict(function.BuiltIn("ROUND")), floatType, x)
+	}
+	return plan.Convert(x, column.Int)
+}
+
+// strictCast is converted in the dialect Postgres.
+func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
+	c, _, _ := b.parseCastType(e.Type)
+	name, text := b.typeName(e.Type), isText(x)
+	number := strings.HasPrefix(name, "int") || strings.HasPrefix(name, "float") || name == "numeric" || name == "bool"
+	switch {
+	case plan.IsAlwaysNull(x):
+		return b.converted(x, e)
+	case text && number && c.t.Storage != column.String && (!c.decimal || c.t.Storage == column.Float):
+		if x, err = b.fromText(x, c.t.Storage); err != nil {
+			return nil, b.wrap(start(e.X), "", err)
+		}
+	case c.t == intType && x.Type() == column.Float:
+		x = asInt(x)
+	case c.t == stringType && (x.Type() == column.Float || plan.KindOf(x).Of == column.Timestamp):
+		x = asText(x)
+	}
+	if name == "numeric" && c.t == floatType && !c.decimal && x.Type() != column.String {
+		return asNumeric(x), nil
+	}
+	y, err := b.converted(x, e)
+	switch most := map[string]int64{"int2": math.MaxInt16, "int4": math.MaxInt32}[name]; {
+	case err != nil:
+	case c.date != "" && text:
+		y = strictly(function.BuiltIn(c.date), y)
+	case name == "numeric" && c.decimal && y.Type() == column.Int:
+		y = plan.Numeric(y)
+	case c.t.Of == column.Decimal && c.size > 0:
+		limit := math.Nextafter(math.Pow10(c.size-int(c.t.Scale)), 0)
+		y = plan.TypedCall(function.InRange, c.t, y, &plan.Const{Value: column.FloatValue(-limit)}, &plan.Const{Value: column.FloatValue(limit)})
+	case most > 0 && y.Type() == column.Int:
+		if k, ok := y.(*plan.Const); !ok || k.Value.Int > most || k.Value.Int < -most {
+			y = plan.TypedCall(function.InRange, intType, y, intConst(-most-1), intConst(most))
+		}
+	case name == "int8" && isSmall(y) && b.kind(start(e.X)) != param:
+		y = &plan.Cast{X: y, To: column.Int}
+	case c.t == floatType && !isDouble(y):
+		y = asDouble(y)
+	}
+	return y, err
+}
+
+// stored returns x as the dialect converts it for a column of the type t.
+func (b *binder) stored(x plan.Expr, t collate.Type) (plan.Expr, error) {
+	switch {
+	case b.dialect != Postgres || plan.IsAlwaysNull(x):
+	case isText(x) && t.Storage != column.String:
+		return b.fromText(x, t.Storage)
+	case t == intType && x.Type() == column.Float:
+		return asInt(x), nil
+	case t == stringType && x.Type() != column.String:
+		return asText(x), nil
+	}
+	return b.timeLiteral(x, t.Kind)
+}

@@ -1,0 +1,292 @@
+package sql
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// This file gives calls the meaning that they have in the dialect Postgres, and names their
+// results. conversion.go does the same for literals and casts.
+
+// applied is plan.Apply in the dialect of the statement. The operator or function is token at.
+func (b *binder) applied(f *function.Func, at int, args ...plan.Expr) (plan.Expr, error) {
+	if b.dialect != Postgres || f.IsUser() || len(args) == 0 {
+		return plan.Apply(f, args...)
+	}
+	args, err := b.arguments(f, at, slices.Clone(args))
+	if err != nil {
+		return nil, err
+	}
+	switch {
+	case f.Name == "/" && args[0].Type() == column.Int && args[len(args)-1].Type() == column.Int:
+		f = function.BuiltIn("DIV")
+	case f.Name == "ASCII":
+		f = function.BuiltIn("UNICODE")
+	}
+	x, err := plan.Apply(f, args...)
+	if err != nil {
+		return nil, err
+	}
+	last, _ := args[len(args)-1].(*plan.Const)
+	switch f.Name {
+	case "ROUND", "TRUNCATE", "FLOOR", "CEIL", "SIGN":
+		switch double := isDouble(args[0]); {
+		case len(args) == 2 && last != nil && last.Value.Int >= 0 && last.Value.Int <= 15:
+			return plan.ToDecimal(x, collate.Decimal(38, int(last.Value.Int))), nil
+		case x.Type() == column.Int && !double:
+			return plan.Numeric(x), nil
+		case x.Type() == column.Int:
+			return asDouble(x), nil
+		case !double || len(args) == 2:
+			return x, nil
+		}
+	case "/", "DIV", "%", "SUBSTRING", "LEFT", "RIGHT": // these differ only for other numbers
+		if !slices.ContainsFunc(args[1:], func(x plan.Expr) bool {
+			c, ok := x.(*plan.Const)
+			return !ok || c.Value.Int <= 0 && c.Value.Float <= 0
+		}) {
+			return x, nil
+		}
+	case "REGEXP_REPLACE":
+		if len(args) == 4 && (last == nil || strings.Contains(last.Value.Str, "g")) {
+			return x, nil
+		}
+	case "DATE_TRUNC", "DATE_ADD", "DATE_SUB", "+", "-":
+		if plan.KindOf(x).Of.IsTime() && (f.Class == "date" || slices.ContainsFunc(args, plan.IsLength)) {
+			return plan.ApplyNamed("TIMESTAMP", x)
+		}
+	}
+	if f.TakesTimes() { // only casts fail
+		return x, nil
+	}
+	return strictly(f, x), nil
+}
+
+// arguments changes args to what f takes in the dialect Postgres, and returns them.
+func (b *binder) arguments(f *function.Func, at int, args []plan.Expr) ([]plan.Expr, error) {
+	switch f.Name {
+	case "+", "-":
+		if slices.ContainsFunc(args, func(x plan.Expr) bool { s, _ := b.quoted(x); return len(s) > 8 && function.IsTime(s) }) {
+			return args, nil
+		}
+		fallthrough
+	case "*", "/", "%", "GREATEST", "LEAST":
+		if err := b.typeLiterals(at, args); err != nil {
+			return nil, err
+		}
+		for i, x := range args {
+			if plan.KindOf(x).Days && (f.Name == "*" || f.Name == "/") { // an interval, and no number of days
+				args[i] = plan.WithKind(x, collate.Interval)
+			}
+		}
+	case "LPAD", "RPAD":
+		if len(args) > 1 && args[1].Type() == column.Int {
+			args[1], _ = plan.NewCall("GREATEST", args[1], intConst(0))
+		}
+	case "CONCAT", "CONCAT_WS":
+		for i, x := range args {
+			if args[i] = asText(x); x.Type() == column.Bool && f.Name == "CONCAT_WS" {
+				args[i], _ = plan.NewCall("LEFT", args[i], intConst(1))
+			}
+		}
+	case "TRIM", "LTRIM", "RTRIM": // each of the characters, also after BOTH
+		args = args[:min(2, len(args))]
+	}
+	if _, err := plan.NewCallOf(f, args...); err == nil || f.Class == "conditional" {
+		return args, nil
+	}
+	for _, o := range f.Overloads {
+		typed := slices.Clone(args)
+		for i, x := range args[:min(len(args), len(o.Args))] {
+			if y, err := b.literalAs(x, o.Args[i]); err == nil {
+				typed[i] = y
+			}
+		}
+		if _, err := plan.NewCallOf(f, typed...); err == nil {
+			return typed, nil
+		}
+	}
+	return args, nil
+}
+
+// strictly returns x with the strict variant of f, if there is one, in place of its outermost call.
+func strictly(f *function.Func, x plan.Expr) plan.Expr {
+	variant := function.Strict(f)
+	if variant == nil {
+		return x
+	}
+	if c, ok := x.(*plan.Call); ok && c.Func == f {
+		if y, err := plan.NewCallOf(variant, c.Args...); err == nil {
+			return plan.WithKind(y, c.Kind)
+		}
+	} else if ok && (c.Func == function.Units || c.Func == function.OfUnits || c.Func == function.Original) {
+		around := *c
+		around.Args = append([]plan.Expr{strictly(f, c.Args[0])}, c.Args[1:]...)
+		return &around
+	}
+	return x
+}
+
+// isDouble reports whether PostgreSQL would have x as double precision, and not as numeric. It
+// rounds their halves differently. A FLOAT column counts as double precision.
+func isDouble(x plan.Expr) bool {
+	if x.Type() != column.Float || plan.TypeOf(x).Of == column.Decimal {
+		return false
+	}
+	switch x := x.(type) {
+	case *plan.Column, *plan.Param, *plan.Subquery:
+		return true
+	case *plan.Cast: // see asDouble and asNumeric
+		return x.X.Type() == column.Float && !x.Try
+	case *aggRef:
+		return slices.ContainsFunc(x.agg.Args, isDouble)
+	case *windowRef:
+		return isDouble(&x.aggRef)
+	case *plan.Call:
+		if x.Func == function.Units {
+			return false
+		}
+	}
+	return slices.ContainsFunc(plan.Children(x), isDouble)
+}
+
+func asDouble(x plan.Expr) plan.Expr {
+	return &plan.Cast{X: plan.Convert(x, column.Float), To: column.Float}
+}
+
+// asNumeric returns the number x as a numeric without a declared scale.
+func asNumeric(x plan.Expr) plan.Expr {
+	switch {
+	case x.Type() == column.Int:
+		return plan.Numeric(x)
+	case plan.TypeOf(x).Of == column.Decimal:
+		return x
+	}
+	return &plan.Cast{X: plan.Convert(x, column.Float), To: column.Float, Try: true}
+}
+
+// summed returns the result x of g. In the dialect Postgres, a sum of bigints is numeric.
+func (b *binder) summed(g plan.Agg, x plan.Expr) plan.Expr {
+	if b.dialect != Postgres || g.Func != function.Sum || x.Type() != column.Int || isSmall(g.Args[0]) {
+		return x
+	}
+	return plan.Numeric(x)
+}
+
+// isSmall reports whether PostgreSQL would have the INT x as an integer of at most 32 bits.
+func isSmall(x plan.Expr) bool {
+	switch x := x.(type) {
+	case *plan.Const:
+		return x.Value.Int >= math.MinInt32 && x.Value.Int <= math.MaxInt32
+	case *plan.Case:
+		return isSmall(x.Else) && !slices.ContainsFunc(x.Whens, func(w plan.When) bool { return !isSmall(w.Then) })
+	case *plan.Cast:
+		return x.X.Type() == column.Bool
+	case *plan.Call:
+		return x.Func == function.InRange || x.Func.Name == "LENGTH"
+	}
+	return x.Type() == column.Bool
+}
+
+// numericPart returns a part of the time x as EXTRACT does in the dialect Postgres, where seconds
+// have a fraction. whole is the part in the other dialects.
+func (b *binder) numericPart(tok int, unit string, x, whole plan.Expr) (plan.Expr, error) {
+	scale := map[string]int{"SECOND": 6, "MILLISECOND": 3, "MS": 3}[unit]
+	if unit == "EPOCH" {
+		if micros, err := b.apply(tok, "MICROSECOND", x); err == nil && whole.Type() == column.Int && plan.KindOf(x).Of != column.Date {
+			micros, _ = plan.NewCall("/", plan.Try(micros, x), intConst(1e6))
+			return plan.NewCall("+", whole, micros)
+		}
+		return plan.Convert(whole, column.Float), nil
+	} else if scale > 0 {
+		micros, err := b.partOf(tok, "US", []ast.Expr{nil, &bound{Span: ast.Span{Lo: tok, Hi: tok}, x: x}}, nil)
+		if err != nil {
+			return nil, err
+		}
+		whole, _ = plan.NewCall("/", micros, intConst(int64(math.Pow10(scale))))
+	}
+	return plan.WithKind(plan.Convert(whole, column.Float), collate.Decimal(15, scale).Kind), nil
+}
+
+// resultName returns the name of a column without an alias in the dialect Postgres. A weak name
+// gives way to the type of a cast around e.
+func (b *binder) resultName(e ast.Expr) (name string, weak bool) {
+	switch e := ast.Bare(e).(type) {
+	case *ast.Name:
+		return e.Name, false
+	case *ast.Member:
+		return e.Name, false
+	case *ast.Index:
+		return b.resultName(e.X)
+	case *ast.Call:
+		if e.Name == "TRIM" {
+			return cmp.Or(map[string]string{"LEADING": "ltrim", "TRAILING": "rtrim"}[e.Side], "btrim"), false
+		} else if b.isName(e.Lo) && b.kind(e.Lo+1) != dot {
+			return b.value(e.Lo), false
+		}
+		return strings.ToLower(e.Name), false
+	case *ast.Cast:
+		if name, weak = b.resultName(e.X); weak {
+			name = b.typeName(e.Type)
+		}
+		return name, weak
+	case *ast.Case:
+		if name, weak = b.resultName(e.Else); weak {
+			name = "case"
+		}
+		return name, weak
+	case *ast.List:
+		return "array", false
+	case *ast.Row:
+		return "row", false
+	case *ast.Interval:
+		return "interval", true
+	case *ast.Literal:
+		if e.Lo < e.Hi && b.kind(e.Lo) == word {
+			return b.typeName(e.Lo), true
+		}
+	case *ast.Subquery:
+		if e.Exists || e.Array {
+			return b.value(e.Lo), false
+		} else if s, ok := e.Query.Body.(*ast.Select); ok && s.Items[0].Alias != nil {
+			return s.Items[0].Alias.Name, false
+		} else if ok {
+			name, _ = b.resultName(s.Items[0].X)
+			return name, false
+		}
+	}
+	return "?column?", true
+}
+
+// folded returns a name without quotes as PostgreSQL reads it: with A to Z in lower case.
+func folded(name string) string {
+	return strings.Map(func(r rune) rune {
+		if r >= 'A' && r <= 'Z' {
+			r += 'a' - 'A'
+		}
+		return r
+	}, name)
+}
+
+// typeNames has PostgreSQL's own names for those of the standard.
+var typeNames = map[string]string{"smallint": "int2", "int": "int4", "integer": "int4", "bigint": "int8", "real": "float4", "float": "float8",
+	"double": "float8", "decimal": "numeric", "dec": "numeric", "boolean": "bool", "char": "bpchar", "character": "bpchar"}
+
+// typeName returns PostgreSQL's name of the type at token i.
+func (b *binder) typeName(i int) string {
+	if b.kind(i+1) == dot {
+		i += 2
+	}
+	if b.is(i+1, "varying") {
+		return "varchar"
+	}
+	return cmp.Or(typeNames[b.value(i)], b.value(i))
+}
