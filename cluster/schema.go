@@ -151,7 +151,7 @@ func isConstrained(s *Schema) bool {
 
 // needsTx reports whether rows can be appended only in a transaction. s may be nil.
 func needsTx(s *Schema) bool {
-	return s != nil && (s.Enforced && len(s.Keys) > 0 || slices.ContainsFunc(s.Columns, func(c Column) bool { return c.Identity != NoIdentity }))
+	return s != nil && (len(storage.EnforcedKeys(s)) > 0 || slices.ContainsFunc(s.Columns, func(c Column) bool { return c.Identity != NoIdentity }))
 }
 
 // Define gives a new table the constraints, defaults and retention of s, whose columns count by
@@ -174,9 +174,12 @@ func (w *Writer) Plain() bool {
 // CheckKeys makes Commit check only these keys, because the new rows cannot violate the others.
 func (w *Writer) CheckKeys(keys []UniqueKey) {
 	if len(w.keys) > 0 { // else they are only declared
-		w.keys = keys
+		w.keys = storage.EnforcedKeys(&Schema{Enforced: true, Keys: keys})
 	}
 }
+
+// CanEnforceKeys reports whether the node is a single one. A cluster cannot enforce keys.
+func (n *Node) CanEnforceKeys() bool { return !n.hasPeers() }
 
 // KeyCheck returns an error that wraps ErrConstraint if a row of t from the chunk firstChunk on has
 // one of the keys of another row.

@@ -65,9 +65,7 @@ func (n *Node) newSegmentWriter(ctx context.Context, name string) (*Writer, erro
 	}
 	if isConstrained(t.definition()) {
 		s := t.Schema()
-		if w.schema = &s; s.Enforced {
-			w.keys = s.Keys
-		}
+		w.schema, w.keys = &s, storage.EnforcedKeys(&s)
 		if err := checkShared(name, &s); err != nil && n.hasPeers() {
 			return nil, err
 		}

@@ -244,13 +244,16 @@ func (tx *Tx) writeOut(ctx context.Context, now Snapshot, c sharedChange) error 
 		return err
 	}
 	defer t.Release()
-	if c.replaces {
-		return tx.replace(ctx, now, t)
-	}
 	var w *Writer
-	if c.from == "" {
+	switch {
+	case c.replaces && tx.isShared():
+		return tx.replace(ctx, now, t)
+	case c.replaces: // see CommitLatest
+		w, err = tx.node.createLike(ctx, t, anyTable, hasNewTypes(t))
+		c.kept = 0
+	case c.from == "":
 		w, err = tx.node.createLike(ctx, t, "", hasNewTypes(t))
-	} else {
+	default:
 		w, err = tx.node.Append(ctx, c.to)
 	}
 	if err != nil {
@@ -258,7 +261,7 @@ func (tx *Tx) writeOut(ctx context.Context, now Snapshot, c sharedChange) error 
 	}
 	to := newCopier(w, t)
 	defer to.close()
-	if c.from != "" && w.Of() != c.state.ID {
+	if w.Of() != "" && w.Of() != c.state.ID {
 		return ErrReplaced
 	}
 	if err := to.add(ctx, t, chunkRange{c.kept, t.Chunks()}); err != nil {

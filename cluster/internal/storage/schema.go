@@ -43,9 +43,15 @@ const (
 
 // UniqueKey is a PRIMARY KEY, a UNIQUE constraint or a unique index.
 type UniqueKey struct {
-	Name    string // may be ""
-	Columns []string
-	Primary bool
+	Name      string // may be ""
+	Columns   []string
+	Primary   bool
+	Unchecked bool // it is only declared, even if the schema is Enforced
+}
+
+// EnforcedKeys returns the keys that rows must obey.
+func EnforcedKeys(s *Schema) []UniqueKey {
+	return slices.DeleteFunc(slices.Clone(s.Keys), func(k UniqueKey) bool { return k.Unchecked || !s.Enforced })
 }
 
 // CloneSchema returns a copy of s that may be changed.

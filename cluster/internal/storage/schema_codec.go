@@ -41,7 +41,10 @@ func appendSchema(b []byte, s *Schema) []byte {
 		return appendBound(codec.AppendText(b, c.Fill.Type.String()), c.Fill)
 	})
 	b = appendList(b, s.Keys, func(b []byte, k UniqueKey) []byte {
-		return codec.AppendFlag(appendList(codec.AppendText(b, k.Name), k.Columns, codec.AppendText), k.Primary)
+		if b = codec.AppendFlag(appendList(codec.AppendText(b, k.Name), k.Columns, codec.AppendText), k.Primary); k.Unchecked {
+			b[len(b)-1] |= 2
+		}
+		return b
 	})
 	b = binary.AppendVarint(codec.AppendFlag(b, s.Enforced), s.NextIdentity)
 	return codec.AppendText(codec.AppendText(b, s.Retain), s.RetainBy)
@@ -52,7 +55,8 @@ func (r *manifestReader) schema() *Schema {
 	return &Schema{
 		Columns: readList(&r.Reader, r.schemaColumn),
 		Keys: readList(&r.Reader, func() UniqueKey {
-			return UniqueKey{Name: r.Text(), Columns: readList(&r.Reader, r.Text), Primary: r.Flag()}
+			name, columns, flags := r.Text(), readList(&r.Reader, r.Text), r.Count(3)
+			return UniqueKey{Name: name, Columns: columns, Primary: flags&1 != 0, Unchecked: flags&2 != 0}
 		}),
 		Enforced: r.Flag(), NextIdentity: r.Varint(), Retain: r.Text(), RetainBy: r.Text(),
 	}

@@ -101,8 +101,11 @@ func (c *Conn) count(t *transaction, n int) {
 	if t.idle != nil {
 		t.idle.Stop()
 	}
-	if t.idle, t.running = nil, t.running+n; t.running == 0 && c.all.open[t.key] == t {
-		t.idle = time.AfterFunc(IdleTime, func() {
+	if t.idle, t.running = nil, t.running+n; t.running > 0 || c.all.open[t.key] != t {
+		return
+	}
+	if limit := t.IdleLimit(&c.Session, IdleTime); limit > 0 {
+		t.idle = time.AfterFunc(limit, func() {
 			c.forget(t)
 			t.Abort(errLost)
 		})

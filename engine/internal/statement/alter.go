@@ -96,10 +96,9 @@ func (d *definition) checkRows(before cluster.Schema) error {
 			}
 		}
 	}
-	keys := d.Keys
-	if before.Enforced { // new keys come last
-		keys = keys[min(len(before.Keys), len(keys)):]
-	}
+	keys := slices.DeleteFunc(slices.Clone(d.Keys), func(k cluster.UniqueKey) bool {
+		return k.Unchecked || before.Enforced && slices.ContainsFunc(before.Keys, func(b cluster.UniqueKey) bool { return reflect.DeepEqual(b, k) })
+	})
 	return d.s.checkKeys(d.s.ctx, t, 0, keys)
 }
 

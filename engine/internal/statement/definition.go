@@ -24,6 +24,7 @@ type definition struct {
 	old   *cluster.Table // the table before the present part; nil if it is new
 
 	enforce   bool     // a constraint makes the table enforce all of its constraints
+	insists   bool     // the statement has the option constraints
 	unchecked []string // the constraints of the statement that have no effect
 	declared  bool     // some of these would have one if the table enforced them
 }
@@ -78,7 +79,7 @@ func (d *definition) create(ctx context.Context) error {
 func (d *definition) decide(parts []sql.Alteration) {
 	for _, a := range parts {
 		if a.Action == sql.SetOption && a.Name.Name == "constraints" {
-			d.enforce = a.Text == "true"
+			d.enforce, d.insists = a.Text == "true", true
 		}
 		d.enforce = d.enforce || a.Action == sql.AddIdentity
 		d.decide(a.Parts)
@@ -310,6 +311,10 @@ func (d *definition) addKey(a sql.Alteration) (err error) {
 	for _, col := range cols {
 		d.Columns[col].NotNull = d.Columns[col].NotNull || k.Primary
 	}
+	if d.enforce && !d.insists && d.s.session.Settings().Dialect == sql.Postgres && !d.s.Node.CanEnforceKeys() {
+		k.Unchecked = true
+		d.s.warnings = append(d.s.warnings, keyName(k)+" is not checked, because a cluster cannot enforce keys: INSERT accepts duplicates, unless it has ON CONFLICT")
+	}
 	d.Keys = append(d.Keys, k)
 	d.constrain(a.Text)
 	return err
@@ -348,6 +353,9 @@ func (d *definition) setOption(a sql.Alteration) error {
 	case a.Name.Name == "constraints":
 		if d.Enforced = a.Text == "true"; !d.Enforced && slices.ContainsFunc(d.Columns, isIdentity) {
 			return d.errorf(a.Name, "", "a table with an identity column always enforces its constraints")
+		}
+		for i := range d.Keys {
+			d.Keys[i].Unchecked = false
 		}
 	case a.Text == "":
 		d.Retain, d.RetainBy = "", ""

@@ -79,11 +79,13 @@ func (s *Session) Setting(name string) (value string, ok bool) {
 		return sql.OnOrOff(s.Settings().Typing >= format.TypedTimes), true
 	case "typed":
 		return sql.OnOrOff(s.Settings().Typing == format.Typed), true
-	case "transaction_isolation", "transaction_read_only":
-		if value, ok = s.changed(name); ok {
-			return value, true
+	case "transaction_isolation":
+		if s.Tx.Open() {
+			return s.Tx.level(), true
 		}
 		return s.Setting("default_" + name)
+	case "transaction_read_only":
+		return sql.OnOrOff(s.readsOnly()), true
 	}
 	if value, ok = s.changed(name); ok {
 		return value, true
@@ -165,9 +167,7 @@ func (s *Session) Set(st sql.Statement) (*Result, error) {
 		r, all := done("the settings are reset"), st.Assignments
 		if st.Kind == "RESET" && all == nil {
 			for _, a := range slices.Concat(*cmp.Or(s.set.values.Load(), &none), *cmp.Or(s.Tx.assigned(), &none)) {
-				if !strings.HasPrefix(a.Name, "transaction_") {
-					all = append(all, sql.Assignment{Name: a.Name, Reset: true})
-				}
+				all = append(all, sql.Assignment{Name: a.Name, Reset: true})
 			}
 		}
 		if err := s.assign(r, all); err != nil {

@@ -2,6 +2,7 @@ package statement
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/cluster"
@@ -59,7 +60,7 @@ func definitionText(columns collate.Schema, s cluster.Schema) string {
 		}
 		parts = append(parts, text+keyName(k))
 	}
-	if s.Enforced || constrained(s) {
+	if (s.Enforced || constrained(s)) && !slices.ContainsFunc(s.Keys, func(k cluster.UniqueKey) bool { return k.Unchecked }) {
 		options = append(options, fmt.Sprint("constraints = ", s.Enforced))
 	}
 	if s.Retain != "" {

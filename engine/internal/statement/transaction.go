@@ -35,8 +35,9 @@ type Transaction struct {
 	id         string // on the node, if the session is a client's; see Forward
 
 	// In the dialect postgres, settings are part of a transaction, and an error aborts it.
-	settings atomic.Pointer[assignments] // nil in other dialects, and if none is open
-	aborted  atomic.Bool
+	settings  atomic.Pointer[assignments] // nil in other dialects, and if none is open
+	isolation atomic.Pointer[string]      // likewise
+	aborted   atomic.Bool
 }
 
 type savepoint struct {
@@ -75,10 +76,16 @@ func (t *Transaction) end() {
 	t.open.Store(false)
 	t.settings.Store(nil)
 	t.aborted.Store(false)
+	t.isolation.Store(nil)
 }
 
 // Do calls f with the context of the open transaction, or with ctx if there is none. t may be nil.
 func (t *Transaction) Do(ctx context.Context, f func(context.Context) error) error {
+	return t.do(ctx, true, f)
+}
+
+// do is Do. Unless writes is set, f only reads.
+func (t *Transaction) do(ctx context.Context, writes bool, f func(context.Context) error) error {
 	if t == nil || !t.Single && !t.Open() {
 		return f(ctx)
 	}
@@ -89,10 +96,14 @@ func (t *Transaction) Do(ctx context.Context, f func(context.Context) error) err
 		return errAborted
 	case t.failed != nil:
 		return t.failed
-	case t.tx == nil:
+	case t.tx == nil, !writes && t.seesLatest() && !t.tx.Holds():
 		return f(ctx)
 	}
-	err := f(t.tx.Context(ctx))
+	err := t.refresh()
+	if err == nil {
+		err = f(t.tx.Context(ctx))
+		_ = t.refresh() // the next statement gets the error
+	}
 	if errors.Is(err, cluster.ErrConflict) {
 		t.rollBack(MustRollBack("a conflict has ended the transaction", cluster.ErrConflict))
 		if e := (*sql.Error)(nil); errors.As(err, &e) {
@@ -118,7 +129,7 @@ func (s *statement) runInSession(st sql.Statement) (r *Result, err error) {
 		defer s.end()
 		return s.control(control)
 	}
-	err = t.Do(s.ctx, func(ctx context.Context) error {
+	err = t.do(s.ctx, st.Properties().Access == sql.Writes, func(ctx context.Context) error {
 		tx := cluster.TxOf(ctx)
 		if p := st.Properties(); p.Access == sql.Writes && s.session.readsOnly() {
 			return &sql.Error{Pos: -1, Code: "25006", Msg: p.Kind + " is not allowed in a READ ONLY transaction"}
@@ -173,6 +184,8 @@ func (s *statement) control(st *sql.Transaction) (*Result, error) {
 	case sql.Begin:
 		t.core, t.tx, t.readOnly = s.Core, s.Node.Begin(), *cmp.Or(st.ReadOnly, new(s.session.readsOnly()))
 		if s.session.Settings().Dialect == sql.Postgres {
+			level, _ := s.session.Setting("default_transaction_isolation")
+			t.isolation.Store(new(cmp.Or(st.Isolation, level)))
 			t.settings.Store(&none)
 		}
 		t.open.Store(true)
@@ -182,11 +195,18 @@ func (s *statement) control(st *sql.Transaction) (*Result, error) {
 		if st.ReadOnly != nil && t.readOnly && !*st.ReadOnly {
 			return nil, errors.New("a READ ONLY transaction stays so")
 		}
+		if st.Isolation != "" && t.assigned() != nil {
+			t.isolation.Store(&st.Isolation)
+		}
 		t.readOnly = t.readOnly || st.ReadOnly != nil && *st.ReadOnly
 		return done("transaction set"), nil
 	case sql.Commit:
 		defer t.end()
-		if err := t.tx.Commit(s.ctx); err != nil {
+		commit := t.tx.Commit
+		if t.seesLatest() {
+			commit = t.tx.CommitLatest
+		}
+		if err := commit(s.ctx); err != nil {
 			return nil, err
 		}
 		s.session.keep(t.settings.Load())

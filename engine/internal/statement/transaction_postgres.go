@@ -1,6 +1,11 @@
 package statement
 
-import "github.com/eau2db/eau2/engine/internal/sql"
+import (
+	"strings"
+	"time"
+
+	"github.com/eau2db/eau2/engine/internal/sql"
+)
 
 var errAborted = &sql.Error{Pos: -1, Code: "25P02", Msg: "current transaction is aborted, because a statement in it has failed",
 	Hint: "run ROLLBACK, or ROLLBACK TO a savepoint"}
@@ -52,4 +57,35 @@ func (s *Session) readsOnly() bool {
 	}
 	on, _ := s.changed("default_transaction_read_only")
 	return on == "on"
+}
+
+// level returns the isolation level of an open transaction.
+func (t *Transaction) level() string {
+	if level := t.isolation.Load(); level != nil {
+		return *level
+	}
+	return "serializable"
+}
+
+// seesLatest reports whether t is READ COMMITTED: each statement has a snapshot of its own.
+func (t *Transaction) seesLatest() bool { return strings.HasSuffix(t.level(), "committed") }
+
+// refresh ends the snapshot of a statement, if t is READ COMMITTED.
+func (t *Transaction) refresh() error {
+	if t.seesLatest() {
+		return t.tx.Refresh()
+	}
+	return nil
+}
+
+// IdleLimit returns how long t may wait for the next statement of s, or 0 for ever. Unless s has a
+// setting, that is usual, but for a transaction of the dialect postgres that holds nothing.
+func (t *Transaction) IdleLimit(s *Session, usual time.Duration) time.Duration {
+	if t.assigned() != nil && t.mu.TryLock() {
+		if t.tx == nil || !t.tx.Holds() {
+			usual = 0
+		}
+		t.mu.Unlock()
+	}
+	return s.timeout("idle_in_transaction_session_timeout", usual)
 }

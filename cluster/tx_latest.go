@@ -1,0 +1,58 @@
+package cluster
+
+import (
+	"context"
+	"maps"
+)
+
+// Refresh lets tx see what others have committed, as READ COMMITTED does between statements. It
+// forgets what it has read, except of the tables that it has locked; the error is ErrConflict if one
+// of these has changed. Without locks, it holds nothing until its next read.
+func (tx *Tx) Refresh() error {
+	n := tx.node
+	n.mu.Lock()
+	tx.mu.Lock()
+	maps.DeleteFunc(tx.read, func(name string, _ readVersion) bool {
+		return tx.locks[lockReplacing+name] == nil && tx.locks[lockEverywhere+name] == nil
+	})
+	var retained map[string]*stored
+	locked := len(tx.locks) > 0
+	if !locked && !tx.ended {
+		delete(n.transactions, tx)
+		tx.base, retained, tx.retained = nil, tx.retained, map[string]*stored{}
+	}
+	tx.mu.Unlock()
+	n.mu.Unlock()
+	for _, s := range retained {
+		_ = s.release() // only a mapping is left of it
+	}
+	if locked {
+		return tx.advance()
+	}
+	return nil
+}
+
+// Holds reports whether tx has a snapshot or locks, or keeps members from joining.
+func (tx *Tx) Holds() bool {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	return tx.base != nil || len(tx.locks) > 0 || tx.logs
+}
+
+// CommitLatest is Refresh and Commit. If all that tx does is to make one table or to append to one,
+// a single node that serves commits that as a cluster does. So its log stays empty, and it still
+// admits members.
+func (tx *Tx) CommitLatest(ctx context.Context) error {
+	defer tx.Rollback()
+	if err := tx.Refresh(); err != nil {
+		return err
+	}
+	if n := tx.node; n.net != nil && !n.hasLog() {
+		now := tx.snapshot()
+		c, err := tx.sharedChange(now, now.changed)
+		if err == nil && c.to != "" && (c.from == "" || c.from == c.to && (!c.replaces || c.state.ID != now.ids[c.to])) {
+			return tx.commitInCluster(ctx)
+		}
+	}
+	return tx.Commit(ctx)
+}
