@@ -178,9 +178,6 @@ func (w *Writer) CheckKeys(keys []UniqueKey) {
 	}
 }
 
-// CanEnforceKeys reports whether the node is a single one. A cluster cannot enforce keys.
-func (n *Node) CanEnforceKeys() bool { return !n.hasPeers() }
-
 // KeyCheck returns an error that wraps ErrConstraint if a row of t from the chunk firstChunk on has
 // one of the keys of another row.
 type KeyCheck func(ctx context.Context, t *Table, firstChunk int, keys []UniqueKey) error

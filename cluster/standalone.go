@@ -42,7 +42,7 @@ const lockRepairing = "\xffrepairing"
 func (n *Node) clustered() bool { return n.net != nil && !n.mode.standalone.Load() }
 
 // Clustered reports whether the node is one of several, whose transactions can do less.
-func (n *Node) Clustered() bool { return n.clustered() }
+func (n *Node) Clustered() bool { return n.hasPeers() }
 
 // holdMode keeps the result of clustered the same until release is called.
 func (n *Node) holdMode() (release func()) {

@@ -205,7 +205,11 @@ func (p *parser) setting() (Setting, error) {
 	if options[strings.ToLower(name)] != "" {
 		hint = atStart
 	} else if p.dialect == Postgres {
-		hint = "SHOW ALL lists the settings"
+		var names []string
+		for _, s := range Settings {
+			names = append(names, s.Name)
+		}
+		hint = DidYouMean(name, names)
 	}
 	return s, withOption(p.wrap(at, hint, err), name)
 }
