@@ -64,8 +64,9 @@ var Settings = []Setting{
 	{"lock_timeout", "0", false, ignored, "0ms|0s"},
 	{"max_identifier_length", "63", false, readOnly, ""},
 	{"max_index_keys", "32", false, readOnly, ""},
+	{"role", "none", false, fixed, ""},
 	{"row_security", "on", false, onOrOff, ""},
-	{"search_path", `"$user", public`, false, ignored, `public|$user, public|pg_catalog, public|public, pg_catalog`},
+	{"search_path", `"$user", public`, false, ignored, ""},
 	{"server_encoding", "UTF8", true, readOnly, ""},
 	{"server_version", "15.0 (" + function.Version() + ")", true, readOnly, ""},
 	{"server_version_num", "150000", false, readOnly, ""},
@@ -112,6 +113,7 @@ func (s Setting) Assign(value string) (Assignment, error) {
 	a := Assignment{Name: s.Name, Value: strings.Clone(value)}
 	plain := strings.ToLower(strings.Trim(strings.ReplaceAll(strings.ReplaceAll(value, ", ", ","), ",", ", "), "' "))
 	known := plain == strings.ToLower(s.Default) || s.values != "" && slices.Contains(strings.Split(s.values, "|"), plain)
+	known = known || s.Name == "search_path" && slices.Contains(strings.Split(strings.ReplaceAll(plain, `"`, ""), ", "), "public")
 	want := ""
 	switch {
 	case len(value) > maxSettingBytes:
