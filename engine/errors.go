@@ -6,6 +6,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/config"
@@ -42,7 +43,7 @@ type Error struct {
 	Msg       string
 	Hint      string // "did you mean `author`?", or ""
 	Err       error  // the cause; may be nil
-	Code      string // the SQLSTATE, unless it follows from the cause or the message
+	Code      string // overrides the result of SQLState; mostly ""
 }
 
 // Error returns the message with line and column.
@@ -50,6 +51,10 @@ func (e *Error) Error() string { return (*sql.Error)(e).Error() }
 
 // Unwrap returns the cause.
 func (e *Error) Unwrap() error { return e.Err }
+
+// SQLState returns the code that PostgreSQL has for such an error, such as "42P01" for an unknown
+// table or "23505" for a repeated key.
+func (e *Error) SQLState() string { return server.SQLState((*sql.Error)(e)) }
 
 // Detail returns the message, the position in the statement for a terminal of 80 columns, and the
 // hint, without a line break at the end. It has no control characters.

@@ -1,17 +1,48 @@
 package server
 
-import "errors"
+import (
+	"cmp"
+	"errors"
+	"io/fs"
+	"strings"
 
-var classStates = [...]string{Invalid: "42000", Canceled: "57014", Timeout: "57014", Exhausted: "53200", Denied: "42501", Unavailable: "57P03",
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/engine/internal/distribute"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/tempfile"
+)
+
+var classStates = [...]string{Canceled: "57014", Timeout: "57014", Exhausted: "53200", Denied: "42501", Unavailable: "57P03",
 	Corrupt: "XX001", NotFound: "42P01", Exists: "42P07", Conflict: "40001", Constraint: "23505", Unknown: "40003"}
 
 // SQLState returns PostgreSQL's code for an error. Any error in the chain may have its own, from a
-// method SQLState() string.
+// method SQLState() string. Otherwise the code follows from the cause, or else from the message.
 func SQLState(err error) string {
-	for e := err; e != nil; e = errors.Unwrap(e) {
-		if c, ok := e.(interface{ SQLState() string }); ok && c.SQLState() != "" {
-			return c.SQLState()
+	class, msg, other := ClassOf(err), err.Error(), "22000" // a statement has failed on its data
+	if e := (*sql.Error)(nil); errors.As(err, &e) {
+		if msg = e.Msg; e.Pos >= 0 {
+			other = "42000" // it is wrong
 		}
 	}
-	return classStates[ClassOf(err)]
+	switch own := sql.OwnState(err); {
+	case class == Unknown, class == Conflict:
+	case own != "":
+		return own
+	case class == Constraint && strings.Contains(msg, " NOT NULL, ") && !strings.HasSuffix(msg, " twice"):
+		return "23502"
+	case errors.Is(err, ErrTooMany):
+		return "53300"
+	case errors.Is(err, ErrEnding), errors.Is(err, distribute.ErrClosed):
+		return "57P01"
+	case cluster.IsDiskError(err), errors.Is(err, tempfile.ErrFull):
+		return "53100"
+	case errors.Is(err, cluster.ErrReadOnly):
+		return "25006"
+	case errors.Is(err, fs.ErrNotExist):
+		return "58P01"
+	case errors.As(err, new(*task.Panic)):
+		return "XX000"
+	}
+	return cmp.Or(classStates[class], sql.MessageState(msg), other)
 }

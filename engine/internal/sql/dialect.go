@@ -33,11 +33,16 @@ func ParseDialect(name string) (d Dialect, ok bool) {
 }
 
 // Parse parses one statement in this dialect. It may end with a semicolon. Errors are *Error.
-func (d Dialect) Parse(text string) (Statement, error) { return parse(text, Limits{}, d) }
+func (d Dialect) Parse(text string) (Statement, error) { return syntaxError(parse(text, Limits{}, d)) }
 
 // ParseWithin is like Parse, but knows the values of the parameters, which may be names of files.
 // It calls check from time to time, with the number of bytes that the statement has taken. An error
 // from check stops the parser.
 func (d Dialect) ParseWithin(text string, args []Arg, check func(bytes int64) error) (Statement, error) {
-	return parse(text, Limits{check: check, args: &args}, d)
+	return syntaxError(parse(text, Limits{check: check, args: &args}, d))
+}
+
+// ParseAlone is ParseWithin without the values.
+func (d Dialect) ParseAlone(text string, check func(bytes int64) error) (Statement, error) {
+	return syntaxError(parse(text, Limits{check: check}, d))
 }
