@@ -16,6 +16,7 @@ type Snapshot struct {
 	nameIndex
 	tx      *Tx     // may be nil
 	changed changes // by tx
+	preview bool    // see Tx.Preview
 }
 
 // ErrStaleSnapshot means that a table was dropped, replaced or compacted after the Snapshot was
@@ -80,7 +81,7 @@ func (m Snapshot) Table(ctx context.Context, name string) (*Table, error) {
 }
 
 func (m Snapshot) open(ctx context.Context, name string) (*Table, error) {
-	if m.tx != nil {
+	if m.tx != nil && !m.preview {
 		m.tx.noteRead(m.nameIndex, name)
 	}
 	state, ids := m.version(name)

@@ -101,6 +101,21 @@ func (tx *Tx) snapshot() Snapshot {
 	return Snapshot{node: tx.node, nameIndex: *base, tx: tx, changed: changed}
 }
 
+// Preview returns the catalogue as the next statement of tx would see it, after a Lock if locks is
+// set. It is for looking at the columns of tables: tx does not come to depend on them.
+func (tx *Tx) Preview(locks bool) Snapshot {
+	now := tx.node.Snapshot()
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if tx.base != nil && !locks {
+		now.nameIndex, now.tx = *tx.base, tx
+	}
+	if now.preview = true; len(tx.changed) > 0 {
+		now.changed, now.tx = tx.changed, tx
+	}
+	return now
+}
+
 // noteRead notes that tx depends on what a snapshot has under a name.
 func (tx *Tx) noteRead(in nameIndex, name string) {
 	tx.mu.Lock()

@@ -255,7 +255,9 @@ func datePartForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, er
 		return nil, err
 	}
 	unit := b.value(start(args[0]))
-	if strings.EqualFold(unit, "week") {
+	if b.noValues && b.isTyped(start(args[0])) {
+		unit = "year"
+	} else if strings.EqualFold(unit, "week") {
 		unit = "isoweek"
 	}
 	return b.partOf(tok, unit, args, sc)

@@ -152,7 +152,15 @@ func (b *binder) bindChange() (*rel, error) {
 		}
 		c.Returned = append(c.Returned, i)
 	}
-	if c.Returning = plan.Renumber(list.node, in.node, at); c.Repeats {
+	c.Returning = plan.Renumber(list.node, in.node, at)
+	if out, ok := c.Returning.(*plan.Project); ok && b.dialect == Postgres { // Renumber drops kinds
+		for i, x := range out.Exprs {
+			if t := list.cols[i].t; plan.TypeOf(x) != t {
+				out.Exprs[i] = plan.WithKind(x, t.Kind)
+			}
+		}
+	}
+	if c.Repeats {
 		return &rel{node: firstRows(p, nil, plan.ColumnsOf(p)[c.ID:c.ID+1])}, nil
 	}
 	return &rel{node: p}, nil
@@ -228,6 +236,7 @@ func (b *binder) valueFor(e ast.Expr, col int, sc *scope) (x plan.Expr, err erro
 		}
 		return x, nil
 	}
+	b.want(t, e)
 	_, literal := ast.Bare(e).(*ast.Literal)
 	if d, ok := b.duration(start(e)); ok && literal && t.Of == column.Interval {
 		return &plan.Const{Value: d}, nil

@@ -163,6 +163,7 @@ func (b *binder) row(values []column.Value, i int, into collate.Schema) (err err
 	for at, end := i+1, b.mate(i); at < end; at++ {
 		if n++; n <= len(columns) {
 			v, of := &values[n-1], &columns[n-1]
+			b.wantAt(at, into.Type(n-1))
 			b.longNumbers = into.Kinds.At(n - 1).Of.IsNumber()
 			*v, err = b.constantAt(at)
 			if b.longNumbers = false; err != nil {

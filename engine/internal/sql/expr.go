@@ -24,6 +24,7 @@ func (b *binder) expr(e ast.Expr, sc *scope) (plan.Expr, error) {
 	}
 	part := b.inExpr
 	b.inExpr = true
+	b.infer(e, sc)
 	x, err := b.form(e, sc)
 	b.inExpr = part
 	if err == nil && (!part || b.size(x) > b.budget) {
@@ -36,6 +37,9 @@ func (b *binder) expr(e ast.Expr, sc *scope) (plan.Expr, error) {
 func (b *binder) form(e ast.Expr, sc *scope) (plan.Expr, error) {
 	switch e := e.(type) {
 	case *ast.Literal:
+		if b.isTyped(e.Lo) {
+			return b.typedParam(e.Lo, sc), nil
+		}
 		return b.literal(e)
 	case *ast.Name:
 		return b.dotted(sc, e)
@@ -103,6 +107,7 @@ func (b *binder) exprs(es []ast.Expr, sc *scope) ([]plan.Expr, error) {
 
 // cond binds a condition.
 func (b *binder) cond(e ast.Expr, sc *scope) (plan.Expr, error) {
+	b.want(boolType, e)
 	x, err := b.expr(e, sc)
 	if err != nil {
 		return nil, err

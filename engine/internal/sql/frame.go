@@ -83,6 +83,10 @@ func (b *binder) rangeBound(k *ast.Key, bound ast.Bound, sc *scope) (key, value 
 	if (bound.Side < 0) != k.Desc {
 		sign = "-"
 	}
+	if key.Type() == column.String {
+		b.want(kindType(column.Interval), bound.X)
+	}
+	b.want(plan.TypeOf(key), bound.X)
 	by, err := b.expr(bound.X, sc)
 	_, interval := bound.X.(*ast.Interval)
 	if interval = interval || err == nil && plan.IsLength(by); interval && plan.IsLength(key) {

@@ -81,6 +81,11 @@ func (in *insert) bind(b *binder) (*changedRows, error) {
 	var r *rel
 	switch {
 	case in.query != nil:
+		var cols []scopeCol
+		for _, col := range of {
+			cols = append(cols, scopeCol{t: b.target.Type(col)})
+		}
+		b.wantColumns(in.query, cols)
 		r, err = b.query(in.query, nil)
 	case in.rows != nil:
 		r, err = b.insertedRows(in.rows, of)

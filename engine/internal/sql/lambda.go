@@ -229,6 +229,13 @@ func (b *binder) anyElement(e ast.Compare, q *ast.Quantified, elements *ast.Elem
 		return nil, b.callError(elements.Lo, err)
 	}
 	all, elem := q.Word == "ALL", plan.ElementType(xs[1], plan.PartType(xs[0]))
+	if a := b.params[elements.Lo]; a.Typed && elements.Lo == elements.Hi && (!a.Value.Valid || a.Value.Str == "[]") && !b.noValues {
+		c := &plan.Const{} // the same for all rows, so that no table is read in vain
+		if a.Value.Valid {
+			c.Value = column.BoolValue(all)
+		}
+		return &plan.Cast{X: c, To: column.Bool}, nil
+	}
 	if values := constantElements(xs[1], elem); len(values) > 0 && (all && e.Op == "<>" || !all && e.Op == "=") {
 		x, err := b.inList(xs[0], values, func(int) int { return elements.Lo }, opAfter(e.Left))
 		return negate(x, all, err)
@@ -245,12 +252,15 @@ func (b *binder) anyElement(e ast.Compare, q *ast.Quantified, elements *ast.Elem
 	return negate(x, all, b.at(elements.Lo, err))
 }
 
-// constantElements returns the elements of a short constant list, and else nil.
+// constantElements returns the elements of a literal or short constant list, and else nil.
 func constantElements(list plan.Expr, t collate.Type) (values []plan.Expr) {
 	if !isConstant(list) {
 		return nil
 	}
 	v, err := eval.ShortConstant(list)
+	if c, ok := list.(*plan.Const); ok {
+		v, err = c.Value, nil
+	}
 	parts, ok := nested.Elements(nil, v.Str)
 	var all vector.Vec
 	if nested.Decode(&all, parts, &t); err != nil || !ok || len(all.Lost) > 0 {

@@ -43,7 +43,11 @@ func (b *binder) rowCount(e ast.Expr, clause string) (int64, error) {
 	if e == nil {
 		return -1, nil
 	}
+	b.want(intType, e)
 	c, err := b.constant(e, &scope{clause: clause})
+	if none, ok := map[string]int64{"LIMIT": -1, "OFFSET": 0}[clause]; ok && err == nil && !c.Valid && (b.dialect == Postgres || b.hasTyped(e)) {
+		return none, nil
+	}
 	if err == nil && (!c.Valid || c.Type != column.Int || c.Int < 0) {
 		err = b.errorf(start(e), "", needsNumber, clause)
 	}

@@ -160,7 +160,7 @@ func (b *binder) constant(e ast.Expr, sc *scope) (column.Value, error) {
 	if err != nil {
 		return v, b.wrap(start(e), "", err)
 	}
-	return v, nil
+	return b.orSample(v, x, e), nil
 }
 
 // isConstant reports whether x has the same value in all rows, and needs no query.

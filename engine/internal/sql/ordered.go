@@ -146,6 +146,10 @@ func (b *binder) groupConcat(e *ast.Call, f *function.Aggregate, tok int, sc *sc
 	if e.Separator != nil {
 		g.Separator = b.value(e.Separator.Lo)
 	} else if len(args) == 2 && f == function.GroupConcat {
+		if isConstant(args[1]) && b.hasTyped(written[1]) {
+			v, _ := b.constant(written[1], inner)
+			args[1] = &plan.Const{Value: v}
+		}
 		c, ok := args[1].(*plan.Const)
 		if ok = ok && c.Value.Valid && c.Value.Type == column.String; ok {
 			g.Separator, args = c.Value.Str, args[:1]

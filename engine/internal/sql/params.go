@@ -173,11 +173,11 @@ const unknownString = "?.csv"
 // paramString returns the string that token i, a parameter, stands for where only a string is
 // allowed, such as the name of a file.
 func (s *source) paramString(i int) (text string, ok bool) {
-	if s.args == nil {
-		return unknownString, true
-	}
 	if !s.parsed {
 		s.parsedArgs = true
+	}
+	if s.args == nil {
+		return unknownString, true
 	}
 	a := s.args[i]
 	return a.Value.Str, a.Value.Valid && a.Value.Type == column.String && a.Set == nil && a.List == nil
@@ -199,12 +199,15 @@ func were(n int, noun string) string {
 
 // Params returns the parameters of a statement in their order: "" for each ? and for each number up
 // to the largest $1, and name for :name. It returns each name only once.
-func Params(statement string) ([]string, error) {
-	escapes, err := usesEscapes(statement, Standard)
+func Params(statement string) ([]string, error) { return Standard.Params(statement) }
+
+// Params is the function Params in this dialect.
+func (d Dialect) Params(statement string) ([]string, error) {
+	escapes, err := usesEscapes(statement, d)
 	if err != nil {
 		return nil, err
 	}
-	s, err := scan(statement, Limits{}, Standard, escapes)
+	s, err := scan(statement, Limits{}, d, escapes)
 	if err != nil {
 		return nil, err
 	}

@@ -17,6 +17,9 @@ type Query struct {
 
 	change *Change // if it is set, the query has no body: see Change.For
 	target *Target
+
+	noValues  bool       // see BindTypes
+	inference *inference // nil unless it is bound to find the types of its parameters
 }
 
 // parseQuery parses the tokens from lo up to, but not including, hi.

@@ -1,6 +1,10 @@
 package sql
 
-import "github.com/eau2db/eau2/engine/internal/plan"
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
 
 // Reusable is a parsed query or Change that can run any number of times, with other values of its
 // parameters. Any number of goroutines may use it.
@@ -10,7 +14,7 @@ type Reusable struct{ st Statement }
 // affected how st was parsed.
 func Reuse(st Statement) (r Reusable, ok bool) {
 	q := queryOf(st)
-	if q == nil || q.parsedArgs || q.original != "" && len(q.args) > 0 {
+	if q == nil || q.parsedArgs || q.original != "" && slices.ContainsFunc(q.toks, func(t token) bool { return t.kind == param }) {
 		return r, false
 	}
 	return Reusable{withSource(st, func(s *source) { s.args, s.given = nil, nil })}, true
@@ -24,6 +28,9 @@ func (r Reusable) With(args []Arg) (Statement, error) {
 	}
 	return withSource(r.st, func(s *source) { s.args = assigned }), nil
 }
+
+// Statement returns the statement without values.
+func (r Reusable) Statement() Statement { return r.st }
 
 // Select returns the statement without values if it is a query, and else nil. It is always the
 // same.

@@ -48,6 +48,7 @@ func (b *binder) seriesArgs(call *ast.Call, sc *scope) (args []plan.Expr, values
 	if err := b.wantArgs(tok, 1, 3, written, usage); err != nil {
 		return nil, values, err
 	}
+	b.inferSeries(written, sc)
 	constant := func(v column.Value) plan.Expr { return &plan.Const{Value: v} }
 	step, unit, err := b.step(written, sc)
 	if err != nil {

@@ -53,7 +53,7 @@ func (b *binder) positioned(q *ast.Subquery) func(error) error {
 
 // quantified binds a comparison with ANY or ALL of the rows of a subquery, or the values of a list.
 func (b *binder) quantified(e *ast.Compare, q *ast.Quantified, sc *scope) (plan.Expr, error) {
-	if list, ok := q.X.(*ast.Elements); ok {
+	if list, ok := b.listParam(q).X.(*ast.Elements); ok {
 		return b.anyElement(*e, q, list, sc)
 	}
 	one, all := *e, q.Word == "ALL"

@@ -22,6 +22,7 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 			b.warn(w)
 		}
 	}()
+	b.same(&scope{outer: outer, clause: "VALUES"}, list...)
 	for _, x := range list {
 		row, ok := tuple(x)
 		if !ok {
@@ -111,7 +112,7 @@ func needsRows(x plan.Expr) bool { return has[*plan.Param](x) || has[*plan.Subqu
 // cell binds a value of VALUES, as a constant if possible.
 func (b *binder) cell(e ast.Expr, outer *scope, losses *loss.Tally) (plan.Expr, error) {
 	x, err := b.expr(e, &scope{outer: outer, clause: "VALUES"})
-	if err != nil || needsRows(x) {
+	if err != nil || needsRows(x) || b.hasTyped(e) { // a constant NULL would lose its type
 		return x, err
 	}
 	v, err := eval.Cell(x, "VALUES", losses)

@@ -2,10 +2,18 @@ package statement
 
 import (
 	"context"
+	"fmt"
+	"slices"
+	"strings"
 
+	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/pgcatalog"
+	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 // Description is what is known of a statement before it has the values of its parameters. It may be
@@ -14,6 +22,9 @@ type Description struct {
 	Params         []collate.Type
 	collate.Schema          // no columns if the statement returns no rows
 	Origins        []Origin // by column
+
+	declared []collate.Type
+	tables   []tableVersion // for which it holds
 }
 
 // Origin is the column of a table that a column of a result shows, or zero.
@@ -24,36 +35,180 @@ type Origin struct {
 
 // Arg returns v, which is NULL or a value of its type, as the value of parameter i. A run with such
 // values has the described columns.
-func (d *Description) Arg(i int, v column.Value) sql.Arg {
-	if !v.Valid {
-		v = column.Null(d.Params[i].Storage)
-	}
-	return sql.Arg{Value: v, Kind: d.Params[i].Kind, Typed: true}
-}
+func (d *Description) Arg(i int, v column.Value) sql.Arg { return sql.TypedArg(v, d.Params[i]) }
 
 // Prepare parses a statement for Describe, without values. To run it, call Parse with them.
 func (s *Session) Prepare(ctx context.Context, text string) (st sql.Statement, release func(), err error) {
-	st, err = s.Settings().Dialect.Parse(text)
-	return st, func() {}, err
+	key := statementKey{s.Settings().Dialect, text}
+	if k := s.core.plans.find(key); k != nil {
+		return k.Statement(), func() {}, nil
+	}
+	st, release, err = parseWithin(ctx, exec.MemoryOf(ctx, s.Memory), func(check func(int64) error) (sql.Statement, error) {
+		return key.dialect.ParseAlone(text, check)
+	})
+	if err == nil {
+		s.core.plans.add(key, st, strings.Contains(text, "$1"))
+	}
+	return st, release, err
 }
 
 // Describe returns the types of the parameters and columns of a statement from Prepare. declared
 // has the types that the client has given, and collate.Unknown for the others; it may be short.
-func (s *Session) Describe(ctx context.Context, st sql.Statement, text string, declared []collate.Type) (*Description, error) {
-	names, _ := sql.Params(text)
-	d, args := &Description{}, []sql.Arg(nil)
-	for i := range max(len(names), len(declared)) {
-		t := collate.Type{Storage: column.String}
-		if i < len(declared) && declared[i] != collate.Unknown {
-			t = declared[i]
+// Describe takes no lock, and reads rows only for the columns of a PIVOT or a file.
+func (s *Session) Describe(ctx context.Context, st sql.Statement, text string, declared []collate.Type) (d *Description, err error) {
+	dialect := s.Settings().Dialect
+	cached := s.core.plans.find(statementKey{dialect, text})
+	err = s.preview(ctx, st, func(ctx context.Context, tables *Tables) error {
+		if cached != nil {
+			if d = cached.description.Load(); d != nil && slices.Equal(d.declared, declared) && tables.versions(ctx, d.tables) != nil {
+				return nil
+			}
+			tables.asked = nil
 		}
-		d.Params = append(d.Params, t)
-		args = append(args, d.Arg(i, column.Value{}))
+		names, err := dialect.Params(text)
+		if err != nil {
+			return err
+		}
+		d = &Description{declared: slices.Clone(declared)}
+		d.Params = slices.Concat(declared, slices.Repeat([]collate.Type{collate.Unknown}, max(0, len(names)-len(declared))))
+		b, err := tables.bindStatement(ctx, st, text, func(q *sql.Query) (*sql.Bound, error) { return sql.BindTypes(ctx, q, tables, d.Params) })
+		sql.TextForUnknown(d.Params)
+		if err != nil || !d.setColumns(st, b) || cached == nil || b.Varies || tables.uncacheable {
+			return err
+		}
+		for _, a := range tables.asked {
+			d.tables = append(d.tables, versionOf(a.name, a.table))
+		}
+		cached.description.Store(d)
+		return nil
+	})
+	if err == nil && d.Origins == nil {
+		d.Schema, err = s.fixedColumns(ctx, st, text, sql.NullArgs(d.Params))
+		d.Origins = make([]Origin, len(d.Columns))
 	}
-	r, err := s.Fields(ctx, text, args)
+	return d, err
+}
+
+// Fields returns a Result without rows, with the columns of a statement for values of any types.
+func (s *Session) Fields(ctx context.Context, text string, args []sql.Arg) (*Result, error) {
+	st, release, err := s.Parse(ctx, text, args)
+	defer release()
+	var d Description
+	switch {
+	case err != nil || !st.Properties().ReturnsRows:
+	case hasOwnColumns(st):
+		err = s.preview(ctx, st, func(ctx context.Context, tables *Tables) error {
+			b, err := tables.bindStatement(ctx, st, text, func(q *sql.Query) (*sql.Bound, error) { return sql.Bind(ctx, q, tables, args) })
+			if err == nil {
+				d.setColumns(st, b)
+			}
+			return err
+		})
+	default:
+		d.Schema, err = s.fixedColumns(ctx, st, text, args)
+	}
+	return &Result{Schema: d.Schema, Typing: s.Settings().Typing}, err
+}
+
+// preview calls f with the tables that st would see. A transaction does not come to depend on them.
+func (s *Session) preview(ctx context.Context, st sql.Statement, f func(context.Context, *Tables) error) error {
+	ctx, end, err := s.core.Begin(ctx)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	d.Schema, d.Origins = r.Schema, make([]Origin, len(r.Columns))
-	return d, nil
+	defer end()
+	tables := s.newTables(ctx)
+	defer tables.release()
+	tx := s.Tx
+	if _, ok := st.(*sql.Transaction); ok { // it may end one that has failed
+		tx = nil
+	}
+	return Refine(ctx, tx.Do(ctx, func(within context.Context) error {
+		if tx := cluster.TxOf(within); tx != nil {
+			tables.taken = new(tx.Preview(st.Properties().Access == sql.Writes))
+		}
+		return task.Run(func() error { return f(ctx, tables) })
+	}))
+}
+
+// bindStatement binds the query in a statement that does not run. It returns nil if there is none.
+func (s *Tables) bindStatement(ctx context.Context, st sql.Statement, text string, bind func(*sql.Query) (*sql.Bound, error)) (b *sql.Bound, err error) {
+	q, change := sql.QueryIn(st)
+	err = s.lookUp(func() error {
+		if change != nil {
+			t, err := s.Table(ctx, change.Table.Name)
+			target, ok := t.(*cluster.Table)
+			if err == nil && (!ok || target.View() != "") {
+				err = fmt.Errorf("%s is a view, and only a table can be changed", t.Name())
+			}
+			if err != nil {
+				return (&statement{ctx: ctx, text: text, tables: s}).noTable(change.Table, err)
+			}
+			q = change.For(targetOf(target))
+		}
+		if q != nil {
+			b, err = bind(q)
+		}
+		return err
+	})
+	return b, err
+}
+
+// hasOwnColumns reports whether the columns of a statement, if any, are those of its bound query.
+func hasOwnColumns(st sql.Statement) bool {
+	_, query := st.(*sql.Select)
+	_, change := st.(*sql.Change)
+	return query || change
+}
+
+// setColumns sets the columns, and reports whether st has its own.
+func (d *Description) setColumns(st sql.Statement, b *sql.Bound) bool {
+	if !hasOwnColumns(st) {
+		return false
+	}
+	n := b.Plan
+	if b.Changes != nil {
+		n = b.Changes.Returning
+	}
+	if n != nil {
+		d.Schema = plan.SchemaOf(n)
+	}
+	d.Origins = make([]Origin, len(d.Columns))
+	for i := range d.Origins {
+		d.Origins[i] = originOf(n, i)
+	}
+	return true
+}
+
+func originOf(n plan.Node, col int) Origin {
+	for col >= 0 {
+		if scan, ok := n.(*plan.Scan); ok && pgcatalog.TableOID(scan.Table) != 0 {
+			return Origin{pgcatalog.TableOID(scan.Table), int16(scan.Cols[col] + 1)}
+		}
+		from := plan.Origin(n, &plan.Column{Index: col})
+		n, col = from.Input, from.Column()
+	}
+	return Origin{}
+}
+
+// fixedColumns returns the columns of a statement that has none of its own.
+func (s *Session) fixedColumns(ctx context.Context, st sql.Statement, text string, args []sql.Arg) (collate.Schema, error) {
+	switch st := st.(type) {
+	case *sql.Summarize:
+		return collate.Schema{Columns: summaryFields()}, nil
+	case *sql.Explain:
+		if st.Analyze {
+			return collate.Schema{Columns: analyzed}, nil
+		}
+		return collate.Schema{Columns: analyzed[:1:1]}, nil
+	}
+	if p := st.Properties(); !p.ReturnsRows || p.Access == sql.Writes {
+		return collate.Schema{}, nil
+	}
+	r, err := s.core.run(ctx, s, st, text, args) // SHOW and DESCRIBE are cheap
+	if err != nil {
+		return collate.Schema{}, err
+	}
+	r.Close() // its error is of rows that nobody reads
+	return r.Schema, nil
 }

@@ -10,9 +10,13 @@ import (
 // Parse parses a statement with the values of its parameters. Long ones take memory from the budget
 // m, which may be nil, until release is called. The end of ctx ends the reading.
 func Parse(ctx context.Context, m *exec.Memory, d sql.Dialect, text string, args []sql.Arg) (st sql.Statement, release func(), err error) {
+	return parseWithin(ctx, m, func(check func(int64) error) (sql.Statement, error) { return d.ParseWithin(text, args, check) })
+}
+
+func parseWithin(ctx context.Context, m *exec.Memory, parse func(check func(int64) error) (sql.Statement, error)) (st sql.Statement, release func(), err error) {
 	held := int64(0)
 	release = func() { m.Shrink(held) }
-	st, err = d.ParseWithin(text, args, func(bytes int64) error {
+	st, err = parse(func(bytes int64) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
@@ -35,7 +39,7 @@ func (s *Session) Parse(ctx context.Context, text string, args []sql.Arg) (st sq
 	key := statementKey{d, text}
 	if k := c.plans.find(key); k == nil {
 		if st, release, err = Parse(ctx, exec.MemoryOf(ctx, s.Memory), d, text, args); err == nil {
-			c.plans.add(key, st, args)
+			c.plans.add(key, st, len(args) > 0)
 		}
 	} else if st, release = k.Select(), func() {}; k.Select() == nil {
 		st, err = k.With(args)

@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"context"
 	"io"
 	"slices"
 	"sync"
@@ -43,7 +44,8 @@ func (k statementKey) bytes() int { return max(len(k.text), minCachedText) }
 // cachedStatement is a parsed statement.
 type cachedStatement struct {
 	sql.Reusable
-	template atomic.Pointer[template]
+	template    atomic.Pointer[template]
+	description atomic.Pointer[Description]
 }
 
 func (k *planCache) find(key statementKey) *cachedStatement {
@@ -53,8 +55,8 @@ func (k *planCache) find(key statementKey) *cachedStatement {
 }
 
 // add caches a statement if that is possible and may pay. It evicts others at random.
-func (k *planCache) add(key statementKey, st sql.Statement, args []sql.Arg) {
-	if _, changes := st.(*sql.Change); len(key.text) > maxCachedText || changes && len(args) == 0 {
+func (k *planCache) add(key statementKey, st sql.Statement, hasParams bool) {
+	if _, changes := st.(*sql.Change); len(key.text) > maxCachedText || changes && !hasParams {
 		return
 	}
 	r, ok := sql.Reuse(st)
@@ -107,11 +109,12 @@ func versionOf(name string, t *cluster.Table) tableVersion {
 type argType struct {
 	name  string
 	typ   column.Type
+	typed bool
 	plain bool // it is one value without a kind, and not NULL
 }
 
 func typeOf(a sql.Arg) argType {
-	return argType{a.Name, a.Value.Type, a.Value.Valid && a.Kind == collate.Kind{} && a.Set == nil && a.List == nil}
+	return argType{a.Name, a.Value.Type, a.Typed, a.Value.Valid && a.Kind == collate.Kind{} && a.Set == nil && a.List == nil}
 }
 
 // runCached runs a query from the plan cache.
@@ -176,9 +179,14 @@ func (s *statement) tablesOf(t *template) []plan.Table {
 	if !slices.EqualFunc(t.args, s.args, func(t argType, a sql.Arg) bool { return t == typeOf(a) }) {
 		return nil
 	}
-	tables := make([]plan.Table, len(t.tables))
-	for i, v := range t.tables {
-		table, err := s.tables.Table(s.ctx, v.name)
+	return s.tables.versions(s.ctx, t.tables)
+}
+
+// versions returns some tables, or nil if one has another version by now.
+func (s *Tables) versions(ctx context.Context, of []tableVersion) []plan.Table {
+	tables := make([]plan.Table, len(of))
+	for i, v := range of {
+		table, err := s.Table(ctx, v.name)
 		if err != nil || versionOf(v.name, table.(*cluster.Table)) != v {
 			return nil
 		}

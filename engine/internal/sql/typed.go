@@ -1,0 +1,134 @@
+package sql
+
+import (
+	"context"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// TypedArg returns v, which is NULL or a value of type t, as the value of a parameter of that type.
+// A DECIMAL is taken as a FLOAT, so that it is not rounded to the scale of its context.
+func TypedArg(v column.Value, t collate.Type) Arg {
+	if !v.Valid {
+		v = column.Null(t.Storage)
+	}
+	if t.Of == column.Decimal {
+		t = floatType
+	} else if t.IsList() && t.Elem().Of == column.Decimal {
+		t = collate.ListOf(floatType)
+	}
+	return Arg{Value: v, Kind: t.Kind, Typed: true}
+}
+
+// NullArgs returns a typed NULL for each type.
+func NullArgs(types []collate.Type) []Arg {
+	args := make([]Arg, len(types))
+	for i, t := range types {
+		args[i] = TypedArg(column.Value{}, t)
+	}
+	return args
+}
+
+// BindTypes is Bind without the values of the parameters, for a plan that will not run. types has
+// one for each parameter. BindTypes replaces collate.Unknown by the type of the context, or text.
+func BindTypes(ctx context.Context, q *Query, cat Catalogue, types []collate.Type) (*Bound, error) {
+	c := *q
+	c.noValues = true
+	if slices.Contains(types, collate.Unknown) {
+		c.inference = &inference{types: types, seen: map[ast.Expr]bool{}}
+		_, _ = Bind(ctx, &c, cat, NullArgs(types)) // an error comes again, unless an open parameter caused it
+		c.inference = nil
+	}
+	TextForUnknown(types)
+	return Bind(ctx, &c, cat, NullArgs(types))
+}
+
+// TextForUnknown replaces collate.Unknown by text.
+func TextForUnknown(types []collate.Type) {
+	for i, t := range types {
+		if t == collate.Unknown {
+			types[i] = stringType
+		}
+	}
+}
+
+func (b *binder) isTyped(i int) bool { return b.kind(i) == param && b.params[i].Typed }
+
+// hasTyped reports whether a typed parameter is written in e.
+func (b *binder) hasTyped(e ast.Expr) bool {
+	for i := start(e); len(b.params) > 0 && i <= e.Place().Hi; i++ {
+		if b.isTyped(i) {
+			return true
+		}
+	}
+	return false
+}
+
+// typedParam binds a typed parameter. The type of an expression may depend on the values of its
+// constants, so a Cast hides the value until the plan is optimized. Only filters show it.
+func (b *binder) typedParam(i int, sc *scope) plan.Expr {
+	a := b.params[i]
+	if b.inference != nil {
+		a = TypedArg(a.Value, b.inference.types[a.index])
+	}
+	c := &plan.Const{Value: a.Value, Kind: a.Kind}
+	switch b.fromArgs[c] = i; {
+	case b.isOpenAt(i):
+		return &plan.Const{}
+	case a.Value.Valid && (sc.clause == "WHERE" || sc.clause == "ON"):
+		return c
+	}
+	return &plan.Cast{X: c, To: c.Type(), Kind: c.Kind}
+}
+
+// orSample returns v, the value of the constant x that was written as e. If the values of its
+// parameters are not known, it returns one that serves as a count, a fraction or a distance.
+func (b *binder) orSample(v column.Value, x plan.Expr, e ast.Expr) column.Value {
+	switch {
+	case v.Valid || !b.noValues || !b.hasTyped(e):
+		return v
+	case plan.KindOf(x).Of.IsTime():
+		return column.StringValue("2000-01-01")
+	case x.Type() == column.String:
+		return column.StringValue("1 hour")
+	case x.Type() == column.Float:
+		return column.FloatValue(1)
+	}
+	return column.IntValue(1)
+}
+
+// listParam returns ANY ($1) with a typed parameter as ANY of a list, and any other q as it is.
+func (b *binder) listParam(q *ast.Quantified) *ast.Quantified {
+	row, ok := q.X.(*ast.Row)
+	if !ok || len(row.Items) != 1 || !b.isTyped(start(row.Items[0])) {
+		return q
+	}
+	return &ast.Quantified{Span: q.Span, Word: q.Word, X: &ast.Elements{Span: row.Items[0].Place(), X: row.Items[0]}}
+}
+
+// QueryIn returns the query or the Change that a statement is or has. Both may be nil.
+func QueryIn(st Statement) (*Query, *Change) {
+	switch st := st.(type) {
+	case *Select:
+		return st.Query, nil
+	case *Change:
+		return nil, st
+	case *Explain:
+		return st.Query, st.Change
+	case *CreateTableAs:
+		return st.Query, nil
+	case *Copy:
+		return st.Query, nil
+	case *Describe:
+		return st.Query, nil
+	case *Summarize:
+		return st.Query, nil
+	case *SetVariable:
+		return st.Query, nil
+	}
+	return nil, nil
+}
