@@ -96,6 +96,7 @@ type writer struct {
 	elem    *writer     // of an array
 	one     *vector.Vec // an element
 	scratch []byte
+	fetched byte // keeps the loads of prefetch
 }
 
 func newWriter(t collate.Type, binary bool, r reporter) writer {
@@ -118,6 +119,9 @@ func (w *writer) field(dst []byte, v *vector.Vec, row int) []byte {
 }
 
 func (w *writer) value(dst []byte, v *vector.Vec, row int) (_ []byte, ok bool) {
+	if row%ahead == 0 && v.Dict != nil {
+		w.prefetch(v, row)
+	}
 	if v.IsNull(row) {
 		return dst, false
 	}
@@ -163,6 +167,17 @@ func (w *writer) value(dst []byte, v *vector.Vec, row int) (_ []byte, ok bool) {
 		return w.interval(dst, v.Text(row))
 	}
 	return w.array(dst, v.Text(row))
+}
+
+const ahead = 128
+
+// prefetch reads the next strings of a dictionary in one loop, so that their cache misses overlap.
+func (w *writer) prefetch(v *vector.Vec, row int) {
+	for i := row; i < min(row+ahead, len(v.Code)); i++ {
+		if !v.IsNull(i) && v.Text(i) != "" {
+			w.fetched = v.Text(i)[0]
+		}
+	}
 }
 
 const asText = "a cast to text shows what is stored"

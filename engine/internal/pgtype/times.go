@@ -12,11 +12,23 @@ import (
 
 const epochDay = 10957 // binary times count from 2000-01-01
 
+// isPlain reports whether s, which has the form f, is written as PostgreSQL writes it.
+func isPlain(f *times.Form, oid OID, s string) bool {
+	if f.Slash || f.T || f.Tail != "" || s[:4] == "0000" {
+		return false
+	} else if oid == Date {
+		return f.Len == times.Date.Len
+	}
+	return f.Len == times.Seconds.Len && (f.Digits == 0 || f.Digits <= 6 && s[len(s)-1] != '0')
+}
+
 // instant appends a date or timestamp.
 func (w *writer) instant(dst []byte, s string) ([]byte, bool) {
 	t, ok := w.reader.Read(bytesOf(s))
 	if !ok {
 		t, ok = w.typ.Time(s)
+	} else if !w.binary && isPlain(&w.reader.Form, w.oid, s) {
+		return append(dst, s...), true
 	}
 	unit, form, epoch, infinite := times.Micro, &times.Full, int64(epochDay*times.DayMicros), int64(math.MaxInt64)
 	if w.oid == Date {
@@ -95,7 +107,7 @@ func (w *writer) interval(dst []byte, s string) ([]byte, bool) {
 // instant reads the text of a date or timestamp. A timestamp is converted to UTC.
 func (d *Decoder) instant(s string) (column.Value, error) {
 	t, ok := d.reader.Read(bytesOf(s))
-	if f := &d.reader.Form; ok && !f.Slash && !f.T && f.Tail == "" && (d.typ.OID == Date && f.Len == times.Date.Len || d.typ.OID != Date && f.Len == times.Seconds.Len) {
+	if ok && isPlain(&d.reader.Form, d.typ.OID, s) {
 		return column.StringValue(s), nil
 	}
 	if name := times.Infinity(s); name != "" {

@@ -110,6 +110,8 @@ func TestResultsOfAnySpelling(t *testing.T) {
 		{unclear, Text, "01/02/2024", "01/02/2024", ""},
 		{collate.Timestamp.Type(), Timestamp, "2024-03-31T01:30:00.50+02:00", "2024-03-30 23:30:00.5", ""},
 		{collate.Timestamp.Type(), Timestamp, "1969-12-31 23:59:59.9999999", "1969-12-31 23:59:59.999999", "left out"},
+		{collate.Timestamp.Type(), Timestamp, "2024-03-31 01:30:00.500000", "2024-03-31 01:30:00.5", ""},
+		{collate.Timestamp.Type(), Timestamp, "2024/03/31 01:30", "2024-03-31 01:30:00", ""},
 		{collate.TimeOfDay.Type(), Time, "9:30 PM", "21:30:00", ""},
 		{collate.TimeOfDay.Type(), Time, "noon", "NULL", "'noon'"},
 		{collate.Interval.Type(), Interval, "\xff\x00", "NULL", "'\ufffd\ufffd'"},
@@ -268,4 +270,21 @@ func FuzzDecode(f *testing.F) {
 			t.Fatalf("%q: %v %s", v, err, warning)
 		}
 	})
+}
+
+func TestStringsOfADictionary(t *testing.T) {
+	dict := column.NewDictBuilder(1 << 10)
+	builder, values := column.NewBuilder(column.String, dict), make([]column.Value, 2*ahead+1)
+	for i := range values {
+		values[i] = []column.Value{column.Null(column.String), column.StringValue(""), column.StringValue("a")}[i%3]
+		builder.Append(values[i])
+	}
+	a, coded := builder.Finish(), &vector.Batch{}
+	a.Dict = dict.Dict()
+	coded.SetWindow([]*column.Array{a}, 0, a.N)
+	s, plain := batchOf(text, values...)
+	got, _, _ := NewEncoder(s, nil).AppendRows(nil, coded, 0, a.N, math.MaxInt)
+	if want, _, _ := NewEncoder(s, nil).AppendRows(nil, plain, 0, a.N, math.MaxInt); string(got) != string(want) || coded.Col(0).Dict == nil {
+		t.Errorf("got %q, want %q", got, want)
+	}
 }
