@@ -57,7 +57,10 @@ func (e *Encoder) AppendRows(dst []byte, b *vector.Batch, lo, hi, limit int) (_ 
 func (e *Encoder) AppendTuple(dst []byte, b *vector.Batch, row int) []byte {
 	dst = be.AppendUint16(dst, uint16(len(e.columns)))
 	for i := range e.columns {
-		dst = e.columns[i].field(dst, b.Col(i), row)
+		at, ok := len(dst), false
+		if dst, ok = e.columns[i].value(append(dst, 0xff, 0xff, 0xff, 0xff), b.Col(i), row); ok {
+			be.PutUint32(dst[at:], uint32(len(dst)-at-4))
+		}
 	}
 	return dst
 }
@@ -106,16 +109,6 @@ func newWriter(t collate.Type, binary bool, r reporter) writer {
 		w.elem, w.one = &elem, &vector.Vec{}
 	}
 	return w
-}
-
-// field appends a value after its length, which is -1 for NULL.
-func (w *writer) field(dst []byte, v *vector.Vec, row int) []byte {
-	at := len(dst)
-	dst, ok := w.value(append(dst, 0xff, 0xff, 0xff, 0xff), v, row)
-	if ok {
-		be.PutUint32(dst[at:], uint32(len(dst)-at-4))
-	}
-	return dst
 }
 
 func (w *writer) value(dst []byte, v *vector.Vec, row int) (_ []byte, ok bool) {
@@ -171,11 +164,17 @@ func (w *writer) value(dst []byte, v *vector.Vec, row int) (_ []byte, ok bool) {
 
 const ahead = 128
 
-// prefetch reads the next strings of a dictionary in one loop, so that their cache misses overlap.
+// prefetch reads the next strings of a dictionary in short loops, so that their cache misses overlap.
 func (w *writer) prefetch(v *vector.Vec, row int) {
+	var next [ahead]string
 	for i := row; i < min(row+ahead, len(v.Code)); i++ {
-		if !v.IsNull(i) && v.Text(i) != "" {
-			w.fetched = v.Text(i)[0]
+		if !v.IsNull(i) {
+			next[i-row] = v.Text(i)
+		}
+	}
+	for _, s := range &next {
+		if s != "" {
+			w.fetched = s[0]
 		}
 	}
 }
@@ -199,9 +198,11 @@ func (w *writer) text(dst []byte, s string) []byte {
 // isClean reports whether s is UTF-8 without NUL, as all text of PostgreSQL is.
 func isClean(s string) bool {
 	const ones, high = 0x0101010101010101, 0x8080808080808080
-	for ; len(s) >= 8; s = s[8:] {
+	for ; len(s) >= 8; s = s[min(8, len(s)-8):] { // the last word overlaps
 		if x := binary.LittleEndian.Uint64(bytesOf(s)); (x|(x-ones))&high != 0 {
 			break
+		} else if len(s) == 8 {
+			return true
 		}
 	}
 	for i := range len(s) {
@@ -241,8 +242,10 @@ func (w *writer) array(dst []byte, list string) (_ []byte, ok bool) {
 		}
 		if n++; w.binary {
 			start := len(dst)
-			dst = w.elem.field(dst, w.one, 0)
-			nulls = nulls || dst[start] == 0xff
+			if dst, ok = w.elem.value(append(dst, 0xff, 0xff, 0xff, 0xff), w.one, 0); ok {
+				be.PutUint32(dst[start:], uint32(len(dst)-start-4))
+			}
+			nulls = nulls || !ok
 			continue
 		}
 		if n > 1 {

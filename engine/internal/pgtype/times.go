@@ -25,10 +25,14 @@ func isPlain(f *times.Form, oid OID, s string) bool {
 // instant appends a date or timestamp.
 func (w *writer) instant(dst []byte, s string) ([]byte, bool) {
 	t, ok := w.reader.Read(bytesOf(s))
-	if !ok {
+	switch {
+	case !ok:
 		t, ok = w.typ.Time(s)
-	} else if !w.binary && isPlain(&w.reader.Form, w.oid, s) {
+	case !isPlain(&w.reader.Form, w.oid, s):
+	case !w.binary:
 		return append(dst, s...), true
+	case w.oid == Date:
+		return be.AppendUint32(dst, uint32(t.Sec/86400-epochDay)), true
 	}
 	unit, form, epoch, infinite := times.Micro, &times.Full, int64(epochDay*times.DayMicros), int64(math.MaxInt64)
 	if w.oid == Date {
