@@ -6,8 +6,8 @@ import (
 )
 
 // Refresh lets tx see what others have committed, as READ COMMITTED does between statements. It
-// forgets what it has read, except of the tables that it has locked; the error is ErrConflict if one
-// of these has changed. Without locks, it holds nothing until its next read.
+// forgets what it has read, except of the tables that it has locked; the error is ErrConflict if
+// one of these has changed. Without locks, it holds nothing until its next read.
 func (tx *Tx) Refresh() error {
 	n := tx.node
 	n.mu.Lock()

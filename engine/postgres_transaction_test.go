@@ -31,7 +31,7 @@ func TestPostgresLoadsATableWithAKeyInACluster(t *testing.T) {
 		CREATE TABLE u (id INT PRIMARY KEY) WITH (constraints = true) => a cluster cannot write a table with an enforced key
 		BEGIN => begun
 		DELETE FROM t => 3 rows
-		SELECT nothing => error
+		SELECT 1 + => error
 		COMMIT => nothing was committed`) {
 		text, want, _ := strings.Cut(strings.TrimSpace(line), " => ")
 		if got := enginetest.Text(t, c, text, false); !strings.Contains(got, want) {

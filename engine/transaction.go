@@ -51,7 +51,8 @@ func (c *Conn) Close() error {
 
 // Tx is a transaction: its changes take effect together at Commit, or not at all. A statement that
 // fails changes nothing, and the transaction goes on. Only after ErrConflict it is lost: call
-// Rollback, and run it again. Goroutines may share a Tx; its statements take turns.
+// Rollback, and run it again. In the dialect postgres, that follows any error. Goroutines may share
+// a Tx; its statements take turns.
 type Tx struct {
 	*Conn // of this transaction alone: after its end, statements fail with ErrTxDone
 	ctx   context.Context

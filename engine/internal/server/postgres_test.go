@@ -59,7 +59,7 @@ func play(t *testing.T, a, b *Conn, script string) {
 		if rest, other := strings.CutPrefix(text, ">"); other {
 			c, text = b, rest
 		}
-		if got := answer(t, c, text); got != want && (want != "an error" || got[0] > '9' || len(got) != 5) {
+		if got := answer(t, c, text); got != want {
 			t.Errorf("%s: got %q, want %q", text, got, want)
 		}
 	}
@@ -134,7 +134,7 @@ func TestAnErrorAbortsATransactionOfPostgres(t *testing.T) {
 		BEGIN => BEGIN
 		SET jit = off => SET
 		DELETE FROM t => DELETE 1
-		SELECT 9223372036854775807 + i FROM range(3) r(i) => an error
+		SELECT 9223372036854775807 + i FROM range(3) r(i) => 22003
 		COMMIT => ROLLBACK
 		SHOW jit => on
 		FROM t => 1

@@ -141,7 +141,7 @@ func (s Setting) Assign(value string) (Assignment, error) {
 		}
 	}
 	if want != "" {
-		return a, settingError("22023", "%s must be %s", s.Name, want)
+		return a, settingError("22023", "%s is %s, not %.100s", s.Name, want, value)
 	}
 	return a, nil
 }
@@ -196,7 +196,7 @@ func (p *parser) setting() (Setting, error) {
 		return Setting{}, p.expected("the name of a setting", setUsage)
 	}
 	at, name := p.i, p.value(p.i)
-	for p.i++; p.kind(p.i) == dot && p.isName(p.i+1) && len(name) <= maxSettingBytes; p.i += 2 {
+	for p.i++; p.dialect == Postgres && p.kind(p.i) == dot && p.isName(p.i+1) && len(name) <= maxSettingBytes; p.i += 2 {
 		name += "." + p.value(p.i+1)
 	}
 	s, err := FindSetting(name)
@@ -249,20 +249,22 @@ func (p *parser) set() (Statement, error) {
 			values = append(values, p.between(from, p.i)+p.value(p.i))
 			p.i++
 		}
-		if a, err = s.Assign(strings.Join(values, ", ")); err != nil || values == nil {
-			switch p.i = at; {
-			case s.Name == "dialect":
-				return nil, p.expected("'standard', 'mysql' or 'postgres'", setUsage)
-			case values == nil:
-				return nil, p.expected("a value for "+s.Name, "")
-			}
+		if a, err = s.Assign(strings.Join(values, ", ")); err != nil && s.Name == "dialect" {
+			p.i = at
+			return nil, p.expected("'standard', 'mysql' or 'postgres'", setUsage)
+		} else if err != nil {
 			return nil, p.wrap(at, "", err)
+		} else if values == nil {
+			return nil, p.expected("a value for "+s.Name, "")
 		}
 	}
 	a.Local = local
 	st := &Set{"SET", []Assignment{a}, p.dialect}
 	if d, ok := ParseDialect(a.Value); ok && s.Name == "dialect" {
 		st.Dialect = d
+		return p.finish(st, setUsage)
+	} else if s.kind == onOrOff {
+		return p.finish(st, "SET "+s.Name+" = true")
 	}
 	return p.finish(st, "SET name = value")
 }

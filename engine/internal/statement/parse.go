@@ -45,6 +45,7 @@ func (s *Session) Parse(ctx context.Context, text string, args []sql.Arg) (st sq
 		st, err = k.With(args)
 	}
 	if err != nil {
+		s.Tx.Fail()
 		_, ended := c.Watch(ctx, "", text)
 		ended(0, err)
 	}

@@ -135,8 +135,7 @@ func (s *Session) Login(params map[string]string) (warnings []string, err error)
 	return warnings, nil
 }
 
-// Reported returns the settings that a client of PostgreSQL's protocol is told of. They only change
-// with a Result that has no rows, with the end of a transaction, or by set_config.
+// Reported returns the settings that a client of PostgreSQL's protocol is told of.
 func (s *Session) Reported() map[string]string {
 	all := map[string]string{}
 	for _, setting := range sql.Settings {
@@ -271,7 +270,11 @@ func (s *Tables) ProcessID() int64 { return int64(cmp.Or(s.session.Client, &Clie
 
 // setConfig makes the changes that the calls of set_config in a statement have asked for.
 func (s *statement) setConfig(st sql.Statement, r *Result) error {
-	if _, explains := st.(*sql.Explain); explains || s.tables.assigned == nil {
+	switch st.(type) {
+	case *sql.Explain, *sql.Describe, *sql.CreateView, *sql.CreateMacro: // they only bind their queries
+		return nil
+	}
+	if s.tables.assigned == nil {
 		return nil
 	} else if err := CheckReadOnly(s.ctx, &sql.Set{Kind: "set_config"}); err != nil {
 		return err
