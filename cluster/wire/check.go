@@ -124,12 +124,12 @@ const (
 	fieldName, fieldType, fieldDictionary                     = 4, 8, 12
 	fieldChildren, fieldCustomMetadata                        = 14, 16
 	entryKey, entryValue                                      = 4, 6
-	dictionaryData, dictionaryDelta                           = 6, 8
+	dictionaryID, dictionaryData, dictionaryDelta             = 4, 6, 8
 	recordRows, recordNodes, recordBuffers, recordCompression = 4, 6, 8, 10
 	recordVariadic                                            = 12
 
 	kindSchema, kindDictionary, kindRecord = 1, 2, 3
-	typeInt, typeBool, typeUnion           = 2, 6, 14
+	typeInt, typeBool                      = 2, 6
 	typeBinaryView, typeTextView           = 23, 24
 
 	columnBytes = 24 // smallest size of a column in a schema
@@ -140,18 +140,32 @@ const (
 // share. It also refuses nested and compressed columns, which eau2 never sends.
 func checkHeader(b []byte) error { return (&header{b: b}).check() }
 
-// columns counts the columns of a schema, including those of unions, and the views among them.
-type columns struct{ all, views int }
+// columns counts the columns of a schema, including those within others, and the views among them.
+type columns struct {
+	all, views      int
+	dictionaries    map[int64]int // the bytes of the latest one with each id
+	dictionaryBytes int
+}
+
+// Limits of the messages of other programs: how deep columns lie within others, and the bytes of
+// the dictionaries in use.
+const (
+	maxDepth           = 64
+	maxDictionaryBytes = 4 << 20
+)
 
 // checkExternal is checkHeader for messages of other programs. Their columns may have metadata and
-// more types, and may be unions. They must not have dictionaries, because nothing would limit the
-// number of these. c keeps the number of columns for the records that follow: if a record has
-// fewer columns than its schema, arrow-go reads beyond them.
-func checkExternal(b []byte, c *columns) error { return (&header{b: b, foreign: c}).check() }
+// all types. Only the outer ones may have dictionaries, of plain values. c keeps the number of
+// columns for the records that follow: if a record has fewer columns than its schema, arrow-go reads
+// beyond them. body is the size of the message's body.
+func checkExternal(b []byte, body int, c *columns) error {
+	return (&header{b: b, body: body, foreign: c}).check()
+}
 
 // header is a header while it is checked.
 type header struct {
 	b       []byte
+	body    int
 	foreign *columns // nil for messages of eau2
 	columns columns
 	text    int // total length of names and metadata
@@ -176,11 +190,17 @@ func (h *header) check() (err error) {
 	case kind == kindSchema:
 		h.require(h.foreign == nil || t.GetInt16Slot(schemaEndianness, 0) == 0, "numbers that begin with their highest byte")
 		h.metadata(t, schemaMetadata)
-		h.schema(t, schemaFields, false)
+		h.schema(t, schemaFields, 0)
 		if h.foreign != nil {
-			*h.foreign = h.columns
+			*h.foreign = columns{all: h.columns.all, views: h.columns.views, dictionaries: map[int64]int{}}
 		}
-	case kind == kindDictionary && h.foreign == nil:
+	case kind == kindDictionary:
+		if c := h.foreign; c != nil {
+			id, n := t.GetInt64Slot(dictionaryID, 0), len(h.b)+h.body
+			c.dictionaryBytes, c.dictionaries[id] = c.dictionaryBytes+n-c.dictionaries[id], n
+			h.require(c.dictionaryBytes <= maxDictionaryBytes, "dictionaries of more than 4 MiB in all: send the values themselves")
+			h.foreign = &columns{all: 1}
+		}
 		d := t.Offset(dictionaryData)
 		h.require(d != 0 && !t.GetBoolSlot(dictionaryDelta, false), "a dictionary without strings of its own")
 		if d != 0 {
@@ -240,24 +260,22 @@ func (h *header) metadata(t flatbuffers.Table, field flatbuffers.VOffsetT) {
 	})
 }
 
-func (h *header) schema(t flatbuffers.Table, columns flatbuffers.VOffsetT, within bool) {
+func (h *header) schema(t flatbuffers.Table, columns flatbuffers.VOffsetT, depth int) {
 	h.tables(t, columns, func(f flatbuffers.Table) {
 		h.columns.all++
 		h.require(h.columns.all*columnBytes <= len(h.b), "more columns than there is room for")
 		h.name(f, fieldName)
 		h.metadata(f, fieldCustomMetadata)
 		kind := f.GetByteSlot(fieldType, 0)
-		switch {
-		case kind == typeUnion && h.foreign != nil && !within:
-			h.schema(f, fieldChildren, true)
-			return
-		case kind == typeBinaryView || kind == typeTextView:
+		view := kind == typeBinaryView || kind == typeTextView
+		if view {
 			h.columns.views++
 		}
 		_, n := h.vector(f, fieldChildren, 4)
-		h.require(n == 0, "column %d has columns within", h.columns.all)
+		h.require(n == 0 || h.foreign != nil && depth < maxDepth, "column %d has columns within", h.columns.all)
 		if h.foreign != nil {
-			h.require(f.Offset(fieldDictionary) == 0, "column %d has a dictionary: send its values themselves", h.columns.all)
+			h.require(f.Offset(fieldDictionary) == 0 || depth+n == 0 && !view, "column %d has a dictionary: send its values themselves", h.columns.all)
+			h.schema(f, fieldChildren, depth+1)
 		} else {
 			h.require(kind >= typeInt && kind <= typeBool, "column %d is of type %d", h.columns.all, kind)
 		}

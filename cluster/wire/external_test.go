@@ -7,6 +7,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"runtime/metrics"
+	"slices"
 	"testing"
 
 	"github.com/apache/arrow-go/v18/arrow"
@@ -147,4 +148,38 @@ func allocated() uint64 {
 	s := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}}
 	metrics.Read(s)
 	return s[0].Value.Uint64()
+}
+
+func TestNestedColumnsAndDictionariesOfOtherProgramsAreLimited(t *testing.T) {
+	coded := &arrow.DictionaryType{IndexType: arrow.PrimitiveTypes.Int8, ValueType: arrow.BinaryTypes.String}
+	deep := arrow.DataType(arrow.Null)
+	for range maxDepth {
+		deep = arrow.ListOf(deep)
+	}
+	for _, c := range []struct {
+		typ     arrow.DataType
+		columns int
+		ok      bool
+	}{{deep, 1, true}, {arrow.ListOf(deep), 1, false}, {arrow.ListOf(coded), 1, false}, {coded, 3, true}, {coded, 4, false}} {
+		schema := arrow.NewSchema(slices.Repeat([]arrow.Field{{Type: c.typ}}, c.columns), nil)
+		b := array.NewRecordBuilder(memory.DefaultAllocator, schema)
+		var out written
+		w := flight.NewRecordWriter(&out, ipc.WithSchema(schema))
+		for _, letter := range []byte("ab") { // the second dictionary replaces the first
+			for _, f := range b.Fields() {
+				if d, ok := f.(*array.BinaryDictionaryBuilder); ok {
+					d.ResetFull()
+					_ = d.Append(bytes.Repeat([]byte{letter}, 1<<20))
+				}
+			}
+			_ = w.Write(b.NewRecordBatch()) // it sends the schema before it refuses deep columns
+		}
+		var frames []frame
+		for _, m := range out {
+			frames = append(frames, frame{header: m.DataHeader, body: [][]byte{m.DataBody}})
+		}
+		if _, err := readForeign(frames...); (err == nil) != c.ok {
+			t.Errorf("%d of %.40v: %v", c.columns, c.typ, err)
+		}
+	}
 }

@@ -249,7 +249,7 @@ func (p *externalPut) Recv() (*flight.FlightData, error) {
 	}
 	err := f.err
 	if err == nil && len(f.header) > 0 {
-		err = checkExternal(f.header, &p.columns)
+		err = checkExternal(f.header, f.bodyBytes(), &p.columns)
 	}
 	if err != nil {
 		return nil, status.Error(codes.InvalidArgument, err.Error())
