@@ -52,16 +52,19 @@ func newFlightSQL(s *service) flight.FlightServer {
 		flightsql.SqlInfoFlightSqlServerTransactionTimeout: int32(server.IdleTime.Milliseconds()),
 		flightsql.SqlInfoTransactionsSupported:             true,
 		flightsql.SqlInfoFlightSqlServerCancel:             false,
+		flightsql.SqlInfoFlightSqlServerBulkIngestion:      true,
 		flightsql.SqlInfoDDLCatalog:                        false,
 		flightsql.SqlInfoDDLSchema:                         false,
 		flightsql.SqlInfoDDLTable:                          true,
 		flightsql.SqlInfoIdentifierQuoteChar:               "`",
+
+		flightsql.SqlInfoFlightSqlServerIngestTransactionsSupported: true,
 	} {
 		without := v
 		switch id {
 		case flightsql.SqlInfoFlightSqlServerTransaction:
 			without = int32(flightsql.SqlTransactionNone)
-		case flightsql.SqlInfoTransactionsSupported:
+		case flightsql.SqlInfoTransactionsSupported, flightsql.SqlInfoFlightSqlServerIngestTransactionsSupported:
 			without = false
 		}
 		if err := errors.Join(f.RegisterSqlInfo(id, v), f.autocommit.RegisterSqlInfo(id, without)); err != nil {
@@ -319,7 +322,10 @@ func (f *flightSQL) DoPutPreparedStatementQuery(ctx context.Context, q flightsql
 	if err != nil {
 		return nil, err
 	}
-	if p.Args, err = f.readParams(ctx, p.Names, r); err != nil {
+	err = f.readParams(ctx, &p, r, func(context.Context, *server.Conn, *paramRows) error {
+		return errors.New("a statement takes one row of parameters, not several")
+	})
+	if err != nil {
 		return nil, err
 	}
 	f.conn(ctx).Prepared.Bind(string(handle), p.Args)
@@ -355,23 +361,4 @@ func (f *flightSQL) DoGetPreparedStatement(ctx context.Context, q flightsql.Prep
 		return nil, nil, err
 	}
 	return f.run(withHeader(ctx, resumeHeader, p.Transaction), p.Text, p.Args, new(int64))
-}
-
-// DoPutPreparedStatementUpdate runs a prepared statement without rows.
-func (f *flightSQL) DoPutPreparedStatementUpdate(ctx context.Context, u flightsql.PreparedStatementUpdate, r flight.MessageReader) (int64, error) {
-	p, err := f.statement(ctx, u.GetPreparedStatementHandle())
-	if err != nil {
-		return 0, err
-	}
-	if len(p.Names) > 0 {
-		if p.Args, err = f.readParams(ctx, p.Names, r); err != nil {
-			return 0, err
-		}
-	}
-	return f.update(withHeader(ctx, resumeHeader, p.Transaction), p.Text, p.Args)
-}
-
-// DoPutCommandStatementIngest returns an error that names alternatives.
-func (f *flightSQL) DoPutCommandStatementIngest(context.Context, flightsql.StatementIngest, flight.MessageReader) (int64, error) {
-	return 0, status.Error(codes.Unimplemented, "eau2 takes no rows from clients of Flight SQL: make tables with LOAD or CREATE TABLE … AS")
 }

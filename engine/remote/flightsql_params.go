@@ -2,7 +2,6 @@ package remote
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math"
 
@@ -14,7 +13,9 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
@@ -22,54 +23,84 @@ import (
 // and copies of both. A client may keep the node waiting for the end of that message.
 const paramBytes = 8 << 20
 
-// readParams returns the values of a statement's parameters. It stays within the memory budget.
-func (s *service) readParams(ctx context.Context, names []string, r flight.MessageReader) (_ []sql.Arg, err error) {
-	c := s.conn(ctx)
-	_, end, err := c.Admit(ctx, 0)
+// receive admits a statement, and calls read with n bytes reserved for the messages that it reads.
+func (f *flightSQL) receive(ctx context.Context, n int64, what string, read func(context.Context, *server.Conn) error) (err error) {
+	c := f.conn(ctx)
+	ctx, end, err := c.Admit(ctx, 0)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer func() { end(err) }()
-	release, err := c.Reserve(paramBytes, "the message with parameters")
+	release, err := c.Reserve(n, what)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer release()
-	return readParams(names, r)
+	return read(ctx, c)
 }
 
-// readParams returns the values of a statement's parameters, which come as one row.
-func readParams(names []string, r flight.MessageReader) (args []sql.Arg, err error) {
+// readParams sets p.Args to the first row of values, and calls several if there are more.
+func (f *flightSQL) readParams(ctx context.Context, p *statement.Prepared, r flight.MessageReader, several func(context.Context, *server.Conn, *paramRows) error) error {
+	return f.receive(ctx, paramBytes, "the message with parameters", func(ctx context.Context, c *server.Conn) (err error) {
+		rows := &paramRows{names: p.Names, records: r}
+		if p.Args, err = rows.next(); err != nil {
+			return err
+		}
+		if more, err := rows.more(); !more {
+			return err
+		}
+		return several(ctx, c, rows)
+	})
+}
+
+// paramRows reads the values of a statement's parameters.
+type paramRows struct {
+	names     []string
+	records   flight.MessageReader
+	row, rows int64 // of the current record
+}
+
+// more reports whether there is another row.
+func (p *paramRows) more() (_ bool, err error) {
 	defer function.Recover(&err, "reading what came", vector.Place{}) // the message may be garbled
-	rows := 0
-	for r.Next() {
-		rec := r.RecordBatch()
-		if rows += int(rec.NumRows()); rows > 1 {
-			return nil, errors.New("a statement takes one row of parameters, not several")
+	for p.row == p.rows {
+		if !p.records.Next() {
+			return false, p.records.Err()
 		}
-		if rec.NumRows() == 0 {
-			continue
-		}
-		if int(rec.NumCols()) != len(names) {
-			return nil, fmt.Errorf("%d values for %d parameters", rec.NumCols(), len(names))
-		}
-		for i, name := range names {
-			from := i
-			if at := rec.Schema().FieldIndices(name); name != "" && len(at) == 1 {
-				from = at[0]
-			}
-			a := rec.Column(from)
-			if u, ok := a.(array.Union); ok {
-				a = array.NewSlice(u.Field(u.ChildID(0)), unionOffset(u), unionOffset(u)+1)
-			}
-			v, err := valueOfArrow(a)
-			if err != nil {
-				return nil, fmt.Errorf("parameter %d: %w", i+1, err)
-			}
-			args = append(args, sql.Arg{Name: name, Value: v, Kind: format.KindOfArrow(a.DataType())})
-		}
+		p.row, p.rows = 0, p.records.RecordBatch().NumRows()
 	}
-	return args, r.Err()
+	return true, nil
+}
+
+// next returns the next row, or nil.
+func (p *paramRows) next() (args []sql.Arg, err error) {
+	defer function.Recover(&err, "reading what came", vector.Place{})
+	if more, err := p.more(); !more {
+		return nil, err
+	}
+	rec := p.records.RecordBatch()
+	if int(rec.NumCols()) != len(p.names) {
+		return nil, fmt.Errorf("%d values for %d parameters", rec.NumCols(), len(p.names))
+	}
+	for i, name := range p.names {
+		from := i
+		if at := rec.Schema().FieldIndices(name); name != "" && len(at) == 1 {
+			from = at[0]
+		}
+		a := array.NewSlice(rec.Column(from), p.row, p.row+1)
+		if u, ok := a.(array.Union); ok {
+			a = array.NewSlice(u.Field(u.ChildID(0)), unionOffset(u), unionOffset(u)+1)
+		} else if d, ok := a.(*array.Dictionary); ok && d.IsValid(0) {
+			a = array.NewSlice(d.Dictionary(), int64(d.GetValueIndex(0)), int64(d.GetValueIndex(0))+1)
+		}
+		v, err := valueOfArrow(a)
+		if err != nil {
+			return nil, fmt.Errorf("parameter %d: %w", i+1, err)
+		}
+		args = append(args, sql.Arg{Name: name, Value: v, Kind: format.KindOfArrow(a.DataType())})
+	}
+	p.row++
+	return args, nil
 }
 
 // valueOfArrow returns the first value of an array.

@@ -210,7 +210,9 @@ func appendItems(b []byte, brackets string, a array.ListLike, i int, item func(b
 		if at > from {
 			b = append(b, ',')
 		}
-		b = item(b, int(at))
+		if b = item(b, int(at)); len(b) > ArrowStreamBytes && uint64(len(b))/64 > a.Data().SizeInBytes()+stringBatchBytes/4 {
+			panic("a list has far more text than its column has bytes")
+		}
 	}
 	return append(b, brackets[1])
 }

@@ -24,11 +24,16 @@ var errNotPlain = errors.New("the table has enforced constraints")
 
 // modify runs a statement that changes rows. Only a plain INSERT goes without a transaction.
 func (s *statement) modify(st *sql.Change) (*Result, error) {
+	return s.modifyWith(st, (*modifier).write)
+}
+
+// modifyWith is modify with a function that applies the rows of the bound query.
+func (s *statement) modifyWith(st *sql.Change, write func(*modifier, plan.Node) error) (*Result, error) {
 	if st.All {
 		return s.truncate(&sql.Truncate{Tables: []sql.Ref{st.Table}})
 	}
 	run := func(tx *cluster.Tx, name string) (*Result, error) {
-		return (&modifier{statement: s, st: st, tx: tx, name: name}).run()
+		return (&modifier{statement: s, st: st, tx: tx, name: name}).run(write)
 	}
 	if !st.Appends {
 		return s.change(st.Table, false, run)
@@ -149,21 +154,15 @@ type modifier struct {
 	returned *exec.Table  // the input of RETURNING, or nil
 }
 
-func (m *modifier) run() (*Result, error) {
+func (m *modifier) run(write func(*modifier, plan.Node) error) (*Result, error) {
 	defer func() {
 		if m.w != nil {
 			m.w.Abort()
 		}
 	}()
 	n, err := m.bind()
-	if err != nil {
-		return nil, err
-	}
-	if m.Returning == nil && m.ID < 0 && m.Keys == nil && m.target.Identity < 0 {
-		err = m.insert(m.w, n)
-		m.inserted = m.w.Len()
-	} else {
-		err = m.stream(n)
+	if err == nil {
+		err = write(m, n)
 	}
 	if err != nil {
 		return nil, err
@@ -187,6 +186,16 @@ func (m *modifier) run() (*Result, error) {
 		return nil, m.at(m.st.Table, err)
 	}
 	return r, nil
+}
+
+// write applies the rows of a bound query.
+func (m *modifier) write(n plan.Node) error {
+	if m.Returning != nil || m.ID >= 0 || m.Keys != nil || m.target.Identity >= 0 {
+		return m.stream(n)
+	}
+	err := m.insert(m.w, n)
+	m.inserted = m.w.Len()
+	return err
 }
 
 // bind opens the writer and, unless the statement only appends, the table. It returns the query.

@@ -120,6 +120,7 @@ type statement struct {
 	warnings []string
 	planOnly bool // the plan does not run
 	restarts bool // see restarting
+	consumes bool // it has read rows of its client, and so cannot be retried
 	retrying bool // it is retried because others replaced its table
 }
 
@@ -196,6 +197,10 @@ func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 		return s.session.SetVariable(st.Name, rows)
 	case *sql.Change:
 		return s.modify(st)
+	case *Ingest:
+		return s.ingest(st)
+	case *Repeated:
+		return s.repeat(st)
 	case *sql.Truncate:
 		return s.truncate(st)
 	case *sql.Copy:

@@ -309,7 +309,7 @@ func (s *statement) changeWith(lock func(*cluster.Tx, context.Context, string) e
 		return r, nil
 	}
 	for again := false; ; again = true {
-		if r, err := attempt(again); !errors.Is(err, cluster.ErrConflict) || ctx.Err() != nil {
+		if r, err := attempt(again); !errors.Is(err, cluster.ErrConflict) || ctx.Err() != nil || s.consumes {
 			return r, err
 		}
 	}

@@ -213,3 +213,31 @@ func TestADBCWithoutAutocommit(t *testing.T) {
 		t.Errorf("after the commit: %v, %v", lines, err)
 	}
 }
+
+func TestADBCWrites(t *testing.T) {
+	c := openADBC(t)
+	schema := arrow.NewSchema([]arrow.Field{{Name: "n", Type: arrow.PrimitiveTypes.Int32}, {Name: "tags", Type: arrow.ListOf(arrow.BinaryTypes.String), Nullable: true}}, nil)
+	rec, _, err := array.RecordFromJSON(memory.DefaultAllocator, schema, strings.NewReader(`[{"n":1,"tags":["a"]},{"n":2}]`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	reader := func() array.RecordReader {
+		r, _ := array.NewRecordReader(schema, []arrow.RecordBatch{rec, rec})
+		return r
+	}
+	for _, mode := range []string{adbc.OptionValueIngestModeCreate, adbc.OptionValueIngestModeReplace, adbc.OptionValueIngestModeAppend, adbc.OptionValueIngestModeCreateAppend} {
+		if n, err := adbc.IngestStream(t.Context(), c, reader(), "u", mode, adbc.IngestStreamOptions{}); n != 4 || err != nil {
+			t.Fatalf("%s: %d rows, %v", mode, n, err)
+		}
+	}
+	s := statement(t, c, "INSERT INTO u VALUES (?, ?)")
+	if err := errors.Join(s.Prepare(t.Context()), s.BindStream(t.Context(), reader())); err != nil {
+		t.Fatal(err)
+	}
+	if n, err := s.ExecuteUpdate(t.Context()); n != 4 || err != nil {
+		t.Fatalf("%d rows, %v", n, err)
+	}
+	if lines, err := execute(statement(t, c, "SELECT sum(n) AS n, count(tags[1]) AS tags FROM u")); err != nil || lines[0] != `{"n":24,"tags":8}` {
+		t.Errorf("%q, %v", lines, err)
+	}
+}

@@ -1,0 +1,103 @@
+package format
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+
+	"github.com/apache/arrow-go/v18/arrow"
+	"github.com/apache/arrow-go/v18/arrow/array"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// ArrowStream has the rows of Arrow records, with the types that they would have in a file. Only
+// the first record can widen a type. A column of the type Null is collate.Unknown.
+type ArrowStream struct {
+	collate.Schema
+	Losses *loss.Tally
+
+	records array.RecordReader
+	record  arrow.RecordBatch // nil after the last
+	row     int
+	step    int // rows of a batch
+}
+
+// ArrowStreamBytes is about the most text that repeated values give a batch of an ArrowStream.
+const ArrowStreamBytes = 16 << 20
+
+// NewArrowStream reads the first record.
+func NewArrowStream(records array.RecordReader) (*ArrowStream, error) {
+	s := &ArrowStream{records: records}
+	return s, recovering(func() error {
+		schema := records.Schema()
+		if schema == nil || schema.NumFields() == 0 {
+			return cmp.Or(records.Err(), fmt.Errorf("the rows have no columns"))
+		}
+		for _, f := range schema.Fields() {
+			if s.Add(f.Name, collate.NewType(typeOfArrow(f.Type), KindOfArrow(f.Type))); f.Type.ID() == arrow.NULL {
+				s.Kinds.Set(len(s.Columns)-1, collate.Unknown.Kind)
+			}
+		}
+		err := s.nextRecord(true)
+		for i, f := range schema.Fields() {
+			written, _ := f.Metadata.GetValue(typeKey)
+			s.Kinds.Set(i, s.Type(i).OrEncoded(written).Kind)
+		}
+		s.Columns = withUniqueNames(s.Columns)
+		return err
+	})
+}
+
+func (s *ArrowStream) nextRecord(first bool) error {
+	if s.record, s.row = nil, 0; !s.records.Next() {
+		return s.records.Err()
+	}
+	s.record = s.records.RecordBatch()
+	longest := 1 // bytes that a row may have, if its values are not its own
+	for i, a := range s.record.Columns() {
+		if t := widened(s.Type(i), a); first {
+			s.Columns[i].Type = t.Storage
+			s.Kinds.Set(i, t.Kind)
+		} else if t != s.Type(i) {
+			return fmt.Errorf("column %s has numbers with more digits than those of the first batch: send it as text", s.Columns[i].Name)
+		}
+		if id := a.DataType().ID(); !arrow.IsPrimitive(id) && !arrow.IsBaseBinary(id) && s.Columns[i].Type == column.String {
+			longest += int(a.Data().SizeInBytes())
+		}
+	}
+	s.step = max(1, min(vector.Size, ArrowStreamBytes/longest))
+	return nil
+}
+
+// Next returns the next rows, or io.EOF.
+func (s *ArrowStream) Next() (rows *vector.Batch, err error) {
+	err = recovering(func() error {
+		for s.record != nil && s.row == int(s.record.NumRows()) {
+			if err := s.nextRecord(false); err != nil {
+				return err
+			}
+		}
+		if s.record == nil {
+			return io.EOF
+		}
+		n, cols := min(s.step, int(s.record.NumRows())-s.row), make([]*vector.Vec, len(s.Columns))
+		for i, f := range s.Columns {
+			b, a := column.NewBuilder(f.Type, nil), s.record.Column(i)
+			appendArrow(b, s.record.Schema().Field(i), a, s.row, s.row+n)
+			cols[i] = new(vector.Vec)
+			vector.Load(cols[i], b.Finish(), 0, n, nil)
+			for row, null := range cols[i].Null {
+				if null && f.Type == column.Float && !isNull(a, s.row+row) {
+					s.Losses.Sum(loss.Loss{Column: f.Name, Effect: "a FLOAT is NULL for", Example: a.ValueStr(s.row + row), Advice: "there is no NaN and no infinity", Rows: 1})
+				}
+			}
+		}
+		rows, s.row = vector.NewBatch(n, cols), s.row+n
+		return nil
+	})
+	return rows, err
+}

@@ -1,0 +1,217 @@
+package sql
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+const copyStreamUsage = "COPY t [(column, …)] FROM STDIN [(option, …)], or COPY {t [(column, …)] | (SELECT …)} TO STDOUT [(option, …)]"
+
+// CopyStream is a COPY whose rows pass through the connection of a client, as in PostgreSQL.
+type CopyStream struct {
+	Query string  // of TO STDOUT
+	Into  *Change // of FROM STDIN; its query is a plan.Project of the columns that the client sends
+	// Types is nil, or has the types of these columns. Without it they have the storage types of the
+	// table, whose writer gives them their meaning. collate.Unknown has only NULLs.
+	Types []collate.Type
+
+	CSV, Binary              bool // otherwise the format is text
+	Delimiter, Quote, Escape byte
+	Null                     string
+	Header, Match            bool // HEADER MATCH sets both
+
+	ForceQuote, ForceNotNull, ForceNull []string // names of columns; "" stands for all
+
+	columns []*ast.Name
+}
+
+// ParseCopy parses a CopyStream. It returns nil and no error for statements other than COPY.
+func (d Dialect) ParseCopy(text string, check func(bytes int64) error) (*CopyStream, error) {
+	if first, err := (&lexer{text: text, dialect: d}).next(); err != nil || !strings.EqualFold(text[first.pos:first.end], "copy") {
+		return nil, nil
+	}
+	escapes, err := usesEscapes(text, d)
+	if err != nil {
+		return nil, err
+	}
+	s, err := scan(text, Limits{check: check}, d, escapes)
+	if err != nil {
+		return nil, err
+	}
+	end := len(s.toks) - 1
+	for s.kind(end-1) == semi {
+		end--
+	}
+	return parseTokens(s, 1, end, (*queryParser).copyStream)
+}
+
+func (p *queryParser) copyStream() *CopyStream {
+	st := &CopyStream{Binary: p.peekWord("binary") && !p.is(p.i+1, "from", "to") && p.isName(p.i+1) && p.accept("binary")}
+	if lo := p.i; p.kind(lo) == open { // the spaces keep the positions of errors
+		st.Query, p.i = strings.Repeat(" ", p.pos(lo)+1)+p.text[p.pos(lo)+1:p.pos(p.mate(lo))], p.mate(lo)+1
+	} else {
+		table, err := p.targetName(copyStreamUsage)
+		p.check(err)
+		at, list := p.i-1, "*"
+		if st.columns = p.columnNames(); st.columns != nil {
+			list = p.between(at+2, p.i-1)
+		}
+		if p.accept("from") {
+			st.Into = &Change{Kind: "COPY", Verb: "copied", Table: table, Appends: true, query: &Query{source: p.source, hi: p.end}, at: at, alias: table.Name, action: st.bind}
+		} else {
+			st.Query = "SELECT " + list + " FROM " + p.between(lo, at+1)
+		}
+	}
+	if st.Into == nil {
+		p.require("TO", copyStreamUsage)
+	}
+	if p.isString(p.i) || p.is(p.i, "program") {
+		err := p.errorf(p.i, `\copy in psql takes a file of the client, and drivers have COPY … FROM STDIN and TO STDOUT`, "COPY cannot use a file or program of the node")
+		err.Code = "42501"
+		p.check(err)
+	}
+	if !p.accept("stdin", "stdout") {
+		p.check(p.expected("STDIN or STDOUT", copyStreamUsage))
+	}
+	p.copyStreamOptions(st)
+	return st
+}
+
+// copyStreamOptions reads (option value, …), or the older form without parentheses and commas.
+func (p *queryParser) copyStreamOptions(st *CopyStream) {
+	p.accept("with", "using")
+	given, listed := map[string]option{}, p.acceptKind(open)
+	for p.i < p.end {
+		o := option{at: p.i, of: p.i, name: strings.ToLower(p.name().Name), value: "true"}
+		for o.name == "force" || o.name == "force_not" {
+			o.name += "_" + strings.ToLower(p.name().Name)
+		}
+		switch flag := o.name == "header" || o.name == "freeze"; {
+		case strings.HasPrefix(o.name, "force_"):
+			names := p.forcedColumns()
+			if to := map[string]*[]string{"force_quote": &st.ForceQuote, "force_not_null": &st.ForceNotNull, "force_null": &st.ForceNull}[o.name]; to != nil {
+				*to = names
+			}
+		case !listed && (o.name == "csv" || o.name == "binary"):
+			o.name, o.value = "format", o.name
+		case !flag || listed && p.kind(p.i) != comma && p.kind(p.i) != closed:
+			if p.accept("as"); !p.isName(p.i) && p.kind(p.i) != stringLit && p.kind(p.i) != number {
+				p.check(p.expected("a value of option "+o.name, copyStreamUsage))
+			}
+			o.of, o.value = p.i, p.anyName().Name
+		}
+		if _, twice := given[o.name]; twice {
+			p.fail(o.at, "", "option %s is given twice", o.name)
+		}
+		if given[o.name] = o; listed && !p.acceptKind(comma) {
+			p.expectKind(closed)
+			break
+		}
+	}
+	if o, ok := given["format"]; ok {
+		if st.CSV, st.Binary = strings.EqualFold(o.value, "csv"), strings.EqualFold(o.value, "binary"); !st.CSV && !st.Binary && !strings.EqualFold(o.value, "text") {
+			p.check(p.bad(o, "text, csv or binary", ""))
+		}
+	}
+	if st.Delimiter, st.Quote, st.Null = '\t', '"', `\N`; st.CSV {
+		st.Delimiter, st.Null = ',', ""
+	}
+	for _, o := range slices.SortedFunc(maps.Values(given), func(a, b option) int { return a.at - b.at }) {
+		p.check(p.copyStreamOption(st, o))
+	}
+	switch st.Escape = cmp.Or(st.Escape, st.Quote); {
+	case !st.CSV && strings.ContainsRune(`\.abcdefghijklmnopqrstuvwxyz0123456789`, rune(st.Delimiter)), st.CSV && st.Delimiter == st.Quote:
+		p.fail(0, "", "%c cannot be the delimiter of this format", st.Delimiter)
+	case strings.ContainsAny(st.Null, "\r\n"+string(st.Delimiter)), st.CSV && strings.ContainsRune(st.Null, rune(st.Quote)):
+		p.fail(0, "", "the text for NULL cannot have the delimiter, the quote or a line break")
+	}
+}
+
+// forcedColumns reads *, or names with or without parentheses.
+func (p *queryParser) forcedColumns() (names []string) {
+	if p.isOp(p.i, "*") {
+		p.i++
+		return []string{""}
+	}
+	listed := p.acceptKind(open)
+	for more := true; more; more = p.acceptKind(comma) {
+		names = append(names, p.name().Name)
+	}
+	if listed {
+		p.expectKind(closed)
+	}
+	return names
+}
+
+// copyStreamOption sets an option, once the format is known.
+func (p *parser) copyStreamOption(st *CopyStream, o option) (err error) {
+	fits, character := !st.Binary, (*byte)(nil)
+	switch o.name {
+	case "format", "freeze":
+		fits = true
+	case "encoding":
+		if fits = true; !slices.Contains([]string{"utf8", "utf-8", "unicode"}, strings.ToLower(o.value)) {
+			err = p.bad(o, "UTF8", "")
+		}
+	case "null":
+		st.Null = o.value
+	case "header":
+		if st.Match = st.Into != nil && strings.EqualFold(o.value, "match"); !st.Match {
+			st.Header, err = p.flag(o, "")
+		}
+		st.Header = st.Header || st.Match
+		fits = fits || !st.Header
+	case "delimiter", "delimiters":
+		character = &st.Delimiter
+	case "quote":
+		character, fits = &st.Quote, st.CSV
+	case "escape":
+		character, fits = &st.Escape, st.CSV
+	case "force_quote", "force_not_null", "force_null":
+		fits = st.CSV && (o.name == "force_quote") == (st.Into == nil)
+	default:
+		return p.errorf(o.at, "the options are FORMAT, DELIMITER, NULL, HEADER, QUOTE, ESCAPE, FORCE_QUOTE, FORCE_NOT_NULL, FORCE_NULL and ENCODING", "unknown option %s", o.name)
+	}
+	switch {
+	case !fits:
+		return p.errorf(o.at, "", "option %s does not go with this format or direction", o.name)
+	case character != nil && (len(o.value) != 1 || o.value[0] > '~' || strings.ContainsAny(o.value, "\x00\r\n")):
+		return p.bad(o, `one ASCII character, such as ';' or E'\t'`, "")
+	case character != nil:
+		*character = o.value[0]
+	}
+	return err
+}
+
+// bind is the action of st.Into. As in PostgreSQL, an identity column takes given values.
+func (st *CopyStream) bind(b *binder) (*changedRows, error) {
+	of, err := b.targetColumns(st.columns)
+	sent, values := &plan.Values{}, make([]plan.Expr, len(b.target.Columns))
+	for i := 0; i < len(of) && err == nil; i++ {
+		f := b.target.Columns[of[i]]
+		t := collate.Type{Storage: f.Type}
+		if st.Types != nil {
+			t = st.Types[i]
+		}
+		sent.Add(f.Name, t)
+		if values[of[i]] = plan.NewColumn(i, f.Name, t); t == collate.Unknown {
+			values[of[i]] = &plan.Const{Value: column.Null(f.Type)}
+		} else if st.Types != nil {
+			values[of[i]], err = b.assignable(values[of[i]], of[i], b.change.at)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &changedRows{from: relOf(sent), values: values}, b.addDefaults(values)
+}
+
+// OnlyValues reports whether c is an INSERT … VALUES that reads no table and returns nothing.
+func (c *Change) OnlyValues() bool { return c.Appends && c.constant && c.returning == nil }

@@ -1,0 +1,182 @@
+package statement
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/eau2db/eau2/cluster"
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// Ingest is a statement whose rows come from a client while it runs. The table gets all of them or
+// none. The rows come only once, so it is never retried.
+type Ingest struct {
+	*sql.CopyStream
+	// Open is called once, with the types that the table has for the columns of the rows. It returns
+	// a function for the next rows, which ends with io.EOF. The table keeps none of their memory.
+	Open func(ctx context.Context, columns collate.Schema) (next func() (*vector.Batch, error), err error)
+
+	// If the table is missing and Create is set, or exists and Append is not, the rows become a new
+	// table with the columns New. It takes the place of another only if Replace is set.
+	Create, Append, Replace bool
+	New                     collate.Schema
+}
+
+// Properties implements sql.Statement.
+func (*Ingest) Properties() sql.Properties { return sql.Properties{Kind: "COPY"} }
+
+func (s *statement) ingest(st *Ingest) (*Result, error) {
+	ref := st.Into.Table
+	exists := s.exists(ref.Name)
+	if exists && st.Append || !exists && !st.Create {
+		return s.modifyWith(st.Into, st.append)
+	}
+	name, err := s.nameOf(ref.Name)
+	if err == nil && st.Replace {
+		err = s.isView(ref, false)
+	}
+	var w *load.Writer
+	var old *cluster.Replacement
+	if err == nil && !st.Replace {
+		w, err = s.NewWriter(s.ctx, name, "", st.New.Columns, st.New.OfResult()...)
+	} else if err == nil {
+		if old, err = s.Node.Replacing(s.ctx, name); err == nil {
+			defer old.End()
+			w, err = s.Replace(s.ctx, old, st.New.Columns, st.New.OfResult()...)
+		}
+	}
+	if err != nil {
+		return nil, s.at(ref, err)
+	}
+	defer w.Abort()
+	if err = st.each(s, st.New, func(b *vector.Batch) error { return w.Batch(s.ctx, b) }); err == nil && old != nil {
+		err = old.Hold(s.ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	r := &Result{Affected: w.Len(), Warnings: append(w.LostTypes(), s.underReplicated(name)...)}
+	if err := w.Commit(s.ctx); err != nil {
+		return nil, s.at(ref, err)
+	}
+	return r, nil
+}
+
+// each passes the rows to f.
+func (st *Ingest) each(s *statement, columns collate.Schema, f func(*vector.Batch) error) error {
+	s.consumes = true
+	next, err := st.Open(s.ctx, columns)
+	for err == nil {
+		var b *vector.Batch
+		if b, err = next(); err == io.EOF {
+			return s.ctx.Err()
+		} else if err == nil {
+			b.Losses, b.Stop = loss.From(s.ctx), s.ctx.Err
+			err = cmp.Or(f(b), s.ctx.Err())
+		}
+	}
+	return err
+}
+
+// append computes the query n of st.Into for the rows, and writes the results.
+func (st *Ingest) append(m *modifier, n plan.Node) error {
+	var columns collate.Schema
+	p := n.(*plan.Project)
+	for _, f := range p.Input.Fields() {
+		columns.Add(f.Name, m.target.Type(slices.IndexFunc(m.target.Columns, func(c column.Field) bool { return c.Name == f.Name })))
+	}
+	values, cols := make([]*eval.Evaluator, len(p.Exprs)), make([]*vector.Vec, len(p.Exprs))
+	for i, x := range p.Exprs {
+		values[i] = eval.New(x)
+	}
+	return st.each(m.statement, columns, func(b *vector.Batch) (err error) {
+		for i, value := range values {
+			if cols[i], err = value.Eval(b); err != nil {
+				return err
+			}
+		}
+		return m.apply(vector.NewBatch(b.Len(), cols))
+	})
+}
+
+// Repeated runs a statement that changes rows once for each row of values of its parameters, the
+// first of which are the arguments of Run. All runs take effect or none.
+type Repeated struct {
+	First sql.Statement
+	Next  func() ([]sql.Arg, error) // returns nil after the last row
+}
+
+// Properties implements sql.Statement.
+func (st *Repeated) Properties() sql.Properties {
+	return sql.Properties{Kind: st.First.Properties().Kind}
+}
+
+func (s *statement) repeat(st *Repeated) (*Result, error) {
+	first, ok := st.First.(*sql.Change)
+	if !ok {
+		return nil, errors.New("only INSERT, UPDATE, DELETE and MERGE take several rows of parameters")
+	}
+	if first.OnlyValues() { // they become one append
+		return s.modifyWith(first, func(m *modifier, _ plan.Node) error {
+			return st.each(s, func(c *sql.Change) error {
+				b, err := s.bindChange(c.For(m.target))
+				if err != nil {
+					return err
+				}
+				s.warnings = append(s.warnings, b.Warnings...)
+				return m.write(b.Plan)
+			})
+		})
+	}
+	lock, all := (*cluster.Tx).Lock, &Result{}
+	if first.Appends {
+		lock = (*cluster.Tx).LockLocal
+	}
+	return s.changeWith(lock, first.Table, func(*cluster.Tx, string) (*Result, error) {
+		return all, st.each(s, func(c *sql.Change) error {
+			r, err := s.modify(c)
+			if err != nil {
+				return err
+			}
+			all.Affected, s.warnings = all.Affected+r.Affected, append(s.warnings, r.Warnings...)
+			return r.Close()
+		})
+	})
+}
+
+// maxRepeatedWarnings is the number of warnings of a Repeated after which it drops further ones.
+const maxRepeatedWarnings = 20
+
+// each calls f with the statement for each row, whose values are in s.args then.
+func (st *Repeated) each(s *statement, f func(*sql.Change) error) error {
+	s.consumes = true
+	for row := 1; s.args != nil; row++ {
+		parsed, release, err := Parse(s.ctx, s.tables.memory, s.session.Settings().Dialect, s.text, s.args)
+		if err == nil {
+			err = f(parsed.(*sql.Change))
+		}
+		if release(); err == nil {
+			s.args, err = st.Next()
+		} else if e := (*sql.Error)(nil); errors.As(err, &e) {
+			e.Msg += fmt.Sprintf(" (row %d of the parameters)", row)
+		}
+		if err = cmp.Or(err, s.ctx.Err()); err != nil {
+			return err
+		}
+		slices.Sort(s.warnings)
+		s.warnings = slices.Compact(s.warnings)
+		s.warnings = s.warnings[:min(len(s.warnings), maxRepeatedWarnings)]
+	}
+	return nil
+}
