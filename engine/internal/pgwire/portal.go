@@ -148,6 +148,9 @@ func (c *conn) complete(tag string) { c.send(&pgproto3.CommandComplete{CommandTa
 func (c *conn) start(ctx context.Context, p *portal, last func() bool) (err error) {
 	var st sql.Statement
 	p.ran = true
+	if is, err := c.copy(ctx, p.Text, p, last); is || err != nil {
+		return err
+	}
 	if st, p.release, err = c.Parse(ctx, p.Text, p.args); err != nil {
 		return err
 	}
@@ -157,8 +160,8 @@ func (c *conn) start(ctx context.Context, p *portal, last func() bool) (err erro
 	switch st := st.(type) {
 	case *sql.Cursor:
 		return c.cursor(ctx, p, st, last)
-	case *sql.Copy, *sql.Backup:
-		return &sql.Error{Pos: -1, Code: "42501", Msg: st.Properties().Kind + " cannot write to the files of the node",
+	case *sql.Backup:
+		return &sql.Error{Pos: -1, Code: "42501", Msg: "BACKUP cannot write to the files of the node",
 			Hint: `COPY … TO STDOUT sends rows to the client, as \copy in psql does`}
 	case *sql.Change: // it must not commit rows that cannot be returned
 		if now := (&prepared{oids: p.oids}); !p.simple && st.Properties().ReturnsRows {

@@ -64,6 +64,9 @@ func (c *conn) parse(m *pgproto3.Parse) error {
 
 // prepare finds the types of the parameters and columns of p, which are those of text.
 func (c *conn) prepare(ctx context.Context, p *prepared, text string) error {
+	if is, err := c.copy(ctx, text, nil, nil); is || err != nil {
+		return err
+	}
 	st, release, err := c.Prepare(ctx, text)
 	defer release()
 	if err != nil {

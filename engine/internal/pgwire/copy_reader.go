@@ -1,0 +1,391 @@
+package pgwire
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/binary"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"unsafe"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/pgtype"
+	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+const (
+	maxCopyRow    = 64 << 20  // bytes
+	copyText      = 256 << 10 // bytes of strings that end a batch
+	copySignature = "PGCOPY\n\xff\r\n\x00"
+
+	// In the text format, a backslash and one of the letters stands for a control character.
+	escapeLetters, escapedBytes = "bfnrtv", "\b\f\n\r\t\v"
+)
+
+var errLongRow = errorf("54000", "a row can have 64 MiB")
+
+// copyReader makes batches of the data of a COPY FROM.
+type copyReader struct {
+	*sql.CopyStream
+	receive func() ([]byte, error)  // returns more data, or io.EOF from the end on
+	reserve func(bytes int64) error // is told how much memory the reader needs in all
+	columns []copyColumn
+	vecs    []*vector.Vec
+	text    []byte // the strings of vecs
+
+	space, unread []byte    // unread lies in space
+	fields        [][]byte  // of the last line; nil is NULL
+	special       [256]bool // the bytes that end the plain beginning of a field
+	line          int64
+	column        string // whose value is wrong
+}
+
+type copyColumn struct {
+	*pgtype.Decoder
+	name               string
+	narrow             map[int]*pgtype.Decoder // by size: ADBC sends the types of its CREATE TABLE
+	neverNull, mayNull bool                    // FORCE_NOT_NULL and FORCE_NULL
+}
+
+// open prepares r for some columns, and reads the header.
+func (r *copyReader) open(s collate.Schema, losses *loss.Tally) error {
+	r.special[r.Quote], r.special['\\'] = r.CSV, !r.CSV || r.Quote == '\\'
+	r.special[r.Delimiter], r.special['\r'] = true, true
+	neverNull, err1 := forced(r.ForceNotNull, s)
+	mayNull, err2 := forced(r.ForceNull, s)
+	for i, f := range s.Columns {
+		decoder := func(oid pgtype.OID) *pgtype.Decoder { return pgtype.NewDecoder(oid, r.Binary, f.Name, losses) }
+		oid, _ := pgtype.Of(s.Type(i))
+		c := copyColumn{Decoder: decoder(oid), name: f.Name, neverNull: neverNull[i], mayNull: mayNull[i]}
+		if r.Binary && oid == pgtype.Int8 {
+			c.narrow = map[int]*pgtype.Decoder{2: decoder(pgtype.Int2), 4: decoder(pgtype.Int4)}
+		} else if r.Binary && oid == pgtype.Float8 {
+			c.narrow = map[int]*pgtype.Decoder{4: decoder(pgtype.Float4)}
+		}
+		r.columns, r.vecs = append(r.columns, c), append(r.vecs, &vector.Vec{Type: f.Type})
+	}
+	if err := cmp.Or(err1, err2); err != nil {
+		return err
+	}
+	return r.located(r.header())
+}
+
+// forced says for each column whether an option such as FORCE_NULL names it.
+func forced(names []string, s collate.Schema) (is []bool, err error) {
+	is = slices.Repeat([]bool{slices.Contains(names, "")}, len(s.Columns))
+	for _, name := range names {
+		if i := slices.IndexFunc(s.Columns, func(f column.Field) bool { return strings.EqualFold(f.Name, name) }); i >= 0 {
+			is[i] = true
+		} else if name != "" {
+			err = errorf("42P10", "a FORCE option names the column %s, which the COPY does not have", name)
+		}
+	}
+	return is, err
+}
+
+// located adds the line and the column to an error.
+func (r *copyReader) located(err error) error {
+	if err == nil || err == io.EOF {
+		return err
+	} else if r.column != "" {
+		r.column = ", column " + r.column
+	}
+	return fmt.Errorf("COPY %s, line %d%s: %w", r.Into.Table.Name, max(r.line, 1), r.column, err)
+}
+
+func (r *copyReader) header() error {
+	if r.Binary {
+		h, err := r.take(len(copySignature) + 8)
+		if err != nil {
+			return err
+		} else if !bytes.HasPrefix(h, []byte(copySignature+"\x00\x00")) { // these flags must be understood
+			return errorf("22P04", "the data does not begin as binary COPY does")
+		}
+		_, err = r.take(int(binary.BigEndian.Uint32(h[len(h)-4:])))
+		return err
+	} else if !r.Header {
+		return nil
+	}
+	line, err := r.readLine()
+	if err == io.EOF || err == nil && !r.Match {
+		return nil
+	} else if err == nil {
+		err = r.split(line, false)
+	}
+	for i := 0; i < len(r.fields) && err == nil; i++ {
+		if string(r.fields[i]) != r.columns[i].name {
+			r.column, err = r.columns[i].name, errorf("22P04", "the header has %.100q", r.fields[i])
+		}
+	}
+	return err
+}
+
+// next returns the next rows, which are valid until the next call, or io.EOF.
+func (r *copyReader) next() (_ *vector.Batch, err error) {
+	n, most, read := 0, min(vector.Size, 1+copyText/8/len(r.vecs)), r.textRow
+	for _, v := range r.vecs {
+		v.Reset(v.Type, most)
+	}
+	if r.text = r.text[:0]; r.Binary {
+		read = r.binaryRow
+	}
+	for err == nil && n < most && len(r.text) < copyText {
+		if err = read(n); err == nil {
+			n++
+		}
+	}
+	if err != nil && (err != io.EOF || n == 0) {
+		return nil, r.located(err)
+	}
+	cols := make([]*vector.Vec, len(r.vecs))
+	for i, v := range r.vecs {
+		cols[i] = new(vector.Vec)
+		cols[i].Slice(v, 0, n)
+	}
+	return vector.NewBatch(n, cols), r.reserve(int64(len(r.space) + cap(r.text)))
+}
+
+// set decodes a value. nil is NULL.
+func (r *copyReader) set(col, row int, data []byte) error {
+	c := &r.columns[col]
+	d := c.Decoder
+	if c.narrow != nil && len(data) < 8 {
+		d = cmp.Or(c.narrow[len(data)], d)
+	}
+	v, err := d.Value(data)
+	if err != nil {
+		r.column = c.name
+		return err
+	}
+	if at := len(r.text); v.Str != "" {
+		r.text = append(r.text, v.Str...)
+		v.Str = unsafe.String(&r.text[at], len(v.Str))
+	}
+	r.vecs[col].Set(row, v)
+	return nil
+}
+
+// fill appends the data of a message to r.unread, which may move.
+func (r *copyReader) fill() error {
+	data, err := r.receive()
+	if need := len(r.unread) + len(data); need > cap(r.unread) {
+		if need += len(r.unread) / 2; need > len(r.space) { // so a long row is not moved for each message
+			if err := r.reserve(int64(need + bufferBytes + cap(r.text))); err != nil {
+				return err
+			}
+			r.space = make([]byte, need+bufferBytes)
+		}
+		r.unread = r.space[:copy(r.space, r.unread)]
+	}
+	r.unread = append(r.unread, data...)
+	return err
+}
+
+// take returns the next n bytes of the binary format. They are valid until the next call.
+func (r *copyReader) take(n int) (data []byte, err error) {
+	if n < 0 || n > maxCopyRow {
+		return nil, errLongRow
+	}
+	for len(r.unread) < n {
+		if err := r.fill(); err == io.EOF {
+			return nil, errorf("22P04", "the data ends too early")
+		} else if err != nil {
+			return nil, err
+		}
+	}
+	data, r.unread = r.unread[:n], r.unread[n:]
+	return data, nil
+}
+
+// more returns io.EOF unless there is unread data.
+func (r *copyReader) more() (err error) {
+	for len(r.unread) == 0 && err == nil {
+		err = r.fill()
+	}
+	return err
+}
+
+func (r *copyReader) binaryRow(row int) error {
+	r.line++
+	if err := r.more(); err != nil {
+		return err
+	}
+	data, err := r.take(2)
+	if err != nil {
+		return err
+	}
+	if n := int(int16(binary.BigEndian.Uint16(data))); n == -1 {
+		return cmp.Or(r.more(), errorf("22P04", "there is data after the mark of the end"))
+	} else if n != len(r.columns) {
+		return errorf("22P04", "the row has %d values, for %d columns", n, len(r.columns))
+	}
+	for col, size := 0, 0; col < len(r.columns) && err == nil; col++ {
+		if data, err = r.take(4); err != nil {
+			break
+		}
+		if n := int(int32(binary.BigEndian.Uint32(data))); n == -1 {
+			err = r.set(col, row, nil)
+		} else if size += n; size > maxCopyRow {
+			err = errLongRow
+		} else if data, err = r.take(n); err == nil {
+			err = r.set(col, row, data)
+		}
+	}
+	return err
+}
+
+func (r *copyReader) textRow(row int) error {
+	line, err := r.readLine()
+	if err == nil {
+		err = r.split(line, true)
+	}
+	for col := 0; col < len(r.fields) && err == nil; col++ {
+		err = r.set(col, row, r.fields[col])
+	}
+	return err
+}
+
+// readLine returns the text of the next row, without its line break.
+func (r *copyReader) readLine() (line []byte, err error) {
+	r.line++
+	from, at, quoted := 0, 0, false // the last line break is before from, and none is before at
+	for {
+		i := bytes.IndexByte(r.unread[at:], '\n')
+		if at += i + 1; i < 0 {
+			at = len(r.unread)
+		}
+		if at > maxCopyRow {
+			return nil, errLongRow
+		} else if i >= 0 {
+			line = r.unread[:at-1]
+			if quoted = r.CSV && r.quotedAfter(line[from:], quoted); !quoted && !r.escapesNext(line) {
+				break
+			} else if from = at; quoted {
+				r.line++
+			}
+		} else if err := r.fill(); err == io.EOF && at > 0 {
+			line = r.unread
+			break
+		} else if err != nil {
+			return nil, err
+		}
+	}
+	r.unread = r.unread[at:]
+	if rest, ok := bytes.CutSuffix(line, []byte("\r")); ok && !r.escapesNext(rest) {
+		line = rest
+	}
+	for string(line) == `\.` && err == nil { // what follows does not count, but a CopyFail does
+		r.unread = nil
+		_, err = r.receive()
+	}
+	return line, err
+}
+
+// escapesNext reports whether text ends with the backslash of an escape.
+func (r *copyReader) escapesNext(text []byte) (odd bool) {
+	for i := len(text) - 1; !r.CSV && i >= 0 && text[i] == '\\'; i-- {
+		odd = !odd
+	}
+	return odd
+}
+
+// quotedAfter reports whether a quote of CSV is open after text.
+func (r *copyReader) quotedAfter(text []byte, quoted bool) bool {
+	if r.Escape == r.Quote {
+		return quoted != (bytes.Count(text, []byte{r.Quote})%2 == 1)
+	}
+	for i := 0; i < len(text); i++ {
+		if quoted && text[i] == r.Escape {
+			i++
+		} else if text[i] == r.Quote {
+			quoted = !quoted
+		}
+	}
+	return quoted
+}
+
+// split sets r.fields, one for each column. It removes quotes and escapes in place. force says
+// whether the FORCE options apply.
+func (r *copyReader) split(line []byte, force bool) (err error) {
+	r.fields = r.fields[:0]
+	for start := 0; start <= len(line); {
+		if len(r.fields) == len(r.columns) {
+			return errorf("22P04", "there is data after the last column")
+		}
+		c, i := &r.columns[len(r.fields)], start
+		for i < len(line) && !r.special[line[i]] {
+			i++
+		}
+		field, null := line[start:i], false
+		switch rest := line[start:]; {
+		case !r.CSV && bytes.HasPrefix(rest, []byte(r.Null)) && (len(rest) == len(r.Null) || rest[len(r.Null)] == r.Delimiter):
+			null, i = true, start+len(r.Null)
+		case i == len(line) || line[i] == r.Delimiter:
+			null = r.CSV && string(field) == r.Null && !(force && c.neverNull)
+		default:
+			if field, i, err = r.unquote(field, line, i); err != nil {
+				r.column = c.name
+				return err
+			}
+			null = force && c.mayNull && string(field) == r.Null
+		}
+		if null {
+			field = nil
+		}
+		r.fields, start = append(r.fields, field), i+1
+	}
+	if len(r.fields) < len(r.columns) {
+		r.column, err = r.columns[len(r.fields)].name, errorf("22P04", "the value is missing")
+	}
+	return err
+}
+
+// unquote appends the rest of a field, from line[i] on, to its beginning. It returns its end.
+func (r *copyReader) unquote(field, line []byte, i int) (_ []byte, end int, _ error) {
+	quoted := false
+	for ; i < len(line) && (quoted || line[i] != r.Delimiter); i++ {
+		c, last := line[i], i+1 == len(line)
+		switch {
+		case quoted && c == r.Escape && !last && (line[i+1] == c || line[i+1] == r.Quote):
+			c, i = line[i+1], i+1
+		case r.CSV && c == r.Quote:
+			quoted = !quoted
+			continue
+		case !quoted && c == '\r':
+			return nil, 0, errorf("22P04", `a carriage return needs quotes in CSV, and is \r in text`)
+		case r.CSV || c != '\\':
+		case last || line[i+1] == '.':
+			return nil, 0, errorf("22P04", `a backslash ends the data, or \. is not alone on its line`)
+		default:
+			c, i = unescape(line, i+1)
+		}
+		field = append(field, c)
+	}
+	if quoted {
+		return nil, 0, errorf("22P04", "a quote is not closed")
+	}
+	return field, i, nil
+}
+
+// unescape returns the byte for which line[i:] stands after a backslash, and the escape's last index.
+func unescape(line []byte, i int) (c byte, last int) {
+	if k := strings.IndexByte(escapeLetters, line[i]); k >= 0 {
+		return escapedBytes[k], i
+	}
+	from, base := i, 8
+	if line[i] == 'x' {
+		from, base = i+1, 16
+	}
+	for end := min(i+3, len(line)); end > from && (base == 16 || line[i]-'0' < 8); end-- {
+		if n, err := strconv.ParseUint(string(line[from:end]), base, 16); err == nil {
+			return byte(n), end - 1
+		}
+	}
+	return line[i], i
+}
