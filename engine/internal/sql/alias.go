@@ -43,7 +43,8 @@ func (s *source) checkAlias(i int) error {
 	word := strings.ToLower(s.raw(i))
 	if s.joinWord(i+1) < 0 && word != "apply" {
 		hint, known := foreignTableWords[word]
-		if !known || s.kind(i-1) == closed && word != "with" || s.uses(i) { // any word can be the alias of a subquery
+		anyWord := s.kind(i-1) == closed || s.dialect == Postgres && word != "returning" // can be the alias
+		if !known || anyWord && word != "with" || s.uses(i) {
 			return nil
 		}
 		return s.errorf(i, hint, "%s is not supported here", strings.ToUpper(word))

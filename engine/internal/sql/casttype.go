@@ -82,6 +82,9 @@ func (s *source) parseScalarType(lo int) (c castType, next int, err error) {
 	if second := typeWords[w]; second != "" && s.is(next, second) || second == "INTEGER" && s.is(next, "INT") {
 		next++
 	}
+	if s.dialect == Postgres && next == lo+1 && (w == "CHAR" || w == "CHARACTER") {
+		c.size = 1
+	}
 	if (c.date != "" && c.t.Of != column.Date || w == "FLOAT") && s.kind(next) == open && s.kind(next+1) == number && s.kind(next+2) == closed {
 		next += 3 // all digits of a fraction are kept
 	}

@@ -74,8 +74,11 @@ func (b *binder) comparable(at int, xs []plan.Expr) (err error) {
 		return nil
 	}
 	k := plan.CommonKind(xs...)
-	for i := 0; i < len(xs) && !b.is(at, "nullif"); i++ { // NULLIF(day, 'n/a') removes what is no date
-		if xs[i], err = b.timeLiteral(xs[i], k); err != nil {
+	for i := 0; i < len(xs) && len(xs) > 1 && !b.is(at, "nullif"); i++ { // NULLIF(day, 'n/a') removes what is no date
+		if xs[i], err = b.timeLiteral(xs[i], k); err == nil {
+			xs[i], err = b.arrayLiteral(xs[i], plan.TypeOf(xs[1-min(i, 1)]))
+		}
+		if err != nil {
 			return b.wrap(at, "", err)
 		}
 	}
@@ -139,6 +142,10 @@ func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 	switch {
 	case plan.IsAlwaysNull(x):
 		return b.converted(x, e)
+	case c.t.IsList():
+		if x, err = b.arrayLiteral(x, c.t); err != nil {
+			return nil, b.wrap(start(e.X), "", err)
+		}
 	case text && number && c.t.Storage != column.String && (!c.decimal || c.t.Storage == column.Float):
 		if x, err = b.fromText(x, c.t.Storage); err != nil {
 			return nil, b.wrap(start(e.X), "", err)
@@ -183,6 +190,8 @@ func (b *binder) stored(x plan.Expr, t collate.Type) (plan.Expr, error) {
 		return asInt(x), nil
 	case t == stringType && x.Type() != column.String:
 		return asText(x), nil
+	case t.IsList():
+		return b.arrayLiteral(x, t)
 	}
 	return b.timeLiteral(x, t.Kind)
 }

@@ -73,6 +73,9 @@ func (b *binder) form(e ast.Expr, sc *scope) (plan.Expr, error) {
 		if isUnnest(e) {
 			return b.unnestCall(e, sc)
 		}
+		if x, err := b.postgresCall(e, sc); x != nil || err != nil {
+			return x, err
+		}
 		if x, err := b.listCall(e, sc); x != nil || err != nil {
 			return x, err
 		}

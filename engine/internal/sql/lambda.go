@@ -225,6 +225,9 @@ func (b *binder) anyElement(e ast.Compare, q *ast.Quantified, elements *ast.Elem
 	if err != nil {
 		return nil, err
 	}
+	if xs[1], err = b.arrayLiteral(xs[1], collate.ListOf(plan.PartType(xs[0]))); err != nil {
+		return nil, b.wrap(elements.Lo, "", err)
+	}
 	if err := plan.CheckList(q.Word, xs[1]); err != nil {
 		return nil, b.callError(elements.Lo, err)
 	}

@@ -87,7 +87,7 @@ func (s *source) startsLimit(i int) bool {
 		return s.is(i+1, "first", "next")
 	}
 	k := s.kind(i + 1)
-	return s.is(i, "limit", "offset") && (k == number || k == param || k == stringLit || s.isOp(i+1, "-") || s.is(i+1, "all", "null"))
+	return s.is(i, "limit", "offset") && (k == number || k == param || k == stringLit || s.isOp(i+1, "-") || s.is(i+1, "all", "null") || k == open && s.dialect == Postgres)
 }
 
 // startsTop reports whether token i is the TOP of SELECT TOP 3 *, and not a column.

@@ -236,6 +236,11 @@ func (b *binder) ofLists(name string, l, r ast.Expr, sc *scope) (plan.Expr, erro
 	if err != nil {
 		return nil, err
 	}
+	for i := range xs {
+		if xs[i], err = b.arrayLiteral(xs[i], plan.TypeOf(xs[1-i])); err != nil {
+			return nil, b.wrap(start(l), "", err)
+		}
+	}
 	return b.applyFunc(function.BuiltIn(name), start(l), xs)
 }
 

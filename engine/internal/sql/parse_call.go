@@ -14,6 +14,9 @@ import (
 func (p *queryParser) call(first ...ast.Expr) *ast.Call {
 	lo := p.i
 	c := &ast.Call{Name: p.upper(), Args: first}
+	if p.dialect == Postgres {
+		c.Name = postgresName(c.Name)
+	}
 	if c.Name == "COLUMNS" && p.columns == nil {
 		p.columns = c
 	}

@@ -158,6 +158,14 @@ func (p *queryParser) operand() ast.Expr {
 				p.fail(p.i, "write json -> 'name', json -> 0 or json -> '$.list[0].name'", "expected a path after %s", p.raw(at))
 			}
 			x = &ast.Binary{Op: p.raw(at), Left: x, Right: p.path(), Span: p.span(lo)}
+		case p.isOp(at, "#>"), p.isOp(at, "#>>"):
+			p.i++
+			steps := p.primary()
+			if typ := p.i + 1; p.isOp(p.i, "::") {
+				p.castType()
+				steps = &ast.Cast{Span: p.span(at + 1), X: steps, Type: typ}
+			}
+			x = &ast.Call{Name: p.raw(at), Args: []ast.Expr{x, steps}, Span: p.span(lo)}
 		case p.kind(at) == dot:
 			x = p.member(x, lo)
 		case p.kind(at) == bracket:

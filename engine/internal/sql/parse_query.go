@@ -304,6 +304,11 @@ func (p *queryParser) rowCount(clause string) ast.Expr {
 		return p.call()
 	case p.inMacro && k == word:
 		return p.name()
+	case p.dialect == Postgres && (k == open || p.kind(p.i+1) == op && !p.isOp(p.i+1, "%")): // LIMIT $1::int
+		x, lo := &ast.Paren{}, p.i
+		p.expr(&x.X)
+		x.Span = p.span(lo)
+		return x
 	case k != number && k != param && k != stringLit, p.kind(p.i+1) == op && !p.isOp(p.i+1, "%"):
 		p.fail(p.i, "", needsNumber, clause)
 	}

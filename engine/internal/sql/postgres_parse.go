@@ -7,13 +7,13 @@ import (
 )
 
 // bareCalls has the functions that PostgreSQL calls without parentheses.
-var bareCalls = wordSet("current_user", "session_user", "current_role", "current_schema", "current_catalog")
+var bareCalls = wordSet("user", "current_user", "session_user", "current_role", "current_schema", "current_catalog")
 
 // postgresOperand is keyword for the spellings of PostgreSQL. w is the word in lower case.
 func (p *queryParser) postgresOperand(w string) ast.Expr {
 	lo, next := p.i, p.kind(p.i+1)
 	if bareCalls[w] && next != open {
-		return &ast.Call{Name: p.upper(), Span: p.span(lo)}
+		return &ast.Call{Name: postgresName(p.upper()), Span: p.span(lo)}
 	}
 	after := lo + 1
 	if next == open {

@@ -94,7 +94,7 @@ func dateForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 // jsonForm binds JSON_OBJECT(name, value, …) and JSON_ARRAY(value, …).
 func jsonForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
 	marks, between := "{}", []string{": ", ", "}
-	if b.is(tok, "json_array", "json_build_array") {
+	if b.is(tok, "json_array", "json_build_array", "jsonb_build_array") {
 		marks, between = "[]", []string{", "}
 	} else if len(args)%2 == 1 {
 		return nil, b.errorf(tok, "", "%s needs a value for each name", strings.ToUpper(b.value(tok)))

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
@@ -25,6 +26,8 @@ func (b *binder) tableFunction(e *ast.Source, call *ast.Call, outer *scope) (r *
 		return b.listTable(e, call, name, outer)
 	case f == "generate_series", f == "range":
 		return b.series(call, name, outer)
+	case b.dialect == Postgres && !isTableFunction(f) && (isFunction(call.Name) || postgresMacro(call) != "" || function.OfPostgres(call.Name) != nil):
+		r, err = b.callTable(e, call, outer)
 	case !isTableFunction(f):
 		r, err = b.macroTable(call, outer)
 	default:

@@ -355,7 +355,7 @@ func (l *lexer) colon(start int) token {
 }
 
 // operators has the longer operators first.
-var operators = strings.Fields("<=> ->> -> @> <@ <= <> << >= >> != == ** || && // + - * / % & | ^ ~ ! = < >")
+var operators = strings.Fields("<=> ->> -> #>> #> @> <@ <= <> << >= >> != == ** || && // + - * / % & | ^ ~ ! = < >")
 
 func (l *lexer) operator(start int) (token, *errAt) {
 	rest := l.text[start:]

@@ -1,0 +1,169 @@
+package function
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/match"
+)
+
+// Only the dialect of PostgreSQL has these functions, so their names stay free in the others.
+func init() {
+	for name, o := range map[string]Overload{
+		"FORMAT":         {Args: []column.Type{column.String}, Variadic: true, AsText: true, NullSafe: true, Result: column.String, Eval: formatSQL},
+		"QUOTE_IDENT":    text1(func(dst []byte, s string) ([]byte, error) { return append(dst, QuoteIdent(s)...), nil }),
+		"PARSE_IDENT":    text1(parseIdent),
+		"PG_SIZE_PRETTY": fn1(sizePretty),
+		"TRANSLATE":      text3(translate),
+		"SUBSTRING":      regexpOverload(column.String, nil, 0, -1, 1, firstGroup),
+		"PG_SLEEP":       {Args: []column.Type{column.Float}, Result: column.String, Eval: sleep},
+	} {
+		hide(&Func{Name: "POSTGRES " + name, Class: classString, Usage: name + "(…)", Overloads: overloads(o)})
+	}
+	OfPostgres("PG_SLEEP").Varies = PerRow
+}
+
+// OfPostgres returns the function that has a name in the dialect of PostgreSQL alone, or nil.
+func OfPostgres(name string) *Func { return byName["POSTGRES "+name] }
+
+// keywords has, in order, the words that PostgreSQL 15 does not take as a name everywhere.
+var keywords = strings.Fields(`all analyse analyze and any array as asc asymmetric authorization between bigint binary bit boolean both case cast char
+	character check coalesce collate collation column concurrently constraint create cross current_catalog current_date current_role current_schema
+	current_time current_timestamp current_user dec decimal default deferrable desc distinct do else end except exists extract false fetch float for
+	foreign freeze from full grant greatest group grouping having ilike in initially inner inout int integer intersect interval into is isnull join
+	lateral leading least left like limit localtime localtimestamp national natural nchar none normalize not notnull null nullif numeric offset on only
+	or order out outer overlaps overlay placing position precision primary real references returning right row select session_user setof similar
+	smallint some substring symmetric table tablesample then time timestamp to trailing treat trim true union unique user using values varchar variadic
+	verbose when where window with xmlattributes xmlconcat xmlelement xmlexists xmlforest xmlnamespaces xmlparse xmlpi xmlroot xmlserialize xmltable`)
+
+// QuoteIdent returns a name in double quotes if PostgreSQL needs them.
+func QuoteIdent(s string) string {
+	if _, keyword := slices.BinarySearch(keywords, s); !keyword && s != "" && s[0] > '9' && strings.Trim(s, "abcdefghijklmnopqrstuvwxyz_0123456789") == "" {
+		return s
+	}
+	return `"` + strings.ReplaceAll(s, `"`, `""`) + `"`
+}
+
+func quoteLiteral(s string) string {
+	if s = "'" + strings.ReplaceAll(s, "'", "''") + "'"; strings.Contains(s, `\`) {
+		return "E" + strings.ReplaceAll(s, `\`, `\\`)
+	}
+	return s
+}
+
+var sqlDirective = match.Regexp(`^%(?:([1-9]\d{0,3})\$)?(-?)(\d{0,6})([sIL])`)
+
+// formatSQL is the FORMAT of PostgreSQL: %s is a value, %I a name and %L a literal.
+func formatSQL(args []*vector.Vec, out *vector.Vec) error {
+	cols := strs(args)
+	return eachString(out, func(dst []byte, i int) ([]byte, error) {
+		if args[0].IsNull(i) {
+			out.SetNull(i)
+			return dst, nil
+		}
+		for format, arg := cols[0][i], 0; len(dst) <= maxString; {
+			at := strings.IndexByte(format, '%')
+			if at < 0 {
+				return append(dst, format...), nil
+			}
+			if dst, format = append(dst, format[:at]...), format[at:]; strings.HasPrefix(format, "%%") {
+				dst, format = append(dst, '%'), format[2:]
+				continue
+			}
+			m := sqlDirective().FindStringSubmatch(format[:min(len(format), 16)])
+			if m == nil {
+				return nil, errors.New("the directives are %s, %I, %L and %%")
+			}
+			if arg++; m[1] != "" {
+				arg, _ = strconv.Atoi(m[1])
+			}
+			s := ""
+			switch null := arg < len(args) && args[arg].IsNull(i); {
+			case arg >= len(args), null && m[4] == "I":
+				return nil, fmt.Errorf("there is no value for %s", m[0])
+			case null && m[4] == "L":
+				s = "NULL"
+			case m[4] == "L":
+				s = quoteLiteral(cols[arg][i])
+			case m[4] == "I":
+				s = QuoteIdent(cols[arg][i])
+			case !null:
+				s = cols[arg][i]
+			}
+			dst, format = fmt.Appendf(dst, "%"+m[2]+strings.TrimLeft(m[3], "0")+"s", s), format[len(m[0]):]
+		}
+		return nil, errTooLong
+	})
+}
+
+var identPart = match.Regexp(`^\s*(?:"((?:[^"]|"")+)"|([A-Za-z_[:^ascii:]][\w$[:^ascii:]]*))\s*(\.|$)`)
+
+// parseIdent appends the list of the names in s, which has dots between them.
+func parseIdent(dst []byte, s string) ([]byte, error) {
+	for rest, before := s, "["; ; before = "," {
+		m := identPart().FindStringSubmatch(rest)
+		if m == nil {
+			return nil, fmt.Errorf("%.100q is not a name", s)
+		}
+		dst = jsontext.AppendString(append(dst, before...), strings.ReplaceAll(m[1], `""`, `"`)+strings.ToLower(m[2]))
+		if rest = rest[len(m[0]):]; m[3] == "" {
+			return append(dst, ']'), nil
+		}
+	}
+}
+
+// sizePretty returns a number of bytes in the first unit in which it rounds to less than 10,240.
+func sizePretty(n int64) string {
+	if -10240 < n && n < 10240 {
+		return strconv.FormatInt(n, 10) + " bytes"
+	}
+	halves, unit := n/512, 0
+	for ; unit < 4 && max(halves, -halves) >= 2*10240-1; unit++ {
+		halves /= 1024
+	}
+	return fmt.Sprintf("%d %cB", halves/2+halves%2, "kMGTP"[unit])
+}
+
+// translate appends s with each character of from replaced by the one at its place in to, if any.
+func translate(dst []byte, s, from, to string) ([]byte, error) {
+	with, runes := map[rune]rune{}, []rune(to)
+	for i, r := range slices.Backward([]rune(from)) {
+		if with[r] = -1; i < len(runes) {
+			with[r] = runes[i]
+		}
+	}
+	return append(dst, strings.Map(func(r rune) rune {
+		if other, ok := with[r]; ok {
+			return other
+		}
+		return r
+	}, s)...), nil
+}
+
+// firstGroup finds what the first group of a pattern matches, or the pattern if it has no group.
+func firstGroup(out *vector.Vec, i int, e *match.Expression, s string, at []int, args []*vector.Vec) error {
+	if len(at) > 0 && e.Groups() > 0 {
+		at = at[2:]
+	}
+	return regexpExtract(out, i, e, s, at, args)
+}
+
+// sleep waits for a number of seconds in each row, or until the statement is stopped.
+func sleep(args []*vector.Vec, out *vector.Vec) error {
+	return eachString(out, func(dst []byte, i int) (_ []byte, err error) {
+		for start := time.Now(); err == nil && time.Since(start).Seconds() < args[0].Float[i]; err = out.Stop() {
+			if out.Stop == nil {
+				return nil, errors.New("it cannot wait here")
+			}
+			time.Sleep(5 * time.Millisecond)
+		}
+		return dst, err
+	})
+}
