@@ -272,3 +272,23 @@ func TestCausesHaveCodes(t *testing.T) {
 		}
 	}
 }
+
+func TestTypedValuesMeanWhatLiteralsMean(t *testing.T) {
+	c, _ := newClients(t)
+	c.must("CREATE TABLE t (i BIGINT, s TEXT)")
+	for _, x := range []struct {
+		text  string
+		value column.Value
+		want  string
+	}{
+		{"SELECT regexp_replace('aa', 'a', 'x', $1)", column.StringValue("i"), "xa"},
+		{"SELECT date_part($1, TIMESTAMP '1970-01-01 00:00:01.5')", column.StringValue("epoch"), "1.5"},
+		{"INSERT INTO t (s) VALUES ($1) RETURNING s", column.FloatValue(2.5), "2.5"},
+		{"INSERT INTO t (i) VALUES ($1) RETURNING i", column.StringValue("12"), "12"},
+	} {
+		arg := sql.TypedArg(x.value, collate.Type{Storage: x.value.Type})
+		if _, rows, err := c.run(x.text, arg); err != nil || !slices.Equal(rows, []string{x.want}) {
+			t.Errorf("%s: %v, %v, want %s", x.text, rows, err, x.want)
+		}
+	}
+}

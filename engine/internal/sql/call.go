@@ -86,9 +86,11 @@ func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if x, err := b.ofList(e, f, args, sc); x != nil || err != nil {
 		return x, err
 	}
-	if f.Class == "date" {
-		for i := range args {
+	for i := range args {
+		if f.Class == "date" {
 			args[i] = b.now(args[i])
+		} else if f.Class == "string" {
+			args[i] = b.revealed(args[i])
 		}
 	}
 	x, err := b.applyFunc(f, tok, b.withMode(f.Name, args))
@@ -260,7 +262,11 @@ func datePartForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, er
 	} else if strings.EqualFold(unit, "week") {
 		unit = "isoweek"
 	}
-	return b.partOf(tok, unit, args, sc)
+	x, err := b.partOf(tok, unit, args, sc)
+	if err == nil && b.isTyped(start(args[0])) { // one type for all units
+		x = asDouble(x)
+	}
+	return x, err
 }
 
 // namedParts has the functions for parts of a date that have no function of the same name.

@@ -311,7 +311,9 @@ func (b *binder) inferArguments(e *ast.Call, sc *scope) {
 		b.same(sc, args[0], last)
 	case keywordIn(e.Name, "EXTRACT", "DATE_PART", "DATE_TRUNC"):
 		b.want(collate.Timestamp.Type(), args[1:min(2, len(args))]...)
-	case !scalar:
+	case e.Name == "SET_CONFIG" && len(args) == 3, e.Name == "CURRENT_SETTING" && len(args) == 2:
+		b.want(boolType, last)
+	case !scalar, f.Name == "FORMAT":
 	case len(args) == 2 && keywordIn(f.Name, "LIST_CONTAINS", "LIST_POSITION", "LIST_APPEND"):
 		b.inferElement(sc, args[0], last)
 	case len(args) == 2 && f.Name == "LIST_PREPEND":

@@ -45,6 +45,8 @@ func (b *binder) sessionCall(e *ast.Call, sc *scope, session Session) (_ plan.Ex
 	null := &plan.Const{Value: column.Null(column.String)}
 	if e.Name == "PG_BACKEND_PID" {
 		return &plan.Const{Value: column.IntValue(session.ProcessID())}, nil
+	} else if b.noValues && b.hasTyped(e) {
+		return &plan.Const{Value: column.StringValue("")}, nil
 	} else if !args[0].Valid {
 		return null, nil
 	}

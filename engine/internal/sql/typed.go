@@ -85,6 +85,18 @@ func (b *binder) typedParam(i int, sc *scope) plan.Expr {
 	return &plan.Cast{X: c, To: c.Type(), Kind: c.Kind}
 }
 
+// revealed returns x as a constant if it is a typed parameter with a value, for places where no type
+// depends on that.
+func (b *binder) revealed(x plan.Expr) plan.Expr {
+	if cast, ok := x.(*plan.Cast); ok {
+		c, _ := cast.X.(*plan.Const)
+		if _, ok := b.fromArgs[c]; ok && c.Value.Valid && plan.TypeOf(c) == plan.TypeOf(x) {
+			return c
+		}
+	}
+	return x
+}
+
 // orSample returns v, the value of the constant x that was written as e. If the values of its
 // parameters are not known, it returns one that serves as a count, a fraction or a distance.
 func (b *binder) orSample(v column.Value, x plan.Expr, e ast.Expr) column.Value {

@@ -202,7 +202,7 @@ func (s *statement) runTemplate(t *template, tables []plan.Table) (*Result, erro
 	for i, a := range s.args {
 		values[i] = a.Value
 	}
-	if t.lookup != nil && !tables[0].(*cluster.Table).Shared() {
+	if t.lookup != nil && (!tables[0].(*cluster.Table).Shared() || !s.Node.Clustered()) {
 		var found []*vector.Batch
 		err := task.Run(func() (err error) {
 			found, err = t.lookup.Run(s.ctx, tables[0], values)
