@@ -72,6 +72,13 @@ type turns struct {
 }
 
 func (n *turns) Query(ctx context.Context, text string, args ...any) (*Rows, error) {
+	if strings.HasPrefix(strings.TrimSpace(text), "SET dialect = 'postgres'") { // each node has a session of its own
+		for _, e := range n.nodes {
+			if _, err := e.Exec(ctx, text); err != nil {
+				return nil, err
+			}
+		}
+	}
 	n.next++
 	return n.nodes[n.next%len(n.nodes)].Query(ctx, text, args...)
 }

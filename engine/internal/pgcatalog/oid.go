@@ -26,3 +26,30 @@ func TableOID(t plan.Table) uint32 {
 func oidOf(id string, attempt uint64) int64 {
 	return firstOID + int64(xxh3.HashStringSeed(id, attempt)%blocks)*blockSize
 }
+
+// assignOIDs gives each table an OID of its own, and returns the tables by these.
+func assignOIDs(all []*relation) map[int64]*relation {
+	byOID, uses := make(map[int64]*relation, len(all)), make(map[int64]int, len(all))
+	for _, r := range all {
+		r.oid = oidOf(r.BaseID, 0)
+		uses[r.oid]++
+	}
+	for _, r := range all {
+		for attempt, moves := uint64(1), uses[r.oid] > 1; moves; attempt++ {
+			r.oid = oidOf(r.BaseID, attempt)
+			moves = uses[r.oid] > 0 || byOID[r.oid] != nil
+		}
+		byOID[r.oid] = r
+	}
+	return byOID
+}
+
+// The OIDs of objects that every database has.
+const (
+	catalogOID = 11
+	publicOID  = 2200
+	schemaOID  = 13000 // information_schema
+	userOID    = 10
+	heapOID    = 2
+	btreeOID   = 403
+)

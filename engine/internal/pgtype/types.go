@@ -64,6 +64,7 @@ var all = func() []Type {
 		{Regclass, 2210, 0, "regclass", "regclass", 4, 'N', 'i', "regclass"},
 		{Regtype, 2211, 0, "regtype", "regtype", 4, 'N', 'i', "regtype"},
 		{Void, 0, 0, "void", "void", 4, 'P', 'i', "void_"},
+		{2279, 0, 0, "trigger", "trigger", 4, 'P', 'i', "trigger_"},
 		{UUID, 2951, 0, "uuid", "uuid", 16, 'U', 'c', "uuid_"},
 		{JSONB, 3807, 0, "jsonb", "jsonb", -1, 'U', 'i', "jsonb_"},
 		{Regnamespace, 4090, 0, "regnamespace", "regnamespace", 4, 'N', 'i', "regnamespace"},

@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/objstore"
 )
 
 // conn is a connection of a client.
@@ -178,11 +179,20 @@ func (c *conn) fail(err error) {
 		return
 	}
 	r := c.response("ERROR", c.abort(err))
+	if readsCatalog(c.at.Text) { // tools write these, and seldom show the error
+		c.server.Server.Core.Logger.Warn("a catalogue query failed", "error", r.Message, "statement", fmt.Sprintf("%.4000s", objstore.Redact(c.at.Text)))
+	}
 	if c.failed = true; c.committed > 0 {
 		r.Detail = fmt.Sprintf("A cluster commits the statements of a batch one by one: the changes of %d stay.", c.committed)
 	}
 	c.send(r)
 	c.flush()
+}
+
+// readsCatalog reports whether a statement seems to read the catalogue.
+func readsCatalog(text string) bool {
+	text = strings.ToLower(text)
+	return strings.Contains(text, "pg_catalog") || strings.Contains(text, "information_schema") || strings.Contains(text, "from pg_")
 }
 
 // response returns the message for an error.

@@ -35,6 +35,11 @@ func (b *binder) expr(e ast.Expr, sc *scope) (plan.Expr, error) {
 
 // form binds an expression according to its kind.
 func (b *binder) form(e ast.Expr, sc *scope) (plan.Expr, error) {
+	if b.hasCatalog() {
+		if x, err := b.catalogExpr(e, sc); x != nil || err != nil {
+			return x, err
+		}
+	}
 	switch e := e.(type) {
 	case *ast.Literal:
 		if b.isTyped(e.Lo) {

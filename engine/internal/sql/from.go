@@ -44,6 +44,11 @@ func (b *binder) from(n ast.Node, outer *scope) (*rel, error) {
 
 // table binds a table, function or derived table.
 func (b *binder) table(e *ast.Source, outer *scope) (*rel, error) {
+	if b.hasCatalog() {
+		if r, err := b.catalogTable(e); r != nil || err != nil {
+			return r, err
+		}
+	}
 	switch of := e.Of.(type) {
 	case *ast.Name:
 		return b.tableName(e, of, outer)

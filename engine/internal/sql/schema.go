@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
@@ -67,9 +68,16 @@ func (b *binder) columnList(at int) (*rel, error) {
 		if err != nil {
 			return nil, b.wrap(at, "", err)
 		}
+		var defined cluster.Schema
+		if stored, ok := t.(*cluster.Table); ok {
+			defined = stored.Schema()
+		}
 		for i, f := range t.Fields() {
-			var row []column.Value
-			for _, text := range []string{"main", name, f.Name, f.Type.String(), "YES"} {
+			row, nullable := []column.Value(nil), "YES"
+			if i < len(defined.Columns) && defined.Columns[i].NotNull {
+				nullable = "NO"
+			}
+			for _, text := range []string{"main", name, f.Name, f.Type.String(), nullable} {
 				row = append(row, column.StringValue(text))
 			}
 			v.Rows = append(v.Rows, append(row, column.IntValue(int64(i+1))))

@@ -119,6 +119,9 @@ func (s *selectBinder) listItems(a *ast.Item, sc *scope) ([]item, error) {
 		return s.unnestItems(a, call, sc)
 	}
 	x, err := s.expr(a.X, sc)
+	if err == nil {
+		x, err = s.shown(x, a.X)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/source"
 	"github.com/eau2db/eau2/engine/internal/spool"
@@ -48,15 +49,16 @@ type Core struct {
 	local        *Session
 	transactions sync.Map // its keys are the *Transaction that have something to roll back
 
-	mu       sync.Mutex
-	closed   bool
-	stopped  error // refuses new statements
-	running  map[*running]bool
-	numbered int            // statements that have got a number
-	active   sync.WaitGroup // counts the running statements
-	plans    planCache
-	files    *source.Cache
-	closing  []func() // the functions given to OnClose
+	mu          sync.Mutex
+	closed      bool
+	stopped     error // refuses new statements
+	running     map[*running]bool
+	numbered    int            // statements that have got a number
+	active      sync.WaitGroup // counts the running statements
+	plans       planCache
+	definitions pgcatalog.Cache
+	files       *source.Cache
+	closing     []func() // the functions given to OnClose
 
 	retention *time.Timer // nil until a table has retention
 }

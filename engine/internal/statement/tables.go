@@ -11,6 +11,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/source"
 	"github.com/eau2db/eau2/engine/internal/sql"
@@ -41,6 +42,7 @@ type Tables struct {
 	files                source.Files
 	noFiles, noNodeFiles error // why File and NodeFile fail, or nil
 
+	catalog   *pgcatalog.Catalog // nil until the statement uses it
 	session   *Session
 	assigned  assignments // by set_config
 	variables []sql.Arg
@@ -131,7 +133,10 @@ func (s *Tables) lookUp(f func() error) error {
 // bind binds a query to the tables.
 func (s *Tables) bind(ctx context.Context, q *sql.Query, args []sql.Arg) (b *sql.Bound, err error) {
 	err = s.lookUp(func() error {
-		b, err = sql.Bind(ctx, q, s, args)
+		s.catalog = nil
+		if b, err = sql.Bind(ctx, q, s, args); err == nil && s.catalog != nil {
+			s.catalog.Narrow(b.Plan)
+		}
 		return err
 	})
 	return b, err

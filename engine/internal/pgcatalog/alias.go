@@ -1,0 +1,178 @@
+package pgcatalog
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/pgtype"
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
+
+// An OID alias type such as regclass compares as a number, and prints as a name. Its values are
+// INTs in a call that has the name of the type and does nothing. A regproc is only a name, because
+// the catalogue lists no functions.
+
+// aliases has what each alias type stands for, and the SQLSTATE for a name that does not exist.
+var aliases = map[string][2]string{
+	"regclass": {"table", "42P01"}, "regtype": {"type", "42704"}, "regnamespace": {"schema", "3F000"}, "regrole": {"role", "42704"},
+}
+
+// IsAlias reports whether a name in lower case is that of an alias type other than regproc.
+func IsAlias(name string) bool { return aliases[name][0] != "" }
+
+// Cast converts an OID or a name to an alias type. With try, an unknown name gives NULL.
+func (c *Catalog) Cast(x plan.Expr, alias string, try bool) (plan.Expr, error) {
+	x, err := c.call(choose(try, "to_", "as_")+alias, &routine{least: 1, result: column.Int, eval: func(c *Catalog, a arguments) any {
+		oid, err := c.resolve(alias, a[0])
+		return choose[any](err == nil, oid, choose[any](try, nil, err))
+	}}, x)
+	if err != nil {
+		return nil, err
+	}
+	return c.call(alias, &routine{least: 1, result: column.Int, eval: func(_ *Catalog, a arguments) any { return a[0].Int }}, x)
+}
+
+// AliasOf returns the alias type of x, or "".
+func AliasOf(x plan.Expr) string {
+	if call, ok := x.(*plan.Call); ok && IsAlias(call.Func.Name) {
+		return call.Func.Name
+	}
+	return ""
+}
+
+// Unwrap returns the OID if x has an alias type, and otherwise x.
+func Unwrap(x plan.Expr) plan.Expr {
+	if AliasOf(x) != "" {
+		return x.(*plan.Call).Args[0]
+	}
+	return x
+}
+
+// Print returns the name for x, which has an alias type.
+func (c *Catalog) Print(x plan.Expr) plan.Expr {
+	alias := AliasOf(x)
+	x, _ = c.call(alias+"out", &routine{least: 1, result: column.String, eval: func(c *Catalog, a arguments) any { return c.nameOf(alias, a[0].Int) }}, x)
+	return x
+}
+
+func (c *Catalog) nameOf(alias string, oid int64) string {
+	switch alias {
+	case "regclass":
+		if i := slices.IndexFunc(layouts, func(l layout) bool { return l.oid == oid }); i >= 0 {
+			return layouts[i].name
+		} else if k := c.key(oid); k != nil {
+			return quote(k.name)
+		} else if r := c.owner(oid); r != nil && r.oid == oid {
+			return quote(r.Name)
+		}
+	case "regtype":
+		if t, ok := pgtype.ByOID(pgtype.OID(oid)); ok {
+			return t.SQLName
+		}
+	case "regnamespace":
+		if schemas[oid] != "" {
+			return schemas[oid]
+		}
+	case "regrole":
+		if oid == userOID {
+			return quote(c.User)
+		}
+	}
+	return choose(oid == 0, "-", strconv.FormatInt(oid, 10))
+}
+
+// number returns the value of an argument that is an INT, or spells one. Otherwise it is 0.
+func number(v column.Value) int64 {
+	if v.Type == column.String {
+		v.Int, _ = strconv.ParseInt(v.Str, 10, 64)
+	}
+	return choose(v.Valid, v.Int, 0)
+}
+
+// otherTypeNames has spellings of types that are neither their Name nor their SQLName.
+var otherTypeNames = map[string]string{"int": "int4", "float": "float8", "decimal": "numeric"}
+
+// resolve returns the OID of an object of an alias type. v is that OID, or a name as in SQL.
+func (c *Catalog) resolve(alias string, v column.Value) (int64, error) {
+	if v.Type != column.String || number(v) != 0 || v.Str == "0" {
+		return number(v), nil
+	}
+	schema, name := splitName(v.Str)
+	switch alias {
+	case "regclass":
+		if l := layoutOf(schema, name); l != nil {
+			return l.oid, nil
+		} else if oid := c.find(name); oid != 0 && (schema == "" || strings.EqualFold(schema, "public")) {
+			return oid, nil
+		}
+	case "regtype":
+		if t, ok := pgtype.ByName(typeName(name)); ok {
+			return int64(t.OID), nil
+		}
+	case "regnamespace":
+		for oid, own := range schemas {
+			if strings.EqualFold(own, name) {
+				return oid, nil
+			}
+		}
+	case "regrole":
+		if name == c.User {
+			return userOID, nil
+		}
+	}
+	return 0, &failure{aliases[alias][1], fmt.Sprintf("unknown %s %.100s", aliases[alias][0], v.Str)}
+}
+
+// typeName returns the name by which pgtype knows a type.
+func typeName(written string) string {
+	name, _, _ := strings.Cut(strings.TrimSuffix(strings.ToLower(written), "[]"), "(")
+	if other, ok := otherTypeNames[name]; ok {
+		name = other
+	}
+	if t, ok := pgtype.ByName(name); ok && strings.HasSuffix(written, "[]") {
+		return "_" + t.Name
+	}
+	return name
+}
+
+// find returns the OID of a table or key, or 0. As in queries, the case counts only where it must.
+func (c *Catalog) find(name string) int64 {
+	if r := c.named(name); r != nil {
+		return r.oid
+	}
+	if i := slices.IndexFunc(c.list(), func(r *relation) bool { return strings.EqualFold(r.Name, name) }); i >= 0 {
+		return c.relations[i].oid
+	}
+	for _, r := range c.list() {
+		for _, k := range r.keys() {
+			if strings.EqualFold(k.name, name) {
+				return k.oid
+			}
+		}
+	}
+	return 0
+}
+
+// splitName returns the last two parts of a name such as public."a.b", without their quotes.
+func splitName(text string) (schema, name string) {
+	var part []byte
+	for i, quoted := 0, false; i < len(text); i++ {
+		switch b := text[i]; {
+		case b == '"':
+			if quoted = !quoted; quoted && i > 0 && text[i-1] == '"' {
+				part = append(part, b)
+			}
+		case b == '.' && !quoted:
+			schema, part = string(part), nil
+		default:
+			part = append(part, b)
+		}
+	}
+	return schema, string(part)
+}
+
+var quote = function.QuoteIdent

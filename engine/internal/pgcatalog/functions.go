@@ -1,0 +1,185 @@
+package pgcatalog
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/pgtype"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// arguments are those of a call, and NULL where it has none.
+type arguments [4]column.Value
+
+// routine is a function of the catalogue. It takes arguments of any type, and is NULL if the first
+// is NULL.
+type routine struct {
+	names       string
+	least, most int
+	result      column.Type
+	eval        func(c *Catalog, a arguments) any // the result may be nil or an error
+}
+
+func always(x any) func(*Catalog, arguments) any { return func(*Catalog, arguments) any { return x } }
+
+// ofRelation returns a function of the table that the first argument has the OID or name of.
+// For a key, the function returns ofKey.
+func ofRelation(ofKey any, f func(*relation) any) func(*Catalog, arguments) any {
+	return func(c *Catalog, a arguments) any {
+		oid, err := c.resolve("regclass", a[0])
+		if r := c.owner(oid); r != nil && r.oid == oid {
+			return f(r)
+		} else if r != nil {
+			return ofKey
+		}
+		return err
+	}
+}
+
+var routines = []routine{
+	{"current_database current_catalog", 0, 0, column.String, func(c *Catalog, _ arguments) any { return c.Database }},
+	{"current_user session_user current_role", 0, 0, column.String, func(c *Catalog, _ arguments) any { return c.User }},
+	{"pg_get_userbyid", 1, 1, column.String, func(c *Catalog, _ arguments) any { return c.User }},
+	{"current_schema", 0, 0, column.String, always("public")},
+	{"current_schemas", 1, 1, column.String, func(_ *Catalog, a arguments) any {
+		return []string{"pg_catalog", "public"}[choose(a[0].String()[0] == 't', 0, 1):]
+	}},
+	{"pg_encoding_to_char", 1, 1, column.String, always("UTF8")},
+	{"pg_client_encoding getdatabaseencoding", 0, 0, column.String, always("UTF8")},
+	{"pg_is_in_recovery", 0, 0, column.Bool, always(false)},
+	{"pg_my_temp_schema", 0, 0, column.Int, always(0)},
+	{"pg_relation_is_publishable pg_is_other_temp_schema", 1, 1, column.Bool, always(false)},
+	{"pg_table_is_visible pg_type_is_visible pg_function_is_visible pg_collation_is_visible pg_opclass_is_visible", 1, 1, column.Bool, always(true)},
+	{"has_table_privilege has_any_column_privilege has_column_privilege has_schema_privilege has_database_privilege has_function_privilege " +
+		"has_sequence_privilege pg_has_role", 2, 4, column.Bool, (*Catalog).hasPrivilege},
+	{"obj_description col_description shobj_description pg_get_serial_sequence pg_get_partkeydef pg_get_statisticsobjdef_columns pg_get_ruledef " +
+		"pg_get_triggerdef pg_get_functiondef pg_get_function_result pg_get_function_arguments pg_get_function_identity_arguments " +
+		"pg_tablespace_location", 1, 2, column.String, always(nil)},
+	{"pg_stat_get_numscans pg_indexes_size", 1, 1, column.Int, always(0)},
+	{"pg_table_size pg_relation_size pg_total_relation_size", 1, 2, column.Int, ofRelation(0, func(r *relation) any { return r.definition().bytes })},
+	{"pg_database_size", 1, 1, column.Int, func(c *Catalog, _ arguments) any {
+		var sum int64
+		for _, r := range c.list() {
+			sum += r.definition().bytes
+		}
+		return sum
+	}},
+	{"pg_get_viewdef", 1, 2, column.String, ofRelation(nil, func(r *relation) any { return choose(r.View == "", nil, r.get("definition")) })},
+	{"pg_get_expr", 2, 3, column.String, func(_ *Catalog, a arguments) any { return a[0].String() }},
+	{"pg_get_constraintdef", 1, 2, column.String, func(c *Catalog, a arguments) any {
+		if k := c.key(number(a[0])); k != nil {
+			return k.constraintType() + " " + k.columnList()
+		}
+		return nil
+	}},
+	{"pg_get_indexdef", 1, 3, column.String, func(c *Catalog, a arguments) any {
+		switch k, n := c.key(number(a[0])), number(a[1]); {
+		case k == nil:
+			return nil
+		case n == 0:
+			return k.indexText(a[2] != column.BoolValue(true))
+		case n > 0 && n <= int64(len(k.Columns)):
+			return quote(k.Columns[n-1])
+		}
+		return ""
+	}},
+	{"format_type", 2, 2, column.String, func(_ *Catalog, a arguments) any {
+		t, known := pgtype.ByOID(pgtype.OID(number(a[0])))
+		if m := number(a[1]) - 4; m >= 0 && cmp.Or(t.Elem, t.OID) == pgtype.Numeric {
+			return strings.Replace(t.SQLName, "numeric", fmt.Sprintf("numeric(%d,%d)", m>>16, m&0xffff), 1)
+		}
+		return choose(known, t.SQLName, choose(number(a[0]) == 0, "-", "???"))
+	}},
+}
+
+// hasPrivilege answers for all objects alike. The last argument lists privileges, of which one is
+// enough.
+func (c *Catalog) hasPrivilege(a arguments) any {
+	wanted := strings.ToUpper(cmp.Or(a[3].Str, a[2].Str, a[1].Str))
+	return c.MayWrite || slices.ContainsFunc([]string{"SELECT", "USAGE", "CONNECT", "EXECUTE", "MEMBER"}, func(p string) bool { return strings.Contains(wanted, p) })
+}
+
+func findRoutine(name string) *routine {
+	for i := range routines {
+		for own := range strings.FieldsSeq(routines[i].names) {
+			if strings.EqualFold(own, name) {
+				return &routines[i]
+			}
+		}
+	}
+	return nil
+}
+
+// HasFunction reports whether the catalogue has a function.
+func HasFunction(name string) bool { return findRoutine(name) != nil }
+
+// Call returns a call of a function that HasFunction reports.
+func (c *Catalog) Call(name string, args ...plan.Expr) (plan.Expr, error) {
+	r, name := findRoutine(name), strings.ToLower(name)
+	if len(args) < r.least || len(args) > r.most {
+		return nil, &failure{"42883", fmt.Sprintf("wrong number of arguments for %s", name)}
+	}
+	x, err := c.call(name, r, args...)
+	if err == nil && name == "current_schemas" {
+		x = plan.WithKind(x, collate.ListOf(collate.Type{Storage: column.String}).Kind)
+	}
+	return x, err
+}
+
+// call returns a call of r, or its value if all arguments are constants.
+func (c *Catalog) call(name string, r *routine, args ...plan.Expr) (plan.Expr, error) {
+	eval := func(a arguments) (column.Value, error) {
+		var x any
+		if a[0].Valid || r.least == 0 {
+			x = r.eval(c, a)
+		}
+		if err, failed := x.(error); failed {
+			return column.Value{}, err
+		}
+		return valueOf(x, column.Null(r.result)), nil
+	}
+	var values arguments
+	types, constant := make([]column.Type, len(args)), true
+	for i, x := range args {
+		k, ok := Unwrap(x).(*plan.Const)
+		if types[i], constant = x.Type(), constant && ok; ok {
+			values[i] = k.Value
+		}
+	}
+	if constant && !IsAlias(name) {
+		v, err := eval(values)
+		return &plan.Const{Value: v}, err
+	}
+	signature := fmt.Sprint(name, types)
+	if c.functions[signature] == nil { // equal calls need the same function
+		kernel := func(args []*vector.Vec, out *vector.Vec) error {
+			for row := range out.Len() {
+				var a arguments
+				for i, v := range args {
+					a[i] = v.Value(row)
+				}
+				v, err := eval(a)
+				if err != nil {
+					return err
+				}
+				out.Set(row, v)
+			}
+			return nil
+		}
+		c.functions[signature] = &function.Func{Name: name, Class: function.Closure, Overloads: []function.Overload{{Args: types, Result: r.result, NullSafe: true, Eval: kernel}}}
+	}
+	f := c.functions[signature]
+	return &plan.Call{Func: f, Overload: &f.Overloads[0], Args: args}, nil
+}
+
+// failure is an error with its SQLSTATE.
+type failure struct{ code, text string }
+
+func (e *failure) Error() string    { return e.text }
+func (e *failure) SQLState() string { return e.code }

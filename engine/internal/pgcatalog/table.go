@@ -1,0 +1,118 @@
+package pgcatalog
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// Table is one use of a virtual table in a statement. It is a plan.Table.
+type Table struct {
+	*layout
+	c        *Catalog
+	schema   collate.Schema
+	defaults []column.Value
+
+	only []*relation // if it is not nil, the rows of other tables are left out; see Narrow
+	once sync.Once
+	all  []row
+}
+
+func layoutOf(schema, name string) *layout {
+	if name = strings.ToLower(name); strings.EqualFold(schema+".", information) {
+		name = information + name
+	} else if schema != "" && !strings.EqualFold(schema, "pg_catalog") || !strings.HasPrefix(name, "pg_") {
+		return nil
+	}
+	if i := slices.IndexFunc(layouts, func(l layout) bool { return l.name == name }); i >= 0 {
+		return &layouts[i]
+	}
+	return nil
+}
+
+// Has reports whether there is a virtual table with a name. The schema "" is pg_catalog.
+func Has(schema, name string) bool { return layoutOf(schema, name) != nil }
+
+// IsEmpty reports whether there is a virtual table with a name that never has rows.
+func IsEmpty(schema, name string) bool {
+	l := layoutOf(schema, name)
+	return l != nil && l.rows == noRows
+}
+
+// Table returns a virtual table that Has reports.
+func (c *Catalog) Table(schema, name string) *Table {
+	t := &Table{layout: layoutOf(schema, name), c: c}
+	for word := range strings.FieldsSeq(t.columns) {
+		at, kind, v := strings.IndexAny(word+" ", "=#~?%@[{ "), collate.Kind{}, column.Null(column.String)
+		switch sign, text := (word + " ")[at], word[min(at+1, len(word)):]; sign {
+		case '=':
+			v = column.StringValue(text)
+		case '#':
+			n, _ := strconv.ParseInt(text, 10, 64) // "" is 0
+			v = column.IntValue(n)
+		case '~':
+			v = column.Null(column.Int)
+		case '?':
+			v = column.BoolValue(text == "t")
+		case '%':
+			v = column.FloatValue(0)
+		case '@':
+			kind = collate.Timestamp
+		case '[', '{':
+			kind = collate.ListOf(collate.Type{Storage: choose(sign == '[', column.String, column.Int)}).Kind
+		}
+		t.schema.Add(word[:at], collate.Type{Storage: v.Type, Kind: kind})
+		t.defaults = append(t.defaults, v)
+	}
+	return t
+}
+
+func (t *Table) Name() string           { return t.name }
+func (t *Table) Fields() []column.Field { return t.schema.Columns }
+func (t *Table) Kinds() collate.Kinds   { return t.schema.Kinds }
+func (t *Table) Chunks() int            { return int(t.Rows()+column.ChunkRows-1) / column.ChunkRows }
+
+func (t *Table) Rows() int64 {
+	t.once.Do(func() { t.all = t.c.rows(t.rows, t.only) })
+	return int64(len(t.all))
+}
+
+func (t *Table) ChunkRows(chunk int) int {
+	return min(int(t.Rows())-chunk*column.ChunkRows, column.ChunkRows)
+}
+
+// ChunkStats knows nothing.
+func (t *Table) ChunkStats(int, int) column.Stats { return column.Stats{} }
+
+// Column computes a column.
+func (t *Table) Column(_ context.Context, chunk, col int) (*column.Array, error) {
+	f, n := t.Fields()[col], t.ChunkRows(chunk)
+	b, all := column.NewBuilder(f.Type, nil), t.c.common(f.Name)
+	for _, r := range t.all[chunk*column.ChunkRows:][:n] {
+		if all != nil {
+			b.Append(valueOf(all, t.defaults[col]))
+		} else {
+			b.Append(valueOf(r.get(f.Name), t.defaults[col]))
+		}
+	}
+	return b.Finish(), t.c.ctx.Err()
+}
+
+// valueOf returns the value of a row or function, or otherwise if x is nil.
+func valueOf(x any, otherwise column.Value) column.Value {
+	switch list := x.(type) {
+	case nil:
+		return otherwise
+	case []int, []string:
+		text, _ := json.Marshal(list) // these cannot fail
+		x = string(text)
+	}
+	v, _ := column.ValueOf(x) // it is a bool, a number or a string
+	return v
+}

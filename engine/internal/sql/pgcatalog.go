@@ -1,0 +1,197 @@
+package sql
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/pgcatalog"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// describer is a Catalogue that also has the catalogue of PostgreSQL.
+type describer interface {
+	PGCatalog(ctx context.Context) *pgcatalog.Catalog
+}
+
+// hasCatalog reports whether the query can use the catalogue of PostgreSQL.
+func (b *binder) hasCatalog() bool {
+	if b.dialect != Postgres {
+		return false
+	}
+	_, ok := b.cat.(describer)
+	return ok
+}
+
+func (b *binder) catalog() *pgcatalog.Catalog {
+	*b.varies = true
+	return b.cat.(describer).PGCatalog(b.ctx)
+}
+
+// catalogTable binds a virtual table or pg_get_keywords(). It returns nil for all others.
+func (b *binder) catalogTable(e *ast.Source) (*rel, error) {
+	if call, ok := e.Of.(*ast.Call); ok && call.Name == "PG_GET_KEYWORDS" {
+		v := &plan.Values{}
+		for _, name := range []string{"word", "catcode", "catdesc"} {
+			v.Add(name, stringType)
+		}
+		for _, word := range slices.Sorted(maps.Keys(reserved)) {
+			v.Rows = append(v.Rows, []column.Value{column.StringValue(word), column.StringValue("R"), column.StringValue("reserved")})
+		}
+		return relOf(v).as(aliasOf(e, "pg_get_keywords")), nil
+	}
+	n, ok := e.Of.(*ast.Name)
+	if !ok || b.isFile(n.Hi) {
+		return nil, nil
+	}
+	schema := strings.Join(n.Qualifiers, ".")
+	for w := e.With; w != nil && schema == ""; w = w.Before {
+		if strings.EqualFold(w.Name.Name, n.Name) {
+			return nil, nil
+		}
+	}
+	if !pgcatalog.Has(schema, n.Name) {
+		if strings.EqualFold(schema, "information_schema") {
+			return nil, b.errorf(n.Hi, "", "unknown table information_schema.%s", n.Name)
+		}
+		return nil, nil
+	}
+	return scanOf(b.catalog().Table(schema, n.Name)).as(aliasOf(e, n.Name)), b.charge(n.Hi, tableSize)
+}
+
+// isNamed reports whether e is a column with one of some names.
+func isNamed(e ast.Expr, names ...string) bool {
+	n, ok := ast.Bare(e).(*ast.Name)
+	return ok && keywordIn(n.Name, names...)
+}
+
+// isVector reports whether e is an int2vector or oidvector. These count from 0, and print with
+// blanks.
+func isVector(e ast.Expr) bool { return isNamed(e, "indkey", "indoption", "indclass", "indcollation") }
+
+// catalogExpr binds the expressions that need the catalogue. It returns nil for all others.
+func (b *binder) catalogExpr(e ast.Expr, sc *scope) (plan.Expr, error) {
+	switch e := e.(type) {
+	case *ast.Call:
+		return b.catalogCall(e, sc)
+	case *ast.Cast:
+		return b.catalogCast(e, sc)
+	case *ast.Binary:
+		if e.Op == "||" && (b.aliasType(e.Left) != "" || b.aliasType(e.Right) != "") {
+			args, err := b.printedAll([]ast.Expr{e.Left, e.Right}, sc)
+			if err != nil {
+				return nil, err
+			}
+			return b.binary(&ast.Binary{Span: e.Span, Op: e.Op, Left: args[0], Right: args[1]}, sc)
+		}
+	case *ast.Index:
+		if isVector(e.X) {
+			next := &ast.Binary{Span: e.At.Place(), Op: "+", Left: e.At, Right: &ast.Value{Span: e.Span, Value: column.IntValue(1)}}
+			return b.index(&ast.Index{Span: e.Span, X: e.X, At: next}, sc)
+		}
+	case *ast.Compare:
+		c := *e
+		if alias := b.aliasType(e.Left); pgcatalog.IsAlias(alias) && b.kind(start(e.Right)) == stringLit && start(e.Right) == e.Hi {
+			c.Right = &ast.Cast{Span: e.Right.Place(), X: e.Right, Type: ast.Bare(e.Left).(*ast.Cast).Type}
+		} else if isNamed(e.Left, "typreceive", "typsend", "typinput", "typoutput") && b.textOf(e.Right) == "0" {
+			c.Right = &ast.Value{Span: e.Right.Place(), Value: column.StringValue("-")} // the regproc for no function
+		} else {
+			return nil, nil
+		}
+		return b.comparison(&c, sc)
+	}
+	return nil, nil
+}
+
+func (b *binder) catalogCall(e *ast.Call, sc *scope) (x plan.Expr, err error) {
+	alias, converts := strings.CutPrefix(strings.ToLower(e.Name), "to_")
+	switch converts = converts && pgcatalog.IsAlias(alias) && len(e.Args) == 1; {
+	case e.Name == "_PG_EXPANDARRAY" && len(e.Args) == 1:
+		return b.expr(&ast.Struct{Span: e.Span, Keys: []ast.Expr{&ast.Name{Name: "x"}, &ast.Name{Name: "n"}}, Values: []ast.Expr{
+			&ast.Call{Span: e.Span, Name: unnestFunc.Name, Args: e.Args}, &ast.Call{Span: e.Span, Name: subscriptsFunc.Name, Args: e.Args}}}, sc)
+	case (e.Name == "FORMAT" || e.Name == "CONCAT") && slices.ContainsFunc(e.Args, func(a ast.Expr) bool { return b.aliasType(a) != "" }):
+		call := *e
+		if call.Args, err = b.printedAll(e.Args, sc); err != nil {
+			return nil, err
+		}
+		return b.expr(&call, sc)
+	case !converts && !pgcatalog.HasFunction(e.Name), e.Over != nil:
+		return nil, nil
+	}
+	args, err := b.exprs(e.Args, sc)
+	if err != nil {
+		return nil, err
+	} else if converts {
+		x, err = b.catalog().Cast(args[0], alias, true)
+	} else {
+		x, err = b.catalog().Call(e.Name, args...)
+	}
+	return x, b.at(e.Lo, err)
+}
+
+// aliasType returns the type in lower case if e is a cast to regclass or the like, and otherwise "".
+func (b *binder) aliasType(e ast.Expr) string {
+	if c, ok := ast.Bare(e).(*ast.Cast); ok && b.kind(c.Type+1) != bracket {
+		if name := strings.ToLower(b.value(c.Type)); pgcatalog.IsAlias(name) || strings.HasPrefix(name, "regproc") {
+			return name
+		}
+	}
+	return ""
+}
+
+// catalogCast binds a cast from or to an alias type.
+func (b *binder) catalogCast(e *ast.Cast, sc *scope) (plan.Expr, error) {
+	alias := b.aliasType(e)
+	call, _ := ast.Bare(e.X).(*ast.Call)
+	if alias == "" && b.aliasType(e.X) == "" && (call == nil || !strings.HasPrefix(call.Name, "TO_REG")) {
+		return nil, nil
+	}
+	x, err := b.expr(e.X, sc)
+	if err != nil {
+		return nil, err
+	}
+	switch to, _, _ := b.parseCastType(e.Type); {
+	case pgcatalog.IsAlias(alias):
+		x, err = b.catalog().Cast(x, alias, false)
+		return x, b.at(start(e), err)
+	case alias != "":
+		if c, ok := x.(*plan.Const); ok && c.Type() == column.String && c.Value.Valid {
+			return &plan.Const{Value: column.StringValue(strings.TrimPrefix(c.Value.Str, "pg_catalog."))}, nil
+		}
+		return plan.Convert(x, column.String), nil
+	case to.t.Storage == column.String:
+		x = b.printed(x)
+	}
+	return b.cast(&ast.Cast{Span: e.Span, X: &bound{Span: e.X.Place(), x: pgcatalog.Unwrap(x)}, Type: e.Type}, sc)
+}
+
+// printed returns the name for x if it has an alias type, and otherwise x.
+func (b *binder) printed(x plan.Expr) plan.Expr {
+	if pgcatalog.AliasOf(x) == "" {
+		return x
+	}
+	return b.catalog().Print(x)
+}
+
+func (b *binder) printedAll(es []ast.Expr, sc *scope) (all []ast.Expr, err error) {
+	xs, err := b.exprs(es, sc)
+	for i, x := range xs {
+		all = append(all, &bound{Span: es[i].Place(), x: b.printed(x)})
+	}
+	return all, err
+}
+
+// shown returns an item of the SELECT list, which is written as e, as clients expect it.
+func (s *selectBinder) shown(x plan.Expr, e ast.Expr) (plan.Expr, error) {
+	switch {
+	case !s.hasCatalog() || s.outer != nil:
+		return x, nil
+	case s.depth == 1 && isVector(e) && plan.TypeOf(x) == collate.ListOf(intType):
+		return s.apply(start(e), "ARRAY_TO_STRING", x, &plan.Const{Value: column.StringValue(" ")})
+	}
+	return s.printed(x), nil
+}
