@@ -266,7 +266,10 @@ func (d dispatcher) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInf
 	if _, err := io.ReadFull(conn, ticket[:1]); err != nil || ticket[0] != 0 {
 		return peeked{conn, io.MultiReader(bytes.NewReader(ticket[:1]), conn)}, info, err
 	}
-	if _, err := io.ReadFull(conn, ticket[1:]); err != nil {
+	if _, err := io.ReadFull(conn, ticket[1:8]); err != nil || refusesPostgres(conn, ticket[:8]) {
+		return nil, nil, cmp.Or(err, ErrDenied)
+	}
+	if _, err := io.ReadFull(conn, ticket[8:]); err != nil {
 		return nil, nil, err
 	}
 	if accepted, ok := d.tickets.LoadAndDelete(ticket); ok {

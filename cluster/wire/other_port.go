@@ -1,6 +1,8 @@
 package wire
 
 import (
+	"fmt"
+	"io"
 	"net"
 	"slices"
 )
@@ -27,4 +29,19 @@ func (s *Server) FindToken(addr string, proves func(token string) bool) (found s
 		s.wrongSecret(addr)
 	}
 	return found
+}
+
+// refusesPostgres tells a client of PostgreSQL that it has the wrong port, if the first 8 bytes of
+// a connection are those of its requests for encryption, or of its startup message.
+func refusesPostgres(conn net.Conn, first []byte) bool {
+	if string(first[:7]) == "\x00\x00\x00\x08\x04\xd2\x16" {
+		io.WriteString(conn, "N")
+		conn.Read(make([]byte, 1))
+	} else if first[1] != 0 || string(first[4:7]) != "\x00\x03\x00" {
+		return false
+	}
+	const fields = "SFATAL\x00C08004\x00Mthis port speaks Arrow Flight: eau2sh serve --postgres opens one for this client\x00\x00"
+	fmt.Fprintf(conn, "E\x00\x00\x00%c%s", 4+len(fields), fields)
+	io.CopyN(io.Discard, conn, 10_000) // closing with unread input could destroy the answer
+	return true
 }
