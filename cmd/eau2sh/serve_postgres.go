@@ -8,6 +8,7 @@ import (
 	"net"
 	"regexp"
 	"strconv"
+	"strings"
 	"sync"
 	"syscall"
 
@@ -103,7 +104,9 @@ func (l *postgresListener) serveFiles(ctx context.Context, e *engine.Engine, fil
 		rows.Close()
 		fmt.Fprintln(out, rows.Message())
 		for _, w := range rows.Warnings() {
-			fmt.Fprintln(out, "warning:", w)
+			if !strings.HasSuffix(w, "there are no more nodes") { // they get their copies when they join
+				fmt.Fprintln(out, "warning:", w)
+			}
 		}
 	}
 	l.start()
