@@ -14,13 +14,12 @@ import (
 type batch struct {
 	implicit  bool // the open transaction ends with the batch
 	committed int  // statements that have changed something on their own
-	inserts   []int
+
+	// Consecutive runs of one INSERT … VALUES wait to become one append. Meanwhile nothing is sent,
+	// because their answers are missing among the others.
+	inserts     []insert
+	insertBytes int64
 }
-
-const answerBytes = 64
-
-func (c *conn) settle(last bool) error { return nil }
-func (c *conn) dropInserts()           {}
 
 // join makes st a part of the batch. done means that it is answered.
 func (c *conn) join(ctx context.Context, p *portal, st sql.Statement, last func() bool) (done bool, err error) {
@@ -79,6 +78,7 @@ func (c *conn) commit() error {
 
 // abort ends a batch that has failed. It returns the error for the client.
 func (c *conn) abort(err error) error {
+	c.dropInserts()
 	if c.Tx.Fail(); c.implicit {
 		c.implicit = false
 		c.control(&sql.Transaction{Op: sql.Rollback}) // it only fails if the engine ends

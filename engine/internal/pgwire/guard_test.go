@@ -137,6 +137,7 @@ func TestLimitsOfAConnection(t *testing.T) {
 	n := serve(t, enginetest.OpenEngine(t, engine.Options{}), remote.ServeOptions{ClientMemory: 4 << 20})
 	c := n.login(t)
 	c.query(strings.Repeat(" ", 5<<20), "ERROR 53200, I")
+	c.query(strings.Repeat("a;", 100_000), "ERROR 53200, I")
 	var statements, portals []pgproto3.FrontendMessage
 	for i := range 10_001 {
 		statements = append(statements, &pgproto3.Parse{Name: fmt.Sprint(i)})

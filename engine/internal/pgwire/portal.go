@@ -3,6 +3,7 @@ package pgwire
 import (
 	"context"
 	"math"
+	"strings"
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
@@ -31,7 +32,7 @@ type portal struct {
 }
 
 func (p *portal) size() int {
-	n := len(p.Text) + entryBytes*(1+len(p.args))
+	n := len(p.script) + entryBytes*(1+len(p.args))
 	for _, a := range p.args {
 		n += len(a.Value.Str)
 	}
@@ -93,9 +94,16 @@ func (c *conn) closePortals(all bool) {
 
 // query runs the statements of a simple query.
 func (c *conn) query(script string) error {
+	if err := c.settle(false); err != nil {
+		return err
+	}
 	c.deallocate("")
 	c.closePortal("")
-	parts := c.Settings().Dialect.Split(script)
+	parts, release, err := c.split(script)
+	if err != nil {
+		return err
+	}
+	defer release()
 	if len(parts) == 0 {
 		c.send(&pgproto3.EmptyQueryResponse{})
 	}
@@ -112,9 +120,25 @@ func (c *conn) query(script string) error {
 	return nil
 }
 
+// split returns the statements of a script. They take memory until release is called.
+func (c *conn) split(script string) (parts []sql.Part, release func(), err error) {
+	n := 64 * int64(strings.Count(script, ";"))
+	if err := c.Memory.Grow(n, "the statements of a query"); err != nil {
+		return nil, nil, err
+	}
+	return c.Settings().Dialect.Split(script), func() { c.Memory.Shrink(n) }, nil
+}
+
 // execute runs a portal, or goes on with it, until it has sent limit rows if that is more than 0.
 // last reports whether no other statement follows before the Sync.
 func (c *conn) execute(p *portal, limit int64, last func() bool) error {
+	if err := c.settleBefore(p.script); err != nil {
+		return err
+	} else if p.appends && !p.ran && (c.inserts != nil || !last()) {
+		return c.queue(p)
+	} else if err := c.settle(false); err != nil {
+		return err
+	}
 	if c.at = p.place; p.Text == "" {
 		c.send(&pgproto3.EmptyQueryResponse{})
 		return nil

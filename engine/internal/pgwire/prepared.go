@@ -25,26 +25,33 @@ const (
 type prepared struct {
 	place
 	*statement.Description
-	oids   []uint32 // of the parameters
-	cursor string   // the one from which it fetches
-	bytes  int64    // reserved for it
+	oids    []uint32 // of the parameters
+	appends bool     // it is an INSERT of VALUES with parameters, and returns no rows
+	cursor  string   // the one from which it fetches
+	bytes   int64    // reserved for it
 }
 
 // errChanged has the words of PostgreSQL, because drivers look for them.
 var errChanged = errorf("0A000", "cached plan must not change result type: a table has changed since the statement was prepared")
 
 func (c *conn) parse(m *pgproto3.Parse) error {
-	if m.Name == "" {
+	if err := c.settleBefore(m.Query); err != nil {
+		return err
+	} else if m.Name == "" {
 		c.deallocate("")
 	} else if c.statements[m.Name] != nil {
 		return errorf("42P05", "prepared statement %q exists already", m.Name)
 	} else if len(c.statements) >= maxStatements {
 		return errorf("54000", "a connection can have 10,000 prepared statements: close or DEALLOCATE some")
-	} else if err := c.settle(false); err != nil {
+	} else if err := c.settle(false); err != nil { // if they fail, the client takes this message as skipped
 		return err
 	}
 	p := &prepared{place: place{script: m.Query}, Description: new(statement.Description), oids: m.ParameterOIDs}
-	if parts := c.Settings().Dialect.Split(m.Query); len(parts) > 1 {
+	parts, release, err := c.split(m.Query)
+	if err != nil {
+		return err
+	}
+	if release(); len(parts) > 1 {
 		return errorf("42601", "a prepared statement cannot have several statements: run them one by one")
 	} else if len(parts) == 1 {
 		p.Part = parts[0]
@@ -89,6 +96,8 @@ func (c *conn) prepare(ctx context.Context, p *prepared, text string) error {
 	if p.Description, err = c.Describe(ctx, st, text, declared); err != nil {
 		return err
 	}
+	change, _ := st.(*sql.Change)
+	p.appends = change != nil && change.OnlyValues() && len(p.Params) > 0
 	p.oids = append(p.oids, make([]uint32, len(p.Params)-len(p.oids))...)
 	for i, t := range p.Params {
 		oid, _ := pgtype.Of(t)
@@ -119,6 +128,9 @@ func (c *conn) deallocateAll() {
 
 func (c *conn) bind(m *pgproto3.Bind) error {
 	st, err := c.prepared(m.PreparedStatement)
+	if err == nil {
+		err = c.settleBefore(st.script)
+	}
 	if err != nil {
 		return err
 	} else if len(m.Parameters) != len(st.oids) {

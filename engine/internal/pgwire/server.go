@@ -79,6 +79,7 @@ func (s *Server) serve(raw net.Conn) {
 	defer raw.Close()
 	c := newConn(s, raw)
 	defer context.AfterFunc(s.ctx, func() {
+		c.end(context.Cause(s.ctx)) // before a read can fail
 		raw.SetReadDeadline(time.Now())
 		time.AfterFunc(farewellTime, func() { raw.Close() })
 	})()
