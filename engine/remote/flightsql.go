@@ -5,6 +5,7 @@ import (
 	"errors"
 	"runtime/debug"
 	"slices"
+	"strings"
 
 	"google.golang.org/grpc/metadata"
 
@@ -298,10 +299,34 @@ func (f *flightSQL) CreatePreparedStatement(ctx context.Context, r flightsql.Act
 	}
 	update := !st.Properties().ReturnsRows // clients that do not know the columns choose by it how to run the statement
 	out.IsUpdate = &update
-	// Do not tell the types of the parameters: some clients would insist on them, and any type will
-	// do.
+	// The JDBC driver needs the types of the parameters. Other clients would insist on them, and any
+	// type will do.
+	if agent := strings.Join(metadata.ValueFromIncomingContext(ctx, "user-agent"), ""); strings.Contains(agent, "grpc-java") && len(p.Names) > 0 {
+		out.ParameterSchema = f.paramSchema(withHeader(ctx, resumeHeader, p.Transaction), st, p.Text)
+	}
 	out.Handle = []byte(c.Prepared.Add(p))
 	return out, nil
+}
+
+// paramSchema returns the types of the parameters of a statement, or nil if it is wrong with them.
+// Values of other types may still make it right.
+func (f *flightSQL) paramSchema(ctx context.Context, st sql.Statement, text string) *arrow.Schema {
+	c := f.conn(ctx)
+	ctx, end, err := c.Admit(ctx, 0)
+	if err != nil {
+		return nil
+	}
+	defer end(nil)
+	d, err := c.Describe(ctx, st, text, nil)
+	if err != nil {
+		return nil
+	}
+	var r statement.Result
+	for _, t := range d.Params {
+		r.Add("", t)
+	}
+	converter := r.Converter(format.TypingOf(true, false))
+	return converter.Schema(format.ArrowSchema(r.Columns))
 }
 
 // statement returns the prepared statement with a handle.
