@@ -20,10 +20,11 @@ func (s *statement) explain(st *sql.Explain) (*Result, error) {
 	s.planOnly, s.tables.planOnly, s.tables.explains = !st.Analyze, !st.Analyze, true
 	start, q := time.Now(), st.Query
 	if st.Change != nil {
-		var err error
-		if q, err = s.tables.queryOf(s.ctx, st.Change); err != nil {
+		t, err := s.tables.changed(s.ctx, st.Change.Table)
+		if err != nil {
 			return nil, s.at(st.Change.Table, err)
 		}
+		q = st.Change.For(targetOf(t))
 	}
 	n, err := s.bind(q)
 	if err != nil {

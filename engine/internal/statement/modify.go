@@ -120,21 +120,6 @@ func newTarget(fields []column.Field, kinds collate.Kinds, schema *cluster.Schem
 	return t
 }
 
-// queryOf returns the query of a Select, or of a Change that does not run.
-func (s *Tables) queryOf(ctx context.Context, of sql.Statement) (*sql.Query, error) {
-	st, ok := of.(*sql.Change)
-	if !ok {
-		return of.(*sql.Select).Query, nil
-	}
-	s.local = st.Appends
-	t, err := s.changed(ctx, st.Table)
-	if err != nil {
-		return nil, err
-	}
-	s.locks = false // it will only read the others
-	return st.For(targetOf(t)), nil
-}
-
 // modifier is one attempt of a sql.Change. It streams the rows of its query into a set of deleted
 // rows and a writer of new ones.
 type modifier struct {

@@ -25,7 +25,6 @@ type Tables struct {
 	core  *Core
 	tx    *cluster.Tx // whose changes it sees; may be nil
 	locks bool        // tx locks each table before it is read
-	local bool        // with LockLocal
 	mu    sync.Mutex
 	taken *cluster.Snapshot // nil until the first table is looked up
 	stale bool              // a table was dropped after the snapshot was taken; see lookUp

@@ -327,11 +327,7 @@ func (s *Tables) lock(ctx context.Context, name string) error {
 	if !s.locks || isMacro(name) || !s.snapshot().Has(name) {
 		return nil
 	}
-	lock := s.tx.Lock
-	if s.local {
-		lock = s.tx.LockLocal
-	}
-	err := lock(ctx, name)
+	err := s.tx.Lock(ctx, name)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.taken = nil
