@@ -76,14 +76,13 @@ func (c *conn) commit() error {
 	return c.control(&sql.Transaction{Op: sql.Commit})
 }
 
-// abort ends a batch that has failed. It returns the error for the client.
-func (c *conn) abort(err error) error {
+// abort ends a batch that has failed.
+func (c *conn) abort() {
 	c.dropInserts()
 	if c.Tx.Fail(); c.implicit {
 		c.implicit = false
 		c.control(&sql.Transaction{Op: sql.Rollback}) // it only fails if the engine ends
 	}
-	return err
 }
 
 // resumable returns an error if the transaction refuses statements.

@@ -178,11 +178,12 @@ func (c *conn) fail(err error) {
 	if c.ctx.Err() != nil {
 		return
 	}
-	r := c.response("ERROR", c.abort(err))
+	c.abort()
+	r := c.response("ERROR", err)
 	if readsCatalog(c.at.Text) { // tools write these, and seldom show the error
 		c.server.Server.Core.Logger.Warn("a catalogue query failed", "error", r.Message, "statement", fmt.Sprintf("%.4000s", objstore.Redact(c.at.Text)))
 	}
-	if c.failed = true; c.committed > 0 {
+	if c.failed = true; c.committed > 0 && c.server.Server.Core.Node.Clustered() {
 		r.Detail = fmt.Sprintf("A cluster commits the statements of a batch one by one: the changes of %d stay.", c.committed)
 	}
 	c.send(r)

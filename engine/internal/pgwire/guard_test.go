@@ -111,6 +111,9 @@ func TestStartup(t *testing.T) {
 	if page, _ := io.ReadAll(web); !strings.HasPrefix(string(page), "HTTP/1.1 400") || !strings.Contains(string(page), n.other) {
 		t.Errorf("%s", page)
 	}
+	if _, err := remote.Connect(t.Context(), n.addr, remote.ConnectOptions{}); !strings.Contains(fmt.Sprint(err), n.other) {
+		t.Error(err)
+	}
 }
 
 func TestTheLimitOfConnections(t *testing.T) {

@@ -2,6 +2,7 @@ package pgwire
 
 import (
 	"bufio"
+	"bytes"
 	"crypto/hmac"
 	"crypto/pbkdf2"
 	"crypto/rand"
@@ -16,6 +17,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5/pgproto3"
+	"golang.org/x/net/http2"
+	"golang.org/x/net/http2/hpack"
 
 	"github.com/eau2db/eau2/cluster/wire"
 )
@@ -108,15 +111,34 @@ func (c *conn) startup() (version uint32, body []byte, err error) {
 func (c *conn) otherProtocol(first string) error {
 	text := fmt.Sprintf("this port speaks PostgreSQL's protocol, as psql does; eau2sh --connect and Flight SQL use %v", c.server.Tokens.Addr())
 	switch {
-	case first == "PRI ": // HTTP/2: SETTINGS, and GOAWAY with the text
-		c.out = append(c.out, 0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 0, byte(8+len(text)), 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1)
-		c.out = append(c.out, text...)
+	case first == "PRI ":
+		c.refuseGRPC(text)
 	case first[0] >= 'A' && first[0] <= 'Z':
 		c.out = fmt.Appendf(c.out, "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\n%s\n", text)
 	default:
 		return errorf("08P01", "a startup message has 8 to %d bytes: %s", maxLoginMessage, text)
 	}
 	return io.EOF
+}
+
+// refuseGRPC answers the first call of an HTTP/2 connection with the status FailedPrecondition.
+func (c *conn) refuseGRPC(text string) {
+	io.CopyN(io.Discard, c.net, int64(len(http2.ClientPreface)-4))
+	frames := http2.NewFramer(c.net, io.LimitReader(c.net, maxLoginMessage))
+	frames.SetMaxReadFrameSize(maxLoginMessage)
+	frames.WriteSettings()
+	for f, err := frames.ReadFrame(); err == nil; f, err = frames.ReadFrame() {
+		if h := f.Header(); h.Type == http2.FrameHeaders {
+			var block bytes.Buffer
+			for _, field := range [][2]string{{":status", "200"}, {"content-type", "application/grpc"}, {"grpc-status", "9"}, {"grpc-message", text}} {
+				hpack.NewEncoder(&block).WriteField(hpack.HeaderField{Name: field[0], Value: field[1], Sensitive: true})
+			}
+			var answer bytes.Buffer
+			http2.NewFramer(&answer, nil).WriteHeaders(http2.HeadersFrameParam{StreamID: h.StreamID, BlockFragment: block.Bytes(), EndStream: true, EndHeaders: true})
+			c.out = answer.Bytes()
+			return
+		}
+	}
 }
 
 const (

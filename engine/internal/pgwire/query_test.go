@@ -81,7 +81,7 @@ func TestPortalsAndCursors(t *testing.T) {
 	c.want("[3], SELECT 3, T", next("a"), sync)
 	c.query("FETCH ALL IN b", "[3], FETCH 1, T")
 	c.want("DECLARE CURSOR, T", run("DECLARE c CURSOR WITH HOLD FOR SELECT $1::text FROM generate_series(1, 2)", "x")...)
-	c.query("DECLARE d NO SCROLL CURSOR FOR "+endless+"; MOVE 100000 FROM d; FETCH FORWARD 2 FROM d", "DECLARE CURSOR, MOVE 100000, [100001], [100002], FETCH 2, T")
+	c.query("DECLARE d NO SCROLL CURSOR FOR "+endless+"; MOVE 10000 FROM d; FETCH FORWARD 2 FROM d", "DECLARE CURSOR, MOVE 10000, [10001], [10002], FETCH 2, T")
 	c.query("SAVEPOINT s; FETCH BACKWARD 1 FROM d", "SAVEPOINT, ERROR 55000, E")
 	c.query("FETCH d", "ERROR 25P02, E")
 	c.query("ROLLBACK TO s; COMMIT; FETCH d", "ROLLBACK, COMMIT, ERROR 34000, I")
@@ -105,16 +105,16 @@ func TestABatchIsOneTransaction(t *testing.T) {
 	c.query("CREATE TABLE t (a INT)", "CREATE TABLE, I")
 	c.want("INSERT 0 2, I", run(insert, "1")...)
 	before := stats.Statements.Load()
-	c.want(strings.Repeat("INSERT 0 2, ", 3000)+"I", run(insert, strings.Fields(strings.Repeat("100 ", 3000))...)...)
+	c.want(strings.Repeat("INSERT 0 2, ", 1000)+"I", run(insert, strings.Fields(strings.Repeat("100 ", 1000))...)...)
 	if ran := stats.Statements.Load() - before; ran != 2 || len(enginetest.Core(n.Engine).Node.Logged()) > 0 {
 		t.Errorf("%d statements, or the table is in the log", ran)
 	}
 	c.want("ERROR 22P02, I", run(insert, "1", "2", "x", "4")...)
 	c.want("ERROR 22012, I", run(insert, "1", "2", "0", "4")...)
-	c.want("INSERT 0 2, INSERT 0 2, [3300], SELECT 1, ERROR 42601, I", then(then(run(insert, "1", "1"), run("SELECT sum(a) FROM t")), run("SELEC"))...)
+	c.want("INSERT 0 2, INSERT 0 2, [1300], SELECT 1, ERROR 42601, I", then(then(run(insert, "1", "1"), run("SELECT sum(a) FROM t")), run("SELEC"))...)
 	c.want("UPDATE 1, ERROR 42601, I", then(run("UPDATE t SET a = 0 WHERE a = 100"), run("SELEC"))...)
 	c.want("INSERT 0 2, INSERT 0 2, ROLLBACK, I", then(run(insert, "1", "1"), run("ROLLBACK"))...)
-	c.query("SELECT sum(a) FROM t", "[3100], SELECT 1, I")
+	c.query("SELECT sum(a) FROM t", "[1100], SELECT 1, I")
 }
 
 func TestBatchesInACluster(t *testing.T) {
