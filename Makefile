@@ -37,10 +37,11 @@ SERIAL = TestWindowsOfManyRowsHaveTheOrderOfASort TestQueriesOfColumnFilesGiveWh
 	TestSparseTablesInMemoryStayInTheBudget TestLineOfOneGigabyte TestSmallInputsThatWantMuch TestValuesTakeTheMeaningOfTheirColumn \
 	TestLeavesGiveTheAnswersOfTheText TestListFunctionsAgreeWithRows TestListsThatGrowTooLargeAreRefused TestPruningChangesNoValues \
 	TestMuchTextBecomesSeveralRecords TestADamagedByteOfArrowTakesLittleMemory FuzzStatements TestSuite/memory,_1_thread \
+	TestCrashLeavesAChangeAbsentOrWhole TestFailureLeavesAChangeAbsentOrWhole TestLargeKeyChecksAndUpsertsSpill \
 	TestRandomQueriesAnswerAsARowAtATimeEvaluatorDoes/chunks_of_0
 
 # NO_RACE are the packages that start no goroutines, and two that test programs which they build themselves.
-NO_RACE = plan function fragment typetext kernel times jsontext match gunzip codec fileformat fileset machine docs chaos
+NO_RACE = pgtype pgcatalog plan function fragment typetext kernel times jsontext match gunzip codec fileformat fileset machine docs chaos
 
 # The race detector and the comparison with DuckDB need a C++ compiler; without one they are left out.
 COMPILER = $(shell command -v $$($(GO) env CXX))
