@@ -183,7 +183,7 @@ func TestCopyRefusesOptionsThatCannotWork(t *testing.T) {
 	for _, rest := range []string{
 		"FROM 'f.csv'", "TO PROGRAM 'cat'", "FROM STDIN (FORMAT json)", "FROM STDIN (QUOTE '!')", "FROM STDIN BINARY NULL 'x'", "FROM STDIN CSV BINARY",
 		"FROM STDIN CSV FORCE QUOTE *", "TO STDOUT CSV FORCE NULL a", "TO STDOUT (HEADER MATCH)", "TO STDOUT DELIMITER 'a'", "TO STDOUT DELIMITER '::'",
-		`TO STDOUT CSV DELIMITER '"'`, "TO STDOUT CSV NULL 'a,b'", "TO STDOUT (ENCODING 'latin1')", "TO STDOUT (NULL)", "TO STDOUT ()", "TO STDOUT (HEADER) x", "TO STDOUT; SELECT 1", "",
+		`TO STDOUT CSV DELIMITER '"'`, "TO STDOUT CSV NULL 'a,b'", "TO STDOUT (ENCODING 'latin1')", "TO STDOUT (NULL)", "TO STDOUT ()", "TO STDOUT (HEADER) x", "TO STDOUT; SELECT 1", "FROM STDIN WHERE a", "",
 	} {
 		if _, err := sql.Postgres.ParseCopy("COPY t "+rest, nil); err == nil {
 			t.Errorf("%s is accepted", rest)

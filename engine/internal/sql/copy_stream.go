@@ -49,7 +49,9 @@ func (d Dialect) ParseCopy(text string, check func(bytes int64) error) (*CopyStr
 	for s.kind(end-1) == semi {
 		end--
 	}
-	return parseTokens(s, 1, end, (*queryParser).copyStream)
+	st, err := parseTokens(s, 1, end, (*queryParser).copyStream)
+	_, err = syntaxError(nil, err)
+	return st, err
 }
 
 func (p *queryParser) copyStream() *CopyStream {
@@ -80,7 +82,9 @@ func (p *queryParser) copyStream() *CopyStream {
 	if !p.accept("stdin", "stdout") {
 		p.check(p.expected("STDIN or STDOUT", copyStreamUsage))
 	}
-	p.copyStreamOptions(st)
+	if p.copyStreamOptions(st); p.is(p.i, "where") {
+		p.fail(p.i, "", "COPY … WHERE is not supported")
+	}
 	return st
 }
 
@@ -88,7 +92,7 @@ func (p *queryParser) copyStream() *CopyStream {
 func (p *queryParser) copyStreamOptions(st *CopyStream) {
 	p.accept("with", "using")
 	given, listed := map[string]option{}, p.acceptKind(open)
-	for p.i < p.end {
+	for p.i < p.end && !p.is(p.i, "where") {
 		o := option{at: p.i, of: p.i, name: strings.ToLower(p.name().Name), value: "true"}
 		for o.name == "force" || o.name == "force_not" {
 			o.name += "_" + strings.ToLower(p.name().Name)
