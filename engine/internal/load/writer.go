@@ -50,6 +50,9 @@ type Writer struct {
 	memory    *exec.Memory
 	held      int64 // bytes of memory, until the end
 	rows      int64 // the part of held for rows of the current chunk
+
+	text         []byte // for put
+	starts, ends []uint32
 }
 
 // NewWriter starts a table. If home is not "", the node with that id stores a replica.
@@ -219,7 +222,26 @@ func (t *Writer) Batch(ctx context.Context, b *vector.Batch) error {
 			texts = append(texts, b.Col(i).Strings())
 		}
 	}
-	return t.Rows(ctx, b.Len(), texts, func(i int, to *column.Builder, lo, hi int) { b.Col(i).AppendTo(to, lo, hi) })
+	return t.Rows(ctx, b.Len(), texts, func(i int, to *column.Builder, lo, hi int) { t.put(b.Col(i), to, lo, hi) })
+}
+
+// put is Vec.AppendTo. It adds the short strings of a text that is being read all at once, so that
+// the cache misses in a dictionary overlap, and times are compared with the one before them.
+func (t *Writer) put(v *vector.Vec, to *column.Builder, lo, hi int) {
+	if !v.Borrowed || v.Type != column.String || v.Dict != nil || v.Const || v.TextLen() > 64*vector.Size {
+		v.AppendTo(to, lo, hi)
+		return
+	}
+	t.text, t.starts, t.ends = append(t.text[:0], 0), t.starts[:0], t.ends[:0] // NULL ends before it starts
+	for row := lo; row < hi; row++ {
+		start, end := uint32(len(t.text)), uint32(0)
+		if !v.IsNull(row) {
+			t.text = append(t.text, v.Str[row]...)
+			end = uint32(len(t.text))
+		}
+		t.starts, t.ends = append(t.starts, start), append(t.ends, end)
+	}
+	to.ExtendStrings(t.text, t.starts, t.ends)
 }
 
 // fewCodedBytes reports whether v has codes, for strings of at most so many bytes in all.

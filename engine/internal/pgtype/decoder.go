@@ -56,15 +56,6 @@ func NewDecoder(oid OID, binary bool, name string, losses *loss.Tally) *Decoder 
 	return d
 }
 
-// Append adds the Value of data to a column.
-func (d *Decoder) Append(b *column.Builder, data []byte) error {
-	v, err := d.Value(data)
-	if err == nil {
-		b.Append(v)
-	}
-	return err
-}
-
 // Value returns the value of data, of the type that Engine gives. nil is NULL. A string is valid
 // until the next call, and while data does not change.
 func (d *Decoder) Value(data []byte) (column.Value, error) {
@@ -156,9 +147,9 @@ func (d *Decoder) ofBinary(data []byte) (column.Value, error) {
 	case Numeric:
 		return d.numeric(data)
 	case Date:
-		return d.binaryInstant(n, math.MaxInt32, 1, times.Day)
+		return d.binaryInstant(n, math.MaxInt32)
 	case Timestamp, Timestamptz:
-		return d.binaryInstant(n, math.MaxInt64, times.DayMicros, times.Micro)
+		return d.binaryInstant(n, math.MaxInt64)
 	case Time:
 		if n < 0 || n > times.DayMicros {
 			return column.Value{}, &Error{"22008", "time out of range"}

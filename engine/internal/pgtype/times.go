@@ -145,15 +145,28 @@ func (d *Decoder) time(t times.Time) (column.Value, error) {
 	return d.made(d.clock.Append(d.buf[:0], &times.Full, t))
 }
 
-// binaryInstant reads a date or timestamp that counts in unit, perDay of which are a day.
-func (d *Decoder) binaryInstant(n, infinite, perDay int64, unit times.Unit) (column.Value, error) {
-	switch {
+// binaryInstant reads a date or timestamp, whose largest value stands for infinity.
+func (d *Decoder) binaryInstant(n, infinite int64) (column.Value, error) {
+	switch s, ok := d.finiteInstant(n); {
+	case ok:
+		return column.StringValue(s), nil
 	case n == infinite:
 		return column.StringValue("infinity"), nil
 	case n == -infinite-1:
 		return column.StringValue("-infinity"), nil
-	case n < (calendar.First-epochDay)*perDay || n >= (calendar.Last+1-epochDay)*perDay:
-		return column.Value{}, &Error{"22008", d.typ.Name + " out of range: the years are from 1 BC to 9999"}
 	}
-	return d.time(unit.Time(n + epochDay*perDay))
+	return column.Value{}, &Error{"22008", d.typ.Name + " out of range: the years are from 1 BC to 9999"}
+}
+
+// finiteInstant returns the text of a binary date or timestamp, if the engine has its year.
+func (d *Decoder) finiteInstant(n int64) (_ string, ok bool) {
+	perDay, unit, form := int64(times.DayMicros), times.Micro, &times.Full
+	if d.typ.OID == Date {
+		perDay, unit, form = 1, times.Day, &times.Date
+	}
+	if n < (calendar.First-epochDay)*perDay || n >= (calendar.Last+1-epochDay)*perDay {
+		return "", false
+	}
+	d.buf = d.clock.Append(d.buf[:0], form, unit.Time(n+epochDay*perDay))
+	return view(d.buf), true
 }

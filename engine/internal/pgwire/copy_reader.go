@@ -131,6 +131,7 @@ func (r *copyReader) next() (_ *vector.Batch, err error) {
 	n, most, read := 0, min(vector.Size, 1+copyText/8/len(r.vecs)), r.textRow
 	for _, v := range r.vecs {
 		v.Reset(v.Type, most)
+		v.Borrowed = true
 	}
 	if r.text = r.text[:0]; r.Binary {
 		read = r.binaryRow
@@ -158,16 +159,15 @@ func (r *copyReader) set(col, row int, data []byte) error {
 	if c.narrow != nil && len(data) < 8 {
 		d = cmp.Or(c.narrow[len(data)], d)
 	}
-	v, err := d.Value(data)
-	if err != nil {
+	v := r.vecs[col]
+	if err := d.Set(v, row, data); err != nil {
 		r.column = c.name
 		return err
 	}
-	if at := len(r.text); v.Str != "" {
-		r.text = append(r.text, v.Str...)
-		v.Str = unsafe.String(&r.text[at], len(v.Str))
+	if at := len(r.text); v.Type == column.String && v.Str[row] != "" {
+		r.text = append(r.text, v.Str[row]...)
+		v.Str[row] = unsafe.String(&r.text[at], len(r.text)-at)
 	}
-	r.vecs[col].Set(row, v)
 	return nil
 }
 

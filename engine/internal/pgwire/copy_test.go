@@ -3,6 +3,7 @@ package pgwire_test
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"net"
 	"strings"
 	"testing"
@@ -164,4 +165,20 @@ func TestALongRowOfCopyAsksTheBudget(t *testing.T) {
 		row = append(row, []byte(strings.Repeat("x", 40_000)))
 	}
 	c.want("53200 I", append(row, copyDone)...)
+}
+
+// The table's writer takes the strings of a COPY all at once, and those of an INSERT one by one.
+func TestCopyStoresWhatInsertStores(t *testing.T) {
+	c := copyClients(t, enginetest.Sample(t, 1, engine.Options{}))().login()
+	r := rand.New(rand.NewPCG(1, 2))
+	var data, values []string
+	for range 2100 {
+		s := []string{`\N`, "", "é", "2024-01-05", fmt.Sprint(r.Int())}[r.IntN(5)]
+		at := []string{`\N`, "infinity", "2024-01-05 10:30:00.25", fmt.Sprintf("2024-01-05 10:30:%02d", r.IntN(60))}[min(3, r.IntN(20))]
+		data, values = append(data, s+"\t"+at), append(values, strings.ReplaceAll("('"+s+"', '"+at+"')", `'\N'`, "NULL"))
+	}
+	c.want("CREATE TABLE CREATE TABLE I", "CREATE TABLE a (s text, t timestamp); CREATE TABLE b (s text, t timestamp)")
+	c.want("INSERT 0 2100 in[0 0]", "INSERT INTO a VALUES "+strings.Join(values, ",")+"; COPY b FROM STDIN")
+	c.want("COPY 2100 I", []byte(strings.Join(data, "\n")), copyDone)
+	c.want("out[0 0] COPY 0 I", "COPY (SELECT s, t::text FROM a EXCEPT ALL SELECT s, t::text FROM b) TO STDOUT")
 }

@@ -1,0 +1,49 @@
+package pgtype
+
+import (
+	"math"
+	"strconv"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
+)
+
+// Set sets a row of v to the Value of data, and is faster for the usual ones. A string is valid as
+// long as that of Value.
+func (d *Decoder) Set(v *vector.Vec, row int, data []byte) error {
+	ok, s, err := false, view(data), error(nil)
+	switch oid := d.typ.OID; {
+	case data == nil:
+	case oid == Text:
+		v.Str[row], ok = s, isClean(s)
+	case oid == Bool && len(s) == 1:
+		v.Bool[row], ok = s[0] == 1 || s[0] == 't', d.binary && s[0] < 2 || !d.binary && (s[0] == 't' || s[0] == 'f')
+	case d.binary && oid == Int8 && len(s) == 8:
+		v.Int[row], ok = int64(be.Uint64(data)), true
+	case d.binary && oid == Float8 && len(s) == 8:
+		x := math.Float64frombits(be.Uint64(data))
+		v.Float[row], ok = x, x-x == 0
+	case d.binary && oid == Date && len(s) == 4:
+		v.Str[row], ok = d.finiteInstant(int64(int32(be.Uint32(data))))
+	case d.binary && oid == Timestamp && len(s) == 8:
+		v.Str[row], ok = d.finiteInstant(int64(be.Uint64(data)))
+	case d.binary:
+	case oid == Int8:
+		n, err := strconv.Atoi(s)
+		v.Int[row], ok = int64(n), err == nil
+	case oid == Float8:
+		x, err := strconv.ParseFloat(s, 64)
+		v.Float[row], ok = x, err == nil && x != 0 && x-x == 0 && strings.IndexByte(s, '_') < 0
+	case oid == Date || oid == Timestamp:
+		_, ok = d.reader.Read(data)
+		v.Str[row], ok = s, ok && isPlain(&d.reader.Form, oid, s)
+	}
+	if !ok {
+		var x column.Value
+		if x, err = d.Value(data); err == nil {
+			v.Set(row, x)
+		}
+	}
+	return err
+}
