@@ -3,15 +3,22 @@ package plan
 import (
 	"slices"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 )
 
-// dropNullKeys removes the keys for NULLS FIRST and NULLS LAST where no value is NULL.
+// dropNullKeys removes the keys for NULLS FIRST and NULLS LAST where no value is NULL. Without a
+// limit, numbers need none either: their opposites are sorted in the other direction.
 func dropNullKeys(n Node) Node {
-	needed := func(keys []SortKey) []SortKey {
+	needed := func(keys []SortKey, flip bool) []SortKey {
 		for i := len(keys) - 2; i >= 0; i-- {
-			if null, ok := keys[i].Expr.(*IsNull); ok && hasNoNulls(n.Inputs()[0], null.X, new(int)) {
+			null, ok := keys[i].Expr.(*IsNull)
+			if ok && hasNoNulls(n.Inputs()[0], null.X, new(int)) {
 				keys = slices.Concat(keys[:i], keys[i+1:])
+			} else if k := keys[i+1]; ok && flip && !null.Negate && k.Desc == keys[i].Desc && Equal(null.X, k.Expr) {
+				if x, err := NewCall(map[column.Type]string{column.Int: "~", column.Float: "NEG"}[k.Expr.Type()], k.Expr); err == nil {
+					keys = slices.Concat(keys[:i], []SortKey{{Expr: x, Desc: !k.Desc}}, keys[i+2:])
+				}
 			}
 		}
 		return keys
@@ -19,12 +26,12 @@ func dropNullKeys(n Node) Node {
 	switch n := n.(type) {
 	case *Sort:
 		if c := *n; len(n.Keys) > 1 {
-			c.Keys = needed(n.Keys)
+			c.Keys = needed(n.Keys, n.Limit < 0)
 			return &c
 		}
 	case *Window:
 		if c := *n; len(n.Order) > 1 {
-			c.Order = needed(n.Order)
+			c.Order = needed(n.Order, !slices.ContainsFunc(n.Calls, func(c WindowCall) bool { return c.Frame.From.Value != nil || c.Frame.To.Value != nil }))
 			return &c
 		}
 	}
