@@ -224,7 +224,10 @@ func (c *Client) query(ctx context.Context, text string, args []any) (*statement
 		return nil, err
 	}
 	dialect := c.session.Settings().Dialect
-	q := query{Text: []byte(text), Params: params, Progress: exec.WantsProgress(ctx), MySQL: dialect == sql.MySQL, Postgres: dialect == sql.Postgres, Constraints: c.session.Settings().Constraints}
+	q := query{Text: []byte(text), Params: params, Progress: exec.WantsProgress(ctx), MySQL: dialect == sql.MySQL, Constraints: c.session.Settings().Constraints}
+	if dialect == sql.Postgres {
+		q.Postgres = q.Text
+	}
 	if q.Variables, err = encodeParams(c.session.Settings().Variables); err != nil {
 		return nil, err
 	}

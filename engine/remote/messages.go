@@ -1,6 +1,7 @@
 package remote
 
 import (
+	"encoding/json"
 	"errors"
 	"slices"
 
@@ -33,13 +34,23 @@ type query struct {
 	Variables []param `json:"variables,omitempty"` // of the client's session
 	Progress  bool    `json:"progress,omitempty"`  // send the progress
 	MySQL     bool    `json:"mysql,omitempty"`     // the statement is in the dialect of MySQL
-	Postgres  bool    `json:"postgres,omitempty"`  // or in that of PostgreSQL
+	Postgres  []byte  `json:"postgres,omitempty"`  // Text, if it is in that dialect
 	Size      int64   `json:"size,omitempty"`      // of the file of a LOAD, or 0 if not known
 	File      []byte  `json:"file,omitempty"`      // name of the file
 	Sending   int     `json:"sending,omitempty"`   // firstUpload or secondUpload, or 0 if the file comes only once
 
 	Constraints bool   `json:"constraints,omitempty"` // the setting
 	suffix      string // of the name of the call; see Client.forward
+}
+
+// MarshalJSON leaves Text out in the dialect postgres, which an older node would take for the
+// standard one.
+func (q query) MarshalJSON() ([]byte, error) {
+	type plain query
+	if q.Postgres != nil {
+		q.Postgres, q.Text = q.Text, nil
+	}
+	return json.Marshal(plain(q))
 }
 
 // A node need not buffer a file that the client can send again. It answers the first upload with

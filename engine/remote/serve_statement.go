@@ -35,8 +35,8 @@ func parse(ctx context.Context, session *statement.Session, request []byte) (q q
 	}
 	if session.Defaults.Constraints = q.Constraints; q.MySQL {
 		session.Defaults.Dialect = sql.MySQL
-	} else if q.Postgres {
-		session.Defaults.Dialect = sql.Postgres
+	} else if q.Postgres != nil {
+		session.Defaults.Dialect, q.Text = sql.Postgres, q.Postgres
 	}
 	st, release, err = session.Parse(ctx, string(q.Text), params)
 	return q, st, params, release, err
