@@ -57,7 +57,8 @@ func init() {
 		{"SQRT,POW", "2201F", "the result is not a real number"},
 		{"LN,LOG,LOG10", "2201E", "there is no logarithm of this number"},
 		{"ASIN,ACOS", "22003", "the argument is not from -1 to 1"},
-		{"DATE,DATETIME,TIMESTAMP,TIME,CAST AS INTERVAL", "22007", "is not a date, time or interval"},
+		{"MAKE_DATE", "22008", "there is no such date"},
+		{"TO_DATE,DATE,DATETIME,TIMESTAMP,TIME,CAST AS INTERVAL", "22007", "is not a date, time or interval"},
 	} {
 		for name := range strings.SplitSeq(f.names, ",") {
 			var os []Overload

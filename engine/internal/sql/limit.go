@@ -45,6 +45,9 @@ func (b *binder) rowCount(e ast.Expr, clause string) (int64, error) {
 	}
 	b.want(intType, e)
 	c, err := b.constant(e, &scope{clause: clause})
+	if n, bad := b.literalAs(&plan.Const{Value: c}, column.Int); bad == nil {
+		c = n.(*plan.Const).Value
+	}
 	if none, ok := map[string]int64{"LIMIT": -1, "OFFSET": 0}[clause]; ok && err == nil && !c.Valid && (b.dialect == Postgres || b.hasTyped(e)) {
 		return none, nil
 	}

@@ -64,7 +64,7 @@ func (b *binder) applied(f *function.Func, at int, args ...plan.Expr) (plan.Expr
 			return plan.ApplyNamed("TIMESTAMP", x)
 		}
 	}
-	if f.TakesTimes() { // only casts fail
+	if f.TakesTimes() && f.Name != "TO_DATE" && f.Name != "MAKE_DATE" { // of the others, only casts fail
 		return x, nil
 	}
 	return strictly(f, x), nil
@@ -96,6 +96,11 @@ func (b *binder) arguments(f *function.Func, at int, args []plan.Expr) ([]plan.E
 			if args[i] = asText(x); x.Type() == column.Bool && f.Name == "CONCAT_WS" {
 				args[i], _ = plan.NewCall("LEFT", args[i], intConst(1))
 			}
+		}
+	case "LIKE": // a backslash before an ordinary character is dropped
+		if c, ok := args[len(args)-1].(*plan.Const); len(args) == 2 && args[1].Type() == column.String && (!ok || strings.Contains(c.Value.Str, `\`)) {
+			args[1], _ = plan.NewCallOf(function.BuiltIn("REGEXP_REPLACE"), args[1],
+				&plan.Const{Value: column.StringValue(`(\\[%_\\])|\\(.)`)}, &plan.Const{Value: column.StringValue(`\1\2`)})
 		}
 	case "TRIM", "LTRIM", "RTRIM": // each of the characters, also after BOTH
 		args = args[:min(2, len(args))]
