@@ -15,7 +15,10 @@ func TestServePostgres(t *testing.T) {
 		if line := s.line(t, ""); !strings.HasPrefix(line, greeting) {
 			t.Errorf("got %q, want %q", line, greeting)
 		}
-		_, port, _ := strings.Cut(s.line(t, ""), "psql -h localhost -p ")
+		port := ""
+		for port == "" { // after the warnings about the file
+			_, port, _ = strings.Cut(s.line(t, ""), "psql -h localhost -p ")
+		}
 		hosts := []string{"127.0.0.1"}
 		if l, err := net.Listen("tcp", "[::1]:0"); err == nil {
 			l.Close()
