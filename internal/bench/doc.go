@@ -12,6 +12,7 @@
 //	go run . -only ^tpch -parameters 7        TPC-H with other parameters than the usual ones
 //	go run . -only ^beyond -beyond 100000000  a hundred million rows with 1 GB of memory
 //	go run . -changes -results FILE           the changes, as the last section of that file
+//	go run . -postgres -results FILE          the same for PostgreSQL's protocol
 //	go run . -runs 9 -patience 10s            steadier figures
 //	go run . -systems eau2 -cpu               processor time of eau2 alone, on a busy machine
 //	go run . -systems eau2 -only grouping/hot/q6 -cpuprofile cpu.prof
@@ -90,6 +91,11 @@
 // all rows with one name. The same process then runs the queries. Its memory is what is resident
 // after these and a garbage collection. For comparison, a new process has the same rows in a new
 // table, in the order of their ids.
+//
+// # PostgreSQL's protocol
+//
+// A node and the installed PostgreSQL run in a temporary directory. The table has a tenth of -n
+// rows, and a column of each basic type. Of PostgreSQL only the connection's process counts.
 //
 // # Many nodes
 //

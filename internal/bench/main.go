@@ -32,6 +32,7 @@ type options struct {
 	patience    time.Duration
 	cpu         bool
 	onlyChanges bool
+	onlyPG      bool
 	oneProcess  bool // all sides run in this process, so their memory is not measured
 }
 
@@ -48,6 +49,7 @@ func main() {
 	flag.DurationVar(&o.patience, "patience", time.Second/2, "a query is not run again after its runs took this long")
 	flag.BoolVar(&o.cpu, "cpu", false, "report processor time, for a machine that is busy")
 	flag.BoolVar(&o.onlyChanges, "changes", false, "run only the changes to a table; with -results, replace only their section")
+	flag.BoolVar(&o.onlyPG, "postgres", false, "the same for PostgreSQL's protocol, beside the PostgreSQL that is installed")
 	flag.StringVar(&o.systems, "systems", "eau2,duckdb", "systems to run")
 	flag.StringVar(&o.data, "data", "data", "folder of the data")
 	flag.StringVar(&o.eau2sh, "eau2sh", "../../bin/eau2sh", "program whose start is measured")
@@ -105,6 +107,9 @@ func (o options) main(ctx context.Context) error {
 	case o.onlyChanges:
 		head.WriteString(strings.Replace(string(earlier), sectionOf(string(earlier), changesName), "", 1))
 		err = o.changes(ctx, io.MultiWriter(os.Stdout, &text))
+	case o.onlyPG:
+		head.WriteString(strings.Replace(string(earlier), sectionOf(string(earlier), postgresName), "", 1))
+		err = o.postgres(ctx, io.MultiWriter(os.Stdout, &text))
 	default:
 		err = o.bench(ctx, io.MultiWriter(os.Stdout, &head), io.MultiWriter(os.Stdout, &text))
 	}
@@ -129,7 +134,7 @@ func (o options) bench(ctx context.Context, head, out io.Writer) error {
 			return ctx.Err()
 		}
 	}
-	if err := errors.Join(o.small(ctx, out), o.start(ctx, out), o.changes(ctx, out)); err != nil {
+	if err := errors.Join(o.small(ctx, out), o.start(ctx, out), o.changes(ctx, out), o.postgres(ctx, out)); err != nil {
 		r.failures = append(r.failures, err.Error())
 	}
 	return r.summary(ctx, head)

@@ -44,10 +44,12 @@ func (n *nodes) use(f func() error) (u usage, err error) {
 }
 
 // cpu returns the processor time that a node has used.
-func (p *process) cpu() time.Duration {
+func (p *process) cpu() time.Duration { return cpuOf(p.process.Process.Pid) }
+
+func cpuOf(pid int) time.Duration {
 	const exact = 2 // with the inverted id, Linux's clock of a process: see clock_getcpuclockid(3)
 	var t unix.Timespec
-	_ = unix.ClockGettime(int32(^p.process.Process.Pid<<3|exact), &t) // if it has died, the query shows that
+	_ = unix.ClockGettime(int32(^pid<<3|exact), &t) // if it has died, the query shows that
 	return time.Duration(t.Nano())
 }
 
