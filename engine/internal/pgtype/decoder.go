@@ -40,7 +40,6 @@ type Decoder struct {
 	engine collate.Type
 	binary bool
 	elem   *Decoder // of an array
-	reader times.Reader
 	clock  times.Writer
 	buf    []byte
 }

@@ -36,8 +36,7 @@ func (d *Decoder) Set(v *vector.Vec, row int, data []byte) error {
 		x, err := strconv.ParseFloat(s, 64)
 		v.Float[row], ok = x, err == nil && x != 0 && x-x == 0 && strings.IndexByte(s, '_') < 0
 	case oid == Date || oid == Timestamp:
-		_, ok = d.reader.Read(data)
-		v.Str[row], ok = s, ok && isPlain(&d.reader.Form, oid, s)
+		v.Str[row], ok = s, isPlain(s, oid)
 	}
 	if !ok {
 		var x column.Value

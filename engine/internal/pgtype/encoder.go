@@ -195,11 +195,15 @@ func (w *writer) text(dst []byte, s string) []byte {
 	return appendClean(dst, s)
 }
 
+const highBits = 0x8080808080808080
+
+// word returns the first 8 bytes of s.
+func word(s string) uint64 { return binary.LittleEndian.Uint64(bytesOf(s)) }
+
 // isClean reports whether s is UTF-8 without NUL, as all text of PostgreSQL is.
 func isClean(s string) bool {
-	const ones, high = 0x0101010101010101, 0x8080808080808080
 	for ; len(s) >= 8; s = s[min(8, len(s)-8):] { // the last word overlaps
-		if x := binary.LittleEndian.Uint64(bytesOf(s)); (x|(x-ones))&high != 0 {
+		if x := word(s); (x|(x-highBits>>7))&highBits != 0 {
 			break
 		} else if len(s) == 8 {
 			return true

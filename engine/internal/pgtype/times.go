@@ -12,27 +12,44 @@ import (
 
 const epochDay = 10957 // binary times count from 2000-01-01
 
-// isPlain reports whether s, which has the form f, is written as PostgreSQL writes it.
-func isPlain(f *times.Form, oid OID, s string) bool {
-	if f.Slash || f.T || f.Tail != "" || s[:4] == "0000" {
+// isPlain reports whether s is a time that is written as PostgreSQL writes it. It is much faster
+// than reading s, and leaves February 29 to that.
+func isPlain(s string, oid OID) bool {
+	if len(s) < 10 || !between(s, "0000-00-", "9999-19-") || !between(s[2:], "00-00-00", "99-19-39") || s[:4] == "0000" {
 		return false
-	} else if oid == Date {
-		return f.Len == times.Date.Len
 	}
-	return f.Len == times.Seconds.Len && (f.Digits == 0 || f.Digits <= 6 && s[len(s)-1] != '0')
+	if exists := byte(two(s, 8)-1) < monthDays[two(s, 5)]; !exists || oid == Date {
+		return exists && len(s) == 10
+	}
+	return len(s) >= 19 && s[10] == ' ' && between(s[11:], "00:00:00", "29:59:59") && two(s, 11) < 24 &&
+		(len(s) == 19 || s[19] == '.' && len(s) <= 26 && s[len(s)-1] > '0' && strings.Trim(s[20:], "0123456789") == "")
+}
+
+// two returns the number of the two digits at i.
+func two(s string, i int) int { return int((s[i]-'0')*10 + s[i+1] - '0') }
+
+var monthDays = [20]byte{0, 31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31}
+
+// between reports whether each of the first 8 bytes of s is from that of lo to that of hi.
+func between(s, lo, hi string) bool {
+	x := word(s)
+	return (x|(x-word(lo))|(word(hi)-x))&highBits == 0
 }
 
 // instant appends a date or timestamp.
 func (w *writer) instant(dst []byte, s string) ([]byte, bool) {
-	t, ok := w.reader.Read(bytesOf(s))
-	switch {
-	case !ok:
-		t, ok = w.typ.Time(s)
-	case !isPlain(&w.reader.Form, w.oid, s):
-	case !w.binary:
+	if plain := isPlain(s, w.oid); plain && !w.binary {
 		return append(dst, s...), true
-	case w.oid == Date:
-		return be.AppendUint32(dst, uint32(t.Sec/86400-epochDay)), true
+	} else if plain && len(s) <= 19 {
+		day := calendar.Day(100*two(s, 0)+two(s, 2), two(s, 5), two(s, 8)) - epochDay
+		if w.oid == Date {
+			return be.AppendUint32(dst, uint32(day)), true
+		}
+		return be.AppendUint64(dst, uint64(int64(day)*times.DayMicros+int64(3600*two(s, 11)+60*two(s, 14)+two(s, 17))*1e6)), true
+	}
+	t, ok := w.reader.Read(bytesOf(s))
+	if !ok {
+		t, ok = w.typ.Time(s)
 	}
 	unit, form, epoch, infinite := times.Micro, &times.Full, int64(epochDay*times.DayMicros), int64(math.MaxInt64)
 	if w.oid == Date {
@@ -110,8 +127,7 @@ func (w *writer) interval(dst []byte, s string) ([]byte, bool) {
 
 // instant reads the text of a date or timestamp. A timestamp is converted to UTC.
 func (d *Decoder) instant(s string) (column.Value, error) {
-	t, ok := d.reader.Read(bytesOf(s))
-	if ok && isPlain(&d.reader.Form, d.typ.OID, s) {
+	if isPlain(s, d.typ.OID) {
 		return column.StringValue(s), nil
 	}
 	if name := times.Infinity(s); name != "" {
@@ -125,13 +141,13 @@ func (d *Decoder) instant(s string) (column.Value, error) {
 		if zone := strings.TrimLeft(text[n:], " "); zone != "" && strings.IndexByte("+-Z", zone[0]) >= 0 { // as JDBC writes dates
 			text = text[:n] + " 00:00" + zone
 		}
-		if t, ok = times.Parse(text, 0); ok && d.typ.OID == Date { // the day as it is written
-			text, ok = text[:n], false
+		if d.typ.OID == Date {
+			if _, ok := times.Parse(text, 0); ok {
+				text = text[:n] // the day as it is written
+			}
 		}
 	}
-	if !ok {
-		t, ok = times.Parse(text, times.MonthFirst|times.ShortYears)
-	}
+	t, ok := times.Parse(text, times.MonthFirst|times.ShortYears)
 	if !ok && !strings.EqualFold(s, "epoch") {
 		return d.invalid(s)
 	}

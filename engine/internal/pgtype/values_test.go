@@ -288,3 +288,31 @@ func TestStringsOfADictionary(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestPlainTimesNeedNoOtherSpelling(t *testing.T) {
+	r, plain := rand.New(rand.NewPCG(5, 6)), 0
+	for range 100_000 {
+		s := []byte("0001-02-28 23:50:09.1234567"[:[]int{10, 19, 9 + r.IntN(19)}[r.IntN(3)]])
+		for range r.IntN(4) {
+			s[r.IntN(len(s))] = "00112334569/:- .T\x00\xb0"[r.IntN(19)]
+		}
+		for oid, form := range map[OID]times.Form{Date: times.Date, Timestamp: times.Full} {
+			if !isPlain(string(s), oid) {
+				continue
+			}
+			at, ok := times.Parse(string(s), 0)
+			if plain++; !ok || string(form.Append(nil, at)) != string(s) || at.Nano%1000 != 0 || at.UTC().Year() == 0 {
+				t.Fatalf("%q is plain", s)
+			}
+			typ, _ := Engine(oid)
+			w := newWriter(typ, true, reporter{})
+			fast, _ := w.instant(nil, string(s))
+			if slow, _ := w.instant(nil, " "+string(s)); string(fast) != string(slow) {
+				t.Fatalf("%q gives %x, and not %x", s, fast, slow)
+			}
+		}
+	}
+	if plain < 10_000 {
+		t.Errorf("only %d plain times", plain)
+	}
+}
