@@ -46,6 +46,7 @@ func (c *conn) parse(m *pgproto3.Parse) error {
 	} else if err := c.settle(false); err != nil { // if they fail, the client takes this message as skipped
 		return err
 	}
+	replaceTypeInfo(m)
 	p := &prepared{place: place{script: m.Query}, Description: new(statement.Description), oids: m.ParameterOIDs}
 	parts, release, err := c.split(m.Query)
 	if err != nil {
