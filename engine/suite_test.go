@@ -72,13 +72,6 @@ type turns struct {
 }
 
 func (n *turns) Query(ctx context.Context, text string, args ...any) (*Rows, error) {
-	if strings.HasPrefix(strings.TrimSpace(text), "SET dialect = 'postgres'") { // each node has a session of its own
-		for _, e := range n.nodes {
-			if _, err := e.Exec(ctx, text); err != nil {
-				return nil, err
-			}
-		}
-	}
 	n.next++
 	return n.nodes[n.next%len(n.nodes)].Query(ctx, text, args...)
 }
@@ -142,6 +135,9 @@ func (s *suite) run(t *testing.T, d *datadriven.TestData) string {
 		}
 		var outs []string
 		for _, stmt := range stmts {
+			for i := 0; i < 3 && strings.HasPrefix(strings.TrimSpace(stmt), "SET dialect"); i++ {
+				Text(t, s.engine, stmt, false) // for each of the nodes that take turns
+			}
 			outs = append(outs, Text(t, s.engine, stmt, d.HasArg("rowsort")))
 		}
 		out = strings.Join(outs, "--\n")

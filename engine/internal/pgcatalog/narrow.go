@@ -53,7 +53,9 @@ func (w *narrowing) walk(n plan.Node, params []*Table) []*Table {
 	origin := func(e plan.Expr) *Table {
 		switch e := e.(type) {
 		case *plan.Column:
-			return in[e.Index]
+			if e.Index < len(in) {
+				return in[e.Index]
+			}
 		case *plan.Param:
 			if e.Index < len(params) {
 				return params[e.Index]
@@ -76,10 +78,12 @@ func (w *narrowing) walk(n plan.Node, params []*Table) []*Table {
 	out := make([]*Table, len(n.Fields()))
 	switch n := n.(type) {
 	case *plan.Scan:
-		if t, ok := n.Table.(*Table); ok && t.rows >= tableRows {
-			w.scans[t]++
+		if t, ok := n.Table.(*Table); ok && (t.rows >= tableRows || t.rows == noRows) {
+			if w.scans[t]++; t.rows == noRows { // nothing equals any of its columns
+				w.only[t] = []*relation{}
+			}
 			for i, f := range n.Fields() {
-				out[i] = choose(slices.Contains(ownerColumns, f.Name), t, nil)
+				out[i] = choose(t.rows == noRows || slices.Contains(ownerColumns, f.Name), t, nil)
 			}
 		}
 	case *plan.Project:

@@ -39,12 +39,6 @@ func layoutOf(schema, name string) *layout {
 // Has reports whether there is a virtual table with a name. The schema "" is pg_catalog.
 func Has(schema, name string) bool { return layoutOf(schema, name) != nil }
 
-// IsEmpty reports whether there is a virtual table with a name that never has rows.
-func IsEmpty(schema, name string) bool {
-	l := layoutOf(schema, name)
-	return l != nil && l.rows == noRows
-}
-
 // Table returns a virtual table that Has reports.
 func (c *Catalog) Table(schema, name string) *Table {
 	t := &Table{layout: layoutOf(schema, name), c: c}

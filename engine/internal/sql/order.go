@@ -51,6 +51,7 @@ func (s *selectBinder) orderBy() error {
 			return err
 		}
 	}
+	s.orderAttributes()
 	return nil
 }
 

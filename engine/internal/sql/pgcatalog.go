@@ -195,3 +195,17 @@ func (s *selectBinder) shown(x plan.Expr, e ast.Expr) (plan.Expr, error) {
 	}
 	return s.printed(x), nil
 }
+
+// orderAttributes sorts a join with pg_attribute that asks for no order. Clients rely on the columns
+// of a table coming in their own order.
+func (s *selectBinder) orderAttributes() {
+	_, joins := s.stmt.From.(*ast.Join)
+	if !joins || !s.hasCatalog() || s.depth > 1 || s.order != nil || s.stmt.Distinct || s.aggs.grouped || len(s.aggs.list) > 0 {
+		return
+	}
+	for i, c := range s.cols {
+		if c.name == "attrelid" || c.name == "attnum" {
+			s.order = append(s.order, orderKey{item: -1, expr: columnOf(s.cols, i), by: &ast.Key{NullsFirst: true}})
+		}
+	}
+}
