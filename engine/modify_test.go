@@ -153,3 +153,18 @@ func TestDeletedValuesDoNotReturnWithAColumn(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestReturningHasTheKindsOfItsColumns(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	QueryAll(t, e, "CREATE TABLE t (d DATE, c TIME, m DECIMAL(6, 2))")
+	for _, text := range []string{"INSERT INTO t VALUES ('2024-01-02', '10:00:00', 1.1)", "UPDATE t SET m = m + 1", "DELETE FROM t"} {
+		r, err := e.Query(t.Context(), text+" RETURNING *")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(r.Kind(0), r.Kind(1), r.Kind(2)); got != "DATE TIME DECIMAL" {
+			t.Errorf("%s returns %s", text, got)
+		}
+		r.Close()
+	}
+}
