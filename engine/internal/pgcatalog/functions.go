@@ -48,7 +48,7 @@ var routines = []routine{
 	{"pg_get_userbyid", 1, 1, column.String, func(c *Catalog, _ arguments) any { return c.User }},
 	{"current_schema", 0, 0, column.String, always("public")},
 	{"current_schemas", 1, 1, column.String, func(_ *Catalog, a arguments) any {
-		return []string{"pg_catalog", "public"}[choose(a[0].String()[0] == 't', 0, 1):]
+		return []string{"pg_catalog", "public"}[choose(strings.HasPrefix(a[0].String(), "t"), 0, 1):]
 	}},
 	{"pg_encoding_to_char", 1, 1, column.String, always("UTF8")},
 	{"pg_client_encoding getdatabaseencoding", 0, 0, column.String, always("UTF8")},
