@@ -112,19 +112,26 @@ func parseIdent(dst []byte, s string) ([]byte, error) {
 		if m == nil {
 			return nil, fmt.Errorf("%.100q is not a name", s)
 		}
-		dst = jsontext.AppendString(append(dst, before...), strings.ReplaceAll(m[1], `""`, `"`)+strings.ToLower(m[2]))
+		dst = jsontext.AppendString(append(dst, before...), strings.ReplaceAll(m[1], `""`, `"`)+strings.Map(lowerASCII, m[2]))
 		if rest = rest[len(m[0]):]; m[3] == "" {
 			return append(dst, ']'), nil
 		}
 	}
 }
 
-// sizePretty returns a number of bytes in the first unit in which it rounds to less than 10,240.
-func sizePretty(n int64) string {
-	if -10240 < n && n < 10240 {
-		return strconv.FormatInt(n, 10) + " bytes"
+func lowerASCII(r rune) rune {
+	if 'A' <= r && r <= 'Z' {
+		return r | 0x20
 	}
-	halves, unit := n/512, 0
+	return r
+}
+
+// sizePretty returns a number of bytes in the first unit in which it rounds to less than 10,240.
+func sizePretty(n float64) string {
+	if -10240 < n && n < 10240 {
+		return fmt.Sprint(n, " bytes")
+	}
+	halves, unit := int64(n/512), 0
 	for ; unit < 4 && max(halves, -halves) >= 2*10240-1; unit++ {
 		halves /= 1024
 	}

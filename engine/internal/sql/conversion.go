@@ -55,7 +55,12 @@ func (b *binder) literalAs(x plan.Expr, t column.Type) (plan.Expr, error) {
 // at.
 func (b *binder) typeLiterals(at int, xs []plan.Expr) (err error) {
 	t := column.String
-	for i := 0; i < len(xs) && b.dialect == Postgres; i++ {
+	if b.dialect != Postgres {
+		return nil
+	} else if err := b.arrayLiterals(at, xs); err != nil {
+		return err
+	}
+	for i := range xs {
 		if own := xs[i].Type(); own != column.String && !plan.IsAlwaysNull(xs[i]) && (t == column.String || own > t) {
 			t = own
 		}
@@ -74,11 +79,8 @@ func (b *binder) comparable(at int, xs []plan.Expr) (err error) {
 		return nil
 	}
 	k := plan.CommonKind(xs...)
-	for i := 0; i < len(xs) && len(xs) > 1 && !b.is(at, "nullif"); i++ { // NULLIF(day, 'n/a') removes what is no date
-		if xs[i], err = b.timeLiteral(xs[i], k); err == nil {
-			xs[i], err = b.arrayLiteral(xs[i], plan.TypeOf(xs[1-min(i, 1)]))
-		}
-		if err != nil {
+	for i := 0; i < len(xs) && !b.is(at, "nullif"); i++ { // NULLIF(day, 'n/a') removes what is no date
+		if xs[i], err = b.timeLiteral(xs[i], k); err != nil {
 			return b.wrap(at, "", err)
 		}
 	}

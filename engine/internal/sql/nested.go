@@ -236,10 +236,8 @@ func (b *binder) ofLists(name string, l, r ast.Expr, sc *scope) (plan.Expr, erro
 	if err != nil {
 		return nil, err
 	}
-	for i := range xs {
-		if xs[i], err = b.arrayLiteral(xs[i], plan.TypeOf(xs[1-i])); err != nil {
-			return nil, b.wrap(start(l), "", err)
-		}
+	if err := b.arrayLiterals(start(l), xs); err != nil {
+		return nil, err
 	}
 	return b.applyFunc(function.BuiltIn(name), start(l), xs)
 }

@@ -2,6 +2,7 @@ package sql
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -96,6 +97,12 @@ func (b *binder) postgresCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 	case e.Name == "SUBSTRING" && args[1].Type() != column.String, e.Name == "FORMAT" && len(args) == 2 && args[0].Type() != column.String:
 		return b.apply(e.Lo, e.Name, args...)
 	case macro == "" && own != nil:
+		for i := 1; i < len(args) && e.Name == "FORMAT"; i++ {
+			if args[i].Type() == column.Bool { // t or f
+				args[i], _ = plan.NewCall("LEFT", asText(args[i]), intConst(1))
+			}
+			args[i] = asText(args[i])
+		}
 		return b.applyFunc(own, e.Lo, args)
 	case e.Name == "PG_TYPEOF":
 		oid, _ := pgtype.Of(plan.TypeOf(args[0]))
@@ -119,28 +126,58 @@ func (b *binder) postgresCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 
 // callTable binds a scalar function in FROM, as the query that selects it.
 func (b *binder) callTable(e *ast.Source, call *ast.Call, outer *scope) (*rel, error) {
-	name := strings.ToLower(b.value(call.Lo))
-	if strings.HasPrefix(call.Name, "JSON_ARRAY_ELEMENTS") {
-		name = "value"
+	item := &ast.Item{X: call, Alias: &ast.Name{Span: call.Span, Name: aliasOf(e, b.value(call.Lo))}}
+	r, err := b.query(&ast.Select{Span: call.Span, Items: []*ast.Item{item}}, outer)
+	if err == nil && strings.HasPrefix(call.Name, "JSON_ARRAY_ELEMENTS") && e.Columns == nil && !e.Ordinality && item.Alias.Name != "value" {
+		x := plan.ColumnsOf(r.node)[0] // it is called value, and the name of the table stands for it
+		r = relOf(&plan.Project{Input: r.node, Exprs: []plan.Expr{x, x}, Names: []string{"value", item.Alias.Name}})
+		r.star = []int{0}
 	}
-	item := &ast.Item{X: call, Alias: &ast.Name{Span: call.Span, Name: aliasOf(e, name)}}
-	return b.query(&ast.Select{Span: call.Span, Items: []*ast.Item{item}}, outer)
+	return r, err
 }
 
 // arrayLiteral returns x as a list if it is a constant such as '{a,b}' in the dialect of
 // PostgreSQL and t is the type of a list, and else as it is.
 func (b *binder) arrayLiteral(x plan.Expr, t collate.Type) (plan.Expr, error) {
 	c, ok := x.(*plan.Const)
-	if !ok || b.dialect != Postgres || plan.TypeOf(c) != stringType || !strings.HasPrefix(c.Value.Str, "{") || !t.IsList() {
+	if !ok || b.dialect != Postgres || plan.TypeOf(c) != stringType || !c.Value.Valid || strings.HasPrefix(c.Value.Str, "[") || !t.IsList() {
 		return x, nil
 	}
 	_, parameter := b.fromArgs[c]
 	*b.varies = *b.varies || parameter
+	if t.Elem().IsNested() && t.Elem() != collate.Unknown {
+		return nil, &function.ValueError{Code: "0A000", Msg: "an array of nested values is written ARRAY[a, b]"}
+	}
 	oid, _ := pgtype.Of(t)
 	var losses loss.Tally
 	v, kind, err := pgtype.Decode(oid, false, []byte(c.Value.Str), "an array", &losses)
 	b.warnings = append(b.warnings, losses.Warnings()...)
 	return &plan.Const{Value: v, Kind: kind}, err
+}
+
+// arrayLiterals is arrayLiteral for operands of which another is a list. Errors refer to token at.
+func (b *binder) arrayLiterals(at int, xs []plan.Expr) (err error) {
+	list := slices.IndexFunc(xs, func(x plan.Expr) bool { return plan.KindOf(x).IsList() })
+	for i := 0; i < len(xs) && list >= 0 && err == nil; i++ {
+		xs[i], err = b.arrayLiteral(xs[i], plan.TypeOf(xs[list]))
+	}
+	return b.at(at, err)
+}
+
+// joinedArrays binds l || r in the dialect of PostgreSQL if one of them is a list. The other may be
+// an element.
+func (b *binder) joinedArrays(at int, xs ...plan.Expr) (_ plan.Expr, err error) {
+	for i, x := range xs {
+		if s, _ := b.quoted(x); strings.HasPrefix(s, "{") {
+			xs[i], err = b.arrayLiteral(x, plan.TypeOf(xs[1-i]))
+		} else if !plan.KindOf(x).IsList() && !plan.IsAlwaysNull(x) {
+			xs[i], err = plan.ListLiteral([]plan.Expr{x})
+		}
+		if err != nil {
+			return nil, b.wrap(at, "", err)
+		}
+	}
+	return b.applyFunc(function.BuiltIn("LIST_CONCAT"), at, xs)
 }
 
 // jsonPath binds json #> path, or with text json #>> path. The path is a constant list of names, or
@@ -158,15 +195,29 @@ func (b *binder) jsonPath(json, steps ast.Expr, text bool, sc *scope) (plan.Expr
 	if err != nil {
 		return nil, err
 	}
-	var path jsontext.Path
+	paths := []jsontext.Path{nil}
 	for _, step := range jsontext.Members(v.Str) {
-		n, err := strconv.ParseInt(jsontext.Text(step), 10, 64)
-		path, v.Valid = append(path, jsontext.Step{Key: jsontext.Text(step), Index: n, Array: err == nil}), v.Valid && step != "null"
+		key := jsontext.Step{Key: jsontext.Text(step)}
+		n, err := strconv.ParseInt(key.Key, 10, 64)
+		for i, path := range paths {
+			if paths[i] = append(path, key); err == nil { // a number may be either
+				paths = append(paths, append(slices.Clone(path), jsontext.Step{Index: n, Array: true}))
+			}
+		}
+		if v.Valid = v.Valid && step != "null"; len(paths) > 32 {
+			return nil, b.errorf(start(steps), "", "a path can have at most five numbers")
+		}
 	}
-	name, at := "JSON_EXTRACT", column.StringValue(path.String())
-	if at.Valid = v.Valid; text {
-		name = "JSON_EXTRACT_STRING"
+	name, parts := map[bool]string{false: "JSON_EXTRACT", true: "JSON_EXTRACT_STRING"}[text], make([]plan.Expr, len(paths))
+	for i, path := range paths {
+		at := column.StringValue(path.String())
+		at.Valid = v.Valid
+		if parts[i], err = b.apply(start(steps), name, xs[0], &plan.Const{Value: at}); err != nil {
+			return nil, err
+		}
 	}
-	*b.varies = *b.varies || len(b.params) > 0
-	return b.apply(start(steps), name, xs[0], &plan.Const{Value: at})
+	if *b.varies = *b.varies || len(b.params) > 0; len(parts) == 1 {
+		return parts[0], nil
+	}
+	return b.apply(start(steps), "COALESCE", parts...)
 }
