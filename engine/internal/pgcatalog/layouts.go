@@ -71,13 +71,22 @@ var layouts = []layout{
 	{information + "constraint_column_usage", 13300, keyColumnRows, ofTable + "column_name" + ofConstraint},
 
 	// eau2 has nothing of what the others list.
+	{"pg_aggregate", 2600, noRows, `aggfnoid aggkind aggnumdirectargs# aggtransfn aggfinalfn aggcombinefn aggserialfn aggdeserialfn aggmtransfn
+		aggminvtransfn aggmfinalfn aggfinalextra? aggmfinalextra? aggfinalmodify aggmfinalmodify aggsortop# aggtranstype# aggtransspace# aggmtranstype#
+		aggmtransspace# agginitval aggminitval`},
 	{"pg_auth_members", 1261, noRows, "roleid# member# grantor# admin_option?"},
+	{"pg_available_extensions", 12081, noRows, "name default_version installed_version comment"},
 	{"pg_collation", 3456, noRows, `oid# collname collnamespace# collowner# collprovider collisdeterministic? collencoding# collcollate collctype
 		colliculocale collversion`},
+	{"pg_conversion", 2607, noRows, "oid# conname connamespace# conowner# conforencoding# contoencoding# conproc condefault?"},
+	{"pg_db_role_setting", 2964, noRows, "setdatabase# setrole# setconfig["},
+	{"pg_default_acl", 826, noRows, "oid# defaclrole# defaclnamespace# defaclobjtype defaclacl["},
 	{"pg_depend", 2608, noRows, "classid# objid# objsubid# refclassid# refobjid# refobjsubid# deptype"},
 	{"pg_description", 2609, noRows, "objoid# classoid# objsubid# description"},
 	{"pg_enum", 3501, noRows, "oid# enumtypid# enumsortorder% enumlabel"},
+	{"pg_event_trigger", 3466, noRows, "oid# evtname evtevent evtowner# evtfoid# evtenabled evttags["},
 	{"pg_extension", 3079, noRows, "oid# extname extowner# extnamespace# extrelocatable? extversion extconfig{ extcondition["},
+	{"pg_foreign_data_wrapper", 2328, noRows, "oid# fdwname fdwowner# fdwhandler# fdwvalidator# fdwacl[ fdwoptions["},
 	{"pg_foreign_server", 1417, noRows, "oid# srvname srvowner# srvfdw# srvtype srvversion srvacl[ srvoptions["},
 	{"pg_foreign_table", 3118, noRows, "ftrelid# ftserver# ftoptions["},
 	{"pg_inherits", 2611, noRows, "inhrelid# inhparent# inhseqno# inhdetachpending?"},
@@ -85,6 +94,7 @@ var layouts = []layout{
 	{"pg_matviews", 12038, noRows, "schemaname matviewname matviewowner tablespace hasindexes? ispopulated? definition"},
 	{"pg_opclass", 2616, noRows, "oid# opcmethod# opcname opcnamespace# opcowner# opcfamily# opcintype# opcdefault? opckeytype#"},
 	{"pg_partitioned_table", 3350, noRows, "partrelid# partstrat partnatts# partdefid# partattrs{ partclass{ partcollation{ partexprs"},
+	{"pg_policies", 12018, noRows, "schemaname tablename policyname permissive roles[ cmd qual with_check"},
 	{"pg_policy", 3256, noRows, "oid# polname polrelid# polcmd polpermissive? polroles{ polqual polwithcheck"},
 	{"pg_proc", 1255, noRows, `oid# proname pronamespace# proowner# prolang# procost% prorows% provariadic# prosupport prokind prosecdef? proleakproof?
 		proisstrict? proretset? provolatile proparallel pronargs# pronargdefaults# prorettype# proargtypes{ proallargtypes{ proargmodes[ proargnames[
@@ -95,6 +105,8 @@ var layouts = []layout{
 	{"pg_range", 3541, noRows, "rngtypid# rngsubtype# rngmultitypid# rngcollation# rngsubopc# rngcanonical rngsubdiff"},
 	{"pg_rewrite", 2618, noRows, "oid# rulename ev_class# ev_type ev_enabled is_instead? ev_qual ev_action"},
 	{"pg_sequence", 2224, noRows, "seqrelid# seqtypid# seqstart# seqincrement# seqmax# seqmin# seqcache# seqcycle?"},
+	{"pg_sequences", 12048, noRows, `schemaname sequencename sequenceowner data_type start_value# min_value# max_value# increment_by# cycle?
+		cache_size# last_value#`},
 	{"pg_shdescription", 2396, noRows, "objoid# classoid# description"},
 	{"pg_stat_user_tables", 12161, noRows, `relid# schemaname relname seq_scan# seq_tup_read# idx_scan# idx_tup_fetch# n_tup_ins# n_tup_upd# n_tup_del#
 		n_tup_hot_upd# n_live_tup# n_dead_tup# n_mod_since_analyze# n_ins_since_vacuum# last_vacuum@ last_autovacuum@ last_analyze@ last_autoanalyze@
