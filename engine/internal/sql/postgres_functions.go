@@ -183,6 +183,7 @@ func (b *binder) joinedArrays(at int, xs ...plan.Expr) (_ plan.Expr, err error) 
 // jsonPath binds json #> path, or with text json #>> path. The path is a constant list of names, or
 // of indexes of arrays.
 func (b *binder) jsonPath(json, steps ast.Expr, text bool, sc *scope) (plan.Expr, error) {
+	b.want(collate.ListOf(stringType), steps)
 	xs, err := b.exprs([]ast.Expr{json, steps}, sc)
 	if err != nil {
 		return nil, err

@@ -116,7 +116,11 @@ func (b *binder) unnestDepth(e *ast.Call) (int, error) {
 				v = c.Value
 			}
 		}
+		if b.hasTyped(arg) {
+			v, _ = b.constant(arg, &scope{clause: e.Name})
+		}
 		switch {
+		case b.noValues && b.hasTyped(arg):
 		case name == "recursive" && v.Valid:
 			recursive = map[bool]int{true: collate.MaxDepth, false: 1}[v.Int != 0]
 		case name == "max_depth" && v.Int > 0:
