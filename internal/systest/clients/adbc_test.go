@@ -226,7 +226,11 @@ func TestADBCWrites(t *testing.T) {
 		return r
 	}
 	for _, mode := range []string{adbc.OptionValueIngestModeCreate, adbc.OptionValueIngestModeReplace, adbc.OptionValueIngestModeAppend, adbc.OptionValueIngestModeCreateAppend} {
-		if n, err := adbc.IngestStream(t.Context(), c, reader(), "u", mode, adbc.IngestStreamOptions{}); n != 4 || err != nil {
+		s := statement(t, c, "")
+		if err := errors.Join(s.SetOption(adbc.OptionKeyIngestTargetTable, "u"), s.SetOption(adbc.OptionKeyIngestMode, mode), s.BindStream(t.Context(), reader())); err != nil {
+			t.Fatal(err)
+		}
+		if n, err := s.ExecuteUpdate(t.Context()); n != 4 || err != nil {
 			t.Fatalf("%s: %d rows, %v", mode, n, err)
 		}
 	}
