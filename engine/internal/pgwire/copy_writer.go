@@ -18,6 +18,7 @@ type copyWriter struct {
 	*sql.CopyStream
 	*pgtype.Encoder
 	quoted  []bool    // by column: FORCE_QUOTE
+	plain   []bool    // by column: no value needs an escape or quotes
 	special [256]bool // the bytes that need an escape or quotes
 	first   string    // what the next message begins with
 	scratch []byte
@@ -35,6 +36,11 @@ func newCopyWriter(st *sql.CopyStream, s collate.Schema) (w *copyWriter, err err
 		w.special[c] = true
 	}
 	w.quoted, err = forced(st.ForceQuote, s)
+	usual := strings.IndexByte(",\t;|", st.Delimiter) >= 0 && st.Quote == '"' && (st.Null == "" || !st.CSV)
+	for i, f := range s.Columns {
+		oid, _ := pgtype.Of(s.Type(i))
+		w.plain = append(w.plain, usual && !w.quoted[i] && (f.Type != column.String || oid == pgtype.Date || oid == pgtype.Timestamp))
+	}
 	return w, err
 }
 
@@ -77,7 +83,9 @@ func (w *copyWriter) appendRow(dst []byte, b *vector.Batch, row int) (_ []byte, 
 		dst = w.AppendTuple(dst, b, row)
 	}
 	for col := 0; col < len(w.quoted) && !w.Binary; col++ {
-		if text, ok := w.AppendValue(dst, b, col, row); ok {
+		if text, ok := w.AppendValue(dst, b, col, row); ok && w.plain[col] {
+			dst = append(text, w.Delimiter)
+		} else if ok {
 			dst = append(w.escape(text, len(dst), w.quoted[col]), w.Delimiter)
 		} else {
 			dst = append(append(dst, w.Null...), w.Delimiter)
