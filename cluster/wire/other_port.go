@@ -40,7 +40,7 @@ func refusesPostgres(conn net.Conn, first []byte) bool {
 	} else if first[1] != 0 || string(first[4:7]) != "\x00\x03\x00" {
 		return false
 	}
-	const fields = "SFATAL\x00C08004\x00Mthis port speaks Arrow Flight: eau2sh serve --postgres opens one for this client\x00\x00"
+	const fields = "SFATAL\x00C08004\x00Mthis port speaks Arrow Flight: start the node with a port for PostgreSQL's protocol, and use that\x00\x00"
 	fmt.Fprintf(conn, "E\x00\x00\x00%c%s", 4+len(fields), fields)
 	io.CopyN(io.Discard, conn, 10_000) // closing with unread input could destroy the answer
 	return true

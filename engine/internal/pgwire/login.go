@@ -109,7 +109,7 @@ func (c *conn) startup() (version uint32, body []byte, err error) {
 
 // otherProtocol answers a client whose first bytes are not the length of a startup message.
 func (c *conn) otherProtocol(first string) error {
-	text := fmt.Sprintf("this port speaks PostgreSQL's protocol, as psql does; eau2sh --connect and Flight SQL use %v", c.server.Tokens.Addr())
+	text := fmt.Sprintf("this port speaks PostgreSQL's protocol, as psql does; eau2's own clients and Flight SQL use %v", c.server.Tokens.Addr())
 	switch {
 	case first == "PRI ":
 		c.refuseGRPC(text)

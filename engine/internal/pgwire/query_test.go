@@ -198,7 +198,7 @@ func TestPsql(t *testing.T) {
 		t.Errorf("%s: %v", out, err)
 	}
 	host, port, _ := net.SplitHostPort(n.other)
-	if out, _ = exec.Command("psql", "-Xw", "-h", host, "-p", port).CombinedOutput(); !strings.Contains(string(out), "--postgres") {
+	if out, _ = exec.Command("psql", "-Xw", "-h", host, "-p", port).CombinedOutput(); !strings.Contains(string(out), "a port for PostgreSQL") {
 		t.Errorf("on the other port: %s", out)
 	}
 }
