@@ -203,7 +203,7 @@ func (b *binder) infer(e ast.Expr, sc *scope) {
 		}
 	case *ast.Cast:
 		c, _, _ := b.parseCastType(e.Type)
-		if keywordIn(b.raw(e.Hi), "regclass", "regtype", "regproc", "regnamespace") { // a name
+		if b.aliasType(e) != "" { // a name
 			c.t = stringType
 		}
 		b.want(c.t, e.X)
