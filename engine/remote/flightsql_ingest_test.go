@@ -26,7 +26,7 @@ func records(t *testing.T, fields []arrow.Field, batches ...string) array.Record
 	t.Helper()
 	schema, all := arrow.NewSchema(fields, nil), []arrow.RecordBatch(nil)
 	for _, rows := range batches {
-		rec, _, err := array.RecordFromJSON(memory.DefaultAllocator, schema, strings.NewReader(rows), array.WithUseNumber())
+		rec, _, err := array.RecordFromJSON(memory.DefaultAllocator, schema, strings.NewReader(rows))
 		if err != nil {
 			t.Fatal(err)
 		}
