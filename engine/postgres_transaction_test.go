@@ -38,7 +38,7 @@ func TestPostgresLoadsATableWithAKeyInACluster(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", text, got, want)
 		}
 	}
-	if got := enginetest.Text(t, nodes[2], "SELECT string_agg(s, '' ORDER BY s) AS s FROM t", false); got != "s STRING\ncef\n" {
+	if got := enginetest.Text(t, nodes[2], "SELECT string_agg(s, '' ORDER BY s) AS s FROM t", false); got != "s STRING\n'cef'\n" {
 		t.Errorf("the table has %q", got)
 	}
 }

@@ -116,6 +116,9 @@ func TestSuiteOnProcesses(t *testing.T) {
 		}
 	}
 	runScripts(t, "suite", func(t *testing.T) Querier {
+		for _, c := range clients {
+			RowsOf(t, c, "SET dialect = 'standard'")
+		}
 		for _, name := range RowsOf(t, a, "SHOW TABLES") {
 			RowsOf(t, a, fmt.Sprintf("DROP TABLE `%s`", name[0].Str))
 		}

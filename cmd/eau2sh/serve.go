@@ -138,7 +138,7 @@ func (o *serveOptions) check() error {
 		return errors.New("--join-timeout must be more than 0")
 	case net.ParseIP(o.advertise) == nil && strings.ContainsAny(o.advertise, ":/[], "):
 		return errors.New("--advertise takes a host name or an IP address, without a port")
-	case len(o.tables) > 0 && looksLikeAddress.MatchString(o.tables[0]) && !fileExists(o.tables[0]):
+	case len(o.tables) > 0 && looksLikeAddress().MatchString(o.tables[0]) && !fileExists(o.tables[0]):
 		return fmt.Errorf("--postgres takes its address after =, as in --postgres=%s", o.tables[0])
 	case o.engine.Threads < 0:
 		return errors.New("--threads must not be negative")

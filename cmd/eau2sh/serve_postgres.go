@@ -6,19 +6,19 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"regexp"
 	"strconv"
 	"strings"
 	"sync"
 	"syscall"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/objstore"
 )
 
 const defaultPostgres = "127.0.0.1:5432"
 
-var looksLikeAddress = regexp.MustCompile(`^([^/]*:)?\d+$`)
+var looksLikeAddress = match.Regexp(`^([^/]*:)?\d+$`)
 
 // postgresListener accepts connections at several addresses, from the call of start on. So no
 // client comes before the tables of the files.

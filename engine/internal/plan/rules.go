@@ -16,10 +16,11 @@ func OptimizeWith(n Node, s Sampler) Node {
 	n = RoundOnce(MergeProjects(n))
 	n = e.aggregateEagerly(n)
 	n = PushLimits(ReduceAggregates(n))
-	n = Transform(DropEmpty(PruneChunks(n)), dropNullKeys)
+	n = DropEmpty(PruneChunks(n))
 	n = PruneColumns(n)
 	n = MergeProjects(n)
-	return Unshare(BreakTies(e.chooseBuildSides(AnswerFromStats(n))))
+	n = BreakTies(e.chooseBuildSides(AnswerFromStats(n)))
+	return Unshare(Transform(n, dropNullKeys)) // last, because BreakTies must see the columns in the keys
 }
 
 func optimizeSubqueries(n Node) Node {

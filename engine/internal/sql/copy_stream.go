@@ -75,7 +75,7 @@ func (p *queryParser) copyStream() *CopyStream {
 		p.require("TO", copyStreamUsage)
 	}
 	if p.isString(p.i) || p.is(p.i, "program") {
-		err := p.errorf(p.i, `\copy in psql takes a file of the client, and drivers have COPY … FROM STDIN and TO STDOUT`, "COPY cannot use a file or program of the node")
+		err := p.errorf(p.i, `\copy in psql takes a file of the client, and drivers send or receive the rows over the connection`, "COPY cannot use a file or program of the node")
 		err.Code = "42501"
 		p.check(err)
 	}

@@ -52,7 +52,7 @@ func (p *parser) cursor(op string) (_ Statement, err error) {
 			st.Count, p.i = n, p.i+1
 		}
 		if p.accept("from", "in"); p.i+1 < p.end {
-			e := p.errorf(p.i, "the statement is "+op+" [n | ALL] FROM c", "a cursor can only go forward, row by row")
+			e := p.errorf(p.i, "give the number of the next rows, and then the name of the cursor", "a cursor can only go forward, row by row")
 			e.Code = "55000"
 			return nil, e
 		}
