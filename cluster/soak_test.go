@@ -44,7 +44,9 @@ func countResources(nodes []*Node, disks []*vfstest.Disk) map[string]int {
 		counts["mappings"] += mappings
 		counts["descriptors"] += descriptors
 		counts["files"] += len(files)
+		n.locks.mu.Lock() // the next repair takes a lock
 		countCollections(counts, "Node", reflect.ValueOf(n), map[uintptr]bool{})
+		n.locks.mu.Unlock()
 	}
 	delete(counts, "Node.placements.all") // it is emptied at maxPlacements
 	return counts
