@@ -40,6 +40,12 @@ SERIAL = TestWindowsOfManyRowsHaveTheOrderOfASort TestQueriesOfColumnFilesGiveWh
 	TestCrashLeavesAChangeAbsentOrWhole TestFailureLeavesAChangeAbsentOrWhole TestLargeKeyChecksAndUpsertsSpill \
 	TestRandomQueriesAnswerAsARowAtATimeEvaluatorDoes/chunks_of_0
 
+# SLOW_RACE are tests that `make race` runs, but `make check` does not: with the detector they take four minutes.
+SLOW_RACE = TestRowsOfAFileThatIsCutShort TestMeasuredGroupsDecideWhatTravels TestChunksLargerThanMemoryAreReadInRanges \
+	TestStreamsAndProjectionsGiveWhatTablesGive TestOtherNodesHaveWhatAFileHasLost TestALargeFileIsStreamedOnce \
+	TestABackupHasAllTables TestFilesThatAreCutShortAreDamage TestOperatorsCopyTheStringsThatAStreamOverwrites \
+	TestTroubleWithTheDiskLeavesNothingBehind TestSuite/memory,_3_threads
+
 # NO_RACE are the packages that start no goroutines, and two that test programs which they build themselves.
 NO_RACE = pgtype pgcatalog plan function fragment typetext kernel times jsontext match gunzip codec fileformat fileset machine docs chaos
 
@@ -100,8 +106,8 @@ STAGE = stage() { began=$$(date +%s) && $(MAKE) --no-print-directory "$$@" && ec
 # GUIDED: a hundred inputs are too few to learn from, and a build for that takes minutes.
 check: ## check what `make test` leaves out: lint, wasm, race, processors, long, modules, chaos, fuzz
 	@$(STAGE); log=$$(mktemp) && trap 'rm -f "$$log"' EXIT; \
-	{ stage lint GO="nice -n 19 $(GO)" && stage wasm GO="nice -n 19 $(GO)" && stage processors && stage long; } >"$$log" 2>&1 & \
-	stage chaos SEED=1 WITHIN=30s && $(if $(COMPILER),stage race &&) stage modules && stage fuzz FUZZTIME=100x GUIDED=; \
+	{ stage lint GO="nice -n 19 $(GO)" && stage wasm GO="nice -n 19 $(GO)" && stage processors && stage long && stage modules; } >"$$log" 2>&1 & \
+	stage chaos SEED=1 WITHIN=30s && $(if $(COMPILER),stage race SKIP="$(SLOW_RACE)" &&) stage fuzz FUZZTIME=100x GUIDED=; \
 	first=$$?; wait $$!; second=$$?; cat "$$log"; [ $$first = 0 ] && [ $$second = 0 ]
 
 wasm: ## build package engine for WebAssembly
@@ -110,7 +116,7 @@ wasm: ## build package engine for WebAssembly
 # GORACE: otherwise each process with the race detector sleeps for a second before it ends, and tests
 # start hundreds of them.
 race: ## run the tests with concurrency under the race detector
-	GORACE=atexit_sleep_ms=10 $(CGO) test -short -vet off -race -timeout 20m -skip "$$(echo $(SERIAL) | tr ' ' '|')" \
+	GORACE=atexit_sleep_ms=10 $(CGO) test -short -vet off -race -timeout 20m -skip "$$(echo $(SERIAL) $(SKIP) | tr ' ' '|')" \
 		./engine $$($(GO) list ./... | grep -Ev "/($$(echo $(NO_RACE) | tr ' ' '|'))$$")
 
 # Without AVX-512 in the processor, `make test` has run the kernels for AVX2.
