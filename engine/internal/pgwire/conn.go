@@ -163,7 +163,7 @@ func (c *conn) ready() {
 	if status == 'I' {
 		c.closePortals(false)
 	}
-	for name, value := range c.Reported() {
+	for name, value := range c.Reported {
 		if known, ok := c.reported[name]; !ok || known != value {
 			c.reported[name] = value
 			c.send(&pgproto3.ParameterStatus{Name: name, Value: clean(value)})

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"maps"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -106,7 +107,7 @@ func TestSettingsOfALogin(t *testing.T) {
 		>SHOW transaction_read_only => on
 		SET statement_timeout = 1 => SET
 		SELECT count(*) FROM range(100000000000) r(i) WHERE i % 7 = 3 => 57014`)
-	if got := a.Reported(); got["application_name"] != "my app" || got["client_encoding"] != "UTF8" || !strings.HasPrefix(got["server_version"], "15.0 (eau2") {
+	if got := maps.Collect(a.Reported); got["application_name"] != "my app" || got["client_encoding"] != "UTF8" || !strings.HasPrefix(got["server_version"], "15.0 (eau2") {
 		t.Errorf("reported are %v", got)
 	}
 	if _, err := first.server.NewConn("").Login(map[string]string{"options": "-c nothing=1"}); err == nil {

@@ -135,19 +135,20 @@ func (s *Session) Login(params map[string]string) (warnings []string, err error)
 	return warnings, nil
 }
 
-// Reported returns the settings that a client of PostgreSQL's protocol is told of.
-func (s *Session) Reported() map[string]string {
-	all := map[string]string{}
+// Reported yields the settings that a client of PostgreSQL's protocol is told of.
+func (s *Session) Reported(yield func(name, value string) bool) {
 	for _, setting := range sql.Settings {
-		if setting.Reported {
-			value, ok := s.changed(setting.Name)
-			if !ok {
-				value = setting.Default
-			}
-			all[setting.Name] = value
+		if !setting.Reported {
+			continue
+		}
+		value, ok := s.changed(setting.Name)
+		if !ok {
+			value = setting.Default
+		}
+		if !yield(setting.Name, value) {
+			return
 		}
 	}
-	return all
 }
 
 // Reset gives all settings their first values, and removes the variables.
