@@ -8,13 +8,13 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/server"
 	. "github.com/eau2db/eau2/engine/remote"
 )
 
 func TestCodesOfErrorsComeFromOtherNodes(t *testing.T) {
-	sent := fmt.Errorf("node b: %w", &function.ValueError{Code: "22008", Msg: "no message tells this"})
+	sent := fmt.Errorf("node b: %w", &pgtype.Error{Code: "22008", Message: "no message tells this"})
 	if got := server.SQLState(cluster.DecodeError(cluster.EncodeError(sent))); got != "22008" {
 		t.Errorf("the code has become %s", got)
 	}

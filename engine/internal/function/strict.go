@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -16,16 +17,8 @@ import (
 // ClassStrict has the functions that compute as PostgreSQL does. Only plans name them.
 const ClassStrict = "strict"
 
-// ValueError is the error of a value that a function of ClassStrict refuses.
-type ValueError struct{ Code, Msg string }
-
-func (e *ValueError) Error() string { return e.Msg }
-
-// SQLState returns Code.
-func (e *ValueError) SQLState() string { return e.Code }
-
 func refuse(code, format string, args ...any) error {
-	return &ValueError{code, fmt.Sprintf(format, args...)}
+	return &pgtype.Error{Code: code, Message: fmt.Sprintf(format, args...)}
 }
 
 func strict(name string, os ...Overload) *Func {
@@ -137,12 +130,8 @@ func inRange[T int64 | float64](x, least, greatest T) (T, error) {
 }
 
 func textToBool(s string) (bool, error) {
-	if w := strings.ToLower(strings.TrimSpace(s)); w != "" && w != "o" {
-		for i, word := range []string{"false", "true", "no", "yes", "off", "on", "0", "1"} {
-			if strings.HasPrefix(word, w) {
-				return i%2 == 1, nil
-			}
-		}
+	if value, ok := pgtype.ParseBool(strings.TrimSpace(s)); ok {
+		return value, nil
 	}
 	return false, refuse("22P02", "%s is not a BOOL", times.Quote(s))
 }

@@ -124,7 +124,7 @@ func (c *Catalog) resolve(alias string, v column.Value) (int64, error) {
 			return userOID, nil
 		}
 	}
-	return 0, &failure{aliases[alias][1], fmt.Sprintf("unknown %s %.100s", aliases[alias][0], v.Str)}
+	return 0, &pgtype.Error{Code: aliases[alias][1], Message: fmt.Sprintf("unknown %s %.100s", aliases[alias][0], v.Str)}
 }
 
 // typeName returns the name by which pgtype knows a type.

@@ -123,7 +123,7 @@ func HasFunction(name string) bool { return findRoutine(name) != nil }
 func (c *Catalog) Call(name string, args ...plan.Expr) (plan.Expr, error) {
 	r, name := findRoutine(name), strings.ToLower(name)
 	if len(args) < r.least || len(args) > r.most {
-		return nil, &failure{"42883", fmt.Sprintf("wrong number of arguments for %s", name)}
+		return nil, &pgtype.Error{Code: "42883", Message: fmt.Sprintf("wrong number of arguments for %s", name)}
 	}
 	x, err := c.call(name, r, args...)
 	if err == nil && name == "current_schemas" {
@@ -177,9 +177,3 @@ func (c *Catalog) call(name string, r *routine, args ...plan.Expr) (plan.Expr, e
 	f := c.functions[signature]
 	return &plan.Call{Func: f, Overload: &f.Overloads[0], Args: args}, nil
 }
-
-// failure is an error with its SQLSTATE.
-type failure struct{ code, text string }
-
-func (e *failure) Error() string    { return e.text }
-func (e *failure) SQLState() string { return e.code }

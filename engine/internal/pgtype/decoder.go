@@ -197,12 +197,19 @@ func (d *Decoder) malformed() (column.Value, error) {
 	return column.Value{}, &Error{"22P03", "incorrect binary data format for type " + d.typ.SQLName}
 }
 
-// boolean reads a word for true or false, or a beginning that only one of them has.
-func (d *Decoder) boolean(s string) (column.Value, error) {
+// ParseBool reads a word for true or false, or a beginning that only one of them has.
+func ParseBool(s string) (value, ok bool) {
 	for i, word := range [...]string{"true", "false", "1", "0", "yes", "no", "on", "off"} {
 		if s != "" && len(s) <= len(word) && strings.EqualFold(s, word[:len(s)]) && (i < 6 || len(s) > 1) {
-			return column.BoolValue(i%2 == 0), nil
+			return i%2 == 0, true
 		}
+	}
+	return false, false
+}
+
+func (d *Decoder) boolean(s string) (column.Value, error) {
+	if value, ok := ParseBool(s); ok {
+		return column.BoolValue(value), nil
 	}
 	return d.invalid(s)
 }

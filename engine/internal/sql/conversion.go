@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/pgtype"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
@@ -96,7 +97,7 @@ func (b *binder) timeLiteral(x plan.Expr, k collate.Kind) (plan.Expr, error) {
 	x = b.now(x)
 	switch t, ok := times.Parse(x.(*plan.Const).Value.Str, 0); {
 	case !ok:
-		return nil, &function.ValueError{Code: "22007", Msg: times.Quote(s) + " is not a " + k.Of.String()}
+		return nil, &pgtype.Error{Code: "22007", Message: times.Quote(s) + " is not a " + k.Of.String()}
 	case t.Clock && k.Of == column.Date:
 		return &plan.Const{Value: column.StringValue(string(times.Date.Append(nil, t)))}, nil
 	}

@@ -146,7 +146,7 @@ func (b *binder) arrayLiteral(x plan.Expr, t collate.Type) (plan.Expr, error) {
 	_, parameter := b.fromArgs[c]
 	*b.varies = *b.varies || parameter
 	if t.Elem().IsNested() && t.Elem() != collate.Unknown {
-		return nil, &function.ValueError{Code: "0A000", Msg: "an array of nested values is written ARRAY[a, b]"}
+		return nil, &pgtype.Error{Code: "0A000", Message: "an array of nested values is written ARRAY[a, b]"}
 	}
 	oid, _ := pgtype.Of(t)
 	var losses loss.Tally
