@@ -167,19 +167,22 @@ type key struct {
 	name string
 }
 
-// keys returns the keys of r, as far as its block has OIDs. Those without a name get the one that
-// PostgreSQL would give them.
+// KeyName returns the name of a key of a table. One without a name has that of PostgreSQL.
+func KeyName(table string, k cluster.UniqueKey) string {
+	if k.Primary {
+		return cmp.Or(k.Name, table+"_pkey")
+	}
+	return cmp.Or(k.Name, table+"_"+strings.Join(k.Columns, "_")+"_key")
+}
+
+// keys returns the keys of r, as far as its block has OIDs.
 func (r *relation) keys() (keys []*key) {
 	if r.View != "" {
 		return nil
 	}
 	all := r.definition().Keys
 	for i, k := range all[:min(len(all), blockSize-1)] {
-		name := r.Name + "_" + strings.Join(k.Columns, "_") + "_key"
-		if k.Primary {
-			name = r.Name + "_pkey"
-		}
-		name = cmp.Or(k.Name, name)
+		name := KeyName(r.Name, k)
 		for r.c.named(name) != nil || slices.ContainsFunc(keys, func(k *key) bool { return k.name == name }) {
 			name += "1"
 		}

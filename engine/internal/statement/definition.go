@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/times"
@@ -324,15 +325,7 @@ func isPrimary(k cluster.UniqueKey) bool { return k.Primary }
 
 // keyCalled returns the position of a key, or -1.
 func keyCalled(s cluster.Schema, table, name string) int {
-	return slices.IndexFunc(s.Keys, func(k cluster.UniqueKey) bool { return strings.EqualFold(name, constraintName(table, k)) })
-}
-
-// constraintName returns the name of a key. One without a name has that of PostgreSQL.
-func constraintName(table string, k cluster.UniqueKey) string {
-	if k.Primary {
-		return cmp.Or(k.Name, table+"_pkey")
-	}
-	return cmp.Or(k.Name, table+"_"+strings.Join(k.Columns, "_")+"_key")
+	return slices.IndexFunc(s.Keys, func(k cluster.UniqueKey) bool { return strings.EqualFold(name, pgcatalog.KeyName(table, k)) })
 }
 
 // dropKey drops a key. An unknown name may be that of a foreign key, so it is no error.
