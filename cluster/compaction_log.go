@@ -101,11 +101,7 @@ func (g *tableVersion) dueRuns(limit int64) (runs []chunkRange) {
 		if !sparse && (dead < minGarbage || 3*dead < m.TotalRows) {
 			continue
 		}
-		if last := len(runs) - 1; last >= 0 && runs[last].hi == i {
-			runs[last].hi++
-		} else {
-			runs = append(runs, chunkRange{i, i + 1})
-		}
+		runs = addChunk(runs, i)
 		if taken++; taken == maxRewriteChunks {
 			break
 		}

@@ -166,6 +166,15 @@ func (c *copier) commit(ctx context.Context) (*Table, error) {
 // chunkRange is the chunks from lo to before hi.
 type chunkRange struct{ lo, hi int }
 
+// addChunk adds a later chunk to runs of neighbours.
+func addChunk(runs []chunkRange, chunk int) []chunkRange {
+	if last := len(runs) - 1; last >= 0 && runs[last].hi == chunk {
+		runs[last].hi++
+		return runs
+	}
+	return append(runs, chunkRange{chunk, chunk + 1})
+}
+
 // rewritten is a new piece that has the live rows of some chunks of a table.
 type rewritten struct {
 	piece *Table // has no entry

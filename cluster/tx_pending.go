@@ -156,13 +156,8 @@ func (tx *Tx) flush(ctx context.Context, name string) error {
 	}
 	return tx.rewrite(ctx, name, false, func(g *tableVersion) (runs []chunkRange) {
 		for i, c := range g.chunks {
-			if _, stored := g.contents[c.piece].values.(*storage.DirectoryValues); stored {
-				continue
-			}
-			if last := len(runs) - 1; last >= 0 && runs[last].hi == i {
-				runs[last].hi++
-			} else {
-				runs = append(runs, chunkRange{i, i + 1})
+			if _, stored := g.contents[c.piece].values.(*storage.DirectoryValues); !stored {
+				runs = addChunk(runs, i)
 			}
 		}
 		return runs
