@@ -44,7 +44,7 @@ func (t *Writer) isSmall() bool {
 	for _, b := range t.builders {
 		text += b.TextLen()
 	}
-	return t.w.Of() != "" && t.w.Plain() && len(t.builders) > 0 && t.chunk == 0 && text <= smallText && t.builders[0].Len() > 0 && t.builders[0].Len() <= smallRows
+	return t.w.Plain() && len(t.builders) > 0 && t.chunk == 0 && text <= smallText && t.builders[0].Len() > 0 && t.builders[0].Len() <= smallRows
 }
 
 // groupCommit commits the rows of t, and maybe those of others.

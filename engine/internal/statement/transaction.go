@@ -129,9 +129,10 @@ func (s *statement) runInSession(st sql.Statement) (r *Result, err error) {
 		defer s.end()
 		return s.control(control)
 	}
-	err = t.do(s.ctx, st.Properties().Access == sql.Writes, func(ctx context.Context) error {
+	p := st.Properties()
+	err = t.do(s.ctx, p.Access == sql.Writes, func(ctx context.Context) error {
 		tx := cluster.TxOf(ctx)
-		if p := st.Properties(); p.Access == sql.Writes && s.session.readsOnly() {
+		if p.Access == sql.Writes && s.session.readsOnly() {
 			return &sql.Error{Pos: -1, Code: "25006", Msg: p.Kind + " is not allowed in a READ ONLY transaction"}
 		} else if p.Access == sql.Writes && tx != nil {
 			before := tx.Savepoint()
