@@ -156,8 +156,8 @@ const (
 
 // checkExternal is checkHeader for messages of other programs. Their columns may have metadata and
 // all types. Only the outer ones may have dictionaries, of plain values. c keeps the number of
-// columns for the records that follow: if a record has fewer columns than its schema, arrow-go reads
-// beyond them. body is the size of the message's body.
+// columns for the records that follow: if a record has fewer columns than its schema, arrow-go
+// reads beyond them. body is the size of the message's body.
 func checkExternal(b []byte, body int, c *columns) error {
 	return (&header{b: b, body: body, foreign: c}).check()
 }

@@ -51,7 +51,7 @@ type Backend interface {
 	// pieces must be durable. After a drop, call DeleteEntry, or PutEntry with a tombstone. Unless the
 	// error is ErrUnknownOutcome, nothing has changed; it may be ErrConflict.
 	Commit(edits []Edit) (*State, error)
-	// RemoveDamaged removes the files that Quarantine has left, and those at which RemoveValues failed.
+	// RemoveDamaged removes the files that Quarantine has left, or at which RemoveValues failed.
 	RemoveDamaged() error
 
 	Put(k Key, value []byte) error // ErrValueExists

@@ -244,7 +244,7 @@ func (t *Writer) put(v *vector.Vec, to *column.Builder, lo, hi int) {
 	to.ExtendStrings(t.text, t.starts, t.ends)
 }
 
-// fewCodedBytes reports whether v has codes, for strings of at most so many bytes in all.
+// fewCodedBytes reports whether v has codes, whose strings total no more than most bytes.
 func fewCodedBytes(v *vector.Vec, most int) bool {
 	if v.Dict == nil {
 		return false

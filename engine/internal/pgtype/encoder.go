@@ -164,7 +164,7 @@ func (w *writer) value(dst []byte, v *vector.Vec, row int) (_ []byte, ok bool) {
 
 const ahead = 128
 
-// prefetch reads the next strings of a dictionary in short loops, so that their cache misses overlap.
+// prefetch reads the next strings of a dictionary in short loops, so that cache misses overlap.
 func (w *writer) prefetch(v *vector.Vec, row int) {
 	var next [ahead]string
 	for i := row; i < min(row+ahead, len(v.Code)); i++ {

@@ -373,7 +373,7 @@ func (r *copyReader) unquote(field, line []byte, i int) (_ []byte, end int, _ er
 	return field, i, nil
 }
 
-// unescape returns the byte for which line[i:] stands after a backslash, and the escape's last index.
+// unescape returns the byte for which line[i:] stands after a backslash, and its last index.
 func unescape(line []byte, i int) (c byte, last int) {
 	if k := strings.IndexByte(escapeLetters, line[i]); k >= 0 {
 		return escapedBytes[k], i

@@ -70,7 +70,7 @@ type Changes struct {
 	// is an error if two have the same.
 	InsertedKey []int
 	// Keys is nil, or has the columns to compare for each of several keys. A row is skipped if an
-	// earlier one that stays has one of its keys. That can only be if the BOOL column Candidate is set.
+	// earlier one that stays has one of its keys. That needs the BOOL column Candidate to be set.
 	Keys      [][]int
 	Candidate int
 

@@ -133,7 +133,7 @@ func (b *binder) catalogCall(e *ast.Call, sc *scope) (x plan.Expr, err error) {
 	return x, b.at(e.Lo, err)
 }
 
-// aliasType returns the type in lower case if e is a cast to regclass or the like, and otherwise "".
+// aliasType returns the type in lower case if e is a cast to regclass or the like, and else "".
 func (b *binder) aliasType(e ast.Expr) string {
 	if c, ok := ast.Bare(e).(*ast.Cast); ok && b.kind(c.Type+1) != bracket {
 		if name := strings.ToLower(b.value(c.Type)); pgcatalog.IsAlias(name) || strings.HasPrefix(name, "regproc") {
@@ -196,8 +196,8 @@ func (s *selectBinder) shown(x plan.Expr, e ast.Expr) (plan.Expr, error) {
 	return s.printed(x), nil
 }
 
-// orderAttributes sorts a join with pg_attribute that asks for no order. Clients rely on the columns
-// of a table coming in their own order.
+// orderAttributes sorts a join with pg_attribute that asks for no order. Clients rely on the
+// columns of a table coming in their own order.
 func (s *selectBinder) orderAttributes() {
 	_, joins := s.stmt.From.(*ast.Join)
 	if !joins || !s.hasCatalog() || s.depth > 1 || s.order != nil || s.stmt.Distinct || s.aggs.grouped || len(s.aggs.list) > 0 {

@@ -85,8 +85,8 @@ func (b *binder) typedParam(i int, sc *scope) plan.Expr {
 	return &plan.Cast{X: c, To: c.Type(), Kind: c.Kind}
 }
 
-// revealed returns x as a constant if it is a typed parameter with a value, for places where no type
-// depends on that.
+// revealed returns x as a constant if it is a typed parameter with a value, for places where no
+// type depends on that.
 func (b *binder) revealed(x plan.Expr) plan.Expr {
 	if cast, ok := x.(*plan.Cast); ok {
 		c, _ := cast.X.(*plan.Const)

@@ -27,8 +27,8 @@ var (
 
 // grammar has the forms of each type of expression, in which {x} is an expression of the type x.
 // The types are bigint (i), numeric (n), double precision (f), text (s), boolean (b), date (d),
-// timestamp (t) and interval (v). The last digits of an approximate number (a) may differ, so nothing
-// compares, rounds or prints it. Capital letters are aggregates.
+// timestamp (t) and interval (v). The last digits of an approximate number (a) may differ, so
+// nothing compares, rounds or prints it. Capital letters are aggregates.
 var grammar = map[string][]string{
 	"i": {"({i} + {i})", "({i} - {i})", "({i} * {i})", "({i} / nullif({i}, 0))", "({i} % nullif({i}, 0))", "({i} / 2)", "({i} / -3)", "({i} / {i})",
 		"mod({i}, 3)", "(- {i})", "abs({i})", "{n}::bigint", "{f}::bigint", "{b}::int", "{i}::smallint", "length({s})", "ascii({s})", "strpos({s}, {s})",
@@ -142,8 +142,8 @@ func (g generator) table(name string, rows int) []string {
 		"insert into " + name + " values " + strings.Join(all, ", ")}
 }
 
-// TestRandomQueriesBesidePostgres compares the names and values of results, and the codes of errors.
-// EAU2_POSTGRES is the address of a PostgreSQL database with the collation C.
+// TestRandomQueriesBesidePostgres compares the names and values of results, and the codes of
+// errors. EAU2_POSTGRES is the address of a PostgreSQL database with the collation C.
 func TestRandomQueriesBesidePostgres(t *testing.T) {
 	address := os.Getenv("EAU2_POSTGRES")
 	if address == "" {
