@@ -139,6 +139,24 @@ func Params(statement string) []string {
 	return names
 }
 
+// IsQuery reports whether a statement returns rows and changes nothing, so that it may run again:
+// SELECT, SHOW or EXPLAIN, for example, but not DELETE … RETURNING. It must be so in each dialect
+// that can parse the statement.
+func IsQuery(statement string) bool {
+	parsed := false
+	for _, dialect := range []sql.Dialect{sql.Standard, sql.MySQL, sql.Postgres} {
+		st, err := dialect.Parse(statement)
+		if err != nil {
+			continue
+		}
+		if p := st.Properties(); !p.ReturnsRows || p.Access == sql.Writes {
+			return false
+		}
+		parsed = true
+	}
+	return parsed
+}
+
 // FunctionInfo documents a function, aggregate or operator.
 type FunctionInfo struct{ Name, Class, Usage, Doc string }
 
