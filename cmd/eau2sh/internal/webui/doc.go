@@ -1,0 +1,24 @@
+// Package webui serves the page of eau2sh --web: tables, an editor, a grid, profiles, charts and
+// the state of a cluster.
+//
+//	s, err := webui.Listen(webui.Options{DB: db, Conn: conn, Shell: shell})
+//	fmt.Println(s.Link())
+//	err = s.Serve(ctx)
+//
+// The page is in static: plain ES modules and CSS, embedded as they are. It posts JSON to /api/…,
+// and gets JSON back. What may take long is answered with a stream of events, one on each line, and
+// ends when the page closes the request. static/types.js describes all messages.
+//
+//	server.go     the listener, the routes and the options
+//	guard.go      links, the token, and the checks and headers of every request
+//	stream.go     requests and streams of events
+//	query.go      scripts, and the first rows of their results
+//	catalog.go    tables, completion, history and the cluster
+//	profile.go    the statistics and frequent values of a column; histogram.go bins its values
+//	download.go   all rows of a query as a file
+//	upload.go     files that are dropped on the page
+//
+// The page is as powerful as the shell: its SQL reads and writes the user's files. So the server
+// listens only on loopback, and does nothing for a request without the token. The page puts all
+// that it gets into text nodes, and its Content-Security-Policy refuses any other way.
+package webui

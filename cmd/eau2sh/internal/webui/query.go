@@ -1,0 +1,250 @@
+package webui
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf16"
+	"unicode/utf8"
+
+	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/objstore"
+)
+
+// The page gets at most maxRows rows and about maxResultSize bytes of a result, and maxCellSize
+// bytes of a value.
+const (
+	maxRows       = 10_000
+	maxResultSize = 32 << 20
+	maxCellSize   = 16 << 10
+)
+
+// The first event of rows has about a screen of them, and later ones up to eventRows.
+const (
+	firstRows = 100
+	eventRows = 2000
+)
+
+// column describes a column of a table or result.
+type column struct {
+	Name string `json:"name"`
+	Type string `json:"type"` // logical
+	Role role   `json:"role"`
+
+	scale int // the digits after the point of a DECIMAL
+}
+
+// role says how the values of a column are aligned, drawn and profiled.
+type role string
+
+const (
+	roleNumber role = "number"
+	roleTime   role = "time"
+	roleBool   role = "bool"
+	roleText   role = "text"
+)
+
+func roleOf(t engine.Type, k engine.Kind) role {
+	switch {
+	case t == engine.Int || t == engine.Float || k == engine.Amount:
+		return roleNumber
+	case k.IsTime():
+		return roleTime
+	case t == engine.Bool:
+		return roleBool
+	}
+	return roleText
+}
+
+func columnsOf(rows *engine.Rows) []column {
+	columns := make([]column, len(rows.Columns()))
+	for i, c := range rows.Columns() {
+		columns[i] = column{Name: c.Name, Type: rows.LogicalType(i), Role: roleOf(c.Type, rows.Kind(i))}
+		if rows.Kind(i) == engine.Decimal {
+			fmt.Sscanf(columns[i].Type, "DECIMAL(%d, %d)", new(int), &columns[i].scale)
+		}
+	}
+	return columns
+}
+
+// text returns a value that is not NULL as the page shows it. Decimals get trailing zeros, so that
+// their points line up.
+func (c column) text(v engine.Value) string {
+	text := v.String()
+	if _, fraction, _ := strings.Cut(text, "."); fraction != "" && len(fraction) < c.scale && !strings.Contains(fraction, "e") {
+		text += strings.Repeat("0", c.scale-len(fraction))
+	}
+	return text
+}
+
+// outcome is the last event of a statement.
+type outcome struct {
+	SQL      string   `json:"sql"`
+	More     bool     `json:"more"`     // it has more rows than were sent
+	Cut      int      `json:"cut"`      // values that were shortened
+	Query    bool     `json:"query"`    // it changes nothing, so a download may run it again
+	Subquery bool     `json:"subquery"` // it can be profiled
+	Message  string   `json:"message"`
+	Warnings []string `json:"warnings"`
+	Seconds  float64  `json:"seconds"`
+	Chart    Chart    `json:"chart"`
+}
+
+// scriptError is an error at a position of a script, in UTF-16 code units.
+type scriptError struct {
+	error
+	at int
+}
+
+func (e scriptError) Unwrap() error { return e.error }
+
+type queryRequest struct {
+	SQL      string
+	Remember bool // the user has written it, so it belongs in the history
+}
+
+// query runs the statements of a script until one fails.
+func (s *Server) query(ctx context.Context, in queryRequest, out *events) error {
+	if in.Remember {
+		s.o.Shell.Remember(in.SQL)
+	}
+	for at := 0; at < len(in.SQL); {
+		piece, dialect := s.nextStatement(in.SQL[at:])
+		text := strings.TrimLeftFunc(piece, unicode.IsSpace)
+		start := at + len(piece) - len(text)
+		at += len(piece)
+		if stmts, rest := engine.Split(text); len(stmts) == 0 && rest == "" {
+			continue
+		}
+		text = strings.TrimRightFunc(strings.TrimSuffix(text, ";"), unicode.IsSpace)
+		err := errors.New("dot commands work only at the prompt")
+		if !strings.HasPrefix(text, ".") {
+			err = s.statement(ctx, text, out)
+		}
+		if err != nil {
+			if e := (*engine.Error)(nil); errors.As(err, &e) && e.Statement == text && e.Pos >= 0 {
+				return scriptError{err, len(utf16.Encode([]rune(in.SQL[:start+min(e.Pos, len(text))])))}
+			}
+			return err
+		}
+		s.mu.Lock()
+		s.dialect = dialect
+		s.mu.Unlock()
+	}
+	return nil
+}
+
+// nextStatement returns the first statement of a script with its semicolon, and the dialect after
+// it.
+func (s *Server) nextStatement(script string) (piece, dialect string) {
+	s.mu.Lock()
+	cut := engine.Splitter{Dialect: s.dialect}
+	s.mu.Unlock()
+	n := cut.Next(script, true)
+	if n == 0 { // only a semicolon lets the splitter see a SET dialect
+		cut = engine.Splitter{Dialect: cut.Dialect}
+		cut.Next(script+"\n;", true)
+		n = len(script)
+	}
+	return script[:n], cut.Dialect
+}
+
+// statement runs one statement, and sends its columns, its first rows and its outcome.
+func (s *Server) statement(ctx context.Context, text string, out *events) error {
+	began := time.Now()
+	return s.run(ctx, text, func(rows *engine.Rows) error {
+		o := outcome{SQL: text}
+		if len(rows.Columns()) > 0 {
+			o.Query = engine.IsQuery(text)
+			o.Subquery = o.Query && engine.IsQuery("WITH q AS ("+text+"\n) SELECT 1")
+			s.sendRows(rows, &o, out)
+		}
+		for !o.Query && rows.Next() { // a change must not be cancelled because its rows are many
+		}
+		if err := rows.Close(); err != nil {
+			return err
+		}
+		o.Message, o.Warnings = objstore.Redact(rows.Message()), warnings(rows)
+		o.Seconds = time.Since(began).Seconds()
+		out.send("outcome", o)
+		return nil
+	})
+}
+
+// sendRows sends the columns and first rows of a result, and notes in o what it has left out.
+func (s *Server) sendRows(rows *engine.Rows, o *outcome, out *events) {
+	if !rows.More() && rows.Err() != nil {
+		return
+	}
+	columns := columnsOf(rows)
+	out.send("columns", columns)
+	chartRow, chart := s.o.Shell.ChooseChart(rows)
+	var batch [][]any
+	n, size := 0, 0
+	for ; n < maxRows && size < maxResultSize && rows.Next(); n++ {
+		chartRow()
+		row := make([]any, len(columns))
+		for i, c := range columns {
+			var length int
+			if row[i], length = c.cell(rows, i); length > maxCellSize {
+				o.Cut++
+			}
+			size += min(length, maxCellSize) + len(`"",`)
+		}
+		if batch = append(batch, row); n+1 == firstRows || len(batch) == eventRows {
+			out.send("rows", batch)
+			batch = nil
+		}
+	}
+	if len(batch) > 0 {
+		out.send("rows", batch)
+	}
+	o.More, o.Chart = rows.More(), chart()
+}
+
+// cell returns a value for the page, and the length of its whole text. It is nil, or a string,
+// because JavaScript rounds integers above 2^53. The text of a time or an amount comes with its
+// position on an axis.
+func (c column) cell(rows *engine.Rows, i int) (value any, length int) {
+	v := rows.Value(i)
+	if !v.Valid {
+		return nil, 0
+	}
+	whole := c.text(v)
+	text := shorten(whole, maxCellSize)
+	switch {
+	case c.Role == roleTime:
+		if t, err := rows.Time(i); err == nil {
+			return [2]any{text, t.UnixMilli()}, len(whole)
+		}
+	case c.Role == roleNumber && v.Str != "" && !math.IsNaN(v.Float) && !math.IsInf(v.Float, 0):
+		return [2]any{text, number(v)}, len(whole)
+	}
+	return text, len(whole)
+}
+
+// number returns a value as a number, and NaN for NULL.
+func number(v engine.Value) float64 {
+	switch {
+	case !v.Valid:
+		return math.NaN()
+	case v.Float != 0:
+		return v.Float
+	}
+	return float64(v.Int)
+}
+
+// shorten cuts a text after limit bytes, and marks the cut.
+func shorten(text string, limit int) string {
+	if len(text) <= limit {
+		return text
+	}
+	for back := 1; back < utf8.UTFMax && !utf8.RuneStart(text[limit]); back++ {
+		limit--
+	}
+	return text[:limit] + "…"
+}

@@ -1,0 +1,193 @@
+// The editor: a transparent text area over a coloured copy of its text, and a list of completions.
+
+import { call } from './api.js';
+import { byId, clamp, html, within } from './dom.js';
+
+/** @import {Candidate} from './types.js' */
+
+const area = /** @type {HTMLTextAreaElement} */ (byId('sql'));
+const colours = byId('colours');
+const list = byId('completions');
+
+/** A longer text gets no colours and no completions, so that typing stays quick. */
+const longText = 30_000;
+const token = new RegExp([
+  /(?<comment>(?:--|#(?![>-]))[^\n]*|\/\*[^]*?(?:\*\/|$))/,
+  /(?<string>[eE]'(?:[^'\\]|\\[^]|'')*'?|'(?:[^']|'')*'?)/,
+  /(?<name>"[^"]*"?|`[^`]*`?)/,
+  /(?<number>\d+\.?\d*(?:[eE][-+]?\d+)?)/,
+  /(?<word>[\p{L}_][\p{L}\p{N}_$]*)/u,
+  /\s+|[^]/,
+].map((part) => part.source).join('|'), 'gu');
+
+let keywords = new Set(['']);
+let errorAt = -1;
+/** @type {{typed: number, candidates: Candidate[], index: number, chosen: boolean} | null} */
+let offer = null;
+let asking = new AbortController();
+let inserting = false;
+
+/** @param {RegExpExecArray} match */
+function classOf(match) {
+  const kind = Object.entries(match.groups ?? {}).find(([, text]) => text)?.[0] ?? '';
+  if (kind !== 'word') return kind;
+  if (keywords.has(match[0].toUpperCase())) return 'keyword';
+  return match.input[match.index + match[0].length] === '(' ? 'function' : '';
+}
+
+function paint() {
+  const text = area.value;
+  const painted = document.createDocumentFragment();
+  // An error at the end of the text marks its last token.
+  const mark = Math.min(errorAt, text.trimEnd().length - 1);
+  if (text.length > longText) painted.append(text);
+  for (const match of text.length > longText ? [] : text.matchAll(token)) {
+    const wrong = match.index <= mark && mark < match.index + match[0].length;
+    const kind = classOf(match);
+    painted.append(kind || wrong ? html(wrong ? 'mark' : 'span', { class: kind }, match[0]) : match[0]);
+  }
+  painted.append('\n'); // or else an empty last line has no height
+  colours.replaceChildren(painted);
+  sessionStorage.setItem('draft', text.length > longText ? '' : text);
+}
+
+/** @param {number} offset in the text */
+function rectangleAt(offset) {
+  const nodes = document.createTreeWalker(colours, NodeFilter.SHOW_TEXT);
+  for (let node = nodes.nextNode(); node instanceof Text; node = nodes.nextNode()) {
+    if (offset < node.length) {
+      const range = new Range();
+      range.setStart(node, offset);
+      range.setEnd(node, offset + 1);
+      return range.getClientRects()[0] ?? colours.getBoundingClientRect();
+    }
+    offset -= node.length;
+  }
+  return colours.getBoundingClientRect();
+}
+
+/**
+ * Replaces a part of the text so that Ctrl-Z undoes it, which only execCommand can do.
+ * @param {number} from @param {number} to @param {string} text
+ */
+function replace(from, to, text) {
+  const focused = document.activeElement;
+  area.focus();
+  area.setSelectionRange(from, to);
+  inserting = true;
+  if (text.length > longText || document.activeElement !== area || !document.execCommand('insertText', false, text)) {
+    area.setRangeText(text, from, to, 'end');
+  }
+  inserting = false;
+  errorAt = -1;
+  paint();
+  if (focused instanceof HTMLElement && focused !== document.body) focused.focus();
+}
+
+function closeOffer() {
+  asking.abort();
+  offer = null;
+  list.hidden = true;
+  area.removeAttribute('aria-activedescendant');
+}
+
+/** @param {number} index */
+function select(index) {
+  if (!offer) return;
+  offer.index = (index + offer.candidates.length) % offer.candidates.length;
+  [...list.children].forEach((item, i) => { item.ariaSelected = String(i === offer?.index); });
+  list.children[offer.index].scrollIntoView({ block: 'nearest' });
+  area.setAttribute('aria-activedescendant', `completion-${offer.index}`);
+}
+
+/** @param {boolean} wanted the user has asked, and need not have begun a word */
+async function complete(wanted) {
+  const at = area.selectionStart;
+  const [before, after] = [area.value.slice(0, at), area.value.slice(at)];
+  if (area.value.length > longText || !(wanted || /[\p{L}\p{N}_./]$/u.test(before))) return closeOffer();
+  asking.abort();
+  asking = new AbortController();
+  offer = null; // it is for the previous text
+  const answer = await call('complete', { before, after }, asking.signal).catch(() => null);
+  if (!answer || area.selectionStart !== at || area.value !== before + after) return;
+  const word = before.slice(at - answer.typed).toLowerCase();
+  if (answer.candidates.length === 0 || (!wanted && answer.candidates.every((c) => c.text.toLowerCase() === word))) return closeOffer();
+  offer = { ...answer, index: 0, chosen: wanted };
+  list.replaceChildren(...answer.candidates.map((c, i) => html('li', { role: 'option', id: `completion-${i}`, 'data-index': i }, c.text)));
+  list.hidden = false;
+  const place = rectangleAt(at - answer.typed);
+  list.style.left = `${clamp(place.left - 9, 0, innerWidth - list.offsetWidth - 8)}px`;
+  list.style.top = `${place.bottom + 4}px`;
+  select(0);
+}
+
+/** @param {number} index */
+function accept(index) {
+  if (!offer) return;
+  const { text, after } = offer.candidates[index];
+  const at = area.selectionStart;
+  replace(at - offer.typed, at, area.value.startsWith(after, at) ? text : text + after);
+  closeOffer();
+}
+
+area.addEventListener('input', (event) => {
+  if (inserting) return;
+  errorAt = -1;
+  paint();
+  const kind = event instanceof InputEvent ? event.inputType : '';
+  if (kind === 'insertText' || (offer && kind === 'deleteContentBackward')) complete(false);
+  else closeOffer();
+});
+
+// Without completions, Tab leaves the editor. Enter takes one only if the user has chosen it.
+area.addEventListener('keydown', (event) => {
+  const { key } = event;
+  const plain = !event.ctrlKey && !event.metaKey && !event.altKey && !event.shiftKey && !event.isComposing;
+  if (event.ctrlKey && key === ' ') complete(true);
+  else if (!list.hidden && key === 'Escape') closeOffer();
+  else if (offer && plain && (key === 'Tab' || (key === 'Enter' && offer.chosen))) accept(offer.index);
+  else if (!list.hidden && plain && key === 'Tab') complete(true); // the answer is on its way
+  else if (offer && plain && (key === 'ArrowDown' || key === 'ArrowUp')) {
+    offer.chosen = true;
+    select(offer.index + (key === 'ArrowDown' ? 1 : -1));
+  } else {
+    if (/^(Enter|Escape|Arrow|Home|End|Page)/.test(key)) closeOffer();
+    return;
+  }
+  event.preventDefault();
+  event.stopPropagation();
+});
+area.addEventListener('blur', closeOffer);
+area.addEventListener('pointerdown', closeOffer);
+list.addEventListener('mousedown', (event) => {
+  event.preventDefault(); // the editor keeps the focus
+  const item = within(event, 'li');
+  if (item) accept(Number(item.dataset.index));
+});
+
+/** @param {string[]} words the keywords */
+export function start(words) {
+  keywords = new Set(words);
+  area.value = sessionStorage.getItem('draft') ?? '';
+  paint();
+}
+
+export const text = () => area.value;
+export const focus = () => area.focus();
+
+/** @param {string} script */
+export const setText = (script) => replace(0, area.value.length, script);
+
+/** Returns the selection, or else the whole text, and where it begins. */
+export function script() {
+  const { selectionStart: from, selectionEnd: to, value } = area;
+  return value.slice(from, to).trim() ? { sql: value.slice(from, to), from } : { sql: value, from: 0 };
+}
+
+/** @param {number} at the position of an error, or -1 */
+export function markError(at) {
+  errorAt = at;
+  paint();
+  if (at >= 0) area.setSelectionRange(at, at);
+  colours.querySelector('mark')?.scrollIntoView({ block: 'nearest' });
+}
