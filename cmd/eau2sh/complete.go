@@ -174,6 +174,13 @@ func (sh *shell) nameCandidates(text, after, word string, quoted bool) []candida
 // fileName matches a file that a statement uses as a table.
 var fileName = match.Regexp(`(?i)\b(?:from|join)\s+'((?:[^']|'')+)'`)
 
+// noteFiles notes the files that a statement has used as tables.
+func (sh *shell) noteFiles(text string) {
+	for _, match := range fileName().FindAllStringSubmatch(text, -1) {
+		sh.read[match[1]] = true
+	}
+}
+
 // filesRead returns the files of a statement that the session has read before, as tables. Asking
 // for their columns does not read them again.
 func (sh *shell) filesRead(ctx context.Context, text string) []engine.TableInfo {

@@ -18,6 +18,7 @@ type load struct {
 	table   string
 	columns []string // "name" or "name TYPE"; nil to infer them
 	renamed bool     // the table's name differs from the file's
+	view    bool     // a Parquet or Arrow file becomes a view instead
 }
 
 // parseLoad reads NAME=FILE[:c1,c2,…].
@@ -88,8 +89,13 @@ func tableName(path string) (plain, name string) {
 	return plain, name
 }
 
-// statement returns the LOAD statement.
-func (l load) statement() string { return loadStatement(l.path, l.table, l.columns) }
+// statement returns the statement that makes the table.
+func (l load) statement() string {
+	if l.view && l.columns == nil && fileformat.OfEnding(objstore.Name(l.path)).Is(fileformat.Columnar) {
+		return "CREATE VIEW " + quoteName(l.table) + " AS SELECT * FROM " + quoteString(l.path)
+	}
+	return loadStatement(l.path, l.table, l.columns)
+}
 
 // loadStatement returns LOAD 'path' INTO table (columns).
 func loadStatement(path, table string, columns []string) string {

@@ -29,6 +29,9 @@ type options struct {
 	node   node
 	noInit bool
 
+	web     bool
+	webPort int
+
 	mode      string
 	header    bool // turns on what the init file has turned off
 	noHeader  bool
@@ -57,7 +60,7 @@ func newCommand(start func(o options) error) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "eau2sh [FILE ...]",
 		Short: "SQL over big typed text data",
-		Long: `eau2sh queries files with SQL, such as CSV, JSON, Parquet and SoR: at a prompt, or with -e and -f in one shot.
+		Long: `eau2sh queries files with SQL, such as CSV, JSON, Parquet and SoR: at a prompt, in a browser, or with -e and -f in one shot.
 Each FILE becomes a table named after it. A statement can also name a file itself: SELECT * FROM 'commits.sor'.
 
 Results go to standard output, as a table in a terminal and as tsv with a header line elsewhere; --mode overrides
@@ -66,6 +69,7 @@ both. Everything else goes to standard error. Scripts may contain dot commands, 
 Exit status: 0 all went well, 1 a statement failed, 2 the command line is wrong, 124 a statement ran out of time,
 130 interrupted.`,
 		Example: `  eau2sh sales.csv
+  eau2sh --web sales.csv
   eau2sh -e "SELECT COUNT(*) FROM 'commits.sor'"
   eau2sh --load c=commits.sor:project,author,committer -f report.sql --mode csv > report.csv
   eau2sh --connect HOST:PORT -e "BACKUP TO 'monday'"`,
@@ -109,6 +113,8 @@ func (o *options) flags(c *cobra.Command) {
 	f.StringVar(&o.engine.Dir, "dir", "", "keep tables in `DIR`; without it they are in memory and nothing is written")
 	f.BoolVar(&o.engine.ReadOnly, "read-only", false, "with --dir: read the tables there, even while another process has DIR open, and change nothing")
 	o.node.flags(f)
+	f.BoolVar(&o.web, "web", false, "open a page in the browser instead of the prompt")
+	f.IntVar(&o.webPort, "web-port", 0, "with --web: the `PORT` of the page on 127.0.0.1 (default a free one)")
 	f.StringArrayVar(&o.loads, "load", nil, "load a table: `NAME=FILE[:column,column,…]`")
 	f.StringArrayVar(&o.params, "param", nil, "give :NAME in statements a value: `NAME=VALUE`; may be repeated")
 	modeFlag(c, &o.mode, "`MODE` of results: "+modeNames())
@@ -140,6 +146,10 @@ func (o *options) check() error {
 		return usageError{errors.New("--threads must not be negative")}
 	case o.engine.ReadOnly && o.engine.Dir == "":
 		return usageError{errors.New("--read-only goes with --dir")}
+	case o.webPort != 0 && !o.web:
+		return usageError{errors.New("--web-port goes with --web")}
+	case o.webPort < 0 || o.webPort > 65535:
+		return usageError{errors.New("--web-port takes a number from 0 to 65535")}
 	case o.timeout < 0:
 		return usageError{errors.New("--timeout must not be negative")}
 	}

@@ -88,8 +88,11 @@ func start(o options, env environment, open opener) (err error) {
 		loads = append(loads, l)
 	}
 	loads = append(loads, loadFiles(o.files, loads)...)
-	interactive := len(o.steps) == 0 && isTerminal(env.stdin) && (isTerminal(env.stdout) || isTerminal(env.stderr))
-	if len(o.steps) == 0 && !interactive {
+	for i := range loads {
+		loads[i].view = o.opensViews()
+	}
+	interactive := len(o.steps) == 0 && !o.web && isTerminal(env.stdin) && (isTerminal(env.stdout) || isTerminal(env.stderr))
+	if len(o.steps) == 0 && !o.web && !interactive {
 		o.steps = []step{{file: "-"}}
 	}
 
@@ -136,15 +139,19 @@ func start(o options, env environment, open opener) (err error) {
 	if err := sh.loadAll(ctx, loads); err != nil && !sh.continuesAfter(err) {
 		return err
 	}
-	return sh.runSteps(ctx, o.steps)
+	if err := sh.runSteps(ctx, o.steps, !o.web); !o.web || sh.quit || err != nil && !sh.continuesAfter(err) {
+		return err
+	}
+	return sh.serveWeb(ctx, o)
 }
 
-// runSteps runs the steps of -e and -f and returns the first error.
-func (sh *shell) runSteps(ctx context.Context, steps []step) error {
+// runSteps runs the steps of -e and -f and returns the first error. final says that the shell ends
+// after them.
+func (sh *shell) runSteps(ctx context.Context, steps []step, final bool) error {
 	var first error
 	for i, s := range steps {
 		var err error
-		if last := i == len(steps)-1; s.file != "" {
+		if last := final && i == len(steps)-1; s.file != "" {
 			err = sh.readFile(ctx, s.file, last)
 		} else {
 			err = sh.runScript(ctx, strings.NewReader(s.text), "", last)

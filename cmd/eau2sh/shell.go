@@ -207,9 +207,7 @@ func (sh *shell) execute(ctx context.Context, st statement) error {
 	if err != nil {
 		return causeOf(ctx, explainParam(err))
 	}
-	for _, match := range fileName().FindAllStringSubmatch(st.text, -1) {
-		sh.read[match[1]] = true
-	}
+	sh.noteFiles(st.text)
 	seen, err := sh.show(ctx, stop, rows, st.vertical, bar)
 	if err != nil {
 		return causeOf(ctx, err)

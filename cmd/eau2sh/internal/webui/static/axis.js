@@ -10,8 +10,15 @@ export function extent(values) {
     if (value > most) most = value;
   }
   if (least > most) return [0, 1];
-  const margin = most - least > Math.abs(most) * 1e-12 ? 0 : Math.abs(most) / 100 || 1;
+  const margin = most - least > Math.abs(most) * 1e-12 + 1e-300 ? 0 : Math.abs(most) > 1e-290 ? Math.abs(most) / 100 : 1;
   return [least - margin, most + margin];
+}
+
+/** Returns a number as the label of a bar. @param {number} n */
+export function rounded(n) {
+  const size = Math.abs(n);
+  if (size >= 1e9 || (size < 1e-4 && n !== 0)) return n.toLocaleString('en', { notation: size > 1 && size < 1e15 ? 'compact' : 'scientific', maximumSignificantDigits: 4 });
+  return n.toLocaleString('en', size < 100 ? { maximumSignificantDigits: 4 } : { maximumFractionDigits: size < 1e4 ? 2 : 0 });
 }
 
 /** Returns the least of 1, 2 and 5 times a power of ten that is at least x. @param {number} x */

@@ -1,6 +1,6 @@
 // Bar, line and scatter charts in SVG. The server suggests the first choice, by the rules of --mode chart.
 
-import { extent, numberAxis, timeAxis } from './axis.js';
+import { extent, numberAxis, rounded, timeAxis } from './axis.js';
 import { byId, clamp, html, plural, svg, textOf, thousands } from './dom.js';
 
 /** @import {Cell, Chart, Column} from './types.js' */
@@ -30,7 +30,7 @@ function numberAt(row, column) {
   const role = result.columns[column]?.role ?? 'number';
   if (role === 'bool') return Number(cell === 'true');
   if (role !== 'number') return /^\d{4}-\d\d$/.test(cell) ? Date.parse(cell) : NaN; // a month
-  return cell !== '' && Math.abs(Number(cell)) < Number.MAX_VALUE ? Number(cell) : NaN; // the engine's infinity
+  return cell !== '' && Math.abs(Number(cell)) < 1e300 ? Number(cell) : NaN; // or an axis overflows
 }
 
 /** @param {number} row */
@@ -79,7 +79,7 @@ function collect(notes) {
   if (result.more) notes.push(`Only the first ${thousands(rows.length)} rows are drawn: group or sample them in the query.`);
   const limit = choice.kind === 'bar' ? `${maxBars} labels` : `${thousands(maxMarks)} points`;
   if (beyond) notes.push(`${plural(beyond, 'value')} left out: a chart has up to ${maxSeries} series and ${limit}.`);
-  if (missing) notes.push(`${plural(missing, 'value')} left out for NULL or no number.`);
+  if (missing) notes.push(`${plural(missing, 'value')} left out: NULL, infinite or no number.`);
   return { series: [...series.values()], labels: placed ? null : labels.slice(0, choice.kind === 'bar' ? maxBars : undefined) };
 }
 
@@ -117,8 +117,7 @@ function drawBars(root, series, panel, labels, top, width, room) {
       const y = top + 24 + band * (point.x + 0.12) + place * thickness;
       const [from, to] = [x.at(Math.min(0, point.y)), x.at(Math.max(0, point.y))];
       root.append(svg('rect', { x: from, y, width: Math.max(1, to - from), height: thickness - 1, rx: 2, class: `series-${s}` }));
-      const value = point.y.toLocaleString('en', Math.abs(point.y) < 100 ? { maximumSignificantDigits: 4 } : { maximumFractionDigits: Math.abs(point.y) < 1e4 ? 2 : 0 });
-      if (thickness >= 12) root.append(caption(to + 6, y + thickness / 2 + 4, 'start', value));
+      if (thickness >= 12) root.append(caption(to + 6, y + thickness / 2 + 4, 'start', rounded(point.y)));
       marks.push({ left: x.at(point.y), top: y + thickness / 2, point, series: s });
     }
   });

@@ -22,7 +22,7 @@ const token = new RegExp([
 
 let keywords = new Set(['']);
 let errorAt = -1;
-/** @type {{typed: number, candidates: Candidate[], index: number, chosen: boolean} | null} */
+/** @type {{from: number, candidates: Candidate[], index: number, chosen: boolean} | null} */
 let offer = null;
 let asking = new AbortController();
 let inserting = false;
@@ -100,25 +100,39 @@ function select(index) {
   area.setAttribute('aria-activedescendant', `completion-${offer.index}`);
 }
 
+/**
+ * @param {number} from where the word begins that they replace
+ * @param {Candidate[]} candidates
+ * @param {boolean} chosen Enter takes one
+ */
+function showOffer(from, candidates, chosen) {
+  offer = candidates.length ? { from, candidates, index: 0, chosen } : null;
+  list.replaceChildren(...candidates.map((c, i) => html('li', { role: 'option', id: `completion-${i}`, 'data-index': i }, c.text)));
+  list.hidden = !offer;
+  const place = rectangleAt(from);
+  list.style.left = `${clamp(place.left - 9, 0, innerWidth - list.offsetWidth - 8)}px`;
+  list.style.top = `${place.bottom + 4}px`;
+  select(0);
+}
+
 /** @param {boolean} wanted the user has asked, and need not have begun a word */
 async function complete(wanted) {
   const at = area.selectionStart;
   const [before, after] = [area.value.slice(0, at), area.value.slice(at)];
   if (area.value.length > longText || !(wanted || /[\p{L}\p{N}_./]$/u.test(before))) return closeOffer();
+  /** @param {number} from */
+  const word = (from) => before.slice(from).toLowerCase();
+  if (offer) { // until the answer is here, Tab takes what still fits
+    const { from, candidates } = offer;
+    showOffer(from, candidates.filter((c) => from < at && c.text.toLowerCase().startsWith(word(from))), false);
+  }
   asking.abort();
   asking = new AbortController();
-  offer = null; // it is for the previous text
   const answer = await call('complete', { before, after }, asking.signal).catch(() => null);
   if (!answer || area.selectionStart !== at || area.value !== before + after) return;
-  const word = before.slice(at - answer.typed).toLowerCase();
-  if (answer.candidates.length === 0 || (!wanted && answer.candidates.every((c) => c.text.toLowerCase() === word))) return closeOffer();
-  offer = { ...answer, index: 0, chosen: wanted };
-  list.replaceChildren(...answer.candidates.map((c, i) => html('li', { role: 'option', id: `completion-${i}`, 'data-index': i }, c.text)));
-  list.hidden = false;
-  const place = rectangleAt(at - answer.typed);
-  list.style.left = `${clamp(place.left - 9, 0, innerWidth - list.offsetWidth - 8)}px`;
-  list.style.top = `${place.bottom + 4}px`;
-  select(0);
+  const from = at - answer.typed;
+  const done = !wanted && answer.candidates.every((c) => c.text.toLowerCase() === word(from));
+  showOffer(from, done ? [] : answer.candidates, wanted);
 }
 
 /** @param {number} index */
@@ -126,7 +140,7 @@ function accept(index) {
   if (!offer) return;
   const { text, after } = offer.candidates[index];
   const at = area.selectionStart;
-  replace(at - offer.typed, at, area.value.startsWith(after, at) ? text : text + after);
+  replace(offer.from, at, area.value.startsWith(after, at) ? text : text + after);
   closeOffer();
 }
 
@@ -144,9 +158,8 @@ area.addEventListener('keydown', (event) => {
   const { key } = event;
   const plain = !event.ctrlKey && !event.metaKey && !event.altKey && !event.shiftKey && !event.isComposing;
   if (event.ctrlKey && key === ' ') complete(true);
-  else if (!list.hidden && key === 'Escape') closeOffer();
+  else if (offer && key === 'Escape') closeOffer();
   else if (offer && plain && (key === 'Tab' || (key === 'Enter' && offer.chosen))) accept(offer.index);
-  else if (!list.hidden && plain && key === 'Tab') complete(true); // the answer is on its way
   else if (offer && plain && (key === 'ArrowDown' || key === 'ArrowUp')) {
     offer.chosen = true;
     select(offer.index + (key === 'ArrowDown' ? 1 : -1));
