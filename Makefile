@@ -53,13 +53,16 @@ NO_RACE = pgtype pgcatalog plan function fragment typetext kernel times jsontext
 COMPILER = $(shell command -v $$($(GO) env CXX))
 CGO      = CGO_ENABLED=1 $(GO)
 
+# The tests of the page need npm and Chromium; without them they are left out.
+BROWSER_TOOLS = $(shell command -v npm >/dev/null && for b in "$$CHROMIUM" chromium chromium-browser google-chrome; do command -v "$$b"; done)
+
 SAMPLE  = sample/files.sor
 COLUMNS = path,size,modified,kind
 FIRST   = docs/examples/sample/first.sql
 EAU2SH  = bin/eau2sh --load files=$(SAMPLE):$(COLUMNS)
 
 .DEFAULT_GOAL := help
-.PHONY: help build run run-cluster test check lint wasm race processors long modules chaos bench bench-cluster fuzz cover release clean
+.PHONY: help build run run-cluster test check lint wasm race processors long modules web chaos bench bench-cluster fuzz cover release clean
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' Makefile
@@ -104,9 +107,9 @@ STAGE = stage() { began=$$(date +%s) && $(MAKE) --no-print-directory "$$@" && ec
 # It begins with a low priority, because the chaos test has time limits.
 # WITHIN: the machine may be busy. SEED: a failure should follow from a change.
 # GUIDED: a hundred inputs are too few to learn from, and a build for that takes minutes.
-check: ## check what `make test` leaves out: lint, wasm, race, processors, long, modules, chaos, fuzz
+check: ## check what `make test` leaves out: lint, wasm, race, processors, long, modules, web, chaos, fuzz
 	@$(STAGE); log=$$(mktemp) && trap 'rm -f "$$log"' EXIT; \
-	{ stage lint GO="nice -n 19 $(GO)" && stage wasm GO="nice -n 19 $(GO)" && stage processors && stage long && stage modules; } >"$$log" 2>&1 & \
+	{ stage lint GO="nice -n 19 $(GO)" && stage wasm GO="nice -n 19 $(GO)" && stage processors && stage long && stage modules && $(if $(BROWSER_TOOLS),stage web,echo "== web needs npm and Chromium"); } >"$$log" 2>&1 & \
 	stage chaos SEED=1 WITHIN=30s && $(if $(COMPILER),stage race SKIP="$(SLOW_RACE)" &&) stage fuzz FUZZTIME=100x GUIDED=; \
 	first=$$?; wait $$!; second=$$?; cat "$$log"; [ $$first = 0 ] && [ $$second = 0 ]
 
@@ -133,6 +136,9 @@ long: ## run the long forms of tests: attacks, a day of INSERTs, simulations of 
 modules: ## test the modules of their own: benchmarks, other clients, sqllogictest
 	$(if $(COMPILER),cd internal/bench && $(CGO) test -vet all .)
 	for module in clients sqllogictest; do (cd internal/systest/$$module && $(GO) test -vet all .) || exit 1; done
+
+web: build ## lint and type-check the page of --web, and test it in headless Chromium
+	sh internal/systest/browser/run.sh bin/eau2sh
 
 lint: ## gofmt, go vet, staticcheck, go.mod
 	@unformatted=$$(gofmt -l .) && if [ -n "$$unformatted" ]; then echo "not gofmt'ed:" $$unformatted; exit 1; fi

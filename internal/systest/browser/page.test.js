@@ -1,0 +1,248 @@
+// The page of eau2sh --web, used as people use it. The guards of the server have tests in Go.
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { test } from 'node:test';
+import { open, start, visit } from './tab.js';
+
+const sales = { 'sales.csv': `day,region,units,price\n${Array.from({ length: 90 }, (_, i) =>
+  `${new Date(Date.UTC(2024, 0, 1 + Math.floor(i / 3))).toISOString().slice(0, 10)},${['north', 'south', 'east'][i % 3]},${i},${i % 10 ? (i * 7) % 31 + 0.5 : ''}\n`).join('')}` };
+const makeBig = 'CREATE TABLE big AS SELECT n FROM generate_series(1, 20000) AS g (n)';
+const endless = 'SELECT COUNT(*) FROM big a, big b, big c WHERE a.n + b.n + c.n < 0';
+const firstRow = '#grid [aria-rowindex="2"] .cell';
+
+test('the first table is shown with its types, and a reload keeps the tab in', async (t) => {
+  const { page, texts, see, run } = await open(t, ['sales.csv'], sales);
+  assert.deepEqual(await texts('#grid [role=columnheader] small'), ['DATE', 'STRING', 'INT', 'FLOAT']);
+  assert.deepEqual(await texts(firstRow), ['2024-01-01', 'north', '0', 'NULL']);
+  await see('#tables [aria-level="2"]', 'dayDATE');
+  assert.equal(new URL(page.url()).hash, '');
+  assert.deepEqual(await page.context().cookies(), []);
+  await run('SELECT 9007199254740993 AS exact');
+  assert.deepEqual(await texts(firstRow), ['9007199254740993']);
+  await page.reload();
+  await see('#tables', 'sales');
+  assert.equal(await page.inputValue('#sql'), 'SELECT 9007199254740993 AS exact');
+  assert.ok(await page.isHidden('#result'), 'a draft does not run by itself');
+});
+
+test('a used link lets nobody in, and the next one does', async (t) => {
+  const { link, shell } = await open(t, ['sales.csv'], sales);
+  const other = await visit(t, link);
+  await other.see('#locked', 'has been used');
+  await other.page.goto(await shell.word());
+  await other.see('#grid', 'north');
+});
+
+test('a link fills the editor, but never runs it', async (t) => {
+  const shell = start(t, ['--web', 'sales.csv'], sales);
+  const link = await shell.word();
+  const { page, see, run, texts } = await visit(t, `${link}&sql=DROP+TABLE+sales`);
+  await see('#tables', 'units');
+  assert.equal(await page.inputValue('#sql'), 'DROP TABLE sales');
+  await page.goto(link.replace(/#.*/, '#sql=DELETE+FROM+sales'));
+  await see('#colours', 'DELETE FROM sales');
+  await run('SELECT COUNT(*) FROM sales');
+  assert.deepEqual(await texts(firstRow), ['90']);
+});
+
+test('another site can neither run a statement nor frame the page', async (t) => {
+  const { page, link, run, texts } = await open(t, ['sales.csv'], sales);
+  const site = createServer((_, response) => response.setHeader('Content-Type', 'text/html').end('<p>another site'));
+  await once(site.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => site.close().closeAllConnections());
+  const other = await page.context().newPage();
+  await other.goto(`http://127.0.0.1:${/** @type {import('node:net').AddressInfo} */ (site.address()).port}`);
+  const token = await page.evaluate(() => sessionStorage.getItem('token'));
+  const outcome = await other.evaluate(async ([base, token]) => {
+    const request = { method: 'POST', body: '{"sql": "DELETE FROM sales"}', headers: { 'Content-Type': 'application/json', Authorization: `Bearer ${token}` } };
+    await fetch(`${base}/api/query`, { ...request, mode: 'no-cors' }).catch(() => {});
+    const frame = Object.assign(document.createElement('iframe'), { src: base });
+    await new Promise((resolve) => { document.body.appendChild(frame).onload = resolve; });
+    return fetch(`${base}/api/query`, request).then(() => 'answered', () => 'refused');
+  }, [new URL(link).origin, token]);
+  assert.equal(outcome, 'refused');
+  assert.equal(await other.frames()[1].locator('#sql').count(), 0);
+  await run('SELECT COUNT(*) FROM sales');
+  assert.deepEqual(await texts(firstRow), ['90']);
+});
+
+test('names, values, errors and labels stay text', async (t) => {
+  const text = '<img src=x onerror=alert(1)>`"\'; DROP TABLE x --';
+  const [name, value] = [`\`${text.replace('`', '``')}\``, `'${text.replace("'", "''")}'`];
+  const { page, problems, see, run, texts, press } = await open(t, ['-e', `CREATE TABLE ${name} AS SELECT ${value} AS ${name}, 1 AS n, 'http://127.0.0.1:1/' AS url`]);
+  assert.deepEqual(await texts(firstRow), [text, '1', 'http://127.0.0.1:1/']);
+  assert.equal(await page.textContent('#tables b'), text);
+  await page.click('#tables [aria-level="2"]');
+  await see('#profile .values', text);
+  await page.dblclick(firstRow);
+  await see('#value-text', text);
+  await press('Escape');
+  await page.click('#show-chart');
+  await see('#chart-area text.label', '<img src=x');
+  await run(`SELECT \`<b>${name.slice(1)}`);
+  await see('#messages .error', '<b><img src=x');
+  await page.click('#show-history');
+  await see('#history-list', '<b><img src=x');
+  assert.equal(await page.locator('img, a').count(), 1, 'only the logo');
+  await assert.rejects(page.evaluate(() => { document.body.innerHTML = '<b>'; }), /TrustedHTML/);
+  assert.match(problems.splice(0).join(), /TrustedHTML/);
+});
+
+test('the editor colours, completes, and marks the place of an error', async (t) => {
+  const { page, see, run, texts, press, idle } = await open(t, ['sales.csv'], sales);
+  await run("SELECT '😀' AS a, -- why\n  sum(prise) FROM sales LIMIT 5");
+  assert.deepEqual(await texts('#colours mark'), ['prise']);
+  await see('#messages .hint', 'price');
+  assert.deepEqual(await texts('#colours :is(.string, .comment, .function, .number)'), ["'😀'", '-- why', 'sum', '5']);
+  await page.fill('#sql', '');
+  await page.keyboard.type('FROM sa');
+  await see('#completions', 'sales');
+  await press('Tab');
+  await page.keyboard.type('WHERE regi');
+  await see('#completions', /^region$/);
+  await press('Tab');
+  assert.equal(await page.inputValue('#sql'), 'FROM sales WHERE region');
+  await page.keyboard.type(" = 'east'; SELECT 2");
+  await page.evaluate(() => document.querySelector('textarea')?.setSelectionRange(0, 32));
+  await press('Control+Enter');
+  await idle();
+  await see('#count', '30 rows');
+  await press('Alt+h');
+  await page.fill('#history-search', 'prise');
+  await press('Enter');
+  assert.match(await page.inputValue('#sql'), /prise/);
+  await press('Control+z');
+  assert.match(await page.inputValue('#sql'), /SELECT 2$/);
+});
+
+test('the grid draws only what is visible, and says that there is more', async (t) => {
+  const { page, see, run, press } = await open(t);
+  await run(`SELECT ${Array.from({ length: 60 }, (_, c) => `n * 100 + ${c} AS c${c}`)} FROM generate_series(1, 10001) AS g (n)`);
+  await see('#count', 'The first 10,000 rows; there are more · 60 columns');
+  await press('Alt+3', 'Control+End');
+  await see('#active-cell', '1000059');
+  const [cell, grid] = [await page.locator('#active-cell').boundingBox(), await page.locator('#grid').boundingBox()];
+  assert.ok(cell && grid && cell.y + cell.height <= grid.y + grid.height + 1 && cell.x + cell.width <= grid.x + grid.width + 1, 'it is in view');
+  assert.ok(await page.locator('#grid .cell').count() < 1000);
+});
+
+test('profiles and charts with the keyboard alone', async (t) => {
+  const { page, see, run, texts, press } = await open(t, ['sales.csv'], sales);
+  await see('#tables', 'units');
+  await press('Alt+1', 'End', 'Enter');
+  await see('#profile', 'NULLs9 (10.0%)');
+  await see('#profile', 'Histogram');
+  await press('Tab', 'Tab', 'ArrowRight');
+  await see('#profile .caption', /^0 to below 1\s2 rows/);
+  await press('Escape', 'Alt+3', 'ArrowRight', 'Enter');
+  await see('#profile .values', 'east3033.3%');
+  await press('Escape');
+  assert.ok(await page.isHidden('#profile'));
+
+  await run('SELECT region, SUM(units) AS units FROM sales GROUP BY 1 ORDER BY 2');
+  await press('Tab', 'Tab', 'Tab', 'Tab', 'Enter');
+  await see('#chart-area', 'north');
+  assert.deepEqual(await texts('#chart-area text.label'), ['north', 'south', 'east']);
+  const widths = await page.locator('#chart-area rect').evaluateAll((bars) => bars.map((bar) => Number(bar.getAttribute('width'))));
+  assert.ok(Math.abs(widths[0] / widths[2] - 1305 / 1365) < 1e-6, `the bars are ${widths} wide`);
+  await run('SELECT day, region, units FROM sales');
+  assert.deepEqual(await texts('#chart-legend span'), ['north', 'south', 'east']);
+  assert.equal(await page.locator('#chart-area .line').count(), 3);
+  await press('Alt+3', 'End');
+  await see('.tip', '2024-01-30region eastunits 89');
+  await run('SELECT price, units FROM sales');
+  assert.equal(await page.inputValue('select[aria-label=Type]'), 'scatter');
+  await see('#chart-note', '9 values left out');
+  await page.selectOption('select[aria-label=Type]', 'line');
+  assert.equal(await page.locator('#chart-area .line').count(), 1);
+});
+
+test('charts of awkward numbers have finite coordinates', async (t) => {
+  const { page, run } = await open(t);
+  for (const rows of ['(1, 0)', '(1, 5), (1, 5)', '(-1e308, 1e308), (9e299, -9e299), (-9e299, 9e299)', '(0, 1e-320), (1e-320, 0)', '(1, NULL + 1)', "(DATE '0001-01-01', -1), (DATE '9999-12-31', 1)"]) {
+    await run(`VALUES ${rows}`);
+    await page.click('#show-chart');
+    for (const kind of ['bar', 'line', 'scatter']) {
+      await page.selectOption('select[aria-label=Type]', kind);
+      assert.doesNotMatch(await page.innerHTML('#chart-area'), /NaN|Infinity/, `${kind} of ${rows}`);
+    }
+  }
+});
+
+test('a query shows its progress, and Esc cancels it', async (t) => {
+  const { page, see, run, begin, texts, press } = await open(t, ['-e', makeBig]);
+  await begin(endless);
+  await see('#status', 'rows');
+  assert.ok(await page.isVisible('#progress'));
+  await press('Escape');
+  await see('#status', 'Cancelled');
+  do await run('SHOW QUERIES'); while ((await texts('#grid .cell')).includes(endless));
+  await run('BEGIN; DELETE FROM big');
+  await see('#transaction', 'transaction open');
+  await see('#tables', '0 rows');
+});
+
+test('a dropped file becomes a table, and all its rows can be downloaded', async (t) => {
+  const { page, see, idle } = await open(t);
+  for (const table of ['my_rows', 'my_rows_2']) {
+    const dataTransfer = await page.evaluateHandle(() => {
+      const data = new DataTransfer();
+      data.items.add(new File([`n,text\n${Array.from({ length: 12_000 }, (_, i) => `${i},=A1\n`).join('')}`], "my'rows.csv"));
+      return data;
+    });
+    await page.dispatchEvent('body', 'drop', { dataTransfer });
+    await see('#messages', `${table}: 12,000 rows loaded`);
+    await idle();
+  }
+  await see('#tables', 'my_rows_2');
+  await page.click('#show-download');
+  const [download] = await Promise.all([page.waitForEvent('download'), page.click('#download [value=csv]')]);
+  const lines = readFileSync(await download.path(), 'utf8').split('\n');
+  assert.deepEqual([download.suggestedFilename(), lines.length, lines.at(-2)], ['result.csv', 12_002, "11999,'=A1"]);
+  await see('#messages', '12,000 rows downloaded');
+});
+
+test('a narrow, dark window', async (t) => {
+  const { page, see } = await open(t, ['sales.csv'], sales, { viewport: { width: 700, height: 600 }, colorScheme: 'dark' });
+  const brightness = () => page.evaluate(() => Number(/\d+/.exec(getComputedStyle(document.body).backgroundColor)));
+  assert.ok(await brightness() < 50);
+  await page.click('#theme');
+  assert.ok(await brightness() > 200);
+  assert.ok(await page.isHidden('#sidebar'));
+  await page.click('#drawer');
+  await page.click('#tables >> text=units');
+  await see('#profile', 'Histogram');
+  assert.equal(await page.evaluate(() => document.body.scrollWidth), 700);
+});
+
+test('the page says when eau2sh has ended', async (t) => {
+  const { see, begin, shell } = await open(t, ['-e', makeBig]);
+  await begin(endless);
+  await see('#status', 'rows');
+  await shell.kill();
+  await see('#messages .error', 'eau2sh does not answer');
+});
+
+test('a cluster is shown live, and its queries can be killed', async (t) => {
+  /** @param {string[]} args */
+  const serve = (...args) => start(t, ['serve', '--listen', '127.0.0.1:0', '--bind', '127.0.0.1:0', ...args]);
+  const alpha = serve('--name', 'alpha');
+  const [address, seed] = [await alpha.word(), await alpha.word()];
+  const beta = serve('--name', 'beta', '--join', seed);
+  await beta.word();
+  const { page, see, begin } = await open(t, ['--connect', address, '-e', makeBig]);
+  await begin(endless);
+  await page.click('#show-cluster');
+  await see('#health', '2 of 2 nodes upall chunks replicated');
+  await see('#queries', endless);
+  await page.click('#queries button');
+  await see('#queries', 'Nothing is running');
+  await beta.kill();
+  await see('#nodes tr', /^betadown/);
+  await see('#health', '1 of 2 nodes up');
+  await page.click('#show-sql');
+  await see('#messages .error', 'killed');
+});
