@@ -1,25 +1,80 @@
 package match
 
-import "strings"
+import (
+	"cmp"
+	"strings"
+)
 
-// Nearest returns the candidate closest to name, ignoring case. At most a third of the letters may
-// differ: if no candidate is so close, it returns "". Of equally close candidates it returns the
-// first.
+// Nearest returns the candidate that name most likely stands for, ignoring case, or "". In this
+// order, that is one that differs by a single typo, one that name abbreviates (pickup_boro,
+// tip_amt), one in which at most a third of the letters differ, and one whose later words name
+// abbreviates (distance for trip_distance). Of equally good candidates it returns the first.
 func Nearest(name string, candidates []string) string {
 	if len(name) > 64 {
 		return ""
 	}
 	name = strings.ToLower(name)
-	best, bound := "", max(1, len(name)/3)+1
+	short := splitName(name)
+	var near, expanded, containing string
+	bound := max(1, len(name)/3) + 1
 	for _, c := range candidates {
 		if len(c) > 128 {
 			continue
 		}
-		if d := distance(name, strings.ToLower(c), bound); d < bound && d < len(name) {
-			best, bound = c, d
+		lower := strings.ToLower(c)
+		if d := distance(name, lower, bound); d < bound && d < len(name) {
+			near, bound = c, d
+		}
+		if len(name) < 3 || len(short) == 0 {
+			continue
+		}
+		long := splitName(lower)
+		if abbreviates(short, long) || strings.HasPrefix(strings.Join(long, ""), name) {
+			expanded = shorter(expanded, c)
+		}
+		for i := 1; i < len(long); i++ {
+			if abbreviates(short, long[i:]) {
+				containing = shorter(containing, c)
+			}
 		}
 	}
+	if near != "" && bound <= 1 {
+		return near
+	}
+	return cmp.Or(expanded, near, containing)
+}
+
+func splitName(name string) []string {
+	return strings.FieldsFunc(name, func(r rune) bool { return r == '_' || r == ' ' })
+}
+
+// shorter returns c if it is shorter than best, or if there is no best yet.
+func shorter(best, c string) string {
+	if best == "" || len(c) < len(best) {
+		return c
+	}
 	return best
+}
+
+// abbreviates reports whether each word of short is the beginning of the word of long in its place,
+// or the first letter of that word and some of its consonants.
+func abbreviates(short, long []string) bool {
+	if len(short) > len(long) {
+		return false
+	}
+	for i, word := range short {
+		if strings.HasPrefix(long[i], word) {
+			continue
+		}
+		rest, found := strings.CutPrefix(long[i], word[:1])
+		for j := 1; found && j < len(word); j++ {
+			_, rest, found = strings.Cut(rest, word[j:j+1])
+		}
+		if !found || strings.ContainsAny(word[1:], "aeiou") {
+			return false
+		}
+	}
+	return true
 }
 
 // distance returns the optimal string alignment distance of a and b in bytes, but at most limit. It

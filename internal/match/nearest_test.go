@@ -30,3 +30,22 @@ func TestDistance(t *testing.T) {
 		}
 	}
 }
+
+func TestNearestExpandsAbbreviations(t *testing.T) {
+	names := []string{
+		"pickup_hour", "pickup_zone", "pickup_borough", "passenger_count", "fare_amount", "tip_amount", "trip_distance",
+		"PULocationID", "quantity", "dates", "data", "start time", "__",
+	}
+	for name, want := range map[string]string{
+		"pickup_boro": "pickup_borough", "PICKUP_B": "pickup_borough", "pickupboro": "pickup_borough",
+		"pass_count": "passenger_count", "passenger_cnt": "passenger_count", "fare": "fare_amount", "tip_amt": "tip_amount",
+		"qty": "quantity", "pulocation": "PULocationID", "start_t": "start time",
+		"distance": "trip_distance", "boro": "pickup_borough",
+		"pickup_zoen": "pickup_zone", "dat": "data", // a typo comes first
+		"pa": "", "___": "__", "____": "", "pear": "", "amount_fare": "", "ount": "",
+	} {
+		if got := Nearest(name, names); got != want {
+			t.Errorf("%q: got %q, want %q", name, got, want)
+		}
+	}
+}
