@@ -100,6 +100,15 @@ func (r *Rows) More() bool {
 	return true
 }
 
+// Buffered returns how many rows after the current one Next gives without waiting. More may follow
+// them. A reader that wants only the last rows can skip the values of the others.
+func (r *Rows) Buffered() int {
+	if r.batch == nil {
+		return 0
+	}
+	return max(0, r.batch.Len()-r.row-1)
+}
+
 // nextBatch makes batch the rows after the current one, up to the end of their batch, and advances
 // past them. It returns false when there are none.
 func (r *Rows) nextBatch() bool {

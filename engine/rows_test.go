@@ -385,3 +385,18 @@ func TestArrowOfAnErrorAndOfNothing(t *testing.T) {
 	}
 	reader.Release()
 }
+
+func TestBufferedCountsTheRestOfTheBatch(t *testing.T) {
+	rows := NewRows([]Column{{Name: "n", Type: Int}}, []Value{IntValue(1)}, []Value{IntValue(2)})
+	defer rows.Close()
+	rows.More()
+	for want := 2; want >= 0; want-- {
+		if got := rows.Buffered(); got != want {
+			t.Errorf("got %d, want %d", got, want)
+		}
+		rows.Next()
+	}
+	if got := rows.Buffered(); got != 0 {
+		t.Errorf("%d after the end", got)
+	}
+}
