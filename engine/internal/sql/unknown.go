@@ -17,6 +17,7 @@ var foreignFunctions = map[string]string{
 	"CURRENT_USER":          "there are no users",
 	"FORMAT_BYTES":          "write ROUND(x / 1e6, 1) for megabytes",
 	"GLOB":                  "it stands in FROM: SELECT * FROM GLOB('*.csv')",
+	"HISTOGRAM":             "write SELECT HISTOGRAM(x) FROM t",
 	"JULIANDAY":             "write a - b for the days between two dates, or TO_DAYS(date)",
 	"LIST_SELECT":           "write LIST_TRANSFORM(positions, lambda i: l[i])",
 	"MAP_EXTRACT_VALUE":     "write m[key]",
