@@ -95,6 +95,29 @@ func fit(s string, limit int) string {
 	return string(b)
 }
 
+// wrap breaks s, which has only visible characters, into at most n lines of a width: after an
+// escaped line break, a comma or a space if it can. Later lines are indented like the first. cut
+// says that the last one ends in an ellipsis.
+func wrap(s string, width, n int) (wrapped string, cut bool) {
+	indent := strings.Repeat(" ", min(width/2, len(s)-len(strings.TrimLeft(s, " "))))
+	var lines []string
+	for {
+		line := fit(s, width)
+		head := strings.TrimSuffix(line, "…")
+		if cut = line != s; !cut || len(lines) == n-1 || len(head) <= len(indent) {
+			return strings.Join(append(lines, line), "\n"), cut
+		}
+		if i := strings.Index(head, `\n`); i >= 0 {
+			head = head[:i+2]
+		} else if i := strings.LastIndex(head, ", "); i > len(head)/2 {
+			head = head[:i+2]
+		} else if i := strings.LastIndexByte(head, ' '); i > len(head)/2 {
+			head = head[:i+1]
+		}
+		lines, s = append(lines, head), indent+s[len(head):]
+	}
+}
+
 // plural returns "1 row", "2,000 rows".
 func plural(n int64, noun string) string {
 	if n != 1 {
@@ -139,10 +162,13 @@ func visibleLines(s string) string {
 
 // Styles of text in a terminal.
 const (
-	bold = "1"
-	dim  = "2"
-	red  = "31"
-	cyan = "36"
+	bold    = "1"
+	dim     = "2"
+	red     = "31"
+	green   = "32"
+	yellow  = "33"
+	magenta = "35"
+	cyan    = "36"
 )
 
 // styled returns s in a style, if there is one and the terminal has colours.

@@ -198,38 +198,40 @@ type viewRow struct {
 // rows returns the rows of the line for the terminal's width, and the position of the cursor.
 func (v *view) rows() (rows []viewRow, row, column int) {
 	width, _ := v.size()
-	var current viewRow
+	var b []byte        // the text of the current row
+	var current viewRow // without its text
+	painted := ""       // the style at the end of b
+	setStyle := func(style string) {
+		if style != painted && v.color {
+			b, painted = append(b, "\x1b[0"+strings.TrimSuffix(";"+style, ";")+"m"...), style
+		}
+	}
 	next := func(breaks bool) {
+		setStyle("") // because painting may begin and end at any row
+		current.text, b = string(b), b[:0]
 		rows = append(rows, current)
 		current = viewRow{breaks: breaks}
 	}
-	put := func(s string, w int) {
-		if current.width+w > width {
-			next(false)
-		}
-		current.text += s
-		if current.width += w; current.width >= width {
-			next(false)
-		}
-	}
-	putAll := func(s string) {
+	put := func(s, style string) {
 		for _, r := range s {
-			put(string(r), text.RuneWidth(r))
+			w := text.RuneWidth(r)
+			if current.width+w > width {
+				next(false)
+			}
+			setStyle(style)
+			b = utf8.AppendRune(b, r)
+			if current.width += w; current.width >= width {
+				next(false)
+			}
 		}
 	}
-	putPrompt := func(s string) {
-		if v.color {
-			current.text += "\x1b[" + cyan + "m"
-		}
-		putAll(s)
-		if v.color {
-			current.text += "\x1b[0m"
-		}
-	}
-	putPrompt(v.prompt)
+	put(v.prompt, cyan)
+	// A character for each of the line.
+	source := strings.NewReplacer(string(runeNewline), "\n", string(runeTab), "\t").Replace(string(v.line))
+	styles := highlight(source)
 	var prompts []string // of the other lines
 	if slices.Contains(v.line, runeNewline) {
-		openQuote(fromLine(string(v.line)), func(c, quote byte) {
+		openQuote(source, func(c, quote byte) {
 			if c == '\n' {
 				prompts = append(prompts, nextPrompt(quote))
 			}
@@ -242,20 +244,20 @@ func (v *view) rows() (rows []viewRow, row, column int) {
 		switch r {
 		case runeNewline:
 			next(true)
-			putPrompt(prompts[0])
+			put(prompts[0], cyan)
 			prompts = prompts[1:]
 		case runeTab:
-			putAll("    ")
+			put("    ", "")
 		default:
 			if r == utf8.RuneError || r < ' ' || r >= 0x7f && isUnsafe(r) {
 				r = '\uFFFD'
 			}
-			put(string(r), text.RuneWidth(r))
+			put(string(r), styles[i])
 		}
 	}
 	if v.pos >= len(v.line) {
 		row, column = len(rows), current.width
 	}
-	rows = append(rows, current)
+	next(false)
 	return rows, row, column
 }

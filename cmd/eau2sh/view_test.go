@@ -60,10 +60,11 @@ func TestViewPaintsTheLine(t *testing.T) {
 // screen.
 func TestViewNeverLeavesRemains(t *testing.T) {
 	random := rand.New(rand.NewSource(3))
-	alphabet := []rune("ab 日👍\n\té")
+	alphabet := []rune("ab 日👍\n\té'1#")
 	s := newScreen(12, 30)
 	s.write([]byte("above\r\n"))
 	v := newTestView(s)
+	v.color = true // which must not move anything
 	var line []rune
 	for range 1000 {
 		switch random.Intn(5) {
