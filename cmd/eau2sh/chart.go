@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"math"
 	"slices"
@@ -24,10 +25,12 @@ const (
 
 // chart draws bars or lines. The first column labels the rows, and the columns of numbers after it
 // are drawn. A single column of numbers is drawn over the numbers of its rows. A time, a name and a
-// number give a line for each name.
+// number give a line for each name. Without such columns, a map of numbers in the last column, as
+// HISTOGRAM returns it, gives a bar for each key.
 type chart struct {
 	kind    string // "bar", "line", or "" to choose
 	width   int
+	height  int // the most lines of bars, or 0
 	plain   bool
 	columns []engine.Column
 	names   []string // of the series
@@ -36,9 +39,12 @@ type chart struct {
 	by      int      // the column with the names of the lines, or -1
 	numeric bool     // the labels are numbers
 	rows    int64
+	mapped  bool  // the bars are the entries of maps
+	bars    int64 // that the rows would give for each series
 
 	labels []string // of the rows of bars
 	series [][]float64
+	cut    string // barsCut, if there were more than height
 
 	placed, counted axis // over the labels as numbers or times, and over the numbers of the rows
 }
@@ -55,7 +61,7 @@ type axis struct {
 }
 
 func newChart(o renderOptions) renderer {
-	c := &chart{kind: o.arg, width: o.width, plain: o.plain, label: -1, by: -1}
+	c := &chart{kind: o.arg, width: o.width, height: o.height, plain: o.plain, label: -1, by: -1}
 	if c.width <= 0 {
 		c.width = chartWidth
 	}
@@ -89,7 +95,13 @@ func (c *chart) choose(kind func(i int) engine.Kind) {
 func (c *chart) row(b []byte, r result) []byte {
 	if c.rows++; c.rows == 1 {
 		c.choose(r.Kind)
+		c.chooseMap(r)
 	}
+	if c.mapped {
+		c.addEntries(r)
+		return b
+	}
+	c.bars++
 	label, x := "", float64(c.rows)
 	if c.label >= 0 {
 		label, x = r.Value(c.label).String(), c.place(r)
@@ -115,6 +127,35 @@ func (c *chart) row(b []byte, r result) []byte {
 		c.labels = append(c.labels, fit(label, c.width))
 	}
 	return b
+}
+
+// chooseMap draws the last column if it is a map of numbers, and if there is nothing else to draw.
+func (c *chart) chooseMap(r result) {
+	last := len(c.columns) - 1
+	of, isMap := strings.CutPrefix(r.LogicalType(last), "MAP(")
+	if len(c.series) == 0 && isMap && (strings.HasSuffix(of, " INT)") || strings.HasSuffix(of, " FLOAT)")) {
+		c.mapped, c.kind, c.series, c.names = true, "bar", make([][]float64, 1), []string{""}
+	}
+}
+
+// addEntries adds a bar for each entry of the row's map. The other columns begin its label.
+func (c *chart) addEntries(r result) {
+	last, prefix := len(c.columns)-1, ""
+	for i := range last {
+		prefix += r.Value(i).String() + " "
+	}
+	entries := json.NewDecoder(strings.NewReader(r.Value(last).Str))
+	entries.Token() // the brace
+	for entries.More() {
+		key, _ := entries.Token()
+		n := math.NaN() // stays for NULL
+		if entries.Decode(&n) != nil {
+			return
+		}
+		if c.bars++; c.bars <= chartRows {
+			c.labels, c.series[0] = append(c.labels, fit(fmt.Sprint(prefix, key), c.width)), append(c.series[0], n)
+		}
+	}
 }
 
 // place returns the label of a row as a number, a time or a month in seconds, or else NaN.
@@ -189,18 +230,30 @@ func (c *chart) end(b []byte) []byte {
 	switch {
 	case len(c.series) == 0:
 		return append(b, "(nothing to draw: no numbers)\n"...)
-	case c.rows == 0:
+	case c.bars == 0:
 		return append(b, "(nothing to draw: no rows)\n"...)
 	case c.kind == "line" && !c.numeric && 2*c.placed.rows <= c.rows:
 		return c.drawLine(b, &c.counted)
 	case c.kind == "line" || c.kind == "" && c.isLine():
 		return c.drawLine(b, &c.placed)
 	}
-	if b = c.drawBars(b); c.rows > chartRows {
-		b = fmt.Appendf(b, "(without %s after the first %s)\n", plural(c.rows-chartRows, "row"), thousands(chartRows))
+	if n := max(1, c.height/len(c.series)); c.height > 0 && n < len(c.labels) {
+		c.labels, c.cut = c.labels[:n], barsCut
+		for i := range c.series {
+			c.series[i] = c.series[i][:n]
+		}
+	}
+	if b = c.drawBars(b); c.bars > int64(len(c.labels)) {
+		noun := "row"
+		if c.mapped {
+			noun = "value"
+		}
+		b = fmt.Appendf(b, "(without %s after the first %s)\n", plural(c.bars-int64(len(c.labels)), noun), thousands(int64(len(c.labels))))
 	}
 	return b
 }
+
+func (c *chart) leftOut() (hidden []string, cut string) { return nil, c.cut }
 
 // isLine reports whether the rows are points of lines: lineRows ascending numbers, as many times
 // that are not ranked by their values, or names that occur at several times.

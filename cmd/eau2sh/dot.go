@@ -29,14 +29,15 @@ func dotCommands() []dotCommand {
 		{"functions", "[PATTERN]", "list the functions", (*shell).dotFunctions},
 		{"headers", "on|off", "show the names of columns", (*shell).dotHeaders},
 		{"help", "[PATTERN]", "show these lines", (*shell).dotHelp},
+		{"histogram", "TABLE COL", "draw how the values of a column are distributed", (*shell).dotHistogram},
 		{"import", "FILE TABLE", "load a file as a table", (*shell).dotImport},
-		{"last", "", "run the last statement again and show all of its result", (*shell).dotLast},
+		{"last", "[run]", "show all of the last result; run: repeat its statement", (*shell).dotLast},
 		{"maxrows", "N|auto", "show at most N rows; 0: all, auto: what suits the output", (*shell).dotMaxRows},
 		{"mode", "[MODE]", "how results look; without MODE, list the modes", (*shell).dotMode},
 		{"nullvalue", "TEXT", "how tables show NULL", (*shell).dotNullValue},
 		{"once", "FILE", "send the next result to a file, or to a command: |COMMAND", (*shell).dotOnce},
 		{"output", "FILE|off", "send results to a file from now on", (*shell).dotOutput},
-		{"pager", "on|off", "open results that do not fit the terminal in $PAGER", (*shell).dotPager},
+		{"pager", "on|off|auto", "open large results in $PAGER; auto: only for .last", (*shell).dotPager},
 		{"param", "[NAME=VALUE]", "give :NAME a value, or list the values", (*shell).dotParam},
 		{"pipe", "COMMAND", "send the next result to a command", (*shell).dotPipe},
 		{"print", "TEXT", "print a line", (*shell).dotPrint},
@@ -100,6 +101,9 @@ func (sh *shell) runDot(ctx context.Context, line string) error {
 			name = `\dt`
 		}
 		sh.last.vertical = sh.last.vertical || name == `\gx`
+		if name == `\g` || name == `\gx` {
+			args = "run"
+		}
 		if name = dotAliases[name]; name == "" {
 			return fmt.Errorf("unknown command %s: .help lists the commands", strings.Fields(line)[0])
 		}

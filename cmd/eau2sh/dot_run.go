@@ -87,15 +87,6 @@ func (sh *shell) dotOutput(ctx context.Context, args string) error {
 	return before.close()
 }
 
-func (sh *shell) dotLast(ctx context.Context, _ string) error {
-	if sh.last.text == "" {
-		return errNoStatement
-	}
-	sh.whole = true
-	defer func() { sh.whole = false }()
-	return sh.execute(ctx, sh.last)
-}
-
 func (sh *shell) dotWatch(ctx context.Context, args string) error {
 	seconds := 2.0
 	if args != "" {
@@ -107,8 +98,8 @@ func (sh *shell) dotWatch(ctx context.Context, args string) error {
 	if sh.last.text == "" {
 		return errNoStatement
 	}
-	defer func(pager bool) { sh.settings.pager = pager }(sh.settings.pager)
-	sh.settings.pager = false
+	defer func(pager paging) { sh.settings.pager = pager }(sh.settings.pager)
+	sh.settings.pager = pageNever
 	ticks := time.NewTicker(time.Duration(seconds * float64(time.Second)))
 	defer ticks.Stop()
 	// The first time, the screen is cleared in a way that keeps the earlier output in the

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/engine"
@@ -14,24 +15,77 @@ func (sh *shell) dotTables(ctx context.Context, pattern string) error {
 		return err
 	}
 	list := newList("table STRING", "rows INT", "columns INT", "bytes INT")
+	tables = slices.DeleteFunc(slices.Clone(tables), func(t engine.TableInfo) bool { return !matches(pattern, t.Name) })
 	for _, t := range tables {
-		if matches(pattern, t.Name) {
-			if t.Problem != "" {
-				sh.note("warning: " + t.Problem)
-			}
-			if t.Problem != "" && t.Columns == nil {
-				null := engine.Value{Type: engine.Int}
-				list.add(stringOf(t.Name), null, null, null)
-				continue
-			}
-			list.add(stringOf(t.Name), intOf(t.Rows), intOf(int64(len(t.Columns))), intOf(t.Bytes))
+		if t.Problem != "" {
+			sh.note("warning: " + t.Problem)
 		}
+		if t.Problem != "" && t.Columns == nil {
+			null := engine.Value{Type: engine.Int}
+			list.add(stringOf(t.Name), null, null, null)
+			continue
+		}
+		list.add(stringOf(t.Name), intOf(t.Rows), intOf(int64(len(t.Columns))), intOf(t.Bytes))
 	}
 	if len(list.rows) == 0 && sh.interactive {
 		sh.note("no tables; LOAD 'file.sor' INTO t makes one")
 		return nil
 	}
+	if sh.drawsTable() {
+		list = sh.overview(ctx, tables)
+	}
 	return sh.showList(ctx, list)
+}
+
+// overviewColumns is how many columns of each table an overview of several tables names.
+const overviewColumns = 24
+
+// overview returns tables as people want to read them: with their columns, and with round sizes.
+func (sh *shell) overview(ctx context.Context, tables []engine.TableInfo) *list {
+	l, digits := newList("table STRING", "rows STRING", "size STRING", "columns STRING"), len("rows")
+	for _, t := range tables {
+		digits = max(digits, len(thousands(t.Rows)))
+	}
+	for _, t := range tables {
+		rows, size := thousands(t.Rows), byteSize(t.Bytes)
+		if t.View != "" {
+			rows, size = "view", ""
+		} else if t.Problem != "" && t.Columns == nil {
+			rows, size = "?", "?"
+		}
+		columns := sh.columnTypes(ctx, t)
+		for i, c := range t.Columns {
+			columns[i] = c.Name + " " + columns[i]
+		}
+		if more := len(columns) - overviewColumns; more > 1 && len(tables) > 1 {
+			columns = append(columns[:overviewColumns], fmt.Sprintf("and %d more: .schema %s", more, t.Name))
+		}
+		l.add(stringOf(t.Name), stringOf(fmt.Sprintf("%*s", digits, rows)), stringOf(fmt.Sprintf("%7s", size)), stringOf(strings.Join(columns, ", ")))
+	}
+	return l
+}
+
+// drawsTable reports whether the next result becomes a table on a terminal.
+func (sh *shell) drawsTable() bool {
+	m := sh.settings.mode
+	return sh.output.terminal && sh.once == "" && (m == nil || m.name == "box" || m.name == "table")
+}
+
+// columnTypes returns the types of a table's columns: the logical ones for a terminal, if the table
+// can be read.
+func (sh *shell) columnTypes(ctx context.Context, t engine.TableInfo) (types []string) {
+	if sh.drawsTable() {
+		if rows, err := sh.session.Query(ctx, "SELECT * FROM "+quoteName(t.Name)+" LIMIT 0"); err == nil {
+			defer rows.Close()
+			if len(rows.Columns()) == len(t.Columns) {
+				return logicalTypes(rows)
+			}
+		}
+	}
+	for _, c := range t.Columns {
+		types = append(types, c.Type.String())
+	}
+	return types
 }
 
 func (sh *shell) dotSchema(ctx context.Context, name string) error {
@@ -47,8 +101,8 @@ func (sh *shell) dotSchema(ctx context.Context, name string) error {
 		if name != "" && !strings.EqualFold(name, t.Name) {
 			continue
 		}
-		for _, c := range t.Columns {
-			list.add(stringOf(t.Name), stringOf(c.Name), stringOf(c.Type.String()))
+		for i, typ := range sh.columnTypes(ctx, t) {
+			list.add(stringOf(t.Name), stringOf(t.Columns[i].Name), stringOf(typ))
 		}
 	}
 	if name != "" && len(list.rows) == 0 {
@@ -79,7 +133,7 @@ type list struct {
 
 // showList shows a list as any other result.
 func (sh *shell) showList(ctx context.Context, l *list) error {
-	_, err := sh.show(ctx, func() {}, l.result(), false, &progressBar{})
+	_, err := sh.show(ctx, func() {}, l.result(), statement{dot: true}, &progressBar{})
 	return err
 }
 

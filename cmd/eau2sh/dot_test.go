@@ -83,8 +83,8 @@ func TestDotCommands(t *testing.T) {
 		{"connect to nothing", ".connect", "", "error: .connect takes HOST:PORT\n"},
 		{"help for one", ".help timer", ".timer on|off          show how long each statement takes\n", ""},
 		{"help for nothing", ".help xyzzy", "", "error: no command is like \"xyzzy\": .help lists them all\n"},
-		{"show", ".mode box\n.show", "mode     box\nheaders  on\ntimer    off\npager    on\nvertical off\nbail     on\n" +
-			"maxrows  auto (40 in a terminal without a pager, all elsewhere)\noutput   off (standard output)\ntimeout  none\n", ""},
+		{"show", ".mode box\n.show", "mode     box\nheaders  on\ntimer    off\npager    auto\nvertical off\nbail     on\n" +
+			"maxrows  auto (what fits a terminal, all elsewhere)\noutput   off (standard output)\ntimeout  none\n", ""},
 		{"pipe", ".pipe tr a-z A-Z\nSELECT 'abc';\nSELECT 'abc';", "+-----+\n| X1  |\n+-----+\n| ABC |\n+-----+\nx1\nabc\n", ""},
 		{"pipe that does not read", ".once |true\nFOREVER;\nSELECT 1;", "x1\n1\n", ""},
 		{"once of a command that fails", ".once |exit 3\nSELECT 1;", "", ""},

@@ -259,6 +259,10 @@ func withoutComments(text string) string {
 	}
 }
 
+func (r *fakeRows) Buffered() int { return 0 }
+
+func (r *fakeRows) LogicalType(i int) string { return r.Columns()[i].Type.String() }
+
 func (r *fakeRows) Kind(int) engine.Kind { return engine.NoKind }
 
 func (r *fakeRows) Time(i int) (time.Time, error) { return time.Parse(time.DateOnly, r.Value(i).Str) }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -268,37 +269,35 @@ func (p *page) renderRows(r renderer, rows result, limit int64) (n int64, err er
 	return n, rows.Err()
 }
 
-// renderEnds adds the rows of a table, or the first and last ones if there are more than a terminal
-// shows. If it takes too long to find the last ones, stop ends the statement.
-func (p *page) renderEnds(g *grid, rows result, stop func()) (seen shown, err error) {
-	const half = terminalRows / 2
+// renderEnds adds the rows of a table, or the first and last ones if there are more than its
+// height. If the last ones do not come before the deadline, it adds only first ones.
+func (p *page) renderEnds(g *grid, rows result, d deadline) (seen shown, err error) {
 	p.text = g.begin(p.text, rows.Columns())
-	if seen.rows, err = p.renderRows(g, rows, half); err != nil {
-		return seen, err
+	var first [][]cell
+	for len(first) < g.height && rows.Next() {
+		first = append(first, g.cells(rows))
 	}
-	var last [][]cell
-	timer := time.AfterFunc(endsTime, stop)
-	for seen.total = seen.rows; rows.Next(); seen.total++ {
-		if len(last) == half {
-			last = append(last[:0], last[1:]...)
+	seen.total = int64(len(first))
+	if head, tail := g.height/2, (g.height-1)/2; rows.More() {
+		last := slices.Clone(first[head:])
+		left, more := d.skim(rows, func() {
+			if rows.Buffered() < tail {
+				last = append(last[1:], g.cells(rows))
+			}
+		})
+		if seen.total, seen.more = seen.total+left, more; more {
+			head, tail = g.height-1, 0
 		}
-		last = append(last, g.cells(rows))
+		dots := slices.Repeat([]cell{{text: "…"}}, len(g.columns))
+		first, seen.rows = slices.Concat(first[:head], [][]cell{dots}, last[len(last)-tail:]), -1
 	}
-	if seen.more = !timer.Stop(); seen.more {
-		last = nil
-	} else if rows.Err() != nil {
-		return seen, rows.Err()
+	if !seen.more && rows.Err() != nil {
+		return shown{}, rows.Err()
 	}
-	if seen.rows += int64(len(last)); seen.rows < seen.total {
-		dots := make([]cell, len(g.columns))
-		for i := range dots {
-			dots[i].text = "…"
-		}
-		p.text = g.add(p.text, dots)
-	}
-	for _, cells := range last {
+	for _, cells := range first {
 		p.text = g.add(p.text, cells)
 	}
+	seen.rows += int64(len(first))
 	p.text = g.end(p.text)
 	return seen, nil
 }

@@ -19,12 +19,13 @@ type pager struct {
 }
 
 // start starts the program. With the options here less shows styles and leaves the text on the
-// screen. The user's own options come later and win.
+// screen, and its last line says how to leave. The user's own options come later and win.
 func (p *pager) start() (*output, error) {
-	options := "LESS=RX"
+	options := "RX"
 	if p.chops {
-		options = "LESS=SRX"
+		options = "SRX"
 	}
+	options = "LESS=" + options + " -Ps?e(END) .arrows and space scroll, q returns to the prompt$"
 	// Keys that a user meant for the prompt must not write files or run commands in the pager.
 	return openCommand(p.env, p.command, options+" "+os.Getenv("LESS"), "LESSSECURE=1")
 }
@@ -47,7 +48,8 @@ func (p *pager) fits(shown []byte) bool {
 // pagerCommand returns the command of the pager, or "" if results go to the terminal as they are.
 func (sh *shell) pagerCommand() string {
 	words := strings.Fields(sh.env.pager)
-	if !sh.interactive || !sh.settings.pager || len(words) == 0 || !canMove(sh.env.getenv) {
+	wanted := sh.settings.pager == pageAlways || sh.settings.pager == pageLast && sh.whole
+	if !sh.interactive || !wanted || len(words) == 0 || !canMove(sh.env.getenv) {
 		return ""
 	}
 	if _, err := exec.LookPath(words[0]); err != nil {

@@ -20,15 +20,15 @@ func TestEditingStatementsOfSeveralLines(t *testing.T) {
 	term.send("a" + up + up) // the history is empty
 	term.awaitEnd("eau2> SE▮LECT 1,\n   -> 'ab',\n   -> 3")
 	term.send("\x05" + left + "0" + down + "\x01x" + "\x7f" + down + down + "\x1b[F;\r")
-	term.awaitEnd("┌────┬────┬────┐\n│ x1 │ x2 │ x3 │\n├────┼────┼────┤\n│ 10 │ ab │  3 │\n└────┴────┴────┘\n1 row\neau2> ▮")
+	term.awaitEnd("┌─────┬────────┬─────┐\n│  x1 │ x2     │  x3 │\n│ INT │ STRING │ INT │\n├─────┼────────┼─────┤\n│  10 │ ab     │   3 │\n└─────┴────────┴─────┘\n1 row\neau2> ▮")
 	term.send("SELECT 4;\r")
-	term.awaitEnd("│  4 │\n└────┘\n1 row\neau2> ▮")
+	term.awaitEnd("│   4 │\n└─────┘\n1 row\neau2> ▮")
 	term.send(up + up)
 	term.awaitEnd("eau2> SELECT 10,\n   -> 'ab',\n   -> 3;▮")
 	term.send(up + "\x05\x1b\r5,") // Alt-Enter
 	term.awaitEnd("eau2> SELECT 10,\n   -> 'ab',\n   -> 5,▮\n   -> 3;")
 	term.send("\r") // it is complete, wherever the cursor is
-	term.awaitEnd("│ 10 │ ab │  5 │  3 │\n└────┴────┴────┴────┘\n1 row\neau2> ▮")
+	term.awaitEnd("│  10 │ ab     │   5 │   3 │\n└─────┴────────┴─────┴─────┘\n1 row\neau2> ▮")
 	term.send("SELECT 'a\r-- ;\r")
 	term.awaitEnd("eau2> SELECT 'a\n   '> -- ;\n   '> ▮")
 	term.send(ctrlC)
@@ -53,9 +53,9 @@ func TestADraftOpensInTheEditor(t *testing.T) {
 	write(t, editor, "sed -i \"s/2/3/\" \"$1\"\n")
 	term := startTerminalIn(t, home, []string{"EDITOR=sh " + editor}, 60, 24)
 	term.send("SELECT 1,\r2\r.edit\r")
-	term.awaitEnd("SELECT 1,\n3;\n┌────┬────┐\n│ x1 │ x2 │\n├────┼────┤\n│  1 │  3 │\n└────┴────┘\n1 row\neau2> ▮")
+	term.awaitEnd("SELECT 1,\n3;\n┌─────┬─────┐\n│  x1 │  x2 │\n│ INT │ INT │\n├─────┼─────┤\n│   1 │   3 │\n└─────┴─────┘\n1 row\neau2> ▮")
 	term.send(`SELECT 2 \e` + "\r")
-	term.awaitEnd("│  3 │\n└────┘\n1 row\neau2> ▮")
+	term.awaitEnd("│   3 │\n└─────┘\n1 row\neau2> ▮")
 	term.send(up)
 	term.awaitEnd("eau2> SELECT 3;▮")
 	term.send(up)
@@ -66,24 +66,27 @@ func TestADraftOpensInTheEditor(t *testing.T) {
 
 func TestLargeResultsOpenInThePager(t *testing.T) {
 	for _, c := range []struct{ name, pager, typed, want string }{
-		{"a small result", "sed s/^/P/", "ROWS 2;", "│  2 │ row 2 │\n└────┴───────┘\n2 rows"},
-		{"a tall result", "sed -n '1,4s/^/P/p;$s/^/P/p'", "ROWS 100;", "P│   1 │ row 1   │\nP100 rows"},
+		{"a small result", "sed s/^/P/", "ROWS 2;", "│   2 │ row 2  │\n└─────┴────────┘\n2 rows"},
+		{"a tall result", "sed -n '1,5s/^/P/p;$s/^/P/p'", "ROWS 100;", "P│   1 │ row 1   │\nP100 rows"},
 		{"a wide result", `sed 's/\(.\{20\}\).*/\1/'`, "SELECT '" + strings.Repeat("x", 60) + "', 2;", "│ xxxxxxxxxxxxxxxxxx\n└───────────────────\n1 row"},
 		{"a long text that wraps", `sed 's/\(.\{20\}\).*/\1/'`, "SELECT '" + strings.Repeat("x", 60) + "'\\G", "x1: " + strings.Repeat("x", 56) + "\nxxxx\n1 row"},
-		{"the user leaves", "head -n 4", "FOREVER;", "│    1 │ row 1    │"},
+		{"the user leaves", "head -n 5", "FOREVER;", "│    1 │ row 1    │"},
 		{"it does not read", "true", "FOREVER;", "eau2> FOREVER;"},
-		{"it is off", "sed s/^/P/", ".pager off\rROWS 100;", "│ 100 │ row 100 │\n└─────┴─────────┘\n(40 of 100 rows shown; .last shows all)"},
-		{"it is missing", "no-such-pager", "ROWS 50;", "│ 50 │ row 50 │\n└────┴────────┘\n(40 of 50 rows shown; .last shows all)"},
+		{"it is off", "sed s/^/P/", ".pager off\rROWS 100;", "│ 100 │ row 100 │\n└─────┴─────────┘\n100 rows (14 shown), 2 columns; .last shows all"},
+		{"it is missing", "no-such-pager", "ROWS 50;", "│  50 │ row 50 │\n└─────┴────────┘\n50 rows (14 shown), 2 columns; .last shows all"},
 		{"all of a cut table", "", "ROWS 100;\r.last", "│ 100 │ row 100 │\n└─────┴─────────┘\n100 rows"},
 		{"the help", "head -n 1", ".help", ".bail on|off           stop a script at its first error"},
-		{"not all", "sed s/^/P/", ".maxrows 30\rROWS 100;", "P│ 30 │ row 30 │\nP└────┴────────┘\nP(30 of 100 rows shown; .last shows all)"},
+		{"not all", "sed s/^/P/", ".maxrows 30\rROWS 100;", "P│  30 │ row 30 │\nP└─────┴────────┘\nP100 rows (30 shown), 2 columns; .last shows all"},
+		{"not by default", "sed s/^/P/", ".pager auto\rROWS 100;", "\n100 rows (14 shown), 2 columns; .last shows all"},
+		{"by default for .last", "sed s/^/P/", ".pager auto\rROWS 100;\r.last", "P└─────┴─────────┘\nP100 rows"},
+		{"less says how to leave", `sh -c 'echo "$LESS" | grep -o "q returns.*prompt"'`, "FOREVER;", "\nq returns to the prompt"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			term := startTerminalIn(t, t.TempDir(), []string{"PAGER=" + c.pager}, 60, 24)
-			term.send(c.typed + "\r")
+			term.send(".pager on\r" + c.typed + "\r")
 			term.awaitEnd(c.want + "\neau2> ▮")
 			term.send("SELECT 'after';\r")
-			term.awaitEnd("│ after │\n└───────┘\n1 row\neau2> ▮")
+			term.awaitEnd("│ after  │\n└────────┘\n1 row\neau2> ▮")
 		})
 	}
 }
@@ -91,8 +94,8 @@ func TestLargeResultsOpenInThePager(t *testing.T) {
 func TestTheEndsOfALongTable(t *testing.T) {
 	term := startTerminal(t, 60, 60)
 	term.send("ROWS 5000;\r")
-	term.awaitEnd("│    … │ …        │\n│ 4981 │ row 4981 │\n" + strings.Join(rowsFrom(4982, 5000), "") +
-		"└──────┴──────────┘\n(40 of 5,000 rows shown; .last shows all)\neau2> ▮")
+	term.awaitEnd("│    … │ …        │\n│ 4976 │ row 4976 │\n" + strings.Join(rowsFrom(4977, 5000), "") +
+		"└──────┴──────────┘\n5,000 rows (50 shown), 2 columns; .last shows all\neau2> ▮")
 	term.await("├──────┼──────────┤\n│    1 │ row 1    │\n")
 }
 
@@ -126,7 +129,7 @@ func TestColours(t *testing.T) {
 func TestTablesInTerminalsWithoutUTF8(t *testing.T) {
 	term := startTerminalIn(t, t.TempDir(), []string{"LC_ALL=C"}, 60, 24)
 	term.send("SELECT 1;\r")
-	term.awaitEnd("+----+\n| x1 |\n+----+\n|  1 |\n+----+\n1 row\neau2> ▮")
+	term.awaitEnd("+-----+\n|  x1 |\n| INT |\n+-----+\n|   1 |\n+-----+\n1 row\neau2> ▮")
 }
 
 // A long statement is shown as a whole when it runs.
@@ -141,7 +144,7 @@ func TestPastedStatementLongerThanTheScreen(t *testing.T) {
 	term.send("\x1b[200~" + text.String() + "\x1b[201~")
 	term.awaitEnd("-> -- line 2999▮")
 	term.send("\r;\r")
-	term.awaitEnd("│  1 │ row 1 │\n└────┴───────┘\n1 row\neau2> ▮")
+	term.awaitEnd("│   1 │ row 1  │\n└─────┴────────┘\n1 row\neau2> ▮")
 	term.mu.Lock()
 	defer term.mu.Unlock()
 	if got := strings.Join(term.screen.scrolled, "\n"); !strings.Contains(got, "eau2> ROWS 1\n   -> -- line 0\n   -> -- line 1\n") {

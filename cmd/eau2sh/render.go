@@ -17,16 +17,25 @@ type renderer interface {
 	end(b []byte) []byte
 }
 
+// shortener is a renderer that leaves out what does not fit a terminal.
+type shortener interface {
+	// leftOut returns the names of the columns that it left out, and what else it shortened, or "".
+	leftOut() (hidden []string, cut string)
+}
+
 // renderOptions say how a renderer writes.
 type renderOptions struct {
 	header bool
-	width  int    // columns of the terminal, 0 if there is no limit
-	wide   bool   // a table may be wider than the terminal, because a pager shows it
-	color  bool   // the reader understands the escape sequences of styles
-	arg    string // what follows the mode's name: the table of insert, the kind of a chart
-	plain  bool   // the terminal shows ASCII only
-	null   string // how to show NULL to people
-	widths []int  // of the first columns of a table; 0 is what they need
+	width  int      // columns of the terminal, 0 if there is no limit
+	height int      // lines of the terminal for the rows of a result, 0 if there is no limit
+	wraps  bool     // a table wraps long values instead of cutting them
+	types  []string // to show below the names of a table's columns, or nil
+	wide   bool     // a table may be wider than the terminal, because a pager shows it
+	color  bool     // the reader understands the escape sequences of styles
+	arg    string   // what follows the mode's name: the table of insert, the kind of a chart
+	plain  bool     // the terminal shows ASCII only
+	null   string   // how to show NULL to people
+	widths []int    // of the first columns of a table; 0 is what they need
 }
 
 // mode is an output format.

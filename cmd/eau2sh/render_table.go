@@ -18,21 +18,36 @@ const (
 	batchBytes = 1 << 20
 )
 
-// minText is the smallest width to which a longer text, or a longer header, is cut. If there is
-// less space, columns are left out.
-const minText = 16
+// minText is the smallest width to which a longer text, or a longer header, is cut, and minType
+// that of a type. If there is less space, columns are left out. A value wraps over at most
+// maxLines.
+const (
+	minText  = 16
+	minType  = len("TIMESTAMP")
+	maxLines = 1000
+)
 
 // grid writes a table for people, one batch of rows at a time. With a width, every line fits it:
-// cells are cut, and columns are left out. Otherwise nothing is cut.
+// cells are cut or wrapped, and columns in the middle are left out. Otherwise nothing is cut.
 type grid struct {
 	renderOptions
 	style   table.Style
 	columns []engine.Column
-	shown   []int // widths of the columns shown; nil before the first batch
+	shown   []gridColumn // nil before the first batch
 	batch   [][]cell
 	bytes   int    // of the cells in the batch
 	bottom  string // the line that closes the table
+	cut     bool   // a value or a name was cut
 }
+
+// gridColumn is a column that is shown.
+type gridColumn struct {
+	index int // among the columns of the result, or gap
+	width int
+}
+
+// gap is the index of the column that stands for those that are left out.
+const gap = -1
 
 // cell is the text of a value, with visible characters.
 type cell struct {
@@ -58,13 +73,9 @@ func (g *grid) begin(b []byte, columns []engine.Column) []byte {
 
 func (g *grid) row(b []byte, r result) []byte { return g.add(b, g.cells(r)) }
 
-// cells returns the cells of the current row that are shown.
+// cells returns the cells of the current row.
 func (g *grid) cells(r result) []cell {
-	shown := len(g.columns)
-	if g.shown != nil {
-		shown = len(g.shown)
-	}
-	cells := make([]cell, shown)
+	cells := make([]cell, len(g.columns))
 	for i := range cells {
 		v := r.Value(i)
 		text := v.Str
@@ -73,9 +84,17 @@ func (g *grid) cells(r result) []cell {
 		} else if v.Type != engine.String {
 			text = v.String()
 		}
-		cells[i] = cell{fit(text, g.width), !v.Valid}
+		cells[i] = cell{fit(text, g.width*g.mostLines()), !v.Valid}
 	}
 	return cells
+}
+
+// mostLines returns over how many lines a value may wrap.
+func (g *grid) mostLines() int {
+	if g.wraps {
+		return maxLines
+	}
+	return max(1, g.height)
 }
 
 // add adds a row, and draws the batch if it is full.
@@ -100,12 +119,16 @@ func (g *grid) end(b []byte) []byte {
 	return append(append(b, g.bottom...), '\n')
 }
 
-// hidden returns the column names that were left out.
-func (g *grid) hidden() []string {
-	if g.shown == nil {
-		return nil
+func (g *grid) leftOut() (hidden []string, cut string) {
+	for i, c := range g.columns {
+		if g.width > 0 && !slices.ContainsFunc(g.shown, func(s gridColumn) bool { return s.index == i }) {
+			hidden = append(hidden, c.Name)
+		}
 	}
-	return g.names()[len(g.shown):]
+	if g.cut {
+		cut = valuesCut
+	}
+	return hidden, cut
 }
 
 // draw appends the batch, but not the line at the bottom. The lines at the top come only the first
@@ -116,22 +139,33 @@ func (g *grid) draw(b []byte) []byte {
 	w := table.NewWriter()
 	w.SetStyle(g.style)
 	configs := make([]table.ColumnConfig, len(g.shown))
-	for i, width := range g.shown {
-		configs[i] = table.ColumnConfig{Number: i + 1, WidthMin: width}
-		if isNumber(g.columns[i].Type) {
+	for i, c := range g.shown {
+		configs[i] = table.ColumnConfig{Number: i + 1, WidthMin: c.width}
+		if c.index != gap && isNumber(g.columns[c.index].Type) {
 			configs[i].Align, configs[i].AlignHeader = text.AlignRight, text.AlignRight
 		}
 	}
 	w.SetColumnConfigs(configs)
 	if first && g.header {
-		header := make([]cell, len(g.columns))
-		for i, name := range g.names() {
-			header[i].text = name
-		}
-		w.AppendHeader(g.tableRow(header, bold))
+		w.AppendHeader(g.tableRow(func(i, width int) string {
+			name := styled(g.color, bold, g.fitted(string(appendVisible(nil, g.columns[i].Name)), width, 1))
+			if g.types == nil {
+				return name
+			}
+			return name + "\n" + styled(g.color, dim, fit(g.types[i], width))
+		}))
+	}
+	lines := 1 // a row that is alone has the space of the others
+	if hidden, _ := g.leftOut(); g.wraps || first && len(g.batch) == 1 && hidden == nil {
+		lines = g.mostLines()
 	}
 	for _, cells := range g.batch {
-		w.AppendRow(g.tableRow(cells, ""))
+		w.AppendRow(g.tableRow(func(i, width int) string {
+			if cells[i].null {
+				return styled(g.color, dim, g.fitted(cells[i].text, width, 1))
+			}
+			return g.fitted(cells[i].text, width, lines)
+		}))
 	}
 	g.batch, g.bytes = g.batch[:0], 0
 	drawn := w.Render()
@@ -145,75 +179,111 @@ func (g *grid) draw(b []byte) []byte {
 	return b
 }
 
-func (g *grid) names() []string {
-	names := make([]string, len(g.columns))
-	for i, c := range g.columns {
-		names[i] = fit(c.Name, g.width)
-	}
-	return names
-}
-
-// tableRow returns the cells that are shown, cut to the widths of their columns, in a style.
-func (g *grid) tableRow(cells []cell, style string) table.Row {
+// tableRow returns a row with the text of each column that is shown.
+func (g *grid) tableRow(text func(index, width int) string) table.Row {
 	row := make(table.Row, len(g.shown))
-	for i, width := range g.shown {
-		text := cells[i].text
-		if displayWidth(text) > width {
-			text = fit(text, width)
+	for i, c := range g.shown {
+		if c.index == gap {
+			row[i] = "…"
+		} else {
+			row[i] = text(c.index, c.width)
 		}
-		if cells[i].null {
-			text = styled(g.color, dim, text)
-		}
-		row[i] = styled(g.color, style, text)
 	}
 	return row
 }
 
-// layout returns the widths of the columns. The first time, it also decides how many of them fit
-// the terminal.
-func (g *grid) layout() []int {
-	columns := len(g.columns)
-	if g.shown != nil {
-		columns = len(g.shown)
+// fitted returns text in a width and a number of lines.
+func (g *grid) fitted(text string, width, lines int) string {
+	if displayWidth(text) <= width {
+		return text
 	}
-	natural := make([]int, columns) // the width without limits
-	least := make([]int, columns)   // the smallest width
-	for i, c := range g.columns[:columns] {
-		for _, cells := range g.batch {
-			natural[i] = max(natural[i], displayWidth(cells[i].text))
-		}
-		least[i] = natural[i]
-		if !isNumber(c.Type) && !g.hasDate(i) { // half a number or half a date would be wrong
-			least[i] = min(natural[i], minText)
-		}
-		if g.header {
-			header := displayWidth(string(appendVisible(nil, c.Name)))
-			natural[i] = max(natural[i], header)
-			least[i] = max(least[i], min(header, minText))
-		}
-		natural[i], least[i] = max(1, natural[i]), max(1, least[i])
-		if g.shown != nil {
-			natural[i], least[i] = max(g.shown[i], natural[i]), g.shown[i]
-		}
-		if i < len(g.widths) && g.widths[i] > 0 {
-			natural[i], least[i] = g.widths[i], g.widths[i]
-		}
+	if g.width == 0 { // the user has set the width
+		return fit(text, width)
 	}
-	if g.width <= 0 {
-		return natural
-	}
-	for n := columns; n > 1; n-- {
-		room := g.width - frameWidth(n)
-		if sum(least[:n]) <= room {
-			return share(least[:n], natural[:n], room-sum(least[:n]))
-		}
-	}
-	return []int{max(1, min(natural[0], g.width-frameWidth(1)))}
+	text, cut := wrap(text, width, lines)
+	g.cut = g.cut || cut
+	return text
 }
 
-// hasDate reports whether a cell of the batch in column i is a date or a time, which are STRINGs.
-func (g *grid) hasDate(i int) bool {
-	return slices.ContainsFunc(g.batch, func(cells []cell) bool { return dateForm().MatchString(cells[i].text) })
+// layout returns the columns to show. The first time, it chooses those that fit the terminal.
+// Later they may only become wider.
+func (g *grid) layout() []gridColumn {
+	shown := slices.Clone(g.shown)
+	if shown == nil {
+		shown = g.choose()
+	}
+	least, natural := make([]int, len(shown)), make([]int, len(shown))
+	for i, c := range shown {
+		if least[i], natural[i] = c.width, c.width; c.index != gap {
+			_, most := g.measure(c.index)
+			natural[i] = max(c.width, most)
+		}
+	}
+	if g.width > 0 {
+		natural = share(least, natural, g.width-frameWidth(len(shown))-sum(least))
+	}
+	for i := range shown {
+		shown[i].width = natural[i]
+	}
+	return shown
+}
+
+// choose returns the columns that fit, in their least widths. It takes them from both ends in turn.
+func (g *grid) choose() []gridColumn {
+	all, need := make([]gridColumn, len(g.columns)), frameWidth(len(g.columns))
+	for i := range all {
+		least, _ := g.measure(i)
+		all[i], need = gridColumn{i, least}, need+least
+	}
+	if g.width <= 0 || need <= g.width {
+		return all
+	}
+	room := g.width - frameWidth(2) - all[0].width - 1 // after the first column and the gap
+	if room < 0 {
+		return []gridColumn{{0, max(1, min(all[0].width, g.width-frameWidth(1)))}}
+	}
+	takes := func(i int) bool {
+		need := all[i].width + frameWidth(1) - frameWidth(0)
+		if need > room {
+			return false
+		}
+		room -= need
+		return true
+	}
+	left, right := 1, len(all) // all[left:right] is left out
+	for before := 0; before != right-left; {
+		if before = right - left; takes(right - 1) {
+			right--
+		}
+		if takes(left) {
+			left++
+		}
+	}
+	return slices.Concat(all[:left], []gridColumn{{gap, 1}}, all[right:])
+}
+
+// measure returns the smallest width of column i for the batch, and its width without limits.
+func (g *grid) measure(i int) (least, natural int) {
+	if i < len(g.widths) && g.widths[i] > 0 {
+		return g.widths[i], g.widths[i]
+	}
+	least, natural = 1, 1
+	add := func(width, most int) { least, natural = max(least, min(width, most)), max(natural, width) }
+	for _, cells := range g.batch {
+		width, most := displayWidth(cells[i].text), minText
+		// Half a number or half a date would be wrong.
+		if isNumber(g.columns[i].Type) || width > max(least, minText) && dateForm().MatchString(cells[i].text) {
+			most = width
+		}
+		add(width, most)
+	}
+	if g.header {
+		add(displayWidth(string(appendVisible(nil, g.columns[i].Name))), minText)
+	}
+	if g.header && g.types != nil {
+		add(displayWidth(fit(g.types[i], 0)), minType)
+	}
+	return least, natural
 }
 
 var dateForm = match.Regexp(`^(\d{4}[-/]\d\d?[-/]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{4})([ T][\d:.,Z+-]+( [AP]M)?)?$`)

@@ -115,24 +115,32 @@ func TestTableSaysWhichColumnsAreHidden(t *testing.T) {
 		b = r.row(b, rows)
 	}
 	r.end(b)
-	if got := strings.Join(r.hidden(), " "); got != "n x name" {
-		t.Errorf("hidden: %s", got)
+	if hidden, _ := r.leftOut(); strings.Join(hidden, " ") != "n x name" {
+		t.Errorf("hidden: %s", hidden)
 	}
 }
 
 func TestTableShowsDatesWhole(t *testing.T) {
-	rows := newList("name STRING", "at STRING", "text STRING")
-	rows.add(stringOf("Beatrice Keller"), stringOf("2024-01-01 10:30:00"), stringOf("2024-01-01 is a day"))
-	rows.add(stringOf("Anna"), engine.Value{Type: engine.String}, stringOf("x"))
-	want := `+-----------------+---------------------+
-| name            | at                  |
-+-----------------+---------------------+
-| Beatrice Keller | 2024-01-01 10:30:00 |
-| Anna            | NULL                |
-+-----------------+---------------------+
+	rows := newList("name STRING", "text STRING", "at STRING")
+	rows.add(stringOf("Beatrice Keller"), stringOf("2024-01-01 is a day"), stringOf("2024-01-01 10:30:00"))
+	rows.add(stringOf("Anna"), stringOf("x"), engine.Value{Type: engine.String})
+	want := `+-----------------+---+---------------------+
+| name            | … | at                  |
++-----------------+---+---------------------+
+| Beatrice Keller | … | 2024-01-01 10:30:00 |
+| Anna            | … | NULL                |
++-----------------+---+---------------------+
 `
 	if got := render("table", renderOptions{header: true, width: 45}, rows); got != want {
 		t.Errorf("got\n%s", got)
+	}
+}
+
+// The fields of a struct have names from the user's data.
+func TestTypesHaveVisibleCharacters(t *testing.T) {
+	got := render("table", renderOptions{header: true, types: []string{"STRUCT(\x1b INT)"}}, newList("s STRING"))
+	if !strings.Contains(got, `| STRUCT(\x1b INT) |`) {
+		t.Errorf("got\n%q", got)
 	}
 }
 

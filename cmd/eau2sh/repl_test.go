@@ -29,12 +29,13 @@ func TestPromptRunsStatements(t *testing.T) {
 	term := startTerminal(t, 60, 20)
 	term.send("ROWS 2;\r")
 	term.awaitEnd(`eau2> ROWS 2;
-┌────┬───────┐
-│ id │ name  │
-├────┼───────┤
-│  1 │ row 1 │
-│  2 │ row 2 │
-└────┴───────┘
+┌─────┬────────┐
+│  id │ name   │
+│ INT │ STRING │
+├─────┼────────┤
+│   1 │ row 1  │
+│   2 │ row 2  │
+└─────┴────────┘
 2 rows
 eau2> ▮`)
 	term.send("SELECT 1,\r")
@@ -78,7 +79,7 @@ func TestCtrlCClearsTheLine(t *testing.T) {
 	term.send(ctrlC + ctrlC)
 	term.awaitEnd("eau2> ^C\neau2> ^C\neau2> ▮")
 	term.send("SELECT 5;\r")
-	term.awaitEnd("│  5 │\n└────┘\n1 row\neau2> ▮")
+	term.awaitEnd("│   5 │\n└─────┘\n1 row\neau2> ▮")
 }
 
 func TestCtrlCEndsAQuery(t *testing.T) {
@@ -135,20 +136,22 @@ func TestPastedScriptRuns(t *testing.T) {
 		t.Error("the terminal is not asked to mark what is pasted")
 	}
 	term.send("\x1b[200~SELECT 1;\nSELECT\t2,\n\t'a\n-- b';\nSELECT 'rest\x1b[201~")
-	term.awaitEnd(`┌────┐
-│ x1 │
-├────┤
-│  1 │
-└────┘
+	term.awaitEnd(`┌─────┐
+│  x1 │
+│ INT │
+├─────┤
+│   1 │
+└─────┘
 1 row
 eau2> SELECT    2,
    ->     'a
    '> -- b';
-┌────┬─────────┐
-│ x1 │ x2      │
-├────┼─────────┤
-│  2 │ a\n-- b │
-└────┴─────────┘
+┌─────┬─────────┐
+│  x1 │ x2      │
+│ INT │ STRING  │
+├─────┼─────────┤
+│   2 │ a\n-- b │
+└─────┴─────────┘
 1 row
 eau2> SELECT 'rest▮`)
 	term.send("'" + left + "\x1b[200~ 日本\x1b[201~;" + "\r")
@@ -164,14 +167,14 @@ func TestCtrlCDropsTheRestOfAPastedScript(t *testing.T) {
 	term.send(ctrlC)
 	term.awaitEnd("eau2> HANG;\ninterrupted\neau2> ▮")
 	term.send("SELECT 4;\r")
-	term.awaitEnd("eau2> HANG;\ninterrupted\neau2> SELECT 4;\n┌────┐\n│ x1 │\n├────┤\n│  4 │\n└────┘\n1 row\neau2> ▮")
+	term.awaitEnd("eau2> HANG;\ninterrupted\neau2> SELECT 4;\n┌─────┐\n│  x1 │\n│ INT │\n├─────┤\n│   4 │\n└─────┘\n1 row\neau2> ▮")
 }
 
 func TestHistoryAtThePrompt(t *testing.T) {
 	home := t.TempDir()
 	term := startTerminalIn(t, home, nil, 60, 24)
 	term.send("SELECT 'one',\r  2;\rSELECT 3;\r")
-	term.awaitEnd("│  3 │\n└────┘\n1 row\neau2> ▮")
+	term.awaitEnd("│   3 │\n└─────┘\n1 row\neau2> ▮")
 	term.send(up)
 	term.awaitEnd("eau2> SELECT 3;▮")
 	term.send(up)
@@ -179,7 +182,7 @@ func TestHistoryAtThePrompt(t *testing.T) {
 	term.send(down)
 	term.awaitEnd("\neau2> SELECT 3;▮")
 	term.send(up + "\r")
-	term.awaitEnd("│ one │  2 │\n└─────┴────┘\n1 row\neau2> ▮")
+	term.awaitEnd("│ one    │   2 │\n└────────┴─────┘\n1 row\neau2> ▮")
 	term.send(".timer off\r" + ctrlD)
 	term.exit()
 
@@ -206,7 +209,7 @@ func TestHistorySearch(t *testing.T) {
 	term.send(ctrlC)
 	term.awaitThat("no search", func(shown string) bool { return !strings.Contains(shown, "search:") })
 	term.send("SELECT 'alpha';\rSELECT 'beta';\rROWS 1;\r")
-	term.awaitEnd("│  1 │ row 1 │\n└────┴───────┘\n1 row\neau2> ▮")
+	term.awaitEnd("│   1 │ row 1  │\n└─────┴────────┘\n1 row\neau2> ▮")
 	term.send(ctrlR + "select")
 	term.awaitEnd("eau2> ▮SELECT 'beta';\nsearch: select")
 	term.send(ctrlR)
@@ -216,13 +219,13 @@ func TestHistorySearch(t *testing.T) {
 	term.send(ctrlR + "alp")
 	term.awaitEnd("eau2> SELECT '▮alpha';\nsearch: alp")
 	term.send("\r")
-	term.awaitEnd("│ alpha │\n└───────┘\n1 row\neau2> ▮")
+	term.awaitEnd("│ alpha  │\n└────────┘\n1 row\neau2> ▮")
 	term.send(ctrlR + "\x1b[200~bet\x1b[201~")
 	term.awaitEnd("eau2> SELECT '▮beta';\nsearch: bet")
 	term.send(ctrlC) // leaves the search and clears the line
-	term.awaitEnd("└───────┘\n1 row\neau2> ▮")
+	term.awaitEnd("└────────┘\n1 row\neau2> ▮")
 	term.send(ctrlR + "bet" + ctrlR + "x" + ctrlC + "SELECT 3;\r")
-	term.awaitEnd("│  3 │\n└────┘\n1 row\neau2> ▮")
+	term.awaitEnd("│   3 │\n└─────┘\n1 row\neau2> ▮")
 }
 
 func TestCompletionAtThePrompt(t *testing.T) {
@@ -244,7 +247,7 @@ func TestCompletionAtThePrompt(t *testing.T) {
 		"├─────────┼───────────┼────────┤\n" +
 		"│ authors │ id        │ INT    │\n" +
 		"│ authors │ full name │ STRING │\n" +
-		"└─────────┴───────────┴────────┘\n2 rows\neau2> ▮")
+		"└─────────┴───────────┴────────┘\neau2> ▮")
 	path := filepath.Join(term.home, "new.sor")
 	write(t, path, "<1>\n")
 	term.send("load '" + term.home + "/n\t")
@@ -271,15 +274,15 @@ func TestResizing(t *testing.T) {
 	term.await("^C\neau2> ▮")
 	term.resize(20, 10)
 	term.send("SELECT 'a text of some forty characters or so', 1;\r")
-	term.awaitEnd("│ a text of some … │\n└──────────────────┘\n1 row\nnot shown: x2; \\G sh\nows all columns\neau2> ▮")
+	term.awaitEnd("│ a text of some … │\n└──────────────────┘\n1 row, 2 columns (1\nshown), long values\ncut\n.last shows all\nnot shown: x2\neau2> ▮")
 }
 
 func TestTwentyColumns(t *testing.T) {
 	term := startTerminal(t, 20, 24)
 	term.send("SELECT 'a long text', 'another text', 1;\r")
-	term.awaitEnd("│ x1          │\n├─────────────┤\n│ a long text │\n└─────────────┘\n1 row\nnot shown: x2, x3; \\\nG shows all columns\neau2> ▮")
+	term.awaitEnd("│ STRING      │   │\n├─────────────┼───┤\n│ a long text │ … │\n└─────────────┴───┘\n1 row, 3 columns (1\nshown)\n.last shows all\nnot shown: x2, x3\neau2> ▮")
 	term.send(".last\r")
-	term.await("│ a long text")
+	term.await("x1: a long text\nx2: another text\nx3: 1\n")
 	term.send("HANG;\r")
 	term.await("SELECT    0%")
 	term.send(ctrlC)
@@ -302,9 +305,9 @@ func TestPagersAndEditors(t *testing.T) {
 	term.send(".once |sed s/row/ROW/\rROWS 1;\r")
 	term.awaitEnd("|  1 | ROW 1 |\n+----+-------+\neau2> ▮")
 	term.send("SELECT 1;\r.edit\r")
-	term.awaitEnd("│  1 │\n└────┘\n1 row\neau2> .edit\nready\n▮")
+	term.awaitEnd("│   1 │\n└─────┘\n1 row\neau2> .edit\nready\n▮")
 	term.send("42\r") // for the editor
-	term.awaitEnd("SELECT 42;\n┌────┐\n│ x1 │\n├────┤\n│ 42 │\n└────┘\n1 row\neau2> ▮")
+	term.awaitEnd("SELECT 42;\n┌─────┐\n│  x1 │\n│ INT │\n├─────┤\n│  42 │\n└─────┘\n1 row\neau2> ▮")
 	term.send(up)
 	term.awaitEnd("eau2> SELECT 42;▮")
 }
@@ -313,7 +316,7 @@ func TestWatch(t *testing.T) {
 	term := startTerminal(t, 60, 24)
 	term.send("COUNT;\r.watch 0.01\r")
 	term.await("every 0.01s: COUNT")
-	term.awaitThat("number above 9", regexp.MustCompile(`│ \d{2,} │`).MatchString) // one may be missed
+	term.awaitThat("number above 9", regexp.MustCompile(`│ +\d{2,} │`).MatchString) // one may be missed
 	term.send(ctrlC)
 	term.awaitEnd("interrupted\neau2> ▮")
 	term.mu.Lock()
@@ -346,7 +349,7 @@ func TestSignalsAtThePrompt(t *testing.T) {
 			t.Errorf("%v: exit code %d", s, code)
 		}
 		<-term.read
-		if shown := term.screen.String(); strings.Contains(shown, "│ x1 │") || term.screen.pasting {
+		if shown := term.screen.String(); strings.Contains(shown, " x1 │") || term.screen.pasting {
 			t.Errorf("%v: the unfinished line was run, or the terminal is not as it was:\n%s", s, shown)
 		}
 	}
@@ -372,7 +375,7 @@ func TestTheTerminalGoesAway(t *testing.T) {
 func TestDumbTerminal(t *testing.T) {
 	term := startTerminalIn(t, t.TempDir(), []string{"TERM=dumb"}, 60, 20)
 	term.send("SELECT 1\r;\r")
-	term.awaitEnd("│  1 │\n└────┘\n1 row\neau2> ▮")
+	term.awaitEnd("│   1 │\n└─────┘\n1 row\neau2> ▮")
 	if term.marksPasted() {
 		t.Error("a dumb terminal is asked to mark what is pasted")
 	}

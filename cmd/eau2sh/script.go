@@ -10,10 +10,11 @@ import (
 // statement is one statement or dot command of a script.
 type statement struct {
 	text     string
-	at       position // of its first character
-	vertical bool     // ended with \G or \gx: shown with a line for each value
-	dot      bool     // a dot command
-	final    bool     // the shell ends after it
+	at       position  // of its first character
+	vertical bool      // ended with \G or \gx: shown with a line for each value
+	dot      bool      // a dot command
+	final    bool      // the shell ends after it
+	result   *retained // for .last; nil unless it runs at the prompt
 }
 
 // position is the position of a character in a script: line and column, counted from 1 in

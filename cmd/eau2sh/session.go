@@ -29,14 +29,34 @@ type result interface {
 	Columns() []engine.Column
 	More() bool
 	Next() bool
+	Buffered() int
 	Value(i int) engine.Value
 	Kind(i int) engine.Kind
+	LogicalType(i int) string
 	Time(i int) (time.Time, error)
 	Write(w io.Writer, o engine.WriteOptions) (int64, error)
 	Err() error
 	Close() error
 	Message() string
 	Warnings() []string
+}
+
+// valuesOf returns the current row.
+func valuesOf(rows result) []engine.Value {
+	row := make([]engine.Value, len(rows.Columns()))
+	for i := range row {
+		row[i] = rows.Value(i)
+	}
+	return row
+}
+
+// logicalTypes returns the types of the columns as CREATE TABLE writes them.
+func logicalTypes(rows result) []string {
+	types := make([]string, len(rows.Columns()))
+	for i := range types {
+		types[i] = rows.LogicalType(i)
+	}
+	return types
 }
 
 // opener starts a session.

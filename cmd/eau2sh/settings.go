@@ -15,22 +15,32 @@ type settings struct {
 	timing bool
 	// separator stands between the values of csv and tsv. 0 is that of the mode.
 	separator byte
-	// pager opens results that are too large for the terminal in the pager.
-	pager    bool
-	vertical bool   // as if every statement ended with \G
-	null     string // how people see NULL
-	widths   []int  // of the first columns of a table; 0 is what they need
-	params   []param
+	pager     paging
+	vertical  bool   // as if every statement ended with \G
+	null      string // how people see NULL
+	widths    []int  // of the first columns of a table; 0 is what they need
+	params    []param
 	// maxRows is the number of rows to show. 0 means all. A negative number means the default:
-	// terminalRows in a terminal, and all elsewhere.
+	// what fits a terminal, and all elsewhere.
 	maxRows   int64
 	timeout   time.Duration
 	keepGoing bool
 }
 
+// paging says which results open in the pager if they are too large for the terminal.
+type paging uint8
+
+const (
+	pageLast paging = iota // those of .last; the others are cut to fit
+	pageAlways
+	pageNever
+)
+
+func (p paging) String() string { return [...]string{"auto", "on", "off"}[p] }
+
 // defaultSettings returns the settings without flags.
 func defaultSettings() settings {
-	return settings{header: true, pager: true, null: "NULL", maxRows: -1}
+	return settings{header: true, null: "NULL", maxRows: -1}
 }
 
 func (sh *shell) dotMode(ctx context.Context, args string) error {
@@ -65,7 +75,18 @@ func (sh *shell) dotHeaders(_ context.Context, args string) error {
 }
 
 func (sh *shell) dotPager(_ context.Context, args string) error {
-	return sh.setSwitch("pager", &sh.settings.pager, args)
+	if strings.EqualFold(args, "auto") {
+		sh.settings.pager = pageLast
+		return nil
+	}
+	on := sh.settings.pager == pageAlways
+	if sh.setSwitch("pager", &on, args) != nil {
+		return fmt.Errorf(".pager takes on, off or auto, not %q", args)
+	}
+	if sh.settings.pager = pageNever; on {
+		sh.settings.pager = pageAlways
+	}
+	return nil
 }
 
 func (sh *shell) dotTimer(_ context.Context, args string) error {
@@ -119,7 +140,7 @@ func (sh *shell) dotShow(ctx context.Context, _ string) error {
 	maxRows := itoa(sh.settings.maxRows)
 	switch {
 	case sh.settings.maxRows < 0:
-		maxRows = fmt.Sprintf("auto (%d in a terminal without a pager, all elsewhere)", terminalRows)
+		maxRows = "auto (what fits a terminal, all elsewhere)"
 	case sh.settings.maxRows == 0:
 		maxRows = "0 (all)"
 	}
@@ -134,7 +155,7 @@ func (sh *shell) dotShow(ctx context.Context, _ string) error {
 	var text string
 	for _, s := range [][2]string{
 		{"mode", sh.settings.modeName()}, {"headers", onOff(sh.settings.header)}, {"timer", onOff(sh.settings.timing)},
-		{"pager", onOff(sh.settings.pager)}, {"vertical", onOff(sh.settings.vertical)}, {"bail", onOff(!sh.settings.keepGoing)},
+		{"pager", sh.settings.pager.String()}, {"vertical", onOff(sh.settings.vertical)}, {"bail", onOff(!sh.settings.keepGoing)},
 		{"maxrows", maxRows}, {"output", output}, {"timeout", timeout},
 	} {
 		text += fmt.Sprintf("%-9s%s\n", s[0], s[1])

@@ -184,6 +184,9 @@ func (sh *shell) run(ctx context.Context, st statement) error {
 	if st.dot {
 		return sh.runDot(ctx, st.text)
 	}
+	if sh.interactive {
+		st.result = &retained{}
+	}
 	if sh.last = st; st.final {
 		ctx = engine.Once(ctx)
 	}
@@ -192,12 +195,8 @@ func (sh *shell) run(ctx context.Context, st statement) error {
 
 // execute runs a statement and shows its result.
 func (sh *shell) execute(ctx context.Context, st statement) error {
-	if sh.settings.timeout > 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeoutCause(ctx, sh.settings.timeout,
-			fmt.Errorf("%w after %v", errTimedOut, sh.settings.timeout))
-		defer cancel()
-	}
+	ctx, cancel := sh.withTimeout(ctx)
+	defer cancel()
 	running, stop := context.WithCancel(ctx)
 	defer stop()
 	start := time.Now()
@@ -210,7 +209,7 @@ func (sh *shell) execute(ctx context.Context, st statement) error {
 	for _, match := range fileName().FindAllStringSubmatch(st.text, -1) {
 		sh.read[match[1]] = true
 	}
-	seen, err := sh.show(ctx, stop, rows, st.vertical, bar)
+	seen, err := sh.show(ctx, stop, rows, st, bar)
 	if err != nil {
 		return causeOf(ctx, err)
 	}
@@ -229,6 +228,14 @@ func (sh *shell) execute(ctx context.Context, st statement) error {
 		sh.note("time: " + took)
 	}
 	return nil
+}
+
+// withTimeout returns a context that ends after the time that --timeout allows.
+func (sh *shell) withTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
+	if sh.settings.timeout <= 0 {
+		return ctx, func() {}
+	}
+	return context.WithTimeoutCause(ctx, sh.settings.timeout, fmt.Errorf("%w after %v", errTimedOut, sh.settings.timeout))
 }
 
 // causeOf returns the reason why ctx ended, if that made a statement fail with err. Otherwise it
@@ -285,6 +292,9 @@ func (sh *shell) reportIn(name string, st statement, err error) {
 		}
 		if e.Hint != "" {
 			message += "\n" + e.Hint
+		}
+		if e.Msg == "unknown function HISTOGRAM in FROM" { // as DuckDB has it
+			message += "\n.histogram TABLE COLUMN draws it"
 		}
 	}
 	message += advise(err, sh.node.addr != "")

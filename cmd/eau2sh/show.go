@@ -2,34 +2,31 @@ package main
 
 import (
 	"context"
-	"fmt"
-	"strings"
+	"math"
+	"sync/atomic"
 	"time"
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/destination"
 )
 
-// terminalRows is the default number of rows that a terminal shows without a pager: of a table the
-// first and the last ones. endsTime is how long the shell looks for the last ones, or counts the
-// rows that a terminal does not show. countingTime is how long it counts them for another output.
+// endsTime is how long the shell looks for the last rows of a table, or counts the rows that a
+// terminal does not show. countingTime is how long it counts them for another output.
 const (
-	terminalRows = 40
 	endsTime     = time.Second
 	countingTime = 100 * time.Millisecond
 )
 
-// shown says which rows of a result were written.
-type shown struct {
-	rows  int64
-	total int64 // rows of the result; if more is set, there are more
-	more  bool
-	paged time.Time // when the pager opened, if it did
-}
+// A terminal has frameLines lines that are not for rows: the statement, five around the rows of a
+// table, two of the footer, and the next prompt. However small it is, it shows minRows lines.
+const frameLines, minRows = 9, 5
 
-// show writes the rows to the output and closes them. stop ends the statement.
-func (sh *shell) show(ctx context.Context, stop func(), rows result, vertical bool, bar *progressBar) (seen shown, err error) {
+// show writes the rows of a statement to the output and closes them. stop ends the statement.
+func (sh *shell) show(ctx context.Context, stop func(), rows result, st statement, bar *progressBar) (seen shown, err error) {
 	defer rows.Close()
+	if st.result != nil {
+		*st.result = retained{ran: true, repeatable: len(rows.Columns()) > 0 && traitsOf(st).repeatable(), mode: sh.settings.mode}
+	}
 	if !rows.More() && rows.Err() != nil || len(rows.Columns()) == 0 {
 		for rows.Next() {
 			seen.rows++
@@ -54,12 +51,15 @@ func (sh *shell) show(ctx context.Context, stop func(), rows result, vertical bo
 	if out.people {
 		p.before = bar.close
 	}
-	r, seen, err := sh.write(p, rows, vertical, stop)
+	seen, err = sh.write(p, rows, st, stop)
 	if flushed := p.flush(); err == nil {
 		err = flushed
 	}
-	note := sh.describe(r, rows, seen, out.terminal)
-	seen.paged = p.opened
+	seen.columns, seen.paged = len(rows.Columns()), p.opened
+	if k := st.result; k != nil {
+		k.cut, k.complete = !seen.all(), err == nil && !seen.more && int64(len(k.rows)) == seen.total
+	}
+	note := sh.footer(st, seen, out)
 	switch {
 	case err != nil || note == "":
 	case p.out != out:
@@ -71,88 +71,105 @@ func (sh *shell) show(ctx context.Context, stop func(), rows result, vertical bo
 	return seen, p.leave(out, err)
 }
 
-// write writes rows to the page in the mode of its output. r is nil if the engine wrote them.
-func (sh *shell) write(p *page, rows result, vertical bool, stop func()) (r renderer, seen shown, err error) {
+// write writes rows to the page in the mode of its output.
+func (sh *shell) write(p *page, rows result, st statement, stop func()) (seen shown, err error) {
 	set := sh.settings
-	o := renderOptions{header: set.header, null: set.null, widths: set.widths, plain: !hasUTF8(sh.env.getenv)}
-	limit, ends := max(0, set.maxRows), false
-	if p.out.terminal {
-		o.width, _ = terminalSize(p.out.of)
-		o.color = sh.colored(p.out.of)
-		o.wide = sh.whole || p.pager != nil
-		if p.pager == nil && set.maxRows < 0 {
-			limit, ends = terminalRows, true
-		}
-	}
-	if sh.whole {
-		sh.whole, limit, ends = false, 0, false
-	}
 	m := mustMode(p.out.mode)
 	switch {
-	case vertical, set.vertical && (p.out.people || !p.out.file): // a file keeps the format of its name
+	case st.vertical, set.vertical && (p.out.people || !p.out.file): // a file keeps the format of its name
 		m = mustMode("vertical")
 	case set.mode != nil:
 		m = *set.mode
 	}
+	o := renderOptions{header: set.header, null: set.null, widths: set.widths, plain: !hasUTF8(sh.env.getenv), arg: m.arg}
+	limit, counting := max(0, set.maxRows), deadline{countingTime, stop}
+	if sh.inTransaction() { // which may fail if a statement is cancelled instead of closed
+		counting.stop = func() {}
+	}
+	if sh.whole {
+		limit = 0
+	}
+	if p.out.terminal {
+		t := traitsOf(st)
+		if counting.after = endsTime; t.changes {
+			counting.after = math.MaxInt64
+		}
+		if st.result != nil && m.make != nil {
+			rows = st.result.record(rows)
+		}
+		width, height := terminalSize(p.out.of)
+		o.width, o.color, o.wide, o.wraps = width, sh.colored(p.out.of), sh.whole || p.pager != nil, t.listing
+		if t.changes && !sh.interactive { // there is no second look
+			o.wide = true
+		}
+		if !st.dot {
+			o.types = logicalTypes(rows)
+		}
+		// What the engine writes is not recorded, so it is only cut if it can be had again.
+		if !o.wide && set.maxRows < 0 && !t.listing && (m.make != nil || t.repeatable()) {
+			o.height = max(minRows, height-frameLines)
+			limit = int64(rowsThatFit(m.name, o.height, len(rows.Columns())))
+		}
+	}
 	if m.make == nil {
 		seen.rows, err = rows.Write(p, engine.WriteOptions{Format: m.name, NoHeader: !o.header, Delimiter: set.separator, MaxRows: limit, EscapeFormulas: m.arg == escapeFormulas})
 	} else {
-		o.arg = m.arg
-		r = m.make(o)
+		r := m.make(o)
 		g, isTable := r.(*grid)
 		if p.pager != nil {
 			p.pager.chops = isTable
 		}
-		if isTable && ends {
-			seen, err = p.renderEnds(g, rows, stop)
-			return r, seen, err
+		if r, ok := r.(shortener); ok {
+			defer func() { seen.hidden, seen.cut = r.leftOut() }()
+		}
+		if isTable && o.height > 0 {
+			return p.renderEnds(g, rows, counting)
 		}
 		seen.rows, err = p.render(r, rows, limit)
 	}
 	if seen.total = seen.rows; err != nil {
-		return r, seen, err
+		return seen, err
 	}
 	if more := rows.More(); rows.Err() != nil || !more {
-		return r, seen, rows.Err()
+		return seen, rows.Err()
 	}
 	err = p.flush() // before counting
-	counting := countingTime
-	if p.out.terminal {
-		counting = endsTime
-	}
-	seen.total, seen.more = countRows(rows, seen.rows, counting, stop)
-	return r, seen, err
+	left, more := counting.skim(rows, func() {})
+	seen.total, seen.more = seen.rows+left, more || rows.Err() != nil
+	return seen, err
 }
 
-// describe returns what to tell about a result: how many rows it has, and what was not shown.
-func (sh *shell) describe(r renderer, rows result, seen shown, terminal bool) string {
-	var notes []string
-	switch {
-	case seen.rows < seen.total:
-		of, hint := thousands(seen.total), "--max-rows 0 shows all"
-		if seen.more {
-			of = "more than " + of
-		}
-		if sh.interactive {
-			hint = ".last shows all"
-		}
-		notes = append(notes, fmt.Sprintf("(%s of %s rows shown; %s)", thousands(seen.rows), of, hint))
-	case terminal && !sh.settings.timing: // which tells it, too
-		notes = append(notes, plural(seen.rows, "row"))
+// rowsThatFit returns how many rows of a mode fill so many lines, or 0 if it needs all rows.
+func rowsThatFit(mode string, lines, columns int) int {
+	switch mode {
+	case "chart", "trash":
+		return 0
+	case "line", "vertical":
+		return max(1, lines/(columns+1))
 	}
-	if g, ok := r.(*grid); ok && len(g.hidden()) > 0 {
-		notes = append(notes, fmt.Sprintf(`not shown: %s; \G shows all columns`, fit(strings.Join(g.hidden(), ", "), max(minText, g.width-35))))
-	}
-	return strings.Join(notes, "\n")
+	return lines
 }
 
-// countRows counts the rows that are left, after n that were shown. After a time, stop ends the
-// statement. more says that it did not see the last one.
-func countRows(rows result, n int64, after time.Duration, stop func()) (total int64, more bool) {
-	timer := time.AfterFunc(after, stop)
+// deadline limits how long the shell reads rows that it does not show.
+type deadline struct {
+	after time.Duration
+	stop  func() // ends the statement, also while it looks for the next row
+}
+
+// skim reads the rows that are left, calls each for them, and returns their number. more says that
+// the deadline came before the last one.
+func (d deadline) skim(rows result, each func()) (n int64, more bool) {
+	var late atomic.Bool
+	timer := time.AfterFunc(d.after, func() {
+		late.Store(true)
+		d.stop()
+	})
 	defer timer.Stop()
-	for rows.Next() {
-		n++
+	for ; rows.Next(); n++ {
+		if late.Load() {
+			return n, true
+		}
+		each()
 	}
-	return n, rows.Err() != nil || !timer.Stop()
+	return n, late.Load() && rows.Err() != nil
 }
