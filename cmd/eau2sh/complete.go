@@ -327,7 +327,7 @@ func (sh *shell) dotCandidates(before string) (word string, found []candidate) {
 	case "headers", "timer":
 		c.add("on", "")
 		c.add("off", "")
-	case "schema", "tables":
+	case "schema", "tables", "histogram":
 		tables, _ := sh.session.Tables(ctx)
 		for _, t := range tables {
 			c.add(t.Name, "")
