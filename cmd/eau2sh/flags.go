@@ -115,7 +115,7 @@ func (o *options) flags(c *cobra.Command) {
 	f.BoolVar(&o.noHeader, "no-header", false, "leave out the line with the names of columns")
 	f.StringVar(&o.separator, "separator", "", "one `CHARACTER` between the values of csv, which is then the mode, or tsv")
 	f.BoolVar(&o.timing, "timing", false, "show how long each statement takes")
-	f.Var(maxRowsFlag{&o.maxRows}, "max-rows", "show at most `N` rows of a result; 0 is all (default 40 in a terminal without a pager, all elsewhere)")
+	f.Var(maxRowsFlag{&o.maxRows}, "max-rows", "show at most `N` rows of a result; 0 is all (default: what fits a terminal, all elsewhere)")
 	f.Var(sizeFlag{&o.engine.Memory}, "memory", "`SIZE` for queries, and for tables in memory, such as 4GB (default 70% of the machine or container)")
 	tempFlags(f, &o.engine)
 	f.IntVar(&o.engine.Threads, "threads", 0, "`N` threads for a query (default one per core)")
