@@ -14,16 +14,16 @@
 //	show.go      the rows go to a renderer
 //	render.go    rows become text; each family of modes has a file (render_*.go, chart.go)
 //	output.go    the text goes to standard output, a file or a command
-//	pager.go     on a terminal, what is too large goes to a pager
+//	footer.go    a line says what a terminal left out, which last.go shows in a pager (pager.go)
 //	progress.go  meanwhile, a terminal shows the progress
 //
 // At a prompt, repl.go reads the statements through the interface in line.go, which also has a
 // plain line editor. The real one is chzyer/readline, whose line holds a whole statement. keys.go
-// translates its input and handles pasting, and view.go paints its line; history.go and
-// complete*.go add to it. The commands that begin with a dot are in dot.go, dot_*.go and
+// translates its input and handles pasting, and view.go paints its line; history.go, highlight.go
+// and complete*.go add to it. The commands that begin with a dot are in dot.go, dot_*.go and
 // settings.go.
 //
 // There are two rules. Standard output carries results and nothing else: notes, warnings, timing
 // and errors go to standard error, and so does progress, but only to a terminal. And nothing
-// buffers a whole result: a renderer gets one row at a time.
+// buffers a whole result: a renderer gets one row at a time, and .last retains a bounded part.
 package main
