@@ -64,7 +64,7 @@ type retained struct {
 	types []string // the logical ones
 	room  int      // bytes that more rows may take
 
-	ran        bool // the statement did not fail at its start
+	ran        bool // the statement has given a result
 	repeatable bool
 	complete   bool        // list has all rows
 	cut        bool        // the terminal did not show all of it
@@ -119,7 +119,7 @@ func (k *retained) hint() string {
 }
 
 // dotLast shows all of the last result. It runs the statement again only if that does no harm, or
-// if the user says so.
+// if the user says so. For a statement without a result, .last can mean nothing else.
 func (sh *shell) dotLast(ctx context.Context, args string) error {
 	switch {
 	case args != "" && args != "run":

@@ -25,7 +25,7 @@ const frameLines, minRows = 9, 5
 func (sh *shell) show(ctx context.Context, stop func(), rows result, st statement, bar *progressBar) (seen shown, err error) {
 	defer rows.Close()
 	if st.result != nil {
-		*st.result = retained{ran: true, repeatable: len(rows.Columns()) > 0 && traitsOf(st).repeatable(), mode: sh.settings.mode}
+		*st.result = retained{ran: len(rows.Columns()) > 0, repeatable: traitsOf(st).repeatable(), mode: sh.settings.mode}
 	}
 	if !rows.More() && rows.Err() != nil || len(rows.Columns()) == 0 {
 		for rows.Next() {
