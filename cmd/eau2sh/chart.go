@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/eau2db/eau2/cmd/eau2sh/internal/profile"
 	"github.com/eau2db/eau2/engine"
 )
 
@@ -109,7 +110,7 @@ func (c *chart) row(b []byte, r result) []byte {
 	c.placed.step(x, label)
 	c.counted.step(float64(c.rows), label)
 	for i, index := range c.indexes {
-		y := number(r.Value(index))
+		y := profile.Number(r.Value(index))
 		c.counted.at(i, c.names[i]).add(float64(c.rows), y)
 		if c.by < 0 {
 			c.placed.at(i, c.names[i]).add(x, y)
@@ -162,7 +163,7 @@ func (c *chart) addEntries(r result) {
 func (c *chart) place(r result) float64 {
 	v := r.Value(c.label)
 	if c.numeric {
-		return number(v)
+		return profile.Number(v)
 	}
 	t, err := r.Time(c.label)
 	if err != nil {
@@ -210,17 +211,6 @@ func (a *axis) addTo(name string, x, y float64) {
 		}
 	}
 	a.at(i, name).add(x, y)
-}
-
-// number returns a value as a number, NaN for NULL.
-func number(v engine.Value) float64 {
-	switch {
-	case !v.Valid:
-		return math.NaN()
-	case v.Float != 0:
-		return v.Float
-	}
-	return float64(v.Int)
 }
 
 func (c *chart) end(b []byte) []byte {

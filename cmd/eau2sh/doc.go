@@ -23,6 +23,9 @@
 // and complete*.go add to it. The commands that begin with a dot are in dot.go, dot_*.go and
 // settings.go.
 //
+// With --web, web.go lends the completion and the history to package internal/webui, which serves
+// the page instead of a prompt.
+//
 // There are two rules. Standard output carries results and nothing else: notes, warnings, timing
 // and errors go to standard error, and so does progress, but only to a terminal. And nothing
 // buffers a whole result: a renderer gets one row at a time, and .last retains a bounded part.

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"math"
 	"strings"
 	"testing"
 )
@@ -29,21 +28,5 @@ FROM histogram(t, n);
 	golden(t, "histograms.txt", stdout)
 	if !strings.HasSuffix(stderr, ".histogram TABLE COLUMN draws it\nerror: unknown column nam\ndid you mean `a name`?\n") {
 		t.Errorf("stderr: %s", stderr)
-	}
-}
-
-func TestBinsCoverTheirRange(t *testing.T) {
-	check := func(bins []bin, least, most float64) {
-		t.Helper()
-		if len(bins) == 0 || len(bins) > histogramBars+1 || bins[len(bins)-1].end < most {
-			t.Errorf("%v to %v: %v", least, most, bins)
-		}
-	}
-	for _, r := range [][2]float64{{0, 1}, {-7.5, 0.3}, {1e18, 1e18 + 4096}, {0, 5e-324}, {-math.MaxFloat64, math.MaxFloat64}} {
-		check(numberBins(r[0], r[1], false), r[0], r[1])
-	}
-	for span := 0.5; span < 2e11; span *= 1.3 {
-		check(numberBins(-span/3, span, true), -span/3, span)
-		check(timeBins(-1e9, span-1e9), -1e9, span-1e9)
 	}
 }

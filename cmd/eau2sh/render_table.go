@@ -7,6 +7,7 @@ import (
 	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/jedib0t/go-pretty/v6/text"
 
+	"github.com/eau2db/eau2/cmd/eau2sh/internal/profile"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/match"
 )
@@ -38,6 +39,8 @@ type grid struct {
 	bytes   int    // of the cells in the batch
 	bottom  string // the line that closes the table
 	cut     bool   // a value or a name was cut
+
+	formatters []func(engine.Value) string // for each of types
 }
 
 // gridColumn is a column that is shown.
@@ -68,6 +71,9 @@ func newGrid(o renderOptions, style table.Style) *grid {
 
 func (g *grid) begin(b []byte, columns []engine.Column) []byte {
 	g.columns = columns
+	for _, t := range g.types {
+		g.formatters = append(g.formatters, profile.Formatter(t))
+	}
 	return b
 }
 
@@ -81,6 +87,8 @@ func (g *grid) cells(r result) []cell {
 		text := v.Str
 		if !v.Valid {
 			text = g.null
+		} else if v.Type == engine.Float && g.types != nil {
+			text = g.formatters[i](v)
 		} else if v.Type != engine.String {
 			text = v.String()
 		}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os/exec"
 	"path/filepath"
 	"runtime"
@@ -129,7 +130,7 @@ func (w *webShell) Remember(script string) {
 	}
 }
 
-func (w *webShell) Keywords() []string           { return keywords }
+func (w *webShell) Keywords() []string           { return slices.Collect(maps.Keys(keywordStyles())) }
 func (w *webShell) Arguments(text string) []any  { return w.sh.arguments(text) }
 func (w *webShell) QuoteName(name string) string { return quoteName(name) }
 

@@ -1,4 +1,4 @@
-package webui
+package profile
 
 import (
 	"context"
@@ -9,9 +9,6 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 )
-
-// maxBins is about the number of bins that a histogram has at most, besides those for outliers.
-const maxBins = 40
 
 // binning divides numbers into n bins of one width, the first of which begins at from.
 type binning struct {
@@ -26,7 +23,7 @@ const day = 24 * 60 * 60
 // binning returns bins with round edges, if the column has numbers or times that differ enough.
 // Values beyond three interquartile ranges from the quartiles (Tukey's outer fences) are left to
 // the bins for outliers: one wrong value would otherwise push all others into a single bin.
-func (p *profiler) binning(s spread) (b binning, ok bool) {
+func (p *Profiler) binning(s Statistics, maxBins float64) (b binning, ok bool) {
 	least, most := s.least, s.most
 	if fence := 3 * (s.q3 - s.q1); fence > 0 {
 		least, most = max(least, s.q1-fence), min(most, s.q3+fence)
@@ -37,7 +34,7 @@ func (p *profiler) binning(s spread) (b binning, ok bool) {
 	b.values = "SELECT " + p.number + " AS v, 1 AS n FROM " + p.from
 	origin := 0.0
 	switch {
-	case p.Role == roleNumber:
+	case p.role == RoleNumber:
 		b.width, b.label = roundWidth((most-least)/maxBins), func(x float64) string { return plain(x, 15) }
 		if p.number == "x" && p.kind == engine.NoKind { // integers
 			b.width = max(1, b.width)
@@ -105,22 +102,22 @@ func plain(x float64, digits int) string {
 }
 
 // histogram counts the values in each bin, and the outliers on both sides.
-func (p *profiler) histogram(ctx context.Context, b binning) (distribution, error) {
+func (p *Profiler) histogram(ctx context.Context, b binning) (Distribution, error) {
 	rows, err := p.query(ctx, fmt.Sprintf(
 		"SELECT GREATEST(-1, LEAST(%d, FLOOR((v - (%.17e)) / %.17e + %e))) AS bin, SUM(n) FROM (%s) AS b WHERE v IS NOT NULL GROUP BY bin",
 		b.n, b.from, b.width, nudge, b.values))
 	edge := func(i int) string { // from the number of widths, so that 0 is not 1e-17
-		if steps := b.from / b.width; p.Role == roleNumber {
+		if steps := b.from / b.width; p.role == RoleNumber {
 			return b.label((math.Round(steps) + float64(i)) * b.width)
 		}
 		return b.label(b.from + float64(i)*b.width)
 	}
-	bars := make([]bar, b.n+2)
+	bars := make([]Bar, b.n+2)
 	for i := 0; i <= b.n; i++ {
 		bars[i].To, bars[i+1].From = edge(i), edge(i)
 	}
 	for _, row := range rows {
-		bars[int(number(row[0]))+1].Count += int64(number(row[1]))
+		bars[int(Number(row[0]))+1].Count += int64(Number(row[1]))
 	}
 	below, bins, above := bars[0], bars[1:b.n+1], bars[b.n+1]
 	for len(bins) > 1 && bins[0].Count == 0 {
@@ -130,10 +127,10 @@ func (p *profiler) histogram(ctx context.Context, b binning) (distribution, erro
 		above.From, bins = bins[len(bins)-1].From, bins[:len(bins)-1]
 	}
 	if below.Count > 0 {
-		bins = append([]bar{below}, bins...)
+		bins = append([]Bar{below}, bins...)
 	}
 	if above.Count > 0 {
 		bins = append(bins, above)
 	}
-	return distribution{"histogram", bins}, err
+	return Distribution{"histogram", bins}, err
 }

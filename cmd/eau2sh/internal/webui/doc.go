@@ -14,7 +14,7 @@
 //	stream.go     requests and streams of events
 //	query.go      scripts, and the first rows of their results
 //	catalog.go    tables, completion, history and the cluster
-//	profile.go    the statistics and frequent values of a column; histogram.go bins its values
+//	profile.go    the profile of a column, which package profile computes
 //	download.go   all rows of a query as a file
 //	upload.go     files that are dropped on the page
 //

@@ -12,6 +12,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/eau2db/eau2/cmd/eau2sh/internal/profile"
 	"github.com/eau2db/eau2/engine"
 )
 
@@ -151,12 +152,13 @@ func (p *page) call(name string, in, out any) {
 
 // answer has the events of a stream: the last of each kind, and the rows of the last result.
 type answer struct {
-	Columns      []column
+	Columns      []profile.Column
 	Rows         [][]any
 	Outcome      outcome
-	Statistics   statistics
-	Distribution distribution
+	Statistics   profile.Statistics
+	Distribution profile.Distribution
 	Progress     *struct{ Text string }
+	Warnings     []string
 	Ticket       string
 	Saved        struct{ Rows int64 }
 	Error        *problem

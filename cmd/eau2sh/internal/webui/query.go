@@ -3,14 +3,13 @@ package webui
 import (
 	"context"
 	"errors"
-	"fmt"
 	"math"
 	"strings"
 	"time"
 	"unicode"
 	"unicode/utf16"
-	"unicode/utf8"
 
+	"github.com/eau2db/eau2/cmd/eau2sh/internal/profile"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/objstore"
 )
@@ -29,56 +28,12 @@ const (
 	eventRows = 2000
 )
 
-// column describes a column of a table or result.
-type column struct {
-	Name string `json:"name"`
-	Type string `json:"type"` // logical
-	Role role   `json:"role"`
-
-	scale int // the digits after the point of a DECIMAL
-}
-
-// role says how the values of a column are aligned, drawn and profiled.
-type role string
-
-const (
-	roleNumber role = "number"
-	roleTime   role = "time"
-	roleBool   role = "bool"
-	roleText   role = "text"
-)
-
-func roleOf(t engine.Type, k engine.Kind) role {
-	switch {
-	case t == engine.Int || t == engine.Float || k == engine.Amount:
-		return roleNumber
-	case k.IsTime():
-		return roleTime
-	case t == engine.Bool:
-		return roleBool
-	}
-	return roleText
-}
-
-func columnsOf(rows *engine.Rows) []column {
-	columns := make([]column, len(rows.Columns()))
-	for i, c := range rows.Columns() {
-		columns[i] = column{Name: c.Name, Type: rows.LogicalType(i), Role: roleOf(c.Type, rows.Kind(i))}
-		if rows.Kind(i) == engine.Decimal {
-			fmt.Sscanf(columns[i].Type, "DECIMAL(%d, %d)", new(int), &columns[i].scale)
-		}
+func columnsOf(rows *engine.Rows) []profile.Column {
+	columns := make([]profile.Column, len(rows.Columns()))
+	for i := range columns {
+		columns[i] = profile.ColumnOf(rows, i)
 	}
 	return columns
-}
-
-// text returns a value that is not NULL as the page shows it. Decimals get trailing zeros, so that
-// their points line up.
-func (c column) text(v engine.Value) string {
-	text := v.String()
-	if _, fraction, _ := strings.Cut(text, "."); fraction != "" && len(fraction) < c.scale && !strings.Contains(fraction, "e") {
-		text += strings.Repeat("0", c.scale-len(fraction))
-	}
-	return text
 }
 
 // outcome is the last event of a statement.
@@ -182,6 +137,10 @@ func (s *Server) sendRows(rows *engine.Rows, o *outcome, out *events) {
 	}
 	columns := columnsOf(rows)
 	out.send("columns", columns)
+	formatters := make([]func(engine.Value) string, len(columns))
+	for i, c := range columns {
+		formatters[i] = profile.Formatter(c.Type)
+	}
 	chartRow, chart := s.o.Shell.ChooseChart(rows)
 	var batch [][]any
 	n, size := 0, 0
@@ -190,7 +149,7 @@ func (s *Server) sendRows(rows *engine.Rows, o *outcome, out *events) {
 		row := make([]any, len(columns))
 		for i, c := range columns {
 			var length int
-			if row[i], length = c.cell(rows, i); length > maxCellSize {
+			if row[i], length = cell(rows, i, c.Role, formatters[i]); length > maxCellSize {
 				o.Cut++
 			}
 			size += min(length, maxCellSize) + len(`"",`)
@@ -209,42 +168,20 @@ func (s *Server) sendRows(rows *engine.Rows, o *outcome, out *events) {
 // cell returns a value for the page, and the length of its whole text. It is nil, or a string,
 // because JavaScript rounds integers above 2^53. The text of a time or an amount comes with its
 // position on an axis.
-func (c column) cell(rows *engine.Rows, i int) (value any, length int) {
+func cell(rows *engine.Rows, i int, role profile.Role, format func(engine.Value) string) (value any, length int) {
 	v := rows.Value(i)
 	if !v.Valid {
 		return nil, 0
 	}
-	whole := c.text(v)
-	text := shorten(whole, maxCellSize)
+	whole := format(v)
+	text := profile.Shorten(whole, maxCellSize)
 	switch {
-	case c.Role == roleTime:
+	case role == profile.RoleTime:
 		if t, err := rows.Time(i); err == nil {
 			return [2]any{text, t.UnixMilli()}, len(whole)
 		}
-	case c.Role == roleNumber && v.Str != "" && !math.IsNaN(v.Float) && !math.IsInf(v.Float, 0):
-		return [2]any{text, number(v)}, len(whole)
+	case role == profile.RoleNumber && v.Str != "" && math.Abs(v.Float) <= math.MaxFloat64: // JSON has no others
+		return [2]any{text, profile.Number(v)}, len(whole)
 	}
 	return text, len(whole)
-}
-
-// number returns a value as a number, and NaN for NULL.
-func number(v engine.Value) float64 {
-	switch {
-	case !v.Valid:
-		return math.NaN()
-	case v.Float != 0:
-		return v.Float
-	}
-	return float64(v.Int)
-}
-
-// shorten cuts a text after limit bytes, and marks the cut.
-func shorten(text string, limit int) string {
-	if len(text) <= limit {
-		return text
-	}
-	for back := 1; back < utf8.UTFMax && !utf8.RuneStart(text[limit]); back++ {
-		limit--
-	}
-	return text[:limit] + "…"
 }

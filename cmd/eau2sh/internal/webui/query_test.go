@@ -12,6 +12,8 @@ import (
 	"time"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"github.com/eau2db/eau2/cmd/eau2sh/internal/profile"
 )
 
 func TestValuesAreSentAsStrings(t *testing.T) {
@@ -21,9 +23,9 @@ func TestValuesAreSentAsStrings(t *testing.T) {
 	if !reflect.DeepEqual(a.Rows, want) {
 		t.Errorf("got %#v", a.Rows)
 	}
-	for i, c := range map[int]column{0: {"n", "INT", roleNumber, 0}, 2: {"d", "DECIMAL(6, 2)", roleNumber, 0}, 6: {"day", "DATE", roleTime, 0}, 8: {"list", "INT[]", roleText, 0}} {
-		if a.Columns[i] != c {
-			t.Errorf("column %d is %v, want %v", i, a.Columns[i], c)
+	for i, want := range map[int]string{0: "{n INT number}", 2: "{d DECIMAL(6, 2) number}", 6: "{day DATE time}", 8: "{list INT[] text}"} {
+		if got := fmt.Sprint(a.Columns[i]); got != want {
+			t.Errorf("column %d is %s, want %s", i, got, want)
 		}
 	}
 }
@@ -131,7 +133,7 @@ func TestTablesFollowTheTransaction(t *testing.T) {
 	if got := list(); !got.Transaction || len(got.Tables) != 1 || got.Tables[0].Name != name {
 		t.Errorf("in the transaction: %+v", got)
 	}
-	var details struct{ Columns []column }
+	var details struct{ Columns []profile.Column }
 	if p.call("columns", map[string]string{"table": name}, &details); details.Columns[0].Type != "DATE" {
 		t.Errorf("the columns are %v", details)
 	}
