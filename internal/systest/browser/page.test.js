@@ -26,6 +26,9 @@ test('the first table is shown with its types, and a reload keeps the tab in', a
   await see('#tables', 'sales');
   assert.equal(await page.inputValue('#sql'), 'SELECT 9007199254740993 AS exact');
   assert.ok(await page.isHidden('#result'), 'a draft does not run by itself');
+  await page.click('#tables b');
+  await see('#grid', 'north');
+  assert.equal(await page.inputValue('#sql'), 'SELECT 9007199254740993 AS exact', 'showing a table keeps the draft');
 });
 
 test('a used link lets nobody in, and the next one does', async (t) => {

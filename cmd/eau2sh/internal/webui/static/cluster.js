@@ -60,6 +60,7 @@ function update(parent, children) {
 
 /** @param {Answers['cluster']} state */
 function draw(state) {
+  state.nodes.sort((a, b) => String(a.node).localeCompare(String(b.node)));
   for (const name of /** @type {const} */ (['nodes', 'replicas', 'queries'])) {
     const { empty, fields } = sheets[name];
     update(byId(name), [state[name].length === 0 ? html('p', { class: 'muted' }, empty) : html('table', {},

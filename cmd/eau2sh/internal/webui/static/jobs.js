@@ -91,6 +91,7 @@ function beginResult(columns) {
   result = { columns, rows: [] };
   byId('welcome').hidden = true;
   byId('result').hidden = false;
+  byId('result').classList.remove('stale');
   byId('count').textContent = '';
   byId('show-download').hidden = true;
   grid.show(result, profileColumn);
@@ -116,9 +117,9 @@ function endResult(outcome) {
  * @param {AbortSignal} signal
  */
 async function runScript(sql, from, remember, signal) {
-  const text = editor.text();
   let [open, shown, changes] = [false, false, true];
   editor.markError(-1);
+  byId('result').classList.add('stale');
   try {
     for await (const event of stream('query', { sql, remember }, signal)) {
       showProgress(event.progress);
@@ -140,7 +141,7 @@ async function runScript(sql, from, remember, signal) {
     }
   } catch (error) {
     const { at } = problemOf(error);
-    if (at !== undefined && editor.text() === text) editor.markError(from + at);
+    if (at !== undefined && editor.text().startsWith(sql, from)) editor.markError(from + at);
     throw error;
   } finally {
     if (open || !shown) byId('result').hidden = true;
@@ -154,23 +155,32 @@ export function run() {
   if (sql.trim()) job((signal) => runScript(sql, from, true, signal));
 }
 
-/** Puts a query into the editor and runs it. @param {string} sql */
-export const preview = (sql) => job((signal) => {
+/** Puts a script into the editor, unless it has the user's own text, and reports whether it did. @param {string} sql */
+function offer(sql) {
+  if (editor.text().trim() && editor.text() !== sessionStorage.getItem('offered')) return false;
   editor.setText(sql);
+  sessionStorage.setItem('offered', sql);
+  return true;
+}
+
+/** Shows and runs a script that the user has not written. @param {string} sql @param {AbortSignal} signal */
+function runGenerated(sql, signal) {
+  if (!offer(sql)) say('note', sql);
   showPanel(0);
   return runScript(sql, 0, false, signal);
-});
+}
+
+/** @param {string} sql */
+export const preview = (sql) => job((signal) => runGenerated(sql, signal));
 
 /** Makes a table of each file. @param {File[]} files */
 export const open = (files) => job(async (signal) => {
   for (const file of files) {
     const { sql, table } = await upload(file, signal, (done) => showProgress({ text: `Copying ${file.name}`, done }));
-    editor.setText(sql);
-    showPanel(0);
-    await runScript(sql, 0, false, signal);
+    await runGenerated(sql, signal);
     const made = (await tables.refresh()).find((t) => t.name === table);
     if (made) await tables.expand(made);
-    editor.setText(sql.slice(sql.lastIndexOf('\n') + 1)); // running the LOAD again would fail
+    offer(sql.slice(sql.lastIndexOf('\n') + 1)); // running the LOAD again would fail
   }
 });
 

@@ -55,7 +55,7 @@ async function start() {
   const [first] = await tables.refresh();
   byId('welcome').hidden = Boolean(first);
   if (!first) return;
-  if (sql === null && !editor.text()) jobs.preview(`SELECT * FROM ${first.sql}`);
+  if (sql === null && ['', `SELECT * FROM ${first.sql}`].includes(editor.text())) jobs.preview(`SELECT * FROM ${first.sql}`);
   tables.expand(first);
 }
 
