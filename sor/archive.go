@@ -1,6 +1,7 @@
 package sor
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -33,6 +34,7 @@ var errMembers = fmt.Errorf("it has more than %d files", maxMembers)
 
 // Unpack replaces each ZIP or tar archive among the files of the input by the files of data in it,
 // which are named like a.zip/b.csv. An archive in a pipe is first copied to the directory o.Temp.
+// A workbook is replaced by the text of the table that o chooses.
 // Read calls Unpack; call it before Files or Content to see the files within.
 func (in *Input) Unpack(ctx context.Context, o Options) error {
 	if in.unpacked || in.part || o.Format == SoR && in.files == nil && !fileformat.OfName(in.name).Is(fileformat.Archive) {
@@ -40,7 +42,10 @@ func (in *Input) Unpack(ctx context.Context, o Options) error {
 	}
 	var all []*Input
 	for _, f := range in.Files() {
-		inner, err := f.contents(ctx, o.Temp)
+		if len(in.files) > 1 && f.isOwnerFile() {
+			continue
+		}
+		inner, err := f.contents(ctx, &o)
 		if err != nil && in.files != nil {
 			err = fmt.Errorf("%s: %w", f.name, err)
 		}
@@ -51,8 +56,10 @@ func (in *Input) Unpack(ctx context.Context, o Options) error {
 	}
 	in.unpacked = true
 	switch {
+	case all == nil:
+		return errNoFiles(in.name)
 	case slices.Equal(all, in.Files()):
-	case len(all) == 1:
+	case len(all) == 1 && all[0].sheet == nil:
 		in.name, in.source, in.stream, in.size, in.again = all[0].name, all[0].source, all[0].stream, all[0].size, true
 	default:
 		if in.files == nil {
@@ -74,7 +81,7 @@ func (in *Input) unpackHead(ctx context.Context) bool {
 		return true
 	}
 	first := in.Files()[0].name
-	return in.Unpack(ctx, Options{}) == nil &&
+	return in.Unpack(ctx, Options{headOnly: true}) == nil &&
 		(in.Files()[0].name == first || !slices.ContainsFunc(in.Files(), func(f *Input) bool { return strings.Contains(f.name, "=") }))
 }
 
@@ -87,7 +94,7 @@ func (in *Input) isArchive(ctx context.Context) bool {
 // archive returns the format of a single file if it is an archive, and otherwise nil.
 func (in *Input) archive(ctx context.Context) (*fileformat.Format, error) {
 	n := fileformat.StartBytes
-	if fileformat.IsData(in.name) { // a closer look would cost each file of a directory a request
+	if fileformat.IsMember(in.name) { // a closer look would cost each file of a directory a request
 		if n = magicBytes; in.source == nil {
 			return nil, nil
 		}
@@ -100,7 +107,7 @@ func (in *Input) archive(ctx context.Context) (*fileformat.Format, error) {
 }
 
 // contents returns the files of data in an archive, or the input itself if it is no archive.
-func (in *Input) contents(ctx context.Context, temp string) ([]*Input, error) {
+func (in *Input) contents(ctx context.Context, o *Options) ([]*Input, error) {
 	if s := in.source; s != nil && fileformat.OfEnding(in.name) == fileformat.Tar {
 		in.source = nil
 		in.reading(s) // FromSource does not look for a compression
@@ -110,10 +117,10 @@ func (in *Input) contents(ctx context.Context, temp string) ([]*Input, error) {
 		if in.source != nil || in.again {
 			err = nil // it recurs when the text is read, with its position
 		}
-		return []*Input{in}, err
+		return []*Input{in}, cmp.Or(err, in.checkNoWorkbook(ctx, o))
 	}
 	if format == fileformat.Zip || !in.again {
-		if _, err := in.Content(ctx, temp); err != nil {
+		if _, err := in.Content(ctx, o.Temp); err != nil {
 			return nil, err
 		}
 	}
@@ -123,8 +130,14 @@ func (in *Input) contents(ctx context.Context, temp string) ([]*Input, error) {
 	} else {
 		members, err = in.tarMembers(ctx)
 	}
+	if err == nil && format == fileformat.Zip && in.isWorkbook(members) {
+		return []*Input{in}, in.convertSheet(ctx, o)
+	}
 	if err == nil {
 		members, err = dataMembers(members)
+	}
+	if err == nil && o.wantsWorkbook() {
+		err = in.checkNoWorkbook(ctx, o)
 	}
 	if err != nil {
 		return nil, err
@@ -188,8 +201,8 @@ func dataMembers(members []archiveMember) ([]archiveMember, error) {
 	var data, others []archiveMember
 	for i, m := range members {
 		switch {
-		case last[m.name] != i || m.size == 0 && m.err == nil && !fileformat.IsData(m.name) || isAuxiliary(m.name):
-		case fileformat.IsData(m.name):
+		case last[m.name] != i || m.size == 0 && m.err == nil && !fileformat.IsMember(m.name) || isAuxiliary(m.name):
+		case fileformat.IsMember(m.name):
 			data = append(data, m)
 		case fileformat.OfName(m.name) == nil && !isDocument(m.name):
 			others = append(others, m)
@@ -215,8 +228,8 @@ func checkMember(name string) error {
 	switch t := fileformat.TableWith(name); {
 	case len(name) > maxMemberName:
 		return fmt.Errorf("a name in it has more than %d bytes", maxMemberName)
-	case strings.HasPrefix(name, "xl/workbook."):
-		return fileformat.Excel.Refusal()
+	case name == "xl/workbook.bin":
+		return fileformat.XLSB.Refusal()
 	case name == "META-INF/manifest.xml":
 		return fileformat.ODS.Refusal()
 	case t != nil:

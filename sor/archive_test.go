@@ -64,7 +64,7 @@ func TestArchivesAreReadLikeFolders(t *testing.T) {
 		{[]string{"a.csv", "n\n1\n", "a.csv", "n\n2\n"}, "n INT; 2"},
 		{[]string{"a.csv", "n\n1\n", "b.json", "{}"}, `"b.json" in it has another format than "a.csv"`},
 		{[]string{"README", "Hi", "a.orc", "ORC"}, "a.orc: it is an ORC file"},
-		{[]string{"docProps/app.xml", "<a/>", "xl/workbook.xml", "<a/>"}, "it is an Excel workbook"},
+		{[]string{"docProps/app.xml", "<a/>", "xl/workbook.bin", "<a/>"}, "it is a binary Excel workbook"},
 		{[]string{"t/a.parquet", "PAR1", "t/_delta_log/00000000000000000000.json", "{}"}, "it has a Delta table"},
 	} {
 		plain := tarred(t, tar.FormatUSTAR, c.files...)
@@ -203,5 +203,12 @@ func TestArchiveHasAHeadUnlessFoldersGiveColumns(t *testing.T) {
 			t.Errorf("%s: %d rows after Head, %v", name, len(got.rows), err)
 		}
 		in.Close()
+	}
+}
+
+func TestWorkbooksNeedAnImport(t *testing.T) {
+	_, err := readFile(t, write(t, "a.xlsx", zipped(t, "xl/workbook.xml", "<a/>")), Options{})
+	if err == nil || !strings.Contains(err.Error(), `import _ "github.com/eau2db/eau2/engine/xlsx"`) {
+		t.Error(err)
 	}
 }

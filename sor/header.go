@@ -2,6 +2,7 @@ package sor
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -279,23 +280,30 @@ func (h *head) names(l *Layout, given Header) (start int) {
 	if l.Header = nil; len(names) > 1 && (given == WithHeader || usual(names) || numbersBelow(rows)) {
 		l.Header = bytes.Clone(bytes.TrimRight(h.text[line.lo:line.hi], "\r\n"))
 	}
-	taken := map[string]bool{}
-	for i, f := range names {
-		name := strings.TrimSpace(f.text)
-		if name == "" {
-			name = fmt.Sprintf("c%d", i)
-		}
-		unique := name
-		for k := 2; taken[unique]; k++ {
-			unique = fmt.Sprintf("%s_%d", name, k)
-		}
-		taken[unique] = true
-		l.Names = append(l.Names, unique)
+	var texts []string
+	for _, f := range names {
+		texts = append(texts, f.text)
 	}
+	l.Names = append(l.Names, uniqueNames(texts)...)
 	if len(rows) > 1 && isRule(rows[1]) {
 		return h.lines[row+1].hi
 	}
 	return line.hi
+}
+
+// uniqueNames returns the names of columns for the texts of a header: c0, c1, … for empty ones, and
+// with _2, _3, … for those that recur.
+func uniqueNames(texts []string) (names []string) {
+	next := map[string]int{} // the number to try for a name that is taken
+	for i, text := range texts {
+		name := cmp.Or(strings.TrimSpace(text), fmt.Sprintf("c%d", i))
+		unique := name
+		for ; next[unique] > 0; next[name]++ {
+			unique = fmt.Sprintf("%s_%d", name, next[name])
+		}
+		next[unique], names = 2, append(names, unique)
+	}
+	return names
 }
 
 // isRule reports whether a row is a line drawn below the names, as sqlcmd and Markdown have it.

@@ -26,6 +26,7 @@ type Input struct {
 	joined *joined  // the text of several files
 	part   bool     // the text continues after its last row; see Head
 	limit  int      // see Shorten
+	sheet  *sheet   // that the text was made from, if the file is a workbook
 	close  func() error
 
 	unpacked bool // Unpack has nothing more to do

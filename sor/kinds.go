@@ -22,7 +22,7 @@ func (s *sample) addKinds(o *Options, to *Schema) *Schema {
 	to.Logical = map[int]string{}
 	file := s.fileNotes(o, &to.Layout)
 	for i := range to.Fields {
-		f, n := &to.Fields[i], s.notesOf(i)|file
+		f, n := &to.Fields[i], s.notesOf(i)|o.notesOf(i)|file
 		switch to.Notes[i] = uint32(n); {
 		case to.Typed[i] && f.Type == column.String:
 			if to.Kinds[i] = o.Kinds[o.givenName(f.Name)]; o.Logical[o.givenName(f.Name)] != "" {

@@ -11,7 +11,7 @@ import (
 	"github.com/eau2db/eau2/internal/fileformat"
 )
 
-// Format is a way to write rows as text.
+// Format is a way to write rows to a file.
 type Format uint8
 
 // The formats.
@@ -20,9 +20,10 @@ const (
 	SoR
 	CSV  // separated values, as RFC 4180 describes them
 	JSON // objects: one per line, in an array, or one after the other
+	XLSX // an Excel workbook; the program must import engine/xlsx
 )
 
-var formatNames = [...]string{"any", "sor", "csv", "json"}
+var formatNames = [...]string{"any", "sor", "csv", "json", "xlsx"}
 
 // String returns the name of the format.
 func (f Format) String() string { return formatNames[f] }

@@ -38,6 +38,10 @@ const (
 	fileComma    // or comma
 	allowsCommas // it is a CSV with another delimiter
 	readsCommas  // see Layout.Comma
+
+	// These are about a column of a workbook.
+	hasTextNumber // a text cell that is spelled like a number
+	hasDurations  // most cells are formatted as such
 )
 
 // with returns n with the notes on a field of a CSV or JSON, which has been parsed as v.
@@ -108,6 +112,8 @@ func isWide(s string) bool {
 // kind returns the kind that a column needs. It is the zero Kind for text and for plain numbers.
 func (n notes) kind() collate.Kind {
 	switch {
+	case n&hasDurations != 0:
+		return collate.Kind{Of: column.Interval}
 	case n&hasText != 0:
 	case n&(hasAmount|hasDoubtful) != 0:
 		if n&hasZero == 0 && n&(hasAmount|hasShort|hasFraction) != 0 && n&(hasPoint|hasComma|hasUnit) != hasPoint|hasComma {
@@ -115,10 +121,10 @@ func (n notes) kind() collate.Kind {
 		}
 	case n&hasFraction == 0 && n&hasLong != 0:
 		return collate.Kind{Of: column.LongDigits}
-	case n&hasFraction == 0 && (n&hasZero != 0 || n&(hasPlus|hasMinus) == hasPlus):
+	case n&hasFraction == 0 && (n&(hasZero|hasTextNumber) != 0 || n&(hasPlus|hasMinus) == hasPlus):
 		return collate.Kind{Of: column.Digits}
 	case n&hasFraction == 0 || n&readsCommas != 0:
-	case n&(hasZero|hasWide|hasCode) != 0:
+	case n&(hasZero|hasWide|hasCode|hasTextNumber) != 0:
 		return collate.Kind{Of: column.LongDigits}
 	case n.mayHaveThousands() && n&fileComma != 0:
 		return n.amount()
@@ -149,6 +155,14 @@ func (n notes) amount() collate.Kind {
 func (s *sample) notesOf(i int) notes {
 	if i < len(s.notes) {
 		return s.notes[i]
+	}
+	return 0
+}
+
+// notesOf returns the notes on column i that come from the cells of a workbook.
+func (o *Options) notesOf(i int) notes {
+	if i < len(o.notes) {
+		return o.notes[i]
 	}
 	return 0
 }

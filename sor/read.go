@@ -35,6 +35,10 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	if err := in.Unpack(ctx, o); err != nil {
 		return nil, nil, err
 	}
+	sheets, err := in.sheets(&o)
+	if err != nil {
+		return nil, nil, err
+	}
 	if in.files != nil {
 		one, err := in.concatenate(ctx, &o)
 		if err != nil {
@@ -64,6 +68,7 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	}
 	if row := (*RowError)(nil); errors.As(err, &row) {
 		err = errors.Join(err, in.joined.locate(ctx, &row.Problem))
+		sheets.locate(&row.Problem)
 	}
 	if err != nil {
 		if ctx.Err() != nil {
@@ -81,6 +86,7 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	if in.joined != nil {
 		in.joined.complete(rd.report)
 	}
+	sheets.report(rd.report, &o)
 	for _, d := range rd.dicts {
 		if d == nil {
 			dicts = append(dicts, nil)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -49,6 +50,7 @@ type Report struct {
 	Nested []bool
 
 	Totals      []Totals `json:",omitempty"` // one for each CSV file that ends with such a row
+	Sheets      []string `json:",omitempty"` // warnings about workbooks
 	Long        int64    `json:",omitempty"` // DECIMALs of Options.Logical with more than 15 digits
 	Invalid     int64    `json:",omitempty"` // rows of a CSV or JSON with bytes that are not of its encoding
 	InvalidLine int64    `json:",omitempty"` // of the first of these, from 1
@@ -58,6 +60,7 @@ type Report struct {
 	invalidAt int64    // offset of InvalidLine
 	typed     []bool   // columns whose type the caller gave
 	unclear   []string // names of the FLOATs whose points may separate thousands
+	options   string   // where a statement names options, if it is not csvOptions
 	all       bool     // the schema is that of all rows
 	// Kinds has the kind of each STRING column that was given its type, or that has numbers, by its
 	// position. The values of the others decide whether they are times.
@@ -168,10 +171,10 @@ func (r *Report) Warnings() []string {
 	return w
 }
 
-// TextWarnings returns those of the Warnings that are about rows of totals, separators of thousands
-// and invalid bytes.
+// TextWarnings returns those of the Warnings that are about workbooks, rows of totals,
+// separators of thousands and invalid bytes.
 func (r *Report) TextWarnings() []string {
-	w := totalsWarnings(r.Totals)
+	w := slices.Concat(r.Sheets, totalsWarnings(r.Totals, cmp.Or(r.options, csvOptions)))
 	if r.unclear != nil {
 		w = append(w, fmt.Sprintf("numbers such as 1.250 in %s were read as fractions; if the point separates thousands, write decimal = ',' in read_csv(…) "+
 			"or LOAD … WITH (…), and else decimal = '.'", strings.Join(r.unclear, ", ")))

@@ -236,6 +236,9 @@ func (s *sample) schema(o *Options, l *Layout) (fields []column.Field, typed []b
 		if s.empty(i) || i < len(s.words) && s.words[i] && fields[i].Type != column.Bool {
 			fields[i].Type = column.String // no value, or words and numbers
 		}
+		if o.notesOf(i)&(hasText|hasTextNumber) != 0 || o.AllText {
+			fields[i].Type, typed[i] = column.String, o.AllText
+		}
 		if i >= len(o.Columns) {
 			continue
 		}

@@ -36,12 +36,20 @@ type Options struct {
 	// Rows, if not "", is a key of the outermost objects of a JSON. The rows are the elements of its
 	// array, such as the features of GeoJSON.
 	Rows string
+	// Sheet is the name of a sheet of a workbook, or its number from 1. "" is the first visible one
+	// that has values.
+	Sheet string
+	// Range has the cells of the table on the sheet: B3:F100, B3:F, B:F, or B3 for all from there.
+	// With "" the values decide.
+	Range string
 
 	// Columns names the columns instead of c0, c1, … and fixes their number. A column without a
 	// name keeps the default.
 	Columns []Column
 	// Types gives types to some of the columns, by their names.
 	Types []Column
+	// AllText makes STRINGs without a kind of the columns that are given no type.
+	AllText bool
 	// Dates says how to read 01/02/2024 and 1/2/24: "dmy" or "mdy". With "" the values of each
 	// column decide. It is for tables: the strings stay as they are.
 	Dates string
@@ -102,8 +110,10 @@ type Options struct {
 	// Use, if not nil, says that the caller consumes each chunk at once, and which columns it needs.
 	Use *Use
 
-	partial  bool // the text may end within a row, which does not count
-	comments bool // see Layout.Comments
+	partial  bool    // the text may end within a row, which does not count
+	comments bool    // see Layout.Comments
+	headOnly bool    // Unpack is called for Head
+	notes    []notes // on the columns of a workbook, from the types of their cells
 
 	block  int // bytes read at a time, for tests
 	part   int // bytes of a part, for tests

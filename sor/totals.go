@@ -35,8 +35,10 @@ func (t Totals) found() []Totals {
 	return []Totals{t}
 }
 
+const csvOptions = "in read_csv(…) or LOAD … WITH (…)"
+
 // totalsWarnings returns one warning for all rows that were treated alike.
-func totalsWarnings(all []Totals) (warnings []string) {
+func totalsWarnings(all []Totals, where string) (warnings []string) {
 	for len(all) > 0 {
 		t, files := all[0], len(all)
 		all = slices.DeleteFunc(slices.Clone(all), func(o Totals) bool { return o.Kept == t.Kept && o.Among == t.Among })
@@ -50,7 +52,6 @@ func totalsWarnings(all []Totals) (warnings []string) {
 		if t.Footer > 0 {
 			footer = fmt.Sprintf(" with %s below it", count(int64(t.Footer), "line"))
 		}
-		const where = "in read_csv(…) or LOAD … WITH (…)"
 		text := fmt.Sprintf("the last row %s has totals, and was left out%s; totals='keep' %s keeps it", row, footer, where)
 		if t.Among {
 			text = fmt.Sprintf("the row %s may have totals or subtotals, and counts as a row; a WHERE must leave out all such rows", row)

@@ -15,7 +15,7 @@ func TestResultsGoOnlyToFilesOfTheirFormat(t *testing.T) {
 	}
 	for name, want := range map[string]string{
 		"a.pq": "COPY … TO 'a.pq' writes", "a.FEATHER": "COPY … TO 'a.FEATHER' writes", "a.arrows": "COPY", "it's.csv.gz": "COPY … TO 'it''s.csv.gz' writes",
-		"a.zst": "COPY … TO 'a.zst' (FORMAT csv) writes", "a.xlsx": "writes no .xlsx", "a.csv.zip": "writes no .zip", "a.csv.bz2": "writes no .bz2",
+		"a.zst": "COPY … TO 'a.zst' (FORMAT csv) writes", "a.xlsx": "COPY … TO 'a.xlsx' writes", "a.ods": "writes no .ods", "a.csv.zip": "writes no .zip", "a.csv.bz2": "writes no .bz2",
 	} {
 		if got, err := modeOfFile(name, false); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: mode %q, %v, not an error with %q", name, got, err, want)

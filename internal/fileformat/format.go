@@ -29,6 +29,7 @@ const (
 	Columnar                 // is read a column at a time, and written by COPY
 	Compression              // wraps one other file
 	Archive                  // has other files, which are read like those of a directory
+	Workbook                 // has sheets, and needs engine/xlsx
 	Report                   // is only written, by the mode of the shell that has its name
 	Unsupported              // is only recognized
 )
@@ -49,11 +50,13 @@ func (f *Format) Refusal() error {
 }
 
 // Hint returns what to add to the error for a directory or archive that has these files, and none
-// of data. It is "" unless one has the extension of an Unsupported format.
+// of data. It is "" unless one has the extension of a workbook or an Unsupported format.
 func Hint(names []string) string {
 	for _, name := range names {
 		if f := OfName(name); f.Is(Unsupported) {
 			return fmt.Sprintf(" (%s: %v)", filepath.Base(name), f.Refusal())
+		} else if f.Is(Workbook) {
+			return fmt.Sprintf(" (%s: a workbook is read by its own name, or by a pattern such as '*%s')", filepath.Base(name), filepath.Ext(name))
 		}
 	}
 	return ""
@@ -80,8 +83,12 @@ func Uncompressed(name string) string {
 	return name
 }
 
-// IsData reports whether a file with this name is part of the table that its directory stands for.
-func IsData(name string) bool { return OfName(name).Is(Text, Columnar) }
+// IsData reports whether a file with this name has rows that eau2 reads and COPY writes.
+func IsData(name string) bool { return OfName(name).Is(Text, Columnar, Workbook) }
+
+// IsMember reports whether a file with this name is part of the table that its directory stands
+// for. A workbook is not: it often lies beside the files that were exported from it.
+func IsMember(name string) bool { return OfName(name).Is(Text, Columnar) }
 
 // Stem returns the name of a file without the extensions of the formats that eau2 reads. Tables
 // are named after it, so scripts rely on the extensions that stay: .tab, and those in upper case.

@@ -21,7 +21,7 @@ func TestNames(t *testing.T) {
 		data       bool
 	}{
 		{"a.csv.gz", "a", true}, {"a.pq", "a", true}, {"A.JSON.ZST", "A.JSON.ZST", true}, {"a.tab", "a.tab", true},
-		{"a.gz", "a", false}, {"README.md", "README.md", false}, {"a.csv.crc", "a.csv.crc", false},
+		{"a.xlsx", "a", true}, {"a.xls", "a.xls", false}, {"a.gz", "a", false}, {"README.md", "README.md", false}, {"a.csv.crc", "a.csv.crc", false},
 	} {
 		if stem, data := Stem(c.name), IsData(c.name); stem != c.stem || data != c.data {
 			t.Errorf("%s: stem %s, data %v", c.name, stem, data)

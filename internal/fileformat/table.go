@@ -28,21 +28,24 @@ var (
 
 	HTML = &Format{Name: "html", Class: Report, Endings: []string{".html"}, begins: isHTML,
 		What: "an HTML page", Advice: "if it was downloaded, look on it for a link to the file itself"}
-	XML   = unsupported("xml", "an XML file", "convert it to CSV or JSON, as pandas.read_xml and to_csv do", isXML, ".xml")
-	Excel = unsupported("xlsx", "an Excel workbook", saveAsCSV, nil, ".xlsx", ".xlsm", ".xlsb") // a ZIP archive
-	ODS   = unsupported("ods", "an OpenDocument file", saveAsCSV, nil, ".ods")                  // a ZIP archive
+	XML = unsupported("xml", "an XML file", "convert it to CSV or JSON, as pandas.read_xml and to_csv do", isXML, ".xml")
+	XLS = unsupported("xls", "an old Excel file", saveAsXLSX, magic("\xd0\xcf\x11\xe0"), ".xls")
+
+	// These are ZIP archives, and their members tell them apart.
+	Excel = &Format{Name: "xlsx", Class: Workbook, Endings: []string{".xlsx", ".xlsm"}}
+	XLSB  = unsupported("xlsb", "a binary Excel workbook", saveAsXLSX, nil, ".xlsb")
+	ODS   = unsupported("ods", "an OpenDocument file", saveAsXLSX, nil, ".ods")
 )
 
 // table has every format. Those that wrap others come first, as their extensions come last.
 var table = []*Format{
-	Gzip, Zstd, Bzip2, Zip, Tar, SoR, CSV, TSV, JSON, JSONL, Parquet, Arrow,
+	Gzip, Zstd, Bzip2, Zip, Tar, SoR, CSV, TSV, JSON, JSONL, Parquet, Arrow, Excel,
 
 	HTML,
 	{Name: "markdown", Class: Report, Endings: []string{".md"}},
 	{Name: "insert", Class: Report, Endings: []string{".sql"}},
 
-	Excel, ODS,
-	unsupported("xls", "an old Excel file", saveAsCSV, magic("\xd0\xcf\x11\xe0"), ".xls"),
+	XLS, XLSB, ODS,
 	unsupported("avro", "an Avro file", "fastavro FILE > FILE.jsonl converts it to JSON", isAvro, ".avro"),
 	unsupported("orc", "an ORC file", "convert it to Parquet, as pyarrow.orc.read_table and pyarrow.parquet.write_table do", isORC, ".orc"),
 	unsupported("duckdb", "a DuckDB database", `duckdb FILE "COPY t TO 't.parquet'" writes its table t as Parquet`, binary(at(8, "DUCK")), ".duckdb", ".ddb"),
@@ -66,8 +69,8 @@ var table = []*Format{
 }
 
 const (
-	saveAsCSV = "save the table as CSV"
-	export    = "export the table as Parquet or CSV with the program that wrote it"
+	saveAsXLSX = "save it as .xlsx, as soffice --headless --convert-to xlsx FILE does"
+	export     = "export the table as Parquet or CSV with the program that wrote it"
 )
 
 func unsupported(name, what, advice string, begins func([]byte) bool, endings ...string) *Format {

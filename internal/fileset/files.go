@@ -46,7 +46,7 @@ func isHidden(name string) bool { return strings.HasPrefix(path.Base(name), ".")
 func inDirectory(t Tree, folder string, files []string) []string {
 	for _, e := range t.Entries(folder) {
 		name := folder + e.Name
-		if fileformat.IsData(name) && !isHidden(name) && t.IsFile(name) {
+		if fileformat.IsMember(name) && !isHidden(name) && t.IsFile(name) {
 			files = append(files, name)
 		}
 		if strings.Index(e.Name, "=") > 0 {

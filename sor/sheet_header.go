@@ -1,0 +1,180 @@
+package sor
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/internal/workbook"
+)
+
+// begin finds the table in the first rows, and writes them.
+func (s *sheet) begin() error {
+	rows := s.release()
+	if s.area.Top == 0 && s.o.Header != NoHeader {
+		titles := loneTitles(rows)
+		h, index := headOfRows(rows[titles:])
+		titles += index[max(h.titles(), 0)]
+		titles += lowerHeader(rows[titles:])
+		if s.above.addRows(rows[:titles]); titles > 0 {
+			rows[titles] = withNamesAbove(rows[titles], rows[titles-1])
+		}
+		rows = rows[titles:]
+	}
+	var names workbook.Row
+	used := usedColumns(rows)
+	if s.header = rows[0].Number - 1; s.o.Header == WithHeader || s.o.Header == AnyHeader && beginsWithNames(rows) {
+		names, rows, s.header = rows[0], rows[1:], rows[0].Number
+	}
+	if s.choose(used, names); len(s.columns) > maxFields {
+		return fmt.Errorf("the table in %s has more than %d columns: the option range chooses some", s.table, maxFields)
+	}
+	texts := make([]string, len(s.columns))
+	for _, c := range names.Cells {
+		if !isBlankCell(c) {
+			texts[s.places[c.Column]-1] = strings.Join(strings.Fields(string(c.Text)), " ")
+		}
+	}
+	s.names = uniqueNames(texts)
+	var line []byte
+	for _, name := range s.names {
+		line = append(appendQuoted(line, []byte(name)), ',')
+	}
+	err := s.writeLine(line, s.header)
+	for i := 0; i < len(rows) && err == nil; i++ {
+		err = s.add(rows[i])
+	}
+	return err
+}
+
+// choose chooses the columns of the table: all of a range, or else each run of used columns that
+// has a name. Without names, all runs count.
+func (s *sheet) choose(used []int, names workbook.Row) {
+	named, chosen := usedColumns([]workbook.Row{names}), []int(nil)
+	for col := s.area.Left; col > 0 && col <= s.area.Right; col++ {
+		chosen, used = append(chosen, col), nil
+	}
+	for n := 1; len(used) > 0; n++ {
+		if n < len(used) && used[n] == used[n-1]+1 {
+			continue
+		}
+		if at, _ := slices.BinarySearch(named, used[0]); len(named) == 0 || at < len(named) && named[at] <= used[n-1] {
+			chosen = append(chosen, used[:n]...)
+		}
+		used, n = used[n:], 0
+	}
+	s.table = workbook.Range{Left: chosen[0], Top: cmp.Or(names.Number, s.header+1), Right: chosen[len(chosen)-1], Bottom: s.header}
+	s.columns, s.places = make([]sheetColumn, len(chosen)), make([]int, s.table.Right+1)
+	for i, col := range chosen {
+		s.places[col] = i + 1
+	}
+}
+
+// loneTitles returns the number of rows with a single cell above a wider table. A header of two
+// columns may have a single cell, too, but not its first.
+func loneTitles(rows []workbook.Row) int {
+	isLone := func(r workbook.Row) bool {
+		n, _ := filledCells(r)
+		return n == 1
+	}
+	n := slices.IndexFunc(rows, func(r workbook.Row) bool { return !isLone(r) })
+	if n < 1 || 2*len(slices.DeleteFunc(slices.Clone(rows[n:]), isLone)) <= max(len(rows)-n, 2) {
+		return 0
+	}
+	if used := usedColumns(rows[n-1:]); len(used) == 2 && usedColumns(rows[n-1 : n])[0] == used[1] {
+		n--
+	}
+	return n
+}
+
+// lowerHeader returns the position of a row of text that names a column of numbers or times, for
+// which the rows above it have no name. It returns 0 if the first rows have none.
+func lowerHeader(rows []workbook.Row) int {
+	const most = 10
+	for i := 1; i < min(len(rows)-1, most); i++ {
+		if len(rows[i].Cells) < 2 || slices.ContainsFunc(rows[i].Cells, func(c workbook.Cell) bool { return c.Type != workbook.Text }) {
+			continue
+		}
+		above := usedColumns(rows[:i])
+		for _, c := range rows[i].Cells {
+			_, named := slices.BinarySearch(above, c.Column)
+			if at, ok := findCell(rows[i+1], c.Column); ok && !named && rows[i+1].Cells[at].Type != workbook.Text && !isBlankCell(c) && !isMissing(c.Text) {
+				return i
+			}
+		}
+	}
+	return 0
+}
+
+// usedColumns returns the columns in which some of the rows have a value, in ascending order.
+func usedColumns(rows []workbook.Row) []int {
+	used := map[int]bool{}
+	for _, r := range rows {
+		for _, c := range r.Cells {
+			if !isBlankCell(c) {
+				used[c.Column] = true
+			}
+		}
+	}
+	return slices.Sorted(maps.Keys(used))
+}
+
+// headOfRows returns the used columns of some rows as the head of a CSV, with an empty row for each
+// gap. index has the position among rows for each row of the head.
+func headOfRows(rows []workbook.Row) (h head, index []int) {
+	var text []byte
+	used := usedColumns(rows)
+	for i, r := range rows {
+		if i > 0 && r.Number > rows[i-1].Number+1 {
+			text, index = append(text, strings.Repeat(`"",`, len(used)-1)+"\"\"\n"...), append(index, i)
+		}
+		for _, col := range used {
+			var value []byte
+			if at, ok := findCell(r, col); ok && r.Cells[at].Type < workbook.Error {
+				value = r.Cells[at].Text
+			} else if ok {
+				value = []byte("#N/A")
+			}
+			text = append(appendQuoted(text, value), ',')
+		}
+		text[len(text)-1], index = '\n', append(index, i)
+	}
+	return splitRows(text, ',', math.MaxInt), index
+}
+
+func findCell(r workbook.Row, col int) (at int, ok bool) {
+	return slices.BinarySearchFunc(r.Cells, col, func(c workbook.Cell, col int) int { return c.Column - col })
+}
+
+// withNamesAbove completes the lower row of a header of two rows with the names that only the upper
+// one has, as cells merged over both do.
+func withNamesAbove(r, above workbook.Row) workbook.Row {
+	if n, _ := filledCells(above); n < 2 || above.Number != r.Number-1 {
+		return r
+	}
+	for _, c := range above.Cells {
+		if at, ok := findCell(r, c.Column); !ok && c.Type == workbook.Text {
+			r.Cells = slices.Insert(r.Cells, at, c)
+		}
+	}
+	return r
+}
+
+// beginsWithNames reports whether the first row is a header: if it would be in a CSV, or if it has
+// only text, and dates above numbers. Codes above other text are no names, though.
+func beginsWithNames(rows []workbook.Row) bool {
+	h, _ := headOfRows(rows)
+	labels, apart := true, len(rows) == 1 || slices.ContainsFunc(h.rows[0], func(f headField) bool { return f.text != "" && f.name() })
+	for _, c := range rows[0].Cells {
+		below := workbook.Text
+		if at, ok := findCell(rows[min(1, len(rows)-1)], c.Column); ok && len(rows) > 1 {
+			below = rows[1].Cells[at].Type
+		}
+		labels = labels && (c.Type == workbook.Text || c.Type == workbook.Time && below == workbook.Number)
+		apart = apart || below != workbook.Text
+	}
+	return hasNames(h.rows) || labels && apart
+}

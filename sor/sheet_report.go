@@ -1,0 +1,178 @@
+package sor
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/workbook"
+)
+
+// cells counts some cells of a sheet, for a warning.
+type cells struct {
+	n      int64
+	first  string // such as "n/a" in C5
+	bounds workbook.Range
+}
+
+func (c *cells) add(row int, cell workbook.Cell) {
+	if isBlankCell(cell) {
+		return
+	}
+	if c.n++; c.n == 1 {
+		if c.first = workbook.CellName(cell.Column, row); len(cell.Text) > 0 {
+			c.first = excerpt(cell.Text) + " in " + c.first
+		}
+	}
+	c.bounds = c.bounds.With(cell.Column, row)
+}
+
+func (c *cells) addRows(rows []workbook.Row) {
+	for _, r := range rows {
+		for _, cell := range r.Cells {
+			c.add(r.Number, cell)
+		}
+	}
+}
+
+// describe returns the number of the cells and the first one.
+func (c *cells) describe(what string) string {
+	if c.n == 1 {
+		return fmt.Sprintf("1 %s (%s)", what, c.first)
+	}
+	return fmt.Sprintf("%s (first %s)", count(c.n, what), c.first)
+}
+
+// sheetColumn is what the types of its cells say about a column.
+type sheetColumn struct {
+	ofType  [workbook.Error]cells
+	numeric cells // text that is spelled like a number
+	markers cells // text such as n/a, which is NULL among numbers
+	notes   notes
+}
+
+// addText notes a text cell. It must stay text, however it is spelled.
+func (c *sheetColumn) addText(row int, cell workbook.Cell, decimal string) {
+	c.ofType[workbook.Text].add(row, cell)
+	c.notes |= when(decimal == ",", hasComma) | when(decimal == ".", hasPoint)
+	switch v := (csvText{}).parse(cell.Text, true); {
+	case !v.Valid:
+		c.markers.add(row, cell)
+	case v.Type == column.String:
+	case v.Type == column.Bool || len(trimBlanks(cell.Text)) < len(cell.Text):
+		c.notes |= hasText
+	default:
+		c.numeric.add(row, cell)
+		c.notes |= hasTextNumber | when(decimal == "," && v.Type == column.Float, hasAmount)
+	}
+}
+
+// allNotes returns the notes on all cells.
+func (c *sheetColumn) allNotes() notes {
+	return c.notes | when(c.ofType[workbook.Duration].n > c.ofType[workbook.Number].n+c.ofType[workbook.Text].n, hasDurations)
+}
+
+// sheetWarning is a warning about one workbook. Those with the same topic are alike.
+type sheetWarning struct{ topic, text string }
+
+// report adds to r what was lost: one warning for each topic, however many workbooks there are.
+func (all sheets) report(r *Report, o *Options) {
+	if all == nil {
+		return
+	}
+	r.options = sheetOptions
+	for i := range r.Problems {
+		all.locate(&r.Problems[i])
+	}
+	for i := range r.Totals { // the cells have no quotes
+		r.Totals[i].Row = strings.ReplaceAll(r.Totals[i].Row, `\"`, "")
+	}
+	var first []sheetWarning
+	files := map[string]int64{}
+	for _, s := range all {
+		warnings := s.warnings()
+		for i, at := range positions(all[0].names, s.names) {
+			if i < len(r.Fields) && !o.unused(i) {
+				warnings = append(warnings, s.columns[at].warnings(r, i)...)
+			}
+		}
+		for _, w := range warnings {
+			if files[w.topic]++; files[w.topic] == 1 && len(all) > 1 {
+				first = append(first, sheetWarning{w.topic, s.file + ": " + w.text})
+			} else if files[w.topic] == 1 {
+				first = append(first, w)
+			}
+		}
+	}
+	for _, w := range first {
+		if n := files[w.topic] - 1; n > 0 {
+			w.text += "; likewise in " + count(n, "other file")
+		}
+		r.Sheets = append(r.Sheets, w.text)
+	}
+}
+
+const sheetOptions = "in read_xlsx(…) or LOAD … WITH (…)"
+
+// warnings returns those about the sheet as a whole.
+func (s *sheet) warnings() (all []sheetWarning) {
+	warn := func(n int64, format string, args ...any) {
+		if n > 0 {
+			all = append(all, sheetWarning{format, fmt.Sprintf(format, args...)})
+		}
+	}
+	if n := len(s.Others); n > 0 {
+		var others []column.Field
+		for _, name := range s.Others {
+			others = append(others, column.Field{Name: quoted(name)})
+		}
+		warn(1, "read the sheet %s, and not %s; sheet = %s %s chooses another", quoted(s.Name), namesOf(others), others[0].Name, sheetOptions)
+	}
+	for i, c := range []cells{s.above, s.beside, s.below} {
+		warn(c.n, "left out %s "+[]string{"above", "beside", "below"}[i]+" the table in %s; range = '%s', header = false %s reads that part",
+			c.describe("cell"), s.table, c.bounds, sheetOptions)
+	}
+	warn(s.empty.n, "left out %s within the table; range = '%s' %s keeps empty rows as NULLs", s.empty.describe("empty row"), s.table, sheetOptions)
+	warn(s.errors.n, "read %s as NULL; all_varchar = true %s keeps errors as text", s.errors.describe("error"), sheetOptions)
+	warn(s.uncomputed.n, "read %s as NULL, because the file has no results; open and save it in Excel or LibreOffice, which compute them",
+		s.uncomputed.describe("formula"))
+	merged := slices.DeleteFunc(slices.Clone(s.Merged), func(m workbook.Range) bool {
+		return m.Bottom <= s.header || m.Top > s.table.Bottom || !s.table.HasColumn(m.Left)
+	})
+	if len(merged) > 0 {
+		warn(1, "merged cells such as %s have their value in the first row, and NULL below; "+
+			"LAST_VALUE(… IGNORE NULLS) OVER (ROWS UNBOUNDED PRECEDING) fills a column down", merged[0])
+	}
+	return all
+}
+
+// warnings returns those about the column, which is number i in a report.
+func (c *sheetColumn) warnings(r *Report, i int) (all []sheetWarning) {
+	f, kind := r.Fields[i], r.Kinds[i]
+	warn := func(format string, args ...any) {
+		all = append(all, sheetWarning{f.Name + format, "column " + f.Name + ": " + fmt.Sprintf(format, args...)})
+	}
+	numbers, bools := &c.ofType[workbook.Number], &c.ofType[workbook.Bool]
+	if c.markers.n > 0 && (f.Type != column.String || kind.IsNumber()) {
+		warn("read %s as NULL; all_varchar = true %s keeps text", c.markers.describe("text cell"), sheetOptions)
+	}
+	if r.typed[i] || f.Type != column.String {
+		return all
+	}
+	other := cmp.Or(c.ofType[workbook.Time].first, c.ofType[workbook.Duration].first, c.ofType[workbook.Text].first)
+	switch {
+	case numbers.n > 0 && kind.IsNumber() && c.ofType[workbook.Text].n > c.markers.n:
+		warn("it has numbers, and text such as %s, and is %s; calculations count that text as numbers, unlike SUM in Excel",
+			cmp.Or(c.numeric.first, other), kind)
+	case numbers.n > 0 && !kind.IsNumber():
+		warn("read %s as text, because of %s; TRY_CAST(… AS FLOAT) gives the numbers", numbers.describe("number"), cmp.Or(other, bools.first, "another file"))
+	case bools.n > 0:
+		warn("read %s as text, because of %s; they are 'true' and 'false'", bools.describe("boolean"), cmp.Or(other, "another file"))
+	}
+	return all
+}
+
+// quoted returns a name as a string of SQL.
+func quoted(name string) string { return "'" + strings.ReplaceAll(name, "'", "''") + "'" }
