@@ -31,6 +31,7 @@ const (
 	SoR        = sor.SoR
 	CSV        = sor.CSV
 	JSON       = sor.JSON       // objects: one per line, in an array, or one after the other
+	XLSX       = sor.XLSX       // an Excel workbook; the program must import engine/xlsx
 	WithHeader = sor.WithHeader // the first row has the column names
 	NoHeader   = sor.NoHeader   // it has values
 )
@@ -48,6 +49,9 @@ type LoadOptions struct {
 	Delimiter byte // between the fields of a CSV, if it cannot be detected
 	Header    sor.Header
 	CSV       CSVOptions // the dialect of a CSV, if it cannot be detected
+	// Sheet is the name or number of a sheet of a workbook, and Range its cells, such as B3:F100. ""
+	// is the first sheet with values, and the table on it.
+	Sheet, Range string
 
 	// Columns are names in place of those in a CSV, or of c0, c1, … in SoR; and types. For JSON, they
 	// are the keys to read.
@@ -56,6 +60,8 @@ type LoadOptions struct {
 	Types []LoadColumn
 	// Kinds makes some of the columns STRINGs of these kinds, by their names.
 	Kinds map[string]Kind
+	// AllText makes STRINGs of all other columns.
+	AllText bool
 	// Dates says how to read 01/02/2024 and 1/2/24: "dmy", "mdy" or "ymd". With "" the values decide.
 	Dates      string
 	OnError    sor.OnError
@@ -83,6 +89,7 @@ type LoadReport struct {
 	Mismatches  []int64       // values that became NULL, by column
 	ExtraFields int64         // rows with more fields than the table has columns
 	Problems    []LoadProblem // the first 20 of all these
+	Warnings    []string      // about totals, encodings, and the sheets and cells of a workbook
 }
 
 // LoadProblem is a dropped row, a value that became NULL, or a row with too many fields.
@@ -94,8 +101,8 @@ type LoadProblem struct {
 	Reason string
 }
 
-// Load reads a SoR, CSV or JSON file (plain, .gz or .zst; "-" is standard input) into a new table.
-// The table is created atomically.
+// Load reads a SoR, CSV or JSON file (plain, .gz or .zst; "-" is standard input) or a sheet of a
+// workbook into a new table. The table is created atomically.
 func (e *Engine) Load(ctx context.Context, name, path string, o LoadOptions) (_ *LoadReport, err error) {
 	ctx, end, err := e.beginTraced(ctx, "Load", name)
 	if err != nil {
@@ -120,6 +127,7 @@ func (e *Engine) Load(ctx context.Context, name, path string, o LoadOptions) (_ 
 	report, _, err := e.core.Load(ctx, name, in, load.Options{Home: o.Home, FromAll: o.FromAll, Options: sor.Options{
 		Format: o.Format, Delimiter: o.Delimiter, Header: o.Header, CSV: o.CSV, Types: types, Kinds: o.Kinds, Dates: o.Dates,
 		Columns: columns, OnError: o.OnError, OnMismatch: o.OnMismatch, Sample: o.Sample, From: o.From, Len: o.Len,
+		Sheet: o.Sheet, Range: o.Range, AllText: o.AllText,
 	}})
 	if err != nil {
 		return nil, refine(ctx, err)
@@ -131,7 +139,7 @@ func (e *Engine) Load(ctx context.Context, name, path string, o LoadOptions) (_ 
 func loadReport(from *sor.Report) *LoadReport {
 	r := &LoadReport{
 		Columns: from.Fields, Rows: from.Rows, Bytes: from.Bytes,
-		Dropped: from.Dropped, Mismatches: from.Mismatches, ExtraFields: from.ExtraFields,
+		Dropped: from.Dropped, Mismatches: from.Mismatches, ExtraFields: from.ExtraFields, Warnings: from.TextWarnings(),
 	}
 	for _, p := range from.Problems {
 		r.Problems = append(r.Problems, LoadProblem(p))

@@ -175,9 +175,11 @@ func (r *Rows) Batches() iter.Seq[Batch] {
 
 // WriteOptions say how Rows.Write writes.
 type WriteOptions struct {
-	Format   string // csv, which "" is, tsv, json, jsonl, sor or arrow; see docs/formats.md
-	NoHeader bool   // omit the header of csv and tsv
+	Format   string // csv, which "" is, tsv, json, jsonl, sor, arrow, parquet or xlsx
+	NoHeader bool   // omit the header of csv, tsv and xlsx
 	MaxRows  int64  // stop after this many rows; 0 is no limit
+	// Sheet names the sheet of xlsx, which needs an import of engine/xlsx. "" is Sheet1.
+	Sheet string
 	// Delimiter separates the values of csv and tsv. 0 is the format's default.
 	Delimiter byte
 	// EscapeFormulas puts an apostrophe before strings in csv and tsv that a spreadsheet would run.
@@ -211,7 +213,8 @@ func (r *Rows) Write(w io.Writer, o WriteOptions) (rows int64, err error) {
 		return b, nil
 	}
 	err = task.Read(func() error {
-		rows, err = f.Copy(w, r.Columns(), format.Options{NoHeader: o.NoHeader, Delimiter: o.Delimiter, EscapeFormulas: o.EscapeFormulas, Converter: r.inside().Converter(format.TypingOf(o.Times, o.Typed))}, next)
+		rows, err = f.Copy(w, r.Columns(), format.Options{NoHeader: o.NoHeader, Delimiter: o.Delimiter, EscapeFormulas: o.EscapeFormulas, Sheet: o.Sheet,
+			Converter: r.inside().Converter(format.TypingOf(o.Times, o.Typed))}, next)
 		return err
 	})
 	return rows, err

@@ -4,7 +4,8 @@ import (
 	"io"
 	"os"
 
-	_ "github.com/eau2db/eau2/engine/web" // files at https:// and s3://
+	_ "github.com/eau2db/eau2/engine/web"  // files at https:// and s3://
+	_ "github.com/eau2db/eau2/engine/xlsx" // Excel workbooks
 
 	"golang.org/x/term"
 )

@@ -176,9 +176,11 @@ func loadText(name, path string, o engine.LoadOptions) (string, error) {
 	for _, o := range [][2]string{
 		{"delimiter", o.CSV.Separator}, {"quote", o.CSV.Quote}, {"escape", o.CSV.Escape}, {"comment", o.CSV.Comment},
 		{"null", o.CSV.Null}, {"decimal", o.CSV.Decimal}, {"encoding", o.CSV.Encoding}, {"dates", o.Dates}, {"types", columnList(types, o.Kinds, true)},
+		{"sheet", o.Sheet}, {"range", o.Range},
 	} {
 		option(o[1] != "", "%s=%s", o[0], sql.QuoteString(o[1]))
 	}
+	option(o.AllText, "all_varchar=true")
 	option(o.CSV.Skip > 0, "skip=%d", o.CSV.Skip)
 	option(o.CSV.Totals != "", "totals=%s", sql.QuoteString(o.CSV.Totals))
 	option(o.OnError == engine.FailLoad, "on_error=fail")

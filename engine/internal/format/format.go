@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/fileformat"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/workbook"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -24,7 +25,13 @@ var formats = []*Format{
 	{fileformat.JSONL, newJSONL, nil},
 	{fileformat.Arrow, newArrow, openArrow},
 	{fileformat.Parquet, newParquet, openParquet},
+	XLSX,
 }
+
+// XLSX is the format of Excel. Importing engine/xlsx gives it its Writer. Package sor reads it.
+var XLSX = &Format{Format: fileformat.Excel, NewWriter: func(io.Writer, []column.Field, Options) (Writer, error) {
+	return nil, workbook.ErrNotLinked
+}}
 
 // Format is a file format, with the code that writes and reads it.
 type Format struct {

@@ -206,7 +206,7 @@ func TestArrow(t *testing.T) {
 }
 
 func TestColumnsReadBack(t *testing.T) {
-	for _, f := range formats {
+	for _, f := range linked {
 		if f.Open == nil {
 			continue
 		}
@@ -306,7 +306,7 @@ func FuzzTextReadsBack(f *testing.F) {
 
 func TestFolderHasFilesOfAllFormats(t *testing.T) {
 	dir, want := t.TempDir(), 0
-	for _, f := range formats {
+	for _, f := range linked {
 		for _, ending := range f.Endings {
 			want++
 			if err := os.WriteFile(filepath.Join(dir, "x"+ending), nil, 0o600); err != nil {
@@ -332,7 +332,7 @@ func TestFormatOfAFile(t *testing.T) {
 			t.Errorf("%s is %q, not %q", file, got, want)
 		}
 	}
-	if _, err := Named("xls"); err == nil || !strings.Contains(err.Error(), "the formats are sor, csv, tsv, json, jsonl, arrow and parquet") {
+	if _, err := Named("xls"); err == nil || !strings.Contains(err.Error(), "the formats are sor, csv, tsv, json, jsonl, arrow, parquet and xlsx") {
 		t.Errorf("error %v", err)
 	}
 }
@@ -348,7 +348,7 @@ func (l *limited) Write(b []byte) (int, error) {
 }
 
 func TestErrorsOfTheOutputEndTheWriting(t *testing.T) {
-	for _, f := range formats {
+	for _, f := range linked {
 		w, err := f.NewWriter(&limited{1 << 20}, []column.Field{{Name: "x", Type: column.String}}, Options{})
 		for i := 0; err == nil && i < 1000; i++ {
 			err = w.Write(batch([]column.Value{column.StringValue(strings.Repeat("x", 1<<16+i))}))
@@ -364,7 +364,7 @@ func TestErrorsOfTheOutputEndTheWriting(t *testing.T) {
 
 func TestCopyKeepsTheOrderOfTheBatches(t *testing.T) {
 	columns := []column.Field{{Name: "i", Type: column.Int}, {Name: "s", Type: column.String}}
-	for _, f := range formats {
+	for _, f := range linked {
 		if f.Open != nil {
 			continue
 		}
@@ -400,7 +400,7 @@ func TestCopyKeepsTheOrderOfTheBatches(t *testing.T) {
 func TestErrorsEndACopy(t *testing.T) {
 	columns := []column.Field{{Name: "s", Type: column.String}}
 	row, failed := []column.Value{column.StringValue(strings.Repeat("x", 1<<12))}, errors.New("failed")
-	for _, f := range formats {
+	for _, f := range linked {
 		left := 1000 // SoR keeps the first 500 until it knows their types
 		next := func() (*vector.Batch, error) {
 			if left--; left < 0 {
@@ -453,5 +453,15 @@ func BenchmarkWrite(b *testing.B) {
 				written(b, format, Options{}, names, rows)
 			}
 		})
+	}
+}
+
+// linked has the formats whose code is in this package.
+var linked = slices.DeleteFunc(slices.Clone(formats), func(f *Format) bool { return f == XLSX })
+
+func TestWorkbooksNeedAnImport(t *testing.T) {
+	const want = `import _ "github.com/eau2db/eau2/engine/xlsx"`
+	if _, err := XLSX.NewWriter(io.Discard, nil, Options{}); err == nil || !strings.Contains(err.Error(), want) {
+		t.Error(err)
 	}
 }

@@ -1,6 +1,7 @@
 package format
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -26,6 +27,10 @@ type Options struct {
 	EscapeFormulas bool
 	// Compression is gzip, zstd, snappy or Uncompressed. "" is that of the format.
 	Compression string
+	// Sheet is the name of the sheet of xlsx. "" is Sheet1.
+	Sheet string
+	// Macros marks xlsx as a workbook that may have macros, as the extension .xlsm requires.
+	Macros bool
 	// Converter has the kinds of the columns, and says which of them arrow and parquet convert. json
 	// and jsonl write nested values without quotes.
 	Converter
@@ -52,7 +57,13 @@ func (f *Format) Ending(o Options) string {
 
 // Check returns an error if files of the format cannot be written in this way.
 func (f *Format) Check(o Options) error {
-	if f.Name != "csv" && f.Name != "tsv" && (o.NoHeader || o.Delimiter != 0 || o.Null != "" || o.EscapeFormulas) {
+	if f != XLSX && o.Sheet != "" {
+		return fmt.Errorf("%s has no sheets: xlsx has", f.Name)
+	}
+	if f == XLSX && (o.Delimiter != 0 || o.Null != "") {
+		return errors.New("xlsx has no delimiter or text for NULL: csv and tsv have")
+	}
+	if f != XLSX && f.Name != "csv" && f.Name != "tsv" && (o.NoHeader || o.Delimiter != 0 || o.Null != "" || o.EscapeFormulas) {
 		return fmt.Errorf("%s has no header, delimiter, text for NULL or formulas: csv and tsv have", f.Name)
 	}
 	possible := []string{"", Uncompressed, "gzip", "zstd"}

@@ -60,12 +60,12 @@ func (c *Converter) members(name string, members []collate.Member, n int, each e
 	}
 	each(func(row int, v column.Value) bool {
 		if jsontext.First(v.Str) != '{' {
-			c.warn(name, otherType, v.Str)
+			c.Lose(name, otherType, v.Str)
 			return false
 		}
 		for key, part := range jsontext.Members(v.Str) {
 			if all := parts[jsontext.Text(key)]; all == nil {
-				c.warn(name, "members that its type does not have are left out", jsontext.Text(key))
+				c.Lose(name, "members that its type does not have are left out", jsontext.Text(key))
 			} else if all[row] == "" {
 				all[row] = part
 			}
@@ -85,7 +85,7 @@ func (c *Converter) elements(name string, t collate.Type, n int, each eachValue)
 	offsets = make([]int32, n+1)
 	each(func(row int, v column.Value) bool {
 		if first := jsontext.First(v.Str); isMap && first != '{' || !isMap && first != '[' {
-			c.warn(name, otherType, v.Str)
+			c.Lose(name, otherType, v.Str)
 			return false
 		}
 		for key, part := range jsontext.Members(v.Str) {
@@ -115,7 +115,7 @@ func (c *Converter) elements(name string, t collate.Type, n int, each eachValue)
 func (c *Converter) parts(name string, t collate.Type, parts []string) arrow.ArrayData {
 	var v vector.Vec
 	if nested.Decode(&v, parts, &t); len(v.Lost) > 0 {
-		c.warn(name, otherType, parts[v.Lost[0]])
+		c.Lose(name, otherType, parts[v.Lost[0]])
 	}
 	if !c.Converts(t.Kind) {
 		return arrowArray(&v).Data()
@@ -129,14 +129,14 @@ func (c *Converter) leaf(dst []byte, name string, t collate.Type, v column.Value
 	switch t.Of {
 	case column.Decimal:
 		if ok = putDecimal(dst, v.Float, int(min(t.Precision, maxDigits)), int(min(t.Scale, maxDigits))); !ok {
-			c.warn(name, "numbers with more digits than "+t.String()+" has became NULL", v.String())
+			c.Lose(name, "numbers with more digits than "+t.String()+" has became NULL", v.String())
 		}
 		return ok
 	case column.Interval:
 		return c.interval(dst, name, v.Str)
 	case column.Time:
 		if n, ok = times.ParseTimeOfDay(v.Str); !ok {
-			c.warn(name, "texts that are no times of day became NULL", v.Str)
+			c.Lose(name, "texts that are no times of day became NULL", v.Str)
 			return false
 		}
 	default:
@@ -162,12 +162,12 @@ func (c *Converter) instant(name string, k collate.Kind, text string) (n int64, 
 	}
 	at, ok := k.Time(text)
 	if !ok {
-		c.warn(name, "texts that are no times became NULL", text)
+		c.Lose(name, "texts that are no times became NULL", text)
 		return 0, false
 	}
 	n, _ = unit.Number(at)
 	if at.Clock = false; unit.Time(n) != at {
-		c.warn(name, lost+" left out", text)
+		c.Lose(name, lost+" left out", text)
 	}
 	return n, true
 }
@@ -178,7 +178,7 @@ const dayMicros = int64(times.Day / times.Micro)
 func (c *Converter) interval(dst []byte, name, text string) bool {
 	iv, ok := times.ParseInterval(text)
 	if !ok {
-		c.warn(name, "texts that are no intervals became NULL", text)
+		c.Lose(name, "texts that are no intervals became NULL", text)
 		return false
 	}
 	days, micros, most := int64(iv.Days), iv.Micros, int64(math.MaxInt64/1000)
@@ -192,11 +192,11 @@ func (c *Converter) interval(dst []byte, name, text string) bool {
 		}
 	}
 	if days != int64(int32(days)) || c.parquet && (iv.Months < 0 || days < 0) {
-		c.warn(name, "intervals that are negative or too long for this format became NULL", text)
+		c.Lose(name, "intervals that are negative or too long for this format became NULL", text)
 		return false
 	}
 	if c.parquet && micros%1000 != 0 {
-		c.warn(name, "digits beyond milliseconds are left out", text)
+		c.Lose(name, "digits beyond milliseconds are left out", text)
 	}
 	binary.LittleEndian.PutUint32(dst, uint32(iv.Months))
 	binary.LittleEndian.PutUint32(dst[4:], uint32(days))

@@ -56,7 +56,8 @@ type Converter struct {
 	warned  map[[2]string]bool
 }
 
-func (c *Converter) warn(name, what, text string) {
+// Lose warns of what happens to some values of a column, unless it has already. text is one of them.
+func (c *Converter) Lose(name, what, text string) {
 	if c.warned[[2]string{name, what}] || c.Warn == nil {
 		return
 	}

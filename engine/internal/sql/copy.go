@@ -54,7 +54,8 @@ func (p *parser) copy() (Statement, error) {
 	if st.Format == nil {
 		return nil, p.errorf(at, "the endings are "+format.Endings()+"; (FORMAT csv) writes CSV to any file", "%q does not have the ending of a known format", address.Parse(st.Path.Name))
 	}
-	if st.Options.Typing != format.Untyped && st.Format.Open == nil {
+	st.Options.Macros = strings.HasSuffix(strings.ToLower(address.Name(st.Path.Name)), ".xlsm")
+	if st.Options.Typing != format.Untyped && st.Format.Open == nil && st.Format != format.XLSX {
 		return nil, p.errorf(at, "", "%s has only strings for times and lists: parquet and arrow have types", st.Format.Name)
 	}
 	if err := st.Format.Check(st.Options); err != nil {
@@ -127,7 +128,7 @@ func (p *parser) copyOptions(usage string, set func(option) error) error {
 	return nil
 }
 
-const copyOptionsHint = "the options are FORMAT csv|tsv|json|jsonl|parquet|arrow|sor, HEADER true|false, DELIMITER character, NULL text, ESCAPE_FORMULAS true|false, TYPED true|false, COMPRESSION gzip|zstd|snappy|none and PARTITION_BY (column, …)"
+const copyOptionsHint = "the options are FORMAT csv|tsv|json|jsonl|parquet|arrow|sor|xlsx, HEADER true|false, SHEET name, DELIMITER character, NULL text, ESCAPE_FORMULAS true|false, TYPED true|false, COMPRESSION gzip|zstd|snappy|none and PARTITION_BY (column, …)"
 
 // copyOption sets an option.
 func (p *parser) copyOption(st *Copy, o option) (err error) {
@@ -148,6 +149,8 @@ func (p *parser) copyOption(st *Copy, o option) (err error) {
 		st.Options.Delimiter, err = p.delimiter(o, copyOptionsHint)
 	case "null", "nullstr":
 		st.Options.Null = o.value
+	case "sheet":
+		st.Options.Sheet = o.value
 	case "escape_formulas":
 		st.Options.EscapeFormulas, err = p.flag(o, copyOptionsHint)
 	case "times", "typed":

@@ -8,11 +8,13 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/times"
+	"github.com/eau2db/eau2/internal/workbook"
 	"github.com/eau2db/eau2/sor"
 )
 
-const fileOptionsHint = "format=sor|csv|json, delimiter=text, header=true|false, quote=character|none, escape=character, comment=text, skip=lines, totals=keep|skip, null=text, " +
-	"decimal=','|'.', dates=dmy|mdy, encoding=name, rows=key, types='column TYPE, …', filename=true|false, on_error=skip|fail, on_mismatch=null|skip|fail and sample=rows|all"
+const fileOptionsHint = "format=sor|csv|json|xlsx, delimiter=text, header=true|false, quote=character|none, escape=character, comment=text, skip=lines, totals=keep|skip, null=text, " +
+	"decimal=','|'.', dates=dmy|mdy, encoding=name, rows=key, sheet=name, range='B3:F100', types='column TYPE, …', all_varchar=true|false, " +
+	"filename=true|false, on_error=skip|fail, on_mismatch=null|skip|fail and sample=rows|all"
 
 const readOptionsHint = "the options are " + fileOptionsHint
 
@@ -30,7 +32,7 @@ func (p *parser) fileOption(o *sor.Options, given option) (known bool, err error
 	switch given.name {
 	case "format":
 		if o.Format, err = sor.ParseFormat(value); err != nil {
-			err = p.bad(given, "sor, csv or json", "")
+			err = p.bad(given, "sor, csv, json or xlsx", "")
 		}
 	case "delimiter", "delim", "sep":
 		if given.value == "" || strings.ContainsAny(given.value, "\"\n\r") {
@@ -82,6 +84,15 @@ func (p *parser) fileOption(o *sor.Options, given option) (known bool, err error
 		}
 	case "rows":
 		o.Rows = given.value
+	case "sheet":
+		o.Sheet = given.value
+	case "range":
+		o.Range = given.value
+		if _, invalid := workbook.ParseRange(o.Range); invalid != nil {
+			err = p.bad(given, "cells such as 'B3:F100', 'B3:F' or 'B3'", "")
+		}
+	case "all_varchar":
+		o.AllText, err = p.flag(given, "")
 	case "skip":
 		var n int64
 		n, err = p.count(given, 0)

@@ -142,7 +142,7 @@ func (p *queryParser) tableFunction(t *ast.Source) {
 }
 
 // readers has the functions of DuckDB that read a file in FROM.
-var readers = wordSet("read_csv", "read_csv_auto", "read_parquet", "parquet_scan", "read_json", "read_json_auto", "read_ndjson", "read_ndjson_auto")
+var readers = wordSet("read_csv", "read_csv_auto", "read_parquet", "parquet_scan", "read_json", "read_json_auto", "read_ndjson", "read_ndjson_auto", "read_xlsx")
 
 // reader reads read_csv('x.csv', …) as 'x.csv' with options.
 func (p *queryParser) reader(t *ast.Source) {
