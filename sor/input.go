@@ -235,8 +235,16 @@ func (in *Input) Head(ctx context.Context, size int) (*Input, error) {
 		return nil, nil
 	}
 	head := FromSource(fileformat.Uncompressed(in.name), bytes.NewReader(text))
-	head.part = true
+	head.part, head.sheet = true, in.sheet
 	return head, nil
+}
+
+// Borrow returns another Input for a single file that can be read more than once. It is valid until
+// in is closed, and its own Close does nothing.
+func (in *Input) Borrow() *Input {
+	other := *in
+	other.close = func() error { return nil }
+	return &other
 }
 
 // Close closes the input.

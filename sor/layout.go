@@ -136,6 +136,9 @@ func (rd *reader) detect(ctx context.Context) error {
 	_, n := separatorLine(text[from:])
 	from += n
 	h := newHead(text[from:], l.Delimiter)
+	if rd.o.notes != nil && len(h.rows) > 0 { // the text of a sheet needs no guesses
+		h.rows, h.width = h.rows[:1], len(h.rows[0])
+	}
 	given := rd.o.Header
 	if l.Format == Any && h.width < 2 && given == AnyHeader && !numbersBelow(h.rows) {
 		given = NoHeader // a list of anything, such as ls writes it

@@ -72,7 +72,7 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	}
 	if err != nil {
 		if ctx.Err() != nil {
-			rd.stopped(context.WithoutCancel(ctx))
+			rd.stopped(context.WithoutCancel(ctx), sheets)
 		}
 		return nil, nil, err
 	}
@@ -127,8 +127,9 @@ func (rd *reader) locateProblems(ctx context.Context) (err error) {
 }
 
 // stopped calls Use.Stopped.
-func (rd *reader) stopped(ctx context.Context) {
+func (rd *reader) stopped(ctx context.Context, all sheets) {
 	if u := rd.o.Use; u != nil && u.Stopped != nil && rd.report != nil && rd.locateProblems(ctx) == nil {
+		all.report(rd.report, &rd.o)
 		u.Stopped(rd.report)
 	}
 }

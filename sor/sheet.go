@@ -155,7 +155,7 @@ func (s *sheet) write(r workbook.Row) error {
 
 // writeLine writes fields, each of which has a comma after it.
 func (s *sheet) writeLine(line []byte, row int) error {
-	if s.bytes += int64(len(line)); s.bytes > workbook.Limit(s.packed) { // each cell may repeat a long string
+	if s.bytes += int64(len(line)); s.bytes > workbook.Limit(s.packed) { // even empty cells take a comma
 		return workbook.TooLarge(s.packed)
 	}
 	if s.rowOfLine(s.lines+1) != int64(row) {

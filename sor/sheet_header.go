@@ -122,11 +122,13 @@ func usedColumns(rows []workbook.Row) []int {
 	return slices.Sorted(maps.Keys(used))
 }
 
-// headOfRows returns the used columns of some rows as the head of a CSV, with an empty row for each
-// gap. index has the position among rows for each row of the head.
+// headOfRows returns the first used columns of some rows as the head of a CSV, with an empty row
+// for each gap. index has the position among rows for each row of the head.
 func headOfRows(rows []workbook.Row) (h head, index []int) {
+	const most = 500 // columns; each takes memory in all rows
 	var text []byte
 	used := usedColumns(rows)
+	used = used[:min(len(used), most)]
 	for i, r := range rows {
 		if i > 0 && r.Number > rows[i-1].Number+1 {
 			text, index = append(text, strings.Repeat(`"",`, len(used)-1)+"\"\"\n"...), append(index, i)

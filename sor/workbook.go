@@ -67,14 +67,15 @@ func (in *Input) convertSheet(ctx context.Context, o *Options) error {
 	case o.CSV.Skip > 0:
 		area.Top = max(area.Top, 1) + min(o.CSV.Skip, workbook.MaxRows)
 	}
-	f, err := tempfile.SpaceOf(ctx, o.Temp).CreateTemp()
+	temp := tempfile.SpaceOf(ctx, o.Temp)
+	f, err := temp.CreateTemp()
 	if err != nil {
 		return err
 	}
 	closeInput := in.close
 	in.close = func() error { return errors.Join(closeInput(), f.Close()) }
 	s := &sheet{file: in.name, o: o, area: area, out: bufio.NewWriterSize(f, 64<<10), packed: in.source.Size()}
-	s.Sheet, err = workbook.Read(ctx, workbook.Request{File: io.NewSectionReader(in.source, 0, s.packed), Sheet: o.Sheet, Memory: o.Memory}, s.add)
+	s.Sheet, err = workbook.Read(ctx, workbook.Request{File: io.NewSectionReader(in.source, 0, s.packed), Sheet: o.Sheet, Memory: o.Memory, Temp: temp}, s.add)
 	if err == nil {
 		err = s.end()
 	}

@@ -147,6 +147,9 @@ func (b *book) release() {
 	if b.held > 0 {
 		b.Memory.Shrink(b.held)
 	}
+	if b.strings.rest != nil {
+		b.strings.rest.Close()
+	}
 }
 
 // entryBytes is about the memory of an entry of a list or map, without its strings.
@@ -277,38 +280,5 @@ func (b *book) readStyles(x *scanner) {
 		case "dxfs": // conditional formats have numbers of their own
 			x.skip()
 		}
-	}
-}
-
-// sharedStrings has the strings of a workbook in blocks, so that none is copied as they grow.
-type sharedStrings struct {
-	blocks [][]byte
-	places []stringPlace
-}
-
-type stringPlace struct{ block, from, to uint32 }
-
-func (s *sharedStrings) at(i int) []byte {
-	p := s.places[i]
-	return s.blocks[p.block][p.from:p.to]
-}
-
-func (b *book) readStrings(x *scanner) {
-	const blockBytes, placeBytes = 64 << 10, 24 // a place with its share of a slice that grows
-	var text []byte
-	for name := range x.elements {
-		if string(name) != "si" {
-			continue
-		}
-		text = x.richText(text[:0])
-		s := &b.strings
-		last := len(s.blocks) - 1
-		if last < 0 || len(s.blocks[last])+len(text) > cap(s.blocks[last]) {
-			b.use(x, max(blockBytes, len(text)))
-			s.blocks, last = append(s.blocks, make([]byte, 0, max(blockBytes, len(text)))), last+1
-		}
-		b.use(x, placeBytes)
-		from := len(s.blocks[last])
-		s.blocks[last], s.places = append(s.blocks[last], text...), append(s.places, stringPlace{uint32(last), uint32(from), uint32(from + len(text))})
 	}
 }

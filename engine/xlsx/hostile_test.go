@@ -90,7 +90,7 @@ func TestRepeatedStringsCountTowardsTheLimit(t *testing.T) {
 func TestSharedStringsCountTowardsTheMemory(t *testing.T) {
 	t.Chdir(t.TempDir())
 	e := OpenEngine(t, engine.Options{Memory: 8 << 20})
-	book(grid("v;1")).with("xl/strings.xml", "<sst>"+strings.Repeat("<si/>", 500_000)+"</sst>").save(t, "a.xlsx")
+	book(grid("v;1")).with("xl/strings.xml", "<sst>"+strings.Repeat("<si/>", 1_500_000)+"</sst>").save(t, "a.xlsx")
 	check(t, e, "FROM 'a.xlsx'", "error: the strings and styles of a workbook")
 	if used := MemoryUsed(e); used != 0 {
 		t.Errorf("%d bytes stay in use", used)

@@ -28,6 +28,8 @@ func builtIn(id int) (f numberFormat) {
 	return f
 }
 
+const maxFormat = 255 // as in Excel
+
 // parseFormat reads the first section of a format, which is for positive numbers.
 func parseFormat(s string) (f numberFormat) {
 	var marks, pattern []byte // all but the literal text; that text with the digits
@@ -55,7 +57,7 @@ func parseFormat(s string) (f numberFormat) {
 		}
 	}
 	m := strings.ToLower(string(marks))
-	if len(m) > 1 && strings.Trim(m, "0") == "" {
+	if len(m) > 1 && len(s) <= maxFormat && strings.Trim(m, "0") == "" {
 		return numberFormat{code: strings.TrimSpace(string(pattern))}
 	}
 	whole, _, _ := strings.Cut(m, "s.0") // the fraction of a second has digits, too

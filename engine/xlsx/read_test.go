@@ -26,6 +26,7 @@ const (
 
 func TestTheTableIsFound(t *testing.T) {
 	e := open(t)
+	lines := strings.Repeat("x,y,z\n", 20000) // more than the head of a CSV
 	for i, c := range []struct {
 		cells, options, want string
 		warnings             []string
@@ -34,6 +35,8 @@ func TestTheTableIsFound(t *testing.T) {
 		{";;|a|b;|1|x;;;", "", "a|b;1|'x", nil},
 		{"a|b", "", "a|b", nil},
 		{"1|x;2|y", "", "c0|c1;1|'x;2|'y", nil},
+		{"a|b;---|---;x|y", "", "a|b;'---|'---;'x|'y", nil},
+		{"a|b;1|" + lines, "", "a|b;1|'" + lines, nil},
 		{"'007;'008", "", "c0;'007;'008", nil},
 		{"a||a|Unit\n price;1|2|3|4", "", "a|c1|a_2|Unit price;1|2|3|4", nil},
 		{"a||b;1||2", "", "a|b;1|2", nil},
@@ -261,4 +264,39 @@ func TestEveryWayToAFile(t *testing.T) {
 			t.Errorf("%+v, %v", r, err)
 		}
 	}
+}
+
+func TestStringsBeyondThoseInMemory(t *testing.T) {
+	e := open(t)
+	const n = 6000 // of 1,000 bytes each
+	var shared, rows strings.Builder
+	for i := range n {
+		fmt.Fprintf(&shared, "<si><t>s%0999d</t></si><si/>", i)
+		fmt.Fprintf(&rows, `<row><c><v>%d</v></c><c t="s"><v>%d</v></c><c t="s"><v>%d</v></c><c t="s"><v>%d</v></c></row>`, i, 2*i, 2*(i*7%n), 2*i+1)
+	}
+	book(grid("i|a|b|c")+rows.String()).with("xl/strings.xml", "<sst>"+shared.String()+"</sst>").save(t, "a.xlsx")
+	check(t, e, "SELECT COUNT(*) AS n FROM 'a.xlsx' WHERE SUBSTR(a, 2)::INT = i AND SUBSTR(b, 2)::INT = i * 7 % 6000 AND LENGTH(a || b || c) = 2000", "n;6000")
+}
+
+// once runs each statement as the last one.
+type once struct{ *engine.Engine }
+
+func (e once) Query(ctx context.Context, text string, args ...any) (*engine.Rows, error) {
+	return e.Engine.Query(engine.Once(ctx), text, args...)
+}
+
+func TestALastStatementStreamsTheSheet(t *testing.T) {
+	e := open(t)
+	const row = "1|1|some text that makes the rows longer;"
+	book(grid("Title;a|b|c;"+strings.Repeat(row, 3000)+"2|0.5|x;"+strings.Repeat(row, 500)+"Total|3500.5"), grid("v")).save(t, "a.xlsx")
+	others, title, totals := "not 'S2'", "above the table", "has totals"
+	check(t, once{e}, "SELECT SUM(a) AS n FROM 'a.xlsx'", "n;3502", others, title, totals)
+	check(t, once{e}, "SELECT a FROM 'a.xlsx' LIMIT 1", "a;1", others, title)
+	if Core(e).HasCached("a.xlsx") {
+		t.Error("it was loaded")
+	}
+	check(t, once{e}, "SELECT SUM(b) AS n FROM 'a.xlsx'", "n;3500.5", others, title, totals)
+	check(t, once{e}, "SELECT COUNT(*) AS n FROM 'a.xlsx' x JOIN 'a.xlsx' y ON x.a = 2 * y.a", "n;3500", others, title, totals)
+	check(t, once{e}, "FROM read_xlsx('a.xlsx', sheet = 3)", "error: no sheet '3'")
+	check(t, e, "SELECT MAX(c) AS c FROM 'a.xlsx'", "c;'x", others, title, totals)
 }

@@ -15,7 +15,7 @@ type rowReader struct {
 	row   workbook.Row
 	text  []byte // of the cells of the row
 	value []byte // of the current cell, as the file has it
-	size  int    // of the row, with its shared strings
+	total int64  // bytes of the text of all rows
 }
 
 // readRows passes the rows of a sheet to yield, and returns the merged cells that span rows.
@@ -25,7 +25,11 @@ func (b *book) readRows(x *scanner, yield func(workbook.Row) error) (merged []wo
 		switch string(name) {
 		case "sheetData":
 			for range x.elements {
-				if r.readRow(); len(r.row.Cells) > 0 && x.err == nil {
+				r.readRow()
+				if r.total += int64(len(r.text)); r.total > workbook.Limit(b.File.Size()) { // each cell may repeat a long string
+					x.fail(workbook.TooLarge(b.File.Size()))
+				}
+				if len(r.row.Cells) > 0 && x.err == nil {
 					x.fail(yield(r.row))
 				}
 			}
@@ -48,7 +52,7 @@ func (r *rowReader) readRow() {
 	if number <= r.row.Number || number > workbook.MaxRows {
 		x.damaged("after row %d comes one that is out of order, or beyond the %d rows of a sheet", r.row.Number, workbook.MaxRows)
 	}
-	r.row, r.text, r.size = workbook.Row{Number: number, Cells: r.row.Cells[:0]}, r.text[:0], 0
+	r.row, r.text = workbook.Row{Number: number, Cells: r.row.Cells[:0]}, r.text[:0]
 	for name := range x.elements {
 		if string(name) != "c" {
 			x.skip()
@@ -67,7 +71,7 @@ func (r *rowReader) readRow() {
 		col = next
 		if typ, text, ok := r.readCell(); ok {
 			r.row.Cells = append(r.row.Cells, workbook.Cell{Column: col, Type: typ, Text: text})
-			if r.size += len(text); r.size > maxToken {
+			if len(r.text) > maxToken {
 				x.fail(errToken)
 			}
 		}
@@ -110,10 +114,13 @@ func (r *rowReader) readCell() (typ workbook.Type, text []byte, ok bool) {
 	case !found, formula && r.stale && stored == 'n' && string(value) == "0": // XlsxWriter stores 0 for all
 		return workbook.Uncomputed, nil, formula
 	case stored == 's':
-		if i := index(value); i >= 0 && i < len(r.strings.places) {
-			return workbook.Text, r.strings.at(i), true
+		if i := index(value); i >= 0 && i < len(r.strings.ends) {
+			shared, err := r.strings.at(i)
+			x.fail(err)
+			typ, r.text = workbook.Text, append(r.text, shared...)
+		} else {
+			x.damaged("a cell of row %d refers to a string that is missing", r.row.Number)
 		}
-		x.damaged("a cell of row %d refers to a string that is missing", r.row.Number)
 	case stored == 'b':
 		typ, r.text = workbook.Bool, strconv.AppendBool(r.text, string(value) == "1" || string(value) == "true")
 	case stored == 'n':

@@ -7,6 +7,7 @@ import (
 	"io"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/tempfile"
 )
 
 // ErrNotLinked is the error of a program that does not import engine/xlsx.
@@ -23,7 +24,8 @@ type Request struct {
 	File *io.SectionReader
 	// Sheet is a name, or a number from 1. "" is the first visible sheet that has values.
 	Sheet  string
-	Memory column.Budget // nil means no limit
+	Memory column.Budget   // nil means no limit
+	Temp   *tempfile.Space // for strings beyond some megabytes
 }
 
 // Sheet is what Read has found besides the rows.

@@ -20,6 +20,7 @@ type fileSet struct {
 	among      []string     // all files, if those beyond some count for the types; see openSampled
 	all        int          // the number of files, if it is known
 	how        *sor.Options // to read them with; may be nil
+	sheet      *sheetText   // nil unless a statement has unpacked the file
 }
 
 // fileSetTable is the table that was made from a fileSet.
@@ -72,6 +73,9 @@ func (f fileSet) options() string {
 func (f fileSet) name() string { return objstore.Name(f.path) }
 
 func (f fileSet) open() (*sor.Input, error) {
+	if in := f.sheet.borrow(f.path); in != nil {
+		return in, nil
+	}
 	if f.some == nil {
 		return sor.Open(f.path)
 	}

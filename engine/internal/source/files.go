@@ -143,11 +143,16 @@ func (s *Files) open(ctx context.Context, f *file) (Table, []string, error) {
 				return t, warnings, err
 			}
 		}
+		if task.IsOnce(ctx) { // later queries should find all columns, since a workbook is slow to read
+			if err := c.holdSheet(ctx, f, stamp); err != nil {
+				return nil, nil, err
+			}
+		}
 		size = f.sampleBytes
 	}
 	if size > 0 {
 		if t := c.sample(ctx, f.fileSet, size); t != nil {
-			return t, nil, nil
+			return t, t.warnings, nil
 		}
 	}
 	return c.prunedTable(ctx, f.fileSet)
@@ -350,6 +355,7 @@ func (s *Files) Warnings() (all []string) {
 func (s *Files) Release() {
 	for _, f := range s.files {
 		f.replace(nil, nil)
+		f.sheet.release()
 	}
 	s.files = nil
 }

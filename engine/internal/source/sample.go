@@ -25,7 +25,8 @@ var errSchemaChanged = errors.New("the first rows of the file are not like the o
 type sample struct {
 	*cluster.Table
 	*sampled
-	shapes collate.Kinds // see checkShapes
+	shapes   collate.Kinds // see checkShapes
+	warnings []string      // about the sheet of a workbook
 }
 
 // FirstRows tells the binder that the files have more rows.
@@ -81,7 +82,7 @@ func (c *Cache) sample(ctx context.Context, f fileSet, size int) *sample {
 	if fileformat.Uncompressed(name) != name {
 		s.textBytes *= 4
 	}
-	return &sample{Table: t, sampled: s}
+	return &sample{Table: t, sampled: s, warnings: load.Warnings(f.name(), &sor.Report{Sheets: report.Sheets})}
 }
 
 // sameKind reports whether a reader's kinds are the same. The order of dates is not up to it, and
