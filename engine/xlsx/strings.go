@@ -41,7 +41,7 @@ func (b *book) readStrings(x *scanner) {
 			continue
 		}
 		s.window = x.richText(s.window)
-		b.use(x, 8) // with the room of a slice that grows
+		b.use(x, 8)                                                       // with the room of a slice that grows
 		if int64(s.from+len(s.window)) >= workbook.Limit(b.File.Size()) { // UTF-8 may be longer than UTF-16
 			x.fail(workbook.TooLarge(b.File.Size()))
 		}

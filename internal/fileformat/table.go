@@ -69,7 +69,7 @@ var table = []*Format{
 }
 
 const (
-	saveAsXLSX = "save it as .xlsx, as soffice --headless --convert-to xlsx FILE does"
+	saveAsXLSX = "save it as .xlsx in Excel or LibreOffice"
 	export     = "export the table as Parquet or CSV with the program that wrote it"
 )
 

@@ -56,7 +56,7 @@ type Converter struct {
 	warned  map[[2]string]bool
 }
 
-// Lose warns of what happens to some values of a column, unless it has already. text is one of them.
+// Lose warns once of what happens to some values of a column. text is one of them.
 func (c *Converter) Lose(name, what, text string) {
 	if c.warned[[2]string{name, what}] || c.Warn == nil {
 		return
