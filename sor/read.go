@@ -35,6 +35,10 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	if err := in.Unpack(ctx, o); err != nil {
 		return nil, nil, err
 	}
+	sheets, err := in.sheets(&o)
+	if err != nil {
+		return nil, nil, err
+	}
 	if in.files != nil {
 		one, err := in.concatenate(ctx, &o)
 		if err != nil {
@@ -64,10 +68,11 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	}
 	if row := (*RowError)(nil); errors.As(err, &row) {
 		err = errors.Join(err, in.joined.locate(ctx, &row.Problem))
+		sheets.locate(&row.Problem)
 	}
 	if err != nil {
 		if ctx.Err() != nil {
-			rd.stopped(context.WithoutCancel(ctx))
+			rd.stopped(context.WithoutCancel(ctx), sheets)
 		}
 		return nil, nil, err
 	}
@@ -81,6 +86,7 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	if in.joined != nil {
 		in.joined.complete(rd.report)
 	}
+	sheets.report(rd.report, &o)
 	for _, d := range rd.dicts {
 		if d == nil {
 			dicts = append(dicts, nil)
@@ -121,8 +127,9 @@ func (rd *reader) locateProblems(ctx context.Context) (err error) {
 }
 
 // stopped calls Use.Stopped.
-func (rd *reader) stopped(ctx context.Context) {
+func (rd *reader) stopped(ctx context.Context, all sheets) {
 	if u := rd.o.Use; u != nil && u.Stopped != nil && rd.report != nil && rd.locateProblems(ctx) == nil {
+		all.report(rd.report, &rd.o)
 		u.Stopped(rd.report)
 	}
 }
