@@ -119,24 +119,27 @@ func (sh *shell) candidates(text, after string) (word string, found []candidate)
 		word = text[start:]
 		switch previous := previousWord(text[:start-1]); previous {
 		case "LOAD", "FROM", "JOIN", "TO", ",":
-			return word, fileCandidates(word, string(quote), sh.env.getenv)
+			found = fileCandidates(word, string(quote), sh.env.getenv)
 		}
-		return word, nil
+		if quote == '\'' || sh.dialect == "mysql" { // it begins a string
+			return word, found
+		}
 	}
-	word = lastWord(text)
-	if quote == '`' {
-		word = text[start:]
+	if quote == 0 {
+		word = lastWord(text)
+		return word, sh.nameCandidates(text, after, word, "")
 	}
-	return word, sh.nameCandidates(text, after, word, quote == '`')
+	word = text[start:]
+	if names := sh.nameCandidates(text, after, word, string(quote)); len(names) > 0 {
+		return word, names
+	}
+	return word, found
 }
 
-// nameCandidates completes a name or a keyword of a statement. quoted says that the word follows a
-// backquote.
-func (sh *shell) nameCandidates(text, after, word string, quoted bool) []candidate {
-	head := strings.TrimSuffix(text, word)
-	if quoted {
-		head = strings.TrimSuffix(head, "`")
-	}
+// nameCandidates completes a name or a keyword of a statement. quote is the one that the word
+// follows, or "".
+func (sh *shell) nameCandidates(text, after, word, quote string) []candidate {
+	head := strings.TrimSuffix(text, quote+word)
 	qualifier := ""
 	if strings.HasSuffix(head, ".") {
 		qualifier = strings.Trim(lastWord(strings.TrimSuffix(head, ".")), "`")
@@ -144,7 +147,7 @@ func (sh *shell) nameCandidates(text, after, word string, quoted bool) []candida
 	ctx, cancel := context.WithTimeout(context.Background(), completionTime)
 	defer cancel()
 	tables, _ := sh.session.Tables(ctx) // if this fails, there are still the keywords
-	c := collector{word: word, quoted: quoted}
+	c := collector{word: word, quote: quote}
 	files := sh.filesRead(ctx, text+word+after)
 	clause, previous := lastClause(head)
 	switch {
@@ -152,7 +155,7 @@ func (sh *shell) nameCandidates(text, after, word string, quoted bool) []candida
 		c.addColumns(mentioned(append(files, tables...), qualifier, text+word+after))
 	case slices.Contains(beforeTables, previous) || previous == "," && clause == "FROM":
 		c.addTables(tables)
-	case quoted:
+	case quote != "":
 		c.addColumns(mentioned(append(files, tables...), "", text+word+after))
 		c.addTables(tables)
 	case following[previous] != "":
@@ -199,9 +202,9 @@ func (sh *shell) filesRead(ctx context.Context, text string) []engine.TableInfo 
 
 // collector gathers the candidates for a word.
 type collector struct {
-	word   string
-	quoted bool
-	found  []candidate
+	word  string
+	quote string // that is open before it, or ""
+	found []candidate
 }
 
 // add adds a candidate if it begins with the word.
@@ -213,8 +216,8 @@ func (c *collector) add(text, after string) {
 
 func (c *collector) addName(name, after string) {
 	switch {
-	case c.quoted:
-		c.add(name, "`"+after)
+	case c.quote != "":
+		c.add(strings.ReplaceAll(name, c.quote, c.quote+c.quote), c.quote+after)
 	case len(name) >= len(c.word) && strings.EqualFold(name[:len(c.word)], c.word):
 		c.found = append(c.found, candidate{quoteName(name), after})
 	}
@@ -277,7 +280,7 @@ func mentioned(tables []engine.TableInfo, qualifier, text string) []engine.Table
 		if qualifier != "" && (strings.EqualFold(t.Name, qualifier) || hasAlias(text, t.Name, qualifier)) {
 			return []engine.TableInfo{t}
 		}
-		if words[strings.ToLower(t.Name)] || !isPlainName(t.Name) && (strings.Contains(text, "`"+t.Name+"`") || strings.Contains(text, "'"+t.Name+"'")) {
+		if words[strings.ToLower(t.Name)] || !isPlainName(t.Name) && (strings.Contains(text, "`"+t.Name+"`") || strings.Contains(text, `"`+t.Name+`"`) || strings.Contains(text, "'"+t.Name+"'")) {
 			named = append(named, t)
 		}
 	}

@@ -47,6 +47,9 @@ func TestCompletion(t *testing.T) {
 		{"", "select proj| from authors", "select proj| from authors", ""}, // not one of authors
 		{"", "select full| from authors", "select `full name`| from authors", ""},
 		{"", "select `fu| from authors", "select `full name`| from authors", ""},
+		{"", `select id, "fu| from authors`, `select id, "full name"| from authors`, ""},
+		{"", `select * from "odd|`, `select * from "odd name" |`, ""},
+		{"", `select * from "us|`, `select * from "users.sor"|`, ""},
 		{"", "select c.comm| from commits c", "select c.committer| from commits c", ""},
 		{"", "select * from authors a join commits c on c.author = a.|", "select * from authors a join commits c on c.author = a.|", "`full name`  id\n"},
 		{"select * from `odd name` as o, commits c\n", "where O.|", "where O.oddity|", ""},
