@@ -81,7 +81,7 @@ func (c *chart) choose(kind func(i int) engine.Kind) {
 		switch {
 		case i == 0 && (len(c.columns) > 1 || !number):
 			c.label, c.numeric = 0, number
-		case i == 1 && len(c.columns) == 3 && column.Type == engine.String && c.columns[0].Type == engine.String:
+		case i == 1 && len(c.columns) == 3 && column.Type == engine.String && kind(1) != engine.Amount && c.columns[0].Type == engine.String:
 			if c.by = 1; kind(1).IsTime() && !kind(0).IsTime() {
 				c.label, c.by, c.numeric = 1, 0, false
 			}

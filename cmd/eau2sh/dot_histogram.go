@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -79,7 +78,7 @@ func (sh *shell) histogram(ctx context.Context, source string) (*list, error) {
 		label := b.From + " to <" + b.To
 		switch {
 		case d.Kind != "histogram":
-			label = cmp.Or(b.From, "''")
+			label = b.From
 		case b.From == "":
 			label = "<" + b.To
 		case b.To == "":
@@ -90,8 +89,8 @@ func (sh *shell) histogram(ctx context.Context, source string) (*list, error) {
 		bars.add(stringOf(label), intOf(b.Count))
 		others -= b.Count
 	}
-	if others > 0 {
-		bars.add(stringOf("(others)"), intOf(others))
+	if others > 0 && err == nil { // their bar would dwarf the rest
+		sh.note("other values are in " + thousands(others) + " of " + thousands(st.Rows) + " rows")
 	}
 	if st.Nulls > 0 {
 		bars.add(engine.NullValue(engine.String), intOf(st.Nulls))

@@ -26,7 +26,8 @@ FROM histogram(t, n);
 .histogram t nam`
 	stdout, stderr, _ := newProgram(t).run("--keep-going", "-e", script)
 	golden(t, "histograms.txt", stdout)
-	if !strings.HasSuffix(stderr, ".histogram TABLE COLUMN draws it\nerror: unknown column nam\ndid you mean `a name`?\n") {
+	if !strings.Contains(stderr, "other values are in 21 of 100 rows\n") ||
+		!strings.HasSuffix(stderr, ".histogram TABLE COLUMN draws it\nerror: unknown column nam\ndid you mean `a name`?\n") {
 		t.Errorf("stderr: %s", stderr)
 	}
 }

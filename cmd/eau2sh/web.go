@@ -27,7 +27,7 @@ func (sh *shell) serveWeb(ctx context.Context, o options) (err error) {
 		sh.report(err)
 	}
 	server, err := webui.Listen(webui.Options{
-		DB: s.db, Conn: s.Conn, Shell: &webShell{sh: sh, views: o.opensViews()}, Port: o.webPort,
+		DB: s.db, Conn: s.Conn, Shell: &webShell{sh: sh, views: o.opensViews(), readOnly: o.engine.ReadOnly}, Port: o.webPort,
 		Title: o.webTitle(), Cluster: o.node.addr != "", Dialect: sh.dialect, Timeout: sh.settings.timeout,
 		TempDir:  o.engine.TempDir,
 		NextLink: func(link string) { fmt.Fprintf(sh.env.stdout, "For another tab: %s\n", link) },
@@ -91,9 +91,10 @@ func (sh *shell) openBrowser(command []string, link string) {
 
 // webShell lends the page the completion, history and rules of a shell. It is a webui.Shell.
 type webShell struct {
-	mu    sync.Mutex // guards the history of sh, and the files that it has read
-	sh    *shell
-	views bool // see options.opensViews
+	mu       sync.Mutex // guards the history of sh, and the files that it has read
+	sh       *shell
+	views    bool // see options.opensViews
+	readOnly bool
 }
 
 func (w *webShell) Complete(before, after string) (string, []webui.Candidate) {
@@ -134,6 +135,8 @@ func (w *webShell) Keywords() []string           { return slices.Collect(maps.Ke
 func (w *webShell) Arguments(text string) []any  { return w.sh.arguments(text) }
 func (w *webShell) QuoteName(name string) string { return quoteName(name) }
 
+func (w *webShell) Volatile(query string) bool { return traitsOf(statement{text: query}).volatile }
+
 func (w *webShell) Advise(err error) string {
 	return strings.TrimSpace(advise(err, w.sh.node.addr != ""))
 }
@@ -144,6 +147,9 @@ func (w *webShell) Progress(p engine.Progress) string {
 }
 
 func (w *webShell) Open(ctx context.Context, path string) (script, table string) {
+	if w.readOnly {
+		return "SELECT * FROM " + quoteString(filepath.ToSlash(path)), ""
+	}
 	tables, _ := w.sh.session.Tables(ctx) // if this fails, so does the script
 	taken := make([]load, len(tables))
 	for i, t := range tables {

@@ -1,9 +1,12 @@
 // The page of eau2sh --web, used as people use it. The guards of the server have tests in Go.
 
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { open, start, visit } from './tab.js';
 
@@ -132,6 +135,33 @@ test('the grid draws only what is visible, and says that there is more', async (
   assert.ok(await page.locator('#grid .cell').count() < 1000);
 });
 
+test('selected cells are copied for a spreadsheet, in which text stays text', async (t) => {
+  const { page, run, press } = await open(t, [], {}, { permissions: ['clipboard-read', 'clipboard-write'] });
+  const copied = () => press('Control+c').then(() => page.evaluate(() => navigator.clipboard.readText()));
+  await run(`FROM (VALUES ('=1+1', -1), ('a"b', NULL), ('c', 3)) AS v ("@a", n)`);
+  await press('Alt+3', 'ArrowDown');
+  assert.equal(await copied(), '=1+1');
+  await press('Shift+ArrowDown', 'Shift+ArrowRight');
+  assert.equal(await copied(), `'=1+1\t-1\n"a""b"\t`);
+  await press('Control+a');
+  assert.equal(await page.locator('#grid .selected').count(), 8);
+  assert.match(await copied(), /^'@a\tn\n[^]*\nc\t3$/);
+});
+
+test('a profile closes when it is out of date', async (t) => {
+  const { page, see, run } = await open(t, ['sales.csv'], sales);
+  await page.click('#tables >> text=units');
+  await see('#profile', 'Histogram');
+  await run('SELECT price FROM sales');
+  assert.ok(await page.isVisible('#profile'), 'a query changes no table');
+  await run('DELETE FROM sales WHERE units > 50; SELECT units FROM sales');
+  assert.ok(await page.isHidden('#profile'));
+  await page.click('#grid [role=columnheader]');
+  await see('#profile', 'rows51');
+  await run('SELECT 1');
+  assert.ok(await page.isHidden('#profile'));
+});
+
 test('profiles and charts with the keyboard alone', async (t) => {
   const { page, see, run, texts, press } = await open(t, ['sales.csv'], sales);
   await see('#tables', 'units');
@@ -160,7 +190,12 @@ test('profiles and charts with the keyboard alone', async (t) => {
   assert.equal(await page.inputValue('select[aria-label=Type]'), 'scatter');
   await see('#chart-note', '9 values left out');
   await page.selectOption('select[aria-label=Type]', 'line');
-  assert.equal(await page.locator('#chart-area .line').count(), 1);
+  await run('SELECT price, units FROM sales WHERE units > 3');
+  assert.equal(await page.locator('#chart-area .line').count(), 1, 'the choice holds for the same columns');
+  await run("SELECT day, 'k' || units % 20, price FROM sales");
+  await see('#chart-note', '8 of 20 series left out');
+  await run('SELECT region FROM sales');
+  await see('#chart-area', 'Nothing to draw');
 });
 
 test('charts of awkward numbers have finite coordinates', async (t) => {
@@ -206,6 +241,30 @@ test('a dropped file becomes a table, and all its rows can be downloaded', async
   const lines = readFileSync(await download.path(), 'utf8').split('\n');
   assert.deepEqual([download.suggestedFilename(), lines.length, lines.at(-2)], ['result.csv', 12_002, "11999,'=A1"]);
   await see('#messages', '12,000 rows downloaded');
+});
+
+test('a broken file does not stop the others, and a workbook comes back as it was downloaded', async (t) => {
+  const { page, see, idle, texts } = await open(t, ['sales.csv'], sales);
+  await page.click('#show-download');
+  const [download] = await Promise.all([page.waitForEvent('download'), page.click('#download [value=xlsx]')]);
+  const buffer = readFileSync(await download.path());
+  await idle();
+  await page.setInputFiles('#file', [{ name: 'broken.xlsx', mimeType: '', buffer: buffer.subarray(0, 900) }, { name: 'back.xlsx', mimeType: '', buffer }]);
+  await see('#messages', 'back: 90 rows loaded');
+  await see('#messages .error', 'broken.xlsx');
+  await idle();
+  assert.deepEqual(await texts(firstRow), ['2024-01-01', 'north', '0', 'NULL']);
+  await page.click('#show-history');
+  await see('#history-list', 'INTO back');
+});
+
+test('with --read-only, a dropped file is shown but not loaded', async (t) => {
+  const dir = join(mkdtempSync(join(tmpdir(), 'eau2-tables-')), 'tables');
+  t.after(() => rmSync(dirname(dir), { recursive: true }));
+  execFileSync(process.env.EAU2SH ?? '', ['--dir', dir, '-e', 'CREATE TABLE t (n INT)'], { stdio: 'ignore' });
+  const { page, see } = await open(t, ['--dir', dir, '--read-only']);
+  await page.setInputFiles('#file', { name: 'a.csv', mimeType: '', buffer: Buffer.from(sales['sales.csv']) });
+  await see('#count', '90 rows');
 });
 
 test('a narrow, dark window', async (t) => {

@@ -12,7 +12,7 @@ import (
 
 // binning divides numbers into n bins of one width, the first of which begins at from.
 type binning struct {
-	values      string // a query that returns the numbers as v, and how often each occurs as n
+	values      string // a query that returns the numbers, and how often each occurs
 	from, width float64
 	n           int
 	label       func(float64) string // of the edge of a bin
@@ -31,17 +31,16 @@ func (p *Profiler) binning(s Statistics, maxBins float64) (b binning, ok bool) {
 	if p.number == "" || !(most > least) || math.IsInf(most-least, 0) {
 		return b, false
 	}
-	b.values = "SELECT " + p.number + " AS v, 1 AS n FROM " + p.from
+	b.values = "SELECT " + p.number + ", 1 FROM {from}"
 	origin := 0.0
 	switch {
 	case p.role == RoleNumber:
 		b.width, b.label = roundWidth((most-least)/maxBins), func(x float64) string { return plain(x, 15) }
-		if p.number == "x" && p.kind == engine.NoKind { // integers
+		if p.number == "{x}" && p.kind == engine.NoKind { // integers
 			b.width = max(1, b.width)
 		}
 	case most-least > 7*day*maxBins:
-		b.values = "SELECT YEAR(m) * 12 + MONTH(m) - 1 AS v, n FROM (SELECT DATE_TRUNC('month', x) AS m, COUNT(*) AS n FROM " +
-			p.from + " GROUP BY m) AS months"
+		b.values = "SELECT YEAR(m) * 12 + MONTH(m) - 1, n FROM (SELECT DATE_TRUNC('month', {x}), COUNT(*) FROM {from} GROUP BY 1) AS months (m, n)"
 		least, most = month(least), month(most)
 		if b.width = firstAbove((most-least)/maxBins, 1, 3, 6, 12); b.width < (most-least)/maxBins {
 			b.width = 12 * roundWidth((most-least)/maxBins/12)
@@ -55,7 +54,12 @@ func (p *Profiler) binning(s Statistics, maxBins float64) (b binning, ok bool) {
 		} else if p.kind == engine.Date || b.width >= day {
 			b.width, layout, origin = max(day, b.width), time.DateOnly, 4*day // 1970-01-05 was a Monday
 		}
-		b.label = func(x float64) string { return time.Unix(int64(x), 0).UTC().Format(layout) }
+		b.label = func(x float64) string {
+			if layout == time.TimeOnly && x == day {
+				return "24:00:00"
+			}
+			return time.Unix(int64(x), 0).UTC().Format(layout)
+		}
 	}
 	b.from = origin + math.Floor((least-origin)/b.width+nudge)*b.width
 	b.n = int(math.Floor((most-b.from)/b.width+nudge)) + 1
@@ -104,7 +108,7 @@ func plain(x float64, digits int) string {
 // histogram counts the values in each bin, and the outliers on both sides.
 func (p *Profiler) histogram(ctx context.Context, b binning) (Distribution, error) {
 	rows, err := p.query(ctx, fmt.Sprintf(
-		"SELECT GREATEST(-1, LEAST(%d, FLOOR((v - (%.17e)) / %.17e + %e))) AS bin, SUM(n) FROM (%s) AS b WHERE v IS NOT NULL GROUP BY bin",
+		"SELECT GREATEST(-1, LEAST(%d, FLOOR((v - (%.17e)) / %.17e + %e))) AS bin, SUM(n) FROM (%s) AS b (v, n) WHERE v IS NOT NULL GROUP BY bin",
 		b.n, b.from, b.width, nudge, b.values))
 	edge := func(i int) string { // from the number of widths, so that 0 is not 1e-17
 		if steps := b.from / b.width; p.role == RoleNumber {

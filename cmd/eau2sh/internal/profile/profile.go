@@ -1,6 +1,7 @@
 package profile
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -53,14 +54,16 @@ type Bar struct {
 	Count int64  `json:"count"`
 }
 
-// Profiler computes the profile of a column, which its queries call x.
+// Profiler computes the profile of a column. Its queries say {x} for the column, and {from} for a
+// subquery that has it. They use its real name, so that warnings do, and so need ordinals for
+// their own columns.
 type Profiler struct {
 	run    Runner
-	from   string // a subquery with the column x
+	fill   *strings.Replacer
 	role   Role
 	kind   engine.Kind
 	text   func(engine.Value) string
-	number string // the expression for x as a finite number, or ""
+	number string // the expression for the column as a finite number, or ""
 }
 
 // New returns the profiler of a column of source, which is SQL: the quoted name of a table, or a
@@ -77,16 +80,18 @@ func New(ctx context.Context, run Runner, source string, index int) (*Profiler, 
 		}
 		c := ColumnOf(rows, index)
 		p = &Profiler{run: run, role: c.Role, kind: rows.Kind(index), text: Formatter(c.Type)}
-		p.from = fmt.Sprintf("(SELECT %s AS x FROM %s AS s (%s)) AS p", names[index], source, strings.Join(names, ", "))
+		x := Quote(cmp.Or(c.Name, "x"))
+		p.fill = strings.NewReplacer("{x}", x,
+			"{from}", fmt.Sprintf("(SELECT %s AS %s FROM %s AS s (%s)) AS p", names[index], x, source, strings.Join(names, ", ")))
 		switch {
 		case c.Role == RoleTime || p.kind == engine.TimeOfDay:
-			p.number = "EPOCH(x)"
+			p.number = "EPOCH({x})"
 		case c.Type == "FLOAT":
-			p.number = "CASE WHEN ISFINITE(x) THEN x END"
+			p.number = "CASE WHEN ISFINITE({x}) THEN {x} END"
 		case p.kind == engine.Amount:
-			p.number = "x + 0"
+			p.number = "{x} + 0"
 		case c.Role == RoleNumber:
-			p.number = "x"
+			p.number = "{x}"
 		}
 	})
 	if err == nil && p == nil {
@@ -97,7 +102,7 @@ func New(ctx context.Context, run Runner, source string, index int) (*Profiler, 
 
 // query returns all rows of a query with few of them.
 func (p *Profiler) query(ctx context.Context, text string) (all [][]engine.Value, err error) {
-	err = p.run(ctx, text, func(rows Rows) {
+	err = p.run(ctx, p.fill.Replace(text), func(rows Rows) {
 		for rows.Next() {
 			row := make([]engine.Value, len(rows.Columns()))
 			for i := range row {
@@ -114,14 +119,16 @@ func (p *Profiler) query(ctx context.Context, text string) (all [][]engine.Value
 func (p *Profiler) Statistics(ctx context.Context) (Statistics, error) {
 	// The aggregates by their indexes. Those with # are only for numbers, and some also for times.
 	const rows, count, distinct, minimum, maximum, finite, least, q1, q3, most, median, mean, deviation = 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12
-	items := "COUNT(*), COUNT(x), APPROX_COUNT_DISTINCT(x), MIN(x), MAX(x)"
+	items := "COUNT(*), COUNT({x}), APPROX_COUNT_DISTINCT({x}), MIN({x}), MAX({x})"
 	if p.number != "" {
 		items += ", COUNT(#), MIN(#), QUANTILE(#, 0.25), QUANTILE(#, 0.75), MAX(#)"
 	}
-	if p.role == RoleNumber {
+	if p.kind == engine.Amount {
+		items += ", MEDIAN(#), AVG({x}), STDDEV(#)" // warns of different currencies
+	} else if p.role == RoleNumber {
 		items += ", MEDIAN(#), AVG(#), STDDEV(#)"
 	}
-	result, err := p.query(ctx, "SELECT "+strings.ReplaceAll(items, "#", p.number)+" FROM "+p.from)
+	result, err := p.query(ctx, "SELECT "+strings.ReplaceAll(items, "#", p.number)+" FROM {from}")
 	if err != nil {
 		return Statistics{}, err
 	}
@@ -135,11 +142,11 @@ func (p *Profiler) Statistics(ctx context.Context) (Statistics, error) {
 		name          string
 		index, digits int // 0 digits: it is a value of the column
 	}{
-		{"minimum", minimum, 0}, {"first quartile", q1, 15}, {"median", median, 15}, {"third quartile", q3, 15},
+		{"minimum", minimum, 0}, {"first quartile", q1, 10}, {"median", median, 10}, {"third quartile", q3, 10},
 		{"maximum", maximum, 0}, {"mean", mean, 7}, {"standard deviation", deviation, 7},
 	} {
 		if value := v[line.index]; value.Valid && line.digits == 0 {
-			st.Values = append(st.Values, [2]string{line.name, Shorten(p.text(value), labelSize)})
+			st.Values = append(st.Values, [2]string{line.name, p.label(value)})
 		} else if value.Valid && p.role == RoleNumber {
 			st.Values = append(st.Values, [2]string{line.name, plain(Number(value), line.digits)})
 		}
@@ -163,19 +170,19 @@ func (p *Profiler) Distribution(ctx context.Context, st Statistics, maxBins int)
 // most frequent ones.
 func (p *Profiler) frequent(ctx context.Context, st Statistics) (Distribution, error) {
 	d := Distribution{Kind: "frequent", Bars: []Bar{}}
-	where := "x IS NOT NULL"
+	where := "{x} IS NOT NULL"
 	if st.Distinct > manyValues {
 		d.Kind = "sampled"
-		where = fmt.Sprintf("x IN (SELECT x FROM %s TABLESAMPLE %s%% WHERE x IS NOT NULL GROUP BY x ORDER BY COUNT(*) DESC LIMIT %d)",
-			p.from, plain(100*sampleRows/float64(st.Rows-st.Nulls), 3), topValues)
+		where = fmt.Sprintf("{x} IN (SELECT {x} FROM {from} TABLESAMPLE %s%% WHERE {x} IS NOT NULL GROUP BY 1 ORDER BY COUNT(*) DESC LIMIT %d)",
+			plain(100*sampleRows/float64(st.Rows-st.Nulls), 3), topValues)
 	}
 	order := "n DESC, x"
 	if p.number != "" {
 		order = "x"
 	}
 	rows, err := p.query(ctx, fmt.Sprintf(
-		"SELECT x, n FROM (SELECT x, COUNT(*) AS n FROM %s WHERE %s GROUP BY x ORDER BY n DESC, x LIMIT %d) AS f ORDER BY %s",
-		p.from, where, allValues+1, order))
+		"SELECT x, n FROM (SELECT {x}, COUNT(*) FROM {from} WHERE %s GROUP BY 1 ORDER BY 2 DESC, 1 LIMIT %d) AS f (x, n) ORDER BY %s",
+		where, allValues+1, order))
 	if len(rows) > allValues || d.Kind == "sampled" {
 		slices.SortStableFunc(rows, func(a, b []engine.Value) int { return b[1].Compare(a[1]) })
 		rows = rows[:min(len(rows), topValues)]
@@ -183,7 +190,16 @@ func (p *Profiler) frequent(ctx context.Context, st Statistics) (Distribution, e
 		d.Kind = "all"
 	}
 	for _, row := range rows {
-		d.Bars = append(d.Bars, Bar{From: Shorten(p.text(row[0]), labelSize), Count: row[1].Int})
+		d.Bars = append(d.Bars, Bar{From: p.label(row[0]), Count: row[1].Int})
 	}
 	return d, err
+}
+
+// label returns the text of a value, in quotes if it would look like another value or like none.
+func (p *Profiler) label(v engine.Value) string {
+	text := p.text(v)
+	if text == "" || text == "NULL" || text != strings.TrimSpace(text) {
+		return "'" + Shorten(text, labelSize) + "'"
+	}
+	return Shorten(text, labelSize)
 }

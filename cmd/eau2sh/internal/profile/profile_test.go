@@ -74,14 +74,15 @@ func TestProfiles(t *testing.T) {
 			{"n % 3 * 5", "all", Bar{"0", "", 33}, Bar{"10", "", 33}, "100 0 3"},
 			{"9007199254740992 + n", "frequent", Bar{"9007199254740993", "", 1}, Bar{"9007199254741002", "", 1}, "[maximum 9007199254741092]"},
 			{"n > 30", "all", Bar{"true", "", 70}, Bar{"false", "", 30}, "[minimum false]"},
-			{"CASE WHEN n > 90 THEN '' ELSE CONCAT('v', n % 30) END", "frequent", Bar{"", "", 10}, Bar{"v16", "", 3}, "[maximum v9]"},
+			{"CASE WHEN n > 90 THEN '' ELSE CONCAT('v', n % 30) END", "frequent", Bar{"''", "", 10}, Bar{"v16", "", 3}, "[maximum v9]"},
+			{"CASE WHEN n > 30 THEN 'NULL' ELSE ' a' END", "all", Bar{"'NULL'", "", 70}, Bar{"' a'", "", 30}, "[minimum ' a']"},
 			{"[n % 2]", "all", Bar{"[0]", "", 50}, Bar{"[1]", "", 50}, "100 0 2"},
 			{"DATE '2024-01-01' + n", "histogram", Bar{"2024-01-01", "2024-01-08", 6}, Bar{"2024-04-08", "2024-04-15", 3}, "[maximum 2024-04-10]"},
 			{"DATE '2024-01-01' + n * 10", "histogram", Bar{"2024-01", "2024-02", 3}, Bar{"2026-09", "2026-10", 3}, "[minimum 2024-01-11]"},
 			{"CASE WHEN n = 1 THEN DATE 'infinity' ELSE DATE '2024-01-01' + n * 10 END", "histogram", Bar{"2024-01", "2024-02", 2}, Bar{"2026-09", "2026-10", 3}, "[not finite 1]"},
 			{"(n - 50) * 1e150", "histogram", Bar{"-5e+151", "-4.5e+151", 4}, Bar{"5e+151", "5.5e+151", 1}, "[median 5e+149]"},
 			{"n * 5e-324", "frequent", Bar{"5e-324", "", 1}, Bar{"5e-323", "", 1}, "[minimum 5e-324]"},
-			{"MAKE_TIME(n % 24, 30, 0)", "histogram", Bar{"00:00:00", "01:00:00", 4}, Bar{"23:00:00", "00:00:00", 4}, "100 0 24"},
+			{"MAKE_TIME(n % 24, 30, 0)", "histogram", Bar{"00:00:00", "01:00:00", 4}, Bar{"23:00:00", "24:00:00", 4}, "100 0 24"},
 			{"CAST(NULL AS INT)", "all", Bar{}, Bar{}, "100 100 0 []"},
 		} {
 			st, d := profileOf(t, e, series(c.expr, 100))
@@ -91,6 +92,18 @@ func TestProfiles(t *testing.T) {
 			}
 			if got := fmt.Sprint(st.Rows, st.Nulls, st.Distinct, st.Values); !strings.Contains(got, c.statistics) {
 				t.Errorf("%s in %s: %s", c.expr, dialect, got)
+			}
+		}
+	}
+}
+
+func TestTheNameOfAColumnDoesNotMatter(t *testing.T) {
+	e := newEngine(t)
+	for _, expr := range []string{"n", "n % 3", "CONCAT('{x}', n % 20)", "DATE '2024-01-01' + n * 10"} {
+		want := fmt.Sprint(profileOf(t, e, series(expr, 100)))
+		for _, name := range []string{"n", "v", "m", "x", "p", "s", "c0", "bin", "{from}", "#", "%d", "a`b", "1"} {
+			if got := fmt.Sprint(profileOf(t, e, series(expr+" AS "+Quote(name), 100))); got != want {
+				t.Errorf("%s as %s: %s", expr, name, got)
 			}
 		}
 	}

@@ -13,6 +13,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	_ "github.com/eau2db/eau2/engine/xlsx"
 )
 
 // ticket begins a download, and waits for its ticket.
@@ -26,7 +28,7 @@ func (p *page) ticket(ctx context.Context, in downloadRequest) (*answer, *json.D
 func TestADownloadHasAllRowsAndTheirTypes(t *testing.T) {
 	p := newPage(t, nil)
 	const query = "SELECT n, DATE '2024-02-29' AS day, CAST(n / 4 AS DECIMAL(9, 2)) AS price FROM generate_series(1, 25000) AS g (n)"
-	for _, format := range []string{"csv", "json", "parquet"} {
+	for _, format := range []string{"csv", "json", "parquet", "xlsx"} {
 		a, events := p.ticket(t.Context(), downloadRequest{SQL: query, Format: format, Name: "../a\"\r\nb"})
 		response, file := p.do(p.get("download/" + a.Ticket))
 		if got := response.Header.Get("Content-Disposition"); got != "attachment; filename=_a___b."+format {

@@ -29,7 +29,8 @@ func (*fakeShell) Complete(before, _ string) (string, []Candidate) {
 }
 func (*fakeShell) Keywords() []string              { return nil }
 func (*fakeShell) Arguments(string) []any          { return nil }
-func (*fakeShell) QuoteName(name string) string    { return quote(name) }
+func (*fakeShell) QuoteName(name string) string    { return profile.Quote(name) }
+func (*fakeShell) Volatile(string) bool            { return false }
 func (*fakeShell) Advise(error) string             { return "" }
 func (*fakeShell) Progress(engine.Progress) string { return "running" }
 func (*fakeShell) Open(_ context.Context, path string) (string, string) {

@@ -20,7 +20,7 @@ type profileRequest struct {
 
 // profile sends the statistics of a column, and then its histogram or its most frequent values.
 func (s *Server) profile(ctx context.Context, in profileRequest, out *events) error {
-	source := quote(in.Table)
+	source := profile.Quote(in.Table)
 	if in.SQL != "" {
 		if !engine.IsQuery(in.SQL) {
 			return errors.New("only the result of a query can be profiled, because it runs again")
@@ -28,6 +28,9 @@ func (s *Server) profile(ctx context.Context, in profileRequest, out *events) er
 		source = "(" + in.SQL + "\n)"
 	}
 	notes := []string{}
+	if s.o.Shell.Volatile(in.SQL) {
+		notes = append(notes, "the query has other rows each time it runs, so this is not the profile of those in the grid; CREATE TABLE … AS keeps one result")
+	}
 	p, err := profile.New(ctx, func(ctx context.Context, query string, read func(profile.Rows)) error {
 		return s.run(ctx, query, func(rows *engine.Rows) error {
 			read(rows)

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 )
@@ -35,5 +36,14 @@ func TestAProfileOfAResultHasItsWarnings(t *testing.T) {
 	a := newPage(t, nil).stream("profile", profileRequest{SQL: "SELECT 0 AS x, CAST(x AS INT) AS x FROM (VALUES ('1'), ('one')) AS v (x) -- end", Column: 1})
 	if a.Error != nil || a.Statistics.Nulls != 1 || len(a.Warnings) == 0 {
 		t.Errorf("got %+v", a)
+	}
+}
+
+func TestAProfileWarnsOfDifferentCurrenciesByTheNameOfTheColumn(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "a.csv")
+	os.WriteFile(path, []byte("price\n$5\n€6\n$7\n"), 0o600)
+	a := newPage(t, nil).stream("profile", profileRequest{SQL: "FROM '" + path + "'"})
+	if got := fmt.Sprint(a.Warnings); !strings.Contains(got, "price: different currencies") {
+		t.Errorf("got %s, %v", got, a.Error)
 	}
 }

@@ -129,7 +129,7 @@ func TestTablesFollowTheTransaction(t *testing.T) {
 		p.call("tables", nothing{}, &out)
 		return out
 	}
-	p.run("BEGIN; CREATE TABLE " + quote(name) + " (day DATE)")
+	p.run("BEGIN; CREATE TABLE " + profile.Quote(name) + " (day DATE)")
 	if got := list(); !got.Transaction || len(got.Tables) != 1 || got.Tables[0].Name != name {
 		t.Errorf("in the transaction: %+v", got)
 	}

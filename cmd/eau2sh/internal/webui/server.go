@@ -47,9 +47,12 @@ type Shell interface {
 	Remember(script string)
 	// Arguments returns the values for the parameters of a statement.
 	Arguments(statement string) []any
+	// Volatile reports whether a query has another result each time.
+	Volatile(query string) bool
 	// QuoteName returns a name as a statement needs it.
 	QuoteName(name string) string
-	// Open returns a script that makes a new table of a file, and the name of this table.
+	// Open returns a script that makes a new table of a file and shows it, and the name of this
+	// table. If tables are read-only, the script only shows the file.
 	Open(ctx context.Context, path string) (script, table string)
 	// Advise returns how flags help against an error, or "".
 	Advise(err error) string

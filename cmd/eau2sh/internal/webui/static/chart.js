@@ -17,6 +17,8 @@ const ownScale = 20;
 let result = { columns: [], rows: [], more: false };
 /** @type {Chart} */
 let choice = { kind: 'bar', x: -1, by: -1, y: [] };
+/** The columns for which the user has changed the choice. */
+let changedFor = '';
 /** @type {Mark[]} */
 let marks = [];
 let current = -1;
@@ -52,6 +54,7 @@ function collect(notes) {
   /** @type {string[]} */
   const labels = [];
   let [missing, beyond, count] = [0, 0, 0];
+  const others = new Set();
   rows.forEach((row, r) => {
     let x = numberAt(r, choice.x);
     if (!placed) { // a label that repeats within a series gets another bar
@@ -67,7 +70,8 @@ function collect(notes) {
       if (!series.has(key) && series.size < maxSeries) series.set(key, { name, points: [] });
       const points = series.get(key)?.points;
       const y = numberAt(r, column);
-      if (!points || count === maxMarks || (choice.kind === 'bar' && x >= maxBars)) beyond++;
+      if (!points) others.add(key);
+      else if (count === maxMarks || (choice.kind === 'bar' && x >= maxBars)) beyond++;
       else if (Number.isNaN(x)) missing++;
       else {
         count++;
@@ -78,7 +82,8 @@ function collect(notes) {
   });
   if (result.more) notes.push(`Only the first ${thousands(rows.length)} rows are drawn: group or sample them in the query.`);
   const limit = choice.kind === 'bar' ? `${maxBars} labels` : `${thousands(maxMarks)} points`;
-  if (beyond) notes.push(`${plural(beyond, 'value')} left out: a chart has up to ${maxSeries} series and ${limit}.`);
+  if (others.size) notes.push(`${thousands(others.size)} of ${thousands(maxSeries + others.size)} series left out.`);
+  if (beyond) notes.push(`${plural(beyond, 'value')} left out: a chart has up to ${limit}.`);
   if (missing) notes.push(`${plural(missing, 'value')} left out: NULL, infinite or no number.`);
   return { series: [...series.values()], labels: placed ? null : labels.slice(0, choice.kind === 'bar' ? maxBars : undefined) };
 }
@@ -183,8 +188,8 @@ function draw() {
   }
   root.setAttribute('height', String(top));
   if (panels.length > 1) notes.push('Each column has its own scale.');
-  if (panels.length === 0) notes.push(result.rows.length ? 'Nothing to draw: a chart needs a column of numbers.' : 'Nothing to draw: there are no rows.');
-  area.replaceChildren(root, tip);
+  const reason = result.rows.length ? 'a chart needs a column of numbers' : 'there are no rows';
+  area.replaceChildren(panels.length ? root : html('p', {}, `Nothing to draw: ${reason}.`), tip);
   area.ariaLabel = `${choice.kind} chart of ${series.map((s) => s.name).join(', ')}`;
   byId('chart-note').textContent = notes.join(' ');
   point(-1);
@@ -215,6 +220,7 @@ function menu(label, options, value, change) {
   select.value = String(value);
   select.addEventListener('change', () => {
     change(select.value);
+    changedFor = JSON.stringify(result.columns);
     draw();
   });
   return html('label', {}, label, select);
@@ -226,11 +232,12 @@ function menu(label, options, value, change) {
  */
 export function show(shown, suggested) {
   result = shown;
-  choice = { ...suggested, y: suggested.y.slice(0, maxSeries) };
+  if (changedFor !== JSON.stringify(result.columns)) [choice, changedFor] = [{ ...suggested }, ''];
   const all = result.columns.map((c, i) => /** @type {[number, string]} */ ([i, c.name]));
   const numbers = all.filter(([i]) => ['number', 'bool'].includes(result.columns[i].role));
+  const { y } = suggested;
   /** @type {[string, string][]} */
-  const several = choice.y.length === 1 ? [] : [[choice.y.join(), choice.y.length ? plural(choice.y.length, 'column') : 'none']];
+  const several = y.length === 1 ? [] : [[y.join(), y.length ? plural(y.length, 'column') : 'none']];
   byId('chart-controls').replaceChildren(
     menu('Type', [['bar', 'Bars'], ['line', 'Lines'], ['scatter', 'Scatter']], choice.kind, (v) => { choice.kind = v; }),
     menu('X', [[-1, 'row number'], ...all], choice.x, (v) => { choice.x = Number(v); }),

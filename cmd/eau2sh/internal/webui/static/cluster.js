@@ -15,7 +15,9 @@ const badge = (kind, text) => html('span', { class: `badge ${kind}` }, text);
 /** @param {string} name @returns {(line: Line) => string} */
 const count = (name) => (line) => (line[name] === undefined ? '' : thousands(Number(line[name])));
 /** @param {Line} node */
-const isDown = (node) => node.chunks === undefined;
+const isSilent = (node) => Boolean(node.repair?.startsWith('does not answer'));
+/** @param {Line} node */
+const isDown = (node) => node.chunks === undefined || isSilent(node);
 
 /** @param {Line} node */
 function repair({ repair: text = '' }) {
@@ -27,7 +29,7 @@ function repair({ repair: text = '' }) {
 const sheets = {
   nodes: { empty: 'No nodes.', fields: [
     ['Node', '', (n) => html('span', {}, html('b', {}, n.node), n.here === 'true' && html('small', {}, ' connected'))],
-    ['State', '', (n) => (isDown(n) ? badge('bad', 'down') : Number(n.lacks) ? badge('warn', 'lacks chunks') : badge('good', 'up'))],
+    ['State', '', (n) => (isDown(n) ? badge('bad', isSilent(n) ? 'no answer' : 'down') : Number(n.lacks) ? badge('warn', 'lacks chunks') : badge('good', 'up'))],
     ['Address', '', (n) => n.address ?? ''],
     ['Chunks', 'number', count('chunks')], ['Lacks', 'number', count('lacks')], ['Repair', 'wide', repair],
   ] },

@@ -15,6 +15,8 @@ let rows = [];
 let edges = [0];
 /** The active cell. Row -1 is the header. */
 let active = { row: -1, column: 0 };
+/** The other corner of the selection. */
+let anchor = active;
 /** @type {(column: number) => void} */
 let headerChosen = () => {};
 
@@ -44,15 +46,21 @@ function measure() {
   });
 }
 
+/** Returns the first selected row or column, and the one after the last. @param {'row' | 'column'} axis */
+const span = (axis) => [Math.min(anchor[axis], active[axis]), Math.max(anchor[axis], active[axis]) + 1];
+const isRange = () => anchor.row !== active.row || anchor.column !== active.column;
+
 /**
  * @param {number} row @param {number} column @param {string} classes
  * @param {(Node | string)[]} content
  */
 function cellElement(row, column, classes, ...content) {
   const isActive = row === active.row && column === active.column;
+  const [[top, bottom], [left, right]] = [span('row'), span('column')];
+  const selected = isRange() && row >= top && row < bottom && column >= left && column < right;
   const element = html('div', {
     role: row < 0 ? 'columnheader' : 'gridcell',
-    class: `cell ${columns[column].role} ${classes}`,
+    class: `cell ${columns[column].role} ${classes} ${selected ? 'selected' : ''}`,
     id: isActive ? 'active-cell' : undefined,
     'aria-colindex': column + 1,
     'data-row': row,
@@ -101,14 +109,15 @@ export function refresh() {
 export function show(result, chosen) {
   ({ columns, rows } = result);
   headerChosen = chosen;
-  active = { row: -1, column: 0 };
+  anchor = active = { row: -1, column: 0 };
   refresh();
   grid.scrollTo(0, 0);
 }
 
-/** @param {number} row @param {number} column */
-function moveTo(row, column) {
+/** @param {number} row @param {number} column @param {boolean} extend the selection */
+function moveTo(row, column, extend) {
   active = { row: clamp(row, -1, rows.length - 1), column: clamp(column, 0, columns.length - 1) };
+  if (!extend) anchor = active;
   const top = active.row * rowHeight;
   grid.scrollTop = clamp(grid.scrollTop, top + rowHeight + headHeight - grid.clientHeight, top);
   const left = edges[active.column] - edges[0];
@@ -117,6 +126,25 @@ function moveTo(row, column) {
 }
 
 const activeText = () => (active.row < 0 ? columns[active.column].name : textOf(rows[active.row][active.column]));
+
+/** Returns a field for a spreadsheet, in which text is no formula. @param {Cell} cell @param {boolean} isNumber */
+function field(cell, isNumber) {
+  const text = cell === null ? '' : textOf(cell).replace(/^[-=+@\t\r\n]/, isNumber ? '$&' : "'$&");
+  return /["\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+}
+
+/** Returns the selected cells with tabs between them. */
+function rangeText() {
+  const [top, bottom] = span('row');
+  const lines = rows.slice(Math.max(0, top), bottom).map((row) => row.map((cell, c) => field(cell, columns[c].role === 'number')));
+  if (top < 0) lines.unshift(columns.map(({ name }) => field(name, false)));
+  return lines.map((line) => line.slice(...span('column')).join('\t')).join('\n');
+}
+
+function selectAll() {
+  [anchor, active] = [{ row: rows.length - 1, column: columns.length - 1 }, { row: -1, column: 0 }];
+  draw();
+}
 
 /** Shows the profile of the active header, or the whole value of the active cell. */
 function open() {
@@ -137,8 +165,9 @@ grid.addEventListener('mousedown', (event) => {
   grid.focus();
   getSelection()?.removeAllRanges();
   active = { row: Number(cell.dataset.row), column: Number(cell.ariaColIndex) - 1 };
+  if (!event.shiftKey) anchor = active;
   draw();
-  if (active.row < 0 || event.detail === 2) open();
+  if (!event.shiftKey && (active.row < 0 || event.detail === 2)) open();
 });
 
 grid.addEventListener('keydown', (event) => {
@@ -152,9 +181,10 @@ grid.addEventListener('keydown', (event) => {
   };
   const move = moves[event.key];
   if (event.altKey) return;
-  if (move) moveTo(...move);
+  if (move) moveTo(...move, event.shiftKey);
   else if (event.key === 'Enter' && !far) open();
-  else if (event.key === 'c' && far) navigator.clipboard.writeText(activeText());
+  else if (event.key === 'a' && far) selectAll();
+  else if (event.key === 'c' && far) navigator.clipboard.writeText(isRange() ? rangeText() : activeText());
   else return;
   event.preventDefault();
 });

@@ -106,7 +106,6 @@ function endResult(outcome) {
   byId('show-download').hidden = !outcome.query;
   if (outcome.cut) say('warning', `${plural(outcome.cut, 'long value')} cut short on this page. A download has whole values.`);
   chart.show({ columns, rows, more: outcome.more }, outcome.chart);
-  if (outcome.chart.y.length === 0) showPanel(0);
 }
 
 /**
@@ -119,6 +118,7 @@ function endResult(outcome) {
 async function runScript(sql, from, remember, signal) {
   let [open, shown, changes] = [false, false, true];
   editor.markError(-1);
+  profile.outdate(false);
   byId('result').classList.add('stale');
   try {
     for await (const event of stream('query', { sql, remember }, signal)) {
@@ -134,6 +134,7 @@ async function runScript(sql, from, remember, signal) {
       if (event.outcome) {
         if (event.outcome.message) say('note', event.outcome.message);
         for (const warning of event.outcome.warnings) say('warning', warning);
+        profile.outdate(!event.outcome.query);
         if (open) endResult(event.outcome);
         [open, shown] = [false, shown || open];
         changes = !event.outcome.query || event.outcome.sql !== sql.trim().replace(/\s*;$/, '');
@@ -163,24 +164,29 @@ function offer(sql) {
   return true;
 }
 
-/** Shows and runs a script that the user has not written. @param {string} sql @param {AbortSignal} signal */
-function runGenerated(sql, signal) {
+/** Shows and runs a script that the user has not written. @param {string} sql @param {boolean} remember @param {AbortSignal} signal */
+function runGenerated(sql, remember, signal) {
   if (!offer(sql)) say('note', sql);
   showPanel(0);
-  return runScript(sql, 0, false, signal);
+  return runScript(sql, 0, remember, signal);
 }
 
 /** @param {string} sql */
-export const preview = (sql) => job((signal) => runGenerated(sql, signal));
+export const preview = (sql) => job((signal) => runGenerated(sql, false, signal));
 
 /** Makes a table of each file. @param {File[]} files */
 export const open = (files) => job(async (signal) => {
   for (const file of files) {
-    const { sql, table } = await upload(file, signal, (done) => showProgress({ text: `Copying ${file.name}`, done }));
-    await runGenerated(sql, signal);
-    const made = (await tables.refresh()).find((t) => t.name === table);
-    if (made) await tables.expand(made);
-    offer(sql.slice(sql.lastIndexOf('\n') + 1)); // running the LOAD again would fail
+    try {
+      const { sql, table } = await upload(file, signal, (done) => showProgress({ text: `Copying ${file.name}`, done }));
+      await runGenerated(sql, true, signal);
+      const made = (await tables.refresh()).find((t) => t.name === table);
+      if (made) await tables.expand(made);
+      offer(sql.slice(sql.lastIndexOf('\n') + 1)); // running the LOAD again would fail
+    } catch (error) {
+      if (signal.aborted || file === files.at(-1)) throw error;
+      report(error);
+    }
   }
 });
 

@@ -10,6 +10,7 @@ const body = byId('profile-body');
 let running = new AbortController();
 /** @type {Element | null} */
 let opener = null;
+let ofResult = false;
 
 /** Returns a percentage that is only 0 or 100 if it is so exactly. @param {number} part @param {number} whole */
 function percent(part, whole) {
@@ -54,7 +55,7 @@ function histogram(bars, rows) {
   plot.addEventListener('keydown', ({ key }) => {
     if (key === 'ArrowRight' || key === 'ArrowLeft') choose((Math.max(current, key === 'ArrowLeft' ? 0 : -1) + (key === 'ArrowLeft' ? bars.length - 1 : 1)) % bars.length);
   });
-  return [html('h3', {}, 'Histogram'), plot, html('div', { class: 'ends muted' }, html('span', {}, inner[0].from), html('span', {}, inner.at(-1)?.to)), caption];
+  return [html('h3', {}, 'Histogram ', html('small', {}, `up to ${plural(most, 'row')} a bin`)), plot, html('div', { class: 'ends muted' }, html('span', {}, inner[0].from), html('span', {}, inner.at(-1)?.to)), caption];
 }
 
 /** @param {Distribution} distribution @param {Statistics} s */
@@ -62,7 +63,7 @@ function values({ kind, bars }, s) {
   const most = Math.max(...bars.map((bar) => bar.count));
   const lines = bars.map(({ from, count }) => {
     const line = html('li', { title: from },
-      html('span', { class: from ? 'clip' : 'clip null' }, from || 'empty'), thousands(count), html('small', {}, percent(count, s.rows)));
+      html('span', { class: 'clip' }, from), thousands(count), html('small', {}, percent(count, s.rows)));
     line.style.setProperty('--share', `${(100 * count) / most}%`);
     return line;
   });
@@ -82,6 +83,7 @@ export async function show(source, index, column) {
   running.abort();
   const { signal } = running = new AbortController();
   if (!panel.contains(document.activeElement)) opener = document.activeElement;
+  ofResult = 'sql' in source;
   byId('profile-name').textContent = column.name;
   byId('profile-source').textContent = `${column.type} in ${'table' in source ? source.table : 'all rows of the result'}`;
   const progress = html('progress', { max: 1, 'aria-label': 'Progress of the profile' });
@@ -122,5 +124,8 @@ export function close() {
   panel.hidden = true;
   return true;
 }
+
+/** Closes the profile if a script makes it out of date. @param {boolean} changes tables, too */
+export const outdate = (changes) => (changes || ofResult) && close();
 
 byId('close-profile').addEventListener('click', close);
