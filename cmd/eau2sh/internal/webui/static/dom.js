@@ -81,8 +81,8 @@ export const message = (kind, text, hint) =>
 /** @param {Cell} cell */
 export const textOf = (cell) => (cell === null ? 'NULL' : typeof cell === 'string' ? cell : cell[0]);
 
-/** @param {number} n */
-export const thousands = (n) => n.toLocaleString('en');
+/** The first call of toLocaleString would delay the first rows by 50 ms. @param {number} n a whole number */
+export const thousands = (n) => String(n).replace(/\B(?=(\d{3})+$)/g, ',');
 
 /** @param {number} n @param {string} noun */
 export const plural = (n, noun) => `${thousands(n)} ${noun}${n === 1 ? '' : 's'}`;

@@ -97,10 +97,20 @@ function beginResult(columns) {
   grid.show(result, profileColumn);
 }
 
+/** Lets the browser paint the first rows before the others keep it busy. A hidden tab has no frames. */
+function showFirstRows() {
+  grid.refresh();
+  return new Promise((resolve) => {
+    requestAnimationFrame(() => setTimeout(resolve));
+    setTimeout(resolve, 100);
+  });
+}
+
 /** @param {Outcome} outcome */
 function endResult(outcome) {
   const { columns, rows } = result;
   result.outcome = outcome;
+  grid.refresh();
   const count = outcome.more ? `The first ${thousands(rows.length)} rows; there are more` : plural(rows.length, 'row');
   byId('count').textContent = `${count} · ${plural(columns.length, 'column')}`;
   byId('show-download').hidden = !outcome.query;
@@ -128,8 +138,9 @@ async function runScript(sql, from, remember, signal) {
         beginResult(event.columns);
       }
       if (event.rows) {
+        const first = result.rows.length === 0;
         result.rows.push(...event.rows);
-        grid.refresh();
+        if (first) await showFirstRows();
       }
       if (event.outcome) {
         if (event.outcome.message) say('note', event.outcome.message);
