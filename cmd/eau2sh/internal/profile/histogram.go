@@ -20,6 +20,9 @@ type binning struct {
 
 const day = 24 * 60 * 60
 
+// Up to fewValues distinct values are counted first, which is faster than a bin for each row.
+const fewValues = 50_000
+
 // binning returns bins with round edges, if the column has numbers or times that differ enough.
 // Values beyond three interquartile ranges from the quartiles (Tukey's outer fences) are left to
 // the bins for outliers: one wrong value would otherwise push all others into a single bin.
@@ -32,6 +35,9 @@ func (p *Profiler) binning(s Statistics, maxBins float64) (b binning, ok bool) {
 		return b, false
 	}
 	b.values = "SELECT " + p.number + ", 1 FROM {from}"
+	if s.Distinct <= fewValues {
+		b.values = "SELECT " + p.number + ", COUNT(*) FROM {from} GROUP BY {x}"
+	}
 	origin := 0.0
 	switch {
 	case p.role == RoleNumber:

@@ -118,15 +118,16 @@ func (p *Profiler) query(ctx context.Context, text string) (all [][]engine.Value
 // quartiles of times, and no infinities.
 func (p *Profiler) Statistics(ctx context.Context) (Statistics, error) {
 	// The aggregates by their indexes. Those with # are only for numbers, and some also for times.
+	// Calls of QUANTILE share their values, which MEDIAN would collect again.
 	const rows, count, distinct, minimum, maximum, finite, least, q1, q3, most, median, mean, deviation = 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12
 	items := "COUNT(*), COUNT({x}), APPROX_COUNT_DISTINCT({x}), MIN({x}), MAX({x})"
 	if p.number != "" {
 		items += ", COUNT(#), MIN(#), QUANTILE(#, 0.25), QUANTILE(#, 0.75), MAX(#)"
 	}
 	if p.kind == engine.Amount {
-		items += ", MEDIAN(#), AVG({x}), STDDEV(#)" // warns of different currencies
+		items += ", QUANTILE(#, 0.5), AVG({x}), STDDEV(#)" // warns of different currencies
 	} else if p.role == RoleNumber {
-		items += ", MEDIAN(#), AVG(#), STDDEV(#)"
+		items += ", QUANTILE(#, 0.5), AVG(#), STDDEV(#)"
 	}
 	result, err := p.query(ctx, "SELECT "+strings.ReplaceAll(items, "#", p.number)+" FROM {from}")
 	if err != nil {

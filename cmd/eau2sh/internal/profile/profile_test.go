@@ -116,6 +116,12 @@ func TestFrequentValuesAmongManyHaveExactCounts(t *testing.T) {
 	}
 }
 
+func TestAHistogramOfManyDistinctValues(t *testing.T) {
+	if _, d := profileOf(t, newEngine(t), series("n - 1", 2*fewValues)); len(d.Bars) != 20 || d.Bars[19] != (Bar{"95000", "100000", 5000}) {
+		t.Errorf("got %v", d)
+	}
+}
+
 // TestEachBinCountsWhatItsEdgesSay compares histograms of random numbers with a count of their own.
 func TestEachBinCountsWhatItsEdgesSay(t *testing.T) {
 	e := newEngine(t)
