@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/internal/fileformat"
+	"github.com/eau2db/eau2/internal/workbook"
 )
 
 // archiveMember is a file in an archive. Its name is only compared and shown: nothing is ever
@@ -46,6 +47,9 @@ func (in *Input) Unpack(ctx context.Context, o Options) error {
 			continue
 		}
 		inner, err := f.contents(ctx, &o)
+		if len(in.files) > 1 && errors.Is(err, workbook.ErrEmpty) {
+			continue
+		}
 		if err != nil && in.files != nil {
 			err = fmt.Errorf("%s: %w", f.name, err)
 		}

@@ -459,5 +459,7 @@ func (f *headField) isFigure() bool {
 
 // year reports whether the value is a recent year.
 func (f *headField) year() bool {
-	return f.value.Valid && f.value.Type == column.Int && f.value.Int >= 1800 && f.value.Int <= 2200
+	return f.value.Valid && f.value.Type == column.Int && isYear(f.value.Int)
 }
+
+func isYear(n int64) bool { return n >= 1800 && n <= 2200 }

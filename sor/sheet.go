@@ -20,7 +20,7 @@ type sheet struct {
 	packed int64 // size of the workbook
 
 	// held has rows that are not written yet: the first ones until they show where the table is, and
-	// later those that may be notes below it.
+	// later those that may be notes or totals below it.
 	held      []workbook.Row
 	heldBytes int
 
@@ -34,6 +34,8 @@ type sheet struct {
 	shifts  []lineShift
 
 	above, below, beside, empty, errors, uncomputed cells
+	subtotals                                       subtotals
+	doubt                                           string // a warning about the header
 }
 
 // lineShift says that a line of the text has a row of the sheet, and the next lines the next rows.
@@ -82,7 +84,7 @@ func (s *sheet) add(r workbook.Row) error {
 			return nil
 		}
 		return s.begin()
-	case n == 1 && len(s.held) < footerLines && s.heldBytes < DefaultMaxRow && s.mayBeNote(r.Number, last):
+	case len(s.held) < footerLines && s.heldBytes < DefaultMaxRow && (n == 1 && s.mayBeNote(r.Number, last) || s.mayBeTotals(r)):
 		s.hold(r)
 		return nil
 	}
@@ -108,12 +110,18 @@ func (s *sheet) release() (rows []workbook.Row) {
 }
 
 // mayBeNote reports whether the only cell of a row is like a footnote: text below an empty row,
-// below another note, or in a column without text.
+// below another note, or in a column without text. It is not if most rows of the table are like it.
 func (s *sheet) mayBeNote(row int, c workbook.Cell) bool {
 	if c.Type != workbook.Text || len(s.columns) < 2 || s.area.Bottom > 0 || s.table.Bottom == s.header {
 		return false
 	}
-	return len(s.held) > 0 || row > s.table.Bottom+1 || s.columns[s.places[c.Column]-1].ofType[workbook.Text].n == 0
+	col := &s.columns[s.places[c.Column]-1]
+	return 2*col.alone < col.ofType[workbook.Text].n+1 && (len(s.held) > 0 || row > s.table.Bottom+1 || col.ofType[workbook.Text].n == 0)
+}
+
+// mayBeTotals reports whether a row is left out as one of totals if it is the last.
+func (s *sheet) mayBeTotals(r workbook.Row) bool {
+	return s.area.Bottom == 0 && s.o.CSV.Totals != keepTotals && s.table.Bottom > s.header && isAutoSum(r)
 }
 
 // end writes the remaining rows.
@@ -123,7 +131,7 @@ func (s *sheet) end() error {
 	case s.held == nil && s.area == workbook.Range{}:
 		return fmt.Errorf("the sheet %s has no values", quoted(s.Name))
 	case s.held == nil:
-		return fmt.Errorf("the sheet %s has no values in this range", quoted(s.Name))
+		return fmt.Errorf("the sheet %s has no values in the cells that range or skip leaves", quoted(s.Name))
 	default:
 		if err := s.begin(); err != nil {
 			return err
@@ -141,6 +149,12 @@ func (s *sheet) write(r workbook.Row) error {
 		} else if err := s.write(workbook.Row{Number: row}); err != nil {
 			return err
 		}
+	}
+	if n, last := filledCells(r); n == 1 && last.Type == workbook.Text {
+		s.columns[s.places[last.Column]-1].alone++
+	}
+	if len(s.columns) > 1 && s.o.CSV.Totals != keepTotals {
+		s.subtotals.next(r)
 	}
 	line, cells := s.out.AvailableBuffer(), r.Cells
 	for i := range s.columns {
@@ -176,11 +190,18 @@ func (s *sheet) appendCell(line []byte, row int, c workbook.Cell, to *sheetColum
 	case c.Type == workbook.Error && !s.o.AllText:
 		s.errors.add(row, c)
 	case c.Type == workbook.Text || c.Type == workbook.Error:
-		to.addText(row, c, s.o.CSV.Decimal)
+		to.addText(row, c, s.o.CSV.Decimal == ",")
 		return appendQuoted(line, c.Text)
+	case c.Type == workbook.Number:
+		to.addNumber(row, c)
+		if whole, fraction, ok := bytes.Cut(c.Text, []byte(".")); ok && s.o.CSV.Decimal == "," {
+			return append(append(append(append(append(line, '"'), whole...), ','), fraction...), '"')
+		} else if ok {
+			to.notes |= hasPoint
+		}
+		return append(line, c.Text...)
 	default:
 		to.ofType[c.Type].add(row, c)
-		to.notes |= when(c.Type == workbook.Number && bytes.IndexByte(c.Text, '.') >= 0, hasPoint)
 		return append(line, c.Text...)
 	}
 	return line

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/eau2db/eau2/internal/workbook"
@@ -28,6 +29,9 @@ func (s *sheet) begin() error {
 	used := usedColumns(rows)
 	if s.header = rows[0].Number - 1; s.o.Header == WithHeader || s.o.Header == AnyHeader && beginsWithNames(rows) {
 		names, rows, s.header = rows[0], rows[1:], rows[0].Number
+	}
+	if s.o.Header == AnyHeader {
+		s.doubt = doubtOn(names, rows)
 	}
 	if s.choose(used, names); len(s.columns) > maxFields {
 		return fmt.Errorf("the table in %s has more than %d columns: the option range chooses some", s.table, maxFields)
@@ -68,6 +72,7 @@ func (s *sheet) choose(used []int, names workbook.Row) {
 	}
 	s.table = workbook.Range{Left: chosen[0], Top: cmp.Or(names.Number, s.header+1), Right: chosen[len(chosen)-1], Bottom: s.header}
 	s.columns, s.places = make([]sheetColumn, len(chosen)), make([]int, s.table.Right+1)
+	s.subtotals.sums = make([]runningSum, len(s.places))
 	for i, col := range chosen {
 		s.places[col] = i + 1
 	}
@@ -166,7 +171,8 @@ func withNamesAbove(r, above workbook.Row) workbook.Row {
 }
 
 // beginsWithNames reports whether the first row is a header: if it would be in a CSV, or if it has
-// only text, and dates above numbers. Codes above other text are no names, though.
+// only text, and dates above numbers. Codes above other text are no names, though. Years or weeks
+// in a row are names, unless the next row counts up, too.
 func beginsWithNames(rows []workbook.Row) bool {
 	h, _ := headOfRows(rows)
 	labels, apart := true, len(rows) == 1 || slices.ContainsFunc(h.rows[0], func(f headField) bool { return f.text != "" && f.name() })
@@ -178,5 +184,49 @@ func beginsWithNames(rows []workbook.Row) bool {
 		labels = labels && (c.Type == workbook.Text || c.Type == workbook.Time && below == workbook.Number)
 		apart = apart || below != workbook.Text
 	}
-	return hasNames(h.rows) || labels && apart
+	return hasNames(h.rows) || labels && apart || len(rows) > 1 && namesPeriods(rows[0]) && !namesPeriods(rows[1])
+}
+
+// namesPeriods reports whether a row is like Region, 2023, 2024 or Name, 1, 2, 3.
+func namesPeriods(r workbook.Row) bool {
+	n, first := 0, 0
+	for _, c := range r.Cells {
+		if c.Type == workbook.Text {
+			continue
+		}
+		v, err := strconv.Atoi(string(c.Text))
+		if n == 0 {
+			first = v
+		}
+		if n++; err != nil || v != first+n-1 {
+			return false
+		}
+	}
+	return n >= 3 && first == 1 && n < len(r.Cells) || n >= 2 && isYear(int64(first))
+}
+
+// doubtOn returns a warning if no header was found above the rows, or one with numbers that may be
+// values.
+func doubtOn(names workbook.Row, rows []workbook.Row) string {
+	if names.Cells == nil {
+		return fmt.Sprintf("found no header, so the columns are c0, c1, …; header = true %s takes their names from row %d", sheetOptions, rows[0].Number)
+	}
+	at := slices.IndexFunc(names.Cells, func(c workbook.Cell) bool { return c.Type == workbook.Number })
+	if at < 0 || namesPeriods(names) && !hasYears(rows, names.Cells[at].Column) {
+		return ""
+	}
+	return fmt.Sprintf("took row %d as the header, although it has numbers; header = false %s reads it as values", names.Number, sheetOptions)
+}
+
+// hasYears reports whether most rows have a year in a column.
+func hasYears(rows []workbook.Row, col int) bool {
+	years := 0
+	for _, r := range rows {
+		if at, ok := findCell(r, col); ok {
+			if n, _ := strconv.ParseInt(string(r.Cells[at].Text), 10, 64); isYear(n) {
+				years++
+			}
+		}
+	}
+	return 2*years > len(rows)
 }

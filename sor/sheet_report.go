@@ -1,6 +1,7 @@
 package sor
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"slices"
@@ -50,13 +51,34 @@ type sheetColumn struct {
 	ofType  [workbook.Error]cells
 	numeric cells // text that is spelled like a number
 	markers cells // text such as n/a, which is NULL among numbers
+	percent cells // text such as 15%
+	alone   int64 // text cells that are the only ones of their rows
 	notes   notes
+
+	unit  string   // of the first number that has one
+	units [2]cells // the numbers with that unit, and those with others
 }
 
-// addText notes a text cell. It must stay text, however it is spelled.
-func (c *sheetColumn) addText(row int, cell workbook.Cell, decimal string) {
+func (c *sheetColumn) addNumber(row int, cell workbook.Cell) {
+	if c.ofType[workbook.Number].add(row, cell); cell.Unit == "" {
+		return
+	}
+	to := &c.units[1]
+	if c.unit = cmp.Or(c.unit, cell.Unit); c.unit == cell.Unit {
+		to = &c.units[0]
+	}
+	if to.n == 0 {
+		to.add(row, workbook.Cell{Column: cell.Column, Text: []byte(cell.Unit)})
+	}
+}
+
+// addText notes a text cell. It must stay text, however it is spelled, unless the caller has said
+// that numbers have a decimal comma.
+func (c *sheetColumn) addText(row int, cell workbook.Cell, comma bool) {
 	c.ofType[workbook.Text].add(row, cell)
-	c.notes |= when(decimal == ",", hasComma) | when(decimal == ".", hasPoint)
+	if bytes.HasSuffix(cell.Text, []byte("%")) {
+		c.percent.add(row, cell)
+	}
 	switch v := (csvText{}).parse(cell.Text, true); {
 	case !v.Valid:
 		c.markers.add(row, cell)
@@ -65,7 +87,7 @@ func (c *sheetColumn) addText(row int, cell workbook.Cell, decimal string) {
 		c.notes |= hasText
 	default:
 		c.numeric.add(row, cell)
-		c.notes |= hasTextNumber | when(decimal == "," && v.Type == column.Float, hasAmount)
+		c.notes |= when(!comma || v.Type != column.Float, hasTextNumber)
 	}
 }
 
@@ -93,9 +115,14 @@ func (all sheets) report(r *Report, o *Options) {
 	files := map[string]int64{}
 	for _, s := range all {
 		warnings := s.warnings()
+		if t := s.subtotals; t.n > 0 && !slices.ContainsFunc(r.Totals, func(t Totals) bool { return t.Among }) {
+			warnings = append(warnings, sheetWarning{"subtotals", fmt.Sprintf(
+				"%s may have totals or subtotals, which sums count again; a WHERE must leave out all such rows, and totals = 'keep' %s says that they are meant",
+				t.describe("row"), sheetOptions)})
+		}
 		for i, at := range positions(all[0].names, s.names) {
 			if i < len(r.Fields) && !o.unused(i) {
-				warnings = append(warnings, s.columns[at].warnings(r, i)...)
+				warnings = append(warnings, s.columns[at].warnings(r, i, o)...)
 			}
 		}
 		for _, w := range warnings {
@@ -130,10 +157,13 @@ func (s *sheet) warnings() (all []sheetWarning) {
 		}
 		warn(1, "read the sheet %s, and not %s; sheet = %s %s chooses another", quoted(s.Name), namesOf(others), others[0].Name, sheetOptions)
 	}
-	for i, c := range []cells{s.above, s.beside, s.below} {
-		warn(c.n, "left out %s "+[]string{"above", "beside", "below"}[i]+" the table in %s; range = '%s', header = false %s reads that part",
+	for i, c := range []cells{s.above, s.beside} {
+		warn(c.n, "left out %s "+[]string{"above", "beside"}[i]+" the table in %s; range = '%s', header = false %s reads that part",
 			c.describe("cell"), s.table, c.bounds, sheetOptions)
 	}
+	warn(s.below.n, "left out %s below the table in %s, as notes or totals; range = '%s' %s reads them as rows",
+		s.below.describe("cell"), s.table, s.table.With(s.table.Left, s.below.bounds.Bottom), sheetOptions)
+	warn(int64(len(s.doubt)), "%s", s.doubt)
 	warn(s.empty.n, "left out %s within the table; range = '%s' %s keeps empty rows as NULLs", s.empty.describe("empty row"), s.table, sheetOptions)
 	warn(s.errors.n, "read %s as NULL; all_varchar = true %s keeps errors as text", s.errors.describe("error"), sheetOptions)
 	warn(s.uncomputed.n, "read %s as NULL, because the file has no results; open and save it in Excel or LibreOffice, which compute them",
@@ -149,7 +179,7 @@ func (s *sheet) warnings() (all []sheetWarning) {
 }
 
 // warnings returns those about the column, which is number i in a report.
-func (c *sheetColumn) warnings(r *Report, i int) (all []sheetWarning) {
+func (c *sheetColumn) warnings(r *Report, i int, o *Options) (all []sheetWarning) {
 	f, kind := r.Fields[i], r.Kinds[i]
 	warn := func(format string, args ...any) {
 		all = append(all, sheetWarning{f.Name + format, "column " + f.Name + ": " + fmt.Sprintf(format, args...)})
@@ -158,16 +188,29 @@ func (c *sheetColumn) warnings(r *Report, i int) (all []sheetWarning) {
 	if c.markers.n > 0 && (f.Type != column.String || kind.IsNumber()) {
 		warn("read %s as NULL; all_varchar = true %s keeps text", c.markers.describe("text cell"), sheetOptions)
 	}
+	if c.units[1].n > 0 {
+		warn("its formats show different units, %s and %s, but only the numbers are read", c.units[0].first, c.units[1].first)
+	}
+	if f.Type == column.Float && !r.typed[i] && c.ofType[workbook.Text].n > c.markers.n && numbers.n > 0 {
+		warn("it has numbers, and text such as %s; calculations count that text as numbers, unlike SUM in Excel", c.ofType[workbook.Text].first)
+	}
 	if r.typed[i] || f.Type != column.String {
 		return all
 	}
 	other := cmp.Or(c.ofType[workbook.Time].first, c.ofType[workbook.Duration].first, c.ofType[workbook.Text].first)
+	dates, texts := &c.ofType[workbook.Time], &c.ofType[workbook.Text]
 	switch {
+	case numbers.n > 0 && kind.IsNumber() && c.percent.n > 0:
+		warn("it has numbers, in which 1 is 100%%, and text such as %s, in which 100 is; IF(ENDS_WITH(x, '%%'), x / 100, x + 0) puts them on one scale",
+			c.percent.first)
 	case numbers.n > 0 && kind.IsNumber() && c.ofType[workbook.Text].n > c.markers.n:
 		warn("it has numbers, and text such as %s, and is %s; calculations count that text as numbers, unlike SUM in Excel",
 			cmp.Or(c.numeric.first, other), kind)
 	case numbers.n > 0 && !kind.IsNumber():
 		warn("read %s as text, because of %s; TRY_CAST(… AS FLOAT) gives the numbers", numbers.describe("number"), cmp.Or(other, bools.first, "another file"))
+	case dates.n > 0 && texts.n > c.markers.n && o.Dates == "":
+		warn("it has dates or times, and text such as %s; for text such as 25/03/2024, dates = 'dmy' or 'mdy' %s says which comes first",
+			texts.first, sheetOptions)
 	case bools.n > 0:
 		warn("read %s as text, because of %s; they are 'true' and 'false'", bools.describe("boolean"), cmp.Or(other, "another file"))
 	}

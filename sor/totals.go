@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+	"unicode/utf8"
+	"unsafe"
 )
 
 // Totals describes a row at the end of a CSV that has a label such as Total or Summe.
@@ -214,19 +216,27 @@ func lastLines(text []byte, n int) []byte {
 }
 
 // totalsWords begin or end the label of a row of totals.
-var totalsWords = setOf("total totals subtotal grandtotal sum summe gesamt gesamtsumme gesamtbetrag gesamtergebnis insgesamt endsumme zwischensumme " +
+var totalsWords = setOf("total totals subtotal grandtotal sum summe gesamt gesamtsumme gesamtbetrag gesamtergebnis ergebnis insgesamt endsumme zwischensumme " +
 	"totale totali totales totaux totaal eindtotaal totalt summa somme suma soma razem celkem yhteensä összesen toplam итого всего 合计 总计 合計 総計 합계")
 
 func noLetter(c rune) bool { return !unicode.IsLetter(c) }
 
 // hasTotalsWord is a quick test that rules out most texts.
 func hasTotalsWord(text []byte) bool {
-	for word := range bytes.FieldsFuncSeq(bytes.ToLower(text), noLetter) {
-		if totalsWords[string(word)] {
+	word := make([]byte, 0, 64) // it runs for each cell of a sheet, so it allocates nothing
+	for _, c := range unsafe.String(unsafe.SliceData(text), len(text)) {
+		switch {
+		case c >= 'a' && c <= 'z':
+			word = append(word, byte(c))
+		case unicode.IsLetter(c):
+			word = utf8.AppendRune(word, unicode.ToLower(c))
+		case len(word) > 0 && totalsWords[string(word)]:
 			return true
+		default:
+			word = word[:0]
 		}
 	}
-	return false
+	return totalsWords[string(word)]
 }
 
 // totalsLabel returns the position of a value such as "Total:" or "Sum of all accounts", or -1.

@@ -47,6 +47,8 @@ func (in *Input) checkNoWorkbook(ctx context.Context, o *Options) error {
 	switch f := fileformat.OfContent(start); {
 	case f == fileformat.XLS && fileformat.OfName(in.name) == fileformat.Excel: // the same container
 		return errors.New("it is a workbook with a password, or an old Excel file with a new ending: save it as .xlsx without a password")
+	case len(start) == 0 && err == nil && !in.part:
+		return workbook.ErrEmpty
 	case o.wantsWorkbook():
 		return cmp.Or(err, f.Refusal(), errors.New("it is no Excel workbook, and format=xlsx, sheet and range are for these"))
 	}
@@ -102,7 +104,7 @@ func (in *Input) sheets(o *Options) (all sheets, err error) {
 		return nil, nil
 	}
 	o.Format, o.Delimiter, o.Header = CSV, ',', WithHeader
-	o.CSV = CSVOptions{Escape: `"`, Encoding: "utf-8", Totals: o.CSV.Totals}
+	o.CSV = CSVOptions{Escape: `"`, Encoding: "utf-8", Decimal: o.CSV.Decimal, Totals: o.CSV.Totals}
 	o.notes = make([]notes, len(all[0].names))
 	for _, s := range all {
 		for i, at := range positions(all[0].names, s.names) {

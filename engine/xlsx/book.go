@@ -214,7 +214,7 @@ func (b *book) choose() (chosen tab, others []string, err error) {
 	}
 	filled := slices.DeleteFunc(slices.Clone(b.sheets), func(t tab) bool { return t.part == "" || b.isEmpty(t) })
 	if len(filled) == 0 {
-		return chosen, nil, errors.New("it has no sheet with values")
+		return chosen, nil, workbook.ErrEmpty
 	}
 	at := max(slices.IndexFunc(filled, func(t tab) bool { return !t.hidden }), 0)
 	for i, t := range filled {
@@ -265,7 +265,7 @@ func (b *book) readStyles(x *scanner) {
 		switch string(name) {
 		case "numFmt":
 			id, code := x.attr("numFmtId"), x.attr("formatCode")
-			b.use(x, entryBytes+len(id)+len(code))
+			b.use(x, entryBytes+len(id)+2*len(code))
 			custom[id] = parseFormat(code)
 		case "cellXfs":
 			for range x.elements {

@@ -116,7 +116,7 @@ func TestReadingCanBeCancelled(t *testing.T) {
 // FuzzWorkbook changes the parts of a workbook, since the checksums of the archive would stop
 // almost any change of the whole.
 func FuzzWorkbook(f *testing.F) {
-	seed := book(grid(`Title;;a|b||c;1|45296.5@1|`+yes+`|<c t="s"><v>0</v></c>;12@3|1.5@2|`+broken+`|<c r="F5" t="d"><v>2024-01-05</v></c>;Total|3;;note`), "")
+	seed := book(grid(`Title;;a|b||c;1|45296.5@1|`+yes+`|<c t="s"><v>0</v></c>;12@3|1.5@2|`+broken+`|<c r="F5" t="d"><v>2024-01-05</v></c>;|<c><f>SUM(B4:B5)</f><v>3</v></c>;Total|3;;note`), "")
 	f.Add(seed[firstSheet], "<sst><si><r><t>a_x000D_&#65;</t></r></si></sst>", seed["xl/styles.xml"], seed["xl/workbook.xml"], seed["xl/_rels/workbook.xml.rels"], "")
 	f.Add(seed[firstSheet], "<sst><si/></sst>", `<numFmt numFmtId="1" formatCode="[h]\-&quot;0"/><cellXfs><xf numFmtId="1"/></cellXfs>`,
 		seed["xl/workbook.xml"], seed["xl/_rels/workbook.xml.rels"], "B2:E9")

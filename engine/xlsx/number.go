@@ -5,6 +5,7 @@ import (
 	"math"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/eau2db/eau2/internal/times"
 	"github.com/eau2db/eau2/internal/workbook"
@@ -16,6 +17,7 @@ type numberFormat struct {
 	date, clock bool   // it shows these parts of a time
 	elapsed     bool   // it shows a duration, as [h]:mm does
 	code        string // a pattern such as 00000 or INV-000, with a zero byte for each digit
+	unit        string // the text around a number, such as € or kg
 }
 
 // builtIn returns the format with a number that a workbook need not define. Those from 27 on depend
@@ -33,33 +35,40 @@ const maxFormat = 255 // as in Excel
 // parseFormat reads the first section of a format, which is for positive numbers.
 func parseFormat(s string) (f numberFormat) {
 	var marks, pattern []byte // all but the literal text; that text with the digits
+	var unit []byte
 	for i := 0; i < len(s) && s[i] != ';'; i++ {
 		switch c, rest := s[i], s[i+1:]; c {
 		case '"':
 			text, _, _ := strings.Cut(rest, `"`)
-			pattern, i = append(pattern, text...), i+len(text)+1
+			pattern, unit, i = append(pattern, text...), append(unit, text...), i+len(text)+1
 		case '\\':
-			pattern, i = append(pattern, rest[:min(len(rest), 1)]...), i+1
+			_, n := utf8.DecodeRuneInString(rest)
+			pattern, unit, i = append(pattern, rest[:n]...), append(unit, rest[:n]...), i+n
 		case '_', '*': // padding
-			i++
+			_, n := utf8.DecodeRuneInString(rest)
+			i += n
 		case '[': // a colour, a condition, a currency, a locale or a unit
 			text, _, _ := strings.Cut(rest, "]")
 			f.elapsed = f.elapsed || text != "" && strings.Trim(text, "hmsHMS") == ""
 			if i += len(text) + 1; len(text) > 1 && text[0] == '$' && text[1] != '-' {
-				marks = append(marks, '$')
+				symbol, _, _ := strings.Cut(text[1:], "-")
+				marks, unit = append(marks, '$'), append(unit, symbol...)
 			}
 		case '-', ' ', '(', ')':
 			pattern = append(pattern, c)
 		case '0':
 			marks, pattern = append(marks, c), append(pattern, 0)
 		default:
-			marks = append(marks, c)
+			if marks = append(marks, c); c == '$' || c >= utf8.RuneSelf {
+				unit = append(unit, c)
+			}
 		}
 	}
 	m := strings.ToLower(string(marks))
 	if len(m) > 1 && len(s) <= maxFormat && strings.Trim(m, "0") == "" {
 		return numberFormat{code: strings.TrimSpace(string(pattern))}
 	}
+	f.unit = strings.Trim(string(unit), " \u00a0()+-")
 	whole, _, _ := strings.Cut(m, "s.0") // the fraction of a second has digits, too
 	if f.elapsed || strings.ContainsAny(whole, "0#?@") || strings.Contains(m, "general") {
 		return f

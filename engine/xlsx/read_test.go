@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -34,10 +35,15 @@ func TestTheTableIsFound(t *testing.T) {
 		{"a|b;1|x", "", "a|b;1|'x", nil},
 		{";;|a|b;|1|x;;;", "", "a|b;1|'x", nil},
 		{"a|b", "", "a|b", nil},
-		{"1|x;2|y", "", "c0|c1;1|'x;2|'y", nil},
+		{"1|x;2|y", "", "c0|c1;1|'x;2|'y", []string{"found no header, so the columns are c0, c1, …; header = true"}},
+		{"town|2022|2023|Total;x|1900|2010|3910", "", "town|2022|2023|Total;'x|1900|2010|3910", []string{"took row 1"}},
+		{"Ann|2019|2020;Bob|2015|2021", "", "Ann|2019|2020;'Bob|2015|2021", []string{"took row 1"}},
+		{"name|1|2|3;x|8|7|8", "", "name|1|2|3;'x|8|7|8", nil},
+		{"Ann|2019|2020;Bob|2014|2015", "", "c0|c1|c2;'Ann|2019|2020;'Bob|2014|2015", []string{"no header"}},
+		{"rent|2000|2050;food|400|450;gas|100|120", "", "rent|2000|2050;'food|400|450;'gas|100|120", []string{"took row 1 as the header"}},
 		{"a|b;---|---;x|y", "", "a|b;'---|'---;'x|'y", nil},
 		{"a|b;1|" + lines, "", "a|b;1|'" + lines, nil},
-		{"'007;'008", "", "c0;'007;'008", nil},
+		{"'007;'008", "", "c0;'007;'008", []string{"no header"}},
 		{"a||a|Unit\n price;1|2|3|4", "", "a|c1|a_2|Unit price;1|2|3|4", nil},
 		{"a||b;1||2", "", "a|b;1|2", nil},
 		{"|n;x|1;y|2", "", "c0|n;'x|1;'y|2", nil},
@@ -48,7 +54,9 @@ func TestTheTableIsFound(t *testing.T) {
 		{"town|Q1||Q2;|Jan|Feb|Apr;x|1|2|3", "", "town|Jan|Feb|Apr;'x|1|2|3", []string{"above"}},
 		{"a|b;x|1|||see;y|2", "", "a|b;'x|1;'y|2", []string{`("see" in E2) beside the table in A1:B3; range = 'E2:E2', header = false`}},
 		{"a|b;x|1|||see;y|2", ", range = 'E2:E2', header = false", "c0;'see", nil},
-		{"a|b;x|1;;Source;* new", "", "a|b;'x|1", []string{"below the table in A1:B2; range = 'A4:A5'"}},
+		{"a|b;x|1;;Source;* new", "", "a|b;'x|1", []string{"below the table in A1:B2, as notes or totals; range = 'A1:B5'"}},
+		{"a|b;x|1;;Source;* new", ", range = 'A1:B5'", "a|b;'x|1;|;'Source|;'* new|", nil},
+		{"a|b;w;x;y|1;;z", ", header = true", "a|b;'w|;'x|;'y|1;'z|", []string{"1 empty row"}},
 		{"a|b;1|x;Source", "", "a|b;1|'x", []string{"below"}},
 		{"a|b;x|1;y", "", "a|b;'x|1;'y|", nil},
 		{"a|b;x|1;;y;z|2", "", "a|b;'x|1;'y|;'z|2", []string{"1 empty row (A3) within the table; range = 'A1:B5'"}},
@@ -62,7 +70,7 @@ func TestTheTableIsFound(t *testing.T) {
 		{"t;a|b;1|2", ", skip = 1", "a|b;1|2", nil},
 		{"a|b;x|y", ", header = false", "c0|c1;'a|'b;'x|'y", nil},
 		{"1|2;3|4", ", header = true", "1|2;3|4", nil},
-		{"a", ", range = 'C3:D4'", "error: the sheet 'S1' has no values in this range", nil},
+		{"a", ", range = 'C3:D4'", "error: the sheet 'S1' has no values in the cells that range", nil},
 		{"a", ", range = 'D4:A1'", "error: cells such as 'B3:F100'", nil},
 		{"a", ", range = 'A:XFD'", "error: more than 10000 columns", nil},
 		{"a", ", delimiter = ';'", "error: it is an Excel workbook, and options such as", nil},
@@ -71,6 +79,45 @@ func TestTheTableIsFound(t *testing.T) {
 		book(grid(c.cells)).save(t, name)
 		check(t, e, "FROM read_xlsx('"+name+"'"+c.options+")", c.want, c.warnings...)
 	}
+}
+
+func TestTotalsDoNotCountWithoutAWord(t *testing.T) {
+	e := open(t)
+	sum := func(formula, value string) string { return "<c><f>" + formula + "</f><v>" + value + "</v></c>" }
+	more := strings.Repeat(";z|1", 30)
+	for i, c := range []struct{ cells, options, want, warning string }{
+		{"|" + sum("SUM(B2:B3)", "30"), "", "30", `1 cell ("30" in B4) below the table`},
+		{"All|" + sum("SUBTOTAL(109,T[n])", "30") + ";Source", "", "30", "3 cells"},
+		{"|" + sum("SUM($B$2:B3)", "30"), ", totals = 'keep'", "60", ""},
+		{"|" + sum("SUM(B2:B3)", "30") + more, "", "90", `1 row ("30" in B4) may have totals`},
+		{"z|" + sum("SUM(C4:E4)", "5"), "", "35", ""},
+		{"z|" + sum("SUM(Other!B2:B3)", "5"), "", "35", ""},
+		{"|30", "", "60", `1 row ("30" in B4) may have totals`},
+		{"z|30;|7", "", "67", ""},
+		{"Subtotal|30" + more, "", "90", `1 row ("Subtotal" in A4) may have totals`},
+		{"North Total|30" + more + ";South Total|30;Total|60", ", totals = 'skip'", "120", `2 rows (first "North Total" in A4)`},
+		{"Total Recall|7" + more, "", "67", ""},
+	} {
+		name := fmt.Sprint(i, ".xlsx")
+		book(grid("k|n;x|10;y|20;"+c.cells)).save(t, name)
+		check(t, e, "SELECT SUM(n) AS n FROM read_xlsx('"+name+"'"+c.options+")", "n;"+c.want, slices.DeleteFunc([]string{c.warning}, func(w string) bool { return w == "" })...)
+	}
+}
+
+func TestTheAdviceOnMixedCellsIsRight(t *testing.T) {
+	e := open(t)
+	book(grid("x;0.25;'50%")).save(t, "percent.xlsx")
+	check(t, e, "SELECT SUM(IF(ENDS_WITH(x, '%'), x / 100, x + 0)) AS n FROM 'percent.xlsx'", "n;0.75", `"50%" in A3, in which 100 is; IF(ENDS_WITH(x, '%'), x / 100, x + 0)`)
+	book(grid("x|y;1.125|1E-9;'1,250|0.5;'1.000,5|2")).save(t, "comma.xlsx")
+	check(t, e, "FROM read_xlsx('comma.xlsx', decimal = ',')", "x|y;1.125|1e-09;1.25|0.5;1000.5|2.0", `text such as "1,250" in A3`)
+	book(grid("x;45296@1;'25/03/2024;45657@1")).save(t, "dates.xlsx")
+	check(t, e, "SELECT COUNT(x) AS n FROM 'dates.xlsx'", "n;3", "dates = 'dmy' or 'mdy'")
+	check(t, e, "SELECT MAX(x) AS x FROM read_xlsx('dates.xlsx', dates = 'dmy')", "x;'2024-12-31")
+
+	styles := `<styleSheet><numFmts><numFmt numFmtId="164" formatCode="[$€-407]#,##0"/><numFmt numFmtId="165" formatCode="0.00\ \€_)"/>` +
+		`<numFmt numFmtId="166" formatCode="&quot;¥&quot;#,##0"/></numFmts><cellXfs><xf/><xf numFmtId="164"/><xf numFmtId="165"/><xf numFmtId="166"/></cellXfs></styleSheet>`
+	book(grid("same|mixed;1@1|1@1;2@2|2@3;3|3")).with("xl/styles.xml", styles).save(t, "money.xlsx")
+	check(t, e, "FROM 'money.xlsx'", "same|mixed;1|1;2|2;3|3", `column mixed: its formats show different units, "€" in B2 and "¥" in B3`)
 }
 
 func TestCellsKeepTheirTypes(t *testing.T) {
@@ -154,8 +201,8 @@ func TestNumberFormats(t *testing.T) {
 	b := book(cells).with("xl/styles.xml", "<styleSheet><numFmts>"+formats+"</numFmts><cellXfs>"+styles+"</cellXfs></styleSheet>")
 	b.save(t, "1900.xlsx")
 	b.edit("<workbookPr", `<workbookPr date1904="true"`).save(t, "1904.xlsx")
-	check(t, e, "FROM read_xlsx('1900.xlsx', header = false, all_varchar = true)", "c0"+want)
-	check(t, e, "FROM read_xlsx('1904.xlsx', header = false, all_varchar = true)", "c0"+in1904)
+	check(t, e, "FROM read_xlsx('1900.xlsx', header = false, all_varchar = true)", "c0"+want, "different units")
+	check(t, e, "FROM read_xlsx('1904.xlsx', header = false, all_varchar = true)", "c0"+in1904, "different units")
 }
 
 func TestSpellingsOfXML(t *testing.T) {
@@ -221,6 +268,8 @@ func TestSeveralWorkbooksAreOneTable(t *testing.T) {
 	e := open(t)
 	book(grid("May;zip|n;10001|1;10002|1")).save(t, "a.xlsx")
 	book(grid("June;N|zip;2|'10003;2|'10004")).save(t, "b.xlsx")
+	book("").save(t, "empty.xlsx")
+	save(t, "zero.xlsx", nil)
 	save(t, "~$a.xlsx", []byte("\x03Ann"))
 	check(t, e, "FROM read_xlsx('*.xlsx', filename = true)", "zip|n|filename;'10001|1|'a.xlsx;'10002|1|'a.xlsx;'10003|2|'b.xlsx;'10004|2|'b.xlsx",
 		"reads that part; likewise in 1 other file")

@@ -11,11 +11,12 @@ import (
 // is often wrong.
 type rowReader struct {
 	*book
-	x     *scanner
-	row   workbook.Row
-	text  []byte // of the cells of the row
-	value []byte // of the current cell, as the file has it
-	total int64  // bytes of the text of all rows
+	x       *scanner
+	row     workbook.Row
+	text    []byte // of the cells of the row
+	value   []byte // of the current cell, as the file has it
+	formula []byte // of the same
+	total   int64  // bytes of the text of all rows
 }
 
 // readRows passes the rows of a sheet to yield, and returns the merged cells that span rows.
@@ -69,8 +70,8 @@ func (r *rowReader) readRow() {
 			x.damaged("a cell of row %d is out of order, or beyond the %d columns of a sheet", number, workbook.MaxColumns)
 		}
 		col = next
-		if typ, text, ok := r.readCell(); ok {
-			r.row.Cells = append(r.row.Cells, workbook.Cell{Column: col, Type: typ, Text: text})
+		if c, ok := r.readCell(col); ok {
+			r.row.Cells = append(r.row.Cells, c)
 			if len(r.text) > maxToken {
 				x.fail(errToken)
 			}
@@ -79,8 +80,9 @@ func (r *rowReader) readRow() {
 }
 
 // readCell reads a c element. ok is false if it has only a style.
-func (r *rowReader) readCell() (typ workbook.Type, text []byte, ok bool) {
+func (r *rowReader) readCell(col int) (c workbook.Cell, ok bool) {
 	x, format, stored := r.x, numberFormat{}, byte('n')
+	c.Column = col
 	if style := index(x.raw("s")); style >= 0 && style < len(r.formats) {
 		format = r.formats[style]
 	} else if len(r.formats) > 0 {
@@ -100,7 +102,8 @@ func (r *rowReader) readCell() (typ workbook.Type, text []byte, ok bool) {
 		case "is":
 			r.value, found, stored = x.richText(r.value[:0]), true, 't'
 		case "f":
-			formula = true
+			r.formula, formula = x.content(r.formula[:0]), true
+			c.Sums = sumsColumn(r.formula, col)
 		default:
 			x.skip()
 		}
@@ -112,27 +115,45 @@ func (r *rowReader) readCell() (typ workbook.Type, text []byte, ok bool) {
 	}
 	switch {
 	case !found, formula && r.stale && stored == 'n' && string(value) == "0": // XlsxWriter stores 0 for all
-		return workbook.Uncomputed, nil, formula
+		c.Type = workbook.Uncomputed
+		return c, formula
 	case stored == 's':
 		if i := index(value); i >= 0 && i < len(r.strings.ends) {
 			shared, err := r.strings.at(i)
 			x.fail(err)
-			typ, r.text = workbook.Text, append(r.text, shared...)
+			c.Type, r.text = workbook.Text, append(r.text, shared...)
 		} else {
 			x.damaged("a cell of row %d refers to a string that is missing", r.row.Number)
 		}
 	case stored == 'b':
-		typ, r.text = workbook.Bool, strconv.AppendBool(r.text, string(value) == "1" || string(value) == "true")
+		c.Type, r.text = workbook.Bool, strconv.AppendBool(r.text, string(value) == "1" || string(value) == "true")
 	case stored == 'n':
-		typ, r.text = format.appendNumber(r.text, value, r.date1904)
+		c.Type, r.text = format.appendNumber(r.text, value, r.date1904)
 	case stored == 'd':
-		typ, r.text = format.appendISO(r.text, value)
+		c.Type, r.text = format.appendISO(r.text, value)
 	case stored == 'e':
-		typ, r.text = workbook.Error, append(r.text, value...)
+		c.Type, r.text = workbook.Error, append(r.text, value...)
 	default:
-		typ, r.text = workbook.Text, append(r.text, value...)
+		c.Type, r.text = workbook.Text, append(r.text, value...)
 	}
-	return typ, r.text[from:], true
+	c.Text, c.Unit = r.text[from:], format.unit
+	return c, true
+}
+
+// sumsColumn reports whether a formula in a column is like SUM(B2:B9) or SUBTOTAL(9,B2:B9) in B, or
+// the SUBTOTAL(109,Sales[Units]) below a table.
+func sumsColumn(formula []byte, col int) bool {
+	args, ok := bytes.CutPrefix(formula, []byte("SUM("))
+	if !ok && bytes.HasPrefix(formula, []byte("SUBTOTAL(")) {
+		if _, args, ok = bytes.Cut(formula, []byte(",")); bytes.HasSuffix(args, []byte("])")) {
+			return !bytes.ContainsAny(args, "@#")
+		}
+	}
+	if !ok {
+		return false
+	}
+	r, _ := workbook.ParseRange(string(bytes.TrimSuffix(args, []byte(")"))))
+	return r.Left == col && r.Right == col
 }
 
 // index returns the number with these digits, or -1.

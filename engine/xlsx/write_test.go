@@ -109,7 +109,10 @@ func TestCellsAreTyped(t *testing.T) {
 func TestOptionsOfCopy(t *testing.T) {
 	e := open(t)
 	check(t, e, "COPY (SELECT 1 AS v) TO 'a' (FORMAT xlsx, SHEET 'P&L', HEADER false)", "")
-	check(t, e, "FROM read_xlsx('a', sheet = 'P&L')", "c0;1")
+	check(t, e, "FROM read_xlsx('a', sheet = 'P&L', header = false)", "c0;1")
+	check(t, e, "COPY (SELECT 2 AS v) TO 'a' (FORMAT xlsx, SHEET 'New')", `error: it would replace the whole workbook, with its sheet "P&L"`)
+	check(t, e, "COPY (SELECT 3 AS v) TO 'a' (FORMAT xlsx, SHEET 'P&L')", "")
+	check(t, e, "FROM read_xlsx('a')", "v;3")
 	check(t, e, "COPY (SELECT 1 AS v, 2 AS v WHERE FALSE) TO 'b.xlsx'", "")
 	check(t, e, "FROM 'b.xlsx'", "v|v_2")
 	check(t, e, "COPY (SELECT i % 2 AS k, i FROM RANGE(4) t(i)) TO 'parts' (FORMAT xlsx, PARTITION_BY k)", "")

@@ -13,6 +13,9 @@ import (
 // ErrNotLinked is the error of a program that does not import engine/xlsx.
 var ErrNotLinked = errors.New(`a Go program reads and writes Excel workbooks only with import _ "github.com/eau2db/eau2/engine/xlsx"`)
 
+// ErrEmpty is the error for a workbook without values.
+var ErrEmpty = errors.New("it has no sheet with values")
+
 // Read passes the rows of a sheet to yield, from top to bottom. It leaves out rows without cells.
 // A Row is valid only during the call. Importing engine/xlsx sets Read.
 var Read = func(ctx context.Context, r Request, yield func(Row) error) (Sheet, error) {
@@ -45,7 +48,9 @@ type Row struct {
 type Cell struct {
 	Column int // from 1
 	Type   Type
+	Sums   bool // its formula adds up other rows of its column
 	Text   []byte
+	Unit   string // the currency or other text that the format of a number shows
 }
 
 // Type is the type of a cell, which says how its Text is spelled.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"os"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -17,6 +18,7 @@ import (
 	"github.com/eau2db/eau2/internal/destination"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/tempfile"
+	"github.com/eau2db/eau2/internal/workbook"
 )
 
 // Export writes the rows, which are those of a COPY, to its file. It returns the Result of the
@@ -56,6 +58,11 @@ func (r *Result) export(ctx context.Context, st *sql.Copy) (rows int64, err erro
 			return err
 		})
 	}
+	if o.Sheet != "" && !destination.InPlace(st.Path.Name) {
+		if other := otherSheet(ctx, st.Path.Name, o.Sheet); other != "" {
+			return 0, fmt.Errorf("COPY cannot add a sheet: it would replace the whole workbook, with its sheet %q; choose another file, or remove this one", other)
+		}
+	}
 	f, err := destination.Create(ctx, st.Path.Name)
 	if err != nil {
 		return 0, err
@@ -65,6 +72,25 @@ func (r *Result) export(ctx context.Context, st *sql.Copy) (rows int64, err erro
 		return 0, err
 	}
 	return rows, f.Commit()
+}
+
+// otherSheet returns the name of a sheet with values that a workbook has besides one, or "" if it
+// has none or cannot be read.
+func otherSheet(ctx context.Context, path, sheet string) string {
+	f, err := os.Open(path)
+	if err != nil {
+		return ""
+	}
+	defer f.Close()
+	size, _ := f.Seek(0, io.SeekEnd)
+	request := workbook.Request{File: io.NewSectionReader(f, 0, size), Temp: tempfile.SpaceOf(ctx, "")}
+	s, _ := workbook.Read(ctx, request, func(workbook.Row) error { return io.EOF })
+	for _, name := range append(s.Others, s.Name) {
+		if !strings.EqualFold(name, sheet) {
+			return name
+		}
+	}
+	return ""
 }
 
 // write writes the batches that next returns to a file, and returns the number of rows.

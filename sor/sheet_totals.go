@@ -1,0 +1,96 @@
+package sor
+
+import (
+	"bytes"
+	"math"
+	"slices"
+	"strconv"
+
+	"github.com/eau2db/eau2/internal/workbook"
+)
+
+// subtotals finds the rows of totals that stay in the table of a sheet. Unlike totalsFinder it sees
+// all rows, and formulas.
+type subtotals struct {
+	cells
+	sums   []runningSum // by column of the sheet
+	filled int          // cells in the previous row
+	texts  bool         // it has text
+
+	// A label and its row count only if more numbers follow: a last one is for totalsFinder.
+	label    workbook.Cell
+	labelRow int
+}
+
+// runningSum adds up the numbers of a column, without those in rows of totals.
+type runningSum struct {
+	all, recent float64 // the second since the last row of totals
+	terms       int     // of recent, without zeros
+}
+
+func (s *runningSum) is(n float64) bool {
+	return n != 0 && (s.terms > 1 && math.Abs(n-s.recent) <= 1e-9*math.Abs(n) || s.all != s.recent && math.Abs(n-s.all) <= 1e-9*math.Abs(n))
+}
+
+// next looks at the next row of the table. It has totals if a formula adds up its column, if it has
+// no text but sums, or if a label comes with sums or empty cells, or is a single word.
+func (t *subtotals) next(r workbook.Row) {
+	var label, sum workbook.Cell
+	numbers, texts, formula := make([]float64, 0, 16), false, false
+	for _, c := range r.Cells {
+		formula = formula || c.Sums
+		if c.Type == workbook.Text && !isBlankCell(c) {
+			if texts = true; label.Column == 0 && isTotalsLabel(c.Text) {
+				label = c
+			}
+		} else if c.Type == workbook.Number {
+			n, _ := strconv.ParseFloat(string(c.Text), 64)
+			if numbers = append(numbers, n); sum.Column == 0 && (c.Sums || t.sums[c.Column].is(n)) {
+				sum = c
+			}
+		}
+	}
+	filled, _ := filledCells(r)
+	totals := formula || sum.Column > 0 && (label.Column > 0 || !texts && t.texts && filled < t.filled) ||
+		label.Column > 0 && (filled < t.filled || len(bytes.Fields(label.Text)) == 1)
+	if len(numbers) == 0 {
+		return
+	}
+	if t.labelRow > 0 {
+		t.add(t.labelRow, t.label)
+	}
+	switch t.labelRow = 0; {
+	case !totals:
+		t.filled, t.texts = filled, texts
+		for _, c := range r.Cells {
+			if c.Type == workbook.Number {
+				s, n := &t.sums[c.Column], numbers[0]
+				if numbers = numbers[1:]; n != 0 {
+					s.all, s.recent, s.terms = s.all+n, s.recent+n, s.terms+1
+				}
+			}
+		}
+		return
+	case label.Column > 0:
+		t.label, t.labelRow = label, r.Number
+		t.label.Text = bytes.Clone(label.Text)
+	case sum.Column > 0:
+		t.add(r.Number, sum)
+	}
+	for _, c := range r.Cells {
+		t.sums[c.Column].recent, t.sums[c.Column].terms = 0, 0
+	}
+}
+
+// isTotalsLabel is totalsLabel for a cell.
+func isTotalsLabel(text []byte) bool {
+	const longest = 100
+	return len(text) <= longest && hasTotalsWord(text) && totalsLabel([]headField{{text: string(text)}}) == 0
+}
+
+// isAutoSum reports whether a row adds up columns by formulas, and has no label that totalsFinder
+// knows.
+func isAutoSum(r workbook.Row) bool {
+	return slices.ContainsFunc(r.Cells, func(c workbook.Cell) bool { return c.Sums }) &&
+		!slices.ContainsFunc(r.Cells, func(c workbook.Cell) bool { return c.Type == workbook.Text && isTotalsLabel(c.Text) })
+}
