@@ -40,11 +40,17 @@ SERIAL = TestWindowsOfManyRowsHaveTheOrderOfASort TestQueriesOfColumnFilesGiveWh
 	TestCrashLeavesAChangeAbsentOrWhole TestFailureLeavesAChangeAbsentOrWhole TestLargeKeyChecksAndUpsertsSpill \
 	TestRandomQueriesAnswerAsARowAtATimeEvaluatorDoes/chunks_of_0
 
-# SLOW_RACE are tests that `make race` runs, but `make check` does not: with the detector they take four minutes.
+# SLOW_RACE are tests that `make race` runs, but `make check` does not: with the detector they take ten minutes.
 SLOW_RACE = TestRowsOfAFileThatIsCutShort TestMeasuredGroupsDecideWhatTravels TestChunksLargerThanMemoryAreReadInRanges \
 	TestStreamsAndProjectionsGiveWhatTablesGive TestOtherNodesHaveWhatAFileHasLost TestALargeFileIsStreamedOnce \
 	TestABackupHasAllTables TestFilesThatAreCutShortAreDamage TestOperatorsCopyTheStringsThatAStreamOverwrites \
-	TestTroubleWithTheDiskLeavesNothingBehind TestSuite/memory,_3_threads
+	TestTroubleWithTheDiskLeavesNothingBehind TestSuite/memory,_3_threads TestRowsBeyondMemoryGiveTheSameAnswers \
+	TestGrownTablesAnswerAsARowAtATimeEvaluatorDoes TestRandomQueriesAnswerAsARowAtATimeEvaluatorDoes TestOnlyWhatIsNeededTravels \
+	TestAGrowingDictionaryKeepsItsCodes TestColumnFilesGiveWayToTheBudget TestJoinsFindWhatNestedLoopsFind \
+	TestJoinsOfSpreadKeysFindWhatNestedLoopsFind TestQueriesOverSeveralTablesAnswerAsNestedLoopsDo \
+	TestTiesBetweenGroupsAreBrokenByTheirKeys TestSortOrdersByAllKeysAndKeepsTheOrderOfEqualRows TestStringKeysInAllForms \
+	TestAnyNumberOfNodesFindsWhatThePlainSearchFinds TestChunksMadeApartShareAMergedDictionary TestALongLineStaysInTheBudget \
+	TestKeptStringsDoNotKeepTheTextAroundThem TestASheetHasLimits TestResultsAreBoundedAndSaySo
 
 # NO_RACE are the packages that start no goroutines, and two that test programs which they build themselves.
 NO_RACE = pgtype pgcatalog plan function fragment typetext kernel times jsontext match gunzip codec fileformat fileset machine docs chaos
@@ -53,8 +59,9 @@ NO_RACE = pgtype pgcatalog plan function fragment typetext kernel times jsontext
 COMPILER = $(shell command -v $$($(GO) env CXX))
 CGO      = CGO_ENABLED=1 $(GO)
 
-# The tests of the page need npm and Chromium; without them they are left out.
-BROWSER_TOOLS = $(shell command -v npm >/dev/null && for b in "$$CHROMIUM" chromium chromium-browser google-chrome; do command -v "$$b"; done)
+# The tests of the page need npm and Chromium; without them they are left out. make drops the output of a
+# shell that ends with the status of a missing command.
+BROWSER_TOOLS = $(shell command -v npm >/dev/null && for b in "$$CHROMIUM" chromium chromium-browser google-chrome; do command -v "$$b" || :; done)
 
 SAMPLE  = sample/files.sor
 COLUMNS = path,size,modified,kind
@@ -109,8 +116,9 @@ STAGE = stage() { began=$$(date +%s) && $(MAKE) --no-print-directory "$$@" && ec
 # GUIDED: a hundred inputs are too few to learn from, and a build for that takes minutes.
 check: ## check what `make test` leaves out: lint, wasm, race, processors, long, modules, web, chaos, fuzz
 	@$(STAGE); log=$$(mktemp) && trap 'rm -f "$$log"' EXIT; \
-	{ stage lint GO="nice -n 19 $(GO)" && stage wasm GO="nice -n 19 $(GO)" && stage processors && stage long && stage modules && $(if $(BROWSER_TOOLS),stage web,echo "== web needs npm and Chromium"); } >"$$log" 2>&1 & \
-	stage chaos SEED=1 WITHIN=30s && $(if $(COMPILER),stage race SKIP="$(SLOW_RACE)" &&) stage fuzz FUZZTIME=100x GUIDED=; \
+	{ stage lint GO="nice -n 19 $(GO)" && stage wasm GO="nice -n 19 $(GO)" && stage modules && stage processors; } >"$$log" 2>&1 & \
+	stage chaos SEED=1 WITHIN=30s && $(if $(COMPILER),stage race SKIP="$(SLOW_RACE)" &&) stage fuzz FUZZTIME=100x GUIDED= && \
+	stage long && $(if $(BROWSER_TOOLS),stage web,echo "== web needs npm and Chromium"); \
 	first=$$?; wait $$!; second=$$?; cat "$$log"; [ $$first = 0 ] && [ $$second = 0 ]
 
 wasm: ## build package engine for WebAssembly
