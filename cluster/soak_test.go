@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"runtime"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -35,9 +36,16 @@ func countCollections(counts map[string]int, name string, v reflect.Value, seen 
 	}
 }
 
+// stacks returns those of all goroutines. runtime.NumGoroutine would also count dead ones while the
+// garbage collector frees their stacks.
+func stacks() []string {
+	b := make([]byte, 1<<20)
+	return strings.Split(string(b[:runtime.Stack(b, true)]), "\n\n")
+}
+
 // countResources returns what the nodes hold together. Each of Node.prepared has a timer.
 func countResources(nodes []*Node, disks []*vfstest.Disk) map[string]int {
-	counts := map[string]int{"goroutines": runtime.NumGoroutine()}
+	counts := map[string]int{"goroutines": len(stacks())}
 	for i, n := range nodes {
 		mappings, descriptors := disks[i].Open()
 		files, _ := disks[i].List(dataDir)
@@ -90,7 +98,7 @@ func TestResourcesStayFlatDuringADayOfInserts(t *testing.T) {
 					limit = 40
 				}
 				if count > limit {
-					t.Fatalf("after %d hours and %d inserts: %d of %s", hour+1, s.rows, count, what)
+					t.Fatalf("after %d hours and %d inserts: %d of %s\n%s", hour+1, s.rows, count, what, strings.Join(stacks(), "\n\n"))
 				}
 			}
 		}
