@@ -8,13 +8,13 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
+	"github.com/eau2db/eau2/internal/nodetest"
 )
 
 // mesh has nodes in one process, each in memory or with a disk of its own.
@@ -327,7 +327,7 @@ func TestLoadThatFailsAtItsEndLeavesNothing(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			nodetest.Bubble(t, func(t *testing.T) {
 				m := startMesh(t, 3, 2, true)
 				w, err := m.nodes[0].Create(t.Context(), "t")
 				must(t, err)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/nodetest"
 )
 
 // intsOf returns the first column of a table.
@@ -44,7 +45,7 @@ func appendInts(t *testing.T, n *Node, values []int64) {
 
 // withEmptyTable runs f in simulated time with two nodes on disks that have the table t.
 func withEmptyTable(t *testing.T, f func(t *testing.T, m *mesh)) {
-	synctest.Test(t, func(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
 		m := startMesh(t, 2, 2, true)
 		w, err := m.nodes[0].Create(t.Context(), "t")
 		must(t, err)

@@ -7,10 +7,10 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/nodetest"
 )
 
 // Damage that is not found while a node runs adds up, until all copies fail at their next start.
@@ -38,7 +38,7 @@ func TestVerifyFindsDamageInEveryByte(t *testing.T) {
 
 // A node has read its manifests long ago, but a new node needs them from the files.
 func TestDamagedManifestsAreRenewed(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
 		w := newWorld(t, 1, 2, 2)
 		data := sample{columns: 2}
 		id, err := data.loadAs(t.Context(), w.hosts[0].node, "empty")

@@ -2,10 +2,10 @@ package cluster
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
+	"github.com/eau2db/eau2/internal/nodetest"
 )
 
 // tryJoin adds a node in memory to a mesh.
@@ -19,7 +19,7 @@ func (m *mesh) tryJoin() error {
 }
 
 func TestNodeWithALogAdmitsMembersAfterVacuum(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
 		m, ctx := startMesh(t, 1, 2, true), t.Context()
 		createNumbers(t, ctx, m.nodes[0], 2)
 		appendNumbers(t, ctx, m.nodes[0], 2, 4)

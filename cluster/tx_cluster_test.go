@@ -14,6 +14,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/nodetest"
 )
 
 // createNumbers makes table t with the rows from 0 to before hi.
@@ -110,7 +111,7 @@ func TestOnlyRewritesNeedEveryNode(t *testing.T) {
 }
 
 func TestChangesOfAllNodesOverlap(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
 		m, ctx := startMesh(t, 3, 2, false), t.Context()
 		createNumbers(t, ctx, m.nodes[0], 12)
 		var all sync.WaitGroup
@@ -178,7 +179,7 @@ func startFlawed(t *testing.T, lockless bool) (m *mesh, nets []*flawedNetwork) {
 }
 
 func TestCommitsWithoutLocksNeverBothSucceed(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
 		m, nets := startFlawed(t, true)
 		first, second := deleting(t, m.nodes[0], 0), deleting(t, m.nodes[1], 1)
 		nets[0].announces = func() {
@@ -194,7 +195,7 @@ func TestCommitsWithoutLocksNeverBothSucceed(t *testing.T) {
 }
 
 func TestUnheardCommitHasUnknownOutcome(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
 		m, nets := startFlawed(t, false)
 		nets[0].unheard.Store(true)
 		err := deleting(t, m.nodes[0], 0).Commit(t.Context())
@@ -239,7 +240,7 @@ func TestClusterRefusesWhatNeedsTheLog(t *testing.T) {
 }
 
 func TestVacuumWaitsForQueriesOfAllNodes(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
 		m, ctx := startMesh(t, 3, 2, true), t.Context()
 		createNumbers(t, ctx, m.nodes[0], 3)
 		old, err := m.nodes[2].Table(ctx, "t")
@@ -268,7 +269,7 @@ func TestVacuumWaitsForQueriesOfAllNodes(t *testing.T) {
 }
 
 func TestRewritesLeaveFewOldTables(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
 		m := startMesh(t, 2, 2, false)
 		createNumbers(t, t.Context(), m.nodes[0], 6)
 		for number := range int64(5) {
@@ -282,7 +283,7 @@ func TestRewritesLeaveFewOldTables(t *testing.T) {
 }
 
 func TestLockOfANodeThatIsCutOffEnds(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
 		n := startMesh(t, 1, 1, false).nodes[0]
 		err := n.serveLock(t.Context(), "t"+holderSeparator+"away", func([]byte) error { return nil })
 		if wantErr(t, err, ErrUnavailable); n.locks.isHeld("t") {

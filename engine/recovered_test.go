@@ -8,11 +8,12 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/nodetest"
 )
 
 func TestReplacingATableKeepsTheInsertsOfANodeThatWasAway(t *testing.T) {
 	dirs := []string{t.TempDir(), t.TempDir()}
-	synctest.Test(t, func(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
 		mesh := cluster.NewMesh()
 		start := func(i int) *engine.Engine {
 			e := enginetest.OpenEngine(t, engine.Options{Dir: dirs[i]})

@@ -13,10 +13,11 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/remote"
+	"github.com/eau2db/eau2/internal/nodetest"
 )
 
 func TestRetentionDeletesOldRows(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
 		dir, copied := t.TempDir(), filepath.Join(t.TempDir(), "copy")
 		e := OpenEngine(t, Options{Dir: dir})
 		after := func(d time.Duration, want string) {

@@ -15,6 +15,7 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/remote"
+	"github.com/eau2db/eau2/internal/nodetest"
 )
 
 // converse runs lines of the form "statement => what its answer contains". Without an arrow, the
@@ -165,7 +166,7 @@ func TestAfterAConflictOnlyRollbackWorks(t *testing.T) {
 }
 
 func TestADeadlockEndsWithAConflict(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
 		e := OpenEngine(t, Options{})
 		one, two := NewConn(e), NewConn(e)
 		converse(t, e, "CREATE TABLE a AS SELECT 0 AS x", "CREATE TABLE b AS FROM a")
@@ -187,7 +188,7 @@ func TestADeadlockEndsWithAConflict(t *testing.T) {
 }
 
 func TestForUpdateWaitsAndReadsTheLatestRows(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
 		e := OpenEngine(t, Options{})
 		one, two := NewConn(e), NewConn(e)
 		const read = "SELECT x + y FROM a, v FOR UPDATE"
@@ -274,7 +275,7 @@ func TestADeleteLeavesRowsThatItsTransactionHasNotSeen(t *testing.T) {
 }
 
 func TestTwoDeletesOfOneChunk(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
 		e := OpenEngine(t, Options{})
 		c := NewConn(e)
 		converse(t, c, "CREATE TABLE t AS SELECT i FROM range(60) r(i)", "BEGIN", "DELETE FROM t WHERE i % 2 = 0 => 30 rows")

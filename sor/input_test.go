@@ -14,12 +14,12 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
-	"testing/synctest"
 	"time"
 	"unicode/utf16"
 
 	"github.com/klauspost/compress/zstd"
 
+	"github.com/eau2db/eau2/internal/nodetest"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
 
@@ -385,7 +385,7 @@ func TestSpoolGoesToFile(t *testing.T) {
 }
 
 func TestProgressIsNotTooOften(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
 		calls := 0
 		m := newMeter(fromText(small), &Options{Progress: func(Progress) { calls++ }})
 		for range 1000 {

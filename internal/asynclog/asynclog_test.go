@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 
 	"github.com/eau2db/eau2/internal/asynclog"
+	"github.com/eau2db/eau2/internal/nodetest"
 )
 
 // terminal stands still until its channel is closed.
@@ -23,7 +24,7 @@ func (t *terminal) Write(b []byte) (int, error) {
 }
 
 func TestNobodyWaitsForTheTerminal(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
 		screen := &terminal{goesOn: make(chan struct{})}
 		log, flush := asynclog.Start(slog.New(slog.NewTextHandler(screen, nil)))
 		log.Info("first")

@@ -4,8 +4,9 @@ import (
 	"maps"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"github.com/eau2db/eau2/internal/nodetest"
 )
 
 // login returns another connection to the server of c, as PostgreSQL's protocol makes it.
@@ -143,7 +144,7 @@ func TestAnErrorAbortsATransactionOfPostgres(t *testing.T) {
 }
 
 func TestReadCommittedHoldsOnlyWhatItWrites(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
 		first := openConn(t, Options{})
 		a, b := login(t, first, nil), login(t, first, nil)
 		play(t, a, b, `

@@ -5,10 +5,10 @@ import (
 	"log/slog"
 	"strconv"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/internal/nodetest"
 )
 
 func openConn(t *testing.T, o Options) *Conn {
@@ -45,7 +45,7 @@ func run(t *testing.T, c *Conn, texts ...string) error {
 }
 
 func TestAnIdleTransactionIsRolledBack(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
 		c := openConn(t, Options{})
 		c.NewTransaction("")
 		err := run(t, c, "BEGIN", "CREATE TABLE t (x INT)")

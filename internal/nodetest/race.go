@@ -1,0 +1,5 @@
+//go:build race
+
+package nodetest
+
+func init() { raceDetector = true }
