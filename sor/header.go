@@ -291,8 +291,8 @@ func (h *head) names(l *Layout, given Header) (start int) {
 	return line.hi
 }
 
-// uniqueNames returns the names of columns for the texts of a header: c0, c1, … for empty ones, and
-// with _2, _3, … for those that recur.
+// uniqueNames returns the names of columns for the texts of a header: c0, c1, … for empty ones,
+// and with _2, _3, … for those that recur.
 func uniqueNames(texts []string) (names []string) {
 	next := map[string]int{} // the number to try for a name that is taken
 	for i, text := range texts {

@@ -184,31 +184,31 @@ func (c *sheetColumn) warnings(r *Report, i int, o *Options) (all []sheetWarning
 	warn := func(format string, args ...any) {
 		all = append(all, sheetWarning{f.Name + format, "column " + f.Name + ": " + fmt.Sprintf(format, args...)})
 	}
-	numbers, bools := &c.ofType[workbook.Number], &c.ofType[workbook.Bool]
+	numbers, bools, dates, texts := &c.ofType[workbook.Number], &c.ofType[workbook.Bool], &c.ofType[workbook.Time], &c.ofType[workbook.Text]
+	realText := texts.n > c.markers.n
 	if c.markers.n > 0 && (f.Type != column.String || kind.IsNumber()) {
 		warn("read %s as NULL; all_varchar = true %s keeps text", c.markers.describe("text cell"), sheetOptions)
 	}
 	if c.units[1].n > 0 {
 		warn("its formats show different units, %s and %s, but only the numbers are read", c.units[0].first, c.units[1].first)
 	}
-	if f.Type == column.Float && !r.typed[i] && c.ofType[workbook.Text].n > c.markers.n && numbers.n > 0 {
-		warn("it has numbers, and text such as %s; calculations count that text as numbers, unlike SUM in Excel", c.ofType[workbook.Text].first)
+	if f.Type == column.Float && !r.typed[i] && realText && numbers.n > 0 {
+		warn("it has numbers, and text such as %s; calculations count that text as numbers, unlike SUM in Excel", texts.first)
 	}
 	if r.typed[i] || f.Type != column.String {
 		return all
 	}
-	other := cmp.Or(c.ofType[workbook.Time].first, c.ofType[workbook.Duration].first, c.ofType[workbook.Text].first)
-	dates, texts := &c.ofType[workbook.Time], &c.ofType[workbook.Text]
+	other := cmp.Or(dates.first, c.ofType[workbook.Duration].first, texts.first)
 	switch {
 	case numbers.n > 0 && kind.IsNumber() && c.percent.n > 0:
 		warn("it has numbers, in which 1 is 100%%, and text such as %s, in which 100 is; IF(ENDS_WITH(x, '%%'), x / 100, x + 0) puts them on one scale",
 			c.percent.first)
-	case numbers.n > 0 && kind.IsNumber() && c.ofType[workbook.Text].n > c.markers.n:
+	case numbers.n > 0 && kind.IsNumber() && realText:
 		warn("it has numbers, and text such as %s, and is %s; calculations count that text as numbers, unlike SUM in Excel",
 			cmp.Or(c.numeric.first, other), kind)
 	case numbers.n > 0 && !kind.IsNumber():
 		warn("read %s as text, because of %s; TRY_CAST(… AS FLOAT) gives the numbers", numbers.describe("number"), cmp.Or(other, bools.first, "another file"))
-	case dates.n > 0 && texts.n > c.markers.n && o.Dates == "":
+	case dates.n > 0 && realText && o.Dates == "":
 		warn("it has dates or times, and text such as %s; for text such as 25/03/2024, dates = 'dmy' or 'mdy' %s says which comes first",
 			texts.first, sheetOptions)
 	case bools.n > 0:

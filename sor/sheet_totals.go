@@ -50,12 +50,12 @@ func (t *subtotals) next(r workbook.Row) {
 			}
 		}
 	}
-	filled, _ := filledCells(r)
-	totals := formula || sum.Column > 0 && (label.Column > 0 || !texts && t.texts && filled < t.filled) ||
-		label.Column > 0 && (filled < t.filled || len(bytes.Fields(label.Text)) == 1)
 	if len(numbers) == 0 {
 		return
 	}
+	filled, _ := filledCells(r)
+	totals := formula || sum.Column > 0 && (label.Column > 0 || !texts && t.texts && filled < t.filled) ||
+		label.Column > 0 && (filled < t.filled || len(bytes.Fields(label.Text)) == 1)
 	if t.labelRow > 0 {
 		t.add(t.labelRow, t.label)
 	}

@@ -4,6 +4,7 @@ import (
 	"html"
 	"strings"
 
+	"github.com/eau2db/eau2/cmd/eau2sh/internal/profile"
 	"github.com/eau2db/eau2/engine"
 )
 
@@ -173,7 +174,7 @@ func quoteName(name string) string {
 	if isPlainName(name) && !isKeyword(name) {
 		return name
 	}
-	return "`" + strings.ReplaceAll(string(appendValid(nil, name)), "`", "``") + "`"
+	return profile.Quote(string(appendValid(nil, name)))
 }
 
 // isPlainName reports whether a name needs no quotes, provided that it is not a keyword.

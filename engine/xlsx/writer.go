@@ -159,7 +159,7 @@ func (w *writer) Close() error {
 func (w *writer) style(code string) int {
 	const most = 200
 	i := slices.Index(w.formats, code)
-	if code == "" || i < 0 && len(w.formats) >= most && strings.Contains(code, `"`) { // only units are so many
+	if code == "" || i < 0 && len(w.formats) >= most && strings.Contains(code, `"`) { // only units can exceed the limit
 		return plainStyle
 	} else if i < 0 {
 		i, w.formats = len(w.formats), append(w.formats, code)
