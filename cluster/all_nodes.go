@@ -15,6 +15,11 @@ import (
 // needAllNodes returns an error that names an absent node, if there is one. It gives up on a node
 // after lostTime, and as soon as a member has its name and address.
 func (n *Node) needAllNodes() error {
+	if n.net == nil && n.hasPeers() {
+		if members, _ := n.storedMembers(); members > 1 {
+			return errNotServed
+		}
+	}
 	missing, members := n.stopped(), n.Members()
 	for _, l := range n.Lost() {
 		missing = append(missing, l.Member)
@@ -26,6 +31,9 @@ func (n *Node) needAllNodes() error {
 	}
 	return nil
 }
+
+var errNotServed = fmt.Errorf("in a cluster this needs every node, and the directory belongs to one of several: "+
+	"%w while it is opened alone, so serve it, and connect to the cluster", ErrUnavailable)
 
 func errMissing(m Member, err error) error {
 	return fmt.Errorf("in a cluster this needs every node: %w", atMember(m, err))
@@ -54,7 +62,8 @@ func (n *Node) askAll(ctx context.Context, members []Member, kind string, reques
 // tableReport is what a node has under a name. The answer to kindVersions has one for each name.
 type tableReport struct {
 	Pieces     []string // ids of the table, which is "" if there is none, and of its segments
-	Committing string   // the id of the node if a transaction there is replacing the table
+	Committing string   // the id of the node if a transaction there is committing a change of the table
+	Commit     uint64   // see nameIndex.commits; nodes of earlier releases say 0
 }
 
 func (n *Node) reportVersions(ctx context.Context, request []byte) ([]byte, error) {
@@ -76,6 +85,7 @@ func (n *Node) reportVersions(ctx context.Context, request []byte) ([]byte, erro
 	now := n.Snapshot()
 	for i, name := range names {
 		_, reports[i].Pieces = now.version(name)
+		reports[i].Commit = now.commits[now.ids[name]]
 	}
 	return Encode(reports), nil
 }
@@ -104,7 +114,8 @@ const (
 var errBehind = fmt.Errorf("%w: it has another version of the table", ErrUnavailable)
 
 // catchUp returns when this node has all rows that members have under the first name, and the same
-// tables under all names. The error is ErrConflict if another transaction is replacing one of them.
+// versions under all names. The error is ErrConflict if another transaction is committing a change of
+// one of them.
 func (n *Node) catchUp(ctx context.Context, members []Member, names []string) (err error) {
 	for range catchUpTries {
 		err = n.askVersions(ctx, members, names, func(reports []tableReport) error {
@@ -115,7 +126,7 @@ func (n *Node) catchUp(ctx context.Context, members []Member, names []string) (e
 				if i > 0 {
 					r.Pieces = r.Pieces[:1]
 				}
-				if !n.awaitPieces(ctx, names[i], r.Pieces) {
+				if !n.awaitVersion(ctx, names[i], r) {
 					return errBehind
 				}
 			}
@@ -128,17 +139,17 @@ func (n *Node) catchUp(ctx context.Context, members []Member, names []string) (e
 	return err
 }
 
-// awaitPieces reports whether the table of a name has some pieces, or gets them soon.
-func (n *Node) awaitPieces(ctx context.Context, name string, pieces []string) bool {
+// awaitVersion reports whether the table of a name has the pieces and the commit of a report, or
+// gets them soon.
+func (n *Node) awaitVersion(ctx context.Context, name string, r tableReport) bool {
 	ctx, cancel := context.WithTimeout(ctx, catchUpTime)
 	defer cancel()
 	for {
 		n.mu.RLock()
 		_, have := n.catalogue.version(name)
-		changed := n.tablesChanged
+		commit, changed := n.catalogue.commits[n.catalogue.ids[name]], n.tablesChanged
 		n.mu.RUnlock()
-		slices.Sort(have)
-		if !slices.ContainsFunc(pieces, func(id string) bool { _, found := slices.BinarySearch(have, id); return !found }) {
+		if commit >= r.Commit && len(difference(r.Pieces, have)) == 0 {
 			return true
 		}
 		select {

@@ -14,10 +14,11 @@ import (
 // Tombstones stay if other nodes know of the table.
 type catalogue struct {
 	entries    Entries
-	nameIndex                  // of the present entries
-	superseded []string        // ids of the superseded tables
-	obsolete   map[string]bool // ids of obsolete entries
-	clock      uint64          // the greatest counter of all stamps so far
+	nameIndex                         // of the present entries
+	superseded []string               // ids of the superseded tables
+	obsolete   map[string]bool        // ids of obsolete entries
+	targets    map[*appendTarget]bool // of the running appends
+	clock      uint64                 // the greatest counter of all stamps so far
 }
 
 // nameIndex says which name stands for which table. Its maps never change: after a change of the
@@ -28,7 +29,9 @@ type nameIndex struct {
 	segments map[string][]string // ids of the segments of each table, in their order
 	// watermarks has the Made.Count of the last segment of each table, by its id.
 	watermarks map[string]uint64
-	logged     map[string]*storage.TableState // the tables of the log, by id
+	// commits has the greatest commit mark among the segments of each table, by its id.
+	commits map[string]uint64
+	logged  map[string]*storage.TableState // the tables of the log, by id
 
 	recovered map[string][]string // see Snapshot.Recovered
 }
@@ -77,7 +80,7 @@ func (c *catalogue) with(e Entry) (merged Entry, changed bool) {
 func (c *catalogue) resolve() {
 	c.nameIndex = nameIndex{
 		ids: make(map[string]string, len(c.live())), renamed: map[string]string{},
-		segments: map[string][]string{}, watermarks: map[string]uint64{}, logged: c.logged,
+		segments: map[string][]string{}, watermarks: map[string]uint64{}, commits: map[string]uint64{}, logged: c.logged,
 	}
 	c.resolveSegments()
 	c.superseded = nil
@@ -117,7 +120,11 @@ func (c *catalogue) resolve() {
 			slices.Sort(c.recovered[of])
 		}
 	}
+	c.resolveTargets()
 }
+
+// isNamed reports whether a table has a name, and so was neither dropped nor replaced.
+func (c *catalogue) isNamed(id string) bool { return id != "" && c.ids[c.name(id)] == id }
 
 // name returns the name of a live table, also for its segments. For other ids it returns "".
 func (c *catalogue) name(id string) string {

@@ -251,6 +251,13 @@ func (n *Node) mergeSegments(ctx context.Context, run []mergeInput, bytes int64)
 		entry: Entry{Of: first.Of, Made: last.Made, From: cmp.Or(first.From, first.Made.Count)}, typed: table.Typed(),
 		schemaVersion: schemaVersion(table.state()),
 	}
+	commit := uint64(0)
+	for _, s := range run {
+		commit = max(commit, storage.CommitOf(s.entry))
+	}
+	if commit > 0 {
+		w.entry.View = storage.CommitMark(commit)
+	}
 	if err := w.begin(ctx); err != nil {
 		return err
 	}

@@ -46,13 +46,15 @@
 //
 // Appends outside a transaction are plain: they stay segments, and come after the list. A commit
 // adopts those of its snapshot, which a watermark names. So rows that it has not seen stay.
-// Segments are not merged across the watermark of an open transaction. An append fails with
-// ErrReplaced if the table was altered after it began.
+// Segments are not merged across the watermark of an open transaction. A running append follows its
+// table to one that replaces it with the same definition, and else fails with ErrReplaced. To make
+// changes of the definition wait for it, call [Node.ShareSchema].
 //
-// A transaction locks each name that it changes, and then moves its snapshot forward. The locks
-// only prevent retries. Commit checks that all tables which the transaction has read or written
-// still have the same version, so transactions are serializable. Pieces that leave the catalogue
-// are unlinked at once, and stay mapped for the snapshots that have them.
+// A transaction locks each name that it changes, and then moves its snapshot forward, unless it has
+// read a table that has got plain appends since (tx_snapshot.go). The locks only prevent retries.
+// Commit checks that all tables which the transaction has read or written still have the same
+// version, so transactions are serializable. Pieces that leave the catalogue are unlinked at once,
+// and stay mapped for the snapshots that have them.
 //
 // Compaction rewrites chunks of the list in their places, without the lock. Its commit carries over
 // the deletions since then, and leaves the version as it is. [Node.Vacuum] replaces a table by a
@@ -60,7 +62,8 @@
 //
 // The log is not replicated. A node that uses it is standalone, and admits no members (see
 // [ErrStandalone]). In a cluster a transaction can change one table, and Commit writes it out: as a
-// segment, or as a [Replacement], which needs all nodes (tx_cluster.go).
+// segment, or as a [Replacement], which needs all nodes (tx_cluster.go). A segment that depends on
+// the rows of its table, as that of an upsert does, needs all nodes too, and counts as a version.
 //
 // # Values and keys
 //

@@ -335,14 +335,21 @@ func (n *Node) retainOrphans() {
 	}
 }
 
-// expire removes the table, unless its entry may still come.
+// expire removes the table, unless its entry may still come, or a member says that it reads it.
 func (p *prepared) expire() error {
 	s := p.acquire()
 	if s == nil {
 		return nil
 	}
-	defer s.release()
-	if !p.awaited || !p.node.mayStillCommit(s) {
+	needed := p.awaited && p.node.mayStillCommit(s)
+	if err := s.release(); err != nil {
+		return err
+	}
+	if !p.awaited {
+		used, _ := p.node.askInUse([]string{s.id}) // a member that does not answer has had its time
+		needed = used[0]
+	}
+	if !needed {
 		return p.discard() // after an error the next Open does it
 	}
 	p.node.mu.RLock()

@@ -18,10 +18,7 @@ func (m Snapshot) List() []Listed {
 	m.node.mu.RLock()
 	defer m.node.mu.RUnlock()
 	for i, name := range names {
-		state, ids := m.version(name)
-		if changed := m.changed[name]; changed != nil {
-			state, ids = changed, nil
-		}
+		state, ids := m.changedVersion(name)
 		l := Listed{Name: name, BaseID: m.ids[name], ID: versionID(state, ids)}
 		if state != nil {
 			l.BaseID, l.View = state.ID, state.View
@@ -35,7 +32,6 @@ func (m Snapshot) List() []Listed {
 
 // Peek is like Table, but a transaction does not conflict with later changes of the table.
 func (m Snapshot) Peek(ctx context.Context, name string) (*Table, error) {
-	m.preview = true
-	t, err := m.open(ctx, name)
+	t, err := m.unobserved().open(ctx, name)
 	return t, failTable("open", name, err)
 }

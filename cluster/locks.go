@@ -3,6 +3,8 @@ package cluster
 import (
 	"context"
 	"errors"
+	"maps"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -21,6 +23,8 @@ type lockTable struct {
 type namedLock struct {
 	mu    ctxMutex
 	users int // that hold the lock or wait for it
+	// sharers has a channel for each holder of the shared lock, which is closed at its release.
+	sharers map[chan struct{}]bool
 }
 
 // lock waits for the lock on a name. The caller must call release.
@@ -28,11 +32,62 @@ func (c *lockTable) lock(ctx context.Context, name string) (release func(), err 
 	c.mu.Lock()
 	one := c.enter(name)
 	c.mu.Unlock()
+	// While it waits for the present sharers, which may take long, new ones are let in.
+	err = c.awaitSharers(ctx, one)
+	if err == nil {
+		err = one.mu.lock(ctx)
+	}
+	if err != nil {
+		c.leave(name, one)
+		return nil, err
+	}
+	release = func() { one.mu.unlock(); c.leave(name, one) }
+	if err := c.awaitSharers(ctx, one); err != nil {
+		release()
+		return nil, err
+	}
+	return release, nil
+}
+
+// awaitSharers waits for those who share a lock now.
+func (c *lockTable) awaitSharers(ctx context.Context, one *namedLock) error {
+	c.mu.Lock()
+	sharers := slices.Collect(maps.Keys(one.sharers))
+	c.mu.Unlock()
+	for _, released := range sharers {
+		select {
+		case <-released:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	return nil
+}
+
+// share is lock for any number of holders at a time.
+func (c *lockTable) share(ctx context.Context, name string) (release func(), err error) {
+	c.mu.Lock()
+	one := c.enter(name)
+	c.mu.Unlock()
 	if err := one.mu.lock(ctx); err != nil {
 		c.leave(name, one)
 		return nil, err
 	}
-	return func() { one.mu.unlock(); c.leave(name, one) }, nil
+	defer one.mu.unlock()
+	released := make(chan struct{})
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if one.sharers == nil {
+		one.sharers = map[chan struct{}]bool{}
+	}
+	one.sharers[released] = true
+	return func() {
+		c.mu.Lock()
+		delete(one.sharers, released)
+		c.mu.Unlock()
+		close(released)
+		c.leave(name, one)
+	}, nil
 }
 
 // tryLock is lock, unless somebody else holds the lock or waits for it.

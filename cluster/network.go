@@ -182,6 +182,7 @@ func (n *Node) Join(ctx context.Context, join func(context.Context, Local) (Netw
 	if err != nil {
 		return err
 	}
+	n.backend.Reserve() // from now on a DROP leaves a tombstone
 	if err := n.connect(net); err != nil {
 		return err
 	}

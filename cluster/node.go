@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -144,6 +145,9 @@ func (n *Node) Evict() bool {
 
 // ID returns the id of the node. A directory keeps the id of its node.
 func (n *Node) ID() string { return n.id }
+
+// Warnings says what Open has left out of the directory, because it was damaged.
+func (n *Node) Warnings() []string { return slices.Clone(n.backend.Warnings()) }
 
 // Store returns the node's key-value store.
 func (n *Node) Store() Store { return n.store }
@@ -376,15 +380,15 @@ func (n *Node) create(ctx context.Context, e Entry, home string) (*Writer, error
 // publish makes a committed table or segment visible, and holds it for the caller. copies is the
 // number of nodes that have stored each chunk.
 func (n *Node) publish(ctx context.Context, w *Writer, s *stored, copies int) (*Table, error) {
-	e := w.entry
-	e.ID = s.id
-	if e.Of != "" && e.From == 0 {
-		release, err := n.locks.lock(ctx, lockAppending+cmp.Or(n.nameOf(e.Of), w.name))
+	if w.entry.Of != "" && w.entry.From == 0 {
+		release, err := w.lockTarget(ctx)
 		if err != nil {
 			return nil, err
 		}
 		defer release()
 	}
+	e := w.entry
+	e.ID = s.id
 	defer n.holdMode()()
 	if n.clustered() {
 		return n.announce(ctx, e, w, s, copies)
@@ -444,7 +448,7 @@ func (n *Node) checkCommit(e *Entry, w *Writer) error {
 	switch state := n.catalogue.logged[e.Of]; {
 	case n.tables == nil:
 		return ErrClosed
-	case n.tables[e.Of] == nil, schemaVersion(state) != w.schemaVersion, state != nil && e.From > 0 && e.From <= state.Adopted:
+	case !n.catalogue.isNamed(e.Of), schemaVersion(state) != w.schemaVersion, state != nil && e.From > 0 && e.From <= state.Adopted:
 		return ErrReplaced
 	}
 	return nil

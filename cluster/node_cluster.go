@@ -136,11 +136,14 @@ func (n *Node) dropInCluster(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	defer s.release()
 	e, _ := n.entry(s.id)
 	entries := n.pinRenamed(e)
 	e.Dropped = true
-	return n.net.Announce(ctx, append(entries, e))
+	err = storage.WithCleanup(n.net.Announce(ctx, append(entries, e)), s.release())
+	if err == nil && len(n.Members()) == 1 { // no other node can ask for it, so its space is free at once
+		_ = n.collect() // else the timers remove it
+	}
+	return err
 }
 
 func (n *Node) renameInCluster(ctx context.Context, from, to string) error {

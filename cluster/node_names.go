@@ -6,8 +6,8 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
 
-// Drop removes a table. Queries that hold it can finish. If there is no such table the error is
-// ErrNoTable.
+// Drop removes a table, as soon as no transaction has locked it. Queries that hold it can finish.
+// If there is no such table the error is ErrNoTable.
 func (n *Node) Drop(ctx context.Context, name string) error {
 	return failTable("drop", name, n.drop(ctx, name))
 }
@@ -16,6 +16,31 @@ func (n *Node) drop(ctx context.Context, name string) error {
 	if tx := n.txOf(ctx); tx != nil {
 		return tx.drop(ctx, name)
 	}
+	release, err := n.awaitTransactions(ctx, name)
+	if err != nil {
+		return err
+	}
+	defer release()
+	return n.dropLocked(ctx, name)
+}
+
+// awaitTransactions waits for the transactions that have locked a table, on all members that
+// answer. Further ones wait until release is called.
+func (n *Node) awaitTransactions(ctx context.Context, name string) (release func(), err error) {
+	r := &Replacement{node: n, name: name}
+	for _, m := range n.Members() {
+		release, _, err := n.lockAt(ctx, m, lockChanging+name)
+		if err != nil {
+			r.End()
+			return nil, err
+		}
+		r.release = append(r.release, release)
+	}
+	return r.End, nil
+}
+
+// dropLocked is drop outside a transaction, for the holder of lockChanging.
+func (n *Node) dropLocked(ctx context.Context, name string) error {
 	release, err := n.holdName(ctx, name)
 	if err != nil {
 		return err
@@ -69,8 +94,8 @@ func (n *Node) dropEntry(s *stored) error {
 	return nil
 }
 
-// Rename gives a table another name. Tables that are held keep the name with which they were
-// opened. The error may be ErrNoTable or ErrTableExists.
+// Rename gives a table another name, as soon as no transaction has locked it. Tables that are held
+// keep the name with which they were opened. The error may be ErrNoTable or ErrTableExists.
 func (n *Node) Rename(ctx context.Context, from, to string) error {
 	return failTable("rename", from, n.rename(ctx, from, to))
 }
@@ -79,6 +104,16 @@ func (n *Node) rename(ctx context.Context, from, to string) error {
 	if tx := n.txOf(ctx); tx != nil {
 		return tx.rename(ctx, from, to)
 	}
+	release, err := n.awaitTransactions(ctx, from)
+	if err != nil {
+		return err
+	}
+	defer release()
+	return n.renameLocked(ctx, from, to)
+}
+
+// renameLocked is rename outside a transaction, for the holder of lockChanging.
+func (n *Node) renameLocked(ctx context.Context, from, to string) error {
 	release, err := n.holdName(ctx, from)
 	if err != nil {
 		return err

@@ -84,7 +84,7 @@ func (n *Node) recoverSegment(ctx context.Context, table, e Entry) error {
 	defer t.Release()
 	seen, err := seenRows(ctx, t, e, storage.SupersessionOf(table))
 	if err == nil && seen < t.Rows() {
-		err = n.copyLate(ctx, t, seen, withSuffix(strings.TrimSuffix(table.Name, supersededSuffix), recoveredSuffix))
+		err = n.copyLate(ctx, t, seen, storage.WithSuffix(strings.TrimSuffix(table.Name, storage.SupersededSuffix), recoveredSuffix))
 	}
 	if err != nil {
 		return err

@@ -43,9 +43,11 @@ const (
 	lockReplacing  = "\xffreplacing " // the write lock of the table with the name
 	lockCompacting = "\xffmerging "   // of small segments
 	lockAppending  = "\xffappending " // while a segment is published
+	lockSchema     = "\xffschema "    // shared by the statements that append; see Node.ShareSchema
 
+	lockChanging   = "\xffchanging "   // while a transaction of this node has the write lock
 	lockEverywhere = "\xffeverywhere " // stands for lockReplacing and lockCompacting on all nodes
-	lockCommitting = "\xffcommitting " // while a transaction of this node replaces the table
+	lockCommitting = "\xffcommitting " // while a transaction of this node commits; see Tx.validate
 
 	lockRecovering = "\xffrecovering " // the late rows of a superseded table, whose id follows
 	lockRewriting  = "\xffrewriting "  // chunks of a table in the log, whose id follows
@@ -81,6 +83,18 @@ func (r *Replacement) Hold(ctx context.Context) error {
 	}
 	r.holds = true
 	return failTable("replace", r.name, r.hold(ctx, lockAppending, ""))
+}
+
+// HoldSchema is Hold for a new table that may have another definition. It first waits for the
+// statements that have called Node.ShareSchema, so that their rows reach the old table.
+func (r *Replacement) HoldSchema(ctx context.Context) error {
+	if r.holds {
+		return nil
+	}
+	if err := r.hold(ctx, lockSchema, ""); err != nil {
+		return failTable("replace", r.name, err)
+	}
+	return r.Hold(ctx)
 }
 
 // hold takes a lock on each node but that with the id except, always in the same order.

@@ -13,9 +13,9 @@ import (
 )
 
 // A table or segment that has left the catalogue is retired: its node retains it for a while,
-// because queries of other nodes may still ask for it (see retentionTime). So that their number
-// does not grow with the rate of changes, the node asks all members which of them are in use, and
-// removes the others early.
+// because queries of other nodes may still ask for it (see retentionTime), and beyond that as long
+// as a member says that it is in use. So that their number does not grow with the rate of changes,
+// the node asks all members which of them are in use, and removes the others early.
 const (
 	collectEvery = 64   // retirements
 	maxRetired   = 4096 // beyond these the oldest go, even if a member uses them or cannot say
@@ -98,25 +98,41 @@ func (n *Node) collect() error {
 	if len(ids) == 0 {
 		return nil
 	}
+	used, err := n.askInUse(ids)
+	for i, p := range kept {
+		if err == nil && !used[i] || len(kept)-i > maxRetired {
+			_ = p.discard() // else the next Open does it
+		}
+	}
+	return err
+}
+
+// askInUse reports for each id whether a member says that it uses the table. The error is that of a
+// member that does not say, such as a node of an earlier release.
+func (n *Node) askInUse(ids []string) (used []bool, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), probeTimeout)
 	defer cancel()
 	members, request := n.Members(), []byte(strings.Join(ids, idSeparator))
 	answers := make([][]byte, len(members))
 	var g task.Group
 	for i, m := range members {
-		g.Go(func() (err error) {
-			answers[i], err = n.call(ctx, m, kindInUse, request)
+		g.Go(func() error {
+			answer, err := n.call(ctx, m, kindInUse, request)
+			if err == nil && len(answer) != len(ids) {
+				return ErrGarbled
+			}
+			answers[i] = answer
 			return err
 		})
 	}
-	err := g.Wait() // a node of an earlier release does not know the request
-	for i, p := range kept {
-		used := err != nil || slices.ContainsFunc(answers, func(a []byte) bool { return len(a) != len(ids) || a[i] != 0 })
-		if !used || len(kept)-i > maxRetired {
-			_ = p.discard() // else the next Open does it
+	err = g.Wait()
+	used = make([]bool, len(ids))
+	for _, answer := range answers {
+		for i := range min(len(answer), len(ids)) {
+			used[i] = used[i] || answer[i] != 0
 		}
 	}
-	return err
+	return used, err
 }
 
 // retainedTables returns the retired tables that the node retains, the oldest first.

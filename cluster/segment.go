@@ -14,6 +14,9 @@ func (c *catalogue) resolveSegments() {
 	for id, e := range c.live() {
 		if e.Of != "" && !c.obsolete[id] {
 			c.segments[e.Of] = append(c.segments[e.Of], id)
+			if commit := storage.CommitOf(e); commit > c.commits[e.Of] {
+				c.commits[e.Of] = commit
+			}
 		}
 	}
 	for of, ids := range c.segments {
@@ -35,23 +38,31 @@ func (c *catalogue) segmentsUpTo(of string, watermark uint64) (ids []string, who
 
 // Append starts a segment to a table: a Writer whose rows become the last of the table. They must
 // have the table's columns. If there is no such table, Append or Writer.Commit returns ErrNoTable.
-// Several nodes may append to a table at the same time.
+// Several nodes may append to a table at the same time. If a table with the same definition
+// replaces it meanwhile, as after Vacuum, the rows go to that one.
 func (n *Node) Append(ctx context.Context, name string) (*Writer, error) {
 	w, err := n.newSegmentWriter(ctx, name)
 	return w, failTable("append to", name, err)
 }
 
-func (n *Node) newSegmentWriter(ctx context.Context, name string) (*Writer, error) {
+func (n *Node) newSegmentWriter(ctx context.Context, name string) (_ *Writer, err error) {
 	if n.reader != nil {
 		return nil, ErrReadOnly
 	}
 	tx := n.txOf(ctx)
-	if tx != nil {
-		if err := tx.LockLocal(ctx, name); err != nil {
-			return nil, err
-		}
+	var t *Table
+	var target *appendTarget
+	if tx == nil {
+		target = n.addTarget(name)
+		defer func() {
+			if err != nil {
+				n.removeTarget(target)
+			}
+		}()
+		t, err = n.Table(ctx, name)
+	} else if err = tx.LockLocal(ctx, name); err == nil {
+		t, err = tx.snapshot().unobserved().Table(ctx, name)
 	}
-	t, err := n.Table(ctx, name)
 	if err != nil {
 		return nil, err
 	}
@@ -62,6 +73,7 @@ func (n *Node) newSegmentWriter(ctx context.Context, name string) (*Writer, erro
 	w := &Writer{
 		node: n, name: name, entry: Entry{Of: t.stored.id}, fields: t.Fields(), kinds: t.Kinds(), typed: t.Typed(),
 		tableDeclared: t.content.manifest.Declared, first: t.Rows() == 0, tableLeaves: t.appendedLeaves(), schemaVersion: schemaVersion(t.state()),
+		target: target,
 	}
 	if isConstrained(t.definition()) {
 		s := t.Schema()

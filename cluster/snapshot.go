@@ -82,12 +82,9 @@ func (m Snapshot) Table(ctx context.Context, name string) (*Table, error) {
 
 func (m Snapshot) open(ctx context.Context, name string) (*Table, error) {
 	if m.tx != nil && !m.preview {
-		m.tx.noteRead(m.nameIndex, name)
+		m.tx.noteRead(m.nameIndex, name, true)
 	}
-	state, ids := m.version(name)
-	if changed := m.changed[name]; changed != nil {
-		state, ids = changed, nil
-	}
+	state, ids := m.changedVersion(name)
 	if state != nil {
 		ids = append(pieceIDs(state), ids...)
 	}
@@ -108,6 +105,34 @@ func (m Snapshot) open(ctx context.Context, name string) (*Table, error) {
 		return newVersion(name, pieces)
 	}
 	return head.version(name, state, pieces)
+}
+
+// unobserved returns m for opening a locked table in order to write to it. The transaction does not
+// come to depend on its rows.
+func (m Snapshot) unobserved() Snapshot {
+	m.preview = true
+	return m
+}
+
+// changedVersion is version with the changes of the transaction. Segments that it has not accounted
+// for follow its state.
+func (m Snapshot) changedVersion(name string) (*storage.TableState, []string) {
+	c := m.changed[name]
+	if c == nil {
+		return m.version(name)
+	}
+	if c.SchemaVersion != schemaVersion(m.logged[c.ID]) { // later segments have other columns
+		return c.TableState, nil
+	}
+	state, segments := c.TableState, m.segments[c.ID]
+	if merged := difference(c.segments, segments); len(merged) > 0 { // a later one has their rows
+		rest := *state
+		rest.Chunks = slices.DeleteFunc(slices.Clone(state.Chunks), func(c storage.Chunk) bool {
+			return slices.Contains(merged, c.Piece.ID)
+		})
+		state = &rest
+	}
+	return state, difference(segments, c.segments)
 }
 
 // version returns what the log says of a table, or nil, and the ids of its other pieces.

@@ -78,8 +78,16 @@ func (n *Node) hasPeers() bool {
 	if n.backend.ClusterID() == "" || n.hasLog() {
 		return false
 	}
-	var known []json.RawMessage
-	return json.Unmarshal(n.backend.Peers(), &known) != nil || len(known) > 1
+	members, known := n.storedMembers()
+	return !known || members > 1
+}
+
+// storedMembers returns the number of nodes in the cluster when the directory was last served, if
+// that is known.
+func (n *Node) storedMembers() (count int, known bool) {
+	var members []json.RawMessage
+	err := json.Unmarshal(n.backend.Peers(), &members)
+	return len(members), err == nil
 }
 
 // beginWriting reports whether a transaction may use the log. If so, the node is standalone until

@@ -71,8 +71,19 @@ func TestDirectoryOfSeveralNodesGetsNoLog(t *testing.T) {
 		must(t, n.backend.SetClusterID("c"))
 		must(t, n.backend.SetPeers([]byte(known)))
 		createNumbers(t, t.Context(), n, 2)
-		must(t, deleting(t, n, 0).Commit(t.Context()))
-		if m.wantNumbers(1); n.hasLog() != logs {
+		want := []int64{1}
+		if known == `[{},{}]` { // the change would reach the others when the node is back
+			tx := n.Begin()
+			_, err := tx.Truncate(t.Context(), "t")
+			wantErr(t, err, errNotServed)
+			wantErr(t, tx.Alter(t.Context(), "t", Schema{}), errNotServed)
+			tx.Rollback()
+			want = []int64{0, 1}
+		} else {
+			must(t, deleting(t, n, 0).Commit(t.Context()))
+		}
+		m.wantNumbers(want...)
+		if n.hasLog() != logs {
 			t.Errorf("with the members %q: has a log is %t", known, !logs)
 		}
 	}

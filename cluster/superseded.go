@@ -15,11 +15,8 @@ import (
 	"github.com/eau2db/eau2/internal/codec"
 )
 
-// Suffixes of the names of tables.
-const (
-	supersededSuffix = "@replaced"  // only nodes that do not know supersessions show this name
-	recoveredSuffix  = "@recovered" // the table with the late rows; a number may follow
-)
+// recoveredSuffix ends the name of the table with the late rows. A number may follow.
+const recoveredSuffix = "@recovered"
 
 // supersede returns the entry of a table as that of a superseded one. replacement is the
 // Replacement, or nil.
@@ -46,13 +43,8 @@ func (n *Node) supersede(ctx context.Context, e Entry, replacement *Replacement)
 	for _, spans := range r.Seen {
 		slices.Reverse(spans)
 	}
-	e.Name, e.Named, e.View = withSuffix(e.Name, supersededSuffix), n.nextStamp(), r.Mark()
+	e.Name, e.Named, e.View = storage.SupersededName(e.Name), n.nextStamp(), r.Mark()
 	return e
-}
-
-// withSuffix returns a name with a suffix. It leaves room for a number.
-func withSuffix(name, suffix string) string {
-	return strings.ToValidUTF8(name[:min(len(name), storage.MaxName-len(suffix)-10)], "") + suffix
 }
 
 // segmentEntries returns the entries of the segments of a table, in their order.

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"slices"
 	"sync"
 	"time"
 
@@ -25,6 +24,7 @@ type Tx struct {
 	base       *nameIndex             // the snapshot; nil before the first read
 	births     uint64                 // of the node when the snapshot was taken
 	read       map[string]readVersion // by name: the tables that were read or locked
+	exclusive  map[string]bool        // the names that it has locked with more than LockLocal
 	changed    changes
 	locks      map[string]func() // their releases
 	savepoints map[*Savepoint]bool
@@ -33,32 +33,23 @@ type Tx struct {
 	retained   map[string]*stored // the pieces of the snapshot that have left the catalogue since
 }
 
-// changes has the new state of each table that a Tx has changed, by name, and nil for a name that
-// it has freed. A Tx replaces the map instead of changing it.
-type changes map[string]*storage.TableState
+// changes has each table that a Tx has changed, by name, and nil for a name that it has freed. A Tx
+// replaces the map instead of changing it.
+type changes map[string]*change
 
-// readVersion is what a snapshot has under a name.
-type readVersion struct {
-	id        string // "" if there is no such table
-	version   uint64 // see storage.TableState; 0 if the table is not in the log
-	watermark uint64 // see nameIndex.watermarks
-	segments  []string
-}
-
-func (n nameIndex) readVersion(name string) readVersion {
-	id := n.ids[name]
-	v := readVersion{id: id, watermark: n.watermarks[id], segments: n.segments[id]}
-	if state := n.logged[id]; state != nil {
-		v.version = state.Version
-	}
-	return v
+// change is the new state of a table.
+type change struct {
+	*storage.TableState
+	// segments has the ids of the table's segments whose rows the state accounts for. The snapshot
+	// may have later ones.
+	segments []string
 }
 
 // Begin starts a transaction. It takes its snapshot at the first read.
 func (n *Node) Begin() *Tx {
 	return &Tx{
 		node: n, read: map[string]readVersion{}, locks: map[string]func(){}, savepoints: map[*Savepoint]bool{},
-		pending: map[string]*stored{}, retained: map[string]*stored{},
+		pending: map[string]*stored{}, retained: map[string]*stored{}, exclusive: map[string]bool{},
 	}
 }
 
@@ -86,102 +77,14 @@ func (n *Node) txOf(ctx context.Context) *Tx {
 
 var errTxEnded = fmt.Errorf("the transaction is %w", ErrClosed)
 
-// snapshot returns the catalogue as tx sees it. After its end, that is what everybody sees.
-func (tx *Tx) snapshot() Snapshot {
-	tx.mu.Lock()
-	base, changed, ended := tx.base, tx.changed, tx.ended
-	tx.mu.Unlock()
-	switch {
-	case ended:
-		return tx.node.Snapshot()
-	case base == nil:
-		_ = tx.advance() // it has read nothing that could conflict
-		return tx.snapshot()
-	}
-	return Snapshot{node: tx.node, nameIndex: *base, tx: tx, changed: changed}
-}
-
-// Preview returns the catalogue as the next statement of tx would see it, after a Lock if locks is
-// set. It is for looking at the columns of tables: tx does not come to depend on them.
-func (tx *Tx) Preview(locks bool) Snapshot {
-	now := tx.node.Snapshot()
-	tx.mu.Lock()
-	defer tx.mu.Unlock()
-	if tx.base != nil && !locks {
-		now.nameIndex, now.tx = *tx.base, tx
-	}
-	if now.preview = true; len(tx.changed) > 0 {
-		now.changed, now.tx = tx.changed, tx
-	}
-	return now
-}
-
-// noteRead notes that tx depends on what a snapshot has under a name.
-func (tx *Tx) noteRead(in nameIndex, name string) {
-	tx.mu.Lock()
-	defer tx.mu.Unlock()
-	if _, read := tx.read[name]; !read {
-		tx.read[name] = in.readVersion(name)
-	}
-}
-
-// advance moves the snapshot forward. The tables that tx has read must be unchanged, and keep the
-// segments that they had.
-func (tx *Tx) advance() error {
-	n := tx.node
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	tx.mu.Lock()
-	defer tx.mu.Unlock()
-	if tx.ended {
-		return errTxEnded
-	}
-	now, cloned := n.catalogue.nameIndex, false
-	if err := tx.checkReads(now); err != nil {
-		return err
-	}
-	for name, v := range tx.read {
-		if slices.Equal(v.segments, now.segments[v.id]) {
-			continue
-		}
-		if !n.clustered() { // they may have been merged
-			var whole bool
-			if v.segments, whole = n.catalogue.segmentsUpTo(v.id, v.watermark); !whole {
-				return errChanged(name)
-			}
-		}
-		if !cloned {
-			now.segments, now.watermarks, cloned = maps.Clone(now.segments), maps.Clone(now.watermarks), true
-		}
-		now.segments[v.id], now.watermarks[v.id] = v.segments, v.watermark
-	}
-	tx.base, tx.births = &now, n.births.Load()
-	n.transactions[tx] = true
-	return nil
-}
-
-// checkReads returns an error if a table that tx has read has changed, other than by plain appends.
-// tx.mu must be held.
-func (tx *Tx) checkReads(now nameIndex) error {
-	for name, v := range tx.read {
-		if is := now.readVersion(name); is.id != v.id || is.version != v.version {
-			return errChanged(name)
-		}
-	}
-	return nil
-}
-
-func errChanged(name string) error {
-	return fmt.Errorf("%w: table %s has changed since the transaction read it", ErrConflict, name)
-}
-
 // deadlockTimeout is how long a transaction that holds a lock waits for another.
 const deadlockTimeout = 5 * time.Second
 
-// Lock takes the write lock of a name until tx ends, and moves the snapshot forward. So call it
-// before reading what the change depends on. All methods that change a table call it. The error is
-// ErrConflict if a table that tx has read has changed, or if tx holds other locks and must wait
-// long. In a cluster it needs every node.
+// Lock takes the write lock of a name until tx ends, and moves the snapshot forward, unless others
+// have appended to a table that tx has read. So call it before reading what the change depends on.
+// All methods that change a table call it. The error is ErrConflict if a table that tx has read has
+// changed, if the snapshot stays and this table has changed, or if tx holds other locks and must
+// wait long. In a cluster it needs every node.
 func (tx *Tx) Lock(ctx context.Context, name string) error {
 	return tx.lock(ctx, name, lockEverywhere)
 }
@@ -194,15 +97,13 @@ func (tx *Tx) LockLocal(ctx context.Context, name string) error {
 	return tx.lock(ctx, name, lockReplacing)
 }
 
-// LockSchema is Lock, and makes plain appends wait, too.
+// LockSchema is Lock, and makes plain appends wait, too. It waits for the statements that have
+// called Node.ShareSchema.
 func (tx *Tx) LockSchema(ctx context.Context, name string) error {
-	return tx.lock(ctx, name, lockEverywhere, lockAppending)
+	return tx.lock(ctx, name, lockEverywhere, lockSchema, lockAppending)
 }
 
 func (tx *Tx) lock(ctx context.Context, name string, kinds ...string) error {
-	if tx.node.reader != nil {
-		return ErrReadOnly
-	}
 	if err := tx.begin(ctx); err != nil {
 		return err
 	}
@@ -213,7 +114,7 @@ func (tx *Tx) lock(ctx context.Context, name string, kinds ...string) error {
 			release()
 		}
 	}()
-	for _, kind := range kinds {
+	for _, kind := range append([]string{lockChanging}, kinds...) {
 		if kind == lockEverywhere && !shared {
 			kind = lockReplacing
 		}
@@ -224,20 +125,12 @@ func (tx *Tx) lock(ctx context.Context, name string, kinds ...string) error {
 			taken[kind+name] = release
 		}
 	}
-	if len(taken) == 0 {
-		return nil
-	}
-	if !shared { // a merge that is under way might remove segments of the new snapshot; later ones spare them
-		release, err := tx.node.locks.lock(ctx, lockCompacting+name)
-		if err != nil {
+	if len(taken) > 0 {
+		if err := tx.advanceLocked(ctx, name); err != nil {
 			return err
 		}
-		defer release()
+		tx.noteRead(tx.snapshot().nameIndex, name, false)
 	}
-	if err := tx.advance(); err != nil {
-		return err
-	}
-	tx.noteRead(tx.snapshot().nameIndex, name)
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
 	if tx.ended {
@@ -245,6 +138,9 @@ func (tx *Tx) lock(ctx context.Context, name string, kinds ...string) error {
 	}
 	maps.Copy(tx.locks, taken)
 	clear(taken)
+	if kinds[0] == lockEverywhere {
+		tx.exclusive[name] = true
+	}
 	return nil
 }
 

@@ -20,20 +20,18 @@ func (tx *Tx) edit(ctx context.Context, name string, f func(t *Table, next *stor
 		return err
 	}
 	now := tx.snapshot()
-	t, err := now.Table(ctx, name)
+	t, err := now.unobserved().Table(ctx, name)
 	if err != nil {
 		return err
 	}
 	defer t.Release()
 	next := t.newState()
-	if _, adopted := now.changed[name]; !adopted {
-		next.Adopted = max(next.Adopted, now.watermarks[next.ID])
-	}
+	next.Adopted = max(next.Adopted, now.watermarks[next.ID])
 	if err := f(t, next); err != nil {
 		return err
 	}
 	c := changes{name: nil}
-	c[next.Name] = next
+	c[next.Name] = &change{next, now.segments[next.ID]}
 	return tx.set(c)
 }
 
@@ -42,6 +40,7 @@ func (tx *Tx) editRows(ctx context.Context, name string, f func(t *Table, next *
 	if err := tx.Lock(ctx, name); err != nil {
 		return err
 	}
+	tx.noteRead(tx.snapshot().nameIndex, name, true)
 	return tx.edit(ctx, name, func(t *Table, next *storage.TableState) error {
 		if t.View() != "" {
 			return errIsView
@@ -263,23 +262,33 @@ func (tx *Tx) claim(ctx context.Context, name string, replaces bool) error {
 	return err
 }
 
-func (tx *Tx) drop(ctx context.Context, name string) error {
-	err := tx.LockLocal(ctx, name)
-	if err == nil && !tx.isShared() {
-		err = tx.LockSchema(ctx, name)
+// lockName locks a table that is about to lose its name. In a cluster that needs no other node.
+func (tx *Tx) lockName(ctx context.Context, name string) error {
+	if err := tx.begin(ctx); err != nil {
+		return err
 	}
-	if err != nil {
+	if tx.isShared() {
+		return tx.LockLocal(ctx, name)
+	}
+	return tx.LockSchema(ctx, name)
+}
+
+func (tx *Tx) drop(ctx context.Context, name string) error {
+	if err := tx.lockName(ctx, name); err != nil {
 		return err
 	}
 	if !tx.snapshot().Has(name) {
 		return ErrNoTable
+	}
+	if err := tx.checkSeenAll(name); err != nil {
+		return err
 	}
 	return tx.set(changes{name: nil})
 }
 
 func (tx *Tx) rename(ctx context.Context, from, to string) error {
 	if from != to {
-		if err := cmp.Or(storage.CheckName(to), tx.LockLocal(ctx, from)); err != nil {
+		if err := cmp.Or(storage.CheckName(to), tx.lockName(ctx, from)); err != nil {
 			return err
 		}
 		if err := tx.claim(ctx, to, false); err != nil {
@@ -297,9 +306,14 @@ func (tx *Tx) create(ctx context.Context, w *Writer, p *Table) error {
 	if err := cmp.Or(tx.keep(p.stored), tx.claim(ctx, w.name, w.entry.Replaces != "")); err != nil {
 		return err
 	}
+	if tx.snapshot().Has(w.name) {
+		if err := tx.checkSeenAll(w.name); err != nil {
+			return err
+		}
+	}
 	state := p.newState()
 	state.View = w.entry.View
-	return tx.set(changes{w.name: state})
+	return tx.set(changes{w.name: {TableState: state}})
 }
 
 // append adds the rows that w has written to their table.
@@ -335,7 +349,7 @@ func (tx *Tx) checkKeys(ctx context.Context, name string, firstChunk int, keys [
 	if tx.node.checkKeys == nil {
 		return errors.New("the table has enforced keys, which only package engine can check")
 	}
-	t, err := tx.snapshot().Table(ctx, name)
+	t, err := tx.snapshot().unobserved().Table(ctx, name)
 	if err != nil {
 		return err
 	}
@@ -347,7 +361,12 @@ func (tx *Tx) checkKeys(ctx context.Context, name string, firstChunk int, keys [
 func (n *Node) appendAlone(ctx context.Context, w *Writer, p *Table) error {
 	tx := n.Begin()
 	defer tx.Rollback()
-	w.name = cmp.Or(n.nameOf(w.entry.Of), w.name)
+	if err := tx.LockLocal(ctx, w.targetName()); err != nil {
+		return err
+	}
+	if err := w.follow(ctx); err != nil {
+		return err
+	}
 	if err := tx.append(ctx, w, p); err != nil {
 		return err
 	}

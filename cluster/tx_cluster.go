@@ -19,9 +19,16 @@ import (
 // others for their versions of the table, and whether they hold that lock. Of two nodes, the one
 // that asks later finds the lock or the new table of the other. Afterwards the node asks again, and
 // reports success only if all have the new table.
+//
+// New rows that were written under that lock, such as those of an upsert, depend on what the table
+// had. They commit by the same protocol, as a segment with a commit mark. Unlike a plain append,
+// such a segment is a new version of the table for those who have read it.
 
 // begin decides at the first lock whether tx commits to the log or to a cluster.
 func (tx *Tx) begin(ctx context.Context) error {
+	if tx.node.reader != nil {
+		return ErrReadOnly
+	}
 	tx.mu.Lock()
 	decided := tx.logs || tx.shared
 	tx.mu.Unlock()
@@ -46,6 +53,12 @@ func (tx *Tx) isShared() bool {
 	return tx.shared
 }
 
+func (tx *Tx) isExclusive(name string) bool {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	return tx.exclusive[name]
+}
+
 func (tx *Tx) holds(lock string) bool {
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
@@ -63,10 +76,10 @@ func (tx *Tx) unlock(lock string) {
 	}
 }
 
-// takeLock takes a lock of a name for tx. Only lockReplacing is local in a cluster.
+// takeLock takes a lock of a name for tx. Only lockChanging and lockReplacing are local in a cluster.
 func (tx *Tx) takeLock(ctx context.Context, kind, name string) (release func(), err error) {
 	n := tx.node
-	if kind == lockReplacing || !tx.isShared() {
+	if kind == lockChanging || kind == lockReplacing || !tx.isShared() {
 		return n.locks.lock(ctx, kind+name)
 	}
 	if err := n.needAllNodes(); err != nil {
@@ -76,8 +89,8 @@ func (tx *Tx) takeLock(ctx context.Context, kind, name string) (release func(), 
 	stop := context.AfterFunc(ctx, cancel)
 	r := &Replacement{node: n, name: name}
 	release = func() { r.End(); cancel() }
-	if kind == lockAppending {
-		err = r.hold(held, lockAppending, "")
+	if kind != lockEverywhere {
+		err = r.hold(held, kind, "")
 	} else if tx.holds(lockReplacing + name) {
 		err = r.hold(held, lockReplacing, n.id)
 	} else {
@@ -86,7 +99,7 @@ func (tx *Tx) takeLock(ctx context.Context, kind, name string) (release func(), 
 	if err == nil && kind == lockEverywhere {
 		err = r.hold(held, lockCompacting, "")
 	}
-	if err == nil {
+	if err == nil && kind != lockSchema { // lockAppending follows that one
 		err = n.catchUp(ctx, n.Members(), []string{name})
 	}
 	if !stop() {
@@ -141,10 +154,10 @@ func (w *Writer) storesSchema() (bool, error) {
 
 // sharedChange is what a transaction in a cluster does to its one table.
 type sharedChange struct {
-	from, to string              // the name before and after; "" if there is no table then
-	state    *storage.TableState // nil if to is ""
-	kept     int                 // chunks that stay as they were
-	replaces bool                // other chunks or the schema do not
+	from, to string  // the name before and after; "" if there is no table then
+	state    *change // nil if to is ""
+	kept     int     // chunks that stay as they were
+	replaces bool    // other chunks or the schema do not
 }
 
 // sharedChange returns the effect of changes on a snapshot, or an error if a cluster cannot commit
@@ -180,8 +193,8 @@ func (tx *Tx) sharedChange(now Snapshot, all changes) (c sharedChange, err error
 }
 
 // keptChunks returns how many chunks of a table are whole in its next state, and how many it has.
-func (tx *Tx) keptChunks(now Snapshot, name string, next *storage.TableState) (kept, chunks int) {
-	_, ids := now.version(name)
+func (tx *Tx) keptChunks(now Snapshot, name string, next *change) (kept, chunks int) {
+	ids := append([]string{now.ids[name]}, next.segments...)
 	old := map[string]*stored{}
 	tx.node.mu.RLock()
 	for _, id := range ids {
@@ -216,18 +229,19 @@ func (tx *Tx) commitInCluster(ctx context.Context) error {
 	if err == nil && c.replaces {
 		err = tx.Lock(ctx, c.to)
 	}
-	if err = cmp.Or(err, tx.advance()); err != nil {
+	if err = cmp.Or(err, tx.advance("")); err != nil {
 		return err
 	}
 	if !c.replaces {
 		tx.unlock(lockAppending + c.from)
+		tx.unlock(lockSchema + c.from)
 	}
 	switch {
 	case c.from == "" && c.to == "", c.from == c.to && !c.replaces && c.kept == len(c.state.Chunks):
 	case c.to == "":
-		err = n.Drop(ctx, c.from)
+		err = failTable("drop", c.from, n.dropLocked(ctx, c.from))
 	case c.from != "" && c.from != c.to:
-		err = n.Rename(ctx, c.from, c.to)
+		err = failTable("rename", c.from, n.renameLocked(ctx, c.from, c.to))
 	default:
 		err = tx.writeOut(ctx, now, c)
 	}
@@ -239,38 +253,92 @@ func (tx *Tx) commitInCluster(ctx context.Context) error {
 
 // writeOut sends the changed table, or its new rows, to the cluster.
 func (tx *Tx) writeOut(ctx context.Context, now Snapshot, c sharedChange) error {
-	t, err := now.Table(ctx, c.to)
+	n := tx.node
+	t, err := now.unobserved().Table(ctx, c.to)
 	if err != nil {
 		return err
 	}
 	defer t.Release()
-	var w *Writer
-	switch {
-	case c.replaces && tx.isShared():
-		return tx.replace(ctx, now, t)
-	case c.replaces: // see CommitLatest
-		w, err = tx.node.createLike(ctx, t, anyTable, hasNewTypes(t))
-		c.kept = 0
-	case c.from == "":
-		w, err = tx.node.createLike(ctx, t, "", hasNewTypes(t))
-	default:
-		w, err = tx.node.Append(ctx, c.to)
+	if c.from != "" && !c.replaces {
+		return tx.writeSegment(ctx, t)
 	}
+	if c.replaces && tx.isShared() {
+		return tx.replace(ctx, now, t)
+	}
+	replaces := ""
+	if c.replaces { // see CommitLatest; plain appends wait for tx
+		replaces = anyTable
+		if id := now.ids[c.from]; n.Snapshot().watermarks[id] > now.watermarks[id] {
+			return errChanged(c.from)
+		}
+	}
+	w, err := n.createLike(ctx, t, replaces, hasNewTypes(t))
 	if err != nil {
 		return err
 	}
+	return copyChunks(ctx, w, t, []chunkRange{{0, t.Chunks()}})
+}
+
+// writeSegment appends the rows that tx has added to t.
+func (tx *Tx) writeSegment(ctx context.Context, t *Table) error {
+	var added []chunkRange
+	for i, c := range t.state().Chunks {
+		if tx.isPending(c.Piece.ID) {
+			added = addChunk(added, i)
+		}
+	}
+	exclusive := tx.isExclusive(t.name)
+	if exclusive && tx.isShared() {
+		release, _, err := tx.validate(ctx, t.name)
+		if err != nil {
+			return err
+		}
+		defer release()
+	}
+	w, err := tx.node.Append(ctx, t.name)
+	if err != nil {
+		return err
+	}
+	w.stopFollowing()
+	if w.Of() != t.state().ID {
+		return storage.WithCleanup(ErrReplaced, w.Abort())
+	}
+	if exclusive {
+		w.entry.View = storage.CommitMark(tx.node.nextStamp().Count)
+	}
+	return copyChunks(ctx, w, t, added)
+}
+
+// copyChunks writes some chunks of t, and commits w.
+func copyChunks(ctx context.Context, w *Writer, t *Table, runs []chunkRange) error {
 	to := newCopier(w, t)
 	defer to.close()
-	if w.Of() != "" && w.Of() != c.state.ID {
-		return ErrReplaced
+	for _, run := range runs {
+		if err := to.add(ctx, t, run); err != nil {
+			return err
+		}
 	}
-	if err := to.add(ctx, t, chunkRange{c.kept, t.Chunks()}); err != nil {
+	copied, err := to.commit(ctx)
+	if err != nil {
 		return err
 	}
-	if t, err = to.commit(ctx); err != nil {
-		return err
+	return copied.Release()
+}
+
+// validate takes lockCommitting of the table that tx changes, and checks with all members that no
+// table which tx has read has changed, or is being changed. It returns these members.
+func (tx *Tx) validate(ctx context.Context, name string) (release func(), members []Member, err error) {
+	n := tx.node
+	release, err = n.locks.lock(ctx, lockCommitting+name)
+	if err != nil {
+		return nil, nil, err
 	}
-	return t.Release()
+	members = n.Members()
+	if err := cmp.Or(n.needAllNodes(), n.catchUp(ctx, members, tx.readNames(name)), tx.advance("")); err != nil {
+		release()
+		return nil, nil, err
+	}
+	return release, members, nil
 }
 
 // hasNewTypes reports whether t was given types that a node which LacksTypes would take away.
@@ -284,7 +352,7 @@ func hasNewTypes(t *Table) bool {
 func (tx *Tx) replace(ctx context.Context, now Snapshot, t *Table) error {
 	n, name := tx.node, t.name
 	now.changed = nil
-	old, err := now.Table(ctx, name)
+	old, err := now.unobserved().Table(ctx, name)
 	if err != nil {
 		return err
 	}
@@ -295,12 +363,11 @@ func (tx *Tx) replace(ctx context.Context, now Snapshot, t *Table) error {
 	defer r.End()
 	var members []Member
 	r.check = func() error {
-		release, err := n.locks.lock(ctx, lockCommitting+name)
-		if err != nil {
-			return err
+		release, asked, err := tx.validate(ctx, name)
+		if err == nil {
+			r.release, members = append(r.release, release), asked
 		}
-		r.release, members = append(r.release, release), n.Members()
-		return cmp.Or(n.needAllNodes(), n.catchUp(ctx, members, tx.readNames(name)), tx.advance())
+		return err
 	}
 	if err := r.commitCopy(ctx, t); r.made == "" {
 		return err

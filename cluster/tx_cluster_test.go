@@ -291,3 +291,26 @@ func TestLockOfANodeThatIsCutOffEnds(t *testing.T) {
 		}
 	})
 }
+
+// A backup holds all tables from its beginning, and may read the last one much later.
+func TestAHeldTableOutlivesItsRetention(t *testing.T) {
+	nodetest.Bubble(t, func(t *testing.T) {
+		m, ctx := startMesh(t, 3, 1, true), t.Context()
+		createNumbers(t, ctx, m.nodes[0], 30_000)
+		held, err := m.nodes[0].Table(ctx, "t")
+		must(t, err)
+		must(t, m.nodes[0].Drop(ctx, "t"))
+		time.Sleep(2 * retentionTime)
+		for chunk := range held.Chunks() {
+			_, err := held.Column(ctx, chunk, 0)
+			must(t, err)
+		}
+		must(t, held.Release())
+		time.Sleep(2 * dropRetentionTime)
+		for i, n := range m.nodes {
+			if ids, _ := n.retainedTables(); len(ids) > 0 {
+				t.Errorf("node %d retains %v", i, ids)
+			}
+		}
+	})
+}

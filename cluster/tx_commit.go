@@ -75,7 +75,7 @@ func (tx *Tx) edits() (edits []storage.Edit, pending map[string]*stored, err err
 			next[id] = nil
 		}
 		if state != nil {
-			next[state.ID] = state
+			next[state.ID] = state.TableState
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(next)) {

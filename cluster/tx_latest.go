@@ -1,20 +1,22 @@
 package cluster
 
-import (
-	"context"
-	"maps"
-)
+import "context"
 
-// Refresh lets tx see what others have committed, as READ COMMITTED does between statements. It
-// forgets what it has read, except of the tables that it has locked; the error is ErrConflict if
-// one of these has changed. Without locks, it holds nothing until its next read.
+// Refresh lets tx see what others have committed, as READ COMMITTED does between statements: also
+// their plain appends to the tables that it has locked. It forgets what it has read, except the
+// versions of these tables; the error is ErrConflict if one of them has changed. Without locks, it
+// holds nothing until its next read.
 func (tx *Tx) Refresh() error {
 	n := tx.node
 	n.mu.Lock()
 	tx.mu.Lock()
-	maps.DeleteFunc(tx.read, func(name string, _ readVersion) bool {
-		return tx.locks[lockReplacing+name] == nil && tx.locks[lockEverywhere+name] == nil
-	})
+	for name, v := range tx.read {
+		v.observed = false
+		tx.read[name] = v
+		if !tx.hasLocked(name) {
+			delete(tx.read, name)
+		}
+	}
 	var retained map[string]*stored
 	locked := len(tx.locks) > 0
 	if !locked && !tx.ended {
@@ -27,7 +29,7 @@ func (tx *Tx) Refresh() error {
 		_ = s.release() // only a mapping is left of it
 	}
 	if locked {
-		return tx.advance()
+		return tx.advanceLocked(context.Background(), "")
 	}
 	return nil
 }

@@ -125,8 +125,11 @@ func (tx *Tx) keep(s *stored) error {
 
 // notePieces adds the ids of all pieces of the changed tables to a set.
 func (c changes) notePieces(set map[string]bool) {
-	for _, state := range c {
-		for _, p := range piecesOf(state) {
+	for _, changed := range c {
+		if changed == nil {
+			continue
+		}
+		for _, p := range piecesOf(changed.TableState) {
 			set[p.ID] = true
 		}
 	}
@@ -145,7 +148,7 @@ func (tx *Tx) mergePending(ctx context.Context, name string) error {
 		return nil
 	}
 	return tx.rewrite(ctx, name, true, func(g *tableVersion) []chunkRange {
-		return g.smallRun(len(g.chunks), tx.node.mergeLimit(), func(p *Table) bool { return tx.isPending(p.stored.id) })
+		return g.smallRun(len(g.state.Chunks), tx.node.mergeLimit(), func(p *Table) bool { return tx.isPending(p.stored.id) })
 	})
 }
 
@@ -155,7 +158,7 @@ func (tx *Tx) flush(ctx context.Context, name string) error {
 		return nil
 	}
 	return tx.rewrite(ctx, name, false, func(g *tableVersion) (runs []chunkRange) {
-		for i, c := range g.chunks {
+		for i, c := range g.chunks[:len(g.state.Chunks)] {
 			if _, stored := g.contents[c.piece].values.(*storage.DirectoryValues); !stored {
 				runs = addChunk(runs, i)
 			}
@@ -167,12 +170,13 @@ func (tx *Tx) flush(ctx context.Context, name string) error {
 // rewrite replaces the runs of chunks that choose returns by those of one new piece. tx must have
 // changed the table.
 func (tx *Tx) rewrite(ctx context.Context, name string, buffered bool, choose func(*tableVersion) []chunkRange) error {
-	t, err := tx.snapshot().Table(ctx, name)
+	now := tx.snapshot()
+	t, err := now.unobserved().Table(ctx, name)
 	if err != nil {
 		return err
 	}
 	defer t.Release()
-	if t.state() == nil { // Rollback has ended tx
+	if now.changed[name] == nil { // Rollback has ended tx
 		return errTxEnded
 	}
 	runs := choose(t.version)
@@ -191,5 +195,5 @@ func (tx *Tx) rewrite(ctx context.Context, name string, buffered bool, choose fu
 	if err != nil {
 		return err
 	}
-	return tx.set(changes{name: next})
+	return tx.set(changes{name: {next, now.changed[name].segments}})
 }

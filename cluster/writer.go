@@ -35,9 +35,10 @@ type Writer struct {
 	skipsLeaves    bool
 	leaves         *leafWriter
 
-	schema        *Schema     // see Schema
-	schemaVersion uint64      // of the table to which it appends
-	keys          []UniqueKey // that Commit checks
+	schema        *Schema       // see Schema
+	schemaVersion uint64        // of the table to which it appends
+	target        *appendTarget // nil unless the rows follow their table when it is replaced
+	keys          []UniqueKey   // that Commit checks
 	// deliver takes the piece if it gets no entry, and stays on this node. If it needs the piece
 	// later, it adds a reference, and is responsible for the files.
 	deliver  func(context.Context, *Writer, *Table) error
@@ -56,6 +57,10 @@ func (w *Writer) Fields() []column.Field { return w.fields }
 
 // Of returns the id of the table to which w appends, or "" if the table is new.
 func (w *Writer) Of() string { return w.entry.Of }
+
+// SchemaVersion counts the ALTERs that the table had when w began to append. Writers with the same
+// Of and SchemaVersion have the same columns.
+func (w *Writer) SchemaVersion() uint64 { return w.schemaVersion }
 
 // begin starts an empty table with a new id.
 func (w *Writer) begin(ctx context.Context) error {
@@ -92,7 +97,10 @@ func (w *Writer) Restart(ctx context.Context) error {
 	if err == nil {
 		err = w.begin(ctx)
 	}
-	w.done = err != nil
+	if err != nil {
+		w.done = true
+		w.stopFollowing()
+	}
 	return failTable("load", w.name, err)
 }
 
@@ -184,6 +192,7 @@ func (w *Writer) Commit(ctx context.Context, fields []column.Field, dicts []*col
 	w.done = true
 	defer w.node.noteLoad(w.id, false)
 	defer w.resetLeaves()
+	defer w.stopFollowing()
 	appends := w.entry.Of != "" && w.entry.From == 0
 	if appends && w.deliver == nil {
 		w.node.stall(ctx, w.entry.Of)
@@ -240,8 +249,7 @@ func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*col
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	e := w.entry // publish asks again
-	if err := w.node.checkCommit(&e, w); err != nil && w.deliver == nil {
+	if err := w.checkEarly(ctx); err != nil {
 		return nil, err
 	}
 	if w.fields != nil && !slices.Equal(fields, w.fields) {
@@ -275,6 +283,18 @@ func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*col
 	return newStored(w.id, w.node, &content{manifest: m, values: v}), nil
 }
 
+// checkEarly returns the error that publish would find only after all is stored.
+func (w *Writer) checkEarly(ctx context.Context) error {
+	switch {
+	case w.deliver != nil:
+		return nil
+	case w.target != nil:
+		return w.follow(ctx)
+	}
+	e := w.entry
+	return w.node.checkCommit(&e, w)
+}
+
 // formatFields returns the names and types of columns.
 func formatFields(fields []column.Field) string {
 	var all []string
@@ -294,5 +314,6 @@ func (w *Writer) Abort() error {
 	w.done = true
 	w.node.noteLoad(w.id, false)
 	w.resetLeaves()
+	w.stopFollowing()
 	return failTable("abort load of", w.name, w.sink.Abort())
 }

@@ -114,7 +114,8 @@ func TestInsertIntoATableThatIsReplacedMeanwhile(t *testing.T) {
 	for _, nodes := range [][]*Engine{{OpenEngine(t, Options{Dir: t.TempDir()})}, OpenNodes(t, 2, 2, Options{})} {
 		for change, want := range map[string]string{
 			"DROP TABLE t": "table t was dropped or replaced meanwhile",
-			"CREATE OR REPLACE TABLE t AS SELECT 5 n": "table t was dropped or replaced meanwhile",
+			"CREATE OR REPLACE TABLE t AS SELECT 5 m": "table t was dropped or replaced meanwhile",
+			"CREATE OR REPLACE TABLE t AS SELECT 5 n": "", // it has the same columns
 			"ALTER TABLE t RENAME TO u":               "",
 		} {
 			RowsOf(t, nodes[0], "CREATE TABLE t AS SELECT 1 n")

@@ -62,7 +62,8 @@ func (e *Engine) CreateAt(ctx context.Context, name, home string, columns []Colu
 
 // Append starts an append to a table. Its rows are added at the end, atomically, when Commit
 // returns. The table keeps its columns, which the rows must have. The end of ctx, or of the
-// engine, aborts it. Append and Commit return ErrNoTable if there is no such table.
+// engine, aborts it. Append and Commit return ErrNoTable if there is no such table, and Commit also
+// if its columns or constraints have changed meanwhile.
 func (e *Engine) Append(ctx context.Context, name string) (*TableWriter, error) {
 	ctx, end, err := e.beginTraced(ctx, "Append", name)
 	if err != nil {

@@ -21,6 +21,10 @@ type Backend interface {
 	RemoveChunks(id string, v Values, chunks map[int]bool) (Values, error)
 	// CheckSpace returns an error if nothing more can be stored.
 	CheckSpace() error
+	// Reserve sets aside the space that it takes to drop tables and delete rows on a full disk.
+	Reserve()
+	// Warnings says what was left out when the backend was opened.
+	Warnings() []string
 	// Scratch returns a Scratch.
 	Scratch() Scratch
 	// Load returns a table that existed when the node was opened. If none of its values is here the

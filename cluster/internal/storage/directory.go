@@ -36,6 +36,10 @@ type Directory struct {
 	orphans  []string               // ids of tables whose entries had not come, when the directory was opened
 	changed  time.Time              // of the directory; a node that only reads need not read these two again until it changes
 
+	warnings   []string
+	unfinished []Entry // supersessions that only the entries of the replacements had, when the directory was opened
+
+	reserve    spaceReserve
 	log        commitLog
 	overridden []Entry // by the log, when the directory was opened
 	ended      []Edit  // drops of tables that were replaced, which the log had not heard of then
@@ -132,6 +136,7 @@ func (d *Directory) recover() error {
 	if d.NodeIdentity, err = d.identify(files); err != nil {
 		return err
 	}
+	d.reserve.wanted = slices.Contains(files, reserveFile)
 	if err := d.recoverLog(); err != nil {
 		return err
 	}
@@ -145,6 +150,9 @@ func (d *Directory) recover() error {
 	}
 	d.log.announced = d.log.half > 0 && nodeErr == nil // the sync follows
 	d.readEntries(files)
+	if err := d.PutEntries(d.unfinished); err != nil {
+		return err
+	}
 	if _, err := d.Commit(d.ended); err != nil {
 		return err
 	}
@@ -170,6 +178,7 @@ func (d *Directory) recover() error {
 func (d *Directory) readEntries(files []string) (all bool) {
 	all = true
 	replaced, pieces := map[string]bool{}, d.loggedPieces()
+	superseded := map[string]Entry{} // by id
 	d.readTombstones()
 	for _, f := range files {
 		if kind, id := Classify(f); kind == entrySuffix && !d.tombstones[id] {
@@ -180,7 +189,8 @@ func (d *Directory) readEntries(files []string) (all bool) {
 		if _, id := Classify(f); d.tombstones[id] {
 			continue
 		}
-		e, id, err := d.readEntryIn(f)
+		stored, id, err := d.readEntryIn(f)
+		e := stored.Entry
 		if errors.Is(err, errNoEntry) {
 			continue
 		}
@@ -201,8 +211,18 @@ func (d *Directory) readEntries(files []string) (all bool) {
 		}
 		d.entries = append(d.entries, e)
 		replaced[e.Replaces] = true
+		for _, old := range stored.supersedes {
+			superseded[old.ID] = old
+		}
 		if err != nil {
 			d.markDamaged(len(d.entries)-1, id, err)
+		}
+	}
+	d.unfinished = nil
+	for i, e := range d.entries {
+		if end, ended := superseded[e.ID]; ended && HasValues(e) && e.Named.Count > 0 {
+			d.entries[i] = Merge(e, end)
+			d.unfinished = append(d.unfinished, d.entries[i])
 		}
 	}
 	d.overrideEntries()

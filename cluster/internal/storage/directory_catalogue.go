@@ -30,6 +30,16 @@ type entryJSON struct {
 	Replaces string    `json:"replaces,omitzero"`
 	View     string    `json:"view,omitzero"`
 	Dropped  bool      `json:"dropped,omitzero"`
+
+	Supersedes []entryJSON `json:"supersedes,omitzero"` // see storedEntry
+}
+
+// storedEntry is what the file of an entry says.
+type storedEntry struct {
+	Entry
+	// supersedes has the new entry of the table that this one replaces in a cluster. So one file
+	// replaces a table, even if the node dies before it has rewritten that of the old one.
+	supersedes []Entry
 }
 
 type stampJSON struct {
@@ -37,12 +47,27 @@ type stampJSON struct {
 	Node  string `json:"node"`
 }
 
-// frame returns the content of the file of an entry.
-func (e Entry) frame() []byte {
-	b, err := json.Marshal(entryJSON{
+func (e Entry) toJSON() entryJSON {
+	return entryJSON{
 		ID: e.ID, Name: e.Name, Named: stampJSON(e.Named), Made: stampJSON(e.Made),
 		Home: e.Home, Maker: e.Maker, Replicas: e.Replicas, Of: e.Of, From: e.From, Replaces: e.Replaces, View: e.View, Dropped: e.Dropped,
-	})
+	}
+}
+
+func (j entryJSON) entry() Entry {
+	return Entry{
+		ID: j.ID, Name: j.Name, Named: Stamp(j.Named), Made: Stamp(j.Made),
+		Home: j.Home, Maker: j.Maker, Replicas: j.Replicas, Of: j.Of, From: j.From, Replaces: j.Replaces, View: j.View, Dropped: j.Dropped,
+	}
+}
+
+// frame returns the content of the file of an entry.
+func (e Entry) frame(supersedes ...Entry) []byte {
+	j := e.toJSON()
+	for _, old := range supersedes {
+		j.Supersedes = append(j.Supersedes, old.toJSON())
+	}
+	b, err := json.Marshal(j)
 	if err != nil {
 		panic(err) // strings and numbers can always be written
 	}
@@ -66,6 +91,9 @@ const syncConcurrency = 16
 
 // PutEntries is PutEntry for entries of other nodes. Many new files take little longer than one.
 func (d *Directory) PutEntries(entries []Entry) error {
+	if at, old := d.findReplacement(entries); at >= 0 {
+		return d.putReplacement(entries[at], old, slices.Delete(slices.Clone(entries), at, at+1))
+	}
 	ends := func(e Entry) bool { return !HasValues(e) }
 	if slices.ContainsFunc(entries, ends) && slices.ContainsFunc(entries, HasValues) {
 		// New tables come first, so that no crash leaves only the end of those that they replace.
@@ -128,19 +156,54 @@ func (d *Directory) PutEntries(entries []Entry) error {
 	return nil
 }
 
+// findReplacement returns the position of a new table among entries, and those of the entries that
+// it supersedes. The position is -1 if there is no such table.
+func (d *Directory) findReplacement(entries []Entry) (at int, old []Entry) {
+	superseded := map[string][]Entry{} // by name
+	for _, e := range entries {
+		if IsSuperseded(e) && d.hasFile(e.ID) {
+			superseded[e.Name] = append(superseded[e.Name], e)
+		}
+	}
+	for i := 0; i < len(entries) && len(superseded) > 0; i++ {
+		e := entries[i]
+		if old := superseded[SupersededName(e.Name)]; old != nil && e.Of == "" && HasValues(e) && !d.hasFile(e.ID) {
+			return i, old
+		}
+	}
+	return -1, nil
+}
+
+// putReplacement writes the entry of a new table that supersedes others, and then the rest of the
+// entries, which has theirs.
+func (d *Directory) putReplacement(e Entry, old, rest []Entry) error {
+	if err := d.putEntry(e, old...); err != nil {
+		return err
+	}
+	err := d.PutEntries(rest)
+	if err == nil || d.writable() != nil {
+		return err
+	}
+	// The caller removes the values of the new table, so the old one must stay.
+	return WithCleanup(err, d.DeleteEntry(e.ID))
+}
+
 func (d *Directory) PutEntry(e Entry) error {
-	err := d.putEntry(e)
+	if HasValues(e) {
+		return d.putEntry(e)
+	}
+	err := d.withReserve(func() error { return d.putEntry(e) })
 	if err == nil && e.Dropped {
 		d.forgetDrops(e.ID)
 	}
 	return err
 }
 
-func (d *Directory) putEntry(e Entry) error {
+func (d *Directory) putEntry(e Entry, supersedes ...Entry) error {
 	if err := d.writable(); err != nil {
 		return err
 	}
-	file, frame := e.ID+entrySuffix, e.frame()
+	file, frame := e.ID+entrySuffix, e.frame(supersedes...)
 	d.mu.Lock()
 	known, open, dropped := d.hasEntryFile[e.ID], d.pending[e.ID], d.tombstones[e.ID]
 	delete(d.pending, e.ID)
@@ -198,13 +261,13 @@ var errNoEntry = errors.New("no entry")
 
 // readEntryIn returns the entry in a file, and the id of its table. An entry in a pack is in force
 // only if there is no file for it.
-func (d *Directory) readEntryIn(file string) (e Entry, id string, err error) {
+func (d *Directory) readEntryIn(file string) (e storedEntry, id string, err error) {
 	kind, id := Classify(file)
 	switch {
 	case kind == entrySuffix:
 		e, err = d.readEntry(id)
 	case kind == packSuffix && !d.hasEntryFile[id]:
-		e, err = d.readPackEntry(file, id)
+		e.Entry, err = d.readPackEntry(file, id)
 	default:
 		err = errNoEntry
 	}
@@ -248,32 +311,37 @@ func (d *Directory) searchEntry(file, id string) (e Entry, found bool) {
 	return Entry{}, false
 }
 
-func (d *Directory) readEntry(id string) (Entry, error) {
+func (d *Directory) readEntry(id string) (storedEntry, error) {
 	frame, err := d.fs.ReadFile(d.file(id + entrySuffix))
 	if err != nil {
-		return Entry{}, err
+		return storedEntry{}, err
 	}
-	return parseEntry(frame, id)
+	return parseStoredEntry(frame, id)
 }
 
 func parseEntry(frame []byte, id string) (Entry, error) {
+	stored, err := parseStoredEntry(frame, id)
+	return stored.Entry, err
+}
+
+func parseStoredEntry(frame []byte, id string) (storedEntry, error) {
 	b, err := column.ReadFrame(frame, column.KindEntry)
 	if err != nil {
-		return Entry{}, err
+		return storedEntry{}, err
 	}
 	var j entryJSON
 	if err := json.Unmarshal(b, &j); err != nil {
-		return Entry{}, fmt.Errorf("read catalogue entry: %w: %w", ErrCorrupt, err)
+		return storedEntry{}, fmt.Errorf("read catalogue entry: %w: %w", ErrCorrupt, err)
 	}
-	e := Entry{
-		ID: j.ID, Name: j.Name, Named: Stamp(j.Named), Made: Stamp(j.Made),
-		Home: j.Home, Maker: j.Maker, Replicas: j.Replicas, Of: j.Of, From: j.From, Replaces: j.Replaces, View: j.View, Dropped: j.Dropped,
-	}
+	e := storedEntry{Entry: j.entry()}
 	if e.ID != id {
-		return Entry{}, fmt.Errorf("read catalogue entry: %w: it is that of table %q", ErrCorrupt, e.ID)
+		return storedEntry{}, fmt.Errorf("read catalogue entry: %w: it is that of table %q", ErrCorrupt, e.ID)
 	}
 	if err := CheckName(e.Name); err != nil && !e.Dropped && e.Of == "" {
-		return Entry{}, fmt.Errorf("read catalogue entry: %w: %w", ErrCorrupt, err)
+		return storedEntry{}, fmt.Errorf("read catalogue entry: %w: %w", ErrCorrupt, err)
+	}
+	for _, old := range j.Supersedes {
+		e.supersedes = append(e.supersedes, old.entry())
 	}
 	return e, nil
 }

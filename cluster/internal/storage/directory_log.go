@@ -54,19 +54,9 @@ func (d *Directory) Commit(edits []Edit) (*State, error) {
 	if slices.ContainsFunc(edits, func(e Edit) bool { return e.New != nil }) {
 		room += d.logReserve(next)
 	}
-	if l.file == nil || l.end+room > l.half {
-		if err := d.rewriteLog(room); err != nil {
-			d.retireLog()
-			return nil, err
-		}
-	}
-	if !l.announced {
-		// An earlier attempt may have left the right text, but not durably.
-		if err := cmp.Or(d.writeNode(), InFile(d.path, d.fs.SyncDir(d.path))); err != nil {
-			d.retireLog()
-			return nil, err
-		}
-		l.announced = true
+	if err := d.withReserve(func() error { return d.prepareLog(room) }); err != nil {
+		d.retireLog()
+		return nil, err
 	}
 	b := withHeader(record, l.end)
 	if err = l.writeTwice(l.file, b, l.end); err == nil {
@@ -79,6 +69,25 @@ func (d *Directory) Commit(edits []Edit) (*State, error) {
 	l.current.Store(next)
 	d.retireLog()
 	return next, nil
+}
+
+// prepareLog makes sure that there is a log with room further bytes, and that the node file
+// announces it.
+func (d *Directory) prepareLog(room int) error {
+	l := &d.log
+	if l.file == nil || l.end+room > l.half {
+		if err := d.rewriteLog(room); err != nil {
+			return err
+		}
+	}
+	if !l.announced {
+		// An earlier attempt may have left the right text, but not durably.
+		if err := cmp.Or(d.writeNode(), InFile(d.path, d.fs.SyncDir(d.path))); err != nil {
+			return err
+		}
+		l.announced = true
+	}
+	return nil
 }
 
 func (c *logContent) writeTwice(f vfs.File, b []byte, off int) error {
@@ -171,6 +180,7 @@ func (d *Directory) recoverLog() (err error) {
 	if _, err := d.readLog(); err != nil {
 		return err
 	}
+	d.checkLogEnd()
 	r, reopens := d.fs.(vfs.Reopener)
 	switch {
 	case l.half == 0:
@@ -186,6 +196,28 @@ func (d *Directory) recoverLog() (err error) {
 	}
 	return InFile(d.path, d.fs.SyncDir(d.path)) // its name may not be durable yet
 }
+
+// checkLogEnd notes a warning if the records of the log are followed by one that is bad in both
+// halves. Nothing tells a commit that a crash has torn from one that was damaged later.
+func (d *Directory) checkLogEnd() {
+	l := &d.log
+	bad := l.half > 0
+	for look := 0; bad && look < 2; look++ { // a node that only reads may see another process append
+		err := d.mapLog(func(file []byte) error {
+			bad = len(file) == 2*l.half && usedBytes(file) > l.end && recordAt(file, l.end) == nil
+			return nil
+		})
+		bad = bad && err == nil
+	}
+	if bad {
+		d.warnings = append(d.warnings, fmt.Sprintf("%s: both copies of the last commit are incomplete or damaged, so it is left out. "+
+			"If the machine crashed while committing, it was never acknowledged; otherwise the last DELETE, UPDATE, ALTER or transaction is lost",
+			d.file(logFile)))
+	}
+}
+
+// Warnings says what was left out when the directory was opened.
+func (d *Directory) Warnings() []string { return d.warnings }
 
 // loggedPieces returns the ids of the pieces that the log uses.
 func (d *Directory) loggedPieces() map[string]bool {

@@ -169,12 +169,24 @@ func TestLogSurvivesDamageOfEveryByte(t *testing.T) {
 					t.Fatalf("bytes %d: %v", damaged, err)
 				}
 			case both && off < end: // as if the commit was torn
+				disk, d, err := reopen(func([]byte) []byte { return slices.Clone(b) })
+				must(t, err)
+				if w := d.Warnings(); len(w) != 1 || !strings.Contains(w[0], "last commit") {
+					t.Fatalf("bytes %d: the warnings are %q", damaged, w)
+				}
+				must(t, disk.Edit(logPath, func([]byte) []byte { return slices.Clone(b) }))
+				if reader, err := OpenReadOnly(disk, "/d", nil); err != nil || len(reader.Warnings()) != 1 {
+					t.Fatalf("bytes %d: a reader has no warning: %v", damaged, err)
+				}
 			case err != nil || describe(c.state) != want:
 				t.Fatalf("byte %d: %v, state %s", damaged, err, describe(c.state))
 			case off%37 == 0 || off == end:
-				disk, _, err := reopen(func([]byte) []byte { return slices.Clone(b) })
+				disk, d, err := reopen(func([]byte) []byte { return slices.Clone(b) })
 				if must(t, err); !bytes.Equal(disk.Files("/d")[logPath], good) {
 					t.Fatalf("byte %d was not repaired", damaged)
+				}
+				if off < end && d.Warnings() != nil {
+					t.Fatalf("byte %d: nothing is lost, but the warnings are %q", damaged, d.Warnings())
 				}
 			}
 			for _, at := range damaged {

@@ -31,8 +31,11 @@ func OpenReadOnly(fs vfs.FS, path string, unpacked *Cache) (*Directory, error) {
 	if d.NodeID == "" {
 		return nil, fmt.Errorf("%w: it has no file %s", ErrForeign, nodeFile)
 	}
-	_, err = d.Reload()
-	return d, err
+	if _, err := d.Reload(); err != nil {
+		return d, err
+	}
+	d.checkLogEnd()
+	return d, nil
 }
 
 // Reload reads the entries that are there now, and returns false if there is no need because

@@ -137,6 +137,7 @@ func (s *directorySink) store(entries []packEntry, b []byte) error {
 	if err != nil {
 		return err
 	}
+	s.d.fillReserve(off+int64(len(b)) > reserveSize)
 	err = p.write(b, off)
 	s.mu.Lock()
 	defer s.mu.Unlock()

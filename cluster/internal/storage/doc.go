@@ -29,6 +29,7 @@
 //	eau2.members    the other nodes that this one has seen, to find them again
 //	eau2.dropped    tombstones: ids of dropped tables, once there are many
 //	eau2.log        the commit log, while tables are in it
+//	eau2.reserve    space for dropping tables and deleting rows on a full disk
 //	eau2.lock       locked while a process uses the directory; contains the id of the process
 //	ID-N.pack       values of a table, about 256 MB each: arrays, dictionaries, the manifest
 //	ID.table        the table's entry in the catalogue, with its name
@@ -66,9 +67,10 @@
 //
 // The file has two halves with the same bytes: a snapshot of the state, further records, and zeros.
 // A commit writes its record into both, and syncs once. So a record that is bad in one half is
-// damaged, and one that is bad in both was never acknowledged, unless another follows. When the
-// file is full, one with a new snapshot replaces it. Its last bytes are kept for commits that only
-// drop tables, so that these work on a full disk.
+// damaged. One that is bad in both is an error if another follows. If it is the last, a crash may
+// have torn it before it was acknowledged, so it is left out with a warning. When the file is full,
+// one with a new snapshot replaces it. Its last bytes are kept for commits that only drop tables,
+// so that these work on a full disk.
 //
 // A directory has [LogFormat] while it has a log. The log goes when its last table does.
 //
@@ -80,6 +82,8 @@
 //     synced.
 //   - A table's entry is written after its packs, or in its only pack. When the table is dropped,
 //     the entry is removed first.
+//   - The entry of a table that supersedes another one contains the new entry of that, which is
+//     written second. OpenDirectory writes it if the node died in between.
 //   - OpenDirectory syncs the directory before it removes packs without an entry, because the
 //     removal of the entry may not be durable yet. In a cluster it keeps them until the node has
 //     joined.

@@ -43,7 +43,7 @@ type Entry struct {
 
 	Replaces string // id of the table that this one replaced under its name; or ""
 	// View is the query of a view, which is a table without rows. If it begins with a zero byte, it
-	// is no query, but says that a table is superseded or that the rows of a segment are recovered.
+	// is no query, but a mark: of a superseded table, a recovered segment or a commit.
 	View string
 }
 

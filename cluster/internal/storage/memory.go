@@ -59,6 +59,8 @@ func (m *memory) ClusterID() string         { return "" }
 func (m *memory) SetClusterID(string) error { return nil }
 func (m *memory) Peers() []byte             { return nil }
 func (m *memory) SetPeers([]byte) error     { return nil }
+func (m *memory) Reserve()                  {}
+func (m *memory) Warnings() []string        { return nil }
 func (m *memory) Close() error              { return nil }
 
 // Repair does nothing, because nothing in memory is ever damaged.

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -18,7 +19,34 @@ const (
 	markPrefix     = "\x00"
 	supersededMark = markPrefix + "superseded " // of a table; its supersession follows
 	RecoveredMark  = markPrefix + "recovered"   // of a late segment whose rows are in another table
+	commitMark     = markPrefix + "commit "     // of a segment; see CommitMark. RecoveredMark is greater
 )
+
+// CommitMark returns the View of a segment that a transaction has written under the lock of its
+// table, and that so is no plain append. Later commits to a table have greater numbers.
+func CommitMark(number uint64) string { return commitMark + strconv.FormatUint(number, 10) }
+
+// CommitOf returns the number of the CommitMark of a segment, or 0 if it has none.
+func CommitOf(e Entry) uint64 {
+	text, marked := strings.CutPrefix(e.View, commitMark)
+	if !marked {
+		return 0
+	}
+	number, _ := strconv.ParseUint(text, 10, 64) // a garbled mark is none
+	return number
+}
+
+// SupersededSuffix ends the name of a superseded table. Only nodes that do not know supersessions
+// show it.
+const SupersededSuffix = "@replaced"
+
+// SupersededName returns the name that the entry of a table gets when it is superseded.
+func SupersededName(name string) string { return WithSuffix(name, SupersededSuffix) }
+
+// WithSuffix returns a name with a suffix. It leaves room for a number.
+func WithSuffix(name, suffix string) string {
+	return strings.ToValidUTF8(name[:min(len(name), MaxName-len(suffix)-10)], "") + suffix
+}
 
 // Supersession says which segments of a table its replacement has seen. All others are late:
 // another node accepted them while it was out of reach. See the package documentation.

@@ -20,11 +20,16 @@ const (
 	maxGroupSize = 256
 )
 
-// queues has the commits that wait for each table, by its id. A table is listed while one of its
-// commits runs.
+// queues has the commits that wait for each table. A table is listed while one of its commits runs.
 type queues struct {
 	mu      sync.Mutex
-	waiting map[string][]*waitingCommit
+	waiting map[tableKey][]*waitingCommit
+}
+
+// tableKey is the same for appends whose rows have the same columns of the same table.
+type tableKey struct {
+	id            string
+	schemaVersion uint64
 }
 
 // waitingCommit is a Writer that waits for its turn, or until another has committed its rows.
@@ -56,7 +61,8 @@ func (t *Writer) groupCommit(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	me, table, q := &waitingCommit{Writer: t, ctx: ctx, arrays: arrays, woken: make(chan struct{})}, t.w.Of(), &t.loader.queues
+	me := &waitingCommit{Writer: t, ctx: ctx, arrays: arrays, woken: make(chan struct{})}
+	table, q := tableKey{t.w.Of(), t.w.SchemaVersion()}, &t.loader.queues
 	me.dicts = dictionaries(t.dicts)
 	for i, d := range me.dicts {
 		if a := me.arrays[i]; a.Layout >= column.Code8 && a.Layout <= column.Code32 {
@@ -126,11 +132,11 @@ func (c *waitingCommit) lead(others []*waitingCommit) error {
 }
 
 // add reports whether c must wait. If not, it leads.
-func (q *queues) add(table string, c *waitingCommit) (waits bool) {
+func (q *queues) add(table tableKey, c *waitingCommit) (waits bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.waiting == nil {
-		q.waiting = map[string][]*waitingCommit{}
+		q.waiting = map[tableKey][]*waitingCommit{}
 	}
 	others, waits := q.waiting[table]
 	if c.leads = !waits; waits {
@@ -141,7 +147,7 @@ func (q *queues) add(table string, c *waitingCommit) (waits bool) {
 }
 
 // remove reports whether c was still waiting.
-func (q *queues) remove(table string, c *waitingCommit) bool {
+func (q *queues) remove(table tableKey, c *waitingCommit) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	i := slices.Index(q.waiting[table], c)
@@ -152,7 +158,7 @@ func (q *queues) remove(table string, c *waitingCommit) bool {
 }
 
 // take returns the first commits that wait, for the one that leads.
-func (q *queues) take(table string) []*waitingCommit {
+func (q *queues) take(table tableKey) []*waitingCommit {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	all, n := q.waiting[table], 0
@@ -164,7 +170,7 @@ func (q *queues) take(table string) []*waitingCommit {
 }
 
 // pass lets the next commit lead.
-func (q *queues) pass(table string) {
+func (q *queues) pass(table tableKey) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	all := q.waiting[table]

@@ -27,6 +27,8 @@ func SQLState(err error) string {
 	}
 	switch own := sql.OwnState(err); {
 	case class == Unknown, class == Conflict:
+	case errors.Is(err, cluster.ErrReplaced): // the name may have a table again
+		return classStates[Conflict]
 	case own != "":
 		return own
 	case class == Constraint && strings.Contains(msg, " NOT NULL, ") && !strings.HasSuffix(msg, " twice"):

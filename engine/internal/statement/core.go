@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
@@ -46,6 +47,8 @@ type Core struct {
 	// cluster.
 	Departed func()
 
+	unreported atomic.Pointer[[]string] // the warnings of Open, until a statement has shown them
+
 	local        *Session
 	transactions sync.Map // its keys are the *Transaction that have something to roll back
 
@@ -73,6 +76,12 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 		return nil, err
 	}
 	c := &Core{Logger: o.Logger, running: map[*running]bool{}}
+	if warnings := node.Warnings(); len(warnings) > 0 {
+		c.unreported.Store(&warnings)
+		for _, warning := range warnings {
+			c.Logger.Warn(warning)
+		}
+	}
 	c.local = NewSession(c)
 	c.local.Defaults, c.local.Memory, c.local.MayWrite = o.Settings, memory, true
 	r := &distribute.Runner{Node: node, Memory: memory, Space: o.Space, Threads: o.Threads, Begin: c.Begin}

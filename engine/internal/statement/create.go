@@ -106,7 +106,7 @@ func (s *statement) replaceTable(st *sql.CreateTableAs) (name string, n int64, e
 	}
 	defer r.End()
 	if s.retrying {
-		if err := r.Hold(s.ctx); err != nil {
+		if err := r.HoldSchema(s.ctx); err != nil {
 			return "", 0, err
 		}
 	}
@@ -127,14 +127,13 @@ func (s *statement) replaceTable(st *sql.CreateTableAs) (name string, n int64, e
 	if err = s.write(s.ctx, w, rows); err != nil {
 		return "", 0, err
 	}
-	if n = w.Len(); old != nil {
-		err = s.addLater(r, w) // most of them, so that others wait for less
-	}
-	if err == nil {
+	n = w.Len()
+	if old == nil {
 		err = r.Hold(s.ctx)
-	}
-	if err == nil && old != nil {
-		err = s.addLater(r, w)
+	} else if err = s.addLater(r, w); err == nil { // most of them, so that others wait for less
+		if err = r.HoldSchema(s.ctx); err == nil {
+			err = s.addLater(r, w)
+		}
 	}
 	if err != nil {
 		return "", 0, err

@@ -38,16 +38,30 @@ func (s *statement) modifyWith(st *sql.Change, write func(*modifier, plan.Node) 
 	if !st.Appends {
 		return s.change(st.Table, false, run)
 	}
-	if cluster.TxOf(s.ctx) == nil {
-		name, err := s.nameOf(st.Table.Name)
+	return s.appending(st.Table, run)
+}
+
+// appending runs f, which appends to a table and gets its exact name. Outside a transaction tx is
+// nil, and ALTER TABLE waits for f. If f then returns errNotPlain, it runs again in a transaction.
+func (s *statement) appending(table sql.Ref, f func(tx *cluster.Tx, name string) (*Result, error)) (*Result, error) {
+	plain := func() (*Result, error) {
+		name, err := s.nameOf(table.Name)
 		if err != nil {
-			return nil, s.at(st.Table, err)
+			return nil, s.at(table, err)
 		}
-		if r, err := run(nil, name); err != errNotPlain {
+		release, err := s.Node.ShareSchema(s.ctx, name)
+		if err != nil {
+			return nil, s.at(table, err)
+		}
+		defer release()
+		return f(nil, name)
+	}
+	if cluster.TxOf(s.ctx) == nil {
+		if r, err := plain(); err != errNotPlain {
 			return r, err
 		}
 	}
-	return s.changeWith((*cluster.Tx).LockLocal, st.Table, run)
+	return s.changeWith((*cluster.Tx).LockLocal, table, f)
 }
 
 // truncate deletes all rows of some tables, in one transaction. It reads none of them.

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
@@ -63,6 +64,11 @@ func (c *Core) run(ctx context.Context, session *Session, st sql.Statement, text
 	}
 	result.kind = cmp.Or(result.kind, kindOf(st))
 	result.Warnings = append(append(result.Warnings, s.warnings...), late.all()...)
+	if c.unreported.Load() != nil {
+		if warnings := c.unreported.Swap(nil); warnings != nil {
+			result.Warnings = append(*warnings, result.Warnings...)
+		}
+	}
 	result.Typing = session.Settings().Typing
 	result.warnOf(&late.losses)
 	return result, nil
@@ -122,6 +128,8 @@ type statement struct {
 	restarts bool // see restarting
 	consumes bool // it has read rows of its client, and so cannot be retried
 	retrying bool // it is retried because others replaced its table
+
+	lockFirst []string // tables that an earlier attempt has locked in order to read them
 }
 
 func (s *statement) run(st sql.Statement) (*Result, error) {
@@ -344,12 +352,32 @@ func (s *statement) loadFile(st *sql.Load) (*Result, error) {
 	if err != nil {
 		return nil, s.at(st.Path, err)
 	}
-	name := st.Table.Name
-	if st.Append {
-		if name, err = s.nameOf(name); err != nil {
-			return nil, s.at(st.Table, err)
-		}
+	if !st.Append {
+		return s.loadInput(st, st.Table.Name, in)
 	}
+	return s.appending(st.Table, func(tx *cluster.Tx, name string) (*Result, error) {
+		if tx == nil && s.appendsInTransaction(name) {
+			return nil, errNotPlain
+		}
+		s.consumes = true
+		return s.loadInput(st, name, in)
+	})
+}
+
+// appendsInTransaction reports whether an append to a table takes its lock. If the table cannot be
+// opened, the append will say so.
+func (s *statement) appendsInTransaction(name string) bool {
+	t, err := s.peek(name)
+	if err != nil {
+		return false
+	}
+	defer t.Release()
+	schema := t.Schema()
+	return schema.NextIdentity > 0 || schema.Enforced && slices.ContainsFunc(schema.Keys, func(k cluster.UniqueKey) bool { return !k.Unchecked })
+}
+
+// loadInput reads the input of a LOAD into the table with an exact name.
+func (s *statement) loadInput(st *sql.Load, name string, in load.Input) (*Result, error) {
 	report, warnings, err := s.Load(s.ctx, name, in, load.Options{Options: st.Options, FromAll: st.FromAll, Append: st.Append})
 	if err != nil {
 		ref := st.Path

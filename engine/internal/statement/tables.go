@@ -22,14 +22,15 @@ import (
 // Tables holds the tables of one statement, for the binder. All tables of the engine are those of
 // one snapshot. They stay readable until release, even if they are dropped meanwhile.
 type Tables struct {
-	core  *Core
-	tx    *cluster.Tx // whose changes it sees; may be nil
-	locks bool        // tx locks each table before it is read
-	mu    sync.Mutex
-	taken *cluster.Snapshot // nil until the first table is looked up
-	stale bool              // a table was dropped after the snapshot was taken; see lookUp
-	named map[string]source.Table
-	held  []source.Table
+	core   *Core
+	tx     *cluster.Tx // whose changes it sees; may be nil
+	locks  bool        // tx locks each table before it is read
+	locked []string    // the tables whose locks it has asked for
+	mu     sync.Mutex
+	taken  *cluster.Snapshot // nil until the first table is looked up
+	stale  bool              // a table was dropped after the snapshot was taken; see lookUp
+	named  map[string]source.Table
+	held   []source.Table
 
 	asked       []askedTable
 	uncacheable bool // the plan depends on more than these tables: on files, steps or what is missing
@@ -248,4 +249,14 @@ func (s *Tables) release() {
 	s.files.Release()
 	s.memory.Shrink(s.textBytes)
 	s.held, s.named, s.texts, s.textBytes = nil, nil, nil, 0
+}
+
+// peek opens a table to look at its definition. A transaction does not come to depend on its rows.
+func (s *statement) peek(name string) (*cluster.Table, error) {
+	for {
+		t, err := s.Node.SnapshotOf(s.ctx).Peek(s.ctx, name)
+		if !errors.Is(err, cluster.ErrStaleSnapshot) || cluster.TxOf(s.ctx) != nil {
+			return t, err
+		}
+	}
 }

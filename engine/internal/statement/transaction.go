@@ -284,6 +284,9 @@ func (s *statement) changeWith(lock func(*cluster.Tx, context.Context, string) e
 		if err == nil {
 			err = lock(tx, s.ctx, name)
 		}
+		for i := 0; err == nil && i < len(s.lockFirst); i++ { // after a read, the snapshot may have to stay
+			err = s.tables.lock(s.ctx, s.lockFirst[i])
+		}
 		if err != nil {
 			return nil, s.at(table, err)
 		}
@@ -318,6 +321,11 @@ func (s *statement) changeWith(lock func(*cluster.Tx, context.Context, string) e
 
 // renewTables makes s look up its tables again, and lock them if locks is set.
 func (s *statement) renewTables(locks bool) {
+	for _, name := range s.tables.locked {
+		if !slices.Contains(s.lockFirst, name) {
+			s.lockFirst = append(s.lockFirst, name)
+		}
+	}
 	s.tables.release()
 	s.tables = s.session.newTables(s.ctx)
 	s.tables.locks = locks
@@ -331,6 +339,6 @@ func (s *Tables) lock(ctx context.Context, name string) error {
 	err := s.tx.Lock(ctx, name)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.taken = nil
+	s.taken, s.locked = nil, append(s.locked, name)
 	return err
 }

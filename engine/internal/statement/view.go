@@ -42,7 +42,7 @@ func (s *statement) isView(ref sql.Ref, view bool) error {
 	if err != nil {
 		return s.at(ref, err)
 	}
-	t, err := s.Node.Table(s.ctx, name)
+	t, err := s.peek(name)
 	if err != nil {
 		if view {
 			return err

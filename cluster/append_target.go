@@ -1,0 +1,172 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"reflect"
+	"slices"
+
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// A plain append holds no lock while it writes, so its table may be rewritten meanwhile: by Vacuum,
+// by a change in a cluster, or by a replacement. If the new table has the same definition, the rows
+// go there, as if they had come afterwards. Other definitions need other rows. So a statement can
+// make changes of the definition wait for it: see Node.ShareSchema.
+
+// appendTarget is the table of a running append, through renames and replacements. Node.mu guards
+// it.
+type appendTarget struct {
+	id   string // "" once the table is dropped
+	name string
+}
+
+// addTarget starts to follow the table with a name, until removeTarget.
+func (n *Node) addTarget(name string) *appendTarget {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	c := &n.catalogue
+	if c.targets == nil {
+		c.targets = map[*appendTarget]bool{}
+	}
+	t := &appendTarget{id: c.ids[name], name: name}
+	c.targets[t] = true
+	return t
+}
+
+func (n *Node) removeTarget(t *appendTarget) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	delete(n.catalogue.targets, t)
+}
+
+// resolveTargets updates the targets after a change of the names. A table was replaced if another
+// one has got its name in the same step.
+func (c *catalogue) resolveTargets() {
+	for t := range c.targets {
+		if c.isNamed(t.id) {
+			t.name = c.name(t.id)
+		} else if t.id != "" {
+			t.id = c.ids[t.name]
+		}
+	}
+}
+
+// stopFollowing ties w to the table that it has now.
+func (w *Writer) stopFollowing() {
+	if w.target != nil {
+		w.node.removeTarget(w.target)
+		w.target = nil
+	}
+}
+
+// targetName returns the present name of the table to which w appends.
+func (w *Writer) targetName() string {
+	w.node.mu.RLock()
+	defer w.node.mu.RUnlock()
+	if w.target != nil {
+		return w.target.name
+	}
+	return cmp.Or(w.node.catalogue.name(w.entry.Of), w.name)
+}
+
+// lockTarget takes lockAppending of the table to which w appends, so that it is not replaced, and
+// then calls follow.
+func (w *Writer) lockTarget(ctx context.Context) (release func(), err error) {
+	for {
+		name := w.targetName()
+		release, err := w.node.locks.lock(ctx, lockAppending+name)
+		if err != nil {
+			return nil, err
+		}
+		if w.targetName() != name {
+			release()
+			continue
+		}
+		if err := w.follow(ctx); err != nil {
+			release()
+			return nil, err
+		}
+		return release, nil
+	}
+}
+
+// follow makes w append to the present successor of its table. The error is ErrReplaced if there is
+// none that can take the rows.
+func (w *Writer) follow(ctx context.Context) error {
+	if w.target == nil {
+		return nil
+	}
+	n := w.node
+	n.mu.RLock()
+	id, name := w.target.id, w.target.name
+	version := schemaVersion(n.catalogue.logged[id])
+	n.mu.RUnlock()
+	if id == "" {
+		return ErrReplaced
+	}
+	w.name = name
+	if id == w.entry.Of && version == w.schemaVersion {
+		return nil
+	}
+	t, err := n.Table(context.WithValue(ctx, txKey{}, nil), name)
+	if errors.Is(err, ErrNoTable) {
+		return ErrReplaced
+	} else if err != nil {
+		return err
+	}
+	defer t.Release()
+	if !w.fits(t) {
+		return ErrReplaced
+	}
+	w.entry.Of, w.schemaVersion = t.stored.id, schemaVersion(t.state())
+	return nil
+}
+
+// fits reports whether the rows of w are the same as if it had begun to append to t.
+func (w *Writer) fits(t *Table) bool {
+	if t.View() != "" || !slices.Equal(t.Fields(), w.fields) || !reflect.DeepEqual(constraintsOf(w.schema), constraintsOf(t.definition())) {
+		return false
+	}
+	kinds := t.Kinds()
+	for col := range w.fields {
+		was, is := w.kinds.At(col), kinds.At(col)
+		inferred := !w.Declared(col).Given
+		undecided := inferred && w.first && was == collate.Kind{}
+		widened := inferred && was.IsNested() && is.IsNested() && !t.Declaration(col).Given
+		if was != is && !undecided && !widened {
+			return false
+		}
+	}
+	return true
+}
+
+// constraints is the part of a Schema that decides which rows an append writes.
+type constraints struct {
+	enforced bool
+	keys     []UniqueKey
+	columns  []Column // those with a constraint or a default
+}
+
+// constraintsOf returns the constraints of s, which may be nil.
+func constraintsOf(s *Schema) (all constraints) {
+	if s == nil {
+		return all
+	}
+	all.enforced, all.keys = s.Enforced, append(all.keys, s.Keys...)
+	for col, c := range s.Columns {
+		if c.NotNull || c.Default != "" || c.Identity != NoIdentity {
+			all.columns = append(all.columns, Column{ID: col, NotNull: c.NotNull, Default: c.Default, Identity: c.Identity})
+		}
+	}
+	return all
+}
+
+// ShareSchema keeps transactions from altering the table with a name until release is called, and
+// waits for one that does. Any number of callers may share it. Call it before an Append outside a
+// transaction that cannot be repeated. In a cluster, the transactions of all nodes wait.
+func (n *Node) ShareSchema(ctx context.Context, name string) (release func(), err error) {
+	release, err = n.locks.share(ctx, lockSchema+name)
+	return release, failTable("append to", name, err)
+}

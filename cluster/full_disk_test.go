@@ -1,0 +1,80 @@
+package cluster
+
+import (
+	"context"
+	"path"
+	"syscall"
+	"testing"
+
+	"github.com/eau2db/eau2/cluster/vfs/vfstest"
+)
+
+// fillDisk lets a disk store only as many bytes as are removed from it from now on.
+func fillDisk(disk *vfstest.Disk) {
+	sizes, free := map[string]int64{}, int64(0)
+	for name, b := range disk.Files(dataDir) {
+		sizes[path.Base(name)] = int64(len(b))
+	}
+	disk.Fail(func(op vfstest.Op) error {
+		name := path.Base(op.Name)
+		switch op.Kind {
+		case "create", "remove":
+			free += sizes[name]
+			delete(sizes, name)
+		case "rename":
+			to := path.Base(op.To)
+			free, sizes[to] = free+sizes[to], sizes[name]
+			delete(sizes, name)
+		case "write":
+			more := max(op.Off+int64(op.N)-sizes[name], 0)
+			if more > free {
+				return syscall.ENOSPC
+			}
+			free, sizes[name] = free-more, sizes[name]+more
+		}
+		return nil
+	})
+}
+
+func TestTablesCanBeEmptiedOnAFullDisk(t *testing.T) {
+	for _, step := range []logStep{
+		{"drop", func(ctx context.Context, n *Node) error { return n.Drop(ctx, "t") }},
+		txStep("truncate", func(ctx context.Context, _ *Node, tx *Tx) error {
+			_, err := tx.Truncate(ctx, "t")
+			return err
+		}),
+		txStep("delete", func(ctx context.Context, _ *Node, tx *Tx) error {
+			return deleteAt(ctx, tx, "t", func(at int) bool { return at > 0 })
+		}),
+	} {
+		t.Run(step.name, func(t *testing.T) {
+			ctx, disk := t.Context(), vfstest.NewDisk()
+			n := serveDisk(t, disk)
+			createNumbers(t, ctx, n, 100)
+			fillDisk(disk)
+			wantErr(t, rowsFrom(0, 1).store(ctx, n.Create, "u", 10), syscall.ENOSPC)
+			must(t, step.run(ctx, n))
+			if ids, _ := n.retainedTables(); len(ids) > 0 {
+				t.Errorf("%v still take space", ids)
+			}
+			must(t, n.Close())
+			disk.Fail(nil)
+			n = serveDisk(t, disk)
+			if n.Snapshot().Has("t") && countRows(t, ctx, n, "t") > 1 {
+				t.Error("the rows are back")
+			}
+		})
+	}
+}
+
+func TestNewRowsNeverGetTheReserve(t *testing.T) {
+	ctx, disk := t.Context(), vfstest.NewDisk()
+	n := serveDisk(t, disk)
+	for _, name := range []string{"a", "b"} {
+		putNumbers(t, ctx, n.Create, name, 0, 10)
+	}
+	fillDisk(disk)
+	must(t, n.Drop(ctx, "a"))
+	wantErr(t, rowsFrom(0, 50_000).store(ctx, n.Create, "u", 1000), syscall.ENOSPC)
+	must(t, n.Drop(ctx, "b"))
+}

@@ -1,0 +1,243 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+)
+
+// A transaction sees all tables as they were at one moment. That moment moves forward when the
+// transaction takes a lock, or at Refresh, but only if all that it has read is still the same then.
+// Plain appends take no lock and cause no conflict: a transaction that has read a table without
+// their rows comes before them, and so its snapshot stays where it is.
+
+// readVersion is what a snapshot has under a name.
+type readVersion struct {
+	id        string // "" if there is no such table
+	version   uint64 // see storage.TableState; 0 if the table is not in the log
+	commit    uint64 // see nameIndex.commits
+	watermark uint64 // see nameIndex.watermarks
+	segments  []string
+	observed  bool // the transaction depends on the rows, and has not only locked the table
+
+	// For a locked table, across Refresh:
+	everObserved bool
+	missed       bool // the snapshot has got rows since it was last observed
+}
+
+func (n nameIndex) readVersion(name string) readVersion {
+	id := n.ids[name]
+	v := readVersion{id: id, commit: n.commits[id], watermark: n.watermarks[id], segments: n.segments[id]}
+	if state := n.logged[id]; state != nil {
+		v.version = state.Version
+	}
+	return v
+}
+
+// same reports whether two versions differ at most by plain appends and compactions.
+func (v readVersion) same(w readVersion) bool {
+	return v.id == w.id && v.version == w.version && v.commit == w.commit
+}
+
+// snapshot returns the catalogue as tx sees it. After its end, that is what everybody sees.
+func (tx *Tx) snapshot() Snapshot {
+	tx.mu.Lock()
+	base, changed, ended := tx.base, tx.changed, tx.ended
+	tx.mu.Unlock()
+	switch {
+	case ended:
+		return tx.node.Snapshot()
+	case base == nil:
+		_ = tx.advance("") // it has read nothing that could conflict
+		return tx.snapshot()
+	}
+	return Snapshot{node: tx.node, nameIndex: *base, tx: tx, changed: changed}
+}
+
+// Preview returns the catalogue as the next statement of tx would see it, after a Lock if locks is
+// set. It is for looking at the columns of tables: tx does not come to depend on them.
+func (tx *Tx) Preview(locks bool) Snapshot {
+	now := tx.node.Snapshot()
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if tx.base != nil && !locks {
+		now.nameIndex, now.tx = *tx.base, tx
+	}
+	now.preview = true
+	if len(tx.changed) > 0 {
+		now.changed, now.tx = tx.changed, tx
+	}
+	return now
+}
+
+// noteRead notes that tx depends on what a snapshot has under a name: on the version of the table,
+// and if observed is set, on its plain appends, too.
+func (tx *Tx) noteRead(in nameIndex, name string, observed bool) {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if v, known := tx.read[name]; known && (v.observed || !observed) {
+		return
+	}
+	v := in.readVersion(name)
+	v.observed, v.everObserved = observed, observed
+	tx.read[name] = v
+}
+
+// advanceLocked is advance for a transaction that has locks, or takes that of the name locking. It
+// waits for the merges that are under way, which might remove segments of the new snapshot. Later
+// merges spare them.
+func (tx *Tx) advanceLocked(ctx context.Context, locking string) error {
+	if tx.isShared() {
+		return tx.advance(locking)
+	}
+	for _, name := range tx.mayBeMerging(locking) {
+		release, err := tx.node.locks.lock(ctx, lockCompacting+name)
+		if err != nil {
+			return err
+		}
+		defer release()
+	}
+	return tx.advance(locking)
+}
+
+// mayBeMerging returns the name locking, unless it is "", and those of the other locked tables that
+// have segments.
+func (tx *Tx) mayBeMerging(locking string) (names []string) {
+	now := tx.node.Snapshot()
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if locking != "" {
+		names = append(names, locking)
+	}
+	for name, v := range tx.read {
+		if len(now.segments[v.id]) > 0 && name != locking && tx.hasLocked(name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// hasLocked reports whether tx has the write lock of a name. tx.mu must be held.
+func (tx *Tx) hasLocked(name string) bool { return tx.locks[lockChanging+name] != nil }
+
+// advance moves the snapshot forward, if it can. The tables that tx has read must be unchanged. If
+// the snapshot stays, so must be the table that tx is locking, unless that name is "".
+func (tx *Tx) advance(locking string) error {
+	n := tx.node
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if tx.ended {
+		return errTxEnded
+	}
+	next := n.catalogue.nameIndex
+	if err := tx.checkReads(next); err != nil {
+		return err
+	}
+	if tx.base == nil || !tx.missesAppends(next) {
+		for name, v := range tx.read {
+			v.missed = v.missed || v.everObserved && tx.hasGrown(v, next)
+			v.segments, v.watermark = next.segments[v.id], next.watermarks[v.id]
+			tx.read[name] = v
+		}
+	} else if stays, unchanged := n.withPresentPieces(*tx.base, locking); unchanged {
+		next = stays
+	} else {
+		return errChanged(locking)
+	}
+	tx.base, tx.births = &next, n.births.Load()
+	n.transactions[tx] = true
+	return nil
+}
+
+// missesAppends reports whether now has rows of plain appends that tx must not see. n.mu and tx.mu
+// must be held.
+func (tx *Tx) missesAppends(now nameIndex) bool {
+	for name, v := range tx.read {
+		if tx.hasGrown(v, now) && (v.observed || !tx.takesAppends(name, v, now)) {
+			return true
+		}
+	}
+	return false
+}
+
+// hasGrown reports whether a table may have got plain appends since the version v.
+func (tx *Tx) hasGrown(v readVersion, now nameIndex) bool {
+	// The segments of other nodes do not arrive in the order of their stamps.
+	return v.watermark != now.watermarks[v.id] || tx.node.clustered() && !slices.Equal(v.segments, now.segments[v.id])
+}
+
+// checkSeenAll returns an error if a locked table has got rows since tx last read it. A client that
+// drops or replaces the table then would lose rows of which it has no copy.
+func (tx *Tx) checkSeenAll(name string) error {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	if tx.read[name].missed {
+		return errChanged(name)
+	}
+	return nil
+}
+
+// takesAppends reports whether the present segments of a table fit what tx has made of it. v is
+// the version in its snapshot. tx.mu must be held.
+func (tx *Tx) takesAppends(name string, v readVersion, now nameIndex) bool {
+	c, changed := tx.changed[name]
+	switch {
+	case !changed:
+		return true
+	case c == nil || c.ID != v.id || c.SchemaVersion != schemaVersion(now.logged[v.id]):
+		return false
+	}
+	// It may have deleted rows of segments that are merged by now.
+	return !tx.exclusive[name] || len(difference(v.segments, now.segments[v.id])) == 0
+}
+
+// difference returns the ids of a that b lacks.
+func difference(a, b []string) []string {
+	if len(b) <= len(a) && slices.Equal(a[:len(b)], b) {
+		return a[len(b):]
+	}
+	has := make(map[string]bool, len(b))
+	for _, id := range b {
+		has[id] = true
+	}
+	return slices.DeleteFunc(slices.Clone(a), func(id string) bool { return has[id] })
+}
+
+// withPresentPieces returns an earlier snapshot in which a table has the same rows, but in the
+// pieces that compaction has made of them, so that a transaction can commit a change of it.
+// unchanged is false if the table has another version now. name may be "". n.mu must be held.
+func (n *Node) withPresentPieces(earlier nameIndex, name string) (_ nameIndex, unchanged bool) {
+	was := earlier.readVersion(name)
+	if !was.same(n.catalogue.readVersion(name)) {
+		return earlier, false
+	}
+	if was.id == "" || n.clustered() {
+		return earlier, true
+	}
+	segments, whole := n.catalogue.segmentsUpTo(was.id, was.watermark)
+	earlier.segments = maps.Clone(earlier.segments)
+	earlier.segments[was.id] = segments
+	if state := n.catalogue.logged[was.id]; state != earlier.logged[was.id] {
+		earlier.logged = maps.Clone(earlier.logged)
+		earlier.logged[was.id] = state
+	}
+	return earlier, whole
+}
+
+// checkReads returns an error if a table that tx has read has changed, other than by plain appends.
+// tx.mu must be held.
+func (tx *Tx) checkReads(now nameIndex) error {
+	for name, v := range tx.read {
+		if !v.same(now.readVersion(name)) {
+			return errChanged(name)
+		}
+	}
+	return nil
+}
+
+func errChanged(name string) error {
+	return fmt.Errorf("%w: table %s has changed since the transaction read it", ErrConflict, name)
+}
