@@ -128,8 +128,8 @@ func TestABackupReplacesNothing(t *testing.T) {
 	}
 }
 
-// The rows of a are being copied when it is dropped. They stay readable.
-func TestABackupWithoutDroppedTables(t *testing.T) {
+// The rows of a are being copied when the tables change. The backup has them all as they were.
+func TestABackupIsOneSnapshot(t *testing.T) {
 	nodes := OpenNodes(t, 3, 1, Options{})
 	for on, e := range map[string]*Engine{"directory": OpenEngine(t, Options{Dir: t.TempDir()}), "nodes": nodes[0]} {
 		for by, q := range map[string]Querier{"engine": e, "client": ServeTo(t, e, remote.ServeOptions{})} {
@@ -140,6 +140,7 @@ func TestABackupWithoutDroppedTables(t *testing.T) {
 			drop := sync.OnceFunc(func() {
 				QueryAll(t, e, "DROP TABLE a")
 				QueryAll(t, e, "DROP TABLE b")
+				QueryAll(t, e, "INSERT INTO c VALUES (0)")
 			})
 			dir := filepath.Join(t.TempDir(), "backup")
 			r, err := Finish(q.Query(WithProgress(t.Context(), func(Progress) { drop() }), "BACKUP TO '"+dir+"'"))
@@ -150,8 +151,7 @@ func TestABackupWithoutDroppedTables(t *testing.T) {
 			for _, table := range TablesOf(t, OpenEngine(t, Options{Dir: dir})) {
 				got = append(got, fmt.Sprint(table.Name, " ", table.Rows))
 			}
-			want, left := []string{"a 1000000", "c 1000000"}, []string{"b is not in the backup: it was dropped or renamed meanwhile"}
-			if !slices.Equal(got, want) || !slices.Equal(r.Warnings, left) {
+			if !slices.Equal(got, []string{"a 1000000", "b 1000000", "c 1000000"}) || len(r.Warnings) > 0 {
 				t.Errorf("%s, %s: %v, %q", on, by, got, r.Warnings)
 			}
 		}

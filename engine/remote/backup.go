@@ -24,8 +24,22 @@ type storedHeader struct {
 	Logged   bool                  `json:"logged,omitempty"`
 }
 
-// stored sends a table as it is stored. The request is its name.
-func (s *service) stored(ctx context.Context, request []byte, out *wire.Sender) (err error) {
+// stored sends a table as it is stored, for clients of earlier releases. The request is its name.
+func (s *service) stored(ctx context.Context, request []byte, out *wire.Sender) error {
+	return s.sendHeld(ctx, request, out, func(ctx context.Context) (*statement.HeldTables, error) {
+		t, err := s.Core.Node.Table(ctx, string(request))
+		return &statement.HeldTables{Tables: []*cluster.Table{t}}, err
+	}, false)
+}
+
+// snapshot sends all tables as they are at one moment.
+func (s *service) snapshot(ctx context.Context, request []byte, out *wire.Sender) error {
+	return s.sendHeld(ctx, request, out, s.Core.HoldAll, true)
+}
+
+// sendHeld sends the tables that hold opens in the transaction of the client. If lists is set, a
+// list of them comes first.
+func (s *service) sendHeld(ctx context.Context, request []byte, out *wire.Sender, hold func(context.Context) (*statement.HeldTables, error), lists bool) (err error) {
 	c := s.conn(ctx)
 	ctx, end, err := c.Admit(ctx, len(request))
 	if err != nil {
@@ -38,14 +52,26 @@ func (s *service) stored(ctx context.Context, request []byte, out *wire.Sender) 
 	}
 	defer done()
 	ctx = cluster.Once(ctx)
-	var t *cluster.Table
+	var held *statement.HeldTables
 	err = c.Tx.Do(ctx, func(ctx context.Context) (err error) {
-		t, err = s.Core.Node.Table(ctx, string(request))
+		held, err = hold(ctx)
 		return err
 	})
 	if err != nil {
 		return err
 	}
+	defer held.Release()
+	if lists {
+		err = out.Block(cluster.Encode(held.List()), nil)
+	}
+	for err == nil && len(held.Tables) > 0 {
+		err = s.sendTable(ctx, held.Next(), out)
+	}
+	return err
+}
+
+// sendTable sends a table as it is stored, and releases it.
+func (s *service) sendTable(ctx context.Context, t *cluster.Table, out *wire.Sender) error {
 	defer t.Release()
 	head := storedHeader{View: []byte(t.View()), Chunks: t.Chunks(), Declared: t.Declared(), Schema: t.Schema(), Logged: t.Logged()}
 	for _, f := range t.Fields() {
@@ -64,6 +90,9 @@ func (s *service) stored(ctx context.Context, request []byte, out *wire.Sender) 
 			held = need
 		}
 		return out.Block(b, nil)
+	}
+	if t.View() != "" {
+		return nil
 	}
 	for col := range head.Columns {
 		d, err := t.Dict(ctx, col)
@@ -102,28 +131,82 @@ func (s *service) stored(ctx context.Context, request []byte, out *wire.Sender) 
 
 // backup copies the tables of the node into a directory of the client.
 func (c *Client) backup(ctx context.Context, st *sql.Backup, text string) (*statement.Result, error) {
-	r, err := statement.Backup(ctx, st.Dir.Name, statement.Source{
-		Tables: func(ctx context.Context) (tables []statement.TableInfo, err error) {
-			err = c.call(ctx, nameTables, &tables, 1) // with the macros
-			return tables, err
-		},
-		Table: c.storedTable,
-	})
+	r, err := statement.Backup(ctx, st.Dir.Name, c.snapshot)
+	if errors.Is(err, wire.ErrNoHandler) {
+		r, err = statement.Backup(ctx, st.Dir.Name, c.separateTables)
+		if err == nil {
+			r.Warnings = append(r.Warnings, "the node runs an older release, which copies each table from its own snapshot: "+
+				"a transaction that ran meanwhile may be in the backup in part")
+		}
+	}
 	if err != nil && ctx.Err() == nil && !errors.As(err, new(*sql.Error)) {
 		err = sql.NewError(text, st.Dir.Pos, err.Error(), "", err)
 	}
 	return r, err
 }
 
-// storedTable receives a table from the node.
-func (c *Client) storedTable(ctx context.Context, name string) (statement.StoredTable, error) {
-	in, err := c.conn.Stream(ctx, nameStored, []byte(name))
+// snapshot is a statement.StoredTables that a node sends in one stream.
+type snapshot struct {
+	client *Client
+	in     *wire.Receiver
+	list   []statement.TableInfo
+}
+
+// snapshot is a statement.Source.
+func (c *Client) snapshot(ctx context.Context) (statement.StoredTables, error) {
+	in, err := c.conn.Stream(ctx, nameSnapshot, nil)
 	if err != nil {
 		return nil, c.refine(ctx, err, "")
 	}
-	t := &storedTable{in: in, refine: func(err error) error { return c.refine(ctx, unexpectedEnd(err), "") }}
-	if err := t.begin(); err != nil {
+	s := &snapshot{client: c, in: in}
+	m, err := in.Next()
+	if err == nil {
+		err = cluster.Decode(m.Block, &s.list)
+	}
+	if err != nil {
 		in.Close()
+		return nil, c.refine(ctx, unexpectedEnd(err), "")
+	}
+	return s, nil
+}
+
+func (s *snapshot) List() []statement.TableInfo { return s.list }
+func (s *snapshot) Release()                    { s.in.Close() }
+
+func (s *snapshot) Table(ctx context.Context, _ string) (statement.StoredTable, error) {
+	return s.client.receiveTable(ctx, s.in, func() {})
+}
+
+// separateTables is the statement.StoredTables of a node of an earlier release, which has a request
+// for each table.
+type separateTables struct {
+	client *Client
+	list   []statement.TableInfo
+}
+
+// separateTables is a statement.Source.
+func (c *Client) separateTables(ctx context.Context) (statement.StoredTables, error) {
+	s := &separateTables{client: c}
+	return s, c.call(ctx, nameTables, &s.list, 1) // with the macros
+}
+
+func (s *separateTables) List() []statement.TableInfo { return s.list }
+func (s *separateTables) Release()                    {}
+
+func (s *separateTables) Table(ctx context.Context, name string) (statement.StoredTable, error) {
+	in, err := s.client.conn.Stream(ctx, nameStored, []byte(name))
+	if err != nil {
+		return nil, s.client.refine(ctx, err, "")
+	}
+	return s.client.receiveTable(ctx, in, func() { in.Close() })
+}
+
+// receiveTable begins to receive the next table of a stream. It calls release when the table is
+// released, or after an error.
+func (c *Client) receiveTable(ctx context.Context, in *wire.Receiver, release func()) (statement.StoredTable, error) {
+	t := &storedTable{in: in, release: release, refine: func(err error) error { return c.refine(ctx, unexpectedEnd(err), "") }}
+	if err := t.begin(); err != nil {
+		release()
 		return nil, t.refine(err)
 	}
 	return t, nil
@@ -131,11 +214,12 @@ func (c *Client) storedTable(ctx context.Context, name string) (statement.Stored
 
 // storedTable is a statement.StoredTable that a node sends.
 type storedTable struct {
-	in     *wire.Receiver
-	refine func(error) error
-	head   storedHeader
-	fields []column.Field
-	dicts  []*column.Dict
+	in      *wire.Receiver
+	release func()
+	refine  func(error) error
+	head    storedHeader
+	fields  []column.Field
+	dicts   []*column.Dict
 }
 
 // begin receives the header.
@@ -186,8 +270,7 @@ func (t *storedTable) Column(_ context.Context, _, col int) (*column.Array, erro
 	return b.Finish(), nil
 }
 
-// Release ends the stream.
 func (t *storedTable) Release() error {
-	t.in.Close()
+	t.release()
 	return nil
 }

@@ -21,6 +21,7 @@ const (
 	nameCreate    = "sql/create"    // put: receives the columns of a table, then new rows
 	nameLoad      = "sql/load"      // put: receives a LOAD and its file, returns the outcome
 	nameStored    = "sql/stored"    // stream: receives the name of a table, sends it as it is stored
+	nameSnapshot  = "sql/snapshot"  // stream: sends a list of all tables, and then each as nameStored does
 	nameTables    = "sql/tables"    // call: returns the tables
 	nameFunctions = "sql/functions" // call: returns the functions
 

@@ -143,6 +143,7 @@ func register(core *statement.Core, s *wire.Server, o ServeOptions, files load.F
 		s.HandlePut(nameLoad+suffix, sv.load)
 	}
 	s.HandleStream(nameStored, sv.stored)
+	s.HandleStream(nameSnapshot, sv.snapshot)
 	s.HandlePut(nameCreate, sv.create)
 	s.HandleCall(nameTables, sv.tables)
 	s.HandleCall(nameFunctions, sv.functions)

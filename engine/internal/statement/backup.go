@@ -8,7 +8,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"slices"
 	"syscall"
 	"time"
 
@@ -22,10 +21,70 @@ import (
 	"github.com/eau2db/eau2/internal/objstore"
 )
 
-// Source is an engine whose tables a backup copies.
-type Source struct {
-	Tables func(ctx context.Context) ([]TableInfo, error)
-	Table  func(ctx context.Context, name string) (StoredTable, error)
+// Source takes a snapshot of the engine whose tables a backup copies.
+type Source func(ctx context.Context) (StoredTables, error)
+
+// StoredTables is all tables, views and macros of an engine, as they were at one moment.
+type StoredTables interface {
+	// List returns their names and numbers of rows.
+	List() []TableInfo
+	// Table returns one of them. Call it once for each, in the order of List.
+	Table(ctx context.Context, name string) (StoredTable, error)
+	Release()
+}
+
+// HeldTables is the StoredTables of this engine.
+type HeldTables struct{ Tables []*cluster.Table }
+
+// HoldAll opens all tables of one snapshot: that of the transaction of ctx, if there is one.
+func (c *Core) HoldAll(ctx context.Context) (*HeldTables, error) {
+	_ = c.Node.Refresh() // after an error, the tables of the last statement are still readable
+	for {
+		held, err := holdAll(ctx, c.Node.SnapshotOf(ctx))
+		if !errors.Is(err, cluster.ErrStaleSnapshot) {
+			return held, err
+		}
+	}
+}
+
+func holdAll(ctx context.Context, now cluster.Snapshot) (*HeldTables, error) {
+	held := new(HeldTables)
+	for _, name := range now.Tables() {
+		t, err := now.Table(ctx, name)
+		if err != nil {
+			held.Release()
+			return nil, err
+		}
+		held.Tables = append(held.Tables, t)
+	}
+	return held, nil
+}
+
+// List implements StoredTables.
+func (h *HeldTables) List() []TableInfo {
+	list := make([]TableInfo, len(h.Tables))
+	for i, t := range h.Tables {
+		list[i] = TableInfo{Name: t.Name(), Rows: t.Rows()}
+	}
+	return list
+}
+
+// Table implements StoredTables. It hands over the next table.
+func (h *HeldTables) Table(context.Context, string) (StoredTable, error) { return h.Next(), nil }
+
+// Next hands over the first table that is still held. The caller must release it.
+func (h *HeldTables) Next() *cluster.Table {
+	t := h.Tables[0]
+	h.Tables = h.Tables[1:]
+	return t
+}
+
+// Release releases the tables that were not handed over.
+func (h *HeldTables) Release() {
+	for _, t := range h.Tables {
+		t.Release()
+	}
+	h.Tables = nil
 }
 
 // StoredTable is one version of a table, as it is stored; see cluster.Table. A backup first reads
@@ -47,24 +106,34 @@ func (s *statement) backup(st *sql.Backup) (*Result, error) {
 	if s.session.Client != nil {
 		return nil, errors.New("this client cannot write a directory: BACKUP works in eau2's own shell and with remote.Connect")
 	}
-	r, err := Backup(cluster.Once(s.ctx), st.Dir.Name, Source{
-		Tables: func(ctx context.Context) ([]TableInfo, error) { return s.Stored(ctx, nil), ctx.Err() },
-		Table:  func(ctx context.Context, name string) (StoredTable, error) { return s.Node.Table(ctx, name) },
-	})
+	r, err := Backup(cluster.Once(s.ctx), st.Dir.Name, func(ctx context.Context) (StoredTables, error) { return s.HoldAll(ctx) })
 	if err != nil {
 		return nil, s.at(st.Dir, err)
 	}
 	return r, nil
 }
 
-// Backup copies all tables into a new directory, which Open can open. A table that is dropped
-// meanwhile may be left out, with a warning. After an error, nothing is left of the directory.
+// tries is how often a backup takes a snapshot. Nodes that are short of space may remove a table of
+// it that was dropped or replaced since.
+const tries = 3
+
+// Backup copies one snapshot of all tables into a new directory, which Open can open. After an
+// error, nothing is left of the directory.
 func Backup(ctx context.Context, dir string, from Source) (*Result, error) {
 	if objstore.Is(dir) {
 		return nil, fmt.Errorf("BACKUP TO %s: a backup needs a local directory", objstore.Parse(dir))
 	}
-	b := &backup{from: from, begun: time.Now(), progress: exec.ProgressOf(ctx)}
-	if err := newDirectory(dir, 0o700, func(temp string) error { return b.run(ctx, temp) }); err != nil {
+	var b *backup
+	var err error
+	begun := time.Now()
+	for range tries {
+		b = &backup{begun: begun, progress: exec.ProgressOf(ctx)}
+		err = newDirectory(dir, 0o700, func(temp string) error { return b.run(ctx, from, temp) })
+		if !errors.Is(err, cluster.ErrNoTable) && !errors.Is(err, cluster.ErrNoValue) {
+			break
+		}
+	}
+	if err != nil {
 		return nil, fmt.Errorf("BACKUP TO %s: %w", dir, err)
 	}
 	views := ""
@@ -76,71 +145,46 @@ func Backup(ctx context.Context, dir string, from Source) (*Result, error) {
 	}
 	r := done("%s: %s%s with %s, %s, written in %v", dir, plan.Plural(b.tables, "table"), views,
 		plan.Plural(b.rows, "row"), plan.Plural(b.bytes, "byte"), time.Since(b.begun).Round(time.Millisecond))
-	r.Affected, r.Warnings = b.rows, b.warnings
+	r.Affected = b.rows
 	return r, nil
 }
 
 // backup is a running BACKUP.
 type backup struct {
-	from     Source
 	to       *cluster.Node
 	begun    time.Time
 	progress func(exec.Progress)
 	total    int64 // rows of all tables when the backup began
 
 	tables, views, macros, rows, bytes int64 // that have been copied
-	warnings                           []string
 }
 
-// run copies the tables into a directory.
-func (b *backup) run(ctx context.Context, dir string) (err error) {
+// run copies a snapshot of the tables into a directory.
+func (b *backup) run(ctx context.Context, from Source, dir string) (err error) {
 	if b.to, err = cluster.Open(ctx, cluster.Options{Dir: dir}); err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, b.to.Close()) }()
-	list, err := b.from.Tables(ctx)
+	snapshot, err := from(ctx)
 	if err != nil {
 		return err
 	}
+	defer snapshot.Release()
+	list := snapshot.List()
 	for _, t := range list {
 		b.total += t.Rows
 	}
 	for _, t := range list {
-		if err := b.try(ctx, t.Name); err != nil {
+		if err := b.copy(ctx, snapshot, t.Name); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// tries is how often a backup tries to copy a table. Other nodes may delete the version that is
-// being copied, because the table was replaced, or its small segments were compacted.
-const tries = 3
-
-// try copies a table or view, if it still exists.
-func (b *backup) try(ctx context.Context, name string) error {
-	for try := 1; ; try++ {
-		err := b.copy(ctx, name)
-		if !errors.Is(err, cluster.ErrNoTable) && !errors.Is(err, cluster.ErrNoValue) {
-			return err
-		}
-		now, listed := b.from.Tables(ctx)
-		if listed != nil {
-			return err
-		}
-		if !slices.ContainsFunc(now, func(t TableInfo) bool { return t.Name == name }) {
-			b.warnings = append(b.warnings, fmt.Sprintf("%s is not in the backup: it was dropped or renamed meanwhile", name))
-			return nil
-		}
-		if try == tries {
-			return err
-		}
-	}
-}
-
 // copy copies a table or view.
-func (b *backup) copy(ctx context.Context, name string) error {
-	from, err := b.from.Table(ctx, name)
+func (b *backup) copy(ctx context.Context, snapshot StoredTables, name string) error {
+	from, err := snapshot.Table(ctx, name)
 	if err != nil {
 		return err
 	}
