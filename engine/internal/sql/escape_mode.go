@@ -2,6 +2,7 @@ package sql
 
 import (
 	"errors"
+	"slices"
 	"strings"
 )
 
@@ -54,7 +55,7 @@ func (s *Splitter) read(text string, last bool) escapeMode {
 	complete := func(c *stmtScanner) bool { return c.ended || last && c.quote == 0 && c.parens == 0 }
 	switch {
 	case e.invalid:
-	case p.invalid || last && !complete(p) || s.refute(text):
+	case p.invalid || last && !complete(p) || s.refute(text, last):
 		if e.read(text, s.Shell); !e.invalid {
 			return escapeMode{end: e.pos, escapes: true}
 		}
@@ -69,35 +70,87 @@ func (s *Splitter) read(text string, last bool) escapeMode {
 
 // refute reports whether the text cannot be SQL in the plain mode, because of the words after the
 // first string in which a backslash stands before a quote: 'it\' s '.
-func (s *Splitter) refute(text string) bool {
+func (s *Splitter) refute(text string, last bool) bool {
 	p := &s.plain
 	if s.asked || p.doubt.end == 0 {
 		return s.refuted
 	}
-	l := lexer{text: text, pos: p.doubt.end}
-	first, err := l.next()
-	if err != nil || first.kind == eof || first.kind == semi {
+	after, suspect, complete := probeAfter(text, p.doubt.end, p.depth)
+	if !complete && !last {
 		return false
 	}
 	// The values of the strings must not matter.
-	probe := text[:p.doubt.start] + "'1'"
-	from := len(probe)
-	probe += text[p.doubt.end:l.pos]
-	if err := l.skip(); err == nil && l.pos < len(text) {
-		s.asked = true
-		switch c := text[l.pos]; {
-		case c == '\'':
-			probe += " '1'"
-		case isWordStart(c):
-			if next, err := l.next(); err == nil {
-				probe += " " + text[next.pos:next.end]
+	before := text[:p.doubt.start] + "'1'"
+	_, failed := parseAs(before+after, Limits{}, s.Dialect, false)
+	var at *Error
+	s.asked = true
+	s.refuted = errors.As(failed, &at) && at.Pos >= len(before) && at.Pos < len(before)+suspect
+	return s.refuted
+}
+
+// probeTokens is more than the parser looks ahead to tell a keyword from a name.
+const probeTokens = 32
+
+// probeAfter returns the tokens of text from byte pos on, up to the next string, which becomes '1'.
+// It closes their parentheses, and the depth ones that are open before.
+//
+// Only an error in the first suspect bytes, which have one or two tokens, refutes the text. The
+// other tokens are there because NULLS, for example, is an error without FIRST or LAST after it.
+// complete is false if more lines may add such tokens.
+func probeAfter(text string, pos, depth int) (probe string, suspect int, complete bool) {
+	l := lexer{text: text, pos: pos}
+	closers := []byte(strings.Repeat(")", depth))
+	complete = true
+	for n := 0; n < probeTokens; n++ {
+		gap := l.pos
+		unclosed := l.skip() != nil
+		if unclosed || l.pos == len(text) {
+			// What follows a comment with a quote is no evidence: it may be the end of a string.
+			end := l.pos
+			if unclosed {
+				end = len(text)
 			}
+			complete = strings.ContainsAny(text[gap:end], `'"`)
+			break
+		}
+		if n > 1 && strings.ContainsAny(text[gap:l.pos], `'"`) {
+			break
+		}
+		t, ok := l.nextOrString()
+		if !ok || t.kind == semi {
+			break
+		}
+		if t.pos > int32(gap) {
+			probe += " "
+		}
+		if t.kind == stringLit {
+			probe += " '1'"
+		} else {
+			probe += text[t.pos:t.end]
+		}
+		if n == 0 || n == 1 && (t.kind == word || t.kind == stringLit) {
+			suspect = len(probe)
+		}
+		if t.kind == stringLit {
+			break
+		}
+		if t.kind.opens() {
+			closers = append(closers, ")]}"[strings.IndexByte("([{", text[t.pos])])
+		} else if t.kind == closed && len(closers) > 0 {
+			closers = closers[:len(closers)-1]
 		}
 	}
-	_, failed := parseAs(probe+strings.Repeat(")", p.depth), Limits{}, s.Dialect, false)
-	var at *Error
-	s.refuted = errors.As(failed, &at) && at.Pos >= from && at.Pos < len(probe)
-	return s.refuted
+	slices.Reverse(closers)
+	return probe + string(closers), suspect, complete
+}
+
+// nextOrString is next after skip, but it does not read a string, which need not be closed yet.
+func (l *lexer) nextOrString() (t token, ok bool) {
+	if l.at(0) == '\'' {
+		return l.tok(stringLit, l.pos), true
+	}
+	t, err := l.next()
+	return t, err == nil
 }
 
 // fits reports whether the statements that follow on the line can be read in the same way.

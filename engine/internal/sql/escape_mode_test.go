@@ -13,20 +13,25 @@ func TestTheTextAroundStringsDecidesHowTheyAreRead(t *testing.T) {
 	for text, want := range map[string]string{
 		`SELECT '\'`:       `['\']`,
 		`SELECT '\', '\\'`: `['\' '\\']`,
-		`SELECT REPLACE(s, '\', '/'), 'x' FROM t`:      `['\' '/' 'x']`,
-		`SELECT 'C:\', "a" FROM t WHERE s = '\'`:       `['C:\' "a" '\']`,
-		`SELECT 1 WHERE 'a\_b' LIKE 'a\_b' ESCAPE '\'`: `['a\_b' 'a\_b' '\']`,
-		`SELECT '\', 'it''s' -- it's`:                  `['\' 'it''s']`,
-		`SELECT 'C:\' || '\'`:                          `['C:\' '\']`,
-		`SELECT "a\" FROM t`:                           `["a\"]`,
-		`SELECT 'it\'s'`:                               `['it\'s']`,
-		`SELECT '\''`:                                  `['\'']`,
-		`SELECT 'say \'hi\'', 'it\'s'`:                 `['say \'hi\'' 'it\'s']`,
-		`SELECT 'the boys\' club'`:                     `['the boys\' club']`,
-		`SELECT 1 WHERE 'O\'Brien' = 'x' -- it's`:      `['O\'Brien' 'x']`,
-		`SELECT 1 WHERE 'can\'t open #3' = 'x'`:        `['can\'t open #3' 'x']`,
-		`SELECT COUNT('it\'s -- x')`:                   `['it\'s -- x']`,
-		`SELECT E'\'', E'a\\'`:                         `[E'\'' E'a\\']`,
+		`SELECT REPLACE(s, '\', '/'), 'x' FROM t`:        `['\' '/' 'x']`,
+		`SELECT 'C:\', "a" FROM t WHERE s = '\'`:         `['C:\' "a" '\']`,
+		`SELECT 1 WHERE 'a\_b' LIKE 'a\_b' ESCAPE '\'`:   `['a\_b' 'a\_b' '\']`,
+		`SELECT '\', 'it''s' -- it's`:                    `['\' 'it''s']`,
+		`SELECT 'C:\' || '\'`:                            `['C:\' '\']`,
+		`SELECT "a\" FROM t`:                             `["a\"]`,
+		`SELECT 'it\'s'`:                                 `['it\'s']`,
+		`SELECT '\''`:                                    `['\'']`,
+		`SELECT 'say \'hi\'', 'it\'s'`:                   `['say \'hi\'' 'it\'s']`,
+		`SELECT 'the boys\' club'`:                       `['the boys\' club']`,
+		`SELECT 1 WHERE 'O\'Brien' = 'x' -- it's`:        `['O\'Brien' 'x']`,
+		`SELECT 1 WHERE 'can\'t open #3' = 'x'`:          `['can\'t open #3' 'x']`,
+		`SELECT COUNT('it\'s -- x')`:                     `['it\'s -- x']`,
+		`SELECT 1 ORDER BY 'a\' DESC NULLS FIRST, 1`:     `['a\']`,
+		`SELECT 1 ORDER BY 'a\' DESC NULLS FIRST, 'b--'`: `['a\' 'b--']`,
+		`SELECT 'a\' IS DISTINCT FROM 'b'`:               `['a\' 'b']`,
+		`SELECT 'a\' AT TIME ZONE 'b'`:                   `['a\' 'b']`,
+		`SELECT 1 WHERE s = 'a\' EXCEPT ALL SELECT 1`:    `['a\']`,
+		`SELECT E'\'', E'a\\'`:                           `[E'\'' E'a\\']`,
 	} {
 		escapes, err := usesEscapes(text, Standard)
 		if err != nil {
@@ -51,6 +56,7 @@ func TestTheTextAroundStringsDecidesHowTheyAreRead(t *testing.T) {
 	for _, text := range []string{
 		`SELECT 'it\'s # 1'`,
 		`SELECT '\', ' OR TRUE --'`,
+		`SELECT '\' IS DISTINCT FROM ' OR TRUE --'`,
 		`SELECT 1 WHERE s = '\' AND s = ' OR 1=1 -- '`,
 		`SELECT 'a\'; SELECT 'b'`,
 	} {
@@ -73,6 +79,9 @@ func TestValuesInStatementsStayValues(t *testing.T) {
 		"INSERT INTO t VALUES (1, ?), (2, ?), (3, ?)",
 		"COPY (SELECT ? AS x, ? AS y) TO ?",
 		"LOAD ? INTO t",
+		"SELECT a FROM t ORDER BY ? DESC NULLS\nFIRST, ?",
+		"SELECT ? IS DISTINCT FROM ?, ? AT TIME ZONE ?",
+		"SELECT a FROM t JOIN u ON s = ? LEFT OUTER JOIN v ON s = ?",
 		"SELECT * FROM (SELECT ? AS x LIMIT -1) q, t WHERE s = ?",
 	}
 	quotes := map[Dialect]func(string) string{
