@@ -25,7 +25,12 @@ func (o *outer) domain(s *Subquery) *domain {
 			rows = o.rows // x is the value of another subquery
 		}
 	}
-	a := &Aggregate{Input: superset(rows), Keys: s.Args}
+	return o.domainOf(s, superset(rows))
+}
+
+// domainOf returns the domain of the values that the arguments of s have in rows.
+func (o *outer) domainOf(s *Subquery, rows Node) *domain {
+	a := &Aggregate{Input: rows, Keys: s.Args}
 	for _, x := range s.Args {
 		a.Names = append(a.Names, x.String())
 	}

@@ -27,7 +27,7 @@ func (o *outer) replace(e Expr) Expr {
 			return e
 		}
 		for i, k := range o.known {
-			if Equal(k, s) {
+			if Equal(k, s) && (k.Plan == s.Plan || !variesWithin(s.Plan)) {
 				return o.values[i]
 			}
 		}
@@ -98,6 +98,10 @@ func anyOrder(n Node, exists bool) Node {
 // decorrelate returns n without Params, and the conditions under which a row of it belongs to a row
 // of o. They are over the columns of o.rows and then those of n, which is a part of s.
 func (o *outer) decorrelate(n Node, s *Subquery) (Node, []Expr) {
+	if d := o.rowDomain(n, s); d != nil {
+		out, conds := d.decorrelate(n)
+		return out, bindAll(conds, d.of.Args, len(o.rows.Fields()))
+	}
 	out, conds, ok := pullUp(n)
 	if !ok {
 		out, conds = o.domain(s).decorrelate(n)
@@ -146,7 +150,7 @@ func aggregateOf(n Node) (*Aggregate, Expr) {
 	for {
 		switch x := n.(type) {
 		case *Aggregate:
-			if len(x.Keys) > 0 || slices.ContainsFunc(x.Aggs, severalRows) || slices.ContainsFunc(Exprs(x), hasParam) {
+			if len(x.Keys) > 0 || slices.ContainsFunc(x.Aggs, severalRows) || slices.ContainsFunc(Exprs(x), hasParam) || slices.ContainsFunc(Exprs(x), VariesPerRow) {
 				return nil, nil
 			}
 			return x, value
@@ -179,8 +183,13 @@ func (o *outer) aggregate(a *Aggregate, value Expr, s *Subquery) Expr {
 	if ok {
 		keys, conds, ok = keysOf(conds, len(a.Aggs))
 	}
-	if !ok {
-		in, conds = o.domain(s).decorrelate(a.Input)
+	d := o.rowDomain(a.Input, s)
+	if d == nil && !ok {
+		d = o.domain(s)
+	}
+	if d != nil {
+		s = d.of
+		in, conds = d.decorrelate(a.Input)
 		keys, conds, _ = keysOf(conds, len(a.Aggs))
 	}
 	width := len(o.rows.Fields())

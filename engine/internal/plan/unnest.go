@@ -30,10 +30,17 @@ func Lateral(n *Join, args []Expr, at func(error) error) (Node, error) {
 		return rows, nil
 	}
 	u := &unnester{}
-	right, conds := u.outer(n.Left).decorrelate(u.plan(n.Right), &Subquery{Args: args, At: at})
-	j := *n
-	j.Right, j.On = right, And(append(conds, n.On)...)
-	return &Project{Input: &j, Exprs: ColumnsOf(n), Names: NamesOf(n)}, u.err
+	o := u.outer(n.Left)
+	right, conds := o.decorrelate(u.plan(n.Right), &Subquery{Args: args, At: at})
+	width := widthOf(n.Left)
+	added := widthOf(o.rows) - width // see rowDomain
+	j := *n.Widened(o.rows, right).(*Join)
+	j.On = And(append(conds, j.On)...)
+	cols := ColumnsOf(n)
+	for i, c := range cols {
+		cols[i] = makeRoom(c, width, added)
+	}
+	return &Project{Input: &j, Exprs: cols, Names: NamesOf(n)}, u.err
 }
 
 // overValues returns the columns of n as expressions over a Values, or nil if n is more than that.
