@@ -29,6 +29,10 @@ type Column struct {
 	Default  string // an expression in SQL, or ""
 	Identity Identity
 	Fill     column.Value // what rows show that are older than the column
+
+	// IdentityStart is the value with which an identity column begins and restarts. Less than 2
+	// means 1.
+	IdentityStart int64
 }
 
 // Identity says whether a column generates its values.

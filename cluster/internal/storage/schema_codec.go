@@ -38,7 +38,8 @@ func appendSchema(b []byte, s *Schema) []byte {
 		}
 		b = codec.AppendFlag(codec.AppendText(append(b, k.Byte()), encoded), c.Declared.Given)
 		b = append(codec.AppendText(codec.AppendFlag(b, c.NotNull), c.Default), byte(c.Identity))
-		return appendBound(codec.AppendText(b, c.Fill.Type.String()), c.Fill)
+		fill := storedFill(c)
+		return appendBound(codec.AppendText(b, fill.Type.String()), fill)
 	})
 	b = appendList(b, s.Keys, func(b []byte, k UniqueKey) []byte {
 		if b = codec.AppendFlag(appendList(codec.AppendText(b, k.Name), k.Columns, codec.AppendText), k.Primary); k.Unchecked {
@@ -48,6 +49,15 @@ func appendSchema(b []byte, s *Schema) []byte {
 	})
 	b = binary.AppendVarint(codec.AppendFlag(b, s.Enforced), s.NextIdentity)
 	return codec.AppendText(codec.AppendText(b, s.Retain), s.RetainBy)
+}
+
+// storedFill returns the value that is stored as the Fill of c. No row is older than an identity
+// column, so its start takes that place, where releases that know no start ignore it.
+func storedFill(c Column) column.Value {
+	if c.Identity != NoIdentity && c.IdentityStart > 1 && !c.Fill.Valid {
+		return column.IntValue(c.IdentityStart)
+	}
+	return c.Fill
 }
 
 // schema reads what appendSchema wrote.
@@ -73,6 +83,9 @@ func (r *manifestReader) schemaColumn() Column {
 	}
 	c.Declared.Given, c.NotNull, c.Default, c.Identity = r.Flag(), r.Flag(), r.Text(), Identity(r.Count(int(IdentityAlways)))
 	c.Fill = r.bound(r.storageType())
+	if c.Identity != NoIdentity && c.Fill.Type == column.Int && c.Fill.Int > 1 { // see storedFill
+		c.IdentityStart = c.Fill.Int
+	}
 	return c
 }
 

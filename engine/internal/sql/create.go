@@ -3,6 +3,8 @@ package sql
 import (
 	"slices"
 	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
 
 const createUsage = "CREATE [OR REPLACE] TABLE t AS SELECT …, CREATE TABLE t (name TYPE, …), or CREATE [OR REPLACE] VIEW v AS SELECT …"
@@ -22,9 +24,6 @@ func (p *parser) create() (Statement, error) {
 		}
 		st.Replace = true
 	}
-	if p.accept("view") {
-		return p.createView(st.Replace)
-	}
 	st.Temporary = p.accept("temporary", "temp")
 	if p.accept("macro", "function") {
 		return parseTokens(p.source, p.i, p.end, func(q *queryParser) Statement {
@@ -43,10 +42,11 @@ func (p *parser) create() (Statement, error) {
 	if p.is(p.i, "index") && p.next(p.i, "on") < p.end {
 		return &NoOp{"CREATE INDEX", "queries skip the parts of a table that cannot match, without an index"}, nil
 	}
-	if !p.accept("table") {
+	view := p.accept("view")
+	if !view && !p.accept("table") {
 		return nil, p.expected("TABLE", createUsage)
 	}
-	if !st.Replace && p.accept("if") {
+	if !st.Replace && (!view || p.is(p.i+1, "not")) && p.accept("if") {
 		if !p.accept("not") || !p.accept("exists") {
 			return nil, p.expected("IF NOT EXISTS", createUsage)
 		}
@@ -56,46 +56,70 @@ func (p *parser) create() (Statement, error) {
 	if st.Name, err = p.table(createUsage); err != nil {
 		return nil, err
 	}
+	if view {
+		return p.createView(st)
+	}
 	if p.is(p.i, "like") {
 		return nil, p.errorf(p.i, "write CREATE TABLE "+p.raw(p.i-1)+" AS SELECT * FROM "+p.rest(p.i+1)+" LIMIT 0", "CREATE TABLE … LIKE is not supported")
 	}
-	if !st.Replace && p.i < p.end && p.kind(p.i) == open && !p.startsQuery(p.i+1) && p.kind(p.i+1) != open {
+	if p.i < p.end && p.kind(p.i) == open && !p.startsQuery(p.i+1) && p.kind(p.i+1) != open && !p.startsColumnNames(p.i) {
 		return p.createEmpty(st)
 	}
-	if !p.accept("as") && !p.startsQuery(p.i) {
-		return nil, p.expected("AS SELECT", createUsage)
-	}
-	if st.Query, err = p.query(createUsage); err != nil {
+	if st.Query, err = p.definingQuery(true); err != nil {
 		return nil, err
 	}
-	st.Query.uniqueNames = true
 	return st, nil
 }
 
-func (p *parser) createView(replace bool) (Statement, error) {
-	st := &CreateView{Replace: replace}
-	var err error
-	if st.Name, err = p.table(createUsage); err != nil {
-		return nil, err
+// startsColumnNames reports whether the (a, b) of (a, b) AS SELECT … opens at token i.
+func (s *source) startsColumnNames(i int) bool {
+	next := s.kind(i + 2)
+	return s.kind(i) == open && (next == comma || next == closed) && s.is(s.mate(i)+1, "as")
+}
+
+// definingQuery reads [(column, …)] AS SELECT … after the name of a new table or view.
+func (p *parser) definingQuery(optionalAs bool) (*Query, error) {
+	name := &ast.Name{Span: ast.Span{Lo: p.i - 1, Hi: p.i - 1}, Name: p.value(p.i - 1)}
+	var columns []*ast.Name
+	if p.startsColumnNames(p.i) {
+		var err error
+		if columns, err = parseTokens(p.source, p.i, p.skip(p.i), (*queryParser).columnNames); err != nil {
+			return nil, err
+		}
+		p.i = p.skip(p.i)
 	}
-	if !p.accept("as") {
+	if !p.accept("as") && (!optionalAs || !p.startsQuery(p.i)) {
 		return nil, p.expected("AS SELECT", createUsage)
 	}
-	if st.Query, err = p.query(createUsage); err != nil {
+	q, err := p.query(createUsage)
+	if err != nil {
 		return nil, err
 	}
-	for i := st.Query.lo; i < st.Query.hi; i++ {
+	q.uniqueNames = true
+	if columns != nil {
+		q.renamed = &ast.Source{Span: q.body.Span, Of: q.body, Alias: name, Columns: columns}
+		q.body = selectAll(q.renamed)
+	}
+	return q, nil
+}
+
+// createView reads what follows the name of a view. head has what was read before.
+func (p *parser) createView(head *CreateTableAs) (Statement, error) {
+	q, err := p.definingQuery(false)
+	if err != nil {
+		return nil, err
+	}
+	for i := q.lo; i < q.hi; i++ {
 		if p.kind(i) == param {
 			return nil, p.errorf(i, "a macro takes arguments", "a view cannot have parameters")
 		}
 	}
-	st.Query.uniqueNames = true
-	return st, nil
+	return &CreateView{Name: head.Name, Replace: head.Replace, IfNotExists: head.IfNotExists, Temporary: head.Temporary, Query: q}, nil
 }
 
 // createEmpty reads the columns, constraints and options of CREATE TABLE.
 func (p *parser) createEmpty(as *CreateTableAs) (_ Statement, err error) {
-	st := &CreateTable{Name: as.Name, IfNotExists: as.IfNotExists, Temporary: as.Temporary}
+	st := &CreateTable{Name: as.Name, IfNotExists: as.IfNotExists, Replace: as.Replace, Temporary: as.Temporary}
 	seen := map[string]bool{}
 	var keys, options []Alteration
 	for p.i++; ; {

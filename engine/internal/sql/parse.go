@@ -360,9 +360,12 @@ func (p *parser) drop() (Statement, error) {
 		}
 		st.IfExists = true
 	}
-	var err error
-	if st.Name, err = p.table(dropUsage); err != nil {
-		return nil, err
+	for more := true; more; more = p.acceptKind(comma) {
+		name, err := p.table(dropUsage)
+		if err != nil {
+			return nil, err
+		}
+		st.Names = append(st.Names, name)
 	}
 	p.accept("cascade", "restrict") // nothing depends on a table
 	return p.finish(st, dropUsage)

@@ -15,6 +15,10 @@ type Query struct {
 
 	uniqueNames bool // the result becomes a table, so its columns need distinct names
 
+	// renamed is the query as a derived table with the column list of CREATE VIEW v (a, b), or nil.
+	// Then body selects all of its columns.
+	renamed *ast.Source
+
 	change *Change // if it is set, the query has no body: see Change.For
 	target *Target
 
@@ -30,6 +34,12 @@ func parseQuery(s *source, lo, hi int) (*Query, error) {
 
 // Text returns the query as it was written.
 func (q *Query) Text() string { return q.between(q.lo, q.hi) }
+
+// selectAll returns the query SELECT * FROM from.
+func selectAll(from ast.Node) *ast.Query {
+	at := from.Place()
+	return &ast.Query{Span: at, Body: &ast.Select{Span: at, Items: []*ast.Item{{X: &ast.Star{Span: at}}}, From: from}}
+}
 
 // start returns the first token of a node.
 func start(n ast.Node) int { return n.Place().Lo }

@@ -182,10 +182,12 @@ type LeaveCluster struct{}
 // Properties implements Statement.
 func (*LeaveCluster) Properties() Properties { return Properties{Kind: "LEAVE CLUSTER"} }
 
-// CreateTable is CREATE TABLE [IF NOT EXISTS] name (column TYPE, …), which makes an empty table.
+// CreateTable is CREATE [OR REPLACE] TABLE [IF NOT EXISTS] name (column TYPE, …), which makes an
+// empty table.
 type CreateTable struct {
 	Name        Ref
 	IfNotExists bool
+	Replace     bool
 	Temporary   bool
 	Parts       []Alteration // the columns, then the constraints of the table, then its options
 }
@@ -193,7 +195,7 @@ type CreateTable struct {
 // Properties implements Statement.
 func (*CreateTable) Properties() Properties { return writer("CREATE TABLE") }
 
-// CreateTableAs is CREATE [OR REPLACE] TABLE [IF NOT EXISTS] name AS query.
+// CreateTableAs is CREATE [OR REPLACE] TABLE [IF NOT EXISTS] name [(column, …)] AS query.
 type CreateTableAs struct {
 	Name        Ref
 	IfNotExists bool
@@ -207,19 +209,21 @@ func (*CreateTableAs) Properties() Properties {
 	return Properties{Kind: "CREATE TABLE", Retryable: true, RetryOnConflict: true}
 }
 
-// CreateView is CREATE [OR REPLACE] VIEW name AS query.
+// CreateView is CREATE [OR REPLACE] VIEW [IF NOT EXISTS] name [(column, …)] AS query.
 type CreateView struct {
-	Name    Ref
-	Replace bool
-	Query   *Query
+	Name        Ref
+	IfNotExists bool
+	Temporary   bool
+	Replace     bool
+	Query       *Query
 }
 
 // Properties implements Statement.
 func (*CreateView) Properties() Properties { return writer("CREATE VIEW") }
 
-// Drop is DROP TABLE [IF EXISTS] name, DROP VIEW or DROP MACRO.
+// Drop is DROP TABLE [IF EXISTS] name, …, DROP VIEW or DROP MACRO.
 type Drop struct {
-	Name     Ref
+	Names    []Ref
 	View     bool
 	Macro    bool
 	IfExists bool

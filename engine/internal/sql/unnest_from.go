@@ -108,15 +108,15 @@ func (b *binder) jsonEach(f *plan.FlatMap, call *ast.Call, numbered bool, sc *sc
 	return relOf(p), nil
 }
 
-// named returns the rows of a table in FROM, with the names that e gives to its columns. A function
-// may leave out the last names.
+// named returns the rows of a table in FROM, with the names that e gives to its columns. It may
+// leave out the last names.
 func (b *binder) named(r *rel, e *ast.Source) (*rel, error) {
 	call, _ := e.Of.(*ast.Call)
 	if e.Ordinality && (call == nil || !listTables[strings.ToLower(call.Name)]) {
 		r = &rel{node: plan.Numbered(r.node), cols: append(slices.Clip(r.cols), scopeCol{table: r.cols[0].table, name: ordinality.Name, t: intType})}
 	}
 	names := slices.Clip(e.Columns)
-	for i := len(names); i > 0 && i < len(r.cols) && (call != nil || e.Ordinality); i++ {
+	for i := len(names); i > 0 && i < len(r.cols); i++ {
 		names = append(names, &ast.Name{Name: r.cols[i].name})
 	}
 	return b.rename(r, e.Alias, names)

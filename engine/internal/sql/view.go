@@ -10,10 +10,15 @@ import (
 // ViewText returns the query as the text of a view, for ParseView. It begins with the dialect,
 // unless that is Standard.
 func (q *Query) ViewText() string {
-	if q.dialect == Standard {
-		return q.Text()
+	text := q.Text()
+	if t := q.renamed; t != nil {
+		columns := q.between(t.Columns[0].Lo, t.Columns[len(t.Columns)-1].Hi+1)
+		text = fmt.Sprintf("SELECT * FROM (%s) AS %s (%s)", text, q.raw(t.Alias.Lo), columns)
 	}
-	return q.dialect.String() + " " + q.Text()
+	if q.dialect == Standard {
+		return text
+	}
+	return q.dialect.String() + " " + text
 }
 
 // ParseView parses the text of a view.

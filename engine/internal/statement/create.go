@@ -142,6 +142,33 @@ func (s *statement) replaceTable(st *sql.CreateTableAs) (name string, n int64, e
 	return name, n, w.Commit(s.ctx)
 }
 
+// replaceEmpty stores the table that d defines, in the place of the one that ref names.
+func (s *statement) replaceEmpty(ref sql.Ref, d *definition) error {
+	name, err := s.nameOf(ref.Name)
+	if err != nil {
+		return err
+	}
+	if err := s.isView(ref, false); err != nil {
+		return err
+	}
+	return s.Node.Retaining(s.ctx, &d.Schema, func(ctx context.Context) error {
+		r, err := s.Node.Replacing(ctx, name)
+		if err != nil {
+			return err
+		}
+		defer r.End()
+		if err := r.Hold(ctx); err != nil {
+			return err
+		}
+		columns := d.columns()
+		w, err := s.Replace(ctx, r, columns.Columns, columns.Declarations()...)
+		if err != nil {
+			return err
+		}
+		return d.commit(ctx, w)
+	})
+}
+
 // addLater adds the rows to w that others have appended to the old table. If w has other columns,
 // the statement must be retried, to compute its rows from these, too.
 func (s *statement) addLater(r *cluster.Replacement, w *load.Writer) error {

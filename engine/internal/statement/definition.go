@@ -46,7 +46,9 @@ func (s *statement) createEmpty(st *sql.CreateTable) (*Result, error) {
 	if err == nil {
 		err = d.checkRetention()
 	}
-	if err == nil {
+	if err == nil && st.Replace {
+		err = s.replaceEmpty(st.Name, d)
+	} else if err == nil {
 		err = s.Node.Retaining(s.ctx, &d.Schema, d.create)
 	}
 	if st.IfNotExists && errors.Is(err, cluster.ErrTableExists) { // another node was faster
@@ -62,14 +64,24 @@ func (s *statement) createEmpty(st *sql.CreateTable) (*Result, error) {
 
 // create stores the new table.
 func (d *definition) create(ctx context.Context) error {
-	var columns collate.Schema
-	for i, c := range d.Columns {
-		columns.Add(c.Name, d.typeOf(i))
-	}
+	columns := d.columns()
 	w, err := d.s.NewWriter(ctx, d.table, "", columns.Columns, columns.Declarations()...)
 	if err != nil {
 		return err
 	}
+	return d.commit(ctx, w)
+}
+
+// columns returns the names and types of the columns.
+func (d *definition) columns() (columns collate.Schema) {
+	for i, c := range d.Columns {
+		columns.Add(c.Name, d.typeOf(i))
+	}
+	return columns
+}
+
+// commit gives the new table of w its constraints, and commits it.
+func (d *definition) commit(ctx context.Context, w *load.Writer) error {
 	defer w.Abort()
 	w.Define(d.Schema)
 	d.s.warnings = append(d.s.warnings, w.LostTypes()...)
@@ -220,6 +232,7 @@ func (d *definition) alterColumn(col int, a sql.Alteration) (err error) {
 	case sql.SetType:
 		typed := newColumn(c.Name, a.Type)
 		typed.NotNull, typed.Identity, typed.Default = c.NotNull, c.Identity, c.Default
+		typed.IdentityStart = c.IdentityStart
 		*c = typed
 	case sql.SetDefault:
 		c.Default = a.Text
@@ -231,6 +244,9 @@ func (d *definition) alterColumn(col int, a sql.Alteration) (err error) {
 			c.Identity = cluster.IdentityAlways
 		}
 		c.NotNull, d.Enforced, d.NextIdentity = true, true, a.Start
+		if a.Start > 1 { // others are not stored
+			c.IdentityStart = a.Start
+		}
 	case sql.SetNotNull:
 		c.NotNull = true
 		d.constrain(a.Text)
@@ -246,6 +262,15 @@ func (d *definition) alterColumn(col int, a sql.Alteration) (err error) {
 }
 
 func isIdentity(c cluster.Column) bool { return c.Identity != cluster.NoIdentity }
+
+// identityStart returns the first value of the identity column of s, or 1 if s has none.
+func identityStart(s cluster.Schema) int64 {
+	col := slices.IndexFunc(s.Columns, isIdentity)
+	if col < 0 {
+		return 1
+	}
+	return max(s.Columns[col].IdentityStart, 1)
+}
 
 // checkValues returns an error if the default or the identity of a column does not fit its type.
 func (d *definition) checkValues(col int, at sql.Ref) error {

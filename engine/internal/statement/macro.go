@@ -32,18 +32,6 @@ func (s *statement) createMacro(st *sql.CreateMacro) (*Result, error) {
 	return done("macro %s created", st.Name.Name), nil
 }
 
-func (s *statement) dropMacro(st *sql.Drop) (*Result, error) {
-	switch err := s.Node.Drop(s.ctx, sql.MacroName(st.Name.Name)); {
-	case errors.Is(err, cluster.ErrNoTable) && st.IfExists:
-		return done("there was no %s", st.Name.Name), nil
-	case errors.Is(err, cluster.ErrNoTable):
-		return nil, sql.NewError(s.text, st.Name.Pos, "unknown macro "+st.Name.Name, "SHOW FUNCTIONS lists the macros, too", err)
-	case err != nil:
-		return nil, s.at(st.Name, err)
-	}
-	return done("%s dropped", st.Name.Name), nil
-}
-
 // macros describes the macros, each by its statement.
 func (s *statement) macros() (all []FunctionInfo) {
 	for _, t := range s.Stored(s.ctx, isMacro) {

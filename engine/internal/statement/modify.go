@@ -61,9 +61,9 @@ func (s *statement) truncate(st *sql.Truncate) (*Result, error) {
 				rows += t.Rows()
 				_, err = tx.Truncate(s.ctx, t.Name())
 			}
-			if err == nil && st.Restart && t.Schema().NextIdentity > 1 {
+			if err == nil && st.Restart && t.Schema().NextIdentity > identityStart(t.Schema()) {
 				schema := t.Schema()
-				schema.NextIdentity = 1
+				schema.NextIdentity = identityStart(schema)
 				err = tx.Alter(s.ctx, t.Name(), schema)
 			}
 			if names = append(names, ref.Name); err != nil {

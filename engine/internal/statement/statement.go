@@ -213,9 +213,6 @@ func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 	case *sql.Explain:
 		return s.explain(st)
 	case *sql.Drop:
-		if st.Macro {
-			return s.dropMacro(st)
-		}
 		return s.drop(st)
 	case *sql.Rename:
 		from, err := s.nameOf(st.From.Name)
@@ -394,23 +391,6 @@ func (s *statement) copyTo(st *sql.Copy) (*Result, error) {
 		err = s.at(st.Path, err)
 	}
 	return r, err
-}
-
-func (s *statement) drop(st *sql.Drop) (*Result, error) {
-	name, err := s.nameOf(st.Name.Name)
-	if err == nil {
-		err = s.isView(st.Name, st.View)
-	}
-	if err == nil {
-		err = s.Node.Drop(s.ctx, name)
-	}
-	switch {
-	case errors.Is(err, cluster.ErrNoTable) && st.IfExists:
-		return done("there was no %s", st.Name.Name), nil
-	case err != nil:
-		return nil, s.at(st.Name, err)
-	}
-	return done("%s dropped", name), nil
 }
 
 // scan returns a table, and a plan that reads it.

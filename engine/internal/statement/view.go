@@ -10,6 +10,9 @@ import (
 
 // createView stores a query under a name. Its tables must exist, so that mistakes show at once.
 func (s *statement) createView(st *sql.CreateView) (*Result, error) {
+	if st.IfNotExists && s.exists(st.Name.Name) {
+		return done("%s exists already", st.Name.Name), nil
+	}
 	var b *sql.Bound
 	_, err := s.estimating(func() (err error) { // each query binds the view again, to all rows
 		b, err = s.tables.bind(s.ctx, st.Query, nil)
@@ -30,8 +33,15 @@ func (s *statement) createView(st *sql.CreateView) (*Result, error) {
 	if s.tables.reads(name) != nil {
 		return nil, sql.NewError(s.text, st.Name.Pos, fmt.Sprintf("view %s would use itself", name), "", nil)
 	}
-	if err := s.Node.CreateView(s.ctx, name, st.Query.ViewText(), b.Plan.Fields(), st.Replace); err != nil {
+	err = s.Node.CreateView(s.ctx, name, st.Query.ViewText(), b.Plan.Fields(), st.Replace)
+	if st.IfNotExists && errors.Is(err, cluster.ErrTableExists) { // another node was faster
+		return done("%s exists already", name), nil
+	}
+	if err != nil {
 		return nil, s.at(st.Name, err)
+	}
+	if st.Temporary {
+		s.warnings = append(s.warnings, "there are no temporary views: "+name+" stays until you drop it")
 	}
 	return done("view %s created", name), nil
 }
