@@ -49,3 +49,44 @@ func TestIdentityColumnsGenerateValues(t *testing.T) {
 		t.Errorf("after concurrent INSERTs: %s", got)
 	}
 }
+
+func TestRestartIdentityGoesBackToTheStart(t *testing.T) {
+	dir, backup := t.TempDir(), t.TempDir()+"/copy"
+	restarted := func(e *Engine) {
+		t.Helper()
+		runAll(t, e, "INSERT INTO t (s) VALUES ('a'), ('b')", "TRUNCATE t RESTART IDENTITY")
+		if id := RowsOf(t, e, "INSERT INTO t (s) VALUES ('c') RETURNING id")[0][0].Int; id != 500 {
+			t.Fatalf("the first id is %d", id)
+		}
+	}
+	for _, stmt := range []string{
+		"CREATE TABLE t (id INT GENERATED ALWAYS AS IDENTITY (START WITH 500), s STRING)",
+		"ALTER TABLE t ADD n INT",
+		"ALTER TABLE t ALTER n TYPE STRING",
+		"ALTER TABLE t ALTER id TYPE BIGINT",
+		"VACUUM t",
+		"BACKUP TO '" + backup + "'",
+	} {
+		t.Run(strings.Fields(stmt)[0], func(t *testing.T) {
+			e := OpenEngine(t, Options{Dir: dir})
+			runAll(t, e, stmt)
+			restarted(e)
+		})
+	}
+	restarted(OpenEngine(t, Options{Dir: backup}))
+}
+
+func TestMergeOfWholeRowsLeavesTheIdentityOfAMatch(t *testing.T) {
+	e := OpenEngine(t, Options{})
+	runAll(t, e, "CREATE TABLE t (id INT GENERATED ALWAYS AS IDENTITY, s STRING)", "INSERT INTO t BY NAME SELECT 'a' AS s")
+	for _, c := range [][2]string{
+		{"MERGE INTO t USING VALUES (1, 'b') v (id, s) USING (id) WHEN MATCHED THEN UPDATE SET * RETURNING *", "1 | 'b'"},
+		{"MERGE INTO t USING VALUES ('c') v (s) USING (s) WHEN NOT MATCHED THEN INSERT BY NAME RETURNING *", "2 | 'c'"},
+		{"MERGE INTO t USING VALUES (7, 'd') v (id, s) USING (id) WHEN NOT MATCHED THEN INSERT *", "GENERATED ALWAYS"},
+		{"INSERT INTO t BY NAME SELECT 'e' AS s, 8 AS id", "GENERATED ALWAYS"},
+	} {
+		if got := Text(t, e, c[0], false); !strings.Contains(got, c[1]) {
+			t.Errorf("%s: %s", c[0], got)
+		}
+	}
+}

@@ -162,7 +162,7 @@ type binder struct {
 	ctes        map[*ast.With]boundCTE // bound CTEs
 	cteScopes   map[*ast.With]*scope   // the enclosing scope of each WITH in a subquery
 	cteOuter    *scope                 // that of the CTE that is being bound, or nil
-	column      plan.Expr              // what COLUMNS(…) stands for, or nil
+	column      chosenColumn           // what COLUMNS(…) stands for; zero outside its expression
 	depth       int
 	untyped     bool              // STRING columns of tables that have no values fit any type
 	longNumbers bool              // see allowLongNumbers

@@ -21,7 +21,7 @@ func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
 		return b.over(e, sc)
 	}
 	if name == "COLUMNS" {
-		return b.columnsCall(tok)
+		return b.columnsCall(e)
 	}
 	if a, ok := function.LookupAggregate(name); ok {
 		return b.ordered(a, e, sc)

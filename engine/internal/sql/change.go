@@ -94,6 +94,7 @@ type changedRows struct {
 	keys        [][]plan.Expr
 	candidate   plan.Expr
 	others      []int // the columns of from that RETURNING sees besides those of the table
+	tableFirst  bool  // in RETURNING, * and the names of its columns mean the table alone
 }
 
 // bindChange binds the query of a Change, and sets b.changes.
@@ -131,8 +132,14 @@ func (b *binder) bindChange() (*rel, error) {
 		return &rel{node: p}, nil
 	}
 	in, sources := relOf(&plan.Values{Schema: b.target.Schema}).as(b.change.alias), slices.Clip(rows.values)
+	table := &scope{cols: slices.Clip(in.cols)}
+	if rows.tableFirst {
+		in.star = in.starIndexes()
+	}
 	for _, i := range rows.others {
-		in.cols, sources = append(in.cols, rows.from.cols[i]), append(sources, columnOf(rows.from.cols, i))
+		other := rows.from.cols[i]
+		other.hidden = other.hidden || rows.tableFirst && table.has("", other.name)
+		in.cols, sources = append(in.cols, other), append(sources, columnOf(rows.from.cols, i))
 	}
 	list, err := b.query(&ast.Select{Items: b.change.returning, From: boundFrom{rel: in}}, nil)
 	if err != nil {

@@ -176,6 +176,28 @@ func (b *binder) wantColumns(n ast.Node, cols []scopeCol) {
 	}
 }
 
+// wantByName is wantColumns for the query of INSERT … BY NAME.
+func (b *binder) wantByName(n ast.Node) {
+	if b.inference == nil {
+		return
+	}
+	switch n := n.(type) {
+	case *ast.Query:
+		b.wantByName(n.Body)
+	case *ast.Set:
+		b.wantByName(n.First)
+	case *ast.Select:
+		for _, it := range n.Items {
+			if it.Alias == nil {
+				continue
+			}
+			if of, err := b.targetColumns([]*ast.Name{it.Alias}); err == nil {
+				b.want(b.target.Type(of[0]), it.X)
+			}
+		}
+	}
+}
+
 // infer gives types to the open operands of e, before it is bound.
 func (b *binder) infer(e ast.Expr, sc *scope) {
 	if b.inference == nil || b.inference.seen[e] {

@@ -14,6 +14,7 @@ const insertUsage = "INSERT INTO t [(column, …)] VALUES (…), …, or INSERT 
 // insert is an INSERT. With neither rows nor a query, it has DEFAULT VALUES.
 type insert struct {
 	columns    []*ast.Name // to which the values belong; none means all columns of the table
+	byName     bool        // the columns are those that have the names of the query's
 	overriding bool        // OVERRIDING SYSTEM VALUE
 	rows       []row
 	query      *ast.Query
@@ -32,6 +33,8 @@ func (p *queryParser) insert(c *Change) {
 	p.accept("table")
 	p.target(c, insertUsage)
 	in := &insert{}
+	by := p.i
+	in.byName = p.byName()
 	if !p.startsQuery(p.i+1) && p.kind(p.i+1) != open {
 		in.columns = p.columnNames()
 	}
@@ -43,11 +46,19 @@ func (p *queryParser) insert(c *Change) {
 	case in.columns != nil || !p.acceptWords("default", "values"):
 		p.check(p.expected("SELECT", insertUsage))
 	}
+	if in.byName && (in.columns != nil || in.query == nil) {
+		p.fail(by, "", "BY NAME takes the names of the columns from a SELECT, so it has no column list or VALUES")
+	}
 	c.Verb, c.Appends, c.constant, c.action = "inserted", true, in.query == nil, in.bind
 	p.onConflict(c, in, conflict)
 	if in.query == nil && p.i < p.end && !p.is(p.i, "returning") {
 		p.check(p.expected("the end of the statement", insertUsage))
 	}
+}
+
+// byName reads BY NAME or BY POSITION, which is the default, and reports whether it is the former.
+func (p *queryParser) byName() bool {
+	return !p.acceptWords("by", "position") && p.acceptWords("by", "name")
 }
 
 // rows reads the rows of INSERT … VALUES.
@@ -67,18 +78,24 @@ func (p *queryParser) rows() (rows []row) {
 	return rows
 }
 
-func (in *insert) bind(b *binder) (*changedRows, error) {
-	of, err := b.targetColumns(in.columns)
-	if err != nil {
-		return nil, err
-	}
-	if i := slices.Index(of, b.target.Identity); i >= 0 && b.target.Always && !in.overriding {
-		given := func(r row) bool { return i >= len(r.exprs) || !b.isDefault(r.exprs[i]) }
-		if in.query != nil || slices.ContainsFunc(in.rows, given) {
-			return nil, b.generatedAlways()
+// source binds the rows that in inserts. of has the column of the table for each of their columns.
+func (in *insert) source(b *binder) (r *rel, of []int, err error) {
+	if in.byName {
+		b.wantByName(in.query)
+		if r, err = b.query(in.query, nil); err != nil {
+			return nil, nil, err
 		}
+		if of, err = b.targetColumns(namesAt(b.change.at, r.cols)); err != nil {
+			return nil, nil, err
+		}
+		return r, of, in.checkIdentity(b, of)
 	}
-	var r *rel
+	if of, err = b.targetColumns(in.columns); err != nil {
+		return nil, nil, err
+	}
+	if err := in.checkIdentity(b, of); err != nil {
+		return nil, nil, err
+	}
 	switch {
 	case in.query != nil:
 		var cols []scopeCol
@@ -93,6 +110,33 @@ func (in *insert) bind(b *binder) (*changedRows, error) {
 		of = nil
 		r, err = b.from(nil, nil)
 	}
+	return r, of, err
+}
+
+// namesAt returns the names of cols as if they were written at token at.
+func namesAt(at int, cols []scopeCol) []*ast.Name {
+	names := make([]*ast.Name, len(cols))
+	for i, c := range cols {
+		names[i] = &ast.Name{Span: ast.Span{Lo: at, Hi: at}, Name: c.name}
+	}
+	return names
+}
+
+// checkIdentity returns an error if one of the columns of gets a value that it refuses.
+func (in *insert) checkIdentity(b *binder, of []int) error {
+	i := slices.Index(of, b.target.Identity)
+	if i < 0 || !b.target.Always || in.overriding {
+		return nil
+	}
+	given := func(r row) bool { return i >= len(r.exprs) || !b.isDefault(r.exprs[i]) }
+	if in.query != nil || slices.ContainsFunc(in.rows, given) {
+		return b.generatedAlways()
+	}
+	return nil
+}
+
+func (in *insert) bind(b *binder) (*changedRows, error) {
+	r, of, err := in.source(b)
 	if err != nil {
 		return nil, err
 	}

@@ -14,7 +14,8 @@ const mergeUsage = "MERGE INTO t USING source ON condition WHEN MATCHED [AND …
 // merge is a MERGE.
 type merge struct {
 	source   ast.Node
-	on       ast.Expr
+	on       ast.Expr // nil if using is set
+	using    []*ast.Name
 	branches []*branch
 }
 
@@ -36,6 +37,10 @@ type branch struct {
 	insert     *assignments
 	overriding bool
 	deletes    bool
+
+	// wholeRow means that set or insert is empty, and stands for the columns of the source. They are
+	// assigned by position, unless byName is set.
+	wholeRow, byName bool
 }
 
 func (p *queryParser) merge(c *Change) {
@@ -44,8 +49,12 @@ func (p *queryParser) merge(c *Change) {
 	p.target(c, mergeUsage)
 	p.require("USING", mergeUsage)
 	m.source = p.joined()
-	p.require("ON", mergeUsage)
-	p.expr(&m.on)
+	if p.kind(p.i+1) == open && p.accept("using") {
+		m.using = p.columnNames()
+	} else {
+		p.require("ON", mergeUsage)
+		p.expr(&m.on)
+	}
 	p.require("WHEN", mergeUsage)
 	for more := true; more; more = p.accept("when") {
 		m.branches = append(m.branches, p.branch())
@@ -71,7 +80,11 @@ func (p *queryParser) branch() *branch {
 	case p.acceptWords("do", "nothing"):
 	case w.when == onlySource:
 		p.require("INSERT", mergeUsage)
-		w.insert = &assignments{columns: p.columnNames()}
+		w.insert = &assignments{}
+		if p.wholeRow(w) {
+			break
+		}
+		w.insert.columns = p.columnNames()
 		if w.overriding = p.acceptWords("overriding", "system", "value"); w.insert.columns == nil && p.acceptWords("default", "values") {
 			break
 		}
@@ -83,7 +96,15 @@ func (p *queryParser) branch() *branch {
 		w.deletes = true
 	default:
 		p.require("UPDATE", mergeUsage)
-		w.set = p.assignments(mergeUsage)
+		if p.isOp(p.i+1, "*") {
+			p.accept("set")
+		}
+		w.set = &assignments{}
+		if !p.wholeRow(w) {
+			w.set = p.assignments(mergeUsage)
+		} else if w.when == onlyTarget {
+			p.fail(w.at, "", "a row that is NOT MATCHED BY SOURCE has no source, so UPDATE needs SET with values")
+		}
 	}
 	return w
 }
@@ -107,8 +128,12 @@ func (m *merge) bind(b *binder) (*changedRows, error) {
 	target, width := b.targetRows(), len(b.target.Columns)
 	r := &rel{cols: slices.Concat(target.cols, source.cols)}
 	j := &plan.Join{Left: target.node, Right: source.node}
-	if j.On, err = b.cond(m.on, &scope{cols: r.cols, clause: "ON"}); err != nil {
+	keys, err := m.condition(b, j, target, source)
+	if err != nil {
 		return nil, err
+	}
+	for _, k := range keys { // the name of a key means that of the table, where a row has both
+		r.cols[k.right].hidden = true
 	}
 	var actions []action
 	unchanged := slices.Repeat([]bool{true}, width)
@@ -116,7 +141,16 @@ func (m *merge) bind(b *binder) (*changedRows, error) {
 		if slices.ContainsFunc(actions, func(a action) bool { return a.when == w.when && a.cond == nil }) {
 			return nil, b.errorf(w.at, "", "no row reaches this WHEN, because an earlier one has no condition")
 		}
-		a, same, err := b.branch(w, r.cols)
+		if w.wholeRow {
+			if w, err = b.withSourceColumns(*w, r.cols, source, keys); err != nil {
+				return nil, err
+			}
+		}
+		cols := r.cols
+		if w.when == onlySource {
+			cols = slices.Concat(target.cols, source.cols)
+		}
+		a, same, err := b.branch(w, cols)
 		if err != nil {
 			return nil, err
 		}
@@ -130,7 +164,22 @@ func (m *merge) bind(b *binder) (*changedRows, error) {
 		rows.others = append(rows.others, width+1+i)
 	}
 	rows.unchanged = unchanged
+	// With these forms, the source has the names of the table's columns as a rule.
+	rows.tableFirst = m.using != nil || slices.ContainsFunc(m.branches, func(w *branch) bool { return w.wholeRow })
 	return rows, nil
+}
+
+// condition binds ON or USING as the condition of j, and returns the columns of USING.
+func (m *merge) condition(b *binder, j *plan.Join, target, source *rel) (keys []pair, err error) {
+	both := &rel{node: j, cols: slices.Concat(target.cols, source.cols)}
+	if m.using == nil {
+		j.On, err = b.cond(m.on, &scope{cols: both.cols, clause: "ON"})
+		return nil, err
+	}
+	if keys, err = b.pairs(target, source, &ast.Join{Using: m.using}, m.using[0].Lo); err != nil {
+		return nil, err
+	}
+	return keys, b.merge(both, j, keys, false)
 }
 
 // branch binds w. cols are those of the table, its ids, and those of the source, of which w sees

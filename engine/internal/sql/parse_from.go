@@ -94,6 +94,8 @@ func (p *queryParser) table() ast.Node {
 		t.Of = p.pivotOf(inner)
 	case p.isFile(p.i):
 		t.Of = p.anyName()
+	case p.is(p.i, "values") && p.kind(p.i+1) == open:
+		t.Of = selectAll(p.bareValues())
 	case p.kind(p.i) == word && p.kind(p.i+1) == open:
 		p.tableFunction(t)
 		t.Ordinality = p.acceptWords("with", "ordinality")
@@ -104,6 +106,18 @@ func (p *queryParser) table() ast.Node {
 		t = &ast.Source{Of: p.pivotOf(t), Lateral: t.Lateral}
 	}
 	return t
+}
+
+// bareValues reads VALUES (…), (…) without parentheses around it. A comma before anything but a
+// row belongs to FROM.
+func (p *queryParser) bareValues() *ast.Values {
+	v, lo := &ast.Values{}, p.i
+	for more := true; more; more = p.kind(p.i) == comma && p.kind(p.i+1) == open && !p.isQuery(p.i+1, true) {
+		p.i++
+		p.upTo(p.skip(p.i), func() { p.appendExpr(&v.Rows) })
+	}
+	v.Span = p.span(lo)
+	return v
 }
 
 // afterTable reads the alias and the sample of t, which begins at token lo.

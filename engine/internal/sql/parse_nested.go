@@ -173,6 +173,9 @@ func (p *queryParser) startsLambda(c *ast.Call) bool {
 		}
 		return p.kind(i+1) == colon
 	}
+	if c.Name == "COLUMNS" {
+		return p.isOp(p.skip(p.i), "->")
+	}
 	if len(c.Args) != 1 || !p.isOp(p.skip(p.i), "->") || !slices.Contains(lambdaCalls, c.Name) {
 		return false
 	}

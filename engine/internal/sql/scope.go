@@ -60,7 +60,8 @@ type item struct {
 	tok   int
 	expr  plan.Expr
 
-	written ast.Expr // the expression if it is not bound yet
+	inherited bool     // the name is that of the column which COLUMNS(…) stands for in expr
+	written   ast.Expr // the expression if it is not bound yet
 }
 
 // columnName resolves the name of a column, with or without a table.

@@ -103,6 +103,7 @@ func (s *selectBinder) list() error {
 			}
 		}
 	}
+	yieldNames(s.items)
 	s.visible = len(s.items)
 	return nil
 }

@@ -1,0 +1,78 @@
+package sql
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
+
+// wholeRow reads what follows the INSERT or UPDATE [SET] of a branch that writes the columns of the
+// source: *, BY NAME, BY POSITION, or nothing. It reports whether w is such a branch.
+func (p *queryParser) wholeRow(w *branch) bool {
+	first := p.i
+	w.byName = p.byName()
+	if p.isOp(p.i, "*") {
+		p.i++
+	}
+	w.wholeRow = p.i > first || p.i == p.end || p.is(p.i, "when", "returning")
+	return w.wholeRow
+}
+
+// withSourceColumns returns w with an assignment for each column of the source. cols are those of
+// the table, its ids, and those of the source. keys are the columns of USING.
+func (b *binder) withSourceColumns(w branch, cols []scopeCol, source *rel, keys []pair) (*branch, error) {
+	width := len(b.target.Columns)
+	var given []scopeCol
+	for _, i := range source.starIndexes() {
+		given = append(given, source.cols[i])
+	}
+	names := namesAt(w.at, given)
+	if !w.byName {
+		if len(given) != width {
+			return nil, b.errorf(w.at, "write INSERT BY NAME or UPDATE BY NAME, for which the source can have fewer columns",
+				"the source has %s, for %s of %s", count(len(given), "column"), count(width, "column"), b.change.Table.Name)
+		}
+		b.warnOfOtherOrder(given, cols[:width])
+		names = namesAt(w.at, cols[:width])
+	}
+	of, err := b.targetColumns(names)
+	if err != nil {
+		return nil, err
+	}
+	a := &assignments{}
+	for k, i := range source.starIndexes() {
+		i += width + 1
+		isKey := func(p pair) bool { return p.left == of[k] && p.right == i }
+		if w.set != nil && of[k] == b.target.Identity && slices.ContainsFunc(keys, isKey) {
+			continue // it has that value already, and may refuse to be set
+		}
+		var x plan.Expr = columnOf(cols, i)
+		if cols[i].null {
+			x = &plan.Const{Value: column.Null(x.Type())}
+		}
+		a.columns = append(a.columns, names[k])
+		a.values = append(a.values, &bound{names[k].Span, x})
+	}
+	if w.set != nil {
+		w.set = a
+	} else {
+		w.insert = a
+	}
+	return &w, nil
+}
+
+// warnOfOtherOrder warns if a column of the source goes by its position to one column of the table,
+// but has the name of another.
+func (b *binder) warnOfOtherOrder(given, table []scopeCol) {
+	for i, c := range given {
+		if c.name == table[i].name {
+			continue
+		}
+		if named, _ := (&scope{cols: table}).find("", c.name); named >= 0 && named != i {
+			b.warn(fmt.Sprintf("MERGE assigns by position, so column %s of the source goes to %s; INSERT BY NAME and UPDATE BY NAME go by names", c.name, table[i].name))
+			return
+		}
+	}
+}
