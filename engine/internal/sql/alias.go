@@ -37,7 +37,7 @@ const (
 // not an alias: it means something in other databases, or is a misspelt word of a join. If the
 // statement uses the word, it is a name.
 func (s *source) checkAlias(i int) error {
-	if s.is(i+1, "apply") { // CROSS APPLY
+	if s.is(i, "cross", "outer") && s.is(i+1, "apply") {
 		i++
 	}
 	word := strings.ToLower(s.raw(i))

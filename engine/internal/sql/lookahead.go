@@ -3,6 +3,8 @@ package sql
 import (
 	"slices"
 	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/function"
 )
 
 // startsQuery reports whether a query without parentheses starts at token i.
@@ -87,7 +89,8 @@ func (s *source) startsLimit(i int) bool {
 		return s.is(i+1, "first", "next")
 	}
 	k := s.kind(i + 1)
-	return s.is(i, "limit", "offset") && (k == number || k == param || k == stringLit || s.isOp(i+1, "-") || s.is(i+1, "all", "null") || k == open && s.dialect == Postgres)
+	negative := s.isOp(i+1, "-") && s.kind(i-1) != comma // else it subtracts from a column
+	return s.is(i, "limit", "offset") && (k == number || k == param || k == stringLit || negative || s.is(i+1, "all", "null") || k == open && s.dialect == Postgres)
 }
 
 // startsTop reports whether token i is the TOP of SELECT TOP 3 *, and not a column.
@@ -110,13 +113,61 @@ func (s *source) startsInterval(i int) bool {
 	for s.isOp(j, "-") || s.isOp(j, "+") {
 		j++
 	}
+	signed := j > i+1
 	switch s.kind(j) {
 	case open:
-		return s.isName(s.mate(j) + 1)
+		return s.startsUnit(s.mate(j)+1, signed)
 	case number, stringLit, doubleQuoted, param:
-		return s.kind(j+1) == word
+		return s.kind(j+1) == word && (!signed || s.startsUnit(j+1, signed))
 	case word, quoted:
-		return j == i+1 && !s.is(j, "from", "as", "and", "or", "is", "in", "like", "between", "order", "group", "where", "not", "asc", "desc", "div", "limit", "having", "union")
+		if signed || s.followsOperand(j) || s.is(j, "not") {
+			return false
+		}
+		next := s.kind(j + 1) // in SELECT interval n FROM t, n is an alias
+		return next != comma && next != closed && next != semi && next != eof && !s.startsClause(j+1) && !s.is(j+1, "as")
+	}
+	return false
+}
+
+// startsUnit reports whether token i is meant as the unit of an INTERVAL. After a number with a
+// sign it must be one, because interval - 1 may also subtract from a column.
+func (s *source) startsUnit(i int, signed bool) bool {
+	return s.isName(i) && (!signed || function.IsUnit(s.value(i)))
+}
+
+// followsOperand reports whether token i is a word that continues a statement after an operand. So
+// a word before it that is not reserved, such as BINARY or INTERVAL, is the name of a column.
+func (s *source) followsOperand(i int) bool {
+	switch {
+	case s.kind(i) != word || s.kind(i+1) == dot:
+		return false
+	case s.is(i, "not"):
+		return s.is(i+1, "in", "like", "ilike", "regexp", "rlike", "between")
+	case s.is(i, "nulls"):
+		return s.is(i+1, "first", "last")
+	case s.is(i, "ignore", "respect"):
+		return s.is(i+1, "nulls")
+	case s.is(i, "at"):
+		return s.is(i+1, "time") && s.is(i+2, "zone")
+	case s.is(i, "rows", "range", "groups"):
+		return s.is(i+1, "between", "unbounded", "current", "interval") || s.kind(i+1) == number
+	case s.is(i, "separator", "escape"):
+		return s.kind(i+1) == stringLit
+	case s.is(i, "asc", "desc"):
+		return s.kind(i+1) != op && !function.IsUnit(s.raw(i+1))
+	case s.is(i, "end"):
+		return s.inCase(i)
+	}
+	return !s.startsOperand(i) || s.startsClause(i) || s.joinWord(i) >= 0 || s.is(i, "when", "then", "else", "on", "using", "for", "with", "into")
+}
+
+// inCase reports whether a THEN or ELSE stands before token i, with no END, comma or open
+// parenthesis between them.
+func (s *source) inCase(i int) bool {
+	for i--; i >= 0 && !s.kind(i).opens() && s.kind(i) != comma && !s.is(i, "end"); i = min(i, s.mate(i)) - 1 {
+		if s.is(i, "then", "else") {
+			return true
+		}
 	}
 	return false
 }
@@ -173,7 +224,7 @@ func (s *source) isSign(i int) bool { return s.kind(i) == op && strings.Contains
 
 // startsBinary reports whether token i is the operator of BINARY 'a', and not a column.
 func (s *source) startsBinary(i int) bool {
-	return s.is(i, "binary") && s.kind(i+1) != op && s.startsOperand(i+1) && !s.is(i+1, "from")
+	return s.is(i, "binary") && s.kind(i+1) != op && s.kind(i+1) != bracket && s.startsOperand(i+1) && !s.followsOperand(i+1)
 }
 
 // startsStar reports whether * or t.* begins at token i, where an operand may stand.

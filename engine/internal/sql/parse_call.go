@@ -92,7 +92,7 @@ func (p *queryParser) withinGroup(c *ast.Call, lo int) {
 // arguments reads one or more arguments.
 func (p *queryParser) arguments(c *ast.Call) {
 	switch {
-	case c.Name == "TRIM" && p.peekWord("both", "leading", "trailing"):
+	case c.Name == "TRIM" && p.peekWord("both", "leading", "trailing") && p.startsOperand(p.i+1):
 		c.Side = p.upper()
 		p.acceptWords("from")
 	case c.Name == "EXTRACT" && p.kind(p.i) == word && p.is(p.i+1, "from"):
