@@ -63,7 +63,10 @@ func (c *caster) text(dst []byte, s string, to *collate.Tree) []byte {
 		}
 		return append(dst, s...)
 	}
-	if s = strings.TrimSpace(s); !isJSON(s) {
+	s = strings.TrimSpace(s)
+	if to.IsList() && strings.HasPrefix(s, "{") {
+		s = arrayJSON(s, to)
+	} else if !isJSON(s) {
 		s = looseJSON(s)
 	}
 	if s != "null" && !jsontext.BeginsNested(s) {

@@ -141,6 +141,9 @@ func asInt(x plan.Expr) plan.Expr {
 func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 	c, _, _ := b.parseCastType(e.Type)
 	name, text := b.typeName(e.Type), isText(x)
+	if c.t.IsList() {
+		name = "" // it is that of the elements
+	}
 	number := strings.HasPrefix(name, "int") || strings.HasPrefix(name, "float") || name == "numeric" || name == "bool"
 	switch {
 	case plan.IsAlwaysNull(x):

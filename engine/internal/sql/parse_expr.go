@@ -403,7 +403,8 @@ func (p *queryParser) quantified() *ast.Quantified {
 	lo := p.i
 	q := &ast.Quantified{Span: ast.Span{Lo: lo, Hi: p.mate(lo + 1)}, Word: p.upper()}
 	pattern := p.is(lo-1, patternWords...) || p.isOp(lo-1, "~") || p.isOp(lo-1, "*") && p.isOp(lo-2, "~")
-	text := p.kind(p.i+1) == stringLit && p.dialect != Postgres // there it is an array
+	// A string is an array in the dialect postgres, or with a cast to one.
+	text := p.kind(p.i+1) == stringLit && p.dialect != Postgres && !p.castsToList(p.i+2)
 	switch query, first := p.isQuery(p.i, true), p.i+1; {
 	case query && comparison[p.raw(lo-1)]:
 		q.X = p.subquery()

@@ -73,3 +73,12 @@ func (s *source) parseMembers(lo int) (t collate.Type, next int, err error) {
 	}
 	return collate.MapOf(members[0].Type, members[1].Type), end + 1, nil
 }
+
+// castsToList reports whether token i is the :: of a cast to a list.
+func (s *source) castsToList(i int) bool {
+	if !s.isOp(i, "::") {
+		return false
+	}
+	t, _, err := s.parseType(i + 1)
+	return err == nil && t.IsList()
+}
