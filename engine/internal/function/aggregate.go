@@ -107,7 +107,7 @@ var (
 		Args: 1, Types: textual, Ordered: true}
 	CountIf = &Aggregate{Name: "COUNT_IF", Aliases: []string{"COUNTIF"}, Usage: "COUNT_IF(condition)", Doc: "the number of rows for which the condition is true",
 		Args: 1, Types: Types{column.Bool: column.Int}, Counts: true}
-	First = &Aggregate{Name: "FIRST", Usage: "FIRST(x [ORDER BY y [DESC]])", Doc: "the first value in the order of the rows, or of y",
+	First = &Aggregate{Name: "FIRST", Usage: "FIRST(x [ORDER BY y [DESC], …])", Doc: "the first value in the order of the rows, or of y",
 		Args: 1, Types: likeArgument, Idempotent: true, Ordered: true, Is: AnyValue}
 	GroupObject = &Aggregate{Name: "JSON_GROUP_OBJECT", Usage: "JSON_GROUP_OBJECT(name, x [ORDER BY y [DESC], …])", Doc: "an object in JSON with a member for each row",
 		Args: 2, Types: textual, Ordered: true}
@@ -115,7 +115,7 @@ var (
 		Args: 1, Types: asText, Grows: true, New: newFrequencies((*frequencies).histogram)}
 	QuantileDisc = &Aggregate{Name: "QUANTILE_DISC", Aliases: []string{"PERCENTILE_DISC"}, Usage: "QUANTILE_DISC(x, p)", Doc: "the smallest value up to which the part p of the values lies; a list of p gives a list",
 		Args: 1, Types: likeArgument, Param: Fraction, Grows: true, New: func() PortableState { return &discrete{} }}
-	Last = &Aggregate{Name: "LAST", Usage: "LAST(x [ORDER BY y [DESC]])", Doc: "the last value in the order of the rows, or of y",
+	Last = &Aggregate{Name: "LAST", Usage: "LAST(x [ORDER BY y [DESC], …])", Doc: "the last value in the order of the rows, or of y",
 		Args: 1, Types: likeArgument, Idempotent: true, Ordered: true, New: newArgExtreme(true)}
 	Mode = &Aggregate{Name: "MODE", Usage: "MODE(x) or MODE() WITHIN GROUP (ORDER BY x)", Doc: "the value that comes most often, the smallest if there are several",
 		Args: 1, Types: likeArgument, Grows: true, New: newFrequencies((*frequencies).mode)}

@@ -73,7 +73,7 @@ var classes = [][]*Func{operators, numericFunctions, stringFunctions, conditiona
 var all, byName = index(classes)
 
 func init() {
-	hide(TimeText, TimeStart, Rescale, Key, Sortable, Original, ISO, agePart, Path, Cardinality)
+	hide(TimeText, TimeStart, Rescale, Key, Sortable, Original, ISO, agePart, Path, Cardinality, AppendSortKey)
 }
 
 // hide lets plans name functions that SQL cannot name, because their names have a blank.

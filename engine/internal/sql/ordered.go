@@ -26,10 +26,10 @@ func (b *binder) ordered(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Ex
 	case f == function.GroupConcat || f == function.ArrayAgg:
 		return b.groupConcat(e, f, tok, sc)
 	case e.Order == nil:
-	case len(e.Order) > 1:
-		return nil, b.errorf(start(e.Order[1].X), "", "%s takes only one expression in ORDER BY", f.Name)
 	case f == function.First || f == function.Last || f == function.AnyValue:
 		return b.firstOrdered(e, f, tok, sc)
+	case f.Param == function.Fraction && len(e.Order) > 1:
+		return nil, b.errorf(start(e.Order[1].X), "", "%s takes only one expression in ORDER BY", f.Name)
 	case f.Param == function.Fraction && e.Order[0].Desc:
 		return nil, b.errorf(start(e.Order[0].X), "write 1 - p without DESC", "%s does not take DESC", f.Name)
 	case f.Param == function.Fraction:
@@ -103,6 +103,9 @@ func (b *binder) firstOrdered(e *ast.Call, f *function.Aggregate, tok int, sc *s
 	if err := b.wantArgs(tok, 1, 1, written, f.Usage); err != nil {
 		return nil, err
 	}
+	if len(e.Order) > 1 {
+		return b.firstByKeys(e, f, inner, sc)
+	}
 	args, err := b.exprs(append(written, e.Order[0].X), inner)
 	if err != nil {
 		return nil, err
@@ -124,6 +127,31 @@ func (b *binder) firstOrdered(e *ast.Call, f *function.Aggregate, tok int, sc *s
 		first, second = second, first
 	}
 	return b.apply(tok, "COALESCE", first, second)
+}
+
+// firstByKeys is firstOrdered for several keys, which become one that is never NULL. inner is the
+// scope of the arguments.
+func (b *binder) firstByKeys(e *ast.Call, f *function.Aggregate, inner, sc *scope) (plan.Expr, error) {
+	x, err := b.expr(e.Args[0], inner)
+	if err != nil {
+		return nil, err
+	}
+	keys, err := b.innerOrder(e, inner)
+	if err != nil {
+		return nil, err
+	}
+	if len(keys) > maxDepth {
+		return nil, b.errorf(e.Lo, "", "the ORDER BY of %s has too many expressions", f.Name)
+	}
+	var key plan.Expr = &plan.Const{Value: column.StringValue("")}
+	for _, k := range keys {
+		key = plan.TypedCall(function.AppendSortKey, stringType, key, k.Expr, &plan.Const{Value: column.BoolValue(k.Desc)})
+	}
+	best := function.ArgMin
+	if f == function.Last {
+		best = function.ArgMax
+	}
+	return b.addAggregate(plan.Agg{Func: best, Args: []plan.Expr{x, key}}, e.Lo, sc)
 }
 
 // groupConcat binds GROUP_CONCAT and ARRAY_AGG. GROUP_CONCAT joins several arguments to one, but a
