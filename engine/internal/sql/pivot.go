@@ -205,7 +205,8 @@ func (b *binder) pivotValues(k *ast.PivotKey, from boundFrom, outer *scope) ([]*
 	if k.Query != nil { // the first row of each value
 		w := &plan.Window{Input: &plan.Filter{Input: n, Cond: &plan.IsNull{X: x, Negate: true}}}
 		number := w.Add(plan.WindowCall{Agg: plan.Agg{Func: function.RowNumber, T: column.Int}}, w.Result)
-		if n = plan.FirstRows(w, 2, []plan.Expr{order}); q.Order != nil {
+		n = plan.FirstRows(w, 2, []plan.Expr{order})
+		if q.Order != nil || isSorted(r.node) {
 			order = number
 		}
 	}
@@ -216,4 +217,16 @@ func (b *binder) pivotValues(k *ast.PivotKey, from boundFrom, outer *scope) ([]*
 		items[i] = &ast.Item{X: &ast.Value{Span: at, Value: v}, Alias: &ast.Name{Name: v.String()}}
 	}
 	return items, err
+}
+
+// isSorted reports whether the rows of n have the order of an ORDER BY, which may be that of a
+// derived table, a CTE or a view.
+func isSorted(n plan.Node) bool {
+	switch n.(type) {
+	case *plan.Sort:
+		return true
+	case *plan.Project, *plan.Filter, *plan.Limit, *plan.Window, *plan.FlatMap:
+		return isSorted(n.Inputs()[0])
+	}
+	return false
 }
