@@ -11,7 +11,7 @@
 //
 // The levels of a value tell whether it, or a group around it, is NULL (definition), and whether it
 // continues a list (repetition). Columns with lists or groups become JSON, and their leaves are
-// further columns: see [File.Leaves].
+// further columns: see [File.Leaves]. Variants become JSON, too.
 //
 // [Parquet]: https://parquet.apache.org/docs/file-format/
 package parquet

@@ -23,6 +23,7 @@ type File struct {
 	quirks  quirks
 	orders  []int             // see footer
 	types   map[string]string // likewise
+	arrow   string            // see ArrowSchema
 
 	begun sync.Map // the number of rows that begin in a page of a list, by its offset, once known
 
@@ -69,11 +70,12 @@ func Open(r io.ReaderAt, size int64) (*File, error) {
 	if meta.encrypted {
 		return nil, errEncrypted
 	}
-	f := &File{r: r, groups: meta.groups, quirks: meta.quirks, orders: meta.orders, types: meta.types, shared: map[int64]*sharedPage{}}
+	f := &File{r: r, groups: meta.groups, quirks: meta.quirks, orders: meta.orders, types: meta.types, arrow: meta.arrow, shared: map[int64]*sharedPage{}}
 	if f.columns, err = tree(meta.schema); err != nil {
 		return nil, err
 	}
 	for _, c := range f.columns {
+		c.findVariants()
 		f.leaves = c.appendLeaves(f.leaves)
 	}
 	if err := f.cut(size); err != nil {
@@ -161,6 +163,10 @@ func (c *columnChunk) start() int64 {
 
 // Fields returns the names and types of the columns.
 func (f *File) Fields() []column.Field { return f.fields }
+
+// ArrowSchema returns the schema that Arrow's writers add to a file: an IPC message in base64, or
+// "". Only it tells durations from integers.
+func (f *File) ArrowSchema() string { return f.arrow }
 
 // Chunks returns the number of chunks. They are row groups, or parts of them with equal numbers of
 // rows, and have up to column.ChunkRows rows. Chunks with long strings have fewer, so that their

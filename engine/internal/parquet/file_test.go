@@ -250,6 +250,10 @@ func FuzzRead(f *testing.F) {
 	} {
 		f.Add(write(f, 1, 10, options...))
 	}
+	for _, v := range variantFiles {
+		v.rows = len(v.want)
+		f.Add(v.file(f))
+	}
 	page := func(reps, defs string, values []byte) madeColumn {
 		return madeColumn{pages: []madePage{{reps, defs, values}}}
 	}

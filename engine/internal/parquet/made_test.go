@@ -80,6 +80,9 @@ var leafKinds = map[string]physical{"boolean": boolean, "int32": int32s, "int64"
 // meanings are the converted types in a schema.
 var meanings = map[string]int{"(UTF8)": 0, "(MAP)": 1, "(MAP_KEY_VALUE)": 2, "(LIST)": 3, "(DATE)": 6, "(TIME_MILLIS)": 7, "(TIME_MICROS)": 8, "(TIMESTAMP_MILLIS)": 9, "(UINT_64)": 14}
 
+// logicals are the logical types in a schema that have no converted type.
+var logicals = map[string]int{"(ENUM)": 4, "(BSON)": 13, "(VARIANT)": 16, "(GEOMETRY)": 17, "(FUTURE)": 27}
+
 // elements writes the elements of a schema, and returns their number, that of the columns among
 // them that are not in a group, and the types of the leaves.
 func elements(t *thriftWriter, words []string) (all, top int, leaves []physical) {
@@ -92,6 +95,10 @@ func elements(t *thriftWriter, words []string) (all, top int, leaves []physical)
 			if meaning, ok = meanings[words[0]]; ok {
 				words = words[1:]
 			}
+		}
+		logical := 0
+		if len(words) > 0 && logicals[words[0]] != 0 {
+			logical, words = logicals[words[0]], words[1:]
 		}
 		var inner thriftWriter
 		fields := 0
@@ -135,7 +142,12 @@ func elements(t *thriftWriter, words []string) (all, top int, leaves []physical)
 			t.int32(6, meaning)
 		}
 		if kind == "uuid" {
-			t.group(10, func() { t.group(14, func() {}) })
+			logical = 14
+		}
+		if logical != 0 {
+			t.group(10, func() { // the long form of a field, and an empty struct
+				t.b = append(t.b, kindStruct, byte(2*logical), 0)
+			})
 		}
 		t.end()
 		t.b = append(t.b, inner.b...)

@@ -32,20 +32,25 @@ type logical int
 
 // These have the numbers of the fields of LogicalType.
 const (
-	noLogical logical = 0
-	textType  logical = 1
-	mapType   logical = 2
-	listType  logical = 3
-	decimal   logical = 5
-	date      logical = 6
-	timeOfDay logical = 7
-	timestamp logical = 8
-	integer   logical = 10
-	nullType  logical = 11
-	jsonType  logical = 12
-	uuid      logical = 14
-	float16   logical = 15
-	interval  logical = 100 // it has no number
+	noLogical   logical = 0
+	textType    logical = 1
+	mapType     logical = 2
+	listType    logical = 3
+	enumType    logical = 4
+	decimal     logical = 5
+	date        logical = 6
+	timeOfDay   logical = 7
+	timestamp   logical = 8
+	integer     logical = 10
+	nullType    logical = 11
+	jsonType    logical = 12
+	bson        logical = 13
+	uuid        logical = 14
+	float16     logical = 15
+	variantType logical = 16
+	geometry    logical = 17
+	geography   logical = 18
+	interval    logical = 100 // it has no number
 )
 
 const (
@@ -67,6 +72,7 @@ type element struct {
 	scale      int // of decimal
 	unit       int // of times: the number of digits of fractional seconds
 	unsigned   bool
+	unread     string // the name of its logical type, if that is unknown or does not fit its values
 }
 
 func (t *thrift) element() (e element) {
@@ -102,7 +108,8 @@ func (t *thrift) element() (e element) {
 	if e.logical == noLogical {
 		e.convert(converted, scale)
 	}
-	if !e.fits() {
+	if !e.fits() || !e.logical.isRead() {
+		e.unread = e.logical.name()
 		e.logical = noLogical
 	}
 	return e
@@ -181,6 +188,8 @@ func (e *element) convert(converted, scale int) {
 		e.logical, e.unsigned = integer, true
 	case 19:
 		e.logical = jsonType
+	case 20:
+		e.logical = bson
 	case 21:
 		e.logical = interval
 	}
@@ -194,6 +203,7 @@ type footer struct {
 	orders    []int // how the statistics of each column are ordered; empty if not known
 	encrypted bool
 	types     map[string]string // by the name of the column: see typeKey
+	arrow     string            // see File.ArrowSchema
 }
 
 type rowGroup struct {
@@ -244,7 +254,7 @@ func readFooter(b []byte) (*footer, error) {
 				f.groups, columns = append(f.groups, g), len(g.columns)
 			})
 		case 5:
-			f.types = t.types()
+			f.types, f.arrow = t.keyValues()
 		case 6:
 			by := string(t.binary())
 			if f.quirks = quirksOf(by); by != creator {
@@ -273,9 +283,10 @@ func readFooter(b []byte) (*footer, error) {
 	return f, nil
 }
 
-// types reads a list of KeyValues, and returns the logical types among them.
-func (t *thrift) types() map[string]string {
-	types := map[string]string{}
+// keyValues reads a list of KeyValues, and returns the logical types and the Arrow schema among
+// them.
+func (t *thrift) keyValues() (types map[string]string, arrowSchema string) {
+	types = map[string]string{}
 	t.list(func(byte) {
 		var pair [3][]byte
 		t.fields(func(id int, _ byte) bool {
@@ -286,9 +297,11 @@ func (t *thrift) types() map[string]string {
 		})
 		if name, ok := bytes.CutPrefix(pair[1], []byte(typeKey)); ok {
 			types[string(name)] = string(pair[2])
+		} else if string(pair[1]) == "ARROW:schema" {
+			arrowSchema = string(pair[2])
 		}
 	})
-	return types
+	return types, arrowSchema
 }
 
 func (t *thrift) rowGroup(room []columnChunk) rowGroup {

@@ -11,6 +11,9 @@ import (
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
+// maxText is the greatest length of the text of a column of a chunk.
+const maxText = math.MaxInt32
+
 // nested collects rows of a column with groups or lists, as JSON.
 func (d *Decoder) nested(ctx context.Context, f *File, p chunk, rows []int32) error {
 	root, streams := d.node.part(), map[*node]*stream{}
@@ -24,6 +27,7 @@ func (d *Decoder) nested(ctx context.Context, f *File, p chunk, rows []int32) er
 		streams[leaf] = s
 	}
 	root.readFrom(streams)
+	var variants variantDecoder
 	d.codes, d.plain = d.codes[:0], true
 	for row := range p.n {
 		for _, s := range root.streams {
@@ -39,15 +43,18 @@ func (d *Decoder) nested(ctx context.Context, f *File, p chunk, rows []int32) er
 			}
 			continue
 		}
-		from, null := len(d.text), root.streams[0].def() < root.present
-		d.text = root.append(d.text)
+		from := len(d.text)
+		d.text = root.append(d.text, &variants)
+		if variants.err != nil {
+			return variants.err
+		}
 		if err := column.CheckString(len(d.text) - from); err != nil {
 			return err
 		}
 		switch {
-		case len(d.text) > math.MaxInt32:
+		case len(d.text) > maxText:
 			return column.ErrTooMuchText
-		case null:
+		case string(d.text[from:]) == "null":
 			d.padDefs(true)
 			d.text, d.defs = d.text[:from], append(d.defs, 0)
 		default:
@@ -104,20 +111,28 @@ func (s *stream) addJSON(start, end []uint32, of *node, v *values, n int) (_, _ 
 			s.text = strconv.AppendBool(s.text, v.ints[i] != 0)
 		case t == column.Int:
 			s.text = strconv.AppendInt(s.text, v.ints[i], 10)
-		case t == column.String && of.mayBeWide():
+		case t == column.String && (of.mayBeWide() || of.bytesAs == rawBytes):
 			s.text = append(s.text, v.text[v.start[i]:v.end[i]]...)
+		case t == column.String && of.bytesAs == base64Bytes:
+			s.text = appendBase64(s.text, v.text[v.start[i]:v.end[i]])
 		case t == column.String:
 			s.text = appendJSON(s.text, v.text[v.start[i]:v.end[i]])
-		case v.floats[i]-v.floats[i] != 0:
-			s.text = append(s.text, "null"...)
 		default:
-			s.text = column.AppendFloat(s.text, v.floats[i])
+			s.text = appendFloat(s.text, v.floats[i])
 		}
-		if end = append(end, uint32(len(s.text))); len(s.text) > math.MaxInt32 {
+		if end = append(end, uint32(len(s.text))); len(s.text) > maxText {
 			panic(column.ErrTooMuchText)
 		}
 	}
 	return start, end
+}
+
+// appendFloat appends a JSON number, or null for NaN and infinite numbers.
+func appendFloat(b []byte, x float64) []byte {
+	if x-x != 0 {
+		return append(b, null...)
+	}
+	return column.AppendFloat(b, x)
 }
 
 // appendJSON appends a JSON string.
@@ -166,9 +181,26 @@ func (p *part) readFrom(streams map[*node]*stream) {
 	}
 }
 
+// isNull reports whether the next value of p, which may be nil, is NULL.
+func (p *part) isNull() bool { return p == nil || p.streams[0].def() < p.present }
+
+// skip passes a value of p, which may be nil, that is NULL or an empty list. Each stream has
+// one entry for it.
+func (p *part) skip() {
+	if p == nil {
+		return
+	}
+	for _, s := range p.streams {
+		s.next()
+	}
+}
+
 // append appends the next value of p (Dremel's record assembly). The levels of its first leaf tell
 // what there is of it.
-func (p *part) append(b []byte) []byte {
+func (p *part) append(b []byte, variants *variantDecoder) []byte {
+	if p.variant != nil {
+		return p.variant.appendVariant(b, variants)
+	}
 	s, brackets := p.streams[0], "[]"
 	if p.elem == nil && p.members == nil {
 		return append(b, s.next()...)
@@ -177,9 +209,7 @@ func (p *part) append(b []byte) []byte {
 		brackets = "{}"
 	}
 	if def := s.def(); def < p.present || p.items != nil && def < p.items.def {
-		for _, s := range p.streams { // each has one entry for it
-			s.next()
-		}
+		p.skip()
 		if def < p.present {
 			return append(b, null...)
 		}
@@ -187,17 +217,20 @@ func (p *part) append(b []byte) []byte {
 	}
 	from := len(b)
 	for _, m := range p.members {
-		b = m.append(append(append(grow(b, 0), ','), m.label...))
+		b = m.append(append(append(grow(b, 0), ','), m.label...), variants)
 	}
-	for more := p.items != nil; more; more = s.rep() == p.items.rep {
+	for more := p.items != nil; more && variants.err == nil; more = s.rep() == p.items.rep {
 		if b = append(grow(b, 0), ','); p.key != nil {
 			at := len(b)
-			if b = p.key.append(b); b[at] != '"' {
+			if b = p.key.append(b, variants); len(b) > at && b[at] != '"' {
 				b = jsontext.AppendString(b[:at], string(b[at:]))
 			}
 			b = append(b, ':')
 		}
-		b = p.elem.append(b)
+		b = p.elem.append(b, variants)
+	}
+	if variants.err != nil {
+		return b
 	}
 	b[from] = brackets[0] // in place of the first comma
 	return append(b, brackets[1])

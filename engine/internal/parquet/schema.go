@@ -22,8 +22,20 @@ type node struct {
 	// numbers is true if dates and timestamps are read as INTs.
 	numbers bool
 
+	isVariant bool
+	bytesAs   bytesForm
+
 	access
 }
+
+// bytesForm says how a stream keeps binary values.
+type bytesForm uint8
+
+const (
+	quotedBytes bytesForm = iota // as JSON strings
+	rawBytes                     // unchanged: they are in the encoding of variants
+	base64Bytes                  // as JSON strings in base64
+)
 
 const maxSchemaDepth = 100
 

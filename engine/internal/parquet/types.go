@@ -46,6 +46,7 @@ type part struct {
 	items     *node // what repeats
 	key, elem *part // key is nil for a list
 	members   []*part
+	variant   *shredded // if it is a variant, whose fields are in members
 
 	// For its text: the streams of its leaves, and its name as that of a member.
 	streams []*stream
@@ -62,6 +63,15 @@ func (n *node) part() *part {
 
 // value returns what a value of n is. If n is repeated, this is one of its elements.
 func (n *node) value() *part {
+	p := n.plain()
+	if n.isVariant {
+		p.variant = shreddedOf(p, true)
+	}
+	return p
+}
+
+// plain is value, but takes a variant for the struct that stores it.
+func (n *node) plain() *part {
 	p := &part{node: n, present: n.def}
 	if (n.logical == listType || n.logical == mapType) && len(n.children) == 1 && n.children[0].repetition == repeated {
 		switch items := n.children[0]; {
@@ -94,7 +104,7 @@ func (p *part) shape(depth int) collate.Type {
 		return collate.Type{Storage: p.scalar()}
 	case leaf:
 		return p.leafType()
-	case depth == 0:
+	case depth == 0, p.variant != nil:
 		return collate.AnyJSON
 	case p.key != nil:
 		return collate.MapOf(p.key.shape(depth-1), p.elem.shape(depth-1))

@@ -1,7 +1,9 @@
 package parquet
 
 import (
+	"cmp"
 	"encoding/binary"
+	"fmt"
 	"io"
 	"runtime"
 	"slices"
@@ -11,8 +13,7 @@ import (
 	"github.com/eau2db/eau2/internal/task"
 )
 
-// A row group ends when it has as many rows as a chunk of a table, or when its values take
-// groupBytes.
+// A row group ends when it has its number of rows, or when its values take groupBytes.
 const groupBytes = 128 << 20
 
 // pendingBytes is the size for each thread of the row groups that are encoded while the next is
@@ -22,13 +23,14 @@ const pendingBytes = 32 << 20
 // Writer writes a file. It encodes row groups and their columns on all threads, and writes them in
 // order. It must be closed or aborted.
 type Writer struct {
-	w       io.Writer
-	codec   codec
-	at      int64
-	columns []Column
-	schema  schemaWriter
-	groups  []rowGroup // that are written
-	rows    int64      // of these
+	w         io.Writer
+	codec     codec
+	groupRows int
+	at        int64
+	columns   []Column
+	schema    schemaWriter
+	groups    []rowGroup // that are written
+	rows      int64      // of these
 
 	current *pendingGroup   // collects rows; nil before its first
 	pending []*pendingGroup // that are being encoded
@@ -47,7 +49,7 @@ type pendingGroup struct {
 
 // NewWriter returns a Writer of a file with the given columns.
 func NewWriter(out io.Writer, columns []Column) *Writer {
-	w := &Writer{w: out, columns: columns, codec: snappyCodec, threads: make(chan struct{}, runtime.GOMAXPROCS(0))}
+	w := &Writer{w: out, columns: columns, codec: snappyCodec, groupRows: column.ChunkRows, threads: make(chan struct{}, runtime.GOMAXPROCS(0))}
 	for _, c := range columns {
 		w.schema.element(leaf{}, c.Name, c.Type, optional)
 	}
@@ -64,6 +66,10 @@ func (w *Writer) Compress(compression string) {
 	}
 }
 
+// SetGroupRows sets the number of rows of a row group. By default, and for 0, it is that of a chunk
+// of a table.
+func (w *Writer) SetGroupRows(n int) { w.groupRows = cmp.Or(n, column.ChunkRows) }
+
 // Write adds rows, with a vector for each column. These must not change until the Writer is closed.
 func (w *Writer) Write(columns []*vector.Vec) error {
 	for lo, rows := 0, columns[0].Len(); lo < rows; {
@@ -71,7 +77,7 @@ func (w *Writer) Write(columns []*vector.Vec) error {
 			w.current = &pendingGroup{pieces: make([][]piece, len(w.schema.leaves))}
 		}
 		g := w.current
-		n := min(rows-lo, column.ChunkRows-int(g.rows), vector.Size)
+		n := min(rows-lo, w.groupRows-int(g.rows), vector.Size)
 		bytes := sizeOf(columns, lo, lo+n)
 		for ; bytes > groupBytes && n > 1; bytes = sizeOf(columns, lo, lo+n) {
 			n /= 2
@@ -83,7 +89,7 @@ func (w *Writer) Write(columns []*vector.Vec) error {
 			}
 		}
 		lo, g.rows, g.bytes = lo+n, g.rows+int64(n), g.bytes+bytes
-		if g.rows == column.ChunkRows || g.bytes >= groupBytes {
+		if int(g.rows) == w.groupRows || g.bytes >= groupBytes {
 			if err := w.flush(); err != nil {
 				return err
 			}
@@ -104,6 +110,9 @@ func sizeOf(columns []*vector.Vec, lo, hi int) (n int) {
 // flush starts to encode the current row group. It then writes earlier ones, until at most one for
 // each thread is pending.
 func (w *Writer) flush() error {
+	if len(w.groups)+len(w.pending) >= maxChunks {
+		return fmt.Errorf("a file can have %d row groups: choose a larger ROW_GROUP_SIZE", maxChunks)
+	}
 	g, bytes := w.current, 0
 	g.columns, g.pages = make([]columnChunk, len(g.pieces)), make([][]byte, len(g.pieces))
 	if n := len(w.spare); n > 0 {
