@@ -262,7 +262,7 @@ func (b *binder) match(name string, e *ast.Compare, sc *scope) (plan.Expr, error
 	}
 	for i, a := range args {
 		if a.Type() != column.String && !plan.IsAlwaysNull(a) {
-			return nil, b.errorf(start(operands[i]), "turn it into text with CAST(x AS STRING)", "%s takes strings, not %s", name, a.Type())
+			return nil, b.errorf(start(operands[i]), b.asTextHint(a), "%s takes strings, not %s", name, a.Type())
 		}
 	}
 	at := opAfter(e.Left)

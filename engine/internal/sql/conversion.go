@@ -76,6 +76,7 @@ func (b *binder) typeLiterals(at int, xs []plan.Expr) (err error) {
 
 // comparable is typeLiterals for the operands of a comparison, which may be times, too.
 func (b *binder) comparable(at int, xs []plan.Expr) (err error) {
+	b.stringsAsNumbers(xs)
 	if b.dialect != Postgres {
 		return nil
 	}

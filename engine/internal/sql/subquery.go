@@ -118,11 +118,13 @@ func (b *binder) anyRow(word, name string, not bool, left ast.Expr, q *ast.Subqu
 		}
 	}
 	if len(xs) == 1 && name == "=" && !not {
-		t, _, ok := plan.Unify(xs[0], cols[0])
+		sides := []plan.Expr{xs[0], cols[0]}
+		b.stringsAsNumbers(sides)
+		t, _, ok := plan.Unify(sides...)
 		if !ok {
 			return nil, b.errorf(at, compareHint, "cannot compare %s with %s", xs[0].Type(), r.cols[0].t.Storage)
 		}
-		keys, err := plan.Keys(false, xs[0], cols[0])
+		keys, err := plan.Keys(false, sides...)
 		if err != nil {
 			return nil, b.callError(at, err)
 		}
