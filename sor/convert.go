@@ -24,6 +24,9 @@ func (w *worker) convert(v *vector) bool {
 	if len(v.wide) > 0 && w.rd.schema.First && !w.rd.schema.Named || w.tail && !w.noExtraFields() || v.hasLine(w.rd.layout.Header) {
 		return false
 	}
+	if w.hasRefusedRow(v) {
+		return false
+	}
 	before := w.builders[0].Len()
 	w.mismatches = append(w.mismatches[:0], w.tally.mismatches...)
 	w.misfits, w.giveUp = w.misfits[:0], false

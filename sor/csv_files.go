@@ -125,8 +125,12 @@ func (c csvFiles) detect(ctx context.Context, f *Input) (own *reader, order []in
 			return own, order, nil
 		}
 	}
-	return nil, nil, fmt.Errorf("%s has other names of columns than %s: %s instead of %s. SELECT * FROM one file UNION ALL BY NAME SELECT * FROM the other has the columns of both",
-		f.name, c.first.in.name, excerpt([]byte(strings.Join(names, ","))), excerpt([]byte(strings.Join(want.Names, ","))))
+	advice := "SELECT * FROM one file UNION ALL BY NAME SELECT * FROM the other has the columns of both"
+	if o.notes == nil { // no workbook
+		advice += ", and so has read_csv(…, union_by_name = true)"
+	}
+	return nil, nil, fmt.Errorf("%s has other names of columns than %s: %s instead of %s. %s",
+		f.name, c.first.in.name, excerpt([]byte(strings.Join(names, ","))), excerpt([]byte(strings.Join(want.Names, ","))), advice)
 }
 
 // positions returns the position of each of the names among others, or nil if these are not the

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+
+	"github.com/eau2db/eau2/internal/readoptions"
 )
 
 // joined is the concatenated text of several files. Only the first has a header, and each ends
@@ -19,6 +21,9 @@ type joined struct {
 	latin          bool            // see Layout.Latin
 	headerWarnings []Problem       // about the header of a file
 	totals         []func() Totals // of each file of a CSV, when it has been read
+
+	// shifts has for each file of a csvUnion the lines that it has more than its text here.
+	shifts []int64
 
 	mu     sync.Mutex // for a stream, whose starts become known while it is read
 	starts []int64    // offsets of the files
@@ -48,12 +53,17 @@ func (in *Input) concatenate(ctx context.Context, o *Options) (*Input, error) {
 		return nil, err
 	}
 	j, l := &joined{}, first.layout
+	if l.Format == CSV && o.SQL.UnionByName == readoptions.Yes && o.notes == nil {
+		if all, err := in.concatenateUnion(ctx, files, o); all != nil || err != nil {
+			return all, err
+		}
+	}
 	switch l.Format {
 	case CSV:
 		err = j.addCSV(ctx, first, files)
 	case JSON:
-		j.files, err = objectLines(ctx, files, o.Rows)
-		o.Rows = ""
+		j.files, err = objectLines(ctx, files, o)
+		o.Rows, o.SQL.InArray = "", readoptions.Default
 	default:
 		j.files = files
 	}
@@ -247,6 +257,12 @@ func (s *joinedStream) Close() error {
 
 // locate changes the position of a problem to that in its file. In a stream it stays as it is.
 func (j *joined) locate(ctx context.Context, p *Problem) error {
+	if j != nil && j.shifts != nil {
+		one := []Problem{*p}
+		err := j.locateInUnion(ctx, one)
+		*p = one[0]
+		return err
+	}
 	if j == nil || j.size == 0 {
 		return nil
 	}

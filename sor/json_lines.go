@@ -213,10 +213,10 @@ func (o *objectReader) write(text []byte) {
 }
 
 // objectLines returns files with an object on each line, given files of JSON.
-func objectLines(ctx context.Context, files []*Input, rows string) ([]*Input, error) {
-	files = slices.Clone(files)
+func objectLines(ctx context.Context, files []*Input, o *Options) ([]*Input, error) {
+	files, rows := slices.Clone(files), o.Rows
 	for i, f := range files {
-		rd := newReader(f, Options{Format: JSON, Rows: rows})
+		rd := newReader(f, Options{Format: JSON, Rows: rows, SQL: o.SQL})
 		err := rd.detect(ctx)
 		rd.release()
 		if err != nil {

@@ -118,7 +118,7 @@ func (rd *reader) detect(ctx context.Context) error {
 		if l.Spread = rd.spread || rd.o.Rows != "" || isMultiline(text); l.Spread {
 			rd.toStream()
 		}
-		return nil
+		return checkJSONForm(text, rd.o.SQL.InArray)
 	}
 	if l.Format == Any && (hasSoR(text) || len(bytes.TrimSpace(text)) == 0 || bytes.IndexByte(text, 0) >= 0) {
 		l.Format = SoR

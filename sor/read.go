@@ -120,6 +120,9 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 
 // locateProblems gives the problems in joined files their files and lines.
 func (rd *reader) locateProblems(ctx context.Context) (err error) {
+	if j := rd.in.joined; j != nil && j.shifts != nil {
+		return j.locateInUnion(ctx, rd.report.Problems)
+	}
 	for i := 0; i < len(rd.report.Problems) && err == nil; i++ {
 		err = rd.in.joined.locate(ctx, &rd.report.Problems[i])
 	}
@@ -136,19 +139,20 @@ func (rd *reader) stopped(ctx context.Context, all sheets) {
 
 // reader is the state of one Read.
 type reader struct {
-	in     *Input
-	o      Options
-	emit   func(Chunk) error
-	meter  *meter
-	layout *Layout
-	format format
-	schema *Schema
-	report *Report
-	dicts  []*column.DictBuilder // nil for columns that are not STRING
-	files  fileColumns
-	soFar  dictsSoFar
-	sample *sample
-	spread bool // JSON objects span lines, as only a pass over all lines shows
+	in         *Input
+	o          Options
+	emit       func(Chunk) error
+	meter      *meter
+	layout     *Layout
+	format     format
+	schema     *Schema
+	report     *Report
+	dicts      []*column.DictBuilder // nil for columns that are not STRING
+	files      fileColumns
+	soFar      dictsSoFar
+	sample     *sample
+	fieldCount fieldCount
+	spread     bool // JSON objects span lines, as only a pass over all lines shows
 
 	totals Totals // its Row is "" if there are none; of a stream, it is known at the end
 	end    int64  // see Schema.End
@@ -295,7 +299,9 @@ func (rd *reader) head(ctx context.Context) error {
 }
 
 // use makes l the layout of the text.
-func (rd *reader) use(l *Layout) { rd.layout, rd.format = l, l.format(rd.o.MaxRow) }
+func (rd *reader) use(l *Layout) {
+	rd.layout, rd.format, rd.fieldCount = l, l.format(rd.o.MaxRow), fieldCountOf(&rd.o, l)
+}
 
 // from returns the offset from which to read the slice: From of the Options, or the end of the
 // header.
@@ -306,7 +312,7 @@ func (rd *reader) look(ctx context.Context, limit int64) (fields []column.Field,
 	var text []bool
 	more := true
 	for looks := 0; more && looks < maxPasses; looks++ {
-		rd.sample = &sample{format: rd.format, lines: rd.layout.Lines, text: text, header: rd.layout.Header}
+		rd.sample = &sample{format: rd.format, lines: rd.layout.Lines, text: text, header: rd.layout.Header, fieldCount: rd.fieldCount}
 		if err := rd.inferOnce(ctx, limit); err != nil {
 			return nil, nil, err
 		}
@@ -344,7 +350,7 @@ func (rd *reader) inferOnce(ctx context.Context, limit int64) error {
 	switch {
 	case rd.in.source == nil:
 		return rd.sampleStream(ctx, limit)
-	case limit < 0:
+	case limit < 0 && !rd.fieldCount.refusesSome(): // a survey does not count fields
 		return rd.inferAll(ctx)
 	}
 	return rd.sampleSource(ctx, limit)

@@ -14,14 +14,20 @@ type rearranger struct {
 	lines    *lineReader // nil until the header has been skipped
 	o        *Options
 	from, to *Layout
-	order    []int // the position in a row of each column; nil keeps them
+	order    []int // the position in a row of each column, or -1; nil keeps them
+	width    int   // the number of positions in order
+	padded   bool  // a short row gets its missing fields
 	fields   []field
 	out      bytes.Buffer
 }
 
 // newRearranger returns a reader of the rows in r, whose layout own has.
 func newRearranger(ctx context.Context, r io.Reader, own *reader, to *Layout, order []int) *rearranger {
-	return &rearranger{ctx: ctx, r: r, o: &own.o, from: own.layout, to: to, order: order}
+	a := &rearranger{ctx: ctx, r: r, o: &own.o, from: own.layout, to: to, order: order, padded: !own.fieldCount.short}
+	for _, at := range order {
+		a.width = max(a.width, at+1)
+	}
+	return a
 }
 
 func (a *rearranger) Read(p []byte) (int, error) {
@@ -79,14 +85,20 @@ func (a *rearranger) row(line []byte) {
 	if n := len(fields); a.from.Tail && n == a.from.Width && fields[n-1].start == fields[n-1].end {
 		fields = fields[:n-1]
 	}
-	for i := range max(len(a.order), len(fields)) {
+	order, width := a.order, a.width
+	if len(fields) < width && !a.padded { // it stays short, and is reported later
+		order, width = nil, 0
+	}
+	for i := range len(order) + max(len(fields)-width, 0) {
 		if i > 0 {
 			a.out.WriteByte(a.to.Delimiter)
 		}
-		if i < len(a.order) {
-			i = a.order[i]
+		if i < len(order) {
+			i = order[i]
+		} else {
+			i += width - len(order)
 		}
-		if i >= len(fields) {
+		if i < 0 || i >= len(fields) {
 			continue
 		}
 		switch v, text := fields[i], line[fields[i].start:fields[i].end]; {

@@ -50,7 +50,7 @@ type Report struct {
 	Nested []bool
 
 	Totals      []Totals `json:",omitempty"` // one for each CSV file that ends with such a row
-	Sheets      []string `json:",omitempty"` // warnings about workbooks
+	Sheets      []string `json:",omitempty"` // warnings about workbooks and other files with types
 	Long        int64    `json:",omitempty"` // DECIMALs of Options.Logical with more than 15 digits
 	Invalid     int64    `json:",omitempty"` // rows of a CSV or JSON with bytes that are not of its encoding
 	InvalidLine int64    `json:",omitempty"` // of the first of these, from 1

@@ -34,6 +34,8 @@ type sample struct {
 	offsets  []int64 // of the row in which each column came first
 	openRows bool    // some rows have several lines
 	header   []byte  // see Layout.Header
+
+	fieldCount fieldCount
 }
 
 // block adds rows of a block from source until there are limit, and reports whether more are
@@ -77,6 +79,9 @@ func (s *sample) row(line []byte, offset int64, err error) (ok bool) {
 		return false
 	}
 	s.rows++
+	if err == nil {
+		err = s.fieldCount.check(s.fields)
+	}
 	if err == nil {
 		err = s.widen(line)
 	}
@@ -217,6 +222,8 @@ func (s *sample) schema(o *Options, l *Layout) (fields []column.Field, typed []b
 	switch {
 	case len(o.Columns) > 0:
 		width = len(o.Columns)
+	case o.widens() && l.Format == CSV && (!l.Tail || width > l.Width):
+		width = max(width, len(l.Names))
 	case l.Tail && s.empty(l.Width-1):
 		width = l.Width - 1
 	case l.Tail:
@@ -249,6 +256,9 @@ func (s *sample) schema(o *Options, l *Layout) (fields []column.Field, typed []b
 		if c.Typed {
 			fields[i].Type, typed[i] = c.Type, true
 		}
+	}
+	if err := o.rename(fields, l.Format); err != nil {
+		return nil, nil, err
 	}
 	for _, c := range o.Types {
 		i := slices.IndexFunc(fields, func(f column.Field) bool { return strings.EqualFold(f.Name, c.Name) })
@@ -294,6 +304,9 @@ func (l *Layout) checkOrder(columns []Column) error {
 func (l *Layout) noGoodRow(rows int64, first Problem) error {
 	if l.Format == JSON && strings.HasPrefix(first.Reason, tooLong) {
 		return fmt.Errorf("%s; if it is a document with a large array, such as the features of GeoJSON, the option rows='features' makes a row of each element", first)
+	}
+	if l.Format == CSV {
+		return fmt.Errorf("none of its first %s fits the columns; %s", count(rows, "line"), first)
 	}
 	if l.Format == JSON {
 		return fmt.Errorf("%w: none of its first %s is an object between { and }; %s", ErrNotJSON, count(rows, "line"), first)

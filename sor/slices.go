@@ -117,7 +117,7 @@ func (rd *reader) infer(ctx context.Context, first bool) (*Schema, error) {
 	}
 	return rd.sample.addKinds(o, &Schema{
 		Fields: fields, Typed: typed, All: o.Sample <= 0, First: first, Empty: empty,
-		Named:    len(o.Columns) > 0 || rd.layout.Format == CSV && rd.layout.Names != nil,
+		Named:    len(o.Columns) > 0 || rd.layout.Format == CSV && rd.layout.Names != nil && !o.widens(),
 		RowBytes: rd.sample.rowBytes(), Layout: *rd.layout, End: rd.end, Totals: rd.totals.found(),
 	}), nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/readoptions"
 )
 
 // Defaults for Options.
@@ -95,6 +96,9 @@ type Options struct {
 	// Temp is the directory for the text of a stream that must be read again. "" means the system's
 	// directory.
 	Temp string
+
+	// SQL has the options that only statements of the engine give. Other callers leave it zero.
+	SQL readoptions.Options `json:",omitzero"`
 
 	// Restart lets Read begin with the types of the first 500 rows if Sample is 0. If a later value
 	// does not fit, Read calls Restart and restarts: the chunks so far must be discarded, and all rows

@@ -329,6 +329,10 @@ func (w *worker) row(at int, line []byte) {
 		w.tally.headers++
 		return
 	}
+	if err := w.rd.fieldCount.check(fields); err != nil {
+		w.malformed(at, err)
+		return
+	}
 	if w.tail && len(fields) == len(w.types)+1 && fields[len(w.types)].start == fields[len(w.types)].end {
 		fields = fields[:len(w.types)]
 	}

@@ -25,6 +25,9 @@ type multiFile struct {
 	chunks        []fileChunk
 	constants     map[int][]column.Value // by column: the value in all rows of each file
 	constantKinds collate.Kinds          // of the columns that come from directories or from a Schema
+
+	aligned  map[int]map[int]alignedColumn // by column and file
+	warnings []string                      // about columns whose values mean different things
 }
 
 // fileChunk is a chunk of a file.
@@ -40,6 +43,9 @@ func newMultiFile(names []string, readers []Reader, fileColumn string, p *Partit
 	}
 	for i, r := range readers {
 		for _, f := range r.Fields() {
+			if isExtra(r, f.Name) {
+				continue
+			}
 			at, ok := known[name(f.Name)]
 			if !ok {
 				known[name(f.Name)] = len(t.fields)
@@ -57,7 +63,9 @@ func newMultiFile(names []string, readers []Reader, fileColumn string, p *Partit
 			t.columns[i] = append(t.columns[i], -1)
 		}
 		for c, f := range r.Fields() {
-			t.columns[i][known[name(f.Name)]] = c
+			if !isExtra(r, f.Name) {
+				t.columns[i][known[name(f.Name)]] = c
+			}
 		}
 	}
 	if p != nil {
@@ -76,6 +84,7 @@ func newMultiFile(names []string, readers []Reader, fileColumn string, p *Partit
 			}
 		}
 	}
+	t.align(nil)
 	t.widen()
 	t.findLeaves()
 	t.addFileColumn(fileColumn)
@@ -138,7 +147,7 @@ func (t *multiFile) ChunkStats(chunk, col int) column.Stats {
 		}
 		return s
 	}
-	if TypeOf(r, from) != typ {
+	if TypeOf(r, from) != typ || t.aligned[col][c.file].rewrite != nil {
 		return column.Stats{Min: column.Null(typ), Max: column.Null(typ)}
 	}
 	return r.ChunkStats(c.chunk, from)
@@ -165,6 +174,9 @@ func (t *multiFile) ReadColumn(ctx context.Context, chunk, col int, b *column.Bu
 			b.Append(constant)
 		}
 		return nil
+	}
+	if rewrite := t.aligned[col][c.file].rewrite; rewrite != nil {
+		r = alignedReader{r, rewrite}
 	}
 	if err := t.read(ctx, r, c.chunk, from, b); err != nil {
 		return fmt.Errorf("%s: %w", t.names[c.file], err)
@@ -207,6 +219,8 @@ func (t *multiFile) Kinds() collate.Kinds {
 		for col, f := range t.fields {
 			switch from, _ := t.locate(file, col); {
 			case from < 0:
+			case t.aligned[col][file].kind.IsNested():
+				kinds.Set(col, kinds.At(col).With(t.aligned[col][file].kind))
 			case f.Type == column.String && fields[from].Type == column.String:
 				kinds.Set(col, kinds.At(col).With(own.At(from)))
 			case f.Type == column.Float && fields[from].Type != column.String:
@@ -233,7 +247,7 @@ func (t *multiFile) Decode(ctx context.Context, d *parquet.Decoder, chunk, col i
 		b.Append(constant)
 		return b.Finish().Gather(make([]int32, cmp.Or(len(rows), r.ChunkRows(c.chunk)))), nil
 	}
-	if TypeOf(r, from) != TypeOf(t, col) {
+	if TypeOf(r, from) != TypeOf(t, col) || t.aligned[col][c.file].rewrite != nil {
 		return nil, nil
 	}
 	a, err := r.Decode(ctx, d, c.chunk, from, rows)

@@ -11,7 +11,7 @@ import (
 func (t *multiFile) findLeaves() {
 	for col := range t.fields {
 		first := slices.IndexFunc(t.columns, func(from []int) bool { return t.constants[col] == nil && from[col] >= 0 })
-		if first < 0 {
+		if first < 0 || t.aligned[col] != nil {
 			continue
 		}
 		for i, l := range t.readers[first].Leaves() {

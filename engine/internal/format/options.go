@@ -27,6 +27,8 @@ type Options struct {
 	EscapeFormulas bool
 	// Compression is gzip, zstd, snappy or Uncompressed. "" is that of the format.
 	Compression string
+	// GroupRows is the number of rows of a row group of parquet. 0 is that of a chunk.
+	GroupRows int
 	// Sheet is the name of the sheet of xlsx. "" is Sheet1.
 	Sheet string
 	// Macros marks xlsx as a workbook that may have macros, as the extension .xlsm requires.
@@ -59,6 +61,9 @@ func (f *Format) Ending(o Options) string {
 func (f *Format) Check(o Options) error {
 	if f != XLSX && o.Sheet != "" {
 		return fmt.Errorf("%s has no sheets: xlsx has", f.Name)
+	}
+	if f.Name != "parquet" && o.GroupRows != 0 {
+		return fmt.Errorf("%s has no row groups: parquet has", f.Name)
 	}
 	if f == XLSX && (o.Delimiter != 0 || o.Null != "") {
 		return errors.New("xlsx has no delimiter or text for NULL: csv and tsv have")

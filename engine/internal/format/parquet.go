@@ -29,6 +29,7 @@ func newParquet(w io.Writer, fields []column.Field, o Options) (Writer, error) {
 	}
 	p := parquet.NewWriter(w, columns)
 	p.Compress(o.Compression)
+	p.SetGroupRows(o.GroupRows)
 	return parquetWriter{p}, nil
 }
 

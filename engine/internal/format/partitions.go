@@ -87,6 +87,9 @@ func (p *Partitions) As(named []sor.Column) *Partitions {
 // 1.5, which can only be told from text among numbers.
 const nullPartition = "__HIVE_DEFAULT_PARTITION__"
 
+// Has reports whether p, which may be nil, has a column with a name in any case.
+func (p *Partitions) Has(name string) bool { return p != nil && p.index(name) >= 0 }
+
 func (p *Partitions) index(name string) int {
 	return slices.IndexFunc(p.Fields, func(f column.Field) bool { return strings.EqualFold(f.Name, name) })
 }

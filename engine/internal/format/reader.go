@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/column"
@@ -37,22 +38,57 @@ type Reader interface {
 	Decode(ctx context.Context, d *parquet.Decoder, chunk, col int, rows []int32) (*column.Array, error)
 }
 
+// OpenOptions say how Open makes one table of files.
+type OpenOptions struct {
+	FileColumn string      // the name of a column with the name of the file of each row, or ""
+	Partitions *Partitions // the columns that come from directories, or nil
+	// LikeFirst gives the table only the columns of the first file, which all files must have.
+	LikeFirst bool
+	Temp      string // the directory to which the bytes of a stream are copied
+}
+
 // Open returns a Reader of all files of an input, which must stay open, and their size in bytes.
-// fileColumn is the name of a column with the name of the file of each row, or "". p has the
-// columns that come from directories, or is nil. The bytes of a stream are copied to the directory
-// temp.
-func Open(ctx context.Context, in *sor.Input, fileColumn string, p *Partitions, temp string) (r Reader, size int64, err error) {
+func Open(ctx context.Context, in *sor.Input, o OpenOptions) (r Reader, size int64, err error) {
 	if _, err := IsColumns(ctx, in); err != nil {
 		return nil, 0, err
 	}
-	names, readers, size, err := openEach(ctx, in.Files(), temp)
+	names, readers, size, err := openEach(ctx, in.Files(), o.Temp)
 	if err != nil {
 		return nil, 0, err
 	}
-	if len(readers) == 1 && fileColumn == "" && p == nil {
+	if len(readers) == 1 && o.FileColumn == "" && o.Partitions == nil {
 		return readers[0], size, nil
 	}
-	return newMultiFile(names, readers, fileColumn, p), size, nil
+	for i := 1; o.LikeFirst && i < len(readers); i++ {
+		if readers[i], err = withColumnsOf(readers[0], readers[i]); err != nil {
+			return nil, 0, fmt.Errorf("%s: %w, which %s has; union_by_name = true makes it NULL there", names[i], err, names[0])
+		}
+	}
+	return newMultiFile(names, readers, o.FileColumn, o.Partitions), size, nil
+}
+
+// withColumnsOf returns r with the columns that first lacks marked as such, or an error if r lacks
+// one of first.
+func withColumnsOf(first, r Reader) (Reader, error) {
+	extra := map[string]bool{}
+	for _, f := range r.Fields() {
+		extra[strings.ToLower(f.Name)] = true
+	}
+	for _, f := range first.Fields() {
+		if _, ok := extra[strings.ToLower(f.Name)]; !ok {
+			return nil, fmt.Errorf("it has no column %s", f.Name)
+		}
+		extra[strings.ToLower(f.Name)] = false
+	}
+	n := r.(named) // as from openReader
+	n.extra = extra
+	return n, nil
+}
+
+// isExtra reports whether a column of a file is left out of the table of several.
+func isExtra(r Reader, name string) bool {
+	n, ok := r.(named)
+	return ok && n.extra != nil && n.extra[strings.ToLower(name)]
 }
 
 // openers is the number of footers that are read at a time.
@@ -101,13 +137,15 @@ func openReader(name string, s Source) (Reader, error) {
 	if len(r.Fields()) == 0 {
 		return nil, errors.New("it has no columns")
 	}
-	return named{r, withUniqueNames(r.Fields())}, nil
+	return named{Reader: r, fields: withUniqueNames(r.Fields()), annotations: annotationsOf(r)}, nil
 }
 
 // named is a Reader whose columns have unique names.
 type named struct {
 	Reader
-	fields []column.Field
+	fields      []column.Field
+	annotations annotations
+	extra       map[string]bool // see withColumnsOf; by names in lower case
 }
 
 func (n named) Fields() []column.Field { return n.fields }

@@ -41,6 +41,7 @@ func OpenAs(ctx context.Context, in *sor.Input, s *Schema, fileColumn, temp stri
 			t.chunks = append(t.chunks, fileChunk{file, c})
 		}
 	}
+	t.align(s.Kinds)
 	t.widen()
 	t.findLeaves()
 	t.addFileColumn(fileColumn)

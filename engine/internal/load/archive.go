@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -18,7 +19,7 @@ func (l *Loader) unpack(ctx context.Context, in *sor.Input, from *Input, o Optio
 	if err := in.Unpack(ctx, l.readOptions(o)); err != nil {
 		return false, err
 	}
-	if in.Files()[0].Name() != first {
+	if in.Files()[0].Name() != first && o.SQL.Partitions != readoptions.No {
 		var names []string
 		for _, f := range in.Files() {
 			if names = append(names, f.Name()); from.Partitions == nil { // directories above a file that is named do not count

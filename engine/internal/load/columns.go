@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -61,7 +63,7 @@ func OpenColumns(ctx context.Context, from Input, memory *exec.Memory) (*ColumnF
 		return nil, err
 	}
 	f := &ColumnFile{name: from.Name, in: in, memory: memory}
-	if f.Reader, _, err = from.reader(ctx, in, "", ""); err != nil {
+	if f.Reader, _, err = from.reader(ctx, in, ""); err != nil {
 		return nil, errors.Join(fmt.Errorf("read %s: %w", f.name, err), in.Close())
 	}
 	for c := range f.Chunks() {
@@ -74,11 +76,34 @@ func OpenColumns(ctx context.Context, from Input, memory *exec.Memory) (*ColumnF
 }
 
 // reader returns a Reader of the open files of the input, as format.Open does.
-func (from Input) reader(ctx context.Context, in *sor.Input, fileColumn, temp string) (format.Reader, int64, error) {
-	if from.Schema != nil {
-		return format.OpenAs(ctx, in, from.Schema, fileColumn, temp)
+func (from Input) reader(ctx context.Context, in *sor.Input, temp string) (format.Reader, int64, error) {
+	o := cmp.Or(from.how, &sor.Options{})
+	if err := CheckColumnOptions(o); err != nil {
+		return nil, 0, err
 	}
-	return format.Open(ctx, in, fileColumn, from.Partitions, temp)
+	if from.Schema == nil {
+		return format.Open(ctx, in, format.OpenOptions{FileColumn: o.FileColumn, Partitions: from.Partitions, LikeFirst: o.SQL.UnionByName == readoptions.No, Temp: temp})
+	}
+	if o.SQL.Partitions == readoptions.No {
+		return nil, 0, errors.New("the log of a Delta table gives its partition columns: leave out hive_partitioning")
+	}
+	return format.OpenAs(ctx, in, from.Schema, o.FileColumn, temp)
+}
+
+// CheckColumnOptions returns an error for options that Parquet and Arrow files would not follow.
+func CheckColumnOptions(o *sor.Options) error {
+	if o.SQL.Renames() {
+		return errors.New("the options names and normalize_names are for text files; AS t(a, b) renames the columns of any file")
+	}
+	return nil
+}
+
+// Warnings returns what a user should know about the types of the columns.
+func (f *ColumnFile) Warnings() (warnings []string) {
+	for _, w := range format.Warnings(f.Reader) {
+		warnings = append(warnings, f.name+": "+w)
+	}
+	return warnings
 }
 
 // Name returns the path of the file.

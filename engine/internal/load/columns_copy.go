@@ -30,7 +30,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 		return fail(errors.New("only text can be loaded in part, with from and len"))
 	}
 	from.Partitions = from.Partitions.As(o.Columns)
-	r, size, err := from.reader(ctx, in, o.FileColumn, l.Dir)
+	r, size, err := from.With(&o.Options).reader(ctx, in, l.Dir)
 	if err != nil {
 		return fail(err)
 	}
@@ -40,7 +40,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 	}
 	c := columnCopy{conformer: o.conformer, r: r, cols: cols, w: w, dicts: make([]*column.DictBuilder, len(cols))}
 	report := &sor.Report{Bytes: size, Mismatches: make([]int64, len(cols)), Kinds: map[int]column.TextKind{}}
-	c.kinds = report.Kinds
+	c.kinds, report.Sheets = report.Kinds, format.Warnings(r)
 	declared := r.Kinds()
 	var schema collate.Schema
 	var fileKinds collate.Kinds

@@ -18,6 +18,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -70,7 +71,24 @@ type Input struct {
 	// Schema has the columns of a Delta table. It is nil for plain files.
 	Schema *format.Schema
 
-	warnings []string // about the choice of the files
+	warnings []string     // about the choice of the files
+	path     string       // of the files, if they have been looked up
+	how      *sor.Options // see With; may be nil
+}
+
+// With returns the input as options make it that concern files of any format. o may be nil.
+func (in Input) With(o *sor.Options) Input {
+	in.how = o
+	switch {
+	case o == nil || in.Schema != nil:
+	case o.SQL.Partitions == readoptions.No:
+		in.Partitions = nil
+	case o.SQL.Partitions == readoptions.Yes && in.Partitions == nil && in.path == "":
+		in.Partitions = format.PartitionsOf([]string{in.Name})
+	case o.SQL.Partitions == readoptions.Yes && in.Partitions == nil:
+		in.Partitions = format.PartitionsOf(sor.Files(in.path))
+	}
+	return in
 }
 
 // File returns a local file, or one at a URL, as an Input.
@@ -90,7 +108,7 @@ func Found(path string, delta *lakehouse.Snapshot) Input {
 	if delta != nil {
 		return Input{Name: objstore.Name(path), Schema: &delta.Schema, Open: delta.Open}
 	}
-	return Input{Name: objstore.Name(path), Partitions: PartitionsOf(path), Open: func() (*sor.Input, error) { return sor.Open(path) }}
+	return Input{Name: objstore.Name(path), Partitions: PartitionsOf(path), path: path, Open: func() (*sor.Input, error) { return sor.Open(path) }}
 }
 
 // PartitionsOf returns the columns that directories give to the files of a pattern or a directory,
@@ -114,9 +132,10 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 		return nil, nil, err
 	}
 	defer w.Abort()
+	in = in.With(&o.Options)
 	var t *cluster.Table
 	switch o.conformer = cmp.Or(newConformer(w, o.Dates), &conformer{w: w}); {
-	case !o.FromAll || cluster.TxOf(ctx) != nil || o.conformer.needsAllRows() || len(w.Members()) < 2 || in.Partitions != nil || in.Schema != nil || format.HasColumns(in.Name):
+	case !o.FromAll || cluster.TxOf(ctx) != nil || o.conformer.needsAllRows() || o.SQL.ChecksFields() || o.FileColumn != "" || len(w.Members()) < 2 || in.Partitions != nil || in.Schema != nil || format.HasColumns(in.Name):
 		report, t, err = l.Read(ctx, w, in, o)
 	case slices.ContainsFunc(w.Members(), cluster.Member.LacksTypes):
 		warnings = []string{in.Name + " was read by one node, because another runs an older release"}

@@ -216,9 +216,9 @@ func (c *Cache) inMemory(ctx context.Context) (_ *cluster.Node, err error) {
 }
 
 // columnFile returns a Parquet or Arrow file, which the caller must release. delta is the version
-// of a Delta table at the path, or nil.
-func (c *Cache) columnFile(ctx context.Context, path string, delta *lakehouse.Snapshot) (*load.ColumnFile, error) {
-	set, stamped := fileSet{path: path}, path
+// of a Delta table at the path, or nil. how is the result of fileSet.columnOptions.
+func (c *Cache) columnFile(ctx context.Context, path string, how *sor.Options, delta *lakehouse.Snapshot) (*load.ColumnFile, error) {
+	set, stamped := fileSet{path: path, how: how}, path
 	if delta != nil {
 		stamped = delta.Commit
 	}
@@ -235,7 +235,7 @@ func (c *Cache) columnFile(ctx context.Context, path string, delta *lakehouse.Sn
 			return t.(*load.ColumnFile), nil
 		}
 	}
-	if k.columns, err = load.OpenColumns(ctx, load.Found(path, delta), c.budget); err != nil {
+	if k.columns, err = load.OpenColumns(ctx, load.Found(path, delta).With(how), c.budget); err != nil {
 		return nil, err
 	} else if !k.settled {
 		return k.columns, nil

@@ -113,9 +113,11 @@ func (s *Files) Table(ctx context.Context, address objstore.Address, o *sor.Opti
 		set.path = address.Path()
 		f := &file{fileSet: set, written: written, found: warnings, sampleBytes: firstSample, mayStream: true, shares: shares && folders != nil}
 		if delta == nil && !format.HasColumns(f.path) {
-			f.partitions = load.PartitionsOf(f.path)
+			f.partitions, f.shares = f.findPartitions(), f.shares && !f.needsOneReader()
 		} else if f.table, err = s.Cache.columnTable(ctx, f, delta); err != nil {
 			return nil, err
+		} else {
+			f.warnings = columnsOf(f.table).Warnings()
 		}
 		i, s.files = len(s.files), append(s.files, f)
 	}
@@ -348,7 +350,7 @@ func (s *Files) Warnings() (all []string) {
 			all = append(all, fmt.Sprintf("%s: the columns are estimated from its first %s; SUMMARIZE reads all", f.name(), plan.Plural(t.first, "row")))
 		}
 	}
-	return all
+	return append(all, s.unitWarnings()...)
 }
 
 // Release releases the tables.

@@ -22,7 +22,7 @@ type pruningTable struct {
 
 // newPruningTable returns the pruningTable of a path, or nil if no files can be pruned.
 func (c *Cache) newPruningTable(ctx context.Context, f fileSet) *pruningTable {
-	if f.partitions == nil || f.all > 0 || f.how != nil && f.how.Sample < 0 {
+	if f.partitions == nil || f.all > 0 || f.how != nil && (f.how.Sample < 0 || f.how.SQL.HasFormats()) || f.unitesColumns() {
 		return nil
 	}
 	files := sor.Files(f.path)

@@ -48,7 +48,7 @@ type sampled struct {
 // they are small or cannot be read twice. That will also report any error.
 func (c *Cache) sample(ctx context.Context, f fileSet, size int) *sample {
 	stamp, err := sor.StampOf(f.path)
-	if err != nil || !stamp.Regular {
+	if err != nil || !stamp.Regular || f.unitesColumns() {
 		return nil
 	}
 	in, err := f.open()

@@ -140,7 +140,7 @@ func (c *Cache) serveOpen(ctx context.Context, request []byte, out func([]byte) 
 	if d.Text != nil {
 		t, err = c.newTextTable(ctx, address.Path(), d)
 	} else {
-		t, err = c.columnFile(ctx, address.Path(), delta)
+		t, err = c.columnFile(ctx, address.Path(), nil, delta)
 	}
 	if err != nil {
 		return err
@@ -176,11 +176,14 @@ type sharedColumns struct {
 
 // columnTable is columnFile for a statement, which shares it if f allows that.
 func (c *Cache) columnTable(ctx context.Context, f *file, delta *lakehouse.Snapshot) (Table, error) {
-	version := versionOf(f.path, delta)
-	t, err := c.columnFile(ctx, f.path, delta)
+	if err := load.CheckColumnOptions(cmp.Or(f.how, &sor.Options{})); err != nil {
+		return nil, fmt.Errorf("read %s: %w", f.name(), err)
+	}
+	version, how := versionOf(f.path, delta), f.columnOptions()
+	t, err := c.columnFile(ctx, f.path, how, delta)
 	if err != nil {
 		return nil, err
-	} else if !f.shares || versionOf(f.path, delta) != version {
+	} else if !f.shares || how != nil || versionOf(f.path, delta) != version {
 		return t, nil
 	}
 	d := description{ID: newID(), Path: f.name(), Version: version}

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"math"
 	"strings"
 
 	address "github.com/eau2db/eau2/internal/objstore"
@@ -58,6 +59,9 @@ func (p *parser) copy() (Statement, error) {
 	if st.Options.Typing != format.Untyped && st.Format.Open == nil && st.Format != format.XLSX {
 		return nil, p.errorf(at, "", "%s has only strings for times and lists: parquet and arrow have types", st.Format.Name)
 	}
+	if (st.DateFormat != "" || st.TimestampFormat != "") && (st.Format.Open != nil || st.Format == format.XLSX) {
+		return nil, p.errorf(at, "", "%s has no format for dates: csv and json have", st.Format.Name)
+	}
 	if err := st.Format.Check(st.Options); err != nil {
 		return nil, p.wrap(at, "", err)
 	}
@@ -86,12 +90,16 @@ func (p *parser) copyFrom(t Ref) (Statement, error) {
 	if st.Path, err = p.file(copyFromUsage); err != nil {
 		return nil, err
 	}
+	all := fileOptions{&st.Options, map[string]option{}}
 	err = p.copyOptions(copyFromUsage, func(o option) error {
 		if f, _ := format.Named(strings.ToLower(o.value)); o.name == "format" && f != nil && f.Open != nil {
 			return nil // the file shows its format
 		}
-		return p.loadOption(st, o)
+		return p.loadOption(st, all, o)
 	})
+	if err == nil {
+		err = p.settleLoad(st, all)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -128,7 +136,7 @@ func (p *parser) copyOptions(usage string, set func(option) error) error {
 	return nil
 }
 
-const copyOptionsHint = "the options are FORMAT csv|tsv|json|jsonl|parquet|arrow|sor|xlsx, HEADER true|false, SHEET name, DELIMITER character, NULL text, ESCAPE_FORMULAS true|false, TYPED true|false, COMPRESSION gzip|zstd|snappy|none and PARTITION_BY (column, …)"
+const copyOptionsHint = "the options are FORMAT csv|tsv|json|jsonl|parquet|arrow|sor|xlsx, HEADER true|false, SHEET name, DELIMITER character, NULL text, ESCAPE_FORMULAS true|false, TYPED true|false, COMPRESSION gzip|zstd|snappy|none, DATEFORMAT text, TIMESTAMPFORMAT text, ROW_GROUP_SIZE rows, PARTITION_BY (column, …) and OVERWRITE_OR_IGNORE true|false"
 
 // copyOption sets an option.
 func (p *parser) copyOption(st *Copy, o option) (err error) {
@@ -159,6 +167,16 @@ func (p *parser) copyOption(st *Copy, o option) (err error) {
 		return err
 	case "partition_by":
 		return p.partitionBy(st, o)
+	case "overwrite_or_ignore":
+		st.Overwrites, err = p.flag(o, copyOptionsHint)
+	case "row_group_size":
+		var rows int64
+		rows, err = p.count(o, 1)
+		st.Options.GroupRows = int(min(rows, math.MaxInt32))
+	case "dateformat", "date_format":
+		st.DateFormat, err = p.timeFormat(o)
+	case "timestampformat", "timestamp_format":
+		st.TimestampFormat, err = p.timeFormat(o)
 	case "compression", "codec":
 		if st.Options.Compression = strings.ToLower(o.value); st.Options.Compression == "uncompressed" {
 			st.Options.Compression = format.Uncompressed

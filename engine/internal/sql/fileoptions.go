@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/internal/times"
 	"github.com/eau2db/eau2/internal/workbook"
 	"github.com/eau2db/eau2/sor"
@@ -14,13 +15,19 @@ import (
 
 const fileOptionsHint = "format=sor|csv|json|xlsx, delimiter=text, header=true|false, quote=character|none, escape=character, comment=text, skip=lines, totals=keep|skip, null=text, " +
 	"decimal=','|'.', dates=dmy|mdy, encoding=name, rows=key, sheet=name, range='B3:F100', types='column TYPE, …', all_varchar=true|false, " +
-	"filename=true|false, on_error=skip|fail, on_mismatch=null|skip|fail and sample=rows|all"
+	"names=['a', …], normalize_names=true|false, dateformat=text, timestampformat=text, null_padding=true|false, auto_detect=true|false, " +
+	"filename=true|false|name, union_by_name=true|false, hive_partitioning=true|false, " +
+	"ignore_errors=true|false, on_error=skip|fail, on_mismatch=null|skip|fail and sample=rows|all"
+
+const parquetOptionsHint = "the options are filename=true|false|name, union_by_name=true|false and hive_partitioning=true|false"
 
 const readOptionsHint = "the options are " + fileOptionsHint
 
 // fileOption sets an option that says how to read a file. known is false if there is no such
 // option.
-func (p *parser) fileOption(o *sor.Options, given option) (known bool, err error) {
+func (p *parser) fileOption(all fileOptions, given option) (known bool, err error) {
+	o := all.Options
+	all.given[given.name] = given
 	value := strings.ToLower(given.value)
 	choose := func(want string, set map[string]func()) error {
 		if set[value] == nil {
@@ -31,8 +38,12 @@ func (p *parser) fileOption(o *sor.Options, given option) (known bool, err error
 	}
 	switch given.name {
 	case "format":
-		if o.Format, err = sor.ParseFormat(value); err != nil {
-			err = p.bad(given, "sor, csv, json or xlsx", "")
+		if inArray, ok := jsonLayouts[value]; ok {
+			o.Format, o.SQL.InArray = sor.JSON, inArray
+		} else if value == "auto" {
+			o.Format = sor.Any
+		} else if o.Format, err = sor.ParseFormat(value); err != nil {
+			err = p.bad(given, "sor, csv, json or xlsx", "JSON also has array, newline_delimited, unstructured and auto")
 		}
 	case "delimiter", "delim", "sep":
 		if given.value == "" || strings.ContainsAny(given.value, "\"\n\r") {
@@ -108,6 +119,8 @@ func (p *parser) fileOption(o *sor.Options, given option) (known bool, err error
 		var with bool
 		if with, err = p.flag(given, ""); with {
 			o.FileColumn = "filename"
+		} else if err != nil && p.isString(given.of) && given.value != "" {
+			o.FileColumn, err = given.value, nil
 		}
 	case "on_error":
 		err = choose("skip or fail", map[string]func(){"skip": func() { o.OnError = sor.SkipRow }, "fail": func() { o.OnError = sor.FailLoad }})
@@ -124,7 +137,7 @@ func (p *parser) fileOption(o *sor.Options, given option) (known bool, err error
 			o.Sample = int(n)
 		}
 	default:
-		return false, nil
+		return p.duckDBOption(&o.SQL, given)
 	}
 	return true, err
 }
@@ -173,21 +186,33 @@ func isFromNode(name string) bool {
 	return strings.EqualFold(name, "from_node") || strings.EqualFold(name, "from_all")
 }
 
-// readOptions reads the options of READ_CSV and the like into t, from token lo to the closing
+// readOptions reads the options of a function such as READ_CSV into t, from token lo to the closing
 // parenthesis.
-func (s *source) readOptions(t *ast.Source, lo, end int) error {
+func (s *source) readOptions(t *ast.Source, function string, lo, end int) error {
 	p := &parser{source: s, i: lo, end: end + 1}
-	return p.options("read_csv('file', option = value, …)", func(given option) error {
+	all := fileOptions{&sor.Options{}, map[string]option{}}
+	err := p.options("read_csv('file', option = value, …)", func(given option) error {
 		if isFromNode(given.name) {
 			set, err := p.flag(given, "")
 			t.FromNode = t.FromNode || set
 			return err
 		}
-		t.Options = cmp.Or(t.Options, &sor.Options{})
-		known, err := p.fileOption(t.Options, given)
+		if strings.Contains(function, "PARQUET") && !keywordIn(given.name, "filename", "union_by_name", "hive_partitioning") {
+			return p.errorf(given.at, parquetOptionsHint, "%s has no option %s", function, p.value(given.at))
+		}
+		t.Options = all.Options
+		known, err := p.fileOption(all, given)
 		if !known {
 			return p.errorf(given.at, readOptionsHint, "unknown option %s", p.value(given.at))
 		}
 		return err
 	})
+	if err != nil {
+		return err
+	}
+	isList := p.raw(lo-2) == "]" // what ends before the comma
+	if isList && all.SQL.UnionByName == readoptions.No {
+		return p.errorf(all.given["union_by_name"].at, "leave out union_by_name, or write a pattern for the files", "the files of a list always have the columns of all")
+	}
+	return p.settleOptions(all, formatOfFunction(function), false)
 }

@@ -164,6 +164,11 @@ func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
 	if e.Options != nil && e.Options.Logical != nil {
 		r = inDeclaredShapes(r, e.Options.Logical)
 	}
+	if e.Options != nil && e.Options.SQL.HasFormats() {
+		if r, err = b.withTimeFormats(r, t, e.Options, at); err != nil {
+			return nil, err
+		}
+	}
 	return r.as(aliasOf(e, baseName(name))), b.charge(at, len(t.Fields()))
 }
 

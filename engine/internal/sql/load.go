@@ -30,7 +30,11 @@ func (p *parser) load() (Statement, error) {
 		if !p.acceptKind(open) {
 			return nil, p.expected("( after WITH", loadUsage)
 		}
-		if err := p.options(loadUsage, func(o option) error { return p.loadOption(st, o) }); err != nil {
+		all := fileOptions{&st.Options, map[string]option{}}
+		if err := p.options(loadUsage, func(o option) error { return p.loadOption(st, all, o) }); err != nil {
+			return nil, err
+		}
+		if err := p.settleLoad(st, all); err != nil {
 			return nil, err
 		}
 	}
@@ -83,8 +87,7 @@ func (p *parser) loadColumns(o *sor.Options) ([]sor.Column, error) {
 const loadOptionsHint = readOptionsHint + "; and from=bytes, len=bytes, from_node=true|false, from_all=true|false and append=true|false"
 
 // loadOption sets an option.
-func (p *parser) loadOption(st *Load, given option) error {
-	o := &st.Options
+func (p *parser) loadOption(st *Load, o fileOptions, given option) error {
 	known, err := p.fileOption(o, given)
 	if known {
 		return err

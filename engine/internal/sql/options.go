@@ -10,6 +10,9 @@ type option struct {
 	of    int    // token of the value, or else of the name
 }
 
+// listOptions has the options whose value is a list in brackets.
+var listOptions = wordSet("names", "column_names")
+
 // options reads options up to the closing parenthesis: name, name value or name=value, with commas
 // between them. It calls set for each.
 func (p *parser) options(usage string, set func(option) error) error {
@@ -32,6 +35,14 @@ func (p *parser) options(usage string, set func(option) error) error {
 		case p.i < p.end && (p.isName(p.i) || p.kind(p.i) == stringLit || p.kind(p.i) == number):
 			o.value, o.of = p.value(p.i), p.i
 			p.i++
+		case p.i+1 < p.end && p.isOp(p.i, "-") && p.kind(p.i+1) == number:
+			o.value, o.of = "-"+p.value(p.i+1), p.i
+			p.i += 2
+		case p.i < p.end && p.kind(p.i) == bracket && listOptions[o.name]:
+			o.value, o.of = "a list", p.i
+			p.i = p.skip(p.i)
+		case p.i < p.end && p.kind(p.i) == bracket:
+			return p.errorf(p.i, "", "option %s takes no list", o.name)
 		case p.i < p.end && p.kind(p.i) == brace:
 			o.of = p.i
 			o.value, p.i = p.columnList(p.i), p.skip(p.i)

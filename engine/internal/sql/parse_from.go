@@ -154,18 +154,14 @@ func (p *queryParser) reader(t *ast.Source) {
 		c := &ast.Call{Span: ast.Span{Lo: p.i - 2, Hi: end}, Name: name}
 		if p.appendExpr(&c.Args); p.i != end {
 			p.expectKind(comma)
-			p.check(p.readOptions(t, p.i, end))
+			p.check(p.readOptions(t, name, p.i, end))
 		}
 		t.Of, p.i = c, end+1
 		return
-	case files && more && (!strings.Contains(name, "PARQUET") || isFromNode(p.raw(next+1)) && end <= next+4):
-		p.check(p.readOptions(t, next+1, end))
+	case files && more:
+		p.check(p.readOptions(t, name, next+1, end))
 	case !files || next != end:
-		hint := "write FROM 'file', or LOAD 'file' INTO t WITH (…), which has options"
-		if p.kind(p.i) == stringLit && more {
-			hint = "such a file needs no options: write FROM " + p.raw(p.i)
-		}
-		p.fail(p.i, hint, "%s takes only the name of a file", name)
+		p.fail(p.i, "write FROM 'file', or LOAD 'file' INTO t WITH (…), which has options", "%s takes only the name of a file", name)
 	}
 	if p.acceptKind(bracket) {
 		t.Of = p.files(t)

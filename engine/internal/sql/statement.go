@@ -89,6 +89,10 @@ type Copy struct {
 	// PartitionBy has the columns whose values name the directories of the files. If there are any,
 	// Path is that of a new directory for them.
 	PartitionBy []Ref
+	// Overwrites lets that directory exist. New files replace those with their names.
+	Overwrites bool
+	// DateFormat and TimestampFormat are formats of STRFTIME for such columns, or "".
+	DateFormat, TimestampFormat string
 }
 
 // Properties implements Statement.

@@ -53,10 +53,16 @@ func (r *Result) export(ctx context.Context, st *sql.Copy) (rows int64, err erro
 		return r.upload(ctx, st, o)
 	}
 	if st.PartitionBy != nil {
-		return rows, newDirectory(st.Path.Name, 0o777, func(temp string) error {
+		write := func(temp string) error {
 			rows, err = (&partitions{Result: r, copy: st, options: o, create: createIn(temp)}).write()
 			return err
-		})
+		}
+		if st.Overwrites {
+			err = intoDirectory(st.Path.Name, write)
+		} else {
+			err = newDirectory(st.Path.Name, 0o777, write)
+		}
+		return rows, err
 	}
 	if o.Sheet != "" && !destination.InPlace(st.Path.Name) {
 		if other := otherSheet(ctx, st.Path.Name, o.Sheet); other != "" {
@@ -110,7 +116,7 @@ func (r *Result) upload(ctx context.Context, st *sql.Copy, o format.Options) (ro
 	if err != nil {
 		return 0, err
 	}
-	if st.PartitionBy != nil && store.HasFiles(ctx, address) {
+	if st.PartitionBy != nil && !st.Overwrites && store.HasFiles(ctx, address) {
 		return 0, errors.New("it has files already")
 	}
 	temp, err := tempfile.SpaceOf(ctx, "").CreateTemp()

@@ -373,6 +373,9 @@ func (s *statement) copyRows(st *sql.Copy, end func()) (*Result, error) {
 	} else {
 		n, err = s.boundScan(st.Table)
 	}
+	if err == nil && (st.DateFormat != "" || st.TimestampFormat != "") {
+		n, err = inTimeFormats(st, n)
+	}
 	if err == nil && st.PartitionBy != nil {
 		n, err = s.byPartition(st, n)
 	}

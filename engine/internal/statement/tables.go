@@ -188,6 +188,9 @@ func (s *Tables) NodeFile(ctx context.Context, written string, o *sor.Options) (
 	return s.file(ctx, objstore.Parse(written), o, s.noNodeFiles)
 }
 
+// HasPartitionColumn reports whether directories give a file of the statement such a column.
+func (s *Tables) HasPartitionColumn(name string) bool { return s.files.HasPartitionColumn(name) }
+
 func (s *Tables) file(ctx context.Context, address objstore.Address, o *sor.Options, refusal error) (plan.Table, error) {
 	if refusal != nil {
 		return nil, fmt.Errorf("file %s: %w", address, refusal)

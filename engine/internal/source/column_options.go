@@ -1,0 +1,98 @@
+package source
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/sor"
+)
+
+// columnOptions returns those options of f that change the table of Parquet or Arrow files, or nil
+// if none does. Only then is it the table that other nodes would open.
+func (f fileSet) columnOptions() *sor.Options {
+	given := f.loadOptions()
+	o := &sor.Options{FileColumn: given.FileColumn}
+	if given.SQL.UnionByName == readoptions.No {
+		o.SQL.UnionByName = readoptions.No
+	}
+	if f.changesPartitions() {
+		o.SQL.Partitions = given.SQL.Partitions
+	}
+	if o.FileColumn == "" && o.SQL.UnionByName == readoptions.Default && o.SQL.Partitions == readoptions.Default {
+		return nil
+	}
+	return o
+}
+
+// changesPartitions reports whether the options give f other partition columns than it has by
+// default.
+func (f fileSet) changesPartitions() bool {
+	choice := f.loadOptions().SQL.Partitions
+	return choice == readoptions.No || choice == readoptions.Yes && load.PartitionsOf(f.path) == nil
+}
+
+// needsOneReader reports whether text files have options that a node which reads a range of them
+// does not follow.
+func (f fileSet) needsOneReader() bool {
+	o := f.loadOptions().SQL
+	return o.ChecksFields() || f.changesPartitions()
+}
+
+// unitesColumns reports whether a query asks for the columns of all of several text files. The
+// first file is then no sample of the others.
+func (f fileSet) unitesColumns() bool {
+	return f.loadOptions().SQL.UnionByName == readoptions.Yes && len(sor.Files(f.path)) > 1
+}
+
+// HasPartitionColumn reports whether directories give one of the files a column with this name.
+func (s *Files) HasPartitionColumn(name string) bool {
+	return slices.ContainsFunc(s.files, func(f *file) bool {
+		if f.partitions == nil { // only text files have them at hand
+			return f.findPartitions().Has(name)
+		}
+		return f.partitions.Has(name)
+	})
+}
+
+func (f fileSet) findPartitions() *format.Partitions {
+	return load.Found(f.path, nil).With(f.how).Partitions
+}
+
+// columnsOf returns the Parquet or Arrow files that t stands for, or nil.
+func columnsOf(t Table) *load.ColumnFile {
+	if shared, ok := t.(*sharedColumns); ok {
+		return shared.ColumnFile
+	}
+	columns, _ := t.(*load.ColumnFile)
+	return columns
+}
+
+// unitWarnings returns a warning for each name of a column of durations whose unit differs among
+// the tables of a statement, such as those of read_parquet(['a', 'b']).
+func (s *Files) unitWarnings() (warnings []string) {
+	type origin struct{ unit, file string }
+	first, warned := map[string]origin{}, map[string]bool{} // by the name in lower case
+	for _, f := range s.files {
+		columns := columnsOf(f.table)
+		if columns == nil || len(s.files) < 2 {
+			continue
+		}
+		own := format.DurationUnits(columns.Reader)
+		for _, name := range slices.Sorted(maps.Keys(own)) {
+			key := strings.ToLower(name)
+			if other, ok := first[key]; !ok {
+				first[key] = origin{own[name], f.name()}
+			} else if other.unit != own[name] && !warned[key] {
+				warned[key] = true
+				warnings = append(warnings, fmt.Sprintf("column %s counts %s in %s, and %s in %s; a pattern for the files reads them in one unit",
+					name, other.unit, other.file, own[name], f.name()))
+			}
+		}
+	}
+	return warnings
+}
