@@ -61,8 +61,12 @@ func HasPlace(s string) bool {
 	return ok || IsBeginning(s) || Infinity(s) != ""
 }
 
-// IsMissing reports whether s is a usual word for a missing value, in upper or lower case.
+// IsMissing reports whether s is a usual word for a missing value, in upper or lower case. It may
+// have blanks around it, as a time may.
 func IsMissing(s string) bool {
+	if s != "" && s[0]-'0' > 9 && (s[0] <= ' ' || s[len(s)-1] <= ' ') {
+		s = strings.Trim(s, " \t")
+	}
 	var lower [7]byte
 	if s == "" || len(s) > len(lower) || s[0]-'0' <= 9 {
 		return false

@@ -33,7 +33,7 @@ type Notes struct {
 
 // Sample counts the next value of the chunk, and reports whether more are wanted.
 func (n *Notes) Sample(s string) (more bool) {
-	if s == "" || n.Seen == SampleSize || IsMissing(s) || Infinity(s) != "" || strings.HasPrefix(s, "0000-00-00") {
+	if strings.TrimLeft(s, " \t") == "" || n.Seen == SampleSize || IsMissing(s) || Infinity(s) != "" || strings.HasPrefix(s, "0000-00-00") {
 		return n.Seen < SampleSize
 	}
 	if n.Seen++; s[0]-'0' <= 9 && n.sampleClock(s) {

@@ -20,7 +20,7 @@ var (
 	// SkipUnplaced is for comparisons, MIN and MAX: n/a is before and after no time.
 	SkipUnplaced = newSkip("PLACED TIME", CheckPlaced, func(s string) bool { return !times.HasPlace(s) })
 	// SkipMissing is for COUNT.
-	SkipMissing = newSkip("PRESENT TIME", CheckPresent, times.IsMissing)
+	SkipMissing = newSkip("PRESENT TIME", CheckPresent, func(s string) bool { return times.IsMissing(s) || IsBlank(s) })
 )
 
 func newSkip(name string, check Check, drops func(string) bool) *Skip {

@@ -55,15 +55,29 @@ func lostTypes(w *cluster.Writer, fields []column.Field) []string {
 // LostTypes returns a warning if the table is stored without some of its types.
 func (t *Writer) LostTypes() []string { return lostTypes(t.w, t.fields) }
 
-// invalidTimes returns a warning for each column of times in which the new chunks of w have a
-// string that is not a time.
+// invalidTimes returns warnings for the columns of times in which the new chunks of w have a string
+// that is not a time. Columns with the same string share one.
 func invalidTimes(w *cluster.Writer, fields []column.Field, chunks int, stats func(chunk, col int) column.Stats) (warnings []string) {
+	var odd []string                // the string of each warning
+	others := map[string][]string{} // further columns that have it
 	for col, k := range w.Kinds() {
 		for c := 0; k.Of.IsTime() && c < chunks; c++ {
-			if n := stats(c, col).Times; n != nil && n.Odd != "" {
-				warnings = append(warnings, fmt.Sprintf("column %s: %s is no %s, and stays as it is", fields[col].Name, n.Odd, k.Of))
+			n := stats(c, col).Times
+			if n == nil || n.Odd == "" {
+				continue
+			}
+			if names, ok := others[n.Odd]; ok {
+				others[n.Odd] = append(names, fields[col].Name)
 				break
 			}
+			odd, others[n.Odd] = append(odd, n.Odd), nil
+			warnings = append(warnings, fmt.Sprintf("column %s: %s is no %s, and stays as it is", fields[col].Name, n.Odd, k.Of))
+			break
+		}
+	}
+	for i, s := range odd {
+		if names := others[s]; names != nil {
+			warnings[i] += "; likewise in " + strings.Join(names, ", ")
 		}
 	}
 	return warnings
