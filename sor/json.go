@@ -53,13 +53,31 @@ func isJSON(text []byte) bool {
 func trimStart(text []byte) []byte { return bytes.TrimLeft(text, " \t\r\n") }
 
 // isMultiline reports whether the objects of a text are not one per line: they are in an array,
-// several are on the first line, or one of them continues after its line.
+// several are on the first line, one of them continues after its line, or lines end with \r.
 func isMultiline(text []byte) bool {
 	text = trimStart(text)
+	if hasBareReturns(text) {
+		return true
+	}
 	for bytes.HasPrefix(text, []byte("{}")) { // shows nothing
 		text = trimStart(text[2:])
 	}
 	return len(text) > 0 && text[0] == '[' || hasOpenObjects(text, true, len(text) < headBytes)
+}
+
+// hasBareReturns reports whether a carriage return without a line feed comes before an object, or
+// after the bracket that opens the first.
+func hasBareReturns(text []byte) bool {
+	for first := true; ; first = false {
+		line, rest, found := bytes.Cut(text, []byte{'\r'})
+		text = bytes.TrimLeft(rest, " \t\r")
+		if !found || len(text) == 0 {
+			return false
+		}
+		if text[0] == '{' || first && text[0] != '\n' && string(trimBlanks(line)) == "{" {
+			return true
+		}
+	}
 }
 
 // hasOpenObjects reports whether an object of a text continues after its line. first says that the

@@ -37,7 +37,7 @@ type objectReader struct {
 	inside uint64 // all ones if the next byte is in quotes
 	escape bool   // the next byte follows a backslash
 	masks  []kernel.Masks
-	slash  []kernel.Masks
+	slash  []kernel.Masks // Open has the backslashes, and Close the carriage returns
 }
 
 // objectReadBytes is the text that an objectReader reads at a time.
@@ -109,8 +109,9 @@ func (o *objectReader) add(n int) error {
 	words := (n + 63) / 64
 	kernel.FindMasks(o.masks[:words], o.buf, '{', '}')
 	slashes := o.escape || bytes.IndexByte(o.buf[:n], '\\') >= 0
-	if slashes {
-		kernel.FindMasks(o.slash[:words], o.buf, '\\', '\\')
+	returns := bytes.IndexByte(o.buf[:n], '\r') >= 0
+	if slashes || returns {
+		kernel.FindMasks(o.slash[:words], o.buf, '\\', '\r')
 	}
 	from := 0 // of the text that is not written yet
 	for i := range words {
@@ -128,6 +129,9 @@ func (o *objectReader) add(n int) error {
 			open = m.Line & in & after
 		}
 		o.inside = uint64(int64(in) >> 63)
+		for blanks := o.slash[i].Close &^ in; returns && blanks != 0; blanks &= blanks - 1 {
+			o.buf[64*i+bits.TrailingZeros64(blanks)] = ' '
+		}
 		for marks := (m.Open|m.Close)&^in | torn; marks != 0; marks &= marks - 1 {
 			at := 64*i + bits.TrailingZeros64(marks)
 			switch {
