@@ -115,7 +115,7 @@ func (c csvFiles) detect(ctx context.Context, f *Input) (own *reader, order []in
 			names = l.Names
 		}
 		switch order = positions(want.Names, l.Names); {
-		case want.Names == nil && o.Header == AnyHeader && (l.Header != nil || positions(c.top, l.Names) != nil):
+		case want.Names == nil && o.Header == AnyHeader && (l.Header != nil && l.Doubts == nil || positions(c.top, l.Names) != nil):
 			return nil, nil, errHasHeader
 		case order != nil, want.Names == nil && l.Names == nil && (l.Width == want.Width || i == len(tries)-1):
 			if order == nil && names != nil && o.Header == AnyHeader && c.wordy && c.headerWarnings == nil {
@@ -180,11 +180,7 @@ func (c csvFiles) add(ctx context.Context, f *Input, own *reader, order []int) (
 		f, skip = f.as(func(r io.Reader) io.Reader { return newRearranger(ctx, r, own, want, order) }), 0
 	}
 	c.files, c.skips, c.latin = append(c.files, f), append(c.skips, skip), c.latin || l.Latin
-	c.totals = append(c.totals, func() Totals {
-		t := own.totals
-		t.File = name
-		return t
-	})
+	c.totals = append(c.totals, func() []Totals { return own.totals.found(name) })
 	return nil
 }
 

@@ -15,10 +15,10 @@ import (
 // with a line break.
 type joined struct {
 	files          []*Input
-	skips          []int64         // lengths of their headers
-	latin          bool            // see Layout.Latin
-	headerWarnings []Problem       // about the header of a file
-	totals         []func() Totals // of each file of a CSV, when it has been read
+	skips          []int64           // lengths of their headers
+	latin          bool              // see Layout.Latin
+	headerWarnings []Problem         // about the header of a file
+	totals         []func() []Totals // of each file of a CSV, when it has been read
 
 	mu     sync.Mutex // for a stream, whose starts become known while it is read
 	starts []int64    // offsets of the files
@@ -124,7 +124,7 @@ func (j *joined) place() error {
 func (j *joined) complete(r *Report) {
 	r.Latin, r.Problems = j.latin, append(r.Problems, j.headerWarnings...)
 	for _, t := range j.totals {
-		r.Totals = append(r.Totals, t().found()...)
+		r.Totals = append(r.Totals, t()...)
 	}
 	if r.Invalid > 0 {
 		r.InvalidFile, r.InvalidLine = j.files[j.at(r.invalidAt)].name, 0

@@ -6,10 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/internal/times"
 )
 
 // headRows is the number of rows from which a read detects the layout.
@@ -23,6 +21,7 @@ type head struct {
 	width int    // fields in most rows
 	// returns says that some of their lines end with \r.
 	returns bool
+	skipped int // lines of the file before text
 }
 
 // headField is a value of the first rows.
@@ -32,10 +31,39 @@ type headField struct {
 	missing bool // the text is a NULL marker for numbers, such as n/a
 	torn    bool // it begins or ends within quotes
 	loose   bool // it begins with a quote, but is not in quotes
+
+	indented bool // a blank stands before it
 }
 
 // newHead splits the first rows of text at a delimiter.
-func newHead(text []byte, delimiter byte) head { return splitRows(text, delimiter, headRows) }
+func newHead(text []byte, delimiter byte) head {
+	h := splitRows(text, delimiter, headRows)
+	if h.width == 1 && len(h.rows) < headRows {
+		h.width = h.widthAboveNotes()
+	}
+	return h
+}
+
+// widthAboveNotes returns the width of a table that has more lines of notes below it than rows, or
+// else 1.
+func (h *head) widthAboveNotes() int {
+	top := slices.IndexFunc(h.rows, func(r []headField) bool { return len(r) > 1 })
+	if top < 0 {
+		return 1
+	}
+	width := len(h.rows[top])
+	end := top + 1
+	for end < len(h.rows) && len(h.rows[end]) == width {
+		end++
+	}
+	if end-top < 2 || !slices.ContainsFunc(h.rows[end:], isSentence) {
+		return 1
+	}
+	if !h.apart(end) && !hasNoteMark(h.rows[end]) || !numbersBelow(h.rows[top:end]) && (top > 0 || !usual(h.rows[top])) {
+		return 1
+	}
+	return width
+}
 
 // splitRows splits up to limit rows of text at a delimiter.
 func splitRows(text []byte, delimiter byte, limit int) head {
@@ -55,6 +83,7 @@ func splitRows(text []byte, delimiter byte, limit int) head {
 			t := line[v.start:v.end]
 			row[i] = headField{text: string(trimBlanks(t)), value: f.parse(t, v.quoted), torn: !v.quoted && bytes.Count(t, []byte{'"'})%2 != 0}
 			row[i].loose = !v.quoted && bytes.HasPrefix(trimBlanks(t), []byte{'"'})
+			row[i].indented = !v.quoted && len(t) > 0 && isBlank(t[0])
 			if v.quoted {
 				row[i].text = string(f.unescape(nil, t))
 			}
@@ -63,7 +92,7 @@ func splitRows(text []byte, delimiter byte, limit int) head {
 			}
 		}
 		h.rows, h.lines = append(h.rows, row), append(h.lines, place)
-		if len(row) > 1 || !strings.HasPrefix(row[0].text, "#") {
+		if len(row) > 1 || !isComment(row) {
 			widths[len(row)]++
 		}
 	}
@@ -106,6 +135,20 @@ func separatorLine(text []byte) (delimiter byte, n int) {
 		return 0, 0
 	}
 	return name[4], min(len(line)+1, len(text))
+}
+
+// fenceLine returns the length of a first line that opens a code block of Markdown, or 0.
+func fenceLine(text []byte) int {
+	n := linesEnd(text, 1)
+	if !isFence(string(bytes.TrimSpace(text[:n]))) {
+		return 0
+	}
+	return n
+}
+
+// isFence reports whether a line is like ``` or ~~~csv, which enclose a code block of Markdown.
+func isFence(line string) bool {
+	return (strings.HasPrefix(line, "```") || strings.HasPrefix(line, "~~~")) && !strings.ContainsFunc(strings.TrimLeft(line, "`~ "), noLetter)
 }
 
 // ctrlA is the delimiter of Hive.
@@ -185,12 +228,12 @@ func (h *head) titles() int {
 		if len(r) == h.width && hasNames(names) && (numbersBelow(names) || i > 0 && h.hasTitles(i)) {
 			return i
 		}
-		if n := filled(r); n > h.width/2 && len(r) >= h.width && !strings.HasPrefix(r[0].text, "#") {
+		if n := filled(r); n > h.width/2 && len(r) >= h.width && !isComment(r) {
 			break
 		}
 	}
 	first := max(0, slices.IndexFunc(h.rows, func(r []headField) bool {
-		return filled(r) > 0 && (len(r) == h.width || !strings.HasPrefix(r[0].text, "#"))
+		return filled(r) > 0 && (len(r) == h.width || !isComment(r))
 	}))
 	if len(h.rows) > 0 && len(h.rows[first]) == 1 && h.width > 1 {
 		return -1
@@ -207,8 +250,7 @@ func (h *head) belowPreamble() int {
 	most, full := 0, 0  // values in a row above; rows without padding
 	named := false      // one of the rows may have the names
 	for i, r := range h.rows {
-		rows, n := h.rows[i:], filled(r)
-		apart := i > 0 && (filled(h.rows[i-1]) == 0 || h.lines[i-1].hi < h.lines[i].lo)
+		rows, n, apart := h.rows[i:], filled(r), h.apart(i)
 		switch {
 		case i == 0 || len(r) != h.width || n <= h.width/2 || full > 0 && !apart || !hasNames(rows):
 		case full > 0:
@@ -234,7 +276,7 @@ func (h *head) belowPreamble() int {
 // next two rows are complete.
 func (h *head) hasTitles(i int) bool {
 	for _, r := range h.rows[:i] {
-		if filled(r) > 1 && (filled(r) > h.width/2 || len(r) == h.width) || filled(r) == 1 && (r[0].text == "" || h.width == 2 && !strings.Contains(r[0].text, " ")) {
+		if filled(r) > 1 && (filled(r) > h.width/2 || len(r) == h.width) || filled(r) == 1 && (r[0].text == "" || h.width == 2 && !strings.Contains(r[0].text, " ") && !isFence(r[0].text)) {
 			return false
 		}
 	}
@@ -254,41 +296,64 @@ func filled(row []headField) (n int) {
 // names finds the header, unless the caller says that there are none. It returns the position of
 // the first row with values.
 func (h *head) names(l *Layout, given Header) (start int) {
-	row := 0
+	row, rival := 0, 0
 	if given == AnyHeader {
-		row = max(h.titles(), 0)
+		row, rival = h.headerRow()
 	}
 	if row > 0 {
 		start = h.lines[row-1].hi
 	}
 	rows := h.rows[row:]
-	l.Tail = h.width > 1 && !slices.ContainsFunc(rows, func(r []headField) bool { return len(r) >= h.width && r[h.width-1] != headField{} })
-	if given == NoHeader || len(rows) == 0 || given == AnyHeader && !hasNames(rows) {
+	l.Tail = h.width > 1 && !slices.ContainsFunc(rows, func(r []headField) bool {
+		return len(r) >= h.width && r[h.width-1] != headField{indented: r[h.width-1].indented}
+	})
+	if given == NoHeader || len(rows) == 0 {
 		return start
 	}
-	line, names, width := h.lines[row], rows[0], h.width
-	if l.Tail {
-		width--
-		names = names[:min(len(names), width)]
+	top, v := row, verdict{names: true, clear: true}
+	if given == AnyHeader {
+		v = judge(rows)
+		if v.names {
+			top = h.topOfHeader(row)
+		}
+		l.Doubts = h.doubtsAbove(top)
 	}
-	if len(names) == width-1 && !slices.ContainsFunc(rows[1:], func(r []headField) bool { return len(r) != h.width }) {
-		names = slices.Insert(slices.Clone(names), 0, headField{}) // R gives the names of rows none
+	switch {
+	case rival > 0:
+		l.Doubts = append(l.Doubts, h.doubtOnRival(row, rival))
+	case top < row:
+		l.Doubts = append(l.Doubts, h.doubtOnRows(top, row))
+	case v.close:
+		l.Doubts = append(l.Doubts, h.doubtOnRow(row, v))
 	}
-	for len(names) < width {
-		names = append(slices.Clip(names), headField{})
+	if !v.names {
+		return start
 	}
-	if l.Header = nil; len(names) > 1 && (given == WithHeader || usual(names) || numbersBelow(rows)) {
+	line, names := h.lines[row], h.fitted(h.namesIn(top, row), rows[1:], l.Tail)
+	if len(names) > 1 && (v.clear || v.close || usual(rows[0])) {
 		l.Header = bytes.Clone(bytes.TrimRight(h.text[line.lo:line.hi], "\r\n"))
 	}
-	var texts []string
-	for _, f := range names {
-		texts = append(texts, f.text)
-	}
-	l.Names = append(l.Names, uniqueNames(texts)...)
+	l.Names = append(l.Names, uniqueNames(names)...)
 	if len(rows) > 1 && isRule(rows[1]) {
 		return h.lines[row+1].hi
 	}
 	return line.hi
+}
+
+// fitted returns at least one name for each column of the rows below them. See Layout for tail.
+func (h *head) fitted(names []string, rows [][]headField, tail bool) []string {
+	width := h.width
+	if tail {
+		width--
+		names = names[:min(len(names), width)]
+	}
+	if len(names) == width-1 && !slices.ContainsFunc(rows, func(r []headField) bool { return len(r) != h.width }) {
+		names = slices.Insert(names, 0, "") // R gives the names of rows none
+	}
+	for len(names) < width {
+		names = append(names, "")
+	}
+	return names
 }
 
 // uniqueNames returns the names of columns for the texts of a header: c0, c1, … for empty ones,
@@ -317,149 +382,3 @@ func isRule(row []headField) bool {
 	}
 	return drawn
 }
-
-// hasNames reports whether the first of the rows is a header: text above other values, or text
-// that does not recur in its column.
-func hasNames(rows [][]headField) bool {
-	named, above, again := false, figuresBelow(rows, true), false
-	for i := range rows[0] {
-		head := &rows[0][i]
-		if !head.name() && !labels(rows, i) && !(head.value.Type == column.String && standsOut(rows, i)) {
-			return false
-		}
-		named = named || head.text != ""
-		again = again || head.text != "" && !above && recurs(rows, i)
-	}
-	return named && (!again || usual(rows[0]))
-}
-
-// usual reports whether one of the values is a usual name of a column.
-func usual(row []headField) bool {
-	return slices.ContainsFunc(row, func(f headField) bool { return usualNames[strings.ToLower(f.text)] })
-}
-
-// usualNames has common column names that are also values in lists of columns.
-var usualNames = setOf("attribute category code column column_name count data_type date description field field_name format id key label length name note " +
-	"notes number parameter property size status text time title type unit units value variable")
-
-// recurs reports whether the first value of column i is one of its other values, and they do not
-// all differ, as names in a list of columns do.
-func recurs(rows [][]headField, i int) bool {
-	const few = 5
-	seen, again, twice := map[string]bool{}, false, len(rows) <= few
-	for _, r := range rows[1:] {
-		if i < len(r) {
-			again = again || r[i].text == rows[0][i].text
-			twice = twice || seen[r[i].text]
-			seen[r[i].text] = true
-		}
-	}
-	return again && twice
-}
-
-// standsOut reports whether the first value of column i begins like a number, and the next one does
-// not.
-func standsOut(rows [][]headField, i int) bool {
-	for _, r := range rows[1:] {
-		if i < len(r) && r[i].text != "" {
-			return !r[i].numeric()
-		}
-	}
-	return numbersBelow(rows)
-}
-
-// numbersBelow reports whether a name in the first row stands above nothing but numbers,
-// amounts or times. Totals and notes below them do not count.
-func numbersBelow(rows [][]headField) bool { return figuresBelow(rows, false) }
-
-// figuresBelow is numbersBelow. mostly allows a word, such as "pending", for every three figures.
-func figuresBelow(rows [][]headField, mostly bool) bool {
-	if len(rows) == 0 {
-		return false
-	}
-columns:
-	for i := range rows[0] {
-		head, numbers, words := &rows[0][i], 0, 0
-		if !head.name() || head.text == "" || head.missing {
-			continue
-		}
-		period := head.isFigure() // Jan 2024 is a name above numbers, and a value above dates
-		for _, r := range rows[1:] {
-			switch {
-			case r[0] == rows[0][0] && slices.Equal(r, rows[0]): // the header again
-			case i >= len(r) || r[i].text == "" || r[i].missing:
-			case r[i].value.Valid && r[i].value.Type != column.String, !period && r[i].isFigure():
-				numbers++
-			case numbers > 0 && r[i].text != head.text && (filled(r) == 1 && len(rows[0]) > 1 || totalsLabel(r) >= 0):
-			case numbers > 0 && r[i].text != head.text && mostly:
-				words++
-			default:
-				continue columns
-			}
-		}
-		if numbers > 0 && numbers >= 3*words {
-			return true
-		}
-	}
-	return false
-}
-
-// labels reports whether the first value of column i begins like a number, and is a name: text
-// above numbers, or one of several years above nothing, or above numbers that are not all years.
-func labels(rows [][]headField, i int) bool {
-	head := &rows[0][i]
-	next := func(k int) bool { return k >= 0 && k < len(rows[0]) && rows[0][k].year() }
-	if !head.year() && head.value.Type != column.String || head.year() && !next(i-1) && !next(i+1) {
-		return false
-	}
-	numbers, others, years := 0, 0, 0
-	for _, r := range rows[1:] {
-		switch {
-		case i >= len(r) || !r[i].value.Valid || r[i].missing:
-		case head.year() && r[i].year():
-			years++
-		case r[i].value.Type == column.String:
-			others++
-		default:
-			numbers++
-		}
-	}
-	return numbers > others || head.year() && numbers+others+years == 0 && len(rows) > 1
-}
-
-// name reports whether the value may be the name of a column.
-func (f *headField) name() bool {
-	return f.text == "" || f.value.Valid && f.value.Type == column.String && !f.numeric()
-}
-
-// numeric reports whether the value begins like a number.
-func (f *headField) numeric() bool { return strings.ContainsRune("0123456789+-.", rune(f.text[0])) }
-
-// isFigure reports whether the value is not a word: a number or a BOOL, or an amount or a time in
-// any spelling, such as $1,250.00, 15-Jan-24 or 10:30.
-func (f *headField) isFigure() bool {
-	if f.value.Valid && f.value.Type != column.String {
-		return true
-	}
-	digits, letters := 0, 0
-	for _, c := range f.text {
-		if c >= '0' && c <= '9' {
-			digits++
-		} else if unicode.IsLetter(c) {
-			letters++
-		}
-	}
-	if digits == 0 || letters == 0 || f.numeric() && digits >= letters {
-		return digits > 0
-	}
-	_, dayFirst := times.Parse(f.text, times.DayFirst|times.ShortYears)
-	_, monthFirst := times.Parse(f.text, times.MonthFirst|times.ShortYears)
-	return dayFirst || monthFirst
-}
-
-// year reports whether the value is a recent year.
-func (f *headField) year() bool {
-	return f.value.Valid && f.value.Type == column.Int && isYear(f.value.Int)
-}
-
-func isYear(n int64) bool { return n >= 1800 && n <= 2200 }

@@ -52,7 +52,7 @@ func TestNamesOrValues(t *testing.T) {
 		"k,n\na,1\n\nx,y\nb,2\n":                                        "k STRING, n STRING; a|1; x|y; b|2",
 		"gas,at\ngas,10:30\ngas,11:00\n":                                "gas STRING, at STRING; gas|10:30; gas|11:00",
 		"EUR;paid\nEUR;1,50\nEUR;2,75\n":                                "EUR STRING, paid STRING; EUR|1,50; EUR|2,75",
-		"read,gas\n2024-02-01,gas\nEnd of list,\n":                      "read STRING, gas STRING; 2024-02-01|gas; End of list|NULL",
+		"read,gas\n2024-02-01,gas\nEnd of list,\n":                      "read STRING, gas STRING; 2024-02-01|gas",
 		"gas,Feb 1 2024\ngas,Feb 2 2024\n":                              "c0 STRING, c1 STRING; gas|Feb 1 2024; gas|Feb 2 2024",
 		"gas,open\ngas,2024-02-01\noil,open\n":                          "c0 STRING, c1 STRING; gas|open; gas|2024-02-01; oil|open",
 		"who,age,\nAnn,old,x\nBob,young,y\n":                            "who STRING, age STRING, c2 STRING; Ann|old|x; Bob|young|y",

@@ -59,6 +59,9 @@ type Layout struct {
 	Comments bool // blank lines of a CSV may have been comments
 	Comma    bool // the numbers of a CSV have a decimal comma
 	Encoded  bool `json:",omitempty"` // the caller has named the encoding of a CSV
+	Fenced   bool `json:",omitempty"` // a CSV begins as a code block of Markdown does
+
+	Doubts []string `json:",omitempty"` // warnings about the header of a CSV
 }
 
 // format returns the format of the rows, which have up to maxRow bytes.
@@ -133,9 +136,13 @@ func (rd *reader) detect(ctx context.Context) error {
 	}
 	text = rd.plain(text, below)
 	from := linesEnd(text, rd.o.CSV.Skip)
+	if n := fenceLine(text[from:]); n > 0 {
+		from, l.Fenced = from+n, true
+	}
 	_, n := separatorLine(text[from:])
 	from += n
 	h := newHead(text[from:], l.Delimiter)
+	h.skipped = bytes.Count(text[:from], []byte{'\n'})
 	if rd.o.notes != nil && len(h.rows) > 0 { // the text of a sheet needs no guesses
 		h.rows, h.width = h.rows[:1], len(h.rows[0])
 	}
@@ -157,6 +164,7 @@ func (rd *reader) plain(text, below []byte) []byte {
 		l.Delimiter = delimiterAfter(o.Separator)
 	}
 	rest := text[linesEnd(text, o.Skip):]
+	rest = rest[fenceLine(rest):]
 	if d, n := separatorLine(rest); n > 0 {
 		l.Delimiter, rest = cmp.Or(l.Delimiter, d), rest[n:]
 	}

@@ -119,6 +119,7 @@ func TestQuotesInParts(t *testing.T) {
 			other = strings.NewReplacer(`"`, "'", ",", "::")
 			written, o.Delimiter, o.CSV = other.Replace(written), 0, CSVOptions{Quote: "'", Separator: "::"}
 		}
+		o.CSV.Totals = keepTotals // a random line may look like a note
 		in := fromText(written)
 		if r.IntN(3) == 0 {
 			in = fromStream(written)

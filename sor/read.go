@@ -78,7 +78,7 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	}
 	rd.meter.finish()
 	if o.Schema == nil {
-		rd.report.Totals = rd.totals.found()
+		rd.report.Totals = rd.totals.found("")
 	}
 	if err := rd.locateProblems(ctx); err != nil {
 		return nil, nil, err
@@ -150,7 +150,7 @@ type reader struct {
 	sample *sample
 	spread bool // JSON objects span lines, as only a pass over all lines shows
 
-	totals Totals // its Row is "" if there are none; of a stream, it is known at the end
+	totals footer // of a stream, it is known at the end
 	end    int64  // see Schema.End
 
 	dictBytes atomic.Int64 // taken from the budget

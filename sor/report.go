@@ -51,6 +51,7 @@ type Report struct {
 
 	Totals      []Totals `json:",omitempty"` // one for each CSV file that ends with such a row
 	Sheets      []string `json:",omitempty"` // warnings about workbooks
+	Doubts      []string `json:",omitempty"` // warnings about the header of a CSV
 	Long        int64    `json:",omitempty"` // DECIMALs of Options.Logical with more than 15 digits
 	Invalid     int64    `json:",omitempty"` // rows of a CSV or JSON with bytes that are not of its encoding
 	InvalidLine int64    `json:",omitempty"` // of the first of these, from 1
@@ -171,10 +172,10 @@ func (r *Report) Warnings() []string {
 	return w
 }
 
-// TextWarnings returns those of the Warnings that are about workbooks, rows of totals,
-// separators of thousands and invalid bytes.
+// TextWarnings returns those of the Warnings that are about workbooks, headers, rows of totals,
+// notes, separators of thousands and invalid bytes.
 func (r *Report) TextWarnings() []string {
-	w := slices.Concat(r.Sheets, totalsWarnings(r.Totals, cmp.Or(r.options, csvOptions)))
+	w := slices.Concat(r.Sheets, r.Doubts, totalsWarnings(r.Totals, cmp.Or(r.options, csvOptions)))
 	if r.unclear != nil {
 		w = append(w, fmt.Sprintf("numbers such as 1.250 in %s were read as fractions; if the point separates thousands, write decimal = ',' in read_csv(…) "+
 			"or LOAD … WITH (…), and else decimal = '.'", strings.Join(r.unclear, ", ")))

@@ -18,7 +18,7 @@ type CSVOptions struct {
 	Decimal   string // "," if numbers have a decimal comma, "." for a point; with "" the values decide
 	Encoding  string // of the text; see Encodings
 	Skip      int    // lines to skip before the first row
-	// Totals says what becomes of a last row with a label such as Total, and of the notes below it:
+	// Totals says what becomes of a last row with a label such as Total, and of notes below the table:
 	// "keep" or "skip". With "" the values decide, and the Report says how.
 	Totals string
 }

@@ -27,7 +27,7 @@ type Schema struct {
 	Kinds    map[int]column.TextKind // as Report.Kinds; nil without Options.ForTable
 	Notes    []uint32                `json:",omitempty"` // on the spelling of the numbers in each column, if Kinds is set
 	Logical  map[int]string          `json:",omitempty"` // as Options.Logical, by the numbers of the columns
-	// End, if not 0, is the offset of a row of totals. Neither it nor the text after it has rows.
+	// End, if not 0, is the offset of a row of totals or of notes. No rows follow it.
 	End    int64    `json:",omitempty"`
 	Totals []Totals `json:",omitempty"` // as Report.Totals
 }
@@ -118,7 +118,7 @@ func (rd *reader) infer(ctx context.Context, first bool) (*Schema, error) {
 	return rd.sample.addKinds(o, &Schema{
 		Fields: fields, Typed: typed, All: o.Sample <= 0, First: first, Empty: empty,
 		Named:    len(o.Columns) > 0 || rd.layout.Format == CSV && rd.layout.Names != nil,
-		RowBytes: rd.sample.rowBytes(), Layout: *rd.layout, End: rd.end, Totals: rd.totals.found(),
+		RowBytes: rd.sample.rowBytes(), Layout: *rd.layout, End: rd.end, Totals: rd.totals.found(""),
 	}), nil
 }
 
@@ -172,7 +172,7 @@ func (s *Schema) check() error {
 func (s *Schema) report() *Report {
 	r := &Report{
 		Fields: s.Fields, Kinds: s.Kinds, Mismatches: make([]int64, len(s.Fields)), typed: s.Typed, all: s.All,
-		Totals: s.Totals, Repaired: s.Layout.repairs(),
+		Totals: s.Totals, Doubts: s.Layout.Doubts, Repaired: s.Layout.repairs(),
 	}
 	if len(s.Logical) > 0 {
 		r.Types = maps.Clone(s.Logical)

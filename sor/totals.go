@@ -12,15 +12,19 @@ import (
 	"unicode"
 	"unicode/utf8"
 	"unsafe"
+
+	"github.com/eau2db/eau2/column"
 )
 
-// Totals describes a row at the end of a CSV that has a label such as Total or Summe.
+// Totals describes a row at the end of a CSV that has a label such as Total or Summe, or notes
+// below the table.
 type Totals struct {
 	File   string // if there are several
 	Row    string // its text, shortened and in quotes
 	Kept   bool   // the values do not prove that it has totals, so it was read as a row
 	Footer int    // lines below it that belong to it, such as notes
 	Among  bool   // it was kept, and other such rows stand above it, or rows with values below it
+	Notes  bool   `json:",omitempty"` // it is the first of some notes, and has no totals
 }
 
 // The values of CSVOptions.Totals.
@@ -29,12 +33,18 @@ const (
 	skipTotals = "skip"
 )
 
-// found returns t, or nothing if it describes no row.
-func (t Totals) found() []Totals {
-	if t.Row == "" {
-		return nil
+// footer is what stands at the end of a CSV. A Row is "" if there is no such thing.
+type footer struct{ totals, notes Totals }
+
+// found returns what the footer has, with the name of its file if there are several.
+func (f footer) found(file string) (all []Totals) {
+	for _, t := range []Totals{f.totals, f.notes} {
+		if t.Row != "" {
+			t.File = file
+			all = append(all, t)
+		}
 	}
-	return []Totals{t}
+	return all
 }
 
 const csvOptions = "in read_csv(…) or LOAD … WITH (…)"
@@ -43,7 +53,7 @@ const csvOptions = "in read_csv(…) or LOAD … WITH (…)"
 func totalsWarnings(all []Totals, where string) (warnings []string) {
 	for len(all) > 0 {
 		t, files := all[0], len(all)
-		all = slices.DeleteFunc(slices.Clone(all), func(o Totals) bool { return o.Kept == t.Kept && o.Among == t.Among })
+		all = slices.DeleteFunc(slices.Clone(all), func(o Totals) bool { return o.Kept == t.Kept && o.Among == t.Among && o.Notes == t.Notes })
 		row, footer := t.Row, ""
 		if t.File != "" {
 			row += " of " + t.File
@@ -55,7 +65,11 @@ func totalsWarnings(all []Totals, where string) (warnings []string) {
 			footer = fmt.Sprintf(" with %s below it", count(int64(t.Footer), "line"))
 		}
 		text := fmt.Sprintf("the last row %s has totals, and was left out%s; totals='keep' %s keeps it", row, footer, where)
-		if t.Among {
+		if t.Notes && t.Kept {
+			text = fmt.Sprintf("the line %s may be a note below the table, and counts as a row; totals='skip' %s leaves it out%s", row, where, footer)
+		} else if t.Notes {
+			text = fmt.Sprintf("the line %s is a note below the table, and was left out%s; totals='keep' %s keeps it", row, footer, where)
+		} else if t.Among {
 			text = fmt.Sprintf("the row %s may have totals or subtotals, and counts as a row; a WHERE must leave out all such rows", row)
 		} else if t.Kept {
 			text = fmt.Sprintf("the last row %s may have totals, and counts as a row; totals='skip' %s leaves it out%s", row, where, footer)
@@ -72,20 +86,22 @@ const (
 	tailBytes   = 64 << 10
 )
 
-// totalsFinder finds the row of totals of a CSV.
+// totalsFinder finds the row of totals of a CSV, and the notes below its table.
 type totalsFinder struct {
 	layout *Layout
 	skip   bool // the caller has said that there is one
+	sheet  bool // the text is that of a sheet, whose notes are left out already
 }
 
-// seeksTotals reports whether the text may end with a row of totals that has not been looked for
+// seeksTotals reports whether the text may end with totals or notes that have not been looked for
 // yet.
 func (rd *reader) seeksTotals() bool {
-	return rd.layout.Format == CSV && rd.layout.Width > 1 && rd.o.CSV.Totals != keepTotals && !rd.o.partial
+	l := rd.layout
+	return l.Format == CSV && (l.Width > 1 || l.Fenced || l.Names != nil) && rd.o.CSV.Totals != keepTotals && !rd.o.partial
 }
 
 func (rd *reader) totalsFinder() totalsFinder {
-	return totalsFinder{rd.layout, rd.o.CSV.Totals == skipTotals}
+	return totalsFinder{rd.layout, rd.o.CSV.Totals == skipTotals, rd.o.notes != nil}
 }
 
 // cutTotals makes a Source end before its row of totals.
@@ -122,7 +138,7 @@ func (rd *reader) withoutTotals(text io.Reader) io.Reader {
 type totalsReader struct {
 	r      io.Reader
 	finder totalsFinder
-	found  *Totals // set at the end of the text
+	found  *footer // set at the end of the text
 	ahead  bytes.Buffer
 	pos    int64 // bytes returned
 	err    error // of r
@@ -158,13 +174,30 @@ func (t *totalsReader) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// find returns the length of tail without a row of totals that is to be left out, and what the
-// caller must know about such a row. tail is the end of the text, from an offset on.
-func (f totalsFinder) find(tail []byte, offset int64) (end int, t Totals) {
+// find returns the length of tail without the totals and notes that are to be left out, and what
+// the caller must know about them. tail is the end of the text, from an offset on.
+func (f totalsFinder) find(tail []byte, offset int64) (end int, found footer) {
 	whole, from := offset <= f.layout.Start, bytes.IndexByte(tail, '\n')+1
 	if whole {
 		from = int(min(f.layout.Start-offset, int64(len(tail))))
 	}
+	end = len(tail)
+	if f.layout.Width > 1 {
+		end, found.totals = f.findTotals(tail, from, whole)
+	}
+	if f.sheet {
+		return end, found
+	}
+	n, notes := f.findNotes(tail[from:end])
+	if found.notes = notes; found.totals.Kept && from+n < end { // the label may be a part of a note
+		n, found.totals = f.findTotals(tail[:from+n], from, whole)
+		return n, found
+	}
+	return from + n, found
+}
+
+// findTotals is find for a row of totals in tail[from:]. whole says that this has all rows.
+func (f totalsFinder) findTotals(tail []byte, from int, whole bool) (end int, t Totals) {
 	if !hasTotalsWord(lastLines(tail[from:], footerLines)) {
 		return len(tail), t
 	}
@@ -189,12 +222,12 @@ func (f totalsFinder) find(tail []byte, offset int64) (end int, t Totals) {
 		if top == 0 || !proven && !(last && hasNumber) {
 			continue
 		}
-		found := Totals{Row: excerpt(bytes.TrimRight(h.text[h.lines[i].lo:h.lines[i].hi], "\r\n")), Footer: len(below)}
+		found := Totals{Row: h.excerpt(i), Footer: len(below)}
 		if last && (proven || f.skip && slices.IndexFunc(below, func(r []headField) bool { return totalsLabel(r) >= 0 }) < 0) {
 			if f.skip {
 				found = Totals{}
 			}
-			return from + h.lines[top-1].hi, found
+			return min(from+h.lines[top-1].hi, len(tail)), found
 		}
 		found.Kept, found.Among = true, !last || label < len(above) && above[label].labels
 		t = found
@@ -222,7 +255,10 @@ var totalsWords = setOf("total totals subtotal grandtotal sum summe gesamt gesam
 func noLetter(c rune) bool { return !unicode.IsLetter(c) }
 
 // hasTotalsWord is a quick test that rules out most texts.
-func hasTotalsWord(text []byte) bool {
+func hasTotalsWord(text []byte) bool { return hasWordOf(text, totalsWords) }
+
+// hasWordOf reports whether a text has one of some words, which are in lower case.
+func hasWordOf(text []byte, words map[string]bool) bool {
 	word := make([]byte, 0, 64) // it runs for each cell of a sheet, so it allocates nothing
 	for _, c := range unsafe.String(unsafe.SliceData(text), len(text)) {
 		switch {
@@ -230,13 +266,13 @@ func hasTotalsWord(text []byte) bool {
 			word = append(word, byte(c))
 		case unicode.IsLetter(c):
 			word = utf8.AppendRune(word, unicode.ToLower(c))
-		case len(word) > 0 && totalsWords[string(word)]:
+		case len(word) > 0 && words[string(word)]:
 			return true
 		default:
 			word = word[:0]
 		}
 	}
-	return totalsWords[string(word)]
+	return words[string(word)]
 }
 
 // totalsLabel returns the position of a value such as "Total:" or "Sum of all accounts", or -1.
@@ -272,6 +308,12 @@ func (f *headField) shape() valueShape {
 
 // amount returns the number in a value such as 1250, $1,250.00, 1.250,00 € or (20.25).
 func (f *headField) amount() (n float64, ok bool) {
+	switch {
+	case f.value.Valid && f.value.Type == column.Int:
+		return float64(f.value.Int), true
+	case !strings.ContainsAny(f.text, "0123456789"):
+		return 0, false
+	}
 	text := strings.Map(func(c rune) rune {
 		if unicode.IsSpace(c) || unicode.Is(unicode.Sc, c) || strings.ContainsRune("%')", c) {
 			return -1

@@ -63,7 +63,7 @@ func FuzzTotals(f *testing.F) {
 		finder := totalsFinder{layout: &Layout{Delimiter: ',', Width: 2, Start: 4}}
 		at := max(len(text)-tailBytes, 0)
 		n, want := finder.find(text[at:], int64(at))
-		var found Totals
+		var found footer
 		got, err := io.ReadAll(&totalsReader{r: iotest.HalfReader(bytes.NewReader(text)), finder: finder, found: &found})
 		if err != nil || !bytes.Equal(got, text[:at+n]) || found != want {
 			t.Errorf("%v, %d bytes and %v, want %d and %v", err, len(got), found, at+n, want)

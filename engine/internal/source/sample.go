@@ -82,7 +82,7 @@ func (c *Cache) sample(ctx context.Context, f fileSet, size int) *sample {
 	if fileformat.Uncompressed(name) != name {
 		s.textBytes *= 4
 	}
-	return &sample{Table: t, sampled: s, warnings: load.Warnings(f.name(), &sor.Report{Sheets: report.Sheets})}
+	return &sample{Table: t, sampled: s, warnings: load.Warnings(f.name(), &sor.Report{Sheets: report.Sheets, Doubts: report.Doubts})}
 }
 
 // sameKind reports whether a reader's kinds are the same. The order of dates is not up to it, and
