@@ -25,6 +25,11 @@ type archiveMember struct {
 	err    error                                        // why it cannot be read
 }
 
+// path returns the name in its plain form. Some programs for Windows write backslashes.
+func (m archiveMember) path() string {
+	return strings.TrimPrefix(path.Clean("/"+strings.ReplaceAll(m.name, `\`, "/")), "/")
+}
+
 // The limits of an archive.
 const (
 	maxMembers    = 100_000
@@ -196,7 +201,7 @@ func dataMembers(members []archiveMember) ([]archiveMember, error) {
 	var names []string
 	last := map[string]int{} // a later entry replaces an earlier one
 	for i, m := range members {
-		name := strings.TrimPrefix(path.Clean("/"+strings.ReplaceAll(m.name, `\`, "/")), "/")
+		name := m.path()
 		if err := checkMember(name); err != nil {
 			return nil, err
 		}

@@ -35,7 +35,7 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	if err := in.Unpack(ctx, o); err != nil {
 		return nil, nil, err
 	}
-	sheets, err := in.sheets(&o)
+	sheets, err := in.sheets(ctx, &o)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -3,7 +3,9 @@ package sor
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"fmt"
+	"io"
 	"slices"
 	"sort"
 
@@ -16,6 +18,7 @@ type sheet struct {
 	file   string
 	o      *Options
 	area   workbook.Range // that the caller has chosen
+	text   io.Closer      // the temporary file
 	out    *bufio.Writer
 	packed int64 // size of the workbook
 
@@ -24,14 +27,16 @@ type sheet struct {
 	held      []workbook.Row
 	heldBytes int
 
-	names   []string // nil until the table is found
-	columns []sheetColumn
-	places  []int          // by column of the sheet: 1 + its index in columns, or 0
-	table   workbook.Range // up to the last row written
-	header  int            // number of the row with the names, or of that above the first
-	bytes   int64
-	lines   int64
-	shifts  []lineShift
+	names    []string // nil until the table is found
+	columns  []sheetColumn
+	places   []int          // by column of the sheet: 1 + its index in columns, or 0
+	table    workbook.Range // up to the last row written
+	header   int            // number of the row with the names, or of that above the first
+	firstRow int            // number of the first row with values
+	rows     int64          // with values, so far
+	bytes    int64
+	lines    int64
+	shifts   []lineShift
 
 	above, below, beside, empty, errors, uncomputed cells
 	subtotals                                       subtotals
@@ -119,9 +124,27 @@ func (s *sheet) mayBeNote(row int, c workbook.Cell) bool {
 	return 2*col.alone < col.ofType[workbook.Text].n+1 && (len(s.held) > 0 || row > s.table.Bottom+1 || col.ofType[workbook.Text].n == 0)
 }
 
-// mayBeTotals reports whether a row is left out as one of totals if it is the last.
+// mayBeTotals reports whether a row is left out as one of totals if it is the last: a formula adds
+// up all rows of the table, and no number or date is typed in. A label that totalsFinder knows is
+// left to that. A column in which other rows add up, too, has rolling sums or subtotals.
 func (s *sheet) mayBeTotals(r workbook.Row) bool {
-	return s.area.Bottom == 0 && s.o.CSV.Totals != keepTotals && s.table.Bottom > s.header && isAutoSum(r)
+	if s.area.Bottom > 0 || s.o.CSV.Totals == keepTotals || s.table.Bottom == s.header || !slices.ContainsFunc(r.Cells, workbook.Cell.Sums) {
+		return false
+	}
+	end := r.Number // of the table
+	if len(s.held) > 0 {
+		end = s.held[0].Number
+	}
+	all := false
+	for _, c := range r.Cells {
+		if c.Type == workbook.Text && isTotalsLabel(c.Text) || c.Type != workbook.Text && !c.Formula {
+			return false
+		}
+		top, bottom := int(c.Terms.Top), int(c.Terms.Bottom)
+		covers := top <= s.firstRow && bottom >= s.table.Bottom && bottom < end && int64(c.Terms.Count) >= s.rows
+		all = all || covers && !s.columns[s.places[c.Column]-1].sums
+	}
+	return all
 }
 
 // end writes the remaining rows.
@@ -138,6 +161,7 @@ func (s *sheet) end() error {
 		}
 	}
 	s.below.addRows(s.release())
+	s.subtotals.end()
 	return s.out.Flush()
 }
 
@@ -150,8 +174,12 @@ func (s *sheet) write(r workbook.Row) error {
 			return err
 		}
 	}
-	if n, last := filledCells(r); n == 1 && last.Type == workbook.Text {
+	n, last := filledCells(r)
+	if n == 1 && last.Type == workbook.Text {
 		s.columns[s.places[last.Column]-1].alone++
+	}
+	if n > 0 {
+		s.firstRow, s.rows = cmp.Or(s.firstRow, r.Number), s.rows+1
 	}
 	if len(s.columns) > 1 && s.o.CSV.Totals != keepTotals {
 		s.subtotals.next(r)
@@ -183,6 +211,7 @@ func (s *sheet) writeLine(line []byte, row int) error {
 
 // appendCell appends the field for a cell of a column.
 func (s *sheet) appendCell(line []byte, row int, c workbook.Cell, to *sheetColumn) []byte {
+	to.sums = to.sums || c.Sums()
 	switch {
 	case len(c.Text) > 0 && string(c.Text) == s.o.CSV.Null:
 	case c.Type == workbook.Uncomputed:

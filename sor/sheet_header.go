@@ -15,34 +15,33 @@ import (
 // begin finds the table in the first rows, and writes them.
 func (s *sheet) begin() error {
 	rows := s.release()
+	var upper []workbook.Row // of a header of several rows
+	rival := 0
 	if s.area.Top == 0 && s.o.Header != NoHeader {
-		titles := loneTitles(rows)
-		h, index := headOfRows(rows[titles:])
-		titles += index[max(h.titles(), 0)]
-		titles += lowerHeader(rows[titles:])
-		if s.above.addRows(rows[:titles]); titles > 0 {
-			rows[titles] = withNamesAbove(rows[titles], rows[titles-1])
-		}
-		rows = rows[titles:]
+		var first int
+		first, rival = headerAmong(rows)
+		s.above.addRows(rows[:first])
+		upper, rows = upperRows(rows[:first], rows[first].Number), rows[first:]
 	}
 	var names workbook.Row
 	used := usedColumns(rows)
 	if s.header = rows[0].Number - 1; s.o.Header == WithHeader || s.o.Header == AnyHeader && beginsWithNames(rows) {
 		names, rows, s.header = rows[0], rows[1:], rows[0].Number
+	} else {
+		upper = nil
 	}
 	if s.o.Header == AnyHeader {
 		s.doubt = doubtOn(names, rows)
 	}
-	if s.choose(used, names); len(s.columns) > maxFields {
+	if rival > 0 && s.doubt == "" {
+		s.doubt = fmt.Sprintf("took row %d as the header, and row %d as values; skip = %d %s takes the names from that", s.header, rival, rival-1, sheetOptions)
+	}
+	header := slices.Concat(upper, []workbook.Row{names})
+	s.choose(used, header)
+	if len(s.columns) > maxFields {
 		return fmt.Errorf("the table in %s has more than %d columns: the option range chooses some", s.table, maxFields)
 	}
-	texts := make([]string, len(s.columns))
-	for _, c := range names.Cells {
-		if !isBlankCell(c) {
-			texts[s.places[c.Column]-1] = strings.Join(strings.Fields(string(c.Text)), " ")
-		}
-	}
-	s.names = uniqueNames(texts)
+	s.names = s.namesIn(header)
 	var line []byte
 	for _, name := range s.names {
 		line = append(appendQuoted(line, []byte(name)), ',')
@@ -54,10 +53,25 @@ func (s *sheet) begin() error {
 	return err
 }
 
+// headerAmong returns the position of the header, or of the first row with values. rival is the
+// number of a later row that may have the names instead, or 0.
+func headerAmong(rows []workbook.Row) (at, rival int) {
+	titles := loneTitles(rows)
+	rows = rows[titles:]
+	h, index := headOfRows(rows)
+	at = index[h.lowestOfHeader(max(h.titles(), 0))]
+	at += lowerHeader(rows[at:])
+	next, _ := slices.BinarySearch(index, at+1)
+	if upper := h.aboveSideNote(next - 1); upper >= 0 {
+		return titles + index[upper], rows[at].Number
+	}
+	return titles + at, 0
+}
+
 // choose chooses the columns of the table: all of a range, or else each run of used columns that
 // has a name. Without names, all runs count.
-func (s *sheet) choose(used []int, names workbook.Row) {
-	named, chosen := usedColumns([]workbook.Row{names}), []int(nil)
+func (s *sheet) choose(used []int, header []workbook.Row) {
+	named, chosen := usedColumns(header), []int(nil)
 	for col := s.area.Left; col > 0 && col <= s.area.Right; col++ {
 		chosen, used = append(chosen, col), nil
 	}
@@ -70,7 +84,7 @@ func (s *sheet) choose(used []int, names workbook.Row) {
 		}
 		used, n = used[n:], 0
 	}
-	s.table = workbook.Range{Left: chosen[0], Top: cmp.Or(names.Number, s.header+1), Right: chosen[len(chosen)-1], Bottom: s.header}
+	s.table = workbook.Range{Left: chosen[0], Top: cmp.Or(header[len(header)-1].Number, s.header+1), Right: chosen[len(chosen)-1], Bottom: s.header}
 	s.columns, s.places = make([]sheetColumn, len(chosen)), make([]int, s.table.Right+1)
 	s.subtotals.sums = make([]runningSum, len(s.places))
 	for i, col := range chosen {
@@ -156,18 +170,32 @@ func findCell(r workbook.Row, col int) (at int, ok bool) {
 	return slices.BinarySearchFunc(r.Cells, col, func(c workbook.Cell, col int) int { return c.Column - col })
 }
 
-// withNamesAbove completes the lower row of a header of two rows with the names that only the upper
-// one has, as cells merged over both do.
-func withNamesAbove(r, above workbook.Row) workbook.Row {
-	if n, _ := filledCells(above); n < 2 || above.Number != r.Number-1 {
-		return r
+// upperRows returns those of the rows above a header that may be a part of it.
+func upperRows(above []workbook.Row, header int) []workbook.Row {
+	top := len(above)
+	for up := 1; up < maxHeaderRows && top > 0; up++ {
+		if n, _ := filledCells(above[top-1]); n < 2 || above[top-1].Number != header-up {
+			break
+		}
+		top--
 	}
-	for _, c := range above.Cells {
-		if at, ok := findCell(r, c.Column); !ok && c.Type == workbook.Text {
-			r.Cells = slices.Insert(r.Cells, at, c)
+	return above[top:]
+}
+
+// namesIn returns the names of the columns in the rows of a header.
+func (s *sheet) namesIn(rows []workbook.Row) []string {
+	texts := make([][]string, len(rows))
+	for i, r := range rows {
+		texts[i] = make([]string, len(s.columns))
+		for _, c := range r.Cells {
+			n, _ := strconv.ParseInt(string(c.Text), 10, 64)
+			isName := i == len(rows)-1 || c.Type == workbook.Text || c.Type == workbook.Number && isYear(n)
+			if isName && c.Column < len(s.places) && s.places[c.Column] > 0 {
+				texts[i][s.places[c.Column]-1] = strings.Join(strings.Fields(string(c.Text)), " ")
+			}
 		}
 	}
-	return r
+	return uniqueNames(joinNames(texts))
 }
 
 // beginsWithNames reports whether the first row is a header: if it would be in a CSV, or if it has

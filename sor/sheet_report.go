@@ -53,6 +53,8 @@ type sheetColumn struct {
 	markers cells // text such as n/a, which is NULL among numbers
 	percent cells // text such as 15%
 	alone   int64 // text cells that are the only ones of their rows
+	blanks  bool  // some text cells look empty
+	sums    bool  // some formula adds up other rows of the column
 	notes   notes
 
 	unit  string   // of the first number that has one
@@ -76,6 +78,7 @@ func (c *sheetColumn) addNumber(row int, cell workbook.Cell) {
 // that numbers have a decimal comma.
 func (c *sheetColumn) addText(row int, cell workbook.Cell, comma bool) {
 	c.ofType[workbook.Text].add(row, cell)
+	c.blanks = c.blanks || isBlankCell(cell)
 	if bytes.HasSuffix(cell.Text, []byte("%")) {
 		c.percent.add(row, cell)
 	}
@@ -120,11 +123,13 @@ func (all sheets) report(r *Report, o *Options) {
 				"%s may have totals or subtotals, which sums count again; a WHERE must leave out all such rows, and totals = 'keep' %s says that they are meant",
 				t.describe("row"), sheetOptions)})
 		}
+		var ofColumns []columnWarning
 		for i, at := range positions(all[0].names, s.names) {
 			if i < len(r.Fields) && !o.unused(i) {
-				warnings = append(warnings, s.columns[at].warnings(r, i, o)...)
+				ofColumns = append(ofColumns, s.columns[at].warnings(r, i, o)...)
 			}
 		}
+		warnings = append(warnings, joinColumns(ofColumns)...)
 		for _, w := range warnings {
 			if files[w.topic]++; files[w.topic] == 1 && len(all) > 1 {
 				first = append(first, sheetWarning{w.topic, s.file + ": " + w.text})
@@ -178,16 +183,49 @@ func (s *sheet) warnings() (all []sheetWarning) {
 	return all
 }
 
+// columnWarning is a warning about one column of a sheet.
+type columnWarning struct {
+	column, text string
+	cause
+}
+
+// cause is the same for the warnings of several columns that one can stand for.
+type cause struct {
+	format string
+	row    int // of the first text in the column; 0 if any row is the same cause
+}
+
+// joinColumns returns one warning for each cause. It names all columns, and describes the first.
+func joinColumns(all []columnWarning) (joined []sheetWarning) {
+	var first []columnWarning
+	columns := map[cause][]column.Field{}
+	for _, w := range all {
+		if columns[w.cause] == nil {
+			first = append(first, w)
+		}
+		columns[w.cause] = append(columns[w.cause], column.Field{Name: w.column})
+	}
+	for _, w := range first {
+		text, alike := "column "+w.column+": "+w.text, columns[w.cause]
+		if len(alike) > 1 {
+			text += fmt.Sprintf("; likewise in %s: %s", count(int64(len(alike)-1), "other column"), namesOf(alike[1:]))
+		}
+		joined = append(joined, sheetWarning{fmt.Sprint(alike, w.format), text})
+	}
+	return joined
+}
+
 // warnings returns those about the column, which is number i in a report.
-func (c *sheetColumn) warnings(r *Report, i int, o *Options) (all []sheetWarning) {
+func (c *sheetColumn) warnings(r *Report, i int, o *Options) (all []columnWarning) {
 	f, kind := r.Fields[i], r.Kinds[i]
 	warn := func(format string, args ...any) {
-		all = append(all, sheetWarning{f.Name + format, "column " + f.Name + ": " + fmt.Sprintf(format, args...)})
+		all = append(all, columnWarning{f.Name, fmt.Sprintf(format, args...), cause{format, c.ofType[workbook.Text].bounds.Top}})
 	}
 	numbers, bools, dates, texts := &c.ofType[workbook.Number], &c.ofType[workbook.Bool], &c.ofType[workbook.Time], &c.ofType[workbook.Text]
 	realText := texts.n > c.markers.n
 	if c.markers.n > 0 && (f.Type != column.String || kind.IsNumber()) {
-		warn("read %s as NULL; all_varchar = true %s keeps text", c.markers.describe("text cell"), sheetOptions)
+		const format = "read %s as NULL; all_varchar = true %s keeps text"
+		all = append(all, columnWarning{f.Name, fmt.Sprintf(format, c.markers.describe("text cell"), sheetOptions), cause{format: format}})
 	}
 	if c.units[1].n > 0 {
 		warn("its formats show different units, %s and %s, but only the numbers are read", c.units[0].first, c.units[1].first)

@@ -3,7 +3,6 @@ package sor
 import (
 	"bytes"
 	"math"
-	"slices"
 	"strconv"
 
 	"github.com/eau2db/eau2/internal/workbook"
@@ -20,6 +19,10 @@ type subtotals struct {
 	// A label and its row count only if more numbers follow: a last one is for totalsFinder.
 	label    workbook.Cell
 	labelRow int
+
+	// Sums in a row with some other text count only if no numbers follow.
+	sum    workbook.Cell
+	sumRow int
 }
 
 // runningSum adds up the numbers of a column, without those in rows of totals.
@@ -36,16 +39,18 @@ func (s *runningSum) is(n float64) bool {
 // no text but sums, or if a label comes with sums or empty cells, or is a single word.
 func (t *subtotals) next(r workbook.Row) {
 	var label, sum workbook.Cell
+	sums := 0 // numbers that are the sum of three or more above them
 	numbers, texts, formula := make([]float64, 0, 16), false, false
 	for _, c := range r.Cells {
-		formula = formula || c.Sums
+		formula = formula || c.Sums()
 		if c.Type == workbook.Text && !isBlankCell(c) {
 			if texts = true; label.Column == 0 && isTotalsLabel(c.Text) {
 				label = c
 			}
 		} else if c.Type == workbook.Number {
 			n, _ := strconv.ParseFloat(string(c.Text), 64)
-			if numbers = append(numbers, n); sum.Column == 0 && (c.Sums || t.sums[c.Column].is(n)) {
+			sums += oneIf(t.sums[c.Column].terms > 2 && t.sums[c.Column].is(n))
+			if numbers = append(numbers, n); sum.Column == 0 && (c.Sums() || t.sums[c.Column].is(n)) {
 				sum = c
 			}
 		}
@@ -59,7 +64,12 @@ func (t *subtotals) next(r workbook.Row) {
 	if t.labelRow > 0 {
 		t.add(t.labelRow, t.label)
 	}
-	switch t.labelRow = 0; {
+	t.labelRow, t.sumRow = 0, 0
+	if !totals && texts && label.Column == 0 && sums == len(numbers) {
+		t.sum, t.sumRow = sum, r.Number
+		t.sum.Text = bytes.Clone(sum.Text)
+	}
+	switch {
 	case !totals:
 		t.filled, t.texts = filled, texts
 		for _, c := range r.Cells {
@@ -82,15 +92,15 @@ func (t *subtotals) next(r workbook.Row) {
 	}
 }
 
+// end is called after the last row.
+func (t *subtotals) end() {
+	if t.sumRow > 0 {
+		t.add(t.sumRow, t.sum)
+	}
+}
+
 // isTotalsLabel is totalsLabel for a cell.
 func isTotalsLabel(text []byte) bool {
 	const longest = 100
 	return len(text) <= longest && hasTotalsWord(text) && totalsLabel([]headField{{text: string(text)}}) == 0
-}
-
-// isAutoSum reports whether a row adds up columns by formulas, and has no label that totalsFinder
-// knows.
-func isAutoSum(r workbook.Row) bool {
-	return slices.ContainsFunc(r.Cells, func(c workbook.Cell) bool { return c.Sums }) &&
-		!slices.ContainsFunc(r.Cells, func(c workbook.Cell) bool { return c.Type == workbook.Text && isTotalsLabel(c.Text) })
 }

@@ -28,7 +28,7 @@ func (o *Options) wantsWorkbook() bool { return o.Format == XLSX || o.Sheet != "
 // isWorkbook reports whether a ZIP archive with these members is a workbook.
 func (in *Input) isWorkbook(members []archiveMember) bool {
 	has := func(name string) bool {
-		return slices.ContainsFunc(members, func(m archiveMember) bool { return strings.EqualFold(m.name, name) })
+		return slices.ContainsFunc(members, func(m archiveMember) bool { return strings.EqualFold(m.path(), name) })
 	}
 	return has("xl/workbook.xml") || has("_rels/.rels") && !has("xl/workbook.bin") && fileformat.OfName(in.name) == fileformat.Excel
 }
@@ -74,9 +74,9 @@ func (in *Input) convertSheet(ctx context.Context, o *Options) error {
 	if err != nil {
 		return err
 	}
+	s := &sheet{file: in.name, o: o, area: area, text: f, out: bufio.NewWriterSize(f, 64<<10), packed: in.source.Size()}
 	closeInput := in.close
-	in.close = func() error { return errors.Join(closeInput(), f.Close()) }
-	s := &sheet{file: in.name, o: o, area: area, out: bufio.NewWriterSize(f, 64<<10), packed: in.source.Size()}
+	in.close = func() error { return errors.Join(closeInput(), s.text.Close()) }
 	s.Sheet, err = workbook.Read(ctx, workbook.Request{File: io.NewSectionReader(in.source, 0, s.packed), Sheet: o.Sheet, Memory: o.Memory, Temp: temp}, s.add)
 	if err == nil {
 		err = s.end()
@@ -91,7 +91,7 @@ func (in *Input) convertSheet(ctx context.Context, o *Options) error {
 type sheets []*sheet
 
 // sheets returns nil unless the files are workbooks. Then it makes o the options for their text.
-func (in *Input) sheets(o *Options) (all sheets, err error) {
+func (in *Input) sheets(ctx context.Context, o *Options) (all sheets, err error) {
 	files := in.Files()
 	for _, f := range files {
 		if (f.sheet == nil) != (files[0].sheet == nil) {
@@ -111,7 +111,12 @@ func (in *Input) sheets(o *Options) (all sheets, err error) {
 			o.notes[i] |= s.columns[at].allNotes()
 		}
 	}
-	return all, nil
+	for i, columns := range all.blanksAmongTimes() {
+		if !o.AllText && err == nil {
+			err = files[i].clearBlanks(ctx, o, columns)
+		}
+	}
+	return all, err
 }
 
 // locate changes the line of a problem to the number of its row on the sheet.

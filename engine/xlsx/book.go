@@ -265,19 +265,33 @@ func (b *book) readStyles(x *scanner) {
 		switch string(name) {
 		case "numFmt":
 			id, code := x.attr("numFmtId"), x.attr("formatCode")
-			b.use(x, entryBytes+len(id)+2*len(code))
+			b.use(x, 4*entryBytes+len(id)+2*len(code))
 			custom[id] = parseFormat(code)
 		case "cellXfs":
-			for range x.elements {
-				f, ok := custom[string(x.raw("numFmtId"))]
-				if !ok {
-					f = builtIn(index(x.raw("numFmtId")))
-				}
-				b.use(x, entryBytes)
-				b.formats = append(b.formats, f)
-				x.skip()
-			}
+			b.readCellStyles(x, custom)
 		case "dxfs": // conditional formats have numbers of their own
+			x.skip()
+		}
+	}
+}
+
+// readCellStyles reads the list of styles. Cells refer to them by position, so of alternatives
+// exactly one must count: the last, which is the Fallback if there is one.
+func (b *book) readCellStyles(x *scanner, custom map[string]numberFormat) {
+	before := 0 // styles before the current alternatives
+	for name := range x.allElements {
+		switch string(name) {
+		case "AlternateContent":
+			before = len(b.formats)
+		case "Choice", "Fallback":
+			b.formats = b.formats[:before]
+		case "xf":
+			f, ok := custom[string(x.raw("numFmtId"))]
+			if !ok {
+				f = builtIn(index(x.raw("numFmtId")))
+			}
+			b.use(x, entryBytes)
+			b.formats = append(b.formats, f)
 			x.skip()
 		}
 	}

@@ -18,7 +18,11 @@ type numberFormat struct {
 	elapsed     bool   // it shows a duration, as [h]:mm does
 	code        string // a pattern such as 00000 or INV-000, with a zero byte for each digit
 	unit        string // the text around a number, such as € or kg
+
+	sections []section // of a format that shows times on some condition
 }
+
+func (f *numberFormat) isTime() bool { return f.date || f.clock || f.elapsed }
 
 // builtIn returns the format with a number that a workbook need not define. Those from 27 on depend
 // on the locale.
@@ -32,12 +36,14 @@ func builtIn(id int) (f numberFormat) {
 
 const maxFormat = 255 // as in Excel
 
-// parseFormat reads the first section of a format, which is for positive numbers.
-func parseFormat(s string) (f numberFormat) {
+// parseSection reads the first section of a format. more says that a semicolon and others follow.
+func parseSection(s string) (f section, others string, more bool) {
 	var marks, pattern []byte // all but the literal text; that text with the digits
 	var unit []byte
-	for i := 0; i < len(s) && s[i] != ';'; i++ {
+	for i := 0; i < len(s) && !more; i++ {
 		switch c, rest := s[i], s[i+1:]; c {
+		case ';':
+			others, more = rest, true
 		case '"':
 			text, _, _ := strings.Cut(rest, `"`)
 			pattern, unit, i = append(pattern, text...), append(unit, text...), i+len(text)+1
@@ -49,6 +55,7 @@ func parseFormat(s string) (f numberFormat) {
 			i += n
 		case '[': // a colour, a condition, a currency, a locale or a unit
 			text, _, _ := strings.Cut(rest, "]")
+			f.setCondition(text)
 			f.elapsed = f.elapsed || text != "" && strings.Trim(text, "hmsHMS") == ""
 			if i += len(text) + 1; len(text) > 1 && text[0] == '$' && text[1] != '-' {
 				symbol, _, _ := strings.Cut(text[1:], "-")
@@ -65,22 +72,28 @@ func parseFormat(s string) (f numberFormat) {
 		}
 	}
 	m := strings.ToLower(string(marks))
+	f.forText = strings.Contains(m, "@")
 	if len(m) > 1 && len(s) <= maxFormat && strings.Trim(m, "0") == "" {
-		return numberFormat{code: strings.TrimSpace(string(pattern))}
+		f.numberFormat = numberFormat{code: strings.TrimSpace(string(pattern))}
+		return f, others, more
 	}
 	f.unit = strings.Trim(string(unit), " \u00a0()+-")
 	whole, _, _ := strings.Cut(m, "s.0") // the fraction of a second has digits, too
 	if f.elapsed || strings.ContainsAny(whole, "0#?@") || strings.Contains(m, "general") {
-		return f
+		return f, others, more
 	}
 	f.clock = strings.ContainsAny(m, "hs")
 	f.date = strings.ContainsAny(m, "yd") || !f.clock && strings.Contains(m, "m")
-	return f
+	f.literal = !f.isTime()
+	return f, others, more
 }
 
 // appendNumber appends a stored number as a workbook.Cell has it.
 func (f *numberFormat) appendNumber(b, stored []byte, date1904 bool) (workbook.Type, []byte) {
-	isTime, from := f.date || f.clock || f.elapsed, len(b)
+	if f.sections != nil {
+		return f.appendBySection(b, stored, date1904)
+	}
+	isTime, from := f.isTime(), len(b)
 	if !isTime && isPlain(stored) {
 		return f.pad(append(b, stored...), from)
 	}

@@ -79,21 +79,24 @@ func (r *rowReader) readRow() {
 	}
 }
 
+// general is the format of the cells of a workbook without styles.
+var general numberFormat
+
 // readCell reads a c element. ok is false if it has only a style.
 func (r *rowReader) readCell(col int) (c workbook.Cell, ok bool) {
-	x, format, stored := r.x, numberFormat{}, byte('n')
+	x, format, stored := r.x, &general, byte('n')
 	c.Column = col
 	if style := index(x.raw("s")); style >= 0 && style < len(r.formats) {
-		format = r.formats[style]
+		format = &r.formats[style]
 	} else if len(r.formats) > 0 {
-		format = r.formats[0]
+		format = &r.formats[0]
 	}
 	if t := x.raw("t"); len(t) == 1 {
 		stored = t[0]
 	} else if len(t) > 1 { // str or inlineStr
 		stored = 't'
 	}
-	formula, found := false, false
+	found := false
 	r.value = r.value[:0]
 	for name := range x.elements {
 		switch string(name) {
@@ -102,8 +105,8 @@ func (r *rowReader) readCell(col int) (c workbook.Cell, ok bool) {
 		case "is":
 			r.value, found, stored = x.richText(r.value[:0]), true, 't'
 		case "f":
-			r.formula, formula = x.content(r.formula[:0]), true
-			c.Sums = sumsColumn(r.formula, col)
+			r.formula = x.content(r.formula[:0])
+			c.Formula, c.Terms = true, termsOf(r.formula, col, r.row.Number)
 		default:
 			x.skip()
 		}
@@ -114,9 +117,9 @@ func (r *rowReader) readCell(col int) (c workbook.Cell, ok bool) {
 		found = len(value) > 0
 	}
 	switch {
-	case !found, formula && r.stale && stored == 'n' && string(value) == "0": // XlsxWriter stores 0 for all
+	case !found, c.Formula && r.stale && stored == 'n' && string(value) == "0": // XlsxWriter stores 0 for all
 		c.Type = workbook.Uncomputed
-		return c, formula
+		return c, c.Formula
 	case stored == 's':
 		if i := index(value); i >= 0 && i < len(r.strings.ends) {
 			shared, err := r.strings.at(i)
@@ -138,22 +141,6 @@ func (r *rowReader) readCell(col int) (c workbook.Cell, ok bool) {
 	}
 	c.Text, c.Unit = r.text[from:], format.unit
 	return c, true
-}
-
-// sumsColumn reports whether a formula in a column is like SUM(B2:B9) or SUBTOTAL(9,B2:B9) in B, or
-// the SUBTOTAL(109,Sales[Units]) below a table.
-func sumsColumn(formula []byte, col int) bool {
-	args, ok := bytes.CutPrefix(formula, []byte("SUM("))
-	if !ok && bytes.HasPrefix(formula, []byte("SUBTOTAL(")) {
-		if _, args, ok = bytes.Cut(formula, []byte(",")); bytes.HasSuffix(args, []byte("])")) {
-			return !bytes.ContainsAny(args, "@#")
-		}
-	}
-	if !ok {
-		return false
-	}
-	r, _ := workbook.ParseRange(string(bytes.TrimSuffix(args, []byte(")"))))
-	return r.Left == col && r.Right == col
 }
 
 // index returns the number with these digits, or -1.

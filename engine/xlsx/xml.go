@@ -53,8 +53,30 @@ func (x *scanner) damaged(format string, args ...any) {
 }
 
 // elements yields the name of each element within the current one, at any depth, except those that
-// the caller reads or skips in between.
+// the caller reads or skips in between. Of an mc:AlternateContent (ECMA-376, part 3) it yields only
+// what the Fallback has, since each Choice needs some extension of the format.
 func (x *scanner) elements(yield func(name []byte) bool) {
+	if x.empty {
+		return
+	}
+	for depth := x.depth; x.next() && x.depth >= depth; {
+		if x.name != nil && (len(x.name) < len("Choice") || !x.passAlternative()) && !yield(x.name) {
+			return
+		}
+	}
+}
+
+// passAlternative reports whether the current element is markup of alternatives. It skips a Choice.
+func (x *scanner) passAlternative() bool {
+	if string(x.name) == "Choice" {
+		x.skip()
+		return true
+	}
+	return string(x.name) == "AlternateContent" || string(x.name) == "Fallback"
+}
+
+// allElements is elements, with the markup of alternatives and all that they have.
+func (x *scanner) allElements(yield func(name []byte) bool) {
 	if x.empty {
 		return
 	}
@@ -67,7 +89,7 @@ func (x *scanner) elements(yield func(name []byte) bool) {
 
 // skip skips the content of the current element.
 func (x *scanner) skip() {
-	for range x.elements {
+	for range x.allElements {
 	}
 }
 

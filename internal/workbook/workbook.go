@@ -46,12 +46,22 @@ type Row struct {
 
 // Cell is a value of a sheet.
 type Cell struct {
-	Column int // from 1
-	Type   Type
-	Sums   bool // its formula adds up other rows of its column
-	Text   []byte
-	Unit   string // the currency or other text that the format of a number shows
+	Column  int // from 1
+	Type    Type
+	Formula bool
+	Terms   Terms // of a formula that adds up other rows of its column
+	Text    []byte
+	Unit    string // the currency or other text that the format of a number shows
 }
+
+// Terms describes the cells of its own column that a formula adds up, or otherwise summarizes.
+type Terms struct {
+	Top, Bottom int32 // rows of the first and the last
+	Count       int32
+}
+
+// Sums reports whether the formula of the cell adds up other rows of its column.
+func (c Cell) Sums() bool { return c.Terms.Count > 0 }
 
 // Type is the type of a cell, which says how its Text is spelled.
 type Type uint8
