@@ -113,7 +113,7 @@ type Part struct {
 	w     *Writer
 	s     *replicatingSink
 	local *incoming
-	share sharedLoad
+	share *sharedLoad // a pointer keeps Part comparable
 }
 
 // Part begins a part of a table. share is the result of Writer.Share. The part ends with ctx.
@@ -139,7 +139,7 @@ func (n *Node) Part(ctx context.Context, share []byte) (*Part, error) {
 	_, onDisk := n.backend.(*storage.Directory)
 	s.packs = onDisk && !slices.ContainsFunc(s.members, Member.LacksTypes)
 	s.begin(ctx)
-	return &Part{w: &Writer{node: n, name: sh.Name, id: sh.ID, sink: s, leaves: &leafWriter{}, chunks: map[int]*storage.ChunkInfo{}}, s: s, local: local, share: sh}, nil
+	return &Part{w: &Writer{node: n, name: sh.Name, id: sh.ID, sink: s, leaves: &leafWriter{}, chunks: map[int]*storage.ChunkInfo{}}, s: s, local: local, share: &sh}, nil
 }
 
 // Buffer returns a Writer that knows what the coordinator's knows of the table, given its columns,

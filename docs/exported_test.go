@@ -131,6 +131,9 @@ func (a *api) named(o *types.TypeName) {
 		a.add(o, "type %s%s", o.Name(), generic)
 	}
 	t := types.Unalias(o.Type())
+	if isComparable(t) {
+		a.add(o, "type %s is comparable", o.Name())
+	}
 	switch under := t.Underlying().(type) {
 	case *types.Struct:
 		a.add(o, "type %s struct", o.Name())
@@ -174,6 +177,16 @@ func (a *api) named(o *types.TypeName) {
 			a.add(o, "func (%s) %s%s", receiver, f.Name(), signature(f))
 		}
 	}
+}
+
+// isComparable reports whether t is a struct or an array that programs can compare with == and use
+// as the key of a map. That depends on the fields that are not exported, too.
+func isComparable(t types.Type) bool {
+	switch t.Underlying().(type) {
+	case *types.Struct, *types.Array:
+		return types.Comparable(t)
+	}
+	return false
 }
 
 // signature returns the types of a function's parameters and results. Their names may change.
@@ -224,6 +237,8 @@ func TestOnlyChangesThatBreakProgramsCount(t *testing.T) {
 		{name: "moved without a method", source: moved + rest, internal: "type Snapshot struct{ At int }", breaks: true},
 		{name: "moved with another field", source: moved + rest, internal: strings.Replace(snapshot, "At", "On", 1), breaks: true},
 		{name: "type of a field", source: changed("At int", "At int64"), breaks: true},
+		{name: "hidden field", source: changed("At int", "At int; next *[]int")},
+		{name: "no longer comparable", source: changed("At int", "At int; next struct{ all []int }"), breaks: true},
 		{name: "parameter", source: changed("Now(int)", "Now(...int)"), breaks: true},
 		{name: "constant", source: changed("= 1", "= 2"), breaks: true},
 		{name: "method of an interface", source: changed("Now() Moment", "Now() Moment; Stop()"), breaks: true},
