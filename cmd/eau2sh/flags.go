@@ -111,7 +111,7 @@ func (o *options) flags(c *cobra.Command) {
 	f.VarP(execute, "command", "c", "the same as -e")
 	f.VarP(&stepFlag{add: func(s string) { o.steps = append(o.steps, step{file: s}) }}, "file", "f", "run a script `FILE` and exit; - is standard input")
 	f.StringVar(&o.engine.Dir, "dir", "", "keep tables in `DIR`; without it they are in memory and nothing is written")
-	f.BoolVar(&o.engine.ReadOnly, "read-only", false, "with --dir: read the tables there, even while another process has DIR open, and change nothing")
+	f.BoolVar(&o.engine.ReadOnly, "read-only", false, "with --dir: read its tables, even while another process has them open, and change none; COPY TO and the like still write files")
 	o.node.flags(f)
 	f.BoolVar(&o.web, "web", false, "open a page in the browser instead of the prompt")
 	f.IntVar(&o.webPort, "web-port", 0, "with --web: the `PORT` of the page on 127.0.0.1 (default a free one)")
