@@ -24,6 +24,7 @@ type Memory struct {
 	headroom   int64
 	contenders atomic.Int64    // root budget only: the number of queries that need much of it
 	staged     atomic.Int64    // root budget only; see Staged
+	high       atomic.Int64    // root budget only: the most that was used since collectGarbage last acted
 	contending atomic.Bool     // query budget only: it counts among the contenders
 	mayWait    atomic.Bool     // query budget only: it has spilled, and waits for memory that contenders hold
 	ended      <-chan struct{} // query budget only
@@ -133,6 +134,10 @@ func (m *Memory) grow(n int64, what string, large bool, room int64) error {
 	if err != nil {
 		m.used.Add(-n)
 		return err
+	}
+	if m.parent == nil {
+		now := m.used.Load()
+		m.collectGarbage(now-n, now)
 	}
 	if m.peak != nil {
 		for now, peak := m.used.Load(), m.peak.Load(); now > peak && !m.peak.CompareAndSwap(peak, now); {
