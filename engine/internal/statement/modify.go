@@ -92,6 +92,7 @@ func (s *Tables) changed(ctx context.Context, ref sql.Ref) (*cluster.Table, erro
 	if s.hold(t); t.View() != "" {
 		return nil, fmt.Errorf("%s is a view, and only a table can be changed", name)
 	}
+	warnOfRecovered(ctx, s.snapshot(), name)
 	return t, nil
 }
 

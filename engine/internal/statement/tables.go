@@ -70,11 +70,16 @@ func (s *Tables) Table(ctx context.Context, name string) (plan.Table, error) {
 		return nil, err
 	}
 	s.asked = append(s.asked, askedTable{name, t.(*cluster.Table)})
-	for _, recovered := range s.taken.Recovered(t.Name()) {
-		Warn(ctx, fmt.Sprintf("%s lacks rows that a node out of reach accepted while the table was replaced; they are in %s: "+
-			"insert those that belong here, and then drop that table", t.Name(), sql.Name(recovered)))
-	}
+	warnOfRecovered(ctx, *s.taken, t.Name())
 	return t, nil
+}
+
+// warnOfRecovered tells a statement that reads a table of the rows that are missing there.
+func warnOfRecovered(ctx context.Context, now cluster.Snapshot, table string) {
+	for _, recovered := range now.Recovered(table) {
+		Warn(ctx, fmt.Sprintf("%s lacks rows that a node out of reach accepted while the table was replaced; they are in %s: "+
+			"insert those that belong here, and then drop that table", table, sql.Name(recovered)))
+	}
 }
 
 func (s *Tables) table(ctx context.Context, name string) (plan.Table, error) {
