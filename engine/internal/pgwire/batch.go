@@ -83,6 +83,9 @@ func (c *conn) abort() {
 		c.implicit = false
 		c.control(&sql.Transaction{Op: sql.Rollback}) // it only fails if the engine ends
 	}
+	if !c.Tx.Open() {
+		c.afterRollback()
+	}
 }
 
 // resumable returns an error if the transaction refuses statements.

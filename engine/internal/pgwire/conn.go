@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/cluster/wire"
 	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/objstore"
 )
 
@@ -33,8 +34,9 @@ type conn struct {
 	reported   map[string]string // the settings that the client knows
 	statements map[string]*prepared
 	portals    map[string]*portal
-	at         place // of the statement that an error is about
-	failed     bool  // since the last Sync
+	at         place                // of the statement that an error is about
+	failed     bool                 // since the last Sync
+	checkpoint statement.Checkpoint // the settings before the transaction
 	batch
 }
 
@@ -42,6 +44,11 @@ type conn struct {
 type place struct {
 	script string
 	sql.Part
+}
+
+// tail returns the place of text, with which the statement ends.
+func (p place) tail(text string) place {
+	return place{p.script, sql.Part{Text: text, Offset: p.Offset + len(p.Text) - len(text)}}
 }
 
 func newConn(s *Server, raw net.Conn) *conn {
@@ -69,7 +76,13 @@ func (c *conn) serve() error {
 			return io.EOF
 		case c.failed && kind != 'S', kind == 'd', kind == 'c', kind == 'f': // the last three are left of a failed COPY
 			continue
-		case err == nil:
+		case kind == 'Q', kind == 'F':
+			if err := c.settle(false); err != nil { // the client takes this message as skipped
+				c.fail(err)
+				continue
+			}
+		}
+		if err == nil {
 			err = c.handle(m)
 		}
 		if err == nil {
@@ -102,17 +115,30 @@ func (c *conn) handle(m pgproto3.FrontendMessage) error {
 		}
 		return c.execute(p, int64(int32(m.MaxRows)), c.syncFollows)
 	case *pgproto3.Close:
-		if m.ObjectType == 'S' {
-			c.deallocate(m.Name)
-		} else {
-			c.closePortal(m.Name)
-		}
-		c.send(&pgproto3.CloseComplete{})
+		return c.closeObject(m)
 	case *pgproto3.Flush:
 		return c.answer()
 	case *pgproto3.FunctionCall:
 		return errorf("0A000", "calls of functions by their OID, as for large objects, are not supported")
 	}
+	return nil
+}
+
+// closeObject closes a prepared statement or a portal.
+func (c *conn) closeObject(m *pgproto3.Close) error {
+	// If a waiting INSERT fails, the client takes this message as skipped. Only the portal of that
+	// INSERT is gone either way.
+	if n := len(c.inserts); n > 0 && (m.ObjectType == 'S' || c.portals[m.Name] != c.inserts[n-1].portal) {
+		if err := c.settle(c.syncFollows()); err != nil {
+			return err
+		}
+	}
+	if m.ObjectType == 'S' {
+		c.deallocate(m.Name)
+	} else {
+		c.closePortal(m.Name)
+	}
+	c.send(&pgproto3.CloseComplete{})
 	return nil
 }
 
@@ -161,7 +187,7 @@ func (c *conn) ready() {
 	c.failed, c.at, c.batch = false, place{}, batch{}
 	status := c.Tx.Status()
 	if status == 'I' {
-		c.closePortals(false)
+		c.afterCommit()
 	}
 	for name, value := range c.Reported {
 		if known, ok := c.reported[name]; !ok || known != value {
@@ -218,6 +244,12 @@ func (c *conn) warn(warnings []string) {
 	}
 }
 
+// passWarnings sends the warnings that r has got since the last call.
+func (c *conn) passWarnings(r *statement.Result) {
+	c.warn(r.Warnings)
+	r.Warnings = nil
+}
+
 // clean returns a text that a message can hold.
 func clean(text string) string {
 	return strings.ToValidUTF8(strings.ReplaceAll(text, "\x00", "\uFFFD"), "\uFFFD")
@@ -233,7 +265,7 @@ func errorf(code, format string, args ...any) error {
 func (c *conn) close() {
 	c.pause()
 	c.dropInserts()
-	c.closePortals(true)
+	c.closePortals()
 	c.deallocateAll()
 	c.Memory.Shrink(c.reserved)
 	c.Conn.Close()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
+	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/statement"
@@ -20,17 +21,9 @@ import (
 // copy runs the statement of p if it is a COPY, and reports whether it is. If p is nil, it only
 // checks the text.
 func (c *conn) copy(ctx context.Context, text string, p *portal, last func() bool) (is bool, err error) {
-	held := int64(0)
-	defer func() { c.Memory.Shrink(held) }()
-	reserve := func(bytes int64) (err error) {
-		if bytes > held {
-			if err = c.Memory.Grow(bytes-held, "a COPY"); err == nil {
-				held = bytes
-			}
-		}
-		return err
-	}
-	st, err := c.Settings().Dialect.ParseCopy(text, reserve)
+	buffer := reservation{budget: c.Memory}
+	defer buffer.release()
+	st, err := c.Settings().Dialect.ParseCopy(text, buffer.growTo)
 	if st == nil || p == nil {
 		return st != nil, err
 	}
@@ -38,12 +31,31 @@ func (c *conn) copy(ctx context.Context, text string, p *portal, last func() boo
 	if st.Into != nil {
 		run = c.copyIn
 	}
-	n, err := run(ctx, p, st, last, reserve)
+	n, err := run(ctx, p, st, last, buffer.growTo)
 	if err == nil {
 		c.complete("COPY " + strconv.FormatInt(n, 10))
 	}
 	return true, err
 }
+
+// reservation is the memory of a COPY.
+type reservation struct {
+	budget *exec.Memory
+	held   int64
+}
+
+func (r *reservation) growTo(bytes int64) error {
+	if bytes <= r.held {
+		return nil
+	}
+	if err := r.budget.Grow(bytes-r.held, "a COPY"); err != nil {
+		return err
+	}
+	r.held = bytes
+	return nil
+}
+
+func (r *reservation) release() { r.budget.Shrink(r.held) }
 
 // copyFormats returns the format of a COPY, and that of each column.
 func copyFormats(st *sql.CopyStream, s collate.Schema) (all byte, each []uint16) {
@@ -141,6 +153,7 @@ func (c *conn) copyOut(ctx context.Context, p *portal, st *sql.CopyStream, last 
 	if err != nil {
 		return 0, err
 	}
+	c.passWarnings(r)
 	all, each := copyFormats(st, r.Schema)
 	c.send(&pgproto3.CopyOutResponse{OverallFormat: all, ColumnFormatCodes: each})
 	c.out = w.appendHeader(c.out, r.Columns)

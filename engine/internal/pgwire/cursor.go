@@ -28,12 +28,15 @@ func (c *conn) cursor(ctx context.Context, p *portal, st *sql.Cursor, last func(
 		}
 		var n int64
 		n, err = c.fetch(ctx, from, p, st.Count)
+		if p != nil && p.backlog != nil {
+			return err
+		}
 		tag += " " + strconv.FormatInt(n, 10)
 	case sql.Close:
 		_, err = c.portal(st.Name)
 		c.closePortal(st.Name)
 	case sql.CloseAll:
-		c.closePortals(true)
+		c.closePortals()
 	case sql.Deallocate:
 		_, err = c.prepared(st.Name)
 		c.deallocate(st.Name)
@@ -43,7 +46,7 @@ func (c *conn) cursor(ctx context.Context, p *portal, st *sql.Cursor, last func(
 		if c.Tx.Open() {
 			return errorf("25001", "DISCARD ALL is not possible within a transaction")
 		}
-		c.closePortals(true)
+		c.closePortals()
 		c.deallocateAll()
 		c.Reset()
 	}
@@ -58,8 +61,7 @@ func (c *conn) declare(ctx context.Context, p *portal, st *sql.Cursor, last func
 	if !st.Hold && !c.Tx.Open() && last() {
 		return errorf("25P01", "DECLARE needs a transaction, or WITH HOLD")
 	}
-	query := place{p.script, sql.Part{Text: st.Query, Offset: p.Offset + len(p.Text) - len(st.Query)}}
-	cursor := &portal{prepared: &prepared{place: query}, args: p.args, hold: st.Hold}
+	cursor := &portal{prepared: &prepared{place: p.tail(st.Query)}, args: p.args, hold: st.Hold}
 	if st.Binary {
 		cursor.formats = []int16{1}
 	}
@@ -69,6 +71,8 @@ func (c *conn) declare(ctx context.Context, p *portal, st *sql.Cursor, last func
 	err := c.start(ctx, cursor, last)
 	if err != nil {
 		c.closePortal(st.Name)
+	} else if cursor.result != nil {
+		c.passWarnings(cursor.result)
 	}
 	return err
 }

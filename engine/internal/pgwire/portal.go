@@ -1,9 +1,9 @@
 package pgwire
 
 import (
+	"cmp"
 	"context"
 	"math"
-	"strings"
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
@@ -20,8 +20,12 @@ type portal struct {
 	args    []sql.Arg
 	formats []int16
 	simple  bool  // it is of a simple query, so its rows need a RowDescription
-	hold    bool  // it outlasts its transaction
 	held    int64 // bytes
+	ahead   parsed
+
+	hold       bool // it outlasts its transaction, if that commits
+	committed  bool // that has happened
+	savepoints int  // how many of those of the transaction are older than its rows
 
 	ran     bool
 	stop    context.CancelCauseFunc // ends the statement; may be nil
@@ -29,6 +33,7 @@ type portal struct {
 	result  *statement.Result       // nil if the statement has not run, or is of this package
 	rows    *vector.Batch           // the last from result; may be nil
 	next    int                     // in rows
+	backlog *backlog                // nil unless it is a FETCH whose first Execute had a limit
 }
 
 func (p *portal) size() int {
@@ -64,6 +69,7 @@ func (c *conn) addPortal(name string, p *portal) error {
 	if err := c.Memory.Grow(p.held, "a portal"); err != nil {
 		return err
 	}
+	p.savepoints = c.Tx.Savepoints()
 	c.portals[name] = p
 	return nil
 }
@@ -83,50 +89,10 @@ func (c *conn) closePortal(name string) {
 	}
 }
 
-// closePortals closes those of a transaction that has ended, or all.
-func (c *conn) closePortals(all bool) {
-	for name, p := range c.portals {
-		if all || !p.hold {
-			c.closePortal(name)
-		}
+func (c *conn) closePortals() {
+	for name := range c.portals {
+		c.closePortal(name)
 	}
-}
-
-// query runs the statements of a simple query.
-func (c *conn) query(script string) error {
-	if err := c.settle(false); err != nil {
-		return err
-	}
-	c.deallocate("")
-	c.closePortal("")
-	parts, release, err := c.split(script)
-	if err != nil {
-		return err
-	}
-	defer release()
-	if len(parts) == 0 {
-		c.send(&pgproto3.EmptyQueryResponse{})
-	}
-	for i, part := range parts {
-		p := &portal{prepared: &prepared{place: place{script, part}}, simple: true}
-		err := c.execute(p, 0, func() bool { return i == len(parts)-1 })
-		if p.close(); err == nil {
-			err = c.flushIfFull()
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// split returns the statements of a script. They take memory until release is called.
-func (c *conn) split(script string) (parts []sql.Part, release func(), err error) {
-	n := 64 * int64(strings.Count(script, ";"))
-	if err := c.Memory.Grow(n, "the statements of a query"); err != nil {
-		return nil, nil, err
-	}
-	return c.Settings().Dialect.Split(script), func() { c.Memory.Shrink(n) }, nil
 }
 
 // execute runs a portal, or goes on with it, until it has sent limit rows if that is more than 0.
@@ -145,38 +111,53 @@ func (c *conn) execute(p *portal, limit int64, last func() bool) error {
 	} else if limit <= 0 {
 		limit = math.MaxInt64
 	}
-	return c.admit(len(p.Text), func(ctx context.Context) (err error) {
-		if !p.ran {
-			if err := c.start(ctx, p, last); err != nil || p.result == nil {
-				return err
-			}
-		} else if p.result == nil || len(p.result.Columns) == 0 {
-			return errorf("55000", "the portal has run already")
-		} else if err := c.resumable(); err != nil {
-			return err
-		}
-		if n, err := c.fetch(ctx, p, p, limit); err != nil {
-			return err
-		} else if n == limit {
-			c.send(&pgproto3.PortalSuspended{})
-			return nil
-		}
-		c.complete(p.result.Tag())
+	if !p.ran && p.cursor != "" && limit < math.MaxInt64 {
+		p.backlog = new(backlog)
+	}
+	return c.admit(len(p.Text), func(ctx context.Context) error { return c.advance(ctx, p, limit, last) })
+}
+
+// advance is execute for a statement that has been admitted.
+func (c *conn) advance(ctx context.Context, p *portal, limit int64, last func() bool) (err error) {
+	switch {
+	case !p.ran:
+		err = c.start(ctx, p, last)
+	case p.backlog == nil && (p.result == nil || len(p.result.Columns) == 0):
+		err = errorf("55000", "the portal has run already")
+	default:
+		err = c.resumable()
+	}
+	switch {
+	case err != nil:
+		return err
+	case p.backlog != nil:
+		return c.sendBacklog(p.backlog, limit)
+	case p.result == nil:
 		return nil
-	})
+	}
+	if n, err := c.fetch(ctx, p, p, limit); err != nil {
+		return err
+	} else if n == limit {
+		c.send(&pgproto3.PortalSuspended{})
+		return nil
+	}
+	c.complete(p.result.Tag())
+	return nil
 }
 
 func (c *conn) complete(tag string) { c.send(&pgproto3.CommandComplete{CommandTag: []byte(tag)}) }
 
 // start runs the statement of p up to its rows. If p gets no result, the answer has been sent.
 func (c *conn) start(ctx context.Context, p *portal, last func() bool) (err error) {
-	var st sql.Statement
-	p.ran = true
+	p.ran, p.savepoints = true, c.Tx.Savepoints()
 	if is, err := c.copy(ctx, p.Text, p, last); is || err != nil {
 		return err
 	}
-	if st, p.release, err = c.Parse(ctx, p.Text, p.args); err != nil {
-		return err
+	st := p.ahead.st
+	if st == nil || p.ahead.dialect != c.Settings().Dialect {
+		if st, p.release, err = c.Parse(ctx, p.Text, p.args); err != nil {
+			return err
+		}
 	}
 	if done, err := c.join(ctx, p, st, last); done || err != nil {
 		return err
@@ -209,8 +190,8 @@ func (c *conn) start(ctx context.Context, p *portal, last func() bool) (err erro
 		p.result.Fail(errChanged)
 		return errChanged
 	}
-	if open && !c.Tx.Open() {
-		c.closePortals(false)
+	if control, ok := st.(*sql.Transaction); ok {
+		c.follow(control, p.result.Tag())
 	} else if !open && st.Properties().Access == sql.Writes {
 		c.committed++
 	}
@@ -226,7 +207,8 @@ func (p *portal) within(ctx context.Context) func() bool {
 func (c *conn) fetch(ctx context.Context, p, to *portal, limit int64) (n int64, err error) {
 	r := p.result
 	defer p.within(ctx)()
-	defer func() { c.warn(r.Warnings); r.Warnings = nil }()
+	c.passWarnings(r) // a client may stop reading before the last row
+	defer c.passWarnings(r)
 	var encoder *pgtype.Encoder
 	if to != nil && len(r.Columns) > 0 {
 		binary, err := formats(to.formats, len(r.Columns))
@@ -246,15 +228,33 @@ func (c *conn) fetch(ctx context.Context, p, to *portal, limit int64) (n int64, 
 				return n, r.Err()
 			}
 		}
-		from, before := p.next, len(c.out)
-		if p.next += int(min(int64(p.rows.Len()-from), limit-n)); encoder != nil {
-			c.out, p.next, err = encoder.AppendRows(c.out, p.rows, from, p.next, bufferBytes)
-			c.server.Server.Stats.Rows.Add(int64(p.next - from))
-			c.server.Server.Stats.RowBytes.Add(int64(len(c.out) - before))
+		from := p.next
+		p.next += int(min(int64(p.rows.Len()-from), limit-n))
+		if encoder != nil {
+			p.next, err = c.sendRows(to, encoder, p.rows, from, p.next)
 		}
-		if n += int64(p.next - from); err == nil && len(c.out) >= bufferBytes {
-			err = c.flush()
-		}
+		n += int64(p.next - from)
 	}
 	return n, err
+}
+
+// sendRows sends rows from up to end, or adds them to the backlog of p. It stops when a buffer is
+// full, and returns the next row.
+func (c *conn) sendRows(p *portal, encoder *pgtype.Encoder, rows *vector.Batch, from, end int) (int, error) {
+	var out []byte
+	if p.backlog == nil {
+		out = c.out
+	}
+	before := len(out)
+	out, next, err := encoder.AppendRows(out, rows, from, end, bufferBytes)
+	c.server.Server.Stats.Rows.Add(int64(next - from))
+	c.server.Server.Stats.RowBytes.Add(int64(len(out) - before))
+	if p.backlog != nil {
+		return next, cmp.Or(err, c.addToBacklog(p, out))
+	}
+	c.out = out
+	if err == nil && len(c.out) >= bufferBytes {
+		err = c.flush()
+	}
+	return next, err
 }

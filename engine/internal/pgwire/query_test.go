@@ -31,7 +31,7 @@ func TestSimpleQueries(t *testing.T) {
 	if c.last.Position != 28 || c.last.Hint == "" || strings.Contains(c.last.Message, "line 1") {
 		t.Errorf("%+v", c.last)
 	}
-	c.query("INSERT INTO t VALUES (3); COMMIT; INSERT INTO t VALUES (4); SELEC", "INSERT 0 1, COMMIT, INSERT 0 1, ERROR 42601, I")
+	c.query("INSERT INTO t VALUES (3); COMMIT; INSERT INTO t VALUES (4); SELECT b", "INSERT 0 1, COMMIT, INSERT 0 1, ERROR 42703, I")
 	c.query("INSERT INTO t VALUES (5); BEGIN; INSERT INTO t VALUES (6)", "INSERT 0 1, BEGIN, INSERT 0 1, T")
 	c.query("SELEC", "ERROR 42601, E")
 	c.query("SELECT 1", "ERROR 25P02, E")
@@ -119,8 +119,8 @@ func TestABatchIsOneTransaction(t *testing.T) {
 
 func TestBatchesInACluster(t *testing.T) {
 	c := serve(t, enginetest.OpenNodes(t, 2, 2, engine.Options{})[0], remote.ServeOptions{}).login(t)
-	c.query("CREATE TABLE t (a INT); CREATE TABLE u (a INT); INSERT INTO t VALUES (1); INSERT INTO u VALUES (2); SELEC",
-		"CREATE TABLE, CREATE TABLE, INSERT 0 1, INSERT 0 1, ERROR 42601, I")
+	c.query("CREATE TABLE t (a INT); CREATE TABLE u (a INT); INSERT INTO t VALUES (1); INSERT INTO u VALUES (2); SELECT b",
+		"CREATE TABLE, CREATE TABLE, INSERT 0 1, INSERT 0 1, ERROR 42703, I")
 	if !strings.Contains(c.last.Detail, "4") {
 		t.Errorf("%+v", c.last)
 	}

@@ -32,7 +32,19 @@ func parseWithin(ctx context.Context, m *exec.Memory, parse func(check func(int6
 // Parse parses a statement for Run, in the dialect of s and within its memory budget, unless the
 // plan cache has it. See the function Parse.
 func (s *Session) Parse(ctx context.Context, text string, args []sql.Arg) (st sql.Statement, release func(), err error) {
-	c, d := s.core, s.Settings().Dialect
+	st, release, err = s.ParseIn(ctx, s.Settings().Dialect, text, args)
+	if err != nil && s.core != nil {
+		s.Tx.Fail()
+		_, ended := s.core.Watch(ctx, "", text)
+		ended(0, err)
+	}
+	return st, release, err
+}
+
+// ParseIn is Parse in a given dialect, for a statement whose turn has not come. So an error does
+// not abort the transaction, and the Watcher does not hear of it.
+func (s *Session) ParseIn(ctx context.Context, d sql.Dialect, text string, args []sql.Arg) (st sql.Statement, release func(), err error) {
+	c := s.core
 	if c == nil {
 		return Parse(ctx, nil, d, text, args)
 	}
@@ -43,11 +55,6 @@ func (s *Session) Parse(ctx context.Context, text string, args []sql.Arg) (st sq
 		}
 	} else if st, release = k.Select(), func() {}; k.Select() == nil {
 		st, err = k.With(args)
-	}
-	if err != nil {
-		s.Tx.Fail()
-		_, ended := c.Watch(ctx, "", text)
-		ended(0, err)
 	}
 	return st, release, err
 }
