@@ -6,6 +6,8 @@ import (
 	"io"
 	"strconv"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
@@ -88,11 +90,28 @@ func appendField(b []byte, s string, quoted, hasQuote, ascii bool) []byte {
 }
 
 // isFormula reports whether a spreadsheet would run a string instead of showing it. It may do that
-// if the text begins with one of the characters below and is not a number.
+// if the text begins with one of formulaSigns and is not a number. Some first remove what is
+// invisible. The page has the same rule for cells that it copies.
 func isFormula(s string) bool {
-	if s == "" || strings.IndexByte("=+-@\t\r\n", s[0]) < 0 {
+	if s != "" && strings.IndexByte("\t\r\n", s[0]) >= 0 {
+		return true
+	}
+	s = strings.TrimLeftFunc(s, isInvisible)
+	if first, _ := utf8.DecodeRuneInString(s); !strings.ContainsRune(formulaSigns, first) {
 		return false
 	}
 	_, err := strconv.ParseFloat(s, 64)
 	return err != nil && !errors.Is(err, strconv.ErrRange) || strings.Trim(s, "+-.0123456789eE") != ""
+}
+
+// formulaSigns also has the full-width forms, which spreadsheets take in East Asian locales.
+const formulaSigns = "=+-@＝＋－＠"
+
+// isInvisible reports whether r is a blank, a control character, or one such as the zero-width
+// space and the byte order mark.
+func isInvisible(r rune) bool {
+	if r < unicode.MaxASCII {
+		return r <= ' '
+	}
+	return unicode.In(r, unicode.Z, unicode.Cc, unicode.Cf)
 }

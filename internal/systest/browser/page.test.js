@@ -138,14 +138,14 @@ test('the grid draws only what is visible, and says that there is more', async (
 test('selected cells are copied for a spreadsheet, in which text stays text', async (t) => {
   const { page, run, press } = await open(t, [], {}, { permissions: ['clipboard-read', 'clipboard-write'] });
   const copied = () => press('Control+c').then(() => page.evaluate(() => navigator.clipboard.readText()));
-  await run(`FROM (VALUES ('=1+1', -1), ('a"b', NULL), ('c', 3)) AS v ("@a", n)`);
+  await run(`FROM (VALUES ('=1+1', -1), ('a"b', NULL), (' =c', 3)) AS v ("@a", n)`);
   await press('Alt+3', 'ArrowDown');
   assert.equal(await copied(), '=1+1');
   await press('Shift+ArrowDown', 'Shift+ArrowRight');
   assert.equal(await copied(), `'=1+1\t-1\n"a""b"\t`);
   await press('Control+a');
   assert.equal(await page.locator('#grid .selected').count(), 8);
-  assert.match(await copied(), /^'@a\tn\n[^]*\nc\t3$/);
+  assert.match(await copied(), /^'@a\tn\n[^]*\n' =c\t3$/);
 });
 
 test('a profile closes when it is out of date', async (t) => {

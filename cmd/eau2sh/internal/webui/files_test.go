@@ -49,8 +49,8 @@ func TestADownloadHasAllRowsAndTheirTypes(t *testing.T) {
 
 func TestTextInADownloadIsNoFormula(t *testing.T) {
 	p := newPage(t, nil)
-	a, _ := p.ticket(t.Context(), downloadRequest{SQL: "SELECT '=1+1' AS `@a`, -1 AS n", Format: "csv"})
-	if _, file := p.do(p.get("download/" + a.Ticket)); file != "'@a,n\n'=1+1,-1\n" {
+	a, _ := p.ticket(t.Context(), downloadRequest{SQL: "SELECT '=1+1' AS `@a`, -1 AS n, ' =2+2' AS b", Format: "csv"})
+	if _, file := p.do(p.get("download/" + a.Ticket)); file != "'@a,n,b\n'=1+1,-1,' =2+2\n" {
 		t.Errorf("the file is %q", file)
 	}
 }

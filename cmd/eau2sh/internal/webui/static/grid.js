@@ -129,7 +129,7 @@ const activeText = () => (active.row < 0 ? columns[active.column].name : textOf(
 
 /** Returns a field for a spreadsheet, in which text is no formula. @param {Cell} cell @param {boolean} isNumber */
 function field(cell, isNumber) {
-  const text = cell === null ? '' : textOf(cell).replace(/^[-=+@\t\r\n]/, isNumber ? '$&' : "'$&");
+  const text = cell === null ? '' : textOf(cell).replace(/^(?:[\t\r\n]|[\p{Z}\p{Cc}\p{Cf}]*[-=+@＝＋－＠])/u, isNumber ? '$&' : "'$&");
   return /["\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
