@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 )
@@ -108,15 +107,7 @@ func (c *catalogue) resolve() {
 		}
 		c.ids[name], c.renamed[e.ID] = e.ID, name
 	}
-	for name := range c.ids {
-		if of, _, is := strings.Cut(name, recoveredSuffix); is {
-			if c.recovered == nil {
-				c.recovered = map[string][]string{}
-			}
-			c.recovered[of] = append(c.recovered[of], name)
-			slices.Sort(c.recovered[of])
-		}
-	}
+	c.resolveRecovered()
 }
 
 // name returns the name of a live table, also for its segments. For other ids it returns "".

@@ -14,8 +14,32 @@ import (
 )
 
 // Recovered returns the names of the tables with rows that were appended to the table of a name on
-// other nodes while it was replaced. These rows are not in the replacement.
+// other nodes while it was replaced. These rows are not in the replacement. While they are still
+// being copied, the Snapshot may lack their table.
 func (m Snapshot) Recovered(name string) []string { return m.recovered[name] }
+
+// resolveRecovered finds the results of Snapshot.Recovered.
+func (c *catalogue) resolveRecovered() {
+	add := func(of, name string) {
+		if c.recovered == nil {
+			c.recovered = map[string][]string{}
+		}
+		c.recovered[of] = append(c.recovered[of], name)
+		slices.Sort(c.recovered[of])
+	}
+	for name := range c.ids {
+		if of, _, is := strings.Cut(name, recoveredSuffix); is {
+			add(of, name)
+		}
+	}
+	isLate := func(segment string) bool { return c.live()[segment].View != storage.RecoveredMark }
+	for _, id := range c.superseded {
+		of := strings.TrimSuffix(c.live()[id].Name, supersededSuffix)
+		if c.recovered[of] == nil && slices.ContainsFunc(c.segments[id], isLate) {
+			add(of, withSuffix(of, recoveredSuffix))
+		}
+	}
+}
 
 // superseded returns the entries of the superseded tables.
 func (n *Node) superseded() (entries []Entry) {

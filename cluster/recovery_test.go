@@ -116,6 +116,26 @@ func TestRowsThatAReplacementHasNotSeenAreRecovered(t *testing.T) {
 	}
 }
 
+func TestLateRowsAreKnownBeforeTheyAreCopied(t *testing.T) {
+	withEmptyTable(t, func(t *testing.T, m *mesh) {
+		m.stop(1)
+		replaceByItself(t, m.nodes[0], func() {})
+		supersession := m.nodes[0].entries()
+		m.stop(0)
+		away := m.start(1)
+		appendInts(t, away, upTo(0, 2))
+		var heard catalogue
+		heard.put(supersession...)
+		if heard.recovered != nil {
+			t.Errorf("without late rows: %v", heard.recovered)
+		}
+		heard.put(away.entries()...)
+		if got := heard.recovered["t"]; !slices.Equal(got, []string{"t@recovered"}) {
+			t.Errorf("with late rows: %v", got)
+		}
+	})
+}
+
 func TestNothingStaysOfAReplacedTableIfAllNodesAreThere(t *testing.T) {
 	withEmptyTable(t, func(t *testing.T, m *mesh) {
 		appendInts(t, m.nodes[1], upTo(0, 3))

@@ -77,8 +77,12 @@ func (s *Tables) Table(ctx context.Context, name string) (plan.Table, error) {
 // warnOfRecovered tells a statement that reads a table of the rows that are missing there.
 func warnOfRecovered(ctx context.Context, now cluster.Snapshot, table string) {
 	for _, recovered := range now.Recovered(table) {
-		Warn(ctx, fmt.Sprintf("%s lacks rows that a node out of reach accepted while the table was replaced; they are in %s: "+
-			"insert those that belong here, and then drop that table", table, sql.Name(recovered)))
+		where := "in"
+		if !now.Has(recovered) {
+			where = "being copied to"
+		}
+		Warn(ctx, fmt.Sprintf("%s lacks rows that a node out of reach accepted while the table was replaced; they are %s %s: "+
+			"insert those that belong here, and then drop that table", table, where, sql.Name(recovered)))
 	}
 }
 
