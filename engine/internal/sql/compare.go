@@ -31,10 +31,10 @@ func (b *binder) compared(e *ast.Compare, sc *scope) (plan.Expr, error) {
 		return b.in(e, sc)
 	case "LIKE", "REGEXP":
 		return b.match(name, e, sc)
-	case "@>":
-		return b.ofLists("LIST_HAS_ALL", e.Left, e.Right, sc)
-	case "<@":
-		return b.ofLists("LIST_HAS_ALL", e.Right, e.Left, sc)
+	case "@>", "<@":
+		return b.containment(e, sc)
+	case "?", "?|", "?&":
+		return b.jsonbOperands(name, opAfter(e.Left), e.Left, e.Right, sc)
 	}
 	lt, lok := tuple(e.Left)
 	rt, rok := tuple(e.Right)

@@ -226,6 +226,9 @@ func (b *binder) inferComparison(e *ast.Compare, sc *scope) {
 	if q, ok := right.(*ast.Quantified); ok {
 		right = b.listParam(q).X
 	}
+	if e.Op[0] == '?' && right == e.Right {
+		b.wantJSONB(e.Op, e.Left, e.Right)
+	}
 	if e.Op == "LIKE" || e.Op == "REGEXP" {
 		b.want(stringType, e.Left, e.Right, e.Escape)
 	}
@@ -278,7 +281,7 @@ func (b *binder) inferOperands(e *ast.Binary, sc *scope) {
 	t, ok := b.typeOf(sc, e.Left, e.Right)
 	switch of := t.Shown(); {
 	case e.Op == "||":
-		if !t.IsList() {
+		if !t.IsList() && (t != collate.AnyJSON || b.dialect != Postgres) {
 			t = stringType
 		}
 	case !ok, e.Op == "POWER", of == column.Interval && shifts[e.Op] == "":

@@ -102,6 +102,9 @@ func (b *binder) concat(at int, l, r plan.Expr) (plan.Expr, error) {
 	if l.Type() == column.Bool && r.Type() == column.Bool && !plan.IsAlwaysNull(l) && !plan.IsAlwaysNull(r) {
 		return nil, b.errorf(at, orHint, "there is no BOOL || BOOL")
 	}
+	if b.concatsJSON(l, r) || b.concatsJSON(r, l) {
+		return b.jsonb("||", at, l, r)
+	}
 	if lt, rt := plan.TypeOf(l), plan.TypeOf(r); b.dialect == Postgres && (lt.IsList() || rt.IsList()) {
 		return b.joinedArrays(at, l, r)
 	} else if lt.IsList() && rt.IsList() {

@@ -108,6 +108,8 @@ func (p *queryParser) sign() {
 		if p.isOp(p.i, "*") {
 			p.i++
 		}
+	case sign == "?": // ?| and ?& are two tokens
+		p.operator(">", len(p.existenceSign(p.i)))
 	case sign == "||" && p.dialect != MySQL:
 		p.operator("|", 1)
 	case sign == "::" || sign == "->" || sign == "->>":

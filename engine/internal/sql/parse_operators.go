@@ -78,7 +78,7 @@ func (p *queryParser) parseOperators() {
 		_, _ = fmt.Sscanf(err.Error(), "syntax error at position %d", &pos)
 		at := sort.Search(len(p.marks)-1, func(i int) bool { return p.marks[i].end >= pos-1 })
 		e := p.syntaxError(p.marks[at].tok, "")
-		e.Err = fmt.Errorf("sqlparser: %w", err)
+		e.Code, e.Err = "42601", fmt.Errorf("sqlparser: %w", err)
 		p.check(e)
 	}
 	for i, to := range p.slots {
@@ -141,6 +141,7 @@ func (p *queryParser) comparison(e *sqlparser.ComparisonExpr) *ast.Compare {
 	if p.isOp(first, "@>") || p.isOp(first, "<@") {
 		x.Op = p.raw(first)
 	}
+	x.Op = cmp.Or(p.existenceSign(first), x.Op)
 	x.Not = x.Not || p.is(first, "is") && !p.is(first+1, "not")
 	x.Fold = p.is(last, "ilike") || p.isOp(last, "*")
 	if e.Escape != nil {

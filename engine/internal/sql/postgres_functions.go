@@ -25,7 +25,7 @@ var postgresNames = map[string]string{
 
 // postgresName returns the name under which the binder knows a function of PostgreSQL.
 func postgresName(name string) string {
-	if isOwn(name) {
+	if isOwn(name) || jsonbOperators[name] != "" {
 		return name
 	}
 	if rest, ok := strings.CutPrefix(name, "JSONB_"); ok {
@@ -83,6 +83,8 @@ func (b *binder) postgresCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 	switch {
 	case e.Name == "SUBSTRING" && len(e.Args) != 2:
 		return nil, nil
+	case jsonbOperators[e.Name] != "" && len(e.Args) == 2:
+		return b.jsonbOperands(jsonbOperators[e.Name], e.Lo, e.Args[0], e.Args[1], sc)
 	case strings.HasPrefix(e.Name, "#>") && len(e.Args) == 2:
 		return b.jsonPath(e.Args[0], e.Args[1], e.Name == "#>>", sc)
 	case path && len(e.Args) > 1:

@@ -195,6 +195,7 @@ func scan(text string, limits Limits, d Dialect, escapes bool) (*source, error) 
 		}
 		if d == Postgres {
 			s.dropRedundant()
+			s.findExistence()
 		}
 		if s.given = limits.args; s.given != nil {
 			var err error

@@ -1,0 +1,173 @@
+package sql
+
+import (
+	"encoding/json"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// jsonbOperators has the operators of jsonb, by the names of their functions.
+var jsonbOperators = map[string]string{
+	"JSONB_CONTAINS": "@>", "JSONB_CONTAINED": "<@", "JSONB_EXISTS": "?", "JSONB_EXISTS_ANY": "?|", "JSONB_EXISTS_ALL": "?&", "JSONB_CONCAT": "||",
+}
+
+// beforeParameter has the keywords after which a ? is a parameter, and that are not reserved.
+var beforeParameter = wordSet("all", "by", "case", "when", "then", "else", "on", "limit", "offset", "first", "next", "rows", "range", "groups",
+	"interval", "zone", "escape", "div", "mod", "for", "to", "join", "qualify", "returning", "both", "leading", "trailing", "placing", "sample")
+
+// afterParameter has the keywords before which a ? is a parameter, and that are not reserved.
+var afterParameter = wordSet("then", "when", "else", "end", "asc", "desc", "nulls", "limit", "offset", "order", "group", "rows", "row",
+	"percent", "preceding", "following", "escape", "for", "on", "using", "join", "with", "into", "append", "returning", "except", "intersect")
+
+// findExistence makes operators of the ?, ?| and ?& that stand between two operands. Any other ?
+// stays a parameter, as in the other dialects.
+func (s *source) findExistence() {
+	for i := 1; i < len(s.toks); i++ {
+		if s.kind(i) != param || s.raw(i) != "?" || !s.endsLeftOperand(i-1) {
+			continue
+		}
+		next := i + 1
+		if (s.isOp(next, "|") || s.isOp(next, "&")) && s.pos(next) == int(s.tok(i).end) {
+			next++ // see queryParser.sign
+		}
+		if s.startsRightOperand(next) {
+			s.toks[i].kind = op
+		}
+	}
+}
+
+// endsLeftOperand reports whether an operator can follow token i.
+func (s *source) endsLeftOperand(i int) bool {
+	switch {
+	case s.kind(i) == closed:
+		return !s.is(s.mate(i)-1, "on") || !s.is(s.mate(i)-2, "distinct")
+	case s.kind(i) != word || s.kind(i-1) == dot:
+		return s.kind(i) == word || s.isOperandEnd(i)
+	case i == 0: // the first word of a statement
+		return false
+	}
+	// Such a keyword is the name of a column if an operand is due.
+	isColumn := !s.isOperandEnd(i-1) && s.kind(i+2) == stringLit
+	return s.isOperandEnd(i) && (isColumn || !beforeParameter[strings.ToLower(s.raw(i))])
+}
+
+// startsRightOperand reports whether token i can follow an operator of jsonb.
+func (s *source) startsRightOperand(i int) bool {
+	if s.kind(i) != word {
+		return s.kind(i) != op && s.startsOperand(i)
+	}
+	return s.is(i, "null") || !s.isReserved(i) && (s.kind(i+1) == dot || !afterParameter[strings.ToLower(s.raw(i))])
+}
+
+// existenceSign returns the ?, ?| or ?& that starts at token i, or "".
+func (s *source) existenceSign(i int) string {
+	switch {
+	case !s.isOp(i, "?"):
+		return ""
+	case s.isOp(i+1, "|"), s.isOp(i+1, "&"):
+		return "?" + s.raw(i+1)
+	}
+	return "?"
+}
+
+// containment binds @> and <@ for lists, and in the dialect of PostgreSQL also for JSON.
+func (b *binder) containment(e *ast.Compare, sc *scope) (plan.Expr, error) {
+	whole, part := e.Left, e.Right
+	if e.Op == "<@" {
+		whole, part = part, whole
+	}
+	xs, err := b.exprs([]ast.Expr{whole, part}, sc)
+	if err != nil {
+		return nil, err
+	}
+	if b.dialect == Postgres && !areArrays(xs[0], xs[1]) && !areArrays(xs[1], xs[0]) {
+		return b.jsonb("@>", opAfter(e.Left), xs[0], xs[1])
+	}
+	return b.ofLists("LIST_HAS_ALL", &bound{whole.Place(), xs[0]}, &bound{part.Place(), xs[1]}, sc)
+}
+
+// areArrays reports whether x is a list that makes an array of the other operand, too. A list of
+// nested values is JSON to a client.
+func areArrays(x, other plan.Expr) bool {
+	t, o := plan.TypeOf(x), plan.TypeOf(other)
+	switch {
+	case !t.IsList():
+		return false
+	case o.IsList():
+		return true
+	}
+	return !o.IsNested() && (!t.Elem().IsNested() || t.Elem() == collate.Unknown)
+}
+
+// concatsJSON reports whether x is JSON, and makes || join the other operand as JSON, too.
+func (b *binder) concatsJSON(x, other plan.Expr) bool {
+	if b.dialect != Postgres || plan.TypeOf(x) != collate.AnyJSON {
+		return false
+	}
+	if c, ok := other.(*plan.Const); ok && isText(c) {
+		_, parameter := b.fromArgs[c]
+		*b.varies = *b.varies || parameter
+		return json.Valid([]byte(c.Value.Str))
+	}
+	return plan.TypeOf(other) == collate.AnyJSON || plan.TypeOf(other).IsStruct() || plan.IsAlwaysNull(other)
+}
+
+// jsonb binds one of jsonbOperators, which is written at token at.
+func (b *binder) jsonb(sign string, at int, l, r plan.Expr) (x plan.Expr, err error) {
+	name, result := "", boolType
+	switch sign {
+	case "<@":
+		return b.jsonb("@>", at, r, l)
+	case "@>":
+		name = "JSONB_CONTAINS"
+	case "?":
+		name = "JSONB_EXISTS"
+	case "||":
+		name, result = "JSONB_CONCAT", collate.AnyJSON
+	default:
+		name = map[string]string{"?|": "JSONB_EXISTS_ANY", "?&": "JSONB_EXISTS_ALL"}[sign]
+		if r, err = b.arrayLiteral(r, collate.ListOf(stringType)); err != nil {
+			return nil, b.wrap(at, "", err)
+		}
+		if !plan.KindOf(r).IsList() && !plan.IsAlwaysNull(r) {
+			return nil, b.errorf(at, "", "%s takes a list of names, such as ARRAY['a', 'b']", sign)
+		}
+	}
+	args := []plan.Expr{l, r}
+	for i, x := range args {
+		if plan.IsAlwaysNull(x) {
+			args[i] = plan.Convert(x, column.String)
+		} else if x.Type() != column.String {
+			return nil, b.errorf(at, "", "there is no %s %s %s", l.Type(), sign, r.Type())
+		}
+	}
+	return plan.TypedCall(function.OfPostgres(name), result, args...), nil
+}
+
+// jsonbOperands binds one of jsonbOperators with its operands.
+func (b *binder) jsonbOperands(sign string, at int, l, r ast.Expr, sc *scope) (plan.Expr, error) {
+	b.wantJSONB(sign, l, r)
+	xs, err := b.exprs([]ast.Expr{l, r}, sc)
+	if err != nil {
+		return nil, err
+	}
+	return b.jsonb(sign, at, xs[0], xs[1])
+}
+
+// wantJSONB gives types to the open operands of one of jsonbOperators.
+func (b *binder) wantJSONB(sign string, l, r ast.Expr) {
+	b.want(collate.AnyJSON, l)
+	switch sign {
+	case "?":
+		b.want(stringType, r)
+	case "?|", "?&":
+		b.want(collate.ListOf(stringType), r)
+	default:
+		b.want(collate.AnyJSON, r)
+	}
+}
