@@ -4,5 +4,6 @@
 //
 // A [Server] runs one goroutine for each connection, which reads a message and appends the answer
 // to a buffer. The buffer is sent at Sync, at Flush, after an error, and when it is full. Every
-// statement runs in a portal, also those of simple queries and cursors.
+// statement runs in a portal, also those of simple queries and cursors. Portals and settings end
+// with the transaction in which they began, unless that commits: see rollback.go.
 package pgwire
