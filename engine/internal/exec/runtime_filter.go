@@ -52,7 +52,7 @@ func (q *query) addRuntimeFilters(j *join.Join, from, probe plan.Node, memory *M
 		whole := false // the build rows are a whole table, which probably has all foreign keys
 		plan.PushRuntimeFilter(from, k.Build, func(s *plan.Scan, _ int) { whole = whole || s.Table.Rows() == int64(build.Len()) })
 		plan.PushRuntimeFilter(probe, k.Probe, func(s *plan.Scan, col int) {
-			c := &plan.Column{Index: col, Name: s.Fields()[col].Name, T: s.Fields()[col].Type}
+			c := &plan.Column{Index: col, Name: s.Field(col).Name, T: s.Field(col).Type}
 			all := plan.Distinct(s, c) * share
 			maxValues := cmp.Or(q.opt.Trial.Useful, maxSelectivity) * all
 			if whole && float64(build.Len()) > maxValues/8 && plan.Ranges(s, c) != nil {

@@ -97,8 +97,12 @@ func (s *estimator) aggregateBelowJoin(a *Aggregate, j *Join) Node {
 		}
 	}
 	at, both := identity(widthOf(j)+len(first.Aggs)), append(Exprs(second), Exprs(j)...)
+	used := make([]bool, len(at))
+	for _, e := range both {
+		eachColumn(e, func(c *Column) { used[c.Index] = true })
+	}
 	for i, c := range ColumnsOf(first.Input) {
-		if slices.ContainsFunc(both, func(e Expr) bool { return refersTo(e, func(used int) bool { return used == from+i }) }) {
+		if used[from+i] {
 			at[from+i], first.Keys, first.Names = from+len(first.Keys), append(first.Keys, c), append(first.Names, c.String())
 		}
 	}

@@ -5,11 +5,17 @@ import "github.com/eau2db/eau2/column"
 // Fields returns the scanned columns.
 func (n *Scan) Fields() []column.Field {
 	f := make([]column.Field, len(n.Cols))
-	for i, c := range n.Cols {
-		f[i] = FieldOf(n.Table, c)
-		if n.view(i).Scale != nil {
-			f[i].Type = column.Int
-		}
+	for i := range f {
+		f[i] = n.Field(i)
+	}
+	return f
+}
+
+// Field returns Fields()[i], without making the others.
+func (n *Scan) Field(i int) column.Field {
+	f := FieldOf(n.Table, n.Cols[i])
+	if n.view(i).Scale != nil {
+		f.Type = column.Int
 	}
 	return f
 }

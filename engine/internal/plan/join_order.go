@@ -84,8 +84,12 @@ func (s *estimator) region(n Node) (Node, []int) {
 	r.connect()
 	g := newJoinGraph(r, s)
 	top, order := r.build(g.greedy(g.exact()))
+	position := slices.Repeat([]int{-1}, len(r.columns)) // the first in order
+	for i, c := range slices.Backward(order) {
+		position[c] = i
+	}
 	for i, c := range at {
-		at[i] = slices.Index(order, c)
+		at[i] = position[c]
 	}
 	return top, at
 }

@@ -21,20 +21,21 @@ func (p *pusher) pushJoin(n *Join, conds []Expr) Node {
 	}
 	on = append(Conjuncts(j.On), on...)
 	derived := p.derive(j, left, right, on)
-	j.On = nil
+	var kept []Expr
 	for i, c := range append(on, derived...) {
 		// Rows without a match must stay on a preserved side.
 		switch s := sideOf(c, width); {
 		case VariesPerRow(c):
-			j.On = And(j.On, c)
+			kept = append(kept, c)
 		case s&leftSide == 0 && !j.KeepRight:
 			right = append(right, shift(c, -width))
 		case s&rightSide == 0 && !j.KeepLeft && j.Kind != Anti && j.Kind != Mark:
 			left = append(left, c)
 		case i < len(on):
-			j.On = And(j.On, c)
+			kept = append(kept, c)
 		}
 	}
+	j.On = And(kept...)
 	j.Left, j.Right = p.push(j.Left, left), p.push(j.Right, right)
 	return filter(j, stay)
 }

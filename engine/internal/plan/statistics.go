@@ -102,7 +102,7 @@ func BoundsOf(n Node, e Expr) Bounds {
 
 // bounds returns the bounds of column i of the scan.
 func (n *Scan) bounds(i int) Bounds {
-	none := column.Value{Type: n.Fields()[i].Type, Valid: true}
+	none := column.Value{Type: n.Field(i).Type, Valid: true}
 	b, known, found := Bounds{Min: none, Max: none, NonNull: true}, true, false
 	for _, c := range n.ChunkList() {
 		s := n.Stats(c, i)

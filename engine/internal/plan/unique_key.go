@@ -86,12 +86,13 @@ func (k UniqueKey) Join(kind JoinKind, left, right Node) *Join {
 
 // Overlapping returns old without the chunks whose statistics exclude all keys of added.
 func (k UniqueKey) Overlapping(old, added *Scan) *Scan {
-	s := *old
+	s, conds := *old, []Expr{old.Filter}
 	for i, c := range k.Columns {
 		if b := BoundsOf(added, c); c == k.Exprs[i] && b.Min.Valid && b.Max.Valid {
-			s.Filter = And(s.Filter, operator(">=", c, &Const{Value: b.Min}), operator("<=", c, &Const{Value: b.Max}))
+			conds = append(conds, operator(">=", c, &Const{Value: b.Min}), operator("<=", c, &Const{Value: b.Max}))
 		}
 	}
+	s.Filter = And(conds...)
 	s = *Prune(&s)
 	s.Filter = nil
 	return &s

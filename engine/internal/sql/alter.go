@@ -135,6 +135,7 @@ func (p *parser) alterColumn(table Ref, a *Alteration) (err error) {
 			return err
 		}
 		a.Action, a.Query = SetType, st.(*Select).Query
+		a.Query.extraColumns = 2
 	default:
 		err = p.expected("TYPE, or SET or DROP with DEFAULT or NOT NULL", alterUsage)
 	}

@@ -180,14 +180,16 @@ func (b *binder) targetColumns(names []*ast.Name) (of []int, err error) {
 	if names == nil {
 		return all.starIndexes(), nil
 	}
+	sc, given := &scope{cols: all.cols}, make([]bool, len(all.cols))
 	for _, n := range names {
-		i, ambiguous := (&scope{cols: all.cols}).find(strings.Join(n.Qualifiers, "."), n.Name)
+		i, ambiguous := sc.find(strings.Join(n.Qualifiers, "."), n.Name)
 		switch {
 		case i < 0 || ambiguous:
 			return nil, b.errorf(n.Lo, DidYouMean(n.Name, plan.NamesOf(all.node)), "%s has no column %s", b.change.Table.Name, strings.Join(append(slices.Clip(n.Qualifiers), n.Name), "."))
-		case slices.Contains(of, i):
+		case given[i]:
 			return nil, b.errorf(n.Lo, "", "column %s is given twice", n.Name)
 		}
+		given[i] = true
 		of = append(of, i)
 	}
 	return of, nil

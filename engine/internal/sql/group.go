@@ -15,6 +15,8 @@ type aggregates struct {
 	names   []string // names of the keys
 	sets    [][]int  // the keys of each grouping set; nil if there is only one
 	list    []plan.Agg
+
+	keyIndex, listIndex plan.Index
 }
 
 // aggRef is a reference to aggregate i. overGroups replaces it by a column of the Aggregate's
@@ -41,7 +43,7 @@ func (r *aggRef) Equal(e plan.Expr) bool {
 
 // addKey returns the index of the key k.
 func (a *aggregates) addKey(k plan.Expr) int {
-	if i := indexOf(a.keys, k); i >= 0 {
+	if i := a.keyIndex.Expr(a.keys, k); i >= 0 {
 		return i
 	}
 	a.keys, a.names = append(a.keys, k), append(a.names, k.String())
@@ -50,10 +52,8 @@ func (a *aggregates) addKey(k plan.Expr) int {
 
 // add returns a reference to the aggregate g. Equal aggregates are computed only once.
 func (a *aggregates) add(g plan.Agg) *aggRef {
-	for i := range a.list {
-		if plan.EqualAgg(a.list[i], g) {
-			return &aggRef{i, g}
-		}
+	if i := a.listIndex.Agg(a.list, g); i >= 0 {
+		return &aggRef{i, g}
 	}
 	a.list = append(a.list, g)
 	return &aggRef{len(a.list) - 1, g}
@@ -95,7 +95,7 @@ func has[T plan.Expr](e plan.Expr) bool {
 // replaces group keys and aggregates by columns of the result. It returns an error if any other
 // column of the input remains.
 func (s *selectBinder) overGroups(e plan.Expr, a *aggregates) (plan.Expr, error) {
-	if i := indexOf(a.keys, e); i >= 0 {
+	if i := a.keyIndex.Expr(a.keys, e); i >= 0 {
 		c := plan.ColumnFor(e, i, a.names[i])
 		if c.Null = plan.IsAlwaysNull(e); len(a.sets) > 1 { // a UNION with NULLs
 			c.Kind = c.Kind.Computed()

@@ -103,14 +103,16 @@ type pair struct{ left, right, tok int }
 func (b *binder) pairs(l, r *rel, e *ast.Join, tok int) ([]pair, error) {
 	ls, rs := &scope{cols: l.cols}, &scope{cols: r.cols}
 	var ps []pair
+	paired := make([]bool, len(l.cols))
 	add := func(name string, at int) error {
 		left, err := b.oneColumn(ls, name, at)
 		if err != nil {
 			return err
 		}
-		if slices.ContainsFunc(ps, func(p pair) bool { return p.left == left }) {
+		if paired[left] {
 			return b.errorf(at, "", "USING names %s twice", name)
 		}
+		paired[left] = true
 		right, err := b.oneColumn(rs, name, at)
 		ps = append(ps, pair{left, len(l.cols) + right, at})
 		return err
@@ -121,8 +123,11 @@ func (b *binder) pairs(l, r *rel, e *ast.Join, tok int) ([]pair, error) {
 		}
 	}
 	if len(ps) > 0 {
-		order := l.starIndexes()
-		slices.SortFunc(ps, func(x, y pair) int { return cmp.Compare(slices.Index(order, x.left), slices.Index(order, y.left)) })
+		rank := make([]int, len(l.cols)) // in *, from 1
+		for at, i := range l.starIndexes() {
+			rank[i] = at + 1
+		}
+		slices.SortFunc(ps, func(x, y pair) int { return cmp.Compare(rank[x.left], rank[y.left]) })
 		return ps, nil
 	}
 	for _, i := range l.starIndexes() {
@@ -201,8 +206,12 @@ func (b *binder) merge(r *rel, n *plan.Join, pairs []pair, asOf bool) error {
 		p.Exprs = append(p.Exprs, merged...)
 		r.node = p
 	}
+	isFirst := make([]bool, len(r.cols))
+	for _, i := range first {
+		isFirst[i] = true
+	}
 	for _, i := range r.star {
-		if !r.cols[i].hidden && !slices.Contains(first, i) {
+		if !r.cols[i].hidden && !isFirst[i] {
 			first = append(first, i)
 		}
 	}

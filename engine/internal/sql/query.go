@@ -13,7 +13,8 @@ type Query struct {
 	body   *ast.Query
 	lo, hi int // tokens of the query
 
-	uniqueNames bool // the result becomes a table, so its columns need distinct names
+	uniqueNames  bool // the result becomes a table, so its columns need distinct names
+	extraColumns int  // that the user has not written, and that do not count towards the limit
 
 	change *Change // if it is set, the query has no body: see Change.For
 	target *Target

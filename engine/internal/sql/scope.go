@@ -16,7 +16,8 @@ import (
 type scope struct {
 	outer  *scope // for a subquery: the enclosing scope
 	cols   []scopeCol
-	clause string // the clause, for messages
+	index  columnIndex // of cols
+	clause string      // the clause, for messages
 
 	aggs    *aggregates // collects the aggregates; nil if they are not allowed
 	windows *windows    // collects the calls with OVER; nil if they are not allowed
@@ -209,8 +210,8 @@ func columnOf(cols []scopeCol, i int) *plan.Column {
 func (sc *scope) find(table, name string) (at int, ambiguous bool) {
 	exact, folded := -1, -1
 	exacts, foldeds := 0, 0
-	for i, c := range sc.cols {
-		switch {
+	for i := range sc.candidates(name) {
+		switch c := &sc.cols[i]; {
 		case table == "" && c.hidden, table != "" && !strings.EqualFold(c.table, table):
 		case c.name == name:
 			exact = i
@@ -262,8 +263,11 @@ func (b *binder) alias(sc *scope, name string, i, at int) (plan.Expr, error) {
 
 // hasTable reports whether a column of the scope belongs to table.
 func (sc *scope) hasTable(table string) bool {
-	for _, c := range sc.cols {
-		if strings.EqualFold(c.table, table) {
+	if sc.indexed() {
+		return sc.index.tables[foldKey(table)]
+	}
+	for i := range sc.cols {
+		if strings.EqualFold(sc.cols[i].table, table) {
 			return true
 		}
 	}

@@ -143,7 +143,7 @@ func (s *selectBinder) listItems(a *ast.Item, sc *scope) ([]item, error) {
 
 // add appends an item to the SELECT list.
 func (s *selectBinder) add(it item) error {
-	if most := max(maxColumns, len(s.cols)); len(s.items) == most {
+	if most := max(maxColumns, len(s.cols)); len(s.items) == most+s.extraColumns {
 		return s.errorf(it.tok, "", "a SELECT list has at most %d columns", most)
 	}
 	s.items = append(s.items, it)
@@ -283,13 +283,14 @@ func (s *selectBinder) project() error {
 	}
 	var keys []plan.SortKey
 	var on []plan.Expr
+	var index plan.Index
 	for _, k := range s.order {
 		at := k.item
 		if at < 0 {
 			if _, ok := k.expr.(*plan.Const); ok {
 				continue
 			}
-			at = indexOf(p.Exprs, k.expr)
+			at = index.Expr(p.Exprs, k.expr)
 		}
 		if at < 0 {
 			if s.stmt.Distinct {

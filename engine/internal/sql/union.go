@@ -29,8 +29,9 @@ func (b *binder) union(u *ast.Set, outer *scope) (*rel, error) {
 func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 	if o.ByName {
 		names := plan.NamesOf(l.node)
-		for _, c := range r.cols {
-			if !hasName(names, c.name) {
+		left, right := &scope{cols: l.cols}, &scope{cols: r.cols}
+		for i, c := range r.cols {
+			if left.first(c.name) < 0 && right.first(c.name) == i {
 				names = append(names, c.name)
 			}
 		}
@@ -122,8 +123,9 @@ func hasName(names []string, name string) bool {
 func (r *rel) named(names []string) *rel {
 	p := &plan.Project{Input: r.node, Names: names}
 	out := &rel{node: p, cols: make([]scopeCol, len(names))}
+	sc := &scope{cols: r.cols}
 	for i, name := range names {
-		at := slices.IndexFunc(r.cols, func(c scopeCol) bool { return strings.EqualFold(c.name, name) })
+		at := sc.first(name)
 		if at < 0 {
 			p.Exprs = append(p.Exprs, &plan.Const{Value: column.Null(column.Bool)})
 		} else {

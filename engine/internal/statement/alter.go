@@ -24,8 +24,8 @@ func (s *statement) alter(st *sql.AlterTable) (*Result, error) {
 	r, err := s.change(st.Table, true, func(tx *cluster.Tx, name string) (*Result, error) {
 		d, r := &definition{s: s, table: name}, done("%s is unchanged", name)
 		for i, parts := 0, st.Parts; len(parts) > 0; parts = parts[i:] {
-			for i = 1; i < len(parts) && parts[0].Action == sql.SetOption && parts[i].Action == sql.SetOption; {
-				i++ // options go together
+			for i = 1; i < len(parts) && goTogether(parts[0].Action, parts[i].Action); {
+				i++
 			}
 			changed, err := d.step(tx, parts[:i], st.Parts)
 			if err != nil {
@@ -44,6 +44,12 @@ func (s *statement) alter(st *sql.AlterTable) (*Result, error) {
 	return r, err
 }
 
+// goTogether reports whether two parts of an ALTER TABLE are applied in one step. Options need each
+// other. Columns are added or dropped together because each step copies the whole schema.
+func goTogether(a, b sql.Action) bool {
+	return a == b && (a == sql.SetOption || a == sql.AddColumn || a == sql.DropColumn)
+}
+
 // step applies some of all parts to the stored table, and reports whether it has changed.
 func (d *definition) step(tx *cluster.Tx, parts, all []sql.Alteration) (changed bool, err error) {
 	s, first := d.s, d.old == nil
@@ -59,7 +65,7 @@ func (d *definition) step(tx *cluster.Tx, parts, all []sql.Alteration) (changed 
 		d.enforce = d.Enforced || !constrained(before) && s.session.Settings().Constraints
 		d.decide(all)
 	}
-	if col, _ := d.column(a.Name); a.Action == sql.SetType && a.Text == "" && col >= 0 && d.typeOf(col) == a.Type {
+	if col := d.find(a.Name.Name); a.Action == sql.SetType && a.Text == "" && col >= 0 && d.typeOf(col) == a.Type {
 		return false, nil
 	}
 	if err := d.apply(parts...); err != nil || reflect.DeepEqual(d.Schema, before) {
@@ -106,7 +112,7 @@ func (d *definition) checkRows(before cluster.Schema) error {
 // constraints.
 func (d *definition) rewrite(tx *cluster.Tx, a sql.Alteration) error {
 	s, losses := d.s, new(loss.Tally)
-	col, _ := d.column(a.Name)
+	col := d.find(a.Name.Name)
 	s.renewTables(s.tables.locks)
 	n, err := s.bind(a.Query)
 	if err != nil {

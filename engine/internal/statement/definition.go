@@ -23,6 +23,7 @@ type definition struct {
 	s     *statement
 	table string
 	old   *cluster.Table // the table before the present part; nil if it is new
+	added map[string]int // the positions of the columns of a new table, by name
 
 	enforce   bool     // a constraint makes the table enforce all of its constraints
 	insists   bool     // the statement has the option constraints
@@ -40,7 +41,7 @@ func (s *statement) createEmpty(st *sql.CreateTable) (*Result, error) {
 	if st.IfNotExists && s.exists(st.Name.Name) {
 		return done("%s exists already", st.Name.Name), nil
 	}
-	d := &definition{s: s, table: st.Name.Name, enforce: s.session.Settings().Constraints}
+	d := &definition{s: s, table: st.Name.Name, added: map[string]int{}, enforce: s.session.Settings().Constraints}
 	d.decide(st.Parts)
 	err := d.apply(st.Parts...)
 	if err == nil {
@@ -106,19 +107,33 @@ func (d *definition) errorf(at sql.Ref, hint, format string, args ...any) error 
 	return sql.NewError(d.s.text, at.Pos, err.Error(), hint, err)
 }
 
-// column returns the position of a column, or -1 and an error.
+// find returns the position of the column that a name stands for, or -1. That is the column with
+// exactly this name, or else the only one that differs in upper and lower case.
+func (d *definition) find(name string) int {
+	if i, ok := d.added[name]; ok {
+		return i
+	}
+	if i := slices.IndexFunc(d.Columns, func(c cluster.Column) bool { return c.Name == name }); i >= 0 {
+		return i
+	}
+	same := func(c cluster.Column) bool { return strings.EqualFold(c.Name, name) }
+	i := slices.IndexFunc(d.Columns, same)
+	if slices.ContainsFunc(d.Columns[i+1:], same) {
+		return -1
+	}
+	return i
+}
+
+// column is find, with an error if there is no such column.
 func (d *definition) column(ref sql.Ref) (int, error) {
+	if i := d.find(ref.Name); i >= 0 {
+		return i, nil
+	}
 	names := make([]string, len(d.Columns))
 	for i, c := range d.Columns {
 		names[i] = c.Name
 	}
-	i := slices.Index(names, ref.Name)
-	if same := func(name string) bool { return strings.EqualFold(name, ref.Name) }; i < 0 {
-		if i = slices.IndexFunc(names, same); i < 0 || slices.ContainsFunc(names[i+1:], same) {
-			return -1, d.errorf(ref, sql.DidYouMean(ref.Name, names), "%s has no column %s", d.table, ref.Name)
-		}
-	}
-	return i, nil
+	return -1, d.errorf(ref, sql.DidYouMean(ref.Name, names), "%s has no column %s", d.table, ref.Name)
 }
 
 // typeOf returns the type of a column.
@@ -133,6 +148,9 @@ func (d *definition) typeOf(col int) collate.Type {
 // apply changes the schema. It reads no rows.
 func (d *definition) apply(parts ...sql.Alteration) (err error) {
 	for _, a := range parts {
+		if err := d.s.ctx.Err(); err != nil {
+			return err
+		}
 		switch a.Action {
 		case sql.AddColumn:
 			err = d.addColumn(a)
@@ -145,10 +163,10 @@ func (d *definition) apply(parts ...sql.Alteration) (err error) {
 		case sql.SetOption:
 			err = d.setOption(a)
 		default:
-			if col, missing := d.column(a.Name); missing == nil {
+			if col := d.find(a.Name.Name); col >= 0 {
 				err = d.alterColumn(col, a)
 			} else if !a.Optional {
-				err = missing
+				_, err = d.column(a.Name)
 			}
 		}
 		if err != nil {
@@ -166,7 +184,9 @@ func (d *definition) constrain(text string) {
 }
 
 func (d *definition) addColumn(a sql.Alteration) error {
-	if col, _ := d.column(a.Name); col >= 0 && d.old != nil {
+	if d.old == nil { // the parser has refused equal names
+		d.added[a.Name.Name] = len(d.Columns)
+	} else if col := d.find(a.Name.Name); col >= 0 {
 		if a.Optional {
 			return nil
 		}
@@ -270,7 +290,7 @@ func (d *definition) checkValues(col int, at sql.Ref) error {
 }
 
 func (d *definition) renameColumn(col int, a sql.Alteration) error {
-	if other, _ := d.column(sql.Ref{Name: a.Text}); other >= 0 && other != col {
+	if other := d.find(a.Text); other >= 0 && other != col {
 		return d.errorf(a.Name, "", "%s has a column %s already", d.table, d.Columns[other].Name)
 	}
 	old := d.Columns[col].Name

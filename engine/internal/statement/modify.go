@@ -265,8 +265,9 @@ func (m *modifier) stream(bound plan.Node) error {
 	}
 	if m.Returning != nil {
 		var kept []column.Field
+		fields := n.Fields()
 		for _, col := range m.Returned {
-			kept = append(kept, n.Fields()[col])
+			kept = append(kept, fields[col])
 		}
 		m.returned = exec.NewTable("RETURNING", kept, m.Options(m.ctx))
 		m.tables.hold(m.returned)

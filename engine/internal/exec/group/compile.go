@@ -20,6 +20,7 @@ type program struct {
 	input        plan.Node
 	rows         int64           // upper bound of input rows
 	exprs        []plan.Expr     // the operands
+	index        plan.Index      // of exprs
 	programs     []*eval.Program // of each operand, for all workers
 	bounds       []plan.Bounds   // of each operand
 	keys         []int           // operands of the keys
@@ -27,6 +28,7 @@ type program struct {
 	phases       []phase
 	shareKey     map[shareKey][]accumulator
 	results      []result
+	listResults  map[*list]*listResults
 	precise      map[*sumFloat]bool // sums of which differences are computed
 	rowCount     *countRows         // the first accumulator
 	useRows      bool               // a result reads rowCount
@@ -47,7 +49,8 @@ type phase struct {
 }
 
 func compile(n *plan.Aggregate, threads int, budget column.Budget) (*program, error) {
-	p := &program{input: n.Input, rows: plan.MaxRows(n.Input), rowCount: &countRows{}, phases: make([]phase, 1), shareKey: map[shareKey][]accumulator{}, precise: map[*sumFloat]bool{}}
+	p := &program{input: n.Input, rows: plan.MaxRows(n.Input), rowCount: &countRows{}, phases: make([]phase, 1), shareKey: map[shareKey][]accumulator{},
+		precise: map[*sumFloat]bool{}, listResults: map[*list]*listResults{}}
 	for _, k := range n.Keys {
 		p.keys = append(p.keys, p.operand(k))
 	}
@@ -110,13 +113,11 @@ func (p *program) listOf(ph, operand int) (*list, bool) {
 
 // operand returns the number of e. An equal expression has the same number.
 func (p *program) operand(e plan.Expr) int {
-	for i, x := range p.exprs {
-		if plan.Equal(x, e) {
-			if plan.Reporters(e) > plan.Reporters(x) { // a TRY_CAST must not silence a CAST
-				p.exprs[i], p.programs[i] = e, key.Prepare(e)
-			}
-			return i
+	if i := p.index.Expr(p.exprs, e); i >= 0 {
+		if plan.Reporters(e) > plan.Reporters(p.exprs[i]) { // a TRY_CAST must not silence a CAST
+			p.exprs[i], p.programs[i] = e, key.Prepare(e)
 		}
+		return i
 	}
 	p.exprs = append(p.exprs, e)
 	p.programs = append(p.programs, key.Prepare(e))
@@ -378,13 +379,13 @@ func (p *program) aggregate(ph int, a *plan.Agg) (result, error) {
 
 // fromList returns the result of a, computed from a list.
 func (p *program) fromList(l *list, a *plan.Agg) result {
-	for _, r := range p.results {
-		if r, ok := r.(*listResult); ok && r.all.list == l {
-			r.all.aggs, r.all.of = append(r.all.aggs, a), append(r.all.of, plan.SummandsOf(p.input, a))
-			return &listResult{r.all, len(r.all.aggs) - 1}
-		}
+	all := p.listResults[l]
+	if all == nil {
+		all = &listResults{list: l}
+		p.listResults[l] = all
 	}
-	return &listResult{&listResults{l, []*plan.Agg{a}, []function.Summands{plan.SummandsOf(p.input, a)}}, 0}
+	all.aggs, all.of = append(all.aggs, a), append(all.of, plan.SummandsOf(p.input, a))
+	return &listResult{all, len(all.aggs) - 1}
 }
 
 func (p *program) corr(ph int, a *plan.Agg) result {
