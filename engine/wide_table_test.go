@@ -28,6 +28,7 @@ func TestWorkGrowsWithTheColumnsAndNotWithTheirSquare(t *testing.T) {
 			"UPDATE w SET c0 = 1 RETURNING *",
 			"SELECT DISTINCT * FROM w",
 			"SELECT COUNT(*) FROM w a NATURAL JOIN w b",
+			"SELECT COUNT(*) FROM w GROUP BY " + eachOf(n, "c#"),
 			"SUMMARIZE w",
 			"ALTER TABLE w " + eachOf(n, "ADD d# INT"),
 			"ALTER TABLE w " + eachOf(n, "DROP d#"),

@@ -40,6 +40,10 @@ func (s *selectBinder) groupBy() error {
 		if len(all)*len(sets) > maxSets {
 			return s.tooManySets(start(e))
 		}
+		if len(all) == 1 && len(sets) == 1 { // a plain list of keys, which may be long
+			all[0] = append(all[0], sets[0]...)
+			continue
+		}
 		var next [][]int
 		for _, x := range all {
 			for _, y := range sets {

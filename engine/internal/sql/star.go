@@ -15,6 +15,9 @@ import (
 func (s *selectBinder) starColumns(e *ast.Star, sc *scope) ([]item, error) {
 	items, err := s.starOf(e, sc)
 	for i := 0; i < len(e.Changes) && err == nil; i++ {
+		if err := s.ctx.Err(); err != nil { // each change looks at all columns
+			return nil, err
+		}
 		items, err = s.changeStar(items, e.Changes[i], sc)
 	}
 	return items, err
