@@ -13,7 +13,8 @@ type Query struct {
 	body   *ast.Query
 	lo, hi int // tokens of the query
 
-	uniqueNames bool // the result becomes a table, so its columns need distinct names
+	uniqueNames  bool // the result becomes a table, so its columns need distinct names
+	extraColumns int  // that the user has not written, and that do not count towards the limit
 
 	// renamed is the query as a derived table with the column list of CREATE VIEW v (a, b), or nil.
 	// Then body selects all of its columns.

@@ -106,6 +106,7 @@ func (s *Tables) changed(ctx context.Context, ref sql.Ref) (*cluster.Table, erro
 	if s.hold(t); t.View() != "" {
 		return nil, fmt.Errorf("%s is a view, and only a table can be changed", name)
 	}
+	warnOfRecovered(ctx, s.snapshot(), name)
 	return t, nil
 }
 
@@ -278,8 +279,9 @@ func (m *modifier) stream(bound plan.Node) error {
 	}
 	if m.Returning != nil {
 		var kept []column.Field
+		fields := n.Fields()
 		for _, col := range m.Returned {
-			kept = append(kept, n.Fields()[col])
+			kept = append(kept, fields[col])
 		}
 		m.returned = exec.NewTable("RETURNING", kept, m.Options(m.ctx))
 		m.tables.hold(m.returned)
