@@ -172,7 +172,7 @@ func (c *conn) start(ctx context.Context, p *portal, last func() bool) (err erro
 		if now := (&prepared{oids: p.oids}); !p.simple && st.Properties().ReturnsRows {
 			if err := c.prepare(ctx, now, p.Text); err != nil {
 				return err
-			} else if !sameTypes(p.Schema, now.Schema) {
+			} else if !sameColumns(p.Schema, now.Schema) {
 				return errChanged
 			}
 		}
@@ -186,7 +186,7 @@ func (c *conn) start(ctx context.Context, p *portal, last func() bool) (err erro
 	}
 	if p.Description == nil {
 		p.Description = &statement.Description{Schema: p.result.Schema}
-	} else if !sameTypes(p.Schema, p.result.Schema) {
+	} else if !sameColumns(p.Schema, p.result.Schema) {
 		p.result.Fail(errChanged)
 		return errChanged
 	}

@@ -216,13 +216,13 @@ func (c *conn) sendColumns(d *statement.Description, codes []int16) error {
 	return nil
 }
 
-// sameTypes reports whether a client sees the same types in two schemas.
-func sameTypes(a, b collate.Schema) bool {
+// sameColumns reports whether a client sees the same types in two schemas.
+func sameColumns(a, b collate.Schema) bool {
 	same := len(a.Columns) == len(b.Columns)
 	for i := 0; same && i < len(a.Columns); i++ {
 		x, _ := pgtype.Of(a.Type(i))
 		y, _ := pgtype.Of(b.Type(i))
-		same = x == y
+		same = x == y && a.Columns[i].Name == b.Columns[i].Name
 	}
 	return same
 }

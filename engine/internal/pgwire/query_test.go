@@ -62,6 +62,12 @@ func TestExtendedQueries(t *testing.T) {
 	}
 	c.query("DEALLOCATE S; SELECT * FROM t; DEALLOCATE s", "DEALLOCATE, [one], SELECT 1, ERROR 26000, I")
 
+	// The same types under other names would put values into the wrong fields of a client.
+	c.query("CREATE TABLE u AS SELECT 1 AS x, 2 AS y", "SELECT 1, I")
+	c.want("I", &pgproto3.Parse{Name: "u", Query: "SELECT * FROM u"}, sync)
+	c.query("ALTER TABLE u DROP x, ADD z bigint", "ALTER TABLE, I")
+	c.want("ERROR 0A000, I", &pgproto3.Bind{PreparedStatement: "u"}, &pgproto3.Execute{}, sync)
+
 	// An error is sent without a Sync, because the Flush after it is skipped.
 	c.Send(&pgproto3.Parse{Query: "SELEC"})
 	c.Send(&pgproto3.Flush{})
