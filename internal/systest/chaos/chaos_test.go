@@ -24,6 +24,7 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/remote"
+	"github.com/eau2db/eau2/internal/proctest"
 )
 
 var (
@@ -52,13 +53,10 @@ func TestMain(m *testing.M) {
 	}
 	dir, err := os.MkdirTemp("", "eau2-chaos-")
 	if err == nil {
-		args := append([]string{"build"}, strings.Fields(*build)...)
-		c := exec.Command("go", append(args, "-o", filepath.Join(dir, "eau2sh"), "github.com/eau2db/eau2/cmd/eau2sh")...)
-		c.Stdout, c.Stderr = os.Stdout, os.Stderr
-		err = c.Run()
+		_, err = proctest.BuildShell(dir, strings.Fields(*build)...)
 	}
 	if err != nil {
-		fmt.Println("build eau2sh:", err)
+		fmt.Println(err)
 		os.Exit(1)
 	}
 	code, err := enterWorld(folder + "=" + dir)
@@ -151,10 +149,10 @@ func TestChaos(t *testing.T) {
 // end ends the nodes and prints the report.
 func (c *chaos) end() {
 	for _, n := range c.nodes {
-		if n.process == nil {
+		if !n.Started() {
 			continue
 		}
-		for _, line := range n.fatal() {
+		for _, line := range n.Panics() {
 			c.wrong("%s: %s", n.name, line)
 		}
 		n.signal(syscall.SIGKILL)
@@ -457,7 +455,7 @@ func (c *chaos) askAll(text string) (string, error) {
 	}
 	asking.Wait()
 	for i, n := range c.nodes {
-		if n.hasEnded() {
+		if n.HasEnded() {
 			return "", fmt.Errorf("%s has ended", n.name)
 		}
 		if errs[i] != nil {

@@ -58,7 +58,7 @@ func restart(c *chaos) {
 	c.begin("a node is stopped", n...)
 	n[0].signal(syscall.SIGTERM)
 	select {
-	case <-n[0].ended:
+	case <-n[0].Ended():
 	case <-time.After(2 * *within):
 		c.wrong("%s does not stop", n[0].name)
 		n[0].signal(syscall.SIGKILL)

@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -21,14 +20,11 @@ import (
 
 // node is a process that runs eau2sh serve, again and again.
 type node struct {
-	name              string
-	addr, gossip, web string   // HOST:PORT for clients, other nodes and --http
-	disk              string   // folder of its directory; a file system of its own if there is a world
-	log               string   // file with the standard error of all its processes
-	args              []string // its command, perhaps with another one before it
+	proctest.Server // its Args may begin with a command that enters a namespace
 
-	process *proctest.Cmd
-	ended   chan struct{} // closed when process has ended
+	name              string
+	addr, gossip, web string // HOST:PORT for clients, other nodes and --http
+	disk              string // folder of its directory; a file system of its own if there is a world
 
 	mu    sync.Mutex
 	since time.Time // when the process was started or resumed; zero while it does not run
@@ -41,7 +37,8 @@ func newNodes(t *testing.T, count int, dir string, w *world) []*node {
 	var seeds []string
 	for i := range count {
 		n := &node{name: fmt.Sprintf("n%d", i+1)}
-		n.disk, n.log = filepath.Join(dir, n.name), filepath.Join(dir, n.name+".log")
+		n.disk, n.Log = filepath.Join(dir, n.name), filepath.Join(dir, n.name+".log")
+		n.Limit = time.Duration(*minutes*float64(time.Minute)) + 10*healing // for a run that hangs
 		if err := os.Mkdir(n.disk, 0o700); err != nil {
 			t.Fatal(err)
 		}
@@ -61,7 +58,7 @@ func newNodes(t *testing.T, count int, dir string, w *world) []*node {
 		nodes, seeds = append(nodes, n), append(seeds, n.gossip)
 	}
 	for _, n := range nodes {
-		n.args = append(n.args, filepath.Join(dir, "eau2sh"), "serve", "--name", n.name, "--dir", filepath.Join(n.disk, "tables"),
+		n.Args = append(n.Args, filepath.Join(dir, "eau2sh"), "serve", "--name", n.name, "--dir", filepath.Join(n.disk, "tables"),
 			"--listen", n.addr, "--bind", n.gossip, "--http", n.web, "--join", strings.Join(seeds, ","), "--insecure", "--memory", "1GB")
 	}
 	return nodes
@@ -70,33 +67,14 @@ func newNodes(t *testing.T, count int, dir string, w *world) []*node {
 // start starts the process, and does not wait until it accepts clients.
 func (n *node) start(t *testing.T) {
 	t.Helper()
-	log, err := os.OpenFile(n.log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer log.Close()
-	n.process = proctest.Command(t, n.args[0], n.args[1:]...)
-	n.process.Limit = time.Duration(*minutes*float64(time.Minute)) + 10*healing // for a run that hangs
-	n.process.Stdout, n.process.Stderr = log, log
-	if err := n.process.Start(); err != nil {
-		t.Fatal(err)
-	}
+	n.Start(t)
 	n.runs(true)
-	process, ended := n.process, make(chan struct{})
-	n.ended = ended
-	go func() {
-		process.Wait()
-		close(ended)
-	}()
 }
 
 // signal sends a signal to the process. A node that was killed has ended when signal returns.
 func (n *node) signal(s syscall.Signal) {
 	n.runs(s == syscall.SIGCONT)
-	n.process.Process.Signal(s)
-	if s == syscall.SIGKILL {
-		<-n.ended
-	}
+	n.Signal(s)
 }
 
 // runs notes whether the process runs from now on.
@@ -116,16 +94,6 @@ func (n *node) ranSince(then time.Time) bool {
 	return !n.since.IsZero() && n.since.Before(then)
 }
 
-// hasEnded reports whether the process has ended.
-func (n *node) hasEnded() bool {
-	select {
-	case <-n.ended:
-		return true
-	default:
-		return false
-	}
-}
-
 // replicated returns an error if the node lacks copies of chunks.
 func (n *node) replicated(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
@@ -143,15 +111,4 @@ func (n *node) replicated(ctx context.Context) error {
 		return fmt.Errorf("/replicatedz of %s: %s", n.name, answer.Status)
 	}
 	return nil
-}
-
-// fatal returns the lines of the log that a healthy node never writes.
-func (n *node) fatal() (lines []string) {
-	log, _ := os.ReadFile(n.log)
-	for line := range strings.Lines(string(log)) {
-		if slices.ContainsFunc([]string{"panic", "fatal error", "DATA RACE"}, func(s string) bool { return strings.Contains(line, s) }) {
-			lines = append(lines, strings.TrimSpace(line))
-		}
-	}
-	return lines
 }

@@ -71,7 +71,7 @@ func (w *world) add(t *testing.T, n *node) string {
 	command(t, "ip -n %s link set lo up", n.name)
 	command(t, "ip -n %s link set eth0 up", n.name)
 	command(t, "mount -t tmpfs -o size=%s chaos %s", diskSize, n.disk)
-	n.args = []string{"nsenter", "--net=/run/netns/" + n.name}
+	n.Args = []string{"nsenter", "--net=/run/netns/" + n.name}
 	return fmt.Sprintf("10.77.0.%d", host)
 }
 

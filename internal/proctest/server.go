@@ -1,0 +1,94 @@
+package proctest
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+)
+
+// BuildShell builds eau2sh in a directory, with further flags of go build, and returns its path.
+func BuildShell(dir string, flags ...string) (string, error) {
+	program := filepath.Join(dir, "eau2sh")
+	args := slices.Concat([]string{"build"}, flags, []string{"-o", program, "github.com/eau2db/eau2/cmd/eau2sh"})
+	out, err := exec.Command("go", args...).CombinedOutput()
+	if err != nil {
+		return "", fmt.Errorf("build eau2sh: %w\n%s", err, out)
+	}
+	return program, nil
+}
+
+// Server is a command that a test starts, kills and starts again. Only one goroutine at a time may
+// use it while it is started.
+type Server struct {
+	Args  []string      // the program and its arguments
+	Log   string        // the file with the output of all its processes
+	Limit time.Duration // of each process; see Cmd
+
+	process *Cmd
+	ended   chan struct{}
+}
+
+// Start starts a process, and does not wait until it accepts clients.
+func (s *Server) Start(t testing.TB) {
+	t.Helper()
+	log, err := os.OpenFile(s.Log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer log.Close()
+	process, ended := Command(t, s.Args[0], s.Args[1:]...), make(chan struct{})
+	process.Limit = s.Limit
+	process.Stdout, process.Stderr = log, log
+	if err := process.Start(); err != nil {
+		t.Fatal(err)
+	}
+	s.process, s.ended = process, ended
+	go func() {
+		_ = process.Wait() // it usually ends by a signal
+		close(ended)
+	}()
+}
+
+// Started reports whether a process was ever started.
+func (s *Server) Started() bool { return s.process != nil }
+
+// Signal sends a signal to the process. After SIGKILL, the process has ended when Signal returns.
+func (s *Server) Signal(signal syscall.Signal) {
+	_ = s.process.Process.Signal(signal) // it may have ended
+	if signal == syscall.SIGKILL {
+		<-s.ended
+	}
+}
+
+// Ended returns a channel that is closed when the latest process has ended.
+func (s *Server) Ended() <-chan struct{} { return s.ended }
+
+// HasEnded reports whether the latest process has ended.
+func (s *Server) HasEnded() bool {
+	select {
+	case <-s.ended:
+		return true
+	default:
+		return false
+	}
+}
+
+// Logged returns the lines of the log that contain one of the texts.
+func (s *Server) Logged(texts ...string) (lines []string) {
+	log, _ := os.ReadFile(s.Log) // there is none before the first start
+	for line := range strings.Lines(string(log)) {
+		if slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(line, text) }) {
+			lines = append(lines, strings.TrimSpace(line))
+		}
+	}
+	return lines
+}
+
+// Panics returns the lines of the log that a healthy Go program never writes.
+func (s *Server) Panics() []string { return s.Logged("panic", "fatal error", "DATA RACE") }
