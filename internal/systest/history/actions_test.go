@@ -1,0 +1,203 @@
+//go:build unix
+
+package history
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"time"
+)
+
+// action is one or a few operations of a session.
+type action func(s *session)
+
+func pick[T any](s *session, from []T) T { return from[s.rand.IntN(len(from))] }
+
+// alone returns the action that runs a statement outside a transaction.
+func alone(name string, run statement) action {
+	return func(s *session) {
+		s.remember(s.operation(name, autocommit, func() bool { return run(s, pick(s, s.defined)) }))
+	}
+}
+
+// remember notes the rows that the session may delete later.
+func (s *session) remember(o *op) {
+	for _, st := range o.steps {
+		for _, w := range st.writes {
+			if o.outcome == committed && w.element != 0 && w.key >= firstFreshKey && !w.undone && !w.expired {
+				s.inserted = append(s.inserted, w)
+			}
+		}
+	}
+}
+
+// transaction returns the action that reads, runs a few of the statements, and reads again.
+func transaction(level isolation, statements ...statement) action {
+	return func(s *session) {
+		s.remember(s.operation("transaction", level, func() bool {
+			if !s.maybeRead() {
+				return false
+			}
+			for _, t := range s.tablesToChange() {
+				s.pause(15 * time.Millisecond)
+				if !s.maybeUndone(t, pick(s, statements)) {
+					return false
+				}
+			}
+			return s.maybeRead() && s.rand.IntN(10) > 0
+		}))
+	}
+}
+
+// tablesToChange returns the table of each change of a transaction. A cluster allows only one. They
+// are in order, because a deadlock stops all writers for five seconds.
+func (s *session) tablesToChange() (tables []*table) {
+	at := s.rand.IntN(len(s.defined))
+	for range 1 + s.rand.IntN(3) {
+		tables = append(tables, s.defined[at])
+		if !s.cluster {
+			at += s.rand.IntN(len(s.defined) - at)
+		}
+	}
+	return tables
+}
+
+func (s *session) maybeRead() bool {
+	switch s.rand.IntN(5) {
+	case 0:
+		return true
+	case 1:
+		return s.readAll(nil)
+	}
+	return s.read(pick(s, s.defined))
+}
+
+// maybeUndone runs a statement, and sometimes rolls it back to a savepoint.
+func (s *session) maybeUndone(t *table, run statement) bool {
+	if s.rand.IntN(12) > 0 {
+		return run(s, t)
+	}
+	if !s.exec(&step{sql: "SAVEPOINT p"}) || !run(s, t) {
+		return false
+	}
+	for _, w := range s.op.last().writes {
+		w.undone = true
+	}
+	return s.exec(&step{sql: "ROLLBACK TO p"})
+}
+
+// readTwice is a transaction that only reads.
+func readTwice(s *session) {
+	s.operation("read twice", pick(s, []isolation{readCommitted, serializable}), func() bool {
+		if !s.read(pick(s, s.defined)) {
+			return false
+		}
+		s.pause(20 * time.Millisecond)
+		return s.read(pick(s, s.defined))
+	})
+}
+
+// dropAndCreate makes a table again in a transaction.
+func dropAndCreate(s *session) {
+	s.operation("DROP and CREATE", pick(s, []isolation{readCommitted, serializable}), func() bool {
+		return s.recreate(pick(s, s.defined))
+	})
+}
+
+// alter adds a column with ALTER TABLE. It drops the oldest added one if there are several, so that
+// the others move.
+func alter(s *session) {
+	s.changeColumns("ALTER", pick(s, s.defined), func(t *table, drop, add string) *step {
+		if drop == "" {
+			return &step{sql: fmt.Sprintf("ALTER TABLE %s ADD %s bigint", t.name, add)}
+		}
+		return &step{sql: fmt.Sprintf("ALTER TABLE %s DROP %s, ADD %s bigint", t.name, drop, add), drops: drop}
+	})
+}
+
+// replaceWithColumn is alter by CREATE OR REPLACE, for the first table, which has no key.
+func replaceWithColumn(s *session) {
+	s.changeColumns("replace with a column", s.defined[0], func(t *table, drop, add string) *step {
+		kept := "*"
+		if drop != "" {
+			kept = "* EXCLUDE (" + drop + ")"
+		}
+		sql := fmt.Sprintf("CREATE OR REPLACE TABLE %s AS SELECT %s, NULL::bigint AS %s FROM %[1]s", t.name, kept, add)
+		return &step{sql: sql, drops: drop, replaces: true}
+	})
+}
+
+// changeColumns runs a statement that adds a column and may drop one, and tells the other sessions.
+func (s *session) changeColumns(name string, t *table, change func(t *table, drop, add string) *step) {
+	if !t.changing.TryLock() {
+		return
+	}
+	defer t.changing.Unlock()
+	added, drop, add := t.addedColumns(), "", fmt.Sprint("x", s.unique())
+	if len(added) >= 2+s.rand.IntN(2) {
+		drop, added = added[0], added[1:]
+	}
+	st := change(t, drop, add)
+	st.locks = t.name
+	if drop != "" {
+		st.names = []string{drop}
+	}
+	switch s.operation(name, autocommit, func() bool { return s.exec(st) }).outcome {
+	case committed:
+		t.setAddedColumns(append(slices.Clone(added), add))
+	case unknown: // neither column is named again
+		t.setAddedColumns(added)
+	}
+}
+
+// renameAndBack gives a table another name for a moment.
+func renameAndBack(s *session) {
+	t := pick(s, s.defined)
+	if !t.renaming.TryLock() {
+		return
+	}
+	defer t.renaming.Unlock()
+	away := &step{sql: fmt.Sprintf("ALTER TABLE %s RENAME TO %[1]s%s", t.name, awaySuffix), locks: t.name, rename: movesAway}
+	o := s.operation("RENAME", autocommit, func() bool { return s.exec(away) })
+	if o.outcome == aborted && o.failure.code != noTable {
+		return
+	}
+	if s.connect() { // else a later attempt finds the name gone, and comes here
+		back := &step{sql: fmt.Sprintf("ALTER TABLE %s%s RENAME TO %[1]s", t.name, awaySuffix), locks: t.name, rename: movesBack}
+		s.operation("RENAME", autocommit, func() bool { return s.exec(back) })
+	}
+	s.pause(200 * time.Millisecond)
+}
+
+// maxBackups is the number of backups of a round. Each is restored by a node of its own.
+const maxBackups = 4
+
+// backup runs BACKUP in the shell. Its rows are read at the end of the round.
+func backup(s *session) {
+	s.pause(s.mix.duration() / maxBackups)
+	if s.backupsBegun.Add(1) > maxBackups {
+		return
+	}
+	dir := filepath.Join(s.dir, fmt.Sprint("backup", s.unique()))
+	st := &step{sql: "BACKUP TO '" + dir + "'"}
+	o := s.operation("BACKUP", autocommit, func() bool {
+		return s.timed(st, func() *failure {
+			ctx, cancel := context.WithTimeout(context.Background(), *within)
+			defer cancel()
+			out, err := exec.CommandContext(ctx, s.program, "--no-init", "--connect", s.node.listen, "-e", st.sql).CombinedOutput()
+			if err != nil { // the shell has no SQLSTATE, and only a node that fails is a reason
+				return failureOf(ctx, fmt.Errorf("%w: %s", err, bytes.TrimSpace(out)))
+			}
+			return nil
+		})
+	})
+	if o.outcome == committed {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.backups[dir] = st
+	}
+}

@@ -1,0 +1,83 @@
+package history
+
+import "slices"
+
+// The SQLSTATEs that the manual allows in some situations.
+const (
+	conflict       = "40001"
+	unknownOutcome = "40003"
+	noTable        = "42P01"
+	noColumn       = "42703"
+	unavailable    = "57P03"
+)
+
+// checkFailure checks that the manual allows the error of an operation.
+func (c *checker) checkFailure(o *op) {
+	if o.failure != nil && !c.allowed(o) {
+		c.report(forbiddenError, append([]*op{o}, c.changesBeside(o)...), "%s: %s", o.failure.code, o.failure.message)
+	}
+}
+
+func (c *checker) allowed(o *op) bool {
+	end := o.last().end
+	switch o.failure.code {
+	case connectionLost:
+		return end >= c.disturbed
+	case unavailable, unknownOutcome:
+		return c.stale(end)
+	case conflict: // a plain INSERT waits instead, unless what it writes to is gone
+		plainInsert := o.plain && o.level == autocommit
+		return !plainInsert || c.stale(end) || c.columnDropped(o) || c.tableReplaced(o) || c.tableAway(o)
+	case noColumn:
+		return c.columnDropped(o) || c.stale(end) && len(o.last().names) > 0
+	case noTable:
+		return c.tableAway(o)
+	}
+	return false
+}
+
+// columnDropped reports whether a column that o names may have been dropped before its end.
+func (c *checker) columnDropped(o *op) bool {
+	return slices.ContainsFunc(c.ops, func(other *op) bool {
+		drops := slices.ContainsFunc(other.steps, func(s *step) bool { return slices.Contains(o.last().names, s.drops) })
+		return drops && other.outcome != aborted && other.start() < o.last().end
+	})
+}
+
+// tableReplaced reports whether the table that o writes to may have been replaced meanwhile.
+func (c *checker) tableReplaced(o *op) bool {
+	return len(c.replacementsBeside(o, o.last().locks)) > 0
+}
+
+// tableAway reports whether a table that o uses may have had another name meanwhile. The renames
+// of a table run one after the other.
+func (c *checker) tableAway(o *op) bool {
+	away := map[string]bool{}
+	uses := func(table string) bool {
+		return slices.ContainsFunc(o.steps, func(s *step) bool { return slices.Contains(s.tables, table) })
+	}
+	for _, other := range c.ops {
+		s := other.last()
+		if s.rename == keepsName || other.outcome == aborted || !uses(s.locks) || other.start() > o.last().end {
+			continue
+		}
+		if s.rename == movesAway {
+			away[s.locks] = true
+		} else if other.end() < o.start() && !c.stale(o.last().end) {
+			delete(away, s.locks)
+		}
+	}
+	return len(away) > 0
+}
+
+// changesBeside returns a few operations other than plain INSERTs and reads that ran beside o.
+func (c *checker) changesBeside(o *op) (ops []*op) {
+	for _, other := range c.ops {
+		locks := slices.ContainsFunc(other.steps, func(s *step) bool { return slices.Contains(o.last().tables, s.locks) })
+		beside := other.start() < o.last().end && o.start() < other.last().end
+		if other != o && locks && beside && !other.plain && other.outcome != aborted {
+			ops = append(ops, other)
+		}
+	}
+	return ops[:min(3, len(ops))]
+}

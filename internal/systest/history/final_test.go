@@ -1,0 +1,115 @@
+//go:build unix
+
+package history
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// readInTheEnd reads all tables at each node. A disturbed cluster gets time to agree, and to copy
+// rows to table@recovered. If it does not, the check reports what the last reads lack.
+func (r *round) readInTheEnd() error {
+	if err := r.awaitMembers(); err != nil {
+		return err
+	}
+	r.noteMissedNodes()
+	played := len(r.history.ops)
+	err := eventually(func() (retry bool, err error) {
+		r.history.ops = r.history.ops[:played]
+		for _, n := range r.nodes {
+			s := r.newSession(0, n)
+			if !s.connect() {
+				return false, fmt.Errorf("n%d accepts no connection", n.index+1)
+			}
+			s.operation("final read", autocommit, s.readEverything).final = true
+			s.close()
+		}
+		if r.history.stale(r.now()) && !r.settled(r.history.ops[played:]) {
+			return true, errUnsettled
+		}
+		return false, nil
+	})
+	if errors.Is(err, errUnsettled) && len(check(&r.history)) > 0 {
+		return nil
+	}
+	return err
+}
+
+var errUnsettled = errors.New("the nodes do not agree in the end")
+
+// settled reports whether the final reads have the same rows, and all that was acknowledged.
+func (r *round) settled(finals []*op) bool {
+	for _, o := range finals {
+		if o.outcome != committed || contentOf(o) != contentOf(finals[0]) {
+			return false
+		}
+	}
+	return !slices.ContainsFunc(check(&r.history), func(f *finding) bool { return f.kind == lostWrite || f.kind == wrongTables })
+}
+
+// contentOf returns all that an operation has read, as text.
+func contentOf(o *op) (text string) {
+	for _, s := range o.steps {
+		for _, r := range s.reads {
+			text += s.sql + r.lists()
+		}
+	}
+	return text
+}
+
+// readEverything lists the tables, and reads those of the round under the names that they have.
+func (s *session) readEverything() bool {
+	if !s.listTables(nil) {
+		return false
+	}
+	for _, name := range s.op.last().listing {
+		base, recovered := strings.CutSuffix(name, recoveredSuffix)
+		base = strings.TrimSuffix(base, awaySuffix)
+		if !slices.Contains(s.history.tables, base) {
+			continue
+		}
+		r := s.readAs(s.table(base), `SELECT * FROM "`+name+`"`, "")
+		if r == nil {
+			return false
+		}
+		r.recovered = recovered
+	}
+	return true
+}
+
+// restoreBackups starts a node with each backup. What that node has becomes what the BACKUP has
+// read, so it is checked as one snapshot of all tables.
+func (r *round) restoreBackups() error {
+	for dir, st := range r.backups {
+		n := newNode(r.program, dir, r.restoring)
+		err := n.start(r.t)
+		if err == nil {
+			err = r.readBackup(n, st)
+		}
+		n.stop(false)
+		if err != nil {
+			return fmt.Errorf("restore %s: %w", dir, err)
+		}
+	}
+	return nil
+}
+
+func (r *round) readBackup(n *node, into *step) error {
+	s := r.newSession(0, n)
+	defer s.close()
+	s.op = &op{}
+	if !s.connect() {
+		return errors.New("the node accepts no connection")
+	}
+	if !s.readEverything() {
+		return fmt.Errorf("%s: %s", s.op.last().sql, s.op.failure.message)
+	}
+	into.listing = s.op.steps[0].listing
+	for _, st := range s.op.steps {
+		into.reads = append(into.reads, st.reads...)
+	}
+	return nil
+}

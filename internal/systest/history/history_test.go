@@ -1,0 +1,163 @@
+//go:build unix
+
+package history
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/eau2db/eau2/internal/proctest"
+)
+
+var (
+	minutes   = flag.Float64("minutes", 1, "after this time no new round begins; it is shared if -nodes is 0")
+	seed      = flag.Uint64("seed", 0, "of the workload; 0 takes a new one")
+	nodeCount = flag.Int("nodes", 0, "the number of nodes; 0 means one, and then three")
+	program   = flag.String("program", "", "the eau2sh to test; the default is to build it")
+	only      = flag.String("mixes", "", "the mixes to run, with commas between them; the default is all")
+	keepGoing = flag.Bool("keep-going", false, "go on after a round with a finding")
+	within    = flag.Duration("within", 2*time.Minute, "the longest time of a statement, or for the nodes to agree")
+)
+
+// run is a series of rounds with one number of nodes.
+type run struct {
+	program   string
+	addresses []addresses // of the nodes
+	restoring addresses   // of a node that serves a backup
+	begun     time.Time
+	counts    map[string]map[outcome]int // by action
+}
+
+func TestHistory(t *testing.T) {
+	if *seed == 0 {
+		*seed = uint64(time.Now().UnixNano()) % 1e6
+	}
+	shell, err := filepath.Abs(*program)
+	if *program == "" {
+		shell, err = proctest.BuildShell(t.TempDir())
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	sizes := []int{1, 3}
+	if *nodeCount > 0 {
+		sizes = []int{*nodeCount}
+	}
+	duration := time.Duration(*minutes*float64(time.Minute)) / time.Duration(len(sizes))
+	if testing.Short() {
+		duration, *only = 0, cmp.Or(*only, "random") // one round for each size
+	}
+	t.Logf("make history MINUTES=%g SEED=%d", *minutes, *seed)
+	for _, size := range sizes {
+		t.Run(fmt.Sprint("nodes=", size), func(t *testing.T) {
+			r := &run{program: shell, restoring: newAddresses(t), begun: time.Now(), counts: map[string]map[outcome]int{}}
+			for range size {
+				r.addresses = append(r.addresses, newAddresses(t))
+			}
+			r.playRounds(t, duration)
+			r.logCounts(t)
+		})
+	}
+}
+
+// playRounds plays one mix after the other, and at least one.
+func (r *run) playRounds(t *testing.T, duration time.Duration) {
+	random := rand.New(rand.NewPCG(*seed, uint64(len(r.addresses))))
+	for number := 1; ; {
+		pass := slices.DeleteFunc(mixes(random, len(r.addresses) > 1), func(m *mix) bool {
+			return *only != "" && !slices.Contains(strings.Split(*only, ","), m.name)
+		})
+		if len(pass) == 0 {
+			t.Skipf("there is no mix %q for this number of nodes", *only)
+		}
+		for _, m := range pass {
+			roundSeed := random.Uint64()
+			passed := t.Run(fmt.Sprint(number, "-", m.name), func(t *testing.T) { r.playRound(t, m, roundSeed) })
+			if !passed && !*keepGoing || time.Since(r.begun) >= duration {
+				return
+			}
+			number++
+		}
+	}
+}
+
+// playRound plays and checks a round. It keeps its folder if something was found.
+func (r *run) playRound(t *testing.T, m *mix, roundSeed uint64) {
+	dir, err := os.MkdirTemp("", "eau2-history-")
+	if err != nil {
+		t.Fatal(err)
+	}
+	played := &round{run: r, t: t, mix: m, seed: roundSeed, dir: dir, cluster: len(r.addresses) > 1, begun: time.Now(), backups: map[string]*step{}}
+	played.history = history{cluster: played.cluster, disturbed: never}
+	var found []string
+	err = played.play()
+	if err != nil {
+		found = append(found, "node failure: "+err.Error())
+	}
+	hangs := slices.ContainsFunc(played.history.ops, func(o *op) bool { return o.failure != nil && o.failure.code == noAnswer })
+	for _, n := range played.nodes {
+		for _, line := range n.Panics() {
+			found = append(found, fmt.Sprintf("node failure: n%d: %s", n.index+1, line))
+		}
+		n.stop(hangs || err != nil)
+	}
+	for _, f := range check(&played.history) {
+		found = append(found, f.String())
+	}
+	r.count(played.history.ops)
+	if len(found) == 0 {
+		os.RemoveAll(dir)
+		return
+	}
+	for _, text := range found {
+		t.Errorf("FINDING after %.0f s with -seed %d -nodes %d, in the mix %s: %s", time.Since(r.begun).Seconds(), *seed, len(r.addresses), m.name, text)
+	}
+	if err := played.save(found); err != nil {
+		t.Error(err)
+	}
+	t.Logf("the history, and the directories and logs of the nodes, are in %s", dir)
+}
+
+// save writes the findings and the history to the folder of the round.
+func (r *round) save(found []string) error {
+	lines := append([]string{"Times are seconds since " + r.begun.UTC().Format(time.RFC3339Nano)}, r.events...)
+	for _, o := range r.history.ops {
+		lines = append(lines, o.format(true))
+	}
+	return cmp.Or(
+		os.WriteFile(filepath.Join(r.dir, "findings.txt"), []byte(strings.Join(found, "\n\n")+"\n"), 0o600),
+		os.WriteFile(filepath.Join(r.dir, "history.txt"), []byte(strings.Join(lines, "\n")+"\n"), 0o600),
+	)
+}
+
+func (r *run) count(ops []*op) {
+	for _, o := range ops {
+		name := o.action
+		if o.level != autocommit {
+			name += ", " + string(o.level)
+		}
+		if r.counts[name] == nil {
+			r.counts[name] = map[outcome]int{}
+		}
+		r.counts[name][o.outcome]++
+	}
+}
+
+// logCounts shows what the run has tested: an action that always fails tests little.
+func (r *run) logCounts(t *testing.T) {
+	text := fmt.Sprintf("\n%-32s %8s %8s %8s", "operations", committed, aborted, unknown)
+	for _, name := range slices.Sorted(maps.Keys(r.counts)) {
+		c := r.counts[name]
+		text += fmt.Sprintf("\n%-32s %8d %8d %8d", name, c[committed], c[aborted], c[unknown])
+	}
+	t.Log(text)
+}

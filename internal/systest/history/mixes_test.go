@@ -1,0 +1,96 @@
+//go:build unix
+
+package history
+
+import (
+	"math/rand/v2"
+	"slices"
+	"time"
+)
+
+// mix is the workload of a round. Small mixes make two kinds of writers meet often, and some paths
+// are only taken while a kind is absent: a single node commits in another way until it has a log.
+type mix struct {
+	name     string
+	keys     []keyKind  // of its tables; the first is noKey
+	sessions [][]action // what each session chooses from
+	kills    int        // on a single node; a cluster has one at most
+	retain   bool       // the tables have retention, which only a single node has
+}
+
+// duration returns how long the sessions run.
+func (m *mix) duration() time.Duration {
+	if m.retain {
+		return 12 * time.Second // retention first runs ten seconds after the start of a node
+	}
+	return 1500 * time.Millisecond
+}
+
+var (
+	insert       = alone("INSERT", (*session).insert)
+	insertSelect = alone("INSERT … SELECT", (*session).insertSelect)
+	copyIn       = alone("COPY", (*session).copyIn)
+	update       = alone("UPDATE", (*session).update)
+	deleteRow    = alone("DELETE", (*session).deleteRow)
+	upsert       = alone("upsert", (*session).upsert)
+	replace      = alone("CREATE OR REPLACE", (*session).replace)
+	vacuum       = alone("VACUUM", (*session).vacuum)
+
+	loads = []action{insert, insert, copyIn, insertSelect}
+	reads = []action{alone("read", (*session).read), alone("read", (*session).readAll), readTwice, alone("list", (*session).listTables)}
+
+	rowChanges = []statement{(*session).insert, (*session).copyIn, (*session).update, (*session).upsert, (*session).deleteRow}
+	allChanges = append([]statement{(*session).insertSelect, (*session).replace, (*session).readForUpdate}, rowChanges...)
+
+	// changes is all that waits for locks.
+	changes = []action{
+		update, deleteRow, upsert, replace, vacuum, alter, replaceWithColumn, dropAndCreate,
+		transaction(readCommitted, allChanges...), transaction(serializable, allChanges...),
+	}
+)
+
+// bothLevels returns the transactions of some statements at each level.
+func bothLevels(statements ...statement) []action {
+	return []action{transaction(readCommitted, statements...), transaction(serializable, statements...)}
+}
+
+// mixes returns the mixes of a pass, in the order in which they run.
+func mixes(r *rand.Rand, cluster bool) []*mix {
+	one, two, three := []keyKind{noKey}, []keyKind{noKey, declaredKey}, []keyKind{noKey, declaredKey, enforcedKey}
+	if cluster {
+		three = two
+	}
+	inserts, copies := []action{insert}, []action{copyIn}
+	upserts := append(bothLevels((*session).upsert), transaction(serializable, (*session).upsert), upsert)
+	rows := bothLevels(rowChanges...)
+	all := []*mix{
+		{name: "replace-in-transactions", keys: one, sessions: [][]action{
+			{transaction(readCommitted, (*session).insert, (*session).replace), dropAndCreate}, loads, append(reads, insert),
+		}},
+		{name: "alter", keys: one, sessions: [][]action{{alter}, inserts, inserts, inserts, inserts, copies, copies, copies, loads, reads}},
+		{name: "snapshots", keys: two, sessions: [][]action{
+			inserts, inserts, {transaction(serializable, (*session).insert, (*session).deleteRow)}, rows, reads,
+		}},
+		{name: "upserts", keys: three, sessions: [][]action{upserts, upserts, upserts, upserts, reads}},
+		{name: "crash-while-replacing", keys: one, kills: 12, sessions: [][]action{{replace}, {replace}, {replace, dropAndCreate}, append(reads, insert)}},
+		{name: "vacuum", keys: two, sessions: [][]action{{update, deleteRow, vacuum, insert}, copies, loads, loads, reads}},
+		{name: "replace", keys: one, sessions: [][]action{inserts, inserts, inserts, {replace, replaceWithColumn}, loads, reads}},
+		{name: "backup", keys: three, sessions: [][]action{rows, rows, rows, inserts, {backup}}},
+		{name: "rename", keys: two, sessions: [][]action{{renameAndBack}, changes, changes, loads, loads, reads}},
+		{name: "everything", keys: three, kills: 2, sessions: [][]action{changes, changes, changes, loads, loads, reads, {backup}}},
+		randomMix(r, three),
+	}
+	if !cluster {
+		kept := []action{update, deleteRow, upsert, insert, vacuum, alter, rows[0], rows[1]}
+		all = append(all, &mix{name: "retention", keys: two, retain: true, sessions: [][]action{kept, kept, loads, loads, reads, {backup}}})
+	}
+	return all
+}
+
+// randomMix returns a mix of a few kinds of changes.
+func randomMix(r *rand.Rand, keys []keyKind) *mix {
+	some := slices.Clone(changes)
+	r.Shuffle(len(some), func(i, j int) { some[i], some[j] = some[j], some[i] })
+	some = some[:1+r.IntN(3)]
+	return &mix{name: "random", keys: keys[:1+r.IntN(len(keys))], kills: r.IntN(2) * 3, sessions: [][]action{some, some, loads, loads, loads, reads}}
+}
