@@ -5,8 +5,8 @@ VERSION   ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo de
 N         ?= 10000000# rows of `make bench`
 SCALE     ?= 10# of TPC-H in `make bench-cluster`
 FUZZTIME  ?= 20000x# of each fuzz target in `make fuzz`
-MINUTES   ?= 2# of faults in `make chaos`
-SEED      ?= 0# of their order; 0 takes a new one
+MINUTES   ?= 2# of `make chaos` and `make history`
+SEED      ?= 0# of their random choices; 0 takes a new one
 WITHIN    ?= 10s# for each statement in `make chaos`
 STATICCHECK = $(GO) run honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
@@ -52,8 +52,8 @@ SLOW_RACE = TestRowsOfAFileThatIsCutShort TestMeasuredGroupsDecideWhatTravels Te
 	TestAnyNumberOfNodesFindsWhatThePlainSearchFinds TestChunksMadeApartShareAMergedDictionary TestALongLineStaysInTheBudget \
 	TestKeptStringsDoNotKeepTheTextAroundThem TestASheetHasLimits TestResultsAreBoundedAndSaySo
 
-# NO_RACE are the packages that start no goroutines, and two that test programs which they build themselves.
-NO_RACE = pgtype pgcatalog plan function fragment typetext kernel times jsontext match gunzip codec fileformat fileset machine docs chaos
+# NO_RACE are the packages that start no goroutines, and three that test programs which they build themselves.
+NO_RACE = pgtype pgcatalog plan function fragment typetext kernel times jsontext match gunzip codec fileformat fileset machine docs chaos history
 
 # The race detector and the comparison with DuckDB need a C++ compiler; without one they are left out.
 COMPILER = $(shell command -v $$($(GO) env CXX))
@@ -69,7 +69,7 @@ FIRST   = docs/examples/sample/first.sql
 EAU2SH  = bin/eau2sh --load files=$(SAMPLE):$(COLUMNS)
 
 .DEFAULT_GOAL := help
-.PHONY: help build run run-cluster test check lint wasm race processors long modules web chaos bench bench-cluster fuzz cover release clean
+.PHONY: help build run run-cluster test check lint wasm race processors long modules web chaos history bench bench-cluster fuzz cover release clean
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' Makefile
@@ -114,10 +114,11 @@ STAGE = stage() { began=$$(date +%s) && $(MAKE) --no-print-directory "$$@" && ec
 # It begins with a low priority, because the chaos test has time limits.
 # WITHIN: the machine may be busy. SEED: a failure should follow from a change.
 # GUIDED: a hundred inputs are too few to learn from, and a build for that takes minutes.
-check: ## check what `make test` leaves out: lint, wasm, race, processors, long, modules, web, chaos, fuzz
+check: ## check what `make test` leaves out: lint, wasm, race, processors, long, modules, web, chaos, history, fuzz
 	@$(STAGE); log=$$(mktemp) && trap 'rm -f "$$log"' EXIT; \
 	{ stage lint GO="nice -n 19 $(GO)" && stage wasm GO="nice -n 19 $(GO)" && stage modules && stage processors; } >"$$log" 2>&1 & \
-	stage chaos SEED=1 WITHIN=30s && $(if $(COMPILER),stage race SKIP="$(SLOW_RACE)" &&) stage fuzz FUZZTIME=100x GUIDED= && \
+	stage chaos SEED=1 WITHIN=30s && stage history SEED=1 MINUTES=0.67 && \
+	$(if $(COMPILER),stage race SKIP="$(SLOW_RACE)" &&) stage fuzz FUZZTIME=100x GUIDED= && \
 	stage long && $(if $(BROWSER_TOOLS),stage web,echo "== web needs npm and Chromium"); \
 	first=$$?; wait $$!; second=$$?; cat "$$log"; [ $$first = 0 ] && [ $$second = 0 ]
 
@@ -158,6 +159,9 @@ lint: ## gofmt, go vet, staticcheck, go.mod
 
 chaos: ## kill, pause, cut off and damage nodes for MINUTES (2) under queries with known answers; SEED=n repeats faults
 	$(GO) test -v -vet off -timeout 0 ./internal/systest/chaos -minutes $(MINUTES) -seed $(SEED) -within $(WITHIN)
+
+history: ## mix all kinds of writers and kills for MINUTES (2), on one node and on three, and check what they saw; SEED=n
+	$(GO) test -v -vet off -timeout 0 ./internal/systest/history -run TestHistory -minutes $(MINUTES) -seed $(SEED)
 
 # A count of inputs, not a time: up to Go 1.26 a time's end can fail a run that found nothing (go.dev/issue/75804).
 # Each package is linked once for all its targets.

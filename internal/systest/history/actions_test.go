@@ -101,11 +101,33 @@ func readTwice(s *session) {
 	})
 }
 
-// dropAndCreate makes a table again in a transaction.
-func dropAndCreate(s *session) {
-	s.operation("DROP and CREATE", pick(s, []isolation{readCommitted, serializable}), func() bool {
-		return s.recreate(pick(s, s.defined))
-	})
+// parentThenChild inserts into the first table, and after the answer into the second.
+func parentThenChild(s *session) {
+	for _, t := range s.defined[:2] {
+		if s.connect() {
+			s.remember(s.operation("INSERT", autocommit, func() bool { return s.insert(t) }))
+		}
+	}
+}
+
+// changeChildren reads the first table, and later changes and reads the second, as a transaction
+// does that deletes orphans.
+func changeChildren(s *session) {
+	parents, children := s.defined[0], s.defined[1]
+	s.remember(s.operation("transaction", serializable, func() bool {
+		if !s.read(parents) {
+			return false
+		}
+		s.pause(60 * time.Millisecond)
+		return pick(s, rowChanges)(s, children) && s.read(children)
+	}))
+}
+
+// dropAndCreate returns the action that makes a table again in a transaction.
+func dropAndCreate(level isolation) action {
+	return func(s *session) {
+		s.operation("DROP and CREATE", level, func() bool { return s.recreate(pick(s, s.defined)) })
+	}
 }
 
 // alter adds a column with ALTER TABLE. It drops the oldest added one if there are several, so that
@@ -131,7 +153,8 @@ func replaceWithColumn(s *session) {
 	})
 }
 
-// changeColumns runs a statement that adds a column and may drop one, and tells the other sessions.
+// changeColumns runs a statement that adds a column and may drop one, alone or after an INSERT of
+// its transaction. It then tells the other sessions.
 func (s *session) changeColumns(name string, t *table, change func(t *table, drop, add string) *step) {
 	if !t.changing.TryLock() {
 		return
@@ -146,7 +169,11 @@ func (s *session) changeColumns(name string, t *table, change func(t *table, dro
 	if drop != "" {
 		st.names = []string{drop}
 	}
-	switch s.operation(name, autocommit, func() bool { return s.exec(st) }).outcome {
+	level := pick(s, []isolation{autocommit, autocommit, autocommit, readCommitted, serializable})
+	o := s.operation(name, level, func() bool {
+		return (level == autocommit || s.insert(t)) && s.exec(st)
+	})
+	switch o.outcome {
 	case committed:
 		t.setAddedColumns(append(slices.Clone(added), add))
 	case unknown: // neither column is named again
@@ -178,7 +205,7 @@ const maxBackups = 4
 
 // backup runs BACKUP in the shell. Its rows are read at the end of the round.
 func backup(s *session) {
-	s.pause(s.mix.duration() / maxBackups)
+	s.pause(s.duration / maxBackups)
 	if s.backupsBegun.Add(1) > maxBackups {
 		return
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 )
 
 // anomaly is a kind of finding.
@@ -208,14 +209,14 @@ func (c *checker) checkListing(o *op, s *step) {
 	}
 	slices.Sort(found)
 	if !slices.Equal(found, slices.Sorted(slices.Values(c.tables))) {
-		c.report(wrongTables, append(c.uncertainReplacements(), o), "the tables are %v instead of %v", s.listing, c.tables)
+		c.report(wrongTables, append(c.uncertainReplacements(s.end), o), "the tables are %v instead of %v", s.listing, c.tables)
 	}
 }
 
 // uncertainReplacements returns the last few replacements of tables whose outcome is unknown.
-func (c *checker) uncertainReplacements() (ops []*op) {
+func (c *checker) uncertainReplacements(before time.Duration) (ops []*op) {
 	for _, o := range c.ops {
-		if o.outcome == unknown && slices.ContainsFunc(o.steps, func(s *step) bool { return s.replaces }) {
+		if o.outcome == unknown && o.start() < before && slices.ContainsFunc(o.steps, func(s *step) bool { return s.replaces }) {
 			ops = append(ops, o)
 		}
 	}

@@ -33,7 +33,7 @@ type run struct {
 	program   string
 	addresses []addresses // of the nodes
 	restoring addresses   // of a node that serves a backup
-	begun     time.Time
+	started   time.Time
 	counts    map[string]map[outcome]int // by action
 }
 
@@ -59,7 +59,7 @@ func TestHistory(t *testing.T) {
 	t.Logf("make history MINUTES=%g SEED=%d", *minutes, *seed)
 	for _, size := range sizes {
 		t.Run(fmt.Sprint("nodes=", size), func(t *testing.T) {
-			r := &run{program: shell, restoring: newAddresses(t), begun: time.Now(), counts: map[string]map[outcome]int{}}
+			r := &run{program: shell, restoring: newAddresses(t), started: time.Now(), counts: map[string]map[outcome]int{}}
 			for range size {
 				r.addresses = append(r.addresses, newAddresses(t))
 			}
@@ -72,17 +72,17 @@ func TestHistory(t *testing.T) {
 // playRounds plays one mix after the other, and at least one.
 func (r *run) playRounds(t *testing.T, duration time.Duration) {
 	random := rand.New(rand.NewPCG(*seed, uint64(len(r.addresses))))
-	for number := 1; ; {
-		pass := slices.DeleteFunc(mixes(random, len(r.addresses) > 1), func(m *mix) bool {
+	for pass, number := 0, 1; ; pass++ {
+		chosen := slices.DeleteFunc(mixes(random, len(r.addresses) > 1), func(m *mix) bool {
 			return *only != "" && !slices.Contains(strings.Split(*only, ","), m.name)
 		})
-		if len(pass) == 0 {
+		if len(chosen) == 0 {
 			t.Skipf("there is no mix %q for this number of nodes", *only)
 		}
-		for _, m := range pass {
-			roundSeed := random.Uint64()
-			passed := t.Run(fmt.Sprint(number, "-", m.name), func(t *testing.T) { r.playRound(t, m, roundSeed) })
-			if !passed && !*keepGoing || time.Since(r.begun) >= duration {
+		for _, m := range chosen {
+			next := r.newRound(m, random.Uint64(), m.duration(random, pass))
+			passed := t.Run(fmt.Sprint(number, "-", m.name), next.test)
+			if !passed && !*keepGoing || time.Since(r.started) >= duration {
 				return
 			}
 			number++
@@ -90,38 +90,46 @@ func (r *run) playRounds(t *testing.T, duration time.Duration) {
 	}
 }
 
-// playRound plays and checks a round. It keeps its folder if something was found.
-func (r *run) playRound(t *testing.T, m *mix, roundSeed uint64) {
+func (r *run) newRound(m *mix, seed uint64, duration time.Duration) *round {
+	cluster := len(r.addresses) > 1
+	return &round{
+		run: r, mix: m, seed: seed, duration: duration, cluster: cluster,
+		history: history{cluster: cluster, disturbed: never}, backups: map[string]*step{},
+	}
+}
+
+// test plays and checks the round. It keeps its folder if something was found.
+func (r *round) test(t *testing.T) {
 	dir, err := os.MkdirTemp("", "eau2-history-")
 	if err != nil {
 		t.Fatal(err)
 	}
-	played := &round{run: r, t: t, mix: m, seed: roundSeed, dir: dir, cluster: len(r.addresses) > 1, begun: time.Now(), backups: map[string]*step{}}
-	played.history = history{cluster: played.cluster, disturbed: never}
+	r.t, r.dir, r.begun = t, dir, time.Now()
 	var found []string
-	err = played.play()
+	err = r.play()
 	if err != nil {
 		found = append(found, "node failure: "+err.Error())
 	}
-	hangs := slices.ContainsFunc(played.history.ops, func(o *op) bool { return o.failure != nil && o.failure.code == noAnswer })
-	for _, n := range played.nodes {
-		for _, line := range n.Panics() {
-			found = append(found, fmt.Sprintf("node failure: n%d: %s", n.index+1, line))
+	hangs := slices.ContainsFunc(r.history.ops, func(o *op) bool { return o.failure != nil && o.failure.code == noAnswer })
+	for _, n := range r.nodes {
+		if lines := n.Panics(); len(lines) > 0 {
+			found = append(found, fmt.Sprintf("node failure: n%d: %.300s", n.index+1, lines[0]))
 		}
 		n.stop(hangs || err != nil)
 	}
-	for _, f := range check(&played.history) {
+	for _, f := range check(&r.history) {
 		found = append(found, f.String())
 	}
-	r.count(played.history.ops)
+	r.count(r.history.ops)
 	if len(found) == 0 {
 		os.RemoveAll(dir)
 		return
 	}
 	for _, text := range found {
-		t.Errorf("FINDING after %.0f s with -seed %d -nodes %d, in the mix %s: %s", time.Since(r.begun).Seconds(), *seed, len(r.addresses), m.name, text)
+		t.Errorf("FINDING after %.0f s with -seed %d -nodes %d, in the mix %s: %s",
+			time.Since(r.started).Seconds(), *seed, len(r.addresses), r.mix.name, text)
 	}
-	if err := played.save(found); err != nil {
+	if err := r.save(found); err != nil {
 		t.Error(err)
 	}
 	t.Logf("the history, and the directories and logs of the nodes, are in %s", dir)

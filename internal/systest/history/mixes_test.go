@@ -18,12 +18,24 @@ type mix struct {
 	retain   bool       // the tables have retention, which only a single node has
 }
 
-// duration returns how long the sessions run.
-func (m *mix) duration() time.Duration {
-	if m.retain {
-		return 12 * time.Second // retention first runs ten seconds after the start of a node
+const (
+	shortRound = 1500 * time.Millisecond
+	// longRound is enough for compaction, and for a cluster to declare a killed node dead.
+	longRound = 10 * time.Second
+	// firstRetention is when retention runs, after the start of a node.
+	firstRetention = 10 * time.Second
+)
+
+// duration returns how long the sessions run. The first pass is short, so that a short run has most
+// of the mixes.
+func (m *mix) duration(r *rand.Rand, pass int) time.Duration {
+	switch {
+	case m.retain:
+		return firstRetention + shortRound
+	case pass > 0 && r.IntN(5) == 0:
+		return longRound
 	}
-	return 1500 * time.Millisecond
+	return shortRound
 }
 
 var (
@@ -39,12 +51,15 @@ var (
 	loads = []action{insert, insert, copyIn, insertSelect}
 	reads = []action{alone("read", (*session).read), alone("read", (*session).readAll), readTwice, alone("list", (*session).listTables)}
 
+	readsAndInserts = slices.Concat(reads, []action{insert})
+
 	rowChanges = []statement{(*session).insert, (*session).copyIn, (*session).update, (*session).upsert, (*session).deleteRow}
 	allChanges = append([]statement{(*session).insertSelect, (*session).replace, (*session).readForUpdate}, rowChanges...)
 
 	// changes is all that waits for locks.
 	changes = []action{
-		update, deleteRow, upsert, replace, vacuum, alter, replaceWithColumn, dropAndCreate,
+		update, deleteRow, upsert, replace, vacuum, alter, replaceWithColumn,
+		dropAndCreate(readCommitted), dropAndCreate(serializable),
 		transaction(readCommitted, allChanges...), transaction(serializable, allChanges...),
 	}
 )
@@ -65,19 +80,21 @@ func mixes(r *rand.Rand, cluster bool) []*mix {
 	rows := bothLevels(rowChanges...)
 	all := []*mix{
 		{name: "replace-in-transactions", keys: one, sessions: [][]action{
-			{transaction(readCommitted, (*session).insert, (*session).replace), dropAndCreate}, loads, append(reads, insert),
+			{transaction(readCommitted, (*session).insert, (*session).replace), dropAndCreate(readCommitted)}, loads, readsAndInserts,
 		}},
 		{name: "alter", keys: one, sessions: [][]action{{alter}, inserts, inserts, inserts, inserts, copies, copies, copies, loads, reads}},
 		{name: "snapshots", keys: two, sessions: [][]action{
-			inserts, inserts, {transaction(serializable, (*session).insert, (*session).deleteRow)}, rows, reads,
+			{parentThenChild}, {parentThenChild}, {changeChildren}, {changeChildren, rows[0], rows[1]}, reads,
 		}},
 		{name: "upserts", keys: three, sessions: [][]action{upserts, upserts, upserts, upserts, reads}},
-		{name: "crash-while-replacing", keys: one, kills: 12, sessions: [][]action{{replace}, {replace}, {replace, dropAndCreate}, append(reads, insert)}},
+		{name: "crash-while-replacing", keys: one, kills: 12, sessions: [][]action{
+			{replace}, {replace}, {replace, dropAndCreate(readCommitted)}, readsAndInserts,
+		}},
 		{name: "vacuum", keys: two, sessions: [][]action{{update, deleteRow, vacuum, insert}, copies, loads, loads, reads}},
 		{name: "replace", keys: one, sessions: [][]action{inserts, inserts, inserts, {replace, replaceWithColumn}, loads, reads}},
+		{name: "everything", keys: three, kills: 2, sessions: [][]action{changes, changes, changes, loads, loads, reads, {backup}}},
 		{name: "backup", keys: three, sessions: [][]action{rows, rows, rows, inserts, {backup}}},
 		{name: "rename", keys: two, sessions: [][]action{{renameAndBack}, changes, changes, loads, loads, reads}},
-		{name: "everything", keys: three, kills: 2, sessions: [][]action{changes, changes, changes, loads, loads, reads, {backup}}},
 		randomMix(r, three),
 	}
 	if !cluster {

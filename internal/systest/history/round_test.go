@@ -22,14 +22,15 @@ const maxOps = 2000
 // round runs one mix on new nodes with empty directories.
 type round struct {
 	*run
-	t       *testing.T
-	mix     *mix
-	seed    uint64
-	dir     string
-	cluster bool
-	nodes   []*node
-	defined []*table
-	begun   time.Time
+	t        *testing.T
+	mix      *mix
+	seed     uint64
+	duration time.Duration // of the sessions, without the time for which nodes are down
+	dir      string
+	cluster  bool
+	nodes    []*node
+	defined  []*table
+	begun    time.Time
 
 	numbers, upserts, backupsBegun atomic.Int64
 	over                           atomic.Bool // the sessions begin nothing new
@@ -173,7 +174,7 @@ func (r *round) awaitMembers() error {
 func (s *session) work(actions []action) {
 	defer s.close()
 	// Some sessions are quick and some slow, so that a change also finds gaps between INSERTs.
-	think := s.mix.duration() / time.Duration(pick(s, []int{500, 150, 40}))
+	think := pick(s, []time.Duration{3, 10, 40}) * time.Millisecond
 	if s.mix.kills > 3 {
 		think /= 10
 	}
@@ -184,6 +185,9 @@ func (s *session) work(actions []action) {
 			time.Sleep(5 * time.Millisecond)
 		}
 		s.pause(think)
+		if s.mix.retain && s.now() < firstRetention-shortRound/2 { // save maxOps for then
+			s.pause(300 * time.Millisecond)
+		}
 	}
 }
 
@@ -194,7 +198,7 @@ func (r *round) killNodes() error {
 	if r.cluster {
 		kills = min(kills, 1)
 	}
-	between := r.mix.duration() / time.Duration(kills+1)
+	between := r.duration / time.Duration(kills+1)
 	for range kills {
 		time.Sleep(between/2 + time.Duration(random.Int64N(int64(between))))
 		n := r.nodes[random.IntN(len(r.nodes))]
@@ -206,7 +210,7 @@ func (r *round) killNodes() error {
 		r.events = append(r.events, fmt.Sprintf("%.4f  kill -9 n%d", r.now().Seconds(), n.index+1))
 		n.Signal(syscall.SIGKILL)
 		if r.cluster { // the others go on without it
-			time.Sleep(time.Duration(random.Int64N(int64(time.Second))))
+			time.Sleep(time.Duration(random.Int64N(int64(r.duration * 2 / 3))))
 		}
 		if err := n.start(r.t); err != nil {
 			return err
