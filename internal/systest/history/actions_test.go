@@ -165,7 +165,7 @@ func (s *session) changeColumns(name string, t *table, change func(t *table, dro
 		drop, added = added[0], added[1:]
 	}
 	st := change(t, drop, add)
-	st.locks = t.name
+	st.locks, st.alters = t.name, true
 	if drop != "" {
 		st.names = []string{drop}
 	}

@@ -204,6 +204,10 @@ func TestCheckFindsEachAnomalyAndNothingElse(t *testing.T) {
 		{name: "another column is dropped", want: forbiddenError, ops: []*op{
 			fails(insertsInto("x"), noColumn), once(2, 3, &step{locks: "t", drops: "y"}),
 		}},
+		{name: "the columns of a prepared query change", ops: []*op{
+			fails(once(1, 4, sees("t")), resultChanged), once(2, 3, &step{locks: "t", alters: true}),
+		}},
+		{name: "the columns of a prepared query stay", want: forbiddenError, ops: []*op{fails(once(1, 4, sees("t")), resultChanged)}},
 		{name: "an existing table is unknown", want: forbiddenError, ops: []*op{fails(insertsInto(), noTable)}},
 		{name: "a renamed table is unknown", ops: []*op{renames(1, 2, movesAway), fails(once(3, 4, appends("t", 1, 1)), noTable)}},
 		{name: "a table is unknown after it is back", want: forbiddenError, ops: []*op{

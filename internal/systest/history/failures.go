@@ -4,6 +4,7 @@ import "slices"
 
 // The SQLSTATEs that the manual allows in some situations.
 const (
+	resultChanged  = "0A000" // since the statement was prepared
 	conflict       = "40001"
 	unknownOutcome = "40003"
 	noTable        = "42P01"
@@ -30,6 +31,8 @@ func (c *checker) allowed(o *op) bool {
 		return !plainInsert || c.stale(end) || c.columnDropped(o) || c.tableReplaced(o) || c.tableAway(o)
 	case noColumn:
 		return c.columnDropped(o) || c.stale(end) && len(o.last().names) > 0
+	case resultChanged:
+		return c.stale(end) || c.tableAltered(o)
 	case noTable:
 		return c.tableAway(o)
 	}
@@ -47,6 +50,14 @@ func (c *checker) columnDropped(o *op) bool {
 // tableReplaced reports whether the table that o writes to may have been replaced meanwhile.
 func (c *checker) tableReplaced(o *op) bool {
 	return len(c.replacementsBeside(o, o.last().locks)) > 0
+}
+
+// tableAltered reports whether a table that o uses may have got other columns meanwhile.
+func (c *checker) tableAltered(o *op) bool {
+	return slices.ContainsFunc(c.ops, func(other *op) bool {
+		alters := slices.ContainsFunc(other.steps, func(s *step) bool { return s.alters && slices.Contains(o.last().tables, s.locks) })
+		return alters && other.outcome != aborted && overlap(o, other)
+	})
 }
 
 // tableAway reports whether a table that o uses may have had another name meanwhile. The renames

@@ -91,6 +91,7 @@ type step struct {
 	tables     []string // those that it reads or changes
 	locks      string   // the table that it locks until the end of the transaction, or ""
 	names      []string // the added columns that it names
+	alters     bool     // it adds a column to the table that it locks
 	drops      string   // the column that it drops, or ""
 	replaces   bool     // it puts another table in the place of the one that it locks
 	rename     rename
