@@ -191,10 +191,15 @@ func (c *checker) writers(lists ...[]int) (ops []*op) {
 	return ops
 }
 
-const (
-	awaySuffix      = "_away" // of a table that is renamed for a moment
-	recoveredSuffix = "@recovered"
-)
+// awaySuffix ends the name of a table that is renamed for a moment.
+const awaySuffix = "_away"
+
+// parseName returns the table that a listed name stands for, and whether it is that of its
+// recovered rows. A number may follow "@recovered".
+func parseName(name string) (table string, recovered bool) {
+	table, _, recovered = strings.Cut(name, "@recovered")
+	return strings.TrimSuffix(table, awaySuffix), recovered
+}
 
 // checkListing checks that each table exists under one name, and that there is no other.
 func (c *checker) checkListing(o *op, s *step) {
@@ -203,8 +208,8 @@ func (c *checker) checkListing(o *op, s *step) {
 	}
 	var found []string
 	for _, name := range s.listing {
-		if !strings.HasSuffix(name, recoveredSuffix) || !c.stale(s.end) {
-			found = append(found, strings.TrimSuffix(name, awaySuffix))
+		if table, recovered := parseName(name); !recovered || !c.stale(s.end) {
+			found = append(found, table)
 		}
 	}
 	slices.Sort(found)

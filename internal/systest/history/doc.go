@@ -1,5 +1,5 @@
-// Package history tests that concurrent writers keep the promises of docs/changes.md. `make history`
-// runs it for MINUTES (2), half on one node and half on three, and prints the seed:
+// Package history tests that concurrent writers keep the promises of docs/changes.md.
+// `make history` runs it for MINUTES (2), half on one node and half on three, and prints the seed:
 //
 //	make history MINUTES=60 SEED=7
 //	go test ./internal/systest/history -v -nodes 3 -mixes alter,vacuum -program /usr/bin/eau2sh

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 )
 
 // readInTheEnd reads all tables at each node. A disturbed cluster gets time to agree, and to copy
@@ -66,8 +65,7 @@ func (s *session) readEverything() bool {
 		return false
 	}
 	for _, name := range s.op.last().listing {
-		base, recovered := strings.CutSuffix(name, recoveredSuffix)
-		base = strings.TrimSuffix(base, awaySuffix)
+		base, recovered := parseName(name)
 		if !slices.Contains(s.history.tables, base) {
 			continue
 		}

@@ -132,7 +132,7 @@ func (s *session) timed(st *step, run func() *failure) bool {
 	return s.op.failure == nil
 }
 
-// send runs a statement without recording it. Drivers use both forms of the protocol, so it does.
+// send runs a statement without recording it. It uses the simple or the extended protocol.
 func (s *session) send(sql string) (*pgconn.Result, *failure) {
 	ctx, cancel := context.WithTimeout(context.Background(), *within)
 	defer cancel()

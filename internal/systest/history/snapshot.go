@@ -107,7 +107,7 @@ func lockedSince(o *op, step int, table string) time.Duration {
 	return never
 }
 
-// mayBeDeleted reports whether a deletion can explain that a read which ended at a time lacks a row.
+// mayBeDeleted reports whether a deletion can explain that a read up to a time lacks a row.
 func (c *checker) mayBeDeleted(e effect, reader *op, end time.Duration) bool {
 	return slices.ContainsFunc(c.deletions[tableKey{e.table, e.key}], func(d effect) bool {
 		return d.op == reader || d.op.start() < end && d.op.outcome != aborted && !d.undone
