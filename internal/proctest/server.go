@@ -12,13 +12,14 @@ import (
 	"time"
 )
 
-// BuildShell builds eau2sh in a directory, with further flags of go build, and returns its path.
-func BuildShell(dir string, flags ...string) (string, error) {
-	program := filepath.Join(dir, "eau2sh")
-	args := slices.Concat([]string{"build"}, flags, []string{"-o", program, "github.com/eau2db/eau2/cmd/eau2sh"})
+// Build builds the program of an import path in a directory, with further flags of go build, and
+// returns its file.
+func Build(dir, importPath string, flags ...string) (string, error) {
+	program := filepath.Join(dir, filepath.Base(importPath))
+	args := slices.Concat([]string{"build"}, flags, []string{"-o", program, importPath})
 	out, err := exec.Command("go", args...).CombinedOutput()
 	if err != nil {
-		return "", fmt.Errorf("build eau2sh: %w\n%s", err, out)
+		return "", fmt.Errorf("build %s: %w\n%s", importPath, err, out)
 	}
 	return program, nil
 }

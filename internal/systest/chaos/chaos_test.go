@@ -53,7 +53,7 @@ func TestMain(m *testing.M) {
 	}
 	dir, err := os.MkdirTemp("", "eau2-chaos-")
 	if err == nil {
-		_, err = proctest.BuildShell(dir, strings.Fields(*build)...)
+		_, err = proctest.Build(dir, "github.com/eau2db/eau2/cmd/eau2sh", strings.Fields(*build)...)
 	}
 	if err != nil {
 		fmt.Println(err)

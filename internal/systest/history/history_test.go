@@ -43,7 +43,7 @@ func TestHistory(t *testing.T) {
 	}
 	shell, err := filepath.Abs(*program)
 	if *program == "" {
-		shell, err = proctest.BuildShell(t.TempDir())
+		shell, err = proctest.Build(t.TempDir(), "github.com/eau2db/eau2/cmd/eau2sh")
 	}
 	if err != nil {
 		t.Fatal(err)
