@@ -54,7 +54,7 @@ func (c *checker) observe(s *snapshot, step int, r *read) {
 		case seen:
 			s.seen = append(s.seen, e)
 		case recovered[e.element]:
-		case e.op.plain && e.op.end() > locked: // the manual: it does not see these in a locked table
+		case e.op.plain && e.op.end() > locked: // it may miss these in a table that it has locked
 		default:
 			s.missed = append(s.missed, e)
 		}
@@ -170,7 +170,7 @@ func (c *checker) checkOneMoment(s *snapshot) {
 	}
 }
 
-// replacementsBeside returns a few replacements of a table that ran at the same time as a writer.
+// replacementsBeside returns the last few replacements of a table that ran at the same time as a writer.
 func (c *checker) replacementsBeside(writer *op, table string) (ops []*op) {
 	for _, o := range c.ops {
 		replaces := slices.ContainsFunc(o.steps, func(s *step) bool { return s.replaces && s.locks == table })
@@ -178,7 +178,7 @@ func (c *checker) replacementsBeside(writer *op, table string) (ops []*op) {
 			ops = append(ops, o)
 		}
 	}
-	return ops[:min(3, len(ops))]
+	return ops[max(0, len(ops)-3):]
 }
 
 func overlap(a, b *op) bool { return a.start() <= b.end() && b.start() <= a.end() }
