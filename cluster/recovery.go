@@ -34,9 +34,9 @@ func (c *catalogue) resolveRecovered() {
 	}
 	isLate := func(segment string) bool { return c.live()[segment].View != storage.RecoveredMark }
 	for _, id := range c.superseded {
-		of := strings.TrimSuffix(c.live()[id].Name, supersededSuffix)
+		of := strings.TrimSuffix(c.live()[id].Name, storage.SupersededSuffix)
 		if c.recovered[of] == nil && slices.ContainsFunc(c.segments[id], isLate) {
-			add(of, withSuffix(of, recoveredSuffix))
+			add(of, storage.WithSuffix(of, recoveredSuffix))
 		}
 	}
 }

@@ -216,7 +216,7 @@ func (c *conn) sendColumns(d *statement.Description, codes []int16) error {
 	return nil
 }
 
-// sameColumns reports whether a client sees the same types in two schemas.
+// sameColumns reports whether a client sees the same names and types in two schemas.
 func sameColumns(a, b collate.Schema) bool {
 	same := len(a.Columns) == len(b.Columns)
 	for i := 0; same && i < len(a.Columns); i++ {
