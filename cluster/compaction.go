@@ -127,7 +127,8 @@ func (n *Node) splitAtSnapshots(of string, all []mergeInput) (groups [][]mergeIn
 		end, _ := slices.BinarySearchFunc(all, tx.base.watermarks[of]+1, func(s mergeInput, count uint64) int {
 			return cmp.Compare(s.entry.Made.Count, count)
 		})
-		if ends = append(ends, end); tx.locks[lockReplacing+n.catalogue.name(of)] != nil {
+		ends = append(ends, end)
+		if tx.locks[lockReplacing+n.catalogue.name(of)] != nil {
 			first = max(first, end)
 		}
 		tx.mu.Unlock()

@@ -112,7 +112,8 @@ func TestInsertsStallWhileCompactionLags(t *testing.T) {
 		insert(1)
 		synctest.Wait()
 		before := time.Now()
-		if insert(1); segmentCount(n, "t") >= compactionFanIn || time.Now() != before {
+		insert(1)
+		if segmentCount(n, "t") >= compactionFanIn || time.Now() != before {
 			t.Errorf("afterwards there are %d segments, and an insert waits %v", segmentCount(n, "t"), time.Since(before))
 		}
 		must(t, s.check(n, "t"))
@@ -221,7 +222,8 @@ func TestAPanicInCompactionEndsOnlyThatMerge(t *testing.T) {
 	s, insert := singleRows(t, n, "t")
 	insert(compactionFanIn)
 	tidied(n)
-	if insert(1); segmentCount(n, "t") != 1 || !panicked.Load() {
+	insert(1)
+	if segmentCount(n, "t") != 1 || !panicked.Load() {
 		t.Errorf("%d segments", segmentCount(n, "t"))
 	}
 	must(t, s.check(n, "t"))

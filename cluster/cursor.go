@@ -136,7 +136,8 @@ func (at location) countRead(ctx context.Context, all bool) int {
 	if reads.deleted != at.deleted {
 		reads = liveReads{deleted: at.deleted}
 	}
-	if reads.n++; all {
+	reads.n++
+	if all {
 		reads.n += smallReads - 1
 	}
 	at.piece.content.live.Store(cache)
@@ -145,7 +146,8 @@ func (at location) countRead(ctx context.Context, all bool) int {
 }
 
 func (c *cursor) Close() {
-	if clear(c.columns); c.sieve != nil {
+	clear(c.columns)
+	if c.sieve != nil {
 		sieves.Put(c.sieve)
 		c.sieve = nil
 	}

@@ -37,7 +37,8 @@ func TestLiveRowsAreCachedAfterSeveralScansInPlaceOfAllRows(t *testing.T) {
 				t.Fatal(a, err)
 			}
 		}
-		if c.Close(); !table.Cached(0, 0) || table.pieces()[0].Cached(0, 0) {
+		c.Close()
+		if !table.Cached(0, 0) || table.pieces()[0].Cached(0, 0) {
 			t.Error("the cache lacks the live rows, or has all rows, too")
 		}
 	}

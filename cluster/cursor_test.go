@@ -17,7 +17,8 @@ const pageChunks, pageRows = 4, 6000
 var pageFields = []column.Field{{Name: "n", Type: column.Int}, {Name: "url", Type: column.String}}
 
 func pageValue(chunk, row, col int) column.Value {
-	switch chunk %= pageChunks; {
+	chunk %= pageChunks
+	switch {
 	case row%11 == 3:
 		return column.Null(pageFields[col].Type)
 	case col == 0:
@@ -90,7 +91,8 @@ func TestCursorUnpacksAndCachesOnlyWhatPays(t *testing.T) {
 	readPages(ctx, t, tab, tab.Rows(), 3, 1, nil)
 	cached(1) // and no dictionary
 	readPages(ctx, t, tab, pageRows, 1, 1, nil)
-	if cached(3); !tab.Cached(1, 1) || tab.Cached(2, 1) {
+	cached(3)
+	if !tab.Cached(1, 1) || tab.Cached(2, 1) {
 		t.Error("other arrays are cached")
 	}
 	for read := range 2 {

@@ -82,7 +82,8 @@ func (t *Table) Declaration(col int) collate.Declaration {
 // Kinds returns the kinds of the columns. The rows with which the table was made decide
 // permanently, if they have values.
 func (t *Table) Kinds() collate.Kinds {
-	if g := t.version; t.state() != nil {
+	g := t.version
+	if t.state() != nil {
 		g.deciding.Do(func() { g.kinds = t.decideKinds(g.fields) })
 		return slices.Clone(g.kinds)
 	}
@@ -100,7 +101,8 @@ func (t *Table) decideKinds(fields []column.Field) (kinds collate.Kinds) {
 		first, all := t.statsOf(min(1, len(pieces)), col), t.statsOf(len(pieces), col)
 		later := len(pieces) > 0 && pieces[0].stored.id != t.stored.id // the rows that decide came later
 		if !hasValues(first) && len(pieces) > 1 {
-			if first, later = all, true; !d.Given && !d.IsNested() {
+			first, later = all, true
+			if !d.Given && !d.IsNested() {
 				d.Kind = collate.Kind{Order: d.Order} // NULLs alone do not make later strings JSON
 			}
 		}

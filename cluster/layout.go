@@ -135,14 +135,16 @@ func (l *layout) addListed(listed []*storage.Piece) error {
 	}
 	numbers := make(map[string]int, len(listed))
 	for i, p := range listed {
-		if numbers[p.ID] = i; len(p.Columns) != len(l.contents[i].manifest.Columns()) {
+		numbers[p.ID] = i
+		if len(p.Columns) != len(l.contents[i].manifest.Columns()) {
 			return errOtherColumns
 		}
 	}
 	l.chunks = make([]chunkRef, 0, len(l.state.Chunks))
 	var ref chunkRef
 	for _, c := range l.state.Chunks {
-		if ref.index, ref.deleted = c.Index, c.Deleted; c.Piece != listed[ref.piece] {
+		ref.index, ref.deleted = c.Index, c.Deleted
+		if c.Piece != listed[ref.piece] {
 			ref.piece = numbers[c.Piece.ID]
 		}
 		if ref.index >= len(l.contents[ref.piece].manifest.Rows) || l.liveRows(ref) <= 0 {
@@ -166,7 +168,8 @@ func (l *layout) placeColumns(listed []*storage.Piece) {
 		if i < len(listed) {
 			at = make([]int, len(l.fields))
 			for col, f := range l.state.Schema.Columns {
-				if at[col] = col; col >= len(listed[i].Columns) || listed[i].Columns[col] != f.ID {
+				at[col] = col
+				if col >= len(listed[i].Columns) || listed[i].Columns[col] != f.ID {
 					at[col] = slices.Index(listed[i].Columns, f.ID)
 				}
 			}
@@ -240,7 +243,8 @@ func (l *layout) stats(c chunkRef, col int) (s column.Stats) {
 		s.Rows, s.Nulls = rows, s.Nulls*rows
 		return s
 	}
-	if s = l.contents[c.piece].manifest.Stats[at][c.index]; c.deleted == nil {
+	s = l.contents[c.piece].manifest.Stats[at][c.index]
+	if c.deleted == nil {
 		return s
 	}
 	if s.Nulls == s.Rows {
@@ -248,7 +252,8 @@ func (l *layout) stats(c chunkRef, col int) (s column.Stats) {
 	} else if at < len(c.deleted.Nulls) {
 		s.Nulls -= int64(c.deleted.Nulls[at])
 	}
-	if s.Rows, s.Distinct, s.Loose = rows, min(s.Distinct, rows-s.Nulls), true; s.Nulls == rows {
+	s.Rows, s.Distinct, s.Loose = rows, min(s.Distinct, rows-s.Nulls), true
+	if s.Nulls == rows {
 		s.Min, s.Max = column.Null(s.Min.Type), column.Null(s.Max.Type)
 	}
 	return s

@@ -90,7 +90,8 @@ func (w *Writer) splitter(kinds collate.Kinds, first []*column.Array, texts func
 			if kinds == nil {
 				kinds = w.Kinds()
 			}
-			if leaves = shapes.LeavesOf(kinds); len(first) > 0 && first[0].N >= manyRows {
+			leaves = shapes.LeavesOf(kinds)
+			if len(first) > 0 && first[0].N >= manyRows {
 				leaves = shapes.Affordable(leaves, texts)
 			}
 		}
@@ -134,7 +135,8 @@ func (w *Writer) Leaves() (leaves []shapes.Leaf, dicts []*column.Dict) {
 		return nil, nil
 	}
 	for i, d := range s.Dicts() {
-		if dicts = append(dicts, nil); d != nil {
+		dicts = append(dicts, nil)
+		if d != nil {
 			dicts[i] = d.Dict()
 		}
 	}
@@ -151,7 +153,8 @@ func splitBytes(leaves []shapes.Leaf, arrays []*column.Array) (size int64) {
 	counted := map[int]bool{}
 	for _, l := range leaves {
 		if l.Col < len(arrays) {
-			if size += 12 * int64(arrays[l.Col].N); !counted[l.Col] {
+			size += 12 * int64(arrays[l.Col].N)
+			if !counted[l.Col] {
 				size, counted[l.Col] = size+int64(len(arrays[l.Col].Data)), true
 			}
 		}

@@ -63,7 +63,8 @@ func TestLargeDictionaryIsMappedFromATemporaryFile(t *testing.T) {
 			t.Errorf("limit %d: other strings, or %d bytes on disk", limit, space.Used())
 		}
 		must(t, tab.Release())
-		if must(t, n.Drop(t.Context(), "t")); space.Used() != 0 {
+		must(t, n.Drop(t.Context(), "t"))
+		if space.Used() != 0 {
 			t.Errorf("%d bytes are left", space.Used())
 		}
 	}

@@ -49,7 +49,8 @@ func (n *Node) adoptCatalogue(d *storage.Directory) (gone map[string]*stored) {
 	}
 	piece := func(id string) *stored {
 		s := gone[id]
-		if delete(gone, id); s == nil {
+		delete(gone, id)
+		if s == nil {
 			s = newStored(id, n, nil)
 		}
 		return s

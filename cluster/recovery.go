@@ -168,7 +168,8 @@ func (n *Node) copyLate(ctx context.Context, t *Table, skip int64, name string) 
 			if arrays[col], err = t.Column(ctx, chunk, col); err != nil {
 				return err
 			}
-			if a := arrays[col]; !whole {
+			a := arrays[col]
+			if !whole {
 				b := column.NewBuilder(a.Type, nil).FindTimes(kinds.At(col).Of)
 				for row := first; row < a.N; row++ {
 					b.Append(a.Value(row))

@@ -198,7 +198,8 @@ func (t *Table) Holders(ctx context.Context) ([][]Member, error) {
 	for _, p := range t.pieces() {
 		bits := map[string]chunkBits{}
 		for i, m := range members {
-			if bits[m.ID] = answers[i].Bytes(); m.ID == n.id {
+			bits[m.ID] = answers[i].Bytes()
+			if m.ID == n.id {
 				bits[m.ID] = bitsOf(p.content)
 			}
 		}

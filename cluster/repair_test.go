@@ -297,7 +297,8 @@ func TestTableOfANodeStaysThere(t *testing.T) {
 				m.repairAll()
 				must(t, s.check(m.nodes[0], "t"))
 				if disks {
-					if m.start(2); m.nodes[2].ID() != home {
+					m.start(2)
+					if m.nodes[2].ID() != home {
 						t.Fatal("the node has another id")
 					}
 					m.repairAll()

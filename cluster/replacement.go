@@ -176,7 +176,8 @@ func (r *Replacement) commitCopy(ctx context.Context, t *Table) error {
 	if err != nil {
 		return err
 	}
-	if w.replacement = r; r.inTx {
+	w.replacement = r
+	if r.inTx {
 		w.deliver = r.node.txOf(ctx).create
 	}
 	c := newCopier(w, t)

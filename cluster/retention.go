@@ -166,7 +166,8 @@ func (n *Node) inUse(ids string) (used []byte) {
 		if p := n.prepared[id]; p != nil && !p.awaited {
 			holders--
 		}
-		if used = append(used, 0); holders > 0 || n.tables[id] != nil {
+		used = append(used, 0)
+		if holders > 0 || n.tables[id] != nil {
 			used[len(used)-1] = 1
 		}
 	}

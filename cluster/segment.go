@@ -126,7 +126,8 @@ func (n *Node) sweep() {
 				continue
 			}
 			s := n.tables[id]
-			if delete(n.tables, id); s != nil {
+			delete(n.tables, id)
+			if s != nil {
 				n.handOver(s)
 			}
 			// Queries of other nodes may ask for it at any time.

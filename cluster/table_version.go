@@ -132,7 +132,8 @@ func (g *tableVersion) liveArray(ctx context.Context, c chunkRef, col int) (*col
 		if v, ok := p.content.values.(*storage.DirectoryValues); ok {
 			v.Uncache(c.index, at)
 		}
-		if a = a.Without(c.deleted.Bits); version.codes != nil && version.codes.codes != nil {
+		a = a.Without(c.deleted.Bits)
+		if version.codes != nil && version.codes.codes != nil {
 			a = a.Recode(version.codes.codes)
 		}
 		return a, a.Size(), nil
@@ -235,7 +236,8 @@ func rowID(chunk, row int) int64 { return int64(chunk)<<32 | int64(row) }
 func rowIDs(chunk, lo, n int, rows []int32) *column.Array {
 	ids, first := make([]int64, n), rowID(chunk, lo)
 	for i := range ids {
-		if ids[i] = first + int64(i); rows != nil {
+		ids[i] = first + int64(i)
+		if rows != nil {
 			ids[i] = first + int64(rows[i])
 		}
 	}

@@ -237,7 +237,8 @@ func (tx *Tx) Alter(ctx context.Context, name string, s Schema) error {
 			case len(c.Fill.Str) > maxFill && len(next.Chunks) > 0:
 				return fmt.Errorf("the value of column %s for the existing rows is longer than %d bytes: add it without a default, and then use UPDATE", c.Name, maxFill)
 			default:
-				if next.LastColumn++; len(next.Chunks) == 0 {
+				next.LastColumn++
+				if len(next.Chunks) == 0 {
 					c.Fill = column.Value{}
 				}
 				c.ID = next.LastColumn

@@ -369,7 +369,8 @@ func (tx *Tx) replace(ctx context.Context, now Snapshot, t *Table) error {
 		}
 		return err
 	}
-	if err := r.commitCopy(ctx, t); r.made == "" {
+	err = r.commitCopy(ctx, t)
+	if r.made == "" {
 		return err
 	}
 	asking, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*lockTimeout)

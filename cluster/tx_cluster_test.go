@@ -30,7 +30,8 @@ func (m *mesh) wantNumbers(want ...int64) {
 	m.t.Helper()
 	for i, n := range m.alive() {
 		got, _ := readNumbers(m.t, m.t.Context(), n)
-		if slices.Sort(got); !slices.Equal(got, want) || len(n.Tables()) != 1 {
+		slices.Sort(got)
+		if !slices.Equal(got, want) || len(n.Tables()) != 1 {
 			m.t.Errorf("node %d has the tables %v, and in t %v in place of %v", i, n.Tables(), got, want)
 		}
 	}
@@ -255,7 +256,8 @@ func TestVacuumWaitsForQueriesOfAllNodes(t *testing.T) {
 		reader.Rollback()
 		done := make(chan error, 1)
 		go func() { done <- m.nodes[1].Vacuum(ctx, "t") }()
-		if synctest.Wait(); len(done) > 0 {
+		synctest.Wait()
+		if len(done) > 0 {
 			t.Error("VACUUM has not waited")
 		}
 		must(t, old.Release())
@@ -286,7 +288,8 @@ func TestLockOfANodeThatIsCutOffEnds(t *testing.T) {
 	nodetest.Bubble(t, func(t *testing.T) {
 		n := startMesh(t, 1, 1, false).nodes[0]
 		err := n.serveLock(t.Context(), "t"+holderSeparator+"away", func([]byte) error { return nil })
-		if wantErr(t, err, ErrUnavailable); n.locks.isHeld("t") {
+		wantErr(t, err, ErrUnavailable)
+		if n.locks.isHeld("t") {
 			t.Error("the lock is still held")
 		}
 	})

@@ -99,7 +99,8 @@ func (tx *Tx) edits() (edits []storage.Edit, pending map[string]*stored, err err
 
 // successor returns next as the revision that follows old, which may be nil.
 func successor(old *storage.TableState, next storage.TableState) *storage.TableState {
-	if next.Version, next.Revision = 0, 1; old != nil {
+	next.Version, next.Revision = 0, 1
+	if old != nil {
 		next.Version, next.Revision = old.Version, old.Revision+1
 	}
 	return &next
@@ -156,7 +157,8 @@ func (n *Node) installEdits(state *storage.State, edits []storage.Edit, pending 
 		if e.New == nil {
 			delete(n.tables, e.ID)
 			c.entries.Delete(e.ID)
-			if resolve = true; entry.Named.Count > 0 { // other nodes may know of it
+			resolve = true
+			if entry.Named.Count > 0 { // other nodes may know of it
 				tombstone := Entry{ID: e.ID, Dropped: true}
 				c.entries.Put(tombstone)
 				cleanUp = append(cleanUp, func() { _ = n.backend.PutEntry(tombstone) })
@@ -180,7 +182,8 @@ func (n *Node) installEdits(state *storage.State, edits []storage.Edit, pending 
 			}
 		}
 		for _, p := range piecesOf(e.New) {
-			if delete(had, p.ID); pending[p.ID] != nil {
+			delete(had, p.ID)
+			if pending[p.ID] != nil {
 				n.pieces[p.ID] = pending[p.ID]
 				delete(pending, p.ID)
 			}
@@ -193,7 +196,8 @@ func (n *Node) installEdits(state *storage.State, edits []storage.Edit, pending 
 			}
 		}
 	}
-	if c.logged = state.Tables; resolve {
+	c.logged = state.Tables
+	if resolve {
 		c.resolve()
 		n.notifyWaiters()
 	}

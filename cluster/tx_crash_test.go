@@ -207,7 +207,8 @@ func TestFailureLeavesAChangeAbsentOrWhole(t *testing.T) {
 				return nil
 			})
 			err := s.run(t.Context(), n)
-			if disk.Fail(nil); err == nil {
+			disk.Fail(nil)
+			if err == nil {
 				may = states[1:]
 			} else if !errors.Is(err, ErrUnknownOutcome) {
 				may = states[:1]

@@ -10,7 +10,8 @@ func TestLoadsAtReadCommittedLeaveTheLogEmpty(t *testing.T) {
 		tx := n.Begin()
 		f(tx)
 		must(t, tx.CommitLatest(ctx))
-		if m.wantNumbers(want...); n.hasLog() {
+		m.wantNumbers(want...)
+		if n.hasLog() {
 			t.Fatal("the table is in the log")
 		}
 	}

@@ -45,7 +45,8 @@ func (m modelTable) write(ctx context.Context, w *Writer, chunkRows int) error {
 	var fields []column.Field
 	strings, dicts := make([]*column.DictBuilder, len(m.columns)), make([]*column.Dict, len(m.columns))
 	for i, col := range m.columns {
-		if fields = append(fields, modelField(col)); col%4 == 1 {
+		fields = append(fields, modelField(col))
+		if col%4 == 1 {
 			strings[i] = column.NewDictBuilder(0)
 		}
 	}
@@ -261,7 +262,8 @@ func (m *txModel) commit(t *rapid.T) {
 	if m.tx == nil {
 		return
 	}
-	if err := m.tx.Commit(t.Context()); !m.inTx.altered || m.late == nil {
+	err := m.tx.Commit(t.Context())
+	if !m.inTx.altered || m.late == nil {
 		noError(t, err)
 		m.committed = modelTable{m.inTx.columns, slices.Concat(m.inTx.rows, m.late)}
 	} else if !errors.Is(err, ErrConflict) {
@@ -342,8 +344,11 @@ func (m *txModel) actions() map[string]func(*rapid.T) {
 				m.close(t)
 				m.open(t)
 				noError(t, wantNoLeftovers(m.n, m.options.FS.(*vfstest.Disk)))
-			} else if m.commit(t); m.rewritten == nil {
-				noError(t, m.n.Vacuum(t.Context(), "t"))
+			} else {
+				m.commit(t)
+				if m.rewritten == nil {
+					noError(t, m.n.Vacuum(t.Context(), "t"))
+				}
 			}
 		},
 		"": func(t *rapid.T) {

@@ -59,7 +59,8 @@ func (s *bufferedSink) decide(b storage.Backend) error {
 	if s.sink != nil {
 		return nil
 	}
-	if s.sink = b.NewTable(s.id, false); s.arrays == nil {
+	s.sink = b.NewTable(s.id, false)
+	if s.arrays == nil {
 		return nil
 	}
 	return s.sink.Write(s.chunk, s.arrays)

@@ -21,7 +21,8 @@ func writeNumbers(t *testing.T, ctx context.Context, w *Writer, lo, hi int) {
 	n, s := column.NewBuilder(column.Int, nil), column.NewBuilder(column.String, strings)
 	for chunk := 0; lo < hi; chunk++ {
 		for end := min(hi, lo+3000); lo < end; lo++ {
-			if n.AppendInt(int64(lo)); lo%3 == 0 {
+			n.AppendInt(int64(lo))
+			if lo%3 == 0 {
 				s.AppendNull()
 			} else {
 				s.AppendString(fmt.Sprint("s", lo%7))
@@ -183,7 +184,8 @@ func TestRowsThatATransactionHasNotSeenStayThoughSegmentsAreMerged(t *testing.T)
 	n := openNumbers(t, vfstest.NewDisk(), 1)
 	tx := n.Begin()
 	for i := 1; i < 80; i++ {
-		if appendNumbers(t, ctx, n, i, i+1); i == 9 {
+		appendNumbers(t, ctx, n, i, i+1)
+		if i == 9 {
 			readNumbers(t, tx.Context(ctx), n)
 		}
 		if _, err := n.compact(ctx, n.Snapshot().ids["t"]); err != nil {

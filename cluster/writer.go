@@ -269,7 +269,8 @@ func (w *Writer) finish(ctx context.Context, fields []column.Field, dicts []*col
 		m.Schema = w.schema
 		m.Schema.Columns = columnsOf(m.Schema.Columns, fields[:len(fields)-len(leaves)])
 	}
-	if m.Declared, m.Leaves = w.declarations(), leaves; w.needsLegacyFormat() {
+	m.Declared, m.Leaves = w.declarations(), leaves
+	if w.needsLegacyFormat() {
 		m.MakeLegacy()
 	}
 	defer w.cancelWith(ctx)()

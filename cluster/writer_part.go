@@ -146,7 +146,8 @@ func (n *Node) Part(ctx context.Context, share []byte) (*Part, error) {
 // and makes its leaves. It passes the chunks to add. It cannot commit, and must be aborted.
 func (p *Part) Buffer(fields []column.Field, kinds collate.Kinds, add func(seq int, arrays []*column.Array) error) *Writer {
 	w := &Writer{node: p.w.node, name: p.w.name, sink: bufferSink{add: add}, leaves: &leafWriter{}, chunks: map[int]*storage.ChunkInfo{}}
-	if w.declared = (collate.Schema{Columns: fields, Kinds: kinds}).Declarations(); p.share.Appends {
+	w.declared = (collate.Schema{Columns: fields, Kinds: kinds}).Declarations()
+	if p.share.Appends {
 		w.fields, w.kinds, w.first, w.tableLeaves = fields, kinds, p.share.First, p.share.Leaves
 	}
 	for _, given := range p.share.Given {

@@ -43,7 +43,8 @@ func BenchmarkExtendStrings(b *testing.B) {
 			for n := 0; n < b.N; {
 				for i := 0; i < rows && n < b.N; i += 512 {
 					s.ExtendStrings(text, start[i:i+512], end[i:i+512])
-					if n += 512; s.Full() {
+					n += 512
+					if s.Full() {
 						s.Truncate(0)
 					}
 				}

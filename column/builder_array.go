@@ -29,7 +29,8 @@ func (b *Builder) AppendArray(a *Array, lo, hi int) {
 	default:
 		start, end := make([]uint32, hi-lo), make([]uint32, hi-lo)
 		for i := range start {
-			if start[i], end[i] = uint32(a.Off[lo+i]), uint32(a.Off[lo+i+1]); a.IsNull(lo + i) {
+			start[i], end[i] = uint32(a.Off[lo+i]), uint32(a.Off[lo+i+1])
+			if a.IsNull(lo + i) {
 				start[i]++
 			}
 		}
@@ -60,10 +61,10 @@ func (a *Array) widen(dst []int64, lo int) {
 // times of their form.
 func (b *Builder) appendTimes(a *Array, lo, hi int) {
 	var scale *times.Scale
-	if n := a.Stats.Times; a.Stats.Time != 0 {
+	if a.Stats.Time != 0 {
 		scale = a.Stats.Time.Scale()
 	} else if a.Forms == nil {
-		scale = &times.Scale{Unit: n.Unit, Forms: n.Forms}
+		scale = &times.Scale{Unit: a.Stats.Times.Unit, Forms: a.Stats.Times.Forms}
 	}
 	var w times.Writer
 	var buf []byte

@@ -148,7 +148,8 @@ func (b *Builder) extendRepeated(text []byte, start, end, index []uint32) bool {
 				some++
 			}
 		}
-		if nulls += some; !b.extendCodes(codes[lo:hi], some, text, start[lo:hi], end[lo:hi]) {
+		nulls += some
+		if !b.extendCodes(codes[lo:hi], some, text, start[lo:hi], end[lo:hi]) {
 			return false
 		}
 	}

@@ -307,7 +307,8 @@ func TestLookUpInts(t *testing.T) {
 				t.Errorf("row %d is %v, want %d", i, got, want)
 			}
 		}
-		if copy(b.ExtendInts(1), []int64{5}); b.Finish().Value(0) != IntValue(5) {
+		copy(b.ExtendInts(1), []int64{5})
+		if b.Finish().Value(0) != IntValue(5) {
 			t.Error("the next chunk has rows of the one before")
 		}
 	}

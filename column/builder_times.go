@@ -91,7 +91,8 @@ func (b *Builder) finishTimes(a *Array) bool {
 		b.timesToStrings()
 		return false
 	}
-	if a.Stats.Time = form; t.anyForm {
+	a.Stats.Time = form
+	if t.anyForm {
 		a.Stats.Times, t.expected = n, true
 	}
 	if least, greatest, ok := n.Bounds(); ok {

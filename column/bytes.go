@@ -184,7 +184,8 @@ func (a *Array) setStats(r *batch) (err error) {
 	if text, ok := r.get(metaTimes); ok {
 		b, err := base64.StdEncoding.DecodeString(text)
 		notes := &codec.Reader{B: b, Err: err}
-		if a.Stats.Times = times.ReadNotes(notes); notes.End() != nil {
+		a.Stats.Times = times.ReadNotes(notes)
+		if notes.End() != nil {
 			return fmt.Errorf("%w: %s: %w", ErrCorrupt, metaTimes, notes.End())
 		}
 	}

@@ -115,7 +115,8 @@ func checkSlices(t fataler, a *Array) {
 	for l, n := range byLayout {
 		want := 0
 		if l == a.Layout {
-			switch want = a.N; l {
+			want = a.N
+			switch l {
 			case Bits:
 				want = (a.N + 7) / 8 * 8
 			case Plain:

@@ -20,7 +20,8 @@ func TestDictValuesAndIndexOfARange(t *testing.T) {
 		want := lo + slices.Index(append(slices.Clone(strs[lo:hi]), s), s)
 		for _, d := range []*Dict{NewDict(strs[:n]), newTextDict(joinStrings(strs[:n]))} {
 			got := make([]string, hi-lo)
-			if d.Values(got, lo); !slices.Equal(got, strs[lo:hi]) || d.Index(s, lo, hi) != want {
+			d.Values(got, lo)
+			if !slices.Equal(got, strs[lo:hi]) || d.Index(s, lo, hi) != want {
 				t.Fatalf("%q from %d to %d: %q, and %q at %d", strs[:n], lo, hi, got, s, d.Index(s, lo, hi))
 			}
 		}

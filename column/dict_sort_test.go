@@ -21,7 +21,8 @@ func TestStringsWithLongCommonPartsAreSorted(t *testing.T) {
 		for i, code := range sortStrings(strs) {
 			got[i] = strs[code]
 		}
-		if slices.Sort(strs); !slices.Equal(got, strs) {
+		slices.Sort(strs)
+		if !slices.Equal(got, strs) {
 			t.Errorf("%d strings are in another order", n)
 		}
 	}

@@ -75,13 +75,19 @@ func TestCraftedBytesAreReadOrRefused(t *testing.T) {
 			}
 			if a, err := ReadArray(AppendFrame(nil, KindArray, b), d); err == nil {
 				valuesOf(a)
-			} else if refused++; !errors.Is(err, ErrCorrupt) {
-				t.Fatalf("untyped error: %v", err)
+			} else {
+				refused++
+				if !errors.Is(err, ErrCorrupt) {
+					t.Fatalf("untyped error: %v", err)
+				}
 			}
 			if d, err := ReadDict(AppendFrame(nil, KindDict, b)); err == nil {
 				d.Find("")
-			} else if refused++; !errors.Is(err, ErrCorrupt) {
-				t.Fatalf("untyped error: %v", err)
+			} else {
+				refused++
+				if !errors.Is(err, ErrCorrupt) {
+					t.Fatalf("untyped error: %v", err)
+				}
 			}
 		}
 	}

@@ -288,7 +288,8 @@ func appendDecimals(dst []byte, floats []float64, valid []byte) (_ []byte, ok bo
 			}
 			v[i] = last
 		}
-		if dst = appendBlock(dst, fillNullSlots(v, valid, lo)); len(odd) > len(floats)/8 {
+		dst = appendBlock(dst, fillNullSlots(v, valid, lo))
+		if len(odd) > len(floats)/8 {
 			return dst, false
 		}
 	}

@@ -108,15 +108,19 @@ func (p *Packed) parseColumn(in, index *codec.Reader) (c packedColumn) {
 	c.body, c.blocks = in.B, make([]int32, 1+(n+packedBlock-1)/packedBlock)
 	for i := 1; i < len(c.blocks) && in.Err == nil; i++ {
 		if index != nil {
-			if in.B = in.B[index.Count(len(in.B)):]; symbols {
+			in.B = in.B[index.Count(len(in.B)):]
+			if symbols {
 				p.starts = append(p.starts, p.starts[i-1]+int64(index.Count(mostPackedText)))
 			}
 			if index.Err != nil {
 				in.Fail(index.Err)
 			}
-		} else if skipBlock(in); symbols {
+		} else {
 			skipBlock(in)
-			in.Bytes()
+			if symbols {
+				skipBlock(in)
+				in.Bytes()
+			}
 		}
 		c.blocks[i] = int32(len(c.body) - len(in.B))
 	}
@@ -137,7 +141,8 @@ func parseFrame(frame []byte, byPages bool) (*Packed, error) {
 		return p, p.parse(payload, nil)
 	}
 	payload, index, pages := splitPaged(payload, byPages)
-	if p.pages = pages; index.Err != nil {
+	p.pages = pages
+	if index.Err != nil {
 		return nil, corrupt(index.Err)
 	}
 	return p, p.parse(payload, index)
@@ -155,7 +160,8 @@ func UnpackedSize(frame []byte) (size int64) {
 	}
 	for _, c := range p.columns {
 		var h zstd.Header // only that of a very short text lacks the size
-		if size += int64(p.rows*c.width() + len(c.valid)); !p.paged && c.isText() && h.Decode(c.zipped) == nil {
+		size += int64(p.rows*c.width() + len(c.valid))
+		if !p.paged && c.isText() && h.Decode(c.zipped) == nil {
 			size += int64(min(h.FrameContentSize, mostPackedText))
 		}
 	}
@@ -266,7 +272,8 @@ func (p *Packed) ReadAt(b []byte, at int64) (n int, err error) {
 	if err == nil {
 		n, err = io.ReadFull(p.stream, b)
 	}
-	if p.at = at + int64(n); err != nil {
+	p.at = at + int64(n)
+	if err != nil {
 		p.Close()
 		return n, fmt.Errorf("%w: the text at %d: %v", ErrCorrupt, at, err) // an EOF is not that of the caller
 	}

@@ -14,7 +14,8 @@ import (
 func packable(t testing.TB, n int, nulls bool, value func(i int) Value) []byte {
 	b := NewBuilder(value(0).Type, nil).FindTimes(NoKind)
 	for i := range n {
-		if v := value(i); nulls && (i%7 == 0 || i%3000 < 1100) {
+		v := value(i)
+		if nulls && (i%7 == 0 || i%3000 < 1100) {
 			b.Append(Null(v.Type))
 		} else {
 			b.Append(v)

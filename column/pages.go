@@ -22,7 +22,8 @@ func appendIndex(dst []byte, at int) []byte {
 	_ = p.parse(dst[at:], nil) // it was just written
 	for _, c := range p.columns {
 		for i, end := range c.blocks[1:] {
-			if dst = binary.AppendUvarint(dst, uint64(end-c.blocks[i])); c.isText() {
+			dst = binary.AppendUvarint(dst, uint64(end-c.blocks[i]))
+			if c.isText() {
 				text, _ := c.textSize(p.rows, i*packedBlock, min(packedBlock, p.rows-i*packedBlock))
 				dst = binary.AppendUvarint(dst, uint64(text))
 			}
@@ -49,7 +50,8 @@ type pages struct {
 func splitPaged(payload []byte, check bool) (columns []byte, index *codec.Reader, g *pages) {
 	n := (len(payload) + pageBytes + 7) / (pageBytes + 8)
 	end := len(payload) - 8*n - 4
-	if index = new(codec.Reader); end < 0 || int64(binary.LittleEndian.Uint32(payload[end:])) > int64(end) {
+	index = new(codec.Reader)
+	if end < 0 || int64(binary.LittleEndian.Uint32(payload[end:])) > int64(end) {
 		index.Failf("the frame does not end with an index")
 		return nil, index, nil
 	}

@@ -43,9 +43,11 @@ func sliceBits(b []byte, lo, n int) []byte {
 	}
 	b, shift := b[lo/8:], lo%8
 	r := make([]byte, (n+7)/8)
-	if copy(r, b); shift > 0 {
+	copy(r, b)
+	if shift > 0 {
 		for i := range r {
-			if r[i] >>= shift; i+1 < len(b) {
+			r[i] >>= shift
+			if i+1 < len(b) {
 				r[i] |= b[i+1] << (8 - shift)
 			}
 		}

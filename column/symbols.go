@@ -95,7 +95,8 @@ func learnSymbols(off []int32, text []byte) *symbolEncoder {
 		for i := 1; i < len(codes) && e.n < maxSymbols; i++ {
 			a, b := e.table[codes[i-1]], &e.table[codes[i]]
 			seen := &pairs[(uint32(codes[i-1])<<12|uint32(codes[i]))*0x9e3779b1>>14]
-			if uses[codes[i]]++; a[maxSymbol]+b[maxSymbol] > maxSymbol {
+			uses[codes[i]]++
+			if a[maxSymbol]+b[maxSymbol] > maxSymbol {
 				continue
 			} else if *seen++; *seen < often {
 				continue

@@ -136,7 +136,8 @@ func (u *Unpacker) unpack(p *Packed, rows []int32, text io.ReaderAt) (r *batch, 
 	}
 	for i := 0; i < len(p.columns) && err == nil; i++ {
 		c, to := &p.columns[i], &r.columns[i]
-		if to.typ = c.typ; c.nulls > 0 {
+		to.typ = c.typ
+		if c.nulls > 0 {
 			if rows == nil {
 				to.buffers[0] = sliceBits(c.valid, 0, p.rows)
 			} else {
@@ -173,7 +174,8 @@ var spareBlocks = sync.Pool{New: func() any { return new(blockRows) }}
 
 // numbers reads a number for each row of the block. They are zeros after an error.
 func (b *blockRows) numbers(to *numberBlock) []int64 {
-	if readBlock(&b.Reader, to, b.n); b.Err != nil {
+	readBlock(&b.Reader, to, b.n)
+	if b.Err != nil {
 		clear(to[:])
 	}
 	return to[:b.n]
@@ -196,7 +198,8 @@ func (p *Packed) eachBlock(c *packedColumn, lo, hi int, rows []int32, f func(*bl
 			b.rows, rows = rows[:n], rows[n:]
 		}
 		b.B, b.n = c.body[c.blocks[b.index]:c.blocks[b.index+1]], min(packedBlock, p.rows-b.index*packedBlock)
-		if p.pages.check(&b.Reader, b.B); b.Err == nil {
+		p.pages.check(&b.Reader, b.B)
+		if b.Err == nil {
 			f(b)
 		}
 		b.at += n
@@ -245,7 +248,8 @@ func (p *Packed) readNumbers(c *packedColumn, rows []int32, buffer []byte) error
 func (u *Unpacker) allStrings(p *Packed) (off []int32, text []byte, err error) {
 	c, size := &p.columns[0], int(p.textLen())
 	off, _ = values[int32](u.buffer(0, 4*(p.rows+1)), p.rows+1)
-	if off[0], text = 0, u.text; text == nil {
+	off[0], text = 0, u.text
+	if text == nil {
 		text = u.buffer(2, size)
 	}
 	if u.text == nil && !p.paged {
@@ -336,7 +340,8 @@ func (u *Unpacker) someStrings(p *Packed, rows []int32, from io.ReaderAt) (off [
 				b.Failf("too much text")
 				return
 			}
-			if text = slices.Grow(text, n+slack); !p.paged {
+			text = slices.Grow(text, n+slack)
+			if !p.paged {
 				copy(text[len(text):][:n], span[starts[k]:])
 			} else if p.symbols.decode(text[len(text):cap(text)], codes, int(starts[k]), int(uint32(sizes[k]))) != n {
 				b.Failf("the symbols of row %d have another length", row)

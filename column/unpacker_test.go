@@ -62,7 +62,8 @@ func TestUnpackerReadsTheRowsOfAllForms(t *testing.T) {
 					if err != nil || got.Reused != IsPacked(form) {
 						t.Fatal(name, err)
 					}
-					if want := whole; rows == nil {
+					want := whole
+					if rows == nil {
 						checkRows(t, name, got, want)
 					} else {
 						checkRows(t, name, got, want.Gather(rows))

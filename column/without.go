@@ -64,7 +64,8 @@ func (s *Sieve) choose(rows int, deleted []uint64) selection {
 	last = 0
 	for i, w := range s.live {
 		for edges := w ^ (w<<1 | last); edges != 0; edges &= edges - 1 {
-			if at := int32(64*i + bits.TrailingZeros64(edges)); w&edges&-edges != 0 {
+			at := int32(64*i + bits.TrailingZeros64(edges))
+			if w&edges&-edges != 0 {
 				runs = append(runs, run{at, int32(rows)})
 			} else {
 				runs[len(runs)-1].hi = at

@@ -116,7 +116,8 @@ var sumByKey = RegisterReduceByKey("sum by key", func(as Type, c Batch, emit fun
 var sumFlat = func() (fs []func(d *DataFrame, column string) *DataFrame) {
 	for as := Bool; as <= String; as++ {
 		fs = append(fs, RegisterFlatMap(fmt.Sprint("sum as ", as), func(c Batch, emit func(int, float64)) error {
-			if sum := sumChunk(c, as); c.Len() > 0 {
+			sum := sumChunk(c, as)
+			if c.Len() > 0 {
 				emit(0, sum)
 			}
 			return nil

@@ -199,7 +199,8 @@ func TestSlowFunctionsAreInterrupted(t *testing.T) {
 			timer := time.AfterFunc(50*time.Millisecond, cancel)
 			start := time.Now()
 			_, err := e.Exec(ctx, "SELECT COUNT(*) FROM t WHERE ("+slow+") > 0")
-			if took = time.Since(start); !errors.Is(err, context.Canceled) {
+			took = time.Since(start)
+			if !errors.Is(err, context.Canceled) {
 				t.Fatalf("%s: %v", slow, err)
 			}
 			timer.Stop()

@@ -89,7 +89,8 @@ func (o Options) watcher() statement.Watcher {
 			ctx, end = o.Trace(ctx, StatementInfo(info))
 		}
 		return ctx, func(info statement.Info) {
-			if info.Err = asError(info.Err); end != nil {
+			info.Err = asError(info.Err)
+			if end != nil {
 				end(StatementInfo(info))
 			}
 			if isSQL := info.Kind != "" && info.Kind == strings.ToUpper(info.Kind); isSQL && o.OnStatement != nil {

@@ -42,7 +42,8 @@ func (q *foldRequest) bytes() []byte {
 func cutFold(b []byte) (q foldRequest, err error) {
 	r := codec.Reader{B: b}
 	q = foldRequest{program: r.Text(), name: r.Text(), arg: r.Bytes(), kinds: r.Bytes()}
-	if q.fragment = r.B; r.Err != nil {
+	q.fragment = r.B
+	if r.Err != nil {
 		return q, cluster.ErrGarbled
 	}
 	return q, nil

@@ -131,7 +131,8 @@ func TestUpsertsAgreeWithAModel(t *testing.T) {
 		for _, x := range model {
 			want = append(want, x.n*10000+x.a*100+x.b)
 		}
-		if slices.Sort(want); !slices.Equal(got, want) {
+		slices.Sort(want)
+		if !slices.Equal(got, want) {
 			t.Fatalf("%s: got %v, want %v", st, got, want)
 		}
 	}

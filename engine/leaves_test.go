@@ -119,7 +119,8 @@ func TestLeavesGiveTheAnswersOfTheText(t *testing.T) {
 		enginetest.RowsOf(t, e, "LOAD "+file+" INTO loaded")
 		enginetest.RowsOf(t, e, "CREATE TABLE copied AS FROM loaded")
 		for _, from := range []string{"loaded", "copied", file} {
-			if checkLeaves(t, e, from, want); odd == "" {
+			checkLeaves(t, e, from, want)
+			if odd == "" {
 				readsLeaves(t, e, from)
 			}
 		}

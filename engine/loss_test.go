@@ -200,7 +200,8 @@ func TestStreamedFilesWarnOfLosses(t *testing.T) {
 	e, file := OpenEngine(t, Options{Threads: 2}), dirtyFile(t, 6000)
 	for query, want := range map[string]string{"SUM(n::FLOAT)": "n 1500 'many'", "MAX(rate)": "rate 6000 '1,125%'"} {
 		rows, err := e.Query(Once(t.Context()), fmt.Sprintf("SELECT %s FROM '%s'", query, file))
-		if ReadAll(t, rows, err); shortLosses(rows.Warnings()) != want {
+		ReadAll(t, rows, err)
+		if shortLosses(rows.Warnings()) != want {
 			t.Errorf("%s: %q, want %s", query, rows.Warnings(), want)
 		}
 	}
@@ -215,7 +216,8 @@ func TestParametersAndDataFramesWarnOfLosses(t *testing.T) {
 		}
 	}
 	rows, err := e.Table("t").OrderBy(Asc(Col("iso"))).Collect(t.Context())
-	if ReadAll(t, rows, err); shortLosses(rows.Warnings()) != "iso 6 'Pending'" {
+	ReadAll(t, rows, err)
+	if shortLosses(rows.Warnings()) != "iso 6 'Pending'" {
 		t.Errorf("a DataFrame: %q", rows.Warnings())
 	}
 }
@@ -274,7 +276,8 @@ func TestAdviceOfWarningsIsRight(t *testing.T) {
 	} {
 		from := " FROM (VALUES ('" + strings.ReplaceAll(c.values, "|", "'), ('") + "')) AS v(x)"
 		rows, err := e.Query(t.Context(), "SELECT "+c.expr+from)
-		if ReadAll(t, rows, err); len(rows.Warnings()) != 1 {
+		ReadAll(t, rows, err)
+		if len(rows.Warnings()) != 1 {
 			t.Errorf("%s of %s: %q", c.expr, c.values, rows.Warnings())
 			continue
 		}

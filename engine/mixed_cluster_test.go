@@ -78,7 +78,8 @@ func TestOlderNodesGetOnlyWhatTheyComputeAlike(t *testing.T) {
 	}
 	version.Store(4)
 	q := "SELECT k, SUM(i * 2), MIN(i) FROM t WHERE price <> '$1' AND i IN (1, 2, 30) GROUP BY k ORDER BY k"
-	if sameAnswer(t, asks, one, q); !strings.Contains(remoteParts(t, asks, q), "SUM") {
+	sameAnswer(t, asks, one, q)
+	if !strings.Contains(remoteParts(t, asks, q), "SUM") {
 		t.Errorf("other nodes do not aggregate for %s", q)
 	}
 	seen := watch(nodes, "fold")
@@ -133,7 +134,8 @@ func TestAnOlderNodeThatJoinsDuringAQueryGetsNothing(t *testing.T) {
 	if version.Load() == 0 || seen.requests.Load() > 0 {
 		t.Errorf("the node of protocol %d got %d requests", version.Load(), seen.requests.Load())
 	}
-	if sameAnswer(t, asks, one, "SELECT price FROM t"); seen.requests.Load() == 0 {
+	sameAnswer(t, asks, one, "SELECT price FROM t")
+	if seen.requests.Load() == 0 {
 		t.Error("the next query does not use the node")
 	}
 }

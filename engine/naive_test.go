@@ -81,7 +81,8 @@ func (g *generator) literal(t Type) naive {
 			v = FloatValue(float64(g.IntN(81)-40) / 4)
 			text = "(" + v.String() + ")"
 		case String:
-			if v = StringValue(RandomWord(g.Rand)); g.pick(4) {
+			v = StringValue(RandomWord(g.Rand))
+			if g.pick(4) {
 				v = StringValue(RandomTime(g.Rand))
 			}
 			text = "'" + v.Str + "'"

@@ -99,7 +99,8 @@ func rowsOfBlocks(t *testing.T, blocks [][]byte, fields []column.Field, table *c
 		}
 		types, dicts := make([]column.Type, len(fields)), make([]int, len(fields))
 		for c, f := range fields {
-			if types[c] = f.Type; f.Type == column.String {
+			types[c] = f.Type
+			if f.Type == column.String {
 				dicts[c] = int(tail.Uvarint()) - 1
 			}
 		}

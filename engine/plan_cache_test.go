@@ -138,10 +138,12 @@ func TestGroupCommitJoinsWaitingCommits(t *testing.T) {
 					}
 					day := []string{"2024-01-02", "soon"}[min(w%8, 1)^1]
 					r, err := e.Exec(ctx, "INSERT INTO t VALUES (?, ?, ?, ?)", w, n, fmt.Sprint("name ", w), day)
-					if cancel(); w == 0 {
+					cancel()
+					if w == 0 {
 						continue
 					}
-					if acknowledged.Add(1); err != nil || r.Rows != 1 || (r.Warnings != nil) != (day == "soon") {
+					acknowledged.Add(1)
+					if err != nil || r.Rows != 1 || (r.Warnings != nil) != (day == "soon") {
 						t.Errorf("%s: %+v, %v", name, r, err)
 					}
 					if got := RowsOf(t, e, "SELECT name FROM t WHERE writer = ? AND n = ?", w, n); fmt.Sprint(got) != fmt.Sprintf("[[name %d]]", w) {
@@ -178,7 +180,8 @@ func TestTraceSeesEveryStatement(t *testing.T) {
 	}
 	for _, commit := range []bool{true, false} {
 		w, _ := e.Append(ctx, "t")
-		if w.Row(1); commit {
+		w.Row(1)
+		if commit {
 			w.Commit(ctx)
 		}
 		w.Abort()

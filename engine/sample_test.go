@@ -54,7 +54,8 @@ func TestSamplesOfOtherNodesAreCachedForJoins(t *testing.T) {
 	var broken atomic.Bool
 	sample := Handlers(nodes[1])["sample"]
 	Core(nodes[1]).Node.Handle("sample", func(ctx context.Context, request []byte, out func([]byte) error) error {
-		if requests.Add(1); broken.Load() {
+		requests.Add(1)
+		if broken.Load() {
 			return cluster.ErrGarbled
 		}
 		return sample(ctx, request, out)

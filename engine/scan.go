@@ -332,7 +332,8 @@ func assignNested(d reflect.Value, text string, k collate.Kind, depth int) error
 			}
 		}
 		var err error
-		switch i++; d.Kind() {
+		i++
+		switch d.Kind() {
 		case reflect.Map:
 			err = assignEntry(d, name, part, k.KeyType(), t, depth)
 		case reflect.Struct:

@@ -175,7 +175,8 @@ func TestTheFirstQueryLoadsOnlyItsColumns(t *testing.T) {
 		if got := answer(t, e, "SELECT SUM(id) FROM '"+file+"'"); got != "161991000" || !Core(e).HasCached(file) {
 			t.Fatalf("the sum is %s", got)
 		}
-		if RowsOf(t, e, "FROM '"+file+"' LIMIT 1"); used() > 1<<20 {
+		RowsOf(t, e, "FROM '"+file+"' LIMIT 1")
+		if used() > 1<<20 {
 			t.Errorf("%d bytes are cached for one column and the first row", used())
 		}
 		if waits {

@@ -166,7 +166,8 @@ func TestOutputsEndWithTheirCoordinator(t *testing.T) {
 	for force := range uint64(50) {
 		Core(nodes[0]).Force = *seed + force
 		Text(t, nodes[0], queriesInStages[1], false)
-		if idle(t); len(Core(nodes[1]).Node.Members()) < len(nodes) {
+		idle(t)
+		if len(Core(nodes[1]).Node.Members()) < len(nodes) {
 			return
 		}
 	}

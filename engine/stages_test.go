@@ -112,7 +112,8 @@ func randomRelation(t *testing.T, r *rand.Rand, one *Engine, depth int) (string,
 		if order > l.needs {
 			continue
 		}
-		if order = max(order, l.gives); l.sorts {
+		order = max(order, l.gives)
+		if l.sorts {
 			order = l.gives
 		}
 		if n := RowsOf(t, one, "SELECT COUNT(*) FROM ("+sql+")")[0][0].Int; n < 10000 && (n > 0 || r.IntN(4) == 0) {

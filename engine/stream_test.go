@@ -144,7 +144,8 @@ func TestALargeFileIsStreamedOnce(t *testing.T) {
 	}
 	// A time of day at the end makes the column one of timestamps.
 	file = WriteFile(t, "times.csv", text.String()+"2024-02-01 10:00:00,1\n")
-	if RowsOf(t, e, "CREATE VIEW v AS FROM '"+file+"'"); Core(e).HasCached(file) {
+	RowsOf(t, e, "CREATE VIEW v AS FROM '"+file+"'")
+	if Core(e).HasCached(file) {
 		t.Error("CREATE VIEW has loaded the file")
 	}
 	for _, from := range []string{"v", "'" + file + "'"} {

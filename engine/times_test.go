@@ -69,7 +69,8 @@ func TestTimesAnswerAsTheirStringsDo(t *testing.T) {
 		var consts []string
 		for i := range 400 {
 			at := time.Unix(1_709_164_800+r.Int64N(40)*r.Int64N(40_000), r.Int64N(2)*500_000_000).UTC()
-			if at = at.In(time.FixedZone("", 3600*r.IntN(2))); r.IntN(60) == 0 && k != 5 {
+			at = at.In(time.FixedZone("", 3600*r.IntN(2)))
+			if r.IntN(60) == 0 && k != 5 {
 				at = at.AddDate(-r.IntN(300), 0, 0)
 			}
 			text := at.Format(layout)

@@ -130,7 +130,8 @@ func TestAnExchangeByRangesOutlivesANode(t *testing.T) {
 			mesh.Kill(Core(nodes[1]).Node.ID()) // with the output of the first
 			return ErrClosed
 		})
-		if sameAnswer(t, nodes[0], one, q); stages.Load() != 2 {
+		sameAnswer(t, nodes[0], one, q)
+		if stages.Load() != 2 {
 			t.Errorf("%s: the node got %d stages", q, stages.Load())
 		}
 	}

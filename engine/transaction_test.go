@@ -52,7 +52,8 @@ func inTx(ctx context.Context, e *Engine, texts ...string) error {
 		if err == nil {
 			err = tx.Commit()
 		}
-		if tx.Rollback(); !errors.Is(err, ErrConflict) {
+		tx.Rollback()
+		if !errors.Is(err, ErrConflict) {
 			return err
 		}
 	}
@@ -228,11 +229,13 @@ func TestTransfersKeepTheSum(t *testing.T) {
 		for c := NewConn(e); ctx.Err() == nil; {
 			converse(t, c, "SELECT SUM(money), COUNT(*) FROM (FROM a UNION ALL FROM b) => /2000 | 20/", "BEGIN")
 			a, b := RowsOf(t, c, "SELECT SUM(money) FROM a"), RowsOf(t, c, "SELECT SUM(money) FROM b")
-			if converse(t, c, "COMMIT"); a[0][0].Int+b[0][0].Int != 2000 {
+			converse(t, c, "COMMIT")
+			if a[0][0].Int+b[0][0].Int != 2000 {
 				t.Errorf("a transaction reads %v and %v", a, b)
 			}
 		}
-		if <-ended; err != nil {
+		<-ended
+		if err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -18,7 +18,8 @@ func randomOrders(r *rand.Rand, rows int) string {
 	object := func(members map[string]any) any {
 		for _, name := range []string{"n", "s", "day", "at", "tags", "items", "grid"} {
 			if _, ok := members[name]; ok && r.IntN(8) == 0 {
-				if members[name] = nil; r.IntN(2) == 0 {
+				members[name] = nil
+				if r.IntN(2) == 0 {
 					delete(members, name)
 				}
 			}

@@ -101,7 +101,8 @@ func (w naiveWindow) of(t *testing.T, row []Value, table [][]Value) Value {
 	var frame []Value
 	for i, o := range rows {
 		distance := float64(groups[i] - groups[at])
-		if x, y := o[w.order[0]], row[w.order[0]]; w.unit == "ROWS" {
+		x, y := o[w.order[0]], row[w.order[0]]
+		if w.unit == "ROWS" {
 			distance = float64(i - at)
 		} else if w.unit == "RANGE" && x.Valid && y.Valid {
 			distance = math.Copysign(x.Float-y.Float+float64(x.Int-y.Int), distance)

@@ -104,7 +104,8 @@ func (in *Input) isArchive(ctx context.Context) bool {
 func (in *Input) archive(ctx context.Context) (*fileformat.Format, error) {
 	n := fileformat.StartBytes
 	if fileformat.IsMember(in.name) { // a closer look would cost each file of a directory a request
-		if n = magicBytes; in.source == nil {
+		n = magicBytes
+		if in.source == nil {
 			return nil, nil
 		}
 	}

@@ -64,7 +64,8 @@ func (in *Input) tarMembers(ctx context.Context) ([]archiveMember, error) {
 		default:
 			if given := extended["size"]; given != "" {
 				n, err := strconv.ParseUint(given, 10, 62)
-				if size = int64(n); err != nil {
+				size = int64(n)
+				if err != nil {
 					return nil, errTar
 				}
 			}
@@ -223,7 +224,8 @@ func (r *tarRange) Read(p []byte) (int, error) {
 
 func (r *tarRange) Close() error {
 	c := r.cursor
-	if r.cursor = nil; c == nil {
+	r.cursor = nil
+	if c == nil {
 		return nil
 	}
 	return r.file.keep(c)

@@ -128,7 +128,8 @@ func (f csvText) split(line []byte, fields []field) ([]field, error) {
 		}
 		var v field
 		v, at = f.next(line, at, true)
-		if fields = append(fields, v); at == len(line) {
+		fields = append(fields, v)
+		if at == len(line) {
 			return fields, nil
 		}
 	}
@@ -260,7 +261,8 @@ func (f csvText) scan(s *scanner, buf []byte, lo, hi int) bool {
 				ordinary = s.next <= s.row+s.stride
 			}
 		}
-		if steps = min(2*steps, len(s.masks)); more && (bad || !ordinary) {
+		steps = min(2*steps, len(s.masks))
+		if more && (bad || !ordinary) {
 			base, more = s.odd(hi) // the last row may continue after the block
 			c, steps = rowStart, 2
 		}

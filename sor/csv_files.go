@@ -81,7 +81,8 @@ func (c csvFiles) sameDialect(ctx context.Context, f *Input) (own *reader, blank
 		h := splitRows(append(text[n:], '\n'), l.Delimiter, headLines)
 		ok = len(h.rows) > 0 && !h.returns && len(h.rows[0]) == l.Width && (own.o.Header == NoHeader || !hasNames(h.rows))
 	}
-	if l.Start = int64(n); !ok {
+	l.Start = int64(n)
+	if !ok {
 		return nil, false, nil
 	}
 	return own, false, nil
@@ -94,7 +95,8 @@ func (c csvFiles) detect(ctx context.Context, f *Input) (own *reader, order []in
 	o.Format = CSV
 	with := func(h Header, delimiter byte) Options {
 		try := o
-		if try.Delimiter = delimiter; o.Header == AnyHeader {
+		try.Delimiter = delimiter
+		if o.Header == AnyHeader {
 			try.Header = h
 		}
 		return try
@@ -107,7 +109,8 @@ func (c csvFiles) detect(ctx context.Context, f *Input) (own *reader, order []in
 	for i, try := range tries {
 		own = newReader(f, try)
 		err := own.detect(ctx)
-		if own.release(); err != nil {
+		own.release()
+		if err != nil {
 			return nil, nil, fmt.Errorf("%s: %w", f.name, err)
 		}
 		l := own.layout
@@ -171,7 +174,8 @@ func (c csvFiles) add(ctx context.Context, f *Input, own *reader, order []int) (
 	if own.rewrite != nil {
 		f = f.as(own.rewrite)
 	}
-	if own.in = f; f.source != nil {
+	own.in = f
+	if f.source != nil {
 		own.cutTotals()
 		f = own.in
 	} else if own.seeksTotals() {

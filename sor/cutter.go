@@ -74,7 +74,8 @@ func (c *cutter) guess(source Source, hi int64) (end int64, ok bool) {
 			}) {
 				break
 			}
-			if rest = rest[n+1:]; row == rows {
+			rest = rest[n+1:]
+			if row == rows {
 				return hi + int64(at-1), true
 			}
 		}

@@ -80,8 +80,11 @@ func (in *Input) concatenate(ctx context.Context, o *Options) (*Input, error) {
 	}
 	if slices.ContainsFunc(j.files, func(f *Input) bool { return f.source == nil }) {
 		all.stream = j.open
-	} else if all.source, err = j, j.place(); err != nil {
-		return nil, err
+	} else {
+		all.source, err = j, j.place()
+		if err != nil {
+			return nil, err
+		}
 	}
 	if l.Format != CSV {
 		return all, nil
@@ -249,7 +252,8 @@ func (s *joinedStream) next() (err error) {
 
 func (s *joinedStream) Close() error {
 	text := s.text
-	if s.text = nil; text == nil {
+	s.text = nil
+	if text == nil {
 		return nil
 	}
 	return text.Close()

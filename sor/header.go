@@ -164,7 +164,8 @@ func delimiterOf(text []byte, o CSVOptions) byte {
 			continue
 		}
 		as := text
-		if o.Separator = string(d); o.rewrites() {
+		o.Separator = string(d)
+		if o.rewrites() {
 			as = rewritten(text, o)
 		}
 		h := newHead(as, d)

@@ -141,12 +141,14 @@ func TestABlockCanBeCancelled(t *testing.T) {
 	w := newWorker(&reader{o: o, schema: wide, format: sorFormat, layout: &wide.Layout, report: wide.report(), dicts: make([]*column.DictBuilder, 1000)})
 	w.ctx = ctx
 	w.tally.reset(1000)
-	if w.add(&b, nil); w.tally.rows > 0 || !errors.Is(w.err, context.Canceled) {
+	w.add(&b, nil)
+	if w.tally.rows > 0 || !errors.Is(w.err, context.Canceled) {
 		t.Errorf("%d rows are read, error is %v", w.tally.rows, w.err)
 	}
 	s := newSurvey(&sample{format: sorFormat, types: make([]column.Type, 1000)}, &o)
 	s.ctx = ctx
-	if s.add(&b, nil); s.sample.rows > 0 {
+	s.add(&b, nil)
+	if s.sample.rows > 0 {
 		t.Errorf("%d rows are looked at", s.sample.rows)
 	}
 }

@@ -162,7 +162,8 @@ func (o *objectReader) add(n int) error {
 		o.outside(rest, errors.Is(o.err, io.EOF))
 		return nil
 	}
-	if o.lines, o.others = o.has(rest); o.begun == nil {
+	o.lines, o.others = o.has(rest)
+	if o.begun == nil {
 		o.begun = bytes.Clone(rest[:min(len(rest), 64)])
 	}
 	o.write(rest)

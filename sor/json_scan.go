@@ -45,7 +45,8 @@ func (f *jsonText) scan(s *scanner, buf []byte, lo, hi int) bool {
 		end := s.start + bytes.IndexByte(buf[s.start:hi], '\n')
 		more := true
 		if end-s.start <= s.maxRow && f.row(s, end) {
-			if s.take(end); s.n == s.limit {
+			s.take(end)
+			if s.n == s.limit {
 				more = s.flush()
 				s.escapes = false
 			}

@@ -23,9 +23,11 @@ func (s *sample) addKinds(o *Options, to *Schema) *Schema {
 	file := s.fileNotes(o, &to.Layout)
 	for i := range to.Fields {
 		f, n := &to.Fields[i], s.notesOf(i)|o.notesOf(i)|file
-		switch to.Notes[i] = uint32(n); {
+		to.Notes[i] = uint32(n)
+		switch {
 		case to.Typed[i] && f.Type == column.String:
-			if to.Kinds[i] = o.Kinds[o.givenName(f.Name)]; o.Logical[o.givenName(f.Name)] != "" {
+			to.Kinds[i] = o.Kinds[o.givenName(f.Name)]
+			if o.Logical[o.givenName(f.Name)] != "" {
 				to.Logical[i] = o.Logical[o.givenName(f.Name)]
 			}
 		case to.Typed[i] && f.Type == column.Float && o.Logical[o.givenName(f.Name)] != "":
@@ -48,7 +50,8 @@ func (s *Schema) notes(i int) notes {
 // reportAmounts gives r the types of amounts, and the FLOATs that may be whole numbers instead.
 func (s *Schema) reportAmounts(r *Report) {
 	for i, f := range s.Fields {
-		if n := s.notes(i); s.Kinds[i] == column.Amount {
+		n := s.notes(i)
+		if s.Kinds[i] == column.Amount {
 			r.SetType(i, (n | when(s.Typed[i], hasUnit)).amount().Type()) // a declaration allows fractions
 		} else if f.Type == column.Float && !s.Typed[i] && s.Layout.Delimiter == ';' && n.mayHaveThousands() && n&filePoint == 0 {
 			r.unclear = append(r.unclear, f.Name)

@@ -32,7 +32,8 @@ func TestMasks(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	text := make([]byte, 64*100)
 	for i := range text {
-		if text[i] = byte(r.UintN(256)); r.IntN(2) == 0 {
+		text[i] = byte(r.UintN(256))
+		if r.IntN(2) == 0 {
 			text[i] = "<>\"\n \t\r!?=;\x80\x8a\xbc\xff"[r.IntN(15)]
 		}
 	}

@@ -67,7 +67,8 @@ func modelRead(text []byte, o Options) *model {
 			m.report.Bytes++
 			m.report.Lines++
 		}
-		if m.row(l); m.err != nil {
+		m.row(l)
+		if m.err != nil {
 			return m
 		}
 	}

@@ -81,7 +81,8 @@ func quotesLines(rows [][]string, width int) (lines []string) {
 		}
 		values := make([]string, width)
 		for i := range values {
-			if values[i] = "NULL"; i < len(r) && r[i] != "" {
+			values[i] = "NULL"
+			if i < len(r) && r[i] != "" {
 				values[i] = strings.TrimPrefix(r[i], "+")
 			}
 		}

@@ -475,7 +475,8 @@ func (rd *reader) ranges(state *runningTotal, chunk int64) *ranges {
 	size := rd.in.source.Size()
 	r := &ranges{source: rd.in.source, relay: newRelay(state), pos: min(rd.from(), size), end: size}
 	if rd.layout.OpenRows {
-		if r.cutter = newCutter(rd); rd.guessesCuts() {
+		r.cutter = newCutter(rd)
+		if rd.guessesCuts() {
 			r.cutter.ahead = make([]byte, 32<<10)
 		}
 	}

@@ -251,7 +251,8 @@ func (w *rewriter) quote(value []byte, escaped bool) {
 				i++
 			}
 		}
-		if w.all = append(w.all, c); c == '"' {
+		w.all = append(w.all, c)
+		if c == '"' {
 			w.all = append(w.all, c)
 		}
 	}

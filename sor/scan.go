@@ -88,7 +88,8 @@ func (s *scanner) scanUntil(place int, buf []byte, lo, hi int) (rest int, more b
 	s.begin(buf, lo)
 	for more = true; more && s.within(place); {
 		start := s.start
-		if _, more = s.odd(hi); s.start == start {
+		_, more = s.odd(hi)
+		if s.start == start {
 			break
 		}
 	}
@@ -114,7 +115,8 @@ func (s *scanner) block(b *block, source blocks) (more bool, err error) {
 		rest, more = scan(b.buf, b.hi-rest, b.hi)
 	}
 	s.last = false
-	if b.drop(rest); b.blind && more && s.start > b.partEnd {
+	b.drop(rest)
+	if b.blind && more && s.start > b.partEnd {
 		return false, errOpenRow
 	}
 	return more, nil

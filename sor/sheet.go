@@ -85,7 +85,8 @@ func (s *sheet) add(r workbook.Row) error {
 	case n == 0:
 		return nil
 	case s.names == nil:
-		if s.hold(r); len(s.held) < headRows && s.heldBytes < DefaultMaxRow {
+		s.hold(r)
+		if len(s.held) < headRows && s.heldBytes < DefaultMaxRow {
 			return nil
 		}
 		return s.begin()

@@ -25,7 +25,8 @@ func (s *sheet) begin() error {
 	}
 	var names workbook.Row
 	used := usedColumns(rows)
-	if s.header = rows[0].Number - 1; s.o.Header == WithHeader || s.o.Header == AnyHeader && beginsWithNames(rows) {
+	s.header = rows[0].Number - 1
+	if s.o.Header == WithHeader || s.o.Header == AnyHeader && beginsWithNames(rows) {
 		names, rows, s.header = rows[0], rows[1:], rows[0].Number
 	} else {
 		upper = nil

@@ -23,7 +23,8 @@ func (c *cells) add(row int, cell workbook.Cell) {
 		return
 	}
 	if c.n++; c.n == 1 {
-		if c.first = workbook.CellName(cell.Column, row); len(cell.Text) > 0 {
+		c.first = workbook.CellName(cell.Column, row)
+		if len(cell.Text) > 0 {
 			c.first = excerpt(cell.Text) + " in " + c.first
 		}
 	}
@@ -62,7 +63,8 @@ type sheetColumn struct {
 }
 
 func (c *sheetColumn) addNumber(row int, cell workbook.Cell) {
-	if c.ofType[workbook.Number].add(row, cell); cell.Unit == "" {
+	c.ofType[workbook.Number].add(row, cell)
+	if cell.Unit == "" {
 		return
 	}
 	to := &c.units[1]

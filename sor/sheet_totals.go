@@ -44,13 +44,15 @@ func (t *subtotals) next(r workbook.Row) {
 	for _, c := range r.Cells {
 		formula = formula || c.Sums()
 		if c.Type == workbook.Text && !isBlankCell(c) {
-			if texts = true; label.Column == 0 && isTotalsLabel(c.Text) {
+			texts = true
+			if label.Column == 0 && isTotalsLabel(c.Text) {
 				label = c
 			}
 		} else if c.Type == workbook.Number {
 			n, _ := strconv.ParseFloat(string(c.Text), 64)
 			sums += oneIf(t.sums[c.Column].terms > 2 && t.sums[c.Column].is(n))
-			if numbers = append(numbers, n); sum.Column == 0 && (c.Sums() || t.sums[c.Column].is(n)) {
+			numbers = append(numbers, n)
+			if sum.Column == 0 && (c.Sums() || t.sums[c.Column].is(n)) {
 				sum = c
 			}
 		}
@@ -75,7 +77,8 @@ func (t *subtotals) next(r workbook.Row) {
 		for _, c := range r.Cells {
 			if c.Type == workbook.Number {
 				s, n := &t.sums[c.Column], numbers[0]
-				if numbers = numbers[1:]; n != 0 {
+				numbers = numbers[1:]
+				if n != 0 {
 					s.all, s.recent, s.terms = s.all+n, s.recent+n, s.terms+1
 				}
 			}

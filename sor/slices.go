@@ -141,7 +141,8 @@ func Cut(size int64, o Options, n int, least int64) []Slice {
 		lo, hi := share(total, i, n), share(total, i+1, n)
 		slices[i] = Slice{From: o.From + lo, Len: hi - lo}
 	}
-	if last := &slices[n-1]; o.Len == 0 {
+	last := &slices[n-1]
+	if o.Len == 0 {
 		last.Len = 0 // to the end
 	} else {
 		last.Len = o.From + o.Len - last.From

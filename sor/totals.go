@@ -189,7 +189,8 @@ func (f totalsFinder) find(tail []byte, offset int64) (end int, found footer) {
 		return end, found
 	}
 	n, notes := f.findNotes(tail[from:end])
-	if found.notes = notes; found.totals.Kept && from+n < end { // the label may be a part of a note
+	found.notes = notes
+	if found.totals.Kept && from+n < end { // the label may be a part of a note
 		n, found.totals = f.findTotals(tail[:from+n], from, whole)
 		return n, found
 	}

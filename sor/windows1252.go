@@ -94,7 +94,8 @@ func repaired(value string) string {
 	for len(value) > 0 {
 		c, n := utf8.DecodeRuneInString(value)
 		if all || n == 1 {
-			if c, n = charmap.Windows1252.DecodeByte(value[0]), 1; c == utf8.RuneError {
+			c, n = charmap.Windows1252.DecodeByte(value[0]), 1
+			if c == utf8.RuneError {
 				c = rune(value[0]) // as in Latin-1, so that different values stay different
 			}
 		}

@@ -112,7 +112,8 @@ func newWorker(rd *reader) *worker {
 		}
 		if o := &rd.o; o.isQuerySlice() { // growing would take as long as parsing
 			rows := int(min(o.total(rd.in.source.Size())/max(o.Schema.RowBytes, 1), int64(o.ChunkRows))) * 9 / 8
-			if b.Reserve(rows); b.Type() == column.Bool {
+			b.Reserve(rows)
+			if b.Type() == column.Bool {
 				b.ExtendBools(rows)
 				b.Truncate(0)
 			}
@@ -378,7 +379,8 @@ func (w *worker) row(at int, line []byte) {
 		if w.unused[i] {
 			w.values[i] = column.Null(b.Type())
 		}
-		if b.Append(w.values[i]); w.values[i].Valid && w.findsShape(i) && !fields[i].quoted {
+		b.Append(w.values[i])
+		if w.values[i].Valid && w.findsShape(i) && !fields[i].quoted {
 			w.addShape(i, line[fields[i].start:fields[i].end])
 		}
 	}

@@ -205,7 +205,8 @@ func (g *Gossip) advertise(c *memberlist.Config) error {
 	if port != 0 {
 		c.AdvertisePort = port
 	}
-	if c.AdvertiseAddr = host; ip == nil {
+	c.AdvertiseAddr = host
+	if ip == nil {
 		c.AdvertiseAddr, err = g.addressOf(host, c.BindAddr)
 	}
 	return err

@@ -29,7 +29,8 @@ func newWarnings(to *slog.Logger) *warnings {
 }
 
 func (w *warnings) warn(message string, args ...any) {
-	if all := w.all.Add(1); w.lines.Allow() {
+	all := w.all.Add(1)
+	if w.lines.Allow() {
 		w.log.Warn(message, append(args, "warnings", all)...)
 	}
 }
@@ -45,7 +46,8 @@ func (w logWriter) Write(line []byte) (int, error) {
 	n := len(line)
 	level := slog.LevelDebug
 	if tag, rest, ok := bytes.Cut(line, []byte("] ")); ok {
-		switch line = rest; string(tag) {
+		line = rest
+		switch string(tag) {
 		case "[ERR", "[ERROR", "[WARN":
 			level = slog.LevelWarn
 		}
@@ -53,7 +55,8 @@ func (w logWriter) Write(line []byte) (int, error) {
 	if bytes.Contains(line, []byte(refusalMark)) || bytes.Contains(line, []byte("No response")) {
 		level = slog.LevelDebug // the node that asked reports it
 	}
-	if text := string(bytes.TrimSpace(line)); level == slog.LevelWarn {
+	text := string(bytes.TrimSpace(line))
+	if level == slog.LevelWarn {
 		w.to.warn(text)
 	} else {
 		w.to.log.Debug(text)

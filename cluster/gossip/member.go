@@ -74,7 +74,8 @@ func encodeMeta(cluster string, m Member) []byte {
 	for _, s := range []string{cluster, m.Name, m.Data} {
 		b = codec.AppendText(b, s)
 	}
-	if b = codec.AppendFlag(b, m.Departing); m.standalone {
+	b = codec.AppendFlag(b, m.Departing)
+	if m.standalone {
 		b[1] = m.Protocol.Version // earlier releases do not know the flag, but give up on this
 		b = codec.AppendFlag(b, true)
 	}

@@ -190,7 +190,8 @@ func (t *transport) end(before func(a, b *stream) bool) {
 // bytes together, it closes the one with the most.
 func (s *stream) Read(b []byte) (int, error) {
 	n, err := s.Conn.Read(b)
-	if t := s.of; !s.came.IsZero() {
+	t := s.of
+	if !s.came.IsZero() {
 		t.mu.Lock()
 		defer t.mu.Unlock()
 		if _, ok := t.conns[s]; ok {

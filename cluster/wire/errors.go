@@ -89,7 +89,8 @@ const maxStatus = 3 << 10
 func CutStatus(message string) string {
 	size := 0
 	for i, r := range message {
-		if size++; r < ' ' || r > '~' || r == '%' {
+		size++
+		if r < ' ' || r > '~' || r == '%' {
 			size += 3*utf8.RuneLen(r) - 1
 		}
 		if size > maxStatus {

@@ -93,7 +93,8 @@ func (l *link) write(conn net.Conn) (err error) {
 			for _, b := range data {
 				_, err = w.Write(b.ReadOnlyData()) // an error is returned again
 			}
-			if data.Free(); len(l.out) == 0 {
+			data.Free()
+			if len(l.out) == 0 {
 				err = w.Flush()
 			}
 		case <-l.ctx.Done():
@@ -138,7 +139,8 @@ func (r *limited) ReadByte() (byte, error) {
 func (c *Conn) runLink() {
 	defer c.linking.Store(false)
 	l := newLink(c.ctx)
-	if l.fail(c.connectLink(l)); c.link.Swap(nil) == nil { // the node is gone, or has no links
+	l.fail(c.connectLink(l))
+	if c.link.Swap(nil) == nil { // the node is gone, or has no links
 		select {
 		case <-time.After(silentTime):
 		case <-c.ctx.Done():
@@ -223,7 +225,8 @@ func (c *Conn) streamOn(ctx context.Context, l *link, address []byte) *Receiver 
 			select {
 			case p := <-in:
 				if p.kind == packetEnd {
-					if l.remove(stream); p.frame.metadata == nil {
+					l.remove(stream)
+					if p.frame.metadata == nil {
 						return io.EOF
 					}
 					return cluster.DecodeError(p.frame.metadata)

@@ -148,7 +148,8 @@ func TestLinkCarriesWhatGRPCDoes(t *testing.T) {
 		if _, err := l.stream(l.t.Context(), "unknown", nil).Next(); !errors.Is(err, ErrNoHandler) {
 			l.t.Error(err)
 		}
-		if synctest.Wait(); l.link.Load().last.Load() != 13 || l.link.Load().running.Load() != 0 {
+		synctest.Wait()
+		if l.link.Load().last.Load() != 13 || l.link.Load().running.Load() != 0 {
 			l.t.Errorf("%d streams, of which %d run", l.link.Load().last.Load(), l.link.Load().running.Load())
 		}
 	})
@@ -184,11 +185,13 @@ func TestCancelledStreamsOfALinkEnd(t *testing.T) {
 		l.stream(ctx, "endless", nil)
 		l.echo([]byte("one more"))
 		streams[0].Close()
-		if synctest.Wait(); len(l.ended) != 1 {
+		synctest.Wait()
+		if len(l.ended) != 1 {
 			l.t.Errorf("%d handlers end after Close", len(l.ended))
 		}
 		cancel()
-		if synctest.Wait(); len(l.ended) != len(streams) || l.link.Load().running.Load() != 0 {
+		synctest.Wait()
+		if len(l.ended) != len(streams) || l.link.Load().running.Load() != 0 {
 			l.t.Errorf("%d handlers end", len(l.ended))
 		}
 		if _, err := streams[1].Next(); !errors.Is(err, context.Canceled) {
@@ -248,7 +251,8 @@ func TestShutdownWaitsForStreamsButNotForTheirLink(t *testing.T) {
 			}
 			ctx, cancel := context.WithTimeout(l.t.Context(), time.Hour)
 			defer cancel()
-			if l.server.Shutdown(ctx); ctx.Err() != nil {
+			l.server.Shutdown(ctx)
+			if ctx.Err() != nil {
 				l.t.Error("Shutdown has waited for the link")
 			}
 		})

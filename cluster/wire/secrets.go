@@ -112,7 +112,8 @@ const (
 
 // refused logs a wrong secret.
 func (t *tokens) refused(addr string) {
-	if all := t.wrong.Add(1); t.lines.Allow() {
+	all := t.wrong.Add(1)
+	if t.lines.Allow() {
 		t.log.Warn("wrong token or key", "address", addr, "wrong", all)
 	}
 }
@@ -130,7 +131,8 @@ func (t *tokens) current() []token {
 		t.failed = err.Error()
 		t.log.Error("the tokens stay as they were", "error", err)
 	case err == nil:
-		if t.failed = ""; !slices.Equal(file, t.file) {
+		t.failed = ""
+		if !slices.Equal(file, t.file) {
 			t.file = file
 			t.log.Info("tokens read again", "file", t.path, "tokens", len(file))
 		}

@@ -82,7 +82,8 @@ func (c *chart) choose(kind func(i int) engine.Kind) {
 		case i == 0 && (len(c.columns) > 1 || !number):
 			c.label, c.numeric = 0, number
 		case i == 1 && len(c.columns) == 3 && column.Type == engine.String && kind(1) != engine.Amount && c.columns[0].Type == engine.String:
-			if c.by = 1; kind(1).IsTime() && !kind(0).IsTime() {
+			c.by = 1
+			if kind(1).IsTime() && !kind(0).IsTime() {
 				c.label, c.by, c.numeric = 1, 0, false
 			}
 		case number || column.Type == engine.Bool:
@@ -185,7 +186,8 @@ func (a *axis) step(x float64, label string) {
 		a.down++
 	}
 	a.rows, a.last = a.rows+1, x
-	if a.x.add(x); x == a.x.least {
+	a.x.add(x)
+	if x == a.x.least {
 		a.left = label
 	}
 	if x == a.x.most {
@@ -233,7 +235,8 @@ func (c *chart) end(b []byte) []byte {
 			c.series[i] = c.series[i][:n]
 		}
 	}
-	if b = c.drawBars(b); c.bars > int64(len(c.labels)) {
+	b = c.drawBars(b)
+	if c.bars > int64(len(c.labels)) {
 		noun := "row"
 		if c.mapped {
 			noun = "value"

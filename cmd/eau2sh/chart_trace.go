@@ -80,7 +80,8 @@ func (t *trace) steps(x span, n int) []point {
 func (t *trace) columns(x span, width int) []float64 {
 	means, last := make([]float64, width), -1
 	for i, p := range t.steps(x, width) {
-		if means[i] = math.NaN(); p.n == 0 {
+		means[i] = math.NaN()
+		if p.n == 0 {
 			continue
 		}
 		means[i] = max(t.y.least, min(t.y.most, p.sum/p.n))

@@ -169,7 +169,8 @@ func fakeLiterals(text string) (result, error) {
 			} else {
 				return nil, fakeError("SELECT" + text)
 			}
-			if row = append(row, v); len(r.rows) == 0 {
+			row = append(row, v)
+			if len(r.rows) == 0 {
 				r.columns = append(r.columns, engine.Column{Name: fmt.Sprintf("x%d", i+1), Type: v.Type})
 			}
 		}

@@ -273,7 +273,8 @@ func (f sizeFlag) Set(s string) error {
 func tempFlags(f *pflag.FlagSet, o *engine.Options) {
 	f.StringVar(&o.TempDir, "temp-dir", "", "`FOLDER` for rows that do not fit in --memory (default --dir, or the system's temporary folder)")
 	f.Func("temp-limit", "`SIZE` that these rows may take; 0 keeps them off the disk (default 64 times --memory)", func(v string) (err error) {
-		if o.TempLimit = -1; v != "0" {
+		o.TempLimit = -1
+		if v != "0" {
 			o.TempLimit, err = engine.ParseSize(v)
 		}
 		return err

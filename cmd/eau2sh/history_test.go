@@ -77,7 +77,8 @@ func TestHistoryIsCapped(t *testing.T) {
 	if to, err := os.Readlink(path); to != "dotfile" {
 		t.Errorf("the link was replaced: %v", err)
 	}
-	if h.add("one more"); len(h.entries) != historyEntries {
+	h.add("one more")
+	if len(h.entries) != historyEntries {
 		t.Errorf("%d entries after one more", len(h.entries))
 	}
 }

@@ -278,14 +278,16 @@ func (p *page) renderEnds(g *grid, rows result, d deadline) (seen shown, err err
 		first = append(first, g.cells(rows))
 	}
 	seen.total = int64(len(first))
-	if head, tail := g.height/2, (g.height-1)/2; rows.More() {
+	head, tail := g.height/2, (g.height-1)/2
+	if rows.More() {
 		last := slices.Clone(first[head:])
 		left, more := d.skim(rows, func() {
 			if rows.Buffered() < tail {
 				last = append(last[1:], g.cells(rows))
 			}
 		})
-		if seen.total, seen.more = seen.total+left, more; more {
+		seen.total, seen.more = seen.total+left, more
+		if more {
 			head, tail = g.height-1, 0
 		}
 		dots := slices.Repeat([]cell{{text: "…"}}, len(g.columns))

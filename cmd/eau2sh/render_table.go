@@ -222,7 +222,8 @@ func (g *grid) layout() []gridColumn {
 	}
 	least, natural := make([]int, len(shown)), make([]int, len(shown))
 	for i, c := range shown {
-		if least[i], natural[i] = c.width, c.width; c.index != gap {
+		least[i], natural[i] = c.width, c.width
+		if c.index != gap {
 			_, most := g.measure(c.index)
 			natural[i] = max(c.width, most)
 		}
@@ -260,7 +261,8 @@ func (g *grid) choose() []gridColumn {
 	}
 	left, right := 1, len(all) // all[left:right] is left out
 	for before := 0; before != right-left; {
-		if before = right - left; takes(right - 1) {
+		before = right - left
+		if takes(right - 1) {
 			right--
 		}
 		if takes(left) {

@@ -151,7 +151,8 @@ func (sh *shell) runSteps(ctx context.Context, steps []step, final bool) error {
 	var first error
 	for i, s := range steps {
 		var err error
-		if last := final && i == len(steps)-1; s.file != "" {
+		last := final && i == len(steps)-1
+		if s.file != "" {
 			err = sh.readFile(ctx, s.file, last)
 		} else {
 			err = sh.runScript(ctx, strings.NewReader(s.text), "", last)

@@ -130,7 +130,8 @@ func isComplete(text string) bool {
 	}
 	for _, dialect := range []string{"standard", "mysql"} { // whatever it is, more lines can follow
 		s := script{dialect: &dialect}
-		if s.feed(text); s.blank() {
+		s.feed(text)
+		if s.blank() {
 			return true
 		}
 	}
@@ -151,7 +152,8 @@ func cutPasted(draft, text string) (first, rest string, complete bool) {
 		}
 		at += len(line) + 1
 		done := s.feed(draft + line)
-		if draft = ""; len(done) > 0 && s.blank() {
+		draft = ""
+		if len(done) > 0 && s.blank() {
 			return text[:at-1], strings.TrimLeft(text[at:], "\n"), true
 		}
 	}

@@ -86,7 +86,8 @@ On loopback you can omit them all: every user of this machine can then do everyt
   eau2sh serve --dir data2 --listen 127.0.0.1:3284 --bind 127.0.0.1:3285 --join ` + defaultBind + `
   eau2sh --connect ` + defaultAddr,
 		RunE: func(c *cobra.Command, args []string) error {
-			if o.tables = args; o.postgres == "" && len(args) > 0 {
+			o.tables = args
+			if o.postgres == "" && len(args) > 0 {
 				return fmt.Errorf("%w: files go with --postgres", cobra.NoArgs(c, args))
 			}
 			if err := o.check(); err != nil {

@@ -93,7 +93,8 @@ func (l *postgresListener) Close() error {
 func (l *postgresListener) serveFiles(ctx context.Context, e *engine.Engine, files []string, out io.Writer) error {
 	for _, f := range loadFiles(files, nil) {
 		rows, err := e.Query(ctx, f.statement())
-		if inStatement := (*engine.Error)(nil); errors.Is(err, engine.ErrTableExists) {
+		inStatement := (*engine.Error)(nil)
+		if errors.Is(err, engine.ErrTableExists) {
 			fmt.Fprintf(out, "table %s exists, so %s is not loaded: to load it, DROP TABLE %[1]s and start again\n", f.table, objstore.Parse(f.path))
 			continue
 		} else if errors.As(err, &inStatement) { // the user has not written this statement

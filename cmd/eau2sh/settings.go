@@ -83,7 +83,8 @@ func (sh *shell) dotPager(_ context.Context, args string) error {
 	if sh.setSwitch("pager", &on, args) != nil {
 		return fmt.Errorf(".pager takes on, off or auto, not %q", args)
 	}
-	if sh.settings.pager = pageNever; on {
+	sh.settings.pager = pageNever
+	if on {
 		sh.settings.pager = pageAlways
 	}
 	return nil

@@ -187,7 +187,8 @@ func (sh *shell) run(ctx context.Context, st statement) error {
 	if sh.interactive {
 		st.result = &retained{}
 	}
-	if sh.last = st; st.final {
+	sh.last = st
+	if st.final {
 		ctx = engine.Once(ctx)
 	}
 	return sh.execute(ctx, st)

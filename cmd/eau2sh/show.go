@@ -42,8 +42,11 @@ func (sh *shell) show(ctx context.Context, stop func(), rows result, st statemen
 		defer func() {
 			if err != nil && out.abort != nil {
 				out.abort()
-			} else if closed := out.close(); err == nil {
-				err = closed
+			} else {
+				closed := out.close()
+				if err == nil {
+					err = closed
+				}
 			}
 		}()
 	}
@@ -52,7 +55,8 @@ func (sh *shell) show(ctx context.Context, stop func(), rows result, st statemen
 		p.before = bar.close
 	}
 	seen, err = sh.write(p, rows, st, stop)
-	if flushed := p.flush(); err == nil {
+	flushed := p.flush()
+	if err == nil {
 		err = flushed
 	}
 	seen.columns, seen.paged = len(rows.Columns()), p.opened
@@ -91,7 +95,8 @@ func (sh *shell) write(p *page, rows result, st statement, stop func()) (seen sh
 	}
 	if p.out.terminal {
 		t := traitsOf(st)
-		if counting.after = endsTime; t.changes {
+		counting.after = endsTime
+		if t.changes {
 			counting.after = math.MaxInt64
 		}
 		if st.result != nil && m.make != nil {
@@ -127,7 +132,8 @@ func (sh *shell) write(p *page, rows result, st statement, stop func()) (seen sh
 		}
 		seen.rows, err = p.render(r, rows, limit)
 	}
-	if seen.total = seen.rows; err != nil {
+	seen.total = seen.rows
+	if err != nil {
 		return seen, err
 	}
 	if more := rows.More(); rows.Err() != nil || !more {

@@ -31,7 +31,8 @@ func TestThePromptShowsAnOpenTransaction(t *testing.T) {
 	term.send("BEGIN;\r")
 	term.await(transactionPrompt + "▮")
 	term.send("\x04")
-	if term.await("rolled back"); term.exit() != exitOK {
+	term.await("rolled back")
+	if term.exit() != exitOK {
 		t.Error("leaving fails")
 	}
 }

@@ -28,7 +28,8 @@ func TestTypedGivesEveryTypeItsForm(t *testing.T) {
 			}
 			var got any
 			types, _ := rows.ColumnTypes()
-			if rows.Next(); rows.Scan(&got) != nil || !reflect.DeepEqual(got, want) {
+			rows.Next()
+			if rows.Scan(&got) != nil || !reflect.DeepEqual(got, want) {
 				t.Errorf("%s with %q: got %#v, want %#v", c.expr, source, got, want)
 			}
 			if name := types[0].DatabaseTypeName(); source == "typed=true" && name != c.name || source != "typed=true" && name != "STRING" && name != "FLOAT" {

@@ -113,7 +113,8 @@ func (s *service) sendTable(ctx context.Context, t *cluster.Table, out *wire.Sen
 			if err != nil {
 				return err
 			}
-			if notes := a.Stats.Times; a.HasNumbers() && a.Stats.Time == 0 { // older clients cannot read these
+			notes := a.Stats.Times
+			if a.HasNumbers() && a.Stats.Time == 0 { // older clients cannot read these
 				a = a.Texts()
 				a.Stats.Times = notes
 			}

@@ -41,7 +41,8 @@ func (f *flightSQL) DoPutCommandStatementIngest(ctx context.Context, in flightsq
 		}
 		names, types := make([]string, len(rows.Columns)), make([]collate.Type, len(rows.Columns))
 		for i, col := range rows.Columns {
-			if names[i], types[i] = sql.QuoteName(col.Name), rows.Type(i); types[i] == collate.Unknown {
+			names[i], types[i] = sql.QuoteName(col.Name), rows.Type(i)
+			if types[i] == collate.Unknown {
 				st.New.Add(col.Name, collate.Type{Storage: col.Type})
 			} else {
 				st.New.Add(col.Name, types[i])

@@ -103,7 +103,8 @@ func Join(ctx context.Context, e *engine.Engine, o ClusterOptions) (*Member, err
 	in, end := context.WithCancelCause(context.Background())
 	m := &Member{node: core.Node, in: in}
 	if err := c.join(ctx, core, m, end); err != nil {
-		if end(err); c.Serve.Postgres != nil {
+		end(err)
+		if c.Serve.Postgres != nil {
 			c.Serve.Postgres.Close()
 		}
 		return nil, errors.Join(err, closeListener(c.Listener))

@@ -33,7 +33,8 @@ func parse(ctx context.Context, session *statement.Session, request []byte) (q q
 	if session.Defaults.Variables, err = decodeParams(q.Variables); err != nil {
 		return q, nil, nil, release, err
 	}
-	if session.Defaults.Constraints = q.Constraints; q.MySQL {
+	session.Defaults.Constraints = q.Constraints
+	if q.MySQL {
 		session.Defaults.Dialect = sql.MySQL
 	} else if q.Postgres != nil {
 		session.Defaults.Dialect, q.Text = sql.Postgres, q.Postgres

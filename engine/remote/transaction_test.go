@@ -73,11 +73,13 @@ func TestACommitWithoutAnAnswerHasAnUnknownOutcome(t *testing.T) {
 				<-returned
 			}
 		})
-		if lose.Store(cut); cancels {
+		lose.Store(cut)
+		if cancels {
 			lose.Store(func() { cancel() })
 		}
 		_, err := c.Exec(ctx, "COMMIT")
-		if close(returned); !errors.Is(err, ErrUnknownOutcome) || c.InTransaction() {
+		close(returned)
+		if !errors.Is(err, ErrUnknownOutcome) || c.InTransaction() {
 			t.Errorf("COMMIT: %v", err)
 		}
 		if rows := RowsOf(t, e, "FROM t"); len(rows) != 1 {

@@ -30,7 +30,8 @@ func TestFlightSQLGivesTypesOnlyIfAsked(t *testing.T) {
 		}
 		var got []arrow.Type
 		for _, a := range r.RecordBatch().Columns() {
-			if got = append(got, a.DataType().ID()); a.IsNull(0) {
+			got = append(got, a.DataType().ID())
+			if a.IsNull(0) {
 				t.Errorf("with %s, the %s is NULL", header, a.DataType())
 			}
 		}

@@ -68,7 +68,8 @@ func decode(name string, h http.Header, body io.Reader) (content io.Reader, done
 		b := bufio.NewReaderSize(body, sniffBytes)
 		start, err := b.Peek(sniffBytes)
 		if err == nil || err == io.EOF {
-			if body, err = b, nil; !isEncoded(name, encoding, start) {
+			body, err = b, nil
+			if !isEncoded(name, encoding, start) {
 				continue
 			}
 			var d io.ReadCloser

@@ -136,7 +136,8 @@ func (f *file) saw(p []byte, at int64) bool {
 func (f *file) download(ctx context.Context) (io.ReaderAt, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.noRanges = true; f.copy != nil {
+	f.noRanges = true
+	if f.copy != nil {
 		return f.copy, nil
 	}
 	size, before := f.size, f.seen
@@ -145,7 +146,8 @@ func (f *file) download(ctx context.Context) (io.ReaderAt, error) {
 		if err != nil {
 			return err
 		}
-		if f.copy = content; n != size || !hasAll(content, before) {
+		f.copy = content
+		if n != size || !hasAll(content, before) {
 			f.drop()
 			return errChanged
 		}

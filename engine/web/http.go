@@ -25,7 +25,8 @@ var (
 		return http.ErrUseLastResponse
 	}}
 	followingClient = &http.Client{Transport: transport, CheckRedirect: func(next *http.Request, via []*http.Request) error {
-		if next.Header.Del("Referer"); len(via) >= maxRedirects { // it would have the query
+		next.Header.Del("Referer")
+		if len(via) >= maxRedirects { // it would have the query
 			return permanentError{fmt.Errorf("the server redirects more than %d times", maxRedirects)}
 		}
 		return nil
@@ -72,7 +73,8 @@ func get(ctx context.Context, client *http.Client, address objstore.Address, s s
 	if err != nil {
 		return err
 	}
-	if request.Header.Set("Accept-Encoding", "identity"); s.n > 0 {
+	request.Header.Set("Accept-Encoding", "identity")
+	if s.n > 0 {
 		request.Header.Set("Range", fmt.Sprintf("bytes=%d-%d", s.at, s.at+s.n-1))
 	}
 	answer, err := client.Do(request)
@@ -152,14 +154,16 @@ func (site) Put(ctx context.Context, address objstore.Address, content *io.Secti
 		if err != nil {
 			return err
 		}
-		if request.ContentLength = content.Size(); content.Size() > 0 {
+		request.ContentLength = content.Size()
+		if content.Size() > 0 {
 			request.Body = io.NopCloser(io.NewSectionReader(content, 0, content.Size()))
 		}
 		answer, err := directClient.Do(request)
 		if err != nil {
 			return err
 		}
-		if answer.Body.Close(); answer.StatusCode >= 300 {
+		answer.Body.Close()
+		if answer.StatusCode >= 300 {
 			return refusal(answer)
 		}
 		return nil

@@ -70,7 +70,8 @@ func TestAnswersThatTheStandardAllows(t *testing.T) {
 	e := OpenEngine(t, engine.Options{})
 	for _, kind := range []string{"whole-later", "short", "capped", "etags", "dates", "no-total", "400", "416", "501", "403-later"} {
 		requests.Store(0)
-		if asker(t, e, root)("SELECT SUM(k) FROM '@/a.csv?"+kind+"'", "12000"); requests.Load() > 30 {
+		asker(t, e, root)("SELECT SUM(k) FROM '@/a.csv?"+kind+"'", "12000")
+		if requests.Load() > 30 {
 			t.Errorf("%s: %d requests", kind, requests.Load())
 		}
 	}
@@ -140,7 +141,8 @@ func TestPagesAreNotData(t *testing.T) {
 		{"a.csv", "text/csv", "", "204 No Content", http.StatusNoContent},
 	} {
 		root := listen(t, func(w http.ResponseWriter, r *http.Request) {
-			if w.Header().Set("Content-Type", c.kind); c.status == 0 {
+			w.Header().Set("Content-Type", c.kind)
+			if c.status == 0 {
 				send(w, r, []byte(c.body))
 				return
 			}
@@ -170,7 +172,8 @@ func TestALargeTextTravelsOnceInFewRequests(t *testing.T) {
 
 func TestCopiesAreInTheTemporarySpaceOfTheEngine(t *testing.T) {
 	root := listen(t, func(w http.ResponseWriter, r *http.Request) {
-		if io.Copy(io.Discard, r.Body); r.Method == http.MethodGet {
+		io.Copy(io.Discard, r.Body)
+		if r.Method == http.MethodGet {
 			w.Write(ones(4000))
 		}
 	})

@@ -34,7 +34,8 @@ func TestRetriesWaitAsLongAsTheServerNeeds(t *testing.T) {
 		nodetest.Bubble(t, func(t *testing.T) {
 			up, n := time.Now().Add(c.down), 0
 			err := retry(t.Context(), func() error {
-				if n++; time.Now().Before(up) {
+				n++
+				if time.Now().Before(up) {
 					return c.err
 				}
 				return nil
@@ -65,7 +66,8 @@ func FuzzAnswer(f *testing.F) {
 		file := newFile(t.Context(), "a.csv.gz")
 		file.space.Limit = 1 << 20
 		file.copy, _, _, _ = file.spool(h, strings.NewReader(body))
-		if file.release(); retryAfter(h) < 0 || file.space.Used() != 0 {
+		file.release()
+		if retryAfter(h) < 0 || file.space.Used() != 0 {
 			t.Errorf("a pause of %v, and %d bytes on disk", retryAfter(h), file.space.Used())
 		}
 	})

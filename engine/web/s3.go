@@ -102,7 +102,8 @@ func (b *bucket) object(ctx context.Context, key string, size int64, etag string
 	f.get = func(ctx context.Context, s span, read func(http.Header, io.Reader) error) error {
 		return b.call(ctx, func(ctx context.Context, c *minio.Core) error {
 			var o minio.GetObjectOptions
-			if o.Set("Accept-Encoding", "identity"); s.n > 0 {
+			o.Set("Accept-Encoding", "identity")
+			if s.n > 0 {
 				o.Set("Range", fmt.Sprintf("bytes=%d-%d", s.at, s.at+s.n-1))
 			}
 			body, info, h, err := c.GetObject(ctx, b.name, key, o)

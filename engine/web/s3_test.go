@@ -116,7 +116,8 @@ func TestABucketHasTheRowsOfADisk(t *testing.T) {
 	ask := asker(t, e, "s3://data")
 	for _, name := range []string{"why?.csv", "wh??.csv", "a*.csv", "r [1].csv", "", "t/", "t", "t/**/*.csv", "t/_log/", "plain/**"} {
 		want := Text(t, e, "FROM '"+dir+"/"+name+"'", false)
-		if ask("FROM '@/"+name+"'", want); strings.Contains(want, "error") {
+		ask("FROM '@/"+name+"'", want)
+		if strings.Contains(want, "error") {
 			t.Error(want)
 		}
 	}
@@ -130,7 +131,8 @@ func TestAnEndpointWithAPath(t *testing.T) {
 	const write = "COPY (SELECT i, CASE i % 3 WHEN 0 THEN 'a b+c' WHEN 1 THEN '' END AS k FROM RANGE(100) i) TO '@/t' (FORMAT parquet, PARTITION_BY (k))"
 	ask(write, "100 rows")
 	ask(write, "files already")
-	if ask("SELECT SUM(i) FROM '@/t'", "4950"); len(s.files) != 4 {
+	ask("SELECT SUM(i) FROM '@/t'", "4950")
+	if len(s.files) != 4 {
 		t.Errorf("the files are %v", slices.Collect(maps.Keys(s.files)))
 	}
 	t.Setenv("AWS_PROFILE", "misspelt")

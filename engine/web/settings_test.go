@@ -109,7 +109,8 @@ func TestSettingsAreThoseOfTheAWSTools(t *testing.T) {
 		var got string
 		for range 3 { // addresses
 			s, err := e.settings(t.Context())
-			if got = fmt.Sprint("error: ", err); err == nil {
+			got = fmt.Sprint("error: ", err)
+			if err == nil {
 				keys, _ := s.keys.GetWithContext(nil)
 				got = fmt.Sprintf("%s %s key=%s calls=%d", s.endpoint, s.region, keys.AccessKeyID, calls)
 			}

@@ -102,7 +102,8 @@ func TestOnlyWhatIsNeededTravels(t *testing.T) {
 		{"SELECT i * 2 FROM '@/b.csv' WHERE i > 776 LIMIT 1", "1554", 400e3},
 	} {
 		s.sent.Store(0)
-		if ask(c.query, c.want); s.sent.Load() > c.most {
+		ask(c.query, c.want)
+		if s.sent.Load() > c.most {
 			t.Errorf("%s: %d bytes", c.query, s.sent.Load())
 		}
 	}

@@ -65,7 +65,8 @@ func (w *writer) warn(what, example string) { w.Lose(w.columns[w.col].Name, what
 
 // cell begins a cell, up to the quote that ends its last attribute, and appends rest.
 func (w *writer) cell(style int, rest string) {
-	if w.append(`<c r="`, w.letters[w.col], w.digits); style != plainStyle {
+	w.append(`<c r="`, w.letters[w.col], w.digits)
+	if style != plainStyle {
 		w.append(`" s="`, strconv.Itoa(style))
 	}
 	w.append(rest)
@@ -183,7 +184,8 @@ func (w *writer) styledText(s string, style int) {
 			}
 		}
 	}
-	if w.cell(style, `" t="inlineStr"><is><t`); s != "" && (s[0] <= ' ' || s[len(s)-1] <= ' ' || strings.Contains(s, "\n")) {
+	w.cell(style, `" t="inlineStr"><is><t`)
+	if s != "" && (s[0] <= ' ' || s[len(s)-1] <= ' ' || strings.Contains(s, "\n")) {
 		w.append(` xml:space="preserve"`)
 	}
 	w.b = append(appendEscaped(append(w.b, '>'), s), "</t></is></c>"...)

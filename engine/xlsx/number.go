@@ -57,7 +57,8 @@ func parseSection(s string) (f section, others string, more bool) {
 			text, _, _ := strings.Cut(rest, "]")
 			f.setCondition(text)
 			f.elapsed = f.elapsed || text != "" && strings.Trim(text, "hmsHMS") == ""
-			if i += len(text) + 1; len(text) > 1 && text[0] == '$' && text[1] != '-' {
+			i += len(text) + 1
+			if len(text) > 1 && text[0] == '$' && text[1] != '-' {
 				symbol, _, _ := strings.Cut(text[1:], "-")
 				marks, unit = append(marks, '$'), append(unit, symbol...)
 			}
@@ -66,7 +67,8 @@ func parseSection(s string) (f section, others string, more bool) {
 		case '0':
 			marks, pattern = append(marks, c), append(pattern, 0)
 		default:
-			if marks = append(marks, c); c == '$' || c >= utf8.RuneSelf {
+			marks = append(marks, c)
+			if c == '$' || c >= utf8.RuneSelf {
 				unit = append(unit, c)
 			}
 		}

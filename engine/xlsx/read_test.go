@@ -193,7 +193,8 @@ func TestNumberFormats(t *testing.T) {
 		}
 		styles += `<xf numFmtId="` + id + `"/>`
 		cells += fmt.Sprintf(`<row><c s="%d"><v>%s</v></c></row>`, i, c[1])
-		if want += ";'" + c[2]; c[3] == "" {
+		want += ";'" + c[2]
+		if c[3] == "" {
 			c[3] = c[2]
 		}
 		in1904 += ";'" + c[3]

@@ -96,7 +96,8 @@ func TestCellsAreTyped(t *testing.T) {
 		}
 		var b bytes.Buffer
 		_, err = rows.Write(&b, engine.WriteOptions{Format: "xlsx"})
-		if rows.Close(); err != nil {
+		rows.Close()
+		if err != nil {
 			t.Fatal(err)
 		}
 		got, warnings := strings.Join(written(t, b.Bytes()), "|"), strings.Join(rows.Warnings(), "\n")

@@ -81,7 +81,8 @@ func (w *writer) writeRow(cell func()) (err error) {
 	w.digits = strconv.Itoa(w.row)
 	w.append(`<row r="`, w.digits, `">`)
 	for w.col = 0; w.col < len(w.columns) && err == nil; w.col++ {
-		if cell(); len(w.b) >= 64<<10 {
+		cell()
+		if len(w.b) >= 64<<10 {
 			err = w.flush()
 		}
 	}
@@ -119,7 +120,8 @@ func (w *writer) begin(first []*vector.Vec) (err error) {
 	if w.sheet, err = w.zip.Create("xl/worksheets/sheet1.xml"); err != nil {
 		return err
 	}
-	if w.append(prologue, `<worksheet xmlns="`+mainSpace+`">`); !w.NoHeader {
+	w.append(prologue, `<worksheet xmlns="`+mainSpace+`">`)
+	if !w.NoHeader {
 		w.append(frozenHeader)
 	}
 	w.append("<cols>")
@@ -132,7 +134,8 @@ func (w *writer) begin(first []*vector.Vec) (err error) {
 		}
 		w.b = fmt.Appendf(w.b, `<col min="%d" max="%[1]d" width="%d" customWidth="1"/>`, i+1, min(max(width, leastWidth(w.Kinds.At(i)))+2, 60))
 	}
-	if w.append("</cols><sheetData>"); w.NoHeader {
+	w.append("</cols><sheetData>")
+	if w.NoHeader {
 		return nil
 	}
 	return w.writeRow(func() { w.styledText(w.columns[w.col].Name, headerStyle) })

@@ -154,7 +154,8 @@ func (x *scanner) fill() {
 		if err == nil {
 			more, err = x.r.Read(x.buf[n:])
 		}
-		if n, x.eof = n+more, errors.Is(err, io.EOF); !x.eof {
+		n, x.eof = n+more, errors.Is(err, io.EOF)
+		if !x.eof {
 			x.fail(explain(err))
 		}
 	}
@@ -260,7 +261,8 @@ func appendText(b, text []byte) []byte {
 		default:
 			continue
 		case '\r':
-			if c = '\n'; i+1 < len(text) && text[i+1] == '\n' {
+			c = '\n'
+			if i+1 < len(text) && text[i+1] == '\n' {
 				n = 2
 			}
 		case '&':

@@ -43,7 +43,8 @@ func AppendStream(dst []byte, schema *arrow.Schema, columns ...arrow.Array) ([]b
 // Write writes a record batch. The columns must have the types of the schema and equal lengths,
 // and must not be slices of other arrays.
 func (w *Writer) Write(columns []arrow.Array) error {
-	if w.start(); w.err != nil {
+	w.start()
+	if w.err != nil {
 		return w.err
 	}
 	var rows, size int64
@@ -157,7 +158,8 @@ func (w *Writer) writePadded(b []byte) {
 }
 
 func (w *Writer) write(b []byte) {
-	if w.written += int64(len(b)); w.err == nil && len(b) > 0 {
+	w.written += int64(len(b))
+	if w.err == nil && len(b) > 0 {
 		_, w.err = w.out.Write(b)
 	}
 }

@@ -237,7 +237,8 @@ func (s *session) queryLine(ctx context.Context, workers []*worker, from source,
 		if err != nil {
 			return l, err
 		}
-		if l.best = append(l.best, best); compared {
+		l.best = append(l.best, best)
+		if compared {
 			answers = append(answers, a.withoutTies(q))
 		}
 	}

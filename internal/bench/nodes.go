@@ -32,10 +32,11 @@ func (o options) benchNodes(ctx context.Context, out io.Writer, earlier string) 
 		}
 		r := &nodesReport{nodeSuite: s, options: o, out: io.MultiWriter(out, &sections)}
 		fmt.Fprintf(r.out, "\n## %s (%s)\n\n%s, eau2 %s.\n\n", s.title, s.name, time.Now().Format(time.DateOnly), version())
-		if failure := errors.Join(s.measure(r, ctx), r.close()); ctx.Err() != nil {
+		measured := errors.Join(s.measure(r, ctx), r.close())
+		if ctx.Err() != nil {
 			return "", ctx.Err()
-		} else if failure != nil {
-			r.failures = append(r.failures, failure.Error())
+		} else if measured != nil {
+			r.failures = append(r.failures, measured.Error())
 		}
 		for _, failure := range r.failures {
 			r.result("**failed**: %s", strings.Join(strings.Fields(failure), " "))
@@ -176,13 +177,15 @@ func (r *nodesReport) ceilings(ctx context.Context) error {
 		stages, ceiling := "", float64(one.busiest)/float64(many.busiest)
 		if q.Check == "" { // a write cannot be explained
 			a, err := r.many.analyze(ctx, q.SQL)
-			if stages = milliseconds(a.stages); err != nil {
+			stages = milliseconds(a.stages)
+			if err != nil {
 				return err
 			}
 		}
 		t.row(q.Name, milliseconds(one.busiest), milliseconds(many.busiest), fmt.Sprintf("%.2f", ceiling), stages,
 			milliseconds(many.all), fmt.Sprintf("%.3f", float64(many.sent)/1e6))
-		if all = append(all, ceiling); one.busiest >= r.options.heavy() {
+		all = append(all, ceiling)
+		if one.busiest >= r.options.heavy() {
 			heavy = append(heavy, ceiling)
 		}
 		return nil

@@ -180,7 +180,8 @@ func (o options) comparePG(ctx context.Context, out io.Writer, servers []*pgServ
 				}
 			}
 		}
-		if row := []string{c.title, milliseconds(best[0]), milliseconds(best[1])}; c.target == 0 {
+		row := []string{c.title, milliseconds(best[0]), milliseconds(best[1])}
+		if c.target == 0 {
 			t.row(append(row, "", "100 ms")...)
 		} else {
 			t.row(append(row, ratioText(float64(best[0])/float64(best[1]), c.target), fmt.Sprint(c.target))...)
@@ -194,7 +195,8 @@ func (o options) slowClient(ctx context.Context, out io.Writer, s *pgServer) err
 	var most [2]int64
 	rows, n := s.ExecParams(ctx, "SELECT id FROM t, generate_series(1, 100) g", nil, nil, nil, nil), 0
 	for ; rows.NextRow(); n++ {
-		if half := min(n/(5*o.rows), 1); n%(o.rows/10) == 0 {
+		half := min(n/(5*o.rows), 1)
+		if n%(o.rows/10) == 0 {
 			time.Sleep(time.Second / 20)
 			most[half] = max(most[half], procBytes(fmt.Sprintf("/proc/%d/status", s.pid), "RssAnon"))
 		}

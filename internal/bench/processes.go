@@ -64,7 +64,8 @@ func (o options) startNodes(ctx context.Context, dir string, n int, how nodeSetu
 		if err != nil {
 			return nil, err
 		}
-		if all.list = append(all.list, p); i == 0 {
+		all.list = append(all.list, p)
+		if i == 0 {
 			flags = append(flags, "--join", gossip)
 		}
 	}

@@ -69,10 +69,12 @@ func (r *report) suite(s suite, measure func(add func(line, error)) error) {
 			head = append(head, side.Name+suffix)
 		}
 	}
-	if columns(""); compared {
+	columns("")
+	if compared {
 		head = append(head, "times faster")
 	}
-	if columns(", MB"); onDisk {
+	columns(", MB")
+	if onDisk {
 		columns(", MB on disk")
 	}
 	fmt.Fprintf(r.out, "\n## %s (%s)\n\n", m.title, name)
@@ -101,7 +103,8 @@ func (r *report) suite(s suite, measure func(add func(line, error)) error) {
 		} else if compared {
 			m.add(l)
 		}
-		if t.row(row...); l.note != "" {
+		t.row(row...)
+		if l.note != "" {
 			notes += "\n" + l.note + "\n"
 		}
 	})

@@ -75,7 +75,8 @@ func (n *nodes) measure(ctx context.Context, q query, runs int, above time.Durat
 	if err == nil && q.Check != "" {
 		a, err = read(ctx, n, q.Check, true)
 	}
-	if best.answer = a; best.all < 20*time.Millisecond {
+	best.answer = a
+	if best.all < 20*time.Millisecond {
 		runs *= 20 // so that one of them is undisturbed
 	}
 	for ; err == nil && runs > 0 && best.busiest >= above; runs-- {
@@ -111,7 +112,8 @@ func analysisOf(rows [][]any) (a analysis) {
 	for _, row := range rows {
 		text, _ := row[0].(string)
 		for _, m := range stageText.FindAllStringSubmatch(text, -1) {
-			if d, _ := time.ParseDuration(m[1] + "ms"); !seen[m[0]] {
+			d, _ := time.ParseDuration(m[1] + "ms")
+			if !seen[m[0]] {
 				a.stages, seen[m[0]] = a.stages+d, true
 			}
 		}

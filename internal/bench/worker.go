@@ -121,7 +121,8 @@ func (w *worker) runHere(ctx context.Context, j job) (s sample, err error) {
 		if err != nil {
 			return s, err
 		}
-		if w.system = d; w.Side.Stored {
+		w.system = d
+		if w.Side.Stored {
 			j.SQL = append([]string{fmt.Sprintf("ATTACH '%s' AS db (READ_ONLY %t); USE db", w.Path, !w.Writes)}, j.SQL...)
 		}
 	}

@@ -30,7 +30,8 @@ func TestValuesAreReadAsWritten(t *testing.T) {
 func TestNothingIsReadAfterAnError(t *testing.T) {
 	for n := range written() {
 		r := &Reader{B: written()[:n]}
-		if readAll(r); r.Err == nil || len(r.B) > 0 {
+		readAll(r)
+		if r.Err == nil || len(r.B) > 0 {
 			t.Errorf("%d bytes: %v, %d are left", n, r.Err, len(r.B))
 		}
 	}

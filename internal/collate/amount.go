@@ -39,7 +39,8 @@ func ParseAmount(s string, point byte) (a Amount, ok bool) {
 	if !ok1 || !ok2 || !signs {
 		return a, false
 	}
-	if a.Unit, a.negative = before, sign == '-' || last != 0; after != "" {
+	a.Unit, a.negative = before, sign == '-' || last != 0
+	if after != "" {
 		a.Unit = after
 	}
 	digits := s[lo:hi]
@@ -225,7 +226,8 @@ func (k Kind) appendAmountKey(dst []byte, s string) []byte {
 	if !ok {
 		return append(append(dst, 't'), s...)
 	}
-	if dst = appendNumberKey(dst, string(a.Append(make([]byte, 0, 32)))); k.Units && a.Unit != "" {
+	dst = appendNumberKey(dst, string(a.Append(make([]byte, 0, 32))))
+	if k.Units && a.Unit != "" {
 		dst = append(append(dst, 0), a.Unit...)
 	}
 	return dst

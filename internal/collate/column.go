@@ -76,7 +76,8 @@ func (d Declaration) Decide(first, all iter.Seq[column.Stats]) Kind {
 		}
 	}
 	if k.Unclear() || k.Order == 0 && needOrder > clear {
-		if k.Order = orders; !orders.Known() {
+		k.Order = orders
+		if !orders.Known() {
 			k.Order |= times.Unclear
 		}
 	}
@@ -104,7 +105,8 @@ func NoteOld(chunks []column.Stats) {
 					n.Look(v)
 				}
 			}
-			if notes[i] = n; n.Clear+n.NeedOrder < 2 {
+			notes[i] = n
+			if n.Clear+n.NeedOrder < 2 {
 				return
 			}
 			half := int(min(s.Rows-s.Nulls+1, times.SampleSize) / 2) // the weight of each

@@ -20,7 +20,8 @@ func (k Kind) Round(a *column.Array) (long int64) {
 	}
 	for i, x := range a.F64 {
 		x = round(x)
-		if a.F64[i] = x; math.Abs(x)*p >= 1e15 && !a.IsNull(i) {
+		a.F64[i] = x
+		if math.Abs(x)*p >= 1e15 && !a.IsNull(i) {
 			if digits := 14 - math.Floor(math.Log10(math.Abs(x))); digits < 0 || CutDigits(x, int64(digits), true) != x {
 				long++
 			}

@@ -154,7 +154,8 @@ func OfByte(b byte) Kind {
 func (ks Kinds) Bytes() (b []byte) {
 	var lines []byte
 	for _, k := range ks {
-		if b = append(b, k.Byte()); !k.FitsByte() {
+		b = append(b, k.Byte())
+		if !k.FitsByte() {
 			lines = append(lines, k.Type().Encode()...)
 		}
 		lines = append(lines, '\n')
@@ -180,7 +181,8 @@ func OfBytes(b []byte) (ks Kinds) {
 	for i := range b {
 		var line []byte
 		line, lines, _ = bytes.Cut(lines, []byte{'\n'})
-		if ks.Set(i, OfByte(b[i])); len(line) == 0 {
+		ks.Set(i, OfByte(b[i]))
+		if len(line) == 0 {
 			continue
 		}
 		if t, err := DecodeType(string(line)); err == nil {

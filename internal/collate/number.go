@@ -53,7 +53,8 @@ func appendNumberKey(dst []byte, s string) []byte {
 		return dst
 	}
 	if !padded || len(digits) > count {
-		if dst = append(dst, 0); padded {
+		dst = append(dst, 0)
+		if padded {
 			dst[at+4+count]++ // the key of -1.5 continues that of -2
 		}
 	}

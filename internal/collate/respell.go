@@ -29,7 +29,8 @@ func (k Kind) AppendAmount(dst []byte, s string, point byte) []byte {
 	if own, _ := ParseAmount(string(number), 0); own.Unclear { // 1.250 might have thousands
 		number = append(number, '0')
 	}
-	if dst = append(dst, bytes.Replace(number, []byte{'.'}, []byte{cmp.Or(k.Point, '.')}, 1)...); a.Unit != "" {
+	dst = append(dst, bytes.Replace(number, []byte{'.'}, []byte{cmp.Or(k.Point, '.')}, 1)...)
+	if a.Unit != "" {
 		dst = append(append(dst, ' '), a.Unit...)
 	}
 	return dst

@@ -107,7 +107,8 @@ func (t *Tree) appendKey(dst []byte, s string, depth int) []byte {
 	case s == "" || s == "null":
 		return append(dst, keyNull)
 	case t.Storage == column.String && !t.IsNested(), s[0] == '"':
-		if s = jsontext.Text(s); t.Shown() != column.NoKind && !t.IsNested() {
+		s = jsontext.Text(s)
+		if t.Shown() != column.NoKind && !t.IsNested() {
 			s = string(t.Kind.AppendKey(nil, s))
 		}
 		return appendTextKey(dst, keyString, s)
@@ -183,7 +184,8 @@ func appendFloatKey(dst []byte, s string) []byte {
 	if f < 0 {
 		bits = ^bits
 	}
-	if dst = binary.BigEndian.AppendUint64(append(dst, keyNumber), bits); !(math.Abs(f) >= 1<<53) || math.IsInf(f, 0) {
+	dst = binary.BigEndian.AppendUint64(append(dst, keyNumber), bits)
+	if !(math.Abs(f) >= 1<<53) || math.IsInf(f, 0) {
 		return dst
 	}
 	if strings.ContainsAny(s, ".eE") {

@@ -179,7 +179,8 @@ func follow(path string) (end string, fd int, err error) {
 		if err != nil { // not a link
 			return path, -1, nil
 		}
-		if path = link; !filepath.IsAbs(link) {
+		path = link
+		if !filepath.IsAbs(link) {
 			path = filepath.Join(dir, link)
 		}
 	}

@@ -79,7 +79,8 @@ func glob(t Tree, folder string, parts, files []string) []string {
 		})
 	}
 	for _, e := range entries {
-		if name := folder + e.Name; len(rest) > 0 {
+		name := folder + e.Name
+		if len(rest) > 0 {
 			files = glob(t, name+"/", rest, files)
 		} else if t.IsFile(name) {
 			files = append(files, name)

@@ -88,7 +88,8 @@ func (z *Reader) step() error {
 		return io.ErrUnexpectedEOF
 	}
 	n, _ := z.in.Discard(int(b.at / 8)) // they are in the buffer
-	if z.bit, z.offset = b.at%8, z.offset+int64(n); !ok {
+	z.bit, z.offset = b.at%8, z.offset+int64(n)
+	if !ok {
 		return flate.CorruptInputError(z.offset)
 	}
 	return nil
@@ -223,11 +224,13 @@ func (z *Reader) symbols(from *bitReader, last uint) (ok bool) {
 		w, b.at = w>>e.bits(), b.at+e.bits()
 		e = z.dist.find(w)
 		distance := e.value(w)
-		if b.at += e.bits(); e&invalid != 0 || distance+uint(z.first) > used {
+		b.at += e.bits()
+		if e&invalid != 0 || distance+uint(z.first) > used {
 			ok = false
 			break
 		}
-		if from := used - distance; distance >= 16 {
+		from := used - distance
+		if distance >= 16 {
 			for ; used < end; used, from = used+16, from+16 {
 				*(*[16]byte)(z.out[used : used+16]) = *(*[16]byte)(z.out[from : from+16])
 			}

@@ -98,7 +98,8 @@ func (t *table) find(w uint64) entry {
 func (t *table) search(w uint64) entry {
 	code, place := 0, 0 // after the first code of the length, and in sorted
 	for _, count := range t.counts[1:] {
-		if code, w = 2*code+int(w&1), w>>1; code < count {
+		code, w = 2*code+int(w&1), w>>1
+		if code < count {
 			return t.sorted[place+code]
 		}
 		code, place = code-count, place+count

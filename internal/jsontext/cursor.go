@@ -24,7 +24,8 @@ func (c *Cursor) Next() (key, value string) {
 		return "", ""
 	}
 	s := trimLeft(c.rest[1:])
-	if c.more = false; c.object {
+	c.more = false
+	if c.object {
 		n := end(s)
 		if n < 0 {
 			return "", ""

@@ -104,7 +104,8 @@ func end(s string) int {
 	}
 	for i, depth := 1, 1; i < len(s); {
 		c := s[i]
-		switch i++; c {
+		i++
+		switch c {
 		case '{', '[':
 			depth++
 		case '}', ']':

@@ -35,7 +35,8 @@ func Scan[T string | []byte](s T, token func(lo, hi int) bool) (end int, state S
 			if expected > member {
 				return lo, Wrong
 			}
-			if expected = first; c == '[' {
+			expected = first
+			if c == '[' {
 				expected = member
 			}
 			brackets = append(brackets, c)
@@ -48,7 +49,8 @@ func Scan[T string | []byte](s T, token func(lo, hi int) bool) (end int, state S
 			if expected != next {
 				return lo, Wrong
 			}
-			if expected = name; brackets[len(brackets)-1] == '[' {
+			expected = name
+			if brackets[len(brackets)-1] == '[' {
 				expected = value
 			}
 		case ':':

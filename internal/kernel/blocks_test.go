@@ -172,7 +172,8 @@ func TestTextsAgree(t *testing.T) {
 		word := func() uint64 {
 			var b [8]byte
 			for k := range b {
-				if b[k] = byte('0' + r.Intn(10)); r.Intn(60) == 0 {
+				b[k] = byte('0' + r.Intn(10))
+				if r.Intn(60) == 0 {
 					b[k] = "/:\x00\xb5"[r.Intn(4)]
 				}
 			}

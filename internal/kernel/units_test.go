@@ -26,7 +26,8 @@ func TestUnitsRoundsAndNoticesLargeNumbers(t *testing.T) {
 				break
 			}
 			at := r.Intn(n)
-			if src[at] = large; Units(dst, src, 1000, 1e15) {
+			src[at] = large
+			if Units(dst, src, 1000, 1e15) {
 				t.Errorf("%v fits, at %d of %d", large, at, n)
 			}
 			src[at] = 0

@@ -23,7 +23,8 @@ func Unpack(dst []uint32, src []byte, bit, size int) {
 		if fast && bit%8 == 0 && n > 0 && size < len(unpackTables) {
 			unpackBlocks(n, start(dst), &src[bit/8], start(unpackTables[size][:]), size, size/2, mask)
 		} else {
-			if n = len(dst); fast {
+			n = len(dst)
+			if fast {
 				n = 1
 			}
 			for i := range dst[:n] {

@@ -52,7 +52,8 @@ func newBacktracker(prog *syntax.Prog, groups int) *backtracker {
 	b.anchored = prog.StartCond()&syntax.EmptyBeginText != 0
 	for pc := range prog.Inst {
 		o, in := &b.ops[pc], &prog.Inst[pc]
-		if o.Inst = *in; len(o.Rune) == 1 && !utf8.ValidRune(o.Rune[0]) {
+		o.Inst = *in
+		if len(o.Rune) == 1 && !utf8.ValidRune(o.Rune[0]) {
 			return nil // package regexp takes it for U+FFFD in some places
 		}
 		for ; in.Op == syntax.InstRune1 && in.Rune[0] != utf8.RuneError; in = &prog.Inst[in.Out] {
@@ -133,7 +134,8 @@ func (b *backtracker) addFirst(pc int, seen []bool) {
 		b.empty = true
 	default:
 		seen[pc] = true
-		if b.addFirst(int(o.Out), seen); o.Op == syntax.InstAlt {
+		b.addFirst(int(o.Out), seen)
+		if o.Op == syntax.InstAlt {
 			b.addFirst(int(o.Arg), seen)
 		}
 	}
@@ -149,7 +151,8 @@ func (b *backtracker) find(at int) bool {
 	}
 	for s := b.s; at <= len(s) && b.steps >= 0 && (at == 0 || !b.anchored); {
 		if b.empty || at < len(s) && b.first[s[at]] {
-			if b.groups[0] = at; b.try(b.start, at, 0) {
+			b.groups[0] = at
+			if b.try(b.start, at, 0) {
 				return true
 			}
 		}
@@ -172,7 +175,8 @@ func (b *backtracker) try(pc, at, depth int) bool {
 			return false
 		}
 		o := &b.ops[pc]
-		switch pc = int(o.Out); {
+		pc = int(o.Out)
+		switch {
 		case o.lit != "":
 			if len(s)-at < len(o.lit) || s[at] != o.lit[0] || len(o.lit) > 1 && s[at:at+len(o.lit)] != o.lit {
 				return false
@@ -180,7 +184,8 @@ func (b *backtracker) try(pc, at, depth int) bool {
 			at += len(o.lit)
 		case o.class != nil:
 			w := o.class.width(s[at:])
-			if at += w; w == 0 {
+			at += w
+			if w == 0 {
 				return false
 			}
 		case o.run != nil:
@@ -202,7 +207,8 @@ func (b *backtracker) try(pc, at, depth int) bool {
 			pc = int(o.Arg)
 		case o.Op == syntax.InstCapture:
 			old := b.groups[o.Arg]
-			if b.groups[o.Arg] = at; b.try(pc, at, depth+1) {
+			b.groups[o.Arg] = at
+			if b.try(pc, at, depth+1) {
 				return true
 			}
 			b.groups[o.Arg] = old

@@ -75,14 +75,16 @@ func (e *Expression) Find(s string, n int) []int {
 			if end > at || start != previous { // an empty match does not count directly after another
 				e.matches, left = append(e.matches, b.groups...), left-1
 			}
-			if previous = end; end > at {
+			previous = end
+			if end > at {
 				at = end
 			} else {
 				_, w := utf8.DecodeRuneInString(s[at:])
 				at += max(w, 1)
 			}
 		}
-		if b.s = ""; b.steps >= 0 {
+		b.s = ""
+		if b.steps >= 0 {
 			return e.matches
 		}
 		e.matches = e.matches[:0]

@@ -18,7 +18,8 @@ func checkExpression(t *testing.T, e *Expression, model *regexp.Regexp, s string
 		}
 	}
 	candidate := []bool{false}
-	if e.Prefilter(candidate, []string{s}); !candidate[0] && model.MatchString(s) {
+	e.Prefilter(candidate, []string{s})
+	if !candidate[0] && model.MatchString(s) {
 		t.Fatalf("the prefilter of %q drops %q", model, s)
 	}
 	return e.quick != nil && e.quick.steps >= 0
@@ -54,7 +55,8 @@ func TestExpressionsFindWhatPackageRegexpFinds(t *testing.T) {
 			t.Fatal(err)
 		}
 		for model, i := regexp.MustCompile(pattern), 0; i < 12; i++ {
-			if all++; checkExpression(t, e, model, randomText(r, 10)) {
+			all++
+			if checkExpression(t, e, model, randomText(r, 10)) {
 				quick++
 			}
 		}
@@ -99,7 +101,8 @@ func TestContainsInStringsThatLieAnywhere(t *testing.T) {
 		for at, longest := 0, 1+r.IntN(150); at < len(text); {
 			n := min(r.IntN(longest+1), len(text)-at)
 			strs = append(strs, text[at:at+n])
-			switch at += n; r.IntN(40) {
+			at += n
+			switch r.IntN(40) {
 			case 0:
 				at += r.IntN(2 * maxGap)
 			case 1:

@@ -128,7 +128,8 @@ func (p *Pattern) MatchAll(matches []bool, strs []string) {
 			}
 		}
 	}
-	if Contains(matches, strs, required); p.shape == contains {
+	Contains(matches, strs, required)
+	if p.shape == contains {
 		return
 	}
 	for i, s := range strs {

@@ -23,7 +23,8 @@ func TestTimersOfABubbleMayFireAtOnce(t *testing.T) {
 				}
 			})
 		}
-		if all.Wait(); time.Since(began) != 200*time.Second {
+		all.Wait()
+		if time.Since(began) != 200*time.Second {
 			t.Errorf("it took %v", time.Since(began))
 		}
 	})

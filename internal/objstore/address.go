@@ -19,7 +19,8 @@ type Address struct {
 
 // Parse returns text as an Address.
 func Parse(text string) Address {
-	if scheme, rest, _ := strings.Cut(text, "://"); Is(text) {
+	scheme, rest, _ := strings.Cut(text, "://")
+	if Is(text) {
 		text = strings.ToLower(scheme) + "://" + rest
 	}
 	return Address{func() string { return text }}

@@ -59,7 +59,8 @@ func cacheOf(ctx context.Context) *cache {
 		caches.Delete(ctx.Done())
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		if c.extents, c.blocks, c.failed = nil, nil, nil; c.file != nil {
+		c.extents, c.blocks, c.failed = nil, nil, nil
+		if c.file != nil {
 			_ = c.file.Close() // nothing in it is needed any more
 		}
 	})

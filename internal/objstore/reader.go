@@ -96,7 +96,8 @@ func (r *reader) readAhead(ctx context.Context, c *cache, p []byte, at int64) er
 	if err != nil {
 		return err
 	}
-	if copy(p, b[at-start:]); small {
+	copy(p, b[at-start:])
+	if small {
 		c.put(r.key, 0, b)
 	} else if at+int64(len(p)) < r.Size {
 		r.last.Store(&fetched{start, b})

@@ -35,7 +35,8 @@ func LeavesOf(kinds collate.Kinds) (leaves []Leaf) {
 			leaves = append(leaves, l)
 		default:
 			for _, m := range l.Type.Members() {
-				if step := (jsontext.Path{{Key: m.Name}}).String()[1:]; utf8.ValidString(m.Name) {
+				step := (jsontext.Path{{Key: m.Name}}).String()[1:]
+				if utf8.ValidString(m.Name) {
 					queue = append(queue, Leaf{Col: l.Col, Path: l.Path + step, Type: m.Type})
 				}
 			}
@@ -92,7 +93,8 @@ func NewStreamSplitter(leaves []Leaf, kinds collate.Kinds) *Splitter {
 func newSplitter(leaves []Leaf, dictLimit int, grow func(int64) error) *Splitter {
 	s := &Splitter{leaves: slices.Clone(leaves), dicts: make([]leafDict, len(leaves))}
 	for i, l := range leaves {
-		if d := &s.dicts[i]; l.Type.Storage == column.String {
+		d := &s.dicts[i]
+		if l.Type.Storage == column.String {
 			d.DictBuilder = column.NewDictBuilder(dictLimit)
 			d.Ask(func(bytes int64) error {
 				if d.unique.Load() {
@@ -140,7 +142,8 @@ func (s *Splitter) Split(n int, texts func(col int) *column.Array) []*column.Arr
 	}
 	arrays := make([]*column.Array, len(all))
 	for i, b := range all {
-		if b.flush(); b.Unused {
+		b.flush()
+		if b.Unused {
 			for b.Truncate(0); b.Len() < n; {
 				b.AppendNull()
 			}
@@ -175,7 +178,8 @@ func (s *Splitter) builders() (all []*leafBuilder) {
 		if l.Type.Of.IsTime() {
 			b.FindTimes(l.Type.Of)
 		}
-		if all = append(all, b); s.kinds != nil {
+		all = append(all, b)
+		if s.kinds != nil {
 			b.Brief()
 		}
 	}
@@ -188,7 +192,8 @@ func (s *Splitter) split(a *column.Array, leaves []*leafBuilder) bool {
 	var t Tree
 	for _, b := range leaves {
 		path, err := jsontext.ParsePath(b.Path)
-		if b.node = &t.root; err != nil {
+		b.node = &t.root
+		if err != nil {
 			return false
 		}
 		for _, step := range path {
@@ -197,13 +202,15 @@ func (s *Splitter) split(a *column.Array, leaves []*leafBuilder) bool {
 			}
 			b.node = b.node.named[step.Key]
 		}
-		if b.node.leaf = true; s.kinds == nil {
+		b.node.leaf = true
+		if s.kinds == nil {
 			b.node.seen = isText // so that no string is tried as a date
 		}
 	}
 	t.fixed = true
 	for row := range a.N {
-		if t.row, t.left = row+1, -1; s.kinds != nil {
+		t.row, t.left = row+1, -1
+		if s.kinds != nil {
 			t.left = len(leaves)
 		}
 		text := textOf(a, row)
@@ -271,7 +278,8 @@ func (b *leafBuilder) add(part string) {
 			start, b.text = uint32(len(b.text)), append(b.text, jsontext.Text(part)...)
 			end, b.strings = uint32(len(b.text)), b.strings+1
 		}
-		if b.starts, b.ends = append(b.starts, start), append(b.ends, end); len(b.starts) == 512 {
+		b.starts, b.ends = append(b.starts, start), append(b.ends, end)
+		if len(b.starts) == 512 {
 			b.flush()
 		}
 	case part == "null":

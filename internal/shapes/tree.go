@@ -146,7 +146,8 @@ func (t *Tree) widen(n *node, by collate.Type) {
 
 // list notes that n has a list, and returns the node of its elements.
 func (t *Tree) list(n *node) *node {
-	if n.seen |= isList; n.elem == nil {
+	n.seen |= isList
+	if n.elem == nil {
 		n.elem = &node{skipped: t.fixed}
 		t.nodes++
 	}

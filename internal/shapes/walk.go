@@ -54,7 +54,8 @@ func (t *Tree) value(n *node, s string, lo, depth int) (hi int) {
 	default:
 		hi = t.elements(n, s, lo, depth+1)
 	}
-	if n.row, n.lo, n.hi = t.row, lo, hi; n.leaf && hi >= 0 {
+	n.row, n.lo, n.hi = t.row, lo, hi
+	if n.leaf && hi >= 0 {
 		if t.left--; t.left == 0 {
 			return stopped
 		}
@@ -80,7 +81,8 @@ func (t *Tree) object(n *node, s string, i, depth int) int {
 				return broken
 			}
 			if m = t.member(n, jsontext.Text(s[i:end])); m != ignored && m != n.values {
-				if *expected = m; m.key == "" {
+				*expected = m
+				if m.key == "" {
 					m.setKey(s[i : colon+1])
 				}
 			}
@@ -126,7 +128,8 @@ func (n *node) begins(s string) bool {
 // elements is value for a list.
 func (t *Tree) elements(n *node, s string, i, depth int) int {
 	elem := t.list(n)
-	if n.count, i = 0, blanks(s, i+1); i < len(s) && s[i] == ']' {
+	n.count, i = 0, blanks(s, i+1)
+	if i < len(s) && s[i] == ']' {
 		return i + 1
 	}
 	for ; ; i = blanks(s, i+1) {

@@ -36,7 +36,8 @@ func (g *Group) Go(f func() error) {
 func (g *Group) ended(err error) {
 	if err != nil {
 		g.once.Do(func() {
-			if g.err = err; g.cancel != nil {
+			g.err = err
+			if g.cancel != nil {
 				g.cancel(err)
 			}
 		})

@@ -45,7 +45,8 @@ func TestMappingCountsUntilItIsClosed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if f.Close(); string(m.Bytes()) != "abc" || s.Used() != 3 {
+	f.Close()
+	if string(m.Bytes()) != "abc" || s.Used() != 3 {
 		t.Errorf("%q counts as %d bytes", m.Bytes(), s.Used())
 	}
 	if err := errors.Join(m.Close(), m.Close()); err != nil || s.Used() != 0 {

@@ -211,7 +211,8 @@ func (c *Collector) Notes(isNull func(row int) bool) (n *Notes, iso int) {
 		if !used[code] {
 			n.Forms = append(n.Forms, *f)
 			used[code] = true
-			if n.Clock = n.Clock || f.HasClock(); f.Verbatim() {
+			n.Clock = n.Clock || f.HasClock()
+			if f.Verbatim() {
 				n.Look(f.Tail)
 			}
 		}
@@ -219,7 +220,8 @@ func (c *Collector) Notes(isNull func(row int) bool) (n *Notes, iso int) {
 			n.Sample(f.Tail)
 			continue
 		}
-		if iso++; n.Seen < SampleSize {
+		iso++
+		if n.Seen < SampleSize {
 			n.Seen++
 			n.Clear++
 		}

@@ -74,11 +74,13 @@ func (w *Writer) Append(dst []byte, f *Form, t Time) []byte {
 		w.day = day
 		calendar.Append(b[:0], int(day))
 	}
-	if b[4], b[7] = '-', '-'; f.Slash {
+	b[4], b[7] = '-', '-'
+	if f.Slash {
 		b[4], b[7] = '/', '/'
 	}
 	if f.HasClock() {
-		if b[10] = ' '; f.T {
+		b[10] = ' '
+		if f.T {
 			b[10] = 'T'
 		}
 		h, m, s := byte(uint32(sec)/3600), byte(uint32(sec)/60%60), byte(uint32(sec)%60)
@@ -198,7 +200,8 @@ func (r *Reader) readZone(tail []byte) bool {
 	if p.bad || p.s != "" {
 		return false
 	}
-	if r.Form.Tail, r.Form.Ahead = text, int32(ahead); len(r.zones) < maxForms {
+	r.Form.Tail, r.Form.Ahead = text, int32(ahead)
+	if len(r.zones) < maxForms {
 		r.zones = append(r.zones, r.Form)
 	}
 	return true

@@ -60,7 +60,8 @@ func (iv Interval) Append(dst []byte) []byte {
 		if n == 0 {
 			continue
 		}
-		if dst = append(strconv.AppendInt(dst, int64(n), 10), [...]string{" year", " month", " day"}[i]...); n != 1 && n != -1 {
+		dst = append(strconv.AppendInt(dst, int64(n), 10), [...]string{" year", " month", " day"}[i]...)
+		if n != 1 && n != -1 {
 			dst = append(dst, 's')
 		}
 		dst = append(dst, ' ')
@@ -186,7 +187,8 @@ func (p *parser) decimal() float64 {
 	for point := false; ; p.s = p.s[1:] {
 		switch {
 		case p.atDigit():
-			if n, digits = n*10+float64(p.s[0]-'0'), digits+1; point {
+			n, digits = n*10+float64(p.s[0]-'0'), digits+1
+			if point {
 				unit *= 10
 			}
 		case !point && strings.HasPrefix(p.s, "."):

@@ -72,7 +72,8 @@ func IsMissing(s string) bool {
 		return false
 	}
 	for i := range len(s) {
-		if lower[i] = s[i]; isLetter(s[i]) {
+		lower[i] = s[i]
+		if isLetter(s[i]) {
 			lower[i] |= 0x20
 		}
 	}

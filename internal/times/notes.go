@@ -36,7 +36,8 @@ func (n *Notes) Sample(s string) (more bool) {
 	if strings.TrimLeft(s, " \t") == "" || n.Seen == SampleSize || IsMissing(s) || Infinity(s) != "" || strings.HasPrefix(s, "0000-00-00") {
 		return n.Seen < SampleSize
 	}
-	if n.Seen++; s[0]-'0' <= 9 && n.sampleClock(s) {
+	n.Seen++
+	if s[0]-'0' <= 9 && n.sampleClock(s) {
 		return true
 	}
 	if _, ok := inAnyOrder(s); !ok {
@@ -102,7 +103,8 @@ func (n *Notes) Look(s string) {
 		}
 		n.Orders |= o
 	}
-	if n.Clock = n.Clock || ok && t.Clock; !ok && n.Odd == "" && Infinity(s) == "" {
+	n.Clock = n.Clock || ok && t.Clock
+	if !ok && n.Odd == "" && Infinity(s) == "" {
 		n.Odd = Quote(s)
 	}
 }
@@ -132,7 +134,8 @@ func OfOneForm(f Form, u Unit, lo, hi, values int64) *Notes {
 
 // Append appends n, which may be nil, to b.
 func (n *Notes) Append(b []byte) []byte {
-	if b = codec.AppendFlag(b, n != nil); n == nil {
+	b = codec.AppendFlag(b, n != nil)
+	if n == nil {
 		return b
 	}
 	for _, count := range [...]int{n.Seen, n.Clear, n.NeedOrder, n.Short} {

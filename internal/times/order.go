@@ -58,7 +58,8 @@ func orders(s string) (t Time, o Order, ok bool) {
 	for _, try := range [...]Order{DayFirst, MonthFirst, YearFirst} {
 		p := parser{s: s}
 		if at, isTime := p.time(try | ShortYears); isTime {
-			if t, o, ok = at, o|try, true; p.short {
+			t, o, ok = at, o|try, true
+			if p.short {
 				o |= ShortYears
 			}
 		}

@@ -181,7 +181,8 @@ func pair(s string, i int) int {
 func (p *parser) date(o Order) (y, m, d int) {
 	if s := p.s; len(s) >= dateLen && s[2] == s[5] && (s[2] == '.' || s[2] == '/' && o.Known()) && o&YearFirst == 0 { // the most common of the slow forms
 		if d, m, y = pair(s, 0), pair(s, 3), 100*pair(s, 6)+pair(s, 8); d|m|y >= 0 {
-			if p.s = s[dateLen:]; s[2] == '/' && o&MonthFirst != 0 {
+			p.s = s[dateLen:]
+			if s[2] == '/' && o&MonthFirst != 0 {
 				return y, d, m
 			}
 			return y, m, d
@@ -197,7 +198,8 @@ func (p *parser) date(o Order) (y, m, d int) {
 	switch {
 	case digits == 0:
 		m = p.month()
-		if p.gap(); p.digits() == 4 && len(p.s) == 4 {
+		p.gap()
+		if p.digits() == 4 && len(p.s) == 4 {
 			return p.year(false), m, 1
 		}
 		d = p.day()
@@ -209,7 +211,8 @@ func (p *parser) date(o Order) (y, m, d int) {
 		return p.yearFirst()
 	case digits == 2 && o&anyOrder == YearFirst:
 		start := *p
-		if y, m, d = p.yearFirst(); !p.bad && !p.atDigit() {
+		y, m, d = p.yearFirst()
+		if !p.bad && !p.atDigit() {
 			return y, m, d
 		}
 		*p = start // 15 Jan 2024
@@ -253,7 +256,8 @@ func (p *parser) yearFirst() (y, m, d int) {
 		m = p.month()
 	}
 	p.need(p.eat(between) && (!spaced || p.eat(' ')))
-	if d = p.number(least, 2); spaced {
+	d = p.number(least, 2)
+	if spaced {
 		p.eat('.')
 	}
 	return y, m, d
@@ -264,7 +268,8 @@ func (p *parser) compact() (y, m, d int) {
 	y, m, d = p.number(4, 4), p.number(2, 2), p.number(2, 2)
 	p.need(y >= 1000)
 	date := p.s
-	if p.eatAny("T;_- "); p.digits() != 6 {
+	p.eatAny("T;_- ")
+	if p.digits() != 6 {
 		p.s = date
 		return y, m, d
 	}
@@ -302,7 +307,8 @@ func (p *parser) lastYear() int {
 func (p *parser) timeOfDay() {
 	p.points = p.peek(2) == '.' && p.peek(5) == '.'
 	sec, nano := p.clock()
-	if p.read = (Time{Sec: int64(sec), Nano: int32(nano), Clock: true}); p.s != "" {
+	p.read = (Time{Sec: int64(sec), Nano: int32(nano), Clock: true})
+	if p.s != "" {
 		p.anyZone()
 	}
 }
@@ -351,7 +357,8 @@ func (p *parser) clock() (sec, nano int) {
 	p.blanks()
 	if half := p.peek(0) | 0x20; (half == 'a' || half == 'p') && p.meridiem() {
 		p.need(hour <= 12)
-		if hour %= 12; half == 'p' {
+		hour %= 12
+		if half == 'p' {
 			hour += 12
 		}
 	} else {

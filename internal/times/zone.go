@@ -20,7 +20,8 @@ func findZone(name string) (*time.Location, error) {
 		z = time.UTC
 	case strings.HasPrefix(name, "+") || strings.HasPrefix(name, "-"):
 		p := parser{s: name}
-		if ahead := p.zone(); !p.bad && p.s == "" {
+		ahead := p.zone()
+		if !p.bad && p.s == "" {
 			z = time.FixedZone("", ahead)
 		}
 	case name != "" && len(name) <= 64 && !strings.HasPrefix(strings.ToLower(name), "local") && !strings.Contains(name, ".") && !strings.Contains(name, "//"):
@@ -71,7 +72,8 @@ func (z *Zone) Ahead(micros int64) int64 {
 		t := time.UnixMicro(micros).In(z.location)
 		_, sec := t.Zone()
 		from, to := t.ZoneBounds()
-		if z.from, z.to, z.sec = from.UnixMicro(), to.UnixMicro(), int64(sec); to.IsZero() {
+		z.from, z.to, z.sec = from.UnixMicro(), to.UnixMicro(), int64(sec)
+		if to.IsZero() {
 			z.to = math.MaxInt64
 		}
 	}
@@ -157,7 +159,8 @@ func (p *parser) zone() (ahead int) {
 			minutes = p.number(1, 2)
 		}
 		p.need(hours < 24 && minutes < 60)
-		if ahead = hours*3600 + minutes*60; west {
+		ahead = hours*3600 + minutes*60
+		if west {
 			ahead = -ahead
 		}
 		if p.blanks() && !named && len(p.s) <= 5 { // Go adds the zone's name: +0100 CET

@@ -35,7 +35,8 @@ func (r *ColumnReader) Read(ctx context.Context, v *DirectoryValues, i int, rows
 		dictSize = dict.unpackedSize()
 	}
 	if rows != nil {
-		if expected = expected * int64(len(rows)) / n; len(rows) == 1 || len(rows) <= fewRows && l.unpackedSize()+dictSize > largeArray {
+		expected = expected * int64(len(rows)) / n
+		if len(rows) == 1 || len(rows) <= fewRows && l.unpackedSize()+dictSize > largeArray {
 			cost = 1
 		} else if len(rows) <= fewRows {
 			cost /= 2

@@ -246,7 +246,8 @@ func (d *Directory) overrideEntries() {
 	all := d.entries
 	d.entries, d.overridden, d.ended = nil, nil, nil
 	for id, t := range l.state.Tables {
-		if e := own[id]; gone[id] {
+		e := own[id]
+		if gone[id] {
 			d.ended = append(d.ended, Edit{ID: id, Old: t})
 		} else {
 			e.ID, e.Name, e.View = id, t.Name, t.View

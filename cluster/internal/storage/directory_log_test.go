@@ -39,7 +39,8 @@ func commit(t *testing.T, d *Directory, edits ...Edit) *TableState {
 func store(t *testing.T, d *Directory, e Entry) string {
 	t.Helper()
 	v, err := d.NewTable(e.ID, e.Of != "").Commit(&Manifest{ID: e.ID}, nil)
-	if must(t, err); v != nil {
+	must(t, err)
+	if v != nil {
 		must(t, v.Close())
 	}
 	if e != (Entry{ID: e.ID}) {
@@ -123,7 +124,8 @@ func TestLogSurvivesACrashAtEveryStep(t *testing.T) {
 			}
 		}
 		first := d.log.first
-		if commit(t, d, edits...); d.log.first != first {
+		commit(t, d, edits...)
+		if d.log.first != first {
 			rewrites++
 		}
 		if len(edits) > 1 && edits[1].drops() {
@@ -182,7 +184,8 @@ func TestLogSurvivesDamageOfEveryByte(t *testing.T) {
 				t.Fatalf("byte %d: %v, state %s", damaged, err, describe(c.state))
 			case off%37 == 0 || off == end:
 				disk, d, err := reopen(func([]byte) []byte { return slices.Clone(b) })
-				if must(t, err); !bytes.Equal(disk.Files("/d")[logPath], good) {
+				must(t, err)
+				if !bytes.Equal(disk.Files("/d")[logPath], good) {
 					t.Fatalf("byte %d was not repaired", damaged)
 				}
 				if off < end && d.Warnings() != nil {
@@ -226,8 +229,11 @@ func TestLogDropsTablesOnAFullDisk(t *testing.T) {
 		e.New.View = strings.Repeat(fmt.Sprint(e.New.Version%10), size)
 		if _, err := d.Commit([]Edit{e}); err == nil {
 			table = e.New
-		} else if size /= 2; !errors.Is(err, syscall.ENOSPC) || errors.Is(err, ErrUnknownOutcome) {
-			t.Fatal(err)
+		} else {
+			size /= 2
+			if !errors.Is(err, syscall.ENOSPC) || errors.Is(err, ErrUnknownOutcome) {
+				t.Fatal(err)
+			}
 		}
 	}
 	for _, e := range edits {

@@ -45,7 +45,8 @@ func emptyLog() logContent { return logContent{state: &State{}, dropped: map[str
 func (c *logContent) advance(next *State, edits []Edit, size int) {
 	c.state, c.end = next, c.end+size
 	for _, e := range edits {
-		if delete(c.dropped, e.ID); e.drops() {
+		delete(c.dropped, e.ID)
+		if e.drops() {
 			c.dropped[e.ID] = true
 		}
 	}
@@ -99,7 +100,8 @@ func (c *logContent) read(file []byte) (changed bool, err error) {
 		return true, c.readAll(file)
 	}
 	for b := recordAt(file, c.end); b != nil; b = recordAt(file, c.end) {
-		if changed, err = true, c.replay(b[logHeader:], len(b)); err != nil {
+		changed, err = true, c.replay(b[logHeader:], len(b))
+		if err != nil {
 			break
 		}
 	}
@@ -177,7 +179,8 @@ func (c *logContent) repair(file []byte, f vfs.File) error {
 				}
 			}
 		}
-		if off += len(b); last {
+		off += len(b)
+		if last {
 			return f.Sync()
 		}
 	}

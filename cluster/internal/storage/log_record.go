@@ -39,7 +39,8 @@ func (s *State) with(edits []Edit) (*State, error) {
 			delete(next.Tables, e.ID)
 			continue
 		}
-		if next.Tables[e.ID] = e.New; now == nil || now.Name != e.New.Name {
+		next.Tables[e.ID] = e.New
+		if now == nil || now.Name != e.New.Name {
 			named[e.New.Name] = e.ID
 		}
 	}
@@ -76,17 +77,21 @@ func appendRecord(b []byte, s *State, edits []Edit) []byte {
 	return appendList(b, edits, func(b []byte, e Edit) []byte {
 		old, t := cmp.Or(s.Tables[e.ID], &TableState{}), e.New
 		b = binary.AppendUvarint(codec.AppendFlag(codec.AppendText(b, e.ID), e.Old != nil), old.Revision)
-		if b = codec.AppendFlag(codec.AppendFlag(b, e.Release), t != nil); t == nil {
+		b = codec.AppendFlag(codec.AppendFlag(b, e.Release), t != nil)
+		if t == nil {
 			return b
 		}
-		if b = codec.AppendFlag(codec.AppendText(b, t.Name), t.View != old.View); t.View != old.View {
+		b = codec.AppendFlag(codec.AppendText(b, t.Name), t.View != old.View)
+		if t.View != old.View {
 			b = codec.AppendText(b, t.View)
 		}
 		for _, n := range []uint64{t.Version, t.Revision, t.SchemaVersion, t.Adopted, uint64(t.LastColumn)} {
 			b = binary.AppendUvarint(b, n)
 		}
-		if b = codec.AppendFlag(binary.AppendVarint(b, t.NextIdentity), t.Schema != old.Schema); t.Schema != old.Schema {
-			if b = codec.AppendFlag(b, t.Schema != nil); t.Schema != nil {
+		b = codec.AppendFlag(binary.AppendVarint(b, t.NextIdentity), t.Schema != old.Schema)
+		if t.Schema != old.Schema {
+			b = codec.AppendFlag(b, t.Schema != nil)
+			if t.Schema != nil {
 				b = appendSchema(b, t.Schema)
 			}
 		}
@@ -163,7 +168,8 @@ func appendDeletions(b []byte, old, d *Deletions) []byte {
 		rows += bits.OnesCount64(words[i])
 	}
 	dense := rows > 6*len(words) || 64*len(words) > maxSparseRow
-	if b = codec.AppendFlag(b, dense); dense {
+	b = codec.AppendFlag(b, dense)
+	if dense {
 		return appendList(appendList(b, words, binary.LittleEndian.AppendUint64), d.Nulls, appendCount)
 	}
 	b = appendCount(b, rows)
@@ -202,16 +208,20 @@ func (r *recordReader) edit(s *State) Edit {
 	if logged, revision := r.Flag(), r.Uvarint(); logged {
 		e.Old = &TableState{Name: e.ID, Revision: revision}
 	}
-	if e.Release = r.Flag(); !r.Flag() {
+	e.Release = r.Flag()
+	if !r.Flag() {
 		return e
 	}
 	t := *cmp.Or(s.Tables[e.ID], &TableState{ID: e.ID})
-	if t.Name = r.Text(); r.Flag() {
+	t.Name = r.Text()
+	if r.Flag() {
 		t.View = r.Text()
 	}
 	t.Version, t.Revision, t.SchemaVersion, t.Adopted = r.Uvarint(), r.Uvarint(), r.Uvarint(), r.Uvarint()
-	if t.LastColumn, t.NextIdentity = r.number(), r.Varint(); r.Flag() {
-		if t.Schema = nil; r.Flag() {
+	t.LastColumn, t.NextIdentity = r.number(), r.Varint()
+	if r.Flag() {
+		t.Schema = nil
+		if r.Flag() {
 			t.Schema = r.schema()
 		}
 	}
@@ -242,7 +252,8 @@ func (r *recordReader) chunks(old []Chunk) (chunks []Chunk) {
 				piece = pieces[p.ID]
 			}
 		case kind == stepInsert:
-			if chunks = append(chunks, Chunk{piece, n, r.deletions(nil)}); piece == nil {
+			chunks = append(chunks, Chunk{piece, n, r.deletions(nil)})
+			if piece == nil {
 				r.Failf("a chunk without a piece")
 			}
 		case n > len(rest):
@@ -292,7 +303,8 @@ func (r *recordReader) deletions(old *Deletions) *Deletions {
 	for _, w := range d.Bits {
 		d.Count += bits.OnesCount64(w)
 	}
-	if d.Nulls = readList(&r.Reader, r.number); d.Count == 0 {
+	d.Nulls = readList(&r.Reader, r.number)
+	if d.Count == 0 {
 		return nil
 	}
 	return d

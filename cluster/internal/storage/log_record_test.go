@@ -38,7 +38,8 @@ func TestManifestKeepsItsSchema(t *testing.T) {
 	for b := range 256 {
 		s.Columns[4].Declared.Kind = collate.OfByte(byte(b))
 		m := sampleManifest(t)
-		if m.Legacy = b%3 == 0; b%2 == 0 {
+		m.Legacy = b%3 == 0
+		if b%2 == 0 {
 			m.Leaves = []shapes.Leaf{{Col: 1, Path: "a", Type: collate.Type{Storage: column.String}}}
 		}
 		m.Schema = s
@@ -220,7 +221,8 @@ func FuzzApplyRecord(f *testing.F) {
 			return
 		}
 		again, _, err := apply(s, appendRecord(nil, s, edits))
-		if must(t, err); len(again.Tables) != len(next.Tables) {
+		must(t, err)
+		if len(again.Tables) != len(next.Tables) {
 			t.Fatalf("%sbecame\n%s", describe(next), describe(again))
 		}
 	})

@@ -156,7 +156,8 @@ func (m *Manifest) Encode() []byte {
 			b = appendBound(appendBound(b, s.Min), s.Max)
 		}
 	}
-	if b = m.appendLeaves(m.appendKinds(b)); m.Schema != nil {
+	b = m.appendLeaves(m.appendKinds(b))
+	if m.Schema != nil {
 		b = appendSchema(appendCount(b, len(m.Fields)+1), m.Schema)
 	}
 	if m.Typed() {

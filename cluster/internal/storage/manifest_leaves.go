@@ -35,7 +35,8 @@ func (r *manifestReader) leaves(m *Manifest) {
 	for col := first; col < len(m.Fields) && r.Err == nil; col++ {
 		l := shapes.Leaf{Col: r.Count(first), Path: r.Text()}
 		t, err := collate.DecodeType(r.Text())
-		if l.Type, l.Length, l.Unused = t, r.Flag(), r.Flag(); err != nil || l.Col == first || l.Path == "" || t.Storage != m.Fields[col].Type {
+		l.Type, l.Length, l.Unused = t, r.Flag(), r.Flag()
+		if err != nil || l.Col == first || l.Path == "" || t.Storage != m.Fields[col].Type {
 			r.Failf("column %d is a wrong leaf", col)
 		}
 		m.Leaves = append(m.Leaves, l)

@@ -19,7 +19,8 @@ func TestPackReleasesItsPagesAsItIsCached(t *testing.T) {
 	for range 10 {
 		p.cached(releaseEvery/4 + 1)
 	}
-	if p.cached(3 * releaseEvery); m.releases != 3 {
+	p.cached(3 * releaseEvery)
+	if m.releases != 3 {
 		t.Errorf("%d releases", m.releases)
 	}
 }

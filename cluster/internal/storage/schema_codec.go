@@ -42,7 +42,8 @@ func appendSchema(b []byte, s *Schema) []byte {
 		return appendBound(codec.AppendText(b, fill.Type.String()), fill)
 	})
 	b = appendList(b, s.Keys, func(b []byte, k UniqueKey) []byte {
-		if b = codec.AppendFlag(appendList(codec.AppendText(b, k.Name), k.Columns, codec.AppendText), k.Primary); k.Unchecked {
+		b = codec.AppendFlag(appendList(codec.AppendText(b, k.Name), k.Columns, codec.AppendText), k.Primary)
+		if k.Unchecked {
 			b[len(b)-1] |= 2
 		}
 		return b
@@ -77,7 +78,8 @@ func (r *manifestReader) schemaColumn() Column {
 	c.Declared.Kind = collate.OfByte(r.Byte())
 	if encoded := r.Text(); encoded != "" {
 		t, err := collate.DecodeType(encoded)
-		if c.Declared.Kind = t.Kind; err != nil {
+		c.Declared.Kind = t.Kind
+		if err != nil {
 			r.Fail(err)
 		}
 	}

@@ -109,7 +109,8 @@ func (c *columnWriter) addVec(v *vector.Vec) {
 	case c.Dict != nil:
 		c.addCodes(v)
 	default:
-		if c.Layout = column.Plain; c.N == 0 {
+		c.Layout = column.Plain
+		if c.N == 0 {
 			c.Off = append(c.Off, 0)
 		}
 		for i, s := range v.Strings() {

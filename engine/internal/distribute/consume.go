@@ -73,7 +73,8 @@ func (q *query) consume(s *stageRun) error {
 	err = q.consumer.Consume(loss.With(q.ctx, q.losses), shares)
 	died := errors.Is(err, cluster.ErrUnavailable) && !cluster.IsDiskError(err)
 	again := retriable(err) || task.IsFault(err) || cluster.IsDiskError(err) || errors.Is(err, exec.ErrOutOfMemory)
-	if q.consumed = err == nil; q.ctx.Err() != nil || !again {
+	q.consumed = err == nil
+	if q.ctx.Err() != nil || !again {
 		return err
 	}
 	if err := q.consumer.Restart(q.ctx); err != nil {

@@ -167,7 +167,8 @@ func statsOf(stats *exec.Stats, n plan.Node) (all []operatorStats) {
 // node that needs most.
 func addStats(stats *exec.Stats, n plan.Node, of []operatorStats) {
 	for i, n := range operators(n) {
-		if s := stats.Node(n); i < len(of) {
+		s := stats.Node(n)
+		if i < len(of) {
 			s.Rows.Add(of[i].Rows)
 			s.Busy.Add(of[i].Busy)
 			s.Spilled.Add(of[i].Spilled)

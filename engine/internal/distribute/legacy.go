@@ -178,7 +178,8 @@ func (r *Runner) share(ctx context.Context, q shareRequest, out func([]byte) err
 	defer r.shares.Delete(q.Session)
 	sh.rows = r.newOutput(r.workerOptions(ctx), q.Parts)
 	defer sh.rows.close()
-	if sh.err = task.Run(func() error { return r.partition(ctx, q, sh.rows) }); ctx.Err() != nil {
+	sh.err = task.Run(func() error { return r.partition(ctx, q, sh.rows) })
+	if ctx.Err() != nil {
 		sh.err = errUnshared
 	}
 	close(sh.ran)

@@ -27,7 +27,8 @@ func (r *Runner) Local(ctx context.Context, n plan.Node) (plan.Node, error) {
 		if j.KeepLeft && j.KeepRight {
 			return nil, errors.New("Local: a full join has no parts, because its rows without a match need all rows of both sides")
 		}
-		if whole = 1; j.KeepRight {
+		whole = 1
+		if j.KeepRight {
 			whole = 0
 		}
 	}

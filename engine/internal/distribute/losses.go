@@ -60,7 +60,8 @@ func lossBlock(losses []loss.Loss) []byte {
 
 // sumLosses adds the losses of a complete response to t. The request must have had marks.
 func (r *batchReader) sumLosses(t *loss.Tally) {
-	if t.Sum(r.losses...); !r.counted {
+	t.Sum(r.losses...)
+	if !r.counted {
 		t.SetPartial()
 	}
 }

@@ -85,7 +85,8 @@ func (o *output) spill(b *block, refusal error) (err error) {
 	if err == nil {
 		b.at, err = o.file.Append(b.data)
 	}
-	if b.data = nil; err != nil {
+	b.data = nil
+	if err != nil {
 		full.Disk = err.Error()
 		return full
 	}

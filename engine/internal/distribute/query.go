@@ -44,7 +44,8 @@ func (d *distributor) Distribute(ctx context.Context, n plan.Node, o exec.Option
 	err = q.attempt(func() error {
 		ins.close()
 		left, err := fragment.Split(n, q.options())
-		if d.used = left != n; err != nil {
+		d.used = left != n
+		if err != nil {
 			return err
 		}
 		o := o
@@ -60,7 +61,8 @@ func (d *distributor) Distribute(ctx context.Context, n plan.Node, o exec.Option
 		release()
 		return nil, err
 	}
-	if rest.Release = release; d.trace != nil {
+	rest.Release = release
+	if d.trace != nil {
 		d.trace.Plan, d.trace.stages = rest.Plan, q.stages
 	}
 	return rest, nil
@@ -97,11 +99,14 @@ func (d *distributor) newQuery(ctx context.Context, o exec.Options) *query {
 // options returns the options of the planner.
 func (q *query) options() fragment.Options {
 	o := q.runner.places()
-	if o.Coordinator, o.Exact = q, q.opt.ExactOrder; q.opt.Memory != nil {
+	o.Coordinator, o.Exact = q, q.opt.ExactOrder
+	if q.opt.Memory != nil {
 		o.Memory = q.opt.Memory.Limit()
 	}
-	if o.Frugal, o.Force, o.Read = q.thrift > 0, q.runner.Force, q.read; !o.Basic && q.thrift < 2 && !q.opt.Trial.NoStages {
-		if o.Cluster = q; q.consumer != nil && len(q.nonMembers()) == 0 {
+	o.Frugal, o.Force, o.Read = q.thrift > 0, q.runner.Force, q.read
+	if !o.Basic && q.thrift < 2 && !q.opt.Trial.NoStages {
+		o.Cluster = q
+		if q.consumer != nil && len(q.nonMembers()) == 0 {
 			o.ChunkRows = q.consumer.ChunkRows()
 		}
 	}

@@ -65,7 +65,8 @@ func (q *query) Run(stage *fragment.Stage) error {
 		for part, rows := range reply.Rows {
 			s.Rows, s.Parts[part] = s.Rows+rows, s.Parts[part]+rows
 		}
-		if losses.Sum(reply.Losses...); q.opt.Stats != nil {
+		losses.Sum(reply.Losses...)
+		if q.opt.Stats != nil {
 			addStats(q.opt.Stats, s.Plan, reply.Operators)
 			for i, bytes := range reply.Received[:min(len(reply.Received), len(exchanges))] {
 				q.stages[exchanges[i].Stage-1].sent.Add(bytes)
@@ -102,7 +103,8 @@ func (q *query) runParts(ctx context.Context, s *stageRun) (err error) {
 		if r, err = q.request(s, node); r == nil {
 			continue
 		}
-		if r.Marks = marks; node == q.self {
+		r.Marks = marks
+		if node == q.self {
 			own = r
 			continue
 		}
@@ -183,7 +185,8 @@ func (q *query) inputsOf(n plan.Node, node int, local bool) (specs []inputSpec, 
 				return nil
 			})
 		}
-		if specs = append(specs, spec); err != nil {
+		specs = append(specs, spec)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -203,7 +206,8 @@ func (q *query) ask(ctx context.Context, s *stageRun, r *stageRequest, text []by
 	}
 	receive := func(block []byte) error {
 		if first {
-			if first = false; cluster.Decode(block, reply) != nil || len(reply.Rows) != r.Nodes || slices.Min(reply.Rows) < 0 {
+			first = false
+			if cluster.Decode(block, reply) != nil || len(reply.Rows) != r.Nodes || slices.Min(reply.Rows) < 0 {
 				return cluster.ErrGarbled
 			}
 			if answered = reply.Held; answered {
@@ -212,7 +216,8 @@ func (q *query) ask(ctx context.Context, s *stageRun, r *stageRequest, text []by
 			return nil
 		}
 		rows := rowsIn(block)
-		if next(); answered || rows == 0 || rows > left {
+		next()
+		if answered || rows == 0 || rows > left {
 			return cluster.ErrGarbled
 		}
 		left -= rows
@@ -227,7 +232,8 @@ func (q *query) ask(ctx context.Context, s *stageRun, r *stageRequest, text []by
 		if answered { // those who pull the output notice if it is gone
 			return
 		}
-		if next(); err == nil && (first || left > 0) {
+		next()
+		if err == nil && (first || left > 0) {
 			err = fmt.Errorf("%w: it is cut short", cluster.ErrGarbled)
 		}
 		done <- s.failure(r.Node, err)

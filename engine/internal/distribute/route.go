@@ -96,7 +96,8 @@ func (r *router) push(b *vector.Batch) error {
 		return err
 	}
 	for part, n := range r.counts {
-		if r.counts[part] = 0; n == 0 {
+		r.counts[part] = 0
+		if n == 0 {
 			continue
 		}
 		r.batch.Sub(b, r.rows[part][:n])

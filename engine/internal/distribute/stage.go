@@ -117,7 +117,8 @@ func (r *Runner) stageRequested(ctx context.Context, request []byte, out func([]
 // produce runs this node's part of a stage. The output must be closed, also after an error.
 func (r *Runner) produce(ctx context.Context, q *stageRequest, s *fragment.Stage, o exec.Options) (rows *output, reply stageReply, err error) {
 	var began time.Duration
-	if o.Node, o.Chunks, o.Stats = q.Node, map[*plan.Scan][]int{}, nil; q.Analyze {
+	o.Node, o.Chunks, o.Stats = q.Node, map[*plan.Scan][]int{}, nil
+	if q.Analyze {
 		o.Stats, began = &exec.Stats{}, machine.CPUTime()
 	}
 	scans := plan.Leaves[*plan.Scan](s.Plan)
@@ -125,7 +126,8 @@ func (r *Runner) produce(ctx context.Context, q *stageRequest, s *fragment.Stage
 		return nil, reply, cluster.ErrGarbled
 	}
 	for i, scan := range scans {
-		if o.Chunks[scan] = q.Chunks[i]; err == nil {
+		o.Chunks[scan] = q.Chunks[i]
+		if err == nil {
 			err = checkChunks(scan, q.Chunks[i])
 		}
 	}
@@ -146,15 +148,17 @@ func (r *Runner) produce(ctx context.Context, q *stageRequest, s *fragment.Stage
 		losses = new(loss.Tally)
 	}
 	rows = r.newOutput(o, q.Nodes)
-	if ctx := loss.With(ctx, losses); q.consume != nil {
-		err = q.consume(ctx, o)
+	counting := loss.With(ctx, losses)
+	if q.consume != nil {
+		err = q.consume(counting, o)
 	} else {
-		err = scatter(ctx, s, o, dicts, rows)
+		err = scatter(counting, s, o, dicts, rows)
 	}
 	if err != nil {
 		return rows, reply, err
 	}
-	if reply.Rows = rows.rows; losses != nil {
+	reply.Rows = rows.rows
+	if losses != nil {
 		reply.Losses = losses.Take()
 	}
 	if q.Analyze {

@@ -30,7 +30,8 @@ func (n *cast) eval(b *vector.Batch) (*vector.Vec, error) {
 	n.out.AddNulls(v.Null)
 	switch {
 	case v.Type == column.String:
-		if castFromString(&n.out, v); len(n.out.Lost) > 0 {
+		castFromString(&n.out, v)
+		if len(n.out.Lost) > 0 {
 			n.lost.report(b, &n.out, v)
 		}
 	case n.to == column.Bool:
@@ -123,7 +124,8 @@ func castFromString(out, v *vector.Vec) {
 	commas := false
 	for i, s := range v.Strings() {
 		ok := true
-		switch s = strings.Trim(s, " \t\r\n"); out.Type {
+		s = strings.Trim(s, " \t\r\n")
+		switch out.Type {
 		case column.Bool:
 			out.Bool[i], ok = function.ParseBool(s)
 		case column.Int:

@@ -101,8 +101,11 @@ func (c *andCondition) narrowReady(b *vector.Batch) {
 	for _, m := range c.masks {
 		if !m.ready(b) {
 			c.deferred = append(c.deferred, m)
-		} else if m.narrow(b, c.bits); c.bits.none() {
-			return
+		} else {
+			m.narrow(b, c.bits)
+			if c.bits.none() {
+				return
+			}
 		}
 	}
 	c.deferred = append(c.deferred, c.rest...)
@@ -133,7 +136,8 @@ func (c *andCondition) keep(b *vector.Batch, rows []int32) ([]int32, error) {
 }
 
 func (c *andCondition) count(b *vector.Batch) (int, error) {
-	if c.narrowReady(b); len(c.deferred) == 0 {
+	c.narrowReady(b)
+	if len(c.deferred) == 0 {
 		return c.bits.count(), nil
 	}
 	rows, err := c.keep(b, nil)

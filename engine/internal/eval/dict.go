@@ -118,7 +118,8 @@ func (d *dictValue) compute(by *dictNode, b *vector.Batch, code int, strs []stri
 	by.batch.Stop, by.batch.Losses = b.Stop, &by.probe
 	by.batch.Within(room)
 	v, err := by.compute(strs, null)
-	if lost := by.probe.Take() != nil; err == nil {
+	lost := by.probe.Take() != nil
+	if err == nil {
 		var lossy []bool
 		if lost {
 			v, lossy = v.Clone(), make([]bool, len(strs))
@@ -142,7 +143,8 @@ func (d *dictValue) store(code int, v *vector.Vec, lossy []bool) (err error) {
 	if d.failed.Load() {
 		return nil
 	}
-	switch d.vals.Type = v.Type; v.Type {
+	d.vals.Type = v.Type
+	switch v.Type {
 	case column.Bool:
 		place(&d.vals.Bool, n, code, v.Bool)
 	case column.Int:

@@ -61,7 +61,8 @@ func (ev *Evaluator) Eval(b *vector.Batch) (*vector.Vec, error) {
 // Filter returns the rows of b for which the BOOL expression is true, in ascending order. The slice
 // is valid until the next call.
 func (ev *Evaluator) Filter(b *vector.Batch) (rows []int32, err error) {
-	if cond := ev.condition(); ev.and != nil && b.Losses != nil {
+	cond := ev.condition()
+	if ev.and != nil && b.Losses != nil {
 		rows, err = ev.and.keep(cond, b)
 	} else {
 		rows, err = cond.keep(b, nil)

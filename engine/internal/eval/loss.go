@@ -48,7 +48,8 @@ func (r *reporter) report(b *vector.Batch, out *vector.Vec, args ...*vector.Vec)
 	}
 	check := function.NoCheck
 	if c, ok := r.e.(*plan.Call); ok {
-		if check = c.Check; c.Func == function.OfUnits { // its argument would mean nothing to users
+		check = c.Check
+		if c.Func == function.OfUnits { // its argument would mean nothing to users
 			args = []*vector.Vec{out}
 		}
 	}
@@ -138,7 +139,8 @@ func (r *reporter) describe(name string) loss.Loss {
 		x = name
 	}
 	if r.example.Type == column.String {
-		if l.Example = function.Quote(s); name == aConstant {
+		l.Example = function.Quote(s)
+		if name == aConstant {
 			x = l.Example
 		}
 	}
@@ -261,7 +263,8 @@ func (c *conjunction) keep(all condition, b *vector.Batch) ([]int32, error) {
 		if c.probe.Take() != nil {
 			lossy = append(lossy, cond)
 		} else if err == nil { // an error is about a row that the filter did not give to cond
-			if c.rows = append(c.rows[:0], rows...); len(rows) == 0 {
+			c.rows = append(c.rows[:0], rows...)
+			if len(rows) == 0 {
 				return kept, nil
 			}
 		}

@@ -56,7 +56,8 @@ func TestEveryNullOfAValueIsReported(t *testing.T) {
 				t.Errorf("%s of %v is %v, with the losses %v", e, row, v.Value(0), losses)
 			}
 			reported += len(losses)
-			if _, _ = try.Eval(b); !b.Losses.Empty() {
+			_, _ = try.Eval(b)
+			if !b.Losses.Empty() {
 				t.Errorf("the TRY form of %s reports %v", e, row)
 			}
 		}

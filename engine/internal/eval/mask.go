@@ -278,7 +278,8 @@ func allReady(masks []mask, b *vector.Batch) bool {
 
 func (a allOf) narrow(b *vector.Batch, m bitmap) {
 	for _, k := range a {
-		if k.narrow(b, m); m.none() {
+		k.narrow(b, m)
+		if m.none() {
 			return
 		}
 	}

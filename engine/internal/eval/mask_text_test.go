@@ -28,7 +28,8 @@ func TestEqualityOfStringsWhileDictionariesAreSearched(t *testing.T) {
 				d, in, want := dicts[round/20%3], &vector.Vec{}, []int32{}
 				in.SetDict(d, 1+r.IntN(5))
 				for i := range in.Code {
-					if in.Code[i], _ = d.Find(text); r.IntN(2) == 0 {
+					in.Code[i], _ = d.Find(text)
+					if r.IntN(2) == 0 {
 						in.Code[i] = r.Uint32N(uint32(d.Len()))
 					}
 					if r.IntN(5) == 0 {

@@ -153,7 +153,8 @@ func (p *Program) findTraits(e plan.Expr) traits {
 		if e.Func.Varies == function.PerRow {
 			t.constant, mixed, days = false, true, false
 		}
-		if days = days && !e.Func.IsUser(); !t.constant && isDay(e) { // a Go function must see no other days
+		days = days && !e.Func.IsUser()
+		if !t.constant && isDay(e) { // a Go function must see no other days
 			t.day, days = e, true
 		}
 	case *plan.Subquery:
@@ -241,7 +242,8 @@ func (n *constant) eval(b *vector.Batch) (*vector.Vec, error) {
 		n.value, n.known, n.inner, n.losses = value, true, nil, one.Losses.Take()
 	}
 	for _, l := range n.losses {
-		if l.Repeated = true; b.Len() > 0 {
+		l.Repeated = true
+		if b.Len() > 0 {
 			b.Losses.Add(n, l)
 		}
 	}

@@ -19,7 +19,8 @@ import (
 func rowIDs(buf []int64, chunk, lo, n int, rows []int32) *column.Array {
 	ids, first := slices.Grow(buf[:0], n)[:n], int64(chunk)<<32+int64(lo)
 	for i := range ids {
-		if ids[i] = first + int64(i); rows != nil {
+		ids[i] = first + int64(i)
+		if rows != nil {
 			ids[i] = first + int64(rows[i])
 		}
 	}

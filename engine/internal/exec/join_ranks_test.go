@@ -52,7 +52,8 @@ func TestJoinsOfSortedKeysFindEachPair(t *testing.T) {
 			if r.IntN(50) == 0 {
 				k = column.Null(column.Int)
 			}
-			if probe = append(probe, []column.Value{k, column.IntValue(i)}); k.Valid {
+			probe = append(probe, []column.Value{k, column.IntValue(i)})
+			if k.Valid {
 				for _, row := range rows[k.Int] {
 					want = append(want, [2]int64{i, row})
 				}

@@ -224,7 +224,8 @@ func rowsWithKey(rows []int32, a *column.Array, key column.Value) []int32 {
 	x := key.Int
 	if a.Dict != nil && a.Layout != column.Plain {
 		code, ok := a.Dict.Find(key.Str)
-		if x = int64(code); !ok {
+		x = int64(code)
+		if !ok {
 			return rows
 		}
 	}

@@ -26,7 +26,8 @@ func (q *query) pipeline(src source, s sink) (err error) {
 		if err == nil || ctx.Err() != nil {
 			return
 		}
-		if cancel(err); !errors.Is(err, errStop) {
+		cancel(err)
+		if !errors.Is(err, errStop) {
 			q.cancel(err)
 		}
 	}
@@ -40,7 +41,8 @@ func (q *query) pipeline(src source, s sink) (err error) {
 				return err
 			}
 			own, lost := &workers[w].ctx, &workers[w].losses
-			if own.Context, own.before = ctx, q.before; !counted {
+			own.Context, own.before = ctx, q.before
+			if !counted {
 				lost = nil
 			}
 			for m := next.Add(1) - 1; m < morsels; m = next.Add(1) - 1 {

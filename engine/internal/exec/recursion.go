@@ -52,7 +52,8 @@ func (q *query) repeat(n *plan.Recursion, s sink) error {
 		if err := q.run(n, next, c); err != nil {
 			return err
 		}
-		if u.base += c.morsels.Load(); c.stopped.Load() || next.batches == nil {
+		u.base += c.morsels.Load()
+		if c.stopped.Load() || next.batches == nil {
 			return s.finish(q.ctx)
 		}
 	}

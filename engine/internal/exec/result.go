@@ -70,7 +70,8 @@ func Start(ctx context.Context, n plan.Node, o Options) *Stream {
 		}
 		return err
 	}, func(err error) {
-		if s.err = err; errors.Is(err, context.Canceled) && ctx.Err() != nil {
+		s.err = err
+		if errors.Is(err, context.Canceled) && ctx.Err() != nil {
 			s.err = context.Cause(ctx)
 		}
 		cancel(nil)
@@ -154,7 +155,8 @@ func (c *chanSink) push(b *vector.Batch) error {
 	}
 	if refused != nil && n > freeBytes {
 		if err := c.memory.Grow(n, "the result"); err != nil {
-			if c.bytes.Release(w.bytes); b.Len() == 1 {
+			c.bytes.Release(w.bytes)
+			if b.Len() == 1 {
 				return err
 			}
 			// The operator that made the rows may still count them, as a sort does.

@@ -108,7 +108,8 @@ func (q *query) filterBy(n *plan.Join, s sink) error {
 	if err == nil {
 		q.addRuntimeFilters(j, n.Right, n.Left, memory)
 	}
-	if j.Release(); err != nil && !errors.Is(err, ErrOutOfMemory) {
+	j.Release()
+	if err != nil && !errors.Is(err, ErrOutOfMemory) {
 		return err
 	}
 	return q.feed(n.Left, q.observe(n.Left, n, s))
@@ -151,7 +152,8 @@ func usedStrings(b *vector.Batch, i int, a *column.Array, most int) []column.Val
 		if used[c] || a.IsNull(k) {
 			continue
 		}
-		if used[c] = true; len(values) == most {
+		used[c] = true
+		if len(values) == most {
 			return nil
 		}
 		values = append(values, column.StringValue(a.Dict.Value(c)))

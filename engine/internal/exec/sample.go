@@ -76,7 +76,8 @@ func CountSample(ctx context.Context, s *plan.Scan, own []int) (rows, passed int
 			window, lo = vector.Range(lo, lo+size), 0
 		}
 		for k := 0; k < len(read) && (chunk != loaded || window != nil); k++ {
-			if i := read[k]; window != nil {
+			i := read[k]
+			if window != nil {
 				arrays[i], err = readColumn(ctx, s, cursor, chunk, i, window)
 			} else {
 				arrays[i], err = s.Column(ctx, chunk, i)
@@ -85,11 +86,13 @@ func CountSample(ctx context.Context, s *plan.Scan, own []int) (rows, passed int
 				return 0, 0, err
 			}
 		}
-		if loaded = chunk; window != nil {
+		loaded = chunk
+		if window != nil {
 			loaded = -1
 		}
 		var b vector.Batch
-		if b.SetWindow(arrays, lo, size); small && all > 0 {
+		b.SetWindow(arrays, lo, size)
+		if small && all > 0 {
 			// A small table is often sorted, as a calendar is. Windows would miss most of its
 			// ranges.
 			b.SetWindow(arrays, 0, all)

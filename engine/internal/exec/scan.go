@@ -98,7 +98,8 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 
 func newScan(n *plan.Scan, o Options, rowIDs bool) *scan {
 	s := &scan{node: n, step: vector.Size, memory: o.Memory, workers: make([]scanWorker, o.ThreadCount()), rows: o.Rows, rowIDs: rowIDs}
-	if s.table, _ = n.Table.(column.CursorTable); n.Filter != nil {
+	s.table, _ = n.Table.(column.CursorTable)
+	if n.Filter != nil {
 		s.filter = newStage(n.Filter)
 	}
 	for i := range n.Cols {
@@ -254,7 +255,8 @@ func (sw *scanWorker) run(b *vector.Batch) error {
 			return err
 		}
 	}
-	if b.Select(sel); len(sel) >= sw.few && len(sw.passed) == 0 {
+	b.Select(sel)
+	if len(sel) >= sw.few && len(sw.passed) == 0 {
 		return sw.push(b)
 	}
 	_, lo, rows, _ := b.Array(0)
@@ -277,7 +279,8 @@ func appendShifted(dst, rows []int32, by int) []int32 {
 
 // prepare makes a worker ready for a morsel.
 func (s *scan) prepare(sw *scanWorker, push func(*vector.Batch) error) {
-	if sw.push = push; sw.arrays != nil {
+	sw.push = push
+	if sw.arrays != nil {
 		return
 	}
 	sw.arrays, sw.chunk = s.newArrays(), -1

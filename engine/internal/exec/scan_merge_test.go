@@ -31,7 +31,8 @@ func TestFewRowsOfSeveralWindowsMakeOneBatch(t *testing.T) {
 		var got []int64
 		batches := 0
 		err := Each(t.Context(), scan, Options{Threads: 1, Trial: Trial{BatchRows: size}}, func(_ int, b *vector.Batch) error {
-			if got, batches = append(got, b.Col(0).Int...), batches+1; b.Len() > size {
+			got, batches = append(got, b.Col(0).Int...), batches+1
+			if b.Len() > size {
 				t.Errorf("a batch has %d rows, more than %d", b.Len(), size)
 			}
 			return nil

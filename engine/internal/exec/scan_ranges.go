@@ -101,7 +101,8 @@ func (s *scan) readRanges(ctx context.Context, sw *scanWorker, p scanMorsel) err
 		if err := r.fit(min(2*r.n, vector.Size, end-r.lo), max(memory/4, smallChunk)+blockBytes*int64(len(s.node.Cols))); err != nil {
 			return err
 		}
-		if clear(sw.arrays); s.rowIDs {
+		clear(sw.arrays)
+		if s.rowIDs {
 			sw.arrays[len(s.all)] = rowIDs(nil, p.chunk, r.lo, r.n, nil)
 		}
 		if err := r.load(first); err != nil {

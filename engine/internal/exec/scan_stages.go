@@ -214,7 +214,8 @@ func (r *chunkReader) left() int {
 
 // window makes b those from lo to hi of the rows that are left. It returns the first.
 func (r *chunkReader) window(b *vector.Batch, lo, hi int) (first int) {
-	if first = lo; r.narrowed {
+	first = lo
+	if r.narrowed {
 		first = int(r.sel[lo])
 	}
 	if !r.narrowed || int(r.sel[hi-1])-first == hi-lo-1 {

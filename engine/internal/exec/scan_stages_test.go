@@ -223,7 +223,8 @@ func TestLateColumnsAreReadForFewRows(t *testing.T) {
 		"SELECT id FROM t WHERE u <> '' ORDER BY f NULLS LAST LIMIT 3": 1100,
 	} {
 		cold := newColdTable(table)
-		if collect(t, cold.in(optimised(t, query, table)), 1); cold.values[u] > most {
+		collect(t, cold.in(optimised(t, query, table)), 1)
+		if cold.values[u] > most {
 			t.Errorf("%s: %d values of u were read, want at most %d", query, cold.values[u], most)
 		}
 	}

@@ -77,7 +77,8 @@ func (w *sortWorker) run(b *vector.Batch) error {
 		return errStop
 	}
 	if w.limit != nil {
-		if w.text.narrow(b, leadingKeys(w.s.node.Keys), w.limit); b.Len() == 0 {
+		w.text.narrow(b, leadingKeys(w.s.node.Keys), w.limit)
+		if b.Len() == 0 {
 			return nil
 		}
 		filter := w.limit.later

@@ -77,7 +77,8 @@ func (q *query) budget(n plan.Node) *Memory {
 		return m
 	}
 	m = m.child()
-	if m.headroom = 16; len(n.Inputs()) > 1 { // the whole probe side runs beside a join
+	m.headroom = 16
+	if len(n.Inputs()) > 1 { // the whole probe side runs beside a join
 		m.headroom = 3
 	}
 	return m
@@ -108,7 +109,8 @@ func (q *query) blocking(n plan.Node, s sink, begin func(*Memory) (breaker, erro
 		}
 		return q.run(n, b, s)
 	}()
-	if q.pruner = nil; fits || err != nil {
+	q.pruner = nil
+	if fits || err != nil {
 		return err
 	}
 	return q.spill(n, s)
@@ -125,7 +127,8 @@ func (q *query) fill(n, input plan.Node, s sink, memory *Memory) (fits bool, err
 	}
 	if refusal == nil {
 		err = q.isolated(func(q *query) error { return q.feed(input, q.observe(input, n, s)) })
-		if memory.headroom = 0; !errors.As(err, &refusal) || refusal.Disk != "" {
+		memory.headroom = 0
+		if !errors.As(err, &refusal) || refusal.Disk != "" {
 			return true, err
 		}
 		q.opt.Stats.forget(input)
@@ -325,7 +328,8 @@ func (p *spiller) write(in plan.Node, keys []plan.Expr, n int, ordered bool, rou
 	p.disk.writing++
 	err = p.isolated(func(q *query) error { return p.writeRows(q, rows, in, keys, ordered, route) })
 	p.disk.writing--
-	if p.spools, p.rows = append(p.spools, rows), append(p.rows, total(rows)); err != nil {
+	p.spools, p.rows = append(p.spools, rows), append(p.rows, total(rows))
+	if err != nil {
 		return nil, err
 	}
 	p.opt.Stats.spilled(p.node, rows.Size())

@@ -32,7 +32,8 @@ func (p *spiller) join(n *plan.Join) (plan.Node, error) {
 	cols := plan.ColumnsOf(all)
 	keys, rows := []plan.Expr{cols[width]}, p.rows[0]
 	if pairs {
-		if keys, cols = append(keys, cols[len(cols)-1]), cols[:len(cols)-1]; n.BuildLeft {
+		keys, cols = append(keys, cols[len(cols)-1]), cols[:len(cols)-1]
+		if n.BuildLeft {
 			keys[0], keys[1], rows = keys[1], keys[0], p.rows[1]
 		}
 		if keys[0], err = plan.NewCall("COALESCE", keys[0], &plan.Const{Value: column.IntValue(rows + 1)}); err != nil {

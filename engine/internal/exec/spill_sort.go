@@ -117,7 +117,8 @@ func RangeRouter(keys []plan.SortKey, splitters [][]column.Value) func(values []
 	var limits [maxPartitions]uint64
 	key.OrderedWords(limits[:len(splitters)], first, nil)
 	for i := range limits {
-		if limits[i] ^= flip; i >= len(splitters) {
+		limits[i] ^= flip
+		if i >= len(splitters) {
 			limits[i] = math.MaxUint64
 		}
 	}
@@ -129,7 +130,8 @@ func RangeRouter(keys []plan.SortKey, splitters [][]column.Value) func(values []
 				_, below := bits.Sub64(limits[(at+step-1)%maxPartitions], word^flip, 0)
 				at += step & -below
 			}
-			if parts[i] = uint8(2 * at); limits[at] != word^flip {
+			parts[i] = uint8(2 * at)
+			if limits[at] != word^flip {
 				continue
 			}
 			more, equal := sort.Find(len(splitters)-int(at), func(k int) int {
@@ -138,7 +140,8 @@ func RangeRouter(keys []plan.SortKey, splitters [][]column.Value) func(values []
 				}
 				return compareKeys(keys, func(k int) column.Value { return values[k].Value(i) }, splitters[int(at)+k])
 			})
-			if parts[i] += uint8(2 * more); equal {
+			parts[i] += uint8(2 * more)
+			if equal {
 				parts[i]++
 			}
 		}

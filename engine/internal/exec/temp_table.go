@@ -69,7 +69,8 @@ func (t *Table) Flush() (err error) {
 	chunk, saved := make([]tableColumn, len(t.fields)), t.bytes
 	for i := 0; i < len(chunk) && err == nil; i++ {
 		a := t.column(i)
-		if chunk[i].stats = a.Stats; t.file != nil {
+		chunk[i].stats = a.Stats
+		if t.file != nil {
 			chunk[i].block, err = t.file.Write([]*column.Array{a}, new([]byte))
 		} else {
 			chunk[i].array, saved = a, max(saved-a.Size(), 0)

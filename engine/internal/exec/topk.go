@@ -227,7 +227,8 @@ func (b *pruner) order(parts []scanMorsel) {
 // do not say.
 func (b *pruner) first(chunk int) (v column.Value, ok bool) {
 	s := b.scan.Stats(chunk, b.column)
-	if v = s.Min; b.desc {
+	v = s.Min
+	if b.desc {
 		v = s.Max // may be missing even if Min is there: see column.Stats
 	}
 	if s.Nulls > 0 && s.Nulls == s.Rows || b.nullsFirst && (s.Nulls > 0 || s.Rows == 0) {

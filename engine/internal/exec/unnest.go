@@ -51,7 +51,8 @@ func newUnnestWorker(f *flatSink, out flatOutput) *unnestWorker {
 		u.lists = append(u.lists, listReader{List: l, eval: eval.New(l.X)})
 	}
 	for _, p := range f.node.Parts {
-		if u.parts = append(u.parts, new(vector.Vec)); p.Of <= plan.Length {
+		u.parts = append(u.parts, new(vector.Vec))
+		if p.Of <= plan.Length {
 			path, _ := jsontext.ParsePath(p.Path)
 			u.lists[p.List].paths.Add(path)
 		}
@@ -80,7 +81,8 @@ func (u *unnestWorker) run(b *vector.Batch) (err error) {
 			if !found && (at > 1 || !u.node.Outer) {
 				break
 			}
-			if u.rows, u.positions = append(u.rows, int32(row)), append(u.positions, at); !found {
+			u.rows, u.positions = append(u.rows, int32(row)), append(u.positions, at)
+			if !found {
 				u.positions[len(u.rows)-1] = 0
 			}
 			if len(u.rows) == u.step {
@@ -98,7 +100,8 @@ func (l *listReader) begin(row int) {
 	if l.open = !l.texts.IsNull(row); !l.open {
 		return
 	}
-	if l.text = l.texts.Text(row); l.Separator != "" {
+	l.text = l.texts.Text(row)
+	if l.Separator != "" {
 		return
 	}
 	first := jsontext.First(l.text)
@@ -111,7 +114,8 @@ func (l *listReader) begin(row int) {
 // next makes the next element that of a row of the next batch, and reports whether there is one.
 func (l *listReader) next(b *vector.Batch, row int) (found bool) {
 	var key, value string
-	switch found = l.open; {
+	found = l.open
+	switch {
 	case !l.open:
 	case l.Separator != "":
 		value, l.text, l.open = strings.Cut(l.text, l.Separator)
@@ -119,7 +123,8 @@ func (l *listReader) next(b *vector.Batch, row int) (found bool) {
 		value, l.open = strings.TrimSpace(l.text), false
 	default:
 		key, value = l.cursor.Next()
-		if found, l.open = value != "", value != ""; !found && !l.cursor.Complete() && !function.IsBlank(l.text) && l.text != "null" {
+		found, l.open = value != "", value != ""
+		if !found && !l.cursor.Complete() && !function.IsBlank(l.text) && l.text != "null" {
 			effect, advice := "UNNEST found no whole JSON array in", "JSON_EACH takes objects, and STRING_SPLIT makes a list of a text"
 			if l.Members {
 				effect, advice = "JSON_EACH found no whole JSON in", "JSON_VALID tells which values are"
@@ -127,7 +132,8 @@ func (l *listReader) next(b *vector.Batch, row int) (found bool) {
 			lose(b, l, l.X.String(), effect, l.text, advice)
 		}
 	}
-	if l.values, l.absent = append(l.values[:row], value), append(l.absent[:row], !found); l.Members {
+	l.values, l.absent = append(l.values[:row], value), append(l.absent[:row], !found)
+	if l.Members {
 		if key == "" && !l.whole {
 			key = "[" // any index
 		}

@@ -48,7 +48,8 @@ func (w *leafWorker) push(b *vector.Batch) error {
 			next, end = -1, 0
 		}
 		for ; next < end; next++ {
-			if rows, at = append(rows, int32(row)), append(at, next); len(rows) == step {
+			rows, at = append(rows, int32(row)), append(at, next)
+			if len(rows) == step {
 				if err := w.flush(b, rows, at); err != nil {
 					return err
 				}
@@ -56,7 +57,8 @@ func (w *leafWorker) push(b *vector.Batch) error {
 			}
 		}
 	}
-	if w.rows, w.at = rows, at; len(rows) == 0 {
+	w.rows, w.at = rows, at
+	if len(rows) == 0 {
 		return nil
 	}
 	return w.flush(b, rows, at)
@@ -70,7 +72,8 @@ func (w *leafWorker) flush(b *vector.Batch, rows, at []int32) error {
 	w.padded = w.padded[:0]
 	pads, adjacent := false, true
 	for i, k := range at {
-		if adjacent = adjacent && k == at[0]+int32(i); w.node.Outer {
+		adjacent = adjacent && k == at[0]+int32(i)
+		if w.node.Outer {
 			w.padded, at[i], pads = append(w.padded, k < 0), max(k, 0), pads || k < 0
 		}
 	}
@@ -79,7 +82,8 @@ func (w *leafWorker) flush(b *vector.Batch, rows, at []int32) error {
 		return w.emit(b, rows)
 	}
 	w.added.SetWindow(w.arrays, 0, len(at)+1) // more rows than it selects
-	if w.added.Select(at); pads {
+	w.added.Select(at)
+	if pads {
 		w.added.Pad(0, w.padded)
 	}
 	return w.emit(b, rows)
@@ -105,7 +109,8 @@ func (w *leafWorker) open(chunk int) error {
 		}
 		w.arrays[i], bytes = a, bytes+a.Size()
 	}
-	if w.chunk = chunk; bytes <= max(w.bytes, smallChunk) {
+	w.chunk = chunk
+	if bytes <= max(w.bytes, smallChunk) {
 		return nil
 	}
 	bytes, w.bytes = bytes-w.bytes, bytes

@@ -64,7 +64,8 @@ func durationsOf(s *arrow.Schema) map[string]units {
 	all := map[string]units{}
 	for i := 0; s != nil && i < s.NumFields(); i++ {
 		own := units{}
-		if own.add("", s.Field(i).Type); len(own) > 0 {
+		own.add("", s.Field(i).Type)
+		if len(own) > 0 {
 			all[s.Field(i).Name] = own
 		}
 	}

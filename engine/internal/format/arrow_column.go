@@ -110,7 +110,8 @@ func appendInts[T ~int8 | ~int16 | ~int32 | ~int64 | uint8 | uint16 | uint32 | u
 func appendFloats[T float32 | float64](b *column.Builder, values []T) {
 	from, dst := b.Len(), b.ExtendFloats(len(values))
 	for i, x := range values {
-		if dst[i] = float64(x); x-x != 0 {
+		dst[i] = float64(x)
+		if x-x != 0 {
 			b.SetNull(from + i)
 		}
 	}
@@ -154,7 +155,8 @@ func appendCoded(b *column.Builder, f arrow.Field, values arrow.Array, lo, hi in
 	start, end := make([]uint32, d.N+1), make([]uint32, d.N+1)
 	start[0] = 1 // NULL
 	for i := range d.N {
-		if start[i+1], end[i+1] = uint32(d.Off[i]), uint32(d.Off[i+1]); d.IsNull(i) {
+		start[i+1], end[i+1] = uint32(d.Off[i]), uint32(d.Off[i+1])
+		if d.IsNull(i) {
 			start[i+1], end[i+1] = 1, 0
 		}
 	}

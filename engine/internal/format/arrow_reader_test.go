@@ -39,7 +39,8 @@ func TestADamagedByteOfArrowTakesLittleMemory(t *testing.T) {
 			file[i] ^= 8
 			readArrow(t, file)
 			file[i] ^= 8
-			if metrics.Read(allocated); allocated[0].Value.Uint64()-before > 100<<20 {
+			metrics.Read(allocated)
+			if allocated[0].Value.Uint64()-before > 100<<20 {
 				t.Fatalf("byte %d of file %d takes %d bytes", i, n, allocated[0].Value.Uint64()-before)
 			}
 		}

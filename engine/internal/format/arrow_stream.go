@@ -38,7 +38,8 @@ func NewArrowStream(records array.RecordReader) (*ArrowStream, error) {
 			return cmp.Or(records.Err(), fmt.Errorf("the rows have no columns"))
 		}
 		for _, f := range schema.Fields() {
-			if s.Add(f.Name, collate.NewType(typeOfArrow(f.Type), KindOfArrow(f.Type))); f.Type.ID() == arrow.NULL {
+			s.Add(f.Name, collate.NewType(typeOfArrow(f.Type), KindOfArrow(f.Type)))
+			if f.Type.ID() == arrow.NULL {
 				s.Kinds.Set(len(s.Columns)-1, collate.Unknown.Kind)
 			}
 		}
@@ -53,13 +54,15 @@ func NewArrowStream(records array.RecordReader) (*ArrowStream, error) {
 }
 
 func (s *ArrowStream) nextRecord(first bool) error {
-	if s.record, s.row = nil, 0; !s.records.Next() {
+	s.record, s.row = nil, 0
+	if !s.records.Next() {
 		return s.records.Err()
 	}
 	s.record = s.records.RecordBatch()
 	longest := 1 // bytes that a row may have, if its values are not its own
 	for i, a := range s.record.Columns() {
-		if t := widened(s.Type(i), a); first {
+		t := widened(s.Type(i), a)
+		if first {
 			s.Columns[i].Type = t.Storage
 			s.Kinds.Set(i, t.Kind)
 		} else if t != s.Type(i) {

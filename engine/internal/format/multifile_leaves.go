@@ -28,7 +28,8 @@ func (t *multiFile) addLeaf(l shapes.Leaf, i int) {
 	from := make([]int, len(t.readers))
 	for file, r := range t.readers {
 		own, all := l, r.Leaves()
-		if own.Col, from[file] = t.columns[file][l.Col], -1; own.Col < 0 {
+		own.Col, from[file] = t.columns[file][l.Col], -1
+		if own.Col < 0 {
 			continue
 		}
 		if i >= len(all) || all[i] != own {

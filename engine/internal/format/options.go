@@ -98,7 +98,8 @@ func (f *Format) Copy(w io.Writer, columns []column.Field, o Options, next func(
 			return 0, err
 		}
 		defer func() {
-			if closed := packed.Close(); err == nil {
+			closed := packed.Close()
+			if err == nil {
 				err = closed
 			}
 		}()

@@ -21,7 +21,8 @@ func newParquet(w io.Writer, fields []column.Field, o Options) (Writer, error) {
 	columns := make([]parquet.Column, len(fields))
 	for i, f := range withUniqueNames(fields) {
 		t := collate.NewType(f.Type, o.Kinds.At(i))
-		if columns[i] = (parquet.Column{Name: f.Name, Type: o.arrowType(t), Logical: o.written(i)}); o.Converts(t.Kind) {
+		columns[i] = (parquet.Column{Name: f.Name, Type: o.arrowType(t), Logical: o.written(i)})
+		if o.Converts(t.Kind) {
 			columns[i].Convert = func(v *vector.Vec, lo, hi int) arrow.ArrayData {
 				return o.convert(f.Name, t, hi-lo, func(row int) column.Value { return v.Value(lo + row) })
 			}

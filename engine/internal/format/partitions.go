@@ -32,7 +32,8 @@ func PartitionsOf(files []string) *Partitions {
 				i = len(p.Fields)
 				p.Fields = append(p.Fields, column.Field{Name: name, Type: column.Int})
 			}
-			if name = p.Fields[i].Name; value == nullPartition || value == "NULL" {
+			name = p.Fields[i].Name
+			if value == nullPartition || value == "NULL" {
 				continue
 			}
 			n, err := strconv.ParseInt(value, 10, 64)

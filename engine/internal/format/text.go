@@ -138,7 +138,8 @@ func (t *text) writeAll(next func() (*vector.Batch, error)) (rows int64, err err
 // writeParts writes the parts in their order.
 func (t *text) writeParts(parts <-chan *textPart, room *semaphore.Weighted) error {
 	for p := range parts {
-		if <-p.done; p.err != nil {
+		<-p.done
+		if p.err != nil {
 			return p.err
 		}
 		if _, err := t.w.Write(*p.b); err != nil {

@@ -92,7 +92,8 @@ func (c *Converter) elements(name string, t collate.Type, n int, each eachValue)
 			if keyType.Storage != column.String || keyType.IsNested() {
 				key = jsontext.Text(key)
 			}
-			if parts = append(parts, part); isMap {
+			parts = append(parts, part)
+			if isMap {
 				keys = append(keys, key)
 			}
 		}
@@ -114,7 +115,8 @@ func (c *Converter) elements(name string, t collate.Type, n int, each eachValue)
 // parts returns the values of parts of JSON texts.
 func (c *Converter) parts(name string, t collate.Type, parts []string) arrow.ArrayData {
 	var v vector.Vec
-	if nested.Decode(&v, parts, &t); len(v.Lost) > 0 {
+	nested.Decode(&v, parts, &t)
+	if len(v.Lost) > 0 {
 		c.Lose(name, otherType, parts[v.Lost[0]])
 	}
 	if !c.Converts(t.Kind) {
@@ -140,7 +142,8 @@ func (c *Converter) leaf(dst []byte, name string, t collate.Type, v column.Value
 			return false
 		}
 	default:
-		if n, ok = c.instant(name, t.Kind, v.Str); t.Of == column.Date {
+		n, ok = c.instant(name, t.Kind, v.Str)
+		if t.Of == column.Date {
 			binary.LittleEndian.PutUint32(dst, uint32(n))
 			return ok
 		}
@@ -166,7 +169,8 @@ func (c *Converter) instant(name string, k collate.Kind, text string) (n int64, 
 		return 0, false
 	}
 	n, _ = unit.Number(at)
-	if at.Clock = false; unit.Time(n) != at {
+	at.Clock = false
+	if unit.Time(n) != at {
 		c.Lose(name, lost+" left out", text)
 	}
 	return n, true

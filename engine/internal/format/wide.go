@@ -89,7 +89,8 @@ func (t *multiFile) widen() {
 		for file, r := range t.readers {
 			if from, _ := t.locate(file, col); from >= 0 && numbers {
 				own := r.Fields()[from].Type
-				if mixed, numbers = mixed || own != f.Type, own != column.Bool; own == column.Int {
+				mixed, numbers = mixed || own != f.Type, own != column.Bool
+				if own == column.Int {
 					ints = append(ints, file)
 				}
 			}

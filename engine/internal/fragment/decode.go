@@ -170,7 +170,8 @@ func (d planDecoder) views(columns int) []plan.View {
 		switch f := column.TimeForm(d.Byte()); {
 		case f == viewOfScale:
 			s, err := times.DecodeScale(d.shared())
-			if views[i] = (plan.View{Scale: s, Codes: d.Flag()}); err != nil {
+			views[i] = (plan.View{Scale: s, Codes: d.Flag()})
+			if err != nil {
 				d.Fail(err)
 			}
 		case f.Valid():

@@ -63,7 +63,8 @@ func (d *decoder) expr(fields []column.Field) plan.Expr {
 	default:
 		d.Failf("no expression has number %d"+newer, kind)
 	}
-	if d.mark(e); d.Err != nil {
+	d.mark(e)
+	if d.Err != nil {
 		return invalidExpr
 	}
 	return e

@@ -376,7 +376,8 @@ func (e *encoder) keys(ks []plan.SortKey) {
 	e.count(len(ks))
 	for _, k := range ks {
 		e.expr(k.Expr)
-		if e.flag(k.Desc); e.staged {
+		e.flag(k.Desc)
+		if e.staged {
 			e.flag(k.Tie)
 		}
 	}

@@ -68,7 +68,8 @@ func (e *encoder) expr(x plan.Expr) {
 		e.byte(exprIn)
 		e.expr(x.X)
 		e.flag(x.HasNull)
-		if e.flag(x.Set != nil); x.Set != nil {
+		e.flag(x.Set != nil)
+		if x.Set != nil {
 			e.set(x.Set)
 			return
 		}
@@ -96,7 +97,8 @@ func (e *encoder) call(x *plan.Call) {
 	}
 	e.shared(x.Func.Name)
 	e.count(n)
-	if e.exprs(x.Args); x.Body != nil {
+	e.exprs(x.Args)
+	if x.Body != nil {
 		e.expr(x.Body)
 	}
 }

@@ -45,7 +45,8 @@ func FuzzDecode(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if plan.Format(n); isOlder(n) {
+		plan.Format(n)
+		if isOlder(n) {
 			return
 		}
 		again, err := Encode(n)

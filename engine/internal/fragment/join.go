@@ -17,7 +17,8 @@ func (e *encoder) join(n *plan.Join) {
 		e.flag(f)
 	}
 	for _, c := range []plan.Expr{n.On, n.Test} {
-		if e.flag(c != nil); c != nil {
+		e.flag(c != nil)
+		if c != nil {
 			e.expr(c)
 		}
 	}

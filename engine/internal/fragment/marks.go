@@ -27,14 +27,16 @@ func (e *encoder) mark(x plan.Expr) {
 	case *plan.Cast:
 		m.Try = x.Try
 	case *plan.Call:
-		if m.Try, m.Check = x.Try, x.Check; x.Scale != nil {
+		m.Try, m.Check = x.Try, x.Check
+		if x.Scale != nil {
 			m.Scale = []byte(x.Scale.Encode())
 		}
 	default:
 		return
 	}
 	e.lossy = e.lossy || plan.MayLose(x)
-	if e.marked++; m.Try || m.Check != function.NoCheck {
+	e.marked++
+	if m.Try || m.Check != function.NoCheck {
 		if e.marks.ByExpr == nil {
 			e.marks.ByExpr = map[int]Mark{}
 		}

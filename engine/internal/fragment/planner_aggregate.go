@@ -59,7 +59,8 @@ func (p *planner) aggregate(n *plan.Aggregate) pending {
 	default:
 		narrow, columns := withoutUnused(n)
 		in = p.partitionBy(in.with(columns), narrow.Keys, want)
-		if n = narrow; !e.Grows && !e.Order && !p.opt.Frugal && p.skewed(in) { // by a hot key
+		n = narrow
+		if !e.Grows && !e.Order && !p.opt.Frugal && p.skewed(in) { // by a hot key
 			return p.merge(n, unrouted(in), true)
 		}
 	}
@@ -147,7 +148,8 @@ func (p *planner) merge(n *plan.Aggregate, in pending, many bool) pending {
 		if len(n.Keys) == 1 && keys[0].Type() == n.Keys[0].Type() {
 			s.Placement = p.denseRanges(n.Input, n.Keys)
 		}
-		if states = p.balance(p.route(in, s, keys, need{}), keys, need{}); s.Placement != nil {
+		states = p.balance(p.route(in, s, keys, need{}), keys, need{})
+		if s.Placement != nil {
 			s.Placement = states.by.placement
 		}
 	}

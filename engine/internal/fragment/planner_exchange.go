@@ -69,7 +69,8 @@ func (p *planner) run(f pending, s *Stage, want need, title string) pending {
 	}
 	ordered := f.ordered && want.order != anyOrder
 	p.stages++
-	if s.Number, s.Ordered = p.stages, s.Ordered || ordered; p.err == nil {
+	s.Number, s.Ordered = p.stages, s.Ordered || ordered
+	if p.err == nil {
 		p.fail(p.opt.Cluster.Run(s))
 	}
 	x.Schema, x.Limits, x.Summands = x.Schema[:s.Width], x.Limits[:s.Width], x.Summands[:s.Width]
@@ -268,7 +269,8 @@ func (p *planner) colocateCost(f pending, c *clustering, inPlace bool) (cost flo
 // colocate returns f partitioned by a clustered key. A stage moves the strays, if there may be any.
 func (p *planner) colocate(f pending, key plan.Expr, c *clustering) pending {
 	scan := f.driver
-	if f.by = (&partitioning{[][]int{{key.(*plan.Column).Index}}, c.owners}); !c.strays {
+	f.by = (&partitioning{[][]int{{key.(*plan.Column).Index}}, c.owners})
+	if !c.strays {
 		return f
 	}
 	same := *scan // without the key filters of scan
@@ -313,7 +315,8 @@ func (p *planner) readers(scan *plan.Scan, col int) (_ *plan.Placement, copies f
 			n := float64(e.at) - float64(edges[i-1].at)
 			values, copies = values+n, copies+n*float64(len(nodes))
 		}
-		if open[e.node] += e.step; i+1 < len(edges) && edges[i+1].at == e.at {
+		open[e.node] += e.step
+		if i+1 < len(edges) && edges[i+1].at == e.at {
 			continue
 		}
 		nodes = nil

@@ -60,7 +60,8 @@ func (p *planner) sortByRanges(by []plan.SortKey, f pending) pending {
 		f = p.gather(f, want)
 	}
 	f = f.with(&plan.Sort{Input: f.node, Keys: keys, Limit: -1})
-	if f.ordered, f.ranged = true, true; len(all.Exprs) > len(result.Exprs) {
+	f.ordered, f.ranged = true, true
+	if len(all.Exprs) > len(result.Exprs) {
 		f = f.with(result)
 	}
 	return f
@@ -81,7 +82,8 @@ func (p *planner) sample(f pending, keys []plan.SortKey) (rows [][]column.Value)
 	for _, k := range keys {
 		some.Exprs, some.Names = append(some.Exprs, k.Expr), append(some.Names, k.Expr.String())
 	}
-	if n := p.gather(pending{node: some, spread: true, rows: known(size)}, need{}).node; p.err == nil && p.opt.Read != nil {
+	n := p.gather(pending{node: some, spread: true, rows: known(size)}, need{}).node
+	if p.err == nil && p.opt.Read != nil {
 		rows, _ = p.opt.Read(n)
 	}
 	return rows

@@ -67,7 +67,8 @@ func (s *Stage) GlobalSeq() bool {
 		case *plan.Aggregate, *plan.Merge, *plan.Union, *plan.Colocated:
 			return false
 		case *plan.Window:
-			if n, needs = m.Input, true; !m.Positions {
+			n, needs = m.Input, true
+			if !m.Positions {
 				return false
 			}
 		default:
@@ -84,11 +85,13 @@ func (s *Stage) Encode() ([]byte, *Marks, error) {
 		e.node(s.Plan)
 		e.count(s.Width)
 		e.columns(s.Keys)
-		if e.flag(s.Placement != nil); s.Placement != nil {
+		e.flag(s.Placement != nil)
+		if s.Placement != nil {
 			e.placement(s.Placement)
 			e.flag(s.AnyOne)
 		}
-		if e.flag(s.Desc != nil); s.Desc != nil {
+		e.flag(s.Desc != nil)
+		if s.Desc != nil {
 			for _, desc := range s.Desc {
 				e.flag(desc)
 			}
@@ -114,7 +117,8 @@ func DecodeStage(b []byte, marks *Marks, nodes int, resolve Resolve) (*Stage, er
 	fields := s.Plan.Fields()
 	s.Width, s.Keys = d.Count(len(fields)), d.columns(len(fields))
 	if d.Flag() && d.Err == nil {
-		if s.Placement, s.AnyOne = d.placement(), d.Flag(); len(s.Keys) == 0 {
+		s.Placement, s.AnyOne = d.placement(), d.Flag()
+		if len(s.Keys) == 0 {
 			d.Failf("ranges without keys")
 		}
 	}
@@ -174,7 +178,8 @@ func (d planDecoder) placement() *plan.Placement {
 	}
 	for range len(p.From) + 1 {
 		nodes := d.columns(d.nodes)
-		if p.Nodes = append(p.Nodes, nodes); len(nodes) > 1 && len(slices.Compact(slices.Sorted(slices.Values(nodes)))) < len(nodes) {
+		p.Nodes = append(p.Nodes, nodes)
+		if len(nodes) > 1 && len(slices.Compact(slices.Sorted(slices.Values(nodes)))) < len(nodes) {
 			d.Failf("a range that goes to a node twice")
 		}
 	}
@@ -232,7 +237,8 @@ func (e *encoder) colocated(n *plan.Colocated) {
 	e.node(n.Input)
 	e.count(n.Column)
 	e.placement(n.Owners)
-	if e.flag(n.Moved != nil); n.Moved != nil {
+	e.flag(n.Moved != nil)
+	if n.Moved != nil {
 		e.exchange(n.Moved)
 	}
 }

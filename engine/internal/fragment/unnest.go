@@ -30,7 +30,8 @@ func (d planDecoder) unnest() plan.Node {
 	n := &plan.FlatMap{Input: d.node(), Outer: d.Flag()}
 	for i := d.count(); (i > 0 || n.Lists == nil) && d.Err == nil; i-- {
 		l := plan.List{X: d.expr(n.Input.Fields()), Separator: d.shared(), Members: d.Flag()}
-		if n.Lists = append(n.Lists, l); l.X.Type() != column.String {
+		n.Lists = append(n.Lists, l)
+		if l.X.Type() != column.String {
 			d.Failf("a list of type %s", l.X.Type())
 		}
 	}

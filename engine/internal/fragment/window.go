@@ -13,7 +13,8 @@ func (e *encoder) window(n *plan.Window) {
 	e.node(n.Input)
 	e.exprs(n.Partition)
 	e.keys(n.Order)
-	if e.number(n.Top); e.staged {
+	e.number(n.Top)
+	if e.staged {
 		e.keys(n.Ties)
 		e.flag(n.Positions)
 	}
@@ -26,7 +27,8 @@ func (e *encoder) window(n *plan.Window) {
 		e.number(c.Frame.From.Offset)
 		e.number(c.Frame.To.Offset)
 		for _, x := range []plan.Expr{c.Frame.From.Value, c.Frame.To.Value, c.Only} {
-			if e.flag(x != nil); x != nil {
+			e.flag(x != nil)
+			if x != nil {
 				e.expr(x)
 			}
 		}

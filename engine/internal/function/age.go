@@ -34,7 +34,8 @@ func ageOf(a, b string) (times.Interval, error) {
 
 func ageText(dst []byte, a, b string) ([]byte, error) {
 	iv, err := ageOf(a, b)
-	if dst = iv.Append(dst); iv.Micros%second != 0 { // with all six digits
+	dst = iv.Append(dst)
+	if iv.Micros%second != 0 { // with all six digits
 		dst = appendMicros(dst[:bytes.LastIndexByte(dst, '.')+1], int(max(iv.Micros, -iv.Micros)%second))
 	}
 	return dst, err

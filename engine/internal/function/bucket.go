@@ -46,7 +46,8 @@ func (b *buckets) append(dst []byte, width, s, origin string) ([]byte, error) {
 	}
 	m, ok := parseDateTime(s)
 	from, ok2 := parseDateTime(origin)
-	if month := units["MONTH"]; b.width.months > 0 {
+	month := units["MONTH"]
+	if b.width.months > 0 {
 		_, since := calendar.Divide(month.number(m)-month.number(from), b.width.months)
 		m = month.start(m).addMonths(int(-since))
 	} else {

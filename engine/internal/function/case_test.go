@@ -27,7 +27,8 @@ func TestLengthsOfAdjacentStrings(t *testing.T) {
 	for range 3000 {
 		strs := make([]string, r.IntN(50))
 		for i := range strs {
-			if strs[i] = strings.Repeat("a", r.IntN(20)); r.IntN(30) == 0 {
+			strs[i] = strings.Repeat("a", r.IntN(20))
+			if r.IntN(30) == 0 {
 				at := r.IntN(len(strs[i]) + 1)
 				strs[i] = strs[i][:at] + "é" + strs[i][at:]
 			}

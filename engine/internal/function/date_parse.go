@@ -43,7 +43,8 @@ func (p *dateParts) append(dst []byte, format string) ([]byte, error) {
 		days, _ := p.date()
 		shown := int64(days)*(day/second) + t/second
 		sec, known := times.InZone(shown, p.zone)
-		if p.ahead = (shown - sec) * second; !known {
+		p.ahead = (shown - sec) * second
+		if !known {
 			return nil, errNull
 		}
 	}
@@ -304,7 +305,8 @@ func name(s string, names []string, short bool, n *int) (rest string, ok bool) {
 			continue
 		}
 		found++
-		if *n = i + 1; end == len(name) {
+		*n = i + 1
+		if end == len(name) {
 			return s[end:], true
 		}
 	}

@@ -43,7 +43,8 @@ func offset(s string) (ahead int64, rest string, ok bool) {
 	if minutes := strings.TrimPrefix(rest, ":"); ok && minutes != "" && minutes[0]-'0' <= 9 {
 		m, rest, ok = number2(minutes)
 	}
-	if ahead = int64(h)*hour + int64(m)*minute; s[0] == '-' {
+	ahead = int64(h)*hour + int64(m)*minute
+	if s[0] == '-' {
 		ahead = -ahead
 	}
 	return ahead, rest, ok && h < 24 && m < 60

@@ -89,7 +89,8 @@ func asDecimal(args []*vector.Vec, out *vector.Vec) error {
 			x, _ = ParseFloat(digits)
 		}
 		x, err = roundFloat(x, scale)
-		if out.Float[i] = x; digits == "" {
+		out.Float[i] = x
+		if digits == "" {
 			if math.Abs(x)*math.Pow10(int(scale)) < MaxUnits {
 				return err
 			}

@@ -156,7 +156,8 @@ func intervalPart(args []*vector.Vec, out *vector.Vec) error {
 	return eachRow(out, func(i int) error {
 		iv, ok := times.ParseInterval(texts[i])
 		const most = 1 << 61 / day // of each part, so that all fit an INT
-		if out.Int[i] = part(iv); !ok || math.Abs(float64(iv.Months)*31)+math.Abs(float64(iv.Days)) > most || iv.Micros/3/day > most || iv.Micros/3/day < -most {
+		out.Int[i] = part(iv)
+		if !ok || math.Abs(float64(iv.Months)*31)+math.Abs(float64(iv.Days)) > most || iv.Micros/3/day > most || iv.Micros/3/day < -most {
 			return errNull
 		}
 		return nil

@@ -57,7 +57,8 @@ func allMatches(args []*vector.Vec, out *vector.Vec) error {
 		}
 		text, rest, of = CutWildcard(text)
 		path, err := jsontext.ParsePath(text)
-		if paths = append(paths, pathToWildcard{path, of}); err != nil {
+		paths = append(paths, pathToWildcard{path, of})
+		if err != nil {
 			return err
 		} else if len(paths) > collate.MaxDepth {
 			return errManyWildcards

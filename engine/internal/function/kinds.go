@@ -103,7 +103,8 @@ func sortables(k collate.Kind, texts []string, out *vector.Vec) error {
 	return eachString(out, func(dst []byte, i int) ([]byte, error) {
 		key = appendKey(key[:0], texts[i], k, out, i)
 		for _, c := range key {
-			if dst = append(dst, c); c == 0 {
+			dst = append(dst, c)
+			if c == 0 {
 				dst = append(dst, 1)
 			}
 		}

@@ -55,7 +55,8 @@ func listPosition(l *lambda, s span) error {
 
 // listContains has a further argument: whether the value is NULL.
 func listContains(l *lambda, s span) error {
-	if l.out.Bool[s.row] = l.firstTrue(s) > 0; l.args[LambdaParams].Bool[s.row] {
+	l.out.Bool[s.row] = l.firstTrue(s) > 0
+	if l.args[LambdaParams].Bool[s.row] {
 		return errAbsent
 	}
 	return nil

@@ -265,7 +265,8 @@ func mapConcat(l *lists, row int) error {
 		if m.IsNull(row) {
 			continue
 		}
-		if known = true; jsontext.First(m.Text(row)) != '{' {
+		known = true
+		if jsontext.First(m.Text(row)) != '{' {
 			return errNull
 		}
 		for key, value := range jsontext.Members(m.Text(row)) {

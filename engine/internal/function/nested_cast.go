@@ -26,7 +26,8 @@ func castKernel(from, to *collate.Tree) Kernel {
 	return func(args []*vector.Vec, out *vector.Vec) error {
 		return eachString(out, func(dst []byte, i int) ([]byte, error) {
 			s := args[0].Text(i)
-			if c.lost = false; from.IsNested() && jsontext.IsValue(s) {
+			c.lost = false
+			if from.IsNested() && jsontext.IsValue(s) {
 				dst = c.value(dst, strings.TrimSpace(s), from, to)
 			} else {
 				dst = c.text(dst, s, to)

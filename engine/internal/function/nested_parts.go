@@ -80,7 +80,8 @@ func sliceOf(list bool) Overload {
 		var parts []string
 		return eachString(out, func(dst []byte, i int) ([]byte, error) {
 			s, step := args[0].Text(i), args[3].Int[i]
-			switch parts = parts[:0]; {
+			parts = parts[:0]
+			switch {
 			case step == 0:
 				return nil, errors.New("the step of a slice cannot be 0")
 			case !list:

@@ -242,7 +242,8 @@ func parseDigits(s string, base uint64, signed bool) uint64 {
 		}
 		hi, lo := bits.Mul64(n, base)
 		sum, carry := bits.Add64(lo, d, 0)
-		if n, beyond = sum, hi+carry != 0; beyond {
+		n, beyond = sum, hi+carry != 0
+		if beyond {
 			n = math.MaxUint64
 		}
 	}

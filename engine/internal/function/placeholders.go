@@ -25,7 +25,8 @@ func (known placeholders) append(dst []byte, format string, args []string) ([]by
 	for next := 0; format != ""; {
 		c := format[0]
 		if format = format[1:]; c != '{' && c != '}' || format != "" && format[0] == c {
-			if dst = append(dst, c); c == '{' || c == '}' {
+			dst = append(dst, c)
+			if c == '{' || c == '}' {
 				format = format[1:]
 			}
 			continue
@@ -73,14 +74,17 @@ func appendPlaceholder(dst []byte, s string, parts []string) ([]byte, error) {
 	case verb+precision != "":
 		s = fmt.Sprintf("%"+cmp.Or(precision, ".6")+cmp.Or(verb, "g"), x)
 	}
-	if digits, negative := strings.CutPrefix(s, "-"); numeric {
-		if sign = strings.Trim(sign, "-"); negative {
+	digits, negative := strings.CutPrefix(s, "-")
+	if numeric {
+		sign = strings.Trim(sign, "-")
+		if negative {
 			sign = "-"
 		}
 		if n := len(digits) - len(strings.TrimLeft(digits, "0123456789")); thousands != "" && n > 0 {
 			digits = strings.ReplaceAll(string(group(nil, digits[:n], 0)), ",", thousands) + digits[n:]
 		}
-		if n, _ := strconv.Atoi(width); zeros != "" && align == "" {
+		if zeros != "" && align == "" {
+			n, _ := strconv.Atoi(width)
 			digits = strings.Repeat("0", max(0, n-len(sign)-len(digits))) + digits
 		}
 		s, align = sign+digits, cmp.Or(align, ">")

@@ -73,7 +73,8 @@ func formatSQL(args []*vector.Vec, out *vector.Vec) error {
 			if at < 0 {
 				return append(dst, format...), nil
 			}
-			if dst, format = append(dst, format[:at]...), format[at:]; strings.HasPrefix(format, "%%") {
+			dst, format = append(dst, format[:at]...), format[at:]
+			if strings.HasPrefix(format, "%%") {
 				dst, format = append(dst, '%'), format[2:]
 				continue
 			}
@@ -81,7 +82,8 @@ func formatSQL(args []*vector.Vec, out *vector.Vec) error {
 			if m == nil {
 				return nil, errors.New("the directives are %s, %I, %L and %%")
 			}
-			if arg++; m[1] != "" {
+			arg++
+			if m[1] != "" {
 				arg, _ = strconv.Atoi(m[1])
 			}
 			s := ""
@@ -113,7 +115,8 @@ func parseIdent(dst []byte, s string) ([]byte, error) {
 			return nil, fmt.Errorf("%.100q is not a name", s)
 		}
 		dst = jsontext.AppendString(append(dst, before...), strings.ReplaceAll(m[1], `""`, `"`)+strings.Map(lowerASCII, m[2]))
-		if rest = rest[len(m[0]):]; m[3] == "" {
+		rest = rest[len(m[0]):]
+		if m[3] == "" {
 			return append(dst, ']'), nil
 		}
 	}
@@ -142,7 +145,8 @@ func sizePretty(n float64) string {
 func translate(dst []byte, s, from, to string) ([]byte, error) {
 	with, runes := map[rune]rune{}, []rune(to)
 	for i, r := range slices.Backward([]rune(from)) {
-		if with[r] = -1; i < len(runes) {
+		with[r] = -1
+		if i < len(runes) {
 			with[r] = runes[i]
 		}
 	}

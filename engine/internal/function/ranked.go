@@ -61,7 +61,8 @@ func (s *ranked) add(n int, r rankedRow) {
 	if s.n == 0 {
 		s.n = max(1, min(n, MaxRows))
 	}
-	if s.rows, s.size = append(s.rows, r), s.size+r.size(); len(s.rows) >= 2*s.n {
+	s.rows, s.size = append(s.rows, r), s.size+r.size()
+	if len(s.rows) >= 2*s.n {
 		s.trim()
 	}
 }

@@ -115,7 +115,8 @@ func regexpExtract(out *vector.Vec, i int, e *match.Expression, s string, at []i
 }
 
 func regexpInstr(out *vector.Vec, i int, _ *match.Expression, s string, at []int, _ []*vector.Vec) error {
-	if out.Int[i] = 0; len(at) > 0 {
+	out.Int[i] = 0
+	if len(at) > 0 {
 		out.Int[i] = length(s[:at[0]]) + 1
 	}
 	return nil
@@ -125,7 +126,8 @@ func regexpReplace(out *vector.Vec, i int, e *match.Expression, s string, matche
 	to, b, end := args[2].Strings()[i], out.Tail(), 0
 	for at := range slices.Chunk(matches, 2+2*e.Groups()) {
 		b = expand(append(b, s[end:at[0]]...), to, s, at)
-		if end = at[1]; len(b) > maxString {
+		end = at[1]
+		if len(b) > maxString {
 			return errTooLong
 		}
 	}

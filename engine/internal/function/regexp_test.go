@@ -16,7 +16,8 @@ func checkMatch(t *testing.T, s, pat string) {
 		return
 	}
 	candidate := []bool{false}
-	if e.Prefilter(candidate, []string{s}); (candidate[0] && len(e.Find(s, 1)) > 0) != model.MatchString(s) {
+	e.Prefilter(candidate, []string{s})
+	if (candidate[0] && len(e.Find(s, 1)) > 0) != model.MatchString(s) {
 		t.Errorf("%q REGEXP %q is not %v", s, pat, model.MatchString(s))
 	}
 }

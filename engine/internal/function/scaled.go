@@ -103,7 +103,8 @@ func timeStart(s *times.Scale, args []*vector.Vec) (Kernel, error) {
 		for i, n := range args[0].Int {
 			if s.Unit != times.Day || u.short() {
 				m := u.start(dateTimeOf(s.Unit.Time(n)))
-				if out.Int[i] = int64(m.days); u.short() {
+				out.Int[i] = int64(m.days)
+				if u.short() {
 					out.Int[i] = m.sinceEpoch() / second
 				}
 				continue

@@ -55,7 +55,8 @@ type sumCount struct {
 }
 
 func (s *sumCount) Add(args []*vector.Vec, i int) error {
-	switch s.n++; {
+	s.n++
+	switch {
 	case s.of == Count:
 	case args[0].Type == column.Int:
 		s.ints = s.ints.Plus(IntSumOf(args[0].Int[i]))

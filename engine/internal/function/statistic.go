@@ -93,7 +93,8 @@ func RangeError(t column.Type) error { return fmt.Errorf("the result is out of t
 
 // SetFinite sets value i of out, or returns a RangeError.
 func SetFinite(out *vector.Vec, i int, x float64) error {
-	if out.Float[i] = x; x-x != 0 {
+	out.Float[i] = x
+	if x-x != 0 {
 		return RangeError(column.Float)
 	}
 	return nil

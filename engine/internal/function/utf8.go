@@ -75,7 +75,8 @@ var lengths = Overload{Args: []column.Type{column.String}, Result: column.Int, E
 	for strs := range slices.Chunk(args[0].Strings()[:len(to)], 16) {
 		ascii := match.AdjacentASCII(strs)
 		for i, s := range strs {
-			if to[i] = int64(len(s)); !ascii {
+			to[i] = int64(len(s))
+			if !ascii {
 				to[i] = length(s)
 			}
 		}

@@ -109,7 +109,8 @@ func columns(all ...string) string {
 	partitions := []string{}
 	for _, c := range all {
 		name, typ, _ := strings.Cut(strings.TrimSuffix(c, "!"), " ")
-		if fields = append(fields, map[string]string{"name": name, "type": typ}); strings.HasSuffix(c, "!") {
+		fields = append(fields, map[string]string{"name": name, "type": typ})
+		if strings.HasSuffix(c, "!") {
 			partitions = append(partitions, name)
 		}
 	}

@@ -111,7 +111,8 @@ func parentDirs(file string) (dirs []string) {
 		for n > 3 && strings.Contains(parts[n-1], "=") {
 			n--
 		}
-		if dirs = []string{strings.Join(parts[:n], "/")}; n > 3 && parts[n-1] == "data" {
+		dirs = []string{strings.Join(parts[:n], "/")}
+		if n > 3 && parts[n-1] == "data" {
 			dirs = append(dirs, strings.Join(parts[:n-1], "/"))
 		}
 		return dirs

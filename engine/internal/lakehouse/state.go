@@ -72,7 +72,8 @@ func (s *state) apply(a *action) error {
 	}
 	if a.Add != nil {
 		s.files[a.Add.key()], a.Add.order = a.Add, s.added
-		if s.added++; len(s.files) > maxFiles {
+		s.added++
+		if len(s.files) > maxFiles {
 			return fmt.Errorf("it has more than %d files", maxFiles)
 		}
 	}

@@ -22,7 +22,8 @@ func (l *Loader) unpack(ctx context.Context, in *sor.Input, from *Input, o Optio
 	if in.Files()[0].Name() != first && o.SQL.Partitions != readoptions.No {
 		var names []string
 		for _, f := range in.Files() {
-			if names = append(names, f.Name()); from.Partitions == nil { // directories above a file that is named do not count
+			names = append(names, f.Name())
+			if from.Partitions == nil { // directories above a file that is named do not count
 				names[len(names)-1] = strings.TrimPrefix(f.Name(), name+"/")
 			}
 		}

@@ -69,7 +69,8 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 				}
 				return fail(fmt.Errorf("column %s is %s: CREATE TABLE … AS SELECT CAST(%s AS …) FROM 'file' makes it %s", given.Name, f.Type, given.Name, given.Type))
 			}
-			if delete(report.Types, i); !to.FitsByte() {
+			delete(report.Types, i)
+			if !to.FitsByte() {
 				report.SetType(i, to)
 			}
 			report.Fields[i].Type = to.Storage

@@ -173,7 +173,8 @@ func (s *slabs) take(words int) []uint64 {
 	defer s.mu.Unlock()
 	if words > len(s.free) {
 		size := min(s.taken, 2<<20)
-		if s.taken += max(size, words); words > size/4 {
+		s.taken += max(size, words)
+		if words > size/4 {
 			return column.MakeHuge[uint64](words)
 		}
 		s.free = column.MakeHuge[uint64](size)

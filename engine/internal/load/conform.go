@@ -90,7 +90,8 @@ func (c *conformer) chunk(arrays []*column.Array, dicts []*column.DictBuilder) (
 			changed, err = c.dateColumn(col, &a)
 		case c.shapes[col] != nil || t == collate.AnyJSON:
 			own := shapeOf(&a, from, func(v column.Value) { c.note(col, "cannot read", "they stay as they are", v) })
-			if c.mu.Lock(); c.shapes[col] != nil {
+			c.mu.Lock()
+			if c.shapes[col] != nil {
 				c.shapes[col].Widen(own)
 			}
 			c.mu.Unlock()
@@ -252,7 +253,8 @@ func (c *conformer) dateColumn(col int, a *column.Array) (*column.Array, error) 
 			case !x.Valid || !ok:
 			case to.Of == column.Date && t.Clock:
 				day, _ := times.Day.Number(t)
-				if t.Clock = false; times.Day.Time(day) == t && read && own.Sec == t.Sec { // midnight is the date
+				t.Clock = false
+				if times.Day.Time(day) == t && read && own.Sec == t.Sec { // midnight is the date
 					break
 				} else if times.Day.Time(day) != t {
 					c.note(col, "has dropped the time of day of", "DATE(…) does so without a warning, and a TIMESTAMP column keeps it", x)

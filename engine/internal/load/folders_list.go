@@ -109,7 +109,8 @@ func (t *tree) IsFile(name string) bool     { return t.is(name, false) }
 func (t *tree) IsFolder(folder string) bool { return t.is(folder, true) }
 
 func (t *tree) Entries(folder string) (entries []fileset.Entry) {
-	if name, _ := below(t.folder, folder); t.IsFolder(folder) {
+	name, _ := below(t.folder, folder)
+	if t.IsFolder(folder) {
 		all, _ := fs.ReadDir(t.root.FS(), filepath.ToSlash(name)) // see fileset.Tree
 		for _, e := range all {
 			entries = append(entries, fileset.Entry{Name: e.Name(), Folder: e.IsDir()})

@@ -139,7 +139,8 @@ func (q *queues) add(table tableKey, c *waitingCommit) (waits bool) {
 		q.waiting = map[tableKey][]*waitingCommit{}
 	}
 	others, waits := q.waiting[table]
-	if c.leads = !waits; waits {
+	c.leads = !waits
+	if waits {
 		others = append(others, c)
 	}
 	q.waiting[table] = others

@@ -156,7 +156,8 @@ func TestAFailureWhileNodesWriteRowsChangesNothing(t *testing.T) {
 				Core(e).Node.Handle("rows", func(ctx context.Context, request []byte, out func([]byte) error) error {
 					blocks := 0
 					fail := func() error {
-						if failed.Store(true); failure == cluster.ErrUnavailable {
+						failed.Store(true)
+						if failure == cluster.ErrUnavailable {
 							mesh.Kill(Core(e).Node.ID())
 						}
 						return failure

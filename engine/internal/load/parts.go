@@ -117,7 +117,8 @@ func (s *parts) report(ctx context.Context, index int, result *partResult) error
 	if slices.ContainsFunc(result.runs(), func(r chunkRun) bool { return r.Chunks < 0 }) {
 		return cluster.ErrGarbled
 	}
-	if s.all[index].result = result; s.missing.Add(-1) == 0 {
+	s.all[index].result = result
+	if s.missing.Add(-1) == 0 {
 		s.numberChunks()
 		s.chooseLeaves()
 		close(s.placed)

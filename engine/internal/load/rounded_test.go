@@ -16,7 +16,8 @@ func TestRoundedValuesAreThoseThatRoundingKeeps(t *testing.T) {
 			x = math.Nextafter(x, 1)
 		}
 		if areRounded([]float64{0, x}, scale) {
-			if kept++; collate.CutDigits(x, int64(scale), true) != x {
+			kept++
+			if collate.CutDigits(x, int64(scale), true) != x {
 				t.Fatalf("%v has more than %d digits after the point", x, scale)
 			}
 		}

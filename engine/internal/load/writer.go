@@ -138,7 +138,8 @@ func (t *Writer) From(col int, k collate.Kind) {
 // Unchanged says that the values of a column were read from it. They stay as they are.
 func (t *Writer) Unchanged(col int) {
 	if c := t.conformer; c != nil {
-		if c.unchanged[col] = true; c.shapes[col] != nil {
+		c.unchanged[col] = true
+		if c.shapes[col] != nil {
 			c.shapes[col].Widen(c.Type(col))
 		}
 	}
@@ -147,7 +148,8 @@ func (t *Writer) Unchanged(col int) {
 // Conform replaces the first of cols by what the table will store for them. If it is called for
 // some rows, it must be called for all, before they are added.
 func (t *Writer) Conform(cols []*vector.Vec) error {
-	if t.conformed = true; t.conformer == nil {
+	t.conformed = true
+	if t.conformer == nil {
 		return nil
 	}
 	given := make([]*column.Array, len(t.fields))

@@ -83,7 +83,8 @@ func (t *Tally) Add(site any, losses ...Loss) {
 		if old, ok := t.counts[at]; ok {
 			l = old.merge(l, site != nil)
 		}
-		if t.counts[at] = l; l.Rows <= 0 {
+		t.counts[at] = l
+		if l.Rows <= 0 {
 			delete(t.counts, at)
 		}
 	}

@@ -35,7 +35,8 @@ func ListOf(values []column.Value, k collate.Kind) (column.Value, collate.Kind) 
 	b, elem, one := []byte{'['}, collate.Unknown, &vector.Vec{}
 	for i, v := range values {
 		t := collate.NewType(v.Type, k)
-		if one.Fill(v, 1); v.Valid {
+		one.Fill(v, 1)
+		if v.Valid {
 			elem = collate.Merge(elem, t)
 		}
 		if i > 0 {

@@ -25,7 +25,8 @@ func Set(out *vector.Vec, i int, part string, t *collate.Type) bool {
 	case column.Float:
 		out.Float[i], ok = parseFloat(part)
 	default:
-		if out.Str[i] = ""; ok && t.IsNested() {
+		out.Str[i] = ""
+		if ok && t.IsNested() {
 			out.Str[i] = part
 		} else if ok {
 			out.Str[i] = jsontext.Text(part)

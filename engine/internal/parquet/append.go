@@ -41,7 +41,8 @@ func (d *Decoder) appendTo(b *column.Builder) {
 
 // appendStrings is appendTo for strings. To b, a NULL is a string that ends before it starts.
 func (d *Decoder) appendStrings(b *column.Builder) {
-	if v := &d.dict; d.coded() {
+	v := &d.dict
+	if d.coded() {
 		b.ExtendRepeated(v.text, append(v.start, 1), append(v.end, 0), spread(resize(d.codes, d.n), d.defs, uint32(d.entries)))
 		return
 	}

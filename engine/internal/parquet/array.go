@@ -139,7 +139,8 @@ func (d *Decoder) rowFloats() []float64 {
 func (d *Decoder) setStrings(a *column.Array, some bool) {
 	var codes []uint32
 	if d.coded() && (!some || len(d.codes) >= d.entries) {
-		if d.findDict(); d.own != nil {
+		d.findDict()
+		if d.own != nil {
 			a.Dict, codes, d.codes = d.own, d.codes, d.codes[:0]
 		} else {
 			codes = d.mapping

@@ -102,7 +102,8 @@ func (f *File) try(ctx context.Context, d *Decoder, chunk, col int, rows []int32
 			n.numbers = true
 		}
 		d.place, d.row, d.own, d.mapping, d.ownTried = to, 0, nil, d.mapping[:0], false
-		if d.node = n; n.flat() || n.take != 0 {
+		d.node = n
+		if n.flat() || n.take != 0 {
 			d.open(f, n, p.group)
 		}
 	}
@@ -122,7 +123,8 @@ func (f *File) try(ctx context.Context, d *Decoder, chunk, col int, rows []int32
 		return err
 	})
 	if err != nil {
-		if d.place = (place{}); ctx.Err() == nil {
+		d.place = (place{})
+		if ctx.Err() == nil {
 			err = fmt.Errorf("column %s, row group %d: %w", n.name, p.group, err)
 		}
 	}
@@ -143,11 +145,13 @@ func (d *Decoder) flat(ctx context.Context, p chunk, rows []int32) error {
 		end := d.row + h.values
 		if end > lo {
 			from, to, picks := lo, min(hi, end), []uint32(nil)
-			if lo = to; rows != nil {
+			lo = to
+			if rows != nil {
 				k, _ := slices.BinarySearch(rows, int32(to-p.lo))
 				d.picks = resize(d.picks, k)
 				kernel.Affine32(d.picks, rows[:k], 1, uint32(p.lo-from))
-				if picks, to, rows = d.picks, p.lo+int(rows[k-1])+1, rows[k:]; len(rows) > 0 {
+				picks, to, rows = d.picks, p.lo+int(rows[k-1])+1, rows[k:]
+				if len(rows) > 0 {
 					lo = p.lo + int(rows[0])
 				}
 			}
@@ -208,7 +212,8 @@ func (d *Decoder) addPage(h pageHeader, lo, hi int, picks []uint32, shared, last
 			d.levels[i] = one(d.levels[i] == most)
 		}
 		levels := d.levels[lo:]
-		if skip, n = int(kernel.Sum(d.levels[:lo])), int(kernel.Sum(levels)); n < len(levels) {
+		skip, n = int(kernel.Sum(d.levels[:lo])), int(kernel.Sum(levels))
+		if n < len(levels) {
 			if picks != nil {
 				picks = pickValues(picks, levels)
 			}
@@ -258,7 +263,8 @@ func pickValues(picks, levels []uint32) []uint32 {
 
 // padDefs gives the rows so far their levels, if there is a NULL. Until then they need none.
 func (d *Decoder) padDefs(nulls bool) {
-	if n := len(d.defs); nulls {
+	n := len(d.defs)
+	if nulls {
 		d.defs = resize(d.defs, d.n)
 		fill(d.defs[n:], 1)
 	}

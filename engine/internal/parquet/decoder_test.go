@@ -33,18 +33,21 @@ func decoded(f *File, d *Decoder, chunk, col int, rows []int32) (all []string, e
 		a.Dict = d.Shared.Dict()
 	}
 	slots, nulls := *a, int64(0)
-	if slots.Valid = nil; a.HasNumbers() {
+	slots.Valid = nil
+	if a.HasNumbers() {
 		slots.Type = column.Int
 	}
 	for i := range a.N {
 		v, slot := a.Value(i), slots.Value(i)
-		if all = append(all, v.String()); v.Valid {
+		all = append(all, v.String())
+		if v.Valid {
 			if a.Type == column.Int && (v.Int < a.Stats.Min.Int || v.Int > a.Stats.Max.Int) {
 				panic(fmt.Sprintf("%v is not within %+v", v, a.Stats))
 			}
 			continue
 		}
-		if nulls++; slot.Int != 0 || slot.Float != 0 || slot.Str != "" && (a.Dict == nil || slot.Str != a.Dict.Value(0)) {
+		nulls++
+		if slot.Int != 0 || slot.Float != 0 || slot.Str != "" && (a.Dict == nil || slot.Str != a.Dict.Value(0)) {
 			panic(fmt.Sprintf("a NULL has the value %v", slot))
 		}
 	}

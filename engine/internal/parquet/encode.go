@@ -50,7 +50,8 @@ var encoders = sync.Pool{New: func() any { return &encoder{known: map[string]uin
 func (c *columnChunk) encode(pages []byte, l *leaf, pieces []piece) []byte {
 	e := encoders.Get().(*encoder)
 	c.dict, e.chunk, e.pages, e.dict, e.codes = -1, c, pages, e.dict[:0], e.codes[:0]
-	switch e.leaf = l; c.kind {
+	e.leaf = l
+	switch c.kind {
 	case fixedArrays:
 		e.encodeFixed(pieces)
 	case byteArrays:
@@ -185,7 +186,8 @@ func (e *encoder) addLevels(p piece) {
 		e.rows, e.nulls = e.rows+len(p.slots), e.nulls+len(p.slots)-(hi-lo)
 		return
 	}
-	if e.rows += hi - lo; v.Null == nil {
+	e.rows += hi - lo
+	if v.Null == nil {
 		return
 	}
 	for i, null := range v.Null[lo:hi] {

@@ -107,7 +107,8 @@ func (e *encoder) plainStrings(pieces []piece) {
 				e.observe(s)
 			}
 		}
-		if e.addLevels(p); len(e.plain) >= pageBytes || i == len(pieces)-1 {
+		e.addLevels(p)
+		if len(e.plain) >= pageBytes || i == len(pieces)-1 {
 			e.body = append(e.appendLevels(e.body[:0]), e.plain...)
 			e.dataPage(plain)
 			e.plain = e.plain[:0]

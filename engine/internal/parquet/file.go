@@ -87,7 +87,8 @@ func Open(r io.ReaderAt, size int64) (*File, error) {
 		}
 	}
 	for col, c := range f.columns {
-		if f.fields = append(f.fields, column.Field{Name: c.name, Type: c.typ()}); !c.flat() && !NoLeaves.Load() {
+		f.fields = append(f.fields, column.Field{Name: c.name, Type: c.typ()})
+		if !c.flat() && !NoLeaves.Load() {
 			f.addLeaves(col, "$", c.part(), access{})
 		}
 	}

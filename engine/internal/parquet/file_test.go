@@ -156,7 +156,8 @@ func TestFilesOfOthers(t *testing.T) {
 // TestIntervals converts values that arrow-go does not write.
 func TestIntervals(t *testing.T) {
 	n := &node{element: element{kind: fixedArrays, length: 12}}
-	if n.element.convert(21, 0); !n.fits() {
+	n.element.convert(21, 0)
+	if !n.fits() {
 		t.Fatal("intervals of 12 bytes do not fit")
 	}
 	var v values

@@ -70,7 +70,8 @@ func (f *File) addLeaves(col int, path string, p *part, a access) {
 	case a.list == nil:
 		sizes := f.groups[0].columns
 		smallest := slices.MinFunc(p.appendLeaves(nil), func(a, b *node) int { return cmp.Compare(sizes[a.leaf].plain, sizes[b.leaf].plain) })
-		if add(path, smallest, access{take: lengths, list: p}); p.key != nil {
+		add(path, smallest, access{take: lengths, list: p})
+		if p.key != nil {
 			break
 		}
 		add(path+shapes.Spans, smallest, access{take: spans, list: p})
@@ -100,7 +101,8 @@ func (d *Decoder) list(ctx context.Context, p chunk) error {
 			values, picks = int(kernel.Sum(out[d.n:n])), nil
 		case nth:
 			for i, def := range defs {
-				if seen++; reps[i] == 0 {
+				seen++
+				if reps[i] == 0 {
 					out[n], n, seen = 0, n+1, 0
 				}
 				if seen == int64(a.index) && def == most {
@@ -108,17 +110,20 @@ func (d *Decoder) list(ctx context.Context, p chunk) error {
 				}
 				values += int(one(def == most))
 			}
-			if d.picks = picks; len(picks) == 0 {
+			d.picks = picks
+			if len(picks) == 0 {
 				values = 0
 			}
 		default:
 			for i, def := range defs {
 				if reps[i] == 0 {
-					switch seen = 0; {
+					seen = 0
+					switch {
 					case a.take == spans:
 						ints = append(ints, all<<32)
 					case a.take == lengths:
-						if out[n], n = one(def >= uint32(a.list.present)), n+1; out[n-1] == 1 {
+						out[n], n = one(def >= uint32(a.list.present)), n+1
+						if out[n-1] == 1 {
 							ints = append(ints, 0)
 						}
 					}
@@ -126,14 +131,16 @@ func (d *Decoder) list(ctx context.Context, p chunk) error {
 				if reps[i] > 1 || def < element {
 					continue
 				}
-				if seen, all = seen+1, all+1; a.take == positions {
+				seen, all = seen+1, all+1
+				if a.take == positions {
 					ints = append(ints, seen)
 				} else {
 					ints[len(ints)-1]++
 				}
 			}
 		}
-		if d.defs, d.n = d.defs[:n], n; values == 0 {
+		d.defs, d.n = d.defs[:n], n
+		if values == 0 {
 			return nil
 		}
 		if !h.encoding.coded() {
@@ -206,7 +213,8 @@ func (r *reader) readLevels(h pageHeader) (reps, defs []uint32, data []byte, err
 		if encoded, data, err = levels(h, data, []int{h.reps, h.defs}[i], most); err != nil {
 			return nil, nil, nil, err
 		}
-		if all := r.levels[i*h.values:][:h.values]; most == 0 {
+		all := r.levels[i*h.values:][:h.values]
+		if most == 0 {
 			clear(all)
 		} else if !encoded.read(all) {
 			return nil, nil, nil, damaged("a page has too few levels")

@@ -257,7 +257,8 @@ func readFooter(b []byte) (*footer, error) {
 			f.types, f.arrow = t.keyValues()
 		case 6:
 			by := string(t.binary())
-			if f.quirks = quirksOf(by); by != creator {
+			f.quirks = quirksOf(by)
+			if by != creator {
 				f.types = nil
 			}
 		case 7:

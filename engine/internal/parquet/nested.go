@@ -120,7 +120,8 @@ func (s *stream) addJSON(start, end []uint32, of *node, v *values, n int) (_, _ 
 		default:
 			s.text = appendFloat(s.text, v.floats[i])
 		}
-		if end = append(end, uint32(len(s.text))); len(s.text) > maxText {
+		end = append(end, uint32(len(s.text)))
+		if len(s.text) > maxText {
 			panic(column.ErrTooMuchText)
 		}
 	}
@@ -161,7 +162,8 @@ var null = []byte("null")
 // next moves to the next levels, and returns the value of the last as JSON, or null.
 func (s *stream) next() []byte {
 	has := s.at < len(s.defs) && s.defs[s.at] == s.most
-	if s.at++; !has {
+	s.at++
+	if !has {
 		return null
 	}
 	s.value++
@@ -220,7 +222,8 @@ func (p *part) append(b []byte, variants *variantDecoder) []byte {
 		b = m.append(append(append(grow(b, 0), ','), m.label...), variants)
 	}
 	for more := p.items != nil; more && variants.err == nil; more = s.rep() == p.items.rep {
-		if b = append(grow(b, 0), ','); p.key != nil {
+		b = append(grow(b, 0), ',')
+		if p.key != nil {
 			at := len(b)
 			if b = p.key.append(b, variants); len(b) > at && b[at] != '"' {
 				b = jsontext.AppendString(b[:at], string(b[at:]))

@@ -119,7 +119,8 @@ func (r *reader) header() (pageHeader, error) {
 			return pageHeader{}, err
 		}
 		t := thrift{b: b}
-		if h := t.pageHeader(); !t.bad {
+		h := t.pageHeader()
+		if !t.bad {
 			h.at, r.at = r.at, r.at+size-int64(len(t.b))
 			if int64(h.packed) > r.end-r.at || h.defs+h.reps > h.packed {
 				return h, damaged("a page is longer than its column")
@@ -147,7 +148,8 @@ func (r *reader) load(n, more int) ([]byte, error) {
 	}
 	b := resize(r.window[:0], int(min(int64(n+more), r.end-r.at)))
 	k, err := r.file.r.ReadAt(b, r.at)
-	if r.window, r.windowAt = b[:k], r.at; k < n {
+	r.window, r.windowAt = b[:k], r.at
+	if k < n {
 		if errors.Is(err, io.EOF) {
 			err = damaged("it ends at byte %d", r.at+int64(k))
 		}

@@ -18,7 +18,8 @@ var sharedPages = sync.Pool{New: func() any { return new(sharedPage) }}
 // hold returns the data of a page, which must not be changed. It is valid until the next call of
 // hold or drop.
 func (r *reader) hold(h pageHeader) (data []byte, err error) {
-	if f := r.file; r.held == nil || r.held.at != h.at {
+	f := r.file
+	if r.held == nil || r.held.at != h.at {
 		r.drop()
 		f.mu.Lock()
 		if r.held = f.shared[h.at]; r.held == nil {

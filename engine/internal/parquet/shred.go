@@ -57,7 +57,8 @@ func (s *schemaWriter) element(at leaf, name string, typ arrow.DataType, repetit
 	group := func(children, converted int, as logical) {
 		s.int32(3, repetition)
 		s.text(4, name)
-		if s.int32(5, children); as != noLogical {
+		s.int32(5, children)
+		if as != noLogical {
 			s.annotate(converted, as, func() {})
 		}
 		s.end()
@@ -103,7 +104,8 @@ func (s *schemaWriter) value(name string, typ arrow.DataType, repetition int) ph
 	if d, ok := typ.(*arrow.Decimal128Type); ok && d.Precision > maxInt64Digits {
 		kind, length = fixedArrays, 16
 	}
-	if s.int32(1, int(kind)); kind == fixedArrays {
+	s.int32(1, int(kind))
+	if kind == fixedArrays {
 		s.int32(2, length)
 	}
 	s.int32(3, repetition)

@@ -150,7 +150,8 @@ func (w *Writer) writeOldest() error {
 	for i := range g.columns {
 		c := &g.columns[i]
 		at := max(w.at, int64(len(magic)))
-		if c.data += at; c.dict >= 0 {
+		c.data += at
+		if c.dict >= 0 {
 			c.dict += at
 		}
 		if err := w.write(g.pages[i]); err != nil {

@@ -63,7 +63,8 @@ type relation struct {
 func (c *Catalog) list() []*relation {
 	c.listed.Do(func() {
 		for _, l := range c.Snapshot.List() {
-			if c.versions += xxh3.HashString(l.ID); !c.Hidden(l.Name) {
+			c.versions += xxh3.HashString(l.ID)
+			if !c.Hidden(l.Name) {
 				c.relations = append(c.relations, &relation{Listed: l, c: c})
 			}
 		}

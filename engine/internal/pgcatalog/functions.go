@@ -148,7 +148,8 @@ func (c *Catalog) call(name string, r *routine, args ...plan.Expr) (plan.Expr, e
 	types, constant := make([]column.Type, len(args)), true
 	for i, x := range args {
 		k, ok := Unwrap(x).(*plan.Const)
-		if types[i], constant = x.Type(), constant && ok; ok {
+		types[i], constant = x.Type(), constant && ok
+		if ok {
 			values[i] = k.Value
 		}
 	}

@@ -79,7 +79,8 @@ func (w *narrowing) walk(n plan.Node, params []*Table) []*Table {
 	switch n := n.(type) {
 	case *plan.Scan:
 		if t, ok := n.Table.(*Table); ok && (t.rows >= tableRows || t.rows == noRows) {
-			if w.scans[t]++; t.rows == noRows { // nothing equals any of its columns
+			w.scans[t]++
+			if t.rows == noRows { // nothing equals any of its columns
 				w.only[t] = []*relation{}
 			}
 			for i, f := range n.Fields() {

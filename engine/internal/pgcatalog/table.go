@@ -25,7 +25,8 @@ type Table struct {
 }
 
 func layoutOf(schema, name string) *layout {
-	if name = strings.ToLower(name); strings.EqualFold(schema+".", information) {
+	name = strings.ToLower(name)
+	if strings.EqualFold(schema+".", information) {
 		name = information + name
 	} else if schema != "" && !strings.EqualFold(schema, "pg_catalog") || !strings.HasPrefix(name, "pg_") {
 		return nil

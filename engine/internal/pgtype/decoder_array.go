@@ -45,7 +45,8 @@ func (d *Decoder) textArray(text string) (column.Value, error) {
 			return column.Value{}, errDimensions
 		}
 		quoted, escaped := s[0] == '"', false
-		if elem = elem[:0]; quoted {
+		elem = elem[:0]
+		if quoted {
 			s = s[1:]
 		}
 		keep := 0 // blanks after this are no part of the element
@@ -56,7 +57,8 @@ func (d *Decoder) textArray(text string) (column.Value, error) {
 			} else if s[0] == '\\' {
 				return d.invalid(text)
 			}
-			if elem = append(elem, s[0]); literal {
+			elem = append(elem, s[0])
+			if literal {
 				keep = len(elem)
 			}
 		}

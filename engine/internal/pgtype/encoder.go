@@ -45,7 +45,8 @@ func (e *Encoder) AppendRows(dst []byte, b *vector.Batch, lo, hi, limit int) (_ 
 			return dst[:at], lo, &Error{"54000", "a row is too long for PostgreSQL's protocol: the limit is 2 GiB"}
 		}
 		be.PutUint32(dst[at+1:], uint32(len(dst)-at-1))
-		if lo++; len(dst) > limit {
+		lo++
+		if len(dst) > limit {
 			break
 		}
 	}
@@ -241,10 +242,12 @@ func (w *writer) array(dst []byte, list string) (_ []byte, ok bool) {
 	}
 	c := jsontext.NewCursor(list)
 	for _, part := c.Next(); part != ""; _, part = c.Next() {
-		if w.one.Reset(w.elem.typ.Storage, 1); !nested.Set(w.one, 0, part, &w.elem.typ) {
+		w.one.Reset(w.elem.typ.Storage, 1)
+		if !nested.Set(w.one, 0, part, &w.elem.typ) {
 			w.null(nil, part)
 		}
-		if n++; w.binary {
+		n++
+		if w.binary {
 			start := len(dst)
 			if dst, ok = w.elem.value(append(dst, 0xff, 0xff, 0xff, 0xff), w.one, 0); ok {
 				be.PutUint32(dst[start:], uint32(len(dst)-start-4))

@@ -58,7 +58,8 @@ func appendNumeric(dst []byte, s string) []byte {
 	for i := len(whole) - 4*(weight+1); i < len(whole)+len(fraction); {
 		group := uint16(0)
 		for range 4 {
-			if group *= 10; i >= 0 && i < len(whole) {
+			group *= 10
+			if i >= 0 && i < len(whole) {
 				group += uint16(whole[i] - '0')
 			} else if i >= 0 && i+1 < len(s) {
 				group += uint16(s[i+1] - '0')
@@ -67,8 +68,11 @@ func appendNumeric(dst []byte, s string) []byte {
 		}
 		if group == 0 && len(dst) == at+8 {
 			weight--
-		} else if dst = be.AppendUint16(dst, group); group != 0 {
-			end = len(dst)
+		} else {
+			dst = be.AppendUint16(dst, group)
+			if group != 0 {
+				end = len(dst)
+			}
 		}
 	}
 	if end > at+8 {

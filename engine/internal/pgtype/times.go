@@ -56,7 +56,8 @@ func (w *writer) instant(dst []byte, s string) ([]byte, bool) {
 		unit, form, epoch, infinite = times.Day, &times.Date, epochDay, math.MaxInt32
 	}
 	n, _ := unit.Number(t)
-	if n -= epoch; !ok {
+	n -= epoch
+	if !ok {
 		switch name := times.Infinity(s); {
 		case name == "":
 			return w.null(dst, s)
@@ -116,10 +117,14 @@ func (w *writer) interval(dst []byte, s string) ([]byte, bool) {
 		if before < 0 && n > 0 {
 			dst = append(dst, '+')
 		}
-		if before = n; i == 3 {
+		before = n
+		if i == 3 {
 			dst = times.AppendTimeOfDay(dst, n)
-		} else if dst = append(strconv.AppendInt(dst, n, 10), [...]string{" year", " mon", " day"}[i]...); n != 1 {
-			dst = append(dst, 's')
+		} else {
+			dst = append(strconv.AppendInt(dst, n, 10), [...]string{" year", " mon", " day"}[i]...)
+			if n != 1 {
+				dst = append(dst, 's')
+			}
 		}
 	}
 	return dst, true

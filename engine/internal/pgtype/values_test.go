@@ -56,7 +56,8 @@ func answers(t testing.TB) (lines [][]string) {
 		t.Fatal(err)
 	}
 	for line := range strings.Lines(string(file)) {
-		if fields := strings.Split(strings.TrimSuffix(line, "\n"), "\t"); line[0] != '#' {
+		fields := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
+		if line[0] != '#' {
 			for i := 1; i < len(fields); i += 2 {
 				fields[i] = jsontext.Text(fields[i])
 			}
@@ -72,7 +73,8 @@ func TestAnswersOfPostgreSQL(t *testing.T) {
 		typ, _ := ByName(name)
 		result, _ := Engine(typ.OID)
 		if scale, err := strconv.Atoi(digits); err == nil {
-			if result = collate.Decimal(38, scale); typ.Elem != 0 {
+			result = collate.Decimal(38, scale)
+			if typ.Elem != 0 {
 				result = collate.ListOf(result)
 			}
 		}
@@ -228,7 +230,8 @@ func TestValuesTakeNoAllocation(t *testing.T) {
 			oid, _ := Of(typ)
 			e, d, buf := NewEncoder(s, []bool{binary}), NewDecoder(oid, binary, "c", nil), make([]byte, 0, 200)
 			if n := testing.AllocsPerRun(5, func() {
-				if data, _ := e.AppendValue(buf, b, 0, 0); !typ.IsList() {
+				data, _ := e.AppendValue(buf, b, 0, 0)
+				if !typ.IsList() {
 					_, _ = d.Value(data)
 				}
 			}); n > 0 {
@@ -251,7 +254,8 @@ func FuzzDecode(f *testing.F) {
 	for _, line := range answers(f) {
 		typ, _ := ByName(strings.Split(line[0], ":")[0])
 		f.Add(uint32(typ.OID), false, []byte(line[1]))
-		if data, _ := hex.DecodeString(line[2]); len(line) > 3 {
+		data, _ := hex.DecodeString(line[2])
+		if len(line) > 3 {
 			f.Add(uint32(typ.OID), true, data)
 		}
 	}
@@ -301,7 +305,8 @@ func TestPlainTimesNeedNoOtherSpelling(t *testing.T) {
 				continue
 			}
 			at, ok := times.Parse(string(s), 0)
-			if plain++; !ok || string(form.Append(nil, at)) != string(s) || at.Nano%1000 != 0 || at.UTC().Year() == 0 {
+			plain++
+			if !ok || string(form.Append(nil, at)) != string(s) || at.Nano%1000 != 0 || at.UTC().Year() == 0 {
 				t.Fatalf("%q is plain", s)
 			}
 			typ, _ := Engine(oid)

@@ -24,7 +24,8 @@ type batch struct {
 // join makes st a part of the batch. done means that it is answered.
 func (c *conn) join(ctx context.Context, p *portal, st sql.Statement, last func() bool) (done bool, err error) {
 	if control, ok := st.(*sql.Transaction); ok && c.implicit {
-		if c.implicit = !slices.Contains([]string{sql.Begin, sql.Commit, sql.Rollback}, control.Op); control.Op == sql.Begin {
+		c.implicit = !slices.Contains([]string{sql.Begin, sql.Commit, sql.Rollback}, control.Op)
+		if control.Op == sql.Begin {
 			modes := *control
 			modes.Op = sql.SetTransaction
 			if err = c.control(&modes); err == nil {
@@ -79,7 +80,8 @@ func (c *conn) commit() error {
 // abort ends a batch that has failed.
 func (c *conn) abort() {
 	c.dropInserts()
-	if c.Tx.Fail(); c.implicit {
+	c.Tx.Fail()
+	if c.implicit {
 		c.implicit = false
 		c.control(&sql.Transaction{Op: sql.Rollback}) // it only fails if the engine ends
 	}

@@ -161,7 +161,8 @@ func (c *conn) flushIfFull() error {
 // ends its context.
 func (c *conn) admit(bytes int, f func(context.Context) error) (err error) {
 	right := c.server.Tokens.RightOf(c.token)
-	if c.MayWrite = right >= wire.RightWrite; right == wire.RightNone {
+	c.MayWrite = right >= wire.RightWrite
+	if right == wire.RightNone {
 		c.end(errorf("28P01", "the token of this connection is no longer valid"))
 		return c.lost(nil)
 	}
@@ -209,7 +210,8 @@ func (c *conn) fail(err error) {
 	if readsCatalog(c.at.Text) { // tools write these, and seldom show the error
 		c.server.Server.Core.Logger.Warn("a catalogue query failed", "error", r.Message, "statement", fmt.Sprintf("%.4000s", objstore.Redact(c.at.Text)))
 	}
-	if c.failed = true; c.committed > 0 && c.server.Server.Core.Node.Clustered() {
+	c.failed = true
+	if c.committed > 0 && c.server.Server.Core.Node.Clustered() {
 		r.Detail = fmt.Sprintf("A cluster commits the statements of a batch one by one: the changes of %d stay.", c.committed)
 	}
 	c.send(r)
@@ -231,7 +233,8 @@ func (c *conn) response(severity string, err error) *pgproto3.ErrorResponse {
 			r.Position = int32(utf8.RuneCountInString(c.at.script[:c.at.Offset+len(c.at.Text)-len(e.Statement)+e.Pos]) + 1)
 		}
 	}
-	if r.Message = clean(r.Message); err == errChanged {
+	r.Message = clean(r.Message)
+	if err == errChanged {
 		r.Routine = "RevalidateCachedQuery" // by which JDBC and asyncpg know to prepare again
 	}
 	return r

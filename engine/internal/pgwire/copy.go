@@ -90,7 +90,8 @@ func (c *conn) copyIn(ctx context.Context, p *portal, st *sql.CopyStream, last f
 	if err != nil {
 		return 0, err
 	}
-	if c.warn(r.Warnings); !c.Tx.Open() {
+	c.warn(r.Warnings)
+	if !c.Tx.Open() {
 		c.committed++
 	}
 	return r.Affected, r.Close()
@@ -99,7 +100,8 @@ func (c *conn) copyIn(ctx context.Context, p *portal, st *sql.CopyStream, last f
 // copyData returns the body of the next CopyData, or io.EOF for CopyDone.
 func (c *conn) copyData(ctx context.Context) ([]byte, error) {
 	for {
-		if c.await(ctx); ctx.Err() != nil {
+		c.await(ctx)
+		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
 		switch kind, body, err := c.read(); {
@@ -122,10 +124,12 @@ func (c *conn) copyData(ctx context.Context) ([]byte, error) {
 
 // await waits until the client sends something, or ctx ends.
 func (s *stream) await(ctx context.Context) {
-	if s.pause(); s.in.Buffered() == 0 {
+	s.pause()
+	if s.in.Buffered() == 0 {
 		woken := make(chan error)
 		stop := context.AfterFunc(ctx, func() { woken <- s.net.SetReadDeadline(time.Now()) })
-		if s.in.Peek(1); !stop() { // read meets an error of the connection again
+		s.in.Peek(1)
+		if !stop() { // read meets an error of the connection again
 			<-woken
 			s.net.SetReadDeadline(time.Time{})
 		}
@@ -140,7 +144,8 @@ func (c *conn) copyOut(ctx context.Context, p *portal, st *sql.CopyStream, last 
 		c.at = query.place
 	}
 	parsed, release, err := c.Parse(ctx, st.Query, nil)
-	if release(); err != nil {
+	release()
+	if err != nil {
 		return 0, err
 	} else if _, cursor := parsed.(*sql.Cursor); cursor || !parsed.Properties().ReturnsRows {
 		return 0, errorf("0A000", "COPY needs a query, or a statement with RETURNING")

@@ -133,7 +133,8 @@ func (r *copyReader) next() (_ *vector.Batch, err error) {
 		v.Reset(v.Type, most)
 		v.Borrowed = true
 	}
-	if r.text = r.text[:0]; r.Binary {
+	r.text = r.text[:0]
+	if r.Binary {
 		read = r.binaryRow
 	}
 	for err == nil && n < most && len(r.text) < copyText {
@@ -164,7 +165,8 @@ func (r *copyReader) set(col, row int, data []byte) error {
 		r.column = c.name
 		return err
 	}
-	if at := len(r.text); v.Type == column.String && v.Str[row] != "" {
+	at := len(r.text)
+	if v.Type == column.String && v.Str[row] != "" {
 		r.text = append(r.text, v.Str[row]...)
 		v.Str[row] = unsafe.String(&r.text[at], len(r.text)-at)
 	}
@@ -257,7 +259,8 @@ func (r *copyReader) readLine() (line []byte, err error) {
 	from, at, quoted := 0, 0, false // the last line break is before from, and none is before at
 	for {
 		i := bytes.IndexByte(r.unread[at:], '\n')
-		if at += i + 1; i < 0 {
+		at += i + 1
+		if i < 0 {
 			at = len(r.unread)
 		}
 		if at > maxCopyRow {
@@ -266,8 +269,11 @@ func (r *copyReader) readLine() (line []byte, err error) {
 			line = r.unread[:at-1]
 			if quoted = r.CSV && r.quotedAfter(line[from:], quoted); !quoted && !r.escapesNext(line) {
 				break
-			} else if from = at; quoted {
-				r.line++
+			} else {
+				from = at
+				if quoted {
+					r.line++
+				}
 			}
 		} else if err := r.fill(); err == io.EOF && at > 0 {
 			line = r.unread

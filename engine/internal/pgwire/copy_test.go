@@ -36,7 +36,8 @@ func copyClients(t *testing.T, e *engine.Engine) func() *copyClient {
 	served := make(chan error)
 	go func() { served <- remote.Serve(ctx, e, listeners[0], remote.ServeOptions{Postgres: listeners[1]}) }()
 	t.Cleanup(func() {
-		if cancel(); <-served != nil {
+		cancel()
+		if <-served != nil {
 			t.Error("the server has failed")
 		}
 	})

@@ -79,7 +79,8 @@ func (w *copyWriter) appendTrailer(dst []byte) []byte {
 
 func (w *copyWriter) appendRow(dst []byte, b *vector.Batch, row int) (_ []byte, err error) {
 	at := len(dst)
-	if dst = w.begin(dst); w.Binary {
+	dst = w.begin(dst)
+	if w.Binary {
 		dst = w.AppendTuple(dst, b, row)
 	}
 	for col := 0; col < len(w.quoted) && !w.Binary; col++ {
@@ -106,7 +107,8 @@ func (w *copyWriter) escape(dst []byte, at int, needs bool) []byte {
 	if !needs && !(w.CSV && (string(value) == w.Null || len(w.quoted) == 1 && string(value) == `\.`)) {
 		return dst
 	}
-	if w.scratch, dst = append(w.scratch[:0], value...), dst[:at]; w.CSV {
+	w.scratch, dst = append(w.scratch[:0], value...), dst[:at]
+	if w.CSV {
 		dst = append(dst, w.Quote)
 	}
 	for _, c := range w.scratch {

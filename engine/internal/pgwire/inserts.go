@@ -54,7 +54,8 @@ func (c *conn) settle(last bool) error {
 		if err != nil {
 			return err
 		}
-		if rest := all; len(all) > 1 {
+		rest := all
+		if len(all) > 1 {
 			st = &statement.Repeated{First: st, Next: func() ([]sql.Arg, error) {
 				if rest = rest[1:]; len(rest) == 0 {
 					return nil, nil

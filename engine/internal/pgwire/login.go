@@ -47,14 +47,16 @@ func (c *conn) login() error {
 	settings := map[string]string{}
 	var unknown []string
 	for words := strings.Split(string(body), "\x00"); len(words) > 2 && words[0] != ""; words = words[2:] {
-		if settings[words[0]] = words[1]; strings.HasPrefix(words[0], "_pq_.") {
+		settings[words[0]] = words[1]
+		if strings.HasPrefix(words[0], "_pq_.") {
 			unknown = append(unknown, words[0])
 		}
 	}
 	if version != pgproto3.ProtocolVersion30 || unknown != nil {
 		c.send(&pgproto3.NegotiateProtocolVersion{NewestMinorProtocol: pgproto3.ProtocolVersion30, UnrecognizedOptions: unknown})
 	}
-	if c.in = bufio.NewReaderSize(c.net, 16); c.server.Tokens.RightOf("") == wire.RightNone {
+	c.in = bufio.NewReaderSize(c.net, 16)
+	if c.server.Tokens.RightOf("") == wire.RightNone {
 		err = c.authenticate()
 	}
 	if err == nil {

@@ -105,7 +105,8 @@ func (c *conn) execute(p *portal, limit int64, last func() bool) error {
 	} else if err := c.settle(false); err != nil {
 		return err
 	}
-	if c.at = p.place; p.Text == "" {
+	c.at = p.place
+	if p.Text == "" {
 		c.send(&pgproto3.EmptyQueryResponse{})
 		return nil
 	} else if limit <= 0 {
@@ -169,7 +170,8 @@ func (c *conn) start(ctx context.Context, p *portal, last func() bool) (err erro
 		return &sql.Error{Pos: -1, Code: "42501", Msg: "BACKUP cannot write to the files of the node",
 			Hint: `COPY … TO STDOUT sends rows to the client, as \copy in psql does`}
 	case *sql.Change: // it must not commit rows that cannot be returned
-		if now := (&prepared{oids: p.oids}); !p.simple && st.Properties().ReturnsRows {
+		now := (&prepared{oids: p.oids})
+		if !p.simple && st.Properties().ReturnsRows {
 			if err := c.prepare(ctx, now, p.Text); err != nil {
 				return err
 			} else if !sameColumns(p.Schema, now.Schema) {
@@ -223,7 +225,8 @@ func (c *conn) fetch(ctx context.Context, p, to *portal, limit int64) (n int64, 
 	}
 	for n < limit && err == nil {
 		if p.rows == nil || p.next == p.rows.Len() {
-			if p.rows, p.next = r.Next(), 0; p.rows == nil {
+			p.rows, p.next = r.Next(), 0
+			if p.rows == nil {
 				p.close()
 				return n, r.Err()
 			}

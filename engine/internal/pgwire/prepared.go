@@ -52,7 +52,8 @@ func (c *conn) parse(m *pgproto3.Parse) error {
 	if err != nil {
 		return err
 	}
-	if release(); len(parts) > 1 {
+	release()
+	if len(parts) > 1 {
 		return errorf("42601", "a prepared statement cannot have several statements: run them one by one")
 	} else if len(parts) == 1 {
 		p.Part = parts[0]
@@ -90,7 +91,8 @@ func (c *conn) prepare(ctx context.Context, p *prepared, text string) error {
 	}
 	declared := make([]collate.Type, len(p.oids))
 	for i, oid := range p.oids {
-		if declared[i], _ = pgtype.Engine(pgtype.OID(oid)); oid == 0 || pgtype.OID(oid) == pgtype.Unknown {
+		declared[i], _ = pgtype.Engine(pgtype.OID(oid))
+		if oid == 0 || pgtype.OID(oid) == pgtype.Unknown {
 			p.oids[i], declared[i] = 0, collate.Unknown
 		}
 	}
@@ -165,7 +167,8 @@ func formats(codes []int16, n int) ([]bool, error) {
 	binary := make([]bool, n)
 	for i := 0; i < n && len(codes) > 0; i++ {
 		code := codes[i%len(codes)]
-		if binary[i] = code == 1; code != 0 && code != 1 {
+		binary[i] = code == 1
+		if code != 0 && code != 1 {
 			return nil, errorf("22023", "there is no format %d", code)
 		}
 	}

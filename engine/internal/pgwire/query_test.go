@@ -188,7 +188,8 @@ func TestDrivers(t *testing.T) {
 	for _, row := range []pgx.Row{c.QueryRow(t.Context(), query, 7), db.QueryRow(query, 7)} {
 		var name string
 		var id int
-		if must(t, row.Scan(&name, &id)); name != "seven" || id != 7 {
+		must(t, row.Scan(&name, &id))
+		if name != "seven" || id != 7 {
 			t.Error(name, id)
 		}
 	}

@@ -88,7 +88,8 @@ func (s *stream) header() (kind byte, length int, err error) {
 		_, err = s.in.Discard(s.refused)
 	}
 	var h []byte
-	if s.refused = 0; err == nil {
+	s.refused = 0
+	if err == nil {
 		h, err = s.in.Peek(5)
 	}
 	if err := s.lost(err); err != nil {
@@ -121,7 +122,8 @@ func (s *stream) read() (kind byte, body []byte, err error) {
 		return 0, nil, err
 	}
 	s.in.Discard(5)
-	switch s.refused = n; {
+	s.refused = n
+	switch {
 	case n > s.limit:
 		return kind, nil, errorf("54000", "a message has %d bytes, and may have %d", n, s.limit)
 	case n <= bufferBytes:

@@ -29,7 +29,8 @@ func equalityKinds(kinds []collate.Kind, es []Expr) []collate.Kind {
 	}
 	amounts, bare := 0, false
 	for _, e := range es {
-		if c, ok := e.(*Const); KindOf(e).Of != column.NoKind {
+		c, ok := e.(*Const)
+		if KindOf(e).Of != column.NoKind {
 			amounts++
 		} else if ok {
 			a, ok := collate.ParseAmount(c.Value.Str, 0)

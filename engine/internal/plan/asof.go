@@ -114,7 +114,8 @@ func (c asOf) merge(n *Join) Node {
 	left, right := slices.Concat(ColumnsOf(n.Left), nulls(n.Right)), slices.Concat(nulls(n.Left), ColumnsOf(n.Right))
 	all := len(left)
 	for _, k := range append(c.equal, c.by) {
-		if left, right = append(left, k.Left), append(right, k.Right); !k.NullSafe {
+		left, right = append(left, k.Left), append(right, k.Right)
+		if !k.NullSafe {
 			onRight = append(onRight, &IsNull{X: k.Right, Negate: true})
 		}
 	}
@@ -131,7 +132,8 @@ func (c asOf) merge(n *Join) Node {
 	matches := And(append(c.onLeft, &IsNull{X: time, Negate: true})...)
 	out := &Project{Exprs: slices.Clone(cols[:all]), Names: NamesOf(n)}
 	for i, x := range cols[width:all] {
-		if out.Exprs[width+i] = last(x); n.KeepLeft {
+		out.Exprs[width+i] = last(x)
+		if n.KeepLeft {
 			out.Exprs[width+i] = &Case{Whens: []When{{matches, last(x)}}, Else: left[width+i], T: x.Type()}
 		}
 	}

@@ -248,7 +248,8 @@ func MayLose(e Expr) bool {
 // TRY_CAST have the same value.
 func Reporters(es ...Expr) (n int) {
 	for _, e := range es {
-		if n += Reporters(Children(e)...); MayLose(e) {
+		n += Reporters(Children(e)...)
+		if MayLose(e) {
 			n++
 		}
 	}

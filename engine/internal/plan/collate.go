@@ -78,7 +78,8 @@ func applyConditional(f *function.Func, args []Expr) (Expr, error) {
 	if f.Name == "IF" && len(args) > 0 {
 		values = args[1:]
 	}
-	if copy(values, unified(values)); !slices.ContainsFunc(values, func(x Expr) bool { return x.Type() != column.String }) {
+	copy(values, unified(values))
+	if !slices.ContainsFunc(values, func(x Expr) bool { return x.Type() != column.String }) {
 		copy(values, ConvertAll(values, column.String))
 	}
 	kind := CommonKind(values...)
@@ -235,8 +236,11 @@ func comparisonKinds(ordered bool, es []Expr) ([]collate.Kind, error) {
 			if k.Order, err = orderOf(c.Value.Str); ordered && err != nil {
 				return nil, err
 			}
-		} else if o := times.OrdersOf(c.Value.Str); k.Order.Known() {
-			k.Order |= o & times.ShortYears
+		} else {
+			o := times.OrdersOf(c.Value.Str)
+			if k.Order.Known() {
+				k.Order |= o & times.ShortYears
+			}
 		}
 	}
 	switch {
@@ -343,7 +347,8 @@ func keyed(a Agg) (_ Agg, sortable bool) {
 		switch f, k := a.Func, KindOf(x); {
 		case !needsKey(x), k.IsCode() && !f.Picks():
 		case f == function.Count, f == function.ApproxCountDistinct:
-			if a.Args[j] = skipping(function.SkipMissing, x, k.Of.IsTime()); a.Distinct || f != function.Count {
+			a.Args[j] = skipping(function.SkipMissing, x, k.Of.IsTime())
+			if a.Distinct || f != function.Count {
 				a.Args[j] = ownKey(a.Args[j], k)
 			}
 		case f.Picks() && j == 1:

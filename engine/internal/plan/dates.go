@@ -45,7 +45,8 @@ func isSurelyTime(e Expr) bool {
 
 // AsDate returns the date that a number such as 20240115 stands for, and any other e as it is.
 func AsDate(e Expr) Expr {
-	if date, _ := function.Lookup("DATE"); mayBeDate(e) {
+	date, _ := function.Lookup("DATE")
+	if mayBeDate(e) {
 		return WithKind(mustCall(date, Convert(e, column.String)), collate.Date)
 	}
 	return e

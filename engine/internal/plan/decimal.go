@@ -154,7 +154,8 @@ func applyDecimal(f *function.Func, args []Expr) Expr {
 	case name == "NEG", name == "ABS":
 		return WithKind(plain, a.Kind)
 	case name == "ROUND", name == "TRUNCATE", name == "FLOOR", name == "CEIL":
-		if digits, ok := xs[len(xs)-1].(*Const); len(xs) == 1 {
+		digits, ok := xs[len(xs)-1].(*Const)
+		if len(xs) == 1 {
 			scale = 0
 		} else if ok {
 			scale = int(max(0, min(digits.Value.Int, int64(scale))))
@@ -203,7 +204,8 @@ func Exactly(g Agg, add func(Agg) (Expr, error)) (Expr, error) {
 		sum.Args[0] = &Case{Whens: []When{{c.Whens[0].Cond, units(c.Whens[0].Then)}}, Else: c.Else, T: c.T}
 	}
 	count := sum
-	if count.Func, count.T = function.Count, column.Int; g.Func == function.Avg {
+	count.Func, count.T = function.Count, column.Int
+	if g.Func == function.Avg {
 		sum.Func = function.Sum
 	}
 	x, err := add(sum)
@@ -233,7 +235,8 @@ func ExactAggregate(a *Aggregate) Node {
 			return NewColumn(len(r.Names)-1, name, collate.NewType(g.T, g.Kind())), nil
 		})
 	}
-	if p.Input = Grouped(r); slices.EqualFunc(a.Aggs, r.Aggs, EqualAgg) {
+	p.Input = Grouped(r)
+	if slices.EqualFunc(a.Aggs, r.Aggs, EqualAgg) {
 		return p.Input
 	}
 	return p

@@ -115,7 +115,8 @@ func (n *FlatMap) String() string {
 	}
 	var lists []string
 	for _, l := range n.Lists {
-		if lists = append(lists, l.X.String()); l.Separator != "" {
+		lists = append(lists, l.X.String())
+		if l.Separator != "" {
 			lists[len(lists)-1] += " split at " + text(l.Separator).String()
 		}
 	}
@@ -156,7 +157,8 @@ func pruneUnnest(n *FlatMap, need []bool) (Node, []int) {
 	for i, p := range n.Parts {
 		text = text || need[width+i] && p.Leaf == 0
 	}
-	if m.Spans = nil; !text {
+	m.Spans = nil
+	if !text {
 		m.Lists = []List{{X: n.Spans}}
 	}
 	in, at := pruneInput(n.Input, need[:width], Exprs(m))

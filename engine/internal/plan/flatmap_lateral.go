@@ -27,7 +27,8 @@ func lateralUnnest(n *Join, args []Expr) Node {
 			}
 			out = &Project{Input: out, Exprs: append(ColumnsOf(n.Left), m.Exprs...), Names: append(NamesOf(n.Left), m.Names...)}
 		case *Filter:
-			if out = m; n.KeepLeft {
+			out = m
+			if n.KeepLeft {
 				return nil
 			}
 		case *FlatMap:

@@ -72,7 +72,8 @@ func (n *FlatMap) addPaths(wanted []part, first int, found leafColumns) {
 				p.Type = p.Type.Elem()
 			}
 		}
-		if p.Name, p.Path = p.Name+w.path[1:], w.path; w.length {
+		p.Name, p.Path = p.Name+w.path[1:], w.path
+		if w.length {
 			p.Name, p.Of, p.Type = "length of "+p.Name, Length, collate.Type{Storage: column.Int}
 		} else if p.Type.IsNested() { // as ->> returns it
 			p.Type = collate.Type{Storage: column.String}

@@ -68,7 +68,8 @@ func keyScan(n *Aggregate) *Scan {
 		if keys == nil {
 			keys = &Scan{Table: scan.Table, Chunks: scan.Chunks, Kinds: scan.Kinds}
 		}
-		if keys.Cols = append(keys.Cols, scan.Cols[col]); scan.Views != nil {
+		keys.Cols = append(keys.Cols, scan.Cols[col])
+		if scan.Views != nil {
 			keys.Views = append(keys.Views, scan.Views[col])
 		}
 	}

@@ -113,7 +113,8 @@ func multiple(e, by Expr) Expr {
 	if by = AsNumber(by); by.Type() == column.String && !IsAlwaysNull(by) {
 		return nil
 	}
-	if by = Convert(by, column.Float); KindOf(e).Days {
+	by = Convert(by, column.Float)
+	if KindOf(e).Days {
 		return inDays(operator("*", LengthOf(e), by))
 	}
 	return TypedCall(function.ScaleInterval, collate.Interval.Type(), e, by)
@@ -186,7 +187,8 @@ func addLengths(minus bool, x, y Expr) Expr {
 	case x.Type() != column.String || y.Type() != column.String:
 	case a == column.Interval && b == a:
 		kind := KindOf(x).With(KindOf(y))
-		if kind.Of = a; minus {
+		kind.Of = a
+		if minus {
 			y = TypedCall(function.ScaleInterval, collate.Interval.Type(), y, Convert(integer(-1), column.Float))
 		}
 		return TypedCall(function.AddIntervals, kind.Type(), x, y)

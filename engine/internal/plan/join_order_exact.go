@@ -22,7 +22,8 @@ func (g *joinGraph) exact() []*joinTree {
 		}
 		left &^= set
 		e := &enumeration{joinGraph: g}
-		if e.all(set); len(e.pairs) <= maxPairs && e.sets <= maxPairs {
+		e.all(set)
+		if len(e.pairs) <= maxPairs && e.sets <= maxPairs {
 			parts = append(parts, e.best(set))
 			continue
 		}

@@ -150,7 +150,8 @@ func (g generator) joins(t *testing.T, depth int, tab *table) plan.Node {
 	case 1:
 		j.Kind = plan.Anti
 	case 2:
-		if j.Test = g.over(t, j, tab); g.Intn(4) == 0 {
+		j.Test = g.over(t, j, tab)
+		if g.Intn(4) == 0 {
 			j.Test = nil
 		}
 		j.Kind, j.Name = plan.Mark, "mark"

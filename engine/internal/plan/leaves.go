@@ -109,7 +109,8 @@ func useLeaves(n Node, wanted []part) (_ Node, at []int, found leafColumns) {
 		}
 	}
 	if f := unnestOf(m); f != nil {
-		if f.addPaths(wanted, passed, found); spans != nil && found[spans[0]] != nil {
+		f.addPaths(wanted, passed, found)
+		if spans != nil && found[spans[0]] != nil {
 			f.findLeaves(found[spans[0]])
 		}
 	}

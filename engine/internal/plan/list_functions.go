@@ -72,7 +72,8 @@ func applyList(f *function.Func, args []Expr) (Expr, error) {
 			shortest, c.args = args[last], args[:last]
 		}
 	}
-	if c.checkArgs(); c.err != nil {
+	c.checkArgs()
+	if c.err != nil {
 		return nil, c.err
 	}
 	if strings.HasPrefix(f.Name, "MAP") {
@@ -326,7 +327,8 @@ func (c *listCall) aggregate(name string, more []Expr) Expr {
 		return nil
 	}
 	if _, ok := f.Takes(column.String); !ok {
-		if beside = floatType; f == function.BoolAnd || f == function.BoolOr {
+		beside = floatType
+		if f == function.BoolAnd || f == function.BoolOr {
 			beside = boolType
 		}
 	}

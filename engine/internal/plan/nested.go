@@ -52,7 +52,8 @@ func ListLiteral(elems []Expr) (Expr, error) {
 	elem, parts := collate.Unknown, []Expr{text("[")}
 	elems = slices.Clone(elems)
 	for i, x := range elems {
-		if elems[i] = AsJSON(x); PartType(x) != collate.Unknown {
+		elems[i] = AsJSON(x)
+		if PartType(x) != collate.Unknown {
 			elem = PartType(x)
 		}
 	}
@@ -140,7 +141,8 @@ func castable(from, to *collate.Tree) bool {
 	common := len(from.Names) == 0
 	for i, name := range from.Names {
 		if at := to.Find(name); at >= 0 {
-			if common = true; !castable(from.Parts[i], to.Parts[at]) {
+			common = true
+			if !castable(from.Parts[i], to.Parts[at]) {
 				return false
 			}
 		}

@@ -25,12 +25,14 @@ func dropNullKeys(n Node) Node {
 	}
 	switch n := n.(type) {
 	case *Sort:
-		if c := *n; len(n.Keys) > 1 {
+		c := *n
+		if len(n.Keys) > 1 {
 			c.Keys = needed(n.Keys, n.Limit < 0)
 			return &c
 		}
 	case *Window:
-		if c := *n; len(n.Order) > 1 {
+		c := *n
+		if len(n.Order) > 1 {
 			c.Order = needed(n.Order, !slices.ContainsFunc(n.Calls, func(c WindowCall) bool { return c.Frame.From.Value != nil || c.Frame.To.Value != nil }))
 			return &c
 		}

@@ -40,7 +40,8 @@ func Prune(s *Scan) *Scan {
 // Candidates returns the chunks in which some row may pass the filter according to the statistics,
 // and those of them in which some row may not.
 func Candidates(s *Scan) (kept, open []int) {
-	if kept, open = []int{}, []int{}; s.Filter == nil {
+	kept, open = []int{}, []int{}
+	if s.Filter == nil {
 		return s.ChunkList(), open
 	}
 	p := newPruner(s.Filter)
@@ -52,7 +53,8 @@ func Candidates(s *Scan) (kept, open []int) {
 			o = p.outcomes(s.Filter)
 		}
 		if o.t {
-			if kept = append(kept, c); o.f || o.n {
+			kept = append(kept, c)
+			if o.f || o.n {
 				open = append(open, c)
 			}
 		}

@@ -76,7 +76,8 @@ func pruneColumns(n Node, need []bool) (Node, []int) {
 func prunedIndexes(need []bool) []int {
 	at, next := make([]int, len(need)), 0
 	for i, b := range need {
-		if at[i] = next; b {
+		at[i] = next
+		if b {
 			next++
 		}
 	}

@@ -30,7 +30,8 @@ func TestRules(t *testing.T) {
 			switch d.Cmd {
 			case "table":
 				tab := readTable(t, d.Input)
-				if d.MaybeScanArgs(t, "name", &tab.name); tab.name == "t" {
+				d.MaybeScanArgs(t, "name", &tab.name)
+				if tab.name == "t" {
 					tables = nil
 				}
 				tables = append(tables, tab)

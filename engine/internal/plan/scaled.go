@@ -28,7 +28,8 @@ func scaledOf(e Expr) (t scaled, ok bool) {
 	if args == nil {
 		return t, false
 	}
-	if t.n, t.Scale = args[0], scaleIn(args[1]); len(args) > 2 {
+	t.n, t.Scale = args[0], scaleIn(args[1])
+	if len(args) > 2 {
 		t.code = args[2]
 	}
 	return t, t.Scale != nil
@@ -125,7 +126,8 @@ func compareScaled(c *Call) Expr {
 	if o, ok := scaledOf(c.Args[1]); ok && o.Ordered() {
 		both := t.With(o.Scale)
 		x, ok := t.to(both)
-		if y, _ := o.to(both); ok {
+		y, _ := o.to(both)
+		if ok {
 			return operator(name, x.n, y.n)
 		}
 	}

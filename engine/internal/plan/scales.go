@@ -304,14 +304,16 @@ func packed(e Expr, ordered bool) (number Expr, back func(Expr) Expr) {
 	}
 	t = t.checked(check)
 	first, forms := integer(t.First()), integer(int64(len(t.Forms)))
-	if number = t.n; t.code != nil {
+	number = t.n
+	if t.code != nil {
 		if t.Last()-t.First() >= math.MaxInt64/int64(len(t.Forms)) {
 			return nil, nil
 		}
 		number = operator("+", operator("*", operator("-", t.n, first), forms), t.code)
 	}
 	return number, func(x Expr) Expr {
-		if t.n = x; t.code != nil {
+		t.n = x
+		if t.code != nil {
 			t.n, t.code = operator("+", operator("DIV", x, forms), first), operator("%", x, forms)
 		}
 		if sortable != nil {

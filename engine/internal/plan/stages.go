@@ -46,7 +46,8 @@ func Stages(filter Expr) (stages []Expr, complete bool) {
 			break
 		}
 		before := len(read)
-		if eachColumn(cond, func(c *Column) { read[c.Index] = true }); len(read) > before {
+		eachColumn(cond, func(c *Column) { read[c.Index] = true })
+		if len(read) > before {
 			groups = append(groups, nil)
 		}
 		groups[len(groups)-1] = append(groups[len(groups)-1], cond)

@@ -158,7 +158,8 @@ func keys(ks []SortKey) string {
 func (n *Scan) String() string {
 	names := make([]string, len(n.Cols))
 	for i, f := range n.Fields() {
-		if names[i] = f.Name; n.view(i).Codes {
+		names[i] = f.Name
+		if n.view(i).Codes {
 			names[i] = "form of " + f.Name
 		}
 	}

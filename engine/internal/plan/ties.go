@@ -80,7 +80,8 @@ func Tiebreakers(n Node, known []Expr) (wide Node, ties []Expr) {
 		for _, e := range n.Tiebreakers {
 			col := e.(*Column).Index
 			if !slices.Contains(s.Cols, col) {
-				if s.Cols = append(slices.Clip(s.Cols), col); s.Views != nil {
+				s.Cols = append(slices.Clip(s.Cols), col)
+				if s.Views != nil {
 					s.Views = append(slices.Clip(s.Views), View{})
 				}
 			}
@@ -149,7 +150,8 @@ func (n *Join) tiebreakers(known []Expr) (Node, []Expr) {
 			right = append(right, k.Right)
 		}
 	}
-	if j.Left, leftTies = Tiebreakers(n.Left, known); pairs {
+	j.Left, leftTies = Tiebreakers(n.Left, known)
+	if pairs {
 		j.Right, rightTies = Tiebreakers(n.Right, right)
 	}
 	for i, c := range rightTies {
@@ -172,7 +174,8 @@ func (n *Union) tiebreakers(known []Expr) (Node, []Expr) {
 			if at == len(slots) {
 				slots = append(slots, &Const{Value: column.Null(ties[0].Type())})
 			}
-			if own[i] = append(own[i], slots[at]); slots[at].Type() == ties[0].Type() {
+			own[i] = append(own[i], slots[at])
+			if slots[at].Type() == ties[0].Type() {
 				own[i][at], ties = ties[0], ties[1:]
 			}
 		}

@@ -110,7 +110,8 @@ var DefaultFrame = Frame{From: Bound{Offset: -Unbounded}}
 // the call with an index. Add respects the kinds of the arguments.
 func (n *Window) Add(c WindowCall, result func(i int) Expr) Expr {
 	kind, sortable := c.Kind(), false
-	if c.Agg, sortable = keyed(c.Agg); !c.Framed() {
+	c.Agg, sortable = keyed(c.Agg)
+	if !c.Framed() {
 		c.Frame = DefaultFrame
 	}
 	i := slices.IndexFunc(n.Calls, c.equal)
@@ -185,7 +186,8 @@ func (n *Window) String() string {
 	}
 	calls := make([]string, len(n.Calls))
 	for i, c := range n.Calls {
-		if calls[i] = c.Agg.String() + c.Frame.String(); c.Only != nil {
+		calls[i] = c.Agg.String() + c.Frame.String()
+		if c.Only != nil {
 			calls[i] += " ignoring NULLs"
 		}
 	}

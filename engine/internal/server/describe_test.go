@@ -90,7 +90,8 @@ func signature(d *statement.Description) string {
 	var words []string
 	for i, t := range slices.Concat(d.Params, typesOf(d.Schema)) {
 		oid, _ := pgtype.Of(t)
-		if pg, _ := pgtype.ByOID(oid); i == len(d.Params) {
+		pg, _ := pgtype.ByOID(oid)
+		if i == len(d.Params) {
 			words = append(words, "->", pg.Name)
 		} else {
 			words = append(words, pg.Name)
@@ -150,10 +151,14 @@ func TestStatementsHaveTheirTypesAndCodes(t *testing.T) {
 			}
 			c.must("BEGIN")
 			schema, _, err := c.run(text, args...)
-			if c.must("ROLLBACK"); err != nil {
+			c.must("ROLLBACK")
+			if err != nil {
 				failure = err
-			} else if worked = worked || i < 3; !slices.Equal(schema.Columns, d.Columns) || !slices.Equal(typesOf(schema), typesOf(d.Schema)) {
-				t.Errorf("%s with %v: the columns are %v, and were described as %v", text, args, schema, d.Schema)
+			} else {
+				worked = worked || i < 3
+				if !slices.Equal(schema.Columns, d.Columns) || !slices.Equal(typesOf(schema), typesOf(d.Schema)) {
+					t.Errorf("%s with %v: the columns are %v, and were described as %v", text, args, schema, d.Schema)
+				}
 			}
 		}
 		if err == nil && !worked {

@@ -21,7 +21,8 @@ var classStates = [...]string{Canceled: "57014", Timeout: "57014", Exhausted: "5
 func SQLState(err error) string {
 	class, msg, other := ClassOf(err), err.Error(), "22000" // a statement has failed on its data
 	if e := (*sql.Error)(nil); errors.As(err, &e) {
-		if msg = e.Msg; e.Pos >= 0 {
+		msg = e.Msg
+		if e.Pos >= 0 {
 			other = "42000" // it is wrong
 		}
 	}

@@ -101,7 +101,8 @@ func (c *Conn) count(t *transaction, n int) {
 	if t.idle != nil {
 		t.idle.Stop()
 	}
-	if t.idle, t.running = nil, t.running+n; t.running > 0 || c.all.open[t.key] != t {
+	t.idle, t.running = nil, t.running+n
+	if t.running > 0 || c.all.open[t.key] != t {
 		return
 	}
 	if limit := t.IdleLimit(&c.Session, IdleTime); limit > 0 {

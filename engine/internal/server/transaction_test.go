@@ -34,10 +34,12 @@ func run(t *testing.T, c *Conn, texts ...string) error {
 			t.Fatal(err)
 		}
 		r, err := c.Run(ctx, st, text, nil)
-		if release(); err == nil {
+		release()
+		if err == nil {
 			err = r.Close()
 		}
-		if end(err); err != nil {
+		end(err)
+		if err != nil {
 			return err
 		}
 	}
@@ -84,7 +86,8 @@ func TestTransactionsAreLimitedAndCanAlwaysEnd(t *testing.T) {
 	if err := run(t, &call, "COMMIT"); err != nil {
 		t.Errorf("COMMIT on a full node: %v", err)
 	}
-	if c.Close(); c.server.transactions != 0 {
+	c.Close()
+	if c.server.transactions != 0 {
 		t.Errorf("%d transactions outlast their connection", c.server.transactions)
 	}
 }

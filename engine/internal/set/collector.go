@@ -123,7 +123,8 @@ func Union(cs ...*Collector) *Set {
 		}
 	}
 	words := all.dense.words
-	if all.chooseForm(); all.sparse != nil {
+	all.chooseForm()
+	if all.sparse != nil {
 		recycle(words)
 	}
 	for _, c := range cs {

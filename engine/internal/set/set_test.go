@@ -111,7 +111,8 @@ func TestNumbersFarApartAreCollected(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	xs := make([]int64, 50_000)
 	for i := range xs {
-		if xs[i] = int64(r.Uint64()); i > 1000 && i%3 == 0 {
+		xs[i] = int64(r.Uint64())
+		if i > 1000 && i%3 == 0 {
 			xs[i] = xs[r.IntN(i)]
 		}
 	}
@@ -140,7 +141,8 @@ func FuzzUnmarshalBinary(f *testing.F) {
 		}
 		n := int64(0)
 		for x := range s.All() {
-			if n++; !s.Has(x) {
+			n++
+			if !s.Has(x) {
 				t.Fatal(x)
 			}
 			if n > 1000 {

@@ -287,7 +287,8 @@ func (c *Cache) find(ctx context.Context, key string, set fileSet, now sor.Stamp
 // use returns the table in k. The caller must release it, and hold c.mu.
 func (c *Cache) use(ctx context.Context, k *cached, set fileSet) (Table, []string, error) {
 	c.uses++
-	if k.used = c.uses; k.columns != nil {
+	k.used = c.uses
+	if k.columns != nil {
 		k.columns.Acquire() // k has a reference
 		return k.columns, nil, nil
 	}
@@ -351,7 +352,8 @@ func (c *Cache) releaseOnDisk() bool {
 // release empties f.
 func (f *entry) release() error {
 	k := f.cached
-	if f.cached = nil; k.columns != nil {
+	f.cached = nil
+	if k.columns != nil {
 		return k.columns.Release()
 	}
 	return k.table.Release()

@@ -314,7 +314,8 @@ func (s *Files) Streams() bool { return s.stream != nil }
 // again. That is so after any error of a plan that streams, since the types may have caused it.
 func (s *Files) Ended(err error) (again bool) {
 	st := s.stream
-	if s.stream = nil; st == nil {
+	s.stream = nil
+	if st == nil {
 		return false
 	}
 	f, larger := st.file, max(smallSample, min(st.size/16, s.Cache.budget.Limit()/8, largestSample))

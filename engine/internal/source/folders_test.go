@@ -49,7 +49,8 @@ func TestAClientQueriesFilesBelowTheFoldersOfTheNode(t *testing.T) {
 	c := ServeTo(t, e, remote.ServeOptions{Files: []string{first, dir}})
 	for _, name := range []string{"why?#@.csv", "t", "t/", "t/*/*.csv", "**/a.csv", "delta", "delta/*.parquet", "delta/a.arrow", "delta/a.jsonl", "delta/a.csv.gz"} {
 		want := Text(t, e, "FROM '"+dir+"/"+name+"'", false)
-		if contains(t, c, "FROM read_parquet('"+dir+"/"+name+"', from_node=true)", want); strings.Contains(want, "error") {
+		contains(t, c, "FROM read_parquet('"+dir+"/"+name+"', from_node=true)", want)
+		if strings.Contains(want, "error") {
 			t.Error(want)
 		}
 		contains(t, c, "FROM read_csv('"+name+"', from_all=true)", strings.ReplaceAll(want, dir+"/", ""))

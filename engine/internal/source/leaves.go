@@ -30,7 +30,8 @@ func (s *stream) newLeafReader(cols []int) *leafReader {
 		at := -1
 		if c >= len(s.fields) {
 			l := s.Leaves()[c-len(s.fields)]
-			if at, c = slices.Index(leaves, l), l.Col; at < 0 {
+			at, c = slices.Index(leaves, l), l.Col
+			if at < 0 {
 				at, leaves = len(leaves), append(leaves, l)
 			}
 			if !slices.Contains(cols, c) {

@@ -66,7 +66,8 @@ func (s *pruningTable) Column(context.Context, int, int) (*column.Array, error) 
 // needed returns the files that a plan needs. n is nil if the query could not be bound.
 func (s *pruningTable) needed(n plan.Node) fileSet {
 	f := s.set
-	if f.all = len(s.files); n == nil {
+	f.all = len(s.files)
+	if n == nil {
 		return f
 	}
 	if chunks := plan.ReadChunks(n, s); len(chunks) < f.all {

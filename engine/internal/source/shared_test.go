@@ -37,7 +37,8 @@ func newRig(t *testing.T, o engine.Options) *rig {
 		Core(e).ShareFilesAlways()
 		for kind, serve := range Handlers(e) {
 			Core(e).Node.Handle(kind, func(ctx context.Context, request []byte, out func([]byte) error) error {
-				if r.before(i, kind); isPlan(kind) {
+				r.before(i, kind)
+				if isPlan(kind) {
 					r.scans[i].Add(1)
 				}
 				return serve(ctx, request, out)

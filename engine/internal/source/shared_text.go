@@ -54,7 +54,8 @@ func (c *Cache) layoutOf(ctx context.Context, s *sample, version uint64, all boo
 		return nil
 	}
 	l, o := &textLayout{version: version, size: in.size}, in.options
-	if o.Use = (&sor.Use{First: int(s.first)}); all {
+	o.Use = (&sor.Use{First: int(s.first)})
+	if all {
 		o.Sample = -1
 	}
 	l.schema, err = in.Schema(ctx, o)
@@ -123,7 +124,8 @@ func (t *textTable) ask(ctx context.Context, requests []surveyRequest) ([]byte, 
 	for i, m := range t.readers {
 		requests[i].ID = t.id
 		request, out := cluster.Encode(requests[i]), func(b []byte) error {
-			if answers[i] = append(answers[i], b...); string(b) == sor.ErrWider.Error() {
+			answers[i] = append(answers[i], b...)
+			if string(b) == sor.ErrWider.Error() {
 				return sor.ErrWider
 			}
 			return nil
@@ -177,7 +179,8 @@ func appendStats(b []byte, s column.Stats) []byte {
 		b = binary.AppendUvarint(b, uint64(n))
 	}
 	for _, v := range [...]column.Value{s.Min, s.Max} {
-		if b = codec.AppendFlag(b, v.Valid); v.Valid {
+		b = codec.AppendFlag(b, v.Valid)
+		if v.Valid {
 			b = function.AppendValue(b, v)
 		}
 	}
@@ -227,7 +230,8 @@ func (t *textTable) decideKinds(s *sample, report *sor.Report) {
 			}
 		}
 		d := report.Declaration(col)
-		if d.Order = cmp.Or(order, d.Order); t.fields[col].Type == column.String {
+		d.Order = cmp.Or(order, d.Order)
+		if t.fields[col].Type == column.String {
 			t.kinds.Set(col, d.Decide(all, all))
 		} else {
 			t.kinds.Set(col, collate.NewType(t.fields[col].Type, d.Kind).Kind)

@@ -67,7 +67,8 @@ func (s *stream) Stream(ctx context.Context, scan *plan.Scan, emit func(number, 
 	leaves := s.newLeafReader(cols)
 	o := s.readOptions(ctx, leaves.read)
 	o.Use.Shapeless = leaves.shapeless
-	if o.ChunkRows, o.Use.Borrows = streamRows, true; s.maxRows > 0 {
+	o.ChunkRows, o.Use.Borrows = streamRows, true
+	if s.maxRows > 0 {
 		o.Threads = 1 // so the query has seen all rows before the limit is reached
 	}
 	o.Use.Stopped = func(r *sor.Report) { s.report = r }
@@ -96,7 +97,8 @@ func (s *stream) Stream(ctx context.Context, scan *plan.Scan, emit func(number, 
 	if err == nil {
 		err = s.checkShapes(report)
 	}
-	if s.err = err; err == nil {
+	s.err = err
+	if err == nil {
 		s.report = report
 	}
 	return err
@@ -128,7 +130,8 @@ func (s *stream) add(seq, rows int, cols []int, arrays []*column.Array) error {
 	if s.maxRows > 0 && s.rows > s.maxRows {
 		return errScanLimit
 	}
-	if s.stats[seq] = stats; seq&(seq-1) == 0 && !s.sameKinds(cols) { // each check scans all chunks
+	s.stats[seq] = stats
+	if seq&(seq-1) == 0 && !s.sameKinds(cols) { // each check scans all chunks
 		return errSchemaChanged
 	}
 	s.rows += int64(rows)

@@ -139,7 +139,8 @@ func (t *textTable) parse(ctx context.Context, r int, cols []int) (arrays []*col
 		return nil, errIrregular
 	}
 	for i, a := range arrays {
-		if a.Transient = true; a.Layout >= column.Code8 && a.Layout <= column.Code32 {
+		a.Transient = true
+		if a.Layout >= column.Code8 && a.Layout <= column.Code32 {
 			a.Dict = dicts[cols[i]]
 		}
 	}

@@ -39,7 +39,8 @@ func (d *FS) set(name string, f *tempfile.File) {
 	if old := d.files[name]; old != nil {
 		_ = old.Close() // nothing in it is needed any more
 	}
-	if d.files[name] = f; f == nil {
+	d.files[name] = f
+	if f == nil {
 		delete(d.files, name)
 	}
 }

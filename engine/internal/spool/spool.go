@@ -86,13 +86,15 @@ func (w *Writer) Add(b *vector.Batch, parts []uint8) error {
 	for i := range w.columns {
 		to, v := &w.columns[i], b.Col(i)
 		if len(w.parts) == 0 {
-			if to.Reset(v.Type, 0); w.spool.keeps(v.Dict) {
+			to.Reset(v.Type, 0)
+			if w.spool.keeps(v.Dict) {
 				to.SetDict(v.Dict, 0)
 			}
 		}
 		w.bytes += appendTo(to, v)
 	}
-	if w.parts, w.bytes = append(w.parts, parts...), w.bytes+5*int64(len(parts)); w.bytes >= w.most {
+	w.parts, w.bytes = append(w.parts, parts...), w.bytes+5*int64(len(parts))
+	if w.bytes >= w.most {
 		return w.Flush()
 	}
 	return nil

@@ -83,7 +83,8 @@ func isStar(e ast.Expr) bool {
 func (b *binder) filtered(e *ast.Call, sc *scope) (*scope, error) {
 	cond := e.Filter
 	if sc.cell != nil && sc.over == nil {
-		if cond = sc.cell; e.Filter != nil {
+		cond = sc.cell
+		if e.Filter != nil {
 			cond = &ast.Logic{Span: e.Filter.Place(), Args: []ast.Expr{cond, e.Filter}}
 		}
 	}

@@ -55,7 +55,8 @@ func (p *parser) alter() (_ Statement, err error) {
 		} else {
 			parts[0], err = p.alteration(st.Table)
 		}
-		if st.Parts = append(st.Parts, parts...); err != nil {
+		st.Parts = append(st.Parts, parts...)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -76,7 +77,8 @@ func (p *parser) alteration(table Ref) (a Alteration, err error) {
 	case p.acceptWords("drop", "primary", "key"):
 		a = Alteration{Action: DropKey, Name: Ref{Pos: p.pos(p.i - 2)}, Primary: true}
 	case p.accept("drop"):
-		if a.Action = DropKey; !p.accept("constraint") {
+		a.Action = DropKey
+		if !p.accept("constraint") {
 			a.Action = DropColumn
 			p.accept("column")
 		}
@@ -157,7 +159,8 @@ func (p *parser) createKey() (_ Statement, err error) {
 	if st.Table, err = p.table(indexUsage); err != nil {
 		return nil, err
 	}
-	if p.acceptWords("using", "btree"); p.kind(p.i) != open {
+	p.acceptWords("using", "btree")
+	if p.kind(p.i) != open {
 		return nil, p.expected("columns in parentheses", indexUsage)
 	}
 	a.Text, a.Columns = "UNIQUE "+p.rest(p.i), p.keyColumns(p.i)
@@ -173,10 +176,12 @@ func (p *parser) createKey() (_ Statement, err error) {
 func (p *parser) dropIndex() (_ Statement, err error) {
 	st := &DropIndex{}
 	p.accept("concurrently")
-	if p.acceptWords("if", "exists"); p.i >= p.end || !p.isName(p.i) {
+	p.acceptWords("if", "exists")
+	if p.i >= p.end || !p.isName(p.i) {
 		return nil, p.expected("the name of an index", indexUsage)
 	}
-	if st.Name, _ = p.table(indexUsage); p.accept("on") {
+	st.Name, _ = p.table(indexUsage)
+	if p.accept("on") {
 		if st.Table, err = p.table(indexUsage); err != nil {
 			return nil, err
 		}

@@ -154,7 +154,8 @@ func (b *binder) bindChange() (*rel, error) {
 	}
 	at := make([]int, len(sources))
 	for k, i := range read {
-		if at[i] = k; i >= c.Width {
+		at[i] = k
+		if i >= c.Width {
 			i = add(sources[i], in.cols[i].name)
 		}
 		c.Returned = append(c.Returned, i)
@@ -252,7 +253,8 @@ func (b *binder) valueFor(e ast.Expr, col int, sc *scope) (x plan.Expr, err erro
 	}
 	b.longNumbers = literal && t.Of.IsNumber()
 	x, err = b.expr(e, sc)
-	if b.longNumbers = false; err != nil {
+	b.longNumbers = false
+	if err != nil {
 		return nil, err
 	}
 	if k := plan.KindOf(x); t.IsStruct() && k.IsStruct() && k.Members()[0].Name == collate.RowMember(0) { // a ROW has no names

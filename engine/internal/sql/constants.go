@@ -138,7 +138,8 @@ func (b *binder) inConstants(right []ast.Expr) (list []plan.Expr, toks []int, er
 	consts := make([]plan.Const, len(values))
 	list = make([]plan.Expr, len(values))
 	for i, v := range values {
-		if consts[i].Value = v; v.Type == column.String {
+		consts[i].Value = v
+		if v.Type == column.String {
 			consts[i].Kind = b.kindAt(toks[i])
 		}
 		list[i] = &consts[i]
@@ -166,7 +167,8 @@ func (b *binder) row(values []column.Value, i int, into collate.Schema) (err err
 			b.wantAt(at, into.Type(n-1))
 			b.longNumbers = into.Kinds.At(n - 1).Of.IsNumber()
 			*v, err = b.constantAt(at)
-			if b.longNumbers = false; err != nil {
+			b.longNumbers = false
+			if err != nil {
 				return err
 			}
 			if d, ok := b.duration(at); ok && into.Kinds.At(n-1).Of == column.Interval {

@@ -123,7 +123,8 @@ func (p *parser) copyOptions(usage string, set func(option) error) error {
 		case o.name == "csv":
 			o.name, o.value = "format", "csv"
 		case o.name != "header":
-			if p.accept("as"); p.i >= p.end {
+			p.accept("as")
+			if p.i >= p.end {
 				return p.expected("a value of option "+o.name, usage)
 			}
 			o.value, o.of = p.value(p.i), p.i
@@ -202,7 +203,8 @@ func (p *parser) partitionBy(st *Copy, o option) error {
 			return p.expected("a column", usage)
 		}
 		st.PartitionBy = append(st.PartitionBy, Ref{Name: p.value(p.i), Pos: int(p.toks[p.i].pos)})
-		if p.i++; p.acceptKind(closed) {
+		p.i++
+		if p.acceptKind(closed) {
 			return nil
 		}
 		if !p.acceptKind(comma) {

@@ -82,7 +82,8 @@ func (p *queryParser) copyStream() *CopyStream {
 	if !p.accept("stdin", "stdout") {
 		p.check(p.expected("STDIN or STDOUT", copyStreamUsage))
 	}
-	if p.copyStreamOptions(st); p.is(p.i, "where") {
+	p.copyStreamOptions(st)
+	if p.is(p.i, "where") {
 		p.fail(p.i, "", "COPY … WHERE is not supported")
 	}
 	return st
@@ -106,7 +107,8 @@ func (p *queryParser) copyStreamOptions(st *CopyStream) {
 		case !listed && (o.name == "csv" || o.name == "binary"):
 			o.name, o.value = "format", o.name
 		case !flag || listed && p.kind(p.i) != comma && p.kind(p.i) != closed:
-			if p.accept("as"); !p.isName(p.i) && p.kind(p.i) != stringLit && p.kind(p.i) != number {
+			p.accept("as")
+			if !p.isName(p.i) && p.kind(p.i) != stringLit && p.kind(p.i) != number {
 				p.check(p.expected("a value of option "+o.name, copyStreamUsage))
 			}
 			o.of, o.value = p.i, p.anyName().Name
@@ -114,7 +116,8 @@ func (p *queryParser) copyStreamOptions(st *CopyStream) {
 		if _, twice := given[o.name]; twice {
 			p.fail(o.at, "", "option %s is given twice", o.name)
 		}
-		if given[o.name] = o; listed && !p.acceptKind(comma) {
+		given[o.name] = o
+		if listed && !p.acceptKind(comma) {
 			p.expectKind(closed)
 			break
 		}
@@ -124,13 +127,15 @@ func (p *queryParser) copyStreamOptions(st *CopyStream) {
 			p.check(p.bad(o, "text, csv or binary", ""))
 		}
 	}
-	if st.Delimiter, st.Quote, st.Null = '\t', '"', `\N`; st.CSV {
+	st.Delimiter, st.Quote, st.Null = '\t', '"', `\N`
+	if st.CSV {
 		st.Delimiter, st.Null = ',', ""
 	}
 	for _, o := range slices.SortedFunc(maps.Values(given), func(a, b option) int { return a.at - b.at }) {
 		p.check(p.copyStreamOption(st, o))
 	}
-	switch st.Escape = cmp.Or(st.Escape, st.Quote); {
+	st.Escape = cmp.Or(st.Escape, st.Quote)
+	switch {
 	case !st.CSV && strings.ContainsRune(`\.abcdefghijklmnopqrstuvwxyz0123456789`, rune(st.Delimiter)), st.CSV && st.Delimiter == st.Quote:
 		p.fail(0, "", "%c cannot be the delimiter of this format", st.Delimiter)
 	case strings.ContainsAny(st.Null, "\r\n"+string(st.Delimiter)), st.CSV && strings.ContainsRune(st.Null, rune(st.Quote)):
@@ -161,7 +166,8 @@ func (p *parser) copyStreamOption(st *CopyStream, o option) (err error) {
 	case "format", "freeze":
 		fits = true
 	case "encoding":
-		if fits = true; !slices.Contains([]string{"utf8", "utf-8", "unicode"}, strings.ToLower(o.value)) {
+		fits = true
+		if !slices.Contains([]string{"utf8", "utf-8", "unicode"}, strings.ToLower(o.value)) {
 			err = p.bad(o, "UTF8", "")
 		}
 	case "null":
@@ -205,7 +211,8 @@ func (st *CopyStream) bind(b *binder) (*changedRows, error) {
 			t = st.Types[i]
 		}
 		sent.Add(f.Name, t)
-		if values[of[i]] = plan.NewColumn(i, f.Name, t); t == collate.Unknown {
+		values[of[i]] = plan.NewColumn(i, f.Name, t)
+		if t == collate.Unknown {
 			values[of[i]] = &plan.Const{Value: column.Null(f.Type)}
 		} else if st.Types != nil {
 			values[of[i]], err = b.assignable(values[of[i]], of[i], b.change.at)

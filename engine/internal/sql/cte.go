@@ -134,7 +134,8 @@ func reads(n plan.Node, w *plan.Working) bool {
 func recursion(first, next plan.Node, w *plan.Working, all bool) plan.Node {
 	n, types := &plan.Recursion{Working: w}, []column.Type(nil)
 	for _, c := range plan.ColumnsOf(w) {
-		if types = append(types, c.Type()); !all {
+		types = append(types, c.Type())
+		if !all {
 			n.Distinct = append(n.Distinct, plan.KeyOf(c))
 		}
 	}

@@ -42,16 +42,19 @@ func (p *parser) cursor(op string) (_ Statement, err error) {
 		}
 		return p.finish(st, cursorUsage)
 	case Close, Deallocate:
-		if p.accept("prepare"); p.accept("all") {
+		p.accept("prepare")
+		if p.accept("all") {
 			return p.finish(&Cursor{Op: op + " ALL"}, cursorUsage)
 		}
 	case Fetch, Move:
-		if p.accept("next", "forward"); p.accept("all") {
+		p.accept("next", "forward")
+		if p.accept("all") {
 			st.Count = math.MaxInt64
 		} else if n, err := strconv.ParseInt(p.raw(p.i), 10, 64); err == nil && n > 0 {
 			st.Count, p.i = n, p.i+1
 		}
-		if p.accept("from", "in"); p.i+1 < p.end {
+		p.accept("from", "in")
+		if p.i+1 < p.end {
 			e := p.errorf(p.i, "give the number of the next rows, and then the name of the cursor", "a cursor can only go forward, row by row")
 			e.Code = "55000"
 			return nil, e
@@ -60,10 +63,12 @@ func (p *parser) cursor(op string) (_ Statement, err error) {
 	if p.i >= p.end || !p.isName(p.i) || p.value(p.i) == "" {
 		return nil, p.expected("a name", cursorUsage)
 	}
-	if st.Name = strings.Clone(p.value(p.i)); p.kind(p.i) == word {
+	st.Name = strings.Clone(p.value(p.i))
+	if p.kind(p.i) == word {
 		st.Name = strings.ToLower(st.Name)
 	}
-	if p.i++; op != Declare {
+	p.i++
+	if op != Declare {
 		return p.finish(st, cursorUsage)
 	}
 	for p.accept("binary", "asensitive", "insensitive", "no", "scroll") {

@@ -58,7 +58,8 @@ func (p *parser) columnType() (collate.Type, error) {
 		t, p.i = intType, p.skip(p.i+1)
 	default:
 		c, next, err := p.parseCastType(p.i)
-		if t, p.i = c.t, next; err != nil {
+		t, p.i = c.t, next
+		if err != nil {
 			return t, err
 		}
 	}
@@ -171,7 +172,8 @@ func (p *parser) constraint(of Ref) Alteration {
 			break
 		}
 	}
-	switch a.Text = p.between(from, p.i); {
+	a.Text = p.between(from, p.i)
+	switch {
 	case p.is(p.i-2, "not") && p.is(p.i-1, "enforced"):
 	case p.is(first, "not") && p.is(first+1, "null"):
 		a.Action, a.Name = SetNotNull, of
@@ -220,7 +222,8 @@ func (p *parser) tableOptions(reset bool, usage string) (all []Alteration, err e
 			o.value = ""
 		case o.name == "constraints":
 			on, err := p.flag(o, "")
-			if o.value = strconv.FormatBool(on); err != nil {
+			o.value = strconv.FormatBool(on)
+			if err != nil {
 				return err
 			}
 		}

@@ -56,7 +56,8 @@ func (s *Splitter) read(text string, last bool) escapeMode {
 	switch {
 	case e.invalid:
 	case p.invalid || last && !complete(p) || s.refute(text, last):
-		if e.read(text, s.Shell); !e.invalid {
+		e.read(text, s.Shell)
+		if !e.invalid {
 			return escapeMode{end: e.pos, escapes: true}
 		}
 	case !complete(p): // more lines may close the string

@@ -151,7 +151,8 @@ func (b *binder) logic(e *ast.Logic, sc *scope) (plan.Expr, error) {
 		} else if err == nil {
 			x, err = b.asCondition(x, arg)
 		}
-		if conds = append(conds, x); err == nil {
+		conds = append(conds, x)
+		if err == nil {
 			continue
 		}
 		if bound, ok := err.(*Error); ok && strings.Contains(bound.Msg, "STRING is not a condition") && b.isOp(opAfter(e.Args[max(i-1, 0)]), "||") {

@@ -57,11 +57,13 @@ func (p *parser) fileOption(all fileOptions, given option) (known bool, err erro
 	case "header":
 		var with bool
 		with, err = p.flag(given, "")
-		if o.Header = sor.NoHeader; with {
+		o.Header = sor.NoHeader
+		if with {
 			o.Header = sor.WithHeader
 		}
 	case "quote":
-		if o.CSV.Quote = given.value; given.value == "" || value == sor.NoQuote {
+		o.CSV.Quote = given.value
+		if given.value == "" || value == sor.NoQuote {
 			o.CSV.Quote = sor.NoQuote
 		}
 		err = p.csvOption(o, given, "one character, or none")
@@ -129,7 +131,8 @@ func (p *parser) fileOption(all fileOptions, given option) (known bool, err erro
 			"null": func() { o.OnMismatch = sor.MismatchNull }, "skip": func() { o.OnMismatch = sor.MismatchSkip }, "fail": func() { o.OnMismatch = sor.MismatchFail },
 		})
 	case "sample", "sample_size":
-		if o.Sample = -1; value != "all" && value != "-1" {
+		o.Sample = -1
+		if value != "all" && value != "-1" {
 			n, err := p.count(given, 1)
 			if err != nil {
 				return true, p.bad(given, "a number of rows or all", "")

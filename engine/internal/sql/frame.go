@@ -19,7 +19,8 @@ func (b *binder) frame(o *over, w *ast.Window, sc *scope) error {
 	if f.From.Side > f.To.Side || f.From == (ast.Bound{Side: 1}) || f.To == (ast.Bound{Side: -1}) {
 		return b.errorf(f.Lo, "", "the frame ends before it begins")
 	}
-	if o.frame.Exclude = plan.Exclusion(slices.Index(plan.Exclusions, f.Exclude)); f.Unit == "ROWS" {
+	o.frame.Exclude = plan.Exclusion(slices.Index(plan.Exclusions, f.Exclude))
+	if f.Unit == "ROWS" {
 		o.frame.Unit = plan.ByRows
 	}
 	bounds := []*plan.Bound{&o.frame.From, &o.frame.To}
@@ -35,7 +36,8 @@ func (b *binder) frame(o *over, w *ast.Window, sc *scope) error {
 		default:
 			key, bounds[i].Value, err = b.rangeBound(w.Order[0], written, sc)
 		}
-		if bounds[i].Offset = int64(written.Side) * min(n, plan.Unbounded); err != nil {
+		bounds[i].Offset = int64(written.Side) * min(n, plan.Unbounded)
+		if err != nil {
 			return err
 		}
 	}
@@ -95,7 +97,8 @@ func (b *binder) rangeBound(k *ast.Key, bound ast.Bound, sc *scope) (key, value 
 	if key = plan.AsNumber(key); key.Type() == column.Bool || interval != (key.Type() == column.String) && plan.KindOf(key).Of != column.Date {
 		return nil, nil, b.errorf(at, "", "RANGE needs a number as the distance between numbers, and an INTERVAL between times")
 	}
-	if err = nil; key.Type() == column.String {
+	err = nil
+	if key.Type() == column.String {
 		value = b.farTime(key, sign, bound.X, sc)
 	}
 	if value == nil {
@@ -136,7 +139,8 @@ func (b *binder) moved(written ast.Expr, key plan.Expr, sign string, by ast.Expr
 		if err != nil {
 			return nil, err
 		}
-		if zero = column.IntValue(0); v.Type == column.Float {
+		zero = column.IntValue(0)
+		if v.Type == column.Float {
 			by = &ast.Value{Span: at, Value: v}
 		}
 	}

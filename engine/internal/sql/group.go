@@ -97,7 +97,8 @@ func has[T plan.Expr](e plan.Expr) bool {
 func (s *selectBinder) overGroups(e plan.Expr, a *aggregates) (plan.Expr, error) {
 	if i := a.keyIndex.Expr(a.keys, e); i >= 0 {
 		c := plan.ColumnFor(e, i, a.names[i])
-		if c.Null = plan.IsAlwaysNull(e); len(a.sets) > 1 { // a UNION with NULLs
+		c.Null = plan.IsAlwaysNull(e)
+		if len(a.sets) > 1 { // a UNION with NULLs
 			c.Kind = c.Kind.Computed()
 		}
 		return c, nil

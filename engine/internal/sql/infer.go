@@ -356,7 +356,8 @@ func (b *binder) inferByOverload(f *function.Func, args []ast.Expr, sc *scope) {
 	types, open := make([]column.Type, len(args)), make([]bool, len(args))
 	for i, e := range args {
 		t, ok := b.typeOf(sc, e)
-		if types[i], open[i] = t.Storage, !ok; !ok {
+		types[i], open[i] = t.Storage, !ok
+		if !ok {
 			types[i] = column.String
 		} else if t.Of.IsNumber() && f.Class == "numeric" {
 			types[i] = t.NumberType()

@@ -38,7 +38,8 @@ func (p *queryParser) insert(c *Change) {
 	if !p.startsQuery(p.i+1) && p.kind(p.i+1) != open {
 		in.columns = p.columnNames()
 	}
-	switch in.overriding = p.acceptWords("overriding", "system", "value"); {
+	in.overriding = p.acceptWords("overriding", "system", "value")
+	switch {
 	case p.accept("values", "value"):
 		in.rows = p.rows()
 	case p.i < p.end && (p.startsQuery(p.i) || p.kind(p.i) == open):
@@ -148,7 +149,8 @@ func (in *insert) bind(b *binder) (*changedRows, error) {
 		if r.cols[i].null {
 			x = &plan.Const{Value: column.Null(x.Type())}
 		}
-		if values[of[i]] = x; in.query != nil {
+		values[of[i]] = x
+		if in.query != nil {
 			if values[of[i]], err = b.assignable(x, of[i], b.change.at); err != nil {
 				return nil, err
 			}
@@ -185,7 +187,8 @@ func (b *binder) insertedRows(rows []row, of []int) (*rel, error) {
 			return nil, b.ctx.Err()
 		}
 		var err error
-		if v.Rows[i] = make([]column.Value, len(of)); r.exprs == nil {
+		v.Rows[i] = make([]column.Value, len(of))
+		if r.exprs == nil {
 			err = b.row(v.Rows[i], r.at, into)
 		} else if len(r.exprs) != len(of) {
 			err = b.errorf(r.at, "", "a row has %s, for %s", count(len(r.exprs), "value"), count(len(of), "column"))

@@ -149,7 +149,8 @@ func takesLength(f *function.Aggregate, x plan.Expr) bool {
 func (b *binder) aggregateLengths(g plan.Agg, tok int, sc *scope) (_ plan.Expr, err error) {
 	x, kind := g.Args[0], plan.KindOf(g.Args[0])
 	of := func(part string) (result plan.Expr) {
-		if g.Args = []plan.Expr{plan.IntervalPart(x, part)}; err == nil {
+		g.Args = []plan.Expr{plan.IntervalPart(x, part)}
+		if err == nil {
 			result, err = b.addAggregate(g, tok, sc)
 		}
 		if err != nil {

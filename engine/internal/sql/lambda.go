@@ -191,7 +191,8 @@ func (b *binder) reduce(f *function.Func, e *ast.Lambda, list plan.Expr, first [
 			x, err := l.Call(f, t, list, plan.WithKind(plan.Convert(body, t.Storage), t.Kind))
 			return x, b.at(e.Lo, err)
 		}
-		if t = wider; round == 3 {
+		t = wider
+		if round == 3 {
 			return nil, b.errorf(e.Lo, "", "the lambda returns another type for each element, and needs a cast")
 		}
 	}
@@ -266,7 +267,8 @@ func constantElements(list plan.Expr, t collate.Type) (values []plan.Expr) {
 	}
 	parts, ok := nested.Elements(nil, v.Str)
 	var all vector.Vec
-	if nested.Decode(&all, parts, &t); err != nil || !ok || len(all.Lost) > 0 {
+	nested.Decode(&all, parts, &t)
+	if err != nil || !ok || len(all.Lost) > 0 {
 		return nil
 	}
 	for i := range parts {

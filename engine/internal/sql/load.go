@@ -62,7 +62,8 @@ func (p *parser) loadColumns(o *sor.Options) ([]sor.Column, error) {
 			if err != nil {
 				return nil, err
 			}
-			if c.Type, c.Typed, p.i = t.t.Storage, true, next; t.t.Of == column.Decimal || t.t.IsNested() {
+			c.Type, c.Typed, p.i = t.t.Storage, true, next
+			if t.t.Of == column.Decimal || t.t.IsNested() {
 				if o.Logical == nil {
 					o.Logical = map[string]string{}
 				}

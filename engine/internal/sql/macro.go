@@ -61,7 +61,8 @@ func (p *queryParser) createMacro(m *CreateMacro) *CreateMacro {
 	if i := slices.IndexFunc(p.toks, func(t token) bool { return t.kind == param }); i >= 0 {
 		p.fail(i, "", "a macro cannot have the parameters of a statement")
 	}
-	if p.expectWord("as"); p.acceptWords("table") {
+	p.expectWord("as")
+	if p.acceptWords("table") {
 		m.Query.body = p.query()
 	} else {
 		p.expr(&m.expr)

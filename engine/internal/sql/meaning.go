@@ -93,7 +93,8 @@ func (b *binder) arguments(f *function.Func, at int, args []plan.Expr) ([]plan.E
 		}
 	case "CONCAT", "CONCAT_WS":
 		for i, x := range args {
-			if args[i] = asText(x); x.Type() == column.Bool && f.Name == "CONCAT_WS" {
+			args[i] = asText(x)
+			if x.Type() == column.Bool && f.Name == "CONCAT_WS" {
 				args[i], _ = plan.NewCall("LEFT", args[i], intConst(1))
 			}
 		}

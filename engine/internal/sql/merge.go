@@ -76,7 +76,8 @@ func (p *queryParser) branch() *branch {
 	if p.accept("and") {
 		p.expr(&w.cond)
 	}
-	switch p.require("THEN", mergeUsage); {
+	p.require("THEN", mergeUsage)
+	switch {
 	case p.acceptWords("do", "nothing"):
 	case w.when == onlySource:
 		p.require("INSERT", mergeUsage)
@@ -85,7 +86,8 @@ func (p *queryParser) branch() *branch {
 			break
 		}
 		w.insert.columns = p.columnNames()
-		if w.overriding = p.acceptWords("overriding", "system", "value"); w.insert.columns == nil && p.acceptWords("default", "values") {
+		w.overriding = p.acceptWords("overriding", "system", "value")
+		if w.insert.columns == nil && p.acceptWords("default", "values") {
 			break
 		}
 		p.require("VALUES", mergeUsage)
@@ -191,7 +193,8 @@ func (b *binder) branch(w *branch, cols []scopeCol) (a action, unchanged []bool,
 			sc.cols[i].table, sc.cols[i].hidden = "", true
 		}
 	}
-	if a = (action{when: w.when, acts: w.deletes || w.set != nil || w.insert != nil}); w.cond != nil {
+	a = (action{when: w.when, acts: w.deletes || w.set != nil || w.insert != nil})
+	if w.cond != nil {
 		a.cond, err = b.cond(w.cond, sc)
 	}
 	switch {
@@ -260,7 +263,8 @@ func (b *binder) merged(j *plan.Join, cols []scopeCol, actions []action) *change
 	}
 	n := withColumn(j.Narrowed(), chosen.expr(column.Int))
 	number := plan.ColumnsOf(n)[len(n.Exprs)-1]
-	if rows.from = (&rel{node: n, cols: cols}); choices[matched].last == nil || slices.ContainsFunc(actions, func(a action) bool { return !a.acts || a.cond != nil }) {
+	rows.from = (&rel{node: n, cols: cols})
+	if choices[matched].last == nil || slices.ContainsFunc(actions, func(a action) bool { return !a.acts || a.cond != nil }) {
 		rows.from.node = &plan.Filter{Input: n, Cond: &plan.IsNull{X: number, Negate: true}}
 	}
 
@@ -273,8 +277,11 @@ func (b *binder) merged(j *plan.Join, cols []scopeCol, actions []action) *change
 		if a.values != nil {
 			writes.prepend(taken, yes)
 			rows.onlyDeletes = false
-		} else if writes.prepend(taken, no); b.change.returning != nil {
-			a.values = columnsOf(cols, 0, width)
+		} else {
+			writes.prepend(taken, no)
+			if b.change.returning != nil {
+				a.values = columnsOf(cols, 0, width)
+			}
 		}
 		for col, x := range a.values {
 			values[col].prepend(taken, guardSubqueries(taken, x))

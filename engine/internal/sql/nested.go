@@ -91,7 +91,8 @@ func (b *binder) packed(e *ast.Call, sc *scope) (plan.Expr, error) {
 		if err != nil {
 			return nil, err
 		}
-		if args = args[1:]; !plan.KindOf(x).IsStruct() {
+		args = args[1:]
+		if !plan.KindOf(x).IsStruct() {
 			return nil, b.errorf(e.Lo, "", "STRUCT_INSERT needs a STRUCT, not %s", plan.TypeOf(x).Brief())
 		}
 		*b.allMembers = true

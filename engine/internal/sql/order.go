@@ -64,7 +64,8 @@ func (s *selectBinder) orderKey(k orderKey, e ast.Expr, clause string, sc *scope
 	if k.item < 0 {
 		if _, name := ast.Bare(e).(*ast.Name); !name { // as in GROUP BY and HAVING, columns come before aliases
 			defer func(o aliasOrder) { sc.order = o }(sc.order)
-			if sc.order = columnFirst; s.aggs.grouped {
+			sc.order = columnFirst
+			if s.aggs.grouped {
 				sc.order = keyFirst
 			}
 		}

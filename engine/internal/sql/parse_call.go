@@ -29,7 +29,8 @@ func (p *queryParser) call(first ...ast.Expr) *ast.Call {
 	if p.kind(p.i) != closed && !(window && p.is(p.i, "order") && p.is(p.i+1, "by")) || c.Distinct {
 		p.arguments(c)
 	}
-	if p.nulls(c); aggregate || window {
+	p.nulls(c)
+	if aggregate || window {
 		c.Order = p.orderBy()
 		p.nulls(c)
 	}
@@ -81,7 +82,8 @@ func (p *queryParser) nulls(c *ast.Call) {
 
 // withinGroup reads the (ORDER BY x) of the call at token lo.
 func (p *queryParser) withinGroup(c *ast.Call, lo int) {
-	if p.i++; c.Args == nil && p.acceptWords("order", "by") { // MODE() WITHIN GROUP (ORDER BY x) is MODE(x)
+	p.i++
+	if c.Args == nil && p.acceptWords("order", "by") { // MODE() WITHIN GROUP (ORDER BY x) is MODE(x)
 		p.exprs(&c.Args)
 	} else if c.Order = p.orderBy(); c.Order == nil {
 		p.fail(lo, "write "+c.Name+"(p) WITHIN GROUP (ORDER BY x)", "%s needs an expression after ORDER BY", c.Name)
@@ -154,7 +156,8 @@ func (p *queryParser) window() *ast.Window {
 	if p.acceptWords("partition", "by") {
 		p.exprs(&w.Partition)
 	}
-	if w.Order = p.orderBy(); p.peekWord("rows", "range", "groups") {
+	w.Order = p.orderBy()
+	if p.peekWord("rows", "range", "groups") {
 		w.Frame = p.frame()
 	}
 	if !p.acceptKind(closed) {
@@ -167,7 +170,8 @@ func (p *queryParser) frame() *ast.Frame {
 	lo := p.i
 	f := &ast.Frame{Unit: p.upper()}
 	between := p.acceptWords("between")
-	if p.bound(&f.From); between {
+	p.bound(&f.From)
+	if between {
 		p.expectWord("and")
 		p.bound(&f.To)
 	}
@@ -191,7 +195,8 @@ func (p *queryParser) bound(b *ast.Bound) {
 	if !p.acceptWords("unbounded") {
 		p.expr(&b.X)
 	}
-	if b.Side = -1; !p.acceptWords("preceding") {
+	b.Side = -1
+	if !p.acceptWords("preceding") {
 		b.Side = 1
 		p.expectWord("following")
 	}

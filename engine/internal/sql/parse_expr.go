@@ -55,7 +55,8 @@ func (p *queryParser) infix() bool {
 			return true
 		}
 		if p.peekWord("not") {
-			if p.operator("not", 1); !p.peekWord("in", "like", "ilike", "regexp", "rlike", "between") {
+			p.operator("not", 1)
+			if !p.peekWord("in", "like", "ilike", "regexp", "rlike", "between") {
 				p.unexpected("")
 			}
 		}
@@ -80,7 +81,8 @@ func (p *queryParser) infix() bool {
 				p.operator("<=>", n+2)
 				return true
 			}
-			if p.operator(text+p.raw(p.i+n), n); !p.accept("null", "true", "false") {
+			p.operator(text+p.raw(p.i+n), n)
+			if !p.accept("null", "true", "false") {
 				p.unexpected("")
 			}
 		default:
@@ -163,7 +165,8 @@ func (p *queryParser) operand() ast.Expr {
 		case p.isOp(at, "#>"), p.isOp(at, "#>>"):
 			p.i++
 			steps := p.primary()
-			if typ := p.i + 1; p.isOp(p.i, "::") {
+			typ := p.i + 1
+			if p.isOp(p.i, "::") {
 				p.castType()
 				steps = &ast.Cast{Span: p.span(at + 1), X: steps, Type: typ}
 			}
@@ -233,7 +236,8 @@ func (p *queryParser) primary() ast.Expr {
 		return p.call()
 	}
 	n := p.qualified()
-	if last := len(n.Qualifiers) - 1; p.kind(p.i) == open { // x.f()
+	last := len(n.Qualifiers) - 1
+	if p.kind(p.i) == open { // x.f()
 		p.i -= 2
 		n = &ast.Name{Span: p.span(lo), Name: n.Qualifiers[last], Qualifiers: append([]string(nil), n.Qualifiers[:last]...)}
 	}
@@ -346,7 +350,8 @@ func (p *queryParser) keyword() ast.Expr {
 
 func (p *queryParser) caseExpr() *ast.Case {
 	c, lo := &ast.Case{}, p.i
-	if p.i++; !p.peekWord("when") {
+	p.i++
+	if !p.peekWord("when") {
 		p.expr(&c.X)
 	}
 	p.expectWord("when")
@@ -371,7 +376,8 @@ func (p *queryParser) interval() ast.Expr {
 		p.i += 2
 	case p.startsInterval(lo):
 		p.i++
-		if p.expr(&v.X); p.isReserved(p.i) {
+		p.expr(&v.X)
+		if p.isReserved(p.i) {
 			p.unexpected("")
 		}
 		p.name()
@@ -386,11 +392,13 @@ func (p *queryParser) cast() *ast.Cast {
 	c := &ast.Cast{Span: ast.Span{Lo: p.i, Hi: p.mate(p.i + 1)}}
 	name := p.upper()
 	p.i++
-	if p.expr(&c.X); !p.peekWord("as") && (name != "CONVERT" || p.kind(p.i) != comma) {
+	p.expr(&c.X)
+	if !p.peekWord("as") && (name != "CONVERT" || p.kind(p.i) != comma) {
 		p.fail(c.Hi, "write CAST(x AS type); "+typesHint, "%s needs a type", name)
 	}
 	c.Type = p.i + 1
-	if p.castType(); !p.acceptKind(closed) {
+	p.castType()
+	if !p.acceptKind(closed) {
 		p.fail(p.i, typesHint, "unexpected %s after the type", p.raw(p.i))
 	}
 	return c

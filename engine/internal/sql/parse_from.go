@@ -39,7 +39,8 @@ func (p *queryParser) joined() ast.Node {
 	for p.usingSample(); p.i < p.end && p.joinWord(p.i) >= 0; p.usingSample() {
 		kind := p.joinKind()
 		j, t := p.newJoin(left), joinTypes[kind]
-		if j.Kind = kind; t.needsCondition() {
+		j.Kind = kind
+		if t.needsCondition() {
 			j.Right = p.joined() // a LEFT JOIN b JOIN c ON … ON …
 		} else {
 			j.Right = p.table()
@@ -88,7 +89,8 @@ func (p *queryParser) table() ast.Node {
 		t.Of = p.inParens()
 	case p.acceptKind(open):
 		inner := p.from()
-		if p.expectKind(closed); !p.isPivot(p.i) {
+		p.expectKind(closed)
+		if !p.isPivot(p.i) {
 			return inner
 		}
 		t.Of = p.pivotOf(inner)
@@ -166,7 +168,8 @@ func (p *queryParser) reader(t *ast.Source) {
 	switch more := p.kind(next) == comma; {
 	case p.kind(p.i) == word && p.kind(p.i+1) != dot: // a parameter of a macro, or a function
 		c := &ast.Call{Span: ast.Span{Lo: p.i - 2, Hi: end}, Name: name}
-		if p.appendExpr(&c.Args); p.i != end {
+		p.appendExpr(&c.Args)
+		if p.i != end {
 			p.expectKind(comma)
 			p.check(p.readOptions(t, name, p.i, end))
 		}
@@ -208,7 +211,8 @@ func (p *queryParser) usingSample() {
 	if p.current == nil || !p.acceptWords("using", "sample") {
 		return
 	}
-	if p.current.Sample = p.sample(p.current.Sample); p.isName(p.i) && !p.startsClause(p.i) && !p.peekWord("select") {
+	p.current.Sample = p.sample(p.current.Sample)
+	if p.isName(p.i) && !p.startsClause(p.i) && !p.peekWord("select") {
 		p.fail(p.i, sampleHint, "unexpected %s", p.raw(p.i))
 	}
 }

@@ -102,7 +102,8 @@ func (p *queryParser) comprehension(span ast.Span) ast.Expr {
 	p.expectWord("in")
 	from := &ast.Paren{Span: span}
 	c.Args[0] = from
-	if p.expr(&from.X); p.acceptWords("if") {
+	p.expr(&from.X)
+	if p.acceptWords("if") {
 		if len(each.Params) > 1 {
 			p.fail(p.i-1, "", "a comprehension cannot have both an index and IF")
 		}
@@ -127,7 +128,8 @@ func (p *queryParser) braces(lo int) *ast.Struct {
 			s.Keys = append(s.Keys, p.name())
 		}
 		p.expectKind(colon)
-		if p.appendExpr(&s.Values); !p.acceptKind(comma) {
+		p.appendExpr(&s.Values)
+		if !p.acceptKind(comma) {
 			break
 		}
 	}
@@ -154,7 +156,8 @@ func (p *queryParser) argument(c *ast.Call) {
 		if !inside && p.isName(lo+1) {
 			p.i++ // LAMBDA
 		}
-		if f.Params = p.lambdaNames(); inside {
+		f.Params = p.lambdaNames()
+		if inside {
 			p.expectKind(closed)
 		}
 		p.i++

@@ -50,7 +50,8 @@ func (s slot) set(x ast.Expr) {
 // complete ends the expression whose parts begin at start.
 func (p *queryParser) complete(start int, to slot) {
 	parts := p.parts[start:]
-	if p.parts = p.parts[:start]; len(parts) == 1 {
+	p.parts = p.parts[:start]
+	if len(parts) == 1 {
 		to.set(parts[0].operand)
 		return
 	}
@@ -58,7 +59,8 @@ func (p *queryParser) complete(start int, to slot) {
 		p.out = append(make([]byte, 0, 128), "select"...)
 	}
 	for _, x := range append(parts, part{text: ",", tok: p.i}) {
-		if p.out = append(append(p.out, ' '), x.text...); x.operand != nil {
+		p.out = append(append(p.out, ' '), x.text...)
+		if x.operand != nil {
 			p.out = strconv.AppendInt(p.out, int64(len(p.nodes)), 10)
 			p.nodes = append(p.nodes, x.operand)
 		}

@@ -80,7 +80,8 @@ func (p *queryParser) pivotKey(v *ast.Pivot) {
 	}
 	k := &ast.PivotKey{}
 	v.Keys = append(v.Keys, k)
-	if p.upTo(p.next(p.i, "in"), func() { p.expr(&k.X) }); !p.acceptWords("in") {
+	p.upTo(p.next(p.i, "in"), func() { p.expr(&k.X) })
+	if !p.acceptWords("in") {
 		return
 	}
 	if p.isQuery(p.i, true) {
@@ -92,7 +93,8 @@ func (p *queryParser) pivotKey(v *ast.Pivot) {
 	}
 	p.each(func() {
 		it := &ast.Item{}
-		if p.expr(&it.X); p.peekWord("as") {
+		p.expr(&it.X)
+		if p.peekWord("as") {
 			it.Alias = p.alias()
 		}
 		k.Values = append(k.Values, it)
@@ -114,7 +116,8 @@ func (p *queryParser) unpivot() *ast.Unpivot {
 	need(p.i < p.end && !p.peekWord("on"))
 	v.From = p.joined()
 	need(p.acceptWords("on") && p.i < p.end && !p.peekWord("into"))
-	if p.upTo(p.next(p.i, "into"), func() { v.Columns = p.items() }); p.acceptWords("into", "name") {
+	p.upTo(p.next(p.i, "into"), func() { v.Columns = p.items() })
+	if p.acceptWords("into", "name") {
 		v.Name = p.newName()
 		need(p.accept("value", "values"))
 		v.Values = p.newNames()
@@ -138,7 +141,8 @@ func (p *queryParser) unpivotOf(table ast.Node) *ast.Query {
 	v.Values = p.newNames()
 	need(p.acceptWords("for"))
 	names := p.newNames()
-	if v.Name = names[0]; len(names) > 1 {
+	v.Name = names[0]
+	if len(names) > 1 {
 		p.fail(names[1].Lo, "", "UNPIVOT has only one column for the names")
 	}
 	need(p.acceptWords("in") && p.acceptKind(open) && p.kind(p.i) != closed)
@@ -160,7 +164,8 @@ func (p *queryParser) newName() *ast.Name {
 // newNames reads names of new columns, with or without parentheses around them.
 func (p *queryParser) newNames() (names []*ast.Name) {
 	inside := p.acceptKind(open)
-	if p.each(func() { names = append(names, p.newName()) }); inside {
+	p.each(func() { names = append(names, p.newName()) })
+	if inside {
 		p.expectKind(closed)
 	}
 	return names

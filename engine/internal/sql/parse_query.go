@@ -12,7 +12,8 @@ import (
 func (p *queryParser) query() *ast.Query {
 	defer func(w *ast.With, s *ast.Select, c *ast.Call) { p.with, p.current, p.columns = w, s, c }(p.with, p.current, p.columns)
 	q, lo := &ast.Query{}, p.i
-	if p.current = nil; p.acceptWords("with") {
+	p.current = nil
+	if p.acceptWords("with") {
 		q.With = p.withClause()
 	}
 	q.Body = p.set(false, func() ast.Node { return p.set(true, p.term) })
@@ -125,7 +126,8 @@ func (p *queryParser) term() ast.Node {
 // selectBody reads SELECT …, FROM t [SELECT …] or VALUES …, up to ORDER BY.
 func (p *queryParser) selectBody() *ast.Select {
 	s, lo := &ast.Select{}, p.i
-	if p.current = s; p.accept("values") {
+	p.current = s
+	if p.accept("values") {
 		v := &ast.Values{}
 		p.exprs(&v.Rows)
 		v.Span, s.From = p.span(lo), v
@@ -140,16 +142,20 @@ func (p *queryParser) selectBody() *ast.Select {
 	if s.From == nil && p.accept("from") {
 		s.From = p.from()
 	}
-	if p.usingSample(); p.acceptWords("where") {
+	p.usingSample()
+	if p.acceptWords("where") {
 		p.expr(&s.Where)
 	}
-	if p.usingSample(); p.acceptWords("group", "by") {
+	p.usingSample()
+	if p.acceptWords("group", "by") {
 		p.groupBy(s)
 	}
-	if p.usingSample(); p.acceptWords("having") {
+	p.usingSample()
+	if p.acceptWords("having") {
 		p.expr(&s.Having)
 	}
-	if p.windowClause(s); p.acceptWords("qualify") {
+	p.windowClause(s)
+	if p.acceptWords("qualify") {
 		p.expr(&s.Qualify)
 		p.windowClause(s)
 	}
@@ -191,7 +197,8 @@ func (p *queryParser) groupBy(s *ast.Select) {
 		rollup := &ast.Call{Span: ast.Span{Lo: end + 1, Hi: end + 1}, Name: "ROLLUP"}
 		s.Group, keys = []ast.Expr{rollup}, &rollup.Args
 	}
-	if p.exprs(keys); keys != &s.Group {
+	p.exprs(keys)
+	if keys != &s.Group {
 		p.acceptWords("with", "rollup")
 	}
 }
@@ -201,14 +208,16 @@ func (p *queryParser) items() (all []*ast.Item) {
 	p.each(func() {
 		defer func(c *ast.Call) { p.columns = c }(p.columns)
 		it := &ast.Item{}
-		if all = append(all, it); !p.startsStar(p.i) {
+		all = append(all, it)
+		if !p.startsStar(p.i) {
 			p.columns = nil
 			p.expr(&it.X)
 			it.Alias, it.Columns = p.alias(), p.columns
 			return
 		}
 		star := p.star()
-		if it.X = star; star.Changes != nil && p.alias() != nil {
+		it.X = star
+		if star.Changes != nil && p.alias() != nil {
 			p.fail(p.i-1, "write * RENAME (a AS b)", "%s cannot be the name of several columns", p.value(p.i-1))
 		}
 	})
@@ -285,7 +294,8 @@ func (p *queryParser) limit() (l *ast.Limit) {
 				seen[true] = true
 			}
 		}
-		if p.accept("row", "rows"); p.peekWord("with") {
+		p.accept("row", "rows")
+		if p.peekWord("with") {
 			p.fail(p.i, "", "WITH TIES is not supported")
 		}
 		p.accept("only")

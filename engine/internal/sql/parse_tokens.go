@@ -34,7 +34,8 @@ func parseTokens[T any](s *source, lo, hi int, read func(*queryParser) T) (resul
 		}
 	}()
 	p := &queryParser{parser: parser{source: s, i: lo, end: hi}}
-	if result = read(p); p.i < hi {
+	result = read(p)
+	if p.i < hi {
 		p.unexpected("")
 	}
 	p.parseOperators()

@@ -48,8 +48,10 @@ func (s *source) parseMembers(lo int) (t collate.Type, next int, err error) {
 	isMap, end, seen := s.is(lo, "map"), s.mate(lo+1), map[string]bool{}
 	for next = lo + 1; next < end; {
 		var m collate.Member
-		if next++; !isMap {
-			if m.Name = s.value(next); !s.isName(next) && s.kind(next) != stringLit {
+		next++
+		if !isMap {
+			m.Name = s.value(next)
+			if !s.isName(next) && s.kind(next) != stringLit {
 				return t, next, s.errorf(next, "", "a member of a STRUCT needs a name and a type")
 			}
 			if seen[m.Name] {
@@ -61,7 +63,8 @@ func (s *source) parseMembers(lo int) (t collate.Type, next int, err error) {
 		if m.Type, next, err = s.parseType(next); err != nil {
 			return t, next, err
 		}
-		if members = append(members, m); next < end && s.kind(next) != comma {
+		members = append(members, m)
+		if next < end && s.kind(next) != comma {
 			return t, next, s.errorf(next, "", "expected , or ) in %s, not %s", strings.ToUpper(s.raw(lo)), s.raw(next))
 		}
 	}

@@ -40,7 +40,8 @@ func (b *binder) dotted(sc *scope, n *ast.Name) (plan.Expr, error) {
 	x, err := first(used)
 	sc.order = order
 	if _, ambiguous := sc.find("", names[0]); used == 1 && !ambiguous && (err != nil || sc.hasTable(names[0]) && !plan.KindOf(x).IsNested()) {
-		if used = 2; sc.hasTable(names[1]) {
+		used = 2
+		if sc.hasTable(names[1]) {
 			used = len(names)
 		}
 		x, err = first(used) // its error
@@ -105,7 +106,8 @@ func (b *binder) findMember(t collate.Type, name string, at int) (collate.Member
 		if m.Name == name {
 			return m, nil
 		}
-		if names = append(names, m.Name); strings.EqualFold(m.Name, name) {
+		names = append(names, m.Name)
+		if strings.EqualFold(m.Name, name) {
 			found = append(found, m)
 		}
 	}

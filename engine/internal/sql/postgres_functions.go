@@ -203,11 +203,13 @@ func (b *binder) jsonPath(json, steps ast.Expr, text bool, sc *scope) (plan.Expr
 		key := jsontext.Step{Key: jsontext.Text(step)}
 		n, err := strconv.ParseInt(key.Key, 10, 64)
 		for i, path := range paths {
-			if paths[i] = append(path, key); err == nil { // a number may be either
+			paths[i] = append(path, key)
+			if err == nil { // a number may be either
 				paths = append(paths, append(slices.Clone(path), jsontext.Step{Index: n, Array: true}))
 			}
 		}
-		if v.Valid = v.Valid && step != "null"; len(paths) > 32 {
+		v.Valid = v.Valid && step != "null"
+		if len(paths) > 32 {
 			return nil, b.errorf(start(steps), "", "a path can have at most five numbers")
 		}
 	}
@@ -219,7 +221,8 @@ func (b *binder) jsonPath(json, steps ast.Expr, text bool, sc *scope) (plan.Expr
 			return nil, err
 		}
 	}
-	if *b.varies = *b.varies || len(b.params) > 0; len(parts) == 1 {
+	*b.varies = *b.varies || len(b.params) > 0
+	if len(parts) == 1 {
 		return parts[0], nil
 	}
 	return b.apply(start(steps), "COALESCE", parts...)

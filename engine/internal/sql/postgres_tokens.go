@@ -103,7 +103,8 @@ func (s *source) dropRedundant() {
 		if dropped[i] {
 			continue
 		}
-		if t.up = up; t.kind.opens() {
+		t.up = up
+		if t.kind.opens() {
 			up = int32(len(kept))
 		} else if t.kind == closed {
 			t.nesting, kept[up].mate = nesting{up, kept[up].up}, int32(len(kept))

@@ -64,7 +64,8 @@ func (a *aggregates) twoPhase() (parts, again *aggregates, results []plan.Expr) 
 				}
 			}
 		}
-		if results = append(results, x); x == nil {
+		results = append(results, x)
+		if x == nil {
 			return nil, nil, nil
 		}
 	}

@@ -337,7 +337,8 @@ func (b *binder) unknownColumn(sc *scope, name string, at int) error {
 	near := DidYouMean(name, names)
 	hint := near
 	if b.kind(at) == doubleQuoted {
-		if hint = quote; near != "" {
+		hint = quote
+		if near != "" {
 			hint = near + " Or, for a string: '" + name + "'"
 		}
 	}

@@ -254,7 +254,8 @@ func (s *selectBinder) aggregate() error {
 		s.filter = lift(s.filter)
 	}
 	s.expand(s.aggs.keys)
-	if s.node = s.aggs.node(s.node); s.filter != nil {
+	s.node = s.aggs.node(s.node)
+	if s.filter != nil {
 		s.node = &plan.Filter{Input: s.node, Cond: s.filter}
 	}
 	return failed

@@ -85,7 +85,8 @@ func (b *binder) seriesArgs(call *ast.Call, sc *scope) (args []plan.Expr, values
 		}
 	}
 	args = append(args, constant(column.BoolValue(f == "RANGE")))
-	if values.Storage = t; unit != nil {
+	values.Storage = t
+	if unit != nil {
 		args, values.Of = append(args, unit), function.KindOfShift(plan.KnownOf([]plan.Expr{args[0], unit}))
 		if b.hasTyped(call.Args[len(call.Args)-1]) { // one type for all steps
 			values.Of = column.Timestamp

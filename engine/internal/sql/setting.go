@@ -127,7 +127,8 @@ func (s Setting) Assign(value string) (Assignment, error) {
 	case s.kind == fixed, s.kind == ignored:
 		a.Value = s.Default
 	case s.kind == oneOf:
-		if a.Value = strings.Clone(plain); !known {
+		a.Value = strings.Clone(plain)
+		if !known {
 			want = "one of " + strings.ReplaceAll(s.values, "|", ", ")
 		}
 	case s.kind == duration:
@@ -136,7 +137,8 @@ func (s Setting) Assign(value string) (Assignment, error) {
 		}
 	case s.kind == onOrOff:
 		on := slices.Contains([]string{"on", "true", "yes", "1"}, plain)
-		if a.Value = OnOrOff(on); !on && !slices.Contains([]string{"off", "false", "no", "0"}, plain) {
+		a.Value = OnOrOff(on)
+		if !on && !slices.Contains([]string{"off", "false", "no", "0"}, plain) {
 			want = "true or false"
 		}
 	}

@@ -136,7 +136,8 @@ func (c *stmtScanner) read(text string, shell bool) {
 		case '\'', '"', '`':
 			c.quote, c.start, c.nonBlank = b, c.pos, true
 		case '$':
-			if c.nonBlank = true; c.postgres && dollarTag(text, c.pos) != "" {
+			c.nonBlank = true
+			if c.postgres && dollarTag(text, c.pos) != "" {
 				c.quote, c.start = b, c.pos
 				c.pos += len(dollarTag(text, c.pos)) - 1
 			}

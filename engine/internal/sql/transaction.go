@@ -113,10 +113,12 @@ func (s *source) startsLock(i int) bool {
 // of a table, no row is locked by another.
 func (p *queryParser) lockClause() {
 	for p.startsLock(p.i) && slices.ContainsFunc(lockClauses, p.acceptPhrase) {
-		if p.locks = true; p.accept("of") {
+		p.locks = true
+		if p.accept("of") {
 			p.each(func() { p.name() })
 		}
-		if p.acceptPhrase("skip locked"); p.peekWord("nowait") {
+		p.acceptPhrase("skip locked")
+		if p.peekWord("nowait") {
 			p.fail(p.i, "leave it out, and give the statement a time limit", "NOWAIT is not supported")
 		}
 	}

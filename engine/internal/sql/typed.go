@@ -76,7 +76,8 @@ func (b *binder) typedParam(i int, sc *scope) plan.Expr {
 		a = TypedArg(a.Value, b.inference.types[a.index])
 	}
 	c := &plan.Const{Value: a.Value, Kind: a.Kind}
-	switch b.fromArgs[c] = i; {
+	b.fromArgs[c] = i
+	switch {
 	case b.isOpenAt(i):
 		return &plan.Const{}
 	case a.Value.Valid && (sc.clause == "WHERE" || sc.clause == "ON"):

@@ -140,7 +140,8 @@ func (s *selectBinder) unnestItems(a *ast.Item, e *ast.Call, sc *scope) ([]item,
 		return nil, err
 	}
 	it := item{name: s.textOf(e), expr: x, tok: e.Lo}
-	if _, written := e.Args[0].(*ast.List); a.Alias != nil {
+	_, written := e.Args[0].(*ast.List)
+	if a.Alias != nil {
 		it.name, it.alias = a.Alias.Name, true
 	} else if written && s.stmt.From == nil && len(s.stmt.Items) == 1 {
 		it.name = strings.ToLower(e.Name) // as in SELECT * FROM UNNEST([1, 2])
@@ -216,7 +217,8 @@ func (s *selectBinder) expand(es []plan.Expr) {
 	f, columns := &plan.FlatMap{Input: s.node}, map[plan.Expr]plan.Expr{}
 	for i, c := range calls {
 		l, p := plan.NewList(lists[i])
-		if p.Type = plan.TypeOf(c); c.Func == subscriptsFunc {
+		p.Type = plan.TypeOf(c)
+		if c.Func == subscriptsFunc {
 			p = plan.Part{Of: plan.Position, Type: intType}
 		}
 		p.Name = strings.ToLower(c.Func.Name) + "(" + l.X.String() + ")"

@@ -66,7 +66,8 @@ func (b *binder) unnestTable(f *plan.FlatMap, e *ast.Source, call *ast.Call, nam
 		if call.Name == subscriptsFunc.Name {
 			p = ordinality
 		}
-		if p.List, p.Name = i, name; i < len(e.Columns) {
+		p.List, p.Name = i, name
+		if i < len(e.Columns) {
 			p.Name = e.Columns[i].Name
 		}
 		f.Lists, f.Parts = append(f.Lists, l), append(f.Parts, p)

@@ -38,7 +38,8 @@ func (b *binder) unpivot(u *ast.Unpivot, outer *scope) (*rel, error) {
 	out := &rel{}
 	var kept []plan.Expr
 	for _, i := range s.starCols {
-		if c := in.cols[i]; !used[i] {
+		c := in.cols[i]
+		if !used[i] {
 			c.table = ""
 			kept, out.cols = append(kept, columnOf(in.cols, i)), append(out.cols, c)
 		}
@@ -67,7 +68,8 @@ func (b *binder) unpivot(u *ast.Unpivot, outer *scope) (*rel, error) {
 		}
 		all.Ins = append(all.Ins, p)
 	}
-	if out.node = all; len(all.Ins) == 1 {
+	out.node = all
+	if len(all.Ins) == 1 {
 		out.node = all.Ins[0]
 	}
 	if !u.IncludeNulls {

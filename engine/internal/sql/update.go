@@ -66,7 +66,8 @@ func (p *queryParser) target(c *Change, usage string) {
 	var err error
 	c.Table, err = p.targetName(usage)
 	p.check(err)
-	if c.at, c.alias = p.i-1, c.Table.Name; p.is(p.i, "as") || c.Kind != "INSERT" && !p.is(p.i, "set", "using", "returning") {
+	c.at, c.alias = p.i-1, c.Table.Name
+	if p.is(p.i, "as") || c.Kind != "INSERT" && !p.is(p.i, "set", "using", "returning") {
 		if alias := p.alias(); alias != nil {
 			c.alias = alias.Name
 		}
@@ -111,7 +112,8 @@ func (p *queryParser) matches(u *update, from string) *update {
 		p.expr(&u.where)
 	}
 	at := p.i
-	if u.order, u.limit = p.orderBy(), p.limit(); p.i > at && u.join != nil {
+	u.order, u.limit = p.orderBy(), p.limit()
+	if p.i > at && u.join != nil {
 		p.fail(at, "", "ORDER BY and LIMIT are not allowed with other tables")
 	}
 	return u
@@ -133,10 +135,12 @@ func (p *queryParser) assignments(usage string) *assignments {
 		if !several {
 			names = []*ast.Name{p.qualified()}
 		}
-		if a.columns = append(a.columns, names...); !p.isOp(p.i, "=") {
+		a.columns = append(a.columns, names...)
+		if !p.isOp(p.i, "=") {
 			p.check(p.expected("=", usage))
 		}
-		if p.i++; !several {
+		p.i++
+		if !several {
 			p.appendExpr(&a.values)
 			return
 		}
@@ -209,7 +213,8 @@ func (u *update) bind(b *binder) (_ *changedRows, err error) {
 	for i := range width {
 		rows.values = append(rows.values, columnOf(r.cols, i))
 	}
-	if rows.from = r; u.set != nil {
+	rows.from = r
+	if u.set != nil {
 		rows.values, rows.unchanged, err = b.assignAll(u.set, rows.values, &scope{cols: r.cols, clause: "SET"})
 	}
 	return rows, err

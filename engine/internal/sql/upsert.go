@@ -56,9 +56,11 @@ func (p *queryParser) onConflict(c *Change, in *insert, u *upsert) {
 		if u = (&upsert{at: p.i - 2, columns: p.columnNames()}); u.columns == nil && p.acceptWords("on", "constraint") {
 			u.constraint = p.name()
 		}
-		if p.require("DO", upsertUsage); !p.accept("nothing") {
+		p.require("DO", upsertUsage)
+		if !p.accept("nothing") {
 			p.require("UPDATE", upsertUsage)
-			if u.update.set = p.assignments(upsertUsage); p.accept("where") {
+			u.update.set = p.assignments(upsertUsage)
+			if p.accept("where") {
 				p.expr(&u.update.cond)
 			}
 		}
@@ -80,7 +82,8 @@ func (u *upsert) keys(b *binder, values []plan.Expr) ([]int, error) {
 		if u.columns != nil && !sameColumns(k.Columns, named) || u.constraint != nil && !strings.EqualFold(u.constraint.Name, k.Name) || slices.ContainsFunc(all, same) {
 			continue
 		}
-		if all = append(all, i); !slices.ContainsFunc(k.Columns, func(col int) bool { return plan.IsAlwaysNull(values[col]) }) {
+		all = append(all, i)
+		if !slices.ContainsFunc(k.Columns, func(col int) bool { return plan.IsAlwaysNull(values[col]) }) {
 			given = append(given, i)
 		}
 	}
@@ -165,7 +168,8 @@ func (u *upsert) updating(b *binder, given *changedRows, key plan.UniqueKey, key
 	source, written := b.excluded(given)
 	first, cols := len(old.cols), old.cols
 	for i, c := range relOf(source).cols {
-		if c.hidden = true; i < width {
+		c.hidden = true
+		if i < width {
 			c.table, c.t = "excluded", b.target.Type(i)
 		}
 		cols = append(cols, c)
@@ -174,7 +178,8 @@ func (u *upsert) updating(b *binder, given *changedRows, key plan.UniqueKey, key
 	if err != nil {
 		return nil, false, err
 	}
-	if update.acts = true; u.replaces {
+	update.acts = true
+	if u.replaces {
 		source, update.values = key.OneEach(source, true), columnsOf(cols, first, width)
 	}
 	several := plan.MaxRows(source) > 1

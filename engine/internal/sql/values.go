@@ -73,7 +73,8 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 		}
 		for r := range all {
 			x := column.Null(t)
-			if all[r] = plan.Convert(all[r], t); computed[i] == nil {
+			all[r] = plan.Convert(all[r], t)
+			if computed[i] == nil {
 				var err error
 				if x, err = eval.Cell(all[r], "VALUES", &losses); err != nil {
 					return nil, err

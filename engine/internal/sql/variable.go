@@ -23,7 +23,8 @@ func (p *parser) setVariable(reset bool) (Statement, error) {
 		return nil, p.expected("the name of a variable", usage)
 	}
 	name, value := strings.ToLower(p.value(p.i)), "NULL"
-	if p.i++; !reset {
+	p.i++
+	if !reset {
 		if !p.isOp(p.i, "=") && !p.is(p.i, "to") && p.kind(p.i) != assign || p.i+1 >= p.end {
 			return nil, p.expected("= and a value", usage)
 		}

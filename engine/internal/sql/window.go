@@ -57,7 +57,8 @@ func (b *binder) over(e *ast.Call, sc *scope) (plan.Expr, error) {
 		}
 	}
 	inner := *sc
-	if inner.windows, inner.clause, inner.order = nil, "a window function", columnFirst; sc.aggs.grouped {
+	inner.windows, inner.clause, inner.order = nil, "a window function", columnFirst
+	if sc.aggs.grouped {
 		inner.order = keyFirst
 	}
 	written, err := b.resolve(e.Over, sc.windows.named)
@@ -203,7 +204,8 @@ func (s *selectBinder) qualify() (err error) {
 		return nil
 	}
 	sc := s.scope("QUALIFY")
-	if sc.aggs, sc.windows, sc.aliases = &s.aggs, &s.windows, s.items; s.aggs.grouped {
+	sc.aggs, sc.windows, sc.aliases = &s.aggs, &s.windows, s.items
+	if s.aggs.grouped {
 		sc.order = keyFirst
 	}
 	if s.qualified, err = s.cond(e, sc); err == nil && s.windows.list == nil {

@@ -61,7 +61,8 @@ func (d *definition) step(tx *cluster.Tx, parts, all []sql.Alteration) (changed 
 		return false, fmt.Errorf("%s is a view, not a table", d.table)
 	}
 	before, a := d.old.Schema(), parts[0]
-	if d.Schema = d.old.Schema(); first { // the setting counts for the first constraint of a table
+	d.Schema = d.old.Schema()
+	if first { // the setting counts for the first constraint of a table
 		d.enforce = d.Enforced || !constrained(before) && s.session.Settings().Constraints
 		d.decide(all)
 	}

@@ -227,7 +227,8 @@ func (b *backup) copyRows(ctx context.Context, name string, from StoredTable) er
 			if arrays[col], err = from.Column(ctx, chunk, col); err != nil {
 				return err
 			}
-			if a := arrays[col]; from.Logged() {
+			a := arrays[col]
+			if from.Logged() {
 				to := column.NewBuilder(a.Type, fresh[col]).FindTimes(w.Kinds().At(col).Of)
 				to.AppendArray(a, 0, a.N)
 				arrays[col] = to.Finish()

@@ -85,7 +85,8 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	c.local = NewSession(c)
 	c.local.Defaults, c.local.Memory, c.local.MayWrite = o.Settings, memory, true
 	r := &distribute.Runner{Node: node, Memory: memory, Space: o.Space, Threads: o.Threads, Begin: c.Begin}
-	if c.temp = new(tempfile.Space); o.Space != nil {
+	c.temp = new(tempfile.Space)
+	if o.Space != nil {
 		c.temp = &o.Space.Space
 	}
 	c.Loader = &load.Loader{Runner: r}
@@ -120,7 +121,8 @@ func (c *Core) Close() error {
 	c.closed = true
 	c.mu.Unlock()
 	c.Stop(distribute.ErrClosed)
-	if c.active.Wait(); c.retention != nil {
+	c.active.Wait()
+	if c.retention != nil {
 		c.retention.Stop()
 	}
 	for t := range c.transactions.Range {

@@ -260,7 +260,8 @@ func (d *definition) alterColumn(col int, a sql.Alteration) (err error) {
 		if slices.ContainsFunc(d.Columns[:col], isIdentity) {
 			return d.errorf(a.Name, "", "a table can have only one identity column")
 		}
-		if c.Identity = cluster.IdentityByDefault; a.Always {
+		c.Identity = cluster.IdentityByDefault
+		if a.Always {
 			c.Identity = cluster.IdentityAlways
 		}
 		c.NotNull, d.Enforced, d.NextIdentity = true, true, a.Start
@@ -319,7 +320,8 @@ func (d *definition) renameColumn(col int, a sql.Alteration) error {
 		return d.errorf(a.Name, "", "%s has a column %s already", d.table, d.Columns[other].Name)
 	}
 	old := d.Columns[col].Name
-	if d.Columns[col].Name = a.Text; d.RetainBy == old {
+	d.Columns[col].Name = a.Text
+	if d.RetainBy == old {
 		d.RetainBy = a.Text
 	}
 	for _, k := range d.Keys {
@@ -336,7 +338,8 @@ func (d *definition) addKey(a sql.Alteration) (err error) {
 	var cols []int
 	for _, ref := range a.Columns {
 		col, missing := d.column(ref)
-		if err = cmp.Or(err, missing); missing == nil && !slices.Contains(cols, col) {
+		err = cmp.Or(err, missing)
+		if missing == nil && !slices.Contains(cols, col) {
 			cols, k.Columns = append(cols, col), append(k.Columns, d.Columns[col].Name)
 		}
 	}

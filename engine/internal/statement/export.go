@@ -36,7 +36,8 @@ func (r *Result) Export(ctx context.Context, st *sql.Copy) (*Result, error) {
 		path = "standard output"
 	}
 	copied := done("%s written to %s", plan.Plural(rows, "row"), path)
-	if c := r.Converter(st.Options.Typing); st.Format.Open != nil {
+	c := r.Converter(st.Options.Typing)
+	if st.Format.Open != nil {
 		if names := c.LeftAsText(r.Columns, len(st.PartitionBy)); names != nil {
 			copied.Message += "; other programs read " + strings.Join(names, ", ") + " as text, unless you add WITH (typed)"
 		}

@@ -166,7 +166,8 @@ func (st *Repeated) each(s *statement, f func(*sql.Change) error) error {
 		if err == nil {
 			err = f(parsed.(*sql.Change))
 		}
-		if release(); err == nil {
+		release()
+		if err == nil {
 			s.args, err = st.Next()
 		} else if e := (*sql.Error)(nil); errors.As(err, &e) {
 			e.Msg += fmt.Sprintf(" (row %d of the parameters)", row)

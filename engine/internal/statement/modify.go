@@ -80,7 +80,8 @@ func (s *statement) truncate(st *sql.Truncate) (*Result, error) {
 				schema.NextIdentity = identityStart(schema)
 				err = tx.Alter(s.ctx, t.Name(), schema)
 			}
-			if names = append(names, ref.Name); err != nil {
+			names = append(names, ref.Name)
+			if err != nil {
 				return nil, s.at(ref, err)
 			}
 		}
@@ -103,7 +104,8 @@ func (s *Tables) changed(ctx context.Context, ref sql.Ref) (*cluster.Table, erro
 	if err != nil {
 		return nil, err
 	}
-	if s.hold(t); t.View() != "" {
+	s.hold(t)
+	if t.View() != "" {
 		return nil, fmt.Errorf("%s is a view, and only a table can be changed", name)
 	}
 	warnOfRecovered(ctx, s.snapshot(), name)
@@ -128,7 +130,8 @@ func newTarget(fields []column.Field, kinds collate.Kinds, schema *cluster.Schem
 		return t
 	}
 	for i, c := range schema.Columns {
-		if t.Defaults = append(t.Defaults, c.Default); c.Identity != cluster.NoIdentity {
+		t.Defaults = append(t.Defaults, c.Default)
+		if c.Identity != cluster.NoIdentity {
 			t.Identity, t.Always = i, c.Identity == cluster.IdentityAlways
 		}
 	}
@@ -169,7 +172,8 @@ func (m *modifier) run(write func(*modifier, plan.Node) error) (*Result, error) 
 	}
 	rows := m.inserted + m.deleted.Len()
 	r := done("%s: %s %s", m.st.Table.Name, plan.Plural(rows, "row"), m.st.Verb)
-	if r.Affected, r.LastInsertID = rows, m.last; m.Returning != nil {
+	r.Affected, r.LastInsertID = rows, m.last
+	if m.Returning != nil {
 		if err := m.computeReturning(r); err != nil {
 			return nil, err
 		}
@@ -215,7 +219,8 @@ func (m *modifier) bind() (_ plan.Node, err error) {
 		return nil, err
 	}
 	m.warnings = append(append(m.warnings, b.Warnings...), m.tables.files.Warnings()...)
-	if m.Changes = b.Changes; m.w == nil && m.Width > 0 {
+	m.Changes = b.Changes
+	if m.w == nil && m.Width > 0 {
 		if err := m.openWriter(); err != nil {
 			return nil, err
 		}
@@ -326,7 +331,8 @@ func (m *modifier) apply(b *vector.Batch) (err error) {
 	var ids []int64
 	if m.ID >= 0 {
 		v := b.Col(m.ID)
-		if ids = v.Int; v.Null != nil {
+		ids = v.Int
+		if v.Null != nil {
 			ids = nil
 			for row, id := range v.Int {
 				if !v.Null[row] {
@@ -335,7 +341,8 @@ func (m *modifier) apply(b *vector.Batch) (err error) {
 			}
 		}
 	}
-	if m.inserted += int64(b.Len() - len(ids)); m.deleted.Add(ids) && !m.Repeats {
+	m.inserted += int64(b.Len() - len(ids))
+	if m.deleted.Add(ids) && !m.Repeats {
 		return m.changedTwice("")
 	}
 	if m.Writes < 0 {
@@ -350,7 +357,8 @@ func (m *modifier) apply(b *vector.Batch) (err error) {
 		}
 	}
 	for i, rows := range [][]int32{written, others} {
-		if part := new(vector.Batch); rows != nil && err == nil {
+		part := new(vector.Batch)
+		if rows != nil && err == nil {
 			part.Sub(b, rows)
 			err = m.add(part, i == 0)
 		}

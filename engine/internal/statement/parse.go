@@ -53,8 +53,11 @@ func (s *Session) ParseIn(ctx context.Context, d sql.Dialect, text string, args 
 		if st, release, err = Parse(ctx, exec.MemoryOf(ctx, s.Memory), d, text, args); err == nil {
 			c.plans.add(key, st, len(args) > 0)
 		}
-	} else if st, release = k.Select(), func() {}; k.Select() == nil {
-		st, err = k.With(args)
+	} else {
+		st, release = k.Select(), func() {}
+		if k.Select() == nil {
+			st, err = k.With(args)
+		}
 	}
 	return st, release, err
 }

@@ -81,7 +81,8 @@ type partitions struct {
 func (p *partitions) write() (rows int64, err error) {
 	for p.rest = p.Next(); p.rest != nil; {
 		n, err := p.writeOne()
-		if rows += n; err != nil {
+		rows += n
+		if err != nil {
 			return rows, err
 		}
 	}

@@ -13,7 +13,8 @@ import (
 
 // PGCatalog returns PostgreSQL's catalogue of the statement's snapshot.
 func (s *Tables) PGCatalog(ctx context.Context) *pgcatalog.Catalog {
-	if s.uncacheable = true; s.catalog != nil {
+	s.uncacheable = true
+	if s.catalog != nil {
 		return s.catalog
 	}
 	login := s.session.set.login

@@ -75,7 +75,8 @@ func (c *Core) begin(ctx context.Context, text string, client *Client) (_ contex
 	}()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if crowded = len(c.running) > yieldAbove; c.stopped != nil {
+	crowded = len(c.running) > yieldAbove
+	if c.stopped != nil {
 		return nil, nil, asError(c.stopped)
 	}
 	if err := context.Cause(ctx); err != nil {
@@ -87,7 +88,8 @@ func (c *Core) begin(ctx context.Context, text string, client *Client) (_ contex
 	c.running[r] = true
 	return ctx, sync.OnceFunc(func() {
 		c.mu.Lock()
-		if delete(c.running, r); len(c.running) == 0 {
+		delete(c.running, r)
+		if len(c.running) == 0 {
 			c.files.Idle()
 		}
 		c.mu.Unlock()

@@ -106,7 +106,8 @@ func (r *Result) Hold() (release func()) {
 	end := r.End
 	r.End = nil
 	return func() {
-		if r.End = end; r.Batches == nil && end != nil {
+		r.End = end
+		if r.Batches == nil && end != nil {
 			r.End = nil
 			end()
 		}
@@ -116,7 +117,8 @@ func (r *Result) Hold() (release func()) {
 // warnOf adds warnings for the losses of the statement: at once if it has ended, and else after
 // its last row.
 func (r *Result) warnOf(losses *loss.Tally) {
-	if r.losses = losses; r.Batches == nil {
+	r.losses = losses
+	if r.Batches == nil {
 		r.Warnings = append(r.Warnings, losses.Warnings()...)
 	}
 }

@@ -94,7 +94,8 @@ func (c *Core) expireRows(ctx context.Context, name string) error {
 			return nil, err
 		}
 		schema := t.Schema()
-		if t.Release(); schema.Retain == "" {
+		t.Release()
+		if schema.Retain == "" {
 			return &Result{}, nil
 		}
 		s.text = fmt.Sprintf("DELETE FROM %s WHERE %s < NOW() - CAST(%s AS INTERVAL) AND TRY_CAST(%[2]s AS TIMESTAMP) IS NOT NULL",

@@ -253,7 +253,8 @@ func (c *Core) runSubquery(ctx context.Context, q *plan.Subquery, tables *Tables
 	}
 	hasNull, hasRows, window := false, false, held
 	err = c.runStep(ctx, s, func(b *vector.Batch) error {
-		if hasRows = true; numbers != nil {
+		hasRows = true
+		if numbers != nil {
 			exec.CollectInts(numbers, b, 0)
 			hasNull = hasNull || slices.Contains(b.Col(0).Null, true)
 			return hold(max(window+numbers.Bytes()-held, 0))

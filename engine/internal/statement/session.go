@@ -101,7 +101,8 @@ func (s *Session) newTables(ctx context.Context) *Tables {
 	if IsReadOnly(ctx) {
 		t.noFiles, t.noNodeFiles = errOnlyTables, errOnlyTables
 	} else if s.Client != nil {
-		if t.noFiles, t.files.Folders = ErrClientFile, &s.Client.Folders; !s.MayWrite {
+		t.noFiles, t.files.Folders = ErrClientFile, &s.Client.Folders
+		if !s.MayWrite {
 			t.noNodeFiles = fmt.Errorf("%w: a file of the node needs a token that may write", access.ErrDenied)
 		}
 	}

@@ -176,7 +176,8 @@ func (s *Session) Set(st sql.Statement) (*Result, error) {
 		for _, a := range st.Assignments {
 			value, _ := s.Setting(a.Name)
 			value = cmp.Or(map[string]string{"on": "true", "off": "false"}[value], value)
-			if r.Message = a.Name + " is " + value; a.Name == "dialect" {
+			r.Message = a.Name + " is " + value
+			if a.Name == "dialect" {
 				r.Message = "the " + r.Message
 			}
 		}
@@ -207,7 +208,8 @@ func (s *Session) assign(r *Result, all []sql.Assignment) error {
 		for done := false; !done; {
 			old := to.Load()
 			next := cmp.Or(old, &none).with(a)
-			if other := a; a.Name == "typed" { // the two are one scale
+			other := a
+			if a.Name == "typed" { // the two are one scale
 				other.Name = "times"
 				next = next.with(other)
 			} else if a.Name == "times" {

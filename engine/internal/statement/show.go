@@ -59,7 +59,8 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 	}
 	rows := make([][]any, len(fields))
 	for i, f := range fields {
-		if rows[i] = []any{f.Name, f.Type.String(), nil, nil, nil, kindName(kinds.At(i))}; estimated {
+		rows[i] = []any{f.Name, f.Type.String(), nil, nil, nil, kindName(kinds.At(i))}
+		if estimated {
 			continue
 		}
 		lo, hi, nulls := column.Null(f.Type), column.Null(f.Type), int64(0)

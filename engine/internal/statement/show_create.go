@@ -25,7 +25,8 @@ func showCreate(t plan.Table, columns collate.Schema) *Result {
 	var warnings []string
 	if view != "" {
 		query := objstore.Redact(view)
-		if text = "CREATE VIEW " + sql.Name(t.Name()) + " AS " + query; query != view {
+		text = "CREATE VIEW " + sql.Name(t.Name()) + " AS " + query
+		if query != view {
 			warnings = []string{"*** stands for a part of an address that may be a secret"}
 		}
 	}
@@ -42,7 +43,8 @@ func definitionText(columns collate.Schema, s cluster.Schema) string {
 		switch {
 		case isIdentity(c):
 			when := map[cluster.Identity]string{cluster.IdentityAlways: "ALWAYS", cluster.IdentityByDefault: "BY DEFAULT"}[c.Identity]
-			if text += " GENERATED " + when + " AS IDENTITY"; s.NextIdentity > 1 {
+			text += " GENERATED " + when + " AS IDENTITY"
+			if s.NextIdentity > 1 {
 				text += fmt.Sprintf(" (START WITH %d)", s.NextIdentity)
 			}
 		case c.NotNull:

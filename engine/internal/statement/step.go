@@ -45,7 +45,8 @@ func (s *Tables) addStep(n plan.Node) *step {
 // runStep passes the rows of a step to push, in their order.
 func (c *Core) runStep(ctx context.Context, s *step, push func(*vector.Batch) error) error {
 	o := c.Options(ctx)
-	if o.ExactOrder = s.exact; s.stats != nil {
+	o.ExactOrder = s.exact
+	if s.stats != nil {
 		o.Stats, o.Remote = s.stats, s.trace
 	}
 	running, stop := c.report(ctx, s.plan, &o)
@@ -85,7 +86,8 @@ func (c *Core) runShared(ctx context.Context, n plan.Node, costly bool, tables *
 		if part == nil || ctx.Err() != nil {
 			return n, ctx.Err()
 		}
-		if skip = append(skip, part); len(part.Fields()) == 0 {
+		skip = append(skip, part)
+		if len(part.Fields()) == 0 {
 			continue
 		}
 		needed, as := plan.Needed(n, part, func(n plan.Node) plan.Node { return fold(ctx, n) })
@@ -114,7 +116,8 @@ func (c *Core) materialize(ctx context.Context, n plan.Node, exact, readBySteps 
 		t, tables.uncacheable = plan.Defer(n, exact), true
 	} else {
 		s := tables.addStep(n)
-		if s.exact = exact; tables.planOnly {
+		s.exact = exact
+		if tables.planOnly {
 			t = &plan.Pending{Title: s.name, Schema: n.Fields(), Estimate: int64(min(plan.Rows(n), 1e15))}
 		} else if t, err = c.fill(ctx, s, tables); err != nil {
 			return nil, err

@@ -125,7 +125,8 @@ func (s *Tables) snapshot() cluster.Snapshot {
 // for it, all are those of a later snapshot, and lookUp calls f again.
 func (s *Tables) lookUp(f func() error) error {
 	for {
-		if err := f(); !s.stale {
+		err := f()
+		if !s.stale {
 			return err
 		}
 		s.mu.Lock()

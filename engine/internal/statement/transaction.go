@@ -70,7 +70,8 @@ func (t *Transaction) rollBack(next error) {
 }
 
 func (t *Transaction) end() {
-	if t.rollBack(nil); t.Single {
+	t.rollBack(nil)
+	if t.Single {
 		t.failed = ErrTxDone
 	}
 	t.open.Store(false)

@@ -67,7 +67,8 @@ func (t *Transaction) Forward(ctx context.Context, st sql.Statement, send func(i
 	case begins && !lost:
 		t.open.Store(err == nil)
 	case begins, p.Kind == sql.Commit, p.Kind == sql.Rollback:
-		if t.end(); err != nil {
+		t.end()
+		if err != nil {
 			rollBack(t.id)
 		}
 		if p.Kind == sql.Rollback {

@@ -89,7 +89,8 @@ func AppendDecimal(dst, b []byte, scale int) []byte {
 		return strconv.AppendInt(append(append(dst, digits...), 'e'), int64(-scale), 10)
 	}
 	digits = append(bytes.Repeat([]byte("0"), max(0, scale+1-len(digits))), digits...)
-	if dst = append(dst, digits[:len(digits)-scale]...); scale > 0 {
+	dst = append(dst, digits[:len(digits)-scale]...)
+	if scale > 0 {
 		dst = append(append(dst, '.'), digits[len(digits)-scale:]...)
 	}
 	return dst

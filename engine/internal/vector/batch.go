@@ -143,7 +143,8 @@ func (b *Batch) take(src *Batch, sel []int32, at, source int) {
 		b.source[at+i] = uint8(source) + src.sourceOf(i)
 	}
 	for i := range src.rows {
-		if from, to := &src.rows[i], &b.rows[source+i]; sel == nil {
+		from, to := &src.rows[i], &b.rows[source+i]
+		if sel == nil {
 			to.share(from)
 		} else {
 			to.compose(from, sel)
@@ -309,7 +310,8 @@ func (b *Batch) Bytes() int64 {
 			continue
 		}
 		v := b.Col(i)
-		if n += v.TextLen(); v.Type == column.String && v.Dict == nil {
+		n += v.TextLen()
+		if v.Type == column.String && v.Dict == nil {
 			n += 8 * int64(b.n)
 		}
 	}
@@ -358,7 +360,8 @@ func (b *Batch) Retain() *Batch {
 		}
 		k.arrays[i], k.rows[0].lo, ranges = a, lo, true
 	}
-	if k.cols = k.vecs; ranges {
+	k.cols = k.vecs
+	if ranges {
 		k.unload(len(b.cols))
 	}
 	return k
@@ -431,7 +434,8 @@ func (s *selection) share(o *selection) { s.lo, s.rows, s.null = o.lo, o.rows, o
 // compose selects the rows sel among those that o selects. If o is s, sel must ascend.
 func (s *selection) compose(o *selection, sel []int32) {
 	old, null := o.rows, o.null
-	if s.lo, s.null = o.lo, nil; null != nil {
+	s.lo, s.null = o.lo, nil
+	if null != nil {
 		s.nullBuf = resize(s.nullBuf, len(sel))
 		for i, row := range sel {
 			s.nullBuf[i] = null[row]

@@ -181,7 +181,8 @@ func (v *Vec) TextLen() (n int64) {
 		return 0
 	}
 	for _, s := range v.Str {
-		if n += int64(len(s)); v.Const {
+		n += int64(len(s))
+		if v.Const {
 			break
 		}
 	}

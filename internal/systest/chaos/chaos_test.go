@@ -412,7 +412,8 @@ func (c *chaos) disagreement() error {
 		if found < 0 {
 			return fmt.Errorf("all nodes answer %s with %q, but it has %v", text, answer, may)
 		}
-		if t.settle(true, may[found]); len(may) > 1 {
+		t.settle(true, may[found])
+		if len(may) > 1 {
 			c.journal.Printf("%s has %v", t.name, may[found])
 		}
 		if may[found] != nil {

@@ -172,7 +172,8 @@ func TestRandomQueriesBesidePostgres(t *testing.T) {
 		want := pg.ExecParams(t.Context(), q, nil, nil, nil, nil).Read()
 		names, rows, err := ask(db, q)
 		outcome, detail := judge(want, names, rows, err)
-		if outcomes[outcome]++; outcome == "different" {
+		outcomes[outcome]++
+		if outcome == "different" {
 			t.Errorf("%s\n%s", q, detail)
 		} else if detail != "" && testing.Verbose() {
 			t.Logf("%s: %s\n%s", outcome, q, detail)

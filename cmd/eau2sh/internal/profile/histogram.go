@@ -105,7 +105,8 @@ func plain(x float64, digits int) string {
 		return strconv.FormatFloat(x, 'f', 0, 64)
 	}
 	text := strconv.FormatFloat(x+0, 'g', digits, 64)
-	if rounded, _ := strconv.ParseFloat(text, 64); size >= 1e-7 && size < 1e18 {
+	rounded, _ := strconv.ParseFloat(text, 64)
+	if size >= 1e-7 && size < 1e18 {
 		return strconv.FormatFloat(rounded, 'f', -1, 64)
 	}
 	return text
@@ -117,7 +118,8 @@ func (p *Profiler) histogram(ctx context.Context, b binning) (Distribution, erro
 		"SELECT GREATEST(-1, LEAST(%d, FLOOR((v - (%.17e)) / %.17e + %e))) AS bin, SUM(n) FROM (%s) AS b (v, n) WHERE v IS NOT NULL GROUP BY bin",
 		b.n, b.from, b.width, nudge, b.values))
 	edge := func(i int) string { // from the number of widths, so that 0 is not 1e-17
-		if steps := b.from / b.width; p.role == RoleNumber {
+		steps := b.from / b.width
+		if p.role == RoleNumber {
 			return b.label((math.Round(steps) + float64(i)) * b.width)
 		}
 		return b.label(b.from + float64(i)*b.width)

@@ -152,7 +152,8 @@ func TestEachBinCountsWhatItsEdgesSay(t *testing.T) {
 		total := 0
 		for _, b := range d.Bars {
 			n := len(slices.DeleteFunc(slices.Clone(values), func(v float64) bool { return v < edge(b.From, -1) || v >= edge(b.To, 1) }))
-			if total += n; int64(n) != b.Count {
+			total += n
+			if int64(n) != b.Count {
 				t.Fatalf("%v has %d of %v", b, n, values)
 			}
 		}

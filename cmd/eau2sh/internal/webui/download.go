@@ -121,7 +121,8 @@ func (d *downloads) receive(w http.ResponseWriter, r *http.Request) {
 	case t.arrived <- w:
 	case <-t.ended:
 	}
-	if <-t.ended; t.failed {
+	<-t.ended
+	if t.failed {
 		panic(http.ErrAbortHandler) // breaks the connection, so the browser keeps no part of the file
 	}
 }

@@ -34,7 +34,8 @@ func TestADownloadHasAllRowsAndTheirTypes(t *testing.T) {
 		if got := response.Header.Get("Content-Disposition"); got != "attachment; filename=_a___b."+format {
 			t.Errorf("%s: the disposition is %s", format, got)
 		}
-		if p.readUntil(events, a, a.ended); a.Saved.Rows != 25000 {
+		p.readUntil(events, a, a.ended)
+		if a.Saved.Rows != 25000 {
 			t.Errorf("%s: %+v", format, a)
 		}
 		p.wantStatus("the ticket again", p.get("download/"+a.Ticket), http.StatusNotFound)
@@ -67,7 +68,8 @@ func TestAFailedDownloadLeavesNoFile(t *testing.T) {
 	if _, err := io.Copy(io.Discard, file.Body); err == nil || file.StatusCode != http.StatusOK {
 		t.Error("a part of the rows looks like a whole file")
 	}
-	if p.readUntil(events, a, a.ended); a.Error == nil {
+	p.readUntil(events, a, a.ended)
+	if a.Error == nil {
 		t.Errorf("the page is not told: %+v", a)
 	}
 }
@@ -78,7 +80,8 @@ func TestADownloadEndsWithEitherRequest(t *testing.T) {
 	in := downloadRequest{SQL: "SELECT * FROM big a, big b", Format: "csv"}
 	a, events := p.ticket(t.Context(), in)
 	p.open(p.get("download/" + a.Ticket)).Body.Close()
-	if p.readUntil(events, a, a.ended); a.Error == nil {
+	p.readUntil(events, a, a.ended)
+	if a.Error == nil {
 		t.Errorf("after the browser has left: %+v", a)
 	}
 	ctx, cancel := context.WithCancel(t.Context())

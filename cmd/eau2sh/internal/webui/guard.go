@@ -53,7 +53,8 @@ func (g *guard) login(_ context.Context, in struct{ Code string }) (any, error) 
 	defer g.mu.Unlock()
 	switch {
 	case equal(in.Code, g.code):
-		if g.code = rand.Text(); g.nextLink != nil {
+		g.code = rand.Text()
+		if g.nextLink != nil {
 			g.nextLink(g.linkWith(g.code))
 		}
 	case equal(in.Code, g.browserCode) && time.Now().Before(g.expires):

@@ -217,7 +217,8 @@ func (p *page) makeBig() {
 func (p *page) waitForStatements(n int) (queries []map[string]string) {
 	for {
 		var state struct{ Queries []map[string]string }
-		if p.call("cluster", nothing{}, &state); len(state.Queries) == n {
+		p.call("cluster", nothing{}, &state)
+		if len(state.Queries) == n {
 			return state.Queries
 		}
 	}

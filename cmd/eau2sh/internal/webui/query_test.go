@@ -134,7 +134,8 @@ func TestTablesFollowTheTransaction(t *testing.T) {
 		t.Errorf("in the transaction: %+v", got)
 	}
 	var details struct{ Columns []profile.Column }
-	if p.call("columns", map[string]string{"table": name}, &details); details.Columns[0].Type != "DATE" {
+	p.call("columns", map[string]string{"table": name}, &details)
+	if details.Columns[0].Type != "DATE" {
 		t.Errorf("the columns are %v", details)
 	}
 	p.run("ROLLBACK")
@@ -148,7 +149,8 @@ func TestHistoryHasWhatTheUserWrote(t *testing.T) {
 	p.run("SELECT 1")
 	p.stream("query", queryRequest{SQL: "SELECT wrong", Remember: true})
 	var history []string
-	if p.call("history", nothing{}, &history); !slices.Equal(history, []string{"SELECT wrong"}) {
+	p.call("history", nothing{}, &history)
+	if !slices.Equal(history, []string{"SELECT wrong"}) {
 		t.Errorf("the history is %q", history)
 	}
 }
@@ -158,7 +160,8 @@ func TestCompletionCountsAsJavaScriptDoes(t *testing.T) {
 		Typed      int
 		Candidates []Candidate
 	}
-	if newPage(t, nil).call("complete", map[string]string{"before": "é😀"}, &got); got.Typed != 3 || len(got.Candidates) != maxCandidates {
+	newPage(t, nil).call("complete", map[string]string{"before": "é😀"}, &got)
+	if got.Typed != 3 || len(got.Candidates) != maxCandidates {
 		t.Errorf("%d typed, %d candidates", got.Typed, len(got.Candidates))
 	}
 }
@@ -171,7 +174,8 @@ func TestKill(t *testing.T) {
 	p.wantStatus("an id with more", p.request("kill", map[string]string{"id": id + "; DROP TABLE big"}), http.StatusBadRequest)
 	p.call("kill", map[string]string{"id": id}, new(nothing))
 	var a answer
-	if p.readUntil(events, &a, a.ended); a.Error == nil || !strings.Contains(a.Error.Message, "killed") {
+	p.readUntil(events, &a, a.ended)
+	if a.Error == nil || !strings.Contains(a.Error.Message, "killed") {
 		t.Errorf("the error is %+v", a.Error)
 	}
 }
@@ -188,7 +192,8 @@ func FuzzRequests(f *testing.F) {
 	handler := p.server.handler()
 	f.Fuzz(func(t *testing.T, which uint8, body string) {
 		var in profileRequest
-		if json.Unmarshal([]byte(body), &in); in.SQL != "" {
+		json.Unmarshal([]byte(body), &in)
+		if in.SQL != "" {
 			return
 		}
 		r := httptest.NewRequest("POST", p.base+"api/"+names[int(which)%len(names)], strings.NewReader(body))

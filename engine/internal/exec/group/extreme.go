@@ -240,7 +240,8 @@ func (f *top) update(w *Worker, state []uint64, off []uint32) error {
 }
 
 func (f *top) merge(_ *Aggregation, dst, src []uint64) {
-	if d, s := dst[f.at:], src[f.at:]; f.k == 2 {
+	d, s := dst[f.at:], src[f.at:]
+	if f.k == 2 {
 		d[0], d[1] = max(d[0], s[0]), max(min(d[0], s[0]), d[1], s[1])
 		return
 	}

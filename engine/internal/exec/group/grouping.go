@@ -210,7 +210,8 @@ func (g *grouping) move(a *Aggregation, recs []uint64) error {
 	}
 	slices.Sort(hashes)
 	groups := len(slices.Compact(hashes))
-	if g.reviewed = p.count; 3*groups >= 2*len(hashes) || groups*partitions*g.stride > a.tableWords {
+	g.reviewed = p.count
+	if 3*groups >= 2*len(hashes) || groups*partitions*g.stride > a.tableWords {
 		return nil
 	}
 	g.large, g.direct = true, 0

@@ -91,7 +91,8 @@ func (s *stringHandles) handles(v *key.Values, w *Worker, operand int) ([]uint64
 	}
 	texts, copied := v.Texts(&w.strBuf), ""
 	if v.Dict == nil && w.operands[operand].Borrowed {
-		if copied = strings.Join(texts, ""); len(texts) == 1 {
+		copied = strings.Join(texts, "")
+		if len(texts) == 1 {
 			copied = strings.Clone(copied)
 		}
 	}

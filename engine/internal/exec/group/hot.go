@@ -93,7 +93,8 @@ func (p *program) planHot(slots int, minRows int64) *hotPlan {
 	for len(h.pairs)%4 != 0 && len(h.floats) > 0 { // a free place costs nothing
 		h.pairs, h.floats = append(h.pairs, h.floats[0]), h.floats[1:]
 	}
-	if h.stride = h.words + len(h.floats); len(h.pairs) > 0 {
+	h.stride = h.words + len(h.floats)
+	if len(h.pairs) > 0 {
 		h.stride = (h.stride+3)&^3 + (len(h.pairs)+3)/4*8 // aligned for vector registers
 	}
 	h.lanes = 1
@@ -203,7 +204,8 @@ func (g *grouping) addHot(w *Worker) error {
 		h.add(w, word, g.hot, off)
 	}
 	for k, f := range h.floats {
-		if v := w.summands(f.args[0], f.args).F64; f.unit == 0 {
+		v := w.summands(f.args[0], f.args).F64
+		if f.unit == 0 {
 			addFloats(g.hot[h.words+k:], off, v)
 		} else {
 			addUnits(g.hot[h.words+k:], off, v, f.unit)
@@ -212,7 +214,8 @@ func (g *grouping) addHot(w *Worker) error {
 	var columns [4][]float64
 	for k, f := range h.pairs {
 		columns[k%4] = w.summands(f.args[0], f.args).F64
-		if buf := &w.floatBuf[k%4]; len(f.args) > 1 { // the next sum may zero other rows of it
+		buf := &w.floatBuf[k%4]
+		if len(f.args) > 1 { // the next sum may zero other rows of it
 			*buf = append((*buf)[:0], columns[k%4]...)
 			columns[k%4] = *buf
 		}

@@ -15,7 +15,8 @@ func TestSelectingAgreesWithSorting(t *testing.T) {
 		v := make([]float64, 1+r.Intn(1+r.Intn(1500)))
 		kinds := 1 + r.Intn(2000)
 		for i := range v {
-			switch v[i] = float64(r.Intn(kinds)); {
+			v[i] = float64(r.Intn(kinds))
+			switch {
 			case kinds%5 == 0: // ascending runs
 				v[i] = float64(i % kinds)
 			case kinds%7 == 0:

@@ -68,7 +68,8 @@ func (a *Aggregation) divideDense(l *layout, groups []*grouping) {
 	for lo := 0; lo < slots; lo += denseRange {
 		p, empty := morsel{layout: l, groups: groups, lo: lo, hi: min(slots, lo+denseRange)}, len(a.keys) > 0
 		for _, g := range groups {
-			if empty = empty && g.dense == nil && g.hot == nil; g.parts != nil && lo < partitions*denseRange {
+			empty = empty && g.dense == nil && g.hot == nil
+			if g.parts != nil && lo < partitions*denseRange {
 				p.blocks = append(p.blocks, g.parts.blocks(lo/denseRange)...)
 			}
 		}

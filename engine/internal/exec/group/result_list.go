@@ -99,7 +99,8 @@ func (s *listResults) compute(r *reader, state []uint64, off []uint32, out []*ve
 					}
 					x = s.of[k].Round(x, int64(len(values)))
 				}
-				if out[k].Float[i] = x; !ok {
+				out[k].Float[i] = x
+				if !ok {
 					setNull(out[k], i)
 				}
 			}

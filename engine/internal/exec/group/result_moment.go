@@ -119,7 +119,8 @@ func (s *corrResult) emit(_ *reader, state []uint64, off []uint32, out *vector.V
 		xy := centered(state, o, n, s.xy, s.x, s.y)
 		if s.agg.Func != function.Corr {
 			v, ok := function.Covariance(s.agg.Func, xy, n)
-			if out.Float[i] = v; !ok {
+			out.Float[i] = v
+			if !ok {
 				setNull(out, i)
 			} else if !finite(v) {
 				return rangeError(s.agg)

@@ -282,7 +282,8 @@ func (w *Worker) join(operands []int) {
 // nulls returns the rows in which one of the operands is NULL, or nil if there are none.
 func (w *Worker) nulls(operands []int) (null []bool) {
 	for _, i := range operands {
-		if more := w.operands[i].Null; null == nil {
+		more := w.operands[i].Null
+		if null == nil {
 			null = more
 		} else if more != nil {
 			w.nullBuf = key.Resize(w.nullBuf, w.rows)

@@ -266,7 +266,8 @@ func (s *keySearch) skipRepeats(matched bitmap) {
 		for at < s.to[i] && !s.equal(at, s.rows[i]) {
 			at++
 		}
-		if s.from[i] = at; at == s.to[i] {
+		s.from[i] = at
+		if at == s.to[i] {
 			continue
 		}
 		row := int(at)
@@ -333,7 +334,8 @@ func (s *keySearch) positions(p, k []int32) (n int) {
 		for c := slack; c < fit; c++ {
 			p[n+c], k[n+c] = row, from+int32(c)
 		}
-		if n += fit; fit < count {
+		n += fit
+		if fit < count {
 			s.from[i] += uint32(fit)
 			break
 		}

@@ -32,7 +32,8 @@ func (p *Prober) interleave(rows, build []int32, pairs *vector.Batch) error {
 		for ; i < len(rows) && n < vector.Size; n++ {
 			r := min(rows[i], v.next)
 			v.rows[n], v.build[n], v.missing[n] = r, build[i], r < rows[i]
-			if v.next, p.found[r] = r+1, true; r == rows[i] {
+			v.next, p.found[r] = r+1, true
+			if r == rows[i] {
 				i++
 			}
 		}

@@ -215,7 +215,8 @@ func (e *Encoder) Index(l *Layout, n, stride int) {
 			e.part = Resize(e.part, n)
 			e.t32.dst, e.t32.accumulate = e.part, false
 		}
-		if e.component(c, i, &e.t32, false); null != nil {
+		e.component(c, i, &e.t32, false)
+		if null != nil {
 			kernel.Fill(e.t32.dst, e.t32.dst, null, 0)
 		}
 		if apart {

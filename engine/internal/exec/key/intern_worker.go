@@ -195,7 +195,8 @@ func (w *internWorker) find(ids []uint32, strs []string, rows []int32, hashes []
 	}
 	for k := range hits[:n] {
 		hit := &hits[k]
-		if ids[hit.row] = hit.id; hit.str != strs[hit.row] {
+		ids[hit.row] = hit.id
+		if hit.str != strs[hit.row] {
 			rows[missed], hashes[missed] = hit.row, hit.hash
 			missed++
 		}

@@ -106,7 +106,8 @@ func (l *Layout) widen() {
 			if o.word != c.word {
 				continue
 			}
-			if free -= o.bits; open(o) {
+			free -= o.bits
+			if open(o) {
 				takers++
 			}
 		}
@@ -123,7 +124,8 @@ func (l *Layout) widen() {
 			c.grow(1<<w - 1)
 		}
 	}
-	if wider.pack(); wider.Words == l.Words {
+	wider.pack()
+	if wider.Words == l.Words {
 		*l = wider
 	}
 }

@@ -85,7 +85,8 @@ func (r *Ranges) Find(buf []uint32, v *vector.Vec) []uint32 {
 	}
 	for i, x := range clamped[:len(v.Int)] {
 		p := parts[uint64(x-lo)>>shift]
-		if buf[i] = p.first; p.first != p.last {
+		buf[i] = p.first
+		if p.first != p.last {
 			buf[i] = r.search(p, x)
 		}
 	}

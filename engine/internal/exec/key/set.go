@@ -91,7 +91,8 @@ func (s *Set) pack() {
 	for i := range wide.words[0] {
 		packed, rest := uint64(1), uint64(0)
 		for w, words := range wide.words {
-			if x := words[i] ^ 1<<63; w < len(s.exprs) {
+			x := words[i] ^ 1<<63
+			if w < len(s.exprs) {
 				packed, rest = packed<<width|x, rest|x>>width
 			} else {
 				rest |= x
@@ -138,7 +139,8 @@ func (s *wordTable) insert() {
 	for i, h := range s.hashes {
 		for at, differs := int(h>>shift), uint64(1); differs != 0; at = (at + 1) & (s.slots - 1) {
 			slot := s.table[at*width:][:width]
-			if differs = 0; slot[width-1] == 0 {
+			differs = 0
+			if slot[width-1] == 0 {
 				for w := range slot {
 					slot[w] = s.words[w][i]
 				}

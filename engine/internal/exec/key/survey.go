@@ -50,7 +50,8 @@ func (s *Survey) Add(e *Encoder, b *vector.Batch) error {
 				return err
 			}
 		case column.Int:
-			if o.Compact(); o.Some.N > 0 {
+			o.Compact()
+			if o.Some.N > 0 {
 				now.any = true
 				now.lo, now.hi = o.Some.extremes()
 			}

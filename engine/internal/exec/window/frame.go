@@ -103,7 +103,8 @@ func (r *run) pieces(yield func(i int32, frame []span) bool) {
 	var frame [3]span
 	for i := range int32(len(r.entries)) {
 		lo, hi, n := r.lo[i], r.hi[i], 1
-		if frame[0] = (span{lo, hi}); exclude != plan.NoOthers {
+		frame[0] = (span{lo, hi})
+		if exclude != plan.NoOthers {
 			if i == peers.hi {
 				peers = span{i, i + 1}
 				for exclude != plan.ExcludeRow && int(peers.hi) < len(r.entries) && !r.entries[i].before(r.entries[peers.hi]) {

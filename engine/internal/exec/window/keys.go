@@ -183,7 +183,8 @@ func (w *Window) valueFields(ctx context.Context, col int) ([]field, error) {
 		fields = append(fields, field{bits: 1, words: func(c *coder, batch int, dst []uint64) {
 			v := c.column(w.batches[batch], col)
 			for i := range dst {
-				if dst[i] = 1; v.IsNull(i) {
+				dst[i] = 1
+				if v.IsNull(i) {
 					dst[i] = 0
 				}
 			}

@@ -74,7 +74,8 @@ func (r *run) countDistinct(args []*vector.Vec, counts counter) {
 	ids, rows, n := r.identify(args, counts), make([]int32, len(r.entries)), int64(0)
 	for i := range r.moving(counts, func(row, by int32) {
 		before := rows[ids[row]]
-		if rows[ids[row]] += by; before == 0 || before+by == 0 {
+		rows[ids[row]] += by
+		if before == 0 || before+by == 0 {
 			n += int64(by)
 		}
 	}) {

@@ -115,7 +115,8 @@ func (r *run) pickSorted(n *vector.Vec, counts counter) {
 				r.from[i] = r.numbers[i]
 				continue
 			}
-			if k = inFrame.below(ranks[i]) + by; by > 0 {
+			k = inFrame.below(ranks[i]) + by
+			if by > 0 {
 				k = inFrame.below(ranks[i]+1) + by - 1
 			}
 		}

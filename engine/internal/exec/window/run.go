@@ -55,19 +55,22 @@ func (r *run) compute(ctx context.Context, w *Window, entries []entry) error {
 	r.breakTies(entries)
 	r.numbers = r.sized(r.numbers)
 	for i, e := range entries {
-		if r.numbers[i] = e.row; i+1 == len(entries) || entries[i+1].partition != e.partition {
+		r.numbers[i] = e.row
+		if i+1 == len(entries) || entries[i+1].partition != e.partition {
 			r.ends = append(r.ends, int32(i+1))
 		}
 	}
 	for i, to := range w.results {
-		if r.call, r.used = &w.node.Calls[i], 0; r.call.Framed() {
+		r.call, r.used = &w.node.Calls[i], 0
+		if r.call.Framed() {
 			r.frames()
 		}
 		if to.from != nil {
 			r.pick()
 			scatter(to.from, r.from, r.numbers)
 		} else {
-			if r.out.Reset(r.call.T, len(entries)); r.call.Func.WindowOnly() {
+			r.out.Reset(r.call.T, len(entries))
+			if r.call.Func.WindowOnly() {
 				r.rank()
 			} else {
 				r.aggregate()

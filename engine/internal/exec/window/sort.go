@@ -177,7 +177,8 @@ func (s *sorter) sort(rows []entry) {
 	for i, from := 0, int32(0); most > fewRows && i < len(next); i, from = i+1, next[i] {
 		if part := rows[from:next[i]]; len(part) > fewRows {
 			insert(rows[done:from])
-			if done = next[i]; len(rows) > stepRows {
+			done = next[i]
+			if len(rows) > stepRows {
 				s.later = append(s.later, part)
 			} else {
 				s.sort(part)

@@ -190,7 +190,8 @@ func (s *stream) pick(c *plan.WindowCall) call {
 			at = has[0] + has[1] + has[2] + n.Int
 		}
 		for i := 0; i < len(has) && at >= 0; i, at = i+1, at-has[i] {
-			if t := &pieces[i].value; at < has[i] {
+			t := &pieces[i].value
+			if at < has[i] {
 				x = t.value(c.Args[0], t.nth(before[i]+at))
 			}
 		}
@@ -219,7 +220,8 @@ func (s *stream) aggregate(c *plan.WindowCall) call {
 			x.Str = strings.Clone(x.Str) // the state must not keep the block alive
 			args[k].Set(0, x)
 		}
-		if position.Int[0] = i; to == nil {
+		position.Int[0] = i
+		if to == nil {
 			to = fresh()
 		}
 		s.fail(to.Add(args, 0))

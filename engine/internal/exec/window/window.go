@@ -128,8 +128,11 @@ func (w *Window) prepare(ctx context.Context) (err error) {
 		var r result
 		if picks(&c) {
 			r.from = column.MakeHuge[int32](w.rows())
-		} else if r.values = vector.Make(c.T, w.rows()); !c.Func.Counts && len(c.Args) > 0 {
-			r.values.Nulls()
+		} else {
+			r.values = vector.Make(c.T, w.rows())
+			if !c.Func.Counts && len(c.Args) > 0 {
+				r.values.Nulls()
+			}
 		}
 		w.results = append(w.results, r)
 	}
@@ -143,7 +146,8 @@ func (w *Window) prepare(ctx context.Context) (err error) {
 		if err = w.grow(16 * w.rows()); err == nil {
 			all.array, all.vec, err = vector.Gather(w.batches, c.Index, c.T, ctx.Err)
 		}
-		if w.columns[c.Index] = all; err != nil {
+		w.columns[c.Index] = all
+		if err != nil {
 			return err
 		}
 	}
@@ -188,7 +192,8 @@ func (w *Window) Morsels() int { return (len(w.batches) + morselBatches - 1) / m
 func (w *Window) Read(m int, push func(*vector.Batch) error) error {
 	cols, from := make([]*vector.Vec, w.width+len(w.results)), make([]int, w.width+len(w.results))
 	for i := range cols {
-		if from[i] = i; i >= w.width {
+		from[i] = i
+		if i >= w.width {
 			cols[i] = &vector.Vec{}
 		}
 	}
@@ -197,13 +202,15 @@ func (w *Window) Read(m int, push func(*vector.Batch) error) error {
 	for i := m * morselBatches; i < min((m+1)*morselBatches, len(w.batches)); i++ {
 		lo, hi := w.first[i], w.first[i+1]
 		for k, r := range w.results {
-			if v := cols[w.width+k]; r.from == nil {
+			v := cols[w.width+k]
+			if r.from == nil {
 				v.Slice(r.values, lo, hi)
 			} else {
 				w.picked(v, w.node.Calls[k].Args[0], r.from[lo:hi], rows[:hi-lo])
 			}
 		}
-		if out.Project(w.batches[i], cols, from); w.partial {
+		out.Project(w.batches[i], cols, from)
+		if w.partial {
 			n := 0
 			for row, rank := range cols[w.width].Int {
 				rows[n] = int32(row)
