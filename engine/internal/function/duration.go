@@ -14,7 +14,7 @@ import (
 const classInterval = "interval"
 
 // The binder makes calculations with intervals and times of day of these functions: see
-// plan/intervals.go.
+// plan/type_intervals.go.
 var (
 	// LengthText is TimeText for the scale of times.LengthScale.
 	LengthText = &Func{Name: "LENGTH TEXT", Class: classDate, Usage: "LENGTH TEXT(n, form)", Overloads: overloads(

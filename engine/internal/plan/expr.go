@@ -40,7 +40,7 @@ type Call struct {
 	Body     Expr // of a function with a lambda, which uses the row only through Args: see Lambda
 
 	Try   bool           // it gives NULL without a warning
-	Check function.Check // the values of Args[0] that it reports: see checks.go
+	Check function.Check // the values of Args[0] that it reports: see type_checks.go
 	Scale *times.Scale   // for Check, if Args[0] has the numbers of times
 }
 

@@ -8,18 +8,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// wholeRow reads what follows the INSERT or UPDATE [SET] of a branch that writes the columns of the
-// source: *, BY NAME, BY POSITION, or nothing. It reports whether w is such a branch.
-func (p *queryParser) wholeRow(w *branch) bool {
-	first := p.i
-	w.byName = p.byName()
-	if p.isOp(p.i, "*") {
-		p.i++
-	}
-	w.wholeRow = p.i > first || p.i == p.end || p.is(p.i, "when", "returning")
-	return w.wholeRow
-}
-
 // withSourceColumns returns w with an assignment for each column of the source. cols are those of
 // the table, its ids, and those of the source. keys are the columns of USING.
 func (b *binder) withSourceColumns(w branch, cols []scopeCol, source *rel, keys []pair) (*branch, error) {

@@ -14,7 +14,7 @@ import (
 )
 
 // This file gives calls the meaning that they have in the dialect Postgres, and names their
-// results. conversion.go does the same for literals and casts.
+// results. bind_conversion.go does the same for literals and casts.
 
 // applied is plan.Apply in the dialect of the statement. The operator or function is token at.
 func (b *binder) applied(f *function.Func, at int, args ...plan.Expr) (plan.Expr, error) {

@@ -7,77 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/match"
 )
-
-// CreateMacro is CREATE [OR REPLACE] MACRO name(a, b := default) AS expression, or AS TABLE query.
-// The macro is stored as a view with the name MacroName and the text Query.ViewText.
-type CreateMacro struct {
-	Name                            Ref
-	Replace, IfNotExists, Temporary bool
-	Query                           *Query // all of the statement; it has a body if the macro is a table
-
-	params []*ast.Named // X is the default, or nil
-	expr   ast.Expr
-}
-
-// Properties implements Statement.
-func (*CreateMacro) Properties() Properties { return writer("CREATE MACRO") }
-
-// MacroPrefix begins the names of macros in the catalogue, which lists of tables leave out.
-const MacroPrefix = "macro\x1f"
-
-// MacroName returns the name of a macro in the catalogue.
-func MacroName(name string) string { return MacroPrefix + strings.ToLower(name) }
-
-const macroUsage = "CREATE [OR REPLACE] MACRO name(a, b := default) AS expression, or … AS TABLE SELECT …"
-
-// createMacro reads what follows MACRO.
-func (p *queryParser) createMacro(m *CreateMacro) *CreateMacro {
-	p.inMacro, m.IfNotExists, m.Query = true, p.acceptWords("if", "not", "exists"), &Query{source: p.source, hi: p.end}
-	if p.kind(p.i) != word || p.kind(p.i+1) != open {
-		p.check(p.expected("a name and parameters in parentheses", macroUsage))
-	}
-	m.Name = Ref{Name: p.value(p.i), Pos: p.pos(p.i)}
-	if name := p.upper(); isFunction(name) || function.Overridable(name) || isTableFunction(name) || isNestedForm(name) || name == "GETVARIABLE" || FreeName(name) != nil {
-		p.fail(p.i-1, "give the macro another name", "%s is a function or keyword of SQL", name)
-	}
-	for p.i++; !p.acceptKind(closed); {
-		if m.params != nil {
-			p.expectKind(comma)
-		}
-		name := p.name()
-		if m.param(name.Name) >= 0 {
-			p.fail(name.Lo, "", "two parameters are called %s", name.Name)
-		}
-		m.params = append(m.params, &ast.Named{Name: name.Name})
-		if p.acceptKind(assign) {
-			p.expr(&m.params[len(m.params)-1].X)
-		}
-	}
-	if i := slices.IndexFunc(p.toks, func(t token) bool { return t.kind == param }); i >= 0 {
-		p.fail(i, "", "a macro cannot have the parameters of a statement")
-	}
-	p.expectWord("as")
-	if p.acceptWords("table") {
-		m.Query.body = p.query()
-	} else {
-		p.expr(&m.expr)
-	}
-	return m
-}
-
-func isNestedForm(name string) bool {
-	_, ok := nestedForms[name]
-	return ok
-}
-
-func (m *CreateMacro) param(name string) int {
-	return slices.IndexFunc(m.params, func(p *ast.Named) bool { return strings.EqualFold(p.Name, name) })
-}
 
 // isOfText matches the errors that no argument of a macro can cause or remove.
 var isOfText = match.Regexp(`^unknown function |there is no FROM$|uses itself$`)
@@ -191,12 +124,6 @@ func (b *binder) expand(e *ast.Call, sc *scope, table bool, body func(v *binder)
 		b.warn(w)
 	}
 	return true, b.charge(e.Lo, b.budget-v.budget)
-}
-
-// Usage returns the name and the parameters of m as they were written.
-func (m *CreateMacro) Usage() string {
-	first := slices.IndexFunc(m.Query.toks, func(t token) bool { return t.kind == open })
-	return m.Query.between(first-1, m.Query.mate(first)+1)
 }
 
 // macroCall binds a call in an expression that is of no function.

@@ -1,0 +1,70 @@
+package sql
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
+
+// assignAll returns the values of a row after SET, and which of them are those of old.
+func (b *binder) assignAll(a *assignments, old []plan.Expr, sc *scope) (values []plan.Expr, unchanged []bool, err error) {
+	of, err := b.targetColumns(a.columns)
+	values, unchanged = slices.Clone(old), slices.Repeat([]bool{true}, len(old))
+	for i := 0; i < len(of) && err == nil; i++ {
+		col, e := of[i], a.values[i]
+		if col == b.target.Identity && (b.target.Always || b.isDefault(e)) {
+			return nil, nil, b.errorf(start(e), "", "the identity column %s gets its value when a row is inserted", a.columns[i].Name)
+		}
+		unchanged[col] = false
+		values[col], err = b.assigned(e, col, sc)
+	}
+	return values, unchanged, err
+}
+
+func (u *update) bind(b *binder) (_ *changedRows, err error) {
+	r, width := b.targetRows(), len(b.target.Columns)
+	rows := &changedRows{id: columnOf(r.cols, width), onlyDeletes: u.set == nil, repeats: u.set == nil && u.join != nil}
+	if u.join == nil {
+		r.cols = r.cols[:width] // so that messages name columns without their table
+	} else {
+		join := *u.join
+		join.Left = boundFrom{rel: r}
+		if r, err = b.join(&join, nil); err != nil {
+			return nil, err
+		}
+		rows.others = r.star[width:]
+	}
+	if u.where != nil {
+		cond, err := b.cond(u.where, &scope{cols: r.cols, clause: "WHERE"})
+		if err != nil {
+			return nil, err
+		}
+		r.node = &plan.Filter{Input: r.node, Cond: cond}
+	}
+	var keys []plan.SortKey
+	for _, k := range u.order {
+		x, err := b.expr(k.X, &scope{cols: r.cols, clause: "ORDER BY"})
+		if err != nil {
+			return nil, err
+		}
+		if _, constant := x.(*plan.Const); constant {
+			return nil, b.errorf(start(k.X), "", "ORDER BY needs the name of a column here")
+		}
+		b.warnIfUnclear(x)
+		keys = append(keys, sortKeys(k, x)...)
+	}
+	if keys != nil {
+		r.node = &plan.Sort{Input: r.node, Keys: keys, Limit: -1}
+	}
+	if r.node, err = b.limit(r.node, u.limit, nil); err != nil {
+		return nil, err
+	}
+	for i := range width {
+		rows.values = append(rows.values, columnOf(r.cols, i))
+	}
+	rows.from = r
+	if u.set != nil {
+		rows.values, rows.unchanged, err = b.assignAll(u.set, rows.values, &scope{cols: r.cols, clause: "SET"})
+	}
+	return rows, err
+}

@@ -1,0 +1,26 @@
+package sql
+
+import (
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+)
+
+// variable binds GETVARIABLE(name).
+func (b *binder) variable(e *ast.Call, sc *scope) (plan.Expr, error) {
+	if err := b.wantArgs(e.Lo, 1, 1, e.Args, "GETVARIABLE(name)"); err != nil {
+		return nil, err
+	}
+	name, err := b.constant(e.Args[0], sc)
+	*b.varies = true
+	if session, ok := b.cat.(interface{ Variables() []Arg }); ok {
+		for _, v := range session.Variables() {
+			if strings.EqualFold(v.Name, name.Str) {
+				return &plan.Const{Value: v.Value, Kind: v.Kind}, err
+			}
+		}
+	}
+	return &plan.Const{Value: column.Null(column.Bool)}, err
+}

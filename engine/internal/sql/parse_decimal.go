@@ -1,0 +1,43 @@
+package sql
+
+import (
+	"strconv"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// wideType is the type of numbers with any number of digits.
+var wideType = collate.Kind{Of: column.LongDigits, Point: '.'}.Type()
+
+// decimalType reads the (p, s) of DECIMAL at token i, which may be missing. It returns the type and
+// the next token. Whole numbers that may be too long for a FLOAT get a type that holds them.
+func (s *source) decimalType(i int) (c castType, next int, ok bool) {
+	numbers := []int{10, 0}
+	switch {
+	case s.kind(i) == open:
+		for k := range numbers {
+			n, err := strconv.Atoi(s.raw(i + 1))
+			if err != nil || n > 65 || s.kind(i+1) != number {
+				return c, i + 1, false
+			}
+			numbers[k] = n
+			if i += 2; s.kind(i) != comma {
+				break
+			}
+		}
+		if s.kind(i) != closed || numbers[1] > numbers[0] {
+			return c, i, false
+		}
+		i++
+	case s.dialect != MySQL: // the others keep all digits
+		return castType{t: floatType}, i, true
+	}
+	c = castType{t: collate.Decimal(numbers[0], numbers[1]), decimal: true, size: numbers[0]}
+	if c.t.Scale == 0 && c.size > 18 {
+		c.t = wideType
+	} else if c.t.Scale == 0 && c.size > 15 {
+		c.t = intType
+	}
+	return c, i, true
+}
