@@ -10,20 +10,19 @@
 // plan for a cluster.
 //
 // [Optimize] applies the rules. Each rule is a pure function from plan to plan in a file of its
-// own: rule_simplify.go, rule_filter_pushdown.go, rule_join_order.go, rule_projects.go, rule_limit_pushdown.go,
-// rule_prune_chunks.go, rule_prune_columns.go, rule_empty.go, rule_eager_aggregation.go, rule_window.go,
-// rule_answer_from_stats.go, rule_build_side.go, rule_ties.go. A rule never changes the rows of the result. At the
-// root, it also keeps their order and the names of the columns. The engine calls [FoldConstants]
-// before the rules, because it needs an evaluator.
+// own, rule_*.go. A rule never changes the rows of the result. At the root, it also keeps their
+// order and the names of the columns. The engine calls [FoldConstants] before the rules, because it
+// needs an evaluator.
 //
-// [Unnest] runs before all of them, and decorrelates subqueries into joins: decorrelate_subquery.go and decorrelate_outer.go
-// choose the join, decorrelate_predicates.go pulls the correlated predicates up into it, and decorrelate_domain.go joins
-// the subquery with its distinct outer values where they cannot be pulled up.
+// [Unnest] runs before all of them, and decorrelates subqueries into joins: decorrelate_subquery.go
+// and decorrelate_outer.go choose the join, decorrelate_predicates.go pulls the correlated
+// predicates up into it, and decorrelate_domain.go joins the subquery with its distinct outer
+// values where they cannot be pulled up.
 //
-// While a plan is made, its expressions and columns have logical types: [TypeOf] and [SchemaOf].
-// Rules and operators need only the storage types, because [Apply], [Keys] and [Grouped] write the
-// collation keys of the kinds into the plan (type_collate.go). [UseScales] then replaces timestamp
-// strings and their keys by integers (type_scales.go, type_scaled.go, view.go).
+// While a plan is made, its expressions and columns have logical types (type_*.go): [TypeOf] and
+// [SchemaOf]. Rules and operators need only the storage types, because [Apply], [Keys] and
+// [Grouped] write the collation keys of the kinds into the plan (type_collate.go). [UseScales] then
+// replaces timestamp strings and their keys by integers (type_scales.go, type_scaled.go, view.go).
 //
 // [Origin] says where the values of a column come from. [Shared] finds the common subplans that
 // should be materialized. [Lateral] and [AsOf] rewrite these joins in terms of other operators.

@@ -121,7 +121,7 @@ func (b *binder) bind(args []Arg) (*Bound, error) {
 }
 
 func newBinder(ctx context.Context, q *Query, cat Catalogue) *binder {
-	return &binder{Query: q, ctx: ctx, cat: cat, tokens: map[plan.Expr]int{}, tables: map[string]plan.Table{},
+	return &binder{Query: q, ctx: ctx, cat: cat, tokenOf: map[plan.Expr]int{}, tables: map[string]plan.Table{},
 		once: map[*function.Func]plan.Expr{}, params: map[int]Arg{}, ctes: map[*ast.With]boundCTE{}, sizes: map[plan.Expr]int{}, budget: maxSize,
 		cteScopes: map[*ast.With]*scope{}, varies: new(bool), showsTypes: new(bool), allMembers: new(bool), fromArgs: map[*plan.Const]int{}}
 }
@@ -152,7 +152,7 @@ type binder struct {
 	cat         Catalogue
 	params      map[int]Arg                  // by token
 	tables      map[string]plan.Table        // the tables found so far; a file has the key '+name
-	tokens      map[plan.Expr]int            // the token of each column in an expression
+	tokenOf     map[plan.Expr]int            // the token of each column in an expression
 	once        map[*function.Func]plan.Expr // values of functions such as NOW(): one in a statement
 	showsTypes  *bool                        // see Bound
 	allMembers  *bool                        // see Bound

@@ -113,7 +113,7 @@ func (s *selectBinder) overGroups(e plan.Expr, a *aggregates) (plan.Expr, error)
 		}
 		return plan.ColumnFor(e, len(a.keys)+e.i, e.String()), nil
 	case *plan.Column:
-		tok, ok := s.tokens[e]
+		tok, ok := s.tokenOf[e]
 		if !ok {
 			tok = s.at
 		}

@@ -182,7 +182,7 @@ func groupingForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, er
 		return nil, err
 	}
 	r := sc.aggs.add(plan.Agg{Func: grouping, Args: xs, T: column.Int})
-	b.tokens[r] = tok
+	b.tokenOf[r] = tok
 	return r, nil
 }
 
@@ -193,7 +193,7 @@ func (s *selectBinder) checkGrouping(r *aggRef, a *aggregates) error {
 	}
 	for _, x := range r.agg.Args {
 		if indexOf(a.keys, x) < 0 {
-			return s.errorf(s.tokens[r], "", "GROUPING takes expressions of GROUP BY")
+			return s.errorf(s.tokenOf[r], "", "GROUPING takes expressions of GROUP BY")
 		}
 	}
 	return nil

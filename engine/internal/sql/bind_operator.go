@@ -83,7 +83,7 @@ const (
 )
 
 // meansOr reports whether there is a || before token i in the same condition. The user may mean OR.
-func (s *source) meansOr(i int) bool {
+func (s *tokens) meansOr(i int) bool {
 	for i--; i >= 0 && s.dialect != MySQL; i-- {
 		switch {
 		case s.isOp(i, "||"):

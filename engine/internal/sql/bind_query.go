@@ -9,7 +9,7 @@ import (
 // Query is a parsed SELECT, with its WITH and UNIONs, that is not bound to tables yet. Several
 // goroutines may bind it, any number of times.
 type Query struct {
-	*source
+	*tokens
 	body   *ast.Query
 	lo, hi int // tokens of the query
 
@@ -28,9 +28,9 @@ type Query struct {
 }
 
 // parseQuery parses the tokens from lo up to, but not including, hi.
-func parseQuery(s *source, lo, hi int) (*Query, error) {
+func parseQuery(s *tokens, lo, hi int) (*Query, error) {
 	body, err := parseTokens(s, lo, hi, (*queryParser).query)
-	return &Query{source: s, body: body, lo: lo, hi: hi}, err
+	return &Query{tokens: s, body: body, lo: lo, hi: hi}, err
 }
 
 // Text returns the query as it was written.

@@ -17,7 +17,7 @@ func Reuse(st Statement) (r Reusable, ok bool) {
 	if q == nil || q.parsedArgs || q.original != "" && slices.ContainsFunc(q.toks, func(t token) bool { return t.kind == param }) {
 		return r, false
 	}
-	return Reusable{withSource(st, func(s *source) { s.args, s.given = nil, nil })}, true
+	return Reusable{withTokens(st, func(s *tokens) { s.args, s.given = nil, nil })}, true
 }
 
 // With returns the statement as ParseWithin returns it for these values.
@@ -26,7 +26,7 @@ func (r Reusable) With(args []Arg) (Statement, error) {
 	if err != nil {
 		return nil, err
 	}
-	return withSource(r.st, func(s *source) { s.args = assigned }), nil
+	return withTokens(r.st, func(s *tokens) { s.args = assigned }), nil
 }
 
 // Statement returns the statement without values.
@@ -49,11 +49,11 @@ func queryOf(st Statement) *Query {
 	return nil
 }
 
-// withSource returns a copy of a query or Change, with a source of its own that change has changed.
-func withSource(st Statement, change func(*source)) Statement {
+// withTokens returns a copy of a query or Change, with a source of its own that change has changed.
+func withTokens(st Statement, change func(*tokens)) Statement {
 	q := *queryOf(st)
-	s := *q.source
-	q.source = &s
+	s := *q.tokens
+	q.tokens = &s
 	change(&s)
 	old, ok := st.(*Change)
 	if !ok {

@@ -103,7 +103,7 @@ func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
 		if table := sc.cols[i].table; sc.fullNames && table != "" {
 			c.Name = table + "." + sc.cols[i].name
 		}
-		b.tokens[c] = at
+		b.tokenOf[c] = at
 		if b.kind(at) == doubleQuoted && b.dialect == MySQL {
 			b.warn(fmt.Sprintf("%s is the column %s: write '%s' for the string", b.raw(at), sc.cols[i].name, name))
 		}

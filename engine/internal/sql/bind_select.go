@@ -169,7 +169,7 @@ func (s *selectBinder) star(e *ast.Star) ([]item, error) {
 	items := make([]item, len(cols))
 	for k, i := range cols {
 		x := columnOf(s.cols, i)
-		s.tokens[x] = tok
+		s.tokenOf[x] = tok
 		if err := s.charge(tok, 1); err != nil {
 			return nil, err
 		}

@@ -37,7 +37,7 @@ func (u *upsert) keys(b *binder, values []plan.Expr) ([]int, error) {
 	case u.constraint != nil:
 		what = " called " + u.constraint.Name
 	case u.columns != nil:
-		columns = b.source.between(u.columns[0].Lo, u.columns[len(u.columns)-1].Hi+1)
+		columns = b.tokens.between(u.columns[0].Lo, u.columns[len(u.columns)-1].Hi+1)
 		what = " (" + columns + ")"
 	}
 	return nil, b.errorf(u.at, "ALTER TABLE "+table+" ADD UNIQUE ("+columns+") declares one, and MERGE needs none", "%s has no key%s", table, what)

@@ -79,7 +79,7 @@ func FuzzParse(f *testing.F) {
 // Statements that combine pieces of others reach more of the binder than random bytes.
 func TestShuffledStatements(t *testing.T) {
 	var pieces []string
-	var sources []*source
+	var sources []*tokens
 	for _, text := range statements(t) {
 		s, err := scan(text, Limits{}, Standard, false)
 		if err != nil || !s.is(0, "select", "with") {

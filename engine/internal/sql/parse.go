@@ -39,8 +39,8 @@ func parseAs(text string, limits Limits, d Dialect, escapes bool) (Statement, er
 }
 
 // statement parses the tokens, which must be one statement.
-func (s *source) statement() (Statement, error) {
-	p := &parser{source: s}
+func (s *tokens) statement() (Statement, error) {
+	p := &parser{tokens: s}
 	for p.end = 0; p.end < len(s.toks)-1 && s.kind(p.end) != semi; {
 		p.end++
 	}
@@ -58,7 +58,7 @@ func (s *source) statement() (Statement, error) {
 
 // parser reads a statement. i is the current token.
 type parser struct {
-	*source
+	*tokens
 	i, end int
 }
 
@@ -129,7 +129,7 @@ func (p *parser) query(usage string) (*Query, error) {
 	if p.i >= p.end || !p.startsQuery(p.i) && p.kind(p.i) != open {
 		return nil, p.expected("SELECT", usage)
 	}
-	q, err := parseQuery(p.source, p.i, p.end)
+	q, err := parseQuery(p.tokens, p.i, p.end)
 	p.i = p.end
 	return q, err
 }

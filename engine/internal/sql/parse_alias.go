@@ -36,7 +36,7 @@ const (
 // checkAlias returns an error if the word at token i, which follows a table in FROM, is probably
 // not an alias: it means something in other databases, or is a misspelt word of a join. If the
 // statement uses the word, it is a name.
-func (s *source) checkAlias(i int) error {
+func (s *tokens) checkAlias(i int) error {
 	if s.is(i, "cross", "outer") && s.is(i+1, "apply") {
 		i++
 	}
@@ -67,7 +67,7 @@ var joinWords = []string{"inner", "cross", "left", "right", "full", "natural", "
 
 // uses reports whether the statement uses the word at token i as the name of a table, as in
 // word.column. A series has a column of its own name.
-func (s *source) uses(i int) bool {
+func (s *tokens) uses(i int) bool {
 	for j := range s.toks {
 		if j != i && s.isName(j) && strings.EqualFold(s.value(j), s.raw(i)) && (s.kind(j+1) == dot || s.kind(i-1) == closed) {
 			return true

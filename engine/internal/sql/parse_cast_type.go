@@ -61,7 +61,7 @@ var typeWords = map[string]string{"SIGNED": "INTEGER", "UNSIGNED": "INTEGER", "C
 
 // parseScalarType is parseCastType for a type without parts. It knows the types of eau2 and those
 // of other databases.
-func (s *source) parseScalarType(lo int) (c castType, next int, err error) {
+func (s *tokens) parseScalarType(lo int) (c castType, next int, err error) {
 	if s.dialect == Postgres && s.isSchema(lo, "pg_catalog") {
 		lo += 2
 	}

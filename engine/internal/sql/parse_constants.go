@@ -8,7 +8,7 @@ const longList = 200
 
 // constants reports whether the parentheses that open at token i have only constants and
 // parameters, separated by commas.
-func (s *source) constants(i int) bool {
+func (s *tokens) constants(i int) bool {
 	end := s.mate(i)
 	for i++; i < end; i++ {
 		if i = s.afterConstant(i); i < 0 || i < end && s.kind(i) != comma {
@@ -20,7 +20,7 @@ func (s *source) constants(i int) bool {
 
 // afterConstant returns the token after the constant or parameter at token i, or -1 if there is
 // none.
-func (s *source) afterConstant(i int) int {
+func (s *tokens) afterConstant(i int) int {
 	switch s.kind(i) {
 	case number, stringLit, hexLit, param:
 		return i + 1

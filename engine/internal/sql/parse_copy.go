@@ -18,7 +18,7 @@ func (p *parser) copy() (Statement, error) {
 	switch {
 	case p.i < p.end && p.kind(p.i) == open:
 		lo, hi := p.i+1, p.mate(p.i)
-		if st.Query, err = parseQuery(p.source, lo, hi); err != nil {
+		if st.Query, err = parseQuery(p.tokens, lo, hi); err != nil {
 			return nil, err
 		}
 		p.i = hi + 1

@@ -66,7 +66,7 @@ func (p *queryParser) copyStream() *CopyStream {
 			list = p.between(at+2, p.i-1)
 		}
 		if p.accept("from") {
-			st.Into = &Change{Kind: "COPY", Verb: "copied", Table: table, Appends: true, query: &Query{source: p.source, hi: p.end}, at: at, alias: table.Name, action: st.bind}
+			st.Into = &Change{Kind: "COPY", Verb: "copied", Table: table, Appends: true, query: &Query{tokens: p.tokens, hi: p.end}, at: at, alias: table.Name, action: st.bind}
 		} else {
 			st.Query = "SELECT " + list + " FROM " + p.between(lo, at+1)
 		}

@@ -26,7 +26,7 @@ func (p *parser) create() (Statement, error) {
 	}
 	st.Temporary = p.accept("temporary", "temp")
 	if p.accept("macro", "function") {
-		return parseTokens(p.source, p.i, p.end, func(q *queryParser) Statement {
+		return parseTokens(p.tokens, p.i, p.end, func(q *queryParser) Statement {
 			return q.createMacro(&CreateMacro{Replace: st.Replace, Temporary: st.Temporary})
 		})
 	}
@@ -72,7 +72,7 @@ func (p *parser) create() (Statement, error) {
 }
 
 // startsColumnNames reports whether the (a, b) of (a, b) AS SELECT … opens at token i.
-func (s *source) startsColumnNames(i int) bool {
+func (s *tokens) startsColumnNames(i int) bool {
 	next := s.kind(i + 2)
 	return s.kind(i) == open && (next == comma || next == closed) && s.is(s.mate(i)+1, "as")
 }
@@ -83,7 +83,7 @@ func (p *parser) definingQuery(optionalAs bool) (*Query, error) {
 	var columns []*ast.Name
 	if p.startsColumnNames(p.i) {
 		var err error
-		if columns, err = parseTokens(p.source, p.i, p.skip(p.i), (*queryParser).columnNames); err != nil {
+		if columns, err = parseTokens(p.tokens, p.i, p.skip(p.i), (*queryParser).columnNames); err != nil {
 			return nil, err
 		}
 		p.i = p.skip(p.i)

@@ -12,7 +12,7 @@ var wideType = collate.Kind{Of: column.LongDigits, Point: '.'}.Type()
 
 // decimalType reads the (p, s) of DECIMAL at token i, which may be missing. It returns the type and
 // the next token. Whole numbers that may be too long for a FLOAT get a type that holds them.
-func (s *source) decimalType(i int) (c castType, next int, ok bool) {
+func (s *tokens) decimalType(i int) (c castType, next int, ok bool) {
 	numbers := []int{10, 0}
 	switch {
 	case s.kind(i) == open:

@@ -17,7 +17,7 @@ import (
 
 // checkExpr returns an error unless the tokens from lo up to the next one are an expression.
 func (p *parser) checkExpr(lo int) error {
-	_, err := parseTokens(p.source, lo, p.i, func(q *queryParser) bool { q.expr(new(ast.Expr)); return true })
+	_, err := parseTokens(p.tokens, lo, p.i, func(q *queryParser) bool { q.expr(new(ast.Expr)); return true })
 	return err
 }
 
@@ -82,7 +82,7 @@ func DefaultFor(text string, t collate.Type) string {
 func BindDefault(ctx context.Context, cat Catalogue, text, name string, t collate.Type) (v column.Value, varies bool, err error) {
 	target := &Target{Defaults: []string{text}}
 	target.Add(name, t)
-	b := newBinder(ctx, &Query{source: &source{}, change: &Change{}, target: target}, noMacros{cat})
+	b := newBinder(ctx, &Query{tokens: &tokens{}, change: &Change{}, target: target}, noMacros{cat})
 	x, err := b.assigned(nil, 0, nil)
 	if c, ok := x.(*plan.Const); ok && err == nil && !*b.varies {
 		loss.From(ctx).Merge(b.losses.Take()...)

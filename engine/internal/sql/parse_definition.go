@@ -136,13 +136,13 @@ func (p *parser) identity(a *Alteration) error {
 
 // startsPart reports whether a constraint, the default or the identity of a column starts at
 // token i.
-func (s *source) startsPart(i int) bool {
+func (s *tokens) startsPart(i int) bool {
 	return s.isNamed(i) || s.is(i, "not", "null", "unique", "references", "check", "default", "generated", "autoincrement", "auto_increment") ||
 		s.is(i, "primary") && s.is(i+1, "key")
 }
 
 // startsKey reports whether a table constraint starts at token i.
-func (s *source) startsKey(i int) bool {
+func (s *tokens) startsKey(i int) bool {
 	if s.isNamed(i) {
 		i += 2
 	}
@@ -150,7 +150,7 @@ func (s *source) startsKey(i int) bool {
 }
 
 // isNamed reports whether token i is the CONSTRAINT of CONSTRAINT name, before a constraint.
-func (s *source) isNamed(i int) bool { return s.is(i, "constraint") && s.isName(i+1) }
+func (s *tokens) isNamed(i int) bool { return s.is(i, "constraint") && s.isName(i+1) }
 
 // constraintWords are the words that can follow the first one of a constraint.
 var constraintWords = []string{"key", "not", "null", "primary", "foreign", "unique", "check", "references", "on", "delete", "update", "set", "default", "cascade", "restrict", "no", "action",
@@ -191,7 +191,7 @@ func (p *parser) constraint(of Ref) Alteration {
 
 // keyColumns returns the columns in the parentheses that open at token i, or nil if these have
 // anything else.
-func (s *source) keyColumns(i int) (columns []Ref) {
+func (s *tokens) keyColumns(i int) (columns []Ref) {
 	for end := s.mate(i); i < end; {
 		if i++; !s.isName(i) {
 			return nil

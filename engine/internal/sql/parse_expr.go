@@ -263,7 +263,7 @@ func (p *queryParser) parens() ast.Expr {
 }
 
 // hasComma reports whether the parentheses that open at token lo have several elements.
-func (s *source) hasComma(lo int) bool {
+func (s *tokens) hasComma(lo int) bool {
 	for i := lo + 1; i < s.mate(lo)-1; i = s.skip(i) {
 		if s.kind(i) == comma {
 			return true

@@ -167,7 +167,7 @@ func (p *parser) types(to *sor.Options, o option) ([]sor.Column, error) {
 	s, err := scan("("+o.value+")", Limits{}, p.dialect, p.escapes)
 	if err == nil {
 		var columns []sor.Column
-		columns, err = (&parser{source: s, i: 1, end: len(s.toks) - 1}).loadColumns(to)
+		columns, err = (&parser{tokens: s, i: 1, end: len(s.toks) - 1}).loadColumns(to)
 		for _, c := range columns {
 			if err == nil && !c.Typed {
 				return nil, p.errorf(o.of, "", "column %s has no type: %s is a list such as 'zip STRING, n INT'", c.Name, o.name)
@@ -191,8 +191,8 @@ func isFromNode(name string) bool {
 
 // readOptions reads the options of a function such as READ_CSV into t, from token lo to the closing
 // parenthesis.
-func (s *source) readOptions(t *ast.Source, function string, lo, end int) error {
-	p := &parser{source: s, i: lo, end: end + 1}
+func (s *tokens) readOptions(t *ast.Source, function string, lo, end int) error {
+	p := &parser{tokens: s, i: lo, end: end + 1}
 	all := fileOptions{&sor.Options{}, map[string]option{}}
 	err := p.options("read_csv('file', option = value, …)", func(given option) error {
 		if isFromNode(given.name) {

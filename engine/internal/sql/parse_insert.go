@@ -63,7 +63,7 @@ func (p *queryParser) rows() (rows []row) {
 		}
 		r, end := row{at: p.i}, p.mate(p.i)
 		if end == p.i+1 || !p.constants(p.i) { // the limits of a query apply to each row
-			parsed, err := parseTokens(p.source, p.i, end+1, (*queryParser).row)
+			parsed, err := parseTokens(p.tokens, p.i, end+1, (*queryParser).row)
 			p.check(err)
 			r.exprs = parsed.Items
 		}

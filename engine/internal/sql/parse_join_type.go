@@ -33,13 +33,13 @@ func (t joinType) needsCondition() bool {
 
 // isCondition reports whether token i, which follows a table in FROM, starts the condition of a
 // join.
-func (s *source) isCondition(i int) bool {
+func (s *tokens) isCondition(i int) bool {
 	return s.is(i, "on") || s.is(i, "using") && s.kind(i+1) == open
 }
 
 // joinWord returns the token of JOIN if a join starts at token i, which follows a table or a
 // condition in FROM, or -1.
-func (s *source) joinWord(i int) int {
+func (s *tokens) joinWord(i int) int {
 	if s.is(i, "straight_join") {
 		return i
 	}

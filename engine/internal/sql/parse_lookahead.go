@@ -8,12 +8,12 @@ import (
 )
 
 // startsQuery reports whether a query without parentheses starts at token i.
-func (s *source) startsQuery(i int) bool {
+func (s *tokens) startsQuery(i int) bool {
 	return s.is(i, "select", "with", "from") || s.is(i, "values") && s.kind(i+1) == open || s.startsPivot(i)
 }
 
 // startsClause reports whether token i ends a SELECT list or FROM clause.
-func (s *source) startsClause(i int) bool {
+func (s *tokens) startsClause(i int) bool {
 	switch {
 	case s.is(i, "group", "order"):
 		return s.is(i+1, "by")
@@ -31,7 +31,7 @@ func (s *source) startsClause(i int) bool {
 }
 
 // startsPath reports whether token i starts the name of a file without quotes, such as ./x.csv.
-func (s *source) startsPath(i int) bool {
+func (s *tokens) startsPath(i int) bool {
 	if s.kind(i) == dot {
 		return s.kind(i+1) == dot || s.isOp(i+1, "/")
 	}
@@ -46,7 +46,7 @@ var reserved = map[string]bool{
 }
 
 // isSetOperator reports whether token i is a UNION, INTERSECT, EXCEPT or MINUS between two queries.
-func (s *source) isSetOperator(i int) bool {
+func (s *tokens) isSetOperator(i int) bool {
 	if !s.is(i, "intersect", "except", "minus") {
 		return s.is(i, "union")
 	}
@@ -63,7 +63,7 @@ func (s *source) isSetOperator(i int) bool {
 }
 
 // afterFrom reports whether a FROM clause has begun between the last SELECT and token i.
-func (s *source) afterFrom(i int) bool {
+func (s *tokens) afterFrom(i int) bool {
 	for i--; i >= 0 && !s.kind(i).opens() && !s.is(i, "select"); i = min(i, s.mate(i)) - 1 {
 		if s.is(i, "from") && !s.is(i-1, "distinct") {
 			return true
@@ -73,7 +73,7 @@ func (s *source) afterFrom(i int) bool {
 }
 
 // startsOperand reports whether an expression can start at token i.
-func (s *source) startsOperand(i int) bool {
+func (s *tokens) startsOperand(i int) bool {
 	switch s.kind(i) {
 	case word:
 		return !infix[strings.ToLower(s.raw(i))] && !s.is(i, "div", "mod")
@@ -84,7 +84,7 @@ func (s *source) startsOperand(i int) bool {
 }
 
 // startsLimit reports whether token i is the LIMIT, OFFSET or FETCH FIRST at the end of a query.
-func (s *source) startsLimit(i int) bool {
+func (s *tokens) startsLimit(i int) bool {
 	if s.is(i, "fetch") {
 		return s.is(i+1, "first", "next")
 	}
@@ -94,13 +94,13 @@ func (s *source) startsLimit(i int) bool {
 }
 
 // startsTop reports whether token i is the TOP of SELECT TOP 3 *, and not a column.
-func (s *source) startsTop(i int) bool {
+func (s *tokens) startsTop(i int) bool {
 	k := s.kind(i + 2)
 	return s.is(i, "top") && s.kind(i+1) == number && (k == word || k == quoted || k == doubleQuoted || s.isOp(i+2, "*"))
 }
 
 // isStarChange reports whether token i, which follows *, changes its columns.
-func (s *source) isStarChange(i int) bool {
+func (s *tokens) isStarChange(i int) bool {
 	if s.is(i, "replace", "rename") {
 		return s.kind(i+1) == open
 	}
@@ -108,7 +108,7 @@ func (s *source) isStarChange(i int) bool {
 }
 
 // startsInterval reports whether the word INTERVAL at i begins something like INTERVAL 1 DAY.
-func (s *source) startsInterval(i int) bool {
+func (s *tokens) startsInterval(i int) bool {
 	j := i + 1
 	for s.isOp(j, "-") || s.isOp(j, "+") {
 		j++
@@ -131,13 +131,13 @@ func (s *source) startsInterval(i int) bool {
 
 // startsUnit reports whether token i is meant as the unit of an INTERVAL. After a number with a
 // sign it must be one, because interval - 1 may also subtract from a column.
-func (s *source) startsUnit(i int, signed bool) bool {
+func (s *tokens) startsUnit(i int, signed bool) bool {
 	return s.isName(i) && (!signed || function.IsUnit(s.value(i)))
 }
 
 // followsOperand reports whether token i is a word that continues a statement after an operand. So
 // a word before it that is not reserved, such as BINARY or INTERVAL, is the name of a column.
-func (s *source) followsOperand(i int) bool {
+func (s *tokens) followsOperand(i int) bool {
 	switch {
 	case s.kind(i) != word || s.kind(i+1) == dot:
 		return false
@@ -163,7 +163,7 @@ func (s *source) followsOperand(i int) bool {
 
 // inCase reports whether a THEN or ELSE stands before token i, with no END, comma or open
 // parenthesis between them.
-func (s *source) inCase(i int) bool {
+func (s *tokens) inCase(i int) bool {
 	for i--; i >= 0 && !s.kind(i).opens() && s.kind(i) != comma && !s.is(i, "end"); i = min(i, s.mate(i)) - 1 {
 		if s.is(i, "then", "else") {
 			return true
@@ -188,7 +188,7 @@ func (p *parser) selectsSeries() bool {
 }
 
 // skip returns the token after token i, or after the parentheses that open there.
-func (s *source) skip(i int) int {
+func (s *tokens) skip(i int) int {
 	if s.kind(i).opens() {
 		return s.mate(i) + 1
 	}
@@ -197,14 +197,14 @@ func (s *source) skip(i int) int {
 
 // next returns the next token from i on that is word, outside of parentheses, before those around
 // token i close. If there is none, it returns the end of the statement.
-func (s *source) next(i int, word string) int {
+func (s *tokens) next(i int, word string) int {
 	for s.kind(i) != eof && s.kind(i) != closed && !s.is(i, word) {
 		i = s.skip(i)
 	}
 	return i
 }
 
-func (s *source) isOperandEnd(i int) bool {
+func (s *tokens) isOperandEnd(i int) bool {
 	switch s.kind(i) {
 	case word:
 		return !reserved[strings.ToLower(s.raw(i))] || s.is(i, "null", "true", "false")
@@ -215,20 +215,20 @@ func (s *source) isOperandEnd(i int) bool {
 }
 
 // isReserved reports whether token i cannot be a name, unless it follows a dot or AS.
-func (s *source) isReserved(i int) bool {
+func (s *tokens) isReserved(i int) bool {
 	return s.kind(i) == word && s.kind(i+1) != dot && reserved[strings.ToLower(s.raw(i))]
 }
 
 // isSign reports whether token i is an operator that can stand before an operand.
-func (s *source) isSign(i int) bool { return s.kind(i) == op && strings.Contains("+-~!", s.raw(i)) }
+func (s *tokens) isSign(i int) bool { return s.kind(i) == op && strings.Contains("+-~!", s.raw(i)) }
 
 // startsBinary reports whether token i is the operator of BINARY 'a', and not a column.
-func (s *source) startsBinary(i int) bool {
+func (s *tokens) startsBinary(i int) bool {
 	return s.is(i, "binary") && s.kind(i+1) != op && s.kind(i+1) != bracket && s.startsOperand(i+1) && !s.followsOperand(i+1)
 }
 
 // startsStar reports whether * or t.* begins at token i, where an operand may stand.
-func (s *source) startsStar(i int) bool {
+func (s *tokens) startsStar(i int) bool {
 	for s.isName(i) && s.kind(i+1) == dot {
 		i += 2
 	}
@@ -237,7 +237,7 @@ func (s *source) startsStar(i int) bool {
 
 // isQuery reports whether token i opens the parentheses of a query. In ((SELECT 1) + 2), only the
 // inner ones do. twice says whether both do in ((SELECT 1)).
-func (s *source) isQuery(i int, twice bool) bool {
+func (s *tokens) isQuery(i int, twice bool) bool {
 	if s.kind(i) != open {
 		return false
 	}

@@ -32,7 +32,7 @@ const macroUsage = "CREATE [OR REPLACE] MACRO name(a, b := default) AS expressio
 
 // createMacro reads what follows MACRO.
 func (p *queryParser) createMacro(m *CreateMacro) *CreateMacro {
-	p.inMacro, m.IfNotExists, m.Query = true, p.acceptWords("if", "not", "exists"), &Query{source: p.source, hi: p.end}
+	p.inMacro, m.IfNotExists, m.Query = true, p.acceptWords("if", "not", "exists"), &Query{tokens: p.tokens, hi: p.end}
 	if p.kind(p.i) != word || p.kind(p.i+1) != open {
 		p.check(p.expected("a name and parameters in parentheses", macroUsage))
 	}

@@ -14,7 +14,7 @@ var beforeOperand = []string{"case", "when", "then", "else", "div", "mod", "esca
 // separates reports whether next, which is :name or :: and which l has just read, begins with a
 // colon that is a token of its own. That is so after an operand in brackets or braces, and after
 // the names of a lambda. up is the token that opens what is around it.
-func (s *source) separates(up int, next string, l *lexer) bool {
+func (s *tokens) separates(up int, next string, l *lexer) bool {
 	last := len(s.toks) - 1
 	if next == "::" { // x[1::2], but not x[a::INT]
 		after := *l

@@ -62,7 +62,7 @@ func (p *parser) options(usage string, set func(option) error) error {
 }
 
 // columnList returns {name: 'TYPE', …}, which opens at token lo, as the text name TYPE, ….
-func (s *source) columnList(lo int) string {
+func (s *tokens) columnList(lo int) string {
 	var words []string
 	for i := lo + 1; i < s.mate(lo); i++ {
 		switch {

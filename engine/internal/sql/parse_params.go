@@ -18,7 +18,7 @@ func paramNumber(raw string) int {
 
 // assign returns the values of the parameters, by token. A statement has one kind of parameters: ?,
 // $1 or :name.
-func (s *source) assign(args []Arg) (map[int]Arg, error) {
+func (s *tokens) assign(args []Arg) (map[int]Arg, error) {
 	var marks, numbers, names []int
 	for i := range s.toks {
 		switch {
@@ -94,7 +94,7 @@ func kindOfParam(raw string) string {
 }
 
 // assignNames is assign for parameters with names, at the tokens names.
-func (s *source) assignNames(names []int, args []Arg) (map[int]Arg, error) {
+func (s *tokens) assignNames(names []int, args []Arg) (map[int]Arg, error) {
 	named := map[string]Arg{}
 	for i, a := range args {
 		if a.Name == "" {
@@ -125,7 +125,7 @@ const unknownString = "?.csv"
 
 // paramString returns the string that token i, a parameter, stands for where only a string is
 // allowed, such as the name of a file.
-func (s *source) paramString(i int) (text string, ok bool) {
+func (s *tokens) paramString(i int) (text string, ok bool) {
 	if !s.parsed {
 		s.parsedArgs = true
 	}

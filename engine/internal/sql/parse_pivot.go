@@ -12,7 +12,7 @@ const (
 
 // startsPivot reports whether PIVOT t ON … or UNPIVOT t ON … begins at token i. In (pivot p JOIN t
 // ON …) the word is a table.
-func (s *source) startsPivot(i int) bool {
+func (s *tokens) startsPivot(i int) bool {
 	if !s.is(i, "pivot", "unpivot") {
 		return false
 	}
@@ -22,7 +22,7 @@ func (s *source) startsPivot(i int) bool {
 
 // isPivot reports whether token i is the PIVOT of FROM t PIVOT (SUM(x) FOR column IN (…)), or such
 // an UNPIVOT.
-func (s *source) isPivot(i int) bool {
+func (s *tokens) isPivot(i int) bool {
 	if !s.is(i, "pivot", "unpivot") || !s.isOperandEnd(i-1) {
 		return false
 	}

@@ -54,7 +54,7 @@ func (p *parser) synonym() string {
 func (p *parser) rest(i int) string { return p.between(i, p.end) }
 
 // between returns the text from token lo up to, but not including, token hi.
-func (s *source) between(lo, hi int) string {
+func (s *tokens) between(lo, hi int) string {
 	if lo >= hi {
 		return ""
 	}

@@ -23,7 +23,7 @@ type queryParser struct {
 type failure struct{ err error }
 
 // parseTokens returns what read makes of the tokens from lo up to, but not including, hi.
-func parseTokens[T any](s *source, lo, hi int, read func(*queryParser) T) (result T, err error) {
+func parseTokens[T any](s *tokens, lo, hi int, read func(*queryParser) T) (result T, err error) {
 	defer func() {
 		switch r := recover().(type) {
 		case nil:
@@ -33,7 +33,7 @@ func parseTokens[T any](s *source, lo, hi int, read func(*queryParser) T) (resul
 			panic(r)
 		}
 	}()
-	p := &queryParser{parser: parser{source: s, i: lo, end: hi}}
+	p := &queryParser{parser: parser{tokens: s, i: lo, end: hi}}
 	result = read(p)
 	if p.i < hi {
 		p.unexpected("")

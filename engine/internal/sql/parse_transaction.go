@@ -105,7 +105,7 @@ func (p *parser) acceptPhrase(phrase string) bool {
 var lockClauses = []string{"for update", "for no key update", "for share", "for key share", "lock in share mode"}
 
 // startsLock reports whether token i starts one of lockClauses.
-func (s *source) startsLock(i int) bool {
+func (s *tokens) startsLock(i int) bool {
 	return s.is(i, "for", "lock") && slices.ContainsFunc(lockClauses, (&parser{s, i, len(s.toks) - 1}).acceptPhrase)
 }
 

@@ -8,7 +8,7 @@ import (
 
 // parseCastType reads the type of CAST(x AS type), x::type or a column, which starts at token lo.
 // It returns the type and the token after it.
-func (s *source) parseCastType(lo int) (c castType, next int, err error) {
+func (s *tokens) parseCastType(lo int) (c castType, next int, err error) {
 	if s.is(lo, "struct", "row", "map") && s.kind(lo+1) == open {
 		c.t, next, err = s.parseMembers(lo)
 	} else {
@@ -37,13 +37,13 @@ func (s *source) parseCastType(lo int) (c castType, next int, err error) {
 const tooDeep = "more than %d lists, structs and maps within each other"
 
 // parseType is parseCastType for the logical type alone.
-func (s *source) parseType(lo int) (t collate.Type, next int, err error) {
+func (s *tokens) parseType(lo int) (t collate.Type, next int, err error) {
 	c, next, err := s.parseCastType(lo)
 	return c.t, next, err
 }
 
 // parseMembers reads STRUCT(name type, …) or MAP(type, type), which starts at token lo.
-func (s *source) parseMembers(lo int) (t collate.Type, next int, err error) {
+func (s *tokens) parseMembers(lo int) (t collate.Type, next int, err error) {
 	var members []collate.Member
 	isMap, end, seen := s.is(lo, "map"), s.mate(lo+1), map[string]bool{}
 	for next = lo + 1; next < end; {
@@ -78,7 +78,7 @@ func (s *source) parseMembers(lo int) (t collate.Type, next int, err error) {
 }
 
 // castsToList reports whether token i is the :: of a cast to a list.
-func (s *source) castsToList(i int) bool {
+func (s *tokens) castsToList(i int) bool {
 	if !s.isOp(i, "::") {
 		return false
 	}

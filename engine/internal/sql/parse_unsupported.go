@@ -19,7 +19,7 @@ func wordSet(words ...string) map[string]bool {
 // unsupported returns an error if the next token starts syntax that eau2 does not support. The
 // error says what to use instead. after means that the token follows an operand.
 func (p *parser) unsupported(after bool) error {
-	s, i := p.source, p.i
+	s, i := p.tokens, p.i
 	next := s.kind(i + 1)
 	switch {
 	case s.is(i, "glob") && after && (next == stringLit || next == param):

@@ -9,7 +9,7 @@ const (
 )
 
 // startsChange reports whether token i is the first word of a Change.
-func (s *source) startsChange(i int) bool {
+func (s *tokens) startsChange(i int) bool {
 	return s.is(i, "insert", "replace", "update", "delete", "merge")
 }
 
@@ -25,8 +25,8 @@ func (p *parser) isChange(i int) bool {
 
 // change reads the rest of the statement, for which isChange holds.
 func (p *parser) change() (*Change, error) {
-	c := &Change{query: &Query{source: p.source, lo: p.i, hi: p.end}}
-	return parseTokens(p.source, p.i, p.end, func(p *queryParser) *Change {
+	c := &Change{query: &Query{tokens: p.tokens, lo: p.i, hi: p.end}}
+	return parseTokens(p.tokens, p.i, p.end, func(p *queryParser) *Change {
 		if p.accept("with") {
 			p.withClause()
 		}

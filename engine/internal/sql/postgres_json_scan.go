@@ -12,7 +12,7 @@ var afterParameter = wordSet("then", "when", "else", "end", "asc", "desc", "null
 
 // findExistence makes operators of the ?, ?| and ?& that stand between two operands. Any other ?
 // stays a parameter, as in the other dialects.
-func (s *source) findExistence() {
+func (s *tokens) findExistence() {
 	for i := 1; i < len(s.toks); i++ {
 		if s.kind(i) != param || s.raw(i) != "?" || !s.endsLeftOperand(i-1) {
 			continue
@@ -28,7 +28,7 @@ func (s *source) findExistence() {
 }
 
 // endsLeftOperand reports whether an operator can follow token i.
-func (s *source) endsLeftOperand(i int) bool {
+func (s *tokens) endsLeftOperand(i int) bool {
 	switch {
 	case s.kind(i) == closed:
 		return !s.is(s.mate(i)-1, "on") || !s.is(s.mate(i)-2, "distinct")
@@ -43,7 +43,7 @@ func (s *source) endsLeftOperand(i int) bool {
 }
 
 // startsRightOperand reports whether token i can follow an operator of jsonb.
-func (s *source) startsRightOperand(i int) bool {
+func (s *tokens) startsRightOperand(i int) bool {
 	if s.kind(i) != word {
 		return s.kind(i) != op && s.startsOperand(i)
 	}
@@ -51,7 +51,7 @@ func (s *source) startsRightOperand(i int) bool {
 }
 
 // existenceSign returns the ?, ?| or ?& that starts at token i, or "".
-func (s *source) existenceSign(i int) string {
+func (s *tokens) existenceSign(i int) string {
 	switch {
 	case !s.isOp(i, "?"):
 		return ""

@@ -46,13 +46,13 @@ func commentEnd(text string, i, depth int, nested bool) (end, open int) {
 var schemas = []string{"public", "pg_catalog", "information_schema"}
 
 // isSchema reports whether token i is one of names, with or without quotes, before a dot and more.
-func (s *source) isSchema(i int, names ...string) bool {
+func (s *tokens) isSchema(i int, names ...string) bool {
 	return s.kind(i+1) == dot && s.isName(i) && keywordIn(s.value(i), names...)
 }
 
 // redundant returns how many tokens from i on are a spelling of PostgreSQL that changes nothing
 // here. The schema of a table is not one of them, because it tells the table from a CTE.
-func (s *source) redundant(i int) int {
+func (s *tokens) redundant(i int) int {
 	switch {
 	case s.kind(i+1) == dot:
 		database := s.isSchema(i+2, schemas...) && s.isName(i)
@@ -83,7 +83,7 @@ func (s *source) redundant(i int) int {
 }
 
 // dropRedundant removes the tokens that redundant finds, so that no parser has to know them.
-func (s *source) dropRedundant() {
+func (s *tokens) dropRedundant() {
 	var dropped []bool
 	for i := 0; i < len(s.toks); i++ {
 		n := s.redundant(i)

@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// source is the text of a statement and its tokens. The last token is eof. Other code refers to a
+// tokens is the text of a statement and its tokens. The last token is eof. Other code refers to a
 // position in the text by the index of its token.
-type source struct {
+type tokens struct {
 	text     string
 	original string // the statement as it was written, if text is another way to write it; see parseRewritten
 	rewrites int    // how often it was written in another way
@@ -144,13 +144,13 @@ const (
 
 // scan splits text into tokens, and checks the limits. It reads the text once without recursion,
 // and stops at the first error. escapes says how to read strings.
-func scan(text string, limits Limits, d Dialect, escapes bool) (*source, error) {
+func scan(text string, limits Limits, d Dialect, escapes bool) (*tokens, error) {
 	limits = limits.orDefaults()
 	if len(text) > limits.Bytes {
 		return nil, NewError(text, -1, fmt.Sprintf("the statement is %d bytes long: the limit is %d", len(text), limits.Bytes),
 			"load long lists of values as a table", nil)
 	}
-	s := &source{text: text, maxJoins: limits.Joins, dialect: d, escapes: escapes}
+	s := &tokens{text: text, maxJoins: limits.Joins, dialect: d, escapes: escapes}
 	s.toks = make([]token, 0, min(len(text)/3+2, checked))
 	l, g := &lexer{text: text, escapes: escapes, dialect: d}, guard{Limits: limits, dialect: d}
 	up := int32(-1)
@@ -211,7 +211,7 @@ var mates = [...]string{'(': ")", ')': "(", '[': "]", ']': "[", '{': "}", '}': "
 
 // tok returns token i, or an eof without text if there is no such token. All code reads tokens
 // through it, because what comes before and after a token is up to the user.
-func (s *source) tok(i int) token {
+func (s *tokens) tok(i int) token {
 	switch {
 	case i < 0:
 		return token{nesting: nesting{-1, -1}}
@@ -223,19 +223,19 @@ func (s *source) tok(i int) token {
 }
 
 // raw returns the text of token i.
-func (s *source) raw(i int) string {
+func (s *tokens) raw(i int) string {
 	t := s.tok(i)
 	return s.text[t.pos:t.end]
 }
 
 // kind returns the kind of token i.
-func (s *source) kind(i int) kind { return s.tok(i).kind }
+func (s *tokens) kind(i int) kind { return s.tok(i).kind }
 
 // pos returns the byte at which token i begins.
-func (s *source) pos(i int) int { return int(s.tok(i).pos) }
+func (s *tokens) pos(i int) int { return int(s.tok(i).pos) }
 
 // mate returns the parenthesis that matches token i, or i if it is not a parenthesis.
-func (s *source) mate(i int) int {
+func (s *tokens) mate(i int) int {
 	if m := s.tok(i).mate; m >= 0 {
 		return int(m)
 	}
@@ -243,15 +243,15 @@ func (s *source) mate(i int) int {
 }
 
 // is reports whether token i is one of the words, ignoring case.
-func (s *source) is(i int, words ...string) bool {
+func (s *tokens) is(i int, words ...string) bool {
 	return s.kind(i) == word && keywordIn(s.raw(i), words...)
 }
 
 // isOp reports whether token i is the operator sign.
-func (s *source) isOp(i int, sign string) bool { return s.kind(i) == op && s.raw(i) == sign }
+func (s *tokens) isOp(i int, sign string) bool { return s.kind(i) == op && s.raw(i) == sign }
 
 // value returns the name, number or string that token i stands for.
-func (s *source) value(i int) string {
+func (s *tokens) value(i int) string {
 	switch s.kind(i) {
 	case word:
 		if s.dialect == Postgres {
@@ -273,12 +273,12 @@ func (s *source) value(i int) string {
 }
 
 // isName reports whether token i can be a name.
-func (s *source) isName(i int) bool {
+func (s *tokens) isName(i int) bool {
 	return s.kind(i) == word || s.kind(i) == quoted || s.kind(i) == doubleQuoted
 }
 
 // isString reports whether token i can be a string, in a place where no name can stand.
-func (s *source) isString(i int) bool {
+func (s *tokens) isString(i int) bool {
 	if s.kind(i) == param {
 		_, ok := s.paramString(i)
 		return ok
@@ -287,10 +287,10 @@ func (s *source) isString(i int) bool {
 }
 
 // isFile reports whether token i, which stands for a table, is the name of a file.
-func (s *source) isFile(i int) bool { return s.kind(i) == stringLit || s.kind(i) == param }
+func (s *tokens) isFile(i int) bool { return s.kind(i) == stringLit || s.kind(i) == param }
 
 // errorf returns an error at token i.
-func (s *source) errorf(i int, hint, format string, args ...any) *Error {
+func (s *tokens) errorf(i int, hint, format string, args ...any) *Error {
 	pos := -1
 	if i >= 0 && i < len(s.toks) {
 		pos = s.pos(i)
@@ -302,7 +302,7 @@ func (s *source) errorf(i int, hint, format string, args ...any) *Error {
 }
 
 // errorAfter returns an error after token i.
-func (s *source) errorAfter(i int, hint, format string, args ...any) *Error {
+func (s *tokens) errorAfter(i int, hint, format string, args ...any) *Error {
 	if s.original != "" {
 		return s.errorf(i, hint, format, args...)
 	}
@@ -314,7 +314,7 @@ func (s *source) errorAfter(i int, hint, format string, args ...any) *Error {
 const maxRewrites = 10
 
 // parseRewritten parses text, which is another way to write the statement s. Errors refer to s.
-func (s *source) parseRewritten(text string) (Statement, error) {
+func (s *tokens) parseRewritten(text string) (Statement, error) {
 	n, err := scan(text, Limits{args: s.given}, s.dialect, s.escapes)
 	if e := (*Error)(nil); errors.As(err, &e) {
 		return nil, NewError(s.text, 0, e.Msg, e.Hint, nil)
@@ -327,7 +327,7 @@ func (s *source) parseRewritten(text string) (Statement, error) {
 }
 
 // wrap returns an error at token i with the message of err, and err as its cause.
-func (s *source) wrap(i int, hint string, err error) *Error {
+func (s *tokens) wrap(i int, hint string, err error) *Error {
 	e := s.errorf(i, hint, "%s", err)
 	e.Err = err
 	return e
