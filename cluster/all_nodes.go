@@ -6,9 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
+	"github.com/eau2db/eau2/internal/legacy"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -48,7 +48,7 @@ func (n *Node) askAll(ctx context.Context, members []Member, kind string, reques
 			b, err := n.call(ctx, m, kind, request)
 			if err == nil {
 				return atMember(m, f(b))
-			} else if strings.Contains(err.Error(), errKind(kind).Error()) {
+			} else if legacy.IsUnknownRequest(err, kind) {
 				return nil
 			} else if errors.Is(err, ErrUnavailable) {
 				return errMissing(m, err)

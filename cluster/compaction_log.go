@@ -2,10 +2,10 @@ package cluster
 
 import (
 	"context"
-	"errors"
 	"math"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // The compaction of a table in the log rewrites chunks in their places: those that are a quarter
@@ -137,7 +137,7 @@ func (n *Node) vacuum(ctx context.Context, name string) error {
 	now := n.Snapshot()
 	switch id := now.ids[name]; {
 	case n.txOf(ctx) != nil:
-		return errors.New("that is not possible within a transaction")
+		return sqlstate.New(sqlstate.ActiveTransaction, "that is not possible within a transaction")
 	case id == "":
 		return ErrNoTable
 	case now.logged[id] != nil:

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/legacy"
 	"github.com/eau2db/eau2/internal/nodetest"
 )
 
@@ -61,7 +62,7 @@ type olderRelease struct{ Network }
 
 func (o olderRelease) Call(ctx context.Context, node, kind string, request []byte) ([]byte, error) {
 	if kind == kindInUse {
-		return nil, errKind(kind)
+		return nil, legacy.UnknownRequest(kind)
 	}
 	return o.Network.Call(ctx, node, kind, request)
 }

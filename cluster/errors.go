@@ -12,6 +12,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/legacy"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Errors of Open.
@@ -91,7 +93,25 @@ var registry = struct {
 	types: map[string]errorType{},
 }
 
-func init() { maps.Copy(registry.values, diskErrors) }
+func init() {
+	maps.Copy(registry.values, diskErrors)
+	RegisterErrorType("state",
+		func(e sqlstate.Error) []byte { return []byte(sqlstate.Of(e)) },
+		func(b []byte) (sqlstate.Error, error) { return remoteState(b), nil })
+}
+
+// remoteState is the SQLSTATE of an error on another node.
+type remoteState string
+
+func (s remoteState) Error() string { return "SQLSTATE " + string(s) }
+
+// SQLState returns "" unless the other node has sent a valid code.
+func (s remoteState) SQLState() string {
+	if len(s) != 5 || strings.Trim(string(s), "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ") != "" {
+		return ""
+	}
+	return string(s)
+}
 
 type errorType struct {
 	encode func(error) (data []byte, ok bool)
@@ -142,6 +162,9 @@ type encodedError struct {
 	Message []byte            `json:"message"`
 	Is      []string          `json:"is,omitempty"` // registered errors
 	As      map[string][]byte `json:"as,omitempty"` // errors of registered types
+
+	// Coded says that the error has its SQLSTATE in As, if it has one. Older nodes do not set it.
+	Coded bool `json:"coded,omitempty"`
 }
 
 // Errors are sent in headers, whose length is limited.
@@ -155,6 +178,7 @@ func EncodeError(err error) []byte {
 	registry.RLock()
 	defer registry.RUnlock()
 	w := encodedError{Message: []byte(truncate(err.Error(), maxMessage)), As: map[string][]byte{}}
+	w.Coded = !errors.Is(err, legacy.ErrUncoded)
 	for name, value := range registry.values {
 		if errors.Is(err, value) {
 			w.Is = append(w.Is, name)
@@ -183,6 +207,9 @@ func DecodeError(b []byte) error {
 	registry.RLock()
 	defer registry.RUnlock()
 	e := &remoteError{message: string(w.Message)}
+	if !w.Coded {
+		e.causes = append(e.causes, legacy.ErrUncoded)
+	}
 	for name, data := range w.As {
 		if t := registry.types[name]; t.decode != nil {
 			if typed, err := t.decode(data); err == nil {

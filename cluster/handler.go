@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/legacy"
 )
 
 // The kinds of requests between nodes: the method of Network, the request, and the answer.
@@ -96,7 +97,7 @@ func (h *handler) Call(ctx context.Context, kind string, request []byte) ([]byte
 		}
 		return nil, nil
 	}
-	return nil, errKind(kind)
+	return nil, legacy.UnknownRequest(kind)
 }
 
 func (h *handler) Fetch(ctx context.Context, kind string, request []byte, out func([]byte) error) error {
@@ -115,7 +116,7 @@ func (h *handler) Fetch(ctx context.Context, kind string, request []byte, out fu
 	if f != nil {
 		return f(ctx, request, out)
 	}
-	return errKind(kind)
+	return legacy.UnknownRequest(kind)
 }
 
 func (h *handler) Receive(ctx context.Context, kind string, request []byte, next func() ([]byte, error)) ([]byte, error) {
@@ -128,7 +129,7 @@ func (h *handler) Receive(ctx context.Context, kind string, request []byte, next
 	case kindPut, kindCopy:
 		return nil, n.store.servePut(ctx, kind, request, next)
 	}
-	return nil, errKind(kind)
+	return nil, legacy.UnknownRequest(kind)
 }
 
 // Handle registers f for the requests of a kind that other nodes send with Fetch. See
@@ -180,8 +181,6 @@ func Decode(b []byte, v any) error {
 	}
 	return nil
 }
-
-func errKind(kind string) error { return fmt.Errorf("unknown request %q", kind) }
 
 // localChunksOfVersion returns the result of localChunks for each piece of a table, after its
 // length. It is empty for pieces that this node does not have.

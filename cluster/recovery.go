@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/legacy"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -230,7 +231,7 @@ func (n *Node) dropSuperseded(ctx context.Context, id string, expected func(node
 			var r lateReport
 			b, err := n.call(asking, m, kindLate, []byte(id))
 			// A node of an earlier release cannot tell, but it has sent its entries when it joined.
-			done[i] = err != nil && strings.Contains(err.Error(), errKind(kindLate).Error()) ||
+			done[i] = legacy.IsUnknownRequest(err, kindLate) ||
 				err == nil && Decode(b, &r) == nil && r.Done && !slices.ContainsFunc(r.Nodes, unasked)
 			return nil
 		})

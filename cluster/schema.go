@@ -2,13 +2,13 @@ package cluster
 
 import (
 	"context"
-	"fmt"
 	"math"
 	"slices"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Schema is the definition of a table: its Columns and Keys, whether their constraints are Enforced
@@ -190,7 +190,7 @@ func (n *Node) SetKeyCheck(f KeyCheck) { n.checkKeys = f }
 func (w *Writer) checkNotNull(m *storage.Manifest) error {
 	for col := 0; w.schema != nil && w.schema.Enforced && col < min(len(w.schema.Columns), len(m.Fields)); col++ {
 		if w.schema.Columns[col].NotNull && slices.ContainsFunc(m.Stats[col], func(s column.Stats) bool { return s.Nulls > 0 }) {
-			return fmt.Errorf("%w: column %s of %s is NOT NULL, and a row has no value for it", ErrConstraint, m.Fields[col].Name, w.name)
+			return sqlstate.Errorf(sqlstate.NotNullViolation, "%w: column %s of %s is NOT NULL, and a row has no value for it", ErrConstraint, m.Fields[col].Name, w.name)
 		}
 	}
 	return nil

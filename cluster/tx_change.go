@@ -12,6 +12,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // edit locks a table, and calls f with it and with its next state, which f changes.
@@ -49,7 +50,7 @@ func (tx *Tx) editRows(ctx context.Context, name string, f func(t *Table, next *
 	})
 }
 
-var errIsView = errors.New("it is a view, which has no rows of its own")
+var errIsView = sqlstate.New(sqlstate.WrongObjectType, "it is a view, which has no rows of its own")
 
 // set adds changes to those of tx.
 func (tx *Tx) set(c changes) error {

@@ -1,9 +1,10 @@
 package column
 
 import (
-	"errors"
 	"slices"
 	"unsafe"
+
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // ChunkRows is the number of rows at which a chunk is full.
@@ -15,7 +16,7 @@ const ChunkText = 64 << 20
 
 // ErrTooMuchText is the panic of a Builder whose text is too long for one chunk. Call Finish when
 // Full reports true.
-var ErrTooMuchText = errors.New("more than 2 GiB of text in one chunk")
+var ErrTooMuchText = sqlstate.New(sqlstate.ProgramLimitExceeded, "more than 2 GiB of text in one chunk")
 
 // Builder collects the values of one column and makes Arrays of them in the narrowest layout. Only
 // one goroutine may use a Builder at a time. Its buffers are reused from one chunk to the next.

@@ -7,6 +7,8 @@ import (
 	"math"
 	"strconv"
 	"strings"
+
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Value is one value of one of the four types, or a typed NULL. The zero Value is a NULL of type
@@ -50,7 +52,7 @@ const MaxString = math.MaxInt32 / 2
 // CheckString returns an error if a string of n bytes is too long to be a value.
 func CheckString(n int) error {
 	if n > MaxString {
-		return fmt.Errorf("a STRING of %d bytes is too long: the limit is 1 GiB", n)
+		return sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "a STRING of %d bytes is too long: the limit is 1 GiB", n)
 	}
 	return nil
 }
@@ -198,7 +200,7 @@ func ParseType(s string) (Type, error) {
 	case "STRING", "VARCHAR", "TEXT":
 		return String, nil
 	}
-	return 0, fmt.Errorf("unknown type %q: the types are BOOL, INT, FLOAT and STRING", s)
+	return 0, sqlstate.Errorf(sqlstate.UndefinedObject, "unknown type %q: the types are BOOL, INT, FLOAT and STRING", s)
 }
 
 // Field is the name and the type of one column of a table.

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // DataFrame is a table, or a lazy pipeline over one that runs when Collect, Save or one of the
@@ -46,7 +47,7 @@ func (e *Engine) Table(name string) *DataFrame {
 	return &DataFrame{engine: e, build: func(ctx context.Context, tables *statement.Tables) (plan.Node, error) {
 		t, err := tables.Table(ctx, name)
 		if errors.Is(err, sql.ErrNoTable) {
-			return nil, sql.NewError("", -1, "unknown table "+name, sql.DidYouMean(name, tables.Names()), err)
+			return nil, sql.NewCodedError(sqlstate.UndefinedTable, "", -1, "unknown table "+name, sql.DidYouMean(name, tables.Names()), err)
 		}
 		if err != nil {
 			return nil, err

@@ -43,7 +43,7 @@ type Error struct {
 	Msg       string
 	Hint      string // "did you mean `author`?", or ""
 	Err       error  // the cause; may be nil
-	Code      string // overrides the result of SQLState; mostly ""
+	Code      string // an SQLSTATE, or "" if it follows from the cause; use SQLState
 }
 
 // Error returns the message with line and column.

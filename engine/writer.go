@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -109,7 +110,7 @@ func checkColumns(columns []Column) error {
 		case c.Name == "":
 			return fmt.Errorf("column %d has no name", i)
 		case seen[c.Name]:
-			return fmt.Errorf("two columns are called %s", c.Name)
+			return sqlstate.Errorf(sqlstate.DuplicateColumn, "two columns are called %s", c.Name)
 		case c.Type > String:
 			return fmt.Errorf("column %s has no type", c.Name)
 		}

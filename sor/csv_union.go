@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 
 	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // csvUnion has the columns of several CSV files with different headers, matched by their names.
@@ -119,7 +120,7 @@ func newCSVUnion(ctx context.Context, files []*Input, o Options) (*csvUnion, err
 		}
 	}
 	if len(u.names) > maxFields {
-		return nil, fmt.Errorf("the files have %d columns together, and a row has at most %d fields", len(u.names), maxFields)
+		return nil, sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "the files have %d columns together, and a row has at most %d fields", len(u.names), maxFields)
 	}
 	return u, nil
 }

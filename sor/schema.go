@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // sample is what inference has seen so far: rows from the beginning of the input, or some of all
@@ -263,7 +264,7 @@ func (s *sample) schema(o *Options, l *Layout) (fields []column.Field, typed []b
 	for _, c := range o.Types {
 		i := slices.IndexFunc(fields, func(f column.Field) bool { return strings.EqualFold(f.Name, c.Name) })
 		if i < 0 {
-			return nil, nil, fmt.Errorf("there is no column %s to give a type to: the columns are %s", c.Name, namesOf(fields))
+			return nil, nil, sqlstate.Errorf(sqlstate.UndefinedColumn, "there is no column %s to give a type to: the columns are %s", c.Name, namesOf(fields))
 		}
 		fields[i].Type, typed[i] = c.Type, true
 	}

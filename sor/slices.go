@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Schema describes the columns of an input. Readers that each read a slice of one input need the
@@ -106,7 +107,7 @@ func (rd *reader) infer(ctx context.Context, first bool) (*Schema, error) {
 	for i, c := range o.Columns {
 		beyond := rd.layout.Format != JSON && rd.sample.rows > rd.sample.malformed && i >= max(len(rd.sample.types), len(rd.layout.Names))
 		if slices.Contains(o.Required, c.Name) && (beyond || slices.Contains(rd.layout.Absent, c.Name)) {
-			return nil, fmt.Errorf("it has no column %s; INSERT INTO … (column, …) SELECT … FROM the file fills the others with their defaults", c.Name)
+			return nil, sqlstate.Errorf(sqlstate.UndefinedColumn, "it has no column %s; INSERT INTO … (column, …) SELECT … FROM the file fills the others with their defaults", c.Name)
 		}
 	}
 	// Rows beyond the sample may span lines, which a later Read would discover too late.

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Defaults for Options.
@@ -181,7 +182,7 @@ func (o Options) filled() (Options, error) {
 		return o, fmt.Errorf("a slice from byte %d of length %d: neither can be negative", o.From, o.Len)
 	}
 	if len(o.Columns) > maxFields {
-		return o, fmt.Errorf("%d columns are too many: a row has at most %d fields", len(o.Columns), maxFields)
+		return o, sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "%d columns are too many: a row has at most %d fields", len(o.Columns), maxFields)
 	}
 	if o.MaxRow < 0 || o.ChunkRows < 0 || o.Threads < 0 {
 		return o, fmt.Errorf("limits cannot be negative: row %d, chunk %d, threads %d", o.MaxRow, o.ChunkRows, o.Threads)

@@ -5,9 +5,9 @@ import (
 	"database/sql"
 	"database/sql/driver"
 	"errors"
-	"fmt"
 
 	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Begin starts a transaction.
@@ -18,7 +18,7 @@ func (c *conn) BeginTx(ctx context.Context, o driver.TxOptions) (driver.Tx, erro
 	text := "BEGIN"
 	switch level := sql.IsolationLevel(o.Isolation); {
 	case level > sql.LevelSerializable:
-		return nil, fmt.Errorf("the isolation level %v is not supported: transactions are serializable", level)
+		return nil, sqlstate.Errorf(sqlstate.FeatureNotSupported, "the isolation level %v is not supported: transactions are serializable", level)
 	case c.db.InTransaction():
 		return nil, errors.New("this connection has an open transaction already")
 	case o.ReadOnly:

@@ -2,7 +2,6 @@ package remote
 
 import (
 	"encoding/json"
-	"strings"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/distribute"
@@ -32,9 +31,6 @@ func init() {
 		cluster.RegisterError(name, err)
 	}
 	cluster.RegisterErrorType("statement", encodeStatementError, decodeStatementError)
-	cluster.RegisterErrorType("state",
-		func(e stateError) []byte { return []byte(sql.OwnState(e)) },
-		func(b []byte) (stateError, error) { return remoteState(b), nil })
 	cluster.RegisterErrorType("memory",
 		func(e *exec.ErrMemory) []byte { b, _ := json.Marshal(e); return b },
 		func(b []byte) (*exec.ErrMemory, error) { e := &exec.ErrMemory{}; return e, json.Unmarshal(b, e) })
@@ -44,24 +40,6 @@ func init() {
 	cluster.RegisterErrorType("row",
 		func(e *sor.RowError) []byte { b, _ := json.Marshal(e); return b },
 		func(b []byte) (*sor.RowError, error) { e := &sor.RowError{}; return e, json.Unmarshal(b, e) })
-}
-
-// stateError is an error that may have an SQLSTATE.
-type stateError interface {
-	error
-	SQLState() string
-}
-
-// remoteState is the SQLSTATE of an error on another node.
-type remoteState string
-
-func (s remoteState) Error() string { return "SQLSTATE " + string(s) }
-
-func (s remoteState) SQLState() string {
-	if len(s) != 5 || strings.Trim(string(s), "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ") != "" {
-		return ""
-	}
-	return string(s)
 }
 
 // statementError is an Error as it is sent to a client. Its strings may be invalid UTF-8.

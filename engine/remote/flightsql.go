@@ -22,6 +22,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -193,7 +194,7 @@ func (f *flightSQL) run(ctx context.Context, text string, params []sql.Arg, chan
 	st, release, err := c.Parse(ctx, text, params)
 	defer release()
 	if _, ok := st.(*sql.Copy); ok {
-		err = errors.New("this client cannot write a file: COPY works in eau2's own shell and with remote.Connect")
+		err = sqlstate.New(sqlstate.FeatureNotSupported, "this client cannot write a file: COPY works in eau2's own shell and with remote.Connect")
 	}
 	var rows *statement.Result
 	if err == nil {

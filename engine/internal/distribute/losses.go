@@ -2,13 +2,12 @@ package distribute
 
 import (
 	"context"
-	"fmt"
-	"strings"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/fragment"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/internal/codec"
+	"github.com/eau2db/eau2/internal/legacy"
 )
 
 // A request with fragment.Marks asks for the losses of its fragment. They follow the last block of
@@ -34,7 +33,7 @@ func (r *Runner) fetchFragment(ctx context.Context, node cluster.Member, request
 	if marks != nil {
 		marked := append(codec.AppendText(nil, string(cluster.Encode(marks))), request...)
 		err := r.Node.Fetch(ctx, node, kindMarkedFragment, marked, out)
-		if err == nil || !strings.Contains(err.Error(), fmt.Sprintf("unknown request %q", kindMarkedFragment)) {
+		if !legacy.IsUnknownRequest(err, kindMarkedFragment) {
 			return err
 		}
 	}

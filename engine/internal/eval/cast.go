@@ -1,7 +1,6 @@
 package eval
 
 import (
-	"fmt"
 	"math"
 	"strconv"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // cast converts its argument to another type.
@@ -70,7 +70,7 @@ func castInt(out, v *vector.Vec) error {
 	for i, x := range v.Float {
 		var ok bool
 		if r[i], ok = roundInt(x); !ok && !out.IsNull(i) {
-			return fmt.Errorf("INT overflow: CAST(%s AS INT)", column.FormatFloat(x))
+			return sqlstate.Errorf(sqlstate.NumericValueOutOfRange, "INT overflow: CAST(%s AS INT)", column.FormatFloat(x))
 		}
 	}
 	return nil

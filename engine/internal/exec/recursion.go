@@ -2,13 +2,13 @@ package exec
 
 import (
 	"context"
-	"fmt"
 	"maps"
 
 	"github.com/eau2db/eau2/engine/internal/exec/join"
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -39,7 +39,7 @@ func (q *query) repeat(n *plan.Recursion, s sink) error {
 	u, last := &seqSink{down: s, workers: make([]sinkWorker, q.threads)}, &round{}
 	for i, in := 0, n.First; ; i, in = i+1, n.Next {
 		if i > plan.MaxRounds {
-			return fmt.Errorf("the recursive query %s has not ended after %d rounds: end it with a condition, or use UNION without ALL if its rows repeat", n.Working.Name, plan.MaxRounds)
+			return sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "the recursive query %s has not ended after %d rounds: end it with a condition, or use UNION without ALL if its rows repeat", n.Working.Name, plan.MaxRounds)
 		}
 		next := &round{memory: memory, seen: seen}
 		q.runtimeFilters = maps.Clone(runtimeFilters) // the runtime filters of a round are of no use in the next

@@ -1,12 +1,12 @@
 package exec
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // sortStride is the difference between the row numbers of two batches.
@@ -99,7 +99,7 @@ func (r *sortedRows) key(p, k int) *vector.Vec {
 // number puts the parts into the order of the input, so that equal rows keep their order.
 func (r *sortedRows) number() error {
 	if len(r.parts) > maxParts {
-		return fmt.Errorf("ORDER BY cannot sort %d rows in %d batches at once", r.n, len(r.parts))
+		return sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "ORDER BY cannot sort %d rows in %d batches at once", r.n, len(r.parts))
 	}
 	slices.SortStableFunc(r.parts, func(a, b sortPart) int {
 		switch {

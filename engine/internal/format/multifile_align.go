@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Files may differ in how they write the same column: in the case of the members of structs, in
@@ -124,7 +125,7 @@ func (f *columnForm) rewriteOfStruct(at place, t collate.Type, own units) (colla
 // scale returns a duration in the finer unit.
 func (r *rewrite) scale(n int64) (int64, error) {
 	if n > math.MaxInt64/r.factor || n < math.MinInt64/r.factor {
-		return 0, fmt.Errorf("the duration %d is too long for the finer unit of another file", n)
+		return 0, sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "the duration %d is too long for the finer unit of another file", n)
 	}
 	return n * r.factor, nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/fileformat"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
 )
@@ -76,7 +77,7 @@ func withColumnsOf(first, r Reader) (Reader, error) {
 	}
 	for _, f := range first.Fields() {
 		if _, ok := extra[strings.ToLower(f.Name)]; !ok {
-			return nil, fmt.Errorf("it has no column %s", f.Name)
+			return nil, sqlstate.Errorf(sqlstate.UndefinedColumn, "it has no column %s", f.Name)
 		}
 		extra[strings.ToLower(f.Name)] = false
 	}

@@ -1,14 +1,13 @@
 package function
 
 import (
-	"errors"
-	"fmt"
 	"math"
 	"math/bits"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/kernel"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 var (
@@ -16,10 +15,10 @@ var (
 	twoFloats = []column.Type{column.Float, column.Float}
 )
 
-var errFloatOverflow = errors.New("FLOAT overflow")
+var errFloatOverflow = sqlstate.New(sqlstate.NumericValueOutOfRange, "FLOAT overflow")
 
 func intOverflow(format string, args ...any) error {
-	return fmt.Errorf("INT overflow: "+format, args...)
+	return sqlstate.Errorf(sqlstate.NumericValueOutOfRange, "INT overflow: "+format, args...)
 }
 
 func finite(f float64) bool { return math.Abs(f) <= math.MaxFloat64 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/internal/calendar"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -258,7 +259,7 @@ func operand(s string) (dateTime, error) {
 	if !ok && times.Infinity(s) != "" {
 		return m, errNull
 	} else if !ok {
-		return m, fmt.Errorf("'%s' is not a date; + and - take numbers or dates: CAST(x AS FLOAT) makes a number of a text", s)
+		return m, sqlstate.Errorf(sqlstate.InvalidDatetimeFormat, "'%s' is not a date; + and - take numbers or dates: CAST(x AS FLOAT) makes a number of a text", s)
 	}
 	return m, nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Func is a scalar function or operator.
@@ -183,7 +184,7 @@ func (f *Func) mismatch(types []column.Type, isNull []bool) error {
 		counts = counts || f.Overloads[i].takes(len(types))
 	}
 	if !counts {
-		return fmt.Errorf("%s does not take %s: %s", f.Name, plural(len(types), "argument"), f.Usage)
+		return sqlstate.Errorf(sqlstate.UndefinedFunction, "%s does not take %s: %s", f.Name, plural(len(types), "argument"), f.Usage)
 	}
 	names := make([]string, len(types))
 	texts, numbers := false, false
@@ -212,7 +213,7 @@ func (f *Func) mismatch(types []column.Type, isNull []bool) error {
 	case numbers && takes:
 		hint = "; turn numbers into text with CAST(x AS STRING)"
 	}
-	return fmt.Errorf("no %s: the arguments are %s%s", given, f.Usage, hint)
+	return sqlstate.Errorf(sqlstate.UndefinedFunction, "no %s: the arguments are %s%s", given, f.Usage, hint)
 }
 
 func (f *Func) takesText() bool {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // maxString is the length of the longest string that a function may return.
@@ -18,7 +19,7 @@ var errNull = errors.New("NULL")
 var errAbsent = errors.New("absent")
 
 // errTooLong is the error of a string that would be longer than maxString.
-var errTooLong = errors.New("the result would be longer than 16 MiB")
+var errTooLong = sqlstate.New(sqlstate.ProgramLimitExceeded, "the result would be longer than 16 MiB")
 
 // value is one of the Go types of the four SQL types.
 type value interface {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 var printf = formatter(appendFormatted)
@@ -64,7 +65,7 @@ func appendFormatted(dst []byte, format string, args []string) ([]byte, error) {
 			return nil, fmt.Errorf("unknown format %s", directive)
 		}
 		if !ok {
-			return nil, fmt.Errorf("%s needs a number, not '%s'", directive, args[0])
+			return nil, sqlstate.Errorf(sqlstate.InvalidTextRepresentation, "%s needs a number, not '%s'", directive, args[0])
 		}
 		dst, args = fmt.Appendf(dst, directive, x), args[1:]
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // regexpCache compiles regular expressions, and caches up to maxExpressions of them.
@@ -24,7 +25,7 @@ func (c regexpCache) compile(pat, flags string, few bool) (*match.Expression, er
 		return e, nil
 	}
 	if len(pat) > maxPattern {
-		return nil, fmt.Errorf("a regular expression of %d bytes is too long: the limit is %d; write several with OR", len(pat), maxPattern)
+		return nil, sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "a regular expression of %d bytes is too long: the limit is %d; write several with OR", len(pat), maxPattern)
 	}
 	ignoreCase, set := "", ""
 	for _, f := range flags {
@@ -49,7 +50,7 @@ func (c regexpCache) compile(pat, flags string, few bool) (*match.Expression, er
 	}
 	e, err := match.CompileExpression(full, few)
 	if err != nil {
-		return nil, fmt.Errorf("bad regular expression '%s': %w", pat, err)
+		return nil, sqlstate.Errorf(sqlstate.InvalidRegularExpression, "bad regular expression '%s': %w", pat, err)
 	}
 	if len(c) >= maxExpressions {
 		clear(c)

@@ -1,12 +1,12 @@
 package function
 
 import (
-	"fmt"
 	"math"
 	"math/bits"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Deviation returns the variance or the standard deviation of n values. squares is the sum of their
@@ -89,7 +89,9 @@ func (a IntSum) Float() float64 {
 }
 
 // RangeError is the error of an aggregate whose result is out of the range of type t.
-func RangeError(t column.Type) error { return fmt.Errorf("the result is out of the range of %s", t) }
+func RangeError(t column.Type) error {
+	return sqlstate.Errorf(sqlstate.NumericValueOutOfRange, "the result is out of the range of %s", t)
+}
 
 // SetFinite sets value i of out, or returns a RangeError.
 func SetFinite(out *vector.Vec, i int, x float64) error {

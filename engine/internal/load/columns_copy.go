@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
 )
@@ -140,7 +141,7 @@ func chosen(fields []column.Field, named []sor.Column) (cols []int, err error) {
 			for _, f := range fields {
 				names = append(names, f.Name)
 			}
-			return nil, fmt.Errorf("it has no column %s, but %s", n.Name, strings.Join(names, ", "))
+			return nil, sqlstate.Errorf(sqlstate.UndefinedColumn, "it has no column %s, but %s", n.Name, strings.Join(names, ", "))
 		}
 		cols = append(cols, i)
 	}

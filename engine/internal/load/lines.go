@@ -13,6 +13,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
 )
@@ -111,7 +112,7 @@ func cutLines(ctx context.Context, f *os.File, size int64) (ranges []lineRange, 
 		}
 		to = min(to, end)
 		if to-from > column.MaxString {
-			return nil, fmt.Errorf("the line at byte %d is too long: more than 1 GB", from)
+			return nil, sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "the line at byte %d is too long: more than 1 GB", from)
 		}
 		ranges = append(ranges, lineRange{f, from, int(to - from)})
 		from = to

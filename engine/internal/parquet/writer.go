@@ -3,13 +3,13 @@ package parquet
 import (
 	"cmp"
 	"encoding/binary"
-	"fmt"
 	"io"
 	"runtime"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -111,7 +111,7 @@ func sizeOf(columns []*vector.Vec, lo, hi int) (n int) {
 // each thread is pending.
 func (w *Writer) flush() error {
 	if len(w.groups)+len(w.pending) >= maxChunks {
-		return fmt.Errorf("a file can have %d row groups: choose a larger ROW_GROUP_SIZE", maxChunks)
+		return sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "a file can have %d row groups: choose a larger ROW_GROUP_SIZE", maxChunks)
 	}
 	g, bytes := w.current, 0
 	g.columns, g.pages = make([]columnChunk, len(g.pieces)), make([][]byte, len(g.pieces))

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Agg is one aggregate of an Aggregate. Make it with NewAgg.
@@ -46,7 +47,7 @@ func NewAgg(a Agg) (Agg, error) {
 		}
 		switch {
 		case !ok && x.Type() == column.String:
-			return a, fmt.Errorf("%s takes numbers, but %s is STRING: use CAST(%s AS FLOAT)", f.Name, x, x)
+			return a, sqlstate.Errorf(sqlstate.UndefinedFunction, "%s takes numbers, but %s is STRING: use CAST(%s AS FLOAT)", f.Name, x, x)
 		case !ok && f == function.Ntile:
 			return a, fmt.Errorf("the n of %s must be an INT", f.Usage)
 		case !ok:

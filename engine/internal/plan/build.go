@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -16,7 +17,7 @@ import (
 func NewCall(name string, args ...Expr) (Expr, error) {
 	f, ok := function.Lookup(name)
 	if !ok {
-		return nil, fmt.Errorf("unknown function %s", name)
+		return nil, sqlstate.Errorf(sqlstate.UndefinedFunction, "unknown function %s", name)
 	}
 	return NewCallOf(f, args...)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 var (
@@ -33,7 +34,7 @@ func ElementType(list Expr, beside collate.Type) collate.Type {
 // CheckList returns an error if x cannot be the list that f takes.
 func CheckList(f string, x Expr) error {
 	if t := TypeOf(x); !IsAlwaysNull(x) && (t.Storage != column.String || t.IsStruct() || t.IsMap() || t.Collation().Of != column.NoKind && !t.IsNested()) {
-		return fmt.Errorf("%s takes a list, but %s is %s", f, x, t.Brief())
+		return sqlstate.Errorf(sqlstate.UndefinedFunction, "%s takes a list, but %s is %s", f, x, t.Brief())
 	}
 	return nil
 }
@@ -159,7 +160,7 @@ func (c *listCall) ofMaps() Expr {
 		if c.elem(0) == collate.Unknown {
 			lists = []Expr{args[0], args[0]}
 		} else if len(lists) != 2 {
-			c.failf("%s takes a list of structs with two members, not %s", c.f.Name, TypeOf(args[0]).Brief())
+			c.check(nil, sqlstate.Errorf(sqlstate.UndefinedFunction, "%s takes a list of structs with two members, not %s", c.f.Name, TypeOf(args[0]).Brief()))
 		}
 		return c.apply("MAP", lists...)
 	case "MAP_CONTAINS":
@@ -187,7 +188,7 @@ func (c *listCall) checkArgs() {
 	letters, repeats := strings.CutSuffix(cmp.Or(listArgs[c.f.Name], "l"), "+")
 	needed, optional, _ := strings.Cut(letters, " ")
 	if letters = needed + optional; len(c.args) < len(needed) || len(c.args) > len(letters) && !repeats {
-		c.failf("%s does not take %s: %s", c.f.Name, Plural(int64(len(c.args)), "argument"), c.f.Usage)
+		c.check(nil, sqlstate.Errorf(sqlstate.UndefinedFunction, "%s does not take %s: %s", c.f.Name, Plural(int64(len(c.args)), "argument"), c.f.Usage))
 	}
 	for i, x := range c.args {
 		switch letter, t := letters[min(i, len(letters)-1)], TypeOf(x); {
@@ -287,7 +288,7 @@ func (c *listCall) ofTwo() Expr {
 func (c *listCall) flatten() Expr {
 	t := c.elem(0)
 	if !t.IsList() && t != collate.AnyJSON && t != collate.Unknown {
-		c.failf("FLATTEN takes a list of lists, but %s is %s", c.args[0], TypeOf(c.args[0]))
+		c.check(nil, sqlstate.Errorf(sqlstate.UndefinedFunction, "FLATTEN takes a list of lists, but %s is %s", c.args[0], TypeOf(c.args[0])))
 	} else if !t.IsList() {
 		t = collate.ListOf(t)
 	}

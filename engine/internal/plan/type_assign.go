@@ -1,12 +1,12 @@
 package plan
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Assign returns x for a column of a table that has the type to. It converts what needs the type of
@@ -32,7 +32,7 @@ func Assign(x Expr, to collate.Type) (Expr, error) {
 	case from.Storage == column.Float && (to.Of == column.Amount || to.Of == column.LongDigits):
 		return Respell(WithKind(Convert(x, column.String), collate.Kind{Of: column.Amount, Point: '.'}), to.Kind), nil
 	case from.Storage != to.Storage:
-		return nil, fmt.Errorf("is %s, and the query returns %s for it; CAST(… AS %[1]s) converts it", to.Brief(), from.Brief())
+		return nil, sqlstate.Errorf(sqlstate.DatatypeMismatch, "is %s, and the query returns %s for it; CAST(… AS %[1]s) converts it", to.Brief(), from.Brief())
 	case to.Of == column.Time && from.Of == column.Timestamp:
 		return Respell(x, collate.Timestamp), nil
 	}

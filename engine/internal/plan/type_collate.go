@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -258,14 +259,14 @@ func orderOf(s string) (times.Order, error) {
 	if !o.Unclear() {
 		return o, nil
 	} else if o&times.ShortYears != 0 {
-		return 0, fmt.Errorf("'%s' can be several dates; write the year first, with four digits", s)
+		return 0, sqlstate.Errorf(sqlstate.InvalidDatetimeFormat, "'%s' can be several dates; write the year first, with four digits", s)
 	}
 	a, _ := times.Parse(s, times.DayFirst)
 	b, _ := times.Parse(s, times.MonthFirst)
 	if a == b {
 		return times.DayFirst, nil
 	}
-	return 0, fmt.Errorf("'%s' can be %s or %s; write the year first", s, times.Date.Append(nil, a), times.Date.Append(nil, b))
+	return 0, sqlstate.Errorf(sqlstate.InvalidDatetimeFormat, "'%s' can be %s or %s; write the year first", s, times.Date.Append(nil, a), times.Date.Append(nil, b))
 }
 
 func key(e Expr, k collate.Kind) Expr {

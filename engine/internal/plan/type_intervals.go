@@ -1,12 +1,12 @@
 package plan
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -236,10 +236,10 @@ func checkIntervals(ordered bool, es []Expr) error {
 	for _, e := range es {
 		c, constant := e.(*Const)
 		if k := KindOf(e).Shown(); k.IsTime() || k.IsNumber() {
-			return fmt.Errorf("cannot compare an INTERVAL with %s, which is %s", e, k)
+			return sqlstate.Errorf(sqlstate.UndefinedFunction, "cannot compare an INTERVAL with %s, which is %s", e, k)
 		} else if ordered && constant && c.Value.Str != "" {
 			if _, ok := times.ParseInterval(c.Value.Str); !ok {
-				return fmt.Errorf("%s is not an interval; write numbers with units: INTERVAL '7 days'", e)
+				return sqlstate.Errorf(sqlstate.InvalidDatetimeFormat, "%s is not an interval; write numbers with units: INTERVAL '7 days'", e)
 			}
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 var stringType = collate.Type{Storage: column.String}
@@ -98,7 +99,7 @@ func joined(parts []Expr, t collate.Type) (Expr, error) {
 
 func checkShape(t collate.Type) error {
 	if len(t.Shape) > maxShape || t.Depth() > collate.MaxDepth {
-		return fmt.Errorf("the type is too large: the limits are %d levels and %d MiB of names", collate.MaxDepth, maxShape>>20)
+		return sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "the type is too large: the limits are %d levels and %d MiB of names", collate.MaxDepth, maxShape>>20)
 	}
 	return nil
 }
@@ -118,7 +119,7 @@ func ConvertNested(x Expr, to collate.Type) (Expr, error) {
 	case to == collate.AnyJSON && (from.Storage != column.String || from.Shown() != column.NoKind):
 		return TypedCall(function.NestedCast, to, ToJSON(x), TypeArg(to), TypeArg(collate.Unknown)), nil // null is NULL again
 	case !castable(collate.NewTree(from), collate.NewTree(to)):
-		return nil, fmt.Errorf("cannot convert %s to %s", from.Brief(), to.Brief())
+		return nil, sqlstate.Errorf(sqlstate.InvalidTextRepresentation, "cannot convert %s to %s", from.Brief(), to.Brief())
 	}
 	return TypedCall(function.NestedCast, to, x, TypeArg(from), TypeArg(to)), nil
 }

@@ -4,11 +4,12 @@ import (
 	"cmp"
 	"errors"
 	"io/fs"
-	"strings"
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/legacy"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/tempfile"
 )
@@ -16,24 +17,29 @@ import (
 var classStates = [...]string{Canceled: "57014", Timeout: "57014", Exhausted: "53200", Denied: "42501", Unavailable: "57P03",
 	Corrupt: "XX001", NotFound: "42P01", Exists: "42P07", Conflict: "40001", Constraint: "23505", Unknown: "40003"}
 
-// SQLState returns PostgreSQL's code for an error. Any error in the chain may have its own, from a
-// method SQLState() string. Otherwise the code follows from the cause, or else from the message.
+// SQLState returns PostgreSQL's code for an error. Any error in the chain may have its own: see
+// package sqlstate. Otherwise the code follows from the cause, and for an error of an older node
+// from the message.
 func SQLState(err error) string {
-	class, msg, other := ClassOf(err), err.Error(), "22000" // a statement has failed on its data
+	class := ClassOf(err)
+	msg := err.Error()
+	other := "22000" // a statement has failed on its data
 	if e := (*sql.Error)(nil); errors.As(err, &e) {
 		msg = e.Msg
 		if e.Pos >= 0 {
-			other = "42000" // it is wrong
+			other = "42000" // the statement is wrong
 		}
 	}
-	switch own := sql.OwnState(err); {
+	own := sqlstate.Of(err)
+	older := errors.Is(err, legacy.ErrUncoded)
+	switch {
 	case class == Unknown, class == Conflict:
 	case errors.Is(err, cluster.ErrReplaced): // the name may have a table again
 		return classStates[Conflict]
-	case own != "":
+	case own != "" && class != Corrupt: // damage can look like any other error
 		return own
-	case class == Constraint && strings.Contains(msg, " NOT NULL, ") && !strings.HasSuffix(msg, " twice"):
-		return "23502"
+	case older && class == Constraint && legacy.IsNotNull(msg):
+		return sqlstate.NotNullViolation
 	case errors.Is(err, ErrTooMany):
 		return "53300"
 	case errors.Is(err, ErrEnding), errors.Is(err, distribute.ErrClosed):
@@ -46,6 +52,8 @@ func SQLState(err error) string {
 		return "58P01"
 	case errors.As(err, new(*task.Panic)):
 		return "XX000"
+	case older:
+		return cmp.Or(classStates[class], legacy.SQLState(msg), other)
 	}
-	return cmp.Or(classStates[class], sql.MessageState(msg), other)
+	return cmp.Or(classStates[class], other)
 }

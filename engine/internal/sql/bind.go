@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -131,7 +132,7 @@ func (b *binder) unique(r *rel) error {
 	seen := map[string]bool{}
 	for _, f := range r.node.Fields() {
 		if seen[f.Name] {
-			return b.errorf(b.lo, "give one of them another name with AS", "two columns of the table would be called %s", f.Name)
+			return b.codedErrorf(sqlstate.DuplicateColumn, b.lo, "give one of them another name with AS", "two columns of the table would be called %s", f.Name)
 		}
 		seen[f.Name] = true
 	}
@@ -181,7 +182,7 @@ const materializeHint = "store a part of the query as a table first: CREATE TABL
 // large.
 func (b *binder) charge(at, size int) error {
 	if b.budget -= size; b.budget < 0 {
-		return b.errorf(at, materializeHint, "the query is too large, counting each use of a table, an alias and a WITH query")
+		return b.codedErrorf(sqlstate.StatementTooComplex, at, materializeHint, "the query is too large, counting each use of a table, an alias and a WITH query")
 	}
 	return nil
 }
@@ -232,7 +233,7 @@ func (r *rel) starIndexes() []int {
 // query binds a query or its body. outer is the enclosing scope of a subquery, or nil.
 func (b *binder) query(n ast.Node, outer *scope) (*rel, error) {
 	if b.depth++; b.depth > maxDepth {
-		return nil, b.errorf(start(n), "", "the query is nested too deeply")
+		return nil, b.codedErrorf(sqlstate.StatementTooComplex, start(n), "", "the query is nested too deeply")
 	}
 	defer func() { b.depth-- }()
 	if err := b.ctx.Err(); err != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // twoArgHints says what to write for an aggregate that other databases call with two arguments.
@@ -44,9 +45,9 @@ func (b *binder) aggregate(f *function.Aggregate, e *ast.Call, sc *scope) (plan.
 	}
 	switch {
 	case f == function.Count && len(written) > 1 && !e.Distinct:
-		return nil, b.errorf(tok, "COUNT(DISTINCT a, b) counts distinct pairs", "COUNT does not take %s: %s", count(len(written), "argument"), f.Usage)
+		return nil, b.codedErrorf(sqlstate.UndefinedFunction, tok, "COUNT(DISTINCT a, b) counts distinct pairs", "COUNT does not take %s: %s", count(len(written), "argument"), f.Usage)
 	case len(written) != n && n != function.Several, len(written) == 0:
-		return nil, b.errorf(tok, twoArgHints[f], "%s does not take %s: %s", f.Name, count(len(written), "argument"), f.Usage)
+		return nil, b.codedErrorf(sqlstate.UndefinedFunction, tok, twoArgHints[f], "%s does not take %s: %s", f.Name, count(len(written), "argument"), f.Usage)
 	case g.Distinct && f.Args > 1:
 		return nil, b.errorf(tok, "", "%s does not take DISTINCT", f.Name)
 	}
@@ -110,7 +111,7 @@ func (b *binder) addAggregate(g plan.Agg, tok int, sc *scope) (plan.Expr, error)
 		g.Func, g.Param = g.Func.Is, g.Func.At
 	}
 	if sc.over == nil && onlyOuter(g.Args) {
-		return nil, b.errorf(tok, "join the tables, or compute it in a derived table in FROM", "%s is an aggregate of the outer query, which a subquery cannot use", g)
+		return nil, b.codedErrorf(sqlstate.GroupingError, tok, "join the tables, or compute it in a derived table in FROM", "%s is an aggregate of the outer query, which a subquery cannot use", g)
 	}
 	if sc.filter != nil {
 		if len(g.Args) == 0 {
@@ -178,7 +179,7 @@ func (b *binder) aggArgs(f *function.Aggregate, written []ast.Expr, sc *scope) (
 			continue
 		}
 		if _, condition := f.Types[column.Bool]; !condition {
-			return nil, b.errorf(start(written[i]), amountHint, "%s takes numbers, not STRING", f.Name)
+			return nil, b.codedErrorf(sqlstate.UndefinedFunction, start(written[i]), amountHint, "%s takes numbers, not STRING", f.Name)
 		}
 		if args[i], err = b.asCondition(x, written[i]); err != nil {
 			return nil, err
@@ -217,11 +218,11 @@ func (b *binder) aggScope(sc *scope, name string, tok int) (*scope, error) {
 	case sc.over != nil: // its arguments may be aggregates
 		return &inner, nil
 	case sc.inAgg:
-		return nil, b.errorf(tok, "use a derived table: SELECT MAX(n) FROM (SELECT COUNT(*) n …) x", "aggregates cannot be nested")
+		return nil, b.codedErrorf(sqlstate.GroupingError, tok, "use a derived table: SELECT MAX(n) FROM (SELECT COUNT(*) n …) x", "aggregates cannot be nested")
 	case sc.aggs == nil && sc.clause == "WHERE":
-		return nil, b.errorf(tok, "use HAVING, which filters groups", "%s is an aggregate and not allowed in WHERE", name)
+		return nil, b.codedErrorf(sqlstate.GroupingError, tok, "use HAVING, which filters groups", "%s is an aggregate and not allowed in WHERE", name)
 	case sc.aggs == nil:
-		return nil, b.errorf(tok, "", "%s is an aggregate and not allowed in %s", name, sc.clause)
+		return nil, b.codedErrorf(sqlstate.GroupingError, tok, "", "%s is an aggregate and not allowed in %s", name, sc.clause)
 	}
 	inner.inAgg = true
 	return &inner, nil

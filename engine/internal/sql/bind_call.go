@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // call binds a function call. The function is an aggregate, a form such as CAST or IF, or a scalar
@@ -27,7 +28,7 @@ func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
 		return b.ordered(a, e, sc)
 	}
 	if w := function.LookupWindow(name); w != nil && !isFunction(name) {
-		return nil, b.errorf(tok, "", "%s is a window function and needs OVER: %s", name, w.Usage)
+		return nil, b.codedErrorf(sqlstate.WrongObjectType, tok, "", "%s is a window function and needs OVER: %s", name, w.Usage)
 	}
 	if err := b.noNulls(e); err != nil {
 		return nil, err
@@ -169,7 +170,7 @@ var castNames = []string{"CAST", "TRY_CAST", "CONVERT"}
 // wantArgs returns an error if a form has too few or too many arguments.
 func (b *binder) wantArgs(tok, min, max int, args []ast.Expr, usage string) error {
 	if len(args) < min || len(args) > max {
-		return b.errorf(tok, "", "%s does not take %s: %s", strings.ToUpper(b.value(tok)), count(len(args), "argument"), usage)
+		return b.codedErrorf(sqlstate.UndefinedFunction, tok, "", "%s does not take %s: %s", strings.ToUpper(b.value(tok)), count(len(args), "argument"), usage)
 	}
 	return nil
 }
@@ -292,7 +293,7 @@ func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.
 		return nil, err
 	}
 	if x = plan.AsDate(plan.AsInterval(x)); x.Type() != column.String && !plan.IsAlwaysNull(x) {
-		return nil, b.errorf(start(args[1]), "a - b of two dates is a number of days; TIMESTAMPDIFF(SECOND, b, a) counts its seconds", "%s needs a date, not %s", strings.ToUpper(b.value(tok)), x.Type())
+		return nil, b.codedErrorf(sqlstate.UndefinedFunction, start(args[1]), "a - b of two dates is a number of days; TIMESTAMPDIFF(SECOND, b, a) counts its seconds", "%s needs a date, not %s", strings.ToUpper(b.value(tok)), x.Type())
 	}
 	call := func(name string, args ...plan.Expr) (r plan.Expr) {
 		if err == nil {
@@ -366,7 +367,7 @@ func coalesceForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, er
 	}
 	t, bad, ok := plan.Unify(xs...)
 	if !ok {
-		return nil, b.errorf(start(args[bad]), "CAST one of them", "one argument is %s and another %s", t, xs[bad].Type())
+		return nil, b.codedErrorf(sqlstate.DatatypeMismatch, start(args[bad]), "CAST one of them", "one argument is %s and another %s", t, xs[bad].Type())
 	}
 	plain := true
 	xs = plan.ConvertAll(xs, t)

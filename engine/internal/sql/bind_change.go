@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Change is a statement that changes the rows of a table, such as INSERT, UPDATE or DELETE. It
@@ -193,9 +194,9 @@ func (b *binder) targetColumns(names []*ast.Name) (of []int, err error) {
 		i, ambiguous := sc.find(strings.Join(n.Qualifiers, "."), n.Name)
 		switch {
 		case i < 0 || ambiguous:
-			return nil, b.errorf(n.Lo, DidYouMean(n.Name, plan.NamesOf(all.node)), "%s has no column %s", b.change.Table.Name, strings.Join(append(slices.Clip(n.Qualifiers), n.Name), "."))
+			return nil, b.codedErrorf(sqlstate.UndefinedColumn, n.Lo, DidYouMean(n.Name, plan.NamesOf(all.node)), "%s has no column %s", b.change.Table.Name, strings.Join(append(slices.Clip(n.Qualifiers), n.Name), "."))
 		case given[i]:
-			return nil, b.errorf(n.Lo, "", "column %s is given twice", n.Name)
+			return nil, b.codedErrorf(sqlstate.DuplicateColumn, n.Lo, "", "column %s is given twice", n.Name)
 		}
 		given[i] = true
 		of = append(of, i)

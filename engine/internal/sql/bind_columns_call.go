@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // chosenColumn is the column that a COLUMNS(…) stands for while its expression is bound.
@@ -162,7 +163,7 @@ func (b *binder) listedColumns(call *ast.Call, list string, all []item) ([]item,
 		} else if _, ok := folded[lower]; ok {
 			folded[lower] = true
 		} else {
-			return nil, b.errorf(start(call.Args[0]), DidYouMean(*name, itemNames(all)), "unknown column %s", *name)
+			return nil, b.codedErrorf(sqlstate.UndefinedColumn, start(call.Args[0]), DidYouMean(*name, itemNames(all)), "unknown column %s", *name)
 		}
 	}
 	return slices.DeleteFunc(all, func(it item) bool { return !exact[it.name] && !folded[strings.ToLower(it.name)] }), nil

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/set"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // comparison binds the comparison operators, IN, LIKE, REGEXP and IS DISTINCT FROM.
@@ -99,7 +100,7 @@ func (b *binder) compare(name string, l, r plan.Expr, at int) (plan.Expr, error)
 		if b.meansOr(at) {
 			hint = orHint
 		}
-		return nil, b.errorf(at, hint, "cannot compare %s with %s", l.Type(), r.Type())
+		return nil, b.codedErrorf(sqlstate.UndefinedFunction, at, hint, "cannot compare %s with %s", l.Type(), r.Type())
 	}
 	return b.apply(at, name, l, r)
 }
@@ -163,7 +164,7 @@ func (b *binder) compareRows(name string, l, r []ast.Expr, e *ast.Compare, sc *s
 		return b.compareWithStruct(name, e, sc)
 	}
 	if len(l) != len(r) {
-		return nil, b.errorf(at, "", unequalRows)
+		return nil, b.codedErrorf(sqlstate.SyntaxError, at, "", unequalRows)
 	}
 	ls, err := b.exprs(l, sc)
 	if err != nil {
@@ -195,7 +196,7 @@ func (b *binder) compareWithStruct(name string, e *ast.Compare, sc *scope) (_ pl
 		}
 	}
 	if s.Values, _ = tuple(sides[row]); len(s.Values) != len(s.Keys) {
-		return nil, b.errorf(opAfter(e.Left), "", unequalRows)
+		return nil, b.codedErrorf(sqlstate.SyntaxError, opAfter(e.Left), "", unequalRows)
 	}
 	if xs[row], err = b.expr(s, sc); err != nil {
 		return nil, err
@@ -262,7 +263,7 @@ func (b *binder) match(name string, e *ast.Compare, sc *scope) (plan.Expr, error
 	}
 	for i, a := range args {
 		if a.Type() != column.String && !plan.IsAlwaysNull(a) {
-			return nil, b.errorf(start(operands[i]), b.asTextHint(a), "%s takes strings, not %s", name, a.Type())
+			return nil, b.codedErrorf(sqlstate.UndefinedFunction, start(operands[i]), b.asTextHint(a), "%s takes strings, not %s", name, a.Type())
 		}
 	}
 	at := opAfter(e.Left)
@@ -358,7 +359,7 @@ func (b *binder) set(list []ast.Expr) *set.Set {
 func (b *binder) inSet(x plan.Expr, s *set.Set, at int) (plan.Expr, error) {
 	in, err := plan.InSet(x, s)
 	if err != nil {
-		return nil, b.errorf(at, "", "%v", err)
+		return nil, b.wrap(at, "", err)
 	}
 	return in, nil
 }
@@ -385,7 +386,7 @@ func (b *binder) inList(x plan.Expr, list []plan.Expr, tok func(i int) int, at i
 		if bad > 0 {
 			where = tok(bad - 1)
 		}
-		return nil, b.errorf(where, compareHint, "cannot compare %s with %s", t, list[max(0, bad-1)].Type())
+		return nil, b.codedErrorf(sqlstate.UndefinedFunction, where, compareHint, "cannot compare %s with %s", t, list[max(0, bad-1)].Type())
 	}
 	in := &plan.In{X: plan.Convert(x, t)}
 	var ors []plan.Expr

@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // constantAt returns the value of the constant at token i, as afterConstant takes it.
@@ -44,7 +45,7 @@ func (b *binder) literalAt(i int) (column.Value, error) {
 		r := b.raw(i)
 		s, err := hex.DecodeString(r[2 : len(r)-1])
 		if err != nil {
-			return column.Value{}, b.errorf(i, "", "malformed hexadecimal string")
+			return column.Value{}, b.codedErrorf(sqlstate.InvalidTextRepresentation, i, "", "malformed hexadecimal string")
 		}
 		return column.StringValue(string(s)), nil
 	case stringLit, doubleQuoted:
@@ -59,7 +60,7 @@ func (b *binder) literalAt(i int) (column.Value, error) {
 			return column.Null(column.Bool), nil
 		}
 	}
-	return column.Value{}, b.errorf(i, "", "unsupported literal")
+	return column.Value{}, b.codedErrorf(sqlstate.FeatureNotSupported, i, "", "unsupported literal")
 }
 
 // inConstants returns the values of the right side of IN, and the token of each, if it has a long
@@ -157,7 +158,7 @@ func (b *binder) row(values []column.Value, i int, into collate.Schema) (err err
 		at = b.afterConstant(at)
 	}
 	if n != len(columns) {
-		return b.errorf(i, "", "a row has %s, for %s", count(n, "value"), count(len(columns), "column"))
+		return b.codedErrorf(sqlstate.SyntaxError, i, "", "a row has %s, for %s", count(n, "value"), count(len(columns), "column"))
 	}
 	return nil
 }

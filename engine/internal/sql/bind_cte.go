@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // boundCTE is a bound CTE, and its size in the plan.
@@ -51,7 +52,7 @@ func (b *binder) with(w *ast.With, name *ast.Name, outer *scope) (*rel, error) {
 	var between []*scope
 	for ; outer != known.outer; outer = outer.outer {
 		if outer == nil {
-			return nil, b.errorf(name.Lo, "", "%s uses columns of the query around it, which is not possible here", name.Name)
+			return nil, b.codedErrorf(sqlstate.FeatureNotSupported, name.Lo, "", "%s uses columns of the query around it, which is not possible here", name.Name)
 		}
 		between = append(between, outer)
 	}
@@ -149,7 +150,7 @@ func (b *binder) rename(r *rel, name *ast.Name, columns []*ast.Name) (*rel, erro
 		return r, nil
 	}
 	if len(columns) != len(r.cols) {
-		return nil, b.errorf(columns[0].Lo, "", "%s has %s, but its query returns %s", name.Name, count(len(columns), "column name"), count(len(r.cols), "column"))
+		return nil, b.codedErrorf(sqlstate.InvalidColumnReference, columns[0].Lo, "", "%s has %s, but its query returns %s", name.Name, count(len(columns), "column name"), count(len(r.cols), "column"))
 	}
 	n := *r
 	n.cols = slices.Clone(r.cols)

@@ -10,13 +10,14 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // expr binds an expression. Its names are columns of sc.
 func (b *binder) expr(e ast.Expr, sc *scope) (plan.Expr, error) {
 	if b.depth++; b.depth > maxDepth {
 		b.depth--
-		return nil, b.errorf(b.lo, "", "an expression is nested too deeply")
+		return nil, b.codedErrorf(sqlstate.StatementTooComplex, b.lo, "", "an expression is nested too deeply")
 	}
 	defer func() { b.depth-- }()
 	if err := b.ctx.Err(); err != nil {
@@ -134,7 +135,7 @@ func (b *binder) asCondition(x plan.Expr, e ast.Expr) (plan.Expr, error) {
 	case x.Type() == column.Bool:
 		return x, nil
 	case x.Type() == column.String:
-		return nil, b.errorf(start(e), "compare it: s <> ''", "a STRING is not a condition")
+		return nil, b.codedErrorf(sqlstate.DatatypeMismatch, start(e), "compare it: s <> ''", "a STRING is not a condition")
 	}
 	return plan.NewCall("<>", x, plan.Convert(&plan.Const{Value: column.IntValue(0)}, x.Type()))
 }
@@ -225,7 +226,7 @@ func (b *binder) unary(e *ast.Unary, sc *scope) (plan.Expr, error) {
 	case "BINARY":
 		return x, nil // strings are always compared by their bytes
 	}
-	return nil, b.errorf(at, "", "unsupported operator %s", e.Op)
+	return nil, b.codedErrorf(sqlstate.FeatureNotSupported, at, "", "unsupported operator %s", e.Op)
 }
 
 // sign binds an operator before its operand, at token at.
@@ -233,6 +234,7 @@ func (b *binder) sign(at int, name string, x plan.Expr) (plan.Expr, error) {
 	r, err := plan.ApplyNamed(name, x)
 	if err != nil {
 		e := b.callError(at, err)
+		e.Code = sqlstate.UndefinedFunction
 		e.Msg = fmt.Sprintf("there is no %s%s", b.raw(at), x.Type())
 		return nil, e
 	}
@@ -317,7 +319,7 @@ func (b *binder) unifyCase(c *plan.Case, at func(i int) int) (plan.Expr, error) 
 	}
 	t, bad, ok := plan.Unify(results...)
 	if !ok {
-		return nil, b.errorf(at(bad), "CAST one of them", "one result is %s and another %s", t, results[bad].Type())
+		return nil, b.codedErrorf(sqlstate.DatatypeMismatch, at(bad), "CAST one of them", "one result is %s and another %s", t, results[bad].Type())
 	}
 	results = plan.ConvertAll(results, t)
 	for i := range c.Whens {

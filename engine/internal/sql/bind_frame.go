@@ -11,13 +11,14 @@ import (
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // frame binds the frame of w for o.
 func (b *binder) frame(o *over, w *ast.Window, sc *scope) error {
 	f := w.Frame
 	if f.From.Side > f.To.Side || f.From == (ast.Bound{Side: 1}) || f.To == (ast.Bound{Side: -1}) {
-		return b.errorf(f.Lo, "", "the frame ends before it begins")
+		return b.codedErrorf(sqlstate.WindowingError, f.Lo, "", "the frame ends before it begins")
 	}
 	o.frame.Exclude = plan.Exclusion(slices.Index(plan.Exclusions, f.Exclude))
 	if f.Unit == "ROWS" {

@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -98,7 +99,7 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 		if format.OfFile(full) != nil {
 			hint = "the name of a file needs quotes: '" + full + "'"
 		}
-		return nil, b.errorf(q, hint, "eau2 has no databases: %s is not a table", full)
+		return nil, b.codedErrorf(sqlstate.FeatureNotSupported, q, hint, "eau2 has no databases: %s is not a table", full)
 	}
 	if err := b.charge(at, tableSize); err != nil {
 		return nil, err
@@ -206,7 +207,7 @@ func (b *binder) noTable(e *ast.Source, at int, err error) (*rel, error) {
 	if hint == "" {
 		hint = listing("tables", names)
 	}
-	unknown := b.errorf(at, hint, "unknown table %s", name)
+	unknown := b.codedErrorf(sqlstate.UndefinedTable, at, hint, "unknown table %s", name)
 	unknown.Err = err
 	return nil, unknown
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // maxSets is the largest number of grouping sets. Each may read the input of the SELECT again.
@@ -65,7 +66,7 @@ func (s *selectBinder) group(sets [][]int, err error) error {
 }
 
 func (s *selectBinder) tooManySets(at int) error {
-	return s.errorf(at, "", "more than %d grouping sets", maxSets)
+	return s.codedErrorf(sqlstate.ProgramLimitExceeded, at, "", "more than %d grouping sets", maxSets)
 }
 
 // groupingSets returns the sets that an element of GROUP BY stands for, as indexes of keys.
@@ -121,7 +122,7 @@ func (s *selectBinder) set(e ast.Expr, sc *scope) ([]int, error) {
 			return nil, s.noWindow(start(e), key.String(), sc)
 		}
 		if hasAggregate(key) {
-			return nil, s.errorf(start(e), "", "aggregates are not allowed in GROUP BY")
+			return nil, s.codedErrorf(sqlstate.GroupingError, start(e), "", "aggregates are not allowed in GROUP BY")
 		}
 		set = append(set, s.aggs.addKey(key))
 	}
@@ -193,7 +194,7 @@ func (s *selectBinder) checkGrouping(r *aggRef, a *aggregates) error {
 	}
 	for _, x := range r.agg.Args {
 		if indexOf(a.keys, x) < 0 {
-			return s.errorf(s.tokenOf[r], "", "GROUPING takes expressions of GROUP BY")
+			return s.codedErrorf(sqlstate.GroupingError, s.tokenOf[r], "", "GROUPING takes expressions of GROUP BY")
 		}
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // source binds the rows that in inserts. of has the column of the table for each of their columns.
@@ -72,7 +73,7 @@ func (in *insert) bind(b *binder) (*changedRows, error) {
 		return nil, err
 	}
 	if len(r.cols) != len(of) {
-		return nil, b.errorf(b.change.at, "", "the query returns %s, for %s of %s", count(len(r.cols), "column"), count(len(of), "column"), b.change.Table.Name)
+		return nil, b.codedErrorf(sqlstate.SyntaxError, b.change.at, "", "the query returns %s, for %s of %s", count(len(r.cols), "column"), count(len(of), "column"), b.change.Table.Name)
 	}
 	values := make([]plan.Expr, len(b.target.Columns))
 	for i, x := range plan.ColumnsOf(r.node) {
@@ -91,7 +92,7 @@ func (in *insert) bind(b *binder) (*changedRows, error) {
 
 // generatedAlways returns the error for a value that the identity column refuses.
 func (b *binder) generatedAlways() error {
-	return b.errorf(b.change.at, "leave the column out", "column %s is GENERATED ALWAYS, and takes values only after OVERRIDING SYSTEM VALUE", b.target.Columns[b.target.Identity].Name)
+	return b.codedErrorf(sqlstate.GeneratedAlways, b.change.at, "leave the column out", "column %s is GENERATED ALWAYS, and takes values only after OVERRIDING SYSTEM VALUE", b.target.Columns[b.target.Identity].Name)
 }
 
 // addDefaults completes the values of a new row, in which the missing ones are nil.
@@ -121,7 +122,7 @@ func (b *binder) insertedRows(rows []row, of []int) (*rel, error) {
 		if r.exprs == nil {
 			err = b.row(v.Rows[i], r.at, into)
 		} else if len(r.exprs) != len(of) {
-			err = b.errorf(r.at, "", "a row has %s, for %s", count(len(r.exprs), "value"), count(len(of), "column"))
+			err = b.codedErrorf(sqlstate.SyntaxError, r.at, "", "a row has %s, for %s", count(len(r.exprs), "value"), count(len(of), "column"))
 		}
 		for k := 0; k < len(r.exprs) && err == nil; k++ {
 			v.Rows[i][k], err = b.insertedValue(r.exprs[k], of[k])
@@ -140,7 +141,7 @@ func (b *binder) insertedValue(e ast.Expr, col int) (column.Value, error) {
 		return column.Value{}, err
 	}
 	if has[*plan.Subquery](x) {
-		return column.Value{}, b.errorf(start(e), "write INSERT INTO t SELECT …", "VALUES cannot have a subquery")
+		return column.Value{}, b.codedErrorf(sqlstate.FeatureNotSupported, start(e), "write INSERT INTO t SELECT …", "VALUES cannot have a subquery")
 	}
 	return b.computed(x, col, start(e))
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -44,7 +45,7 @@ func (b *binder) interval(iv *ast.Interval, sc *scope) (plan.Expr, error) {
 func (b *binder) intervalAt(tok int) (plan.Expr, error) {
 	iv, ok := times.ParseInterval(b.value(tok))
 	if !ok {
-		return nil, b.errorf(tok, unitsHint, "'%s' is not an interval", b.value(tok))
+		return nil, b.codedErrorf(sqlstate.InvalidDatetimeFormat, tok, unitsHint, "'%s' is not an interval", b.value(tok))
 	}
 	return &plan.Const{Value: column.StringValue(iv.String()), Kind: collate.Interval}, nil
 }
@@ -56,7 +57,7 @@ func (b *binder) shiftDate(name string, date ast.Expr, iv *ast.Interval, at int,
 		return nil, err
 	}
 	if d = plan.AsDate(plan.AsInterval(d)); d.Type() != column.String && !plan.IsAlwaysNull(d) {
-		return nil, b.errorf(start(date), "", "INTERVAL needs a date, which is a STRING such as '2020-12-31', not %s", d.Type())
+		return nil, b.codedErrorf(sqlstate.UndefinedFunction, start(date), "", "INTERVAL needs a date, which is a STRING such as '2020-12-31', not %s", d.Type())
 	}
 	if b.dialect == MySQL && plan.IsLength(d) { // its times go on after midnight
 		d = plan.WithKind(d, collate.Interval)

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // join binds a join and its sides.
@@ -151,7 +152,7 @@ func (b *binder) oneColumn(sc *scope, name string, at int) (int, error) {
 	case ambiguous:
 		return 0, b.ambiguous(sc, name, at)
 	case i < 0:
-		return 0, b.errorf(at, "USING needs columns that both sides have", "there is no column %s in %s", name, cmp.Or(strings.Join(tablesOf(sc.cols), ", "), "one side"))
+		return 0, b.codedErrorf(sqlstate.UndefinedColumn, at, "USING needs columns that both sides have", "there is no column %s in %s", name, cmp.Or(strings.Join(tablesOf(sc.cols), ", "), "one side"))
 	}
 	return i, nil
 }

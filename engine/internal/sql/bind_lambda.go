@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // lambdaParam returns the parameter of the innermost lambda that has a name, or nil.
@@ -70,7 +71,7 @@ func (b *binder) namedGroups(f *function.Func, e *ast.Call, names []ast.Expr, sc
 	}
 	x, err := plan.NewCallOf(groups, args...)
 	if err != nil {
-		return nil, b.errorf(e.Lo, "", "%s takes strings", f.Name)
+		return nil, b.codedErrorf(sqlstate.UndefinedFunction, e.Lo, "", "%s takes strings", f.Name)
 	}
 	return plan.WithKind(x, t.Kind), nil
 }
@@ -82,7 +83,7 @@ func (b *binder) lambdaCall(f *function.Func, tok int, args []ast.Expr, sc *scop
 		most++
 	}
 	if len(args) < 2 || len(args) > most {
-		return nil, b.errorf(tok, "", "%s does not take %s: %s", f.Name, count(len(args), "argument"), f.Usage)
+		return nil, b.codedErrorf(sqlstate.UndefinedFunction, tok, "", "%s does not take %s: %s", f.Name, count(len(args), "argument"), f.Usage)
 	}
 	e, ok := args[1].(*ast.Lambda)
 	if !ok {

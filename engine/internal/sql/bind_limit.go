@@ -7,9 +7,13 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 const needsNumber = "%s needs a whole number that is not negative, or a parameter"
+
+// rowCountCodes has the SQLSTATE of that error. The distance of a frame has none of its own.
+var rowCountCodes = map[string]string{"LIMIT": sqlstate.InvalidLimit, "OFFSET": sqlstate.InvalidOffset}
 
 // limit returns n with LIMIT and OFFSET. outer is the enclosing scope of a subquery, or nil.
 func (b *binder) limit(n plan.Node, l *ast.Limit, outer *scope) (plan.Node, error) {
@@ -52,7 +56,7 @@ func (b *binder) rowCount(e ast.Expr, clause string) (int64, error) {
 		return none, nil
 	}
 	if err == nil && (!c.Valid || c.Type != column.Int || c.Int < 0) {
-		err = b.errorf(start(e), "", needsNumber, clause)
+		err = b.codedErrorf(rowCountCodes[clause], start(e), "", needsNumber, clause)
 	}
 	return c.Int, err
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/nested"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -47,7 +48,7 @@ func (b *binder) number(i int, sign string) (column.Value, error) {
 	if len(s) > 2 && s[0] == '0' && s[1]|0x20 == 'x' {
 		n, err := strconv.ParseInt(sign+s[2:], 16, 64)
 		if err != nil {
-			return column.Value{}, b.errorf(i, "", "%s is outside the range of INT", s)
+			return column.Value{}, b.codedErrorf(sqlstate.NumericValueOutOfRange, i, "", "%s is outside the range of INT", s)
 		}
 		return column.IntValue(n), nil
 	}
@@ -57,7 +58,7 @@ func (b *binder) number(i int, sign string) (column.Value, error) {
 			return column.StringValue(sign + s), nil
 		}
 		if err != nil {
-			return column.Value{}, b.errorf(i, "as a FLOAT it is "+s+".0", "%s is outside the range of INT (64 bits)", s)
+			return column.Value{}, b.codedErrorf(sqlstate.NumericValueOutOfRange, i, "as a FLOAT it is "+s+".0", "%s is outside the range of INT (64 bits)", s)
 		}
 		return column.IntValue(n), nil
 	}
@@ -66,7 +67,7 @@ func (b *binder) number(i int, sign string) (column.Value, error) {
 		return column.StringValue(sign + s), nil
 	}
 	if err != nil || math.IsInf(f, 0) {
-		return column.Value{}, b.errorf(i, "", "%s is outside the range of FLOAT", s)
+		return column.Value{}, b.codedErrorf(sqlstate.NumericValueOutOfRange, i, "", "%s is outside the range of FLOAT", s)
 	}
 	return column.FloatValue(f), nil
 }
@@ -137,7 +138,7 @@ func (b *binder) dateLiteral(i int, kind, s string) (column.Value, error) {
 	if example == "" {
 		example = "2020-12-31 23:59:59"
 	}
-	return column.Value{}, b.errorf(i, "the form is "+kind+" '"+example+"'", "'%s' is not a %s", s, kind)
+	return column.Value{}, b.codedErrorf(sqlstate.InvalidTextRepresentation, i, "the form is "+kind+" '"+example+"'", "'%s' is not a %s", s, kind)
 }
 
 // warn adds a warning, but only once.

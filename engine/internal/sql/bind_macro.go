@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // isOfText matches the errors that no argument of a macro can cause or remove.
@@ -64,7 +65,7 @@ func (b *binder) macroArg(sc *scope, name string, at int) (plan.Expr, error) {
 		return sc.outer.param(x), nil
 	}
 	if x != nil && sc.inAgg && (hasAggregate(x) || has[*windowRef](x)) {
-		return nil, b.errorf(at, "", "%s is an aggregate or has OVER, so it cannot stand in an aggregate", name)
+		return nil, b.codedErrorf(sqlstate.GroupingError, at, "", "%s is an aggregate or has OVER, so it cannot stand in an aggregate", name)
 	}
 	return x, nil
 }
@@ -157,7 +158,7 @@ func (b *binder) macroTable(e *ast.Call, outer *scope) (r *rel, err error) {
 		return err
 	})
 	if !found {
-		return nil, b.errorf(e.Lo, cmp.Or(foreignFunctions[e.Name], tableFunctionsHint), "unknown function %s in FROM", e.Name)
+		return nil, b.codedErrorf(sqlstate.UndefinedFunction, e.Lo, cmp.Or(foreignFunctions[e.Name], tableFunctionsHint), "unknown function %s in FROM", e.Name)
 	}
 	return r, err
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // action is a bound branch.
@@ -117,7 +118,7 @@ func (b *binder) insertedRow(w *branch, sc *scope) ([]plan.Expr, error) {
 	given, values := w.insert.values, make([]plan.Expr, len(b.target.Columns))
 	of, err := b.targetColumns(w.insert.columns)
 	if err == nil && given != nil && len(given) != len(of) {
-		err = b.errorf(start(given[0]), "", "a row has %s, for %s", count(len(given), "value"), count(len(of), "column"))
+		err = b.codedErrorf(sqlstate.SyntaxError, start(given[0]), "", "a row has %s, for %s", count(len(given), "value"), count(len(of), "column"))
 	}
 	for i := 0; i < len(given) && err == nil; i++ {
 		if of[i] == b.target.Identity && b.target.Always && !w.overriding && !b.isDefault(given[i]) {

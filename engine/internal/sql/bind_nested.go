@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // nestedExpr binds the paths and literals of nested values.
@@ -35,7 +36,7 @@ func (b *binder) nestedExpr(e ast.Expr, sc *scope) (plan.Expr, error) {
 	case *ast.Named:
 		return nil, b.errorf(e.Lo, "", "this function has no argument called %s", e.Name)
 	}
-	return nil, b.errorf(start(e), "", "unsupported expression")
+	return nil, b.codedErrorf(sqlstate.FeatureNotSupported, start(e), "", "unsupported expression")
 }
 
 func (b *binder) listLiteral(e *ast.List, sc *scope) (plan.Expr, error) {
@@ -45,7 +46,7 @@ func (b *binder) listLiteral(e *ast.List, sc *scope) (plan.Expr, error) {
 	}
 	t, bad, ok := plan.Unify(xs...)
 	if !ok {
-		return nil, b.errorf(start(e.Items[bad]), "CAST one of them", "one element is %s and another %s", t, xs[bad].Type())
+		return nil, b.codedErrorf(sqlstate.DatatypeMismatch, start(e.Items[bad]), "CAST one of them", "one element is %s and another %s", t, xs[bad].Type())
 	}
 	x, err := plan.ListLiteral(plan.ConvertAll(xs, t))
 	return x, b.at(e.Lo, err)
@@ -211,7 +212,7 @@ func (b *binder) structureType(s string, depth int) (t collate.Type, err error) 
 		}
 		t, next, err := name.parseType(0)
 		if err != nil || name.kind(next) != eof || t.Depth() > depth {
-			return t, errors.New("unknown type " + s)
+			return t, sqlstate.New(sqlstate.UndefinedObject, "unknown type "+s)
 		}
 		return t, nil
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -47,6 +48,7 @@ func (b *binder) binary(e *ast.Binary, sc *scope) (plan.Expr, error) {
 		return nil, err
 	} else if err != nil {
 		bound := b.callError(opAfter(e.Left), err)
+		bound.Code = sqlstate.UndefinedFunction
 		bound.Msg = "there is no " + l.Type().String() + " " + name + " " + r.Type().String()
 		if name == "+" && l.Type() == column.String && r.Type() == column.String {
 			bound.Hint = joinHint
@@ -100,7 +102,7 @@ func (s *tokens) meansOr(i int) bool {
 // concat binds l || r, which joins strings or lists.
 func (b *binder) concat(at int, l, r plan.Expr) (plan.Expr, error) {
 	if l.Type() == column.Bool && r.Type() == column.Bool && !plan.IsAlwaysNull(l) && !plan.IsAlwaysNull(r) {
-		return nil, b.errorf(at, orHint, "there is no BOOL || BOOL")
+		return nil, b.codedErrorf(sqlstate.UndefinedFunction, at, orHint, "there is no BOOL || BOOL")
 	}
 	if b.concatsJSON(l, r) || b.concatsJSON(r, l) {
 		return b.jsonb("||", at, l, r)

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // dotted binds names with dots between them: a column, with or without its table, and its members.
@@ -23,7 +24,7 @@ func (b *binder) dotted(sc *scope, n *ast.Name) (plan.Expr, error) {
 	}
 	names := append(slices.Clip(n.Qualifiers), n.Name)
 	if len(names) > maxDepth {
-		return nil, b.errorf(n.Lo, "", "an expression is nested too deeply")
+		return nil, b.codedErrorf(sqlstate.StatementTooComplex, n.Lo, "", "an expression is nested too deeply")
 	}
 	first := func(count int) (plan.Expr, error) {
 		span := ast.Span{Lo: n.Lo, Hi: n.Hi - 2*(len(names)-count)}
@@ -81,9 +82,9 @@ func (b *binder) member(x plan.Expr, name string, at int) (plan.Expr, error) {
 		m, err := b.findMember(t, name, at)
 		return newPath(x, jsontext.Step{Key: m.Name}, m.Type), err
 	case t.IsList():
-		return nil, b.errorf(at, "choose an element with [1], or make a row of each with UNNEST", "a list has no member %s", name)
+		return nil, b.codedErrorf(sqlstate.UndefinedColumn, at, "choose an element with [1], or make a row of each with UNNEST", "a list has no member %s", name)
 	case !hasParts(x):
-		return nil, b.errorf(at, "", "%s is %s, which has no member %s", x, t, name)
+		return nil, b.codedErrorf(sqlstate.UndefinedColumn, at, "", "%s is %s, which has no member %s", x, t, name)
 	}
 	return newPath(x, jsontext.Step{Key: name}, t.Elem()), nil
 }
@@ -117,11 +118,11 @@ func (b *binder) findMember(t collate.Type, name string, at int) (collate.Member
 		if hint == "" {
 			hint = listing("members", names)
 		}
-		return collate.Member{}, b.errorf(at, hint, "unknown member %s", name)
+		return collate.Member{}, b.codedErrorf(sqlstate.UndefinedColumn, at, hint, "unknown member %s", name)
 	case 1:
 		return found[0], nil
 	}
-	return found[0], b.errorf(at, "write "+Name(found[0].Name)+" or "+Name(found[1].Name), "member %s is ambiguous", name)
+	return found[0], b.codedErrorf(sqlstate.AmbiguousColumn, at, "write "+Name(found[0].Name)+" or "+Name(found[1].Name), "member %s is ambiguous", name)
 }
 
 // starOf returns the columns of * or t.*, or the members of the struct in s.*, as items.
@@ -201,7 +202,7 @@ func intConst(n int64) plan.Expr { return &plan.Const{Value: column.IntValue(n)}
 // position returns x, which is at token at, as an index.
 func (b *binder) position(x plan.Expr, at int) (plan.Expr, error) {
 	if x = plan.AsNumber(x); x.Type() != column.Int && !plan.IsAlwaysNull(x) {
-		return nil, b.errorf(at, "", "an index is an INT, not %s", plan.TypeOf(x).Brief())
+		return nil, b.codedErrorf(sqlstate.DatatypeMismatch, at, "", "an index is an INT, not %s", plan.TypeOf(x).Brief())
 	}
 	return plan.Convert(x, column.Int), nil
 }

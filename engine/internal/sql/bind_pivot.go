@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Runner is a Catalogue that can run a plan while a query is bound. PIVOT needs it for its columns.
@@ -198,7 +199,7 @@ func (b *binder) pivotValues(k *ast.PivotKey, from boundFrom, outer *scope) ([]*
 		return nil, b.errorf(at.Lo, "write them: PIVOT t ON column IN (value, …)", "the values of the column of PIVOT cannot be read here")
 	}
 	if len(r.cols) != 1 {
-		return nil, b.errorf(q.Lo, "", "IN (SELECT …) needs one column, not %d", len(r.cols))
+		return nil, b.codedErrorf(sqlstate.SyntaxError, q.Lo, "", "IN (SELECT …) needs one column, not %d", len(r.cols))
 	}
 	x := columnOf(r.cols, 0)
 	n, order := r.node, plan.KeyOf(x)

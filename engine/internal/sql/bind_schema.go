@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // schemaColumn is a column of a table that lists tables. Its value is text, or the name of the
@@ -50,7 +51,7 @@ func (b *binder) schemaTable(at int) (*rel, error) {
 	case strings.EqualFold(b.value(at), "columns"):
 		return b.columnList(at)
 	}
-	return nil, b.errorf(at, "there are information_schema.tables and information_schema.columns", "unknown table information_schema.%s", b.value(at))
+	return nil, b.codedErrorf(sqlstate.UndefinedTable, at, "there are information_schema.tables and information_schema.columns", "unknown table information_schema.%s", b.value(at))
 }
 
 // columnList returns information_schema.columns. Its name is token at.

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // scope has the names that an expression can use.
@@ -75,7 +76,7 @@ func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
 		return x, err
 	}
 	if len(n.Qualifiers) > 1 {
-		return nil, b.errorf(n.Lo, "write table.column", "eau2 has no databases: only a table can stand before a column")
+		return nil, b.codedErrorf(sqlstate.FeatureNotSupported, n.Lo, "write table.column", "eau2 has no databases: only a table can stand before a column")
 	}
 	if n.Qualifiers != nil {
 		table = n.Qualifiers[0]
@@ -151,7 +152,7 @@ func (b *binder) namedItem(sc *scope, name string, at int) (plan.Expr, error) {
 		}
 		switch {
 		case hasAggregate(x) && (sc.inAgg || sc.aggs == nil):
-			return nil, b.errorf(at, "filter in HAVING, or use a derived table", "%s is an aggregate, which cannot be used here", name)
+			return nil, b.codedErrorf(sqlstate.GroupingError, at, "filter in HAVING, or use a derived table", "%s is an aggregate, which cannot be used here", name)
 		case sc.windows == nil && has[*windowRef](x):
 			return nil, b.noWindow(at, name, sc)
 		case plan.VariesPerRow(x):
@@ -249,7 +250,7 @@ func (b *binder) alias(sc *scope, name string, i, at int) (plan.Expr, error) {
 			continue
 		}
 		if found != nil && !plan.Equal(found.expr, it.expr) {
-			return nil, b.errorf(at, "", "%s is ambiguous: two expressions of the SELECT list have that name", name)
+			return nil, b.codedErrorf(sqlstate.AmbiguousColumn, at, "", "%s is ambiguous: two expressions of the SELECT list have that name", name)
 		}
 		found = it
 	}
@@ -298,7 +299,7 @@ func (b *binder) ambiguous(sc *scope, name string, at int) error {
 	if len(full) > 1 && full[0] != full[1] {
 		hint = "write " + strings.Join(full, " or ")
 	}
-	return b.errorf(at, hint, "column %s is ambiguous", name)
+	return b.codedErrorf(sqlstate.AmbiguousColumn, at, hint, "column %s is ambiguous", name)
 }
 
 // unknownQualifier returns the error for table.name, at token at, if table is unknown.
@@ -312,7 +313,7 @@ func (b *binder) unknownQualifier(sc *scope, table, name string, at int) error {
 	case len(names) > 1:
 		hint = listing("tables in FROM", names)
 	}
-	return b.errorf(at, hint, "unknown table %s in %s.%s", table, table, name)
+	return b.codedErrorf(sqlstate.UndefinedTable, at, hint, "unknown table %s in %s.%s", table, table, name)
 }
 
 func (b *binder) unknownColumn(sc *scope, name string, at int) error {
@@ -332,7 +333,7 @@ func (b *binder) unknownColumn(sc *scope, name string, at int) error {
 		quote += ": '" + name + "'"
 	}
 	if len(sc.cols) == 0 && len(names) == 0 {
-		return b.errorf(at, quote, "unknown column %s: there is no FROM", name)
+		return b.codedErrorf(sqlstate.UndefinedColumn, at, quote, "unknown column %s: there is no FROM", name)
 	}
 	near := DidYouMean(name, names)
 	hint := near
@@ -345,5 +346,5 @@ func (b *binder) unknownColumn(sc *scope, name string, at int) error {
 	if hint == "" {
 		hint = listing("columns", full)
 	}
-	return b.errorf(at, hint, "unknown column %s", name)
+	return b.codedErrorf(sqlstate.UndefinedColumn, at, hint, "unknown column %s", name)
 }

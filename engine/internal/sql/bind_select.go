@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // selectStmt binds a SELECT. It binds the clauses in the order FROM, WHERE, the list, GROUP BY,
@@ -145,7 +146,7 @@ func (s *selectBinder) listItems(a *ast.Item, sc *scope) ([]item, error) {
 // add appends an item to the SELECT list.
 func (s *selectBinder) add(it item) error {
 	if most := max(maxColumns, len(s.cols)); len(s.items) == most+s.extraColumns {
-		return s.errorf(it.tok, "", "a SELECT list has at most %d columns", most)
+		return s.codedErrorf(sqlstate.ProgramLimitExceeded, it.tok, "", "a SELECT list has at most %d columns", most)
 	}
 	s.items = append(s.items, it)
 	return nil
@@ -179,7 +180,7 @@ func (s *selectBinder) star(e *ast.Star) ([]item, error) {
 		return nil, s.unknownQualifier(s.scope(""), table, "*", tok)
 	}
 	if len(s.cols) == 0 {
-		return nil, s.errorf(tok, "", "* needs a table: there is no FROM")
+		return nil, s.codedErrorf(sqlstate.SyntaxError, tok, "", "* needs a table: there is no FROM")
 	}
 	return items, nil
 }
@@ -211,7 +212,7 @@ func (s *selectBinder) ordinal(e ast.Expr, clause string) (int, error) {
 			s.warn("ORDER BY (" + s.raw(i) + ") does not sort: no column has this number")
 			return -1, nil
 		}
-		return -1, s.errorf(i, "", "%s %s: the SELECT list has %s", clause, s.raw(i), count(len(s.items), "column"))
+		return -1, s.codedErrorf(sqlstate.InvalidColumnReference, i, "", "%s %s: the SELECT list has %s", clause, s.raw(i), count(len(s.items), "column"))
 	}
 	return n - 1, nil
 }
@@ -228,7 +229,7 @@ func (s *selectBinder) having() error {
 		return err
 	}
 	if !s.aggs.grouped && len(s.aggs.list) == 0 {
-		return s.errorf(start(e), "use WHERE", "HAVING needs GROUP BY or an aggregate")
+		return s.codedErrorf(sqlstate.GroupingError, start(e), "use WHERE", "HAVING needs GROUP BY or an aggregate")
 	}
 	s.filter = cond
 	return nil
@@ -296,7 +297,7 @@ func (s *selectBinder) project() error {
 		}
 		if at < 0 {
 			if s.stmt.Distinct {
-				return s.errorf(k.tok, "", "with DISTINCT, ORDER BY can only use what is in the SELECT list")
+				return s.codedErrorf(sqlstate.InvalidColumnReference, k.tok, "", "with DISTINCT, ORDER BY can only use what is in the SELECT list")
 			}
 			at = len(p.Exprs)
 			p.Exprs, p.Names = append(p.Exprs, k.expr), append(p.Names, k.expr.String())

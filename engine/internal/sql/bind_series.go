@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // series binds GENERATE_SERIES or RANGE in FROM. A row with the arguments becomes one for each
@@ -81,7 +82,7 @@ func (b *binder) seriesArgs(call *ast.Call, sc *scope) (args []plan.Expr, values
 	}
 	for i, x := range args {
 		if want := []column.Type{t, t, column.Int}[i]; x.Type() != want && !plan.IsAlwaysNull(x) || (unit != nil) != (t == column.String) {
-			return nil, values, b.errorf(tok, "write "+f+"(1, 10, 2) or "+f+"('2024-01-01', '2024-12-01', INTERVAL 1 MONTH)", "%s takes INTs, or two dates and an INTERVAL", f)
+			return nil, values, b.codedErrorf(sqlstate.UndefinedFunction, tok, "write "+f+"(1, 10, 2) or "+f+"('2024-01-01', '2024-12-01', INTERVAL 1 MONTH)", "%s takes INTs, or two dates and an INTERVAL", f)
 		}
 	}
 	args = append(args, constant(column.BoolValue(f == "RANGE")))

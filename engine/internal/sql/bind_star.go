@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // starColumns returns the columns of *, t.*, or * EXCLUDE … as items.
@@ -38,7 +39,7 @@ func (s *selectBinder) changeStar(items []item, a ast.Change, sc *scope) ([]item
 	}
 	i := slices.IndexFunc(items, named)
 	if i < 0 && word != "" {
-		return nil, s.errorf(name.Hi, DidYouMean(name.Name, itemNames(items)), "* has no column %s", name.Name)
+		return nil, s.codedErrorf(sqlstate.UndefinedColumn, name.Hi, DidYouMean(name.Name, itemNames(items)), "* has no column %s", name.Name)
 	}
 	var err error
 	switch word {

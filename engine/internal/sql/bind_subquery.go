@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // forSubquery returns the scope for a subquery in sc. It collects what the subquery uses of sc in
@@ -28,7 +29,7 @@ func (b *binder) subquery(e *ast.Subquery, sc *scope) (plan.Expr, error) {
 		return &plan.Subquery{Kind: plan.Exists, Args: around.args, Plan: r.node, T: column.Bool, At: b.positioned(e)}, nil
 	}
 	if len(r.cols) != 1 {
-		return nil, b.errorf(start(e), "", "a subquery used as a value must have one column, not %s", strconv.Itoa(len(r.cols)))
+		return nil, b.codedErrorf(sqlstate.SyntaxError, start(e), "", "a subquery used as a value must have one column, not %s", strconv.Itoa(len(r.cols)))
 	}
 	q := &plan.Subquery{Kind: plan.Scalar, Args: around.args, Plan: r.node, T: r.cols[0].t.Storage, At: b.positioned(e)}
 	if e.Array {
@@ -108,7 +109,11 @@ func (b *binder) anyRow(word, name string, not bool, left ast.Expr, q *ast.Subqu
 		if len(xs) > 1 {
 			want = count(len(xs), "column")
 		}
-		return nil, b.errorf(start(q), "", "%s (SELECT …) needs %s, not %d", word, want, len(r.cols))
+		e := b.errorf(start(q), "", "%s (SELECT …) needs %s, not %d", word, want, len(r.cols))
+		if len(xs) == 1 {
+			e.Code = sqlstate.SyntaxError
+		}
+		return nil, e
 	}
 	at := opAfter(left)
 	cols := plan.ColumnsOf(r.node)
@@ -122,7 +127,7 @@ func (b *binder) anyRow(word, name string, not bool, left ast.Expr, q *ast.Subqu
 		b.stringsAsNumbers(sides)
 		t, _, ok := plan.Unify(sides...)
 		if !ok {
-			return nil, b.errorf(at, compareHint, "cannot compare %s with %s", xs[0].Type(), r.cols[0].t.Storage)
+			return nil, b.codedErrorf(sqlstate.UndefinedFunction, at, compareHint, "cannot compare %s with %s", xs[0].Type(), r.cols[0].t.Storage)
 		}
 		keys, err := plan.Keys(false, sides...)
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // union binds queries with UNION, INTERSECT or EXCEPT between them.
@@ -38,7 +39,7 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 		l, r = l.named(names), r.named(names)
 	}
 	if len(l.cols) != len(r.cols) {
-		return nil, b.errorf(start(o.Body), "", "%s needs the same number of columns: %d and %d", o.Op, len(l.cols), len(r.cols))
+		return nil, b.codedErrorf(sqlstate.SyntaxError, start(o.Body), "", "%s needs the same number of columns: %d and %d", o.Op, len(l.cols), len(r.cols))
 	}
 	l, r = withDecimals(respelled(l, r, textOnly), respelled(r, l, asFirst))
 	types := make([]column.Type, len(l.cols))
@@ -52,7 +53,7 @@ func (b *binder) combine(l, r *rel, o ast.SetOperand) (*rel, error) {
 		default:
 			var ok bool
 			if types[i], _, ok = plan.Unify(columnOf(l.cols, i), columnOf(r.cols, i)); !ok {
-				return nil, b.errorf(start(o.Body), "CAST one of them", "column %d of the %s, %s, is %s in the SELECT before and %s in this one", i+1, o.Op, l.cols[i].name, lt, rt)
+				return nil, b.codedErrorf(sqlstate.DatatypeMismatch, start(o.Body), "CAST one of them", "column %d of the %s, %s, is %s in the SELECT before and %s in this one", i+1, o.Op, l.cols[i].name, lt, rt)
 			}
 		}
 	}

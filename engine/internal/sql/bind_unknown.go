@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 const amountHint = "CAST(x AS AMOUNT) reads 9.50, $1,250.00 and 1.250,00; in read_csv and LOAD, decimal = ',' or '.' says what 1,250 means"
@@ -41,7 +42,7 @@ func (b *binder) unknownFunction(name string, tok int) error {
 			hint = "did you mean " + n + "?"
 		}
 	}
-	return b.errorf(tok, hint, "unknown function %s", name)
+	return b.codedErrorf(sqlstate.UndefinedFunction, tok, hint, "unknown function %s", name)
 }
 
 // nearestFunction returns the function that a misspelt name may mean, or "". People rarely mistype

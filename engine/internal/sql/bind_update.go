@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // assignAll returns the values of a row after SET, and which of them are those of old.
@@ -13,7 +14,7 @@ func (b *binder) assignAll(a *assignments, old []plan.Expr, sc *scope) (values [
 	for i := 0; i < len(of) && err == nil; i++ {
 		col, e := of[i], a.values[i]
 		if col == b.target.Identity && (b.target.Always || b.isDefault(e)) {
-			return nil, nil, b.errorf(start(e), "", "the identity column %s gets its value when a row is inserted", a.columns[i].Name)
+			return nil, nil, b.codedErrorf(sqlstate.GeneratedAlways, start(e), "", "the identity column %s gets its value when a row is inserted", a.columns[i].Name)
 		}
 		unchanged[col] = false
 		values[col], err = b.assigned(e, col, sc)

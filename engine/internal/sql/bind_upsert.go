@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // keys returns the indexes of the keys of the table that u regards. values are those of a new row.
@@ -40,7 +41,7 @@ func (u *upsert) keys(b *binder, values []plan.Expr) ([]int, error) {
 		columns = b.tokens.between(u.columns[0].Lo, u.columns[len(u.columns)-1].Hi+1)
 		what = " (" + columns + ")"
 	}
-	return nil, b.errorf(u.at, "ALTER TABLE "+table+" ADD UNIQUE ("+columns+") declares one, and MERGE needs none", "%s has no key%s", table, what)
+	return nil, b.codedErrorf(sqlstate.InvalidColumnReference, u.at, "ALTER TABLE "+table+" ADD UNIQUE ("+columns+") declares one, and MERGE needs none", "%s has no key%s", table, what)
 }
 
 func sameColumns(a, b []int) bool {

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // values binds VALUES (a, b), … as a table with the columns col0, col1, …. A column that has more
@@ -30,7 +31,7 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 		}
 		at := start(x)
 		if len(rows) > 0 && len(row) != len(rows[0]) {
-			return nil, b.errorf(at, "", "the rows of VALUES need the same number of values: %d and %d", len(rows[0]), len(row))
+			return nil, b.codedErrorf(sqlstate.SyntaxError, at, "", "the rows of VALUES need the same number of values: %d and %d", len(rows[0]), len(row))
 		}
 		if err := b.charge(at, len(row)); err != nil {
 			return nil, err
@@ -61,7 +62,7 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 		common, bad, ok := plan.CommonType(all...)
 		t := common.Storage
 		if !ok {
-			return nil, b.errorf(start(list[bad]), "CAST one of them", "column %d of VALUES is %s and %s", i+1, t, all[bad].Type())
+			return nil, b.codedErrorf(sqlstate.DatatypeMismatch, start(list[bad]), "CAST one of them", "column %d of VALUES is %s and %s", i+1, t, all[bad].Type())
 		}
 		if b.dialect == Postgres {
 			v.Add("column"+strconv.Itoa(i+1), common)

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // ViewText returns the query as the text of a view, for ParseView. It begins with the dialect,
@@ -55,7 +57,7 @@ func (b *binder) view(at int, name, text string) (*rel, error) {
 		return nil, b.errorf(at, "", "view %s uses itself", name)
 	}
 	if len(b.views) >= maxViews {
-		return nil, b.errorf(at, materializeHint, "more than %d views, each of which uses the next", maxViews)
+		return nil, b.codedErrorf(sqlstate.ProgramLimitExceeded, at, materializeHint, "more than %d views, each of which uses the next", maxViews)
 	}
 	q, err := ParseView(text)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // windows collects the calls with OVER of a SELECT while its expressions are bound.
@@ -45,7 +46,7 @@ func (b *binder) over(e *ast.Call, sc *scope) (plan.Expr, error) {
 	case f == nil && !isFunction(e.Name):
 		return nil, b.unknownFunction(e.Name, e.Lo)
 	case f == nil:
-		return nil, b.errorf(e.Lo, "OVER follows the call of the aggregate itself", "%s is no aggregate or window function", e.Name)
+		return nil, b.codedErrorf(sqlstate.WrongObjectType, e.Lo, "OVER follows the call of the aggregate itself", "%s is no aggregate or window function", e.Name)
 	case !aggregate && (e.Distinct || e.Filter != nil):
 		return nil, b.errorf(e.Lo, "", "DISTINCT and FILTER work only with aggregates, and %s is not one", e.Name)
 	case e.Order != nil && f.WindowOnly() && !f.Picks():
@@ -94,7 +95,7 @@ func (b *binder) noWindow(tok int, name string, sc *scope) error {
 	} else if place == "WHERE" || place == "HAVING" {
 		hint = "use QUALIFY, which filters rows after the windows"
 	}
-	return b.errorf(tok, hint, "%s is a window function and not allowed in %s", name, place)
+	return b.codedErrorf(sqlstate.WindowingError, tok, hint, "%s is a window function and not allowed in %s", name, place)
 }
 
 // resolve returns w with the parts that it has from one of the named windows.
@@ -105,7 +106,7 @@ func (b *binder) resolve(w *ast.Window, named []*ast.Window) (*ast.Window, error
 	is := func(o *ast.Window) bool { return strings.EqualFold(o.Name.Name, w.Base.Name) }
 	i := slices.IndexFunc(named, is)
 	if i < 0 {
-		return nil, b.errorf(w.Base.Lo, "", "unknown window %s", w.Base.Name)
+		return nil, b.codedErrorf(sqlstate.UndefinedObject, w.Base.Lo, "", "unknown window %s", w.Base.Name)
 	}
 	base, err := b.resolve(named[i], named[:i])
 	if err != nil {

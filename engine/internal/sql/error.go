@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/internal/match"
 	address "github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Error is an error in a statement: its position in the text, a message, and a hint if there is
@@ -21,7 +22,7 @@ type Error struct {
 	Msg       string
 	Hint      string // "did you mean `author`?", or empty
 	Err       error  // cause, may be nil
-	Code      string // SQLSTATE; if it is empty, it follows from the cause or the message
+	Code      string // SQLSTATE; if it is empty, it follows from the cause
 }
 
 // NewError returns an Error at byte pos of a statement, with its line and column. pos is -1 if the
@@ -36,6 +37,21 @@ func NewError(statement string, pos int, msg, hint string, cause error) *Error {
 	e.Line = strings.Count(before, "\n") + 1
 	e.Col = utf8.RuneCountInString(before[strings.LastIndexByte(before, '\n')+1:]) + 1
 	return e
+}
+
+// NewCodedError is NewError with a code of package sqlstate.
+func NewCodedError(code, statement string, pos int, msg, hint string, cause error) *Error {
+	e := NewError(statement, pos, msg, hint, cause)
+	e.Code = code
+	return e
+}
+
+// syntaxError gives an error of the parser the code for syntax, unless it has a code or a cause.
+func syntaxError(st Statement, err error) (Statement, error) {
+	if e, ok := err.(*Error); ok && e.Code == "" && e.Err == nil {
+		e.Code = sqlstate.SyntaxError
+	}
+	return st, err
 }
 
 // Error returns the message with line and column.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -210,7 +211,7 @@ func (p *parser) statement() (Statement, error) {
 			return &NoOp{strings.ToUpper(first), why}, nil
 		}
 		if r, ok := refused[first]; ok {
-			return nil, withOption(p.errorf(0, r.hint, "%s is not supported%s", strings.ToUpper(first), r.why), first)
+			return nil, withOption(p.codedErrorf(sqlstate.FeatureNotSupported, 0, r.hint, "%s is not supported%s", strings.ToUpper(first), r.why), first)
 		}
 	}
 	return nil, p.errorf(0, DidYouMean(p.raw(0), firstWords), "unknown statement %s", p.raw(0))
@@ -313,7 +314,7 @@ func (p *parser) show() (Statement, error) {
 		return p.describe(showUsage)
 	}
 	if p.is(p.i, "variables", "settings", "status") {
-		return nil, withOption(p.errorf(p.i, "the settings are constraints, dialect and typed; "+atStart, "SHOW %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
+		return nil, withOption(p.codedErrorf(sqlstate.FeatureNotSupported, p.i, "the settings are constraints, dialect and typed; "+atStart, "SHOW %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
 	}
 	return p.showSetting(p.expected("TABLES, FUNCTIONS, COLUMNS, NODES, QUERIES, REPLICAS or CHUNKS", showUsage))
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/internal/match"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // foreignJoinWords has the words before JOIN in other databases, with what to write instead. Here
@@ -47,7 +48,7 @@ func (s *tokens) checkAlias(i int) error {
 		if !known || anyWord && word != "with" || s.uses(i) {
 			return nil
 		}
-		return s.errorf(i, hint, "%s is not supported here", strings.ToUpper(word))
+		return s.codedErrorf(sqlstate.FeatureNotSupported, i, hint, "%s is not supported here", strings.ToUpper(word))
 	}
 	hint, known := foreignJoinWords[word]
 	if !known && s.kind(i-1) != closed {

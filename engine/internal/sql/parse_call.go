@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // call reads a call of a function, with all that may follow it. first is the x of x.f().
@@ -129,7 +130,7 @@ func (p *queryParser) windowClause(s *ast.Select) {
 	p.each(func() {
 		name := p.name()
 		if len(s.Windows) == maxWindows {
-			p.fail(name.Lo, "", "more than %d named windows", maxWindows)
+			p.failWith(sqlstate.ProgramLimitExceeded, name.Lo, "", "more than %d named windows", maxWindows)
 		}
 		if slices.ContainsFunc(s.Windows, func(w *ast.Window) bool { return strings.EqualFold(w.Name.Name, name.Name) }) {
 			p.fail(name.Lo, "", "WINDOW defines %s twice", name.Name)

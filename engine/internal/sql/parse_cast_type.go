@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // castType is the type in a CAST.
@@ -76,7 +77,7 @@ func (s *tokens) parseScalarType(lo int) (c castType, next int, err error) {
 	}
 	if !ok {
 		if c.t.Storage, err = column.ParseType(w); err != nil {
-			return c, next, s.errorf(lo, typesHint, "unknown type %s", s.raw(lo))
+			return c, next, s.codedErrorf(sqlstate.UndefinedObject, lo, typesHint, "unknown type %s", s.raw(lo))
 		}
 	}
 	if second := typeWords[w]; second != "" && s.is(next, second) || second == "INTEGER" && s.is(next, "INT") {

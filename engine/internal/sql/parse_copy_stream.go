@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 const copyStreamUsage = "COPY t [(column, …)] FROM STDIN [(option, …)], or COPY {t [(column, …)] | (SELECT …)} TO STDOUT [(option, …)]"
@@ -84,7 +85,7 @@ func (p *queryParser) copyStream() *CopyStream {
 	}
 	p.copyStreamOptions(st)
 	if p.is(p.i, "where") {
-		p.fail(p.i, "", "COPY … WHERE is not supported")
+		p.failWith(sqlstate.FeatureNotSupported, p.i, "", "COPY … WHERE is not supported")
 	}
 	return st
 }

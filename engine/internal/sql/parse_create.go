@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 const createUsage = "CREATE [OR REPLACE] TABLE t AS SELECT …, CREATE TABLE t (name TYPE, …), or CREATE [OR REPLACE] VIEW v AS SELECT …"
@@ -37,7 +38,7 @@ func (p *parser) create() (Statement, error) {
 		return p.createSchema()
 	}
 	if hint := notCreated[strings.ToLower(p.value(p.i))]; hint != "" && p.i < p.end {
-		return nil, withOption(p.errorf(p.i, hint, "CREATE %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
+		return nil, withOption(p.codedErrorf(sqlstate.FeatureNotSupported, p.i, hint, "CREATE %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
 	}
 	if p.is(p.i, "index") && p.next(p.i, "on") < p.end {
 		return &NoOp{"CREATE INDEX", "queries skip the parts of a table that cannot match, without an index"}, nil
@@ -60,7 +61,7 @@ func (p *parser) create() (Statement, error) {
 		return p.createView(st)
 	}
 	if p.is(p.i, "like") {
-		return nil, p.errorf(p.i, "write CREATE TABLE "+p.raw(p.i-1)+" AS SELECT * FROM "+p.rest(p.i+1)+" LIMIT 0", "CREATE TABLE … LIKE is not supported")
+		return nil, p.codedErrorf(sqlstate.FeatureNotSupported, p.i, "write CREATE TABLE "+p.raw(p.i-1)+" AS SELECT * FROM "+p.rest(p.i+1)+" LIMIT 0", "CREATE TABLE … LIKE is not supported")
 	}
 	if p.i < p.end && p.kind(p.i) == open && !p.startsQuery(p.i+1) && p.kind(p.i+1) != open && !p.startsColumnNames(p.i) {
 		return p.createEmpty(st)
@@ -132,7 +133,7 @@ func (p *parser) createEmpty(as *CreateTableAs) (_ Statement, err error) {
 				return nil, err
 			}
 			if seen[c.Name.Name] {
-				return nil, p.errorf(at, "", "two columns are called %s", c.Name.Name)
+				return nil, p.codedErrorf(sqlstate.DuplicateColumn, at, "", "two columns are called %s", c.Name.Name)
 			}
 			seen[c.Name.Name] = true
 			st.Parts = append(st.Parts, c)

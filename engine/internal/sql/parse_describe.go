@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/internal/config"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 const describeUsage = "DESCRIBE t, or DESCRIBE SELECT …"
@@ -43,7 +44,7 @@ func (p *parser) summarize() (Statement, error) {
 // pragma reads PRAGMA table_info('t'), which is DESCRIBE t.
 func (p *parser) pragma() (Statement, error) {
 	if !p.is(1, "table_info") || p.kind(2) != open || !p.isName(3) && p.kind(3) != stringLit || p.kind(4) != closed {
-		return nil, p.errorf(0, "PRAGMA table_info('t') is DESCRIBE t; SET dialect = 'mysql' is a setting", "this PRAGMA is not supported")
+		return nil, p.codedErrorf(sqlstate.FeatureNotSupported, 0, "PRAGMA table_info('t') is DESCRIBE t; SET dialect = 'mysql' is a setting", "this PRAGMA is not supported")
 	}
 	p.i = 5
 	return p.finish(&Describe{Table: Ref{Name: p.value(3), Pos: p.pos(3)}}, describeUsage)

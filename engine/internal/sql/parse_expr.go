@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // expr reads an expression. It is in *x when the whole query has been read.
@@ -145,7 +146,7 @@ const maxOperands = 1 << 18
 // operand reads a name, literal, call or the like, and the operators after it that bind tightest.
 func (p *queryParser) operand() ast.Expr {
 	if p.operands++; p.operands > maxOperands {
-		p.fail(0, "load long lists of values as a table", "the statement is too long")
+		p.failWith(sqlstate.ProgramLimitExceeded, 0, "load long lists of values as a table", "the statement is too long")
 	}
 	lo := p.i
 	x := p.primary()

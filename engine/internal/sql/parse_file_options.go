@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 	"github.com/eau2db/eau2/internal/workbook"
 	"github.com/eau2db/eau2/sor"
@@ -177,10 +178,11 @@ func (p *parser) types(to *sor.Options, o option) ([]sor.Column, error) {
 			return columns, nil
 		}
 	}
+	code := sqlstate.Of(err)
 	if e := (*Error)(nil); errors.As(err, &e) {
 		err = errors.New(e.Msg)
 	}
-	return nil, p.errorf(o.of, "", "%s is a list such as 'zip STRING, n INT': %s", o.name, err)
+	return nil, p.codedErrorf(code, o.of, "", "%s is a list such as 'zip STRING, n INT': %s", o.name, err)
 }
 
 // isFromNode reports whether an option of READ_CSV and the like chooses a file of the node. Both

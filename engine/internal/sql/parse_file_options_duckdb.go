@@ -7,6 +7,7 @@ import (
 	"github.com/eau2db/eau2/internal/fileformat"
 	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/readoptions"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -67,7 +68,7 @@ func (p *parser) nameList(o option) (names []string, err error) {
 			return nil, wrong
 		}
 		if seen[strings.ToLower(name)] {
-			return nil, p.errorf(i, "", "two columns are called %s", name)
+			return nil, p.codedErrorf(sqlstate.DuplicateColumn, i, "", "two columns are called %s", name)
 		}
 		names, seen[strings.ToLower(name)] = append(names, name), true
 	}

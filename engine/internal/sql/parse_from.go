@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // from reads what follows FROM. A comma joins the tables on its sides, but binds less tightly than
@@ -27,7 +28,7 @@ func (p *queryParser) from() ast.Node {
 // newJoin returns the join whose JOIN or comma was read last.
 func (p *queryParser) newJoin(left ast.Node) *ast.Join {
 	if p.joins++; p.joins > p.maxJoins {
-		p.fail(p.i-1, materializeHint, "more than %d joins in a statement", p.maxJoins)
+		p.failWith(sqlstate.ProgramLimitExceeded, p.i-1, materializeHint, "more than %d joins in a statement", p.maxJoins)
 	}
 	return &ast.Join{At: p.i - 1, Left: left}
 }
@@ -242,7 +243,7 @@ func (p *queryParser) sample(before *ast.Sample) *ast.Sample {
 		p.i += 3
 	}
 	if p.peekWord("repeatable") {
-		p.fail(p.i, "store the sample as a table: CREATE TABLE … AS SELECT …", "REPEATABLE is not supported")
+		p.failWith(sqlstate.FeatureNotSupported, p.i, "store the sample as a table: CREATE TABLE … AS SELECT …", "REPEATABLE is not supported")
 	}
 	return s
 }

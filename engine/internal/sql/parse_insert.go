@@ -1,6 +1,9 @@
 package sql
 
-import "github.com/eau2db/eau2/engine/internal/sql/ast"
+import (
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
 
 const insertUsage = "INSERT INTO t [(column, …)] VALUES (…), …, or INSERT INTO t [(column, …)] SELECT …"
 
@@ -41,7 +44,7 @@ func (p *queryParser) insert(c *Change) {
 		p.check(p.expected("SELECT", insertUsage))
 	}
 	if in.byName && (in.columns != nil || in.query == nil) {
-		p.fail(by, "", "BY NAME takes the names of the columns from a SELECT, so it has no column list or VALUES")
+		p.failWith(sqlstate.UndefinedColumn, by, "", "BY NAME takes the names of the columns from a SELECT, so it has no column list or VALUES")
 	}
 	c.Verb, c.Appends, c.constant, c.action = "inserted", true, in.query == nil, in.bind
 	p.onConflict(c, in, conflict)

@@ -2,6 +2,7 @@ package sql
 
 import (
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -53,7 +54,7 @@ func (p *parser) loadColumns(o *sor.Options) ([]sor.Column, error) {
 		}
 		c := sor.Column{Name: p.value(p.i)}
 		if seen[c.Name] {
-			return nil, p.errorf(p.i, "", "two columns are called %s", c.Name)
+			return nil, p.codedErrorf(sqlstate.DuplicateColumn, p.i, "", "two columns are called %s", c.Name)
 		}
 		seen[c.Name] = true
 		p.i++

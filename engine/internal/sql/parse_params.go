@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // paramNumber returns the number of a parameter such as $1, or 0 for ? and :name.
@@ -52,11 +53,11 @@ func (s *tokens) assign(args []Arg) (map[int]Arg, error) {
 		}
 		switch {
 		case n < 0:
-			return nil, s.errorf(t, "", "parameters are counted from 1")
+			return nil, s.codedErrorf(sqlstate.UndefinedParameter, t, "", "parameters are counted from 1")
 		case n < len(args):
 			of[t], used[n] = args[n].at(n), true
 		case len(numbers) > 0:
-			return nil, s.errorf(t, "", "no value was given for %s: there are %d", s.raw(t), len(args))
+			return nil, s.codedErrorf(sqlstate.UndefinedParameter, t, "", "no value was given for %s: there are %d", s.raw(t), len(args))
 		}
 	}
 	for i, a := range args {
@@ -69,7 +70,7 @@ func (s *tokens) assign(args []Arg) (map[int]Arg, error) {
 		if len(args) < len(marks) {
 			at = marks[len(args)]
 		}
-		return nil, s.errorf(at, "", "the statement has %s, but %s given", count(most, "parameter"), were(len(args), "value"))
+		return nil, s.codedErrorf(sqlstate.UndefinedParameter, at, "", "the statement has %s, but %s given", count(most, "parameter"), were(len(args), "value"))
 	}
 	if i := slices.Index(used, false); i >= 0 {
 		return nil, s.errorf(numbers[0], "", "a value was given for $%d, which the statement does not have", i+1)
@@ -107,7 +108,7 @@ func (s *tokens) assignNames(names []int, args []Arg) (map[int]Arg, error) {
 		name := s.raw(t)[1:]
 		v, ok := named[name]
 		if !ok {
-			return nil, s.errorf(t, "", "no value was given for :%s", name)
+			return nil, s.codedErrorf(sqlstate.UndefinedParameter, t, "", "no value was given for :%s", name)
 		}
 		of[t], used[name] = v, true
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // query reads a query with its WITH, ORDER BY and LIMIT.
@@ -296,7 +297,7 @@ func (p *queryParser) limit() (l *ast.Limit) {
 		}
 		p.accept("row", "rows")
 		if p.peekWord("with") {
-			p.fail(p.i, "", "WITH TIES is not supported")
+			p.failWith(sqlstate.FeatureNotSupported, p.i, "", "WITH TIES is not supported")
 		}
 		p.accept("only")
 	}
@@ -320,7 +321,7 @@ func (p *queryParser) rowCount(clause string) ast.Expr {
 		x.Span = p.span(lo)
 		return x
 	case k != number && k != param && k != stringLit, p.kind(p.i+1) == op && !p.isOp(p.i+1, "%"):
-		p.fail(p.i, "", needsNumber, clause)
+		p.failWith(rowCountCodes[clause], p.i, "", needsNumber, clause)
 	}
 	return p.literal()
 }

@@ -47,6 +47,11 @@ func (p *queryParser) fail(i int, hint, format string, args ...any) {
 	p.check(p.errorf(i, hint, format, args...))
 }
 
+// failWith is fail with a code of package sqlstate.
+func (p *queryParser) failWith(code string, i int, hint, format string, args ...any) {
+	p.check(p.codedErrorf(code, i, hint, format, args...))
+}
+
 // check stops parsing if err is not nil.
 func (p *queryParser) check(err error) {
 	if err != nil {

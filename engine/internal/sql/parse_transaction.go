@@ -3,6 +3,8 @@ package sql
 import (
 	"slices"
 	"strings"
+
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Transaction is a statement that begins or ends a transaction, or a part of one.
@@ -119,7 +121,7 @@ func (p *queryParser) lockClause() {
 		}
 		p.acceptPhrase("skip locked")
 		if p.peekWord("nowait") {
-			p.fail(p.i, "leave it out, and give the statement a time limit", "NOWAIT is not supported")
+			p.failWith(sqlstate.FeatureNotSupported, p.i, "leave it out, and give the statement a time limit", "NOWAIT is not supported")
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // parseCastType reads the type of CAST(x AS type), x::type or a column, which starts at token lo.
@@ -16,7 +17,7 @@ func (s *tokens) parseCastType(lo int) (c castType, next int, err error) {
 	}
 	for depth := c.t.Depth(); err == nil; depth++ {
 		if depth > collate.MaxDepth {
-			return c, next, s.errorf(lo, "", tooDeep, collate.MaxDepth)
+			return c, next, s.codedErrorf(sqlstate.ProgramLimitExceeded, lo, "", tooDeep, collate.MaxDepth)
 		}
 		t, from := c.t, next
 		if s.is(next, "array") {

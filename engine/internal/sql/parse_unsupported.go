@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	address "github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 func wordSet(words ...string) map[string]bool {
@@ -23,7 +24,7 @@ func (p *parser) unsupported(after bool) error {
 	next := s.kind(i + 1)
 	switch {
 	case s.is(i, "glob") && after && (next == stringLit || next == param):
-		return s.errorf(i, `write LIKE, with % for * and _ for ?, and \% and \_ for these signs themselves; [a-z] needs REGEXP`, "GLOB is not supported")
+		return s.codedErrorf(sqlstate.FeatureNotSupported, i, `write LIKE, with % for * and _ for ?, and \% and \_ for these signs themselves; [a-z] needs REGEXP`, "GLOB is not supported")
 	case s.is(i, "over") && s.kind(i-1) == closed && (next == open || s.isName(i+1)):
 		return s.errorf(i, "", "OVER must follow a call of an aggregate or a window function")
 	case s.is(i, "filter") && s.kind(i-1) == closed && next == open:
@@ -35,20 +36,20 @@ func (p *parser) unsupported(after bool) error {
 		}
 		return s.errorf(i, hint, "WITHIN GROUP must follow a call of an aggregate")
 	case s.is(i, "similar") && s.is(i+1, "to"):
-		return s.errorf(i, `write REGEXP '(?s)^(pattern)$', with .* for %, . for _, and \. for a point`, "SIMILAR TO is not supported")
+		return s.codedErrorf(sqlstate.FeatureNotSupported, i, `write REGEXP '(?s)^(pattern)$', with .* for %, . for _, and \. for a point`, "SIMILAR TO is not supported")
 	case s.is(i, "isnull", "notnull") && after && next != open && s.kind(i-1) != closed && !s.is(i-1, "null"):
 		not := map[bool]string{true: " NOT"}[s.is(i, "notnull")]
-		return s.errorf(i, "write IS"+not+" NULL, and AS before a name", "%s is not supported", strings.ToUpper(s.raw(i)))
+		return s.codedErrorf(sqlstate.FeatureNotSupported, i, "write IS"+not+" NULL, and AS before a name", "%s is not supported", strings.ToUpper(s.raw(i)))
 	case s.is(i, "xor") && after:
-		return s.errorf(i, "write (a) <> (b)", "XOR is not supported")
+		return s.codedErrorf(sqlstate.FeatureNotSupported, i, "write (a) <> (b)", "XOR is not supported")
 	case s.is(i, "collate") && after:
-		return s.errorf(i, "strings compare by their bytes; LOWER(x) ignores case", "COLLATE is not supported")
+		return s.codedErrorf(sqlstate.FeatureNotSupported, i, "strings compare by their bytes; LOWER(x) ignores case", "COLLATE is not supported")
 	case s.is(i, "for") && s.is(i+1, "read"):
-		return s.errorf(i, noLocks, "FOR READ ONLY is not supported")
+		return s.codedErrorf(sqlstate.FeatureNotSupported, i, noLocks, "FOR READ ONLY is not supported")
 	case s.is(i, "into") && after:
-		return s.errorf(i, "write CREATE TABLE "+s.raw(i+1)+" AS SELECT …, or COPY (SELECT …) TO 'file'", "SELECT … INTO is not supported")
+		return s.codedErrorf(sqlstate.FeatureNotSupported, i, "write CREATE TABLE "+s.raw(i+1)+" AS SELECT …, or COPY (SELECT …) TO 'file'", "SELECT … INTO is not supported")
 	case s.is(i, "use", "force", "ignore") && s.is(i+1, "index", "key"):
-		return s.errorf(i, "", "eau2 has no indexes: index hints are not supported")
+		return s.codedErrorf(sqlstate.FeatureNotSupported, i, "", "eau2 has no indexes: index hints are not supported")
 	}
 	return nil
 }

@@ -1,6 +1,9 @@
 package sql
 
-import "github.com/eau2db/eau2/engine/internal/sql/ast"
+import (
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/sqlstate"
+)
 
 const upsertUsage = "INSERT INTO t … ON CONFLICT [(column, …) | ON CONSTRAINT name] DO NOTHING | DO UPDATE SET column = excluded.column, … [WHERE condition]"
 
@@ -42,7 +45,7 @@ func (p *queryParser) conflictClause() int {
 // onConflict reads ON CONFLICT after the rows of in, if it is there. u is what orConflict has read.
 func (p *queryParser) onConflict(c *Change, in *insert, u *upsert) {
 	if p.is(p.i, "on") && p.is(p.i+1, "duplicate") {
-		p.fail(p.i, "the statement is "+upsertUsage, "ON DUPLICATE KEY is not supported")
+		p.failWith(sqlstate.FeatureNotSupported, p.i, "the statement is "+upsertUsage, "ON DUPLICATE KEY is not supported")
 	}
 	if u == nil && p.acceptWords("on", "conflict") {
 		if u = (&upsert{at: p.i - 2, columns: p.columnNames()}); u.columns == nil && p.acceptWords("on", "constraint") {

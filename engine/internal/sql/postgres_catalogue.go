@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // describer is a Catalogue that also has the catalogue of PostgreSQL.
@@ -56,7 +57,7 @@ func (b *binder) catalogTable(e *ast.Source) (*rel, error) {
 	}
 	if !pgcatalog.Has(schema, n.Name) {
 		if strings.EqualFold(schema, "information_schema") {
-			return nil, b.errorf(n.Hi, "", "unknown table information_schema.%s", n.Name)
+			return nil, b.codedErrorf(sqlstate.UndefinedTable, n.Hi, "", "unknown table information_schema.%s", n.Name)
 		}
 		return nil, nil
 	}

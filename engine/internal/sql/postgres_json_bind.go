@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // jsonbOperators has the operators of jsonb, by the names of their functions.
@@ -75,7 +76,7 @@ func (b *binder) jsonb(sign string, at int, l, r plan.Expr) (x plan.Expr, err er
 			return nil, b.wrap(at, "", err)
 		}
 		if !plan.KindOf(r).IsList() && !plan.IsAlwaysNull(r) {
-			return nil, b.errorf(at, "", "%s takes a list of names, such as ARRAY['a', 'b']", sign)
+			return nil, b.codedErrorf(sqlstate.UndefinedFunction, at, "", "%s takes a list of names, such as ARRAY['a', 'b']", sign)
 		}
 	}
 	args := []plan.Expr{l, r}
@@ -83,7 +84,7 @@ func (b *binder) jsonb(sign string, at int, l, r plan.Expr) (x plan.Expr, err er
 		if plan.IsAlwaysNull(x) {
 			args[i] = plan.Convert(x, column.String)
 		} else if x.Type() != column.String {
-			return nil, b.errorf(at, "", "there is no %s %s %s", l.Type(), sign, r.Type())
+			return nil, b.codedErrorf(sqlstate.UndefinedFunction, at, "", "there is no %s %s %s", l.Type(), sign, r.Type())
 		}
 	}
 	return plan.TypedCall(function.OfPostgres(name), result, args...), nil

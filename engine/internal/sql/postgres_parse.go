@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // bareCalls has the functions that PostgreSQL calls without parentheses.
@@ -42,5 +43,5 @@ func (p *parser) createSchema() (Statement, error) {
 	if p.i+1 == p.end && strings.EqualFold(p.value(p.i), "public") && optional {
 		return &NoOp{"CREATE SCHEMA", "the schema public always exists"}, nil
 	}
-	return nil, p.errorf(1, "all tables are in the schema public", "CREATE SCHEMA is not supported")
+	return nil, p.codedErrorf(sqlstate.FeatureNotSupported, 1, "all tables are in the schema public", "CREATE SCHEMA is not supported")
 }

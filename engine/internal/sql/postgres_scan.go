@@ -20,7 +20,7 @@ func (l *lexer) dollarString(tag string) (token, *errAt) {
 	start := l.pos
 	n := strings.Index(l.text[start+len(tag):], tag)
 	if n < 0 {
-		return token{}, &errAt{start, "the quoted string is not closed", "close it with " + tag}
+		return token{}, syntaxAt(start, "the quoted string is not closed", "close it with "+tag)
 	}
 	l.pos += n + 2*len(tag)
 	return l.tok(stringLit, start), nil

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // kind is the class of a token.
@@ -57,6 +59,13 @@ type lexer struct {
 type errAt struct {
 	pos       int
 	msg, hint string
+	code      string // SQLSTATE; "" for wrong syntax, which syntaxError names
+}
+
+func syntaxAt(pos int, msg, hint string) *errAt { return &errAt{pos: pos, msg: msg, hint: hint} }
+
+func unsupportedAt(pos int, msg, hint string) *errAt {
+	return &errAt{pos: pos, msg: msg, hint: hint, code: sqlstate.FeatureNotSupported}
 }
 
 // next returns the next token. It skips comments and white space.
@@ -107,7 +116,7 @@ func (l *lexer) next() (token, *errAt) {
 		l.numbered()
 		return l.tok(param, start), nil
 	case 0:
-		return token{}, &errAt{start, "the statement has a NUL byte", ""}
+		return token{}, syntaxAt(start, "the statement has a NUL byte", "")
 	case '[':
 		return l.tok(bracket, start), nil
 	case '{':
@@ -121,7 +130,7 @@ func (l *lexer) next() (token, *errAt) {
 		if l.at(0) == '>' {
 			break
 		}
-		return token{}, &errAt{start, "variables (@name) are not supported", "use a parameter, ? or :name"}
+		return token{}, unsupportedAt(start, "variables (@name) are not supported", "use a parameter, ? or :name")
 	case ':':
 		return l.colon(start), nil
 	}
@@ -155,19 +164,19 @@ func (l *lexer) skip() *errAt {
 		case c == '#' && l.dialect == Postgres:
 			return nil
 		case isPath(l.text, l.pos):
-			return &errAt{l.pos, "#> and #>> are not supported", "write json ->> '$.list[0].name'"}
+			return unsupportedAt(l.pos, "#> and #>> are not supported", "write json ->> '$.list[0].name'")
 		case c == '#' || c == '-' && l.at(1) == '-':
 			if c == '-' && l.dialect != Postgres && l.glued() {
-				return &errAt{l.pos, "-- starts a comment", "to subtract a negative number write a - -b"}
+				return syntaxAt(l.pos, "-- starts a comment", "to subtract a negative number write a - -b")
 			}
 			l.line()
 		case c == '/' && l.at(1) == '*':
 			if l.at(2) == '!' && l.dialect != Postgres {
-				return &errAt{l.pos, "MySQL's executable comments (/*! … */) are not supported", ""}
+				return unsupportedAt(l.pos, "MySQL's executable comments (/*! … */) are not supported", "")
 			}
 			end, _ := commentEnd(l.text, l.pos+2, 1, l.dialect == Postgres)
 			if end < 0 {
-				return &errAt{l.pos, "the comment is not closed", "close it with */"}
+				return syntaxAt(l.pos, "the comment is not closed", "close it with */")
 			}
 			l.pos = end
 		case c >= utf8.RuneSelf:
@@ -229,9 +238,9 @@ func (l *lexer) word() (token, *errAt) {
 				break
 			}
 			if r == utf8.RuneError && size == 1 {
-				return token{}, &errAt{l.pos, "the statement has a byte that is not UTF-8", ""}
+				return token{}, syntaxAt(l.pos, "the statement has a byte that is not UTF-8", "")
 			}
-			return token{}, &errAt{l.pos, "unexpected character " + string(r), "names with such characters go in `backticks`"}
+			return token{}, syntaxAt(l.pos, "unexpected character "+string(r), "names with such characters go in `backticks`")
 		}
 		l.pos += size
 	}
@@ -248,7 +257,7 @@ func (l *lexer) word() (token, *errAt) {
 			return t, err
 		}
 		if len(w) <= 2 {
-			return token{}, &errAt{start, w + string(c) + "…" + string(c) + " is not supported", "plain strings are '…', and those with escapes E'…'"}
+			return token{}, unsupportedAt(start, w+string(c)+"…"+string(c)+" is not supported", "plain strings are '…', and those with escapes E'…'")
 		}
 	}
 	return l.tok(word, start), nil
@@ -263,11 +272,11 @@ func (l *lexer) hex(start int) (token, *errAt) {
 	digits := l.text[start+2 : l.pos-1]
 	for i := range len(digits) {
 		if !isHex(digits[i]) {
-			return token{}, &errAt{start, "x'…' can have only hexadecimal digits", ""}
+			return token{}, syntaxAt(start, "x'…' can have only hexadecimal digits", "")
 		}
 	}
 	if len(digits)%2 != 0 {
-		return token{}, &errAt{start, "x'…' needs an even number of digits", ""}
+		return token{}, syntaxAt(start, "x'…' needs an even number of digits", "")
 	}
 	return t, nil
 }
@@ -285,7 +294,7 @@ func (l *lexer) number() (token, *errAt) {
 	if l.at(0) == '0' && l.at(1)|0x20 == 'x' {
 		l.pos += 2
 		if digits(isHex) == 0 {
-			return token{}, &errAt{start, "malformed number " + l.text[start:l.pos], ""}
+			return token{}, syntaxAt(start, "malformed number "+l.text[start:l.pos], "")
 		}
 	} else {
 		digits(isDigit)
@@ -300,13 +309,13 @@ func (l *lexer) number() (token, *errAt) {
 			}
 			if digits(isDigit) == 0 {
 				digits(isWordByte)
-				return token{}, &errAt{start, "malformed number " + l.text[start:l.pos], nameHint}
+				return token{}, syntaxAt(start, "malformed number "+l.text[start:l.pos], nameHint)
 			}
 		}
 	}
 	if isWordByte(l.at(0)) {
 		digits(isWordByte)
-		return token{}, &errAt{start, "malformed number " + l.text[start:l.pos], nameHint}
+		return token{}, syntaxAt(start, "malformed number "+l.text[start:l.pos], nameHint)
 	}
 	return l.tok(number, start), nil
 }
@@ -323,14 +332,14 @@ func (l *lexer) quote(delim byte, k kind) (token, *errAt) {
 			what = "name"
 		}
 		l.pos = len(l.text)
-		return token{}, &errAt{start, "the quoted " + what + " is not closed", "close it with " + string(delim)}
+		return token{}, syntaxAt(start, "the quoted "+what+" is not closed", "close it with "+string(delim))
 	}
 	l.pos = end
 	if k == quoted && end == start+2 {
-		return token{}, &errAt{start, "the name is empty", ""}
+		return token{}, syntaxAt(start, "the name is empty", "")
 	}
 	if i := strings.IndexByte(l.text[start:end], 0); i >= 0 && k != stringLit {
-		return token{}, &errAt{start + i, "the name has a NUL byte", ""}
+		return token{}, syntaxAt(start+i, "the name has a NUL byte", "")
 	}
 	return l.tok(k, start), nil
 }
@@ -365,7 +374,7 @@ func (l *lexer) operator(start int) (token, *errAt) {
 			return l.tok(op, start), nil
 		}
 	}
-	return token{}, &errAt{start, "unexpected character " + rest[:1], ""}
+	return token{}, syntaxAt(start, "unexpected character "+rest[:1], "")
 }
 
 // unquote returns the value of a string token. A backslash stands for itself, except before a quote

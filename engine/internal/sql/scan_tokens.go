@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // tokens is the text of a statement and its tokens. The last token is eof. Other code refers to a
@@ -77,10 +79,10 @@ func (g *guard) sign(t token, s string) {
 	}
 }
 
-// add counts a token whose text is s. If that exceeds a limit, it returns a message, or else "".
-func (g *guard) add(t token, s string) string {
+// add counts a token whose text is s. It returns an error if that exceeds a limit.
+func (g *guard) add(t token, s string) error {
 	if len(s) > longestWord && t.kind != stringLit && t.kind != hexLit && (t.kind != doubleQuoted || g.dialect != MySQL) {
-		return fmt.Sprintf("a name or number of %d bytes: only strings can be so long", len(s))
+		return sqlstate.Errorf(sqlstate.SyntaxError, "a name or number of %d bytes: only strings can be so long", len(s))
 	}
 	unary := false
 	g.sign(t, s)
@@ -116,15 +118,15 @@ func (g *guard) add(t token, s string) string {
 	}
 	switch {
 	case g.parens+g.cases > g.Depth:
-		return fmt.Sprintf("nested too deeply: the limit is %d parentheses and CASEs", g.Depth)
+		return sqlstate.Errorf(sqlstate.StatementTooComplex, "nested too deeply: the limit is %d parentheses and CASEs", g.Depth)
 	case g.unary > g.Unary:
-		return fmt.Sprintf("more than %d signs in a row", g.Unary)
+		return sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "more than %d signs in a row", g.Unary)
 	case g.operators > g.Operators:
-		return fmt.Sprintf("more than %d operators in a statement", g.Operators)
+		return sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "more than %d operators in a statement", g.Operators)
 	case g.selects > g.Selects:
-		return fmt.Sprintf("more than %d SELECTs in a statement", g.Selects)
+		return sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "more than %d SELECTs in a statement", g.Selects)
 	}
-	return ""
+	return nil
 }
 
 func keywordIn(s string, words ...string) bool {
@@ -147,7 +149,7 @@ const (
 func scan(text string, limits Limits, d Dialect, escapes bool) (*tokens, error) {
 	limits = limits.orDefaults()
 	if len(text) > limits.Bytes {
-		return nil, NewError(text, -1, fmt.Sprintf("the statement is %d bytes long: the limit is %d", len(text), limits.Bytes),
+		return nil, NewCodedError(sqlstate.ProgramLimitExceeded, text, -1, fmt.Sprintf("the statement is %d bytes long: the limit is %d", len(text), limits.Bytes),
 			"load long lists of values as a table", nil)
 	}
 	s := &tokens{text: text, maxJoins: limits.Joins, dialect: d, escapes: escapes}
@@ -157,7 +159,7 @@ func scan(text string, limits Limits, d Dialect, escapes bool) (*tokens, error) 
 	for {
 		t, err := l.next()
 		if err != nil {
-			return nil, NewError(text, err.pos, err.msg, err.hint, nil)
+			return nil, NewCodedError(err.code, text, err.pos, err.msg, err.hint, nil)
 		}
 		i := int32(len(s.toks))
 		if i%checked == checked-1 && limits.check != nil {
@@ -170,8 +172,8 @@ func scan(text string, limits Limits, d Dialect, escapes bool) (*tokens, error) 
 			t = l.tok(colon, int(t.pos))
 		}
 		t.up = up
-		if msg := g.add(t, text[t.pos:t.end]); msg != "" {
-			return nil, NewError(text, int(t.pos), msg, "", nil)
+		if err := g.add(t, text[t.pos:t.end]); err != nil {
+			return nil, NewError(text, int(t.pos), err.Error(), "", err)
 		}
 		switch t.kind {
 		case open, bracket, brace:
@@ -317,13 +319,20 @@ const maxRewrites = 10
 func (s *tokens) parseRewritten(text string) (Statement, error) {
 	n, err := scan(text, Limits{args: s.given}, s.dialect, s.escapes)
 	if e := (*Error)(nil); errors.As(err, &e) {
-		return nil, NewError(s.text, 0, e.Msg, e.Hint, nil)
+		return nil, NewCodedError(e.Code, s.text, 0, e.Msg, e.Hint, nil)
 	}
 	n.original, n.rewrites = cmp.Or(s.original, s.text), s.rewrites+1
 	if n.rewrites > maxRewrites {
 		return nil, s.errorf(0, "", "the statement is not understood")
 	}
 	return n.statement()
+}
+
+// codedErrorf is errorf with a code of package sqlstate.
+func (s *tokens) codedErrorf(code string, i int, hint, format string, args ...any) *Error {
+	e := s.errorf(i, hint, format, args...)
+	e.Code = code
+	return e
 }
 
 // wrap returns an error at token i with the message of err, and err as its cause.

@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // alter runs ALTER TABLE, one part after the other.
@@ -58,7 +59,7 @@ func (d *definition) step(tx *cluster.Tx, parts, all []sql.Alteration) (changed 
 	}
 	defer d.old.Release()
 	if d.old.View() != "" {
-		return false, fmt.Errorf("%s is a view, not a table", d.table)
+		return false, sqlstate.Errorf(sqlstate.WrongObjectType, "%s is a view, not a table", d.table)
 	}
 	before, a := d.old.Schema(), parts[0]
 	d.Schema = d.old.Schema()
@@ -99,7 +100,7 @@ func (d *definition) checkRows(before cluster.Schema) error {
 		}
 		for chunk := range t.Chunks() {
 			if t.ChunkStats(chunk, col).Nulls > 0 {
-				return fmt.Errorf("%w: column %s of %s cannot be NOT NULL, because some rows have NULL there", cluster.ErrConstraint, c.Name, d.table)
+				return sqlstate.Errorf(sqlstate.NotNullViolation, "%w: column %s of %s cannot be NOT NULL, because some rows have NULL there", cluster.ErrConstraint, c.Name, d.table)
 			}
 		}
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Source takes a snapshot of the engine whose tables a backup copies.
@@ -104,7 +105,7 @@ type StoredTable interface {
 // backup copies all tables of this engine into a new directory.
 func (s *statement) backup(st *sql.Backup) (*Result, error) {
 	if s.session.Client != nil {
-		return nil, errors.New("this client cannot write a directory: BACKUP works in eau2's own shell and with remote.Connect")
+		return nil, sqlstate.New(sqlstate.FeatureNotSupported, "this client cannot write a directory: BACKUP works in eau2's own shell and with remote.Connect")
 	}
 	r, err := Backup(cluster.Once(s.ctx), st.Dir.Name, func(ctx context.Context) (StoredTables, error) { return s.HoldAll(ctx) })
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -32,7 +33,7 @@ var ErrClientFile = errors.New("a statement over a connection cannot use a file 
 // input returns the file of the client that LOAD reads.
 func (c *Client) input(ctx context.Context) (load.Input, error) {
 	if c.Upload == nil {
-		return load.Input{}, errors.New("this client cannot send a file, as eau2's own shell and remote.Connect do: LOAD a file of the node WITH (from_node=true)")
+		return load.Input{}, sqlstate.New(sqlstate.FeatureNotSupported, "this client cannot send a file, as eau2's own shell and remote.Connect do: LOAD a file of the node WITH (from_node=true)")
 	}
 	return load.Input{Name: c.Upload.Name, Size: c.Upload.Size, Open: func() (*sor.Input, error) { return c.Upload.Open(ctx) }}, nil
 }

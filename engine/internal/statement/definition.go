@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
@@ -119,6 +120,11 @@ func (d *definition) errorf(at sql.Ref, hint, format string, args ...any) error 
 	return sql.NewError(d.s.text, at.Pos, err.Error(), hint, err)
 }
 
+// codedErrorf is errorf with a code of package sqlstate.
+func (d *definition) codedErrorf(code string, at sql.Ref, hint, format string, args ...any) error {
+	return d.errorf(at, hint, "%w", sqlstate.Errorf(code, format, args...))
+}
+
 // find returns the position of the column that a name stands for, or -1. That is the column with
 // exactly this name, or else the only one that differs in upper and lower case.
 func (d *definition) find(name string) int {
@@ -145,7 +151,7 @@ func (d *definition) column(ref sql.Ref) (int, error) {
 	for i, c := range d.Columns {
 		names[i] = c.Name
 	}
-	return -1, d.errorf(ref, sql.DidYouMean(ref.Name, names), "%s has no column %s", d.table, ref.Name)
+	return -1, d.codedErrorf(sqlstate.UndefinedColumn, ref, sql.DidYouMean(ref.Name, names), "%s has no column %s", d.table, ref.Name)
 }
 
 // typeOf returns the type of a column.
@@ -202,7 +208,7 @@ func (d *definition) addColumn(a sql.Alteration) error {
 		if a.Optional {
 			return nil
 		}
-		return d.errorf(a.Name, "", "%s has a column %s already", d.table, d.Columns[col].Name)
+		return d.codedErrorf(sqlstate.DuplicateColumn, a.Name, "", "%s has a column %s already", d.table, d.Columns[col].Name)
 	}
 	d.Columns = append(d.Columns, newColumn(a.Name.Name, a.Type))
 	if err := d.apply(a.Parts...); err != nil || d.old == nil || d.old.Rows() == 0 {
@@ -307,7 +313,7 @@ func (d *definition) checkValues(col int, at sql.Ref) error {
 	c.Default = sql.DefaultFor(c.Default, t)
 	v, _, err := sql.BindDefault(d.s.ctx, d.s.tables, c.Default, c.Name, t)
 	if e := (*sql.Error)(nil); errors.As(err, &e) {
-		return d.errorf(at, e.Hint, "DEFAULT %s: %s", c.Default, strings.TrimPrefix(e.Msg, "the default of "+c.Name+": "))
+		return d.codedErrorf(sqlstate.Of(err), at, e.Hint, "DEFAULT %s: %s", c.Default, strings.TrimPrefix(e.Msg, "the default of "+c.Name+": "))
 	}
 	if _, ok := times.Parse(v.Str, times.OrdersOf(v.Str)); v.Valid && (t.Of.IsTime() && !ok || !t.Has(v.Str)) {
 		return d.errorf(at, "", "DEFAULT %s is not clearly a value of the type %s", c.Default, t)
@@ -317,7 +323,7 @@ func (d *definition) checkValues(col int, at sql.Ref) error {
 
 func (d *definition) renameColumn(col int, a sql.Alteration) error {
 	if other := d.find(a.Text); other >= 0 && other != col {
-		return d.errorf(a.Name, "", "%s has a column %s already", d.table, d.Columns[other].Name)
+		return d.codedErrorf(sqlstate.DuplicateColumn, a.Name, "", "%s has a column %s already", d.table, d.Columns[other].Name)
 	}
 	old := d.Columns[col].Name
 	d.Columns[col].Name = a.Text

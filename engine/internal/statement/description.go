@@ -2,7 +2,6 @@ package statement
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -139,7 +139,7 @@ func (s *Tables) bindStatement(ctx context.Context, st sql.Statement, text strin
 			t, err := s.Table(ctx, change.Table.Name)
 			target, ok := t.(*cluster.Table)
 			if err == nil && (!ok || target.View() != "") {
-				err = fmt.Errorf("%s is a view, and only a table can be changed", t.Name())
+				err = sqlstate.Errorf(sqlstate.WrongObjectType, "%s is a view, and only a table can be changed", t.Name())
 			}
 			if err != nil {
 				return (&statement{ctx: ctx, text: text, tables: s}).noTable(change.Table, err)

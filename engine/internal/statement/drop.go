@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // drop drops all tables, views or macros of st, or none. In a cluster, where a transaction changes
@@ -42,7 +43,7 @@ func (s *statement) dropInTurn(st *sql.Drop) (*Result, error) {
 			missing = append(missing, refs[name].Name)
 		case err != nil && dropped != nil && cluster.TxOf(s.ctx) == nil:
 			// The error has no cause, because a retry would not find the tables that are gone.
-			return nil, sql.NewError(s.text, refs[name].Pos, err.Error()+"; dropped before that: "+strings.Join(dropped, ", "), "", nil)
+			return nil, sql.NewCodedError(sqlstate.Of(err), s.text, refs[name].Pos, err.Error()+"; dropped before that: "+strings.Join(dropped, ", "), "", nil)
 		case err != nil:
 			return nil, s.dropError(st, refs[name], err)
 		default:

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // applyOnce applies the rows of n, the optimized form of bound, and returns an error if two have
@@ -51,7 +52,7 @@ func (m *modifier) changedTwice(detail string) error {
 	if m.InsertedKey != nil {
 		hint = "keep one new row of each key, as DISTINCT ON does"
 	}
-	return sql.NewError(m.text, m.st.Table.Pos, "a row of "+m.st.Table.Name+" would be changed twice"+detail, hint, nil)
+	return sql.NewCodedError(sqlstate.CardinalityViolation, m.text, m.st.Table.Pos, "a row of "+m.st.Table.Name+" would be changed twice"+detail, hint, nil)
 }
 
 // applyFirst applies the rows of n that have none of the Keys of an earlier one. A skipped row does

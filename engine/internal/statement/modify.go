@@ -3,7 +3,6 @@ package statement
 import (
 	"context"
 	"errors"
-	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // errNotPlain says that an INSERT needs a transaction. It has done nothing yet.
@@ -106,7 +106,7 @@ func (s *Tables) changed(ctx context.Context, ref sql.Ref) (*cluster.Table, erro
 	}
 	s.hold(t)
 	if t.View() != "" {
-		return nil, fmt.Errorf("%s is a view, and only a table can be changed", name)
+		return nil, sqlstate.Errorf(sqlstate.WrongObjectType, "%s is a view, and only a table can be changed", name)
 	}
 	warnOfRecovered(ctx, s.snapshot(), name)
 	return t, nil
@@ -401,7 +401,7 @@ func (m *modifier) identities(given *vector.Vec, b *vector.Batch) (*vector.Vec, 
 		if m.ID < 0 || b.Col(m.ID).IsNull(row) {
 			if v.IsNull(row) {
 				if m.next == math.MaxInt64 {
-					return nil, fmt.Errorf("the identity column %s of %s has no more values", m.target.Columns[m.target.Identity].Name, m.name)
+					return nil, sqlstate.Errorf(sqlstate.NumericValueOutOfRange, "the identity column %s of %s has no more values", m.target.Columns[m.target.Identity].Name, m.name)
 				}
 				v.Int[row], v.Null[row] = m.next, false
 			}

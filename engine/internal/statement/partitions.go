@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // partitionColumns returns the positions of the columns of PARTITION_BY among fields.
@@ -30,7 +31,7 @@ func (s *statement) partitionColumns(st *sql.Copy, fields []column.Field) (cols 
 		}
 		switch {
 		case col < 0:
-			return nil, sql.NewError(s.text, by.Pos, "unknown column "+by.Name, sql.DidYouMean(by.Name, names), nil)
+			return nil, sql.NewCodedError(sqlstate.UndefinedColumn, s.text, by.Pos, "unknown column "+by.Name, sql.DidYouMean(by.Name, names), nil)
 		case slices.Contains(cols, col):
 			return nil, sql.NewError(s.text, by.Pos, fmt.Sprintf("PARTITION_BY has column %s twice", by.Name), "", nil)
 		}

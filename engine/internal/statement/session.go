@@ -2,7 +2,6 @@ package statement
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/access"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Settings are what SET can change.
@@ -84,7 +84,7 @@ func (s *Session) SetVariable(name string, rows *Result) (*Result, error) {
 			size += len(a.Name) + len(a.Value.Str)
 		}
 		if len(all) > maxVariables || size > maxVariableBytes {
-			return nil, errors.New("a session can have 1,000 variables with 1 MiB in all: store more as a table")
+			return nil, sqlstate.New(sqlstate.ProgramLimitExceeded, "a session can have 1,000 variables with 1 MiB in all: store more as a table")
 		}
 		if s.set.variables.CompareAndSwap(old, &all) {
 			return &Result{Message: "variable " + name + " changed", Warnings: rows.Warnings}, nil

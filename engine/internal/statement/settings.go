@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // assignments are the settings that have been changed. The last one of a name holds. They are never
@@ -193,9 +194,9 @@ func (s *Session) assign(r *Result, all []sql.Assignment) error {
 		to, inside := &s.set.values, s.Tx.assigned() != nil
 		switch {
 		case a.Name == "dialect" && s.borrows():
-			return errors.New("this client cannot change the dialect: the node's holds")
+			return sqlstate.New(sqlstate.FeatureNotSupported, "this client cannot change the dialect: the node's holds")
 		case s.core == nil && (a.Name == "statement_timeout" || strings.Contains(a.Name, "transaction_")):
-			return errors.New("this client cannot change " + a.Name + ": use a context with a deadline, or the options of BEGIN")
+			return sqlstate.New(sqlstate.FeatureNotSupported, "this client cannot change "+a.Name+": use a context with a deadline, or the options of BEGIN")
 		case a.Local && !inside:
 			r.Warnings = append(r.Warnings, "SET LOCAL has no effect outside a transaction")
 			continue

@@ -22,6 +22,7 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/destination"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -269,7 +270,7 @@ func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 	if r, err := s.session.Set(st); r != nil || err != nil {
 		return r, err
 	}
-	return nil, fmt.Errorf("%s is not possible here", st.Properties().Kind)
+	return nil, sqlstate.Errorf(sqlstate.FeatureNotSupported, "%s is not possible here", st.Properties().Kind)
 }
 
 // manyPairs is the number of rows above which a join without a condition is probably a mistake.
@@ -453,7 +454,7 @@ func (s *statement) at(ref sql.Ref, err error) error {
 		return sql.NewError(s.text, ref.Pos, fmt.Sprintf("table %s was dropped or replaced meanwhile", ref.Name), "", err)
 	}
 	if errors.Is(err, cluster.ErrNoTable) && !ref.File {
-		return sql.NewError(s.text, ref.Pos, "unknown table "+ref.Name, sql.DidYouMean(ref.Name, s.tables.Names()), err)
+		return sql.NewCodedError(sqlstate.UndefinedTable, s.text, ref.Pos, "unknown table "+ref.Name, sql.DidYouMean(ref.Name, s.tables.Names()), err)
 	}
 	if errors.Is(err, cluster.ErrTableExists) {
 		return sql.NewError(s.text, ref.Pos, fmt.Sprintf("table %s exists already", ref.Name), "", err)

@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/source"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -186,7 +187,7 @@ func nameIn(now cluster.Snapshot, name string) (string, error) {
 	case 1:
 		return same[0], nil
 	}
-	return "", fmt.Errorf("table %s is ambiguous: there are %s", name, strings.Join(same, " and "))
+	return "", sqlstate.Errorf(sqlstate.AmbiguousColumn, "table %s is ambiguous: there are %s", name, strings.Join(same, " and "))
 }
 
 // File returns a file as a table. o says how to read it, and may be nil.

@@ -11,10 +11,11 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // ErrTxDone is the error of a statement whose transaction has ended.
-var ErrTxDone = errors.New("the transaction has ended")
+var ErrTxDone = sqlstate.New(sqlstate.NoActiveTransaction, "the transaction has ended")
 
 // Transaction is the transaction of a session, from BEGIN to COMMIT or ROLLBACK, and then the next
 // one. In the zero value none is open. Any number of goroutines may use it; its statements take
@@ -178,7 +179,7 @@ func (s *statement) control(st *sql.Transaction) (*Result, error) {
 	case open && st.Op == sql.Begin:
 		return &Result{Warnings: []string{"a transaction is open already"}}, nil
 	case !open && st.Savepoint.Name != "":
-		return nil, sql.NewError(s.text, 0, st.Op+" needs a transaction", "BEGIN starts one", nil)
+		return nil, sql.NewCodedError(sqlstate.NoActiveTransaction, s.text, 0, st.Op+" needs a transaction", "BEGIN starts one", nil)
 	case !open && st.Op != sql.Begin:
 		return &Result{Warnings: []string{NoTransaction}}, nil
 	}
@@ -195,7 +196,7 @@ func (s *statement) control(st *sql.Transaction) (*Result, error) {
 		return done("transaction begun"), nil
 	case sql.SetTransaction:
 		if st.ReadOnly != nil && t.readOnly && !*st.ReadOnly {
-			return nil, errors.New("a READ ONLY transaction stays so")
+			return nil, sqlstate.New(sqlstate.ActiveTransaction, "a READ ONLY transaction stays so")
 		}
 		if st.Isolation != "" && t.assigned() != nil {
 			t.isolation.Store(&st.Isolation)
@@ -243,7 +244,7 @@ func (s *statement) savepoint(t *Transaction, st *sql.Transaction) (*Result, err
 	name := st.Savepoint.Name
 	if st.Op == sql.Savepoint {
 		if len(t.savepoints) == maxSavepoints {
-			return nil, errors.New("a transaction can have 10,000 savepoints at a time: RELEASE those that are no longer needed")
+			return nil, sqlstate.New(sqlstate.ProgramLimitExceeded, "a transaction can have 10,000 savepoints at a time: RELEASE those that are no longer needed")
 		}
 		t.savepoints = append(t.savepoints, savepoint{strings.Clone(name), t.tx.Savepoint(), t.settings.Load()})
 		return done("savepoint %s set", name), nil
@@ -265,7 +266,7 @@ func (s *statement) savepoint(t *Transaction, st *sql.Transaction) (*Result, err
 		t.savepoints = slices.Delete(t.savepoints, i, len(t.savepoints))
 		return r, nil
 	}
-	return nil, sql.NewError(s.text, st.Savepoint.Pos, "unknown savepoint "+name, "", nil)
+	return nil, sql.NewCodedError(sqlstate.InvalidSavepoint, s.text, st.Savepoint.Pos, "unknown savepoint "+name, "", nil)
 }
 
 // change runs f in a transaction that has locked a table, with the context and the tables of that

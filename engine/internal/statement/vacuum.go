@@ -10,12 +10,13 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/access"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // vacuum rewrites tables that are in the log. Anybody may run it if there are none.
 func (s *statement) vacuum(st *sql.Vacuum) (*Result, error) {
 	if cluster.TxOf(s.ctx) != nil {
-		return nil, errors.New("VACUUM is not possible within a transaction")
+		return nil, sqlstate.New(sqlstate.ActiveTransaction, "VACUUM is not possible within a transaction")
 	}
 	logged, names := s.Node.Logged(), []string(nil)
 	if st.Tables == nil {

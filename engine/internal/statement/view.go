@@ -6,6 +6,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // createView stores a query under a name. Its tables must exist, so that mistakes show at once.
@@ -62,9 +63,9 @@ func (s *statement) isView(ref sql.Ref, view bool) error {
 	defer t.Release()
 	switch {
 	case view && t.View() == "":
-		return sql.NewError(s.text, ref.Pos, fmt.Sprintf("%s is a table, not a view", ref.Name), "DROP TABLE removes it", nil)
+		return sql.NewCodedError(sqlstate.WrongObjectType, s.text, ref.Pos, fmt.Sprintf("%s is a table, not a view", ref.Name), "DROP TABLE removes it", nil)
 	case !view && t.View() != "":
-		return sql.NewError(s.text, ref.Pos, fmt.Sprintf("%s is a view, not a table", ref.Name), "DROP VIEW removes it", nil)
+		return sql.NewCodedError(sqlstate.WrongObjectType, s.text, ref.Pos, fmt.Sprintf("%s is a view, not a table", ref.Name), "DROP VIEW removes it", nil)
 	}
 	return nil
 }

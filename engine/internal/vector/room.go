@@ -2,17 +2,17 @@ package vector
 
 import (
 	"errors"
-	"fmt"
 	"runtime"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // ErrRoom says that the strings that functions compute from the rows of a batch need more memory
 // than they may take.
-var ErrRoom = errors.New("functions would make too much text from a batch")
+var ErrRoom = sqlstate.New(sqlstate.ProgramLimitExceeded, "functions would make too much text from a batch")
 
 // Room is the allowance of one worker for the strings that functions compute from a batch. A batch
 // that needs more is split, down to one row.
@@ -125,7 +125,7 @@ func (r *Room) Run(b *Batch) error {
 	case b.n <= 1 && r.refused != nil:
 		return r.refused
 	case b.n <= 1:
-		return fmt.Errorf("functions would make more than %d MiB of text from one row", rowRoom>>20)
+		return sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "functions would make more than %d MiB of text from one row", rowRoom>>20)
 	}
 	for _, undo := range r.undo {
 		undo()

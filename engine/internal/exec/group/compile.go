@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // program says what an aggregation does with rows: which operands it reads, which accumulators it
@@ -361,7 +362,7 @@ func (p *program) aggregate(ph int, a *plan.Agg) (result, error) {
 		return &sketchResult{sketch: share(p, ph, &sketch{args: p.need(ph, o)})}, nil
 	case function.GroupConcat:
 		if len(a.OrderBy) > maxConcatKeys {
-			return nil, fmt.Errorf("GROUP_CONCAT: more than %d keys in ORDER BY", maxConcatKeys)
+			return nil, sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "GROUP_CONCAT: more than %d keys in ORDER BY", maxConcatKeys)
 		}
 		return p.concat(ph, a), nil
 	case function.Largest, function.Smallest:

@@ -1,7 +1,6 @@
 package group
 
 import (
-	"fmt"
 	"math"
 
 	"github.com/eau2db/eau2/column"
@@ -9,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // result computes a column of the result from the words of records.
@@ -116,7 +116,7 @@ func setNull(out *vector.Vec, i int) {
 func finite(f float64) bool { return math.Abs(f) <= math.MaxFloat64 }
 
 func rangeError(a *plan.Agg) error {
-	return fmt.Errorf("%s: the result is out of the range of %s", a, a.T)
+	return sqlstate.Errorf(sqlstate.NumericValueOutOfRange, "%s: the result is out of the range of %s", a, a.T)
 }
 
 type avgResult struct {

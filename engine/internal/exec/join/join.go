@@ -2,7 +2,6 @@ package join
 
 import (
 	"context"
-	"fmt"
 	"math"
 	"sync/atomic"
 
@@ -11,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // operator is the name of a join in out-of-memory errors.
@@ -113,7 +113,7 @@ func (j *Join) Finish(ctx context.Context) error {
 		n += b.Len()
 	}
 	if n > math.MaxInt32 {
-		return fmt.Errorf("a join cannot keep %d rows at once", n)
+		return sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "a join cannot keep %d rows at once", n)
 	}
 	if j.memory != nil && !j.Reserved {
 		// Until the index is made, there are two copies of the rows.

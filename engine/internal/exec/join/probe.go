@@ -1,7 +1,6 @@
 package join
 
 import (
-	"errors"
 	"slices"
 
 	"github.com/eau2db/eau2/column"
@@ -9,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec/key"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Prober finds the matches of probe rows, for one worker.
@@ -35,7 +35,7 @@ type Prober struct {
 	between interleaver
 }
 
-var errSecondRow = errors.New("a subquery used as a value returned more than one row: use LIMIT 1 or an aggregate")
+var errSecondRow = sqlstate.New(sqlstate.CardinalityViolation, "a subquery used as a value returned more than one row: use LIMIT 1 or an aggregate")
 
 // Prober returns the Prober of worker w, which passes its rows to push.
 func (j *Join) Prober(w int, push func(*vector.Batch) error) *Prober {

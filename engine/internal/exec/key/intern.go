@@ -1,7 +1,6 @@
 package key
 
 import (
-	"errors"
 	"hash/maphash"
 	"math/bits"
 	"slices"
@@ -10,6 +9,7 @@ import (
 	"weak"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 const (
@@ -26,7 +26,7 @@ const (
 // stringSeed protects against hash flooding.
 var stringSeed = maphash.MakeSeed()
 
-var errTooManyStrings = errors.New("more than 4 billion different strings in one key")
+var errTooManyStrings = sqlstate.New(sqlstate.ProgramLimitExceeded, "more than 4 billion different strings in one key")
 
 // stringIDs interns the strings of a key, for all workers. The first ids are the codes of a
 // dictionary. All other strings get the next ids, with few gaps. Equal strings always have the same

@@ -3,7 +3,6 @@ package window
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"math"
 	"slices"
 	"sync/atomic"
@@ -11,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -98,7 +98,7 @@ func (w *Window) Finish(ctx context.Context) error {
 		w.batches = nil
 		return nil
 	case n >= math.MaxInt32:
-		return fmt.Errorf("%s cannot keep %d rows at once", what, n)
+		return sqlstate.Errorf(sqlstate.ProgramLimitExceeded, "%s cannot keep %d rows at once", what, n)
 	}
 	sorted, err := w.sorted(ctx)
 	if err == nil {

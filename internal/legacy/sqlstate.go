@@ -1,33 +1,17 @@
-package sql
+package legacy
 
 import (
-	"cmp"
 	"errors"
 	"regexp"
 	"strings"
 	"sync"
 )
 
-// OwnState returns the first SQLSTATE that an error in the tree of err has from a method
-// SQLState() string, or "".
-func OwnState(err error) (code string) {
-	if e, ok := err.(interface{ SQLState() string }); ok {
-		code = e.SQLState()
-	}
-	causes := []error{errors.Unwrap(err)}
-	if e, ok := err.(interface{ Unwrap() []error }); ok {
-		causes = e.Unwrap()
-	}
-	for _, cause := range causes {
-		if code == "" && cause != nil {
-			code = OwnState(cause)
-		}
-	}
-	return code
-}
+// ErrUncoded is a cause of each error from a node whose errors do not carry their SQLSTATE.
+var ErrUncoded = errors.New("the error comes from a node of an older release")
 
-// states has the SQLSTATE of errors by their messages, which all nodes and clients have. The first
-// match decides. A ^ also matches after a prefix such as "view v: ".
+// states has the SQLSTATE of errors by their messages. The first match decides. A ^ also matches
+// after a prefix such as "view v: ".
 var states = [][2]string{
 	{"22007", `^'.*' is not (a date|a time|a timestamp|an interval)|^'.*' can be `},
 	{"22P02", `^'.*' is not |^[A-Z]+ '.*' is not |^cannot convert |needs a number, not '|^malformed hex`},
@@ -66,20 +50,17 @@ var statePatterns = sync.OnceValue(func() (all []*regexp.Regexp) {
 	return all
 })
 
-// MessageState returns the SQLSTATE that follows from the message of an error, or "".
-func MessageState(msg string) string {
+// SQLState returns the code that follows from the message of an error with ErrUncoded, or "".
+func SQLState(message string) string {
 	for i, p := range statePatterns() {
-		if p.MatchString(msg[:min(len(msg), 4096)]) {
+		if p.MatchString(message[:min(len(message), 4096)]) {
 			return states[i][0]
 		}
 	}
 	return ""
 }
 
-// syntaxError gives an error of the parser the code for syntax, unless it has a better one.
-func syntaxError(st Statement, err error) (Statement, error) {
-	if e, ok := err.(*Error); ok && e.Code == "" && e.Err == nil {
-		e.Code = cmp.Or(MessageState(e.Msg), "42601")
-	}
-	return st, err
+// IsNotNull reports whether the message of a violated constraint is about NOT NULL, and not a key.
+func IsNotNull(message string) bool {
+	return strings.Contains(message, " NOT NULL, ") && !strings.HasSuffix(message, " twice")
 }
