@@ -213,8 +213,16 @@ func (f *Func) mismatch(types []column.Type, isNull []bool) error {
 	case numbers && takes:
 		hint = "; turn numbers into text with CAST(x AS STRING)"
 	}
-	return sqlstate.Errorf(sqlstate.UndefinedFunction, "no %s: the arguments are %s%s", given, f.Usage, hint)
+	return OverloadError(fmt.Sprintf("no %s: the arguments are %s%s", given, f.Usage, hint))
 }
+
+// OverloadError says that no overload of a function takes the types of the arguments.
+type OverloadError string
+
+func (e OverloadError) Error() string { return string(e) }
+
+// SQLState returns PostgreSQL's code of the error.
+func (OverloadError) SQLState() string { return sqlstate.UndefinedFunction }
 
 func (f *Func) takesText() bool {
 	for i := range f.Overloads {

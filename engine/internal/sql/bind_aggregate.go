@@ -219,7 +219,7 @@ func (b *binder) aggScope(sc *scope, name string, tok int) (*scope, error) {
 		return &inner, nil
 	case sc.inAgg:
 		return nil, b.codedErrorf(sqlstate.GroupingError, tok, "use a derived table: SELECT MAX(n) FROM (SELECT COUNT(*) n …) x", "aggregates cannot be nested")
-	case sc.aggs == nil && sc.clause == "WHERE":
+	case sc.aggs == nil && sc.clause == inWhere:
 		return nil, b.codedErrorf(sqlstate.GroupingError, tok, "use HAVING, which filters groups", "%s is an aggregate and not allowed in WHERE", name)
 	case sc.aggs == nil:
 		return nil, b.codedErrorf(sqlstate.GroupingError, tok, "", "%s is an aggregate and not allowed in %s", name, sc.clause)

@@ -240,10 +240,10 @@ func (b *binder) valueFor(e ast.Expr, col int, sc *scope) (x plan.Expr, err erro
 		if err == nil {
 			inner := b.nested(q, "")
 			inner.target = b.target
-			x, err = inner.valueFor(&ast.Paren{X: q.body.Body.(*ast.Select).Items[0].X}, col, &scope{clause: "DEFAULT"})
+			x, err = inner.valueFor(&ast.Paren{X: q.body.Body.(*ast.Select).Items[0].X}, col, &scope{clause: inDefault})
 		}
 		if err != nil {
-			return nil, b.within(b.change.at, "the default of", name, err)
+			return nil, b.within(b.change.at, defaultOf, name, err)
 		}
 		return x, nil
 	}

@@ -129,7 +129,7 @@ func (b *binder) columnsArgument(call *ast.Call, all []item) (v column.Value, t 
 	for i := call.Lo; i < call.Hi; i++ { // the plan is one for these values of the parameters
 		*b.varies = *b.varies || b.kind(i) == param
 	}
-	x, err := b.expr(arg, &scope{clause: "COLUMNS"})
+	x, err := b.expr(arg, &scope{clause: inColumns})
 	if err != nil {
 		return v, t, err
 	}

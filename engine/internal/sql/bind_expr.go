@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -135,7 +136,7 @@ func (b *binder) asCondition(x plan.Expr, e ast.Expr) (plan.Expr, error) {
 	case x.Type() == column.Bool:
 		return x, nil
 	case x.Type() == column.String:
-		return nil, b.codedErrorf(sqlstate.DatatypeMismatch, start(e), "compare it: s <> ''", "a STRING is not a condition")
+		return nil, b.codedErrorf(sqlstate.DatatypeMismatch, start(e), "compare it: s <> ''", "a STRING is not a condition").because(errStringCondition)
 	}
 	return plan.NewCall("<>", x, plan.Convert(&plan.Const{Value: column.IntValue(0)}, x.Type()))
 }
@@ -156,7 +157,7 @@ func (b *binder) logic(e *ast.Logic, sc *scope) (plan.Expr, error) {
 		if err == nil {
 			continue
 		}
-		if bound, ok := err.(*Error); ok && strings.Contains(bound.Msg, "STRING is not a condition") && b.isOp(opAfter(e.Args[max(i-1, 0)]), "||") {
+		if bound, ok := err.(*Error); ok && errors.Is(err, errStringCondition) && b.isOp(opAfter(e.Args[max(i-1, 0)]), "||") {
 			bound.Hint = "|| is OR in the dialect of MySQL: use CONCAT(a, b), or SET dialect = 'standard'"
 		}
 		return nil, err
@@ -188,7 +189,7 @@ func (b *binder) apply(at int, name string, args ...plan.Expr) (plan.Expr, error
 // advice after a semicolon, that becomes the hint.
 func (b *binder) callError(at int, err error) *Error {
 	msg, hint, _ := strings.Cut(err.Error(), "; ")
-	if strings.HasPrefix(msg, "no ") {
+	if _, ok := err.(function.OverloadError); ok {
 		msg = "there is " + msg
 	}
 	e := b.errorf(at, hint, "%s", msg)

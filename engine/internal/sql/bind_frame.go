@@ -30,8 +30,10 @@ func (b *binder) frame(o *over, w *ast.Window, sc *scope) error {
 		n, err := int64(plan.Unbounded), error(nil)
 		switch {
 		case written.X == nil:
-		case f.Unit != "RANGE":
-			n, err = b.frameRows(written.X, f.Unit)
+		case f.Unit == "ROWS":
+			n, err = b.frameRows(written.X, inRows)
+		case f.Unit == "GROUPS":
+			n, err = b.frameRows(written.X, inGroups)
 		case len(w.Order) != 1:
 			err = b.errorf(f.Lo, "", "RANGE with a distance needs an order by one number or time")
 		default:
@@ -69,7 +71,7 @@ func (b *binder) distance(x ast.Expr, sc *scope) (column.Value, error) {
 }
 
 // frameRows returns the distance of ROWS or GROUPS.
-func (b *binder) frameRows(x ast.Expr, unit string) (int64, error) {
+func (b *binder) frameRows(x ast.Expr, unit clause) (int64, error) {
 	if v, err := b.distance(x, &scope{clause: unit}); err == nil && v.Valid && v.Type == column.Float && v.Float >= plan.Unbounded {
 		return plan.Unbounded, nil
 	}

@@ -29,7 +29,7 @@ func (s *selectBinder) groupBy() error {
 		}
 		return nil
 	}
-	sc := s.scope("GROUP BY")
+	sc := s.scope(inGroupBy)
 	sc.aliases, sc.order = s.items, columnFirst
 	// GROUP BY a, ROLLUP(b, c) has the sets (a, b, c), (a, b) and (a).
 	all := [][]int{nil}
@@ -108,7 +108,7 @@ func (s *selectBinder) set(e ast.Expr, sc *scope) ([]int, error) {
 	}
 	var set []int
 	for _, e := range row {
-		n, err := s.ordinal(e, "GROUP BY")
+		n, err := s.ordinal(e, inGroupBy)
 		if err != nil {
 			return nil, err
 		}

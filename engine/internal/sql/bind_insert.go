@@ -136,7 +136,7 @@ func (b *binder) insertedRows(rows []row, of []int) (*rel, error) {
 
 // insertedValue computes a value of a column.
 func (b *binder) insertedValue(e ast.Expr, col int) (column.Value, error) {
-	x, err := b.valueFor(e, col, &scope{clause: "VALUES"})
+	x, err := b.valueFor(e, col, &scope{clause: inValues})
 	if err != nil {
 		return column.Value{}, err
 	}

@@ -17,7 +17,7 @@ func (b *binder) join(e *ast.Join, outer *scope) (*rel, error) {
 	if err != nil {
 		return nil, err
 	}
-	around, left := outer, (&scope{outer: outer, cols: l.cols, clause: "FROM"}).forSubquery()
+	around, left := outer, (&scope{outer: outer, cols: l.cols, clause: inFrom}).forSubquery()
 	if isLateral(e.Right) {
 		around = left
 	}
@@ -46,7 +46,7 @@ func (b *binder) join(e *ast.Join, outer *scope) (*rel, error) {
 	}
 	switch {
 	case e.On != nil:
-		n.On, err = b.cond(e.On, &scope{outer: outer, cols: both.cols, clause: "ON"})
+		n.On, err = b.cond(e.On, &scope{outer: outer, cols: both.cols, clause: inOn})
 	case t.natural || len(e.Using) > 0:
 		var same []pair
 		if same, err = b.pairs(l, r, e, tok); err == nil {

@@ -13,7 +13,7 @@ import (
 const needsNumber = "%s needs a whole number that is not negative, or a parameter"
 
 // rowCountCodes has the SQLSTATE of that error. The distance of a frame has none of its own.
-var rowCountCodes = map[string]string{"LIMIT": sqlstate.InvalidLimit, "OFFSET": sqlstate.InvalidOffset}
+var rowCountCodes = map[clause]string{inLimit: sqlstate.InvalidLimit, inOffset: sqlstate.InvalidOffset}
 
 // limit returns n with LIMIT and OFFSET. outer is the enclosing scope of a subquery, or nil.
 func (b *binder) limit(n plan.Node, l *ast.Limit, outer *scope) (plan.Node, error) {
@@ -31,19 +31,22 @@ func (b *binder) limit(n plan.Node, l *ast.Limit, outer *scope) (plan.Node, erro
 		if lim.Percent > 0 {
 			lim.Limit = -1
 		}
-	} else if lim.Limit, err = b.rowCount(l.Rows, "LIMIT"); err != nil {
+	} else if lim.Limit, err = b.rowCount(l.Rows, inLimit); err != nil {
 		return nil, err
 	}
 	if l.Offset != nil {
-		if lim.Offset, err = b.rowCount(l.Offset, "OFFSET"); err != nil {
+		if lim.Offset, err = b.rowCount(l.Offset, inOffset); err != nil {
 			return nil, err
 		}
 	}
 	return lim, nil
 }
 
+// nullRowCounts has what NULL stands for, where it is allowed.
+var nullRowCounts = map[clause]int64{inLimit: -1, inOffset: 0}
+
 // rowCount returns the number after LIMIT or OFFSET, or -1 if there is no limit.
-func (b *binder) rowCount(e ast.Expr, clause string) (int64, error) {
+func (b *binder) rowCount(e ast.Expr, clause clause) (int64, error) {
 	if e == nil {
 		return -1, nil
 	}
@@ -52,7 +55,7 @@ func (b *binder) rowCount(e ast.Expr, clause string) (int64, error) {
 	if n, bad := b.literalAs(&plan.Const{Value: c}, column.Int); bad == nil {
 		c = n.(*plan.Const).Value
 	}
-	if none, ok := map[string]int64{"LIMIT": -1, "OFFSET": 0}[clause]; ok && err == nil && !c.Valid && (b.dialect == Postgres || b.hasTyped(e)) {
+	if none, ok := nullRowCounts[clause]; ok && err == nil && !c.Valid && (b.dialect == Postgres || b.hasTyped(e)) {
 		return none, nil
 	}
 	if err == nil && (!c.Valid || c.Type != column.Int || c.Int < 0) {

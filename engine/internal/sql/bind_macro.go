@@ -9,12 +9,14 @@ import (
 
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
-	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// isOfText matches the errors that no argument of a macro can cause or remove.
-var isOfText = match.Regexp(`^unknown function |there is no FROM$|uses itself$`)
+// isOfText reports whether no argument of a macro can cause or remove an error. A function that
+// another macro lacks does not count.
+func isOfText(e *Error) bool {
+	return errors.Is(e, errUnknownFunction) && !e.isNested() || errors.Is(e, errNoFrom) || errors.Is(e, errUsesItself)
+}
 
 // Check returns an error if m is wrong with any arguments, as far as binding it with NULLs shows.
 func (m *CreateMacro) Check(ctx context.Context, cat Catalogue) error {
@@ -29,7 +31,7 @@ func (m *CreateMacro) Check(ctx context.Context, cat Catalogue) error {
 	} else {
 		_, err = v.query(m.Query.body, nil)
 	}
-	if e := (*Error)(nil); errors.As(err, &e) && (!v.macro.used || isOfText().MatchString(e.Msg)) {
+	if e := (*Error)(nil); errors.As(err, &e) && (!v.macro.used || isOfText(e)) {
 		return err
 	}
 	return ctx.Err()
@@ -82,14 +84,14 @@ func (b *binder) expand(e *ast.Call, sc *scope, table bool, body func(v *binder)
 	case err != nil:
 		return true, b.wrap(e.Lo, "", err)
 	case slices.Contains(b.views, key):
-		return true, b.errorf(e.Lo, "WITH RECURSIVE repeats a query", "macro %s uses itself", name)
+		return true, b.errorf(e.Lo, "WITH RECURSIVE repeats a query", "macro %s uses itself", name).because(errUsesItself)
 	}
 	m, err := parseStored[*CreateMacro](stored.View())
 	switch {
 	case err != nil:
 		return true, b.within(e.Lo, "macro", name, err)
 	case table != (m.expr == nil):
-		return true, b.errorf(e.Lo, "a macro with AS TABLE stands in FROM, and others in expressions", "macro %s cannot stand here", name)
+		return true, b.errorf(e.Lo, "a macro with AS TABLE stands in FROM, and others in expressions", "macro %s cannot stand here", name).because(errMacroCall)
 	}
 	v := b.nested(m.Query, key)
 	v.macro, v.sizes, v.depth = &expansion{CreateMacro: m, args: make([]plan.Expr, len(m.params))}, b.sizes, b.depth
@@ -99,7 +101,7 @@ func (b *binder) expand(e *ast.Call, sc *scope, table bool, body func(v *binder)
 			i, arg = m.param(named.Name), named.X
 		}
 		if i < 0 || i >= len(m.params) || v.macro.args[i] != nil {
-			return true, b.errorf(at, "it is "+m.Usage(), "macro %s has no parameter for this argument", name)
+			return true, b.errorf(at, "it is "+m.Usage(), "macro %s has no parameter for this argument", name).because(errMacroCall)
 		}
 		if v.macro.args[i], err = b.expr(arg, sc); err != nil {
 			return true, err
@@ -110,9 +112,9 @@ func (b *binder) expand(e *ast.Call, sc *scope, table bool, body func(v *binder)
 	err = v.charge(0, tableSize/4+len(m.Query.toks))
 	for i, p := range m.params {
 		if v.macro.args[i] == nil && p.X == nil {
-			return true, b.errorf(e.Lo, "it is "+m.Usage(), "macro %s needs an argument for %s", name, p.Name)
+			return true, b.errorf(e.Lo, "it is "+m.Usage(), "macro %s needs an argument for %s", name, p.Name).because(errMacroCall)
 		} else if v.macro.args[i] == nil && err == nil {
-			v.macro.args[i], err = v.expr(p.X, &scope{clause: "a default"})
+			v.macro.args[i], err = v.expr(p.X, &scope{clause: inMacroDefault})
 		}
 	}
 	if err == nil {
@@ -151,14 +153,14 @@ func (b *binder) macroCall(e *ast.Call, sc *scope) (x plan.Expr, err error) {
 
 // macroTable binds a call in FROM that is of no function.
 func (b *binder) macroTable(e *ast.Call, outer *scope) (r *rel, err error) {
-	sc := &scope{outer: outer, clause: "FROM"}
+	sc := &scope{outer: outer, clause: inFrom}
 	found, err := b.expand(e, sc, true, func(v *binder) (err error) {
 		v.macro.depth = sc.depth()
 		r, err = v.query(v.body, outer)
 		return err
 	})
 	if !found {
-		return nil, b.codedErrorf(sqlstate.UndefinedFunction, e.Lo, cmp.Or(foreignFunctions[e.Name], tableFunctionsHint), "unknown function %s in FROM", e.Name)
+		return nil, b.codedErrorf(sqlstate.UndefinedFunction, e.Lo, cmp.Or(foreignFunctions[e.Name], tableFunctionsHint), "unknown function %s in FROM", e.Name).because(errUnknownFunction)
 	}
 	return r, err
 }

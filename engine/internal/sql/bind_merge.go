@@ -73,7 +73,7 @@ func (m *merge) bind(b *binder) (*changedRows, error) {
 func (m *merge) condition(b *binder, j *plan.Join, target, source *rel) (keys []pair, err error) {
 	both := &rel{node: j, cols: slices.Concat(target.cols, source.cols)}
 	if m.using == nil {
-		j.On, err = b.cond(m.on, &scope{cols: both.cols, clause: "ON"})
+		j.On, err = b.cond(m.on, &scope{cols: both.cols, clause: inOn})
 		return nil, err
 	}
 	if keys, err = b.pairs(target, source, &ast.Join{Using: m.using}, m.using[0].Lo); err != nil {
@@ -85,7 +85,7 @@ func (m *merge) condition(b *binder, j *plan.Join, target, source *rel) (keys []
 // branch binds w. cols are those of the table, its ids, and those of the source, of which w sees
 // the sides that its rows have. unchanged is as for assignAll, or nil.
 func (b *binder) branch(w *branch, cols []scopeCol) (a action, unchanged []bool, err error) {
-	width, sc := len(b.target.Columns), &scope{cols: slices.Clone(cols), clause: b.change.Kind}
+	width, sc := len(b.target.Columns), &scope{cols: slices.Clone(cols), clause: inMerge}
 	for i := range sc.cols {
 		if w.when == onlySource && i < width || w.when == onlyTarget && i > width {
 			sc.cols[i].table, sc.cols[i].hidden = "", true

@@ -32,10 +32,10 @@ func (b *binder) isAll(e ast.Expr) bool {
 
 // orderBy binds DISTINCT ON and ORDER BY.
 func (s *selectBinder) orderBy() error {
-	sc := s.scope("ORDER BY")
+	sc := s.scope(inOrderBy)
 	sc.aggs, sc.windows, sc.aliases, sc.order = &s.aggs, &s.windows, s.items, aliasFirst
 	for _, e := range s.stmt.On {
-		if err := s.orderKey(orderKey{tok: start(e)}, e, "DISTINCT ON", sc); err != nil {
+		if err := s.orderKey(orderKey{tok: start(e)}, e, inDistinctOn, sc); err != nil {
 			return err
 		}
 	}
@@ -47,7 +47,7 @@ func (s *selectBinder) orderBy() error {
 			}
 			continue
 		}
-		if err := s.orderKey(k, o.X, "ORDER BY", sc); err != nil {
+		if err := s.orderKey(k, o.X, inOrderBy, sc); err != nil {
 			return err
 		}
 	}
@@ -56,7 +56,7 @@ func (s *selectBinder) orderBy() error {
 }
 
 // orderKey binds the expression of k.
-func (s *selectBinder) orderKey(k orderKey, e ast.Expr, clause string, sc *scope) error {
+func (s *selectBinder) orderKey(k orderKey, e ast.Expr, clause clause, sc *scope) error {
 	var err error
 	if k.item, err = s.ordinal(e, clause); err != nil {
 		return err

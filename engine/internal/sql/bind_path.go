@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
@@ -17,7 +18,7 @@ import (
 func (b *binder) dotted(sc *scope, n *ast.Name) (plan.Expr, error) {
 	if n.Qualifiers == nil {
 		x, err := b.columnName(sc, n)
-		if isUnknownColumn(err) && sc.hasTable(n.Name) {
+		if errors.Is(err, errUnknownColumn) && sc.hasTable(n.Name) {
 			return b.wholeRow(sc, n)
 		}
 		return x, err
@@ -51,11 +52,6 @@ func (b *binder) dotted(sc *scope, n *ast.Name) (plan.Expr, error) {
 		x, err = b.member(x, names[i], n.Lo+2*i)
 	}
 	return x, err
-}
-
-func isUnknownColumn(err error) bool {
-	e, ok := err.(*Error)
-	return ok && strings.HasPrefix(e.Msg, "unknown column")
 }
 
 // wholeRow binds the name of a table, which stands for the struct of its columns.

@@ -110,7 +110,7 @@ func (b *binder) nameOf(it *ast.Item) string {
 
 // otherColumns returns a * without the columns of in that the keys and aggregates of p use.
 func (b *binder) otherColumns(p *ast.Pivot, in *rel, outer *scope) (*ast.Star, error) {
-	sc := &scope{outer: outer, cols: in.cols, clause: "PIVOT", aggs: &aggregates{}, windows: &windows{}, used: make([]bool, len(in.cols))}
+	sc := &scope{outer: outer, cols: in.cols, clause: inPivot, aggs: &aggregates{}, windows: &windows{}, used: make([]bool, len(in.cols))}
 	var all []ast.Expr
 	for _, k := range p.Keys {
 		all = append(all, partsOf(k.X)...)

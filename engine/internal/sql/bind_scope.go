@@ -18,7 +18,7 @@ type scope struct {
 	outer  *scope // for a subquery: the enclosing scope
 	cols   []scopeCol
 	index  columnIndex // of cols
-	clause string      // the clause, for messages
+	clause clause      // in which the expression stands
 
 	aggs    *aggregates // collects the aggregates; nil if they are not allowed
 	windows *windows    // collects the calls with OVER; nil if they are not allowed
@@ -306,7 +306,7 @@ func (b *binder) ambiguous(sc *scope, name string, at int) error {
 func (b *binder) unknownQualifier(sc *scope, table, name string, at int) error {
 	hint, names := "", tablesOf(sc.cols)
 	switch {
-	case sc.clause == "ON":
+	case sc.clause == inOn:
 		hint = "ON sees the two sides of its own JOIN only: " + strings.Join(names, ", ")
 	case len(names) == 1:
 		hint = "the table in FROM is called " + names[0]
@@ -333,7 +333,7 @@ func (b *binder) unknownColumn(sc *scope, name string, at int) error {
 		quote += ": '" + name + "'"
 	}
 	if len(sc.cols) == 0 && len(names) == 0 {
-		return b.codedErrorf(sqlstate.UndefinedColumn, at, quote, "unknown column %s: there is no FROM", name)
+		return b.codedErrorf(sqlstate.UndefinedColumn, at, quote, "unknown column %s: there is no FROM", name).because(errUnknownColumn, errNoFrom)
 	}
 	near := DidYouMean(name, names)
 	hint := near
@@ -346,5 +346,5 @@ func (b *binder) unknownColumn(sc *scope, name string, at int) error {
 	if hint == "" {
 		hint = listing("columns", full)
 	}
-	return b.codedErrorf(sqlstate.UndefinedColumn, at, hint, "unknown column %s", name)
+	return b.codedErrorf(sqlstate.UndefinedColumn, at, hint, "unknown column %s", name).because(errUnknownColumn)
 }

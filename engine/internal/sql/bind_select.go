@@ -59,7 +59,7 @@ type selectBinder struct {
 	visible   int // number of columns of the result; node may have more, for ORDER BY
 }
 
-func (s *selectBinder) scope(place string) *scope {
+func (s *selectBinder) scope(place clause) *scope {
 	return &scope{outer: s.outer, cols: s.cols, clause: place}
 }
 
@@ -67,7 +67,7 @@ func (s *selectBinder) where() error {
 	if s.stmt.Where == nil {
 		return nil
 	}
-	sc := s.scope("WHERE")
+	sc := s.scope(inWhere)
 	sc.named = s.aliases()
 	cond, err := s.cond(s.stmt.Where, sc)
 	if err != nil {
@@ -90,7 +90,7 @@ func (s *selectBinder) aliases() []item {
 
 // list binds the SELECT list, and replaces * by columns.
 func (s *selectBinder) list() error {
-	sc := s.scope("the SELECT list")
+	sc := s.scope(inSelect)
 	sc.aggs, sc.windows = &s.aggs, &s.windows
 	for _, e := range s.stmt.Items {
 		sc.named = s.items
@@ -177,20 +177,20 @@ func (s *selectBinder) star(e *ast.Star) ([]item, error) {
 		items[k] = item{name: s.cols[i].name, expr: x, tok: tok}
 	}
 	if len(cols) == 0 && table != "" {
-		return nil, s.unknownQualifier(s.scope(""), table, "*", tok)
+		return nil, s.unknownQualifier(s.scope(noClause), table, "*", tok)
 	}
 	if len(s.cols) == 0 {
-		return nil, s.codedErrorf(sqlstate.SyntaxError, tok, "", "* needs a table: there is no FROM")
+		return nil, s.codedErrorf(sqlstate.SyntaxError, tok, "", "* needs a table: there is no FROM").because(errNoFrom)
 	}
 	return items, nil
 }
 
 // ordinal returns the index of the item to which a number in GROUP BY or ORDER BY refers, in
 // parentheses or not. It returns -1 if e is not a number.
-func (s *selectBinder) ordinal(e ast.Expr, clause string) (int, error) {
+func (s *selectBinder) ordinal(e ast.Expr, clause clause) (int, error) {
 	_, enclosed := e.(*ast.Paren)
 	e = ast.Bare(e)
-	if u, ok := e.(*ast.Unary); ok && clause == "ORDER BY" {
+	if u, ok := e.(*ast.Unary); ok && clause == inOrderBy {
 		if v, ok := u.X.(*ast.Literal); ok && s.kind(v.Hi) == number {
 			s.warn("ORDER BY " + u.Op + s.raw(v.Hi) + " does not sort: write DESC after the column")
 		}
@@ -200,15 +200,15 @@ func (s *selectBinder) ordinal(e ast.Expr, clause string) (int, error) {
 		return -1, nil
 	}
 	i := v.Hi
-	if clause == "ORDER BY" && (s.kind(i) == stringLit || s.kind(i) == param) {
-		s.warn(clause + " " + s.raw(i) + " does not sort: a string or parameter is no column")
+	if clause == inOrderBy && (s.kind(i) == stringLit || s.kind(i) == param) {
+		s.warn("ORDER BY " + s.raw(i) + " does not sort: a string or parameter is no column")
 	}
 	if s.kind(i) != number {
 		return -1, nil
 	}
 	n, err := strconv.Atoi(s.raw(i))
 	if err != nil || n < 1 || n > len(s.items) {
-		if enclosed && clause == "ORDER BY" {
+		if enclosed && clause == inOrderBy {
 			s.warn("ORDER BY (" + s.raw(i) + ") does not sort: no column has this number")
 			return -1, nil
 		}
@@ -222,7 +222,7 @@ func (s *selectBinder) having() error {
 		return nil
 	}
 	e := s.stmt.Having
-	sc := s.scope("HAVING")
+	sc := s.scope(inHaving)
 	sc.aggs, sc.aliases, sc.order = &s.aggs, s.items, keyFirst
 	cond, err := s.cond(e, sc)
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 // series binds GENERATE_SERIES or RANGE in FROM. A row with the arguments becomes one for each
 // value. The column has the name of the table.
 func (b *binder) series(call *ast.Call, name string, outer *scope) (*rel, error) {
-	args, t, err := b.seriesArgs(call, &scope{outer: outer, clause: "FROM"})
+	args, t, err := b.seriesArgs(call, &scope{outer: outer, clause: inFrom})
 	if err != nil {
 		return nil, err
 	}

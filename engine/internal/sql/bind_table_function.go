@@ -52,7 +52,7 @@ func (b *binder) fileFunction(e *ast.Source, call *ast.Call) (*rel, error) {
 		return nil, err
 	}
 	at := start(call.Args[0])
-	path, err := b.constant(call.Args[0], &scope{clause: "FROM"})
+	path, err := b.constant(call.Args[0], &scope{clause: inFrom})
 	files, ok := b.cat.(fileLister)
 	switch {
 	case err != nil:

@@ -80,7 +80,7 @@ func (b *binder) typedParam(i int, sc *scope) plan.Expr {
 	switch {
 	case b.isOpenAt(i):
 		return &plan.Const{}
-	case a.Value.Valid && (sc.clause == "WHERE" || sc.clause == "ON"):
+	case a.Value.Valid && (sc.clause == inWhere || sc.clause == inOn):
 		return c
 	}
 	return &plan.Cast{X: c, To: c.Type(), Kind: c.Kind}

@@ -220,7 +220,7 @@ func coerce(n plan.Node, types []column.Type) plan.Node {
 // its result.
 func (b *binder) orderUnion(r *rel, u *ast.Query, outer *scope) (*rel, error) {
 	visible := len(r.cols)
-	sc := &scope{outer: outer, cols: r.cols, clause: "ORDER BY of a UNION"}
+	sc := &scope{outer: outer, cols: r.cols, clause: inUnionOrder}
 	s := &selectBinder{binder: b, items: make([]item, visible)}
 	exprs, names := plan.ColumnsOf(r.node), plan.NamesOf(r.node)
 	var keys []plan.SortKey
@@ -231,7 +231,7 @@ func (b *binder) orderUnion(r *rel, u *ast.Query, outer *scope) (*rel, error) {
 			}
 			continue
 		}
-		at, err := s.ordinal(o.X, "ORDER BY")
+		at, err := s.ordinal(o.X, inOrderBy)
 		if err != nil {
 			return nil, err
 		}

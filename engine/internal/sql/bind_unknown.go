@@ -42,7 +42,7 @@ func (b *binder) unknownFunction(name string, tok int) error {
 			hint = "did you mean " + n + "?"
 		}
 	}
-	return b.codedErrorf(sqlstate.UndefinedFunction, tok, hint, "unknown function %s", name)
+	return b.codedErrorf(sqlstate.UndefinedFunction, tok, hint, "unknown function %s", name).because(errUnknownFunction)
 }
 
 // nearestFunction returns the function that a misspelt name may mean, or "". People rarely mistype

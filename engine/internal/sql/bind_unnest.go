@@ -76,7 +76,7 @@ func (b *binder) unnestCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 // unnested binds a call as far as it makes rows. depth is the number of levels that are left for
 // structs, whose members become columns.
 func (b *binder) unnested(e *ast.Call, sc *scope) (x plan.Expr, depth int, err error) {
-	if sc.inAgg || !slices.Contains([]string{"the SELECT list", "GROUP BY", "ORDER BY"}, sc.clause) {
+	if sc.inAgg || !slices.Contains([]clause{inSelect, inGroupBy, inOrderBy}, sc.clause) {
 		return nil, 0, b.errorf(e.Lo, unnestHint, "%s cannot be used here", e.Name)
 	}
 	if depth, err = b.unnestDepth(e); err == nil {
@@ -111,13 +111,13 @@ func (b *binder) unnestDepth(e *ast.Call) (int, error) {
 		if named, ok := arg.(*ast.Named); ok {
 			name, arg = strings.ToLower(named.Name), named.X
 		}
-		if x, _ := b.expr(arg, &scope{clause: e.Name}); x != nil {
+		if x, _ := b.expr(arg, &scope{clause: inUnnest}); x != nil {
 			if c, ok := x.(*plan.Const); ok && c.Value.Valid && c.Type() <= column.Int {
 				v = c.Value
 			}
 		}
 		if b.hasTyped(arg) {
-			v, _ = b.constant(arg, &scope{clause: e.Name})
+			v, _ = b.constant(arg, &scope{clause: inUnnest})
 		}
 		switch {
 		case b.noValues && b.hasTyped(arg):

@@ -16,7 +16,7 @@ var listTables = wordSet("unnest", "generate_subscripts", "json_each")
 
 // listTable binds one of listTables. The columns of UNNEST have the name of the table.
 func (b *binder) listTable(e *ast.Source, call *ast.Call, name string, outer *scope) (r *rel, err error) {
-	f, sc := &plan.FlatMap{Input: &plan.Values{Rows: [][]column.Value{{}}}}, &scope{outer: outer, clause: "FROM"}
+	f, sc := &plan.FlatMap{Input: &plan.Values{Rows: [][]column.Value{{}}}}, &scope{outer: outer, clause: inFrom}
 	if err := b.wantArgs(call.Lo, 1, maxColumns, call.Args, call.Name+"(list)"); err != nil {
 		return nil, err
 	}

@@ -116,7 +116,7 @@ func (s *selectBinder) unpivotList(u *ast.Unpivot) (rows []unpivoted, err error)
 			if l, ok := x.(*ast.Literal); ok && s.kind(l.Lo) == stringLit {
 				x = &ast.Name{Span: l.Span, Name: s.value(l.Lo)}
 			}
-			more, err := s.listItems(&ast.Item{X: x, Columns: written.Columns}, s.scope("UNPIVOT"))
+			more, err := s.listItems(&ast.Item{X: x, Columns: written.Columns}, s.scope(inUnpivot))
 			if err != nil {
 				return nil, err
 			}

@@ -36,7 +36,7 @@ func (u *update) bind(b *binder) (_ *changedRows, err error) {
 		rows.others = r.star[width:]
 	}
 	if u.where != nil {
-		cond, err := b.cond(u.where, &scope{cols: r.cols, clause: "WHERE"})
+		cond, err := b.cond(u.where, &scope{cols: r.cols, clause: inWhere})
 		if err != nil {
 			return nil, err
 		}
@@ -44,7 +44,7 @@ func (u *update) bind(b *binder) (_ *changedRows, err error) {
 	}
 	var keys []plan.SortKey
 	for _, k := range u.order {
-		x, err := b.expr(k.X, &scope{cols: r.cols, clause: "ORDER BY"})
+		x, err := b.expr(k.X, &scope{cols: r.cols, clause: inOrderBy})
 		if err != nil {
 			return nil, err
 		}
@@ -65,7 +65,7 @@ func (u *update) bind(b *binder) (_ *changedRows, err error) {
 	}
 	rows.from = r
 	if u.set != nil {
-		rows.values, rows.unchanged, err = b.assignAll(u.set, rows.values, &scope{cols: r.cols, clause: "SET"})
+		rows.values, rows.unchanged, err = b.assignAll(u.set, rows.values, &scope{cols: r.cols, clause: inSet})
 	}
 	return rows, err
 }

@@ -23,7 +23,7 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 			b.warn(w)
 		}
 	}()
-	b.same(&scope{outer: outer, clause: "VALUES"}, list...)
+	b.same(&scope{outer: outer, clause: inValues}, list...)
 	for _, x := range list {
 		row, ok := tuple(x)
 		if !ok {
@@ -113,7 +113,7 @@ func needsRows(x plan.Expr) bool { return has[*plan.Param](x) || has[*plan.Subqu
 
 // cell binds a value of VALUES, as a constant if possible.
 func (b *binder) cell(e ast.Expr, outer *scope, losses *loss.Tally) (plan.Expr, error) {
-	x, err := b.expr(e, &scope{outer: outer, clause: "VALUES"})
+	x, err := b.expr(e, &scope{outer: outer, clause: inValues})
 	if err != nil || needsRows(x) || b.hasTyped(e) { // a constant NULL would lose its type
 		return x, err
 	}

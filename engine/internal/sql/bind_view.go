@@ -54,7 +54,7 @@ const maxViews = 200
 // view binds the query of a view, whose name is at token at.
 func (b *binder) view(at int, name, text string) (*rel, error) {
 	if slices.Contains(b.views, name) {
-		return nil, b.errorf(at, "", "view %s uses itself", name)
+		return nil, b.errorf(at, "", "view %s uses itself", name).because(errUsesItself)
 	}
 	if len(b.views) >= maxViews {
 		return nil, b.codedErrorf(sqlstate.ProgramLimitExceeded, at, materializeHint, "more than %d views, each of which uses the next", maxViews)
@@ -83,16 +83,22 @@ func (b *binder) nested(q *Query, name string) *binder {
 	return v
 }
 
-// within returns an error in the text of a view or macro at its name.
+// defaultOf is what within calls the default of a column.
+const defaultOf = "the default of"
+
+// within returns an error in the text of a view, a macro or a default at its name.
 func (b *binder) within(at int, what, name string, err error) error {
 	msg, hint := err.Error(), ""
 	if e := (*Error)(nil); errors.As(err, &e) {
 		msg, hint = e.Msg, e.Hint
 	}
-	if !strings.HasPrefix(msg, "view ") && !strings.HasPrefix(msg, "macro ") { // the name of one that this one uses says more
+	if !errors.As(err, new(namedError)) { // the name of one that this one uses says more
 		msg = what + " " + name + ": " + msg
 	}
 	e := b.errorf(at, hint, "%s", msg)
-	e.Err = err
+	e.Err = nestedError{err}
+	if what != defaultOf {
+		e.Err = Named(e.Err)
+	}
 	return e
 }

@@ -58,7 +58,7 @@ func (b *binder) over(e *ast.Call, sc *scope) (plan.Expr, error) {
 		}
 	}
 	inner := *sc
-	inner.windows, inner.clause, inner.order = nil, "a window function", columnFirst
+	inner.windows, inner.clause, inner.order = nil, inWindow, columnFirst
 	if sc.aggs.grouped {
 		inner.order = keyFirst
 	}
@@ -89,10 +89,10 @@ func isFunction(name string) bool {
 
 // noWindow returns the error for a window function, or the alias of one, where none is allowed.
 func (b *binder) noWindow(tok int, name string, sc *scope) error {
-	hint, place := "compute it in a derived table in FROM", sc.clause
+	hint, place := "compute it in a derived table in FROM", sc.clause.String()
 	if sc.inAgg {
 		place = "an aggregate"
-	} else if place == "WHERE" || place == "HAVING" {
+	} else if sc.clause == inWhere || sc.clause == inHaving {
 		hint = "use QUALIFY, which filters rows after the windows"
 	}
 	return b.codedErrorf(sqlstate.WindowingError, tok, hint, "%s is a window function and not allowed in %s", name, place)
@@ -204,7 +204,7 @@ func (s *selectBinder) qualify() (err error) {
 	if e == nil {
 		return nil
 	}
-	sc := s.scope("QUALIFY")
+	sc := s.scope(inQualify)
 	sc.aggs, sc.windows, sc.aliases = &s.aggs, &s.windows, s.items
 	if s.aggs.grouped {
 		sc.order = keyFirst

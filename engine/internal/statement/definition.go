@@ -313,7 +313,7 @@ func (d *definition) checkValues(col int, at sql.Ref) error {
 	c.Default = sql.DefaultFor(c.Default, t)
 	v, _, err := sql.BindDefault(d.s.ctx, d.s.tables, c.Default, c.Name, t)
 	if e := (*sql.Error)(nil); errors.As(err, &e) {
-		return d.codedErrorf(sqlstate.Of(err), at, e.Hint, "DEFAULT %s: %s", c.Default, strings.TrimPrefix(e.Msg, "the default of "+c.Name+": "))
+		return d.codedErrorf(sqlstate.Of(err), at, e.Hint, "DEFAULT %s: %s", c.Default, e.Reason())
 	}
 	if _, ok := times.Parse(v.Str, times.OrdersOf(v.Str)); v.Valid && (t.Of.IsTime() && !ok || !t.Has(v.Str)) {
 		return d.errorf(at, "", "DEFAULT %s is not clearly a value of the type %s", c.Default, t)

@@ -161,11 +161,11 @@ func (s *Tables) Scan(ctx context.Context, t plan.Table) (plan.Node, error) {
 	}
 	q, err := sql.ParseView(v.View())
 	if err != nil {
-		return nil, fmt.Errorf("view %s: %w", t.Name(), err)
+		return nil, sql.Named(fmt.Errorf("view %s: %w", t.Name(), err))
 	}
 	b, err := sql.Bind(ctx, q, s, nil)
 	if err != nil {
-		return nil, fmt.Errorf("view %s: %w", t.Name(), err)
+		return nil, sql.Named(fmt.Errorf("view %s: %w", t.Name(), err))
 	}
 	return b.Plan, nil
 }
