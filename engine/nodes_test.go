@@ -212,13 +212,13 @@ func TestNodesTellOfReplicas(t *testing.T) {
 		t.Errorf("SHOW REPLICAS gives\n%s", got)
 	}
 	got := Text(t, nodes[1], "SHOW NODES", false)
-	if !strings.Contains(got, "chunks") || strings.Count(got, "| 0 | 'idle'") != 3 {
+	if !strings.Contains(got, "chunks") || strings.Count(got, "| 0 | 'idle' | 'up'") != 3 {
 		t.Errorf("SHOW NODES gives\n%s", got)
 	}
 	mesh.Kill(Core(nodes[2]).Node.ID())
 	if got := Text(t, nodes[1], "SHOW NODES", false); strings.Count(got, "waits until no node has joined or left for a while") != 2 {
 		t.Errorf("after a loss SHOW NODES gives\n%s", got)
-	} else if !strings.Contains(got, "| NULL | 'dead since 20") {
+	} else if !strings.Contains(got, "| NULL | 'dead since 20") || !strings.Contains(got, "| 'dead'\n") {
 		t.Errorf("SHOW NODES does not list the node that was lost:\n%s", got)
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
 
@@ -110,14 +109,14 @@ func hasOpenObjects(text []byte, first, all bool) bool {
 
 // spansLines reports whether one of the malformed lines of a JSON file, which are in order, is an
 // object that continues in the next. All lines must then be read again, with Spread.
-func (rd *reader) spansLines(ctx context.Context, malformed ...Problem) (bool, error) {
+func (rd *reader) spansLines(ctx context.Context, malformed ...causedProblem) (bool, error) {
 	if rd.layout.Format != JSON || rd.layout.Spread {
 		return false, nil
 	}
 	var text *bufio.Reader
 	pos := int64(0)
 	for _, p := range malformed {
-		if p.Reason != errNotClosed.Error() && !strings.HasPrefix(p.Reason, bracketNotClosed) {
+		if !errors.Is(p.cause, errNotClosed) && !errors.Is(p.cause, errBracketNotClosed) {
 			continue
 		}
 		if rd.in.source != nil {

@@ -58,9 +58,10 @@ func members(line []byte, i int, each func(member) error) error {
 	}
 }
 
-var errNotClosed = errors.New("object not closed")
-
-const bracketNotClosed = "bracket not closed"
+var (
+	errNotClosed        = errors.New("object not closed")
+	errBracketNotClosed = errors.New("bracket not closed")
+)
 
 func nothingElse(line []byte, i int) error {
 	if i = skipBlanks(line, i); i < len(line) {
@@ -82,7 +83,7 @@ func jsonValue(line []byte, i int) (value field, next int, err error) {
 		return value, next, err
 	case '{', '[':
 		if next = nestedEnd(line, i); next < 0 {
-			err = fmt.Errorf("%s: %s", bracketNotClosed, excerpt(line[i:]))
+			err = fmt.Errorf("%w: %s", errBracketNotClosed, excerpt(line[i:]))
 		}
 		return field{start: i, end: next}, next, err
 	}

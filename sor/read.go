@@ -54,7 +54,7 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	err = rd.read(ctx)
 	if err == nil && o.Schema == nil && rd.schema.First {
 		var again bool
-		if again, err = rd.spansLines(ctx, rd.report.Problems...); again {
+		if again, err = rd.spansLines(ctx, rd.report.causedProblems()...); again {
 			err = ErrWider
 		}
 	}
@@ -431,7 +431,7 @@ func (rd *reader) rows(ctx context.Context) error {
 // checkSoR returns an error if the whole input has only malformed rows.
 func (rd *reader) checkSoR() error {
 	if r := rd.report; r.Rows == 0 && r.Malformed > 0 && rd.o.From == 0 && rd.o.Len == 0 {
-		return rd.in.explain(rd.layout.noGoodRow(r.Malformed, r.Problems[0]))
+		return rd.in.explain(rd.layout.noGoodRow(r.Malformed, r.causedProblems()[0]))
 	}
 	return nil
 }

@@ -69,6 +69,8 @@ type Report struct {
 	// Types has the logical types that a kind alone does not describe, or that older nodes do not
 	// know, by the position of the column: decimals, amounts and the shapes of nested values.
 	Types map[int]string `json:",omitempty"`
+
+	causes map[int64]error // of the malformed lines of JSON among Problems, by their offsets
 }
 
 // SetType notes the logical type of a column.
@@ -119,6 +121,24 @@ func (p Problem) String() string {
 		return fmt.Sprintf("line %d (byte %d): %s", p.Line, p.Offset, p.Reason)
 	}
 	return fmt.Sprintf("line %d (byte %d), column %s: %s", p.Line, p.Offset, p.Column, p.Reason)
+}
+
+// causedProblem is a Problem with the error that its Reason comes from, or nil.
+type causedProblem struct {
+	Problem
+	cause error
+}
+
+// causedProblems returns the Problems with their causes, as far as they are known.
+func (r *Report) causedProblems() []causedProblem {
+	all := make([]causedProblem, len(r.Problems))
+	for i, p := range r.Problems {
+		all[i].Problem = p
+		if p.Column == "" {
+			all[i].cause = r.causes[p.Offset]
+		}
+	}
+	return all
 }
 
 // RowError is the problem that ended a read with [FailLoad] or [MismatchFail].
@@ -212,6 +232,8 @@ type tally struct {
 	invalid, invalidLine, invalidAt               int64
 	plain                                         []bool // columns with a value that is not an object or array
 	shapes                                        map[int]*shapes.Tree
+
+	causes []causedProblem // of the malformed lines of JSON among problems
 }
 
 func (t *tally) reset(width int) {
@@ -236,6 +258,14 @@ type runningTotal struct {
 // add adds the next part. If a problem ends the read, add returns it as an error.
 func (s *runningTotal) add(t *tally) error {
 	r := s.report
+	if len(t.causes) > 0 && len(r.Problems) < maxProblems {
+		if r.causes == nil {
+			r.causes = map[int64]error{}
+		}
+		for _, p := range t.causes {
+			r.causes[p.Offset] = p.cause
+		}
+	}
 	for _, p := range t.problems {
 		if len(r.Problems) < maxProblems {
 			p.Line += s.lines

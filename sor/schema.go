@@ -21,9 +21,9 @@ type sample struct {
 	format    format
 	rows      int64 // lines that are not blank
 	malformed int64
-	bytes     int64         // of the rows that are not malformed
-	types     []column.Type // the widest type of each column so far
-	first     *Problem      // the first malformed row; its line is counted from the sample's first
+	bytes     int64          // of the rows that are not malformed
+	types     []column.Type  // the widest type of each column so far
+	first     *causedProblem // the first malformed row; its line is counted from the sample's first
 	lines     int64
 	fields    []field
 
@@ -89,7 +89,7 @@ func (s *sample) row(line []byte, offset int64, err error) (ok bool) {
 	if err != nil {
 		s.malformed++
 		if s.first == nil {
-			s.first = &Problem{Line: s.lines + 1, Offset: offset, Reason: err.Error()}
+			s.first = &causedProblem{Problem{Line: s.lines + 1, Offset: offset, Reason: err.Error()}, err}
 		}
 	}
 	for len(s.offsets) < len(s.types) {
@@ -302,8 +302,8 @@ func (l *Layout) checkOrder(columns []Column) error {
 }
 
 // noGoodRow returns the error for a text whose first rows, or all, are malformed.
-func (l *Layout) noGoodRow(rows int64, first Problem) error {
-	if l.Format == JSON && strings.HasPrefix(first.Reason, tooLong) {
+func (l *Layout) noGoodRow(rows int64, first causedProblem) error {
+	if l.Format == JSON && errors.Is(first.cause, errLongRow) {
 		return fmt.Errorf("%s; if it is a document with a large array, such as the features of GeoJSON, the option rows='features' makes a row of each element", first)
 	}
 	if l.Format == CSV {
@@ -343,9 +343,9 @@ func (s *sample) read(ctx context.Context, r io.Reader, pos int64, o *Options, l
 	}
 }
 
-const tooLong = "row longer than the limit"
+var errLongRow = errors.New("row longer than the limit")
 
-func errTooLong(limit int) error { return fmt.Errorf("%s of %d bytes", tooLong, limit) }
+func errTooLong(limit int) error { return fmt.Errorf("%w of %d bytes", errLongRow, limit) }
 
 func errTooLarge(text []byte) error {
 	return fmt.Errorf("number too large for a FLOAT: %s", excerpt(text))

@@ -464,6 +464,9 @@ func (w *worker) malformed(at int, err error) bool {
 	}
 	w.tally.dropped++
 	w.tally.malformed++
+	if w.rd.layout.Format == JSON && !w.tally.full() {
+		w.tally.causes = append(w.tally.causes, causedProblem{w.describe(at, -1, err.Error()), err})
+	}
 	w.problem(at, -1, err.Error())
 	return true
 }

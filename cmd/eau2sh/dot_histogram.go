@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/cmd/eau2sh/internal/profile"
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // A histogram has up to about histogramBins ranges. One whose label would be longer than longLabel
@@ -96,4 +97,15 @@ func (sh *shell) histogram(ctx context.Context, source string) (*list, error) {
 		bars.add(engine.NullValue(engine.String), intOf(st.Nulls))
 	}
 	return bars, err
+}
+
+// callsHistogramTable reports whether e is about a table function HISTOGRAM, which eau2 lacks.
+func callsHistogramTable(e *engine.Error) bool {
+	if e.SQLState() != sqlstate.UndefinedFunction || e.Pos < 0 || e.Pos > len(e.Statement) {
+		return false
+	}
+	before := strings.ToUpper(strings.TrimSpace(e.Statement[:e.Pos]))
+	name, _, _ := strings.Cut(e.Statement[e.Pos:], "(")
+	inFrom := strings.HasSuffix(before, "FROM") || strings.HasSuffix(before, "JOIN")
+	return inFrom && strings.EqualFold(strings.TrimSpace(name), "histogram")
 }

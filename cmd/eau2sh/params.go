@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // param is a value for the parameter :name of statements. A number as its name is the position of
@@ -94,7 +95,7 @@ func (sh *shell) arguments(text string) []any {
 // explainParam adds to the error about a parameter without a value how to give one.
 func explainParam(err error) error {
 	var e *engine.Error
-	if errors.As(err, &e) && e.Hint == "" && strings.Contains(e.Msg, " given") && strings.Contains(e.Msg, "value") {
+	if errors.As(err, &e) && e.Hint == "" && e.SQLState() == sqlstate.UndefinedParameter {
 		e.Hint = "--param NAME=VALUE gives one, or .param NAME=VALUE; the name of the first ? is 1"
 	}
 	return err

@@ -7,13 +7,13 @@ import (
 	"io"
 	"net"
 	"strconv"
-	"strings"
 	"sync"
 	"syscall"
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/match"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/task"
 )
 
 const defaultPostgres = "127.0.0.1:5432"
@@ -92,7 +92,7 @@ func (l *postgresListener) Close() error {
 // exists stays as it is, so that the same command can restart a node, and start the others.
 func (l *postgresListener) serveFiles(ctx context.Context, e *engine.Engine, files []string, out io.Writer) error {
 	for _, f := range loadFiles(files, nil) {
-		rows, err := e.Query(ctx, f.statement())
+		rows, err := e.Query(task.Starting(ctx), f.statement())
 		inStatement := (*engine.Error)(nil)
 		if errors.Is(err, engine.ErrTableExists) {
 			fmt.Fprintf(out, "table %s exists, so %s is not loaded: to load it, DROP TABLE %[1]s and start again\n", f.table, objstore.Parse(f.path))
@@ -105,9 +105,7 @@ func (l *postgresListener) serveFiles(ctx context.Context, e *engine.Engine, fil
 		rows.Close()
 		fmt.Fprintln(out, rows.Message())
 		for _, w := range rows.Warnings() {
-			if !strings.HasSuffix(w, "there are no more nodes") { // they get their copies when they join
-				fmt.Fprintln(out, "warning:", w)
-			}
+			fmt.Fprintln(out, "warning:", w)
 		}
 	}
 	l.start()

@@ -292,7 +292,7 @@ func (sh *shell) reportIn(name string, st statement, err error) {
 		if e.Hint != "" {
 			message += "\n" + e.Hint
 		}
-		if e.Msg == "unknown function HISTOGRAM in FROM" { // as DuckDB has it
+		if callsHistogramTable(e) { // as DuckDB has it
 			message += "\n.histogram TABLE COLUMN draws it"
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"io/fs"
 	"math/rand/v2"
+	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -111,6 +112,12 @@ func retry(ctx context.Context, try func() error) error {
 	}
 }
 
+// isDial reports whether err says that no connection was made.
+func isDial(err error) bool {
+	op, ok := errors.AsType[*net.OpError](err)
+	return ok && op.Op == "dial"
+}
+
 // plain returns the error of a request as a message for users, without any URL, which may have a
 // secret.
 func plain(err error) error {
@@ -122,7 +129,7 @@ func plain(err error) error {
 		return nil
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF): // readers would take it for the end of the file
 		return errors.New("the answer broke off")
-	case errors.Is(err, os.ErrDeadlineExceeded) && !strings.HasPrefix(err.Error(), "dial"):
+	case errors.Is(err, os.ErrDeadlineExceeded) && !isDial(err):
 		return errSilent
 	case strings.Contains(err.Error(), "Location header"): // net/http quotes it
 		return permanentError{errors.New("the server redirects to a malformed address")}

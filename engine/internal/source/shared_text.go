@@ -117,6 +117,10 @@ func (c *Cache) survey(ctx context.Context, path string, d description) (*textTa
 	return t, err
 }
 
+// answerWider is the answer to a survey that has ended with sor.ErrWider. It is part of the
+// protocol.
+const answerWider = "a row does not fit the types of the first rows"
+
 // ask sends each reader its request, and returns all answers.
 func (t *textTable) ask(ctx context.Context, requests []surveyRequest) ([]byte, error) {
 	answers, node := make([][]byte, len(requests)), t.cache.loader.Node
@@ -125,7 +129,7 @@ func (t *textTable) ask(ctx context.Context, requests []surveyRequest) ([]byte, 
 		requests[i].ID = t.id
 		request, out := cluster.Encode(requests[i]), func(b []byte) error {
 			answers[i] = append(answers[i], b...)
-			if string(b) == sor.ErrWider.Error() {
+			if string(b) == answerWider {
 				return sor.ErrWider
 			}
 			return nil
@@ -167,7 +171,7 @@ func (c *Cache) serveSurvey(ctx context.Context, request []byte, out func([]byte
 		})
 	}
 	if err := g.Wait(); errors.Is(err, sor.ErrWider) {
-		return out([]byte(sor.ErrWider.Error()))
+		return out([]byte(answerWider))
 	} else if err != nil || len(answers) == 0 {
 		return err
 	}

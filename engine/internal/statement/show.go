@@ -194,14 +194,19 @@ func (s *statement) showNodes() (*Result, error) {
 	}
 	var rows [][]any
 	for _, n := range h.Nodes {
-		rows = append(rows, []any{n.Member.String(), n.Addr, n.ID == s.Node.ID(), n.Chunks, n.Lacks, repairText(n)})
+		state := "up"
+		if n.Err != nil {
+			state = "silent"
+		}
+		rows = append(rows, []any{n.Member.String(), n.Addr, n.ID == s.Node.ID(), n.Chunks, n.Lacks, repairText(n), state})
 	}
 	for _, n := range s.Node.Lost() {
-		rows = append(rows, []any{n.Member.String(), n.Addr, false, nil, nil, "dead since " + n.Since.UTC().Format(time.DateTime)})
+		rows = append(rows, []any{n.Member.String(), n.Addr, false, nil, nil, "dead since " + n.Since.UTC().Format(time.DateTime), "dead"})
 	}
 	return table([]column.Field{
 		{Name: "node", Type: column.String}, {Name: "address", Type: column.String}, {Name: "here", Type: column.Bool},
 		{Name: "chunks", Type: column.Int}, {Name: "lacks", Type: column.Int}, {Name: "repair", Type: column.String},
+		{Name: "state", Type: column.String},
 	}, rows...), nil
 }
 

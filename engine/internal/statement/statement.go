@@ -465,7 +465,7 @@ func (s *statement) at(ref sql.Ref, err error) error {
 // underReplicated returns a warning if a new table has fewer replicas than it should have.
 func (s *statement) underReplicated(table string) []string {
 	want, live := s.Node.Replicas(), len(s.Node.Members())
-	if live >= want {
+	if live >= want || task.IsStarting(s.ctx) {
 		return nil
 	}
 	return []string{fmt.Sprintf("%s has copies on %s instead of %d: there are no more nodes", table, plan.Plural(int64(live), "node"), want)}

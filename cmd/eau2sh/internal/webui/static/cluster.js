@@ -14,8 +14,8 @@ let refusal = '';
 const badge = (kind, text) => html('span', { class: `badge ${kind}` }, text);
 /** @param {string} name @returns {(line: Line) => string} */
 const count = (name) => (line) => (line[name] === undefined ? '' : thousands(Number(line[name])));
-/** @param {Line} node */
-const isSilent = (node) => Boolean(node.repair?.startsWith('does not answer'));
+/** Older nodes have no column for the state. @param {Line} node */
+const isSilent = (node) => (node.state ? node.state === 'silent' : Boolean(node.repair?.startsWith('does not answer')));
 /** @param {Line} node */
 const isDown = (node) => node.chunks === undefined || isSilent(node);
 
