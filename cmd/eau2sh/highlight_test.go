@@ -3,6 +3,8 @@ package main
 import (
 	"strings"
 	"testing"
+
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 func TestHighlight(t *testing.T) {
@@ -15,6 +17,8 @@ func TestHighlight(t *testing.T) {
 		"/* ' */ 1 /* open":       "ccccccc n ccccccc",
 		"'日本\n語' as 語":            "ssssss kk  ",
 		"insert 'open":            "kkkkkk sssss",
+		`E'a\' b' or 1e+3`:        "ssssssss kk nnnn",
+		"{a:null} @ 1x":           "   kkkk    nn",
 		".once 'all' 1":           "             ",
 	} {
 		got := ""
@@ -33,7 +37,7 @@ func FuzzTokensAreAllOfTheText(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		var all strings.Builder
-		for _, token := range tokens(text) {
+		for _, token := range sqltext.Pieces(text) {
 			all.WriteString(token)
 		}
 		if all.String() != text || len(highlight(text)) != len([]rune(text)) {

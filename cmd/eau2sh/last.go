@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // traits is what the words of a statement with a result say about it. A view or a macro may hide
@@ -33,8 +34,8 @@ var (
 
 func traitsOf(st statement) traits {
 	t, previous := traits{listing: st.dot}, ""
-	for kind, word := range tokens(st.text) {
-		if kind != wordToken && word != "(" && word != "," {
+	for kind, word := range sqltext.Pieces(st.text) {
+		if kind != sqltext.Word && word != "(" && word != "," {
 			continue
 		}
 		word = strings.ToUpper(word)

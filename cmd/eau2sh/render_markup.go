@@ -4,8 +4,8 @@ import (
 	"html"
 	"strings"
 
-	"github.com/eau2db/eau2/cmd/eau2sh/internal/profile"
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // markdown writes a table in GitHub's Markdown.
@@ -174,7 +174,7 @@ func quoteName(name string) string {
 	if isPlainName(name) && !isKeyword(name) {
 		return name
 	}
-	return profile.Quote(string(appendValid(nil, name)))
+	return sqltext.QuoteName(string(appendValid(nil, name)))
 }
 
 // isPlainName reports whether a name needs no quotes, provided that it is not a keyword.

@@ -21,6 +21,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // ConnectOptions says how to connect. The zero value connects without TLS.
@@ -192,7 +193,7 @@ func (c *Client) Exec(ctx context.Context, text string, args ...any) (engine.Res
 
 // Drop removes a table. If there is none, errors.Is finds engine.ErrNoTable.
 func (c *Client) Drop(ctx context.Context, name string) error {
-	_, err := c.Exec(ctx, "DROP TABLE "+sql.QuoteName(name))
+	_, err := c.Exec(ctx, "DROP TABLE "+sqltext.QuoteName(name))
 	return err
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -145,7 +146,7 @@ func (c *Client) copyTo(ctx context.Context, st *sql.Copy, q query) (*statement.
 func columnList(columns []engine.LoadColumn, kinds map[string]engine.Kind, typed bool) string {
 	var list []string
 	for _, c := range columns {
-		column := sql.QuoteName(c.Name)
+		column := sqltext.QuoteName(c.Name)
 		if c.Typed || typed {
 			column += " " + cmp.Or(kinds[c.Name].String(), c.Type.String())
 		}
@@ -191,7 +192,7 @@ func loadText(name, path string, o engine.LoadOptions) (string, error) {
 	option(o.From > 0, "from=%d", o.From)
 	option(o.Len > 0, "len=%d", o.Len)
 	option(o.FromAll, "from_all=true")
-	text := "LOAD " + sql.QuoteString(path) + " INTO " + sql.QuoteName(name)
+	text := "LOAD " + sql.QuoteString(path) + " INTO " + sqltext.QuoteName(name)
 	if o.Columns != nil {
 		text += " (" + columnList(o.Columns, nil, false) + ")"
 	}

@@ -14,10 +14,10 @@ import (
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
-	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // newTable is a table that a client makes, or appends rows to. Blocks follow, each with rows as
@@ -41,7 +41,7 @@ func (c *Client) Create(ctx context.Context, name string, columns []engine.Colum
 
 // Append starts appending rows to a table on the node, as Engine.Append does on an Engine.
 func (c *Client) Append(ctx context.Context, name string) (*engine.TableWriter, error) {
-	rows, err := c.Query(ctx, "SELECT * FROM "+sql.QuoteName(name)+" LIMIT 0")
+	rows, err := c.Query(ctx, "SELECT * FROM "+sqltext.QuoteName(name)+" LIMIT 0")
 	if err != nil {
 		return nil, err
 	}

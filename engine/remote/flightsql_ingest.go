@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // DoPutCommandStatementIngest makes a table of the rows of a client, or appends them to the columns
@@ -41,14 +42,14 @@ func (f *flightSQL) DoPutCommandStatementIngest(ctx context.Context, in flightsq
 		}
 		names, types := make([]string, len(rows.Columns)), make([]collate.Type, len(rows.Columns))
 		for i, col := range rows.Columns {
-			names[i], types[i] = sql.QuoteName(col.Name), rows.Type(i)
+			names[i], types[i] = sqltext.QuoteName(col.Name), rows.Type(i)
 			if types[i] == collate.Unknown {
 				st.New.Add(col.Name, collate.Type{Storage: col.Type})
 			} else {
 				st.New.Add(col.Name, types[i])
 			}
 		}
-		text := "COPY " + sql.QuoteName(in.GetTable()) + " (" + strings.Join(names, ", ") + ") FROM STDIN"
+		text := "COPY " + sqltext.QuoteName(in.GetTable()) + " (" + strings.Join(names, ", ") + ") FROM STDIN"
 		if st.CopyStream, err = sql.Standard.ParseCopy(text, nil); err == nil {
 			st.Types = types
 			n, err = change(ctx, c, st, text, nil)

@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/server"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // The headers of a call that have the id of the transaction that it begins, or that it is part of.
@@ -98,16 +99,16 @@ func (f *flightSQL) EndTransaction(ctx context.Context, r flightsql.ActionEndTra
 // BeginSavepoint sets a savepoint. Its id is that of the transaction, a space, and a name.
 func (f *flightSQL) BeginSavepoint(ctx context.Context, r flightsql.ActionBeginSavepointRequest) ([]byte, error) {
 	id, name := string(r.GetTransactionId()), rand.Text()
-	return []byte(id + " " + name), f.control(ctx, id, sql.Savepoint+" "+sql.QuoteName(name))
+	return []byte(id + " " + name), f.control(ctx, id, sql.Savepoint+" "+sqltext.QuoteName(name))
 }
 
 // EndSavepoint releases a savepoint, or rolls back to it.
 func (f *flightSQL) EndSavepoint(ctx context.Context, r flightsql.ActionEndSavepointRequest) error {
 	switch id, name, _ := strings.Cut(string(r.GetSavepointId()), " "); r.GetAction() {
 	case flightsql.EndSavepointRelease:
-		return f.control(ctx, id, sql.Release+" "+sql.QuoteName(name))
+		return f.control(ctx, id, sql.Release+" "+sqltext.QuoteName(name))
 	case flightsql.EndSavepointRollback:
-		return f.control(ctx, id, sql.RollbackTo+" "+sql.QuoteName(name))
+		return f.control(ctx, id, sql.RollbackTo+" "+sqltext.QuoteName(name))
 	}
 	return errNoAction
 }

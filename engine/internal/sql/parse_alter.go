@@ -1,5 +1,7 @@
 package sql
 
+import "github.com/eau2db/eau2/internal/sqltext"
+
 // AlterTable is ALTER TABLE with anything but RENAME TO, or CREATE UNIQUE INDEX.
 type AlterTable struct {
 	Table    Ref
@@ -120,7 +122,7 @@ func (p *parser) alterColumn(table Ref, a *Alteration) (err error) {
 		if a.Type, err = p.columnType(); err != nil {
 			return err
 		}
-		from := QuoteName(a.Name.Name)
+		from := sqltext.QuoteName(a.Name.Name)
 		if p.accept("using") {
 			lo := p.i
 			for p.i < p.end && p.kind(p.i) != comma {
@@ -132,7 +134,7 @@ func (p *parser) alterColumn(table Ref, a *Alteration) (err error) {
 			a.Text = p.between(lo, p.i)
 			from = "(" + a.Text + ")"
 		}
-		st, err := p.parseRewritten("SELECT *, CAST(" + from + " AS " + a.Type.String() + "), " + from + " FROM " + QuoteName(table.Name))
+		st, err := p.parseRewritten("SELECT *, CAST(" + from + " AS " + a.Type.String() + "), " + from + " FROM " + sqltext.QuoteName(table.Name))
 		if err != nil {
 			return err
 		}

@@ -1,6 +1,10 @@
 package sql
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/eau2db/eau2/internal/sqltext"
+)
 
 // option is one of the options of a LOAD or COPY.
 type option struct {
@@ -68,7 +72,7 @@ func (s *tokens) columnList(lo int) string {
 		switch {
 		case s.kind(i) == colon, s.kind(i) == comma && i+1 == s.mate(lo):
 		case s.kind(i+1) == colon:
-			words = append(words, "`"+strings.ReplaceAll(s.value(i), "`", "``")+"`")
+			words = append(words, sqltext.QuoteName(s.value(i)))
 		case s.kind(i-1) == colon && s.isString(i):
 			words = append(words, s.value(i))
 		default:

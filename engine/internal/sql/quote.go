@@ -3,16 +3,15 @@ package sql
 import (
 	"strings"
 	"unicode/utf8"
-)
 
-// QuoteName returns a name in backticks, for SQL.
-func QuoteName(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
+	"github.com/eau2db/eau2/internal/sqltext"
+)
 
 // Name returns a name for SQL, in backticks if it needs them.
 func Name(name string) string {
 	for i := range len(name) {
 		if c := name[i]; c >= utf8.RuneSelf || !isWordByte(c) || i == 0 && isDigit(c) {
-			return QuoteName(name)
+			return sqltext.QuoteName(name)
 		}
 	}
 	return name

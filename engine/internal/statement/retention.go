@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/sqltext"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -99,7 +100,7 @@ func (c *Core) expireRows(ctx context.Context, name string) error {
 			return &Result{}, nil
 		}
 		s.text = fmt.Sprintf("DELETE FROM %s WHERE %s < NOW() - CAST(%s AS INTERVAL) AND TRY_CAST(%[2]s AS TIMESTAMP) IS NOT NULL",
-			sql.QuoteName(name), sql.QuoteName(schema.RetainBy), sql.QuoteString(schema.Retain))
+			sqltext.QuoteName(name), sqltext.QuoteName(schema.RetainBy), sql.QuoteString(schema.Retain))
 		st, err := sql.Parse(s.text)
 		if err != nil {
 			return nil, err

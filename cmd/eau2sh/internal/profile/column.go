@@ -88,6 +88,3 @@ func Shorten(text string, limit int) string {
 	}
 	return text[:limit] + "…"
 }
-
-// Quote returns a name as SQL, in any dialect.
-func Quote(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }

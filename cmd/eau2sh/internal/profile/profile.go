@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 // A profile lists topValues frequent values, or all values if there are up to allValues. Among more
@@ -80,7 +81,7 @@ func New(ctx context.Context, run Runner, source string, index int) (*Profiler, 
 		}
 		c := ColumnOf(rows, index)
 		p = &Profiler{run: run, role: c.Role, kind: rows.Kind(index), text: Formatter(c.Type)}
-		x := Quote(cmp.Or(c.Name, "x"))
+		x := sqltext.QuoteName(cmp.Or(c.Name, "x"))
 		p.fill = strings.NewReplacer("{x}", x,
 			"{from}", fmt.Sprintf("(SELECT %s AS %s FROM %s AS s (%s)) AS p", names[index], x, source, strings.Join(names, ", ")))
 		switch {

@@ -13,6 +13,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -102,7 +103,7 @@ func TestTheNameOfAColumnDoesNotMatter(t *testing.T) {
 	for _, expr := range []string{"n", "n % 3", "CONCAT('{x}', n % 20)", "DATE '2024-01-01' + n * 10"} {
 		want := fmt.Sprint(profileOf(t, e, series(expr, 100)))
 		for _, name := range []string{"n", "v", "m", "x", "p", "s", "c0", "bin", "{from}", "#", "%d", "a`b", "1"} {
-			if got := fmt.Sprint(profileOf(t, e, series(expr+" AS "+Quote(name), 100))); got != want {
+			if got := fmt.Sprint(profileOf(t, e, series(expr+" AS "+sqltext.QuoteName(name), 100))); got != want {
 				t.Errorf("%s as %s: %s", expr, name, got)
 			}
 		}

@@ -9,9 +9,9 @@ import (
 	"time"
 	"unicode/utf16"
 
-	"github.com/eau2db/eau2/cmd/eau2sh/internal/profile"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/internal/objstore"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 type nothing struct{}
@@ -61,7 +61,7 @@ func (s *Server) columns(ctx context.Context, in struct {
 	Count bool
 }) (any, error) {
 	out := map[string]any{}
-	err := s.run(ctx, "SELECT * FROM "+profile.Quote(in.Table)+" LIMIT 0", func(rows *engine.Rows) error {
+	err := s.run(ctx, "SELECT * FROM "+sqltext.QuoteName(in.Table)+" LIMIT 0", func(rows *engine.Rows) error {
 		out["columns"] = columnsOf(rows)
 		return nil
 	})
@@ -69,7 +69,7 @@ func (s *Server) columns(ctx context.Context, in struct {
 		ctx, cancel := context.WithTimeout(ctx, countTime)
 		defer cancel()
 		var n int64
-		if s.o.DB.QueryRow(ctx, "SELECT COUNT(*) FROM "+profile.Quote(in.Table)).Scan(&n) == nil {
+		if s.o.DB.QueryRow(ctx, "SELECT COUNT(*) FROM "+sqltext.QuoteName(in.Table)).Scan(&n) == nil {
 			out["rows"] = n
 		}
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/eau2db/eau2/cmd/eau2sh/internal/profile"
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -29,7 +30,7 @@ func (*fakeShell) Complete(before, _ string) (string, []Candidate) {
 }
 func (*fakeShell) Keywords() []string              { return nil }
 func (*fakeShell) Arguments(string) []any          { return nil }
-func (*fakeShell) QuoteName(name string) string    { return profile.Quote(name) }
+func (*fakeShell) QuoteName(name string) string    { return sqltext.QuoteName(name) }
 func (*fakeShell) Volatile(string) bool            { return false }
 func (*fakeShell) Advise(error) string             { return "" }
 func (*fakeShell) Progress(engine.Progress) string { return "running" }

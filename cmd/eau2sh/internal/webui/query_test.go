@@ -14,6 +14,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/eau2db/eau2/cmd/eau2sh/internal/profile"
+	"github.com/eau2db/eau2/internal/sqltext"
 )
 
 func TestValuesAreSentAsStrings(t *testing.T) {
@@ -129,7 +130,7 @@ func TestTablesFollowTheTransaction(t *testing.T) {
 		p.call("tables", nothing{}, &out)
 		return out
 	}
-	p.run("BEGIN; CREATE TABLE " + profile.Quote(name) + " (day DATE)")
+	p.run("BEGIN; CREATE TABLE " + sqltext.QuoteName(name) + " (day DATE)")
 	if got := list(); !got.Transaction || len(got.Tables) != 1 || got.Tables[0].Name != name {
 		t.Errorf("in the transaction: %+v", got)
 	}

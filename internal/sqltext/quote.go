@@ -1,0 +1,6 @@
+package sqltext
+
+import "strings"
+
+// QuoteName returns a name in backticks, for SQL in any dialect.
+func QuoteName(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
