@@ -25,7 +25,7 @@ type Change struct {
 	query     *Query // has the tokens, and no body
 	at        int    // the token of Table
 	alias     string // of the table, or its name
-	action    func(*binder) (*changedRows, error)
+	body      any    // *ast.Insert, *ast.Upsert, *ast.Update, *ast.Merge or *CopyStream
 	returning []*ast.Item
 	constant  bool // it is INSERT … VALUES
 }
@@ -36,6 +36,9 @@ func (c *Change) Properties() Properties {
 	return Properties{Kind: c.Kind, ReturnsRows: c.returning != nil, Retryable: c.Appends, RetryOnConflict: c.constant || !c.Appends}
 }
 
+// OnlyValues reports whether c is an INSERT … VALUES that reads no table and returns nothing.
+func (c *Change) OnlyValues() bool { return c.Appends && c.constant && c.returning == nil }
+
 // Target is the table of a Change.
 type Target struct {
 	collate.Schema
@@ -44,6 +47,12 @@ type Target struct {
 	Always   bool     // it refuses given values
 	Keys     []Key
 	Rows     plan.Table // the table, with the ids of its rows as a last column
+}
+
+// Key is a unique key of a Target.
+type Key struct {
+	Name    string
+	Columns []int
 }
 
 // For returns the query of c for a table. Bind returns its Changes.
@@ -80,7 +89,7 @@ type Changes struct {
 	Returned  []int
 }
 
-// changedRows is what the action of a Change binds to. Its expressions refer to from.
+// changedRows is what the body of a Change binds to. Its expressions refer to from.
 type changedRows struct {
 	from        *rel
 	values      []plan.Expr // by column of the table: the new value, or the old one if none is written
@@ -97,10 +106,25 @@ type changedRows struct {
 	tableFirst  bool  // in RETURNING, * and the names of its columns mean the table alone
 }
 
+// changeBody binds what a Change does to its rows. An upsert is bound as a MERGE.
+func (b *binder) changeBody() (*changedRows, error) {
+	switch body := b.change.body.(type) {
+	case *ast.Insert:
+		return b.insert(body)
+	case *ast.Upsert:
+		return b.upsert(body)
+	case *ast.Update:
+		return b.update(body)
+	case *ast.Merge:
+		return b.mergeInto(body)
+	}
+	return b.copyIn(b.change.body.(*CopyStream))
+}
+
 // bindChange binds the query of a Change, and sets b.changes.
 func (b *binder) bindChange() (*rel, error) {
 	b.losses = new(loss.Tally)
-	rows, err := b.change.action(b)
+	rows, err := b.changeBody()
 	if err != nil {
 		return nil, err
 	}

@@ -9,34 +9,34 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// source binds the rows that in inserts. of has the column of the table for each of their columns.
-func (in *insert) source(b *binder) (r *rel, of []int, err error) {
-	if in.byName {
-		b.wantByName(in.query)
-		if r, err = b.query(in.query, nil); err != nil {
+// insertSource binds the rows that in inserts. of has the column of the table for each of their columns.
+func (b *binder) insertSource(in *ast.Insert) (r *rel, of []int, err error) {
+	if in.ByName {
+		b.wantByName(in.Query)
+		if r, err = b.query(in.Query, nil); err != nil {
 			return nil, nil, err
 		}
 		if of, err = b.targetColumns(namesAt(b.change.at, r.cols)); err != nil {
 			return nil, nil, err
 		}
-		return r, of, in.checkIdentity(b, of)
+		return r, of, b.checkIdentity(in, of)
 	}
-	if of, err = b.targetColumns(in.columns); err != nil {
+	if of, err = b.targetColumns(in.Columns); err != nil {
 		return nil, nil, err
 	}
-	if err := in.checkIdentity(b, of); err != nil {
+	if err := b.checkIdentity(in, of); err != nil {
 		return nil, nil, err
 	}
 	switch {
-	case in.query != nil:
+	case in.Query != nil:
 		var cols []scopeCol
 		for _, col := range of {
 			cols = append(cols, scopeCol{t: b.target.Type(col)})
 		}
-		b.wantColumns(in.query, cols)
-		r, err = b.query(in.query, nil)
-	case in.rows != nil:
-		r, err = b.insertedRows(in.rows, of)
+		b.wantColumns(in.Query, cols)
+		r, err = b.query(in.Query, nil)
+	case in.Rows != nil:
+		r, err = b.insertedRows(in.Rows, of)
 	default:
 		of = nil
 		r, err = b.from(nil, nil)
@@ -54,20 +54,20 @@ func namesAt(at int, cols []scopeCol) []*ast.Name {
 }
 
 // checkIdentity returns an error if one of the columns of gets a value that it refuses.
-func (in *insert) checkIdentity(b *binder, of []int) error {
+func (b *binder) checkIdentity(in *ast.Insert, of []int) error {
 	i := slices.Index(of, b.target.Identity)
-	if i < 0 || !b.target.Always || in.overriding {
+	if i < 0 || !b.target.Always || in.Overriding {
 		return nil
 	}
-	given := func(r row) bool { return i >= len(r.exprs) || !b.isDefault(r.exprs[i]) }
-	if in.query != nil || slices.ContainsFunc(in.rows, given) {
+	given := func(r ast.InsertedRow) bool { return i >= len(r.Exprs) || !b.isDefault(r.Exprs[i]) }
+	if in.Query != nil || slices.ContainsFunc(in.Rows, given) {
 		return b.generatedAlways()
 	}
 	return nil
 }
 
-func (in *insert) bind(b *binder) (*changedRows, error) {
-	r, of, err := in.source(b)
+func (b *binder) insert(in *ast.Insert) (*changedRows, error) {
+	r, of, err := b.insertSource(in)
 	if err != nil {
 		return nil, err
 	}
@@ -80,7 +80,7 @@ func (in *insert) bind(b *binder) (*changedRows, error) {
 			x = &plan.Const{Value: column.Null(x.Type())}
 		}
 		values[of[i]] = x
-		if in.query != nil {
+		if in.Query != nil {
 			if values[of[i]], err = b.assignable(x, of[i], b.change.at); err != nil {
 				return nil, err
 			}
@@ -106,7 +106,7 @@ func (b *binder) addDefaults(values []plan.Expr) (err error) {
 
 // insertedRows computes the rows of VALUES, for the columns of of the table. They are plain text
 // and numbers, to which the writer of the table gives their meaning.
-func (b *binder) insertedRows(rows []row, of []int) (*rel, error) {
+func (b *binder) insertedRows(rows []ast.InsertedRow, of []int) (*rel, error) {
 	v, into := &plan.Values{Rows: make([][]column.Value, len(rows))}, collate.Schema{}
 	for _, col := range of {
 		into.Add(b.target.Columns[col].Name, b.target.Type(col))
@@ -118,13 +118,13 @@ func (b *binder) insertedRows(rows []row, of []int) (*rel, error) {
 		}
 		var err error
 		v.Rows[i] = make([]column.Value, len(of))
-		if r.exprs == nil {
-			err = b.row(v.Rows[i], r.at, into)
-		} else if len(r.exprs) != len(of) {
-			err = b.errorf(r.at, "", "a row has %s, for %s", count(len(r.exprs), "value"), count(len(of), "column"))
+		if r.Exprs == nil {
+			err = b.row(v.Rows[i], r.At, into)
+		} else if len(r.Exprs) != len(of) {
+			err = b.errorf(r.At, "", "a row has %s, for %s", count(len(r.Exprs), "value"), count(len(of), "column"))
 		}
-		for k := 0; k < len(r.exprs) && err == nil; k++ {
-			v.Rows[i][k], err = b.insertedValue(r.exprs[k], of[k])
+		for k := 0; k < len(r.Exprs) && err == nil; k++ {
+			v.Rows[i][k], err = b.insertedValue(r.Exprs[k], of[k])
 		}
 		if err != nil {
 			return nil, err
@@ -143,4 +143,28 @@ func (b *binder) insertedValue(e ast.Expr, col int) (column.Value, error) {
 		return column.Value{}, b.errorf(start(e), "write INSERT INTO t SELECT …", "VALUES cannot have a subquery")
 	}
 	return b.computed(x, col, start(e))
+}
+
+// copyIn binds st.Into. As in PostgreSQL, an identity column takes given values.
+func (b *binder) copyIn(st *CopyStream) (*changedRows, error) {
+	of, err := b.targetColumns(st.columns)
+	sent, values := &plan.Values{}, make([]plan.Expr, len(b.target.Columns))
+	for i := 0; i < len(of) && err == nil; i++ {
+		f := b.target.Columns[of[i]]
+		t := collate.Type{Storage: f.Type}
+		if st.Types != nil {
+			t = st.Types[i]
+		}
+		sent.Add(f.Name, t)
+		values[of[i]] = plan.NewColumn(i, f.Name, t)
+		if t == collate.Unknown {
+			values[of[i]] = &plan.Const{Value: column.Null(f.Type)}
+		} else if st.Types != nil {
+			values[of[i]], err = b.assignable(values[of[i]], of[i], b.change.at)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &changedRows{from: relOf(sent), values: values}, b.addDefaults(values)
 }

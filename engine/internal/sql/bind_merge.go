@@ -10,24 +10,24 @@ import (
 
 // action is a bound branch.
 type action struct {
-	when   matching
+	when   ast.Matching
 	cond   plan.Expr   // may be nil
 	values []plan.Expr // of the row that it writes, or nil
 	acts   bool        // it is not DO NOTHING
 }
 
-func (m *merge) bind(b *binder) (*changedRows, error) {
-	source, err := b.from(m.source, nil)
+func (b *binder) mergeInto(m *ast.Merge) (*changedRows, error) {
+	source, err := b.from(m.Source, nil)
 	if err != nil {
 		return nil, err
 	}
 	if (&scope{cols: source.cols}).hasTable(b.change.alias) {
-		return nil, b.errorf(start(m.source), "give one of them another name: "+b.change.alias+" AS x", "the table and the source are both called %s", b.change.alias)
+		return nil, b.errorf(start(m.Source), "give one of them another name: "+b.change.alias+" AS x", "the table and the source are both called %s", b.change.alias)
 	}
 	target, width := b.targetRows(), len(b.target.Columns)
 	r := &rel{cols: slices.Concat(target.cols, source.cols)}
 	j := &plan.Join{Left: target.node, Right: source.node}
-	keys, err := m.condition(b, j, target, source)
+	keys, err := b.mergeCondition(m, j, target, source)
 	if err != nil {
 		return nil, err
 	}
@@ -36,17 +36,17 @@ func (m *merge) bind(b *binder) (*changedRows, error) {
 	}
 	var actions []action
 	unchanged := slices.Repeat([]bool{true}, width)
-	for _, w := range m.branches {
-		if slices.ContainsFunc(actions, func(a action) bool { return a.when == w.when && a.cond == nil }) {
-			return nil, b.errorf(w.at, "", "no row reaches this WHEN, because an earlier one has no condition")
+	for _, w := range m.Branches {
+		if slices.ContainsFunc(actions, func(a action) bool { return a.when == w.When && a.cond == nil }) {
+			return nil, b.errorf(w.At, "", "no row reaches this WHEN, because an earlier one has no condition")
 		}
-		if w.wholeRow {
+		if w.WholeRow {
 			if w, err = b.withSourceColumns(*w, r.cols, source, keys); err != nil {
 				return nil, err
 			}
 		}
 		cols := r.cols
-		if w.when == onlySource {
+		if w.When == ast.OnlySource {
 			cols = slices.Concat(target.cols, source.cols)
 		}
 		a, same, err := b.branch(w, cols)
@@ -64,18 +64,18 @@ func (m *merge) bind(b *binder) (*changedRows, error) {
 	}
 	rows.unchanged = unchanged
 	// With these forms, the source has the names of the table's columns as a rule.
-	rows.tableFirst = m.using != nil || slices.ContainsFunc(m.branches, func(w *branch) bool { return w.wholeRow })
+	rows.tableFirst = m.Using != nil || slices.ContainsFunc(m.Branches, func(w *ast.Branch) bool { return w.WholeRow })
 	return rows, nil
 }
 
-// condition binds ON or USING as the condition of j, and returns the columns of USING.
-func (m *merge) condition(b *binder, j *plan.Join, target, source *rel) (keys []pair, err error) {
+// mergeCondition binds ON or USING as the condition of j, and returns the columns of USING.
+func (b *binder) mergeCondition(m *ast.Merge, j *plan.Join, target, source *rel) (keys []pair, err error) {
 	both := &rel{node: j, cols: slices.Concat(target.cols, source.cols)}
-	if m.using == nil {
-		j.On, err = b.cond(m.on, &scope{cols: both.cols, clause: "ON"})
+	if m.Using == nil {
+		j.On, err = b.cond(m.On, &scope{cols: both.cols, clause: "ON"})
 		return nil, err
 	}
-	if keys, err = b.pairs(target, source, &ast.Join{Using: m.using}, m.using[0].Lo); err != nil {
+	if keys, err = b.pairs(target, source, &ast.Join{Using: m.Using}, m.Using[0].Lo); err != nil {
 		return nil, err
 	}
 	return keys, b.merge(both, j, keys, false)
@@ -83,22 +83,22 @@ func (m *merge) condition(b *binder, j *plan.Join, target, source *rel) (keys []
 
 // branch binds w. cols are those of the table, its ids, and those of the source, of which w sees
 // the sides that its rows have. unchanged is as for assignAll, or nil.
-func (b *binder) branch(w *branch, cols []scopeCol) (a action, unchanged []bool, err error) {
+func (b *binder) branch(w *ast.Branch, cols []scopeCol) (a action, unchanged []bool, err error) {
 	width, sc := len(b.target.Columns), &scope{cols: slices.Clone(cols), clause: b.change.Kind}
 	for i := range sc.cols {
-		if w.when == onlySource && i < width || w.when == onlyTarget && i > width {
+		if w.When == ast.OnlySource && i < width || w.When == ast.OnlyTarget && i > width {
 			sc.cols[i].table, sc.cols[i].hidden = "", true
 		}
 	}
-	a = (action{when: w.when, acts: w.deletes || w.set != nil || w.insert != nil})
-	if w.cond != nil {
-		a.cond, err = b.cond(w.cond, sc)
+	a = (action{when: w.When, acts: w.Deletes || w.Set != nil || w.Insert != nil})
+	if w.Cond != nil {
+		a.cond, err = b.cond(w.Cond, sc)
 	}
 	switch {
 	case err != nil:
-	case w.set != nil:
-		a.values, unchanged, err = b.assignAll(w.set, columnsOf(cols, 0, width), sc)
-	case w.insert != nil:
+	case w.Set != nil:
+		a.values, unchanged, err = b.assignAll(w.Set, columnsOf(cols, 0, width), sc)
+	case w.Insert != nil:
 		a.values, err = b.insertedRow(w, sc)
 	}
 	return a, unchanged, err
@@ -113,14 +113,14 @@ func columnsOf(cols []scopeCol, first, n int) (all []plan.Expr) {
 }
 
 // insertedRow returns the values of the row that w inserts.
-func (b *binder) insertedRow(w *branch, sc *scope) ([]plan.Expr, error) {
-	given, values := w.insert.values, make([]plan.Expr, len(b.target.Columns))
-	of, err := b.targetColumns(w.insert.columns)
+func (b *binder) insertedRow(w *ast.Branch, sc *scope) ([]plan.Expr, error) {
+	given, values := w.Insert.Values, make([]plan.Expr, len(b.target.Columns))
+	of, err := b.targetColumns(w.Insert.Columns)
 	if err == nil && given != nil && len(given) != len(of) {
 		err = b.errorf(start(given[0]), "", "a row has %s, for %s", count(len(given), "value"), count(len(of), "column"))
 	}
 	for i := 0; i < len(given) && err == nil; i++ {
-		if of[i] == b.target.Identity && b.target.Always && !w.overriding && !b.isDefault(given[i]) {
+		if of[i] == b.target.Identity && b.target.Always && !w.Overriding && !b.isDefault(given[i]) {
 			return nil, b.generatedAlways()
 		}
 		values[of[i]], err = b.assigned(given[i], of[i], sc)
@@ -142,7 +142,7 @@ func (b *binder) merged(j *plan.Join, cols []scopeCol, actions []action) *change
 		number := nothing
 		if a.acts {
 			number = &plan.Const{Value: column.IntValue(int64(i))}
-			j.KeepRight, j.KeepLeft = j.KeepRight || a.when == onlySource, j.KeepLeft || a.when == onlyTarget
+			j.KeepRight, j.KeepLeft = j.KeepRight || a.when == ast.OnlySource, j.KeepLeft || a.when == ast.OnlyTarget
 		}
 		if c := &choices[a.when]; c.last == nil && a.cond != nil {
 			c.last = nothing
@@ -150,18 +150,18 @@ func (b *binder) merged(j *plan.Join, cols []scopeCol, actions []action) *change
 		choices[a.when].prepend(a.cond, number)
 	}
 	rows, chosen := &changedRows{id: columnOf(cols, width), onlyDeletes: true}, choice{}
-	chosen.prepend(nil, choices[matched].expr(column.Int))
+	chosen.prepend(nil, choices[ast.Matched].expr(column.Int))
 	if j.KeepRight {
-		chosen.prepend(&plan.IsNull{X: rows.id}, choices[onlySource].expr(column.Int))
+		chosen.prepend(&plan.IsNull{X: rows.id}, choices[ast.OnlySource].expr(column.Int))
 	}
 	if j.KeepLeft {
 		j.Right = withColumn(j.Right, yes)
-		chosen.prepend(&plan.IsNull{X: plan.ColumnsOf(j)[len(cols)]}, choices[onlyTarget].expr(column.Int))
+		chosen.prepend(&plan.IsNull{X: plan.ColumnsOf(j)[len(cols)]}, choices[ast.OnlyTarget].expr(column.Int))
 	}
 	n := withColumn(j.Narrowed(), chosen.expr(column.Int))
 	number := plan.ColumnsOf(n)[len(n.Exprs)-1]
 	rows.from = (&rel{node: n, cols: cols})
-	if choices[matched].last == nil || slices.ContainsFunc(actions, func(a action) bool { return !a.acts || a.cond != nil }) {
+	if choices[ast.Matched].last == nil || slices.ContainsFunc(actions, func(a action) bool { return !a.acts || a.cond != nil }) {
 		rows.from.node = &plan.Filter{Input: n, Cond: &plan.IsNull{X: number, Negate: true}}
 	}
 

@@ -6,47 +6,48 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
 
 // withSourceColumns returns w with an assignment for each column of the source. cols are those of
 // the table, its ids, and those of the source. keys are the columns of USING.
-func (b *binder) withSourceColumns(w branch, cols []scopeCol, source *rel, keys []pair) (*branch, error) {
+func (b *binder) withSourceColumns(w ast.Branch, cols []scopeCol, source *rel, keys []pair) (*ast.Branch, error) {
 	width := len(b.target.Columns)
 	var given []scopeCol
 	for _, i := range source.starIndexes() {
 		given = append(given, source.cols[i])
 	}
-	names := namesAt(w.at, given)
-	if !w.byName {
+	names := namesAt(w.At, given)
+	if !w.ByName {
 		if len(given) != width {
-			return nil, b.errorf(w.at, "write INSERT BY NAME or UPDATE BY NAME, for which the source can have fewer columns",
+			return nil, b.errorf(w.At, "write INSERT BY NAME or UPDATE BY NAME, for which the source can have fewer columns",
 				"the source has %s, for %s of %s", count(len(given), "column"), count(width, "column"), b.change.Table.Name)
 		}
 		b.warnOfOtherOrder(given, cols[:width])
-		names = namesAt(w.at, cols[:width])
+		names = namesAt(w.At, cols[:width])
 	}
 	of, err := b.targetColumns(names)
 	if err != nil {
 		return nil, err
 	}
-	a := &assignments{}
+	a := &ast.Assignments{}
 	for k, i := range source.starIndexes() {
 		i += width + 1
 		isKey := func(p pair) bool { return p.left == of[k] && p.right == i }
-		if w.set != nil && of[k] == b.target.Identity && slices.ContainsFunc(keys, isKey) {
+		if w.Set != nil && of[k] == b.target.Identity && slices.ContainsFunc(keys, isKey) {
 			continue // it has that value already, and may refuse to be set
 		}
 		var x plan.Expr = columnOf(cols, i)
 		if cols[i].null {
 			x = &plan.Const{Value: column.Null(x.Type())}
 		}
-		a.columns = append(a.columns, names[k])
-		a.values = append(a.values, &bound{names[k].Span, x})
+		a.Columns = append(a.Columns, names[k])
+		a.Values = append(a.Values, &bound{names[k].Span, x})
 	}
-	if w.set != nil {
-		w.set = a
+	if w.Set != nil {
+		w.Set = a
 	} else {
-		w.insert = a
+		w.Insert = a
 	}
 	return &w, nil
 }

@@ -4,16 +4,17 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
 
 // assignAll returns the values of a row after SET, and which of them are those of old.
-func (b *binder) assignAll(a *assignments, old []plan.Expr, sc *scope) (values []plan.Expr, unchanged []bool, err error) {
-	of, err := b.targetColumns(a.columns)
+func (b *binder) assignAll(a *ast.Assignments, old []plan.Expr, sc *scope) (values []plan.Expr, unchanged []bool, err error) {
+	of, err := b.targetColumns(a.Columns)
 	values, unchanged = slices.Clone(old), slices.Repeat([]bool{true}, len(old))
 	for i := 0; i < len(of) && err == nil; i++ {
-		col, e := of[i], a.values[i]
+		col, e := of[i], a.Values[i]
 		if col == b.target.Identity && (b.target.Always || b.isDefault(e)) {
-			return nil, nil, b.errorf(start(e), "", "the identity column %s gets its value when a row is inserted", a.columns[i].Name)
+			return nil, nil, b.errorf(start(e), "", "the identity column %s gets its value when a row is inserted", a.Columns[i].Name)
 		}
 		unchanged[col] = false
 		values[col], err = b.assigned(e, col, sc)
@@ -21,28 +22,28 @@ func (b *binder) assignAll(a *assignments, old []plan.Expr, sc *scope) (values [
 	return values, unchanged, err
 }
 
-func (u *update) bind(b *binder) (_ *changedRows, err error) {
+func (b *binder) update(u *ast.Update) (_ *changedRows, err error) {
 	r, width := b.targetRows(), len(b.target.Columns)
-	rows := &changedRows{id: columnOf(r.cols, width), onlyDeletes: u.set == nil, repeats: u.set == nil && u.join != nil}
-	if u.join == nil {
+	rows := &changedRows{id: columnOf(r.cols, width), onlyDeletes: u.Set == nil, repeats: u.Set == nil && u.Join != nil}
+	if u.Join == nil {
 		r.cols = r.cols[:width] // so that messages name columns without their table
 	} else {
-		join := *u.join
+		join := *u.Join
 		join.Left = boundFrom{rel: r}
 		if r, err = b.join(&join, nil); err != nil {
 			return nil, err
 		}
 		rows.others = r.star[width:]
 	}
-	if u.where != nil {
-		cond, err := b.cond(u.where, &scope{cols: r.cols, clause: "WHERE"})
+	if u.Where != nil {
+		cond, err := b.cond(u.Where, &scope{cols: r.cols, clause: "WHERE"})
 		if err != nil {
 			return nil, err
 		}
 		r.node = &plan.Filter{Input: r.node, Cond: cond}
 	}
 	var keys []plan.SortKey
-	for _, k := range u.order {
+	for _, k := range u.Order {
 		x, err := b.expr(k.X, &scope{cols: r.cols, clause: "ORDER BY"})
 		if err != nil {
 			return nil, err
@@ -56,15 +57,15 @@ func (u *update) bind(b *binder) (_ *changedRows, err error) {
 	if keys != nil {
 		r.node = &plan.Sort{Input: r.node, Keys: keys, Limit: -1}
 	}
-	if r.node, err = b.limit(r.node, u.limit, nil); err != nil {
+	if r.node, err = b.limit(r.node, u.Limit, nil); err != nil {
 		return nil, err
 	}
 	for i := range width {
 		rows.values = append(rows.values, columnOf(r.cols, i))
 	}
 	rows.from = r
-	if u.set != nil {
-		rows.values, rows.unchanged, err = b.assignAll(u.set, rows.values, &scope{cols: r.cols, clause: "SET"})
+	if u.Set != nil {
+		rows.values, rows.unchanged, err = b.assignAll(u.Set, rows.values, &scope{cols: r.cols, clause: "SET"})
 	}
 	return rows, err
 }

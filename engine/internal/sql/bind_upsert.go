@@ -6,19 +6,20 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// keys returns the indexes of the keys of the table that u regards. values are those of a new row.
-func (u *upsert) keys(b *binder, values []plan.Expr) ([]int, error) {
-	named, err := b.targetColumns(u.columns)
+// conflictKeys returns the indexes of the keys of the table that u regards. values are those of a new row.
+func (b *binder) conflictKeys(u *ast.Upsert, values []plan.Expr) ([]int, error) {
+	named, err := b.targetColumns(u.Columns)
 	if err != nil {
 		return nil, err
 	}
 	var all, given []int
 	for i, k := range b.target.Keys {
 		same := func(o int) bool { return sameColumns(k.Columns, b.target.Keys[o].Columns) }
-		if u.columns != nil && !sameColumns(k.Columns, named) || u.constraint != nil && !strings.EqualFold(u.constraint.Name, k.Name) || slices.ContainsFunc(all, same) {
+		if u.Columns != nil && !sameColumns(k.Columns, named) || u.Constraint != nil && !strings.EqualFold(u.Constraint.Name, k.Name) || slices.ContainsFunc(all, same) {
 			continue
 		}
 		all = append(all, i)
@@ -28,50 +29,50 @@ func (u *upsert) keys(b *binder, values []plan.Expr) ([]int, error) {
 	}
 	table, what, columns := Name(b.change.Table.Name), "", "column, …"
 	switch {
-	case len(given) > 1 && (u.replaces || u.update.set != nil):
-		return nil, b.errorf(u.at, "name one: INSERT INTO … ON CONFLICT (column, …) DO UPDATE SET …", "%s has several keys", table)
+	case len(given) > 1 && (u.Replaces || u.Update.Set != nil):
+		return nil, b.errorf(u.At, "name one: INSERT INTO … ON CONFLICT (column, …) DO UPDATE SET …", "%s has several keys", table)
 	case given != nil:
 		return given, nil
 	case all != nil: // no row can conflict
 		return all[:1], nil
-	case u.constraint != nil:
-		what = " called " + u.constraint.Name
-	case u.columns != nil:
-		columns = b.tokens.between(u.columns[0].Lo, u.columns[len(u.columns)-1].Hi+1)
+	case u.Constraint != nil:
+		what = " called " + u.Constraint.Name
+	case u.Columns != nil:
+		columns = b.tokens.between(u.Columns[0].Lo, u.Columns[len(u.Columns)-1].Hi+1)
 		what = " (" + columns + ")"
 	}
-	return nil, b.errorf(u.at, "ALTER TABLE "+table+" ADD UNIQUE ("+columns+") declares one, and MERGE needs none", "%s has no key%s", table, what)
+	return nil, b.errorf(u.At, "ALTER TABLE "+table+" ADD UNIQUE ("+columns+") declares one, and MERGE needs none", "%s has no key%s", table, what)
 }
 
 func sameColumns(a, b []int) bool {
 	return len(a) == len(b) && !slices.ContainsFunc(a, func(col int) bool { return !slices.Contains(b, col) })
 }
 
-func (u *upsert) bind(b *binder) (*changedRows, error) {
-	given, err := u.insert.bind(b)
+func (b *binder) upsert(u *ast.Upsert) (*changedRows, error) {
+	given, err := b.insert(u.Insert)
 	if err != nil {
 		return nil, err
 	}
-	regarded, err := u.keys(b, given.values)
+	regarded, err := b.conflictKeys(u, given.values)
 	if err != nil {
 		return nil, err
 	}
 	keys, guaranteed := make([]plan.UniqueKey, len(regarded)), make([]bool, len(b.target.Keys))
 	for i, k := range regarded {
 		if keys[i], err = plan.NewUniqueKey(b.targetRows().node, b.target.Keys[k].Columns); err != nil {
-			return nil, b.callError(u.at, err)
+			return nil, b.callError(u.At, err)
 		}
 		// The plan does not see the values that the writer generates or respells.
 		guaranteed[k] = !slices.ContainsFunc(b.target.Keys[k].Columns, func(col int) bool {
 			return col == b.target.Identity || plan.TypeOf(given.values[col]) != b.target.Type(col)
 		})
 	}
-	if u.update.set == nil && !u.replaces {
+	if u.Update.Set == nil && !u.Replaces {
 		rows := b.unlessConflict(given, keys)
 		rows.guaranteed = guaranteed
 		return rows, nil
 	}
-	rows, keepsKey, err := u.updating(b, given, keys[0], b.target.Keys[regarded[0]].Columns)
+	rows, keepsKey, err := b.updateOnConflict(u, given, keys[0], b.target.Keys[regarded[0]].Columns)
 	if err == nil && keepsKey {
 		rows.guaranteed = guaranteed
 	}
@@ -100,9 +101,9 @@ func (b *binder) unlessConflict(given *changedRows, keys []plan.UniqueKey) *chan
 	return rows
 }
 
-// updating returns the changes of an upsert that updates or replaces the rows with the same key,
+// updateOnConflict returns the changes of an upsert that updates or replaces the rows with the same key,
 // which has the columns keyCols. keepsKey says that it leaves these as they are.
-func (u *upsert) updating(b *binder, given *changedRows, key plan.UniqueKey, keyCols []int) (_ *changedRows, keepsKey bool, err error) {
+func (b *binder) updateOnConflict(u *ast.Upsert, given *changedRows, key plan.UniqueKey, keyCols []int) (_ *changedRows, keepsKey bool, err error) {
 	old, width := b.targetRows(), len(b.target.Columns)
 	source, written := b.excluded(given)
 	first, cols := len(old.cols), old.cols
@@ -113,12 +114,12 @@ func (u *upsert) updating(b *binder, given *changedRows, key plan.UniqueKey, key
 		}
 		cols = append(cols, c)
 	}
-	update, _, err := b.branch(&u.update, cols)
+	update, _, err := b.branch(&u.Update, cols)
 	if err != nil {
 		return nil, false, err
 	}
 	update.acts = true
-	if u.replaces {
+	if u.Replaces {
 		source, update.values = key.OneEach(source, true), columnsOf(cols, first, width)
 	}
 	several := plan.MaxRows(source) > 1
@@ -126,7 +127,7 @@ func (u *upsert) updating(b *binder, given *changedRows, key plan.UniqueKey, key
 	if ordered {
 		source = plan.Numbered(source)
 	}
-	j, insert := key.Join(plan.Inner, old.node, source), action{when: onlySource, acts: true}
+	j, insert := key.Join(plan.Inner, old.node, source), action{when: ast.OnlySource, acts: true}
 	joined, generated, keepsKey := plan.ColumnsOf(j), b.target.Identity >= 0 && plan.IsAlwaysNull(given.values[b.target.Identity]), true
 	for col, x := range update.values {
 		insert.values = append(insert.values, joined[first+written[col]])
@@ -134,7 +135,7 @@ func (u *upsert) updating(b *binder, given *changedRows, key plan.UniqueKey, key
 		case plan.Equal(x, joined[first+col]) && col == b.target.Identity: // no value is generated for a match
 			update.values[col], _ = plan.NewCall("COALESCE", x, own)
 		case generated && slices.Contains(plan.ColumnsIn(plan.Or(x, update.cond)), first+b.target.Identity):
-			return nil, false, b.errorf(u.at, "", "excluded.%s has no value, because it is generated only for rows that are inserted", b.target.Columns[b.target.Identity].Name)
+			return nil, false, b.errorf(u.At, "", "excluded.%s has no value, because it is generated only for rows that are inserted", b.target.Columns[b.target.Identity].Name)
 		case plan.Equal(x, joined[first+col]):
 			update.values[col] = insert.values[col]
 		case !plan.Equal(x, own) && slices.Contains(keyCols, col):
@@ -142,7 +143,7 @@ func (u *upsert) updating(b *binder, given *changedRows, key plan.UniqueKey, key
 		}
 	}
 	rows := b.merged(j, cols, []action{update, insert})
-	for i := 0; i < len(keyCols) && several && !u.replaces; i++ {
+	for i := 0; i < len(keyCols) && several && !u.Replaces; i++ {
 		rows.insertedKey = append(rows.insertedKey, onlyIf(&plan.IsNull{X: rows.id}, columnOf(cols, first+keyCols[i])))
 	}
 	if ordered {

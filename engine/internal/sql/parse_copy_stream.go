@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	"github.com/eau2db/eau2/internal/collate"
 )
@@ -66,7 +64,7 @@ func (p *queryParser) copyStream() *CopyStream {
 			list = p.between(at+2, p.i-1)
 		}
 		if p.accept("from") {
-			st.Into = &Change{Kind: "COPY", Verb: "copied", Table: table, Appends: true, query: &Query{tokens: p.tokens, hi: p.end}, at: at, alias: table.Name, action: st.bind}
+			st.Into = &Change{Kind: "COPY", Verb: "copied", Table: table, Appends: true, query: &Query{tokens: p.tokens, hi: p.end}, at: at, alias: table.Name, body: st}
 		} else {
 			st.Query = "SELECT " + list + " FROM " + p.between(lo, at+1)
 		}
@@ -199,30 +197,3 @@ func (p *parser) copyStreamOption(st *CopyStream, o option) (err error) {
 	}
 	return err
 }
-
-// bind is the action of st.Into. As in PostgreSQL, an identity column takes given values.
-func (st *CopyStream) bind(b *binder) (*changedRows, error) {
-	of, err := b.targetColumns(st.columns)
-	sent, values := &plan.Values{}, make([]plan.Expr, len(b.target.Columns))
-	for i := 0; i < len(of) && err == nil; i++ {
-		f := b.target.Columns[of[i]]
-		t := collate.Type{Storage: f.Type}
-		if st.Types != nil {
-			t = st.Types[i]
-		}
-		sent.Add(f.Name, t)
-		values[of[i]] = plan.NewColumn(i, f.Name, t)
-		if t == collate.Unknown {
-			values[of[i]] = &plan.Const{Value: column.Null(f.Type)}
-		} else if st.Types != nil {
-			values[of[i]], err = b.assignable(values[of[i]], of[i], b.change.at)
-		}
-	}
-	if err != nil {
-		return nil, err
-	}
-	return &changedRows{from: relOf(sent), values: values}, b.addDefaults(values)
-}
-
-// OnlyValues reports whether c is an INSERT … VALUES that reads no table and returns nothing.
-func (c *Change) OnlyValues() bool { return c.Appends && c.constant && c.returning == nil }

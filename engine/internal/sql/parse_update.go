@@ -76,53 +76,38 @@ func (p *queryParser) require(word, usage string) {
 	}
 }
 
-// update is an UPDATE, or without set a DELETE.
-type update struct {
-	set   *assignments
-	join  *ast.Join // with the tables of FROM or USING on its right side, or nil
-	where ast.Expr
-	order []*ast.Key
-	limit *ast.Limit
-}
-
 func (p *queryParser) delete(c *Change) {
 	p.require("FROM", deleteUsage)
 	p.target(c, deleteUsage)
 	c.Verb, c.All = "deleted", p.i == p.end
-	c.action = p.matches(&update{}, "using").bind
+	c.body = p.matches(&ast.Update{}, "using")
 }
 
 func (p *queryParser) update(c *Change) {
 	p.target(c, updateUsage)
-	c.Verb, c.action = "updated", p.matches(&update{set: p.assignments(updateUsage)}, "from").bind
+	c.Verb, c.body = "updated", p.matches(&ast.Update{Set: p.assignments(updateUsage)}, "from")
 }
 
 // matches reads the clauses that choose the rows of u. The word from precedes other tables.
-func (p *queryParser) matches(u *update, from string) *update {
+func (p *queryParser) matches(u *ast.Update, from string) *ast.Update {
 	if p.accept(from) {
-		u.join = p.newJoin(nil)
-		u.join.Right = p.from()
+		u.Join = p.newJoin(nil)
+		u.Join.Right = p.from()
 	}
 	if p.accept("where") {
-		p.expr(&u.where)
+		p.expr(&u.Where)
 	}
 	at := p.i
-	u.order, u.limit = p.orderBy(), p.limit()
-	if p.i > at && u.join != nil {
+	u.Order, u.Limit = p.orderBy(), p.limit()
+	if p.i > at && u.Join != nil {
 		p.fail(at, "", "ORDER BY and LIMIT are not allowed with other tables")
 	}
 	return u
 }
 
-// assignments is the clause SET: columns, and the value of each.
-type assignments struct {
-	columns []*ast.Name
-	values  []ast.Expr
-}
-
 // assignments reads SET a = x, (b, c) = (y, z), ….
-func (p *queryParser) assignments(usage string) *assignments {
-	a := &assignments{}
+func (p *queryParser) assignments(usage string) *ast.Assignments {
+	a := &ast.Assignments{}
 	p.require("SET", usage)
 	p.each(func() {
 		names := p.columnNames()
@@ -130,22 +115,22 @@ func (p *queryParser) assignments(usage string) *assignments {
 		if !several {
 			names = []*ast.Name{p.qualified()}
 		}
-		a.columns = append(a.columns, names...)
+		a.Columns = append(a.Columns, names...)
 		if !p.isOp(p.i, "=") {
 			p.check(p.expected("=", usage))
 		}
 		p.i++
 		if !several {
-			p.appendExpr(&a.values)
+			p.appendExpr(&a.Values)
 			return
 		}
 		p.accept("row")
 		at := p.i
 		if !p.isQuery(at, true) && p.acceptKind(open) {
-			p.exprs(&a.values)
+			p.exprs(&a.Values)
 			p.expectKind(closed)
 		}
-		if len(a.values) != len(a.columns) {
+		if len(a.Values) != len(a.Columns) {
 			p.fail(at, "", "expected %s in parentheses", count(len(names), "value"))
 		}
 	})
