@@ -170,7 +170,11 @@ func comparePlan(t *testing.T, seed int64, query string, ordered bool, plain pla
 		return 0 // for example an overflow, which the optimised plan may avoid
 	}
 	folded := plan.Optimize(plan.FoldConstants(plain, eval.Constant))
-	for name, n := range map[string]plan.Node{"Optimize": plan.Optimize(plain), "Fold and Optimize": folded, "Optimize twice": plan.Optimize(folded)} {
+	plans := map[string]plan.Node{"Optimize": plan.Optimize(plain), "Fold and Optimize": folded, "Optimize twice": plan.Optimize(folded)}
+	rules := plan.RuleNames()
+	skipped := rules[seed%int64(len(rules))] // no rule may need another one to be right
+	plans["Optimize without "+skipped] = plan.OptimizeWithout(plain, nil, skipped)
+	for name, n := range plans {
 		got, err := run(n)
 		if err != nil {
 			t.Fatalf("seed %d, %s: %s\n%v\n%s", seed, name, query, err, plan.Format(n))

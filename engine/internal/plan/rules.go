@@ -7,20 +7,70 @@ package plan
 func Optimize(n Node) Node { return OptimizeWith(n, nil) }
 
 // OptimizeWith is Optimize with better estimates from s, which reads some data.
-func OptimizeWith(n Node, s Sampler) Node {
+func OptimizeWith(n Node, s Sampler) Node { return OptimizeWithout(n, s, "") }
+
+// OptimizeWithout is OptimizeWith without the rule of a name, for tests that look for the rule at
+// fault. Subqueries that remain in expressions get all rules.
+func OptimizeWithout(n Node, s Sampler, skipped string) Node {
 	e := newEstimator(s)
-	n = UseScales(UseLeaves(Transform(optimizeSubqueries(n), dropSkips)))
-	n = SimplifyAll(n)
-	n = Transform(PushFilters(n), e.windowToJoin)
-	n = e.order(n)
-	n = RoundOnce(MergeProjects(n))
-	n = e.aggregateEagerly(n)
-	n = PushLimits(ReduceAggregates(n))
-	n = DropEmpty(PruneChunks(n))
-	n = PruneColumns(n)
-	n = MergeProjects(n)
-	n = BreakTies(e.chooseBuildSides(AnswerFromStats(n)))
-	return Unshare(Transform(n, dropNullKeys)) // last, because BreakTies must see the columns in the keys
+	for _, r := range rules {
+		if r.name != skipped {
+			n = r.apply(e, n)
+		}
+	}
+	return n
+}
+
+// rule is a step of the optimizer.
+type rule struct {
+	name  string
+	apply func(*estimator, Node) Node
+}
+
+// rules has the steps of the optimizer, in their order. init sets it, because the first one refers
+// to Optimize.
+var rules []rule
+
+func init() {
+	plain := func(f func(Node) Node) func(*estimator, Node) Node {
+		return func(_ *estimator, n Node) Node { return f(n) }
+	}
+	everywhere := func(f func(Node) Node) func(*estimator, Node) Node {
+		return func(_ *estimator, n Node) Node { return Transform(n, f) }
+	}
+	rules = []rule{
+		{"optimize subqueries", plain(optimizeSubqueries)},
+		{"drop skips", everywhere(dropSkips)},
+		{"use leaves", plain(UseLeaves)},
+		{"use scales", plain(UseScales)},
+		{"simplify", plain(SimplifyAll)},
+		{"push filters", plain(PushFilters)},
+		{"window to join", func(e *estimator, n Node) Node { return Transform(n, e.windowToJoin) }},
+		{"order joins", (*estimator).order},
+		{"merge projects", plain(MergeProjects)},
+		{"round once", plain(RoundOnce)},
+		{"aggregate eagerly", (*estimator).aggregateEagerly},
+		{"reduce aggregates", plain(ReduceAggregates)},
+		{"push limits", plain(PushLimits)},
+		{"prune chunks", plain(PruneChunks)},
+		{"drop empty", plain(DropEmpty)},
+		{"prune columns", plain(PruneColumns)},
+		{"merge pruned projects", plain(MergeProjects)},
+		{"answer from statistics", plain(AnswerFromStats)},
+		{"choose build sides", (*estimator).chooseBuildSides},
+		{"break ties", plain(BreakTies)},
+		{"drop null keys", everywhere(dropNullKeys)}, // after BreakTies, which must see the columns in the keys
+		{"unshare", plain(Unshare)},
+	}
+}
+
+// RuleNames returns the names of the rules, in the order in which they run.
+func RuleNames() []string {
+	names := make([]string, len(rules))
+	for i, r := range rules {
+		names[i] = r.name
+	}
+	return names
 }
 
 func optimizeSubqueries(n Node) Node {
