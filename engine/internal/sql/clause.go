@@ -27,6 +27,7 @@ const (
 	inUnnest
 	inValues
 	inSet
+	inInsert
 	inMerge
 	inDefault
 	inMacroDefault
@@ -55,6 +56,7 @@ var clauseNames = [...]string{
 	inUnnest:       "UNNEST",
 	inValues:       "VALUES",
 	inSet:          "SET",
+	inInsert:       "INSERT",
 	inMerge:        "MERGE",
 	inDefault:      "DEFAULT",
 	inMacroDefault: "a default",
