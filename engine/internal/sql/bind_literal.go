@@ -138,7 +138,7 @@ func (b *binder) dateLiteral(i int, kind, s string) (column.Value, error) {
 	if example == "" {
 		example = "2020-12-31 23:59:59"
 	}
-	return column.Value{}, b.codedErrorf(sqlstate.InvalidTextRepresentation, i, "the form is "+kind+" '"+example+"'", "'%s' is not a %s", s, kind)
+	return column.Value{}, b.codedErrorf(sqlstate.InvalidDatetimeFormat, i, "the form is "+kind+" '"+example+"'", "'%s' is not a %s", s, kind)
 }
 
 // warn adds a warning, but only once.

@@ -316,7 +316,7 @@ func (d *definition) checkValues(col int, at sql.Ref) error {
 		return d.codedErrorf(sqlstate.Of(err), at, e.Hint, "DEFAULT %s: %s", c.Default, e.Reason())
 	}
 	if _, ok := times.Parse(v.Str, times.OrdersOf(v.Str)); v.Valid && (t.Of.IsTime() && !ok || !t.Has(v.Str)) {
-		return d.errorf(at, "", "DEFAULT %s is not clearly a value of the type %s", c.Default, t)
+		return d.codedErrorf(sqlstate.InvalidTextRepresentation, at, "", "DEFAULT %s is not clearly a value of the type %s", c.Default, t)
 	}
 	return err
 }
