@@ -131,6 +131,14 @@ func (n *Node) confirm(ctx context.Context, s *stored, copies int) (nodes int, e
 	return nodes, fmt.Errorf("%w: a node was lost or cut off before it had stored its part", ErrUnavailable)
 }
 
+// liveReplicas returns on how many members all chunks of s are safe, even if ctx has ended.
+func (n *Node) liveReplicas(ctx context.Context, s *stored) int {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), rollbackTimeout)
+	defer cancel()
+	nodes, _ := n.durableReplicas(ctx, s, staying(n.Members())) // one that does not answer does not count
+	return nodes
+}
+
 // mayStillCommit reports whether the entry of a prepared table may still come. Only the coordinator
 // of its load can say that it will not. While that node does not answer, and is not permanently
 // lost, the table is retained.

@@ -84,10 +84,15 @@ func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copi
 	if err == nil {
 		copies, err = n.confirm(ctx, s, copies)
 	}
+	_, here := n.entry(e.ID)
+	if here && !final && e.Of != "" && err != nil { // queries may have read the rows, so they stay if they can
+		copies = n.liveReplicas(ctx, s)
+		final = copies > 0
+	}
 	var few error
-	if _, here := n.entry(e.ID); here && final {
-		// The old entries are gone here, so the new one cannot be taken back. Other nodes have the
-		// old rows until they hear of it, and keep their parts of the new table.
+	if here && final {
+		// The entry is not taken back: the old ones may be gone here. Other nodes have the old rows
+		// until they hear of it, and keep their parts of the new table.
 		few, err, ctx = err, nil, context.WithoutCancel(ctx)
 		if w.replacement != nil {
 			w.replacement.made = e.ID

@@ -314,3 +314,17 @@ func TestAHeldTableOutlivesItsRetention(t *testing.T) {
 		}
 	})
 }
+
+// Queries may read the rows of a segment as soon as it is announced.
+func TestAnAnnouncedAppendIsNotTakenBack(t *testing.T) {
+	m, nets := startFlawed(t, false)
+	var reports []UnderReplication
+	m.nodes[0].OnUnderReplication(func(_ context.Context, r UnderReplication) { reports = append(reports, r) })
+	nets[0].unheard.Store(true)
+	appendNumbers(t, t.Context(), m.nodes[0], 3, 4)
+	if len(reports) != 1 || reports[0].Copies != 1 {
+		t.Errorf("the warnings are %v", reports)
+	}
+	must(t, m.nodes[1].merge(m.nodes[0].entries()))
+	m.wantNumbers(0, 1, 2, 3)
+}
