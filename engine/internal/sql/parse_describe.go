@@ -62,6 +62,7 @@ var options = map[string]config.Option{
 // withOption returns e with the option for a word, if there is one, as its cause.
 func withOption(e *Error, word string) *Error {
 	if o, ok := options[strings.ToLower(word)]; ok {
+		e.Code = sqlstate.Of(e) // the former cause may have had it
 		e.Err = o
 	}
 	return e
