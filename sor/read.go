@@ -54,7 +54,7 @@ func (in *Input) Read(ctx context.Context, o Options, emit func(Chunk) error) (r
 	err = rd.read(ctx)
 	if err == nil && o.Schema == nil && rd.schema.First {
 		var again bool
-		if again, err = rd.spansLines(ctx, rd.report.causedProblems()...); again {
+		if again, err = rd.spansLines(ctx, rd.causedProblems()...); again {
 			err = ErrWider
 		}
 	}
@@ -153,6 +153,8 @@ type reader struct {
 	sample     *sample
 	fieldCount fieldCount
 	spread     bool // JSON objects span lines, as only a pass over all lines shows
+
+	causes map[int64]error // of the malformed lines of JSON in the report, by their offsets
 
 	totals footer // of a stream, it is known at the end
 	end    int64  // see Schema.End
@@ -390,7 +392,8 @@ func (rd *reader) rows(ctx context.Context) error {
 	if rd.o.part > 0 {
 		chunk = int64(rd.o.part)
 	}
-	state := &runningTotal{report: rd.report}
+	rd.causes = map[int64]error{}
+	state := &runningTotal{report: rd.report, causes: rd.causes}
 	if rd.o.From == 0 {
 		state.lines = rd.layout.Lines
 	}
@@ -431,7 +434,7 @@ func (rd *reader) rows(ctx context.Context) error {
 // checkSoR returns an error if the whole input has only malformed rows.
 func (rd *reader) checkSoR() error {
 	if r := rd.report; r.Rows == 0 && r.Malformed > 0 && rd.o.From == 0 && rd.o.Len == 0 {
-		return rd.in.explain(rd.layout.noGoodRow(r.Malformed, r.causedProblems()[0]))
+		return rd.in.explain(rd.layout.noGoodRow(r.Malformed, rd.causedProblems()[0]))
 	}
 	return nil
 }

@@ -69,8 +69,6 @@ type Report struct {
 	// Types has the logical types that a kind alone does not describe, or that older nodes do not
 	// know, by the position of the column: decimals, amounts and the shapes of nested values.
 	Types map[int]string `json:",omitempty"`
-
-	causes map[int64]error // of the malformed lines of JSON among Problems, by their offsets
 }
 
 // SetType notes the logical type of a column.
@@ -129,13 +127,13 @@ type causedProblem struct {
 	cause error
 }
 
-// causedProblems returns the Problems with their causes, as far as they are known.
-func (r *Report) causedProblems() []causedProblem {
-	all := make([]causedProblem, len(r.Problems))
-	for i, p := range r.Problems {
+// causedProblems returns the problems of the report with their causes, as far as they are known.
+func (rd *reader) causedProblems() []causedProblem {
+	all := make([]causedProblem, len(rd.report.Problems))
+	for i, p := range rd.report.Problems {
 		all[i].Problem = p
 		if p.Column == "" {
-			all[i].cause = r.causes[p.Offset]
+			all[i].cause = rd.causes[p.Offset]
 		}
 	}
 	return all
@@ -253,17 +251,16 @@ type runningTotal struct {
 	lines  int64 // line breaks so far
 	chunks int
 	shapes collate.Kinds // of the nested columns so far
+
+	causes map[int64]error // that of the reader, or nil
 }
 
 // add adds the next part. If a problem ends the read, add returns it as an error.
 func (s *runningTotal) add(t *tally) error {
 	r := s.report
-	if len(t.causes) > 0 && len(r.Problems) < maxProblems {
-		if r.causes == nil {
-			r.causes = map[int64]error{}
-		}
+	if s.causes != nil && len(r.Problems) < maxProblems {
 		for _, p := range t.causes {
-			r.causes[p.Offset] = p.cause
+			s.causes[p.Offset] = p.cause
 		}
 	}
 	for _, p := range t.problems {
