@@ -25,9 +25,9 @@ const (
 )
 
 // chart draws bars or lines. The first column labels the rows, and the columns of numbers after it
-// are drawn. A single column of numbers is drawn over the numbers of its rows. A time, a name and a
-// number give a line for each name. Without such columns, a map of numbers in the last column, as
-// HISTOGRAM returns it, gives a bar for each key.
+// are drawn. A single column of numbers is drawn over the numbers of its rows. A time or year, a name
+// and a number give a line for each name, or bars that are labelled with both. Without such columns,
+// a map of numbers in the last column, as HISTOGRAM returns it, gives a bar for each key.
 type chart struct {
 	kind    string // "bar", "line", or "" to choose
 	width   int
@@ -48,6 +48,7 @@ type chart struct {
 	cut    string // barsCut, if there were more than height
 
 	placed, counted axis // over the labels as numbers or times, and over the numbers of the rows
+	unnamed         axis // like placed, but with one line for all names
 }
 
 // axis has the lines of a chart over one kind of x.
@@ -81,7 +82,7 @@ func (c *chart) choose(kind func(i int) engine.Kind) {
 		switch {
 		case i == 0 && (len(c.columns) > 1 || !number):
 			c.label, c.numeric = 0, number
-		case i == 1 && len(c.columns) == 3 && column.Type == engine.String && kind(1) != engine.Amount && c.columns[0].Type == engine.String:
+		case i == 1 && c.hasNames(kind):
 			c.by = 1
 			if kind(1).IsTime() && !kind(0).IsTime() {
 				c.label, c.by, c.numeric = 1, 0, false
@@ -92,6 +93,14 @@ func (c *chart) choose(kind func(i int) engine.Kind) {
 		}
 	}
 	c.series = make([][]float64, len(c.indexes))
+}
+
+// hasNames reports whether the first two of three columns both label the rows.
+func (c *chart) hasNames(kind func(i int) engine.Kind) bool {
+	if len(c.columns) != 3 || c.columns[1].Type != engine.String || kind(1) == engine.Amount {
+		return false
+	}
+	return c.columns[0].Type == engine.String || !kind(1).IsTime()
 }
 
 func (c *chart) row(b []byte, r result) []byte {
@@ -109,6 +118,7 @@ func (c *chart) row(b []byte, r result) []byte {
 		label, x = r.Value(c.label).String(), c.place(r)
 	}
 	c.placed.step(x, label)
+	c.unnamed.step(x, label)
 	c.counted.step(float64(c.rows), label)
 	for i, index := range c.indexes {
 		y := profile.Number(r.Value(index))
@@ -117,13 +127,14 @@ func (c *chart) row(b []byte, r result) []byte {
 			c.placed.at(i, c.names[i]).add(x, y)
 		} else if !math.IsNaN(x) {
 			c.placed.addTo(r.Value(c.by).String(), x, y)
+			c.unnamed.at(i, c.names[i]).add(x, y)
 		}
 		if c.rows <= chartRows {
 			c.series[i] = append(c.series[i], y)
 		}
 	}
 	if c.rows <= chartRows {
-		if c.by >= 0 && !math.IsNaN(x) {
+		if c.by >= 0 {
 			label += " " + r.Value(c.by).String()
 		}
 		c.labels = append(c.labels, fit(label, c.width))
@@ -160,7 +171,7 @@ func (c *chart) addEntries(r result) {
 	}
 }
 
-// place returns the label of a row as a number, a time or a month in seconds, or else NaN.
+// place returns the label of a row as a number; as a time, month or year in seconds; or else NaN.
 func (c *chart) place(r result) float64 {
 	v := r.Value(c.label)
 	if c.numeric {
@@ -168,9 +179,13 @@ func (c *chart) place(r result) float64 {
 	}
 	t, err := r.Time(c.label)
 	if err != nil {
-		if t, err = time.Parse("2006-01", v.Str); err != nil {
-			return math.NaN()
-		}
+		t, err = time.Parse("2006-01", v.Str)
+	}
+	if err != nil && c.by >= 0 {
+		t, err = time.Parse("2006", v.Str)
+	}
+	if err != nil {
+		return math.NaN()
 	}
 	return float64(t.Unix()) + float64(t.Nanosecond())/1e9
 }
@@ -215,6 +230,9 @@ func (a *axis) addTo(name string, x, y float64) {
 	a.at(i, name).add(x, y)
 }
 
+// namesRepeat reports whether a name that has a line occurs in several rows.
+func (a *axis) namesRepeat() bool { return a.rows-a.others > int64(len(a.traces)) }
+
 func (c *chart) end(b []byte) []byte {
 	if c.rows == 0 {
 		c.choose(func(int) engine.Kind { return engine.NoKind })
@@ -226,6 +244,8 @@ func (c *chart) end(b []byte) []byte {
 		return append(b, "(nothing to draw: no rows)\n"...)
 	case c.kind == "line" && !c.numeric && 2*c.placed.rows <= c.rows:
 		return c.drawLine(b, &c.counted)
+	case c.kind == "line" && c.numeric && c.placed.others > 0 && !c.placed.namesRepeat():
+		return c.drawLine(b, &c.unnamed) // a line for each name would be a point
 	case c.kind == "line" || c.kind == "" && c.isLine():
 		return c.drawLine(b, &c.placed)
 	}
@@ -249,15 +269,21 @@ func (c *chart) end(b []byte) []byte {
 func (c *chart) leftOut() (hidden []string, cut string) { return nil, c.cut }
 
 // isLine reports whether the rows are points of lines: lineRows ascending numbers, as many times
-// that are not ranked by their values, or names that occur at several times.
+// that are not ranked by their values, or names that occur at several times or years.
 func (c *chart) isLine() bool {
 	a := &c.placed
 	switch {
+	case c.numeric && c.by >= 0:
+		ascending := c.rows >= lineRows && a.up == c.rows-1
+		// Each name has at most one row a year only if there are no more rows than such pairs.
+		pairs := (a.x.most - a.x.least + 1) * float64(len(a.traces))
+		yearly := c.columns[0].Type == engine.Int && float64(a.rows-a.others) <= pairs
+		return a.namesRepeat() && (ascending || yearly)
 	case c.numeric || c.label < 0:
 		return c.rows >= lineRows && a.up == c.rows-1
 	case 2*a.rows <= c.rows || a.up+a.down == 0:
 		return false
-	case c.by >= 0 && a.rows-a.others > int64(len(a.traces)):
+	case c.by >= 0 && a.namesRepeat():
 		return true
 	}
 	ranking := slices.IsSorted(c.series[0]) || slices.IsSortedFunc(c.series[0], func(x, y float64) int { return cmp.Compare(y, x) })

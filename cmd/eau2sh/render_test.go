@@ -276,6 +276,42 @@ func TestCharts(t *testing.T) {
 	golden(t, "modes/chart.txt", b.String())
 }
 
+func TestChartKeepsTheNamesOfRows(t *testing.T) {
+	rowsOf := func(first string, n int, x func(i int) engine.Value, name func(i int) string) *list {
+		r := newList(first, "name STRING", "n INT")
+		for i := range n {
+			r.add(x(i), stringOf(name(i)), intOf(int64(i+1)))
+		}
+		return r
+	}
+	year := func(i int) engine.Value { return intOf(int64(2020 + i/2)) }
+	id := func(i int) engine.Value { return intOf(int64(i)) }
+	city := func(i int) string { return []string{"Bonn", "Köln"}[i%2] }
+	unique := func(i int) string { return fmt.Sprint("name", i) }
+	lines := []string{"* Bonn\n", "+ Köln\n", "  2020 ", " 2022\n"}
+	for _, c := range []struct {
+		name, mode string
+		rows       *list
+		want       []string
+	}{
+		{"years", "chart", rowsOf("year INT", 6, year, city), lines},
+		{"years as text", "chart", rowsOf("year STRING", 6, func(i int) engine.Value { return stringOf(year(i).String()) }, city), lines},
+		{"bars of years", "chart bar", rowsOf("year INT", 6, year, city), []string{"2020 Bonn #", "2022 Köln #"}},
+		{"one year", "chart", rowsOf("year INT", 2, year, city), []string{"2020 Bonn #", "2020 Köln #"}},
+		{"several rows of a name in a year", "chart", rowsOf("year INT", 6, year, func(int) string { return "Bonn" }), []string{"2022 Bonn #"}},
+		{"two names", "chart", rowsOf("kind STRING", 2, func(int) engine.Value { return stringOf("city") }, city), []string{"city Köln #"}},
+		{"names that do not repeat", "chart", rowsOf("id INT", 30, id, unique), []string{"29 name29 #"}},
+		{"one line through them", "chart line", rowsOf("id INT", 30, id, unique), []string{"30 |", " 29\n"}},
+	} {
+		got := render(c.mode, renderOptions{width: 40, plain: true}, c.rows)
+		for _, want := range c.want {
+			if !strings.Contains(got, want) {
+				t.Errorf("%s: the chart lacks %q:\n%s", c.name, want, got)
+			}
+		}
+	}
+}
+
 func TestChartKeepsABoundedNumberOfRows(t *testing.T) {
 	got := render("chart bar", renderOptions{width: 40}, chartSample(chartRows+5, func(i int) engine.Value { return intOf(1) }))
 	if !strings.HasSuffix(got, "(without 5 rows after the first 10,000)\n") {
