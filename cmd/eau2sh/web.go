@@ -30,6 +30,7 @@ func (sh *shell) serveWeb(ctx context.Context, o options) (err error) {
 		DB: s.db, Conn: s.Conn, Shell: &webShell{sh: sh, views: o.opensViews(), readOnly: o.engine.ReadOnly}, Port: o.webPort,
 		Title: o.webTitle(), Cluster: o.node.addr != "", Dialect: sh.dialect, Timeout: sh.settings.timeout,
 		TempDir:  o.engine.TempDir,
+		Queries:  queriesPath(sh.env.getenv),
 		NextLink: func(link string) { fmt.Fprintf(sh.env.stdout, "For another tab: %s\n", link) },
 	})
 	if err == nil {
@@ -44,6 +45,17 @@ func (sh *shell) serveWeb(ctx context.Context, o options) (err error) {
 		sh.report(err)
 	}
 	return err
+}
+
+// queriesPath returns the directory for the queries of the page's tabs, or "" if there is none.
+func queriesPath(getenv func(string) string) string {
+	if path := getenv("EAU2_QUERIES"); path != "" {
+		return path
+	}
+	if home := cmp.Or(getenv("HOME"), getenv("USERPROFILE")); home != "" {
+		return filepath.Join(home, ".eau2_queries")
+	}
+	return ""
 }
 
 // opensViews reports whether Parquet and Arrow files become views, so that the page shows their
@@ -171,7 +183,7 @@ func (w *webShell) ChooseChart(rows *engine.Rows) (row func(), choice func() web
 		case len(c.indexes) == 0:
 		case c.isLine():
 			choice.Kind = "line"
-		case c.numeric && c.rows >= lineRows:
+		case c.numeric && c.rows >= lineRows && (c.by < 0 || c.placed.namesRepeat()):
 			choice.Kind = "scatter"
 		}
 		return choice

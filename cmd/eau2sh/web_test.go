@@ -110,6 +110,8 @@ func TestThePageSharesTheRulesOfTheShell(t *testing.T) {
 		"SELECT product, SUM(units) FROM sales GROUP BY 1":      `"kind":"bar","x":0,"by":-1,"y":[1]`,
 		"SELECT n, n * n, -n FROM numbers ORDER BY 1":           `"kind":"line","x":0,"by":-1,"y":[1,2]`,
 		"SELECT 'a', '$5'::AMOUNT, '$7'::AMOUNT":                `"kind":"bar","x":0,"by":-1,"y":[1,2]`,
+		"SELECT 2020 + n // 3, 'k' || n % 3, n FROM numbers":    `"kind":"line","x":0,"by":1,"y":[2]`,
+		"SELECT n, 'k' || n, n FROM numbers":                    `"kind":"bar","x":0,"by":1,"y":[2]`,
 		"SELECT n % 7, n FROM numbers":                          `"kind":"scatter","x":0,"by":-1,"y":[1]`,
 		"SELECT 'a', DATE '2024-01-01' + n, n + 0 FROM numbers": `"kind":"line","x":1,"by":0,"y":[2]`,
 	} {

@@ -3,11 +3,12 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { open, start, visit } from './tab.js';
 
 const sales = { 'sales.csv': `day,region,units,price\n${Array.from({ length: 90 }, (_, i) =>
@@ -50,6 +51,7 @@ test('a link fills the editor, but never runs it', async (t) => {
   assert.equal(await page.inputValue('#sql'), 'DROP TABLE sales');
   await page.goto(link.replace(/#.*/, '#sql=DELETE+FROM+sales'));
   await see('#colours', 'DELETE FROM sales');
+  assert.equal(await page.locator('[role=tab]').count(), 2, 'a link replaces no draft');
   await run('SELECT COUNT(*) FROM sales');
   assert.deepEqual(await texts(firstRow), ['90']);
 });
@@ -124,6 +126,147 @@ test('the editor colours, completes, and marks the place of an error', async (t)
   assert.match(await page.inputValue('#sql'), /SELECT 2$/);
 });
 
+test('Ctrl-Enter runs the statement at the cursor, and with Shift all of them', async (t) => {
+  const { page, see, texts, press, idle } = await open(t, ['-e', 'CREATE TABLE t (s STRING)']);
+  const count = "SELECT COUNT(*), ';' FROM t";
+  await page.fill('#sql', `INSERT INTO t VALUES ('😀;'); -- one; row\n${count};`);
+  await press('Control+Enter');
+  await idle();
+  assert.deepEqual(await texts(firstRow), ['0', ';']);
+  assert.equal((await texts('#colours .ran')).join(''), count);
+  await press('Control+Home', 'End', 'Control+Enter');
+  await see('#tables', '1 row');
+  await idle();
+  await press('Control+Shift+Enter');
+  await idle();
+  assert.deepEqual(await texts(firstRow), ['2', ';']);
+  assert.deepEqual(await texts('#colours .ran'), []);
+});
+
+test('a sort and a filter are of all rows, and profiles, charts and downloads follow them', async (t) => {
+  const { page, see, run, texts, press, idle } = await open(t);
+  const header = '#grid [role=columnheader] b';
+  const text = "it's \\ 5%";
+  await run(`SELECT IF(n > 10001, E'it''s \\\\ 5%', 'other') AS "a\`b", n AS "a\`b" FROM generate_series(1, 10004) AS g (n)`);
+  await page.dblclick(`${header} >> nth=1`);
+  await see('[aria-sort=descending]', 'a`b');
+  await idle();
+  assert.deepEqual(await texts(firstRow), [text, '10004']);
+  assert.deepEqual(await texts(header), ['a`b', 'a`b']);
+
+  await press('Alt+4');
+  await page.keyboard.type("'S \\ 5%\n");
+  await see('#count', '3 rows · filtered');
+  await idle();
+  await page.click('#grid .to-profile >> nth=1');
+  await see('#profile', /rows3\D/);
+  await page.click('#show-chart');
+  assert.equal(await page.locator('#chart-area rect').count(), 3);
+  await page.click('#show-download');
+  const [download] = await Promise.all([page.waitForEvent('download'), page.click('#download [value=csv]')]);
+  assert.equal(readFileSync(await download.path(), 'utf8'), `a\`b,a\`b\n${text},10004\n${text},10003\n${text},10002\n`);
+  await idle();
+
+  await page.click('#show-grid');
+  await page.fill('#filter-text', '');
+  await see('#count', 'there are more');
+  await idle();
+  assert.ok(await page.isHidden('#profile'), 'it was of other rows');
+  await page.selectOption('#filter-column', 'a`b (column 2)');
+  await page.selectOption('#filter-operator', '<');
+  await page.fill('#filter-text', 'ten');
+  await press('Enter');
+  await see('#messages .error', 'not a number');
+  await page.fill('#filter-text', '10');
+  await press('Enter');
+  await see('#count', '9 rows');
+  await idle();
+  assert.deepEqual(await texts(firstRow), ['other', '9']);
+  await press('Alt+3', 'Space');
+  await idle();
+  assert.deepEqual(await texts(firstRow), ['other', '1'], 'the third sort gives the order of the query');
+  await run('SELECT 1');
+  assert.equal(await page.inputValue('#filter-text'), '');
+});
+
+test('a sort runs no change again', async (t) => {
+  const { page, see, run, texts } = await open(t, ['-e', 'CREATE TABLE t (n INT)']);
+  await run('INSERT INTO t VALUES (1) RETURNING n');
+  assert.ok(await page.isHidden('#filter'));
+  await page.click('#grid [role=columnheader] b');
+  await see('#messages', 'Only the result of a SELECT can be sorted');
+  await run('INSERT INTO t VALUES (2); SELECT COUNT(*) FROM t');
+  await page.click('#grid [role=columnheader] b');
+  await see('[aria-sort=ascending]', 'COUNT');
+  assert.deepEqual(await texts(firstRow), ['2']);
+});
+
+test('named queries and drafts survive a restart on another port', { timeout: 180_000 }, async (t) => {
+  const { page, see, press, shell } = await open(t, ['sales.csv'], sales);
+  await page.fill('#sql', 'DELETE FROM sales');
+  await page.dblclick('[role=tab]');
+  await page.keyboard.type('<b>tidy</b>\n');
+  await press('Alt+t');
+  await page.fill('#sql', 'SELECT 1');
+  await see('#saved', /^Saved$/);
+  await page.click('#add-query');
+  await page.fill('#sql', 'a draft');
+  await page.goto('about:blank'); // before the draft's own save is due
+  const queries = join(shell.dir, '.eau2_queries');
+  while (readdirSync(queries).filter((name) => /^[-\da-f]+\.json$/.test(name)).length < 3) await setImmediate(null, { signal: t.signal });
+  await shell.kill();
+
+  const next = await visit(t, await start(t, ['--web', 'sales.csv'], sales, { EAU2_QUERIES: queries }).word());
+  await next.see('#count', '90 rows');
+  assert.deepEqual(await next.texts('[role=tab]'), ['<b>tidy</b>', 'Query 1', 'Query 2']);
+  assert.equal(await next.page.inputValue('#sql'), 'a draft');
+  await next.page.click('#delete-query');
+  await next.page.click('#confirm-delete');
+  await next.see('#colours', 'SELECT 1');
+  await next.page.reload();
+  await next.see('[role=tab]', 'tidy');
+  await next.page.press('[role=tab][aria-selected=true]', 'ArrowLeft');
+  assert.equal(await next.page.inputValue('#sql'), 'DELETE FROM sales');
+  assert.deepEqual(await next.texts('[role=tab]'), ['<b>tidy</b>', 'Query 1']);
+});
+
+test('two windows that change the same query keep both versions', async (t) => {
+  const first = await open(t);
+  /** @param {Pick<typeof first, 'page' | 'see'>} tab @param {string} sql */
+  const write = async ({ page, see }, sql) => {
+    await page.fill('#sql', sql);
+    await see('#saved', /^Saved$/);
+  };
+  await write(first, 'SELECT 0');
+  const second = await visit(t, await first.shell.word());
+  assert.equal(await second.page.inputValue('#sql'), 'SELECT 0');
+  await write(second, 'SELECT 2');
+  await write(first, 'SELECT 1');
+  await first.page.evaluate(() => dispatchEvent(new Event('focus')));
+  await first.see('[role=tab]', 'Query 1 (2)');
+  assert.equal(await first.page.inputValue('#sql'), 'SELECT 1');
+  await first.page.click('[role=tab][aria-selected=false]');
+  assert.equal(await first.page.inputValue('#sql'), 'SELECT 2');
+
+  await first.page.click('#delete-query');
+  await first.page.click('#confirm-delete');
+  await first.see('#colours', 'SELECT 1');
+  await second.page.evaluate(() => dispatchEvent(new Event('focus')));
+  await second.see('[role=tab]', 'Query 1 (2)');
+  assert.equal(await second.page.inputValue('#sql'), 'SELECT 2', 'a window keeps the query that it shows');
+});
+
+test('a chart of year, label and number keeps the label', async (t) => {
+  const { page, run, texts } = await open(t);
+  await run("VALUES (2020, 'Bonn', 1), (2020, 'Köln', 4), (2021, 'Bonn', 2), (2021, 'Köln', 3)");
+  await page.click('#show-chart');
+  assert.deepEqual(await texts('#chart-legend span'), ['Bonn', 'Köln']);
+  assert.equal(await page.locator('#chart-area .line').count(), 2);
+  assert.deepEqual((await texts('#chart-area text')).filter((text) => text.startsWith('202')), ['2020', '2021']);
+  await run("VALUES (2020, 'Bonn', 1), (2021, 'Köln', 4)");
+  assert.deepEqual(await texts('#chart-area text.label'), ['2020 Bonn', '2021 Köln']);
+});
+
 test('the grid draws only what is visible, and says that there is more', async (t) => {
   const { page, see, run, press } = await open(t);
   await run(`SELECT ${Array.from({ length: 60 }, (_, c) => `n * 100 + ${c} AS c${c}`)} FROM generate_series(1, 10001) AS g (n)`);
@@ -156,7 +299,7 @@ test('a profile closes when it is out of date', async (t) => {
   assert.ok(await page.isVisible('#profile'), 'a query changes no table');
   await run('DELETE FROM sales WHERE units > 50; SELECT units FROM sales');
   assert.ok(await page.isHidden('#profile'));
-  await page.click('#grid [role=columnheader]');
+  await page.click('#grid .to-profile');
   await see('#profile', 'rows51');
   await run('SELECT 1');
   assert.ok(await page.isHidden('#profile'));
@@ -176,7 +319,7 @@ test('profiles and charts with the keyboard alone', async (t) => {
   assert.ok(await page.isHidden('#profile'));
 
   await run('SELECT region, SUM(units) AS units FROM sales GROUP BY 1 ORDER BY 2');
-  await press('Tab', 'Tab', 'Tab', 'Tab', 'Enter');
+  await press('Tab', 'Tab', 'Tab', 'Tab', 'Tab', 'Enter');
   await see('#chart-area', 'north');
   assert.deepEqual(await texts('#chart-area text.label'), ['north', 'south', 'east']);
   const widths = await page.locator('#chart-area rect').evaluateAll((bars) => bars.map((bar) => Number(bar.getAttribute('width'))));
@@ -281,11 +424,13 @@ test('a narrow, dark window', async (t) => {
 });
 
 test('the page says when eau2sh has ended', async (t) => {
-  const { see, begin, shell } = await open(t, ['-e', makeBig]);
+  const { page, see, begin, shell } = await open(t, ['-e', makeBig]);
   await begin(endless);
   await see('#status', 'rows');
   await shell.kill();
   await see('#messages .error', 'eau2sh does not answer');
+  await page.fill('#sql', 'SELECT 1');
+  await see('#saved', 'Not saved: eau2sh does not answer');
 });
 
 test('a cluster is shown live, and its queries can be killed', async (t) => {

@@ -25,11 +25,12 @@ after(async () => {
  * @param {TestContext} t
  * @param {string[]} args
  * @param {Record<string, string>} [files] in the directory
+ * @param {Record<string, string>} [env] more variables
  */
-export function start(t, args, files = {}) {
+export function start(t, args, files = {}, env = {}) {
   const dir = mkdtempSync(join(root, 'home-'));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(dir, name), text);
-  const child = spawn(process.env.EAU2SH ?? '', args, { cwd: dir, env: { ...process.env, HOME: dir, TMPDIR: dir, BROWSER: 'none' } });
+  const child = spawn(process.env.EAU2SH ?? '', args, { cwd: dir, env: { ...process.env, HOME: dir, TMPDIR: dir, BROWSER: 'none', EAU2_QUERIES: '', EAU2_HISTORY: '', ...env } });
   const exited = once(child, 'exit');
   const kill = () => {
     child.kill('SIGKILL');
@@ -45,7 +46,7 @@ export function start(t, args, files = {}) {
     assert.ok(value, `eau2sh has ended: ${errors}`);
     return String(value).replace(/.* /, '');
   };
-  return { kill, word };
+  return { kill, word, dir };
 }
 
 /**
@@ -68,11 +69,12 @@ export async function visit(t, link, options = {}) {
     assert.deepEqual(problems, []);
   });
   await page.goto(link);
+  await page.waitForSelector('#query-tabs button, #locked:not([hidden])');
   const idle = () => page.waitForSelector('#status[aria-busy=false]', { state: 'attached' });
   /** @param {string} sql */
   const begin = async (sql) => {
     await page.fill('#sql', sql);
-    await page.press('#sql', 'Control+Enter');
+    await page.press('#sql', 'Control+Shift+Enter');
   };
   return {
     page, problems, idle, begin,

@@ -50,11 +50,19 @@ func ColumnOf(rows Rows, i int) Column {
 	return c
 }
 
+// Scale returns the digits after the point of a logical type that is a DECIMAL, and otherwise 0.
+func Scale(logicalType string) int {
+	scale := 0
+	if !strings.HasSuffix(logicalType, "]") { // a list of decimals is text
+		fmt.Sscanf(logicalType, "DECIMAL(%d, %d)", new(int), &scale)
+	}
+	return scale
+}
+
 // Formatter returns a function that gives the text of a value of a logical type, for people.
 // Decimals get trailing zeros, so that their points line up.
 func Formatter(logicalType string) func(engine.Value) string {
-	scale := 0
-	fmt.Sscanf(logicalType, "DECIMAL(%d, %d)", new(int), &scale)
+	scale := Scale(logicalType)
 	return func(v engine.Value) string {
 		text := v.String()
 		if v.Type != engine.Float || strings.Contains(text, "e") {

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode/utf16"
 
 	"github.com/eau2db/eau2/cmd/eau2sh/internal/profile"
 	"github.com/eau2db/eau2/engine"
@@ -83,7 +82,7 @@ const maxCandidates = 50
 func (s *Server) complete(_ context.Context, in struct{ Before, After string }) (any, error) {
 	word, candidates := s.o.Shell.Complete(in.Before, in.After)
 	candidates = append([]Candidate{}, candidates[:min(len(candidates), maxCandidates)]...)
-	return map[string]any{"typed": len(utf16.Encode([]rune(word))), "candidates": candidates}, nil
+	return map[string]any{"typed": utf16Length(word), "candidates": candidates}, nil
 }
 
 // clusterTime is how long a node may take to answer.

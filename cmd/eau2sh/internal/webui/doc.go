@@ -13,6 +13,9 @@
 //	guard.go      links, the token, and the checks and headers of every request
 //	stream.go     requests and streams of events
 //	query.go      scripts, and the first rows of their results
+//	script.go     the statements of a script, and the one at the cursor
+//	arrange.go    the query that sorts and filters a result
+//	saved.go      the files with the queries of the editor's tabs
 //	catalog.go    tables, completion, history and the cluster
 //	profile.go    the profile of a column, which package profile computes
 //	download.go   all rows of a query as a file

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -69,7 +70,7 @@ func newPage(t testing.TB, change func(*Options)) *page {
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := Options{DB: e, Conn: engine.NewConn(e), Shell: &fakeShell{}, TempDir: t.TempDir()}
+	o := Options{DB: e, Conn: engine.NewConn(e), Shell: &fakeShell{}, TempDir: t.TempDir(), Queries: filepath.Join(t.TempDir(), "queries")}
 	if change != nil {
 		change(&o)
 	}
@@ -155,6 +156,7 @@ func (p *page) call(name string, in, out any) {
 type answer struct {
 	Columns      []profile.Column
 	Rows         [][]any
+	Statement    struct{ From, To int }
 	Outcome      outcome
 	Statistics   profile.Statistics
 	Distribution profile.Distribution

@@ -6,8 +6,6 @@ import (
 	"math"
 	"strings"
 	"time"
-	"unicode"
-	"unicode/utf16"
 
 	"github.com/eau2db/eau2/cmd/eau2sh/internal/profile"
 	"github.com/eau2db/eau2/engine"
@@ -42,7 +40,7 @@ type outcome struct {
 	More     bool     `json:"more"`     // it has more rows than were sent
 	Cut      int      `json:"cut"`      // values that were shortened
 	Query    bool     `json:"query"`    // it changes nothing, so a download may run it again
-	Subquery bool     `json:"subquery"` // it can be profiled
+	Subquery bool     `json:"subquery"` // it can be profiled, sorted and filtered
 	Message  string   `json:"message"`
 	Warnings []string `json:"warnings"`
 	Seconds  float64  `json:"seconds"`
@@ -59,63 +57,62 @@ func (e scriptError) Unwrap() error { return e.error }
 
 type queryRequest struct {
 	SQL      string
+	Cursor   *int // if it is set, only the statement at this position runs; in UTF-16 code units
 	Remember bool // the user has written it, so it belongs in the history
 }
 
-// query runs the statements of a script until one fails.
+// query runs the statements of a script until one fails, or only the one at the cursor.
 func (s *Server) query(ctx context.Context, in queryRequest, out *events) error {
-	if in.Remember {
-		s.o.Shell.Remember(in.SQL)
+	s.mu.Lock()
+	dialect := s.dialect
+	s.mu.Unlock()
+	parts := split(in.SQL, dialect)
+	entry := in.SQL
+	if in.Cursor != nil {
+		p, found := partAt(in.SQL, parts, *in.Cursor)
+		if !found {
+			return errors.New("there is no statement at the cursor")
+		}
+		parts = []part{p}
+		entry = p.text
+		from := utf16Length(in.SQL[:p.start])
+		out.send("statement", map[string]int{"from": from, "to": from + utf16Length(p.text)})
 	}
-	for at := 0; at < len(in.SQL); {
-		piece, dialect := s.nextStatement(in.SQL[at:])
-		text := strings.TrimLeftFunc(piece, unicode.IsSpace)
-		start := at + len(piece) - len(text)
-		at += len(piece)
-		if stmts, rest := engine.Split(text); len(stmts) == 0 && rest == "" {
-			continue
+	if in.Remember {
+		s.o.Shell.Remember(entry)
+	}
+	for _, p := range parts {
+		if strings.HasPrefix(p.text, ".") {
+			return errors.New("dot commands work only at the prompt")
 		}
-		text = strings.TrimRightFunc(strings.TrimSuffix(text, ";"), unicode.IsSpace)
-		err := errors.New("dot commands work only at the prompt")
-		if !strings.HasPrefix(text, ".") {
-			err = s.statement(ctx, text, out)
-		}
-		if err != nil {
-			if e := (*engine.Error)(nil); errors.As(err, &e) && e.Statement == text && e.Pos >= 0 {
-				return scriptError{err, len(utf16.Encode([]rune(in.SQL[:start+min(e.Pos, len(text))])))}
-			}
-			return err
+		if err := s.statement(ctx, p.text, "", out); err != nil {
+			return locate(err, in.SQL, p)
 		}
 		s.mu.Lock()
-		s.dialect = dialect
+		s.dialect = dialectAfter(p.text, s.dialect)
 		s.mu.Unlock()
 	}
 	return nil
 }
 
-// nextStatement returns the first statement of a script with its semicolon, and the dialect after
-// it.
-func (s *Server) nextStatement(script string) (piece, dialect string) {
-	s.mu.Lock()
-	cut := engine.Splitter{Dialect: s.dialect}
-	s.mu.Unlock()
-	n := cut.Next(script, true)
-	if n == 0 { // only a semicolon lets the splitter see a SET dialect
-		cut = engine.Splitter{Dialect: cut.Dialect}
-		cut.Next(script+"\n;", true)
-		n = len(script)
+// locate adds to the error of a statement its position in the script, if it has one.
+func locate(err error, script string, p part) error {
+	var e *engine.Error
+	if errors.As(err, &e) && e.Statement == p.text && e.Pos >= 0 {
+		return scriptError{err, utf16Length(script[:p.start+min(e.Pos, len(p.text))])}
 	}
-	return script[:n], cut.Dialect
+	return err
 }
 
-// statement runs one statement, and sends its columns, its first rows and its outcome.
-func (s *Server) statement(ctx context.Context, text string, out *events) error {
+// statement runs one statement, and sends its columns, its first rows and its outcome. limit is
+// a clause that spares the engine rows which the page would not get, or "".
+func (s *Server) statement(ctx context.Context, text, limit string, out *events) error {
 	began := time.Now()
-	return s.run(ctx, text, func(rows *engine.Rows) error {
+	return s.run(ctx, text+limit, func(rows *engine.Rows) error {
 		o := outcome{SQL: text}
 		if len(rows.Columns()) > 0 {
 			o.Query = engine.IsQuery(text)
-			o.Subquery = o.Query && engine.IsQuery("WITH q AS ("+text+"\n) SELECT 1")
+			o.Subquery = isSubquery(text)
 			s.sendRows(rows, &o, out)
 		}
 		for !o.Query && rows.Next() { // a change must not be cancelled because its rows are many

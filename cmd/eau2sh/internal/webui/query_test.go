@@ -61,6 +61,7 @@ func TestAChangeWithManyRowsIsCompleteAndNeverRepeated(t *testing.T) {
 	for name, in := range map[string]any{
 		"download": downloadRequest{SQL: update, Format: "csv"},
 		"profile":  profileRequest{SQL: update},
+		"arrange":  arrangeRequest{SQL: update, Sort: &sortKey{}},
 	} {
 		if a := p.stream(name, in); a.Error == nil || !strings.Contains(a.Error.Message, "runs again") {
 			t.Errorf("%s: %+v", name, a)

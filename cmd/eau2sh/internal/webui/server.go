@@ -31,6 +31,7 @@ type Options struct {
 	Dialect string        // of the first statement
 	Timeout time.Duration // of a statement; 0 is none
 	TempDir string        // for dropped files; "" is the system's
+	Queries string        // the directory for the queries of the editor's tabs; "" saves none
 	// NextLink gets a new link when the previous one has been used. It may be nil.
 	NextLink func(link string)
 }
@@ -140,10 +141,12 @@ func (s *Server) handler() http.Handler {
 	mux.HandleFunc("GET /{file}", serveFile)
 	mux.HandleFunc("GET /download/{ticket}", s.downloads.receive)
 	mux.Handle("POST /api/login", call(s.guard.login))
+	saved := savedQueries(s.o.Queries)
 	for name, h := range map[string]http.Handler{
 		"session": call(s.session), "tables": call(s.tables), "columns": call(s.columns),
 		"complete": call(s.complete), "history": call(s.history), "cluster": call(s.cluster), "kill": call(s.kill),
 		"query": streamed(s, s.query), "profile": streamed(s, s.profile), "download": streamed(s, s.download),
+		"arrange": streamed(s, s.arrange), "queries": call(saved.list), "save": call(saved.save),
 		"upload": http.HandlerFunc(s.upload),
 	} {
 		mux.Handle("POST /api/"+name, s.guard.authorized(s.limited(h)))

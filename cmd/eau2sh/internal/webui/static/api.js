@@ -1,6 +1,7 @@
 // Requests to the server. The token lives in sessionStorage, so it survives a reload but not the tab.
 
 /** @import {Answers, Event} from './types.js' */
+/** @typedef {Pick<RequestInit, 'signal' | 'keepalive'>} Sending */
 
 /** An error of the server, or of the connection to it. */
 export class Problem extends Error {
@@ -21,14 +22,14 @@ export const problemOf = (error) => (error instanceof Problem ? error : error in
 /**
  * @param {string} name
  * @param {object} request
- * @param {AbortSignal} [signal]
+ * @param {Sending} options
  */
-async function post(name, request, signal) {
+async function post(name, request, options) {
   const response = await fetch(`api/${name}`, {
     method: 'POST',
     headers: { 'Content-Type': 'application/json', Authorization: authorization() },
     body: JSON.stringify(request),
-    signal,
+    ...options,
   });
   if (!response.ok) throw new Problem(await response.json());
   return response;
@@ -38,10 +39,10 @@ async function post(name, request, signal) {
  * @template {keyof Answers} Name
  * @param {Name} name
  * @param {object} [request]
- * @param {AbortSignal} [signal]
+ * @param {Sending} [options]
  * @returns {Promise<Answers[Name]>}
  */
-export const call = async (name, request = {}, signal) => (await post(name, request, signal)).json();
+export const call = async (name, request = {}, options = {}) => (await post(name, request, options)).json();
 
 /**
  * Trades the code of a link for the token. A tab that has one does not need the code.
@@ -59,13 +60,13 @@ export async function login(code) {
 /**
  * Yields the events of a stream. It throws if the stream has an error or breaks off. The signal
  * closes the request, which cancels its statement.
- * @param {'query' | 'profile' | 'download'} name
+ * @param {'query' | 'arrange' | 'profile' | 'download'} name
  * @param {object} request
  * @param {AbortSignal} signal
  * @returns {AsyncGenerator<Event>}
  */
 export async function* stream(name, request, signal) {
-  const { body } = await post(name, request, signal);
+  const { body } = await post(name, request, { signal });
   const reader = body?.pipeThrough(new TextDecoderStream()).getReader();
   for (let rest = ''; ;) {
     const piece = (await reader?.read())?.value;

@@ -46,6 +46,10 @@ const short = (text, length) => (text.length > length ? `${text.slice(0, length 
  */
 function collect(notes) {
   const { rows, columns } = result;
+  // If names do not repeat, or are too many for series, they become a part of the labels of bars.
+  const names = new Set(rows.map((row) => textOf(row[choice.by] ?? null))).size;
+  const joined = choice.kind === 'bar' && choice.by >= 0 && (names === rows.length || names > maxSeries);
+  const by = joined ? -1 : choice.by;
   const placed = choice.kind !== 'bar' && rows.filter((_, r) => !Number.isNaN(numberAt(r, choice.x))).length * 2 > rows.length;
   /** @type {Map<string, Series>} */
   const series = new Map();
@@ -58,14 +62,15 @@ function collect(notes) {
   rows.forEach((row, r) => {
     let x = numberAt(r, choice.x);
     if (!placed) { // a label that repeats within a series gets another bar
-      const pair = JSON.stringify([labelAt(r), row[choice.by]]);
+      const label = joined ? `${labelAt(r)} ${textOf(row[choice.by])}` : labelAt(r);
+      const pair = JSON.stringify([label, row[by]]);
       repeats.set(pair, choice.kind === 'bar' ? (repeats.get(pair) ?? 0) + 1 : 0);
-      const key = `${repeats.get(pair)} ${labelAt(r)}`;
-      if (!known.has(key)) known.set(key, labels.push(labelAt(r)) - 1);
+      const key = `${repeats.get(pair)} ${label}`;
+      if (!known.has(key)) known.set(key, labels.push(label) - 1);
       x = known.get(key) ?? NaN;
     }
     for (const column of choice.y) {
-      const name = [choice.by >= 0 && textOf(row[choice.by]), (choice.by < 0 || choice.y.length > 1) && columns[column].name].filter(Boolean).join(': ');
+      const name = [by >= 0 && textOf(row[by]), (by < 0 || choice.y.length > 1) && columns[column].name].filter(Boolean).join(': ');
       const key = `${column} ${name}`;
       if (!series.has(key) && series.size < maxSeries) series.set(key, { name, points: [] });
       const points = series.get(key)?.points;
@@ -144,6 +149,7 @@ function drawPoints(root, series, panel, labels, top, width, room) {
   const pixels = [left + 8, width - 44];
   const isTime = !labels && ['time', 'text'].includes(result.columns[choice.x]?.role);
   const x = isTime ? timeAxis(across, pixels) : numberAxis(across, pixels, 90, false);
+  if (result.columns[choice.x]?.type === 'INT') x.ticks = x.ticks.filter(([value]) => Number.isInteger(value)); // no year 2020.5
   const every = Math.ceil((labels?.length ?? 0) / (width / 110));
   if (labels) x.ticks = [...labels.keys()].filter((i) => i % every === 0).map((i) => [i, short(labels[i], 14)]);
   for (const [value, label] of y.ticks) {

@@ -86,7 +86,7 @@ export async function watch(visible) {
   const { signal } = watching = new AbortController();
   while (visible && !signal.aborted) {
     try {
-      if (!document.hidden) draw(await call('cluster', {}, signal));
+      if (!document.hidden) draw(await call('cluster', {}, { signal }));
       byId('cluster').classList.remove('stale');
     } catch (error) {
       if (signal.aborted) return;

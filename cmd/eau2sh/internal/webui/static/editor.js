@@ -5,6 +5,13 @@ import { byId, clamp, html, within } from './dom.js';
 
 /** @import {Candidate} from './types.js' */
 
+/**
+ * @typedef {object} Script
+ * @property {string} sql
+ * @property {number} from where it begins in the editor
+ * @property {number} [cursor] only the statement at this position runs
+ */
+
 const area = /** @type {HTMLTextAreaElement} */ (byId('sql'));
 const colours = byId('colours');
 const list = byId('completions');
@@ -22,6 +29,10 @@ const token = new RegExp([
 
 let keywords = new Set(['']);
 let errorAt = -1;
+/** Where the statement is that has run alone. */
+let ran = { from: 0, to: 0 };
+/** @type {(text: string) => void} */
+let changed = () => {};
 /** @type {{from: number, candidates: Candidate[], index: number, chosen: boolean} | null} */
 let offer = null;
 let asking = new AbortController();
@@ -43,12 +54,23 @@ function paint() {
   if (text.length > longText) painted.append(text);
   for (const match of text.length > longText ? [] : text.matchAll(token)) {
     const wrong = match.index <= mark && mark < match.index + match[0].length;
-    const kind = classOf(match);
+    const hasRun = ran.from <= match.index && match.index < ran.to;
+    const kind = `${classOf(match)} ${hasRun ? 'ran' : ''}`.trim();
     painted.append(kind || wrong ? html(wrong ? 'mark' : 'span', { class: kind }, match[0]) : match[0]);
   }
   painted.append('\n'); // or else an empty last line has no height
   colours.replaceChildren(painted);
-  sessionStorage.setItem('draft', text.length > longText ? '' : text);
+}
+
+export function clearMarks() {
+  errorAt = -1;
+  ran = { from: 0, to: 0 };
+  paint();
+}
+
+function edited() {
+  clearMarks();
+  changed(area.value);
 }
 
 /** @param {number} offset in the text */
@@ -79,8 +101,7 @@ function replace(from, to, text) {
     area.setRangeText(text, from, to, 'end');
   }
   inserting = false;
-  errorAt = -1;
-  paint();
+  edited();
   if (focused instanceof HTMLElement && focused !== document.body) focused.focus();
 }
 
@@ -128,7 +149,7 @@ async function complete(wanted) {
   }
   asking.abort();
   asking = new AbortController();
-  const answer = await call('complete', { before, after }, asking.signal).catch(() => null);
+  const answer = await call('complete', { before, after }, { signal: asking.signal }).catch(() => null);
   if (!answer || area.selectionStart !== at || area.value !== before + after) return;
   const from = at - answer.typed;
   const done = !wanted && answer.candidates.every((c) => c.text.toLowerCase() === word(from));
@@ -146,8 +167,7 @@ function accept(index) {
 
 area.addEventListener('input', (event) => {
   if (inserting) return;
-  errorAt = -1;
-  paint();
+  edited();
   const kind = event instanceof InputEvent ? event.inputType : '';
   if (kind === 'insertText' || (offer && kind === 'deleteContentBackward')) complete(false);
   else closeOffer();
@@ -181,8 +201,19 @@ list.addEventListener('mousedown', (event) => {
 /** @param {string[]} words the keywords */
 export function start(words) {
   keywords = new Set(words);
-  area.value = sessionStorage.getItem('draft') ?? '';
   paint();
+}
+
+/** Shows another query. Unlike setText, this is no change, and cannot be undone. @param {string} script */
+export function load(script) {
+  closeOffer();
+  area.value = script;
+  clearMarks();
+}
+
+/** @param {(text: string) => void} f is called after each change of the text */
+export function onChange(f) {
+  changed = f;
 }
 
 export const text = () => area.value;
@@ -191,16 +222,26 @@ export const focus = () => area.focus();
 /** @param {string} script */
 export const setText = (script) => replace(0, area.value.length, script);
 
-/** Returns the selection, or else the whole text, and where it begins. */
-export function script() {
+/**
+ * Returns the selection and where it begins, or else the whole text and the cursor.
+ * @returns {Script}
+ */
+export function current() {
   const { selectionStart: from, selectionEnd: to, value } = area;
-  return value.slice(from, to).trim() ? { sql: value.slice(from, to), from } : { sql: value, from: 0 };
+  const selection = value.slice(from, to);
+  return selection.trim() ? { sql: selection, from } : { sql: value, from: 0, cursor: from };
 }
 
-/** @param {number} at the position of an error, or -1 */
+/** Shows which statement runs. @param {{from: number, to: number}} range */
+export function markStatement(range) {
+  ran = range;
+  paint();
+}
+
+/** @param {number} at the position of an error */
 export function markError(at) {
   errorAt = at;
   paint();
-  if (at >= 0) area.setSelectionRange(at, at);
+  area.setSelectionRange(at, at);
   colours.querySelector('mark')?.scrollIntoView({ block: 'nearest' });
 }

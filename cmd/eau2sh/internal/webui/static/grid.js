@@ -2,10 +2,12 @@
 
 import { byId, clamp, dialogById, html, textOf, thousands, within } from './dom.js';
 
-/** @import {Cell, Column} from './types.js' */
+/** @import {Cell, Column, Sort} from './types.js' */
 
 const grid = byId('grid');
 const [rowHeight, headHeight, shownLength] = [26, 44, 200];
+/** The room in a header for the arrow of a sort, and for the button of the profile. */
+const markWidth = 18;
 
 /** @type {Column[]} */
 let columns = [];
@@ -17,8 +19,10 @@ let edges = [0];
 let active = { row: -1, column: 0 };
 /** The other corner of the selection. */
 let anchor = active;
-/** @type {(column: number) => void} */
-let headerChosen = () => {};
+/** @type {Sort | null} */
+let sort = null;
+/** What the user can ask of a column. @type {Record<'sort' | 'profile', (column: number) => void>} */
+let actions = { sort() {}, profile() {} };
 
 const head = html('div', { class: 'head', role: 'row', 'aria-rowindex': 1 });
 const body = html('div', { class: 'body', role: 'rowgroup' });
@@ -41,7 +45,8 @@ function measure() {
   edges = [Math.ceil(width(thousands(rows.length))) + 22];
   columns.forEach((column, c) => {
     const values = sample.map((row) => oneLine(row[c])).sort((a, b) => b.length - a.length).slice(0, 5);
-    const needed = Math.max(width(column.name) * 1.1, Math.min(140, width(column.type) * 0.85), ...values.map((v) => width(v) * 1.03));
+    const header = Math.max(width(column.name) * 1.1, Math.min(140, width(column.type) * 0.85));
+    const needed = Math.max(header + markWidth, ...values.map((v) => width(v) * 1.03));
     edges.push(edges[c] + Math.ceil(clamp(needed + 26, 64, widest)));
   });
 }
@@ -70,15 +75,20 @@ function cellElement(row, column, classes, ...content) {
   return element;
 }
 
+/** @param {number} column */
+function headerElement(column) {
+  const { name, type } = columns[column];
+  const cell = cellElement(-1, column, '', html('b', {}, oneLine(name)), html('small', {}, type),
+    html('i', { class: 'to-profile', title: `Profile of ${name}` }));
+  cell.title = `${name}\n${type}\nClick to sort`;
+  if (sort?.column === column) cell.ariaSort = sort.descending ? 'descending' : 'ascending';
+  return cell;
+}
+
 function draw() {
   const { scrollLeft, scrollTop, clientWidth, clientHeight } = grid;
   const visible = [...columns.keys()].filter((c) => edges[c + 1] > scrollLeft - 200 && edges[c] < scrollLeft + clientWidth + 200);
-  head.replaceChildren(html('div', { class: 'gutter', 'aria-hidden': true }), ...visible.map((c) => {
-    const { name, type } = columns[c];
-    const cell = cellElement(-1, c, '', html('b', {}, oneLine(name)), html('small', {}, type));
-    cell.title = `${name}\n${type}\nClick for its profile`;
-    return cell;
-  }));
+  head.replaceChildren(html('div', { class: 'gutter', 'aria-hidden': true }), ...visible.map(headerElement));
   const first = Math.max(0, Math.floor(scrollTop / rowHeight) - 8);
   body.replaceChildren(...rows.slice(first, first + Math.ceil(clientHeight / rowHeight) + 16).map((row, i) => {
     const line = html('div', { role: 'row', 'aria-rowindex': first + i + 2 },
@@ -103,15 +113,19 @@ export function refresh() {
 
 /**
  * Shows a result. Call refresh after adding rows to it.
- * @param {{columns: Column[], rows: Cell[][]}} result
- * @param {(column: number) => void} chosen is called for a click on a header
+ * @param {{columns: Column[], rows: Cell[][], sort: Sort | null}} result
+ * @param {boolean} [same] it has the columns of the last result, and so the user stays at the same one
  */
-export function show(result, chosen) {
-  ({ columns, rows } = result);
-  headerChosen = chosen;
-  anchor = active = { row: -1, column: 0 };
+export function show(result, same) {
+  ({ columns, rows, sort } = result);
+  anchor = active = { row: -1, column: same ? Math.min(active.column, columns.length - 1) : 0 };
   refresh();
-  grid.scrollTo(0, 0);
+  grid.scrollTo(same ? grid.scrollLeft : 0, 0);
+}
+
+/** @param {typeof actions} handlers are called when the user wants to sort by a column, or to see its profile */
+export function onHeader(handlers) {
+  actions = handlers;
 }
 
 /** @param {number} row @param {number} column @param {boolean} extend the selection */
@@ -148,7 +162,7 @@ function selectAll() {
 
 /** Shows the profile of the active header, or the whole value of the active cell. */
 function open() {
-  if (active.row < 0) return headerChosen(active.column);
+  if (active.row < 0) return actions.profile(active.column);
   byId('value-title').textContent = `${columns[active.column].name}, row ${thousands(active.row + 1)}`;
   byId('value-text').textContent = activeText();
   dialogById('value').showModal();
@@ -167,7 +181,14 @@ grid.addEventListener('mousedown', (event) => {
   active = { row: Number(cell.dataset.row), column: Number(cell.ariaColIndex) - 1 };
   if (!event.shiftKey) anchor = active;
   draw();
-  if (!event.shiftKey && (active.row < 0 || event.detail === 2)) open();
+  if (event.shiftKey) return;
+  if (active.row >= 0) {
+    if (event.detail === 2) open();
+  } else if (within(event, '.to-profile')) {
+    actions.profile(active.column);
+  } else {
+    actions.sort(active.column);
+  }
 });
 
 grid.addEventListener('keydown', (event) => {
@@ -183,6 +204,7 @@ grid.addEventListener('keydown', (event) => {
   if (event.altKey) return;
   if (move) moveTo(...move, event.shiftKey);
   else if (event.key === 'Enter' && !far) open();
+  else if (event.key === ' ' && row < 0) actions.sort(column);
   else if (event.key === 'a' && far) selectAll();
   else if (event.key === 'c' && far) navigator.clipboard.writeText(isRange() ? rangeText() : activeText());
   else return;

@@ -2,7 +2,7 @@
 
 import { call } from './api.js';
 import { byId, dialogById, html, inputById, within } from './dom.js';
-import * as editor from './editor.js';
+import * as queries from './queries.js';
 
 const dialog = dialogById('history');
 const search = inputById('history-search');
@@ -21,8 +21,7 @@ function draw() {
 function take(button) {
   if (!(button instanceof HTMLButtonElement)) return;
   dialog.close();
-  editor.setText(button.value);
-  editor.focus();
+  queries.open(button.value, { keepDraft: false });
 }
 
 export async function open() {

@@ -1,15 +1,28 @@
-// What takes time and can be cancelled: scripts, downloads and dropped files. One runs at a time.
+// What takes time and can be cancelled: scripts, sorts and filters, downloads and dropped files. One
+// runs at a time.
 
 import { problemOf, stream, upload } from './api.js';
 import * as chart from './chart.js';
 import { byId, dialogById, duration, message, plural, tabs, thousands, within } from './dom.js';
 import * as editor from './editor.js';
+import * as filter from './filter.js';
 import * as grid from './grid.js';
 import * as profile from './profile.js';
+import * as queries from './queries.js';
 import * as tables from './tables.js';
 
-/** @import {Cell, Column, Event, Outcome} from './types.js' */
-/** @typedef {{columns: Column[], rows: Cell[][], outcome?: Outcome}} Result */
+/** @import {Script} from './editor.js' */
+/** @import {Cell, Column, Event, Filter, Outcome, Sort} from './types.js' */
+/** @typedef {{sort: Sort | null, filter: Filter | null}} Arrangement */
+
+/**
+ * @typedef {object} Rows
+ * @property {Column[]} columns
+ * @property {Cell[][]} rows
+ * @property {Outcome} [outcome] of the query that gave these rows, with their sort and filter
+ * @property {Outcome} [original] of the user's statement
+ * @typedef {Rows & Arrangement} Result
+ */
 
 const messages = byId('messages');
 const status = byId('status');
@@ -19,12 +32,14 @@ const maxMessages = 200;
 /** @type {AbortController | null} */
 let running = null;
 /** @type {Result} */
-let result = { columns: [], rows: [] };
+let result = { columns: [], rows: [], sort: null, filter: null };
+/** The sort and filter that are on their way, if the job is one that arranges the result. @type {Arrangement | null} */
+let wanted = null;
 
 const showPanel = tabs([['show-grid', 'grid'], ['show-chart', 'chart']], (index) => index === 0 && grid.refresh());
 
 /** @param {Parameters<typeof message>} content */
-function say(...content) {
+export function say(...content) {
   if (messages.childElementCount >= maxMessages) messages.querySelector('.note')?.remove();
   messages.appendChild(message(...content)).scrollIntoView({ block: 'nearest' });
 }
@@ -47,7 +62,7 @@ function showProgress(progress) {
 function setBusy(busy) {
   if (!busy && document.activeElement === byId('cancel')) editor.focus();
   byId('cancel').hidden = bar.hidden = !busy;
-  byId('run').ariaDisabled = status.ariaBusy = String(busy);
+  byId('run').ariaDisabled = byId('run-all').ariaDisabled = status.ariaBusy = String(busy);
 }
 
 /**
@@ -88,13 +103,14 @@ function profileColumn(index) {
 
 /** @param {Column[]} columns */
 function beginResult(columns) {
-  result = { columns, rows: [] };
+  result = { columns, rows: [], sort: null, filter: null };
   byId('welcome').hidden = true;
   byId('result').hidden = false;
   byId('result').classList.remove('stale');
   byId('count').textContent = '';
   byId('show-download').hidden = true;
-  grid.show(result, profileColumn);
+  filter.reset(null);
+  grid.show(result);
 }
 
 /** Lets the browser paint the first rows before the others keep it busy. A hidden tab has no frames. */
@@ -106,33 +122,95 @@ function showFirstRows() {
   });
 }
 
-/** @param {Outcome} outcome */
-function endResult(outcome) {
+/** @param {Outcome} outcome @param {Outcome} original */
+function endResult(outcome, original) {
   const { columns, rows } = result;
   result.outcome = outcome;
+  result.original = original;
   grid.refresh();
   const count = outcome.more ? `The first ${thousands(rows.length)} rows; there are more` : plural(rows.length, 'row');
-  byId('count').textContent = `${count} · ${plural(columns.length, 'column')}`;
+  byId('count').textContent = [count, result.filter && 'filtered', plural(columns.length, 'column')].filter(Boolean).join(' · ');
   byId('show-download').hidden = !outcome.query;
   if (outcome.cut) say('warning', `${plural(outcome.cut, 'long value')} cut short on this page. A download has whole values.`);
-  chart.show({ columns, rows, more: outcome.more }, outcome.chart);
+  chart.show({ columns, rows, more: outcome.more }, original.chart);
+}
+
+/**
+ * Runs the query of the result again, sorted and filtered. The old rows stay until all new ones are here.
+ * @param {Outcome} original
+ * @param {Arrangement} arrangement
+ * @param {AbortSignal} signal
+ */
+async function runArranged(original, arrangement, signal) {
+  /** @type {Result} */
+  const next = { columns: [], rows: [], ...arrangement };
+  messages.replaceChildren();
+  for await (const event of stream('arrange', { sql: original.sql, ...arrangement }, signal)) {
+    showProgress(event.progress);
+    if (event.columns) next.columns = event.columns;
+    if (event.rows) next.rows.push(...event.rows);
+    for (const warning of event.warnings ?? event.outcome?.warnings ?? []) say('warning', warning);
+    if (event.outcome) {
+      if (next.filter !== result.filter) profile.outdate(false);
+      result = next;
+      grid.show(result, true);
+      endResult(event.outcome, original);
+    }
+  }
+}
+
+/** Changes the sort or the filter. A change that comes while another runs is applied after it. @param {Partial<Arrangement>} change */
+function arrange(change) {
+  const { original } = result;
+  if (!original) return;
+  if (!original.subquery) return say('note', 'Only the result of a SELECT can be sorted, because it runs again.');
+  const before = wanted ?? { sort: result.sort, filter: result.filter };
+  const after = { ...before, ...change };
+  if (JSON.stringify(after) === JSON.stringify(before)) return;
+  if (wanted) {
+    wanted = after;
+    return;
+  }
+  job(async (signal) => {
+    wanted = after;
+    byId('result').classList.add('stale');
+    try {
+      for (let done = null; done !== wanted;) {
+        done = wanted;
+        await runArranged(original, done, signal);
+      }
+    } finally {
+      wanted = null;
+      byId('result').classList.remove('stale');
+    }
+  });
+}
+
+/** Goes from the order of the query to ascending, to descending, and back. @param {number} column */
+function sortBy(column) {
+  const { sort } = wanted ?? result;
+  if (sort?.column !== column) arrange({ sort: { column, descending: false } });
+  else arrange({ sort: sort.descending ? null : { column, descending: true } });
 }
 
 /**
  * Runs a script and shows its last result. Rows of a statement that fails are removed again.
- * @param {string} sql
- * @param {number} from where the script is in the editor
+ * @param {Script} script
  * @param {boolean} remember it in the history
  * @param {AbortSignal} signal
  */
-async function runScript(sql, from, remember, signal) {
+async function runScript({ sql, from, cursor }, remember, signal) {
   let [open, shown, changes] = [false, false, true];
-  editor.markError(-1);
+  const isInEditor = () => editor.text().startsWith(sql, from);
+  /** @param {string} statement */
+  const isWhole = (statement) => statement === sql.trim().replace(/;$/, '').trimEnd();
+  editor.clearMarks();
   profile.outdate(false);
   byId('result').classList.add('stale');
   try {
-    for await (const event of stream('query', { sql, remember }, signal)) {
+    for await (const event of stream('query', { sql, cursor, remember }, signal)) {
       showProgress(event.progress);
+      if (event.statement && isInEditor() && !isWhole(sql.slice(event.statement.from, event.statement.to))) editor.markStatement(event.statement);
       if (event.columns) {
         open = true;
         beginResult(event.columns);
@@ -146,14 +224,17 @@ async function runScript(sql, from, remember, signal) {
         if (event.outcome.message) say('note', event.outcome.message);
         for (const warning of event.outcome.warnings) say('warning', warning);
         profile.outdate(!event.outcome.query);
-        if (open) endResult(event.outcome);
+        if (open) {
+          endResult(event.outcome, event.outcome);
+          filter.reset(event.outcome.subquery ? result.columns : null);
+        }
         [open, shown] = [false, shown || open];
-        changes = !event.outcome.query || event.outcome.sql !== sql.trim().replace(/\s*;$/, '');
+        changes = !event.outcome.query || (cursor === undefined && !isWhole(event.outcome.sql));
       }
     }
   } catch (error) {
     const { at } = problemOf(error);
-    if (at !== undefined && editor.text().startsWith(sql, from)) editor.markError(from + at);
+    if (at !== undefined && isInEditor()) editor.markError(from + at);
     throw error;
   } finally {
     if (open || !shown) byId('result').hidden = true;
@@ -161,25 +242,20 @@ async function runScript(sql, from, remember, signal) {
   }
 }
 
-/** Runs the selection or the text of the editor. */
-export function run() {
-  const { sql, from } = editor.script();
-  if (sql.trim()) job((signal) => runScript(sql, from, true, signal));
+/** @param {Script} script of the user */
+function run(script) {
+  if (script.sql.trim()) job((signal) => runScript(script, true, signal));
 }
 
-/** Puts a script into the editor, unless it has the user's own text, and reports whether it did. @param {string} sql */
-function offer(sql) {
-  if (editor.text().trim() && editor.text() !== sessionStorage.getItem('offered')) return false;
-  editor.setText(sql);
-  sessionStorage.setItem('offered', sql);
-  return true;
-}
+/** Runs the selection, or else the statement at the cursor. */
+export const runCurrent = () => run(editor.current());
+export const runAll = () => run({ sql: editor.text(), from: 0 });
 
 /** Shows and runs a script that the user has not written. @param {string} sql @param {boolean} remember @param {AbortSignal} signal */
 function runGenerated(sql, remember, signal) {
-  if (!offer(sql)) say('note', sql);
+  if (!queries.offer(sql)) say('note', sql);
   showPanel(0);
-  return runScript(sql, 0, remember, signal);
+  return runScript({ sql, from: 0 }, remember, signal);
 }
 
 /** @param {string} sql */
@@ -193,7 +269,7 @@ export const open = (files) => job(async (signal) => {
       await runGenerated(sql, true, signal);
       const made = (await tables.refresh()).find((t) => t.name === table);
       if (made) await tables.expand(made);
-      offer(sql.slice(sql.lastIndexOf('\n') + 1)); // running the LOAD again would fail
+      queries.offer(sql.slice(sql.lastIndexOf('\n') + 1)); // running the LOAD again would fail
     } catch (error) {
       if (signal.aborted || file === files.at(-1)) throw error;
       report(error);
@@ -211,7 +287,10 @@ const download = (format) => job(async (signal) => {
   }
 });
 
-byId('run').addEventListener('click', run);
+grid.onHeader({ sort: sortBy, profile: profileColumn });
+filter.onChange((chosen) => arrange({ filter: chosen }));
+byId('run').addEventListener('click', runCurrent);
+byId('run-all').addEventListener('click', runAll);
 byId('cancel').addEventListener('click', cancel);
 byId('show-download').addEventListener('click', () => dialogById('download').showModal());
 byId('download').addEventListener('click', (event) => {

@@ -4,9 +4,11 @@ import { login, problemOf } from './api.js';
 import * as cluster from './cluster.js';
 import { byId, dialogById, html, inputById, tabs } from './dom.js';
 import * as editor from './editor.js';
+import * as filter from './filter.js';
 import * as history from './history.js';
 import * as jobs from './jobs.js';
 import * as profile from './profile.js';
+import * as queries from './queries.js';
 import * as tables from './tables.js';
 
 const showView = tabs([['show-sql', 'workspace'], ['show-cluster', 'cluster']], (index) => cluster.watch(index === 1));
@@ -49,14 +51,18 @@ async function start() {
   document.title = `eau2 · ${session.title}`;
   byId('title').textContent = session.title;
   editor.start(session.keywords);
+  const { reloaded, warnings } = await queries.start();
   const sql = link.get('sql');
-  if (sql !== null) editor.setText(sql);
+  if (sql !== null) queries.open(sql, { keepDraft: true });
   editor.focus();
   const [first] = await tables.refresh();
   byId('welcome').hidden = Boolean(first);
-  if (!first) return;
-  if (sql === null && ['', `SELECT * FROM ${first.sql}`].includes(editor.text())) jobs.preview(`SELECT * FROM ${first.sql}`);
-  tables.expand(first);
+  if (first) {
+    const preview = `SELECT * FROM ${first.sql}`;
+    if (sql === null && (!reloaded || ['', preview].includes(editor.text()))) jobs.preview(preview);
+    tables.expand(first);
+  }
+  for (const warning of warnings) jobs.say('warning', warning);
 }
 
 tables.onChoice(({ table, column, index = 0 }) => {
@@ -71,7 +77,10 @@ const altKeys = {
   Digit1: () => setDrawer(true),
   Digit2: editor.focus,
   Digit3: () => byId(byId('grid').hidden ? 'chart-area' : 'grid').focus(),
+  Digit4: filter.focus,
   KeyH: openHistory,
+  KeyR: queries.askName,
+  KeyT: queries.add,
 };
 
 addEventListener('keydown', (event) => {
@@ -83,7 +92,8 @@ addEventListener('keydown', (event) => {
     setDrawer(false);
     shortcut();
   } else if (event.key === 'Enter' && (event.ctrlKey || event.metaKey) && !byId('workspace').hidden) {
-    jobs.run();
+    if (event.shiftKey) jobs.runAll();
+    else jobs.runCurrent();
   } else if (event.key !== 'Escape') {
     return;
   } else if (!(byId('profile').contains(document.activeElement) ? profile.close() : jobs.cancel() || profile.close())) {
@@ -120,7 +130,9 @@ byId('editor').addEventListener('pointerdown', () => setDrawer(false));
 byId('theme').addEventListener('click', () => setTheme(byId('theme').textContent === 'Dark' ? 'dark' : 'light'));
 byId('show-help').addEventListener('click', () => dialogById('help').showModal());
 byId('show-history').addEventListener('click', openHistory);
-byId('run').append(' ', html('kbd', {}, navigator.userAgent.includes('Mac') ? '⌘ Enter' : 'Ctrl Enter'));
+const control = navigator.userAgent.includes('Mac') ? '⌘' : 'Ctrl';
+byId('run').append(' ', html('kbd', {}, `${control} Enter`));
+byId('run-all').title = `${control} Shift Enter`;
 addEventListener('hashchange', () => start().catch(jobs.report));
 setTheme(localStorage.getItem('theme'));
 start().catch(jobs.report);

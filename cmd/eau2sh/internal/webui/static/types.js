@@ -23,13 +23,16 @@
  * @property {boolean} more it has more rows than were sent
  * @property {number} cut values that were shortened
  * @property {boolean} query it changes nothing, so a download may run it again
- * @property {boolean} subquery it can be profiled
+ * @property {boolean} subquery it can be profiled, sorted and filtered
  * @property {string} message
  * @property {string[]} warnings
  * @property {number} seconds
  * @property {Chart} chart
  */
 
+/** @typedef {{column: number, descending: boolean}} Sort */
+/** @typedef {{column: number, operator: string, text: string}} Filter column -1 is any column */
+/** @typedef {{revision: string, name: string, sql: string, created: number, changed: number}} SavedQuery */
 /** @typedef {{name: string, sql: string, view: boolean, rows: number, columns: string[], problem: string}} Table */
 /** @typedef {{text: string, after: string}} Candidate */
 /** @typedef {{rows: number, nulls: number, distinct: number, values: [string, string][]}} Statistics */
@@ -48,12 +51,15 @@
  * @property {string[]} history
  * @property {{nodes: Line[], replicas: Line[], queries: Line[], warnings: string[]}} cluster
  * @property {object} kill
+ * @property {{queries: SavedQuery[], warnings: string[]}} queries
+ * @property {{redacted: boolean}} save
  */
 
 /**
  * An event of a stream has one of these members.
  * @typedef {object} Event
  * @property {{text: string, done: number}} [progress] done is from 0 to 1, or -1
+ * @property {{from: number, to: number}} [statement] where the statement at the cursor is in the script
  * @property {Column[]} [columns]
  * @property {Cell[][]} [rows]
  * @property {Outcome} [outcome]
