@@ -1,0 +1,194 @@
+package sql
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// conflictKeys returns the indexes of the keys of the table that u regards. values are those of a new row.
+func (b *binder) conflictKeys(u *ast.Upsert, values []plan.Expr) ([]int, error) {
+	named, err := b.targetColumns(u.Columns)
+	if err != nil {
+		return nil, err
+	}
+	var all, given []int
+	for i, k := range b.target.Keys {
+		same := func(o int) bool { return sameColumns(k.Columns, b.target.Keys[o].Columns) }
+		if u.Columns != nil && !sameColumns(k.Columns, named) || u.Constraint != nil && !strings.EqualFold(u.Constraint.Name, k.Name) || slices.ContainsFunc(all, same) {
+			continue
+		}
+		all = append(all, i)
+		if !slices.ContainsFunc(k.Columns, func(col int) bool { return plan.IsAlwaysNull(values[col]) }) {
+			given = append(given, i)
+		}
+	}
+	table, what, columns := Name(b.change.Table.Name), "", "column, …"
+	switch {
+	case len(given) > 1 && (u.Replaces || u.Update.Set != nil):
+		return nil, b.errorf(u.At, "name one: INSERT INTO … ON CONFLICT (column, …) DO UPDATE SET …", "%s has several keys", table)
+	case given != nil:
+		return given, nil
+	case all != nil: // no row can conflict
+		return all[:1], nil
+	case u.Constraint != nil:
+		what = " called " + u.Constraint.Name
+	case u.Columns != nil:
+		columns = b.tokens.between(u.Columns[0].Lo, u.Columns[len(u.Columns)-1].Hi+1)
+		what = " (" + columns + ")"
+	}
+	return nil, b.errorf(u.At, "ALTER TABLE "+table+" ADD UNIQUE ("+columns+") declares one, and MERGE needs none", "%s has no key%s", table, what)
+}
+
+func sameColumns(a, b []int) bool {
+	return len(a) == len(b) && !slices.ContainsFunc(a, func(col int) bool { return !slices.Contains(b, col) })
+}
+
+func (b *binder) upsert(u *ast.Upsert) (*changedRows, error) {
+	given, err := b.insert(u.Insert)
+	if err != nil {
+		return nil, err
+	}
+	regarded, err := b.conflictKeys(u, given.values)
+	if err != nil {
+		return nil, err
+	}
+	keys, guaranteed := make([]plan.UniqueKey, len(regarded)), make([]bool, len(b.target.Keys))
+	for i, k := range regarded {
+		if keys[i], err = plan.NewUniqueKey(b.targetRows().node, b.target.Keys[k].Columns); err != nil {
+			return nil, b.callError(u.At, err)
+		}
+		// The plan does not see the values that the writer generates or respells.
+		guaranteed[k] = !slices.ContainsFunc(b.target.Keys[k].Columns, func(col int) bool {
+			return col == b.target.Identity || plan.TypeOf(given.values[col]) != b.target.Type(col)
+		})
+	}
+	if u.Update.Set == nil && !u.Replaces {
+		rows := b.unlessConflict(given, keys)
+		rows.guaranteed = guaranteed
+		return rows, nil
+	}
+	rows, keepsKey, err := b.updateOnConflict(u, given, keys[0], b.target.Keys[regarded[0]].Columns)
+	if err == nil && keepsKey {
+		rows.guaranteed = guaranteed
+	}
+	return rows, err
+}
+
+// unlessConflict returns the rows of an INSERT that have no key of the table or of an earlier one.
+func (b *binder) unlessConflict(given *changedRows, keys []plan.UniqueKey) *changedRows {
+	source, written := b.excluded(given)
+	for _, k := range keys {
+		source = k.Join(plan.Anti, source, b.targetRows().node).Narrowed()
+	}
+	rows := &changedRows{from: relOf(source)}
+	for _, col := range written {
+		rows.values = append(rows.values, columnOf(rows.from.cols, col))
+	}
+	if len(keys) == 1 || plan.MaxRows(source) < 2 {
+		rows.from.node = keys[0].OneEach(source, false)
+		return rows
+	}
+	for _, k := range keys {
+		var shared plan.Expr
+		rows.from.node, shared = k.Shared(rows.from.node)
+		rows.keys, rows.candidate = append(rows.keys, k.Exprs), plan.Or(rows.candidate, shared)
+	}
+	return rows
+}
+
+// updateOnConflict returns the changes of an upsert that updates or replaces the rows with the same key,
+// which has the columns keyCols. keepsKey says that it leaves these as they are.
+func (b *binder) updateOnConflict(u *ast.Upsert, given *changedRows, key plan.UniqueKey, keyCols []int) (_ *changedRows, keepsKey bool, err error) {
+	old, width := b.targetRows(), len(b.target.Columns)
+	source, written := b.excluded(given)
+	first, cols := len(old.cols), old.cols
+	for i, c := range relOf(source).cols {
+		c.hidden = true
+		if i < width {
+			c.table, c.t = "excluded", b.target.Type(i)
+		}
+		cols = append(cols, c)
+	}
+	update, _, err := b.branch(&u.Update, cols)
+	if err != nil {
+		return nil, false, err
+	}
+	update.acts = true
+	if u.Replaces {
+		source, update.values = key.OneEach(source, true), columnsOf(cols, first, width)
+	}
+	several := plan.MaxRows(source) > 1
+	ordered := several && b.change.returning != nil // programs pair these rows with theirs
+	if ordered {
+		source = plan.Numbered(source)
+	}
+	j, insert := key.Join(plan.Inner, old.node, source), action{when: ast.OnlySource, acts: true}
+	joined, generated, keepsKey := plan.ColumnsOf(j), b.target.Identity >= 0 && plan.IsAlwaysNull(given.values[b.target.Identity]), true
+	for col, x := range update.values {
+		insert.values = append(insert.values, joined[first+written[col]])
+		switch own := joined[col]; {
+		case plan.Equal(x, joined[first+col]) && col == b.target.Identity: // no value is generated for a match
+			update.values[col], _ = plan.NewCall("COALESCE", x, own)
+		case generated && slices.Contains(plan.ColumnsIn(plan.Or(x, update.cond)), first+b.target.Identity):
+			return nil, false, b.errorf(u.At, "", "excluded.%s has no value, because it is generated only for rows that are inserted", b.target.Columns[b.target.Identity].Name)
+		case plan.Equal(x, joined[first+col]):
+			update.values[col] = insert.values[col]
+		case !plan.Equal(x, own) && slices.Contains(keyCols, col):
+			keepsKey = false
+		}
+	}
+	rows := b.merged(j, cols, []action{update, insert})
+	for i := 0; i < len(keyCols) && several && !u.Replaces; i++ {
+		rows.insertedKey = append(rows.insertedKey, onlyIf(&plan.IsNull{X: rows.id}, columnOf(cols, first+keyCols[i])))
+	}
+	if ordered {
+		rows.from.node = &plan.Sort{Input: rows.from.node, Keys: []plan.SortKey{{Expr: joined[len(joined)-1]}}, Limit: -1}
+	}
+	return rows, keepsKey, nil
+}
+
+// excluded returns the new rows of an INSERT, first of all with the values that the table will
+// have. written are the columns with the values for its writer, which warns if it changes them.
+func (b *binder) excluded(given *changedRows) (_ plan.Node, written []int) {
+	p := &plan.Project{Input: given.from.node, Exprs: slices.Clone(given.values)}
+	for _, f := range b.target.Columns {
+		p.Names = append(p.Names, f.Name)
+	}
+	stored := &plan.Project{Input: p, Exprs: plan.ColumnsOf(p), Names: slices.Clone(p.Names)}
+	for col, x := range plan.ColumnsOf(p) {
+		if stored.Exprs[col] = asStored(x, b.target.Type(col)); stored.Exprs[col] != x {
+			col, stored.Exprs, stored.Names = len(stored.Exprs), append(stored.Exprs, x), append(stored.Names, p.Names[col])
+		}
+		written = append(written, col)
+	}
+	return stored, written
+}
+
+// asStored returns x as a column of the type t stores it.
+func asStored(x plan.Expr, t collate.Type) plan.Expr {
+	y, err, from := x, error(nil), plan.TypeOf(x)
+	switch {
+	case from == t:
+	case t.Of == column.Decimal:
+		y = plan.ToDecimal(x, t)
+	case t.IsNested():
+		y, err = plan.ConvertNested(x, t)
+	case (t.Of == column.Date || t.Of == column.Time) && from.Of != t.Of:
+		read := x
+		if from.Of == column.NoKind {
+			read = plan.WithKind(x, collate.Kind{Of: column.Timestamp, Order: t.Order})
+		}
+		if y, err = plan.ApplyNamed(t.Brief(), read); err == nil {
+			y, err = plan.NewCall("COALESCE", plan.Try(y, x), x) // other text stays as it is
+		}
+	}
+	if err != nil {
+		return x
+	}
+	return plan.Try(y, x)
+}
