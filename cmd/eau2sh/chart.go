@@ -25,9 +25,9 @@ const (
 )
 
 // chart draws bars or lines. The first column labels the rows, and the columns of numbers after it
-// are drawn. A single column of numbers is drawn over the numbers of its rows. A time or year, a name
-// and a number give a line for each name, or bars that are labelled with both. Without such columns,
-// a map of numbers in the last column, as HISTOGRAM returns it, gives a bar for each key.
+// are drawn. A single column of numbers is drawn over the numbers of its rows. A time or year, a
+// name and a number give a line for each name, or bars that are labelled with both. Without such
+// columns, a map of numbers in the last column, as HISTOGRAM returns it, gives a bar for each key.
 type chart struct {
 	kind    string // "bar", "line", or "" to choose
 	width   int

@@ -19,9 +19,9 @@ import (
 // savedQueries is the directory with the queries of the editor's tabs, or "" if there is none. The
 // browser cannot keep them, because its storage belongs to a port.
 //
-// Each revision of a query is a file with a random name, and never changes. To save a query, a window
-// writes a new revision, and then removes those that it has seen. So if two windows or processes
-// change the same query, both versions stay, and no lock is needed.
+// Each revision of a query is a file with a random name, and never changes. To save a query, a
+// window writes a new revision, and then removes those that it has seen. So if two windows or
+// processes change the same query, both versions stay, and no lock is needed.
 type savedQueries string
 
 // savedQuery is a revision of a query.
