@@ -103,7 +103,7 @@ func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
 // withMode returns the arguments of a function. In the dialect of MySQL, weeks are counted as MySQL
 // counts them.
 func (b *binder) withMode(name string, args []plan.Expr) []plan.Expr {
-	if b.dialect == MySQL && (name == "WEEK" || name == "YEARWEEK") && len(args) == 1 {
+	if b.dialect.Rules().weeksFromSunday && (name == "WEEK" || name == "YEARWEEK") && len(args) == 1 {
 		args = append(args, &plan.Const{Value: column.IntValue(0)})
 	}
 	return args
@@ -180,7 +180,7 @@ func (b *binder) cast(e *ast.Cast, sc *scope) (plan.Expr, error) {
 		return nil, err
 	}
 	try := !b.isOp(e.Type-1, "::") && strings.EqualFold(b.value(e.Lo), "TRY_CAST")
-	if b.dialect == Postgres && !try {
+	if b.dialect.Rules().strictCasts && !try {
 		return b.strictCast(x, e)
 	}
 	to, err := b.converted(x, e)
@@ -311,7 +311,7 @@ func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.
 	if unit == "DOW" { // 0 for Sunday, but DAYOFWEEK counts from 1
 		sum = call("-", sum, &plan.Const{Value: column.IntValue(1)})
 	}
-	if err == nil && b.dialect == Postgres {
+	if err == nil && b.dialect.Rules().fractionalSeconds {
 		return b.numericPart(tok, unit, x, sum)
 	}
 	return sum, err

@@ -135,7 +135,7 @@ func (b *binder) row(values []column.Value, i int, into collate.Schema) (err err
 			if d, ok := b.duration(at); ok && into.Kinds.At(n-1).Of == column.Interval {
 				*v = d
 			}
-			if t := into.Type(n - 1); b.dialect == Postgres && (v.Type != t.Storage || (t.Of.IsTime() || t.IsList()) && b.kind(at) != param) {
+			if t := into.Type(n - 1); b.dialect.Rules().strictCasts && (v.Type != t.Storage || (t.Of.IsTime() || t.IsList()) && b.kind(at) != param) {
 				c := &plan.Const{Value: *v}
 				if b.kind(at) != param {
 					c = b.numberConst(*v, b.value(b.afterConstant(at)-1))

@@ -22,7 +22,7 @@ import (
 func (b *binder) numberConst(v column.Value, digits string) *plan.Const {
 	whole, fraction, _ := strings.Cut(strings.TrimLeft(digits, "+-0"), ".")
 	n := len(whole) + len(fraction)
-	if b.dialect != Postgres || v.Type != column.Float || n > 15 || strings.ContainsAny(digits, "eE") {
+	if !b.dialect.Rules().decimalLiterals || v.Type != column.Float || n > 15 || strings.ContainsAny(digits, "eE") {
 		return &plan.Const{Value: v}
 	}
 	return &plan.Const{Value: v, Kind: collate.Decimal(max(n, 1), len(fraction)).Kind}
@@ -33,7 +33,7 @@ func isText(x plan.Expr) bool { return plan.TypeOf(x) == stringType && !plan.IsA
 // quoted returns the text of x if it is a literal in quotes whose type is open.
 func (b *binder) quoted(x plan.Expr) (string, bool) {
 	c, ok := x.(*plan.Const)
-	if !ok || b.dialect != Postgres || !isText(c) {
+	if !ok || !b.dialect.Rules().untypedLiterals || !isText(c) {
 		return "", false
 	}
 	_, parameter := b.fromArgs[c]
@@ -56,7 +56,7 @@ func (b *binder) literalAs(x plan.Expr, t column.Type) (plan.Expr, error) {
 // at.
 func (b *binder) typeLiterals(at int, xs []plan.Expr) (err error) {
 	t := column.String
-	if b.dialect != Postgres {
+	if !b.dialect.Rules().untypedLiterals {
 		return nil
 	} else if err := b.arrayLiterals(at, xs); err != nil {
 		return err
@@ -77,7 +77,7 @@ func (b *binder) typeLiterals(at int, xs []plan.Expr) (err error) {
 // comparable is typeLiterals for the operands of a comparison, which may be times, too.
 func (b *binder) comparable(at int, xs []plan.Expr) (err error) {
 	b.stringsAsNumbers(xs)
-	if b.dialect != Postgres {
+	if !b.dialect.Rules().untypedLiterals {
 		return nil
 	}
 	k := plan.CommonKind(xs...)
@@ -190,7 +190,7 @@ func (b *binder) strictCast(x plan.Expr, e *ast.Cast) (_ plan.Expr, err error) {
 // stored returns x as the dialect converts it for a column of the type t.
 func (b *binder) stored(x plan.Expr, t collate.Type) (plan.Expr, error) {
 	switch {
-	case b.dialect != Postgres || plan.IsAlwaysNull(x):
+	case !b.dialect.Rules().strictCasts || plan.IsAlwaysNull(x):
 	case isText(x) && t.Storage != column.String:
 		return b.fromText(x, t.Storage)
 	case t == intType && x.Type() == column.Float:

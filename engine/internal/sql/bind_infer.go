@@ -303,7 +303,7 @@ func (b *binder) inferOperands(e *ast.Binary, sc *scope) {
 	t, ok := b.typeOf(sc, e.Left, e.Right)
 	switch of := t.Shown(); {
 	case e.Op == "||":
-		if !t.IsList() && (t != collate.AnyJSON || b.dialect != Postgres) {
+		if !t.IsList() && (t != collate.AnyJSON || !b.dialect.Rules().jsonOperators) {
 			t = stringType
 		}
 	case !ok, e.Op == "POWER", of == column.Interval && shifts[e.Op] == "":

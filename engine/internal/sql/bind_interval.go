@@ -58,7 +58,7 @@ func (b *binder) shiftDate(name string, date ast.Expr, iv *ast.Interval, at int,
 	if d = plan.AsDate(plan.AsInterval(d)); d.Type() != column.String && !plan.IsAlwaysNull(d) {
 		return nil, b.errorf(start(date), "", "INTERVAL needs a date, which is a STRING such as '2020-12-31', not %s", d.Type())
 	}
-	if b.dialect == MySQL && plan.IsLength(d) { // its times go on after midnight
+	if b.dialect.Rules().timesPassMidnight && plan.IsLength(d) { // its times go on after midnight
 		d = plan.WithKind(d, collate.Interval)
 	}
 	unit := iv.Hi

@@ -48,7 +48,7 @@ func (b *binder) rowCount(e ast.Expr, clause string) (int64, error) {
 	if n, bad := b.literalAs(&plan.Const{Value: c}, column.Int); bad == nil {
 		c = n.(*plan.Const).Value
 	}
-	if none, ok := map[string]int64{"LIMIT": -1, "OFFSET": 0}[clause]; ok && err == nil && !c.Valid && (b.dialect == Postgres || b.hasTyped(e)) {
+	if none, ok := map[string]int64{"LIMIT": -1, "OFFSET": 0}[clause]; ok && err == nil && !c.Valid && (b.dialect.Rules().limitExpressions || b.hasTyped(e)) {
 		return none, nil
 	}
 	if err == nil && (!c.Valid || c.Type != column.Int || c.Int < 0) {

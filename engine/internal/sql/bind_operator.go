@@ -84,7 +84,7 @@ const (
 
 // meansOr reports whether there is a || before token i in the same condition. The user may mean OR.
 func (s *tokens) meansOr(i int) bool {
-	for i--; i >= 0 && s.dialect != MySQL; i-- {
+	for i--; i >= 0 && !s.dialect.Rules().pipesMeanOr; i-- {
 		switch {
 		case s.isOp(i, "||"):
 			return true
@@ -105,7 +105,7 @@ func (b *binder) concat(at int, l, r plan.Expr) (plan.Expr, error) {
 	if b.concatsJSON(l, r) || b.concatsJSON(r, l) {
 		return b.jsonb("||", at, l, r)
 	}
-	if lt, rt := plan.TypeOf(l), plan.TypeOf(r); b.dialect == Postgres && (lt.IsList() || rt.IsList()) {
+	if lt, rt := plan.TypeOf(l), plan.TypeOf(r); b.dialect.Rules().arrays && (lt.IsList() || rt.IsList()) {
 		return b.joinedArrays(at, l, r)
 	} else if lt.IsList() && rt.IsList() {
 		return plan.TypedCall(function.JoinedLists, collate.Merge(lt, rt), l, r), nil

@@ -104,7 +104,7 @@ func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
 			c.Name = table + "." + sc.cols[i].name
 		}
 		b.tokenOf[c] = at
-		if b.kind(at) == doubleQuoted && b.dialect == MySQL {
+		if b.kind(at) == doubleQuoted && b.dialect.Rules().doubleQuotedStrings {
 			b.warn(fmt.Sprintf("%s is the column %s: write '%s' for the string", b.raw(at), sc.cols[i].name, name))
 		}
 		return c, nil
@@ -126,7 +126,7 @@ func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
 		if x, err := b.namedItem(sc, name, at); x != nil || err != nil {
 			return x, err
 		}
-		if b.kind(at) == doubleQuoted && b.dialect == MySQL {
+		if b.kind(at) == doubleQuoted && b.dialect.Rules().doubleQuotedStrings {
 			return &plan.Const{Value: column.StringValue(name)}, nil
 		}
 	}

@@ -134,7 +134,7 @@ func (s *selectBinder) listItems(a *ast.Item, sc *scope) ([]item, error) {
 		if col, ok := x.(*plan.Column); ok && strings.EqualFold(it.name, s.cols[col.Index].name) {
 			it.name = s.cols[col.Index].name
 		}
-	} else if s.dialect == Postgres {
+	} else if s.dialect.Rules().shortColumnNames {
 		it.name, _ = s.resultName(a.X)
 	} else {
 		it.name = s.textOf(a.X)

@@ -20,7 +20,7 @@ func concatForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, erro
 	if err != nil {
 		return nil, err
 	}
-	if b.dialect == MySQL {
+	if b.dialect.Rules().concatKeepsNull {
 		return b.apply(tok, "CONCAT", xs...)
 	}
 	return b.apply(tok, "CONCAT_WS", append([]plan.Expr{&plan.Const{Value: column.StringValue("")}}, xs...)...)

@@ -63,7 +63,7 @@ func (b *binder) values(list []ast.Expr, outer *scope) (*rel, error) {
 		if !ok {
 			return nil, b.errorf(start(list[bad]), "CAST one of them", "column %d of VALUES is %s and %s", i+1, t, all[bad].Type())
 		}
-		if b.dialect == Postgres {
+		if b.dialect.Rules().valuesFromOne {
 			v.Add("column"+strconv.Itoa(i+1), common)
 		} else {
 			v.Add("col"+strconv.Itoa(i), common)

@@ -2,7 +2,8 @@ package sql
 
 import "strings"
 
-// Dialect decides what quotes, backslashes and some operators and functions mean.
+// Dialect decides what quotes, backslashes and some operators and functions mean. Code asks
+// for one of its [Rules], and never which dialect it is.
 type Dialect uint8
 
 const (
@@ -10,22 +11,32 @@ const (
 	// || joins strings, and ^ is a power.
 	Standard Dialect = iota
 	// MySQL takes "x" as a string if no column has that name, a backslash as the start of an escape,
-	// || as OR, and ^ as the exclusive or of bits. See also concatForm and withMode.
+	// || as OR, and ^ as the exclusive or of bits.
 	MySQL
 	// Postgres is written as Standard is, and means what PostgreSQL means: 7 / 2 is 3, NULLs sort
 	// last, and a cast that fails is an error.
 	Postgres
 )
 
-var dialects = []string{Standard: "standard", MySQL: "mysql", Postgres: "postgres"}
+// Rules returns what is special about the dialect. The caller must not change them.
+func (d Dialect) Rules() *Rules { return &dialects[d] }
+
+// dialectNames returns the names of all dialects.
+func dialectNames() []string {
+	names := make([]string, len(dialects))
+	for d := range dialects {
+		names[d] = dialects[d].name
+	}
+	return names
+}
 
 // String returns the name of the dialect, as in SET dialect = 'mysql'.
-func (d Dialect) String() string { return dialects[d] }
+func (d Dialect) String() string { return dialects[d].name }
 
 // ParseDialect returns the dialect with a name, in upper or lower case.
 func ParseDialect(name string) (d Dialect, ok bool) {
-	for i, n := range dialects {
-		if strings.EqualFold(n, name) {
+	for i := range dialects {
+		if strings.EqualFold(dialects[i].name, name) {
 			return Dialect(i), true
 		}
 	}

@@ -31,7 +31,8 @@
 // A hint that proposes SQL needs an example in engine/testdata/advice, which runs what the hint
 // says. A test finds hints without one.
 //
-// A [Dialect] decides what quotes, backslashes and some operators and functions mean.
+// A [Dialect] decides what quotes, backslashes and some operators and functions mean. All
+// differences between dialects are fields of [Rules] (dialect_rules.go).
 //
 // Some statements of other databases are synonyms of one that eau2 has, such as TABLE t and SHOW
 // DATABASES. The statement layer rewrites them, and parses the result (tokens.parseRewritten).

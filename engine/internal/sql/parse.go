@@ -193,7 +193,7 @@ func (p *parser) statement() (Statement, error) {
 		}
 		return p.finish(&LeaveCluster{}, leaveUsage)
 	case "comment":
-		if p.dialect == Postgres && p.accept("on") {
+		if p.dialect.Rules().commentOn && p.accept("on") {
 			return &NoOp{"COMMENT", "comments are not stored"}, nil
 		}
 	case "vacuum":
@@ -203,7 +203,7 @@ func (p *parser) statement() (Statement, error) {
 	case "truncate":
 		return p.truncate()
 	default:
-		if op := cursorOps[first]; op != "" && p.dialect == Postgres {
+		if op := cursorOps[first]; op != "" && p.dialect.Rules().cursors {
 			return p.cursor(op)
 		}
 		if why := noOps[first]; why != "" {

@@ -43,7 +43,7 @@ func (s *tokens) checkAlias(i int) error {
 	word := strings.ToLower(s.raw(i))
 	if s.joinWord(i+1) < 0 && word != "apply" {
 		hint, known := foreignTableWords[word]
-		anyWord := s.kind(i-1) == closed || s.dialect == Postgres && word != "returning" // can be the alias
+		anyWord := s.kind(i-1) == closed || s.dialect.Rules().anyTableAlias && word != "returning" // can be the alias
 		if !known || anyWord && word != "with" || s.uses(i) {
 			return nil
 		}

@@ -14,7 +14,7 @@ import (
 func (p *queryParser) call(first ...ast.Expr) *ast.Call {
 	lo := p.i
 	c := &ast.Call{Name: p.upper(), Args: first}
-	if p.dialect == Postgres {
+	if p.dialect.Rules().serverFunctions {
 		c.Name = postgresName(c.Name)
 	}
 	if c.Name == "COLUMNS" && p.columns == nil {

@@ -62,16 +62,16 @@ var typeWords = map[string]string{"SIGNED": "INTEGER", "UNSIGNED": "INTEGER", "C
 // parseScalarType is parseCastType for a type without parts. It knows the types of eau2 and those
 // of other databases.
 func (s *tokens) parseScalarType(lo int) (c castType, next int, err error) {
-	if s.dialect == Postgres && s.isSchema(lo, "pg_catalog") {
+	if s.dialect.Rules().catalogTypes && s.isSchema(lo, "pg_catalog") {
 		lo += 2
 	}
-	if s.kind(lo) != word && (s.kind(lo) != doubleQuoted || s.dialect != Postgres) {
+	if s.kind(lo) != word && (s.kind(lo) != doubleQuoted || !s.dialect.Rules().catalogTypes) {
 		return c, lo, s.errorf(lo, typesHint, "a type is missing")
 	}
 	next = lo + 1
 	w := strings.ToUpper(s.value(lo))
 	c, ok := castTypes[w]
-	if !ok && s.dialect == Postgres {
+	if !ok && s.dialect.Rules().catalogTypes {
 		c, ok = postgresTypes[w]
 	}
 	if !ok {
@@ -82,7 +82,7 @@ func (s *tokens) parseScalarType(lo int) (c castType, next int, err error) {
 	if second := typeWords[w]; second != "" && s.is(next, second) || second == "INTEGER" && s.is(next, "INT") {
 		next++
 	}
-	if s.dialect == Postgres && next == lo+1 && (w == "CHAR" || w == "CHARACTER") {
+	if s.dialect.Rules().charIsOneCharacter && next == lo+1 && (w == "CHAR" || w == "CHARACTER") {
 		c.size = 1
 	}
 	if (c.date != "" && c.t.Of != column.Date || w == "FLOAT") && s.kind(next) == open && s.kind(next+1) == number && s.kind(next+2) == closed {

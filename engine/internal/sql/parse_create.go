@@ -33,7 +33,7 @@ func (p *parser) create() (Statement, error) {
 	if p.acceptWords("unique", "index") {
 		return p.createKey()
 	}
-	if p.dialect == Postgres && p.accept("schema") {
+	if p.dialect.Rules().createSchema && p.accept("schema") {
 		return p.createSchema()
 	}
 	if hint := notCreated[strings.ToLower(p.value(p.i))]; hint != "" && p.i < p.end {

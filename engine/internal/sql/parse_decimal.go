@@ -30,7 +30,7 @@ func (s *tokens) decimalType(i int) (c castType, next int, ok bool) {
 			return c, i, false
 		}
 		i++
-	case s.dialect != MySQL: // the others keep all digits
+	case !s.dialect.Rules().decimalIsWhole: // the others keep all digits
 		return castType{t: floatType}, i, true
 	}
 	c = castType{t: collate.Decimal(numbers[0], numbers[1]), decimal: true, size: numbers[0]}

@@ -43,7 +43,7 @@ func (p *parser) defaultText(usage string) (string, error) {
 		switch {
 		case p.kind(i) == param || p.kind(i-1) == open && p.startsQuery(i) || p.is(i, "getvariable"):
 			return "", p.errorf(i, "", "a default cannot have parameters, variables or subqueries")
-		case p.dialect == MySQL && (raw == "||" || raw == "^" || p.kind(i+1) == open && p.is(i, "concat", "week", "yearweek")):
+		case p.differsFromStandard(i, raw):
 			return "", p.errorf(i, "", "%s has another meaning in the standard dialect, in which defaults are stored", raw)
 		case p.kind(i) == stringLit, p.kind(i) == doubleQuoted:
 			if raw = QuoteString(p.value(i)); !utf8.ValidString(raw) {
@@ -95,3 +95,18 @@ func BindDefault(ctx context.Context, cat Catalogue, text, name string, t collat
 type noMacros struct{ Catalogue }
 
 func (noMacros) Table(context.Context, string) (plan.Table, error) { return nil, ErrNoTable }
+
+// differsFromStandard reports whether token i, which is written as raw, is an operator or a
+// function that means something else in the standard dialect.
+func (p *parser) differsFromStandard(i int, raw string) bool {
+	rules := p.dialect.Rules()
+	switch {
+	case raw == "||":
+		return rules.pipesMeanOr
+	case raw == "^":
+		return rules.caretIsXor
+	case p.kind(i+1) != open:
+		return false
+	}
+	return rules.concatKeepsNull && p.is(i, "concat") || rules.weeksFromSunday && p.is(i, "week", "yearweek")
+}

@@ -82,7 +82,7 @@ func (p *parser) newColumn(usage string) (c Alteration, err error) {
 	if c.Name, err = p.columnRef(usage); err != nil {
 		return c, err
 	}
-	if p.kind(p.i) != word && (p.kind(p.i) != doubleQuoted || p.dialect != Postgres) {
+	if p.kind(p.i) != word && (p.kind(p.i) != doubleQuoted || !p.dialect.Rules().catalogTypes) {
 		return c, p.errorf(p.i-1, "write "+c.Name.Name+" INT; "+typesHint, "column %s needs a type", c.Name.Name)
 	}
 	if strings.Contains(strings.ToUpper(p.raw(p.i)), "SERIAL") {

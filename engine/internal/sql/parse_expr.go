@@ -112,7 +112,7 @@ func (p *queryParser) sign() {
 		}
 	case sign == "?": // ?| and ?& are two tokens
 		p.operator(">", len(p.existenceSign(p.i)))
-	case sign == "||" && p.dialect != MySQL:
+	case sign == "||" && !p.dialect.Rules().pipesMeanOr:
 		p.operator("|", 1)
 	case sign == "::" || sign == "->" || sign == "->>":
 		p.unexpected("")
@@ -342,7 +342,7 @@ func (p *queryParser) keyword() ast.Expr {
 	if reserved[w] || (w == "order" || w == "group") && p.is(lo+1, "by") {
 		p.unexpected("")
 	}
-	if p.dialect == Postgres {
+	if p.dialect.Rules().keywordOperands {
 		return p.postgresOperand(w)
 	}
 	return nil
@@ -414,7 +414,7 @@ func (p *queryParser) quantified() *ast.Quantified {
 	q := &ast.Quantified{Span: ast.Span{Lo: lo, Hi: p.mate(lo + 1)}, Word: p.upper()}
 	pattern := p.is(lo-1, patternWords...) || p.isOp(lo-1, "~") || p.isOp(lo-1, "*") && p.isOp(lo-2, "~")
 	// A string is an array in the dialect postgres, or with a cast to one.
-	text := p.kind(p.i+1) == stringLit && p.dialect != Postgres && !p.castsToList(p.i+2)
+	text := p.kind(p.i+1) == stringLit && !p.dialect.Rules().arrays && !p.castsToList(p.i+2)
 	switch query, first := p.isQuery(p.i, true), p.i+1; {
 	case query && comparison[p.raw(lo-1)]:
 		q.X = p.subquery()

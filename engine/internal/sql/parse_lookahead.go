@@ -90,7 +90,7 @@ func (s *tokens) startsLimit(i int) bool {
 	}
 	k := s.kind(i + 1)
 	negative := s.isOp(i+1, "-") && s.kind(i-1) != comma // else it subtracts from a column
-	return s.is(i, "limit", "offset") && (k == number || k == param || k == stringLit || negative || s.is(i+1, "all", "null") || k == open && s.dialect == Postgres)
+	return s.is(i, "limit", "offset") && (k == number || k == param || k == stringLit || negative || s.is(i+1, "all", "null") || k == open && s.dialect.Rules().limitExpressions)
 }
 
 // startsTop reports whether token i is the TOP of SELECT TOP 3 *, and not a column.

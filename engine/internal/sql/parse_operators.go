@@ -108,7 +108,7 @@ func (p *queryParser) convert(e sqlparser.Expr) ast.Expr {
 		switch sign := p.raw(x.Left.Place().Hi + 1); {
 		case sign == "||":
 			x.Op = sign
-		case sign == "**", sign == "^" && p.dialect != MySQL:
+		case sign == "**", sign == "^" && !p.dialect.Rules().caretIsXor:
 			x.Op = "POWER"
 		}
 		x.Span = spanOf(x.Left, x.Right)

@@ -264,7 +264,7 @@ func (p *queryParser) orderBy() (keys []*ast.Key) {
 		k := &ast.Key{}
 		p.expr(&k.X)
 		k.Desc = !p.acceptWords("asc") && p.acceptWords("desc")
-		k.NullsFirst = p.acceptWords("nulls", "first") || !p.acceptWords("nulls", "last") && k.Desc == (p.dialect == Postgres)
+		k.NullsFirst = p.acceptWords("nulls", "first") || !p.acceptWords("nulls", "last") && k.Desc == p.dialect.Rules().nullsAreLargest
 		keys = append(keys, k)
 	})
 	return keys
@@ -314,7 +314,7 @@ func (p *queryParser) rowCount(clause string) ast.Expr {
 		return p.call()
 	case p.inMacro && k == word:
 		return p.name()
-	case p.dialect == Postgres && (k == open || p.kind(p.i+1) == op && !p.isOp(p.i+1, "%")): // LIMIT $1::int
+	case p.dialect.Rules().limitExpressions && (k == open || p.kind(p.i+1) == op && !p.isOp(p.i+1, "%")): // LIMIT $1::int
 		x, lo := &ast.Paren{}, p.i
 		p.expr(&x.X)
 		x.Span = p.span(lo)

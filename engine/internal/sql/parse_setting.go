@@ -49,7 +49,7 @@ var Settings = []Setting{
 	{"default_tablespace", "", false, anyText, ""},
 	{"default_transaction_isolation", "serializable", false, oneOf, isolationLevels},
 	{"default_transaction_read_only", "off", true, onOrOff, ""},
-	{"dialect", "standard", false, oneOf, strings.Join(dialects, "|")},
+	{"dialect", "standard", false, oneOf, strings.Join(dialectNames(), "|")},
 	{"extra_float_digits", "1", false, anyText, ""},
 	{"idle_in_transaction_session_timeout", "1min", false, duration, ""},
 	{"in_hot_standby", "off", true, readOnly, ""},
@@ -198,7 +198,7 @@ func (p *parser) setting() (Setting, error) {
 		return Setting{}, p.expected("the name of a setting", setUsage)
 	}
 	at, name := p.i, p.value(p.i)
-	for p.i++; p.dialect == Postgres && p.kind(p.i) == dot && p.isName(p.i+1) && len(name) <= maxSettingBytes; p.i += 2 {
+	for p.i++; p.dialect.Rules().serverSettings && p.kind(p.i) == dot && p.isName(p.i+1) && len(name) <= maxSettingBytes; p.i += 2 {
 		name += "." + p.value(p.i+1)
 	}
 	s, err := FindSetting(name)
@@ -208,7 +208,7 @@ func (p *parser) setting() (Setting, error) {
 	hint := "the settings are constraints, typed and dialect: " + setUsage
 	if options[strings.ToLower(name)] != "" {
 		hint = atStart
-	} else if p.dialect == Postgres {
+	} else if p.dialect.Rules().serverSettings {
 		var names []string
 		for _, s := range Settings {
 			names = append(names, s.Name)
@@ -226,7 +226,7 @@ func (p *parser) set() (Statement, error) {
 	} else if p.acceptPhrase("session characteristics as transaction") {
 		return p.characteristics()
 	}
-	local := p.is(p.i, "local") && p.dialect == Postgres
+	local := p.is(p.i, "local") && p.dialect.Rules().TransactionalSettings
 	if !p.is(p.i+1, "authorization") {
 		p.accept("session", "global", "local")
 	}
@@ -310,7 +310,7 @@ func (p *parser) showSetting(other error) (Statement, error) {
 	s, err := p.setting()
 	if err == nil {
 		return p.finish(&ShowSetting{s.Name}, showUsage)
-	} else if p.dialect == Postgres {
+	} else if p.dialect.Rules().serverSettings {
 		other = nil
 	}
 	return nil, cmp.Or(other, err)

@@ -18,17 +18,18 @@ import (
 
 // applied is plan.Apply in the dialect of the statement. The operator or function is token at.
 func (b *binder) applied(f *function.Func, at int, args ...plan.Expr) (plan.Expr, error) {
-	if b.dialect != Postgres || f.IsUser() || len(args) == 0 {
+	if f.IsUser() || len(args) == 0 {
 		return plan.Apply(f, args...)
+	}
+	if !b.dialect.Rules().strictFunctions {
+		return plan.Apply(b.division(f, args), args...)
 	}
 	args, err := b.arguments(f, at, slices.Clone(args))
 	if err != nil {
 		return nil, err
 	}
-	switch {
-	case f.Name == "/" && args[0].Type() == column.Int && args[len(args)-1].Type() == column.Int:
-		f = function.BuiltIn("DIV")
-	case f.Name == "ASCII":
+	f = b.division(f, args)
+	if f.Name == "ASCII" {
 		f = function.BuiltIn("UNICODE")
 	}
 	x, err := plan.Apply(f, args...)
@@ -68,6 +69,14 @@ func (b *binder) applied(f *function.Func, at int, args ...plan.Expr) (plan.Expr
 		return x, nil
 	}
 	return strictly(f, x), nil
+}
+
+// division returns DIV if f divides two INTs in a dialect with integer division, and else f.
+func (b *binder) division(f *function.Func, args []plan.Expr) *function.Func {
+	if b.dialect.Rules().integerDivision && f.Name == "/" && args[0].Type() == column.Int && args[len(args)-1].Type() == column.Int {
+		return function.BuiltIn("DIV")
+	}
+	return f
 }
 
 // arguments changes args to what f takes in the dialect Postgres, and returns them.
@@ -181,7 +190,7 @@ func asNumeric(x plan.Expr) plan.Expr {
 
 // summed returns the result x of g. In the dialect Postgres, a sum of bigints is numeric.
 func (b *binder) summed(g plan.Agg, x plan.Expr) plan.Expr {
-	if b.dialect != Postgres || g.Func != function.Sum || x.Type() != column.Int || isSmall(g.Args[0]) {
+	if !b.dialect.Rules().numericSums || g.Func != function.Sum || x.Type() != column.Int || isSmall(g.Args[0]) {
 		return x
 	}
 	return plan.Numeric(x)

@@ -20,7 +20,7 @@ type describer interface {
 
 // hasCatalog reports whether the query can use the catalogue of PostgreSQL.
 func (b *binder) hasCatalog() bool {
-	if b.dialect != Postgres {
+	if !b.dialect.Rules().catalog {
 		return false
 	}
 	_, ok := b.cat.(describer)

@@ -75,7 +75,7 @@ func postgresMacro(e *ast.Call) string {
 // postgresCall binds the calls that only the dialect of PostgreSQL has, or that mean something else
 // there. It returns nil for all others.
 func (b *binder) postgresCall(e *ast.Call, sc *scope) (plan.Expr, error) {
-	if b.dialect != Postgres || isOwn(e.Name) || e.Distinct || e.Filter != nil || e.Over != nil {
+	if !b.dialect.Rules().serverFunctions || isOwn(e.Name) || e.Distinct || e.Filter != nil || e.Over != nil {
 		return nil, nil
 	}
 	macro, path := postgresMacro(e), e.Name == "JSON_EXTRACT_PATH" || e.Name == "JSON_EXTRACT_PATH_TEXT"
@@ -142,7 +142,7 @@ func (b *binder) callTable(e *ast.Source, call *ast.Call, outer *scope) (*rel, e
 // PostgreSQL and t is the type of a list, and else as it is.
 func (b *binder) arrayLiteral(x plan.Expr, t collate.Type) (plan.Expr, error) {
 	c, ok := x.(*plan.Const)
-	if !ok || b.dialect != Postgres || plan.TypeOf(c) != stringType || !c.Value.Valid || strings.HasPrefix(c.Value.Str, "[") || !t.IsList() {
+	if !ok || !b.dialect.Rules().arrays || plan.TypeOf(c) != stringType || !c.Value.Valid || strings.HasPrefix(c.Value.Str, "[") || !t.IsList() {
 		return x, nil
 	}
 	_, parameter := b.fromArgs[c]

@@ -25,7 +25,7 @@ func (b *binder) containment(e *ast.Compare, sc *scope) (plan.Expr, error) {
 	if err != nil {
 		return nil, err
 	}
-	if b.dialect == Postgres && !areArrays(xs[0], xs[1]) && !areArrays(xs[1], xs[0]) {
+	if b.dialect.Rules().jsonOperators && !areArrays(xs[0], xs[1]) && !areArrays(xs[1], xs[0]) {
 		return b.jsonb("@>", opAfter(e.Left), xs[0], xs[1])
 	}
 	return b.ofLists("LIST_HAS_ALL", &bound{whole.Place(), xs[0]}, &bound{part.Place(), xs[1]}, sc)
@@ -46,7 +46,7 @@ func areArrays(x, other plan.Expr) bool {
 
 // concatsJSON reports whether x is JSON, and makes || join the other operand as JSON, too.
 func (b *binder) concatsJSON(x, other plan.Expr) bool {
-	if b.dialect != Postgres || plan.TypeOf(x) != collate.AnyJSON {
+	if !b.dialect.Rules().jsonOperators || plan.TypeOf(x) != collate.AnyJSON {
 		return false
 	}
 	if c, ok := other.(*plan.Const); ok && isText(c) {

@@ -33,7 +33,7 @@ func (p *queryParser) postgresOperand(w string) ast.Expr {
 
 // noColumns reports whether the SELECT that was just read is that of EXISTS (SELECT FROM …).
 func (p *queryParser) noColumns() bool {
-	return p.dialect == Postgres && p.is(p.i-3, "exists") && p.kind(p.i-2) == open && (p.peekWord("from", "where") || p.kind(p.i) == closed)
+	return p.dialect.Rules().emptySelectList && p.is(p.i-3, "exists") && p.kind(p.i-2) == open && (p.peekWord("from", "where") || p.kind(p.i) == closed)
 }
 
 // createSchema reads what follows CREATE SCHEMA.

@@ -15,8 +15,9 @@ type escapeMode struct {
 
 // usesEscapes says whether a backslash escapes the quote after it in the strings of a statement.
 func usesEscapes(text string, d Dialect) (escapes bool, err error) {
-	if d != Standard || !strings.Contains(text, `\'`) && !strings.Contains(text, `\"`) {
-		return d == MySQL, nil
+	backslash := d.Rules().backslash
+	if backslash != backslashGuessed || !strings.Contains(text, `\'`) && !strings.Contains(text, `\"`) {
+		return backslash == backslashEscapes, nil
 	}
 	s := Splitter{Dialect: d}
 	r := s.read(text, true)
@@ -37,10 +38,12 @@ func usesEscapes(text string, d Dialect) (escapes bool, err error) {
 // the statement parses in both modes, it is refused.
 func (s *Splitter) read(text string, last bool) escapeMode {
 	p, e := &s.plain, &s.escaped
-	p.escapes, p.postgres = s.Dialect == MySQL, s.Dialect == Postgres
+	backslash := s.Dialect.Rules().backslash
+	p.dialect, e.dialect = s.Dialect, s.Dialect
+	p.escapes = backslash == backslashEscapes
 	p.read(text, s.Shell)
 	plain := escapeMode{end: p.pos, escapes: p.escapes}
-	if !p.ambiguous || s.Dialect == Postgres {
+	if !p.ambiguous || backslash == backslashPlain {
 		return plain
 	}
 	// The decision must not depend on how many lines are already there.

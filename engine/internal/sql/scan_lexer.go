@@ -77,7 +77,7 @@ func (l *lexer) next() (token, *errAt) {
 		}
 		l.pos = start // a name such as $1a
 		return l.word()
-	case c == '$' && l.dialect == Postgres && dollarTag(l.text, start) != "":
+	case c == '$' && l.dialect.Rules().dollarStrings && dollarTag(l.text, start) != "":
 		return l.dollarString(dollarTag(l.text, start))
 	case isWordStart(c):
 		return l.word()
@@ -152,20 +152,20 @@ func (l *lexer) skip() *errAt {
 		switch c := l.text[l.pos]; {
 		case c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == '\f' || c == '\v':
 			l.pos++
-		case c == '#' && l.dialect == Postgres:
+		case c == '#' && l.dialect.Rules().hashIsOperator:
 			return nil
 		case isPath(l.text, l.pos):
 			return &errAt{l.pos, "#> and #>> are not supported", "write json ->> '$.list[0].name'"}
 		case c == '#' || c == '-' && l.at(1) == '-':
-			if c == '-' && l.dialect != Postgres && l.glued() {
+			if c == '-' && !l.dialect.Rules().plainComments && l.glued() {
 				return &errAt{l.pos, "-- starts a comment", "to subtract a negative number write a - -b"}
 			}
 			l.line()
 		case c == '/' && l.at(1) == '*':
-			if l.at(2) == '!' && l.dialect != Postgres {
+			if l.at(2) == '!' && !l.dialect.Rules().plainComments {
 				return &errAt{l.pos, "MySQL's executable comments (/*! … */) are not supported", ""}
 			}
-			end, _ := commentEnd(l.text, l.pos+2, 1, l.dialect == Postgres)
+			end, _ := commentEnd(l.text, l.pos+2, 1, l.dialect.Rules().nestedComments)
 			if end < 0 {
 				return &errAt{l.pos, "the comment is not closed", "close it with */"}
 			}
@@ -376,7 +376,7 @@ func unquote(s string, escapes bool, d Dialect) string {
 		n := len(dollarTag(s, 0))
 		return s[n : len(s)-n]
 	}
-	codes, all := s[0]|0x20 == 'e', d == MySQL
+	codes, all := s[0]|0x20 == 'e', d.Rules().backslash == backslashEscapes
 	if s[0] != '\'' && s[0] != '"' {
 		all, s = all || codes, s[1:]
 	}
@@ -395,15 +395,15 @@ func unquote(s string, escapes bool, d Dialect) string {
 		case all:
 			i++
 			// \0 is one character whatever follows, as QuoteString writes it.
-			if value, n := coded(s[i:]); codes && n > 0 && (s[i] != '0' || d == Postgres) {
+			if value, n := coded(s[i:]); codes && n > 0 && (s[i] != '0' || d.Rules().cEscapes) {
 				b = append(b, value...)
 				i += n - 1
 				continue
 			}
 			var keep bool
-			if c, keep = escaped(s[i]); d == Postgres && (c == 'f' || s[i] == 'Z') {
+			if c, keep = escaped(s[i]); d.Rules().cEscapes && (c == 'f' || s[i] == 'Z') {
 				c = map[byte]byte{'f': '\f', 'Z': 'Z'}[s[i]]
-			} else if keep && d != Postgres {
+			} else if keep && !d.Rules().cEscapes {
 				b = append(b, '\\')
 			}
 		case s[i+1] == delim:

@@ -94,15 +94,15 @@ func (d Dialect) Split(script string) (parts []Part) {
 
 // isBlank reports whether text has only white space and complete comments.
 func isBlank(text string, d Dialect) bool {
-	c := stmtScanner{postgres: d == Postgres}
+	c := stmtScanner{dialect: d}
 	c.read(text, false)
 	return !c.nonBlank && c.quote == 0
 }
 
 // stmtScanner reads a statement up to the semicolon at its end. It can stop after any line.
 type stmtScanner struct {
+	dialect  Dialect
 	escapes  bool // a backslash in a string escapes the next character
-	postgres bool // comments nest, $$ begins a string, and # no comment
 	pos      int  // what it has read
 	quote    byte // the open quote, / in a comment, or 0
 	comments int  // how many are open
@@ -137,12 +137,12 @@ func (c *stmtScanner) read(text string, shell bool) {
 			c.quote, c.start, c.nonBlank = b, c.pos, true
 		case '$':
 			c.nonBlank = true
-			if c.postgres && dollarTag(text, c.pos) != "" {
+			if c.dialect.Rules().dollarStrings && dollarTag(text, c.pos) != "" {
 				c.quote, c.start = b, c.pos
 				c.pos += len(dollarTag(text, c.pos)) - 1
 			}
 		case '#':
-			if !c.postgres && !isPath(text, c.pos) {
+			if !c.dialect.Rules().hashIsOperator && !isPath(text, c.pos) {
 				c.line(text)
 				continue
 			}
@@ -155,7 +155,7 @@ func (c *stmtScanner) read(text string, shell bool) {
 			c.nonBlank = true
 		case '/':
 			if strings.HasPrefix(text[c.pos:], "/*") {
-				c.quote, c.comments, c.nonBlank = b, 1, c.nonBlank || !c.postgres && strings.HasPrefix(text[c.pos:], "/*!")
+				c.quote, c.comments, c.nonBlank = b, 1, c.nonBlank || !c.dialect.Rules().plainComments && strings.HasPrefix(text[c.pos:], "/*!")
 				c.pos++
 			} else {
 				c.nonBlank = true
@@ -193,7 +193,7 @@ func (c *stmtScanner) close(text string) {
 	end := -1
 	switch c.quote {
 	case '/':
-		end, c.comments = commentEnd(text, c.pos, c.comments, c.postgres)
+		end, c.comments = commentEnd(text, c.pos, c.comments, c.dialect.Rules().nestedComments)
 	case '$':
 		tag := dollarTag(text, c.start)
 		if i := strings.Index(text[c.pos:], tag); i >= 0 {

@@ -79,7 +79,7 @@ func (g *guard) sign(t token, s string) {
 
 // add counts a token whose text is s. If that exceeds a limit, it returns a message, or else "".
 func (g *guard) add(t token, s string) string {
-	if len(s) > longestWord && t.kind != stringLit && t.kind != hexLit && (t.kind != doubleQuoted || g.dialect != MySQL) {
+	if len(s) > longestWord && t.kind != stringLit && t.kind != hexLit && (t.kind != doubleQuoted || !g.dialect.Rules().doubleQuotedStrings) {
 		return fmt.Sprintf("a name or number of %d bytes: only strings can be so long", len(s))
 	}
 	unary := false
@@ -193,8 +193,10 @@ func scan(text string, limits Limits, d Dialect, escapes bool) (*tokens, error) 
 		if up >= 0 {
 			return nil, NewError(text, s.pos(int(up)), "this "+s.raw(int(up))+" has no matching "+mates[s.raw(int(up))[0]], "", nil)
 		}
-		if d == Postgres {
+		if d.Rules().redundantWords {
 			s.dropRedundant()
+		}
+		if d.Rules().jsonOperators {
 			s.findExistence()
 		}
 		if s.given = limits.args; s.given != nil {
@@ -254,7 +256,7 @@ func (s *tokens) isOp(i int, sign string) bool { return s.kind(i) == op && s.raw
 func (s *tokens) value(i int) string {
 	switch s.kind(i) {
 	case word:
-		if s.dialect == Postgres {
+		if s.dialect.Rules().foldsNames {
 			return folded(s.raw(i))
 		}
 		return s.raw(i)

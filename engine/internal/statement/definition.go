@@ -360,7 +360,7 @@ func (d *definition) addKey(a sql.Alteration) (err error) {
 	for _, col := range cols {
 		d.Columns[col].NotNull = d.Columns[col].NotNull || k.Primary
 	}
-	if d.enforce && !d.insists && d.s.session.Settings().Dialect == sql.Postgres && d.s.Node.Clustered() {
+	if d.enforce && !d.insists && d.s.session.Settings().Dialect.Rules().UncheckedKeys && d.s.Node.Clustered() {
 		k.Unchecked = true
 		d.s.warnings = append(d.s.warnings, keyName(k)+" is not checked, because a cluster cannot enforce keys: INSERT accepts duplicates, unless it has ON CONFLICT")
 	}

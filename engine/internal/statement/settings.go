@@ -59,7 +59,7 @@ func (s *Session) Settings() Settings {
 	}
 	if on, ok := s.changed("constraints"); ok {
 		now.Constraints = on == "on"
-	} else if now.Dialect == sql.Postgres && !s.borrows() {
+	} else if now.Dialect.Rules().Constraints && !s.borrows() {
 		now.Constraints = true
 	}
 	return now

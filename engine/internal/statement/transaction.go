@@ -185,7 +185,7 @@ func (s *statement) control(st *sql.Transaction) (*Result, error) {
 	switch st.Op {
 	case sql.Begin:
 		t.core, t.tx, t.readOnly = s.Core, s.Node.Begin(), *cmp.Or(st.ReadOnly, new(s.session.readsOnly()))
-		if s.session.Settings().Dialect == sql.Postgres {
+		if s.session.Settings().Dialect.Rules().TransactionalSettings {
 			level, _ := s.session.Setting("default_transaction_isolation")
 			t.isolation.Store(new(cmp.Or(st.Isolation, level)))
 			t.settings.Store(&none)
