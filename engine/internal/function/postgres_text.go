@@ -33,6 +33,17 @@ func init() {
 // OfPostgres returns the function that has a name in the dialect of PostgreSQL alone, or nil.
 func OfPostgres(name string) *Func { return byName["POSTGRES "+name] }
 
+// PostgresNames returns the names for which OfPostgres has a function.
+func PostgresNames() []string {
+	var names []string
+	for hidden := range byName {
+		if name, ok := strings.CutPrefix(hidden, "POSTGRES "); ok {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 // keywords has, in order, the words that PostgreSQL 15 does not take as a name everywhere.
 var keywords = strings.Fields(`all analyse analyze and any array as asc asymmetric authorization between bigint binary bit boolean both case cast char
 	character check coalesce collate collation column concurrently constraint create cross current_catalog current_date current_role current_schema

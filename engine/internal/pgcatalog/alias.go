@@ -24,6 +24,16 @@ var aliases = map[string][2]string{
 // IsAlias reports whether a name in lower case is that of an alias type other than regproc.
 func IsAlias(name string) bool { return aliases[name][0] != "" }
 
+// AliasConversions returns the names of the functions that convert to an alias type, such as
+// TO_REGCLASS.
+func AliasConversions() []string {
+	var names []string
+	for alias := range aliases {
+		names = append(names, "TO_"+strings.ToUpper(alias))
+	}
+	return names
+}
+
 // Cast converts an OID or a name to an alias type. With try, an unknown name gives NULL.
 func (c *Catalog) Cast(x plan.Expr, alias string, try bool) (plan.Expr, error) {
 	x, err := c.call(choose(try, "to_", "as_")+alias, &routine{least: 1, result: column.Int, eval: func(c *Catalog, a arguments) any {

@@ -116,10 +116,16 @@ func findRoutine(name string) *routine {
 	return nil
 }
 
-// HasFunction reports whether the catalogue has a function.
-func HasFunction(name string) bool { return findRoutine(name) != nil }
+// FunctionNames returns the names of the functions of the catalogue, in upper case.
+func FunctionNames() []string {
+	var names []string
+	for i := range routines {
+		names = append(names, strings.Fields(strings.ToUpper(routines[i].names))...)
+	}
+	return names
+}
 
-// Call returns a call of a function that HasFunction reports.
+// Call returns a call of a function that FunctionNames lists.
 func (c *Catalog) Call(name string, args ...plan.Expr) (plan.Expr, error) {
 	r, name := findRoutine(name), strings.ToLower(name)
 	if len(args) < r.least || len(args) > r.most {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 
@@ -13,20 +14,24 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// call binds a function call. The function is an aggregate, a form such as CAST or IF, or a scalar
-// function.
+// call binds a function call. This is the precedence of all that can have its name: the early
+// bindings of the callTable, aggregates and window functions, forms, scalar functions, the fallback
+// of the table, and macros.
 func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
 	tok, name := e.Lo, e.Name
+	entry := b.dialect.calls()[name]
+	for _, bind := range entry.early {
+		if x, err := bind(b, e, sc); x != nil || err != nil {
+			return x, err
+		}
+	}
 	if e.Over != nil {
 		return b.over(e, sc)
-	}
-	if name == "COLUMNS" {
-		return b.columnsCall(e)
 	}
 	if a, ok := function.LookupAggregate(name); ok {
 		return b.ordered(a, e, sc)
 	}
-	if w := function.LookupWindow(name); w != nil && !isFunction(name) {
+	if w := function.LookupWindow(name); w != nil && !b.dialect.isFunction(name) {
 		return nil, b.errorf(tok, "", "%s is a window function and needs OVER: %s", name, w.Usage)
 	}
 	if err := b.noNulls(e); err != nil {
@@ -48,38 +53,28 @@ func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
 	if e.Side != "" {
 		return b.trim(e, sc)
 	}
-	if form, ok := forms[name]; ok {
-		return form(b, tok, written, sc)
+	if entry.form != nil {
+		return entry.form(b, tok, written, sc)
 	}
-	f, ok := function.Lookup(name)
-	if form, nested := nestedForms[name]; nested && !ok {
-		return b.nestedCall(form, e, sc)
-	} else if !ok {
-		return b.macroCall(e, sc)
+	if f, ok := function.Lookup(name); ok {
+		return b.scalarCall(f, e, sc)
 	}
-	if n := len(written); n > 0 {
-		if iv, ok := written[n-1].(*ast.Interval); ok && n == 2 && (f.Name == "DATE_ADD" || f.Name == "DATE_SUB") {
-			return b.shiftDate(f.Name, written[0], iv, tok, sc)
-		}
-		unit := b.bareUnit(f.Name, written)
-		if iv, ok := written[0].(*ast.Interval); ok && (f.Name == "TIME_BUCKET" || f.Name == "DATE_BIN") {
-			unit, err = b.width(iv, sc)
-		} else if f.Name == "AGE" && n == 1 && !f.IsUser() {
-			unit, err = b.apply(tok, "CURDATE")
-			written = append(written, written[0])
-		}
-		if err != nil {
-			return nil, err
-		}
-		if unit != nil {
-			args, err := b.exprs(written[1:], sc)
-			if err != nil {
-				return nil, err
-			}
-			return b.applyFunc(f, tok, append([]plan.Expr{unit}, args...))
+	if entry.fallback != nil {
+		if x, err := entry.fallback(b, e, sc); x != nil || err != nil {
+			return x, err
 		}
 	}
-	args, err := b.exprs(written, sc)
+	return b.macroCall(e, sc)
+}
+
+// scalarCall binds a call of the scalar function f.
+func (b *binder) scalarCall(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
+	if bind := b.dialect.calls()[f.Name].scalar; bind != nil && len(e.Args) > 0 {
+		if x, err := bind(b, f, e, sc); x != nil || err != nil {
+			return x, err
+		}
+	}
+	args, err := b.exprs(e.Args, sc)
 	if err != nil {
 		return nil, err
 	}
@@ -93,8 +88,8 @@ func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
 			args[i] = b.revealed(args[i])
 		}
 	}
-	x, err := b.applyFunc(f, tok, b.withMode(f.Name, args))
-	if err == nil && strings.HasPrefix(name, "TRY_") && !f.IsUser() {
+	x, err := b.applyFunc(f, e.Lo, b.withMode(f.Name, args))
+	if err == nil && strings.HasPrefix(e.Name, "TRY_") && !f.IsUser() {
 		x = plan.Try(x, args[0])
 	}
 	return x, err
@@ -141,27 +136,56 @@ func (b *binder) applyFunc(f *function.Func, tok int, args []plan.Expr) (plan.Ex
 	return c, nil
 }
 
-// bareUnit returns the unit of a call such as TIMESTAMPDIFF(MONTH, a, b), where it has no quotes.
-// For other calls it returns nil.
-func (b *binder) bareUnit(name string, args []ast.Expr) plan.Expr {
-	c, ok := args[0].(*ast.Name)
-	if !ok || name != "TIMESTAMPDIFF" && name != "TIMESTAMPADD" && (name != "DATEDIFF" || len(args) != 3) {
-		return nil
+// shiftByInterval binds DATE_ADD(date, INTERVAL n unit) and DATE_SUB.
+func (b *binder) shiftByInterval(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
+	iv, ok := e.Args[len(e.Args)-1].(*ast.Interval)
+	if !ok || len(e.Args) != 2 {
+		return nil, nil
 	}
-	return &plan.Const{Value: column.StringValue(strings.ToUpper(c.Name))}
+	return b.shiftDate(f.Name, e.Args[0], iv, e.Lo, sc)
 }
 
-// forms are the special forms: calls that look like functions but are not. They evaluate only the
-// arguments that they need, take special arguments, or stand for other expressions.
-var forms map[string]func(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
-
-func init() {
-	forms = map[string]func(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error){
-		"EXTRACT": extractForm, "DATE_PART": datePartForm, "DATEPART": datePartForm,
-		"IF": ifForm, "IFNULL": coalesceForm, "NVL": coalesceForm, "COALESCE": coalesceForm, "NULLIF": nullIfForm, "ISNULL": isNullForm,
-		"GROUPING": groupingForm, "CONCAT": concatForm, "TYPEOF": typeForm, "DECODE": decodeForm, "DATE": dateForm, "DATETIME": dateForm,
-		"JSON_OBJECT": jsonForm, "JSON_BUILD_OBJECT": jsonForm, "JSON_ARRAY": jsonForm, "JSON_BUILD_ARRAY": jsonForm,
+// withBareUnit binds a call such as TIMESTAMPDIFF(MONTH, a, b), whose unit has no quotes.
+func (b *binder) withBareUnit(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
+	unit, ok := e.Args[0].(*ast.Name)
+	if !ok || f.Name == "DATEDIFF" && len(e.Args) != 3 {
+		return nil, nil
 	}
+	return b.applyAfter(f, e.Lo, &plan.Const{Value: column.StringValue(strings.ToUpper(unit.Name))}, e.Args[1:], sc)
+}
+
+// withWidth binds TIME_BUCKET(INTERVAL n unit, …) and DATE_BIN.
+func (b *binder) withWidth(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
+	iv, ok := e.Args[0].(*ast.Interval)
+	if !ok {
+		return nil, nil
+	}
+	width, err := b.width(iv, sc)
+	if width == nil || err != nil {
+		return nil, err
+	}
+	return b.applyAfter(f, e.Lo, width, e.Args[1:], sc)
+}
+
+// ageToday binds AGE(date), which counts up to today.
+func (b *binder) ageToday(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
+	if len(e.Args) != 1 || f.IsUser() {
+		return nil, nil
+	}
+	today, err := b.apply(e.Lo, "CURDATE")
+	if err != nil {
+		return nil, err
+	}
+	return b.applyAfter(f, e.Lo, today, e.Args, sc)
+}
+
+// applyAfter returns a call of f whose first argument is bound already.
+func (b *binder) applyAfter(f *function.Func, tok int, first plan.Expr, rest []ast.Expr, sc *scope) (plan.Expr, error) {
+	args, err := b.exprs(rest, sc)
+	if err != nil {
+		return nil, err
+	}
+	return b.applyFunc(f, tok, append([]plan.Expr{first}, args...))
 }
 
 var castNames = []string{"CAST", "TRY_CAST", "CONVERT"}
@@ -435,7 +459,7 @@ func typeForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error)
 func FreeName(name string) error {
 	upper := strings.ToUpper(name)
 	_, aggregate := function.LookupAggregate(upper)
-	if _, form := forms[upper]; form || aggregate && !function.Overridable(upper) || slices.Contains(castNames, upper) {
+	if Standard.calls()[upper].form != nil || aggregate && !function.Overridable(upper) || slices.Contains(castNames, upper) {
 		return fmt.Errorf("%s is a function of SQL", upper)
 	}
 	if _, err := Parse("SELECT " + name + "(1)"); err != nil {
@@ -469,4 +493,12 @@ var grammarForms = []Form{
 }
 
 // Forms returns all forms. The caller must not change the list.
-func Forms() []Form { return grammarForms }
+func Forms() []Form { return allForms() }
+
+var allForms = sync.OnceValue(func() []Form {
+	all := slices.Clone(grammarForms)
+	for _, f := range nestedForms() {
+		all = append(all, f.describe())
+	}
+	return all
+})

@@ -75,15 +75,6 @@ func (b *binder) form(e ast.Expr, sc *scope) (plan.Expr, error) {
 	case *ast.Cast:
 		return b.cast(e, sc)
 	case *ast.Call:
-		if isUnnest(e) {
-			return b.unnestCall(e, sc)
-		}
-		if x, err := b.postgresCall(e, sc); x != nil || err != nil {
-			return x, err
-		}
-		if x, err := b.listCall(e, sc); x != nil || err != nil {
-			return x, err
-		}
 		return b.call(e, sc)
 	case *ast.Subquery:
 		return b.subquery(e, sc)

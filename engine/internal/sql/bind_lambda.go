@@ -24,26 +24,29 @@ func (sc *scope) lambdaParam(name string) plan.Expr {
 	return nil
 }
 
-// listCall binds the calls of functions of lists whose arguments are not just values. It returns
-// nil for all others.
-func (b *binder) listCall(e *ast.Call, sc *scope) (plan.Expr, error) {
-	f, ok := function.Lookup(e.Name)
-	switch _, aggregate := function.LookupAggregate(e.Name); {
-	case !ok || aggregate || f.IsUser() || e.Distinct || e.Nulls != "" || e.Filter != nil || e.Over != nil:
-	case f.Name == "RANGE", f.Name == "GENERATE_SERIES":
-		return b.seriesList(f, e, sc)
-	case f.Name == "LIST_TRANSFORM", f.Name == "LIST_FILTER", f.Name == "LIST_REDUCE":
-		return b.lambdaCall(f, e.Lo, e.Args, sc)
-	case len(e.Args) > 2 && strings.HasPrefix(f.Name, "REGEXP_EXTRACT"):
-		if names, ok := e.Args[2].(*ast.List); ok && len(names.Items) > 0 && len(e.Args) < 5 {
-			return b.namedGroups(f, e, names.Items, sc)
+// ofBuiltIn returns a binding for the plain calls of a built-in function whose arguments are not
+// just values. It leaves out those of a function or aggregate that the program has registered.
+func ofBuiltIn(bind func(*binder, *function.Func, *ast.Call, *scope) (plan.Expr, error)) bindCall {
+	return func(b *binder, e *ast.Call, sc *scope) (plan.Expr, error) {
+		f, _ := function.Lookup(e.Name)
+		_, aggregate := function.LookupAggregate(e.Name)
+		if aggregate || f.IsUser() || e.Distinct || e.Nulls != "" || e.Filter != nil || e.Over != nil {
+			return nil, nil
 		}
+		return bind(b, f, e, sc)
 	}
-	return nil, nil
 }
 
-// namedGroups binds REGEXP_EXTRACT and REGEXP_EXTRACT_ALL with a list of names for the groups.
-func (b *binder) namedGroups(f *function.Func, e *ast.Call, names []ast.Expr, sc *scope) (plan.Expr, error) {
+// namedGroups binds REGEXP_EXTRACT and REGEXP_EXTRACT_ALL if they have a list of names for the
+// groups.
+func (b *binder) namedGroups(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
+	if len(e.Args) < 3 || len(e.Args) > 4 {
+		return nil, nil
+	}
+	names, ok := e.Args[2].(*ast.List)
+	if !ok || len(names.Items) == 0 {
+		return nil, nil
+	}
 	args, err := b.exprs(slices.Delete(slices.Clone(e.Args), 2, 3), sc)
 	if err != nil {
 		return nil, err
@@ -53,7 +56,7 @@ func (b *binder) namedGroups(f *function.Func, e *ast.Call, names []ast.Expr, sc
 	}
 	var members []collate.Member
 	seen := map[string]bool{}
-	for _, written := range names {
+	for _, written := range names.Items {
 		name, err := b.constant(written, sc)
 		if err != nil {
 			return nil, err
@@ -76,7 +79,8 @@ func (b *binder) namedGroups(f *function.Func, e *ast.Call, names []ast.Expr, sc
 }
 
 // lambdaCall binds LIST_TRANSFORM, LIST_FILTER and LIST_REDUCE, whose second argument is a lambda.
-func (b *binder) lambdaCall(f *function.Func, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
+func (b *binder) lambdaCall(f *function.Func, call *ast.Call, sc *scope) (plan.Expr, error) {
+	tok, args := call.Lo, call.Args
 	most := 2
 	if f.Name == "LIST_REDUCE" {
 		most++

@@ -128,11 +128,6 @@ func (b *binder) expand(e *ast.Call, sc *scope, table bool, body func(v *binder)
 
 // macroCall binds a call in an expression that is of no function.
 func (b *binder) macroCall(e *ast.Call, sc *scope) (x plan.Expr, err error) {
-	if e.Name == "GETVARIABLE" {
-		return b.variable(e, sc)
-	} else if session, ok := b.cat.(Session); ok && b.dialect.Rules().serverFunctions && sessionFunctions[e.Name].usage != "" {
-		return b.sessionCall(e, sc, session)
-	}
 	found, err := b.expand(e, sc, false, func(v *binder) (err error) {
 		if !sc.inAgg {
 			if sc, err = b.filtered(e, sc); err != nil { // for PIVOT

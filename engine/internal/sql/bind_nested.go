@@ -121,80 +121,103 @@ func (b *binder) mapLiteral(e *ast.Struct, sc *scope) (plan.Expr, error) {
 // nestedForm describes calls that stand for paths, literals and casts. A program may register a
 // function of such a name.
 type nestedForm struct {
-	Form
+	names       []string // the name and its aliases
+	class       string
+	params, doc string
 	least, most int // number of arguments
+	bind        bindCall
 }
 
-var nestedForms = map[string]nestedForm{}
-
-func init() {
-	for _, f := range []nestedForm{
-		{Form{"ARRAY_LENGTH CARDINALITY", "list", "(list)", "the number of elements of a list, as LEN, or of the entries of a map"}, 1, 2},
-		{Form{"LIST_EXTRACT ARRAY_EXTRACT LIST_ELEMENT", "list", "(list, i)", "list[i]: an element, from 1 or from the end"}, 2, 2},
-		{Form{"LIST_SLICE ARRAY_SLICE", "list", "(list, from, to[, step])", "list[from:to:step]"}, 3, 4},
-		{Form{"LIST_VALUE ARRAY_VALUE", "list", "(a, …)", "[a, …]"}, 0, maxSize},
-		{Form{"ROW", "struct", "(a, …)", "a struct of v1, v2, …, which a CAST converts by position"}, 1, maxSize},
-		{Form{"STRUCT_EXTRACT", "struct", "(struct, 'name')", "struct.name"}, 2, 2},
-		{Form{"STRUCT_INSERT", "struct", "(struct, name := value, …)", "the struct with further members"}, 1, maxSize},
-		{Form{"STRUCT_PACK", "struct", "(name := value, …)", "{name: value, …}"}, 1, maxSize},
-		{Form{"FROM_JSON JSON_TRANSFORM", "json", `(json, '{"a": "INT", "b": ["DATE"]}')`, "json as a value of this structure"}, 2, 2},
-	} {
-		names := strings.Fields(f.Name)
-		f.Name, f.Usage = names[0], names[0]+f.Usage
-		for _, name := range names {
-			nestedForms[name] = f
-		}
-		if len(names) > 1 {
-			f.Doc += "; also " + strings.Join(names[1:], ", ")
-		}
-		grammarForms = append(grammarForms, f.Form)
+func nestedForms() []nestedForm {
+	return []nestedForm{
+		{[]string{"ARRAY_LENGTH", "CARDINALITY"}, "list", "(list)", "the number of elements of a list, as LEN, or of the entries of a map", 1, 2, (*binder).cardinality},
+		{[]string{"LIST_EXTRACT", "ARRAY_EXTRACT", "LIST_ELEMENT"}, "list", "(list, i)", "list[i]: an element, from 1 or from the end", 2, 2, (*binder).indexCall},
+		{[]string{"LIST_SLICE", "ARRAY_SLICE"}, "list", "(list, from, to[, step])", "list[from:to:step]", 3, 4, (*binder).sliceCall},
+		{[]string{"LIST_VALUE", "ARRAY_VALUE"}, "list", "(a, …)", "[a, …]", 0, maxSize, (*binder).listValue},
+		{[]string{"ROW"}, "struct", "(a, …)", "a struct of v1, v2, …, which a CAST converts by position", 1, maxSize, (*binder).rowCall},
+		{[]string{"STRUCT_EXTRACT"}, "struct", "(struct, 'name')", "struct.name", 2, 2, (*binder).indexCall},
+		{[]string{"STRUCT_INSERT"}, "struct", "(struct, name := value, …)", "the struct with further members", 1, maxSize, (*binder).packed},
+		{[]string{"STRUCT_PACK"}, "struct", "(name := value, …)", "{name: value, …}", 1, maxSize, (*binder).packed},
+		{[]string{"FROM_JSON", "JSON_TRANSFORM"}, "json", `(json, '{"a": "INT", "b": ["DATE"]}')`, "json as a value of this structure", 2, 2, (*binder).fromJSON},
 	}
 }
 
-// nestedCall binds a call of one of the nestedForms.
-func (b *binder) nestedCall(f nestedForm, e *ast.Call, sc *scope) (plan.Expr, error) {
-	args := e.Args
-	if err := b.wantArgs(e.Lo, f.least, f.most, args, f.Usage); err != nil {
+func (f nestedForm) usage() string { return f.names[0] + f.params }
+
+func (f nestedForm) describe() Form {
+	doc := f.doc
+	if len(f.names) > 1 {
+		doc += "; also " + strings.Join(f.names[1:], ", ")
+	}
+	return Form{Name: f.names[0], Class: f.class, Usage: f.usage(), Doc: doc}
+}
+
+// call checks the number of arguments, and binds the call.
+func (f nestedForm) call(b *binder, e *ast.Call, sc *scope) (plan.Expr, error) {
+	if err := b.wantArgs(e.Lo, f.least, f.most, e.Args, f.usage()); err != nil {
 		return nil, err
 	}
-	switch f.Name {
-	case "LIST_EXTRACT", "STRUCT_EXTRACT":
-		return b.index(&ast.Index{Span: e.Span, X: args[0], At: args[1]}, sc)
-	case "LIST_SLICE":
-		args = append(args[:len(args):len(args)], nil)
-		return b.slice(&ast.Slice{Span: e.Span, X: args[0], From: args[1], To: args[2], Step: args[3]}, sc)
-	case "LIST_VALUE":
-		return b.listLiteral(&ast.List{Span: e.Span, Items: args}, sc)
-	case "ROW":
-		return b.rowLiteral(&ast.Row{Span: e.Span, Items: args}, sc)
-	case "STRUCT_PACK", "STRUCT_INSERT":
-		return b.packed(e, sc)
+	return f.bind(b, e, sc)
+}
+
+func (b *binder) indexCall(e *ast.Call, sc *scope) (plan.Expr, error) {
+	return b.index(&ast.Index{Span: e.Span, X: e.Args[0], At: e.Args[1]}, sc)
+}
+
+func (b *binder) sliceCall(e *ast.Call, sc *scope) (plan.Expr, error) {
+	s := &ast.Slice{Span: e.Span, X: e.Args[0], From: e.Args[1], To: e.Args[2]}
+	if len(e.Args) > 3 {
+		s.Step = e.Args[3]
 	}
-	x, err := b.expr(args[0], sc)
+	return b.slice(s, sc)
+}
+
+func (b *binder) listValue(e *ast.Call, sc *scope) (plan.Expr, error) {
+	return b.listLiteral(&ast.List{Span: e.Span, Items: e.Args}, sc)
+}
+
+func (b *binder) rowCall(e *ast.Call, sc *scope) (plan.Expr, error) {
+	return b.rowLiteral(&ast.Row{Span: e.Span, Items: e.Args}, sc)
+}
+
+// cardinality binds ARRAY_LENGTH(list[, 1]).
+func (b *binder) cardinality(e *ast.Call, sc *scope) (plan.Expr, error) {
+	x, err := b.expr(e.Args[0], sc)
 	if err != nil {
 		return nil, err
 	}
-	second := column.IntValue(1)
-	if len(args) > 1 {
-		if second, err = b.constant(args[1], sc); err != nil {
+	if len(e.Args) > 1 {
+		dimension, err := b.constant(e.Args[1], sc)
+		if err != nil {
 			return nil, err
 		}
-	}
-	switch {
-	case f.Name == "FROM_JSON":
-		t, err := b.structureType(strings.TrimSpace(second.Str), collate.MaxDepth)
-		if err == nil && !t.IsNested() {
-			err = errStructure
-		} else if err == nil {
-			x, err = plan.ConvertNested(x, t)
+		if dimension != column.IntValue(1) {
+			return nil, b.errorf(start(e.Args[1]), "", "%s counts only the first dimension", e.Name)
 		}
-		return x, b.at(start(args[1]), err)
-	case second != column.IntValue(1):
-		return nil, b.errorf(start(args[1]), "", "%s counts only the first dimension", e.Name)
-	case !hasParts(x) || plan.KindOf(x).IsStruct():
+	}
+	if !hasParts(x) || plan.KindOf(x).IsStruct() {
 		return nil, b.errorf(e.Lo, "", "%s needs a list or a map, not %s", e.Name, plan.TypeOf(x).Brief())
 	}
 	return plan.NewCallOf(function.Cardinality, x)
+}
+
+// fromJSON binds FROM_JSON(json, structure).
+func (b *binder) fromJSON(e *ast.Call, sc *scope) (plan.Expr, error) {
+	x, err := b.expr(e.Args[0], sc)
+	if err != nil {
+		return nil, err
+	}
+	structure, err := b.constant(e.Args[1], sc)
+	if err != nil {
+		return nil, err
+	}
+	t, err := b.structureType(strings.TrimSpace(structure.Str), collate.MaxDepth)
+	if err == nil && !t.IsNested() {
+		err = errStructure
+	} else if err == nil {
+		x, err = plan.ConvertNested(x, t)
+	}
+	return x, b.at(start(e.Args[1]), err)
 }
 
 var errStructure = errors.New(`a structure is JSON such as {"a": "INT", "b": ["DATE"]}`)

@@ -116,7 +116,7 @@ func (s *selectBinder) listItems(a *ast.Item, sc *scope) ([]item, error) {
 	if a.Columns != nil {
 		return s.eachColumn(a, sc)
 	}
-	if call, ok := ast.Bare(a.X).(*ast.Call); ok && isUnnest(call) {
+	if call, ok := ast.Bare(a.X).(*ast.Call); ok && s.isUnnest(call) {
 		return s.unnestItems(a, call, sc)
 	}
 	x, err := s.expr(a.X, sc)

@@ -28,8 +28,12 @@ var sessionFunctions = map[string]struct {
 	"PG_ADVISORY_UNLOCK_ALL": {0, 0, "PG_ADVISORY_UNLOCK_ALL()"},
 }
 
-// sessionCall binds a call of one of sessionFunctions.
-func (b *binder) sessionCall(e *ast.Call, sc *scope, session Session) (_ plan.Expr, err error) {
+// sessionCall binds a call of one of sessionFunctions, if the statement has a session.
+func (b *binder) sessionCall(e *ast.Call, sc *scope) (_ plan.Expr, err error) {
+	session, ok := b.cat.(Session)
+	if !ok {
+		return nil, nil
+	}
 	f := sessionFunctions[e.Name]
 	if err := b.wantArgs(e.Lo, f.least, f.most, e.Args, f.usage); err != nil {
 		return nil, err

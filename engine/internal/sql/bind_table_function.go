@@ -26,7 +26,7 @@ func (b *binder) tableFunction(e *ast.Source, call *ast.Call, outer *scope) (r *
 		return b.listTable(e, call, name, outer)
 	case f == "generate_series", f == "range":
 		return b.series(call, name, outer)
-	case b.dialect.Rules().scalarsInFrom && !isTableFunction(f) && (isFunction(call.Name) || postgresMacro(call) != "" || function.OfPostgres(call.Name) != nil):
+	case b.dialect.Rules().scalarsInFrom && !isTableFunction(f) && (b.dialect.isFunction(call.Name) || postgresMacro(call) != "" || function.OfPostgres(call.Name) != nil):
 		r, err = b.callTable(e, call, outer)
 	case !isTableFunction(f):
 		r, err = b.macroTable(call, outer)

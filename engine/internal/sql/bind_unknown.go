@@ -1,7 +1,6 @@
 package sql
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/function"
@@ -37,7 +36,7 @@ func (b *binder) unknownFunction(name string, tok int) error {
 	hint := foreignFunctions[name]
 	if hint == "" {
 		hint = "SHOW FUNCTIONS lists them"
-		if n := nearestFunction(name); n != "" {
+		if n := b.dialect.nearestFunction(name); n != "" {
 			hint = "did you mean " + n + "?"
 		}
 	}
@@ -46,7 +45,7 @@ func (b *binder) unknownFunction(name string, tok int) error {
 
 // nearestFunction returns the function that a misspelt name may mean, or "". People rarely mistype
 // the first letter, and many other functions have similar ends.
-func nearestFunction(name string) string {
+func (d Dialect) nearestFunction(name string) string {
 	if name == "" {
 		return ""
 	}
@@ -68,10 +67,10 @@ func nearestFunction(name string) string {
 		add(a.Name)
 		add(a.Aliases...)
 	}
-	for n := range forms {
-		add(n)
+	add(d.calls().formNames()...)
+	for _, f := range nestedForms() {
+		add(f.names...)
 	}
-	add(slices.Collect(maps.Keys(nestedForms))...)
 	add(castNames...)
 	return match.Nearest(name, names)
 }

@@ -42,7 +42,7 @@ func (b *binder) over(e *ast.Call, sc *scope) (plan.Expr, error) {
 	}
 	f, aggregate := function.LookupAggregate(e.Name)
 	switch f = cmp.Or(function.LookupWindow(e.Name), f); {
-	case f == nil && !isFunction(e.Name):
+	case f == nil && !b.dialect.isFunction(e.Name):
 		return nil, b.unknownFunction(e.Name, e.Lo)
 	case f == nil:
 		return nil, b.errorf(e.Lo, "OVER follows the call of the aggregate itself", "%s is no aggregate or window function", e.Name)
@@ -79,11 +79,6 @@ func (b *binder) over(e *ast.Call, sc *scope) (plan.Expr, error) {
 	}
 	inner.over = o
 	return b.ordered(f, e, &inner)
-}
-
-func isFunction(name string) bool {
-	_, ok := function.Lookup(name)
-	return ok || forms[name] != nil
 }
 
 // noWindow returns the error for a window function, or the alias of one, where none is allowed.

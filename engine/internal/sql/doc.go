@@ -19,7 +19,8 @@
 // FROM (bind_from.go, bind_join.go), and collects the aggregates (bind_aggregate.go). Then it
 // changes the expressions so that they refer to the results of the Aggregate (bind_group.go), or of
 // several (bind_grouping_sets.go). Calls with OVER are collected and replaced in the same way
-// (bind_window.go). What only the dialect postgres has is in postgres_*.go.
+// (bind_window.go). One table leads from the name of a call to the code that binds it
+// (bind_call_table.go). What only the dialect postgres has is in postgres_*.go.
 //
 // Errors are *[Error]. They have a line and a column, and [Error.Detail] shows the position with a
 // caret.

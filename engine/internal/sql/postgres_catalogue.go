@@ -73,11 +73,10 @@ func isNamed(e ast.Expr, names ...string) bool {
 // blanks.
 func isVector(e ast.Expr) bool { return isNamed(e, "indkey", "indoption", "indclass", "indcollation") }
 
-// catalogExpr binds the expressions that need the catalogue. It returns nil for all others.
+// catalogExpr binds the operators and casts that need the catalogue. It returns nil for all other
+// expressions.
 func (b *binder) catalogExpr(e ast.Expr, sc *scope) (plan.Expr, error) {
 	switch e := e.(type) {
-	case *ast.Call:
-		return b.catalogCall(e, sc)
 	case *ast.Cast:
 		return b.catalogCast(e, sc)
 	case *ast.Binary:
@@ -107,29 +106,60 @@ func (b *binder) catalogExpr(e ast.Expr, sc *scope) (plan.Expr, error) {
 	return nil, nil
 }
 
-func (b *binder) catalogCall(e *ast.Call, sc *scope) (x plan.Expr, err error) {
-	alias, converts := strings.CutPrefix(strings.ToLower(e.Name), "to_")
-	switch converts = converts && pgcatalog.IsAlias(alias) && len(e.Args) == 1; {
-	case e.Name == "_PG_EXPANDARRAY" && len(e.Args) == 1:
-		return b.expr(&ast.Struct{Span: e.Span, Keys: []ast.Expr{&ast.Name{Name: "x"}, &ast.Name{Name: "n"}}, Values: []ast.Expr{
-			&ast.Call{Span: e.Span, Name: unnestFunc.Name, Args: e.Args}, &ast.Call{Span: e.Span, Name: subscriptsFunc.Name, Args: e.Args}}}, sc)
-	case (e.Name == "FORMAT" || e.Name == "CONCAT") && slices.ContainsFunc(e.Args, func(a ast.Expr) bool { return b.aliasType(a) != "" }):
-		call := *e
-		if call.Args, err = b.printedAll(e.Args, sc); err != nil {
-			return nil, err
+// withCatalog returns bind for the statements that can use the catalogue.
+func withCatalog(bind bindCall) bindCall {
+	return func(b *binder, e *ast.Call, sc *scope) (plan.Expr, error) {
+		if !b.hasCatalog() {
+			return nil, nil
 		}
-		return b.expr(&call, sc)
-	case !converts && !pgcatalog.HasFunction(e.Name), e.Over != nil:
+		return bind(b, e, sc)
+	}
+}
+
+// expandArray binds _PG_EXPANDARRAY(list), which makes a row of each element x and its position n.
+func (b *binder) expandArray(e *ast.Call, sc *scope) (plan.Expr, error) {
+	if len(e.Args) != 1 {
+		return nil, nil
+	}
+	return b.expr(&ast.Struct{Span: e.Span, Keys: []ast.Expr{&ast.Name{Name: "x"}, &ast.Name{Name: "n"}}, Values: []ast.Expr{
+		&ast.Call{Span: e.Span, Name: unnestFunc.Name, Args: e.Args}, &ast.Call{Span: e.Span, Name: subscriptsFunc.Name, Args: e.Args}}}, sc)
+}
+
+// withPrintedAliases binds a call that prints its arguments, if one of them has an alias type.
+func (b *binder) withPrintedAliases(e *ast.Call, sc *scope) (_ plan.Expr, err error) {
+	if !slices.ContainsFunc(e.Args, func(a ast.Expr) bool { return b.aliasType(a) != "" }) {
+		return nil, nil
+	}
+	call := *e
+	if call.Args, err = b.printedAll(e.Args, sc); err != nil {
+		return nil, err
+	}
+	return b.expr(&call, sc)
+}
+
+// toAlias binds TO_REGCLASS(name) and the like.
+func (b *binder) toAlias(e *ast.Call, sc *scope) (plan.Expr, error) {
+	if len(e.Args) != 1 || e.Over != nil {
+		return nil, nil
+	}
+	x, err := b.expr(e.Args[0], sc)
+	if err != nil {
+		return nil, err
+	}
+	x, err = b.catalog().Cast(x, strings.TrimPrefix(strings.ToLower(e.Name), "to_"), true)
+	return x, b.at(e.Lo, err)
+}
+
+// catalogCall binds a call of a function of the catalogue.
+func (b *binder) catalogCall(e *ast.Call, sc *scope) (plan.Expr, error) {
+	if e.Over != nil {
 		return nil, nil
 	}
 	args, err := b.exprs(e.Args, sc)
 	if err != nil {
 		return nil, err
-	} else if converts {
-		x, err = b.catalog().Cast(args[0], alias, true)
-	} else {
-		x, err = b.catalog().Call(e.Name, args...)
 	}
+	x, err := b.catalog().Call(e.Name, args...)
 	return x, b.at(e.Lo, err)
 }
 

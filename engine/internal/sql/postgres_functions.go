@@ -72,24 +72,72 @@ func postgresMacro(e *ast.Call) string {
 	return ""
 }
 
-// postgresCall binds the calls that only the dialect of PostgreSQL has, or that mean something else
-// there. It returns nil for all others.
-func (b *binder) postgresCall(e *ast.Call, sc *scope) (plan.Expr, error) {
-	if !b.dialect.Rules().serverFunctions || isOwn(e.Name) || e.Distinct || e.Filter != nil || e.Over != nil {
+// postgresMacroNames returns the names in postgresMacros.
+func postgresMacroNames() []string {
+	var names []string
+	for signature := range postgresMacros {
+		name, _, _ := strings.Cut(signature, "(")
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// unlessOwn returns bind for the calls without DISTINCT, FILTER and OVER, unless the program has
+// registered a function of their name.
+func unlessOwn(bind bindCall) bindCall {
+	return func(b *binder, e *ast.Call, sc *scope) (plan.Expr, error) {
+		if isOwn(e.Name) || e.Distinct || e.Filter != nil || e.Over != nil {
+			return nil, nil
+		}
+		return bind(b, e, sc)
+	}
+}
+
+// jsonbCall binds a call of one of jsonbOperators.
+func (b *binder) jsonbCall(e *ast.Call, sc *scope) (plan.Expr, error) {
+	if len(e.Args) != 2 {
 		return nil, nil
 	}
-	macro, path := postgresMacro(e), e.Name == "JSON_EXTRACT_PATH" || e.Name == "JSON_EXTRACT_PATH_TEXT"
-	own := function.OfPostgres(e.Name)
-	switch {
-	case e.Name == "SUBSTRING" && len(e.Args) != 2:
+	return b.jsonbOperands(jsonbOperators[e.Name], e.Lo, e.Args[0], e.Args[1], sc)
+}
+
+// pathOperator binds json #> path and json #>> path, which the parser writes as calls.
+func (b *binder) pathOperator(e *ast.Call, sc *scope) (plan.Expr, error) {
+	if len(e.Args) != 2 {
 		return nil, nil
-	case jsonbOperators[e.Name] != "" && len(e.Args) == 2:
-		return b.jsonbOperands(jsonbOperators[e.Name], e.Lo, e.Args[0], e.Args[1], sc)
-	case strings.HasPrefix(e.Name, "#>") && len(e.Args) == 2:
-		return b.jsonPath(e.Args[0], e.Args[1], e.Name == "#>>", sc)
-	case path && len(e.Args) > 1:
-		return b.jsonPath(e.Args[0], &ast.List{Span: e.Span, Items: e.Args[1:]}, e.Name != "JSON_EXTRACT_PATH", sc)
-	case macro == "" && own == nil && (e.Name != "PG_TYPEOF" || len(e.Args) != 1):
+	}
+	return b.jsonPath(e.Args[0], e.Args[1], e.Name == "#>>", sc)
+}
+
+// extractPath binds JSON_EXTRACT_PATH(json, step, …) and JSON_EXTRACT_PATH_TEXT.
+func (b *binder) extractPath(e *ast.Call, sc *scope) (plan.Expr, error) {
+	if len(e.Args) < 2 {
+		return nil, nil
+	}
+	return b.jsonPath(e.Args[0], &ast.List{Span: e.Span, Items: e.Args[1:]}, e.Name == "JSON_EXTRACT_PATH_TEXT", sc)
+}
+
+// postgresTypeOf binds PG_TYPEOF(x).
+func (b *binder) postgresTypeOf(e *ast.Call, sc *scope) (plan.Expr, error) {
+	if len(e.Args) != 1 {
+		return nil, nil
+	}
+	x, err := b.expr(e.Args[0], sc)
+	if err != nil {
+		return nil, err
+	}
+	oid, _ := pgtype.Of(plan.TypeOf(x))
+	t, _ := pgtype.ByOID(oid)
+	*b.showsTypes = true
+	return &plan.Const{Value: column.StringValue(t.SQLName)}, nil
+}
+
+// postgresFunction binds a call of a function that function.OfPostgres has. SUBSTRING(s, from) and
+// FORMAT(number, digits) stay the functions that all dialects have.
+func (b *binder) postgresFunction(e *ast.Call, sc *scope) (plan.Expr, error) {
+	if e.Name == "SUBSTRING" && len(e.Args) != 2 {
 		return nil, nil
 	}
 	args, err := b.exprs(e.Args, sc)
@@ -98,19 +146,25 @@ func (b *binder) postgresCall(e *ast.Call, sc *scope) (plan.Expr, error) {
 		return nil, err
 	case e.Name == "SUBSTRING" && args[1].Type() != column.String, e.Name == "FORMAT" && len(args) == 2 && args[0].Type() != column.String:
 		return b.apply(e.Lo, e.Name, args...)
-	case macro == "" && own != nil:
-		for i := 1; i < len(args) && e.Name == "FORMAT"; i++ {
-			if args[i].Type() == column.Bool { // t or f
-				args[i], _ = plan.NewCall("LEFT", asText(args[i]), intConst(1))
-			}
-			args[i] = asText(args[i])
+	}
+	for i := 1; i < len(args) && e.Name == "FORMAT"; i++ {
+		if args[i].Type() == column.Bool { // t or f
+			args[i], _ = plan.NewCall("LEFT", asText(args[i]), intConst(1))
 		}
-		return b.applyFunc(own, e.Lo, args)
-	case e.Name == "PG_TYPEOF":
-		oid, _ := pgtype.Of(plan.TypeOf(args[0]))
-		t, _ := pgtype.ByOID(oid)
-		*b.showsTypes = true
-		return &plan.Const{Value: column.StringValue(t.SQLName)}, nil
+		args[i] = asText(args[i])
+	}
+	return b.applyFunc(function.OfPostgres(e.Name), e.Lo, args)
+}
+
+// postgresMacroCall binds a call that postgresMacros has, with this number of arguments.
+func (b *binder) postgresMacroCall(e *ast.Call, sc *scope) (plan.Expr, error) {
+	macro := postgresMacro(e)
+	if macro == "" {
+		return nil, nil
+	}
+	args, err := b.exprs(e.Args, sc)
+	if err != nil {
+		return nil, err
 	}
 	m, err := ParseMacro(macro)
 	if err != nil {
