@@ -144,7 +144,7 @@ func Params(statement string) []string {
 // that can parse the statement.
 func IsQuery(statement string) bool {
 	parsed := false
-	for _, dialect := range []sql.Dialect{sql.Standard, sql.MySQL, sql.Postgres} {
+	for _, dialect := range sql.Dialects() {
 		st, err := dialect.Parse(statement)
 		if err != nil {
 			continue

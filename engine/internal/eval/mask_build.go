@@ -8,17 +8,19 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// flipped maps an operator to that for swapped arguments.
-var flipped = map[string]string{"=": "=", "<>": "<>", "<": ">", "<=": ">=", ">": "<", ">=": "<="}
+// isPlainComparison reports whether e is a comparison that is NULL if an operand is.
+func isPlainComparison(e *plan.Call) bool {
+	return len(e.Args) == 2 && e.Func.IsComparison() && e.Func.Name != "<=>"
+}
 
 // compareMask returns the mask of a comparison between a column and a constant, or nil.
 func compareMask(e *plan.Call, negate bool) mask {
-	if len(e.Args) != 2 || e.Func.Class != "operator" || flipped[e.Func.Name] == "" {
+	if !isPlainComparison(e) {
 		return nil
 	}
 	op, x, y := e.Func.Name, e.Args[0], e.Args[1]
 	if _, ok := x.(*plan.Const); ok {
-		op, x, y = flipped[op], y, x
+		op, x, y = e.Func.Flipped, y, x
 	}
 	k, ok := y.(*plan.Const)
 	if !ok || !k.Value.Valid {

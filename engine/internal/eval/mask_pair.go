@@ -29,7 +29,7 @@ const maxRanks = 1 << 17
 
 // pairMask returns the mask of the comparison of two STRING columns, or nil.
 func (p *Program) pairMask(e *plan.Call, negate bool) mask {
-	if len(e.Args) != 2 || e.Func.Class != "operator" || flipped[e.Func.Name] == "" {
+	if !isPlainComparison(e) {
 		return nil
 	}
 	x, ok := e.Args[0].(*plan.Column)

@@ -33,7 +33,6 @@ func CastAdvice(x, s string, t column.Type) string {
 
 // Advice returns the advice for an argument for which f returned NULL.
 func (f *Func) Advice(x string, v column.Value) string {
-	_, parses := parsers[f.Name]
 	switch {
 	case f == SameID:
 		return "they share a column with numbers; CAST all of them to STRING to keep ids and codes apart"
@@ -48,7 +47,7 @@ func (f *Func) Advice(x string, v column.Value) string {
 		return "it is not valid JSON, and WHERE JSON_VALID(" + x + ") leaves such rows out"
 	case f.Name == "PARSE_NUMBER":
 		return excludeAdvice(x, v.Str) + "; TRY_PARSE_NUMBER gives NULL without a warning"
-	case parses:
+	case f.format != nil:
 		return "it does not fit the format; COALESCE(TRY_STRPTIME(" + x + ", format), STRPTIME(" + x + ", other)) tries two"
 	case f.Class == classDate && isInterval(v.Str) && strings.ContainsAny(v.Str, ": ") && !IsTime(v.Str):
 		return "it is an interval or a time of day, which the function does not take"

@@ -1,7 +1,6 @@
 package function
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/internal/times"
@@ -24,14 +23,7 @@ func (f *Func) MayLose(o *Overload) bool {
 	case classDate, classJSON:
 		return !strings.Contains(f.Name, " ")
 	}
-	return !f.IsUser() && slices.Contains(partialFunctions, f.Name)
-}
-
-// partialFunctions has the other functions that give NULL for some values. A test in package eval
-// tries all functions, and fails for one that is missing here.
-var partialFunctions = []string{
-	"ACOS", "ASIN", "CONV", "LN", "LOG", "LOG10", "LOG2", "PARSE_NUMBER", "POW", "SQRT",
-	"FROM_BASE64", "LPAD", "RPAD", "SHA2", "UNHEX",
+	return f.Partial
 }
 
 // Check says which values a plan must report, although no function turns them into NULL.

@@ -18,9 +18,9 @@ var conditionalFunctions = []*Func{
 		Overloads: overloads(ifElse[bool](), ifElse[int64](), ifElse[float64](), ifElse[string]())},
 	{Name: "ISNULL", Class: classConditional, Usage: "ISNULL(a)", Doc: "whether a is NULL",
 		Overloads: overloads(isNull(column.Bool), isNull(column.Int), isNull(column.Float), isNull(column.String))},
-	{Name: "GREATEST", Class: classConditional, Usage: "GREATEST(a, b, ...)", Doc: "the largest argument, NULL if one is NULL",
+	{Name: "GREATEST", Class: classConditional, Orders: true, Usage: "GREATEST(a, b, ...)", Doc: "the largest argument, NULL if one is NULL",
 		Overloads: overloads(extreme[int64](greater.ints), extreme[float64](greater.floats), extreme[string](greater.strings), extreme(boolsAfter))},
-	{Name: "LEAST", Class: classConditional, Usage: "LEAST(a, b, ...)", Doc: "the smallest argument, NULL if one is NULL",
+	{Name: "LEAST", Class: classConditional, Orders: true, Usage: "LEAST(a, b, ...)", Doc: "the smallest argument, NULL if one is NULL",
 		Overloads: overloads(extreme[int64](less.ints), extreme[float64](less.floats), extreme[string](less.strings), extreme(boolsBefore))},
 }
 

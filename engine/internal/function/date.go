@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/calendar"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -76,55 +77,55 @@ var dateFunctions = []*Func{
 			return append(dst, monthNames[mon-1]...)
 		})},
 
-	{Name: "DATE", Class: classDate, Usage: "DATE(date)", Doc: "the date without its time", Overloads: dateTimeString(func(dst []byte, m dateTime) []byte { return calendar.Append(dst, m.days) })},
-	{Name: "TIME", Class: classDate, Usage: "TIME(time)", Doc: "the time without its date", Overloads: overloads(text1(clockText))},
-	{Name: "TIMESTAMP", Aliases: []string{"DATETIME"}, Class: classDate, Usage: "TIMESTAMP(date)", Doc: "the date with its time",
+	{Name: "DATE", Class: classDate, Returns: column.Date, Usage: "DATE(date)", Doc: "the date without its time", Overloads: dateTimeString(func(dst []byte, m dateTime) []byte { return calendar.Append(dst, m.days) })},
+	{Name: "TIME", Class: classDate, Returns: column.Time, Usage: "TIME(time)", Doc: "the time without its date", Overloads: overloads(text1(clockText))},
+	{Name: "TIMESTAMP", Aliases: []string{"DATETIME"}, Class: classDate, Returns: column.Timestamp, Usage: "TIMESTAMP(date)", Doc: "the date with its time",
 		Overloads: dateTimeString(func(dst []byte, m dateTime) []byte { m.hasTime = true; return m.append(dst) })},
-	{Name: "LAST_DAY", Class: classDate, Usage: "LAST_DAY(date)", Doc: "the last day of the month", Overloads: dateTimeString(lastDay)},
+	{Name: "LAST_DAY", Class: classDate, Returns: column.Date, Usage: "LAST_DAY(date)", Doc: "the last day of the month", Overloads: dateTimeString(lastDay)},
 	{Name: "DATE_TRUNC", Class: classDate, Usage: "DATE_TRUNC(unit, date[, zone])", Doc: "the start of the unit, such as 'MONTH', in which the date is", Overloads: overloads(text2(dateTrunc))},
 
 	{Name: "TIME_BUCKET", Class: classDate, Usage: "TIME_BUCKET(INTERVAL n unit, date[, origin or zone])", Doc: "the start of the n units in which the date is, counted from origin or Monday 2000-01-03", Overloads: bucket},
 	{Name: "DATE_BIN", Class: classDate, Usage: "DATE_BIN(INTERVAL n unit, date[, origin])", Doc: "the same as TIME_BUCKET", Overloads: bucket},
-	{Name: "AGE", Class: classDate, Usage: "AGE([a, ]b)", Doc: "the interval from b to a, or to today, in years, months, days and time", Overloads: overloads(text2(ageText))},
-	{Name: "CONVERT_TZ", Class: classDate, Usage: "CONVERT_TZ(date, from, to)", Doc: "the local time in zone to, of a local time in zone from", Overloads: overloads(convertZone)},
+	{Name: "AGE", Class: classDate, Returns: column.Interval, Usage: "AGE([a, ]b)", Doc: "the interval from b to a, or to today, in years, months, days and time", Overloads: overloads(text2(ageText))},
+	{Name: "CONVERT_TZ", Class: classDate, Returns: column.Timestamp, Usage: "CONVERT_TZ(date, from, to)", Doc: "the local time in zone to, of a local time in zone from", Overloads: overloads(convertZone)},
 	InZone,
 	{Name: "ISINF", Class: classDate, Usage: "ISINF(x)", Doc: "whether a date or a number is infinity or -infinity", Overloads: isInfinite(true)},
 	{Name: "ISFINITE", Class: classDate, Usage: "ISFINITE(x)", Doc: "whether a date or a number is neither infinity nor -infinity", Overloads: isInfinite(false)},
-	{Name: "DATE_ADD", Aliases: []string{"ADDDATE"}, Class: classDate, Usage: "DATE_ADD(date, INTERVAL n unit)", Doc: "the date n units later",
+	{Name: "DATE_ADD", Aliases: []string{"ADDDATE"}, Class: classDate, LongTime: true, Usage: "DATE_ADD(date, INTERVAL n unit)", Doc: "the date n units later",
 		Overloads: shifts(1)},
-	{Name: "DATE_SUB", Aliases: []string{"SUBDATE"}, Class: classDate, Usage: "DATE_SUB(date, INTERVAL n unit)", Doc: "the date n units earlier",
+	{Name: "DATE_SUB", Aliases: []string{"SUBDATE"}, Class: classDate, LongTime: true, Usage: "DATE_SUB(date, INTERVAL n unit)", Doc: "the date n units earlier",
 		Overloads: shifts(-1)},
-	{Name: "TIMESTAMPADD", Aliases: []string{"DATEADD"}, Class: classDate, Usage: "TIMESTAMPADD(unit, n, date)", Doc: "the date n units later",
+	{Name: "TIMESTAMPADD", Aliases: []string{"DATEADD"}, Class: classDate, LongTime: true, Usage: "TIMESTAMPADD(unit, n, date)", Doc: "the date n units later",
 		Overloads: overloads(text3(func(dst []byte, u string, n int64, s string) ([]byte, error) { return shiftInt(dst, s, n, u, 1) }))},
 	{Name: "DATEDIFF", Aliases: []string{"DATE_DIFF"}, Class: classDate, Usage: "DATEDIFF(a, b) or DATEDIFF(unit, a, b)", Doc: "the days from b to a, or how many units begin after a and not after b",
 		Overloads: overloads(try2(dateDiff), inUnits(boundariesCrossed))},
 	{Name: "TIMESTAMPDIFF", Class: classDate, Usage: "TIMESTAMPDIFF(unit, a, b)", Doc: "the whole units from a to b", Overloads: overloads(inUnits(unit.between))},
-	{Name: "TIMEDIFF", Class: classDate, Usage: "TIMEDIFF(a, b)", Doc: "the time from b to a", Overloads: overloads(text2(timeDiff))},
+	{Name: "TIMEDIFF", Class: classDate, Returns: column.Interval, LongTime: true, Usage: "TIMEDIFF(a, b)", Doc: "the time from b to a", Overloads: overloads(text2(timeDiff))},
 
 	{Name: "DATE_FORMAT", Class: classDate, Usage: "DATE_FORMAT(date, format)", Doc: "the date in a format with %Y-%m-%d %H:%i:%s and the other codes of MySQL",
 		Overloads: overloads(onTimes(text2(dateFormat), text2(func(dst []byte, micros int64, format string) ([]byte, error) {
 			return ofEpoch(micros).format(dst, format), nil
 		})))},
 	{Name: "TIME_FORMAT", Class: classDate, Usage: "TIME_FORMAT(time, format)", Doc: "the time in a format with the codes of DATE_FORMAT", Overloads: overloads(text2(timeFormat))},
-	{Name: "STR_TO_DATE", Class: classDate, Usage: "STR_TO_DATE(s, format)", Doc: "s, a string in this format, as a date; NULL if s has another format", Overloads: overloads(text2(strToDate))},
+	{Name: "STR_TO_DATE", Class: classDate, format: &formatLanguage{strToDate, dateFormat}, Usage: "STR_TO_DATE(s, format)", Doc: "s, a string in this format, as a date; NULL if s has another format", Overloads: overloads(text2(strToDate))},
 	{Name: "STRFTIME", Class: classDate, Usage: "STRFTIME(date, format)", Doc: "the date in a format with %Y-%m-%d %H:%M:%S and other codes of C; the format may come first",
 		Overloads: overloads(text2(strftime))},
-	{Name: "STRPTIME", Aliases: []string{"TRY_STRPTIME"}, Class: classDate, Usage: "STRPTIME(s, format)", Doc: "s, a string in a format of STRFTIME, as a date; NULL if s has another format", Overloads: overloads(text2(strptime))},
+	{Name: "STRPTIME", Aliases: []string{"TRY_STRPTIME"}, Class: classDate, format: &formatLanguage{strptime, strftime}, Usage: "STRPTIME(s, format)", Doc: "s, a string in a format of STRFTIME, as a date; NULL if s has another format", Overloads: overloads(text2(strptime))},
 	{Name: "TO_CHAR", Class: classDate, Usage: "TO_CHAR(date, format)", Doc: "the date in a format with YYYY-MM-DD HH24:MI:SS, Mon, Day and other patterns of PostgreSQL", Overloads: overloads(text2(toChar))},
-	{Name: "TO_DATE", Class: classDate, Usage: "TO_DATE(s, format)", Doc: "s, a string in a format of TO_CHAR, as a date; NULL if s has another format", Overloads: overloads(text2(fromPattern))},
-	{Name: "TO_TIMESTAMP", Class: classDate, Usage: "TO_TIMESTAMP(n) or TO_TIMESTAMP(s, format)", Doc: "the date n seconds after 1970-01-01, in UTC; or the same as TO_DATE",
+	{Name: "TO_DATE", Class: classDate, format: &formatLanguage{fromPattern, toChar}, Usage: "TO_DATE(s, format)", Doc: "s, a string in a format of TO_CHAR, as a date; NULL if s has another format", Overloads: overloads(text2(fromPattern))},
+	{Name: "TO_TIMESTAMP", Class: classDate, format: &formatLanguage{fromPattern, toChar}, Returns: column.Timestamp, Usage: "TO_TIMESTAMP(n) or TO_TIMESTAMP(s, format)", Doc: "the date n seconds after 1970-01-01, in UTC; or the same as TO_DATE",
 		Overloads: overloads(text1(fromUnixInt), text1(fromUnixFloat), text2(fromPattern))},
 	{Name: "UNIX_TIMESTAMP", Aliases: []string{"EPOCH"}, Class: classDate, Usage: "UNIX_TIMESTAMP(date)", Doc: "the seconds since 1970-01-01, of a date in UTC; or those of a time of day",
 		Overloads: overloads(onTimes(try1(epoch), fn1(func(micros int64) int64 { n, _ := calendar.Divide(micros, second); return n })))},
-	{Name: "EPOCH_MS", Class: classDate, Usage: "EPOCH_MS(date) or EPOCH_MS(n)", Doc: "the milliseconds since 1970-01-01, of a date in UTC; or the date after n of them",
+	{Name: "EPOCH_MS", Class: classDate, Returns: column.Timestamp, Usage: "EPOCH_MS(date) or EPOCH_MS(n)", Doc: "the milliseconds since 1970-01-01, of a date in UTC; or the date after n of them",
 		Overloads: append(ofDate(func(m dateTime) int64 { return m.sinceEpoch() / 1000 }), text1(fromMillis))},
 	{Name: "FROM_UNIXTIME", Class: classDate, Usage: "FROM_UNIXTIME(n[, format])", Doc: "the date n seconds after 1970-01-01, in UTC",
 		Overloads: overloads(text1(fromUnixInt), text1(fromUnixFloat), text2(fromUnixFormat))},
-	{Name: "MAKEDATE", Class: classDate, Usage: "MAKEDATE(year, n)", Doc: "the n-th day of a year", Overloads: overloads(text2(makeDate))},
-	{Name: "MAKE_DATE", Class: classDate, Usage: "MAKE_DATE(year, month, day)", Doc: "the date of these parts; NULL if there is none", Overloads: overloads(text3(dateFromParts))},
-	{Name: "MAKETIME", Class: classDate, Usage: "MAKETIME(hour, minute, second)", Doc: "the time of these parts", Overloads: overloads(text3(makeTime))},
+	{Name: "MAKEDATE", Class: classDate, Returns: column.Date, Usage: "MAKEDATE(year, n)", Doc: "the n-th day of a year", Overloads: overloads(text2(makeDate))},
+	{Name: "MAKE_DATE", Class: classDate, Returns: column.Date, Usage: "MAKE_DATE(year, month, day)", Doc: "the date of these parts; NULL if there is none", Overloads: overloads(text3(dateFromParts))},
+	{Name: "MAKETIME", Class: classDate, Returns: column.Interval, LongTime: true, Usage: "MAKETIME(hour, minute, second)", Doc: "the time of these parts", Overloads: overloads(text3(makeTime))},
 	{Name: "TO_DAYS", Class: classDate, Usage: "TO_DAYS(date)", Doc: "the days since the year 0", Overloads: ofDate(func(m dateTime) int64 { return int64(m.days) - calendar.First })},
-	{Name: "FROM_DAYS", Class: classDate, Usage: "FROM_DAYS(n)", Doc: "the date n days after the start of the year 0", Overloads: overloads(text1(fromDays))},
+	{Name: "FROM_DAYS", Class: classDate, Returns: column.Date, Usage: "FROM_DAYS(n)", Doc: "the date n days after the start of the year 0", Overloads: overloads(text1(fromDays))},
 	{Name: "TIME_TO_SEC", Class: classDate, Usage: "TIME_TO_SEC(time)", Doc: "the seconds of a time",
 		Overloads: overloads(try1(func(s string) (int64, error) {
 			t, ok := parseClock(s)
@@ -133,16 +134,16 @@ var dateFunctions = []*Func{
 			}
 			return t / second, nil
 		}))},
-	{Name: "SEC_TO_TIME", Class: classDate, Usage: "SEC_TO_TIME(n)", Doc: "the time of n seconds",
+	{Name: "SEC_TO_TIME", Class: classDate, Returns: column.Interval, LongTime: true, Usage: "SEC_TO_TIME(n)", Doc: "the time of n seconds",
 		Overloads: overloads(text1(func(dst []byte, n int64) ([]byte, error) {
 			return appendClock(dst, min(max(n, -maxTime/second), maxTime/second)*second), nil
 		}))},
 
-	{Name: "NOW", Aliases: []string{"CURRENT_TIMESTAMP", "UTC_TIMESTAMP", "LOCALTIME", "LOCALTIMESTAMP", "SYSDATE", "GETDATE"}, Class: classDate, Usage: "NOW()", Doc: "the date and time when the statement started, in UTC", Varies: PerStatement,
+	{Name: "NOW", Aliases: []string{"CURRENT_TIMESTAMP", "UTC_TIMESTAMP", "LOCALTIME", "LOCALTIMESTAMP", "SYSDATE", "GETDATE"}, Class: classDate, Returns: column.Timestamp, Usage: "NOW()", Doc: "the date and time when the statement started, in UTC", Varies: PerStatement,
 		Overloads: overloads(nullary(func() string { return time.Now().UTC().Format(time.DateTime) }))},
-	{Name: "CURDATE", Aliases: []string{"CURRENT_DATE", "UTC_DATE", "TODAY"}, Class: classDate, Usage: "CURDATE()", Doc: "the date when the statement started, in UTC", Varies: PerStatement,
+	{Name: "CURDATE", Aliases: []string{"CURRENT_DATE", "UTC_DATE", "TODAY"}, Class: classDate, Returns: column.Date, Usage: "CURDATE()", Doc: "the date when the statement started, in UTC", Varies: PerStatement,
 		Overloads: overloads(nullary(func() string { return time.Now().UTC().Format(time.DateOnly) }))},
-	{Name: "CURTIME", Aliases: []string{"CURRENT_TIME", "UTC_TIME"}, Class: classDate, Usage: "CURTIME()", Doc: "the time when the statement started, in UTC", Varies: PerStatement,
+	{Name: "CURTIME", Aliases: []string{"CURRENT_TIME", "UTC_TIME"}, Class: classDate, Returns: column.Time, Usage: "CURTIME()", Doc: "the time when the statement started, in UTC", Varies: PerStatement,
 		Overloads: overloads(nullary(func() string { return time.Now().UTC().Format(time.TimeOnly) }))},
 }
 

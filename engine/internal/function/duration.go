@@ -57,6 +57,7 @@ var (
 
 func init() {
 	hide(LengthText, ToInterval, AddIntervals, ScaleInterval, TruncateInterval, IntervalPart)
+	ToInterval.Returns = column.Interval
 }
 
 func ofIntervals(name string, os ...Overload) *Func {
@@ -178,8 +179,8 @@ func timeFunctions() []*Func {
 			}
 			return 0, errNull
 		}))},
-		{Name: "MAKE_TIME", Usage: "MAKE_TIME(hour, minute, second)", Doc: "the time of day of these parts; NULL if there is none", Overloads: overloads(text3(timeFromParts))},
-		{Name: "MAKE_TIMESTAMP", Usage: "MAKE_TIMESTAMP(year, month, day, hour, minute, second) or MAKE_TIMESTAMP(n)", Doc: "the timestamp of these parts, or n microseconds after 1970-01-01",
+		{Name: "MAKE_TIME", Returns: column.Time, Usage: "MAKE_TIME(hour, minute, second)", Doc: "the time of day of these parts; NULL if there is none", Overloads: overloads(text3(timeFromParts))},
+		{Name: "MAKE_TIMESTAMP", Returns: column.Timestamp, Usage: "MAKE_TIMESTAMP(year, month, day, hour, minute, second) or MAKE_TIMESTAMP(n)", Doc: "the timestamp of these parts, or n microseconds after 1970-01-01",
 			Overloads: overloads(Overload{Args: []column.Type{column.Int, column.Int, column.Int, column.Int, column.Int, column.Float}, Result: column.String, Eval: timestampFromParts},
 				text1(func(dst []byte, n int64) ([]byte, error) {
 					m, err := fromUnix(n)
@@ -189,7 +190,7 @@ func timeFunctions() []*Func {
 	for _, units := range strings.Fields("years months weeks hours minutes seconds milliseconds microseconds") {
 		name := "TO_" + strings.ToUpper(units)
 		u, _ := times.IntervalUnit(units)
-		all = append(all, &Func{Name: name, Usage: name + "(n)", Doc: "the interval of n " + units, Overloads: overloads(text1(func(dst []byte, n float64) ([]byte, error) {
+		all = append(all, &Func{Name: name, Returns: column.Interval, Usage: name + "(n)", Doc: "the interval of n " + units, Overloads: overloads(text1(func(dst []byte, n float64) ([]byte, error) {
 			iv, ok := u.Times(n)
 			return intervalText(dst, iv, ok)
 		}))})

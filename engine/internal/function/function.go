@@ -18,7 +18,33 @@ type Func struct {
 	Doc       string // one line
 	Overloads []Overload
 	Varies    Volatility
+
+	// The other fields are for the rules of the binder and the optimizer. Most functions need none.
+
+	// Returns is the kind of a STRING result, unless that depends on the arguments: see KindOf.
+	Returns column.TextKind
+	// Partial says that the result is NULL for some values. Functions of dates, JSON and lists need
+	// not say so. A test in package eval tries all functions, and fails for one that lacks this.
+	Partial bool
+	// Orders says that the function needs the order of its arguments, and not only their equality.
+	Orders bool
+	// LongTime says that the result can be a time of up to 838 hours, as in MySQL.
+	LongTime bool
+	// Flipped names the comparison with its sides exchanged, and Negated its opposite, if any.
+	Flipped, Negated string
+	// Params has a letter for each argument of a function of ClassList: a list, a map, a string, or
+	// any x. Those after a blank are optional, and + repeats a letter. "" means one list.
+	Params string
+	// Strict is nil, or the variant that computes as PostgreSQL does. See strict.go.
+	Strict *Func
+	// Wide is nil, or the variant for operands with more digits than a FLOAT has. See wide.go.
+	Wide *Func
+
+	format *formatLanguage // of a function that reads a string in a format
 }
+
+// IsComparison reports whether f is one of =, <>, <, <=, >, >= and <=>.
+func (f *Func) IsComparison() bool { return f.Flipped != "" }
 
 // Volatility says when a function returns another result for the same arguments.
 type Volatility uint8

@@ -137,16 +137,14 @@ func appendKey(dst []byte, s string, k collate.Kind, out *vector.Vec, i int) []b
 	return key
 }
 
-// parsers has the functions that read a string in a format, each with the function that writes that
-// format.
-var parsers = map[string][2]func(dst []byte, s, format string) ([]byte, error){
-	"STR_TO_DATE": {strToDate, dateFormat}, "STRPTIME": {strptime, strftime}, "TO_DATE": {fromPattern, toChar}, "TO_TIMESTAMP": {fromPattern, toChar},
+// formatLanguage is a language of formats for times, such as that of STRFTIME.
+type formatLanguage struct {
+	read, write func(dst []byte, s, format string) ([]byte, error)
 }
 
 // TakesTimes reports whether f sees the instants of its arguments, and not their strings.
 func (f *Func) TakesTimes() bool {
-	_, parses := parsers[f.Name]
-	return f.Class == classDate && !parses || f.Name == "+" || f.Name == "-"
+	return f.Class == classDate && f.format == nil || f.Name == "+" || f.Name == "-"
 }
 
 // Known is what the binder knows of a STRING argument.
@@ -161,10 +159,10 @@ func (f *Func) KindOf(args []Known) (kind column.TextKind, oneForm bool) {
 	if f.IsUser() {
 		return column.NoKind, false
 	}
-	if p, ok := parsers[f.Name]; ok && len(args) == 2 { // the format decides: try it
-		text, err := p[1](nil, "2001-02-03 04:05:06", args[1].Text)
+	if f.format != nil && len(args) == 2 { // the format decides: try it
+		text, err := f.format.write(nil, "2001-02-03 04:05:06", args[1].Text)
 		if err == nil {
-			text, err = p[0](nil, string(text), args[1].Text)
+			text, err = f.format.read(nil, string(text), args[1].Text)
 		}
 		if err != nil || args[1].Text == "" {
 			return column.Timestamp, false
@@ -174,16 +172,10 @@ func (f *Func) KindOf(args []Known) (kind column.TextKind, oneForm bool) {
 		}
 		return kindOfText(string(text)), false
 	}
+	if f.Returns != column.NoKind {
+		return f.Returns, f.Returns != column.Interval
+	}
 	switch f.Name {
-	case "DATE", "LAST_DAY", "MAKEDATE", "MAKE_DATE", "FROM_DAYS", "CURDATE":
-		return column.Date, true
-	case "TIME", "MAKE_TIME", "CURTIME":
-		return column.Time, true
-	case "AGE", "MAKETIME", "SEC_TO_TIME", "TIMEDIFF", ToInterval.Name,
-		"TO_YEARS", "TO_MONTHS", "TO_WEEKS", "TO_HOURS", "TO_MINUTES", "TO_SECONDS", "TO_MILLISECONDS", "TO_MICROSECONDS":
-		return column.Interval, false
-	case "TIMESTAMP", "MAKE_TIMESTAMP", "TO_TIMESTAMP", "EPOCH_MS", "NOW", "CONVERT_TZ", "TIMEZONE":
-		return column.Timestamp, true
 	case "FROM_UNIXTIME":
 		if len(args) == 0 {
 			return column.Timestamp, true

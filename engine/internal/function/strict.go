@@ -27,8 +27,8 @@ func strict(name string, os ...Overload) *Func {
 	return f
 }
 
-// Strict returns the variant of f that computes as PostgreSQL does, or nil.
-func Strict(f *Func) *Func { return byName["STRICT "+f.Name] }
+// addStrict gives the function with a name its strict variant.
+func addStrict(name string, os ...Overload) { byName[name].Strict = strict(name, os...) }
 
 var (
 	// FromText reads a BOOL, an INT or a FLOAT. It has an overload for each result.
@@ -51,28 +51,28 @@ func init() {
 		{"LN,LOG,LOG10", "2201E", "there is no logarithm of this number"},
 		{"ASIN,ACOS", "22003", "the argument is not from -1 to 1"},
 		{"MAKE_DATE", "22008", "there is no such date"},
-		{"TO_DATE,DATE,DATETIME,TIMESTAMP,TIME,CAST AS INTERVAL", "22007", "is not a date, time or interval"},
+		{"TO_DATE,DATE,TIMESTAMP,TIME,CAST AS INTERVAL", "22007", "is not a date, time or interval"},
 	} {
 		for name := range strings.SplitSeq(f.names, ",") {
 			var os []Overload
 			for _, o := range byName[name].Overloads {
 				os = append(os, failing(o, f.code, f.msg))
 			}
-			strict(name, os...)
+			addStrict(name, os...)
 		}
 	}
-	strict("ROUND", fn1(whole(math.RoundToEven)))
-	strict("GREATEST", best(1, cmp.Compare[int64]), best(1, cmp.Compare[float64]), best(1, strings.Compare), best(1, compareBools))
-	strict("LEAST", best(-1, cmp.Compare[int64]), best(-1, cmp.Compare[float64]), best(-1, strings.Compare), best(-1, compareBools))
-	strict("LEFT", fn2(func(s string, n int64) string { return take(s, fromEnd(s, n)) }))
-	strict("RIGHT", fn2(func(s string, n int64) string { return takeLast(s, fromEnd(s, n)) }))
-	strict("SUBSTRING", fn2(func(s string, from int64) string { return skip(s, max(from, 1)-1) }), try3(func(s string, from, n int64) (string, error) {
+	addStrict("ROUND", fn1(whole(math.RoundToEven)))
+	addStrict("GREATEST", best(1, cmp.Compare[int64]), best(1, cmp.Compare[float64]), best(1, strings.Compare), best(1, compareBools))
+	addStrict("LEAST", best(-1, cmp.Compare[int64]), best(-1, cmp.Compare[float64]), best(-1, strings.Compare), best(-1, compareBools))
+	addStrict("LEFT", fn2(func(s string, n int64) string { return take(s, fromEnd(s, n)) }))
+	addStrict("RIGHT", fn2(func(s string, n int64) string { return takeLast(s, fromEnd(s, n)) }))
+	addStrict("SUBSTRING", fn2(func(s string, from int64) string { return skip(s, max(from, 1)-1) }), try3(func(s string, from, n int64) (string, error) {
 		if n < 0 {
 			return "", refuse("22011", "the length of a substring is negative")
 		}
 		return take(skip(s, max(from, 1)-1), max(n+min(from, 1), 1)-1), nil
 	}))
-	strict("REGEXP_REPLACE", regexpOverload(column.String, []column.Type{column.String, column.String}, 1, 3, 1, regexpReplace))
+	addStrict("REGEXP_REPLACE", regexpOverload(column.String, []column.Type{column.String, column.String}, 1, 3, 1, regexpReplace))
 }
 
 // failing returns o with an error in place of each NULL that no argument has.

@@ -8,18 +8,19 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 )
 
-// OnWide has the operators whose result may be much smaller than their operands, so that digits
-// count which a FLOAT lacks. They take two FLOATs, and then the texts that these were read from.
-var OnWide = map[string]*Func{
-	"-": onWide("WIDE DIFFERENCE", func(a, b float64) (float64, error) { return float(a - b) },
+// The operators whose result may be much smaller than their operands have a Wide variant, because
+// digits count which a FLOAT lacks. It takes two FLOATs, and then the texts that these were read
+// from.
+func init() {
+	byName["-"].Wide = onWide("WIDE DIFFERENCE", func(a, b float64) (float64, error) { return float(a - b) },
 		func(a, b uint64) float64 { return float64(a-min(a, b)) - float64(b-min(a, b)) },
-		func(a, b *big.Rat) { a.Sub(a, b) }),
-	"%": onWide("WIDE REMAINDER", modFloat,
+		func(a, b *big.Rat) { a.Sub(a, b) })
+	byName["%"].Wide = onWide("WIDE REMAINDER", modFloat,
 		func(a, b uint64) float64 { return float64(a % b) },
 		func(a, b *big.Rat) {
 			q := new(big.Rat).Quo(a, b)
 			a.Sub(a, q.Mul(q.SetInt(new(big.Int).Quo(q.Num(), q.Denom())), b))
-		}),
+		})
 }
 
 // onWide returns an operator that uses the first of three ways which holds its operands. exact

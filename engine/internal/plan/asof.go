@@ -80,7 +80,7 @@ func asOfCondition(n *Join) (c asOf, err error) {
 	}
 	c.equal, c.sign, c.by = equal, near.Func.Name, JoinKey{Left: near.Args[0], Right: near.Args[1]}
 	if sideOf(c.by.Left, width) == rightSide {
-		c.sign, c.by = flipped[c.sign], JoinKey{Left: c.by.Right, Right: c.by.Left}
+		c.sign, c.by = near.Func.Flipped, JoinKey{Left: c.by.Right, Right: c.by.Left}
 	}
 	c.by.Right = shift(c.by.Right, -width)
 	return c, nil
@@ -88,7 +88,7 @@ func asOfCondition(n *Join) (c asOf, err error) {
 
 // inequality returns e if it is a call of <, <=, > or >=, and else nil.
 func inequality(e Expr) *Call {
-	if c, ok := e.(*Call); ok && slices.Contains([]string{"<", "<=", ">", ">="}, c.Func.Name) {
+	if c, ok := e.(*Call); ok && c.Func.IsComparison() && c.Func.Orders {
 		return c
 	}
 	return nil

@@ -45,16 +45,6 @@ type listCall struct {
 	err  error
 }
 
-// listArgs has a letter for each argument of a function: a list, a map, a string, or any x. Those
-// after a blank are optional, and + repeats a letter. The other functions take one list.
-var listArgs = map[string]string{
-	"LIST_CONTAINS": "lx", "LIST_POSITION": "lx", "LIST_APPEND": "lx", "LIST_PREPEND": "xl", "LIST_CONCAT": "l+", "LIST_ZIP": "l+",
-	"LIST_HAS_ANY": "ll", "LIST_HAS_ALL": "ll", "LIST_INTERSECT": "ll", "LIST_SORT": "l ss", "LIST_REVERSE_SORT": "l s",
-	"LIST_DISTANCE": "ll", "LIST_DOT_PRODUCT": "ll", "LIST_COSINE_SIMILARITY": "ll", "LIST_COSINE_DISTANCE": "ll",
-	"ARRAY_TO_STRING": "ls", "LIST_AGGREGATE": "ls x", "MAP": "ll", "MAP_KEYS": "m", "MAP_VALUES": "m", "MAP_ENTRIES": "m",
-	"MAP_CONTAINS": "mx", "MAP_EXTRACT": "mx", "MAP_CONCAT": "m+",
-}
-
 // applyList is Apply for the functions of function.ClassList.
 func applyList(f *function.Func, args []Expr) (Expr, error) {
 	c, shortest := &listCall{f: f, args: args}, boolean(false)
@@ -182,9 +172,9 @@ func (c *listCall) ofMaps() Expr {
 	return c.typed(collate.ListOf(t), args[0], boolean(key.Storage == column.String && (!key.IsNested() || key == collate.AnyJSON)))
 }
 
-// checkArgs compares the arguments with listArgs.
+// checkArgs compares the arguments with the Params of the function.
 func (c *listCall) checkArgs() {
-	letters, repeats := strings.CutSuffix(cmp.Or(listArgs[c.f.Name], "l"), "+")
+	letters, repeats := strings.CutSuffix(cmp.Or(c.f.Params, "l"), "+")
 	needed, optional, _ := strings.Cut(letters, " ")
 	if letters = needed + optional; len(c.args) < len(needed) || len(c.args) > len(letters) && !repeats {
 		c.failf("%s does not take %s: %s", c.f.Name, Plural(int64(len(c.args)), "argument"), c.f.Usage)

@@ -78,7 +78,7 @@ func comparedColumn(e Expr) *Column {
 	case *In:
 		x = e.X
 	case *Call:
-		if name := e.Func.Name; flipped[name] != "" && name != "<>" {
+		if e.Func.IsComparison() && e.Func.Name != "<>" {
 			if _, ok := e.Args[1].(*Const); ok {
 				x = e.Args[0]
 			}

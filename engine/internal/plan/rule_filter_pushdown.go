@@ -207,7 +207,7 @@ func cost(e Expr) int {
 			return 0
 		}
 	case *Call:
-		if flipped[e.Func.Name] == "" || !plain(e.Args[0]) || !plain(e.Args[1]) {
+		if !e.Func.IsComparison() || !plain(e.Args[0]) || !plain(e.Args[1]) {
 			break
 		}
 		if _, ok := e.Args[1].(*Column); ok {

@@ -128,7 +128,7 @@ func (p *pruner) outcomes(e Expr) outcomes {
 			return inOutcomes(e, p.lists[e], r)
 		}
 	case *Call:
-		if compares := flipped[e.Func.Name] != "" || e.Func.Name == "LIKE"; compares {
+		if compares := e.Func.IsComparison() || e.Func.Name == "LIKE"; compares {
 			if k, ok := e.Args[1].(*Const); ok {
 				if r, ok := p.rangeOf(e.Args[0]); ok {
 					return callOutcomes(e.Func.Name, r, k.Value, len(e.Args))

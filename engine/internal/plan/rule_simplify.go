@@ -73,7 +73,7 @@ func simplifyOne(e Expr) Expr {
 	case *In:
 		return simplifyIn(e)
 	case *Call:
-		if len(e.Args) == 2 && flipped[e.Func.Name] != "" {
+		if len(e.Args) == 2 && e.Func.IsComparison() {
 			return simplifyComparison(e)
 		}
 		return simplifyScaled(e)
@@ -197,12 +197,6 @@ func asIn(e Expr) *In {
 	return nil
 }
 
-// negated has the opposite of each comparison, and flipped the comparison with its sides exchanged.
-var (
-	negated = map[string]string{"=": "<>", "<>": "=", "<": ">=", "<=": ">", ">": "<=", ">=": "<"}
-	flipped = map[string]string{"=": "=", "<>": "<>", "<": ">", "<=": ">=", ">": "<", ">=": "<=", "<=>": "<=>"}
-)
-
 func simplifyNot(n *Not) Expr {
 	switch x := n.X.(type) {
 	case *Const:
@@ -221,7 +215,7 @@ func simplifyNot(n *Not) Expr {
 		}
 		return simplifyLogic(&Logic{Or: !x.Or, Args: args})
 	case *Call:
-		if name := negated[x.Func.Name]; name != "" && len(x.Args) == 2 {
+		if name := x.Func.Negated; name != "" && len(x.Args) == 2 {
 			if c, err := NewCall(name, x.Args...); err == nil {
 				return c
 			}
@@ -261,7 +255,7 @@ func simplifyComparison(c *Call) Expr {
 		if _, both := c.Args[1].(*Const); both {
 			return c
 		}
-		swapped, err := NewCall(flipped[c.Func.Name], c.Args[1], c.Args[0])
+		swapped, err := NewCall(c.Func.Flipped, c.Args[1], c.Args[0])
 		if err != nil {
 			return c
 		}

@@ -21,7 +21,7 @@ func WithParams(n Node, constants map[*Const]int) Node {
 	replaced := map[*Const]bool{}
 	param := func(e Expr) Expr {
 		call, ok := e.(*Call)
-		if !ok || flipped[call.Func.Name] == "" || len(call.Args) != 2 {
+		if !ok || !call.Func.IsComparison() || len(call.Args) != 2 {
 			return e
 		}
 		for i, x := range call.Args {

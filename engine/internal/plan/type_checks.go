@@ -94,9 +94,9 @@ func checkComparison(in Node, e Expr) Expr {
 	case *Call:
 		switch {
 		case e.Func.IsUser() || len(e.Args) == 0 || e.Args[0].Type() != column.String:
-		case Orders(e.Func):
+		case e.Func.Orders:
 			check = func(x Expr) Expr { return checkOrder(in, x) }
-		case flipped[e.Func.Name] != "" && !slices.ContainsFunc(e.Args, func(x Expr) bool {
+		case e.Func.IsComparison() && !slices.ContainsFunc(e.Args, func(x Expr) bool {
 			c, ok := x.(*Const)
 			return ok && !isTime(c.Value)
 		}):

@@ -26,13 +26,13 @@ func Apply(f *function.Func, args ...Expr) (Expr, error) {
 	var err error
 	switch {
 	case f.IsUser():
-	case flipped[f.Name] != "" && len(args) == 2:
-		if args, err = Keys(Orders(f), args...); err != nil {
+	case f.IsComparison() && len(args) == 2:
+		if args, err = Keys(f.Orders, args...); err != nil {
 			return nil, err
 		}
 		return NewCallOf(f, args...)
-	case function.OnWide[f.Name] != nil && areWide(args):
-		return NewCallOf(function.OnWide[f.Name], Convert(args[0], column.Float), Convert(args[1], column.Float),
+	case f.Wide != nil && areWide(args):
+		return NewCallOf(f.Wide, Convert(args[0], column.Float), Convert(args[1], column.Float),
 			Convert(args[0], column.String), Convert(args[1], column.String))
 	case f.Class == function.ClassList, f.Name == "STRING_SPLIT":
 		return applyList(f, args)
@@ -66,11 +66,6 @@ func ApplyNamed(name string, args ...Expr) (Expr, error) {
 	return NewCall(name, args...) // its error
 }
 
-// Orders reports whether f needs the order of its arguments, and not only their equality.
-func Orders(f *function.Func) bool {
-	return slices.Contains([]string{"<", "<=", ">", ">=", "GREATEST", "LEAST"}, f.Name)
-}
-
 // applyConditional is Apply for a function that returns one of its arguments.
 func applyConditional(f *function.Func, args []Expr) (Expr, error) {
 	args = slices.Clone(args)
@@ -89,7 +84,7 @@ func applyConditional(f *function.Func, args []Expr) (Expr, error) {
 	}
 	var kinds []collate.Kind
 	var err error
-	if Orders(f) {
+	if f.Orders {
 		if kinds, err = comparisonKinds(true, values); err != nil {
 			return nil, err
 		}

@@ -108,7 +108,7 @@ func decimal(whole, scale int) collate.Type {
 // result one. It returns nil for all others. Arithmetic on literals alone is exact, too, but its
 // result is a literal again.
 func applyDecimal(f *function.Func, args []Expr) Expr {
-	if f.IsUser() || flipped[f.Name] != "" || !slices.ContainsFunc(args, func(x Expr) bool { return x.Type() == column.Float }) {
+	if f.IsUser() || f.IsComparison() || !slices.ContainsFunc(args, func(x Expr) bool { return x.Type() == column.Float }) {
 		return nil
 	}
 	types, literals, some := make([]collate.Type, len(args)), true, false

@@ -63,7 +63,7 @@ func isInterval(e Expr) bool { return KindOf(e).Of == column.Interval }
 // read its text, as in MySQL.
 func isMySQLTime(e Expr) bool {
 	c, ok := e.(*Call)
-	return ok && slices.Contains([]string{"MAKETIME", "SEC_TO_TIME", "TIMEDIFF", "DATE_ADD", "DATE_SUB", "TIMESTAMPADD"}, c.Func.Name)
+	return ok && c.Func.LongTime
 }
 
 // IntervalPart returns a part of an interval or a time of day, as function.IntervalPart names it.

@@ -133,7 +133,7 @@ func asInt(x plan.Expr) plan.Expr {
 	if n := plan.WholeOf(x); n != nil {
 		return n
 	} else if isDouble(x) {
-		x = plan.TypedCall(function.Strict(function.BuiltIn("ROUND")), floatType, x)
+		x = plan.TypedCall(function.BuiltIn("ROUND").Strict, floatType, x)
 	}
 	return plan.Convert(x, column.Int)
 }

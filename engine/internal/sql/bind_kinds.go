@@ -45,7 +45,7 @@ func withoutJSON(cols []scopeCol, passed collate.Kinds) []scopeCol {
 // reports whether one has dates without an order of day and month.
 func (b *binder) warnOfKinds(f *function.Func, args []plan.Expr) (unclear bool) {
 	all := plan.CommonKind(args...)
-	if !all.Of.IsTime() || !plan.Orders(f) && !f.TakesTimes() {
+	if !all.Of.IsTime() || !f.Orders && !f.TakesTimes() {
 		return false
 	}
 	for _, x := range args {
@@ -54,7 +54,7 @@ func (b *binder) warnOfKinds(f *function.Func, args []plan.Expr) (unclear bool) 
 			b.warnIfUnclear(x)
 			unclear = true
 		}
-		if k.Unclear() || !plan.Orders(f) {
+		if k.Unclear() || !f.Orders {
 			continue
 		}
 		if c, ok := x.(*plan.Const); ok && c.Value.Str != "" && !times.IsBeginning(c.Value.Str) && times.Infinity(c.Value.Str) == "" {

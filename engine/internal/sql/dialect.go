@@ -21,6 +21,15 @@ const (
 // Rules returns what is special about the dialect. The caller must not change them.
 func (d Dialect) Rules() *Rules { return &dialects[d] }
 
+// Dialects returns all dialects.
+func Dialects() []Dialect {
+	all := make([]Dialect, len(dialects))
+	for i := range all {
+		all[i] = Dialect(i)
+	}
+	return all
+}
+
 // dialectNames returns the names of all dialects.
 func dialectNames() []string {
 	names := make([]string, len(dialects))

@@ -134,7 +134,7 @@ func (b *binder) arguments(f *function.Func, at int, args []plan.Expr) ([]plan.E
 
 // strictly returns x with the strict variant of f, if there is one, in place of its outermost call.
 func strictly(f *function.Func, x plan.Expr) plan.Expr {
-	variant := function.Strict(f)
+	variant := f.Strict
 	if variant == nil {
 		return x
 	}
