@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	address "github.com/eau2db/eau2/internal/objstore"
 
@@ -195,8 +196,8 @@ func (b *binder) noTable(e *ast.Source, at int, err error) (*rel, error) {
 	if strings.EqualFold(name, "dual") {
 		return &rel{node: &plan.Values{Rows: [][]column.Value{{}}}}, nil
 	}
-	if columns := tableLists[strings.ToLower(name)]; columns != nil {
-		return b.tableList(columns).as(aliasOf(e, name)), nil
+	if pgcatalog.IsTableList(name) {
+		return b.tableList(name).as(aliasOf(e, name)), nil
 	}
 	names := b.cat.Names()
 	for w := e.With; w != nil; w = w.Before {

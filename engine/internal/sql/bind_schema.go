@@ -1,44 +1,16 @@
 package sql
 
 import (
-	"cmp"
 	"errors"
-	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/cluster"
-	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// schemaColumn is a column of a table that lists tables. Its value is text, or the name of the
-// table.
-type schemaColumn struct{ name, text string }
-
-// tableLists has the tables that list the tables, in this and in other databases.
-var tableLists = map[string][]schemaColumn{
-	"information_schema.tables": {{"table_schema", "main"}, {"table_name", ""}, {"table_type", "BASE TABLE"}},
-
-	"duckdb_tables": {{"schema_name", "main"}, {"table_name", ""}},
-	"pg_tables":     {{"schemaname", "main"}, {"tablename", ""}},
-	"sqlite_master": {{"type", "table"}, {"name", ""}, {"tbl_name", ""}},
-	"sqlite_schema": {{"type", "table"}, {"name", ""}, {"tbl_name", ""}},
-}
-
-// tableList returns one of tableLists.
-func (b *binder) tableList(columns []schemaColumn) *rel {
-	v := &plan.Values{}
-	for _, c := range columns {
-		v.Add(c.name, stringType)
-	}
-	for _, name := range slices.Sorted(slices.Values(b.cat.Names())) {
-		row := make([]column.Value, len(columns))
-		for i, c := range columns {
-			row[i] = column.StringValue(cmp.Or(c.text, name))
-		}
-		v.Rows = append(v.Rows, row)
-	}
-	return relOf(v)
+// tableList returns a list of the tables that pgcatalog.IsTableList reports.
+func (b *binder) tableList(name string) *rel {
+	return relOf(pgcatalog.TableList(name, b.cat.Names()))
 }
 
 // schemaTable returns information_schema.tables or information_schema.columns. The name is token
@@ -46,7 +18,7 @@ func (b *binder) tableList(columns []schemaColumn) *rel {
 func (b *binder) schemaTable(at int) (*rel, error) {
 	switch {
 	case strings.EqualFold(b.value(at), "tables"):
-		return b.tableList(tableLists["information_schema.tables"]), nil
+		return b.tableList("information_schema.tables"), nil
 	case strings.EqualFold(b.value(at), "columns"):
 		return b.columnList(at)
 	}
@@ -55,33 +27,15 @@ func (b *binder) schemaTable(at int) (*rel, error) {
 
 // columnList returns information_schema.columns. Its name is token at.
 func (b *binder) columnList(at int) (*rel, error) {
-	v := &plan.Values{}
-	for _, name := range []string{"table_schema", "table_name", "column_name", "data_type", "is_nullable"} {
-		v.Add(name, stringType)
-	}
-	v.Add("ordinal_position", intType)
-	for _, name := range slices.Sorted(slices.Values(b.cat.Names())) {
+	v, err := pgcatalog.ColumnList(b.cat.Names(), func(name string) (plan.Table, error) {
 		t, err := b.find(name, func() (plan.Table, error) { return b.cat.Table(b.ctx, name) })
 		if errors.Is(err, ErrNoTable) {
-			continue // dropped meanwhile
+			return nil, nil // dropped meanwhile
 		}
-		if err != nil {
-			return nil, b.wrap(at, "", err)
-		}
-		var defined cluster.Schema
-		if stored, ok := t.(*cluster.Table); ok {
-			defined = stored.Schema()
-		}
-		for i, f := range t.Fields() {
-			row, nullable := []column.Value(nil), "YES"
-			if i < len(defined.Columns) && defined.Columns[i].NotNull {
-				nullable = "NO"
-			}
-			for _, text := range []string{"main", name, f.Name, f.Type.String(), nullable} {
-				row = append(row, column.StringValue(text))
-			}
-			v.Rows = append(v.Rows, append(row, column.IntValue(int64(i+1))))
-		}
+		return t, err
+	})
+	if err != nil {
+		return nil, b.wrap(at, "", err)
 	}
 	return relOf(v), nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
@@ -15,7 +16,7 @@ const tableFunctionsHint = "a file is read with FROM 'file'; the functions in FR
 
 func isTableFunction(name string) bool {
 	name = strings.ToLower(name)
-	return readers[name] || listTables[name] || tableLists[name] != nil || keywordIn(name, "generate_series", "range", "read_text", "glob")
+	return readers[name] || listTables[name] || pgcatalog.IsTableList(name) || keywordIn(name, "generate_series", "range", "read_text", "glob")
 }
 
 // tableFunction binds a call in FROM.

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
 
@@ -149,7 +150,7 @@ func (p *queryParser) tableFunction(t *ast.Source) {
 	switch name := strings.ToUpper(p.raw(lo)); {
 	case readers[strings.ToLower(name)]:
 		p.reader(t)
-	case tableLists[strings.ToLower(name)] != nil && p.kind(lo+2) == closed: // duckdb_tables()
+	case pgcatalog.IsTableList(name) && p.kind(lo+2) == closed: // duckdb_tables()
 		t.Of = p.name()
 		p.i += 2
 	default:
