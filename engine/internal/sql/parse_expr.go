@@ -428,6 +428,7 @@ func (p *queryParser) quantified() *ast.Quantified {
 		p.expr(&list.X)
 		p.expectKind(closed)
 		q.X = elements(list)
+		_, q.Array = q.X.(*ast.Row)
 	}
 	return q
 }

@@ -117,7 +117,7 @@ func (b *binder) orSample(v column.Value, x plan.Expr, e ast.Expr) column.Value 
 // listParam returns ANY ($1) with a typed parameter as ANY of a list, and any other q as it is.
 func (b *binder) listParam(q *ast.Quantified) *ast.Quantified {
 	row, ok := q.X.(*ast.Row)
-	if !ok || len(row.Items) != 1 || !b.isTyped(start(row.Items[0])) {
+	if !ok || q.Array || len(row.Items) != 1 || !b.isTyped(start(row.Items[0])) {
 		return q
 	}
 	return &ast.Quantified{Span: q.Span, Word: q.Word, X: &ast.Elements{Span: row.Items[0].Place(), X: row.Items[0]}}

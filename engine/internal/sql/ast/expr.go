@@ -87,6 +87,8 @@ type Quantified struct {
 	Span
 	Word string
 	X    Expr // *Subquery, *Row or *Elements
+	// Array says that the items of the Row were written as ARRAY[…], so each is one value.
+	Array bool
 }
 
 // Between is x BETWEEN a AND b.
