@@ -3,6 +3,7 @@ package format
 import (
 	"bytes"
 	"errors"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -204,7 +205,11 @@ func smallArrowFiles(t testing.TB) (files [][]byte) {
 		file, _ := arrowFile(t, arrow.Field{Name: "a", Type: a.DataType(), Nullable: true, Metadata: arrow.MetadataFrom(map[string]string{"k": "v"})}, a)
 		files = append(files, file)
 	}
-	return files
+	ofPolars, err := os.ReadFile("testdata/polars.arrow")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return append(files, ofPolars)
 }
 
 // readArrow reads each column of a file up to its first error.

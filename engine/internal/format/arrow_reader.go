@@ -106,12 +106,29 @@ func (r *arrowReader) open() error {
 	if _, err := r.source.ReadAt(start, 0); err != nil {
 		return errArrow
 	}
-	at := int64(0)
-	if string(start) == magic {
-		at = int64(len(magic))
+	if string(start) != magic {
+		return r.findMessages(0)
 	}
+	at := int64(len(magic))
+	if r.hasBareSchema(at) {
+		var err error
+		if at, err = r.readBareSchema(at); err != nil {
+			return err
+		}
+	}
+	err := r.findMessages(at)
+	for i := range r.records {
+		if r.records[i].dicts == 0 { // a file, unlike a stream, may have its dictionaries last
+			r.records[i].dicts = len(r.dicts)
+		}
+	}
+	return err
+}
+
+// findMessages lists the messages from an offset on. The first is the schema, unless that is known.
+func (r *arrowReader) findMessages(at int64) error {
 	for {
-		kind, rows, m, err := r.message(at)
+		kind, rows, m, err := r.message(r.source, at)
 		if err != nil {
 			return err
 		}
@@ -122,7 +139,7 @@ func (r *arrowReader) open() error {
 			}
 			return nil
 		case r.schema == nil:
-			if err := r.readSchema(m); err != nil {
+			if err := r.readSchema(r.source, m); err != nil {
 				return err
 			}
 		case kind == arrowDictionary:
@@ -225,13 +242,13 @@ func (r *arrowReader) memory() ipc.Option {
 }
 
 // message returns what the message at an offset is. Its size is 0 at the end of the stream.
-func (r *arrowReader) message(at int64) (kind byte, rows int, m arrowMessage, err error) {
-	left := r.source.Size() - at
+func (r *arrowReader) message(source Source, at int64) (kind byte, rows int, m arrowMessage, err error) {
+	left := source.Size() - at
 	b := make([]byte, 8)
 	if left < 4 {
 		return 0, 0, m, nil
 	}
-	if _, err := r.source.ReadAt(b[:min(8, left)], at); err != nil {
+	if _, err := source.ReadAt(b[:min(8, left)], at); err != nil {
 		return 0, 0, m, err
 	}
 	prefix, n := int64(4), int64(binary.LittleEndian.Uint32(b))
@@ -245,7 +262,7 @@ func (r *arrowReader) message(at int64) (kind byte, rows int, m arrowMessage, er
 		return 0, 0, m, fmt.Errorf("%w: it ends within a message", errArrow)
 	}
 	b = make([]byte, n)
-	if _, err := r.source.ReadAt(b, at+prefix); err != nil {
+	if _, err := source.ReadAt(b, at+prefix); err != nil {
 		return 0, 0, m, err
 	}
 	t := flatbuffers.Table{Bytes: b, Pos: flatbuffers.GetUOffsetT(b)}
@@ -276,9 +293,9 @@ func (r *arrowReader) message(at int64) (kind byte, rows int, m arrowMessage, er
 	return kind, rows, m, nil
 }
 
-func (r *arrowReader) readSchema(m arrowMessage) error {
+func (r *arrowReader) readSchema(source Source, m arrowMessage) error {
 	r.head = make([]byte, m.size)
-	if _, err := r.source.ReadAt(r.head, m.at); err != nil {
+	if _, err := source.ReadAt(r.head, m.at); err != nil {
 		return err
 	}
 	s, err := ipc.NewReader(bytes.NewReader(r.head), r.memory())

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"runtime/metrics"
+	"strings"
 	"testing"
 
 	"github.com/eau2db/eau2/column"
@@ -43,6 +44,44 @@ func TestADamagedByteOfArrowTakesLittleMemory(t *testing.T) {
 			if allocated[0].Value.Uint64()-before > 100<<20 {
 				t.Fatalf("byte %d of file %d takes %d bytes", i, n, allocated[0].Value.Uint64()-before)
 			}
+		}
+	}
+}
+
+// Polars 1.44 wrote these files with write_ipc. Their schemas have no prefix, and the dictionary of
+// the column kind follows the rows.
+func TestArrowFilesOfPolars(t *testing.T) {
+	for name, want := range map[string]string{
+		"polars.arrow":       "1 2 3 Ann NULL a name that is not inlined a b a",
+		"polars_empty.arrow": "",
+	} {
+		file, err := os.ReadFile("testdata/" + name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, err := openArrow(bytes.NewReader(file))
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		var values []string
+		for col, f := range r.Fields() {
+			b := column.NewBuilder(f.Type, nil)
+			for chunk := range r.Chunks() {
+				if err := r.ReadColumn(t.Context(), chunk, col, b); err != nil {
+					t.Fatalf("%s: %v", name, err)
+				}
+			}
+			rows := b.Len()
+			a := b.Finish()
+			for row := range rows {
+				values = append(values, a.Value(row).String())
+			}
+		}
+		if got := strings.Join(values, " "); got != want || len(r.Fields()) != 3 {
+			t.Errorf("%s has the columns %v with %q, want three with %q", name, r.Fields(), got, want)
+		}
+		if _, err := openArrow(bytes.NewReader(file[:len(file)-1])); !errors.Is(err, errArrow) {
+			t.Errorf("%s without its last byte: %v", name, err)
 		}
 	}
 }
