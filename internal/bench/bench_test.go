@@ -120,7 +120,7 @@ func TestSummaryBeginsWithTheWorstAndTakesTheBestPeer(t *testing.T) {
 	}
 	var out bytes.Buffer
 	err := r.summary(t.Context(), &out)
-	const want = "|slow,hot|0.50|0.40|1of2|a:0.25|3.00|\n|fast,hot|2.00|2.00|0of2|b:1.00|3.00|\n\n**Failed"
+	const want = "|slow,hot|0.50|0.40|1of2|a:0.25|0.33|\n|fast,hot|2.00|2.00|0of2|b:1.00|0.33|\n\n**Failed"
 	if !errors.Is(err, errFailed) || !strings.Contains(strings.ReplaceAll(out.String(), " ", ""), want) {
 		t.Errorf("%v\n%s", err, &out)
 	}

@@ -38,7 +38,6 @@ func insertRow(id int) string {
 // A change is a line of the table of changes.
 type change struct {
 	name, title string
-	target      float64  // the most that eau2 should take of DuckDB's time
 	sql         []string // is timed
 	each        bool     // the figures are those of one statement
 	keyed       bool     // the table has a primary key
@@ -63,20 +62,20 @@ func (o options) changeCases() []change {
 	inserts := many(1000, func(i int) string { return insertRow(o.rows + i) })
 	few, groups := []string{"DELETE FROM t WHERE amount < 10"}, []string{changedGroups}
 	return []change{
-		{name: "delete_row", title: "delete 1 row", target: 1.5, sql: byID("DELETE FROM t"), each: true},
-		{name: "update_row", title: "update 1 row", target: 1.5, sql: byID("UPDATE t SET amount = amount + 1"), each: true},
-		{name: "delete_few", title: "delete 1 %", target: 0.2, sql: few},
-		{name: "delete_half", title: "delete 50 %", target: 1, sql: []string{"DELETE FROM t WHERE amount < 500"}},
-		{name: "delete_oldest", title: "delete the oldest 10 % by date", target: 0.3, sql: []string{"DELETE FROM t WHERE day < DATE '2024-04-10'"}},
-		{name: "update_tenth", title: "update one column in 10 %", target: 1.2, sql: []string{"UPDATE t SET price = price + 1 WHERE amount < 100"}},
-		{name: "upsert_few", title: "upsert 1000 rows", target: 0.4, sql: upsert(1000), keyed: true},
-		{name: "upsert_many", title: fmt.Sprintf("upsert %d rows", o.rows/10), target: 0.5, sql: upsert(max(o.rows/10, 1)), keyed: true},
-		{name: "transaction", title: fmt.Sprintf("%d INSERTs in a transaction", len(inserts)), target: 0.2,
+		{name: "delete_row", title: "delete 1 row", sql: byID("DELETE FROM t"), each: true},
+		{name: "update_row", title: "update 1 row", sql: byID("UPDATE t SET amount = amount + 1"), each: true},
+		{name: "delete_few", title: "delete 1 %", sql: few},
+		{name: "delete_half", title: "delete 50 %", sql: []string{"DELETE FROM t WHERE amount < 500"}},
+		{name: "delete_oldest", title: "delete the oldest 10 % by date", sql: []string{"DELETE FROM t WHERE day < DATE '2024-04-10'"}},
+		{name: "update_tenth", title: "update one column in 10 %", sql: []string{"UPDATE t SET price = price + 1 WHERE amount < 100"}},
+		{name: "upsert_few", title: "upsert 1000 rows", sql: upsert(1000), keyed: true},
+		{name: "upsert_many", title: fmt.Sprintf("upsert %d rows", o.rows/10), sql: upsert(max(o.rows/10, 1)), keyed: true},
+		{name: "transaction", title: fmt.Sprintf("%d INSERTs in a transaction", len(inserts)),
 			sql: slices.Concat([]string{"BEGIN"}, inserts, []string{"COMMIT"})},
-		{name: "add_column", title: "ADD COLUMN", target: 0.02, sql: []string{"ALTER TABLE t ADD COLUMN stock INTEGER DEFAULT 7"},
+		{name: "add_column", title: "ADD COLUMN", sql: []string{"ALTER TABLE t ADD COLUMN stock INTEGER DEFAULT 7"},
 			check: "SELECT kind, SUM(stock) FROM t GROUP BY kind"},
-		{name: "group_first", title: "GROUP BY after deleting 1 %", target: 0.4, before: few, sql: groups, check: changedGroups},
-		{name: "group_again", title: "the same again", target: 0.4, before: slices.Concat(few, groups, groups), sql: groups, check: changedGroups},
+		{name: "group_first", title: "GROUP BY after deleting 1 %", before: few, sql: groups, check: changedGroups},
+		{name: "group_again", title: "the same again", before: slices.Concat(few, groups, groups), sql: groups, check: changedGroups},
 	}
 }
 
@@ -96,13 +95,13 @@ func (o options) changes(ctx context.Context, out io.Writer) error {
 	}
 	fmt.Fprintf(out, "\n## Changes to a table of %d rows (%s)\n\n%s, eau2 %s, DuckDB %s. Processor time with %d threads, with compaction or a checkpoint.\n",
 		o.rows, changesName, time.Now().Format(time.DateOnly), version(), duck, runtime.GOMAXPROCS(0))
-	fmt.Fprint(out, "The ratio is eau2's time divided by DuckDB's, and the target is its upper limit. The clock leaves out eau2's compaction.\n\n")
+	fmt.Fprint(out, "The ratio is DuckDB's time divided by eau2's. The clock leaves out eau2's compaction.\n\n")
 	sides, head := o.sides(stored), []string{"ms"}
 	for _, side := range sides {
 		head = append(head, side.Name, "by the clock")
 	}
 	if len(sides) == 2 {
-		head = append(head, "ratio", "target")
+		head = append(head, "times faster")
 	}
 	t := newTable(out, 31, head...)
 	for _, c := range cases {
@@ -152,16 +151,13 @@ func (o options) changeRow(ctx context.Context, sides []side, c change) ([]strin
 	if len(sides) == 1 {
 		return row, nil
 	}
-	return append(row, ratioText(float64(best[0].CPU)/float64(best[1].CPU), c.target), fmt.Sprint(c.target)),
-		best[0].Answer.differs(best[1].Answer, 0)
+	return append(row, ratioText(float64(best[1].CPU), float64(best[0].CPU))), best[0].Answer.differs(best[1].Answer, 0)
 }
 
-// ratioText returns a ratio, in bold if it is above its target.
-func ratioText(ratio, target float64) string {
-	if ratio > target {
-		return fmt.Sprintf("**%.3f**", ratio)
-	}
-	return fmt.Sprintf("%.3f", ratio)
+// ratioText divides the figure that is compared with by the one that is measured. So in all
+// sections of the report, more is better.
+func ratioText(reference, measured float64) string {
+	return fmt.Sprintf("%.2f", reference/measured)
 }
 
 func answerOn(ctx context.Context, w *worker, text string) (*answer, error) {

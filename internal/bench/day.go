@@ -115,7 +115,7 @@ func (o options) runDay(ctx context.Context, side side, statements []string) (d 
 func (o options) day(ctx context.Context, out io.Writer, sides []side, name string) error {
 	statements, head := o.dayStatements(name == "skewed"), []string{""}
 	var results []dayResult
-	fmt.Fprintf(out, "\nA day of %d changes, %s. The ratio compares the table with the same rows freshly written, and should be at most 2.\n",
+	fmt.Fprintf(out, "\nA day of %d changes, %s. The ratio is the figure of the same rows freshly written, divided by that after the day.\n",
 		len(statements), name)
 	for _, side := range sides {
 		d, err := o.runDay(ctx, side, statements)
@@ -130,7 +130,7 @@ func (o options) day(ctx context.Context, out io.Writer, sides []side, name stri
 	for i, title := range dayTitles {
 		row := []string{title}
 		for _, d := range results {
-			row = append(row, fmt.Sprintf("%.1f", d.after[i]), fmt.Sprintf("%.1f", d.fresh[i]), ratioText(d.after[i]/d.fresh[i], 2))
+			row = append(row, fmt.Sprintf("%.1f", d.after[i]), fmt.Sprintf("%.1f", d.fresh[i]), ratioText(d.fresh[i], d.after[i]))
 		}
 		t.row(row...)
 	}

@@ -37,8 +37,8 @@
 //
 // The fastest of -runs runs counts, or of fewer once they have taken -patience. So a slow query
 // that is not hot runs only once. Memory is the peak of the resident size during that run, on
-// Linux. It includes the program, and for hot queries the tables. The summary divides eau2's
-// greatest peak in a suite by DuckDB's, for which the smaller of its two sides counts.
+// Linux. It includes the program, and for hot queries the tables. The summary divides DuckDB's
+// greatest peak in a suite, for which the smaller of its two sides counts, by eau2's.
 //
 // The first run of a query reads its answer; of a COPY, the file is read back. Both systems must
 // give the same rows, with floating-point numbers equal to 1e-9 of their size. Where a LIMIT

@@ -148,22 +148,14 @@ func (r *nodesReport) each(ctx context.Context, line func(q query, one, many usa
 }
 
 // mean writes the geometric mean of ratios, if there are any.
-func (r *nodesReport) mean(what string, ratios []float64, target float64) {
+func (r *nodesReport) mean(what string, ratios []float64) {
 	logs := 0.0
 	for _, ratio := range ratios {
 		logs += math.Log(ratio) / float64(len(ratios))
 	}
 	if len(ratios) > 0 {
-		r.result("%s %s, geometric mean of %d", what, against(math.Exp(logs), target), len(ratios))
+		r.result("%s **%.2f**, geometric mean of %d", what, math.Exp(logs), len(ratios))
 	}
-}
-
-// against returns a figure with its target, if it has one.
-func against(figure, target float64) string {
-	if target == 0 {
-		return fmt.Sprintf("**%.2f**", figure)
-	}
-	return fmt.Sprintf("**%.2f** (target %g)", figure, target)
 }
 
 // ceilings reports how the work of each query is spread over the nodes.
@@ -192,12 +184,12 @@ func (r *nodesReport) ceilings(ctx context.Context) error {
 	})
 	fmt.Fprintln(r.out)
 	if r.name != "points" { // which cannot gain from more nodes
-		r.mean("ceiling", all, r.target)
+		r.mean("ceiling", all)
 	}
 	if r.name == "tpch" && len(heavy) > 0 {
 		above := fmt.Sprintf("ceiling of the queries above %.2g s", r.options.heavy().Seconds())
-		r.mean(above, heavy, 6)
-		r.result("lowest %s %s", above, against(slices.Min(heavy), 3))
+		r.mean(above, heavy)
+		r.result("lowest %s **%.2f**", above, slices.Min(heavy))
 	}
 	return err
 }
@@ -215,7 +207,7 @@ func (r *nodesReport) clock(ctx context.Context) error {
 		return nil
 	})
 	fmt.Fprintln(r.out)
-	r.mean("speed-up by the clock", all, r.target)
+	r.mean("speed-up by the clock", all)
 	return err
 }
 
@@ -236,7 +228,7 @@ func (r *nodesReport) spilling(ctx context.Context) (err error) {
 		one, errOne := r.one.analyze(ctx, q.SQL)
 		many, errMany := r.many.analyze(ctx, q.SQL)
 		if errOne == nil && errMany == nil {
-			r.result("it needs %d MB; with %d MB each, one node spills %.0f MB, and %s spill **%.0f MB** (target 0)",
+			r.result("it needs %d MB; with %d MB each, one node spills %.0f MB, and %s spill **%.0f MB**",
 				free.memory/1e6, limit/1e6, one.spilled, r.many.name, many.spilled)
 		}
 		return errors.Join(errOne, errMany)

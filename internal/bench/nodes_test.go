@@ -28,7 +28,7 @@ func TestNodesAreMeasuredInPieces(t *testing.T) {
 		}
 	}
 	// The summary, and then the sections in their order.
-	const want = `(?s)- TPC-H at scale 0.01: ceiling .*target 5.*- A node killed.*\| tpch9 .*\| distinct .*\| sorted .*\| like .*` +
+	const want = `(?s)- TPC-H at scale 0.01: ceiling \*\*\d+\.\d\d\*\*, geometric mean.*- A node killed.*\| tpch9 .*\| distinct .*\| sorted .*\| like .*` +
 		`2 nodes spill .*the same answer after `
 	if !regexp.MustCompile(want).MatchString(report) || strings.Contains(report, "medians") || strings.Count(report, "\n## ") != 6 {
 		t.Error(report)

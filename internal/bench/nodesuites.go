@@ -16,7 +16,6 @@ type nodeSuite struct {
 	source      source
 	queries     []query
 	measure     func(*nodesReport, context.Context) error
-	target      float64       // for the geometric mean, if there is one
 	above       time.Duration // queries that take one node less than this are left out
 }
 
@@ -37,20 +36,20 @@ func (o options) nodeSuites(ctx context.Context) ([]nodeSuite, error) {
 	)
 	tpcds, err := tpcdsQueries(ctx)
 	return []nodeSuite{
-		{"tpch", scale("TPC-H", o.scale), o.tpch(), decisions, ceilings, 5, 0},
+		{"tpch", scale("TPC-H", o.scale), o.tpch(), decisions, ceilings, 0},
 		{"shuffled", scale("TPC-H", small) + " with rows in random order", inParquet("shuffled", small, tpchTables),
-			tpchQueries(small, parametersOf(o.parameters)), ceilings, 0, o.heavy() * 3 / 10},
-		{"tpcds", scale("TPC-DS", small), inParquet("dsdgen", small, tpcdsTables), tpcds, ceilings, 6, o.heavy()},
-		{"groups", rows("Large groupings"), x, largeGroupings, ceilings, 6, 0},
-		{"windows", rows("Partitioned windows"), x, partitionedWindows, ceilings, 6, 0},
-		{"writes", rows("CREATE TABLE AS"), x, writes, ceilings, 5, 0},
-		{"parquet", scale("Parquet files of TPC-H in place", o.scale), source{tables: o.tpch().tables}, parquetScans, ceilings, 6, 0},
-		{"csv", rows("A CSV file in place"), xFromCSV, csvScans, ceilings, 0, 0},
-		{"load", rows("LOAD of a CSV file by all nodes"), xFromCSV, sharedLoads, ceilings, 0, 0},
-		{"points", scale("Point queries of TPC-H", o.scale), o.tpch(), points, ceilings, 0, 0},
-		{"clock", scale("Two nodes on a core each, TPC-H", o.scale), o.tpch(), decisions, (*nodesReport).clock, 1.6, o.heavy()},
-		{"memory", "A join beyond the memory of one node", beyond, beyondQueries[1:2], (*nodesReport).spilling, 0, 0},
-		{"killed", "A node killed during a query", x, largeGroupings[:1], (*nodesReport).killed, 0, 0},
+			tpchQueries(small, parametersOf(o.parameters)), ceilings, o.heavy() * 3 / 10},
+		{"tpcds", scale("TPC-DS", small), inParquet("dsdgen", small, tpcdsTables), tpcds, ceilings, o.heavy()},
+		{"groups", rows("Large groupings"), x, largeGroupings, ceilings, 0},
+		{"windows", rows("Partitioned windows"), x, partitionedWindows, ceilings, 0},
+		{"writes", rows("CREATE TABLE AS"), x, writes, ceilings, 0},
+		{"parquet", scale("Parquet files of TPC-H in place", o.scale), source{tables: o.tpch().tables}, parquetScans, ceilings, 0},
+		{"csv", rows("A CSV file in place"), xFromCSV, csvScans, ceilings, 0},
+		{"load", rows("LOAD of a CSV file by all nodes"), xFromCSV, sharedLoads, ceilings, 0},
+		{"points", scale("Point queries of TPC-H", o.scale), o.tpch(), points, ceilings, 0},
+		{"clock", scale("Two nodes on a core each, TPC-H", o.scale), o.tpch(), decisions, (*nodesReport).clock, o.heavy()},
+		{"memory", "A join beyond the memory of one node", beyond, beyondQueries[1:2], (*nodesReport).spilling, 0},
+		{"killed", "A node killed during a query", x, largeGroupings[:1], (*nodesReport).killed, 0},
 	}, err
 }
 

@@ -142,20 +142,19 @@ func (o options) comparePG(ctx context.Context, out io.Writer, servers []*pgServ
 	if _, errCopy := servers[1].CopyTo(ctx, &binary, "COPY t TO STDOUT (FORMAT binary)"); err != nil || errCopy != nil {
 		return errors.Join(err, errCopy)
 	}
-	t, empty := newTable(out, 42, "ms", "eau2", "PostgreSQL", "ratio", "target"), "DROP TABLE IF EXISTS t; "+typedTable
+	t, empty := newTable(out, 42, "ms", "eau2", "PostgreSQL", "times faster"), "DROP TABLE IF EXISTS t; "+typedTable
 	for _, c := range []struct {
 		title, before string
-		target        float64 // of the ratio, if there is one
 		times         time.Duration
 		f             func(*pgServer) error
 	}{
-		{"COPY FROM, binary", empty, 0.95, 1, load("binary", &binary)},
-		{"COPY FROM, CSV", empty, 0.45, 1, load("csv", &csv)},
-		{"SELECT, text", "", 0.75, 1, read(0)},
-		{"SELECT, binary", "", 0.8, 1, read(1)},
-		{"COPY TO, CSV", "", 0.8, 1, unload},
-		{"SELECT 1", "", 2.5, 5000, func(s *pgServer) error { return s.run(ctx, "SELECT 1") }},
-		{fmt.Sprintf(`psql -c '\d t', %d tables, by the clock`, o.rows/5000), tables.String(), 0, 1,
+		{"COPY FROM, binary", empty, 1, load("binary", &binary)},
+		{"COPY FROM, CSV", empty, 1, load("csv", &csv)},
+		{"SELECT, text", "", 1, read(0)},
+		{"SELECT, binary", "", 1, read(1)},
+		{"COPY TO, CSV", "", 1, unload},
+		{"SELECT 1", "", 5000, func(s *pgServer) error { return s.run(ctx, "SELECT 1") }},
+		{fmt.Sprintf(`psql -c '\d t', %d tables, by the clock`, o.rows/5000), tables.String(), 1,
 			func(s *pgServer) error { return exec.CommandContext(ctx, "psql", "-X", "-c", `\d t`, s.url).Run() }},
 	} {
 		var best [2]time.Duration
@@ -180,12 +179,7 @@ func (o options) comparePG(ctx context.Context, out io.Writer, servers []*pgServ
 				}
 			}
 		}
-		row := []string{c.title, milliseconds(best[0]), milliseconds(best[1])}
-		if c.target == 0 {
-			t.row(append(row, "", "100 ms")...)
-		} else {
-			t.row(append(row, ratioText(float64(best[0])/float64(best[1]), c.target), fmt.Sprint(c.target))...)
-		}
+		t.row(c.title, milliseconds(best[0]), milliseconds(best[1]), ratioText(float64(best[1]), float64(best[0])))
 	}
 	return o.slowClient(ctx, out, servers[0])
 }

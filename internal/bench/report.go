@@ -132,14 +132,14 @@ func (r *report) summary(ctx context.Context, out io.Writer) error {
 		time.Now().Format(time.DateOnly), version(), runtime.Version(), duck, machine(), kernel.Instructions())
 	fmt.Fprintf(out, "%s time with %d threads, the best of up to %d runs; internal/bench/doc.go describes the method.\n",
 		clock, runtime.GOMAXPROCS(0), o.runs)
-	fmt.Fprint(out, "Ratios of time are DuckDB's divided by eau2's: **below 1, eau2 is slower**. Peak memory is eau2's divided by DuckDB's.\n",
+	fmt.Fprint(out, "Ratios are DuckDB's figure divided by eau2's: **below 1, eau2 is slower**, or takes more memory.\n",
 		"Queries marked † can be answered from statistics, and are in none of the means.\n\n")
 	slices.SortStableFunc(r.means, func(a, b mean) int { return cmp.Compare(a.geometric(), b.geometric()) })
 	t := newTable(out, 54, "suite", "geometric mean", "by total time", "  slower", fmt.Sprintf("%28s", "worst query"), "peak memory")
 	for _, m := range r.means {
 		t.row(m.title, fmt.Sprintf("%.2f", m.geometric()), fmt.Sprintf("%.2f", float64(m.duck)/float64(m.eau2)),
 			fmt.Sprintf("%d of %d", m.slower, m.lines), fmt.Sprintf("%s: %.2f", m.worst.Name, m.worst.ratio()),
-			fmt.Sprintf("%.2f", float64(m.peak)/float64(m.duckPeak)))
+			ratioText(float64(m.duckPeak), float64(m.peak)))
 	}
 	for _, failure := range r.failures {
 		fmt.Fprintf(out, "\n**Failed, and in none of the means:** %s\n", failure)
