@@ -1,6 +1,8 @@
 // Package cluster stores tables and key-value pairs, in memory or in a directory. A [Node] works
 // alone or as one of the nodes of a cluster.
 //
+// This package is low-level. Programs use its tables through package engine.
+//
 // # Tables
 //
 // A [Table] has columns and a list of chunks, and each chunk has an array for every column. A table

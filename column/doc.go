@@ -1,6 +1,8 @@
 // Package column is the columnar format of eau2: the four types, and typed, immutable arrays in
 // memory and serialized.
 //
+// This package is low-level. Programs get its values through package engine.
+//
 // A table is an ordered list of chunks, and a chunk has one [Array] for every column: values of one
 // [Type], with [Stats]. The values have the narrowest [Layout] that holds them, and are laid out
 // as in Apache Arrow. Strings that repeat are dictionary-encoded as codes into a [Dict], which the

@@ -57,6 +57,8 @@ type Options struct {
 
 	// OnStatement is called when a SQL statement, local or from a client, has ended and its rows have
 	// been read or closed. It is called concurrently. It may be nil.
+	//
+	// Deprecated: Use the function that Trace returns.
 	OnStatement func(StatementInfo)
 
 	// Trace is called when a statement begins: a SQL statement, a DataFrame, a Load, or the

@@ -45,8 +45,11 @@ const NoQuote = sor.NoQuote
 // LoadOptions say how to read a file. The zero value gives each column the narrowest type that
 // holds all of its values.
 type LoadOptions struct {
-	Format    sor.Format
-	Delimiter byte // between the fields of a CSV, if it cannot be detected
+	Format sor.Format
+	// Delimiter is between the fields of a CSV, if it cannot be detected.
+	//
+	// Deprecated: Use CSV.Separator, which may also be longer than a byte.
+	Delimiter byte
 	Header    sor.Header
 	CSV       CSVOptions // the dialect of a CSV, if it cannot be detected
 	// Sheet is the name or number of a sheet of a workbook, and Range its cells, such as B3:F100. ""

@@ -4,6 +4,8 @@
 //	<1><"Ada Lovelace"><36.5><>
 //	<0><Grace><85>
 //
+// This package is low-level. Programs read files through package engine.
+//
 // Spaces around brackets and values have no meaning. A field is missing if it is empty, or if the
 // row ends before it. A value is a BOOL (0 or 1), an INT, a FLOAT, or a STRING. A STRING is text
 // without spaces, or any text in double quotes. It ends at the first quote before a closing

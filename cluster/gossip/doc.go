@@ -129,4 +129,6 @@
 // its sender, the id of the cluster, the session of its sender, and a checksum. A message that is
 // corrupt, belongs to another cluster or has a protocol that is incompatible is logged and
 // dropped.
+//
+// This package is low-level. Programs join a cluster through package engine/remote.
 package gossip

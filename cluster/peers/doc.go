@@ -4,4 +4,6 @@
 //	s, err := wire.New(wire.Options{Listener: l})
 //	n, err := cluster.Open(ctx, cluster.Options{Dir: "data", Replicas: 2})
 //	err = n.Join(ctx, peers.Join(peers.Options{Server: s, Gossip: gossip.Options{…}}))
+//
+// This package is low-level. Programs join a cluster through package engine/remote.
 package peers

@@ -23,4 +23,6 @@
 // The seed decides for each link, whatever happens on the others, which of its packets are lost and
 // how long its messages take. It does not decide in which order goroutines run at the same instant,
 // or what memberlist chooses at random, so a run cannot be repeated exactly.
+//
+// This package is low-level. Programs that use package engine do not need it.
 package simulate

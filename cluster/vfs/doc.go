@@ -2,6 +2,8 @@
 // immutable files needs. They are behind an interface, so that tests can inject errors and crashes
 // with package vfstest.
 //
+// This package is low-level. Programs that use package engine do not need it.
+//
 // The rules are those of POSIX. The content of a file survives a crash once [File.Sync] has
 // returned. A change of a directory entry (a file is created, renamed or removed) survives a crash
 // once [FS.SyncDir] has returned for the directory. To be whole after a crash, a store must

@@ -1,6 +1,8 @@
 // Package wire is the data plane: the calls between nodes, and from clients to nodes. They use
 // Arrow Flight over gRPC. No other package of cluster knows either.
 //
+// This package is low-level. Programs serve and connect through package engine/remote.
+//
 // A [Server] has handlers with names. There are three kinds, which use these methods of Flight:
 //
 //	HandleCall    a request, a small reply                             Conn.Call     DoExchange

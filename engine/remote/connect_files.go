@@ -170,6 +170,7 @@ func loadText(name, path string, o engine.LoadOptions) (string, error) {
 		}
 	}
 	option(o.Format != 0, "format=%v", o.Format)
+	//lint:ignore SA1019 programs may still set it
 	option(o.Delimiter != 0, "delimiter=%s", sql.QuoteString(string(rune(o.Delimiter))))
 	option(o.Header == engine.WithHeader, "header=true")
 	option(o.Header == engine.NoHeader, "header=false")

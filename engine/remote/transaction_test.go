@@ -24,7 +24,9 @@ import (
 // cutConn returns a Conn of a node with a table t, and a function that breaks its connection. The
 // node calls after at the end of each statement, before it answers.
 func cutConn(t *testing.T, after func(kind string)) (e *Engine, c *Conn, cut func()) {
-	e = OpenEngine(t, Options{OnStatement: func(s StatementInfo) { after(s.Kind) }})
+	e = OpenEngine(t, Options{Trace: func(ctx context.Context, _ StatementInfo) (context.Context, func(StatementInfo)) {
+		return ctx, func(s StatementInfo) { after(s.Kind) }
+	}})
 	_, addr := flightClientAt(t, e, ServeOptions{})
 	var last atomic.Pointer[net.Conn]
 	client, err := Connect(t.Context(), addr, ConnectOptions{Dial: func(ctx context.Context, addr string) (net.Conn, error) {

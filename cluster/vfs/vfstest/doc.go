@@ -5,4 +5,6 @@
 //	disk.Fail(func(op vfstest.Op) error { … }) // an error for this operation, nil to let it pass
 //	…
 //	after := disk.Crash(vfstest.Forget, nil) // what the next start finds
+//
+// This package is low-level. Programs that use package engine do not need it.
 package vfstest
