@@ -52,16 +52,24 @@ func TestClusterPageDoesWhatItSays(t *testing.T) {
 	if len(text.steps) == 0 {
 		t.Fatal("there are no commands in this page")
 	}
-	for _, s := range text.steps {
-		if strings.HasPrefix(s.command, "eau2sh serve ") {
-			text.serve(s)
+	text.typeIn()
+}
+
+// startsNode matches a command that starts a node, also in a block.
+var startsNode = regexp.MustCompile(`^(\$ )?(bin/)?eau2sh serve `)
+
+// typeIn runs the steps, and compares their outputs.
+func (x *terminal) typeIn() {
+	x.t.Helper()
+	for _, s := range x.steps {
+		if startsNode.MatchString(s.command) {
+			x.serve(s)
 			continue
 		}
-		c := text.command(s)
-		out, err := c.CombinedOutput()
-		text.compare(s, string(out))
+		out, err := x.command(s).CombinedOutput()
+		x.compare(s, string(out))
 		if exit := (*exec.ExitError)(nil); s.output == "" && errors.As(err, &exit) {
-			t.Errorf("line %d: %s: %v\n%s", s.line, s.command, err, out)
+			x.t.Errorf("line %d: %s: %v\n%s", s.line, s.command, err, out)
 		}
 	}
 }
@@ -107,7 +115,7 @@ func (x *terminal) replaceAddresses(page string) {
 
 func (x *terminal) command(s step) *proctest.Cmd {
 	command := x.mine.Replace(s.command)
-	if strings.HasPrefix(command, "eau2sh serve ") {
+	if startsNode.MatchString(command) {
 		command = "exec " + command // a signal is for the node
 		if !strings.Contains(command, "--listen") {
 			command += x.mine.Replace(" --listen 127.0.0.1:3282 --bind 127.0.0.1:3283") // that is where it would
@@ -140,7 +148,7 @@ func (x *terminal) serve(s step) {
 		}
 	})
 	lines, got := bufio.NewReader(out), ""
-	for range strings.Count(s.output, "\n") {
+	for range max(strings.Count(s.output, "\n"), 1) { // the first line says that it is ready
 		line, err := lines.ReadString('\n')
 		if err != nil {
 			x.t.Fatalf("line %d: %s: the node ended", s.line, s.command)

@@ -5,8 +5,11 @@
 //   - a "sh" block of README.md and of the pages is typed into a shell, line by line, in a copy of
 //     the tree; what follows a line that starts with "$ " is its output, where "…" stands for
 //     anything;
-//   - those of cluster.md and operations.md are typed in a directory of their own, where nodes are
-//     left running, at other ports;
+//   - those of cluster.md and operations.md, and all others that start nodes, are typed in a
+//     directory of their own, where the nodes are left running, at other ports;
+//   - the "python" blocks of python.md run as one program, and the "text" block after one is its
+//     output. That test is skipped unless python3, or the program that EAU2_PYTHON names, has the
+//     packages of the page;
 //   - a "sql" block is run by eau2sh over the files of docs/examples, and the "text" block after it
 //     is its output;
 //   - a "go" block must occur in a program of docs/examples, but a block that is a whole program

@@ -48,11 +48,11 @@ func TestFunctionReferenceIsCurrent(t *testing.T) {
 	}
 }
 
-// TestEveryFunctionIsDocumented looks each function and operator up in the examples of functions.md
-// and sql.md.
+// TestEveryFunctionIsDocumented looks each function and operator up in the examples of
+// functions.md, operators.md and windows.md.
 func TestEveryFunctionIsDocumented(t *testing.T) {
 	var examples strings.Builder
-	for _, page := range []string{"functions.md", "sql.md"} {
+	for _, page := range []string{"functions.md", "operators.md", "windows.md"} {
 		_, all := blocks(t, page)
 		for _, b := range all {
 			if b.lang == "sql" {

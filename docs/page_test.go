@@ -3,6 +3,7 @@ package docs
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -43,6 +44,21 @@ func blocks(t *testing.T, path string) (page string, all []block) {
 		t.Fatalf("%s:%d: the block is not closed", path, open.line)
 	}
 	return page, all
+}
+
+// pagesWith returns the pages of this directory that have a block in a language.
+func pagesWith(t *testing.T, lang string) (names []string) {
+	t.Helper()
+	for _, name := range pages(t, "*.md") {
+		_, all := blocks(t, name)
+		if slices.ContainsFunc(all, func(b block) bool { return b.lang == lang }) {
+			names = append(names, name)
+		}
+	}
+	if len(names) == 0 {
+		t.Fatalf("no page has a block of %s", lang)
+	}
+	return names
 }
 
 // difference shows two texts one below the other, or returns nil when they are equal.

@@ -18,13 +18,13 @@ import (
 func TestCommandsInPagesDoWhatTheySay(t *testing.T) {
 	tree := filepath.Join(t.TempDir(), "eau2")
 	copyTree(t, "..", tree)
-	for _, page := range []string{"../README.md", "shell.md", "embedding.md", "examples/wordcount/README.md"} {
+	for _, page := range []string{"../README.md", "getting-started.md", "shell.md", "embedding.md", "examples/wordcount/README.md"} {
 		t.Run(filepath.Base(page), func(t *testing.T) {
 			_, all := blocks(t, page)
 			var steps []step
 			for _, b := range all {
 				switch {
-				case b.lang == "sh":
+				case b.lang == "sh" && !startsNode.MatchString(b.text): // see TestNodesOfTheReadme
 					steps = append(steps, commands(b)...)
 				case b.lang == "go" && strings.HasPrefix(b.text, "package main\n"):
 					steps = append(steps, step{line: b.line, command: "cat >main.go <<'END'\n" + b.text + "END"})

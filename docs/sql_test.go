@@ -16,7 +16,7 @@ var update = flag.Bool("update", false, "write the output of the examples into t
 // files of examples.
 func TestExamplesGiveWhatThePageSays(t *testing.T) {
 	program := buildShell(t, t.TempDir())
-	for _, name := range []string{"sql.md", "functions.md", "coming-from.md", "sor.md", "formats.md", "types.md", "changes.md"} {
+	for _, name := range pagesWith(t, "sql") {
 		t.Run(name, func(t *testing.T) {
 			page, all := blocks(t, name)
 			dir := filepath.Join(t.TempDir(), "examples")
