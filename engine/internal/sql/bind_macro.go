@@ -1,0 +1,163 @@
+package sql
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/match"
+)
+
+// isOfText matches the errors that no argument of a macro can cause or remove.
+var isOfText = match.Regexp(`^unknown function |there is no FROM$|uses itself$`)
+
+// Check returns an error if m is wrong with any arguments, as far as binding it with NULLs shows.
+func (m *CreateMacro) Check(ctx context.Context, cat Catalogue) error {
+	v := newBinder(ctx, m.Query, cat)
+	v.views, v.macro = []string{MacroName(m.Name.Name)}, &expansion{CreateMacro: m}
+	for range m.params {
+		v.macro.args = append(v.macro.args, &plan.Const{})
+	}
+	var err error
+	if m.expr != nil {
+		_, err = v.expr(m.expr, &scope{aggs: &aggregates{}, windows: &windows{}})
+	} else {
+		_, err = v.query(m.Query.body, nil)
+	}
+	if e := (*Error)(nil); errors.As(err, &e) && (!v.macro.used || isOfText().MatchString(e.Msg)) {
+		return err
+	}
+	return ctx.Err()
+}
+
+// expansion is a call of a macro.
+type expansion struct {
+	*CreateMacro
+	args  []plan.Expr // by parameter
+	used  bool        // one of them
+	depth int         // of the scopes to which they belong
+}
+
+func (sc *scope) depth() (n int) {
+	for ; sc.outer != nil; sc = sc.outer {
+		n++
+	}
+	return n
+}
+
+// macroArg returns the argument for a parameter of the macro that b binds, as sc sees it, or nil.
+func (b *binder) macroArg(sc *scope, name string, at int) (plan.Expr, error) {
+	if b.macro == nil || b.macro.param(name) < 0 {
+		return nil, nil
+	}
+	x := b.macro.args[b.macro.param(name)]
+	b.macro.used = true
+	if x != nil && sc.depth() > b.macro.depth {
+		x, err := b.macroArg(sc.outer, name, at)
+		if err != nil {
+			return nil, err
+		}
+		return sc.outer.param(x), nil
+	}
+	if x != nil && sc.inAgg && (hasAggregate(x) || has[*windowRef](x)) {
+		return nil, b.errorf(at, "", "%s is an aggregate or has OVER, so it cannot stand in an aggregate", name)
+	}
+	return x, nil
+}
+
+// expand binds the arguments of a call of a macro in sc, and calls body with a binder for the
+// macro's text. It returns false if there is no macro of that name.
+func (b *binder) expand(e *ast.Call, sc *scope, table bool, body func(v *binder) error) (found bool, err error) {
+	key, name := MacroName(e.Name), strings.ToLower(e.Name)
+	t, err := b.find(key, func() (plan.Table, error) { return b.cat.Table(b.ctx, key) })
+	stored, ok := t.(interface{ View() string })
+	switch {
+	case errors.Is(err, ErrNoTable), err == nil && !ok:
+		return false, nil
+	case err != nil:
+		return true, b.wrap(e.Lo, "", err)
+	case slices.Contains(b.views, key):
+		return true, b.errorf(e.Lo, "WITH RECURSIVE repeats a query", "macro %s uses itself", name)
+	}
+	m, err := parseStored[*CreateMacro](stored.View())
+	switch {
+	case err != nil:
+		return true, b.within(e.Lo, "macro", name, err)
+	case table != (m.expr == nil):
+		return true, b.errorf(e.Lo, "a macro with AS TABLE stands in FROM, and others in expressions", "macro %s cannot stand here", name)
+	}
+	v := b.nested(m.Query, key)
+	v.macro, v.sizes, v.depth = &expansion{CreateMacro: m, args: make([]plan.Expr, len(m.params))}, b.sizes, b.depth
+	for i, arg := range e.Args {
+		at := start(arg)
+		if named, ok := arg.(*ast.Named); ok {
+			i, arg = m.param(named.Name), named.X
+		}
+		if i < 0 || i >= len(m.params) || v.macro.args[i] != nil {
+			return true, b.errorf(at, "it is "+m.Usage(), "macro %s has no parameter for this argument", name)
+		}
+		if v.macro.args[i], err = b.expr(arg, sc); err != nil {
+			return true, err
+		}
+	}
+	*b.varies = *b.varies || len(b.params) > 0 // the macro may look at their values
+	v.budget, v.inExpr = b.budget, true
+	err = v.charge(0, tableSize/4+len(m.Query.toks))
+	for i, p := range m.params {
+		if v.macro.args[i] == nil && p.X == nil {
+			return true, b.errorf(e.Lo, "it is "+m.Usage(), "macro %s needs an argument for %s", name, p.Name)
+		} else if v.macro.args[i] == nil && err == nil {
+			v.macro.args[i], err = v.expr(p.X, &scope{clause: "a default"})
+		}
+	}
+	if err == nil {
+		err = body(v)
+	}
+	if err != nil {
+		return true, b.within(e.Lo, "macro", name, err)
+	}
+	for _, w := range v.warnings {
+		b.warn(w)
+	}
+	return true, b.charge(e.Lo, b.budget-v.budget)
+}
+
+// macroCall binds a call in an expression that is of no function.
+func (b *binder) macroCall(e *ast.Call, sc *scope) (x plan.Expr, err error) {
+	if e.Name == "GETVARIABLE" {
+		return b.variable(e, sc)
+	} else if session, ok := b.cat.(Session); ok && b.dialect == Postgres && sessionFunctions[e.Name].usage != "" {
+		return b.sessionCall(e, sc, session)
+	}
+	found, err := b.expand(e, sc, false, func(v *binder) (err error) {
+		if !sc.inAgg {
+			if sc, err = b.filtered(e, sc); err != nil { // for PIVOT
+				return err
+			}
+		}
+		x, err = v.expr(v.macro.expr, &scope{clause: sc.clause, aggs: sc.aggs, windows: sc.windows, inAgg: sc.inAgg, filter: sc.filter})
+		return err
+	})
+	if !found {
+		return nil, b.unknownFunction(e.Name, e.Lo)
+	}
+	return x, err
+}
+
+// macroTable binds a call in FROM that is of no function.
+func (b *binder) macroTable(e *ast.Call, outer *scope) (r *rel, err error) {
+	sc := &scope{outer: outer, clause: "FROM"}
+	found, err := b.expand(e, sc, true, func(v *binder) (err error) {
+		v.macro.depth = sc.depth()
+		r, err = v.query(v.body, outer)
+		return err
+	})
+	if !found {
+		return nil, b.errorf(e.Lo, cmp.Or(foreignFunctions[e.Name], tableFunctionsHint), "unknown function %s in FROM", e.Name)
+	}
+	return r, err
+}

@@ -1,0 +1,154 @@
+package sql
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+)
+
+const createUsage = "CREATE [OR REPLACE] TABLE t AS SELECT …, CREATE TABLE t (name TYPE, …), or CREATE [OR REPLACE] VIEW v AS SELECT …"
+
+// notCreated says what to do instead of creating what eau2 does not have.
+var notCreated = map[string]string{
+	"database": directories,
+	"schema":   directories,
+	"sequence": "write GENERATE_SERIES(1, n) in FROM",
+}
+
+func (p *parser) create() (Statement, error) {
+	st := &CreateTableAs{}
+	if p.accept("or") {
+		if !p.accept("replace") {
+			return nil, p.expected("REPLACE", createUsage)
+		}
+		st.Replace = true
+	}
+	st.Temporary = p.accept("temporary", "temp")
+	if p.accept("macro", "function") {
+		return parseTokens(p.tokens, p.i, p.end, func(q *queryParser) Statement {
+			return q.createMacro(&CreateMacro{Replace: st.Replace, Temporary: st.Temporary})
+		})
+	}
+	if p.acceptWords("unique", "index") {
+		return p.createKey()
+	}
+	if p.dialect == Postgres && p.accept("schema") {
+		return p.createSchema()
+	}
+	if hint := notCreated[strings.ToLower(p.value(p.i))]; hint != "" && p.i < p.end {
+		return nil, withOption(p.errorf(p.i, hint, "CREATE %s is not supported", strings.ToUpper(p.raw(p.i))), p.raw(p.i))
+	}
+	if p.is(p.i, "index") && p.next(p.i, "on") < p.end {
+		return &NoOp{"CREATE INDEX", "queries skip the parts of a table that cannot match, without an index"}, nil
+	}
+	view := p.accept("view")
+	if !view && !p.accept("table") {
+		return nil, p.expected("TABLE", createUsage)
+	}
+	if !st.Replace && (!view || p.is(p.i+1, "not")) && p.accept("if") {
+		if !p.accept("not") || !p.accept("exists") {
+			return nil, p.expected("IF NOT EXISTS", createUsage)
+		}
+		st.IfNotExists = true
+	}
+	var err error
+	if st.Name, err = p.table(createUsage); err != nil {
+		return nil, err
+	}
+	if view {
+		return p.createView(st)
+	}
+	if p.is(p.i, "like") {
+		return nil, p.errorf(p.i, "write CREATE TABLE "+p.raw(p.i-1)+" AS SELECT * FROM "+p.rest(p.i+1)+" LIMIT 0", "CREATE TABLE … LIKE is not supported")
+	}
+	if p.i < p.end && p.kind(p.i) == open && !p.startsQuery(p.i+1) && p.kind(p.i+1) != open && !p.startsColumnNames(p.i) {
+		return p.createEmpty(st)
+	}
+	if st.Query, err = p.definingQuery(true); err != nil {
+		return nil, err
+	}
+	return st, nil
+}
+
+// startsColumnNames reports whether the (a, b) of (a, b) AS SELECT … opens at token i.
+func (s *tokens) startsColumnNames(i int) bool {
+	next := s.kind(i + 2)
+	return s.kind(i) == open && (next == comma || next == closed) && s.is(s.mate(i)+1, "as")
+}
+
+// definingQuery reads [(column, …)] AS SELECT … after the name of a new table or view.
+func (p *parser) definingQuery(optionalAs bool) (*Query, error) {
+	name := &ast.Name{Span: ast.Span{Lo: p.i - 1, Hi: p.i - 1}, Name: p.value(p.i - 1)}
+	var columns []*ast.Name
+	if p.startsColumnNames(p.i) {
+		var err error
+		if columns, err = parseTokens(p.tokens, p.i, p.skip(p.i), (*queryParser).columnNames); err != nil {
+			return nil, err
+		}
+		p.i = p.skip(p.i)
+	}
+	if !p.accept("as") && (!optionalAs || !p.startsQuery(p.i)) {
+		return nil, p.expected("AS SELECT", createUsage)
+	}
+	q, err := p.query(createUsage)
+	if err != nil {
+		return nil, err
+	}
+	q.uniqueNames = true
+	if columns != nil {
+		q.renamed = &ast.Source{Span: q.body.Span, Of: q.body, Alias: name, Columns: columns}
+		q.body = selectAll(q.renamed)
+	}
+	return q, nil
+}
+
+// createView reads what follows the name of a view. head has what was read before.
+func (p *parser) createView(head *CreateTableAs) (Statement, error) {
+	q, err := p.definingQuery(false)
+	if err != nil {
+		return nil, err
+	}
+	for i := q.lo; i < q.hi; i++ {
+		if p.kind(i) == param {
+			return nil, p.errorf(i, "a macro takes arguments", "a view cannot have parameters")
+		}
+	}
+	return &CreateView{Name: head.Name, Replace: head.Replace, IfNotExists: head.IfNotExists, Temporary: head.Temporary, Query: q}, nil
+}
+
+// createEmpty reads the columns, constraints and options of CREATE TABLE.
+func (p *parser) createEmpty(as *CreateTableAs) (_ Statement, err error) {
+	st := &CreateTable{Name: as.Name, IfNotExists: as.IfNotExists, Replace: as.Replace, Temporary: as.Temporary}
+	seen := map[string]bool{}
+	var keys, options []Alteration
+	for p.i++; ; {
+		if p.startsKey(p.i) {
+			keys = append(keys, p.constraint(Ref{}))
+		} else {
+			at := p.i
+			c, err := p.newColumn(createUsage)
+			if err != nil {
+				return nil, err
+			}
+			if seen[c.Name.Name] {
+				return nil, p.errorf(at, "", "two columns are called %s", c.Name.Name)
+			}
+			seen[c.Name.Name] = true
+			st.Parts = append(st.Parts, c)
+		}
+		if p.acceptKind(closed) {
+			break
+		}
+		if !p.acceptKind(comma) {
+			return nil, p.expected(", or ) in the list of columns", createUsage)
+		}
+	}
+	if p.accept("with") {
+		if options, err = p.tableOptions(false, createUsage); err != nil {
+			return nil, err
+		}
+	}
+	st.Parts = slices.Concat(st.Parts, keys, options)
+	return p.finish(st, createUsage)
+}
