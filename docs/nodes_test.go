@@ -9,6 +9,7 @@ import (
 
 // TestNodesOfTheReadme types the commands of the README that start and ask a cluster.
 func TestNodesOfTheReadme(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	copyTree(t, "examples", filepath.Join(dir, "docs", "examples"))
 	startNodes(t, "../README.md", dir)

@@ -14,6 +14,7 @@ import (
 // TestPythonPageDoesWhatItSays runs the Python of python.md as one program, beside the node that
 // the page starts. A block prints the "text" block after it, or else nothing.
 func TestPythonPageDoesWhatItSays(t *testing.T) {
+	t.Parallel()
 	python := findPython(t)
 	dir := filepath.Join(t.TempDir(), "examples")
 	copyTree(t, "examples", dir)
