@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
@@ -15,7 +16,7 @@ const tableFunctionsHint = "a file is read with FROM 'file'; the functions in FR
 
 func isTableFunction(name string) bool {
 	name = strings.ToLower(name)
-	return readers[name] || listTables[name] || tableLists[name] != nil || keywordIn(name, "generate_series", "range", "read_text", "glob")
+	return readers[name] || listTables[name] || pgcatalog.IsTableList(name) || keywordIn(name, "generate_series", "range", "read_text", "glob")
 }
 
 // tableFunction binds a call in FROM.
@@ -26,7 +27,7 @@ func (b *binder) tableFunction(e *ast.Source, call *ast.Call, outer *scope) (r *
 		return b.listTable(e, call, name, outer)
 	case f == "generate_series", f == "range":
 		return b.series(call, name, outer)
-	case b.dialect == Postgres && !isTableFunction(f) && (isFunction(call.Name) || postgresMacro(call) != "" || function.OfPostgres(call.Name) != nil):
+	case b.dialect.Rules().scalarsInFrom && !isTableFunction(f) && (b.dialect.isFunction(call.Name) || postgresMacro(call) != "" || function.OfPostgres(call.Name) != nil):
 		r, err = b.callTable(e, call, outer)
 	case !isTableFunction(f):
 		r, err = b.macroTable(call, outer)
