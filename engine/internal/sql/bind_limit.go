@@ -55,7 +55,7 @@ func (b *binder) rowCount(e ast.Expr, clause clause) (int64, error) {
 	if n, bad := b.literalAs(&plan.Const{Value: c}, column.Int); bad == nil {
 		c = n.(*plan.Const).Value
 	}
-	if none, ok := nullRowCounts[clause]; ok && err == nil && !c.Valid && (b.dialect == Postgres || b.hasTyped(e)) {
+	if none, ok := nullRowCounts[clause]; ok && err == nil && !c.Valid && (b.dialect.Rules().limitExpressions || b.hasTyped(e)) {
 		return none, nil
 	}
 	if err == nil && (!c.Valid || c.Type != column.Int || c.Int < 0) {

@@ -19,7 +19,8 @@
 // FROM (bind_from.go, bind_join.go), and collects the aggregates (bind_aggregate.go). Then it
 // changes the expressions so that they refer to the results of the Aggregate (bind_group.go), or of
 // several (bind_grouping_sets.go). Calls with OVER are collected and replaced in the same way
-// (bind_window.go). What only the dialect postgres has is in postgres_*.go.
+// (bind_window.go). One table leads from the name of a call to the code that binds it
+// (bind_call_table.go). What only the dialect postgres has is in postgres_*.go.
 //
 // Errors are *[Error]. They have a line and a column, and [Error.Detail] shows the position with a
 // caret.
@@ -31,7 +32,8 @@
 // A hint that proposes SQL needs an example in engine/testdata/advice, which runs what the hint
 // says. A test finds hints without one.
 //
-// A [Dialect] decides what quotes, backslashes and some operators and functions mean.
+// A [Dialect] decides what quotes, backslashes and some operators and functions mean. All
+// differences between dialects are fields of [Rules] (dialect_rules.go).
 //
 // Some statements of other databases are synonyms of one that eau2 has, such as TABLE t and SHOW
 // DATABASES. The statement layer rewrites them, and parses the result (tokens.parseRewritten).
