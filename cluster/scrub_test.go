@@ -2,10 +2,12 @@ package cluster
 
 import (
 	"errors"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -60,8 +62,11 @@ func TestDamagedManifestsAreRenewed(t *testing.T) {
 func TestVerifyAcceptsTheDirectoriesOfAllFormats(t *testing.T) {
 	kept, err := filepath.Glob("../engine/testdata/formats/*/eau2.node")
 	must(t, err)
-	if len(kept) < 7 {
-		t.Fatalf("only %q", kept)
+	for format := 1; format <= storage.LogFormat; format++ {
+		file, err := os.ReadFile(fmt.Sprintf("../engine/testdata/formats/%d/eau2.node", format))
+		if !strings.Contains(string(file), fmt.Sprintf("\nformat %d\n", format)) {
+			t.Errorf("there is no directory of format %d: %q, %v", format, file, err)
+		}
 	}
 	for _, from := range kept {
 		dir := t.TempDir()

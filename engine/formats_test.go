@@ -20,7 +20,7 @@ import (
 //	open [read-only]   the directory is closed and opened again
 func TestDirectoriesOfEarlierFormats(t *testing.T) {
 	scripts, err := filepath.Glob("testdata/formats/*.txt")
-	if err != nil || len(scripts) != 10 {
+	if err != nil || len(scripts) != 11 {
 		t.Fatal(scripts, err)
 	}
 	for _, path := range scripts {
@@ -50,7 +50,7 @@ func TestDirectoriesOfEarlierFormats(t *testing.T) {
 
 // TestDirectoriesOfEarlierFormatsGetALog deletes from every table and alters it.
 func TestDirectoriesOfEarlierFormatsGetALog(t *testing.T) {
-	for _, format := range []string{"1", "2", "3", "4", "4-segments", "5", "5-segments", "6-texts"} {
+	for _, format := range []string{"1", "2", "3", "4", "4-segments", "5", "5-segments", "6-texts", "7"} {
 		t.Run(format, func(t *testing.T) {
 			dir := filepath.Join(t.TempDir(), "data")
 			if err := os.CopyFS(dir, os.DirFS("testdata/formats/"+format)); err != nil {
