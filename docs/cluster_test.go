@@ -28,6 +28,7 @@ import (
 // directory with sales.sor and certificates. Nodes are left running, as in terminals of their own.
 // The ports differ from those of the pages, and all hosts are loopback.
 func TestClusterPageDoesWhatItSays(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	buildShell(t, filepath.Join(dir, "bin"))
 	sales, err := os.ReadFile("examples/sales.sor")

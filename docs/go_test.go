@@ -9,7 +9,12 @@ import (
 	"go.uber.org/goleak"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	goleak.VerifyTestMain(m, goleak.Cleanup(func(code int) {
+		os.RemoveAll(shellFolder)
+		os.Exit(code)
+	}))
+}
 
 // TestGoBlocksAreFromPrograms finds each piece of Go of a page in a program that is compiled and
 // run.

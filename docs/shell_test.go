@@ -2,12 +2,14 @@ package docs
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/eau2db/eau2/internal/proctest"
@@ -16,6 +18,7 @@ import (
 // TestCommandsInPagesDoWhatTheySay types the commands of the pages into a shell, in a copy of the
 // tree. The pages share one copy, so that its packages are compiled once.
 func TestCommandsInPagesDoWhatTheySay(t *testing.T) {
+	t.Parallel()
 	tree := filepath.Join(t.TempDir(), "eau2")
 	copyTree(t, "..", tree)
 	for _, page := range []string{"../README.md", "shell.md", "embedding.md", "examples/wordcount/README.md"} {
@@ -124,12 +127,28 @@ func pattern(output string) *regexp.Regexp {
 	return regexp.MustCompile(`^` + p.String() + `$`)
 }
 
-// buildShell builds eau2sh in dir, and returns its path.
+// shellFolder is where builtShell lies until the tests end.
+var shellFolder string
+
+// builtShell builds eau2sh once for all tests, and returns its path.
+var builtShell = sync.OnceValues(func() (program string, err error) {
+	shellFolder, err = os.MkdirTemp("", "eau2-docs-")
+	if err != nil {
+		return "", err
+	}
+	return proctest.Build(shellFolder, "github.com/eau2db/eau2/cmd/eau2sh")
+})
+
+// buildShell puts eau2sh into dir, and returns its path.
 func buildShell(t *testing.T, dir string) string {
 	t.Helper()
+	built, err := builtShell()
+	if err != nil {
+		t.Fatal(err)
+	}
 	program := filepath.Join(dir, "eau2sh")
-	if out, err := proctest.Command(t, "go", "build", "-o", program, "../cmd/eau2sh").CombinedOutput(); err != nil {
-		t.Fatalf("go build: %v\n%s", err, out)
+	if err := errors.Join(os.MkdirAll(dir, 0o777), os.Link(built, program)); err != nil {
+		t.Fatal(err)
 	}
 	return program
 }

@@ -15,6 +15,7 @@ var update = flag.Bool("update", false, "write the output of the examples into t
 // TestExamplesGiveWhatThePageSays runs the SQL of each page by eau2sh, a block at a time, over the
 // files of examples.
 func TestExamplesGiveWhatThePageSays(t *testing.T) {
+	t.Parallel()
 	program := buildShell(t, t.TempDir())
 	for _, name := range []string{"sql.md", "functions.md", "coming-from.md", "sor.md", "formats.md", "types.md", "changes.md"} {
 		t.Run(name, func(t *testing.T) {

@@ -16,6 +16,7 @@ func TestNodesAreMeasuredInPieces(t *testing.T) {
 	o.eau2sh, o.rows, o.nodes = filepath.Join(t.TempDir(), "eau2sh"), 2000, 2
 	build := proctest.Command(t, "go", "build", "-o", o.eau2sh, "./cmd/eau2sh")
 	build.Dir = filepath.Join("..", "..")
+	build.Env = append(build.Environ(), "CGO_ENABLED=0") // as in `make build`, whose packages it shares
 	if text, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}

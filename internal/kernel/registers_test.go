@@ -45,7 +45,7 @@ func TestUpperHalvesAreCleared(t *testing.T) {
 		t.Skip("there is no objdump")
 	}
 	binary := filepath.Join(t.TempDir(), "kernel.test") // the running binary has no symbols
-	if out, err := proctest.Command(t, "go", "test", "-c", "-o", binary, ".").CombinedOutput(); err != nil {
+	if out, err := proctest.Command(t, "go", "test", "-c", "-vet", "off", "-o", binary, ".").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
 	dump := proctest.Command(t, objdump, "-d", "-w", binary)
@@ -71,7 +71,9 @@ func TestUpperHalvesAreCleared(t *testing.T) {
 		if text := lines.Text(); strings.HasSuffix(text, ">:") {
 			check()
 			name = text[strings.Index(text, "<")+1 : len(text)-2]
-		} else if m := line.FindStringSubmatch(text); m != nil && strings.HasPrefix(name, "github.com/eau2db/") {
+		} else if !strings.HasPrefix(name, "github.com/eau2db/") {
+			continue
+		} else if m := line.FindStringSubmatch(text); m != nil {
 			address, err := strconv.ParseUint(m[1], 16, 64)
 			if err != nil {
 				t.Fatal(err)
