@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // Goroutines load, drop, rename and read tables with the same few names. Every table that one of
@@ -65,7 +66,7 @@ func changeSomething(n *Node, rng *rand.Rand) error {
 
 // Random steps change the node and a model of it. Sometimes the node is closed and opened again.
 func TestRandomStepsDoWhatTheModelDoes(t *testing.T) {
-	for seed := range uint64(20) {
+	for seed := range testsize.Of[uint64](4, 20, 20) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		disk := vfstest.NewDisk()
 		n, err := openDisk(disk)

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // damages are the kinds of damage to a file. other is another file of the directory.
@@ -77,7 +78,7 @@ func FuzzDamagedDirectory(f *testing.F) {
 	must(f, n.Store().Put(f.Context(), Key{Name: "k"}, []byte("value")))
 	must(f, n.Close())
 	whole := snapshot(f, dir)
-	for seed := range uint64(100) {
+	for seed := range testsize.Of[uint64](8, 30, 100) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, seed uint64) {

@@ -16,7 +16,7 @@ func TestDamagedSegmentIsMissed(t *testing.T) {
 		if _, has := files[strings.TrimSuffix(file, firstPack)+entrySuffix]; has || !strings.HasSuffix(file, firstPack) {
 			continue
 		}
-		for at := 0; at < len(content); at += flipStride {
+		for at := 0; at < len(content); at += flipStride() {
 			damaged := disk.Clone()
 			must(t, damaged.Edit(file, func(b []byte) []byte { b[at] ^= 1 << (at % 8); return b }))
 			n, err := openDisk(damaged)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // A node remembers many dropped tables in one file, whether it hears of them at once or one by one,
@@ -33,7 +34,7 @@ func TestManyTombstonesAreRetained(t *testing.T) {
 		}
 	}
 	for _, together := range []bool{true, false} {
-		for change, done := 0, false; !done; change += 1 + change/20 {
+		for change, done := 0, false; !done; change += 1 + change/testsize.Of(1, 4, 20) {
 			disk := vfstest.NewDisk()
 			n, err := openDisk(disk)
 			must(t, err)

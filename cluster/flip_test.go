@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // storedDisk returns a disk with two tables, the second in several packs, and a value.
@@ -56,6 +57,9 @@ func readAll(disk *vfstest.Disk) (state, error) {
 	return got, errors.Join(err, n.Close())
 }
 
+// flipStride returns the distance from one damaged byte to the next.
+func flipStride() int { return testsize.Of(23, 3, 1) }
+
 func TestFlippedBitIsFound(t *testing.T) {
 	// Each is alone on a disk, so that there is less to read after each flip.
 	for _, name := range []string{"one", "two", "grown", "k"} {
@@ -68,7 +72,7 @@ func TestFlippedBitIsFound(t *testing.T) {
 				if size > 1<<8 {
 					bits = 1
 				}
-				for at := 0; at < size; at += flipStride {
+				for at := 0; at < size; at += flipStride() {
 					for i := range bits {
 						flipBit(t, disk, want, file, at, (at+i)%8)
 					}

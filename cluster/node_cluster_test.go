@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // mesh has nodes in one process, each in memory or with a disk of its own.
@@ -72,11 +73,20 @@ func (m *mesh) alive() []*Node {
 	return slices.DeleteFunc(slices.Clone(m.nodes), func(n *Node) bool { return n == nil })
 }
 
-// eachMesh runs f for every combination of places, numbers of nodes and replicas.
-func eachMesh(t *testing.T, f func(t *testing.T, m *mesh)) {
+// eachMesh runs f for every combination of places, numbers of nodes and replicas, or for a share of
+// them under the race detector.
+func eachMesh(t *testing.T, f func(t *testing.T, m *mesh)) { someMeshes(t, testsize.Of(5, 1, 1), f) }
+
+// someMeshes runs f for one combination in stride.
+func someMeshes(t *testing.T, stride int, f func(t *testing.T, m *mesh)) {
+	combination := 0
 	for _, nodes := range []int{1, 2, 3, 5} {
 		for _, replicas := range []int{1, 2, 3} {
 			for _, disks := range []bool{false, true} {
+				combination++
+				if combination%stride != 0 {
+					continue
+				}
 				t.Run(fmt.Sprintf("%d nodes, %d replicas, disks %v", nodes, replicas, disks), func(t *testing.T) {
 					f(t, startMesh(t, nodes, replicas, disks))
 				})

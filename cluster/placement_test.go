@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // drawID draws an id of a node or a table.
@@ -165,6 +166,7 @@ func TestRankIsFixed(t *testing.T) {
 }
 
 func TestFewChunksMove(t *testing.T) {
+	tables := testsize.Of(1, 8, 8)
 	for _, c := range []struct {
 		members, chunks int
 		most            float64 // of the share of the new member, on average over some tables
@@ -175,16 +177,17 @@ func TestFewChunksMove(t *testing.T) {
 		{31, blockChunks, 5}, {100, blockChunks, 32},
 	} {
 		sum := 0.0
-		for i := range movedTables {
+		for i := range tables {
 			members := make([]Member, c.members)
 			for k := range members {
 				members[k].ID = fmt.Sprint("member ", k)
 			}
 			sum += moves(fmt.Sprint("table ", i), members, 2, c.chunks)
 		}
-		t.Logf("%d chunks, the %dth member: %.2f times its share", c.chunks, c.members, sum/movedTables)
-		if sum/movedTables > c.most {
-			t.Errorf("%d chunks: the %dth member moves %.2f times its share", c.chunks, c.members, sum/movedTables)
+		mean := sum / float64(tables)
+		t.Logf("%d chunks, the %dth member: %.2f times its share", c.chunks, c.members, mean)
+		if mean > c.most {
+			t.Errorf("%d chunks: the %dth member moves %.2f times its share", c.chunks, c.members, mean)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // loading begins a load at m with create, and waits until another node has stored its part. wait
@@ -64,6 +65,8 @@ func (w *world) kept(id string, data sample) {
 // What happens to the others between the storing of chunks and the entry in the catalogue must not
 // lose a load that is acknowledged.
 func TestAcknowledgedLoadsAreDurable(t *testing.T) {
+	// A seed chooses the moment of the trouble. From 8 on, the load replaces a table.
+	seeds := testsize.Of([]uint64{12}, []uint64{3, 12}, []uint64{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15})
 	for name, trouble := range map[string]func(w *world){
 		"the node that loads is cut off": func(w *world) {
 			w.network.Partition([]string{w.hosts[0].ip}, []string{w.hosts[1].ip, w.hosts[2].ip, w.hosts[3].ip})
@@ -82,7 +85,7 @@ func TestAcknowledgedLoadsAreDurable(t *testing.T) {
 		"one is killed": func(w *world) { w.hosts[1].crash() },
 	} {
 		t.Run(name, func(t *testing.T) {
-			for seed := range uint64(16) {
+			for _, seed := range seeds {
 				nodetest.Bubble(t, func(t *testing.T) {
 					w := newWorld(t, seed, 4, 2)
 					data, create := stepSample(9), w.hosts[0].node.Create
@@ -135,7 +138,7 @@ func TestLoadThatEndsWithItsNodeLeavesNoTable(t *testing.T) {
 
 // Damaged files of one node hide nothing, at no node, and are replaced from the copies of others.
 func TestDamageOfOneNodeIsReadAroundAndRepaired(t *testing.T) {
-	for part := range 12 {
+	for part := 11; part >= 0; part -= testsize.Of(12, 4, 1) {
 		nodetest.Bubble(t, func(t *testing.T) {
 			w := newWorld(t, 1, 3, 2)
 			data := stepSample(9)

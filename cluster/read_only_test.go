@@ -21,6 +21,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/vfs"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // readOnlyFS is a file system that was mounted for reading. It calls meanwhile before each
@@ -119,7 +120,7 @@ func TestReadersSeeEachChangeAfterRefresh(t *testing.T) {
 // The directory changes between any two operations of the reader. Whatever it then finds is whole,
 // and each name means what it meant at some moment since the reader began to look.
 func TestReaderGetsWholeTablesWhileTheyChange(t *testing.T) {
-	for seed := range uint64(100) {
+	for seed := range testsize.Of[uint64](5, 30, 100) {
 		rng := rand.New(rand.NewPCG(seed, 3))
 		disk, now := storedDisk(t)
 		writer, err := openDisk(disk)

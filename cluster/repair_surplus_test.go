@@ -12,6 +12,7 @@ import (
 
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // grow starts another node.
@@ -197,7 +198,7 @@ func TestCrashWhileChunksAreRemoved(t *testing.T) {
 		"all":  {0: true, 1: true, 2: true, 3: true, 4: true, 5: true, 6: true, 7: true, 8: true, 9: true, 10: true, 11: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			for change, crashed := 0, true; crashed; change++ {
+			for change, crashed := 0, true; crashed; change += testsize.Of(5, 1, 1) {
 				disk := vfstest.NewDisk()
 				n, st := aloneTable(t, disk, s)
 				c, err := st.loadLocal()
@@ -281,7 +282,7 @@ func TestRemovalThatFailsIsDoneAgain(t *testing.T) {
 		if kind == "remove" { // packs with a single chunk are removed
 			m.nodes[0].backend.(*storage.Directory).PackSize = 1 << 10
 		}
-		s := sample{seed: 1, rows: 160, chunkRows: 2}
+		s := sample{seed: 1, rows: testsize.Of(60, 160, 160), chunkRows: 2}
 		must(t, s.load(m.nodes[0], "t"))
 		m.grow(true)
 		for _, n := range m.nodes {
@@ -451,7 +452,7 @@ func TestDamagedFilesStayWhileOtherCopiesMayGo(t *testing.T) {
 // Each chunk always has as many copies as it should have, whatever the nodes see of each other and
 // whenever that changes.
 func TestNoTwoNodesRemoveWhatTheOtherCountsOn(t *testing.T) {
-	for seed := range uint64(15) {
+	for seed := range testsize.Of[uint64](5, 15, 15) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		m := startMesh(t, 5, 2, false)
 		s := sample{seed: 1, rows: 60, chunkRows: 2}

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -17,11 +18,12 @@ import (
 	"github.com/eau2db/eau2/cluster/simulate"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 var (
-	simMinutes = flag.Int("minutes", 12, "virtual minutes of each simulation")
-	simSeeds   = flag.Int("seeds", simulations, "simulations")
+	simMinutes = flag.Int("minutes", 0, "virtual minutes of each simulation; 0 leaves it to the test")
+	simSeeds   = flag.Int("seeds", 0, "simulations; 0 leaves it to the test")
 	simFirst   = flag.Uint64("seed", 1, "seed of the first simulation")
 	simNodes   = flag.Int("nodes", 0, "nodes in each simulation; 0 is 3 to 5")
 )
@@ -32,7 +34,8 @@ var (
 //
 //	go test ./cluster -run TestSimulation -minutes 600 -seeds 10 -timeout 1h
 func TestSimulation(t *testing.T) {
-	for i := range *simSeeds {
+	minutes := cmp.Or(*simMinutes, testsize.Of(4, 4, 12))
+	for i := range cmp.Or(*simSeeds, testsize.Of(1, 2, 3)) {
 		seed := *simFirst + uint64(i)
 		nodes, replicas := []int{4, 3, 5}[seed%3], []int{2, 2, 3, 1}[seed%4]
 		if *simNodes > 0 {
@@ -49,7 +52,7 @@ func TestSimulation(t *testing.T) {
 				t.Cleanup(s.calls.Wait)
 				must(t, sample{columns: 1}.load(s.running()[0].node, logName))
 				must(t, sample{columns: 1}.load(s.running()[0].node, replacedName))
-				for end := time.Now().Add(time.Duration(*simMinutes) * time.Minute); time.Now().Before(end); {
+				for end := time.Now().Add(time.Duration(minutes) * time.Minute); time.Now().Before(end); {
 					s.trouble()
 					s.settle()
 				}

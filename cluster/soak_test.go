@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // countCollections adds the lengths of all maps and slices in v, and in the structs of this package
@@ -64,10 +65,7 @@ func countResources(nodes []*Node, disks []*vfstest.Disk) map[string]int {
 // Each minute a node inserts a row and another reads the table. Every fourth hour there is a burst
 // of 110 inserts a second.
 func TestResourcesStayFlatDuringADayOfInserts(t *testing.T) {
-	hours := 24
-	if testing.Short() {
-		hours = 5
-	}
+	hours := testsize.Of(1, 2, 24)
 	soak := func(t *testing.T, nodes []*Node, disks []*vfstest.Disk) {
 		s := sample{seed: 1, chunkRows: 1, columns: 2}
 		must(t, s.load(nodes[0], "t"))

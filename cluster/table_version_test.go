@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // grow loads the first rows of a sample as a table, and appends the others in random pieces.
@@ -174,7 +175,7 @@ func tidied(n *Node) {
 
 func TestSmallSegmentsAreMerged(t *testing.T) {
 	onEveryBackend(t, func(t *testing.T, n *Node) {
-		s := sample{seed: 1, rows: 700, chunkRows: 10}
+		s := sample{seed: 1, rows: testsize.Of(70, 280, 700), chunkRows: 10}
 		first := s
 		first.rows = 5
 		must(t, first.load(n, "t"))
@@ -204,7 +205,7 @@ func TestCrashWhileSegmentsAreMerged(t *testing.T) {
 	s := sample{seed: 1, rows: compactionFanIn + 1, chunkRows: 1, columns: 2}
 	first := s
 	first.rows = 1
-	for change, done := 0, false; !done; change++ {
+	for change, done := 0, false; !done; change += testsize.Of(5, 1, 1) {
 		disk := vfstest.NewDisk()
 		n, err := openDisk(disk)
 		must(t, err)
@@ -230,7 +231,7 @@ func TestCrashWhileSegmentsAreMerged(t *testing.T) {
 }
 
 func TestNodesMergeTheirOwnSegments(t *testing.T) {
-	eachMesh(t, func(t *testing.T, m *mesh) {
+	someMeshes(t, testsize.Of(15, 5, 1), func(t *testing.T, m *mesh) {
 		must(t, sample{seed: 1, rows: 0, chunkRows: 1, columns: 1}.load(m.nodes[0], "t"))
 		const appends = 2*compactionFanIn + 3
 		var all sync.WaitGroup

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/cluster/internal/storage"
 	"github.com/eau2db/eau2/cluster/vfs"
 	"github.com/eau2db/eau2/cluster/vfs/vfstest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // logStep is a change that happens completely or not at all.
@@ -165,7 +166,7 @@ func eachLogStep(t *testing.T, f func(t *testing.T, s logStep, disk *vfstest.Dis
 
 func TestCrashLeavesAChangeAbsentOrWhole(t *testing.T) {
 	eachLogStep(t, func(t *testing.T, s logStep, before *vfstest.Disk, states []string) {
-		for change, crashed := 0, true; crashed; change++ {
+		for change, crashed := 0, true; crashed; change += testsize.Of(11, 1, 1) {
 			disk := before.Clone()
 			n, may := openQuiet(t, disk), states
 			died := dieAt(disk, change)
@@ -194,7 +195,7 @@ func TestCrashLeavesAChangeAbsentOrWhole(t *testing.T) {
 
 func TestFailureLeavesAChangeAbsentOrWhole(t *testing.T) {
 	eachLogStep(t, func(t *testing.T, s logStep, before *vfstest.Disk, states []string) {
-		for at, left := 0, -1; left < 0; at++ {
+		for at, left := 0, -1; left < 0; at += testsize.Of(7, 1, 1) {
 			disk := before.Clone()
 			n, may := openQuiet(t, disk), states
 			left = at
@@ -239,7 +240,7 @@ func (d *hookedDisk) Remove(name string) error             { d.before(); return 
 func TestReadOnlyNodeSeesAChangeAbsentOrWhole(t *testing.T) {
 	eachLogStep(t, func(t *testing.T, s logStep, before *vfstest.Disk, states []string) {
 		// The whole change comes between two operations of the reader.
-		for at, done := 0, false; !done; at++ {
+		for at, done := 0, false; !done; at += testsize.Of(7, 1, 1) {
 			disk := &hookedDisk{before.Clone(), func() {}}
 			writer := openQuiet(t, disk.Disk)
 			reader, left := open(t, Options{Dir: dataDir, FS: disk, ReadOnly: true}), at

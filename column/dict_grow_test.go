@@ -5,10 +5,12 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 func TestAGrowingDictionaryKeepsItsCodes(t *testing.T) {
-	for seed := range uint64(30) {
+	for seed := range testsize.Of[uint64](2, 10, 30) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		random := func(most int) *Dict {
 			strs := make([]string, r.IntN(most))

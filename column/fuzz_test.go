@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // FuzzReadArray reads any bytes, as they are and with a corrected checksum, which only forged bytes
@@ -68,7 +70,7 @@ func TestCraftedBytesAreReadOrRefused(t *testing.T) {
 	d := NewDict([]string{"a", "b", "c"})
 	refused := 0
 	for _, f := range frames(t) {
-		for range 100 {
+		for range testsize.Of(10, 100, 100) {
 			b := slices.Clone(f.b[FrameHeader:])
 			for range 1 + r.IntN(4) {
 				b[r.IntN(len(b))] = byte(r.IntN(256) | r.IntN(2)*255)

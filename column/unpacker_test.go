@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // someRows returns about every step-th of n rows, and at least one.
@@ -198,7 +200,7 @@ func FuzzPaged(f *testing.F) {
 func TestCraftedPagesAreReadOrRefused(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for _, payload := range pagedPayloads(t) {
-		for range 150 {
+		for range testsize.Of(15, 150, 150) {
 			b := slices.Clone(payload)
 			for range 1 + r.IntN(3) {
 				at := []int{r.IntN(len(b)), r.IntN(min(len(b), 500)), len(b) - 1 - r.IntN(20)}[r.IntN(3)]

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 func TestAppendGivesWhatStringGives(t *testing.T) {
@@ -22,7 +24,7 @@ func TestAppendGivesWhatStringGives(t *testing.T) {
 func TestFloatsHaveTheirShortestText(t *testing.T) {
 	values := []float64{0, math.Copysign(0, -1), 1, -1, 0.1, 0.30000000000000004, 2.675, 1e-5, 9.99999e-6, 0.000011, 123456.789012, 1e9, 1e9 - 1e-6, 999999999.999999, 1e15, 1e16, 1e17, 5e-324, math.MaxFloat64}
 	r := rand.New(rand.NewPCG(1, 2))
-	for range 100_000 {
+	for range testsize.Of(10_000, 100_000, 100_000) {
 		x := float64(r.Int64N(1<<r.IntN(60)+1)) / math.Pow10(r.IntN(9))
 		values = append(values, x, -x, math.Nextafter(x, 0), math.Nextafter(x, math.Inf(1)))
 	}

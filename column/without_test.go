@@ -5,6 +5,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // arraysOfAllLayouts returns those of rowsOf, empty strings, and times in one and several forms.
@@ -37,7 +39,7 @@ func valuesOfArray(a *Array) (values []Value) {
 
 func TestWithoutIsGatherOfTheOtherRows(t *testing.T) {
 	r, sieve := rand.New(rand.NewPCG(3, 4)), &Sieve{}
-	for _, n := range []int{0, 1, 63, 64, 65, 640, 1001} {
+	for _, n := range []int{0, 1, 63, 64, 65, testsize.Of(128, 640, 640), testsize.Of(201, 1001, 1001)} {
 		arrays := arraysOfAllLayouts(n, r)
 		for _, change := range []float64{0, 0.003, 0.03, 0.5, 1} {
 			for _, stay := range []float64{0, 0.9, 1} {
@@ -67,7 +69,7 @@ func TestWithoutIsGatherOfTheOtherRows(t *testing.T) {
 func TestAppendArrayIsAppendOfEachValue(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 6))
 	arrays := arraysOfAllLayouts(700, r)
-	for round := range 1000 {
+	for round := range testsize.Of(100, 1000, 1000) {
 		from := arrays[:]
 		if round%2 == 0 {
 			from = arrays[len(arrays)-6:]

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // TestCSV reads texts of several shapes. want has the column names with their types, and then the
@@ -143,7 +144,7 @@ func TestCSVRowThatGoesOnAfterItsBlock(t *testing.T) {
 func TestCSVLikeTheStandardLibrary(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 4))
 	pieces := []string{"\n", "\r\n", "a", "bc", " ", ",", "\"", "12", "3.5", "-7", "true", "é", "<x>", "\t", ";"}
-	for round := range 3000 {
+	for round := range testsize.Of(100, 1000, 3000) {
 		width, rows := 1+r.IntN(4), r.IntN(60)
 		kinds := make([]int, width)
 		for i := range kinds {

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // budget is a Budget of n bytes.
@@ -112,9 +113,10 @@ func TestSmallInputsThatWantMuch(t *testing.T) {
 
 // A table in memory takes no more than the budget in addition to what its text lets us expect.
 func TestSparseTablesInMemoryStayInTheBudget(t *testing.T) {
-	text := strings.Repeat("<1.5>", 100) + strings.Repeat("\n<>", 2e5)
+	scale := testsize.Of(1, 4, 4)
+	text := strings.Repeat("<1.5>", 100) + strings.Repeat("\n<>", scale*50_000)
 	for _, kept := range []bool{false, true} {
-		b := newBudget(64 << 20)
+		b := newBudget(int64(scale) * 16 << 20)
 		o := Options{Threads: 1, Memory: b, Kept: kept, Sample: 1, part: 64 << 10}
 		_, _, err := fromText(text).Read(t.Context(), o, func(Chunk) error { return nil })
 		if kept != errors.Is(err, errBudget) {

@@ -21,6 +21,7 @@ import (
 
 	"github.com/eau2db/eau2/internal/nodetest"
 	"github.com/eau2db/eau2/internal/tempfile"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 const small = "<1><2><x>\n<0><3><\"y z\">\n<><4.5><>\n"
@@ -328,7 +329,7 @@ func init() {
 }
 
 func TestLineOfOneGigabyte(t *testing.T) {
-	text := endless{"<1><a>\n<2><", "><x>\n<3><b>\n", 1 << 30}
+	text := endless{"<1><a>\n<2><", "><x>\n<3><b>\n", testsize.Of[int64](1<<25, 1<<30, 1<<30)}
 	for _, c := range []struct {
 		name string
 		in   func() *Input

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // checkJSON checks that a text is read as the slow methods of jsonText say, however it is cut.
@@ -102,7 +103,7 @@ func jsonModel(t *testing.T, text []byte) (table string, malformed int64, err er
 
 // TestMalformedJSON reads texts in which some bytes are wrong.
 func TestMalformedJSON(t *testing.T) {
-	for seed := range uint64(1000) {
+	for seed := range testsize.Of[uint64](40, 400, 1000) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		text := randomJSON(t, r)
 		for range r.IntN(8) {

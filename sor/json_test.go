@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // TestJSON reads texts of several shapes. want has the column names with their types, and then the
@@ -71,7 +72,7 @@ func TestJSON(t *testing.T) {
 // and vectors of any size.
 func TestJSONLikeTheStandardLibrary(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 6))
-	for round := range 3000 {
+	for round := range testsize.Of(60, 600, 3000) {
 		text := randomJSON(t, r)
 		o := randomJSONOptions(r)
 		in := FromSource("f", bytes.NewReader(text))

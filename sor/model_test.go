@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // model reads text by the rules of the format, a row at a time, in one goroutine. Read must return
@@ -410,7 +411,7 @@ func appendValue(b []byte, r *rand.Rand, kind int, quotes bool) []byte {
 // TestReadEqualsModel checks that Read returns what the model returns, for any text and however it
 // is cut.
 func TestReadEqualsModel(t *testing.T) {
-	for seed := range uint64(1000) {
+	for seed := range testsize.Of[uint64](100, 500, 1000) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		text := randomText(r)
 		o, stream := randomOptions(r, len(text))

@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // typeOfColumn returns the type of the first column of a CSV, as a table gets it.
@@ -22,7 +24,7 @@ func TestKindsOfNumbersDoNotDependOnTheFirstRows(t *testing.T) {
 	values := strings.Split("7|7|1234|-3|-1234|+5|+49301|+4930123456|0510|1.5|1.5|1.250|69.748|008.45|9535e6|1e-5|9007199254740993|89445000000000000001|"+
 		`100000000000000000000|$5|$1,250.00|9,50|1,250|"1.250,00 €"|12%|20.25-|n/a||x|true`, "|")
 	r := rand.New(rand.NewPCG(1, 1))
-	for range 1500 {
+	for range testsize.Of(50, 500, 1500) {
 		text := "a;b\n"
 		for range 1 + r.IntN(3) {
 			text += strings.Repeat(values[r.IntN(len(values))]+";"+"x\n", 1+r.IntN(3))

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // quotesModel reads a CSV by its rules, with all of the text in view. A field begins with "+" if it
@@ -98,7 +99,7 @@ func TestQuotesInParts(t *testing.T) {
 	for i := range columns {
 		columns[i] = Column{Type: column.String, Typed: true}
 	}
-	for round := range 4000 {
+	for round := range testsize.Of(150, 1500, 4000) {
 		alphabet := []string{`aa,,""` + "\n\n ;", `a,""` + "\n\r ;", `a,"""` + "\n"}[r.IntN(3)]
 		if r.IntN(3) == 0 {
 			alphabet += strings.Repeat("b", 40)

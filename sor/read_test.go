@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 func TestInference(t *testing.T) {
@@ -144,8 +145,8 @@ func TestSlicesOfEverySplit(t *testing.T) {
 		"<a><b><c><d>\n<1>\n<2>\n<3>\n",
 	} {
 		whole := mustRead(t, text, Options{})
-		for i := range len(text) + 1 {
-			for j := i; j <= len(text)+1; j++ {
+		for i := 0; i <= len(text); i += testsize.Of(3, 1, 1) {
+			for j := i; j <= len(text)+1; j += testsize.Of(19, 7, 1) {
 				// a slice of length 0 goes to the end: there is no empty slice
 				rows, dropped, bytes := "", int64(0), int64(0)
 				for _, s := range [][2]int{{0, i}, {i, j}, {j, len(text) + 2}} {

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 var written = []column.Field{{Name: "b", Type: column.Bool}, {Name: "i", Type: column.Int}, {Name: "f", Type: column.Float}, {Name: "s", Type: column.String}}
@@ -185,7 +186,7 @@ func spans(fields []column.Field, rows [][]column.Value) []Span {
 }
 
 func TestWhatIsWrittenReadsBackEqual(t *testing.T) {
-	for seed := range uint64(60) {
+	for seed := range testsize.Of[uint64](15, 60, 60) {
 		r := rand.New(rand.NewPCG(seed, 5))
 		fields, rows := randomTable(r)
 		var text bytes.Buffer

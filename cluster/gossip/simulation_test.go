@@ -1,6 +1,7 @@
 package gossip_test
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -15,11 +16,12 @@ import (
 	"github.com/eau2db/eau2/cluster/gossip"
 	"github.com/eau2db/eau2/cluster/simulate"
 	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 var (
 	simHours = flag.Int("hours", 1, "virtual hours of each simulation")
-	simSeeds = flag.Int("seeds", 3, "simulations")
+	simSeeds = flag.Int("seeds", 0, "simulations; 0 leaves it to the test")
 	simFirst = flag.Uint64("seed", 1, "seed of the first simulation")
 )
 
@@ -35,7 +37,7 @@ var slow = gossip.Timing{
 // direction, and loses packets. Meanwhile tables are made, renamed and dropped.
 func TestSimulation(t *testing.T) {
 	sizes := []int{3, 5, 2, 4, 8}
-	for i := range *simSeeds {
+	for i := range cmp.Or(*simSeeds, testsize.Of(1, 3, 3)) {
 		seed := *simFirst + uint64(i)
 		size := sizes[seed%uint64(len(sizes))]
 		t.Run(fmt.Sprintf("seed=%d,nodes=%d", seed, size), func(t *testing.T) {

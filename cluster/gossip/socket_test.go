@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/cluster/gossip"
 	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // onSockets starts a node on loopback, and closes it when the test ends.
@@ -107,7 +108,10 @@ func TestOnSocketsStartSaysWhyItFails(t *testing.T) {
 		{"cluster", func(o *gossip.Options) { seededBy(plain)(o); o.Cluster = "other" }, gossip.ErrOtherCluster},
 		{"port in use", func(o *gossip.Options) { o.Bind = plain.Self().Gossip }, nil},
 	} {
-		_, err := onSockets(t, "b", test.change)
+		_, err := onSockets(t, "b", func(o *gossip.Options) {
+			o.Timing.Resend = testsize.Of(time.Second/10, time.Second/10, time.Second) // between attempts
+			test.change(o)
+		})
 		if err == nil || test.is != nil && !errors.Is(err, test.is) {
 			t.Errorf("%s: got %v, want %v", test.name, err, test.is)
 			continue

@@ -15,6 +15,8 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/flight"
 	"github.com/apache/arrow-go/v18/arrow/ipc"
 	"github.com/apache/arrow-go/v18/arrow/memory"
+
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // written are the messages that a Flight writer has sent.
@@ -114,7 +116,7 @@ func readsCheaply(t *testing.T, schema, header, body []byte) {
 // Random bytes, numbers and offsets are replaced.
 func TestDamagedParametersTakeNoMemory(t *testing.T) {
 	m := parameters(t)
-	for seed := range uint64(20000) {
+	for seed := range testsize.Of[uint64](2000, 20000, 20000) {
 		r := rand.New(rand.NewPCG(seed, seed))
 		damaged := func(b []byte) []byte {
 			b = bytes.Clone(b)

@@ -10,6 +10,8 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/flight"
 	"google.golang.org/grpc/mem"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // Frames and protobuf's FlightData can read each other's bytes.
@@ -129,7 +131,7 @@ func readFrames(frames []frame) {
 // than its size.
 func TestDamagedRecordsAreErrors(t *testing.T) {
 	good := recordFrames(t)
-	for seed := range uint64(2000) {
+	for seed := range testsize.Of[uint64](200, 2000, 2000) {
 		r := rand.New(rand.NewPCG(seed, seed))
 		damaged := func(b []byte) []byte {
 			b = bytes.Clone(b)

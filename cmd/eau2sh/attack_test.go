@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/eau2db/eau2/engine/remote"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // victim is a node with little memory. Clients try to make it take more.
@@ -37,9 +38,9 @@ func newVictim(t testing.TB, args ...string) *victim {
 	p := newProgram(t)
 	write(t, filepath.Join(p.dir, "t.sor"), numbers(300_000))
 	write(t, filepath.Join(p.dir, "wide.sor"), strings.Repeat(strings.Repeat("<12345>", 2000)+"\n", 1000))
-	compress(t, filepath.Join(p.dir, "bomb.sor.gz"), "<a><1>\n", 20_000_000)
-	compress(t, filepath.Join(p.dir, "long.sor.gz"), strings.Repeat("x", 1<<20), 200)
-	compress(t, filepath.Join(p.dir, "texts.sor.gz"), "<"+strings.Repeat("x", 3<<20)+">\n", 100)
+	for name, content := range bombs() {
+		write(t, filepath.Join(p.dir, name), content)
+	}
 	v := &victim{p, p.serve(append([]string{"--memory", victimBudget}, args...)...)}
 	if _, stderr, code := p.run("--connect", v.addr, "--load", "t=t.sor:i,d,w"); code != exitOK {
 		t.Fatal(stderr)
@@ -48,23 +49,25 @@ func newVictim(t testing.TB, args ...string) *victim {
 	return v
 }
 
-// compress writes a file that contains text many times.
-func compress(t testing.TB, path, text string, times int) {
-	t.Helper()
-	f, err := os.Create(path)
-	if err != nil {
-		t.Fatal(err)
+// bombs returns small files that hold much, by their names.
+var bombs = sync.OnceValue(func() map[string]string {
+	share := testsize.Of(4, 4, 1)
+	return map[string]string{
+		"bomb.sor.gz":  compress("<a><1>\n", 20_000_000/share),
+		"long.sor.gz":  compress(strings.Repeat("x", 1<<20), 200/share),
+		"texts.sor.gz": compress("<"+strings.Repeat("x", 3<<20)+">\n", 100/share),
 	}
-	defer f.Close()
-	w := gzip.NewWriter(f)
+})
+
+// compress returns a file that contains text many times.
+func compress(text string, times int) string {
+	var file strings.Builder // it never fails
+	w := gzip.NewWriter(&file)
 	for block := strings.Repeat(text, max(1, min(times, (1<<20)/len(text)))); times > 0; times -= len(block) / len(text) {
-		if _, err := io.WriteString(w, block); err != nil {
-			t.Fatal(err)
-		}
+		io.WriteString(w, block)
 	}
-	if err := w.Close(); err != nil {
-		t.Fatal(err)
-	}
+	w.Close()
+	return file.String()
 }
 
 // memory returns a line of the process's status, in MB.
@@ -163,15 +166,16 @@ var attacks = []string{
 func numbered(attack string, i int) string { return strings.Replace(attack, "%d", fmt.Sprint(i), 1) }
 
 // A node takes little more memory than its budget, whatever clients ask. With -short, each attack
-// takes a fifth of the time.
+// takes a fifth of the time, and meets only one of the two nodes.
 func TestANodeUnderAttackStaysSmall(t *testing.T) {
-	long := 500 * time.Millisecond
-	if testing.Short() {
-		long /= 5
-	}
-	for _, args := range [][]string{nil, {"--dir", "data"}} {
+	long := testsize.Of[time.Duration](100, 100, 500) * time.Millisecond
+	stride := testsize.Of(2, 2, 1)
+	for node, args := range [][]string{nil, {"--dir", "data"}} {
 		v := newVictim(t, args...)
 		for i, a := range attacks {
+			if (i/2+node)%stride != 0 { // in pairs, so that each node has slow readers and fast ones
+				continue
+			}
 			v.attack(t, 24, long, time.Duration(i%2)*time.Second, func(k int) string { return numbered(a, k) })
 			if mb := v.memory("VmHWM"); mb > victimPeak {
 				t.Fatalf("%v: the node has taken %d MB for %s", args, mb, a)

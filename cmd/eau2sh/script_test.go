@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 func (st statement) describe() string {
@@ -110,7 +111,7 @@ func TestScriptKnowsWhereStatementsBegin(t *testing.T) {
 func TestScriptGivesWhatSplitGives(t *testing.T) {
 	pieces := []string{"a", " ", ";", "'", "b;", "\n", "-- c\n", "/* d", "*/", "\"", "x\n", "; ", "''", "`"}
 	random := rand.New(rand.NewSource(1))
-	for range 3000 {
+	for range testsize.Of(300, 3000, 3000) {
 		var b strings.Builder
 		for range random.Intn(16) {
 			b.WriteString(pieces[random.Intn(len(pieces))])

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/jedib0t/go-pretty/v6/text"
+
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // screenWriter writes to a screen as a terminal does, with a return before every line break.
@@ -66,7 +68,7 @@ func TestViewNeverLeavesRemains(t *testing.T) {
 	v := newTestView(s)
 	v.color = true // which must not move anything
 	var line []rune
-	for range 1000 {
+	for range testsize.Of(100, 1000, 1000) {
 		switch random.Intn(5) {
 		case 0:
 			line = nil

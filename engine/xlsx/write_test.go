@@ -17,6 +17,7 @@ import (
 	"github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // written returns the cells of a workbook as encoding/xml sees them: type, value and number format,
@@ -129,7 +130,8 @@ func TestASheetHasLimits(t *testing.T) {
 	if left, err := os.ReadDir("."); len(left) > 0 || err != nil {
 		t.Errorf("a COPY that failed has left %v, %v", left, err)
 	}
-	check(t, e, "COPY (SELECT NULL AS v FROM RANGE(1048575)) TO 'a.xlsx'", "")
+	rows := testsize.Of(5_000, 1_048_575, 1_048_575)
+	check(t, e, fmt.Sprintf("COPY (SELECT NULL AS v FROM RANGE(%d)) TO 'a.xlsx'", rows), "")
 	if _, err := format.XLSX.NewWriter(io.Discard, make([]column.Field, 16385), format.Options{}); err == nil {
 		t.Error("16,385 columns were taken")
 	}
@@ -138,7 +140,7 @@ func TestASheetHasLimits(t *testing.T) {
 func TestRandomTablesReadBack(t *testing.T) {
 	e := open(t)
 	pieces := []string{"a", " ", "\n", "\r", "\t", "\x00", "\x1b", `"`, `\`, ",", "<", "&amp;", "_", "_x0041", "x000D_", "=", "007", "1e5", "TRUE", "é", "😀", "\uffff"}
-	for seed := range uint64(20) {
+	for seed := range testsize.Of[uint64](3, 20, 20) {
 		r := NewRand(seed)
 		check(t, e, "DROP TABLE IF EXISTS t", "")
 		check(t, e, "CREATE TABLE t (id INT, n INT, x FLOAT, ok BOOL, s STRING, day DATE, at TIMESTAMP, code DIGITS)", "")

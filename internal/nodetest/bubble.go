@@ -5,10 +5,9 @@ import (
 	"sync"
 	"testing"
 	"testing/synctest"
-)
 
-// raceDetector says that the program has it.
-var raceDetector bool
+	"github.com/eau2db/eau2/internal/testsize"
+)
 
 // bubbles counts those that run, and has GOMAXPROCS from before the first.
 var bubbles struct {
@@ -21,7 +20,7 @@ var bubbles struct {
 // go.dev/issue/78156). It finds races by their lack of synchronization, also on one processor.
 func Bubble(t *testing.T, f func(*testing.T)) {
 	t.Helper()
-	if raceDetector {
+	if testsize.Race {
 		bubbles.Lock()
 		if bubbles.n++; bubbles.n == 1 {
 			bubbles.procs = runtime.GOMAXPROCS(1)

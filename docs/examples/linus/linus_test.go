@@ -21,6 +21,7 @@ import (
 	"github.com/eau2db/eau2/engine/app"
 	"github.com/eau2db/eau2/internal/nodetest"
 	"github.com/eau2db/eau2/internal/proctest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // asLinus is the environment variable that makes the test binary run the program.
@@ -73,6 +74,9 @@ func TestAnyNumberOfNodesFindsWhatThePlainSearchFinds(t *testing.T) {
 		o.Sparse = sparse
 		commits, projects, users := files(t, o)
 		for i, s := range []data.SearchOptions{{}, {Committers: true}, {KeepUnknown: true}, {Committers: true, KeepUnknown: true}} {
+			if testsize.Race && i != 3*which {
+				continue
+			}
 			want, unknown := reference(t, o, s)
 			for _, n := range []int{1, 2, 3, 4, 8} {
 				if (i+n)%4 != which && n > 1 {

@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -211,13 +212,13 @@ func TestUnionGivesItsInputsOneAfterTheOther(t *testing.T) {
 }
 
 func TestSortOrdersByAllKeysAndKeepsTheOrderOfEqualRows(t *testing.T) {
-	fields, rows := randomRows(18_000, 4)
-	tables := []*memTable{newTable(fields, rows, 7_000), newTable(fields, rows[:100], 9)}
+	fields, rows := randomRows(testsize.Of(900, 18_000, 18_000), 4)
+	tables := []*memTable{newTable(fields, rows, len(rows)*7/18), newTable(fields, rows[:100], 9)}
 	for ti, table := range tables {
 		rows := rows[:table.Rows()]
 		for _, by := range [][]int{{1}, {2}, {3}, {4}, {3, 2}, {4, 1, 3}, {2, 0}} {
 			for desc := range 2 {
-				for _, lim := range []struct{ limit, offset int64 }{{-1, 0}, {10, 5}, {5000, 100}, {0, 0}} {
+				for _, lim := range []struct{ limit, offset int64 }{{-1, 0}, {10, 5}, {int64(testsize.Of(250, 5000, 5000)), 100}, {0, 0}} {
 					n := &plan.Sort{Input: scanAll(table), Limit: lim.limit, Offset: lim.offset}
 					for k, c := range by {
 						n.Keys = append(n.Keys, plan.SortKey{Expr: columnOf(table, c), Desc: (desc+k)%2 == 1})

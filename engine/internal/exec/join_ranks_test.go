@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // Keys that lie far apart are ranked, and those that lie further apart are hashed.
@@ -20,10 +21,10 @@ func TestJoinsOfSpreadKeysFindWhatNestedLoopsFind(t *testing.T) {
 		for _, row := range slices.Concat(left, right) {
 			row[0].Int *= gap
 		}
-		for _, on := range []plan.Expr{
+		for i, on := range []plan.Expr{
 			compareColumns("=", 0, 0), compareColumns("<=>", 0, 0), plan.And(compareColumns("=", 0, 0), compareColumns("=", 3, 3)),
 		} {
-			for _, c := range joinCases() {
+			for _, c := range someJoinCases(seed+i, testsize.Of(15, 3, 1)) {
 				n := &plan.Join{Kind: c.kind, KeepLeft: c.keepLeft, KeepRight: c.keepRight, BuildLeft: c.buildLeft, On: on,
 					Left: scanAll(newTable(joinFields, left, 7)), Right: scanAll(newTable(joinFields, right, 11))}
 				want, err := naiveJoin(n, left, right)

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // joinCase is a join of two random tables, with a condition of the given form.
@@ -27,6 +28,16 @@ func joinCases() (all []joinCase) {
 		all = append(all, joinCase{plan.Semi, false, false, build}, joinCase{plan.Anti, false, false, build})
 	}
 	return append(all, joinCase{kind: plan.Mark}, joinCase{kind: plan.Single}, joinCase{kind: plan.Single, keepLeft: true})
+}
+
+// someJoinCases returns one of joinCases in stride. Different turns get different ones.
+func someJoinCases(turn, stride int) (some []joinCase) {
+	for i, c := range joinCases() {
+		if (i+turn)%stride == 0 {
+			some = append(some, c)
+		}
+	}
+	return some
 }
 
 // joinFields are the columns of both sides: each has a column of every type.
@@ -76,7 +87,7 @@ func TestJoinsFindWhatNestedLoopsFind(t *testing.T) {
 			for seed, size := range sizes {
 				r := rand.New(rand.NewPCG(uint64(seed), 1))
 				left, right := joinRows(r, size[0], size[2]), joinRows(r, size[1], size[2])
-				for _, c := range joinCases() {
+				for _, c := range someJoinCases(seed+len(name), testsize.Of(15, 3, 1)) {
 					n := &plan.Join{Kind: c.kind, KeepLeft: c.keepLeft, KeepRight: c.keepRight, BuildLeft: c.buildLeft, On: on,
 						Left: scanAll(newTable(joinFields, left, 7)), Right: scanAll(newTable(joinFields, right, 11))}
 					if c.kind == plan.Mark {

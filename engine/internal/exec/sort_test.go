@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // sortTable has columns whose sort keys are hard to spread by their words: few values, one value
@@ -51,7 +52,7 @@ func sortedBy(t *memTable, by ...int) *plan.Sort {
 }
 
 func TestSortOfRowsThatAreHardToSpread(t *testing.T) {
-	table := sortTable(60_000)
+	table := sortTable(testsize.Of(3_000, 24_000, 60_000))
 	rows := collect(t, scanAll(table), 1)
 	for _, by := range [][]int{{0, 1}, {-1, -2}, {2}, {-3, 4}, {3}, {-4}, {4}, {-5, 1}, {5, 4}, {-6}, {6}, {6, 0, 4, -4}} {
 		n := sortedBy(table, by...)
@@ -70,8 +71,8 @@ func TestSortOfRowsThatAreHardToSpread(t *testing.T) {
 		for _, threads := range []int{1, 3} {
 			checkRows(t, collect(t, n, threads), want)
 		}
-		n.Limit, n.Offset = 20_000, 10
-		checkRows(t, collect(t, n, 2), want[10:20_010])
+		n.Limit, n.Offset = int64(len(rows)/3), 10
+		checkRows(t, collect(t, n, 2), want[10:10+n.Limit])
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // In one file a field contains itself, and in the other a buffer claims to have two terabytes.
@@ -34,7 +35,7 @@ func TestADamagedByteOfArrowTakesLittleMemory(t *testing.T) {
 		if err := readArrow(t, file); err != nil {
 			t.Fatalf("file %d: %v", n, err)
 		}
-		for i := range file {
+		for i := 0; i < len(file); i += testsize.Of(7, 1, 1) {
 			before := allocated[0].Value.Uint64()
 			file[i] ^= 8
 			readArrow(t, file)

@@ -19,6 +19,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
 	. "github.com/eau2db/eau2/engine/remote"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // loaded is the result of a load.
@@ -44,7 +45,7 @@ func loadAs(t *testing.T, e *Engine, path string, o LoadOptions) loaded {
 }
 
 func TestNodesLoadTogetherWhatOneLoadsAlone(t *testing.T) {
-	for seed := range uint64(40) {
+	for seed := range testsize.Of[uint64](8, 40, 40) {
 		r := rand.New(rand.NewPCG(seed, 7))
 		rows := []int{0, 1, 3, 40, 300, 900}[r.IntN(6)]
 		path := WriteFile(t, "t.sor", randomSoR(r, rows))

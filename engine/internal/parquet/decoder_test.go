@@ -21,6 +21,7 @@ import (
 	"github.com/apache/arrow-go/v18/parquet/pqarrow"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // decoded returns some rows of a chunk as strings, or all for nil. It checks the rules of arrays.
@@ -145,7 +146,7 @@ func appendRandom(b array.Builder, x int64, shift int) column.Value {
 func TestDecoderGivesWhatWasWritten(t *testing.T) {
 	d := NewDecoder()
 	defer d.Close()
-	for seed := range int64(60) {
+	for seed := range testsize.Of[int64](10, 60, 60) {
 		r := rand.New(rand.NewSource(seed))
 		file, want := randomFile(t, r, 1+r.Intn(1<<(4+r.Intn(9))))
 		f, err := Open(bytes.NewReader(file), int64(len(file)))

@@ -18,6 +18,7 @@ import (
 	"github.com/apache/arrow-go/v18/parquet/pqarrow"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // others are columns of other programs: their values as JSON, and what eau2 makes of them.
@@ -236,7 +237,7 @@ func TestDamagedFilesGiveErrors(t *testing.T) {
 			t.Fatalf("the first %d bytes of %d: %v", n, len(file), err)
 		}
 	}
-	for i := range file {
+	for i := 0; i < len(file); i += testsize.Of(29, 3, 1) {
 		b := slices.Clone(file)
 		b[i] ^= 0xff
 		_ = readAll(b) // some damage cannot be seen

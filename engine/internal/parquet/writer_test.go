@@ -18,6 +18,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 func vectorOf(values ...column.Value) *vector.Vec {
@@ -41,7 +42,7 @@ func TestOthersReadOurFiles(t *testing.T) {
 		}
 		return column.StringValue(strings.Repeat("é", i%5) + fmt.Sprint(i))
 	}
-	const rows = column.ChunkRows + 1000
+	rows := testsize.Of(5000, column.ChunkRows+1000, column.ChunkRows+1000)
 	fields, columns := []column.Field{{Name: "none", Type: column.Int}}, [][]column.Value{slices.Repeat([]column.Value{column.Null(column.Int)}, rows)}
 	for typ := column.Bool; typ <= column.String; typ++ {
 		for _, distinct := range []int{300, rows} {

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 var errSecondMatch = errors.New("a row has several matches")
@@ -192,7 +193,8 @@ var joinRules = map[string]func(plan.Node) plan.Node{"SimplifyAll": plan.Simplif
 // No rule may change the rows of a join, nor of the operators around it.
 func TestRulesKeepTheRowsOfJoins(t *testing.T) {
 	compared, filled := 0, 0
-	for seed := range int64(800) {
+	seeds := testsize.Of(200, 200, 800)
+	for seed := range int64(seeds) {
 		g := generator{rand.New(rand.NewSource(seed))}
 		tab := g.makeTable()
 		tab.chunks = tab.chunks[:min(2, len(tab.chunks))]
@@ -220,7 +222,7 @@ func TestRulesKeepTheRowsOfJoins(t *testing.T) {
 			filled++
 		}
 	}
-	if compared < 600 || filled < 330 {
+	if compared < seeds*600/800 || filled < seeds*330/800 {
 		t.Errorf("only %d plans ran without an error, and only %d gave rows", compared, filled)
 	}
 }

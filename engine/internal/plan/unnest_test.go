@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // withParams returns n with the Params replaced by args.
@@ -118,7 +119,8 @@ func (g generator) correlated(depth int, outer string) string {
 // Unnested plans must give what subqueries give that run for each row.
 func TestUnnestGivesTheSameRows(t *testing.T) {
 	compared, filled := 0, 0
-	for seed := range int64(300) {
+	seeds := testsize.Of(120, 120, 300)
+	for seed := range int64(seeds) {
 		g := generator{rand.New(rand.NewSource(seed))}
 		tab := g.makeTable()
 		tab.chunks = tab.chunks[:min(2, len(tab.chunks))]
@@ -159,7 +161,7 @@ func TestUnnestGivesTheSameRows(t *testing.T) {
 			filled++
 		}
 	}
-	if compared < 280 || filled < 120 {
+	if compared < seeds*280/300 || filled < seeds*120/300 {
 		t.Errorf("only %d queries ran without an error, and only %d gave rows", compared, filled)
 	}
 }

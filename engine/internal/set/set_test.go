@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // numbers returns members of different spread: dense, around 0, sparse and at the ends.
@@ -30,7 +32,7 @@ func numbers(r *rand.Rand, kind, n int) []int64 {
 
 func TestSetsAreWhatMapsOfNumbersAre(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
-	for range 150 {
+	for range testsize.Of(15, 150, 150) {
 		a, b := numbers(r, r.IntN(5), r.IntN(500)), numbers(r, r.IntN(5), r.IntN(500))
 		model := func(xs []int64) map[int64]bool {
 			m := map[int64]bool{}

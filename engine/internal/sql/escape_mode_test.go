@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // A string that ends with a backslash, and one with \' inside, are both what they seem to be.
@@ -90,7 +92,7 @@ func TestValuesInStatementsStayValues(t *testing.T) {
 	}
 	random := rand.New(rand.NewSource(1))
 	read := 0
-	for range 60000 {
+	for range testsize.Of(3000, 30000, 60000) {
 		d := Dialect(random.Intn(2))
 		var b strings.Builder
 		var values []string

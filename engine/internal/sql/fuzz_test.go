@@ -13,6 +13,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // statements returns the statements in testdata.
@@ -91,7 +92,7 @@ func TestShuffledStatements(t *testing.T) {
 		}
 	}
 	r, bound := rand.New(rand.NewSource(1)), 0
-	for range 3000 {
+	for range testsize.Of(200, 3000, 3000) {
 		s := sources[r.Intn(len(sources))]
 		var words []string
 		for i := range s.toks[:len(s.toks)-1] {

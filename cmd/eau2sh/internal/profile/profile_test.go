@@ -13,6 +13,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -126,7 +127,7 @@ func TestAHistogramOfManyDistinctValues(t *testing.T) {
 func TestEachBinCountsWhatItsEdgesSay(t *testing.T) {
 	e := newEngine(t)
 	r := rand.New(rand.NewPCG(36, 1))
-	for range 60 {
+	for range testsize.Of(6, 30, 60) {
 		exponent, centre := r.IntN(40)-20, r.IntN(2000)-1000
 		var values []float64
 		var rows []string
@@ -165,7 +166,7 @@ func TestEachBinCountsWhatItsEdgesSay(t *testing.T) {
 
 func TestTimesOfAnySpanAreAllCounted(t *testing.T) {
 	e := newEngine(t)
-	for step := 0.02; step < 2e9; step *= 1.7 {
+	for step := 0.02; step < 2e9; step *= testsize.Of(17, 1.7, 1.7) {
 		_, d := profileOf(t, e, series(fmt.Sprintf("TO_TIMESTAMP(-1e9 + n * %v)", step), 100))
 		total := int64(0)
 		for _, b := range d.Bars {

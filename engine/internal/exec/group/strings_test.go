@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // TestStringKeysInAllForms groups chunks that have a shared dictionary, their own, or plain strings
@@ -49,7 +50,7 @@ func TestStringKeysInAllForms(t *testing.T) {
 		dict := known.Dict()
 		tab := &fakeTable{fields: []column.Field{{Name: "s", Type: column.String}, {Name: "n", Type: column.Int}}}
 		want := map[[2]column.Value]int64{}
-		for chunk := range 40 {
+		for chunk := range testsize.Of(12, 40, 40) {
 			form, from := c.forms[chunk%len(c.forms)], strs
 			var d *column.DictBuilder
 			switch form {

@@ -1,9 +1,0 @@
-//go:build !race
-
-package cluster
-
-const (
-	flipStride  = 1
-	simulations = 3
-	movedTables = 8
-)
