@@ -7,12 +7,16 @@ SCALE     ?= 10# of TPC-H in `make bench-cluster`
 FUZZTIME  ?= 20000x# of each fuzz target in `make fuzz`
 MINUTES   ?= 2# of `make chaos` and `make history`
 SEED      ?= 0# of their random choices; 0 takes a new one
+SEEDS     ?= 12# simulations of each kind in `make stress`
 WITHIN    ?= 10s# for each statement in `make chaos`
-STATICCHECK = $(GO) run honnef.co/go/tools/cmd/staticcheck@v0.8.2
+SIZES     ?= -short# of the tests in `make processors`; empty for the long ones
+STATICCHECK = GOGC=300 $(GO) run honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 # All builds share their packages, also those in a copy of the tree and those that tests start. Without
 # debug information compiling and linking are faster; stack traces and profiles do not need it.
-export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false -ldflags=-w
+# The linker, which runs for each package with tests, saves a quarter of its time without garbage collection.
+export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false -ldflags=-w \
+	'-toolexec=env GOGC=off GOMEMLIMIT=1GiB'
 # As in a release: the program then starts faster. Only the race detector and DuckDB need cgo.
 export CGO_ENABLED = 0
 
@@ -20,37 +24,19 @@ export CGO_ENABLED = 0
 # packages stay as they are in every build.
 GUIDED = $(foreach module,eau2db/eau2 xwb1989/sqlparser,-gcflags github.com/$(module)/...=-d=libfuzzer)
 
-# KERNELS are the packages that call kernels. ANSWERS are the tests of package engine that use them all.
+# ENGINE are the packages that test the whole engine. ANSWERS are those of their tests that use all kernels.
+ENGINE  = ./engine ./engine/internal/systest/...
 ANSWERS = Suite$$|Answer|AllRows|FullSort
+# KERNELS are the packages that call kernels.
 KERNELS = ./column ./sor $(addprefix ./engine/internal/,eval exec/... function vector)
 
-# SERIAL are tests that compare many answers one after the other, or measure memory. They take minutes
-# with the race detector, and it finds nothing there.
-SERIAL = TestWindowsOfManyRowsHaveTheOrderOfASort TestQueriesOfColumnFilesGiveWhatTablesGive TestSlicesOfEverySplit \
-	TestJSONLikeTheStandardLibrary TestTheFirstRowsAreThoseOfAFullSort TestRowsOfAConditionAndOfItsOppositeAreAllRows \
-	TestRowsAreGivenOnceHoweverTheyAreRead TestRowsBeyondMemoryGiveTheSameAnswers/alone TestQueriesOfTextFilesNeedNoTable \
-	TestTimesAnswerAsTheirStringsDo TestTimesOfAllSpellingsCompareAsInstants TestStatementsTooLongOrTooDeep \
-	TestLongStringsStayWithinTheBudget TestUnpackedColumnsStayWithinTheBudget TestLongStringsStreamInBoundedMemory \
-	TestWindowsFollowTheirDefinition TestEveryPlanGivesTheSameAnswer TestEveryLoadIsOfAllRows TestSuiteOnProcesses \
-	TestLargeGroupsAndPartitionsFitInLittleMemory TestSortOfRowsThatAreHardToSpread TestDamagedFilesGiveErrors \
-	TestQueriesOfFoldersOfTextsGiveWhatTablesGive TestOthersReadOurFiles TestCSVLikeTheStandardLibrary TestMalformedJSON \
-	TestSparseTablesInMemoryStayInTheBudget TestLineOfOneGigabyte TestSmallInputsThatWantMuch TestValuesTakeTheMeaningOfTheirColumn \
-	TestLeavesGiveTheAnswersOfTheText TestListFunctionsAgreeWithRows TestListsThatGrowTooLargeAreRefused TestPruningChangesNoValues \
-	TestMuchTextBecomesSeveralRecords TestADamagedByteOfArrowTakesLittleMemory FuzzStatements TestSuite/memory,_1_thread \
-	TestCrashLeavesAChangeAbsentOrWhole TestFailureLeavesAChangeAbsentOrWhole TestLargeKeyChecksAndUpsertsSpill \
-	TestRandomQueriesAnswerAsARowAtATimeEvaluatorDoes/chunks_of_0
+# PACKAGES are all packages. Those whose tests take longest start first, so that none runs alone at the end.
+PACKAGES = ./cmd/eau2sh ./cluster ./docs $(ENGINE) ./...
+# EXCEPT lists PACKAGES without those whose last names are in its argument.
+EXCEPT = $$($(GO) list $(PACKAGES) | grep -Ev "/($$(echo $(1) | tr ' ' '|'))$$")
 
-# SLOW_RACE are tests that `make race` runs, but `make check` does not: with the detector they take ten minutes.
-SLOW_RACE = TestRowsOfAFileThatIsCutShort TestMeasuredGroupsDecideWhatTravels TestChunksLargerThanMemoryAreReadInRanges \
-	TestStreamsAndProjectionsGiveWhatTablesGive TestOtherNodesHaveWhatAFileHasLost TestALargeFileIsStreamedOnce \
-	TestABackupHasAllTables TestFilesThatAreCutShortAreDamage TestOperatorsCopyTheStringsThatAStreamOverwrites \
-	TestTroubleWithTheDiskLeavesNothingBehind TestSuite/memory,_3_threads TestRowsBeyondMemoryGiveTheSameAnswers \
-	TestGrownTablesAnswerAsARowAtATimeEvaluatorDoes TestRandomQueriesAnswerAsARowAtATimeEvaluatorDoes TestOnlyWhatIsNeededTravels \
-	TestAGrowingDictionaryKeepsItsCodes TestColumnFilesGiveWayToTheBudget TestJoinsFindWhatNestedLoopsFind \
-	TestJoinsOfSpreadKeysFindWhatNestedLoopsFind TestQueriesOverSeveralTablesAnswerAsNestedLoopsDo \
-	TestTiesBetweenGroupsAreBrokenByTheirKeys TestSortOrdersByAllKeysAndKeepsTheOrderOfEqualRows TestStringKeysInAllForms \
-	TestAnyNumberOfNodesFindsWhatThePlainSearchFinds TestChunksMadeApartShareAMergedDictionary TestALongLineStaysInTheBudget \
-	TestKeptStringsDoNotKeepTheTextAroundThem TestASheetHasLimits TestResultsAreBoundedAndSaySo
+# Tests of real processes often wait. On a small machine, one more package at a time keeps the cores busy.
+TEST = test -vet off $(if $(filter 1 2,$(shell getconf _NPROCESSORS_ONLN)),-p 3)
 
 # NO_RACE are the packages that start no goroutines, and three that test programs which they build themselves.
 NO_RACE = pgtype pgcatalog plan function fragment typetext kernel times jsontext match gunzip codec fileformat fileset machine docs chaos history
@@ -69,7 +55,7 @@ FIRST   = docs/examples/sample/first.sql
 EAU2SH  = bin/eau2sh --load files=$(SAMPLE):$(COLUMNS)
 
 .DEFAULT_GOAL := help
-.PHONY: help build run run-cluster test check lint wasm race processors long modules web chaos history bench bench-cluster fuzz cover release clean
+.PHONY: help build run run-cluster test check lint wasm race race-packages processors stress long modules web chaos history bench bench-cluster fuzz cover release clean
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' Makefile
@@ -103,48 +89,66 @@ $(SAMPLE):
 	@echo "Listing the files of this machine in $@."
 	@sh docs/examples/sample/make.sh $@
 
-# Package engine takes longest, so it starts first.
-test: ## run all tests, and the commands of the pages
-	$(GO) test -short -vet off ./engine ./...
+test: ## run all tests at their short sizes, and the commands of the pages
+	$(GO) $(TEST) -short $(PACKAGES)
 
 # STAGE defines a shell function that makes a target and prints how long that took.
 STAGE = stage() { began=$$(date +%s) && $(MAKE) --no-print-directory "$$@" && echo "== $$1 took $$(($$(date +%s) - began)) s"; }
 
-# Most stages keep only one core busy, so they run in two lanes. The output of the second comes last.
-# It begins with a low priority, because the chaos test has time limits.
-# WITHIN: the machine may be busy. SEED: a failure should follow from a change.
-# GUIDED: a hundred inputs are too few to learn from, and a build for that takes minutes.
-check: ## check what `make test` leaves out: lint, wasm, race, processors, long, modules, web, chaos, history, fuzz
-	@$(STAGE); log=$$(mktemp) && trap 'rm -f "$$log"' EXIT; \
-	{ stage lint GO="nice -n 19 $(GO)" && stage wasm GO="nice -n 19 $(GO)" && stage modules && stage processors; } >"$$log" 2>&1 & \
-	stage chaos SEED=1 WITHIN=30s && stage history SEED=1 MINUTES=0.67 && \
-	$(if $(COMPILER),stage race SKIP="$(SLOW_RACE)" &&) stage fuzz FUZZTIME=100x GUIDED= && \
-	stage long && $(if $(BROWSER_TOOLS),stage web,echo "== web needs npm and Chromium"); \
+# BESIDE runs two lists of stages at the same time. The output of the second comes last.
+BESIDE = $(STAGE); log=$$(mktemp) && trap 'rm -f "$$log"' EXIT; { $(2); } >"$$log" 2>&1 & $(1); \
 	first=$$?; wait $$!; second=$$?; cat "$$log"; [ $$first = 0 ] && [ $$second = 0 ]
+
+# TIMED are the stages with time limits, and with pauses. All but web have longer forms in `make long`.
+# WITHIN: the machine may be busy. SEED: a failure should follow from a change.
+TIMED = stage chaos SEED=1 WITHIN=30s MINUTES=1 && stage history SEED=1 MINUTES=0.67 && stage stress SEEDS=4 && \
+	$(if $(BROWSER_TOOLS),stage web,echo "== web needs npm and Chromium")
+
+# COMPILING are the stages that run no tests. With a low priority, they take the time that TIMED leave.
+NICE      = GO="nice -n 19 $(GO)"
+COMPILING = stage lint $(NICE) && stage wasm $(NICE) $(if $(COMPILER),&& stage race-packages $(NICE))
+
+# ONE_CORE are the stages that seldom keep more than one core busy.
+# GUIDED: a hundred inputs are too few to learn from, and a build for that takes minutes.
+ONE_CORE = stage modules && stage fuzz FUZZTIME=100x GUIDED= && stage processors
+
+check: ## check what `make test` leaves out: lint, wasm, race, processors, stress, modules, web, chaos, history, fuzz
+	@$(call BESIDE,$(TIMED),$(COMPILING))
+	@$(call BESIDE,$(if $(COMPILER),stage race,echo "== race needs a C++ compiler"),$(ONE_CORE))
+
+# The tests of chaos and history have time limits, so they do not run beside the others.
+long: ## run all tests at their long sizes, and the full forms of processors, stress, chaos and history
+	$(GO) $(TEST) -timeout 1h $(call EXCEPT,chaos history)
+	$(GO) test -short -vet off ./internal/systest/chaos ./internal/systest/history
+	@$(STAGE); stage processors SIZES= && stage stress && stage chaos && stage history
 
 wasm: ## build package engine for WebAssembly
 	GOOS=wasip1 GOARCH=wasm $(GO) build -o /dev/null ./engine
 
 # GORACE: otherwise each process with the race detector sleeps for a second before it ends, and tests
 # start hundreds of them.
-race: ## run the tests with concurrency under the race detector
-	GORACE=atexit_sleep_ms=10 $(CGO) test -short -vet off -race -timeout 20m -skip "$$(echo $(SERIAL) $(SKIP) | tr ' ' '|')" \
-		./engine $$($(GO) list ./... | grep -Ev "/($$(echo $(NO_RACE) | tr ' ' '|'))$$")
+race: ## run the tests with concurrency under the race detector, at sizes of their own
+	GORACE=atexit_sleep_ms=10 $(CGO) test -short -vet off -race -timeout 20m $(call EXCEPT,$(NO_RACE))
+
+# This compiles what `make race` needs, and neither links nor runs it.
+race-packages:
+	$(CGO) list -race -test -export $(call EXCEPT,$(NO_RACE)) >/dev/null
 
 # Without AVX-512 in the processor, `make test` has run the kernels for AVX2.
 processors: ## run the kernels for processors with less than this one
 	for off in $$([ -r /proc/cpuinfo ] && ! grep -q avx512f /proc/cpuinfo || echo avx512f) avx2; do export GODEBUG=cpu.$$off=off; \
-		$(GO) test -short -vet off $(KERNELS) && $(GO) test -short -vet off ./engine -run '$(ANSWERS)' || exit 1; \
+		$(GO) test $(SIZES) -vet off $(KERNELS) && $(GO) test $(SIZES) -vet off $(ENGINE) -run '$(ANSWERS)' || exit 1; \
 	done
 
-long: ## run the long forms of tests: attacks, a day of INSERTs, simulations of clusters
+stress: ## attack a node, insert for a day, and simulate clusters for hours, with SEEDS (12) seeds
 	$(GO) test -vet off ./cmd/eau2sh -run UnderAttack
-	$(GO) test -vet off ./cluster -run 'TestSimulation|DuringADay' -minutes 60 -seeds 12
-	$(GO) test -vet off ./cluster/gossip -run TestSimulation -hours 6 -seeds 12
+	$(GO) test -vet off ./cluster -run 'TestSimulation|DuringADay' -minutes 60 -seeds $(SEEDS)
+	$(GO) test -vet off ./cluster/gossip -run TestSimulation -hours 6 -seeds $(SEEDS)
 
+# go vet shares with `make lint` what it has found out about the imported packages; `go test -vet all` does not.
 modules: ## test the modules of their own: benchmarks, other clients, sqllogictest
-	$(if $(COMPILER),cd internal/bench && $(CGO) test -vet all .)
-	for module in clients sqllogictest; do (cd internal/systest/$$module && $(GO) test -vet all .) || exit 1; done
+	$(if $(COMPILER),cd internal/bench && $(CGO) vet . && $(CGO) test -vet off .)
+	for module in clients sqllogictest; do (cd internal/systest/$$module && $(GO) vet . && $(GO) test -vet off .) || exit 1; done
 
 web: build ## lint and type-check the page of --web, and test it in headless Chromium
 	sh internal/systest/browser/run.sh bin/eau2sh
@@ -168,7 +172,7 @@ history: ## mix all kinds of writers and kills for MINUTES (2), on one node and 
 fuzz: ## run every fuzz target for FUZZTIME (20000x) inputs
 	@built=$$(mktemp -d) && trap 'rm -rf "$$built"' EXIT && root=$$(pwd) && kept=$$($(GO) env GOCACHE)/fuzz && \
 	for package in $$(grep -rEl '^func Fuzz' --include='*_test.go' . | xargs -n1 dirname | sort -u); do \
-		cd "$$root/$$package" && $(GO) test -c -o "$$built/fuzz.test" $(GUIDED) . || exit 1; \
+		cd "$$root/$$package" && $(GO) test -c -vet off -o "$$built/fuzz.test" $(GUIDED) . || exit 1; \
 		for target in $$(grep -hEo '^func Fuzz[A-Za-z0-9_]+' *_test.go | cut -d' ' -f2); do \
 			echo "fuzz $$target in $$package" && \
 			"$$built/fuzz.test" -test.run '^$$' -test.fuzz "^$$target\$$" -test.fuzztime $(FUZZTIME) \
