@@ -5,8 +5,6 @@ import (
 	"math/rand/v2"
 	"reflect"
 	"testing"
-
-	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // part returns a chunk with its own dictionary, and its strings.
@@ -31,7 +29,7 @@ func part(r *rand.Rand, rows, distinct int) (*Array, []Value) {
 
 func TestChunksMadeApartShareAMergedDictionary(t *testing.T) {
 	layouts := map[Layout]bool{}
-	for seed := range testsize.Of[uint64](12, 60, 60) {
+	for seed := range uint64(60) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		m := NewDictMerger()
 		if seed%3 == 0 {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // TestEveryComparisonOfAColumn tests all conditions that have fast paths: every column, operator
@@ -25,6 +26,9 @@ func TestEveryComparisonOfAColumn(t *testing.T) {
 		column.String: {column.StringValue(""), column.StringValue("abc"), column.StringValue("none"), column.StringValue("later 248")},
 	}
 	for i, typ := range g.fields {
+		if i%testsize.Of(5, 1, 1) != 0 {
+			continue
+		}
 		c := &plan.Column{Index: i, Name: "c", T: typ}
 		var es []plan.Expr
 		add := func(e plan.Expr) { es = append(es, e, &plan.Not{X: e}) }

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // countParts counts the requests to write rows that nodes get from others.
@@ -69,7 +70,7 @@ func TestNodesWriteTogetherWhatOneWritesAlone(t *testing.T) {
 		{"CREATE TABLE u (d DATE)", "INSERT INTO u SELECT '02/13/2024' FROM t", "INSERT INTO u SELECT '14/02/2024' FROM t",
 			"INSERT INTO u SELECT IF(row = 250, '13', '01') || '/02/2024' FROM t"},
 	}
-	for seed := range uint64(3) {
+	for seed := range testsize.Of[uint64](2, 3, 3) {
 		r := NewRand(seed)
 		nodes := OpenNodes(t, 2+int(seed), 1+r.IntN(2), Options{Threads: 1 + r.IntN(2)})
 		if seed == 1 {

@@ -92,7 +92,8 @@ func TestValuesInStatementsStayValues(t *testing.T) {
 	}
 	random := rand.New(rand.NewSource(1))
 	read := 0
-	for range testsize.Of(3000, 30000, 60000) {
+	rounds := testsize.Of(3000, 30000, 60000)
+	for range rounds {
 		d := Dialect(random.Intn(2))
 		var b strings.Builder
 		var values []string
@@ -134,7 +135,7 @@ func TestValuesInStatementsStayValues(t *testing.T) {
 			break
 		}
 	}
-	if read < 50000 {
+	if read < rounds*5/6 {
 		t.Errorf("only %d statements were read", read)
 	}
 }

@@ -92,7 +92,8 @@ func TestShuffledStatements(t *testing.T) {
 		}
 	}
 	r, bound := rand.New(rand.NewSource(1)), 0
-	for range testsize.Of(200, 3000, 3000) {
+	rounds := testsize.Of(200, 3000, 3000)
+	for range rounds {
 		s := sources[r.Intn(len(sources))]
 		var words []string
 		for i := range s.toks[:len(s.toks)-1] {
@@ -112,7 +113,7 @@ func TestShuffledStatements(t *testing.T) {
 			bound++
 		}
 	}
-	if bound < 150 {
+	if bound < rounds/20 {
 		t.Errorf("only %d statements were bound", bound)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // everyAgg returns every aggregate of every column that it takes. No test value makes one overflow.
@@ -135,8 +136,8 @@ func TestAggregatesOverEveryKindOfKey(t *testing.T) {
 			tab, data := newTable(r, 350, 90)
 			all := everyAgg(tab)
 			for k, keys := range keySets {
-				if (k+i)%2 == 1 {
-					continue // another feed tests the other half
+				if (k+i)%testsize.Of(len(feeds), 2, 2) != 0 {
+					continue // another feed tests the others
 				}
 				tab.noStats = !tab.noStats
 				r.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
@@ -149,8 +150,11 @@ func TestAggregatesOverEveryKindOfKey(t *testing.T) {
 
 func TestEachAggregateAlone(t *testing.T) {
 	tab, data := newTable(rand.New(rand.NewSource(7)), 300, 90)
-	for _, keys := range [][]string{{}, {"tinynull"}, {"overflow", "f"}} {
-		for _, a := range everyAgg(tab) {
+	for i, keys := range [][]string{{}, {"tinynull"}, {"overflow", "f"}} {
+		for k, a := range everyAgg(tab) {
+			if (k+i)%testsize.Of(6, 1, 1) != 0 {
+				continue
+			}
 			check(t, aggregateOf(tab, keys, []plan.Agg{a}), tab, data, feeds[2])
 		}
 	}
@@ -158,8 +162,11 @@ func TestEachAggregateAlone(t *testing.T) {
 
 func TestLargestAndSmallestGiveRows(t *testing.T) {
 	tab, data := newTable(rand.New(rand.NewSource(3)), 300, 90)
-	for _, keys := range [][]string{{}, {"tinynull"}, {"overflow", "f"}} {
-		for _, aggs := range topAggs(tab) {
+	for i, keys := range [][]string{{}, {"tinynull"}, {"overflow", "f"}} {
+		for k, aggs := range topAggs(tab) {
+			if (k+i)%testsize.Of(3, 1, 1) != 0 {
+				continue
+			}
 			check(t, aggregateOf(tab, keys, aggs), tab, data, feeds[2])
 		}
 	}

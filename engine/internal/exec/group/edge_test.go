@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // tableOf returns a table with chunks of chunkRows rows.
@@ -217,8 +218,9 @@ func TestExpressionsAsKeysAndArguments(t *testing.T) {
 		}
 		values = append(values, out)
 	}
+	stride := testsize.Of(3, 1, 1)
 	for i, f := range []feed{{workers: 2, window: 50, keep: 1}, {workers: 2, window: 64, keep: 0.7, seed: 3}, {workers: 1, window: 64, keep: 1, computed: true}} {
-		for k := range exprs {
+		for k := i % stride; k < len(exprs); k += stride {
 			for _, l := range []int{(k + i) % len(exprs), (k + 2*i + 1) % len(exprs)} {
 				var want plan.Aggregate
 				n := &plan.Aggregate{Input: tab.scan(), Keys: []plan.Expr{exprs[k], exprs[l]}, Names: []string{"k", "l"}}

@@ -19,6 +19,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // parted says how an aggregation is distributed.
@@ -287,7 +288,7 @@ func TestPartsGiveWhatTheWholeGives(t *testing.T) {
 			tab, data := newTable(r, 350, 90)
 			all := everyAgg(tab)
 			for k, keys := range keySets {
-				if (k+i)%3 != 0 {
+				if (k+i)%testsize.Of(2*len(feeds), 3, 3) != 0 {
 					continue // another feed tests the others
 				}
 				tab.noStats = !tab.noStats
@@ -307,7 +308,7 @@ func TestEachAggregateAloneInParts(t *testing.T) {
 		p := partings[2+i]
 		p.feed = feeds[2]
 		for k, a := range everyAgg(tab) {
-			if k%3 == i {
+			if k%testsize.Of(15, 3, 3) == i {
 				checkParted(t, aggregateOf(tab, keys, []plan.Agg{a}), tab, data, p)
 			}
 		}
@@ -320,7 +321,7 @@ func TestLargestAndSmallestInParts(t *testing.T) {
 		p := partings[2+i]
 		p.feed = feeds[2]
 		for k, aggs := range topAggs(tab) {
-			if k%3 != i {
+			if k%testsize.Of(9, 3, 3) != i {
 				continue
 			}
 			checkParted(t, aggregateOf(tab, keys, aggs), tab, data, p)
