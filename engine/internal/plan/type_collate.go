@@ -1,0 +1,392 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// Operators compare strings by their bytes. Where a string has a kind, the functions in this file
+// put its collation key into the plan. So a rule can never carry a condition from one collation to
+// another.
+
+// Apply is NewCallOf for what a user has written: it respects the kinds of args, and gives the
+// result its own.
+func Apply(f *function.Func, args ...Expr) (Expr, error) {
+	if x := applyToLengths(f, args); x != nil {
+		return x, nil
+	}
+	if x := applyDecimal(f, args); x != nil {
+		return x, nil
+	}
+	var err error
+	switch {
+	case f.IsUser():
+	case f.IsComparison() && len(args) == 2:
+		if args, err = Keys(f.Orders, args...); err != nil {
+			return nil, err
+		}
+		return NewCallOf(f, args...)
+	case f.Wide != nil && areWide(args):
+		return NewCallOf(f.Wide, Convert(args[0], column.Float), Convert(args[1], column.Float),
+			Convert(args[0], column.String), Convert(args[1], column.String))
+	case f.Class == function.ClassList, f.Name == "STRING_SPLIT":
+		return applyList(f, args)
+	case f.Class == "json":
+		return applyJSON(f, args)
+	case f.Class == "conditional":
+		return applyConditional(f, args)
+	case f.TakesTimes():
+		return applyToTimes(f, args)
+	}
+	x, err := NewCallOf(f, asNumbers(f, args)...)
+	if c, ok := x.(*Call); ok && c.Type() == column.String {
+		c.Kind.Of, _ = f.KindOf(KnownOf(c.Args))
+	}
+	return x, err
+}
+
+// areWide reports whether two operands have exact digits, and one may have more than a FLOAT.
+func areWide(args []Expr) bool {
+	long := func(x Expr) bool { return KindOf(x).Of == column.LongDigits }
+	return len(args) == 2 && slices.ContainsFunc(args, long) && !slices.ContainsFunc(args, func(x Expr) bool {
+		return x.Type() != column.Int && KindOf(x).Of != column.Digits && !long(x) || VariesPerRow(x)
+	})
+}
+
+// ApplyNamed is Apply for the function with a name.
+func ApplyNamed(name string, args ...Expr) (Expr, error) {
+	if f, ok := function.Lookup(name); ok {
+		return Apply(f, args...)
+	}
+	return NewCall(name, args...) // its error
+}
+
+// applyConditional is Apply for a function that returns one of its arguments.
+func applyConditional(f *function.Func, args []Expr) (Expr, error) {
+	args = slices.Clone(args)
+	values := args
+	if f.Name == "IF" && len(args) > 0 {
+		values = args[1:]
+	}
+	copy(values, unified(values))
+	if !slices.ContainsFunc(values, func(x Expr) bool { return x.Type() != column.String }) {
+		copy(values, ConvertAll(values, column.String))
+	}
+	kind := CommonKind(values...)
+	if f.Name == "NULLIF" && len(args) == 2 && kind.Of != column.NoKind {
+		equal, err := ApplyNamed("=", args...)
+		return &Case{Whens: []When{{equal, &Const{Value: column.Null(column.String)}}}, Else: args[0], T: column.String}, err
+	}
+	var kinds []collate.Kind
+	var err error
+	if f.Orders {
+		if kinds, err = comparisonKinds(true, values); err != nil {
+			return nil, err
+		}
+	}
+	for i, k := range kinds {
+		values[i] = wrap(function.Sortable, skipping(function.SkipUnplaced, values[i], k.Of.IsTime()), k)
+	}
+	x, err := NewCallOf(f, args...)
+	if err != nil {
+		return nil, err
+	}
+	if kinds != nil {
+		x = mustCall(function.Original, x)
+	}
+	return WithKind(x, kind), nil
+}
+
+// unified returns es in one type if some have a kind, so that numeric strings mix with numbers.
+func unified(es []Expr) []Expr {
+	t, _, ok := Unify(es...)
+	if !ok || CommonKind(es...).Of == column.NoKind {
+		return es
+	}
+	es = slices.Clone(es)
+	for i := range es {
+		es[i] = Convert(es[i], t)
+	}
+	return es
+}
+
+// asNumbers returns args with numbers in place of numeric strings, where f takes numbers.
+func asNumbers(f *function.Func, args []Expr) []Expr {
+	if !slices.ContainsFunc(args, func(x Expr) bool { k := KindOf(x); return k.Of.IsNumber() || k.Days || k == collate.Unknown.Kind }) {
+		return args
+	}
+	if f.Name == "TO_JSON" && !f.IsUser() && KindOf(args[0]).Of.IsNumber() { // as in JSON output
+		return args
+	}
+	numbers := make([]Expr, len(args))
+	for i, x := range args {
+		numbers[i] = AsNumber(x)
+	}
+	x, err := NewCallOf(f, numbers...)
+	if i := slices.IndexFunc(args, func(x Expr) bool { return KindOf(x).Days }); err != nil && i >= 0 && !f.TakesTimes() {
+		numbers[i] = Convert(args[i], column.Int) // whole days
+		x, err = NewCallOf(f, numbers...)
+	}
+	if err != nil {
+		return args
+	}
+	for i, taken := range x.(*Call).Args {
+		if taken.Type() == column.String {
+			numbers[i] = args[i]
+		}
+	}
+	return numbers
+}
+
+// AsNumber returns the number that a numeric string stands for, and any other e as it is. A part of
+// a nested value that has only been null counts as a number.
+func AsNumber(e Expr) Expr {
+	if k := KindOf(e); k.Of.IsNumber() || k.Days || k == collate.Unknown.Kind {
+		return Convert(e, k.NumberType())
+	}
+	return e
+}
+
+// InISO returns the arguments of a date function so that they need no order of day and month.
+func InISO(args []Expr) []Expr {
+	all := CommonKind(args...)
+	args = slices.Clone(args)
+	for i, x := range args {
+		k := KindOf(x).Beside(all)
+		if c, ok := x.(*Const); ok {
+			orders := times.OrdersOf(c.Value.Str)
+			if _, isTime := k.Time(c.Value.Str); !isTime {
+				k.Order = orders
+			}
+		}
+		if x.Type() == column.String && k.Order.Known() {
+			args[i] = WithKind(wrap(function.ISO, x, k), collate.Kind{Of: k.Of})
+		}
+	}
+	return args
+}
+
+// Keys returns the collation keys to compare in place of es. ordered says that their order counts,
+// and not only their equality.
+func Keys(ordered bool, es ...Expr) ([]Expr, error) {
+	written := es
+	es = unified(AsDates(es...))
+	kinds, err := comparisonKinds(ordered, es)
+	if !ordered && len(kinds) > 0 && kinds[0].Of.IsNumber() {
+		kinds = equalityKinds(kinds, written)
+	}
+	for i, k := range kinds {
+		es[i] = key(skipping(function.SkipUnplaced, es[i], ordered && k.Of.IsTime()), k)
+	}
+	return es, err
+}
+
+// OrderHint is the advice for dates whose order of day and month is not known.
+const OrderHint = "LOAD … WITH (dates = 'dmy'), 'mdy' or 'ymd' says which, and read_csv takes the same option"
+
+// Unclear returns the cause why e, whose kind is unclear, is no time.
+func Unclear(e Expr) string {
+	if KindOf(e).Order&times.ShortYears != 0 {
+		return fmt.Sprintf("%s does not show which of day, month and year comes first in 01/02/24", e)
+	}
+	return fmt.Sprintf("%s does not show whether 01/02/2024 is 1 February or January 2", e)
+}
+
+// comparisonKinds returns the kind in which each of es is read next to the others, or nil if they
+// are compared as they are.
+func comparisonKinds(ordered bool, es []Expr) ([]collate.Kind, error) {
+	if err := checkIntervals(ordered, es); err != nil {
+		return nil, err
+	}
+	all := CommonKind(es...)
+	if all.Of == column.NoKind || slices.ContainsFunc(es, func(e Expr) bool { return e.Type() != column.String }) {
+		return nil, nil
+	}
+	if all.IsNested() {
+		return nestedKinds(all, es)
+	}
+	kinds := make([]collate.Kind, len(es))
+	var unclear, time Expr
+	for i, e := range es {
+		kinds[i] = KindOf(e).Beside(all)
+		k := &kinds[i]
+		if own := KindOf(e); own.Unclear() && k.Unclear() {
+			unclear = e
+		} else if own.Of.IsTime() {
+			time = e
+		}
+		c, ok := e.(*Const)
+		if !ok || !k.Of.IsTime() {
+			continue
+		}
+		if _, ok := times.Parse(c.Value.Str, 0); ok {
+			time = e
+		} else if k.Order == 0 {
+			var err error
+			if k.Order, err = orderOf(c.Value.Str); ordered && err != nil {
+				return nil, err
+			}
+		} else {
+			o := times.OrdersOf(c.Value.Str)
+			if k.Order.Known() {
+				k.Order |= o & times.ShortYears
+			}
+		}
+	}
+	switch {
+	case unclear == nil:
+		return kinds, nil
+	case time == nil:
+		return nil, nil
+	}
+	return nil, fmt.Errorf("%s, so it cannot be compared with %s; %s", Unclear(unclear), time, OrderHint)
+}
+
+// orderOf returns the order of day and month that a string shows by itself.
+func orderOf(s string) (times.Order, error) {
+	o := times.OrdersOf(s)
+	if !o.Unclear() {
+		return o, nil
+	} else if o&times.ShortYears != 0 {
+		return 0, fmt.Errorf("'%s' can be several dates; write the year first, with four digits", s)
+	}
+	a, _ := times.Parse(s, times.DayFirst)
+	b, _ := times.Parse(s, times.MonthFirst)
+	if a == b {
+		return times.DayFirst, nil
+	}
+	return 0, fmt.Errorf("'%s' can be %s or %s; write the year first", s, times.Date.Append(nil, a), times.Date.Append(nil, b))
+}
+
+func key(e Expr, k collate.Kind) Expr {
+	c, ok := e.(*Const)
+	switch {
+	case !ok:
+		return wrap(function.Key, e, k)
+	case !c.Value.Valid:
+		return &Const{Value: c.Value}
+	}
+	return &Const{Value: column.StringValue(string(k.AppendKey(nil, c.Value.Str))), Shown: c.String()}
+}
+
+// KeyOf returns the collation key by which the values of e are grouped and sorted.
+func KeyOf(e Expr) Expr {
+	if !needsKey(e) {
+		return e
+	}
+	return ownKey(e, KindOf(e))
+}
+
+// ownKey returns the key that tells the values of one column apart, also codes with the same
+// number.
+func ownKey(e Expr, k collate.Kind) Expr {
+	if k.IsCode() {
+		return wrap(function.Sortable, e, k)
+	}
+	k.Units = k.Of == column.Amount
+	return key(e, k)
+}
+
+// needsKey reports whether the strings of e may have another order or equality than its values.
+func needsKey(e Expr) bool {
+	if KindOf(e).Shown() == column.NoKind {
+		return false
+	}
+	c, ok := e.(*Call)
+	if !ok {
+		return true
+	}
+	_, oneForm := c.Func.KindOf(KnownOf(c.Args))
+	return !oneForm
+}
+
+// Grouped returns a plan with the columns of a that respects the kinds of its keys and arguments. A
+// group shows the smallest string of its rows.
+func Grouped(a *Aggregate) Node {
+	if !slices.ContainsFunc(Exprs(a), needsKey) && !slices.ContainsFunc(a.Aggs, AddsAmounts) {
+		return a
+	}
+	g := &Aggregate{Input: a.Input, Keys: slices.Clone(a.Keys), Aggs: slices.Clone(a.Aggs), Names: slices.Clone(a.Names)}
+	p := &Project{Input: g, Exprs: ColumnsOf(a), Names: a.Names}
+	written := func(col, from int) {
+		p.Exprs[col] = WithKind(mustCall(function.Original, &Column{Index: from, Name: a.Names[col], T: column.String}), KindOf(p.Exprs[col]))
+	}
+	for i, agg := range a.Aggs {
+		var sortable bool
+		if g.Aggs[i], sortable = keyed(agg); sortable {
+			written(len(a.Keys)+i, len(a.Keys)+i)
+		} else if x := addedAmounts(agg); x != nil {
+			p.Exprs[len(a.Keys)+i] = withOneUnit(g, p.Exprs[len(a.Keys)+i], x)
+		}
+	}
+	for i, x := range a.Keys {
+		if needsKey(x) && !KindOf(x).IsCode() {
+			written(i, len(g.Names))
+			g.Keys[i], g.Names = KeyOf(x), append(g.Names, a.Names[i])
+			g.Aggs = append(g.Aggs, Agg{Func: function.Min, Args: []Expr{wrap(function.Sortable, x, KindOf(x))}, T: column.String})
+		}
+	}
+	return p
+}
+
+// keyed returns a with keys for the arguments that it compares. sortable means that its result is
+// then one of function.Sortable.
+func keyed(a Agg) (_ Agg, sortable bool) {
+	a.Args = slices.Clone(a.Args)
+	for j, x := range a.Args {
+		switch f, k := a.Func, KindOf(x); {
+		case !needsKey(x), k.IsCode() && !f.Picks():
+		case f == function.Count, f == function.ApproxCountDistinct:
+			a.Args[j] = skipping(function.SkipMissing, x, k.Of.IsTime())
+			if a.Distinct || f != function.Count {
+				a.Args[j] = ownKey(a.Args[j], k)
+			}
+		case f.Picks() && j == 1:
+			a.Args[j] = ownKey(skipping(function.SkipUnplaced, x, k.Of.IsTime() && !f.WindowOnly()), k)
+		case f.Picks() && !f.Ordered:
+			a.Args[j], sortable = wrap(function.Sortable, skipping(function.SkipUnplaced, x, k.Of.IsTime() && (f == function.Min || f == function.Max)), k), true
+		}
+	}
+	return a, sortable
+}
+
+// DistinctRows returns n without repeated rows.
+func DistinctRows(n Node) Node {
+	return Grouped(&Aggregate{Input: n, Keys: ColumnsOf(n), Names: NamesOf(n)})
+}
+
+func wrap(f *function.Func, e Expr, k collate.Kind) Expr {
+	k.Local = false // no key depends on it, and older nodes do not know it
+	return mustCall(f, e, &Const{Value: k.Arg()})
+}
+
+// mustCall returns a call whose arguments are known to fit.
+func mustCall(f *function.Func, args ...Expr) Expr {
+	x, err := NewCallOf(f, args...)
+	if err != nil {
+		panic(err)
+	}
+	return x
+}
+
+// operator is mustCall for the operator with a name.
+func operator(name string, x, y Expr) Expr {
+	f, _ := function.Lookup(name)
+	return mustCall(f, x, y)
+}
+
+// callOf returns the arguments of e if it is a call of f, and else nil.
+func callOf(f *function.Func, e Expr) []Expr {
+	if c, ok := e.(*Call); ok && c.Func == f {
+		return c.Args
+	}
+	return nil
+}
+
+func integer(n int64) Expr { return &Const{Value: column.IntValue(n)} }
+func text(s string) Expr   { return &Const{Value: column.StringValue(s)} }

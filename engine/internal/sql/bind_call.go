@@ -1,0 +1,504 @@
+package sql
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
+
+// call binds a function call. This is the precedence of all that can have its name: the early
+// bindings of the callTable, aggregates and window functions, forms, scalar functions, the fallback
+// of the table, and macros.
+func (b *binder) call(e *ast.Call, sc *scope) (plan.Expr, error) {
+	tok, name := e.Lo, e.Name
+	entry := b.dialect.calls()[name]
+	for _, bind := range entry.early {
+		if x, err := bind(b, e, sc); x != nil || err != nil {
+			return x, err
+		}
+	}
+	if e.Over != nil {
+		return b.over(e, sc)
+	}
+	if a, ok := function.LookupAggregate(name); ok {
+		return b.ordered(a, e, sc)
+	}
+	if w := function.LookupWindow(name); w != nil && !b.dialect.isFunction(name) {
+		return nil, b.errorf(tok, "", "%s is a window function and needs OVER: %s", name, w.Usage)
+	}
+	if err := b.noNulls(e); err != nil {
+		return nil, err
+	}
+	if e.Order != nil { // a user-defined function with the name of a window function
+		return nil, b.errorf(tok, "", "%s does not take ORDER BY", name)
+	}
+	if e.Filter != nil {
+		return nil, b.errorf(start(e.Filter)-3, "", "FILTER works only with aggregates, and %s is not one", name)
+	}
+	if e.Distinct {
+		return nil, b.errorf(tok+2, "", "DISTINCT works only with aggregates, and %s is not one", name)
+	}
+	written, err := b.callArgs(e.Args, name, tok)
+	if err != nil {
+		return nil, err
+	}
+	if e.Side != "" {
+		return b.trim(e, sc)
+	}
+	if entry.form != nil {
+		return entry.form(b, tok, written, sc)
+	}
+	if f, ok := function.Lookup(name); ok {
+		return b.scalarCall(f, e, sc)
+	}
+	if entry.fallback != nil {
+		if x, err := entry.fallback(b, e, sc); x != nil || err != nil {
+			return x, err
+		}
+	}
+	return b.macroCall(e, sc)
+}
+
+// scalarCall binds a call of the scalar function f.
+func (b *binder) scalarCall(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
+	if bind := b.dialect.calls()[f.Name].scalar; bind != nil && len(e.Args) > 0 {
+		if x, err := bind(b, f, e, sc); x != nil || err != nil {
+			return x, err
+		}
+	}
+	args, err := b.exprs(e.Args, sc)
+	if err != nil {
+		return nil, err
+	}
+	if x, err := b.ofList(e, f, args, sc); x != nil || err != nil {
+		return x, err
+	}
+	for i := range args {
+		if f.Class == "date" {
+			args[i] = b.now(args[i])
+		} else if f.Class == "string" {
+			args[i] = b.revealed(args[i])
+		}
+	}
+	x, err := b.applyFunc(f, e.Lo, b.withMode(f.Name, args))
+	if err == nil && strings.HasPrefix(e.Name, "TRY_") && !f.IsUser() {
+		x = plan.Try(x, args[0])
+	}
+	return x, err
+}
+
+// withMode returns the arguments of a function. In the dialect of MySQL, weeks are counted as MySQL
+// counts them.
+func (b *binder) withMode(name string, args []plan.Expr) []plan.Expr {
+	if b.dialect.Rules().weeksFromSunday && (name == "WEEK" || name == "YEARWEEK") && len(args) == 1 {
+		args = append(args, &plan.Const{Value: column.IntValue(0)})
+	}
+	return args
+}
+
+// applyFunc returns a call of f. If f has one value in a statement, such as NOW(), it returns this
+// value instead.
+func (b *binder) applyFunc(f *function.Func, tok int, args []plan.Expr) (plan.Expr, error) {
+	*b.varies = *b.varies || f.Varies != function.Never || f.IsUser()
+	if f.Varies == function.PerStatement && len(args) == 0 {
+		if x, ok := b.once[f]; ok {
+			return x, nil
+		}
+	}
+	x, err := b.applied(f, tok, b.withDurations(args)...)
+	if _, placed := err.(*Error); placed {
+		return nil, err
+	} else if err != nil {
+		return nil, b.callError(tok, err)
+	}
+	if c, ok := x.(*plan.Call); b.warnOfKinds(f, args) && ok {
+		c.Try = true // one warning is enough
+	}
+	if f.Varies != function.PerStatement {
+		return x, nil
+	}
+	v, err := eval.Constant(x)
+	if err != nil {
+		return nil, b.wrap(tok, "", err)
+	}
+	c := &plan.Const{Value: v, Kind: plan.KindOf(x)}
+	if len(args) == 0 {
+		b.once[f] = c
+	}
+	return c, nil
+}
+
+// shiftByInterval binds DATE_ADD(date, INTERVAL n unit) and DATE_SUB.
+func (b *binder) shiftByInterval(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
+	iv, ok := e.Args[len(e.Args)-1].(*ast.Interval)
+	if !ok || len(e.Args) != 2 {
+		return nil, nil
+	}
+	return b.shiftDate(f.Name, e.Args[0], iv, e.Lo, sc)
+}
+
+// withBareUnit binds a call such as TIMESTAMPDIFF(MONTH, a, b), whose unit has no quotes.
+func (b *binder) withBareUnit(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
+	unit, ok := e.Args[0].(*ast.Name)
+	if !ok || f.Name == "DATEDIFF" && len(e.Args) != 3 {
+		return nil, nil
+	}
+	return b.applyAfter(f, e.Lo, &plan.Const{Value: column.StringValue(strings.ToUpper(unit.Name))}, e.Args[1:], sc)
+}
+
+// withWidth binds TIME_BUCKET(INTERVAL n unit, …) and DATE_BIN.
+func (b *binder) withWidth(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
+	iv, ok := e.Args[0].(*ast.Interval)
+	if !ok {
+		return nil, nil
+	}
+	width, err := b.width(iv, sc)
+	if width == nil || err != nil {
+		return nil, err
+	}
+	return b.applyAfter(f, e.Lo, width, e.Args[1:], sc)
+}
+
+// ageToday binds AGE(date), which counts up to today.
+func (b *binder) ageToday(f *function.Func, e *ast.Call, sc *scope) (plan.Expr, error) {
+	if len(e.Args) != 1 || f.IsUser() {
+		return nil, nil
+	}
+	today, err := b.apply(e.Lo, "CURDATE")
+	if err != nil {
+		return nil, err
+	}
+	return b.applyAfter(f, e.Lo, today, e.Args, sc)
+}
+
+// applyAfter returns a call of f whose first argument is bound already.
+func (b *binder) applyAfter(f *function.Func, tok int, first plan.Expr, rest []ast.Expr, sc *scope) (plan.Expr, error) {
+	args, err := b.exprs(rest, sc)
+	if err != nil {
+		return nil, err
+	}
+	return b.applyFunc(f, tok, append([]plan.Expr{first}, args...))
+}
+
+var castNames = []string{"CAST", "TRY_CAST", "CONVERT"}
+
+// wantArgs returns an error if a form has too few or too many arguments.
+func (b *binder) wantArgs(tok, min, max int, args []ast.Expr, usage string) error {
+	if len(args) < min || len(args) > max {
+		return b.errorf(tok, "", "%s does not take %s: %s", strings.ToUpper(b.value(tok)), count(len(args), "argument"), usage)
+	}
+	return nil
+}
+
+func (b *binder) cast(e *ast.Cast, sc *scope) (plan.Expr, error) {
+	x, err := b.expr(e.X, sc)
+	if err != nil {
+		return nil, err
+	}
+	try := !b.isOp(e.Type-1, "::") && strings.EqualFold(b.value(e.Lo), "TRY_CAST")
+	if b.dialect.Rules().strictCasts && !try {
+		return b.strictCast(x, e)
+	}
+	to, err := b.converted(x, e)
+	if err == nil && try {
+		to = plan.Try(to, x)
+	}
+	return to, err
+}
+
+// converted returns x in the type of e.
+func (b *binder) converted(x plan.Expr, e *ast.Cast) (plan.Expr, error) {
+	tok := e.Lo
+	if b.isOp(e.Type-1, "::") {
+		tok = e.Type
+	}
+	c, _, _ := b.parseCastType(e.Type) // the parser has checked it
+	if c.t.IsNested() {
+		to, err := plan.ConvertNested(x, c.t)
+		return to, b.at(tok, err)
+	}
+	if _, _, _, path := plan.PathOf(x); path || c.t != stringType { // json::STRING is its text
+		x = plan.Unquoted(x)
+	}
+	if c.t.Of == column.Interval {
+		if x = plan.AsInterval(x); plan.KindOf(x).Of == column.Interval {
+			return plan.WithKind(x, c.t.Kind), nil
+		}
+	}
+	if c.date != "" {
+		return b.apply(tok, c.date, x)
+	}
+	if c.decimal {
+		return toDecimal(x, c), nil
+	}
+	if plan.IsAlwaysNull(x) {
+		return &plan.Cast{X: plan.Convert(x, c.t.Storage), To: c.t.Storage}, nil
+	}
+	switch from := plan.KindOf(x).Of; {
+	case c.t.Of == column.Amount && (x.Type() != column.String || from.IsNumber()):
+		c.t.Point = '.'
+	case from == column.Amount && c.t.Of.IsNumber():
+		x = plan.AsNumber(x)
+	}
+	if x = plan.Convert(x, c.t.Storage); plan.KindOf(x).Of != c.t.Of {
+		x = plan.WithKind(x, c.t.Kind)
+	}
+	if c.t == floatType {
+		x = plan.Inexact(x)
+	}
+	switch {
+	case c.unsigned:
+		return b.apply(tok, "UNSIGNED", x)
+	case c.size > 0:
+		return b.apply(tok, "LEFT", x, &plan.Const{Value: column.IntValue(int64(c.size))})
+	}
+	return x, nil
+}
+
+func extractForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
+	if err := b.wantArgs(tok, 2, 2, args, "EXTRACT(unit FROM date)"); err != nil {
+		return nil, err
+	}
+	unit := ""
+	switch args[0].(type) {
+	case *ast.Literal, *ast.Value:
+		unit = b.value(start(args[0]))
+	}
+	return b.partOf(tok, unit, args, sc)
+}
+
+// datePartForm binds DATE_PART('year', date), which is EXTRACT with ISO weeks.
+func datePartForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
+	if err := b.wantArgs(tok, 2, 2, args, "DATE_PART(unit, date)"); err != nil {
+		return nil, err
+	}
+	unit := b.value(start(args[0]))
+	if b.noValues && b.isTyped(start(args[0])) {
+		unit = "year"
+	} else if strings.EqualFold(unit, "week") {
+		unit = "isoweek"
+	}
+	x, err := b.partOf(tok, unit, args, sc)
+	if err == nil && b.isTyped(start(args[0])) { // one type for all units
+		x = asDouble(x)
+	}
+	return x, err
+}
+
+// namedParts has the functions for parts of a date that have no function of the same name.
+var namedParts = map[string]string{"DOW": "DAYOFWEEK", "DOY": "DAYOFYEAR", "EPOCH": "UNIX_TIMESTAMP", "ISODOW": "ISODOW", "ISOWEEK": "WEEKOFYEAR",
+	"ISOYEAR": "ISOYEAR", "MILLISECOND": "MILLISECOND", "MS": "MILLISECOND"}
+
+// partOf binds the part of the date args[1] that unit, which is args[0], names.
+func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.Expr, error) {
+	if unit = strings.ToUpper(unit); unit == "MICROSECONDS" || unit == "US" { // MICROSECOND is that of MySQL
+		unit = "SECOND_MICROSECOND"
+	} else if unit != "MS" {
+		unit = strings.TrimSuffix(unit, "S")
+	}
+	parts := function.Parts(unit)
+	if name := namedParts[unit]; name != "" {
+		parts = []string{name}
+	}
+	if parts == nil {
+		return nil, b.errorf(start(args[0]), "the units are YEAR, QUARTER, MONTH, WEEK, DAY, DOW, DOY, HOUR, MINUTE, SECOND, MICROSECOND, EPOCH and pairs such as DAY_HOUR", "unknown unit in %s", strings.ToUpper(b.value(tok)))
+	}
+	x, err := b.expr(args[1], sc)
+	if err != nil {
+		return nil, err
+	}
+	if x = plan.AsDate(plan.AsInterval(x)); x.Type() != column.String && !plan.IsAlwaysNull(x) {
+		return nil, b.errorf(start(args[1]), "a - b of two dates is a number of days; TIMESTAMPDIFF(SECOND, b, a) counts its seconds", "%s needs a date, not %s", strings.ToUpper(b.value(tok)), x.Type())
+	}
+	call := func(name string, args ...plan.Expr) (r plan.Expr) {
+		if err == nil {
+			r, err = b.apply(tok, name, b.withMode(name, args)...)
+		}
+		return r
+	}
+	sum := call(parts[0], x)
+	for _, p := range parts[1:] { // as one number: DAY_HOUR is 3112
+		scale := int64(100)
+		if p == "MICROSECOND" {
+			scale = 1_000_000
+		}
+		sum = call("+", call("*", sum, &plan.Const{Value: column.IntValue(scale)}), call(p, x))
+	}
+	if unit == "DOW" { // 0 for Sunday, but DAYOFWEEK counts from 1
+		sum = call("-", sum, &plan.Const{Value: column.IntValue(1)})
+	}
+	if err == nil && b.dialect.Rules().fractionalSeconds {
+		return b.numericPart(tok, unit, x, sum)
+	}
+	return sum, err
+}
+
+// trim binds TRIM(BOTH part FROM s).
+func (b *binder) trim(e *ast.Call, sc *scope) (plan.Expr, error) {
+	xs, err := b.exprs(e.Args, sc)
+	if err != nil {
+		return nil, err
+	}
+	if len(xs) == 2 {
+		xs = []plan.Expr{xs[1], xs[0], &plan.Const{Value: column.BoolValue(true)}}
+	}
+	return b.apply(e.Lo, map[string]string{"BOTH": "TRIM", "LEADING": "LTRIM", "TRAILING": "RTRIM"}[e.Side], xs...)
+}
+
+func ifForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
+	if err := b.wantArgs(tok, 3, 3, args, "IF(condition, a, b)"); err != nil {
+		return nil, err
+	}
+	cond, err := b.cond(args[0], sc)
+	if err != nil {
+		return nil, err
+	}
+	xs, err := b.exprs(args[1:], sc)
+	if err != nil {
+		return nil, err
+	}
+	c := &plan.Case{Whens: []plan.When{{Cond: cond, Then: xs[0]}}, Else: xs[1]}
+	return b.unifyCase(c, func(i int) int { return start(args[i+1]) })
+}
+
+// coalesceForm binds COALESCE(a, …) and IFNULL(a, b). If an argument after the first is not a
+// column or constant, it returns a CASE, which evaluates the argument only if needed. The argument
+// could fail or take long.
+func coalesceForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
+	minArgs, most := 1, 1<<20
+	usage := "COALESCE(a, …)"
+	if !b.is(tok, "coalesce") {
+		minArgs, most, usage = 2, 2, "IFNULL(a, b)"
+	}
+	if err := b.wantArgs(tok, minArgs, most, args, usage); err != nil {
+		return nil, err
+	}
+	xs, err := b.exprs(args, sc)
+	if err == nil {
+		err = b.typeLiterals(tok, xs)
+	}
+	if err != nil {
+		return nil, err
+	}
+	t, bad, ok := plan.Unify(xs...)
+	if !ok {
+		return nil, b.errorf(start(args[bad]), "CAST one of them", "one argument is %s and another %s", t, xs[bad].Type())
+	}
+	plain := true
+	xs = plan.ConvertAll(xs, t)
+	for i := range xs {
+		switch xs[i].(type) {
+		case *plan.Column, *plan.Const:
+		default:
+			plain = plain && i == 0
+		}
+	}
+	if len(xs) == 1 {
+		return xs[0], nil
+	}
+	if plain {
+		return b.apply(tok, "COALESCE", xs...)
+	}
+	c := &plan.Case{T: t, Else: xs[len(xs)-1]}
+	for _, x := range xs[:len(xs)-1] {
+		c.Whens = append(c.Whens, plan.When{Cond: &plan.IsNull{X: x, Negate: true}, Then: x})
+	}
+	return c, nil
+}
+
+func nullIfForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
+	if err := b.wantArgs(tok, 2, 2, args, "NULLIF(a, b)"); err != nil {
+		return nil, err
+	}
+	xs, err := b.exprs(args, sc)
+	if err != nil {
+		return nil, err
+	}
+	eq, err := b.compare("=", xs[0], xs[1], tok)
+	if err != nil {
+		return nil, err
+	}
+	t := xs[0].Type()
+	return &plan.Case{Whens: []plan.When{{Cond: eq, Then: &plan.Const{Value: column.Null(t)}}}, Else: xs[0], T: t}, nil
+}
+
+func isNullForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
+	if err := b.wantArgs(tok, 1, 1, args, "ISNULL(x)"); err != nil {
+		return nil, err
+	}
+	x, err := b.expr(args[0], sc)
+	if err != nil {
+		return nil, err
+	}
+	return &plan.IsNull{X: x}, nil
+}
+
+// typeForm binds TYPEOF(x), which does not depend on the value.
+func typeForm(b *binder, tok int, args []ast.Expr, sc *scope) (plan.Expr, error) {
+	if err := b.wantArgs(tok, 1, 1, args, "TYPEOF(x)"); err != nil {
+		return nil, err
+	}
+	x, err := b.expr(args[0], sc)
+	if err != nil {
+		return nil, err
+	}
+	*b.showsTypes = true
+	return &plan.Const{Value: column.StringValue(x.Type().String())}, nil
+}
+
+// FreeName returns an error if name cannot be the name of a registered Go function, because SQL
+// uses it for something else.
+func FreeName(name string) error {
+	upper := strings.ToUpper(name)
+	_, aggregate := function.LookupAggregate(upper)
+	if Standard.calls()[upper].form != nil || aggregate && !function.Overridable(upper) || slices.Contains(castNames, upper) {
+		return fmt.Errorf("%s is a function of SQL", upper)
+	}
+	if _, err := Parse("SELECT " + name + "(1)"); err != nil {
+		return fmt.Errorf("%q cannot be the name of a function: use letters, digits and _, and no keyword of SQL", name)
+	}
+	return nil
+}
+
+// Form describes a call that the grammar defines, for SHOW FUNCTIONS and completion.
+type Form struct{ Name, Class, Usage, Doc string }
+
+var grammarForms = []Form{
+	{"AND", "operator", "a AND b, a && b", "whether both conditions are true"},
+	{"BETWEEN", "operator", "x [NOT] BETWEEN a AND b", "whether x lies from a to b, both included"},
+	{"CASE", "conditional", "CASE WHEN c THEN a … [ELSE b] END, CASE x WHEN v THEN a … END", "the result of the first condition that is true"},
+	{"CAST", "conversion", "CAST(x AS type), CONVERT(x, type), x::type", "x as a value of the type; NULL, with a warning, where a string is not one"},
+	{"DATE_PART", "date", "DATE_PART(unit, date)", "the part of a date that EXTRACT returns; WEEK is the ISO week"},
+	{"EXISTS", "operator", "[NOT] EXISTS (SELECT …)", "whether the subquery has rows"},
+	{"EXTRACT", "date", "EXTRACT(unit FROM date)", "the YEAR, MONTH, DAY, HOUR, DOW (0 for Sunday), EPOCH, … of a date"},
+	{"FILTER", "aggregate", "SUM(x) FILTER (WHERE condition)", "what an aggregate returns for the rows where the condition is true"},
+	{"GETVARIABLE", "conversion", "GETVARIABLE(name)", "the value that SET VARIABLE has given to a name, or NULL"},
+	{"IN", "operator", "x [NOT] IN (a, …), x IN (SELECT …)", "whether x is one of the values"},
+	{"INTERVAL", "date", "INTERVAL n unit, INTERVAL '1 day 02:30'", "an amount of time, to calculate with and to add to dates"},
+	{"IS", "operator", "x IS [NOT] NULL, TRUE or FALSE", "whether x is that; never NULL itself"},
+	{"NOT", "operator", "NOT a, !a", "whether the condition is false"},
+	{"ILIKE", "operator", "s [NOT] ILIKE pattern", "LIKE that ignores upper and lower case"},
+	{"OR", "operator", "a OR b", "whether one of the conditions is true"},
+	{"||", "operator", "a || b", "a and b as one string or list; NULL if one of them is"},
+	{"TRY_CAST", "conversion", "TRY_CAST(x AS type)", "the same as CAST, without the warning"},
+	{"TYPEOF", "conversion", "TYPEOF(x)", "the type of x: BOOL, INT, FLOAT or STRING"},
+}
+
+// Forms returns all forms. The caller must not change the list.
+func Forms() []Form { return allForms() }
+
+var allForms = sync.OnceValue(func() []Form {
+	all := slices.Clone(grammarForms)
+	for _, f := range nestedForms() {
+		all = append(all, f.describe())
+	}
+	return all
+})

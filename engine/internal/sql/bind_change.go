@@ -1,0 +1,322 @@
+package sql
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// Change is a statement that changes the rows of a table, such as INSERT, UPDATE or DELETE. It
+// binds to one query, which returns the changes: see Changes.
+type Change struct {
+	Kind    string // its first word
+	Verb    string // what it has done to its rows, such as "updated"
+	Table   Ref
+	Appends bool // it only adds rows, and so needs no Target.Rows
+	All     bool // it deletes all rows, and returns none
+
+	query     *Query // has the tokens, and no body
+	at        int    // the token of Table
+	alias     string // of the table, or its name
+	body      any    // *ast.Insert, *ast.Upsert, *ast.Update, *ast.Merge or *CopyStream
+	returning []*ast.Item
+	constant  bool // it is INSERT … VALUES
+}
+
+// Properties implements Statement. An INSERT of a query may take long, so if its table was
+// replaced, its user decides whether it runs again.
+func (c *Change) Properties() Properties {
+	return Properties{Kind: c.Kind, ReturnsRows: c.returning != nil, Retryable: c.Appends, RetryOnConflict: c.constant || !c.Appends}
+}
+
+// OnlyValues reports whether c is an INSERT … VALUES that reads no table and returns nothing.
+func (c *Change) OnlyValues() bool { return c.Appends && c.constant && c.returning == nil }
+
+// Target is the table of a Change.
+type Target struct {
+	collate.Schema
+	Defaults []string // by column: an expression, or ""; may be nil
+	Identity int      // the identity column, or -1
+	Always   bool     // it refuses given values
+	Keys     []Key
+	Rows     plan.Table // the table, with the ids of its rows as a last column
+}
+
+// Key is a unique key of a Target.
+type Key struct {
+	Name    string
+	Columns []int
+}
+
+// For returns the query of c for a table. Bind returns its Changes.
+func (c *Change) For(t *Target) *Query {
+	q := *c.query
+	q.change, q.target = c, t
+	return &q
+}
+
+// Changes describes the plan of a Change. Each of its rows deletes a row of the table, writes a new
+// one, or does both.
+type Changes struct {
+	// Width is the number of leading columns with the values of the new row: one for each column of
+	// the table, or 0 if rows are only deleted. A NULL in the identity column of a row without an id
+	// stands for the next value.
+	Width     int
+	ID        int    // the column with the id of the row to delete, or NULL; -1 if none is deleted
+	Writes    int    // the BOOL column that says whether a row is written; -1 if Width decides
+	Repeats   bool   // an id may come twice, and counts once; otherwise that is an error
+	Unchanged []bool // by column of the table: all new rows have stored values in it; may be nil
+
+	Guaranteed []bool // by key of the table: the new rows cannot violate it; may be nil
+	// InsertedKey is nil, or the columns with a key of the inserted rows, and NULLs in the others. It
+	// is an error if two have the same.
+	InsertedKey []int
+	// Keys is nil, or has the columns to compare for each of several keys. A row is skipped if an
+	// earlier one that stays has one of its keys. That needs the BOOL column Candidate to be set.
+	Keys      [][]int
+	Candidate int
+
+	// Returning is nil, or computes RETURNING. Its input stands for the columns Returned of the plan,
+	// with the values as they are stored.
+	Returning plan.Node
+	Returned  []int
+}
+
+// changedRows is what the body of a Change binds to. Its expressions refer to from.
+type changedRows struct {
+	from        *rel
+	values      []plan.Expr // by column of the table: the new value, or the old one if none is written
+	id          plan.Expr   // nil if no row is deleted
+	writes      plan.Expr   // nil if onlyDeletes decides
+	onlyDeletes bool
+	repeats     bool
+	unchanged   []bool
+	guaranteed  []bool
+	insertedKey []plan.Expr
+	keys        [][]plan.Expr
+	candidate   plan.Expr
+	others      []int // the columns of from that RETURNING sees besides those of the table
+	tableFirst  bool  // in RETURNING, * and the names of its columns mean the table alone
+}
+
+// changeBody binds what a Change does to its rows. An upsert is bound as a MERGE.
+func (b *binder) changeBody() (*changedRows, error) {
+	switch body := b.change.body.(type) {
+	case *ast.Insert:
+		return b.insert(body)
+	case *ast.Upsert:
+		return b.upsert(body)
+	case *ast.Update:
+		return b.update(body)
+	case *ast.Merge:
+		return b.mergeInto(body)
+	}
+	return b.copyIn(b.change.body.(*CopyStream))
+}
+
+// bindChange binds the query of a Change, and sets b.changes.
+func (b *binder) bindChange() (*rel, error) {
+	b.losses = new(loss.Tally)
+	rows, err := b.changeBody()
+	if err != nil {
+		return nil, err
+	}
+	loss.From(b.ctx).Merge(b.losses.Take()...)
+	p := &plan.Project{Input: rows.from.node}
+	add := func(x plan.Expr, name string) int {
+		if x == nil {
+			return -1
+		}
+		p.Exprs, p.Names = append(p.Exprs, x), append(p.Names, name)
+		return len(p.Exprs) - 1
+	}
+	c := &Changes{Repeats: rows.repeats, Unchanged: rows.unchanged}
+	for ; !rows.onlyDeletes && c.Width < len(rows.values); c.Width++ {
+		add(rows.values[c.Width], b.target.Columns[c.Width].Name)
+	}
+	c.ID, c.Writes, b.changes = add(rows.id, "rowid"), add(rows.writes, "writes"), c
+	addKey := func(key []plan.Expr) (cols []int) {
+		for _, x := range key {
+			cols = append(cols, add(x, "key"))
+		}
+		return cols
+	}
+	c.Guaranteed, c.InsertedKey, c.Candidate = rows.guaranteed, addKey(rows.insertedKey), add(rows.candidate, "candidate")
+	for _, key := range rows.keys {
+		c.Keys = append(c.Keys, addKey(key))
+	}
+	if b.change.returning == nil {
+		return &rel{node: p}, nil
+	}
+	in, sources := relOf(&plan.Values{Schema: b.target.Schema}).as(b.change.alias), slices.Clip(rows.values)
+	table := &scope{cols: slices.Clip(in.cols)}
+	if rows.tableFirst {
+		in.star = in.starIndexes()
+	}
+	for _, i := range rows.others {
+		other := rows.from.cols[i]
+		other.hidden = other.hidden || rows.tableFirst && table.has("", other.name)
+		in.cols, sources = append(in.cols, other), append(sources, columnOf(rows.from.cols, i))
+	}
+	list, err := b.query(&ast.Select{Items: b.change.returning, From: boundFrom{rel: in}}, nil)
+	if err != nil {
+		return nil, err
+	}
+	if list.node.Inputs()[0] != in.node {
+		return nil, b.errorf(start(b.change.returning[0].X), "", "RETURNING cannot have aggregates, window functions or UNNEST")
+	}
+	read := plan.ColumnsIn(plan.Exprs(list.node)...)
+	if read == nil { // rows are counted in a column
+		read = []int{0}
+	}
+	at := make([]int, len(sources))
+	for k, i := range read {
+		at[i] = k
+		if i >= c.Width {
+			i = add(sources[i], in.cols[i].name)
+		}
+		c.Returned = append(c.Returned, i)
+	}
+	c.Returning = plan.Renumber(list.node, in.node, at)
+	if out, ok := c.Returning.(*plan.Project); ok { // Renumber drops kinds
+		for i, x := range out.Exprs {
+			if t := list.cols[i].t; plan.TypeOf(x) != t {
+				out.Exprs[i] = plan.WithKind(x, t.Kind)
+			}
+		}
+	}
+	if c.Repeats {
+		return &rel{node: firstRows(p, nil, plan.ColumnsOf(p)[c.ID:c.ID+1])}, nil
+	}
+	return &rel{node: p}, nil
+}
+
+// targetRows returns the rows of the table. No name refers to the last column, which has their ids.
+func (b *binder) targetRows() *rel {
+	r, id := scanOf(b.target.Rows).as(b.change.alias), len(b.target.Columns)
+	r.star = r.starIndexes()[:id]
+	r.cols[id] = scopeCol{name: "rowid", t: intType, hidden: true}
+	return r
+}
+
+// targetColumns returns the indexes of some columns of the table, or of all if there are no names.
+func (b *binder) targetColumns(names []*ast.Name) (of []int, err error) {
+	all := relOf(&plan.Values{Schema: b.target.Schema}).as(b.change.alias)
+	if names == nil {
+		return all.starIndexes(), nil
+	}
+	sc, given := &scope{cols: all.cols}, make([]bool, len(all.cols))
+	for _, n := range names {
+		i, ambiguous := sc.find(strings.Join(n.Qualifiers, "."), n.Name)
+		switch {
+		case i < 0 || ambiguous:
+			return nil, b.errorf(n.Lo, DidYouMean(n.Name, plan.NamesOf(all.node)), "%s has no column %s", b.change.Table.Name, strings.Join(append(slices.Clip(n.Qualifiers), n.Name), "."))
+		case given[i]:
+			return nil, b.errorf(n.Lo, "", "column %s is given twice", n.Name)
+		}
+		given[i] = true
+		of = append(of, i)
+	}
+	return of, nil
+}
+
+// isDefault reports whether e is the word DEFAULT.
+func (b *binder) isDefault(e ast.Expr) bool {
+	n, ok := e.(*ast.Name)
+	return ok && n.Qualifiers == nil && b.is(n.Lo, "default")
+}
+
+// assigned binds the value of a column of the table, and converts it. An expression without columns
+// becomes a constant, and then only its value must fit. For e, see valueFor.
+func (b *binder) assigned(e ast.Expr, col int, sc *scope) (plan.Expr, error) {
+	x, err := b.valueFor(e, col, sc)
+	if err != nil {
+		return nil, err
+	}
+	at := b.change.at
+	if e != nil {
+		at = start(e)
+	}
+	if plan.ColumnsIn(x) != nil || needsRows(x) || plan.VariesPerRow(x) {
+		return b.assignable(x, col, at)
+	}
+	v, err := b.computed(x, col, at)
+	return &plan.Const{Value: v}, err
+}
+
+// valueFor binds e for a column of the table. If e is nil or DEFAULT, it binds the column's
+// default.
+func (b *binder) valueFor(e ast.Expr, col int, sc *scope) (x plan.Expr, err error) {
+	name, t := b.target.Columns[col].Name, b.target.Type(col)
+	if e == nil || b.isDefault(e) {
+		if b.target.Defaults == nil || b.target.Defaults[col] == "" {
+			return &plan.Const{Value: column.Null(t.Storage)}, nil
+		}
+		q, err := ParseView("SELECT " + b.target.Defaults[col])
+		if err == nil {
+			inner := b.nested(q, "")
+			inner.target = b.target
+			x, err = inner.valueFor(&ast.Paren{X: q.body.Body.(*ast.Select).Items[0].X}, col, &scope{clause: "DEFAULT"})
+		}
+		if err != nil {
+			return nil, b.within(b.change.at, "the default of", name, err)
+		}
+		return x, nil
+	}
+	b.want(t, e)
+	_, literal := ast.Bare(e).(*ast.Literal)
+	if d, ok := b.duration(start(e)); ok && literal && t.Of == column.Interval {
+		return &plan.Const{Value: d}, nil
+	}
+	b.longNumbers = literal && t.Of.IsNumber()
+	x, err = b.expr(e, sc)
+	b.longNumbers = false
+	if err != nil {
+		return nil, err
+	}
+	if k := plan.KindOf(x); t.IsStruct() && k.IsStruct() && k.Members()[0].Name == collate.RowMember(0) { // a ROW has no names
+		if x, err = plan.ConvertNested(x, t); err != nil {
+			return nil, b.wrap(start(e), "", fmt.Errorf("column %s: %w", name, err))
+		}
+	}
+	return x, nil
+}
+
+// computed returns the value of x for a column of the table. Errors refer to token at.
+func (b *binder) computed(x plan.Expr, col, at int) (column.Value, error) {
+	name, t := b.target.Columns[col].Name, b.target.Type(col)
+	x, err := b.stored(x, t)
+	if err != nil {
+		return column.Value{}, b.wrap(at, "", fmt.Errorf("column %s: %w", name, err))
+	}
+	if y, err := plan.Assign(x, t); err == nil && plan.KindOf(x).Of != column.NoKind { // else Convert says what is wrong
+		x = y
+	}
+	v, err := eval.Cell(x, name, b.losses)
+	if err == nil {
+		v, err = t.Convert(v)
+	}
+	if err != nil {
+		return v, b.wrap(at, "", fmt.Errorf("column %s: %w", name, err))
+	}
+	return v, nil
+}
+
+// assignable returns x for a column of the table, which its type must fit.
+func (b *binder) assignable(x plan.Expr, col, at int) (plan.Expr, error) {
+	x, err := b.stored(x, b.target.Type(col))
+	if err == nil {
+		x, err = plan.Assign(x, b.target.Type(col))
+	}
+	if err != nil {
+		return nil, b.callError(at, fmt.Errorf("column %s %w", b.target.Columns[col].Name, err))
+	}
+	return x, nil
+}

@@ -1,0 +1,259 @@
+package sql
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/pgcatalog"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	address "github.com/eau2db/eau2/internal/objstore"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/sor"
+)
+
+// from binds the FROM clause or a part of it.
+func (b *binder) from(n ast.Node, outer *scope) (*rel, error) {
+	switch n := n.(type) {
+	case boundFrom:
+		return n.rel, nil
+	case *ast.Join:
+		return b.join(n, outer)
+	case *ast.Values:
+		return b.values(n.Rows, outer)
+	case *ast.Source:
+		r, err := b.table(n, outer)
+		if err == nil {
+			r, err = b.named(r, n)
+		}
+		if err != nil {
+			return nil, err
+		}
+		return sampled(r, n.Sample)
+	}
+	// A SELECT without FROM reads one row without columns.
+	return &rel{node: &plan.Values{Rows: [][]column.Value{{}}}}, nil
+}
+
+// table binds a table, function or derived table.
+func (b *binder) table(e *ast.Source, outer *scope) (*rel, error) {
+	if b.hasCatalog() {
+		if r, err := b.catalogTable(e); r != nil || err != nil {
+			return r, err
+		}
+	}
+	switch of := e.Of.(type) {
+	case *ast.Name:
+		return b.tableName(e, of, outer)
+	case *ast.Call:
+		return b.tableFunction(e, of, outer)
+	}
+	r, err := b.query(e.Of, outer)
+	if err != nil {
+		return nil, err
+	}
+	return r.as(aliasOf(e, "")), nil
+}
+
+// aliasOf returns the alias of a table in FROM, or name if it has none.
+func aliasOf(e *ast.Source, name string) string {
+	if e.Alias != nil {
+		return cmp.Or(e.Alias.Name, name)
+	}
+	return name
+}
+
+// as returns r with alias as the table of its columns.
+func (r *rel) as(alias string) *rel {
+	c := *r
+	c.cols = make([]scopeCol, len(r.cols))
+	for i, col := range r.cols {
+		col.table = alias
+		c.cols[i] = col
+	}
+	return &c
+}
+
+func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, error) {
+	at, q := n.Hi, -1
+	if n.Qualifiers != nil {
+		q = n.Lo
+	}
+	if len(n.Qualifiers) > 1 || q >= 0 && !b.isSchema(q, "main", "public", "pg_catalog") {
+		if strings.EqualFold(b.value(q), "information_schema") {
+			r, err := b.schemaTable(at)
+			if err != nil {
+				return nil, err
+			}
+			return r.as(aliasOf(e, b.value(at))), nil
+		}
+		full, hint := b.value(q)+"."+b.value(at), "write the name of the table alone"
+		if format.OfFile(full) != nil {
+			hint = "the name of a file needs quotes: '" + full + "'"
+		}
+		return nil, b.errorf(q, hint, "eau2 has no databases: %s is not a table", full)
+	}
+	if err := b.charge(at, tableSize); err != nil {
+		return nil, err
+	}
+	name := b.value(at)
+	if q < 0 && !b.isFile(at) { // main.t is never a CTE
+		if r, err := b.with(e.With, n, outer); r != nil || err != nil {
+			if err != nil {
+				return nil, err
+			}
+			return r.as(aliasOf(e, name)), nil
+		}
+	}
+	// FROM "sales.csv" is a file, too, if no table has that name.
+	if b.kind(at) == param && !b.isString(at) {
+		return nil, b.errorf(at, "", "the name of a file is a STRING, not %s", b.args[at].Value.Type)
+	}
+	if b.isFile(at) || b.kind(at) == doubleQuoted && strings.Contains(name, ".") && !slices.Contains(b.cat.Names(), name) {
+		return b.file(e, name, at)
+	}
+	t, err := b.find(name, func() (plan.Table, error) { return b.cat.Table(b.ctx, name) })
+	switch {
+	case errors.Is(err, ErrNoTable):
+		return b.noTable(e, at, err)
+	case err != nil:
+		return nil, b.wrap(at, "", err)
+	}
+	if v, ok := t.(interface{ View() string }); ok && v.View() != "" {
+		r, err := b.view(at, name, v.View())
+		if err != nil {
+			return nil, err
+		}
+		return r.as(aliasOf(e, name)), nil
+	}
+	r := scanOf(t)
+	for i := range r.cols {
+		r.cols[i].null = b.untyped && r.cols[i].t.Storage == column.String && isEmpty(t, i)
+	}
+	return r.as(aliasOf(e, name)), b.charge(at, len(t.Fields()))
+}
+
+// nodeFiler is a Catalogue whose File has the files of a client.
+type nodeFiler interface {
+	// NodeFile is File for a file of the node.
+	NodeFile(ctx context.Context, path string, o *sor.Options) (plan.Table, error)
+}
+
+// file binds the file with a name, which is at token at.
+func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
+	open := b.cat.File
+	if node, ok := b.cat.(nodeFiler); ok && e.FromNode {
+		open = node.NodeFile
+	}
+	t, err := b.find(fmt.Sprintf("'%s%+v%t", name, e.Options, e.FromNode), func() (plan.Table, error) { return open(b.ctx, name, e.Options) })
+	if err != nil {
+		return nil, b.wrap(at, "", err)
+	}
+	r := scanOf(t)
+	_, sample := t.(interface{ FirstRows() }) // later rows may have values
+	for i := range r.cols {                   // a column without values has no declared type
+		r.cols[i].null = !sample && isEmpty(t, i)
+	}
+	if e.Options != nil && e.Options.Logical != nil {
+		r = inDeclaredShapes(r, e.Options.Logical)
+	}
+	if e.Options != nil && e.Options.SQL.HasFormats() {
+		if r, err = b.withTimeFormats(r, t, e.Options, at); err != nil {
+			return nil, err
+		}
+	}
+	return r.as(aliasOf(e, baseName(name))), b.charge(at, len(t.Fields()))
+}
+
+// inDeclaredShapes returns the rows of a file with the texts of the named columns cast to their
+// lists, structs and maps.
+func inDeclaredShapes(r *rel, declared map[string]string) *rel {
+	p := &plan.Project{Input: r.node, Exprs: plan.ColumnsOf(r.node), Names: plan.NamesOf(r.node)}
+	names, same := slices.Collect(maps.Keys(declared)), true
+	for i, c := range r.cols {
+		if c.t.Depth() > 0 && hasName(names, c.name) {
+			p.Exprs[i], _ = plan.ConvertNested(plan.NewColumn(i, c.name, stringType), c.t) // a string always fits
+			same = false
+		}
+	}
+	if same {
+		return r
+	}
+	return &rel{node: p, cols: r.cols}
+}
+
+// noTable returns what a name in FROM means if no table has it. The name is token at.
+func (b *binder) noTable(e *ast.Source, at int, err error) (*rel, error) {
+	name := b.value(at)
+	if strings.EqualFold(name, "dual") {
+		return &rel{node: &plan.Values{Rows: [][]column.Value{{}}}}, nil
+	}
+	if pgcatalog.IsTableList(name) {
+		return b.tableList(name).as(aliasOf(e, name)), nil
+	}
+	names := b.cat.Names()
+	for w := e.With; w != nil; w = w.Before {
+		names = append(names, w.Name.Name)
+	}
+	hint := DidYouMean(name, names)
+	if hint == "" {
+		hint = listing("tables", names)
+	}
+	unknown := b.errorf(at, hint, "unknown table %s", name)
+	unknown.Err = err
+	return nil, unknown
+}
+
+// find calls ask for a table, but only once in a statement.
+func (b *binder) find(key string, ask func() (plan.Table, error)) (plan.Table, error) {
+	if t, ok := b.tables[key]; ok {
+		return t, nil
+	}
+	t, err := ask()
+	if err == nil {
+		b.tables[key] = t
+	}
+	return t, err
+}
+
+// scanOf returns a scan of all columns of a table.
+func scanOf(t plan.Table) *rel { return relOf(plan.NewScan(t)) }
+
+// isEmpty reports whether t has no value in column i that shows its type. A file without rows may
+// have types of its own, other than STRING.
+func isEmpty(t plan.Table, i int) bool {
+	for c := range t.Chunks() {
+		if t.ChunkStats(c, i).Nulls < int64(t.ChunkRows(c)) {
+			return false
+		}
+	}
+	return t.Chunks() > 0 || t.Fields()[i].Type == column.String
+}
+
+// relOf returns the rows of n, with its names of columns.
+func relOf(n plan.Node) *rel {
+	s := plan.SchemaOf(n)
+	r := &rel{node: n, cols: make([]scopeCol, len(s.Columns))}
+	for i, f := range s.Columns {
+		r.cols[i] = scopeCol{name: f.Name, t: s.Type(i)}
+	}
+	return r
+}
+
+// baseName returns the name of a file without its directory and extensions. It is the name of the
+// table if there is no alias.
+func baseName(file string) string {
+	base := path.Base(address.Name(file))
+	if name, _, _ := strings.Cut(base, "."); name != "" {
+		return name
+	}
+	return base
+}

@@ -1,0 +1,120 @@
+package sql
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/eval"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/times"
+)
+
+// kindAt returns the kind of the constant or parameter that begins at token i.
+func (b *binder) kindAt(i int) collate.Kind {
+	word := ""
+	switch {
+	case b.kind(i) == param:
+		return b.params[i].Kind
+	case b.kind(i) == number: // if it is a STRING at all
+		return collate.Kind{Of: column.LongDigits, Point: '.'}
+	case b.kind(i+1) == stringLit:
+		word = b.raw(i)
+	}
+	return castTypes[strings.ToUpper(word)].t.Kind
+}
+
+// withoutJSON returns cols as an operator gives them that computes its rows. Only those stay JSON
+// that are so in passed.
+func withoutJSON(cols []scopeCol, passed collate.Kinds) []scopeCol {
+	cols = slices.Clone(cols)
+	for i := range cols {
+		if passed.At(i) != collate.JSON {
+			cols[i].t.Kind = cols[i].t.Computed()
+		}
+	}
+	return cols
+}
+
+// warnOfKinds adds warnings about arguments of f that are not times, although they should be. It
+// reports whether one has dates without an order of day and month.
+func (b *binder) warnOfKinds(f *function.Func, args []plan.Expr) (unclear bool) {
+	all := plan.CommonKind(args...)
+	if !all.Of.IsTime() || !f.Orders && !f.TakesTimes() {
+		return false
+	}
+	for _, x := range args {
+		k := plan.KindOf(x).Beside(all)
+		if k.Unclear() {
+			b.warnIfUnclear(x)
+			unclear = true
+		}
+		if k.Unclear() || !f.Orders {
+			continue
+		}
+		if c, ok := x.(*plan.Const); ok && c.Value.Str != "" && !times.IsBeginning(c.Value.Str) && times.Infinity(c.Value.Str) == "" {
+			k.Order |= times.OrdersOf(c.Value.Str) & times.ShortYears
+			if _, ok := k.Time(c.Value.Str); !ok && (k.Order != 0 || times.OrdersOf(c.Value.Str) == 0) {
+				b.warn(times.Quote(c.Value.Str) + " is no time, and is compared as a string")
+			}
+		}
+	}
+	return unclear
+}
+
+// warnIfUnclear adds a warning if x has dates that count as strings.
+func (b *binder) warnIfUnclear(x plan.Expr) {
+	if plan.KindOf(x).Unclear() {
+		b.warn(plan.Unclear(x) + ", so it is a string; " + plan.OrderHint)
+	}
+}
+
+// allowLongNumbers allows integer literals of any length if x is a numeric string, until its result
+// is called.
+func (b *binder) allowLongNumbers(x plan.Expr) (end func()) {
+	before := b.longNumbers
+	b.longNumbers = plan.KindOf(x).Of.IsNumber()
+	return func() { b.longNumbers = before }
+}
+
+// atZone binds x AT TIME ZONE z.
+func (b *binder) atZone(x plan.Expr, written ast.Expr, sc *scope) (plan.Expr, error) {
+	tok := written.Place().Hi
+	zone, err := b.expr(written, sc)
+	if err != nil {
+		return nil, err
+	}
+	if first, ok := x.(*plan.Call); ok && first.Func == function.InZone {
+		// Other programs mean opposite things by two zones, depending on the type of the time.
+		if !first.Kind.Local {
+			x = first.Args[1]
+		} else if !plan.Equal(first.Args[0], zone) {
+			return nil, b.errorf(tok, fmt.Sprintf("write CONVERT_TZ(%s, %s, %s)", first.Args[1], first.Args[0], zone), "AT TIME ZONE takes a time in UTC, and this is one in %s", first.Args[0])
+		}
+	}
+	if _, ok := zone.(*plan.Const); ok { // so that the error has a position
+		trial, err := plan.NewCallOf(function.InZone, zone, &plan.Const{Value: column.StringValue("2000-01-01")})
+		if err == nil {
+			_, err = eval.Constant(trial)
+		}
+		if err != nil {
+			return nil, b.callError(tok, err)
+		}
+	}
+	return b.applyFunc(function.InZone, tok, []plan.Expr{zone, x})
+}
+
+// width binds the INTERVAL of TIME_BUCKET as a string such as '15 MINUTE'.
+func (b *binder) width(iv *ast.Interval, sc *scope) (plan.Expr, error) {
+	unit := iv.Hi
+	if iv.X == nil {
+		return &plan.Const{Value: column.StringValue(b.value(unit))}, nil
+	}
+	n, err := b.constant(iv.X, sc)
+	return &plan.Const{Value: column.StringValue(n.String() + " " + b.value(unit))}, err
+}

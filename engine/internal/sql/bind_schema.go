@@ -1,0 +1,41 @@
+package sql
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/pgcatalog"
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
+
+// tableList returns a list of the tables that pgcatalog.IsTableList reports.
+func (b *binder) tableList(name string) *rel {
+	return relOf(pgcatalog.TableList(name, b.cat.Names()))
+}
+
+// schemaTable returns information_schema.tables or information_schema.columns. The name is token
+// at.
+func (b *binder) schemaTable(at int) (*rel, error) {
+	switch {
+	case strings.EqualFold(b.value(at), "tables"):
+		return b.tableList("information_schema.tables"), nil
+	case strings.EqualFold(b.value(at), "columns"):
+		return b.columnList(at)
+	}
+	return nil, b.errorf(at, "there are information_schema.tables and information_schema.columns", "unknown table information_schema.%s", b.value(at))
+}
+
+// columnList returns information_schema.columns. Its name is token at.
+func (b *binder) columnList(at int) (*rel, error) {
+	v, err := pgcatalog.ColumnList(b.cat.Names(), func(name string) (plan.Table, error) {
+		t, err := b.find(name, func() (plan.Table, error) { return b.cat.Table(b.ctx, name) })
+		if errors.Is(err, ErrNoTable) {
+			return nil, nil // dropped meanwhile
+		}
+		return t, err
+	})
+	if err != nil {
+		return nil, b.wrap(at, "", err)
+	}
+	return relOf(v), nil
+}

@@ -1,0 +1,76 @@
+package sql
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/match"
+)
+
+const amountHint = "CAST(x AS AMOUNT) reads 9.50, $1,250.00 and 1.250,00; in read_csv and LOAD, decimal = ',' or '.' says what 1,250 means"
+
+// foreignFunctions says what to write instead of functions that other databases have.
+var foreignFunctions = map[string]string{
+	"BIT_AND":               "write a & b for two numbers; there is no aggregate",
+	"CENTURY":               "write (YEAR(date) + 99) DIV 100",
+	"CURRENT_USER":          "there are no users",
+	"FORMAT_BYTES":          "write ROUND(x / 1e6, 1) for megabytes",
+	"GLOB":                  "it stands in FROM: SELECT * FROM GLOB('*.csv')",
+	"HISTOGRAM":             "write SELECT HISTOGRAM(x) FROM t",
+	"JULIANDAY":             "write a - b for the days between two dates, or TO_DAYS(date)",
+	"LIST_SELECT":           "write LIST_TRANSFORM(positions, lambda i: l[i])",
+	"MAP_EXTRACT_VALUE":     "write m[key]",
+	"NEXTVAL":               "there are no sequences",
+	"PG_SIZE_PRETTY":        "write ROUND(x / 1e6, 1) for megabytes",
+	"PRAGMA_TABLE_INFO":     "write DESCRIBE t, or FROM information_schema.columns",
+	"REGEXP_FULL_MATCH":     "write REGEXP_LIKE(s, '^(pattern)$')",
+	"REGR_SLOPE":            "write COVAR_POP(y, x) / VAR_POP(x) FILTER (WHERE y IS NOT NULL)",
+	"REGEXP_SPLIT_TO_TABLE": "write UNNEST(REGEXP_SPLIT_TO_ARRAY(s, pattern))",
+	"ROW_TO_JSON":           "write TO_JSON(t), also for the rows of a table t",
+	"SUMIF":                 "write SUM(x) FILTER (WHERE condition)",
+	"SUM_IF":                "write SUM(x) FILTER (WHERE condition)",
+	"TO_NUMBER":             amountHint,
+}
+
+func (b *binder) unknownFunction(name string, tok int) error {
+	hint := foreignFunctions[name]
+	if hint == "" {
+		hint = "SHOW FUNCTIONS lists them"
+		if n := b.dialect.nearestFunction(name); n != "" {
+			hint = "did you mean " + n + "?"
+		}
+	}
+	return b.errorf(tok, hint, "unknown function %s", name)
+}
+
+// nearestFunction returns the function that a misspelt name may mean, or "". People rarely mistype
+// the first letter, and many other functions have similar ends.
+func (d Dialect) nearestFunction(name string) string {
+	if name == "" {
+		return ""
+	}
+	var names []string
+	add := func(all ...string) {
+		for _, n := range all {
+			if n[0] == name[0] {
+				names = append(names, n)
+			}
+		}
+	}
+	for _, f := range function.All() {
+		if f.Class != "operator" {
+			add(f.Name)
+			add(f.Aliases...)
+		}
+	}
+	for _, a := range slices.Concat(function.Aggregates(), function.Windows) {
+		add(a.Name)
+		add(a.Aliases...)
+	}
+	add(d.calls().formNames()...)
+	for _, f := range nestedForms() {
+		add(f.names...)
+	}
+	add(castNames...)
+	return match.Nearest(name, names)
+}

@@ -1,0 +1,112 @@
+package sql
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/loss"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/match"
+)
+
+// checkExpr returns an error unless the tokens from lo up to the next one are an expression.
+func (p *parser) checkExpr(lo int) error {
+	_, err := parseTokens(p.tokens, lo, p.i, func(q *queryParser) bool { q.expr(new(ast.Expr)); return true })
+	return err
+}
+
+// defaultText reads the expression after DEFAULT, and returns it in the standard dialect. It has no
+// columns, so "…" is a string, as SQLite's clients write it.
+func (p *parser) defaultText(usage string) (string, error) {
+	lo := p.i
+	for cases := 0; p.i < p.end && p.kind(p.i) != comma && p.kind(p.i) != closed; p.i = p.skip(p.i) {
+		if p.is(p.i, "case") {
+			cases++
+		} else if p.is(p.i, "end") {
+			cases--
+		} else if p.i > lo && cases == 0 && p.startsPart(p.i) && p.isOperandEnd(p.i-1) {
+			break
+		}
+	}
+	if p.i == lo {
+		return "", p.expected("a value after DEFAULT", usage)
+	}
+	var text strings.Builder
+	for i := lo; i < p.i; i++ {
+		raw := p.raw(i)
+		switch {
+		case p.kind(i) == param || p.kind(i-1) == open && p.startsQuery(i) || p.is(i, "getvariable"):
+			return "", p.errorf(i, "", "a default cannot have parameters, variables or subqueries")
+		case p.differsFromStandard(i, raw):
+			return "", p.errorf(i, "", "%s has another meaning in the standard dialect, in which defaults are stored", raw)
+		case p.kind(i) == stringLit, p.kind(i) == doubleQuoted:
+			if raw = QuoteString(p.value(i)); !utf8.ValidString(raw) {
+				raw = fmt.Sprintf("x'%x'", p.value(i))
+			}
+		}
+		if i > lo && p.pos(i) > int(p.tok(i-1).end) {
+			text.WriteByte(' ')
+		}
+		text.WriteString(raw)
+	}
+	return text.String(), p.checkExpr(lo)
+}
+
+var plainNumber = match.Regexp(`^-?\d+(\.\d+)?$`)
+
+// DefaultFor returns the text of a default for a column of type t. Other databases write 1 for
+// TRUE, TRUE for 1, and numbers with or without quotes.
+func DefaultFor(text string, t collate.Type) string {
+	bare := strings.TrimSuffix(strings.TrimPrefix(text, "'"), "'")
+	switch on, err := strconv.ParseBool(strings.ToLower(bare)); {
+	case err == nil && t.Storage == column.Bool:
+		return strconv.FormatBool(on)
+	case plainNumber().MatchString(bare) && t == stringType:
+		return QuoteString(bare)
+	case plainNumber().MatchString(bare) && t.Storage != column.String:
+		return bare
+	case keywordIn(text, "true", "false") && t.Storage != column.String:
+		return map[bool]string{false: "0", true: "1"}[on]
+	}
+	return text
+}
+
+// BindDefault binds the default of a column as INSERT does, and returns its value unless it varies.
+// It must not use macros, which may change.
+func BindDefault(ctx context.Context, cat Catalogue, text, name string, t collate.Type) (v column.Value, varies bool, err error) {
+	target := &Target{Defaults: []string{text}}
+	target.Add(name, t)
+	b := newBinder(ctx, &Query{tokens: &tokens{}, change: &Change{}, target: target}, noMacros{cat})
+	x, err := b.assigned(nil, 0, nil)
+	if c, ok := x.(*plan.Const); ok && err == nil && !*b.varies {
+		loss.From(ctx).Merge(b.losses.Take()...)
+		return c.Value, false, nil
+	}
+	return v, true, err
+}
+
+// noMacros is a Catalogue without tables and macros.
+type noMacros struct{ Catalogue }
+
+func (noMacros) Table(context.Context, string) (plan.Table, error) { return nil, ErrNoTable }
+
+// differsFromStandard reports whether token i, which is written as raw, is an operator or a
+// function that means something else in the standard dialect.
+func (p *parser) differsFromStandard(i int, raw string) bool {
+	rules := p.dialect.Rules()
+	switch {
+	case raw == "||":
+		return rules.pipesMeanOr
+	case raw == "^":
+		return rules.caretIsXor
+	case p.kind(i+1) != open:
+		return false
+	}
+	return rules.concatKeepsNull && p.is(i, "concat") || rules.weeksFromSunday && p.is(i, "week", "yearweek")
+}

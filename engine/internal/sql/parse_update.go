@@ -1,0 +1,166 @@
+package sql
+
+import "github.com/eau2db/eau2/engine/internal/sql/ast"
+
+const (
+	deleteUsage   = "DELETE FROM t [USING tables] [WHERE condition] [RETURNING …]"
+	updateUsage   = "UPDATE t SET column = value, … [FROM tables] [WHERE condition] [RETURNING …]"
+	truncateUsage = "TRUNCATE [TABLE] t, …"
+)
+
+// startsChange reports whether token i is the first word of a Change.
+func (s *tokens) startsChange(i int) bool {
+	return s.is(i, "insert", "replace", "update", "delete", "merge")
+}
+
+// isChange reports whether a Change begins at token i, or after the WITH there.
+func (p *parser) isChange(i int) bool {
+	if p.is(i, "with") {
+		for i < p.end && (p.kind(i-1) != closed || p.kind(i) == comma || p.is(i, "as")) {
+			i = p.skip(i)
+		}
+	}
+	return p.startsChange(i)
+}
+
+// change reads the rest of the statement, for which isChange holds.
+func (p *parser) change() (*Change, error) {
+	c := &Change{query: &Query{tokens: p.tokens, lo: p.i, hi: p.end}}
+	return parseTokens(p.tokens, p.i, p.end, func(p *queryParser) *Change {
+		if p.accept("with") {
+			p.withClause()
+		}
+		switch c.Kind = p.upper(); c.Kind {
+		case "INSERT", "REPLACE":
+			c.Kind = "INSERT"
+			p.insert(c)
+		case "MERGE":
+			p.merge(c)
+		case "UPDATE":
+			p.update(c)
+		default:
+			p.delete(c)
+		}
+		if p.accept("returning") {
+			c.returning, c.All = p.items(), false
+		}
+		return c
+	})
+}
+
+// targetName reads the name of a table that a statement changes.
+func (p *parser) targetName(usage string) (Ref, error) {
+	if p.i < p.end && p.kind(p.i) == stringLit {
+		return Ref{}, p.errorf(p.i, "", "a file cannot be changed, only a table")
+	}
+	return p.table(usage)
+}
+
+// target reads the table of c and its alias, which needs AS in an INSERT.
+func (p *queryParser) target(c *Change, usage string) {
+	var err error
+	c.Table, err = p.targetName(usage)
+	p.check(err)
+	c.at, c.alias = p.i-1, c.Table.Name
+	if p.is(p.i, "as") || c.Kind != "INSERT" && !p.is(p.i, "set", "using", "returning") {
+		if alias := p.alias(); alias != nil {
+			c.alias = alias.Name
+		}
+	}
+}
+
+// require skips the next token, which must be the given word.
+func (p *queryParser) require(word, usage string) {
+	if !p.accept(word) {
+		p.check(p.expected(word, usage))
+	}
+}
+
+func (p *queryParser) delete(c *Change) {
+	p.require("FROM", deleteUsage)
+	p.target(c, deleteUsage)
+	c.Verb, c.All = "deleted", p.i == p.end
+	c.body = p.matches(&ast.Update{}, "using")
+}
+
+func (p *queryParser) update(c *Change) {
+	p.target(c, updateUsage)
+	c.Verb, c.body = "updated", p.matches(&ast.Update{Set: p.assignments(updateUsage)}, "from")
+}
+
+// matches reads the clauses that choose the rows of u. The word from precedes other tables.
+func (p *queryParser) matches(u *ast.Update, from string) *ast.Update {
+	if p.accept(from) {
+		u.Join = p.newJoin(nil)
+		u.Join.Right = p.from()
+	}
+	if p.accept("where") {
+		p.expr(&u.Where)
+	}
+	at := p.i
+	u.Order, u.Limit = p.orderBy(), p.limit()
+	if p.i > at && u.Join != nil {
+		p.fail(at, "", "ORDER BY and LIMIT are not allowed with other tables")
+	}
+	return u
+}
+
+// assignments reads SET a = x, (b, c) = (y, z), ….
+func (p *queryParser) assignments(usage string) *ast.Assignments {
+	a := &ast.Assignments{}
+	p.require("SET", usage)
+	p.each(func() {
+		names := p.columnNames()
+		several := names != nil
+		if !several {
+			names = []*ast.Name{p.qualified()}
+		}
+		a.Columns = append(a.Columns, names...)
+		if !p.isOp(p.i, "=") {
+			p.check(p.expected("=", usage))
+		}
+		p.i++
+		if !several {
+			p.appendExpr(&a.Values)
+			return
+		}
+		p.accept("row")
+		at := p.i
+		if !p.isQuery(at, true) && p.acceptKind(open) {
+			p.exprs(&a.Values)
+			p.expectKind(closed)
+		}
+		if len(a.Values) != len(a.Columns) {
+			p.fail(at, "", "expected %s in parentheses", count(len(names), "value"))
+		}
+	})
+	return a
+}
+
+// Truncate is TRUNCATE [TABLE] t, …, which deletes all rows.
+type Truncate struct {
+	Tables  []Ref
+	Restart bool // RESTART IDENTITY
+}
+
+// Properties implements Statement.
+func (*Truncate) Properties() Properties {
+	return Properties{Kind: "TRUNCATE", RetryOnConflict: true}
+}
+
+func (p *parser) truncate() (Statement, error) {
+	st := &Truncate{}
+	p.accept("table")
+	for more := true; more; more = p.acceptKind(comma) {
+		t, err := p.targetName(truncateUsage)
+		if err != nil {
+			return nil, err
+		}
+		st.Tables = append(st.Tables, t)
+	}
+	if p.is(p.i, "restart", "continue") && p.is(p.i+1, "identity") {
+		st.Restart, p.i = p.is(p.i, "restart"), p.i+2
+	}
+	p.accept("cascade", "restrict") // nothing depends on a table
+	return p.finish(st, truncateUsage)
+}

@@ -1,0 +1,336 @@
+package sql
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strings"
+)
+
+// tokens is the text of a statement and its tokens. The last token is eof. Other code refers to a
+// position in the text by the index of its token.
+type tokens struct {
+	text     string
+	original string // the statement as it was written, if text is another way to write it; see parseRewritten
+	rewrites int    // how often it was written in another way
+	toks     []token
+	maxJoins int // see Limits
+	dialect  Dialect
+	escapes  bool        // how strings are read; see escapeMode
+	args     map[int]Arg // of the parameters, by token; nil while they are unknown
+	given    *[]Arg      // the same in their order
+
+	locks      bool // it has FOR UPDATE
+	parsed     bool
+	parsedArgs bool // the parser has looked at the value of a parameter
+}
+
+// Limits limit a statement, so that hostile or generated text fails fast. A field that is 0 has its
+// default value.
+type Limits struct {
+	Bytes     int // length of the text; the default is 1 GiB
+	Depth     int // nesting of parentheses and CASE; 100
+	Unary     int // signs and NOTs in a row; 50
+	Operators int // number of operators; 10,000
+	Selects   int // number of SELECTs, including those of UNIONs; 500
+	Joins     int // number of joins, including commas in FROM; 200
+
+	check func(bytes int64) error // see ParseWithin; may be nil
+	args  *[]Arg
+}
+
+func (l Limits) orDefaults() Limits {
+	def := func(v *int, d int) {
+		if *v <= 0 {
+			*v = d
+		}
+	}
+	def(&l.Bytes, 1<<30)
+	def(&l.Depth, 100)
+	def(&l.Unary, 50)
+	def(&l.Operators, 10_000)
+	def(&l.Selects, 500)
+	def(&l.Joins, 200)
+	return l
+}
+
+// guard counts the tokens that make the parser need more memory or a deeper tree.
+type guard struct {
+	Limits
+	parens, cases, unary, operators, selects int
+	dialect                                  Dialect
+	signed                                   int // tokens of a value such as -1 in a list: the comma, -, 1
+}
+
+// sign follows the values in a list. One with a sign needs no operator, however long the list is.
+func (g *guard) sign(t token, s string) {
+	switch {
+	case t.kind.opens(), t.kind == comma, t.kind == colon, t.kind == closed:
+		if g.signed == 3 {
+			g.operators--
+		}
+		g.signed = 1
+	case g.signed == 1 && t.kind == op && (s == "-" || s == "+"), g.signed == 2 && t.kind == number:
+		g.signed++
+	default:
+		g.signed = 0
+	}
+}
+
+// add counts a token whose text is s. If that exceeds a limit, it returns a message, or else "".
+func (g *guard) add(t token, s string) string {
+	if len(s) > longestWord && t.kind != stringLit && t.kind != hexLit && (t.kind != doubleQuoted || !g.dialect.Rules().doubleQuotedStrings) {
+		return fmt.Sprintf("a name or number of %d bytes: only strings can be so long", len(s))
+	}
+	unary := false
+	g.sign(t, s)
+	switch t.kind {
+	case op:
+		g.operators++
+		unary = true
+	case open, bracket, brace:
+		g.parens++
+		unary = g.unary > 0
+	case closed:
+		g.parens--
+	case word:
+		switch {
+		case len(s) > 8:
+		case keywordIn(s, "not", "binary", "interval"):
+			g.operators++
+			unary = true
+		case keywordIn(s, "and", "or", "in", "is", "like", "rlike", "regexp", "between", "div", "mod", "when"):
+			g.operators++
+		case strings.EqualFold(s, "case"):
+			g.cases++
+		case strings.EqualFold(s, "end"):
+			g.cases = max(0, g.cases-1)
+		case strings.EqualFold(s, "select"):
+			g.selects++
+		}
+	}
+	if !unary {
+		g.unary = 0
+	} else if t.kind != open {
+		g.unary++
+	}
+	switch {
+	case g.parens+g.cases > g.Depth:
+		return fmt.Sprintf("nested too deeply: the limit is %d parentheses and CASEs", g.Depth)
+	case g.unary > g.Unary:
+		return fmt.Sprintf("more than %d signs in a row", g.Unary)
+	case g.operators > g.Operators:
+		return fmt.Sprintf("more than %d operators in a statement", g.Operators)
+	case g.selects > g.Selects:
+		return fmt.Sprintf("more than %d SELECTs in a statement", g.Selects)
+	}
+	return ""
+}
+
+func keywordIn(s string, words ...string) bool {
+	for _, w := range words {
+		if strings.EqualFold(s, w) {
+			return true
+		}
+	}
+	return false
+}
+
+const (
+	longestWord = 1 << 16 // of names and numbers, in bytes
+	checked     = 1 << 14 // number of tokens after which Limits.check is called
+	tokenBytes  = 64      // about what a token takes, with the value that it becomes
+)
+
+// scan splits text into tokens, and checks the limits. It reads the text once without recursion,
+// and stops at the first error. escapes says how to read strings.
+func scan(text string, limits Limits, d Dialect, escapes bool) (*tokens, error) {
+	limits = limits.orDefaults()
+	if len(text) > limits.Bytes {
+		return nil, NewError(text, -1, fmt.Sprintf("the statement is %d bytes long: the limit is %d", len(text), limits.Bytes),
+			"load long lists of values as a table", nil)
+	}
+	s := &tokens{text: text, maxJoins: limits.Joins, dialect: d, escapes: escapes}
+	s.toks = make([]token, 0, min(len(text)/3+2, checked))
+	l, g := &lexer{text: text, escapes: escapes, dialect: d}, guard{Limits: limits, dialect: d}
+	up := int32(-1)
+	for {
+		t, err := l.next()
+		if err != nil {
+			return nil, NewError(text, err.pos, err.msg, err.hint, nil)
+		}
+		i := int32(len(s.toks))
+		if i%checked == checked-1 && limits.check != nil {
+			if err := limits.check(int64(len(text)) + int64(i)*tokenBytes); err != nil {
+				return nil, err
+			}
+		}
+		if text := text[t.pos:t.end]; (t.kind == param && text[0] == ':' || text == "::") && s.separates(int(up), text, l) {
+			l.pos = int(t.pos) + 1
+			t = l.tok(colon, int(t.pos))
+		}
+		t.up = up
+		if msg := g.add(t, text[t.pos:t.end]); msg != "" {
+			return nil, NewError(text, int(t.pos), msg, "", nil)
+		}
+		switch t.kind {
+		case open, bracket, brace:
+			up = i
+		case closed:
+			pair := mates[text[t.pos]]
+			if up < 0 || s.raw(int(up)) != pair {
+				return nil, NewError(text, int(t.pos), "this "+text[t.pos:t.end]+" has no matching "+pair, "", nil)
+			}
+			t.mate = up
+			s.toks[up].mate = i
+			up = s.toks[up].up
+			t.up = up
+		}
+		s.toks = append(s.toks, t)
+		if t.kind != eof {
+			continue
+		}
+		if up >= 0 {
+			return nil, NewError(text, s.pos(int(up)), "this "+s.raw(int(up))+" has no matching "+mates[s.raw(int(up))[0]], "", nil)
+		}
+		if d.Rules().redundantWords {
+			s.dropRedundant()
+		}
+		if d.Rules().jsonOperators {
+			s.findExistence()
+		}
+		if s.given = limits.args; s.given != nil {
+			var err error
+			if s.args, err = s.assign(*s.given); err != nil {
+				return nil, err
+			}
+		}
+		return s, nil
+	}
+}
+
+var mates = [...]string{'(': ")", ')': "(", '[': "]", ']': "[", '{': "}", '}': "{"}
+
+// tok returns token i, or an eof without text if there is no such token. All code reads tokens
+// through it, because what comes before and after a token is up to the user.
+func (s *tokens) tok(i int) token {
+	switch {
+	case i < 0:
+		return token{nesting: nesting{-1, -1}}
+	case i >= len(s.toks):
+		end := int32(len(s.text))
+		return token{pos: end, end: end, nesting: nesting{-1, -1}}
+	}
+	return s.toks[i]
+}
+
+// raw returns the text of token i.
+func (s *tokens) raw(i int) string {
+	t := s.tok(i)
+	return s.text[t.pos:t.end]
+}
+
+// kind returns the kind of token i.
+func (s *tokens) kind(i int) kind { return s.tok(i).kind }
+
+// pos returns the byte at which token i begins.
+func (s *tokens) pos(i int) int { return int(s.tok(i).pos) }
+
+// mate returns the parenthesis that matches token i, or i if it is not a parenthesis.
+func (s *tokens) mate(i int) int {
+	if m := s.tok(i).mate; m >= 0 {
+		return int(m)
+	}
+	return i
+}
+
+// is reports whether token i is one of the words, ignoring case.
+func (s *tokens) is(i int, words ...string) bool {
+	return s.kind(i) == word && keywordIn(s.raw(i), words...)
+}
+
+// isOp reports whether token i is the operator sign.
+func (s *tokens) isOp(i int, sign string) bool { return s.kind(i) == op && s.raw(i) == sign }
+
+// value returns the name, number or string that token i stands for.
+func (s *tokens) value(i int) string {
+	switch s.kind(i) {
+	case word:
+		if s.dialect.Rules().foldsNames {
+			return folded(s.raw(i))
+		}
+		return s.raw(i)
+	case number:
+		return strings.ReplaceAll(s.raw(i), "_", "")
+	case quoted:
+		r := s.raw(i)
+		return strings.ReplaceAll(r[1:len(r)-1], "``", "`")
+	case stringLit, doubleQuoted:
+		return unquote(s.raw(i), s.escapes, s.dialect)
+	case param:
+		text, _ := s.paramString(i)
+		return text
+	}
+	return ""
+}
+
+// isName reports whether token i can be a name.
+func (s *tokens) isName(i int) bool {
+	return s.kind(i) == word || s.kind(i) == quoted || s.kind(i) == doubleQuoted
+}
+
+// isString reports whether token i can be a string, in a place where no name can stand.
+func (s *tokens) isString(i int) bool {
+	if s.kind(i) == param {
+		_, ok := s.paramString(i)
+		return ok
+	}
+	return s.kind(i) == stringLit || s.kind(i) == doubleQuoted
+}
+
+// isFile reports whether token i, which stands for a table, is the name of a file.
+func (s *tokens) isFile(i int) bool { return s.kind(i) == stringLit || s.kind(i) == param }
+
+// errorf returns an error at token i.
+func (s *tokens) errorf(i int, hint, format string, args ...any) *Error {
+	pos := -1
+	if i >= 0 && i < len(s.toks) {
+		pos = s.pos(i)
+	}
+	if s.original != "" && pos >= 0 {
+		return NewError(s.original, max(0, strings.Index(s.original, s.raw(i))), fmt.Sprintf(format, args...), hint, nil)
+	}
+	return NewError(s.text, pos, fmt.Sprintf(format, args...), hint, nil)
+}
+
+// errorAfter returns an error after token i.
+func (s *tokens) errorAfter(i int, hint, format string, args ...any) *Error {
+	if s.original != "" {
+		return s.errorf(i, hint, format, args...)
+	}
+	return NewError(s.text, int(s.tok(i).end), fmt.Sprintf(format, args...), hint, nil)
+}
+
+// maxRewrites is more than any statement needs. Without it, a statement that is rewritten to itself
+// would loop forever.
+const maxRewrites = 10
+
+// parseRewritten parses text, which is another way to write the statement s. Errors refer to s.
+func (s *tokens) parseRewritten(text string) (Statement, error) {
+	n, err := scan(text, Limits{args: s.given}, s.dialect, s.escapes)
+	if e := (*Error)(nil); errors.As(err, &e) {
+		return nil, NewError(s.text, 0, e.Msg, e.Hint, nil)
+	}
+	n.original, n.rewrites = cmp.Or(s.original, s.text), s.rewrites+1
+	if n.rewrites > maxRewrites {
+		return nil, s.errorf(0, "", "the statement is not understood")
+	}
+	return n.statement()
+}
+
+// wrap returns an error at token i with the message of err, and err as its cause.
+func (s *tokens) wrap(i int, hint string, err error) *Error {
+	e := s.errorf(i, hint, "%s", err)
+	e.Err = err
+	return e
+}
