@@ -62,12 +62,13 @@ func TestARowHasSoManyFieldsAndNoMore(t *testing.T) {
 
 // If a dictionary would exceed the budget, its column is stored plain.
 func TestDictionariesStayInTheBudget(t *testing.T) {
+	scale := testsize.Of(1, 2, 2)
 	var text strings.Builder
-	for i := range 200_000 {
+	for i := range scale * 100_000 {
 		fmt.Fprintf(&text, "<word %d><word %d>\n", i/2, i/3)
 	}
 	words := strings.ReplaceAll(text.String(), " ", "-")
-	b := newBudget(16 << 20)
+	b := newBudget(int64(scale) * 8 << 20)
 	got, err := collect(fromText(words), Options{Threads: 2, Memory: b, Restart: restarts})
 	if err != nil {
 		t.Fatal(err)

@@ -154,7 +154,7 @@ func (c *counted) ReadAt(p []byte, at int64) (int, error) {
 
 // A quote that nobody closed makes a read look at no more text than a few times all of it.
 func TestStrayQuotesAreCheap(t *testing.T) {
-	const rows = 50_000
+	rows := testsize.Of(12_000, 50_000, 50_000)
 	lines := strings.Repeat("1,n,5\n", rows)
 	for name, text := range map[string]string{
 		"one quote":          "a,b,c\n1,\"oops,5\n" + lines,
