@@ -147,7 +147,7 @@ func buildShell(t *testing.T, dir string) string {
 		t.Fatal(err)
 	}
 	program := filepath.Join(dir, "eau2sh")
-	if err := errors.Join(os.MkdirAll(dir, 0o777), os.Link(built, program)); err != nil {
+	if err := errors.Join(os.MkdirAll(dir, 0o777), os.Symlink(built, program)); err != nil {
 		t.Fatal(err)
 	}
 	return program
