@@ -224,7 +224,7 @@ func Reduce[T any](ctx context.Context, d *DataFrame, start func() T, step func(
 	fold := &foldRunner[T]{Fold: Fold[T]{Start: start, Step: step, Merge: func(a, b T) (T, error) { return merge(a, b), nil }}, in: "Reduce"}
 	err = d.run(ctx, func(ctx context.Context, n plan.Node, kinds collate.Kinds) error {
 		fold.kinds = kinds
-		total, err = fold.rows(ctx, n, d.engine.core.Options(ctx))
+		total, err = fold.rows(ctx, n, d.engine.core.Runner.Options(ctx))
 		return err
 	})
 	if err != nil {

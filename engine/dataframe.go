@@ -284,7 +284,7 @@ func (d *DataFrame) Local() *DataFrame {
 		if err != nil {
 			return nil, err
 		}
-		return d.engine.core.Local(ctx, n)
+		return d.engine.core.Runner.Local(ctx, n)
 	}}
 }
 

@@ -142,7 +142,7 @@ func Open(ctx context.Context, o Options) (*Engine, error) {
 		return nil, err
 	}
 	core.Watcher = o.watcher()
-	core.Handle(kindFold, func(ctx context.Context, request []byte, out func([]byte) error) error {
+	core.Runner.Handle(kindFold, func(ctx context.Context, request []byte, out func([]byte) error) error {
 		return foldRequested(ctx, core, request, out)
 	})
 	return &Engine{core: core}, nil

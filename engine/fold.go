@@ -103,10 +103,10 @@ func (f *namedFolding[A, T]) run(ctx context.Context, d *DataFrame, arg A) (tota
 			return err
 		}
 		core := d.engine.core
-		if core.Streams(n) {
+		if core.Runner.Streams(n) {
 			total, err = f.runAtData(ctx, core, n, fold, arg)
 		} else {
-			total, err = fold.rows(ctx, n, core.Options(ctx))
+			total, err = fold.rows(ctx, n, core.Runner.Options(ctx))
 		}
 		return err
 	})

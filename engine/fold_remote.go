@@ -101,7 +101,7 @@ func foldRequested(ctx context.Context, core *statement.Core, request []byte, ou
 	if !ok {
 		return fmt.Errorf("fold %q: %w", q.name, function.ErrUnknown)
 	}
-	n, o, release, err := core.Open(ctx, q.fragment)
+	n, o, release, err := core.Runner.Open(ctx, q.fragment)
 	if err != nil {
 		return err
 	}

@@ -51,7 +51,7 @@ func (e *Engine) CreateAt(ctx context.Context, name, home string, columns []Colu
 		return nil, err
 	}
 	w, err := newTableWriter(ctx, name, columns, func(columns []Column) (load.Sink, error) {
-		return e.core.NewWriter(ctx, name, home, columns)
+		return e.core.Loader.NewWriter(ctx, name, home, columns)
 	}, end)
 	if err != nil {
 		end(0, err)
@@ -69,7 +69,7 @@ func (e *Engine) Append(ctx context.Context, name string) (*TableWriter, error) 
 	if err != nil {
 		return nil, err
 	}
-	sink, err := e.core.Append(ctx, name)
+	sink, err := e.core.Loader.Append(ctx, name)
 	if err != nil {
 		end(0, err)
 		return nil, refine(ctx, err)

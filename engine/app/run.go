@@ -82,7 +82,7 @@ func open(ctx context.Context, o engine.Options, n int, app Application) (*run, 
 	}
 	core := statement.Inside.Core(e)
 	r := &run{program: program, app: app, n: n, engine: e, log: core.Logger, node: core.Node, self: core.Node.ID(), changed: make(chan struct{})}
-	core.Handle(kindRun, r.serve)
+	core.Runner.Handle(kindRun, r.serve)
 	return r, nil
 }
 

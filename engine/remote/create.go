@@ -240,9 +240,9 @@ func (s *service) create(ctx context.Context, request []byte, in *wire.Receiver,
 
 func (s *service) writer(ctx context.Context, t newTable, fields []column.Field) (*load.Writer, error) {
 	if !t.Append {
-		return s.Core.NewWriter(ctx, string(t.Name), "", fields)
+		return s.Core.Loader.NewWriter(ctx, string(t.Name), "", fields)
 	}
-	w, err := s.Core.Append(ctx, string(t.Name))
+	w, err := s.Core.Loader.Append(ctx, string(t.Name))
 	if err == nil && !slices.Equal(w.Fields(), fields) { // the table was replaced meanwhile
 		return nil, errors.Join(fmt.Errorf("append to table %s: it has other columns now", t.Name), w.Abort())
 	}

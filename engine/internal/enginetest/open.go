@@ -14,13 +14,30 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/internal/distribute"
+	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/statement"
 	"github.com/eau2db/eau2/engine/remote"
 )
 
+// Layers has the fields and methods of all layers of an engine, so that a test need not know which
+// of them has a switch.
+type Layers struct {
+	*statement.Core
+	*load.Loader
+	*distribute.Runner
+
+	// Several layers have these.
+	Node   *cluster.Node
+	Memory *exec.Memory
+	Begin  func(context.Context) (_ context.Context, end func(), err error)
+}
+
 // Core returns the inside of an engine, for tests that need what users cannot see.
-func Core(e *engine.Engine) *statement.Core { return statement.Inside.Core(e) }
+func Core(e *engine.Engine) Layers {
+	c := statement.Inside.Core(e)
+	return Layers{Core: c, Loader: c.Loader, Runner: c.Runner, Node: c.Node, Memory: c.Memory, Begin: c.Begin}
+}
 
 // OpenEngine opens an engine that is closed at the end of the test.
 func OpenEngine(t testing.TB, o engine.Options) *engine.Engine {

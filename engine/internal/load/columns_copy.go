@@ -102,7 +102,7 @@ func (l *Loader) copyColumns(ctx context.Context, w *cluster.Writer, in *sor.Inp
 		progress(exec.Progress{Statement: "LOAD", Bytes: int64(done * float64(report.Bytes)), Total: report.Bytes, Rows: rows, Elapsed: time.Since(start)})
 	}
 	g, gctx := task.WithContext(ctx)
-	for range min(max(r.Chunks(), 1), threads(l.Threads)) {
+	for range min(max(r.Chunks(), 1), threads(l.Runner.Threads)) {
 		g.Go(func() error { return c.run(gctx) })
 	}
 	if err := g.Wait(); err != nil {

@@ -40,16 +40,16 @@ func (l *Loader) Lines(ctx context.Context, name string, paths []string) error {
 		}
 		ranges = append(ranges, more...)
 	}
-	w, err := l.Node.Create(ctx, name)
+	w, err := l.Runner.Node.Create(ctx, name)
 	if err != nil {
 		return err
 	}
 	defer w.Abort()
 	var next atomic.Int64
 	g, gctx := task.WithContext(ctx)
-	for range min(cmp.Or(l.Threads, runtime.GOMAXPROCS(0)), len(ranges)) {
+	for range min(cmp.Or(l.Runner.Threads, runtime.GOMAXPROCS(0)), len(ranges)) {
 		g.Go(func() error {
-			r := lineReader{builder: column.NewBuilder(column.String, nil), memory: l.Memory}
+			r := lineReader{builder: column.NewBuilder(column.String, nil), memory: l.Runner.Memory}
 			defer func() { r.memory.Shrink(r.held) }()
 			for {
 				i := int(next.Add(1) - 1)

@@ -24,7 +24,7 @@ import (
 
 // Loader makes tables. It stores them through the node of its Runner.
 type Loader struct {
-	*distribute.Runner
+	Runner  *distribute.Runner
 	Dir     string  // directory of the engine, also for temporary files; "" if it has none
 	Folders Folders // from which it reads files for other nodes
 
@@ -41,7 +41,7 @@ type Loader struct {
 // Serve answers the loaders of other nodes.
 func (l *Loader) Serve() {
 	for kind, f := range l.handlers() {
-		l.Handle(kind, f)
+		l.Runner.Handle(kind, f)
 	}
 }
 
@@ -155,9 +155,9 @@ func (l *Loader) Load(ctx context.Context, name string, in Input, o Options) (re
 func (l *Loader) begin(ctx context.Context, name string, o *Options) (*cluster.Writer, error) {
 	if !o.Append {
 		o.InOrder = true // the names of columns may be new, but not those of others in the file
-		return l.Node.CreateAt(ctx, name, o.Home)
+		return l.Runner.Node.CreateAt(ctx, name, o.Home)
 	}
-	w, err := l.Node.Append(ctx, name)
+	w, err := l.Runner.Node.Append(ctx, name)
 	for i := 0; err == nil && o.CSV.Decimal != "" && i < len(w.Kinds()); i++ {
 		if k := w.Kinds()[i]; k.Of == column.Amount && k.Point != 0 && k.Point != o.CSV.Decimal[0] {
 			return nil, errors.Join(fmt.Errorf("the amounts in column %s of %s have decimal = '%c', and new rows cannot change that", w.Fields()[i].Name, name, k.Point), w.Abort())
@@ -238,7 +238,7 @@ func (l *Loader) TextOptions(ctx context.Context, from Input, o Options) sor.Opt
 }
 
 func (l *Loader) readOptions(o Options) sor.Options {
-	o.Threads, o.ChunkRows, o.Temp, o.Memory = l.Threads, l.ChunkRows, l.Dir, l.Memory
+	o.Threads, o.ChunkRows, o.Temp, o.Memory = l.Runner.Threads, l.ChunkRows, l.Dir, l.Runner.Memory
 	o.ForTable = true
 	return o.Options
 }

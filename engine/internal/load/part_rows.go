@@ -108,7 +108,7 @@ func (l *Loader) serveRows(ctx context.Context, request []byte, out func([]byte)
 		}
 		return err
 	}
-	err = l.ReadShare(loss.With(ctx, losses), q.Rows, fields, func(position uint64, b *vector.Batch) error {
+	err = l.Runner.ReadShare(loss.With(ctx, losses), q.Rows, fields, func(position uint64, b *vector.Batch) error {
 		if last := len(result.Runs) - 1; last < 0 || result.Runs[last].Position != position {
 			if err := endRun(); err != nil {
 				return err

@@ -32,11 +32,11 @@ type partWriter struct {
 
 // newPartWriter begins a part. The caller must call close.
 func (l *Loader) newPartWriter(ctx context.Context, q partRequest) (*partWriter, error) {
-	part, err := l.Node.Part(ctx, q.Share)
+	part, err := l.Runner.Node.Part(ctx, q.Share)
 	if err != nil {
 		return nil, err
 	}
-	return &partWriter{Part: part, loader: l, request: q, kept: l.Node.Scratch(), held: map[int][]*column.Array{}, plain: map[int]bool{}}, nil
+	return &partWriter{Part: part, loader: l, request: q, kept: l.Runner.Node.Scratch(), held: map[int][]*column.Array{}, plain: map[int]bool{}}, nil
 }
 
 // close adds its error to *err.
@@ -57,7 +57,7 @@ func (p *partWriter) add(seq int, arrays []*column.Array) error {
 	p.chunks, p.bytes = p.chunks+1, p.bytes+sizeOf(arrays)
 	var refusal error
 	onDisk := p.loader.Dir != ""
-	holds := p.memory != nil && (!onDisk || p.bytes <= p.memory.Limit()/8 && p.loader.Trial.Spill == 0)
+	holds := p.memory != nil && (!onDisk || p.bytes <= p.memory.Limit()/8 && p.loader.Runner.Trial.Spill == 0)
 	if holds {
 		if refusal = p.memory.Grow(sizeOf(arrays), "a new table"); refusal == nil {
 			p.held[seq] = arrays
@@ -132,7 +132,7 @@ func (p *partWriter) finish(ctx context.Context, result *partResult, fields []co
 		stored = append(stored, result.Leaves[l].Field(fields))
 	}
 	g, gctx := task.WithContext(ctx)
-	g.SetLimit(threads(p.loader.Threads))
+	g.SetLimit(threads(p.loader.Runner.Threads))
 	for seq, number := range numbers {
 		g.Go(func() error {
 			if err := gctx.Err(); err != nil {

@@ -52,7 +52,7 @@ func (l *Loader) newParts(ctx context.Context, w *cluster.Writer, n int, dicts [
 		return nil, err
 	}
 	s := &parts{loader: l, w: w, dicts: dicts, placed: make(chan struct{})}
-	s.request = partRequest{codesRequest: codesRequest{Load: w.ID()}, Share: share, From: l.Node.ID(), ChunkRows: l.ChunkRows}
+	s.request = partRequest{codesRequest: codesRequest{Load: w.ID()}, Share: share, From: l.Runner.Node.ID(), ChunkRows: l.ChunkRows}
 	for range n {
 		s.all = append(s.all, &part{merged: make(chan struct{})})
 	}
@@ -65,10 +65,10 @@ func (s *parts) close() { s.loader.coordinated.Delete(s.request.Load) }
 
 // fetch is Node.Fetch, also for this node.
 func (l *Loader) fetch(ctx context.Context, node cluster.Member, kind string, request any, f func([]byte) error) error {
-	if node.ID == l.Node.ID() {
+	if node.ID == l.Runner.Node.ID() {
 		return l.handlers()[kind](ctx, cluster.Encode(request), f)
 	}
-	return l.Node.Fetch(ctx, node, kind, cluster.Encode(request), f)
+	return l.Runner.Node.Fetch(ctx, node, kind, cluster.Encode(request), f)
 }
 
 // receive asks a node for a part, and adds its chunks to the table. onNote sees each note first.

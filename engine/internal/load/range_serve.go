@@ -33,7 +33,7 @@ func (l *Loader) serveRange(ctx context.Context, request []byte, out func([]byte
 
 	o := sor.Options{
 		OnError: q.OnError, OnMismatch: q.OnMismatch, From: q.Slice.From, Len: q.Slice.Len, Schema: q.Schema,
-		Threads: l.Threads, ChunkRows: q.ChunkRows, Memory: l.Memory, Kept: l.Dir == "",
+		Threads: l.Runner.Threads, ChunkRows: q.ChunkRows, Memory: l.Runner.Memory, Kept: l.Dir == "",
 	}
 	if q.Progress {
 		// If out fails, the request has ended, and ends the read.

@@ -142,7 +142,7 @@ func (l *rangeLoad) prepare(ctx context.Context, loader *Loader, w *cluster.Writ
 	if l.parts, err = loader.newParts(ctx, w, len(cuts), dicts); err != nil {
 		return err
 	}
-	self := loader.Node.Self()
+	self := loader.Runner.Node.Self()
 	l.request = rangeRequest{
 		partRequest: l.parts.request, Name: self.String(), Path: []byte(path), Print: print,
 		Schema: l.o.Schema, OnError: l.o.OnError, OnMismatch: l.o.OnMismatch, Progress: exec.WantsProgress(ctx),

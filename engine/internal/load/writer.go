@@ -57,7 +57,7 @@ type Writer struct {
 
 // NewWriter starts a table. If home is not "", the node with that id stores a replica.
 func (l *Loader) NewWriter(ctx context.Context, name, home string, fields []column.Field, declared ...collate.Declaration) (*Writer, error) {
-	w, err := l.Node.CreateAt(ctx, name, home)
+	w, err := l.Runner.Node.CreateAt(ctx, name, home)
 	if err != nil {
 		return nil, err
 	}
@@ -77,7 +77,7 @@ func (l *Loader) Replace(ctx context.Context, r *cluster.Replacement, fields []c
 
 // Append returns a Writer whose rows become the last of a table.
 func (l *Loader) Append(ctx context.Context, name string) (*Writer, error) {
-	w, err := l.Node.Append(ctx, name)
+	w, err := l.Runner.Node.Append(ctx, name)
 	if err != nil {
 		return nil, err
 	}
@@ -85,7 +85,7 @@ func (l *Loader) Append(ctx context.Context, name string) (*Writer, error) {
 }
 
 func (l *Loader) writer(ctx context.Context, w *cluster.Writer, fields []column.Field) *Writer {
-	t := &Writer{w: w, conformer: newConformer(w, ""), loader: l, fields: fields, builders: make([]*column.Builder, len(fields)), dicts: make([]*column.DictBuilder, len(fields)), chunkRows: l.ChunkRows, chunkText: l.ChunkText, memory: exec.MemoryOf(ctx, l.Memory)}
+	t := &Writer{w: w, conformer: newConformer(w, ""), loader: l, fields: fields, builders: make([]*column.Builder, len(fields)), dicts: make([]*column.DictBuilder, len(fields)), chunkRows: l.ChunkRows, chunkText: l.ChunkText, memory: exec.MemoryOf(ctx, l.Runner.Memory)}
 	t.begin()
 	return t
 }

@@ -122,7 +122,7 @@ func TestTheLimitOfConnections(t *testing.T) {
 	must(t, err)
 	defer tokens.Close()
 	core := enginetest.Core(enginetest.OpenEngine(t, engine.Options{}))
-	defer pgwire.Start(pgwire.Options{Server: server.New(core, server.Options{}), Listener: l, Tokens: tokens, MaxConns: 1}).Close()
+	defer pgwire.Start(pgwire.Options{Server: server.New(core.Core, server.Options{}), Listener: l, Tokens: tokens, MaxConns: 1}).Close()
 	n := &node{addr: l.Addr().String()}
 	silent := dial(t, n.addr)
 	for range 16 {

@@ -73,10 +73,10 @@ type cached struct {
 // NewCache returns a Cache that takes up to half of the memory of l. The rest is for what queries
 // do with the files.
 func NewCache(l *load.Loader, temp *tempfile.Space) *Cache {
-	c := &Cache{loader: l, budget: l.Memory.Part(l.Memory.Limit() / 2), temp: temp, files: map[string]*entry{}}
+	c := &Cache{loader: l, budget: l.Runner.Memory.Part(l.Runner.Memory.Limit() / 2), temp: temp, files: map[string]*entry{}}
 	c.idle.delay = 500 * time.Millisecond
-	l.Handle(kindOpen, c.serveOpen)
-	l.Handle(kindSurvey, c.serveSurvey)
+	l.Runner.Handle(kindOpen, c.serveOpen)
+	l.Runner.Handle(kindSurvey, c.serveSurvey)
 	c.budget.SetEvict(func() bool { return c.evict(true) })
 	temp.Evict = func() bool {
 		c.mu.Lock()
@@ -176,7 +176,7 @@ func (c *Cache) readFile(ctx context.Context, k *cached, name string) error {
 	}
 	if errors.Is(err, tempfile.ErrFull) {
 		why := fmt.Sprintf("%v of %d MB", tempfile.ErrFull, c.temp.Limit>>20)
-		return &exec.ErrMemory{What: k.set.name(), Limit: c.loader.Memory.Limit(), Disk: why}
+		return &exec.ErrMemory{What: k.set.name(), Limit: c.loader.Runner.Memory.Limit(), Disk: why}
 	}
 	return err
 }

@@ -275,7 +275,7 @@ func (s *Files) choose(ctx context.Context, n plan.Node, to Consumer) *stream {
 	case !to.Early && slices.ContainsFunc(st.used, func(c int) bool { return st.Kinds().At(c).Unclear() }):
 		return nil // later rows may show the order of day and month
 	case task.IsOnce(ctx):
-	case st.size > s.Cache.budget.Limit() && (s.Cache.loader.Space == nil || !s.entry(st).streamed.Load()):
+	case st.size > s.Cache.budget.Limit() && (s.Cache.loader.Runner.Space == nil || !s.entry(st).streamed.Load()):
 		// The second query gets a table on disk.
 	case to.Early: // if the rows are far from the start, later queries should have a table
 		st.maxRows = max(st.size/16, smallSample) / st.rowBytes

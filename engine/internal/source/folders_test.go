@@ -75,7 +75,7 @@ func TestAClientQueriesFilesBelowTheFoldersOfTheNode(t *testing.T) {
 	}
 	contains(t, ServeTo(t, e, remote.ServeOptions{}), "FROM v", "reads none of its files")
 
-	reader := statement.NewSession(Core(e))
+	reader := statement.NewSession(Core(e).Core)
 	reader.Client, reader.Memory = &statement.Client{Folders: []string{first}}, Core(e).Memory
 	if _, err := reader.Fields(t.Context(), "FROM v", nil); !errors.Is(err, access.ErrDenied) {
 		t.Errorf("a client that may not write gets %v", err)

@@ -67,7 +67,7 @@ func versionOf(path string, delta *lakehouse.Snapshot) uint64 {
 // mayShare reports whether other nodes may be asked to read an address: it has no secrets, and all
 // nodes know how.
 func (c *Cache) mayShare(a objstore.Address) bool {
-	nodes := c.loader.Node.Members()
+	nodes := c.loader.Runner.Node.Members()
 	return len(nodes) > 1 && !slices.ContainsFunc(nodes, cluster.Member.LacksTypes) && a.Reveal() == a.String()
 }
 
@@ -93,7 +93,7 @@ var errOtherFiles = errors.New("not all nodes see the same files")
 // share lets all nodes open the table t that d describes, until ctx ends. It returns those that can
 // be reached, and an error if one of them cannot open it.
 func (c *Cache) share(ctx context.Context, d description, t sharedTable) ([]cluster.Member, error) {
-	node, request := c.loader.Node, cluster.Encode(d)
+	node, request := c.loader.Runner.Node, cluster.Encode(d)
 	if bytes.Contains(request, []byte(`\ufffd`)) { // JSON has replaced bytes that are not UTF-8
 		return nil, errOtherFiles
 	}

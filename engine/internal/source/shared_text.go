@@ -83,7 +83,7 @@ func (c *Cache) shareText(ctx context.Context, s *sample, cols []int) (*textTabl
 	}
 	for tries := 0; l != nil && tries < 3; tries++ {
 		known.Store(l)
-		d, step := describeText(s.fileSet, cols), min(rangeBytes, c.loader.Memory.Limit()/8, l.schema.RowBytes*column.ChunkRows)
+		d, step := describeText(s.fileSet, cols), min(rangeBytes, c.loader.Runner.Memory.Limit()/8, l.schema.RowBytes*column.ChunkRows)
 		d.Schema, d.Fields, d.Size, d.Ranges = l.schema, l.report.Fields, l.size, int(l.size/(step*rangeUnit+1)+1)*rangeUnit
 		switch t, err := c.survey(ctx, s.path, description{newID(), s.name(), version, d}); {
 		case err == nil:
@@ -119,7 +119,7 @@ func (c *Cache) survey(ctx context.Context, path string, d description) (*textTa
 
 // ask sends each reader its request, and returns all answers.
 func (t *textTable) ask(ctx context.Context, requests []surveyRequest) ([]byte, error) {
-	answers, node := make([][]byte, len(requests)), t.cache.loader.Node
+	answers, node := make([][]byte, len(requests)), t.cache.loader.Runner.Node
 	g, ctx := task.WithContext(ctx)
 	for i, m := range t.readers {
 		requests[i].ID = t.id
@@ -155,7 +155,7 @@ func (c *Cache) serveSurvey(ctx context.Context, request []byte, out func([]byte
 	}
 	answers := make([][]byte, len(q.Ranges))
 	g, ctx := task.WithContext(ctx)
-	g.SetLimit(c.loader.Options(ctx).ThreadCount())
+	g.SetLimit(c.loader.Runner.Options(ctx).ThreadCount())
 	for i, r := range q.Ranges {
 		g.Go(func() error {
 			columns, err := t.read(ctx, r, false)

@@ -53,7 +53,7 @@ func goTogether(a, b sql.Action) bool {
 // step applies some of all parts to the stored table, and reports whether it has changed.
 func (d *definition) step(tx *cluster.Tx, parts, all []sql.Alteration) (changed bool, err error) {
 	s, first := d.s, d.old == nil
-	if d.old, err = s.Node.Table(s.ctx, d.table); err != nil {
+	if d.old, err = s.core.Node.Table(s.ctx, d.table); err != nil {
 		return false, err
 	}
 	defer d.old.Release()
@@ -88,7 +88,7 @@ func (d *definition) step(tx *cluster.Tx, parts, all []sql.Alteration) (changed 
 
 // checkRows returns an error if the rows violate a constraint that was not enforced before.
 func (d *definition) checkRows(before cluster.Schema) error {
-	t, err := d.s.Node.Table(d.s.ctx, d.table)
+	t, err := d.s.core.Node.Table(d.s.ctx, d.table)
 	if err != nil {
 		return err
 	}
@@ -106,7 +106,7 @@ func (d *definition) checkRows(before cluster.Schema) error {
 	keys := slices.DeleteFunc(slices.Clone(d.Keys), func(k cluster.UniqueKey) bool {
 		return k.Unchecked || before.Enforced && slices.ContainsFunc(before.Keys, func(b cluster.UniqueKey) bool { return reflect.DeepEqual(b, k) })
 	})
-	return d.s.checkKeys(d.s.ctx, t, 0, keys)
+	return d.s.core.checkKeys(d.s.ctx, t, 0, keys)
 }
 
 // rewrite writes all rows again, with another type in one column. Their Writer checks the
@@ -125,7 +125,7 @@ func (d *definition) rewrite(tx *cluster.Tx, a sql.Alteration) error {
 	if err := tx.Alter(s.ctx, d.table, d.Schema); err != nil {
 		return err
 	}
-	w, err := s.Append(s.ctx, d.table)
+	w, err := s.core.Loader.Append(s.ctx, d.table)
 	if err != nil {
 		return err
 	}
@@ -141,7 +141,7 @@ func (d *definition) rewrite(tx *cluster.Tx, a sql.Alteration) error {
 		return d.errorf(a.Name, "correct such values first, or add USING TRY_CAST(… AS "+a.Type.String()+")", "column %s cannot become %s: %.100s would be NULL", a.Name.Name, a.Type, example)
 	}
 	rounded := loss.Loss{Column: d.Columns[col].Name, Effect: "the type " + a.Type.Brief() + " has rounded", Advice: "USING CAST(… AS " + a.Type.String() + ") does so without a warning"}
-	err = exec.InOrder(loss.With(s.ctx, losses), n, s.Options(s.ctx), func(b *vector.Batch) error {
+	err = exec.InOrder(loss.With(s.ctx, losses), n, s.core.Runner.Options(s.ctx), func(b *vector.Batch) error {
 		vecs := make([]*vector.Vec, len(d.Columns))
 		for i := range vecs {
 			vecs[i] = b.Col(i)
@@ -207,7 +207,7 @@ func (s *statement) dropIndex(st *sql.DropIndex) (*Result, error) {
 		if st.Table.Name != "" && !strings.EqualFold(name, st.Table.Name) {
 			continue
 		}
-		t, err := s.Node.Table(s.ctx, name)
+		t, err := s.core.Node.Table(s.ctx, name)
 		if err != nil {
 			s.warnings = append(s.warnings, err.Error())
 			continue

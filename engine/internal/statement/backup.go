@@ -106,7 +106,7 @@ func (s *statement) backup(st *sql.Backup) (*Result, error) {
 	if s.session.Client != nil {
 		return nil, errors.New("this client cannot write a directory: BACKUP works in eau2's own shell and with remote.Connect")
 	}
-	r, err := Backup(cluster.Once(s.ctx), st.Dir.Name, func(ctx context.Context) (StoredTables, error) { return s.HoldAll(ctx) })
+	r, err := Backup(cluster.Once(s.ctx), st.Dir.Name, func(ctx context.Context) (StoredTables, error) { return s.core.HoldAll(ctx) })
 	if err != nil {
 		return nil, s.at(st.Dir, err)
 	}

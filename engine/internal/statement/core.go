@@ -33,9 +33,13 @@ type Options struct {
 	Settings Settings // of the local session, until SET changes them
 }
 
-// Core is an engine without its public API. Its Loader makes tables, and its Runner runs plans.
+// Core is an engine without its public API.
 type Core struct {
-	*load.Loader
+	Node   *cluster.Node      // has the tables
+	Memory *exec.Memory       // the budget of all statements
+	Runner *distribute.Runner // runs plans, with Node and Memory
+	Loader *load.Loader       // makes tables, with Runner
+
 	Logger  *slog.Logger
 	Watcher Watcher         // may be nil
 	temp    *tempfile.Space // in the context of each statement
@@ -75,7 +79,7 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Core{Logger: o.Logger, running: map[*running]bool{}}
+	c := &Core{Node: node, Memory: memory, Logger: o.Logger, running: map[*running]bool{}}
 	if warnings := node.Warnings(); len(warnings) > 0 {
 		c.unreported.Store(&warnings)
 		for _, warning := range warnings {
@@ -84,17 +88,17 @@ func Open(ctx context.Context, o Options) (*Core, error) {
 	}
 	c.local = NewSession(c)
 	c.local.Defaults, c.local.Memory, c.local.MayWrite = o.Settings, memory, true
-	r := &distribute.Runner{Node: node, Memory: memory, Space: o.Space, Threads: o.Threads, Begin: c.Begin}
+	c.Runner = &distribute.Runner{Node: node, Memory: memory, Space: o.Space, Threads: o.Threads, Begin: c.Begin}
 	c.temp = new(tempfile.Space)
 	if o.Space != nil {
 		c.temp = &o.Space.Space
 	}
-	c.Loader = &load.Loader{Runner: r}
+	c.Loader = &load.Loader{Runner: c.Runner}
 	if !o.ReadOnly {
 		c.Loader.Dir = o.Dir
 	}
 	c.files = source.NewCache(c.Loader, c.temp)
-	r.File = c.files.Shared
+	c.Runner.File = c.files.Shared
 	tables.SetEvict(node.Evict)
 	memory.SetEvict(func() bool { return c.files.Evict() || node.Evict() })
 	node.SetKeyCheck(c.checkKeys)

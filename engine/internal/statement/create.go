@@ -27,7 +27,7 @@ func (s *statement) createTable(st *sql.CreateTableAs) (*Result, error) {
 	} else if rows, schema, failed := s.bindForTable(st.Query); failed != nil {
 		return nil, failed
 	} else {
-		n, err = s.save(s.ctx, name, rows, schema, &s.warnings)
+		n, err = s.core.save(s.ctx, name, rows, schema, &s.warnings)
 	}
 	if errors.Is(err, cluster.ErrTableExists) {
 		if st.IfNotExists { // another node was faster
@@ -54,7 +54,7 @@ func (c *Core) Save(ctx context.Context, name string, build Build) error {
 
 // save makes a new table of the rows of an optimized plan, and returns their number.
 func (c *Core) save(ctx context.Context, name string, n plan.Node, schema collate.Schema, warnings *[]string) (int64, error) {
-	w, err := c.NewWriter(ctx, name, "", schema.Columns, schema.OfResult()...)
+	w, err := c.Loader.NewWriter(ctx, name, "", schema.Columns, schema.OfResult()...)
 	if err != nil {
 		return 0, err
 	}
@@ -82,9 +82,9 @@ func (s *statement) bindForTable(q *sql.Query) (n plan.Node, schema collate.Sche
 // write adds the rows of an optimized plan to w, which must be empty. If they are many, the nodes
 // that compute them do so, except in a transaction.
 func (c *Core) write(ctx context.Context, w *load.Writer, n plan.Node) error {
-	o := c.OptionsFor(ctx, w)
+	o := c.Runner.OptionsFor(ctx, w)
 	if cluster.TxOf(ctx) != nil {
-		o = c.Options(ctx)
+		o = c.Runner.Options(ctx)
 	}
 	ctx, stop := c.report(ctx, n, &o)
 	defer stop()
@@ -100,7 +100,7 @@ func (s *statement) replaceTable(st *sql.CreateTableAs) (name string, n int64, e
 	if err = s.isView(st.Name, false); err != nil {
 		return "", 0, err
 	}
-	r, err := s.Node.Replacing(s.ctx, name)
+	r, err := s.core.Node.Replacing(s.ctx, name)
 	if err != nil {
 		return "", 0, err
 	}
@@ -118,13 +118,13 @@ func (s *statement) replaceTable(st *sql.CreateTableAs) (name string, n int64, e
 	if old != nil {
 		r.Read(old)
 	}
-	w, err := s.Replace(s.ctx, r, schema.Columns, schema.OfResult()...)
+	w, err := s.core.Loader.Replace(s.ctx, r, schema.Columns, schema.OfResult()...)
 	if err != nil {
 		return "", 0, err
 	}
 	defer w.Abort()
 	s.warnings = append(s.warnings, w.LostTypes()...)
-	if err = s.write(s.ctx, w, rows); err != nil {
+	if err = s.core.write(s.ctx, w, rows); err != nil {
 		return "", 0, err
 	}
 	n = w.Len()
@@ -150,8 +150,8 @@ func (s *statement) replaceEmpty(ref sql.Ref, d *definition) error {
 	if err := s.isView(ref, false); err != nil {
 		return err
 	}
-	return s.Node.Retaining(s.ctx, &d.Schema, func(ctx context.Context) error {
-		r, err := s.Node.Replacing(ctx, name)
+	return s.core.Node.Retaining(s.ctx, &d.Schema, func(ctx context.Context) error {
+		r, err := s.core.Node.Replacing(ctx, name)
 		if err != nil {
 			return err
 		}
@@ -160,7 +160,7 @@ func (s *statement) replaceEmpty(ref sql.Ref, d *definition) error {
 			return err
 		}
 		columns := d.columns()
-		w, err := s.Replace(ctx, r, columns.Columns, columns.Declarations()...)
+		w, err := s.core.Loader.Replace(ctx, r, columns.Columns, columns.Declarations()...)
 		if err != nil {
 			return err
 		}
@@ -179,7 +179,7 @@ func (s *statement) addLater(r *cluster.Replacement, w *load.Writer) error {
 	if !slices.Equal(t.Fields(), w.Fields()) {
 		return cluster.ErrReplaced
 	}
-	return exec.InOrder(s.ctx, plan.NewScan(t), s.Options(s.ctx), func(b *vector.Batch) error { return w.Batch(s.ctx, b) })
+	return exec.InOrder(s.ctx, plan.NewScan(t), s.core.Runner.Options(s.ctx), func(b *vector.Batch) error { return w.Batch(s.ctx, b) })
 }
 
 // warnNotTemporary warns that a table will not be dropped, although the statement says TEMPORARY.
@@ -190,5 +190,5 @@ func (s *statement) warnNotTemporary(table sql.Ref, temporary bool) {
 }
 
 func (s *statement) exists(name string) bool {
-	return slices.ContainsFunc(s.Node.SnapshotOf(s.ctx).Tables(), func(t string) bool { return strings.EqualFold(t, name) })
+	return slices.ContainsFunc(s.core.Node.SnapshotOf(s.ctx).Tables(), func(t string) bool { return strings.EqualFold(t, name) })
 }

@@ -50,7 +50,7 @@ func (s *statement) createEmpty(st *sql.CreateTable) (*Result, error) {
 	if err == nil && st.Replace {
 		err = s.replaceEmpty(st.Name, d)
 	} else if err == nil {
-		err = s.Node.Retaining(s.ctx, &d.Schema, d.create)
+		err = s.core.Node.Retaining(s.ctx, &d.Schema, d.create)
 	}
 	if st.IfNotExists && errors.Is(err, cluster.ErrTableExists) { // another node was faster
 		return done("%s exists already", st.Name.Name), nil
@@ -66,7 +66,7 @@ func (s *statement) createEmpty(st *sql.CreateTable) (*Result, error) {
 // create stores the new table.
 func (d *definition) create(ctx context.Context) error {
 	columns := d.columns()
-	w, err := d.s.NewWriter(ctx, d.table, "", columns.Columns, columns.Declarations()...)
+	w, err := d.s.core.Loader.NewWriter(ctx, d.table, "", columns.Columns, columns.Declarations()...)
 	if err != nil {
 		return err
 	}
@@ -360,7 +360,7 @@ func (d *definition) addKey(a sql.Alteration) (err error) {
 	for _, col := range cols {
 		d.Columns[col].NotNull = d.Columns[col].NotNull || k.Primary
 	}
-	if d.enforce && !d.insists && d.s.session.Settings().Dialect == sql.Postgres && d.s.Node.Clustered() {
+	if d.enforce && !d.insists && d.s.session.Settings().Dialect == sql.Postgres && d.s.core.Node.Clustered() {
 		k.Unchecked = true
 		d.s.warnings = append(d.s.warnings, keyName(k)+" is not checked, because a cluster cannot enforce keys: INSERT accepts duplicates, unless it has ON CONFLICT")
 	}

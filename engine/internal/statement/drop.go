@@ -13,7 +13,7 @@ import (
 // drop drops all tables, views or macros of st, or none. In a cluster, where a transaction changes
 // only one table, it checks all names and then drops them in turn.
 func (s *statement) drop(st *sql.Drop) (*Result, error) {
-	if len(st.Names) == 1 || s.Node.Clustered() {
+	if len(st.Names) == 1 || s.core.Node.Clustered() {
 		return s.dropInTurn(st)
 	}
 	first := slices.MinFunc(st.Names, func(a, b sql.Ref) int { return strings.Compare(a.Name, b.Name) })
@@ -36,7 +36,7 @@ func (s *statement) dropInTurn(st *sql.Drop) (*Result, error) {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(refs)) {
-		err := s.Node.Drop(s.ctx, name)
+		err := s.core.Node.Drop(s.ctx, name)
 		switch {
 		case errors.Is(err, cluster.ErrNoTable) && st.IfExists:
 			missing = append(missing, refs[name].Name)
@@ -66,7 +66,7 @@ func (s *statement) nameToDrop(st *sql.Drop, ref sql.Ref) (name string, err erro
 	} else if name, err = s.nameOf(ref.Name); err == nil {
 		err = s.isView(ref, st.View)
 	}
-	if err == nil && len(st.Names) > 1 && !s.Node.SnapshotOf(s.ctx).Has(name) { // Drop checks a single one
+	if err == nil && len(st.Names) > 1 && !s.core.Node.SnapshotOf(s.ctx).Has(name) { // Drop checks a single one
 		err = cluster.ErrNoTable
 	}
 	return name, err

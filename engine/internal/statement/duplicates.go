@@ -21,9 +21,9 @@ func (m *modifier) applyOnce(n, bound plan.Node) error {
 		schema.Add("key", plan.SchemaOf(bound).Type(col))
 		all = append(all, i)
 	}
-	keys := exec.NewTable("keys", schema.Columns, m.Options(m.ctx))
+	keys := exec.NewTable("keys", schema.Columns, m.core.Runner.Options(m.ctx))
 	m.tables.hold(keys)
-	err := m.runStep(m.ctx, &step{plan: n}, func(b *vector.Batch) error {
+	err := m.core.runStep(m.ctx, &step{plan: n}, func(b *vector.Batch) error {
 		var cols []*vector.Vec
 		for _, col := range m.InsertedKey {
 			cols = append(cols, b.Col(col))
@@ -38,7 +38,7 @@ func (m *modifier) applyOnce(n, bound plan.Node) error {
 	if err := cmp.Or(err, keys.Flush()); err != nil {
 		return err
 	}
-	twice, err := m.firstRow(m.ctx, key.Repeated(scan))
+	twice, err := m.core.firstRow(m.ctx, key.Repeated(scan))
 	if twice != nil {
 		return m.changedTwice(": two new rows have the key " + keyText(twice))
 	}
@@ -57,9 +57,9 @@ func (m *modifier) changedTwice(detail string) error {
 // applyFirst applies the rows of n that have none of the Keys of an earlier one. A skipped row does
 // not keep later ones out, so no query can decide which stay.
 func (m *modifier) applyFirst(n plan.Node) error {
-	seen, memory, held := map[string]bool{}, exec.MemoryOf(m.ctx, m.Memory), int64(0)
+	seen, memory, held := map[string]bool{}, exec.MemoryOf(m.ctx, m.core.Memory), int64(0)
 	defer func() { memory.Shrink(held) }()
-	return m.runStep(m.ctx, &step{plan: n, exact: true}, func(b *vector.Batch) error {
+	return m.core.runStep(m.ctx, &step{plan: n, exact: true}, func(b *vector.Batch) error {
 		var kept []int32
 		bytes := int64(0)
 		for row, candidate := range b.Col(m.Candidate).Bool[:b.Len()] {

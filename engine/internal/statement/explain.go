@@ -32,7 +32,7 @@ func (s *statement) explain(st *sql.Explain) (*Result, error) {
 	}
 	last, total := s.tables.addStep(n), int64(0)
 	if st.Analyze {
-		err = s.runStep(s.ctx, last, func(b *vector.Batch) error {
+		err = s.core.runStep(s.ctx, last, func(b *vector.Batch) error {
 			total += int64(b.Len())
 			return nil
 		})
@@ -68,7 +68,7 @@ func (s *statement) explain(st *sql.Explain) (*Result, error) {
 	}
 	r := table(columns, rows...)
 	if st.Analyze {
-		r.Message = fmt.Sprintf("%s in %.3f ms on %d threads", plan.Plural(total, "row"), milliseconds(elapsed), s.Options(s.ctx).ThreadCount())
+		r.Message = fmt.Sprintf("%s in %.3f ms on %d threads", plan.Plural(total, "row"), milliseconds(elapsed), s.core.Runner.Options(s.ctx).ThreadCount())
 	}
 	return r, nil
 }

@@ -97,11 +97,11 @@ func (r materializedResult) Kinds() collate.Kinds { return r.kinds }
 
 // materializeResult runs n as a step, and returns a scan of its rows.
 func (s *statement) materializeResult(n plan.Node) (plan.Node, error) {
-	st, err := s.newStep(s.ctx, n, s.tables)
+	st, err := s.core.newStep(s.ctx, n, s.tables)
 	if err != nil {
 		return nil, err
 	}
-	t, err := s.fill(s.ctx, st, s.tables)
+	t, err := s.core.fill(s.ctx, st, s.tables)
 	if err != nil {
 		return nil, err
 	}
@@ -159,9 +159,9 @@ func (s *statement) sampleSuffices(n plan.Node, warned bool) (suffices, early bo
 
 // returnsExactly reports whether n returns the given number of rows.
 func (s *statement) returnsExactly(n plan.Node, rows int64) bool {
-	st, err := s.newStep(s.ctx, n, s.tables)
+	st, err := s.core.newStep(s.ctx, n, s.tables)
 	if err == nil {
-		err = s.runStep(s.ctx, st, func(b *vector.Batch) error {
+		err = s.core.runStep(s.ctx, st, func(b *vector.Batch) error {
 			rows -= int64(b.Len())
 			return nil
 		})

@@ -43,11 +43,11 @@ const minJoinedValues, minJoinedInts = 1 << 15, 1 << 18
 // becomes a join if the outer rows may come in anyOrder, or else its step returns distinct values.
 // filters says that only the rows for which it is true are needed.
 func (c *Core) spreadIn(ctx context.Context, q *plan.Subquery, anyOrder, filters bool, tables *Tables) (plan.Expr, error) {
-	forced := c.Force%4 == 3
-	if q.Kind != plan.InRows || !c.Spreads(q.Plan) || !forced && plan.MaxRows(q.Plan) < minJoinedValues {
+	forced := c.Runner.Force%4 == 3
+	if q.Kind != plan.InRows || !c.Runner.Spreads(q.Plan) || !forced && plan.MaxRows(q.Plan) < minJoinedValues {
 		return c.runSubquery(ctx, q, tables)
 	}
-	rows, values, repeatable := plan.InValues(fold(ctx, q.Plan), func(s *plan.Scan) (float64, bool) { return c.Sample(ctx, s) })
+	rows, values, repeatable := plan.InValues(fold(ctx, q.Plan), func(s *plan.Scan) (float64, bool) { return c.Runner.Sample(ctx, s) })
 	_, plain := q.X.(*plan.Column)
 	large := anyOrder && plain && rows > 0 && (forced || values >= minJoinedInts || values >= minJoinedValues && q.X.Type() != column.Int)
 	spread := *q

@@ -49,11 +49,11 @@ func (s *statement) ingest(st *Ingest) (*Result, error) {
 	var w *load.Writer
 	var old *cluster.Replacement
 	if err == nil && !st.Replace {
-		w, err = s.NewWriter(s.ctx, name, "", st.New.Columns, st.New.OfResult()...)
+		w, err = s.core.Loader.NewWriter(s.ctx, name, "", st.New.Columns, st.New.OfResult()...)
 	} else if err == nil {
-		if old, err = s.Node.Replacing(s.ctx, name); err == nil {
+		if old, err = s.core.Node.Replacing(s.ctx, name); err == nil {
 			defer old.End()
-			w, err = s.Replace(s.ctx, old, st.New.Columns, st.New.OfResult()...)
+			w, err = s.core.Loader.Replace(s.ctx, old, st.New.Columns, st.New.OfResult()...)
 		}
 	}
 	if err != nil {

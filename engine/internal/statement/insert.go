@@ -32,7 +32,7 @@ func (s *statement) insert(w *load.Writer, n plan.Node) error {
 	if err != nil {
 		return err
 	}
-	return s.write(s.ctx, w, n)
+	return s.core.write(s.ctx, w, n)
 }
 
 // isComputed reports whether x is neither a column nor a constant.

@@ -55,7 +55,7 @@ func (c *Core) firstRow(ctx context.Context, n plan.Node) (row []column.Value, e
 	if n, err = c.optimize(ctx, &plan.Limit{Input: n, Limit: 1}, tables); err != nil {
 		return nil, err
 	}
-	err = exec.InOrder(ctx, n, c.Options(ctx), func(b *vector.Batch) error {
+	err = exec.InOrder(ctx, n, c.Runner.Options(ctx), func(b *vector.Batch) error {
 		for col := 0; col < b.Width() && b.Len() > 0; col++ {
 			row = append(row, b.Col(col).Value(0))
 		}

@@ -17,7 +17,7 @@ func (s *statement) createMacro(st *sql.CreateMacro) (*Result, error) {
 		return s.tables.lookUp(func() error { return st.Check(s.ctx, s.tables) })
 	})
 	if err == nil {
-		err = s.Node.CreateView(s.ctx, sql.MacroName(st.Name.Name), st.Query.ViewText(), []column.Field{{Name: "macro"}}, st.Replace)
+		err = s.core.Node.CreateView(s.ctx, sql.MacroName(st.Name.Name), st.Query.ViewText(), []column.Field{{Name: "macro"}}, st.Replace)
 	}
 	switch exists := errors.Is(err, cluster.ErrTableExists); {
 	case exists && st.IfNotExists:
@@ -34,7 +34,7 @@ func (s *statement) createMacro(st *sql.CreateMacro) (*Result, error) {
 
 // macros describes the macros, each by its statement.
 func (s *statement) macros() (all []FunctionInfo) {
-	for _, t := range s.Stored(s.ctx, isMacro) {
+	for _, t := range s.core.Stored(s.ctx, isMacro) {
 		if m, err := sql.ParseMacro(t.View); err == nil {
 			all = append(all, FunctionInfo{strings.ToUpper(m.Name.Name), "macro", objstore.Redact(m.Usage()), objstore.Redact(m.Query.Text())})
 		}

@@ -49,7 +49,7 @@ func (s *statement) appending(table sql.Ref, f func(tx *cluster.Tx, name string)
 		if err != nil {
 			return nil, s.at(table, err)
 		}
-		release, err := s.Node.ShareSchema(s.ctx, name)
+		release, err := s.core.Node.ShareSchema(s.ctx, name)
 		if err != nil {
 			return nil, s.at(table, err)
 		}
@@ -230,7 +230,7 @@ func (m *modifier) bind() (_ plan.Node, err error) {
 }
 
 func (m *modifier) openWriter() (err error) {
-	if m.w, err = m.Append(m.ctx, m.name); err != nil {
+	if m.w, err = m.core.Loader.Append(m.ctx, m.name); err != nil {
 		return m.noTable(m.st.Table, err)
 	}
 	if m.tx == nil && !m.w.Plain() {
@@ -288,7 +288,7 @@ func (m *modifier) stream(bound plan.Node) error {
 		for _, col := range m.Returned {
 			kept = append(kept, fields[col])
 		}
-		m.returned = exec.NewTable("RETURNING", kept, m.Options(m.ctx))
+		m.returned = exec.NewTable("RETURNING", kept, m.core.Runner.Options(m.ctx))
 		m.tables.hold(m.returned)
 	} else if m.Width == 0 {
 		n = m.deleteChunks(n)
@@ -298,7 +298,7 @@ func (m *modifier) stream(bound plan.Node) error {
 	} else if m.Keys != nil {
 		return m.applyFirst(n)
 	}
-	return m.runStep(m.ctx, &step{plan: n}, m.apply)
+	return m.core.runStep(m.ctx, &step{plan: n}, m.apply)
 }
 
 // deleteChunks deletes the chunks whose statistics show that n returns all their rows, without

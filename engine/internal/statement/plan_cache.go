@@ -135,13 +135,13 @@ func (s *statement) runCached(k *cachedStatement) (*Result, error) {
 	}
 	var n plan.Node
 	switch _, whole := b.Plan.(*plan.Scan); {
-	case whole, b.Varies, b.Args == nil, s.tables.uncacheable, s.Optimize != nil:
+	case whole, b.Varies, b.Args == nil, s.tables.uncacheable, s.core.Optimize != nil:
 	case len(s.args) == 0:
 		if n, err = s.optimized(b.Plan); err != nil {
 			return nil, err
 		}
 		if s.tables.uncacheable { // it has the results of steps
-			return s.start(s.ctx, n, plan.Kinds(b.Plan), s.tables, s.end), nil
+			return s.core.start(s.ctx, n, plan.Kinds(b.Plan), s.tables, s.end), nil
 		}
 	default:
 		if n = plan.WithParams(b.Plan, b.Args); n != nil {
@@ -202,7 +202,7 @@ func (s *statement) runTemplate(t *template, tables []plan.Table) (*Result, erro
 	for i, a := range s.args {
 		values[i] = a.Value
 	}
-	if t.lookup != nil && (!tables[0].(*cluster.Table).Shared() || !s.Node.Clustered()) {
+	if t.lookup != nil && (!tables[0].(*cluster.Table).Shared() || !s.core.Node.Clustered()) {
 		var found []*vector.Batch
 		err := task.Run(func() (err error) {
 			found, err = t.lookup.Run(s.ctx, tables[0], values)
@@ -215,7 +215,7 @@ func (s *statement) runTemplate(t *template, tables []plan.Table) (*Result, erro
 			return r, nil
 		}
 	}
-	return s.start(s.ctx, plan.Fill(t.plan, tables, values), t.schema.Kinds, s.tables, s.end), nil
+	return s.core.start(s.ctx, plan.Fill(t.plan, tables, values), t.schema.Kinds, s.tables, s.end), nil
 }
 
 // batchList is a Batches whose rows are already computed.

@@ -112,10 +112,10 @@ const (
 )
 
 func (c *Core) serveQueries() {
-	c.Handle(kindQueries, func(_ context.Context, _ []byte, out func([]byte) error) error {
+	c.Runner.Handle(kindQueries, func(_ context.Context, _ []byte, out func([]byte) error) error {
 		return out(cluster.Encode(c.queries()))
 	})
-	c.Handle(kindKill, func(_ context.Context, request []byte, out func([]byte) error) error {
+	c.Runner.Handle(kindKill, func(_ context.Context, request []byte, out func([]byte) error) error {
 		var number int
 		if err := cluster.Decode(request, &number); err != nil {
 			return err
@@ -209,16 +209,16 @@ const showQueriesTimeout = time.Second
 func (s *statement) showQueries() (*Result, error) {
 	ctx, cancel := context.WithTimeout(s.ctx, showQueriesTimeout)
 	defer cancel()
-	members := s.Node.Members()
+	members := s.core.Node.Members()
 	lists, errs := make([][]query, len(members)), make([]error, len(members))
 	var asking sync.WaitGroup
 	for i, m := range members {
-		if m.ID == s.Node.ID() {
-			lists[i] = s.queries()
+		if m.ID == s.core.Node.ID() {
+			lists[i] = s.core.queries()
 			continue
 		}
 		task.Go(&asking, func() error {
-			return s.Node.Fetch(ctx, m, kindQueries, nil, func(b []byte) error { return cluster.Decode(b, &lists[i]) })
+			return s.core.Node.Fetch(ctx, m, kindQueries, nil, func(b []byte) error { return cluster.Decode(b, &lists[i]) })
 		}, func(err error) { errs[i] = err })
 	}
 	asking.Wait()
@@ -250,12 +250,12 @@ func (s *statement) killQuery(st *sql.Kill) (*Result, error) {
 	id := strings.ToLower(st.ID)
 	first := strings.TrimRight(id, "0123456789")
 	number, _ := strconv.Atoi(id[len(first):]) // no statement has the number 0
-	nodes := slices.DeleteFunc(slices.Clone(s.Node.Members()), func(m cluster.Member) bool { return !strings.HasPrefix(letters(m), first) })
+	nodes := slices.DeleteFunc(slices.Clone(s.core.Node.Members()), func(m cluster.Member) bool { return !strings.HasPrefix(letters(m), first) })
 	killed := false
-	if len(nodes) == 1 && nodes[0].ID == s.Node.ID() {
-		killed = s.kill(number)
+	if len(nodes) == 1 && nodes[0].ID == s.core.Node.ID() {
+		killed = s.core.kill(number)
 	} else if len(nodes) == 1 {
-		err := s.Node.Fetch(s.ctx, nodes[0], kindKill, cluster.Encode(number), func(b []byte) error { return cluster.Decode(b, &killed) })
+		err := s.core.Node.Fetch(s.ctx, nodes[0], kindKill, cluster.Encode(number), func(b []byte) error { return cluster.Decode(b, &killed) })
 		if err != nil {
 			return nil, err
 		}

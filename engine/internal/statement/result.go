@@ -162,7 +162,7 @@ func (c *Core) refine(ctx context.Context, err error) error {
 	if p := (*task.Panic)(nil); errors.As(err, &p) {
 		c.Logger.Error("a panic ended a statement", "error", err.Error(), "stack", string(p.Stack))
 	}
-	return Refine(ctx, c.Named(err))
+	return Refine(ctx, c.Runner.Named(err))
 }
 
 // Refine returns the error that ended a statement as an Error, in the user's words.

@@ -37,7 +37,7 @@ func (d *definition) checkRetention() error {
 	case !d.typeOf(col).Of.IsTime():
 		return fmt.Errorf("retain_by needs a DATE or a TIMESTAMP, and %s is %s", d.RetainBy, d.typeOf(col).Brief())
 	}
-	d.s.startRetention()
+	d.s.core.startRetention()
 	return nil
 }
 
@@ -85,7 +85,7 @@ func (c *Core) expire() {
 
 // expireRows deletes the old rows of a table. A text that is no time has no age.
 func (c *Core) expireRows(ctx context.Context, name string) error {
-	s := &statement{Core: c, ctx: ctx, session: NewSession(c)}
+	s := &statement{core: c, ctx: ctx, session: NewSession(c)}
 	s.tables = s.session.newTables(ctx)
 	defer func() { s.tables.release() }()
 	_, err := s.change(sql.Ref{Name: name}, false, func(_ *cluster.Tx, name string) (*Result, error) {

@@ -19,9 +19,9 @@ func (m *modifier) computeReturning(r *Result) error {
 	if err != nil {
 		return err
 	}
-	rows := exec.NewTable("RETURNING", n.Fields(), m.Options(m.ctx))
+	rows := exec.NewTable("RETURNING", n.Fields(), m.core.Runner.Options(m.ctx))
 	r.Schema, r.End = plan.SchemaOf(m.Returning), func() { rows.Release() }
-	err = m.runStep(m.ctx, &step{plan: n}, func(b *vector.Batch) error {
+	err = m.core.runStep(m.ctx, &step{plan: n}, func(b *vector.Batch) error {
 		cols := make([]*vector.Vec, b.Width())
 		for i := range cols {
 			if cols[i] = b.Col(i); cols[i].Dict != nil { // it may belong to a table

@@ -101,7 +101,7 @@ func (c *Core) Do(ctx context.Context, build Build, f func(ctx context.Context, 
 // start runs an optimized plan. It calls end when the plan has stopped. The tables are released
 // when the Result is closed.
 func (c *Core) start(ctx context.Context, n plan.Node, kinds collate.Kinds, tables *Tables, end func()) *Result {
-	o := c.Options(ctx)
+	o := c.Runner.Options(ctx)
 	ctx, stop := c.report(ctx, n, &o)
 	o.Done = func() { stop(); end() }
 	return &Result{
@@ -138,7 +138,7 @@ func (c *Core) optimize(ctx context.Context, n plan.Node, tables *Tables) (plan.
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	sample := func(s *plan.Scan) (float64, bool) { return c.Sample(ctx, s) }
+	sample := func(s *plan.Scan) (float64, bool) { return c.Runner.Sample(ctx, s) }
 	if c.Optimize != nil {
 		return c.Optimize(n), ctx.Err()
 	}
@@ -231,7 +231,7 @@ func (c *Core) runSubquery(ctx context.Context, q *plan.Subquery, tables *Tables
 		planned.Step, planned.Plan = s.name, plan.NewScan(&plan.Pending{Schema: n.Fields()})
 		return &planned, nil
 	}
-	o := c.Options(ctx)
+	o := c.Runner.Options(ctx)
 	var values []column.Value
 	held := int64(0) // bytes of memory for values
 	release := func() { o.Memory.Shrink(held); held = 0 }

@@ -117,11 +117,11 @@ func kindName(k collate.Kind) any {
 func (s *statement) minMax(n plan.Node, col int) (lo, hi column.Value, err error) {
 	x := plan.ColumnsOf(n)[col : col+1]
 	ctx := loss.With(s.ctx, nil) // they are not the user's, and give no warnings
-	both, err := s.optimize(ctx, plan.Grouped(&plan.Aggregate{Input: n, Names: []string{"min", "max"}, Aggs: []plan.Agg{
+	both, err := s.core.optimize(ctx, plan.Grouped(&plan.Aggregate{Input: n, Names: []string{"min", "max"}, Aggs: []plan.Agg{
 		{Func: function.Min, Args: x, T: x[0].Type()}, {Func: function.Max, Args: x, T: x[0].Type()},
 	}}), s.tables)
 	if err == nil {
-		err = exec.InOrder(ctx, both, s.Options(s.ctx), func(b *vector.Batch) error {
+		err = exec.InOrder(ctx, both, s.core.Runner.Options(s.ctx), func(b *vector.Batch) error {
 			lo, hi = b.Col(0).Value(0), b.Col(1).Value(0)
 			return nil
 		})
@@ -132,7 +132,7 @@ func (s *statement) minMax(n plan.Node, col int) (lo, hi column.Value, err error
 func (s *statement) showTables(st *sql.ShowTables) (*Result, error) {
 	var rows [][]any
 	var warnings []string
-	for _, t := range s.Tables(s.ctx) {
+	for _, t := range s.core.Tables(s.ctx) {
 		if !match.Name(st.Like, t.Name) {
 			continue
 		}
@@ -142,7 +142,7 @@ func (s *statement) showTables(st *sql.ShowTables) (*Result, error) {
 		}
 		if t.Problem != "" && t.Columns == nil {
 			row = []any{t.Name, nil, nil, nil, nil}
-			if s.Node.Self().Name == "" { // other nodes may have all of it
+			if s.core.Node.Self().Name == "" { // other nodes may have all of it
 				t.Problem += "; DROP TABLE removes it"
 			}
 		}
@@ -188,15 +188,15 @@ func (s *statement) showFunctions(st *sql.ShowFunctions) *Result {
 }
 
 func (s *statement) showNodes() (*Result, error) {
-	h, err := s.Node.Health(s.ctx)
+	h, err := s.core.Node.Health(s.ctx)
 	if err != nil {
 		return nil, err
 	}
 	var rows [][]any
 	for _, n := range h.Nodes {
-		rows = append(rows, []any{n.Member.String(), n.Addr, n.ID == s.Node.ID(), n.Chunks, n.Lacks, repairText(n)})
+		rows = append(rows, []any{n.Member.String(), n.Addr, n.ID == s.core.Node.ID(), n.Chunks, n.Lacks, repairText(n)})
 	}
-	for _, n := range s.Node.Lost() {
+	for _, n := range s.core.Node.Lost() {
 		rows = append(rows, []any{n.Member.String(), n.Addr, false, nil, nil, "dead since " + n.Since.UTC().Format(time.DateTime)})
 	}
 	return table([]column.Field{
@@ -206,12 +206,12 @@ func (s *statement) showNodes() (*Result, error) {
 }
 
 func (s *statement) leaveCluster() (*Result, error) {
-	if err := s.Node.Depart(s.ctx); err != nil {
+	if err := s.core.Node.Depart(s.ctx); err != nil {
 		return nil, err
 	}
-	self := s.Node.Self()
-	if s.Departed != nil {
-		s.Departed()
+	self := s.core.Node.Self()
+	if s.core.Departed != nil {
+		s.core.Departed()
 	}
 	return done("%s has left the cluster: other nodes have all that it had", self), nil
 }
@@ -239,7 +239,7 @@ func repairText(n cluster.NodeHealth) string {
 }
 
 func (s *statement) showReplicas() (*Result, error) {
-	h, err := s.Node.Health(s.ctx)
+	h, err := s.core.Node.Health(s.ctx)
 	if err != nil {
 		return nil, err
 	}

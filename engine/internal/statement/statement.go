@@ -44,7 +44,7 @@ func (c *Core) run(ctx context.Context, session *Session, st sql.Statement, text
 	ctx, end = session.limitTime(ctx, end)
 	late := new(warnings)
 	ctx = loss.With(context.WithValue(ctx, warningsKey{}, late), &late.losses)
-	s := &statement{Core: c, ctx: ctx, text: text, args: args, tables: session.newTables(ctx), end: end, session: session}
+	s := &statement{core: c, ctx: ctx, text: text, args: args, tables: session.newTables(ctx), end: end, session: session}
 	defer func() {
 		if result == nil { // also after a panic
 			s.tables.release()
@@ -115,7 +115,7 @@ func isList(a reflect.Value) bool {
 
 // statement is a running statement.
 type statement struct {
-	*Core
+	core    *Core
 	ctx     context.Context
 	text    string
 	args    []sql.Arg
@@ -159,7 +159,7 @@ func (s *statement) runWithRetries(st sql.Statement) (*Result, error) {
 	warnings, p := s.warnings, st.Properties()
 	retryable := p.Retryable && (s.session.Client == nil || !p.Uploads)
 	for failed := (time.Time{}); ; {
-		changed := s.Node.Changed()
+		changed := s.core.Node.Changed()
 		r, err := s.dispatch(st)
 		s.tables.release()
 		if s.session.Tx.Open() {
@@ -225,7 +225,7 @@ func (s *statement) dispatch(st sql.Statement) (*Result, error) {
 	case *sql.Rename:
 		from, err := s.nameOf(st.From.Name)
 		if err == nil {
-			err = s.Node.Rename(s.ctx, from, st.To.Name)
+			err = s.core.Node.Rename(s.ctx, from, st.To.Name)
 		}
 		if st.IfExists && errors.Is(err, cluster.ErrNoTable) {
 			return done("there was no %s", st.From.Name), nil
@@ -304,7 +304,7 @@ func (s *statement) bind(q *sql.Query) (plan.Node, error) {
 
 // optimized makes a bound plan ready to run.
 func (s *statement) optimized(n plan.Node) (plan.Node, error) {
-	n, err := s.optimize(s.ctx, n, s.tables)
+	n, err := s.core.optimize(s.ctx, n, s.tables)
 	if err != nil {
 		return nil, err
 	}
@@ -326,13 +326,13 @@ func (s *statement) query(q *sql.Query) (*Result, error) {
 // rowsOf runs a bound plan. It calls end when the rows are computed.
 func (s *statement) rowsOf(bound plan.Node, end func()) (*Result, error) {
 	if _, whole := bound.(*plan.Scan); whole {
-		return s.start(s.ctx, bound, plan.Kinds(bound), s.tables, end), nil
+		return s.core.start(s.ctx, bound, plan.Kinds(bound), s.tables, end), nil
 	}
 	n, err := s.optimized(bound)
 	if err != nil {
 		return nil, err
 	}
-	return s.start(s.ctx, n, plan.Kinds(bound), s.tables, end), nil
+	return s.core.start(s.ctx, n, plan.Kinds(bound), s.tables, end), nil
 }
 
 func (s *statement) loadFile(st *sql.Load) (*Result, error) {
@@ -375,7 +375,7 @@ func (s *statement) appendsInTransaction(name string) bool {
 
 // loadInput reads the input of a LOAD into the table with an exact name.
 func (s *statement) loadInput(st *sql.Load, name string, in load.Input) (*Result, error) {
-	report, warnings, err := s.Load(s.ctx, name, in, load.Options{Options: st.Options, FromAll: st.FromAll, Append: st.Append})
+	report, warnings, err := s.core.Loader.Load(s.ctx, name, in, load.Options{Options: st.Options, FromAll: st.FromAll, Append: st.Append})
 	if err != nil {
 		ref := st.Path
 		if errors.Is(err, cluster.ErrTableExists) || errors.Is(err, cluster.ErrNoTable) {
@@ -463,7 +463,7 @@ func (s *statement) at(ref sql.Ref, err error) error {
 
 // underReplicated returns a warning if a new table has fewer replicas than it should have.
 func (s *statement) underReplicated(table string) []string {
-	want, live := s.Node.Replicas(), len(s.Node.Members())
+	want, live := s.core.Node.Replicas(), len(s.core.Node.Members())
 	if live >= want {
 		return nil
 	}

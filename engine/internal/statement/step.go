@@ -37,14 +37,14 @@ func (s *Tables) addStep(n plan.Node) *step {
 	s.uncacheable = true
 	st := &step{name: fmt.Sprint("step ", len(s.steps)+1), plan: n}
 	if s.explains {
-		st.stats, st.trace, s.steps = &exec.Stats{}, s.core.Trace(), append(s.steps, st)
+		st.stats, st.trace, s.steps = &exec.Stats{}, s.core.Runner.Trace(), append(s.steps, st)
 	}
 	return st
 }
 
 // runStep passes the rows of a step to push, in their order.
 func (c *Core) runStep(ctx context.Context, s *step, push func(*vector.Batch) error) error {
-	o := c.Options(ctx)
+	o := c.Runner.Options(ctx)
 	o.ExactOrder = s.exact
 	if s.stats != nil {
 		o.Stats, o.Remote = s.stats, s.trace
@@ -138,12 +138,12 @@ func (c *Core) defers(n plan.Node, readBySteps bool) bool {
 	if scanRows(n) >= 128*minDeferredRows { // the estimate may be far too low, and stages cost little
 		least = 16
 	}
-	return plan.HasDeferred(n) || !readBySteps && c.Spreads(n) && (c.Force != 0 || plan.Rows(n) >= least)
+	return plan.HasDeferred(n) || !readBySteps && c.Runner.Spreads(n) && (c.Runner.Force != 0 || plan.Rows(n) >= least)
 }
 
 // fill runs a step, and returns a table with its rows, until the statement ends.
 func (c *Core) fill(ctx context.Context, s *step, tables *Tables) (*exec.Table, error) {
-	t := exec.NewTable(s.name, s.plan.Fields(), c.Options(ctx))
+	t := exec.NewTable(s.name, s.plan.Fields(), c.Runner.Options(ctx))
 	tables.hold(t)
 	err := c.runStep(ctx, s, t.Add)
 	if err == nil {

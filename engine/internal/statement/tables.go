@@ -172,7 +172,7 @@ func (s *Tables) Scan(ctx context.Context, t plan.Table) (plan.Node, error) {
 // nameOf returns the name of the table that a statement calls name. If no table has exactly this
 // name, it is that of the only one that differs in nothing but upper and lower case.
 func (s *statement) nameOf(name string) (string, error) {
-	return nameIn(s.Node.SnapshotOf(s.ctx), name)
+	return nameIn(s.core.Node.SnapshotOf(s.ctx), name)
 }
 
 func nameIn(now cluster.Snapshot, name string) (string, error) {
@@ -267,7 +267,7 @@ func (s *Tables) release() {
 // peek opens a table to look at its definition. A transaction does not come to depend on its rows.
 func (s *statement) peek(name string) (*cluster.Table, error) {
 	for {
-		t, err := s.Node.SnapshotOf(s.ctx).Peek(s.ctx, name)
+		t, err := s.core.Node.SnapshotOf(s.ctx).Peek(s.ctx, name)
 		if !errors.Is(err, cluster.ErrStaleSnapshot) || cluster.TxOf(s.ctx) != nil {
 			return t, err
 		}

@@ -184,14 +184,14 @@ func (s *statement) control(st *sql.Transaction) (*Result, error) {
 	}
 	switch st.Op {
 	case sql.Begin:
-		t.core, t.tx, t.readOnly = s.Core, s.Node.Begin(), *cmp.Or(st.ReadOnly, new(s.session.readsOnly()))
+		t.core, t.tx, t.readOnly = s.core, s.core.Node.Begin(), *cmp.Or(st.ReadOnly, new(s.session.readsOnly()))
 		if s.session.Settings().Dialect == sql.Postgres {
 			level, _ := s.session.Setting("default_transaction_isolation")
 			t.isolation.Store(new(cmp.Or(st.Isolation, level)))
 			t.settings.Store(&none)
 		}
 		t.open.Store(true)
-		s.transactions.Store(t, nil)
+		s.core.transactions.Store(t, nil)
 		return done("transaction begun"), nil
 	case sql.SetTransaction:
 		if st.ReadOnly != nil && t.readOnly && !*st.ReadOnly {
@@ -299,7 +299,7 @@ func (s *statement) changeWith(lock func(*cluster.Tx, context.Context, string) e
 	}
 	ctx, warnings := s.ctx, s.warnings
 	attempt := func(again bool) (*Result, error) {
-		tx := s.Node.Begin()
+		tx := s.core.Node.Begin()
 		defer func() { tx.Rollback(); s.ctx = ctx }()
 		s.ctx, s.warnings = tx.Context(ctx), warnings
 		s.renewTables(again) // or a table that it reads, and others keep changing, could starve it

@@ -17,7 +17,7 @@ func (s *statement) vacuum(st *sql.Vacuum) (*Result, error) {
 	if cluster.TxOf(s.ctx) != nil {
 		return nil, errors.New("VACUUM is not possible within a transaction")
 	}
-	logged, names := s.Node.Logged(), []string(nil)
+	logged, names := s.core.Node.Logged(), []string(nil)
 	if st.Tables == nil {
 		names = slices.Sorted(maps.Keys(logged))
 	}
@@ -31,7 +31,7 @@ func (s *statement) vacuum(st *sql.Vacuum) (*Result, error) {
 	mayWrite := s.session.MayWrite && !IsReadOnly(s.ctx)
 	if names == nil {
 		if mayWrite {
-			if err := s.Node.Purge(s.ctx); errors.Is(err, cluster.ErrUnavailable) {
+			if err := s.core.Node.Purge(s.ctx); errors.Is(err, cluster.ErrUnavailable) {
 				s.warnings = append(s.warnings, "deleted values may still be on a disk: "+err.Error())
 			} else if err != nil && !errors.Is(err, cluster.ErrReadOnly) {
 				return nil, err
@@ -42,7 +42,7 @@ func (s *statement) vacuum(st *sql.Vacuum) (*Result, error) {
 		return nil, fmt.Errorf("%w: VACUUM has tables to rewrite, and needs the right to write", access.ErrDenied)
 	}
 	for _, name := range names {
-		if err := s.Node.Vacuum(s.ctx, name); err != nil && !errors.Is(err, cluster.ErrNoTable) {
+		if err := s.core.Node.Vacuum(s.ctx, name); err != nil && !errors.Is(err, cluster.ErrNoTable) {
 			return nil, err
 		}
 	}

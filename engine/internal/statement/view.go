@@ -33,7 +33,7 @@ func (s *statement) createView(st *sql.CreateView) (*Result, error) {
 	if s.tables.reads(name) != nil {
 		return nil, sql.NewError(s.text, st.Name.Pos, fmt.Sprintf("view %s would use itself", name), "", nil)
 	}
-	err = s.Node.CreateView(s.ctx, name, st.Query.ViewText(), b.Plan.Fields(), st.Replace)
+	err = s.core.Node.CreateView(s.ctx, name, st.Query.ViewText(), b.Plan.Fields(), st.Replace)
 	if st.IfNotExists && errors.Is(err, cluster.ErrTableExists) { // another node was faster
 		return done("%s exists already", name), nil
 	}
