@@ -173,8 +173,11 @@ func (n *Node) measure(ctx context.Context, id string) (*segmentSize, error) {
 
 // unpackedSize returns the memory for all packed values of a piece.
 func (t *Table) unpackedSize() (size int64) {
-	v, _ := t.content.values.(*storage.DirectoryValues)
-	for col := 0; v != nil && col < len(t.Fields()); col++ {
+	v := t.content.values
+	if !v.InPacks() {
+		return 0
+	}
+	for col := range t.Fields() {
 		dict, _ := v.DictSize(col)
 		size += dict
 		for chunk := range t.Chunks() {

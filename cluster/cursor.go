@@ -19,8 +19,7 @@ func (t *Table) Cached(chunk, col int) bool {
 		cached, _ := t.stored.node.unpacked.Version(at.piece.content.liveKey(at.chunk, at.col)).(liveVersion)
 		return cached.deleted == at.deleted
 	}
-	v, ok := at.piece.content.values.(*storage.DirectoryValues)
-	return !ok || v.Cached(at.chunk, at.col)
+	return at.piece.content.values.Cached(at.chunk, at.col)
 }
 
 // Cursor returns a cursor that unpacks only the rows that are asked for. It caches an array of
@@ -88,7 +87,7 @@ func (c *cursor) read(ctx context.Context, chunk, col int, rows []int32) (a *col
 		}
 		r.Col = at.col
 		var err error
-		if a, err = r.Read(ctx, at.piece.content.values.(*storage.DirectoryValues), at.chunk, rows, c.expected); err != nil {
+		if a, err = at.piece.content.values.ReadRows(ctx, r, at.chunk, rows, c.expected); err != nil {
 			return nil
 		}
 	}

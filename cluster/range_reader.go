@@ -12,8 +12,8 @@ import (
 // less.
 func (t *Table) UnpackedSize(chunk, col int) int64 {
 	size, at := t.MergedDictSize(col), t.locate(chunk, col)
-	if v, ok := at.piece.content.values.(*storage.DirectoryValues); ok && at.col >= 0 {
-		size += v.ArraySize(at.chunk, at.col)
+	if at.col >= 0 {
+		size += at.piece.content.values.ArraySize(at.chunk, at.col)
 	}
 	if at.deleted != nil { // for the live rows
 		size += max(size-t.MergedDictSize(col), 8*int64(t.ChunkRows(chunk)))
@@ -25,8 +25,7 @@ func (t *Table) UnpackedSize(chunk, col int) int64 {
 //
 // Deprecated: Cached says that of each array.
 func (t *Table) Unpacks() bool {
-	_, ok := t.content.values.(*storage.DirectoryValues)
-	return ok
+	return t.content.values.InPacks()
 }
 
 // MergedDictSize returns about how much memory Dict may take to merge the dictionaries of segments
@@ -41,7 +40,7 @@ func (t *Table) MergedDictSize(col int) int64 {
 		size, grows := int64(0), false
 		for i, p := range t.version.pieces {
 			at := t.version.positions[i][col]
-			if v, ok := p.content.values.(*storage.DirectoryValues); ok && at >= 0 && p.content.manifest.HasDict[at] {
+			if v := p.content.values; v.InPacks() && at >= 0 && p.content.manifest.HasDict[at] {
 				unpacked, stored := v.DictSize(at)
 				size += max(unpacked, stored)
 				grows = i > 0
@@ -98,7 +97,7 @@ func (r *RangeReader) open(ctx context.Context, col int) (c *rangeColumn, err er
 		return c, nil
 	}
 	if p.UnpackedSize(chunk, at) != 0 {
-		c.packed, c.dict, c.at, err = p.content.values.(*storage.DirectoryValues).OpenPacked(ctx, chunk, at)
+		c.packed, c.dict, c.at, err = p.content.values.OpenPacked(ctx, chunk, at)
 	}
 	if c.packed == nil || err != nil {
 		c.packed = nil // after damage, Column finds it too, and asks other nodes

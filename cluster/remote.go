@@ -118,6 +118,7 @@ func (r *remote) array(ctx context.Context, c *content, i, col int) (*column.Arr
 // remoteValues are the values of a table that has no arrays on this node. Dictionaries are fetched
 // when they are first needed.
 type remoteValues struct {
+	storage.NoPacks
 	remote   *remote
 	manifest *storage.Manifest
 	dicts    []remoteDict

@@ -37,11 +37,7 @@ func (r *repairer) scrubTable(id string) error {
 		return err
 	}
 	defer t.Release()
-	v, ok := t.content.values.(*storage.DirectoryValues)
-	if !ok {
-		return nil
-	}
-	err = v.Verify(func(bytes int64) error {
+	err = t.content.values.Verify(func(bytes int64) error {
 		r.wait(nil, nil, time.Duration(bytes)*time.Second/scrubRate)
 		return r.ctx.Err()
 	})

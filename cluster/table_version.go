@@ -129,9 +129,7 @@ func (g *tableVersion) liveArray(ctx context.Context, c chunkRef, col int) (*col
 		if err != nil {
 			return nil, 0, err
 		}
-		if v, ok := p.content.values.(*storage.DirectoryValues); ok {
-			v.Uncache(c.index, at)
-		}
+		p.content.values.Uncache(c.index, at)
 		a = a.Without(c.deleted.Bits)
 		if version.codes != nil && version.codes.codes != nil {
 			a = a.Recode(version.codes.codes)

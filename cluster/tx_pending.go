@@ -160,7 +160,7 @@ func (tx *Tx) flush(ctx context.Context, name string) error {
 	}
 	return tx.rewrite(ctx, name, false, func(g *tableVersion) (runs []chunkRange) {
 		for i, c := range g.chunks[:len(g.state.Chunks)] {
-			if _, stored := g.contents[c.piece].values.(*storage.DirectoryValues); !stored {
+			if !g.contents[c.piece].values.InPacks() {
 				runs = addChunk(runs, i)
 			}
 		}

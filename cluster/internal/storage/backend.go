@@ -105,4 +105,45 @@ type Values interface {
 	Raw(p ValueID) ([]byte, error)
 	Size() int64
 	Close() error
+
+	// The other methods are about values in packs, which may have to be unpacked before they are
+	// used. Values that have no packs embed NoPacks.
+
+	// InPacks reports whether the values are in the packs of a directory.
+	InPacks() bool
+	// Cached reports whether Array has nothing to unpack or check for an array of the i-th chunk.
+	Cached(i, col int) bool
+	// Uncache removes an unpacked array of the i-th chunk from the cache.
+	Uncache(i, col int)
+	// ArraySize returns the memory that an array of the i-th chunk takes when it is unpacked. It is
+	// 0 if the array is used in place, is not here or cannot be read.
+	ArraySize(i, col int) int64
+	// DictSize is ArraySize for the dictionary of a column. It also returns its size in the pack.
+	DictSize(col int) (unpacked, stored int64)
+	// ReadRows returns some rows of the column of r in the i-th chunk without caching them, or nil
+	// if Array is the better way.
+	ReadRows(ctx context.Context, r *ColumnReader, i int, rows []int32, expected int64) (*column.Array, error)
+	// OpenPacked opens a packed array of the i-th chunk without unpacking it. p is nil if the values
+	// have no packs.
+	OpenPacked(ctx context.Context, i, col int) (p *column.Packed, d *column.Dict, at Location, err error)
+	// Verify checks every byte of the packs, and calls read after each value.
+	Verify(read func(bytes int64) error) error
+}
+
+// NoPacks has the methods of Values for those that are in memory or on other nodes.
+type NoPacks struct{}
+
+func (NoPacks) InPacks() bool                         { return false }
+func (NoPacks) Cached(int, int) bool                  { return true }
+func (NoPacks) Uncache(int, int)                      {}
+func (NoPacks) ArraySize(int, int) int64              { return 0 }
+func (NoPacks) DictSize(int) (unpacked, stored int64) { return 0, 0 }
+func (NoPacks) Verify(func(int64) error) error        { return nil }
+
+func (NoPacks) ReadRows(context.Context, *ColumnReader, int, []int32, int64) (*column.Array, error) {
+	return nil, nil
+}
+
+func (NoPacks) OpenPacked(context.Context, int, int) (*column.Packed, *column.Dict, Location, error) {
+	return nil, nil, Location{}, nil
 }

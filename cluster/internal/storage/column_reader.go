@@ -25,9 +25,9 @@ type ColumnReader struct {
 	dict     *column.Dict // stays unpacked, whatever the cache does
 }
 
-// Read returns the given rows of the i-th chunk, or all if rows is nil. expected is the number of
-// rows in all chunks of the scan. Read returns nil if v.Array is the better way.
-func (r *ColumnReader) Read(ctx context.Context, v *DirectoryValues, i int, rows []int32, expected int64) (a *column.Array, err error) {
+// ReadRows returns the given rows of the i-th chunk, or all if rows is nil. expected is the number
+// of rows in all chunks of the scan. ReadRows returns nil if v.Array is the better way.
+func (v *DirectoryValues) ReadRows(ctx context.Context, r *ColumnReader, i int, rows []int32, expected int64) (a *column.Array, err error) {
 	m := v.manifest
 	l, dict, n := &v.arrays[i*len(m.Fields)+r.Col], &v.dicts[r.Col], int64(m.Rows[i])
 	cost, dictSize := int64(smallReads), int64(0)

@@ -15,8 +15,9 @@ func (d *Directory) RemoveChunks(id string, v Values, chunks map[int]bool) (Valu
 	if err := d.writable(); err != nil {
 		return nil, err
 	}
-	s := &chunkRemoval{d: d, id: id, chunks: chunks, manifest: v.(*DirectoryValues).manifest}
-	for _, p := range v.(*DirectoryValues).packs {
+	own := v.(*DirectoryValues) // a Backend gets only its own values
+	s := &chunkRemoval{d: d, id: id, chunks: chunks, manifest: own.manifest}
+	for _, p := range own.packs {
 		if err := s.read(p); err != nil {
 			return nil, err
 		}
@@ -33,7 +34,7 @@ func (d *Directory) RemoveChunks(id string, v Values, chunks map[int]bool) (Valu
 		return 0
 	})
 	err := s.writeAll()
-	s.note(v.(*DirectoryValues).packs)
+	s.note(own.packs)
 	if err != nil {
 		return nil, err
 	}

@@ -276,6 +276,9 @@ func (v *DirectoryValues) Raw(p ValueID) ([]byte, error) {
 	return copied, nil
 }
 
+// InPacks returns true.
+func (v *DirectoryValues) InPacks() bool { return true }
+
 func (v *DirectoryValues) Size() int64 {
 	n := int64(0)
 	for _, p := range v.packs {

@@ -258,6 +258,7 @@ func dictBytes(d *column.Dict) int64 {
 
 // memoryValues are the values of a table in memory. They never change.
 type memoryValues struct {
+	NoPacks
 	budget   column.Budget // from which they have taken size bytes
 	manifest *Manifest
 	arrays   [][]*column.Array // by chunk and column; nil if other nodes have the chunk
