@@ -43,6 +43,9 @@ type cursor struct {
 // Expect says how many rows the chunks have that this and the other cursors of a scan will visit.
 func (c *cursor) Expect(rows int64) { c.expected = rows }
 
+// PreferCodes does nothing: the writer of a table has decided which strings have codes.
+func (c *cursor) PreferCodes([]int) {}
+
 func (c *cursor) Read(ctx context.Context, chunk, col int, rows []int32) (*column.Array, error) {
 	t := c.table
 	if t.check(ctx, col) == nil && chunk >= 0 && chunk < t.Chunks() {

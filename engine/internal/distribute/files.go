@@ -9,11 +9,10 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// File is a table of files that all nodes may have opened. Each can then read any chunk.
+// File is a table of files that all nodes may have opened. Each can then read any chunk. The ID in
+// its traits begins with FilePrefix, and Runner.File finds the table by it.
 type File interface {
 	plan.Table
-	// ID begins with FilePrefix. Runner.File finds the table by it.
-	ID() string
 	// Spreads reports whether all nodes should run a scan. Only then have they opened the files.
 	Spreads(*plan.Scan) bool
 	// Assign returns for each chunk the index of one of the nodes.

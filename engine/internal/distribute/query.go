@@ -204,7 +204,7 @@ func (q *query) end() {
 	q.holding.Wait()
 }
 
-func idOf(scan *plan.Scan) string { return scan.Table.(fragment.Identified).ID() }
+func idOf(scan *plan.Scan) string { return scan.Table.Traits().ID }
 
 func (q *query) Nodes() int { return len(q.nodes) }
 

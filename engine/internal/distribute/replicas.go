@@ -265,7 +265,7 @@ func (r *replicas) soleReplica(p part) bool {
 
 // exists reports whether the table still exists.
 func (r *replicas) exists(ctx context.Context) bool {
-	t, err := r.node.TableOf(ctx, r.table.(fragment.Identified).ID())
+	t, err := r.node.TableOf(ctx, r.table.Traits().ID)
 	if err == nil {
 		_ = t.Release() // the query still holds it
 	}

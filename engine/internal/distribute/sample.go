@@ -36,8 +36,8 @@ func (r *Runner) Sample(ctx context.Context, s *plan.Scan) (part float64, ok boo
 			count, _ := r.sampleAtData(ctx, s)
 			return count[0], count[1]
 		}
-		t, partly := s.Table.(interface{ Has(chunk int) bool })
-		own := slices.DeleteFunc(slices.Clone(s.Chunks), func(c int) bool { return partly && !t.Has(c) })
+		t, stored := s.Table.(*cluster.Table)
+		own := slices.DeleteFunc(slices.Clone(s.Chunks), func(c int) bool { return stored && !t.Has(c) })
 		rows, passed, _ = exec.CountSample(ctx, s, own)
 		return rows, passed
 	})

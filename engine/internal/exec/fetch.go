@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/contract"
 )
 
 // A top-k over a table that is not cached sorts only the columns that it must read anyway, and the
@@ -52,7 +53,7 @@ func (q *query) fetchLate(n *plan.Sort, s sink) (*plan.Sort, sink) {
 	if !ok || n.Limit <= 0 || n.Limit > int64(q.rows) || scan.RuntimeFilter != nil || q.opt.Chunks[scan] != nil {
 		return n, s
 	}
-	table, ok := scan.Table.(column.CursorTable)
+	table, ok := scan.Table.(contract.CursorTable)
 	if !ok {
 		return n, s
 	}
@@ -151,7 +152,7 @@ func (f *fetchSink) fetch(ids []int64, memory *Memory) ([][]column.Value, error)
 	}
 	ctx, cursors := f.q.ctx, make([]column.Cursor, f.q.threads)
 	for i := range cursors {
-		cursors[i] = newCursor(ctx, f.scan.Table.(column.CursorTable), int64(len(ids)))
+		cursors[i] = newCursor(ctx, f.scan.Table.(contract.CursorTable), int64(len(ids)))
 		defer cursors[i].Close()
 	}
 	return values, withCursors(cursors, len(values)*len(parts), func(c column.Cursor, job int) error {
@@ -171,7 +172,7 @@ func (f *fetchSink) fetch(ids []int64, memory *Memory) ([][]column.Value, error)
 
 // fetchRanges fetches column i from a chunk that does not fit in memory.
 func (f *fetchSink) fetchRanges(p *fetchPart, i int, values []column.Value, memory *Memory) error {
-	r := f.scan.Table.(packedTable).ReadRanges(p.chunk, int(p.rows[len(p.rows)-1])+1, 0)
+	r := f.scan.Table.(contract.RangeTable).OpenRanges(p.chunk, int(p.rows[len(p.rows)-1])+1, 0)
 	defer r.Close()
 	for k, row := range p.rows {
 		a, err := readRange(f.q.ctx, f.scan, r, i, int(row), 1)

@@ -14,6 +14,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/kernel"
 )
 
@@ -166,7 +167,7 @@ func (w *lookupWorker) open(ctx context.Context, scan *plan.Scan, chunk int) (er
 		}
 		defer memory.Shrink(taken)
 	}
-	if t, ok := scan.Table.(column.CursorTable); ok && slices.ContainsFunc(scan.Cols, func(col int) bool { return !t.Cached(chunk, col) }) {
+	if t, ok := scan.Table.(contract.CursorTable); ok && slices.ContainsFunc(scan.Cols, func(col int) bool { return !t.Cached(chunk, col) }) {
 		c := newCursor(ctx, t, int64(scan.Table.ChunkRows(chunk)))
 		defer c.Close()
 		for i := range w.arrays {

@@ -43,7 +43,7 @@ func (q *query) read(n *plan.Read, s sink) error {
 	defer running.Wait()
 	defer cancel()
 	task.Go(&running, func() error {
-		return n.Sample.Table.(plan.Streamer).Stream(ctx, n.Sample, func(number, rows int, arrays []*column.Array) error {
+		return n.File.Stream(ctx, n.Sample, func(number, rows int, arrays []*column.Array) error {
 			for i := 0; i < len(arrays) && !lends; i++ {
 				arrays[i] = arrays[i].Owned()
 			}

@@ -18,9 +18,6 @@ import (
 	"github.com/eau2db/eau2/sor"
 )
 
-// ID returns a name, so that fragments can use t.
-func (t *memTable) ID() string { return "id" }
-
 // catalogue has only the table t.
 type catalogue struct{ t *memTable }
 

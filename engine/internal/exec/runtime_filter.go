@@ -62,7 +62,7 @@ func (q *query) addRuntimeFilters(j *join.Join, from, probe plan.Node, memory *M
 				maxSparse := maxSparseRows
 				if j.OnlyFilters() || plan.Has[*plan.Remote](probe) {
 					maxSparse = max(maxSparse, int(min(s.Rows()/16, maxRemoteSparseRows)))
-				} else if readsFile(s) { // dropped rows are not decoded
+				} else if s.Table.Traits().ReadsFile { // dropped rows are not decoded
 					maxSparse = max(maxSparse, int(min(s.Rows()/128, maxRemoteSparseRows)))
 				}
 				cheapBytes := min(s.Rows(), cachedBytes)

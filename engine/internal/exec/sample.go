@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/contract"
 )
 
 // sampleWindows is the number of batches that Sample looks at. It takes some 0.1 ms.
@@ -32,7 +33,7 @@ func Sample(s *plan.Scan, count func(*plan.Scan) (rows, passed int)) (part float
 	}
 	all, some := s.ChunkList(), *s
 	some.Chunks = make([]int, min(len(all), sampleWindows))
-	if readsFile(s) {
+	if s.Table.Traits().ReadsFile {
 		some.Chunks = some.Chunks[:1]
 	}
 	for i := range some.Chunks {
@@ -55,7 +56,7 @@ func CountSample(ctx context.Context, s *plan.Scan, own []int) (rows, passed int
 	filter, arrays := eval.New(s.Filter), make([]*column.Array, len(s.Cols))
 	chunks, total := s.ChunkList(), int(s.Rows())
 	var cursor column.Cursor
-	packed, _ := s.Table.(column.CursorTable)
+	packed, _ := s.Table.(contract.CursorTable)
 	if packed != nil {
 		cursor = newCursor(ctx, packed, sampleWindows*vector.Size)
 		defer cursor.Close()
@@ -107,12 +108,6 @@ func CountSample(ctx context.Context, s *plan.Scan, own []int) (rows, passed int
 		rows, passed = rows+b.Len(), passed+n
 	}
 	return rows, passed, nil
-}
-
-// readsFile reports whether the table of s is a Parquet or Arrow file, or several.
-func readsFile(s *plan.Scan) bool {
-	_, ok := s.Table.(interface{ HasCache() bool })
-	return ok
 }
 
 // scattered returns n of the rows below all, at equal distances, and others for each window.

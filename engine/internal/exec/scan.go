@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/eval"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/contract"
 )
 
 // morselRows is the number of rows that a worker takes at a time. It is large, so that taking them
@@ -31,7 +32,7 @@ type scan struct {
 	rowIDs  bool  // see withRowIDs
 
 	// For chunks that are not cached; see scan_stages.go.
-	table    column.CursorTable
+	table    contract.CursorTable
 	all      []int // the indexes of the columns
 	stages   []*stage
 	complete bool  // the stages are all of the filter
@@ -98,7 +99,7 @@ func (q *query) scan(n plan.Node, node *plan.Scan, s sink) error {
 
 func newScan(n *plan.Scan, o Options, rowIDs bool) *scan {
 	s := &scan{node: n, step: vector.Size, memory: o.Memory, workers: make([]scanWorker, o.ThreadCount()), rows: o.Rows, rowIDs: rowIDs}
-	s.table, _ = n.Table.(column.CursorTable)
+	s.table, _ = n.Table.(contract.CursorTable)
 	if n.Filter != nil {
 		s.filter = newStage(n.Filter)
 	}

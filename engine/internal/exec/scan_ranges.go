@@ -3,21 +3,15 @@ package exec
 import (
 	"context"
 
-	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/contract"
 )
 
 // A table in a directory unpacks whole arrays, and caches them. Its chunks may have been made with
 // much more memory than the query has. So a scan asks the budget first, and reads a chunk that does
 // not fit in ranges of rows.
-
-// packedTable is a table whose arrays take memory when they are read; see cluster.Table.
-type packedTable interface {
-	UnpackedSize(chunk, col int) int64
-	ReadRanges(chunk, end int, memory int64) *cluster.RangeReader
-}
 
 const (
 	chunkDivisor = 8                        // 1/8 of the budget is for the chunks that a scan has unpacked at one time
@@ -29,7 +23,7 @@ const (
 
 // unpackedSize returns the memory for some columns of the table of n in one chunk.
 func unpackedSize(n *plan.Scan, chunk int, cols ...int) (size int64) {
-	if t, ok := n.Table.(packedTable); ok {
+	if t, ok := n.Table.(contract.RangeTable); ok {
 		for _, col := range cols {
 			size += t.UnpackedSize(chunk, col)
 		}
@@ -42,17 +36,15 @@ func (m *Memory) fitsChunk(size int64, workers int) bool {
 	return m == nil || size <= smallChunk || size <= m.limit/chunkDivisor/int64((workers+chunkWorkers-1)/chunkWorkers)
 }
 
-// MergesDict reports whether the statement of ctx has the memory for the merged dictionary of a
-// column. If not, its scans use those of the segments.
-func MergesDict(ctx context.Context, t *cluster.Table, col int) bool {
-	return MemoryOf(ctx, nil).fitsChunk(t.MergedDictSize(col), 1)
+// FitsUnpacked reports whether the statement of ctx may unpack size bytes at once, outside of its
+// workers.
+func FitsUnpacked(ctx context.Context, size int64) bool {
+	return size <= smallChunk || MemoryOf(ctx, nil).fitsChunk(size, 1)
 }
 
-// fitsStatement is fitsChunk for some columns of the table of n, and the statement of ctx without
-// workers.
+// fitsStatement is FitsUnpacked for some columns of the table of n in one chunk.
 func fitsStatement(ctx context.Context, n *plan.Scan, chunk int, cols ...int) bool {
-	size := unpackedSize(n, chunk, cols...)
-	return size <= smallChunk || MemoryOf(ctx, nil).fitsChunk(size, 1)
+	return FitsUnpacked(ctx, unpackedSize(n, chunk, cols...))
 }
 
 // reserveChunk takes the share of one of the workers in a chunk, unless it must be read in ranges.
@@ -74,7 +66,7 @@ type rangeScan struct {
 	node   *plan.Scan
 	all    []int // the indexes of its columns
 	worker *scanWorker
-	reader *cluster.RangeReader
+	reader contract.RangeReader
 	lo, n  int // the current range
 }
 
@@ -89,7 +81,7 @@ func (s *scan) readRanges(ctx context.Context, sw *scanWorker, p scanMorsel) err
 		defer s.memory.Shrink(memory)
 	}
 	r := &rangeScan{ctx: ctx, node: s.node, all: s.all, worker: sw, lo: p.lo, n: vector.Size}
-	r.reader = s.node.Table.(packedTable).ReadRanges(p.chunk, p.lo+p.n, memory/4*3)
+	r.reader = s.node.Table.(contract.RangeTable).OpenRanges(p.chunk, p.lo+p.n, memory/4*3)
 	defer r.reader.Close()
 	sw.chunk, sw.ranges = -1, r
 	defer func() { sw.ranges = nil; clear(sw.arrays) }()
@@ -144,7 +136,7 @@ func (r *rangeScan) load(cols []int) (err error) {
 }
 
 // readRange returns n rows from lo on of column i of a scan.
-func readRange(ctx context.Context, s *plan.Scan, r *cluster.RangeReader, i, lo, n int) (*column.Array, error) {
+func readRange(ctx context.Context, s *plan.Scan, r contract.RangeReader, i, lo, n int) (*column.Array, error) {
 	a, err := r.Column(ctx, s.Cols[i], lo, n)
 	if err != nil {
 		return nil, err

@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/task"
 )
 
@@ -121,7 +122,7 @@ func (s *scan) idleReader(ctx context.Context) (r *chunkReader) {
 	r.room = vector.NewRoom(s.memory, r.run)
 	for range s.sharers {
 		c := newCursor(ctx, s.table, s.total)
-		if c, ok := c.(interface{ PreferCodes(cols []int) }); ok {
+		if c, ok := c.(contract.HintedCursor); ok {
 			c.PreferCodes(s.aggregated)
 		}
 		r.cursors = append(r.cursors, c)
@@ -132,10 +133,10 @@ func (s *scan) idleReader(ctx context.Context) (r *chunkReader) {
 
 // newCursor returns a cursor for a scan of an estimated number of rows. If these are few, it need
 // not unpack a dictionary that serves all rows of the table.
-func newCursor(ctx context.Context, t column.CursorTable, rows int64) column.Cursor {
+func newCursor(ctx context.Context, t contract.CursorTable, rows int64) column.Cursor {
 	c := t.Cursor(ctx)
-	if e, ok := c.(interface{ Expect(rows int64) }); ok {
-		e.Expect(rows)
+	if hinted, ok := c.(contract.HintedCursor); ok {
+		hinted.Expect(rows)
 	}
 	return c
 }
@@ -296,12 +297,12 @@ func (r *chunkReader) load(ctx context.Context, cols []int) error {
 	})
 }
 
-// readColumn returns column i of a scan of a column.CursorTable, as column.Cursor.Read does.
+// readColumn returns column i of a scan of a contract.CursorTable, as column.Cursor.Read does.
 func readColumn(ctx context.Context, n *plan.Scan, c column.Cursor, chunk, i int, rows []int32) (a *column.Array, err error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	if col := n.Cols[i]; !n.Table.(column.CursorTable).Cached(chunk, col) {
+	if col := n.Cols[i]; !n.Table.(contract.CursorTable).Cached(chunk, col) {
 		a, err = c.Read(ctx, chunk, col, rows)
 	} else if a, err = n.Table.Column(ctx, chunk, col); err == nil && rows != nil {
 		a = a.Gather(rows)

@@ -4,6 +4,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/contract"
 )
 
 // leafWorker unnests a list whose elements its table has as leaves. Their arrays go downstream as
@@ -22,8 +23,8 @@ type leafWorker struct {
 
 func newLeafWorker(f *flatSink, out flatOutput) *leafWorker {
 	scan, n := f.node.Scan(), len(f.node.Parts)
-	w := &leafWorker{flatOutput: out, flatSink: f, cursor: scan.Table.(column.CursorTable).Cursor(f.q.ctx), chunk: -1, arrays: make([]*column.Array, n)}
-	if c, ok := w.cursor.(interface{ PreferCodes(cols []int) }); ok && borrows(f) {
+	w := &leafWorker{flatOutput: out, flatSink: f, cursor: scan.Table.(contract.CursorTable).Cursor(f.q.ctx), chunk: -1, arrays: make([]*column.Array, n)}
+	if c, ok := w.cursor.(contract.HintedCursor); ok && borrows(f) {
 		var leaves []int
 		for _, p := range f.node.Parts {
 			leaves = append(leaves, p.Leaf)

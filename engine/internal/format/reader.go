@@ -22,7 +22,7 @@ import (
 type Reader interface {
 	Fields() []column.Field
 	Kinds() collate.Kinds
-	// Leaves returns further columns for ChunkStats and Decode: see plan.LeafTable.
+	// Leaves returns further columns for ChunkStats and Decode: see contract.LeafTable.
 	Leaves() []shapes.Leaf
 	Chunks() int
 	// ChunkRows returns the number of rows of a chunk: up to column.ChunkRows.

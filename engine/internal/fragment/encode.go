@@ -19,12 +19,6 @@ const maxDepth = 10_000
 // ErrNotPortable means that a plan uses something that other processes do not have.
 var ErrNotPortable = errors.New("it can only run in this process")
 
-// Identified is a table that other nodes can find by its id.
-type Identified interface {
-	plan.Table
-	ID() string
-}
-
 // TableRef identifies a table in another process.
 type TableRef struct{ ID, Name string }
 
@@ -286,13 +280,13 @@ func (e *encoder) row(schema []column.Field, row []column.Value) {
 }
 
 func (e *encoder) scan(n *plan.Scan) {
-	t, ok := n.Table.(Identified)
-	if !ok {
+	id := n.Table.Traits().ID
+	if id == "" {
 		e.fail(fmt.Errorf("table %s: %w", n.Table.Name(), ErrNotPortable))
 		return
 	}
-	e.shared(t.ID())
-	e.shared(t.Name())
+	e.shared(id)
+	e.shared(n.Table.Name())
 	e.count(len(n.Cols))
 	for _, c := range n.Cols {
 		e.count(c)

@@ -18,6 +18,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -30,8 +31,10 @@ func (t table) Name() string { return t.name }
 func (t table) Fields() []column.Field {
 	return []column.Field{{Name: "a", Type: column.Int}, {Name: "f", Type: column.Float}, {Name: "s", Type: column.String}, {Name: "flag", Type: column.Bool}}
 }
-func (t table) Rows() int64 { return 4 * int64(t.ChunkRows(0)) }
-func (t table) Chunks() int { return 4 }
+func (t table) Rows() int64             { return 4 * int64(t.ChunkRows(0)) }
+func (t table) Chunks() int             { return 4 }
+func (t table) Kinds() collate.Kinds    { return nil }
+func (t table) Traits() contract.Traits { return contract.Traits{} }
 func (t table) ChunkRows(int) int {
 	if strings.HasPrefix(t.name, "big") {
 		return 10_000_000
@@ -46,7 +49,7 @@ func (t table) Column(context.Context, int, int) (*column.Array, error) {
 // stored is a table that other nodes can find.
 type stored struct{ table }
 
-func (t stored) ID() string { return "id of " + t.name }
+func (t stored) Traits() contract.Traits { return contract.Traits{ID: "id of " + t.name} }
 
 func resolve(ref TableRef) (plan.Table, error) {
 	if ref.ID != "id of "+ref.Name {
@@ -336,7 +339,7 @@ func TestBadPlansAreRefused(t *testing.T) {
 // renamed is a table whose id resolve does not know.
 type renamed struct{ stored }
 
-func (renamed) ID() string { return "another" }
+func (renamed) Traits() contract.Traits { return contract.Traits{ID: "another"} }
 
 // A function that only newer versions know is refused.
 func TestUnknownFunctionsAreRefused(t *testing.T) {

@@ -292,7 +292,7 @@ func (p *planner) readsRemote(n plan.Node) bool {
 		x, _ := n.(*plan.Exchange)
 		return p.kept[x].node != nil || slices.ContainsFunc(n.Inputs(), p.readsRemote)
 	}
-	if _, ok := s.Table.(Identified); !ok || p.opt.Basic && slices.ContainsFunc(s.Views, parsesTimes) {
+	if s.Table.Traits().ID == "" || p.opt.Basic && slices.ContainsFunc(s.Views, parsesTimes) {
 		return false
 	}
 	return s.Table.Chunks() > 0 && (s.Chunks == nil || len(s.Chunks) > 0) && p.opt.Remote(s)

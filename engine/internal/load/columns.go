@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/format"
+	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/readoptions"
 	"github.com/eau2db/eau2/sor"
 )
@@ -31,6 +32,12 @@ type ColumnFile struct {
 	cachedBytes atomic.Int64 // bytes reserved from memory
 	refs        atomic.Int64
 }
+
+var (
+	_ contract.LeafTable    = (*ColumnFile)(nil)
+	_ contract.CursorTable  = (*ColumnFile)(nil)
+	_ contract.HintedCursor = (*fileCursor)(nil)
+)
 
 // fileColumn is a column of a ColumnFile, since it was last evicted. The codes of its strings never
 // change.
@@ -109,8 +116,13 @@ func (f *ColumnFile) Warnings() (warnings []string) {
 // Name returns the path of the file.
 func (f *ColumnFile) Name() string { return f.name }
 
-// Files returns the number of files that have some of the chunks, and that of all files.
-func (f *ColumnFile) Files(chunks []int) (some, all int) {
+// Traits says that chunks are decoded when they are read.
+func (f *ColumnFile) Traits() contract.Traits {
+	return contract.Traits{ReadsFile: true, Files: f.files}
+}
+
+// files returns the number of files that have some of the chunks, and that of all files.
+func (f *ColumnFile) files(chunks []int) (some, all int) {
 	if t, ok := f.Reader.(interface{ Files([]int) (int, int) }); ok {
 		return t.Files(chunks)
 	}

@@ -29,6 +29,9 @@ const shortString = 16
 // get codes even though they are not cached.
 func (r *fileCursor) PreferCodes(cols []int) { r.coded = cols }
 
+// Expect does nothing: a file is decoded in the same way for any number of rows.
+func (r *fileCursor) Expect(int64) {}
+
 // Cursor returns a cursor, which caches what it reads unless ctx is that of a last statement.
 func (f *ColumnFile) Cursor(ctx context.Context) column.Cursor {
 	return &fileCursor{file: f, caches: !task.IsOnce(ctx), decoders: map[int]*parquet.Decoder{}}

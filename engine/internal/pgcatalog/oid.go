@@ -17,8 +17,8 @@ const (
 // same on all nodes. In the rare case that two tables get the same one, the catalogue lists both
 // under others, so that it never stands for the wrong table.
 func TableOID(t plan.Table) uint32 {
-	if stored, ok := t.(interface{ BaseID() string }); ok {
-		return uint32(oidOf(stored.BaseID(), 0))
+	if id := t.Traits().BaseID; id != "" {
+		return uint32(oidOf(id, 0))
 	}
 	return 0
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/contract"
 )
 
 // Table is one use of a virtual table in a statement. It is a plan.Table.
@@ -68,10 +69,11 @@ func (c *Catalog) Table(schema, name string) *Table {
 	return t
 }
 
-func (t *Table) Name() string           { return t.name }
-func (t *Table) Fields() []column.Field { return t.schema.Columns }
-func (t *Table) Kinds() collate.Kinds   { return t.schema.Kinds }
-func (t *Table) Chunks() int            { return int(t.Rows()+column.ChunkRows-1) / column.ChunkRows }
+func (t *Table) Name() string            { return t.name }
+func (t *Table) Fields() []column.Field  { return t.schema.Columns }
+func (t *Table) Kinds() collate.Kinds    { return t.schema.Kinds }
+func (t *Table) Traits() contract.Traits { return contract.Traits{} }
+func (t *Table) Chunks() int             { return int(t.Rows()+column.ChunkRows-1) / column.ChunkRows }
 
 func (t *Table) Rows() int64 {
 	t.once.Do(func() { t.all = t.c.rows(t.rows, t.only) })

@@ -177,10 +177,7 @@ func NamesOf(n Node) []string {
 
 // NewScan returns a scan of all rows and columns of t.
 func NewScan(t Table) *Scan {
-	s := &Scan{Table: t}
-	if t, ok := t.(interface{ Kinds() collate.Kinds }); ok {
-		s.Kinds = t.Kinds()
-	}
+	s := &Scan{Table: t, Kinds: t.Kinds()}
 	for i := range t.Fields() {
 		s.Cols = append(s.Cols, i)
 	}

@@ -10,9 +10,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
 
-// ID makes t a table that fragments can refer to.
-func (t *table) ID() string { return "id of " + t.name }
-
 // Plans must mean the same after they were encoded and decoded.
 func TestRandomPlansSurviveTheirBytes(t *testing.T) {
 	for seed := range int64(300) {

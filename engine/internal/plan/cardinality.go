@@ -61,8 +61,8 @@ func (n *Scan) distinct(i int) float64 {
 	var rows, values, sum, spans float64
 	chunks := n.ChunkList()
 	sampled := sync.OnceValue(func() float64 {
-		if t, ok := n.Table.(interface{ SampleDistinct(col int) (int, int) }); ok {
-			values, rows := t.SampleDistinct(n.Cols[i])
+		if sample := n.Table.Traits().SampleDistinct; sample != nil {
+			values, rows := sample(n.Cols[i])
 			return population(float64(values), float64(rows))
 		}
 		return math.Inf(1)

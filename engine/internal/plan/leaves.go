@@ -6,21 +6,14 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/shapes"
 )
 
-// LeafTable is a Table that has parts of its nested columns as further columns. Fields does not
-// list them, but all methods that take the number of a column accept theirs: leaf i is column
-// len(Fields())+i.
-type LeafTable interface {
-	Table
-	Leaves() []shapes.Leaf // always the same; it is called often
-}
-
 // LeavesOf returns the leaves of t, if it has any.
 func LeavesOf(t Table) []shapes.Leaf {
-	if t, ok := t.(LeafTable); ok {
+	if t, ok := t.(contract.LeafTable); ok {
 		return t.Leaves()
 	}
 	return nil

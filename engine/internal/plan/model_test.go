@@ -16,6 +16,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -29,10 +31,12 @@ type table struct {
 	stats  func(column.Stats) column.Stats // changes the statistics unless it is nil
 }
 
-func (t *table) Name() string           { return t.name }
-func (t *table) Fields() []column.Field { return t.fields }
-func (t *table) Chunks() int            { return len(t.chunks) }
-func (t *table) ChunkRows(c int) int    { return len(t.chunks[c]) }
+func (t *table) Name() string            { return t.name }
+func (t *table) Fields() []column.Field  { return t.fields }
+func (t *table) Chunks() int             { return len(t.chunks) }
+func (t *table) Kinds() collate.Kinds    { return nil }
+func (t *table) Traits() contract.Traits { return contract.Traits{ID: "id of " + t.name} }
+func (t *table) ChunkRows(c int) int     { return len(t.chunks[c]) }
 func (t *table) Rows() (n int64) {
 	for _, c := range t.chunks {
 		n += int64(len(c))

@@ -1,26 +1,13 @@
 package plan
 
 import (
-	"context"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/contract"
 )
 
-// Table is the view that a Scan has of a table. Any number of goroutines may use it.
-type Table interface {
-	Name() string
-	Fields() []column.Field
-	Rows() int64
-	Chunks() int
-	// ChunkStats returns the statistics of one column of one chunk. They may be incomplete: see
-	// column.Stats.
-	ChunkStats(chunk, col int) column.Stats
-	ChunkRows(chunk int) int
-	// Column returns one column of one chunk. The array stays valid while the query holds the
-	// table.
-	Column(ctx context.Context, chunk, col int) (*column.Array, error)
-}
+// Table is what a Scan reads. Package contract declares it, and what only some tables can do.
+type Table = contract.Table
 
 // Node is an operator. It reads the rows of its inputs, so a plan is a tree of nodes. Nodes never
 // change: rules make new ones.

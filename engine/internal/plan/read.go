@@ -10,7 +10,8 @@ import (
 // Read returns the rows of a text file while it is read. Nothing is known of them before, not even
 // their number. So rules take only estimates from its sample, and no facts.
 type Read struct {
-	Sample   *Scan // of a Streamer, without a filter; it has the columns of the Read
+	File     Streamer
+	Sample   *Scan // of File, without a filter; it has the columns of the Read
 	Estimate int64 // of the rows
 }
 
@@ -38,7 +39,7 @@ func (n *Read) String() string {
 }
 
 // with returns n with the columns of another Scan of its sample.
-func (n *Read) with(sample Node) *Read { return &Read{sample.(*Scan), n.Estimate} }
+func (n *Read) with(sample Node) *Read { return &Read{n.File, sample.(*Scan), n.Estimate} }
 
 // ReadInstead returns n with a Read of an estimated number of rows from a file in place of its scan
 // of t.
@@ -48,6 +49,6 @@ func ReadInstead(n Node, t Table, file Streamer, rows int64) Node {
 		if !ok || s.Table != t {
 			return n
 		}
-		return &Read{&Scan{Table: file, Cols: s.Cols, Kinds: s.Kinds}, rows}
+		return &Read{file, &Scan{Table: file, Cols: s.Cols, Kinds: s.Kinds}, rows}
 	})
 }

@@ -7,6 +7,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/contract"
 )
 
 // Shared returns an operator of n that is used in several places, and should be materialized once,
@@ -178,6 +180,8 @@ type Pending struct {
 
 func (t *Pending) Name() string                     { return t.Title }
 func (t *Pending) Fields() []column.Field           { return t.Schema }
+func (t *Pending) Kinds() collate.Kinds             { return nil }
+func (t *Pending) Traits() contract.Traits          { return contract.Traits{} }
 func (t *Pending) Rows() int64                      { return t.Estimate }
 func (t *Pending) Chunks() int                      { return 1 }
 func (t *Pending) ChunkStats(_, _ int) column.Stats { return column.Stats{} }

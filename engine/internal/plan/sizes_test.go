@@ -10,6 +10,8 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/contract"
 )
 
 // sizedTable has statistics, but no rows.
@@ -23,11 +25,13 @@ type sizedTable struct {
 
 const chunkRows = 131072
 
-func (t *sizedTable) Name() string           { return t.name }
-func (t *sizedTable) Fields() []column.Field { return t.fields }
-func (t *sizedTable) Rows() int64            { return int64(t.rows) }
-func (t *sizedTable) Chunks() int            { return (t.rows + chunkRows - 1) / chunkRows }
-func (t *sizedTable) ChunkRows(c int) int    { return min(chunkRows, t.rows-c*chunkRows) }
+func (t *sizedTable) Name() string            { return t.name }
+func (t *sizedTable) Fields() []column.Field  { return t.fields }
+func (t *sizedTable) Rows() int64             { return int64(t.rows) }
+func (t *sizedTable) Chunks() int             { return (t.rows + chunkRows - 1) / chunkRows }
+func (t *sizedTable) Kinds() collate.Kinds    { return nil }
+func (t *sizedTable) Traits() contract.Traits { return contract.Traits{} }
+func (t *sizedTable) ChunkRows(c int) int     { return min(chunkRows, t.rows-c*chunkRows) }
 
 func (t *sizedTable) ChunkStats(chunk, col int) column.Stats {
 	rows, all := float64(t.ChunkRows(chunk)), float64(t.distinct[col])

@@ -170,10 +170,8 @@ func (n *Scan) String() string {
 	if n.Chunks != nil {
 		s += fmt.Sprintf(", %d of %d chunks", len(n.Chunks), n.Table.Chunks())
 	}
-	if t, ok := n.Table.(interface {
-		Files(chunks []int) (some, all int)
-	}); ok {
-		if some, all := t.Files(n.ChunkList()); all > 1 {
+	if files := n.Table.Traits().Files; files != nil {
+		if some, all := files(n.ChunkList()); all > 1 {
 			s += fmt.Sprintf(", %d of %d files", some, all)
 		}
 	}

@@ -32,7 +32,7 @@ func ScaleOf(t Table, col int) *times.Scale {
 		}
 		notes = append(notes, s.Times)
 	}
-	if t, ok := t.(interface{ OnlyTexts() bool }); ok && t.OnlyTexts() {
+	if t.Traits().OnlyTexts {
 		return nil
 	}
 	return times.ScaleOf(notes)

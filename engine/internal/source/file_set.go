@@ -8,6 +8,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/load"
+	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/sor"
 )
@@ -37,8 +38,15 @@ func (f fileSet) counted(t *cluster.Table) Table {
 	return &fileSetTable{t, f} // plans compare their tables
 }
 
-// Files returns how many of the files were read, for EXPLAIN.
-func (f fileSet) Files([]int) (some, all int) {
+// Traits adds the number of files to those of the table.
+func (t *fileSetTable) Traits() contract.Traits {
+	traits := t.Table.Traits()
+	traits.Files = t.countFiles
+	return traits
+}
+
+// countFiles returns how many of the files were read, for EXPLAIN.
+func (f fileSet) countFiles([]int) (some, all int) {
 	if f.some == nil {
 		return f.all, f.all
 	}

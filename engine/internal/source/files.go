@@ -10,7 +10,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
@@ -19,7 +18,6 @@ import (
 // Table is a table that a statement holds.
 type Table interface {
 	plan.Table
-	Kinds() collate.Kinds
 	Release() error
 }
 

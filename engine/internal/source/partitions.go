@@ -8,6 +8,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/sor"
 )
@@ -44,6 +45,9 @@ func (c *Cache) newPruningTable(ctx context.Context, f fileSet) *pruningTable {
 func (s *pruningTable) Chunks() int       { return len(s.files) }
 func (s *pruningTable) ChunkRows(int) int { return 1 }
 func (s *pruningTable) Rows() int64       { return int64(len(s.files)) }
+
+// Traits has nothing of the first file, whose rows are not those of s.
+func (s *pruningTable) Traits() contract.Traits { return contract.Traits{} }
 
 func (s *pruningTable) ChunkStats(chunk, col int) column.Stats {
 	f := s.Fields()[col]

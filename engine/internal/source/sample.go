@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/fileformat"
 	"github.com/eau2db/eau2/sor"
 )
@@ -29,8 +30,13 @@ type sample struct {
 	warnings []string      // about the sheet of a workbook
 }
 
-// FirstRows tells the binder that the files have more rows.
-func (*sample) FirstRows() {}
+// Traits tells the binder that the files have more rows.
+func (s *sample) Traits() contract.Traits {
+	traits := s.Table.Traits()
+	traits.Sample = true
+	traits.Files = s.countFiles
+	return traits
+}
 
 // sampled is what a sample tells about its files.
 type sampled struct {
@@ -173,6 +179,9 @@ type projected struct {
 
 func (t *projected) Fields() []column.Field { return t.some.fields }
 func (t *projected) Kinds() collate.Kinds   { return t.some.kinds }
+
+// Traits has nothing of the loaded table, whose columns have other numbers.
+func (t *projected) Traits() contract.Traits { return contract.Traits{Files: t.countFiles} }
 
 func (t *projected) ChunkStats(chunk, col int) column.Stats {
 	if i, loaded := slices.BinarySearch(t.some.cols, col); loaded {

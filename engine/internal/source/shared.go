@@ -19,6 +19,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
@@ -174,6 +175,12 @@ type sharedColumns struct {
 	share func() ([]cluster.Member, error) // runs once, when a scan needs it
 }
 
+var (
+	_ distribute.File      = (*sharedColumns)(nil)
+	_ contract.LeafTable   = (*sharedColumns)(nil)
+	_ contract.CursorTable = (*sharedColumns)(nil)
+)
+
 // columnTable is columnFile for a statement, which shares it if f allows that.
 func (c *Cache) columnTable(ctx context.Context, f *file, delta *lakehouse.Snapshot) (Table, error) {
 	if err := load.CheckColumnOptions(cmp.Or(f.how, &sor.Options{})); err != nil {
@@ -190,7 +197,12 @@ func (c *Cache) columnTable(ctx context.Context, f *file, delta *lakehouse.Snaps
 	return &sharedColumns{t, ctx, c, d.ID, sync.OnceValues(func() ([]cluster.Member, error) { return c.share(ctx, d, t) })}, nil
 }
 
-func (t *sharedColumns) ID() string { return t.id }
+func (t *sharedColumns) Traits() contract.Traits {
+	traits := t.ColumnFile.Traits()
+	traits.ID = t.id
+	traits.SampleDistinct = t.sampleDistinct
+	return traits
+}
 
 func (t *sharedColumns) Spreads(s *plan.Scan) bool {
 	if !t.cache.isLarge(s.Rows() * int64(max(len(s.Cols), 1)) * valueBytes) {
@@ -200,9 +212,9 @@ func (t *sharedColumns) Spreads(s *plan.Scan) bool {
 	return err == nil
 }
 
-// SampleDistinct is for estimates. Most files do not count their distinct values, and without a
+// sampleDistinct is for estimates. Most files do not count their distinct values, and without a
 // sample the nodes would exchange all rows for a few groups.
-func (t *sharedColumns) SampleDistinct(col int) (values, rows int) {
+func (t *sharedColumns) sampleDistinct(col int) (values, rows int) {
 	if t.Chunks() < 2 {
 		return 0, 0
 	}

@@ -239,7 +239,6 @@ func (t *textTable) decideKinds(s *sample, report *sor.Report) {
 	}
 }
 
-func (t *textTable) ID() string              { return t.id }
 func (t *textTable) Spreads(*plan.Scan) bool { return true }
 
 // Assign gives each range to the node that has surveyed it.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/times"
 	"github.com/eau2db/eau2/sor"
 )
@@ -38,11 +39,20 @@ type stream struct {
 	err    error                  // of the last read
 }
 
+var (
+	_ plan.Streamer      = (*stream)(nil)
+	_ contract.LeafTable = (*stream)(nil)
+)
+
 // Name returns the path of the file.
 func (s *stream) Name() string { return s.name() }
 
-// OnlyTexts is for plan.ScaleOf.
-func (s *stream) OnlyTexts() bool { return s.strings }
+// Traits tells plan.ScaleOf whether times may be read as numbers.
+func (s *stream) Traits() contract.Traits {
+	traits := s.sample.Traits()
+	traits.OnlyTexts = s.strings
+	return traits
+}
 
 func (s *stream) ChunkStats(chunk, col int) column.Stats {
 	stats := s.sample.ChunkStats(chunk, col)

@@ -9,9 +9,11 @@ import (
 
 	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/distribute"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/sor"
 )
@@ -65,6 +67,11 @@ type textTable struct {
 	kinds   collate.Kinds    // only on the coordinator
 	readers []cluster.Member // likewise
 }
+
+var (
+	_ distribute.File      = (*textTable)(nil)
+	_ contract.CursorTable = (*textTable)(nil)
+)
 
 const maxRanges = 1 << 20
 
@@ -179,8 +186,9 @@ func (t *textTable) Rows() int64            { return (&plan.Scan{Table: t}).Rows
 func (t *textTable) Acquire() bool          { return true }
 func (t *textTable) Release() error         { return nil }
 
-// HasCache makes exec.Sample parse only one range.
-func (t *textTable) HasCache() bool { return true }
+func (t *textTable) Traits() contract.Traits {
+	return contract.Traits{ID: t.id, ReadsFile: true, Files: t.countFiles}
+}
 
 func (t *textTable) Cached(r, col int) bool {
 	return !slices.Contains(t.cols, col) || t.parsed.get(r, col).array != nil

@@ -126,8 +126,8 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 	case err != nil:
 		return nil, b.wrap(at, "", err)
 	}
-	if v, ok := t.(interface{ View() string }); ok && v.View() != "" {
-		r, err := b.view(at, name, v.View())
+	if view := t.Traits().View; view != "" {
+		r, err := b.view(at, name, view)
 		if err != nil {
 			return nil, err
 		}
@@ -157,8 +157,8 @@ func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
 		return nil, b.wrap(at, "", err)
 	}
 	r := scanOf(t)
-	_, sample := t.(interface{ FirstRows() }) // later rows may have values
-	for i := range r.cols {                   // a column without values has no declared type
+	sample := t.Traits().Sample // later rows may have values
+	for i := range r.cols {     // a column without values has no declared type
 		r.cols[i].null = !sample && isEmpty(t, i)
 	}
 	if e.Options != nil && e.Options.Logical != nil {

@@ -74,16 +74,15 @@ func (b *binder) macroArg(sc *scope, name string, at int) (plan.Expr, error) {
 func (b *binder) expand(e *ast.Call, sc *scope, table bool, body func(v *binder) error) (found bool, err error) {
 	key, name := MacroName(e.Name), strings.ToLower(e.Name)
 	t, err := b.find(key, func() (plan.Table, error) { return b.cat.Table(b.ctx, key) })
-	stored, ok := t.(interface{ View() string })
 	switch {
-	case errors.Is(err, ErrNoTable), err == nil && !ok:
+	case errors.Is(err, ErrNoTable), err == nil && t.Traits().View == "":
 		return false, nil
 	case err != nil:
 		return true, b.wrap(e.Lo, "", err)
 	case slices.Contains(b.views, key):
 		return true, b.errorf(e.Lo, "WITH RECURSIVE repeats a query", "macro %s uses itself", name)
 	}
-	m, err := parseStored[*CreateMacro](stored.View())
+	m, err := parseStored[*CreateMacro](t.Traits().View)
 	switch {
 	case err != nil:
 		return true, b.within(e.Lo, "macro", name, err)

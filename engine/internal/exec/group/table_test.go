@@ -12,6 +12,8 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/contract"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -23,11 +25,13 @@ type fakeTable struct {
 	noStats bool
 }
 
-func (t *fakeTable) Name() string           { return "t" }
-func (t *fakeTable) Fields() []column.Field { return t.fields }
-func (t *fakeTable) Chunks() int            { return len(t.chunks) }
-func (t *fakeTable) ChunkRows(c int) int    { return t.chunks[c][0].N }
-func (t *fakeTable) Rows() int64            { return 0 }
+func (t *fakeTable) Name() string            { return "t" }
+func (t *fakeTable) Fields() []column.Field  { return t.fields }
+func (t *fakeTable) Chunks() int             { return len(t.chunks) }
+func (t *fakeTable) Kinds() collate.Kinds    { return nil }
+func (t *fakeTable) Traits() contract.Traits { return contract.Traits{} }
+func (t *fakeTable) ChunkRows(c int) int     { return t.chunks[c][0].N }
+func (t *fakeTable) Rows() int64             { return 0 }
 
 func (t *fakeTable) ChunkStats(c, col int) column.Stats {
 	if t.noStats {

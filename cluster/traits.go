@@ -1,0 +1,20 @@
+package cluster
+
+import "github.com/eau2db/eau2/internal/contract"
+
+var (
+	_ contract.LeafTable    = (*Table)(nil)
+	_ contract.CursorTable  = (*Table)(nil)
+	_ contract.RangeTable   = (*Table)(nil)
+	_ contract.HintedCursor = (*cursor)(nil)
+)
+
+// Traits describes t to the engine. Programs have ID, BaseID, View and OnlyTexts.
+func (t *Table) Traits() contract.Traits {
+	return contract.Traits{ID: t.ID(), BaseID: t.BaseID(), View: t.View(), OnlyTexts: t.OnlyTexts()}
+}
+
+// OpenRanges is ReadRanges for the operators of the engine, which do not import this package.
+func (t *Table) OpenRanges(chunk, end int, memory int64) contract.RangeReader {
+	return t.ReadRanges(chunk, end, memory)
+}

@@ -1,0 +1,98 @@
+package contract
+
+import (
+	"context"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/shapes"
+)
+
+// Table is the view that a scan has of a table. Any number of goroutines may use it.
+type Table interface {
+	Name() string
+	Fields() []column.Field
+	// Kinds returns the kinds of the columns, or nil if all are plain. It may look at all chunks.
+	Kinds() collate.Kinds
+	// Traits says what sort of table it is. It must be quick.
+	Traits() Traits
+	Rows() int64
+	Chunks() int
+	// ChunkStats returns the statistics of one column of one chunk. They may be incomplete: see
+	// column.Stats.
+	ChunkStats(chunk, col int) column.Stats
+	ChunkRows(chunk int) int
+	// Column returns one column of one chunk. The array stays valid while the query holds the
+	// table.
+	Column(ctx context.Context, chunk, col int) (*column.Array, error)
+}
+
+// Traits are the facts in which tables differ. The zero value is that of a plain table, whose rows
+// are all there and which only this process knows.
+type Traits struct {
+	// ID lets other nodes find this version of the table. A plan that scans a table without an ID
+	// cannot leave its process.
+	ID string
+	// BaseID is the same for all versions of a stored table.
+	BaseID string
+	// View is the text of a view or macro.
+	View string
+
+	// Sample means that the table has only the first rows of its files.
+	Sample bool
+	// ReadsFile means that a chunk is decoded from a file when it is read, so estimates should read
+	// only one.
+	ReadsFile bool
+	// OnlyTexts means that times must be read as strings, even if the chunks have numbers for them.
+	OnlyTexts bool
+
+	// Files, unless it is nil, returns the number of files that have some chunks, and that of all.
+	Files func(chunks []int) (some, all int)
+	// SampleDistinct, unless it is nil, returns the number of distinct values in some rows of a
+	// column, and that of the rows. It is for chunks that do not count their own.
+	SampleDistinct func(col int) (values, rows int)
+}
+
+// LeafTable is a Table that has parts of its nested columns as further columns. Fields does not
+// list them, but all methods that take the number of a column accept theirs: leaf i is column
+// len(Fields())+i.
+type LeafTable interface {
+	Table
+	Leaves() []shapes.Leaf // always the same; it is called often
+}
+
+// CursorTable is a Table whose columns cost something to read, such as a file or a directory.
+type CursorTable interface {
+	Table
+	column.CursorTable
+}
+
+// HintedCursor is a cursor that reads faster if it knows more of its scan. Hints come before the
+// first Read, and change no value. A cursor may ignore either.
+type HintedCursor interface {
+	column.Cursor
+	// Expect says how many rows the chunks have that all cursors of the scan will visit.
+	Expect(rows int64)
+	// PreferCodes names the columns whose strings may become keys.
+	PreferCodes(cols []int)
+}
+
+// RangeTable is a Table whose arrays take memory when they are read. A scan reads a chunk that does
+// not fit in its budget in ranges of rows.
+type RangeTable interface {
+	Table
+	// UnpackedSize returns about the memory that Column takes for an array.
+	UnpackedSize(chunk, col int) int64
+	// OpenRanges returns a reader for the rows of a chunk before end, which the caller must close.
+	// Beside the ranges, it takes about memory bytes.
+	OpenRanges(chunk, end int, memory int64) RangeReader
+}
+
+// RangeReader reads a chunk a few rows at a time. Only one goroutine may use it.
+type RangeReader interface {
+	// Size returns about the memory that Column takes.
+	Size(ctx context.Context, col, lo, n int) (int64, error)
+	// Column returns n rows of a column from lo on. It is fast if the ranges of a column ascend.
+	Column(ctx context.Context, col, lo, n int) (*column.Array, error)
+	Close()
+}
