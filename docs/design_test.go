@@ -34,10 +34,22 @@ func TestImportsPointDown(t *testing.T) {
 		for _, imported := range names[1:] {
 			if below, ours := strings.CutPrefix(imported, module); ours && slices.Index(order, below) <= place {
 				t.Errorf("%s imports %s, which is not below it", name, below)
+			} else if ours && inTree(below, "cluster") && knowsOnlyContracts(name) {
+				t.Errorf("%s imports %s: it should know tables only by internal/contract", name, below)
 			}
 		}
 	}
 }
+
+// knowsOnlyContracts reports whether a package must not depend on where tables are stored.
+func knowsOnlyContracts(name string) bool {
+	return slices.ContainsFunc([]string{"sql", "exec", "eval", "plan"}, func(root string) bool {
+		return inTree(name, "engine/internal/"+root)
+	})
+}
+
+// inTree reports whether a package is root or one of its subpackages.
+func inTree(name, root string) bool { return strings.HasPrefix(name+"/", root+"/") }
 
 // TestLightPackagesLinkNoNetwork keeps what only several processes need out of programs that use
 // these packages.

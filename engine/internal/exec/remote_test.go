@@ -15,17 +15,16 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
-	"github.com/eau2db/eau2/sor"
 )
 
 // catalogue has only the table t.
-type catalogue struct{ t *memTable }
+type catalogue struct {
+	sql.EmptyCatalogue
+	t *memTable
+}
 
 func (c catalogue) Table(context.Context, string) (plan.Table, error) { return c.t, nil }
-func (c catalogue) File(context.Context, string, *sor.Options) (plan.Table, error) {
-	return nil, errors.New("no files here")
-}
-func (c catalogue) Names() []string { return []string{"t"} }
+func (c catalogue) Names() []string                                   { return []string{"t"} }
 
 func optimised(t *testing.T, query string, tab *memTable) plan.Node {
 	t.Helper()
@@ -33,7 +32,7 @@ func optimised(t *testing.T, query string, tab *memTable) plan.Node {
 	if err != nil {
 		t.Fatalf("%s\n%v", query, err)
 	}
-	b, err := sql.Bind(t.Context(), st.(*sql.Select).Query, catalogue{tab}, nil)
+	b, err := sql.Bind(t.Context(), st.(*sql.Select).Query, catalogue{t: tab}, nil)
 	if err != nil {
 		t.Fatalf("%s\n%v", query, err)
 	}

@@ -19,7 +19,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
-	"github.com/eau2db/eau2/sor"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -59,7 +58,7 @@ func resolve(ref TableRef) (plan.Table, error) {
 }
 
 // catalogue has the stored tables t, u, big and big2, and table m in memory.
-type catalogue struct{}
+type catalogue struct{ sql.EmptyCatalogue }
 
 func (catalogue) Table(_ context.Context, name string) (plan.Table, error) {
 	switch name {
@@ -71,9 +70,6 @@ func (catalogue) Table(_ context.Context, name string) (plan.Table, error) {
 	return nil, sql.ErrNoTable
 }
 
-func (catalogue) File(context.Context, string, *sor.Options) (plan.Table, error) {
-	return nil, errors.New("no files here")
-}
 func (catalogue) Names() []string { return []string{"t", "u", "m"} }
 
 // optimised returns the optimised plan of a query.

@@ -18,7 +18,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
-	"github.com/eau2db/eau2/sor"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -76,10 +75,13 @@ func (t *table) Column(context.Context, int, int) (*column.Array, error) {
 }
 
 // catalogue has the tables of a test.
-type catalogue []plan.Table
+type catalogue struct {
+	sql.EmptyCatalogue
+	tables []plan.Table
+}
 
 func (c catalogue) Table(_ context.Context, name string) (plan.Table, error) {
-	for _, t := range c {
+	for _, t := range c.tables {
 		if strings.EqualFold(name, t.Name()) {
 			return t, nil
 		}
@@ -87,11 +89,8 @@ func (c catalogue) Table(_ context.Context, name string) (plan.Table, error) {
 	return nil, sql.ErrNoTable
 }
 
-func (c catalogue) File(context.Context, string, *sor.Options) (plan.Table, error) {
-	return nil, errors.New("no files here")
-}
 func (c catalogue) Names() (names []string) {
-	for _, t := range c {
+	for _, t := range c.tables {
 		names = append(names, t.Name())
 	}
 	return names
@@ -103,7 +102,7 @@ func bind(t testing.TB, text string, tables ...plan.Table) plan.Node {
 	if err != nil {
 		t.Fatalf("%s\n%v", text, err)
 	}
-	b, err := sql.Bind(context.Background(), st.(*sql.Select).Query, catalogue(tables), nil)
+	b, err := sql.Bind(context.Background(), st.(*sql.Select).Query, catalogue{tables: tables}, nil)
 	if err != nil {
 		t.Fatalf("%s\n%v", text, err)
 	}

@@ -2,7 +2,6 @@ package sql
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
@@ -13,22 +12,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/set"
 	"github.com/eau2db/eau2/internal/collate"
-	"github.com/eau2db/eau2/sor"
 )
-
-// ErrNoTable is wrapped by the error of a Catalogue that has no table of the given name.
-var ErrNoTable = errors.New("no such table")
-
-// Catalogue finds the tables of a query.
-type Catalogue interface {
-	// Table returns the table with the given name. The error wraps ErrNoTable if there is none.
-	Table(ctx context.Context, name string) (plan.Table, error)
-	// File returns a table with the rows of a file, as for SELECT … FROM 'commits.sor'. The options
-	// say how to read it, and may be nil.
-	File(ctx context.Context, path string, o *sor.Options) (plan.Table, error)
-	// Names returns the names of all tables, for suggestions.
-	Names() []string
-}
 
 // Arg is the value of a parameter: of the next ?, or of :Name. An invalid Value is NULL, of any
 // type.

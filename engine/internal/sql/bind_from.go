@@ -2,7 +2,6 @@ package sql
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -16,7 +15,6 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/sor"
 )
 
 // from binds the FROM clause or a part of it.
@@ -140,17 +138,11 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 	return r.as(aliasOf(e, name)), b.charge(at, len(t.Fields()))
 }
 
-// nodeFiler is a Catalogue whose File has the files of a client.
-type nodeFiler interface {
-	// NodeFile is File for a file of the node.
-	NodeFile(ctx context.Context, path string, o *sor.Options) (plan.Table, error)
-}
-
 // file binds the file with a name, which is at token at.
 func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
 	open := b.cat.File
-	if node, ok := b.cat.(nodeFiler); ok && e.FromNode {
-		open = node.NodeFile
+	if e.FromNode {
+		open = b.cat.NodeFile
 	}
 	t, err := b.find(fmt.Sprintf("'%s%+v%t", name, e.Options, e.FromNode), func() (plan.Table, error) { return open(b.ctx, name, e.Options) })
 	if err != nil {

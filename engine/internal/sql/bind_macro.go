@@ -129,7 +129,7 @@ func (b *binder) expand(e *ast.Call, sc *scope, table bool, body func(v *binder)
 func (b *binder) macroCall(e *ast.Call, sc *scope) (x plan.Expr, err error) {
 	if e.Name == "GETVARIABLE" {
 		return b.variable(e, sc)
-	} else if session, ok := b.cat.(Session); ok && b.dialect == Postgres && sessionFunctions[e.Name].usage != "" {
+	} else if session := b.cat.Session(); session != nil && b.dialect == Postgres && sessionFunctions[e.Name].usage != "" {
 		return b.sessionCall(e, sc, session)
 	}
 	found, err := b.expand(e, sc, false, func(v *binder) (err error) {

@@ -13,12 +13,6 @@ import (
 // The directory month=01 gives an INT, but people compare it with the text that they see there, and
 // other programs make it a string.
 
-// partitionLister is a Catalogue whose files may have columns from directories.
-type partitionLister interface {
-	// HasPartitionColumn reports whether a file of the statement has such a column.
-	HasPartitionColumn(name string) bool
-}
-
 // stringsAsNumbers makes numbers of the strings among the operands of a comparison with an INT that
 // is no constant: of literals that are whole numbers, and beside a partition column of all.
 func (b *binder) stringsAsNumbers(xs []plan.Expr) {
@@ -54,8 +48,7 @@ func (b *binder) isPartitionColumn(x plan.Expr) bool {
 	case *plan.Param:
 		name = x.Name
 	}
-	files, ok := b.cat.(partitionLister)
-	return ok && name != "" && files.HasPartitionColumn(name[strings.LastIndexByte(name, '.')+1:])
+	return name != "" && b.cat.HasPartitionColumn(name[strings.LastIndexByte(name, '.')+1:])
 }
 
 // asTextHint returns the hint for a number x where a string is needed.

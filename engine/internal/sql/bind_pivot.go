@@ -1,7 +1,6 @@
 package sql
 
 import (
-	"context"
 	"slices"
 	"strings"
 
@@ -10,12 +9,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
-
-// Runner is a Catalogue that can run a plan while a query is bound. PIVOT needs it for its columns.
-type Runner interface {
-	// Values returns the first column of the result of n.
-	Values(ctx context.Context, n plan.Node) ([]column.Value, error)
-}
 
 // maxPivot is the largest number of values of the column, or of combinations of several ones.
 const maxPivot = 500
@@ -193,8 +186,7 @@ func (b *binder) pivotValues(k *ast.PivotKey, from boundFrom, outer *scope) ([]*
 	if err != nil {
 		return nil, err
 	}
-	runner, ok := b.cat.(Runner)
-	if !ok || plan.HasParams(r.node) || plan.ReadsWorking(r.node) {
+	if plan.HasParams(r.node) || plan.ReadsWorking(r.node) {
 		return nil, b.errorf(at.Lo, "write them: PIVOT t ON column IN (value, …)", "the values of the column of PIVOT cannot be read here")
 	}
 	if len(r.cols) != 1 {
@@ -211,7 +203,7 @@ func (b *binder) pivotValues(k *ast.PivotKey, from boundFrom, outer *scope) ([]*
 		}
 	}
 	sorted := &plan.Sort{Input: n, Keys: []plan.SortKey{{Expr: order}}, Limit: -1}
-	values, err := runner.Values(b.ctx, &plan.Limit{Input: sorted, Limit: maxPivot + 1})
+	values, err := b.cat.Values(b.ctx, &plan.Limit{Input: sorted, Limit: maxPivot + 1})
 	items := make([]*ast.Item, len(values))
 	for i, v := range values {
 		items[i] = &ast.Item{X: &ast.Value{Span: at, Value: v}, Alias: &ast.Name{Name: v.String()}}

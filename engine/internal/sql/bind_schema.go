@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/eau2db/eau2/cluster"
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 )
@@ -68,13 +67,10 @@ func (b *binder) columnList(at int) (*rel, error) {
 		if err != nil {
 			return nil, b.wrap(at, "", err)
 		}
-		var defined cluster.Schema
-		if stored, ok := t.(*cluster.Table); ok {
-			defined = stored.Schema()
-		}
+		notNull := b.cat.NotNull(t)
 		for i, f := range t.Fields() {
 			row, nullable := []column.Value(nil), "YES"
-			if i < len(defined.Columns) && defined.Columns[i].NotNull {
+			if i < len(notNull) && notNull[i] {
 				nullable = "NO"
 			}
 			for _, text := range []string{"main", name, f.Name, f.Type.String(), nullable} {

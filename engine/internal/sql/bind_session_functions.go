@@ -6,16 +6,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
 
-// Session is a catalogue that knows the session of its statement.
-type Session interface {
-	// Setting returns the value of a setting, by the name that FindSetting has for it.
-	Setting(name string) (value string, ok bool)
-	// SetLater changes a setting if the statement runs.
-	SetLater(Assignment)
-	// ProcessID returns the number of the client's connection, or 0.
-	ProcessID() int64
-}
-
 // sessionFunctions are the functions of PostgreSQL that are about the session. Their arguments are
 // constants.
 var sessionFunctions = map[string]struct {

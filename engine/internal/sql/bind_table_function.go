@@ -1,7 +1,6 @@
 package sql
 
 import (
-	"context"
 	"encoding/json"
 	"strings"
 
@@ -39,13 +38,6 @@ func (b *binder) tableFunction(e *ast.Source, call *ast.Call, outer *scope) (r *
 	return r.as(aliasOf(e, f)), nil
 }
 
-// fileLister is a Catalogue that has files.
-type fileLister interface {
-	// ListFiles returns a row for each file of a pattern: its name, and with content its text and
-	// size.
-	ListFiles(ctx context.Context, pattern string, content bool) ([][]column.Value, error)
-}
-
 // fileFunction binds READ_TEXT, GLOB, or a function such as read_csv with a name that is computed.
 func (b *binder) fileFunction(e *ast.Source, call *ast.Call) (*rel, error) {
 	if err := b.wantArgs(call.Lo, 1, 1, call.Args, call.Name+"('file')"); err != nil {
@@ -53,11 +45,10 @@ func (b *binder) fileFunction(e *ast.Source, call *ast.Call) (*rel, error) {
 	}
 	at := start(call.Args[0])
 	path, err := b.constant(call.Args[0], &scope{clause: "FROM"})
-	files, ok := b.cat.(fileLister)
 	switch {
 	case err != nil:
 		return nil, err
-	case !ok || !path.Valid || path.Type != column.String:
+	case !path.Valid || path.Type != column.String:
 		return nil, b.errorf(at, "", "%s takes the name of a file", call.Name)
 	case readers[strings.ToLower(call.Name)]:
 		return b.file(e, path.Str, at)
@@ -75,7 +66,7 @@ func (b *binder) fileFunction(e *ast.Source, call *ast.Call) (*rel, error) {
 		v.Add("size", intType)
 	}
 	for _, pattern := range patterns {
-		rows, err := files.ListFiles(b.ctx, pattern, call.Name != "GLOB")
+		rows, err := b.cat.ListFiles(b.ctx, pattern, call.Name != "GLOB")
 		if err != nil {
 			return nil, b.wrap(at, "", err)
 		}

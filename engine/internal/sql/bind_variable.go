@@ -15,7 +15,7 @@ func (b *binder) variable(e *ast.Call, sc *scope) (plan.Expr, error) {
 	}
 	name, err := b.constant(e.Args[0], sc)
 	*b.varies = true
-	if session, ok := b.cat.(interface{ Variables() []Arg }); ok {
+	if session := b.cat.Session(); session != nil {
 		for _, v := range session.Variables() {
 			if strings.EqualFold(v.Name, name.Str) {
 				return &plan.Const{Value: v.Value, Kind: v.Kind}, err

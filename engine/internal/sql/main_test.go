@@ -41,11 +41,14 @@ func (t *fakeTable) Column(context.Context, int, int) (*column.Array, error) {
 }
 
 // fakeCatalogue has fake tables. Those whose names begin with a slash are files.
-type fakeCatalogue map[string]*fakeTable
+type fakeCatalogue struct {
+	EmptyCatalogue
+	tables map[string]*fakeTable
+}
 
 // newCatalogue returns a catalogue from lines such as "commits pid INT, author INT".
 func newCatalogue(spec string) fakeCatalogue {
-	c := fakeCatalogue{}
+	c := fakeCatalogue{tables: map[string]*fakeTable{}}
 	for _, line := range strings.Split(strings.TrimSpace(spec), "\n") {
 		name, cols, _ := strings.Cut(strings.TrimSpace(line), " ")
 		t := &fakeTable{name: name}
@@ -57,20 +60,20 @@ func newCatalogue(spec string) fakeCatalogue {
 			}
 			t.fields = append(t.fields, column.Field{Name: n, Type: parsed})
 		}
-		c[name] = t
+		c.tables[name] = t
 	}
 	return c
 }
 
 func (c fakeCatalogue) Table(ctx context.Context, name string) (plan.Table, error) {
-	if t, ok := c[name]; ok {
+	if t, ok := c.tables[name]; ok {
 		return t, nil
 	}
 	return nil, fmt.Errorf("%w: %s", ErrNoTable, name)
 }
 
 func (c fakeCatalogue) File(ctx context.Context, path string, _ *sor.Options) (plan.Table, error) {
-	if t, ok := c[path]; ok {
+	if t, ok := c.tables[path]; ok {
 		return t, nil
 	}
 	return nil, fmt.Errorf("open %s: no such file", path)
@@ -78,7 +81,7 @@ func (c fakeCatalogue) File(ctx context.Context, path string, _ *sor.Options) (p
 
 func (c fakeCatalogue) Names() []string {
 	var names []string
-	for n := range c {
+	for n := range c.tables {
 		names = append(names, n)
 	}
 	return names

@@ -79,10 +79,10 @@ func DefaultFor(text string, t collate.Type) string {
 
 // BindDefault binds the default of a column as INSERT does, and returns its value unless it varies.
 // It must not use macros, which may change.
-func BindDefault(ctx context.Context, cat Catalogue, text, name string, t collate.Type) (v column.Value, varies bool, err error) {
+func BindDefault(ctx context.Context, text, name string, t collate.Type) (v column.Value, varies bool, err error) {
 	target := &Target{Defaults: []string{text}}
 	target.Add(name, t)
-	b := newBinder(ctx, &Query{tokens: &tokens{}, change: &Change{}, target: target}, noMacros{cat})
+	b := newBinder(ctx, &Query{tokens: &tokens{}, change: &Change{}, target: target}, EmptyCatalogue{})
 	x, err := b.assigned(nil, 0, nil)
 	if c, ok := x.(*plan.Const); ok && err == nil && !*b.varies {
 		loss.From(ctx).Merge(b.losses.Take()...)
@@ -90,8 +90,3 @@ func BindDefault(ctx context.Context, cat Catalogue, text, name string, t collat
 	}
 	return v, true, err
 }
-
-// noMacros is a Catalogue without tables and macros.
-type noMacros struct{ Catalogue }
-
-func (noMacros) Table(context.Context, string) (plan.Table, error) { return nil, ErrNoTable }

@@ -1,7 +1,6 @@
 package sql
 
 import (
-	"context"
 	"maps"
 	"slices"
 	"strings"
@@ -13,23 +12,14 @@ import (
 	"github.com/eau2db/eau2/internal/collate"
 )
 
-// describer is a Catalogue that also has the catalogue of PostgreSQL.
-type describer interface {
-	PGCatalog(ctx context.Context) *pgcatalog.Catalog
-}
-
 // hasCatalog reports whether the query can use the catalogue of PostgreSQL.
 func (b *binder) hasCatalog() bool {
-	if b.dialect != Postgres {
-		return false
-	}
-	_, ok := b.cat.(describer)
-	return ok
+	return b.dialect == Postgres && b.cat.Session() != nil
 }
 
 func (b *binder) catalog() *pgcatalog.Catalog {
 	*b.varies = true
-	return b.cat.(describer).PGCatalog(b.ctx)
+	return b.cat.Session().PGCatalog(b.ctx)
 }
 
 // catalogTable binds a virtual table or pg_get_keywords(). It returns nil for all others.

@@ -209,7 +209,7 @@ func (d *definition) addColumn(a sql.Alteration) error {
 		return err
 	}
 	c := &d.Columns[len(d.Columns)-1]
-	fill, varies, err := sql.BindDefault(d.s.ctx, d.s.tables, c.Default, c.Name, a.Type)
+	fill, varies, err := sql.BindDefault(d.s.ctx, c.Default, c.Name, a.Type)
 	switch {
 	case err != nil:
 		return err
@@ -305,7 +305,7 @@ func (d *definition) checkValues(col int, at sql.Ref) error {
 		return nil
 	}
 	c.Default = sql.DefaultFor(c.Default, t)
-	v, _, err := sql.BindDefault(d.s.ctx, d.s.tables, c.Default, c.Name, t)
+	v, _, err := sql.BindDefault(d.s.ctx, c.Default, c.Name, t)
 	if e := (*sql.Error)(nil); errors.As(err, &e) {
 		return d.errorf(at, e.Hint, "DEFAULT %s: %s", c.Default, strings.TrimPrefix(e.Msg, "the default of "+c.Name+": "))
 	}

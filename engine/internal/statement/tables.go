@@ -51,6 +51,8 @@ type Tables struct {
 	memory    *exec.Memory
 }
 
+var _ sql.Catalogue = (*Tables)(nil)
+
 // askedTable is a table of the engine, with the name that the statement has for it.
 type askedTable struct {
 	name  string
@@ -249,6 +251,19 @@ func (s *Tables) Names() []string {
 	s.uncacheable = true
 	return slices.DeleteFunc(s.snapshot().Tables(), isMacro)
 }
+
+// NotNull reports for each column of t whether it is declared NOT NULL.
+func (s *Tables) NotNull(t plan.Table) (notNull []bool) {
+	if stored, ok := t.(*cluster.Table); ok {
+		for _, c := range stored.Schema().Columns {
+			notNull = append(notNull, c.NotNull)
+		}
+	}
+	return notNull
+}
+
+// Session returns s, which knows the session of its statement.
+func (s *Tables) Session() sql.Session { return s }
 
 // Variables returns those of the session.
 func (s *Tables) Variables() []sql.Arg { return s.variables }

@@ -1,0 +1,86 @@
+package sql
+
+import (
+	"context"
+	"errors"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/pgcatalog"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/sor"
+)
+
+// ErrNoTable is wrapped by the error of a Catalogue that has no table of the given name.
+var ErrNoTable = errors.New("no such table")
+
+// Catalogue is all that the binder knows beyond the text of a query: its tables, its files and its
+// session.
+type Catalogue interface {
+	// Table returns the table with the given name. The error wraps ErrNoTable if there is none.
+	Table(ctx context.Context, name string) (plan.Table, error)
+	// Names returns the names of all tables, for suggestions.
+	Names() []string
+	// NotNull reports for each column of a result of Table whether it is declared NOT NULL. The
+	// columns beyond the end of the list are not.
+	NotNull(t plan.Table) []bool
+
+	// File returns a table with the rows of a file, as for SELECT … FROM 'commits.sor'. The options
+	// say how to read it, and may be nil.
+	File(ctx context.Context, path string, o *sor.Options) (plan.Table, error)
+	// NodeFile is File for a file of the node, where File has those of a client.
+	NodeFile(ctx context.Context, path string, o *sor.Options) (plan.Table, error)
+	// ListFiles returns a row for each file of a pattern: its name, and with content its text and
+	// size.
+	ListFiles(ctx context.Context, pattern string, content bool) ([][]column.Value, error)
+	// HasPartitionColumn reports whether directories give a file of the statement such a column.
+	HasPartitionColumn(name string) bool
+
+	// Values runs n, and returns the first column of its result. PIVOT needs it for its columns.
+	Values(ctx context.Context, n plan.Node) ([]column.Value, error)
+
+	// Session returns the session of the statement, or nil if it has none.
+	Session() Session
+}
+
+// Session is the session of a statement.
+type Session interface {
+	// Variables returns those of SET VARIABLE.
+	Variables() []Arg
+	// Setting returns the value of a setting, by the name that FindSetting has for it.
+	Setting(name string) (value string, ok bool)
+	// SetLater changes a setting if the statement runs.
+	SetLater(Assignment)
+	// ProcessID returns the number of the client's connection, or 0.
+	ProcessID() int64
+	// PGCatalog returns the catalogue of PostgreSQL as the session sees it.
+	PGCatalog(ctx context.Context) *pgcatalog.Catalog
+}
+
+// EmptyCatalogue has no tables, files or session. A Catalogue with only some of these embeds it.
+type EmptyCatalogue struct{}
+
+var _ Catalogue = EmptyCatalogue{}
+
+var errNoFiles = errors.New("files cannot be read here")
+
+func (EmptyCatalogue) Table(context.Context, string) (plan.Table, error) { return nil, ErrNoTable }
+func (EmptyCatalogue) Names() []string                                   { return nil }
+func (EmptyCatalogue) NotNull(plan.Table) []bool                         { return nil }
+func (EmptyCatalogue) HasPartitionColumn(string) bool                    { return false }
+func (EmptyCatalogue) Session() Session                                  { return nil }
+
+func (EmptyCatalogue) File(context.Context, string, *sor.Options) (plan.Table, error) {
+	return nil, errNoFiles
+}
+
+func (EmptyCatalogue) NodeFile(context.Context, string, *sor.Options) (plan.Table, error) {
+	return nil, errNoFiles
+}
+
+func (EmptyCatalogue) ListFiles(context.Context, string, bool) ([][]column.Value, error) {
+	return nil, errNoFiles
+}
+
+func (EmptyCatalogue) Values(context.Context, plan.Node) ([]column.Value, error) {
+	return nil, errors.New("queries cannot run here")
+}
