@@ -10,7 +10,6 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/parquet"
-	"github.com/eau2db/eau2/internal/task"
 )
 
 // fileCursor is the column.Cursor of a ColumnFile.
@@ -32,9 +31,9 @@ func (r *fileCursor) PreferCodes(cols []int) { r.coded = cols }
 // Expect does nothing: a file is decoded in the same way for any number of rows.
 func (r *fileCursor) Expect(int64) {}
 
-// Cursor returns a cursor, which caches what it reads unless ctx is that of a last statement.
+// Cursor returns a cursor, which caches what it reads if the CachePolicy of ctx says so.
 func (f *ColumnFile) Cursor(ctx context.Context) column.Cursor {
-	return &fileCursor{file: f, caches: !task.IsOnce(ctx), decoders: map[int]*parquet.Decoder{}}
+	return &fileCursor{file: f, caches: CachePolicyOf(ctx).KeepColumns, decoders: map[int]*parquet.Decoder{}}
 }
 
 // Column returns a column of a chunk.

@@ -16,7 +16,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/internal/objstore"
-	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/tempfile"
 	"github.com/eau2db/eau2/sor"
 )
@@ -150,7 +149,7 @@ func namedPipe(path string) bool {
 // the memory budget is too small.
 func (c *Cache) readFile(ctx context.Context, k *cached, name string) error {
 	read := func(w *cluster.Writer) (r *sor.Report, t *cluster.Table, err error) {
-		if task.IsOnce(ctx) {
+		if !load.CachePolicyOf(ctx).SplitLeaves {
 			w.SkipLeaves()
 		}
 		if k.some != nil {
@@ -298,7 +297,7 @@ func (c *Cache) use(ctx context.Context, k *cached, set fileSet) (Table, []strin
 	} else if k.some == nil {
 		return set.counted(t), k.warnings, nil
 	}
-	if k.pending && !task.IsOnce(ctx) {
+	if k.pending && load.CachePolicyOf(ctx).CompleteWhenIdle {
 		c.idle.wanted.Store(true)
 	}
 	return &projected{t, set, k.some}, k.warnings, nil

@@ -19,6 +19,11 @@ import (
 // largest.
 const firstSample, smallSample, largestSample = 64 << 10, 256 << 10, 16 << 20
 
+// largerSample returns the size of the second sample of files of some size.
+func (c *Cache) largerSample(size int64) int64 {
+	return max(smallSample, min(size/16, c.budget.Limit()/8, largestSample))
+}
+
 // errSchemaChanged means that the first rows of a file have other types or kinds than all rows.
 var errSchemaChanged = errors.New("the first rows of the file are not like the others")
 

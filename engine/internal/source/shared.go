@@ -190,7 +190,7 @@ func (c *Cache) columnTable(ctx context.Context, f *file, delta *lakehouse.Snaps
 	t, err := c.columnFile(ctx, f.path, how, delta)
 	if err != nil {
 		return nil, err
-	} else if !f.shares || how != nil || versionOf(f.path, delta) != version {
+	} else if !f.state.allows(asShared) || how != nil || versionOf(f.path, delta) != version {
 		return t, nil
 	}
 	d := description{ID: newID(), Path: f.name(), Version: version}

@@ -29,7 +29,8 @@ func (c *Cache) holdSheet(ctx context.Context, f *file, stamp sor.Stamp) error {
 		in.Close()
 		return fmt.Errorf("load %s: %w", f.name(), err)
 	}
-	f.sheet, f.shares = &sheetText{stamp: stamp}, false
+	f.note(notShareable)
+	f.sheet = &sheetText{stamp: stamp}
 	f.sheet.in.Store(in)
 	return nil
 }

@@ -27,46 +27,26 @@ func (s *statement) boundScan(ref sql.Ref) (plan.Node, error) {
 }
 
 // bindFiles calls bind until the tables of the files have what its plan needs. A plan that streams
-// a file has run when bindFiles returns, unless the statement restarts. So nobody has seen a row of
-// it if later rows show that the types were wrong.
+// a file has run when bindFiles returns, unless the statement restarts.
 func (s *statement) bindFiles(bind func() (*sql.Bound, error)) (*sql.Bound, error) {
-	files := &s.tables.files
-	for files.For(source.Query); ; {
-		b, err := bind()
-		if !files.Provisional() {
-			return b, err
-		}
-		if err != nil { // later rows may have what is missing
-			if !files.Prune(nil) {
-				files.For(source.Whole)
-			}
-			continue
-		}
-		if files.Prune(b.Plan) {
-			continue
-		}
-		suffices, early := s.sampleSuffices(b.Plan, len(b.Warnings) > 0)
-		if suffices {
-			return b, nil
-		}
-		if b.ShowsTypes { // also those of columns that the plan does not read
-			files.For(source.Whole)
-			continue
-		}
-		n := files.Load(s.ctx, b.Plan, source.Consumer{Early: early, Restarts: s.restarts, AllMembers: b.AllMembers})
-		if n == nil {
-			continue
-		}
-		if files.Streams() && !s.restarts && !s.planOnly {
-			steps := s.tables.steps
-			if n, err = s.materializeResult(n); files.Ended(err) {
-				s.tables.steps = steps
-				continue
-			}
-		}
-		b.Plan = n
-		return b, nil
+	var b *sql.Bound
+	run := source.Runner{
+		SampleSuffices: func(n plan.Node) (bool, bool) { return s.sampleSuffices(n, len(b.Warnings) > 0) },
+		Restarts:       s.restarts,
 	}
+	if !s.restarts && !s.planOnly {
+		run.Materialize = s.materializeResult
+	}
+	n, err := s.tables.files.Bind(s.ctx, func() (_ source.Binding, err error) {
+		if b, err = bind(); err != nil {
+			return source.Binding{}, err
+		}
+		return source.Binding{Plan: b.Plan, ShowsTypes: b.ShowsTypes, AllMembers: b.AllMembers}, nil
+	}, run)
+	if err == nil {
+		b.Plan = n
+	}
+	return b, err
 }
 
 // restarting runs a statement that changes nothing unless it succeeds, and so can take the rows of
@@ -95,8 +75,15 @@ type materializedResult struct {
 
 func (r materializedResult) Kinds() collate.Kinds { return r.kinds }
 
-// materializeResult runs n as a step, and returns a scan of its rows.
-func (s *statement) materializeResult(n plan.Node) (plan.Node, error) {
+// materializeResult runs n as a step, and returns a scan of its rows. If it fails, EXPLAIN does not
+// show its steps.
+func (s *statement) materializeResult(n plan.Node) (_ plan.Node, err error) {
+	steps := s.tables.steps
+	defer func() {
+		if err != nil {
+			s.tables.steps = steps
+		}
+	}()
 	st, err := s.core.newStep(s.ctx, n, s.tables)
 	if err != nil {
 		return nil, err
@@ -106,18 +93,6 @@ func (s *statement) materializeResult(n plan.Node) (plan.Node, error) {
 		return nil, err
 	}
 	return plan.NewScan(materializedResult{t, plan.Kinds(n)}), nil
-}
-
-// estimating calls look, which asks for tables. Samples then stand for large text files, and
-// estimating returns true.
-func (s *statement) estimating(look func() error) (estimated bool, err error) {
-	files := &s.tables.files
-	files.For(source.Describe)
-	if err = look(); err != nil && files.Provisional() { // later rows may have what is missing
-		files.For(source.Whole)
-		err = look()
-	}
-	return files.Provisional(), err
 }
 
 // sampleSuffices reports whether n has the same result on whole files as on their samples, and if
@@ -138,7 +113,7 @@ func (s *statement) sampleSuffices(n plan.Node, warned bool) (suffices, early bo
 			}
 			limit = at
 		case *plan.Scan:
-			if !source.IsSample(at.Table) {
+			if !at.Table.Traits().Sample {
 				return false, false
 			}
 			if (filtered || warned) && slices.ContainsFunc(at.Kinds, collate.Kind.Unclear) {

@@ -13,7 +13,7 @@ import (
 func isMacro(name string) bool { return strings.HasPrefix(name, sql.MacroPrefix) }
 
 func (s *statement) createMacro(st *sql.CreateMacro) (*Result, error) {
-	_, err := s.estimating(func() error {
+	_, err := s.tables.files.Describe(func() error {
 		return s.tables.lookUp(func() error { return st.Check(s.ctx, s.tables) })
 	})
 	if err == nil {

@@ -13,7 +13,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/source"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
@@ -247,7 +246,7 @@ func (s *statement) bindChange(q *sql.Query) (*sql.Bound, error) {
 	return s.bindFiles(func() (*sql.Bound, error) {
 		b, err := s.tables.bind(s.ctx, q, s.args)
 		if err == nil && b.Changes.Returning != nil && plan.Subqueries(b.Changes.Returning) != nil {
-			s.tables.files.For(source.Whole) // the plan does not show what these read of them
+			s.tables.files.ReadWhole() // the plan does not show what these read of them
 			return s.tables.bind(s.ctx, q, s.args)
 		}
 		return b, err

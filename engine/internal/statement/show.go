@@ -24,7 +24,7 @@ import (
 func (s *statement) describe(st *sql.Describe) (*Result, error) {
 	if st.Query != nil {
 		var b *sql.Bound
-		_, err := s.estimating(func() (err error) {
+		_, err := s.tables.files.Describe(func() (err error) {
 			b, err = s.tables.bind(s.ctx, st.Query, s.args)
 			return err
 		})
@@ -42,7 +42,7 @@ func (s *statement) describe(st *sql.Describe) (*Result, error) {
 	}
 	var t plan.Table
 	var n plan.Node
-	estimated, err := s.estimating(func() (err error) {
+	estimated, err := s.tables.files.Describe(func() (err error) {
 		t, n, err = s.scan(st.Table)
 		return err
 	})

@@ -14,7 +14,7 @@ func (s *statement) createView(st *sql.CreateView) (*Result, error) {
 		return done("%s exists already", st.Name.Name), nil
 	}
 	var b *sql.Bound
-	_, err := s.estimating(func() (err error) { // each query binds the view again, to all rows
+	_, err := s.tables.files.Describe(func() (err error) { // each query binds the view again, to all rows
 		b, err = s.tables.bind(s.ctx, st.Query, nil)
 		return err
 	})

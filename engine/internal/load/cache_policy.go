@@ -1,0 +1,37 @@
+package load
+
+import (
+	"context"
+
+	"github.com/eau2db/eau2/internal/task"
+)
+
+// CachePolicy says which work a statement does on its files for the sake of later statements. The
+// zero value does none.
+type CachePolicy struct {
+	// KeepColumns caches the decoded columns of Parquet and Arrow files.
+	KeepColumns bool
+	// KeepTables makes a table of a text file that fits in the cache, even if a stream would do.
+	KeepTables bool
+	// AllColumns loads all columns of a small text file or a workbook, even if some would do.
+	AllColumns bool
+	// SplitLeaves gives the table of a text file the leaves of its nested columns.
+	SplitLeaves bool
+	// CompleteWhenIdle loads the other columns of a text file when the engine is idle.
+	CompleteWhenIdle bool
+}
+
+// CachePolicyOf returns the policy of the statement of ctx. The last statement of a program leaves
+// nothing for others.
+func CachePolicyOf(ctx context.Context) CachePolicy {
+	if task.IsOnce(ctx) {
+		return CachePolicy{}
+	}
+	return CachePolicy{
+		KeepColumns:      true,
+		KeepTables:       true,
+		AllColumns:       true,
+		SplitLeaves:      true,
+		CompleteWhenIdle: true,
+	}
+}

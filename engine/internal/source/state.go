@@ -1,0 +1,71 @@
+package source
+
+// state is the set of ways that are still open for reading less than all of a text file. A query
+// takes the cheapest that suits its plan. When one fails, an event closes it, and the query is
+// bound again. No event opens a way, so the attempts end, at the latest with the whole file.
+type state uint8
+
+const (
+	withFirstSample    state = 1 << iota // bind to the first rows
+	withLargerSample                     // bind to more rows, once the first were not like the others
+	asShared                             // let all nodes read it
+	asStream                             // run the plan while it is parsed
+	withTimesAsNumbers                   // in that stream
+	asProjection                         // load only the columns in use, or take those that the cache has
+
+	// whole is the last state: load all rows and columns.
+	whole state = 0
+	// unread is the first state of a file that other nodes may read.
+	unread = withFirstSample | withLargerSample | asShared | asStream | withTimesAsNumbers | asProjection
+)
+
+// allows reports whether a way is still open.
+func (s state) allows(way state) bool { return s&way != 0 }
+
+// event is something that a statement has learned about a file.
+type event uint8
+
+const (
+	notShareable       event = iota // other nodes cannot read it
+	columnsMissing                  // the plan needs more than a projection has, or would have
+	surveyInsufficient              // the same for a shared table; another survey would have the same columns
+	sampleUsedUp                    // the plan cannot stream it, and needs a table
+	limitNotReached                 // a LIMIT has not ended the stream near the start of the file
+	otherShapes                     // the stream has found other shapes, which the sample now has
+	otherTimes                      // the stream has found times that the scale of the sample has no numbers for
+	otherTypesEarly                 // the stream has found other types, in rows that a larger sample would have
+	streamFailed                    // in any other way
+)
+
+// after returns the state after an event, and whether the file's table is of no more use.
+func (s state) after(e event) (next state, reopen bool) {
+	switch e {
+	case notShareable:
+		return s &^ asShared, false
+	case columnsMissing:
+		return s &^ asProjection, true
+	case surveyInsufficient:
+		return s &^ (asProjection | asShared), true
+	case limitNotReached:
+		return s &^ asStream, false
+	case otherShapes: // this ends too: see sample.checkShapes
+		return s, false
+	case otherTimes:
+		return s &^ withTimesAsNumbers, false
+	case otherTypesEarly:
+		if s.allows(withFirstSample) {
+			return s &^ withFirstSample, true
+		}
+	case sampleUsedUp, streamFailed:
+	}
+	return whole, true
+}
+
+// note changes the state of f by an event. The binder then asks for the table again if it must.
+func (f *file) note(e event) {
+	next, reopen := f.state.after(e)
+	f.state = next
+	if reopen {
+		f.replace(nil, nil)
+	}
+}
