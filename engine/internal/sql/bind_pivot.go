@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
@@ -187,7 +188,7 @@ func (b *binder) pivotValues(k *ast.PivotKey, from boundFrom, outer *scope) ([]*
 		return nil, err
 	}
 	if plan.HasParams(r.node) || plan.ReadsWorking(r.node) {
-		return nil, b.errorf(at.Lo, "write them: PIVOT t ON column IN (value, …)", "the values of the column of PIVOT cannot be read here")
+		return nil, b.unreadablePivot(at.Lo)
 	}
 	if len(r.cols) != 1 {
 		return nil, b.errorf(q.Lo, "", "IN (SELECT …) needs one column, not %d", len(r.cols))
@@ -204,6 +205,9 @@ func (b *binder) pivotValues(k *ast.PivotKey, from boundFrom, outer *scope) ([]*
 	}
 	sorted := &plan.Sort{Input: n, Keys: []plan.SortKey{{Expr: order}}, Limit: -1}
 	values, err := b.cat.Values(b.ctx, &plan.Limit{Input: sorted, Limit: maxPivot + 1})
+	if errors.Is(err, errCannotRun) {
+		return nil, b.unreadablePivot(at.Lo)
+	}
 	items := make([]*ast.Item, len(values))
 	for i, v := range values {
 		items[i] = &ast.Item{X: &ast.Value{Span: at, Value: v}, Alias: &ast.Name{Name: v.String()}}
@@ -221,4 +225,9 @@ func isSorted(n plan.Node) bool {
 		return isSorted(n.Inputs()[0])
 	}
 	return false
+}
+
+// unreadablePivot returns the error of a PIVOT whose values cannot be computed while it is bound.
+func (b *binder) unreadablePivot(at int) error {
+	return b.errorf(at, "write them: PIVOT t ON column IN (value, …)", "the values of the column of PIVOT cannot be read here")
 }

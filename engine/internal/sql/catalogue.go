@@ -61,7 +61,10 @@ type EmptyCatalogue struct{}
 
 var _ Catalogue = EmptyCatalogue{}
 
-var errNoFiles = errors.New("files cannot be read here")
+var (
+	errNoFiles   = errors.New("files cannot be read here")
+	errCannotRun = errors.New("queries cannot run here")
+)
 
 func (EmptyCatalogue) Table(context.Context, string) (plan.Table, error) { return nil, ErrNoTable }
 func (EmptyCatalogue) Names() []string                                   { return nil }
@@ -82,5 +85,5 @@ func (EmptyCatalogue) ListFiles(context.Context, string, bool) ([][]column.Value
 }
 
 func (EmptyCatalogue) Values(context.Context, plan.Node) ([]column.Value, error) {
-	return nil, errors.New("queries cannot run here")
+	return nil, errCannotRun
 }
