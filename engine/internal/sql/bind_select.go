@@ -116,7 +116,7 @@ func (s *selectBinder) listItems(a *ast.Item, sc *scope) ([]item, error) {
 	if a.Columns != nil {
 		return s.eachColumn(a, sc)
 	}
-	if call, ok := ast.Bare(a.X).(*ast.Call); ok && isUnnest(call) {
+	if call, ok := ast.Bare(a.X).(*ast.Call); ok && s.isUnnest(call) {
 		return s.unnestItems(a, call, sc)
 	}
 	x, err := s.expr(a.X, sc)
@@ -134,7 +134,7 @@ func (s *selectBinder) listItems(a *ast.Item, sc *scope) ([]item, error) {
 		if col, ok := x.(*plan.Column); ok && strings.EqualFold(it.name, s.cols[col.Index].name) {
 			it.name = s.cols[col.Index].name
 		}
-	} else if s.dialect == Postgres {
+	} else if s.dialect.Rules().shortColumnNames {
 		it.name, _ = s.resultName(a.X)
 	} else {
 		it.name = s.textOf(a.X)

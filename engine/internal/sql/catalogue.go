@@ -20,9 +20,6 @@ type Catalogue interface {
 	Table(ctx context.Context, name string) (plan.Table, error)
 	// Names returns the names of all tables, for suggestions.
 	Names() []string
-	// NotNull reports for each column of a result of Table whether it is declared NOT NULL. The
-	// columns beyond the end of the list are not.
-	NotNull(t plan.Table) []bool
 
 	// File returns a table with the rows of a file, as for SELECT … FROM 'commits.sor'. The options
 	// say how to read it, and may be nil.
@@ -68,7 +65,6 @@ var (
 
 func (EmptyCatalogue) Table(context.Context, string) (plan.Table, error) { return nil, ErrNoTable }
 func (EmptyCatalogue) Names() []string                                   { return nil }
-func (EmptyCatalogue) NotNull(plan.Table) []bool                         { return nil }
 func (EmptyCatalogue) HasPartitionColumn(string) bool                    { return false }
 func (EmptyCatalogue) Session() Session                                  { return nil }
 

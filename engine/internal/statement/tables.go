@@ -252,16 +252,6 @@ func (s *Tables) Names() []string {
 	return slices.DeleteFunc(s.snapshot().Tables(), isMacro)
 }
 
-// NotNull reports for each column of t whether it is declared NOT NULL.
-func (s *Tables) NotNull(t plan.Table) (notNull []bool) {
-	if stored, ok := t.(*cluster.Table); ok {
-		for _, c := range stored.Schema().Columns {
-			notNull = append(notNull, c.NotNull)
-		}
-	}
-	return notNull
-}
-
 // Session returns s, which knows the session of its statement.
 func (s *Tables) Session() sql.Session { return s }
 
