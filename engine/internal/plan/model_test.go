@@ -16,7 +16,8 @@ import (
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/sql"
-	"github.com/eau2db/eau2/sor"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/contract"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -29,10 +30,12 @@ type table struct {
 	stats  func(column.Stats) column.Stats // changes the statistics unless it is nil
 }
 
-func (t *table) Name() string           { return t.name }
-func (t *table) Fields() []column.Field { return t.fields }
-func (t *table) Chunks() int            { return len(t.chunks) }
-func (t *table) ChunkRows(c int) int    { return len(t.chunks[c]) }
+func (t *table) Name() string            { return t.name }
+func (t *table) Fields() []column.Field  { return t.fields }
+func (t *table) Chunks() int             { return len(t.chunks) }
+func (t *table) Kinds() collate.Kinds    { return nil }
+func (t *table) Traits() contract.Traits { return contract.Traits{ID: "id of " + t.name} }
+func (t *table) ChunkRows(c int) int     { return len(t.chunks[c]) }
 func (t *table) Rows() (n int64) {
 	for _, c := range t.chunks {
 		n += int64(len(c))
@@ -72,10 +75,13 @@ func (t *table) Column(context.Context, int, int) (*column.Array, error) {
 }
 
 // catalogue has the tables of a test.
-type catalogue []plan.Table
+type catalogue struct {
+	sql.EmptyCatalogue
+	tables []plan.Table
+}
 
 func (c catalogue) Table(_ context.Context, name string) (plan.Table, error) {
-	for _, t := range c {
+	for _, t := range c.tables {
 		if strings.EqualFold(name, t.Name()) {
 			return t, nil
 		}
@@ -83,11 +89,8 @@ func (c catalogue) Table(_ context.Context, name string) (plan.Table, error) {
 	return nil, sql.ErrNoTable
 }
 
-func (c catalogue) File(context.Context, string, *sor.Options) (plan.Table, error) {
-	return nil, errors.New("no files here")
-}
 func (c catalogue) Names() (names []string) {
-	for _, t := range c {
+	for _, t := range c.tables {
 		names = append(names, t.Name())
 	}
 	return names
@@ -99,7 +102,7 @@ func bind(t testing.TB, text string, tables ...plan.Table) plan.Node {
 	if err != nil {
 		t.Fatalf("%s\n%v", text, err)
 	}
-	b, err := sql.Bind(context.Background(), st.(*sql.Select).Query, catalogue(tables), nil)
+	b, err := sql.Bind(context.Background(), st.(*sql.Select).Query, catalogue{tables: tables}, nil)
 	if err != nil {
 		t.Fatalf("%s\n%v", text, err)
 	}
