@@ -15,6 +15,9 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/contract"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -29,6 +32,8 @@ func (t *memTable) Name() string                     { return "t" }
 func (t *memTable) Fields() []column.Field           { return t.fields }
 func (t *memTable) Chunks() int                      { return len(t.chunks) }
 func (t *memTable) ChunkStats(c, i int) column.Stats { return t.chunks[c][i].Stats }
+func (t *memTable) Kinds() collate.Kinds             { return nil }
+func (t *memTable) Traits() contract.Traits          { return contract.Traits{ID: "id"} }
 func (t *memTable) ChunkRows(c int) int              { return t.chunks[c][0].N }
 func (t *memTable) Column(_ context.Context, c, i int) (*column.Array, error) {
 	return t.chunks[c][i], nil
@@ -211,13 +216,13 @@ func TestUnionGivesItsInputsOneAfterTheOther(t *testing.T) {
 }
 
 func TestSortOrdersByAllKeysAndKeepsTheOrderOfEqualRows(t *testing.T) {
-	fields, rows := randomRows(18_000, 4)
-	tables := []*memTable{newTable(fields, rows, 7_000), newTable(fields, rows[:100], 9)}
+	fields, rows := randomRows(testsize.Of(900, 18_000, 18_000), 4)
+	tables := []*memTable{newTable(fields, rows, len(rows)*7/18), newTable(fields, rows[:100], 9)}
 	for ti, table := range tables {
 		rows := rows[:table.Rows()]
 		for _, by := range [][]int{{1}, {2}, {3}, {4}, {3, 2}, {4, 1, 3}, {2, 0}} {
 			for desc := range 2 {
-				for _, lim := range []struct{ limit, offset int64 }{{-1, 0}, {10, 5}, {5000, 100}, {0, 0}} {
+				for _, lim := range []struct{ limit, offset int64 }{{-1, 0}, {10, 5}, {int64(testsize.Of(250, 5000, 5000)), 100}, {0, 0}} {
 					n := &plan.Sort{Input: scanAll(table), Limit: lim.limit, Offset: lim.offset}
 					for k, c := range by {
 						n.Keys = append(n.Keys, plan.SortKey{Expr: columnOf(table, c), Desc: (desc+k)%2 == 1})

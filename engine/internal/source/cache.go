@@ -16,7 +16,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/spool"
 	"github.com/eau2db/eau2/internal/objstore"
-	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/internal/tempfile"
 	"github.com/eau2db/eau2/sor"
 )
@@ -73,10 +72,10 @@ type cached struct {
 // NewCache returns a Cache that takes up to half of the memory of l. The rest is for what queries
 // do with the files.
 func NewCache(l *load.Loader, temp *tempfile.Space) *Cache {
-	c := &Cache{loader: l, budget: l.Memory.Part(l.Memory.Limit() / 2), temp: temp, files: map[string]*entry{}}
+	c := &Cache{loader: l, budget: l.Runner.Memory.Part(l.Runner.Memory.Limit() / 2), temp: temp, files: map[string]*entry{}}
 	c.idle.delay = 500 * time.Millisecond
-	l.Handle(kindOpen, c.serveOpen)
-	l.Handle(kindSurvey, c.serveSurvey)
+	l.Runner.Handle(kindOpen, c.serveOpen)
+	l.Runner.Handle(kindSurvey, c.serveSurvey)
 	c.budget.SetEvict(func() bool { return c.evict(true) })
 	temp.Evict = func() bool {
 		c.mu.Lock()
@@ -150,7 +149,7 @@ func namedPipe(path string) bool {
 // the memory budget is too small.
 func (c *Cache) readFile(ctx context.Context, k *cached, name string) error {
 	read := func(w *cluster.Writer) (r *sor.Report, t *cluster.Table, err error) {
-		if task.IsOnce(ctx) {
+		if !load.CachePolicyOf(ctx).SplitLeaves {
 			w.SkipLeaves()
 		}
 		if k.some != nil {
@@ -176,7 +175,7 @@ func (c *Cache) readFile(ctx context.Context, k *cached, name string) error {
 	}
 	if errors.Is(err, tempfile.ErrFull) {
 		why := fmt.Sprintf("%v of %d MB", tempfile.ErrFull, c.temp.Limit>>20)
-		return &exec.ErrMemory{What: k.set.name(), Limit: c.loader.Memory.Limit(), Disk: why}
+		return &exec.ErrMemory{What: k.set.name(), Limit: c.loader.Runner.Memory.Limit(), Disk: why}
 	}
 	return err
 }
@@ -298,7 +297,7 @@ func (c *Cache) use(ctx context.Context, k *cached, set fileSet) (Table, []strin
 	} else if k.some == nil {
 		return set.counted(t), k.warnings, nil
 	}
-	if k.pending && !task.IsOnce(ctx) {
+	if k.pending && load.CachePolicyOf(ctx).CompleteWhenIdle {
 		c.idle.wanted.Store(true)
 	}
 	return &projected{t, set, k.some}, k.warnings, nil

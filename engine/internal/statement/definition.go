@@ -51,7 +51,7 @@ func (s *statement) createEmpty(st *sql.CreateTable) (*Result, error) {
 	if err == nil && st.Replace {
 		err = s.replaceEmpty(st.Name, d)
 	} else if err == nil {
-		err = s.Node.Retaining(s.ctx, &d.Schema, d.create)
+		err = s.core.Node.Retaining(s.ctx, &d.Schema, d.create)
 	}
 	if st.IfNotExists && errors.Is(err, cluster.ErrTableExists) { // another node was faster
 		return done("%s exists already", st.Name.Name), nil
@@ -67,7 +67,7 @@ func (s *statement) createEmpty(st *sql.CreateTable) (*Result, error) {
 // create stores the new table.
 func (d *definition) create(ctx context.Context) error {
 	columns := d.columns()
-	w, err := d.s.NewWriter(ctx, d.table, "", columns.Columns, columns.Declarations()...)
+	w, err := d.s.core.Loader.NewWriter(ctx, d.table, "", columns.Columns, columns.Declarations()...)
 	if err != nil {
 		return err
 	}
@@ -215,7 +215,7 @@ func (d *definition) addColumn(a sql.Alteration) error {
 		return err
 	}
 	c := &d.Columns[len(d.Columns)-1]
-	fill, varies, err := sql.BindDefault(d.s.ctx, d.s.tables, c.Default, c.Name, a.Type)
+	fill, varies, err := sql.BindDefault(d.s.ctx, c.Default, c.Name, a.Type)
 	switch {
 	case err != nil:
 		return err
@@ -311,7 +311,7 @@ func (d *definition) checkValues(col int, at sql.Ref) error {
 		return nil
 	}
 	c.Default = sql.DefaultFor(c.Default, t)
-	v, _, err := sql.BindDefault(d.s.ctx, d.s.tables, c.Default, c.Name, t)
+	v, _, err := sql.BindDefault(d.s.ctx, c.Default, c.Name, t)
 	if e := (*sql.Error)(nil); errors.As(err, &e) {
 		return d.codedErrorf(sqlstate.Of(err), at, e.Hint, "DEFAULT %s: %s", c.Default, e.Reason())
 	}
@@ -366,7 +366,7 @@ func (d *definition) addKey(a sql.Alteration) (err error) {
 	for _, col := range cols {
 		d.Columns[col].NotNull = d.Columns[col].NotNull || k.Primary
 	}
-	if d.enforce && !d.insists && d.s.session.Settings().Dialect.Rules().UncheckedKeys && d.s.Node.Clustered() {
+	if d.enforce && !d.insists && d.s.session.Settings().Dialect.Rules().UncheckedKeys && d.s.core.Node.Clustered() {
 		k.Unchecked = true
 		d.s.warnings = append(d.s.warnings, keyName(k)+" is not checked, because a cluster cannot enforce keys: INSERT accepts duplicates, unless it has ON CONFLICT")
 	}
