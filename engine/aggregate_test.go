@@ -8,6 +8,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // extent is what testSpread knows of a group.
@@ -45,8 +46,9 @@ var (
 )
 
 func TestAggregatesOfTheProgram(t *testing.T) {
-	alone := Sample(t, 3000, Options{Threads: 2})
-	for _, e := range append(randomNodes(t, 5, 3000), alone) {
+	count := testsize.Of(300, 3000, 3000)
+	alone := Sample(t, count, Options{Threads: 2})
+	for _, e := range append(randomNodes(t, 5, count), alone) {
 		for own, builtIn := range map[string]string{
 			"SELECT TEST_SPREAD(f), TEST_WORDS(u) FROM t":                                  "SELECT MAX(f) - MIN(f), COUNT(DISTINCT u) FROM t",
 			"SELECT a, TEST_SPREAD(w), test_words(s) FROM t GROUP BY a ORDER BY a":         "SELECT a, CAST(MAX(w) - MIN(w) AS FLOAT), COUNT(DISTINCT s) FROM t GROUP BY a ORDER BY a",

@@ -14,7 +14,7 @@ func TestAsOfJoinsFollowTheirDefinition(t *testing.T) {
 	e := withTies(t, 40, Options{Threads: 2})
 	QueryAll(t, e, `CREATE TABLE p AS SELECT id, id % 3 k, a t, b v, TIMESTAMP '2024-01-29 00:00:00' + INTERVAL (a * 5) HOUR ts,
 		DATE '2024-01-20' + INTERVAL (a) DAY d FROM o`)
-	for _, c := range []struct {
+	for n, c := range []struct {
 		near, more string
 		allPairs   bool
 	}{
@@ -30,6 +30,9 @@ func TestAsOfJoinsFollowTheirDefinition(t *testing.T) {
 		{"x.t < y.t", "(x.v > y.v OR y.v IS NULL) AND x.v < y.v + 9", true},
 		{"x.ts > y.ts", "x.ts + INTERVAL 27 DAY < y.ts + INTERVAL 1 MONTH", true},
 	} {
+		if !InShare(n, 4, 1) {
+			continue
+		}
 		on, order := c.near+" AND "+c.more, map[bool]string{true: "DESC"}[strings.Contains(c.near, ">")]
 		best := fmt.Sprintf("SELECT x.id l, y.id r FROM p x JOIN p y ON %s QUALIFY ROW_NUMBER() OVER (PARTITION BY x.id ORDER BY y.t %s, y.id DESC) = 1", on, order)
 		left, right := " UNION ALL SELECT id, NULL FROM p WHERE id NOT IN (SELECT l FROM m)", " UNION ALL SELECT NULL, id FROM p WHERE id NOT IN (SELECT r FROM m)"

@@ -17,21 +17,22 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/remote"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // tablesToCopy makes tables of all kinds, and views.
 func tablesToCopy(t *testing.T, e *Engine) {
 	t.Helper()
 	r := rand.New(rand.NewPCG(*seed, 11))
-	LoadTable(t, e, "random", WriteSoR(t, RandomTable(r, 900)), nil)
-	grow(t, e, r, "grown", RandomTable(r, 300), 9)
+	LoadTable(t, e, "random", WriteSoR(t, RandomTable(r, testsize.Of(40, 200, 900))), nil)
+	grow(t, e, r, "grown", RandomTable(r, testsize.Of(30, 100, 300)), 9)
 	for _, stmt := range []string{
 		"CREATE TABLE empty (a BOOL, b INT, c FLOAT, d STRING)",
 		"CREATE TABLE nothing AS SELECT CAST(NULL AS STRING) s, CAST(NULL AS INT) i FROM GENERATE_SERIES(1, 5)",
 		"CREATE TABLE `one'\"``; -- Ünïcode 表` AS SELECT '' AS `a b`, 1 AS `select`, 2.5 AS `\"`, TRUE AS `ü``x`, '<x>' AS `c0`",
 		"CREATE TABLE SAME AS SELECT 1 x",
 		"CREATE TABLE same AS SELECT 2 x",
-		"CREATE TABLE times AS SELECT '2024-05-01 12:30:00' + INTERVAL (i) SECOND t, '2024-05-01T12:30:00.123456Z' u, '2024-05-01' d, CONCAT('word ', i % 7) w FROM GENERATE_SERIES(1, 3000) g(i)",
+		"CREATE TABLE times AS SELECT '2024-05-01 12:30:00' + INTERVAL (i) SECOND t, '2024-05-01T12:30:00.123456Z' u, '2024-05-01' d, CONCAT('word ', i % 7) w FROM GENERATE_SERIES(1, " + fmt.Sprint(testsize.Of(100, 600, 3000)) + ") g(i)",
 		"CREATE TABLE long AS SELECT REPEAT('x', i * 1000) s, -0.0 z, 1e308 f, -9223372036854775807 i FROM GENERATE_SERIES(0, 40) g(i)",
 		"CREATE VIEW a_view AS SELECT w, COUNT(*) n FROM times GROUP BY w ORDER BY w",
 		"CREATE VIEW a_first_view AS SELECT w FROM a_view WHERE n > 3",
@@ -130,14 +131,18 @@ func TestABackupReplacesNothing(t *testing.T) {
 
 // The rows of a are being copied when the tables change. The backup has them all as they were.
 func TestABackupIsOneSnapshot(t *testing.T) {
+	rows := testsize.Of(100_000, 500_000, 1_000_000)
+	want := []string{fmt.Sprint("a ", rows), fmt.Sprint("b ", rows), fmt.Sprint("c ", rows)}
 	nodes := OpenNodes(t, 3, 1, Options{})
 	for on, e := range map[string]*Engine{"directory": OpenEngine(t, Options{Dir: t.TempDir()}), "nodes": nodes[0]} {
 		for by, q := range map[string]Querier{"engine": e, "client": ServeTo(t, e, remote.ServeOptions{})} {
-			Core(e).ChunkRows = 20_000
+			Core(e).ChunkRows = rows / 50
 			for _, name := range []string{"a", "b", "c"} {
-				QueryAll(t, e, "CREATE OR REPLACE TABLE "+name+" AS SELECT i * 123456789123 i FROM GENERATE_SERIES(1, 1000000) g(i)")
+				QueryAll(t, e, "CREATE OR REPLACE TABLE "+name+" AS SELECT i * 123456789123 i FROM GENERATE_SERIES(1, ?) g(i)", rows)
 			}
+			dropped := false
 			drop := sync.OnceFunc(func() {
+				dropped = true
 				QueryAll(t, e, "DROP TABLE a")
 				QueryAll(t, e, "DROP TABLE b")
 				QueryAll(t, e, "INSERT INTO c VALUES (0)")
@@ -147,11 +152,14 @@ func TestABackupIsOneSnapshot(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%s, %s: %v", on, by, err)
 			}
+			if !dropped {
+				t.Fatalf("%s, %s: the backup has ended before the changes", on, by)
+			}
 			var got []string
 			for _, table := range TablesOf(t, OpenEngine(t, Options{Dir: dir})) {
 				got = append(got, fmt.Sprint(table.Name, " ", table.Rows))
 			}
-			if !slices.Equal(got, []string{"a 1000000", "b 1000000", "c 1000000"}) || len(r.Warnings) > 0 {
+			if !slices.Equal(got, want) || len(r.Warnings) > 0 {
 				t.Errorf("%s, %s: %v, %q", on, by, got, r.Warnings)
 			}
 		}

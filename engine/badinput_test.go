@@ -14,6 +14,7 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 func TestLoadOfFilesThatAreNone(t *testing.T) {
@@ -144,7 +145,7 @@ func TestLoadTellsWhatWasLost(t *testing.T) {
 func TestStatementsTooLongOrTooDeep(t *testing.T) {
 	t.Parallel()
 	e := OpenEngine(t, Options{})
-	const big = 10 << 20
+	big := testsize.Of(256<<10, 1<<20, 10<<20)
 	many := func(s string, n int) string { return strings.Repeat(s, n) }
 	for name, stmt := range map[string]string{
 		"parentheses":    "SELECT " + many("(", big/2) + "1" + many(")", big/2),
@@ -191,7 +192,7 @@ func TestStatementsTooLongOrTooDeep(t *testing.T) {
 	for _, stmt := range []string{
 		"SELECT 1 /*" + many("x", 60000) + "*/ + 1",
 		"SELECT " + many("(", 100) + "1" + many(")", 100),
-		"SELECT 1 IN (2" + many(",1", 1e6) + ")",
+		"SELECT 1 IN (2" + many(",1", testsize.Of(20_000, 100_000, 1_000_000)) + ")",
 		"SELECT 1" + many("+1", 200),
 	} {
 		QueryAll(t, e, stmt)

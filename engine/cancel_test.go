@@ -15,6 +15,7 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // gate is a Go function for a pipeline: its first call says that the pipeline runs and waits until
@@ -47,7 +48,8 @@ func TestAPanicInAProgressFunctionEndsTheStatement(t *testing.T) {
 
 // Every kind of operator ends soon after its context: it looks at no more than a vector a worker.
 func TestACancelledPipelineStops(t *testing.T) {
-	const rows, threads = 60000, 3
+	const threads = 3
+	rows := testsize.Of(15_000, 60_000, 60_000)
 	e := Sample(t, rows, Options{Threads: threads})
 	for name, build := range map[string]func(d *DataFrame, x Expr) *DataFrame{
 		"scan":                 func(d *DataFrame, x Expr) *DataFrame { return d.Select(x.As("x")) },
@@ -60,7 +62,7 @@ func TestACancelledPipelineStops(t *testing.T) {
 		"union":                func(d *DataFrame, x Expr) *DataFrame { return d.Select(x.As("x")).Union(d.Select(Col("row"))) },
 		"after an aggregate":   func(d *DataFrame, x Expr) *DataFrame { return d.GroupBy("row").Agg(Count()).Select(x.As("x")) },
 		"after a sort":         func(d *DataFrame, x Expr) *DataFrame { return d.OrderBy(Desc(Col("w"))).Select(x.As("x")) },
-		"before a late limit":  func(d *DataFrame, x Expr) *DataFrame { return d.Filter(x.Ge(0)).Limit(rows - 1) },
+		"before a late limit":  func(d *DataFrame, x Expr) *DataFrame { return d.Filter(x.Ge(0)).Limit(int64(rows) - 1) },
 		"largest of each":      func(d *DataFrame, x Expr) *DataFrame { return d.GroupBy("a").Agg(Largest(x, 100)) },
 		"join of all pairs":    func(d *DataFrame, x Expr) *DataFrame { return d.CrossJoin(d).Filter(x.Gt(Col("row_right"))) },
 		"after a join":         func(d *DataFrame, x Expr) *DataFrame { return d.Join(d.Select(Col("row")), "row").Select(x.As("x")) },

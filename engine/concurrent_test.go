@@ -13,6 +13,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // number runs a query that gives one INT.
@@ -30,7 +31,8 @@ func number(ctx context.Context, e *Engine, stmt string) (int64, error) {
 }
 
 func TestManyUsersOfOneEngine(t *testing.T) {
-	const rows, sum = 3000, 3000 * 2999 / 2
+	rows := testsize.Of(800, 3000, 3000)
+	sum := int64(rows * (rows - 1) / 2)
 	for _, dir := range []string{"", t.TempDir()} {
 		e := Sample(t, rows, Options{Dir: dir, Threads: 2})
 		file := filepath.Join(t.TempDir(), "t.sor")

@@ -73,7 +73,10 @@ func TestSumsOfDecimalsAgreeWithRationalNumbers(t *testing.T) {
 		l, csv := newLedger(rand.New(rand.NewSource(1)), c.rows)
 		RowsOf(t, c.e, "LOAD '"+WriteFile(t, "ledger.csv", csv)+"' INTO floats")
 		RowsOf(t, c.e, "CREATE TABLE decimals AS SELECT id, g, price::DECIMAL(9, 2) price, rate::DECIMAL(3, 3) rate, amount::DECIMAL(9, 2) amount FROM floats")
-		for _, x := range ledgerExprs {
+		for n, x := range ledgerExprs {
+			if !InShare(n, 4, 1) {
+				continue
+			}
 			check := func(stmt string, want func(row int) float64) {
 				tables := []string{"decimals"}
 				if x.floats {

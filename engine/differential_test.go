@@ -11,6 +11,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 var seed = flag.Uint64("seed", 1, "seed of the random queries")
@@ -26,7 +27,7 @@ func TestRandomQueriesAnswerAsARowAtATimeEvaluatorDoes(t *testing.T) {
 			table := RandomTable(r, c.rows)
 			engines := sameTable(t, table, c.chunk)
 			g := &generator{Rand: r, fields: table.Columns}
-			for range c.queries {
+			for range c.queries / testsize.Of(12, 3, 1) {
 				q := g.query("t", table, 2)
 				for name, e := range engines {
 					if err := checkQuery(t, e, q); err != nil {

@@ -86,7 +86,7 @@ func TestAdviceOnTotals(t *testing.T) {
 
 func TestPruningChangesNoValues(t *testing.T) {
 	far := strings.Repeat("1,1\n", 30_000)
-	for _, c := range []struct{ ending, pruned, needed string }{
+	for i, c := range []struct{ ending, pruned, needed string }{
 		{"csv", "v,n\n2.0b,1\n", "v,n\n1.10,2\n1.1,3\n"},
 		{"csv", "v,n\n" + far + "0.5,1\n", "v,n\n7,2\n"},
 		{"csv", "v,n\n0.5,1\n", "v,n\n" + far},
@@ -98,7 +98,10 @@ func TestPruningChangesNoValues(t *testing.T) {
 		{"json", `[{"w":true,"v":[1]}]`, `{"n":2,"v":3}`},
 		{"sor", "<5><1>\n", "<1>\n"},
 	} {
-		for _, years := range [][2]string{{"2023", "2024"}, {"2025", "2024"}} {
+		for j, years := range [][2]string{{"2023", "2024"}, {"2025", "2024"}} {
+			if !InShare(i+j, 4, 1) {
+				continue
+			}
 			dir := folderOf(t, "y="+years[0]+"/a."+c.ending, c.pruned, "y="+years[1]+"/a."+c.ending, c.needed)
 			e := OpenEngine(t, Options{})
 			RowsOf(t, e, "LOAD "+dir+" INTO t")

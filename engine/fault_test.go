@@ -13,10 +13,11 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
-// wide makes a table whose strings fill many pages.
-const wide = "CREATE TABLE t AS SELECT n, n % 1000 AS k, REPEAT('x', 20) || n AS text, 'kind ' || n % 50 AS kind FROM RANGE(30000) AS n"
+// wide makes a table whose strings fill many pages. Its parameter is the number of rows.
+const wide = "CREATE TABLE t AS SELECT n, n % 1000 AS k, REPEAT('x', 20) || n AS text, 'kind ' || n % 50 AS kind FROM RANGE(?) AS n"
 
 // cutShort cuts all packs in a directory to a part of their length.
 func cutShort(t *testing.T, dir string, part float64) {
@@ -51,19 +52,19 @@ var faultyQueries = []string{
 
 // openWide opens an engine with the table wide. In small chunks its values are read where they are
 // mapped, and in large ones they are unpacked.
-func openWide(t *testing.T, small bool) (_ *Engine, dir string) {
+func openWide(t *testing.T, rows int, small bool) (_ *Engine, dir string) {
 	dir = t.TempDir()
 	e := OpenEngine(t, Options{Dir: dir, Threads: 2})
 	if small {
 		Core(e).ChunkRows = 100
 	}
-	RowsOf(t, e, wide)
+	RowsOf(t, e, wide, rows)
 	return e, dir
 }
 
 func TestFilesThatAreCutShortAreDamage(t *testing.T) {
 	for i, part := range []float64{0, 0.5, 0.9, 0} {
-		e, dir := openWide(t, i == 3)
+		e, dir := openWide(t, testsize.Of(3000, 17_000, 30_000), i == 3)
 		for _, q := range faultyQueries[:len(faultyQueries)-1] {
 			RowsOf(t, e, q) // everything is mapped and checked
 		}
@@ -125,7 +126,7 @@ func TestRowsOfAFileThatIsCutShort(t *testing.T) {
 		"JSON":  func(r *Rows) error { _, err := r.Write(io.Discard, WriteOptions{Format: "json"}); return err },
 	} {
 		for _, query := range []string{"SELECT text FROM t", "SELECT kind FROM t"} { // kind has a dictionary
-			e, dir := openWide(t, true)
+			e, dir := openWide(t, testsize.Of(1000, 5000, 30_000), true)
 			rows, err := e.Query(t.Context(), query)
 			if err != nil || !rows.More() { // the first rows are there, but not their strings
 				t.Fatal(err)
@@ -149,7 +150,7 @@ func TestOtherNodesHaveWhatAFileHasLost(t *testing.T) {
 		nodes = append(nodes, e)
 	}
 	for _, q := range faultyQueries[:len(faultyQueries)-1] {
-		RowsOf(t, nodes[0], strings.Replace(wide, " t ", " v ", 1))
+		RowsOf(t, nodes[0], strings.Replace(wide, " t ", " v ", 1), testsize.Of(1500, 6000, 30_000))
 		v := func(q string) string {
 			return strings.NewReplacer("FROM t", "FROM v", "JOIN t", "JOIN v", "SUMMARIZE t", "SUMMARIZE v").Replace(q)
 		}

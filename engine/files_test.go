@@ -161,7 +161,7 @@ func TestFirstRowsOfALargeFile(t *testing.T) {
 	if _, err := loaded.Load(t.Context(), "whole", file, LoadOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	for _, c := range []struct {
+	for n, c := range []struct {
 		query string
 		whole bool // the file is read to its end
 	}{
@@ -179,6 +179,9 @@ func TestFirstRowsOfALargeFile(t *testing.T) {
 		{"SELECT id FROM $ WHERE id = (SELECT MAX(id) FROM $) LIMIT 1", true},
 		{"SELECT (SELECT MAX(id) FROM $) AS m FROM $ LIMIT 1", true},
 	} {
+		if !InShare(n, 4, 1) {
+			continue
+		}
 		e := OpenEngine(t, Options{})
 		got := Text(t, e, strings.ReplaceAll(c.query, "$", "'"+file+"'"), false)
 		if want := Text(t, loaded, strings.ReplaceAll(c.query, "$", "whole"), false); !strings.HasPrefix(c.query, "EXPLAIN") && got != want {

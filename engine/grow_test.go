@@ -11,6 +11,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // grow makes a table of pieces: the first by CREATE TABLE or LOAD, the others by INSERT or LOAD.
@@ -44,10 +45,10 @@ func grow(t *testing.T, q Querier, r *rand.Rand, name string, table Table, piece
 // that were made at once.
 func TestGrownTablesAnswerAsARowAtATimeEvaluatorDoes(t *testing.T) {
 	r := rand.New(rand.NewPCG(*seed, 7))
-	table := RandomTable(r, 900)
+	table := RandomTable(r, testsize.Of(40, 150, 900))
 	g := &generator{Rand: r, fields: table.Columns}
 	var queries []naiveQuery
-	for range 30 {
+	for range testsize.Of(4, 12, 30) {
 		queries = append(queries, g.query("t", table, 2))
 	}
 	for _, engine := range suiteEngines {
@@ -138,7 +139,7 @@ func TestQueriesWhileATableGrows(t *testing.T) {
 	t.Parallel()
 	for _, nodes := range [][]*Engine{{OpenEngine(t, Options{})}, {OpenEngine(t, Options{Dir: t.TempDir()})}, OpenNodes(t, 3, 2, Options{})} {
 		RowsOf(t, nodes[0], "CREATE TABLE t (node INT, s STRING)")
-		const appends = 40
+		appends := testsize.Of(10, 40, 40)
 		var all sync.WaitGroup
 		for i, e := range nodes {
 			all.Go(func() {
@@ -167,6 +168,7 @@ func TestQueriesWhileATableGrows(t *testing.T) {
 // TestQueriesWhileATableIsReplaced checks that a name always stands for the old or the new table.
 func TestQueriesWhileATableIsReplaced(t *testing.T) {
 	t.Parallel()
+	replacements := testsize.Of(8, 30, 30)
 	for _, nodes := range [][]*Engine{{OpenEngine(t, Options{})}, {OpenEngine(t, Options{Dir: t.TempDir()})}, OpenNodes(t, 3, 2, Options{})} {
 		RowsOf(t, nodes[0], "CREATE TABLE t AS SELECT 0 n, 'a' s")
 		RowsOf(t, nodes[0], "CREATE VIEW v AS SELECT MAX(n) last, COUNT(*) n FROM t")
@@ -188,12 +190,12 @@ func TestQueriesWhileATableIsReplaced(t *testing.T) {
 				}
 			})
 		}
-		for i := range 30 {
+		for i := range replacements {
 			RowsOf(t, nodes[i%len(nodes)], "CREATE OR REPLACE TABLE t AS SELECT n, s FROM t UNION ALL SELECT MAX(n) + 1, 'b' FROM t")
 		}
 		close(done)
 		reading.Wait()
-		if got := RowsOf(t, nodes[0], "SELECT COUNT(*), MAX(n) FROM t")[0]; got[0].Int != 31 || got[1].Int != 30 {
+		if got := RowsOf(t, nodes[0], "SELECT COUNT(*), MAX(n) FROM t")[0]; got[0].Int != int64(replacements+1) || got[1].Int != int64(replacements) {
 			t.Error(got)
 		}
 	}

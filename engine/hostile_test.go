@@ -1,24 +1,23 @@
-//go:build !race
-
 package engine_test
-
-// The race detector takes several times the memory that these tests watch: make test runs them
-// without it.
 
 import (
 	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"runtime"
 	"runtime/metrics"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/eau2db/eau2/column"
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // heldWhile returns the most memory that was in use while f ran, as the garbage collector found it.
@@ -70,6 +69,8 @@ func many(n int, format string) string {
 	return strings.Join(s, ", ")
 }
 
+var inBraces = regexp.MustCompile(`\{\d+\}`)
+
 // Strings that functions make take memory on their way, in operators that keep rows, and in
 // constants.
 func TestLongStringsStayWithinTheBudget(t *testing.T) {
@@ -80,60 +81,75 @@ func TestLongStringsStayWithinTheBudget(t *testing.T) {
 	load := func(rows int, budget int64) table {
 		return table{Large(t, rows, Options{Threads: 2, Memory: budget}), uint64(budget)}
 	}
+	// A quick run has shorter strings, and as much less memory. Their lengths stand in braces.
+	scale := testsize.Of(4, 4, 1)
+	budget := smallBudget / int64(scale)
 	// Strings for all rows are about eleven times the budget. The large one has room for results
 	// with whole batches of them, and its batches are split before it refuses anything.
-	small, large := load(5000, smallBudget/4), load(20000, smallBudget)
+	small, large := load(5000, budget/4), load(20000, budget)
 	before := heldWhile(func() {})
-	for _, c := range []struct {
+	for n, c := range []struct {
 		table
 		query string
 		fails bool
 	}{
-		{large, "SELECT " + many(60, "REPEAT('a', 120000 + row %% (%d + 2))") + " FROM t LIMIT 100", false},
-		{small, "SELECT " + many(60, "MAX(LENGTH(REPEAT('a', 120000 + row %% (%d + 2))))") + " FROM t WHERE row < 25", false},
-		{large, "SELECT COUNT(*) FROM t WHERE row < 3000 AND REPEAT(text, 4000 + row % 2) LIKE '%b'", false},
-		{small, "SELECT SUBSTRING(REPEAT(text, 1000 + row % 2), 7, 3) s, row FROM t ORDER BY s, row", false},
-		{small, "SELECT SUBSTRING(REPEAT(text, 1000 + row % 2), 7, 3) s, COUNT(*) FROM t GROUP BY s", false},
-		{large, "SELECT row, REPEAT(text, 1000) s FROM t ORDER BY s", false},
-		{small, "SELECT row FROM t ORDER BY REPEAT(text, 1000 + row % 2)", false},
-		{small, "SELECT REPEAT(text, 1000) s, COUNT(*) FROM t GROUP BY s", false},
-		{small, "SELECT row, MAX(REPEAT(text, 1000 + row % 2)) FROM t GROUP BY row", false},
-		{small, "SELECT GROUP_CONCAT(REPEAT(text, 1000 + row % 2)) FROM t", true},
-		{large, "SELECT COUNT(*) FROM t WHERE text IN (SELECT REPEAT(text, 1000 + row % 2) FROM t)", false},
-		{small, "SELECT row, ARG_MAX(REPEAT(text, 1000 + row % 2), row) FROM t GROUP BY row", false},
-		{small, "SELECT COUNT(*) FROM t a JOIN t b ON a.row = b.row AND REPEAT(a.text, 30000 + a.row % 2) < REPEAT(b.text, 30000) WHERE a.row < 200", false},
-		{small, "SELECT COUNT(*) FROM t a JOIN t b ON a.row = b.row AND LENGTH(REPEAT(a.text, 30000 + a.row % 2)) = LENGTH(REPEAT(b.text, 30000 + b.row % 2)) WHERE a.row < 200", false},
+		{large, "SELECT " + many(60, "REPEAT('a', {120000} + row %% (%d + 2))") + " FROM t LIMIT 100", false},
+		{small, "SELECT " + many(60, "MAX(LENGTH(REPEAT('a', {120000} + row %% (%d + 2))))") + " FROM t WHERE row < 25", false},
+		{large, "SELECT COUNT(*) FROM t WHERE row < 3000 AND REPEAT(text, {4000} + row % 2) LIKE '%b'", false},
+		{small, "SELECT SUBSTRING(REPEAT(text, {1000} + row % 2), 7, 3) s, row FROM t ORDER BY s, row", false},
+		{small, "SELECT SUBSTRING(REPEAT(text, {1000} + row % 2), 7, 3) s, COUNT(*) FROM t GROUP BY s", false},
+		{large, "SELECT row, REPEAT(text, {1000}) s FROM t ORDER BY s", false},
+		{small, "SELECT row FROM t ORDER BY REPEAT(text, {1000} + row % 2)", false},
+		{small, "SELECT REPEAT(text, {1000}) s, COUNT(*) FROM t GROUP BY s", false},
+		{small, "SELECT row, MAX(REPEAT(text, {1000} + row % 2)) FROM t GROUP BY row", false},
+		{small, "SELECT GROUP_CONCAT(REPEAT(text, {1000} + row % 2)) FROM t", true},
+		{large, "SELECT COUNT(*) FROM t WHERE text IN (SELECT REPEAT(text, {1000} + row % 2) FROM t)", false},
+		{small, "SELECT row, ARG_MAX(REPEAT(text, {1000} + row % 2), row) FROM t GROUP BY row", false},
+		{small, "SELECT COUNT(*) FROM t a JOIN t b ON a.row = b.row AND REPEAT(a.text, {30000} + a.row % 2) < REPEAT(b.text, {30000}) WHERE a.row < 200", false},
+		{small, "SELECT COUNT(*) FROM t a JOIN t b ON a.row = b.row AND LENGTH(REPEAT(a.text, {30000} + a.row % 2)) = LENGTH(REPEAT(b.text, {30000} + b.row % 2)) WHERE a.row < 200", false},
 		{large, "SELECT " + many(1000, "REPEAT('a', 16000000 - %d)"), true},
 	} {
-		var err error
-		held := heldWhile(func() {
-			var rows *Rows
-			if rows, err = c.Query(t.Context(), c.query); err == nil {
-				for rows.Next() {
+		if !InShare(n, 5, 1) {
+			continue
+		}
+		query := inBraces.ReplaceAllStringFunc(c.query, func(length string) string {
+			full, _ := strconv.Atoi(strings.Trim(length, "{}"))
+			return strconv.Itoa(full / scale)
+		})
+		t.Run(strconv.Itoa(n), func(t *testing.T) {
+			var err error
+			held := heldWhile(func() {
+				var rows *Rows
+				if rows, err = c.Query(t.Context(), query); err == nil {
+					for rows.Next() {
+					}
+					err = rows.Close()
 				}
-				err = rows.Close()
+			})
+			if (err != nil) != c.fails || held > min(mostHeld, before+8*c.budget) {
+				t.Errorf("%.100s: %d MB were held, %v", query, held>>20, err)
 			}
 		})
-		if (err != nil) != c.fails || held > min(mostHeld, before+8*c.budget) {
-			t.Errorf("%.100s: %d MB were held, %v", c.query, held>>20, err)
-		}
 	}
 }
 
 // The columns of a directory are unpacked for their readers. An operator that refers to them keeps
 // them in memory.
 func TestUnpackedColumnsStayWithinTheBudget(t *testing.T) {
-	const budget = 96 << 20
+	scale := testsize.Of(8, 4, 1)
+	rows := 1_000_000 / scale
+	budget := uint64(96 << 20 / scale)
 	dir := t.TempDir()
 	e := OpenEngine(t, Options{Dir: dir, Threads: 2, Memory: 1 << 30})
-	RowsOf(t, e, "CREATE TABLE t AS SELECT i, "+many(16, "i %% 1000 / 10 + %d AS c%[1]d")+", REPEAT('long ', 30) || i AS s FROM RANGE(1000000) r(i)")
+	Core(e).ChunkRows = column.ChunkRows / scale
+	RowsOf(t, e, "CREATE TABLE t AS SELECT i, "+many(16, "i %% 1000 / 10 + %d AS c%[1]d")+", REPEAT('long ', 30) || i AS s FROM RANGE(?) r(i)", rows)
 	e.Close()
-	e = OpenEngine(t, Options{Dir: dir, Threads: 2, Memory: budget})
+	e = OpenEngine(t, Options{Dir: dir, Threads: 2, Memory: int64(budget)})
 	before := heldWhile(func() {})
 	for _, q := range []string{
 		"SELECT " + many(16, "SUM(c%d * r)") + " FROM (SELECT *, RANK() OVER (PARTITION BY c0 ORDER BY i) r FROM t)",
-		"SELECT " + many(16, "c%d") + " FROM t ORDER BY c1, i DESC OFFSET 999999",
-		"SELECT s FROM t WHERE i % 100 = 0 ORDER BY s OFFSET 9999",
+		"SELECT " + many(16, "c%d") + " FROM t ORDER BY c1, i DESC OFFSET " + fmt.Sprint(rows-1),
+		"SELECT s FROM t WHERE i % 100 = 0 ORDER BY s OFFSET " + fmt.Sprint(rows/100-1),
 	} {
 		if held := heldWhile(func() { RowsOf(t, e, q) }) - before; held > budget+budget/2 {
 			t.Errorf("%.60s: %d MB were held", q, held>>20)
@@ -204,7 +220,7 @@ func (h hostile) statement() string {
 // FuzzHostileStatements checks that no statement panics, takes much more than the budget, or goes
 // on when its context has ended.
 func FuzzHostileStatements(f *testing.F) {
-	for seed := range uint64(60) {
+	for seed := range testsize.Of[uint64](8, 20, 60) {
 		f.Add(seed)
 	}
 	e := Large(f, 5000, Options{Threads: 2, Memory: smallBudget})

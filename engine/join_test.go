@@ -9,10 +9,12 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 func TestJoinsOfDataFramesAnswerAsSQLDoes(t *testing.T) {
 	a, row, f := Col("a"), Col("row"), Col("f")
+	engines := joinNodes(t)
 	for _, c := range []struct {
 		name  string
 		frame func(t, u *DataFrame) *DataFrame // u is t with half of its rows, and without column f
@@ -45,7 +47,7 @@ func TestJoinsOfDataFramesAnswerAsSQLDoes(t *testing.T) {
 		}, "* FROM t SEMI JOIN u ON t.a = u.a * u.a"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			for name, nodes := range joinNodes(t) {
+			for name, nodes := range engines {
 				for _, e := range nodes[:min(2, len(nodes))] {
 					wantFields, want := QueryAll(t, e, "SELECT "+c.sql)
 					gotFields, got := ReadAll(t, must(c.frame(e.Table("t"), e.Table("u")).Collect(t.Context())), nil)
@@ -180,7 +182,7 @@ func TestOthersRunBesideAJoinThatNeedsTooMuchMemory(t *testing.T) {
 	e := Large(t, 60_000, Options{TempLimit: -1, Threads: 2, Memory: 40 << 20})
 	used := MemoryUsed(e)
 	failed := make(chan error, 1)
-	for range 5 {
+	for range testsize.Of(1, 2, 5) {
 		go func() {
 			_, err := e.Exec(t.Context(), "SELECT COUNT(*) FROM t a JOIN t b ON REPEAT(a.text, 20) = REPEAT(b.text, 20)")
 			failed <- err

@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // withKeys returns an engine that enforces constraints, after some statements.
@@ -96,7 +97,7 @@ func TestUpsertsAgreeWithAModel(t *testing.T) {
 	r := NewRand(1)
 	e := withKeys(t, Options{}, "CREATE TABLE t (a INT UNIQUE, b TEXT UNIQUE, n INT)")
 	var model []row
-	for step := range 100 {
+	for step := range testsize.Of(20, 100, 100) {
 		if step%5 == 0 {
 			model = nil
 			RowsOf(t, e, "TRUNCATE t")
@@ -184,12 +185,18 @@ func TestTransactionsThatDeleteAnAbsentKeyAndInsertItMakeOneRow(t *testing.T) {
 func TestLargeKeyChecksAndUpsertsSpill(t *testing.T) {
 	t.Parallel()
 	const rows = "SELECT i * 7919 * 7919 AS id FROM range(%d, %d) r (i)"
-	e := withKeys(t, Options{Dir: t.TempDir(), Memory: 10 << 20, Threads: 1}, "CREATE TABLE t (id INT PRIMARY KEY)")
-	RowsOf(t, e, "INSERT INTO t "+fmt.Sprintf(rows, 0, 200_000))
+	scale := testsize.Of(5, 2, 1)
+	count := 200_000 / scale
+	e := withKeys(t, Options{Dir: t.TempDir(), Memory: 10 << 20 / int64(scale), Threads: 1}, "CREATE TABLE t (id INT PRIMARY KEY)")
+	spills := CountSpills(t, e)
+	RowsOf(t, e, "INSERT INTO t "+fmt.Sprintf(rows, 0, count))
 	_, err := e.Exec(t.Context(), "INSERT INTO t SELECT id + SIGN(id) FROM t")
 	wantDuplicate(t, err, "(0) twice")
-	RowsOf(t, e, "REPLACE INTO t "+fmt.Sprintf(rows, 50_000, 250_000))
-	wantRow(t, e, "SELECT COUNT(*) FROM t", "250000")
+	RowsOf(t, e, "REPLACE INTO t "+fmt.Sprintf(rows, count/4, count*5/4))
+	wantRow(t, e, "SELECT COUNT(*) FROM t", fmt.Sprint(count*5/4))
+	if spills.Load() == 0 {
+		t.Error("no statement used the disk")
+	}
 }
 
 func TestUpsertsGenerateIdentitiesForNewRowsOnly(t *testing.T) {

@@ -102,6 +102,9 @@ func TestTimesOfAllSpellingsCompareAsInstants(t *testing.T) {
 			present := slices.DeleteFunc(places, func(p string) bool { return p == "n/a" || p == "-" })
 			want(fmt.Sprintf("SELECT MIN(at), MAX(at), COUNT(DISTINCT at) FROM t%d", i), slices.Min(texts[placed[0]]), slices.Max(texts[placed[len(placed)-1]]), len(present))
 			for j, b := range columns {
+				if !InShare(i+2*j+round, 47, 5) {
+					continue
+				}
 				op := slices.Sorted(maps.Keys(holds))[(i+j+round)%6]
 				pairs, equal, found, beside, both := 0, 0, 0, 0, maps.Clone(texts)
 				for _, x := range a {

@@ -125,7 +125,7 @@ func TestLostValuesAreCounted(t *testing.T) {
 		change(e)
 		return e
 	}
-	for _, place := range []struct {
+	for i, place := range []struct {
 		name  string
 		exact bool
 		open  func(t *testing.T) Querier
@@ -148,7 +148,10 @@ func TestLostValuesAreCounted(t *testing.T) {
 			if place.name == "one chunk" {
 				runs = 3 // the third uses the cached plan
 			}
-			for _, c := range lossCases {
+			for k, c := range lossCases {
+				if !InShare(i+k, 3, 1) {
+					continue
+				}
 				for run := range runs {
 					got := lossesOf(t, q, c.stmt)
 					if !place.exact {

@@ -11,6 +11,7 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/statement"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // TestChangesAgreeWithAChangedCopy compares DELETE and UPDATE with queries that compute what they
@@ -29,7 +30,7 @@ func TestChangesAgreeWithAChangedCopy(t *testing.T) {
 			lines := strings.Split(Text(t, e, stmt, true), "\n")
 			return strings.Join(slices.DeleteFunc(lines, func(l string) bool { return strings.HasPrefix(l, "t: ") }), "\n")
 		}
-		for range 14 {
+		for range testsize.Of(3, 14, 14) {
 			k := r.IntN(300)
 			cond := []string{fmt.Sprint("i = ", k), fmt.Sprintf("i BETWEEN %d AND %[1]d + 40", k), fmt.Sprintf("n = %d AND s <> ''", k%7),
 				fmt.Sprintf("p.a %% 29 = %d", k%29), "day = (SELECT MAX(day) FROM t)", "s IS NULL AND i % 5 = 0"}[r.IntN(6)]

@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -10,9 +11,12 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
-var queries = flag.Int("queries", 100, "number of random queries over several tables")
+var queries = flag.Int("queries", 0, "number of random queries over several tables; 0 chooses it by the size of the run")
+
+func queryCount() uint64 { return uint64(cmp.Or(*queries, testsize.Of(6, 30, 100))) }
 
 // TestQueriesOverSeveralTablesAnswerAsNestedLoopsDo runs random queries with joins, subqueries,
 // derived tables and WITH on all engines of the suite.
@@ -51,7 +55,7 @@ var severalQueries = sync.OnceValue(func() (all []naiveQuery) {
 	for i, table := range severalTables() {
 		relations = append(relations, relation{fmt.Sprint("t", i), table.Columns, func([]Value) [][]Value { return table.Rows }})
 	}
-	for i := range uint64(*queries) {
+	for i := range queryCount() {
 		tables := sources{tables: relations, work: 30_000}
 		g := &generator{Rand: rand.New(rand.NewPCG(*seed, i)), level: 2, tables: &tables}
 		tables.more = 1 + g.IntN(6)

@@ -14,6 +14,7 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // queriesOverNodes use each way in which a plan is cut.
@@ -69,9 +70,12 @@ func forcePlans(nodes []*Engine) {
 
 func TestEveryNodeGivesTheAnswersOfOne(t *testing.T) {
 	t.Parallel()
-	for _, rows := range []int{0, 1, 2, 3000} {
+	for _, rows := range []int{0, 1, 2, testsize.Of(300, 1000, 3000)} {
 		want := answers(t, Sample(t, rows, Options{Threads: 2}))
 		for n, replicas := range map[int]int{2: 1, 5: 2, 3: 2} {
+			if !InShare(rows+n, 3, 1) {
+				continue
+			}
 			nodes := OpenNodes(t, n, replicas, Options{Threads: 2})
 			if n != 2 {
 				forcePlans(nodes)
@@ -99,7 +103,10 @@ func TestQueriesOutliveANode(t *testing.T) {
 	const rows = 800
 	want := answers(t, Sample(t, rows, Options{Threads: 2}))
 	for k, q := range queriesOverNodes {
-		for _, when := range []string{"", "fragment", "stage", "pull"} {
+		for i, when := range []string{"", "fragment", "stage", "pull"} {
+			if !InShare(k+i, 15, 3) {
+				continue
+			}
 			nodes, mesh := OpenMesh(t, 4, 2, Options{Threads: 2})
 			table := RandomTable(NewRand(3), rows)
 			Core(nodes[0]).ChunkRows = 25
@@ -155,7 +162,7 @@ func TestChunksThatAreLostAreNamed(t *testing.T) {
 
 func TestAnotherNodeReadsAgainWhatOneAnswersBadly(t *testing.T) {
 	t.Parallel()
-	const rows = 800
+	rows := testsize.Of(100, 300, 800)
 	want := answers(t, Sample(t, rows, Options{Threads: 2}))
 	for name, bad := range map[string]func(out func([]byte) error) error{
 		"garbage":    func(out func([]byte) error) error { return out([]byte("garbage")) },
@@ -281,7 +288,7 @@ func TestJoinsNarrowTheScansOfOtherNodes(t *testing.T) {
 
 func TestNoOperatorTakesNegativeTime(t *testing.T) {
 	e := Large(t, 100, Options{Threads: 2})
-	for range 300 { // the time that the last rows take depends on which worker passes them on
+	for range testsize.Of(30, 300, 300) { // the time that the last rows take depends on which worker passes them on
 		_, rows := QueryAll(t, e, "EXPLAIN ANALYZE SELECT COUNT(*) c FROM t HAVING c > 1 UNION ALL SELECT row % 2 FROM t GROUP BY 1")
 		for _, r := range rows {
 			if r[2].Float < 0 {

@@ -9,6 +9,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // risingTable has chunks with ranges of their own, in a random order, with ties, NULLs and, rarely,
@@ -48,12 +49,12 @@ func risingTable(r *rand.Rand, chunks, size int) Table {
 // The first rows of an order are those that a full sort gives, ties in the order of the table.
 func TestTheFirstRowsAreThoseOfAFullSort(t *testing.T) {
 	t.Parallel()
-	for round := range 4 {
+	for round := range testsize.Of(1, 2, 4) {
 		r := rand.New(rand.NewPCG(*seed, uint64(round)))
 		size := 1 + r.IntN(200)
 		table := risingTable(r, 1+r.IntN(30), size)
 		engines := sameTable(t, table, size)
-		for range 50 {
+		for range testsize.Of(6, 25, 50) {
 			from, rows := "t", table.Rows
 			where := func(keep func(v []Value) bool) [][]Value {
 				return slices.DeleteFunc(slices.Clone(table.Rows), func(v []Value) bool { return !keep(v) })

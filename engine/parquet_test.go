@@ -10,6 +10,7 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/remote"
+	"github.com/eau2db/eau2/internal/testsize"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -50,8 +51,8 @@ func TestQueriesOfColumnFilesGiveWhatTablesGive(t *testing.T) {
 	e := OpenEngine(t, Options{})
 	manyRows(t, e)
 	answers := map[string]string{} // of the table
-	for _, path := range columnFiles(t, e, "SELECT * FROM x") {
-		for _, query := range []string{
+	for file, path := range columnFiles(t, e, "SELECT * FROM x") {
+		for n, query := range []string{
 			"SELECT COUNT(*), COUNT(late), MIN(id), MAX(txt), MIN(late), SUM(num) FROM x",
 			"SELECT grp, SUM(few), AVG(num) FROM x GROUP BY grp ORDER BY grp",
 			"SELECT late, COUNT(*), MIN(txt) FROM x GROUP BY late ORDER BY late",
@@ -67,6 +68,9 @@ func TestQueriesOfColumnFilesGiveWhatTablesGive(t *testing.T) {
 			"SELECT a.grp, COUNT(*) FROM x a JOIN x b ON a.txt = b.txt AND a.id < b.num + 10 GROUP BY a.grp ORDER BY a.grp",
 			"SELECT COUNT(*) FROM x a JOIN (SELECT late, MAX(id) AS id FROM x GROUP BY late) b ON a.late = b.late AND a.id = b.id",
 		} {
+			if !InShare(n+file, 14, 1) {
+				continue
+			}
 			want, known := answers[query]
 			if !known {
 				want = fmt.Sprint(RowsOf(t, e, query))
@@ -144,7 +148,7 @@ func TestColumnFilesGiveWayToTheBudget(t *testing.T) {
 		settle(t, path)
 	}
 	e := OpenEngine(t, Options{Memory: budget})
-	for range 3 {
+	for range testsize.Of(1, 3, 3) {
 		for _, path := range paths {
 			for _, query := range []string{"SELECT SUM(num) + COUNT(txt) + COUNT(late) + COUNT(grp) + SUM(few) FROM '%s'", "SELECT COUNT(*) FROM (SELECT id FROM '%s' WHERE id < 75000 GROUP BY id) q"} {
 				if _, err := e.Exec(t.Context(), fmt.Sprintf(query, path)); err != nil {

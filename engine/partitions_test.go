@@ -31,9 +31,12 @@ func partitioned(t *testing.T, e *Engine, ending string) (dir string) {
 
 func TestFoldersGiveColumnsAndConditionsSkipFiles(t *testing.T) {
 	e := OpenEngine(t, Options{})
-	for _, ending := range []string{"csv", "tsv", "json", "jsonl", "sor", "parquet", "arrow"} {
+	for i, ending := range []string{"csv", "tsv", "json", "jsonl", "sor", "parquet", "arrow"} {
 		dir := partitioned(t, e, ending)
-		for _, path := range []string{dir, filepath.Join(dir, "*/*/*."+ending), filepath.Join(dir, "**", "*."+ending)} {
+		for j, path := range []string{dir, filepath.Join(dir, "*/*/*."+ending), filepath.Join(dir, "**", "*."+ending)} {
+			if !InShare(i+j, 6, 2) {
+				continue
+			}
 			for _, c := range []struct {
 				condition, want string // the number of rows, and the first year and month
 				files           int    // that are read

@@ -30,7 +30,7 @@ func TestRowsOfAConditionAndOfItsOppositeAreAllRows(t *testing.T) {
 		tables = append(tables, relation{sql: name, columns: table.Columns})
 	}
 	slices.SortFunc(tables, func(a, b relation) int { return strings.Compare(b.sql, a.sql) })
-	for i := range uint64(*queries / 4) {
+	for i := range queryCount() / 4 {
 		g := &generator{Rand: rand.New(rand.NewPCG(*seed, i)), level: 1, tables: &sources{tables: tables[:1], more: 1}} // subqueries read the small table
 		left, right := g.named(tables[0]), g.named(tables[1])
 		if g.pick(2) {

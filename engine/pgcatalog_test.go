@@ -7,6 +7,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 func TestCatalogueListsDamagedTables(t *testing.T) {
@@ -53,7 +54,7 @@ func TestNarrowedCatalogueHasTheSameRows(t *testing.T) {
 			pick("", "NOT ")+"EXISTS (SELECT 1 FROM <pg_inherits> h WHERE h.inhrelid = "+owner()+")",
 			pick("", "NOT ")+"EXISTS (SELECT 1 FROM <pg_constraint> k WHERE k.conindid = "+owner()+")")
 	}
-	for range 60 {
+	for range testsize.Of(10, 60, 60) {
 		join := func() string { return pick(" JOIN ", " LEFT JOIN ", " LEFT JOIN ", " RIGHT JOIN ", " FULL JOIN ") }
 		q := "SELECT count(*), count(c.oid), count(a.attname), count(i.indrelid) FROM <pg_class> c" + join() + "<pg_attribute> a ON a.attrelid = c.oid" +
 			pick("", " AND c.relname = 'u'", " AND a.attrelid = 't'::regclass") + join() + "<pg_index> i ON i.indrelid = " + pick("c.oid", "a.attrelid") +

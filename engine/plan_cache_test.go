@@ -12,6 +12,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 var unseen atomic.Int64
@@ -40,8 +41,11 @@ func TestCachedStatementsAnswerAsNewOnes(t *testing.T) {
 		RowsOf(t, e, create)
 		RowsOf(t, e, "CREATE VIEW v AS SELECT id + 1 AS id FROM t")
 		r := NewRand(1)
-		for _, text := range statements {
-			for _, of := range values {
+		for i, text := range statements {
+			for j, of := range values {
+				if !InShare(i+j, 6, 1) {
+					continue
+				}
 				for range 6 {
 					var args []any
 					for range Params(text) {
@@ -123,7 +127,8 @@ func TestACachedPointQueryAllocatesLittle(t *testing.T) {
 
 func TestGroupCommitJoinsWaitingCommits(t *testing.T) {
 	t.Parallel()
-	const writers, each = 24, 20
+	const writers = 24
+	each := testsize.Of(4, 20, 20)
 	dir := t.TempDir()
 	for name, e := range map[string]*Engine{"directory": OpenEngine(t, Options{Dir: dir}), "nodes": OpenNodes(t, 2, 2, Options{})[0]} {
 		RowsOf(t, e, "CREATE TABLE t (writer INT, n INT, name STRING, day DATE)")

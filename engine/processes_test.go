@@ -115,12 +115,20 @@ func TestSuiteOnProcesses(t *testing.T) {
 			}
 		}
 	}
-	runScripts(t, "suite", func(t *testing.T) Querier {
+	runScripts(t, suiteShare(t, onProcesses), func(t *testing.T) Querier {
 		for _, c := range clients {
 			RowsOf(t, c, "SET dialect = 'standard'")
 		}
-		for _, name := range RowsOf(t, a, "SHOW TABLES") {
-			RowsOf(t, a, fmt.Sprintf("DROP TABLE `%s`", name[0].Str))
+		tables, err := a.Tables(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, table := range tables {
+			kind := "TABLE"
+			if table.View != "" {
+				kind = "VIEW"
+			}
+			RowsOf(t, a, fmt.Sprintf("DROP %s `%s`", kind, table.Name))
 		}
 		return &processes{clients: clients, here: OpenEngine(t, Options{Threads: 2})}
 	})

@@ -12,6 +12,7 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/remote"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 func TestReadOnlyEngineReadsAndRefusesToWrite(t *testing.T) {
@@ -104,7 +105,7 @@ func TestReadersWhileAnEngineLoadsAndDrops(t *testing.T) {
 			}
 		})
 	}
-	for range 20 {
+	for range testsize.Of(5, 20, 20) {
 		QueryAll(t, writer, "DROP TABLE t")
 		QueryAll(t, writer, "LOAD '"+file+"' INTO t (n, word)")
 	}

@@ -11,17 +11,18 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	. "github.com/eau2db/eau2/engine/remote"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // TestRowsAreGivenOnceHoweverTheyAreRead reads results by random mixtures of all ways there are,
 // each left at any time.
 func TestRowsAreGivenOnceHoweverTheyAreRead(t *testing.T) {
 	t.Parallel()
-	e := Sample(t, 20000, Options{Threads: 2})
+	e := Sample(t, testsize.Of(6000, 20_000, 20_000), Options{Threads: 2})
 	const stmt = "SELECT row, f, s, p FROM t WHERE a > 0 OR row % 2 = 0"
 	_, want := QueryAll(t, e, stmt)
 	client := ServeTo(t, e, ServeOptions{})
-	for seed := range uint64(60) {
+	for seed := range testsize.Of[uint64](4, 12, 60) {
 		r := NewRand(seed)
 		var q Querier = e
 		if seed%4 == 3 {

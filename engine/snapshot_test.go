@@ -8,6 +8,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // TestAStatementSeesViewsAndTablesOfOneSnapshot queries a view of the last tables, while each of
@@ -50,7 +51,7 @@ func TestAStatementSeesViewsAndTablesOfOneSnapshot(t *testing.T) {
 				})
 			}
 		}
-		for i := shown; i < 60; i++ {
+		for i := shown; i < testsize.Of(8, 20, 60); i++ {
 			step(i)
 		}
 		close(done)

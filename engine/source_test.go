@@ -11,6 +11,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // visits returns a CSV of two chunks of a stream. late replaces values in a row near its end.
@@ -56,12 +57,15 @@ func TestStreamsAndProjectionsGiveWhatTablesGive(t *testing.T) {
 		{"COPY (SELECT id + 1, at FROM $v) TO '" + out + "'", true},
 		{"CREATE TABLE made AS FROM $v", true},
 	}
-	for _, late := range []map[int]string{nil, {1: "2024-01-05T10:00:00.5Z", 2: "9999-12-31"}, {0: "0.5", 2: "2024-01-05 10:00", 5: "7"}} {
+	for round, late := range []map[int]string{nil, {1: "2024-01-05T10:00:00.5Z", 2: "9999-12-31"}, {0: "0.5", 2: "2024-01-05 10:00", 5: "7"}} {
 		file, whole := visits(t, late), OpenEngine(t, Options{})
 		settle(t, file)
 		names := strings.NewReplacer("$v", "'"+file+"'", "$g", "'"+guests+"'")
 		RowsOf(t, whole, names.Replace("SUMMARIZE $v"))
-		for _, q := range queries {
+		for k, q := range queries {
+			if !InShare(round+k, 10, 2) {
+				continue
+			}
 			var outcomes [2]string
 			e := OpenEngine(t, Options{Threads: 2})
 			for i, e := range []*Engine{e, whole} {
@@ -85,13 +89,13 @@ func TestStreamsAndProjectionsGiveWhatTablesGive(t *testing.T) {
 func TestOperatorsCopyTheStringsThatAStreamOverwrites(t *testing.T) {
 	t.Parallel()
 	r, text := NewRand(5), []byte("id,k,s\n")
-	for i := range 70_000 {
+	for i := range testsize.Of(35_000, 50_000, 70_000) {
 		text = fmt.Appendf(text, "%d,%d,%s\n", i, i/9000, []string{"", `""`, fmt.Sprintf("s%x", r.Uint32())}[min(2, r.IntN(20))])
 	}
 	file := "'" + WriteFile(t, "f.csv", string(text)) + "'"
 	whole := OpenEngine(t, Options{})
 	RowsOf(t, whole, "SUMMARIZE "+file)
-	for _, q := range []string{
+	for n, q := range []string{
 		"SELECT k, MIN(s), MAX(COALESCE(s, 'a')), ARG_MAX(s, id), COUNT(DISTINCT s), FIRST(s), MAX(CASE WHEN id % 2 = 0 THEN SUBSTR(s, 2) END), " +
 			"STRING_AGG(s, '') FILTER (WHERE id % 999 = 0), MODE(s), MIN(TRIM(s)), ARG_MIN(id, NULLIF(s, '')) FROM $ GROUP BY k ORDER BY k",
 		"SELECT COUNT(*), MAX(p), MIN(s) FROM (SELECT LEFT(s, 5) AS p, s FROM $ JOIN RANGE(8) i ON i = k GROUP BY ALL) q",
@@ -99,6 +103,9 @@ func TestOperatorsCopyTheStringsThatAStreamOverwrites(t *testing.T) {
 		"SELECT s FROM $ ORDER BY id DESC LIMIT 3 OFFSET 30000",
 		"SELECT s FROM $ WHERE id % 5000 = 0",
 	} {
+		if !InShare(n, 3, 1) {
+			continue
+		}
 		q, e := strings.ReplaceAll(q, "$", file), OpenEngine(t, Options{Threads: 1})
 		rows, err := e.Query(Once(t.Context()), q)
 		if got, want := outcome(rows, err), outcome(whole.Query(t.Context(), q)); err != nil || got != want || Core(e).HasCached(strings.Trim(file, "'")) {

@@ -9,6 +9,7 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // orderLevels read the columns id, a, b and s of @, and return such columns. A # is a small number.
@@ -50,6 +51,9 @@ func TestSpillingKeepsTheOrderThatOperatorsSee(t *testing.T) {
 	t.Parallel()
 	e, r := withTies(t, 150, Options{Threads: 2}), NewRand(*seed)
 	for i := range orderLevels {
+		if !InShare(i, 5, 1) {
+			continue
+		}
 		q := "FROM o"
 		for _, level := range []int{r.IntN(len(orderLevels)), i, r.IntN(len(orderLevels))}[r.IntN(2):] {
 			q = strings.NewReplacer("@", "("+q+")", "#", fmt.Sprint(2+r.IntN(8))).Replace(orderLevels[level])
@@ -84,7 +88,7 @@ func TestPartitionsOnDiskGiveTheSameResults(t *testing.T) {
 	t.Parallel()
 	e, r := withTies(t, 200, Options{Threads: 2}), NewRand(*seed)
 	for _, window := range []string{"ORDER BY a", "ORDER BY a DESC", "ORDER BY a / 4 NULLS LAST", "PARTITION BY id % 3 ORDER BY a DESC NULLS FIRST"} {
-		calls := make([]string, 40)
+		calls := make([]string, testsize.Of(6, 40, 40))
 		for i := range calls {
 			calls[i] = randomCall(r, window)
 		}
@@ -95,13 +99,16 @@ func TestPartitionsOnDiskGiveTheSameResults(t *testing.T) {
 func TestGroupsOnDiskGiveTheSameResults(t *testing.T) {
 	t.Parallel()
 	e := withTies(t, 100, Options{Threads: 2})
-	for _, list := range []string{
+	for i, list := range []string{
 		"COUNT(DISTINCT id // 2), SUM(CASE id // 2 WHEN 0 THEN 9000000000000000000 WHEN 1 THEN -9000000000000000000 END)",
 		"COUNT(DISTINCT a, s), COUNT(DISTINCT b), AVG(DISTINCT b), COUNT(*), COUNT(DISTINCT 1), MIN(DISTINCT s), STRING_AGG(s ORDER BY b)",
 		"COUNT(DISTINCT a) FILTER (WHERE b > 9), COUNT(DISTINCT RAND() < 2), MEDIAN(DISTINCT b), MODE(s), MODE(DISTINCT b), COUNT(s)",
 		"MEDIAN(b), QUANTILE(b, 0.37), QUANTILE(a / 7, 1), QUANTILE(a, 0), MEDIAN(NULLIF(b, b)), MEDIAN((id % 2 * 2 - 1) * 1.7e308)",
 	} {
-		for _, rest := range []string{"", "WHERE id < 0 OR a > b + 99", "GROUP BY id // 40 ORDER BY id // 40"} {
+		for j, rest := range []string{"", "WHERE id < 0 OR a > b + 99", "GROUP BY id // 40 ORDER BY id // 40"} {
+			if !InShare(i+j, 3, 1) {
+				continue
+			}
 			checkOnDisk(t, e, "SELECT "+list+" FROM o "+rest, exec.Trial{Spill: 2})
 		}
 	}
@@ -112,7 +119,7 @@ func TestLargeGroupsAndPartitionsFitInLittleMemory(t *testing.T) {
 	const rows = 30_000
 	large, small := withTies(t, rows, Options{Threads: 2}), withTies(t, rows, Options{Threads: 2, Memory: 2 << 20})
 	before := MemoryUsed(small)
-	for _, q := range []string{
+	for n, q := range []string{
 		"SELECT COUNT(DISTINCT id * 1000003), COUNT(DISTINCT id || s), LAST(id) FROM o",
 		"SELECT MEDIAN(id * 7919 % 100003), MODE(id // 2 * 1000003) FROM o GROUP BY id = 0 ORDER BY 1",
 		"SELECT COUNT(*), SUM(rate * id), LAST(id) FROM o ASOF JOIN (VALUES (0, 1), (15000, 2)) r(since, rate) ON id >= since",
@@ -124,6 +131,9 @@ func TestLargeGroupsAndPartitionsFitInLittleMemory(t *testing.T) {
 		`SELECT COUNT(*) FILTER (WHERE l > id), LAST(n) FROM
 			(SELECT id, COUNT(*) OVER (PARTITION BY b ORDER BY s) n, LAG(id) OVER (PARTITION BY id % 500 ORDER BY id // 15000) l FROM o)`,
 	} {
+		if !InShare(n, 4, 1) {
+			continue
+		}
 		if got, want := Text(t, small, q, false), Text(t, large, q, false); got != want || strings.Contains(want, "error") {
 			t.Errorf("%s\n%.400s\nwant %.400s", q, got, want)
 		}

@@ -3,6 +3,7 @@ package engine_test
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -14,25 +15,38 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/spool"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
-// tooLarge are queries of table w that need more than littleMemory.
-var tooLarge = []string{
-	"SELECT COUNT(*), SUM(m), SUM(LENGTH(g)), SUM(a) FROM (SELECT MEDIAN(f) m, GROUP_CONCAT(s) g, FIRST(id) a FROM w GROUP BY id % 100003, s || i)",
-	"SELECT k, COUNT(DISTINCT id || ' of the rows'), SUM(i) FROM w GROUP BY k ORDER BY k",
-	"SELECT * FROM w ORDER BY k DESC, s || i OFFSET 299990",
-	"SELECT id FROM (FROM w UNION FROM w) ORDER BY f DESC, id LIMIT 5 OFFSET 250000",
-	"SELECT COUNT(*), SUM(a.f * b.i), MAX(a.s || b.s) FROM w a FULL JOIN w b ON a.id * 1000 = b.id * 2000 AND a.k = b.k",
-	"SELECT SUM(id * n), SUM(l) FROM (SELECT id, ROW_NUMBER() OVER v n, LAG(i) OVER v l FROM w WINDOW v AS (PARTITION BY f ORDER BY k))",
-	"WITH r AS (SELECT id, RAND() x, RAND() y, RAND() z FROM w) SELECT COUNT(*) FROM r JOIN r o USING (id, x, y, z)",
+// tooLarge returns queries that keep all rows of table w.
+func tooLarge(rows int) []string {
+	return []string{
+		"SELECT COUNT(*), SUM(m), SUM(LENGTH(g)), SUM(a) FROM (SELECT MEDIAN(f) m, GROUP_CONCAT(s) g, FIRST(id) a FROM w GROUP BY id % 100003, s || i)",
+		"SELECT k, COUNT(DISTINCT id || ' of the rows'), SUM(i) FROM w GROUP BY k ORDER BY k",
+		largeSort(rows),
+		fmt.Sprint("SELECT id FROM (FROM w UNION FROM w) ORDER BY f DESC, id LIMIT 5 OFFSET ", rows*5/6),
+		"SELECT COUNT(*), SUM(a.f * b.i), MAX(a.s || b.s) FROM w a FULL JOIN w b ON a.id * 1000 = b.id * 2000 AND a.k = b.k",
+		"SELECT SUM(id * n), SUM(l) FROM (SELECT id, ROW_NUMBER() OVER v n, LAG(i) OVER v l FROM w WINDOW v AS (PARTITION BY f ORDER BY k))",
+		"WITH r AS (SELECT id, RAND() x, RAND() y, RAND() z FROM w) SELECT COUNT(*) FROM r JOIN r o USING (id, x, y, z)",
+	}
 }
 
+func largeSort(rows int) string {
+	return fmt.Sprint("SELECT * FROM w ORDER BY k DESC, s || i OFFSET ", rows-10)
+}
+
+// littleMemory is too little for the queries of tooLarge(spilledRows).
 const littleMemory, spilledRows = 12 << 20, 300_000
 
-func withLittleMemory(t *testing.T, o Options) *Engine {
-	o.Dir, o.Threads, o.Memory = t.TempDir(), 2, cmp.Or(o.Memory, littleMemory)
+// withWindowTable opens an engine with a directory and table w.
+func withWindowTable(t *testing.T, rows int, o Options) *Engine {
+	o.Dir = t.TempDir()
+	o.Threads = 2
 	e := OpenEngine(t, o)
-	makeWindowTable(t, e, spilledRows)
+	if rows < spilledRows {
+		Core(e).ChunkRows = rows / 10
+	}
+	makeWindowTable(t, e, rows)
 	return e
 }
 
@@ -44,28 +58,35 @@ func checkNothingLeft(t *testing.T, e *Engine, memory int64) {
 	}
 }
 
+// Only in a long run are the rows beyond the budget. In the others, all operators are told to spill.
 func TestRowsBeyondMemoryGiveTheSameAnswers(t *testing.T) {
 	t.Parallel()
-	large := withLittleMemory(t, Options{Memory: 1 << 30})
-	shared, nodes := withLittleMemory(t, Options{Memory: 4 * littleMemory}), OpenNodes(t, 2, 1, Options{Memory: 2 * littleMemory, Threads: 2})
-	Core(nodes[0]).ChunkRows = 10_000
-	makeWindowTable(t, nodes[0], spilledRows)
+	rows := testsize.Of(300, 3000, spilledRows)
+	forced := testsize.Of(1, 1, 0)
+	large := withWindowTable(t, rows, Options{Memory: 1 << 30})
+	small := withWindowTable(t, rows, Options{Memory: littleMemory})
+	shared := withWindowTable(t, rows, Options{Memory: 4 * littleMemory})
+	nodes := OpenNodes(t, 2, 1, Options{Memory: 2 * littleMemory, Threads: 2})
+	Core(nodes[0]).ChunkRows = rows / 30
+	makeWindowTable(t, nodes[0], rows)
+	for _, e := range []*Engine{small, shared, nodes[0], nodes[1]} {
+		Core(e).Trial.Spill = forced
+	}
 	want := map[string]string{}
 	check := func(name string, e *Engine, q string) {
 		if got := Text(t, e, q, false); got != want[q] || strings.Contains(got, "error") {
 			t.Errorf("%s: %s\n%.200s\nwant %.200s", name, q, got, want[q])
 		}
 	}
-	for _, q := range tooLarge {
+	for _, q := range tooLarge(rows) {
 		want[q] = Text(t, large, q, false)
 		if !strings.Contains(q, "OVER") { // on several nodes peers have no order
 			check("2 nodes", nodes[0], q)
 		}
 	}
 	t.Run("alone", func(t *testing.T) {
-		small := withLittleMemory(t, Options{})
 		before := MemoryUsed(small)
-		for _, q := range tooLarge {
+		for _, q := range tooLarge(rows) {
 			check("alone", small, q)
 			if plan := Text(t, small, "EXPLAIN ANALYZE "+q, false); !strings.Contains(plan, "MB to disk") {
 				t.Errorf("%s did not use the disk:\n%s", q, plan)
@@ -74,10 +95,21 @@ func TestRowsBeyondMemoryGiveTheSameAnswers(t *testing.T) {
 		checkNothingLeft(t, small, before)
 	})
 	var all sync.WaitGroup
-	for _, q := range tooLarge {
+	for _, q := range tooLarge(rows) {
 		all.Go(func() { check("all at once", shared, q) })
 	}
 	all.Wait()
+}
+
+func TestASortBeyondItsBudgetSpills(t *testing.T) {
+	t.Parallel()
+	const rows = spilledRows / 6
+	e := withWindowTable(t, rows, Options{Memory: littleMemory / 6})
+	spills := CountSpills(t, e)
+	sameAnswer(t, e, withWindowTable(t, rows, Options{}), largeSort(rows))
+	if spills.Load() == 0 {
+		t.Error("the sort did not use the disk")
+	}
 }
 
 // failingDisk calls fault after each write to a file.
@@ -93,12 +125,14 @@ func (d failingDisk) WriteAt(b []byte, at int64) (int, error) {
 
 func TestTroubleWithTheDiskLeavesNothingBehind(t *testing.T) {
 	t.Parallel()
-	e := withLittleMemory(t, Options{TempLimit: 1 << 20})
+	scale := testsize.Of(6, 6, 1)
+	tableRows := spilledRows / scale
+	e := withWindowTable(t, tableRows, Options{Memory: littleMemory / int64(scale), TempLimit: 1 << 20})
 	space, before, dir := Core(e).Space, MemoryUsed(e), t.TempDir()
 	ctx, cancel := context.WithCancel(t.Context())
 	fails := func(want string) {
 		t.Helper()
-		rows, err := e.Query(ctx, tooLarge[2])
+		rows, err := e.Query(ctx, largeSort(tableRows))
 		if err == nil {
 			rows.Next()
 			err = rows.Close()

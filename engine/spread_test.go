@@ -26,7 +26,7 @@ func TestSharedRowsAndLargeListsAreThoseOfOneNode(t *testing.T) {
 	t.Parallel()
 	nodes, one := spreadTables(t, 400, 1)
 	const groups = "WITH g AS (SELECT k // 3 a, COUNT(*) n, MIN(name) s FROM t GROUP BY a) "
-	for _, q := range []string{
+	for n, q := range []string{
 		groups + "SELECT x.a, y.s FROM g x JOIN g y ON x.a = y.a + 1 WHERE y.n > 2 ORDER BY x.n LIMIT 20",
 		groups + "SELECT COUNT(*), MAX(a) FROM g UNION ALL SELECT COUNT(*), 0 FROM g WHERE s > 'k3'",
 		groups + "SELECT a FROM g WHERE a > (SELECT AVG(a) FROM g) ORDER BY a",
@@ -45,6 +45,9 @@ func TestSharedRowsAndLargeListsAreThoseOfOneNode(t *testing.T) {
 		"SELECT sparse IN (SELECT sparse FROM t WHERE i > 300) x, sparse IN (SELECT k FROM t WHERE i < 9) y, COUNT(*) FROM t GROUP BY ALL ORDER BY ALL",
 	} {
 		for force := range uint64(4) {
+			if !InShare(n+int(force), 4, 1) {
+				continue
+			}
 			Core(nodes[1]).Force = force
 			sameAnswer(t, nodes[1], one, q)
 		}
@@ -79,7 +82,7 @@ var busiest = regexp.MustCompile(`(?m)^' *(?:Exchange by|Skewed: ).*; stage \d+:
 func TestSkewedRowsAreSpread(t *testing.T) {
 	t.Parallel()
 	nodes, one := spreadTables(t, 100_000, 1)
-	for _, q := range []string{
+	for n, q := range []string{
 		"SELECT COUNT(*), SUM(a.i - b.i), MAX(b.name) FROM t a LEFT JOIN t b ON a.hot = b.k",
 		"SELECT COUNT(*), SUM(a.i - b.i), MAX(b.name) FROM t a LEFT JOIN t b ON a.name = 'k' || b.k",
 		"SELECT COUNT(*), SUM(a.i - b.i), MAX(b.name) FROM t a FULL JOIN t b ON a.sparse = b.k",
@@ -87,6 +90,9 @@ func TestSkewedRowsAreSpread(t *testing.T) {
 		"SELECT MAX(n), SUM(s) FROM (SELECT COUNT(*) n, MAX(i) s FROM t GROUP BY hot, name)",
 		"SELECT SUM(m) FROM (SELECT MEDIAN(i) m FROM t WHERE k >= 75000 GROUP BY k)",
 	} {
+		if !InShare(n, 4, 1) {
+			continue
+		}
 		sameAnswer(t, nodes[0], one, q)
 		plan := Text(t, nodes[0], "EXPLAIN ANALYZE "+q, false)
 		if !strings.Contains(plan, "Skewed") {

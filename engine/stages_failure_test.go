@@ -75,9 +75,12 @@ func TestAStageOutlivesANodeAndEndsWithItsQuery(t *testing.T) {
 	tried := map[string]int{}
 	for round := range uint64(*rounds) {
 		r := NewRand(*seed + round)
-		for _, q := range queriesInStages {
+		for n, q := range queriesInStages {
 			want := Text(t, one, q, false)
-			for _, kind := range []string{"stage", "pull", ""} {
+			for k, kind := range []string{"stage", "pull", ""} {
+				if !InShare(n+k, 5, 2) {
+					continue
+				}
 				t.Run(fmt.Sprintf("seed %d/%s", *seed+round, kind), func(t *testing.T) {
 					nodes, mesh := OpenMesh(t, 4, 2, Options{Threads: 2})
 					createStageTables(t, 200, nodes[0])

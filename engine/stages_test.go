@@ -13,6 +13,7 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/exec"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // These tests compare the answers of a cluster, by any valid plan, with those of one node.
@@ -177,7 +178,7 @@ func TestEveryDistributedPlanGivesTheAnswerOfOneNode(t *testing.T) {
 				})
 			}
 			idle := watchIdle(nodes)
-			for range 30 {
+			for range testsize.Of(4, 15, 30) {
 				q, ordered := randomQuery(t, r, one)
 				want := Text(t, one, q, !ordered)
 				for try := range 4 {
@@ -215,7 +216,7 @@ func TestOrderSurvivesExchanges(t *testing.T) {
 		"WITH c AS (SELECT x.id, y.b FROM sorted x JOIN mixed y ON x.a = y.id) SELECT STRING_AGG(id) FROM (FROM c WHERE b = 7 UNION ALL FROM c)",
 	} {
 		want := Text(t, one, q, false)
-		for force := range uint64(16) {
+		for force := range testsize.Of[uint64](2, 10, 16) {
 			Core(nodes[0]).Force = *seed + force
 			if d := difference(Text(t, nodes[0], q, false), want); d != "" {
 				t.Errorf("%s\nForce %d: %s", q, *seed+force, d)

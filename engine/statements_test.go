@@ -14,6 +14,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // grammar has the ways to write each word of testdata/grammar.
@@ -113,7 +114,7 @@ var setup = []string{
 // FuzzStatements checks that each statement gives its rows or an error, in time. They come from a
 // grammar, because random bytes hardly ever pass the parser.
 func FuzzStatements(f *testing.F) {
-	for seed := range uint64(100) {
+	for seed := range testsize.Of[uint64](10, 50, 100) {
 		f.Add(seed)
 	}
 	g := readGrammar(f)

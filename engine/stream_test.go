@@ -10,6 +10,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // orders returns a file of some hundred kilobytes. late replaces values in a row near its end.
@@ -20,7 +21,7 @@ func orders(t *testing.T, format string, late map[string]string) string {
 	if format == "csv" {
 		text.WriteString(strings.Join(names, ",") + "\n")
 	}
-	const rows = 30_000
+	rows := testsize.Of(7000, 17_000, 30_000)
 	for i := range rows {
 		values := []string{fmt.Sprint(i), fmt.Sprint(r.IntN(9) + 2), fmt.Sprintf("%d.25", r.IntN(100)), fmt.Sprintf(`"shop %d"`, r.IntN(1+i/100)),
 			fmt.Sprintf(`"note %x"`, r.Uint64()), fmt.Sprint(10000 + r.IntN(500)), ""}
@@ -71,8 +72,8 @@ func TestQueriesOfTextFilesNeedNoTable(t *testing.T) {
 		{"SELECT MAX(units) FROM $ WHERE units LIKE 'ma%'", "units"},
 		{"SELECT MAX(empty) FROM $", "empty"},
 	}
-	for _, format := range []string{"csv", "sor", "jsonl"} {
-		for _, late := range []map[string]string{nil, {"units": `"many"`, "empty": "7"}, {"price": "1e999"}, {"zip": "01234", "id": "0.5"}} {
+	for i, format := range []string{"csv", "sor", "jsonl"} {
+		for j, late := range []map[string]string{nil, {"units": `"many"`, "empty": "7"}, {"price": "1e999"}, {"zip": "01234", "id": "0.5"}} {
 			if format != "csv" && late["zip"] != "" {
 				continue
 			}
@@ -82,7 +83,10 @@ func TestQueriesOfTextFilesNeedNoTable(t *testing.T) {
 				from += " t(id, units, price, shop, note, zip, empty)"
 			}
 			RowsOf(t, whole, "SELECT COUNT(*) FROM "+from)
-			for _, q := range queries {
+			for k, q := range queries {
+				if !InShare(i+j+k, 7, 3) {
+					continue
+				}
 				e, text := OpenEngine(t, Options{}), strings.ReplaceAll(q.text, "$", from)
 				if got, want := outcome(e.Query(Once(t.Context()), text)), outcome(whole.Query(t.Context(), text)); got != want {
 					t.Errorf("%s with %v: %s returns\n%s\nwant\n%s", format, late, q.text, head(got), head(want))
@@ -100,14 +104,15 @@ func TestQueriesOfTextFilesNeedNoTable(t *testing.T) {
 func TestQueriesOfFoldersOfTextsGiveWhatTablesGive(t *testing.T) {
 	t.Parallel()
 	whole := OpenEngine(t, Options{})
+	count := testsize.Of(6000, 30_000, 100_000)
 	for _, format := range []string{"csv", "jsonl"} {
 		dir := t.TempDir() + "/parts"
-		RowsOf(t, whole, "COPY (SELECT i % 3 AS k, i, 'text ' || i AS s FROM RANGE(100000) i) TO '"+dir+"' (FORMAT "+format+", PARTITION_BY (k))")
+		RowsOf(t, whole, "COPY (SELECT i % 3 AS k, i, 'text ' || i AS s FROM RANGE("+fmt.Sprint(count)+") i) TO '"+dir+"' (FORMAT "+format+", PARTITION_BY (k))")
 		RowsOf(t, whole, "CREATE OR REPLACE TABLE t AS FROM '"+dir+"/'")
 		for _, q := range []string{
 			"SELECT SUM(k), SUM(i) FROM $",
 			"SELECT COUNT(s) FROM $ WHERE k = 1",
-			"SELECT k, i FROM $ WHERE i = 99998 LIMIT 1",
+			fmt.Sprintf("SELECT k, i FROM $ WHERE i = %d LIMIT 1", count-2),
 			"SELECT COUNT(*) FROM $ a JOIN $ b USING (i) JOIN $ c ON c.s = a.s WHERE a.k < 2 AND b.s LIKE '%77'",
 		} {
 			want := outcome(whole.Query(t.Context(), strings.ReplaceAll(q, "$", "t")))
@@ -126,16 +131,18 @@ func TestALargeFileIsStreamedOnce(t *testing.T) {
 	t.Parallel()
 	var text strings.Builder
 	text.WriteString("day,units\n")
-	for i := range 1_200_000 {
+	scale := testsize.Of(8, 4, 1)
+	count := 1_200_000 / scale
+	for i := range count {
 		fmt.Fprintf(&text, "2024-01-%02d,%d\n", 1+i%28, i)
 	}
-	file, e := WriteFile(t, "days.csv", text.String()), OpenEngine(t, Options{Memory: 32 << 20, Threads: 2})
+	file, e := WriteFile(t, "days.csv", text.String()), OpenEngine(t, Options{Memory: 32 << 20 / int64(scale), Threads: 2})
 	described := outcome(e.Query(t.Context(), "DESCRIBE '"+file+"'"))
 	if !strings.Contains(described, `"type":"INT","nulls":null,"min":null`) || !strings.Contains(described, "estimated from its first") || Core(e).HasCached(file) {
 		t.Errorf("DESCRIBE returns %s", described)
 	}
 	for question := range 2 {
-		if got := answer(t, e, "SELECT COUNT(*) FROM '"+file+"' WHERE day > '2024-1-27'"); got != "42857" {
+		if got := answer(t, e, "SELECT COUNT(*) FROM '"+file+"' WHERE day > '2024-1-27'"); got != fmt.Sprint(count/28) {
 			t.Errorf("got %s rows", got)
 		}
 		if Core(e).HasCached(file) != (question == 1) {

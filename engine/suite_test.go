@@ -4,8 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,6 +19,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/statement"
 	. "github.com/eau2db/eau2/engine/remote"
 	"github.com/eau2db/eau2/internal/nodetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 func TestMain(m *testing.M) {
@@ -36,9 +40,9 @@ var suiteEngines = []struct {
 	open func(t *testing.T) Querier
 }{
 	{"memory, 1 thread", func(t *testing.T) Querier { return OpenEngine(t, Options{Threads: 1}) }},
+	{"3 nodes", func(t *testing.T) Querier { return &turns{nodes: OpenNodes(t, 3, 2, Options{Threads: 2})} }},
 	{"memory, 3 threads", func(t *testing.T) Querier { return OpenEngine(t, Options{Threads: 3}) }},
 	{"directory, 2 threads", func(t *testing.T) Querier { return OpenEngine(t, Options{Threads: 2, Dir: t.TempDir()}) }},
-	{"3 nodes", func(t *testing.T) Querier { return &turns{nodes: OpenNodes(t, 3, 2, Options{Threads: 2})} }},
 	{"3 nodes that shuffle", func(t *testing.T) Querier {
 		nodes := OpenNodes(t, 3, 2, Options{Threads: 2})
 		forcePlans(nodes)
@@ -76,7 +80,7 @@ func (n *turns) Query(ctx context.Context, text string, args ...any) (*Rows, err
 	return n.nodes[n.next%len(n.nodes)].Query(ctx, text, args...)
 }
 
-// TestSuite runs the scripts in testdata/suite, each on an engine and in a directory of its own:
+// TestSuite runs the scripts in testdata/suite, each on an engine of its own:
 //
 //	load table [columns=(a, b:INT, …)]  the SoR text below becomes a table
 //	sql [rowsort]                       the statements below; their rows, sorted where their order
@@ -89,28 +93,96 @@ func (n *turns) Query(ctx context.Context, text string, args ...any) (*Rows, err
 // What differs from run to run or with the encoding stands as #. Run with -rewrite to write what
 // comes out as expected.
 func TestSuite(t *testing.T) {
-	for _, engine := range suiteEngines {
+	for i, engine := range suiteEngines {
 		t.Run(engine.name, func(t *testing.T) {
-			runScripts(t, "suite", engine.open)
+			scripts := suiteShare(t, i)
+			t.Chdir(t.TempDir()) // an empty folder for the scripts that write no files
+			for _, path := range scripts {
+				t.Run(scriptName(path), func(t *testing.T) {
+					if writesFiles(t, path) {
+						t.Chdir(t.TempDir())
+					} else {
+						t.Parallel()
+					}
+					runScript(t, path, engine.open(t))
+				})
+			}
 		})
 	}
 }
 
+// onProcesses is the number of the cluster of TestSuiteOnProcesses, after those of suiteEngines.
+var onProcesses = len(suiteEngines)
+
+// suiteShare returns the scripts of the suite for the engine with a number. A long run has all
+// scripts on all engines. A short run has all on the first mainEngines, and each on one of the
+// others. Under the race detector each runs on one engine. The name of a script decides on which.
+func suiteShare(t *testing.T, engine int) []string {
+	const mainEngines = 2
+	engines := onProcesses + 1
+	withAll := testsize.Of(0, mainEngines, engines)
+	scripts := scriptsOf(t, "suite")
+	if engine < withAll {
+		return scripts
+	}
+	return slices.DeleteFunc(scripts, func(path string) bool {
+		hash := crc32.ChecksumIEEE([]byte(scriptName(path)))
+		return withAll+int(hash%uint32(engines-withAll)) != engine
+	})
+}
+
 // The plans of EXPLAIN, which depend on where chunks are.
-func TestPlans(t *testing.T) { runScripts(t, "plans", suiteEngines[0].open) }
+func TestPlans(t *testing.T) { runScripts(t, scriptsOf(t, "plans"), suiteEngines[0].open) }
 
-func TestFilesInChanges(t *testing.T) { runScripts(t, "files", suiteEngines[0].open) }
+func TestFilesInChanges(t *testing.T) { runScripts(t, scriptsOf(t, "files"), suiteEngines[0].open) }
 
-func runScripts(t *testing.T, folder string, open func(t *testing.T) Querier) {
-	scripts, err := filepath.Abs(filepath.Join("testdata", folder))
+// scriptsOf returns the absolute paths of the scripts in a folder of testdata.
+func scriptsOf(t *testing.T, folder string) []string {
+	dir, err := filepath.Abs(filepath.Join("testdata", folder))
 	if err != nil {
 		t.Fatal(err)
 	}
-	datadriven.Walk(t, scripts, func(t *testing.T, path string) {
-		s := &suite{engine: open(t)}
-		t.Chdir(t.TempDir())
-		datadriven.RunTest(t, path, s.run)
-	})
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var paths []string
+	for _, entry := range entries {
+		if filepath.Ext(entry.Name()) == ".txt" {
+			paths = append(paths, filepath.Join(dir, entry.Name()))
+		}
+	}
+	return paths
+}
+
+func scriptName(path string) string { return strings.TrimSuffix(filepath.Base(path), ".txt") }
+
+// fileWriter matches the directive file, and the statements COPY … TO and BACKUP TO.
+var fileWriter = regexp.MustCompile(`(?im)^file |\bTO\s+'`)
+
+// writesFiles reports whether a script needs a working directory of its own. Its relative paths are
+// part of its answers, in warnings and in the positions of errors.
+func writesFiles(t *testing.T, path string) bool {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return fileWriter.Match(text)
+}
+
+// runScripts runs one script after the other, each in a working directory of its own.
+func runScripts(t *testing.T, scripts []string, open func(t *testing.T) Querier) {
+	for _, path := range scripts {
+		t.Run(scriptName(path), func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			runScript(t, path, open(t))
+		})
+	}
+}
+
+func runScript(t *testing.T, path string, e Querier) {
+	s := &suite{engine: e}
+	datadriven.RunTest(t, path, s.run)
 }
 
 // suite is a running script.
@@ -122,12 +194,12 @@ func (s *suite) run(t *testing.T, d *datadriven.TestData) string {
 	var out string
 	switch d.Cmd {
 	case "load":
-		writeFile(t, "in.sor", d.Input)
-		stmt := "LOAD 'in.sor' INTO " + d.CmdArgs[0].Key
+		path := WriteFile(t, "in.sor", d.Input+"\n")
+		stmt := "LOAD '" + path + "' INTO " + d.CmdArgs[0].Key
 		for _, a := range d.CmdArgs[1:] {
 			stmt += " (" + strings.ReplaceAll(strings.Join(a.Vals, ", "), ":", " ") + ")"
 		}
-		out = Text(t, s.engine, stmt, false)
+		out = strings.ReplaceAll(Text(t, s.engine, stmt, false), path, "in.sor")
 	case "sql":
 		stmts, rest := Split(d.Input)
 		if rest != "" {

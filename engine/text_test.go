@@ -13,6 +13,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // longTexts are rows of a number and a string of 2,000 bytes, which no dictionary takes; every 7th
@@ -43,7 +44,7 @@ func wantLongTexts(t *testing.T, what string, rows [][]Value, n int) {
 func TestMuchTextBecomesSeveralChunks(t *testing.T) {
 	e := OpenEngine(t, Options{})
 	Core(e).ChunkText = 20_000
-	const n = 3000
+	n := testsize.Of(200, 3000, 3000)
 	numbers, texts, nulls := longTexts(n)
 	if _, err := e.FromSlices(t.Context(), "slices", Slice("x", numbers), SliceNulls("s", texts, nulls)); err != nil {
 		t.Fatal(err)
@@ -67,7 +68,7 @@ func TestMuchTextBecomesSeveralChunks(t *testing.T) {
 // Arrow's strings have 32-bit offsets: a batch with more text is cut.
 func TestMuchTextBecomesSeveralRecords(t *testing.T) {
 	e := OpenEngine(t, Options{})
-	const n = 3000
+	n := testsize.Of(200, 3000, 3000)
 	numbers, texts, nulls := longTexts(n)
 	if _, err := e.FromSlices(t.Context(), "t", Slice("x", numbers), SliceNulls("s", texts, nulls)); err != nil {
 		t.Fatal(err)

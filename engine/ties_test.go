@@ -6,6 +6,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // In these queries, braces have the keys that break the ties in any case.
@@ -33,7 +34,8 @@ var queriesWithTies = []string{
 
 func TestTiesBetweenGroupsAreBrokenByTheirKeys(t *testing.T) {
 	t.Parallel()
-	engines := sameTable(t, RandomTable(NewRand(*seed), 900), 150)
+	rows := testsize.Of(60, 300, 900)
+	engines := sameTable(t, RandomTable(NewRand(*seed), rows), rows/6)
 	Core(engines["2 threads, reopened"]).Trial.Spill = 1
 	Core(engines["4 threads"]).Trial.BatchRows = 16
 	for _, q := range queriesWithTies {

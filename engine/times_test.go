@@ -99,8 +99,14 @@ func TestTimesAnswerAsTheirStringsDo(t *testing.T) {
 		if other := Text(t, texts, "EXPLAIN SELECT id FROM u ORDER BY at", false); strings.Contains(plan, "at AS ") || !strings.Contains(other, "at AS ") {
 			t.Errorf("the times are not numbers, or the texts are:\n%s\n%s", plan, other)
 		}
-		for _, query := range timeQueries {
+		for n, query := range timeQueries {
+			if !InShare(n+k, 14, 2) {
+				continue
+			}
 			for i, c := range consts {
+				if i > 0 && !InShare(i+k, 8, 5) {
+					continue
+				}
 				q := strings.NewReplacer("CONST", c, "OP", []string{"=", "<>", "<", "<=", ">", ">=", "<=>"}[i%7], "UNIT", []string{"'month'", "'week'", "'hour'", "'day'", "'second'"}[i%5]).Replace(query)
 				if i > 0 && q == query {
 					break

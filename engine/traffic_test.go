@@ -11,6 +11,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // These tests are about what travels between nodes.
@@ -93,11 +94,14 @@ func TestRowsInTheOrderOfTheirKeysStayWhereTheyAre(t *testing.T) {
 		FROM range(240000) r (i)`, 8000, nodes[0], one)
 	create(t, "CREATE TABLE mixed AS SELECT * FROM t ORDER BY i * 7919 % 240007", 8000, nodes[0], one)
 	seen := watch(nodes, "pull")
-	for _, q := range []string{
+	for n, q := range []string{
 		"SELECT COUNT(*), MAX(m), SUM(n * id) FROM (SELECT id, COUNT(*) n, MEDIAN(f) m FROM $ GROUP BY id)",
 		"SELECT COUNT(*), MAX(s), SUM(k * id) FROM (SELECT i % 2 k, id, MAX(f) s FROM $ WHERE i % 7 > 0 GROUP BY k, id)",
 		"SELECT COUNT(*), MAX(a.f - b.f), SUM(a.i + b.i) FROM $ a JOIN $ b ON a.id = b.id",
 	} {
+		if !InShare(n, 3, 1) {
+			continue
+		}
 		var bytes [2]int64
 		for i, table := range []string{"t", "mixed"} {
 			sameAnswer(t, nodes[1], one, strings.ReplaceAll(q, "$", table))
@@ -141,8 +145,9 @@ func TestMeasuredGroupsDecideWhatTravels(t *testing.T) {
 	t.Parallel()
 	nodes, one := OpenNodes(t, 3, 1, Options{Threads: 2}), OpenEngine(t, Options{})
 	// Each customer is there once in 2003 rows, and has one name. Each pair with day is there once.
+	rows := testsize.Of(300_000, 1_100_000, 1_100_000)
 	create(t, `CREATE TABLE t AS SELECT customer, 'name ' || customer AS name, NULLIF(customer % 500, 7) town, day, day % 30 v
-		FROM (SELECT i * 77 % 2003 customer, i * 13 % 1999 AS day FROM range(1100000) r (i))`, 1<<16, nodes[0], one)
+		FROM (SELECT i * 77 % 2003 customer, i * 13 % 1999 AS day FROM range(`+fmt.Sprint(rows)+`) r (i))`, 1<<16, nodes[0], one)
 	for q, states := range map[string]bool{
 		"SELECT customer, name, town, SUM(v) s FROM t GROUP BY ALL":    true,
 		"SELECT name, town, SUM(v) s FROM t GROUP BY ALL":              true,

@@ -84,7 +84,12 @@ func TestTypesSurviveEveryWay(t *testing.T) {
 		t.Fatal(err)
 	}
 	nodes := OpenNodes(t, 3, 1, Options{})
-	for _, c := range typedColumns {
+	var columns []typedColumn
+	for n, c := range typedColumns {
+		if !InShare(n, 6, 1) {
+			continue
+		}
+		columns = append(columns, c)
 		c.create(t, e)
 		QueryAll(t, e, fmt.Sprintf("CREATE VIEW %s_view AS WITH w AS (FROM %[1]s) SELECT i, MAX(v) AS v FROM w GROUP BY i", c.name))
 		QueryAll(t, e, fmt.Sprintf("CREATE TABLE %s_twice AS FROM %[1]s UNION ALL FROM %[1]s_view", c.name))
@@ -112,7 +117,7 @@ func TestTypesSurviveEveryWay(t *testing.T) {
 	}
 	for _, dir := range []string{dir, backup} {
 		e := OpenEngine(t, Options{Dir: dir})
-		for _, c := range typedColumns {
+		for _, c := range columns {
 			for _, table := range []string{"", "_view", "_twice"} {
 				c.check(t, e, c.name+table)
 			}
@@ -163,6 +168,9 @@ func TestValuesTakeTheMeaningOfTheirColumn(t *testing.T) {
 	}
 	for i, to := range typedColumns {
 		for j, from := range typedColumns {
+			if !InShare(i+2*j, 17, 1) || from.family() != to.family() && !InShare(i+j, 1, 2) {
+				continue
+			}
 			rows := "SELECT i + 100 AS i, v FROM " + from.name
 			for k, way := range []string{
 				"INSERT INTO t " + rows,
@@ -171,7 +179,7 @@ func TestValuesTakeTheMeaningOfTheirColumn(t *testing.T) {
 				fmt.Sprintf("CREATE OR REPLACE TABLE t AS SELECT b.i + 100 AS i, CASE WHEN b.i < 0 THEN a.v ELSE b.v END AS v FROM %s a, %s b WHERE a.i = 1", to.name, from.name),
 				fmt.Sprintf("CREATE OR REPLACE TABLE t AS WITH RECURSIVE r(i, v) AS (FROM %s WHERE i = 1 UNION ALL SELECT b.i + 100, b.v FROM r, %s b WHERE r.i = 1) FROM r", to.name, from.name),
 			} {
-				if testing.Short() && from.family() != to.family() && (i+j+k)%5 > 0 { // one way for each pair
+				if from.family() != to.family() && !InShare(i+j+k, 5, 5) { // one way for each pair
 					continue
 				}
 				if !strings.HasPrefix(way, "CREATE") {

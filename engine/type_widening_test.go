@@ -13,6 +13,7 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	. "github.com/eau2db/eau2/engine/remote"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // zerosThen is a file whose first 600 rows are 0 and 1.
@@ -116,7 +117,7 @@ func firstDifference(a, b string) (string, string) {
 // Whichever way a file comes in, its table is the one of sample=all.
 func TestEveryLoadIsOfAllRows(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(40) {
+	for seed := range testsize.Of[uint64](3, 10, 40) {
 		r := rand.New(rand.NewPCG(seed, 8))
 		text := changingSoR(r)
 		path := WriteFile(t, "t.sor", text)

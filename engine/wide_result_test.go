@@ -5,12 +5,15 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // A batch of these rows takes about half of the budget, and the sort still counts them.
 func TestWideRowsLeaveASortInSmallerBatches(t *testing.T) {
+	count := testsize.Of(8000, 20_000, 40_000)
 	e := OpenEngine(t, Options{Threads: 2, Memory: 16 << 20})
-	RowsOf(t, e, "CREATE TABLE t AS SELECT i, 'a text in row ' || i || ', some bytes long' AS text FROM range(40000) r(i)")
+	spills := CountSpills(t, e)
+	RowsOf(t, e, "CREATE TABLE t AS SELECT i, 'a text in row ' || i || ', some bytes long' AS text FROM range(?) r(i)", count)
 	rows, err := e.Query(t.Context(), "SELECT i, REPEAT(text, 100) s FROM t ORDER BY s")
 	if err != nil {
 		t.Fatal(err)
@@ -24,7 +27,10 @@ func TestWideRowsLeaveASortInSmallerBatches(t *testing.T) {
 		}
 		last = s
 	}
-	if err := rows.Close(); err != nil || n != 40000 {
+	if err := rows.Close(); err != nil || n != count {
 		t.Errorf("%d rows, %v", n, err)
+	}
+	if spills.Load() == 0 {
+		t.Error("the sort did not use the disk")
 	}
 }

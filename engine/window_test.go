@@ -14,6 +14,7 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // windowColumns are those of table w. Together, big and f need more bits than a key has.
@@ -169,7 +170,7 @@ func TestWindowsFollowTheirDefinition(t *testing.T) {
 		Core(nodes[0]).ChunkRows = 17
 		makeWindowTable(t, nodes[0], 60)
 		table, r := RowsOf(t, nodes[0], "FROM w"), NewRand(*seed)
-		for range 150 {
+		for range testsize.Of(5, 30, 150) {
 			w, latest := randomWindow(r), vary(nodes, r)
 			got := RowsOf(t, nodes[0], "SELECT "+w.String()+" FROM w ORDER BY id")
 			for i, row := range table {
@@ -203,7 +204,7 @@ func TestGroupsGiveWhatStatesGive(t *testing.T) {
 func TestWindowsOfManyRowsHaveTheOrderOfASort(t *testing.T) {
 	t.Parallel()
 	e := OpenEngine(t, Options{Threads: 3})
-	makeWindowTable(t, e, 220_000)
+	makeWindowTable(t, e, testsize.Of(20_000, 140_000, 220_000))
 	for _, c := range [][2]string{{"k", "f DESC"}, {"1 + 1", "big, f, s || i"}, {"id % 5003", "i"}, {"f, big", "s"}} {
 		over := "OVER (PARTITION BY " + c[0] + " ORDER BY " + c[1] + ")"
 		sum := func(from string) string { return Text(t, e, "SELECT COUNT(*), SUM(id * r), SUM(id) FROM "+from, false) }

@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/eau2db/eau2/column"
@@ -64,6 +65,11 @@ func RandomTable(r *rand.Rand, rows int) Table {
 // WriteSoR writes a table to a SoR file and returns the path.
 func WriteSoR(t testing.TB, table Table) string {
 	t.Helper()
+	return WriteFile(t, "t.sor", sorText(t, table))
+}
+
+func sorText(t testing.TB, table Table) string {
+	t.Helper()
 	var b strings.Builder
 	w := sor.NewWriter(&b, table.Columns)
 	for _, r := range table.Rows {
@@ -78,7 +84,7 @@ func WriteSoR(t testing.TB, table Table) string {
 	if err := w.Flush(); err != nil {
 		t.Fatal(err)
 	}
-	return WriteFile(t, "t.sor", b.String())
+	return b.String()
 }
 
 // LoadTable loads a file whose columns are known. The test fails if a row does not fit them.
@@ -95,13 +101,20 @@ func LoadTable(t testing.TB, e *engine.Engine, name, file string, fields []engin
 	return e.Table(name)
 }
 
+// samples has the SoR text of the table of Sample, by its number of rows.
+var samples sync.Map
+
 // Sample opens an engine with a RandomTable named t, in several chunks.
 func Sample(t testing.TB, rows int, o engine.Options) *engine.Engine {
 	t.Helper()
 	e := OpenEngine(t, o)
 	Core(e).ChunkRows = 700
-	table := RandomTable(NewRand(3), rows)
-	LoadTable(t, e, "t", WriteSoR(t, table), table.Columns)
+	text, ok := samples.Load(rows)
+	if !ok {
+		text = sorText(t, RandomTable(NewRand(3), rows))
+		samples.Store(rows, text)
+	}
+	LoadTable(t, e, "t", WriteFile(t, "t.sor", text.(string)), RandomTable(NewRand(3), 0).Columns)
 	return e
 }
 
