@@ -23,7 +23,7 @@ import (
 // the right, what its hint says to write. In these, {} stands for what the hint has after "write".
 // Each hint that proposes SQL needs an example. Run with -rewrite to write what comes out.
 func TestAdvice(t *testing.T) {
-	runScripts(t, scriptsOf(t, "advice"), suiteEngines[0].open)
+	runScripts(t, scriptsOf(t, "advice"), SuiteEngines[0].Open)
 	examples, err := os.ReadFile("testdata/advice/examples.txt")
 	if err != nil {
 		t.Fatal(err)

@@ -11,7 +11,7 @@ import (
 
 func TestAsOfJoinsFollowTheirDefinition(t *testing.T) {
 	t.Parallel()
-	e := withTies(t, 40, Options{Threads: 2})
+	e := WithTies(t, 40, Options{Threads: 2})
 	QueryAll(t, e, `CREATE TABLE p AS SELECT id, id % 3 k, a t, b v, TIMESTAMP '2024-01-29 00:00:00' + INTERVAL (a * 5) HOUR ts,
 		DATE '2024-01-20' + INTERVAL (a) DAY d FROM o`)
 	for n, c := range []struct {
@@ -56,13 +56,4 @@ func TestAsOfJoinsFollowTheirDefinition(t *testing.T) {
 			t.Errorf("%s\n%s\nwant %s", q, got, want)
 		}
 	}
-}
-
-// withTies opens an engine with a table o, whose columns have ties and NULLs.
-func withTies(t *testing.T, rows int, o Options) *Engine {
-	e := OpenEngine(t, o)
-	Core(e).ChunkRows = rows / 5
-	QueryAll(t, e, `CREATE TABLE o AS SELECT id, NULLIF(h % 53, 7) a, NULLIF(h // 53 % 47, 3) b, 's' || NULLIF(h % 11, 0) s
-		FROM (SELECT id, id * id % 1000003 * 7919 % 1000003 h FROM RANGE(?) id)`, rows)
-	return e
 }

@@ -23,9 +23,9 @@ import (
 // tablesToCopy makes tables of all kinds, and views.
 func tablesToCopy(t *testing.T, e *Engine) {
 	t.Helper()
-	r := rand.New(rand.NewPCG(*seed, 11))
+	r := rand.New(rand.NewPCG(1, 11))
 	LoadTable(t, e, "random", WriteSoR(t, RandomTable(r, testsize.Of(40, 200, 900))), nil)
-	grow(t, e, r, "grown", RandomTable(r, testsize.Of(30, 100, 300)), 9)
+	Grow(t, e, r, "grown", RandomTable(r, testsize.Of(30, 100, 300)), 9)
 	for _, stmt := range []string{
 		"CREATE TABLE empty (a BOOL, b INT, c FLOAT, d STRING)",
 		"CREATE TABLE nothing AS SELECT CAST(NULL AS STRING) s, CAST(NULL AS INT) i FROM GENERATE_SERIES(1, 5)",

@@ -1,8 +1,12 @@
 package engine_test
 
-import "testing"
+import (
+	"testing"
+
+	. "github.com/eau2db/eau2/engine/internal/enginetest"
+)
 
 // The script has keys, so it runs on one node.
 func TestStatementsOfDashboards(t *testing.T) {
-	runScripts(t, scriptsOf(t, "dashboards"), suiteEngines[0].open)
+	runScripts(t, scriptsOf(t, "dashboards"), SuiteEngines[0].Open)
 }

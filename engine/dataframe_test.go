@@ -84,7 +84,7 @@ func TestPipelinesAnswerAsTheSQLThatSaysTheSame(t *testing.T) {
 			if !slices.Equal(gotFields, wantFields) {
 				t.Errorf("columns %v, want %v", gotFields, wantFields)
 			}
-			if err := sameRows(got, want); err != nil {
+			if err := SameRows(got, want); err != nil {
 				t.Error(err)
 			}
 		})
@@ -117,7 +117,7 @@ func TestSaveKeepsAPipelineAsATable(t *testing.T) {
 		_, want := QueryAll(t, e, "SELECT row, s, f, p FROM t WHERE a > 0")
 		rows, err := saved.Collect(t.Context())
 		_, got := ReadAll(t, rows, err)
-		if err := sameRows(got, want); err != nil {
+		if err := SameRows(got, want); err != nil {
 			t.Error(err)
 		}
 		if infos := TablesOf(t, e); infos[0].Name != "kept" || infos[0].Chunks < 2 || infos[0].Rows != int64(len(want)) {
@@ -213,7 +213,7 @@ func TestForEachChunkSeesTheRowsInOrder(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := sameRows(got, want); err != nil {
+	if err := SameRows(got, want); err != nil {
 		t.Error(err)
 	}
 }

@@ -3,10 +3,8 @@ package engine_test
 import (
 	"flag"
 	"fmt"
-	"math"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
@@ -94,7 +92,7 @@ func checkQuery(t *testing.T, e Querier, q naiveQuery) error {
 		slices.SortFunc(got, allColumns)
 		slices.SortFunc(want, allColumns)
 	}
-	return sameRows(got, want)
+	return SameRows(got, want)
 }
 
 // allColumns orders rows by their exact values first, and by those that may differ in the last
@@ -110,36 +108,4 @@ func allColumns(a, b []Value) int {
 		}
 	}
 	return 0
-}
-
-func sameRows(got, want [][]Value) error {
-	if len(got) != len(want) {
-		return fmt.Errorf("%d rows, want %d\ngot  %v\nwant %v", len(got), len(want), showRows(got), showRows(want))
-	}
-	for i := range got {
-		for c := range got[i] {
-			if !sameValue(got[i][c], want[i][c]) {
-				return fmt.Errorf("row %d, column %d: %s, want %s\ngot  %v\nwant %v", i, c, got[i][c], want[i][c], showRows(got), showRows(want))
-			}
-		}
-	}
-	return nil
-}
-
-func showRows(rows [][]Value) string {
-	var b strings.Builder
-	for _, r := range rows[:min(len(rows), 12)] {
-		fmt.Fprintf(&b, "(%s) ", strings.Join(Cells(r), ", "))
-	}
-	return b.String()
-}
-
-func sameValue(v, w Value) bool {
-	if v.Type != w.Type || v.Valid != w.Valid {
-		return false
-	}
-	if v.Type == Float && v.Valid {
-		return math.Abs(v.Float-w.Float) <= 1e-9*max(1, math.Abs(v.Float), math.Abs(w.Float))
-	}
-	return v.Compare(w) == 0
 }

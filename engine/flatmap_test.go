@@ -87,7 +87,7 @@ func TestFlatMapsGiveTheSameOnAnyNumberOfNodes(t *testing.T) {
 	for _, e := range append(randomNodes(t, 3, 800), alone) {
 		frame := testRepeat(e.Table("t").Select(Col("row"), Col("s"), Col("w")), "i")
 		if got := rowsOf(t, frame.Filter(Col("i").Ne(1)).Select(Col("s"), Col("i"))); got != want.String() {
-			t.Errorf("it gives\n%s, want\n%s", head(got), head(want.String()))
+			t.Errorf("it gives\n%s, want\n%s", Head(got), Head(want.String()))
 		}
 		if n, err := testHooked.Run(t.Context(), frame, struct{}{}); err != nil || n.n != sumOfRepeated(800) {
 			t.Errorf("a fold gives %v, %v", n, err)
@@ -109,11 +109,11 @@ func TestFlatMapsGiveTheSameOnAnyNumberOfNodes(t *testing.T) {
 		func(e *Engine) *DataFrame { return repeated(e).Filter(Col("s").IsNull().And(Col("i").Gt(1))) },
 	} {
 		if got, want := rowsOf(t, build(nodes[1])), rowsOf(t, build(alone)); got != want || want == "" {
-			t.Errorf("pipeline %d: nodes give\n%s, want\n%s", k, head(got), head(want))
+			t.Errorf("pipeline %d: nodes give\n%s, want\n%s", k, Head(got), Head(want))
 		}
 	}
 	if got := rowsOf(t, repeated(nodes[1]).Filter(Col("row").Lt(0))); got != "" {
-		t.Errorf("no rows give\n%s", head(got))
+		t.Errorf("no rows give\n%s", Head(got))
 	}
 	forge(nodes[1:], "fragment", "test repeat", "test repeal")
 	rest, err := repeated(nodes[0]).Collect(t.Context())

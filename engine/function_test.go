@@ -63,7 +63,7 @@ func TestRegisteredFunctionsRunAtTheData(t *testing.T) {
 		return e.Table("t").Filter(testInitial(Col("s")).Ne("a")).Select(testMiddle(Col("a"), Col("row")).As("m"), testTwice.As("n"))
 	}
 	if got, want := rowsOf(t, frame(nodes[2])), rowsOf(t, frame(alone)); got != want {
-		t.Errorf("the frame has\n%s, want\n%s", head(got), head(want))
+		t.Errorf("the frame has\n%s, want\n%s", Head(got), Head(want))
 	}
 }
 

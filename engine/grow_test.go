@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -13,33 +12,6 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/internal/testsize"
 )
-
-// grow makes a table of pieces: the first by CREATE TABLE or LOAD, the others by INSERT or LOAD.
-func grow(t *testing.T, q Querier, r *rand.Rand, name string, table Table, pieces int) {
-	t.Helper()
-	var columns []string
-	for _, c := range table.Columns {
-		columns = append(columns, c.Name+" "+c.Type.String())
-	}
-	list := "(" + strings.Join(columns, ", ") + ")"
-	RowsOf(t, q, "CREATE TABLE "+name+" "+list)
-	cuts := []int{0, len(table.Rows)}
-	for range pieces - 1 {
-		cuts = append(cuts, r.IntN(len(table.Rows)+1))
-	}
-	slices.Sort(cuts)
-	for i, lo := range cuts[1:] {
-		file := WriteSoR(t, Table{Columns: table.Columns, Rows: table.Rows[cuts[i]:lo]})
-		if r.IntN(2) == 0 {
-			RowsOf(t, q, "LOAD '"+file+"' INTO "+name+" WITH (append=true)")
-			continue
-		}
-		part := fmt.Sprint("piece_of_", name)
-		RowsOf(t, q, "LOAD '"+file+"' INTO "+part+" "+list)
-		RowsOf(t, q, "INSERT INTO "+name+" SELECT * FROM "+part)
-		RowsOf(t, q, "DROP TABLE "+part)
-	}
-}
 
 // TestGrownTablesAnswerAsARowAtATimeEvaluatorDoes is like the tests of the same queries over tables
 // that were made at once.
@@ -51,12 +23,12 @@ func TestGrownTablesAnswerAsARowAtATimeEvaluatorDoes(t *testing.T) {
 	for range testsize.Of(4, 12, 30) {
 		queries = append(queries, g.query("t", table, 2))
 	}
-	for _, engine := range suiteEngines {
-		t.Run(engine.name, func(t *testing.T) {
+	for _, engine := range SuiteEngines {
+		t.Run(engine.Name, func(t *testing.T) {
 			t.Parallel()
-			e := engine.open(t)
+			e := engine.Open(t)
 			r := rand.New(rand.NewPCG(*seed, 8))
-			grow(t, e, r, "t", table, 12)
+			Grow(t, e, r, "t", table, 12)
 			for _, q := range queries {
 				if err := checkQuery(t, e, q); err != nil {
 					t.Fatalf("%s\n%v", q.sql, err)
@@ -64,7 +36,7 @@ func TestGrownTablesAnswerAsARowAtATimeEvaluatorDoes(t *testing.T) {
 			}
 			s := newSeveral(t)
 			for i, table := range s.data {
-				grow(t, e, r, fmt.Sprint("t", i), table, 4)
+				Grow(t, e, r, fmt.Sprint("t", i), table, 4)
 			}
 			s.run(func(q naiveQuery) {
 				if err := checkQuery(t, e, q); err != nil {

@@ -55,7 +55,7 @@ func TestJoinsOfDataFramesAnswerAsSQLDoes(t *testing.T) {
 						t.Errorf("%s: columns %v, want %v", name, gotFields, wantFields)
 					}
 					if len(want) == 0 || !slices.Equal(sortedText(got), sortedText(want)) {
-						t.Errorf("%s: %d rows %v, want %d rows %v", name, len(got), showRows(got), len(want), showRows(want))
+						t.Errorf("%s: %d rows %v, want %d rows %v", name, len(got), ShowRows(got), len(want), ShowRows(want))
 					}
 				}
 			}

@@ -136,7 +136,7 @@ func TestLostValuesAreCounted(t *testing.T) {
 		{"3 nodes", true, func(t *testing.T) Querier { return OpenNodes(t, 3, 1, Options{Threads: 2})[0] }},
 		{"3 nodes that shuffle", false, func(t *testing.T) Querier {
 			nodes := OpenNodes(t, 3, 1, Options{Threads: 2})
-			forcePlans(nodes)
+			ForcePlans(nodes)
 			return nodes[0]
 		}},
 		{"on disk", false, func(t *testing.T) Querier { return one(t, func(e *Engine) { Core(e).Trial.Spill = 1 }) }},
@@ -297,7 +297,7 @@ func TestAdviceOfWarningsIsRight(t *testing.T) {
 // others.
 func TestLossesCountOnceWhereKeysOutgrowTheirRange(t *testing.T) {
 	e := OpenEngine(t, Options{Threads: 1})
-	create(t, "CREATE TABLE t AS SELECT IF(i < 2900, i % 2, i * i) || '' k, IF(i % 100 = 0, 'x', '1') s FROM range(3000) r (i)", 1000, e)
+	CreateOn(t, "CREATE TABLE t AS SELECT IF(i < 2900, i % 2, i * i) || '' k, IF(i % 100 = 0, 'x', '1') s FROM range(3000) r (i)", 1000, e)
 	if got, want := lossesOf(t, e, "SELECT SUM(s::INT) FROM t GROUP BY k::INT"), "s 30 'x'"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}

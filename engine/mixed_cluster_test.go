@@ -3,6 +3,7 @@ package engine_test
 import (
 	"context"
 	"fmt"
+	"maps"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -25,6 +26,23 @@ func openMixed(t *testing.T) (nodes []*Engine, asks *Engine, version *atomic.Uin
 	return append(nodes, asks), asks, version
 }
 
+// distinctStrings collects the strings of a column without NULLs.
+var distinctStrings = RegisterFold("distinct strings", func(column int) (Fold[map[string]bool], error) {
+	return Fold[map[string]bool]{
+		Start: func() map[string]bool { return map[string]bool{} },
+		Step: func(seen map[string]bool, b Batch) (map[string]bool, error) {
+			for _, s := range b.Strings(column) {
+				seen[strings.Clone(s)] = true
+			}
+			return seen, nil
+		},
+		Merge: func(a, b map[string]bool) (map[string]bool, error) {
+			maps.Copy(a, b)
+			return a, nil
+		},
+	}, nil
+})
+
 // remoteParts returns the lines of the fragments and stages in the plan of a query.
 func remoteParts(t *testing.T, e *Engine, q string) (parts string) {
 	depth := -1
@@ -46,9 +64,9 @@ func TestOlderNodesGetOnlyWhatTheyComputeAlike(t *testing.T) {
 	t.Parallel()
 	nodes, asks, version := openMixed(t)
 	one := OpenEngine(t, Options{})
-	create(t, `CREATE TABLE t AS SELECT i, i % 3 k, CONCAT('$', i % 7) price, CONCAT('[', i, ',1]') l,
+	CreateOn(t, `CREATE TABLE t AS SELECT i, i % 3 k, CONCAT('$', i % 7) price, CONCAT('[', i, ',1]') l,
 		CASE WHEN i = 5 THEN 'Jan 2024' ELSE CONCAT('2024-01-1', i % 9) END AS day FROM range(60) r (i)`, 10, nodes[0], one)
-	create(t, "CREATE TABLE typed AS SELECT i, [i, 2] l FROM range(60) r (i)", 10, nodes[0], one)
+	CreateOn(t, "CREATE TABLE typed AS SELECT i, [i, 2] l FROM range(60) r (i)", 10, nodes[0], one)
 	for _, c := range []struct{ query, part string }{
 		{"SELECT SUM(CAST(price AS INT)) FROM t", "CAST"},
 		{"SELECT i FROM t WHERE i > 3 AND CAST(price AS INT) = 2", "CAST"},
@@ -73,17 +91,17 @@ func TestOlderNodesGetOnlyWhatTheyComputeAlike(t *testing.T) {
 			if strings.Contains(parts, c.part) != (v == 0) {
 				t.Errorf("with protocol %d, other nodes run of %s:\n%s", v, c.query, parts)
 			}
-			sameAnswer(t, asks, one, c.query)
+			SameAnswer(t, asks, one, c.query)
 		}
 	}
 	version.Store(4)
 	q := "SELECT k, SUM(i * 2), MIN(i) FROM t WHERE price <> '$1' AND i IN (1, 2, 30) GROUP BY k ORDER BY k"
-	sameAnswer(t, asks, one, q)
+	SameAnswer(t, asks, one, q)
 	if !strings.Contains(remoteParts(t, asks, q), "SUM") {
 		t.Errorf("other nodes do not aggregate for %s", q)
 	}
 	seen := watch(nodes, "fold")
-	if words, err := testWords.Run(t.Context(), asks.Table("t"), 2); err != nil || len(words) != 7 || seen.requests.Load() > 0 {
+	if words, err := distinctStrings.Run(t.Context(), asks.Table("t"), 2); err != nil || len(words) != 7 || seen.requests.Load() > 0 {
 		t.Errorf("a fold gives %v, %v, with %d requests", words, err, seen.requests.Load())
 	}
 }
@@ -108,7 +126,7 @@ func TestATableBesideOlderNodesWarnsOfItsTypes(t *testing.T) {
 		}
 	}
 	version.Store(4)
-	create(t, `INSERT INTO t0_0 SELECT i + 0.125 FROM range(12) r (i)`, 1, asks)
+	CreateOn(t, `INSERT INTO t0_0 SELECT i + 0.125 FROM range(12) r (i)`, 1, asks)
 	members := Core(asks).Node.Members()
 	if chunks := Text(t, asks, "SHOW CHUNKS FROM t0_0", false); strings.Contains(chunks, members[len(members)-1].Name) {
 		t.Errorf("the older node has rows of a table that it cannot read:\n%s", chunks)
@@ -119,7 +137,7 @@ func TestATableBesideOlderNodesWarnsOfItsTypes(t *testing.T) {
 func TestAnOlderNodeThatJoinsDuringAQueryGetsNothing(t *testing.T) {
 	nodes, mesh := OpenMesh(t, 2, 2, Options{Threads: 2})
 	one, asks, version := OpenEngine(t, Options{}), OpenEngine(t, Options{Threads: 2}), new(atomic.Uint32)
-	create(t, "CREATE TABLE t AS SELECT CONCAT('$', i) price FROM range(60) r (i)", 10, nodes[0], one)
+	CreateOn(t, "CREATE TABLE t AS SELECT CONCAT('$', i) price FROM range(60) r (i)", 10, nodes[0], one)
 	JoinMesh(t, asks, 2, func(ctx context.Context, l cluster.Local) (cluster.Network, error) {
 		net, err := mesh.Join("asks")(ctx, l)
 		return rejoining{net, Core(nodes[1]).Node.ID(), version}, err
@@ -130,11 +148,11 @@ func TestAnOlderNodeThatJoinsDuringAQueryGetsNothing(t *testing.T) {
 		return f(ctx, request, out)
 	})
 	seen := watch(nodes[1:], "fragment")
-	sameAnswer(t, asks, one, "SELECT MAX(LOWER(price)) FROM t UNION ALL SELECT LOWER(price) FROM t")
+	SameAnswer(t, asks, one, "SELECT MAX(LOWER(price)) FROM t UNION ALL SELECT LOWER(price) FROM t")
 	if version.Load() == 0 || seen.requests.Load() > 0 {
 		t.Errorf("the node of protocol %d got %d requests", version.Load(), seen.requests.Load())
 	}
-	sameAnswer(t, asks, one, "SELECT price FROM t")
+	SameAnswer(t, asks, one, "SELECT price FROM t")
 	if seen.requests.Load() == 0 {
 		t.Error("the next query does not use the node")
 	}

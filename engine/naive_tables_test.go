@@ -24,8 +24,8 @@ func TestQueriesOverSeveralTablesAnswerAsNestedLoopsDo(t *testing.T) {
 	t.Parallel()
 	s := newSeveral(t)
 	engines := map[string]Querier{}
-	for _, e := range suiteEngines {
-		engines[e.name] = s.load(e.open(t))
+	for _, e := range SuiteEngines {
+		engines[e.Name] = s.load(e.Open(t))
 	}
 	s.run(func(q naiveQuery) {
 		for name, e := range engines {

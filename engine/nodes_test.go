@@ -60,14 +60,6 @@ func answers(t *testing.T, e *Engine) []string {
 	return all
 }
 
-// forcePlans makes nodes choose among all valid plans at random, since small tables would be
-// gathered.
-func forcePlans(nodes []*Engine) {
-	for i, e := range nodes {
-		Core(e).Force = uint64(1 + i)
-	}
-}
-
 func TestEveryNodeGivesTheAnswersOfOne(t *testing.T) {
 	t.Parallel()
 	for _, rows := range []int{0, 1, 2, testsize.Of(300, 1000, 3000)} {
@@ -78,7 +70,7 @@ func TestEveryNodeGivesTheAnswersOfOne(t *testing.T) {
 			}
 			nodes := OpenNodes(t, n, replicas, Options{Threads: 2})
 			if n != 2 {
-				forcePlans(nodes)
+				ForcePlans(nodes)
 			}
 			table := RandomTable(NewRand(3), rows)
 			Core(nodes[n-1]).ChunkRows = 100
@@ -86,15 +78,13 @@ func TestEveryNodeGivesTheAnswersOfOne(t *testing.T) {
 			for i, e := range nodes[:2] { // one that holds little of it, and another
 				for k, got := range answers(t, e) {
 					if got != want[k] {
-						t.Errorf("%d rows on %d nodes: node %d gives for %s\n%s, want\n%s", rows, n, i, queriesOverNodes[k], head(got), head(want[k]))
+						t.Errorf("%d rows on %d nodes: node %d gives for %s\n%s, want\n%s", rows, n, i, queriesOverNodes[k], Head(got), Head(want[k]))
 					}
 				}
 			}
 		}
 	}
 }
-
-func head(s string) string { return s[:min(len(s), 500)] }
 
 // A node that is lost before, or in the middle of, a query changes nothing where there are
 // replicas.
@@ -112,7 +102,7 @@ func TestQueriesOutliveANode(t *testing.T) {
 			Core(nodes[0]).ChunkRows = 25
 			LoadTable(t, nodes[0], "t", WriteSoR(t, table), table.Columns)
 			if when != "fragment" {
-				forcePlans(nodes)
+				ForcePlans(nodes)
 			}
 			for _, e := range nodes[1:] {
 				id := Core(e).Node.ID()
@@ -134,7 +124,7 @@ func TestQueriesOutliveANode(t *testing.T) {
 				}
 			}
 			if got := Text(t, nodes[0], q, false); got != want[k] {
-				t.Errorf("%s with a node killed at the first %q gives\n%s, want\n%s", q, when, head(got), head(want[k]))
+				t.Errorf("%s with a node killed at the first %q gives\n%s, want\n%s", q, when, Head(got), Head(want[k]))
 			}
 		}
 	}
@@ -150,7 +140,7 @@ func TestChunksThatAreLostAreNamed(t *testing.T) {
 		Core(nodes[0]).Force = uint64(k / len(queriesOverNodes) * k)
 		got := Text(t, nodes[0], q, false)
 		if !strings.HasPrefix(got, "error: ") || !strings.Contains(got, "table t") || !strings.Contains(got, "chunk ") {
-			t.Errorf("%s gives\n%s", q, head(got))
+			t.Errorf("%s gives\n%s", q, Head(got))
 		}
 	}
 	if rows, err := nodes[0].Query(t.Context(), "SELECT COUNT(*) FROM t"); err != nil { // the manifest tells
@@ -182,7 +172,7 @@ func TestAnotherNodeReadsAgainWhatOneAnswersBadly(t *testing.T) {
 			Core(nodes[2]).Force = force
 			for k, got := range answers(t, nodes[2]) {
 				if got != want[k] {
-					t.Errorf("%s: %s gives\n%s, want\n%s", name, queriesOverNodes[k], head(got), head(want[k]))
+					t.Errorf("%s: %s gives\n%s, want\n%s", name, queriesOverNodes[k], Head(got), Head(want[k]))
 				}
 			}
 		}

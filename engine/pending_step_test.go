@@ -11,7 +11,7 @@ import (
 func TestExplainPlacesFragmentsThatWaitForAStep(t *testing.T) {
 	t.Parallel()
 	nodes := OpenNodes(t, 2, 1, Options{Threads: 1})
-	forcePlans(nodes)
+	ForcePlans(nodes)
 	QueryAll(t, nodes[0], "CREATE TABLE t AS SELECT i, i % 3 AS k FROM RANGE(30) i")
 	for _, q := range []string{
 		"SELECT i FROM t WHERE i > (SELECT AVG(i) FROM t)",

@@ -52,7 +52,7 @@ func TestCachedStatementsAnswerAsNewOnes(t *testing.T) {
 						args = append(args, of[r.IntN(len(of))])
 					}
 					if got, want := outcome(e.Query(t.Context(), text, args...)), anew(t.Context(), e, text, args...); got != want {
-						t.Errorf("%s: %s with %v returns\n%s\nwant\n%s", name, text, args, head(got), head(want))
+						t.Errorf("%s: %s with %v returns\n%s\nwant\n%s", name, text, args, Head(got), Head(want))
 					}
 				}
 			}

@@ -18,7 +18,7 @@ func TestEveryPlanGivesTheSameAnswer(t *testing.T) {
 	t.Parallel()
 	s := newSeveral(t)
 	for name, nodes := range map[string][]*Engine{"one node": {OpenEngine(t, Options{Threads: 3})}, "2 nodes": OpenNodes(t, 2, 1, Options{Threads: 2})} {
-		forcePlans(nodes)
+		ForcePlans(nodes)
 		Core(nodes[0]).ChunkRows = 7
 		s.load(nodes[0])
 		s.run(func(q naiveQuery) {

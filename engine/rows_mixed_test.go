@@ -121,7 +121,7 @@ func TestRowsAreGivenOnceHoweverTheyAreRead(t *testing.T) {
 			t.Fatal(err)
 		}
 		reader.Release()
-		if err := sameRows(got, want); err != nil {
+		if err := SameRows(got, want); err != nil {
 			t.Fatalf("seed %d,%s: %v", seed, steps, err)
 		}
 	}

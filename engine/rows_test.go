@@ -281,7 +281,7 @@ func TestArrowRecordsHoldTheRows(t *testing.T) {
 		t.Fatal(reader.Err())
 	}
 	reader.Release()
-	if err := sameRows(got, want); err != nil {
+	if err := SameRows(got, want); err != nil {
 		t.Error(err)
 	}
 }

@@ -44,7 +44,7 @@ func TestSetsAreArgumentsOfIN(t *testing.T) {
 				_, got, _ := strings.Cut(Text(t, e, c.set, false, s), "\n")
 				_, want, _ := strings.Cut(Text(t, one, c.list, false, s.Len() > 0), "\n")
 				if got != want || strings.HasPrefix(got, "error") {
-					t.Errorf("%s: %s with the set %s gives\n%s, want\n%s", who, c.set, name, head(got), head(want))
+					t.Errorf("%s: %s with the set %s gives\n%s, want\n%s", who, c.set, name, Head(got), Head(want))
 				}
 			}
 			if got := RowsOf(t, e, "SELECT COUNT(*) FROM t WHERE row IN :s", stdsql.Named("s", s)); got[0][0].Int != min(1000, s.Len()) {

@@ -77,7 +77,7 @@ func TestStreamsAndProjectionsGiveWhatTablesGive(t *testing.T) {
 				}
 			}
 			if outcomes[0] != outcomes[1] {
-				t.Errorf("with %v, %s returns\n%s\nwant\n%s", late, q.text, head(outcomes[0]), head(outcomes[1]))
+				t.Errorf("with %v, %s returns\n%s\nwant\n%s", late, q.text, Head(outcomes[0]), Head(outcomes[1]))
 			}
 			if late[0] == "" && Core(e).HasCached(file) == q.streams {
 				t.Errorf("with %v, %s streams: %v", late, q.text, !q.streams)
@@ -109,7 +109,7 @@ func TestOperatorsCopyTheStringsThatAStreamOverwrites(t *testing.T) {
 		q, e := strings.ReplaceAll(q, "$", file), OpenEngine(t, Options{Threads: 1})
 		rows, err := e.Query(Once(t.Context()), q)
 		if got, want := outcome(rows, err), outcome(whole.Query(t.Context(), q)); err != nil || got != want || Core(e).HasCached(strings.Trim(file, "'")) {
-			t.Errorf("%s returns\n%s\nwant\n%s", q, head(got), head(want))
+			t.Errorf("%s returns\n%s\nwant\n%s", q, Head(got), Head(want))
 		}
 	}
 }

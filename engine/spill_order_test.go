@@ -49,7 +49,7 @@ func checkOnDisk(t *testing.T, e *Engine, q string, trial exec.Trial) {
 
 func TestSpillingKeepsTheOrderThatOperatorsSee(t *testing.T) {
 	t.Parallel()
-	e, r := withTies(t, 150, Options{Threads: 2}), NewRand(*seed)
+	e, r := WithTies(t, 150, Options{Threads: 2}), NewRand(*seed)
 	for i := range orderLevels {
 		if !InShare(i, 5, 1) {
 			continue
@@ -86,7 +86,7 @@ func randomCall(r *rand.Rand, window string) string {
 
 func TestPartitionsOnDiskGiveTheSameResults(t *testing.T) {
 	t.Parallel()
-	e, r := withTies(t, 200, Options{Threads: 2}), NewRand(*seed)
+	e, r := WithTies(t, 200, Options{Threads: 2}), NewRand(*seed)
 	for _, window := range []string{"ORDER BY a", "ORDER BY a DESC", "ORDER BY a / 4 NULLS LAST", "PARTITION BY id % 3 ORDER BY a DESC NULLS FIRST"} {
 		calls := make([]string, testsize.Of(6, 40, 40))
 		for i := range calls {
@@ -98,7 +98,7 @@ func TestPartitionsOnDiskGiveTheSameResults(t *testing.T) {
 
 func TestGroupsOnDiskGiveTheSameResults(t *testing.T) {
 	t.Parallel()
-	e := withTies(t, 100, Options{Threads: 2})
+	e := WithTies(t, 100, Options{Threads: 2})
 	for i, list := range []string{
 		"COUNT(DISTINCT id // 2), SUM(CASE id // 2 WHEN 0 THEN 9000000000000000000 WHEN 1 THEN -9000000000000000000 END)",
 		"COUNT(DISTINCT a, s), COUNT(DISTINCT b), AVG(DISTINCT b), COUNT(*), COUNT(DISTINCT 1), MIN(DISTINCT s), STRING_AGG(s ORDER BY b)",
@@ -117,7 +117,7 @@ func TestGroupsOnDiskGiveTheSameResults(t *testing.T) {
 func TestLargeGroupsAndPartitionsFitInLittleMemory(t *testing.T) {
 	t.Parallel()
 	const rows = 30_000
-	large, small := withTies(t, rows, Options{Threads: 2}), withTies(t, rows, Options{Threads: 2, Memory: 2 << 20})
+	large, small := WithTies(t, rows, Options{Threads: 2}), WithTies(t, rows, Options{Threads: 2, Memory: 2 << 20})
 	before := MemoryUsed(small)
 	for n, q := range []string{
 		"SELECT COUNT(DISTINCT id * 1000003), COUNT(DISTINCT id || s), LAST(id) FROM o",
@@ -145,7 +145,7 @@ func TestLargeGroupsAndPartitionsFitInLittleMemory(t *testing.T) {
 // worker.
 func TestSmallOperatorsReserveLittleMemory(t *testing.T) {
 	t.Parallel()
-	e := withTies(t, 30_000, Options{Threads: 2, Memory: 1280 << 10})
+	e := WithTies(t, 30_000, Options{Threads: 2, Memory: 1280 << 10})
 	const q = "SELECT COUNT(DISTINCT id * 1000003), COUNT(DISTINCT id || s), LAST(id) FROM o"
 	if got := Text(t, e, q, false); !strings.Contains(got, "30000 | 27175 | 29999") {
 		t.Errorf("got %s", got)

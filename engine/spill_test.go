@@ -46,7 +46,7 @@ func withWindowTable(t *testing.T, rows int, o Options) *Engine {
 	if rows < spilledRows {
 		Core(e).ChunkRows = rows / 10
 	}
-	makeWindowTable(t, e, rows)
+	MakeWindowTable(t, e, rows)
 	return e
 }
 
@@ -68,7 +68,7 @@ func TestRowsBeyondMemoryGiveTheSameAnswers(t *testing.T) {
 	shared := withWindowTable(t, rows, Options{Memory: 4 * littleMemory})
 	nodes := OpenNodes(t, 2, 1, Options{Memory: 2 * littleMemory, Threads: 2})
 	Core(nodes[0]).ChunkRows = rows / 30
-	makeWindowTable(t, nodes[0], rows)
+	MakeWindowTable(t, nodes[0], rows)
 	for _, e := range []*Engine{small, shared, nodes[0], nodes[1]} {
 		Core(e).Trial.Spill = forced
 	}
@@ -106,7 +106,7 @@ func TestASortBeyondItsBudgetSpills(t *testing.T) {
 	const rows = spilledRows / 6
 	e := withWindowTable(t, rows, Options{Memory: littleMemory / 6})
 	spills := CountSpills(t, e)
-	sameAnswer(t, e, withWindowTable(t, rows, Options{}), largeSort(rows))
+	SameAnswer(t, e, withWindowTable(t, rows, Options{}), largeSort(rows))
 	if spills.Load() == 0 {
 		t.Error("the sort did not use the disk")
 	}

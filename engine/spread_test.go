@@ -17,7 +17,7 @@ import (
 
 func spreadTables(t *testing.T, rows, replicas int) (nodes []*Engine, one *Engine) {
 	nodes, one = OpenNodes(t, 4, replicas, Options{Threads: 2}), OpenEngine(t, Options{})
-	create(t, fmt.Sprintf(`CREATE TABLE t AS SELECT i, i * 7919 %% %[1]d k, IF(i %% 2 = 0, 7, k) hot, IF(i %% 2 = 0, NULL, k) sparse,
+	CreateOn(t, fmt.Sprintf(`CREATE TABLE t AS SELECT i, i * 7919 %% %[1]d k, IF(i %% 2 = 0, 7, k) hot, IF(i %% 2 = 0, NULL, k) sparse,
 		'k' || hot AS name FROM range(%[1]d) r (i)`, rows), rows/16, nodes[0], one)
 	return nodes, one
 }
@@ -49,7 +49,7 @@ func TestSharedRowsAndLargeListsAreThoseOfOneNode(t *testing.T) {
 				continue
 			}
 			Core(nodes[1]).Force = force
-			sameAnswer(t, nodes[1], one, q)
+			SameAnswer(t, nodes[1], one, q)
 		}
 	}
 }
@@ -73,7 +73,7 @@ func TestSharedRowsAreComputedAgainForAllReaders(t *testing.T) {
 	}
 	for answers := int64(0); left.Load() <= 0; answers++ {
 		left.Store(answers)
-		sameAnswer(t, nodes[0], one, q)
+		SameAnswer(t, nodes[0], one, q)
 	}
 }
 
@@ -93,7 +93,7 @@ func TestSkewedRowsAreSpread(t *testing.T) {
 		if !InShare(n, 4, 1) {
 			continue
 		}
-		sameAnswer(t, nodes[0], one, q)
+		SameAnswer(t, nodes[0], one, q)
 		plan := Text(t, nodes[0], "EXPLAIN ANALYZE "+q, false)
 		if !strings.Contains(plan, "Skewed") {
 			t.Errorf("%s has the plan\n%s", q, plan)

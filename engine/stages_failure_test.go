@@ -149,7 +149,7 @@ func TestANodeMayDieWhileTheClientReads(t *testing.T) {
 		rows := OneRow(t, nodes[0], q)
 		mesh.Kill(Core(nodes[1]).Node.ID())
 		_, got := ReadAll(t, rows, nil)
-		if err := sameRows(got, RowsOf(t, one, q)[1:]); err != nil {
+		if err := SameRows(got, RowsOf(t, one, q)[1:]); err != nil {
 			t.Errorf("%s: %v", q, err)
 		}
 		idle(t)

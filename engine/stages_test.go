@@ -143,7 +143,7 @@ func randomQuery(t *testing.T, r *rand.Rand, one *Engine) (q string, ordered boo
 // createStageTables creates the tables on some engines, with the same chunks on each.
 func createStageTables(t *testing.T, chunkRows int, engines ...*Engine) {
 	for _, stmt := range stageTables {
-		create(t, stmt, chunkRows, engines...)
+		CreateOn(t, stmt, chunkRows, engines...)
 	}
 }
 

@@ -89,7 +89,7 @@ func TestQueriesOfTextFilesNeedNoTable(t *testing.T) {
 				}
 				e, text := OpenEngine(t, Options{}), strings.ReplaceAll(q.text, "$", from)
 				if got, want := outcome(e.Query(Once(t.Context()), text)), outcome(whole.Query(t.Context(), text)); got != want {
-					t.Errorf("%s with %v: %s returns\n%s\nwant\n%s", format, late, q.text, head(got), head(want))
+					t.Errorf("%s with %v: %s returns\n%s\nwant\n%s", format, late, q.text, Head(got), Head(want))
 				}
 				misled := late["price"] != "" || format == "jsonl" && late != nil || strings.Contains(q.text, "LIKE") ||
 					slices.ContainsFunc(strings.Fields(q.uses), func(c string) bool { return late[c] != "" })

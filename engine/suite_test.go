@@ -1,7 +1,6 @@
 package engine_test
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"hash/crc32"
@@ -16,8 +15,6 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/engine/internal/statement"
-	. "github.com/eau2db/eau2/engine/remote"
 	"github.com/eau2db/eau2/internal/nodetest"
 	"github.com/eau2db/eau2/internal/testsize"
 )
@@ -33,53 +30,6 @@ func TestMain(m *testing.M) {
 	nodetest.VerifyTestMain(m)
 }
 
-// suiteEngines are what the suite runs on, each in its turn and with the same answers. A further
-// one needs a name and how to open it.
-var suiteEngines = []struct {
-	name string
-	open func(t *testing.T) Querier
-}{
-	{"memory, 1 thread", func(t *testing.T) Querier { return OpenEngine(t, Options{Threads: 1}) }},
-	{"3 nodes", func(t *testing.T) Querier { return &turns{nodes: OpenNodes(t, 3, 2, Options{Threads: 2})} }},
-	{"memory, 3 threads", func(t *testing.T) Querier { return OpenEngine(t, Options{Threads: 3}) }},
-	{"directory, 2 threads", func(t *testing.T) Querier { return OpenEngine(t, Options{Threads: 2, Dir: t.TempDir()}) }},
-	{"3 nodes that shuffle", func(t *testing.T) Querier {
-		nodes := OpenNodes(t, 3, 2, Options{Threads: 2})
-		forcePlans(nodes)
-		return &turns{nodes: nodes}
-	}},
-	{"over a connection", func(t *testing.T) Querier {
-		e := OpenEngine(t, Options{Threads: 2})
-		return besideEngine{ServeTo(t, e, ServeOptions{}), e}
-	}},
-}
-
-// besideEngine is a client with its engine, which it asks itself what goes only there: files as
-// tables.
-type besideEngine struct {
-	*Client
-	engine *Engine
-}
-
-func (b besideEngine) Query(ctx context.Context, text string, args ...any) (*Rows, error) {
-	rows, err := b.Client.Query(ctx, text, args...)
-	if errors.Is(err, statement.ErrClientFile) {
-		return b.engine.Query(ctx, text, args...)
-	}
-	return rows, err
-}
-
-// turns gives each statement to another node.
-type turns struct {
-	nodes []*Engine
-	next  int
-}
-
-func (n *turns) Query(ctx context.Context, text string, args ...any) (*Rows, error) {
-	n.next++
-	return n.nodes[n.next%len(n.nodes)].Query(ctx, text, args...)
-}
-
 // TestSuite runs the scripts in testdata/suite, each on an engine of its own:
 //
 //	load table [columns=(a, b:INT, …)]  the SoR text below becomes a table
@@ -93,8 +43,8 @@ func (n *turns) Query(ctx context.Context, text string, args ...any) (*Rows, err
 // What differs from run to run or with the encoding stands as #. Run with -rewrite to write what
 // comes out as expected.
 func TestSuite(t *testing.T) {
-	for i, engine := range suiteEngines {
-		t.Run(engine.name, func(t *testing.T) {
+	for i, engine := range SuiteEngines {
+		t.Run(engine.Name, func(t *testing.T) {
 			scripts := suiteShare(t, i)
 			t.Chdir(t.TempDir()) // an empty folder for the scripts that write no files
 			for _, path := range scripts {
@@ -104,15 +54,15 @@ func TestSuite(t *testing.T) {
 					} else {
 						t.Parallel()
 					}
-					runScript(t, path, engine.open(t))
+					runScript(t, path, engine.Open(t))
 				})
 			}
 		})
 	}
 }
 
-// onProcesses is the number of the cluster of TestSuiteOnProcesses, after those of suiteEngines.
-var onProcesses = len(suiteEngines)
+// onProcesses is the number of the cluster of TestSuiteOnProcesses, after those of SuiteEngines.
+var onProcesses = len(SuiteEngines)
 
 // suiteShare returns the scripts of the suite for the engine with a number. A long run has all
 // scripts on all engines. A short run has all on the first mainEngines, and each on one of the
@@ -132,9 +82,9 @@ func suiteShare(t *testing.T, engine int) []string {
 }
 
 // The plans of EXPLAIN, which depend on where chunks are.
-func TestPlans(t *testing.T) { runScripts(t, scriptsOf(t, "plans"), suiteEngines[0].open) }
+func TestPlans(t *testing.T) { runScripts(t, scriptsOf(t, "plans"), SuiteEngines[0].Open) }
 
-func TestFilesInChanges(t *testing.T) { runScripts(t, scriptsOf(t, "files"), suiteEngines[0].open) }
+func TestFilesInChanges(t *testing.T) { runScripts(t, scriptsOf(t, "files"), SuiteEngines[0].Open) }
 
 // scriptsOf returns the absolute paths of the scripts in a folder of testdata.
 func scriptsOf(t *testing.T, folder string) []string {

@@ -46,7 +46,7 @@ func TestTiesBetweenGroupsAreBrokenByTheirKeys(t *testing.T) {
 		}
 		for name, e := range engines {
 			if got := Text(t, e, strings.Join(parts, ""), false); got != want || strings.HasPrefix(got, "error") {
-				t.Errorf("%s: %s gives\n%s, want\n%s", name, q, head(got), head(want))
+				t.Errorf("%s: %s gives\n%s, want\n%s", name, q, Head(got), Head(want))
 			}
 		}
 	}

@@ -34,30 +34,12 @@ func watch(nodes []*Engine, kind string) *traffic {
 	return seen
 }
 
-// create runs a statement on some engines, which cut its table into chunks of the given size.
-func create(t *testing.T, stmt string, chunkRows int, engines ...*Engine) {
-	t.Helper()
-	for _, e := range engines {
-		Core(e).ChunkRows = chunkRows
-		if _, err := e.Exec(t.Context(), stmt); err != nil {
-			t.Fatal(err)
-		}
-	}
-}
-
-func sameAnswer(t *testing.T, many, one *Engine, q string) {
-	t.Helper()
-	if got, want := Text(t, many, q, false), Text(t, one, q, false); got != want || strings.HasPrefix(got, "error") {
-		t.Errorf("%s gives\n%s, want\n%s", q, head(got), head(want))
-	}
-}
-
 func TestOneRequestGetsTheRowsOfManyChunks(t *testing.T) {
 	nodes, one := OpenNodes(t, 3, 1, Options{Threads: 2}), OpenEngine(t, Options{})
-	create(t, "CREATE TABLE t AS SELECT i, i * 7 % 1000 k FROM range(6000) r (i)", 100, nodes[0], one)
+	CreateOn(t, "CREATE TABLE t AS SELECT i, i * 7 % 1000 k FROM range(6000) r (i)", 100, nodes[0], one)
 	seen := watch(nodes, "fragment")
 	for _, q := range []string{"SELECT * FROM t", "SELECT i + 1 FROM t WHERE k < 30", "SELECT i FROM t WHERE k * 2 = 1"} {
-		sameAnswer(t, nodes[0], one, q) // in the order of the table
+		SameAnswer(t, nodes[0], one, q) // in the order of the table
 		if n := seen.requests.Swap(0); n != 2 {
 			t.Errorf("%s takes %d requests to two nodes", q, n)
 		}
@@ -90,9 +72,9 @@ var overRanges = []string{
 func TestRowsInTheOrderOfTheirKeysStayWhereTheyAre(t *testing.T) {
 	t.Parallel()
 	nodes, one := OpenNodes(t, 3, 1, Options{Threads: 2}), OpenEngine(t, Options{})
-	create(t, `CREATE TABLE t AS SELECT i, IF(i % 997 = 0, NULL, (i + i % 5 * 10) // 3 - 3000) id, i * 0.37 f
+	CreateOn(t, `CREATE TABLE t AS SELECT i, IF(i % 997 = 0, NULL, (i + i % 5 * 10) // 3 - 3000) id, i * 0.37 f
 		FROM range(240000) r (i)`, 8000, nodes[0], one)
-	create(t, "CREATE TABLE mixed AS SELECT * FROM t ORDER BY i * 7919 % 240007", 8000, nodes[0], one)
+	CreateOn(t, "CREATE TABLE mixed AS SELECT * FROM t ORDER BY i * 7919 % 240007", 8000, nodes[0], one)
 	seen := watch(nodes, "pull")
 	for n, q := range []string{
 		"SELECT COUNT(*), MAX(m), SUM(n * id) FROM (SELECT id, COUNT(*) n, MEDIAN(f) m FROM $ GROUP BY id)",
@@ -104,7 +86,7 @@ func TestRowsInTheOrderOfTheirKeysStayWhereTheyAre(t *testing.T) {
 		}
 		var bytes [2]int64
 		for i, table := range []string{"t", "mixed"} {
-			sameAnswer(t, nodes[1], one, strings.ReplaceAll(q, "$", table))
+			SameAnswer(t, nodes[1], one, strings.ReplaceAll(q, "$", table))
 			bytes[i] = seen.bytes.Swap(0)
 		}
 		if 4*bytes[0] >= bytes[1] {
@@ -116,10 +98,10 @@ func TestRowsInTheOrderOfTheirKeysStayWhereTheyAre(t *testing.T) {
 func TestAnExchangeByRangesOutlivesANode(t *testing.T) {
 	t.Parallel()
 	one := OpenEngine(t, Options{})
-	create(t, orderedRows, 500, one)
+	CreateOn(t, orderedRows, 500, one)
 	for _, q := range overRanges {
 		nodes, mesh := OpenMesh(t, 4, 2, Options{Threads: 2})
-		create(t, orderedRows, 500, nodes[0])
+		CreateOn(t, orderedRows, 500, nodes[0])
 		for force := &Core(nodes[0]).Force; !strings.Contains(Text(t, nodes[0], "EXPLAIN "+q, false), "by ranges of id"); *force++ {
 			if *force > 200 {
 				t.Fatalf("no plan for %s has ranges", q)
@@ -134,7 +116,7 @@ func TestAnExchangeByRangesOutlivesANode(t *testing.T) {
 			mesh.Kill(Core(nodes[1]).Node.ID()) // with the output of the first
 			return ErrClosed
 		})
-		sameAnswer(t, nodes[0], one, q)
+		SameAnswer(t, nodes[0], one, q)
 		if stages.Load() != 2 {
 			t.Errorf("%s: the node got %d stages", q, stages.Load())
 		}
@@ -146,7 +128,7 @@ func TestMeasuredGroupsDecideWhatTravels(t *testing.T) {
 	nodes, one := OpenNodes(t, 3, 1, Options{Threads: 2}), OpenEngine(t, Options{})
 	// Each customer is there once in 2003 rows, and has one name. Each pair with day is there once.
 	rows := testsize.Of(300_000, 1_100_000, 1_100_000)
-	create(t, `CREATE TABLE t AS SELECT customer, 'name ' || customer AS name, NULLIF(customer % 500, 7) town, day, day % 30 v
+	CreateOn(t, `CREATE TABLE t AS SELECT customer, 'name ' || customer AS name, NULLIF(customer % 500, 7) town, day, day % 30 v
 		FROM (SELECT i * 77 % 2003 customer, i * 13 % 1999 AS day FROM range(`+fmt.Sprint(rows)+`) r (i))`, 1<<16, nodes[0], one)
 	for q, states := range map[string]bool{
 		"SELECT customer, name, town, SUM(v) s FROM t GROUP BY ALL":    true,
@@ -158,7 +140,7 @@ func TestMeasuredGroupsDecideWhatTravels(t *testing.T) {
 		if plan := Text(t, nodes[1], "EXPLAIN "+q, false); strings.Contains(plan, "Partial") != states {
 			t.Errorf("%s has the plan\n%s", q, plan)
 		}
-		sameAnswer(t, nodes[1], one, fmt.Sprintf("SELECT COUNT(*), MIN(s), SUM(s * s) FROM (%s)", q))
+		SameAnswer(t, nodes[1], one, fmt.Sprintf("SELECT COUNT(*), MIN(s), SUM(s * s) FROM (%s)", q))
 	}
 }
 
@@ -167,7 +149,7 @@ func TestChunksAreFoundWhereTheyHaveMoved(t *testing.T) {
 	for force := range uint64(2) {
 		nodes, mesh := OpenMesh(t, 2, 2, Options{Threads: 2})
 		one, asks := OpenEngine(t, Options{}), OpenEngine(t, Options{Threads: 2})
-		create(t, orderedRows, 500, nodes[0], one)
+		CreateOn(t, orderedRows, 500, nodes[0], one)
 		var hidden atomic.Bool
 		hidden.Store(true)
 		JoinMesh(t, asks, 2, func(ctx context.Context, l cluster.Local) (cluster.Network, error) {
@@ -175,12 +157,12 @@ func TestChunksAreFoundWhereTheyHaveMoved(t *testing.T) {
 			return hiding{net, Core(nodes[1]).Node.ID(), &hidden}, err
 		})
 		Core(asks).Force = force
-		sameAnswer(t, asks, one, overRanges[0])
+		SameAnswer(t, asks, one, overRanges[0])
 		hidden.Store(false)
 		for kind := range Handlers(nodes[0]) {
 			Core(nodes[0]).Node.Handle(kind, func(context.Context, []byte, func([]byte) error) error { return ErrClosed })
 		}
-		sameAnswer(t, asks, one, overRanges[0])
+		SameAnswer(t, asks, one, overRanges[0])
 	}
 }
 

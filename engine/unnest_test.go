@@ -94,7 +94,7 @@ func TestUnnestGivesTheElements(t *testing.T) {
 		loadOrders(t, e, 90)
 		for _, q := range unnestQueries {
 			if got, want := Text(t, e, q[0], false), Text(t, e, q[1], false); got != want || strings.Contains(want, "error") {
-				t.Errorf("%s gives\n%s, want\n%s", q[0], head(got), head(want))
+				t.Errorf("%s gives\n%s, want\n%s", q[0], Head(got), Head(want))
 			}
 		}
 	}
@@ -148,7 +148,7 @@ func TestLeavesOfParquetGiveWhatTheTextGives(t *testing.T) {
 				if got := Text(t, e, q, false); off && !strings.Contains(got, "error") {
 					answers[q] = got
 				} else if got != answers[q] {
-					t.Errorf("%s of %s gives\n%s, want\n%s", q, files, head(got), head(answers[q]))
+					t.Errorf("%s of %s gives\n%s, want\n%s", q, files, Head(got), Head(answers[q]))
 				}
 			}
 			if plan := Text(t, e, "EXPLAIN "+queries[2], false); strings.Contains(plan, "(items[:])") == off {

@@ -20,11 +20,15 @@ import (
 // windowColumns are those of table w. Together, big and f need more bits than a key has.
 var windowColumns = []string{"id", "k", "i", "f", "s", "big"}
 
-func makeWindowTable(t *testing.T, e *Engine, rows int) {
-	QueryAll(t, e, `CREATE TABLE w AS SELECT id, NULLIF(h % 5, 2) k, NULLIF(h // 5 % 11 - 4, 1) i, NULLIF(h // 55 % 1009 - 500, 3) / 8 f,
-		's' || NULLIF(h // 7 % 6, 0) s, CASE h % 9 WHEN 0 THEN -9223372036854775808 WHEN 1 THEN 9223372036854775807 WHEN 2 THEN NULL ELSE h % 4 END big
-		FROM (SELECT id, id * id % 1000003 * 7919 % 1000003 h FROM RANGE(?) id)`, rows)
-}
+type bounds struct{ Least, Most float64 }
+
+// TEST_RANGE stands for the aggregates that a program registers.
+var _ = RegisterAggregate("TEST_RANGE", Aggregate[float64, bounds, float64]{
+	Start:  func() bounds { return bounds{math.Inf(1), math.Inf(-1)} },
+	Add:    func(b bounds, x float64) bounds { return bounds{min(b.Least, x), max(b.Most, x)} },
+	Merge:  func(a, b bounds) bounds { return bounds{min(a.Least, b.Least), max(a.Most, b.Most)} },
+	Result: func(b bounds) float64 { return b.Most - b.Least },
+})
 
 // naiveWindow is a call with OVER, and computes it by its definition.
 type naiveWindow struct {
@@ -37,7 +41,7 @@ type naiveWindow struct {
 
 func randomWindow(r *rand.Rand) naiveWindow {
 	pick := func(s string) string { all := strings.Split(s, ","); return all[r.IntN(len(all))] }
-	w := naiveWindow{name: pick("RANK,ROW_NUMBER,DENSE_RANK,LAG,FIRST_VALUE,LAST_VALUE,COUNT,SUM,AVG,MIN,MAX,MEDIAN,STDDEV,MODE,PRODUCT,ANY_VALUE,LAST,TEST_SPREAD"),
+	w := naiveWindow{name: pick("RANK,ROW_NUMBER,DENSE_RANK,LAG,FIRST_VALUE,LAST_VALUE,COUNT,SUM,AVG,MIN,MAX,MEDIAN,STDDEV,MODE,PRODUCT,ANY_VALUE,LAST,TEST_RANGE"),
 		unit: pick("ROWS,GROUPS,RANGE"), exclude: pick("NO OTHERS,NO OTHERS,CURRENT ROW,GROUP,TIES"), arg: 2 + r.IntN(2),
 		partition: r.Perm(6)[:r.IntN(3)], order: r.Perm(6)[:1+r.IntN(3)], desc: r.IntN(2) == 0,
 		from: []int{-99, -5, -1, 0, 2}[r.IntN(5)], to: []int{-2, 0, 1, 4, 99}[r.IntN(5)]}
@@ -49,7 +53,7 @@ func randomWindow(r *rand.Rand) naiveWindow {
 	}
 	if w.function().Picks() {
 		w.arg = r.IntN(6)
-	} else if w.name == "PRODUCT" || w.name == "TEST_SPREAD" {
+	} else if w.name == "PRODUCT" || w.name == "TEST_RANGE" {
 		w.arg = 3
 	}
 	return w
@@ -166,9 +170,9 @@ func nearly(a, b Value) bool {
 func TestWindowsFollowTheirDefinition(t *testing.T) {
 	t.Parallel()
 	for name, nodes := range map[string][]*Engine{"one node": {OpenEngine(t, Options{Threads: 3})}, "2 nodes": OpenNodes(t, 2, 1, Options{Threads: 2})} {
-		forcePlans(nodes)
+		ForcePlans(nodes)
 		Core(nodes[0]).ChunkRows = 17
-		makeWindowTable(t, nodes[0], 60)
+		MakeWindowTable(t, nodes[0], 60)
 		table, r := RowsOf(t, nodes[0], "FROM w"), NewRand(*seed)
 		for range testsize.Of(5, 30, 150) {
 			w, latest := randomWindow(r), vary(nodes, r)
@@ -185,7 +189,7 @@ func TestWindowsFollowTheirDefinition(t *testing.T) {
 func TestGroupsGiveWhatStatesGive(t *testing.T) {
 	t.Parallel()
 	e := OpenEngine(t, Options{})
-	makeWindowTable(t, e, 300)
+	MakeWindowTable(t, e, 300)
 	for typ, arg := range map[column.Type]string{column.Bool: "i > 0", column.Int: "i", column.Float: "i / 8", column.String: "s"} {
 		values := slices.Concat(RowsOf(t, e, "SELECT "+arg+" FROM w")...)
 		for _, f := range function.Aggregates() {
@@ -204,7 +208,7 @@ func TestGroupsGiveWhatStatesGive(t *testing.T) {
 func TestWindowsOfManyRowsHaveTheOrderOfASort(t *testing.T) {
 	t.Parallel()
 	e := OpenEngine(t, Options{Threads: 3})
-	makeWindowTable(t, e, testsize.Of(20_000, 140_000, 220_000))
+	MakeWindowTable(t, e, testsize.Of(20_000, 140_000, 220_000))
 	for _, c := range [][2]string{{"k", "f DESC"}, {"1 + 1", "big, f, s || i"}, {"id % 5003", "i"}, {"f, big", "s"}} {
 		over := "OVER (PARTITION BY " + c[0] + " ORDER BY " + c[1] + ")"
 		sum := func(from string) string { return Text(t, e, "SELECT COUNT(*), SUM(id * r), SUM(id) FROM "+from, false) }
@@ -222,7 +226,7 @@ func TestWindowsOfManyRowsHaveTheOrderOfASort(t *testing.T) {
 func TestWindowsOfDataFramesAreThoseOfSQL(t *testing.T) {
 	t.Parallel()
 	e := OpenEngine(t, Options{})
-	makeWindowTable(t, e, 40)
+	MakeWindowTable(t, e, 40)
 	w, i := PartitionBy("k").OrderBy(Desc(Col("f"))), Col("i")
 	for frame, w := range map[string]Window{"": w, "ROWS 2 PRECEDING": w.Rows(-2, 0), "GROUPS BETWEEN 1 PRECEDING AND UNBOUNDED FOLLOWING": w.Groups(-1, Unbounded), "RANGE 9 PRECEDING": w.Range(-9, 0)} {
 		rows, err := e.Table("w").Over(w, Sum(i), RowNumber(), Rank(), DenseRank(), PercentRank(), CumeDist(), Ntile(3), Lag(i, 1).IgnoreNulls(), Lead(i, 2), FirstValue(i), LastValue(i), NthValue(i, 2)).Collect(t.Context())
