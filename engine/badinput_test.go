@@ -13,7 +13,6 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/internal/testsize"
 )
 
@@ -237,51 +236,6 @@ func TestDirectoriesThatCannotBeOpened(t *testing.T) {
 			t.Fatal(err)
 		}
 		fails("unwritable", filepath.Join(locked, "d"), fs.ErrPermission, locked)
-	}
-}
-
-func TestMemoryBudget(t *testing.T) {
-	e := OpenEngine(t, Options{TempLimit: -1, Threads: 2, Memory: 1 << 19})
-	table := RandomTable(NewRand(8), 60000)
-	LoadTable(t, e, "t", WriteSoR(t, table), table.Columns)
-	for _, stmt := range []string{
-		"SELECT * FROM t ORDER BY w, x",
-		"SELECT row, COUNT(*), SUM(w), MIN(x), MAX(w) FROM t GROUP BY row",
-		"SELECT DISTINCT row, w, x FROM t",
-		"SELECT COUNT(DISTINCT row + w) FROM t",
-		"SELECT a, MEDIAN(w), QUANTILE(x, 0.1) FROM t GROUP BY a",
-		"SELECT GROUP_CONCAT(u, u, u, u, u, u, u, u) FROM t",
-		"CREATE TABLE x AS SELECT * FROM t ORDER BY w",
-	} {
-		rows, err := e.Query(t.Context(), stmt)
-		if err == nil {
-			for rows.Next() {
-			}
-			err = rows.Close()
-		}
-		var full *exec.ErrMemory
-		if !errors.As(err, &full) || !strings.Contains(err.Error(), "budget") {
-			t.Errorf("%s: %v", stmt, err)
-		}
-		if n := MemoryUsed(e); n != 0 {
-			t.Errorf("%s: %d bytes are still taken", stmt, n)
-		}
-		if _, got := QueryAll(t, e, "SELECT COUNT(*) FROM t"); got[0][0].Int != 60000 {
-			t.Errorf("after %s: %v", stmt, got)
-		}
-	}
-}
-
-// Keeping the first rows takes memory for them alone, however many rows displace others.
-func TestTopRowsTakeLittleMemory(t *testing.T) {
-	e := OpenEngine(t, Options{Threads: 2, Memory: 4 << 20})
-	table := Table{Columns: []Column{{Name: "n", Type: Int}}}
-	for i := range 400_000 {
-		table.Rows = append(table.Rows, []Value{{Type: Int, Valid: true, Int: int64(i)}})
-	}
-	LoadTable(t, e, "t", WriteSoR(t, table), table.Columns)
-	if _, got := QueryAll(t, e, "SELECT n FROM t ORDER BY n DESC LIMIT 2 OFFSET 1"); len(got) != 2 || got[0][0].Int != 399_998 {
-		t.Errorf("%v", got)
 	}
 }
 

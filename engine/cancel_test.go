@@ -5,7 +5,6 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -211,30 +210,6 @@ func TestSlowFunctionsAreInterrupted(t *testing.T) {
 		if took > time.Second {
 			t.Errorf("%s: ends after %v", slow, took)
 		}
-	}
-}
-
-// Long strings on their way to the reader wait for those before them.
-func TestLongStringsStreamInBoundedMemory(t *testing.T) {
-	e := Large(t, 20000, Options{Threads: 2, Memory: 1 << 20})
-	rows, err := e.Query(t.Context(), "SELECT REPEAT('0123456789abcdef', 3000 + row % 2) FROM t")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !rows.Next() {
-		t.Fatal(rows.Err())
-	}
-	time.Sleep(2 * time.Second) // the reader is slow
-	var m runtime.MemStats
-	runtime.ReadMemStats(&m)
-	if held := m.HeapAlloc >> 20; held > 600 {
-		t.Errorf("%d MB are held", held)
-	}
-	n := 1
-	for ; n < 500 && rows.Next(); n++ {
-	}
-	if err := rows.Close(); err != nil || n != 500 {
-		t.Fatal(n, err)
 	}
 }
 

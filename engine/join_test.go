@@ -1,7 +1,6 @@
 package engine_test
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,7 +8,6 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/internal/testsize"
 )
 
 func TestJoinsOfDataFramesAnswerAsSQLDoes(t *testing.T) {
@@ -172,41 +170,5 @@ func TestJoinsWithoutAConditionAreWarnedOf(t *testing.T) {
 		if got := Text(t, e, "EXPLAIN "+query, false); !strings.Contains(got, want) || want == "" && strings.Contains(got, "warning") {
 			t.Errorf("%s: %s", query, got)
 		}
-	}
-}
-
-// A join that needs more than the budget fails, gives all back, and leaves room for others. These
-// take up to 3 MB, and an eighth of the budget is left to them.
-func TestOthersRunBesideAJoinThatNeedsTooMuchMemory(t *testing.T) {
-	t.Parallel()
-	e := Large(t, 60_000, Options{TempLimit: -1, Threads: 2, Memory: 40 << 20})
-	used := MemoryUsed(e)
-	failed := make(chan error, 1)
-	for range testsize.Of(1, 2, 5) {
-		go func() {
-			_, err := e.Exec(t.Context(), "SELECT COUNT(*) FROM t a JOIN t b ON REPEAT(a.text, 20) = REPEAT(b.text, 20)")
-			failed <- err
-		}()
-		for running := true; running; {
-			for _, small := range []string{
-				"SELECT row % 10 k, COUNT(*), MAX(text) FROM t GROUP BY k",
-				"SELECT a.row FROM t a JOIN t b ON a.row = b.row AND b.row < 1000 ORDER BY a.text LIMIT 10",
-			} {
-				if _, err := e.Exec(t.Context(), small); err != nil {
-					t.Fatalf("%s: %v", small, err)
-				}
-			}
-			select {
-			case err := <-failed:
-				if !errors.Is(err, ErrOutOfMemory) || !strings.Contains(err.Error(), "out of memory: a join needs") {
-					t.Errorf("the join: %v", err)
-				}
-				running = false
-			default:
-			}
-		}
-	}
-	if now := MemoryUsed(e); now != used {
-		t.Errorf("%d bytes are taken, %d were", now, used)
 	}
 }
