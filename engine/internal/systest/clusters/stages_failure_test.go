@@ -78,7 +78,7 @@ func TestAStageOutlivesANodeAndEndsWithItsQuery(t *testing.T) {
 		for n, q := range queriesInStages {
 			want := Text(t, one, q, false)
 			for k, kind := range []string{"stage", "pull", ""} {
-				if !InShare(n+k, 5, 2) {
+				if !InShare(n+k, 5, 3) {
 					continue
 				}
 				t.Run(fmt.Sprintf("seed %d/%s", *seed+round, kind), func(t *testing.T) {

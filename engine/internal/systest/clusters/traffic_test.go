@@ -11,7 +11,6 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
-	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // These tests are about what travels between nodes.
@@ -127,9 +126,8 @@ func TestMeasuredGroupsDecideWhatTravels(t *testing.T) {
 	t.Parallel()
 	nodes, one := OpenNodes(t, 3, 1, Options{Threads: 2}), OpenEngine(t, Options{})
 	// Each customer is there once in 2003 rows, and has one name. Each pair with day is there once.
-	rows := testsize.Of(300_000, 1_100_000, 1_100_000)
 	CreateOn(t, `CREATE TABLE t AS SELECT customer, 'name ' || customer AS name, NULLIF(customer % 500, 7) town, day, day % 30 v
-		FROM (SELECT i * 77 % 2003 customer, i * 13 % 1999 AS day FROM range(`+fmt.Sprint(rows)+`) r (i))`, 1<<16, nodes[0], one)
+		FROM (SELECT i * 77 % 2003 customer, i * 13 % 1999 AS day FROM range(1100000) r (i))`, 1<<16, nodes[0], one)
 	for q, states := range map[string]bool{
 		"SELECT customer, name, town, SUM(v) s FROM t GROUP BY ALL":    true,
 		"SELECT name, town, SUM(v) s FROM t GROUP BY ALL":              true,

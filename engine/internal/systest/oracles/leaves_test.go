@@ -13,7 +13,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/task"
-	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // randomEvents returns lines with an id and a nested column d. odd is the d of the last line.
@@ -110,14 +109,16 @@ func readsLeaves(t *testing.T, e *engine.Engine, from string) {
 }
 
 func TestLeavesGiveTheAnswersOfTheText(t *testing.T) {
-	rows := testsize.Of(35, 350, 700)
 	for seed, odd := range []string{
 		"", `{"n":1.5,"s":7,"b":0}`, `{"o":{"at":"soon"},"new":"x"}`, `{"o":{"new":1}}`, `{"o":3,"l":{"a":1}}`, `[1]`, `{"n":-0,"f":1e999}`, `{"s":"a","o":{"s" 1}}`,
 	} {
-		text := randomEvents(uint64(seed), 0, rows, odd)
+		if !enginetest.InShare(seed, 4, 1) {
+			continue
+		}
+		text := randomEvents(uint64(seed), 0, 700, odd)
 		want, file := withoutLeaves(t, text), "'"+enginetest.WriteFile(t, "e.jsonl", text)+"'"
 		e := enginetest.OpenEngine(t, engine.Options{})
-		enginetest.Core(e).ChunkRows = rows * 3 / 7
+		enginetest.Core(e).ChunkRows = 300
 		enginetest.RowsOf(t, e, "LOAD "+file+" INTO loaded")
 		enginetest.RowsOf(t, e, "CREATE TABLE copied AS FROM loaded")
 		for _, from := range []string{"loaded", "copied", file} {
