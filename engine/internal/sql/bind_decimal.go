@@ -1,0 +1,73 @@
+package sql
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/function"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// toDecimal binds a CAST to DECIMAL(p, s), HUGEINT and the like. The type is that of such a column,
+// unless a simpler one is known to hold x.
+func toDecimal(x plan.Expr, c castType) plan.Expr {
+	k, constant := x.(*plan.Const)
+	short := x.Type() == column.Float || constant && len(k.Value.String()) <= 15
+	switch long := plan.KindOf(x).Of == column.LongDigits; {
+	case c.t.Of == column.Decimal:
+		return plan.ToDecimal(x, c.t)
+	case short && c.size > 0:
+		return plan.ToDecimal(x, collate.Decimal(c.size, 0))
+	case constant && x.Type() == column.String:
+		if _, fits := function.ParseInt(strings.TrimSpace(k.Value.Str)); fits || short {
+			return plan.Convert(x, column.Int)
+		}
+	case x.Type() != column.String, c.t == intType && !long:
+		return plan.Convert(x, column.Int)
+	}
+	return plan.TypedCall(function.AsWhole, wideType, plan.Convert(x, column.Float), x)
+}
+
+// keepsDigits reports whether the number at token i is compared with or cast to a type that may
+// have more digits than INT and FLOAT.
+func (b *binder) keepsDigits(i int) bool {
+	cast := b.is(i+1, "as") && (b.is(i-2, "cast", "try_cast") || b.is(i-3, "cast", "try_cast")) // perhaps with a sign
+	if b.longNumbers || !cast && !b.isOp(i+1, "::") {
+		return b.longNumbers
+	}
+	c := castTypes[strings.ToUpper(b.value(i+2))]
+	return c.decimal || c.t.Of.IsNumber()
+}
+
+// withDecimals returns the two sides of a set operation with one type in the columns where a
+// DECIMAL meets other exact numbers.
+func withDecimals(sides ...*rel) (l, r *rel) {
+	out := slices.Clone(sides)
+	for i := range sides[0].cols {
+		var xs []plan.Expr
+		for _, side := range sides {
+			x := plan.Expr(columnOf(side.cols, i))
+			if p, ok := side.node.(*plan.Project); ok {
+				if literal, ok := p.Exprs[i].(*plan.Const); ok {
+					x = literal
+				}
+			}
+			xs = append(xs, x)
+		}
+		t, _, ok := plan.CommonType(xs...)
+		for k, side := range sides {
+			x := plan.Expr(columnOf(side.cols, i))
+			if !ok || t.Of != column.Decimal || side.cols[i].t == t {
+				continue
+			}
+			x = plan.ToDecimal(plan.CodeAsNumber(x), t)
+			if out[k] == side {
+				out[k] = &rel{node: &plan.Project{Input: side.node, Exprs: plan.ColumnsOf(side.node), Names: plan.NamesOf(side.node)}, cols: slices.Clone(side.cols)}
+			}
+			out[k].node.(*plan.Project).Exprs[i], out[k].cols[i].t = x, t
+		}
+	}
+	return out[0], out[1]
+}

@@ -1,0 +1,170 @@
+package sql
+
+import (
+	"slices"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// insertSource binds the rows that in inserts. of has the column of the table for each of their columns.
+func (b *binder) insertSource(in *ast.Insert) (r *rel, of []int, err error) {
+	if in.ByName {
+		b.wantByName(in.Query)
+		if r, err = b.query(in.Query, nil); err != nil {
+			return nil, nil, err
+		}
+		if of, err = b.targetColumns(namesAt(b.change.at, r.cols)); err != nil {
+			return nil, nil, err
+		}
+		return r, of, b.checkIdentity(in, of)
+	}
+	if of, err = b.targetColumns(in.Columns); err != nil {
+		return nil, nil, err
+	}
+	if err := b.checkIdentity(in, of); err != nil {
+		return nil, nil, err
+	}
+	switch {
+	case in.Query != nil:
+		var cols []scopeCol
+		for _, col := range of {
+			cols = append(cols, scopeCol{t: b.target.Type(col)})
+		}
+		b.wantColumns(in.Query, cols)
+		r, err = b.query(in.Query, nil)
+	case in.Rows != nil:
+		r, err = b.insertedRows(in.Rows, of)
+	default:
+		of = nil
+		r, err = b.from(nil, nil)
+	}
+	return r, of, err
+}
+
+// namesAt returns the names of cols as if they were written at token at.
+func namesAt(at int, cols []scopeCol) []*ast.Name {
+	names := make([]*ast.Name, len(cols))
+	for i, c := range cols {
+		names[i] = &ast.Name{Span: ast.Span{Lo: at, Hi: at}, Name: c.name}
+	}
+	return names
+}
+
+// checkIdentity returns an error if one of the columns of gets a value that it refuses.
+func (b *binder) checkIdentity(in *ast.Insert, of []int) error {
+	i := slices.Index(of, b.target.Identity)
+	if i < 0 || !b.target.Always || in.Overriding {
+		return nil
+	}
+	given := func(r ast.InsertedRow) bool { return i >= len(r.Exprs) || !b.isDefault(r.Exprs[i]) }
+	if in.Query != nil || slices.ContainsFunc(in.Rows, given) {
+		return b.generatedAlways()
+	}
+	return nil
+}
+
+func (b *binder) insert(in *ast.Insert) (*changedRows, error) {
+	r, of, err := b.insertSource(in)
+	if err != nil {
+		return nil, err
+	}
+	if len(r.cols) != len(of) {
+		return nil, b.errorf(b.change.at, "", "the query returns %s, for %s of %s", count(len(r.cols), "column"), count(len(of), "column"), b.change.Table.Name)
+	}
+	values := make([]plan.Expr, len(b.target.Columns))
+	for i, x := range plan.ColumnsOf(r.node) {
+		if r.cols[i].null {
+			x = &plan.Const{Value: column.Null(x.Type())}
+		}
+		values[of[i]] = x
+		if in.Query != nil {
+			if values[of[i]], err = b.assignable(x, of[i], b.change.at); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return &changedRows{from: r, values: values}, b.addDefaults(values)
+}
+
+// generatedAlways returns the error for a value that the identity column refuses.
+func (b *binder) generatedAlways() error {
+	return b.errorf(b.change.at, "leave the column out", "column %s is GENERATED ALWAYS, and takes values only after OVERRIDING SYSTEM VALUE", b.target.Columns[b.target.Identity].Name)
+}
+
+// addDefaults completes the values of a new row, in which the missing ones are nil.
+func (b *binder) addDefaults(values []plan.Expr) (err error) {
+	for col := 0; col < len(values) && err == nil; col++ {
+		if values[col] == nil {
+			values[col], err = b.assigned(nil, col, nil)
+		}
+	}
+	return err
+}
+
+// insertedRows computes the rows of VALUES, for the columns of of the table. They are plain text
+// and numbers, to which the writer of the table gives their meaning.
+func (b *binder) insertedRows(rows []ast.InsertedRow, of []int) (*rel, error) {
+	v, into := &plan.Values{Rows: make([][]column.Value, len(rows))}, collate.Schema{}
+	for _, col := range of {
+		into.Add(b.target.Columns[col].Name, b.target.Type(col))
+	}
+	v.Columns = into.Columns
+	for i, r := range rows {
+		if i&0xfff == 0 && b.ctx.Err() != nil {
+			return nil, b.ctx.Err()
+		}
+		var err error
+		v.Rows[i] = make([]column.Value, len(of))
+		if r.Exprs == nil {
+			err = b.row(v.Rows[i], r.At, into)
+		} else if len(r.Exprs) != len(of) {
+			err = b.errorf(r.At, "", "a row has %s, for %s", count(len(r.Exprs), "value"), count(len(of), "column"))
+		}
+		for k := 0; k < len(r.Exprs) && err == nil; k++ {
+			v.Rows[i][k], err = b.insertedValue(r.Exprs[k], of[k])
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return relOf(v), nil
+}
+
+// insertedValue computes a value of a column.
+func (b *binder) insertedValue(e ast.Expr, col int) (column.Value, error) {
+	x, err := b.valueFor(e, col, &scope{clause: "VALUES"})
+	if err != nil {
+		return column.Value{}, err
+	}
+	if has[*plan.Subquery](x) {
+		return column.Value{}, b.errorf(start(e), "write INSERT INTO t SELECT …", "VALUES cannot have a subquery")
+	}
+	return b.computed(x, col, start(e))
+}
+
+// copyIn binds st.Into. As in PostgreSQL, an identity column takes given values.
+func (b *binder) copyIn(st *CopyStream) (*changedRows, error) {
+	of, err := b.targetColumns(st.columns)
+	sent, values := &plan.Values{}, make([]plan.Expr, len(b.target.Columns))
+	for i := 0; i < len(of) && err == nil; i++ {
+		f := b.target.Columns[of[i]]
+		t := collate.Type{Storage: f.Type}
+		if st.Types != nil {
+			t = st.Types[i]
+		}
+		sent.Add(f.Name, t)
+		values[of[i]] = plan.NewColumn(i, f.Name, t)
+		if t == collate.Unknown {
+			values[of[i]] = &plan.Const{Value: column.Null(f.Type)}
+		} else if st.Types != nil {
+			values[of[i]], err = b.assignable(values[of[i]], of[i], b.change.at)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &changedRows{from: relOf(sent), values: values}, b.addDefaults(values)
+}

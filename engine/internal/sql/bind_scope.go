@@ -1,0 +1,349 @@
+package sql
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/eau2db/eau2/engine/internal/sql/ast"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/collate"
+)
+
+// scope has the names that an expression can use.
+type scope struct {
+	outer  *scope // for a subquery: the enclosing scope
+	cols   []scopeCol
+	index  columnIndex // of cols
+	clause string      // the clause, for messages
+
+	aggs    *aggregates // collects the aggregates; nil if they are not allowed
+	windows *windows    // collects the calls with OVER; nil if they are not allowed
+	over    *over       // of the aggregate that is being bound, or nil
+	inAgg   bool        // inside the arguments of an aggregate
+	filter  plan.Expr   // the condition of FILTER, for the aggregate that it follows, or nil
+	cell    ast.Expr    // in PIVOT: the condition for the rows that all aggregates see, or nil
+	used    []bool      // in PIVOT: marks the columns that were referenced, or is nil
+	aliases []item      // items of the SELECT list that can be used
+	// order decides between a column and an alias of the same name.
+	order        aliasOrder
+	named        []item // items of the SELECT list whose aliases stand for them if nothing else has the name
+	lambdaParams []item // of the lambdas around the expression, the innermost last
+	// args collects the expressions of this scope that the subquery in it uses. Each subquery has
+	// a copy of the scope.
+	args      []plan.Expr
+	fullNames bool // EXPLAIN shows the tables of columns, to tell them from those of the subquery
+}
+
+// aliasOrder is the order in which columns and aliases are searched.
+type aliasOrder uint8
+
+const (
+	columnFirst aliasOrder = iota // GROUP BY
+	aliasFirst                    // ORDER BY
+	keyFirst                      // HAVING: columns in GROUP BY, then aliases, then columns
+)
+
+// scopeCol is a column that can be used. Its index in the scope is that in the operator's input.
+type scopeCol struct {
+	table, name string
+	t           collate.Type
+	null        bool // it is the constant NULL, which fits any type
+	hidden      bool // USING or NATURAL merged it: its name alone means the other column
+}
+
+// item is an expression of a SELECT list.
+type item struct {
+	name  string
+	alias bool // the name was given with AS
+	tok   int
+	expr  plan.Expr
+
+	inherited bool     // the name is that of the column which COLUMNS(…) stands for in expr
+	written   ast.Expr // the expression if it is not bound yet
+}
+
+// columnName resolves the name of a column, with or without a table.
+func (b *binder) columnName(sc *scope, n *ast.Name) (plan.Expr, error) {
+	table, name, at := "", n.Name, n.Hi
+	if x := sc.lambdaParam(name); x != nil && n.Qualifiers == nil {
+		return x, nil
+	}
+	if x, err := b.macroArg(sc, name, at); n.Qualifiers == nil && (x != nil || err != nil) {
+		return x, err
+	}
+	if len(n.Qualifiers) > 1 {
+		return nil, b.errorf(n.Lo, "write table.column", "eau2 has no databases: only a table can stand before a column")
+	}
+	if n.Qualifiers != nil {
+		table = n.Qualifiers[0]
+		if !sc.hasTable(table) && !sc.outer.has(table, name) {
+			return nil, b.unknownQualifier(sc, table, name, n.Lo)
+		}
+	}
+	i, ambiguous := sc.find(table, name)
+	if ambiguous {
+		i = -1
+	}
+	if table == "" {
+		if e, err := b.alias(sc, name, i, at); e != nil || err != nil {
+			return e, err
+		}
+	}
+	if ambiguous {
+		return nil, b.ambiguous(sc, name, at)
+	}
+	if i >= 0 {
+		if sc.used != nil {
+			sc.used[i] = true
+		}
+		c := columnOf(sc.cols, i)
+		if table := sc.cols[i].table; sc.fullNames && table != "" {
+			c.Name = table + "." + sc.cols[i].name
+		}
+		b.tokenOf[c] = at
+		if b.kind(at) == doubleQuoted && b.dialect == MySQL {
+			b.warn(fmt.Sprintf("%s is the column %s: write '%s' for the string", b.raw(at), sc.cols[i].name, name))
+		}
+		return c, nil
+	}
+	if table == "" && b.cteOuter != nil && !sc.outer.hasBefore(b.cteOuter, "", name) {
+		// The aliases in a CTE hide the columns around it.
+		if x, err := b.namedItem(sc, name, at); x != nil || err != nil {
+			return x, err
+		}
+	}
+	if (table == "" || !sc.hasTable(table)) && sc.outer.has(table, name) {
+		x, err := b.columnName(sc.outer, n)
+		if err != nil {
+			return nil, err
+		}
+		return sc.outer.param(x), nil
+	}
+	if table == "" {
+		if x, err := b.namedItem(sc, name, at); x != nil || err != nil {
+			return x, err
+		}
+		if b.kind(at) == doubleQuoted && b.dialect == MySQL {
+			return &plan.Const{Value: column.StringValue(name)}, nil
+		}
+	}
+	return nil, b.unknownColumn(sc, name, at)
+}
+
+// namedItem returns the item of the SELECT list with this alias, for WHERE and for later items. It
+// returns nil if there is none.
+func (b *binder) namedItem(sc *scope, name string, at int) (plan.Expr, error) {
+	for i, it := range sc.named {
+		if !it.alias || !strings.EqualFold(it.name, name) {
+			continue
+		}
+		x := it.expr
+		if x == nil {
+			inner := *sc
+			inner.named, inner.aggs = sc.named[:i], &aggregates{}
+			var err error
+			if x, err = b.expr(it.written, &inner); err != nil {
+				return nil, err
+			}
+		}
+		switch {
+		case hasAggregate(x) && (sc.inAgg || sc.aggs == nil):
+			return nil, b.errorf(at, "filter in HAVING, or use a derived table", "%s is an aggregate, which cannot be used here", name)
+		case sc.windows == nil && has[*windowRef](x):
+			return nil, b.noWindow(at, name, sc)
+		case plan.VariesPerRow(x):
+			return nil, b.errorf(at, "use a derived table: SELECT … FROM (SELECT …)", "%s would have another value each time that it is used", name)
+		}
+		return x, nil
+	}
+	return nil, nil
+}
+
+// has reports whether sc or a scope around it has the name, or at least its table. sc may be nil.
+func (sc *scope) has(table, name string) bool { return sc.hasBefore(nil, table, name) }
+
+// hasBefore is has for the scopes within end.
+func (sc *scope) hasBefore(end *scope, table, name string) bool {
+	for ; sc != nil && sc != end; sc = sc.outer {
+		if i, _ := sc.find(table, name); i >= 0 || table != "" && sc.hasTable(table) || table == "" && sc.lambdaParam(name) != nil {
+			return true
+		}
+		for _, items := range [][]item{sc.aliases, sc.named} {
+			if table == "" && slices.ContainsFunc(items, func(it item) bool { return it.alias && strings.EqualFold(it.name, name) }) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// param returns x, an expression of sc, as the subquery in sc sees it.
+func (sc *scope) param(x plan.Expr) plan.Expr {
+	if plan.IsAlwaysNull(x) {
+		return &plan.Const{Value: column.Null(x.Type())}
+	}
+	if _, ok := x.(*plan.Const); ok {
+		return x
+	}
+	i := indexOf(sc.args, x)
+	if i < 0 {
+		i = len(sc.args)
+		sc.args = append(sc.args, x)
+	}
+	return &plan.Param{Index: i, Name: x.String(), T: x.Type(), Kind: plan.TypeOf(x).Kind}
+}
+
+// columnOf returns column i. If there are several tables, EXPLAIN and errors show that of the
+// column.
+func columnOf(cols []scopeCol, i int) *plan.Column {
+	name := cols[i].name
+	if table := cols[i].table; table != "" && cols[0].table != cols[len(cols)-1].table {
+		name = table + "." + name
+	}
+	return &plan.Column{Index: i, Name: name, T: cols[i].t.Storage, Null: cols[i].null, Kind: cols[i].t.Kind}
+}
+
+// find returns the index of a column, or -1 if there is none. It ignores case, but prefers an exact
+// match.
+func (sc *scope) find(table, name string) (at int, ambiguous bool) {
+	exact, folded := -1, -1
+	exacts, foldeds := 0, 0
+	for i := range sc.candidates(name) {
+		switch c := &sc.cols[i]; {
+		case table == "" && c.hidden, table != "" && !strings.EqualFold(c.table, table):
+		case c.name == name:
+			exact = i
+			exacts++
+		case strings.EqualFold(c.name, name):
+			folded = i
+			foldeds++
+		}
+	}
+	if exacts > 0 {
+		return exact, exacts > 1
+	}
+	return folded, foldeds > 1
+}
+
+// alias returns the item of the SELECT list called name. It returns nil if there is none, or if the
+// order of the scope prefers column i.
+func (b *binder) alias(sc *scope, name string, i, at int) (plan.Expr, error) {
+	if len(sc.aliases) == 0 || sc.inAgg || i >= 0 && sc.order == columnFirst {
+		return nil, nil
+	}
+	if i >= 0 && sc.order == keyFirst {
+		c := &plan.Column{Index: i, T: sc.cols[i].t.Storage}
+		for _, k := range sc.aggs.keys {
+			if plan.Equal(k, c) {
+				return nil, nil
+			}
+		}
+	}
+	var found *item
+	for j := range sc.aliases {
+		it := &sc.aliases[j]
+		if it.expr == nil || !it.alias && (i >= 0 || sc.order == columnFirst) || !strings.EqualFold(it.name, name) {
+			continue
+		}
+		if found != nil && !plan.Equal(found.expr, it.expr) {
+			return nil, b.errorf(at, "", "%s is ambiguous: two expressions of the SELECT list have that name", name)
+		}
+		found = it
+	}
+	if found == nil {
+		return nil, nil
+	}
+	if sc.windows == nil && has[*windowRef](found.expr) {
+		return nil, b.noWindow(at, name, sc)
+	}
+	return found.expr, nil
+}
+
+// hasTable reports whether a column of the scope belongs to table.
+func (sc *scope) hasTable(table string) bool {
+	if sc.indexed() {
+		return sc.index.tables[foldKey(table)]
+	}
+	for i := range sc.cols {
+		if strings.EqualFold(sc.cols[i].table, table) {
+			return true
+		}
+	}
+	return false
+}
+
+// tablesOf returns the names of the tables that cols belong to, in order.
+func tablesOf(cols []scopeCol) []string {
+	var names []string
+	for i, c := range cols {
+		if c.table != "" && (i == 0 || c.table != cols[i-1].table) {
+			names = append(names, c.table)
+		}
+	}
+	return names
+}
+
+// ambiguous returns the error for a name, at token at, that several columns have.
+func (b *binder) ambiguous(sc *scope, name string, at int) error {
+	var full []string
+	for _, c := range sc.cols {
+		if !c.hidden && c.table != "" && strings.EqualFold(c.name, name) {
+			full = append(full, c.table+"."+c.name)
+		}
+	}
+	hint := ""
+	if len(full) > 1 && full[0] != full[1] {
+		hint = "write " + strings.Join(full, " or ")
+	}
+	return b.errorf(at, hint, "column %s is ambiguous", name)
+}
+
+// unknownQualifier returns the error for table.name, at token at, if table is unknown.
+func (b *binder) unknownQualifier(sc *scope, table, name string, at int) error {
+	hint, names := "", tablesOf(sc.cols)
+	switch {
+	case sc.clause == "ON":
+		hint = "ON sees the two sides of its own JOIN only: " + strings.Join(names, ", ")
+	case len(names) == 1:
+		hint = "the table in FROM is called " + names[0]
+	case len(names) > 1:
+		hint = listing("tables in FROM", names)
+	}
+	return b.errorf(at, hint, "unknown table %s in %s.%s", table, table, name)
+}
+
+func (b *binder) unknownColumn(sc *scope, name string, at int) error {
+	var names, full []string
+	for i, c := range sc.cols {
+		if !c.hidden {
+			names, full = append(names, c.name), append(full, columnOf(sc.cols, i).Name)
+		}
+	}
+	for _, it := range slices.Concat(sc.aliases, sc.named) {
+		if it.alias {
+			names, full = append(names, it.name), append(full, it.name)
+		}
+	}
+	quote := "strings are written in single quotes"
+	if b.kind(at) == doubleQuoted {
+		quote += ": '" + name + "'"
+	}
+	if len(sc.cols) == 0 && len(names) == 0 {
+		return b.errorf(at, quote, "unknown column %s: there is no FROM", name)
+	}
+	near := DidYouMean(name, names)
+	hint := near
+	if b.kind(at) == doubleQuoted {
+		hint = quote
+		if near != "" {
+			hint = near + " Or, for a string: '" + name + "'"
+		}
+	}
+	if hint == "" {
+		hint = listing("columns", full)
+	}
+	return b.errorf(at, hint, "unknown column %s", name)
+}

@@ -1,0 +1,53 @@
+package sql
+
+import (
+	"github.com/eau2db/eau2/engine/internal/plan"
+)
+
+// joinType is what the words before JOIN say.
+type joinType struct {
+	kind                plan.JoinKind
+	keepLeft, keepRight bool
+	natural, asOf       bool
+}
+
+// joinTypes has the words before JOIN, without OUTER.
+var joinTypes = map[string]joinType{
+	"": {}, "inner": {}, "cross": {},
+	"left": {keepLeft: true}, "right": {keepRight: true}, "full": {keepLeft: true, keepRight: true},
+	"natural": {natural: true}, "natural inner": {natural: true}, "natural left": {natural: true, keepLeft: true},
+	"natural right": {natural: true, keepRight: true}, "natural full": {natural: true, keepLeft: true, keepRight: true},
+	"asof": {asOf: true}, "asof inner": {asOf: true}, "asof left": {asOf: true, keepLeft: true}, "left asof": {asOf: true, keepLeft: true},
+	"asof right": {asOf: true, keepRight: true}, "right asof": {asOf: true, keepRight: true},
+	"asof full": {asOf: true, keepLeft: true, keepRight: true}, "full asof": {asOf: true, keepLeft: true, keepRight: true},
+	"semi": {kind: plan.Semi}, "left semi": {kind: plan.Semi},
+	"anti": {kind: plan.Anti}, "left anti": {kind: plan.Anti},
+}
+
+func (t joinType) outer() bool { return t.keepLeft || t.keepRight }
+
+// needsCondition reports whether ON or USING must follow.
+func (t joinType) needsCondition() bool {
+	return !t.natural && (t.outer() || t.asOf || t.kind != plan.Inner)
+}
+
+// isCondition reports whether token i, which follows a table in FROM, starts the condition of a
+// join.
+func (s *tokens) isCondition(i int) bool {
+	return s.is(i, "on") || s.is(i, "using") && s.kind(i+1) == open
+}
+
+// joinWord returns the token of JOIN if a join starts at token i, which follows a table or a
+// condition in FROM, or -1.
+func (s *tokens) joinWord(i int) int {
+	if s.is(i, "straight_join") {
+		return i
+	}
+	for s.is(i, "natural", "inner", "cross", "left", "right", "full", "outer", "semi", "anti", "asof") {
+		i++
+	}
+	if !s.is(i, "join") {
+		return -1
+	}
+	return i
+}
