@@ -64,7 +64,7 @@ func openWide(t *testing.T, rows int, small bool) (_ *Engine, dir string) {
 
 func TestFilesThatAreCutShortAreDamage(t *testing.T) {
 	for i, part := range []float64{0, 0.5, 0.9, 0} {
-		e, dir := openWide(t, testsize.Of(3000, 17_000, 30_000), i == 3)
+		e, dir := openWide(t, testsize.Of(17_000, 17_000, 30_000), i == 3)
 		for _, q := range faultyQueries[:len(faultyQueries)-1] {
 			RowsOf(t, e, q) // everything is mapped and checked
 		}
@@ -126,7 +126,7 @@ func TestRowsOfAFileThatIsCutShort(t *testing.T) {
 		"JSON":  func(r *Rows) error { _, err := r.Write(io.Discard, WriteOptions{Format: "json"}); return err },
 	} {
 		for _, query := range []string{"SELECT text FROM t", "SELECT kind FROM t"} { // kind has a dictionary
-			e, dir := openWide(t, testsize.Of(1000, 5000, 30_000), true)
+			e, dir := openWide(t, testsize.Of(5000, 5000, 30_000), true)
 			rows, err := e.Query(t.Context(), query)
 			if err != nil || !rows.More() { // the first rows are there, but not their strings
 				t.Fatal(err)

@@ -130,13 +130,14 @@ func TestQueriesOfFoldersOfTextsGiveWhatTablesGive(t *testing.T) {
 func TestALargeFileIsStreamedOnce(t *testing.T) {
 	t.Parallel()
 	var text strings.Builder
-	text.WriteString("day,units\n")
-	scale := testsize.Of(8, 4, 1)
+	text.WriteString("day,units,padding\n")
+	scale := testsize.Of(20, 10, 1)
 	count := 1_200_000 / scale
+	padding := strings.Repeat("x", 19*(scale-1)) // so that the file is large with fewer rows, too
 	for i := range count {
-		fmt.Fprintf(&text, "2024-01-%02d,%d\n", 1+i%28, i)
+		fmt.Fprintf(&text, "2024-01-%02d,%d,%s\n", 1+i%28, i, padding)
 	}
-	file, e := WriteFile(t, "days.csv", text.String()), OpenEngine(t, Options{Memory: 32 << 20 / int64(scale), Threads: 2})
+	file, e := WriteFile(t, "days.csv", text.String()), OpenEngine(t, Options{Memory: 32 << 20, Threads: 2})
 	described := outcome(e.Query(t.Context(), "DESCRIBE '"+file+"'"))
 	if !strings.Contains(described, `"type":"INT","nulls":null,"min":null`) || !strings.Contains(described, "estimated from its first") || Core(e).HasCached(file) {
 		t.Errorf("DESCRIBE returns %s", described)
@@ -150,7 +151,7 @@ func TestALargeFileIsStreamedOnce(t *testing.T) {
 		}
 	}
 	// A time of day at the end makes the column one of timestamps.
-	file = WriteFile(t, "times.csv", text.String()+"2024-02-01 10:00:00,1\n")
+	file = WriteFile(t, "times.csv", text.String()+"2024-02-01 10:00:00,1,\n")
 	RowsOf(t, e, "CREATE VIEW v AS FROM '"+file+"'")
 	if Core(e).HasCached(file) {
 		t.Error("CREATE VIEW has loaded the file")

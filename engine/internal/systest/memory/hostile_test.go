@@ -109,7 +109,7 @@ func TestLongStringsStayWithinTheBudget(t *testing.T) {
 		{small, "SELECT COUNT(*) FROM t a JOIN t b ON a.row = b.row AND LENGTH(REPEAT(a.text, {30000} + a.row % 2)) = LENGTH(REPEAT(b.text, {30000} + b.row % 2)) WHERE a.row < 200", false},
 		{large, "SELECT " + many(1000, "REPEAT('a', 16000000 - %d)"), true},
 	} {
-		if !InShare(n, 5, 1) {
+		if !InShare(n, 7, 1) {
 			continue
 		}
 		query := inBraces.ReplaceAllStringFunc(c.query, func(length string) string {
