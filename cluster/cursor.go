@@ -19,8 +19,7 @@ func (t *Table) Cached(chunk, col int) bool {
 		cached, _ := t.stored.node.unpacked.Version(at.piece.content.liveKey(at.chunk, at.col)).(liveVersion)
 		return cached.deleted == at.deleted
 	}
-	v, ok := at.piece.content.values.(*storage.DirectoryValues)
-	return !ok || v.Cached(at.chunk, at.col)
+	return at.piece.content.values.Cached(at.chunk, at.col)
 }
 
 // Cursor returns a cursor that unpacks only the rows that are asked for. It caches an array of
@@ -43,6 +42,9 @@ type cursor struct {
 
 // Expect says how many rows the chunks have that this and the other cursors of a scan will visit.
 func (c *cursor) Expect(rows int64) { c.expected = rows }
+
+// PreferCodes does nothing: the writer of a table has decided which strings have codes.
+func (c *cursor) PreferCodes([]int) {}
 
 func (c *cursor) Read(ctx context.Context, chunk, col int, rows []int32) (*column.Array, error) {
 	t := c.table
@@ -88,7 +90,7 @@ func (c *cursor) read(ctx context.Context, chunk, col int, rows []int32) (a *col
 		}
 		r.Col = at.col
 		var err error
-		if a, err = r.Read(ctx, at.piece.content.values.(*storage.DirectoryValues), at.chunk, rows, c.expected); err != nil {
+		if a, err = at.piece.content.values.ReadRows(ctx, r, at.chunk, rows, c.expected); err != nil {
 			return nil
 		}
 	}

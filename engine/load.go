@@ -45,8 +45,11 @@ const NoQuote = sor.NoQuote
 // LoadOptions say how to read a file. The zero value gives each column the narrowest type that
 // holds all of its values.
 type LoadOptions struct {
-	Format    sor.Format
-	Delimiter byte // between the fields of a CSV, if it cannot be detected
+	Format sor.Format
+	// Delimiter is between the fields of a CSV, if it cannot be detected.
+	//
+	// Deprecated: Use CSV.Separator, which may also be longer than a byte.
+	Delimiter byte
 	Header    sor.Header
 	CSV       CSVOptions // the dialect of a CSV, if it cannot be detected
 	// Sheet is the name or number of a sheet of a workbook, and Range its cells, such as B3:F100. ""
@@ -124,7 +127,7 @@ func (e *Engine) Load(ctx context.Context, name, path string, o LoadOptions) (_ 
 	if err != nil {
 		return nil, err
 	}
-	report, _, err := e.core.Load(ctx, name, in, load.Options{Home: o.Home, FromAll: o.FromAll, Options: sor.Options{
+	report, _, err := e.core.Loader.Load(ctx, name, in, load.Options{Home: o.Home, FromAll: o.FromAll, Options: sor.Options{
 		Format: o.Format, Delimiter: o.Delimiter, Header: o.Header, CSV: o.CSV, Types: types, Kinds: o.Kinds, Dates: o.Dates,
 		Columns: columns, OnError: o.OnError, OnMismatch: o.OnMismatch, Sample: o.Sample, From: o.From, Len: o.Len,
 		Sheet: o.Sheet, Range: o.Range, AllText: o.AllText,
@@ -164,7 +167,7 @@ func (e *Engine) LoadLines(ctx context.Context, name string, paths ...string) (*
 		return nil, err
 	}
 	defer end()
-	if err := e.core.Lines(ctx, name, paths); err != nil {
+	if err := e.core.Loader.Lines(ctx, name, paths); err != nil {
 		return nil, refine(ctx, fmt.Errorf("load lines into %s: %w", name, err))
 	}
 	return e.Table(name), nil

@@ -10,6 +10,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/internal/collate"
+	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/fileformat"
 	"github.com/eau2db/eau2/sor"
 )
@@ -17,6 +18,11 @@ import (
 // Sizes of samples in bytes: of the first that a query gets, of that for DESCRIBE, and of the
 // largest.
 const firstSample, smallSample, largestSample = 64 << 10, 256 << 10, 16 << 20
+
+// largerSample returns the size of the second sample of files of some size.
+func (c *Cache) largerSample(size int64) int64 {
+	return max(smallSample, min(size/16, c.budget.Limit()/8, largestSample))
+}
 
 // errSchemaChanged means that the first rows of a file have other types or kinds than all rows.
 var errSchemaChanged = errors.New("the first rows of the file are not like the others")
@@ -29,8 +35,13 @@ type sample struct {
 	warnings []string      // about the sheet of a workbook
 }
 
-// FirstRows tells the binder that the files have more rows.
-func (*sample) FirstRows() {}
+// Traits tells the binder that the files have more rows.
+func (s *sample) Traits() contract.Traits {
+	traits := s.Table.Traits()
+	traits.Sample = true
+	traits.Files = s.countFiles
+	return traits
+}
 
 // sampled is what a sample tells about its files.
 type sampled struct {
@@ -173,6 +184,9 @@ type projected struct {
 
 func (t *projected) Fields() []column.Field { return t.some.fields }
 func (t *projected) Kinds() collate.Kinds   { return t.some.kinds }
+
+// Traits has nothing of the loaded table, whose columns have other numbers.
+func (t *projected) Traits() contract.Traits { return contract.Traits{Files: t.countFiles} }
 
 func (t *projected) ChunkStats(chunk, col int) column.Stats {
 	if i, loaded := slices.BinarySearch(t.some.cols, col); loaded {

@@ -19,6 +19,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/lakehouse"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/contract"
 	"github.com/eau2db/eau2/internal/objstore"
 	"github.com/eau2db/eau2/internal/task"
 	"github.com/eau2db/eau2/sor"
@@ -67,7 +68,7 @@ func versionOf(path string, delta *lakehouse.Snapshot) uint64 {
 // mayShare reports whether other nodes may be asked to read an address: it has no secrets, and all
 // nodes know how.
 func (c *Cache) mayShare(a objstore.Address) bool {
-	nodes := c.loader.Node.Members()
+	nodes := c.loader.Runner.Node.Members()
 	return len(nodes) > 1 && !slices.ContainsFunc(nodes, cluster.Member.LacksTypes) && a.Reveal() == a.String()
 }
 
@@ -93,7 +94,7 @@ var errOtherFiles = errors.New("not all nodes see the same files")
 // share lets all nodes open the table t that d describes, until ctx ends. It returns those that can
 // be reached, and an error if one of them cannot open it.
 func (c *Cache) share(ctx context.Context, d description, t sharedTable) ([]cluster.Member, error) {
-	node, request := c.loader.Node, cluster.Encode(d)
+	node, request := c.loader.Runner.Node, cluster.Encode(d)
 	if bytes.Contains(request, []byte(`\ufffd`)) { // JSON has replaced bytes that are not UTF-8
 		return nil, errOtherFiles
 	}
@@ -174,6 +175,12 @@ type sharedColumns struct {
 	share func() ([]cluster.Member, error) // runs once, when a scan needs it
 }
 
+var (
+	_ distribute.File      = (*sharedColumns)(nil)
+	_ contract.LeafTable   = (*sharedColumns)(nil)
+	_ contract.CursorTable = (*sharedColumns)(nil)
+)
+
 // columnTable is columnFile for a statement, which shares it if f allows that.
 func (c *Cache) columnTable(ctx context.Context, f *file, delta *lakehouse.Snapshot) (Table, error) {
 	if err := load.CheckColumnOptions(cmp.Or(f.how, &sor.Options{})); err != nil {
@@ -183,14 +190,19 @@ func (c *Cache) columnTable(ctx context.Context, f *file, delta *lakehouse.Snaps
 	t, err := c.columnFile(ctx, f.path, how, delta)
 	if err != nil {
 		return nil, err
-	} else if !f.shares || how != nil || versionOf(f.path, delta) != version {
+	} else if !f.state.allows(asShared) || how != nil || versionOf(f.path, delta) != version {
 		return t, nil
 	}
 	d := description{ID: newID(), Path: f.name(), Version: version}
 	return &sharedColumns{t, ctx, c, d.ID, sync.OnceValues(func() ([]cluster.Member, error) { return c.share(ctx, d, t) })}, nil
 }
 
-func (t *sharedColumns) ID() string { return t.id }
+func (t *sharedColumns) Traits() contract.Traits {
+	traits := t.ColumnFile.Traits()
+	traits.ID = t.id
+	traits.SampleDistinct = t.sampleDistinct
+	return traits
+}
 
 func (t *sharedColumns) Spreads(s *plan.Scan) bool {
 	if !t.cache.isLarge(s.Rows() * int64(max(len(s.Cols), 1)) * valueBytes) {
@@ -200,9 +212,9 @@ func (t *sharedColumns) Spreads(s *plan.Scan) bool {
 	return err == nil
 }
 
-// SampleDistinct is for estimates. Most files do not count their distinct values, and without a
+// sampleDistinct is for estimates. Most files do not count their distinct values, and without a
 // sample the nodes would exchange all rows for a few groups.
-func (t *sharedColumns) SampleDistinct(col int) (values, rows int) {
+func (t *sharedColumns) sampleDistinct(col int) (values, rows int) {
 	if t.Chunks() < 2 {
 		return 0, 0
 	}

@@ -2,7 +2,6 @@ package sql
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -10,13 +9,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/eau2db/eau2/engine/internal/pgcatalog"
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 	address "github.com/eau2db/eau2/internal/objstore"
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/format"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/sor"
 )
 
 // from binds the FROM clause or a part of it.
@@ -126,8 +125,8 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 	case err != nil:
 		return nil, b.wrap(at, "", err)
 	}
-	if v, ok := t.(interface{ View() string }); ok && v.View() != "" {
-		r, err := b.view(at, name, v.View())
+	if view := t.Traits().View; view != "" {
+		r, err := b.view(at, name, view)
 		if err != nil {
 			return nil, err
 		}
@@ -140,25 +139,19 @@ func (b *binder) tableName(e *ast.Source, n *ast.Name, outer *scope) (*rel, erro
 	return r.as(aliasOf(e, name)), b.charge(at, len(t.Fields()))
 }
 
-// nodeFiler is a Catalogue whose File has the files of a client.
-type nodeFiler interface {
-	// NodeFile is File for a file of the node.
-	NodeFile(ctx context.Context, path string, o *sor.Options) (plan.Table, error)
-}
-
 // file binds the file with a name, which is at token at.
 func (b *binder) file(e *ast.Source, name string, at int) (*rel, error) {
 	open := b.cat.File
-	if node, ok := b.cat.(nodeFiler); ok && e.FromNode {
-		open = node.NodeFile
+	if e.FromNode {
+		open = b.cat.NodeFile
 	}
 	t, err := b.find(fmt.Sprintf("'%s%+v%t", name, e.Options, e.FromNode), func() (plan.Table, error) { return open(b.ctx, name, e.Options) })
 	if err != nil {
 		return nil, b.wrap(at, "", err)
 	}
 	r := scanOf(t)
-	_, sample := t.(interface{ FirstRows() }) // later rows may have values
-	for i := range r.cols {                   // a column without values has no declared type
+	sample := t.Traits().Sample // later rows may have values
+	for i := range r.cols {     // a column without values has no declared type
 		r.cols[i].null = !sample && isEmpty(t, i)
 	}
 	if e.Options != nil && e.Options.Logical != nil {
@@ -195,8 +188,8 @@ func (b *binder) noTable(e *ast.Source, at int, err error) (*rel, error) {
 	if strings.EqualFold(name, "dual") {
 		return &rel{node: &plan.Values{Rows: [][]column.Value{{}}}}, nil
 	}
-	if columns := tableLists[strings.ToLower(name)]; columns != nil {
-		return b.tableList(columns).as(aliasOf(e, name)), nil
+	if pgcatalog.IsTableList(name) {
+		return b.tableList(name).as(aliasOf(e, name)), nil
 	}
 	names := b.cat.Names()
 	for w := e.With; w != nil; w = w.Before {

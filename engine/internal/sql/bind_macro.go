@@ -74,16 +74,15 @@ func (b *binder) macroArg(sc *scope, name string, at int) (plan.Expr, error) {
 func (b *binder) expand(e *ast.Call, sc *scope, table bool, body func(v *binder) error) (found bool, err error) {
 	key, name := MacroName(e.Name), strings.ToLower(e.Name)
 	t, err := b.find(key, func() (plan.Table, error) { return b.cat.Table(b.ctx, key) })
-	stored, ok := t.(interface{ View() string })
 	switch {
-	case errors.Is(err, ErrNoTable), err == nil && !ok:
+	case errors.Is(err, ErrNoTable), err == nil && t.Traits().View == "":
 		return false, nil
 	case err != nil:
 		return true, b.wrap(e.Lo, "", err)
 	case slices.Contains(b.views, key):
 		return true, b.errorf(e.Lo, "WITH RECURSIVE repeats a query", "macro %s uses itself", name)
 	}
-	m, err := parseStored[*CreateMacro](stored.View())
+	m, err := parseStored[*CreateMacro](t.Traits().View)
 	switch {
 	case err != nil:
 		return true, b.within(e.Lo, "macro", name, err)
@@ -128,11 +127,6 @@ func (b *binder) expand(e *ast.Call, sc *scope, table bool, body func(v *binder)
 
 // macroCall binds a call in an expression that is of no function.
 func (b *binder) macroCall(e *ast.Call, sc *scope) (x plan.Expr, err error) {
-	if e.Name == "GETVARIABLE" {
-		return b.variable(e, sc)
-	} else if session, ok := b.cat.(Session); ok && b.dialect == Postgres && sessionFunctions[e.Name].usage != "" {
-		return b.sessionCall(e, sc, session)
-	}
 	found, err := b.expand(e, sc, false, func(v *binder) (err error) {
 		if !sc.inAgg {
 			if sc, err = b.filtered(e, sc); err != nil { // for PIVOT

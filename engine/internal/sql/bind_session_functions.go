@@ -6,16 +6,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/sql/ast"
 )
 
-// Session is a catalogue that knows the session of its statement.
-type Session interface {
-	// Setting returns the value of a setting, by the name that FindSetting has for it.
-	Setting(name string) (value string, ok bool)
-	// SetLater changes a setting if the statement runs.
-	SetLater(Assignment)
-	// ProcessID returns the number of the client's connection, or 0.
-	ProcessID() int64
-}
-
 // sessionFunctions are the functions of PostgreSQL that are about the session. Their arguments are
 // constants.
 var sessionFunctions = map[string]struct {
@@ -28,8 +18,12 @@ var sessionFunctions = map[string]struct {
 	"PG_ADVISORY_UNLOCK_ALL": {0, 0, "PG_ADVISORY_UNLOCK_ALL()"},
 }
 
-// sessionCall binds a call of one of sessionFunctions.
-func (b *binder) sessionCall(e *ast.Call, sc *scope, session Session) (_ plan.Expr, err error) {
+// sessionCall binds a call of one of sessionFunctions, if the statement has a session.
+func (b *binder) sessionCall(e *ast.Call, sc *scope) (_ plan.Expr, err error) {
+	session := b.cat.Session()
+	if session == nil {
+		return nil, nil
+	}
 	f := sessionFunctions[e.Name]
 	if err := b.wantArgs(e.Lo, f.least, f.most, e.Args, f.usage); err != nil {
 		return nil, err

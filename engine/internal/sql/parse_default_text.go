@@ -43,7 +43,7 @@ func (p *parser) defaultText(usage string) (string, error) {
 		switch {
 		case p.kind(i) == param || p.kind(i-1) == open && p.startsQuery(i) || p.is(i, "getvariable"):
 			return "", p.errorf(i, "", "a default cannot have parameters, variables or subqueries")
-		case p.dialect == MySQL && (raw == "||" || raw == "^" || p.kind(i+1) == open && p.is(i, "concat", "week", "yearweek")):
+		case p.differsFromStandard(i, raw):
 			return "", p.errorf(i, "", "%s has another meaning in the standard dialect, in which defaults are stored", raw)
 		case p.kind(i) == stringLit, p.kind(i) == doubleQuoted:
 			if raw = QuoteString(p.value(i)); !utf8.ValidString(raw) {
@@ -79,10 +79,10 @@ func DefaultFor(text string, t collate.Type) string {
 
 // BindDefault binds the default of a column as INSERT does, and returns its value unless it varies.
 // It must not use macros, which may change.
-func BindDefault(ctx context.Context, cat Catalogue, text, name string, t collate.Type) (v column.Value, varies bool, err error) {
+func BindDefault(ctx context.Context, text, name string, t collate.Type) (v column.Value, varies bool, err error) {
 	target := &Target{Defaults: []string{text}}
 	target.Add(name, t)
-	b := newBinder(ctx, &Query{tokens: &tokens{}, change: &Change{}, target: target}, noMacros{cat})
+	b := newBinder(ctx, &Query{tokens: &tokens{}, change: &Change{}, target: target}, EmptyCatalogue{})
 	x, err := b.assigned(nil, 0, nil)
 	if c, ok := x.(*plan.Const); ok && err == nil && !*b.varies {
 		loss.From(ctx).Merge(b.losses.Take()...)
@@ -91,7 +91,17 @@ func BindDefault(ctx context.Context, cat Catalogue, text, name string, t collat
 	return v, true, err
 }
 
-// noMacros is a Catalogue without tables and macros.
-type noMacros struct{ Catalogue }
-
-func (noMacros) Table(context.Context, string) (plan.Table, error) { return nil, ErrNoTable }
+// differsFromStandard reports whether token i, which is written as raw, is an operator or a
+// function that means something else in the standard dialect.
+func (p *parser) differsFromStandard(i int, raw string) bool {
+	rules := p.dialect.Rules()
+	switch {
+	case raw == "||":
+		return rules.pipesMeanOr
+	case raw == "^":
+		return rules.caretIsXor
+	case p.kind(i+1) != open:
+		return false
+	}
+	return rules.concatKeepsNull && p.is(i, "concat") || rules.weeksFromSunday && p.is(i, "week", "yearweek")
+}

@@ -13,7 +13,6 @@ import (
 	"github.com/eau2db/eau2/engine/internal/exec"
 	"github.com/eau2db/eau2/engine/internal/load"
 	"github.com/eau2db/eau2/engine/internal/plan"
-	"github.com/eau2db/eau2/engine/internal/source"
 	"github.com/eau2db/eau2/engine/internal/sql"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
@@ -49,7 +48,7 @@ func (s *statement) appending(table sql.Ref, f func(tx *cluster.Tx, name string)
 		if err != nil {
 			return nil, s.at(table, err)
 		}
-		release, err := s.Node.ShareSchema(s.ctx, name)
+		release, err := s.core.Node.ShareSchema(s.ctx, name)
 		if err != nil {
 			return nil, s.at(table, err)
 		}
@@ -230,7 +229,7 @@ func (m *modifier) bind() (_ plan.Node, err error) {
 }
 
 func (m *modifier) openWriter() (err error) {
-	if m.w, err = m.Append(m.ctx, m.name); err != nil {
+	if m.w, err = m.core.Loader.Append(m.ctx, m.name); err != nil {
 		return m.noTable(m.st.Table, err)
 	}
 	if m.tx == nil && !m.w.Plain() {
@@ -247,7 +246,7 @@ func (s *statement) bindChange(q *sql.Query) (*sql.Bound, error) {
 	return s.bindFiles(func() (*sql.Bound, error) {
 		b, err := s.tables.bind(s.ctx, q, s.args)
 		if err == nil && b.Changes.Returning != nil && plan.Subqueries(b.Changes.Returning) != nil {
-			s.tables.files.For(source.Whole) // the plan does not show what these read of them
+			s.tables.files.ReadWhole() // the plan does not show what these read of them
 			return s.tables.bind(s.ctx, q, s.args)
 		}
 		return b, err
@@ -288,7 +287,7 @@ func (m *modifier) stream(bound plan.Node) error {
 		for _, col := range m.Returned {
 			kept = append(kept, fields[col])
 		}
-		m.returned = exec.NewTable("RETURNING", kept, m.Options(m.ctx))
+		m.returned = exec.NewTable("RETURNING", kept, m.core.Runner.Options(m.ctx))
 		m.tables.hold(m.returned)
 	} else if m.Width == 0 {
 		n = m.deleteChunks(n)
@@ -298,7 +297,7 @@ func (m *modifier) stream(bound plan.Node) error {
 	} else if m.Keys != nil {
 		return m.applyFirst(n)
 	}
-	return m.runStep(m.ctx, &step{plan: n}, m.apply)
+	return m.core.runStep(m.ctx, &step{plan: n}, m.apply)
 }
 
 // deleteChunks deletes the chunks whose statistics show that n returns all their rows, without
