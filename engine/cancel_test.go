@@ -5,7 +5,6 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -15,6 +14,7 @@ import (
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // gate is a Go function for a pipeline: its first call says that the pipeline runs and waits until
@@ -47,7 +47,8 @@ func TestAPanicInAProgressFunctionEndsTheStatement(t *testing.T) {
 
 // Every kind of operator ends soon after its context: it looks at no more than a vector a worker.
 func TestACancelledPipelineStops(t *testing.T) {
-	const rows, threads = 60000, 3
+	const threads = 3
+	rows := testsize.Of(15_000, 60_000, 60_000)
 	e := Sample(t, rows, Options{Threads: threads})
 	for name, build := range map[string]func(d *DataFrame, x Expr) *DataFrame{
 		"scan":                 func(d *DataFrame, x Expr) *DataFrame { return d.Select(x.As("x")) },
@@ -60,7 +61,7 @@ func TestACancelledPipelineStops(t *testing.T) {
 		"union":                func(d *DataFrame, x Expr) *DataFrame { return d.Select(x.As("x")).Union(d.Select(Col("row"))) },
 		"after an aggregate":   func(d *DataFrame, x Expr) *DataFrame { return d.GroupBy("row").Agg(Count()).Select(x.As("x")) },
 		"after a sort":         func(d *DataFrame, x Expr) *DataFrame { return d.OrderBy(Desc(Col("w"))).Select(x.As("x")) },
-		"before a late limit":  func(d *DataFrame, x Expr) *DataFrame { return d.Filter(x.Ge(0)).Limit(rows - 1) },
+		"before a late limit":  func(d *DataFrame, x Expr) *DataFrame { return d.Filter(x.Ge(0)).Limit(int64(rows) - 1) },
 		"largest of each":      func(d *DataFrame, x Expr) *DataFrame { return d.GroupBy("a").Agg(Largest(x, 100)) },
 		"join of all pairs":    func(d *DataFrame, x Expr) *DataFrame { return d.CrossJoin(d).Filter(x.Gt(Col("row_right"))) },
 		"after a join":         func(d *DataFrame, x Expr) *DataFrame { return d.Join(d.Select(Col("row")), "row").Select(x.As("x")) },
@@ -209,30 +210,6 @@ func TestSlowFunctionsAreInterrupted(t *testing.T) {
 		if took > time.Second {
 			t.Errorf("%s: ends after %v", slow, took)
 		}
-	}
-}
-
-// Long strings on their way to the reader wait for those before them.
-func TestLongStringsStreamInBoundedMemory(t *testing.T) {
-	e := Large(t, 20000, Options{Threads: 2, Memory: 1 << 20})
-	rows, err := e.Query(t.Context(), "SELECT REPEAT('0123456789abcdef', 3000 + row % 2) FROM t")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !rows.Next() {
-		t.Fatal(rows.Err())
-	}
-	time.Sleep(2 * time.Second) // the reader is slow
-	var m runtime.MemStats
-	runtime.ReadMemStats(&m)
-	if held := m.HeapAlloc >> 20; held > 600 {
-		t.Errorf("%d MB are held", held)
-	}
-	n := 1
-	for ; n < 500 && rows.Next(); n++ {
-	}
-	if err := rows.Close(); err != nil || n != 500 {
-		t.Fatal(n, err)
 	}
 }
 

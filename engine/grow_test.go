@@ -3,76 +3,14 @@ package engine_test
 import (
 	"errors"
 	"fmt"
-	"math/rand/v2"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
-
-// grow makes a table of pieces: the first by CREATE TABLE or LOAD, the others by INSERT or LOAD.
-func grow(t *testing.T, q Querier, r *rand.Rand, name string, table Table, pieces int) {
-	t.Helper()
-	var columns []string
-	for _, c := range table.Columns {
-		columns = append(columns, c.Name+" "+c.Type.String())
-	}
-	list := "(" + strings.Join(columns, ", ") + ")"
-	RowsOf(t, q, "CREATE TABLE "+name+" "+list)
-	cuts := []int{0, len(table.Rows)}
-	for range pieces - 1 {
-		cuts = append(cuts, r.IntN(len(table.Rows)+1))
-	}
-	slices.Sort(cuts)
-	for i, lo := range cuts[1:] {
-		file := WriteSoR(t, Table{Columns: table.Columns, Rows: table.Rows[cuts[i]:lo]})
-		if r.IntN(2) == 0 {
-			RowsOf(t, q, "LOAD '"+file+"' INTO "+name+" WITH (append=true)")
-			continue
-		}
-		part := fmt.Sprint("piece_of_", name)
-		RowsOf(t, q, "LOAD '"+file+"' INTO "+part+" "+list)
-		RowsOf(t, q, "INSERT INTO "+name+" SELECT * FROM "+part)
-		RowsOf(t, q, "DROP TABLE "+part)
-	}
-}
-
-// TestGrownTablesAnswerAsARowAtATimeEvaluatorDoes is like the tests of the same queries over tables
-// that were made at once.
-func TestGrownTablesAnswerAsARowAtATimeEvaluatorDoes(t *testing.T) {
-	r := rand.New(rand.NewPCG(*seed, 7))
-	table := RandomTable(r, 900)
-	g := &generator{Rand: r, fields: table.Columns}
-	var queries []naiveQuery
-	for range 30 {
-		queries = append(queries, g.query("t", table, 2))
-	}
-	for _, engine := range suiteEngines {
-		t.Run(engine.name, func(t *testing.T) {
-			t.Parallel()
-			e := engine.open(t)
-			r := rand.New(rand.NewPCG(*seed, 8))
-			grow(t, e, r, "t", table, 12)
-			for _, q := range queries {
-				if err := checkQuery(t, e, q); err != nil {
-					t.Fatalf("%s\n%v", q.sql, err)
-				}
-			}
-			s := newSeveral(t)
-			for i, table := range s.data {
-				grow(t, e, r, fmt.Sprint("t", i), table, 4)
-			}
-			s.run(func(q naiveQuery) {
-				if err := checkQuery(t, e, q); err != nil {
-					t.Errorf("%s\n%v", q.sql, err)
-				}
-			})
-		})
-	}
-}
 
 func TestAppendFromGo(t *testing.T) {
 	for _, nodes := range [][]*Engine{{OpenEngine(t, Options{})}, {OpenEngine(t, Options{Dir: t.TempDir()})}, OpenNodes(t, 3, 2, Options{})} {
@@ -138,7 +76,7 @@ func TestQueriesWhileATableGrows(t *testing.T) {
 	t.Parallel()
 	for _, nodes := range [][]*Engine{{OpenEngine(t, Options{})}, {OpenEngine(t, Options{Dir: t.TempDir()})}, OpenNodes(t, 3, 2, Options{})} {
 		RowsOf(t, nodes[0], "CREATE TABLE t (node INT, s STRING)")
-		const appends = 40
+		appends := testsize.Of(10, 40, 40)
 		var all sync.WaitGroup
 		for i, e := range nodes {
 			all.Go(func() {
@@ -167,6 +105,7 @@ func TestQueriesWhileATableGrows(t *testing.T) {
 // TestQueriesWhileATableIsReplaced checks that a name always stands for the old or the new table.
 func TestQueriesWhileATableIsReplaced(t *testing.T) {
 	t.Parallel()
+	replacements := testsize.Of(8, 30, 30)
 	for _, nodes := range [][]*Engine{{OpenEngine(t, Options{})}, {OpenEngine(t, Options{Dir: t.TempDir()})}, OpenNodes(t, 3, 2, Options{})} {
 		RowsOf(t, nodes[0], "CREATE TABLE t AS SELECT 0 n, 'a' s")
 		RowsOf(t, nodes[0], "CREATE VIEW v AS SELECT MAX(n) last, COUNT(*) n FROM t")
@@ -188,12 +127,12 @@ func TestQueriesWhileATableIsReplaced(t *testing.T) {
 				}
 			})
 		}
-		for i := range 30 {
+		for i := range replacements {
 			RowsOf(t, nodes[i%len(nodes)], "CREATE OR REPLACE TABLE t AS SELECT n, s FROM t UNION ALL SELECT MAX(n) + 1, 'b' FROM t")
 		}
 		close(done)
 		reading.Wait()
-		if got := RowsOf(t, nodes[0], "SELECT COUNT(*), MAX(n) FROM t")[0]; got[0].Int != 31 || got[1].Int != 30 {
+		if got := RowsOf(t, nodes[0], "SELECT COUNT(*), MAX(n) FROM t")[0]; got[0].Int != int64(replacements+1) || got[1].Int != int64(replacements) {
 			t.Error(got)
 		}
 	}

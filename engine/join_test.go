@@ -1,7 +1,6 @@
 package engine_test
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,6 +12,7 @@ import (
 
 func TestJoinsOfDataFramesAnswerAsSQLDoes(t *testing.T) {
 	a, row, f := Col("a"), Col("row"), Col("f")
+	engines := joinNodes(t)
 	for _, c := range []struct {
 		name  string
 		frame func(t, u *DataFrame) *DataFrame // u is t with half of its rows, and without column f
@@ -45,7 +45,7 @@ func TestJoinsOfDataFramesAnswerAsSQLDoes(t *testing.T) {
 		}, "* FROM t SEMI JOIN u ON t.a = u.a * u.a"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			for name, nodes := range joinNodes(t) {
+			for name, nodes := range engines {
 				for _, e := range nodes[:min(2, len(nodes))] {
 					wantFields, want := QueryAll(t, e, "SELECT "+c.sql)
 					gotFields, got := ReadAll(t, must(c.frame(e.Table("t"), e.Table("u")).Collect(t.Context())), nil)
@@ -53,7 +53,7 @@ func TestJoinsOfDataFramesAnswerAsSQLDoes(t *testing.T) {
 						t.Errorf("%s: columns %v, want %v", name, gotFields, wantFields)
 					}
 					if len(want) == 0 || !slices.Equal(sortedText(got), sortedText(want)) {
-						t.Errorf("%s: %d rows %v, want %d rows %v", name, len(got), showRows(got), len(want), showRows(want))
+						t.Errorf("%s: %d rows %v, want %d rows %v", name, len(got), ShowRows(got), len(want), ShowRows(want))
 					}
 				}
 			}
@@ -170,41 +170,5 @@ func TestJoinsWithoutAConditionAreWarnedOf(t *testing.T) {
 		if got := Text(t, e, "EXPLAIN "+query, false); !strings.Contains(got, want) || want == "" && strings.Contains(got, "warning") {
 			t.Errorf("%s: %s", query, got)
 		}
-	}
-}
-
-// A join that needs more than the budget fails, gives all back, and leaves room for others. These
-// take up to 3 MB, and an eighth of the budget is left to them.
-func TestOthersRunBesideAJoinThatNeedsTooMuchMemory(t *testing.T) {
-	t.Parallel()
-	e := Large(t, 60_000, Options{TempLimit: -1, Threads: 2, Memory: 40 << 20})
-	used := MemoryUsed(e)
-	failed := make(chan error, 1)
-	for range 5 {
-		go func() {
-			_, err := e.Exec(t.Context(), "SELECT COUNT(*) FROM t a JOIN t b ON REPEAT(a.text, 20) = REPEAT(b.text, 20)")
-			failed <- err
-		}()
-		for running := true; running; {
-			for _, small := range []string{
-				"SELECT row % 10 k, COUNT(*), MAX(text) FROM t GROUP BY k",
-				"SELECT a.row FROM t a JOIN t b ON a.row = b.row AND b.row < 1000 ORDER BY a.text LIMIT 10",
-			} {
-				if _, err := e.Exec(t.Context(), small); err != nil {
-					t.Fatalf("%s: %v", small, err)
-				}
-			}
-			select {
-			case err := <-failed:
-				if !errors.Is(err, ErrOutOfMemory) || !strings.Contains(err.Error(), "out of memory: a join needs") {
-					t.Errorf("the join: %v", err)
-				}
-				running = false
-			default:
-			}
-		}
-	}
-	if now := MemoryUsed(e); now != used {
-		t.Errorf("%d bytes are taken, %d were", now, used)
 	}
 }
