@@ -13,6 +13,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // testdata/sqlstates has the code and the message of each error of the scripts, as they were
@@ -21,21 +22,21 @@ import (
 func TestErrorsKeepTheirCodes(t *testing.T) {
 	want := recordedCodes(t)
 	seen := map[string]bool{}
-	for i, engine := range suiteEngines {
+	for i, engine := range SuiteEngines {
 		scripts := []string{"suite", "files", "advice"}
-		if i > 0 && testing.Short() {
+		if i > 0 && testing.Short() || testsize.Race {
 			scripts = []string{"suite/errors.txt"}
 		} else if i > 0 {
 			scripts = []string{"suite"}
 		}
 		for _, script := range scripts {
-			t.Run(engine.name+"/"+script, func(t *testing.T) {
+			t.Run(engine.Name+"/"+script, func(t *testing.T) {
 				path, err := filepath.Abs(filepath.Join("testdata", script))
 				if err != nil {
 					t.Fatal(err)
 				}
 				datadriven.Walk(t, path, func(t *testing.T, path string) {
-					checker := &codeChecker{Querier: engine.open(t), t: t, want: want, seen: seen}
+					checker := &codeChecker{Querier: engine.Open(t), t: t, want: want, seen: seen}
 					s := &suite{engine: checker}
 					t.Chdir(t.TempDir())
 					datadriven.RunTest(t, path, s.run)
@@ -45,7 +46,7 @@ func TestErrorsKeepTheirCodes(t *testing.T) {
 		}
 	}
 	for message := range want {
-		if !seen[message] {
+		if !seen[message] && !testsize.Race {
 			t.Errorf("no script has the error %q", message)
 		}
 	}
