@@ -114,8 +114,8 @@ const (
 var errBehind = fmt.Errorf("%w: it has another version of the table", ErrUnavailable)
 
 // catchUp returns when this node has all rows that members have under the first name, and the same
-// versions under all names. The error is ErrConflict if another transaction is committing a change of
-// one of them.
+// versions under all names. The error is ErrConflict if another transaction is committing a change
+// of one of them.
 func (n *Node) catchUp(ctx context.Context, members []Member, names []string) (err error) {
 	for range catchUpTries {
 		err = n.askVersions(ctx, members, names, func(reports []tableReport) error {

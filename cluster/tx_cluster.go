@@ -76,7 +76,8 @@ func (tx *Tx) unlock(lock string) {
 	}
 }
 
-// takeLock takes a lock of a name for tx. Only lockChanging and lockReplacing are local in a cluster.
+// takeLock takes a lock of a name for tx. Only lockChanging and lockReplacing are local in a
+// cluster.
 func (tx *Tx) takeLock(ctx context.Context, kind, name string) (release func(), err error) {
 	n := tx.node
 	if kind == lockChanging || kind == lockReplacing || !tx.isShared() {

@@ -116,8 +116,8 @@ func TestAWriterFromBeforeAnAlterCommitsWithNoInsert(t *testing.T) {
 	}
 }
 
-// A retry locks each table that it reads. If it read a and then waited for b, an INSERT into a would
-// hold its snapshot back, and each change of b would make it fail again.
+// A retry locks each table that it reads. If it read a and then waited for b, an INSERT into a
+// would hold its snapshot back, and each change of b would make it fail again.
 func TestARetryLocksItsTablesBeforeItReadsThem(t *testing.T) {
 	nodetest.Bubble(t, func(t *testing.T) {
 		e := OpenEngine(t, Options{})

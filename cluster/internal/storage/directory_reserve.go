@@ -23,8 +23,8 @@ type spaceReserve struct {
 	whole  bool // the file is known to have reserveSize
 }
 
-// Reserve makes the directory keep its reserve from now on. Otherwise it does so when it has a large
-// table.
+// Reserve makes the directory keep its reserve from now on. Otherwise it does so when it has a
+// large table.
 func (d *Directory) Reserve() { d.fillReserve(true) }
 
 // fillReserve writes as much of the reserve as fits, if it is wanted now or was before.

@@ -27,7 +27,11 @@ func parquetOfDurations(t *testing.T, typ arrow.DataType, n int64) Reader {
 	var b bytes.Buffer
 	root := schema.MustGroup(schema.NewGroupNode("schema", pq.Repetitions.Required, schema.FieldList{schema.NewInt64Node("a", pq.Repetitions.Required, -1)}, -1))
 	w := file.NewParquetWriter(&b, root)
-	values, err := w.AppendRowGroup().NextColumn()
+	group, err := w.AppendRowGroupChecked()
+	if err != nil {
+		t.Fatal(err)
+	}
+	values, err := group.NextColumn()
 	if err == nil {
 		_, err = values.(*file.Int64ColumnChunkWriter).WriteBatch([]int64{n}, nil, nil)
 	}

@@ -10,7 +10,8 @@ import (
 )
 
 // TypeOf returns the logical type of an expression. Kinds are for the binder and DataFrames, which
-// write into the plan what follows from them: see type_collate.go. Rules neither keep nor need them.
+// write into the plan what follows from them: see type_collate.go. Rules neither keep nor need
+// them.
 func TypeOf(e Expr) collate.Type { return collate.Type{Storage: e.Type(), Kind: kindOf(e)} }
 
 // KindOf returns the collation of an expression: the kind of a STRING, by which it is compared.

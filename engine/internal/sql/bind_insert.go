@@ -10,7 +10,8 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// insertSource binds the rows that in inserts. of has the column of the table for each of their columns.
+// insertSource binds the rows that in inserts. of has the column of the table for each of their
+// columns.
 func (b *binder) insertSource(in *ast.Insert) (r *rel, of []int, err error) {
 	if in.ByName {
 		b.wantByName(in.Query)

@@ -11,7 +11,8 @@ import (
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
-// conflictKeys returns the indexes of the keys of the table that u regards. values are those of a new row.
+// conflictKeys returns the indexes of the keys of the table that u regards. values are those of a
+// new row.
 func (b *binder) conflictKeys(u *ast.Upsert, values []plan.Expr) ([]int, error) {
 	named, err := b.targetColumns(u.Columns)
 	if err != nil {
@@ -102,8 +103,8 @@ func (b *binder) unlessConflict(given *changedRows, keys []plan.UniqueKey) *chan
 	return rows
 }
 
-// updateOnConflict returns the changes of an upsert that updates or replaces the rows with the same key,
-// which has the columns keyCols. keepsKey says that it leaves these as they are.
+// updateOnConflict returns the changes of an upsert that updates or replaces the rows with the same
+// key, which has the columns keyCols. keepsKey says that it leaves these as they are.
 func (b *binder) updateOnConflict(u *ast.Upsert, given *changedRows, key plan.UniqueKey, keyCols []int) (_ *changedRows, keepsKey bool, err error) {
 	old, width := b.targetRows(), len(b.target.Columns)
 	source, written := b.excluded(given)

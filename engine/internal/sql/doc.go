@@ -6,8 +6,8 @@
 //
 //   - scan (scan_*.go) splits the text into tokens and checks [Limits]. It reads the text once
 //     without recursion, so that hostile text fails fast, and never reaches the later steps.
-//   - the statement layer (parse.go, and a file for each statement) reads LOAD, COPY, EXPLAIN, SHOW,
-//     CREATE TABLE AS and the like. It passes the queries in them to the next step.
+//   - the statement layer (parse.go, and a file for each statement) reads LOAD, COPY, EXPLAIN,
+//     SHOW, CREATE TABLE AS and the like. It passes the queries in them to the next step.
 //   - recursive descent (parse_query.go and others) reads a query or a change into the nodes of
 //     package ast, which know their tokens. Few words are reserved, so it looks ahead
 //     (parse_lookahead.go). For SQL that eau2 does not support, the error says what to use instead

@@ -170,7 +170,8 @@ func (c *checker) checkOneMoment(s *snapshot) {
 	}
 }
 
-// replacementsBeside returns the last few replacements of a table that ran at the same time as a writer.
+// replacementsBeside returns the last few replacements of a table that ran at the same time as a
+// writer.
 func (c *checker) replacementsBeside(writer *op, table string) (ops []*op) {
 	for _, o := range c.ops {
 		replaces := slices.ContainsFunc(o.steps, func(s *step) bool { return s.replaces && s.locks == table })

@@ -13,8 +13,8 @@ import (
 )
 
 // A profile lists topValues frequent values, or all values if there are up to allValues. Among more
-// than manyValues distinct ones, it looks for them in a sample of about sampleRows rows. It shortens
-// values to labelSize bytes.
+// than manyValues distinct ones, it looks for them in a sample of about sampleRows rows. It
+// shortens values to labelSize bytes.
 const (
 	topValues  = 10
 	allValues  = 16

@@ -58,7 +58,8 @@ func checkNothingLeft(t *testing.T, e *Engine, memory int64) {
 	}
 }
 
-// Only in a long run are the rows beyond the budget. In the others, all operators are told to spill.
+// Only in a long run are the rows beyond the budget. In the others, all operators are told to
+// spill.
 func TestRowsBeyondMemoryGiveTheSameAnswers(t *testing.T) {
 	t.Parallel()
 	rows := testsize.Of(300, 3000, spilledRows)
