@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"golang.org/x/sync/errgroup"
@@ -76,7 +77,8 @@ func TestReadersWhileAnEngineLoadsAndDrops(t *testing.T) {
 	file := WriteFile(t, "t.sor", text.String())
 	QueryAll(t, writer, "LOAD '"+file+"' INTO t (n, word)")
 	done := make(chan struct{})
-	var g errgroup.Group
+	g, reading := errgroup.WithContext(t.Context())
+	var finders atomic.Int64 // readers that have found the table
 	for range 2 {
 		reader := OpenEngine(t, Options{Dir: dir, ReadOnly: true, Threads: 2})
 		g.Go(func() error {
@@ -90,22 +92,26 @@ func TestReadersWhileAnEngineLoadsAndDrops(t *testing.T) {
 						err = fmt.Errorf("%d rows, %d in all, %d words", n, sum, words)
 					}
 					found++
+					if found == 1 {
+						finders.Add(1)
+					}
 				}
 				if err != nil && !errors.Is(err, ErrNoTable) {
 					return err
 				}
 				select {
 				case <-done:
-					if found == 0 {
-						return errors.New("a reader never found the table")
-					}
 					return nil
 				default:
 				}
 			}
 		})
 	}
-	for range testsize.Of(5, 20, 20) {
+	for round := 0; reading.Err() == nil && (round < testsize.Of(5, 20, 20) || finders.Load() < 2); round++ {
+		if round == 2000 {
+			t.Error("a reader never found the table")
+			break
+		}
 		QueryAll(t, writer, "DROP TABLE t")
 		QueryAll(t, writer, "LOAD '"+file+"' INTO t (n, word)")
 	}
