@@ -37,6 +37,7 @@ const (
 
 	kindVersions = "versions" // Call: names of tables; a tableReport for each
 	kindPurge    = "purge"    // Call: nothing; see Node.purge
+	kindRelay    = "relay"    // Call: entries, which this node announces; see Node.relay
 )
 
 // handler is a Node as other nodes see it.
@@ -79,6 +80,8 @@ func (h *handler) Call(ctx context.Context, kind string, request []byte) ([]byte
 		return n.reportVersions(ctx, request)
 	case kindPurge:
 		return nil, n.purge(ctx)
+	case kindRelay:
+		return nil, n.serveRelay(ctx, request)
 	case kindHold:
 		return n.holds(ctx, request)
 	case kindList:

@@ -77,7 +77,11 @@ func (n *Node) announce(ctx context.Context, e Entry, w *Writer, s *stored, copi
 		return nil, storage.WithCleanup(err, s.release())
 	}
 	old, _ := n.entry(e.Replaces)
-	err := n.net.Announce(ctx, n.commitEntries(ctx, e, w.replacement))
+	send := n.net.Announce
+	if e.Replaces != "" {
+		send = n.announceReplacement
+	}
+	err := send(ctx, n.commitEntries(ctx, e, w.replacement))
 	if storage.IsSupersedable(old) {
 		w.superseded = old.ID
 	}

@@ -143,6 +143,7 @@ type flawedNetwork struct {
 	node      *Node
 	lockless  bool
 	unheard   atomic.Bool
+	relays    bool // it can reach another node with an announcement, although it is unheard
 	announces func() // is called before the next announcement
 }
 
@@ -151,6 +152,13 @@ func (f *flawedNetwork) Fetch(ctx context.Context, node, kind string, request []
 		return errors.Join(out([]byte{0}), out([]byte{1}))
 	}
 	return f.Network.Fetch(ctx, node, kind, request, out)
+}
+
+func (f *flawedNetwork) Call(ctx context.Context, node, kind string, request []byte) ([]byte, error) {
+	if kind == kindRelay && !f.relays {
+		return nil, ErrUnavailable
+	}
+	return f.Network.Call(ctx, node, kind, request)
 }
 
 func (f *flawedNetwork) Announce(ctx context.Context, entries []Entry) error {
@@ -330,4 +338,13 @@ func TestAnAnnouncedAppendIsNotTakenBack(t *testing.T) {
 	}
 	must(t, m.nodes[1].merge(m.nodes[0].entries()))
 	m.wantNumbers(0, 1, 2, 3)
+}
+
+// A node may die when it has stored its replacement, and told nobody or only some.
+func TestAReplacementReachesAllNodesWithoutItsCoordinator(t *testing.T) {
+	m, nets := startFlawed(t, false)
+	nets[0].relays = true
+	nets[0].unheard.Store(true)
+	putNumbers(t, t.Context(), m.nodes[0].Replace, "t", 7, 8)
+	m.wantNumbers(7)
 }
