@@ -143,7 +143,7 @@ type flawedNetwork struct {
 	node      *Node
 	lockless  bool
 	unheard   atomic.Bool
-	relays    bool // it can reach another node with an announcement, although it is unheard
+	relays    bool   // it can reach another node with an announcement, although it is unheard
 	announces func() // is called before the next announcement
 }
 
