@@ -28,7 +28,7 @@ func (p *queryParser) insert(c *Change) {
 		p.check(p.expected("SELECT", insertUsage))
 	}
 	if in.ByName && (in.Columns != nil || in.Query == nil) {
-		p.failWith(sqlstate.UndefinedColumn, by, "", "BY NAME takes the names of the columns from a SELECT, so it has no column list or VALUES")
+		p.failWith(sqlstate.SyntaxError, by, "", "BY NAME takes the names of the columns from a SELECT, so it has no column list or VALUES")
 	}
 	c.Verb, c.Appends, c.constant, c.body = "inserted", true, in.Query == nil, in
 	p.onConflict(c, in, conflict)
