@@ -34,7 +34,7 @@ var process = &environment{
 	ofProfile: func(name string) credentials.Provider { return &credentials.FileAWSCredentials{Profile: name} },
 	ofRole: func() credentials.Provider {
 		if os.Getenv("AWS_WEB_IDENTITY_TOKEN_FILE") != "" {
-			return &credentials.IAM{Client: &http.Client{Timeout: time.Minute}, Endpoint: os.Getenv("AWS_ENDPOINT_URL_STS")}
+			return &credentials.IAM{Client: &http.Client{Timeout: time.Minute, Transport: redirectChecker{http.DefaultTransport}}, Endpoint: os.Getenv("AWS_ENDPOINT_URL_STS")}
 		}
 		return &credentials.IAM{Client: localClient(10 * time.Second)}
 	},
@@ -45,7 +45,7 @@ var process = &environment{
 
 // localClient returns a client for a service of this machine, which no proxy can reach.
 func localClient(timeout time.Duration) *http.Client {
-	return &http.Client{Timeout: timeout, Transport: &http.Transport{DisableKeepAlives: true}}
+	return &http.Client{Timeout: timeout, Transport: redirectChecker{&http.Transport{DisableKeepAlives: true}}}
 }
 
 var amazonHost = match.Regexp(`\.(amazonaws\.com(\.cn)?|amazonaws\.eu|api\.aws)$`)

@@ -13,7 +13,6 @@ import (
 	"net/url"
 	"os"
 	"strconv"
-	"strings"
 	"time"
 )
 
@@ -131,8 +130,8 @@ func plain(err error) error {
 		return errors.New("the answer broke off")
 	case errors.Is(err, os.ErrDeadlineExceeded) && !isDial(err):
 		return errSilent
-	case strings.Contains(err.Error(), "Location header"): // net/http quotes it
-		return permanentError{errors.New("the server redirects to a malformed address")}
+	case errors.Is(err, errMalformedRedirect):
+		return permanentError{errMalformedRedirect}
 	}
 	return err
 }

@@ -89,7 +89,7 @@ func TestNoWayOutShowsASecret(t *testing.T) {
 			t.Errorf("%.300s", line)
 		}
 	}
-	for _, want := range []string{"1 row written to http://127.0.0.1", "Scan http://127.0.0.1", "reads files: http://***@127.0.0.1", "a.csv:3: ", "local"} {
+	for _, want := range []string{"1 row written to http://127.0.0.1", "Scan http://127.0.0.1", "reads files: http://***@127.0.0.1", "a.csv:3: ", "local", "redirects to a malformed address"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("no output has %q", want)
 		}

@@ -21,7 +21,7 @@ func silence() (time.Duration, error) {
 	return d, nil
 }
 
-var transport = &http.Transport{
+var transport = redirectChecker{&http.Transport{
 	Proxy: http.ProxyFromEnvironment, DisableCompression: true, MaxIdleConnsPerHost: 64, IdleConnTimeout: 15 * time.Second,
 	DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
 		limit, err := silence()
@@ -34,6 +34,28 @@ var transport = &http.Transport{
 		}
 		return watched{c, limit}, nil
 	},
+}}
+
+var errMalformedRedirect = errors.New("the server redirects to a malformed address")
+
+// redirectChecker refuses a redirect to an address that does not parse. An http.Client would quote
+// this address in its error, and the address may have a secret.
+type redirectChecker struct{ next http.RoundTripper }
+
+func (c redirectChecker) RoundTrip(r *http.Request) (*http.Response, error) {
+	answer, err := c.next.RoundTrip(r)
+	if err != nil {
+		return nil, err
+	}
+	switch answer.StatusCode {
+	case http.StatusMovedPermanently, http.StatusFound, http.StatusSeeOther,
+		http.StatusTemporaryRedirect, http.StatusPermanentRedirect:
+		if _, err := r.URL.Parse(answer.Header.Get("Location")); err != nil {
+			answer.Body.Close()
+			return nil, errMalformedRedirect
+		}
+	}
+	return answer, nil
 }
 
 // watched is a connection that fails if nothing moves in either direction.
