@@ -245,17 +245,3 @@ func reasons(err error, replies []reply) error {
 	}
 	return fmt.Errorf("%w: %s", err, strings.Join(lines, "; "))
 }
-
-// plain returns the last line of an error of memberlist, without the address.
-func plain(err error) error {
-	text := strings.TrimSpace(err.Error())
-	if i := strings.LastIndexByte(text, '\n'); i >= 0 {
-		text = strings.TrimPrefix(strings.TrimSpace(text[i:]), "* ")
-	}
-	if rest, ok := strings.CutPrefix(text, "failed to join "); ok {
-		if _, after, ok := strings.Cut(rest, ": "); ok {
-			text = after
-		}
-	}
-	return errors.New(text)
-}

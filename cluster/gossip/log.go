@@ -52,7 +52,7 @@ func (w logWriter) Write(line []byte) (int, error) {
 			level = slog.LevelWarn
 		}
 	}
-	if bytes.Contains(line, []byte(refusalMark)) || bytes.Contains(line, []byte("No response")) {
+	if bytes.Contains(line, []byte(refusalMark)) {
 		level = slog.LevelDebug // the node that asked reports it
 	}
 	text := string(bytes.TrimSpace(line))

@@ -277,11 +277,10 @@ func (g *Gossip) contact(address netip.AddrPort) reply {
 		}
 		return r
 	}
-	switch text := r.err.Error(); {
-	case strings.Contains(text, "installed keys") || strings.Contains(text, "ncryption is"):
+	switch {
+	case isKeyError(r.err):
 		r.is = replyKey
-	// A node with another label closes the connection.
-	case strings.HasSuffix(text, "EOF") || strings.HasSuffix(text, "reset by peer"):
+	case isHangUp(r.err): // as a node with another label does
 		r.is, r.err = replyKey, errors.New("the node has closed the connection")
 	}
 	return r

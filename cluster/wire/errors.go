@@ -132,7 +132,9 @@ func failure(ctx context.Context, addr string, trailer metadata.MD, connecting, 
 	return unavailable(addr, errors.New(plain(st.Message())))
 }
 
-// plain returns the cause in a message of gRPC.
+// plain returns the cause in a message of gRPC. gRPC gives every failure of a connection the code
+// Unavailable, and keeps nothing of its cause but the text. TestMessagesOfGRPCBecomePlain fails if
+// a new release words it otherwise.
 func plain(message string) string {
 	if strings.Contains(message, "error reading server preface") {
 		return "it closes connections without a greeting; if it wants TLS, this side has to know its authority"
