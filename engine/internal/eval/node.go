@@ -190,10 +190,7 @@ func isSafe(e plan.Expr) bool {
 		from := e.X.Type()
 		return from != column.String && e.To != column.String && (from != column.Float || e.To != column.Int)
 	case *plan.Call:
-		switch e.Func.Name {
-		case "=", "<>", "<", "<=", ">", ">=", "<=>":
-			return true
-		}
+		return e.Func.IsComparison()
 	}
 	return false
 }

@@ -58,7 +58,7 @@ func (d planDecoder) window() plan.Node {
 			d.Fail(err)
 		} else if n.Positions && (c.Func != function.RowNumber || n.Calls != nil) {
 			d.Failf("positions as %s", c.Func.Name)
-		} else if n.Top != 0 && c.Func != function.RowNumber && c.Func != function.Rank {
+		} else if n.Top != 0 && !c.Func.Position {
 			d.Failf("the first rows for %s", c.Func.Name)
 		}
 		n.Calls = append(n.Calls, c)

@@ -1,7 +1,6 @@
 package function
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/eau2db/eau2/column"
@@ -51,7 +50,7 @@ func (f *Func) Advice(x string, v column.Value) string {
 		return "it does not fit the format; COALESCE(TRY_STRPTIME(" + x + ", format), STRPTIME(" + x + ", other)) tries two"
 	case f.Class == classDate && isInterval(v.Str) && strings.ContainsAny(v.Str, ": ") && !IsTime(v.Str):
 		return "it is an interval or a time of day, which the function does not take"
-	case slices.Contains([]string{"HOUR", "MINUTE", "SECOND", "TIME"}, f.Name) && !strings.ContainsAny(v.Str, "0123456789") && x[0] != '\'':
+	case f.readsClock && !strings.ContainsAny(v.Str, "0123456789") && x[0] != '\'':
 		return excludeAdvice(x, v.Str) + ", and TRY_CAST(" + x + " AS TIME) all that have no time"
 	case f.Class == classDate && !IsTime(v.Str):
 		return timeAdvice(x, v.Str)

@@ -8,19 +8,19 @@ import (
 const classConditional = "conditional"
 
 var conditionalFunctions = []*Func{
-	{Name: "COALESCE", Class: classConditional, Usage: "COALESCE(a, ...)", Doc: "the first argument that is not NULL",
+	{Name: "COALESCE", Class: classConditional, Alike: true, Usage: "COALESCE(a, ...)", Doc: "the first argument that is not NULL",
 		Overloads: overloads(coalesce[bool](), coalesce[int64](), coalesce[float64](), coalesce[string]())},
-	{Name: "IFNULL", Aliases: []string{"NVL"}, Class: classConditional, Usage: "IFNULL(a, b)", Doc: "a, or b if a is NULL",
+	{Name: "IFNULL", Aliases: []string{"NVL"}, Class: classConditional, Alike: true, Usage: "IFNULL(a, b)", Doc: "a, or b if a is NULL",
 		Overloads: overloads(two(coalesce[bool]()), two(coalesce[int64]()), two(coalesce[float64]()), two(coalesce[string]()))},
-	{Name: "NULLIF", Class: classConditional, Usage: "NULLIF(a, b)", Doc: "NULL if a equals b, else a",
+	{Name: "NULLIF", Class: classConditional, Alike: true, Usage: "NULLIF(a, b)", Doc: "NULL if a equals b, else a",
 		Overloads: overloads(nullIf[bool](), nullIf[int64](), nullIf[float64](), nullIf[string]())},
-	{Name: "IF", Aliases: []string{"IIF", "IFF"}, Class: classConditional, Usage: "IF(condition, a, b)", Doc: "a if the condition is true, else b",
+	{Name: "IF", Aliases: []string{"IIF", "IFF"}, Class: classConditional, Alike: true, Conditions: 1, Usage: "IF(condition, a, b)", Doc: "a if the condition is true, else b",
 		Overloads: overloads(ifElse[bool](), ifElse[int64](), ifElse[float64](), ifElse[string]())},
 	{Name: "ISNULL", Class: classConditional, Usage: "ISNULL(a)", Doc: "whether a is NULL",
 		Overloads: overloads(isNull(column.Bool), isNull(column.Int), isNull(column.Float), isNull(column.String))},
-	{Name: "GREATEST", Class: classConditional, Orders: true, Usage: "GREATEST(a, b, ...)", Doc: "the largest argument, NULL if one is NULL",
+	{Name: "GREATEST", Class: classConditional, Orders: true, Alike: true, Usage: "GREATEST(a, b, ...)", Doc: "the largest argument, NULL if one is NULL",
 		Overloads: overloads(extreme[int64](greater.ints), extreme[float64](greater.floats), extreme[string](greater.strings), extreme(boolsAfter))},
-	{Name: "LEAST", Class: classConditional, Orders: true, Usage: "LEAST(a, b, ...)", Doc: "the smallest argument, NULL if one is NULL",
+	{Name: "LEAST", Class: classConditional, Orders: true, Alike: true, Usage: "LEAST(a, b, ...)", Doc: "the smallest argument, NULL if one is NULL",
 		Overloads: overloads(extreme[int64](less.ints), extreme[float64](less.floats), extreme[string](less.strings), extreme(boolsBefore))},
 }
 

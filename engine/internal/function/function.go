@@ -7,42 +7,115 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/sqlstate"
 )
 
 // Func is a scalar function or operator.
 type Func struct {
-	Name      string // upper case, or the operator's sign
-	Aliases   []string
-	Class     string // operator, numeric, string, date, conditional, json, list, user or closure
-	Usage     string // for example SUBSTRING(s, from[, len])
-	Doc       string // one line
+	Name      string   // upper case, or the operator's sign
+	Aliases   []string // one that begins with TRY_ gives NULL without a warning
+	Class     string   // operator, numeric, string, date, conditional, json, list, user or closure
+	Usage     string   // for example SUBSTRING(s, from[, len])
+	Doc       string   // one line
 	Overloads []Overload
 	Varies    Volatility
 
+	// Overridable says that a program may register the name or an alias, and then keeps its own
+	// function. Every function that is added after a release needs it. OverridableAlias says the
+	// same of one of the Aliases alone.
+	Overridable      bool
+	OverridableAlias string
+
 	// The other fields are for the rules of the binder and the optimizer. Most functions need none.
 
-	// Returns is the kind of a STRING result, unless that depends on the arguments: see KindOf.
+	// Returns is the kind of a STRING result. If that depends on the arguments, kindOf computes it
+	// as described at KindOf.
 	Returns column.TextKind
+	kindOf  func(args []Known) (kind column.TextKind, oneForm bool)
+	// Shape is the type of a nested result, if it is always the same. Params is then not used.
+	Shape collate.Type
 	// Partial says that the result is NULL for some values. Functions of dates, JSON and lists need
 	// not say so. A test in package eval tries all functions, and fails for one that lacks this.
 	Partial bool
+	// Harmless says that a call may be evaluated for rows that do not need it.
+	Harmless bool
 	// Orders says that the function needs the order of its arguments, and not only their equality.
 	Orders bool
-	// LongTime says that the result can be a time of up to 838 hours, as in MySQL.
-	LongTime bool
+	// Alike says that the arguments have one type, except for the first Conditions of them. A
+	// conditional function returns this type.
+	Alike      bool
+	Conditions int
+	// Slopes is nil unless the function is monotonic. It returns for each argument of a call of o
+	// whether the result rises with it (1), falls (-1) or may do either (0), or nil if it cannot say.
+	Slopes func(o *Overload, args []Known) []int
+
 	// Flipped names the comparison with its sides exchanged, and Negated its opposite, if any.
 	Flipped, Negated string
+	// Equality says that a comparison is true just for equal values, so it can be the key of a join.
+	Equality bool
+
+	// LongTime says that the result can be a time of up to 838 hours, as in MySQL.
+	LongTime bool
+	// Direction is 1 for f(time, n, unit) if it moves the time forward, and -1 if back.
+	Direction int
+	// Truncates says that f(period, time) returns the start of the period that the time is in.
+	Truncates Period
+	// LengthUnit is not 0 if f of an interval or a time of day is its length, in units of this many
+	// microseconds.
+	LengthUnit int64
+	// WeekMode says that an optional second argument chooses how weeks are counted.
+	WeekMode   bool
+	readsClock bool            // it needs only the time of day of its argument
+	format     *formatLanguage // of a function that reads a string in a format
+
+	// Extracts says that f(json, path) returns the part at the path, and in which form.
+	Extracts Extraction
+	// NoPath says that the second argument of a function of JSON is not a path.
+	NoPath bool
+
 	// Params has a letter for each argument of a function of ClassList: a list, a map, a string, or
 	// any x. Those after a blank are optional, and + repeats a letter. "" means one list.
 	Params string
-	// Strict is nil, or the variant that computes as PostgreSQL does. See strict.go.
-	Strict *Func
+	// KeepsElements says that the result is a list of elements of the arguments, which are lists.
+	KeepsElements bool
+	// Aggregate names the aggregate that the function computes of the elements of a list.
+	Aggregate string
+	// OnlySQL says that the arguments need the binder of SQL, as a lambda does.
+	OnlySQL bool
+
+	// Strict is nil, or the variant that computes as PostgreSQL does. See strict.go. A function with
+	// strictError gets a variant that fails where it returns NULL itself.
+	Strict      *Func
+	strictError *strictError
+	// StrictInCasts says that only casts use Strict, and calls do not.
+	StrictInCasts bool
 	// Wide is nil, or the variant for operands with more digits than a FLOAT has. See wide.go.
 	Wide *Func
-
-	format *formatLanguage // of a function that reads a string in a format
 }
+
+// Period says how the first argument of a function gives a period of time.
+type Period uint8
+
+// The ways to give a period.
+const (
+	NoPeriod Period = iota
+	ByUnit          // such as 'month'; a third argument is a zone
+	ByWidth         // such as '15 minutes'; a third argument is a zone or an origin
+)
+
+// Extraction is the form in which a function returns a part of a JSON value.
+type Extraction uint8
+
+// The forms of a part.
+const (
+	NoPart     Extraction = iota
+	PartAsJSON            // as it is written
+	PartAsText            // a string without its quotes
+)
+
+// HasShape reports whether the result of f always has the nested type Shape.
+func (f *Func) HasShape() bool { return f.Shape != collate.Type{} }
 
 // IsComparison reports whether f is one of =, <>, <, <=, >, >= and <=>.
 func (f *Func) IsComparison() bool { return f.Flipped != "" }
@@ -133,7 +206,7 @@ func index(classes [][]*Func) ([]*Func, map[string]*Func) {
 func Lookup(name string) (*Func, bool) {
 	name = strings.ToUpper(name)
 	f, ok := byName[name]
-	if !ok || overridable[name] {
+	if !ok || f.yields(name) {
 		if own, ok := registered.Lookup(name); ok {
 			return own, true
 		}

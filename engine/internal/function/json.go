@@ -7,36 +7,31 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/jsontext"
 )
 
 const classJSON = "json"
 
 var jsonFunctions = []*Func{
-	{Name: "JSON_EXTRACT", Class: classJSON, Usage: "JSON_EXTRACT(json, path) or json -> path", Doc: "the part of a JSON string at a path such as $.name.list[0], or a name alone; NULL if there is none",
+	{Name: "JSON_EXTRACT", Class: classJSON, Extracts: PartAsJSON, Usage: "JSON_EXTRACT(json, path) or json -> path", Doc: "the part of a JSON string at a path such as $.name.list[0], or a name alone; NULL if there is none",
 		Overloads: overloads(ofJSON(column.String, 0, func(out *vector.Vec, i int, part string) error { out.Str[i] = part; return nil }))},
-	{Name: "JSON_EXTRACT_STRING", Aliases: []string{"JSON_VALUE", "JSON_EXTRACT_SCALAR"}, Class: classJSON, Usage: "JSON_EXTRACT_STRING(json, path) or json ->> path", Doc: "the same part, a string without its quotes, and null as NULL",
+	{Name: "JSON_EXTRACT_STRING", Aliases: []string{"JSON_VALUE", "JSON_EXTRACT_SCALAR"}, Class: classJSON, Extracts: PartAsText, Usage: "JSON_EXTRACT_STRING(json, path) or json ->> path", Doc: "the same part, a string without its quotes, and null as NULL",
 		Overloads: overloads(ofJSON(column.String, 0, jsonString))},
 	{Name: "JSON_ARRAY_LENGTH", Aliases: []string{"JSON_LENGTH"}, Class: classJSON, Usage: "JSON_ARRAY_LENGTH(json[, path])", Doc: "the number of members of an array or object",
 		Overloads: overloads(ofJSON(column.Int, 1, func(out *vector.Vec, i int, part string) error { out.Int[i] = jsontext.Len(part); return nil }))},
-	{Name: "JSON", Class: classJSON, Usage: "JSON(s)", Doc: "s as JSON without white space", Overloads: overloads(text1(compactJSON))},
-	{Name: "JSON_CONTAINS", Class: classJSON, Usage: "JSON_CONTAINS(json, part)", Doc: "whether some value in json equals the JSON part, or has all its members or elements",
+	{Name: "JSON", Class: classJSON, Overridable: true, Shape: collate.AnyJSON, Usage: "JSON(s)", Doc: "s as JSON without white space", Overloads: overloads(text1(compactJSON))},
+	{Name: "JSON_CONTAINS", Class: classJSON, Overridable: true, NoPath: true, Usage: "JSON_CONTAINS(json, part)", Doc: "whether some value in json equals the JSON part, or has all its members or elements",
 		Overloads: overloads(Overload{Args: []column.Type{column.String, column.String}, AsText: true, Result: column.Bool, Eval: jsonContains})},
-	{Name: "JSON_EXISTS", Class: classJSON, Usage: "JSON_EXISTS(json, path)", Doc: "whether there is a value at the path, even null",
+	{Name: "JSON_EXISTS", Class: classJSON, Overridable: true, Usage: "JSON_EXISTS(json, path)", Doc: "whether there is a value at the path, even null",
 		Overloads: overloads(ofJSON(column.Bool, 0, func(out *vector.Vec, i int, _ string) error { out.Bool[i] = true; return nil }))},
-	{Name: "JSON_STRUCTURE", Class: classJSON, Usage: "JSON_STRUCTURE(json)", Doc: "the types in a value, as FROM_JSON takes them", Overloads: overloads(text1(jsonStructure))},
-	{Name: "JSON_KEYS", Class: classJSON, Usage: "JSON_KEYS(json[, path])", Doc: "the names of the members of an object, as a list", Overloads: overloads(ofJSON(column.String, 1, jsonKeys))},
+	{Name: "JSON_STRUCTURE", Class: classJSON, Overridable: true, Shape: collate.AnyJSON, Usage: "JSON_STRUCTURE(json)", Doc: "the types in a value, as FROM_JSON takes them", Overloads: overloads(text1(jsonStructure))},
+	{Name: "JSON_KEYS", Class: classJSON, Shape: listOfStrings, Usage: "JSON_KEYS(json[, path])", Doc: "the names of the members of an object, as a list", Overloads: overloads(ofJSON(column.String, 1, jsonKeys))},
 	{Name: "JSON_TYPE", Class: classJSON, Usage: "JSON_TYPE(json[, path])", Doc: "OBJECT, ARRAY, STRING, INTEGER, DOUBLE, BOOLEAN or NULL", Overloads: overloads(ofJSON(column.String, 1, jsonType))},
 	{Name: "JSON_VALID", Class: classJSON, Usage: "JSON_VALID(s)", Doc: "whether s is valid JSON",
 		Overloads: overloads(fn1(func(s string) bool { return json.Valid(unsafe.Slice(unsafe.StringData(s), len(s))) }))},
 	{Name: "TO_JSON", Aliases: []string{"JSON_QUOTE"}, Class: classJSON, Usage: "TO_JSON(x)", Doc: "x in JSON: a number, a string in double quotes, true, false, null, or a nested value as it is",
 		Overloads: overloads(toJSON(column.Bool), toJSON(column.Int), toJSON(column.Float), toJSON(column.String))},
-}
-
-func init() {
-	for _, name := range []string{"JSON", "JSON_CONTAINS", "JSON_EXISTS", "JSON_STRUCTURE"} {
-		overridable[name] = true
-	}
 }
 
 // ofJSON returns an overload with the arguments (json, path). f computes a row from the JSON value

@@ -147,7 +147,7 @@ func (f *Func) TakesTimes() bool {
 	return f.Class == classDate && f.format == nil || f.Name == "+" || f.Name == "-"
 }
 
-// Known is what the binder knows of a STRING argument.
+// Known is what the binder knows of an argument. KindOf gets only those that are STRINGs.
 type Known struct {
 	Kind column.TextKind
 	Text string // of a constant
@@ -175,28 +175,40 @@ func (f *Func) KindOf(args []Known) (kind column.TextKind, oneForm bool) {
 	if f.Returns != column.NoKind {
 		return f.Returns, f.Returns != column.Interval
 	}
-	switch f.Name {
-	case "FROM_UNIXTIME":
-		if len(args) == 0 {
-			return column.Timestamp, true
-		}
-	case "DATE_TRUNC":
-		u, err := singleUnit(args[0].Text)
-		if err == nil && !u.short() {
-			return column.Date, true
-		}
-		return column.Timestamp, err == nil
-	case "TIME_BUCKET", "DATE_BIN":
-		width, err := parseWidth(args[0].Text)
-		if err == nil && !width.clock && len(args) == 2 {
-			return column.Date, true
-		}
-		return column.Timestamp, err == nil && width.clock
-	case "DATE_ADD", "DATE_SUB", "TIMESTAMPADD", "+", "-":
-		return KindOfShift(args), false
+	if f.kindOf != nil {
+		return f.kindOf(args)
 	}
 	return column.NoKind, false
 }
+
+// kindUnlessFormatted is the kindOf of a function that returns a timestamp unless it has a format.
+func kindUnlessFormatted(args []Known) (column.TextKind, bool) {
+	if len(args) > 0 {
+		return column.NoKind, false
+	}
+	return column.Timestamp, true
+}
+
+// kindByUnit is the kindOf of a function that truncates ByUnit.
+func kindByUnit(args []Known) (column.TextKind, bool) {
+	u, err := singleUnit(args[0].Text)
+	if err == nil && !u.short() {
+		return column.Date, true
+	}
+	return column.Timestamp, err == nil
+}
+
+// kindByWidth is the kindOf of a function that truncates ByWidth.
+func kindByWidth(args []Known) (column.TextKind, bool) {
+	width, err := parseWidth(args[0].Text)
+	if err == nil && !width.clock && len(args) == 2 {
+		return column.Date, true
+	}
+	return column.Timestamp, err == nil && width.clock
+}
+
+// kindWhenMoved is the kindOf of a function that moves a time.
+func kindWhenMoved(args []Known) (column.TextKind, bool) { return KindOfShift(args), false }
 
 // KindOfShift returns the kind of a time that is moved. Its unit may be among args.
 func KindOfShift(args []Known) column.TextKind {

@@ -4,10 +4,12 @@ import (
 	"math"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/internal/collate"
 )
 
-// ClassList is the class of the functions of lists and maps. Their types depend on shapes, so
-// plan.Apply has a rule for each, which chooses the overload or writes it with other functions.
+// ClassList is the class of the functions of lists and maps. One that takes a lambda or a key for
+// each element, is written with other functions, or has a type that its fields cannot express, has
+// a rule in plan/list_functions.go.
 const ClassList = "list"
 
 // These functions are written by the planner, which gives them the lambda or the types they need.
@@ -20,24 +22,26 @@ var (
 	RegexpStruct, RegexpStructs = withKind("REGEXP GROUPS", regexpGroups(false)), withKind("ALL REGEXP GROUPS", regexpGroups(true))
 )
 
+var listOfStrings = collate.ListOf(collate.Type{Storage: column.String})
+
 var seriesLists = overloads(seriesList(Series, column.Int, column.Int, column.Int, column.Bool),
 	seriesList(Dates, column.String, column.String, column.Int, column.Bool, column.String))
 
 var listFunctions = append([]*Func{
-	{Name: "LIST_TRANSFORM", Aliases: []string{"ARRAY_TRANSFORM", "LIST_APPLY", "ARRAY_APPLY", "APPLY"}, Usage: "LIST_TRANSFORM(l, lambda x[, i]: expression)", Doc: "the list of the expression's values for each element x, at position i",
+	{Name: "LIST_TRANSFORM", Aliases: []string{"ARRAY_TRANSFORM", "LIST_APPLY", "ARRAY_APPLY", "APPLY"}, OnlySQL: true, Usage: "LIST_TRANSFORM(l, lambda x[, i]: expression)", Doc: "the list of the expression's values for each element x, at position i",
 		Overloads: overloads(fold(column.String, transform))},
-	{Name: "LIST_FILTER", Aliases: []string{"ARRAY_FILTER", "FILTER"}, Usage: "LIST_FILTER(l, lambda x[, i]: condition)", Doc: "the elements for which the condition is true",
+	{Name: "LIST_FILTER", Aliases: []string{"ARRAY_FILTER", "FILTER"}, OnlySQL: true, Usage: "LIST_FILTER(l, lambda x[, i]: condition)", Doc: "the elements for which the condition is true",
 		Overloads: overloads(fold(column.String, filter))},
-	{Name: "LIST_REDUCE", Aliases: []string{"ARRAY_REDUCE", "REDUCE"}, Usage: "LIST_REDUCE(l, lambda a, x[, i]: expression[, first])", Doc: "the expression for the last element, where a is its value for the element before",
+	{Name: "LIST_REDUCE", Aliases: []string{"ARRAY_REDUCE", "REDUCE"}, OnlySQL: true, Usage: "LIST_REDUCE(l, lambda a, x[, i]: expression[, first])", Doc: "the expression for the last element, where a is its value for the element before",
 		Overloads: ofEachType(reduce)},
 	{Name: "LIST_CONTAINS", Aliases: []string{"LIST_HAS", "ARRAY_CONTAINS", "ARRAY_HAS"}, Params: "lx", Usage: "LIST_CONTAINS(l, x) or x IN l", Doc: "whether an element equals x",
 		Overloads: overloads(fold(column.Bool, listContains, column.Bool))},
-	{Name: "LIST_POSITION", Aliases: []string{"LIST_INDEXOF", "ARRAY_POSITION", "ARRAY_INDEXOF"}, Params: "lx", Usage: "LIST_POSITION(l, x)", Doc: "the position of the first element that is x, from 1; NULL if there is none",
+	{Name: "LIST_POSITION", Aliases: []string{"LIST_INDEXOF", "ARRAY_POSITION", "ARRAY_INDEXOF"}, Params: "lx", Harmless: true, Usage: "LIST_POSITION(l, x)", Doc: "the position of the first element that is x, from 1; NULL if there is none",
 		Overloads: overloads(fold(column.Int, listPosition))},
-	{Name: "LIST_HAS_ANY", Aliases: []string{"ARRAY_HAS_ANY"}, Params: "ll", Usage: "LIST_HAS_ANY(a, b)", Doc: "whether the lists have a common element"},
-	{Name: "LIST_HAS_ALL", Aliases: []string{"ARRAY_HAS_ALL"}, Params: "ll", Usage: "LIST_HAS_ALL(a, b)", Doc: "whether a has all elements of b that are not NULL",
+	{Name: "LIST_HAS_ANY", Aliases: []string{"ARRAY_HAS_ANY"}, Params: "ll", Alike: true, Usage: "LIST_HAS_ANY(a, b)", Doc: "whether the lists have a common element"},
+	{Name: "LIST_HAS_ALL", Aliases: []string{"ARRAY_HAS_ALL"}, Params: "ll", Alike: true, Usage: "LIST_HAS_ALL(a, b)", Doc: "whether a has all elements of b that are not NULL",
 		Overloads: overloads(fold(column.Bool, listHasAll, column.Int))},
-	{Name: "LIST_INTERSECT", Aliases: []string{"ARRAY_INTERSECT"}, Params: "ll", Usage: "LIST_INTERSECT(a, b)", Doc: "the distinct elements of a that b has too",
+	{Name: "LIST_INTERSECT", Aliases: []string{"ARRAY_INTERSECT"}, Params: "ll", Alike: true, Usage: "LIST_INTERSECT(a, b)", Doc: "the distinct elements of a that b has too",
 		Overloads: overloads(fold(column.String, listDistinct(true), column.Int))},
 	{Name: "LIST_DISTINCT", Aliases: []string{"ARRAY_DISTINCT"}, Usage: "LIST_DISTINCT(l)", Doc: "l without repeated elements and NULLs",
 		Overloads: overloads(fold(column.String, listDistinct(false)))},
@@ -45,9 +49,9 @@ var listFunctions = append([]*Func{
 	{Name: "LIST_SORT", Aliases: []string{"ARRAY_SORT"}, Params: "l ss", Usage: "LIST_SORT(l[, 'DESC'[, 'NULLS FIRST']])", Doc: "the elements in order, NULLs last",
 		Overloads: overloads(fold(column.String, listSort, column.Bool, column.Bool))},
 	{Name: "LIST_REVERSE_SORT", Aliases: []string{"ARRAY_REVERSE_SORT"}, Params: "l s", Usage: "LIST_REVERSE_SORT(l[, 'NULLS FIRST'])", Doc: "the elements in descending order"},
-	{Name: "LIST_REVERSE", Aliases: []string{"ARRAY_REVERSE"}, Usage: "LIST_REVERSE(l)", Doc: "the elements from the last to the first",
+	{Name: "LIST_REVERSE", Aliases: []string{"ARRAY_REVERSE"}, KeepsElements: true, Usage: "LIST_REVERSE(l)", Doc: "the elements from the last to the first",
 		Overloads: overloads(ofLists(column.String, listReverse, column.String))},
-	{Name: "LIST_CONCAT", Aliases: []string{"LIST_CAT", "ARRAY_CONCAT", "ARRAY_CAT"}, Params: "l+", Usage: "LIST_CONCAT(a, …)", Doc: "the elements of all lists; a NULL has none",
+	{Name: "LIST_CONCAT", Aliases: []string{"LIST_CAT", "ARRAY_CONCAT", "ARRAY_CAT"}, Params: "l+", KeepsElements: true, Alike: true, Usage: "LIST_CONCAT(a, …)", Doc: "the elements of all lists; a NULL has none",
 		Overloads: overloads(ofSeveral(listConcat))},
 	{Name: "LIST_APPEND", Aliases: []string{"ARRAY_APPEND", "ARRAY_PUSH_BACK"}, Params: "lx", Usage: "LIST_APPEND(l, x)", Doc: "l with x at its end"},
 	{Name: "LIST_PREPEND", Aliases: []string{"ARRAY_PREPEND"}, Params: "xl", Usage: "LIST_PREPEND(x, l)", Doc: "l with x at its start"},
@@ -57,7 +61,7 @@ var listFunctions = append([]*Func{
 		Overloads: overloads(ofSeveral(listZip, column.Bool))},
 	{Name: "ARRAY_TO_STRING", Params: "ls", Usage: "ARRAY_TO_STRING(l, separator)", Doc: "the elements that are not NULL, as one string",
 		Overloads: overloads(fold(column.String, join, column.String))},
-	{Name: "LIST_AGGREGATE", Aliases: []string{"LIST_AGGR", "ARRAY_AGGREGATE", "ARRAY_AGGR"}, Params: "ls x", Usage: "LIST_AGGREGATE(l, 'name'[, p or separator])", Doc: "the aggregate with this name, of the elements",
+	{Name: "LIST_AGGREGATE", Aliases: []string{"LIST_AGGR", "ARRAY_AGGREGATE", "ARRAY_AGGR"}, Params: "ls x", Harmless: true, Usage: "LIST_AGGREGATE(l, 'name'[, p or separator])", Doc: "the aggregate with this name, of the elements",
 		Overloads: ofEachType(aggregateElements)},
 	{Name: "LIST_FIRST", Usage: "LIST_FIRST(l)", Doc: "the first element"},
 	{Name: "LIST_LAST", Usage: "LIST_LAST(l)", Doc: "the last element"},
@@ -69,12 +73,12 @@ var listFunctions = append([]*Func{
 		Overloads: ofVectors(cosine)},
 	{Name: "LIST_COSINE_DISTANCE", Aliases: []string{"ARRAY_COSINE_DISTANCE"}, Params: "ll", Usage: "LIST_COSINE_DISTANCE(a, b)", Doc: "1 minus that cosine",
 		Overloads: ofVectors(func(ab, aa, bb, _ float64) float64 { return 1 - cosine(ab, aa, bb, 0) })},
-	{Name: "REGEXP_SPLIT_TO_ARRAY", Aliases: []string{"STRING_SPLIT_REGEX", "STR_SPLIT_REGEX"}, Usage: "REGEXP_SPLIT_TO_ARRAY(s, pattern[, flags])", Doc: "the parts of s between matches",
+	{Name: "REGEXP_SPLIT_TO_ARRAY", Aliases: []string{"STRING_SPLIT_REGEX", "STR_SPLIT_REGEX"}, Shape: listOfStrings, Usage: "REGEXP_SPLIT_TO_ARRAY(s, pattern[, flags])", Doc: "the parts of s between matches",
 		Overloads: overloads(regexpOverload(column.String, str1, 1, 2, -1, regexpSplit))},
-	{Name: "REGEXP_EXTRACT_ALL", Usage: "REGEXP_EXTRACT_ALL(s, pattern[, group or names[, flags]])", Doc: "all parts of s that match, or what a group of the pattern matches there",
+	{Name: "REGEXP_EXTRACT_ALL", Shape: listOfStrings, Usage: "REGEXP_EXTRACT_ALL(s, pattern[, group or names[, flags]])", Doc: "all parts of s that match, or what a group of the pattern matches there",
 		Overloads: overloads(regexpOverload(column.String, []column.Type{column.Int, column.String}, 2, 3, -1, regexpExtractAll))},
-	{Name: "RANGE", Usage: "RANGE([from, ]to[, step])", Doc: "the list of the INTs or dates from from, or 0, up to but not including to", Overloads: seriesLists},
-	{Name: "GENERATE_SERIES", Usage: "GENERATE_SERIES([from, ]to[, step])", Doc: "the same, including to", Overloads: seriesLists},
+	{Name: "RANGE", OnlySQL: true, Usage: "RANGE([from, ]to[, step])", Doc: "the list of the INTs or dates from from, or 0, up to but not including to", Overloads: seriesLists},
+	{Name: "GENERATE_SERIES", OnlySQL: true, Usage: "GENERATE_SERIES([from, ]to[, step])", Doc: "the same, including to", Overloads: seriesLists},
 	{Name: "MAP", Params: "ll", Usage: "MAP([keys, values])", Doc: "the map of a list of different keys and a list of their values",
 		Overloads: overloads(fold(column.String, makeMap, column.String, column.Bool))},
 	{Name: "MAP_FROM_ENTRIES", Usage: "MAP_FROM_ENTRIES(l)", Doc: "the map of a list of structs with a key and a value"},
@@ -91,7 +95,7 @@ var listFunctions = append([]*Func{
 
 func aggregatesOfLists(names ...string) (fs []*Func) {
 	for _, name := range names {
-		fs = append(fs, &Func{Name: "LIST_" + name, Usage: "LIST_" + name + "(l)", Doc: "the " + name + " of the elements that are not NULL"})
+		fs = append(fs, &Func{Name: "LIST_" + name, Aggregate: name, Usage: "LIST_" + name + "(l)", Doc: "the " + name + " of the elements that are not NULL"})
 	}
 	return fs
 }
@@ -99,13 +103,7 @@ func aggregatesOfLists(names ...string) (fs []*Func) {
 func init() {
 	hide(AnyElement, SplitElement, RegexpStruct, RegexpStructs)
 	for _, f := range listFunctions {
-		f.Class, overridable[f.Name] = ClassList, true
-		for _, name := range f.Aliases {
-			overridable[name] = true
-		}
-	}
-	for _, name := range []string{"SPLIT", "JSON_GROUP_OBJECT", "QUANTILE_DISC", "PERCENTILE_DISC"} {
-		overridable[name] = true
+		f.Class, f.Overridable = ClassList, true
 	}
 	aggregateByName[MaxN.Name], aggregateByName[MinN.Name] = MaxN, MinN
 }

@@ -125,7 +125,7 @@ func aggregateElements(result column.Type) Overload {
 
 // OfElements reports whether LIST_AGGREGATE can compute f with a State.
 func (f *Aggregate) OfElements() bool {
-	return !f.User && f.Args <= 1 && f.Param != RowLimit && f.Is == nil && f != CountIf && f != ArrayAgg && f != GroupConcat
+	return !f.User && f.Args <= 1 && f.Param != RowLimit && f.Is == nil && !f.Rewritten && !f.Joins
 }
 
 // compare compares the values of two elements, which are not NULL.

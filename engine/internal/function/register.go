@@ -63,17 +63,20 @@ func (r *Registry[T]) Sorted() []T {
 
 var registered Registry[*Func] // by name in upper case
 
-// overridable has the built-in functions whose names were free in an earlier release. A program
-// that registers one keeps its own function.
-var overridable = map[string]bool{
-	"ISFINITE": true, "ISINF": true,
-	"AGE": true, "CONVERT_TZ": true, "DATE_BIN": true, "PARSE_NUMBER": true, "TRY_PARSE_NUMBER": true, "STRLEN": true, "TIME_BUCKET": true, "TIMEZONE": true, "URL_DECODE": true, "URL_ENCODE": true,
-}
+// yields reports whether a program may register name, which is the name of f or an alias.
+func (f *Func) yields(name string) bool { return f.Overridable || name == f.OverridableAlias }
 
-// Overridable reports whether a name is in overridable, and the program has no aggregate with it.
+// Overridable reports whether a program may register the name of a built-in function or aggregate,
+// and has no aggregate with it yet.
 func Overridable(name string) bool {
-	_, own := userAggregates.Lookup(name)
-	return overridable[name] && !own
+	if _, own := userAggregates.Lookup(name); own {
+		return false
+	}
+	if f := byName[name]; f != nil {
+		return f.yields(name)
+	}
+	a := aggregateByName[name]
+	return a != nil && a.Overridable
 }
 
 var identifier = match.Regexp(`^[A-Za-z_][A-Za-z0-9_]*$`)
@@ -83,7 +86,8 @@ func checkName(name string) error {
 	if !identifier().MatchString(name) {
 		return fmt.Errorf("a function cannot be called %q: a name is letters, digits and _", name)
 	}
-	if name = strings.ToUpper(name); byName[name] != nil && !overridable[name] {
+	name = strings.ToUpper(name)
+	if f := byName[name]; f != nil && !f.yields(name) {
 		return fmt.Errorf("%s is a function of SQL", name)
 	}
 	return nil

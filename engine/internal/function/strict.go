@@ -44,23 +44,35 @@ var (
 	InRange = strict("RANGE", try3(inRange[int64]), try3(inRange[float64]))
 )
 
+// strictError is the error of a strict variant, for the arguments of which the function itself
+// returns NULL.
+type strictError struct{ code, message string }
+
+var (
+	divisionByZero = &strictError{"22012", "division by zero"}
+	notReal        = &strictError{"2201F", "the result is not a real number"}
+	noLogarithm    = &strictError{"2201E", "there is no logarithm of this number"}
+	beyondOne      = &strictError{"22003", "the argument is not from -1 to 1"}
+	noSuchDate     = &strictError{"22008", "there is no such date"}
+	notATime       = &strictError{"22007", "is not a date, time or interval"}
+)
+
+// addFailing gives f the strict variant that fails with e.
+func addFailing(f *Func, e *strictError) {
+	var os []Overload
+	for _, o := range f.Overloads {
+		os = append(os, failing(o, e.code, e.message))
+	}
+	f.Strict = strict(f.Name, os...)
+}
+
 func init() {
-	for _, f := range []struct{ names, code, msg string }{
-		{"/,DIV,%", "22012", "division by zero"},
-		{"SQRT,POW", "2201F", "the result is not a real number"},
-		{"LN,LOG,LOG10", "2201E", "there is no logarithm of this number"},
-		{"ASIN,ACOS", "22003", "the argument is not from -1 to 1"},
-		{"MAKE_DATE", "22008", "there is no such date"},
-		{"TO_DATE,DATE,TIMESTAMP,TIME,CAST AS INTERVAL", "22007", "is not a date, time or interval"},
-	} {
-		for name := range strings.SplitSeq(f.names, ",") {
-			var os []Overload
-			for _, o := range byName[name].Overloads {
-				os = append(os, failing(o, f.code, f.msg))
-			}
-			addStrict(name, os...)
+	for _, f := range all {
+		if f.strictError != nil {
+			addFailing(f, f.strictError)
 		}
 	}
+	addFailing(ToInterval, notATime)
 	addStrict("ROUND", fn1(whole(math.RoundToEven)))
 	addStrict("GREATEST", best(1, cmp.Compare[int64]), best(1, cmp.Compare[float64]), best(1, strings.Compare), best(1, compareBools))
 	addStrict("LEAST", best(-1, cmp.Compare[int64]), best(-1, cmp.Compare[float64]), best(-1, strings.Compare), best(-1, compareBools))

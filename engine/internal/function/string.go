@@ -13,7 +13,7 @@ var str1 = []column.Type{column.String}
 var stringFunctions = []*Func{
 	{Name: "LENGTH", Aliases: []string{"CHAR_LENGTH", "CHARACTER_LENGTH", "LEN"}, Class: classString, Usage: "LENGTH(s)", Doc: "the number of characters",
 		Overloads: overloads(lengths)},
-	{Name: "OCTET_LENGTH", Aliases: []string{"STRLEN"}, Class: classString, Usage: "OCTET_LENGTH(s)", Doc: "the number of bytes",
+	{Name: "OCTET_LENGTH", Aliases: []string{"STRLEN"}, Class: classString, OverridableAlias: "STRLEN", Usage: "OCTET_LENGTH(s)", Doc: "the number of bytes",
 		Overloads: overloads(fn1(func(s string) int64 { return int64(len(s)) }))},
 	{Name: "BIT_LENGTH", Class: classString, Usage: "BIT_LENGTH(s)", Doc: "the number of bits",
 		Overloads: overloads(fn1(func(s string) int64 { return 8 * int64(len(s)) }))},
@@ -41,7 +41,7 @@ var stringFunctions = []*Func{
 		Overloads: overloads(fn3(substringIndex))},
 	{Name: "SPLIT_PART", Class: classString, Usage: "SPLIT_PART(s, separator, n)", Doc: "the n-th part of s between separators, from the end if negative; empty if there is none",
 		Overloads: overloads(fn3(splitPart))},
-	{Name: "STRING_SPLIT", Aliases: []string{"SPLIT", "STR_SPLIT", "STRING_TO_ARRAY"}, Class: classString, Usage: "STRING_SPLIT(s, separator)", Doc: "the parts of s between separators, as a list",
+	{Name: "STRING_SPLIT", Aliases: []string{"SPLIT", "STR_SPLIT", "STRING_TO_ARRAY"}, Class: classString, OverridableAlias: "SPLIT", Shape: listOfStrings, Usage: "STRING_SPLIT(s, separator)", Doc: "the parts of s between separators, as a list",
 		Overloads: overloads(text2(stringSplit))},
 	{Name: "ELT", Class: classString, Usage: "ELT(n, a, ...)", Doc: "the n-th of the strings, NULL if there is none", Overloads: overloads(elt)},
 
@@ -91,8 +91,8 @@ var stringFunctions = []*Func{
 	{Name: "UNHEX", Class: classString, Partial: true, Usage: "UNHEX(s)", Doc: "the bytes for hexadecimal digits; NULL if s has other characters", Overloads: overloads(text1(unhex))},
 	{Name: "TO_BASE64", Class: classString, Usage: "TO_BASE64(s)", Doc: "the bytes in base 64", Overloads: overloads(text1(toBase64))},
 	{Name: "FROM_BASE64", Class: classString, Partial: true, Usage: "FROM_BASE64(s)", Doc: "the bytes for a string in base 64; NULL if it is not in base 64", Overloads: overloads(text1(fromBase64))},
-	{Name: "URL_ENCODE", Class: classString, Usage: "URL_ENCODE(s)", Doc: "s as a part of a URL, with %20 for a space", Overloads: overloads(text1(urlEncode))},
-	{Name: "URL_DECODE", Class: classString, Usage: "URL_DECODE(s)", Doc: "s with the bytes that %20 and the like stand for", Overloads: overloads(text1(urlDecode))},
+	{Name: "URL_ENCODE", Class: classString, Overridable: true, Usage: "URL_ENCODE(s)", Doc: "s as a part of a URL, with %20 for a space", Overloads: overloads(text1(urlEncode))},
+	{Name: "URL_DECODE", Class: classString, Overridable: true, Usage: "URL_DECODE(s)", Doc: "s with the bytes that %20 and the like stand for", Overloads: overloads(text1(urlDecode))},
 	{Name: "MD5", Class: classString, Usage: "MD5(s)", Doc: "MD5 digest in hexadecimal digits", Overloads: overloads(text1(md5Hex))},
 	{Name: "SHA1", Aliases: []string{"SHA"}, Class: classString, Usage: "SHA1(s)", Doc: "SHA-1 digest in hexadecimal digits", Overloads: overloads(text1(sha1Hex))},
 	{Name: "SHA256", Class: classString, Usage: "SHA256(s)", Doc: "SHA-2 digest of 256 bits in hexadecimal digits",

@@ -1,9 +1,6 @@
 package plan
 
 import (
-	"slices"
-	"strings"
-
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
 )
@@ -83,26 +80,14 @@ func (t trend) isDistance(e Expr) bool {
 	return Equal(x, t.left) && Equal(y, t.right) || Equal(y, t.left) && Equal(x, t.right)
 }
 
-// slopesOf returns for each argument of c whether the result rises with it (1), falls (-1), or may
-// do either (0). It returns nil for the functions that it does not know.
+// slopesOf returns the function.Func.Slopes of c, or nil if it is not known to be monotonic.
 func slopesOf(c *Call) []int {
-	// A month after noon on January 30 is later than a month after the morning of January 31.
-	steady := func(unit Expr) bool {
-		u, ok := unit.(*Const)
-		return ok && slices.Contains([]string{"MICROSECOND", "MILLISECOND", "SECOND", "MINUTE", "HOUR", "DAY", "WEEK"},
-			strings.TrimSuffix(strings.ToUpper(u.Value.Str), "S"))
+	if c.Func.Slopes == nil {
+		return nil
 	}
-	switch name, n := c.Func.Name, len(c.Args); {
-	case name == "+":
-		return []int{1, 1}
-	case n == 2 && (name == "-" || name == "DATEDIFF"):
-		return []int{1, -1}
-	case name == "DATEDIFF", name == "TIMESTAMPDIFF" && steady(c.Args[0]):
-		return []int{0, -1, 1}
-	case n == 3 && (name == "DATE_ADD" || name == "DATE_SUB") && (steady(c.Args[2]) || KindOf(c.Args[0]).Of == column.Date):
-		return []int{1, 0, 0}
-	case c.Args[0].Type() == column.String && (name == "UNIX_TIMESTAMP" || name == "EPOCH_MS"):
-		return []int{1}
+	args := make([]function.Known, len(c.Args))
+	for i, x := range c.Args {
+		args[i] = function.Known{Kind: KindOf(x).Of, Text: constAt(c, i).Str}
 	}
-	return nil
+	return c.Func.Slopes(c.Overload, args)
 }

@@ -136,7 +136,7 @@ func keysOf(conds []Expr, at int) (keys, on []Expr, ok bool) {
 			continue
 		}
 		equal, ok := c.(*Call)
-		if !ok || equal.Func.Name != "=" && equal.Func.Name != "<=>" {
+		if !ok || !equal.Func.Equality {
 			return nil, nil, false
 		}
 		key, param := equal.Args[0], equal.Args[1]

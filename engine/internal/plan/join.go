@@ -67,7 +67,7 @@ func (n *Join) Keys() (keys []JoinKey, rest Expr) {
 
 func joinKey(e Expr, width int) (k JoinKey, ok bool) {
 	c, ok := e.(*Call)
-	if !ok || c.Func.Name != "=" && c.Func.Name != "<=>" || VariesPerRow(e) {
+	if !ok || !c.Func.Equality || VariesPerRow(e) {
 		return k, false
 	}
 	l, r := c.Args[0], c.Args[1]

@@ -112,7 +112,7 @@ func harmless(e Expr) bool {
 	case *Subquery:
 		return true
 	case *Call:
-		if e.Func.Class != "kind" && e.Func.Name != "LIST_AGGREGATE" && e.Func.Name != "LIST_POSITION" {
+		if e.Func.Class != "kind" && !e.Func.Harmless {
 			return false
 		}
 	case *Cast:

@@ -50,10 +50,6 @@ type listCall struct {
 func applyList(f *function.Func, args []Expr) (Expr, error) {
 	c, shortest := &listCall{f: f, args: args}, boolean(false)
 	switch last := len(args) - 1; f.Name {
-	case "LIST_TRANSFORM", "LIST_FILTER", "LIST_REDUCE", "RANGE", "GENERATE_SERIES":
-		return nil, fmt.Errorf("%s works only in SQL", f.Name)
-	case "STRING_SPLIT", "REGEXP_SPLIT_TO_ARRAY", "REGEXP_EXTRACT_ALL":
-		return c.result(c.typed(collate.ListOf(stringType), args...))
 	case "MAP":
 		if last < 0 {
 			return applyList(f, []Expr{WithKind(text("[]"), emptyList), WithKind(text("[]"), emptyList)})
@@ -67,10 +63,25 @@ func applyList(f *function.Func, args []Expr) (Expr, error) {
 	if c.err != nil {
 		return nil, c.err
 	}
-	if strings.HasPrefix(f.Name, "MAP") {
-		return c.result(c.ofMaps())
+	if x := c.byRule(shortest); x != nil || c.err != nil {
+		return c.result(x)
 	}
-	return c.result(c.ofLists(shortest))
+	return c.result(c.byFields())
+}
+
+// byFields returns the call of a function that has no rule of its own.
+func (c *listCall) byFields() Expr {
+	if c.f.Aggregate != "" {
+		return c.aggregate(c.f.Aggregate, nil)
+	}
+	var t collate.Type
+	if c.f.KeepsElements {
+		t = c.listType(0)
+		for i := 1; i < len(c.args); i++ {
+			t = collate.Merge(t, c.listType(i))
+		}
+	}
+	return c.typed(t, c.args...)
 }
 
 var emptyList = collate.ListOf(collate.Unknown).Kind
@@ -82,8 +93,9 @@ func (c *listCall) result(x Expr) (Expr, error) {
 	return x, checkShape(TypeOf(x))
 }
 
-// ofLists returns the call of a function of lists. shortest is for LIST_ZIP.
-func (c *listCall) ofLists(shortest Expr) Expr {
+// byRule returns the call of a function that has a rule of its own, or nil. shortest is for
+// LIST_ZIP.
+func (c *listCall) byRule(shortest Expr) Expr {
 	switch f, args := c.f, c.args; f.Name {
 	case "LIST_CONTAINS":
 		return c.search(boolType, "=", &IsNull{X: args[1]})
@@ -91,8 +103,10 @@ func (c *listCall) ofLists(shortest Expr) Expr {
 		return c.search(intType, "<=>")
 	case "LIST_HAS_ANY":
 		return c.apply(">", lengthOf(c.apply("LIST_INTERSECT", args...)), integer(0))
-	case "LIST_HAS_ALL", "LIST_INTERSECT":
-		return c.ofTwo()
+	case "LIST_HAS_ALL":
+		return c.ofTwo(boolType)
+	case "LIST_INTERSECT":
+		return c.ofTwo(collate.ListOf(ElementType(args[0], c.elem(1))))
 	case "LIST_DISTINCT":
 		return c.byKeys(f, c.listType(0), args[0], c.elem(0), false)
 	case "LIST_UNIQUE":
@@ -101,14 +115,6 @@ func (c *listCall) ofLists(shortest Expr) Expr {
 		return c.byKeys(f, c.listType(0), args[0], c.elem(0), true, c.choice(1, "ASC", "DESC"), c.choice(2, "NULLS LAST", "NULLS FIRST"))
 	case "LIST_REVERSE_SORT":
 		return c.apply("LIST_SORT", slices.Insert(slices.Clone(args), 1, text("DESC"))...)
-	case "LIST_REVERSE":
-		return c.typed(c.listType(0), args...)
-	case "LIST_CONCAT":
-		t := c.listType(0)
-		for i := range args {
-			t = collate.Merge(t, c.listType(i))
-		}
-		return c.typed(t, args...)
 	case "LIST_APPEND":
 		return c.apply("LIST_CONCAT", args[0], c.singleton(args[1], c.elem(0)))
 	case "LIST_PREPEND":
@@ -130,47 +136,60 @@ func (c *listCall) ofLists(shortest Expr) Expr {
 		return NewPath(Convert(args[0], column.String), jsontext.Path{{Array: true, Index: -1}}, c.elem(0))
 	case "LIST_AGGREGATE":
 		return c.aggregate(c.constant(1).Str, args[2:])
-	case "LIST_DISTANCE", "LIST_DOT_PRODUCT", "LIST_COSINE_SIMILARITY", "LIST_COSINE_DISTANCE":
-		return c.typed(floatType, args...)
-	}
-	return c.aggregate(strings.TrimPrefix(c.f.Name, "LIST_"), nil)
-}
-
-func (c *listCall) ofMaps() Expr {
-	args := c.args
-	switch c.f.Name {
 	case "MAP":
 		return c.check(NewMap(args[0], args[1], true))
 	case "MAP_FROM_ENTRIES":
-		var lists []Expr
-		for _, m := range c.elem(0).Members() {
-			l := NewLambda(c.elem(0), true)
-			lists = append(lists, c.check(l.Transform(args[0], NewPath(l.Element("x"), jsontext.Path{{Key: m.Name}}, m.Type))))
-		}
-		if c.elem(0) == collate.Unknown {
-			lists = []Expr{args[0], args[0]}
-		} else if len(lists) != 2 {
-			c.check(nil, sqlstate.Errorf(sqlstate.UndefinedFunction, "%s takes a list of structs with two members, not %s", c.f.Name, TypeOf(args[0]).Brief()))
-		}
-		return c.apply("MAP", lists...)
+		return c.fromEntries()
 	case "MAP_CONTAINS":
 		return c.apply("LIST_CONTAINS", c.apply("MAP_KEYS", args[0]), args[1])
 	case "MAP_EXTRACT":
 		l, at := NewLambda(c.elem(0), true), c.apply("LIST_POSITION", c.apply("MAP_KEYS", args[0]), args[1])
 		return c.check(l.Call(lookup("LIST_FILTER"), c.listType(0), c.apply("MAP_VALUES", args[0]), c.apply("=", l.Param(function.LambdaIndex, "i", intType), at)))
 	case "MAP_CONCAT":
-		t := collate.MapOf(collate.Unknown, collate.Unknown)
-		for i, m := range args {
-			if !IsAlwaysNull(m) {
-				t = collate.Merge(t, collate.MapOf(TypeOf(m).KeyType(), c.elem(i)))
-			}
-		}
-		return c.typed(t, args...)
+		return c.concatMaps()
+	case "MAP_KEYS":
+		return c.ofEntries(TypeOf(args[0]).KeyType())
+	case "MAP_VALUES":
+		return c.ofEntries(c.elem(0))
+	case "MAP_ENTRIES":
+		key := collate.Member{Name: "key", Type: TypeOf(args[0]).KeyType()}
+		return c.ofEntries(collate.StructOf(key, collate.Member{Name: "value", Type: c.elem(0)}))
 	}
-	key, value := TypeOf(args[0]).KeyType(), c.elem(0)
-	entry := collate.StructOf(collate.Member{Name: "key", Type: key}, collate.Member{Name: "value", Type: value})
-	t := map[string]collate.Type{"MAP_KEYS": key, "MAP_VALUES": value, "MAP_ENTRIES": entry}[c.f.Name]
-	return c.typed(collate.ListOf(t), args[0], boolean(key.Storage == column.String && (!key.IsNested() || key == collate.AnyJSON)))
+	return nil
+}
+
+// fromEntries returns the map of a list of structs with a key and a value.
+func (c *listCall) fromEntries() Expr {
+	entries := c.args[0]
+	var lists []Expr
+	for _, m := range c.elem(0).Members() {
+		l := NewLambda(c.elem(0), true)
+		lists = append(lists, c.check(l.Transform(entries, NewPath(l.Element("x"), jsontext.Path{{Key: m.Name}}, m.Type))))
+	}
+	if c.elem(0) == collate.Unknown {
+		lists = []Expr{entries, entries}
+	} else if len(lists) != 2 {
+		c.check(nil, sqlstate.Errorf(sqlstate.UndefinedFunction, "%s takes a list of structs with two members, not %s", c.f.Name, TypeOf(entries).Brief()))
+	}
+	return c.apply("MAP", lists...)
+}
+
+// concatMaps returns a call whose type holds the entries of all its arguments.
+func (c *listCall) concatMaps() Expr {
+	t := collate.MapOf(collate.Unknown, collate.Unknown)
+	for i, m := range c.args {
+		if !IsAlwaysNull(m) {
+			t = collate.Merge(t, collate.MapOf(TypeOf(m).KeyType(), c.elem(i)))
+		}
+	}
+	return c.typed(t, c.args...)
+}
+
+// ofEntries returns a call that makes an element of a list of each entry of a map.
+func (c *listCall) ofEntries(elem collate.Type) Expr {
+	key := TypeOf(c.args[0]).KeyType()
+	quoted := key.Storage == column.String && (!key.IsNested() || key == collate.AnyJSON)
+	return c.typed(collate.ListOf(elem), c.args[0], boolean(quoted))
 }
 
 // checkArgs compares the arguments with the Params of the function.
@@ -256,12 +275,8 @@ func (c *listCall) byKeys(f *function.Func, result collate.Type, list Expr, elem
 }
 
 // ofTwo returns a call that compares the elements of two lists.
-func (c *listCall) ofTwo() Expr {
+func (c *listCall) ofTwo(result collate.Type) Expr {
 	a, b := ElementType(c.args[0], c.elem(1)), ElementType(c.args[1], c.elem(0))
-	result := collate.ListOf(a)
-	if c.f.Name == "LIST_HAS_ALL" {
-		result = boolType
-	}
 	switch {
 	case a == collate.Unknown || b == collate.Unknown:
 		a = collate.Merge(a, b)
@@ -319,7 +334,7 @@ func (c *listCall) aggregate(name string, more []Expr) Expr {
 	}
 	if _, ok := f.Takes(column.String); !ok {
 		beside = floatType
-		if f == function.BoolAnd || f == function.BoolOr {
+		if _, ok := f.Takes(column.Float); !ok {
 			beside = boolType
 		}
 	}

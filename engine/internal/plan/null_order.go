@@ -61,8 +61,7 @@ func hasNoNulls(n Node, e Expr, visits *int) bool {
 	case *Column:
 		if a, ok := n.(*Aggregate); ok && x.Index >= len(a.Keys) {
 			g := a.Aggs[x.Index-len(a.Keys)]
-			return g.Func == function.Count || len(a.Keys) > 0 && all(a.Input, g.Args) &&
-				slices.Contains([]*function.Aggregate{function.Sum, function.Avg, function.Min, function.Max}, g.Func)
+			return g.Func == function.Count || g.Func.Total && len(a.Keys) > 0 && all(a.Input, g.Args)
 		} else if from := Origin(n, x); from.Input != nil {
 			return !from.Padded && hasNoNulls(from.Input, from.Expr, visits)
 		}

@@ -51,7 +51,7 @@ func answerOne(g Agg, s *Scan) (column.Value, bool) {
 		return column.Value{}, false
 	}
 	col, ok := g.Args[0].(*Column)
-	if !ok || g.Func != function.Count && g.Func != function.Min && g.Func != function.Max {
+	if !ok || g.Func != function.Count && g.Func.Extreme == 0 {
 		return column.Value{}, false
 	}
 	values, best := int64(0), column.Null(g.T)
@@ -69,7 +69,7 @@ func answerOne(g Agg, s *Scan) (column.Value, bool) {
 			continue
 		}
 		v, sign := st.Min, 1
-		if g.Func == function.Max {
+		if g.Func.Extreme > 0 {
 			v, sign = st.Max, -1
 		}
 		if !v.Valid || st.Loose {

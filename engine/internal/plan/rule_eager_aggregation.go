@@ -15,9 +15,10 @@ func TwoPhase(g Agg, add func(first Agg, merge *function.Aggregate) Expr) Expr {
 	if g.Distinct {
 		return nil
 	}
-	switch g.Func {
-	case function.Sum, function.Min, function.Max, function.BoolAnd, function.BoolOr:
+	if g.Func.Composes {
 		return add(g, g.Func)
+	}
+	switch g.Func {
 	case function.Count:
 		return operator("COALESCE", add(g, function.Sum), integer(0))
 	case function.Avg:

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
 )
 
 // BreakTies adds the keys of groups to the orders that read them. Sorts are stable, but groups come
@@ -52,7 +51,7 @@ func breakTies(n Node) Node {
 // OrdersPeers reports whether a result depends on the order of peers.
 func (n *Window) OrdersPeers() bool {
 	return slices.ContainsFunc(n.Calls, func(c WindowCall) bool {
-		return c.Func.Ordered || c.Func == function.RowNumber || c.Func == function.Ntile || c.Frame.Unit == ByRows
+		return c.Func.Ordered || c.Func.SplitsPeers || c.Frame.Unit == ByRows
 	})
 }
 

@@ -34,7 +34,7 @@ func (n *Window) byPartition(e Expr) bool {
 func (n *Window) topOf(cond Expr) int64 {
 	call, ok := cond.(*Call)
 	if x := comparedColumn(cond); !ok || x == nil || x.Index < widthOf(n.Input) ||
-		slices.ContainsFunc(n.Calls, func(c WindowCall) bool { return c.Func != function.RowNumber && c.Func != function.Rank }) {
+		slices.ContainsFunc(n.Calls, func(c WindowCall) bool { return !c.Func.Position }) {
 		return 0
 	}
 	switch k := call.Args[1].(*Const).Value.Int; call.Func.Name {

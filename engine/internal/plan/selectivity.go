@@ -70,12 +70,12 @@ func termSelectivity(n Node, e Expr) float64 {
 		}
 		return min(1, values/Distinct(n, e.X))
 	case *Call:
-		switch e.Func.Name {
-		case "=", "<=>":
+		switch f := e.Func; {
+		case f.Equality:
 			return 1 / max(Distinct(n, e.Args[0]), Distinct(n, e.Args[1]))
-		case "<>":
+		case f.Name == "<>":
 			return 1 - 1/max(Distinct(n, e.Args[0]), Distinct(n, e.Args[1]))
-		case "LIKE":
+		case f.Name == "LIKE":
 			return 0.1
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/eau2db/eau2/column"
-	"github.com/eau2db/eau2/engine/internal/function"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/contract"
 )
@@ -199,7 +198,7 @@ func nondeterministic(n Node) bool {
 	case *Aggregate:
 		for _, a := range n.Aggs {
 			// The last digits of a sum depend on the order in which the workers add.
-			if a.Func.Ordered || a.Func == function.AnyValue || a.T == column.Float && a.Func != function.Min && a.Func != function.Max {
+			if a.Func.Ordered || a.T == column.Float && a.Func.Extreme == 0 {
 				return true
 			}
 		}

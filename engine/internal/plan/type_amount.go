@@ -48,7 +48,7 @@ func AddsAmounts(a Agg) bool { return addedAmounts(a) != nil }
 
 // addedAmounts returns the amounts that a adds up, or nil.
 func addedAmounts(a Agg) Expr {
-	if a.Func != function.Sum && a.Func != function.Avg {
+	if !a.Func.Adds {
 		return nil
 	}
 	x := a.Args[0]

@@ -65,7 +65,7 @@ func (n *Aggregate) addChecks() Node {
 
 func checkAgg(in Node, g Agg) Agg {
 	g.OrderBy = checkKeys(in, g.OrderBy)
-	extreme := g.Func == function.Min || g.Func == function.Max || g.Func.Param == function.RowLimit
+	extreme := g.Func.Extreme != 0 || g.Func.Param == function.RowLimit
 	for i, x := range g.Args {
 		if extreme || i == 1 && g.Func.Picks() && !g.Func.WindowOnly() {
 			g.Args = slices.Clone(g.Args)

@@ -35,10 +35,15 @@ func Apply(f *function.Func, args ...Expr) (Expr, error) {
 	case f.Wide != nil && areWide(args):
 		return NewCallOf(f.Wide, Convert(args[0], column.Float), Convert(args[1], column.Float),
 			Convert(args[0], column.String), Convert(args[1], column.String))
-	case f.Class == function.ClassList, f.Name == "STRING_SPLIT":
-		return applyList(f, args)
+	case f.OnlySQL:
+		return nil, fmt.Errorf("%s works only in SQL", f.Name)
 	case f.Class == "json":
 		return applyJSON(f, args)
+	case f.HasShape():
+		c := &listCall{f: f, args: args}
+		return c.result(c.typed(f.Shape, args...))
+	case f.Class == function.ClassList:
+		return applyList(f, args)
 	case f.Class == "conditional":
 		return applyConditional(f, args)
 	case f.TakesTimes():
@@ -70,10 +75,7 @@ func ApplyNamed(name string, args ...Expr) (Expr, error) {
 // applyConditional is Apply for a function that returns one of its arguments.
 func applyConditional(f *function.Func, args []Expr) (Expr, error) {
 	args = slices.Clone(args)
-	values := args
-	if f.Name == "IF" && len(args) > 0 {
-		values = args[1:]
-	}
+	values := args[min(f.Conditions, len(args)):]
 	copy(values, unified(values))
 	if !slices.ContainsFunc(values, func(x Expr) bool { return x.Type() != column.String }) {
 		copy(values, ConvertAll(values, column.String))
@@ -342,7 +344,7 @@ func keyed(a Agg) (_ Agg, sortable bool) {
 	for j, x := range a.Args {
 		switch f, k := a.Func, KindOf(x); {
 		case !needsKey(x), k.IsCode() && !f.Picks():
-		case f == function.Count, f == function.ApproxCountDistinct:
+		case f.Counts && !f.User:
 			a.Args[j] = skipping(function.SkipMissing, x, k.Of.IsTime())
 			if a.Distinct || f != function.Count {
 				a.Args[j] = ownKey(a.Args[j], k)
@@ -350,7 +352,7 @@ func keyed(a Agg) (_ Agg, sortable bool) {
 		case f.Picks() && j == 1:
 			a.Args[j] = ownKey(skipping(function.SkipUnplaced, x, k.Of.IsTime() && !f.WindowOnly()), k)
 		case f.Picks() && !f.Ordered:
-			a.Args[j], sortable = wrap(function.Sortable, skipping(function.SkipUnplaced, x, k.Of.IsTime() && (f == function.Min || f == function.Max)), k), true
+			a.Args[j], sortable = wrap(function.Sortable, skipping(function.SkipUnplaced, x, k.Of.IsTime() && f.Extreme != 0), k), true
 		}
 	}
 	return a, sortable

@@ -23,13 +23,13 @@ func applyToLengths(f *function.Func, args []Expr) Expr {
 	switch name := f.Name; {
 	case len(args) == 1:
 		return ofLength(f, x)
-	case name == "DATE_ADD" || name == "DATE_SUB":
+	case f.Direction != 0:
 		if c, ok := y.(*Const); ok && len(args) == 3 && IsLength(x) && !isMySQLTime(x) {
 			y = IntervalOf(args[1], c.Value.Str)
 		} else if len(args) == 3 || !IsLength(y) {
 			return nil
 		}
-		return addLengths(name == "DATE_SUB", x, y)
+		return addLengths(f.Direction < 0, x, y)
 	case len(args) > 2:
 	case name == "+" || name == "-":
 		return addLengths(name == "-", x, y)
@@ -42,11 +42,11 @@ func applyToLengths(f *function.Func, args []Expr) Expr {
 	case name == "/" && isInterval(x) && !KindOf(x).Days && AsNumber(y).Type() != column.String:
 		return multiple(x, operator("/", integer(1), AsNumber(y)))
 	case x.Type() != column.String:
-	case name == "DATE_TRUNC" && isInterval(y):
+	case f.Truncates == function.ByUnit && isInterval(y):
 		return TypedCall(function.TruncateInterval, collate.Interval.Type(), x, y)
-	case KindOf(y).Of == column.Time && (name == "DATE_TRUNC" || name == "TIME_BUCKET" || name == "DATE_BIN"):
+	case KindOf(y).Of == column.Time && f.Truncates != function.NoPeriod:
 		width := LengthOf(x)
-		if c, ok := x.(*Const); ok && name == "DATE_TRUNC" {
+		if c, ok := x.(*Const); ok && f.Truncates == function.ByUnit {
 			width = integer(int64(function.FixedUnit(c.Value.Str) / times.Micro))
 		}
 		return Clock(operator("*", operator("DIV", LengthOf(y), width), width))
@@ -125,11 +125,10 @@ func ofLength(f *function.Func, x Expr) Expr {
 	if f.Class == "date" {
 		x = AsInterval(x)
 	}
-	perUnit, counts := map[string]int64{"TIME_TO_SEC": 1e6, "EPOCH_MS": 1e3, "EPOCH_US": 1}[f.Name]
 	switch name := f.Name; {
-	case !IsLength(x), isMySQLTime(x) && f.Class == "date" && perUnit%1e6 == 0:
-	case counts:
-		return operator("DIV", LengthOf(x), integer(perUnit))
+	case !IsLength(x), isMySQLTime(x) && f.Class == "date" && f.LengthUnit%1e6 == 0:
+	case f.LengthUnit != 0:
+		return operator("DIV", LengthOf(x), integer(f.LengthUnit))
 	case !isInterval(x):
 	case (name == "NEG" || name == "ABS") && KindOf(x).Days:
 		return Duration(mustCall(f, LengthOf(x)), true)

@@ -26,7 +26,7 @@ func AsJSON(x Expr) Expr {
 
 func isExtract(x Expr) bool {
 	c, ok := x.(*Call)
-	return ok && c.Func.Name == "JSON_EXTRACT"
+	return ok && c.Func.Extracts == function.PartAsJSON
 }
 
 // ToJSON returns x as JSON text, which is null for NULL. A nested value is not quoted again.
@@ -184,13 +184,13 @@ func applyJSON(f *function.Func, args []Expr) (Expr, error) {
 	}
 	args = x.(*Call).Args
 	path := ""
-	if len(args) == 2 && f.Name != "JSON_CONTAINS" {
+	if len(args) == 2 && !f.NoPath {
 		path = constAt(x.(*Call), 1).Str
 	}
 	switch _, _, wildcard := function.CutWildcard(path); {
-	case wildcard != 0 && strings.HasPrefix(f.Name, "JSON_EXTRACT"):
+	case wildcard != 0 && f.Extracts != function.NoPart:
 		all := TypedCall(function.AllMatches, collate.ListOf(collate.AnyJSON), args...)
-		if f.Name == "JSON_EXTRACT" {
+		if f.Extracts == function.PartAsJSON {
 			return all, nil
 		}
 		return ConvertNested(all, collate.ListOf(stringType))
@@ -201,15 +201,13 @@ func applyJSON(f *function.Func, args []Expr) (Expr, error) {
 		}
 		x = mustCall(f, part, text("$"))
 	}
-	switch f.Name {
-	case "TO_JSON":
+	switch {
+	case f.Name == "TO_JSON":
 		return ToJSON(args[0]), nil
-	case "JSON_KEYS":
-		return WithKind(x, collate.ListOf(stringType).Kind), nil
-	case "JSON", "JSON_STRUCTURE", "JSON_EXTRACT":
-		if f.Name != "JSON_EXTRACT" || KindOf(args[0]).IsNested() { // parts of plain strings compare as text
-			return WithKind(x, collate.AnyJSON.Kind), nil
-		}
+	case f.HasShape():
+		return WithKind(x, f.Shape.Kind), nil
+	case f.Extracts == function.PartAsJSON && KindOf(args[0]).IsNested(): // parts of plain strings compare as text
+		return WithKind(x, collate.AnyJSON.Kind), nil
 	}
 	return x, nil
 }

@@ -144,7 +144,7 @@ func (n *Window) SortsAs(o *Window) bool {
 // Check returns an error if c cannot be computed in a window with the given order.
 func (c WindowCall) Check(order []SortKey) error {
 	f := c.Func
-	if f.Param == function.RowLimit || f.Is != nil || f == function.CountIf || f == function.ArrayAgg {
+	if f.Param == function.RowLimit || f.Is != nil || f.Rewritten {
 		return fmt.Errorf("%s does not work with OVER", f.Name)
 	}
 	if f.WindowOnly() && f.Args == 2 && c.Args[1].Type() != column.Int {

@@ -89,7 +89,7 @@ func (b *binder) scalarCall(f *function.Func, e *ast.Call, sc *scope) (plan.Expr
 			args[i] = b.revealed(args[i])
 		}
 	}
-	x, err := b.applyFunc(f, e.Lo, b.withMode(f.Name, args))
+	x, err := b.applyFunc(f, e.Lo, b.withMode(f, args))
 	if err == nil && strings.HasPrefix(e.Name, "TRY_") && !f.IsUser() {
 		x = plan.Try(x, args[0])
 	}
@@ -98,8 +98,8 @@ func (b *binder) scalarCall(f *function.Func, e *ast.Call, sc *scope) (plan.Expr
 
 // withMode returns the arguments of a function. In the dialect of MySQL, weeks are counted as MySQL
 // counts them.
-func (b *binder) withMode(name string, args []plan.Expr) []plan.Expr {
-	if b.dialect.Rules().weeksFromSunday && (name == "WEEK" || name == "YEARWEEK") && len(args) == 1 {
+func (b *binder) withMode(f *function.Func, args []plan.Expr) []plan.Expr {
+	if f != nil && f.WeekMode && len(args) == 1 && b.dialect.Rules().weeksFromSunday {
 		args = append(args, &plan.Const{Value: column.IntValue(0)})
 	}
 	return args
@@ -321,7 +321,7 @@ func (b *binder) partOf(tok int, unit string, args []ast.Expr, sc *scope) (plan.
 	}
 	call := func(name string, args ...plan.Expr) (r plan.Expr) {
 		if err == nil {
-			r, err = b.apply(tok, name, b.withMode(name, args)...)
+			r, err = b.apply(tok, name, b.withMode(function.BuiltIn(name), args)...)
 		}
 		return r
 	}

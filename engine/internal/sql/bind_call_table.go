@@ -22,6 +22,13 @@ type binding struct {
 	form     bindForm   // a program cannot register the name of a form
 	scalar   bindScalar // under the name of the function, and not under its aliases
 	fallback bindCall   // only if no function has the name, so a program may register it
+
+	// These two adjust the calls of a built-in function or operator to the dialect. They stand under
+	// its name, and not under its aliases.
+	arguments adjustArguments
+	result    adjustResult
+
+	infer inferCall // in place of the types that the overloads ask for
 }
 
 type (
@@ -33,6 +40,12 @@ type (
 	// bindScalar binds a call of f with an argument that is no plain value, such as a unit. It
 	// returns nil for other calls of f. The call has at least one argument.
 	bindScalar func(b *binder, f *function.Func, e *ast.Call, sc *scope) (plan.Expr, error)
+	// adjustArguments returns the arguments of the call at token at, and may change args for that.
+	adjustArguments func(b *binder, at int, args []plan.Expr) ([]plan.Expr, error)
+	// adjustResult returns what stands for x, a call of f, or nil for its strict variant.
+	adjustResult func(f *function.Func, args []plan.Expr, x plan.Expr) (plan.Expr, error)
+	// inferCall gives types to the parameters among the arguments of a call.
+	inferCall func(b *binder, args []ast.Expr)
 )
 
 // newCallTable returns the table of a dialect. Of two early bindings for a name, the one that is
@@ -54,11 +67,26 @@ func newCallTable(rules *Rules) callTable {
 		t.early(unlessOwn((*binder).postgresFunction), function.PostgresNames()...)
 		t.fallback((*binder).sessionCall, slices.Collect(maps.Keys(sessionFunctions))...)
 	}
+	if rules.strictFunctions {
+		t.arguments((*binder).factors, "*", "/")
+		t.arguments((*binder).typedOperands, "+", "-", "%", "GREATEST", "LEAST")
+		t.arguments(padLength, "LPAD", "RPAD")
+		t.arguments(castTexts, "CONCAT")
+		t.arguments(outputTexts, "CONCAT_WS")
+		t.arguments(likePattern, "LIKE")
+		t.arguments(trimCharacters, "TRIM", "LTRIM", "RTRIM")
+		t.result(roundedType, "ROUND", "TRUNCATE", "FLOOR", "CEIL", "SIGN")
+		t.result(plainIfPositive, "/", "DIV", "%", "SUBSTRING", "LEFT", "RIGHT")
+		t.result(plainIfGlobal, "REGEXP_REPLACE")
+		t.result(asTimestamp, "DATE_TRUNC", "DATE_ADD", "DATE_SUB", "+", "-")
+	}
 
 	t.early((*binder).unnestOrNil, unnestFunc.Name, subscriptsFunc.Name)
 	t.early((*binder).columnsOrNil, "COLUMNS")
 	t.early(ofBuiltIn((*binder).seriesList), withAliases("RANGE", "GENERATE_SERIES")...)
-	t.early(ofBuiltIn((*binder).lambdaCall), withAliases("LIST_TRANSFORM", "LIST_FILTER", "LIST_REDUCE")...)
+	t.early(ofBuiltIn((*binder).listTransform), withAliases("LIST_TRANSFORM")...)
+	t.early(ofBuiltIn((*binder).listFilter), withAliases("LIST_FILTER")...)
+	t.early(ofBuiltIn((*binder).listReduce), withAliases("LIST_REDUCE")...)
 	t.early(ofBuiltIn((*binder).namedGroups), withAliases("REGEXP_EXTRACT", "REGEXP_EXTRACT_ALL")...)
 
 	t.form(coalesceForm, "COALESCE", "IFNULL", "NVL")
@@ -78,6 +106,8 @@ func newCallTable(rules *Rules) callTable {
 	t.scalar((*binder).shiftByInterval, "DATE_ADD", "DATE_SUB")
 	t.scalar((*binder).withBareUnit, "TIMESTAMPDIFF", "TIMESTAMPADD", "DATEDIFF")
 	t.scalar((*binder).withWidth, "TIME_BUCKET", "DATE_BIN")
+
+	t.infer((*binder).inferTimeAfterUnit, "EXTRACT", "DATE_PART", "DATE_TRUNC")
 
 	t.fallback((*binder).variable, "GETVARIABLE")
 	for _, f := range nestedForms() {
@@ -100,6 +130,18 @@ func (t callTable) scalar(bind bindScalar, names ...string) {
 
 func (t callTable) fallback(bind bindCall, names ...string) {
 	t.update(names, func(to *binding) { to.fallback = bind })
+}
+
+func (t callTable) arguments(adjust adjustArguments, names ...string) {
+	t.update(names, func(to *binding) { to.arguments = adjust })
+}
+
+func (t callTable) result(adjust adjustResult, names ...string) {
+	t.update(names, func(to *binding) { to.result = adjust })
+}
+
+func (t callTable) infer(infer inferCall, names ...string) {
+	t.update(names, func(to *binding) { to.infer = infer })
 }
 
 func (t callTable) update(names []string, change func(*binding)) {

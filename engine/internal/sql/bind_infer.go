@@ -110,10 +110,10 @@ func alike(e ast.Expr) []ast.Expr {
 		}
 		return append(slices.Clip(e.Thens), e.Else)
 	case *ast.Call:
-		if e.Name == "IF" && len(e.Args) > 0 {
-			return e.Args[1:]
-		} else if keywordIn(e.Name, "COALESCE", "IFNULL", "NVL", "NULLIF", "GREATEST", "LEAST") {
-			return e.Args
+		f := function.BuiltIn(e.Name)
+		// The aliases of IF are no special form, so only its overloads say that it takes a condition.
+		if f != nil && f.Alike && f.Class == "conditional" && (f.Conditions == 0 || e.Name == f.Name) {
+			return e.Args[min(f.Conditions, len(e.Args)):]
 		}
 	}
 	return nil
@@ -325,29 +325,36 @@ func (b *binder) inferArguments(e *ast.Call, sc *scope) {
 	}
 	last := args[len(args)-1]
 	f, scalar := function.Lookup(e.Name)
+	window := function.LookupWindow(e.Name)
+	infer := b.dialect.calls()[e.Name].infer
 	switch agg, aggregate := function.LookupAggregate(e.Name); {
-	case aggregate && agg.Param == function.RowLimit, keywordIn(e.Name, "NTILE", "NTH_VALUE"):
+	case aggregate && agg.Param == function.RowLimit, window != nil && window.EndsWithInt:
 		b.want(intType, last)
 	case aggregate && (agg.Param == function.Fraction || e.Order != nil && len(args) == 1):
 		b.want(floatType, last)
 	case aggregate:
-	case keywordIn(e.Name, "LAG", "LEAD") && len(args) > 1:
+	case window != nil && window.Offset && len(args) > 1:
 		b.want(intType, args[1])
 		b.same(sc, args[0], last)
-	case keywordIn(e.Name, "EXTRACT", "DATE_PART", "DATE_TRUNC"):
-		b.want(collate.Timestamp.Type(), args[1:min(2, len(args))]...)
-	case e.Name == "SET_CONFIG" && len(args) == 3, e.Name == "CURRENT_SETTING" && len(args) == 2:
+	case infer != nil:
+		infer(b, args)
+	case sessionFunctions[e.Name].flag == len(args):
 		b.want(boolType, last)
 	case !scalar, f.Name == "FORMAT":
-	case len(args) == 2 && keywordIn(f.Name, "LIST_CONTAINS", "LIST_POSITION", "LIST_APPEND"):
-		b.inferElement(sc, args[0], last)
-	case len(args) == 2 && f.Name == "LIST_PREPEND":
-		b.inferElement(sc, last, args[0])
-	case keywordIn(f.Name, "LIST_CONCAT", "LIST_HAS_ANY", "LIST_HAS_ALL", "LIST_INTERSECT"):
-		b.same(sc, args...)
 	case f.Class != function.ClassList:
 		b.inferByOverload(f, args, sc)
+	case len(args) == 2 && f.Params == "lx":
+		b.inferElement(sc, args[0], last)
+	case len(args) == 2 && f.Params == "xl":
+		b.inferElement(sc, last, args[0])
+	case f.Alike:
+		b.same(sc, args...)
 	}
+}
+
+// inferTimeAfterUnit takes the second argument as a timestamp.
+func (b *binder) inferTimeAfterUnit(args []ast.Expr) {
+	b.want(collate.Timestamp.Type(), args[1:min(2, len(args))]...)
 }
 
 // inferByOverload gives open arguments the types of the overload that takes the others best. If

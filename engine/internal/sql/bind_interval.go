@@ -138,11 +138,7 @@ func (b *binder) step(args []ast.Expr, sc *scope) (n, unit plan.Expr, err error)
 
 // takesLength reports whether f calculates with x as an interval or a time of day.
 func takesLength(f *function.Aggregate, x plan.Expr) bool {
-	switch f {
-	case function.Sum, function.Avg, function.Quantile:
-		return plan.IsLength(x)
-	}
-	return f.Is == function.Quantile && plan.IsLength(x)
+	return f.TakesLengths && plan.IsLength(x)
 }
 
 // aggregateLengths is addAggregate for the functions of takesLength. Sums and means of intervals
@@ -162,7 +158,7 @@ func (b *binder) aggregateLengths(g plan.Agg, tok int, sc *scope) (_ plan.Expr, 
 	switch {
 	case kind.Of == column.Time && g.Func != function.Sum:
 		return plan.Clock(of(function.LengthPart)), err
-	case kind.Of == column.Time, g.Distinct, g.Func != function.Sum && g.Func != function.Avg:
+	case kind.Of == column.Time, g.Distinct, !g.Func.Adds:
 		return plan.Duration(of(function.LengthPart), kind.Days), err
 	}
 	var months plan.Expr = &plan.Const{Value: column.IntValue(0)}

@@ -79,51 +79,79 @@ func (b *binder) namedGroups(f *function.Func, e *ast.Call, sc *scope) (plan.Exp
 	return plan.WithKind(x, t.Kind), nil
 }
 
-// lambdaCall binds LIST_TRANSFORM, LIST_FILTER and LIST_REDUCE, whose second argument is a lambda.
-func (b *binder) lambdaCall(f *function.Func, call *ast.Call, sc *scope) (plan.Expr, error) {
-	tok, args := call.Lo, call.Args
-	most := 2
-	if f.Name == "LIST_REDUCE" {
-		most++
+// listTransform binds LIST_TRANSFORM(list, lambda).
+func (b *binder) listTransform(f *function.Func, call *ast.Call, sc *scope) (plan.Expr, error) {
+	e, xs, err := b.lambdaArgs(f, call, 2, sc)
+	if err != nil {
+		return nil, err
 	}
+	l, body, err := b.perElement(e, xs[0], sc)
+	if err != nil {
+		return nil, err
+	}
+	x, err := l.Transform(xs[0], body)
+	return x, b.at(e.Lo, err)
+}
+
+// listFilter binds LIST_FILTER(list, lambda).
+func (b *binder) listFilter(f *function.Func, call *ast.Call, sc *scope) (plan.Expr, error) {
+	e, xs, err := b.lambdaArgs(f, call, 2, sc)
+	if err != nil {
+		return nil, err
+	}
+	l, body, err := b.perElement(e, xs[0], sc)
+	if err != nil {
+		return nil, err
+	}
+	if body, err = b.asCondition(body, e.Body); err != nil {
+		return nil, err
+	}
+	x, err := l.Call(f, collate.ListOf(plan.ElementType(xs[0], collate.AnyJSON)), xs[0], body)
+	return x, b.at(e.Lo, err)
+}
+
+// listReduce binds LIST_REDUCE(list, lambda[, first]).
+func (b *binder) listReduce(f *function.Func, call *ast.Call, sc *scope) (plan.Expr, error) {
+	e, xs, err := b.lambdaArgs(f, call, 3, sc)
+	if err != nil {
+		return nil, err
+	}
+	return b.reduce(f, e, xs[0], xs[1:], sc)
+}
+
+// lambdaArgs returns the second argument of a call, a lambda, and binds the others, of which the
+// first is a list. Neither the call nor the lambda has more than most arguments.
+func (b *binder) lambdaArgs(f *function.Func, call *ast.Call, most int, sc *scope) (*ast.Lambda, []plan.Expr, error) {
+	args := call.Args
 	if len(args) < 2 || len(args) > most {
-		return nil, b.codedErrorf(sqlstate.UndefinedFunction, tok, "", "%s does not take %s: %s", f.Name, count(len(args), "argument"), f.Usage)
+		return nil, nil, b.codedErrorf(sqlstate.UndefinedFunction, call.Lo, "", "%s does not take %s: %s", f.Name, count(len(args), "argument"), f.Usage)
 	}
 	e, ok := args[1].(*ast.Lambda)
 	if !ok {
-		return nil, b.errorf(start(args[1]), "", "%s needs a lambda: %s", f.Name, f.Usage)
+		return nil, nil, b.errorf(start(args[1]), "", "%s needs a lambda: %s", f.Name, f.Usage)
 	}
 	if n := len(e.Params); n > most || n < most-1 {
-		return nil, b.errorf(e.Lo, "", "the lambda cannot have %s: %s", count(n, "parameter"), f.Usage)
+		return nil, nil, b.errorf(e.Lo, "", "the lambda cannot have %s: %s", count(n, "parameter"), f.Usage)
 	}
 	xs, err := b.exprs(slices.Delete(slices.Clone(args), 1, 2), sc)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	if err := plan.CheckList(f.Name, xs[0]); err != nil {
-		return nil, b.callError(start(args[0]), err)
+	list := xs[0]
+	if err := plan.CheckList(f.Name, list); err != nil {
+		return nil, nil, b.callError(start(args[0]), err)
 	}
-	list, elem := xs[0], plan.ElementType(xs[0], collate.AnyJSON)
-	if elem == collate.AnyJSON && !plan.KindOf(list).IsNested() {
+	if plan.ElementType(list, collate.AnyJSON) == collate.AnyJSON && !plan.KindOf(list).IsNested() {
 		b.warn(f.Name + " takes the elements of a string as JSON, whose strings have quotes; CAST it to a list, as in l::STRING[] or l::INT[]")
 	}
-	if f.Name == "LIST_REDUCE" {
-		return b.reduce(f, e, list, xs[1:], sc)
-	}
-	l := plan.NewLambda(elem, false)
+	return e, xs, nil
+}
+
+// perElement binds a lambda of an element of list and its index, and returns it with its body.
+func (b *binder) perElement(e *ast.Lambda, list plan.Expr, sc *scope) (*plan.Lambda, plan.Expr, error) {
+	l := plan.NewLambda(plan.ElementType(list, collate.AnyJSON), false)
 	body, err := b.lambdaBody(l, e, sc, l.Element(e.Params[0].Name), indexParam(l, e))
-	if err != nil {
-		return nil, err
-	}
-	var x plan.Expr
-	if f.Name == "LIST_TRANSFORM" {
-		x, err = l.Transform(list, body)
-	} else if body, err = b.asCondition(body, e.Body); err != nil {
-		return nil, err
-	} else {
-		x, err = l.Call(f, collate.ListOf(elem), list, body)
-	}
-	return x, b.at(e.Lo, err)
+	return l, body, err
 }
 
 func indexParam(l *plan.Lambda, e *ast.Lambda) plan.Expr {

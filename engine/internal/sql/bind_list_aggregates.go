@@ -15,13 +15,11 @@ import (
 // argument and then return a list. It returns nil for all other calls.
 func (b *binder) listAggregate(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Expr, error) {
 	last := len(e.Args) - 1
-	switch f {
-	case function.GroupObject:
+	if f == function.GroupObject {
 		return b.groupObject(e, sc)
-	case function.Min, function.Max, function.ArgMin, function.ArgMax:
-		if last == f.Args && e.Order == nil && !e.Distinct {
-			return b.firstN(f, e, sc)
-		}
+	}
+	if f.Best != nil && last == f.Args && e.Order == nil && !e.Distinct {
+		return b.firstN(f, e, sc)
 	}
 	if f.Param != function.Fraction || last < 0 {
 		return nil, nil
@@ -88,10 +86,7 @@ func (b *binder) firstN(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Exp
 	}
 	x, key := plan.AsJSON(args[0]), args[f.Args-1]
 	b.warnIfUnclear(key)
-	g := plan.Agg{Func: function.MinN, Args: []plan.Expr{x, plan.KeyOf(key), &plan.Const{Value: n}, &plan.Const{Value: column.BoolValue(plan.TypeOf(x).IsNested())}}}
-	if f == function.Max || f == function.ArgMax {
-		g.Func = function.MaxN
-	}
+	g := plan.Agg{Func: f.Best, Args: []plan.Expr{x, plan.KeyOf(key), &plan.Const{Value: n}, &plan.Const{Value: column.BoolValue(plan.TypeOf(x).IsNested())}}}
 	list, err := b.addAggregate(g, e.Lo, sc)
 	if err != nil {
 		return nil, err

@@ -272,7 +272,7 @@ func (b *binder) ofLists(name string, l, r ast.Expr, sc *scope) (plan.Expr, erro
 func (b *binder) ofList(e *ast.Call, f *function.Func, args []plan.Expr, sc *scope) (plan.Expr, error) {
 	switch {
 	case len(args) == 0 || f.IsUser():
-	case f.Class == "json" && f.Name != "JSON_CONTAINS" && len(args) == 2 && plan.KindOf(args[1]).IsList():
+	case f.Class == "json" && !f.NoPath && len(args) == 2 && plan.KindOf(args[1]).IsList():
 		return b.eachPath(f.Name, args[0], e.Args[1], sc)
 	case !plan.KindOf(args[0]).IsList():
 	case e.Name == "LEN" && len(args) == 1:

@@ -10,7 +10,7 @@ import (
 
 // ordered binds a call of an aggregate that may have an ORDER BY and a FILTER.
 func (b *binder) ordered(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Expr, error) {
-	if e.Nulls == "RESPECT" && f != function.ArrayAgg { // which does so anyway
+	if e.Nulls == "RESPECT" && !f.KeepsNulls {
 		return b.respectNulls(f, e, sc)
 	}
 	if x, err := b.listAggregate(f, e, sc); x != nil || err != nil {
@@ -21,12 +21,12 @@ func (b *binder) ordered(f *function.Aggregate, e *ast.Call, sc *scope) (plan.Ex
 	switch {
 	case err != nil:
 		return nil, err
-	case e.Nulls == "IGNORE" && f == function.ArrayAgg: // the others do so anyway
+	case e.Nulls == "IGNORE" && f.KeepsNulls: // the others do so anyway
 		return nil, b.noNulls(e)
-	case f == function.GroupConcat || f == function.ArrayAgg:
+	case f.Joins:
 		return b.groupConcat(e, f, tok, sc)
 	case e.Order == nil:
-	case f == function.First || f == function.Last || f == function.AnyValue:
+	case f.ByPosition:
 		return b.firstOrdered(e, f, tok, sc)
 	case f.Param == function.Fraction && len(e.Order) > 1:
 		return nil, b.errorf(start(e.Order[1].X), "", "%s takes only one expression in ORDER BY", f.Name)

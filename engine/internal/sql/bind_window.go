@@ -140,7 +140,7 @@ func (b *binder) window(w *ast.Window, sc *scope) (*over, error) {
 // windowFunction binds a call of one of function.Windows.
 func (b *binder) windowFunction(f *function.Aggregate, e *ast.Call, o *over, sc *scope) (plan.Expr, error) {
 	least, most := f.Args, f.Args
-	if f == function.Lag || f == function.Lead {
+	if f.Offset {
 		least, most = 1, 3
 	}
 	_, err := b.callArgs(e.Args, f.Name, e.Lo)

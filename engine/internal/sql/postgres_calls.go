@@ -36,36 +36,12 @@ func (b *binder) applied(f *function.Func, at int, args ...plan.Expr) (plan.Expr
 	if err != nil {
 		return nil, err
 	}
-	last, _ := args[len(args)-1].(*plan.Const)
-	switch f.Name {
-	case "ROUND", "TRUNCATE", "FLOOR", "CEIL", "SIGN":
-		switch double := isDouble(args[0]); {
-		case len(args) == 2 && last != nil && last.Value.Int >= 0 && last.Value.Int <= 15:
-			return plan.ToDecimal(x, collate.Decimal(38, int(last.Value.Int))), nil
-		case x.Type() == column.Int && !double:
-			return plan.Numeric(x), nil
-		case x.Type() == column.Int:
-			return asDouble(x), nil
-		case !double || len(args) == 2:
-			return x, nil
-		}
-	case "/", "DIV", "%", "SUBSTRING", "LEFT", "RIGHT": // these differ only for other numbers
-		if !slices.ContainsFunc(args[1:], func(x plan.Expr) bool {
-			c, ok := x.(*plan.Const)
-			return !ok || c.Value.Int <= 0 && c.Value.Float <= 0
-		}) {
-			return x, nil
-		}
-	case "REGEXP_REPLACE":
-		if len(args) == 4 && (last == nil || strings.Contains(last.Value.Str, "g")) {
-			return x, nil
-		}
-	case "DATE_TRUNC", "DATE_ADD", "DATE_SUB", "+", "-":
-		if plan.KindOf(x).Of.IsTime() && (f.Class == "date" || slices.ContainsFunc(args, plan.IsLength)) {
-			return plan.ApplyNamed("TIMESTAMP", x)
+	if adjust := b.dialect.calls()[f.Name].result; adjust != nil {
+		if y, err := adjust(f, args, x); y != nil || err != nil {
+			return y, err
 		}
 	}
-	if f.TakesTimes() && f.Name != "TO_DATE" && f.Name != "MAKE_DATE" { // of the others, only casts fail
+	if f.StrictInCasts {
 		return x, nil
 	}
 	return strictly(f, x), nil
@@ -81,39 +57,18 @@ func (b *binder) division(f *function.Func, args []plan.Expr) *function.Func {
 
 // arguments changes args to what f takes in the dialect Postgres, and returns them.
 func (b *binder) arguments(f *function.Func, at int, args []plan.Expr) ([]plan.Expr, error) {
-	switch f.Name {
-	case "+", "-":
-		if slices.ContainsFunc(args, func(x plan.Expr) bool { s, _ := b.quoted(x); return len(s) > 8 && function.IsTime(s) }) {
-			return args, nil
-		}
-		fallthrough
-	case "*", "/", "%", "GREATEST", "LEAST":
-		if err := b.typeLiterals(at, args); err != nil {
+	isTime := func(x plan.Expr) bool {
+		s, _ := b.quoted(x)
+		return len(s) > 8 && function.IsTime(s)
+	}
+	if f.Class == "operator" && f.TakesTimes() && slices.ContainsFunc(args, isTime) {
+		return args, nil
+	}
+	if adjust := b.dialect.calls()[f.Name].arguments; adjust != nil {
+		var err error
+		if args, err = adjust(b, at, args); err != nil {
 			return nil, err
 		}
-		for i, x := range args {
-			if plan.KindOf(x).Days && (f.Name == "*" || f.Name == "/") { // an interval, and no number of days
-				args[i] = plan.WithKind(x, collate.Interval)
-			}
-		}
-	case "LPAD", "RPAD":
-		if len(args) > 1 && args[1].Type() == column.Int {
-			args[1], _ = plan.NewCall("GREATEST", args[1], intConst(0))
-		}
-	case "CONCAT", "CONCAT_WS":
-		for i, x := range args {
-			args[i] = asText(x)
-			if x.Type() == column.Bool && f.Name == "CONCAT_WS" {
-				args[i], _ = plan.NewCall("LEFT", args[i], intConst(1))
-			}
-		}
-	case "LIKE": // a backslash before an ordinary character is dropped
-		if c, ok := args[len(args)-1].(*plan.Const); len(args) == 2 && args[1].Type() == column.String && (!ok || strings.Contains(c.Value.Str, `\`)) {
-			args[1], _ = plan.NewCallOf(function.BuiltIn("REGEXP_REPLACE"), args[1],
-				&plan.Const{Value: column.StringValue(`(\\[%_\\])|\\(.)`)}, &plan.Const{Value: column.StringValue(`\1\2`)})
-		}
-	case "TRIM", "LTRIM", "RTRIM": // each of the characters, also after BOTH
-		args = args[:min(2, len(args))]
 	}
 	if _, err := plan.NewCallOf(f, args...); err == nil || f.Class == "conditional" {
 		return args, nil
