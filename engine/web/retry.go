@@ -29,6 +29,8 @@ type permanentError struct{ error }
 
 func (f permanentError) Unwrap() error { return f.error }
 
+func isPermanent(err error) bool { return errors.As(err, new(permanentError)) }
+
 // statusError is a response without the file.
 type statusError struct {
 	error
@@ -75,7 +77,7 @@ func retryAfter(header http.Header) time.Duration {
 func triesAfter(err error) (n int, pause time.Duration) {
 	e, answered := errors.AsType[*statusError](err)
 	switch {
-	case errors.As(err, new(permanentError)), errors.As(err, new(*tls.CertificateVerificationError)):
+	case isPermanent(err), errors.As(err, new(*tls.CertificateVerificationError)):
 		return 1, 0
 	case errors.Is(err, errSilent):
 		return silentTries, 0
@@ -120,7 +122,8 @@ func isDial(err error) bool {
 // plain returns the error of a request as a message for users, without any URL, which may have a
 // secret.
 func plain(err error) error {
-	if request, ok := errors.AsType[*url.Error](err); ok && !errors.As(err, new(permanentError)) {
+	// A permanentError around that of a request has a message of its own, and stays.
+	if request, ok := errors.AsType[*url.Error](err); ok && (!isPermanent(err) || isPermanent(request.Err)) {
 		err = request.Err
 	}
 	switch {
@@ -130,8 +133,6 @@ func plain(err error) error {
 		return errors.New("the answer broke off")
 	case errors.Is(err, os.ErrDeadlineExceeded) && !isDial(err):
 		return errSilent
-	case errors.Is(err, errMalformedRedirect):
-		return permanentError{errMalformedRedirect}
 	}
 	return err
 }

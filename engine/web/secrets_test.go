@@ -42,6 +42,8 @@ func TestNoWayOutShowsASecret(t *testing.T) {
 		switch name := path.Base(r.URL.Path); {
 		case name == "moved.csv":
 			http.Redirect(w, r, "missing.csv?token=hush", http.StatusFound)
+		case name == "loop.csv":
+			http.Redirect(w, r, "loop.csv?token=hush", http.StatusFound)
 		case name == "lost.csv":
 			w.Header().Set("Location", "/%zz?token=hush")
 			w.WriteHeader(http.StatusFound)
@@ -55,7 +57,7 @@ func TestNoWayOutShowsASecret(t *testing.T) {
 	})
 	root = strings.Replace(root, "://", "://ann:hush@", 1)
 	addresses := []string{"other.csv", "ftp://ann:hush@127.0.0.1/a.csv", "s3://ann:hush@data/a.csv", strings.Replace(root, "hush", "x/hush", 1) + "/a.csv"}
-	for _, name := range []string{"a.csv", "large.csv", "a.parquet", "bad.parquet", "missing", "moved.csv", "lost.csv"} {
+	for _, name := range []string{"a.csv", "large.csv", "a.parquet", "bad.parquet", "missing", "moved.csv", "loop.csv", "lost.csv"} {
 		addresses = append(addresses, root+"/"+name+"?signature=x/hush")
 	}
 	for _, q := range []Querier{e, ServeTo(t, e, remote.ServeOptions{Files: []string{root}})} {
@@ -89,7 +91,7 @@ func TestNoWayOutShowsASecret(t *testing.T) {
 			t.Errorf("%.300s", line)
 		}
 	}
-	for _, want := range []string{"1 row written to http://127.0.0.1", "Scan http://127.0.0.1", "reads files: http://***@127.0.0.1", "a.csv:3: ", "local", "redirects to a malformed address"} {
+	for _, want := range []string{"1 row written to http://127.0.0.1", "Scan http://127.0.0.1", "reads files: http://***@127.0.0.1", "a.csv:3: ", "local", "redirects more than 10 times", "redirects to a malformed address"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("no output has %q", want)
 		}

@@ -36,7 +36,7 @@ var transport = redirectChecker{&http.Transport{
 	},
 }}
 
-var errMalformedRedirect = errors.New("the server redirects to a malformed address")
+var errMalformedRedirect = permanentError{errors.New("the server redirects to a malformed address")}
 
 // redirectChecker refuses a redirect to an address that does not parse. An http.Client would quote
 // this address in its error, and the address may have a secret.
