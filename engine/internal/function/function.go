@@ -47,7 +47,8 @@ type Func struct {
 	Alike      bool
 	Conditions int
 	// Slopes is nil unless the function is monotonic. It returns for each argument of a call of o
-	// whether the result rises with it (1), falls (-1) or may do either (0), or nil if it cannot say.
+	// whether the result rises with it (1), falls (-1) or may do either (0). It returns nil for a
+	// call that is not monotonic.
 	Slopes func(o *Overload, args []Known) []int
 
 	// Flipped names the comparison with its sides exchanged, and Negated its opposite, if any.

@@ -111,7 +111,7 @@ func alike(e ast.Expr) []ast.Expr {
 		return append(slices.Clip(e.Thens), e.Else)
 	case *ast.Call:
 		f := function.BuiltIn(e.Name)
-		// The aliases of IF are no special form, so only its overloads say that it takes a condition.
+		// The aliases of IF are no special form, so only the overloads find their condition.
 		if f != nil && f.Alike && f.Class == "conditional" && (f.Conditions == 0 || e.Name == f.Name) {
 			return e.Args[min(f.Conditions, len(e.Args)):]
 		}
