@@ -256,6 +256,16 @@ test('two windows that change the same query keep both versions', async (t) => {
   assert.equal(await second.page.inputValue('#sql'), 'SELECT 2', 'a window keeps the query that it shows');
 });
 
+test('the chart is drawn when it is chosen, not a frame later', async (t) => {
+  const { page, run } = await open(t);
+  await run("VALUES ('a', 1), ('b', 2)");
+  const bars = await page.evaluate(() => {
+    document.getElementById('show-chart')?.click();
+    return document.querySelectorAll('#chart-area rect').length;
+  });
+  assert.equal(bars, 2);
+});
+
 test('a chart of year, label and number keeps the label', async (t) => {
   const { page, run, texts } = await open(t);
   await run("VALUES (2020, 'Bonn', 1), (2020, 'Köln', 4), (2021, 'Bonn', 2), (2021, 'Köln', 3)");

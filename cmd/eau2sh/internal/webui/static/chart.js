@@ -177,7 +177,8 @@ function drawPoints(root, series, panel, labels, top, width, room) {
   return height;
 }
 
-function draw() {
+/** Draws the chart if it is visible. */
+export function draw() {
   const [width, room] = [area.clientWidth, area.clientHeight];
   if (width === 0) return;
   /** @type {string[]} */

@@ -36,7 +36,7 @@ let result = { columns: [], rows: [], sort: null, filter: null };
 /** The sort and filter that are on their way, if the job is one that arranges the result. @type {Arrangement | null} */
 let wanted = null;
 
-const showPanel = tabs([['show-grid', 'grid'], ['show-chart', 'chart']], (index) => index === 0 && grid.refresh());
+const showPanel = tabs([['show-grid', 'grid'], ['show-chart', 'chart']], (index) => (index === 0 ? grid.refresh() : chart.draw()));
 
 /** @param {Parameters<typeof message>} content */
 export function say(...content) {
