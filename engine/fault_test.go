@@ -87,6 +87,18 @@ func TestFilesThatAreCutShortAreDamage(t *testing.T) {
 	}
 }
 
+// The page in which a file now ends reads as zeros, without a fault. Here they are offsets of strings.
+func TestZerosAfterTheEndOfAFileAreDamage(t *testing.T) {
+	e, dir := openWide(t, 3000, false)
+	RowsOf(t, e, "SELECT * FROM t") // everything is mapped and checked
+	cutShort(t, dir, 0.9)
+	Uncache(e)
+	_, err := e.Exec(t.Context(), "CREATE TABLE u AS SELECT * FROM t")
+	if !errors.Is(err, cluster.ErrCorrupt) || !strings.Contains(err.Error(), ".pack") {
+		t.Error(err)
+	}
+}
+
 // Whoever reads the rows gets the error, in whichever way.
 func TestRowsOfAFileThatIsCutShort(t *testing.T) {
 	for name, read := range map[string]func(*Rows) error{

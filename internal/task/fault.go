@@ -11,6 +11,8 @@ import (
 
 // Mapped is the memory of a mapped file, whose faults it turns into errors.
 type Mapped struct {
+	memory   []byte
+	end      [8]byte // the last bytes, when the watch began
 	from, to uintptr
 	damaged  func(fault error) error
 	err      atomic.Pointer[error]
@@ -25,7 +27,8 @@ var mapped = struct {
 // unmapped.
 func Watch(b []byte, damaged func(fault error) error) *Mapped {
 	from := uintptr(unsafe.Pointer(unsafe.SliceData(b)))
-	m := &Mapped{from: from, to: from + uintptr(len(b)), damaged: damaged}
+	m := &Mapped{memory: b, from: from, to: from + uintptr(len(b)), damaged: damaged}
+	m.end, _ = readEnd(b) // the first reader gets such a fault, too
 	mapped.Lock()
 	defer mapped.Unlock()
 	mapped.all[m] = true
@@ -78,9 +81,47 @@ func faultOf(recovered any) error {
 	if m == nil {
 		return nil
 	}
-	err := m.damaged(cause)
+	return m.fail(cause)
+}
+
+// fail records a fault, and returns the error of the first one.
+func (m *Mapped) fail(fault error) error {
+	err := m.damaged(fault)
 	m.err.CompareAndSwap(nil, &err)
 	return m.Err()
+}
+
+// findTruncated returns the error of a watched file that has become shorter, or nil. The rest of the
+// page in which such a file now ends reads as zeros, without a fault. Code that takes these for
+// offsets fails with a run-time error, whose cause is the damage.
+func findTruncated() error {
+	m, cause := firstTruncated()
+	if m == nil {
+		return nil
+	}
+	return m.fail(cause)
+}
+
+func firstTruncated() (*Mapped, error) {
+	mapped.Lock()
+	defer mapped.Unlock()
+	for m := range mapped.all {
+		end, fault := readEnd(m.memory)
+		if fault != nil {
+			return m, fault
+		} else if end != m.end {
+			return m, errors.New("its last bytes have changed")
+		}
+	}
+	return nil, nil
+}
+
+// readEnd returns the last bytes of mapped memory.
+func readEnd(b []byte) (end [8]byte, fault error) {
+	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
+	defer func() { fault, _ = recover().(error) }()
+	copy(end[:], b[max(0, len(b)-len(end)):])
+	return end, nil
 }
 
 // watching returns the memory that has an address, or nil. The end of a mapped file fills a page.

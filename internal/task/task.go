@@ -96,6 +96,11 @@ func Error(recovered any) error {
 	if err := faultOf(recovered); err != nil {
 		return err
 	}
+	if _, ok := recovered.(runtime.Error); ok {
+		if err := findTruncated(); err != nil {
+			return err
+		}
+	}
 	return newPanic(recovered, "runtime.gopanic")
 }
 
