@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -11,17 +12,38 @@ import (
 // resolveSegments finds the segments of each table, in the order in which they were made.
 func (c *catalogue) resolveSegments() {
 	c.obsolete = c.entries.Over()
+	// Each INSERT comes here, so the sort compares small values and looks up no entries.
+	type segment struct {
+		of, id string
+		made   Stamp
+	}
+	all := make([]segment, 0, len(c.live()))
 	for id, e := range c.live() {
-		if e.Of != "" && !c.obsolete[id] {
-			c.segments[e.Of] = append(c.segments[e.Of], id)
-			if commit := storage.CommitOf(e); commit > c.commits[e.Of] {
-				c.commits[e.Of] = commit
-			}
+		if e.Of == "" || c.obsolete[id] {
+			continue
+		}
+		all = append(all, segment{e.Of, id, e.Made})
+		if commit := storage.CommitOf(e); commit > 0 {
+			c.commits[e.Of] = max(c.commits[e.Of], commit)
 		}
 	}
-	for of, ids := range c.segments {
-		slices.SortFunc(ids, func(a, b string) int { return compareAge(c.live()[a], c.live()[b]) })
-		c.watermarks[of] = c.live()[ids[len(ids)-1]].Made.Count
+	slices.SortFunc(all, func(a, b segment) int { // as compareAge, within each table
+		if a.of != b.of {
+			return cmp.Compare(a.of, b.of)
+		} else if order := a.made.Compare(b.made); order != 0 {
+			return order
+		}
+		return cmp.Compare(a.id, b.id)
+	})
+	ids := make([]string, len(all))
+	first := 0
+	for i, s := range all {
+		ids[i] = s.id
+		if i+1 == len(all) || all[i+1].of != s.of {
+			c.segments[s.of] = ids[first : i+1 : i+1]
+			c.watermarks[s.of] = s.made.Count
+			first = i + 1
+		}
 	}
 }
 
