@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -185,6 +186,35 @@ func (n *Node) lockAt(ctx context.Context, m Member, name string) (release func(
 		}
 	}
 	return release, true, nil
+}
+
+// heldLocks are locks that are released together.
+type heldLocks []func()
+
+func (h *heldLocks) add(release func()) { *h = append(*h, release) }
+
+// release releases the locks, the last one first.
+func (h *heldLocks) release() {
+	for _, release := range slices.Backward(*h) {
+		release()
+	}
+	*h = nil
+}
+
+// lockMembers takes a lock on each of some members, in their order, and adds it to held, also if it
+// fails at a later member. The error is ErrUnavailable if one does not answer.
+func (n *Node) lockMembers(ctx context.Context, held *heldLocks, members []Member, name string) error {
+	for _, m := range members {
+		release, granted, err := n.lockAt(ctx, m, name)
+		if err != nil {
+			return err
+		}
+		held.add(release)
+		if !granted {
+			return atMember(m, fmt.Errorf("%w: it does not answer", ErrUnavailable))
+		}
+	}
+	return nil
 }
 
 // holderSeparator follows the name in the request for a lock, before the id of the node that wants

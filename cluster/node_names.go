@@ -27,16 +27,16 @@ func (n *Node) drop(ctx context.Context, name string) error {
 // awaitTransactions waits for the transactions that have locked a table, on all members that
 // answer. Further ones wait until release is called.
 func (n *Node) awaitTransactions(ctx context.Context, name string) (release func(), err error) {
-	r := &Replacement{node: n, name: name}
+	var locks heldLocks
 	for _, m := range n.Members() {
 		release, _, err := n.lockAt(ctx, m, lockChanging+name)
 		if err != nil {
-			r.End()
+			locks.release()
 			return nil, err
 		}
-		r.release = append(r.release, release)
+		locks.add(release)
 	}
-	return r.End, nil
+	return locks.release, nil
 }
 
 // dropLocked is drop outside a transaction, for the holder of lockChanging.

@@ -3,7 +3,6 @@ package cluster
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -29,7 +28,7 @@ type Replacement struct {
 	seen    string // the version whose rows the new table has; "" if it is not made from the old one
 	holds   bool   // others wait before they append
 	inTx    bool   // which has the locks, and checks for appends at its commit
-	release []func()
+	locks   heldLocks
 
 	// For commitCopy:
 	check  func() error // is called when the others wait; may be nil
@@ -66,8 +65,8 @@ func (n *Node) Replacing(ctx context.Context, name string) (*Replacement, error)
 	}
 	release, err := n.lock(ctx, lockReplacing+name)
 	if err == nil {
-		r.release = append(r.release, release)
-		err = r.hold(ctx, lockCompacting, "")
+		r.locks.add(release)
+		err = r.hold(ctx, lockCompacting)
 	}
 	if err != nil {
 		r.End()
@@ -82,7 +81,7 @@ func (r *Replacement) Hold(ctx context.Context) error {
 		return nil
 	}
 	r.holds = true
-	return failTable("replace", r.name, r.hold(ctx, lockAppending, ""))
+	return failTable("replace", r.name, r.hold(ctx, lockAppending))
 }
 
 // HoldSchema is Hold for a new table that may have another definition. It first waits for the
@@ -91,28 +90,15 @@ func (r *Replacement) HoldSchema(ctx context.Context) error {
 	if r.holds {
 		return nil
 	}
-	if err := r.hold(ctx, lockSchema, ""); err != nil {
+	if err := r.hold(ctx, lockSchema); err != nil {
 		return failTable("replace", r.name, err)
 	}
 	return r.Hold(ctx)
 }
 
-// hold takes a lock on each node but that with the id except, always in the same order.
-func (r *Replacement) hold(ctx context.Context, claim, except string) error {
-	for _, m := range r.node.Members() {
-		if m.ID == except {
-			continue
-		}
-		release, granted, err := r.node.lockAt(ctx, m, claim+r.name)
-		if err != nil {
-			return err
-		}
-		r.release = append(r.release, release)
-		if !granted {
-			return atMember(m, fmt.Errorf("%w: it does not answer", ErrUnavailable))
-		}
-	}
-	return nil
+// hold takes a lock of the table on all members, until End.
+func (r *Replacement) hold(ctx context.Context, kind string) error {
+	return r.node.lockMembers(ctx, &r.locks, r.node.Members(), kind+r.name)
 }
 
 // Read says that the new table is made from t, a version of the old one.
@@ -211,9 +197,4 @@ func (r *Replacement) commitCopy(ctx context.Context, t *Table) error {
 }
 
 // End lets others go on.
-func (r *Replacement) End() {
-	for _, release := range slices.Backward(r.release) {
-		release()
-	}
-	r.release = nil
-}
+func (r *Replacement) End() { r.locks.release() }

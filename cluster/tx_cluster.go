@@ -88,17 +88,19 @@ func (tx *Tx) takeLock(ctx context.Context, kind, name string) (release func(), 
 	}
 	held, cancel := context.WithCancel(context.WithoutCancel(ctx)) // the locks outlive the statement
 	stop := context.AfterFunc(ctx, cancel)
-	r := &Replacement{node: n, name: name}
-	release = func() { r.End(); cancel() }
+	var locks heldLocks
+	release = func() { locks.release(); cancel() }
 	if kind != lockEverywhere {
-		err = r.hold(held, kind, "")
-	} else if tx.holds(lockReplacing + name) {
-		err = r.hold(held, lockReplacing, n.id)
+		err = n.lockMembers(held, &locks, n.Members(), kind+name)
 	} else {
-		err = r.hold(held, lockReplacing, "")
-	}
-	if err == nil && kind == lockEverywhere {
-		err = r.hold(held, lockCompacting, "")
+		members := n.Members()
+		if tx.holds(lockReplacing + name) {
+			members = slices.DeleteFunc(slices.Clone(members), func(m Member) bool { return m.ID == n.id })
+		}
+		err = n.lockMembers(held, &locks, members, lockReplacing+name)
+		if err == nil {
+			err = n.lockMembers(held, &locks, n.Members(), lockCompacting+name)
+		}
 	}
 	if err == nil && kind != lockSchema { // lockAppending follows that one
 		err = n.catchUp(ctx, n.Members(), []string{name})
@@ -366,7 +368,8 @@ func (tx *Tx) replace(ctx context.Context, now Snapshot, t *Table) error {
 	r.check = func() error {
 		release, asked, err := tx.validate(ctx, name)
 		if err == nil {
-			r.release, members = append(r.release, release), asked
+			r.locks.add(release)
+			members = asked
 		}
 		return err
 	}
