@@ -26,20 +26,46 @@ type storedHeader struct {
 
 // stored sends a table as it is stored, for clients of earlier releases. The request is its name.
 func (s *service) stored(ctx context.Context, request []byte, out *wire.Sender) error {
-	return s.sendHeld(ctx, request, out, func(ctx context.Context) (*statement.HeldTables, error) {
-		t, err := s.Core.Node.Table(ctx, string(request))
-		return &statement.HeldTables{Tables: []*cluster.Table{t}}, err
-	}, false)
+	return s.serveBackup(ctx, request, func(ctx context.Context, tx *statement.Transaction) error {
+		var t *cluster.Table
+		err := tx.Do(ctx, func(ctx context.Context) (err error) {
+			t, err = s.Core.Node.Table(ctx, string(request))
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		return s.sendTable(ctx, t, out)
+	})
 }
 
-// snapshot sends all tables as they are at one moment.
+// snapshot sends a list of all tables as they are at one moment, and then each of them.
 func (s *service) snapshot(ctx context.Context, request []byte, out *wire.Sender) error {
-	return s.sendHeld(ctx, request, out, s.Core.HoldAll, true)
+	return s.serveBackup(ctx, request, func(ctx context.Context, tx *statement.Transaction) error {
+		var held *statement.HeldTables
+		err := tx.Do(ctx, func(ctx context.Context) (err error) {
+			held, err = s.Core.HoldAll(ctx)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		defer held.Release()
+		list := held.List()
+		if err := out.Block(cluster.Encode(list), nil); err != nil {
+			return err
+		}
+		for _, info := range list {
+			if err := s.sendTable(ctx, held.Take(info.Name), out); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
 }
 
-// sendHeld sends the tables that hold opens in the transaction of the client. If lists is set, a
-// list of them comes first.
-func (s *service) sendHeld(ctx context.Context, request []byte, out *wire.Sender, hold func(context.Context) (*statement.HeldTables, error), lists bool) (err error) {
+// serveBackup admits a request of a backup, and calls send with the transaction of its client.
+func (s *service) serveBackup(ctx context.Context, request []byte, send func(context.Context, *statement.Transaction) error) (err error) {
 	c := s.conn(ctx)
 	ctx, end, err := c.Admit(ctx, len(request))
 	if err != nil {
@@ -51,23 +77,7 @@ func (s *service) sendHeld(ctx context.Context, request []byte, out *wire.Sender
 		return err
 	}
 	defer done()
-	ctx = cluster.Once(ctx)
-	var held *statement.HeldTables
-	err = c.Tx.Do(ctx, func(ctx context.Context) (err error) {
-		held, err = hold(ctx)
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	defer held.Release()
-	if lists {
-		err = out.Block(cluster.Encode(held.List()), nil)
-	}
-	for err == nil && len(held.Tables) > 0 {
-		err = s.sendTable(ctx, held.Next(), out)
-	}
-	return err
+	return send(cluster.Once(ctx), c.Tx)
 }
 
 // sendTable sends a table as it is stored, and releases it.

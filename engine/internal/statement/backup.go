@@ -35,7 +35,10 @@ type StoredTables interface {
 }
 
 // HeldTables is the StoredTables of this engine.
-type HeldTables struct{ Tables []*cluster.Table }
+type HeldTables struct {
+	list   []TableInfo
+	tables map[string]*cluster.Table // by name; those that were not handed over
+}
 
 // HoldAll opens all tables of one snapshot: that of the transaction of ctx, if there is one.
 func (c *Core) HoldAll(ctx context.Context) (*HeldTables, error) {
@@ -49,43 +52,40 @@ func (c *Core) HoldAll(ctx context.Context) (*HeldTables, error) {
 }
 
 func holdAll(ctx context.Context, now cluster.Snapshot) (*HeldTables, error) {
-	held := new(HeldTables)
+	held := &HeldTables{list: []TableInfo{}, tables: map[string]*cluster.Table{}}
 	for _, name := range now.Tables() {
 		t, err := now.Table(ctx, name)
 		if err != nil {
 			held.Release()
 			return nil, err
 		}
-		held.Tables = append(held.Tables, t)
+		held.list = append(held.list, TableInfo{Name: t.Name(), Rows: t.Rows()})
+		held.tables[t.Name()] = t
 	}
 	return held, nil
 }
 
 // List implements StoredTables.
-func (h *HeldTables) List() []TableInfo {
-	list := make([]TableInfo, len(h.Tables))
-	for i, t := range h.Tables {
-		list[i] = TableInfo{Name: t.Name(), Rows: t.Rows()}
-	}
-	return list
+func (h *HeldTables) List() []TableInfo { return h.list }
+
+// Table implements StoredTables.
+func (h *HeldTables) Table(_ context.Context, name string) (StoredTable, error) {
+	return h.Take(name), nil
 }
 
-// Table implements StoredTables. It hands over the next table.
-func (h *HeldTables) Table(context.Context, string) (StoredTable, error) { return h.Next(), nil }
-
-// Next hands over the first table that is still held. The caller must release it.
-func (h *HeldTables) Next() *cluster.Table {
-	t := h.Tables[0]
-	h.Tables = h.Tables[1:]
+// Take hands over a table of List, once. The caller must release it.
+func (h *HeldTables) Take(name string) *cluster.Table {
+	t := h.tables[name]
+	delete(h.tables, name)
 	return t
 }
 
 // Release releases the tables that were not handed over.
 func (h *HeldTables) Release() {
-	for _, t := range h.Tables {
+	for _, t := range h.tables {
 		t.Release()
 	}
-	h.Tables = nil
+	clear(h.tables)
 }
 
 // StoredTable is one version of a table, as it is stored; see cluster.Table. A backup first reads
