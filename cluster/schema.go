@@ -154,6 +154,10 @@ func needsTx(s *Schema) bool {
 	return s != nil && (len(storage.EnforcedKeys(s)) > 0 || slices.ContainsFunc(s.Columns, func(c Column) bool { return c.Identity != NoIdentity }))
 }
 
+// AppendsNeedTx reports whether each append to the table takes its lock, because it has an enforced
+// key or an identity column. Outside a transaction, Writer.Commit then begins one.
+func (t *Table) AppendsNeedTx() bool { return needsTx(t.definition()) }
+
 // Define gives a new table the constraints, defaults and retention of s, whose columns count by
 // their positions. Call it before Commit.
 func (w *Writer) Define(s Schema) {

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
-	"slices"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
@@ -370,8 +369,7 @@ func (s *statement) appendsInTransaction(name string) bool {
 		return false
 	}
 	defer t.Release()
-	schema := t.Schema()
-	return schema.NextIdentity > 0 || schema.Enforced && slices.ContainsFunc(schema.Keys, func(k cluster.UniqueKey) bool { return !k.Unchecked })
+	return t.AppendsNeedTx()
 }
 
 // loadInput reads the input of a LOAD into the table with an exact name.
