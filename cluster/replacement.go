@@ -23,12 +23,12 @@ import (
 //	more, err := r.Later(ctx) // and write these rows, too
 //	_, err = w.Commit(ctx, fields, dicts)
 type Replacement struct {
-	node    *Node
-	name    string
-	seen    string // the version whose rows the new table has; "" if it is not made from the old one
-	holds   bool   // others wait before they append
-	inTx    bool   // which has the locks, and checks for appends at its commit
-	locks   heldLocks
+	node  *Node
+	name  string
+	seen  string // the version whose rows the new table has; "" if it is not made from the old one
+	holds bool   // others wait before they append
+	inTx  bool   // which has the locks, and checks for appends at its commit
+	locks heldLocks
 
 	// For commitCopy:
 	check  func() error // is called when the others wait; may be nil
