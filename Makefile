@@ -26,7 +26,7 @@ GUIDED = $(foreach module,eau2db/eau2 xwb1989/sqlparser,-gcflags github.com/$(mo
 
 # ENGINE are the packages that test the whole engine. ANSWERS are those of their tests that use all kernels.
 ENGINE  = ./engine ./engine/internal/systest/...
-ANSWERS = Suite$$|Answer|AllRows|FullSort
+ANSWERS = Suite$$|SuiteOnNodes|Answer|AllRows|FullSort
 # KERNELS are the packages that call kernels.
 KERNELS = ./column ./sor $(addprefix ./engine/internal/,eval exec/... function vector)
 
@@ -145,10 +145,16 @@ stress: ## attack a node, insert for a day, and simulate clusters for hours, wit
 	$(GO) test -vet off ./cluster -run 'TestSimulation|DuringADay' -minutes 60 -seeds $(SEEDS)
 	$(GO) test -vet off ./cluster/gossip -run TestSimulation -hours 6 -seeds $(SEEDS)
 
+# TEST_MODULE vets and tests the module in a folder, with a go command. Go compiles eau2 again for a module that
+# requires it, but not in a workspace with both. `go list` checks the module's own go.mod and go.sum.
 # go vet shares with `make lint` what it has found out about the imported packages; `go test -vet all` does not.
+TEST_MODULE = cd $(1) && $(2) list -deps -test . >/dev/null && work=$$(mktemp -d) && trap 'rm -rf "$$work"' EXIT && \
+	export GOWORK="$$work/go.work" && $(GO) work init "$$(pwd)" "$(CURDIR)" && $(2) vet . && $(2) test -vet off .
+
 modules: ## test the modules of their own: benchmarks, other clients, sqllogictest
-	$(if $(COMPILER),cd internal/bench && $(CGO) vet . && $(CGO) test -vet off .)
-	for module in clients sqllogictest; do (cd internal/systest/$$module && $(GO) vet . && $(GO) test -vet off .) || exit 1; done
+	$(if $(COMPILER),$(call TEST_MODULE,internal/bench,$(CGO)))
+	$(call TEST_MODULE,internal/systest/clients,$(GO))
+	$(call TEST_MODULE,internal/systest/sqllogictest,$(GO))
 
 web: build ## lint and type-check the page of --web, and test it in headless Chromium
 	sh internal/systest/browser/run.sh bin/eau2sh

@@ -36,9 +36,25 @@ func TestCommandsInPagesDoWhatTheySay(t *testing.T) {
 			if len(steps) == 0 {
 				t.Fatal("there are no commands in this page")
 			}
+			if testing.Short() {
+				steps = inWorkspace(steps)
+			}
 			typeIn(t, tree, steps)
 		})
 	}
+}
+
+// inWorkspace lets a module beside the tree use the packages that are compiled already. Go compiles
+// eau2 again for a module that requires it, but not in a workspace with both. Before that,
+// `go list` checks that the module has all that it needs.
+func inWorkspace(steps []step) (changed []step) {
+	for _, s := range steps {
+		if s.command == "go run ." {
+			changed = append(changed, step{line: s.line, command: "go list -deps . && go work init . ../eau2"})
+		}
+		changed = append(changed, s)
+	}
+	return changed
 }
 
 // A step is a command with the output the page shows, which may be none.
@@ -158,12 +174,13 @@ func buildShell(t *testing.T, dir string) string {
 func environment(t *testing.T) []string {
 	t.Helper()
 	env := []string{"HOME=" + t.TempDir(), "LC_ALL=C.UTF-8"}
-	for _, name := range []string{"GOPATH", "GOMODCACHE", "GOCACHE", "GOENV"} {
-		value, err := proctest.Command(t, "go", "env", name).Output()
-		if err != nil {
-			t.Fatalf("go env %s: %v", name, err)
-		}
-		env = append(env, name+"="+strings.TrimSpace(string(value)))
+	names := []string{"GOPATH", "GOMODCACHE", "GOCACHE", "GOENV"}
+	values, err := proctest.Command(t, "go", append([]string{"env"}, names...)...).Output()
+	if err != nil {
+		t.Fatalf("go env: %v", err)
+	}
+	for i, value := range strings.Split(string(values), "\n")[:len(names)] {
+		env = append(env, names[i]+"="+value)
 	}
 	for _, v := range os.Environ() {
 		name, _, _ := strings.Cut(v, "=")
