@@ -59,15 +59,14 @@ var bombs = sync.OnceValue(func() map[string]string {
 	}
 })
 
-// compress returns a file that contains text many times.
+// compress returns a file that contains text many times. It repeats one member of about a megabyte.
 func compress(text string, times int) string {
-	var file strings.Builder // it never fails
-	w := gzip.NewWriter(&file)
-	for block := strings.Repeat(text, max(1, min(times, (1<<20)/len(text)))); times > 0; times -= len(block) / len(text) {
-		io.WriteString(w, block)
-	}
+	perMember := max(1, min(times, (1<<20)/len(text)))
+	var member strings.Builder // it never fails
+	w := gzip.NewWriter(&member)
+	io.WriteString(w, strings.Repeat(text, perMember))
 	w.Close()
-	return file.String()
+	return strings.Repeat(member.String(), (times+perMember-1)/perMember)
 }
 
 // memory returns a line of the process's status, in MB.
@@ -165,30 +164,32 @@ var attacks = []string{
 // numbered returns an attack for the client i.
 func numbered(attack string, i int) string { return strings.Replace(attack, "%d", fmt.Sprint(i), 1) }
 
-// A node takes little more memory than its budget, whatever clients ask. With -short, each attack
-// takes a fifth of the time, and meets only one of the two nodes.
-func TestANodeUnderAttackStaysSmall(t *testing.T) {
+func TestANodeUnderAttackStaysSmall(t *testing.T) { attackNode(t, 0) }
+
+func TestANodeWithADirectoryUnderAttackStaysSmall(t *testing.T) { attackNode(t, 1, "--dir", "data") }
+
+// attackNode checks that a node takes little more memory than its budget, whatever clients ask.
+// With -short, each attack takes a fifth of the time, and meets only the node with number 0 or 1.
+func attackNode(t *testing.T, node int, args ...string) {
 	long := testsize.Of[time.Duration](100, 100, 500) * time.Millisecond
 	stride := testsize.Of(2, 2, 1)
-	for node, args := range [][]string{nil, {"--dir", "data"}} {
-		v := newVictim(t, args...)
-		for i, a := range attacks {
-			if (i/2+node)%stride != 0 { // in pairs, so that each node has slow readers and fast ones
-				continue
-			}
-			v.attack(t, 24, long, time.Duration(i%2)*time.Second, func(k int) string { return numbered(a, k) })
-			if mb := v.memory("VmHWM"); mb > victimPeak {
-				t.Fatalf("%v: the node has taken %d MB for %s", args, mb, a)
-			}
+	v := newVictim(t, args...)
+	for i, a := range attacks {
+		if (i/2+node)%stride != 0 { // in pairs, so that each node has slow readers and fast ones
+			continue
 		}
-		v.attack(t, 4, 4*long, 0, func(int) string { return "SELECT LENGTH(CONCAT(w, ?)) FROM t" })
+		v.attack(t, 24, long, time.Duration(i%2)*time.Second, func(k int) string { return numbered(a, k) })
 		if mb := v.memory("VmHWM"); mb > victimPeak {
-			t.Errorf("%v: the node has taken %d MB for long requests", args, mb)
+			t.Fatalf("the node has taken %d MB for %s", mb, a)
 		}
-		t.Logf("%v: the node has taken up to %d MB", args, v.memory("VmHWM"))
-		v.answers()
-		v.stop(t)
 	}
+	v.attack(t, 4, 4*long, 0, func(int) string { return "SELECT LENGTH(CONCAT(w, ?)) FROM t" })
+	if mb := v.memory("VmHWM"); mb > victimPeak {
+		t.Errorf("the node has taken %d MB for long requests", mb)
+	}
+	t.Logf("the node has taken up to %d MB", v.memory("VmHWM"))
+	v.answers()
+	v.stop(t)
 }
 
 // FuzzAttacks lets many clients ask for different things at once.

@@ -48,9 +48,7 @@ func TestNodesDoWithoutOneThatHangs(t *testing.T) {
 			t.Fatalf("the node that hung gives %q, %q", stdout, stderr)
 		}
 	}
-	for _, n := range []*server{a, b, c} {
-		n.stop(t)
-	}
+	stopAll(t, a, b, c)
 }
 
 // Ctrl-S stops the terminal of a node, and so whoever writes there. Nothing else may wait for it.
@@ -74,6 +72,9 @@ func TestNodesGoOnWhileTheirTerminalStandsStill(t *testing.T) {
 	}
 	b := p.command("serve", "--listen", "127.0.0.1:0", "--bind", "127.0.0.1:0", "--name", "b", "--join", a.join)
 	b.Stderr = errs
+	if testing.Short() {
+		b.Env = append(b.Env, quickFlush+"=1")
+	}
 	out, err := b.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)

@@ -8,11 +8,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/jedib0t/go-pretty/v6/text"
 	"go.uber.org/goleak"
 
 	"github.com/eau2db/eau2/engine"
+	"github.com/eau2db/eau2/internal/asynclog"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
@@ -25,8 +27,14 @@ const (
 	realEngine = "real"
 )
 
+// quickFlush is the environment variable that makes that shell wait only briefly for its log.
+const quickFlush = "EAU2SH_TEST_QUICK_FLUSH"
+
 func TestMain(m *testing.M) {
 	text.OverrideRuneWidthEastAsianWidth(false) // whatever the locale
+	if os.Getenv(quickFlush) != "" {
+		asynclog.FlushTime = 50 * time.Millisecond
+	}
 	switch os.Getenv(asShell) {
 	case realEngine:
 		main()

@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -79,30 +81,32 @@ func TestNodesActAsOne(t *testing.T) {
 }
 
 // Nodes that start at the same time, with the same list of some of them, become one cluster.
-func TestNodesStartTogether(t *testing.T) {
+func TestNodesStartTogether(t *testing.T) { startTogether(t, 4) }
+
+func TestNodesStartTogetherWithOneSeed(t *testing.T) { startTogether(t, 1) }
+
+// startTogether starts four nodes, and gives each the addresses of the last ones as its seeds.
+func startTogether(t *testing.T, seedCount int) {
 	t.Parallel()
 	var binds []string
 	for range 4 {
 		binds = append(binds, nodetest.FreeAddress(t))
 	}
-	for _, seeds := range []string{binds[3], strings.Join(binds, ",")} {
-		p := newProgram(t)
-		var nodes []*server
-		for _, bind := range binds {
-			nodes = append(nodes, p.start("--name", "n"+bind, "--bind", bind, "--join", seeds))
-		}
-		for _, n := range nodes {
-			n.wait(t)
-		}
-		for _, n := range nodes {
-			if stdout, stderr, code := p.run("--connect", n.addr, "--no-header", "-e", "SHOW NODES"); strings.Count(stdout, "\n") != len(nodes) {
-				t.Errorf("a node sees %q, %q, exit code %d", stdout, stderr, code)
-			}
-		}
-		for _, n := range nodes {
-			n.stop(t)
+	seeds := strings.Join(binds[len(binds)-seedCount:], ",")
+	p := newProgram(t)
+	var nodes []*server
+	for _, bind := range binds {
+		nodes = append(nodes, p.start("--name", "n"+bind, "--bind", bind, "--join", seeds))
+	}
+	for _, n := range nodes {
+		n.wait(t)
+	}
+	for _, n := range nodes {
+		if stdout, stderr, code := p.run("--connect", n.addr, "--no-header", "-e", "SHOW NODES"); strings.Count(stdout, "\n") != len(nodes) {
+			t.Errorf("a node sees %q, %q, exit code %d", stdout, stderr, code)
 		}
 	}
+	stopAll(t, nodes...)
 }
 
 // Strangers cannot join nodes that have a secret.
@@ -124,6 +128,7 @@ func TestNodesKeepStrangersOut(t *testing.T) {
 			t.Errorf("pair %d: %q, %q", i, stdout, stderr)
 		}
 	}
+	var strangers sync.WaitGroup // each tries for a second or two
 	for _, c := range []struct {
 		name   string
 		args   []string
@@ -134,13 +139,14 @@ func TestNodesKeepStrangersOut(t *testing.T) {
 		{"with a token in place of the key", []string{"--join", key.join, "--token-file", "token"}, "wrong gossip key"},
 	} {
 		stranger := p.command(append([]string{"serve", "--listen", "127.0.0.1:0", "--bind", "127.0.0.1:0"}, c.args...)...)
-		if out, err := stranger.CombinedOutput(); err == nil || !strings.Contains(string(out), c.stderr) {
-			t.Errorf("%s: %v, %s", c.name, err, out)
-		}
+		strangers.Go(func() {
+			if out, err := stranger.CombinedOutput(); err == nil || !strings.Contains(string(out), c.stderr) {
+				t.Errorf("%s: %v, %s", c.name, err, out)
+			}
+		})
 	}
-	for _, n := range append(friends, token, key) {
-		n.stop(t)
-	}
+	strangers.Wait()
+	stopAll(t, append(friends, token, key)...)
 }
 
 // Only the version of the protocol decides which nodes work together, so that nodes can be upgraded
@@ -205,24 +211,22 @@ func TestNodesLoadAFileTogether(t *testing.T) {
 		t.Fatal(stderr)
 	}
 
-	// A load that is interrupted ends on all nodes.
+	// A load that is interrupted ends on all nodes. The files of a dropped table stay for some seconds.
+	dropped := packs(p.dir)
 	for _, timeout := range []string{"30ms", "100ms", "200ms"} {
 		_, stderr, code := client.run("--connect", b.addr, "--timeout", timeout, "-e", load)
 		t.Logf("after %s: exit code %d, %s", timeout, code, stderr)
 		if code != 0 && code != exitTimeout {
 			t.Errorf("exit code %d, %s", code, stderr)
 		}
-		client.run("--connect", b.addr, "-e", "DROP TABLE IF EXISTS t") // it may be there even if the time was over
-	}
-	var left []string
-	for range 1000 { // the nodes are told, but nobody waits for them
-		if left, _ = filepath.Glob(filepath.Join(p.dir, "?", "*.pack*")); len(left) == 0 {
-			break
+		// The table may be there even if the time was over.
+		if _, _, code := client.run("--connect", b.addr, "-e", "DROP TABLE t"); code == 0 {
+			dropped = packs(p.dir)
 		}
-		time.Sleep(10 * time.Millisecond)
+		waitForPacks(t, p.dir, dropped)
 	}
-	if len(left) > 0 {
-		t.Errorf("%v are left", left)
+	if !testing.Short() {
+		waitForPacks(t, p.dir, nil)
 	}
 
 	if _, stderr, code := client.run("--connect", b.addr, "-e", "LOAD 'sales.sor' INTO s WITH (from_node=true)"); code != 0 || !strings.Contains(stderr, "sales.sor:3: ") {
@@ -339,6 +343,27 @@ func TestNodesRefuseWhatCannotWork(t *testing.T) {
 		stdout, stderr, code := p.run(args...)
 		if code == 0 || !strings.Contains(stderr, c.want) || stdout != "" {
 			t.Errorf("%s: exit code %d, %q, %q", c.name, code, stdout, stderr)
+		}
+	}
+}
+
+// packs returns the files with rows of the nodes whose directories are in dir.
+func packs(dir string) []string {
+	paths, _ := filepath.Glob(filepath.Join(dir, "?", "*.pack*")) // the pattern is valid
+	return paths
+}
+
+// waitForPacks waits until the nodes have removed all packs but the allowed ones. They are told to,
+// but nobody waits for them.
+func waitForPacks(t *testing.T, dir string, allowed []string) {
+	t.Helper()
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
+		left := slices.DeleteFunc(packs(dir), func(path string) bool { return slices.Contains(allowed, path) })
+		if len(left) == 0 {
+			return
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("%v are left", left)
 		}
 	}
 }

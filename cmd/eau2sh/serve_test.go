@@ -99,14 +99,24 @@ func (s *server) log(t testing.TB) string {
 // stop ends the node as a service manager does, and checks that it ends in good order.
 func (s *server) stop(t testing.TB) {
 	t.Helper()
-	if err := s.Process.Signal(syscall.SIGTERM); err != nil {
-		t.Fatal(err)
+	stopAll(t, s)
+}
+
+// stopAll is stop for several nodes at the same time.
+func stopAll(t testing.TB, nodes ...*server) {
+	t.Helper()
+	for _, s := range nodes {
+		if err := s.Process.Signal(syscall.SIGTERM); err != nil {
+			t.Fatal(err)
+		}
 	}
-	if err := s.Wait(); err != nil {
-		t.Errorf("the node: %v; %s", err, s.log(t))
-	}
-	if !strings.Contains(s.log(t), "msg=closed") {
-		t.Errorf("the node did not end in good order: %s", s.log(t))
+	for _, s := range nodes {
+		if err := s.Wait(); err != nil {
+			t.Errorf("the node: %v; %s", err, s.log(t))
+		}
+		if !strings.Contains(s.log(t), "msg=closed") {
+			t.Errorf("the node did not end in good order: %s", s.log(t))
+		}
 	}
 }
 

@@ -24,7 +24,9 @@ import (
 	"github.com/eau2db/eau2/cluster/wire"
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/engine/internal/server"
 	. "github.com/eau2db/eau2/engine/remote"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // nodesTLS returns a TLS configuration for nodes on loopback. Its certificate is its own authority.
@@ -190,7 +192,8 @@ func TestSecretsThatAreMissingAreNamed(t *testing.T) {
 // changes any more.
 func TestANodeThatEndsRunsNoNewStatements(t *testing.T) {
 	t.Parallel()
-	e := Large(t, 300_000, Options{})
+	count := testsize.Of(5000, 5000, 300_000)
+	e := Large(t, count, Options{})
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -204,7 +207,8 @@ func TestANodeThatEndsRunsNoNewStatements(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	rows, err := c.Query(t.Context(), "SELECT * FROM t")
+	// The answer is larger than the buffers on its way.
+	rows, err := c.Query(t.Context(), "SELECT row, REPEAT(text, ?) FROM t", 360_000/count)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -233,7 +237,7 @@ func TestANodeThatEndsRunsNoNewStatements(t *testing.T) {
 	for rows.Next() {
 		n++
 	}
-	if err := errors.Join(rows.Err(), rows.Close()); err != nil || n != 300_000 {
+	if err := errors.Join(rows.Err(), rows.Close()); err != nil || n != count {
 		t.Errorf("%d rows, error %v", n, err)
 	}
 	if err := <-left; err != nil {
@@ -244,7 +248,9 @@ func TestANodeThatEndsRunsNoNewStatements(t *testing.T) {
 // A node knows no tables before it has met the others, so it must not answer clients as if there
 // were none.
 func TestANodeThatStartsSaysSo(t *testing.T) {
-	t.Parallel()
+	usual := server.StartTime
+	t.Cleanup(func() { server.StartTime = usual })
+	server.StartTime = testsize.Of(100*time.Millisecond, 100*time.Millisecond, usual)
 	e := OpenEngine(t, Options{})
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

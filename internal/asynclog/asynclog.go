@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-const (
-	maxRecords = 4096        // queued; further ones are only counted
-	flushTime  = time.Second // how long flush waits
-)
+const maxRecords = 4096 // queued; further ones are only counted
+
+// FlushTime is how long a flush waits. Only tests change it, before they start a log.
+var FlushTime = time.Second
 
 // Start returns a logger that never blocks. It passes its records on to log, in their order. If
 // too many are queued, it drops further ones and later logs their number. flush waits a little
@@ -103,7 +103,7 @@ func (q *queue) flush() {
 	if written == nil {
 		return
 	}
-	t := time.NewTimer(flushTime)
+	t := time.NewTimer(FlushTime)
 	defer t.Stop()
 	select {
 	case <-written:

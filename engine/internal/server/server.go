@@ -55,8 +55,9 @@ func New(core *statement.Core, o Options) *Server {
 	return &Server{Options: o, Core: core, clients: map[string]int{}, idle: make(chan struct{})}
 }
 
-// startTime is how long a statement waits until the node has joined its cluster.
-const startTime = 8 * time.Second
+// StartTime is how long a statement waits until the node has joined its cluster. Only tests change
+// it, while no server runs.
+var StartTime = 8 * time.Second
 
 // WaitReady waits until the node knows the tables of its cluster.
 func (s *Server) WaitReady(ctx context.Context) error {
@@ -68,7 +69,7 @@ func (s *Server) WaitReady(ctx context.Context) error {
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
-	case <-time.After(startTime):
+	case <-time.After(StartTime):
 		return ErrStarting
 	}
 }

@@ -59,6 +59,9 @@ func TestHistory(t *testing.T) {
 	t.Logf("make history MINUTES=%g SEED=%d", *minutes, *seed)
 	for _, size := range sizes {
 		t.Run(fmt.Sprint("nodes=", size), func(t *testing.T) {
+			if testing.Short() {
+				t.Parallel()
+			}
 			r := &run{program: shell, restoring: newAddresses(t), started: time.Now(), counts: map[string]map[outcome]int{}}
 			for range size {
 				r.addresses = append(r.addresses, newAddresses(t))
