@@ -19,6 +19,7 @@ func TestExamplesGiveWhatThePageSays(t *testing.T) {
 	program := buildShell(t, t.TempDir())
 	for _, name := range pagesWith(t, "sql") {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			page, all := blocks(t, name)
 			dir := filepath.Join(t.TempDir(), "examples")
 			copyTree(t, "examples", dir)

@@ -223,13 +223,14 @@ func TestABackupWhileTablesGrow(t *testing.T) {
 }
 
 func TestACancelledBackupLeavesNothing(t *testing.T) {
-	e := Large(t, 200_000, Options{})
+	rows := testsize.Of(70_000, 200_000, 200_000)
+	e := Large(t, rows, Options{})
 	for name, q := range map[string]Querier{"engine": e, "client": ServeTo(t, e, remote.ServeOptions{})} {
 		parent := t.TempDir()
 		ctx, cancel := context.WithCancel(t.Context())
 		seen := 0
 		_, err := q.Query(WithProgress(ctx, func(p Progress) {
-			if p.Statement != "BACKUP" || p.TotalRows != 200_000 {
+			if p.Statement != "BACKUP" || p.TotalRows != int64(rows) {
 				t.Errorf("progress %+v", p)
 			}
 			if files, err := os.ReadDir(parent); err == nil {

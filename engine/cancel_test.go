@@ -139,7 +139,7 @@ func TestReduceAndForEachChunkEndWithTheirContext(t *testing.T) {
 // Statements report progress; a first report cancels them.
 func TestCancelledStatementsLeaveNothing(t *testing.T) {
 	dir := t.TempDir()
-	e := Sample(t, 60000, Options{Threads: 2, Dir: filepath.Join(dir, "tables")})
+	e := Sample(t, testsize.Of(20_000, 60_000, 60_000), Options{Threads: 2, Dir: filepath.Join(dir, "tables")})
 	big := filepath.Join(dir, "big.sor")
 	QueryAll(t, e, "COPY (SELECT row, u, s, f FROM t) TO '"+big+"'")
 	// Slow for each row, so that they run when the progress is first reported.
@@ -215,7 +215,7 @@ func TestSlowFunctionsAreInterrupted(t *testing.T) {
 
 // A join ends within 100 ms, whatever it does at the time. A busy machine gets several tries.
 func TestLongJoinsAreInterrupted(t *testing.T) {
-	e := Large(t, 300_000, Options{Threads: 2})
+	e := Large(t, testsize.Of(60_000, 300_000, 300_000), Options{Threads: 2})
 	for _, join := range []string{
 		"t a, t b", "t a JOIN t b ON a.row + b.row < 0", "t a LEFT JOIN t b ON a.row % 5 = b.row % 5 AND a.text > b.text",
 		"t a JOIN t b ON CONCAT(a.text, 'x') = CONCAT(b.text, 'x') JOIN t c ON b.row % 7 = c.row % 7", "t a ANTI JOIN t b ON a.row * b.row = -1",

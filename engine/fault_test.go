@@ -64,6 +64,9 @@ func openWide(t *testing.T, rows int, small bool) (_ *Engine, dir string) {
 
 func TestFilesThatAreCutShortAreDamage(t *testing.T) {
 	for i, part := range []float64{0, 0.5, 0.9, 0} {
+		if !InShare(i+1, 2, 1) {
+			continue
+		}
 		e, dir := openWide(t, testsize.Of(17_000, 17_000, 30_000), i == 3)
 		for _, q := range faultyQueries[:len(faultyQueries)-1] {
 			RowsOf(t, e, q) // everything is mapped and checked

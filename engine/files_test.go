@@ -12,6 +12,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -99,7 +100,7 @@ func TestFilesInPlaceGiveWayToTheBudget(t *testing.T) {
 	for i := range files {
 		writeFile(t, path(i), b.String())
 	}
-	for range 2 {
+	for range testsize.Of(1, 2, 2) {
 		for i := range files {
 			if got := answer(t, e, "SELECT SUM(c1) FROM '"+path(i)+"'"); got != "1799970000" {
 				t.Fatalf("file %d has the sum %s", i, got)

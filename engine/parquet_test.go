@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -19,7 +20,11 @@ func columnFiles(t *testing.T, e *Engine, query string) (paths []string) {
 	t.Helper()
 	for _, ending := range []string{"parquet", "arrow"} {
 		path := filepath.Join(t.TempDir(), "x."+ending)
-		if _, err := e.Exec(t.Context(), "COPY ("+query+") TO '"+path+"'"); err != nil {
+		statement := "COPY (" + query + ") TO '" + path + "'"
+		if ending == "parquet" && testsize.Race {
+			statement += " (ROW_GROUP_SIZE 10000)" // so that few rows are several chunks
+		}
+		if _, err := e.Exec(t.Context(), statement); err != nil {
 			t.Fatal(err)
 		}
 		paths = append(paths, path)
@@ -27,12 +32,12 @@ func columnFiles(t *testing.T, e *Engine, query string) (paths []string) {
 	return paths
 }
 
-// manyRows makes a table x of more rows than a chunk has, with strings that repeat, strings that do
-// not, strings that appear late, and NULLs.
-func manyRows(t *testing.T, e *Engine) {
+// manyRows makes a table x with strings that repeat, strings that do not, strings that appear late,
+// and NULLs.
+func manyRows(t *testing.T, e *Engine, rows int) {
 	t.Helper()
 	var b strings.Builder
-	for i := range 150_000 {
+	for i := range rows {
 		late := ""
 		if i%1000 < i/1000 {
 			late = fmt.Sprint("k", i%1000)
@@ -49,7 +54,8 @@ func manyRows(t *testing.T, e *Engine) {
 func TestQueriesOfColumnFilesGiveWhatTablesGive(t *testing.T) {
 	t.Parallel()
 	e := OpenEngine(t, Options{})
-	manyRows(t, e)
+	rows := testsize.Of(15_000, 150_000, 150_000)
+	manyRows(t, e, rows)
 	answers := map[string]string{} // of the table
 	for file, path := range columnFiles(t, e, "SELECT * FROM x") {
 		for n, query := range []string{
@@ -85,7 +91,7 @@ func TestQueriesOfColumnFilesGiveWhatTablesGive(t *testing.T) {
 		if _, err := e.Exec(t.Context(), "LOAD '"+path+"' INTO y"); err != nil {
 			t.Fatal(err)
 		}
-		for _, query := range []string{"SELECT COUNT(*) FROM (SELECT * FROM x EXCEPT ALL SELECT * FROM y) q", "SELECT COUNT(*) - 150000 FROM y"} {
+		for _, query := range []string{"SELECT COUNT(*) FROM (SELECT * FROM x EXCEPT ALL SELECT * FROM y) q", fmt.Sprintf("SELECT COUNT(*) - %d FROM y", rows)} {
 			if got := answer(t, e, query); got != "0" {
 				t.Errorf("%s: %s gives %s", filepath.Ext(path), query, got)
 			}
@@ -138,10 +144,12 @@ func TestColumnFileThatChangedIsReadAgain(t *testing.T) {
 
 func TestColumnFilesGiveWayToTheBudget(t *testing.T) {
 	t.Parallel()
-	const budget = 12 << 20
+	scale := testsize.Of(3, 1, 1)
+	rows := 150_000 / scale
+	budget := int64(12 << 20 / scale)
 	paths := func() []string {
 		e := OpenEngine(t, Options{})
-		manyRows(t, e)
+		manyRows(t, e, rows)
 		return columnFiles(t, e, "SELECT * FROM x")
 	}()
 	for _, path := range paths {
@@ -150,7 +158,10 @@ func TestColumnFilesGiveWayToTheBudget(t *testing.T) {
 	e := OpenEngine(t, Options{Memory: budget})
 	for range testsize.Of(1, 3, 3) {
 		for _, path := range paths {
-			for _, query := range []string{"SELECT SUM(num) + COUNT(txt) + COUNT(late) + COUNT(grp) + SUM(few) FROM '%s'", "SELECT COUNT(*) FROM (SELECT id FROM '%s' WHERE id < 75000 GROUP BY id) q"} {
+			for _, query := range []string{
+				"SELECT SUM(num) + COUNT(txt) + COUNT(late) + COUNT(grp) + SUM(few) FROM '%s'",
+				"SELECT COUNT(*) FROM (SELECT id FROM '%s' WHERE id < " + strconv.Itoa(rows/2) + " GROUP BY id) q",
+			} {
 				if _, err := e.Exec(t.Context(), fmt.Sprintf(query, path)); err != nil {
 					t.Errorf("%s: %v", query, err)
 				}
@@ -209,11 +220,12 @@ func TestClientsLoadColumnFiles(t *testing.T) {
 // TestSeveralColumnFilesAreOneTable reads files with other columns, types and orders of columns.
 func TestSeveralColumnFilesAreOneTable(t *testing.T) {
 	e := OpenEngine(t, Options{})
+	end := testsize.Of(10_000, 200_000, 200_000)
 	for _, ending := range []string{"parquet", "arrow"} {
 		dir := t.TempDir()
 		for i, query := range []string{
 			"SELECT 1 AS a, 'x' AS b, 5 AS c, TRUE AS d", "SELECT 2.5 AS c, 'y' AS b, 2 AS a, 7 AS d", "SELECT 3 AS a, 'new' AS e",
-			"SELECT range AS a, 'z' AS b FROM range(10, 200000)",
+			fmt.Sprintf("SELECT range AS a, 'z' AS b FROM range(10, %d)", end),
 		} {
 			if _, err := e.Exec(t.Context(), fmt.Sprintf("COPY (%s) TO '%s/%d.%s'", query, dir, i, ending)); err != nil {
 				t.Fatal(err)
@@ -223,9 +235,9 @@ func TestSeveralColumnFilesAreOneTable(t *testing.T) {
 		for _, path := range []string{dir, dir + "/*." + ending, dir + "/*"} {
 			for query, want := range map[string]string{
 				"SELECT a, b, c, d, e FROM '%s' WHERE a <= 10 ORDER BY a": few,
-				"SELECT COUNT(*), COUNT(b), SUM(c), MAX(a) FROM '%s'":     "[[199993 199992 7.5 199999]]",
+				"SELECT COUNT(*), COUNT(b), SUM(c), MAX(a) FROM '%s'":     fmt.Sprintf("[[%d %d 7.5 %d]]", end-7, end-8, end-1),
 				"SELECT a FROM '%s' WHERE e IS NOT NULL":                  "[[3]]",
-				"SELECT a FROM '%s' ORDER BY a DESC LIMIT 2":              "[[199999] [199998]]",
+				"SELECT a FROM '%s' ORDER BY a DESC LIMIT 2":              fmt.Sprintf("[[%d] [%d]]", end-1, end-2),
 			} {
 				if got := fmt.Sprint(RowsOf(t, e, fmt.Sprintf(query, path))); got != want {
 					t.Errorf(query+": %s, not %s", path, got, want)

@@ -77,6 +77,9 @@ func TestQueriesOfTextFilesNeedNoTable(t *testing.T) {
 			if format != "csv" && late["zip"] != "" {
 				continue
 			}
+			if !InShare(i+j, 3, 1) {
+				continue
+			}
 			file, whole := orders(t, format, late), OpenEngine(t, Options{})
 			from := "'" + file + "'"
 			if format == "sor" {
@@ -84,7 +87,7 @@ func TestQueriesOfTextFilesNeedNoTable(t *testing.T) {
 			}
 			RowsOf(t, whole, "SELECT COUNT(*) FROM "+from)
 			for k, q := range queries {
-				if !InShare(i+j+k, 7, 3) {
+				if !InShare(i+j+k, 5, 3) {
 					continue
 				}
 				e, text := OpenEngine(t, Options{}), strings.ReplaceAll(q.text, "$", from)

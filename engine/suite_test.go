@@ -42,8 +42,16 @@ func TestMain(m *testing.M) {
 //
 // What differs from run to run or with the encoding stands as #. Run with -rewrite to write what
 // comes out as expected.
-func TestSuite(t *testing.T) {
+func TestSuite(t *testing.T) { runSuite(t, false) }
+
+func TestSuiteOnNodes(t *testing.T) { runSuite(t, true) }
+
+// runSuite runs the suite on those of SuiteEngines that are clusters, or on the others.
+func runSuite(t *testing.T, clusters bool) {
 	for i, engine := range SuiteEngines {
+		if strings.Contains(engine.Name, "nodes") != clusters {
+			continue
+		}
 		t.Run(engine.Name, func(t *testing.T) {
 			scripts := suiteShare(t, i)
 			t.Chdir(t.TempDir()) // an empty folder for the scripts that write no files

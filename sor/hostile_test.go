@@ -87,7 +87,7 @@ func TestSmallInputsThatWantMuch(t *testing.T) {
 		text []byte
 		is   error
 	}{
-		{"a row of many fields.gz", gzipped(t, strings.Repeat("<>", 8e6)), ErrNotSoR},
+		{"a row of many fields.gz", gzipped(t, strings.Repeat("<>", testsize.Of[int](1e6, 8e6, 8e6))), ErrNotSoR},
 		{"short rows under a wide one.gz", gzipped(t, strings.Repeat("<>", maxFields)+strings.Repeat("\n<>", 1e5)), errBudget},
 		{"short rows that are strings.gz", gzipped(t, strings.Repeat("<a>", maxFields)+strings.Repeat("\n<>", 1e5)), errBudget},
 		{"a wide window.zst", append([]byte{0x28, 0xb5, 0x2f, 0xfd, 0, 19 << 3}, 3, 0, 0, 0), nil},
@@ -114,11 +114,11 @@ func TestSmallInputsThatWantMuch(t *testing.T) {
 
 // A table in memory takes no more than the budget in addition to what its text lets us expect.
 func TestSparseTablesInMemoryStayInTheBudget(t *testing.T) {
-	scale := testsize.Of(1, 4, 4)
-	text := strings.Repeat("<1.5>", 100) + strings.Repeat("\n<>", scale*50_000)
+	scale := testsize.Of(1, 4, 16)
+	text := strings.Repeat("<1.5>", 100) + strings.Repeat("\n<>", scale*12_500)
 	for _, kept := range []bool{false, true} {
-		b := newBudget(int64(scale) * 16 << 20)
-		o := Options{Threads: 1, Memory: b, Kept: kept, Sample: 1, part: 64 << 10}
+		b := newBudget(int64(scale) * 4 << 20)
+		o := Options{Threads: 1, Memory: b, Kept: kept, Sample: 1, part: min(scale, 4) * 16 << 10}
 		_, _, err := fromText(text).Read(t.Context(), o, func(Chunk) error { return nil })
 		if kept != errors.Is(err, errBudget) {
 			t.Errorf("kept %v: error is %v", kept, err)

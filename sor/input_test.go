@@ -329,7 +329,7 @@ func init() {
 }
 
 func TestLineOfOneGigabyte(t *testing.T) {
-	text := endless{"<1><a>\n<2><", "><x>\n<3><b>\n", testsize.Of[int64](1<<25, 1<<30, 1<<30)}
+	text := endless{"<1><a>\n<2><", "><x>\n<3><b>\n", testsize.Of[int64](1<<25, 1<<29, 1<<30)}
 	for _, c := range []struct {
 		name string
 		in   func() *Input
@@ -355,8 +355,8 @@ func TestLineOfOneGigabyte(t *testing.T) {
 			if got.report.Bytes != text.Size() {
 				t.Errorf("%d bytes of %d", got.report.Bytes, text.Size())
 			}
-			// Some of the gigabyte is used; how much depends on how the buffers grow.
-			if used := after.TotalAlloc - before.TotalAlloc; used > 512<<20 {
+			// Some of the line is used; how much depends on how the buffers grow.
+			if used := after.TotalAlloc - before.TotalAlloc; used > testsize.Of[uint64](512<<20, 256<<20, 512<<20) {
 				t.Errorf("it took %d MB", used>>20)
 			}
 		})

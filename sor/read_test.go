@@ -312,6 +312,9 @@ func TestCancel(t *testing.T) {
 			t.Setenv("TMPDIR", t.TempDir())
 			ctx, cancel := context.WithCancel(context.Background())
 			in := c.in()
+			if testing.Short() {
+				c.o.block, c.o.MaxRow = 32<<10, 1<<20
+			}
 			var once sync.Once
 			if in.source == nil {
 				open := in.stream

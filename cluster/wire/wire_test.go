@@ -14,6 +14,8 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
+
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 func TestCallReturnsTheReply(t *testing.T) {
@@ -288,7 +290,8 @@ func TestClosedStreamCancelsTheHandler(t *testing.T) {
 }
 
 func TestSlowReaderHoldsTheSenderBack(t *testing.T) {
-	const blocks, size = 200, 1 << 20
+	const size = 1 << 20
+	blocks := testsize.Of(50, 200, 200)
 	sent := make(chan int, blocks)
 	c, _ := start(t, Options{}, ClientOptions{}, func(s *Server) {
 		s.HandleStream("many", func(_ context.Context, _ []byte, out *Sender) (err error) {

@@ -24,10 +24,11 @@ import (
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
 	"github.com/eau2db/eau2/engine/internal/exec"
 	. "github.com/eau2db/eau2/engine/remote"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 func TestAClientGetsTheRowsOfALargeTable(t *testing.T) {
-	e := Sample(t, 50000, Options{})
+	e := Sample(t, testsize.Of(10_000, 50_000, 50_000), Options{})
 	c := ServeTo(t, e, ServeOptions{})
 	for _, stmt := range []string{"SELECT * FROM t", "SELECT s, u, p FROM t WHERE a = 1", "SELECT a, COUNT(*), SUM(f), MIN(u) FROM t GROUP BY a", "SELECT * FROM t WHERE row < 0"} {
 		want, got := RowsOf(t, e, stmt), RowsOf(t, c, stmt)

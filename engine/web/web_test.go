@@ -21,6 +21,7 @@ import (
 	"github.com/eau2db/eau2/engine/remote"
 	_ "github.com/eau2db/eau2/engine/web"
 	"github.com/eau2db/eau2/internal/proctest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // server is the standard library's server of files, with PUT, and with trouble on demand.
@@ -61,10 +62,13 @@ func serve(t *testing.T) *server {
 	return s
 }
 
-const (
-	rows = "(SELECT i, i % 3 AS k, MD5(i::TEXT) AS s FROM RANGE(100000) i)"
-	sum  = "99999" // of k
-)
+// table returns a subquery with the columns i, k and s, the sum of k, and the number of rows as a
+// message has it.
+func table() (rows, sum, count string) {
+	thousands := testsize.Of(25, 100, 100)
+	rows = fmt.Sprintf("(SELECT i, i %% 3 AS k, MD5(i::TEXT) AS s FROM RANGE(%d) i)", 1000*thousands)
+	return rows, fmt.Sprint(1000*thousands - 1), fmt.Sprintf("%d,000 rows", thousands)
+}
 
 // asker returns a function that runs a statement, with root in place of @, and checks its output.
 func asker(t *testing.T, e Querier, root string) func(statement, want string) {
@@ -77,10 +81,11 @@ func asker(t *testing.T, e Querier, root string) func(statement, want string) {
 }
 
 func writeAndRead(ask func(statement, want string)) {
+	rows, sum, count := table()
 	for i, name := range []string{"a.parquet", "a.csv", "a.jsonl.gz", "a.arrow"} {
 		ask("COPY "+rows+" TO '@/"+name+"'", "written")
 		ask("SELECT SUM(k) FROM '@/"+name+"'", sum)
-		ask(fmt.Sprintf("LOAD '@/%s' INTO t%d", name, i), "100,000 rows")
+		ask(fmt.Sprintf("LOAD '@/%s' INTO t%d", name, i), count)
 		ask("COPY (SELECT 4242 AS k) TO '@/"+name+"'", "written")
 		ask("SELECT SUM(k) FROM '@/"+name+"'", "4242")
 	}
@@ -91,11 +96,12 @@ func TestOnlyWhatIsNeededTravels(t *testing.T) {
 	s := serve(t)
 	ask := asker(t, OpenEngine(t, engine.Options{}), s.url)
 	writeAndRead(ask)
+	rows, sum, _ := table()
 	ask("COPY "+rows+" TO '@/b.parquet'", "written")
 	ask("COPY "+rows+" TO '@/b.csv'", "written")
 	for _, c := range []struct {
 		query, want string
-		most        int64 // of some 4 MB
+		most        int64 // of 1 MB or more
 	}{
 		{"SELECT SUM(k) FROM '@/b.parquet?signed=1'", sum, 400e3},
 		{"SELECT SUM(k) FROM '@/b.parquet?signed=1'", sum, 1},
@@ -112,6 +118,7 @@ func TestOnlyWhatIsNeededTravels(t *testing.T) {
 func TestServersWithTrouble(t *testing.T) {
 	s, e, requests := serve(t), OpenEngine(t, engine.Options{}), atomic.Int64{}
 	ask := asker(t, e, s.url)
+	rows, sum, _ := table()
 	ask("COPY "+rows+" TO '@/a.csv'", "written")
 	ask("COPY (SELECT i, k, UPPER(s) AS s FROM "+rows+") TO '@/other.csv'", "written") // of the same size
 	ctx, cancel := context.WithCancel(t.Context())
@@ -207,11 +214,12 @@ func TestS3(t *testing.T) {
 	}
 	ask := asker(t, e, "s3://bucket")
 	writeAndRead(ask)
+	rows, sum, _ := table()
 	for _, format := range []string{"parquet", "csv"} {
 		ask("COPY "+rows+" TO '@/"+format+"' (FORMAT "+format+", PARTITION_BY (k))", "written")
 		ask("COPY "+rows+" TO '@/"+format+"' (FORMAT "+format+", PARTITION_BY (k))", "files already")
 		ask("SELECT SUM(k) FROM '@/"+format+"/'", sum)
-		ask("SELECT COUNT(s) FROM '@/"+format+"/*/*."+format+"' WHERE k = 0", "33334")
+		ask("SELECT COUNT(s) FROM '@/"+format+"/*/*."+format+"' WHERE k = 0", testsize.Of("8334", "33334", "33334"))
 	}
 	t.Setenv("AWS_ACCESS_KEY_ID", "key")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "wrong")

@@ -54,24 +54,25 @@ func book(sheets ...string) parts {
 // grid returns the XML of rows, which ; separates, of cells, which | separates. A cell is a number
 // if it begins with a digit, and may have a style after @. One that begins with < is XML, and all
 // others are text, without a first '.
-func grid(text string) (xml string) {
+func grid(text string) string {
+	var xml strings.Builder
 	for row := range strings.SplitSeq(text, ";") {
-		xml += "<row>"
+		xml.WriteString("<row>")
 		for c := range strings.SplitSeq(row, "|") {
 			switch number, style, _ := strings.Cut(c, "@"); {
 			case c == "":
-				xml += "<c/>"
+				xml.WriteString("<c/>")
 			case c[0] == '<':
-				xml += c
+				xml.WriteString(c)
 			case c[0] >= '0' && c[0] <= '9':
-				xml += `<c s="0` + style + `"><v>` + number + "</v></c>"
+				xml.WriteString(`<c s="0` + style + `"><v>` + number + "</v></c>")
 			default:
-				xml += `<c t="inlineStr"><is><t>` + html.EscapeString(strings.TrimPrefix(c, "'")) + "</t></is></c>"
+				xml.WriteString(`<c t="inlineStr"><is><t>` + html.EscapeString(strings.TrimPrefix(c, "'")) + "</t></is></c>")
 			}
 		}
-		xml += "</row>"
+		xml.WriteString("</row>")
 	}
-	return xml
+	return xml.String()
 }
 
 // with returns p with a part more.

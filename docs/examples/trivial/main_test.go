@@ -9,13 +9,14 @@ import (
 
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/app"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func TestSumIsZero(t *testing.T) {
 	for _, nodes := range []int{1, 3, 4} {
-		for _, n := range []int{0, 1, 2, 1_000_000} {
+		for _, n := range []int{0, 1, 2, testsize.Of(150_000, 1_000_000, 1_000_000)} {
 			var out bytes.Buffer
 			if err := app.RunLocal(t.Context(), nodes, &trivial{n: &n, out: &out}, engine.Options{}); err != nil {
 				t.Fatal(err)

@@ -18,6 +18,7 @@ import (
 	"github.com/eau2db/eau2/engine"
 	"github.com/eau2db/eau2/engine/app"
 	"github.com/eau2db/eau2/internal/proctest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -91,7 +92,7 @@ func wordcount(t testing.TB, nodes int, a counter) string {
 
 // The counts must be the same as those of sort and uniq.
 func TestWordsAreCountedAsBySortAndUniq(t *testing.T) {
-	first, second := write(t, "first", text(1<<20)), write(t, "second", "last word without an end")
+	first, second := write(t, "first", text(testsize.Of(1<<18, 1<<20, 1<<20))), write(t, "second", "last word without an end")
 	cmd := proctest.Command(t, "sh", "-c", `cat "$0" "$1" | tr -s '[:space:]' '\n' | sort | uniq -c | sort -k1,1nr -k2`, first, second)
 	cmd.Env = append(os.Environ(), "LC_ALL=C")
 	sorted, err := cmd.Output()

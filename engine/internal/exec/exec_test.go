@@ -165,9 +165,10 @@ func at(rows [][]column.Value, i int) any {
 }
 
 func TestScanKeepsRowOrderOnAnyNumberOfThreads(t *testing.T) {
-	fields, rows := randomRows(100_000, 1)
-	table := newTable(fields, rows, 1, 30_000, 3)
-	table2 := newTable(fields, rows, 70_000)
+	count := testsize.Of(30_000, 100_000, 100_000)
+	fields, rows := randomRows(count, 1)
+	table := newTable(fields, rows, 1, count*3/10, 3)
+	table2 := newTable(fields, rows, count*7/10)
 	for _, threads := range []int{1, 2, 7} {
 		checkRows(t, collect(t, scanAll(table2), threads), rows)
 	}

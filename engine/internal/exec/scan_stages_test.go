@@ -12,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/loss"
 	"github.com/eau2db/eau2/engine/internal/plan"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // coldTable is a column.CursorTable whose cursors overwrite each array as soon as they may.
@@ -171,7 +172,7 @@ func TestCursorsGiveWhatATableInMemoryGives(t *testing.T) {
 	for _, query := range slices.Concat(partQueries, coldQueries) {
 		n := optimised(t, query, chunks)
 		want, said := outcome(t, n, Options{Threads: 1})
-		for _, threads := range []int{1, 3, 16} {
+		for _, threads := range testsize.Of([]int{3}, []int{1, 3, 16}, []int{1, 3, 16}) {
 			cold, mask := newColdTable(chunks), r.Uint64()
 			if threads == 3 {
 				cold.cached = func(chunk, col int) bool { return mask>>(chunk*7+col)&1 == 1 }

@@ -23,6 +23,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/testsize"
 	"github.com/eau2db/eau2/sor"
 )
 
@@ -364,12 +365,13 @@ func TestErrorsOfTheOutputEndTheWriting(t *testing.T) {
 
 func TestCopyKeepsTheOrderOfTheBatches(t *testing.T) {
 	columns := []column.Field{{Name: "i", Type: column.Int}, {Name: "s", Type: column.String}}
+	batches := testsize.Of(20, 50, 50)
 	for _, f := range linked {
 		if f.Open != nil {
 			continue
 		}
 		var all []*vector.Batch
-		for i := range 50 {
+		for i := range batches {
 			rows := make([][]column.Value, 100)
 			for k := range rows {
 				rows[k] = []column.Value{column.IntValue(int64(100*i + k)), column.StringValue(strings.Repeat("x", i*k))}
@@ -391,7 +393,7 @@ func TestCopyKeepsTheOrderOfTheBatches(t *testing.T) {
 			return b, nil
 		}
 		n, err := f.Copy(&got, columns, Options{}, next)
-		if err != nil || n != 5000 || !bytes.Equal(got.Bytes(), want.Bytes()) {
+		if err != nil || int(n) != 100*batches || !bytes.Equal(got.Bytes(), want.Bytes()) {
 			t.Errorf("%s: %d rows, %v, %d bytes instead of %d", f.Name, n, err, got.Len(), want.Len())
 		}
 	}

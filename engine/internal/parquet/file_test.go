@@ -132,7 +132,7 @@ func TestFilesOfOthers(t *testing.T) {
 		"lengths": {parquet.WithDictionaryDefault(false), parquet.WithEncodingFor("string", parquet.Encodings.DeltaLengthByteArray)},
 	} {
 		for _, n := range []int{1, 50} {
-			const rows = 500
+			rows := testsize.Of(150, 500, 500)
 			file := write(t, n, rows, options...)
 			f, err := Open(bytes.NewReader(file), int64(len(file)))
 			if err != nil {

@@ -18,6 +18,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/jsontext"
 	"github.com/eau2db/eau2/internal/shapes"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // randomJSON returns a value of a type, as eau2 writes it.
@@ -96,7 +97,7 @@ func TestLeavesHaveThePartsOfTheText(t *testing.T) {
 	item := arrow.StructOf(field("grid", arrow.ListOf(ints)), field("s", arrow.BinaryTypes.String), field("day", arrow.FixedWidthTypes.Date32),
 		field("a.b", arrow.StructOf(field("ok", arrow.FixedWidthTypes.Boolean), field("f", arrow.PrimitiveTypes.Float64))))
 	typ := arrow.StructOf(field("item", item), field("items", arrow.ListOf(item)), field("ints", ints))
-	for seed := range uint64(8) {
+	for seed := range testsize.Of[uint64](2, 8, 8) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		var rows []string
 		for range 150 {

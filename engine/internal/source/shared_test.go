@@ -109,13 +109,16 @@ func TestAllNodesReadWhatOneNodeReads(t *testing.T) {
 		contains(t, r.one, fmt.Sprintf("COPY (FROM '%s/a.csv') TO '%[1]s/%s'", r.dir, name), "written")
 	}
 	r.settle()
-	for _, from := range []string{"'@/parquet'", "'@/csv'", "'@/a.csv'", "'@/a.jsonl'", "read_csv('@/csv/*/*.csv', filename=true, types='k FLOAT')"} {
-		for _, query := range []string{
+	for i, from := range []string{"'@/parquet'", "'@/csv'", "'@/a.csv'", "'@/a.jsonl'", "read_csv('@/csv/*/*.csv', filename=true, types='k FLOAT')"} {
+		for j, query := range []string{
 			"SELECT word, k, COUNT(*), SUM(x), MIN(day), MAX(note) FROM % GROUP BY ALL ORDER BY 1, 2",
 			"SELECT * FROM % WHERE x = 7.25 OR id = 4999",
 			"SELECT day, note FROM % WHERE day >= '2024-02-27' ORDER BY x DESC LIMIT 5",
 			"SELECT COUNT(*), MAX(b.word), SUM(a.id) FROM % a JOIN % b USING (note) WHERE a.k = 1",
 		} {
+			if !InShare(i+j, 4, 1) {
+				continue
+			}
 			Core(r.nodes[0]).Force++
 			r.wants(2, strings.ReplaceAll(query, "%", from))
 		}

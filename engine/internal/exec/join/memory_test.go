@@ -9,6 +9,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/plan"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // budget counts the bytes that are taken, and the most.
@@ -32,7 +33,8 @@ func live() int64 {
 // TestJoinsReserveTheirMemory compares what a join has taken from its budget with what it has in
 // memory.
 func TestJoinsReserveTheirMemory(t *testing.T) {
-	const rows, slack = 1 << 17, 1 << 20
+	const slack = 1 << 20
+	rows := testsize.Of(1<<14, 1<<17, 1<<17)
 	text := strings.Repeat("0123456789abcdefghijklmnopqrstuvwxyz", 5000) // as in a chunk, strings are parts of a longer one
 	for name, value := range map[string]func(i int) column.Value{
 		"dense":   func(i int) column.Value { return column.IntValue(int64(i)) },

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -11,6 +12,7 @@ import (
 	"github.com/eau2db/eau2/cluster"
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // These tests are about what travels between nodes.
@@ -71,9 +73,10 @@ var overRanges = []string{
 func TestRowsInTheOrderOfTheirKeysStayWhereTheyAre(t *testing.T) {
 	t.Parallel()
 	nodes, one := OpenNodes(t, 3, 1, Options{Threads: 2}), OpenEngine(t, Options{})
+	rows := testsize.Of(90_000, 240_000, 240_000)
 	CreateOn(t, `CREATE TABLE t AS SELECT i, IF(i % 997 = 0, NULL, (i + i % 5 * 10) // 3 - 3000) id, i * 0.37 f
-		FROM range(240000) r (i)`, 8000, nodes[0], one)
-	CreateOn(t, "CREATE TABLE mixed AS SELECT * FROM t ORDER BY i * 7919 % 240007", 8000, nodes[0], one)
+		FROM range(`+strconv.Itoa(rows)+`) r (i)`, rows/30, nodes[0], one)
+	CreateOn(t, "CREATE TABLE mixed AS SELECT * FROM t ORDER BY i * 7919 % 240007", rows/30, nodes[0], one)
 	seen := watch(nodes, "pull")
 	for n, q := range []string{
 		"SELECT COUNT(*), MAX(m), SUM(n * id) FROM (SELECT id, COUNT(*) n, MEDIAN(f) m FROM $ GROUP BY id)",
@@ -128,15 +131,19 @@ func TestMeasuredGroupsDecideWhatTravels(t *testing.T) {
 	// Each customer is there once in 2003 rows, and has one name. Each pair with day is there once.
 	CreateOn(t, `CREATE TABLE t AS SELECT customer, 'name ' || customer AS name, NULLIF(customer % 500, 7) town, day, day % 30 v
 		FROM (SELECT i * 77 % 2003 customer, i * 13 % 1999 AS day FROM range(1100000) r (i))`, 1<<16, nodes[0], one)
+	const compared = "SELECT name, town, SUM(v) s FROM t GROUP BY ALL" // even under the race detector
 	for q, states := range map[string]bool{
-		"SELECT customer, name, town, SUM(v) s FROM t GROUP BY ALL":    true,
-		"SELECT name, town, SUM(v) s FROM t GROUP BY ALL":              true,
+		"SELECT customer, name, town, SUM(v) s FROM t GROUP BY ALL": true,
+		compared: true,
 		"SELECT customer, name, town, MEDIAN(v) s FROM t GROUP BY ALL": false,
 		"SELECT customer, day, SUM(v) s FROM t GROUP BY ALL":           false,
 		"SELECT name, day, SUM(v) s FROM t GROUP BY ALL HAVING s > 28": false,
 	} {
 		if plan := Text(t, nodes[1], "EXPLAIN "+q, false); strings.Contains(plan, "Partial") != states {
 			t.Errorf("%s has the plan\n%s", q, plan)
+		}
+		if testsize.Race && q != compared {
+			continue
 		}
 		SameAnswer(t, nodes[1], one, fmt.Sprintf("SELECT COUNT(*), MIN(s), SUM(s * s) FROM (%s)", q))
 	}

@@ -6,13 +6,15 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
-// Each query keeps a few strings from all parts of 18 MB of text.
+// Each query keeps a few strings from all parts of a text of more than twice the budget.
 func TestKeptStringsDoNotKeepTheTextAroundThem(t *testing.T) {
+	scale := testsize.Of[int64](2, 1, 1)
 	dir := t.TempDir()
-	QueryAll(t, OpenEngine(t, Options{Dir: dir}), "CREATE TABLE t AS SELECT x AS id, x || REPEAT(' lorem', 150) AS a FROM generate_series(1, 20000) g(x)")
-	e := OpenEngine(t, Options{Dir: dir, ReadOnly: true, Memory: 8 << 20, Threads: 1})
+	QueryAll(t, OpenEngine(t, Options{Dir: dir}), "CREATE TABLE t AS SELECT x AS id, x || REPEAT(' lorem', 150) AS a FROM generate_series(1, ?) g(x)", 20000/scale)
+	e := OpenEngine(t, Options{Dir: dir, ReadOnly: true, Memory: 8 << 20 / scale, Threads: 1})
 	live := func() int64 {
 		var m runtime.MemStats
 		runtime.GC()
@@ -30,7 +32,7 @@ func TestKeptStringsDoNotKeepTheTextAroundThem(t *testing.T) {
 		if err != nil || !rows.Next() {
 			t.Fatal(q, err)
 		}
-		if mb := (live() - before) >> 20; mb > 8 {
+		if mb := (live() - before) >> 20; mb > 8/scale {
 			t.Errorf("%s keeps %d MB", q, mb)
 		}
 		rows.Close()

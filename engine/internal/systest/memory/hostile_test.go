@@ -71,44 +71,67 @@ func many(n int, format string) string {
 
 var inBraces = regexp.MustCompile(`\{\d+\}`)
 
-// Strings that functions make take memory on their way, in operators that keep rows, and in
-// constants.
+// longStrings is a query that makes long strings. A quick run has shorter strings, and as much less
+// memory. Their lengths stand in braces.
+type longStrings struct {
+	table tableSize
+	query string
+	fails bool
+}
+
+// tableSize has the rows of a table, and the budget of its engine in a long run.
+type tableSize struct {
+	rows   int
+	budget int64
+}
+
+// Strings for all rows are about eleven times the budget. The large table has room for results with
+// whole batches of them, and its batches are split before it refuses anything.
+var (
+	smallTable = tableSize{5000, smallBudget / 4}
+	largeTable = tableSize{20000, smallBudget}
+)
+
+// Strings that functions make take memory on their way, and in constants.
 func TestLongStringsStayWithinTheBudget(t *testing.T) {
-	type table struct {
-		*Engine
-		budget uint64
+	checkLongStrings(t, []longStrings{
+		{largeTable, "SELECT " + many(60, "REPEAT('a', {120000} + row %% (%d + 2))") + " FROM t LIMIT 100", false},
+		{smallTable, "SELECT " + many(60, "MAX(LENGTH(REPEAT('a', {120000} + row %% (%d + 2))))") + " FROM t WHERE row < 25", false},
+		{largeTable, "SELECT COUNT(*) FROM t WHERE row < 3000 AND REPEAT(text, {4000} + row % 2) LIKE '%b'", false},
+		{smallTable, "SELECT SUBSTRING(REPEAT(text, {1000} + row % 2), 7, 3) s, row FROM t ORDER BY s, row", false},
+		{smallTable, "SELECT SUBSTRING(REPEAT(text, {1000} + row % 2), 7, 3) s, COUNT(*) FROM t GROUP BY s", false},
+		{smallTable, "SELECT COUNT(*) FROM t a JOIN t b ON a.row = b.row AND REPEAT(a.text, {30000} + a.row % 2) < REPEAT(b.text, {30000}) WHERE a.row < 200", false},
+		{smallTable, "SELECT COUNT(*) FROM t a JOIN t b ON a.row = b.row AND LENGTH(REPEAT(a.text, {30000} + a.row % 2)) = LENGTH(REPEAT(b.text, {30000} + b.row % 2)) WHERE a.row < 200", false},
+		{largeTable, "SELECT " + many(1000, "REPEAT('a', 16000000 - %d)"), true},
+	})
+}
+
+func TestLongStringsInSortsAndSetsStayWithinTheBudget(t *testing.T) {
+	checkLongStrings(t, []longStrings{
+		{smallTable, "SELECT row FROM t ORDER BY REPEAT(text, {1000} + row % 2)", false},
+		{largeTable, "SELECT row, REPEAT(text, {1000}) s FROM t ORDER BY s", false},
+		{largeTable, "SELECT COUNT(*) FROM t WHERE text IN (SELECT REPEAT(text, {1000} + row % 2) FROM t)", false},
+	})
+}
+
+func TestLongStringsInGroupsStayWithinTheBudget(t *testing.T) {
+	checkLongStrings(t, []longStrings{
+		{smallTable, "SELECT GROUP_CONCAT(REPEAT(text, {1000} + row % 2)) FROM t", true},
+		{smallTable, "SELECT REPEAT(text, {1000}) s, COUNT(*) FROM t GROUP BY s", false},
+		{smallTable, "SELECT row, MAX(REPEAT(text, {1000} + row % 2)) FROM t GROUP BY row", false},
+		{smallTable, "SELECT row, ARG_MAX(REPEAT(text, {1000} + row % 2), row) FROM t GROUP BY row", false},
+	})
+}
+
+// checkLongStrings runs queries, and watches the memory that they hold.
+func checkLongStrings(t *testing.T, cases []longStrings) {
+	scale := testsize.Of(8, 8, 1)
+	tables := map[tableSize]*Engine{}
+	for _, size := range []tableSize{smallTable, largeTable} {
+		tables[size] = Large(t, size.rows, Options{Threads: 2, Memory: size.budget / int64(scale)})
 	}
-	load := func(rows int, budget int64) table {
-		return table{Large(t, rows, Options{Threads: 2, Memory: budget}), uint64(budget)}
-	}
-	// A quick run has shorter strings, and as much less memory. Their lengths stand in braces.
-	scale := testsize.Of(4, 4, 1)
-	budget := smallBudget / int64(scale)
-	// Strings for all rows are about eleven times the budget. The large one has room for results
-	// with whole batches of them, and its batches are split before it refuses anything.
-	small, large := load(5000, budget/4), load(20000, budget)
 	before := heldWhile(func() {})
-	for n, c := range []struct {
-		table
-		query string
-		fails bool
-	}{
-		{large, "SELECT " + many(60, "REPEAT('a', {120000} + row %% (%d + 2))") + " FROM t LIMIT 100", false},
-		{small, "SELECT " + many(60, "MAX(LENGTH(REPEAT('a', {120000} + row %% (%d + 2))))") + " FROM t WHERE row < 25", false},
-		{large, "SELECT COUNT(*) FROM t WHERE row < 3000 AND REPEAT(text, {4000} + row % 2) LIKE '%b'", false},
-		{small, "SELECT SUBSTRING(REPEAT(text, {1000} + row % 2), 7, 3) s, row FROM t ORDER BY s, row", false},
-		{small, "SELECT SUBSTRING(REPEAT(text, {1000} + row % 2), 7, 3) s, COUNT(*) FROM t GROUP BY s", false},
-		{large, "SELECT row, REPEAT(text, {1000}) s FROM t ORDER BY s", false},
-		{small, "SELECT row FROM t ORDER BY REPEAT(text, {1000} + row % 2)", false},
-		{small, "SELECT REPEAT(text, {1000}) s, COUNT(*) FROM t GROUP BY s", false},
-		{small, "SELECT row, MAX(REPEAT(text, {1000} + row % 2)) FROM t GROUP BY row", false},
-		{small, "SELECT GROUP_CONCAT(REPEAT(text, {1000} + row % 2)) FROM t", true},
-		{large, "SELECT COUNT(*) FROM t WHERE text IN (SELECT REPEAT(text, {1000} + row % 2) FROM t)", false},
-		{small, "SELECT row, ARG_MAX(REPEAT(text, {1000} + row % 2), row) FROM t GROUP BY row", false},
-		{small, "SELECT COUNT(*) FROM t a JOIN t b ON a.row = b.row AND REPEAT(a.text, {30000} + a.row % 2) < REPEAT(b.text, {30000}) WHERE a.row < 200", false},
-		{small, "SELECT COUNT(*) FROM t a JOIN t b ON a.row = b.row AND LENGTH(REPEAT(a.text, {30000} + a.row % 2)) = LENGTH(REPEAT(b.text, {30000} + b.row % 2)) WHERE a.row < 200", false},
-		{large, "SELECT " + many(1000, "REPEAT('a', 16000000 - %d)"), true},
-	} {
+	for n, c := range cases {
 		if !InShare(n, 7, 1) {
 			continue
 		}
@@ -116,17 +139,18 @@ func TestLongStringsStayWithinTheBudget(t *testing.T) {
 			full, _ := strconv.Atoi(strings.Trim(length, "{}"))
 			return strconv.Itoa(full / scale)
 		})
+		e, budget := tables[c.table], c.table.budget/int64(scale)
 		t.Run(strconv.Itoa(n), func(t *testing.T) {
 			var err error
 			held := heldWhile(func() {
 				var rows *Rows
-				if rows, err = c.Query(t.Context(), query); err == nil {
+				if rows, err = e.Query(t.Context(), query); err == nil {
 					for rows.Next() {
 					}
 					err = rows.Close()
 				}
 			})
-			if (err != nil) != c.fails || held > min(mostHeld, before+8*c.budget) {
+			if (err != nil) != c.fails || held > min(mostHeld, before+8*uint64(budget)) {
 				t.Errorf("%.100s: %d MB were held, %v", query, held>>20, err)
 			}
 		})
@@ -136,7 +160,7 @@ func TestLongStringsStayWithinTheBudget(t *testing.T) {
 // The columns of a directory are unpacked for their readers. An operator that refers to them keeps
 // them in memory.
 func TestUnpackedColumnsStayWithinTheBudget(t *testing.T) {
-	scale := testsize.Of(8, 4, 1)
+	scale := testsize.Of(20, 4, 1)
 	rows := 1_000_000 / scale
 	budget := uint64(96 << 20 / scale)
 	dir := t.TempDir()

@@ -10,6 +10,7 @@ import (
 
 	. "github.com/eau2db/eau2/engine"
 	. "github.com/eau2db/eau2/engine/internal/enginetest"
+	"github.com/eau2db/eau2/internal/testsize"
 )
 
 // The chunks were written with much memory, and are read with less than one of them needs.
@@ -30,15 +31,18 @@ func TestChunksLargerThanMemoryAreReadInRanges(t *testing.T) {
 	dir := t.TempDir()
 	e := OpenEngine(t, Options{Dir: dir})
 	QueryAll(t, e, "CREATE TABLE t AS "+rows, 3, 1, 20000)
-	QueryAll(t, e, "INSERT INTO t "+rows, 5, 20001, 40000)
-	var want []string
-	for _, q := range queries {
-		want = append(want, Text(t, e, q, false))
-	}
-	for _, o := range []Options{{Threads: 1}, {Threads: 3, TempLimit: -1}} {
+	QueryAll(t, e, "INSERT INTO t "+rows, 5, 20001, testsize.Of(21000, 40000, 40000))
+	want := make([]string, len(queries))
+	for n, o := range []Options{{Threads: 1}, {Threads: 3, TempLimit: -1}} {
 		o.Dir, o.ReadOnly, o.Memory = dir, true, 8<<20
 		small := OpenEngine(t, o)
 		for i, q := range queries {
+			if !InShare(n+i, 4, 1) {
+				continue
+			}
+			if want[i] == "" {
+				want[i] = Text(t, e, q, false)
+			}
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)
 			if got := Text(t, small, q, false); got != want[i] {
