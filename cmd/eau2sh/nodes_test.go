@@ -211,7 +211,7 @@ func TestNodesLoadAFileTogether(t *testing.T) {
 		t.Fatal(stderr)
 	}
 
-	// A load that is interrupted ends on all nodes. The files of a dropped table stay for some seconds.
+	// A load that is interrupted ends on all nodes. The files of a dropped table stay for a while.
 	dropped := packs(p.dir)
 	for _, timeout := range []string{"30ms", "100ms", "200ms"} {
 		_, stderr, code := client.run("--connect", b.addr, "--timeout", timeout, "-e", load)
