@@ -67,6 +67,26 @@ func TestTablesCanBeEmptiedOnAFullDisk(t *testing.T) {
 	}
 }
 
+// The holder may be a query, or the repair that looks at each new table.
+func TestADropOnAServedNodeDoesNotWaitForHolders(t *testing.T) {
+	ctx := t.Context()
+	n := serveDisk(t, vfstest.NewDisk())
+	createNumbers(t, ctx, n, 100)
+	held, err := n.Table(ctx, "t")
+	must(t, err)
+	defer held.Release()
+	must(t, n.Drop(ctx, "t"))
+	if ids, _ := n.retainedTables(); len(ids) > 0 {
+		t.Errorf("%v still take space", ids)
+	}
+	for chunk := range held.Chunks() {
+		a, err := held.Column(ctx, chunk, 0)
+		if err != nil || a.N != held.ChunkRows(chunk) {
+			t.Fatalf("the holder cannot read chunk %d: %v", chunk, err)
+		}
+	}
+}
+
 func TestNewRowsNeverGetTheReserve(t *testing.T) {
 	ctx, disk := t.Context(), vfstest.NewDisk()
 	n := serveDisk(t, disk)

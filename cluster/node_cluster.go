@@ -150,7 +150,10 @@ func (n *Node) dropInCluster(ctx context.Context, name string) error {
 	e.Dropped = true
 	err = storage.WithCleanup(n.net.Announce(ctx, append(entries, e)), s.release())
 	if err == nil && len(n.Members()) == 1 { // no other node can ask for it, so its space is free at once
-		_ = n.collect() // else the timers remove it
+		_, retired := n.retainedTables()
+		for _, p := range retired {
+			_ = p.discard() // else the next Open does it; those who hold it can go on reading
+		}
 	}
 	return err
 }
