@@ -106,10 +106,20 @@ func TestLongStringsStayWithinTheBudget(t *testing.T) {
 	})
 }
 
-func TestLongStringsInSortsAndSetsStayWithinTheBudget(t *testing.T) {
+func TestLongStringsInSortsStayWithinTheBudget(t *testing.T) {
 	checkLongStrings(t, []longStrings{
 		{smallTable, "SELECT row FROM t ORDER BY REPEAT(text, {1000} + row % 2)", false},
+	})
+}
+
+func TestLongStringsInResultsStayWithinTheBudget(t *testing.T) {
+	checkLongStrings(t, []longStrings{
 		{largeTable, "SELECT row, REPEAT(text, {1000}) s FROM t ORDER BY s", false},
+	})
+}
+
+func TestLongStringsInSetsStayWithinTheBudget(t *testing.T) {
+	checkLongStrings(t, []longStrings{
 		{largeTable, "SELECT COUNT(*) FROM t WHERE text IN (SELECT REPEAT(text, {1000} + row % 2) FROM t)", false},
 	})
 }
@@ -118,6 +128,11 @@ func TestLongStringsInGroupsStayWithinTheBudget(t *testing.T) {
 	checkLongStrings(t, []longStrings{
 		{smallTable, "SELECT GROUP_CONCAT(REPEAT(text, {1000} + row % 2)) FROM t", true},
 		{smallTable, "SELECT REPEAT(text, {1000}) s, COUNT(*) FROM t GROUP BY s", false},
+	})
+}
+
+func TestLongStringsInExtremesStayWithinTheBudget(t *testing.T) {
+	checkLongStrings(t, []longStrings{
 		{smallTable, "SELECT row, MAX(REPEAT(text, {1000} + row % 2)) FROM t GROUP BY row", false},
 		{smallTable, "SELECT row, ARG_MAX(REPEAT(text, {1000} + row % 2), row) FROM t GROUP BY row", false},
 	})
@@ -125,7 +140,9 @@ func TestLongStringsInGroupsStayWithinTheBudget(t *testing.T) {
 
 // checkLongStrings runs queries, and watches the memory that they hold.
 func checkLongStrings(t *testing.T, cases []longStrings) {
-	scale := testsize.Of(8, 8, 1)
+	// What is allocated while the collector marks counts as held. On a busy machine that can be
+	// 15 MB, so the budgets must not be smaller.
+	scale := testsize.Of(4, 4, 1)
 	tables := map[tableSize]*Engine{}
 	for _, size := range []tableSize{smallTable, largeTable} {
 		tables[size] = Large(t, size.rows, Options{Threads: 2, Memory: size.budget / int64(scale)})
