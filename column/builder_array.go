@@ -57,15 +57,10 @@ func (a *Array) widen(dst []int64, lo int) {
 	}
 }
 
-// appendTimes adds rows of an Array that HasNumbers. They go through text only until b collects
-// times of their form.
+// appendTimes adds rows of an Array that HasNumbers. Only verbatim forms go through their text,
+// unless b collects strings.
 func (b *Builder) appendTimes(a *Array, lo, hi int) {
-	var scale *times.Scale
-	if a.Stats.Time != 0 {
-		scale = a.Stats.Time.Scale()
-	} else if a.Forms == nil {
-		scale = &times.Scale{Unit: a.Stats.Times.Unit, Forms: a.Stats.Times.Forms}
-	}
+	unit, forms := a.timeForms()
 	var w times.Writer
 	var buf []byte
 	for ; lo < hi; lo++ {
@@ -73,16 +68,32 @@ func (b *Builder) appendTimes(a *Array, lo, hi int) {
 			b.AppendNull()
 			continue
 		}
-		if b.times.on && scale != nil {
-			if numbers := b.times.Extend(scale.Unit, &scale.Forms[0], hi-lo); numbers != nil {
+		f := &forms[0]
+		if a.Forms != nil {
+			f = &forms[a.Forms[lo]]
+		}
+		if b.times.on && a.Forms == nil {
+			if numbers := b.times.Extend(unit, f, hi-lo); numbers != nil {
 				a.widen(numbers, lo)
 				b.n += hi - lo
 				return
 			}
 		}
+		if b.times.on && !f.Verbatim() && b.times.AddTime(unit.Time(a.int(lo)), *f) {
+			b.n++
+			continue
+		}
 		buf = a.appendText(buf[:0], &w, lo)
 		b.AppendString(text(buf, 0, int32(len(buf))))
 	}
+}
+
+// timeForms returns the unit and the forms of an Array that HasNumbers.
+func (a *Array) timeForms() (times.Unit, []times.Form) {
+	if a.Stats.Time != 0 {
+		return a.Stats.Time.Scale().Unit, a.Stats.Time.Scale().Forms
+	}
+	return a.Stats.Times.Unit, a.Stats.Times.Forms
 }
 
 // appendCodes adds the strings of codes, which are the rows of a from lo on.

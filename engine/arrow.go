@@ -20,13 +20,14 @@ func (r *Rows) Arrow() (array.RecordReader, error) {
 	if err := r.Err(); err != nil {
 		return nil, err
 	}
-	return &arrowReader{rows: r, schema: format.ArrowSchema(r.Columns()), converter: r.inside().Converter(r.inside().Typing), refs: 1, text: format.ArrowText}, nil
+	converter := r.inside().Converter(r.inside().Typing)
+	return &arrowReader{rows: r, schema: converter.Schema(format.ArrowSchema(r.Columns())), converter: converter, refs: 1, text: format.ArrowText}, nil
 }
 
 // arrowReader turns batches into records.
 type arrowReader struct {
 	rows      *Rows
-	schema    *arrow.Schema // before the conversion
+	schema    *arrow.Schema
 	converter format.Converter
 	record    arrow.RecordBatch
 	refs      int64
@@ -35,7 +36,7 @@ type arrowReader struct {
 
 var errReleased = errors.New("arrow: the reader was released")
 
-func (a *arrowReader) Schema() *arrow.Schema          { return a.converter.Schema(a.schema) }
+func (a *arrowReader) Schema() *arrow.Schema          { return a.schema }
 func (a *arrowReader) RecordBatch() arrow.RecordBatch { return a.record }
 func (a *arrowReader) Record() arrow.RecordBatch      { return a.record }
 func (a *arrowReader) Retain()                        { atomic.AddInt64(&a.refs, 1) }
@@ -69,8 +70,7 @@ func (a *arrowReader) Next() bool {
 	r := a.rows
 	var n int
 	err := task.Read(func() error {
-		a.record, n = format.ArrowRecord(a.schema, r.batch, a.text)
-		a.record = a.converter.Record(a.record)
+		a.record, n = a.converter.ArrowRecord(a.schema, r.batch, a.text)
 		return nil
 	})
 	if err != nil {

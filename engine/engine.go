@@ -110,6 +110,10 @@ func init() {
 	statement.Inside.Rows = func(r *statement.Result) any { return &Rows{result: r} }
 	statement.Inside.Result = func(rows any) *statement.Result { return rows.(*Rows).inside() }
 	statement.Inside.Assign = func(dest, v any, k collate.Kind) error { return assign(dest, v.(Value), k) }
+	statement.Inside.Instant = func(rows any, col int) (time.Time, bool) {
+		t, form := rows.(*Rows).instant(col)
+		return t, form != nil
+	}
 	statement.Inside.Error = asError
 	statement.Inside.Writer = func(ctx context.Context, name string, columns []Column, open func([]Column) (load.Sink, error)) (any, error) {
 		return newTableWriter(ctx, name, columns, open, func(int64, error) {})

@@ -15,6 +15,7 @@ import (
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // Rows is the result of a statement, for one goroutine. Read it with Next and Scan or Value, or
@@ -76,7 +77,23 @@ func (r *Rows) LogicalType(i int) string {
 // Time returns column i of the current row as an instant in UTC. It returns an error for NULL, and
 // for a value that is not a time.
 func (r *Rows) Time(i int) (time.Time, error) {
+	if t, form := r.instant(i); form != nil {
+		return t, nil
+	}
 	return timeOf(r.Value(i).String(), r.inside().Kinds.At(i))
+}
+
+// instant returns column i of the current row and its form, if the result has it as the number of
+// a time. Otherwise the form is nil.
+func (r *Rows) instant(i int) (time.Time, *times.Form) {
+	if !r.atRow() {
+		return time.Time{}, nil
+	}
+	v := r.batch.Native(i)
+	if v.Times == nil || v.IsNull(r.row) || !v.IsInstant(r.row) {
+		return time.Time{}, nil
+	}
+	return v.Times.Unit.Time(v.Int[r.row]).UTC(), v.Times.Form(r.row)
 }
 
 // Next advances to the next row and reports whether there is one. After false, Err tells why.
@@ -128,7 +145,13 @@ func (r *Rows) Value(i int) Value {
 	if !r.atRow() {
 		return Value{Type: r.inside().Columns[i].Type}
 	}
-	col := r.batch.Col(i)
+	col := r.batch.Native(i)
+	if col.Times != nil {
+		if col.IsNull(r.row) { // a caller that takes the others as time.Time needs no strings
+			return Value(column.Null(String))
+		}
+		col = r.batch.Col(i)
+	}
 	if col.Type != String || col.IsNull(r.row) {
 		return Value(col.Value(r.row))
 	}

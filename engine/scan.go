@@ -35,6 +35,9 @@ func (r *Rows) Scan(dest ...any) error {
 		return fmt.Errorf("scan: %d destinations for %d columns", len(dest), len(columns))
 	}
 	for i, d := range dest {
+		if r.scanInstant(i, d) {
+			continue
+		}
 		v := r.Value(i)
 		if err := r.inside().Err(); err != nil {
 			return asError(err)
@@ -44,6 +47,25 @@ func (r *Rows) Scan(dest ...any) error {
 		}
 	}
 	return nil
+}
+
+// scanInstant copies column i into a destination for a time.Time, if that needs no text.
+func (r *Rows) scanInstant(i int, dest any) bool {
+	direct, _ := dest.(*time.Time)
+	nullable, _ := dest.(**time.Time)
+	if direct == nil && nullable == nil || r.inside().Err() != nil {
+		return false
+	}
+	t, form := r.instant(i)
+	switch {
+	case form == nil, form.T && form.Tail != "" && form.Tail != "Z": // assignTime keeps that offset
+		return false
+	case direct != nil:
+		*direct = t
+	default:
+		*nullable = new(t)
+	}
+	return true
 }
 
 // ErrNoRows is what a Row's Scan returns when the query gave no row. It is the ErrNoRows of

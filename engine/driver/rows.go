@@ -66,7 +66,13 @@ func (r *rows) Next(dest []driver.Value) error {
 
 // value returns column i of the current row.
 func (r *rows) value(i int) (_ driver.Value, err error) {
-	v, k := r.from.Value(i), r.converted.At(i)
+	k := r.converted.At(i)
+	if k.Of.IsTime() {
+		if t, ok := statement.Inside.Instant(r.from, i); ok {
+			return t, nil
+		}
+	}
+	v := r.from.Value(i)
 	switch {
 	case !v.Valid || k.Of == engine.NoKind:
 	case k.Of.IsTime():

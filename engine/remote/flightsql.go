@@ -208,6 +208,7 @@ func (f *flightSQL) run(ctx context.Context, text string, params []sql.Arg, chan
 		*changed = rows.Affected
 	}
 	converter := rows.Converter(rows.Typing)
+	converter.Nanos = nil // the client has got the schema before the query ran
 	ch := make(chan flight.StreamChunk)
 	give := func(c flight.StreamChunk) error {
 		select {
@@ -219,7 +220,7 @@ func (f *flightSQL) run(ctx context.Context, text string, params []sql.Arg, chan
 	}
 	free := func() {}
 	task.Go(&f.feeding, func() (err error) { // it ends with ctx; the server of Flight SQL reads ch to its end
-		free, err = f.sendRecords(ctx, rows, func(r arrow.RecordBatch) error { return give(flight.StreamChunk{Data: converter.Record(r)}) })
+		free, err = f.sendRecords(ctx, rows, &converter, func(r arrow.RecordBatch) error { return give(flight.StreamChunk{Data: r}) })
 		return err
 	}, func(err error) {
 		rows.Close()

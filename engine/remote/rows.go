@@ -2,6 +2,7 @@ package remote
 
 import (
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -26,10 +27,11 @@ const (
 
 // rowSender collects the rows of batches and sends them as records.
 type rowSender struct {
-	out    func(arrow.RecordBatch) error
-	schema *arrow.Schema
-	sent   func(rows, bytes int64) // called with the size of each record that was sent
-	memory *exec.Memory
+	out       func(arrow.RecordBatch) error
+	schema    *arrow.Schema           // of cols
+	converter *format.Converter       // gives the records their types; guarded by mu
+	sent      func(rows, bytes int64) // called with the size of each record that was sent
+	memory    *exec.Memory
 
 	mu      sync.Mutex
 	cols    []columnBuffer
@@ -49,11 +51,16 @@ const (
 	inFlightCopies = 4
 )
 
-func newRowSender(out func(arrow.RecordBatch) error, fields []column.Field, memory *exec.Memory, sent func(rows, bytes int64)) *rowSender {
-	s := &rowSender{out: out, schema: format.ArrowSchema(fields), sent: sent, memory: memory, cols: make([]columnBuffer, len(fields))}
-	for i, f := range fields {
-		s.cols[i].t = f.Type
+func newRowSender(out func(arrow.RecordBatch) error, fields []column.Field, c *format.Converter, memory *exec.Memory, sent func(rows, bytes int64)) *rowSender {
+	s := &rowSender{out: out, converter: c, sent: sent, memory: memory, cols: make([]columnBuffer, len(fields))}
+	fields = slices.Clone(fields)
+	for i := range fields {
+		if c.ConvertsTimes(i) {
+			fields[i].Type = column.Int
+		}
+		s.cols[i].t = fields[i].Type
 	}
+	s.schema = format.ArrowSchema(fields)
 	s.timer = time.AfterFunc(time.Hour, s.late)
 	s.timer.Stop()
 	return s
@@ -63,6 +70,7 @@ func newRowSender(out func(arrow.RecordBatch) error, fields []column.Field, memo
 func (s *rowSender) add(b *vector.Batch) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	b = s.withInstants(b)
 	for lo := 0; lo < b.Len() && s.err == nil; {
 		n, size := s.fitting(b, lo)
 		if s.err = s.hold(s.bytes() + size); s.err != nil {
@@ -82,6 +90,19 @@ func (s *rowSender) add(b *vector.Batch) error {
 		s.timer.Reset(recordDelay)
 	}
 	return s.err
+}
+
+// withInstants returns b with INTs in place of the dates and timestamps that get their own types.
+func (s *rowSender) withInstants(b *vector.Batch) *vector.Batch {
+	cols := make([]*vector.Vec, b.Width())
+	for i := range cols {
+		if s.converter.ConvertsTimes(i) {
+			cols[i] = s.converter.Instants(s.schema.Field(i).Name, b, i)
+		} else {
+			cols[i] = b.Col(i)
+		}
+	}
+	return vector.NewBatch(b.Len(), cols)
 }
 
 // hold reserves the memory for a record of a size that is in flight to the client. It stays
@@ -182,7 +203,7 @@ func (s *rowSender) send() error {
 	}
 	rows := s.rows
 	s.rows = 0
-	if err := s.out(array.NewRecordBatch(s.schema, cols, int64(rows))); err != nil {
+	if err := s.out(s.converter.Record(array.NewRecordBatch(s.schema, cols, int64(rows)))); err != nil {
 		return err
 	}
 	s.sent(int64(rows), bytes)
@@ -321,35 +342,7 @@ func fieldsOf(s *arrow.Schema) ([]column.Field, error) {
 func batchOf(r arrow.RecordBatch, lo, hi int) *vector.Batch {
 	cols := make([]*vector.Vec, r.NumCols())
 	for i := range cols {
-		cols[i] = vecOf(r.Column(i), lo, hi)
+		cols[i] = format.VectorOf(r.Column(i), lo, hi)
 	}
 	return vector.NewBatch(hi-lo, cols)
-}
-
-func vecOf(a arrow.Array, lo, hi int) *vector.Vec {
-	v := &vector.Vec{}
-	switch a := a.(type) {
-	case *array.Boolean:
-		v.Type, v.Bool = column.Bool, make([]bool, hi-lo)
-		for i := range v.Bool {
-			v.Bool[i] = a.Value(lo + i)
-		}
-	case *array.Int64:
-		v.Type, v.Int = column.Int, a.Int64Values()[lo:hi]
-	case *array.Float64:
-		v.Type, v.Float = column.Float, a.Float64Values()[lo:hi]
-	case *array.String:
-		v.Type, v.Str = column.String, make([]string, hi-lo)
-		for i := range v.Str {
-			v.Str[i] = a.Value(lo + i)
-		}
-	}
-	if a.NullN() > 0 {
-		for i := lo; i < hi; i++ {
-			if a.IsNull(i) {
-				v.SetNull(i - lo)
-			}
-		}
-	}
-	return v
 }

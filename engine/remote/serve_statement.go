@@ -82,15 +82,15 @@ func (s *service) sendRows(ctx context.Context, rows *statement.Result, out *wir
 	if err := out.Start(format.ArrowSchema(rows.Columns), cluster.Encode(note{Outcome: outcomeOf(rows)})); err != nil {
 		return func() {}, err
 	}
-	return s.sendRecords(ctx, rows, func(r arrow.RecordBatch) error { return out.Record(r, nil) })
+	return s.sendRecords(ctx, rows, &format.Converter{}, func(r arrow.RecordBatch) error { return out.Record(r, nil) })
 }
 
 // sendRecords passes all rows to out, in records that are small enough for any client. The last
 // ones may wait for a client that does not read. Call release when the client has received them: it
 // gives their memory back.
-func (s *service) sendRecords(ctx context.Context, rows *statement.Result, out func(arrow.RecordBatch) error) (release func(), err error) {
+func (s *service) sendRecords(ctx context.Context, rows *statement.Result, c *format.Converter, out func(arrow.RecordBatch) error) (release func(), err error) {
 	stats := s.Stats
-	sender := newRowSender(out, rows.Columns, exec.MemoryOf(ctx, s.Core.Memory), func(rows, bytes int64) {
+	sender := newRowSender(out, rows.Columns, c, exec.MemoryOf(ctx, s.Core.Memory), func(rows, bytes int64) {
 		stats.Rows.Add(rows)
 		stats.RowBytes.Add(bytes)
 	})

@@ -41,11 +41,32 @@ func (c *Collector) Add(text []byte) bool {
 		return c.addVerbatim(text)
 	}
 	f := &c.reader.Form
+	return c.add(t, f, f.Digits > 0 && text[secondLen+int(f.Digits)] == '0')
+}
+
+// AddTime is Add for the text of t in a form that is not verbatim, without making that text.
+func (c *Collector) AddTime(t Time, f Form) bool {
+	switch {
+	case f.Digits >= Trimmed && t.Nano == 0:
+		f.Digits = 0
+	case f.Digits == SixOrNone:
+		f.Digits = 6
+	case f.Digits == Trimmed:
+		f.Digits = 9
+		for rest := uint32(t.Nano); rest%10 == 0; rest /= 10 {
+			f.Digits--
+		}
+		return c.add(t, &f, false)
+	}
+	return c.add(t, &f, f.Digits > 0 && t.Nano%lastDigit[f.Digits-1] == 0)
+}
+
+// add adds a time that was read in the form f. padded says that its fraction ends with a zero.
+func (c *Collector) add(t Time, f *Form, padded bool) bool {
 	if u := f.unit(); u < c.unit && !c.refine(u) {
 		return false
 	}
 	n, ok := c.unit.Number(t)
-	padded := f.Digits > 0 && text[secondLen+int(f.Digits)] == '0'
 	if !ok || (!c.some || !c.forms[c.last].writes(f, padded)) && !c.find(f, padded) {
 		return false
 	}

@@ -32,6 +32,7 @@ type query struct {
 	pruner         *pruner                        // prunes the next scan for a top-k
 	disk           *spillState                    // nil without a budget
 
+	result plan.Node   // the operator whose rows go to a Stream, or nil
 	losses *loss.Tally // of the pipelines that end next; nil if nobody counts
 
 	// While a recursion runs: its last round, and the joins whose build sides are the same in all.
@@ -98,7 +99,11 @@ func (q *query) feed(n plan.Node, s sink) error {
 	case *plan.Filter:
 		return q.feed(n.Input, q.observe(n.Input, n, &filterSink{eval.Prepare(n.Cond), q.opt.Memory, s}))
 	case *plan.Project:
-		return q.feed(n.Input, q.observe(n.Input, n, newProject(n.Exprs, q.opt.Memory, s)))
+		p := newProject(n.Exprs, q.opt.Memory, s)
+		if q.result == plan.Node(n) {
+			p.times = timeColumns(n.Exprs)
+		}
+		return q.feed(n.Input, q.observe(n.Input, n, p))
 	case *plan.FlatMap:
 		return q.flatMap(n, s)
 	case *plan.Limit:

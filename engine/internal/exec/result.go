@@ -57,7 +57,10 @@ func Start(ctx context.Context, n plan.Node, o Options) *Stream {
 		q := newQuery(ctx, cancel, o)
 		defer q.end()
 		return task.Run(func() error {
-			return q.start(n, func(n plan.Node) sink { return newOrdered(q, -1, 0, q.observe(n, nil, &chanSink{q, s})) })
+			return q.start(n, func(n plan.Node) sink {
+				q.result = n
+				return newOrdered(q, -1, 0, q.observe(n, nil, &chanSink{q, s}))
+			})
 		})
 	}
 	task.Go(&s.running, func() error {

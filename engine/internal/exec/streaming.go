@@ -47,12 +47,13 @@ func (f *filterWorker) run(b *vector.Batch) error {
 type projectSink struct {
 	exprs    []plan.Expr
 	programs []*eval.Program // nil for a plain column
+	times    []*timeColumn   // see timeColumns; nil unless the rows are the result of the query
 	memory   *Memory
 	down     sink
 }
 
 func newProject(exprs []plan.Expr, memory *Memory, down sink) *projectSink {
-	p := &projectSink{exprs, make([]*eval.Program, len(exprs)), memory, down}
+	p := &projectSink{exprs: exprs, programs: make([]*eval.Program, len(exprs)), memory: memory, down: down}
 	for i, e := range exprs {
 		if _, plain := e.(*plan.Column); !plain {
 			p.programs[i] = eval.Prepare(e)
@@ -63,10 +64,12 @@ func newProject(exprs []plan.Expr, memory *Memory, down sink) *projectSink {
 
 func (p *projectSink) worker(w int) (sinkWorker, error) {
 	down, err := p.down.worker(w)
-	pw := &projectWorker{sinkWorker: down, exprs: make([]*eval.Evaluator, len(p.exprs)), from: make([]int, len(p.exprs)), cols: make([]*vector.Vec, len(p.exprs))}
+	pw := &projectWorker{sinkWorker: down, exprs: make([]evaluator, len(p.exprs)), from: make([]int, len(p.exprs)), cols: make([]*vector.Vec, len(p.exprs))}
 	for i, e := range p.exprs {
 		if c, ok := e.(*plan.Column); ok {
 			pw.from[i] = c.Index
+		} else if p.times != nil && p.times[i] != nil {
+			pw.exprs[i] = p.times[i].evaluator(p.programs[i].New())
 		} else {
 			pw.exprs[i] = p.programs[i].New()
 		}
@@ -77,10 +80,15 @@ func (p *projectSink) worker(w int) (sinkWorker, error) {
 
 func (p *projectSink) finish(ctx context.Context) error { return p.down.finish(ctx) }
 
+// evaluator is an eval.Evaluator or a timeEvaluator.
+type evaluator interface {
+	Eval(b *vector.Batch) (*vector.Vec, error)
+}
+
 type projectWorker struct {
-	sinkWorker                   // downstream
-	exprs      []*eval.Evaluator // nil for a plain column
-	from       []int             // the index of a plain column
+	sinkWorker             // downstream
+	exprs      []evaluator // nil for a plain column
+	from       []int       // the index of a plain column
 	out        vector.Batch
 	cols       []*vector.Vec
 	room       *vector.Room

@@ -18,8 +18,8 @@ type arrowWriter struct {
 }
 
 func newArrow(w io.Writer, columns []column.Field, o Options) (Writer, error) {
-	schema := ArrowSchema(withUniqueNames(columns))
-	fields := o.Schema(schema).Fields()
+	schema := o.Schema(ArrowSchema(withUniqueNames(columns)))
+	fields := schema.Fields()
 	for i := range fields {
 		if t := o.written(i); t != "" {
 			fields[i].Metadata = arrow.NewMetadata([]string{typeKey}, []string{t})
@@ -30,8 +30,7 @@ func newArrow(w io.Writer, columns []column.Field, o Options) (Writer, error) {
 
 func (w arrowWriter) Write(b *vector.Batch) error {
 	for {
-		r, n := ArrowRecord(w.schema, b, ArrowText)
-		r = w.converter.Record(r)
+		r, n := w.converter.ArrowRecord(w.schema, b, ArrowText)
 		err := w.Writer.Write(r.Columns())
 		r.Release()
 		if err != nil || n == b.Len() {

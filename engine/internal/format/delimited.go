@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // newCSV returns a Writer of CSV according to RFC 4180, but with \n as the end of a line. NULL is
@@ -60,15 +62,32 @@ func newDelimited(w io.Writer, columns []column.Field, o Options, separator byte
 			if c > 0 {
 				b = append(b, separator)
 			}
-			if v.IsNull(i) {
+			switch {
+			case v.IsNull(i):
 				b = append(b, o.Null...)
-			} else {
+			case v.Times != nil:
+				b = v.AppendTime(b, i)
+			default:
 				b = appendValue(b, v, i, field)
 			}
 		}
 		return append(b, '\n')
 	}
+	const digits = "0123456789"
+	if !strings.Contains(digits+".", string(separator)) && !strings.ContainsAny(o.Null, digits) {
+		t.takesTimes = func(s *times.Scale) bool { return arePlainFields(s, field) }
+	}
 	return t, nil
+}
+
+// arePlainFields reports whether field appends all strings of a scale as they are. It must treat
+// all digits and fractions alike.
+func arePlainFields(s *times.Scale, field func(b []byte, s string) []byte) bool {
+	texts := slices.Concat(s.Below, s.Above)
+	for _, f := range s.Forms {
+		texts = append(texts, string(f.Append(nil, times.Time{})))
+	}
+	return !slices.ContainsFunc(texts, func(text string) bool { return string(field(nil, text)) != text })
 }
 
 // appendField appends s as valid UTF-8. If quoted is set, it appends s in quotes, and doubles those

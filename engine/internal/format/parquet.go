@@ -14,24 +14,35 @@ import (
 func openParquet(s Source) (Reader, error) { return parquet.Open(s, s.Size()) }
 
 // parquetWriter writes a Parquet file.
-type parquetWriter struct{ *parquet.Writer }
+type parquetWriter struct {
+	*parquet.Writer
+	converter *Converter
+}
 
 func newParquet(w io.Writer, fields []column.Field, o Options) (Writer, error) {
 	o.parquet = true
 	columns := make([]parquet.Column, len(fields))
 	for i, f := range withUniqueNames(fields) {
-		t := collate.NewType(f.Type, o.Kinds.At(i))
-		columns[i] = (parquet.Column{Name: f.Name, Type: o.arrowType(t), Logical: o.written(i)})
+		t, typ := collate.NewType(f.Type, o.Kinds.At(i)), o.columnType(i, f.Type)
+		columns[i] = parquet.Column{Name: f.Name, Type: typ, Logical: o.written(i)}
 		if o.Converts(t.Kind) {
 			columns[i].Convert = func(v *vector.Vec, lo, hi int) arrow.ArrayData {
-				return o.convert(f.Name, t, hi-lo, func(row int) column.Value { return v.Value(lo + row) })
+				var rows vector.Vec
+				rows.Slice(v, lo, hi)
+				return o.convert(f.Name, t, typ, &rows)
 			}
 		}
 	}
 	p := parquet.NewWriter(w, columns)
 	p.Compress(o.Compression)
 	p.SetGroupRows(o.GroupRows)
-	return parquetWriter{p}, nil
+	return parquetWriter{p, &o.Converter}, nil
 }
 
-func (w parquetWriter) Write(b *vector.Batch) error { return w.Writer.Write(columnsOf(b)) }
+func (w parquetWriter) Write(b *vector.Batch) error {
+	columns := make([]*vector.Vec, b.Width())
+	for i := range columns {
+		columns[i] = w.converter.input(b, i)
+	}
+	return w.Writer.Write(columns)
+}

@@ -37,12 +37,12 @@ func ArrowType(t column.Type) arrow.DataType {
 const ArrowText = 64 << 20
 
 // ArrowRecord returns the first rows of b as a record, and their number. These are all rows, unless
-// the strings of a column have more than text bytes. The record shares the memory of b, so the
-// caller must not change b.
-func ArrowRecord(schema *arrow.Schema, b *vector.Batch, text int) (arrow.RecordBatch, int) {
+// the strings of a column have more than text bytes. schema must be a result of c.Schema. The record
+// shares the memory of b, so the caller must not change b.
+func (c *Converter) ArrowRecord(schema *arrow.Schema, b *vector.Batch, text int) (arrow.RecordBatch, int) {
 	n := b.Len()
 	for i := range b.Width() {
-		if v := b.Col(i); v.Type == column.String {
+		if v := c.input(b, i); v.Type == column.String {
 			n = vector.FirstText(v.Strings()[:n], text)
 		}
 	}
@@ -51,11 +51,11 @@ func ArrowRecord(schema *arrow.Schema, b *vector.Batch, text int) (arrow.RecordB
 	}
 	cols := make([]arrow.Array, b.Width())
 	for i := range cols {
-		cols[i] = arrowArray(b.Col(i))
+		cols[i] = c.array(i, schema.Field(i), c.input(b, i))
 	}
 	r := array.NewRecordBatch(schema, cols, int64(n))
-	for _, c := range cols {
-		c.Release()
+	for _, a := range cols {
+		a.Release()
 	}
 	return r, n
 }
@@ -112,4 +112,34 @@ func validity(v *vector.Vec) (valid []byte, nulls int) {
 		}
 	}
 	return valid, nulls
+}
+
+// VectorOf returns the rows lo to hi of an array whose type is an ArrowType. The vector shares the
+// memory of the array.
+func VectorOf(a arrow.Array, lo, hi int) *vector.Vec {
+	v := &vector.Vec{}
+	switch a := a.(type) {
+	case *array.Boolean:
+		v.Type, v.Bool = column.Bool, make([]bool, hi-lo)
+		for i := range v.Bool {
+			v.Bool[i] = a.Value(lo + i)
+		}
+	case *array.Int64:
+		v.Type, v.Int = column.Int, a.Int64Values()[lo:hi]
+	case *array.Float64:
+		v.Type, v.Float = column.Float, a.Float64Values()[lo:hi]
+	case *array.String:
+		v.Type, v.Str = column.String, make([]string, hi-lo)
+		for i := range v.Str {
+			v.Str[i] = a.Value(lo + i)
+		}
+	}
+	if a.NullN() > 0 {
+		for i := lo; i < hi; i++ {
+			if a.IsNull(i) {
+				v.SetNull(i - lo)
+			}
+		}
+	}
+	return v
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/task"
+	"github.com/eau2db/eau2/internal/times"
 )
 
 // textBytes is the amount of text after which the text of a batch is written.
@@ -23,20 +24,27 @@ const textBytes = 64 << 10
 
 // text is the Writer of formats that write some text for each row.
 type text struct {
-	w       io.Writer
-	b       []byte // text that is not written yet; at first, the text before the rows
-	row     func(b []byte, columns []*vector.Vec, i int) []byte
-	between string // text between two rows
-	end     string // text after the rows
-	begun   bool   // there was a row
+	w   io.Writer
+	b   []byte // text that is not written yet; at first, the text before the rows
+	row func(b []byte, columns []*vector.Vec, i int) []byte
+	// takesTimes, unless it is nil, reports whether row takes the numbers of a scale.
+	takesTimes func(*times.Scale) bool
+	between    string // text between two rows
+	end        string // text after the rows
+	begun      bool   // there was a row
 }
 
-func (t *text) Write(b *vector.Batch) error { return t.write(columnsOf(b), 0, b.Len()) }
+func (t *text) Write(b *vector.Batch) error { return t.write(t.columnsOf(b), 0, b.Len()) }
 
-func columnsOf(b *vector.Batch) []*vector.Vec {
+// columnsOf returns the columns of b as row takes them.
+func (t *text) columnsOf(b *vector.Batch) []*vector.Vec {
 	columns := make([]*vector.Vec, b.Width())
 	for i := range columns {
-		columns[i] = b.Col(i)
+		v := b.Native(i)
+		if v.Times != nil && (t.takesTimes == nil || !t.takesTimes(v.Times.Scale)) {
+			v = b.Col(i)
+		}
+		columns[i] = v
 	}
 	return columns
 }
@@ -93,7 +101,7 @@ var partBuffers = sync.Pool{New: func() any { return new([]byte) }}
 func (t *text) part(formatting *sync.WaitGroup, b *vector.Batch, bytes int64) *textPart {
 	p := &textPart{rows: b.Len(), bytes: bytes, done: make(chan struct{})}
 	task.Go(formatting, func() error {
-		p.columns = columnsOf(b)
+		p.columns = t.columnsOf(b)
 		p.b = partBuffers.Get().(*[]byte)
 		text, row := (*p.b)[:0], 0
 		for ; row < p.rows && len(text) < partBytes; row++ {

@@ -19,13 +19,20 @@ import (
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// convert returns n values of a type that c converts, of the column called name. It avoids
-// array.NewBuilder, which links the builders of all types.
-func (c *Converter) convert(name string, t collate.Type, n int, value func(row int) column.Value) arrow.ArrayData {
-	typ, valid, nulls := c.arrowType(t), make([]byte, (n+7)/8), n
-	each := func(add func(row int, v column.Value) bool) {
+// convert returns the values of v, of the column called name, in the type typ that c gives to t. It
+// avoids array.NewBuilder, which links the builders of all types.
+func (c *Converter) convert(name string, t collate.Type, typ arrow.DataType, v *vector.Vec) arrow.ArrayData {
+	if t.Of.IsTime() {
+		return instantsArray(typ, c.instants(name, t.Kind, unitOf(typ), v))
+	}
+	if t.Of == column.Decimal {
+		return c.decimals(name, t, typ, v)
+	}
+	n := v.Len()
+	valid, nulls := make([]byte, (n+7)/8), n
+	each := func(add func(row int, text string) bool) {
 		for row := range n {
-			if v := value(row); v.Valid && add(row, v) {
+			if !v.IsNull(row) && add(row, v.Text(row)) {
 				valid[row>>3] |= 1 << (row & 7)
 				nulls--
 			}
@@ -38,17 +45,20 @@ func (c *Converter) convert(name string, t collate.Type, n int, value func(row i
 	case t.IsNested():
 		offsets, child := c.elements(name, t, n, each)
 		buffers, children = append(buffers, memory.NewBufferBytes(arrow.GetBytes(offsets))), append(children, child)
+	case t.Of == column.Interval:
+		values := arrow.GetBytes(make([]int64, 2*n)) // aligned
+		each(func(row int, text string) bool { return c.interval(values[16*row:], name, text) })
+		buffers = append(buffers, memory.NewBufferBytes(values))
 	default:
-		width := typ.(arrow.FixedWidthDataType).Bytes()
-		values := arrow.GetBytes(make([]int64, (n*width+7)/8+1)) // aligned
-		each(func(row int, v column.Value) bool { return c.leaf(values[row*width:], name, t, v) })
-		buffers = append(buffers, memory.NewBufferBytes(values[:n*width]))
+		micros := make([]int64, n)
+		each(func(row int, text string) bool { return c.timeOfDay(&micros[row], name, text) })
+		buffers = append(buffers, memory.NewBufferBytes(arrow.GetBytes(micros)))
 	}
 	return array.NewData(typ, n, buffers, children, nulls, 0)
 }
 
 // eachValue calls add for the rows that are not NULL. A row becomes NULL if add returns false.
-type eachValue func(add func(row int, v column.Value) bool)
+type eachValue func(add func(row int, text string) bool)
 
 const otherType = "values of another type became NULL"
 
@@ -58,12 +68,12 @@ func (c *Converter) members(name string, members []collate.Member, n int, each e
 	for _, m := range members {
 		parts[m.Name] = make([]string, n)
 	}
-	each(func(row int, v column.Value) bool {
-		if jsontext.First(v.Str) != '{' {
-			c.Lose(name, otherType, v.Str)
+	each(func(row int, text string) bool {
+		if jsontext.First(text) != '{' {
+			c.Lose(name, otherType, text)
 			return false
 		}
-		for key, part := range jsontext.Members(v.Str) {
+		for key, part := range jsontext.Members(text) {
 			if all := parts[jsontext.Text(key)]; all == nil {
 				c.Lose(name, "members that its type does not have are left out", jsontext.Text(key))
 			} else if all[row] == "" {
@@ -83,12 +93,12 @@ func (c *Converter) elements(name string, t collate.Type, n int, each eachValue)
 	var keys, parts []string
 	isMap, keyType := t.IsMap(), t.KeyType()
 	offsets = make([]int32, n+1)
-	each(func(row int, v column.Value) bool {
-		if first := jsontext.First(v.Str); isMap && first != '{' || !isMap && first != '[' {
-			c.Lose(name, otherType, v.Str)
+	each(func(row int, text string) bool {
+		if first := jsontext.First(text); isMap && first != '{' || !isMap && first != '[' {
+			c.Lose(name, otherType, text)
 			return false
 		}
-		for key, part := range jsontext.Members(v.Str) {
+		for key, part := range jsontext.Members(text) {
 			if keyType.Storage != column.String || keyType.IsNested() {
 				key = jsontext.Text(key)
 			}
@@ -122,58 +132,15 @@ func (c *Converter) parts(name string, t collate.Type, parts []string) arrow.Arr
 	if !c.Converts(t.Kind) {
 		return arrowArray(&v).Data()
 	}
-	return c.convert(name, t, len(parts), v.Value)
+	return c.convert(name, t, c.arrowType(t), &v)
 }
 
-// leaf writes a value to dst in the layout of Arrow. It returns false if the value becomes NULL.
-func (c *Converter) leaf(dst []byte, name string, t collate.Type, v column.Value) (ok bool) {
-	var n int64
-	switch t.Of {
-	case column.Decimal:
-		if ok = putDecimal(dst, v.Float, int(min(t.Precision, maxDigits)), int(min(t.Scale, maxDigits))); !ok {
-			c.Lose(name, "numbers with more digits than "+t.String()+" has became NULL", v.String())
-		}
-		return ok
-	case column.Interval:
-		return c.interval(dst, name, v.Str)
-	case column.Time:
-		if n, ok = times.ParseTimeOfDay(v.Str); !ok {
-			c.Lose(name, "texts that are no times of day became NULL", v.Str)
-			return false
-		}
-	default:
-		n, ok = c.instant(name, t.Kind, v.Str)
-		if t.Of == column.Date {
-			binary.LittleEndian.PutUint32(dst, uint32(n))
-			return ok
-		}
+// timeOfDay sets the microseconds since midnight. It returns false if the value becomes NULL.
+func (c *Converter) timeOfDay(micros *int64, name, text string) (ok bool) {
+	if *micros, ok = times.ParseTimeOfDay(text); !ok {
+		c.Lose(name, "texts that are no times of day became NULL", text)
 	}
-	binary.LittleEndian.PutUint64(dst, uint64(n))
 	return ok
-}
-
-// instant returns the days of a date, or the microseconds of a timestamp.
-func (c *Converter) instant(name string, k collate.Kind, text string) (n int64, ok bool) {
-	unit, lost, infinite := times.Micro, "digits beyond microseconds are", int64(math.MaxInt64)
-	if k.Of == column.Date {
-		unit, lost, infinite = times.Day, "times of day are", math.MaxInt32
-	}
-	if name := times.Infinity(text); name == "infinity" { // as DuckDB writes them
-		return infinite, true
-	} else if name != "" {
-		return -infinite, true
-	}
-	at, ok := k.Time(text)
-	if !ok {
-		c.Lose(name, "texts that are no times became NULL", text)
-		return 0, false
-	}
-	n, _ = unit.Number(at)
-	at.Clock = false
-	if unit.Time(n) != at {
-		c.Lose(name, lost+" left out", text)
-	}
-	return n, true
 }
 
 const dayMicros = int64(times.Day / times.Micro)
@@ -208,14 +175,38 @@ func (c *Converter) interval(dst []byte, name, text string) bool {
 	return true
 }
 
-// putDecimal writes x in units of its scale as 128 bits. It returns false if it has too many
-// digits.
-func putDecimal(dst []byte, x float64, precision, scale int) bool {
-	if units := math.Round(x * math.Pow10(scale)); math.Abs(units) < 1e15 {
-		binary.LittleEndian.PutUint64(dst, uint64(int64(units)))
-		binary.LittleEndian.PutUint64(dst[8:], uint64(int64(units)>>63))
-		return math.Abs(units) < math.Pow10(precision)
+// decimals returns FLOATs in units of their scale, as 128 bits. Those with too many digits become
+// NULL.
+func (c *Converter) decimals(name string, t collate.Type, typ arrow.DataType, v *vector.Vec) arrow.ArrayData {
+	precision, scale := int(min(t.Precision, maxDigits)), int(min(t.Scale, maxDigits))
+	factor, limit := math.Pow10(scale), math.Pow10(precision)
+	words := make([]int64, 2*len(v.Float))
+	valid, nulls := make([]byte, (len(v.Float)+7)/8), len(v.Float)
+	for row, x := range v.Float {
+		if v.IsNull(row) {
+			continue
+		}
+		units := math.Round(x * factor)
+		fits := math.Abs(units) < limit
+		if math.Abs(units) < 1e15 {
+			words[2*row], words[2*row+1] = int64(units), int64(units)>>63
+		} else {
+			fits = putLongDecimal(arrow.GetBytes(words[2*row:]), x, precision, scale)
+		}
+		if !fits {
+			c.Lose(name, "numbers with more digits than "+t.String()+" has became NULL", v.Value(row).String())
+			continue
+		}
+		valid[row>>3] |= 1 << (row & 7)
+		nulls--
 	}
+	buffers := []*memory.Buffer{memory.NewBufferBytes(valid), memory.NewBufferBytes(arrow.GetBytes(words))}
+	return array.NewData(typ, len(v.Float), buffers, nil, nulls, 0)
+}
+
+// putLongDecimal writes the digits of x, which are more than a FLOAT can scale exactly, as 128 bits.
+// It returns false if they are too many.
+func putLongDecimal(dst []byte, x float64, precision, scale int) bool {
 	whole, fraction, _ := strings.Cut(strconv.FormatFloat(x, 'f', -1, 64), ".")
 	units, ok := new(big.Int).SetString(whole+(fraction + strings.Repeat("0", scale))[:scale], 10)
 	if !ok || len(strings.TrimLeft(whole, "-0"))+scale > precision {

@@ -8,6 +8,7 @@ import (
 	"github.com/apache/arrow-go/v18/arrow/array"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/collate"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -49,6 +50,9 @@ func (y Typing) Converts(k collate.Kind) bool {
 type Converter struct {
 	Typing
 	Kinds collate.Kinds // of the columns
+	// Nanos says for the first columns whether they are timestamps that get nanoseconds in place of
+	// microseconds.
+	Nanos []bool
 	// Warn gets a message for the first value of a column that is lost. It may get the same again.
 	Warn func(text string)
 
@@ -100,12 +104,24 @@ func (c *Converter) arrowType(t collate.Type) arrow.DataType {
 	return arrow.StructOf(fields...)
 }
 
+// columnType returns the type that a column gets.
+func (c *Converter) columnType(col int, storage column.Type) arrow.DataType {
+	typ := c.arrowType(collate.NewType(storage, c.Kinds.At(col)))
+	if t, ok := typ.(*arrow.TimestampType); ok && col < len(c.Nanos) && c.Nanos[col] {
+		return &arrow.TimestampType{Unit: arrow.Nanosecond, TimeZone: t.TimeZone}
+	}
+	return typ
+}
+
 // Schema returns the schema of what Record makes of records with the schema plain.
 func (c *Converter) Schema(plain *arrow.Schema) *arrow.Schema {
+	if !slices.ContainsFunc(c.Kinds, c.Converts) {
+		return plain
+	}
 	fields := plain.Fields()
 	for i := range fields {
 		if k := c.Kinds.At(i); c.Converts(k) {
-			fields[i].Type = c.arrowType(k.Type())
+			fields[i].Type = c.columnType(i, k.Type().Storage)
 		}
 	}
 	return arrow.NewSchema(fields, nil)
@@ -117,22 +133,23 @@ func (c *Converter) Record(r arrow.RecordBatch) arrow.RecordBatch {
 		return r
 	}
 	defer r.Release()
-	columns := slices.Clone(r.Columns())
+	columns, schema := slices.Clone(r.Columns()), c.Schema(r.Schema())
 	for i, plain := range columns {
-		if k := c.Kinds.At(i); c.Converts(k) {
-			columns[i] = array.MakeFromData(c.convert(r.ColumnName(i), k.Type(), plain.Len(), func(row int) column.Value {
-				if floats, ok := plain.(*array.Float64); ok && plain.IsValid(row) {
-					return column.FloatValue(floats.Value(row))
-				}
-				if texts, ok := plain.(*array.String); ok && plain.IsValid(row) {
-					return column.StringValue(texts.Value(row))
-				}
-				return column.Value{}
-			}))
+		if c.Converts(c.Kinds.At(i)) {
+			columns[i] = c.array(i, schema.Field(i), VectorOf(plain, 0, plain.Len()))
 			defer columns[i].Release()
 		}
 	}
-	return array.NewRecordBatch(c.Schema(r.Schema()), columns, r.NumRows())
+	return array.NewRecordBatch(schema, columns, r.NumRows())
+}
+
+// array returns the values of a column as an array for a field of Schema.
+func (c *Converter) array(col int, f arrow.Field, v *vector.Vec) arrow.Array {
+	k := c.Kinds.At(col)
+	if !c.Converts(k) {
+		return arrowArray(v)
+	}
+	return array.MakeFromData(c.convert(f.Name, k.Type(), f.Type, v))
 }
 
 // typeKey is the key of a column's logical type in the metadata of an Arrow field.

@@ -219,12 +219,12 @@ func (t *Writer) Rows(ctx context.Context, n int, texts [][]string, put func(col
 // Batch adds the rows of a batch.
 func (t *Writer) Batch(ctx context.Context, b *vector.Batch) error {
 	var texts [][]string
-	for i, f := range t.fields {
-		if f.Type == column.String && !fewCodedBytes(b.Col(i), cmp.Or(t.chunkText, stringBatchBytes)) {
-			texts = append(texts, b.Col(i).Strings())
+	for i := range t.fields {
+		if v := b.Native(i); v.Type == column.String && !fewCodedBytes(v, cmp.Or(t.chunkText, stringBatchBytes)) {
+			texts = append(texts, v.Strings())
 		}
 	}
-	return t.Rows(ctx, b.Len(), texts, func(i int, to *column.Builder, lo, hi int) { t.put(b.Col(i), to, lo, hi) })
+	return t.Rows(ctx, b.Len(), texts, func(i int, to *column.Builder, lo, hi int) { t.put(b.Native(i), to, lo, hi) })
 }
 
 // put is Vec.AppendTo. It adds the short strings of a text that is being read all at once, so that

@@ -9,6 +9,7 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/kernel"
 )
 
 // Column describes a column of a file that is written.
@@ -110,10 +111,11 @@ func (s *schemaWriter) value(name string, typ arrow.DataType, repetition int) ph
 	}
 	s.int32(3, repetition)
 	s.text(4, name)
-	micros := func(inUTC byte) func() {
+	const micros, nanos = 2, 3 // the fields of a TimeUnit
+	inUnit := func(unit int, inUTC byte) func() {
 		return func() {
 			s.field(1, inUTC)
-			s.group(2, func() { s.group(2, func() {}) })
+			s.group(2, func() { s.group(unit, func() {}) })
 		}
 	}
 	switch t := typ.(type) {
@@ -122,12 +124,16 @@ func (s *schemaWriter) value(name string, typ arrow.DataType, repetition int) ph
 	case *arrow.Date32Type:
 		s.annotate(6, date, func() {})
 	case *arrow.Time64Type:
-		s.annotate(8, timeOfDay, micros(kindFalse))
+		s.annotate(8, timeOfDay, inUnit(micros, kindFalse))
 	case *arrow.TimestampType:
+		inUTC := byte(kindTrue)
 		if t.TimeZone == "" {
-			s.annotate(10, timestamp, micros(kindFalse))
+			inUTC = kindFalse
+		}
+		if t.Unit == arrow.Nanosecond { // it has no ConvertedType
+			s.annotate(-1, timestamp, inUnit(nanos, inUTC))
 		} else {
-			s.annotate(10, timestamp, micros(kindTrue))
+			s.annotate(10, timestamp, inUnit(micros, inUTC))
 		}
 	case *arrow.MonthDayNanoIntervalType:
 		s.int32(6, 21)
@@ -224,9 +230,40 @@ func (c *Column) piecesOf(v *vector.Vec, lo, hi int) []piece {
 	if c.Convert == nil {
 		return []piece{{values: v, lo: lo, hi: hi}}
 	}
+	a := c.Convert(v, lo, hi)
+	if ints := intsOf(a); ints != nil {
+		return []piece{{values: ints, hi: hi - lo}}
+	}
 	slots := make([]slot, hi-lo)
 	for i := range slots {
 		slots[i].row = int32(i)
 	}
-	return shred(nil, c.Convert(v, lo, hi), true, slots, 0)
+	return shred(nil, a, true, slots, 0)
+}
+
+// intsOf returns the rows of an array that is stored as INT32 or INT64, and nil for other arrays.
+func intsOf(a arrow.ArrayData) *vector.Vec {
+	v := &vector.Vec{Type: column.Int}
+	switch t := a.DataType().(type) {
+	case *arrow.TimestampType, *arrow.Time64Type:
+		v.Int = arrow.GetData[int64](a.Buffers()[1].Bytes())
+	case *arrow.Date32Type:
+		v.Int = make([]int64, a.Len())
+		kernel.Convert(v.Int, arrow.GetData[int32](a.Buffers()[1].Bytes()))
+	case *arrow.Decimal128Type:
+		if t.Precision > maxInt64Digits {
+			return nil
+		}
+		words := arrow.GetData[int64](a.Buffers()[1].Bytes())
+		v.Int = make([]int64, a.Len())
+		for i := range v.Int {
+			v.Int[i] = words[2*i]
+		}
+	default:
+		return nil
+	}
+	if a.NullN() > 0 {
+		vector.LoadBits(v.Nulls(), a.Buffers()[0].Bytes(), 0, nil, true)
+	}
+	return v
 }

@@ -59,7 +59,7 @@ func (e *Encoder) AppendTuple(dst []byte, b *vector.Batch, row int) []byte {
 	dst = be.AppendUint16(dst, uint16(len(e.columns)))
 	for i := range e.columns {
 		at, ok := len(dst), false
-		if dst, ok = e.columns[i].value(append(dst, 0xff, 0xff, 0xff, 0xff), b.Col(i), row); ok {
+		if dst, ok = e.columns[i].value(append(dst, 0xff, 0xff, 0xff, 0xff), e.column(b, i), row); ok {
 			be.PutUint32(dst[at:], uint32(len(dst)-at-4))
 		}
 	}
@@ -69,7 +69,15 @@ func (e *Encoder) AppendTuple(dst []byte, b *vector.Batch, row int) []byte {
 // AppendValue appends one value of a column, without its length. For NULL it appends nothing, and
 // ok is false.
 func (e *Encoder) AppendValue(dst []byte, b *vector.Batch, col, row int) (_ []byte, ok bool) {
-	return e.columns[col].value(dst, b.Col(col), row)
+	return e.columns[col].value(dst, e.column(b, col), row)
+}
+
+// column returns a column of b. That of dates or timestamps may have their numbers.
+func (e *Encoder) column(b *vector.Batch, i int) *vector.Vec {
+	if oid := e.columns[i].oid; oid == Date || oid == Timestamp {
+		return b.Native(i)
+	}
+	return b.Col(i)
 }
 
 // Warnings returns those about the values since its last call.
@@ -154,6 +162,9 @@ func (w *writer) value(dst []byte, v *vector.Vec, row int) (_ []byte, ok bool) {
 		}
 		return w.text(dst, v.Text(row)), true
 	case Date, Timestamp:
+		if v.Times != nil {
+			return w.scaledInstant(dst, v, row)
+		}
 		return w.instant(dst, v.Text(row))
 	case Time:
 		return w.timeOfDay(dst, v.Text(row))

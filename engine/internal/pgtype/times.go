@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/calendar"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -51,39 +52,62 @@ func (w *writer) instant(dst []byte, s string) ([]byte, bool) {
 	if !ok {
 		t, ok = w.typ.Time(s)
 	}
-	unit, form, epoch, infinite := times.Micro, &times.Full, int64(epochDay*times.DayMicros), int64(math.MaxInt64)
-	if w.oid == Date {
-		unit, form, epoch, infinite = times.Day, &times.Date, epochDay, math.MaxInt32
-	}
-	n, _ := unit.Number(t)
-	n -= epoch
-	if !ok {
-		switch name := times.Infinity(s); {
-		case name == "":
-			return w.null(dst, s)
-		case !w.binary:
-			return append(dst, name...), true
-		case name == "infinity":
-			n = infinite
-		default:
-			n = -infinite - 1
+	if ok {
+		if w.cuts(t) {
+			w.lose("the end of the time was left out in", s, asText)
 		}
-	} else if t.Nano%1e3 != 0 || w.oid == Date && (t.Sec%86400 != 0 || t.Nano != 0) {
-		w.lose("the end of the time was left out in", s, asText)
-		t = unit.Time(n + epoch)
+		return w.appendInstant(dst, t), true
 	}
+	name := times.Infinity(s)
+	switch {
+	case name == "":
+		return w.null(dst, s)
+	case !w.binary:
+		return append(dst, name...), true
+	}
+	days, micros := int32(math.MaxInt32), int64(math.MaxInt64)
+	if name == "-infinity" {
+		days, micros = math.MinInt32, math.MinInt64
+	}
+	if w.oid == Date {
+		return be.AppendUint32(dst, uint32(days)), true
+	}
+	return be.AppendUint64(dst, uint64(micros)), true
+}
+
+// scaledInstant is instant for a row of a vector with Times.
+func (w *writer) scaledInstant(dst []byte, v *vector.Vec, row int) ([]byte, bool) {
+	if t := v.Times.Unit.Time(v.Int[row]); v.IsInstant(row) && !w.cuts(t) {
+		return w.appendInstant(dst, t), true
+	}
+	return w.instant(dst, v.TimeText(row))
+}
+
+// cuts reports whether t is finer than the type of the column.
+func (w *writer) cuts(t times.Time) bool {
+	return t.Nano%1e3 != 0 || w.oid == Date && (t.Sec%86400 != 0 || t.Nano != 0)
+}
+
+// appendInstant appends the day or the microsecond in which t lies.
+func (w *writer) appendInstant(dst []byte, t times.Time) []byte {
 	switch {
 	case w.binary && w.oid == Date:
-		return be.AppendUint32(dst, uint32(n)), true
+		day, _ := times.Day.Number(t)
+		return be.AppendUint32(dst, uint32(day-epochDay))
 	case w.binary:
-		return be.AppendUint64(dst, uint64(n)), true
+		micros, _ := times.Micro.Number(t)
+		return be.AppendUint64(dst, uint64(micros-epochDay*times.DayMicros))
 	}
-	at := len(dst)
+	form, at := &times.Full, len(dst)
+	if w.oid == Date {
+		form = &times.Date
+	}
+	t.Nano -= t.Nano % 1e3
 	if dst = w.clock.Append(dst, form, t); string(dst[at:at+4]) == "0000" { // the year before 1
 		dst[at+3] = '1'
 		dst = append(dst, " BC"...)
 	}
-	return dst, true
+	return dst
 }
 
 func (w *writer) timeOfDay(dst []byte, s string) ([]byte, bool) {

@@ -164,7 +164,9 @@ var Inside struct {
 	Writer func(ctx context.Context, name string, columns []column.Field, open func([]column.Field) (load.Sink, error)) (any, error)
 	// Assign is Rows.Scan for one engine.Value.
 	Assign func(dest, value any, k collate.Kind) error
-	Arg    func(arg any) any // returns the inner value of an *engine.Set or engine.Value
+	// Instant is Rows.Time, if the result has the time as a number.
+	Instant func(rows any, col int) (t time.Time, ok bool)
+	Arg     func(arg any) any // returns the inner value of an *engine.Set or engine.Value
 }
 
 // Remote connects engine/driver to nodes. Package engine/remote sets it, so that programs without

@@ -369,7 +369,7 @@ func (m *modifier) apply(b *vector.Batch) (err error) {
 func (m *modifier) add(b *vector.Batch, writes bool) (err error) {
 	cols := make([]*vector.Vec, b.Width())
 	for i := range cols {
-		cols[i] = b.Col(i)
+		cols[i] = b.Native(i)
 	}
 	if writes {
 		if col := m.target.Identity; col >= 0 {

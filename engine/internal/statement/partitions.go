@@ -99,7 +99,7 @@ func (p *partitions) writeOne() (rows int64, err error) {
 		dir += "/" + partitionDir(p.Columns[i].Name, values[i])
 	}
 	o := p.options
-	o.Kinds = o.Kinds[min(by, len(o.Kinds)):]
+	o.Kinds, o.Nanos = o.Kinds[min(by, len(o.Kinds)):], o.Nanos[min(by, len(o.Nanos)):]
 	// Several partitions can have one directory, because NULL and the empty string have the same name.
 	var f io.WriteCloser
 	for i := 0; i == 0 || errors.Is(err, fs.ErrExist); i++ {
@@ -139,7 +139,7 @@ func (p *partitions) next(values []column.Value) (*vector.Batch, error) {
 	}
 	own := make([]*vector.Vec, b.Width()-len(values))
 	for i := range own {
-		own[i] = b.Col(len(values) + i)
+		own[i] = b.Native(len(values) + i)
 	}
 	return vector.NewBatch(n, own), nil
 }

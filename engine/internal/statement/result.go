@@ -37,6 +37,7 @@ type Result struct {
 	Refine   func(error) error // puts an error of Batches into the user's words; may be nil
 	End      func()            // called once, when the statement is over; may be nil
 	kind     string            // see Tag
+	nanos    []bool            // see format.Converter.Nanos
 	err      error
 	returned int64       // rows
 	losses   *loss.Tally // become Warnings when the rows end; may be nil
@@ -125,7 +126,7 @@ func (r *Result) warnOf(losses *loss.Tally) {
 
 // Converter returns what gives the columns types of their own. Its warnings become those of r.
 func (r *Result) Converter(y format.Typing) format.Converter {
-	return format.Converter{Typing: y, Kinds: r.Kinds, Warn: func(text string) {
+	return format.Converter{Typing: y, Kinds: r.Kinds, Nanos: r.nanos, Warn: func(text string) {
 		if !slices.Contains(r.Warnings, text) {
 			r.Warnings = append(r.Warnings, text)
 		}

@@ -110,6 +110,7 @@ func (c *Core) start(ctx context.Context, n plan.Node, kinds collate.Kinds, tabl
 		Batches: exec.Start(ctx, n, o),
 		Refine:  func(err error) error { return c.refine(ctx, err) },
 		End:     tables.release,
+		nanos:   plan.NanoColumns(n),
 	}
 }
 

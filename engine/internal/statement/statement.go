@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"time"
 
 	"github.com/eau2db/eau2/cluster"
@@ -325,14 +326,16 @@ func (s *statement) query(q *sql.Query) (*Result, error) {
 
 // rowsOf runs a bound plan. It calls end when the rows are computed.
 func (s *statement) rowsOf(bound plan.Node, end func()) (*Result, error) {
-	if _, whole := bound.(*plan.Scan); whole {
-		return s.core.start(s.ctx, bound, plan.Kinds(bound), s.tables, end), nil
+	kinds := plan.Kinds(bound)
+	hasTimes := slices.ContainsFunc(kinds, func(k collate.Kind) bool { return k.Of.IsTime() })
+	if _, whole := bound.(*plan.Scan); whole && !hasTimes { // the optimizer would change nothing
+		return s.core.start(s.ctx, bound, kinds, s.tables, end), nil
 	}
 	n, err := s.optimized(bound)
 	if err != nil {
 		return nil, err
 	}
-	return s.core.start(s.ctx, n, plan.Kinds(bound), s.tables, end), nil
+	return s.core.start(s.ctx, n, kinds, s.tables, end), nil
 }
 
 func (s *statement) loadFile(st *sql.Load) (*Result, error) {

@@ -34,6 +34,8 @@ type Batch struct {
 	mine []*Vec // backing memory of cols
 	own  []Vec  // backing memory of loaded columns
 
+	gathered []*Vec // by column: what Native has returned for a selection; may be nil
+
 	arrays []*column.Array // by column; nil for computed ones, and if all are computed
 	vecs   []*Vec          // by column; nil for those of arrays, and if all are
 	source []uint8         // by column: the index of its rows in rows; nil if all have the same
@@ -51,7 +53,9 @@ type Place struct {
 // NewBatch returns a batch of computed vectors with n rows each. The caller must not use the
 // vectors afterwards.
 func NewBatch(n int, cols []*Vec) *Batch {
-	return &Batch{n: n, cols: cols, vecs: cols, rows: make([]selection, 1), fresh: true}
+	b := &Batch{n: n, cols: cols, vecs: cols, rows: make([]selection, 1), fresh: true}
+	b.unloadTimes()
+	return b
 }
 
 // SetWindow makes b the rows lo to lo+n of a chunk's arrays. Row 0 of the window is row lo.
@@ -90,6 +94,7 @@ func (b *Batch) Project(src *Batch, computed []*Vec, from []int) {
 	for i, c := range computed {
 		b.arrays[i], b.vecs[i], b.source[i] = nil, c, uint8(last)
 		switch {
+		case hasTimes(c): // Col formats it
 		case c != nil:
 			b.cols[i] = c
 		case src.arrays != nil && src.arrays[from[i]] != nil:
@@ -197,7 +202,7 @@ func (b *Batch) unload(width int) {
 	if len(b.own) < width {
 		b.own, b.mine = make([]Vec, width), make([]*Vec, width)
 	}
-	b.cols = b.mine[:width]
+	b.cols, b.gathered = b.mine[:width], nil
 	clear(b.cols)
 }
 
@@ -228,6 +233,8 @@ func (b *Batch) fill(i int, v *Vec) *Vec {
 	switch {
 	case b.arrays != nil && b.arrays[i] != nil:
 		Load(v, b.arrays[i], in.lo, b.n, in.rows)
+	case b.hasTimes(i):
+		v.format(b.Native(i))
 	case in.rows == nil:
 		return b.vecs[i]
 	default:
@@ -309,6 +316,10 @@ func (b *Batch) Bytes() int64 {
 			}
 			continue
 		}
+		if b.hasTimes(i) {
+			n += timeBytes * int64(b.n)
+			continue
+		}
 		v := b.Col(i)
 		n += v.TextLen()
 		if v.Type == column.String && v.Dict == nil {
@@ -334,9 +345,15 @@ func (b *Batch) Detach() *Batch {
 	}
 	cols := make([]*Vec, len(b.cols))
 	for i := range cols {
-		cols[i] = b.Take(i)
+		if b.hasTimes(i) {
+			cols[i] = b.Native(i).Clone()
+		} else {
+			cols[i] = b.Take(i)
+		}
 	}
-	return &Batch{Seq: b.Seq, Losses: b.Losses, Place: b.Place, n: b.n, cols: cols, vecs: cols, rows: make([]selection, 1), fresh: true}
+	d := NewBatch(b.n, cols)
+	d.Seq, d.Losses, d.Place = b.Seq, b.Losses, b.Place
+	return d
 }
 
 // Retain returns a batch of the same rows, as Detach does. But ranges of arrays stay where they

@@ -5,7 +5,7 @@ func (b *Batch) Copy() *Batch {
 	c := b.Detach()
 	c.Like(b)
 	for _, v := range c.cols {
-		if v.Borrowed {
+		if v != nil && v.Borrowed { // times are not loaded
 			ownStrings(v.Str)
 			v.Borrowed = false
 		}

@@ -172,6 +172,10 @@ func concat(t column.Type, vs []*Vec, stop func() error) (*Vec, error) {
 
 // AppendTo appends the rows lo to hi of v to b.
 func (v *Vec) AppendTo(b *column.Builder, lo, hi int) {
+	if v.Times != nil {
+		v.appendTimesTo(b, lo, hi)
+		return
+	}
 	n, from := hi-lo, b.Len()
 	switch v.Type {
 	case column.Bool:

@@ -25,6 +25,7 @@ type Vec struct {
 	Str   []string
 	Code  []uint32
 	Dict  *column.Dict // if not nil, the values are Dict.Value(Code[i])
+	Times *Times       // if not nil, the INTs stand for strings: see Batch.Native
 
 	// Lost has the rows whose values a function could not convert, for a warning.
 	Lost []int32
@@ -55,7 +56,7 @@ func Make(t column.Type, n int) *Vec {
 // memory.
 func (v *Vec) Reset(t column.Type, n int) {
 	v.Type, v.Const, v.Dict, v.Null, v.made, v.Borrowed = t, false, nil, nil, 0, false
-	v.Code, v.Lost = v.Code[:0], v.Lost[:0]
+	v.Code, v.Lost, v.Times = v.Code[:0], v.Lost[:0], nil
 	switch t {
 	case column.Bool:
 		v.Bool = resize(v.Bool, n)
@@ -192,7 +193,7 @@ func (v *Vec) TextLen() (n int64) {
 // SetDict makes v a STRING vector of n codes into d, to be filled in by the caller.
 func (v *Vec) SetDict(d *column.Dict, n int) {
 	v.Type, v.Const, v.Null, v.Dict, v.made, v.Borrowed = column.String, false, nil, d, 0, false
-	v.Code, v.Str = resize(v.Code, n), v.Str[:0]
+	v.Code, v.Str, v.Times = resize(v.Code, n), v.Str[:0], nil
 }
 
 // Value returns row i. It is slow: use it in tests and where speed does not count.
@@ -274,6 +275,9 @@ func (v *Vec) Gather(src *Vec, sel []int32) {
 		}
 	}
 	v.Const, v.Borrowed = src.Const, src.Borrowed
+	if src.Times != nil {
+		v.Times = src.Times.gather(sel)
+	}
 	if src.Null != nil {
 		v.nulls = resize(v.nulls, len(sel))
 		kernel.Gather(v.nulls, src.Null, sel)
@@ -285,6 +289,9 @@ func (v *Vec) Gather(src *Vec, sel []int32) {
 func (v *Vec) Clone() *Vec {
 	w := &Vec{Type: v.Type, Const: v.Const, Dict: v.Dict, Borrowed: v.Borrowed}
 	w.Null = append([]bool(nil), v.Null...)
+	if v.Times != nil {
+		w.Times = v.Times.withCodes(v.Times.Codes) // codes never change
+	}
 	switch {
 	case v.Type == column.Bool:
 		w.Bool = append([]bool{}, v.Bool...)
@@ -343,6 +350,9 @@ func (v *Vec) Slice(src *Vec, lo, hi int) {
 	*v = Vec{Type: src.Type, Const: src.Const, Dict: src.Dict, Borrowed: src.Borrowed}
 	if src.Null != nil {
 		v.Null = src.Null[lo:hi]
+	}
+	if src.Times != nil {
+		v.Times = src.Times.slice(lo, hi)
 	}
 	switch {
 	case src.Type == column.Bool:

@@ -1,0 +1,37 @@
+package plan
+
+import "github.com/eau2db/eau2/internal/times"
+
+// TimeNumbers returns the arguments of an expression that formats whole dates or timestamps in ISO
+// forms. code is nil if the scale has only one form. The scale is nil for other expressions.
+func TimeNumbers(e Expr) (s *times.Scale, n, code Expr) {
+	t, ok := scaledOf(e)
+	if !ok || t.OfLengths() {
+		return nil, nil, nil
+	}
+	var r times.Reader
+	for _, f := range t.Forms {
+		if at, ok := r.Read(f.Append(nil, times.Time{})); !f.Verbatim() && (!ok || at.Sec != 0) {
+			return nil, nil, nil
+		}
+	}
+	return t.Scale, t.n, t.code
+}
+
+// NanoColumns reports for the columns of an optimized plan whether they are times whose scale is
+// finer than microseconds. It returns nil if none is.
+func NanoColumns(n Node) (nanos []bool) {
+	p, ok := n.(*Project)
+	if !ok {
+		return nil
+	}
+	for i, e := range p.Exprs {
+		if s, _, _ := TimeNumbers(e); s != nil && s.Unit%times.Micro != 0 {
+			if nanos == nil {
+				nanos = make([]bool, len(p.Exprs))
+			}
+			nanos[i] = true
+		}
+	}
+	return nanos
+}
