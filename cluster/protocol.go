@@ -19,12 +19,13 @@ import (
 // Neither must be raised for a new function, operator, or kind of request: older nodes answer it
 // with an error. TestMessagesBetweenNodes in several packages fails when a message changes.
 const (
-	protocolVersion = 5
+	protocolVersion = 6
 	oldestProtocol  = 2
 
 	kindsProtocol  = 3 // the first with kinds; see lacksKinds
 	rangesProtocol = 4 // the first that shuffles by ranges; see Member.OnlyHashes
 	typesProtocol  = 5 // the first with decimals, intervals, shapes and stages; see LacksTypes
+	nativeProtocol = 6 // the first with date functions on numbers; see LacksNativeTimes
 )
 
 // OnlyHashes reports whether the node runs a release that shuffles rows by their hashes only.
@@ -33,6 +34,9 @@ func (m Member) OnlyHashes() bool { return m.Protocol != 0 && m.Protocol < range
 // LacksTypes reports whether the node runs a release without decimals, intervals and shapes. Many
 // of its functions read fewer spellings, too, and it runs no stages of queries.
 func (m Member) LacksTypes() bool { return m.Protocol != 0 && m.Protocol < typesProtocol }
+
+// LacksNativeTimes reports whether the node runs a release whose date functions take only strings.
+func (m Member) LacksNativeTimes() bool { return m.Protocol != 0 && m.Protocol < nativeProtocol }
 
 // Protocol says which versions of the messages between nodes a program understands.
 type Protocol struct {

@@ -321,9 +321,10 @@ func AtData[R any](ctx context.Context, r *Runner, n plan.Node, here func(contex
 }
 
 // Streams reports whether AtData can run a plan: there must be several nodes, none of which lacks
-// types, and the plan may only select rows and compute columns.
+// types or a function of the plan, and the plan may only select rows and compute columns.
 func (r *Runner) Streams(n plan.Node) bool {
-	return len(r.Node.Members()) > 1 && !r.places().Basic && fragment.Streams(n, shared)
+	o := r.places()
+	return len(r.Node.Members()) > 1 && !o.Basic && (!o.OnText || plan.WithoutNative(n) == n) && fragment.Streams(n, shared)
 }
 
 // runPart runs a part with try. If the node fails, it splits the part among other replicas and

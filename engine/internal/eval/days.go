@@ -1,7 +1,6 @@
 package eval
 
 import (
-	"slices"
 	"sync"
 
 	"github.com/eau2db/eau2/column"
@@ -33,10 +32,13 @@ type dayNode struct {
 	batch                vector.Batch
 }
 
-// isDay reports whether e is a formatted date, and its scale is short enough.
-func isDay(e plan.Expr) bool {
-	_, s := plan.Days(e)
-	return s != nil && s.Last()-s.First() < maxDays
+// dateOf returns plan.DateOf e if its scale is short enough, and else nil.
+func dateOf(e plan.Expr) plan.Expr {
+	date := plan.DateOf(e)
+	if _, s := plan.Days(date); s == nil || s.Last()-s.First() >= maxDays {
+		return nil
+	}
+	return date
 }
 
 // byDay returns the node of e, which depends only on date.
@@ -45,12 +47,7 @@ func (c compiler) byDay(e, date plan.Expr) node {
 	c.p.mu.Lock()
 	d := c.p.days[e]
 	if d == nil {
-		over, _ := plan.Map(e, func(e plan.Expr) (plan.Expr, error) {
-			if plan.Equal(e, date) {
-				return &plan.Column{Name: date.String(), T: column.String}, nil
-			}
-			return e, nil
-		})
+		over := plan.OverDate(e, date, &plan.Column{Name: date.String(), T: column.String})
 		d = &perDay{Prepare(over), sync.OnceValue(func() *column.Dict { return allDays(scale) })}
 		if c.p.days == nil {
 			c.p.days = map[plan.Expr]*perDay{}
@@ -92,23 +89,4 @@ func (n *dayNode) eval(b *vector.Batch) (*vector.Vec, error) {
 	n.batch.SetCols(len(v.Int), n.cols[:])
 	n.batch.Like(b)
 	return n.byDay.eval(&n.batch)
-}
-
-// onTimes returns a node for a date function that takes integer timestamps in place of strings. It
-// returns nil if that is not possible.
-func (c compiler) onTimes(e *plan.Call) node {
-	o := e.Overload.OnTimes
-	if o == nil {
-		return nil
-	}
-	args := slices.Clone(e.Args)
-	for i, x := range args {
-		if o.Args[i] == x.Type() {
-			continue
-		}
-		if args[i] = plan.Micros(x); args[i] == nil {
-			return nil
-		}
-	}
-	return &call{f: e.Func, o: o, kernel: o.Kernel(), nodes: c.compileAll(args), args: make([]*vector.Vec, len(args))}
 }

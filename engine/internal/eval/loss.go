@@ -16,8 +16,9 @@ import (
 
 // reporter reports the values that one node has lost. It is the site of their count.
 type reporter struct {
-	e       plan.Expr // a Cast or a Call
-	last    loss.Loss // for the example, so that its advice is made only once
+	e       plan.Expr  // a Cast or a Call
+	native  *plan.Call // nil, or the call that is computed in place of e
+	last    loss.Loss  // for the example, so that its advice is made only once
 	example column.Value
 }
 
@@ -26,7 +27,31 @@ func reporterOf(e plan.Expr) *reporter {
 	if !plan.MayLose(e) {
 		return nil
 	}
+	if c, ok := e.(*plan.Call); ok {
+		if text := plan.OnText(c); text != nil {
+			return &reporter{e: text, native: c}
+		}
+	}
 	return &reporter{e: e}
+}
+
+// asTexts returns the arguments of a native function with strings for its times, in some rows.
+func (r *reporter) asTexts(args []*vector.Vec, rows []int32) []*vector.Vec {
+	form := times.Computed
+	if s := r.native.Scale; s != nil && !s.Forms[0].Verbatim() {
+		form = s.Forms[0]
+	}
+	args = slices.Clone(args)
+	for i, x := range r.e.(*plan.Call).Args {
+		if numbers := args[i]; numbers.Type != x.Type() {
+			args[i] = vector.Make(column.String, numbers.Len())
+			args[i].Const = numbers.Const
+			for _, row := range rows {
+				args[i].Str[row] = string(form.Append(nil, times.Micro.Time(numbers.Int[row])))
+			}
+		}
+	}
+	return args
 }
 
 // lostRows counts rows, and keeps the smallest of their values.
@@ -45,6 +70,9 @@ func (l *lostRows) add(v column.Value) {
 func (r *reporter) report(b *vector.Batch, out *vector.Vec, args ...*vector.Vec) {
 	if r == nil || b.Losses == nil {
 		return
+	}
+	if r.native != nil {
+		args = r.asTexts(args, out.Lost)
 	}
 	check := function.NoCheck
 	if c, ok := r.e.(*plan.Call); ok {

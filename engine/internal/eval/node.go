@@ -53,9 +53,6 @@ func (c compiler) op(e plan.Expr) node {
 		if e.Check != function.NoCheck && len(e.Args) == 1 && function.SkipOf(e.Func) == nil {
 			return &checked{reporter: reporter{e: e}, x: c.compile(e.Args[0]), check: e.Check, scale: e.Scale}
 		}
-		if n := c.onTimes(e); n != nil {
-			return n
-		}
 		if e.Body != nil {
 			return c.lambda(e)
 		}
@@ -154,8 +151,8 @@ func (p *Program) findTraits(e plan.Expr) traits {
 			t.constant, mixed, days = false, true, false
 		}
 		days = days && !e.Func.IsUser()
-		if !t.constant && isDay(e) { // a Go function must see no other days
-			t.day, days = e, true
+		if date := dateOf(e); date != nil && !t.constant { // a Go function must see no other days
+			t.day, days = date, true
 		}
 	case *plan.Subquery:
 		t.constant, mixed = false, true

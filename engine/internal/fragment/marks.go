@@ -36,7 +36,7 @@ func (e *encoder) mark(x plan.Expr) {
 	}
 	e.lossy = e.lossy || plan.MayLose(x)
 	e.marked++
-	if m.Try || m.Check != function.NoCheck {
+	if m.Try || m.Check != function.NoCheck || m.Scale != nil {
 		if e.marks.ByExpr == nil {
 			e.marks.ByExpr = map[int]Mark{}
 		}

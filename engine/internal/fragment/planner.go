@@ -16,6 +16,7 @@ type Options struct {
 	Cluster     Cluster               // nil allows no stages, only plan.Remote
 	Coordinator Cluster               // runs the Local stages of deferred tables if Cluster is nil
 	Basic       bool                  // a node runs an older release, so fragments may have only what isBasic accepts
+	OnText      bool                  // a node lacks native date functions, so fragments call those on text
 	Frugal      bool                  // workers may run only operators that can spill
 	Exact       bool                  // the order of the result must be that of one node, also after a join
 	Memory      int64                 // bytes that the query may use on a node; 0 if there is no limit
@@ -40,8 +41,16 @@ func Split(n plan.Node, o Options) (plan.Node, error) {
 	if o.ChunkRows > 0 {
 		last = p.consume
 	}
-	n = last(p.place(plan.Unshare(n), all), all).node
+	n = last(p.place(plan.Unshare(p.forAllNodes(n)), all), all).node
 	return n, p.err
+}
+
+// forAllNodes returns n with only the functions that all nodes have.
+func (p *planner) forAllNodes(n plan.Node) plan.Node {
+	if p.opt.OnText {
+		return plan.WithoutNative(n)
+	}
+	return n
 }
 
 // Streams reports whether all of n can run on the data nodes, row by row. n must not be split yet.

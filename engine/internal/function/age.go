@@ -4,18 +4,14 @@ import (
 	"bytes"
 	"fmt"
 
+	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/internal/calendar"
 	"github.com/eau2db/eau2/internal/times"
 )
 
-// ageOf returns the time from b to a. Missing days are borrowed from the month of the earlier one,
+// ageOf returns the time from n to m. Missing days are borrowed from the month of the earlier one,
 // as in PostgreSQL and DuckDB.
-func ageOf(a, b string) (times.Interval, error) {
-	m, ok := parseDateTime(a)
-	n, ok2 := parseDateTime(b)
-	if !ok || !ok2 {
-		return times.Interval{}, errNull
-	}
+func ageOf(m, n dateTime) times.Interval {
 	sign := 1
 	if m.sinceEpoch() < n.sinceEpoch() {
 		m, n, sign = n, m, -1
@@ -29,11 +25,20 @@ func ageOf(a, b string) (times.Interval, error) {
 	if days < 0 {
 		months, days = months-1, days+calendar.DaysInMonth(y2, m2)
 	}
-	return times.Interval{Months: int32(sign * months), Days: int32(sign * days), Micros: int64(sign) * micros}, nil
+	return times.Interval{Months: int32(sign * months), Days: int32(sign * days), Micros: int64(sign) * micros}
+}
+
+func parseAge(a, b string) (times.Interval, error) {
+	m, ok := parseDateTime(a)
+	n, ok2 := parseDateTime(b)
+	if !ok || !ok2 {
+		return times.Interval{}, errNull
+	}
+	return ageOf(m, n), nil
 }
 
 func ageText(dst []byte, a, b string) ([]byte, error) {
-	iv, err := ageOf(a, b)
+	iv, err := parseAge(a, b)
 	dst = iv.Append(dst)
 	if iv.Micros%second != 0 { // with all six digits
 		dst = appendMicros(dst[:bytes.LastIndexByte(dst, '.')+1], int(max(iv.Micros, -iv.Micros)%second))
@@ -41,14 +46,27 @@ func ageText(dst []byte, a, b string) ([]byte, error) {
 	return dst, err
 }
 
-// agePart returns what a function such as YEAR, given by its name, returns for AGE(a, b). Only the
-// plans of older nodes have it.
-var agePart = &Func{Name: "PART OF AGE", Class: classDate, Usage: "PART OF AGE(a, b, name)", Overloads: overloads(try3(func(a, b, name string) (int64, error) {
-	iv, err := ageOf(a, b)
-	if part := intervalParts[name]; part != nil {
+// AgePart returns what IntervalPart returns for AGE(a, b).
+var AgePart = &Func{Name: "PART OF AGE", Class: classDate, Usage: "PART OF AGE(a, b, name)", Overloads: overloads(withNative(
+	try3(func(a, b, name string) (int64, error) {
+		part, err := partOfAge(name)
+		if err != nil {
+			return 0, err
+		}
+		iv, err := parseAge(a, b)
 		return part(iv), err
-	} else if name != "UNIX_TIMESTAMP" {
-		return 0, fmt.Errorf("an age has no %s", name)
+	}),
+	withConstants(column.Int, []column.Type{column.Int, column.Int, column.String}, func(texts []string) (Kernel, error) {
+		part, err := partOfAge(texts[2])
+		return fn2(func(a, b int64) int64 { return part(ageOf(ofEpoch(a), ofEpoch(b))) }).Eval, err
+	})))}
+
+func partOfAge(name string) (func(times.Interval) int64, error) {
+	if name == "UNIX_TIMESTAMP" { // only the plans of older nodes have it
+		return func(iv times.Interval) int64 { return intervalParts[EpochPart](iv) / second }, nil
 	}
-	return intervalParts[EpochPart](iv) / second, err
-}))}
+	if part := intervalParts[name]; part != nil {
+		return part, nil
+	}
+	return nil, fmt.Errorf("an age has no %s", name)
+}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/calendar"
 	"github.com/eau2db/eau2/internal/times"
 )
@@ -34,8 +36,7 @@ type buckets struct {
 	width interval
 }
 
-// append appends the start of the bucket in which s lies. One of the buckets starts at origin.
-// Buckets of months use only the month of origin.
+// append appends the start of the bucket in which s lies.
 func (b *buckets) append(dst []byte, width, s, origin string) ([]byte, error) {
 	if width != b.text || width == "" {
 		w, err := parseWidth(width)
@@ -46,26 +47,51 @@ func (b *buckets) append(dst []byte, width, s, origin string) ([]byte, error) {
 	}
 	m, ok := parseDateTime(s)
 	from, ok2 := parseDateTime(origin)
-	month := units["MONTH"]
-	if b.width.months > 0 {
-		_, since := calendar.Divide(month.number(m)-month.number(from), b.width.months)
-		m = month.start(m).addMonths(int(-since))
-	} else {
-		_, since := calendar.Divide(m.sinceEpoch()-from.sinceEpoch(), b.width.micros)
-		m = m.addMicros(-since)
-		m.hasTime = b.width.clock || from.hasTime
-	}
+	m = b.width.start(m, from)
 	if !ok || !ok2 || !m.inRange() {
 		return nil, errNull
 	}
 	return m.append(dst), nil
 }
 
-// bucket has the overloads of TIME_BUCKET. Without an origin, weeks begin on Mondays.
+// start returns the start of the bucket of this width in which m lies. One of the buckets starts at
+// origin. Buckets of months use only the month of origin.
+func (width interval) start(m, origin dateTime) dateTime {
+	if width.months > 0 {
+		month := unit{months: 1}
+		_, since := calendar.Divide(month.number(m)-month.number(origin), width.months)
+		return month.start(m).addMonths(int(-since))
+	}
+	_, since := calendar.Divide(m.sinceEpoch()-origin.sinceEpoch(), width.micros)
+	m = m.addMicros(-since)
+	m.hasTime = width.clock || origin.hasTime
+	return m
+}
+
+// defaultOrigin lets weeks begin on Mondays, and buckets of months in January.
+const defaultOrigin = "2000-01-03"
+
+// nativeBucket returns the native form of TIME_BUCKET with some arguments.
+func nativeBucket(args ...column.Type) Overload {
+	return withConstants(column.Int, args, func(texts []string) (Kernel, error) {
+		width, err := parseWidth(texts[0])
+		origin, _ := parseDateTime(defaultOrigin)
+		return func(args []*vector.Vec, out *vector.Vec) error {
+			return eachInstant(out, func(i int) (int64, bool) {
+				if len(args) > 2 {
+					origin = ofEpoch(args[2].Int[i])
+				}
+				return width.start(ofEpoch(args[1].Int[i]), origin).sinceEpoch(), true
+			})
+		}, err
+	})
+}
+
+// bucket has the overloads of TIME_BUCKET.
 var bucket = overloads(
-	prepared(func() Overload {
+	withNative(prepared(func() Overload {
 		var b buckets
-		return text2(func(dst []byte, width, s string) ([]byte, error) { return b.append(dst, width, s, "2000-01-03") })
-	}),
-	prepared(func() Overload { return text3(new(buckets).append) }),
+		return text2(func(dst []byte, width, s string) ([]byte, error) { return b.append(dst, width, s, defaultOrigin) })
+	}), nativeBucket(column.String, column.Int)),
+	withNative(prepared(func() Overload { return text3(new(buckets).append) }), nativeBucket(column.String, column.Int, column.Int)),
 )

@@ -9,6 +9,9 @@ import (
 // MayLose reports whether a NULL from o may mean that f could not convert a value. It does not for
 // a division by zero, and the calls that the planner adds leave this to a Check.
 func (f *Func) MayLose(o *Overload) bool {
+	if text, of := f.OnText(o); text != nil {
+		return text.MayLose(of)
+	}
 	switch f.Class {
 	case classOperator:
 		return (f.Name == "+" || f.Name == "-") && o.Result == typeOf[string]()

@@ -7,6 +7,15 @@ import (
 
 const classConditional = "conditional"
 
+// The functions that choose one of their arguments, for the rules that look into a choice.
+var (
+	Coalesce = byName["COALESCE"]
+	IfNull   = byName["IFNULL"]
+	If       = byName["IF"]
+	Greatest = byName["GREATEST"]
+	Least    = byName["LEAST"]
+)
+
 var conditionalFunctions = []*Func{
 	{Name: "COALESCE", Class: classConditional, Alike: true, Usage: "COALESCE(a, ...)", Doc: "the first argument that is not NULL",
 		Overloads: overloads(coalesce[bool](), coalesce[int64](), coalesce[float64](), coalesce[string]())},

@@ -1,55 +1,18 @@
 package function
 
 import (
-	"fmt"
 	"math"
+	"math/bits"
 	"strings"
 	"time"
 
 	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
 	"github.com/eau2db/eau2/internal/calendar"
-	"github.com/eau2db/eau2/internal/sqlstate"
 	"github.com/eau2db/eau2/internal/times"
 )
 
 const classDate = "date"
-
-// ofDate returns the overload of a function that takes a date and returns an INT.
-func ofDate(f func(m dateTime) int64) []Overload {
-	return overloads(onTimes(try1(func(s string) (int64, error) {
-		m, ok := parseDateTime(s)
-		if !ok {
-			return 0, errNull
-		}
-		return f(m), nil
-	}), fn1(func(micros int64) int64 { return f(ofEpoch(micros)) })))
-}
-
-// ofClock returns the overload of a function that takes a time, with or without a date, and returns
-// an INT.
-func ofClock(f func(micros int64) int64) []Overload {
-	return overloads(onTimes(try1(func(s string) (int64, error) {
-		t, ok := parseClock(s)
-		if !ok {
-			return 0, errNull
-		}
-		return f(max(t, -t)), nil
-	}), fn1(func(micros int64) int64 {
-		_, clock := calendar.Divide(micros, day)
-		return f(clock)
-	})))
-}
-
-// dateTimeString returns the overload of a function that takes a date and returns a string.
-func dateTimeString(f func(dst []byte, m dateTime) []byte) []Overload {
-	return overloads(onTimes(text1(func(dst []byte, s string) ([]byte, error) {
-		m, ok := parseDateTime(s)
-		if !ok {
-			return nil, errNull
-		}
-		return f(dst, m), nil
-	}), text1(func(dst []byte, micros int64) ([]byte, error) { return f(dst, ofEpoch(micros)), nil })))
-}
 
 var dateFunctions = []*Func{
 	{Name: "YEAR", Class: classDate, Usage: "YEAR(date)", Doc: "the year", Overloads: ofDate(func(m dateTime) int64 { y, _, _ := calendar.Date(m.days); return int64(y) })},
@@ -63,27 +26,27 @@ var dateFunctions = []*Func{
 	{Name: "ISODOW", Class: classDate, Usage: "ISODOW(date)", Doc: "1 for Monday to 7 for Sunday", Overloads: ofDate(func(m dateTime) int64 { return int64(weekday(m.days)) + 1 })},
 	{Name: "DAYOFYEAR", Class: classDate, Usage: "DAYOFYEAR(date)", Doc: "the day of the year, 1 to 366", Overloads: ofDate(dayOfYear)},
 	{Name: "WEEK", Class: classDate, WeekMode: true, Usage: "WEEK(date[, mode])", Doc: "the number of the ISO week, or with a mode that of MySQL; in its dialect, the mode is 0",
-		Overloads: overloads(try1(func(s string) (int64, error) { return week(s, 3) }), try2(week))},
-	{Name: "WEEKOFYEAR", Class: classDate, Usage: "WEEKOFYEAR(date)", Doc: "the number of the ISO week, 1 to 53", Overloads: overloads(try1(func(s string) (int64, error) { return week(s, 3) }))},
+		Overloads: ofDateInMode(week)},
+	{Name: "WEEKOFYEAR", Class: classDate, Usage: "WEEKOFYEAR(date)", Doc: "the number of the ISO week, 1 to 53", Overloads: ofDate(func(m dateTime) int64 { return week(m, isoWeeks) })},
 	{Name: "YEARWEEK", Class: classDate, WeekMode: true, Usage: "YEARWEEK(date[, mode])", Doc: "the year and the number of WEEK: 202453",
-		Overloads: overloads(try1(func(s string) (int64, error) { return yearWeek(s, 3) }), try2(yearWeek))},
-	{Name: "HOUR", Class: classDate, readsClock: true, Usage: "HOUR(time)", Doc: "the hour", Overloads: ofClock(func(t int64) int64 { return t / hour })},
-	{Name: "MINUTE", Class: classDate, readsClock: true, Usage: "MINUTE(time)", Doc: "the minute, 0 to 59", Overloads: ofClock(func(t int64) int64 { return t / minute % 60 })},
-	{Name: "SECOND", Class: classDate, readsClock: true, Usage: "SECOND(time)", Doc: "the second, 0 to 59", Overloads: ofClock(func(t int64) int64 { return t / second % 60 })},
-	{Name: "MICROSECOND", Class: classDate, Usage: "MICROSECOND(time)", Doc: "the millionths of the second", Overloads: ofClock(func(t int64) int64 { return t % second })},
-	{Name: "DAYNAME", Class: classDate, Usage: "DAYNAME(date)", Doc: "the name of the weekday", Overloads: dateTimeString(func(dst []byte, m dateTime) []byte { return append(dst, dayNames[weekday(m.days)]...) })},
+		Overloads: ofDateInMode(yearWeek)},
+	{Name: "HOUR", Class: classDate, readsClock: true, Usage: "HOUR(time)", Doc: "the hour", Overloads: partOfClock(func(t int64) int64 { return t / hour })},
+	{Name: "MINUTE", Class: classDate, readsClock: true, Usage: "MINUTE(time)", Doc: "the minute, 0 to 59", Overloads: partOfClock(func(t int64) int64 { return t / minute % 60 })},
+	{Name: "SECOND", Class: classDate, readsClock: true, Usage: "SECOND(time)", Doc: "the second, 0 to 59", Overloads: partOfClock(func(t int64) int64 { return t / second % 60 })},
+	{Name: "MICROSECOND", Class: classDate, Usage: "MICROSECOND(time)", Doc: "the millionths of the second", Overloads: partOfClock(func(t int64) int64 { return t % second })},
+	{Name: "DAYNAME", Class: classDate, Usage: "DAYNAME(date)", Doc: "the name of the weekday", Overloads: nameOfDate(func(m dateTime) string { return dayNames[weekday(m.days)] })},
 	{Name: "MONTHNAME", Class: classDate, Usage: "MONTHNAME(date)", Doc: "the name of the month",
-		Overloads: dateTimeString(func(dst []byte, m dateTime) []byte {
+		Overloads: nameOfDate(func(m dateTime) string {
 			_, mon, _ := calendar.Date(m.days)
-			return append(dst, monthNames[mon-1]...)
+			return monthNames[mon-1]
 		})},
 
-	{Name: "DATE", Class: classDate, Returns: column.Date, strictError: notATime, StrictInCasts: true, Usage: "DATE(date)", Doc: "the date without its time", Overloads: dateTimeString(func(dst []byte, m dateTime) []byte { return calendar.Append(dst, m.days) })},
+	{Name: "DATE", Class: classDate, Returns: column.Date, strictError: notATime, StrictInCasts: true, Usage: "DATE(date)", Doc: "the date without its time", Overloads: dateOfDate(func(m dateTime) dateTime { return dateTime{days: m.days} })},
 	{Name: "TIME", Class: classDate, Returns: column.Time, readsClock: true, strictError: notATime, StrictInCasts: true, Usage: "TIME(time)", Doc: "the time without its date", Overloads: overloads(text1(clockText))},
 	{Name: "TIMESTAMP", Aliases: []string{"DATETIME"}, Class: classDate, Returns: column.Timestamp, strictError: notATime, StrictInCasts: true, Usage: "TIMESTAMP(date)", Doc: "the date with its time",
-		Overloads: dateTimeString(func(dst []byte, m dateTime) []byte { m.hasTime = true; return m.append(dst) })},
-	{Name: "LAST_DAY", Class: classDate, Returns: column.Date, Usage: "LAST_DAY(date)", Doc: "the last day of the month", Overloads: dateTimeString(lastDay)},
-	{Name: "DATE_TRUNC", Class: classDate, Truncates: ByUnit, kindOf: kindByUnit, Usage: "DATE_TRUNC(unit, date[, zone])", Doc: "the start of the unit, such as 'MONTH', in which the date is", Overloads: overloads(text2(dateTrunc))},
+		Overloads: dateOfDate(func(m dateTime) dateTime { return dateTime{m.days, m.micros, true} })},
+	{Name: "LAST_DAY", Class: classDate, Returns: column.Date, Usage: "LAST_DAY(date)", Doc: "the last day of the month", Overloads: dateOfDate(lastDay)},
+	{Name: "DATE_TRUNC", Class: classDate, Truncates: ByUnit, kindOf: kindByUnit, Usage: "DATE_TRUNC(unit, date[, zone])", Doc: "the start of the unit, such as 'MONTH', in which the date is", Overloads: overloads(withNative(text2(dateTrunc), nativeDateTrunc))},
 
 	{Name: "TIME_BUCKET", Class: classDate, Overridable: true, Truncates: ByWidth, kindOf: kindByWidth, Usage: "TIME_BUCKET(INTERVAL n unit, date[, origin or zone])", Doc: "the start of the n units in which the date is, counted from origin or Monday 2000-01-03", Overloads: bucket},
 	{Name: "DATE_BIN", Class: classDate, Overridable: true, Truncates: ByWidth, kindOf: kindByWidth, Usage: "DATE_BIN(INTERVAL n unit, date[, origin])", Doc: "the same as TIME_BUCKET", Overloads: bucket},
@@ -97,44 +60,36 @@ var dateFunctions = []*Func{
 	{Name: "DATE_SUB", Aliases: []string{"SUBDATE"}, Class: classDate, LongTime: true, kindOf: kindWhenMoved, Direction: -1, Slopes: slopesOfMove, Usage: "DATE_SUB(date, INTERVAL n unit)", Doc: "the date n units earlier",
 		Overloads: shifts(-1)},
 	{Name: "TIMESTAMPADD", Aliases: []string{"DATEADD"}, Class: classDate, LongTime: true, kindOf: kindWhenMoved, Usage: "TIMESTAMPADD(unit, n, date)", Doc: "the date n units later",
-		Overloads: overloads(text3(func(dst []byte, u string, n int64, s string) ([]byte, error) { return shiftInt(dst, s, n, u, 1) }))},
+		Overloads: overloads(timestampAdd)},
 	{Name: "DATEDIFF", Aliases: []string{"DATE_DIFF"}, Class: classDate, Slopes: slopesOfDateDiff, Usage: "DATEDIFF(a, b) or DATEDIFF(unit, a, b)", Doc: "the days from b to a, or how many units begin after a and not after b",
-		Overloads: overloads(try2(dateDiff), inUnits(boundariesCrossed))},
+		Overloads: overloads(withNative(try2(dateDiff), fn2(daysBetween)), inUnits(boundariesCrossed))},
 	{Name: "TIMESTAMPDIFF", Class: classDate, Slopes: slopesOfWholeUnits, Usage: "TIMESTAMPDIFF(unit, a, b)", Doc: "the whole units from a to b", Overloads: overloads(inUnits(unit.between))},
 	{Name: "TIMEDIFF", Class: classDate, Returns: column.Interval, LongTime: true, Usage: "TIMEDIFF(a, b)", Doc: "the time from b to a", Overloads: overloads(text2(timeDiff))},
 
 	{Name: "DATE_FORMAT", Class: classDate, Usage: "DATE_FORMAT(date, format)", Doc: "the date in a format with %Y-%m-%d %H:%i:%s and the other codes of MySQL",
-		Overloads: overloads(onTimes(text2(dateFormat), text2(func(dst []byte, micros int64, format string) ([]byte, error) {
-			return ofEpoch(micros).format(dst, format), nil
-		})))},
+		Overloads: formatting(dateFormat, mysqlWriter)},
 	{Name: "TIME_FORMAT", Class: classDate, Usage: "TIME_FORMAT(time, format)", Doc: "the time in a format with the codes of DATE_FORMAT", Overloads: overloads(text2(timeFormat))},
 	{Name: "STR_TO_DATE", Class: classDate, format: &formatLanguage{strToDate, dateFormat}, Usage: "STR_TO_DATE(s, format)", Doc: "s, a string in this format, as a date; NULL if s has another format", Overloads: overloads(text2(strToDate))},
 	{Name: "STRFTIME", Class: classDate, Usage: "STRFTIME(date, format)", Doc: "the date in a format with %Y-%m-%d %H:%M:%S and other codes of C; the format may come first",
-		Overloads: overloads(text2(strftime))},
+		Overloads: formatting(strftime, cWriter)},
 	{Name: "STRPTIME", Aliases: []string{"TRY_STRPTIME"}, Class: classDate, format: &formatLanguage{strptime, strftime}, Usage: "STRPTIME(s, format)", Doc: "s, a string in a format of STRFTIME, as a date; NULL if s has another format", Overloads: overloads(text2(strptime))},
-	{Name: "TO_CHAR", Class: classDate, Usage: "TO_CHAR(date, format)", Doc: "the date in a format with YYYY-MM-DD HH24:MI:SS, Mon, Day and other patterns of PostgreSQL", Overloads: overloads(text2(toChar))},
+	{Name: "TO_CHAR", Class: classDate, Usage: "TO_CHAR(date, format)", Doc: "the date in a format with YYYY-MM-DD HH24:MI:SS, Mon, Day and other patterns of PostgreSQL", Overloads: formatting(toChar, patternWriter)},
 	{Name: "TO_DATE", Class: classDate, format: &formatLanguage{fromPattern, toChar}, strictError: notATime, Usage: "TO_DATE(s, format)", Doc: "s, a string in a format of TO_CHAR, as a date; NULL if s has another format", Overloads: overloads(text2(fromPattern))},
 	{Name: "TO_TIMESTAMP", Class: classDate, format: &formatLanguage{fromPattern, toChar}, Returns: column.Timestamp, Usage: "TO_TIMESTAMP(n) or TO_TIMESTAMP(s, format)", Doc: "the date n seconds after 1970-01-01, in UTC; or the same as TO_DATE",
-		Overloads: overloads(text1(fromUnixInt), text1(fromUnixFloat), text2(fromPattern))},
+		Overloads: overloads(fromUnits(second), fromSeconds, text2(fromPattern))},
 	{Name: "UNIX_TIMESTAMP", Aliases: []string{"EPOCH"}, Class: classDate, Slopes: slopesOfEpoch, Usage: "UNIX_TIMESTAMP(date)", Doc: "the seconds since 1970-01-01, of a date in UTC; or those of a time of day",
-		Overloads: overloads(onTimes(try1(epoch), fn1(func(micros int64) int64 { n, _ := calendar.Divide(micros, second); return n })))},
+		Overloads: overloads(withNative(try1(epoch), fn1(func(micros int64) int64 { n, _ := calendar.Divide(micros, second); return n })))},
 	{Name: "EPOCH_MS", Class: classDate, Returns: column.Timestamp, LengthUnit: 1e3, Slopes: slopesOfEpoch, Usage: "EPOCH_MS(date) or EPOCH_MS(n)", Doc: "the milliseconds since 1970-01-01, of a date in UTC; or the date after n of them",
-		Overloads: append(ofDate(func(m dateTime) int64 { return m.sinceEpoch() / 1000 }), text1(fromMillis))},
+		Overloads: append(ofDate(func(m dateTime) int64 { return m.sinceEpoch() / 1000 }), fromUnits(1000))},
 	{Name: "FROM_UNIXTIME", Class: classDate, kindOf: kindUnlessFormatted, Usage: "FROM_UNIXTIME(n[, format])", Doc: "the date n seconds after 1970-01-01, in UTC",
-		Overloads: overloads(text1(fromUnixInt), text1(fromUnixFloat), text2(fromUnixFormat))},
-	{Name: "MAKEDATE", Class: classDate, Returns: column.Date, Usage: "MAKEDATE(year, n)", Doc: "the n-th day of a year", Overloads: overloads(text2(makeDate))},
-	{Name: "MAKE_DATE", Class: classDate, Returns: column.Date, strictError: noSuchDate, Usage: "MAKE_DATE(year, month, day)", Doc: "the date of these parts; NULL if there is none", Overloads: overloads(text3(dateFromParts))},
+		Overloads: overloads(fromUnits(second), fromSeconds, text2(fromUnixFormat))},
+	{Name: "MAKEDATE", Class: classDate, Returns: column.Date, Usage: "MAKEDATE(year, n)", Doc: "the n-th day of a year", Overloads: overloads(dateOfNumbers(twoInts, makeDate))},
+	{Name: "MAKE_DATE", Class: classDate, Returns: column.Date, strictError: noSuchDate, Usage: "MAKE_DATE(year, month, day)", Doc: "the date of these parts; NULL if there is none", Overloads: overloads(dateOfNumbers([]column.Type{column.Int, column.Int, column.Int}, dateFromParts))},
 	{Name: "MAKETIME", Class: classDate, Returns: column.Interval, LongTime: true, Usage: "MAKETIME(hour, minute, second)", Doc: "the time of these parts", Overloads: overloads(text3(makeTime))},
 	{Name: "TO_DAYS", Class: classDate, Usage: "TO_DAYS(date)", Doc: "the days since the year 0", Overloads: ofDate(func(m dateTime) int64 { return int64(m.days) - calendar.First })},
-	{Name: "FROM_DAYS", Class: classDate, Returns: column.Date, Usage: "FROM_DAYS(n)", Doc: "the date n days after the start of the year 0", Overloads: overloads(text1(fromDays))},
+	{Name: "FROM_DAYS", Class: classDate, Returns: column.Date, Usage: "FROM_DAYS(n)", Doc: "the date n days after the start of the year 0", Overloads: overloads(dateOfNumbers([]column.Type{column.Int}, fromDays))},
 	{Name: "TIME_TO_SEC", Class: classDate, LengthUnit: 1e6, Usage: "TIME_TO_SEC(time)", Doc: "the seconds of a time",
-		Overloads: overloads(try1(func(s string) (int64, error) {
-			t, ok := parseClock(s)
-			if !ok {
-				return 0, errNull
-			}
-			return t / second, nil
-		}))},
+		Overloads: ofClock(func(t int64) int64 { return t / second })},
 	{Name: "SEC_TO_TIME", Class: classDate, Returns: column.Interval, LongTime: true, Usage: "SEC_TO_TIME(n)", Doc: "the time of n seconds",
 		Overloads: overloads(text1(func(dst []byte, n int64) ([]byte, error) {
 			return appendClock(dst, min(max(n, -maxTime/second), maxTime/second)*second), nil
@@ -157,22 +112,17 @@ func dayOfYear(m dateTime) int64 {
 	return int64(m.days-calendar.Day(y, 1, 1)) + 1
 }
 
-func week(s string, mode int64) (int64, error) {
-	m, ok := parseDateTime(s)
-	if !ok {
-		return 0, errNull
-	}
+// isoWeeks is the mode of WEEK that counts as ISO 8601 does.
+const isoWeeks = 3
+
+func week(m dateTime, mode int64) int64 {
 	w, _ := weekOf(m.days, weekMode(mode))
-	return int64(w), nil
+	return int64(w)
 }
 
-func yearWeek(s string, mode int64) (int64, error) {
-	m, ok := parseDateTime(s)
-	if !ok {
-		return 0, errNull
-	}
+func yearWeek(m dateTime, mode int64) int64 {
 	w, y := weekOf(m.days, weekMode(mode)|weekYear)
-	return int64(y)*100 + int64(w), nil
+	return int64(y)*100 + int64(w)
 }
 
 func clockText(dst []byte, s string) ([]byte, error) {
@@ -183,9 +133,9 @@ func clockText(dst []byte, s string) ([]byte, error) {
 	return appendClock(dst, t), nil
 }
 
-func lastDay(dst []byte, m dateTime) []byte {
+func lastDay(m dateTime) dateTime {
 	y, mon, _ := calendar.Date(m.days)
-	return calendar.Append(dst, calendar.Day(y, mon, calendar.DaysInMonth(y, mon)))
+	return dateTime{days: calendar.Day(y, mon, calendar.DaysInMonth(y, mon))}
 }
 
 func dateTrunc(dst []byte, name, s string) ([]byte, error) {
@@ -203,91 +153,13 @@ func dateTrunc(dst []byte, name, s string) ([]byte, error) {
 	return m.append(dst), nil
 }
 
-// shifts returns the overloads of DATE_ADD (sign is 1) or DATE_SUB (sign is -1).
-func shifts(sign int64) []Overload {
-	return overloads(
-		text3(func(dst []byte, s string, n int64, unit string) ([]byte, error) {
-			if s != "" && s[0] > '9' {
-				if _, err := findUnit(s); err == nil { // DATE_ADD('day', n, date), as in Trino
-					s, unit = unit, s
-				}
-			}
-			return shiftInt(dst, s, n, unit, sign)
-		}),
-		text3(func(dst []byte, s string, x float64, name string) ([]byte, error) {
-			return shift(dst, s, name, sign, func(u unit) (interval, bool) { return u.timesFloat(x) })
-		}),
-		text3(func(dst []byte, s, n, name string) ([]byte, error) {
-			return shift(dst, s, name, sign, func(u unit) (interval, bool) { return u.parse(n) })
-		}),
-		text2(func(dst []byte, s string, n int64) ([]byte, error) { return shiftInt(dst, s, n, "DAY", sign) }),
-	)
-}
+var nativeDateTrunc = withConstants(column.Int, []column.Type{column.String, column.Int}, func(texts []string) (Kernel, error) {
+	u, err := singleUnit(texts[0])
+	return mapInstants(1, func(micros int64) int64 { return u.start(ofEpoch(micros)).sinceEpoch() }), err
+})
 
-func shiftInt(dst []byte, s string, n int64, name string, sign int64) ([]byte, error) {
-	return shift(dst, s, name, sign, func(u unit) (interval, bool) { return u.times(n) })
-}
-
-// shift appends the date or time s, moved by the interval that amount returns for the unit.
-func shift(dst []byte, s, name string, sign int64, amount func(u unit) (interval, bool)) ([]byte, error) {
-	u, err := findUnit(name)
-	if err != nil {
-		return nil, err
-	}
-	iv, ok := amount(u)
-	if !ok {
-		return nil, errNull
-	}
-	iv.months, iv.micros = sign*iv.months, sign*iv.micros
-	m, ok := parseDateTime(s)
-	if !ok {
-		t, ok := parseTime(strings.Trim(s, " "))
-		if t += iv.micros; !ok || iv.months != 0 || t > maxTime || t < -maxTime {
-			return nil, errNull
-		}
-		return appendClock(dst, t), nil
-	}
-	if m, ok = m.add(iv); !ok {
-		return nil, errNull
-	}
-	return m.append(dst), nil
-}
-
-// operand returns the date s, an operand of + or -. Any other string is an error, not NULL: it may
-// be a number that somebody wants to add.
-func operand(s string) (dateTime, error) {
-	m, ok := parseDateTime(s)
-	if !ok && times.Infinity(s) != "" {
-		return m, errNull
-	} else if !ok {
-		return m, sqlstate.Errorf(sqlstate.InvalidDatetimeFormat, "'%s' is not a date; + and - take numbers or dates: CAST(x AS FLOAT) makes a number of a text", s)
-	}
-	return m, nil
-}
-
-// datePlus appends the date n days after s.
-func datePlus(dst []byte, s string, n int64) ([]byte, error) {
-	if _, err := operand(s); err != nil {
-		return nil, err
-	}
-	return shiftInt(dst, s, n, "DAY", 1)
-}
-
-// dateMinus returns the days from b to a.
-func dateMinus(a, b string) (int64, error) {
-	m, err := operand(a)
-	if err != nil {
-		return 0, err
-	}
-	n, err := operand(b)
-	if err != nil {
-		return 0, err
-	}
-	if m.micros != n.micros {
-		return 0, fmt.Errorf("%s - %s is not a number of days: use TIMESTAMPDIFF(SECOND, b, a)", a, b)
-	}
-	return int64(m.days - n.days), nil
-}
+// daysBetween is the native form of dateDiff.
+func daysBetween(a, b int64) int64 { return int64(ofEpoch(a).days - ofEpoch(b).days) }
 
 func dateDiff(a, b string) (int64, error) {
 	m, ok := parseDateTime(a)
@@ -314,16 +186,12 @@ func inUnits(count func(u unit, a, b dateTime) int64) Overload {
 			return count(u, m, n), err
 		})
 	})
-	return onTimes(texts, prepared(func() Overload {
-		find := lastUnit()
-		return try3(func(name string, a, b int64) (int64, error) {
-			u, err := find(name)
-			if err != nil {
-				return 0, err
-			}
-			return count(u, ofEpoch(a), ofEpoch(b)), nil
-		})
-	}))
+	native := withConstants(column.Int, []column.Type{column.String, column.Int, column.Int}, func(texts []string) (Kernel, error) {
+		u, err := singleUnit(texts[0])
+		between := fn2(func(a, b int64) int64 { return count(u, ofEpoch(a), ofEpoch(b)) }).Eval
+		return func(args []*vector.Vec, out *vector.Vec) error { return between(args[1:], out) }, err
+	})
+	return withNative(texts, native)
 }
 
 // lastUnit returns a singleUnit that caches its last result.
@@ -376,79 +244,56 @@ func timeDiff(dst []byte, a, b string) ([]byte, error) {
 	return appendClock(dst, min(max(t, -maxTime), maxTime)), nil
 }
 
-func fromUnix(micros int64) (dateTime, error) {
-	if m := ofEpoch(micros); m.inRange() {
-		return m, nil
-	}
-	return dateTime{}, errNull
+// afterUnits returns the time that is n units of some microseconds after 1970-01-01.
+func afterUnits(n, unit int64) (m dateTime, ok bool) {
+	high, micros := bits.Mul64(uint64(max(n, -n)), uint64(unit))
+	m = ofEpoch(n * unit)
+	return m, high == 0 && micros <= maxMicros && m.inRange()
 }
 
-func fromUnixInt(dst []byte, n int64) ([]byte, error) {
-	if n > math.MaxInt64/second || n < math.MinInt64/second {
-		return nil, errNull
-	}
-	m, err := fromUnix(n * second)
-	if err != nil {
-		return nil, err
-	}
-	return m.append(dst), nil
+// fromUnits returns the overload of a function that counts units of some microseconds from
+// 1970-01-01.
+func fromUnits(unit int64) Overload {
+	return dateOfNumbers([]column.Type{column.Int}, func(args []*vector.Vec, i int) (dateTime, bool) {
+		return afterUnits(args[0].Int[i], unit)
+	})
 }
 
-func fromMillis(dst []byte, n int64) ([]byte, error) {
-	if n > math.MaxInt64/1000 || n < math.MinInt64/1000 {
-		return nil, errNull
-	}
-	m, err := fromUnix(n * 1000)
-	if err != nil {
-		return nil, err
-	}
-	return m.append(dst), nil
-}
-
-func fromUnixFloat(dst []byte, x float64) ([]byte, error) {
-	if math.Abs(x) > maxMicros/second {
-		return nil, errNull
-	}
-	m, err := fromUnix(int64(math.Round(x * second)))
-	if err != nil {
-		return nil, err
-	}
-	return m.append(dst), nil
-}
+// fromSeconds is fromUnits for seconds with a fraction.
+var fromSeconds = dateOfNumbers([]column.Type{column.Float}, func(args []*vector.Vec, i int) (dateTime, bool) {
+	x := args[0].Float[i]
+	return ofEpoch(int64(math.Round(x * second))), math.Abs(x) <= maxMicros/second
+})
 
 func fromUnixFormat(dst []byte, n int64, format string) ([]byte, error) {
-	if n > math.MaxInt64/second || n < math.MinInt64/second {
+	m, ok := afterUnits(n, second)
+	if !ok {
 		return nil, errNull
-	}
-	m, err := fromUnix(n * second)
-	if err != nil {
-		return nil, err
 	}
 	return m.format(dst, format), nil
 }
 
-func makeDate(dst []byte, year, n int64) ([]byte, error) {
-	if year < 0 || year > 9999 || n < 1 || n > 10000*366 {
-		return nil, errNull
-	}
+// makeDate takes a year and the number of a day.
+func makeDate(args []*vector.Vec, i int) (m dateTime, ok bool) {
+	year, n := args[0].Int[i], args[1].Int[i]
 	switch {
+	case year < 0 || year > 9999 || n < 1 || n > 10000*366:
+		return m, false
 	case year < 70:
 		year += 2000
 	case year < 100:
 		year += 1900
 	}
-	m := dateTime{days: calendar.Day(int(year), 1, 1) + int(n) - 1}
-	if !m.inRange() {
-		return nil, errNull
-	}
-	return m.append(dst), nil
+	return dateTime{days: calendar.Day(int(year), 1, 1) + int(n) - 1}, true
 }
 
-func dateFromParts(dst []byte, y, m, d int64) ([]byte, error) {
+// dateFromParts takes a year, a month and a day.
+func dateFromParts(args []*vector.Vec, i int) (_ dateTime, ok bool) {
+	y, m, d := args[0].Int[i], args[1].Int[i], args[2].Int[i]
 	if y < 0 || y > 9999 || m < 1 || m > 12 || d < 1 || d > int64(calendar.DaysInMonth(int(y), int(m))) {
-		return nil, errNull
+		return dateTime{}, false
 	}
-	return calendar.Append(dst, calendar.Day(int(y), int(m), int(d))), nil
+	return dateTime{days: calendar.Day(int(y), int(m), int(d))}, true
 }
 
 func makeTime(dst []byte, h, m int64, s float64) ([]byte, error) {
@@ -462,9 +307,7 @@ func makeTime(dst []byte, h, m int64, s float64) ([]byte, error) {
 	return appendClock(dst, t), nil
 }
 
-func fromDays(dst []byte, n int64) ([]byte, error) {
-	if n < 0 || n > calendar.Last-calendar.First {
-		return nil, errNull
-	}
-	return calendar.Append(dst, int(n)+calendar.First), nil
+func fromDays(args []*vector.Vec, i int) (_ dateTime, ok bool) {
+	n := args[0].Int[i]
+	return dateTime{days: int(n) + calendar.First}, n >= 0 && n <= calendar.Last-calendar.First
 }

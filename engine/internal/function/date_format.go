@@ -17,6 +17,11 @@ func dateFormat(dst []byte, s, format string) ([]byte, error) {
 	return m.format(dst, format), nil
 }
 
+// mysqlWriter returns the writer of a format with MySQL's codes.
+func mysqlWriter(format string) (dateWriter, error) {
+	return func(dst []byte, m dateTime) []byte { return m.format(dst, format) }, nil
+}
+
 // Some codes of strftime mean something else in MySQL, or nothing. In formats they are these bytes,
 // which stand for no letter: see fromC.
 const (

@@ -61,6 +61,15 @@ func strftime(dst []byte, date, format string) ([]byte, error) {
 	return m.format(dst, format), err
 }
 
+// cWriter returns the writer of a format with the codes of strftime.
+func cWriter(format string) (dateWriter, error) {
+	format, err := fromC(format)
+	if err != nil {
+		return nil, err
+	}
+	return mysqlWriter(format)
+}
+
 func strptime(dst []byte, s, format string) ([]byte, error) {
 	format, err := fromC(format)
 	switch {
@@ -101,31 +110,55 @@ func toChar(dst []byte, date, format string) ([]byte, error) {
 		return nil, errNull
 	}
 	for format != "" {
-		var pattern, code string
-		pattern, code, format = nextPattern(format)
-		start := len(dst)
-		dst = m.format(dst, code)
-		switch pattern { // as the pattern is written, so is the name
-		case "MONTH", "MON", "DAY", "DY":
-			copy(dst[start:], bytes.ToUpper(dst[start:]))
-		case "month", "mon", "day", "dy":
-			copy(dst[start:], bytes.ToLower(dst[start:]))
-		case "MS", "ms":
-			dst = dst[:start+3]
-		case "Q", "q":
-			_, month, _ := calendar.Date(m.days)
-			dst = append(dst, byte('0'+(month+2)/3))
-		case "WW", "ww": // weeks from the first day of the year
-			year, _, _ := calendar.Date(m.days)
-			dst = fmt.Appendf(dst, "%02d", (m.days-calendar.Day(year, 1, 1))/7+1)
-		case "W", "w": // weeks from the first day of the month
-			_, _, day := calendar.Date(m.days)
-			dst = append(dst, byte('0'+(day-1)/7+1))
-		case "D", "d": // 1 for Sunday
-			dst = append(dst, byte('1'+(weekday(m.days)+1)%7))
-		}
+		var p datePattern
+		p.written, p.code, format = nextPattern(format)
+		dst = p.append(dst, m)
 	}
 	return dst, nil
+}
+
+// patternWriter returns the writer of a format of TO_CHAR.
+func patternWriter(format string) (dateWriter, error) {
+	var all []datePattern
+	for format != "" {
+		var p datePattern
+		p.written, p.code, format = nextPattern(format)
+		all = append(all, p)
+	}
+	return func(dst []byte, m dateTime) []byte {
+		for _, p := range all {
+			dst = p.append(dst, m)
+		}
+		return dst
+	}, nil
+}
+
+// datePattern is a pattern of TO_CHAR, with its code of MySQL.
+type datePattern struct{ written, code string }
+
+func (p datePattern) append(dst []byte, m dateTime) []byte {
+	start := len(dst)
+	dst = m.format(dst, p.code)
+	switch p.written { // as the pattern is written, so is the name
+	case "MONTH", "MON", "DAY", "DY":
+		copy(dst[start:], bytes.ToUpper(dst[start:]))
+	case "month", "mon", "day", "dy":
+		copy(dst[start:], bytes.ToLower(dst[start:]))
+	case "MS", "ms":
+		dst = dst[:start+3]
+	case "Q", "q":
+		_, month, _ := calendar.Date(m.days)
+		dst = append(dst, byte('0'+(month+2)/3))
+	case "WW", "ww": // weeks from the first day of the year
+		year, _, _ := calendar.Date(m.days)
+		dst = fmt.Appendf(dst, "%02d", (m.days-calendar.Day(year, 1, 1))/7+1)
+	case "W", "w": // weeks from the first day of the month
+		_, _, day := calendar.Date(m.days)
+		dst = append(dst, byte('0'+(day-1)/7+1))
+	case "D", "d": // 1 for Sunday
+		dst = append(dst, byte('1'+(weekday(m.days)+1)%7))
+	}
+	return dst
 }
 
 // fromPattern reads a date in a format of TO_CHAR.

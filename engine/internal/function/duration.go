@@ -171,7 +171,7 @@ func timeFunctions() []*Func {
 	all := []*Func{
 		{Name: "ISOYEAR", Usage: "ISOYEAR(date)", Doc: "the year to which the ISO week belongs",
 			Overloads: ofDate(func(m dateTime) int64 { _, y := weekOf(m.days, weekMode(3)); return int64(y) })},
-		{Name: "MILLISECOND", Usage: "MILLISECOND(time)", Doc: "the milliseconds since the start of the minute", Overloads: ofClock(func(t int64) int64 { return t % minute / 1000 })},
+		{Name: "MILLISECOND", Usage: "MILLISECOND(time)", Doc: "the milliseconds since the start of the minute", Overloads: partOfClock(func(t int64) int64 { return t % minute / 1000 })},
 		{Name: "EPOCH_US", LengthUnit: 1, Usage: "EPOCH_US(date)", Doc: "the microseconds since 1970-01-01, of a date in UTC", Overloads: ofDate(dateTime.sinceEpoch)},
 		{Name: "EPOCH_NS", Usage: "EPOCH_NS(date)", Doc: "the nanoseconds since 1970-01-01, of a date in UTC", Overloads: overloads(try1(func(s string) (int64, error) {
 			if t, ok := times.Parse(s, 0); ok && max(t.Sec, -t.Sec) < math.MaxInt64/int64(times.Second) {
@@ -181,11 +181,7 @@ func timeFunctions() []*Func {
 		}))},
 		{Name: "MAKE_TIME", Returns: column.Time, Usage: "MAKE_TIME(hour, minute, second)", Doc: "the time of day of these parts; NULL if there is none", Overloads: overloads(text3(timeFromParts))},
 		{Name: "MAKE_TIMESTAMP", Returns: column.Timestamp, Usage: "MAKE_TIMESTAMP(year, month, day, hour, minute, second) or MAKE_TIMESTAMP(n)", Doc: "the timestamp of these parts, or n microseconds after 1970-01-01",
-			Overloads: overloads(Overload{Args: []column.Type{column.Int, column.Int, column.Int, column.Int, column.Int, column.Float}, Result: column.String, Eval: timestampFromParts},
-				text1(func(dst []byte, n int64) ([]byte, error) {
-					m, err := fromUnix(n)
-					return m.append(dst), err
-				}))},
+			Overloads: overloads(dateOfNumbers([]column.Type{column.Int, column.Int, column.Int, column.Int, column.Int, column.Float}, timestampFromParts), fromUnits(1))},
 	}
 	for _, units := range strings.Fields("years months weeks hours minutes seconds milliseconds microseconds") {
 		name := "TO_" + strings.ToUpper(units)
@@ -201,23 +197,22 @@ func timeFunctions() []*Func {
 	return all
 }
 
+// isTimeOfDay reports whether hours, minutes and seconds are from 00:00 to 24:00.
+func isTimeOfDay(h, m int64, s float64) bool {
+	return h >= 0 && h < 24 && m >= 0 && m < 60 && s >= 0 && s < 60 || h == 24 && m == 0 && s == 0
+}
+
 func timeFromParts(dst []byte, h, m int64, s float64) ([]byte, error) {
-	if h < 0 || h > 24 || h == 24 && (m != 0 || s != 0) {
+	if !isTimeOfDay(h, m, s) {
 		return nil, errNull
 	}
 	return makeTime(dst, h, m, s)
 }
 
-func timestampFromParts(args []*vector.Vec, out *vector.Vec) error {
-	return eachString(out, func(dst []byte, i int) ([]byte, error) {
-		h, m, s := args[3].Int[i], args[4].Int[i], args[5].Float[i]
-		date, err := dateFromParts(dst, args[0].Int[i], args[1].Int[i], args[2].Int[i])
-		if _, wrong := timeFromParts(date, h, m, s); err != nil || wrong != nil {
-			return nil, errNull
-		}
-		t, err := fromUnix(int64(calendar.Day(int(args[0].Int[i]), int(args[1].Int[i]), int(args[2].Int[i])))*day + h*hour + m*minute + int64(math.Round(s*second)))
-		return t.append(dst), err
-	})
+func timestampFromParts(args []*vector.Vec, i int) (_ dateTime, ok bool) {
+	date, ok := dateFromParts(args, i)
+	h, m, s := args[3].Int[i], args[4].Int[i], args[5].Float[i]
+	return ofEpoch(date.sinceEpoch() + h*hour + m*minute + int64(math.Round(s*second))), ok && isTimeOfDay(h, m, s)
 }
 
 func isInterval(s string) bool {

@@ -69,6 +69,8 @@ type Func struct {
 	WeekMode   bool
 	readsClock bool            // it needs only the time of day of its argument
 	format     *formatLanguage // of a function that reads a string in a format
+	// native has the native forms of the overloads, and its onText leads back: see native.go.
+	native, onText *Func
 
 	// Extracts says that f(json, path) returns the part at the path, and in which form.
 	Extracts Extraction
@@ -91,6 +93,8 @@ type Func struct {
 	strictError *strictError
 	// StrictInCasts says that only casts use Strict, and calls do not.
 	StrictInCasts bool
+	// Lenient is the inverse of Strict for such a function.
+	Lenient *Func
 	// Wide is nil, or the variant for operands with more digits than a FLOAT has. See wide.go.
 	Wide *Func
 }
@@ -147,14 +151,13 @@ type Overload struct {
 	// every row. Eval may add NULLs with out.SetNull. Any number of goroutines may call Eval at the
 	// same time.
 	Eval Kernel
-	// OnTimes is nil, or does the same with integer timestamps in place of strings: microseconds since
-	// 1970-01-01.
-	OnTimes *Overload
 	// Prepare is set instead of Eval if the function keeps state between vectors, such as a
 	// compiled pattern. It returns a kernel for one evaluator and one goroutine.
 	Prepare func() Kernel
 	// Lambda is set instead of Prepare if a call has a body: see lambda.go.
 	Lambda func(Body) Kernel
+
+	native *Overload // nil, or the same for times as numbers: see native.go
 }
 
 // Kernel computes a function on vectors, as described at Overload.Eval.
@@ -174,7 +177,7 @@ var classes = [][]*Func{operators, numericFunctions, stringFunctions, conditiona
 var all, byName = index(classes)
 
 func init() {
-	hide(TimeText, TimeStart, Rescale, Key, Sortable, Original, ISO, agePart, Path, Cardinality, AppendSortKey)
+	hide(TimeText, TimeStart, Rescale, Key, Sortable, Original, ISO, AgePart, Path, Cardinality, AppendSortKey)
 }
 
 // hide lets plans name functions that SQL cannot name, because their names have a blank.

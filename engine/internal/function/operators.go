@@ -10,9 +10,9 @@ const classOperator = "operator"
 // operators has the operators in the order of SHOW FUNCTIONS. The unary minus has the name NEG.
 var operators = []*Func{
 	{Name: "+", Class: classOperator, kindOf: kindWhenMoved, Slopes: always(1, 1), Usage: "a + b", Doc: "sum, or a date and a number of days; an error beyond INT or FLOAT",
-		Overloads: overloads(intOp(kernel.AddInts, addInt), floatOp(kernel.AddFloats), text2(datePlus), text2(func(dst []byte, n int64, s string) ([]byte, error) { return datePlus(dst, s, n) }))},
+		Overloads: overloads(intOp(kernel.AddInts, addInt), floatOp(kernel.AddFloats), datePlusDays, daysPlusDate)},
 	{Name: "-", Class: classOperator, kindOf: kindWhenMoved, Slopes: always(1, -1), Usage: "a - b", Doc: "difference, the days between two dates, the interval between two times, or a date n days earlier; an error beyond INT or FLOAT",
-		Overloads: overloads(intOp(kernel.SubInts, subInt), floatOp(kernel.SubFloats), try2(dateMinus), text2(func(dst []byte, s string, n int64) ([]byte, error) { return datePlus(dst, s, -n) }))},
+		Overloads: overloads(intOp(kernel.SubInts, subInt), floatOp(kernel.SubFloats), try2(dateMinus), dateMinusDays)},
 	{Name: "*", Class: classOperator, Usage: "a * b", Doc: "product; an error beyond INT or FLOAT",
 		Overloads: overloads(intOp(kernel.MulInts, mulInt), floatOp(kernel.MulFloats))},
 	{Name: "/", Class: classOperator, strictError: divisionByZero, Usage: "a / b", Doc: "quotient as FLOAT, also of INTs; NULL if b is 0",

@@ -160,13 +160,6 @@ func rescale(from *times.Scale, args []*vector.Vec) (Kernel, error) {
 	}, nil
 }
 
-// onTimes sets the kernel that evaluates o for the numbers of times. It must do what o does with
-// strings.
-func onTimes(o Overload, numbers Overload) Overload {
-	o.OnTimes = &numbers
-	return o
-}
-
 // FixedUnit returns the length of a unit, such as 'HOUR', that divides every day. It returns 0 for
 // other names.
 func FixedUnit(name string) times.Unit {

@@ -64,6 +64,9 @@ func addFailing(f *Func, e *strictError) {
 		os = append(os, failing(o, e.code, e.message))
 	}
 	f.Strict = strict(f.Name, os...)
+	if f.StrictInCasts {
+		f.Strict.Lenient = f
+	}
 }
 
 func init() {

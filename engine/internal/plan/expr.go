@@ -41,7 +41,9 @@ type Call struct {
 
 	Try   bool           // it gives NULL without a warning
 	Check function.Check // the values of Args[0] that it reports: see type_checks.go
-	Scale *times.Scale   // for Check, if Args[0] has the numbers of times
+	// Scale is for warnings. It is that of Args[0] for a Check of numbers, and for a native function
+	// the one that its first time had before it became microseconds.
+	Scale *times.Scale
 }
 
 // Cast converts X to another type. BOOL, INT and FLOAT convert to each other. FLOAT to INT rounds

@@ -69,7 +69,7 @@ func simplifyOne(e Expr) Expr {
 			return convertConst(e)
 		}
 	case *Case:
-		return simplifyCase(e)
+		return caseOfTimes(simplifyCase(e))
 	case *In:
 		return simplifyIn(e)
 	case *Call:

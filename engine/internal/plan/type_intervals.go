@@ -129,6 +129,8 @@ func ofLength(f *function.Func, x Expr) Expr {
 	case !IsLength(x), isMySQLTime(x) && f.Class == "date" && f.LengthUnit%1e6 == 0:
 	case f.LengthUnit != 0:
 		return operator("DIV", LengthOf(x), integer(f.LengthUnit))
+	case name == "EPOCH_NS":
+		return operator("*", LengthOf(x), integer(1000))
 	case !isInterval(x):
 	case (name == "NEG" || name == "ABS") && KindOf(x).Days:
 		return Duration(mustCall(f, LengthOf(x)), true)
@@ -210,6 +212,11 @@ func shifted(minus bool, x, by Expr) Expr {
 	add := func(n Expr, unit string) {
 		x, _ = ApplyNamed(map[bool]string{false: "DATE_ADD", true: "DATE_SUB"}[minus], x, n, text(unit))
 	}
+	if n, unit := inOneUnit(by); n != nil && KindOf(x).Of.IsTime() {
+		x, _ = ApplyNamed("TIMESTAMP", x)
+		add(n, unit)
+		return x
+	}
 	months, fixed, unit := IntervalPart(by, function.MonthsPart), IntervalPart(by, function.FixedPart), "MICROSECOND"
 	if _, ok := scaledOf(by); ok || KindOf(by).Of == column.Time {
 		months = integer(0)
@@ -225,6 +232,29 @@ func shifted(minus bool, x, by Expr) Expr {
 	}
 	add(fixed, unit)
 	return x
+}
+
+// inOneUnit returns a whole multiple of a constant interval as a FLOAT that counts a unit, or nil if
+// e is something else.
+func inOneUnit(e Expr) (n Expr, unit string) {
+	args := callOf(function.ScaleInterval, e)
+	if args == nil {
+		return nil, ""
+	}
+	iv, ok := times.ParseInterval(constAt(e.(*Call), 0).Str)
+	if whole, isCast := args[1].(*Cast); !ok || !isCast || whole.X.Type() != column.Int {
+		return nil, ""
+	}
+	count := int64(iv.Days)*times.DayMicros + iv.Micros
+	switch {
+	case iv.Months != 0 && iv.Days == 0 && iv.Micros == 0:
+		count, unit = int64(iv.Months), "MONTH"
+	case iv.Months == 0 && count%1e6 == 0 && max(iv.Days, -iv.Days) < 1e6:
+		count, unit = count/1e6, "SECOND"
+	default:
+		return nil, ""
+	}
+	return operator("*", args[1], integer(count)), unit
 }
 
 // checkIntervals returns an error if intervals are compared with what can be none.

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -108,6 +109,15 @@ func countIn(u times.Unit, e Expr) Expr {
 	return nil
 }
 
+// wholeDays returns the days since 1970 of e if all its values are dates without a time, or nil.
+func wholeDays(e Expr) Expr {
+	t, ok := timeOf(e)
+	if ok && !t.HasOdd() && (t.Unit == times.Day || isConst(e) && t.Lo%times.DayMicros == 0) {
+		return countIn(times.Day, e)
+	}
+	return nil
+}
+
 // Days returns the numbers and the scale of e if it is made of days in one form, and else nil.
 func Days(e Expr) (Expr, *times.Scale) {
 	if t, ok := scaledOf(e); ok && t.Unit == times.Day && t.code == nil && t.Whole() {
@@ -167,37 +177,49 @@ func simplifyScaled(c *Call) Expr {
 			return args[0]
 		}
 	}
+	if x := choiceOfTimes(c); x != nil {
+		return x
+	}
 	if len(c.Args) > 0 && callOf(function.LengthText, c.Args[0]) != nil {
 		return simplifyLength(c)
 	}
+	if args := callOf(function.BuiltIn("AGE"), firstArg(c)); args != nil && c.Func == function.IntervalPart {
+		part := mustCall(function.AgePart, args[0], args[1], c.Args[1]).(*Call)
+		part.Try = c.Args[0].(*Call).Try
+		return cmp.Or(toNative(part), Expr(c))
+	}
 	at := slices.IndexFunc(c.Args, func(x Expr) bool { return callOf(function.TimeText, x) != nil })
-	if at < 0 || c.Func.IsUser() {
-		return c
+	if at < 0 {
+		return cmp.Or(toNative(c), Expr(c))
 	}
 	t, ok := scaledOf(c.Args[at])
 	if s := function.SkipOf(c.Func); ok && s != nil {
 		return t.skip(s)
 	}
-	if !ok || !t.Whole() || t.Infinite() && c.Func != function.Key {
+	if !ok || c.Func.IsUser() || !t.Whole() || t.Infinite() && c.Func != function.Key {
 		return c
+	}
+	if c.Func.Lenient != nil && !t.HasOdd() { // a cast that cannot fail
+		return simplifyScaled(WithKind(mustCall(c.Func.Lenient, c.Args...), c.Kind).(*Call))
 	}
 	marked := checkTimes(c)
 	t, _ = scaledOf(marked.Args[at])
 	if x := withNumbers(marked, at, t); x != nil {
 		return x
 	}
-	if c.Overload.OnTimes != nil {
-		c = marked
-	}
-	if o := c.Overload.OnTimes; o != nil && t.code != nil && o.Args[at] == column.Int { // it needs no forms
-		args := slices.Clone(c.Args)
-		args[at] = scaled{Scale: t.Keys(), n: t.n}.text()
-		return withChildren(c, args)
-	}
-	return c
+	return cmp.Or(toNative(c), Expr(c))
 }
 
-// withNumbers returns c as an expression over the numbers of t, which is argument at, or nil.
+// firstArg returns the first argument of c, or nil.
+func firstArg(c *Call) Expr {
+	if len(c.Args) == 0 {
+		return nil
+	}
+	return c.Args[0]
+}
+
+// withNumbers returns c as arithmetic on the numbers of t, which is argument at, or nil. That is
+// faster than a native function, and keeps exact bounds.
 func withNumbers(c *Call, at int, t scaled) Expr {
 	switch name := c.Func.Name; {
 	case name == "DATEDIFF":
@@ -207,6 +229,10 @@ func withNumbers(c *Call, at int, t scaled) Expr {
 		}
 		if a, b = countIn(u, a), countIn(u, b); a != nil && b != nil {
 			return operator("-", b, a)
+		}
+	case name == "-" && len(c.Args) == 2 && c.Type() == column.Int:
+		if a, b := wholeDays(c.Args[0]), wholeDays(c.Args[1]); a != nil && b != nil {
+			return operator("-", a, b)
 		}
 	case name == "DATE_TRUNC" && at == 1:
 		return t.start(constAt(c, 0).Str, times.Date)
@@ -357,6 +383,9 @@ func boundsOfScaled(n Node, c *Call) Bounds {
 
 // scaledString returns a call of a function that only plans have as people would write it, or "".
 func scaledString(c *Call) string {
+	if text := OnText(c); text != nil {
+		return text.String()
+	}
 	if c.Check != function.NoCheck && len(c.Args) == 1 {
 		return c.Args[0].String()
 	}
@@ -367,6 +396,8 @@ func scaledString(c *Call) string {
 		return c.Args[0].String()
 	case function.TimeText, function.LengthText, function.Original, function.ISO:
 		return c.Args[0].String()
+	case function.AgePart:
+		return "EXTRACT(" + constAt(c, 2).Str + " FROM AGE(" + list(c.Args[:2]) + "))"
 	case function.IntervalPart:
 		return "EXTRACT(" + constAt(c, 1).Str + " FROM " + c.Args[0].String() + ")"
 	case function.Key, function.Sortable:

@@ -6,7 +6,6 @@ import (
 
 	"github.com/eau2db/eau2/column"
 	"github.com/eau2db/eau2/engine/internal/function"
-	"github.com/eau2db/eau2/internal/times"
 )
 
 // UseScales makes a plan work on integer timestamps, for the columns that have a times.Scale. Scans
@@ -64,14 +63,16 @@ func overScales(n Node) (Node, []Expr) {
 
 // over returns n with columns in place of those in its expressions.
 func over(n Node, columns []Expr) Node {
-	if columns == nil {
-		return n
-	}
 	return MapExprs(n, func(e Expr) Expr {
+		if columns == nil && !makesTimes(e) {
+			return e
+		} else if columns == nil {
+			return Simplify(e)
+		}
 		return Simplify(rewrite(e, func(e Expr) Expr {
 			old, ok := e.(*Column)
 			if !ok {
-				return caseOfScaled(e)
+				return e
 			}
 			return rewrite(columns[old.Index], func(e Expr) Expr { // it keeps its name, for EXPLAIN
 				if c, ok := e.(*Column); ok {
@@ -149,16 +150,26 @@ func (n *Union) useScales() (Node, []Expr) {
 	}
 	columns := ColumnsOf(n)
 	for col, c := range columns {
-		var values []*Expr
-		for _, p := range ins {
-			if below, ok := p.Input.(*Project); ok && isNull(substitute(p.Exprs[col], below.Exprs)) {
-				p.Exprs[col] = &Const{Value: column.Null(c.Type())}
+		values := make([]Expr, len(ins))
+		for i, p := range ins {
+			values[i] = p.Exprs[col]
+			if below, ok := p.Input.(*Project); ok && isConst(substitute(values[i], below.Exprs)) {
+				values[i] = substitute(values[i], below.Exprs)
 			}
-			values = append(values, &p.Exprs[col])
 		}
-		if s := toOneScale(values); s != nil {
-			columns[col] = scaled{Scale: s, n: &Column{Index: col, Name: c.String(), T: column.Int}}.text()
+		ts := inOneScale(values)
+		if ts == nil {
+			continue
 		}
+		t := scaled{Scale: ts[0].Scale, n: &Column{Index: col, Name: c.String(), T: column.Int}}
+		for i, p := range ins {
+			p.Exprs[col] = ts[i].n
+			if ts[i].code != nil {
+				t.code = &Column{Index: len(p.Exprs), Name: c.String(), T: column.Int}
+				p.Exprs, p.Names = append(p.Exprs, ts[i].code), append(p.Names, p.Names[col])
+			}
+		}
+		columns[col] = t.text()
 	}
 	for i, p := range ins {
 		if trivial(p, true) {
@@ -174,44 +185,6 @@ func (n *Union) useScales() (Node, []Expr) {
 func isNull(e Expr) bool {
 	c, ok := e.(*Const)
 	return ok && !c.Value.Valid
-}
-
-// toOneScale replaces strings by their numbers if all that are not NULL have one scale and form,
-// and returns that. Otherwise it changes nothing, and returns nil.
-func toOneScale(texts []*Expr) (all *times.Scale) {
-	numbers := make([]Expr, len(texts))
-	for i, e := range texts {
-		switch t, ok := scaledOf(*e); {
-		case isNull(*e):
-			numbers[i] = &Const{Value: column.Null(column.Int)}
-		case !ok || t.code != nil || all != nil && all.Encode() != t.Encode():
-			return nil
-		default:
-			numbers[i], all = t.n, t.Scale
-		}
-	}
-	for i := 0; i < len(texts) && all != nil; i++ {
-		*texts[i] = numbers[i]
-	}
-	return all
-}
-
-// caseOfScaled returns a CASE of times as the formatted result of a CASE of their numbers, and
-// anything else as it is.
-func caseOfScaled(e Expr) Expr {
-	old, ok := e.(*Case)
-	if !ok || old.T != column.String {
-		return e
-	}
-	c := &Case{Whens: slices.Clone(old.Whens), Else: old.Else, T: column.Int}
-	results := []*Expr{&c.Else}
-	for i := range c.Whens {
-		results = append(results, &c.Whens[i].Then)
-	}
-	if s := toOneScale(results); s != nil {
-		return scaled{Scale: s, n: c}.text()
-	}
-	return e
 }
 
 func (n *Join) useScales() (Node, []Expr) {

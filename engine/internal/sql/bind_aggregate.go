@@ -69,6 +69,9 @@ func (b *binder) aggregate(f *function.Aggregate, e *ast.Call, sc *scope) (plan.
 	if len(g.Args) == 1 && takesLength(f, g.Args[0]) {
 		return b.aggregateLengths(g, tok, sc)
 	}
+	if len(g.Args) == 1 && takesInstant(f, g.Args[0]) {
+		return b.aggregateInstants(g, tok, sc)
+	}
 	if f == function.CountIf {
 		g.Func, g.Args[0] = function.Count, onlyIf(g.Args[0], g.Args[0])
 	}
@@ -169,7 +172,7 @@ func (b *binder) aggArgs(f *function.Aggregate, written []ast.Expr, sc *scope) (
 		return nil, err
 	}
 	for i, x := range args {
-		if _, ok := f.Takes(x.Type()); ok || plan.IsAlwaysNull(x) || takesLength(f, x) {
+		if _, ok := f.Takes(x.Type()); ok || plan.IsAlwaysNull(x) || takesLength(f, x) || takesInstant(f, x) {
 			if f.Picks() && (i > 0 || !f.Ordered) {
 				b.warnIfUnclear(x)
 			}

@@ -168,3 +168,27 @@ func (b *binder) aggregateLengths(g plan.Agg, tok int, sc *scope) (_ plan.Expr, 
 	sum, _ := plan.NewCallOf(function.ToInterval, months, of(function.DaysPart), of(function.MicrosPart))
 	return plan.WithKind(sum, kind), err
 }
+
+// takesInstant reports whether f calculates with x as a date or a timestamp.
+func takesInstant(f *function.Aggregate, x plan.Expr) bool {
+	return (f == function.Avg || f == function.Quantile || f.Is == function.Quantile) && plan.KindOf(x).Shown().IsTime()
+}
+
+// aggregateInstants is addAggregate for the functions of takesInstant. Their result is a timestamp,
+// also between dates.
+func (b *binder) aggregateInstants(g plan.Agg, tok int, sc *scope) (plan.Expr, error) {
+	kind := collate.Kind{Of: column.Timestamp, Local: plan.KindOf(g.Args[0]).Local}
+	micros, err := plan.Apply(function.BuiltIn("EPOCH_US"), g.Args[0])
+	if err != nil {
+		return nil, err
+	}
+	g.Args = []plan.Expr{micros}
+	if micros, err = b.addAggregate(g, tok, sc); err != nil {
+		return nil, err
+	}
+	x, err := plan.Apply(function.BuiltIn("MAKE_TIMESTAMP"), plan.Convert(micros, column.Int))
+	if err != nil {
+		return nil, err
+	}
+	return plan.WithKind(x, kind), nil
+}

@@ -1,0 +1,248 @@
+package function
+
+import (
+	"strings"
+
+	"github.com/eau2db/eau2/column"
+	"github.com/eau2db/eau2/engine/internal/vector"
+	"github.com/eau2db/eau2/internal/calendar"
+)
+
+// A date function computes on a dateTime. Its overloads for SQL parse and format text around that.
+// Each has a native form that takes and returns times as microseconds since 1970-01-01, and that
+// the planner calls wherever a time is a number: see plan/time_native.go. A native form
+//
+//   - has an INT wherever its overload has a time, and otherwise the same types,
+//   - needs constants for its other strings, such as a unit, a zone or a format,
+//   - returns a time that rises with its first time, or falls by at most NativeSlack.
+
+// NativeSlack is how many days a native function may go back when its argument goes on. Clocks are
+// set back, and a month after the last hour of January 30 is later than one after January 31.
+const NativeSlack = 4
+
+// The first and the last microsecond of the years 0 to 9999.
+const (
+	firstMicro = calendar.First * day
+	lastMicro  = (calendar.Last+1)*day - 1
+)
+
+func init() {
+	for _, f := range all {
+		addNative(f)
+	}
+	addNative(AgePart)
+}
+
+// addNative collects the native forms of the overloads of f in a function that plans can name.
+func addNative(f *Func) {
+	for _, o := range f.Overloads {
+		if o.native == nil {
+			continue
+		}
+		if f.native == nil {
+			f.native = &Func{Name: "NATIVE " + f.Name, Class: classDate, Usage: f.Usage, onText: f}
+			hide(f.native)
+		}
+		f.native.Overloads = append(f.native.Overloads, *o.native)
+	}
+}
+
+// Native returns the native form of an overload of f, or nil.
+func (f *Func) Native(o *Overload) (*Func, *Overload) {
+	if f.native == nil || o.native == nil {
+		return nil, nil
+	}
+	before := 0
+	for i := 0; &f.Overloads[i] != o; i++ {
+		if f.Overloads[i].native != nil {
+			before++
+		}
+	}
+	return f.native, &f.native.Overloads[before]
+}
+
+// OnText is the inverse of Native. It returns nil unless f is native.
+func (f *Func) OnText(native *Overload) (*Func, *Overload) {
+	if f.onText == nil {
+		return nil, nil
+	}
+	for i := range f.onText.Overloads {
+		o := &f.onText.Overloads[i]
+		if _, own := f.onText.Native(o); own == native {
+			return f.onText, o
+		}
+	}
+	return nil, nil
+}
+
+// Probe returns the result of o for one row without NULLs. It is NULL after an error.
+func (o *Overload) Probe(row []column.Value) column.Value {
+	args := make([]*vector.Vec, len(row))
+	for i, v := range row {
+		args[i] = new(vector.Vec)
+		args[i].Fill(v, 1)
+	}
+	out := vector.Make(o.Result, 1)
+	if err := o.Kernel()(args, out); err != nil {
+		return column.Null(o.Result)
+	}
+	return out.Value(0)
+}
+
+// withNative returns o with a native form.
+func withNative(o, native Overload) Overload {
+	o.native = &native
+	return o
+}
+
+// withConstants returns a native form that has strings among its arguments. prepare gets their
+// values once, by the numbers of the arguments.
+func withConstants(result column.Type, args []column.Type, prepare func(texts []string) (Kernel, error)) Overload {
+	return Overload{Args: args, Result: result, Prepare: func() Kernel {
+		var kernel Kernel
+		return func(args []*vector.Vec, out *vector.Vec) error {
+			if out.Len() == 0 {
+				return nil
+			}
+			if kernel == nil {
+				texts := make([]string, len(args))
+				for i, v := range args {
+					texts[i] = strings.Clone(v.Value(0).Str)
+				}
+				var err error
+				if kernel, err = prepare(texts); err != nil {
+					return err
+				}
+			}
+			return kernel(args, out)
+		}
+	}}
+}
+
+// eachInstant sets the rows of out that are not NULL to the times that f returns. A row becomes
+// NULL if ok is false, or its year is not from 0 to 9999.
+func eachInstant(out *vector.Vec, f func(i int) (micros int64, ok bool)) error {
+	for i := range out.Int {
+		if out.IsNull(i) {
+			continue
+		}
+		micros, ok := f(i)
+		out.Int[i] = micros
+		if !ok || micros < firstMicro || micros > lastMicro {
+			out.Lose(i)
+		}
+	}
+	return nil
+}
+
+// mapInstants returns the kernel of a function of the time in argument at.
+func mapInstants(at int, f func(micros int64) int64) Kernel {
+	return func(args []*vector.Vec, out *vector.Vec) error {
+		in := args[at].Int
+		return eachInstant(out, func(i int) (int64, bool) { return f(in[i]), true })
+	}
+}
+
+// ofDate returns the overloads of a function that takes a date and returns an INT.
+func ofDate(f func(m dateTime) int64) []Overload {
+	text := try1(func(s string) (int64, error) {
+		m, ok := parseDateTime(s)
+		if !ok {
+			return 0, errNull
+		}
+		return f(m), nil
+	})
+	return overloads(withNative(text, fn1(func(micros int64) int64 { return f(ofEpoch(micros)) })))
+}
+
+// ofDateInMode returns the overloads of a function of weeks, whose mode is that of ISO 8601 unless
+// an argument gives it.
+func ofDateInMode(f func(m dateTime, mode int64) int64) []Overload {
+	text := try2(func(s string, mode int64) (int64, error) {
+		m, ok := parseDateTime(s)
+		if !ok {
+			return 0, errNull
+		}
+		return f(m, mode), nil
+	})
+	native := fn2(func(micros, mode int64) int64 { return f(ofEpoch(micros), mode) })
+	return append(ofDate(func(m dateTime) int64 { return f(m, isoWeeks) }), withNative(text, native))
+}
+
+// ofClock returns the overloads of a function that takes a time, with or without a date, and
+// returns an INT. The time is negative only without a date.
+func ofClock(f func(micros int64) int64) []Overload {
+	text := try1(func(s string) (int64, error) {
+		t, ok := parseClock(s)
+		if !ok {
+			return 0, errNull
+		}
+		return f(t), nil
+	})
+	return overloads(withNative(text, fn1(func(micros int64) int64 { return f(ofEpoch(micros).micros) })))
+}
+
+// partOfClock is ofClock for a part of a time, which has no sign.
+func partOfClock(f func(micros int64) int64) []Overload {
+	return ofClock(func(t int64) int64 { return f(max(t, -t)) })
+}
+
+// nameOfDate returns the overloads of a function that takes a date and returns a name.
+func nameOfDate(f func(m dateTime) string) []Overload {
+	text := try1(func(s string) (string, error) {
+		m, ok := parseDateTime(s)
+		if !ok {
+			return "", errNull
+		}
+		return f(m), nil
+	})
+	return overloads(withNative(text, try1(func(micros int64) (string, error) { return f(ofEpoch(micros)), nil })))
+}
+
+// dateOfDate returns the overloads of a function that takes a date and returns one.
+func dateOfDate(f func(m dateTime) dateTime) []Overload {
+	text := text1(func(dst []byte, s string) ([]byte, error) {
+		m, ok := parseDateTime(s)
+		if !ok {
+			return nil, errNull
+		}
+		return f(m).append(dst), nil
+	})
+	native := mapInstants(0, func(micros int64) int64 { return f(ofEpoch(micros)).sinceEpoch() })
+	return overloads(withNative(text, Overload{Args: []column.Type{column.Int}, Result: column.Int, Eval: native}))
+}
+
+// dateOfNumbers returns the overload of a function that makes a date of numbers. ok is false if
+// there is no such date.
+func dateOfNumbers(types []column.Type, f func(args []*vector.Vec, i int) (m dateTime, ok bool)) Overload {
+	text := func(args []*vector.Vec, out *vector.Vec) error {
+		return eachString(out, func(dst []byte, i int) ([]byte, error) {
+			if m, ok := f(args, i); ok && m.inRange() {
+				return m.append(dst), nil
+			}
+			return nil, errNull
+		})
+	}
+	native := func(args []*vector.Vec, out *vector.Vec) error {
+		return eachInstant(out, func(i int) (int64, bool) {
+			m, ok := f(args, i)
+			return m.sinceEpoch(), ok && m.inRange()
+		})
+	}
+	return withNative(Overload{Args: types, Result: column.String, Eval: text}, Overload{Args: types, Result: column.Int, Eval: native})
+}
+
+// formatting returns the overload of a function that writes a date in a format. text is the
+// function on strings. compile returns the writer for a format.
+func formatting(text func(dst []byte, s, format string) ([]byte, error), compile func(format string) (dateWriter, error)) []Overload {
+	native := withConstants(column.String, []column.Type{column.Int, column.String}, func(texts []string) (Kernel, error) {
+		write, err := compile(texts[1])
+		return func(args []*vector.Vec, out *vector.Vec) error {
+			return eachString(out, func(dst []byte, i int) ([]byte, error) { return write(dst, ofEpoch(args[0].Int[i])), nil })
+		}, err
+	})
+	return overloads(withNative(text2(text), native))
+}
+
+// dateWriter appends a date in some format.
+type dateWriter func(dst []byte, m dateTime) []byte
